@@ -19,10 +19,10 @@ func newAuth(c Config) *auth.Service {
 		PortalURL: c.PortalURL, Provider: c.Provider, Clock: c.Clock, Logger: c.Logger,
 		SIPUsers: auth.SIPUsers{Directory: c.Copy, Realm: c.Realm, Mailboxes: c.Mailboxes, Keys: c.LinkKeys,
 			OnSignIn: func(ctx context.Context, u store.SIPUser, customer store.CustomerID) {
-				about(ctx, store.Object{Kind: "sip-user", ID: u.Address(), Name: u.Username}, customer)
+				setAuditObject(ctx, store.Object{Kind: "sip-user", ID: u.Address(), Name: u.Username}, customer)
 			}},
 		OnSignIn: func(ctx context.Context, p store.Person) {
-			about(ctx, store.Object{Kind: "person", ID: string(p.ID), Name: p.Name}, p.CustomerID)
+			setAuditObject(ctx, store.Object{Kind: "person", ID: string(p.ID), Name: p.Name}, p.CustomerID)
 		}})
 }
 
@@ -65,7 +65,7 @@ func (s *server) refuseUnauthenticated(ctx huma.Context, err error) {
 	p, internal := asProblem(s.Database.explain(ctx.Context(), err))
 	if p.GetStatus() == http.StatusServiceUnavailable {
 		p = problem.New(http.StatusServiceUnavailable,
-			"cannot check the token: %s, and this node's replica cannot confirm it; try another node", errAway)
+			"cannot check the token: %s, and this node's replica cannot confirm it; try another node", errUnavailable)
 	}
 	if internal && ctx.Context().Err() == nil {
 		s.logger.Error("API token check failed", "error", err)
@@ -85,8 +85,8 @@ func (s *server) refuse(ctx huma.Context, p huma.StatusError) {
 func (s *server) audit(ctx huma.Context, next func(huma.Context)) {
 	r, _ := humachi.Unwrap(ctx)
 	authCtx, who := auth.NewContext(ctx.Context(), r)
-	o := orderOf(ctx)
-	next(huma.WithContext(ctx, context.WithValue(authCtx, orderKey{}, o)))
+	o := auditedRequestOf(ctx)
+	next(huma.WithContext(ctx, context.WithValue(authCtx, auditedRequestKey{}, o)))
 	s.refused(ctx, o, *who)
 	op, u := ctx.Operation(), ctx.URL()
 	line := []any{"operation", op.OperationID, "path", u.Path, "who", who.Name, "source", ctx.RemoteAddr(), "status", ctx.Status()}

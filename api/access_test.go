@@ -15,7 +15,7 @@ import (
 	"github.com/conclave-voice/conclave/store"
 )
 
-// operation is what the OpenAPI document says of one.
+// operation is an operation in the OpenAPI document.
 type operation struct {
 	OperationID string           `json:"operationId"`
 	Description string           `json:"description"`
@@ -188,7 +188,7 @@ func fillIn(path string, d tenantData) string {
 }
 
 // Whatever an operation is, what belongs to another customer is not found by it.
-func TestWhatIsAnothersIsNotFound(t *testing.T) {
+func TestForeignObjectsAreNotFound(t *testing.T) {
 	f := newFixture(t, false)
 	ofTenants := 0
 	for name, op := range f.operations() {

@@ -78,7 +78,7 @@ func accountView(a store.Account) v1.Account {
 			AtOnce: a.Calls.AtOnce, ADay: a.Calls.ADay, From: a.Calls.From}}
 }
 
-// accountLabels are the names in an account. What it is charged by is the business of operators and resellers.
+// accountLabels returns the names shown with an account. Only operators and resellers see those of its pricing.
 func accountLabels(who auth.Caller) func(*v1.Account) []label {
 	return func(a *v1.Account) []label {
 		if !who.Administers() {
@@ -354,7 +354,7 @@ func (h accountResource) post(make func(ctx context.Context, id store.EntryID, a
 	}
 }
 
-// recallLeases keeps nodes from promising funds that are taken away.
+// recallLeases keeps nodes from spending funds that are being withdrawn.
 func recallLeases(ctx context.Context, leases Leases, accounts ...store.AccountID) {
 	if leases != nil && len(accounts) > 0 {
 		leases.Recall(ctx, accounts...)
@@ -365,7 +365,7 @@ func recallLeases(ctx context.Context, leases Leases, accounts ...store.AccountI
 func (h accountResource) payable(ctx context.Context, in *entryRequest) (store.Account, error) {
 	a, err := lookUpAccount(ctx, h.store, in.Account)
 	if err == nil {
-		about(ctx, store.Object{Kind: "account", ID: string(a.ID), Name: a.Name}, a.CustomerID)
+		setAuditObject(ctx, store.Object{Kind: "account", ID: string(a.ID), Name: a.Name}, a.CustomerID)
 	}
 	if err == nil && in.Body.Currency != "" && in.Body.Currency != a.Currency {
 		return a, problem.New(http.StatusUnprocessableEntity, "currency %s: account %s uses %s", in.Body.Currency, a.Name, a.Currency)

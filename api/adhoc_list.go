@@ -19,7 +19,7 @@ import (
 // historyReaders is how many histories one list reads from the database at a time.
 const historyReaders = 4
 
-// list asks the nodes for the conferences and who is present, and the database for who has gone.
+// list gets the conferences and their present participants from the nodes, and the former participants from the database.
 func (a adHocConferences) list(ctx context.Context, in *struct {
 	Tenant
 	Account string `query:"account" maxLength:"255" doc:"Only those that this account owns: id or name"`
@@ -30,7 +30,7 @@ func (a adHocConferences) list(ctx context.Context, in *struct {
 	if err != nil {
 		return nil, err
 	}
-	q := conference.Question{Scope: scope, Page: store.Page{After: in.After, Limit: in.Limit}, AdHocOf: &conference.AdHocFilter{}}
+	q := conference.Query{Scope: scope, Page: store.Page{After: in.After, Limit: in.Limit}, AdHocOf: &conference.AdHocFilter{}}
 	if q.AdHocOf.Owner, err = a.live.accountFilter(ctx, in.Account); err != nil {
 		return nil, err
 	}
@@ -43,8 +43,8 @@ func (a adHocConferences) list(ctx context.Context, in *struct {
 		}
 		items[i] = v1.AdHocConference{Conference: state.Conference, Present: state.Participants}
 	}
-	gone, err := ask(ctx, a.database, func(ctx context.Context) ([][]v1.GoneMember, error) { return a.allGone(ctx, scope, items) })
-	if err != nil && !errors.Is(err, errAway) {
+	gone, err := queryDatabase(ctx, a.database, func(ctx context.Context) ([][]v1.GoneMember, error) { return a.allGone(ctx, scope, items) })
+	if err != nil && !errors.Is(err, errUnavailable) {
 		return nil, err
 	}
 	for i := range gone {

@@ -138,7 +138,7 @@ func (a *alarms) node(s v1.SiteDetail, n v1.NodeDetail) {
 	}
 }
 
-// links tells of each site that does not reach this one: once, however many nodes say so.
+// links raises one alarm for each site that cannot reach this one, however many nodes report it.
 func (a *alarms) links(s v1.SiteDetail) {
 	down := map[string]v1.SiteView{}
 	for _, v := range s.Views {
@@ -154,7 +154,7 @@ func (a *alarms) links(s v1.SiteDetail) {
 	}
 }
 
-// database tells once which nodes do not reach it.
+// database raises one alarm for all nodes that cannot reach the database.
 func (a *alarms) database(list []v1.SiteDetail) {
 	var names []string
 	var since time.Time

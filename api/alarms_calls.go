@@ -17,7 +17,7 @@ const (
 	failoverLead = time.Minute
 )
 
-// downAlarm says what has become of the calls of a node that does not answer.
+// downAlarm reports an unresponsive node and the outcome of its calls.
 func downAlarm(s v1.SiteDetail, n v1.NodeDetail) v1.Alarm {
 	name := n.Node.Node
 	alarm := v1.Alarm{Severe: true, Site: n.Site, Node: name, Since: n.Since,

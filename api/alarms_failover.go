@@ -19,10 +19,10 @@ type Rewinds interface {
 	Acknowledge(ctx context.Context, at time.Time) (int64, error)
 }
 
-// rewindsTime bounds the wait for the database: alarms are needed most while that is away.
-const rewindsTime = 2 * time.Second
+// rewindsTimeout bounds the query, because alarms are needed most while the database is unavailable.
+const rewindsTimeout = 2 * time.Second
 
-// rewindAlarms raises the alarms about lost commits, and takes them back.
+// rewindAlarms raises and clears the alarms about lost commits.
 type rewindAlarms struct {
 	store Rewinds
 	now   func() time.Time
@@ -39,7 +39,7 @@ func (r rewindAlarms) acknowledge(ctx context.Context, _ *empty) (*reply[v1.Sett
 	return &reply[v1.Settled]{v1.Settled{Count: int(n)}}, err
 }
 
-// read asks the database unless the nodes say that it is away, which is an alarm of its own.
+// read queries the database unless the nodes report it unavailable, which has its own alarm.
 func (r rewindAlarms) read(ctx context.Context, sites []v1.SiteDetail) []v1.Alarm {
 	reached := slices.ContainsFunc(sites, func(s v1.SiteDetail) bool {
 		return slices.ContainsFunc(s.Members, func(n v1.NodeDetail) bool { return n.Store == "ok" || n.StoreProblem == v1.StoreReplaying })
@@ -47,7 +47,7 @@ func (r rewindAlarms) read(ctx context.Context, sites []v1.SiteDetail) []v1.Alar
 	if !reached {
 		return nil
 	}
-	ctx, cancel := context.WithTimeout(ctx, rewindsTime)
+	ctx, cancel := context.WithTimeout(ctx, rewindsTimeout)
 	defer cancel()
 	evidence, err := r.store.Losses(ctx)
 	if err != nil {
@@ -100,7 +100,7 @@ func isAlive(sites []v1.SiteDetail, node string) bool {
 	})
 }
 
-// refusedAlarms say why nodes do without a database that answers.
+// refusedAlarms explains why nodes refuse a reachable database.
 func refusedAlarms(sites []v1.SiteDetail) []v1.Alarm {
 	problems := map[string]*affected{v1.StoreSuperseded: {}, v1.StoreReadOnly: {}, v1.StoreOldSchema: {}, v1.StoreReplaying: {},
 		v1.StoreHeld: {}}

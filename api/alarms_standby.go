@@ -10,7 +10,7 @@ import (
 // maxStandbyLag is far above the age of a copy that keeps up, in seconds.
 const maxStandbyLag = 5
 
-// StandbyAlarms say why a site's calls would not all survive it.
+// StandbyAlarms returns the reasons why some calls would not survive the loss of a site.
 func StandbyAlarms(site string, s v1.Standby) (list []v1.Alarm) {
 	add := func(do, format string, args ...any) {
 		list = append(list, v1.Alarm{Site: site, Do: do, What: fmt.Sprintf("Standby site %s of %s ", s.Site, site) + fmt.Sprintf(format, args...)})

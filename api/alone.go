@@ -21,8 +21,8 @@ type Alone struct {
 
 var _ Cluster = (*Alone)(nil)
 
-// NewAlone makes one. node describes the node, and status how it is; drain makes it refuse
-// new calls, or take them again. past is how much it had to do, from a minute since 1970 on.
+// NewAlone returns an Alone. node and status describe the node, drain starts or ends a drain, and past returns its load history from a
+// Unix minute on.
 func NewAlone(node func() v1.Node, status func() v1.NodeStatus, drain func(bool), past func(from int64) []v1.LoadPoint) *Alone {
 	return &Alone{node: node, status: status, drain: drain, past: past}
 }

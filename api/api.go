@@ -56,7 +56,7 @@ type Config struct {
 	Journal Journal
 	Rewinds Rewinds
 	Replay  Replay
-	// Codecs are those of this node, as Codecs gives them.
+	// Codecs lists this node's codecs; see the function Codecs.
 	Codecs []v1.Codec
 	Files  Files
 	// Copies locates the copies of recordings. If it is nil, none are listed.
@@ -69,8 +69,8 @@ type Config struct {
 	// Crowded is as in quota.Limits, for customers' requests.
 	Crowded func() bool
 	// Trunks is the route table, and Carriers tracks carrier health.
-	Trunks   *trunk.Book
-	Carriers *trunk.Desk
+	Trunks   *trunk.RouteTable
+	Carriers *trunk.CarrierHealth
 	// Inviter places outbound calls.
 	Inviter Inviter
 	// Switchboard has the live calls. Their commands read Copy, which works without the database.
@@ -81,7 +81,7 @@ type Config struct {
 	Events    *events.Hub
 	// Sockets owns the WebSockets with commands.
 	Sockets *controlsocket.Server
-	// Clients gives calls to the sockets that have asked for them.
+	// Clients routes calls to the sockets that have subscribed to them.
 	Clients *tunnel.Hub
 	// Phones lists SIP registrations. It may be nil.
 	Phones Phones
@@ -133,15 +133,15 @@ type Config struct {
 // server runs the middlewares, and gives each resource its dependencies. No handler refers to it.
 type server struct {
 	Config
-	huma      huma.API
-	logger    hclog.Logger
-	live      *liveCalls
-	auth      *auth.Service
-	refusals  refusals // of authenticated callers
-	strangers refusals // of anonymous ones, counted apart so that they cannot crowd out the others
-	turns     turns
-	requests  *quota.Pool[store.CustomerID] // of customers, in progress
-	drafts    drafter
+	huma              huma.API
+	logger            hclog.Logger
+	live              *liveCalls
+	auth              *auth.Service
+	refusals          refusals // of authenticated callers
+	anonymousRefusals refusals // of anonymous ones, counted apart so that they cannot crowd out the others
+	turns             turns
+	requests          *quota.Pool[store.CustomerID] // of customers, in progress
+	drafts            drafter
 }
 
 // New returns the handler of all paths under /api/.
@@ -189,7 +189,7 @@ func document() huma.Config {
 	c.Servers = []*huma.Server{{URL: "/", Description: "Any node"}}
 	c.DocsPath, c.SchemasPath = "", "" // a page of documentation would load scripts from elsewhere
 	c.CreateHooks = nil                // no $schema in answers
-	c.Transformers = append(c.Transformers, brief)
+	c.Transformers = append(c.Transformers, truncateProblem)
 	c.Info.Description = "Rooms, conferences, call control, accounts and usage records (xDRs) of a Conclave cluster. " +
 		"A stay is a billed session. " +
 		"Ids are UUIDs, times RFC 3339 in UTC, money decimal strings. Errors are problem details (RFC 9457)."

@@ -34,7 +34,7 @@ import (
 	"github.com/conclave-voice/conclave/testenv/browser"
 )
 
-// copied is a store whose tokens are known while it is away.
+// copied is a store whose tokens stay readable while it is unavailable.
 type copied struct {
 	*sqlstore.Store
 	reader *replica.Reader
@@ -44,12 +44,12 @@ func (s copied) TokenByHash(ctx context.Context, hash string) (store.APIToken, e
 	return s.reader.TokenByHash(ctx, hash)
 }
 
-// origins are what the node knows of its own callers.
+// origins has the origins of the node's own callers.
 type origins map[store.ParticipantID]member.Origin
 
 func (o origins) Origins([]store.ParticipantID) map[store.ParticipantID]member.Origin { return o }
 
-// withoutDatabase is withConference, after which the database goes.
+// withoutDatabase is withConference, followed by a database outage.
 func withoutDatabase(t *testing.T) (f *fixture, c *conference.Conference, guest store.ParticipantID) {
 	f, c, guest = withConference(t, func(f *fixture) conference.Store { return f.journal })
 	f.must(f.store.Close())
@@ -103,7 +103,7 @@ func withConference(t *testing.T, records func(*fixture) conference.Store,
 	return f, c, guest
 }
 
-// Conferences in progress are seen and commanded without the database, by those who may.
+// Authorized users can see and control running conferences without the database.
 func TestConferencesWithoutTheDatabase(t *testing.T) {
 	f, c, guest := withoutDatabase(t)
 	conf, participant := "/api/v1/conferences/"+string(c.ID()), "/api/v1/participants/"+string(guest)
@@ -147,7 +147,7 @@ func TestConferencesWithoutTheDatabase(t *testing.T) {
 		{"operator", "GET", conf + "/participants?left=true", "", 503, "try again"},
 	} {
 		status, body := f.ask(refused.token, refused.method, refused.path, refused.body)
-		if status != refused.status || !strings.Contains(body, refused.says) || status == 503 && !strings.Contains(body, errAway.Error()) {
+		if status != refused.status || !strings.Contains(body, refused.says) || status == 503 && !strings.Contains(body, errUnavailable.Error()) {
 			t.Errorf("%s %s %s: %d %s", refused.token, refused.method, refused.path, status, body)
 		}
 	}
@@ -174,7 +174,7 @@ func TestConferencesWithoutTheDatabase(t *testing.T) {
 	}
 }
 
-// The console shows and commands them, too, and says where it has them from.
+// The portal shows and controls them too, and names the source of its data.
 func TestConsoleWithoutTheDatabase(t *testing.T) {
 	f, _, _ := withoutDatabase(t)
 	mux := http.NewServeMux()
@@ -197,7 +197,7 @@ func TestConsoleWithoutTheDatabase(t *testing.T) {
 	b.Shows("the database does not answer; try again")
 }
 
-// Whatever needs the database says that it does not answer, and not that something else is wrong.
+// Every operation that needs the database reports its outage, and no other error.
 func TestOperationsNameTheDatabase(t *testing.T) {
 	t.Run("the first to find out", func(t *testing.T) { operationsNameTheDatabase(t, false) })
 	t.Run("when the node knows", func(t *testing.T) { operationsNameTheDatabase(t, true) })
@@ -208,14 +208,14 @@ func operationsNameTheDatabase(t *testing.T, known bool) {
 	d := f.config.Database
 	for name, op := range f.operations() {
 		d.mu.Lock()
-		if d.there, d.lost = context.WithCancel(t.Context()); known {
+		if d.available, d.lost = context.WithCancel(t.Context()); known {
 			d.lost()
 		}
 		d.mu.Unlock()
 		method, path, _ := strings.Cut(name, " ")
 		path = fillIn(path, f.one) + queries(f.one)[op.OperationID]
 		status, body := f.ask("operator", method, path, bodies(f.one)[op.OperationID])
-		named := status == http.StatusServiceUnavailable && strings.Contains(body, errAway.Error())
+		named := status == http.StatusServiceUnavailable && strings.Contains(body, errUnavailable.Error())
 		switch {
 		case slices.Contains([]string{"Cluster", "Journal", controlTag, "Queues", "Events"}, op.Tags[0]) &&
 			op.OperationID != "remove-node" && op.OperationID != "acknowledge-alarms", strings.HasSuffix(path, "/streams"),
@@ -255,8 +255,8 @@ func TestAnEditWaitsForTheReplay(t *testing.T) {
 	expect(http.StatusOK, http.MethodPatch, account, `{"blocked":false}`)
 }
 
-// Nobody waits for a database that is known not to answer; a slow one is waited for.
-func TestDatabaseThatIsSilent(t *testing.T) {
+// Requests wait for a slow database, but not for one that is known to be unavailable.
+func TestUnresponsiveDatabase(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var silent atomic.Bool
 		d := NewDatabase(func(ctx context.Context) error {
@@ -269,9 +269,9 @@ func TestDatabaseThatIsSilent(t *testing.T) {
 		go d.Run(ctx)
 		defer synctest.Wait()
 		defer stop()
-		took := func(question func(context.Context) (int, error)) (time.Duration, error) {
+		took := func(query func(context.Context) (int, error)) (time.Duration, error) {
 			began := time.Now()
-			_, err := ask(ctx, d, question)
+			_, err := queryDatabase(ctx, d, query)
 			return time.Since(began), err
 		}
 		if took, err := took(func(context.Context) (int, error) { time.Sleep(20 * time.Second); return 0, nil }); took != 20*time.Second || err != nil {
@@ -279,14 +279,14 @@ func TestDatabaseThatIsSilent(t *testing.T) {
 		}
 		silent.Store(true)
 		unanswered := func(ctx context.Context) (int, error) { <-ctx.Done(); return 0, ctx.Err() }
-		if took, err := took(unanswered); took > pingEvery+pingTime || err != errLost {
+		if took, err := took(unanswered); took > pingEvery+pingTimeout || err != errLost {
 			t.Errorf("after %v: %v", took, err)
 		}
-		if took, err := took(unanswered); took != 0 || err != errAway {
+		if took, err := took(unanswered); took != 0 || err != errUnavailable {
 			t.Errorf("after %v: %v", took, err)
 		}
 		silent.Store(false)
-		time.Sleep(pingTime + pingEvery)
+		time.Sleep(pingTimeout + pingEvery)
 		if _, err := took(func(context.Context) (int, error) { return 0, nil }); err != nil {
 			t.Errorf("it is back: %v", err)
 		}

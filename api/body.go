@@ -46,13 +46,13 @@ func (s *server) receive(ctx huma.Context, next func(huma.Context)) {
 	next(ctx)
 }
 
-// readBody gives the JSON of a request; nothing, if it has no body.
+// readBody returns the JSON of a request, which is empty if there is no body.
 func readBody(r *http.Request) ([]byte, *huma.ErrorModel) {
 	text, err := io.ReadAll(io.LimitReader(r.Body, maxBody+1))
 	var slow net.Error
 	switch {
 	case errors.As(err, &slow) && slow.Timeout():
-		return nil, problem.New(http.StatusRequestTimeout, "timeout: the body was not received within %s", bodyTime)
+		return nil, problem.New(http.StatusRequestTimeout, "timeout: the body was not received within %s", bodyTimeout)
 	case err != nil:
 		return nil, problem.New(http.StatusBadRequest, "cannot read the body: %s", err)
 	case len(text) > maxBody:
@@ -86,8 +86,7 @@ func checkType(h http.Header) *huma.ErrorModel {
 		problem.Excerpt(given))
 }
 
-// checkJSON says what is wrong with a text that is not JSON, or that two programs may
-// read in two ways.
+// checkJSON returns an error for invalid JSON, and for JSON that parsers may read differently.
 func checkJSON(text []byte) error {
 	if err := checkEncoding(text); err != nil {
 		return err
@@ -109,8 +108,8 @@ func checkEncoding(text []byte) error {
 		return errors.New("the encoding is UTF-16; save or send it as UTF-8")
 	}
 	for at := 0; at < len(text); {
-		letter, size := utf8.DecodeRune(text[at:])
-		if letter == utf8.RuneError && size == 1 {
+		char, size := utf8.DecodeRune(text[at:])
+		if char == utf8.RuneError && size == 1 {
 			return fmt.Errorf("invalid UTF-8: byte %d is %#x; save or send it as UTF-8", at+1, text[at])
 		}
 		at += size

@@ -127,7 +127,7 @@ func (c *watchedConnection) SetReadDeadline(at time.Time) error {
 	return nil
 }
 
-// Who asks without a token has no more time than others.
+// The time limits also apply to requests without a token.
 func TestTimeLimitsBeforeLogin(t *testing.T) {
 	f := newFixture(t, false)
 	watched := &watchedStore{Store: f.store}

@@ -97,7 +97,7 @@ func (r *tokenReader) checkName(name string, seen map[string]bool) error {
 	return r.checkText(name)
 }
 
-// checkText refuses letters that no database keeps as they are.
+// checkText refuses characters that databases cannot store unchanged.
 func (r *tokenReader) checkText(word string) error {
 	if strings.ContainsRune(word, 0) {
 		return fmt.Errorf("%q contains a NUL character; remove it", problem.Excerpt(word))
@@ -111,13 +111,13 @@ func (r *tokenReader) checkText(word string) error {
 
 // folded is the same for all names that Go reads into one field, whatever their case.
 func folded(name string) string {
-	return strings.Map(func(letter rune) rune {
+	return strings.Map(func(char rune) rune {
 		for {
-			next := unicode.SimpleFold(letter)
-			if next <= letter {
+			next := unicode.SimpleFold(char)
+			if next <= char {
 				return next
 			}
-			letter = next
+			char = next
 		}
 	}, name)
 }

@@ -136,7 +136,7 @@ func (h branding) removeLogo(ctx context.Context, c store.Customer) (*reply[v1.B
 }
 
 func (h branding) save(ctx context.Context, c store.Customer, e store.BrandEdit) (*reply[v1.Branding], error) {
-	about(ctx, store.Object{Kind: "branding", ID: string(c.ID), Name: c.Name}, c.ID)
+	setAuditObject(ctx, store.Object{Kind: "branding", ID: string(c.ID), Name: c.Name}, c.ID)
 	b, err := h.store.EditBrand(ctx, c.ID, e)
 	return &reply[v1.Branding]{brandingView(c.Name, b)}, err
 }

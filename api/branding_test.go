@@ -116,7 +116,7 @@ func checkAppearance(t *testing.T, b *browser.Browser, axe, name string) {
 		for _, scheme := range []string{"dark", "light"} {
 			b.As(width, scheme)
 			b.Holds("document.documentElement.scrollWidth <= innerWidth")
-			for _, complaint := range b.Complaints(axe) {
+			for _, complaint := range b.AccessibilityViolations(axe) {
 				t.Errorf("%s, %d pixels, %s: %s", name, width, scheme, complaint)
 			}
 			if dir := os.Getenv("CONCLAVE_PICTURES"); dir != "" {

@@ -7,7 +7,7 @@ import (
 	"testing"
 )
 
-// Customers list the same telephone without learning of each other. Only an operator grants it.
+// Customers list the same phone without learning of each other. Only an operator grants it.
 func TestCallbacksOfSeveralCustomers(t *testing.T) {
 	f := newFixture(t, false)
 	const path = "/api/v1/callbacks/+49891234567"

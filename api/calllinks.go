@@ -17,11 +17,11 @@ import (
 	"github.com/conclave-voice/conclave/store"
 )
 
-// usualCallLinkTime is long, because such a link is on a web site.
-const usualCallLinkTime = 365 * 24 * time.Hour
+// defaultCallLinkLifetime is long, because such a link is on a web site.
+const defaultCallLinkLifetime = 365 * 24 * time.Hour
 
-// usualCallsPerAddress allows for a few colleagues behind one NAT.
-const usualCallsPerAddress = 3
+// defaultCallsPerAddress allows for a few colleagues behind one NAT.
+const defaultCallsPerAddress = 3
 
 // callLinks has the handlers of the links by which visitors call a customer.
 type callLinks struct {
@@ -65,7 +65,7 @@ func (h callLinks) customer(ctx context.Context, idOrName string) (store.Custome
 	if err != nil {
 		return "", err
 	}
-	about(ctx, store.Object{Kind: "office", ID: string(c.ID), Name: c.Name}, c.ID)
+	setAuditObject(ctx, store.Object{Kind: "office", ID: string(c.ID), Name: c.Name}, c.ID)
 	return c.ID, nil
 }
 
@@ -82,7 +82,7 @@ func (h callLinks) create(ctx context.Context, in *struct {
 		return nil, err
 	}
 	link.Name = strings.TrimSpace(in.Body.Name)
-	if link.Until, err = linkExpiry(in.Body.Until, h.now(), usualCallLinkTime); err != nil {
+	if link.Until, err = linkExpiry(in.Body.Until, h.now(), defaultCallLinkLifetime); err != nil {
 		return nil, err
 	}
 	if link.Version, err = calllink.Version(ctx, h.directory, customer); err != nil {
@@ -104,7 +104,7 @@ func (h callLinks) create(ctx context.Context, in *struct {
 // record stores a link, and returns its id. Beside a node of the previous release, which would ignore the record, it has none.
 func (h callLinks) record(ctx context.Context, link calllink.Link, b v1.MakeCallLink) (store.CallLinkID, error) {
 	l := store.CallLink{ID: store.NewCallLinkID(), CustomerID: link.Customer, To: link.To, Name: link.Name, MaxCalls: b.MaxCalls,
-		MaxPerAddress: usualCallsPerAddress, CreatedAt: h.now(), ExpiresAt: link.Until}
+		MaxPerAddress: defaultCallsPerAddress, CreatedAt: h.now(), ExpiresAt: link.Until}
 	set(&l.MaxPerAddress, b.MaxPerAddress)
 	if err := h.supported(); err == nil {
 		return l.ID, h.links.CreateCallLink(ctx, l)

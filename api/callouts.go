@@ -18,7 +18,7 @@ import (
 type Inviter interface {
 	Invite(ctx context.Context, in outbound.Invitation) (store.CallID, error)
 	Connect(ctx context.Context, want outbound.Connection) (store.CallID, error)
-	Explain(ctx context.Context, q outbound.Question) (dialplan.Target, error)
+	Explain(ctx context.Context, q outbound.Query) (dialplan.Target, error)
 }
 
 func (h *liveCalls) registerDialOut(s *server) {
@@ -78,7 +78,7 @@ func (h *liveCalls) callIntoRoom(ctx context.Context, in *struct {
 // RefusesCall reports whether an error rejects the call to one number, rather than the whole request.
 func RefusesCall(err error) bool {
 	for _, refusal := range []error{outbound.ErrEmergency, outbound.ErrNoRoute, outbound.ErrNodeBusy, outbound.ErrClosed,
-		billing.ErrNotCallable, billing.ErrTooDear, billing.ErrBlocked, billing.ErrOutage,
+		billing.ErrNotCallable, billing.ErrTooExpensive, billing.ErrBlocked, billing.ErrOutage,
 		store.ErrInsufficientFunds, store.ErrCallsAtOnce, store.ErrCallsADay, store.ErrAccountFull, store.ErrInvalid} {
 		if errors.Is(err, refusal) {
 			return true

@@ -85,7 +85,7 @@ func (h callResource) listCalls(ctx context.Context, in *struct {
 	if strings.TrimSpace(in.Number) != "" {
 		f.Number = h.country.Sought(in.Number)
 	}
-	if f.Room, err = h.roomCalled(ctx, scope, in.Room); err != nil {
+	if f.Room, err = h.roomNamed(ctx, scope, in.Room); err != nil {
 		return nil, err
 	}
 	rows, next, err := h.store.SearchCalls(ctx, scope, f, page)
@@ -97,8 +97,8 @@ func (h callResource) listCalls(ctx context.Context, in *struct {
 	return out, nil
 }
 
-// roomCalled is the one room that has an id or name; empty: none is asked for.
-func (h callResource) roomCalled(ctx context.Context, scope store.Scope, name string) (store.RoomID, error) {
+// roomNamed resolves an id or a name to exactly one room. An empty name selects none.
+func (h callResource) roomNamed(ctx context.Context, scope store.Scope, name string) (store.RoomID, error) {
 	if name == "" || uuid.Validate(name) == nil {
 		return store.RoomID(name), nil
 	}

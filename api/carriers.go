@@ -24,7 +24,7 @@ import (
 
 // TestCalls makes test calls from this node; a trial.Caller.
 type TestCalls interface {
-	Call(ctx context.Context, ways []routing.Way, to trunk.Call) (trial.Report, error)
+	Call(ctx context.Context, ways []routing.Route, to trunk.Call) (trial.Report, error)
 }
 
 type carrierResource struct {
@@ -33,8 +33,8 @@ type carrierResource struct {
 		store.Carriers
 		Records
 	}
-	routes    *trunk.Book
-	health    *trunk.Desk
+	routes    *trunk.RouteTable
+	health    *trunk.CarrierHealth
 	inviter   Inviter
 	testCalls TestCalls
 	country   telephone.Country
@@ -84,7 +84,7 @@ func carrierView(c store.Carrier) v1.Carrier {
 // carrierNow is a carrier with how it is.
 func (h carrierResource) carrierNow(c store.Carrier) v1.Carrier {
 	v, is := carrierView(c), h.health.Condition(c)
-	v.State = v1.CarrierState{Calls: is.Calls, RestsSince: is.Rests, Reached: is.Reached, Registered: is.Registered, Problem: is.Problem}
+	v.State = v1.CarrierState{Calls: is.Calls, RestsSince: is.DownSince, Reached: is.Reached, Registered: is.Registered, Problem: is.Problem}
 	return v
 }
 
@@ -257,26 +257,26 @@ func (h carrierResource) removeRoute(ctx context.Context, in *struct {
 	return &empty{}, h.store.DeleteRoute(ctx, store.RouteID(in.Route))
 }
 
-// waysTo are the carriers for a number that somebody has typed.
-func (h carrierResource) waysTo(ctx context.Context, typed string) (number string, ways []routing.Way, err error) {
+// routesTo are the carriers for a number that somebody has typed.
+func (h carrierResource) routesTo(ctx context.Context, typed string) (number string, ways []routing.Route, err error) {
 	if number, err = h.country.Typed(typed); err != nil {
 		return "", nil, problem.New(http.StatusUnprocessableEntity, "number: %s", err)
 	}
-	ways, err = h.routes.Ways(ctx, number)
+	ways, err = h.routes.Routes(ctx, number)
 	return number, ways, err
 }
 
 func (h carrierResource) listWays(ctx context.Context, in *struct {
 	Number string `path:"number" minLength:"1" maxLength:"64" example:"+4989123456"`
 }) (*reply[v1.Page[v1.Way]], error) {
-	_, ways, err := h.waysTo(ctx, in.Number)
+	_, ways, err := h.routesTo(ctx, in.Number)
 	if err != nil {
 		return nil, err
 	}
-	if target, _ := h.inviter.Explain(ctx, outbound.Question{Dialled: in.Number}); target.Kind == dialplan.OwnNumber {
+	if target, _ := h.inviter.Explain(ctx, outbound.Query{Dialled: in.Number}); target.Kind == dialplan.OwnNumber {
 		ways = nil
 	}
-	return whole(ways, func(w routing.Way) v1.Way {
+	return whole(ways, func(w routing.Route) v1.Way {
 		v := v1.Way{Carrier: w.Carrier.Name, RouteID: string(w.Route.ID), Prefix: w.Route.Prefix, Priority: w.Route.Priority}
 		if w.Currency != "" {
 			v.PerMinute = &w.Rate.PerMinute
@@ -286,7 +286,7 @@ func (h carrierResource) listWays(ctx context.Context, in *struct {
 }
 
 func (h carrierResource) makeTestCall(ctx context.Context, in *struct{ Body v1.NewTestCall }) (*reply[v1.TestCall], error) {
-	number, ways, err := h.waysTo(ctx, in.Body.Number)
+	number, ways, err := h.routesTo(ctx, in.Body.Number)
 	if err != nil {
 		return nil, err
 	}
@@ -295,7 +295,7 @@ func (h carrierResource) makeTestCall(ctx context.Context, in *struct{ Body v1.N
 		if err != nil {
 			return nil, err
 		}
-		ways = []routing.Way{{Carrier: c}}
+		ways = []routing.Route{{Carrier: c}}
 	}
 	if len(ways) == 0 {
 		return nil, problem.New(http.StatusUnprocessableEntity, "number %s: no route matches now; add one, or name a carrier", number)

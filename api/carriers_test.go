@@ -10,8 +10,7 @@ import (
 	"github.com/conclave-voice/conclave/api/v1"
 )
 
-// A carrier is made and changed by its name. Its password is told to nobody, stays if it is left out,
-// and goes with the user name.
+// A carrier is created and updated by name. Its password is never returned, is kept if omitted, and is removed with the user name.
 func TestCarrierKeepsItsPassword(t *testing.T) {
 	f := newFixture(t, false)
 	const path = "/api/v1/carriers/Example%20Telecom"
@@ -39,8 +38,8 @@ func TestCarrierKeepsItsPassword(t *testing.T) {
 	}
 }
 
-// A number for which there is no way is not called, and the answer says what to do.
-func TestNoWayToANumber(t *testing.T) {
+// A number without a route is not called, and the error names the fix.
+func TestNoRouteToANumber(t *testing.T) {
 	f := newFixture(t, false)
 	status, body := f.ask("operator", http.MethodPost, "/api/v1/test-calls", `{"number":"+49 89 12345678"}`)
 	if status != http.StatusUnprocessableEntity || !strings.Contains(body, "no route matches") {

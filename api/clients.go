@@ -40,7 +40,7 @@ func (h applicationClients) find(ctx context.Context, in *inClient) (store.Progr
 	if err != nil {
 		return app, nil, err
 	}
-	about(ctx, store.Object{Kind: "application", ID: string(app.ID), Name: app.Name}, app.CustomerID)
+	setAuditObject(ctx, store.Object{Kind: "application", ID: string(app.ID), Name: app.Name}, app.CustomerID)
 	calls := controlsocket.CallsOf(ctx)
 	if calls == nil {
 		return app, nil, problem.New(http.StatusUpgradeRequired, "send this as a command on the WebSocket %s", prefix+socketPath)

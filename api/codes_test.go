@@ -13,8 +13,8 @@ import (
 	"github.com/conclave-voice/conclave/store"
 )
 
-// Who tries codes in a code space that customers share learns of five that others have, however
-// many programs and nodes are asked at once. Nobody else is hindered, and the customer only in this.
+// A customer who probes a shared code space learns five codes of others, even with concurrent requests to several nodes. Other customers
+// and other operations are unaffected.
 func TestCustomersDoNotLearnTheCodesOfOthers(t *testing.T) {
 	f := newFixture(t, false)
 	f.must(f.store.CreateAccessNumber(t.Context(), store.AccessNumber{ID: store.NewAccessNumberID(), Number: "18000", Application: store.ApplicationConference, CodeSpace: "shared"}))
@@ -35,8 +35,8 @@ func TestCustomersDoNotLearnTheCodesOfOthers(t *testing.T) {
 		want("customer", http.MethodPost, rooms, room("one", "shared", fmt.Sprint(7000+i)), http.StatusCreated)
 	}
 	own := put[v1.Room](f, http.StatusCreated, http.MethodPost, rooms, room("two", "shared", "8000"))
-	want("other", http.MethodPost, rooms, room("two", "shared", "8000"), http.StatusConflict) // it knows that: its own
-	for range store.MaxGuesses + 1 {                                                          // a program that tries again learns nothing more
+	want("other", http.MethodPost, rooms, room("two", "shared", "8000"), http.StatusConflict) // its own code reveals nothing
+	for range store.MaxGuesses + 1 {                                                          // a retry reveals nothing more
 		want("other", http.MethodPost, rooms, room("two", "shared", "7000"), http.StatusConflict)
 	}
 
@@ -60,14 +60,14 @@ func TestCustomersDoNotLearnTheCodesOfOthers(t *testing.T) {
 		t.Errorf("the customer was told %v", told)
 	}
 
-	// From now on there is one answer for codes that are free and that are not, and it says until when.
+	// From now on free and taken codes get the same response, which says when that ends.
 	path := rooms + "/" + own.ID
 	taken, free := want("other", http.MethodPost, rooms, room("two", "shared", "7000"), http.StatusTooManyRequests), want("other", http.MethodPost, rooms, room("two", "shared", "9999"), http.StatusTooManyRequests)
 	if taken != free || !strings.Contains(free, f.clock.Now().Add(store.GuessTime+time.Second).UTC().Truncate(time.Second).Format(time.RFC3339)) || !strings.Contains(free, "random") {
 		t.Errorf("%s\n%s", taken, free)
 	}
 	want("other", http.MethodPatch, path, `{"guestCode":"7001"}`, http.StatusTooManyRequests)
-	// All else goes on.
+	// Other edits still work.
 	want("other", http.MethodPatch, path, `{"name":"renamed","hostCode":"8000"}`, http.StatusOK)
 	want("other", http.MethodPatch, path, fmt.Sprintf(`{"hostCode":%q,"guestCode":"8000"}`, own.GuestCode), http.StatusOK)
 	want("other", http.MethodPost, rooms, room("two", "shared", "8000"), http.StatusConflict)

@@ -38,14 +38,14 @@ func (h conferenceControl) findConference(ctx context.Context, id store.Conferen
 	if c, found := h.hosted(auth.CallerOf(ctx).Scope, id); found {
 		return c, nil
 	}
-	c, err := ask(ctx, h.database, func(ctx context.Context) (store.Conference, error) {
+	c, err := queryDatabase(ctx, h.database, func(ctx context.Context) (store.Conference, error) {
 		return h.store.Conference(ctx, auth.CallerOf(ctx).Scope, id)
 	})
-	if errors.Is(err, errAway) {
-		found, err := h.active.findRunning(ctx, conference.Question{Conference: id})
+	if errors.Is(err, errUnavailable) {
+		found, err := h.active.findRunning(ctx, conference.Query{Conference: id})
 		return found.Row, err
 	}
-	if running, found := h.active.unrecorded(ctx, err, conference.Question{Conference: id}); found {
+	if running, found := h.active.unrecorded(ctx, err, conference.Query{Conference: id}); found {
 		return running.Row, nil
 	}
 	return c, err
@@ -55,7 +55,7 @@ func (h conferenceControl) findConference(ctx context.Context, id store.Conferen
 func (h conferenceControl) running(ctx context.Context, id store.ConferenceID) (store.Conference, error) {
 	c, err := h.findConference(ctx, id)
 	if err == nil {
-		about(ctx, store.Object{Kind: "conference", ID: string(c.ID), Name: c.RoomName}, c.CustomerID)
+		setAuditObject(ctx, store.Object{Kind: "conference", ID: string(c.ID), Name: c.RoomName}, c.CustomerID)
 	}
 	if err == nil && !c.EndedAt.IsZero() {
 		return c, problem.New(http.StatusConflict, "the conference ended at %s; nothing was changed", c.EndedAt.Format(time.RFC3339))
@@ -63,7 +63,7 @@ func (h conferenceControl) running(ctx context.Context, id store.ConferenceID) (
 	return c, err
 }
 
-// command gives a conference a command of the caller, by its node.
+// command sends the caller's command to a conference's focus.
 func (h conferenceControl) command(ctx context.Context, at store.Place, k conference.Command) error {
 	k.By = authorOf(ctx)
 	return h.focus(at).Do(ctx, k)

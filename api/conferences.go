@@ -82,14 +82,14 @@ func (h conferenceResource) listConferences(ctx context.Context, in *struct {
 	}
 	page := in.page()
 	page.Newest = in.Newest
-	rows, err := ask(ctx, h.database, func(ctx context.Context) ([]store.Conference, error) {
+	rows, err := queryDatabase(ctx, h.database, func(ctx context.Context) ([]store.Conference, error) {
 		if in.RoomName != "" {
 			return h.store.ConferencesNamed(ctx, scope, in.RoomName, page)
 		}
 		return h.store.ListConferences(ctx, scope, store.RoomID(in.Room), in.Ended, page)
 	})
-	q := conference.Question{Scope: scope, Room: store.RoomID(in.Room), Page: page}
-	if errors.Is(err, errAway) && !in.Ended {
+	q := conference.Query{Scope: scope, Room: store.RoomID(in.Room), Page: page}
+	if errors.Is(err, errUnavailable) && !in.Ended {
 		return h.active.listRunning(ctx, q, in.RoomName), nil
 	}
 	if err != nil {
@@ -103,13 +103,13 @@ func (h conferenceResource) getConference(ctx context.Context, in *struct {
 	InConference
 	At time.Time `query:"at" doc:"An instant. Default: now" example:"2026-03-01T10:15:00Z"`
 }) (*reply[v1.ConferenceState], error) {
-	state, err := ask(ctx, h.database, func(ctx context.Context) (v1.ConferenceState, error) {
+	state, err := queryDatabase(ctx, h.database, func(ctx context.Context) (v1.ConferenceState, error) {
 		return h.recorded(ctx, in.id(), in.At.UTC())
 	})
-	if errors.Is(err, errAway) && in.At.IsZero() {
+	if errors.Is(err, errUnavailable) && in.At.IsZero() {
 		state, err = h.active.runningState(ctx, in.id())
 	} else if in.At.IsZero() && (errors.Is(err, store.ErrNotFound) || err == nil && state.EndedAt.IsZero() && len(state.Participants) == 0) {
-		if c, found := h.active.atNodes(ctx, conference.Question{Conference: in.id()}); found {
+		if c, found := h.active.atNodes(ctx, conference.Query{Conference: in.id()}); found {
 			state, err = h.active.stateOf(c)
 		}
 	}
@@ -140,22 +140,22 @@ func (h conferenceResource) recorded(ctx context.Context, id store.ConferenceID,
 	return state, err
 }
 
-// speakersPatience is how long the view of a conference waits for the node that hosts it
+// speakersTimeout is how long the view of a conference waits for the node that hosts it
 // to say who speaks; without that it is complete but for this.
-const speakersPatience = time.Second
+const speakersTimeout = time.Second
 
 func (h conferenceResource) askSpeakers(ctx context.Context, c store.Conference, state *v1.ConferenceState) {
-	ctx, cancel := context.WithTimeout(ctx, speakersPatience)
+	ctx, cancel := context.WithTimeout(ctx, speakersTimeout)
 	defer cancel()
 	speakers, err := h.focus(c.Focus).Speakers(ctx, c.ID)
 	if err != nil {
 		h.logger.Debug("active speaker query failed", "conference", c.ID, "error", err)
 	}
-	tellSpeakers(state, speakers)
+	addSpeakers(state, speakers)
 }
 
-// tellSpeakers adds who speaks now.
-func tellSpeakers(state *v1.ConferenceState, speakers []conference.Speaker) {
+// addSpeakers adds who speaks now.
+func addSpeakers(state *v1.ConferenceState, speakers []conference.Speaker) {
 	for _, speaker := range speakers {
 		for i := range state.Participants {
 			if m := &state.Participants[i]; m.ParticipantID == string(speaker.Participant) {
@@ -183,7 +183,7 @@ func (h conferenceResource) listEvents(ctx context.Context, in *struct {
 
 // historyError is nil for a conference in progress whose history has not reached the database yet.
 func (h conferenceResource) historyError(ctx context.Context, id store.ConferenceID, err error) error {
-	if _, found := h.active.unrecorded(ctx, err, conference.Question{Conference: id}); found {
+	if _, found := h.active.unrecorded(ctx, err, conference.Query{Conference: id}); found {
 		return nil
 	}
 	return err

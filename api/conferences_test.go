@@ -13,7 +13,7 @@ import (
 	"github.com/conclave-voice/conclave/store"
 )
 
-// For any past instant of a conference it is told who was in and who heard whom.
+// The API returns the participants, and who heard whom, for any past instant of a conference.
 func TestConferenceAtAnyInstant(t *testing.T) {
 	f := newFixture(t, false)
 	begin := f.clock.Now()
@@ -62,7 +62,7 @@ func TestConferenceAtAnyInstant(t *testing.T) {
 			t.Errorf("after %d s it is recorded: %v", c.at, recorded)
 		}
 	}
-	// Who speaks is told of the present alone.
+	// Active speakers are reported only for the present.
 	f.focus.speakers = []conference.Speaker{{Participant: "b", Talking: true, Level: -21.34}}
 	f.clock.Advance(time.Minute)
 	for query, talking := range map[string]bool{"": true, "?at=" + at(55).Format(time.RFC3339): false} {
@@ -87,7 +87,7 @@ func TestConferenceAtAnyInstant(t *testing.T) {
 	}
 }
 
-// Commands reach the focus once, with the name of who gave them; what is over is not commanded.
+// Commands reach the focus once, with their author's name. None is sent after the end.
 func TestControl(t *testing.T) {
 	f := newFixture(t, false)
 	conference, participant := "/api/v1/conferences/"+string(f.one.conference.ID), "/api/v1/participants/"+string(f.one.participant.ID)

@@ -10,8 +10,7 @@ import (
 	"github.com/conclave-voice/conclave/store"
 )
 
-// matrixMembers bounds the conferences of which it is told by name who hears whom: the
-// list grows with the square of the participants.
+// matrixMembers is the largest conference for which the API lists who hears whom, because that list grows quadratically.
 const matrixMembers = 100
 
 // stateAt folds a conference's history up to an instant.
@@ -54,8 +53,8 @@ func phase(c store.Conference, r *roster.Roster, events int, at time.Time) strin
 func memberView(r *roster.Roster, m *roster.Member) v1.Member {
 	mode := r.Mode(m.ID)
 	view := v1.Member{ParticipantID: string(m.ID), Caller: m.Caller, Role: string(m.Role), Owner: m.Owner, Muted: m.Muted, InLobby: m.InLobby,
-		MutedByModerator: m.MutedByModerator, OnHold: m.OnHold, HandRaised: m.HandRaised, TalksTo: string(m.Aside.To),
-		Private: m.Aside.Private, JoinedAt: m.JoinedAt, UnmuteRequested: m.UnmuteRequested, Heard: mode.Speaks, Hearing: mode.Hears,
+		MutedByModerator: m.MutedByModerator, OnHold: m.OnHold, HandRaised: m.HandRaised, TalksTo: string(m.Whisper.To),
+		Private: m.Whisper.Private, JoinedAt: m.JoinedAt, UnmuteRequested: m.UnmuteRequested, Heard: mode.Speaks, Hearing: mode.Hears,
 		BreakoutRoom: int(m.Group), Broadcasting: m.Broadcasts, NeedsHelp: m.NeedsHelp, Language: m.Language, Interpreter: m.Interprets}
 	if r.Len() > matrixMembers {
 		return view

@@ -54,7 +54,7 @@ func TestPhoneSystemPagesForEachRole(t *testing.T) {
 		b.Shows(want)
 		for width, scheme := range map[int64]string{390: "dark", 1280: "light"} {
 			b.As(width, scheme)
-			for _, problem := range b.Complaints(axe) {
+			for _, problem := range b.AccessibilityViolations(axe) {
 				t.Errorf("%s, %d, %s: %s", page, width, scheme, problem)
 			}
 			b.Holds(fmt.Sprintf("document.documentElement.scrollWidth <= %d", width))

@@ -72,7 +72,7 @@ func TestConsoleIsForEverybody(t *testing.T) {
 					b.Open(f.server.URL + console.Prefix + "#/" + page)
 					b.Holds("document.querySelector('main h1')")
 					b.Hides("This page cannot be shown")
-					for _, problem := range b.Complaints(axe) {
+					for _, problem := range b.AccessibilityViolations(axe) {
 						t.Errorf("%s, %s, %d, %s: %s", who, page, width, scheme, problem)
 					}
 					b.Holds(fmt.Sprintf("document.documentElement.scrollWidth <= %d", width))

@@ -16,17 +16,17 @@ import (
 )
 
 var (
-	// errAway: what was asked cannot be had, for the database does not answer.
-	errAway = errors.New("the database does not answer")
-	// errLost is errAway, too: it was asked, and may have done what it was asked for.
-	errLost = fmt.Errorf("%w any more", errAway)
+	// errUnavailable means that a query has failed because the database does not respond.
+	errUnavailable = errors.New("the database does not answer")
+	// errLost is errUnavailable, too: it was asked, and may have done what it was asked for.
+	errLost = fmt.Errorf("%w any more", errUnavailable)
 )
 
 const (
-	// pingEvery is how often the database is asked for a sign of life, and pingTime how long it has
-	// for that: operators can wait longer than callers, and a slow database is not one that is away.
-	pingEvery = time.Second
-	pingTime  = 2 * time.Second
+	// pingEvery is the interval of database pings, and pingTimeout bounds each. Operators can wait longer than callers, and a slow
+	// database is not an unavailable one.
+	pingEvery   = time.Second
+	pingTimeout = 2 * time.Second
 )
 
 // Database knows whether the database answers, so that nobody waits for one that does not. Make one with
@@ -42,20 +42,20 @@ type Database struct {
 	logins  *quota.Turns[string] // by the hash of the token
 
 	mu sync.Mutex
-	// there ends, by lost, when the database stops answering. When it is back, there is another.
-	there context.Context
-	lost  context.CancelFunc
+	// available ends, by lost, when the database stops answering. When it is back, there is another.
+	available context.Context
+	lost      context.CancelFunc
 }
 
-// NewDatabase makes one for a database that answers so far. ping asks it for a sign of life.
+// NewDatabase returns a Database that starts as available. ping checks that it responds.
 func NewDatabase(ping func(context.Context) error, clock clockwork.Clock) *Database {
 	d := &Database{ping: ping, clock: clock}
-	d.there, d.lost = context.WithCancel(context.Background())
-	d.SetShares(usualConnections, nil)
+	d.available, d.lost = context.WithCancel(context.Background())
+	d.SetShares(defaultConnections, nil)
 	return d
 }
 
-const usualConnections = 32
+const defaultConnections = 32
 
 // SetShares gives each customer half of the database's connections, and a share of the node's processors for its queries.
 // Call it before the first request.
@@ -110,7 +110,7 @@ func (d *Database) Run(ctx context.Context) error {
 
 // answers asks the database for a sign of life, and notes whether there was one.
 func (d *Database) answers(ctx context.Context) bool {
-	within, cancel := context.WithTimeout(ctx, pingTime)
+	within, cancel := context.WithTimeout(ctx, pingTimeout)
 	defer cancel()
 	err := d.ping(within)
 	if ctx.Err() != nil {
@@ -118,30 +118,30 @@ func (d *Database) answers(ctx context.Context) bool {
 	}
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	switch known := d.there.Err() == nil; {
+	switch known := d.available.Err() == nil; {
 	case known && err != nil:
 		d.lost()
 	case !known && err == nil:
-		d.there, d.lost = context.WithCancel(context.Background())
+		d.available, d.lost = context.WithCancel(context.Background())
 	}
 	return err == nil
 }
 
-// while is ctx until the database stops answering; then its cause is errAway. Call stop.
+// while is ctx until the database stops answering; then its cause is errUnavailable. Call stop.
 func (d *Database) while(ctx context.Context) (_ context.Context, stop func()) {
 	d.mu.Lock()
-	there := d.there
+	there := d.available
 	d.mu.Unlock()
 	ctx, cancel := context.WithCancelCause(ctx)
 	if there.Err() != nil {
-		cancel(errAway)
+		cancel(errUnavailable)
 	}
-	unwatch := context.AfterFunc(there, func() { cancel(errAway) })
+	unwatch := context.AfterFunc(there, func() { cancel(errUnavailable) })
 	return ctx, func() { unwatch(); cancel(nil) }
 }
 
-// ask asks a question that only the database can answer. The error is errAway as soon as it is known not to answer.
-func ask[T any](ctx context.Context, d *Database, question func(context.Context) (T, error)) (answer T, err error) {
+// queryDatabase runs a query. It returns errUnavailable as soon as the database is known to be unavailable.
+func queryDatabase[T any](ctx context.Context, d *Database, query func(context.Context) (T, error)) (answer T, err error) {
 	within, stop := d.while(ctx)
 	defer stop()
 	if within.Err() != nil {
@@ -152,8 +152,8 @@ func ask[T any](ctx context.Context, d *Database, question func(context.Context)
 		return answer, err
 	}
 	defer done()
-	answer, err = question(within)
-	if err != nil && errors.Is(context.Cause(within), errAway) {
+	answer, err = query(within)
+	if err != nil && errors.Is(context.Cause(within), errUnavailable) {
 		return answer, errLost
 	}
 	return answer, d.explain(ctx, err)
@@ -161,7 +161,7 @@ func ask[T any](ctx context.Context, d *Database, question func(context.Context)
 
 // query is ask for a function without a result.
 func (d *Database) query(ctx context.Context, do func(context.Context) error) error {
-	_, err := ask(ctx, d, func(ctx context.Context) (none, error) { return none{}, do(ctx) })
+	_, err := queryDatabase(ctx, d, func(ctx context.Context) (none, error) { return none{}, do(ctx) })
 	return err
 }
 
@@ -171,7 +171,7 @@ func (d *Database) explain(ctx context.Context, err error) error {
 		return nil
 	}
 	if errors.Is(err, journal.ErrReplaying) || errors.Is(err, store.ErrCheckpoint) {
-		return errAway
+		return errUnavailable
 	}
 	if _, unforeseen := asProblem(err); !unforeseen || errors.Is(ctx.Err(), context.Canceled) || d.answers(context.WithoutCancel(ctx)) {
 		return err

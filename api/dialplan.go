@@ -26,7 +26,7 @@ func (h *liveCalls) explainDestination(ctx context.Context, in *struct {
 	if in.Account != "" && in.User != "" {
 		return nil, problem.New(http.StatusUnprocessableEntity, "give either account or user")
 	}
-	q := outbound.Question{Dialled: in.Destination, User: in.User}
+	q := outbound.Query{Dialled: in.Destination, User: in.User}
 	if in.Account != "" {
 		account, err := h.findAccount(ctx, in.Account)
 		if err != nil {

@@ -16,11 +16,11 @@ import (
 	"github.com/conclave-voice/conclave/store"
 )
 
-// clerk writes the entry of what the order changes in the store.
-func (o *order) clerk(entry func() store.TrailEntry) store.Clerk {
+// clerk writes the audit entry for the request's database changes.
+func (o *auditedRequest) clerk(entry func() store.TrailEntry) store.Auditor {
 	return func(before, after any) (store.TrailEntry, bool) {
-		o.entered = true
-		was, is := o.picture(before), o.picture(after)
+		o.audited = true
+		was, is := o.auditSnapshot(before), o.auditSnapshot(after)
 		t, now := entry(), is
 		if after == nil {
 			now = was
@@ -37,21 +37,21 @@ func (o *order) clerk(entry func() store.TrailEntry) store.Clerk {
 	}
 }
 
-// unset says whether a new object has a field only because all have it.
+// unset reports whether a field of a new object has its zero value.
 func unset(_, value string) bool { return value == "false" || value == "0" || value == "0.00" }
 
-// picture is what the audit trail tells of an object.
-type picture struct {
+// auditSnapshot is an object as the audit trail records it.
+type auditSnapshot struct {
 	object store.Object
-	owner  store.CustomerID // who may see it; empty: the operator alone
+	owner  store.CustomerID // empty: only operators see it
 	fields map[string]string
-	key    []string // fields that are told though they are the same, for they say which it is
+	key    []string // identifying fields, recorded even if unchanged
 }
 
-// picture shows an object of the store in the words of the API. nil is none.
-func (o *order) picture(v any) picture {
-	named := func(kind, id, name string, owner store.CustomerID, view any) picture {
-		return picture{object: store.Object{Kind: kind, ID: id, Name: name}, owner: owner, fields: fieldsOf(view)}
+// auditSnapshot converts a stored object, which may be nil, to the API's fields.
+func (o *auditedRequest) auditSnapshot(v any) auditSnapshot {
+	named := func(kind, id, name string, owner store.CustomerID, view any) auditSnapshot {
+		return auditSnapshot{object: store.Object{Kind: kind, ID: id, Name: name}, owner: owner, fields: fieldsOf(view)}
 	}
 	switch v := v.(type) {
 	case store.Customer:
@@ -59,14 +59,14 @@ func (o *order) picture(v any) picture {
 	case store.Account:
 		return named("account", string(v.ID), v.Name, v.CustomerID, accountView(v))
 	case store.LedgerEntry:
-		return picture{object: o.object, owner: o.owner,
+		return auditSnapshot{object: o.object, owner: o.owner,
 			fields: map[string]string{"amount": v.Amount.String(), "balance": v.Balance.String(), "reason": v.Reason}}
 	case store.Tariff:
 		return named("tariff", string(v.ID), v.Name, "", tariffView(v))
 	case store.Rate:
-		return picture{object: o.object, fields: fieldsOf(rateView("")(v)), key: []string{"service", "prefix", "from"}}
+		return auditSnapshot{object: o.object, fields: fieldsOf(rateView("")(v)), key: []string{"service", "prefix", "from"}}
 	case store.RateList:
-		return picture{object: o.object, fields: map[string]string{"rates": fmt.Sprint(len(v)), "service": string(v[0].Service),
+		return auditSnapshot{object: o.object, fields: map[string]string{"rates": fmt.Sprint(len(v)), "service": string(v[0].Service),
 			"prefixes": v[0].Prefix + " … " + v[len(v)-1].Prefix}}
 	case store.Product:
 		p := named("product", string(v.ID), v.Name, "", nil)
@@ -107,9 +107,9 @@ func (o *order) picture(v any) picture {
 	case store.Group:
 		return named("group", string(v.ID), v.Name, v.CustomerID, groupView(v))
 	case store.Office:
-		return picture{object: o.object, owner: v.CustomerID, fields: officeFields(v)}
+		return auditSnapshot{object: o.object, owner: v.CustomerID, fields: officeFields(v)}
 	case store.Brand:
-		return picture{object: o.object, owner: v.CustomerID, fields: fieldsOf(brandingView("", v))}
+		return auditSnapshot{object: o.object, owner: v.CustomerID, fields: fieldsOf(brandingView("", v))}
 	case store.Person:
 		p := named("person", string(v.ID), v.Name, v.CustomerID, personView(v))
 		delete(p.fields, "hasPassword")
@@ -122,7 +122,7 @@ func (o *order) picture(v any) picture {
 		return p
 	case store.APIToken:
 		if v.PersonID != "" {
-			return picture{object: store.Object{Kind: "person", ID: string(v.PersonID), Name: v.Name}, owner: v.CustomerID,
+			return auditSnapshot{object: store.Object{Kind: "person", ID: string(v.PersonID), Name: v.Name}, owner: v.CustomerID,
 				fields: map[string]string{"device": v.Device}}
 		}
 		return named("token", string(v.ID), v.Name, v.CustomerID, tokenView(v))
@@ -139,11 +139,11 @@ func (o *order) picture(v any) picture {
 	case store.Transcript:
 		return named("transcript", string(v.ID), v.RoomName, v.CustomerID, transcriptView(v))
 	}
-	return picture{}
+	return auditSnapshot{}
 }
 
-// The trail tells no more of a secret than that it has changed. secretFields are such values, and secretObjects have only such
-// values in them. Both are in lower case, because requests in the form of jambonz are read in any case.
+// The trail records only that a secret has changed. secretFields are secrets, and secretObjects contain only secrets. Both are in lower
+// case, because jambonz requests are parsed case-insensitively.
 var (
 	secretFields  = []string{"hostcode", "guestcode", "code", "pin", "password", "secret", "script", "keys"}
 	secretObjects = []string{"variables", "verbs", "whisper", "dtmf", "metadata", "tag", "auth", "wsauth", "headers"}
@@ -167,18 +167,18 @@ func redacted(f store.FieldChange) store.FieldChange {
 	return store.FieldChange{Name: f.Name, Old: entered(f.Old), New: entered(f.New)}
 }
 
-// untold are fields that say nothing of what somebody has changed.
-func untold(field string) bool {
+// isUnaudited reports whether a field says nothing about a user's change.
+func isUnaudited(field string) bool {
 	return slices.Contains([]string{"id", "version", "createdAt", "updatedAt", "funds", "reserved", "leased"}, field)
 }
 
-// What an entry has at most.
+// Limits of an audit entry.
 const (
 	maxFields = 100
-	maxValue  = 500 // letters
+	maxValue  = 500 // characters
 )
 
-// differences are the fields that are not the same, and those of key, by name.
+// differences returns the changed fields and those in key, sorted by name.
 func differences(was, is map[string]string, key ...string) (list []store.FieldChange) {
 	all := maps.Clone(was)
 	if all == nil {
@@ -186,7 +186,7 @@ func differences(was, is map[string]string, key ...string) (list []store.FieldCh
 	}
 	maps.Copy(all, is)
 	for _, name := range slices.Sorted(maps.Keys(all)) {
-		if untold(name) || was[name] == is[name] && !slices.Contains(key, name) {
+		if isUnaudited(name) || was[name] == is[name] && !slices.Contains(key, name) {
 			continue
 		}
 		change := redacted(store.FieldChange{Name: name, Old: was[name], New: is[name]})
@@ -199,7 +199,7 @@ func differences(was, is map[string]string, key ...string) (list []store.FieldCh
 	return list
 }
 
-// entered is a value as the trail has it. Of the address of a program that is its host: the rest may be a secret.
+// auditValue returns a value as the trail records it. An application's URL is reduced to its host, because the rest may be secret.
 func entered(value string) string {
 	if u, err := url.Parse(value); err == nil && u.Host != "" && slices.Contains([]string{"http", "https", "ws", "wss"}, u.Scheme) {
 		return problem.Truncate(u.Host, maxValue)
@@ -210,11 +210,10 @@ func entered(value string) string {
 // sipPassword matches a SIP URI up to the end of its password (RFC 3261 section 19.1.1).
 var sipPassword = regexp.MustCompile(`(?i)(sips?:[^:@\s]*):[^@\s]*@`)
 
-// fieldsOf are the fields of an object as text, in the words of its JSON. What is in an object within
-// has a dot in its name. Empty ones are left out.
+// fieldsOf returns the non-empty fields of an object as text, by JSON name. Nested fields have dotted names.
 func fieldsOf(view any) map[string]string {
 	text, err := json.Marshal(view)
-	if err != nil { // nothing in views can fail
+	if err != nil { // views always encode
 		panic(err)
 	}
 	numbers := json.NewDecoder(bytes.NewReader(text))

@@ -35,7 +35,7 @@ func registerEvents(s *server) {
 		errors: []int{http.StatusConflict, http.StatusUpgradeRequired, http.StatusTooManyRequests}}, h.readEvents)
 }
 
-// EventsQuery says which events a reader wants, and from where on.
+// EventsQuery selects a reader's events and its starting point.
 type EventsQuery struct {
 	Tenant
 	Line
@@ -96,26 +96,26 @@ func (h eventResource) readEvents(ctx context.Context, in *struct {
 			writeProblem(w, problem.New(http.StatusForbidden, "the origin %s may not read events with your session", problem.Excerpt(in.Origin)))
 			return
 		}
-		if conn, err := socket.Accept(w, r, maxSaid); err == nil {
+		if conn, err := socket.Accept(w, r, maxClientMessage); err == nil {
 			h.stream(conn, who, f, from)
 		}
 	}}, nil
 }
 
-// maxSaid bounds a message of a reader, in bytes. Nothing is done with it.
-const maxSaid = 1 << 10
+// maxClientMessage bounds a message from a reader, in bytes. Such messages are ignored.
+const maxClientMessage = 1 << 10
 
-// checkEvery is how soon a reader loses its events when it has lost its token.
+// checkEvery bounds how long a reader still gets events after its token has ended.
 const checkEvery = 3 * time.Second
 
 var errTokenGone = errors.New("the token is no longer valid")
 
-// stream tells a reader its events. When it ends, the reader is told why.
+// stream sends events to a reader, and finally the reason for closing.
 func (h eventResource) stream(conn *socket.Conn, who auth.Caller, f events.Filter, from events.Cursor) {
 	ctx, gone := context.WithCancel(context.Background())
 	var reading sync.WaitGroup
 	defer reading.Wait()
-	reading.Go(func() { // for pings, and the end
+	reading.Go(func() { // handles pings and the close
 		defer gone()
 		for _, _, err := conn.Read(); err == nil; _, _, err = conn.Read() {
 		}

@@ -20,14 +20,14 @@ import (
 	"github.com/conclave-voice/conclave/store/spreadsheet"
 )
 
-// Export says how an export is written.
+// Export has the format options of an export.
 type Export struct {
 	Format string `query:"format" enum:"csv,jsonl,xlsx" default:"csv" doc:"xlsx: a workbook of up to 100,000 records, with text cells only"`
 	After  string `query:"after" maxLength:"64" doc:"Resume after this id"`
 	Raw    bool   `query:"raw" doc:"CSV: do not escape text. By default, text that a spreadsheet would run as a formula gets a leading apostrophe"`
 }
 
-// form is what an export tells of a usage record.
+// form selects the exported content of a usage record.
 type form struct {
 	columns []string
 	row     func(v1.XDR) []string
@@ -66,7 +66,7 @@ func (h exporter) export(ctx context.Context, usage Usage, how Export, list list
 	var f store.XDRFilter
 	page := store.Page{After: how.After, Limit: maxPage}
 	// The first page is read before the answer begins, so that an error has a status.
-	rows, err := ask(ctx, h.database, func(ctx context.Context) (rows []store.XDR, err error) {
+	rows, err := queryDatabase(ctx, h.database, func(ctx context.Context) (rows []store.XDR, err error) {
 		if scope, f, err = usageFilter(ctx, h.store, usage); err != nil {
 			return nil, err
 		}

@@ -47,7 +47,7 @@ import (
 	"github.com/conclave-voice/conclave/store/sqlstore/sqltest"
 )
 
-// tenantData is what one customer has: one of everything.
+// tenantData has one object of each kind for a customer.
 type tenantData struct {
 	customer    store.Customer
 	account     store.Account
@@ -116,7 +116,7 @@ func describeCommand(k conference.Command) string {
 	switch k.Verb {
 	case conference.Reschedule:
 		what += " " + k.Schedule.Length.String()
-	case conference.TalkAside:
+	case conference.Whisper:
 		what += " " + string(k.To)
 	case conference.Record:
 		what += " " + string(k.Recording.Format)
@@ -124,7 +124,7 @@ func describeCommand(k conference.Command) string {
 	return what
 }
 
-// someMedia knows the media of those that it is told of.
+// someMedia returns preset media statistics.
 type someMedia map[store.ParticipantID]mediastats.Quality
 
 func (m someMedia) Qualities(context.Context, []store.Participant) map[store.ParticipantID]mediastats.Quality {
@@ -160,7 +160,7 @@ func fixtureOn(t testing.TB, s *sqlstore.Store, open bool) *fixture {
 		Place: store.Place{Site: "here", Node: "n1"}, Journal: f.journal, Replay: f.replay(),
 		Codecs:    Codecs(codec.NewRegistry(codec.PCMU(), absent())),
 		Hosted:    func(store.Scope, store.ConferenceID) (store.Conference, bool) { return store.Conference{}, false },
-		TestCalls: failingCarriers{}, Nodes: running{}, Trunks: trunk.NewBook(f.store, f.clock), Carriers: trunk.NewDesk(nil, nil, nil, f.clock, hclog.NewNullLogger()), Inviter: inviting{},
+		TestCalls: failingCarriers{}, Nodes: running{}, Trunks: trunk.NewRouteTable(f.store, f.clock), Carriers: trunk.NewCarrierHealth(nil, nil, nil, f.clock, hclog.NewNullLogger()), Inviter: inviting{},
 		Files:   peers.NewRecordings(store.Place{Site: "here", Node: "n1"}, archive, nil),
 		Cluster: NewAlone(func() v1.Node { return v1.Node{Site: "here", Node: "n1"} }, func() v1.NodeStatus { return v1.NodeStatus{Ready: "ready", Store: "ok"} }, func(bool) {}, func(int64) []v1.LoadPoint { return nil }), Realm: "conclave",
 		CustomerSIPUsers: 100,
@@ -317,7 +317,7 @@ func (inviting) Invite(_ context.Context, in outbound.Invitation) (store.CallID,
 	return "call", nil
 }
 
-func (inviting) Explain(_ context.Context, q outbound.Question) (dialplan.Target, error) {
+func (inviting) Explain(_ context.Context, q outbound.Query) (dialplan.Target, error) {
 	if q.Dialled == "112" {
 		return dialplan.Target{}, dialplan.ErrEmergency
 	}
@@ -331,7 +331,7 @@ func (inviting) Connect(context.Context, outbound.Connection) (store.CallID, err
 // failingCarriers are calls that no carrier takes.
 type failingCarriers struct{}
 
-func (failingCarriers) Call(_ context.Context, ways []routing.Way, _ trunk.Call) (r trial.Report, err error) {
+func (failingCarriers) Call(_ context.Context, ways []routing.Route, _ trunk.Call) (r trial.Report, err error) {
 	for _, w := range ways {
 		r.Tries = append(r.Tries, trunk.Try{Carrier: w.Carrier.Name, Outcome: trunk.Failed, Status: 503})
 	}

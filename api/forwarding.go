@@ -49,7 +49,7 @@ func (h userSettings) userToEdit(ctx context.Context, name string) (store.SIPUse
 	if err != nil {
 		return u, "", err
 	}
-	about(ctx, store.Object{Kind: "sip-user", ID: u.Address(), Name: u.Username}, customer)
+	setAuditObject(ctx, store.Object{Kind: "sip-user", ID: u.Address(), Name: u.Username}, customer)
 	return u, customer, nil
 }
 
@@ -120,7 +120,7 @@ func (h userSettings) checkDestination(ctx context.Context, u store.SIPUser, to 
 	if err := store.ValidateDestination("destination", to); err != nil {
 		return "", err
 	}
-	target, err := h.inviter.Explain(ctx, outbound.Question{Dialled: to, User: u.Username, Forwarding: true})
+	target, err := h.inviter.Explain(ctx, outbound.Query{Dialled: to, User: u.Username, Forwarding: true})
 	if err != nil && outbound.StatusOf(err) != http.StatusServiceUnavailable {
 		err = problem.New(http.StatusUnprocessableEntity, "%s cannot forward calls to %q: %s", u.Username, to, refusalReason(ctx, err))
 	}

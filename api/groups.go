@@ -74,7 +74,7 @@ func (in InGroup) find(ctx context.Context, from groupFinder) (store.Group, erro
 		return store.Group{}, problem.New(http.StatusConflict, "group %q: several customers have one; name the customer, or give an id", in.Group)
 	}
 	g := found[0]
-	about(ctx, store.Object{Kind: "group", ID: string(g.ID), Name: g.Name}, g.CustomerID)
+	setAuditObject(ctx, store.Object{Kind: "group", ID: string(g.ID), Name: g.Name}, g.CustomerID)
 	return g, nil
 }
 
@@ -267,7 +267,7 @@ func (h callGroups) checkFallback(ctx context.Context, g store.Group, to string)
 	if strings.EqualFold(to, g.Name) || to == g.Extension || to == string(g.ID) {
 		return "", problem.New(http.StatusUnprocessableEntity, "fallback %q: it is the group itself; choose another destination", to)
 	}
-	target, err := h.inviter.Explain(ctx, outbound.Question{Dialled: to, Account: g.AccountID, Forwarding: true})
+	target, err := h.inviter.Explain(ctx, outbound.Query{Dialled: to, Account: g.AccountID, Forwarding: true})
 	if err != nil && outbound.StatusOf(err) != http.StatusServiceUnavailable {
 		err = problem.New(http.StatusUnprocessableEntity, "fallback %q: %s", to, err)
 	}

@@ -40,7 +40,7 @@ func registerInvitations(s *server) {
 		access: auth.Manager, errors: []int{http.StatusNotFound, http.StatusConflict, http.StatusTooManyRequests}}, h.sendInvitation)
 }
 
-// InvitationFor says who is invited, and where to.
+// InvitationFor selects the invitee and the room.
 type InvitationFor struct {
 	For    string `query:"for" enum:"guests,hosts" default:"guests" doc:"The role whose access code the invitation contains"`
 	Origin string `query:"origin" maxLength:"255" pattern:"^https?://[^\\s/?#@]+$" doc:"The link's origin if portal-url is not set"`

@@ -16,7 +16,7 @@ import (
 )
 
 // For how long a link holds if nothing is said, and at most.
-const usualLinkTime, longestLinkTime = 24 * time.Hour, 366 * 24 * time.Hour
+const defaultLinkLifetime, maxLinkLifetime = 24 * time.Hour, 366 * 24 * time.Hour
 
 type joinLinkResource struct {
 	store     store.Rooms
@@ -63,7 +63,7 @@ func linkTime(s schedule.Schedule, now time.Time) time.Duration {
 	if next, found := s.Next(now); found && !open {
 		end = next.End
 	}
-	return min(max(end.Sub(now), usualLinkTime), longestLinkTime)
+	return min(max(end.Sub(now), defaultLinkLifetime), maxLinkLifetime)
 }
 
 // linkExpiry checks the expiry that a request asks for, which may be zero.
@@ -71,7 +71,7 @@ func linkExpiry(until, now time.Time, usual time.Duration) (time.Time, error) {
 	if until.IsZero() {
 		until = now.Add(usual)
 	}
-	if until = until.UTC().Truncate(time.Second); !until.After(now) || until.Sub(now) > longestLinkTime {
+	if until = until.UTC().Truncate(time.Second); !until.After(now) || until.Sub(now) > maxLinkLifetime {
 		return until, problem.New(http.StatusUnprocessableEntity, "until: %s is not within the next year", until.Format(time.RFC3339))
 	}
 	return until, nil

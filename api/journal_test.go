@@ -13,8 +13,7 @@ import (
 	"github.com/conclave-voice/conclave/store"
 )
 
-// An operator sees what the database has refused, and why, has one record delivered
-// again, and gives one up with a reason; the log says who did.
+// An operator lists the dead letters with their errors, requeues one, and discards one with a reason. The log names the operator.
 func TestDeadLettersAreSettled(t *testing.T) {
 	f := newFixture(t, false)
 	for _, node := range []string{"lost", "found"} { // runs that the store does not know

@@ -8,8 +8,8 @@ import (
 	"github.com/conclave-voice/conclave/sip/ladder"
 )
 
-// ladderView is what is known of a call's SIP messages. Who may not see the cluster from within, or by whom it
-// calls, is told no addresses but the caller's, and that only with origin.
+// ladderView converts a call's SIP messages. Without whole it hides the addresses of nodes and carriers, and shows the caller's only if
+// origin is set.
 func ladderView(messages []ladder.Seen, whole, origin bool) v1.Ladder {
 	var v v1.Ladder
 	party := func(kind, name, address string) int {

@@ -14,13 +14,13 @@ import (
 	"github.com/conclave-voice/conclave/store/money"
 )
 
-// Requests that take funds away get the account's leases back before they are answered.
+// Requests that withdraw funds recall the account's leases before they return.
 func TestLeasesAreRecalled(t *testing.T) {
 	f := newFixture(t, false)
 	holder := store.LeaseHolder{Place: store.Place{Site: "there", Node: "n2"}, Incarnation: 1}
 	var revision int64
 	f.config.Leases = lease.NewKeeper(lease.Config{Store: f.store, Timeout: time.Hour, Clock: f.clock, Logger: hclog.NewNullLogger(),
-		Ask: func(_ context.Context, h store.LeaseHolder, id store.AccountID) (store.LeaseRequest, error) {
+		RemoteYield: func(_ context.Context, h store.LeaseHolder, id store.AccountID) (store.LeaseRequest, error) {
 			revision++
 			return store.LeaseRequest{Account: id, Holder: h, Revision: revision}, nil
 		}})

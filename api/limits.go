@@ -14,13 +14,12 @@ import (
 )
 
 const (
-	maxURL      = 8 << 10 // octets of a path and its query; the longest, with names of 255 letters, have some 3,000
-	bodyTime    = 10 * time.Second
-	requestTime = 30 * time.Second // of everything but exports
+	maxURL         = 8 << 10 // bytes of path and query; names of 255 characters need about 3,000
+	bodyTimeout    = 10 * time.Second
+	requestTimeout = 30 * time.Second // of everything but exports
 )
 
-// limit bounds what a request may cost before anybody knows who asks: the length of its
-// URL, and the time in which its body must be there.
+// limit bounds the cost of a request before authentication: the length of its URL, and the time to receive its body.
 func limit(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if p := checkURL(r); p != nil {
@@ -28,13 +27,13 @@ func limit(next http.Handler) http.Handler {
 			return
 		}
 		if r.Body != http.NoBody {
-			_ = http.NewResponseController(w).SetReadDeadline(time.Now().Add(bodyTime)) // what is no connection has no deadline
+			_ = http.NewResponseController(w).SetReadDeadline(time.Now().Add(bodyTimeout)) // fails only without a real connection
 		}
 		next.ServeHTTP(w, r)
 	})
 }
 
-// checkURL refuses what no store could look for.
+// checkURL refuses URLs with text that no store can query.
 func checkURL(r *http.Request) *huma.ErrorModel {
 	if len(r.URL.RequestURI()) > maxURL {
 		return problem.New(http.StatusRequestURITooLong, "the path and query have %d bytes; the limit is %d", len(r.URL.RequestURI()), maxURL)
@@ -56,17 +55,17 @@ func checkURL(r *http.Request) *huma.ErrorModel {
 	return nil
 }
 
-// What an error tells at most, so that a bad request makes no large answer.
+// Limits of an error, so that a bad request cannot cause a large response.
 const (
 	maxErrors   = 10
-	maxDetail   = 2000 // letters of the sentence that tells what is wrong
+	maxDetail   = 2000 // characters of the detail
 	maxMessage  = 300  // of each of the errors
 	maxLocation = 200
 )
 
-// brief bounds an error: it names the first of all that is wrong, and repeats no more of
-// the request than a word. Other answers stay as they are.
-func brief(_ huma.Context, _ string, answer any) (any, error) {
+// truncateProblem bounds an error response: it keeps the first errors, and quotes at most a word of the request. Other responses are
+// unchanged.
+func truncateProblem(_ huma.Context, _ string, answer any) (any, error) {
 	p, ok := answer.(*huma.ErrorModel)
 	if !ok {
 		return answer, nil
@@ -79,14 +78,13 @@ func brief(_ huma.Context, _ string, answer any) (any, error) {
 	out.Errors = nil
 	for _, e := range p.Errors[:min(len(p.Errors), maxErrors)] {
 		out.Errors = append(out.Errors, &huma.ErrorDetail{Message: problem.Truncate(e.Message, maxMessage),
-			Location: problem.Truncate(e.Location, maxLocation), Value: word(e)})
+			Location: problem.Truncate(e.Location, maxLocation), Value: offendingValue(e)})
 	}
 	return &out, nil
 }
 
-// word is the value that an error is about, if it is one word of the request. Of an error
-// about the whole body it would be the body.
-func word(e *huma.ErrorDetail) any {
+// offendingValue returns an error's value only if it is a single word, because it may be the whole body.
+func offendingValue(e *huma.ErrorDetail) any {
 	switch v := e.Value.(type) {
 	case bool, float64, int, int64:
 		return v

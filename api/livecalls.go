@@ -301,7 +301,7 @@ func (h *liveCalls) newOrder(ctx context.Context, account, application string, t
 	if o.Account, err = h.findAccount(ctx, account); err != nil {
 		return o, err
 	}
-	about(ctx, store.Object{Kind: "account", ID: string(o.Account.ID), Name: o.Account.Name}, o.Account.CustomerID)
+	setAuditObject(ctx, store.Object{Kind: "account", ID: string(o.Account.ID), Name: o.Account.Name}, o.Account.CustomerID)
 	if o.By, o.Token, o.Tag = authorOf(ctx).String(), auth.CallerOf(ctx).TokenHash(), tag; tag != nil {
 		if _, err := verbCommand(control.Tag, "tag", map[string]any{"data": tag}); err != nil {
 			return o, err

@@ -10,12 +10,12 @@ import (
 // LocalFocus is the Focus of the conferences that this node hosts.
 type LocalFocus struct{ host *conference.Host }
 
-// NewLocalFocus makes one over the node's host.
+// NewLocalFocus returns a LocalFocus for the node's host.
 func NewLocalFocus(h *conference.Host) LocalFocus { return LocalFocus{host: h} }
 
 var _ Focus = LocalFocus{}
 
-// Do gives a command to its conference.
+// Do sends a command to its conference.
 func (f LocalFocus) Do(_ context.Context, k conference.Command) error {
 	c, err := f.host.Conference(k.Conference)
 	if err != nil {
@@ -24,10 +24,10 @@ func (f LocalFocus) Do(_ context.Context, k conference.Command) error {
 	return c.Do(k)
 }
 
-// Running tells of the node's conferences.
-func (f LocalFocus) Running(q conference.Question) []conference.Running { return f.host.Running(q) }
+// Running returns the node's matching conferences.
+func (f LocalFocus) Running(q conference.Query) []conference.Running { return f.host.Running(q) }
 
-// Speakers are those of a conference.
+// Speakers returns a conference's speakers.
 func (f LocalFocus) Speakers(_ context.Context, id store.ConferenceID) ([]conference.Speaker, error) {
 	c, err := f.host.Conference(id)
 	if err != nil {
@@ -36,7 +36,7 @@ func (f LocalFocus) Speakers(_ context.Context, id store.ConferenceID) ([]confer
 	return c.Speakers(), nil
 }
 
-// Room is that of a conference.
+// Room returns a conference's room.
 func (f LocalFocus) Room(id store.ConferenceID) (*store.Room, error) {
 	c, err := f.host.Conference(id)
 	if err != nil {

@@ -34,7 +34,7 @@ func customerFinder(db lookups) func(context.Context, string) (store.Customer, e
 	}
 }
 
-// lookUpAccount finds one by id or name, within what the caller may see.
+// lookUpAccount finds an account by id or name, within the caller's scope.
 func lookUpAccount(ctx context.Context, db lookups, idOrName string) (store.Account, error) {
 	scope := auth.CallerOf(ctx).Scope
 	if uuid.Validate(idOrName) == nil {
@@ -46,8 +46,7 @@ func lookUpAccount(ctx context.Context, db lookups, idOrName string) (store.Acco
 	return db.AccountByName(ctx, scope, idOrName)
 }
 
-// accountIn is account for one that a body or a query names: that it is not there is
-// the request's fault and not the path's.
+// accountIn is lookUpAccount for an account named in a body or a query. A missing one is an invalid request, not an unknown path.
 func accountIn(ctx context.Context, db lookups, idOrName string) (store.Account, error) {
 	a, err := lookUpAccount(ctx, db, idOrName)
 	switch {
@@ -59,7 +58,7 @@ func accountIn(ctx context.Context, db lookups, idOrName string) (store.Account,
 	return a, err
 }
 
-// lookUpCustomer finds one by id or name, within what the caller may see; removed ones, too.
+// lookUpCustomer finds a customer, even a removed one, by id or name within the caller's scope.
 func lookUpCustomer(ctx context.Context, db lookups, idOrName string) (c store.Customer, err error) {
 	scope := auth.CallerOf(ctx).Scope
 	if uuid.Validate(idOrName) == nil {
@@ -80,7 +79,7 @@ func lookUpCustomer(ctx context.Context, db lookups, idOrName string) (c store.C
 	return found[0], nil
 }
 
-// customerIn is the id of a customer that a body names; empty: none.
+// customerIn returns the id of an optional customer named in a body.
 func customerIn(ctx context.Context, db lookups, idOrName string) (store.CustomerID, error) {
 	if idOrName == "" {
 		return "", nil
@@ -96,7 +95,7 @@ func customerIn(ctx context.Context, db lookups, idOrName string) (store.Custome
 	return c.ID, err
 }
 
-// lookUpNumber finds one by its id, or by any form of the number, within what the caller may see.
+// lookUpNumber finds an access number by id or in any notation, within the caller's scope.
 func lookUpNumber(ctx context.Context, db lookups, country telephone.Country, idOrNumber string) (store.AccessNumber, error) {
 	id := store.AccessNumberID(idOrNumber)
 	if uuid.Validate(idOrNumber) != nil {
@@ -123,7 +122,7 @@ func lookUpNumber(ctx context.Context, db lookups, country telephone.Country, id
 	return n, err
 }
 
-// productID is the id of a product that a body names; empty: none.
+// productID returns the id of an optional product named in a body.
 func productID(ctx context.Context, db lookups, idOrName string) (store.ProductID, error) {
 	if idOrName == "" {
 		return "", nil
@@ -135,7 +134,7 @@ func productID(ctx context.Context, db lookups, idOrName string) (store.ProductI
 	return p.ID, err
 }
 
-// roomIn is the id of a room that a body names; empty: none.
+// roomIn returns the id of an optional room named in a body.
 func roomIn(ctx context.Context, db lookups, idOrName string) (store.RoomID, error) {
 	if idOrName == "" || uuid.Validate(idOrName) == nil {
 		return store.RoomID(idOrName), nil
@@ -153,7 +152,7 @@ func roomIn(ctx context.Context, db lookups, idOrName string) (store.RoomID, err
 	return found[0].ID, nil
 }
 
-// lookUpTariff finds one by id or name.
+// lookUpTariff finds a tariff by id or name.
 func lookUpTariff(ctx context.Context, db lookups, idOrName string) (store.Tariff, error) {
 	t, err := db.TariffNamed(ctx, idOrName)
 	if errors.Is(err, store.ErrNotFound) {

@@ -46,7 +46,7 @@ func answerNamed[V any](ctx context.Context, db lookups, v V, places func(*V) []
 	return &reply[V]{things[0]}, nil
 }
 
-// restorable says whether what was asked for by id or name has been removed.
+// restorable returns an error unless the object requested by id or name has been removed.
 func restorable(kind, asked, name string, removed time.Time) error {
 	if removed.IsZero() {
 		return problem.New(http.StatusConflict, "%s %q is not removed. To restore an earlier one named %s, rename this one and retry", kind,

@@ -100,7 +100,7 @@ func forwardingView(f store.Forwarding) *v1.Forwarding {
 	return &v1.Forwarding{Account: string(f.AccountID), Contact: f.Contact, Trusted: f.Trusted, Elsewhere: f.Elsewhere}
 }
 
-// setForwarding has calls to a number go to a telephone of an account.
+// setForwarding forwards a number's calls to a phone of an account.
 func setForwarding(ctx context.Context, d *draft, n *store.AccessNumber, f v1.Forwarding) error {
 	account, err := accountIn(ctx, d, f.Account)
 	if err != nil {

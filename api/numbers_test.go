@@ -59,8 +59,7 @@ func TestOneNumberIsListedOnce(t *testing.T) {
 	}
 }
 
-// Who withholds the number is shown to customers as the conference knows it; operators, and
-// the records, have the number.
+// Customers see a caller with a withheld number as the conference does. Operators and the records have the number.
 func TestCustomersSeeWhatTheConferenceKnows(t *testing.T) {
 	f := newFixture(t, false)
 	path := "/api/v1/participants/" + string(f.one.participant.ID)

@@ -96,7 +96,7 @@ func (h offices) edit(ctx context.Context, in *struct {
 	if err != nil {
 		return nil, err
 	}
-	about(ctx, store.Object{Kind: "office", ID: string(c.ID), Name: c.Name}, c.ID)
+	setAuditObject(ctx, store.Object{Kind: "office", ID: string(c.ID), Name: c.Name}, c.ID)
 	b := in.Body
 	o, err := h.store.EditOffice(ctx, c.ID, func(o *store.Office) error {
 		set(&o.VoiceMail, b.VoiceMail)

@@ -32,14 +32,14 @@ type endpoint struct {
 	status       int   // of success; 0: 200, or 204 without a body
 	errors       []int // besides those that every operation has
 	streaming    bool  // no limit of time
-	file         int   // the body is a file of so many octets at most, which uploaded returns; 0: it is JSON
+	file         int   // size limit in bytes of a file body, see uploaded; 0: the body is JSON
 	export       bool  // it reads a whole table, in the customer's turn
-	entered      bool  // in the audit trail, although it changes nothing
+	audited      bool  // in the audit trail, although it changes nothing
 	// asks: the handler asks the database by ask, and knows what to do if that does not answer.
 	asks bool
 }
 
-// needsDatabase says whether the whole operation is one question to the database.
+// needsDatabase reports whether the whole operation runs as one database query.
 func (e endpoint) needsDatabase() bool {
 	if e.id == "remove-node" {
 		return true // it charges what the node has left open
@@ -96,10 +96,10 @@ func runner(s *server, e endpoint) func(ctx context.Context, in any, handle boun
 	return func(ctx context.Context, in any, handle boundHandler) (any, error) {
 		if !e.streaming {
 			var cancel context.CancelFunc
-			ctx, cancel = context.WithTimeout(ctx, requestTime)
+			ctx, cancel = context.WithTimeout(ctx, requestTimeout)
 			defer cancel()
 		}
-		audited := func(ctx context.Context) (any, error) { return carryOut(ctx, s, e, in, handle) }
+		audited := func(ctx context.Context) (any, error) { return runAudited(ctx, s, e, in, handle) }
 		out, err := answer(ctx, s, e, coherent(s.Coherence, e, audited))
 		if err == nil {
 			return out, nil
@@ -116,14 +116,14 @@ func runner(s *server, e endpoint) func(ctx context.Context, in any, handle boun
 func answer(ctx context.Context, s *server, e endpoint, handle boundHandler) (out any, err error) {
 	if e.needsDatabase() {
 		if confirm := s.Database.ConfirmEdit; confirm != nil && e.edits() && s.Database.query(ctx, confirm) != nil {
-			return nil, errAway
+			return nil, errUnavailable
 		}
-		out, err = ask(ctx, s.Database, handle)
+		out, err = queryDatabase(ctx, s.Database, handle)
 	} else if out, err = handle(ctx); err != nil {
 		err = s.Database.explain(ctx, err)
 	}
 	if errors.Is(err, errLost) && e.method != http.MethodGet {
-		err = fmt.Errorf("%w; the change may have been applied, so check before you retry", errAway)
+		err = fmt.Errorf("%w; the change may have been applied, so check before you retry", errUnavailable)
 	}
 	return out, err
 }

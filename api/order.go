@@ -17,43 +17,43 @@ import (
 	"github.com/conclave-voice/conclave/store"
 )
 
-// order is a request as the audit trail tells of it.
-type order struct {
+// auditedRequest has the audit trail's data about a request.
+type auditedRequest struct {
 	operation string
 	address   string
 	query     url.Values
 	object    store.Object
-	owner     store.CustomerID // of the object; empty: nobody, or not known
-	entered   bool             // by the store, unless it found that nothing has changed
+	owner     store.CustomerID // of the object; empty: none or unknown
+	audited   bool             // by the store, which skips the entry if nothing has changed
 	// was and is are the fields before and after a change that the store does not see, or nil.
 	was, is map[string]string
 }
 
-type orderKey struct{}
+type auditedRequestKey struct{}
 
-// maxNamed is how many letters a name in a path may have.
-const maxNamed = 255
+// maxPathName bounds a name in a path, in characters.
+const maxPathName = 255
 
-// orderOf reads what a request is about from its path.
-func orderOf(ctx huma.Context) *order {
+// auditedRequestOf derives a request's object from its path.
+func auditedRequestOf(ctx huma.Context) *auditedRequest {
 	op, u := ctx.Operation(), ctx.URL()
-	o := &order{operation: op.OperationID, address: ctx.RemoteAddr(), query: u.Query()}
+	o := &auditedRequest{operation: op.OperationID, address: ctx.RemoteAddr(), query: u.Query()}
 	if remote, err := netip.ParseAddrPort(o.address); err == nil {
 		o.address = remote.Addr().Unmap().String()
 	}
 	if _, rest, found := strings.Cut(op.Path, "{"); found {
 		name, _, _ := strings.Cut(rest, "}")
-		o.object = objectNamed(cmp.Or(kindsOfParameters()[name], name), problem.Truncate(ctx.Param(name), maxNamed))
+		o.object = objectNamed(cmp.Or(kindsOfParameters()[name], name), problem.Truncate(ctx.Param(name), maxPathName))
 	}
 	return o
 }
 
-// kindsOfParameters are the kinds of objects that parameters of paths do not have the name of.
+// kindsOfParameters maps path parameters to object kinds, where their names differ.
 func kindsOfParameters() map[string]string {
 	return map[string]string{"username": "sip-user", "rule": "call-rule"}
 }
 
-// objectNamed is one that is known by an id or a name.
+// objectNamed returns a reference to an object by id or name.
 func objectNamed(kind, idOrName string) store.Object {
 	o := store.Object{Kind: kind, ID: idOrName, Name: idOrName}
 	if uuid.Validate(idOrName) == nil {
@@ -62,56 +62,55 @@ func objectNamed(kind, idOrName string) store.Object {
 	return o
 }
 
-// about tells what a request is about, where its handler knows more than the path says.
-func about(ctx context.Context, object store.Object, owner store.CustomerID) {
-	if o, ok := ctx.Value(orderKey{}).(*order); ok {
+// setAuditObject sets a request's object, for a handler that knows more than the path.
+func setAuditObject(ctx context.Context, object store.Object, owner store.CustomerID) {
+	if o, ok := ctx.Value(auditedRequestKey{}).(*auditedRequest); ok {
 		o.object, o.owner = object, owner
 	}
 }
 
 // changedOutsideStore gives the audit trail the views of an object before and after a change, in place of the request's body.
 func changedOutsideStore(ctx context.Context, before, after any) {
-	if o, ok := ctx.Value(orderKey{}).(*order); ok {
+	if o, ok := ctx.Value(auditedRequestKey{}).(*auditedRequest); ok {
 		o.was, o.is = fieldsOf(before), fieldsOf(after)
 	}
 }
 
-// unentered leaves a request out of the audit trail, unless it is refused.
-func unentered(ctx context.Context) {
-	if o, ok := ctx.Value(orderKey{}).(*order); ok {
-		o.entered = true
+// skipAudit leaves a request out of the audit trail, unless it is refused.
+func skipAudit(ctx context.Context) {
+	if o, ok := ctx.Value(auditedRequestKey{}).(*auditedRequest); ok {
+		o.audited = true
 	}
 }
 
-// entry is that of the audit trail, without what has changed.
-func (s *server) entry(o *order, who auth.Caller) store.TrailEntry {
+// entry returns a request's audit entry, without the changes.
+func (s *server) entry(o *auditedRequest, who auth.Caller) store.TrailEntry {
 	return store.TrailEntry{ID: store.NewTrailID(), At: s.now(), CustomerID: cmp.Or(o.owner, who.Scope.Customer()),
 		By: store.Author{Name: who.Name, TokenID: who.Token, CustomerID: who.Scope.Customer(), Address: o.address}, Node: s.Place,
 		Operation: o.operation, Object: o.object}
 }
 
-// carryOut has what a handler changes entered in the audit trail: by the store, in the transaction that
-// changes it, or else before the answer.
-func carryOut(ctx context.Context, s *server, e endpoint, in any, handle boundHandler) (any, error) {
-	o, known := ctx.Value(orderKey{}).(*order)
-	if !known || e.method == http.MethodGet && !e.entered {
+// runAudited runs a handler and audits its changes: in the store's transaction, or else before the response.
+func runAudited(ctx context.Context, s *server, e endpoint, in any, handle boundHandler) (any, error) {
+	o, known := ctx.Value(auditedRequestKey{}).(*auditedRequest)
+	if !known || e.method == http.MethodGet && !e.audited {
 		return handle(ctx)
 	}
-	out, err := handle(store.WithClerk(ctx, o.clerk(func() store.TrailEntry { return s.entry(o, auth.CallerOf(ctx)) })))
-	if err != nil || o.entered {
+	out, err := handle(store.WithAuditor(ctx, o.clerk(func() store.TrailEntry { return s.entry(o, auth.CallerOf(ctx)) })))
+	if err != nil || o.audited {
 		return out, err
 	}
 	t := s.entry(o, auth.CallerOf(ctx))
 	if o.is == nil {
-		o.is = asked(e, o, in)
+		o.is = requestedFields(e, o, in)
 	}
 	t.Fields = differences(o.was, o.is)
-	s.keep(ctx, t)
+	s.journalEntry(ctx, t)
 	return out, nil
 }
 
-// asked is what a request asks for.
-func asked(e endpoint, o *order, in any) map[string]string {
+// requestedFields returns the fields of a request, for the audit trail.
+func requestedFields(e endpoint, o *auditedRequest, in any) map[string]string {
 	if e.method == http.MethodGet {
 		fields := map[string]string{}
 		for name := range o.query {
@@ -125,17 +124,16 @@ func asked(e endpoint, o *order, in any) map[string]string {
 	return nil
 }
 
-// keep has the journal enter what no transaction has, so that conferences are commanded without the
-// database too.
-func (s *server) keep(ctx context.Context, t store.TrailEntry) {
+// journalEntry journals an audit entry that no transaction has written, so that conferences can be controlled without the database.
+func (s *server) journalEntry(ctx context.Context, t store.TrailEntry) {
 	if err := s.Journal.PutTrailEntry(context.WithoutCancel(ctx), t); err != nil {
 		s.logger.Error("writing an audit trail entry failed", "operation", t.Operation, "who", t.By.Name, "source", t.By.Address, "object",
 			t.Object.ID, "error", err)
 	}
 }
 
-// refused enters what was not done.
-func (s *server) refused(ctx huma.Context, o *order, who auth.Caller) {
+// refused audits a refused request.
+func (s *server) refused(ctx huma.Context, o *auditedRequest, who auth.Caller) {
 	status := ctx.Status()
 	if status < http.StatusBadRequest || ctx.Operation().Method == http.MethodGet && status != http.StatusUnauthorized {
 		return
@@ -147,12 +145,12 @@ func (s *server) refused(ctx huma.Context, o *order, who auth.Caller) {
 	t := s.entry(o, who)
 	count := &s.refusals
 	if who.Name == "" {
-		count = &s.strangers
+		count = &s.anonymousRefusals
 	}
 	omitted, ok := count.may(t.By, t.At)
 	if !ok {
 		return
 	}
 	t.Refused, t.Omitted = status, omitted
-	s.keep(ctx.Context(), t)
+	s.journalEntry(ctx.Context(), t)
 }

@@ -57,7 +57,7 @@ func (h overviewResource) getLoad(ctx context.Context, in *struct {
 	return &reply[v1.LoadHistory]{historyOf(points, silent, first, last)}, nil
 }
 
-// historyOf adds the nodes of each site up.
+// historyOf sums the load of each site's nodes.
 func historyOf(points map[v1.Place][]v1.LoadPoint, silent []v1.SilentNode, first, last int64) v1.LoadHistory {
 	h := v1.LoadHistory{From: time.Unix(first*60, 0).UTC(), Sites: []v1.SiteLoad{}, Silent: silent}
 	for node, list := range points {
@@ -68,7 +68,7 @@ func historyOf(points map[v1.Place][]v1.LoadPoint, silent []v1.SilentNode, first
 				Conferences: make([]int, n), Audio: make([]int, n)})
 		}
 		l := h.Sites[i]
-		if n := len(list); n > 0 && list[n-1].Minute == last-1 { // the node has not looked yet in the minute that has just begun
+		if n := len(list); n > 0 && list[n-1].Minute == last-1 { // the node has no sample for the current minute yet
 			now := list[n-1]
 			now.Minute = last
 			list = append(slices.Clip(list), now)
@@ -113,7 +113,7 @@ func (h overviewResource) previewSite(ctx context.Context, in *struct {
 		cmp.Or(in.To, deputyOf(list, in.Site)))}, nil
 }
 
-// deputyOf is the site that takes the rooms of one that drains; empty: none does.
+// standbyOf returns the site that takes over a draining site's rooms, or "".
 func deputyOf(list []v1.SiteDetail, site string) (deputy string) {
 	most, preferred := 0, ""
 	for _, d := range list {
@@ -138,10 +138,10 @@ func deputyOf(list []v1.SiteDetail, site string) (deputy string) {
 	return deputy
 }
 
-// mostStays is how many conferences are named that nobody can take.
-const mostStays = 100
+// maxUnmovable bounds the list of conferences that no node can take.
+const maxUnmovable = 100
 
-// preview says where the conferences of some nodes would go on, in a site.
+// preview predicts where in a site the conferences of some nodes would move.
 func (h overviewResource) preview(ctx context.Context, list []v1.SiteDetail, leaves func(store.Place) bool, to string) v1.DrainPreview {
 	v := v1.DrainPreview{Moves: []v1.DrainMove{}, Stays: []v1.DrainStay{}}
 	var others []sites.Node
@@ -156,7 +156,7 @@ func (h overviewResource) preview(ctx context.Context, list []v1.SiteDetail, lea
 				sites.Node{Place: at, Alive: n.Alive, Draining: n.Draining, Hosts: n.Role != "edge", Seats: n.Participants, Capacity: n.Capacity})
 		}
 	}
-	running, silent := h.nodes.Running(ctx, conference.Question{})
+	running, silent := h.nodes.Running(ctx, conference.Query{})
 	for _, n := range silent {
 		if leaves(n.Node) {
 			v.Silent = append(v.Silent, v1.SilentNode{Place: placeView(n.Node), Problem: n.Why})
@@ -191,6 +191,6 @@ func (h overviewResource) preview(ctx context.Context, list []v1.SiteDetail, lea
 		return cmp.Or(b.Participants-a.Participants, cmp.Compare(a.To.Node, b.To.Node))
 	})
 	slices.SortStableFunc(v.Stays, func(a, b v1.DrainStay) int { return b.Participants - a.Participants })
-	v.Stays = v.Stays[:min(len(v.Stays), mostStays)]
+	v.Stays = v.Stays[:min(len(v.Stays), maxUnmovable)]
 	return v
 }

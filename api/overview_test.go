@@ -18,7 +18,7 @@ import (
 // running are conferences in progress, and a node that does not tell of its own.
 type running []conference.Running
 
-func (r running) Running(context.Context, conference.Question) ([]conference.Running, []peers.Silence) {
+func (r running) Running(context.Context, conference.Query) ([]conference.Running, []peers.Silence) {
 	return slices.Clone(r), []peers.Silence{{Node: store.Place{Site: "munich", Node: "m3"}, Why: "no answer"}}
 }
 
@@ -26,7 +26,7 @@ func (running) Origins(context.Context, []store.ParticipantID) map[store.Partici
 	return nil
 }
 
-// What a drain would do is told before anybody does it.
+// The effects of a drain can be previewed.
 func TestPreviewOfADrain(t *testing.T) {
 	node := func(site, name string, seats int) v1.NodeDetail {
 		return v1.NodeDetail{Node: v1.Node{Site: site, Node: name, Alive: true, Participants: seats, Capacity: 100}, NodeStatus: v1.NodeStatus{Calls: 7}}

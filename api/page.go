@@ -72,7 +72,7 @@ func pageOf[S, V any](p store.Page, rows []S, id func(S) string, view func(S) V)
 	return out
 }
 
-// maxPage is what handlers read at once where they look through a list.
+// maxPage is the page size with which handlers scan a list.
 const maxPage = 1000
 
 // whole makes the answer of a list that is always told whole.
@@ -85,7 +85,7 @@ type Tenant struct {
 	Customer string `query:"customer" maxLength:"64" doc:"Only objects of this customer. A customer token never sees those of others"`
 }
 
-// scope is what the list may show.
+// scope returns the scope of the list.
 func (t Tenant) scope(c auth.Caller) (store.Scope, error) {
 	switch {
 	case t.Customer == "" || t.Customer == string(c.Scope.CustomerID):

@@ -59,8 +59,8 @@ func participantView(p store.Participant) v1.Participant {
 		Ingress: placeView(p.Ingress), Focus: placeView(p.Focus), JoinedAt: p.JoinedAt, LeftAt: p.LeftAt, Cause: string(p.Cause)}
 }
 
-// nameAsKnown has customers see callers by the names that the conference's history gives them: who
-// withholds a number is anonymous there. Operators see who it is.
+// nameAsKnown shows customers the names from the conference's history, where a caller with a withheld number is anonymous. Operators see
+// the real identity.
 func (h participantResource) nameAsKnown(ctx context.Context, list []store.Participant, in store.ConferenceID) error {
 	scope := auth.CallerOf(ctx).Scope
 	if scope.CustomerID == "" || len(list) == 0 {
@@ -81,7 +81,7 @@ func (h participantResource) nameAsKnown(ctx context.Context, list []store.Parti
 		}
 	}
 	for i := range list {
-		// One who is about to enter has no name yet.
+		// A participant who is still joining has no name yet.
 		if name, known := names[list[i].ID]; known || list[i].LeftAt.IsZero() {
 			list[i].Caller = name
 		}
@@ -96,7 +96,7 @@ func (h participantResource) listParticipants(ctx context.Context, in *struct {
 }) (*reply[v1.Page[v1.Participant]], error) {
 	var roomless atomic.Bool // then the store has the calls, and only the nodes know that they are in this conference
 	var ended atomic.Bool
-	rows, err := ask(ctx, h.database, func(ctx context.Context) ([]store.Participant, error) {
+	rows, err := queryDatabase(ctx, h.database, func(ctx context.Context) ([]store.Participant, error) {
 		scope := auth.CallerOf(ctx).Scope
 		c, err := h.store.Conference(ctx, scope, in.id())
 		if err != nil {
@@ -113,16 +113,16 @@ func (h participantResource) listParticipants(ctx context.Context, in *struct {
 		return rows, h.nameAsKnown(ctx, rows, c.ID)
 	})
 	var source v1.Source
-	if errors.Is(err, errAway) && !in.Left {
+	if errors.Is(err, errUnavailable) && !in.Left {
 		source = h.active.fromNodes(nil)
-		rows, err = h.active.runningParticipants(ctx, conference.Question{Conference: in.id()})
+		rows, err = h.active.runningParticipants(ctx, conference.Query{Conference: in.id()})
 		rows = in.cut(rows)
 	} else if err == nil && roomless.Load() {
-		if present, unknown := h.active.runningParticipants(ctx, conference.Question{Conference: in.id()}); unknown == nil {
+		if present, unknown := h.active.runningParticipants(ctx, conference.Query{Conference: in.id()}); unknown == nil {
 			rows = in.cut(present)
 		}
 	} else if err == nil && !ended.Load() || errors.Is(err, store.ErrNotFound) {
-		if c, found := h.active.atNodes(ctx, conference.Question{Conference: in.id()}); found {
+		if c, found := h.active.atNodes(ctx, conference.Query{Conference: in.id()}); found {
 			rows, err = h.active.withUnrecordedCallers(ctx, rows, c, in.page())
 		}
 	}
@@ -135,7 +135,7 @@ func (h participantResource) listParticipants(ctx context.Context, in *struct {
 }
 
 func (h participantResource) getParticipant(ctx context.Context, in *InParticipant) (*reply[v1.Participant], error) {
-	list, err := ask(ctx, h.database, func(ctx context.Context) ([]store.Participant, error) {
+	list, err := queryDatabase(ctx, h.database, func(ctx context.Context) ([]store.Participant, error) {
 		p, err := h.store.Participant(ctx, auth.CallerOf(ctx).Scope, in.id())
 		list := []store.Participant{p}
 		if err != nil {
@@ -144,10 +144,10 @@ func (h participantResource) getParticipant(ctx context.Context, in *InParticipa
 		return list, h.nameAsKnown(ctx, list, p.ConferenceID)
 	})
 	var source v1.Source
-	if errors.Is(err, errAway) {
+	if errors.Is(err, errUnavailable) {
 		source = h.active.fromNodes(nil)
-		list, err = h.active.runningParticipants(ctx, conference.Question{Participant: in.id()})
-	} else if c, found := h.active.unrecorded(ctx, err, conference.Question{Participant: in.id()}); found {
+		list, err = h.active.runningParticipants(ctx, conference.Query{Participant: in.id()})
+	} else if c, found := h.active.unrecorded(ctx, err, conference.Query{Participant: in.id()}); found {
 		list, err = h.active.membersOf(ctx, c, func(id store.ParticipantID) bool { return id == in.id() })
 	}
 	if err != nil {
@@ -160,18 +160,18 @@ func (h participantResource) getParticipant(ctx context.Context, in *InParticipa
 
 // present finds a participant that may be commanded.
 func (h participantResource) present(ctx context.Context, id store.ParticipantID) (store.Participant, error) {
-	p, err := ask(ctx, h.database, func(ctx context.Context) (store.Participant, error) {
+	p, err := queryDatabase(ctx, h.database, func(ctx context.Context) (store.Participant, error) {
 		return h.store.Participant(ctx, auth.CallerOf(ctx).Scope, id)
 	})
 	// The store does not know where those are who pay for their call alone, or for nothing.
-	if away := errors.Is(err, errAway); away || errors.Is(err, store.ErrNotFound) || err == nil && p.LeftAt.IsZero() &&
+	if away := errors.Is(err, errUnavailable); away || errors.Is(err, store.ErrNotFound) || err == nil && p.LeftAt.IsZero() &&
 		p.Rate.Service != store.ServiceConferencing {
-		if found, missing := h.active.findRunning(ctx, conference.Question{Participant: id}); missing == nil || away {
+		if found, missing := h.active.findRunning(ctx, conference.Query{Participant: id}); missing == nil || away {
 			p, err = store.Participant{ID: id, ConferenceID: found.Row.ID, CustomerID: found.Row.CustomerID, Focus: found.Row.Focus}, missing
 		}
 	}
 	if err == nil {
-		about(ctx, store.Object{Kind: "participant", ID: string(id)}, p.CustomerID)
+		setAuditObject(ctx, store.Object{Kind: "participant", ID: string(id)}, p.CustomerID)
 	}
 	if err == nil && !p.LeftAt.IsZero() {
 		return p, problem.New(http.StatusConflict, "the participant left at %s; nothing was changed", p.LeftAt.Format(time.RFC3339))
@@ -223,7 +223,7 @@ func participantCommands(id store.ParticipantID, edit v1.ParticipantEdit) (list 
 		return nil, problem.New(http.StatusUnprocessableEntity, "interpreter: also give the language of its channel")
 	}
 	if v := edit.TalksTo; v != nil {
-		add(conference.Command{Verb: conference.TalkAside, To: store.ParticipantID(*v), On: edit.Private})
+		add(conference.Command{Verb: conference.Whisper, To: store.ParticipantID(*v), On: edit.Private})
 	}
 	return list, nil
 }

@@ -32,7 +32,7 @@ var annsHash = sync.OnceValue(func() string {
 type tab struct {
 	f       *fixture
 	cookies []*http.Cookie
-	origin  string // of the page that asks; empty: the node's own
+	origin  string // of the requesting page; empty: the node's own
 }
 
 func (b *tab) ask(method, path, body string) (int, string) {
@@ -73,7 +73,7 @@ func (b *tab) is(status int, method, path, body string) string {
 	return text
 }
 
-// Who has signed in may do what its role may, until it signs out.
+// A session has the rights of its role until sign-out.
 func TestSignIn(t *testing.T) {
 	f := newFixture(t, false)
 	b := &tab{f: f}
@@ -117,7 +117,7 @@ func TestSignIn(t *testing.T) {
 	}
 }
 
-// A session that is used goes on; one that is not used, or is old, ends.
+// Use extends a session. An idle or old one expires.
 func TestSessionsEnd(t *testing.T) {
 	f := newFixture(t, false)
 	b := &tab{f: f}
@@ -135,8 +135,8 @@ func TestSessionsEnd(t *testing.T) {
 	b.is(http.StatusUnauthorized, http.MethodGet, "/api/v1/session", "")
 }
 
-// A page of another site changes nothing in the name of who has signed in here.
-func TestPagesOfOthersChangeNothing(t *testing.T) {
+// A cross-origin page cannot use the session to change anything.
+func TestCrossOriginRequestsChangeNothing(t *testing.T) {
 	f := newFixture(t, false)
 	b := &tab{f: f}
 	b.signIn(f.one.person.Email, annsPassword)
@@ -147,7 +147,7 @@ func TestPagesOfOthersChangeNothing(t *testing.T) {
 	b.is(http.StatusOK, http.MethodGet, "/api/v1/session", "")
 }
 
-// Nobody learns who has an account, and nobody can try many passwords.
+// Accounts cannot be enumerated, and password attempts are limited.
 func TestGuessingAPassword(t *testing.T) {
 	f := newFixture(t, false)
 	b := &tab{f: f}
@@ -171,7 +171,7 @@ func TestGuessingAPassword(t *testing.T) {
 	}
 }
 
-// An open API needs no session, and tells who asks all the same.
+// An open API needs no session, but still describes the caller.
 func TestSessionOfAnOpenAPI(t *testing.T) {
 	f := newFixture(t, true)
 	b := &tab{f: f, cookies: []*http.Cookie{{Name: auth.SessionCookie, Value: auth.NewSecret()}}} // of an earlier run
@@ -186,7 +186,7 @@ func TestSessionOfAnOpenAPI(t *testing.T) {
 	}
 }
 
-// Customers look after their own people, and make no operators.
+// Customers manage their own people, and cannot create operators.
 func TestPeopleOfACustomer(t *testing.T) {
 	f := newFixture(t, false)
 	p := put[v1.Person](f, http.StatusCreated, http.MethodPost, "/api/v1/people", fmt.Sprintf(`{"email":"Jürgen Groß <JG@Example.com>","role":"readonly","customerId":%q}`, f.one.customer.ID))
@@ -216,7 +216,7 @@ func TestPeopleOfACustomer(t *testing.T) {
 	}
 }
 
-// A link lets a person choose a password once, and not for ever.
+// A password link works once, and expires.
 func TestLinks(t *testing.T) {
 	f := newFixture(t, false)
 	const mine = "long enough, and mine"
@@ -249,7 +249,7 @@ func TestLinks(t *testing.T) {
 	}
 }
 
-// Who has an authenticator needs its codes, or a recovery code, and each counts once.
+// A person with an authenticator needs its code or a recovery code, and each works once.
 func TestAuthenticator(t *testing.T) {
 	f := newFixture(t, false)
 	b, email := &tab{f: f}, f.one.person.Email
@@ -268,7 +268,7 @@ func TestAuthenticator(t *testing.T) {
 	b.is(http.StatusUnprocessableEntity, http.MethodPut, "/api/v1/session/authenticator", set(annsPassword, "1"))
 	var recovery v1.RecoveryCodes
 	f.must(json.Unmarshal([]byte(b.is(http.StatusOK, http.MethodPut, "/api/v1/session/authenticator", set(annsPassword, code()))), &recovery))
-	b.is(http.StatusOK, http.MethodGet, "/api/v1/session", "") // it goes on
+	b.is(http.StatusOK, http.MethodGet, "/api/v1/session", "") // the session continues
 
 	with := func(code string) (int, string) {
 		return (&tab{f: f}).ask(http.MethodPost, "/api/v1/session", fmt.Sprintf(`{"email":%q,"password":%q,"code":%q}`, email, annsPassword, code))

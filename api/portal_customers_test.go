@@ -216,7 +216,7 @@ func TestPortalCustomerPagesAreAccessible(t *testing.T) {
 		for _, width := range []int64{390, 1280} {
 			for _, scheme := range []string{"light", "dark"} {
 				b.As(width, scheme)
-				for _, problem := range b.Complaints(axe) {
+				for _, problem := range b.AccessibilityViolations(axe) {
 					t.Errorf("%s, %d, %s: %s", name, width, scheme, problem)
 				}
 				b.Holds(fmt.Sprintf("document.documentElement.scrollWidth <= %d", width))

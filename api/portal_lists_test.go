@@ -144,7 +144,7 @@ func TestPortalListsAreAccessible(t *testing.T) {
 		b.Shows(" one")
 		for width, scheme := range map[int64]string{390: "dark", 1280: "light"} {
 			b.As(width, scheme)
-			for _, problem := range b.Complaints(axe) {
+			for _, problem := range b.AccessibilityViolations(axe) {
 				t.Errorf("%s, %d, %s: %s", name, width, scheme, problem)
 			}
 			b.Holds(fmt.Sprintf("document.documentElement.scrollWidth <= %d", width))

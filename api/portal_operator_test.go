@@ -11,7 +11,7 @@ import (
 	"github.com/conclave-voice/conclave/testenv/browser"
 )
 
-// portal is the portal in a browser, as who has a token.
+// portal opens the portal in a browser, signed in with a token.
 func (f *fixture) portal(t *testing.T, token string) *browser.Browser {
 	mux := http.NewServeMux()
 	mux.Handle("/api/", New(f.config))

@@ -36,10 +36,10 @@ func (f *fixture) withMail(t *testing.T) *smtp.Server {
 	return server
 }
 
-// linkIn is the link in the nth letter.
+// linkIn returns the link in the nth e-mail.
 func linkIn(t *testing.T, server *smtp.Server, n int) string {
 	t.Helper()
-	text, err := io.ReadAll(quotedprintable.NewReader(server.Letters(t, n)[n-1].Body))
+	text, err := io.ReadAll(quotedprintable.NewReader(server.Emails(t, n)[n-1].Body))
 	link := regexp.MustCompile(`http\S+`).FindString(string(text))
 	if err != nil || link == "" {
 		t.Fatalf("%v, no link in %q", err, text)

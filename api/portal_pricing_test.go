@@ -32,7 +32,7 @@ func TestOperatorSetsPrices(t *testing.T) {
 	b, axe := f.portal(t, "operator"), browser.Axe(t)
 	accessible := func() {
 		t.Helper()
-		if complaints := b.Complaints(axe); len(complaints) > 0 {
+		if complaints := b.AccessibilityViolations(axe); len(complaints) > 0 {
 			t.Error(complaints)
 		}
 	}
@@ -122,7 +122,7 @@ func TestOperatorRoutesCalls(t *testing.T) {
 	b.Click("tr[contains(.,'+4989')]", "Remove")
 	answerDialog(b, "Remove")
 	b.Hides("+4989 …")
-	if complaints := b.Complaints(axe); len(complaints) > 0 {
+	if complaints := b.AccessibilityViolations(axe); len(complaints) > 0 {
 		t.Error(complaints)
 	}
 

@@ -188,7 +188,7 @@ type Journal interface {
 
 // Nodes reports active conferences and their participants without the database. peers.Everywhere implements it.
 type Nodes interface {
-	Running(ctx context.Context, q conference.Question) ([]conference.Running, []peers.Silence)
+	Running(ctx context.Context, q conference.Query) ([]conference.Running, []peers.Silence)
 	Origins(ctx context.Context, callers []store.ParticipantID) map[store.ParticipantID]member.Origin
 }
 

@@ -59,11 +59,11 @@ func (in *priceListRequest) options() (rateimport.Options, error) {
 }
 
 func (h priceLists) importRates(ctx context.Context, in *priceListRequest) (*reply[v1.RateImport], error) {
-	t, err := ask(ctx, h.database, func(ctx context.Context) (store.Tariff, error) { return lookUpTariff(ctx, h.store, in.Tariff) })
+	t, err := queryDatabase(ctx, h.database, func(ctx context.Context) (store.Tariff, error) { return lookUpTariff(ctx, h.store, in.Tariff) })
 	if err != nil {
 		return nil, err
 	}
-	about(ctx, store.Object{Kind: "tariff", ID: string(t.ID), Name: t.Name}, "")
+	setAuditObject(ctx, store.Object{Kind: "tariff", ID: string(t.ID), Name: t.Name}, "")
 	plan, err := h.plan(ctx, t, in)
 	if err != nil {
 		return nil, err
@@ -75,7 +75,7 @@ func (h priceLists) importRates(ctx context.Context, in *priceListRequest) (*rep
 	report := plan.Report()
 	switch {
 	case in.DryRun:
-		unentered(ctx)
+		skipAudit(ctx)
 	case len(plan.Unread) > 0 && (!in.SkipUnread || in.Replace):
 		first := plan.Unread[0]
 		return nil, problem.New(http.StatusUnprocessableEntity, "%d rows cannot be read, so the tariff is unchanged; row %d, %q: %s",
@@ -119,7 +119,7 @@ func (h priceLists) currentRates(ctx context.Context, t store.Tariff) ([]v1.Rate
 	var rates []v1.Rate
 	filter, view := store.RateFilter{CurrentAt: h.now()}, rateView(t.Currency)
 	for last := (store.Rate{TariffID: t.ID}); ; {
-		page, err := ask(ctx, h.database, func(ctx context.Context) ([]store.Rate, error) {
+		page, err := queryDatabase(ctx, h.database, func(ctx context.Context) ([]store.Rate, error) {
 			return h.store.FindRates(ctx, filter, last, pageSize)
 		})
 		for _, last = range page {

@@ -12,7 +12,7 @@ import (
 
 // The details of these trace steps are for operators alone.
 var (
-	// originSteps say who has called, and from where.
+	// originSteps are the trace steps that reveal the caller's identity or address.
 	originSteps = []string{"invite", "caller", "digest", "ims", "comeback", "replaces", "bye"}
 	// routeSteps name the operator's carriers and their addresses.
 	routeSteps = []string{"reroute", "ims"}

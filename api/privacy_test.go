@@ -182,11 +182,11 @@ func TestEventReaders(t *testing.T) {
 // heldStore lets requests for rooms last until it is released.
 type heldStore struct {
 	Store
-	entered, release chan struct{}
+	audited, release chan struct{}
 }
 
 func (h heldStore) Room(context.Context, store.Scope, store.RoomID) (store.Room, error) {
-	h.entered <- struct{}{}
+	h.audited <- struct{}{}
 	<-h.release
 	return store.Room{}, store.ErrNotFound
 }
@@ -210,12 +210,12 @@ func TestACustomerHasAShareOfTheOpenRequests(t *testing.T) {
 	if first := <-statuses; first != http.StatusTooManyRequests {
 		t.Errorf("the request beyond the share gets %d", first)
 	}
-	for range usualConnections / 2 {
-		<-held.entered
+	for range defaultConnections / 2 {
+		<-held.audited
 	}
 	f.answers(http.StatusTooManyRequests, "customer", http.MethodGet, "/session", "")
 	f.answers(http.StatusOK, "other", http.MethodGet, "/rooms", "")
-	if more := len(held.entered); more > 0 {
+	if more := len(held.audited); more > 0 {
 		t.Errorf("the customer has %d queries more than half of the database's connections", more)
 	}
 	f.answers(http.StatusOK, "operator", http.MethodGet, "/session", "")

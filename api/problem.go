@@ -24,10 +24,10 @@ import (
 	"github.com/conclave-voice/conclave/store/journal"
 )
 
-// ErrNotNow: the cluster is not in a state in which this can be done.
+// ErrNotNow means that the cluster's current state does not allow the operation.
 var ErrNotNow = membership.ErrNotNow
 
-// statuses says which error is which status; the first that fits counts.
+// statuses maps errors to HTTP statuses. The first match wins.
 func statuses() []struct {
 	err    error
 	status int
@@ -55,7 +55,7 @@ func statuses() []struct {
 		{roster.ErrNoLanguage, http.StatusConflict},
 		{roster.ErrUnsuitable, http.StatusConflict},
 		{roster.ErrForbidden, http.StatusForbidden},
-		{roster.ErrToItself, http.StatusUnprocessableEntity},
+		{roster.ErrWhisperToSelf, http.StatusUnprocessableEntity},
 		{conference.ErrOldNode, http.StatusConflict},
 		{officestate.ErrFull, http.StatusConflict},
 		{conference.ErrNoSuch, http.StatusConflict},
@@ -70,7 +70,7 @@ func statuses() []struct {
 		{journal.ErrNotHeld, http.StatusConflict},
 		{ErrNotNow, http.StatusConflict},
 		{radius.ErrNoAnswer, http.StatusServiceUnavailable},
-		{errAway, http.StatusServiceUnavailable},
+		{errUnavailable, http.StatusServiceUnavailable},
 		{mail.ErrNoServer, http.StatusConflict},
 		{mail.ErrQuota, http.StatusTooManyRequests},
 		{mail.ErrFull, http.StatusServiceUnavailable},
@@ -79,8 +79,7 @@ func statuses() []struct {
 	}
 }
 
-// asProblem turns an error of a handler into what the caller is told. An error that is
-// none of the caller's business is internal; it returns true for it.
+// asProblem converts a handler's error to a response. internal is true if the caller must not see the error.
 func asProblem(err error) (p huma.StatusError, internal bool) {
 	if errors.As(err, &p) {
 		return p, false
@@ -96,7 +95,7 @@ func asProblem(err error) (p huma.StatusError, internal bool) {
 	return problem.New(http.StatusInternalServerError, "internal error; see the node's log at this time"), true
 }
 
-// fix adds what to do where the error does not say so itself.
+// fix returns advice for errors that do not name their remedy.
 func fix(err error) string {
 	switch {
 	case errors.Is(err, store.ErrNotFound):
@@ -115,7 +114,7 @@ func fix(err error) string {
 		return "; the operator must name one in the setting recognizer of every node"
 	case errors.Is(err, conference.ErrNoSuch):
 		return "; it has just ended or moved, so read it again"
-	case err == errAway, err == errLost:
+	case err == errUnavailable, err == errLost:
 		return "; try again later. Active conferences can still be listed, shown and controlled"
 	case errors.Is(err, store.ErrNoFreeCode):
 		return "; request longer codes with codeDigits"
@@ -123,9 +122,9 @@ func fix(err error) string {
 	return ""
 }
 
-// writeProblem answers outside of an operation.
+// writeProblem writes an error response outside an operation.
 func writeProblem(w http.ResponseWriter, p *huma.ErrorModel) {
 	w.Header().Set("Content-Type", "application/problem+json")
 	w.WriteHeader(p.Status)
-	_ = json.NewEncoder(w).Encode(p) // the caller has gone: nobody is left to tell
+	_ = json.NewEncoder(w).Encode(p) // fails only if the client has gone
 }

@@ -22,11 +22,11 @@ import (
 	"github.com/conclave-voice/conclave/store"
 )
 
-// What is taken of a sound file.
+// Limits of an uploaded sound file.
 const (
-	maxSound     = 32 << 20 // octets
-	longestWords = 2 * time.Minute
-	longestMusic = 10 * time.Minute
+	maxSound        = 32 << 20 // octets
+	maxPromptLength = 2 * time.Minute
+	maxMusicLength  = 10 * time.Minute
 )
 
 type promptResource struct {
@@ -47,7 +47,7 @@ func registerPrompts(s *server) {
 		summary: "Upload a prompt",
 		doc: fmt.Sprintf("The body is the file: WAV, .au, MP3, G.711 or G.729 of at most %d MiB, and %v of speech or %v of music. "+
 			"It replaces the customer's prompt with the same name, language and room. Callers hear it within seconds.", maxSound>>20,
-			longestWords, longestMusic),
+			maxPromptLength, maxMusicLength),
 		access: auth.Manager, status: http.StatusCreated, file: maxSound, streaming: true, errors: []int{http.StatusRequestTimeout}},
 		h.addPrompt)
 	register(s, endpoint{method: http.MethodPost, path: "/prompts/trials", id: "try-prompt", tag: "Prompts",
@@ -138,7 +138,7 @@ func (h promptResource) tryPrompt(ctx context.Context, in *struct {
 	Name string `query:"name" maxLength:"64" doc:"The prompt that it would replace; music may be longer than speech"`
 	File string `query:"file" maxLength:"255" doc:"The file name; raw G.711 and G.729 are recognized by their extensions"`
 }) (*huma.StreamResponse, error) {
-	unentered(ctx)
+	skipAudit(ctx)
 	law, _, err := h.convertUpload(ctx, store.Prompt{Name: in.Name, File: in.File})
 	if err != nil {
 		return nil, err
@@ -224,9 +224,9 @@ func (h promptResource) ownerOfPrompt(ctx context.Context, p *store.Prompt, cust
 
 // convertUpload returns the request's file as callers are to hear it, in mu-law at 16 kHz.
 func (h promptResource) convertUpload(ctx context.Context, p store.Prompt) (law []byte, note string, err error) {
-	c := soundfile.Conversion{Name: p.File, Longest: longestWords, Rate: prompt.Wideband, Trim: true, Level: soundfile.Speech}
+	c := soundfile.Conversion{Name: p.File, Longest: maxPromptLength, Rate: prompt.Wideband, Trim: true, Level: soundfile.Speech}
 	if prompt.IsMusic(prompt.ID(p.Name)) {
-		c.Longest, c.Loop, c.Trim, c.Level = longestMusic, true, false, soundfile.Music
+		c.Longest, c.Loop, c.Trim, c.Level = maxMusicLength, true, false, soundfile.Music
 	}
 	sound, err := soundfile.Convert(ctx, h.workers, string(auth.CallerOf(ctx).Scope.CustomerID), c, uploaded(ctx))
 	if err != nil {

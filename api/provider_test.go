@@ -22,16 +22,15 @@ import (
 	"github.com/conclave-voice/conclave/testenv/browser"
 )
 
-// Those who can sign in at the provider of withProvider, by this password.
+// The users of withProvider's provider, and their password.
 const (
 	ours, strangers = "test-user@localhost", "test-user2"
 	theirPassword   = "verysecure"
 )
 
-// withProvider has people sign in by a real provider, which is another site than the portal. One node sends
-// browsers there, and another takes them back.
+// withProvider sets up sign-in through a real provider on another site than the portal. One node starts the flow, and another finishes it.
 func (f *fixture) withProvider(t *testing.T) {
-	slog.SetDefault(slog.New(slog.NewTextHandler(io.Discard, nil))) // which the example server logs by
+	slog.SetDefault(slog.New(slog.NewTextHandler(io.Discard, nil))) // the example server uses the default logger
 	server := httptest.NewUnstartedServer(nil)
 	issuer := "http://" + strings.Replace(server.Listener.Addr().String(), "127.0.0.1", "localhost", 1)
 	client := storage.WebClient("conclave", "secret", ReturnURL(f.server.URL))
@@ -59,7 +58,7 @@ func identify(b *browser.Browser, name string) {
 	b.Click("form", "Login")
 }
 
-// Who is invited signs in by a provider, and strangers do not.
+// Invited people can sign in through a provider, and strangers cannot.
 func TestSigningInByAProvider(t *testing.T) {
 	f := newFixture(t, false)
 	f.withProvider(t)
@@ -114,7 +113,7 @@ func TestSigningInByAProvider(t *testing.T) {
 	b.Click("dialog", "Disconnect")
 	b.Shows("has no password yet")
 
-	// Somebody has begun to sign in, and has another go to the provider in the place of itself.
+	// One person starts a sign-in, and sends another to the provider to finish it.
 	_, page := (&tab{f: f}).ask(http.MethodPost, "/api/v1/session/provider", `{}`)
 	var sent v1.ProviderPage
 	f.must(json.Unmarshal([]byte(page), &sent))
@@ -124,7 +123,7 @@ func TestSigningInByAProvider(t *testing.T) {
 	b.Shows("started in another browser")
 }
 
-// answered signs in at the provider without a browser, and returns what that sends back.
+// answered signs in at the provider without a browser, and returns its response.
 func (f *fixture) answered(page string) (answer string) {
 	f.Helper()
 	res, err := http.Get(page)
@@ -138,7 +137,7 @@ func (f *fixture) answered(page string) (answer string) {
 	return fmt.Sprintf(`{"state":%q,"code":%q}`, back.Get("state"), back.Get("code"))
 }
 
-// Who reads somebody's mail gets a link, but no code of an authenticator: by a provider that is not enough, either.
+// Access to a person's mail yields a link, but no second factor. That is not enough through a provider either.
 func TestALinkDoesNotStandForAnAuthenticator(t *testing.T) {
 	f := newFixture(t, false)
 	f.withProvider(t)
@@ -165,7 +164,7 @@ func TestALinkDoesNotStandForAnAuthenticator(t *testing.T) {
 	}
 }
 
-// What the provider answers counts once, in the browser that has asked, and for who is known.
+// A provider's response works once, only in the requesting browser, and only for a known person.
 func TestAnswersOfAProvider(t *testing.T) {
 	f := newFixture(t, false)
 	b := &tab{f: f}
@@ -210,5 +209,5 @@ func TestAnswersOfAProvider(t *testing.T) {
 		return nil
 	}, session.ID)
 	f.must(err)
-	b.is(http.StatusConflict, http.MethodDelete, "/api/v1/session/identity", "") // there would be no way in
+	b.is(http.StatusConflict, http.MethodDelete, "/api/v1/session/identity", "") // it is the last credential
 }

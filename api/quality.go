@@ -9,14 +9,12 @@ import (
 	"github.com/conclave-voice/conclave/store"
 )
 
-// Media tells how the media of participants is now. Those of whom nothing is known are
-// left out.
+// Media returns the current media quality of participants, omitting those without data.
 type Media interface {
 	Qualities(ctx context.Context, list []store.Participant) map[store.ParticipantID]mediastats.Quality
 }
 
-// viewWithMedia asks how the media of participants is, once for all, and gives what shows
-// one of them.
+// viewWithMedia fetches the media quality of all participants at once, and returns a function that builds the view of one.
 func (h participantResource) viewWithMedia(ctx context.Context, list []store.Participant) func(store.Participant) v1.Participant {
 	var media map[store.ParticipantID]mediastats.Quality
 	if h.media != nil {
@@ -37,7 +35,7 @@ func mediaView(q mediastats.Quality) *v1.ParticipantMedia {
 		Outbound: directionView(q.Outbound), Video: (*v1.MediaVideo)(q.Video)}
 }
 
-// directionView is nil where nothing is known.
+// directionView returns nil if there is no data.
 func directionView(d mediastats.Direction) *v1.MediaDirection {
 	if d == (mediastats.Direction{}) {
 		return nil

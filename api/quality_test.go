@@ -45,9 +45,8 @@ func TestParticipantsShowTheirMedia(t *testing.T) {
 	}
 }
 
-// Records say how good the media was, as JSON and in columns; nothing where
-// nothing is known.
-func TestRecordsTellTheQuality(t *testing.T) {
+// Records include the media quality, if known, in JSON and in columns.
+func TestRecordsIncludeMediaQuality(t *testing.T) {
 	f := newFixture(t, false)
 	p := f.stay(&f.one, f.one.conference.Focus)
 	x := f.record(p)

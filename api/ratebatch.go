@@ -18,11 +18,11 @@ const maxRateBatch = 48 << 20
 
 // putRateBatch sets more rates in one transaction than a JSON body can have.
 func (h tariffResource) putRateBatch(ctx context.Context, in *InTariff) (*reply[v1.RatesSet], error) {
-	t, err := ask(ctx, h.database, func(ctx context.Context) (store.Tariff, error) { return lookUpTariff(ctx, h.store, in.Tariff) })
+	t, err := queryDatabase(ctx, h.database, func(ctx context.Context) (store.Tariff, error) { return lookUpTariff(ctx, h.store, in.Tariff) })
 	if err != nil {
 		return nil, err
 	}
-	about(ctx, store.Object{Kind: "tariff", ID: string(t.ID), Name: t.Name}, "")
+	setAuditObject(ctx, store.Object{Kind: "tariff", ID: string(t.ID), Name: t.Name}, "")
 	body := bytes.TrimSpace(uploaded(ctx))
 	n := bytes.Count(body, []byte("\n")) + 1
 	if n > v1.MaxBatchRates {
@@ -44,7 +44,7 @@ func (h tariffResource) putRateBatch(ctx context.Context, in *InTariff) (*reply[
 		}
 		rates = append(rates, r)
 	}
-	return ask(ctx, h.database, func(ctx context.Context) (*reply[v1.RatesSet], error) {
+	return queryDatabase(ctx, h.database, func(ctx context.Context) (*reply[v1.RatesSet], error) {
 		return &reply[v1.RatesSet]{v1.RatesSet{Rates: len(rates)}}, h.store.PutRates(ctx, rates)
 	})
 }

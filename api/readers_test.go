@@ -10,9 +10,8 @@ import (
 	"github.com/conclave-voice/conclave/store"
 )
 
-// A read-only token shows nothing that makes a moderator of who has it, or leads to a webhook: not in
-// any answer. Customers see it.
-func TestReadersGetNothingToGetInWith(t *testing.T) {
+// No response to a read-only token reveals a moderator's credentials or a webhook's address. Customers see them.
+func TestReadOnlyTokensSeeNoCredentials(t *testing.T) {
 	f := newFixture(t, false)
 	open := put[v1.Room](f, http.StatusCreated, http.MethodPost, "/api/v1/rooms", `{"account":"account one","name":"open","guestRole":"moderator"}`)
 	event, err := f.store.TestWebhook(t.Context(), store.Scope{}, f.one.webhook.ID, f.clock.Now())

@@ -39,7 +39,7 @@ func registerRecordings(s *server) {
 	register(s, endpoint{method: http.MethodGet, path: "/recordings/{recording}", id: "get-recording", tag: "Recordings",
 		summary: "Show a recording and its segments", access: auth.Reader, errors: []int{http.StatusNotFound}}, h.getRecording)
 	register(s, endpoint{method: http.MethodGet, path: "/recordings/{recording}/segments/{segment}/audio", id: "download-recording",
-		tag: "Recordings", streaming: true, asks: true, entered: true,
+		tag: "Recordings", streaming: true, asks: true, audited: true,
 		summary: "Download the audio of a segment",
 		doc: "The mix, or one participant's track with participant=. Range requests (RFC 9110) are supported. " +
 			"A segment that is still being written returns its audio so far.",
@@ -148,14 +148,14 @@ type InSegment struct {
 // findSegment returns a segment in the caller's scope, with its recording.
 func (h recordingResource) findSegment(ctx context.Context, in InSegment) (store.Recording, store.RecordingSegment, error) {
 	var segments []store.RecordingSegment
-	r, err := ask(ctx, h.database, func(ctx context.Context) (r store.Recording, err error) {
+	r, err := queryDatabase(ctx, h.database, func(ctx context.Context) (r store.Recording, err error) {
 		r, segments, err = h.store.Recording(ctx, auth.CallerOf(ctx).Scope, in.id())
 		return r, err
 	})
 	if err != nil {
 		return r, store.RecordingSegment{}, err
 	}
-	about(ctx, store.Object{Kind: "recording", ID: string(r.ID), Name: r.RoomName}, r.CustomerID)
+	setAuditObject(ctx, store.Object{Kind: "recording", ID: string(r.ID), Name: r.RoomName}, r.CustomerID)
 	for _, g := range segments {
 		if string(g.ID) == in.Segment {
 			return r, g, nil

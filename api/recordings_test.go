@@ -103,8 +103,8 @@ func TestRecordedVideos(t *testing.T) {
 	}
 }
 
-// What rooms say of recordings is read and changed, part by part.
-func TestRoomsSayWhatIsRecorded(t *testing.T) {
+// A room's recording settings can be read, and changed individually.
+func TestRoomRecordingSettings(t *testing.T) {
 	f := newFixture(t, false)
 	path := "/api/v1/rooms/" + string(f.one.room.ID)
 	for _, c := range []struct {

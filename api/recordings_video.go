@@ -31,7 +31,7 @@ func registerRecordedVideos(s *server) {
 		summary: "List the video files of a segment", doc: "One for each camera and each shared screen. They have no sound.",
 		access: auth.Manager, errors: []int{http.StatusNotFound}}, h.list)
 	register(s, endpoint{method: http.MethodGet, path: path + "/{video}", id: "download-recorded-video", tag: "Recordings",
-		streaming: true, asks: true, entered: true, summary: "Download a video file of a segment",
+		streaming: true, asks: true, audited: true, summary: "Download a video file of a segment",
 		doc:    "Range requests (RFC 9110) are supported. A segment that is still being written returns its video so far.",
 		access: auth.Manager, errors: []int{http.StatusNotFound, http.StatusRequestedRangeNotSatisfiable}}, h.download)
 }

@@ -40,7 +40,7 @@ func TestLedger(t *testing.T) {
 	if a.Balance.String() != "112.00" || a.Reserved.String() != "1.00" || a.Funds.String() != "116.00" || !a.Blocked {
 		t.Errorf("%+v", a)
 	}
-	// What is refused changes nothing, and what is not given stays.
+	// A refused edit changes nothing, and omitted fields keep their values.
 	if status, text := f.ask("operator", http.MethodPatch, path, `{"lowBalance":"7.00","blocked":false,"creditLimit":"-1.00"}`); status != http.StatusUnprocessableEntity {
 		t.Errorf("%d %s", status, text)
 	}
@@ -103,7 +103,7 @@ func TestExportedFormulas(t *testing.T) {
 	}
 }
 
-// An export is whole, by account and time, and goes on where it broke off.
+// An export is complete, filters by account and time, and can be resumed.
 func TestExport(t *testing.T) {
 	f := newFixture(t, false)
 	const stays = maxPage + 20

@@ -11,10 +11,10 @@ import (
 
 // Refused requests cost who sends them nothing, and so are not to fill the audit trail.
 const (
-	refusalTime   = time.Hour
-	mostRefusals  = 60  // entries of a token in that time
-	mostStrangers = 10  // entries of a network without a token
-	mostAuthors   = 500 // tokens and networks that are remembered
+	refusalTime          = time.Hour
+	maxRefusals          = 60  // entries of a token in that time
+	maxAnonymousRefusals = 10  // entries of a network without a token
+	maxAuthors           = 500 // tokens and networks that are remembered
 )
 
 // refusals count the entries of those who were refused.
@@ -28,22 +28,21 @@ type refusal struct {
 	entries, omitted int
 }
 
-// may says whether a refused request gets an entry, and how many of the same author have had none since
-// the one before.
+// may reports whether a refused request is audited, and how many of the same author were omitted since the last entry.
 func (r *refusals) may(by store.Author, now time.Time) (omitted int, ok bool) {
-	key, most := by.Name+" "+string(by.TokenID), mostRefusals
+	key, most := by.Name+" "+string(by.TokenID), maxRefusals
 	if by.Name == "" {
-		key, most = network(by.Address), mostStrangers
+		key, most = network(by.Address), maxAnonymousRefusals
 	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	one := r.of[key]
 	switch {
 	case one == nil:
-		if len(r.of) >= mostAuthors {
+		if len(r.of) >= maxAuthors {
 			maps.DeleteFunc(r.of, func(_ string, old *refusal) bool { return now.Sub(old.since) >= refusalTime })
 		}
-		if len(r.of) >= mostAuthors {
+		if len(r.of) >= maxAuthors {
 			return 0, false
 		}
 		one = &refusal{since: now}

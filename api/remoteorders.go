@@ -16,36 +16,36 @@ import (
 	"github.com/conclave-voice/conclave/store"
 )
 
-// OrderStore is what RemoteOrders ask the store.
+// OrderStore is the part of the store that RemoteOrders needs.
 type OrderStore interface {
 	TokenByHash(ctx context.Context, hash string) (store.APIToken, error)
 	Recording(ctx context.Context, scope store.Scope, id store.RecordingID) (store.Recording, []store.RecordingSegment, error)
 }
 
-// Rooms are those of conferences in progress; LocalFocus.
+// Rooms returns the rooms of running conferences. LocalFocus implements it.
 type Rooms interface {
 	Room(id store.ConferenceID) (*store.Room, error)
 }
 
-// RemoteOrders checks what users have ordered at other nodes, by the tokens that come with it (rpc.Order):
-// the same rules as at the node that was asked. It is clustering.Users.
+// RemoteOrders authorizes API requests that other nodes forward, by their tokens (rpc.Order) and with the same rules as at the first node.
+// It implements clustering.Users.
 type RemoteOrders struct {
 	store OrderStore
 	rooms Rooms
 	clock clockwork.Clock
 }
 
-// NewRemoteOrders makes one at a node that hosts conferences of these rooms.
+// NewRemoteOrders returns a RemoteOrders for the node that hosts the conferences of rooms.
 func NewRemoteOrders(s OrderStore, rooms Rooms, _ store.Place, clock clockwork.Clock) *RemoteOrders {
 	return &RemoteOrders{store: s, rooms: rooms, clock: clock}
 }
 
-// who finds out whose order it is.
+// who authenticates the forwarded request.
 func (o *RemoteOrders) who(ctx context.Context, needs auth.Access) (auth.Caller, error) {
 	ctx, cancel := context.WithTimeout(ctx, auth.Timeout)
 	defer cancel()
 	who, err := auth.VerifyToken(ctx, o.store, o.clock.Now(), rpc.TokenOf(ctx))
-	if unknown := huma.StatusError(nil); errors.As(err, &unknown) { // nodes understand no HTTP status
+	if unknown := huma.StatusError(nil); errors.As(err, &unknown) { // RPC has no HTTP statuses
 		return who, fmt.Errorf("%w: %s", roster.ErrForbidden, unknown.Error())
 	}
 	if err == nil && !needs.Allows(who.Role) {
@@ -54,19 +54,19 @@ func (o *RemoteOrders) who(ctx context.Context, needs auth.Access) (auth.Caller,
 	return who, err
 }
 
-// MayRun says whether the user may take nodes and sites out of use.
+// MayRun returns an error unless the user may take nodes and sites out of service.
 func (o *RemoteOrders) MayRun(ctx context.Context) error {
 	_, err := o.who(ctx, auth.Operator)
 	return err
 }
 
-// MayControl says whose calls the user may give commands to.
+// MayControl returns the scope of the calls that the user may control.
 func (o *RemoteOrders) MayControl(ctx context.Context) (store.Scope, error) {
 	who, err := o.who(ctx, auth.Manager)
 	return who.Scope, err
 }
 
-// MayCommand says whether the user may command a conference of this node.
+// MayCommand returns an error unless the user may control a conference of this node.
 func (o *RemoteOrders) MayCommand(ctx context.Context, id store.ConferenceID) error {
 	who, err := o.who(ctx, auth.Manager)
 	if err != nil {
@@ -82,7 +82,7 @@ func (o *RemoteOrders) MayCommand(ctx context.Context, id store.ConferenceID) er
 	return nil
 }
 
-// MayHear says whether the user may hear a recording, and the folder is that of one of its segments.
+// MayHear returns an error unless the user may hear a recording, and the folder belongs to one of its segments.
 func (o *RemoteOrders) MayHear(ctx context.Context, id store.RecordingID, folder string) error {
 	who, err := o.who(ctx, auth.Manager)
 	if err != nil {

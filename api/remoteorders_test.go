@@ -17,9 +17,9 @@ type oneRoom struct{ room store.Room }
 
 func (r oneRoom) Room(store.ConferenceID) (*store.Room, error) { return &r.room, nil }
 
-// What users may have other nodes do is what they may do: nobody without a token, customers what is
-// theirs, and only operators take nodes out of use.
-func TestOrdersFromOtherNodes(t *testing.T) {
+// Forwarded requests have their user's rights: none without a token, a customer's own objects, and taking nodes out of service only for
+// operators.
+func TestRequestsFromOtherNodes(t *testing.T) {
 	f := newFixture(t, false)
 	f.token("old", store.TokenOperator, "", f.clock.Now().Add(-time.Second))
 	o := NewRemoteOrders(f.store, oneRoom{f.one.room}, store.Place{Site: "here", Node: "n1"}, f.clock)

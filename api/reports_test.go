@@ -112,7 +112,7 @@ func TestBillingPages(t *testing.T) {
 		b.Shows(texts...)
 		for width, scheme := range map[int64]string{390: "light", 391: "dark", 1280: "light", 1281: "dark"} {
 			b.As(width, scheme)
-			for _, problem := range b.Complaints(axe) {
+			for _, problem := range b.AccessibilityViolations(axe) {
 				t.Errorf("%s, %d, %s: %s", name, width, scheme, problem)
 			}
 			b.Holds(fmt.Sprintf("document.documentElement.scrollWidth <= %d", width))

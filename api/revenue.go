@@ -42,7 +42,7 @@ func registerRevenue(s *server) {
 	register(s, endpoint{method: http.MethodGet, path: "/revenue", id: "list-revenue", tag: reportsTag,
 		summary: "List revenue, carrier cost and margin", doc: doc, access: auth.Operator}, h.list)
 	register(s, endpoint{method: http.MethodGet, path: "/revenue/export", id: "export-revenue", tag: reportsTag,
-		summary: "Export revenue as CSV or XLSX", doc: doc, access: auth.Operator, export: true, entered: true}, h.export)
+		summary: "Export revenue as CSV or XLSX", doc: doc, access: auth.Operator, export: true, audited: true}, h.export)
 }
 
 func (h revenue) read(ctx context.Context, in RevenueQuery) (rows []v1.Revenue, err error) {
@@ -114,8 +114,8 @@ func (h revenue) export(ctx context.Context, in *struct {
 	if err != nil {
 		return nil, err
 	}
-	if in.Format == "xlsx" && len(list) > mostRows {
-		return nil, problem.New(http.StatusUnprocessableEntity, "format xlsx: there are more than %d rows; use CSV", mostRows)
+	if in.Format == "xlsx" && len(list) > maxRows {
+		return nil, problem.New(http.StatusUnprocessableEntity, "format xlsx: there are more than %d rows; use CSV", maxRows)
 	}
 	rows := [][]string{{"month", "zone", "customer", "records", "duration_seconds", "currency", "revenue", "cost", "margin", "other_costs",
 		"calls_without_cost", "customer_id"}}

@@ -79,7 +79,7 @@ func (in InRoom) id() store.RoomID { return store.RoomID(in.Room) }
 func roomView(now time.Time, c auth.Caller) func(store.Room) v1.Room {
 	return func(r store.Room) v1.Room {
 		view := wholeRoom(r)
-		tellNext(view.Schedule, r.Schedule, now)
+		addOccurrences(view.Schedule, r.Schedule, now)
 		if !auth.Manager.Allows(c.Role) {
 			view.HostCode = ""
 			if r.GuestRole == store.RoleModerator {
@@ -238,7 +238,7 @@ func editRoom(ctx context.Context, d *draft, in *struct {
 	return &reply[v1.Room]{roomView(d.now(), auth.CallerOf(ctx))(r)}, nil
 }
 
-// expectedVersion is the version that an edit is made on; 0: whatever there is.
+// expectedVersion returns the version that an edit requires, or 0 for any.
 func expectedVersion(ifMatch string, version *int64) (int64, error) {
 	expected := int64(0)
 	set(&expected, version)

@@ -62,7 +62,7 @@ func TestRooms(t *testing.T) {
 }
 
 // An edit that names no version comes on top of what others change meanwhile.
-func TestEditsAtOnceAreAllKept(t *testing.T) {
+func TestConcurrentEditsAreAllSaved(t *testing.T) {
 	f := newFixture(t, false)
 	path := "/api/v1/rooms/" + string(f.one.room.ID)
 	done := make(chan int)

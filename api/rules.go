@@ -60,7 +60,7 @@ func (h ruleResource) addRule(ctx context.Context, in *struct{ Body v1.NewCallRu
 	return &reply[v1.CallRule]{ruleView(r)}, nil
 }
 
-// setSource reads a network; empty: any.
+// setSource parses a network. Empty text matches any source.
 func setSource(r *store.CallRule, text string) (err error) {
 	if r.Source = (netip.Prefix{}); text == "" {
 		return nil

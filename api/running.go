@@ -40,7 +40,7 @@ func (h activeConferences) fromNodes(silent []peers.Silence) v1.Source {
 }
 
 // listRunning lists conferences in progress, those of rooms with a name if it is not empty.
-func (h activeConferences) listRunning(ctx context.Context, q conference.Question, room string) *reply[v1.Page[v1.Conference]] {
+func (h activeConferences) listRunning(ctx context.Context, q conference.Query, room string) *reply[v1.Page[v1.Conference]] {
 	list, silent := h.runningPage(ctx, q, room)
 	out := pageOf(q.Page, list, func(c conference.Running) string { return string(c.Row.ID) },
 		func(c conference.Running) v1.Conference { return conferenceView(c.Row) })
@@ -48,7 +48,7 @@ func (h activeConferences) listRunning(ctx context.Context, q conference.Questio
 	return out
 }
 
-func (h activeConferences) runningPage(ctx context.Context, q conference.Question, room string) ([]conference.Running, []peers.Silence) {
+func (h activeConferences) runningPage(ctx context.Context, q conference.Query, room string) ([]conference.Running, []peers.Silence) {
 	page := q.Page
 	if room != "" || page.Newest || page.Search.Text != "" {
 		q.Page = store.Page{} // nodes know none of these
@@ -70,7 +70,7 @@ func (h activeConferences) runningPage(ctx context.Context, q conference.Questio
 
 // findRunning finds the one conference that is asked about. That there is none cannot be said without the database:
 // it may have ended.
-func (h activeConferences) findRunning(ctx context.Context, q conference.Question) (conference.Running, error) {
+func (h activeConferences) findRunning(ctx context.Context, q conference.Query) (conference.Running, error) {
 	q.Scope = auth.CallerOf(ctx).Scope
 	list, silent := h.nodes.Running(ctx, q)
 	if len(list) > 0 {
@@ -87,11 +87,11 @@ func (h activeConferences) findRunning(ctx context.Context, q conference.Questio
 		}
 		which += ", or is on a node that is unreachable too: " + strings.Join(nodes, ", ")
 	}
-	return conference.Running{}, problem.New(http.StatusServiceUnavailable, "%s, and %s", errAway, which)
+	return conference.Running{}, problem.New(http.StatusServiceUnavailable, "%s, and %s", errUnavailable, which)
 }
 
 func (h activeConferences) runningState(ctx context.Context, id store.ConferenceID) (v1.ConferenceState, error) {
-	c, err := h.findRunning(ctx, conference.Question{Conference: id})
+	c, err := h.findRunning(ctx, conference.Query{Conference: id})
 	if err != nil {
 		return v1.ConferenceState{}, err
 	}
@@ -102,12 +102,12 @@ func (h activeConferences) runningState(ctx context.Context, id store.Conference
 
 func (h activeConferences) stateOf(c conference.Running) (v1.ConferenceState, error) {
 	state, err := stateAt(c.Row, c.Events, h.now())
-	tellSpeakers(&state, c.Speakers)
+	addSpeakers(&state, c.Speakers)
 	return state, err
 }
 
 // runningParticipants are those of the one conference that is asked about, by id.
-func (h activeConferences) runningParticipants(ctx context.Context, q conference.Question) ([]store.Participant, error) {
+func (h activeConferences) runningParticipants(ctx context.Context, q conference.Query) ([]store.Participant, error) {
 	c, err := h.findRunning(ctx, q)
 	if err != nil {
 		return nil, err

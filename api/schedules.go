@@ -14,8 +14,8 @@ import (
 	"github.com/conclave-voice/conclave/store/schedule"
 )
 
-// told is how many of the next conferences a room tells.
-const told = 5
+// shownOccurrences is the number of upcoming conferences in a room's view.
+const shownOccurrences = 5
 
 func scheduleView(s schedule.Schedule) *v1.RoomSchedule {
 	if s.IsZero() {
@@ -25,23 +25,23 @@ func scheduleView(s schedule.Schedule) *v1.RoomSchedule {
 		Except: s.Except, EarlySeconds: int(s.Early / time.Second), WarningSeconds: int(s.Warning / time.Second), Next: []v1.Occurrence{}}
 }
 
-// tellNext adds the next conferences, with the one that goes on.
-func tellNext(view *v1.RoomSchedule, s schedule.Schedule, now time.Time) {
+// addOccurrences adds the current and the upcoming conferences.
+func addOccurrences(view *v1.RoomSchedule, s schedule.Schedule, now time.Time) {
 	if view == nil {
 		return
 	}
-	for _, o := range s.After(now.Add(-s.Length), told+1) {
-		if o.End.After(now) && len(view.Next) < told {
+	for _, o := range s.After(now.Add(-s.Length), shownOccurrences+1) {
+		if o.End.After(now) && len(view.Next) < shownOccurrences {
 			view.Next = append(view.Next, v1.Occurrence{Start: o.Start.UTC(), End: o.End.UTC()})
 		}
 	}
 }
 
-// What a new schedule has that says nothing of it.
+// Defaults of a new schedule.
 const (
-	usualLength  = time.Hour
-	usualEarly   = 10 * time.Minute
-	usualWarning = 5 * time.Minute
+	defaultLength  = time.Hour
+	defaultEarly   = 10 * time.Minute
+	defaultWarning = 5 * time.Minute
 )
 
 func changeSchedule(s *schedule.Schedule, given *v1.RoomScheduleEdit, now time.Time) error {
@@ -50,7 +50,7 @@ func changeSchedule(s *schedule.Schedule, given *v1.RoomScheduleEdit, now time.T
 	}
 	changed := *s
 	if s.IsZero() {
-		changed = schedule.Schedule{Length: usualLength, Early: usualEarly}
+		changed = schedule.Schedule{Length: defaultLength, Early: defaultEarly}
 		if given.Start != nil && *given.Start != "" && given.Zone == nil {
 			return problem.New(http.StatusUnprocessableEntity, "schedule: give the room's time zone, such as Europe/Berlin")
 		}
@@ -64,7 +64,7 @@ func changeSchedule(s *schedule.Schedule, given *v1.RoomScheduleEdit, now time.T
 	setSeconds(&changed.Early, given.EarlySeconds)
 	setSeconds(&changed.Warning, given.WarningSeconds)
 	if s.IsZero() && given.WarningSeconds == nil {
-		if changed.Warning = usualWarning; changed.Length <= 2*usualWarning {
+		if changed.Warning = defaultWarning; changed.Length <= 2*defaultWarning {
 			changed.Warning = 0
 		}
 	}
@@ -79,17 +79,16 @@ func changeSchedule(s *schedule.Schedule, given *v1.RoomScheduleEdit, now time.T
 	return nil
 }
 
-// rescheduleTime bounds how long an edit waits for the conference that goes on.
-const rescheduleTime = 2 * time.Second
+// rescheduleTimeout bounds how long an edit waits for the running conference.
+const rescheduleTimeout = 2 * time.Second
 
-// reschedule has the conferences of rooms end as their new schedules say. One whose node cannot be told ends as the
-// old schedule did.
+// reschedule applies new schedules to the rooms' running conferences. A conference at an unreachable node keeps its old end.
 func (h conferenceControl) reschedule(ctx context.Context, rooms []store.Room) {
 	schedules := map[store.RoomID]schedule.Schedule{}
 	for _, r := range rooms {
 		schedules[r.ID] = r.Schedule
 	}
-	q := conference.Question{Page: store.Page{Limit: math.MaxInt32}}
+	q := conference.Query{Page: store.Page{Limit: math.MaxInt32}}
 	if len(rooms) == 1 {
 		q.Room = rooms[0].ID
 	}
@@ -107,7 +106,7 @@ func (h conferenceControl) reschedule(ctx context.Context, rooms []store.Room) {
 	})
 	for _, c := range h.active.withUnrecorded(ctx, open, q, "") {
 		if changed, found := schedules[c.RoomID]; found {
-			ctx, cancel := context.WithTimeout(ctx, rescheduleTime)
+			ctx, cancel := context.WithTimeout(ctx, rescheduleTimeout)
 			err = errors.Join(err, h.command(ctx, c.Focus, conference.Command{Verb: conference.Reschedule, Conference: c.ID, Schedule: changed}))
 			cancel()
 		}

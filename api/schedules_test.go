@@ -11,8 +11,8 @@ import (
 	"github.com/conclave-voice/conclave/api/v1"
 )
 
-// A schedule is read as people write it, told with its next conferences, changed in parts, and taken away. The
-// conference that goes on is told.
+// A schedule is parsed from everyday notation, returned with its next conferences, partly edited, and removed. The running conference is
+// notified.
 func TestSchedules(t *testing.T) {
 	f := newFixture(t, false) // it is 1 March 2026, 10:00 UTC
 	path := "/api/v1/rooms/" + string(f.two.room.ID)
@@ -103,7 +103,7 @@ func TestLinkFollowsTheSchedule(t *testing.T) {
 	}
 }
 
-// Invitations go by mail, one letter to each, with the event and a few words.
+// Each recipient gets one e-mail, with the calendar event and a short text.
 func TestInvitationByMail(t *testing.T) {
 	f := newFixture(t, false)
 	server := f.withMail(t)
@@ -114,7 +114,7 @@ func TestInvitationByMail(t *testing.T) {
 		t.Errorf("%+v", sent)
 	}
 	to := map[string]bool{}
-	for _, letter := range server.Letters(t, 2) {
+	for _, letter := range server.Emails(t, 2) {
 		to[letter.Header.Get("To")] = true
 		body, err := io.ReadAll(letter.Body)
 		if err != nil || letter.Header.Get("Subject") != f.one.room.Name || !strings.Contains(string(body), "See you there.") || !strings.Contains(string(body), f.one.room.GuestCode) || !strings.Contains(string(body), "text/calendar") {

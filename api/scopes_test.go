@@ -287,7 +287,7 @@ func TestLimitedTokensGrantNothingWider(t *testing.T) {
 }
 
 // The node that has a conference, a call or a recording checks the token again.
-func TestOrdersOfLimitedTokens(t *testing.T) {
+func TestRemoteRequestsOfLimitedTokens(t *testing.T) {
 	f := newScopedFixture(t)
 	for token, outside := range map[string]tenantData{"account": f.sibling, "reseller": f.two} {
 		ctx := rpc.WithToken(t.Context(), f.tokens[token])

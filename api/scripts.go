@@ -50,7 +50,7 @@ func leadingComment(text string) string {
 }
 
 func (h scripts) check(ctx context.Context, in *struct{ Body v1.CheckScript }) (*reply[v1.ScriptReport], error) {
-	unentered(ctx)
+	skipAudit(ctx)
 	b := in.Body
 	var result scriptResult
 	if len(b.Script) > store.MaxScript {

@@ -14,7 +14,7 @@ type scriptTrial struct {
 	Alone     bool              // no server could use a variable that the script lacks
 }
 
-// scriptResult is what a trial has found.
+// scriptResult is the result of a script trial.
 type scriptResult struct {
 	Problems    []script.Problem
 	Unused      []string // variables of an earlier script that nothing uses any more

@@ -147,7 +147,7 @@ func (h sessionHandlers) signInUser(ctx context.Context, in *struct{ Body v1.SIP
 // signedIn returns the response to an attempt to sign in.
 func (h sessionHandlers) signedIn(ctx context.Context, cookie string, err error) (*sessionReply, error) {
 	if errors.Is(err, auth.ErrCodeNeeded) {
-		unentered(ctx)
+		skipAudit(ctx)
 		return &sessionReply{Body: v1.Session{Kind: "nobody", CodeNeeded: true}}, nil
 	}
 	if err != nil {
@@ -186,12 +186,12 @@ func (h sessionHandlers) endSession(ctx context.Context, in *struct {
 }
 
 func (h sessionHandlers) requestReset(ctx context.Context, in *struct{ Body v1.ForgottenPassword }) (*empty, error) {
-	unentered(ctx) // anonymous requests must not fill the audit trail; a new link gets an entry
+	skipAudit(ctx) // anonymous requests must not fill the audit trail; a new link gets an entry
 	return &empty{}, h.auth.RequestReset(ctx, in.Body.Email)
 }
 
 func (h sessionHandlers) showLink(ctx context.Context, in *struct{ Body v1.UseLink }) (*reply[v1.LinkedPerson], error) {
-	unentered(ctx)
+	skipAudit(ctx)
 	p, err := h.auth.LinkOwner(ctx, in.Body.Secret)
 	return &reply[v1.LinkedPerson]{v1.LinkedPerson{Name: p.Name, Email: p.Email}}, err
 }
@@ -214,7 +214,7 @@ type redirectReply struct {
 }
 
 func (h sessionHandlers) startOIDC(ctx context.Context, in *struct{ Body v1.GoToProvider }) (*redirectReply, error) {
-	unentered(ctx)
+	skipAudit(ctx)
 	to, err := h.auth.StartOIDC(ctx, in.Body.Link)
 	return &redirectReply{to.SetCookie, v1.ProviderPage{URL: to.URL}}, err
 }
@@ -245,7 +245,7 @@ func (h sessionHandlers) changePassword(ctx context.Context, in *struct{ Body v1
 }
 
 func (h sessionHandlers) newAuthenticator(ctx context.Context, _ *none) (*reply[v1.AuthenticatorSecret], error) {
-	unentered(ctx)
+	skipAudit(ctx)
 	secret, err := h.auth.NewAuthenticator(ctx)
 	return &reply[v1.AuthenticatorSecret]{secret}, err
 }

@@ -51,7 +51,10 @@ type exportRequest struct {
 
 func (h sheetResource) exportSheet(kind sheets.Kind, source sheets.Source) func(context.Context, *exportRequest) (*huma.StreamResponse, error) {
 	return func(ctx context.Context, in *exportRequest) (*huma.StreamResponse, error) {
-		export, err := ask(ctx, h.database, func(ctx context.Context) (*sheets.Export, error) { return sheets.NewExport(ctx, kind, source) })
+		export, err := queryDatabase(ctx, h.database, func(ctx context.Context) (*sheets.Export,
+			error) {
+			return sheets.NewExport(ctx, kind, source)
+		})
 		if err != nil {
 			return nil, err
 		}
@@ -88,7 +91,7 @@ func (h sheetResource) importSheet(importer sheets.Importer) func(context.Contex
 			return nil, err
 		}
 		if in.DryRun {
-			unentered(ctx)
+			skipAudit(ctx)
 		}
 		report, err := importer.Import(ctx, tables, spreadsheet.DayOrder(in.Days), in.DryRun)
 		return &reply[v1.Import]{report}, err

@@ -33,7 +33,7 @@ func (f *fixture) post(token, path, file string) (int, string) {
 	return res.StatusCode, string(text)
 }
 
-// imported tells what an import does in short: line 2 new, and so on.
+// imported summarizes an import's result, such as "line 2 new".
 func (f *fixture) imported(token, path, file string) string {
 	f.Helper()
 	status, text := f.upload(token, path, file)
@@ -94,8 +94,8 @@ func TestSpreadsheetsGoInAndOut(t *testing.T) {
 	}
 }
 
-// One line that is refused keeps all from being carried out, and a dry run tells of each.
-func TestImportIsWholeOrNotAtAll(t *testing.T) {
+// One refused line prevents the whole import, and a dry run reports on each line.
+func TestImportIsAtomic(t *testing.T) {
 	f := newFixture(t, false)
 	file := "name,account,guest code,max participants,id\nroom one,account one,,50,\nNew,account one,7777,,\nNew,account one,,,\nTwin,account one,7777,,\nBad,account one,12,,\n,account one,,,\nLost,nobody,,,\nMany,account one,,many,\nx,,,,nothing\n"
 	want := "2 room one changed max participants 0>50\n3 New new\n4 New refused line 3 describes the same room; remove one of them\n" +

@@ -44,7 +44,7 @@ func registerStatements(s *server) {
 	}
 	export := func(path, id, summary string) endpoint {
 		e := show(path, id, summary)
-		e.doc, e.export, e.entered = "One row for each line of each account, without totals.", true, true
+		e.doc, e.export, e.audited = "One row for each line of each account, without totals.", true, true
 		return e
 	}
 	register(s, show("/customers/{customer}/statement", "get-statement", "Show a customer's monthly statement"), h.ofCustomer)

@@ -86,7 +86,7 @@ func tariffView(t store.Tariff) v1.Tariff {
 	return v
 }
 
-// What guests who wait pay: v1.Tariff.Waiting.
+// The values of v1.Tariff.Waiting, which says whether waiting guests pay.
 const free, charged = "free", "charged"
 
 func rateView(currency string) func(store.Rate) v1.Rate {
@@ -281,7 +281,7 @@ func (h tariffResource) putRate(ctx context.Context, in *struct {
 	if err != nil {
 		return nil, err
 	}
-	about(ctx, store.Object{Kind: "tariff", ID: string(t.ID), Name: t.Name}, "")
+	setAuditObject(ctx, store.Object{Kind: "tariff", ID: string(t.ID), Name: t.Name}, "")
 	r, err := wholeRate(h.country, h.now(), t, in.Body)
 	if err != nil {
 		return nil, err
@@ -305,7 +305,7 @@ func (h tariffResource) putRates(ctx context.Context, in *struct {
 	if err != nil {
 		return nil, err
 	}
-	about(ctx, store.Object{Kind: "tariff", ID: string(t.ID), Name: t.Name}, "")
+	setAuditObject(ctx, store.Object{Kind: "tariff", ID: string(t.ID), Name: t.Name}, "")
 	rates, now := make([]store.Rate, len(in.Body.Rates)), h.now()
 	for i, v := range in.Body.Rates {
 		r, err := wholeRate(h.country, h.now(), t, v)
@@ -342,7 +342,7 @@ func (h tariffResource) rateOf(ctx context.Context, tariff string, key v1.RateKe
 	if err != nil {
 		return t, store.Rate{}, err
 	}
-	about(ctx, store.Object{Kind: "tariff", ID: string(t.ID), Name: t.Name}, "")
+	setAuditObject(ctx, store.Object{Kind: "tariff", ID: string(t.ID), Name: t.Name}, "")
 	r, err := rateOf(h.country, h.now(), t, key)
 	return t, r, err
 }

@@ -12,7 +12,7 @@ import (
 	"github.com/conclave-voice/conclave/store/money"
 )
 
-// near is what a text would be that nobody has: of an id, one that has the same place in lists.
+// near returns a similar text that is not in use. An id keeps its sort position.
 func near(text string) string {
 	last := text[len(text)-1]
 	switch last {
@@ -24,14 +24,14 @@ func near(text string) string {
 	return text[:len(text)-1] + string(last)
 }
 
-// known is whatever a customer has that a request could name.
+// known returns all ids and names of a customer's objects.
 func (d tenantData) known() []string {
 	return []string{string(d.customer.ID), string(d.account.ID), d.account.Name, string(d.number.ID), d.number.Number, d.number.CodeSpace,
 		string(d.room.ID), d.room.Name, string(d.conference.ID), string(d.participant.ID), string(d.left.ID), string(d.call.ID),
 		string(d.recording.ID), string(d.segment.ID), string(d.webhook.ID), string(d.person.ID), string(d.application.ID), string(d.transcript.ID)}
 }
 
-// unknown has other ids and names, which are nobody's.
+// unknown returns a copy with unused ids and names.
 func (d tenantData) unknown() tenantData {
 	for _, id := range []*string{(*string)(&d.customer.ID), (*string)(&d.account.ID), &d.account.Name, &d.number.CodeSpace, (*string)(&d.room.ID),
 		(*string)(&d.conference.ID), (*string)(&d.participant.ID), (*string)(&d.left.ID), (*string)(&d.call.ID), (*string)(&d.recording.ID),
@@ -42,8 +42,7 @@ func (d tenantData) unknown() tenantData {
 	return d
 }
 
-// same asks twice, for what is another's and for what is not there, and wants one answer, but for
-// the names in it.
+// same requests another customer's object and a missing one, and expects equal responses apart from the names.
 func (f *fixture) same(method, path, body string, real, invented []string) {
 	f.Helper()
 	answer := func(path, body string, names []string) string {
@@ -67,9 +66,8 @@ func (f *fixture) same(method, path, body string, real, invented []string) {
 	}
 }
 
-// No answer tells whether another customer's thing exists: whatever an operation is asked with, it
-// answers as if that were not there.
-func TestWhatIsAnothersIsAsIfItWereNotThere(t *testing.T) {
+// No response reveals whether another customer's object exists: every operation treats it as missing.
+func TestForeignObjectsLookLikeMissingOnes(t *testing.T) {
 	f := newFixture(t, false)
 	// One of the records was corrected, and a number enters a room.
 	p := f.participant(&f.one, f.one.conference.Focus)
@@ -89,7 +87,7 @@ func TestWhatIsAnothersIsAsIfItWereNotThere(t *testing.T) {
 		method, path, _ := strings.Cut(name, " ")
 		if strings.Contains(path, "{") && !slices.Contains(op.Tags, "Cluster") {
 			theirs, nobodys := fillIn(path, f.one), fillIn(path, f.one.unknown())
-			if theirs != nobodys { // it is in the path what is a customer's
+			if theirs != nobodys { // the path names a customer's object
 				f.same(method, theirs, bodies(f.two)[op.OperationID], known, invented)
 				asked++
 			}
@@ -120,7 +118,7 @@ func TestWhatIsAnothersIsAsIfItWereNotThere(t *testing.T) {
 		f.same(http.MethodPost, "/api/v1/rooms", fmt.Sprintf(`{"account":%q,"name":"x","codeSpace":%q}`, f.two.account.ID, known[i]), known[i:i+1], invented[i:i+1])
 		f.same(http.MethodPost, "/api/v1/webhooks", fmt.Sprintf(`{"url":"https://example.com/","customerId":%q}`, known[i]), known[i:i+1], invented[i:i+1])
 	}
-	// What is there for the asking customer is found by the same questions.
+	// The same queries find the customer's own objects.
 	for path, want := range map[string]string{"/api/v1/xdrs?after=" + string(f.two.left.ID): `"items":[]`, "/api/v1/xdrs/export?format=jsonl&after=" + string(f.two.left.ID): "",
 		"/api/v1/calls?after=" + string(f.two.call.ID): `"items":[]`, "/api/v1/rooms?name=" + url.QueryEscape(f.two.room.Name): string(f.two.room.ID)} {
 		if status, text := f.ask("other", http.MethodGet, path, ""); status != http.StatusOK || !strings.Contains(text, want) {

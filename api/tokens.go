@@ -204,8 +204,8 @@ type Tokens interface {
 // MakeOperatorToken creates an operator's token and returns its secret. It is for the first token, which the API cannot create.
 func MakeOperatorToken(ctx context.Context, s Tokens, name string, now time.Time) (secret string, err error) {
 	secret = auth.NewSecret()
-	o := &order{operation: "add-token"}
-	ctx = store.WithClerk(ctx, o.clerk(func() store.TrailEntry {
+	o := &auditedRequest{operation: "add-token"}
+	ctx = store.WithAuditor(ctx, o.clerk(func() store.TrailEntry {
 		return store.TrailEntry{ID: store.NewTrailID(), At: now.UTC(), By: store.Author{Name: "conclave init"}, Operation: o.operation}
 	}))
 	token := store.APIToken{ID: store.NewTokenID(), Name: name, Hash: auth.HashToken(secret), Role: store.TokenOperator,

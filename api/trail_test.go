@@ -15,7 +15,7 @@ import (
 	"github.com/conclave-voice/conclave/store"
 )
 
-// delivering has the journal deliver while the test goes on.
+// delivering runs the journal's delivery until the test ends.
 func (f *fixture) delivering() {
 	ctx, stop := context.WithCancel(context.Background())
 	done := make(chan error, 1)
@@ -23,7 +23,7 @@ func (f *fixture) delivering() {
 	f.Cleanup(func() { stop(); f.must(<-done) })
 }
 
-// trail is what somebody sees of the audit trail, the newest first.
+// trail returns the audit entries that a token sees, newest first.
 func (f *fixture) trail(token, query string) []v1.TrailEntry {
 	f.Helper()
 	f.must(f.journal.Drained(f.Context()))
@@ -36,17 +36,17 @@ func (f *fixture) trail(token, query string) []v1.TrailEntry {
 	return page.Items
 }
 
-// Whatever operation changes something has one entry when it was done, and one when it was refused.
-func TestEachChangeIsEntered(t *testing.T) {
+// Every mutating operation has one audit entry on success, and one on refusal.
+func TestEachChangeIsAudited(t *testing.T) {
 	f := newFixture(t, false)
 	f.delivering()
 	f.leaveMessage()
 	operations := f.operations()
 	names := slices.Sorted(maps.Keys(operations))
-	slices.SortStableFunc(names, func(a, b string) int { return strings.Index(b, "GET") - strings.Index(a, "GET") }) // before what they read is removed
+	slices.SortStableFunc(names, func(a, b string) int { return strings.Index(b, "GET") - strings.Index(a, "GET") }) // reads run before removals
 	for _, name := range names {
 		op := operations[name]
-		if len(op.Security) == 0 { // who asks is nobody yet: see TestSignIn
+		if len(op.Security) == 0 { // unauthenticated: see TestSignIn
 			continue
 		}
 		method, path, _ := strings.Cut(name, " ")
@@ -54,7 +54,7 @@ func TestEachChangeIsEntered(t *testing.T) {
 			strings.HasSuffix(path, "{video}") || strings.Contains(path, "{transcript}/")
 		reads := op.OperationID == "try-prompt" || strings.Contains(queries(f.two)[op.OperationID], "dryRun") ||
 			method == http.MethodGet && !exports
-		f.clock.Advance(2 * refusalTime / mostRefusals) // the trail takes only so many refusals
+		f.clock.Advance(2 * refusalTime / maxRefusals) // audited refusals are rate-limited
 		before := len(f.trail("operator", "limit=1000&operation="+op.OperationID))
 		status, text := f.ask("operator", method, fillIn(path, f.two)+queries(f.two)[op.OperationID], bodies(f.two)[op.OperationID])
 		list := f.trail("operator", "limit=1000&operation="+op.OperationID)
@@ -79,8 +79,8 @@ func TestEachChangeIsEntered(t *testing.T) {
 	}
 }
 
-// Entries say what was before, but no secret.
-func TestTrailTellsWhatChanged(t *testing.T) {
+// Entries have the old values, but no secrets.
+func TestTrailRecordsChangedFields(t *testing.T) {
 	f := newFixture(t, false)
 	f.delivering()
 	room := "/api/v1/rooms/" + string(f.one.room.ID)
@@ -127,7 +127,7 @@ func TestTrailTellsWhatChanged(t *testing.T) {
 	}
 }
 
-// Customers see what is theirs, and not where operators are; who may only read sees nothing.
+// Customers see their own entries, without operators' addresses. Read-only tokens see none.
 func TestWhoSeesTheTrail(t *testing.T) {
 	f := newFixture(t, false)
 	f.delivering()
@@ -172,13 +172,13 @@ func TestRefusalsAreBounded(t *testing.T) {
 			entries++
 		}
 	}
-	if omitted, ok := r.may(store.Author{Address: "2001:db8::1"}, now.Add(refusalTime)); entries != mostStrangers || !ok || omitted != 1000-mostStrangers {
+	if omitted, ok := r.may(store.Author{Address: "2001:db8::1"}, now.Add(refusalTime)); entries != maxAnonymousRefusals || !ok || omitted != 1000-maxAnonymousRefusals {
 		t.Errorf("%d entries, then %v with %d omitted", entries, ok, omitted)
 	}
-	for i := range 2 * mostAuthors {
+	for i := range 2 * maxAuthors {
 		r.may(store.Author{Address: fmt.Sprintf("198.51.%d.%d", i/250, i%250)}, now)
 	}
-	if _, ok := r.may(store.Author{Name: "t"}, now.Add(2*refusalTime)); len(r.of) > mostAuthors || !ok {
+	if _, ok := r.may(store.Author{Name: "t"}, now.Add(2*refusalTime)); len(r.of) > maxAuthors || !ok {
 		t.Errorf("%d are remembered, and later ones have entries: %v", len(r.of), ok)
 	}
 }

@@ -46,10 +46,10 @@ func registerTranscripts(s *server) {
 		access: auth.Reader, errors: notFound}, h.get)
 	register(s, endpoint{method: http.MethodGet, path: one + "/lines", id: "list-transcript-lines", tag: tag,
 		summary: "List the lines of a transcript", doc: "The earliest is first. search covers their text and speaker.",
-		access: auth.Manager, entered: true, errors: notFound}, h.lines)
+		access: auth.Manager, audited: true, errors: notFound}, h.lines)
 	register(s, endpoint{method: http.MethodGet, path: one + "/file", id: "download-transcript", tag: tag,
 		summary: "Download a transcript as WebVTT or text", doc: "Times count from its start.",
-		access: auth.Manager, streaming: true, asks: true, entered: true, errors: notFound}, h.download)
+		access: auth.Manager, streaming: true, asks: true, audited: true, errors: notFound}, h.download)
 	register(s, endpoint{method: http.MethodDelete, path: one, id: "remove-transcript", tag: tag, summary: "Remove a transcript",
 		doc: "If its captions are still running, their further lines are not stored.", access: auth.Manager, errors: notFound}, h.remove)
 }
@@ -142,7 +142,7 @@ func (h transcripts) read(ctx context.Context, id store.TranscriptID, p store.Pa
 	if err != nil {
 		return t, nil, err
 	}
-	about(ctx, store.Object{Kind: "transcript", ID: string(t.ID), Name: t.RoomName}, t.CustomerID)
+	setAuditObject(ctx, store.Object{Kind: "transcript", ID: string(t.ID), Name: t.RoomName}, t.CustomerID)
 	lines, err := h.store.TranscriptLines(ctx, scope, id, p)
 	return t, lines, err
 }
@@ -165,7 +165,7 @@ func (h transcripts) download(ctx context.Context, in *struct {
 	var lines []store.TranscriptLine
 	page, format := store.Page{Limit: maxPage}, subtitles.Formats[in.Format]
 	// The first page is read before the response begins, so that an error has a status.
-	t, err := ask(ctx, h.database, func(ctx context.Context) (t store.Transcript, err error) {
+	t, err := queryDatabase(ctx, h.database, func(ctx context.Context) (t store.Transcript, err error) {
 		t, lines, err = h.read(ctx, in.id(), page)
 		return t, err
 	})

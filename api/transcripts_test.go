@@ -11,7 +11,7 @@ import (
 	"github.com/conclave-voice/conclave/store"
 )
 
-// keepTranscript gives a customer a transcript with so many lines.
+// keepTranscript stores a customer's transcript with the given number of lines.
 func (f *fixture) keepTranscript(d *tenantData, lines int) {
 	now := f.clock.Now()
 	d.transcript = store.Transcript{ID: store.NewTranscriptID(), CustomerID: d.customer.ID, AccountID: d.account.ID, RoomID: d.room.ID,

@@ -21,14 +21,14 @@ import (
 const unrecordedTimeout = time.Second
 
 // unrecorded finds the conference that the nodes are asked about, if the database has answered with ErrNotFound.
-func (h activeConferences) unrecorded(ctx context.Context, answer error, q conference.Question) (conference.Running, bool) {
+func (h activeConferences) unrecorded(ctx context.Context, answer error, q conference.Query) (conference.Running, bool) {
 	if !errors.Is(answer, store.ErrNotFound) {
 		return conference.Running{}, false
 	}
 	return h.atNodes(ctx, q)
 }
 
-func (h activeConferences) atNodes(ctx context.Context, q conference.Question) (conference.Running, bool) {
+func (h activeConferences) atNodes(ctx context.Context, q conference.Query) (conference.Running, bool) {
 	ctx, cancel := context.WithTimeout(ctx, unrecordedTimeout)
 	defer cancel()
 	c, err := h.findRunning(ctx, q)
@@ -36,7 +36,7 @@ func (h activeConferences) atNodes(ctx context.Context, q conference.Question) (
 }
 
 // withUnrecorded adds the conferences that only nodes know to a page of the database's.
-func (h activeConferences) withUnrecorded(ctx context.Context, rows []store.Conference, q conference.Question, room string) []store.Conference {
+func (h activeConferences) withUnrecorded(ctx context.Context, rows []store.Conference, q conference.Query, room string) []store.Conference {
 	ctx, cancel := context.WithTimeout(ctx, unrecordedTimeout)
 	defer cancel()
 	running, _ := h.runningPage(ctx, q, room)
@@ -66,7 +66,7 @@ func (h activeConferences) withUnrecordedCallers(ctx context.Context, rows []sto
 	return merged(append(rows, more...), page, func(p store.Participant) store.ParticipantID { return p.ID }), err
 }
 
-// merged makes one page of the rows of several. Of those with the same id it keeps the first.
+// merged builds one page from the rows of several. Of duplicate ids it keeps the first.
 func merged[T any, ID ~string](rows []T, page store.Page, id func(T) ID) []T {
 	slices.SortStableFunc(rows, func(a, b T) int {
 		if page.Newest {

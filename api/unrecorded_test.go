@@ -11,12 +11,12 @@ import (
 	"github.com/conclave-voice/conclave/store"
 )
 
-// lateRecords has not told the database of a conference yet.
+// lateRecords has not written a conference to the database yet.
 type lateRecords struct{ conference.Store }
 
 func (lateRecords) OpenConference(context.Context, store.Conference) error { return nil }
 
-// What a node has is found before its rows have reached the database, by those who may see it.
+// Authorized users find a running conference before its rows have reached the database.
 func TestRunningBeforeRecorded(t *testing.T) {
 	f, c, guest := withConference(t, func(f *fixture) conference.Store { return lateRecords{f.journal} })
 	f.config.Hosted = func(store.Scope, store.ConferenceID) (store.Conference, bool) { return store.Conference{}, false } // as at another node

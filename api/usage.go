@@ -30,10 +30,10 @@ func registerUsage(s *server) {
 }
 
 const (
-	// usualUsage is how far back usage is added up if nothing is said.
-	usualUsage = 30 * 24 * time.Hour
-	// mostUsage bounds what is added up at once: a leap year, and a day more for time zones.
-	mostUsage = 367 * 24 * time.Hour
+	// defaultUsagePeriod is how far back usage is added up if nothing is said.
+	defaultUsagePeriod = 30 * 24 * time.Hour
+	// maxUsagePeriod bounds what is added up at once: a leap year, and a day more for time zones.
+	maxUsagePeriod = 367 * 24 * time.Hour
 )
 
 func (h usageResource) getUsage(ctx context.Context, in *struct {
@@ -50,9 +50,9 @@ func (h usageResource) getUsage(ctx context.Context, in *struct {
 		in.To = h.now()
 	}
 	if in.From.IsZero() {
-		in.From = in.To.Add(-usualUsage)
+		in.From = in.To.Add(-defaultUsagePeriod)
 	}
-	if in.To.Sub(in.From) > mostUsage {
+	if in.To.Sub(in.From) > maxUsagePeriod {
 		return nil, problem.New(http.StatusUnprocessableEntity, "from %s to %s is more than a year; request each year separately",
 			in.From.Format(time.DateOnly), in.To.Format(time.DateOnly))
 	}

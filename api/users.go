@@ -63,7 +63,7 @@ type InUser struct {
 	Username string `path:"username" maxLength:"128" pattern:"^[A-Za-z0-9._~!$&'()*+,;=-]+$" patternDescription:"characters that need no escaping in a SIP URI" example:"alice"`
 }
 
-// InRealm says in which realm a SIP user is.
+// InRealm selects a SIP user's realm.
 type InRealm struct {
 	Realm string `query:"realm" maxLength:"128" doc:"Default: the node's realm"`
 }
@@ -74,12 +74,12 @@ func userView(u store.SIPUser) v1.SIPUser {
 		Extension: u.Extension, PickupGroup: u.PickupGroup, VoiceMail: string(u.VoiceMail), Email: u.Email}
 }
 
-// Phones finds the registered telephones of users, by their names; a registrar.Service.
+// Phones finds registered phones by user name. registrar.Service implements it.
 type Phones interface {
 	Phones(ctx context.Context, users []store.SIPUser) map[string][]registrar.Binding
 }
 
-// withPhones is userView for some users, with their telephones and their forwarding.
+// withPhones is userView for several users, with their phones and forwarding.
 func (h userResource) withPhones(ctx context.Context, users ...store.SIPUser) func(store.SIPUser) v1.SIPUser {
 	var phones map[string][]registrar.Binding
 	if h.phones != nil {

@@ -44,7 +44,7 @@ func registerMailboxes(s *server) {
 	register(s, endpoint{method: http.MethodGet, path: box + "/messages", id: "list-voice-messages", tag: tag,
 		summary: "List a mailbox's messages", doc: "The oldest is first.", access: auth.Reader, asks: true, errors: reading}, h.listMessages)
 	register(s, endpoint{method: http.MethodGet, path: message + "/audio", id: "download-voice-message", tag: tag,
-		summary: "Download a message", access: auth.Manager, asks: true, entered: true, errors: playing,
+		summary: "Download a message", access: auth.Manager, asks: true, audited: true, errors: playing,
 		doc: "The response is a WAV file. The message stays new. 503: its audio is only at nodes that are unreachable."}, h.download)
 	register(s, endpoint{method: http.MethodPatch, path: message, id: "edit-voice-message", tag: tag,
 		summary: "Mark a message as heard or new", access: auth.Manager, asks: true, errors: writing}, h.editMessage)
@@ -76,7 +76,7 @@ type InVoiceMessage struct {
 func (h mailboxes) find(ctx context.Context, username string) (mailbox.Box, store.SIPUser, error) {
 	u, customer, err := replicatedUser(ctx, h.replica, h.realm, username)
 	if err == nil {
-		about(ctx, store.Object{Kind: "sip-user", ID: u.Address(), Name: u.Username}, customer)
+		setAuditObject(ctx, store.Object{Kind: "sip-user", ID: u.Address(), Name: u.Username}, customer)
 	}
 	return mailbox.Of(customer, u), u, err
 }

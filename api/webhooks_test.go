@@ -13,8 +13,7 @@ import (
 	"github.com/conclave-voice/conclave/store/money"
 )
 
-// A customer has itself warned of a low balance, and sees what became of that. The
-// secret is told once, and never logged.
+// A customer subscribes to low-balance warnings, and sees their deliveries. The secret is returned once, and never logged.
 func TestWebhooks(t *testing.T) {
 	f := newFixture(t, false)
 	status, body := f.ask("customer", http.MethodPost, "/api/v1/webhooks", `{"url":"https://example.com/x","events":["account.low-balance"]}`)
@@ -59,7 +58,7 @@ func TestWebhooks(t *testing.T) {
 	}
 }
 
-// What could not work, or is not to be reached, is refused with the reason.
+// Invalid webhooks and forbidden destinations are refused with the reason.
 func TestWebhooksThatAreRefused(t *testing.T) {
 	f := newFixture(t, false)
 	for _, c := range []struct{ token, body, has string }{

@@ -13,8 +13,8 @@ import (
 	"github.com/conclave-voice/conclave/store/spreadsheet"
 )
 
-// mostRows are in a workbook. It is made before its first octet can be sent.
-const mostRows = 100_000
+// maxRows are in a workbook. It is made before its first octet can be sent.
+const maxRows = 100_000
 
 const workbookType = "application/vnd.openxmlformats-officedocument.spreadsheetml.sheet"
 
@@ -32,9 +32,9 @@ func (h exporter) workbook(ctx context.Context, what form, rows []store.XDR, nex
 	view := xdrFor(auth.CallerOf(ctx))
 	err = book.Add(what.columns)
 	for n := 0; err == nil && len(rows) > 0; {
-		if n += len(rows); n > mostRows {
+		if n += len(rows); n > maxRows {
 			err = problem.New(http.StatusUnprocessableEntity, "format xlsx: there are more than %d records; export a shorter period, or use CSV",
-				mostRows)
+				maxRows)
 		}
 		for i := 0; err == nil && i < len(rows); i++ {
 			err = book.Add(what.row(view(rows[i])))

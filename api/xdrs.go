@@ -24,13 +24,13 @@ func registerXDRs(s *server) {
 	register(s, endpoint{method: http.MethodGet, path: "/xdrs", id: "list-xdrs", tag: "Usage records",
 		summary: "List usage records (xDRs)", access: auth.Reader}, h.listXDRs)
 	register(s, endpoint{method: http.MethodGet, path: "/xdrs/export", id: "export-xdrs", tag: "Usage records",
-		streaming: true, export: true, asks: true, entered: true,
+		streaming: true, export: true, asks: true, audited: true,
 		summary: "Export xDRs as CSV, JSON lines or XLSX",
 		doc: "One xDR per line. To resume an interrupted export, pass the id of the last complete line as after. " +
 			"With order=arrived, the same request fetches the xDRs that are new since then.",
 		access: auth.Reader}, h.exportXDRs)
 	register(s, endpoint{method: http.MethodGet, path: "/xdrs/corrections", id: "export-corrections", tag: "Usage records",
-		streaming: true, export: true, asks: true, entered: true,
+		streaming: true, export: true, asks: true, audited: true,
 		summary: "Export xDR corrections as CSV, JSON lines or XLSX",
 		doc: "One correction per line, with the id of its xDR, in order of arrival. " +
 			"To fetch new ones, pass the id of the last complete line " +
@@ -67,7 +67,7 @@ func (h xdrResource) list(in Ordered) listing {
 // listing is a list of usage records in the store.
 type listing func(context.Context, store.Scope, store.XDRFilter, store.Page) ([]store.XDR, error)
 
-// usageFilter is what the query asks for, within what the caller may see.
+// usageFilter converts the query to a filter within the caller's scope.
 func usageFilter(ctx context.Context, db lookups, in Usage) (store.Scope, store.XDRFilter, error) {
 	f := store.XDRFilter{RoomID: store.RoomID(in.Room), ConferenceID: store.ConferenceID(in.Conference), From: in.From, To: in.To}
 	if in.Conference != "" && (in.From.IsZero() || in.To.IsZero()) {

@@ -36,9 +36,9 @@ func (s *Service) sessions(x store.XDR) (call, conference *store.XDR) {
 	return call, &x
 }
 
-// tell queues an accounting record, if there is a session. A failure is only logged: the usage record does not depend on it.
-func (s *Service) tell(kind accountingRecord, session *store.XDR, g granted) {
-	if !s.external.Tell || session == nil {
+// queueAccounting queues an accounting record, if there is a session. A failure is only logged: the usage record does not depend on it.
+func (s *Service) queueAccounting(kind accountingRecord, session *store.XDR, g granted) {
+	if !s.external.Accounting || session == nil {
 		return
 	}
 	x := *session
@@ -63,17 +63,17 @@ type accounted struct {
 // SettleStay sends the accounting stop records first. If the node crashes before it settles, they are sent again.
 func (a accounted) SettleStay(ctx context.Context, x store.XDR) (bool, error) {
 	call, conference := a.service.sessions(x)
-	a.service.tell(Elsewhere.Stop, conference, granted{})
-	a.service.tell(Elsewhere.Stop, call, granted{})
+	a.service.queueAccounting(Elsewhere.Stop, conference, granted{})
+	a.service.queueAccounting(Elsewhere.Stop, call, granted{})
 	return a.RunStore.SettleStay(ctx, x)
 }
 
 // report sends a record for each of the stay's sessions.
 func (s *Stay) report(kind accountingRecord, x store.XDR) {
 	call, conference := s.service.sessions(x)
-	s.service.tell(kind, conference, s.granted)
+	s.service.queueAccounting(kind, conference, s.granted)
 	if s.callGrant.given() {
-		s.service.tell(kind, call, s.callGrant)
+		s.service.queueAccounting(kind, call, s.callGrant)
 	}
 }
 
@@ -89,9 +89,9 @@ func (s *Stay) reportCallStart() {
 
 // reportConference opens or closes the session for the time in a conference, and leaves the call's as it is.
 func (s *Stay) reportConference(kind accountingRecord, cause store.ReleaseCause) {
-	if s.service.external.Tell {
+	if s.service.external.Accounting {
 		_, conference := s.service.sessions(s.soFar(s.meter.start, cause))
-		s.service.tell(kind, conference, s.granted)
+		s.service.queueAccounting(kind, conference, s.granted)
 		s.scheduleUpdates()
 	}
 }
@@ -104,7 +104,7 @@ func (s *Stay) soFar(at time.Time, cause store.ReleaseCause) store.XDR {
 // scheduleUpdates starts the interim updates, unless they run already or the stay has no session.
 func (s *Stay) scheduleUpdates() {
 	conferencing := cmp.Or(s.Participant.Rate.Service, store.ServiceConferencing) == store.ServiceConferencing
-	if s.service.external.Tell && s.updated.IsZero() && (s.callGrant.given() || conferencing || hasOwnSession(s.Participant.Rate)) {
+	if s.service.external.Accounting && s.updated.IsZero() && (s.callGrant.given() || conferencing || hasOwnSession(s.Participant.Rate)) {
 		s.updated = s.service.clock.Now()
 	}
 }

@@ -90,11 +90,11 @@ func atOnce(b *testing.B, do func(i int) error) {
 	}
 }
 
-// benchmarkNode is the billing of a node, whose clock goes on.
+// benchmarkNode returns a node's billing service, with a running clock.
 func benchmarkNode(b *testing.B, db *sqlstore.Store) (*Service, *journal.Journal, func()) {
 	clock, reach := clockwork.NewRealClock(), &flaky{Store: db, budget: time.Minute}
 	credit := NewCredit(0, time.Now, clock)
-	j, err := journal.Open(journal.Config{Config: wal.Config{Dir: b.TempDir()}, Recorded: credit.Told, Settled: credit.Told}, reach, reach, clock, hclog.NewNullLogger())
+	j, err := journal.Open(journal.Config{Config: wal.Config{Dir: b.TempDir()}, Recorded: credit.Delivered, Settled: credit.Delivered}, reach, reach, clock, hclog.NewNullLogger())
 	if err != nil {
 		b.Fatal(err)
 	}

@@ -24,8 +24,8 @@ import (
 // Refusals of outbound calls. Others are ErrBlocked, store.ErrInsufficientFunds, store.ErrCallsAtOnce, store.ErrCallsADay and
 // store.ErrAccountFull.
 var (
-	ErrNotCallable = errors.New("the account may not call this number")
-	ErrTooDear     = errors.New("the price per minute to this number exceeds the account's limit")
+	ErrNotCallable  = errors.New("the account may not call this number")
+	ErrTooExpensive = errors.New("the price per minute to this number exceeds the account's limit")
 )
 
 // WithCountry sets the country code that an account may call if it has no list of allowed destinations.
@@ -153,20 +153,20 @@ func (s *Service) unblockedRate(ctx context.Context, account store.Account, numb
 
 // checkPrice compares the account's limit with the dearest minute, and with the first one and its fees.
 func (s *Service) checkPrice(account store.Account, p store.Price) error {
-	p.PerMinute, p.Periods, p.Grace = dearest(p), nil, 0
+	p.PerMinute, p.Periods, p.Grace = maxPerMinute(p), nil, 0
 	_, first, err := rating.Charge(p, s.clock.Now(), time.Minute)
 	switch limit := account.Calls.Price; {
 	case p.PerMinute > limit:
-		return fmt.Errorf("%w: %s, and the limit is %s", ErrTooDear, p.PerMinute, limit)
+		return fmt.Errorf("%w: %s, and the limit is %s", ErrTooExpensive, p.PerMinute, limit)
 	case err != nil:
 		return fmt.Errorf("authorize a call: rate: %w", err)
 	case first > limit && !fault.Planted(fault.ConnectFeeIgnored):
-		return fmt.Errorf("%w: the first minute costs %s with its fees, and the limit is %s", ErrTooDear, first, limit)
+		return fmt.Errorf("%w: the first minute costs %s with its fees, and the limit is %s", ErrTooExpensive, first, limit)
 	}
 	return nil
 }
 
-// mayCall says whether the account's limits have a number.
+// mayCall returns an error unless the account may call the number.
 func (s *Service) mayCall(a store.Account, number string) error {
 	to := a.Calls.To
 	if len(to) == 0 && s.country != "" {
@@ -182,8 +182,8 @@ func (s *Service) mayCall(a store.Account, number string) error {
 	return fmt.Errorf("%w: +%s; it may call %s; conclave accounts edit --calls-to allows more", ErrNotCallable, number, allowed)
 }
 
-// dearest is what the dearest minute of a price costs.
-func dearest(p store.Price) money.Amount {
+// maxPerMinute returns the highest per-minute amount of a price.
+func maxPerMinute(p store.Price) money.Amount {
 	most := p.PerMinute
 	for _, period := range p.Periods {
 		most = max(most, period.PerMinute)
@@ -207,7 +207,7 @@ func (s *Stay) Unanswered(at time.Time, cause store.ReleaseCause) store.XDR {
 	return s.Void(at, cause)
 }
 
-// become has the stay go on as another, from the same reservation.
+// become continues the stay as p, on the same reservation.
 func (s *Stay) become(ctx context.Context, p store.Participant) {
 	p.IngressTerm++
 	reserved := s.meter.Reserved()
@@ -251,8 +251,7 @@ func (s *Stay) Enter(ctx context.Context, p store.Participant) error {
 	return nil
 }
 
-// secure reserves a share for the stay to go on as p, which has lasted so long, or as much less of it as there is
-// money for.
+// secure reserves a share for the stay to continue as p after the given duration, or less if funds are short.
 func (s *Stay) secure(ctx context.Context, p store.Participant, lasted time.Duration) error {
 	shares, err := talking(p).shares(lasted, s.service.policy.Share)
 	if err != nil {
@@ -311,7 +310,7 @@ type alarms struct {
 // alarmPause is between two alarms about the same: somebody who tries many numbers causes one.
 const alarmPause = time.Hour
 
-// due says whether it is time for an alarm.
+// due reports whether an alarm is due.
 func (a *alarms) due(about [2]string, now time.Time) bool {
 	a.mu.Lock()
 	defer a.mu.Unlock()
@@ -326,15 +325,15 @@ func (a *alarms) due(about [2]string, now time.Time) bool {
 	return true
 }
 
-// alarm tells the customer, and the log, that a limit has refused a call: a password or a code may be stolen.
+// alarm notifies the customer and logs that a limit has refused a call: a password or a code may be stolen.
 func (s *Service) alarm(ctx context.Context, a store.Account, number string, refusal error) {
-	for _, limit := range []error{ErrNotCallable, ErrTooDear, store.ErrCallsAtOnce, store.ErrCallsADay} {
+	for _, limit := range []error{ErrNotCallable, ErrTooExpensive, store.ErrCallsAtOnce, store.ErrCallsADay} {
 		if !errors.Is(refusal, limit) || !s.alarms.due([2]string{string(a.ID), limit.Error()}, s.clock.Now()) {
 			continue
 		}
 		s.logger.Warn("outbound call refused by an account limit", "account", a.Name, "number", number, "reason", refusal)
 		event := store.CallLimit{AccountID: a.ID, AccountName: a.Name, Number: number, Reason: limit.Error()}
-		if err := s.store.TellCallLimit(ctx, a.CustomerID, event, s.clock.Now()); err != nil {
+		if err := s.store.NotifyCallLimit(ctx, a.CustomerID, event, s.clock.Now()); err != nil {
 			s.logger.Warn("failed to notify the customer that a limit refused a call", "account", a.Name, "error", err)
 		}
 	}

@@ -77,7 +77,7 @@ func TestCalledPersonPaysForBoth(t *testing.T) {
 	}
 }
 
-// Who does not get into the conference, or never answers, costs no more than the call.
+// A callee who does not answer or join costs no more than the call.
 func TestCalledPersonDoesNotJoin(t *testing.T) {
 	w := callWorld(t, 10*money.Unit)
 	defer w.stop()
@@ -121,7 +121,7 @@ func TestBothChargesFitTheBalance(t *testing.T) {
 	}
 }
 
-// A node dies while a telephone rings, and while somebody who was called talks.
+// A node dies while one callee rings and another talks.
 func TestCallsOfADeadNode(t *testing.T) {
 	w := callWorld(t, 10*money.Unit)
 	talking := w.call()
@@ -130,9 +130,9 @@ func TestCallsOfADeadNode(t *testing.T) {
 	w.must(err)
 	w.clock.Advance(30 * time.Second)
 	w.must(w.db.Heartbeat(t.Context(), w.run.Node, w.run.Incarnation, w.clock.Now()))
-	w.flaky.away.Store(true)
+	w.flaky.unavailable.Store(true)
 	w.stop()
-	w.recover(Recover(t.Context(), w.db, w.run.Node, w.run.Incarnation+1, w.clock.Now(), NoneGoOn, hclog.NewNullLogger()))
+	w.recover(Recover(t.Context(), w.db, w.run.Node, w.run.Incarnation+1, w.clock.Now(), NoLiveCalls, hclog.NewNullLogger()))
 	x, err := w.db.XDR(t.Context(), store.Scope{}, talking.Participant.ID)
 	if err != nil || x.Service != store.ServiceOutgoing || x.Amount != money.MustParse("0.05") || x.Duration != time.Minute || x.Cause != store.CauseNodeFailure {
 		t.Errorf("%+v, %v", x, err)
@@ -142,7 +142,7 @@ func TestCallsOfADeadNode(t *testing.T) {
 	}
 }
 
-// What an account may not call is refused before it costs anything.
+// Forbidden destinations are refused before they cost anything.
 func TestCallsThatAreNotAllowed(t *testing.T) {
 	w := callWorld(t, 10*money.Unit)
 	defer w.stop()
@@ -159,7 +159,7 @@ func TestCallsThatAreNotAllowed(t *testing.T) {
 	w.limit(store.AccountEdit{CallsTo: &[]string{}})
 	refused(person, ErrNotCallable) // nothing is said, and the node has no country
 	w.limit(store.AccountEdit{CallsTo: &[]string{store.AnyNumber}, CallsPrice: new(money.MustParse("0.04"))})
-	refused(person, ErrTooDear)
+	refused(person, ErrTooExpensive)
 	w.limit(store.AccountEdit{CallsPrice: new(money.Unit), CallsADay: new(money.MustParse("0.04"))})
 	refused(person, store.ErrCallsADay)
 	w.limit(store.AccountEdit{CallsADay: new(money.Unit)})

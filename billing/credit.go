@@ -37,24 +37,24 @@ type Credit struct {
 	spend  *recentSpend
 
 	mu       sync.Mutex
-	parts    int       // the site's sums are divided into so many, of which this node has one; 0: it has none
+	parts    int       // this node has 1/parts of the site's credit; 0: none
 	swept    time.Time // the copy of the last sweep
 	promises map[store.ParticipantID]*promise
 	owed     map[store.AccountID]owed
 }
 
-// owed is what an account's stays have been promised, in all.
+// owed totals the promises to an account's stays.
 type owed struct {
 	sum    money.Amount
 	credit money.Amount // what the account may use at the site; 0 if that is not known
 }
 
-// promise is what one stay has beyond what the store has reserved for it.
+// promise is a stay's credit beyond its reservation in the store.
 type promise struct {
-	account store.AccountID
-	amount  money.Amount
-	known   money.Amount // what the store has reserved for the stay
-	told    time.Time    // when the store was told; zero: not yet
+	account     store.AccountID
+	amount      money.Amount
+	known       money.Amount // what the store has reserved for the stay
+	deliveredAt time.Time    // to the store; zero: not yet
 }
 
 // NewCredit returns the credit of a node that is alone at its site, until Divide is called. limit applies to accounts without an
@@ -191,7 +191,7 @@ func (c *Credit) sweep() {
 	}
 	c.swept = copied
 	for id, p := range c.promises {
-		if !p.told.IsZero() && copied.After(p.told) {
+		if !p.deliveredAt.IsZero() && copied.After(p.deliveredAt) {
 			c.set(id, promise{})
 		}
 	}
@@ -214,20 +214,20 @@ func (c *Credit) ended(id store.ParticipantID, cost money.Amount) {
 	if p := c.promises[id]; p != nil {
 		end := *p
 		end.amount = min(p.amount, max(cost-p.known, 0))
-		if end.amount == 0 { // the promise is dropped, so Told will not find it
+		if end.amount == 0 { // the promise is dropped, so Delivered will not find it
 			c.spend.told(p.account, id, c.clock.Now())
 		}
 		c.set(id, end)
 	}
 }
 
-// Told records that the stay's promise, or its final cost, has been delivered to the database.
-func (c *Credit) Told(id store.ParticipantID) {
+// Delivered records that the stay's promise, or its final cost, has been delivered to the database.
+func (c *Credit) Delivered(id store.ParticipantID) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if p := c.promises[id]; p != nil {
-		p.told = c.clock.Now()
-		c.spend.told(p.account, id, p.told)
+		p.deliveredAt = c.clock.Now()
+		c.spend.told(p.account, id, p.deliveredAt)
 	}
 }
 

@@ -79,7 +79,7 @@ func (w *world) crowd(t *testing.T, node string, begun, refused *atomic.Int64) {
 	for life := range lives {
 		run := store.NodeRun{Place: store.Place{Site: "a", Node: node}, Incarnation: int64(life + 1), StartedAt: at}
 		w.must(w.db.StartRun(t.Context(), run))
-		w.recover(Recover(t.Context(), w.db, node, run.Incarnation, at, NoneGoOn, hclog.NewNullLogger()))
+		w.recover(Recover(t.Context(), w.db, node, run.Incarnation, at, NoLiveCalls, hclog.NewNullLogger()))
 		service := NewService(w.db, DefaultPolicy(), w.clock, hclog.NewNullLogger())
 		running, die := context.WithCancel(context.WithoutCancel(t.Context()))
 		ended := make(chan error, 1)
@@ -109,10 +109,10 @@ func (w *world) crowd(t *testing.T, node string, begun, refused *atomic.Int64) {
 		die()
 		w.must(<-ended)
 	}
-	w.recover(Recover(t.Context(), w.db, node, lives+1, at, NoneGoOn, hclog.NewNullLogger()))
+	w.recover(Recover(t.Context(), w.db, node, lives+1, at, NoLiveCalls, hclog.NewNullLogger()))
 }
 
-// goOn lets a stay go on for some time, or until its money is used up.
+// goOn runs a stay for some time, or until its funds run out.
 func goOn(ctx context.Context, s *Stay, joined time.Time) (now time.Time, there bool) {
 	end := joined.Add(time.Duration(rand.IntN(900)) * time.Second)
 	for now = joined; now.Before(end); now = now.Add(10 * time.Second) {

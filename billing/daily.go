@@ -41,7 +41,7 @@ func noMoney(err error) bool {
 	return errors.Is(err, store.ErrInsufficientFunds) || errors.Is(err, store.ErrCallsADay) || errors.Is(err, ErrOutage)
 }
 
-// dailyLeft is what the daily limit has left, by the store or else by the replica.
+// dailyLeft returns the rest of the daily limit, from the store or else the replica.
 func (s *Service) dailyLeft(ctx context.Context, a store.Account) (money.Amount, error) {
 	spent, err := s.store.CallSpending(ctx, a.ID)
 	return a.Calls.ADay - spent, err
@@ -69,8 +69,8 @@ func (s *Stay) releaseSpend(x store.XDR) {
 	s.service.credit.spend.reduce(s.Participant, unused)
 }
 
-// recentSpend is what this node has reserved of daily limits since the replica's balances were copied. It is safe for
-// concurrent use.
+// recentSpend tracks this node's reservations against daily limits since the replica's balances were copied. It is safe for concurrent
+// use.
 type recentSpend struct {
 	copied func() time.Time
 

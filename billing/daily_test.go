@@ -27,7 +27,7 @@ func (i *island) talkToTheEnd(stays []*Stay) (spent money.Amount) {
 			}
 			return over
 		})
-		if !i.flaky.away.Load() {
+		if !i.flaky.unavailable.Load() {
 			i.delivered()
 		}
 	}
@@ -67,7 +67,7 @@ func TestDailyLimitEndsRunningCalls(t *testing.T) {
 				if i.delivered(); source == "offline credit, fresh replica" {
 					i.refresh()
 				}
-				i.flaky.away.Store(source != "store" && source != "lease")
+				i.flaky.unavailable.Store(source != "store" && source != "lease")
 				spent := i.talkToTheEnd(stays)
 				// A call may hold the price of a minute that its conferencing leaves no time for.
 				if least := money.Amount(limit - 50_000*c.inConference); spent > limit || spent < least {
@@ -76,7 +76,7 @@ func TestDailyLimitEndsRunningCalls(t *testing.T) {
 				if source == "lease" && i.service.leases.Stats().Promised == 0 {
 					t.Error("nothing came from the lease")
 				}
-				i.flaky.away.Store(false)
+				i.flaky.unavailable.Store(false)
 				i.delivered()
 			})
 		}

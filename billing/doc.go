@@ -69,7 +69,7 @@
 //
 // A stay is open in the database until it is settled. If a node dies, its next run first delivers its journal, and then
 // settles the stays that are still open ([Recover]). A stay whose end is unknown is charged up to the node's last
-// heartbeat ([Heart]): it ends at most one heartbeat too early, and never costs more than was reserved.
+// heartbeat ([Heartbeater]): it ends at most one heartbeat too early, and never costs more than was reserved.
 //
 // # Audit
 //

@@ -24,8 +24,8 @@ type Elsewhere interface {
 // authorization from it.
 type External struct {
 	System Elsewhere
-	// Tell enables accounting: start, interim and stop records for each stay in a conference, and with Decide for each call too.
-	Tell bool
+	// Accounting enables accounting: start, interim and stop records for each stay in a conference, and with Decide for each call too.
+	Accounting bool
 	// Decide enables external authorization of each stay and its duration. Stays then cost nothing locally, but still have xDRs.
 	Decide bool
 	// Unanswered is how long a stay may last if its authorization times out; 0 refuses the stay.
@@ -35,7 +35,7 @@ type External struct {
 // WithExternal connects an external billing system.
 func WithExternal(e External) Option { return func(s *Service) { s.external = e } }
 
-// updateEvery is how often the other system hears of a stay that goes on, if it does not say.
+// updateEvery is the interval of interim updates, unless the external system sets one.
 const updateEvery = 5 * time.Minute
 
 // granted is the external system's authorization of one session. The zero value means that it was not asked.

@@ -140,7 +140,7 @@ func TestRADIUSSessionsOfCalls(t *testing.T) {
 	}
 	want[second.ID] = outgoingSession + " Stop 0"
 	w.stop()
-	w.recover(Recover(ctx, w.service.Accounted(w.db), w.run.Node, w.run.Incarnation+1, w.clock.Now(), NoneGoOn, hclog.NewNullLogger()))
+	w.recover(Recover(ctx, w.service.Accounted(w.db), w.run.Node, w.run.Incarnation+1, w.clock.Now(), NoLiveCalls, hclog.NewNullLogger()))
 
 	log := sessionLog(t, server, 14)
 	for id, records := range want {

@@ -18,7 +18,7 @@ import (
 	"github.com/conclave-voice/conclave/testenv/freeradius"
 )
 
-// besides gives a world's service an external billing by FreeRADIUS, which knows users.
+// besides adds external billing by a FreeRADIUS server with the given users.
 func (w *world) besides(t *testing.T, decide bool, users string) *freeradius.Server {
 	t.Helper()
 	server := freeradius.Start(t, freeradius.Config{Secret: "between us", Users: users})
@@ -26,7 +26,7 @@ func (w *world) besides(t *testing.T, decide bool, users string) *freeradius.Ser
 	return server
 }
 
-// ask has the service ask and tell a server, so many times if it does not answer.
+// ask makes the service use a RADIUS server, with at most sends transmissions per request.
 func (w *world) ask(t *testing.T, server *freeradius.Server, decide bool, sends int) {
 	t.Helper()
 	at := func(address string) []radius.Server {
@@ -42,10 +42,10 @@ func (w *world) ask(t *testing.T, server *freeradius.Server, decide bool, sends 
 		cancel()
 		w.must(errors.Join(<-ended, client.Close()))
 	})
-	WithExternal(External{System: client, Tell: true, Decide: decide, Unanswered: time.Minute})(w.service)
+	WithExternal(External{System: client, Accounting: true, Decide: decide, Unanswered: time.Minute})(w.service)
 }
 
-// told waits until the server has so many records.
+// told waits until the server has n records.
 func told(t *testing.T, server *freeradius.Server, n int) []freeradius.Record {
 	t.Helper()
 	for range 1500 { // half a minute
@@ -58,9 +58,9 @@ func told(t *testing.T, server *freeradius.Server, n int) []freeradius.Record {
 	return nil
 }
 
-// In place of the balances here, a RADIUS server lets stays in and says how long.
+// A RADIUS server admits stays and limits their duration, instead of the local balances.
 func TestExternalBillingDecides(t *testing.T) {
-	w := newWorld(t, openSQLite(t), byMinute, 0, 0) // without any money here
+	w := newWorld(t, openSQLite(t), byMinute, 0, 0) // no local funds
 	defer w.stop()
 	server := w.besides(t, true, fmt.Sprintf("%s Auth-Type := Accept\n\th323-credit-time = \"h323-credit-time=90\", Class = 0x616263\nDEFAULT Auth-Type := Reject\n\th323-return-code = \"h323-return-code=4\"\n", w.account.ID))
 	stay, err := w.join()
@@ -96,8 +96,8 @@ func TestExternalBillingDecides(t *testing.T) {
 	}
 }
 
-// Beside the balances here, the server is told of each stay.
-func TestExternalBillingIsTold(t *testing.T) {
+// The server gets accounting for each stay, in addition to local billing.
+func TestExternalBillingGetsAccounting(t *testing.T) {
 	w := newWorld(t, openSQLite(t), byMinute, money.Unit, 0)
 	server := w.besides(t, false, "")
 	stay, err := w.join()
@@ -106,13 +106,13 @@ func TestExternalBillingIsTold(t *testing.T) {
 		w.clock.Advance(time.Minute)
 		stay.Tick(t.Context(), w.clock.Now())
 	}
-	told(t, server, 2) // an update that is not sent yet makes way for the end
+	told(t, server, 2) // the Stop would replace an unsent update
 	stay.Settle(w.clock.Now(), store.CauseHangup, nil)
 	lost, err := w.join()
 	w.must(err)
 	w.stop()
 	w.run.Incarnation++
-	w.recover(Recover(t.Context(), w.service.Accounted(w.db), w.run.Node, w.run.Incarnation, w.clock.Now(), NoneGoOn, hclog.NewNullLogger()))
+	w.recover(Recover(t.Context(), w.service.Accounted(w.db), w.run.Node, w.run.Incarnation, w.clock.Now(), NoLiveCalls, hclog.NewNullLogger()))
 	got := map[string]int{}
 	for _, r := range told(t, server, 5) {
 		got[r.Get("Acct-Status-Type")+" "+r.Get("Acct-Session-Id")]++

@@ -67,7 +67,7 @@ func TestExtraEndsLongBeforeItsCall(t *testing.T) {
 				defer i.leasing()()
 			}
 			i.priceVideo()
-			i.flaky.away.Store(database == "unavailable")
+			i.flaky.unavailable.Store(database == "unavailable")
 			audio, err := i.join()
 			i.must(err)
 			video, err := i.startVideo()
@@ -86,7 +86,7 @@ func TestExtraEndsLongBeforeItsCall(t *testing.T) {
 				t.Error("the video has used up the call's money")
 			}
 			audio.Settle(i.clock.Now(), store.CauseHangup, nil)
-			i.flaky.away.Store(false)
+			i.flaky.unavailable.Store(false)
 			i.delivered()
 			if i.balanced(2); i.state(i.account.ID).Balance < 0 {
 				t.Errorf("the balance is %s", i.state(i.account.ID).Balance)
@@ -103,7 +103,7 @@ func TestExtraIsRecoveredAfterACrash(t *testing.T) {
 	w.clock.Advance(90 * time.Second)
 	w.must(w.db.Heartbeat(t.Context(), w.run.Node, w.run.Incarnation, w.clock.Now()))
 	w.stop()
-	w.recover(Recover(t.Context(), w.db, w.run.Node, w.run.Incarnation+1, began.Add(time.Hour), NoneGoOn, hclog.NewNullLogger()))
+	w.recover(Recover(t.Context(), w.db, w.run.Node, w.run.Incarnation+1, began.Add(time.Hour), NoLiveCalls, hclog.NewNullLogger()))
 	w.balanced(1)
 	if x := w.xdrs()[0]; x.Service != store.ServiceVideo || x.Duration != 90*time.Second || x.Amount != 2*videoMinute {
 		t.Errorf("%+v", x)

@@ -29,59 +29,59 @@ type tester interface {
 	Context() context.Context
 }
 
-var errAway = errors.New("the database is away")
+var errUnavailable = errors.New("the database is away")
 
 // flaky is a real store whose answers can be lost on the way.
 type flaky struct {
 	*sqlstore.Store
-	budget time.Duration // of a question of the journal's
-	away   atomic.Bool   // nothing reaches it
-	deaf   atomic.Bool   // BeginStay, RefuseStay and SettleStay reach it, the answer is lost
+	budget      time.Duration // timeout of the journal's queries
+	unavailable atomic.Bool   // nothing reaches it
+	deaf        atomic.Bool   // BeginStay, RefuseStay and SettleStay reach it, the answer is lost
 }
 
 func (f *flaky) BeginStay(ctx context.Context, p store.Participant, amount money.Amount) error {
-	if f.away.Load() {
-		return errAway
+	if f.unavailable.Load() {
+		return errUnavailable
 	}
 	err := f.Store.BeginStay(ctx, p, amount)
 	if f.deaf.Load() {
-		return errAway
+		return errUnavailable
 	}
 	return err
 }
 
 func (f *flaky) RefuseStay(ctx context.Context, p store.Participant) error {
-	if f.away.Load() {
-		return errAway
+	if f.unavailable.Load() {
+		return errUnavailable
 	}
 	err := f.Store.RefuseStay(ctx, p)
 	if f.deaf.Load() {
-		return errAway
+		return errUnavailable
 	}
 	return err
 }
 
 func (f *flaky) ExtendReservation(ctx context.Context, id store.ParticipantID, total money.Amount) error {
-	if f.away.Load() {
-		return errAway
+	if f.unavailable.Load() {
+		return errUnavailable
 	}
 	return f.Store.ExtendReservation(ctx, id, total)
 }
 
 func (f *flaky) SettleStay(ctx context.Context, x store.XDR) (bool, error) {
-	if f.away.Load() {
-		return false, errAway
+	if f.unavailable.Load() {
+		return false, errUnavailable
 	}
 	settled, err := f.Store.SettleStay(ctx, x)
 	if f.deaf.Load() {
-		return false, errAway
+		return false, errUnavailable
 	}
 	return settled, err
 }
 
 func (f *flaky) Heartbeat(ctx context.Context, node string, incarnation int64, at time.Time) error {
-	if f.away.Load() {
-		return errAway
+	if f.unavailable.Load() {
+		return errUnavailable
 	}
 	return f.Store.Heartbeat(ctx, node, incarnation, at)
 }
@@ -178,7 +178,7 @@ func (w *world) start(at time.Time) {
 	ctx := context.Background()
 	w.run = store.NodeRun{Place: store.Place{Site: "a", Node: "node-" + string(w.account.ID)}, Incarnation: at.UnixMicro(), StartedAt: at}
 	w.must(w.db.StartRun(ctx, w.run))
-	w.recover(Recover(ctx, w.db, w.run.Node, w.run.Incarnation, at, NoneGoOn, hclog.NewNullLogger()))
+	w.recover(Recover(ctx, w.db, w.run.Node, w.run.Incarnation, at, NoLiveCalls, hclog.NewNullLogger()))
 	w.conf = store.Conference{ID: store.NewConferenceID(), RoomID: w.room.ID, CustomerID: w.account.CustomerID, AccountID: w.account.ID, RoomName: "board",
 		Kind: store.KindMain, Focus: w.run.Place, Incarnation: w.run.Incarnation, Epoch: uint64(at.UnixMicro()), StartedAt: at}
 	w.must(w.db.OpenConference(ctx, w.conf))
@@ -189,10 +189,10 @@ func (w *world) start(at time.Time) {
 	go func(s *Service, done chan error) { done <- s.Run(running) }(w.service, w.done)
 }
 
-// stop ends the service, as an orderly stop or, with the store away, as a crash would.
+// stop ends the service: gracefully, or like a crash if the store is unavailable.
 func (w *world) stop() {
 	w.t.Helper()
-	if !w.flaky.away.Load() && !w.flaky.deaf.Load() {
+	if !w.flaky.unavailable.Load() && !w.flaky.deaf.Load() {
 		w.settled() // the clock below runs ahead of the database
 	}
 	w.cancel()

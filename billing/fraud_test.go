@@ -26,7 +26,7 @@ func TestThePriceLimitCoversTheFirstMinute(t *testing.T) {
 	w := callWorld(t, 100*money.Unit)
 	defer w.stop()
 	w.limit(store.AccountEdit{CallsPrice: new(money.MustParse("0.50"))})
-	for fee, want := range map[string]error{"0.00": nil, "0.45": nil, "0.46": ErrTooDear, "9.99": ErrTooDear} {
+	for fee, want := range map[string]error{"0.00": nil, "0.45": nil, "0.46": ErrTooExpensive, "9.99": ErrTooExpensive} {
 		rate := byMinute
 		rate.TariffID, rate.Service, rate.Prefix = w.account.TariffID, store.ServiceOutgoing, "49"
 		rate.PerMinute, rate.Connect = money.MustParse("0.05"), money.MustParse(fee)

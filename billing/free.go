@@ -52,7 +52,7 @@ func (s *Service) AnsweredHere(ctx context.Context, st StayState, by store.Parti
 	return stay
 }
 
-// referredTime is what a referred call is charged for: nobody here learns how long it lasts.
+// referredTime is the duration charged for a referred call, whose real duration is unknown.
 const referredTime = time.Minute
 
 // Referred ends the stay of a call that a peer placed on our behalf after a REFER. It charges the first minute, or as much of it as

@@ -70,7 +70,7 @@ func (s *Service) priceInside(ctx context.Context, account store.Account, target
 	return freeRate(account, store.ServiceOutgoing), nil
 }
 
-// isNumber tells a telephone number from a room.
+// isNumber reports whether target is a phone number rather than a room.
 func isNumber(target string) bool { return target != "" && strings.Trim(target, "0123456789") == "" }
 
 // withPlus formats a target for messages.

@@ -27,7 +27,7 @@ func TestCallsInside(t *testing.T) {
 		w.limit(usual)
 		w.limit(edit)
 		early := w.service.MayCallInside(t.Context(), w.state(w.account.ID), target, AsOutgoing)
-		known := want == ErrBlocked || want == ErrTooDear || want == ErrNotCallable
+		known := want == ErrBlocked || want == ErrTooExpensive || want == ErrNotCallable
 		if known && !errors.Is(early, want) || !known && early != nil {
 			t.Errorf("%s, before dialling: %v", target, early)
 		}
@@ -52,7 +52,7 @@ func TestCallsInside(t *testing.T) {
 	call(unpriced, none, nil, "0.00")
 	call(room, none, nil, "0.00")
 	call(blocked, none, ErrNotCallable, "")
-	call(priced, store.AccountEdit{CallsPrice: cent}, ErrTooDear, "")
+	call(priced, store.AccountEdit{CallsPrice: cent}, ErrTooExpensive, "")
 	call(priced, store.AccountEdit{CallsADay: cent}, store.ErrCallsADay, "")
 	call(room, store.AccountEdit{CallsAtOnce: new(0)}, store.ErrCallsAtOnce, "")
 	call(room, store.AccountEdit{Blocked: new(true)}, ErrBlocked, "")

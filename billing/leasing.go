@@ -25,7 +25,7 @@ type reservation struct {
 	begins  bool         // the stay takes a seat, or a call, too
 }
 
-// need is what the reservation takes of the account.
+// need returns the allowance that the reservation uses.
 func (r reservation) need() store.Allowance {
 	need := store.Allowance{Money: r.total - r.known, Spend: r.spend}
 	if r.begins && r.stay.Places > 0 {
@@ -59,7 +59,7 @@ func (s *Service) atStore(ctx context.Context, account store.AccountID, reserve 
 	if s.leases == nil {
 		return reserve()
 	}
-	err := s.leases.Insist(ctx, account, reserve)
+	err := s.leases.ReserveWithRecall(ctx, account, reserve)
 	if short, refused := errors.AsType[*store.Shortage](err); refused && errors.Is(err, lease.ErrHeld) {
 		short.Reason = fmt.Errorf("%w: %w", ErrOutage, lease.ErrHeld)
 		return short

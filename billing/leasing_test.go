@@ -17,7 +17,7 @@ import (
 // leasing has the island's stays come from leases until stop.
 func (i *island) leasing() (stop func()) {
 	k := lease.NewKeeper(lease.Config{Self: store.LeaseHolder{Place: i.run.Place, Incarnation: i.run.Incarnation}, Store: i.db,
-		Wanted: func() bool { return true }, Reachable: func() bool { return !i.flaky.away.Load() },
+		Wanted: func() bool { return true }, Reachable: func() bool { return !i.flaky.unavailable.Load() },
 		Timeout: time.Hour, Clock: i.clock, Logger: hclog.NewNullLogger()})
 	i.service.leases = k
 	i.leases.Store(k)
@@ -33,10 +33,10 @@ func TestStaysFromALease(t *testing.T) {
 	stop := i.leasing()
 	first, err := i.join()
 	i.must(err)
-	i.flaky.away.Store(true)
+	i.flaky.unavailable.Store(true)
 	second, err := i.join()
 	i.must(err)
-	i.flaky.away.Store(false)
+	i.flaky.unavailable.Store(false)
 	if i.last(6*time.Minute, first, second) {
 		t.Fatal("a stay was to end")
 	}
@@ -80,7 +80,7 @@ func TestRecoveryDropsLeases(t *testing.T) {
 	_, err := i.db.RenewLeases(ctx, []store.LeaseRequest{{Account: i.account.ID, Holder: dead, Revision: 1, More: store.Allowance{Money: money.Unit}}})
 	i.must(err)
 	before := i.state(i.account.ID).Leased
-	i.recover(Recover(ctx, i.db, i.run.Node, i.run.Incarnation+1, i.clock.Now(), NoneGoOn, hclog.NewNullLogger()))
+	i.recover(Recover(ctx, i.db, i.run.Node, i.run.Incarnation+1, i.clock.Now(), NoLiveCalls, hclog.NewNullLogger()))
 	if after := i.state(i.account.ID).Leased; before != money.Unit || after != 0 {
 		t.Errorf("%s were leased, and %s are", before, after)
 	}
@@ -106,9 +106,9 @@ func TestRedialAtTheLimit(t *testing.T) {
 	defer i.stop()
 	first, err := i.join()
 	i.must(err)
-	i.flaky.away.Store(true)
+	i.flaky.unavailable.Store(true)
 	first.Settle(i.clock.Now(), store.CauseHangup, nil)
-	i.service.store = refusing{i.db, func() { i.flaky.away.Store(false); i.delivered() }}
+	i.service.store = refusing{i.db, func() { i.flaky.unavailable.Store(false); i.delivered() }}
 	if second, err := i.join(); err != nil || second.Reserved() == 0 {
 		t.Errorf("the second call: %v", err)
 	}

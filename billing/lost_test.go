@@ -20,8 +20,8 @@ func TestLostNode(t *testing.T) {
 	i.last(90*time.Second, stay)
 	i.must(i.journal.Heartbeat(t.Context(), i.run.Node, i.run.Incarnation, i.clock.Now()))
 	i.delivered()
-	i.must(i.parts().Look(t.Context()))
-	i.flaky.away.Store(true) // the node can no longer reach the store, and is then destroyed
+	i.must(i.parts().Rebalance(t.Context()))
+	i.flaky.unavailable.Store(true) // the node can no longer reach the store, and is then destroyed
 	i.last(5*time.Minute, stay)
 	ended := i.clock.Now()
 	stay.Settle(ended, store.CauseHangup, nil)
@@ -60,7 +60,7 @@ func TestLostNode(t *testing.T) {
 	if parts, err := i.db.CreditParts(t.Context(), i.run.Site); err != nil || len(parts) > 0 {
 		t.Errorf("it has kept its part of the offline credit: %v, %v", parts, err)
 	}
-	i.flaky.away.Store(false) // its disk is found
+	i.flaky.unavailable.Store(false) // its disk is found
 	i.live()
 	i.delivered()
 	i.stop()
@@ -97,7 +97,7 @@ func TestNodeWasNotLost(t *testing.T) {
 	}
 	_, err = NewLedger(w.db, w.clock).TopUp(t.Context(), "", w.account.ID, money.Unit, "", "test")
 	w.must(err)
-	next, err := w.join() // its conference goes on, too
+	next, err := w.join() // its conference continues too
 	w.must(err)
 	next.Void(w.clock.Now(), store.CauseRefused)
 	w.stop()

@@ -26,12 +26,12 @@ type Meter struct {
 	asked    money.Amount  // what was asked for last, in all
 	usedUp   bool          // the store said last: not even one interval more
 	failures int           // in a row: the store cannot say
-	notUntil time.Time     // the next question waits so long
+	notUntil time.Time     // earliest time of the next request
 	warned   int           // warnings told
 	ended    bool
-	unsure   bool          // reserved is the least that it may be; the store has not been asked since
+	unsure   bool          // reserved is a lower bound until the store is queried
 	resumed  time.Duration // how long the stay had lasted then
-	most     time.Duration // the stay may not last longer, whatever the money; 0: no limit
+	most     time.Duration // maximum duration, regardless of funds; 0: no limit
 }
 
 // ActionKind is the kind of action that a Meter requests from its owner.
@@ -107,12 +107,11 @@ func (m *Meter) Next(now time.Time) Action {
 	return m.warn(left)
 }
 
-// warn tells the participant how long is left, if a warning is due. One is told
-// where several are: the nearest to the end.
+// warn returns a warning with the remaining time, if one is due. Of several it picks the nearest to the end.
 func (m *Meter) warn(left time.Duration) Action {
 	warnings := m.policy.Warnings
 	for m.warned > 0 && left > warnings[m.warned-1] {
-		m.warned-- // the end has moved away
+		m.warned-- // the end was postponed
 	}
 	if !m.endInSight() || m.warned == len(warnings) || left > warnings[m.warned] {
 		return Action{}
@@ -127,7 +126,7 @@ func (m *Meter) endInSight() bool {
 	return m.usedUp || m.failures > 0 || m.most > 0 && m.end() == m.most
 }
 
-// end is how long the stay may last in all. What it lasted at another node was let go on there.
+// end returns the stay's maximum total duration. Time spent at another node was allowed there.
 func (m *Meter) end() time.Duration {
 	end := m.paid()
 	if m.most > 0 {
@@ -149,8 +148,8 @@ func (m *Meter) paid() time.Duration {
 	return m.covered
 }
 
-// more is what the stay costs in all if it goes on for ask more than now, or than is
-// covered; false if no more can be promised: a year, or a price out of range.
+// more returns the total cost if the stay lasts m.ask beyond now or beyond the covered time. ok is false at the limit of a year, or if the
+// price is out of range.
 func (m *Meter) more(used time.Duration) (total money.Amount, ok bool) {
 	total, err := m.tab.cost(max(m.covered, used) + m.ask)
 	return total, err == nil && total > m.reserved
@@ -169,7 +168,7 @@ func (m *Meter) Refused(now time.Time) {
 	for m.ask > time.Second {
 		m.ask = max(m.ask/2, time.Second)
 		if total, ok := m.more(now.Sub(m.start)); ok && total < m.asked {
-			// The allowance, if the stay lives by it, goes on until the last answer.
+			// An allowance in use lasts until the last response.
 			return
 		}
 	}

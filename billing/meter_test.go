@@ -20,8 +20,7 @@ var (
 	byMinute = store.Rate{Price: store.Price{PerMinute: 30_000, First: time.Minute, Next: time.Minute}}
 )
 
-// till drives a meter from one instant to another, answering what it asks for, and
-// returns what it told to do, with the time.
+// till drives a meter through a period, answers its requests, and returns its actions with their times.
 func till(m *Meter, from, to time.Duration, answer func(a Action, now time.Time)) (told []Action, at []time.Duration) {
 	for now := from; now <= to; now += time.Second {
 		for {
@@ -74,8 +73,7 @@ func TestMeterWarnsAndEnds(t *testing.T) {
 	}
 }
 
-// A store that fails does not end a call before the offline allowance; and when it
-// is back after the share ran out, the call goes on.
+// A store outage does not end a call within the offline allowance. The call continues if the store returns after the share ran out.
 func TestMeterOutlivesAnOutage(t *testing.T) {
 	p := DefaultPolicy()
 	m := NewMeter(p, stayFor(byMinute.Price), 150_000)
@@ -101,7 +99,7 @@ func TestMeterEndsWithTheOfflineAllowance(t *testing.T) {
 	}
 }
 
-// A store that has said that the money is used up gives no allowance by failing.
+// An outage grants no allowance after the store has refused more funds.
 func TestMeterGivesNoCreditAfterARefusal(t *testing.T) {
 	m := NewMeter(DefaultPolicy(), stayFor(byMinute.Price), 150_000)
 	told, at := till(m, 0, time.Hour, func(_ Action, now time.Time) {
@@ -116,15 +114,14 @@ func TestMeterGivesNoCreditAfterARefusal(t *testing.T) {
 	}
 }
 
-// A stay that another node takes over late, and of which it does not know what was
-// reserved last, is not ended for that, but asked for. It ends if there is no money, and
-// with the allowance if nobody can be asked.
+// After a late failover with an outdated reservation, the meter requests funds instead of ending the stay. It ends on a refusal, or with
+// the allowance if the store is unavailable.
 func TestMeterOfATakenStay(t *testing.T) {
 	const since = 11 * time.Minute // with 5 covered
 	for _, c := range []struct {
 		name   string
 		answer func(m *Meter, a Action, now time.Time)
-		end    time.Duration // 0: it goes on
+		end    time.Duration // 0: it continues
 	}{
 		{"more", func(m *Meter, a Action, _ time.Time) { m.Extended(a.Total) }, 0},
 		{"no money", func(m *Meter, _ Action, now time.Time) { m.Refused(now) }, since},
@@ -158,7 +155,7 @@ func TestMeterOfATakenStay(t *testing.T) {
 	}
 }
 
-// What money there is after an outage is used, though a whole share is not there.
+// After an outage the remaining funds are used, even if less than a share.
 func TestMeterTakesWhatIsLeftAfterAnOutage(t *testing.T) {
 	m := NewMeter(DefaultPolicy(), stayFor(byMinute.Price), 150_000)
 	const funds = 270_000 // nine minutes
@@ -177,8 +174,7 @@ func TestMeterTakesWhatIsLeftAfterAnOutage(t *testing.T) {
 	}
 }
 
-// A top-up in the last seconds saves the call, and a warning is not said twice for
-// one and the same minute.
+// A top-up in the last seconds saves the call, and no warning is repeated for the same minute.
 func TestMeterTopUpAndWarnings(t *testing.T) {
 	second := store.Rate{Price: store.Price{PerMinute: 60_000, First: time.Second, Next: time.Second}}
 	m := NewMeter(DefaultPolicy(), stayFor(second.Price), 300_000)
@@ -205,8 +201,7 @@ func TestMeterTopUpAndWarnings(t *testing.T) {
 	}
 }
 
-// Time that costs nothing needs no money; when it begins to cost, a stay that has
-// none is warned in time, and ends at the last second that was free.
+// Free time needs no funds. A stay without funds is warned in time, and ends at the last free second.
 func TestMeterOfFreeTime(t *testing.T) {
 	noon := week.Span{Days: week.All, From: 12 * 60, To: 12*60 + 30}
 	for name, c := range map[string]struct {
@@ -249,7 +244,7 @@ func stayFor(p store.Price) store.Participant {
 	return store.Participant{JoinedAt: began, Rate: store.Rate{Price: p}}
 }
 
-// drawStay is a stay at any price, often with a voice call that began up to 600 units before.
+// drawStay draws a stay with a random price, often with a voice call that began up to 600 units before.
 func drawStay(t *rapid.T, unit time.Duration) store.Participant {
 	p := stayFor(drawPrice(t))
 	if rapid.Bool().Draw(t, "leg") {
@@ -262,7 +257,7 @@ func drawStay(t *rapid.T, unit time.Duration) store.Participant {
 	return p
 }
 
-// drawPrice is any price, by which a minute costs up to 5.00.
+// drawPrice draws a price of up to 5.00 a minute.
 func drawPrice(t *rapid.T) store.Price {
 	seconds := func(least, most int, name string) time.Duration {
 		return time.Duration(rapid.IntRange(least, most).Draw(t, name)) * time.Second
@@ -282,9 +277,8 @@ func drawPrice(t *rapid.T) store.Price {
 	return p
 }
 
-// Whatever the price is, and the account and the store do, a stay that ends when it
-// is told costs no more than is reserved, but for the offline allowance. If the store always
-// answers, it does not end while there is money for another second, nor without a warning.
+// For any price, account and store behaviour, a stay that obeys its meter costs at most its reservation plus the offline allowance. If the
+// store always answers, the stay never ends without a warning, or with funds for another second.
 func TestMeterNeverOverspends(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		stay := drawStay(t, 170*time.Millisecond)
@@ -357,8 +351,7 @@ func allowance(p Policy, failed bool) time.Duration {
 	return 0
 }
 
-// Who calls Next only at Deadline misses nothing: the same is told at the same time
-// as to who calls it every second.
+// Calling Next only at Deadline yields the same actions at the same times as calling it every second.
 func TestDeadlineIsNeverLate(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		funds := money.Amount(rapid.Int64Range(0, 1_000_000).Draw(t, "more funds"))

@@ -134,8 +134,8 @@ func (s *Stay) Offline() bool { return s.offline }
 // settle hands over a record: to the journal, or to the settler where there is none or it
 // cannot keep it.
 func (s *Service) settle(x store.XDR) {
-	if s.witness != nil {
-		defer s.witness(x)
+	if s.observer != nil {
+		defer s.observer(x)
 	}
 	if s.journal == nil {
 		s.settler.Put(x)

@@ -16,7 +16,7 @@ func cutOff(t *testing.T, credit string, limits store.AccountEdit) *island {
 	i.allowCalls()
 	i.world.limit(limits)
 	i.refresh()
-	i.flaky.away.Store(true)
+	i.flaky.unavailable.Store(true)
 	return i
 }
 
@@ -42,7 +42,7 @@ func (i *island) refuses(number string, want error) {
 // reconnect delivers the journal, stops the node, and checks the books.
 func (i *island) reconnect(records int, cost string) {
 	i.t.Helper()
-	i.flaky.away.Store(false)
+	i.flaky.unavailable.Store(false)
 	i.delivered()
 	i.stop()
 	i.balanced(records)
@@ -108,17 +108,17 @@ func TestTwoCallsShareTheOfflineCredit(t *testing.T) {
 func TestDestinationsAndPriceInAnOutage(t *testing.T) {
 	i := cutOff(t, "5.00", store.AccountEdit{CallsPrice: new(money.MustParse("0.04"))})
 	i.refuses("43123456", ErrNotCallable)
-	i.refuses(person, ErrTooDear)
+	i.refuses(person, ErrTooExpensive)
 	i.reconnect(0, "0.00")
 }
 
 // The limit of concurrent calls counts calls from before the outage, free calls, and those of the site's other nodes.
 func TestCallsAtOnceInAnOutage(t *testing.T) {
 	i := cutOff(t, "5.00", store.AccountEdit{})
-	i.flaky.away.Store(false)
+	i.flaky.unavailable.Store(false)
 	before := i.call()
 	i.delivered()
-	i.flaky.away.Store(true)
+	i.flaky.unavailable.Store(true)
 	other := i.sibling(t)
 	p := other.called("bob")
 	p.CalledOut = true
@@ -137,7 +137,7 @@ func TestCallsAtOnceInAnOutage(t *testing.T) {
 	if here, there := i.service.Usage(i.account.ID), other.service.Usage(i.account.ID); here.Calls+there.Calls != 0 {
 		t.Errorf("still counted: %+v, %+v", here, there)
 	}
-	i.flaky.away.Store(false)
+	i.flaky.unavailable.Store(false)
 	other.delivered()
 	other.stop()
 	i.reconnect(3, "0.10")
@@ -167,7 +167,7 @@ func TestDailyLimitInAnOutage(t *testing.T) {
 	i.live()
 	i.service.site = site
 	i.refuses(person, store.ErrCallsADay)
-	i.flaky.away.Store(false)
+	i.flaky.unavailable.Store(false)
 	other.delivered()
 	other.stop()
 	i.reconnect(7, "0.60")
@@ -203,7 +203,7 @@ func TestCallMovesInAnOutage(t *testing.T) {
 			first, last = i, other
 		}
 		last.stop()
-		i.flaky.away.Store(false)
+		i.flaky.unavailable.Store(false)
 		first.delivered()
 		first.stop()
 		last.live()

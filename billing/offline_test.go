@@ -21,11 +21,10 @@ import (
 	"github.com/conclave-voice/conclave/store/storetest"
 )
 
-// Do makes flaky the journal's guard, too. A question that has to wait for the journal,
-// whose pauses are by a clock that stands still, is given up.
+// Do makes flaky the journal's guard. A query that must wait for the journal is abandoned, because the journal's clock is frozen.
 func (f *flaky) Do(ctx context.Context, ask func(context.Context) error) error {
-	if f.away.Load() {
-		return errAway
+	if f.unavailable.Load() {
+		return errUnavailable
 	}
 	ctx, cancel := context.WithTimeout(ctx, f.budget)
 	defer cancel()
@@ -37,27 +36,27 @@ func (f *flaky) Contend(ctx context.Context, _ store.AccountID, ask func(context
 }
 
 func (f *flaky) RecordStay(ctx context.Context, p store.Participant, total money.Amount) error {
-	if f.away.Load() {
-		return errAway
+	if f.unavailable.Load() {
+		return errUnavailable
 	}
 	return f.Store.RecordStay(ctx, p, total)
 }
 
 func (f *flaky) StartRun(ctx context.Context, r store.NodeRun) error {
-	if f.away.Load() {
-		return errAway
+	if f.unavailable.Load() {
+		return errUnavailable
 	}
 	return f.Store.StartRun(ctx, r)
 }
 
 func (f *flaky) Deliver(ctx context.Context, b store.Batch) error {
-	if f.away.Load() {
-		return errAway
+	if f.unavailable.Load() {
+		return errUnavailable
 	}
 	return f.Store.Deliver(ctx, b)
 }
 
-// island is a node with a journal, and a copy of its account.
+// island is a node with a journal and a replica of its account.
 type island struct {
 	*world
 	limit   money.Amount
@@ -65,32 +64,32 @@ type island struct {
 	journal *journal.Journal
 	credit  *Credit
 	copy    store.Account
-	spent   money.Amount // in the copy
+	spent   money.Amount // in the replica
 	copied  time.Time
 	leases  atomic.Pointer[lease.Keeper] // nil: there are none
 }
 
-// localCopy answers for the account while the store is away.
+// localCopy serves the account while the store is unavailable.
 type localCopy struct {
 	*sqlstore.Store
 	island *island
 }
 
 func (c localCopy) Account(ctx context.Context, s store.Scope, id store.AccountID) (store.Account, error) {
-	if c.island.flaky.away.Load() {
+	if c.island.flaky.unavailable.Load() {
 		return c.island.copy, nil
 	}
 	return c.Store.Account(ctx, s, id)
 }
 
 func (c localCopy) CallSpending(ctx context.Context, id store.AccountID) (money.Amount, error) {
-	if c.island.flaky.away.Load() {
+	if c.island.flaky.unavailable.Load() {
 		return c.island.spent, nil
 	}
 	return c.Store.CallSpending(ctx, id)
 }
 
-// catalogue is what billing reads.
+// catalogue has billing's read queries.
 type catalogue interface {
 	CallSpending(ctx context.Context, id store.AccountID) (money.Amount, error)
 	AccessNumberByNumber(ctx context.Context, number string) (store.AccessNumber, error)
@@ -108,16 +107,16 @@ func newIsland(t tester, db *sqlstore.Store, dir string, balance, limit money.Am
 	return i
 }
 
-// refresh makes the copy anew.
+// refresh refreshes the replica.
 func (i *island) refresh() {
-	i.clock.Advance(time.Microsecond) // later than what was told
+	i.clock.Advance(time.Microsecond) // later than the deliveries
 	i.copy, i.copied = i.state(i.account.ID), i.clock.Now()
 	var err error
 	i.spent, err = i.db.CallSpending(context.Background(), i.account.ID)
 	i.must(err)
 }
 
-// live starts the service and its journal, with what an earlier run has left.
+// live starts the service and its journal from an earlier run's files.
 func (i *island) live() {
 	i.t.Helper()
 	i.credit = NewCredit(i.limit, func() time.Time { return i.copied }, i.clock)
@@ -126,7 +125,7 @@ func (i *island) live() {
 			k.Reserved(id, total)
 		}
 	}
-	j, err := journal.Open(journal.Config{Config: wal.Config{Dir: i.dir}, Recorded: i.credit.Told, Settled: i.credit.Told, Reserved: reserved},
+	j, err := journal.Open(journal.Config{Config: wal.Config{Dir: i.dir}, Recorded: i.credit.Delivered, Settled: i.credit.Delivered, Reserved: reserved},
 		i.flaky, i.flaky, i.clock, hclog.NewNullLogger())
 	i.must(err)
 	for _, p := range j.Promises() {
@@ -147,8 +146,7 @@ func (i *island) live() {
 	}(i.service, i.done)
 }
 
-// delivered waits until the store has been told everything. The clock moves with the
-// world's, or shares would run out meanwhile.
+// delivered waits until the journal is drained. The clock moves with the world's, or shares would run out meanwhile.
 func (i *island) delivered() {
 	for i.journal.Stats().Waiting > 0 {
 		<-time.After(time.Millisecond)
@@ -156,7 +154,7 @@ func (i *island) delivered() {
 	}
 }
 
-// last for so long, and say whether one of the stays was to end.
+// last runs the stays for d, and reports whether one had to end.
 func (i *island) last(d time.Duration, stays ...*Stay) (ended bool) {
 	for until := i.clock.Now().Add(d); i.clock.Now().Before(until) && !ended; i.clock.Advance(5 * time.Second) {
 		for _, s := range stays {
@@ -171,13 +169,12 @@ func (i *island) last(d time.Duration, stays ...*Stay) (ended bool) {
 	return ended
 }
 
-// Stays begin, go on and end without the store, and one that began with it
-// goes on; afterwards each has one record and the money adds up.
+// Stays begin, continue and end during an outage, and an earlier one continues. Afterwards each has one record and the money adds up.
 func TestStaysWithoutTheStore(t *testing.T) {
 	i := newIsland(t, openSQLite(t), t.TempDir(), 10*money.Unit, 2*money.Unit)
 	before, err := i.join()
 	i.must(err)
-	i.flaky.away.Store(true)
+	i.flaky.unavailable.Store(true)
 	alone, err := i.join()
 	i.must(err)
 	if before.Offline() || !alone.Offline() {
@@ -190,7 +187,7 @@ func TestStaysWithoutTheStore(t *testing.T) {
 	if n := len(i.xdrs()); n != 0 || i.service.Stats().Offline != 2 || i.service.Unsettled() != 0 {
 		t.Errorf("%d records, %+v", n, i.service.Stats())
 	}
-	i.flaky.away.Store(false)
+	i.flaky.unavailable.Store(false)
 	i.delivered()
 	if i.last(10*time.Minute, before) { // renewed by the store again
 		t.Fatal("the stay was to end")
@@ -204,11 +201,10 @@ func TestStaysWithoutTheStore(t *testing.T) {
 	}
 }
 
-// The offline credit ends stays in time, is not given twice, and is given again
-// when the copy knows what became of it.
+// The offline credit ends stays in time, is not granted twice, and is restored once the replica reflects its use.
 func TestOfflineCreditEnds(t *testing.T) {
 	i := newIsland(t, openSQLite(t), t.TempDir(), money.Unit, 100_000)
-	i.flaky.away.Store(true)
+	i.flaky.unavailable.Store(true)
 	s, err := i.join()
 	i.must(err)
 	if s.MaxDuration() != 3*time.Minute {
@@ -223,9 +219,9 @@ func TestOfflineCreditEnds(t *testing.T) {
 	if x := s.Settle(i.clock.Now(), store.CauseOutage, nil); x.Amount != 90_000 || !errors.Is(s.Lack(), ErrOutage) {
 		t.Errorf("cost %s, and ended for %v", x.Amount, s.Lack())
 	}
-	i.flaky.away.Store(false)
+	i.flaky.unavailable.Store(false)
 	i.delivered()
-	i.flaky.away.Store(true)
+	i.flaky.unavailable.Store(true)
 	if _, err := i.join(); !errors.Is(err, ErrOfflineCredit) {
 		t.Errorf("in the next outage, before the copy was made anew: %v", err)
 	}
@@ -236,13 +232,13 @@ func TestOfflineCreditEnds(t *testing.T) {
 	again, err := i.join()
 	i.must(err)
 	again.Void(i.clock.Now(), store.CauseRefused)
-	i.flaky.away.Store(false)
+	i.flaky.unavailable.Store(false)
 	i.delivered()
 	i.stop()
 	i.balanced(2)
 }
 
-// No credit is given of 0, nor to an account that has nothing, or is blocked.
+// There is no credit with a limit of 0, or for an empty or blocked account.
 func TestNoOfflineCredit(t *testing.T) {
 	for _, c := range []struct {
 		name           string
@@ -256,30 +252,29 @@ func TestNoOfflineCredit(t *testing.T) {
 	} {
 		i := newIsland(t, openSQLite(t), t.TempDir(), c.balance, c.limit)
 		i.copy.Blocked = c.blocked
-		i.flaky.away.Store(true)
+		i.flaky.unavailable.Store(true)
 		if _, err := i.join(); !errors.Is(err, c.want) {
 			t.Errorf("%s: %v", c.name, err)
 		}
-		i.flaky.away.Store(false)
+		i.flaky.unavailable.Store(false)
 		i.delivered()
 		i.stop()
 		i.balanced(0)
 	}
 }
 
-// Money that was promised twice, by the store and by the node, is an overdraft:
-// no more than the offline credit, charged in full, and to be seen in the balance.
+// Funds promised by both the store and the node are an overdraft: at most the offline credit, charged in full, and visible in the balance.
 func TestOverdraft(t *testing.T) {
-	i := newIsland(t, openSQLite(t), t.TempDir(), 150_000, money.Unit) // the copy knows of all of it
+	i := newIsland(t, openSQLite(t), t.TempDir(), 150_000, money.Unit) // the replica has the full balance
 	before, err := i.join()
 	i.must(err)
-	i.flaky.away.Store(true)
+	i.flaky.unavailable.Store(true)
 	alone, err := i.join()
 	i.must(err)
 	i.last(4*time.Minute+50*time.Second, before, alone)
 	before.Settle(i.clock.Now(), store.CauseHangup, nil)
 	alone.Settle(i.clock.Now(), store.CauseHangup, nil)
-	i.flaky.away.Store(false)
+	i.flaky.unavailable.Store(false)
 	i.delivered()
 	i.stop()
 	i.balanced(2)
@@ -288,15 +283,15 @@ func TestOverdraft(t *testing.T) {
 	}
 }
 
-// A node that dies in an outage: what had ended ends when it did, the others at
-// the last heartbeat on its disk; its credit is not given again by the next run.
+// A node dies in an outage. Ended stays keep their end, and the others end at the last heartbeat on disk. The next run does not grant the
+// credit again.
 func TestCrashWithoutTheStore(t *testing.T) {
 	i := newIsland(t, openSQLite(t), t.TempDir(), 10*money.Unit, money.Unit)
 	ctx := t.Context()
 	beat := func() { i.must(i.journal.Heartbeat(ctx, i.run.Node, i.run.Incarnation, i.clock.Now())) }
 	ended, err := i.join()
 	i.must(err)
-	i.flaky.away.Store(true)
+	i.flaky.unavailable.Store(true)
 	open, err := i.join()
 	i.must(err)
 	i.last(2*time.Minute, ended, open)
@@ -317,11 +312,11 @@ func TestCrashWithoutTheStore(t *testing.T) {
 	}
 	run := store.NodeRun{Place: i.run.Place, Incarnation: i.clock.Now().UnixMicro(), StartedAt: i.clock.Now()}
 	i.must(i.journal.StartRun(ctx, run))
-	recovery := NewRecovery(i.db, i.journal.Drained, NoneGoOn, run, i.clock, hclog.NewNullLogger())
+	recovery := NewRecovery(i.db, i.journal.Drained, NoLiveCalls, run, i.clock, hclog.NewNullLogger())
 	running, cancel := context.WithCancel(ctx)
 	done := make(chan error, 1)
 	go func() { done <- recovery.Run(running) }()
-	i.flaky.away.Store(false)
+	i.flaky.unavailable.Store(false)
 	i.delivered()
 	<-recovery.Done()
 	cancel()
@@ -351,9 +346,9 @@ func TestRecoveryChargesWhatWasReserved(t *testing.T) {
 	w.must(w.db.BeginStay(t.Context(), nothing, 0))
 	w.clock.Advance(8 * time.Minute)
 	w.must(w.db.Heartbeat(t.Context(), w.run.Node, w.run.Incarnation, w.clock.Now()))
-	w.flaky.away.Store(true)
+	w.flaky.unavailable.Store(true)
 	w.stop()
-	w.recover(Recover(t.Context(), w.db, w.run.Node, w.run.Incarnation+1, w.clock.Now(), NoneGoOn, hclog.NewNullLogger()))
+	w.recover(Recover(t.Context(), w.db, w.run.Node, w.run.Incarnation+1, w.clock.Now(), NoLiveCalls, hclog.NewNullLogger()))
 	w.balanced(2)
 	for _, x := range w.xdrs() {
 		if x.ID == nothing.ID && x.Amount != 0 || x.ID != nothing.ID && (x.Amount != 150_000 || !x.EndedAt.Equal(began.Add(5*time.Minute))) {
@@ -367,14 +362,14 @@ func TestRecoveryIsRepeated(t *testing.T) {
 	w := newWorld(t, openSQLite(t), byMinute, money.Unit, 0)
 	_, err := w.join()
 	w.must(err)
-	w.flaky.away.Store(true)
+	w.flaky.unavailable.Store(true)
 	w.stop()
 	run := w.run
 	run.Incarnation++
 	for _, reachable := range []bool{false, true} {
 		ctx, cancel := context.WithCancel(t.Context())
 		failing := &dies{RunStore: w.db}
-		r := NewRecovery(failing, func(context.Context) error { return nil }, NoneGoOn, run, w.clock, hclog.NewNullLogger())
+		r := NewRecovery(failing, func(context.Context) error { return nil }, NoLiveCalls, run, w.clock, hclog.NewNullLogger())
 		done := make(chan error, 1)
 		go func() { done <- r.Run(ctx) }()
 		w.must(w.clock.BlockUntilContext(ctx, 1)) // the pause after the first attempt
@@ -389,21 +384,20 @@ func TestRecoveryIsRepeated(t *testing.T) {
 	w.balanced(1)
 }
 
-// Whatever order stays begin and end in, whenever the store is away and
-// the node dies: each stay that began has one record, the balance is the sum of the
-// entries, and is never further below zero than the offline credit.
+// For any order of stays, outages and crashes: each stay has one record, and the balance is the sum of the entries and never overdrawn by
+// more than the offline credit.
 func TestIslandWithCrashes(t *testing.T) {
 	db, dir := openSQLite(t), storetest.Folder(t)
 	rapid.Check(t, func(t *rapid.T) {
 		own := fmt.Sprint(dir, "/", store.NewCallID())
-		m := &castaway{island: newIsland(t, db, own, money.Amount(rapid.Int64Range(0, 3_000_000).Draw(t, "balance")),
+		m := &offlineModel{island: newIsland(t, db, own, money.Amount(rapid.Int64Range(0, 3_000_000).Draw(t, "balance")),
 			money.Amount(rapid.Int64Range(0, 1_000_000).Draw(t, "limit")))}
 		m.flaky.budget = 50 * time.Millisecond
 		actions := []func(*rapid.T){m.begin, m.begin, m.begin, m.pass, m.pass, m.end, m.outage, m.outage, m.crash}
 		for range rapid.IntRange(1, 25).Draw(t, "steps") {
 			actions[rapid.IntRange(0, len(actions)-1).Draw(t, "action")](t)
 		}
-		m.flaky.away.Store(false)
+		m.flaky.unavailable.Store(false)
 		for len(m.open) > 0 {
 			m.end(t)
 		}
@@ -416,14 +410,14 @@ func TestIslandWithCrashes(t *testing.T) {
 	})
 }
 
-// castaway is stays on an island.
-type castaway struct {
+// offlineModel is a state machine of stays on an island.
+type offlineModel struct {
 	*island
 	open  []*Stay
 	begun int
 }
 
-func (m *castaway) begin(*rapid.T) {
+func (m *offlineModel) begin(*rapid.T) {
 	s, err := m.join()
 	switch {
 	case err == nil:
@@ -434,8 +428,8 @@ func (m *castaway) begin(*rapid.T) {
 	}
 }
 
-// pass lets time go by; who has to go is settled at once.
-func (m *castaway) pass(t *rapid.T) {
+// pass advances time, and at once settles the stays that must end.
+func (m *offlineModel) pass(t *rapid.T) {
 	for until := m.clock.Now().Add(time.Duration(rapid.IntRange(1, 400).Draw(t, "seconds")) * time.Second); m.clock.Now().Before(until); {
 		m.open = slices.DeleteFunc(m.open, func(s *Stay) bool {
 			if !m.last(time.Nanosecond, s) {
@@ -449,7 +443,7 @@ func (m *castaway) pass(t *rapid.T) {
 	m.must(m.journal.Heartbeat(context.Background(), m.run.Node, m.run.Incarnation, m.clock.Now()))
 }
 
-func (m *castaway) end(t *rapid.T) {
+func (m *offlineModel) end(t *rapid.T) {
 	if len(m.open) == 0 {
 		return
 	}
@@ -458,31 +452,30 @@ func (m *castaway) end(t *rapid.T) {
 	m.open = slices.Delete(m.open, k, k+1)
 }
 
-// outage begins or ends one. When the store is back the copy is made anew, once the store
-// knows everything, or not.
-func (m *castaway) outage(t *rapid.T) {
-	away := !m.flaky.away.Load()
-	m.flaky.away.Store(away)
-	if !away && rapid.Bool().Draw(t, "refreshed") {
+// outage begins or ends an outage. Afterwards the replica may be refreshed, once all records are delivered.
+func (m *offlineModel) outage(t *rapid.T) {
+	unavailable := !m.flaky.unavailable.Load()
+	m.flaky.unavailable.Store(unavailable)
+	if !unavailable && rapid.Bool().Draw(t, "refreshed") {
 		m.delivered()
 		m.refresh()
 	}
 }
 
-// crash: the process is gone. The next takes over when the store is back.
-func (m *castaway) crash(*rapid.T) {
+// crash kills the process. The next run recovers when the store is back.
+func (m *offlineModel) crash(*rapid.T) {
 	ctx := context.Background()
-	m.flaky.away.Store(true)
+	m.flaky.unavailable.Store(true)
 	m.stop()
 	m.open = nil
 	m.clock.Advance(time.Minute)
 	m.live()
-	m.flaky.away.Store(false)
+	m.flaky.unavailable.Store(false)
 	at := m.clock.Now().UTC()
 	m.run = store.NodeRun{Place: m.run.Place, Incarnation: at.UnixMicro(), StartedAt: at}
 	m.must(m.journal.StartRun(ctx, m.run))
 	m.delivered()
-	m.recover(Recover(ctx, m.db, m.run.Node, m.run.Incarnation, at, NoneGoOn, hclog.NewNullLogger()))
+	m.recover(Recover(ctx, m.db, m.run.Node, m.run.Incarnation, at, NoLiveCalls, hclog.NewNullLogger()))
 	m.conf.ID, m.conf.Incarnation, m.conf.Epoch, m.conf.StartedAt = store.NewConferenceID(), m.run.Incarnation, uint64(at.UnixMicro()), at
 	m.must(m.db.OpenConference(ctx, m.conf))
 	m.refresh()

@@ -41,20 +41,19 @@ type Parts struct {
 	out    atomic.Bool // the node is to have no part
 }
 
-// keptPart is what the file has.
-type keptPart struct {
+// savedPart is the file's content.
+type savedPart struct {
 	store.Place
 	Parts int
 }
 
-// partsEvery is how often the node looks at how the credit is shared out, and partsTime how long
-// the store has for it.
+// partsEvery is the interval of checks on the credit's division, and partsTime their timeout.
 const partsEvery, partsTime = time.Second, 5 * time.Second
 
 // OpenParts gives c the part that the node saved in file during its last run. In its first run it has none.
 func OpenParts(s PartStore, c *Credit, at store.Place, file string, clock clockwork.Clock, logger hclog.Logger) (*Parts, error) {
 	p := &Parts{store: s, credit: c, at: at, file: file, clock: clock, logger: logger}
-	var kept keptPart
+	var kept savedPart
 	text, err := os.ReadFile(file)
 	if err == nil {
 		err = json.Unmarshal(text, &kept)
@@ -69,14 +68,14 @@ func OpenParts(s PartStore, c *Credit, at store.Place, file string, clock clockw
 	return p, nil
 }
 
-// Run calls Look periodically until ctx is done.
+// Run calls Rebalance periodically until ctx is done.
 func (p *Parts) Run(ctx context.Context) error {
 	tick := p.clock.NewTicker(partsEvery)
 	defer tick.Stop()
 	for {
 		select {
 		case <-tick.Chan():
-			if err := p.Look(ctx); err != nil && ctx.Err() == nil {
+			if err := p.Rebalance(ctx); err != nil && ctx.Err() == nil {
 				p.logger.Debug("offline credit refresh failed; the node's share is unchanged", "error", err)
 			}
 		case <-ctx.Done():
@@ -88,8 +87,8 @@ func (p *Parts) Run(ctx context.Context) error {
 // LeaveOut(true) leaves this node's part to the other nodes, while it takes no calls. LeaveOut(false) claims a part again.
 func (p *Parts) LeaveOut(out bool) { p.out.Store(out) }
 
-// Look moves the node's part one step toward its target. It may be called before Run, but not concurrently with it.
-func (p *Parts) Look(ctx context.Context) error {
+// Rebalance moves the node's part one step toward its target. It may be called before Run, but not concurrently with it.
+func (p *Parts) Rebalance(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, partsTime)
 	defer cancel()
 	all, err := p.store.CreditParts(ctx, p.at.Site)
@@ -140,7 +139,7 @@ func (p *Parts) giveUp(ctx context.Context, counted bool) error {
 
 // use has the credit go by a part, once that is on the disk.
 func (p *Parts) use(parts int) error {
-	if err := durable.WriteJSON(p.file, keptPart{p.at, parts}); err != nil {
+	if err := durable.WriteJSON(p.file, savedPart{p.at, parts}); err != nil {
 		return fmt.Errorf("save the node's share of the offline credit: %w", err)
 	}
 	p.credit.Divide(parts)

@@ -18,12 +18,12 @@ import (
 	"github.com/conclave-voice/conclave/store/storetest"
 )
 
-// share has the nodes look until each has its equal part.
+// share rebalances until the nodes have equal parts.
 func share(t tester, nodes ...*Parts) {
 	t.Helper()
 	for range 3 {
 		for _, p := range nodes {
-			if err := p.Look(t.Context()); err != nil {
+			if err := p.Rebalance(t.Context()); err != nil {
 				t.Fatal(err)
 			}
 		}
@@ -35,7 +35,7 @@ func share(t tester, nodes ...*Parts) {
 	}
 }
 
-// neighbour is another node of the site, with a copy that is as old.
+// neighbour returns another node of the site, with an equally old replica.
 func (i *island) neighbour(name, dir string) *island {
 	w := *i.world
 	w.flaky = &flaky{Store: w.db, budget: i.flaky.budget}
@@ -53,12 +53,11 @@ func (i *island) parts() *Parts {
 	return p
 }
 
-// An account that has spent all passes its credit limit by its offline credit,
-// and by no more, whoever of its callers gets through to whichever node of the site. A node that
-// is added while the store is away promises nothing.
+// An exhausted account exceeds its credit limit by at most its offline credit, whichever nodes of the site take its calls. A node added
+// during an outage promises nothing.
 func TestOfflineCreditOfASite(t *testing.T) {
 	const own = 270_000
-	first := newIsland(t, openSQLite(t), storetest.Folder(t), 150_000, money.Unit) // the copies know of all of it
+	first := newIsland(t, openSQLite(t), storetest.Folder(t), 150_000, money.Unit) // the replicas have the full balance
 	sum := money.Amount(own)
 	first.must(first.db.SetOfflineCredit(t.Context(), store.Scope{}, first.account.ID, &sum))
 	first.refresh()
@@ -75,7 +74,7 @@ func TestOfflineCreditOfASite(t *testing.T) {
 	stays := []*Stay{spent}
 	site = append(site, added)
 	for _, i := range site {
-		i.flaky.away.Store(true)
+		i.flaky.unavailable.Store(true)
 		for {
 			s, err := i.join()
 			if errors.Is(err, ErrOfflineCredit) {
@@ -95,7 +94,7 @@ func TestOfflineCreditOfASite(t *testing.T) {
 		s.Settle(first.clock.Now(), store.CauseHangup, nil)
 	}
 	for _, i := range site {
-		i.flaky.away.Store(false)
+		i.flaky.unavailable.Store(false)
 		i.delivered()
 		i.stop()
 	}
@@ -105,28 +104,28 @@ func TestOfflineCreditOfASite(t *testing.T) {
 	}
 }
 
-// village is the nodes of a site, and an account that they promise money of.
-type village struct {
+// siteModel is the nodes of a site, and an account whose funds they promise.
+type siteModel struct {
 	t       tester
 	db      *sqlstore.Store
 	clock   *clockwork.FakeClock
 	site    string
 	dir     string
 	account store.Account
-	nodes   []*villager
+	nodes   []*siteNode
 	made    int
 }
 
-type villager struct {
+type siteNode struct {
 	*Parts
 	copied   time.Time
-	promised map[store.ParticipantID]money.Amount // that the store has not been told of
+	promised map[store.ParticipantID]money.Amount // not yet delivered to the store
 }
 
 const villageCredit = 10_000
 
-// run begins a run of a node, with what the one before has left on its disk.
-func (v *village) run(n *villager, name string) {
+// run starts a node from the state on its disk.
+func (v *siteModel) run(n *siteNode, name string) {
 	credit := NewCredit(villageCredit, func() time.Time { return n.copied }, v.clock)
 	var err error
 	n.Parts, err = OpenParts(v.db, credit, store.Place{Site: v.site, Node: name}, filepath.Join(v.dir, v.site+name), v.clock, hclog.NewNullLogger())
@@ -138,70 +137,69 @@ func (v *village) run(n *villager, name string) {
 	}
 }
 
-func (v *village) any(t *rapid.T) *villager {
+func (v *siteModel) any(t *rapid.T) *siteNode {
 	return v.nodes[rapid.IntRange(0, len(v.nodes)-1).Draw(t, "node")]
 }
 
-func (v *village) add(*rapid.T) {
-	n := &villager{promised: map[store.ParticipantID]money.Amount{}}
+func (v *siteModel) add(*rapid.T) {
+	n := &siteNode{promised: map[store.ParticipantID]money.Amount{}}
 	v.made++
 	v.run(n, fmt.Sprint("node-", v.made))
 	v.nodes = append(v.nodes, n)
 }
 
-// look is a node that reaches the store, as not all do.
-func (v *village) look(t *rapid.T) {
-	if err := v.any(t).Look(t.Context()); err != nil {
+// look lets one node reach the store.
+func (v *siteModel) look(t *rapid.T) {
+	if err := v.any(t).Rebalance(t.Context()); err != nil {
 		t.Fatal(err)
 	}
 }
 
-func (v *village) promise(t *rapid.T) {
+func (v *siteModel) promise(t *rapid.T) {
 	n, id, amount := v.any(t), store.NewParticipantID(), villageCredit/money.Amount(rapid.IntRange(1, 5).Draw(t, "of"))
 	if n.credit.grant(v.account, id, amount, 0) {
 		n.promised[id] = amount
 	}
 }
 
-// tell tells the store what a node has promised, and makes its copy anew.
-func (v *village) tell(t *rapid.T) { v.told(v.any(t)) }
+// tell delivers a node's promises, and refreshes its replica.
+func (v *siteModel) tell(t *rapid.T) { v.told(v.any(t)) }
 
-func (v *village) told(n *villager) {
+func (v *siteModel) told(n *siteNode) {
 	for id := range n.promised {
-		n.credit.Told(id)
+		n.credit.Delivered(id)
 		delete(n.promised, id)
 	}
 	v.clock.Advance(time.Second)
 	n.copied = v.clock.Now()
 }
 
-func (v *village) restart(t *rapid.T) {
+func (v *siteModel) restart(t *rapid.T) {
 	n := v.any(t)
 	v.run(n, n.at.Node)
 }
 
-// lose is a node that will not come back, and whose records have all arrived.
-func (v *village) lose(t *rapid.T) {
+// lose removes a node for good, with all its records delivered.
+func (v *siteModel) lose(t *rapid.T) {
 	if n := v.any(t); len(v.nodes) > 1 && len(n.promised) == 0 {
-		v.nodes = slices.DeleteFunc(v.nodes, func(o *villager) bool { return o == n })
+		v.nodes = slices.DeleteFunc(v.nodes, func(o *siteNode) bool { return o == n })
 		if err := v.db.DropCreditPart(t.Context(), n.at.Node); err != nil {
 			t.Fatal(err)
 		}
 	}
 }
 
-// A node that was removed, and is back, leaves its part to the others until it is taken into use
-// again.
+// A removed node that returns leaves its part to the others until it is back in service.
 func TestARemovedNodeHasNoPart(t *testing.T) {
-	v := &village{t: t, db: openSQLite(t), clock: clockwork.NewFakeClockAt(began), site: "a", dir: t.TempDir()}
-	one, two := &villager{}, &villager{}
+	v := &siteModel{t: t, db: openSQLite(t), clock: clockwork.NewFakeClockAt(began), site: "a", dir: t.TempDir()}
+	one, two := &siteNode{}, &siteNode{}
 	v.run(one, "n1")
 	v.run(two, "n2")
 	share(t, one.Parts, two.Parts)
 	two.LeaveOut(true)
 	for range 3 {
-		for _, n := range []*villager{two, one} {
-			if err := n.Look(t.Context()); err != nil {
+		for _, n := range []*siteNode{two, one} {
+			if err := n.Rebalance(t.Context()); err != nil {
 				t.Fatal(err)
 			}
 		}
@@ -213,12 +211,12 @@ func TestARemovedNodeHasNoPart(t *testing.T) {
 	share(t, one.Parts, two.Parts)
 }
 
-// Nodes come, go and start again, reach the store or do not: all together they never
-// promise an account more than its offline credit. In the end each has an equal part.
+// However nodes join, leave, restart or lose the store, together they never promise more than an account's offline credit. In the end
+// their parts are equal.
 func TestPartsAreNeverMoreThanTheWhole(t *testing.T) {
 	db, dir := openSQLite(t), storetest.Folder(t)
 	rapid.Check(t, func(t *rapid.T) {
-		v := &village{t: t, db: db, clock: clockwork.NewFakeClockAt(began), site: string(store.NewCallID()), dir: dir,
+		v := &siteModel{t: t, db: db, clock: clockwork.NewFakeClockAt(began), site: string(store.NewCallID()), dir: dir,
 			account: store.Account{ID: store.NewAccountID(), Balance: money.Unit}}
 		v.add(t)
 		actions := []func(*rapid.T){v.look, v.promise, v.look, v.promise, v.look, v.promise, v.look, v.add, v.tell, v.restart, v.lose}

@@ -24,8 +24,8 @@ type RunStore interface {
 	Conference(ctx context.Context, s store.Scope, id store.ConferenceID) (store.Conference, error)
 }
 
-// HeartStore records a node's heartbeats and its shutdown.
-type HeartStore interface {
+// HeartbeatStore records a node's heartbeats and its shutdown.
+type HeartbeatStore interface {
 	Heartbeat(ctx context.Context, node string, incarnation int64, at time.Time) error
 	StopRun(ctx context.Context, node string, incarnation int64, at time.Time) error
 }
@@ -35,7 +35,7 @@ type HeartStore interface {
 type Recovery struct {
 	store   RunStore
 	drained func(context.Context) error
-	calls   GoingOn
+	calls   LiveCalls
 	run     store.NodeRun
 	clock   clockwork.Clock
 	logger  hclog.Logger
@@ -44,18 +44,18 @@ type Recovery struct {
 	again   chan struct{}
 }
 
-// GoingOn returns a test for calls that are still active because they have failed over to another node, or are about to. The node
+// LiveCalls returns a test for calls that are still active because they have failed over to another node, or are about to. The node
 // that owns a call settles its stay.
-type GoingOn func(ctx context.Context) (func(store.CallID) bool, error)
+type LiveCalls func(ctx context.Context) (func(store.CallID) bool, error)
 
-// NoneGoOn is the GoingOn of a node without failover.
-func NoneGoOn(context.Context) (func(store.CallID) bool, error) {
+// NoLiveCalls is the LiveCalls of a node without failover.
+func NoLiveCalls(context.Context) (func(store.CallID) bool, error) {
 	return func(store.CallID) bool { return false }, nil
 }
 
 // NewRecovery returns the recovery of a run. drained must wait until the journal has delivered its current records, and may fail
 // only when its context ends.
-func NewRecovery(s RunStore, drained func(context.Context) error, calls GoingOn, run store.NodeRun, clock clockwork.Clock, logger hclog.Logger) *Recovery {
+func NewRecovery(s RunStore, drained func(context.Context) error, calls LiveCalls, run store.NodeRun, clock clockwork.Clock, logger hclog.Logger) *Recovery {
 	done := make(chan struct{})
 	return &Recovery{store: s, drained: drained, calls: calls, run: run, clock: clock, logger: logger,
 		done: done, finish: sync.OnceFunc(func() { close(done) }), again: make(chan struct{}, 1)}
@@ -88,8 +88,7 @@ func (r *Recovery) Run(ctx context.Context) error {
 	return nil
 }
 
-// recoverAll tries until it has succeeded and no call of an earlier run goes on whose stay the
-// store does not know to be elsewhere.
+// recoverAll retries until it succeeds and the store has recorded the takeover of every live call of an earlier run.
 func (r *Recovery) recoverAll(ctx context.Context) {
 	for n := 1; ; n++ {
 		wait := pacing.Backoff(recoverFirst, recoverMost, n)
@@ -120,7 +119,7 @@ func severity(err error) hclog.Level {
 // It is idempotent and may crash at any point: settled stays remain settled, and the rest are found again. A stay that fails to
 // settle does not block the others; the error names all failures. It returns the number of stays that it skipped because their
 // calls are still active.
-func Recover(ctx context.Context, s RunStore, node string, incarnation int64, now time.Time, calls GoingOn, logger hclog.Logger) (left int, err error) {
+func Recover(ctx context.Context, s RunStore, node string, incarnation int64, now time.Time, calls LiveCalls, logger hclog.Logger) (left int, err error) {
 	goesOn, err := calls(ctx)
 	if err != nil {
 		return 0, fmt.Errorf("recover: find active calls: %w", err)
@@ -156,7 +155,7 @@ func Recover(ctx context.Context, s RunStore, node string, incarnation int64, no
 		failed = append(failed, fmt.Errorf("recover: %w", err))
 	}
 	closed := 0
-	if left == 0 { // else the store does not know yet at which node they go on
+	if left == 0 { // else the store does not know their new node yet
 		if closed, err = s.CloseCallsOfDeadRuns(ctx, node, incarnation); err != nil {
 			failed = append(failed, fmt.Errorf("recover: close calls: %w", err))
 		}
@@ -168,9 +167,8 @@ func Recover(ctx context.Context, s RunStore, node string, incarnation int64, no
 	return left, errors.Join(failed...)
 }
 
-// settleDead settles one stay, and says whether it was the first to. The record is provisional:
-// more may still be heard of the stay. A node that took the call over, and has ended it by now,
-// may not have told the store yet; the disk of a node that is gone may turn up.
+// settleDead settles one stay, and reports whether it was the first to. The record is provisional: a node that took the call over may not
+// have reported its end yet, or a lost node's disk may turn up.
 func settleDead(ctx context.Context, s RunStore, d store.DeadStay, names map[store.ConferenceID]string, now time.Time, logger hclog.Logger) (bool, error) {
 	id := d.Participant.ConferenceID
 	name, ok := names[id]
@@ -187,18 +185,18 @@ func settleDead(ctx context.Context, s RunStore, d store.DeadStay, names map[sto
 
 // ProvisionalRecord rates the stay of a dead run until its last sign of life.
 func ProvisionalRecord(d store.DeadStay, roomName string, now time.Time, logger hclog.Logger) store.XDR {
-	x := atMost(d, roomName, logger)
+	x := cappedRecord(d, roomName, logger)
 	x.RecordedAt, x.Provisional = micros(now), true
 	return x
 }
 
-// atMost rates the stay of a dead run, for no more than it had reserved: the node would
-// have released the caller then, whatever the heartbeat says of the node.
-func atMost(d store.DeadStay, roomName string, logger hclog.Logger) store.XDR {
+// cappedRecord rates the stay of a dead run, up to its reservation: the node would have released the caller then, regardless of later
+// heartbeats.
+func cappedRecord(d store.DeadStay, roomName string, logger hclog.Logger) store.XDR {
 	p, end := d.Participant, d.LastSeen
 	covered, ok, err := tabOf(p).covered(d.Reserved)
 	if err == nil && !ok || !end.After(p.JoinedAt) { // of the latter nothing was heard after its start
-		return unknown(p, roomName, end, store.CauseNodeFailure)
+		return zeroRecord(p, roomName, end, store.CauseNodeFailure)
 	}
 	if limit := p.JoinedAt.Add(covered); err == nil && end.After(limit) {
 		end = limit
@@ -206,23 +204,23 @@ func atMost(d store.DeadStay, roomName string, logger hclog.Logger) store.XDR {
 	return record(p, roomName, end, store.CauseNodeFailure, logger)
 }
 
-// Heart writes the node's heartbeat, from which a later run learns when this one was last alive.
-type Heart struct {
-	store    HeartStore
+// Heartbeater writes the node's heartbeat, from which a later run learns when this one was last alive.
+type Heartbeater struct {
+	store    HeartbeatStore
 	run      store.NodeRun
 	interval time.Duration
 	clock    clockwork.Clock
 	logger   hclog.Logger
 }
 
-// NewHeart returns the heartbeat writer of a run that StartRun has recorded. interval is the maximum error in the end time of a
+// NewHeartbeater returns the heartbeat writer of a run that StartRun has recorded. interval is the maximum error in the end time of a
 // stay after a crash.
-func NewHeart(s HeartStore, run store.NodeRun, interval time.Duration, clock clockwork.Clock, logger hclog.Logger) *Heart {
-	return &Heart{store: s, run: run, interval: interval, clock: clock, logger: logger}
+func NewHeartbeater(s HeartbeatStore, run store.NodeRun, interval time.Duration, clock clockwork.Clock, logger hclog.Logger) *Heartbeater {
+	return &Heartbeater{store: s, run: run, interval: interval, clock: clock, logger: logger}
 }
 
 // Run writes heartbeats until ctx is done, and then records a clean shutdown.
-func (h *Heart) Run(ctx context.Context) error {
+func (h *Heartbeater) Run(ctx context.Context) error {
 	ticker := h.clock.NewTicker(h.interval)
 	defer ticker.Stop()
 	for {
@@ -236,7 +234,7 @@ func (h *Heart) Run(ctx context.Context) error {
 }
 
 // beat writes one heartbeat. One that fails is made up for by the next.
-func (h *Heart) beat(ctx context.Context) {
+func (h *Heartbeater) beat(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(ctx, h.interval)
 	defer cancel()
 	if err := h.store.Heartbeat(ctx, h.run.Node, h.run.Incarnation, h.clock.Now()); err != nil && ctx.Err() == nil {
@@ -244,7 +242,7 @@ func (h *Heart) beat(ctx context.Context) {
 	}
 }
 
-func (h *Heart) stop() error {
+func (h *Heartbeater) stop() error {
 	ctx, cancel := context.WithTimeout(context.Background(), 5*time.Second)
 	defer cancel()
 	if err := h.store.StopRun(ctx, h.run.Node, h.run.Incarnation, h.clock.Now().UTC()); err != nil {

@@ -25,14 +25,14 @@ type dies struct {
 
 func (d *dies) SettleStay(ctx context.Context, x store.XDR) (bool, error) {
 	if d.after--; d.after < 0 {
-		return false, errAway
+		return false, errUnavailable
 	}
 	return d.RunStore.SettleStay(ctx, x)
 }
 
 func (d *dies) CloseConferencesOfDeadRuns(ctx context.Context, node string, incarnation int64) (int, error) {
 	if d.after < 0 {
-		return 0, errAway
+		return 0, errUnavailable
 	}
 	return d.RunStore.CloseConferencesOfDeadRuns(ctx, node, incarnation)
 }
@@ -52,18 +52,18 @@ func TestRecovery(t *testing.T) {
 	w.must(err)
 	call := store.Call{ID: store.NewCallID(), SIPCallID: "x@y", Direction: "in", Node: w.run.Place, StartedAt: began}
 	w.must(w.db.PutCall(ctx, call))
-	w.flaky.away.Store(true)
+	w.flaky.unavailable.Store(true)
 	w.stop() // dead
 	next, now := w.run.Incarnation+int64(time.Hour/time.Microsecond), began.Add(time.Hour)
 	logger := hclog.NewNullLogger()
-	if _, err := Recover(ctx, &dies{w.db, 2}, w.run.Node, next, now, NoneGoOn, logger); !errors.Is(err, errAway) {
+	if _, err := Recover(ctx, &dies{w.db, 2}, w.run.Node, next, now, NoLiveCalls, logger); !errors.Is(err, errUnavailable) {
 		t.Errorf("a recovery that died: %v", err)
 	}
 	if n := len(w.xdrs()); n != 2 {
 		t.Errorf("%d settled before it died", n)
 	}
 	for range 2 {
-		w.recover(Recover(ctx, w.db, w.run.Node, next, now, NoneGoOn, logger))
+		w.recover(Recover(ctx, w.db, w.run.Node, next, now, NoLiveCalls, logger))
 		w.balanced(4)
 	}
 	for _, x := range w.xdrs() {
@@ -90,7 +90,7 @@ func TestRecoveryNeverOverspends(t *testing.T) {
 		d := store.DeadStay{Participant: store.Participant{JoinedAt: began, Waited: time.Duration(rapid.IntRange(-1, 7200).Draw(t, "waited")) * time.Second, Rate: store.Rate{Price: drawPrice(t)}},
 			LastSeen: began.Add(time.Duration(rapid.Int64Range(0, int64(3*time.Hour)).Draw(t, "lived"))),
 			Reserved: money.Amount(rapid.Int64Range(0, 50_000_000).Draw(t, "reserved"))}
-		if x := atMost(d, "", hclog.NewNullLogger()); x.Amount > d.Reserved || x.EndedAt.After(d.LastSeen) {
+		if x := cappedRecord(d, "", hclog.NewNullLogger()); x.Amount > d.Reserved || x.EndedAt.After(d.LastSeen) {
 			t.Fatalf("%s for %v, with %s reserved", x.Amount, x.Duration, d.Reserved)
 		}
 	})
@@ -107,9 +107,9 @@ func TestRecoveryWithoutItsConference(t *testing.T) {
 	w := newWorld(t, openSQLite(t), byMinute, money.Unit, 0)
 	_, err := w.join()
 	w.must(err)
-	w.flaky.away.Store(true)
+	w.flaky.unavailable.Store(true)
 	w.stop()
-	w.recover(Recover(t.Context(), nameless{w.db}, w.run.Node, w.run.Incarnation+1, began, NoneGoOn, hclog.NewNullLogger()))
+	w.recover(Recover(t.Context(), nameless{w.db}, w.run.Node, w.run.Incarnation+1, began, NoLiveCalls, hclog.NewNullLogger()))
 	w.balanced(1)
 }
 
@@ -121,10 +121,8 @@ type machine struct {
 	entries money.Amount // made by people
 }
 
-// Whatever order stays begin and end in, whenever the store is away,
-// its answers are lost or the node dies: each stay that began has one record, the
-// balance is the sum of the entries and never below the credit limit, and nothing
-// stays reserved.
+// For any order of stays, outages, lost responses and crashes: each stay has one record, the balance is the sum of the entries and within
+// the credit limit, and nothing stays reserved.
 func TestStaysWithCrashes(t *testing.T) {
 	db := openSQLite(t)
 	rapid.Check(t, func(t *rapid.T) {
@@ -183,7 +181,7 @@ func (m *machine) until(t *rapid.T, d time.Duration) {
 		m.clock.Advance(max(next.Sub(m.clock.Now()), 0))
 		m.tick()
 	}
-	if !m.flaky.away.Load() {
+	if !m.flaky.unavailable.Load() {
 		// Waiting takes time, in which shares may run out; and no heartbeat is to
 		// tell of a time when a stay that had ended was not settled.
 		for m.settled(); ; m.settled() {
@@ -230,19 +228,19 @@ func (m *machine) topUp(t *rapid.T) {
 	m.entries += amount
 }
 
-// outage: time passes and stays end while the store is away.
+// outage advances time and ends stays while the store is unavailable.
 func (m *machine) outage(t *rapid.T) {
-	m.flaky.away.Store(true)
+	m.flaky.unavailable.Store(true)
 	m.until(t, time.Duration(rapid.IntRange(1, 300).Draw(t, "outage"))*time.Second)
 	m.end(t)
 	if rapid.Bool().Draw(t, "dies in it") {
 		m.crash(t)
 		return
 	}
-	m.flaky.away.Store(false)
+	m.flaky.unavailable.Store(false)
 }
 
-// lostAnswers: stays begin and end, and nobody is told.
+// lostAnswers begins and ends stays while responses are lost.
 func (m *machine) lostAnswers(t *rapid.T) {
 	m.flaky.deaf.Store(true)
 	if _, err := m.join(); err == nil {
@@ -255,7 +253,7 @@ func (m *machine) lostAnswers(t *rapid.T) {
 
 // crash: the process is gone, and started again.
 func (m *machine) crash(*rapid.T) {
-	m.flaky.away.Store(true)
+	m.flaky.unavailable.Store(true)
 	m.stop()
 	m.open = nil
 	m.clock.Advance(time.Minute)

@@ -30,7 +30,7 @@ type Store interface {
 	RateFor(ctx context.Context, a store.Account, s store.Service, number string, at time.Time) (store.Rate, error)
 	BeginStay(ctx context.Context, p store.Participant, amount money.Amount) error
 	BeginCall(ctx context.Context, p store.Participant, amount money.Amount, limits store.CallLimits) error
-	TellCallLimit(ctx context.Context, customer store.CustomerID, l store.CallLimit, at time.Time) error
+	NotifyCallLimit(ctx context.Context, customer store.CustomerID, l store.CallLimit, at time.Time) error
 	RefuseStay(ctx context.Context, p store.Participant) error
 	ExtendReservation(ctx context.Context, id store.ParticipantID, total money.Amount) error
 	ExtendCalledStay(ctx context.Context, id store.ParticipantID, total, conferencing money.Amount) error
@@ -40,8 +40,7 @@ type Store interface {
 	XDR(ctx context.Context, s store.Scope, id store.ParticipantID) (store.XDR, error)
 }
 
-// maxUnsettled is how many settlements may wait for the store, some 1 kB each. What
-// happens when that many do is said at Settler.
+// maxUnsettled bounds the queued settlements, of about 1 kB each. Settler describes the overflow.
 const maxUnsettled = 16384
 
 // Service authorizes and settles stays. It is safe for concurrent use.
@@ -52,21 +51,21 @@ type Service struct {
 	clock   clockwork.Clock
 	logger  hclog.Logger
 	offline atomic.Uint64
-	journal Journal       // nil: there is none
-	credit  *Credit       // where there is a journal
+	journal Journal       // may be nil
+	credit  *Credit       // set with journal
 	leases  *lease.Keeper // nil: the store decides each reservation
 	site    SiteUsage     // nil: the node is alone
 	calls   activeCalls
 	alarms  alarms
-	country string // the code of that whose numbers may be called; empty: none may, unless an account says so
+	country string // code of the country that may be called by default; empty: none
 
 	external External
-	witness  func(store.XDR) // nil: there is none
+	observer func(store.XDR) // may be nil
 	standby  Standby         // nil: the node is alone
 }
 
-// WithWitness calls tell with the xDR of each stay that this node charges. tell must not block.
-func WithWitness(tell func(store.XDR)) Option { return func(s *Service) { s.witness = tell } }
+// WithObserver calls tell with the xDR of each stay that this node charges. tell must not block.
+func WithObserver(tell func(store.XDR)) Option { return func(s *Service) { s.observer = tell } }
 
 // NewService returns a Service, whose Run must be called. p must be valid (Policy.Validate).
 func NewService(s Store, p Policy, clock clockwork.Clock, logger hclog.Logger, options ...Option) *Service {
@@ -156,7 +155,7 @@ func (s *Service) beginConferencing(ctx context.Context, stay *Stay, twoParty bo
 	return stay, nil
 }
 
-// confirmed reads an account that is not blocked and passes a check. A replica's word does not do for a refusal.
+// confirmed reads an account that is not blocked and passes a check. A refusal by the replica needs confirmation.
 func (s *Service) confirmed(ctx context.Context, id store.AccountID, check func(context.Context, store.Account) error) (a store.Account, err error) {
 	store.Confirm(ctx, func(ctx context.Context) bool {
 		if a, err = s.store.Account(ctx, store.Scope{}, id); err != nil {
@@ -171,8 +170,7 @@ func (s *Service) confirmed(ctx context.Context, id store.AccountID, check func(
 	return a, err
 }
 
-// price fills in what the account pays by. One that has no rate for calls that come in pays
-// nothing for them.
+// price fills in the account's rates. Inbound calls are free if it has no rate for them.
 func (s *Service) price(ctx context.Context, p *store.Participant, account store.Account, n Dialled) (err error) {
 	p.Rate, err = s.rateFor(ctx, account, store.ServiceConferencing, n.Number, p.Called, p.JoinedAt)
 	if errors.Is(err, store.ErrNotFound) {
@@ -181,9 +179,9 @@ func (s *Service) price(ctx context.Context, p *store.Participant, account store
 	if !p.Rate.FreeWaiting && p.Waited == store.StillWaits {
 		p.Waited = 0
 	}
-	p.Rate.FreeWaiting = false // what is kept of a rate is its price
+	p.Rate.FreeWaiting = false // only the rate's price is stored
 	if err == nil && !p.Leg.Since.IsZero() {
-		// Measured now, so that it is as long wherever the stay ends, if the clock was set meanwhile.
+		// Measured now, so that the duration survives a clock step, wherever the stay ends.
 		p.Leg.Since = p.JoinedAt.Add(-lasted(p.Leg.Since, p.JoinedAt))
 		p.Leg.ID = store.NewParticipantID()
 		p.Leg.Rate, err = s.rateFor(ctx, account, store.ServiceIncoming, n.Number, p.Called, p.Leg.Since)
@@ -197,8 +195,7 @@ func (s *Service) price(ctx context.Context, p *store.Participant, account store
 	return nil
 }
 
-// rateFor finds the rate by the access number as it is listed, or as it was called, which may
-// be two forms of it: the longer prefix counts.
+// rateFor finds the rate for the listed or the dialled form of the access number. The longer prefix wins.
 func (s *Service) rateFor(ctx context.Context, a store.Account, service store.Service, listed, called string, at time.Time) (store.Rate, error) {
 	rate, err := s.store.RateFor(ctx, a, service, listed, at)
 	if called == listed || err != nil && !errors.Is(err, store.ErrNotFound) {

@@ -201,7 +201,7 @@ func TestOfflineAllowance(t *testing.T) {
 	w := newWorld(t, openSQLite(t), byMinute, 150_000, 0)
 	s, err := w.join()
 	w.must(err)
-	w.flaky.away.Store(true)
+	w.flaky.unavailable.Store(true)
 	for w.clock.Now().Before(began.Add(7 * time.Minute)) {
 		w.clock.Advance(5 * time.Second)
 		if a := s.Tick(t.Context(), w.clock.Now()); a.Kind != Nothing {
@@ -212,7 +212,7 @@ func TestOfflineAllowance(t *testing.T) {
 		t.Errorf("%+v", w.service.Stats())
 	}
 	x := s.Settle(w.clock.Now(), store.CauseHangup, nil)
-	w.flaky.away.Store(false)
+	w.flaky.unavailable.Store(false)
 	w.stop()
 	w.balanced(1)
 	if a := w.state(w.account.ID); x.Amount != 210_000 || a.Balance != -60_000 {
@@ -237,15 +237,15 @@ func TestClockSetBack(t *testing.T) {
 func TestLostBeginningIsVoided(t *testing.T) {
 	w := newWorld(t, openSQLite(t), byMinute, money.Unit, 0)
 	w.flaky.deaf.Store(true)
-	if _, err := w.join(); !errors.Is(err, errAway) {
+	if _, err := w.join(); !errors.Is(err, errUnavailable) {
 		t.Fatal(err)
 	}
 	w.flaky.deaf.Store(false)
-	w.flaky.away.Store(true) // and one that was never recorded
-	if _, err := w.join(); !errors.Is(err, errAway) {
+	w.flaky.unavailable.Store(true) // and one that was never recorded
+	if _, err := w.join(); !errors.Is(err, errUnavailable) {
 		t.Fatal(err)
 	}
-	w.flaky.away.Store(false)
+	w.flaky.unavailable.Store(false)
 	w.settled()
 	w.stop()
 	w.balanced(0)
@@ -289,10 +289,10 @@ func TestLedger(t *testing.T) {
 func second[A any](_ A, err error) error { return err }
 
 // The heart beats while the node lives, over failures, and then records the end.
-func TestHeart(t *testing.T) {
+func TestHeartbeater(t *testing.T) {
 	w := newWorld(t, openSQLite(t), byMinute, money.Unit, 0)
 	defer w.stop()
-	h := NewHeart(w.flaky, w.run, 5*time.Second, w.clock, hclog.NewNullLogger())
+	h := NewHeartbeater(w.flaky, w.run, 5*time.Second, w.clock, hclog.NewNullLogger())
 	ctx, cancel := context.WithCancel(t.Context())
 	done := make(chan error, 1)
 	go func() { done <- h.Run(ctx) }()
@@ -303,7 +303,7 @@ func TestHeart(t *testing.T) {
 		t.Fatal(err)
 	}
 	for i := range 4 {
-		w.flaky.away.Store(i == 1)
+		w.flaky.unavailable.Store(i == 1)
 		w.clock.Advance(5 * time.Second)
 		want := began.Add(time.Duration(i+1) * 5 * time.Second)
 		for i != 1 && !w.lastSeen().Equal(want) {

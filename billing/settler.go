@@ -118,7 +118,7 @@ func (s *Settler) abandon() {
 	}
 }
 
-// leave gives a record up to recovery.
+// leave leaves a record to recovery.
 func (s *Settler) leave(x store.XDR, why string) {
 	s.left.Add(1)
 	s.logger.Error("settlement failed; this node settles the stay at its next start", "why", why, "participant", x.ID,
@@ -169,7 +169,7 @@ type job struct {
 	notUntil time.Time
 }
 
-// result is what came of an attempt.
+// result is the outcome of an attempt.
 type result struct {
 	job     job
 	settled bool

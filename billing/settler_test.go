@@ -17,20 +17,20 @@ import (
 	"github.com/conclave-voice/conclave/store"
 )
 
-// desk settles in memory. answer says what becomes of an attempt.
-type desk struct {
+// fakeSettleStore settles in memory. answer decides each attempt's result.
+type fakeSettleStore struct {
 	mu       sync.Mutex
 	settled  []store.ParticipantID
 	attempts int
-	now      int // under way
+	now      int // in flight
 	most     int
-	answer   func(d *desk, x store.XDR) error
+	answer   func(d *fakeSettleStore, x store.XDR) error
 	takes    time.Duration
 }
 
-func (d *desk) RefuseStay(context.Context, store.Participant) error { return nil }
+func (d *fakeSettleStore) RefuseStay(context.Context, store.Participant) error { return nil }
 
-func (d *desk) SettleStay(ctx context.Context, x store.XDR) (bool, error) {
+func (d *fakeSettleStore) SettleStay(ctx context.Context, x store.XDR) (bool, error) {
 	d.mu.Lock()
 	d.attempts++
 	d.now++
@@ -60,8 +60,8 @@ func (d *desk) SettleStay(ctx context.Context, x store.XDR) (bool, error) {
 	return true, nil
 }
 
-// run starts a settler in a bubble whose time is its own, and returns how to stop it.
-func run(t *testing.T, d *desk, capacity int, logger hclog.Logger) (s *Settler, stop func()) {
+// run starts a settler in a synctest bubble, and returns its stop function.
+func run(t *testing.T, d *fakeSettleStore, capacity int, logger hclog.Logger) (s *Settler, stop func()) {
 	s = NewSettler(d, capacity, clockwork.NewRealClock(), logger)
 	ctx, cancel := context.WithCancel(t.Context())
 	done := make(chan error, 1)
@@ -76,13 +76,13 @@ func run(t *testing.T, d *desk, capacity int, logger hclog.Logger) (s *Settler, 
 
 func xdr(i int) store.XDR { return store.XDR{ID: store.ParticipantID(fmt.Sprint("p", i))} }
 
-// What ends during an outage is settled after it, once, within the longest pause.
+// Stays that end during an outage are settled after it, once, within the longest backoff.
 func TestSettlerOutlivesAnOutage(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		begin := time.Now()
-		d := &desk{answer: func(*desk, store.XDR) error {
+		d := &fakeSettleStore{answer: func(*fakeSettleStore, store.XDR) error {
 			if time.Since(begin) < time.Hour {
-				return errAway
+				return errUnavailable
 			}
 			return nil
 		}}
@@ -106,12 +106,11 @@ func TestSettlerOutlivesAnOutage(t *testing.T) {
 	})
 }
 
-// A record that the store refuses by itself keeps no other back; one that it does not
-// know, or that panics, is given up and logged with all that it says.
+// A refused record blocks no other. One that is unknown or panics is dropped and logged in full.
 func TestSettlerPassesOverBadRecords(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var log strings.Builder
-		d := &desk{answer: func(_ *desk, x store.XDR) error {
+		d := &fakeSettleStore{answer: func(_ *fakeSettleStore, x store.XDR) error {
 			switch x.ID {
 			case "p0":
 				return errors.New("constraint violated")
@@ -142,13 +141,13 @@ func TestSettlerPassesOverBadRecords(t *testing.T) {
 	})
 }
 
-// Put waits while as many records wait as may, and not for ever.
+// Put blocks while the queue is full, for a limited time.
 func TestSettlerFull(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		away := true
-		d := &desk{answer: func(*desk, store.XDR) error {
-			if away {
-				return errAway
+		unavailable := true
+		d := &fakeSettleStore{answer: func(*fakeSettleStore, store.XDR) error {
+			if unavailable {
+				return errUnavailable
 			}
 			return nil
 		}}
@@ -165,7 +164,7 @@ func TestSettlerFull(t *testing.T) {
 		go func() { s.Put(xdr(4)); put <- time.Now() }()
 		synctest.Wait()
 		d.mu.Lock()
-		away = false
+		unavailable = false
 		d.mu.Unlock()
 		<-put
 		time.Sleep(time.Minute)
@@ -176,8 +175,7 @@ func TestSettlerFull(t *testing.T) {
 	})
 }
 
-// On stop what waits is settled if the store takes it in five seconds; the rest, and
-// what comes later, is left to recovery and said so.
+// On stop, queued records get five seconds. The rest, and later ones, are reported and left to recovery.
 func TestSettlerStops(t *testing.T) {
 	for _, c := range []struct {
 		name          string
@@ -191,7 +189,7 @@ func TestSettlerStops(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
-				d := &desk{takes: c.takes}
+				d := &fakeSettleStore{takes: c.takes}
 				s, stop := run(t, d, 1000, hclog.NewNullLogger())
 				for i := range 100 {
 					s.Put(xdr(i))
@@ -213,13 +211,13 @@ func TestSettlerStops(t *testing.T) {
 	}
 }
 
-// What waits out a pause when the node stops is tried once more at once.
+// On stop, records in backoff are retried at once.
 func TestSettlerHurriesOnStop(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		away := true
-		d := &desk{answer: func(*desk, store.XDR) error {
-			if away {
-				return errAway
+		unavailable := true
+		d := &fakeSettleStore{answer: func(*fakeSettleStore, store.XDR) error {
+			if unavailable {
+				return errUnavailable
 			}
 			return nil
 		}}
@@ -228,7 +226,7 @@ func TestSettlerHurriesOnStop(t *testing.T) {
 		time.Sleep(time.Minute) // the pauses are long by now
 		synctest.Wait()
 		d.mu.Lock()
-		away = false
+		unavailable = false
 		d.mu.Unlock()
 		begin := time.Now()
 		stop()

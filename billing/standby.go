@@ -20,7 +20,7 @@ type Standby interface {
 // WithStandby has Stay.Tick copy each stay. s may be nil.
 func WithStandby(s Standby) Option { return func(service *Service) { service.standby = s } }
 
-// standbyCopy tells whether the standby's copy of a stay is outdated. The zero value means that there is none.
+// standbyCopy tracks whether the standby's copy of a stay is outdated. The zero value means that there is none.
 type standbyCopy struct {
 	round, term uint64
 	reserved    money.Amount

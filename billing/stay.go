@@ -39,7 +39,7 @@ type Stay struct {
 	granted     granted   // for the time in a conference
 	callGrant   granted   // for the call
 	updated     time.Time // of the last Start or interim record; zero: none is due
-	doubted     bool      // see Doubt
+	provisional bool      // see MarkProvisional
 }
 
 // MaxDuration returns the duration that the current reservation pays for.
@@ -81,7 +81,7 @@ func (s *Stay) Tick(ctx context.Context, now time.Time) Action {
 			err = s.extend(ctx, s.Participant, a.Total)
 		}
 		if errors.Is(err, store.ErrClosed) {
-			err = s.goOnClosed(ctx, a)
+			err = s.extendClosed(ctx, a)
 		}
 		switch {
 		case err == nil:
@@ -114,10 +114,9 @@ func (s *Stay) Lack() error {
 	return s.lack
 }
 
-// goOnClosed lets a stay go on that somebody has settled because its node was thought to be lost.
-// Its record is provisional, and is corrected when the stay ends. No more can be reserved for it
-// until then; so the account has to have the money each time.
-func (s *Stay) goOnClosed(ctx context.Context, a Action) error {
+// extendClosed continues a stay that was settled because its node seemed lost. Its provisional record is corrected when it ends. Nothing
+// can be reserved until then, so the account's funds are checked each time.
+func (s *Stay) extendClosed(ctx context.Context, a Action) error {
 	ctx, cancel := context.WithTimeout(ctx, extendTime)
 	defer cancel()
 	account, err := s.service.store.Account(ctx, store.Scope{}, s.Account.ID)
@@ -145,8 +144,7 @@ func (s *Stay) goOnClosed(ctx context.Context, a Action) error {
 	return err
 }
 
-// charged is what was charged for the stay, and its voice call, when it was settled; spent is the part for a call to
-// the outside.
+// charged returns the settled amount of the stay and its voice call. spent is the part for an outbound call.
 func (s *Stay) charged(ctx context.Context) (sum, spent money.Amount, err error) {
 	for _, id := range []store.ParticipantID{s.Participant.ID, s.Participant.Leg.ID} {
 		if id == "" {
@@ -187,7 +185,7 @@ func (s *Stay) failed(ctx context.Context, a Action, now time.Time) {
 	}
 }
 
-// extend reserves total for the stay to go on as p, from a lease or at the store.
+// extend reserves total for the stay to continue as p, from a lease or at the store.
 func (s *Stay) extend(ctx context.Context, p store.Participant, total money.Amount) (err error) {
 	r := reservation{stay: s.holding(p, total), total: total, known: s.known, account: s.currentAccount(ctx)}
 	if r.account.Blocked && total > s.known && !fault.Planted(fault.BlockRenewed) {
@@ -210,15 +208,15 @@ func (s *Stay) extend(ctx context.Context, p store.Participant, total money.Amou
 	return err
 }
 
-// holding is the stay's present record, with a reservation of total that is meant for it to go on as p.
+// holding returns the stay's current record, with a reservation of total for continuing as p.
 func (s *Stay) holding(p store.Participant, total money.Amount) store.Participant {
 	now := s.Participant
 	now.ReservedConferencing = reserving(p, total).ReservedConferencing
 	return now
 }
 
-// fromLease extends the stay from a lease, and reports whether it could. The store would not say whether it has closed
-// the stay; but a lease is used only while the account could pay for all of the stay once more.
+// fromLease extends the stay from a lease, and reports whether it could. It cannot see whether the store has closed the stay, but a lease
+// is used only while the account could pay for the whole stay again.
 func (s *Stay) fromLease(ctx context.Context, r reservation) bool {
 	if s.service.leases == nil || s.closed || s.unpaid || !s.service.leases.Wanted() {
 		return false
@@ -314,7 +312,7 @@ func (s *Stay) Withdraw(at time.Time, cause store.ReleaseCause) {
 }
 
 func (s *Stay) end(x store.XDR) store.XDR {
-	x.RecordedAt, x.Provisional = micros(s.service.clock.Now()), x.Provisional || s.doubted
+	x.RecordedAt, x.Provisional = micros(s.service.clock.Now()), x.Provisional || s.provisional
 	s.report(Elsewhere.Stop, x)
 	s.service.calls.remove(s)
 	if !s.unpaid {

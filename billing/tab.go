@@ -9,9 +9,8 @@ import (
 	"github.com/conclave-voice/conclave/store/money"
 )
 
-// tab is what an account pays for while a participant stays: the stay, from when it pays for that, and
-// the voice call that it came by, if that is charged. Both end together, and are paid from one
-// reservation.
+// tab has a participant's chargeable items: the paid part of the stay, and its voice call if that is charged. Both end together, and share
+// one reservation.
 type tab struct {
 	start time.Time // of the stay
 	legs  []rating.Leg
@@ -29,7 +28,7 @@ func tabOf(p store.Participant) tab {
 	return t
 }
 
-// talking is the tab of one who waits as if it paid from the beginning on: so much money is kept for it.
+// talking returns a waiting participant's tab as if it paid from the start, which is the amount held for it.
 func talking(p store.Participant) tab {
 	if p.Waited == store.StillWaits {
 		p.Waited = 0
@@ -37,13 +36,12 @@ func talking(p store.Participant) tab {
 	return tabOf(p)
 }
 
-// cost is what all of it costs if the stay lasts so long.
+// cost returns the total cost for a duration of the stay.
 func (t tab) cost(lasts time.Duration) (money.Amount, error) {
 	return rating.Sum(t.legs, t.start.Add(min(lasts, rating.MaxStay)))
 }
 
-// covered is how long the stay may last with so much money. ok is false if that does not do
-// for what comes right after the grace times; then it is what is free.
+// covered returns the duration that reserved pays for. If that does not reach beyond the grace times, it returns the free time and false.
 func (t tab) covered(reserved money.Amount) (lasts time.Duration, ok bool, err error) {
 	end, ok, err := rating.MaxEnd(t.legs, reserved)
 	if err != nil {
@@ -52,8 +50,8 @@ func (t tab) covered(reserved money.Amount) (lasts time.Duration, ok bool, err e
 	return max(end.Sub(t.start), 0), ok, nil
 }
 
-// shares are the sums to reserve for a share of time beyond what the stay has lasted: what it costs, and less
-// and less where there is not so much, down to the least that is charged.
+// shares returns the amounts to try reserving for a share of time beyond lasted: its full cost, then less and less, down to the minimum
+// charge.
 func (t tab) shares(lasted, share time.Duration) (sums []money.Amount, err error) {
 	least := lasted + time.Second
 	for _, l := range t.legs {

@@ -27,7 +27,7 @@ type StayState struct {
 // State returns the stay's current checkpoint.
 func (s *Stay) State(now time.Time) StayState {
 	p, account := s.Participant, s.Account
-	p.Steady = 0                       // it tells another node nothing
+	p.Steady = 0                       // meaningless at another node
 	account.Calls = store.CallLimits{} // a call that has begun has kept to them
 	return StayState{Participant: p, Account: account, RoomName: s.RoomName, Reserved: s.meter.Reserved(),
 		Lasted: lasted(s.meter.start, now), Granted: s.granted, CallGrant: s.callGrant, Half: s.half, Unpaid: s.unpaid}
@@ -39,7 +39,7 @@ func (s *Stay) State(now time.Time) StayState {
 // The xDR has no charge, because the caller has been at the other node since. It is provisional: the xDR of a node that does know
 // the stay replaces it. An external billing system gets no record, because the session may continue.
 func (s *Stay) Disown() store.XDR {
-	x := unknown(s.Participant, s.RoomName, s.Participant.JoinedAt, store.CauseMoved)
+	x := zeroRecord(s.Participant, s.RoomName, s.Participant.JoinedAt, store.CauseMoved)
 	x.RecordedAt = micros(s.service.clock.Now())
 	s.HandedOver()
 	if !s.unpaid {
@@ -48,8 +48,8 @@ func (s *Stay) Disown() store.XDR {
 	return x
 }
 
-// Doubt makes the stay's xDR provisional, because another site may have continued its call.
-func (s *Stay) Doubt() { s.doubted = true }
+// MarkProvisional makes the stay's xDR provisional, because another site may have continued its call.
+func (s *Stay) MarkProvisional() { s.provisional = true }
 
 // HandedOver ends the stay at this node without a record, because another node has resumed it.
 func (s *Stay) HandedOver() {
@@ -93,7 +93,8 @@ func (s *Service) SettleLost(st StayState, kept, lastAlive time.Time) store.XDR 
 		lastAlive = s.clock.Now()
 	}
 	stay, _ := s.restore(st, kept)
-	x := atMost(store.DeadStay{Participant: stay.Participant, LastSeen: stay.recorded(lastAlive), Reserved: st.Reserved}, st.RoomName, s.logger)
+	x := cappedRecord(store.DeadStay{Participant: stay.Participant, LastSeen: stay.recorded(lastAlive), Reserved: st.Reserved}, st.RoomName,
+		s.logger)
 	x.Provisional = true
 	return stay.end(x)
 }
@@ -104,7 +105,7 @@ func (s *Service) SettleUnanswered(st StayState, lastAlive time.Time) store.XDR 
 	stay, _ := s.restore(st, time.Time{})
 	p := stay.Participant
 	p.JoinedAt = lastAlive
-	return stay.end(unknown(p, st.RoomName, p.JoinedAt, store.CauseNodeFailure))
+	return stay.end(zeroRecord(p, st.RoomName, p.JoinedAt, store.CauseNodeFailure))
 }
 
 // restore returns the stay of a checkpoint, and its start by this node's clock.

@@ -13,9 +13,7 @@ import (
 	"github.com/conclave-voice/conclave/store/money"
 )
 
-// A call that another node has taken over is one stay, which goes on within
-// the money reserved, and is charged once: what the first node says of it later does not
-// count.
+// After a failover the stay continues within its reservation, and is charged once. Later reports of the first node are ignored.
 func TestTakenStay(t *testing.T) {
 	w := newWorld(t, openSQLite(t), byMinute, 100*money.Unit, 0)
 	s, err := w.join()
@@ -23,7 +21,7 @@ func TestTakenStay(t *testing.T) {
 	text, err := json.Marshal(s.State(w.clock.Now()))
 	w.must(err)
 	w.clock.Advance(4 * time.Minute)
-	s.Tick(t.Context(), w.clock.Now()) // reserves more than the state says
+	s.Tick(t.Context(), w.clock.Now()) // reserves more than the checkpoint has
 	elsewhere := NewService(w.db, DefaultPolicy(), w.clock, hclog.NewNullLogger())
 	var state StayState
 	w.must(json.Unmarshal(text, &state))
@@ -57,8 +55,7 @@ func TestTakenStay(t *testing.T) {
 	}
 }
 
-// The node that takes a call over has another time of day. The caller pays for the time that he
-// talked, and the record has one clock: that of the node where the stay began.
+// The new node's clock is skewed. The caller pays for the real duration, and the record uses the first node's clock.
 func TestTakenStayIsMeasured(t *testing.T) {
 	for name, ahead := range map[string]time.Duration{"ahead": time.Hour, "behind": -time.Hour} {
 		t.Run(name, func(t *testing.T) {
@@ -90,8 +87,7 @@ func TestTakenStayIsMeasured(t *testing.T) {
 	}
 }
 
-// hangUpElsewhere ends the one stay a minute later at the node that has taken it over, and has
-// the store told.
+// hangUpElsewhere ends the stay a minute later at its new node, and delivers the record.
 func (w *world) hangUpElsewhere(node *Service, taken *Stay) store.XDR {
 	w.clock.Advance(time.Minute)
 	x := taken.Settle(w.clock.Now(), store.CauseHangup, nil)
@@ -102,9 +98,8 @@ func (w *world) hangUpElsewhere(node *Service, taken *Stay) store.XDR {
 	return x
 }
 
-// A stay that began when nobody else could be told of it ends, for nothing,
-// when its node learns that it has lost the call; unless the one that has the call knows it,
-// whichever of them the store hears first.
+// An unreplicated stay ends free of charge when its node learns that it has lost the call, unless the new owner knows it. The order of
+// their reports does not matter.
 func TestLostStay(t *testing.T) {
 	for name, c := range map[string]struct{ known, late bool }{"unknown": {}, "known": {known: true}, "known, and told late": {true, true}} {
 		t.Run(name, func(t *testing.T) {
@@ -142,15 +137,14 @@ func TestLostStay(t *testing.T) {
 	}
 }
 
-// The voice call that came with a stay is charged, too, if the store hears first from those who
-// know nothing of how long it went on: the node that has lost the call, or a recovery.
+// A stay's voice call is charged even if the first report lacks its duration, as do those of recovery and of the node that lost the call.
 func TestTheVoiceCallOfALostStay(t *testing.T) {
 	for name, first := range map[string]func(*world, *Stay){
 		"disowned": func(w *world, s *Stay) { s.Disown(); w.stop() },
 		"recovered": func(w *world, _ *Stay) {
-			w.flaky.away.Store(true)
+			w.flaky.unavailable.Store(true)
 			w.stop()
-			w.recover(Recover(context.Background(), w.db, w.run.Node, w.run.Incarnation+1, w.clock.Now(), NoneGoOn, hclog.NewNullLogger()))
+			w.recover(Recover(context.Background(), w.db, w.run.Node, w.run.Incarnation+1, w.clock.Now(), NoLiveCalls, hclog.NewNullLogger()))
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -178,8 +172,7 @@ func TestTheVoiceCallOfALostStay(t *testing.T) {
 	}
 }
 
-// What the site knows of a stay may be old: its first node has reserved more since.
-// Who takes it over asks, and does not end it.
+// The first node may have reserved more since the checkpoint, so the new node queries the store instead of ending the stay.
 func TestStayIsTakenLate(t *testing.T) {
 	w := newWorld(t, openSQLite(t), byMinute, 100*money.Unit, 0)
 	s, err := w.join()
@@ -205,15 +198,14 @@ func TestStayIsTakenLate(t *testing.T) {
 	w.stop()
 }
 
-// A node that starts again leaves alone the stays of calls that its site still has,
-// for one that takes such a call over settles its stay.
-func TestRecoveryLeavesCallsThatGoOn(t *testing.T) {
+// A restarted node skips the stays of its site's live calls, because their new node settles them.
+func TestRecoverySkipsLiveCalls(t *testing.T) {
 	w := newWorld(t, openSQLite(t), byMinute, 100*money.Unit, 0)
 	gone, err := w.join()
 	w.must(err)
 	kept, err := w.join()
 	w.must(err)
-	w.flaky.away.Store(true)
+	w.flaky.unavailable.Store(true)
 	w.stop()
 	goesOn := func(context.Context) (func(store.CallID) bool, error) {
 		return func(c store.CallID) bool { return c == kept.Participant.CallID }, nil
@@ -225,22 +217,21 @@ func TestRecoveryLeavesCallsThatGoOn(t *testing.T) {
 	if got := w.xdrs(); len(got) != 1 || got[0].ID != gone.Participant.ID {
 		t.Errorf("settled %+v", got)
 	}
-	left, err = Recover(t.Context(), w.db, w.run.Node, w.run.Incarnation+1, w.clock.Now(), NoneGoOn, hclog.NewNullLogger())
+	left, err = Recover(t.Context(), w.db, w.run.Node, w.run.Incarnation+1, w.clock.Now(), NoLiveCalls, hclog.NewNullLogger())
 	if err != nil || left != 0 {
 		t.Errorf("%d left, %v", left, err)
 	}
 	w.balanced(2)
 }
 
-// A node that starts again finds a stay whose call another took over, and has ended
-// since; but the store has not been told. What the other node tells it then is what counts.
+// A restarted node recovers a stay that another node has taken over and ended, but not yet reported. The other node's report wins.
 func TestRecoveryIsAheadOfTheNodeThatTookTheCallOver(t *testing.T) {
 	w := newWorld(t, openSQLite(t), byMinute, 100*money.Unit, 0)
 	s, err := w.join()
 	w.must(err)
-	w.flaky.away.Store(true)
+	w.flaky.unavailable.Store(true)
 	w.stop()
-	w.recover(Recover(t.Context(), w.db, w.run.Node, w.run.Incarnation+1, w.clock.Now(), NoneGoOn, hclog.NewNullLogger()))
+	w.recover(Recover(t.Context(), w.db, w.run.Node, w.run.Incarnation+1, w.clock.Now(), NoLiveCalls, hclog.NewNullLogger()))
 	elsewhere := NewService(w.db, DefaultPolicy(), w.clock, hclog.NewNullLogger())
 	taken, err := elsewhere.Resume(t.Context(), s.State(w.clock.Now()), time.Time{}, store.Place{Site: "a", Node: "other"}, 77)
 	w.must(err)

@@ -8,9 +8,9 @@ import (
 	"github.com/conclave-voice/conclave/store"
 )
 
-// Who waits for the moderator of a moderated room pays for conferencing from when the room opens, which it does once:
-// it stays open, wherever its conference goes. The voice call is paid for all the time. The money for the first minutes
-// is reserved from the beginning on, so that a room with many guests opens without a question to the store.
+// A guest who waits for the moderator pays for conferencing from when the room opens. It then stays open, even if its conference moves.
+// The voice call is charged throughout. The first minutes are reserved at the start, so that opening a room with many guests needs no
+// query.
 
 // Waits reports whether the participant is waiting for the moderator, free of charge.
 func (s *Stay) Waits() bool { return s.Participant.Waited == store.StillWaits }

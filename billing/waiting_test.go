@@ -13,7 +13,7 @@ import (
 	"github.com/conclave-voice/conclave/store/week"
 )
 
-// waiting is a world in whose closed room a guest waits. free: the tariff does not charge for that.
+// waiting returns a world with a guest waiting in a closed room. free makes waiting free of charge.
 func waiting(t *testing.T, rate store.Rate, balance money.Amount, free bool) (*world, *Stay) {
 	t.Helper()
 	w := newWorld(t, openSQLite(t), rate, balance, 0)
@@ -26,7 +26,7 @@ func waiting(t *testing.T, rate store.Rate, balance money.Amount, free bool) (*w
 	return w, s
 }
 
-// pass lets time pass. It returns what the meter says last, and when.
+// pass advances time, and returns the meter's last action and its time.
 func pass(t *testing.T, w *world, s *Stay, d time.Duration) (ActionKind, time.Duration) {
 	t.Helper()
 	for began, end := w.clock.Now(), w.clock.Now().Add(d); w.clock.Now().Before(end); {
@@ -64,7 +64,7 @@ func TestWaitingIsFree(t *testing.T) {
 			pass(t, w, s, c.waits.Truncate(time.Second))
 			if c.talks > 0 {
 				w.must(s.Opens(t.Context(), w.clock.Now()))
-				w.must(s.Opens(t.Context(), w.clock.Now().Add(time.Minute))) // told again
+				w.must(s.Opens(t.Context(), w.clock.Now().Add(time.Minute))) // repeated
 				pass(t, w, s, c.talks)
 			}
 			x := s.Settle(w.clock.Now(), store.CauseHangup, nil)
@@ -95,7 +95,7 @@ func TestWaitingUsesNoMoney(t *testing.T) {
 	}
 }
 
-// Minutes have become dearer than the account can pay when the moderator comes: who has waited pays nothing.
+// The price has become unaffordable when the moderator arrives. The waiting guest pays nothing.
 func TestWaitedForNothing(t *testing.T) {
 	rate := byMinute
 	rate.Periods = []store.Period{{When: week.Span{Days: week.All, From: began.Hour()*60 + began.Minute() + 10, To: 24 * 60}, PerMinute: money.Unit}}
@@ -112,7 +112,7 @@ func TestWaitedForNothing(t *testing.T) {
 	}
 }
 
-// A node dies. Its next run charges what was told of, and no waiting.
+// After a crash the next run charges the reported time, but no waiting.
 func TestWaitingBeforeACrash(t *testing.T) {
 	for name, opens := range map[string]bool{"waits": false, "in": true} {
 		t.Run(name, func(t *testing.T) {
@@ -135,7 +135,7 @@ func TestWaitingBeforeACrash(t *testing.T) {
 	}
 }
 
-// Another node goes on with the call while the guest waits, and again while it talks.
+// The call fails over while the guest waits, and again while it talks.
 func TestWaitingIsTakenOver(t *testing.T) {
 	w, s := waiting(t, byMinute, money.Unit, true)
 	takeOver := func() {
@@ -162,8 +162,8 @@ func TestWaitingIsTakenOver(t *testing.T) {
 	}
 }
 
-// The voice call is paid for all the time, from the same money: when that is used up, the guest is released before the
-// moderator comes, or can stay for as long as it does for both.
+// The voice call is charged throughout, from the same funds. The guest is released while waiting if they run out, or else stays while they
+// cover both.
 func TestWaitingByAPaidCall(t *testing.T) {
 	for name, c := range map[string]struct {
 		balance   money.Amount

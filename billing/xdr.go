@@ -52,9 +52,9 @@ func legRecord(p store.Participant, x store.XDR, logger hclog.Logger) *store.XDR
 	return &leg
 }
 
-// unknown is the provisional record of a stay of which is not known that it lasted: it costs
-// nothing, nor does its voice call, until who has had the caller corrects both.
-func unknown(p store.Participant, roomName string, at time.Time, cause store.ReleaseCause) store.XDR {
+// zeroRecord returns the provisional record of a stay of unknown duration. It and its voice call cost nothing until the caller's node
+// corrects both.
+func zeroRecord(p store.Participant, roomName string, at time.Time, cause store.ReleaseCause) store.XDR {
 	x := blank(p, roomName, at, cause)
 	x.Provisional = true
 	if !p.Leg.IsZero() {
@@ -73,7 +73,7 @@ func blank(p store.Participant, roomName string, at time.Time, cause store.Relea
 	start := micros(p.JoinedAt)
 	service := cmp.Or(p.Rate.Service, store.ServiceConferencing)
 	if service == store.ServiceOutgoing {
-		p.Caller, p.Called = p.Called, p.Caller // the participant is the one who was called
+		p.Caller, p.Called = p.Called, p.Caller // the participant is the callee
 	}
 	return store.XDR{
 		ID: p.ID, ConferenceID: p.ConferenceID, RoomID: p.RoomID, RoomName: roomName, CustomerID: p.CustomerID,

@@ -16,8 +16,7 @@ import (
 	"github.com/conclave-voice/conclave/testenv/tone"
 )
 
-// three are callers in one conference at node b, with which the program is to make a mistake
-// with the last.
+// three has three callers in one conference at node b. Tests cause a panic in the last one's call.
 type three struct {
 	*pair
 	ctx     context.Context
@@ -44,16 +43,16 @@ func threeOf(p *pair) *three {
 	return all
 }
 
-// last is the call of the last one.
+// last returns the third caller's call.
 func (all *three) last() *call.Call { return all.callOf("b", 2) }
 
-// callOf is the call of a handset at the node that took it.
+// callOf returns a handset's call at its ingress.
 func (p *pair) callOf(node string, n int) *call.Call {
 	p.Helper()
 	return p.findCall(node, func(c *call.Call) bool { return c.Row.From == fmt.Sprint("caller", n) })
 }
 
-// key presses keys by SIP INFO, which no load on the machine garbles.
+// key sends DTMF by SIP INFO, which machine load cannot garble.
 func (p *pair) key(node string, n int, keys string) {
 	p.Helper()
 	for _, d := range []byte(keys) {
@@ -61,8 +60,7 @@ func (p *pair) key(node string, n int, keys string) {
 	}
 }
 
-// onlyLastEnds wants the last caller to get a BYE, and the others to go on; then the records
-// to be right, and nothing to be left.
+// onlyLastEnds checks that only the last caller gets a BYE, that the records are right, and that nothing leaks.
 func (all *three) onlyLastEnds() {
 	all.Helper()
 	select {
@@ -102,14 +100,14 @@ func (b *bomb) PCM(rate int) []int16 {
 	return make([]int16, rate)
 }
 
-func TestAMistakeWithTheAudioOfACallEndsIt(t *testing.T) {
+func TestAPanicInTheAudioOfACallEndsIt(t *testing.T) {
 	all := newThree(t)
 	all.last().Leg.Port().Play(0, &bomb{})
 	all.onlyLastEnds()
 }
 
 // A call that panics leaves the conference, gets a BYE, and is settled once.
-func TestAMistakeInACallEndsIt(t *testing.T) {
+func TestAPanicInACallEndsIt(t *testing.T) {
 	all := newThree(t)
 	all.last().Leg.Do(func() { panic("planted") })
 	all.onlyLastEnds()
@@ -118,7 +116,7 @@ func TestAMistakeInACallEndsIt(t *testing.T) {
 // faultyCatalogue wraps the store, and panics for certain callers.
 type faultyCatalogue struct {
 	directory.Catalogue
-	rules atomic.Bool // the next question for them panics
+	rules atomic.Bool // the next query for rules panics
 }
 
 func (c *faultyCatalogue) ListCallRules(ctx context.Context) ([]store.CallRule, error) {
@@ -135,8 +133,8 @@ func (c *faultyCatalogue) RoomByCode(ctx context.Context, space, code string) (s
 	return c.Catalogue.RoomByCode(ctx, space, code)
 }
 
-// A mistake before a caller is in any conference refuses it, or hangs up, and leaves nothing.
-func TestAMistakeOnTheWayInEndsTheCall(t *testing.T) {
+// A panic before a caller joins a conference rejects or ends the call, and leaks nothing.
+func TestAPanicBeforeJoiningEndsTheCall(t *testing.T) {
 	t.Parallel()
 	p := newPair(t, 100*money.Unit)
 	faulty := p.nodes["b"].catalogue
@@ -168,8 +166,8 @@ func TestAMistakeOnTheWayInEndsTheCall(t *testing.T) {
 	})
 }
 
-// Where another node mixes a caller and makes the mistake, the caller gets back in.
-func TestAMistakeAtTheFocusIsSurvived(t *testing.T) {
+// After a panic at another node that mixes the caller, the caller rejoins.
+func TestAPanicAtTheFocusIsSurvived(t *testing.T) {
 	t.Parallel()
 	p := newOldPair(t, 100*money.Unit)
 	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)

@@ -19,8 +19,7 @@ import (
 	"github.com/conclave-voice/conclave/store/sqlstore/sqltest"
 )
 
-// admitting decides about calls, and answers none: who is admitted gets 480. It tells of each
-// call but those that were asked for a password.
+// admitting screens calls, and rejects the admitted ones with 480. It reports every call that was not challenged.
 type admitting struct {
 	engine *Engine
 	calls  chan *call.Call
@@ -34,7 +33,7 @@ func (h admitting) ServeInvite(ctx context.Context, in *signaling.Invite) {
 	}
 }
 
-// front is what decides about calls, over a store of its own.
+// front screens calls, with its own store.
 type front struct {
 	*testing.T
 	store    *sqlstore.Store
@@ -49,7 +48,7 @@ func newFront(t *testing.T) *front {
 	clock, logger := clockwork.NewRealClock(), hclog.NewNullLogger()
 	challenger, err := screening.NewChallenger(screening.DefaultChallengerConfig("test"), clock)
 	f.must(err)
-	guard, err := screening.NewGuard(screening.DefaultGuardConfig(), clockwork.NewFakeClock()) // no lock ends
+	guard, err := screening.NewGuard(screening.DefaultGuardConfig(), clockwork.NewFakeClock()) // lockouts never expire
 	f.must(err)
 	f.must(f.store.CreateAccessNumber(t.Context(), store.AccessNumber{ID: store.NewAccessNumberID(), Number: "18665552637", Application: store.ApplicationConference, CodeSpace: "x"}))
 	f.engine = New(Config{
@@ -75,7 +74,7 @@ func (f *front) rule(position int, source, called string, action store.RuleActio
 	f.must(f.store.CreateCallRule(f.Context(), r))
 }
 
-// account makes a customer who pays.
+// account creates a paying customer.
 func (f *front) account() store.Account {
 	now := clockwork.NewRealClock().Now()
 	customer := store.Customer{ID: store.NewCustomerID(), Name: "Acme", CreatedAt: now}
@@ -104,8 +103,7 @@ func (f *front) dial(user string, r signaling.DialRequest) (int, *call.Call) {
 	return refused.Status, <-f.calls
 }
 
-// A number is one and the same, however a carrier writes it: for being answered, in records,
-// and for the rules.
+// All notations of a number are equivalent for admission, records and call rules.
 func TestAllFormsOfANumberAreAdmittedAlike(t *testing.T) {
 	f := newFront(t)
 	f.rule(10, "127.0.0.0/8", "", store.RuleTrust)
@@ -129,9 +127,8 @@ func TestAllFormsOfANumberAreAdmittedAlike(t *testing.T) {
 	}
 }
 
-// Who has a password may not say for others who calls; a network that is trusted for its
-// address may, also where a password is asked of it.
-func TestWhoseWordCounts(t *testing.T) {
+// A password does not permit asserting another's identity. A network that is trusted by address may do so, even if it is also challenged.
+func TestWhoMayAssertAnIdentity(t *testing.T) {
 	f := newFront(t)
 	f.user("bob", f.account())
 	request := signaling.DialRequest{From: signaling.Party{User: "bob"}, Credentials: &signaling.Credentials{Username: "bob", Password: "secret"},

@@ -8,8 +8,7 @@ import (
 	"github.com/conclave-voice/conclave/sip/signaling"
 )
 
-// Whoever looks after a telephone reads in the refusal what to change, at the first offer and
-// at later ones.
+// The refusal of a first or later offer tells the phone's administrator what to change.
 func TestRefusedOffersSayWhy(t *testing.T) {
 	t.Parallel()
 	p := newPair(t, 1000)

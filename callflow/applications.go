@@ -164,7 +164,7 @@ func (e *Engine) Lost(id store.CallID, over bool) {
 	e.Node.Lost(id, over)
 }
 
-// Keeps reports whether a call can go on here although another node tries to take it over.
+// Keeps reports whether a call can continue here although another node tries to take it over.
 func (e *Engine) Keeps(id store.CallID, over bool) bool { return e.Node.Keeps(id, over) }
 
 // Reclaimed tells such a call that it is this node's again.

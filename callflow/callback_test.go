@@ -19,8 +19,7 @@ import (
 	"github.com/conclave-voice/conclave/testenv/tone"
 )
 
-// A participant who was lost is called, presses a key, and is in the conference again: muted, as it was. If it is
-// lost a second time, it is left alone.
+// A lost participant is called back, presses a digit, and rejoins still muted. There is no second callback.
 func TestLostParticipantIsCalledBack(t *testing.T) {
 	t.Parallel()
 	p := newPair(t, 100*money.Unit)

@@ -15,7 +15,7 @@ import (
 	"github.com/conclave-voice/conclave/testenv/loopback"
 )
 
-// identifying notes who calls, and refuses the call.
+// identifying records the caller's identity, and refuses the call.
 type identifying struct {
 	engine *Engine
 	calls  chan *call.Call
@@ -31,9 +31,8 @@ func (h identifying) ServeInvite(_ context.Context, in *signaling.Invite) {
 	_ = in.Reject(signaling.Rejection{Status: 404})
 }
 
-// A trusted network's word counts for who calls, others' does not; who wants to stay unknown
-// is so to other callers, and in the records of the call is not.
-func TestWhoCalls(t *testing.T) {
+// Only a trusted network may assert an identity. Privacy hides a caller from other callers, but not in the call's records.
+func TestCallerIdentification(t *testing.T) {
 	traces := lastTrace{steps: make(chan []store.CallStep, 1)}
 	e := New(Config{Clock: clockwork.NewRealClock(), Logger: hclog.NewNullLogger(), Tracing: call.Tracing{Store: traces}})
 	var running sync.WaitGroup

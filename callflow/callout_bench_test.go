@@ -43,9 +43,8 @@ type nobodysDialog struct{ signaling.DialogHandler }
 
 func (nobodysDialog) Ended(signaling.End) {}
 
-// BenchmarkCallsOut calls somebody who answers and hangs up: by itself, which is the SIP alone, and into a
-// conference, with audio, money and trace. It tells processor time for each call, that of the called party
-// included; and how many calls that lets one core make in a second.
+// BenchmarkCallsOut calls a party who answers and hangs up: with SIP alone, and into a conference with audio, billing and trace. It
+// reports the CPU time per call, including the callee's, and the resulting calls per second and core.
 func BenchmarkCallsOut(b *testing.B) {
 	const atOnce = 16
 	for _, whole := range []bool{false, true} {

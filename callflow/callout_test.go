@@ -53,7 +53,7 @@ func (p *pair) comesIn(ctx context.Context) {
 	})
 }
 
-// pays wants one record of the person's stay in the conference, and one of the call, for a minute each.
+// pays expects one record for the stay in the conference and one for the call, of a minute each.
 func (p *pair) pays(cause store.ReleaseCause) {
 	p.Helper()
 	p.eventually("the stay and the call have their records", func() bool { return len(p.xdrs()) == 2 })
@@ -65,8 +65,7 @@ func (p *pair) pays(cause store.ReleaseCause) {
 	}
 }
 
-// The node that has called somebody is lost: while the person hears who calls, and when it is in the conference.
-// Another node goes on, with one call and one stay.
+// The calling node fails during the introduction, or after the callee has joined. Another node continues, with one call and one stay.
 func TestCalledPersonIsTakenOver(t *testing.T) {
 	t.Parallel()
 	p := newPair(t, 100*money.Unit)
@@ -100,8 +99,8 @@ func TestCalledPersonIsTakenOver(t *testing.T) {
 	p.nothingLeft()
 }
 
-// A node that stops while a telephone rings lets it stop ringing, and nobody pays.
-func TestNodeStopsWhileATelephoneRings(t *testing.T) {
+// A stopping node cancels a ringing call, and nothing is charged.
+func TestNodeStopsWhileAPhoneRings(t *testing.T) {
 	t.Parallel()
 	p := newPair(t, 100*money.Unit)
 	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
@@ -116,7 +115,7 @@ func TestNodeStopsWhileATelephoneRings(t *testing.T) {
 	p.nothingLeft()
 }
 
-// A person who was called, and talks by another node, pays for one call and one stay.
+// A callee whose focus is another node costs one call and one stay.
 func TestCalledPersonTalksByAnotherNode(t *testing.T) {
 	t.Parallel()
 	p := newPair(t, 100*money.Unit)
@@ -131,8 +130,7 @@ func TestCalledPersonTalksByAnotherNode(t *testing.T) {
 	p.nothingLeft()
 }
 
-// Where no carrier takes a call, a node of another site makes it, with the same trace and one stay. Who has asked
-// is told what comes of it.
+// If no carrier takes a call, a node of another site places it, with the same trace and one stay. The requester gets the outcome.
 func TestAnotherSiteCalls(t *testing.T) {
 	t.Parallel()
 	p := newPair(t, 100*money.Unit)
@@ -151,7 +149,7 @@ func TestAnotherSiteCalls(t *testing.T) {
 
 	p.phone.set(sipp.Answer(t, sipp.Answerer{Status: 486}).Address())
 	told := make(chan store.ReleaseCause, 1)
-	id, err := p.nodes["a"].engine.Dialer.Invite(ctx, outbound.Invitation{Room: conference.Spec{Room: p.room}, To: dialplan.Number(personNumber), By: "test", Told: func(e store.Ending) { told <- e.Cause }})
+	id, err := p.nodes["a"].engine.Dialer.Invite(ctx, outbound.Invitation{Room: conference.Spec{Room: p.room}, To: dialplan.Number(personNumber), By: "test", OnOutcome: func(e store.Ending) { told <- e.Cause }})
 	p.must(err)
 	if cause := <-told; cause != store.CauseBusy {
 		t.Errorf("told: %q", cause)
@@ -164,7 +162,7 @@ func TestAnotherSiteCalls(t *testing.T) {
 	p.nothingLeft()
 }
 
-// The answer of the other site gets lost: it makes the call, which is paid once.
+// The other site's response is lost. It places the call, which is charged once.
 func TestAnotherSiteCallsUnheard(t *testing.T) {
 	t.Parallel()
 	p := newPair(t, 100*money.Unit)
@@ -186,10 +184,10 @@ func TestAnotherSiteCallsUnheard(t *testing.T) {
 	p.nothingLeft()
 }
 
-// confirms has the called person press the key to join, by SIP INFO.
+// confirms sends the callee's digit to join, by SIP INFO.
 func (p *pair) confirms(node string) { p.called(node, "1") }
 
-// called has the person whom a node has called press keys.
+// called sends digits from the callee of a node.
 func (p *pair) called(node, keys string) {
 	p.Helper()
 	c := p.findCall(node, (*call.Call).Outgoing)

@@ -12,7 +12,7 @@ import (
 	"github.com/conclave-voice/conclave/testenv/tone"
 )
 
-// joins has a handset call a node and key the code in.
+// joins makes a handset call a node and enter the code.
 func (p *pair) joins(n int, node string) *handset {
 	h := p.handset(n, 0)
 	h.call(p.Context(), n, node)
@@ -20,12 +20,12 @@ func (p *pair) joins(n int, node string) *handset {
 	return h
 }
 
-// has waits until the conference at a node has a member who is so.
+// has waits until a member of the conference at a node matches a predicate.
 func (p *pair) has(node, what string, is func(*roster.Member) bool) {
 	p.Helper()
 	p.eventually("node "+node+" has a caller who is "+what, func() bool {
 		for _, conf := range p.nodes[node].host.Conferences() {
-			for _, told := range p.nodes[node].host.Running(conference.Question{Conference: conf.ID()}) {
+			for _, told := range p.nodes[node].host.Running(conference.Query{Conference: conf.ID()}) {
 				events, err := conference.History(told.Events)
 				p.must(err)
 				for _, m := range roster.Replay(events).Members() {
@@ -39,10 +39,10 @@ func (p *pair) has(node, what string, is func(*roster.Member) bool) {
 	})
 }
 
-// anyhow is true of every member. A caller has its seat a little before it is one.
+// anyhow matches every member. A caller has its seat shortly before it becomes a member.
 func anyhow(*roster.Member) bool { return true }
 
-// The focus lives, and misses that a caller is back from hold. It is told again.
+// A live focus misses that a caller has resumed from hold. The command is resent.
 func TestCommandIsRepeated(t *testing.T) {
 	t.Parallel()
 	p := newPair(t, 100*money.Unit)
@@ -57,7 +57,7 @@ func TestCommandIsRepeated(t *testing.T) {
 	p.nothingLeft()
 }
 
-// The conference ends under a caller's mute, and refuses it. The next one has the caller muted.
+// An ending conference refuses a caller's mute. The caller is muted in the next one.
 func TestRefusedMuteIsTakenAlong(t *testing.T) {
 	t.Parallel()
 	p := newPair(t, 100*money.Unit)
@@ -65,22 +65,22 @@ func TestRefusedMuteIsTakenAlong(t *testing.T) {
 	p.entered("a", 1)
 	p.unsent <- roster.ErrEnded
 	h.sendKeys("*6")
-	p.eventually("the site knows of the mute", func() bool { k, _ := p.kept(); return len(p.unsent) == 0 && k.Standing.Muted })
+	p.eventually("the site knows of the mute", func() bool { k, _ := p.kept(); return len(p.unsent) == 0 && k.ParticipantState.Muted })
 	p.moveToC()
 	p.has("c", "muted", func(m *roster.Member) bool { return m.Muted })
 	h.hangUp(t.Context())
 	p.nothingLeft()
 }
 
-// A muted caller presses *6 after another node has taken its call over, and before it is back in the conference. It is heard.
-func TestKeysDuringATakeOver(t *testing.T) {
+// A muted caller presses *6 after a failover, before it has rejoined. It is unmuted.
+func TestDigitsDuringAFailover(t *testing.T) {
 	t.Parallel()
 	p := newPair(t, 100*money.Unit)
 	h := p.joins(0, "a")
 	p.entered("a", 1)
 	h.sendKeys("*6")
 	p.has("b", "muted", func(m *roster.Member) bool { return m.Muted })
-	p.eventually("the site knows of the mute", func() bool { k, _ := p.kept(); return k.Standing.Muted })
+	p.eventually("the site knows of the mute", func() bool { k, _ := p.kept(); return k.ParticipantState.Muted })
 	p.fails <- errors.New("no seat yet")
 	p.fails <- errors.New("no seat yet")
 	id := p.take(t.Context(), "c")
@@ -93,8 +93,8 @@ func TestKeysDuringATakeOver(t *testing.T) {
 	p.nothingLeft()
 }
 
-// A telephone holds the call before it is in. The room does not get its music.
-func TestHeldOnTheWayIn(t *testing.T) {
+// A phone holds the call before it has joined. The room does not hear its music.
+func TestHoldWhileJoining(t *testing.T) {
 	t.Parallel()
 	p := newPair(t, 100*money.Unit)
 	h := p.handset(0, 0)

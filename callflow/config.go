@@ -63,7 +63,7 @@ type Config struct {
 	Host      *conference.Host
 	Prompts   *prompt.Library
 	Trunks    outbound.Trunks
-	Carriers  *trunk.Desk
+	Carriers  *trunk.CarrierHealth
 	// Legs is for SIP and RTP. New fills in its Clock and Logger.
 	Legs    leg.Config
 	Tracing call.Tracing
@@ -83,8 +83,8 @@ type Config struct {
 	MediaTimeout time.Duration
 	// RingTime is how long a caller may wait for the other party's answer; 0 means DefaultRingTime.
 	RingTime time.Duration
-	// StorePatience is the timeout of one database query, after which the replica answers.
-	StorePatience time.Duration
+	// StoreTimeout is the timeout of one database query, after which the replica answers.
+	StoreTimeout time.Duration
 }
 
 // Admission configures the screening of requests.

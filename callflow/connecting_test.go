@@ -33,7 +33,7 @@ func (p *pair) connecting(ctx context.Context, node string) (first, second *hand
 	return first, second
 }
 
-// paid wants one record of each call, with its amount and cause.
+// paid expects one record of each call, with its amount and cause.
 func (p *pair) paid(want map[string]string) {
 	p.Helper()
 	p.eventually("each call has its final record", func() bool { // a node that has lost a call may write a provisional one
@@ -51,8 +51,7 @@ func (p *pair) paid(want map[string]string) {
 	p.nothingLeft()
 }
 
-// Two telephones talk, by the node that has called them and by another one. Keys go from one to the other. Both
-// calls end together.
+// Two phones talk through the calling node, or through another one. DTMF passes between them, and both calls end together.
 func TestConnected(t *testing.T) {
 	t.Parallel()
 	for _, node := range []string{"a", "b"} { // the conference is at b
@@ -62,7 +61,7 @@ func TestConnected(t *testing.T) {
 			ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 			defer cancel()
 			first, second := p.connecting(ctx, node)
-			first.hears(425, true) // the other telephone rings
+			first.hears(425, true) // the other phone rings
 			second.lift()
 			first.hears(tone.Caller(1), true)
 			second.hears(tone.Caller(0), true)
@@ -80,7 +79,7 @@ func TestConnected(t *testing.T) {
 	}
 }
 
-// getsKey waits until the handset has got a key as a telephone event.
+// getsKey waits until the handset has received a digit as a telephone-event.
 func (h *handset) getsKey(want dtmf.Digit) {
 	h.Helper()
 	h.eventually("the other telephone gets the key", func() bool {
@@ -92,7 +91,7 @@ func (h *handset) getsKey(want dtmf.Digit) {
 	})
 }
 
-// Who hangs up while the other telephone rings has it ring no more.
+// Hanging up while the other phone rings cancels that call.
 func TestFirstHangsUpWhileTheOtherRings(t *testing.T) {
 	t.Parallel()
 	p := newPair(t, 100*money.Unit)
@@ -105,7 +104,7 @@ func TestFirstHangsUpWhileTheOtherRings(t *testing.T) {
 	p.paid(map[string]string{personNumber: "0.05 hangup", secondNumber: "0.00 cancelled"})
 }
 
-// The node is lost that has both calls. Another one goes on with them, and they talk.
+// The node with both calls fails. Another one continues them, with audio.
 func TestConnectedCallsAreTakenOver(t *testing.T) {
 	t.Parallel()
 	p := newPair(t, 100*money.Unit)
@@ -125,8 +124,7 @@ func TestConnectedCallsAreTakenOver(t *testing.T) {
 	p.paid(map[string]string{personNumber: "0.05 hangup", secondNumber: "0.05 hangup"})
 }
 
-// The nodes let go of their calls before the other one has them, and write that these cost nothing. The account pays for
-// them all the same.
+// The nodes release their calls before the new owner has them, and record no charge. The account still pays for them.
 func TestConnectedCallsAreDisowned(t *testing.T) {
 	t.Parallel()
 	p := newPair(t, 100*money.Unit)
@@ -158,8 +156,8 @@ func TestConnectedCallsAreDisowned(t *testing.T) {
 	p.nothingLeft()
 }
 
-// The telephone that an account has had called first transfers the other one, which hears a third one ring, and
-// talks to it. Who was called by that may not: the account would pay.
+// The first phone that an account has called transfers the second, which hears a ringback and talks to a third. The second party may not
+// transfer, because the account would pay.
 func TestOneOfTwoIsTransferred(t *testing.T) {
 	t.Parallel()
 	for _, node := range []string{"a", "b"} { // the conference is at b

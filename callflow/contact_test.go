@@ -17,7 +17,7 @@ import (
 
 const accountNumber = "5550300"
 
-// forwarding has the calls to an account's number go to a handset, which may redirect them.
+// forwarding forwards an account's number to a handset, which may redirect the calls.
 func forwarding(t *testing.T, trusted []string, elsewhere bool) (p *pair, caller, contact *handset) {
 	p = newPair(t, 100*money.Unit)
 	caller, contact = p.handset(0, 0), p.handset(1, 0)
@@ -33,8 +33,7 @@ func (h *handset) uri(user string) string {
 	return "sip:" + user + "@" + h.sip.Addrs()[0].Addr.String()
 }
 
-// The caller hears the telephone ring, and is answered when that is. It pays for the time from then on, and
-// nobody for the rest.
+// The caller hears a ringback, and is answered when the phone answers. Only the time from then on is charged.
 func TestCallIsForwarded(t *testing.T) {
 	t.Parallel()
 	p, caller, contact := forwarding(t, nil, false)
@@ -59,14 +58,14 @@ func TestCallIsForwarded(t *testing.T) {
 	}
 }
 
-// A redirect is followed to who is trusted; to others the call is refused, or the account calls the number.
+// A redirect to a trusted host is followed. Otherwise the call is refused, or the account calls the number.
 func TestForwardedCallIsRedirected(t *testing.T) {
 	t.Parallel()
 	for name, c := range map[string]struct {
 		trusted   []string
 		elsewhere bool
-		to        string // empty: the third telephone
-		status    int    // that the caller gets; 0: it talks to the third telephone
+		to        string // empty: the third phone
+		status    int    // the caller's response; 0: it talks to the third phone
 		records   int
 	}{
 		"trusted":              {trusted: []string{"127.0.0.0/8"}, records: 1},
@@ -100,7 +99,7 @@ func TestForwardedCallIsRedirected(t *testing.T) {
 				caller.hangUp(ctx)
 				<-third.ended
 			} else {
-				_, result := caller.begin(ctx, accountNumber) // which may be refused before there is anything to hear
+				_, result := caller.begin(ctx, accountNumber) // may be refused before early media
 				if refused := (*signaling.StatusError)(nil); !errors.As(<-result, &refused) || refused.Status != c.status {
 					t.Errorf("the caller got %v, want %d", refused, c.status)
 				}
@@ -118,8 +117,7 @@ func TestForwardedCallIsRedirected(t *testing.T) {
 	}
 }
 
-// An account's telephone has two callers, and connects them with one another. It is free then, and each caller
-// still has a record of its own.
+// An account's phone connects its two callers with each other, and is then free. Each caller keeps its own record.
 func TestCallersAreConnectedWithOneAnother(t *testing.T) {
 	t.Parallel()
 	p := newPair(t, 100*money.Unit)
@@ -136,7 +134,7 @@ func TestCallersAreConnectedWithOneAnother(t *testing.T) {
 			Forwarding: store.Forwarding{AccountID: accounts[0].ID, Contact: "sip:desk@" + answerer.Address()}}))
 		p.focus.Store(&store.Place{Site: "here", Node: node})
 		h := p.handset(len(callers), 0)
-		h.ingress = node // which calls the telephone
+		h.ingress = node // the node that calls the phone
 		p.must(<-h.earlyCall(ctx, number))
 		callers = append(callers, h)
 		return answerer

@@ -396,7 +396,7 @@ func TestRedirectsAreBounded(t *testing.T) {
 	o.nothingLeft()
 }
 
-func TestRedirectToTheForwardedNumberIsACircle(t *testing.T) {
+func TestRedirectToTheForwardedNumberIsALoop(t *testing.T) {
 	t.Parallel()
 	o := newOffice(t)
 	o.bob.redirectTo(o.atNode("+" + bobsNumber))

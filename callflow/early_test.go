@@ -11,11 +11,10 @@ import (
 	"github.com/conclave-voice/conclave/store"
 )
 
-// earlyNumber is one whose callers pay from the room on.
+// earlyNumber is a number whose callers pay only once they enter the room.
 const earlyNumber = "5550199"
 
-// listen calls the early number and applies what is agreed on before the answer. The channel
-// gives what becomes of the call.
+// listen calls the early number and applies the early SDP. The channel delivers the call's outcome.
 func (h *handset) listen(ctx context.Context) <-chan error {
 	h.Helper()
 	h.must(h.store.CreateAccessNumber(ctx, store.AccessNumber{ID: store.NewAccessNumberID(), Number: earlyNumber,
@@ -23,8 +22,7 @@ func (h *handset) listen(ctx context.Context) <-chan error {
 	return h.earlyCall(ctx, earlyNumber)
 }
 
-// earlyCall calls a number at node a, and returns when there is early media. The result tells when the call was
-// answered, or refused.
+// earlyCall calls a number at node a, and returns on early media. The channel delivers the answer or the refusal.
 func (h *handset) earlyCall(ctx context.Context, number string) <-chan error {
 	h.Helper()
 	early, result := h.begin(ctx, number)
@@ -40,7 +38,7 @@ func (h *handset) earlyCall(ctx context.Context, number string) <-chan error {
 	return result
 }
 
-// begin calls a number at node a. early tells what was agreed on before the call was answered, and result what becomes of it.
+// begin calls a number at node a. early delivers the result of the early negotiation, and result the call's outcome.
 func (h *handset) begin(ctx context.Context, number string) (early, result chan error) {
 	h.Helper()
 	offer, err := h.LocalOffer()
@@ -53,7 +51,7 @@ func (h *handset) begin(ctx context.Context, number string) (early, result chan 
 				if status == 183 {
 					select {
 					case early <- h.RemoteAnswer(answer):
-					default: // it has come again, and nobody waits for it
+					default: // a repetition that nobody waits for
 					}
 				}
 			}}, h)
@@ -62,14 +60,14 @@ func (h *handset) begin(ctx context.Context, number string) (early, result chan 
 	return early, result
 }
 
-// keysUntil presses keys until the call has come to something.
+// keysUntil repeats digits until the call has an outcome.
 func (h *handset) keysUntil(ctx context.Context, keys string, result <-chan error) error {
 	for {
 		h.press(keys)
 		select {
 		case err := <-result:
 			return err
-		case <-time.After(6 * time.Second): // a tone may have had holes
+		case <-time.After(6 * time.Second): // a tone may have had gaps
 			h.must(ctx.Err())
 		}
 	}

@@ -86,7 +86,7 @@ func New(c Config) *Engine {
 	c.Legs.Clock, c.Legs.Logger, c.Legs.Login = c.Clock, c.Logger, c.Carriers.Login
 	e.Node = call.NewNode(call.Config{
 		Place: c.Place, Incarnation: c.Incarnation, Clock: c.Clock, Logger: c.Logger, Legs: c.Legs, Billing: c.Billing, Prompts: c.Prompts,
-		Tracing: c.Tracing, Replication: c.Cluster.Replication, MediaTimeout: c.MediaTimeout, StoreTimeout: c.StorePatience,
+		Tracing: c.Tracing, Replication: c.Cluster.Replication, MediaTimeout: c.MediaTimeout, StoreTimeout: c.StoreTimeout,
 		Country: c.Admission.Country, RingTime: cmp.Or(c.RingTime, DefaultRingTime), Carriers: c.Carriers,
 		Limits: call.Limits{MaxCalls: c.Admission.MaxCalls, Refuses: c.Admission.Refuses, Inbound: e.limitInbound},
 		InDialog: call.Requests{

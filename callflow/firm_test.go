@@ -71,8 +71,8 @@ func (f *firm) askForPasswords(number string) {
 // rolesInTheRoom returns the roles of the participants of the stored room.
 func (f *firm) rolesInTheRoom() (roles []store.Role) {
 	host := f.nodes["a"].host
-	id := host.Running(conference.Question{Room: f.room.ID})[0].Row.ID
-	events, err := conference.History(host.Running(conference.Question{Conference: id})[0].Events)
+	id := host.Running(conference.Query{Room: f.room.ID})[0].Row.ID
+	events, err := conference.History(host.Running(conference.Query{Conference: id})[0].Events)
 	f.must(err)
 	for _, m := range roster.Replay(events).Members() {
 		roles = append(roles, m.Role)

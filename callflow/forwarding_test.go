@@ -20,8 +20,8 @@ import (
 	"github.com/conclave-voice/conclave/testenv/tone"
 )
 
-// A caller whose call another node took is in the room like everybody; keys
-// work, and each stay has one record with where it came in and where it was mixed.
+// A caller whose ingress is not the focus joins normally. DTMF works, and each stay has one record that names its ingress and its mixing
+// node.
 func TestForwardedCaller(t *testing.T) {
 	t.Parallel()
 	t.Run("mixed by its node", func(t *testing.T) { forwardedCaller(newPair(t, 100*money.Unit)) })
@@ -32,28 +32,28 @@ func forwardedCaller(p *pair) {
 	t := p.TB
 	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
 	defer cancel()
-	away := p.dial(ctx, 0, "a", baresip.Options{})
+	remote := p.dial(ctx, 0, "a", baresip.Options{})
 	near := p.dial(ctx, 1, "b", baresip.Options{})
 	p.eventually("both are in", func() bool { return p.in("b") == 2 })
-	p.must(away.Hears(ctx, tone.Caller(1), time.Second))
+	p.must(remote.Hears(ctx, tone.Caller(1), time.Second))
 	p.must(near.Hears(ctx, tone.Caller(0), time.Second))
-	p.must(away.HearsNone(ctx, time.Second, tone.Caller(0)))
+	p.must(remote.HearsNone(ctx, time.Second, tone.Caller(0)))
 	p.speaksOnlyForItsOwn("a", "c")
 
-	p.must(away.SendDigits(ctx, "*6"))
+	p.must(remote.SendDigits(ctx, "*6"))
 	p.must(near.HearsNone(ctx, time.Second, tone.Caller(0)))
-	p.must(away.SendDigits(ctx, "*6"))
+	p.must(remote.SendDigits(ctx, "*6"))
 	p.must(near.Hears(ctx, tone.Caller(0), time.Second))
 
-	p.must(away.Hold(ctx))
+	p.must(remote.Hold(ctx))
 	p.must(near.HearsNone(ctx, time.Second, tone.Caller(0)))
-	p.must(away.Resume(ctx))
+	p.must(remote.Resume(ctx))
 	p.must(near.Hears(ctx, tone.Caller(0), time.Second))
 
 	if n := p.nodes["a"].engine.Members.RelayedPackets(); (n > 0) != p.old {
 		t.Errorf("%d packets were relayed", n)
 	}
-	p.must(away.Hangup(ctx))
+	p.must(remote.Hangup(ctx))
 	p.eventually("it is out", func() bool { return p.in("b") == 1 })
 	p.must(near.Hangup(ctx))
 	p.eventually("both are settled", func() bool { return len(p.xdrs()) == 2 })
@@ -66,8 +66,7 @@ func forwardedCaller(p *pair) {
 	p.nothingLeft()
 }
 
-// speaksOnlyForItsOwn wants a focus to take what is said of a caller from its own node, and not from
-// another one.
+// speaksOnlyForItsOwn checks that a focus accepts requests about a caller only from its ingress.
 func (p *pair) speaksOnlyForItsOwn(own, other string) {
 	p.Helper()
 	there, id := p.nodes["b"].engine.Focus, p.leg(own).participant
@@ -88,18 +87,17 @@ func (p *pair) speaksOnlyForItsOwn(own, other string) {
 	}
 }
 
-// A forwarded caller presses by SIP INFO, and when the focus lets it go its
-// own node says why and hangs up.
-func TestForwardedCallerIsLetGo(t *testing.T) {
+// A forwarded caller sends DTMF by SIP INFO. When the focus releases it, its ingress announces the reason and hangs up.
+func TestForwardedCallerIsReleased(t *testing.T) {
 	t.Parallel()
 	p := newPair(t, 100*money.Unit)
 	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
 	defer cancel()
-	away := p.dial(ctx, 0, "a", baresip.Options{InfoDigits: true})
+	remote := p.dial(ctx, 0, "a", baresip.Options{InfoDigits: true})
 	near := p.dial(ctx, 1, "b", baresip.Options{})
 	p.eventually("both are in", func() bool { return p.in("b") == 2 })
 	p.must(near.Hears(ctx, tone.Caller(0), time.Second))
-	p.must(away.SendDigits(ctx, "*6"))
+	p.must(remote.SendDigits(ctx, "*6"))
 	p.must(near.HearsNone(ctx, time.Second, tone.Caller(0)))
 	c := p.nodes["b"].host.Conferences()[0]
 	members, err := p.store.ListParticipants(ctx, store.Scope{}, c.ID(), false, store.Page{})
@@ -109,7 +107,7 @@ func TestForwardedCallerIsLetGo(t *testing.T) {
 			p.must(c.Do(conference.Command{Verb: conference.Eject, Participant: m.ID, By: conference.By{API: "test"}}))
 		}
 	}
-	_, err = away.Closed(ctx)
+	_, err = remote.Closed(ctx)
 	p.must(err)
 	p.must(near.Hangup(ctx))
 	p.eventually("both are settled", func() bool { return len(p.xdrs()) == 2 })
@@ -121,8 +119,7 @@ func TestForwardedCallerIsLetGo(t *testing.T) {
 	p.nothingLeft()
 }
 
-// A node that refuses callers, such as one whose disk is full, lets those in whom others send
-// to its conferences.
+// A node that refuses new calls, as with a full disk, still admits other nodes' callers to its conferences.
 func TestForwardedCallerOfANodeThatRefuses(t *testing.T) {
 	t.Parallel()
 	p := newPair(t, 100*money.Unit)
@@ -131,9 +128,9 @@ func TestForwardedCallerOfANodeThatRefuses(t *testing.T) {
 	near := p.dial(ctx, 1, "b", baresip.Options{})
 	p.eventually("the first is in", func() bool { return p.in("b") == 1 })
 	p.full.Store(true)
-	away := p.dial(ctx, 0, "a", baresip.Options{})
+	remote := p.dial(ctx, 0, "a", baresip.Options{})
 	p.must(near.Hears(ctx, tone.Caller(0), time.Second))
-	p.must(away.Hangup(ctx))
+	p.must(remote.Hangup(ctx))
 	p.must(near.Hangup(ctx))
 	p.eventually("one record of each", func() bool { return len(p.xdrs()) == 2 })
 	p.nothingLeft()
@@ -154,8 +151,7 @@ func TestForwardedCallerIsRefused(t *testing.T) {
 	p.nothingLeft()
 }
 
-// The node of the conference is lost, or the conference moves, while the caller
-// is on its way there: it is asked again, and the caller comes in, with one record.
+// The focus fails or the conference moves while the caller joins. The caller retries and joins, with one record.
 func TestForwardedCallerTriesAgain(t *testing.T) {
 	t.Parallel()
 	p := newPair(t, 100*money.Unit)
@@ -164,16 +160,16 @@ func TestForwardedCallerTriesAgain(t *testing.T) {
 	for _, err := range []error{errUnreachable, conference.ErrEpochOver, roster.ErrEnded, conference.ErrEpochOver, conference.ErrEpochOver, conference.ErrEpochOver} {
 		p.fails <- err
 	}
-	away, near := p.dial(ctx, 0, "a", baresip.Options{}), p.dial(ctx, 1, "b", baresip.Options{})
+	remote, near := p.dial(ctx, 0, "a", baresip.Options{}), p.dial(ctx, 1, "b", baresip.Options{})
 	p.must(near.Hears(ctx, tone.Caller(0), time.Second))
-	p.must(away.Hangup(ctx))
+	p.must(remote.Hangup(ctx))
 	p.must(near.Hangup(ctx))
 	p.eventually("one record of each", func() bool { return len(p.xdrs()) == 2 })
 	p.nothingLeft()
 }
 
-// Who hangs up while the way into the conference is still looked for has no seat, and pays nothing.
-func TestCallerHangsUpOnTheWayIn(t *testing.T) {
+// A caller who hangs up while the focus is being located has no seat, and pays nothing.
+func TestCallerHangsUpWhileJoining(t *testing.T) {
 	t.Parallel()
 	p := newPair(t, 100*money.Unit)
 	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
@@ -195,8 +191,7 @@ func TestCallerHangsUpOnTheWayIn(t *testing.T) {
 	p.nothingLeft()
 }
 
-// The node of the conference answers questions, and SIP to it gets lost. The newcomer is
-// not left in silence: it is in a conference here.
+// The focus answers RPC, but SIP to it is lost. The new caller joins a local conference instead of hearing silence.
 func TestNewcomerWhoseCallGetsLost(t *testing.T) {
 	t.Parallel()
 	p := newPair(t, 100*money.Unit)
@@ -217,42 +212,40 @@ func TestNewcomerWhoseCallGetsLost(t *testing.T) {
 	p.nothingLeft()
 }
 
-// The conference goes elsewhere when the caller has a seat and is not in yet. It
-// comes in where the conference is now, and is heard.
+// The conference moves after the caller has got a seat, but before it has joined. It joins at the new focus, and is heard.
 func TestConferenceMovesBeforeTheCallerIsIn(t *testing.T) {
 	t.Parallel()
 	p := newOldPair(t, 100*money.Unit)
 	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 	defer cancel()
 	p.held = sync.OnceFunc(func() { p.nodes["b"].host.Supersede(p.room.ID, store.KindMain, 8) })
-	away := p.dial(ctx, 0, "a", baresip.Options{})
+	remote := p.dial(ctx, 0, "a", baresip.Options{})
 	p.eventually("it is in", func() bool { return p.in("b") == 1 && p.told.Load() >= 2 })
 	near := p.dial(ctx, 1, "b", baresip.Options{})
 	p.must(near.Hears(ctx, tone.Caller(0), time.Second))
-	p.must(away.Hangup(ctx))
+	p.must(remote.Hangup(ctx))
 	p.must(near.Hangup(ctx))
 	p.eventually("one record of each", func() bool { return len(p.xdrs()) == 2 })
 	p.nothingLeft()
 }
 
-// What the caller has in the conference is told its own node until that has it:
-// without it, the caller would come back muted when the conference moves.
-func TestStandingIsToldAgain(t *testing.T) {
+// The participant state is resent until the ingress has it. Otherwise the caller would be muted after a move.
+func TestParticipantStateIsResent(t *testing.T) {
 	t.Parallel()
 	p := newOldPair(t, 100*money.Unit)
 	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 	defer cancel()
 	p.untold <- errUnreachable
 	p.untold <- focus.ErrNoSuchCaller
-	away := p.dial(ctx, 0, "a", baresip.Options{})
+	remote := p.dial(ctx, 0, "a", baresip.Options{})
 	p.eventually("it is told", func() bool { return p.told.Load() == 1 })
-	p.must(away.Hangup(ctx))
+	p.must(remote.Hangup(ctx))
 	p.eventually("one record", func() bool { return len(p.xdrs()) == 1 })
 	p.nothingLeft()
 }
 
-// SIP to the node of the conference gets lost when a caller hangs up. The stay is settled before
-// that is found out: if this node were lost meanwhile, another would know of no end.
+// SIP to the focus is lost when a caller hangs up. The stay is settled before the timeout, because if this node failed meanwhile, no other
+// would know of the end.
 func TestStayEndsThoughTheFocusDoesNotAnswer(t *testing.T) {
 	t.Parallel()
 	p := newPair(t, 100*money.Unit)
@@ -260,10 +253,10 @@ func TestStayEndsThoughTheFocusDoesNotAnswer(t *testing.T) {
 	defer cancel()
 	const byeTimeout = 5 * time.Second // of the BYE to the focus
 	lost := p.relaySIP("b")
-	away := p.dial(ctx, 0, "a", baresip.Options{})
+	remote := p.dial(ctx, 0, "a", baresip.Options{})
 	p.entered("a", 1)
 	lost.Store(true)
-	p.must(away.Hangup(ctx))
+	p.must(remote.Hangup(ctx))
 	p.eventually("it is settled", func() bool { return len(p.xdrs()) == 1 })
 	if x := p.xdrs()[0]; x.Cause != store.CauseHangup || x.RecordedAt.Sub(x.EndedAt) >= byeTimeout {
 		t.Errorf("ended at %v, and settled at %v: %+v", x.EndedAt, x.RecordedAt, x)
@@ -271,7 +264,7 @@ func TestStayEndsThoughTheFocusDoesNotAnswer(t *testing.T) {
 	p.eventually("no other node would take the call over", func() bool { _, kept := p.kept(); return !kept })
 }
 
-// relaySIP has calls to a node pass through the test, which loses what it is told to.
+// relaySIP routes SIP to a node through a relay that drops it while lost is set.
 func (p *pair) relaySIP(node string) (lost *atomic.Bool) {
 	lost = new(atomic.Bool)
 	here, err := net.Listen("tcp", "127.0.0.1:0")
@@ -284,13 +277,13 @@ func (p *pair) relaySIP(node string) (lost *atomic.Bool) {
 		if err != nil {
 			return nil
 		}
-		far, err := net.Dial("tcp", there)
+		remote, err := net.Dial("tcp", there)
 		if err != nil {
 			return err
 		}
-		defer context.AfterFunc(ctx, func() { near.Close(); far.Close() })()
+		defer context.AfterFunc(ctx, func() { near.Close(); remote.Close() })()
 		var both sync.WaitGroup
-		for from, to := range map[net.Conn]net.Conn{near: far, far: near} {
+		for from, to := range map[net.Conn]net.Conn{near: remote, remote: near} {
 			both.Go(func() {
 				for b := make([]byte, 1<<16); ; {
 					n, err := from.Read(b)
@@ -309,7 +302,7 @@ func (p *pair) relaySIP(node string) (lost *atomic.Bool) {
 	return lost
 }
 
-// An INVITE with a proof that is none gets 403 and nothing else, and is counted.
+// An INVITE with a forged token gets only a 403, and is counted.
 func TestForgedHandover(t *testing.T) {
 	t.Parallel()
 	p := newPair(t, money.Unit)
@@ -321,30 +314,30 @@ func TestForgedHandover(t *testing.T) {
 	p.nothingLeft()
 }
 
-// A caller whose ingress has lost sight of the focus comes back to the same
-// one, where its earlier call may still be: it has one seat, as it was, and is heard.
+// A caller whose ingress has lost the focus returns to it, where its earlier call may still exist. It keeps one seat and its state, and is
+// heard.
 func TestReturnsToTheSameFocus(t *testing.T) {
 	t.Parallel()
 	p := newPair(t, 100*money.Unit)
 	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
 	defer cancel()
-	away, near := p.dial(ctx, 0, "a", baresip.Options{}), p.dial(ctx, 1, "b", baresip.Options{})
+	remote, near := p.dial(ctx, 0, "a", baresip.Options{}), p.dial(ctx, 1, "b", baresip.Options{})
 	p.must(near.Hears(ctx, tone.Caller(0), time.Second))
-	p.must(away.Hears(ctx, tone.Caller(1), time.Second))
+	p.must(remote.Hears(ctx, tone.Caller(1), time.Second))
 	for range 3 {
 		leg := p.leg("a")
 		leg.lose()
 		p.eventually("another leg", func() bool { now := p.leg("a"); return now != nil && now != leg })
 		p.must(near.Hears(ctx, tone.Caller(0), time.Second))
-		p.must(away.Hears(ctx, tone.Caller(1), time.Second))
+		p.must(remote.Hears(ctx, tone.Caller(1), time.Second))
 		p.eventually("one seat for each", func() bool { return p.in("b") == 2 })
 	}
-	// A node where the caller is no longer has no say, and learns so.
+	// A former ingress of the caller is refused.
 	earlier := store.Place{Site: "here", Node: "c"}
-	if err := p.nodes["a"].engine.Members.Standing(earlier, p.leg("a").participant, roster.Standing{}); !errors.Is(err, focus.ErrNoSuchCaller) {
+	if err := p.nodes["a"].engine.Members.UpdateState(earlier, p.leg("a").participant, roster.ParticipantState{}); !errors.Is(err, focus.ErrNoSuchCaller) {
 		t.Errorf("the standing told by another node: %v", err)
 	}
-	p.must(away.Hangup(ctx))
+	p.must(remote.Hangup(ctx))
 	p.eventually("it is out", func() bool { return p.in("b") == 1 })
 	p.must(near.HearsNone(ctx, time.Second, tone.Caller(0)))
 	p.must(near.Hangup(ctx))
@@ -352,14 +345,13 @@ func TestReturnsToTheSameFocus(t *testing.T) {
 	p.nothingLeft()
 }
 
-// What a caller says gets lost on its way to the focus, which is heard all the same. The
-// caller is taken there anew.
+// A caller's audio to the focus is lost, while the other direction works. The caller rejoins.
 func TestFocusDoesNotHearTheCaller(t *testing.T) {
 	t.Parallel()
 	p := newOldPair(t, 100*money.Unit)
 	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
 	defer cancel()
-	away, near := p.dial(ctx, 0, "a", baresip.Options{}), p.dial(ctx, 1, "b", baresip.Options{})
+	remote, near := p.dial(ctx, 0, "a", baresip.Options{}), p.dial(ctx, 1, "b", baresip.Options{})
 	p.must(near.Hears(ctx, tone.Caller(0), time.Second))
 	hole, err := net.ListenUDP("udp4", &net.UDPAddr{IP: net.IPv4(127, 0, 0, 1)})
 	p.must(err)
@@ -368,25 +360,24 @@ func TestFocusDoesNotHearTheCaller(t *testing.T) {
 	p.must(leg.divert(hole.LocalAddr().(*net.UDPAddr).Port))
 	p.must(near.HearsNone(ctx, time.Second, tone.Caller(0)))
 	p.must(near.Hears(ctx, tone.Caller(0), time.Second))
-	p.must(away.Hears(ctx, tone.Caller(1), time.Second))
+	p.must(remote.Hears(ctx, tone.Caller(1), time.Second))
 	if p.leg("a") == leg {
 		t.Error("it is as before")
 	}
-	p.must(away.Hangup(ctx))
+	p.must(remote.Hangup(ctx))
 	p.must(near.Hangup(ctx))
 	p.eventually("one record of each", func() bool { return len(p.xdrs()) == 2 })
 	p.nothingLeft()
 }
 
-// The focus tells of a caller before its answer is seen. That counts: the
-// caller is not muted when it is moved.
-func TestStandingBeforeTheAnswer(t *testing.T) {
+// The participant state arrives before the focus's answer. It still applies, so the caller is not muted after a move.
+func TestParticipantStateBeforeTheAnswer(t *testing.T) {
 	t.Parallel()
 	p := newOldPair(t, 100*money.Unit)
 	p.stands = make(chan bool, 64) // more than a test makes
 	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
 	defer cancel()
-	away, near := p.dial(ctx, 0, "a", baresip.Options{}), p.dial(ctx, 1, "b", baresip.Options{})
+	remote, near := p.dial(ctx, 0, "a", baresip.Options{}), p.dial(ctx, 1, "b", baresip.Options{})
 	p.must(near.Hears(ctx, tone.Caller(0), time.Second))
 	leg := p.leg("a")
 	leg.lose()
@@ -399,7 +390,7 @@ func TestStandingBeforeTheAnswer(t *testing.T) {
 		return now.Duration() > before.Duration()+2*time.Second
 	})
 	p.must(near.Hears(ctx, tone.Caller(0), time.Second))
-	p.must(away.Hangup(ctx))
+	p.must(remote.Hangup(ctx))
 	p.must(near.Hangup(ctx))
 	p.eventually("one record of each", func() bool { return len(p.xdrs()) == 2 })
 	p.nothingLeft()

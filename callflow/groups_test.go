@@ -141,12 +141,12 @@ func TestRingGroupFallsBack(t *testing.T) {
 	caller := f.line("ann")
 	f.must(<-caller.dial("sales"))
 	caller.hangUp(f.ctx)
-	target, err := f.dialer().Explain(f.ctx, outbound.Question{Dialled: "200", User: "ann"})
+	target, err := f.dialer().Explain(f.ctx, outbound.Query{Dialled: "200", User: "ann"})
 	if text := target.String(); err != nil || !strings.Contains(text, "ring for 20s, together: bob (idle); a call that nobody takes goes to 201") {
 		t.Errorf("the explanation is %q, %v", text, err)
 	}
 	for mailbox, want := range map[string]error{"*99bob": nil, "*99nobody": store.ErrInvalid} {
-		q := outbound.Question{Dialled: mailbox, Account: f.room.AccountID, Forwarding: true}
+		q := outbound.Query{Dialled: mailbox, Account: f.room.AccountID, Forwarding: true}
 		if _, err := f.dialer().Explain(f.ctx, q); !errors.Is(err, want) {
 			t.Errorf("a fallback to %s: %v, want %v", mailbox, err, want)
 		}

@@ -26,7 +26,7 @@ const rightCode, wrongCode = "123456", "111111"
 
 func newGuessing(t *testing.T) guessing {
 	f := guessing{newFront(t)}
-	f.endpoint.Trust([]netip.Prefix{netip.MustParsePrefix("127.0.0.0/8")}) // as many calls as there are
+	f.endpoint.Trust([]netip.Prefix{netip.MustParsePrefix("127.0.0.0/8")}) // no limit on calls
 	account := f.account()
 	for _, name := range []string{"alice", "bob"} {
 		f.user(name, account)
@@ -38,7 +38,7 @@ func newGuessing(t *testing.T) guessing {
 	return f
 }
 
-// keysIn calls, keys a code in, and says whether it led to the room.
+// keysIn calls, enters a code, and reports whether it led to the room.
 func (f guessing) keysIn(code string, r signaling.DialRequest) bool {
 	f.Helper()
 	status, c := f.dial("18665552637", r)
@@ -50,8 +50,7 @@ func (f guessing) keysIn(code string, r signaling.DialRequest) bool {
 	return found
 }
 
-// tries is how many wrong codes a caller may key in before the right one does not help any more,
-// at most most. Each call is another one to its telephone.
+// tries returns the number of wrong codes, up to most, after which the right one is refused. Each attempt is a new call.
 func (f guessing) tries(most int, call func(i int) signaling.DialRequest) int {
 	f.Helper()
 	for i := range most {
@@ -59,7 +58,7 @@ func (f guessing) tries(most int, call func(i int) signaling.DialRequest) int {
 		if !f.keysIn(rightCode, call(i)) {
 			return i + 1
 		}
-		f.keysIn(wrongCode, call(i)) // a right one makes up for one
+		f.keysIn(wrongCode, call(i)) // a right code cancels one wrong code
 	}
 	return most
 }
@@ -72,8 +71,7 @@ func says(user, asserted string) signaling.DialRequest {
 	return r
 }
 
-// One of the 1,000 callers of a gateway guesses. It cannot make another caller of itself, and the
-// others get in.
+// One of a gateway's 1,000 callers guesses codes. It cannot pose as another caller, and the others can join.
 func TestGuesserBehindAGateway(t *testing.T) {
 	f := newGuessing(t)
 	f.rule(1, "127.0.0.0/8", "", store.RuleTrust)
@@ -88,7 +86,7 @@ func TestGuesserBehindAGateway(t *testing.T) {
 	}
 }
 
-// Who logs in with a password may say what it likes of itself, and remains who it is.
+// An authenticated caller is counted as its user, whatever identity it claims.
 func TestGuesserWithAPassword(t *testing.T) {
 	f := newGuessing(t)
 	f.rule(1, "", "", store.RuleDigest)
@@ -105,8 +103,8 @@ func TestGuesserWithAPassword(t *testing.T) {
 	}
 }
 
-// Where everybody is let in, callers are counted by their network, whatever they say.
-func TestGuesserWhomNobodyKnows(t *testing.T) {
+// Without authentication, callers are counted by network, whatever identity they claim.
+func TestUnauthenticatedGuesser(t *testing.T) {
 	f := newGuessing(t)
 	f.rule(1, "0.0.0.0/0", "", store.RuleTrust)
 	if n := f.tries(20, func(int) signaling.DialRequest { return says("5550000", "") }); n != 7 {
@@ -120,8 +118,7 @@ func TestGuesserWhomNobodyKnows(t *testing.T) {
 	}
 }
 
-// Who has guessed too many passwords hears no more than that they are wrong, and nobody else is
-// kept out.
+// A locked-out guesser learns only that its passwords are wrong, and nobody else is locked out.
 func TestGuesserOfPasswords(t *testing.T) {
 	f := newGuessing(t)
 	f.rule(1, "", "", store.RuleDigest)
@@ -165,7 +162,7 @@ func TestGuesserOfPasswords(t *testing.T) {
 	}
 }
 
-// While somebody guesses from ever new numbers, who has the right code gets in.
+// Callers with the right code can join while a guesser keeps changing its number.
 func TestCallersGetInWhileSomebodyGuesses(t *testing.T) {
 	p := newPair(t, 10*money.Unit)
 	node := p.nodes["b"]
@@ -178,7 +175,7 @@ func TestCallersGetInWhileSomebodyGuesses(t *testing.T) {
 	p.nothingLeft()
 }
 
-// invite sends an INVITE with a further header, as it is, and returns the challenge to it.
+// invite sends an INVITE with an additional raw header, and returns the challenge.
 func (f guessing) invite(header string) string {
 	f.Helper()
 	conn, err := net.Dial("udp", f.address)

@@ -20,9 +20,8 @@ import (
 	"github.com/conclave-voice/conclave/testenv/tone"
 )
 
-// handset is a telephone that does what real ones do once in a while: refuses a
-// re-INVITE, changes its codec in mid-call, has no telephone events and keys by tones,
-// sends its RTP to where it began. It is a signaling.DialogHandler and an engine.Ticker.
+// handset is a phone with real phones' quirks: it can refuse a re-INVITE, change its codec in mid-call, send DTMF only in-band, or keep
+// sending RTP to the first address. It is a signaling.DialogHandler and an engine.Ticker.
 type handset struct {
 	*pair
 	sip       *signaling.Endpoint
@@ -32,7 +31,7 @@ type handset struct {
 	talks     chan bool // likewise, when it has answered
 	lifted    chan bool // closed: it answers
 	ingress   string    // the node that it calls for early media; empty: a
-	elsewhere string    // where it redirects calls to; empty: it takes them
+	elsewhere string    // redirect target; empty: it accepts calls
 
 	mu        sync.Mutex
 	media     *session.Session
@@ -42,7 +41,7 @@ type handset struct {
 	keys      []int16 // still to be sent
 	heard     tone.Sound
 	version   uint64
-	refuses   int    // status of its answers to re-INVITEs; 0: it takes them
+	refuses   int    // status for re-INVITEs; 0: it accepts them
 	stubborn  bool   // it answers them, and its RTP goes to where it went
 	gone      bool   // it sends neither RTP nor RTCP
 	offers    int    // that came
@@ -52,7 +51,7 @@ type handset struct {
 	sdpAddr   netip.AddrPort
 }
 
-// handset starts one that says a tone; a port other than 0 is what it tells of its RTP.
+// handset starts a handset that sends a tone. Unless pretended is 0, it advertises that RTP port.
 func (p *pair) handset(n int, pretended uint16) *handset {
 	p.Helper()
 	h := &handset{pair: p, says: tone.Caller(n), ended: make(chan signaling.End, 1), rang: make(chan bool, 8), talks: make(chan bool, 8), lifted: make(chan bool), heard: tone.Sound{Rate: 8000}}

@@ -32,7 +32,7 @@ func TestQualityOfForwardedCall(t *testing.T) {
 			if x.Inbound.MOS < 100 || x.Inbound.WorstMOS > x.Inbound.MOS || x.Outbound.MOS < 100 || !q.Inbound.Known() || q.Media != name {
 				t.Errorf("%+v, %+v: %s", x.Inbound, x.Outbound, x.Quality)
 			}
-			if g := k.nodes["a"].engine.Node.Grades.Snapshot(); len(g) != 2 {
+			if g := k.nodes["a"].engine.Node.MOS.Snapshot(); len(g) != 2 {
 				t.Errorf("%+v", g)
 			}
 		})

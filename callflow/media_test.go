@@ -18,31 +18,30 @@ import (
 	"github.com/conclave-voice/conclave/testenv/tone"
 )
 
-// talk is a handset that called node a, and a telephone that called b, where their
-// conference is.
+// talk has a handset at node a and a phone at node b, which is their focus.
 type talk struct {
 	*pair
-	ctx  context.Context
-	away *handset
-	near *baresip.Phone
+	ctx    context.Context
+	remote *handset
+	near   *baresip.Phone
 }
 
 func newTalk(p *pair, change func(*handset), pretended uint16) *talk {
 	p.Helper()
 	ctx, cancel := context.WithTimeout(p.Context(), 2*time.Minute)
 	p.Cleanup(cancel)
-	t := &talk{pair: p, ctx: ctx, away: p.handset(0, pretended)}
+	t := &talk{pair: p, ctx: ctx, remote: p.handset(0, pretended)}
 	if change != nil {
-		change(t.away)
+		change(t.remote)
 	}
-	t.away.call(ctx, 0, "a")
+	t.remote.call(ctx, 0, "a")
 	t.toggles(testCode+"#", func(ctx context.Context) error { return t.forwarded(ctx, "a") })
 	t.near = p.dial(ctx, 1, "b", baresip.Options{})
 	t.bothHear()
 	return t
 }
 
-// forwarded waits until the one call of a node is at another.
+// forwarded waits until a node's only call has joined at another node.
 func (p *pair) forwarded(ctx context.Context, node string) error {
 	for tick := time.NewTicker(10 * time.Millisecond); p.leg(node) == nil; {
 		select {
@@ -54,11 +53,11 @@ func (p *pair) forwarded(ctx context.Context, node string) error {
 	return nil
 }
 
-// toggles presses keys until they have had an effect: on a busy machine a tone has holes.
+// toggles repeats digits until they take effect, because tones have gaps on a busy machine.
 func (t *talk) toggles(keys string, effect func(context.Context) error) {
 	t.Helper()
 	for {
-		t.away.press(keys)
+		t.remote.press(keys)
 		ctx, cancel := context.WithTimeout(t.ctx, 8*time.Second)
 		err := effect(ctx)
 		cancel()
@@ -71,15 +70,14 @@ func (t *talk) toggles(keys string, effect func(context.Context) error) {
 
 func (t *talk) bothHear() {
 	t.Helper()
-	t.away.hears(tone.Caller(1), true)
+	t.remote.hears(tone.Caller(1), true)
 	t.must(t.near.Hears(t.ctx, tone.Caller(0), time.Second))
 }
 
-// leave ends the call of the handset, and wants everything given back; it returns the
-// record of the stay.
+// leave ends the handset's call, checks for leaks, and returns the stay's record.
 func (t *talk) leave() store.XDR {
 	t.Helper()
-	_ = t.away.dialog.Hangup(t.ctx, signaling.Reason{})
+	_ = t.remote.dialog.Hangup(t.ctx, signaling.Reason{})
 	t.must(t.near.Hangup(t.ctx))
 	t.eventually("both are settled", func() bool { return len(t.xdrs()) == 2 })
 	t.nothingLeft()
@@ -87,18 +85,18 @@ func (t *talk) leave() store.XDR {
 	return list[slices.IndexFunc(list, func(x store.XDR) bool { return x.Caller == "caller0" })]
 }
 
-// quality is what a record says of the media.
+// quality returns the media quality in a record.
 func (p *pair) quality(x store.XDR) (q mediastats.Quality) {
 	p.Helper()
 	p.must(json.Unmarshal(x.Quality, &q))
 	return q
 }
 
-// Relayed, too, a change of the codec reaches the focus.
+// A relayed caller's codec change reaches the focus.
 func TestRelayedCodecChange(t *testing.T) {
 	t.Parallel()
 	k := newTalk(newOldPair(t, 100*money.Unit), nil, 0)
-	k.away.renegotiate(k.ctx, "PCMA", offeranswer.SendRecv)
+	k.remote.renegotiate(k.ctx, "PCMA", offeranswer.SendRecv)
 	k.eventually("the focus knows of the codec", func() bool {
 		there, _ := k.nodes["b"].engine.Focus.Participant(k.leg("a").participant)
 		return there.Live().Agreed().Format.Name == "PCMA"
@@ -107,14 +105,13 @@ func TestRelayedCodecChange(t *testing.T) {
 	k.leave()
 }
 
-// A caller of whom nothing is heard any more is released and told so, and pays for no more than
-// until it was last heard.
+// A caller whose media stops is released and notified, and pays only until it was last heard.
 func TestForwardedCallerFallsSilent(t *testing.T) {
 	t.Parallel()
 	k := newTalk(newPair(t, 100*money.Unit), nil, 0)
-	k.away.set(func() { k.away.gone = true })
+	k.remote.set(func() { k.remote.gone = true })
 	select {
-	case <-k.away.ended:
+	case <-k.remote.ended:
 	case <-k.ctx.Done():
 		t.Fatal("never released")
 	}
@@ -124,7 +121,7 @@ func TestForwardedCallerFallsSilent(t *testing.T) {
 	}
 }
 
-// One who is put out of a conference hears why, at the node that took the call.
+// An ejected caller hears the reason from its ingress.
 func TestForwardedCallerHearsTheFarewell(t *testing.T) {
 	t.Parallel()
 	p := newPair(t, 100*money.Unit)
@@ -132,7 +129,7 @@ func TestForwardedCallerHearsTheFarewell(t *testing.T) {
 	k := newTalk(p, nil, ear.port)
 	k.must(k.nodes["b"].host.Conferences()[0].Do(conference.Command{Verb: conference.Eject, Participant: k.leg("a").participant, By: conference.By{API: "test"}}))
 	ear.hearsSaid(promptSound(t, prompt.Ejected))
-	<-k.away.ended
+	<-k.remote.ended
 	if x := k.leave(); x.Cause != store.CauseEjected {
 		t.Errorf("%+v", x)
 	}

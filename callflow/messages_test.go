@@ -13,8 +13,7 @@ import (
 	"github.com/conclave-voice/conclave/store/money"
 )
 
-// The trace of a call has its SIP messages: those to whom was called, and those to the node that mixes the
-// conference. What comes after the end is there too.
+// A call's trace has its SIP messages to the callee and to the focus, including those after the end.
 func TestMessagesOfACall(t *testing.T) {
 	t.Parallel()
 	p := newPair(t, 100*money.Unit)

@@ -91,7 +91,7 @@ func (p *pair) start(name string, prompts *prompt.Library) {
 	p.must(err)
 	guard, err := screening.NewGuard(screening.DefaultGuardConfig(), clock)
 	p.must(err)
-	n, messages := &testNode{media: engine.New(1), ports: ports, firstPort: first}, ladder.NewBook(name, clock)
+	n, messages := &testNode{media: engine.New(1), ports: ports, firstPort: first}, ladder.NewTracker(name, clock)
 	p.nodes[name] = n
 	bill := billing.NewService(p.asked, p.policy, clock, logger)
 	hosting := conference.Config{Place: place, Incarnation: 1, Engine: n.media, Store: p.store, Prompts: prompts, Clock: clock, Logger: logger,
@@ -100,26 +100,26 @@ func (p *pair) start(name string, prompts *prompt.Library) {
 		conn, err := ports.OpenLinks()
 		p.must(err)
 		n.voices = link.NewHub(link.Config{Conn: conn, Address: conn.Addr(), Now: n.media.Now, Logger: logger,
-			Near: func(string) bool { return true },
+			SameSite: func(string) bool { return true },
 			Greet: func(_ context.Context, node string, ours link.Terms) (link.Terms, error) {
 				there := store.Place{Site: "here", Node: node[len("here/"):]}
 				if err := (from{p, place}).reach(there); err != nil {
 					return link.Terms{}, err
 				}
-				return p.nodes[there.Node].voices.Meet("here/"+name, ours)
+				return p.nodes[there.Node].voices.AnswerGreeting("here/"+name, ours)
 			},
-			Ask: func(_ context.Context, node, of string) error {
-				return p.nodes[node[len("here/"):]].voices.PassOn("here/"+name, of)
+			RequestRelay: func(_ context.Context, node, of string) error {
+				return p.nodes[node[len("here/"):]].voices.Relay("here/"+name, of)
 			}})
 		hosting.Voices = n.voices
-		hosting.Tell = func(_ context.Context, node store.Place, news conference.News) error {
+		hosting.Notify = func(_ context.Context, node store.Place, news conference.Update) error {
 			if err := (from{p, place}).reach(node); err != nil {
 				return err
 			}
 			if name == "b" && p.hushed.Load() {
 				return context.DeadlineExceeded
 			}
-			return p.nodes[node.Node].host.Hear(place, news)
+			return p.nodes[node.Node].host.ApplyUpdate(place, news)
 		}
 		p.run(n.voices.Run)
 	}
@@ -129,7 +129,7 @@ func (p *pair) start(name string, prompts *prompt.Library) {
 	n.engine = New(Config{
 		Place: place, Incarnation: 1, Clock: clock, Logger: logger, MediaTimeout: mediaTimeout,
 		Catalogue: n.catalogue, Billing: bill, Locator: p, Host: n.host, Prompts: prompts,
-		Trunks: others, Carriers: trunk.NewDesk(nil, nil, func() (int, int) { return 0, 1 }, clock, logger),
+		Trunks: others, Carriers: trunk.NewCarrierHealth(nil, nil, func() (int, int) { return 0, 1 }, clock, logger),
 		Tracing: call.Tracing{Store: p.store, Messages: messages},
 		Legs: leg.Config{
 			Registry: codec.Standard(), Ports: ports, Media: n.media,

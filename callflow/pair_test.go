@@ -52,15 +52,15 @@ type pair struct {
 	nodes    map[string]*testNode
 	site     *keeping
 	fails    chan error   // what asking for a seat fails with, one after the other
-	untold   chan error   // and telling a standing
+	untold   chan error   // errors for participant state updates
 	unsent   chan error   // and giving a command
 	quiet    string       // when set: the only node for which that fails
 	seated   atomic.Int64 // how often a seat was asked for
 	told     atomic.Int64
 	policy   billing.Policy
 	old      bool           // the nodes are as the release before, and relay what their callers say
-	deaf     atomic.Bool    // no node answers a question about media
-	stands   chan bool      // when set: a standing was told, and no answer to an INVITE is seen before
+	deaf     atomic.Bool    // media queries get no response
+	stands   chan bool      // if set, signals a state update, for which the INVITE's answer waits
 	held     func()         // when set: before the call to the seat that was reserved
 	joined   func()         // when set: after the focus has answered that call, and before the ingress learns of it
 	silent   netip.AddrPort // when set: where calls between nodes go, and nobody answers
@@ -71,11 +71,11 @@ type pair struct {
 	unled    atomic.Bool    // no node knows a leader of the site
 	full     atomic.Bool    // b refuses callers
 	healed   atomic.Bool    // callers of local conferences may come home
-	mute     atomic.Bool    // the answer to who has a call rerouted gets lost
+	mute     atomic.Bool    // the response to a reroute request is lost
 	phone    address        // where calls to the outside go
 	second   address        // where those to secondNumber do
 	spare    address        // the carrier that is tried after second; empty: none
-	dead     address        // where those of node a go; empty: to the phone, too
+	dead     address        // destination of node a's calls; empty: the phone
 }
 
 // address can be set while nodes run.
@@ -88,8 +88,8 @@ func (a *address) get() string {
 	return to
 }
 
-// Ways and Shown are for calls to the outside: there is one telephone.
-func (p from) Ways(_ context.Context, number string) ([]routing.Way, error) {
+// Routes and Shown serve outbound calls, which all go to one phone.
+func (p from) Routes(_ context.Context, number string) ([]routing.Route, error) {
 	address := p.phone.get()
 	if "+"+number == secondNumber {
 		address = p.second.get()
@@ -97,15 +97,15 @@ func (p from) Ways(_ context.Context, number string) ([]routing.Way, error) {
 	if p.dead.get() != "" && p.self.Node == "a" {
 		address = p.dead.get()
 	}
-	ways := []routing.Way{{Carrier: store.Carrier{ID: "phone", Name: "phone", Address: address, Transport: "udp"}}}
+	ways := []routing.Route{{Carrier: store.Carrier{ID: "phone", Name: "phone", Address: address, Transport: "udp"}}}
 	if "+"+number == secondNumber && p.spare.get() != "" {
-		ways = append(ways, routing.Way{Carrier: store.Carrier{ID: "spare", Name: "spare", Address: p.spare.get(), Transport: "udp"}})
+		ways = append(ways, routing.Route{Carrier: store.Carrier{ID: "spare", Name: "spare", Address: p.spare.get(), Transport: "udp"}})
 	}
 	return ways, nil
 }
 
 func (p from) IsCarrier(ctx context.Context, to signaling.Contact) (bool, error) {
-	return trunk.NewBook(p.store, clockwork.NewRealClock()).IsCarrier(ctx, to)
+	return trunk.NewRouteTable(p.store, clockwork.NewRealClock()).IsCarrier(ctx, to)
 }
 
 // Elsewhere is another node, as if it were at another site.
@@ -126,8 +126,8 @@ func (p from) Reroute(ctx context.Context, node store.Place, r outbound.Reroute)
 	return outbound.ErrUnsure
 }
 
-func (p from) Fate(_ context.Context, node store.Place, call store.CallID, e store.Ending) error {
-	p.at(node).Dialer.Fate(call, e)
+func (p from) Outcome(_ context.Context, node store.Place, call store.CallID, e store.Ending) error {
+	p.at(node).Dialer.Outcome(call, e)
 	return nil
 }
 
@@ -201,7 +201,7 @@ func (p *pair) Around(context.Context, store.Room, sites.Assignment, sites.Assig
 	if p.silent.IsValid() {
 		return sites.Assignment{Focus: store.Place{Site: "here", Node: "a"}, Kind: store.KindLocal, Epoch: 9}, nil
 	}
-	return sites.Assignment{}, sites.ErrNoWay
+	return sites.Assignment{}, sites.ErrNoOtherNode
 }
 
 func (p *pair) Current(store.RoomID) (sites.Assignment, bool) { return sites.Assignment{}, false }
@@ -259,7 +259,7 @@ func (p from) Say(_ context.Context, node store.Place, id store.ParticipantID, p
 	return p.at(node).Focus.Say(p.self, id, prompts)
 }
 
-func (p from) Count(_ context.Context, node store.Place, q concurrency.Question) ([]int, error) {
+func (p from) Count(_ context.Context, node store.Place, q concurrency.Query) ([]int, error) {
 	return p.at(node).Limits.Count(q), p.reach(node)
 }
 
@@ -288,13 +288,13 @@ func (p from) LoseParty(_ context.Context, node store.Place, lost conference.Los
 	return p.at(node).Focus.LoseParty(lost)
 }
 
-// from is what a node asks others by.
+// from is a node's fake RPC client.
 type from struct {
 	*pair
 	self store.Place
 }
 
-func (p from) Standing(_ context.Context, node store.Place, id store.ParticipantID, st roster.Standing) error {
+func (p from) UpdateState(_ context.Context, node store.Place, id store.ParticipantID, st roster.ParticipantState) error {
 	if p.quiet == "" || p.quiet == p.self.Node {
 		select {
 		case err := <-p.untold:
@@ -302,7 +302,7 @@ func (p from) Standing(_ context.Context, node store.Place, id store.Participant
 		default:
 		}
 	}
-	err := p.at(node).Members.Standing(p.self, id, st)
+	err := p.at(node).Members.UpdateState(p.self, id, st)
 	if err == nil {
 		p.told.Add(1)
 	}
@@ -327,7 +327,7 @@ func (p *pair) Qualities(ctx context.Context, node store.Place, callers []store.
 func (p from) MediaEnded(_ context.Context, node store.Place, id store.ParticipantID, r mediastats.Report) error {
 	return p.at(node).Members.MediaEnded(p.self, id, r)
 }
-func (p from) Running(_ context.Context, node store.Place, q conference.Question) ([]conference.Running, error) {
+func (p from) Running(_ context.Context, node store.Place, q conference.Query) ([]conference.Running, error) {
 	return p.nodes[node.Node].host.Running(q), p.reach(node)
 }
 func (p *pair) Cut(string) bool                               { return false }

@@ -15,7 +15,7 @@ import (
 	"github.com/conclave-voice/conclave/testenv/tone"
 )
 
-// reach fails between nodes that have lost each other.
+// reach fails between partitioned nodes.
 func (p from) reach(node store.Place) error {
 	if lost := p.lost.Load(); node != p.self && (lost == node.Node || lost == p.self.Node) {
 		return context.DeadlineExceeded
@@ -34,30 +34,29 @@ func (p *pair) moveToC() sites.Assignment {
 	return sites.Assignment{Focus: c, Kind: store.KindMain, Epoch: 9}
 }
 
-// Two nodes of a site lose each other, of which one has the conference, and the third
-// reaches both. Though its RTP still comes, whose call the other has taken is not heard there;
-// and who comes now cannot get in. The conference goes to the third, and all are in it.
+// The focus and another node of its site are partitioned, and a third reaches both. Although the focus's RTP still arrives, the other
+// node's callers are not heard, and new ones cannot join. The conference moves to the third node with all callers.
 func TestNodesOfASiteLoseEachOther(t *testing.T) {
 	t.Parallel()
 	p := newPair(t, 100*money.Unit)
 	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
 	defer cancel()
-	away, near := p.dial(ctx, 0, "a", baresip.Options{}), p.dial(ctx, 1, "b", baresip.Options{})
-	p.must(errors.Join(away.Hears(ctx, tone.Caller(1), time.Second), near.Hears(ctx, tone.Caller(0), time.Second)))
+	remote, near := p.dial(ctx, 0, "a", baresip.Options{}), p.dial(ctx, 1, "b", baresip.Options{})
+	p.must(errors.Join(remote.Hears(ctx, tone.Caller(1), time.Second), near.Hears(ctx, tone.Caller(0), time.Second)))
 	p.parted.Store(true)
 	late := p.dial(ctx, 2, "a", baresip.Options{})
 	p.eventually("all are at the third", func() bool { return p.in("c") == 3 })
-	p.must(errors.Join(away.Hears(ctx, tone.Caller(1), time.Second), near.Hears(ctx, tone.Caller(0), time.Second), near.Hears(ctx, tone.Caller(2), time.Second)))
-	for _, phone := range []*baresip.Phone{away, near, late} {
+	p.must(errors.Join(remote.Hears(ctx, tone.Caller(1), time.Second), near.Hears(ctx, tone.Caller(0), time.Second), near.Hears(ctx, tone.Caller(2), time.Second)))
+	for _, phone := range []*baresip.Phone{remote, near, late} {
 		p.must(phone.Hangup(ctx))
 	}
 	p.eventually("one record of each", func() bool { return len(p.xdrs()) == 3 })
 	p.nothingLeft()
 }
 
-// The focus answers, but what it decides does not get to the caller's node, as on a link that drops large
-// packets. The caller does not stay in a conference of which it knows nothing.
-func TestNewsOfTheFocusGetLost(t *testing.T) {
+// The focus responds, but its roster updates are lost, as on a link that drops large packets. The caller does not stay in a conference
+// without a roster.
+func TestRosterUpdatesAreLost(t *testing.T) {
 	t.Parallel()
 	p := newPair(t, 100*money.Unit)
 	h := p.joins(0, "a")
@@ -70,9 +69,8 @@ func TestNewsOfTheFocusGetLost(t *testing.T) {
 	p.nothingLeft()
 }
 
-// A node that is cut off from its site is not told that another has taken its call over. It learns so from the
-// telephone, and lets go without ending the call.
-func TestTelephoneTellsOfATakeOver(t *testing.T) {
+// An isolated node is not notified of a takeover. It learns of it from the endpoint, and releases the call without ending it.
+func TestEndpointRevealsAFailover(t *testing.T) {
 	t.Parallel()
 	p := newPair(t, 100*money.Unit)
 	p.unled.Store(true)
@@ -104,7 +102,7 @@ func TestReturnToTheSameConference(t *testing.T) {
 			seat.Leave(store.CauseMoved)
 		}
 	}
-	away, near := p.joins(0, "a"), p.joins(1, "b")
+	remote, near := p.joins(0, "a"), p.joins(1, "b")
 	near.hearsAnew(tone.Caller(0))
 	leg := p.leg("a")
 	old.Store(leg)
@@ -115,11 +113,11 @@ func TestReturnToTheSameConference(t *testing.T) {
 		return joined
 	})
 	p.hushed.Store(false)
-	for range 2 { // the news come within the first
+	for range 2 { // the update arrives during the first
 		near.hearsAnew(tone.Caller(0))
-		away.hearsAnew(tone.Caller(1))
+		remote.hearsAnew(tone.Caller(1))
 	}
-	away.hangUp(t.Context())
+	remote.hangUp(t.Context())
 	near.hangUp(t.Context())
 	p.nothingLeft()
 }

@@ -12,9 +12,8 @@ import (
 	"github.com/conclave-voice/conclave/store/money"
 )
 
-// Callers who hold and send neither RTP nor RTCP are asked. Who knows the call stays; who does
-// not is let go, and pays for no more than until it was last heard.
-func TestSilentCallersAreAsked(t *testing.T) {
+// Callers on hold without RTP or RTCP are probed. One that no longer knows the call is released, and pays only until it was last heard.
+func TestSilentCallersAreProbed(t *testing.T) {
 	t.Parallel()
 	p := newPair(t, 100*money.Unit)
 	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
@@ -23,7 +22,7 @@ func TestSilentCallersAreAsked(t *testing.T) {
 	silent := func(n int) *handset {
 		h := p.handset(n, 0)
 		h.call(ctx, n, "b")
-		k := &talk{pair: p, ctx: ctx, away: h}
+		k := &talk{pair: p, ctx: ctx, remote: h}
 		k.toggles(testCode+"#", func(ctx context.Context) error { return p.seats(ctx, "b", n+1) })
 		h.renegotiate(ctx, "PCMU", offeranswer.SendOnly)
 		h.set(func() { h.gone = true })

@@ -204,7 +204,7 @@ func TestAgentGetsOneOfferAtATime(t *testing.T) {
 	bob, outcomes := f.registered("bob"), make(chan store.Ending, 2)
 	for range 2 {
 		room := outbound.TwoPartyRoom(f.editAccount(store.AccountEdit{}), "", "here")
-		in := outbound.Invitation{Room: room, To: dialplan.User(support.Name), Over: f.ctx.Done(), Told: func(e store.Ending) { outcomes <- e }}
+		in := outbound.Invitation{Room: room, To: dialplan.User(support.Name), Over: f.ctx.Done(), OnOutcome: func(e store.Ending) { outcomes <- e }}
 		in.OfferTo([]store.SIPUser{f.user("bob")})
 		in.ClaimBy("", func() bool { return false })
 		_, err := f.dialer().Invite(f.ctx, in)

@@ -10,7 +10,7 @@ import (
 	"github.com/conclave-voice/conclave/store/money"
 )
 
-// gateway is a handset that takes REFERs, and tells a status of the call that it has made.
+// gateway is a handset that accepts REFERs, and reports a status for the resulting call.
 type gateway struct {
 	*handset
 	status int // 0: it refuses the REFER
@@ -21,11 +21,11 @@ func (g gateway) Refer(to signaling.Contact) int {
 	if g.asked <- to.User; g.status == 0 {
 		return 403
 	}
-	go func() { _ = to.Told(g.Context(), g.status) }()
+	go func() { _ = to.NotifyStatus(g.Context(), g.status) }()
 	return 202
 }
 
-// A peer is asked to call a number only by the operator's leave and within the account's limits. The account pays a minute.
+// A peer is referred to a number only with the operator's permission and within the account's limits. The account pays a minute.
 func TestReferralsAreAuthorized(t *testing.T) {
 	t.Parallel()
 	for name, c := range map[string]struct {

@@ -12,7 +12,7 @@ import (
 	"github.com/conclave-voice/conclave/store/money"
 )
 
-// A customer's callback number serves its own telephones, and a shared one those that an operator has granted.
+// A customer's callback number serves its own phones, and a shared one those that an operator has granted.
 func TestCallbackNumbersServeTheirOwn(t *testing.T) {
 	t.Parallel()
 	p := newPair(t, money.Unit)

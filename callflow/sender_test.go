@@ -9,7 +9,7 @@ import (
 	"github.com/conclave-voice/conclave/store"
 )
 
-// naming rejects each call, and tells its sender.
+// naming rejects each call, and reports its sender.
 type naming struct {
 	engine  *Engine
 	senders chan string

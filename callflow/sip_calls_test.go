@@ -44,8 +44,8 @@ func TestSIPCallsObeyTheAccount(t *testing.T) {
 	p.nothingLeft()
 }
 
-// A telephone that a running call dials has a record too. It counts toward the node's limit for the account, and not toward
-// the calls at once.
+// A phone that a running call dials has a record too. It counts toward the node's limit for the account, but not toward the concurrent
+// calls.
 func TestDialledSIPCallsAreBounded(t *testing.T) {
 	t.Parallel()
 	p := newPair(t, 0)

@@ -22,7 +22,7 @@ import (
 	"github.com/conclave-voice/conclave/testenv/tone"
 )
 
-// keeping is what the nodes of a pair keep of their calls; keeper is one node's.
+// keeping has the checkpoints of a pair's nodes; keeper is one node's access to it.
 type keeping struct {
 	mu     sync.Mutex
 	owner  map[store.CallID]string
@@ -96,7 +96,7 @@ func (k keeper) Owner(_ context.Context, call store.CallID) custody.Ownership {
 	return custody.Mine
 }
 
-// take gives the one call that is kept to a node, without a word to the one that has it.
+// take gives the only checkpointed call to a node, without notifying its owner.
 func (p *pair) take(ctx context.Context, by string) store.CallID {
 	// A call that has ended is forgotten a moment later.
 	p.eventually("one call is kept", func() bool { return len(p.states()) == 1 })
@@ -129,14 +129,14 @@ func (p *pair) takeThese(ctx context.Context, by string, states map[store.CallID
 	}
 }
 
-// states are those of the calls that are kept.
+// states returns the checkpoints of all calls.
 func (p *pair) states() map[store.CallID][]byte {
 	p.site.mu.Lock()
 	defer p.site.mu.Unlock()
 	return maps.Clone(p.site.states)
 }
 
-// kept is what is kept of the one call; ok is false if that is not one.
+// kept returns the only checkpoint. ok is false unless there is exactly one.
 func (p *pair) kept() (k checkpoint, ok bool) {
 	p.site.mu.Lock()
 	defer p.site.mu.Unlock()
@@ -146,17 +146,15 @@ func (p *pair) kept() (k checkpoint, ok bool) {
 	return k, len(p.site.states) == 1
 }
 
-// A node's call is taken over while the node lives, and does not know.
-// It is told by the conference's node, which gives a seat to the last node only, and lets
-// go of the call without a word; the caller stays in, with one seat and one stay, and can
-// be taken over again.
+// A call is taken over without its live node's knowledge. That node learns of it from the focus, which seats only the latest node, and
+// releases the call silently. The caller keeps one seat and one stay, and can be taken over again.
 func TestTakenCallHasOneNode(t *testing.T) {
 	t.Parallel()
 	p := newPair(t, 100*money.Unit)
 	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
 	defer cancel()
 	caller := p.dial(ctx, 0, "a", baresip.Options{})
-	p.eventually("it is in", func() bool { k, ok := p.kept(); return ok && k.Stay != nil && !k.Standing.Muted })
+	p.eventually("it is in", func() bool { k, ok := p.kept(); return ok && k.Stay != nil && !k.ParticipantState.Muted })
 	for _, by := range []string{"b", "a", "b"} {
 		p.take(ctx, by)
 		other := map[string]string{"a": "b", "b": "a"}[by]
@@ -190,7 +188,7 @@ func TestTakenCallHasOneNode(t *testing.T) {
 	}
 }
 
-// asked is the store as billing has it: it promises more when the test says so, or late.
+// asked is a billing store that extends reservations on the test's signal, or after a delay.
 type asked struct {
 	*sqlstore.Store
 	answer atomic.Pointer[chan struct{}] // nil: at once
@@ -203,15 +201,15 @@ func (a *asked) ExtendReservation(ctx context.Context, id store.ParticipantID, t
 	if answer := a.answer.Load(); answer != nil {
 		select {
 		case <-*answer:
-		case <-time.After(5 * time.Second): // sooner than a caller is given up of whom nothing is heard
+		case <-time.After(5 * time.Second): // less than the media timeout
 			a.late.Store(true)
 		}
 	}
 	return a.Store.ExtendReservation(ctx, id, total)
 }
 
-// The site's other nodes know how much is reserved for a stay now, and not only what was when the
-// caller joined: who takes the call over could not ask, and would end it.
+// The checkpoint has a stay's current reservation, not just the initial one. Otherwise a new owner that cannot query the store would end
+// the call.
 func TestTheSiteKnowsWhatIsReserved(t *testing.T) {
 	t.Parallel()
 	policy := billing.DefaultPolicy()
@@ -229,15 +227,14 @@ func TestTheSiteKnowsWhatIsReserved(t *testing.T) {
 	p.nothingLeft()
 }
 
-// A caller who is taken over is with the others again before the store is asked for more
-// of its money, which may take a while.
+// After a failover the caller rejoins before its reservation is extended, which may be slow.
 func TestTakenCallDoesNotWaitForMoney(t *testing.T) {
 	t.Parallel()
 	p := newPair(t, 100*money.Unit)
 	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 	defer cancel()
 	caller := p.dial(ctx, 0, "a", baresip.Options{})
-	p.eventually("it is in", func() bool { k, ok := p.kept(); return ok && k.Stay != nil && !k.Standing.Muted })
+	p.eventually("it is in", func() bool { k, ok := p.kept(); return ok && k.Stay != nil && !k.ParticipantState.Muted })
 	answer := make(chan struct{})
 	p.asked.answer.Store(&answer)
 	p.take(ctx, "b")
@@ -251,8 +248,7 @@ func TestTakenCallDoesNotWaitForMoney(t *testing.T) {
 	}
 }
 
-// The caller hangs up while its node is busy with a move. It pays until then, and not until the
-// node has time for it.
+// The caller hangs up while its node is busy with a move. It pays until the hangup, not until the node handles it.
 func TestStayEndsWhenTheCallerHangsUp(t *testing.T) {
 	t.Parallel()
 	p := newPair(t, 100*money.Unit)
@@ -280,8 +276,8 @@ func TestStayEndsWhenTheCallerHangsUp(t *testing.T) {
 	p.nothingLeft()
 }
 
-// A caller who has not keyed the code in yet is taken over, and is asked again;
-// one that has hung up meanwhile is not called, and its stay is settled.
+// After a failover, a caller who has not entered the code is prompted again. One who has hung up meanwhile is not called, and its stay is
+// settled.
 func TestTakenCallerIsAskedAgain(t *testing.T) {
 	t.Parallel()
 	p := newPair(t, 100*money.Unit)
@@ -300,7 +296,7 @@ func TestTakenCallerIsAskedAgain(t *testing.T) {
 	p.eventually("it is settled", func() bool { return len(p.xdrs()) == 1 })
 	p.nothingLeft()
 
-	// As kept by a node that died: nobody is there any more.
+	// A checkpoint of a dead node, whose caller has gone.
 	p.site.mu.Lock()
 	p.site.owner[k.Call.ID] = "a"
 	p.site.states[k.Call.ID], _ = json.Marshal(k)
@@ -313,8 +309,7 @@ func TestTakenCallerIsAskedAgain(t *testing.T) {
 	p.nothingLeft()
 }
 
-// A whole site was without power. Whose call a node takes over then is long gone: the stay ended
-// with the node that died, as the store knows.
+// After a power failure of a whole site, the callers are long gone. Their stays end when the node died, according to the store.
 func TestNobodyKnowsWhenTheCallerLeft(t *testing.T) {
 	t.Parallel()
 	p := newPair(t, 100*money.Unit)
@@ -338,8 +333,7 @@ func TestNobodyKnowsWhenTheCallerLeft(t *testing.T) {
 	p.eventually("the node that has it settles it", func() bool { return len(p.xdrs()) == 1 })
 }
 
-// A node that has no port left for a call that it takes over ends it, and the caller
-// knows.
+// A node without a free port ends a call that it takes over, and notifies the caller.
 func TestTakenCallWithoutAPort(t *testing.T) {
 	t.Parallel()
 	p := newOldPair(t, 100*money.Unit) // a node with links has their ports at least
@@ -358,7 +352,7 @@ func TestTakenCallWithoutAPort(t *testing.T) {
 	p.must(err)
 	p.eventually("the call is over", func() bool { return p.nodes["c"].engine.Calls() == 0 })
 	p.eventually("the node that took it has the last word", func() bool {
-		list := p.xdrs() // the first may have told of its end before
+		list := p.xdrs() // the first node may have recorded an end earlier
 		return len(list) == 1 && (list[0].Cause == store.CauseNodeFailure || list[0].Correction.Cause == store.CauseNodeFailure)
 	})
 	if got := p.nodes["c"].engine.Node.Outcomes.Totals(); got.Unreached != 1 {
@@ -366,8 +360,8 @@ func TestTakenCallWithoutAPort(t *testing.T) {
 	}
 }
 
-// What is kept of a call fits into what the site keeps of each.
-func TestKeptCallIsSmall(t *testing.T) {
+// A checkpoint fits the site's size limit.
+func TestCheckpointIsSmall(t *testing.T) {
 	t.Parallel()
 	p := newPair(t, 100*money.Unit)
 	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)

@@ -15,8 +15,7 @@ import (
 	"github.com/conclave-voice/conclave/testenv/tone"
 )
 
-// A relayed caller mutes itself after the node of its conference is lost, and before anybody has noticed.
-// Where it goes on it is muted, and was not heard before.
+// A relayed caller mutes itself after its focus has failed, before that is detected. It is muted at the next focus, and never heard there.
 func TestMutedWhileTheFocusIsLost(t *testing.T) {
 	t.Parallel()
 	for name, info := range map[string]bool{"telephone events": false, "SIP INFO": true} {
@@ -36,7 +35,7 @@ func mutedWhileTheFocusIsLost(p *pair, info bool) {
 	p.loseAudio("a", "b")
 	p.parted.Store(true)
 	p.must(away.SendDigits(ctx, "*6"))
-	before := p.in("c") == 0 // else the machine is slow, and the key came in the conference
+	before := p.in("c") == 0 // otherwise the machine is slow, and the digit came after the move
 	p.eventually("it is at the other node", func() bool { return p.in("c") == 1 })
 	p.eventually("its mute is in the history", func() bool {
 		list, err := p.store.ListConferences(ctx, store.Scope{}, p.room.ID, false, store.Page{})
@@ -65,9 +64,8 @@ func mutedWhileTheFocusIsLost(p *pair, info bool) {
 	p.nothingLeft()
 }
 
-// Only the audio to the caller gets lost. The conference hears its *6, and mutes it. Where it goes on
-// it is muted still, and not heard because the key is pressed a second time there. The same is true if
-// its own node has not been told what it had in the conference; and who has pressed nothing is heard.
+// Only the audio to the caller is lost, so the focus gets its *6 and mutes it. The next focus must not replay the digits and unmute it,
+// even if the ingress has missed the participant state. A caller who has pressed nothing is heard.
 func TestMuteIsNotTakenBackByAMove(t *testing.T) {
 	t.Parallel()
 	for name, c := range map[string]struct{ untold, muted bool }{"muted": {false, true}, "muted, untold": {true, true}, "untold": {true, false}} {
@@ -97,7 +95,7 @@ func movesAsItWas(p *pair, untold, muted bool) {
 	p.nothingLeft()
 }
 
-// loseAudio has the RTP that these nodes send one another get lost.
+// loseAudio drops the RTP between these nodes.
 func (p *pair) loseAudio(nodes ...string) {
 	hole, err := net.ListenUDP("udp4", &net.UDPAddr{IP: net.IPv4(127, 0, 0, 1)})
 	p.must(err)

@@ -185,7 +185,7 @@ func TestWhereForwardingApplies(t *testing.T) {
 	// outcome calls bob, and returns the station that answers, or the cause of the failure.
 	outcome := func(in outbound.Invitation) string {
 		failed := make(chan store.Ending, 1)
-		in.To, in.Told = dialplan.User("bob"), func(e store.Ending) { failed <- e }
+		in.To, in.OnOutcome = dialplan.User("bob"), func(e store.Ending) { failed <- e }
 		_, err := o.nodes["b"].engine.Dialer.Invite(o.ctx, in)
 		o.must(err)
 		var a arrival
@@ -255,7 +255,7 @@ func TestForwardingCodes(t *testing.T) {
 		s.Destination(customer, bob, dialplan.ForwardBusy) != "cat" || s.Destination(customer, o.user("cat"), dialplan.ForwardNoAnswer) != "" {
 		t.Errorf("the settings are not those that were dialled; always: %+v", always)
 	}
-	target, err := o.nodes["b"].engine.Dialer.Explain(o.ctx, outbound.Question{Dialled: "bob", User: "cat"})
+	target, err := o.nodes["b"].engine.Dialer.Explain(o.ctx, outbound.Query{Dialled: "bob", User: "cat"})
 	if want := "do not disturb is on, which counts as busy; busy: forwarded to cat"; err != nil || !strings.HasSuffix(target.String(), want) {
 		t.Errorf("the explanation: %s, %v", target, err)
 	}

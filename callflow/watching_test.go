@@ -16,7 +16,7 @@ import (
 
 const hostNumber = "5550300"
 
-// hosts makes a number by which callers are in the room at once, as moderators.
+// hosts creates a number whose callers enter the room directly, as moderators.
 func (p *pair) hosts() {
 	p.Helper()
 	p.room.GuestRole = store.RoleModerator
@@ -27,7 +27,7 @@ func (p *pair) hosts() {
 		CodeSpace: "x", RoomID: room.ID, Language: "en"}))
 }
 
-// A telephone watches its conference, whichever node that is at.
+// A phone subscribes to its conference, at whichever focus.
 func TestConferenceIsWatched(t *testing.T) {
 	t.Parallel()
 	for _, node := range []string{"a", "b"} {
@@ -62,7 +62,7 @@ func TestConferenceIsWatched(t *testing.T) {
 	}
 }
 
-// A moderator's telephone has somebody called into the conference, and takes somebody out.
+// A moderator's phone adds and removes participants by REFER.
 func TestModeratorRefers(t *testing.T) {
 	t.Parallel()
 	p := newPair(t, 100*money.Unit)
@@ -81,8 +81,8 @@ func TestModeratorRefers(t *testing.T) {
 	p.nothingLeft()
 }
 
-// A SIP user of the room's account calls the conference URI to be in without a code, and watches it from outside. Nobody
-// else finds anything there.
+// A SIP user of the room's account joins by the conference URI without a code, and subscribes to it out of dialog. For others the URI does
+// not exist.
 func TestConferenceURI(t *testing.T) {
 	t.Parallel()
 	p := newPair(t, 100*money.Unit)

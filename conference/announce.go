@@ -15,13 +15,13 @@ type announcer struct {
 	language string
 }
 
-// in is one who speaks another language; empty: the same.
+// in returns an announcer for another language, or for the same if language is empty.
 func (a announcer) in(language string) announcer {
 	a.language = firstOf(language, a.language)
 	return a
 }
 
-// say finds the sounds of prompts.
+// say returns the sounds of prompts.
 func (a announcer) say(ids ...prompt.ID) []mixer.Sound {
 	list := make([]mixer.Sound, len(ids))
 	for i, id := range ids {
@@ -32,7 +32,7 @@ func (a announcer) say(ids ...prompt.ID) []mixer.Sound {
 
 func (a announcer) music() mixer.Sound { return a.library.MusicRecording() }
 
-// count tells how many are in, the one who is told included.
+// count returns the announcement of the number of participants, including the listener.
 func (a announcer) count(n int) []mixer.Sound {
 	switch n {
 	case 1:
@@ -68,8 +68,8 @@ func Farewell(cause store.ReleaseCause) []prompt.ID {
 	return nil
 }
 
-// sound makes an event heard by those whom it concerns. gone are those who have left. The lock is held,
-// and the event has been applied.
+// sound announces an event to the participants that it concerns. gone holds the members who have left. The lock is held, and the event has
+// been applied.
 func (b *Branch) sound(e roster.Event, gone map[store.ParticipantID]roster.Member) {
 	if b.isSilent(e) || b.soundLobby(e, gone) {
 		return
@@ -86,29 +86,29 @@ func (b *Branch) sound(e roster.Event, gone map[store.ParticipantID]roster.Membe
 			b.soundLeft(m, e.Cause)
 		}
 	case roster.Opened, roster.EndCancelled:
-		b.tell(func(m *roster.Member) bool { return !m.Moderates() && !m.InLobby }, prompt.ModeratorArrived)
+		b.playTo(func(m *roster.Member) bool { return !m.Moderates() && !m.InLobby }, prompt.ModeratorArrived)
 	case roster.EndScheduled:
-		b.tellAll(b.announce.say(prompt.ModeratorLeft)...)
+		b.playToAll(b.announce.say(prompt.ModeratorLeft)...)
 	case roster.ClosingSoon:
-		b.tellAll(b.announce.say(b.announce.library.Ends(b.announce.language, e.At, e.Until)...)...)
+		b.playToAll(b.announce.say(b.announce.library.Ends(b.announce.language, e.At, e.Until)...)...)
 	case roster.RecordingStarted, roster.RecordingStopped, roster.RecordingFailed:
 		b.soundRecording(e)
 	case roster.BreakoutEnding:
-		b.tellAll(b.announce.say(prompt.BreakoutEnding)...)
+		b.playToAll(b.announce.say(prompt.BreakoutEnding)...)
 	case roster.HelpRequested:
 		b.announceHelp(e)
 	case roster.CaptionsStarted, roster.CaptionsStopped:
 		b.soundCaptions(e.Kind == roster.CaptionsStarted)
 	case roster.AllMuted:
-		b.tellAll(b.announce.say(prompt.AllMuted)...)
+		b.playToAll(b.announce.say(prompt.AllMuted)...)
 	case roster.AllUnmuted:
-		b.tellAll(b.announce.say(prompt.AllUnmuted)...)
+		b.playToAll(b.announce.say(prompt.AllUnmuted)...)
 	case roster.Locked:
-		b.tellAll(b.announce.say(prompt.Locked)...)
+		b.playToAll(b.announce.say(prompt.Locked)...)
 	case roster.Unlocked:
-		b.tellAll(b.announce.say(prompt.Unlocked)...)
-	case roster.TalksToAll:
-		if m, c := b.last().roster.Member(e.Participant), b.callers[e.Participant]; m != nil && c != nil && m.Aside.To == "" && !m.Muted {
+		b.playToAll(b.announce.say(prompt.Unlocked)...)
+	case roster.WhisperEnded:
+		if m, c := b.last().roster.Member(e.Participant), b.callers[e.Participant]; m != nil && c != nil && m.Whisper.To == "" && !m.Muted {
 			c.say(prompt.AllHearYou)
 		}
 	case roster.UnmuteRequested:
@@ -120,7 +120,7 @@ func (b *Branch) sound(e roster.Event, gone map[store.ParticipantID]roster.Membe
 			c.say(prompt.UnmutedByModerator)
 		}
 	default:
-		if id, ok := personal(e); ok {
+		if id, ok := personalPrompt(e); ok {
 			if c := b.callers[e.Participant]; c != nil {
 				c.say(id)
 			}
@@ -128,8 +128,8 @@ func (b *Branch) sound(e roster.Event, gone map[store.ParticipantID]roster.Membe
 	}
 }
 
-// personal is what the participant whom an event is about is told.
-func personal(e roster.Event) (prompt.ID, bool) {
+// personalPrompt returns the prompt for the participant whom an event is about.
+func personalPrompt(e roster.Event) (prompt.ID, bool) {
 	switch e.Kind {
 	case roster.Muted:
 		return prompt.Muted, true
@@ -141,7 +141,7 @@ func personal(e roster.Event) (prompt.ID, bool) {
 		return prompt.HandRaised, true
 	case roster.HandLowered:
 		return prompt.HandLowered, true
-	case roster.TalksAside:
+	case roster.WhisperStarted:
 		return prompt.InPrivate, true
 	case roster.RoleChanged:
 		switch e.Role {
@@ -154,19 +154,19 @@ func personal(e roster.Event) (prompt.ID, bool) {
 	return "", false
 }
 
-// soundJoined tells of one who has come, and welcomes it.
+// soundJoined announces and welcomes a participant who has joined.
 func (b *Branch) soundJoined(id store.ParticipantID) {
 	if !b.policy.EntrySounds {
 		return
 	}
-	b.tellRoom(0, b.passing(b.room.EntrySound, id, cmp.Or(prompt.ID(b.room.Prompts.Join), prompt.ToneJoin), prompt.HasJoined)...)
+	b.playToRoom(0, b.entrySounds(b.room.EntrySound, id, cmp.Or(prompt.ID(b.room.Prompts.Join), prompt.ToneJoin), prompt.HasJoined)...)
 	c, r := b.callers[id], b.last().roster
 	m := r.Member(id)
 	if welcome := b.room.Prompts.Welcome; c != nil && welcome != "" {
 		c.say(prompt.ID(welcome))
 	}
 	if c == nil || m == nil || !b.policy.Announce {
-		return // another node mixes it, or a program says what it is to hear
+		return // another node mixes it, or an application controls its prompts
 	}
 	if name := prompt.RoomName(string(b.room.ID)); c.voice.library.Has(c.voice.language, name) {
 		c.say(name)
@@ -188,23 +188,21 @@ func (b *Branch) soundJoined(id store.ParticipantID) {
 	c.announceLobby()
 }
 
-// soundLeft tells of one who has gone.
+// soundLeft announces a participant who has left.
 func (b *Branch) soundLeft(m roster.Member, cause store.ReleaseCause) {
-	b.tellRoom(m.Group, b.passing(b.room.ExitSound, m.ID, cmp.Or(prompt.ID(b.room.Prompts.Leave), prompt.ToneLeave), prompt.HasLeft)...)
+	b.playToRoom(m.Group, b.entrySounds(b.room.ExitSound, m.ID, cmp.Or(prompt.ID(b.room.Prompts.Leave), prompt.ToneLeave), prompt.HasLeft)...)
 	if m.Moderates() && b.room.Moderated && b.policy.Announce && b.last().roster.Moderators() == 0 && lostWithout(*b.room, cause) {
-		b.tellAll(b.announce.say(prompt.ModeratorLost)...)
+		b.playToAll(b.announce.say(prompt.ModeratorLost)...)
 	}
 }
 
-// lostWithout says whether the conference goes on without the moderator, who was
-// lost.
+// lostWithout reports whether the conference continues without a lost moderator.
 func lostWithout(r Spec, cause store.ReleaseCause) bool {
 	return r.LostGrace == 0 && roster.Lost(cause)
 }
 
-// passing is how somebody's coming or going is heard. One without a recorded name
-// is announced by the tone.
-func (b *Branch) passing(how store.EntrySound, id store.ParticipantID, tone, sentence prompt.ID) []mixer.Sound {
+// entrySounds returns the announcement of a join or a leave. A participant without a recorded name gets the tone.
+func (b *Branch) entrySounds(how store.EntrySound, id store.ParticipantID, tone, sentence prompt.ID) []mixer.Sound {
 	switch {
 	case how == store.SoundNone:
 		return nil
@@ -215,18 +213,18 @@ func (b *Branch) passing(how store.EntrySound, id store.ParticipantID, tone, sen
 	}
 }
 
-// tellAll plays sounds to all who hear. Those who talk in private do not hear the mix.
-func (b *Branch) tellAll(sounds ...mixer.Sound) {
+// playToAll plays sounds to all listeners. Participants in a private talk do not hear the mix.
+func (b *Branch) playToAll(sounds ...mixer.Sound) {
 	b.mixer.Announce(sounds...)
 	for _, c := range b.callers {
-		if m := b.mode(c.id); m.Hears && m.Aside.Private {
+		if m := b.mode(c.id); m.Hears && m.Whisper.Private {
 			c.play(sounds)
 		}
 	}
 }
 
-// tell plays prompts to some of the participants.
-func (b *Branch) tell(whom func(*roster.Member) bool, prompts ...prompt.ID) {
+// playTo plays prompts to selected participants.
+func (b *Branch) playTo(whom func(*roster.Member) bool, prompts ...prompt.ID) {
 	for _, m := range b.last().roster.Members() {
 		if c := b.callers[m.ID]; c != nil && whom(m) {
 			c.say(prompts...)

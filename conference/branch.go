@@ -24,48 +24,48 @@ import (
 // all have, and for a while longer, the branch also uses the roster of the previous conference, so the move is inaudible.
 type Branch struct {
 	host     *Host
-	room     *Spec // shared, and not to be written to
+	room     *Spec // shared; read-only
 	policy   Policy
 	announce announcer
 	keys     map[string]store.Action
 	mixer    *mixer.Mixer
 
-	mu      sync.Mutex
-	views   []*view // the last one is of the conference; the others are of those that its callers come from
-	callers map[store.ParticipantID]*Caller
-	far     map[store.ParticipantID]far
-	lines   []*link.Line                        // to the nodes that mix others
-	names   map[store.ParticipantID]mixer.Sound // how participants are announced; others are by a tone
-	segment *recording.Segment                  // of the recording that goes on; nil: there is none
-	recent  *recent                             // of one that another node writes; nil: there is none
-	early   earlyMedia                          // of the call that its callers wait for
-	video   *sfu.Room                           // nil until a caller or a recording needs it
-	routing routing
-	uses    int // callers, and conferences of this node
+	mu             sync.Mutex
+	views          []*view // the current conference last, after those that its callers come from
+	callers        map[store.ParticipantID]*Caller
+	remoteSpeakers map[store.ParticipantID]remoteSpeaker
+	lines          []*link.Link                        // media links to the other mixing nodes
+	names          map[store.ParticipantID]mixer.Sound // recorded names; others are announced by a tone
+	segment        *recording.Segment                  // of the running recording, or nil
+	recent         *recent                             // audio of a recording that another node writes, or nil
+	early          earlyMedia                          // of the call that its callers wait for
+	video          *sfu.Room                           // nil until a caller or a recording needs it
+	routing        routing
+	uses           int // callers, and conferences of this node
 
 	playsHoldMusic bool                       // see chooseMusic
 	helpAnnounced  map[roster.Group]time.Time // see announceHelp
 	version        uint32                     // counts the changes of who hears whom
 }
 
-// view is what a branch knows of one conference.
+// view is a branch's copy of one conference's state.
 type view struct {
 	focus     store.Place
 	roster    *roster.Roster
-	leaving   bool  // the conference goes on at another node
-	homeward  bool  // that is in the main one of its room
-	unwatched bool  // see News
-	next      *Spec // where who is left of two is to go; nil: nowhere
+	leaving   bool  // the conference is moving to another node
+	homeward  bool  // it is merging into its room's main conference
+	unwatched bool  // see Update
+	next      *Spec // where a bridge's remaining party goes, or nil
 	failure   roster.TransferFailure
 	transfer  *Attempt
 	parties   roster.Parties
 	heard     int64     // the number of the last event, if another node is the focus
-	keyed     int64     // and that of the last key between two telephones
-	over      time.Time // when another conference took its place; zero: none has
+	keyed     int64     // the number of the last DTMF digit passed in a bridge
+	over      time.Time // when another conference replaced it, or zero
 }
 
-// news is what a branch is told.
-type news struct {
+// branchUpdate is a roster update as a branch receives it.
+type branchUpdate struct {
 	events   []roster.Event
 	leaving  bool
 	homeward bool
@@ -80,7 +80,8 @@ func newView(focus store.Place) *view { return &view{focus: focus, roster: roste
 func newBranch(h *Host, room *Spec, language string, v *view) *Branch {
 	return &Branch{host: h, room: room, policy: PolicyOf(*room), keys: keysOfRoom(*room), views: []*view{v}, uses: 1,
 		announce: announcer{library: h.config.Prompts.For("", string(room.CustomerID)), language: firstOf(room.Language, language)},
-		callers:  map[store.ParticipantID]*Caller{}, far: map[store.ParticipantID]far{}, names: map[store.ParticipantID]mixer.Sound{}}
+		callers:  map[store.ParticipantID]*Caller{}, remoteSpeakers: map[store.ParticipantID]remoteSpeaker{},
+		names: map[store.ParticipantID]mixer.Sound{}}
 }
 
 // open starts the mixer.
@@ -94,7 +95,7 @@ func (b *Branch) open() {
 	b.host.config.Engine.Add(b.mixer)
 }
 
-// waitingSound is what callers hear while they wait or are alone; nil for silence.
+// waitingSound returns the sound for callers who wait or are alone, or nil for silence.
 func (b *Branch) waitingSound() mixer.Sound {
 	switch {
 	case !b.room.Music:
@@ -137,14 +138,14 @@ func (b *Branch) renewMusic() {
 	}
 }
 
-// drop gives up one use of the branch; the last one ends it.
+// drop releases one reference to the branch; the last one closes it.
 func (b *Branch) drop() {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	if b.uses--; b.uses > 0 {
 		return
 	}
-	for id := range b.far {
+	for id := range b.remoteSpeakers {
 		b.forget(id)
 	}
 	b.forgetRecent()
@@ -160,12 +161,12 @@ func (b *Branch) isEmpty() bool {
 	return len(b.callers) == 0
 }
 
-// last is what the branch knows of its conference. The lock is held.
+// last returns the view of the current conference. The lock is held.
 func (b *Branch) last() *view { return b.views[len(b.views)-1] }
 
-// sit takes a caller's audio in. It is silent and deaf until a conference has the participant. Who is here already, and
-// comes from the conference before, goes on as it was.
-func (b *Branch) sit(c *Caller, port *mixer.Port, name mixer.Sound) {
+// attach adds a caller's audio, which neither sends nor receives until a roster has the participant. A caller who is already here from the
+// previous conference continues unchanged.
+func (b *Branch) attach(c *Caller, port *mixer.Port, name mixer.Sound) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	before := b.callers[c.id]
@@ -176,7 +177,7 @@ func (b *Branch) sit(c *Caller, port *mixer.Port, name mixer.Sound) {
 	}
 	if before != nil && before.port == port {
 		unready := c.unready
-		c.handset, c.unready = before.handset, unready
+		c.callerSettings, c.unready = before.callerSettings, unready
 		return
 	}
 	if hub := b.host.config.Voices; hub != nil {
@@ -189,7 +190,7 @@ func (b *Branch) sit(c *Caller, port *mixer.Port, name mixer.Sound) {
 	b.mixer.Add(port)
 }
 
-// name says how a participant is announced whom another node mixes; nil: by a tone.
+// name sets the recorded name of a participant whom another node mixes. With nil, a tone announces it.
 func (b *Branch) name(id store.ParticipantID, name mixer.Sound) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -198,8 +199,8 @@ func (b *Branch) name(id store.ParticipantID, name mixer.Sound) {
 	}
 }
 
-// rise takes it out.
-func (b *Branch) rise(c *Caller) {
+// detach removes a caller's audio.
+func (b *Branch) detach(c *Caller) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	if b.callers[c.id] != c {
@@ -212,7 +213,7 @@ func (b *Branch) rise(c *Caller) {
 	}
 }
 
-// remove is rise with the lock held.
+// remove is detach with the lock held.
 func (b *Branch) remove(c *Caller) {
 	if b.callers[c.id] != c {
 		return
@@ -230,15 +231,15 @@ func (b *Branch) remove(c *Caller) {
 	}
 }
 
-// follow takes in what a conference has decided: it is heard, and in force from the next tick on.
-func (b *Branch) follow(v *view, n news) {
+// follow applies and announces a roster update. It takes effect at the next tick.
+func (b *Branch) follow(v *view, n branchUpdate) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	b.take(v, n)
 }
 
 // take is follow with the lock held.
-func (b *Branch) take(v *view, n news) {
+func (b *Branch) take(v *view, n branchUpdate) {
 	v.leaving, v.homeward, v.next, v.failure = n.leaving, n.homeward, n.next, n.failure
 	v.transfer, v.parties = n.transfer, n.parties
 	if v != b.last() {
@@ -269,13 +270,13 @@ func (b *Branch) take(v *view, n news) {
 		}
 		if e.Kind == roster.Left && v == b.last() {
 			delete(b.names, e.Participant)
-			b.strike(e)
+			b.removeFromOldViews(e)
 		}
 	}
 	b.settle()
 }
 
-// leavers are those who leave by events that are about to be followed.
+// leavers returns the members who leave in events that are about to be applied.
 func (v *view) leavers(events []roster.Event) map[store.ParticipantID]roster.Member {
 	var gone map[store.ParticipantID]roster.Member
 	for _, e := range events {
@@ -289,7 +290,7 @@ func (v *view) leavers(events []roster.Event) map[store.ParticipantID]roster.Mem
 	return gone
 }
 
-// settle has each caller hear, and be told, what the rosters say. The lock is held.
+// settle updates each caller's audio and state from the rosters. The lock is held.
 func (b *Branch) settle() {
 	b.version++
 	b.connect()
@@ -298,30 +299,30 @@ func (b *Branch) settle() {
 	b.remember()
 	b.trackChannels()
 	b.chooseMusic()
-	for _, f := range b.far {
+	for _, f := range b.remoteSpeakers {
 		if f.to != "" {
-			f.port.SetMode(b.modeOfFar(f))
+			f.port.SetMode(b.modeOfRemote(f))
 		}
 	}
 	for _, c := range b.callers {
 		if m := c.view.roster.Member(c.id); m != nil && m.Muted && !m.MutedByApplication {
-			c.mutes = false // the conference does
+			c.mutes = false // the roster mutes it now
 		}
 		b.endBridging(c)
-		if m := b.mode(c.id); c.audience != "" || m.Aside.To != "" || audienceOf(m) != "" {
+		if m := b.mode(c.id); c.audience != "" || m.Whisper.To != "" || audienceOf(m) != "" {
 			b.address(c)
 		}
 		c.port.SetMode(b.modeOf(c))
-		c.tellRecorded()
-		c.tellTranscribed()
+		c.announceRecording()
+		c.announceCaptions()
 		if !c.bridging {
-			c.tellStanding()
+			c.publishState()
 		}
 	}
 	b.settleVideo()
 }
 
-// mode is what a participant may do, by the latest conference that has it. Who is unknown is silent.
+// mode returns a participant's mode in the latest conference that has it. An unknown participant is silent.
 func (b *Branch) mode(id store.ParticipantID) roster.Mode {
 	var round int64 // of the latest breakout rooms
 	for i := len(b.views) - 1; i >= 0; i-- {
@@ -336,21 +337,21 @@ func (b *Branch) mode(id store.ParticipantID) roster.Mode {
 		if m.Group != 0 && m.Group.Round() != round {
 			return roster.Mode{} // the room with that number now has other members
 		}
-		m.Music = m.Music && !(m.Hears && len(b.views) > 1) // the others are on their way
+		m.Music = m.Music && !(m.Hears && len(b.views) > 1) // the others are still rejoining
 		return m
 	}
 	return roster.Mode{}
 }
 
-// modeOf is what the mixer does with a caller.
+// modeOf returns a caller's mixer mode.
 func (b *Branch) modeOf(c *Caller) mixer.Mode {
 	m := b.mode(c.id)
-	if fault.Planted(fault.MuteLate) && c.had != nil {
+	if fault.Planted(fault.MuteLate) && c.priorState != nil {
 		if member := c.view.roster.Member(c.id); member != nil && b.host.config.Clock.Since(member.JoinedAt) < 2*time.Second {
 			m.Speaks = true
 		}
 	}
 	into, from := b.routing.buses(m)
 	return mixer.Mode{Speaks: m.Speaks && !c.silenced() && !b.outdated(c), Hears: m.Hears && !c.held, Into: into, From: from,
-		Music: (m.Music || m.LeftOnHold) && !c.held, Aside: m.Aside.To != "", To: b.portOf(m.Aside.To), Private: m.Aside.Private}
+		Music: (m.Music || m.LeftOnHold) && !c.held, Whisper: m.Whisper.To != "", To: b.portOf(m.Whisper.To), Private: m.Whisper.Private}
 }

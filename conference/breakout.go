@@ -85,7 +85,7 @@ func parseBreakout(digits string) (plan roster.BreakoutPlan, valid bool) {
 
 // announcePlacement tells a caller who hears it and what it hears, if that has changed. It compares states, because a node that gets
 // a snapshot of the roster sees no events. The lock is held.
-func (c *Caller) announcePlacement(was, is roster.Standing) {
+func (c *Caller) announcePlacement(was, is roster.ParticipantState) {
 	if is.InLobby {
 		return
 	}
@@ -140,11 +140,11 @@ func (b *Branch) announceHelp(e roster.Event) {
 	}
 }
 
-// tellRoom is tellAll for the main room or one breakout room. The lock is held.
-func (b *Branch) tellRoom(g roster.Group, sounds ...mixer.Sound) {
+// playToRoom is playToAll for the main room or one breakout room. The lock is held.
+func (b *Branch) playToRoom(g roster.Group, sounds ...mixer.Sound) {
 	b.mixer.AnnounceTo(mixer.Group(uint8(g)), sounds...)
 	for _, c := range b.callers {
-		if m := b.mode(c.id); m.Hears && m.Aside.Private && m.Group.Number() == g {
+		if m := b.mode(c.id); m.Hears && m.Whisper.Private && m.Group.Number() == g {
 			c.play(sounds)
 		}
 	}

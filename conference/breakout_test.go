@@ -55,12 +55,12 @@ func TestBreakoutRoomsAtSeveralNodes(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	for _, w := range []*away{a, b, c} {
+	for _, w := range []*remoteCaller{a, b, c} {
 		w.knows(t, "two are in a room", func(r *roster.Roster) bool { return r.PresentIn(2) == 2 })
 	}
 	apart := func(when string, nodes int) {
 		t.Helper()
-		for w, bus := range map[*away]mixer.Bus{a: mixer.Group(2), b: mixer.Group(2), c: mixer.Main} {
+		for w, bus := range map[*remoteCaller]mixer.Bus{a: mixer.Group(2), b: mixer.Group(2), c: mixer.Main} {
 			if m := w.mode(); !m.Speaks || m.Into != bus || m.From != bus {
 				t.Errorf("%s: %s has %+v", when, w.id, m)
 			}
@@ -68,15 +68,15 @@ func TestBreakoutRoomsAtSeveralNodes(t *testing.T) {
 		here := a.caller.branch
 		here.mu.Lock()
 		defer here.mu.Unlock()
-		if here.far["b"].into != mixer.Group(2) || here.far["c"].part != "" || here.far["b"].part != a.caller.audience {
-			t.Errorf("%s: a speaks to %q, and its node expects %+v", when, a.caller.audience, here.far)
+		if here.remoteSpeakers["b"].into != mixer.Group(2) || here.remoteSpeakers["c"].part != "" || here.remoteSpeakers["b"].part != a.caller.audience {
+			t.Errorf("%s: a speaks to %q, and its node expects %+v", when, a.caller.audience, here.remoteSpeakers)
 		}
 		if lines := here.routing.lines[here.mode("a").Group]; len(lines) != nodes {
 			t.Errorf("%s: a is sent to %d nodes, want %d", when, len(lines), nodes)
 		}
 	}
 	apart("at first", 2)
-	for i, w := range []**away{&c, &a, &b} {
+	for i, w := range []**remoteCaller{&c, &a, &b} {
 		*w = hs.join((*w).id, []string{"4", "2", "3"}[i], "3", 8, *w)
 		(*w).knows(t, "it is there", func(r *roster.Roster) bool { return r.Len() == i+1 })
 		if i > 0 {

@@ -16,62 +16,62 @@ import (
 // Caller is a participant whose audio this node mixes. It plays prompts to the participant and handles its DTMF digits. Its
 // methods are safe for concurrent use.
 type Caller struct {
-	id       store.ParticipantID
-	caller   string // who that is, as others may know
-	role     store.Role
-	branch   *Branch
-	view     *view                  // of its conference
-	give     func(Command) error    // gives that a command
-	voice    announcer              // for this participant alone
-	notify   atomic.Pointer[func()] // nil: nobody wants it
-	standing chan roster.Standing   // of size 1: the latest
-	had      *roster.Standing       // in the conference that this one takes the place of; nil: it is a newcomer
-	unheard  string                 // keys that that conference did not hear
-	from     *Caller                // in that one; nil: it was not here
-	rises    func()                 // gives up its part in a conference at another node; nil: it is at this one
-	risen    sync.Once
+	id           store.ParticipantID
+	caller       string // its identity, as others may see it
+	role         store.Role
+	branch       *Branch
+	view         *view                        // of its conference
+	sendCommand  func(Command) error          // sends a command to its conference
+	voice        announcer                    // for this participant alone
+	notify       atomic.Pointer[func()]       // see Notify; may be nil
+	stateUpdates chan roster.ParticipantState // of size 1: the latest
+	priorState   *roster.ParticipantState     // in the previous conference; nil for a newcomer
+	unheard      string                       // DTMF digits that the previous conference missed
+	from         *Caller                      // in the previous conference; nil if not at this node
+	onDetach     func()                       // leaves a remote conference; nil if this node is the focus
+	detachOnce   sync.Once
 
 	// Guarded by the branch's lock.
-	port     *mixer.Port
-	told     roster.Standing // what went into standing last
-	bridging bool            // it comes from a local conference, and this one has decided nothing about it since
-	arrived  time.Time       // when it came
-	handset
+	port      *mixer.Port
+	lastState roster.ParticipantState // last sent to stateUpdates
+	bridging  bool                    // it comes from a local conference, and this one has decided nothing about it since
+	arrived   time.Time               // when it joined
+	callerSettings
 }
 
-// handset is what a caller has set for itself. It is the same in the next conference.
-type handset struct {
-	speaker  *link.Speaker // nil: there are no other nodes
-	audience string        // the listener of its whisper, or as audienceOf; empty: the main room
-	video    *sfu.Peer     // nil: it has none
-	keys     keypad
-	dialling dialling
-	hear     int // volume in steps
-	speak    int
-	unready  bool // it is not heard yet: a key that it has pressed may mute it
-	held     bool // its telephone holds the call
-	mutes    bool // it has pressed the key, and the conference has not muted it yet
-	// toldRecorded: the participant has heard that the conference is recorded.
-	toldRecorded bool
-	// toldTranscribed is the same for captions.
-	toldTranscribed bool
-	// listing: the list of keys may still be playing. It is long, and gives way to
-	// whatever else there is to say.
+// callerSettings holds a caller's own settings. They carry over to the next conference.
+type callerSettings struct {
+	speaker    *link.Speaker // nil: there are no other nodes
+	audience   string        // the listener of its whisper, or as audienceOf; empty: the main room
+	video      *sfu.Peer     // nil: it has none
+	keys       keypad
+	dialling   dialling
+	hearVolume int // volume in steps
+	speak      int
+	unready    bool // not heard yet: a pending digit may mute it
+	held       bool // its phone has put the call on hold
+	mutes      bool // it has pressed mute, and the focus has not confirmed it yet
+	// recordingAnnounced is set once the participant has heard the recording announcement.
+	recordingAnnounced bool
+	// captionsAnnounced is the same for captions.
+	captionsAnnounced bool
+	// listing is set while the list of keys may be playing. It is long, so any other prompt interrupts it.
 	listing bool
 }
 
-func newCaller(a Admission, b *Branch, v *view, give func(Command) error) *Caller {
-	return &Caller{id: a.Participant, caller: a.Caller, role: a.Role, branch: b, view: v, give: give, voice: b.announce.in(a.Chosen), had: a.Standing, unheard: a.Keys, from: a.From,
-		standing: make(chan roster.Standing, 1), bridging: a.Standing != nil && a.Standing.Bridged, arrived: b.host.config.Clock.Now(),
-		handset: handset{keys: newKeypad(b.keys), unready: a.Keys != "", toldRecorded: a.Standing != nil && a.Standing.Recording.On(),
-			toldTranscribed: a.Standing != nil && a.Standing.Captions != nil && !a.Standing.InLobby && a.Standing.Open}}
+func newCaller(a Admission, b *Branch, v *view, sendCommand func(Command) error) *Caller {
+	return &Caller{id: a.Participant, caller: a.Caller, role: a.Role, branch: b, view: v, sendCommand: sendCommand,
+		voice: b.announce.in(a.Chosen), priorState: a.State, unheard: a.Keys, from: a.From,
+		stateUpdates: make(chan roster.ParticipantState, 1), bridging: a.State != nil && a.State.Bridged, arrived: b.host.config.Clock.Now(),
+		callerSettings: callerSettings{keys: newKeypad(b.keys), unready: a.Keys != "", recordingAnnounced: a.State != nil && a.State.Recording.On(),
+			captionsAnnounced: a.State != nil && a.State.Captions != nil && !a.State.InLobby && a.State.Open}}
 }
 
-// silenced says whether the caller is not to be heard, whatever the conference says.
-func (h *handset) silenced() bool { return h.unready || h.held || h.mutes }
+// silenced reports whether the caller must not be heard, regardless of the roster.
+func (h *callerSettings) silenced() bool { return h.unready || h.held || h.mutes }
 
-// Notify registers f, which is called whenever Standing has a new value. It runs with the conference and the branch locked, so
-// it must not block or call the Caller.
+// Notify registers f, which is called whenever StateUpdates has a new value. It runs with the conference and the branch locked, so it must
+// not block or call the Caller.
 func (c *Caller) Notify(f func()) { c.notify.Store(&f) }
 
 func (c *Caller) wake() {
@@ -80,44 +80,44 @@ func (c *Caller) wake() {
 	}
 }
 
-// Standing delivers the participant's state whenever it changes. The channel holds only the latest state.
-func (c *Caller) Standing() <-chan roster.Standing { return c.standing }
+// StateUpdates delivers the participant's state whenever it changes. The channel holds only the latest state.
+func (c *Caller) StateUpdates() <-chan roster.ParticipantState { return c.stateUpdates }
 
-// tellStanding puts the latest standing where the call finds it. The lock is held.
-func (c *Caller) tellStanding() {
-	st, in := c.view.roster.Standing(c.id)
+// publishState sends the latest state to StateUpdates. The lock is held.
+func (c *Caller) publishState() {
+	st, in := c.view.roster.StateOf(c.id)
 	st.Leaving, st.Homeward, st.Next, st.Failure = c.view.leaving, c.view.homeward, c.view.next, c.view.failure
 	st.Transfer, st.Peer = c.view.transfer, c.view.parties.Other(c.id)
-	if !in || st == c.told {
+	if !in || st == c.lastState {
 		return
 	}
-	if was := c.told; was == (roster.Standing{}) && c.had != nil {
-		c.announcePlacement(*c.had, st)
+	if was := c.lastState; was == (roster.ParticipantState{}) && c.priorState != nil {
+		c.announcePlacement(*c.priorState, st)
 	} else {
 		c.announcePlacement(was, st)
 	}
-	c.told = st
+	c.lastState = st
 	select {
-	case <-c.standing: // nobody has taken the one before
+	case <-c.stateUpdates: // drop the unread state
 	default:
 	}
-	c.standing <- st
+	c.stateUpdates <- st
 	c.wake()
 }
 
 // Hold records that the caller's phone has put the call on hold, or has resumed it. It takes effect on this node at once.
 func (c *Caller) Hold(held bool) {
 	c.set(func() { c.held = held })
-	_ = c.order(Command{Verb: Hold, On: held})
+	_ = c.submit(Command{Verb: Hold, On: held})
 }
 
 // HoldByApplication is Hold(true) for the application that controls the call. The other party of a bridge hears no music.
 func (c *Caller) HoldByApplication() {
 	c.set(func() { c.held = true })
-	_ = c.order(Command{Verb: Hold, On: true, Application: true})
+	_ = c.submit(Command{Verb: Hold, On: true, Application: true})
 }
 
-// set changes something of the handset, and what follows from it.
+// set changes the caller's settings and applies them.
 func (c *Caller) set(change func()) {
 	c.branch.mu.Lock()
 	defer c.branch.mu.Unlock()

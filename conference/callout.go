@@ -49,11 +49,10 @@ type dialling struct {
 	breakout bool // it is no telephone number, but a plan for breakout rooms
 }
 
-// takes says whether the next key belongs to a number.
+// takes reports whether the next digit belongs to a dialled number.
 func (d *dialling) takes(now time.Time) bool { return now.Before(d.until) }
 
-// dial takes a key of a number: # ends it, and * begins it anew, or gives it up if there is none. The lock
-// is held.
+// dial handles a digit of a number: # ends it, and * clears it, or cancels if it is empty. The lock is held.
 func (c *Caller) dial(now time.Time, digit byte) {
 	d := &c.dialling
 	d.until = now.Add(nextDigitTime)
@@ -77,19 +76,19 @@ func (c *Caller) dial(now time.Time, digit byte) {
 	}
 }
 
-// summonTime is how long after its beginning a conference has those called whom the room names: until then
+// callInviteesDelay is how long after its beginning a conference has those called whom the room names: until then
 // callers come who were in one that this takes the place of, and that one has had them called.
-const summonTime = 5 * time.Second
+const callInviteesDelay = 5 * time.Second
 
-// summon has people called who are to be in each conference of the room. The lock is held.
-func (c *Conference) summon(r *roster.Roster, now time.Time) {
-	if c.policy.Dial != DialList || c.summoned || len(c.room.Calls) == 0 || c.host.config.CallOut == nil {
+// callInvitees has people called who are to be in each conference of the room. The lock is held.
+func (c *Conference) callInvitees(r *roster.Roster, now time.Time) {
+	if c.policy.Dial != DialList || c.inviteesCalled || len(c.room.Calls) == 0 || c.host.config.CallOut == nil {
 		return
 	}
-	if r.Len() == 0 || now.Sub(c.row.StartedAt) < summonTime {
+	if r.Len() == 0 || now.Sub(c.row.StartedAt) < callInviteesDelay {
 		return
 	}
-	c.summoned = true
+	c.inviteesCalled = true
 	if c.moved || c.row.Kind != store.KindMain {
 		return
 	}

@@ -90,17 +90,17 @@ func (b *Branch) soundCaptions(started bool) {
 	if started {
 		words = prompt.CaptionsStarted
 	}
-	b.tellAll(b.announce.say(words)...)
+	b.playToAll(b.announce.say(words)...)
 	for id, c := range b.callers {
-		c.toldTranscribed = started && b.mode(id).Hears
+		c.captionsAnnounced = started && b.mode(id).Hears
 	}
 }
 
-// tellTranscribed announces the captions to a caller who has missed their start. The lock is held.
-func (c *Caller) tellTranscribed() {
+// announceCaptions announces the captions to a caller who has missed their start. The lock is held.
+func (c *Caller) announceCaptions() {
 	r := c.view.roster
-	if r.Captions() != nil && !c.toldTranscribed && !c.branch.room.Recording.Silent && r.Mode(c.id).Hears {
-		c.toldTranscribed = true
+	if r.Captions() != nil && !c.captionsAnnounced && !c.branch.room.Recording.Silent && r.Mode(c.id).Hears {
+		c.captionsAnnounced = true
 		c.say(prompt.IsTranscribed)
 	}
 }
@@ -119,7 +119,7 @@ func (b *Branch) captioned(id store.ParticipantID) bool {
 	for _, v := range slices.Backward(b.views) { // as in Branch.mode
 		if c != nil && v.roster.Member(id) != nil {
 			mode := b.modeOf(c)
-			return v.roster.Captions() != nil && mode.Speaks && !mode.Aside && b.mode(id).Interprets == ""
+			return v.roster.Captions() != nil && mode.Speaks && !mode.Whisper && b.mode(id).Interprets == ""
 		}
 	}
 	return false
@@ -211,5 +211,5 @@ func (b *Branch) hearersOf(speaker store.ParticipantID) map[store.ParticipantID]
 // withinEarshot checks the latest modes, which during a move may be newer than any roster that has both. The lock is held.
 func (b *Branch) withinEarshot(listener, speaker store.ParticipantID) bool {
 	hears, speaks := b.mode(listener), b.mode(speaker)
-	return hears.Hears && !hears.Aside.Private && (speaks.Broadcasts || speaks.Group == hears.Group)
+	return hears.Hears && !hears.Whisper.Private && (speaks.Broadcasts || speaks.Group == hears.Group)
 }

@@ -46,7 +46,7 @@ func TestCaptionsReachOnlyThoseWhoHeard(t *testing.T) {
 	do(Command{Verb: Mute, Participant: speaker.id, On: true}) // the text comes after that
 	wantHearers(t, utterance, host.id, speaker.id, other.id)
 
-	do(Command{Verb: TalkAside, Participant: host.id, To: other.id, On: true})
+	do(Command{Verb: Whisper, Participant: host.id, To: other.id, On: true})
 	wantHearers(t, waiting.seat.Hearers(), speaker.id, waiting.id)
 	for _, silent := range []guest{host, other, speaker, held} {
 		if silent.seat.Hearers() != nil {
@@ -108,13 +108,13 @@ func TestCaptionsAreRefused(t *testing.T) {
 	}
 }
 
-// Captions go on while the callers move, one by one, to a focus that has no recognizer.
+// Captions continue while the callers move, one by one, to a focus that has no recognizer.
 func TestCaptionsFollowAMove(t *testing.T) {
 	hs := newHallsWith(t, withCaptions(store.CaptionsAlways), "1", "2", "3")
 	hs.all[store.Place{Site: "a", Node: "3"}].host.config.Recognizes = false
 	two, three := hs.join("p2", "2", "1", 7, nil), hs.join("p3", "3", "1", 7, nil)
 	var run store.TranscriptID
-	for _, w := range []*away{two, three} {
+	for _, w := range []*remoteCaller{two, three} {
 		w.knows(t, "both are captioned", func(r *roster.Roster) bool {
 			if c := r.Captions(); c != nil {
 				run = c.Transcript
@@ -123,7 +123,7 @@ func TestCaptionsFollowAMove(t *testing.T) {
 		})
 	}
 	next := hs.join("p2", "2", "3", 8, two)
-	two.caller.Rise()
+	two.caller.Detach()
 	next.knows(t, "the captions continue", func(r *roster.Roster) bool { return r.Captions() != nil && r.Captions().Transcript == run })
 	wantHearers(t, next.caller.Hearers(), "p2", "p3")
 	if at := next.caller.Hearers().ByNode()[store.Place{Site: "a", Node: "3"}]; !slices.Equal(at, []store.ParticipantID{"p3"}) {

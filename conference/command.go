@@ -28,7 +28,7 @@ const (
 	Hold          Verb = "hold"           // On: the participant's phone has put the call on hold
 	RaiseHand     Verb = "hand"           // On
 	Leave         Verb = "leave"          // by an in-call key
-	TalkAside     Verb = "talk-aside"     // whisper. Participant, To: the only listener, empty for all; On: private
+	Whisper       Verb = "talk-aside"     // whisper. Participant, To: the only listener, empty for all; On: private
 	PassKey       Verb = "pass-key"       // Digit, for the other party of a bridge
 	Represent     Verb = "represent"      // Party, as which the other party of a bridge is to know the participant
 	SetLobby      Verb = "lobby"          // On
@@ -72,7 +72,7 @@ type Command struct {
 // Refuses reports whether err is a conference's final answer to a command, so that the command must not be tried elsewhere.
 func Refuses(err error) bool {
 	for _, refusal := range []error{
-		roster.ErrEnded, roster.ErrNotIn, roster.ErrForbidden, roster.ErrHardMuted, roster.ErrNoRecording, roster.ErrToItself,
+		roster.ErrEnded, roster.ErrNotIn, roster.ErrForbidden, roster.ErrHardMuted, roster.ErrNoRecording, roster.ErrWhisperToSelf,
 		roster.ErrNotInLobby, ErrOldNode, ErrNoRecorder, ErrWaiting, recording.ErrNoOpus, textlog.ErrBusy,
 		roster.ErrNoGroup, roster.ErrNoLanguage, roster.ErrUnsuitable,
 		ErrNoRecognizer, ErrNoCaptions,
@@ -87,7 +87,7 @@ func Refuses(err error) bool {
 // Do executes a command. It returns the errors of package roster and those of recordings.
 func (c *Conference) Do(k Command) error {
 	if k.By.API != "" && c.Leaving() {
-		return ErrNoSuch // callers take along what they had when they were told that it goes on elsewhere
+		return ErrNoSuch // callers keep the state that they had when the move was announced
 	}
 	if k.Verb == Chat || k.Verb == RestoreChat {
 		return c.executeChat(k)
@@ -99,7 +99,7 @@ func (c *Conference) Do(k Command) error {
 	return c.command(decide)
 }
 
-// decisionOn is what a command asks the roster to decide.
+// decisionOn returns the roster operation for a command.
 func (c *Conference) decisionOn(k Command) (decision, error) {
 	if k.Verb == PassKey {
 		return func(*roster.Roster, time.Time) ([]roster.Event, error) {
@@ -168,8 +168,8 @@ func (k Command) decide(r *roster.Roster, now time.Time) ([]roster.Event, error)
 		return r.SetHold(now, k.Participant, k.On), nil
 	case RaiseHand:
 		return r.SetHand(now, k.Participant, k.On), nil
-	case TalkAside:
-		return r.TalkAside(now, k.Participant, roster.Aside{To: k.To, Private: k.On && k.To != ""}, k.By)
+	case Whisper:
+		return r.SetWhisper(now, k.Participant, roster.Whisper{To: k.To, Private: k.On && k.To != ""}, k.By)
 	case Batch:
 		return r.Atomically(func(r *roster.Roster) ([]roster.Event, error) { return k.decideSteps(r, now) })
 	case Leave:

@@ -35,33 +35,33 @@ type Conference struct {
 	over    chan struct{} // closed when it has finished
 	closed  chan struct{} // closed when the store knows of its end
 
-	mu        sync.Mutex
-	branch    *Branch // the callers whom this node mixes
-	origin    origin  // to go on with, until the first of these sits
-	roster    *roster.Roster
-	seats     map[store.ParticipantID]*Seat // reserved, and in
-	heirs     map[store.ParticipantID]*Seat // reserved for participants who have a seat
-	followers map[store.Place]*follower
-	segment   *recording.Segment // of the recording that goes on; nil: there is none
-	seq       int64              // of the last event
-	keyed     int64              // of the last PassedKey
-	finished  bool
-	failed    atomic.Bool // something has panicked in it
-	why       string      // it ends, if that is known before its last caller has gone
-	moved     bool        // it goes on from another conference
-	next      *Spec       // where who is left of two is to go; nil: nowhere
-	transfer  *transfer   // of a bridge; nil if it has had none
-	abandoned bool        // see Seat.LeaveAtShutdown
-	watched   bool        // it has been asked for its active speakers
-	homeward  bool        // it goes on in the main conference of its room
-	summoned  bool        // whom the room calls has been called
-	parting   Parting     // of the party that has ended a bridge
-	displaced displacement
-	last      lastCaller
-	leaveBy   time.Time // its callers have followed it to another node, or are let go; zero: it stays
+	mu             sync.Mutex
+	branch         *Branch // the callers whom this node mixes
+	origin         origin  // the branch to reuse, until the first local caller attaches
+	roster         *roster.Roster
+	seats          map[store.ParticipantID]*Seat // reserved, and in
+	successorSeats map[store.ParticipantID]*Seat // reserved for participants who have a seat
+	followers      map[store.Place]*follower
+	segment        *recording.Segment // of the running recording, or nil
+	seq            int64              // of the last event
+	keyed          int64              // of the last PassedKey
+	finished       bool
+	failed         atomic.Bool // something has panicked in it
+	why            string      // it ends, if that is known before its last caller has gone
+	moved          bool        // it continues another conference
+	next           *Spec       // where a bridge's remaining party goes, or nil
+	transfer       *transfer   // of a bridge; nil if it has had none
+	abandoned      bool        // see Seat.LeaveAtShutdown
+	watched        bool        // it has been asked for its active speakers
+	homeward       bool        // it is merging into its room's main conference
+	inviteesCalled bool        // whom the room calls has been called
+	parting        Parting     // of the party that has ended a bridge
+	displaced      displacement
+	last           lastCaller
+	leaveBy        time.Time // deadline for its callers to follow a move; zero: not moving
 }
 
-// newConference makes one that is not open yet.
+// newConference returns a conference that is not open yet.
 func newConference(h *Host, a Admission) *Conference {
 	room, v := a.Room, newView(h.config.Place)
 	return &Conference{
@@ -72,7 +72,7 @@ func newConference(h *Host, a Admission) *Conference {
 			Epoch: a.Epoch, StartedAt: h.config.Clock.Now().UTC(),
 		},
 		opened: make(chan struct{}), over: make(chan struct{}), closed: make(chan struct{}),
-		seats: map[store.ParticipantID]*Seat{}, heirs: map[store.ParticipantID]*Seat{}, followers: map[store.Place]*follower{},
+		seats: map[store.ParticipantID]*Seat{}, successorSeats: map[store.ParticipantID]*Seat{}, followers: map[store.Place]*follower{},
 	}
 }
 
@@ -155,10 +155,10 @@ func (c *Conference) seat(a Admission) (*Seat, error) {
 	if !c.leaveBy.IsZero() {
 		return nil, ErrEpochOver
 	}
-	if a.Standing == nil && !a.Traits.Program && c.transfer.awaitsTransferee(c.roster) { // the target would talk to the transferor
+	if a.State == nil && !a.Traits.Program && c.transfer.awaitsTransferee(c.roster) { // the target would talk to the transferor
 		return nil, ErrGone
 	}
-	if a.Standing == nil || a.Newcomer { // who returns had its place
+	if a.State == nil || a.Newcomer { // who returns had its place
 		if err := c.roster.Admits(a.Role); err != nil {
 			return nil, err
 		}
@@ -172,8 +172,8 @@ func (c *Conference) seat(a Admission) (*Seat, error) {
 	switch {
 	case c.seats[s.id] == nil:
 		c.seats[s.id] = s
-	case c.heirs[s.id] == nil:
-		c.heirs[s.id] = s
+	case c.successorSeats[s.id] == nil:
+		c.successorSeats[s.id] = s
 	default:
 		return nil, fmt.Errorf("participant %s: %w", s.id, ErrReturning)
 	}
@@ -190,27 +190,27 @@ func (c *Conference) mixing() *Branch {
 	return c.branch
 }
 
-// sit takes a participant's audio in. With the first one here, all come along who are still in the conference before.
+// attach takes a participant's audio in. With the first one here, all come along who are still in the conference before.
 // The lock is held.
-func (c *Conference) sit(s *Seat, port *mixer.Port, name mixer.Sound) {
+func (c *Conference) attach(s *Seat, port *mixer.Port, name mixer.Sound) {
 	o := c.origin
 	if c.origin = (origin{}); s.from != nil {
 		o = origin{s.from.branch, s.from.view}
 	}
-	if o.branch != c.branch && c.branch.isEmpty() && o.comesAlong() {
+	if o.branch != c.branch && c.branch.isEmpty() && o.acquire() {
 		c.adopt(o.branch)
 	}
 	if s.from != nil && s.from.branch != c.branch {
-		s.from.branch.rise(s.from)
+		s.from.branch.detach(s.from)
 	}
 	s.branch = c.branch
-	c.branch.sit(s.Caller, port, name)
+	c.branch.attach(s.Caller, port, name)
 }
 
 // adopt has a branch follow the conference whose callers come from another one. The lock is held.
 func (c *Conference) adopt(b *Branch) {
 	old := c.branch
-	b.turn(c.view)
+	b.switchTo(c.view)
 	if c.segment != nil {
 		old.recordBy(nil)
 		b.recordBy(c.segment)
@@ -223,10 +223,10 @@ func (c *Conference) adopt(b *Branch) {
 // that is still there, is left without a sound, for nobody has come or gone. The lock is
 // held.
 func (c *Conference) succeed(s *Seat) (before *Seat) {
-	if c.heirs[s.id] != s {
+	if c.successorSeats[s.id] != s {
 		return nil
 	}
-	delete(c.heirs, s.id)
+	delete(c.successorSeats, s.id)
 	before = c.seats[s.id]
 	c.seats[s.id] = s
 	if before == nil {
@@ -239,8 +239,7 @@ func (c *Conference) succeed(s *Seat) (before *Seat) {
 	return before
 }
 
-// vacate gives up a seat that was reserved or entered; the last one finishes the
-// conference. It says whether there was one to give up.
+// vacate frees a reserved or entered seat, and reports whether there was one. Freeing the last seat finishes the conference.
 func (c *Conference) vacate(s *Seat) bool {
 	if !c.remove(s) {
 		return false
@@ -255,8 +254,8 @@ func (c *Conference) remove(s *Seat) bool {
 	switch s {
 	case c.seats[s.id]:
 		delete(c.seats, s.id)
-	case c.heirs[s.id]:
-		delete(c.heirs, s.id)
+	case c.successorSeats[s.id]:
+		delete(c.successorSeats, s.id)
 	default:
 		return false
 	}
@@ -267,12 +266,11 @@ func (c *Conference) remove(s *Seat) bool {
 	return true
 }
 
-// isDeserted says whether nobody is in, and nobody will be. Who is still on the way to a conference
-// that has ended is taken into the next one, which can begin only when this one is finished. The
-// lock is held.
+// isDeserted reports whether the conference is empty and will stay so. A caller who is still joining an ended conference goes to the next
+// one, which can start only when this one is finished. The lock is held.
 func (c *Conference) isDeserted() bool {
 	if c.roster == nil || !c.roster.Ended() { // there is none after a panic
-		return len(c.seats)+len(c.heirs) == 0 && (c.roster == nil || !c.roster.Transferring())
+		return len(c.seats)+len(c.successorSeats) == 0 && (c.roster == nil || !c.roster.Transferring())
 	}
 	for _, s := range c.seats {
 		if s.state != seatReserved {
@@ -296,7 +294,7 @@ func (c *Conference) finish(reason string) {
 
 // writeEnd has the store know of the end, and then the host.
 func (c *Conference) writeEnd(at time.Time, reason string) {
-	c.happened([]roster.Event{{Kind: roster.Ended, At: at, Cause: store.ReleaseCause(reason)}})
+	c.reportEvents([]roster.Event{{Kind: roster.Ended, At: at, Cause: store.ReleaseCause(reason)}})
 	c.host.outbox.Put(outbox.Write{
 		What: "end of conference " + string(c.row.ID),
 		Do: func(ctx context.Context) error {
@@ -320,10 +318,10 @@ func (c *Conference) record(events []roster.Event) {
 	list := rows(c.row.ID, c.seq+1, events)
 	c.seq += int64(len(list))
 	c.publish(list)
-	if last := events[len(events)-1]; last.Kind == roster.Ended { // writeEnd tells of it, however the conference ends
-		c.happened(append(events[:len(events)-1:len(events)-1], c.lastOnes(last)...))
+	if last := events[len(events)-1]; last.Kind == roster.Ended { // writeEnd reports it, however the conference ends
+		c.reportEvents(append(events[:len(events)-1:len(events)-1], c.finalLeaveEvents(last)...))
 	} else {
-		c.happened(events)
+		c.reportEvents(events)
 	}
 	c.host.writeHistory(list)
 	for _, e := range events {
@@ -333,14 +331,14 @@ func (c *Conference) record(events []roster.Event) {
 	}
 }
 
-func (c *Conference) happened(events []roster.Event) {
-	if tell := c.host.config.Happened; tell != nil {
+func (c *Conference) reportEvents(events []roster.Event) {
+	if tell := c.host.config.OnEvents; tell != nil {
 		tell(c.row, events)
 	}
 }
 
-// lastOnes has those leave who are in at the end. The history has the end alone.
-func (c *Conference) lastOnes(end roster.Event) (left []roster.Event) {
+// finalLeaveEvents has those leave who are in at the end. The history has the end alone.
+func (c *Conference) finalLeaveEvents(end roster.Event) (left []roster.Event) {
 	for _, m := range c.roster.Members() {
 		left = append(left, roster.Event{Kind: roster.Left, At: end.At, Participant: m.ID, Cause: end.Cause})
 	}
@@ -362,14 +360,13 @@ func (c *Conference) recordRole(id store.ParticipantID) {
 	})
 }
 
-// settle carries out what events mean: the history, the audio, and who has to go. The lock is held; the
-// seats returned are to be let go after it.
+// settle applies events to the history, the audio and the seats. The lock is held; release the returned seats after unlocking.
 func (c *Conference) settle(events []roster.Event) (gone []*Seat) {
 	c.record(events)
 	if !c.roster.Transferring() || !c.leaveBy.IsZero() {
 		c.transfer.stopRinging()
 	}
-	c.branch.follow(c.view, news{
+	c.branch.follow(c.view, branchUpdate{
 		events: events, leaving: !c.leaveBy.IsZero(), homeward: c.homeward, next: c.next, failure: c.transferFailure(),
 		transfer: c.ringingTransfer(), parties: c.parties(),
 	})
@@ -406,7 +403,7 @@ func (c *Conference) command(decide decision) (err error) {
 		c.fail()
 		return broken
 	}
-	c.letGo(gone)
+	c.releaseSeats(gone)
 	return err
 }
 
@@ -421,16 +418,16 @@ func (c *Conference) carryOut(decide decision) (gone []*Seat, err error) {
 	return c.settle(append(events, c.last.endIfDeserted(c, now)...)), err
 }
 
-// letGo gives up the seats of those who have left, and wakes their calls.
-func (c *Conference) letGo(gone []*Seat) {
+// releaseSeats frees the seats of participants who have left, and wakes their calls.
+func (c *Conference) releaseSeats(gone []*Seat) {
 	for _, s := range gone {
 		if c.vacate(s) {
-			s.tellReleased()
+			s.notifyReleased()
 		}
 	}
 }
 
-// tick lets a scheduled end come, and a recording that is long go on in another segment.
+// tick triggers a scheduled end, and starts the next segment of a long recording.
 func (c *Conference) tick() {
 	select {
 	case <-c.opened:
@@ -446,7 +443,7 @@ func (c *Conference) tick() {
 	}
 	_ = c.command(func(r *roster.Roster, now time.Time) ([]roster.Event, error) {
 		events := append(c.expireTransfer(r, now), r.Tick(now)...)
-		c.summon(r, now)
+		c.callInvitees(r, now)
 		c.redialTarget(r, now)
 		if c.segment != nil && c.segment.Long() {
 			events = append(events, r.NextSegment(now)...)
@@ -456,7 +453,7 @@ func (c *Conference) tick() {
 	c.finishIfVacant()
 }
 
-// releaseAll lets everybody go and ends the conference, for a reason that is recorded.
+// releaseAll releases all participants and ends the conference. The reason is stored.
 func (c *Conference) releaseAll(cause store.ReleaseCause, reason string) {
 	<-c.opened
 	if c.openErr != nil {

@@ -159,7 +159,7 @@ func (h *hall) supersede(kind store.ConferenceKind, epoch uint64) {
 	h.clock.Advance(leaveTime)
 }
 
-// guest is one who is in, or has a seat.
+// guest is a participant who has joined or has a seat.
 type guest struct {
 	id   store.ParticipantID
 	seat *Seat
@@ -350,7 +350,7 @@ func TestRoomIsUsedAgain(t *testing.T) {
 // Somebody has a seat and does not arrive, as when the way from the caller's node is cut. The room
 // does not wait for them when all others have gone, and who arrives after all is sent to the next
 // conference.
-func TestRoomDoesNotWaitForWhoIsOnTheWay(t *testing.T) {
+func TestRoomDoesNotWaitForJoiningCallers(t *testing.T) {
 	h := newHall(t, nil)
 	first, second := h.join(store.RoleSpeaker), h.join(store.RoleSpeaker)
 	late, err := h.admit(store.RoleSpeaker)
@@ -370,7 +370,7 @@ func TestRoomDoesNotWaitForWhoIsOnTheWay(t *testing.T) {
 	}
 }
 
-func TestStoreRefusingTheConferenceIsTold(t *testing.T) {
+func TestStoreRefusingTheConferenceIsReported(t *testing.T) {
 	h := newHall(t, nil)
 	h.store.refuse = store.ErrStaleEpoch
 	if _, err := h.admit(store.RoleSpeaker); !errors.Is(err, store.ErrStaleEpoch) {
@@ -383,7 +383,7 @@ func TestStoreRefusingTheConferenceIsTold(t *testing.T) {
 	h.join(store.RoleSpeaker)
 }
 
-// The history gives back who was in at any instant.
+// The history reproduces the roster at any instant.
 func TestHistory(t *testing.T) {
 	h := newHall(t, nil)
 	start := h.clock.Now()

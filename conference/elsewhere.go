@@ -11,17 +11,17 @@ import (
 	"github.com/conclave-voice/conclave/store"
 )
 
-// Callers of this node in conferences at other nodes. The focus decides, and tells what it has decided; this node mixes.
+// Callers of this node in conferences at other nodes. The focus decides and sends roster updates; this node mixes.
 
-// place says which conference of another node a branch follows.
+// place identifies the remote conference that a branch follows.
 type place struct {
-	use
+	roomUse
 	focus store.Place
 	epoch uint64
 }
 
-func (n News) place() place {
-	return place{use{n.Conference.RoomID, n.Conference.Kind, n.Alone}, n.Conference.Focus, n.Conference.Epoch}
+func (n Update) place() place {
+	return place{roomUse{n.Conference.RoomID, n.Conference.Kind, n.Alone}, n.Conference.Focus, n.Conference.Epoch}
 }
 
 // following is a branch with what it knows of such a conference.
@@ -32,7 +32,7 @@ type following struct {
 }
 
 // Linked reports whether media links are in use, so that each node mixes its own callers, wherever their focus is.
-func (h *Host) Linked() bool { return h.config.Voices != nil && h.config.Tell != nil }
+func (h *Host) Linked() bool { return h.config.Voices != nil && h.config.Notify != nil }
 
 // Mixes reports whether this node mixes a caller whose focus is another node. needed is set if it plays to the caller or listens to it.
 func (h *Host) Mixes(needed bool) bool { return h.Linked() && (needed || !h.config.Relays) }
@@ -51,7 +51,7 @@ func (h *Host) Mixers(room store.RoomID) []store.Place {
 	return list
 }
 
-// followed is what this node knows of a room's conferences at others.
+// followed returns the remote conferences of a room that this node follows.
 func (h *Host) followed(room store.RoomID) (list []*following) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
@@ -81,26 +81,26 @@ func (c *Conference) followedFrom() []store.Place {
 	return slices.Collect(maps.Keys(c.followers))
 }
 
-// wakeTime is how long a telephone may take to hear another node than before.
+// wakeTime is how long a phone may take to play audio from a new node.
 const wakeTime = 300 * time.Millisecond
 
 // Attend adds a caller of this node to a conference whose focus is another node. give sends the caller's commands to the focus;
 // if give does not wait for the response, report a failure with Caller.Refused. The only error is ErrNodeFull. Attach the audio
-// with Caller.Sit, and release the caller with Caller.Rise.
-func (h *Host) Attend(a Admission, focus store.Place, give func(Command) error) (*Caller, error) {
+// with Caller.Sit, and release the caller with Caller.Detach.
+func (h *Host) Attend(a Admission, focus store.Place, sendCommand func(Command) error) (*Caller, error) {
 	h.config.Prompts.Want(string(a.Room.CustomerID)) // the focus has loaded them only for its own callers
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	if a.From == nil && h.isFull() {
 		return nil, ErrNodeFull
 	}
-	of := place{use{a.Room.ID, a.Kind, a.Alone}, focus, a.Epoch}
+	of := place{roomUse{a.Room.ID, a.Kind, a.Alone}, focus, a.Epoch}
 	f := h.following[of]
 	if f == nil {
 		f = &following{view: newView(focus)}
-		if o := h.originOf(a); o.comesAlong() {
+		if o := h.originOf(a); o.acquire() {
 			f.branch = o.branch
-			f.branch.turn(f.view)
+			f.branch.switchTo(f.view)
 		} else {
 			room := a.Room
 			f.branch = newBranch(h, &room, a.Language, f.view)
@@ -110,12 +110,12 @@ func (h *Host) Attend(a Admission, focus store.Place, give func(Command) error) 
 	}
 	f.users++
 	h.seats++
-	c := newCaller(a, f.branch, f.view, give)
-	c.rises = func() { h.unfollow(of, f) }
+	c := newCaller(a, f.branch, f.view, sendCommand)
+	c.onDetach = func() { h.unfollow(of, f) }
 	return c, nil
 }
 
-// unfollow gives up a caller's part in a conference at another node.
+// unfollow releases a caller's reference to a remote conference.
 func (h *Host) unfollow(of place, f *following) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
@@ -126,19 +126,19 @@ func (h *Host) unfollow(of place, f *following) {
 	}
 }
 
-// Sit attaches the caller's audio to the mixer. Audio flows once the roster contains the caller.
-func (c *Caller) Sit(port *mixer.Port, name mixer.Sound) {
-	if c.had != nil && c.from == nil {
-		port.Play(0, mixer.Pause(wakeTime)) // before it is told that it is back
+// Attach attaches the caller's audio to the mixer. Audio flows once the roster contains the caller.
+func (c *Caller) Attach(port *mixer.Port, name mixer.Sound) {
+	if c.priorState != nil && c.from == nil {
+		port.Play(0, mixer.Pause(wakeTime)) // before the announcement that it is back
 	}
 	if c.from != nil && c.from.branch != c.branch {
-		c.from.branch.rise(c.from)
+		c.from.branch.detach(c.from)
 	}
-	c.branch.sit(c, port, name)
+	c.branch.attach(c, port, name)
 }
 
-// Sits reports whether the participant's audio is attached to the mixer through this Caller.
-func (c *Caller) Sits() bool {
+// Attached reports whether the participant's audio is attached to the mixer through this Caller.
+func (c *Caller) Attached() bool {
 	c.branch.mu.Lock()
 	defer c.branch.mu.Unlock()
 	return c.branch.callers[c.id] == c
@@ -146,11 +146,11 @@ func (c *Caller) Sits() bool {
 
 // Latest returns the caller's latest state, or known if the conference has not reported one yet. A mute that the caller has
 // requested is included, whether the focus has confirmed it or not.
-func (c *Caller) Latest(known roster.Standing) roster.Standing {
+func (c *Caller) Latest(known roster.ParticipantState) roster.ParticipantState {
 	c.branch.mu.Lock()
 	defer c.branch.mu.Unlock()
-	if c.told != (roster.Standing{}) {
-		known = c.told.Lasting()
+	if c.lastState != (roster.ParticipantState{}) {
+		known = c.lastState.Lasting()
 	}
 	if c.mutes {
 		known.Muted, known.Consent = true, roster.Consent{}
@@ -169,20 +169,20 @@ func (c *Caller) PressUnheard() {
 
 // Order sends a command to the conference, such as one that the previous conference did not answer. A refusal is announced to
 // the caller.
-func (c *Caller) Order(k Command) { c.Refused(c.give(k)) }
+func (c *Caller) Order(k Command) { c.Refused(c.sendCommand(k)) }
 
-// Rise detaches the caller's audio, unless the next conference has already taken it over. It is idempotent.
-func (c *Caller) Rise() {
-	c.branch.rise(c)
-	c.risen.Do(func() {
-		if c.rises != nil {
-			c.rises()
+// Detach detaches the caller's audio, unless the next conference has already taken it over. It is idempotent.
+func (c *Caller) Detach() {
+	c.branch.detach(c)
+	c.detachOnce.Do(func() {
+		if c.onDetach != nil {
+			c.onDetach()
 		}
 	})
 }
 
-// Hear applies a roster update from the focus of a conference whose callers this node mixes. It returns ErrNoSuch or ErrBehind.
-func (h *Host) Hear(from store.Place, n News) error {
+// ApplyUpdate applies a roster update from the focus of a conference whose callers this node mixes. It returns ErrNoSuch or ErrBehind.
+func (h *Host) ApplyUpdate(from store.Place, n Update) error {
 	h.mu.Lock()
 	f := h.following[n.place()]
 	h.mu.Unlock()
@@ -194,11 +194,11 @@ func (h *Host) Hear(from store.Place, n News) error {
 		return err
 	}
 	f.branch.passKeys(f.view, n.Keys...)
-	return f.branch.hear(f.view, n, events)
+	return f.branch.applyUpdate(f.view, n, events)
 }
 
-// hear is Hear for one conference.
-func (b *Branch) hear(v *view, n News, events []roster.Event) error {
+// applyUpdate is Hear for one conference.
+func (b *Branch) applyUpdate(v *view, n Update, events []roster.Event) error {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	after := n.First - 1 // the number of the last event before
@@ -217,7 +217,7 @@ func (b *Branch) hear(v *view, n News, events []roster.Event) error {
 	for id, name := range n.Names {
 		b.names[id] = prompt.NewRecording(name, prompt.Narrowband)
 	}
-	b.take(v, news{events: events, leaving: n.Leaving, homeward: n.Homeward, next: n.Next, failure: n.Failure,
+	b.take(v, branchUpdate{events: events, leaving: n.Leaving, homeward: n.Homeward, next: n.Next, failure: n.Failure,
 		transfer: n.Transfer, parties: n.Parties})
 	return nil
 }
@@ -235,6 +235,6 @@ func (h *Host) tidy() {
 		list = append(list, c.mixing())
 	}
 	for _, b := range list {
-		b.tidy(now)
+		b.pruneViews(now)
 	}
 }

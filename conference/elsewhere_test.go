@@ -21,7 +21,7 @@ import (
 type halls struct {
 	*testing.T
 	all  map[store.Place]*hall
-	mute map[string]func() // has no voice come from a node any more
+	mute map[string]func() // stops the audio from a node
 }
 
 // newHalls makes nodes of site "a" by their names.
@@ -39,9 +39,9 @@ func newHallsWith(t *testing.T, change func(*Config, *Spec), names ...string) *h
 			}
 			began := time.Now()
 			hub := link.NewHub(link.Config{Conn: conn, Address: conn.LocalAddr().(*net.UDPAddr).AddrPort(), Logger: hclog.NewNullLogger(),
-				Near: func(string) bool { return true }, Now: func() time.Duration { return time.Since(began) },
+				SameSite: func(string) bool { return true }, Now: func() time.Duration { return time.Since(began) },
 				Greet: func(_ context.Context, node string, ours link.Terms) (link.Terms, error) {
-					return hubs[node].Meet("a/"+name, ours)
+					return hubs[node].AnswerGreeting("a/"+name, ours)
 				}})
 			hubs["a/"+name] = hub
 			ctx, stop := context.WithCancel(context.Background())
@@ -55,7 +55,7 @@ func newHallsWith(t *testing.T, change func(*Config, *Spec), names ...string) *h
 				}
 			})
 			c.Place, c.Voices, r.Music = at, hub, false
-			c.Tell = func(_ context.Context, node store.Place, n News) error { return hs.all[node].host.Hear(at, n) }
+			c.Notify = func(_ context.Context, node store.Place, n Update) error { return hs.all[node].host.ApplyUpdate(at, n) }
 			if change != nil {
 				change(c, r)
 			}
@@ -64,8 +64,8 @@ func newHallsWith(t *testing.T, change func(*Config, *Spec), names ...string) *h
 	return hs
 }
 
-// away is a caller of one node in a conference at another.
-type away struct {
+// remoteCaller is a caller of one node in a conference at another.
+type remoteCaller struct {
 	id     store.ParticipantID
 	caller *Caller
 	seat   *Seat
@@ -73,19 +73,19 @@ type away struct {
 	local  bool // its conference counts as a local one
 }
 
-// join has a caller of one node come to the conference at another.
-func (hs *halls) join(id store.ParticipantID, by, focus string, epoch uint64, from *away) *away {
+// join adds a caller of one node to the conference at another.
+func (hs *halls) join(id store.ParticipantID, by, focus string, epoch uint64, from *remoteCaller) *remoteCaller {
 	hs.Helper()
 	here, there := store.Place{Site: "a", Node: by}, store.Place{Site: "a", Node: focus}
 	a := Admission{Room: hs.all[there].room, Role: store.RoleSpeaker, Participant: id, Kind: store.KindMain, Epoch: epoch}
 	if a.Room.TwoParty && len(hs.all[there].host.Conferences()) == 0 {
 		a.Role = store.RoleModerator // the originator
 	}
-	w := &away{id: id}
+	w := &remoteCaller{id: id}
 	if from != nil {
-		st := <-from.caller.Standing()
+		st := <-from.caller.StateUpdates()
 		st.Bridged = from.local
-		a.Standing, a.From, w.port = &st, from.caller, from.port
+		a.State, a.From, w.port = &st, from.caller, from.port
 	} else {
 		media, err := session.Open(hs.all[here].ports, codec.Standard())
 		if err != nil {
@@ -99,7 +99,7 @@ func (hs *halls) join(id store.ParticipantID, by, focus string, epoch uint64, fr
 		if w.caller, err = hs.all[here].host.Attend(a, there, func(k Command) error { return w.seat.Conference().Do(k) }); err != nil {
 			hs.Fatal(err)
 		}
-		w.caller.Sit(w.port, nil)
+		w.caller.Attach(w.port, nil)
 		a.Mixer, a.From = here, nil
 	}
 	if w.seat, err = hs.all[there].host.Admit(hs.Context(), a); err != nil {
@@ -118,8 +118,8 @@ func (hs *halls) join(id store.ParticipantID, by, focus string, epoch uint64, fr
 	return w
 }
 
-// knows waits until a caller's node has heard of something in the conference.
-func (w *away) knows(t *testing.T, what string, known func(r *roster.Roster) bool) {
+// knows waits until the roster at a caller's node meets a condition.
+func (w *remoteCaller) knows(t *testing.T, what string, known func(r *roster.Roster) bool) {
 	t.Helper()
 	b := w.caller.branch
 	for deadline := time.Now().Add(20 * time.Second); ; time.Sleep(time.Millisecond) {
@@ -135,18 +135,18 @@ func (w *away) knows(t *testing.T, what string, known func(r *roster.Roster) boo
 	}
 }
 
-// mode is what the mixer of its node does with one.
-func (w *away) mode() mixer.Mode {
+// mode returns the caller's mode in its node's mixer.
+func (w *remoteCaller) mode() mixer.Mode {
 	w.caller.branch.mu.Lock()
 	defer w.caller.branch.mu.Unlock()
 	return w.caller.branch.modeOf(w.caller)
 }
 
-// hearsFar says whether its node expects to hear somebody whom another one mixes.
-func (w *away) hearsFar(id store.ParticipantID) bool {
+// hearsRemote reports whether the caller's node expects audio from another node's participant.
+func (w *remoteCaller) hearsRemote(id store.ParticipantID) bool {
 	w.caller.branch.mu.Lock()
 	defer w.caller.branch.mu.Unlock()
-	_, heard := w.caller.branch.far[id]
+	_, heard := w.caller.branch.remoteSpeakers[id]
 	return heard
 }
 
@@ -155,10 +155,10 @@ func (w *away) hearsFar(id store.ParticipantID) bool {
 func TestCallersOfTwoNodes(t *testing.T) {
 	hs := newHalls(t, "1", "2", "3")
 	one, two, three := hs.join("p1", "1", "1", 7, nil), hs.join("p2", "2", "1", 7, nil), hs.join("p3", "3", "1", 7, nil)
-	for _, w := range []*away{two, three} {
+	for _, w := range []*remoteCaller{two, three} {
 		w.knows(t, "three are in", func(r *roster.Roster) bool { return r.Len() == 3 })
 	}
-	if !one.hearsFar("p2") || !one.hearsFar("p3") || !two.hearsFar("p1") || !two.hearsFar("p3") || two.hearsFar("p2") {
+	if !one.hearsRemote("p2") || !one.hearsRemote("p3") || !two.hearsRemote("p1") || !two.hearsRemote("p3") || two.hearsRemote("p2") {
 		t.Error("not all are expected where others are")
 	}
 	if m := two.mode(); !m.Speaks || !m.Hears {
@@ -170,7 +170,7 @@ func TestCallersOfTwoNodes(t *testing.T) {
 		t.Error("a caller is heard that has muted itself")
 	}
 	three.knows(t, "it is muted", func(r *roster.Roster) bool { return r.Member("p2").Muted })
-	if three.hearsFar("p2") || one.hearsFar("p2") {
+	if three.hearsRemote("p2") || one.hearsRemote("p2") {
 		t.Error("a muted caller is expected elsewhere")
 	}
 	two.knows(t, "it is muted", func(r *roster.Roster) bool { return r.Member("p2").Muted })
@@ -183,24 +183,24 @@ func TestCallersOfTwoNodes(t *testing.T) {
 	if err := one.seat.Conference().Do(Command{Verb: Eject, Participant: "p3", By: By{API: "test"}}); err != nil {
 		t.Fatal(err)
 	}
-	for _, w := range []*away{two, three} {
+	for _, w := range []*remoteCaller{two, three} {
 		w.knows(t, "one has gone", func(r *roster.Roster) bool { return r.Len() == 2 })
 	}
 	if m := three.mode(); m != (mixer.Mode{}) {
 		t.Errorf("who is out has %+v", m)
 	}
-	three.caller.Rise()
+	three.caller.Detach()
 }
 
-// The focus is lost. Its callers elsewhere hear one another all the time, while they come to the next focus one after
-// the other; that may be one of their own nodes.
+// The focus is lost. Callers at other nodes keep hearing one another while they rejoin, one by one, at the next focus, which may be one of
+// their own nodes.
 func TestTheConferenceOutlivesItsFocus(t *testing.T) {
 	for _, next := range []string{"2", "3"} {
 		t.Run("next is "+next, func(t *testing.T) {
 			hs := newHalls(t, "1", "2", "3")
 			hs.join("p1", "1", "1", 7, nil)
 			a, b, c := hs.join("a", "2", "1", 7, nil), hs.join("b", "2", "1", 7, nil), hs.join("c", "3", "1", 7, nil)
-			for _, w := range []*away{a, b, c} {
+			for _, w := range []*remoteCaller{a, b, c} {
 				w.knows(t, "four are in", func(r *roster.Roster) bool { return r.Len() == 4 })
 			}
 			together := a.caller.branch
@@ -209,23 +209,23 @@ func TestTheConferenceOutlivesItsFocus(t *testing.T) {
 				if a.caller.branch != together || b.caller.branch != together {
 					t.Fatalf("%s: the callers of one node are in two mixers", when)
 				}
-				if !a.hearsFar("c") || !c.hearsFar("a") || !c.hearsFar("b") || !a.mode().Speaks || !b.mode().Speaks || !c.mode().Speaks || !c.mode().Hears {
+				if !a.hearsRemote("c") || !c.hearsRemote("a") || !c.hearsRemote("b") || !a.mode().Speaks || !b.mode().Speaks || !c.mode().Speaks || !c.mode().Hears {
 					t.Fatalf("%s: somebody is not heard", when)
 				}
 			}
 			heard("before")
 			a2 := hs.join("a", "2", next, 8, a)
-			a.caller.Rise()
+			a.caller.Detach()
 			a = a2
 			a.knows(t, "it is there", func(r *roster.Roster) bool { return r.Len() == 1 })
 			heard("when the first is there")
 			c2 := hs.join("c", "3", next, 8, c)
-			c.caller.Rise()
+			c.caller.Detach()
 			c = c2
 			b2 := hs.join("b", "2", next, 8, b)
-			b.caller.Rise()
+			b.caller.Detach()
 			b = b2
-			for _, w := range []*away{a, b, c} {
+			for _, w := range []*remoteCaller{a, b, c} {
 				w.knows(t, "all are there", func(r *roster.Roster) bool { return r.Len() == 3 })
 			}
 			heard("when all are there")
@@ -233,16 +233,17 @@ func TestTheConferenceOutlivesItsFocus(t *testing.T) {
 	}
 }
 
-// After a short cut the main conference has its callers' seats still. Who has muted itself meanwhile is heard at no time on the way back.
+// After a short partition the main conference still has its callers' seats. A caller who has muted itself meanwhile is never heard while
+// it rejoins.
 func TestMuteOutlastsAShortCut(t *testing.T) {
 	hs := newHalls(t, "home", "2")
 	hs.join("p1", "home", "home", 7, nil)
-	both := []*away{hs.join("a", "2", "home", 7, nil), hs.join("b", "2", "home", 7, nil)}
+	both := []*remoteCaller{hs.join("a", "2", "home", 7, nil), hs.join("b", "2", "home", 7, nil)}
 	both[1].knows(t, "three are in", func(r *roster.Roster) bool { return r.Len() == 3 })
 	for i, w := range both {
 		both[i] = hs.join(w.id, "2", "2", 8, w)
 		both[i].local = true
-		w.caller.Rise()
+		w.caller.Detach()
 	}
 	muted := both[1]
 	muted.caller.Key('*')
@@ -275,8 +276,8 @@ func TestRemoteFocusOfABridgeGetsAudioOnceAskedForSpeakers(t *testing.T) {
 	one.knows(t, "it must mix", func(*roster.Roster) bool { return !b.selfContained() })
 }
 
-// returnsToKeptSeat has a caller of node 2 in a breakout room go through a cut, which the focus has not noticed.
-func returnsToKeptSeat(t *testing.T, hs *halls, meanwhile func()) (back *away, main *Conference) {
+// returnsToKeptSeat takes a caller of node 2, in a breakout room, through a partition that the focus has not noticed.
+func returnsToKeptSeat(t *testing.T, hs *halls, meanwhile func()) (back *remoteCaller, main *Conference) {
 	main = hs.join("first", "home", "home", 7, nil).seat.Conference()
 	w := hs.join("a", "2", "home", 7, nil)
 	if err := main.Do(Command{Verb: OpenBreakout, Breakout: roster.BreakoutPlan{Groups: 1, Distribute: true}, By: By{API: "test"}}); err != nil {
@@ -285,7 +286,7 @@ func returnsToKeptSeat(t *testing.T, hs *halls, meanwhile func()) (back *away, m
 	w.knows(t, "it is in a room", func(r *roster.Roster) bool { return r.PresentIn(1) == 2 })
 	local := hs.join("a", "2", "2", 8, w)
 	local.local = true
-	w.caller.Rise()
+	w.caller.Detach()
 	meanwhile()
 	return hs.join("a", "2", "home", 7, local), main
 }
@@ -300,8 +301,8 @@ func TestNodeGetsTheRosterWhenItsCallerReturnsToAKeptSeat(t *testing.T) {
 func TestReturningCallerIsNotSilencedForEver(t *testing.T) {
 	var lost atomic.Bool
 	hs := newHallsWith(t, func(c *Config, _ *Spec) {
-		tell := c.Tell
-		c.Tell = func(ctx context.Context, node store.Place, n News) error {
+		tell := c.Notify
+		c.Notify = func(ctx context.Context, node store.Place, n Update) error {
 			if lost.Load() {
 				return ErrNoSuch
 			}
@@ -313,11 +314,11 @@ func TestReturningCallerIsNotSilencedForEver(t *testing.T) {
 		t.Fatal(err)
 	}
 	lost.Store(false)
-	hs.all[main.row.Focus].clock.Advance(tellAgain)
+	hs.all[main.row.Focus].clock.Advance(notifyRetryPause)
 	hs.join("third", "home", "home", 7, nil)
 	back.knows(t, "the rooms are closed", func(r *roster.Roster) bool { return r.PresentIn(0) == 3 })
 	node := hs.all[store.Place{Site: "a", Node: "2"}]
-	node.clock.Advance(overTime)
+	node.clock.Advance(oldViewLifetime)
 	if node.host.tidy(); !back.mode().Speaks {
 		t.Error("it is not heard")
 	}

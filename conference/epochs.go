@@ -11,37 +11,34 @@ import (
 // caller must look up the room's focus again.
 var ErrEpochOver = errors.New("the conference of this epoch has ended")
 
-// use is a room in use. Main and local conferences of a room have nothing to do with
-// each other, nor has a local one that this node hosts alone, whose epochs are its own: a
-// node may host all of them for a while, after a partition.
-type use struct {
+// roomUse identifies a room's conference on this node. A room's main conference, its local one, and a local one that this node hosts alone
+// under its own epochs are independent. After a partition a node may host all three for a while.
+type roomUse struct {
 	room  store.RoomID
 	kind  store.ConferenceKind
 	alone bool
 }
 
-// maxOver is how many ended epochs are remembered: far more than end within the time
-// in which a caller who was sent here arrives. When there are more, any one of them is
-// forgotten, and a caller who comes that late opens a conference of an old epoch, which
-// the store refuses.
-const maxOver = 1 << 14
+// maxEndedEpochs is how many ended epochs are remembered: far more than end while a caller is on its way here. Beyond that an arbitrary
+// one is forgotten, and a caller who is that late opens a conference of an old epoch, which the store refuses.
+const maxEndedEpochs = 1 << 14
 
-// isOver says whether a conference of the epoch has ended here. The lock is held.
-func (h *Host) isOver(of use, epoch uint64) bool {
+// isOver reports whether a conference of the epoch has ended here. The lock is held.
+func (h *Host) isOver(of roomUse, epoch uint64) bool {
 	last, known := h.over[of]
 	return known && epoch <= last && !fault.Planted(fault.EpochReopened)
 }
 
-// forget drops a conference whose end has been written, and its epoch for good.
+// forget drops a conference whose end has been written, and retires its epoch.
 func (h *Host) forget(c *Conference) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	of := use{c.room.ID, c.row.Kind, c.alone}
+	of := roomUse{c.room.ID, c.row.Kind, c.alone}
 	if h.rooms[of] != c {
 		return
 	}
 	delete(h.rooms, of)
-	if len(h.over) >= maxOver {
+	if len(h.over) >= maxEndedEpochs {
 		for any := range h.over {
 			delete(h.over, any)
 			break

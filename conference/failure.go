@@ -10,8 +10,7 @@ func (c *Conference) contain(f func()) error {
 	return contain.Do("conference", c.host.config.Logger, func() error { f(); return nil })
 }
 
-// fail ends a conference in which something has panicked: in the ordinary way, which the
-// history tells of, and if that panics too, without it.
+// fail ends a conference after a panic: normally, with an entry in the history, or without one if that panics too.
 func (c *Conference) fail() {
 	if c.failed.Swap(true) {
 		c.abandon()
@@ -23,7 +22,7 @@ func (c *Conference) fail() {
 
 // abandon lets everybody go without asking the roster.
 func (c *Conference) abandon() {
-	c.letGo(c.clear())
+	c.releaseSeats(c.clear())
 }
 
 // clear takes all who are in out of the mixer.

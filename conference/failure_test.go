@@ -11,13 +11,12 @@ import (
 	"github.com/conclave-voice/conclave/store"
 )
 
-// orderThatPanics is one to a conference that the program makes a mistake with.
-func orderThatPanics(c *Conference) error {
+// commandThatPanics runs a command that panics in the conference.
+func commandThatPanics(c *Conference) error {
 	return c.command(func(*roster.Roster, time.Time) ([]roster.Event, error) { panic("planted") })
 }
 
-// A mistake in one conference ends that one, with a record that says so and with all seats
-// given back; the room can be used again, and other conferences go on.
+// A panic ends only its conference, with a record of the cause and all seats freed. The room can be used again.
 func TestAConferenceThatPanicsEndsAlone(t *testing.T) {
 	h := newHall(t, nil)
 	other := h.join(store.RoleSpeaker)
@@ -28,7 +27,7 @@ func TestAConferenceThatPanicsEndsAlone(t *testing.T) {
 		t.Fatal(err)
 	}
 	c := a.seat.Conference()
-	if err := orderThatPanics(c); !errors.Is(err, contain.ErrPanic) {
+	if err := commandThatPanics(c); !errors.Is(err, contain.ErrPanic) {
 		t.Errorf("the order had the error %v", err)
 	}
 	for _, g := range []guest{a, b} {
@@ -54,7 +53,7 @@ func TestAConferenceThatPanicsEndsAlone(t *testing.T) {
 	}
 }
 
-// A conference whose roster is beyond use ends all the same, by the host's look at it.
+// The host's periodic check ends a conference even if its roster is corrupt.
 func TestAConferenceThatCannotEndEnds(t *testing.T) {
 	h := newHall(t, nil)
 	a, b := h.join(store.RoleSpeaker), h.join(store.RoleSpeaker)
@@ -74,11 +73,10 @@ func TestAConferenceThatCannotEndEnds(t *testing.T) {
 	}
 }
 
-// The node stands still while it opens a conference, and the time of who asked for it is over when
-// it goes on. No conference is left that nobody is in, and that nobody would end.
-func TestNoConferenceIsLeftByWhoCameTooLate(t *testing.T) {
+// The node stalls while it opens a conference, and the request has expired when it resumes. No empty conference is leaked.
+func TestExpiredAdmissionLeaksNoConference(t *testing.T) {
 	h := newHall(t, nil)
-	for range 20 { // what is ready at the same time is taken in any order
+	for range 20 { // select picks among ready cases at random
 		ctx, cancel := context.WithCancel(t.Context())
 		h.store.opens = cancel
 		h.epoch++

@@ -15,11 +15,11 @@ import (
 // How callers of this node and those of others hear one another. Each node sends what its own callers say to all that
 // have others of the conference, and expects only those who may speak.
 
-// far is a participant whom another node mixes.
-type far struct {
+// remoteSpeaker is a participant whom another node mixes.
+type remoteSpeaker struct {
 	port *mixer.Port
 	at   store.Place
-	to   store.ParticipantID // who alone hears it, a caller of this node; empty: all do
+	to   store.ParticipantID // its only listener, a caller of this node; empty: all
 	part string              // see audienceOf
 	into mixer.Bus
 }
@@ -30,7 +30,7 @@ func (b *Branch) connect() {
 	if hub == nil {
 		return
 	}
-	lines := map[store.Place]*link.Line{}
+	lines := map[store.Place]*link.Link{}
 	for _, v := range b.views {
 		b.reach(hub, lines, v.focus)
 	}
@@ -47,15 +47,15 @@ func (b *Branch) connect() {
 			known[m.ID] = true
 			at := cmp.Or(m.Node, v.focus)
 			mode := b.mode(m.ID)
-			f, line := far{at: at, to: mode.Aside.To, part: audienceOf(mode)}, b.reach(hub, lines, at)
+			f, line := remoteSpeaker{at: at, to: mode.Whisper.To, part: audienceOf(mode)}, b.reach(hub, lines, at)
 			f.into, _ = b.routing.buses(mode)
 			b.routing.addLine(mode.Group, line)
 			b.routing.addLine(mode.Group, lines[v.focus]) // it reports the active speakers, and relays for a broken link
-			speaks := mode.Speaks && b.callers[m.ID] == nil && (mode.Aside.To == "" || b.callers[mode.Aside.To] != nil)
+			speaks := mode.Speaks && b.callers[m.ID] == nil && (mode.Whisper.To == "" || b.callers[mode.Whisper.To] != nil)
 			b.expect(hub, m.ID, f, line, speaks)
 		}
 	}
-	for id := range b.far {
+	for id := range b.remoteSpeakers {
 		if !known[id] {
 			b.forget(id)
 		}
@@ -67,7 +67,7 @@ func (b *Branch) connect() {
 // speakersIn counts the members of a conference who may speak into the main mix. The lock is held.
 func (b *Branch) speakersIn(v *view) (n int) {
 	for _, m := range v.roster.Members() {
-		if mode := b.mode(m.ID); mode.Speaks && mode.Aside.To == "" && audienceOf(mode) == "" {
+		if mode := b.mode(m.ID); mode.Speaks && mode.Whisper.To == "" && audienceOf(mode) == "" {
 			n++
 		}
 	}
@@ -105,7 +105,7 @@ const lostTime = time.Second
 // keepLines has the ways to other nodes kept alive, and voices come by the focus that do not come by themselves. The lock is
 // held.
 func (b *Branch) keepLines() {
-	var focus *link.Line
+	var focus *link.Link
 	for _, l := range b.lines {
 		l.Want()
 		if l.Node() == lineTo(b.last().focus) {
@@ -142,13 +142,13 @@ func (h *Host) VoiceRating(id store.ParticipantID) quality.Figures {
 // lineTo is how links name a node.
 func lineTo(at store.Place) string { return at.Site + "/" + at.Node }
 
-// reach is the way to a node; nil: it is this one, or there is none.
-func (b *Branch) reach(hub *link.Hub, lines map[store.Place]*link.Line, at store.Place) *link.Line {
+// reach returns the media link to a node, or nil if it is this node or has no link.
+func (b *Branch) reach(hub *link.Hub, lines map[store.Place]*link.Link, at store.Place) *link.Link {
 	if at == b.host.config.Place || at == (store.Place{}) {
 		return nil
 	}
 	if lines[at] == nil {
-		line, err := hub.Line(lineTo(at))
+		line, err := hub.Link(lineTo(at))
 		if err != nil {
 			b.host.config.Logger.Error("cannot open media link to node", "node", at.Node, "error", err)
 			return nil
@@ -159,30 +159,30 @@ func (b *Branch) reach(hub *link.Hub, lines map[store.Place]*link.Line, at store
 }
 
 // expect has a participant heard from where it is, by those by whom it is to be, or from nowhere.
-func (b *Branch) expect(hub *link.Hub, id store.ParticipantID, f far, line *link.Line, speaks bool) {
-	if old, heard := b.far[id]; heard && (!speaks || old.at != f.at || old.to != f.to || old.part != f.part) {
+func (b *Branch) expect(hub *link.Hub, id store.ParticipantID, f remoteSpeaker, line *link.Link, speaks bool) {
+	if old, heard := b.remoteSpeakers[id]; heard && (!speaks || old.at != f.at || old.to != f.to || old.part != f.part) {
 		b.forget(id)
 	}
-	if _, heard := b.far[id]; heard || !speaks || line == nil {
+	if _, heard := b.remoteSpeakers[id]; heard || !speaks || line == nil {
 		return
 	}
 	name := string(id)
 	if f.to != "" {
-		name = link.AsideTo(name, string(f.to))
+		name = link.WhisperName(name, string(f.to))
 	} else if f.part != "" {
-		name = link.Within(name, f.part)
+		name = link.PartName(name, f.part)
 	}
-	f.port = b.mixer.Expect(hub, name, line, b.modeOfFar(f))
-	b.far[id] = f
+	f.port = b.mixer.Expect(hub, name, line, b.modeOfRemote(f))
+	b.remoteSpeakers[id] = f
 	b.track(f.port, id)
 }
 
-// modeOfFar is what the mixer does with a caller of another node who is heard here.
-func (b *Branch) modeOfFar(f far) mixer.Mode {
-	return mixer.Mode{Speaks: true, Into: f.into, Aside: f.to != "", To: b.portOf(f.to)}
+// modeOfRemote returns the mixer mode of another node's caller who is heard here.
+func (b *Branch) modeOfRemote(f remoteSpeaker) mixer.Mode {
+	return mixer.Mode{Speaks: true, Into: f.into, Whisper: f.to != "", To: b.portOf(f.to)}
 }
 
-// portOf is that of a caller of this node; nil: it is none.
+// portOf returns the port of a caller of this node, or nil.
 func (b *Branch) portOf(id store.ParticipantID) *mixer.Port {
 	if c := b.callers[id]; c != nil {
 		return c.port
@@ -191,13 +191,13 @@ func (b *Branch) portOf(id store.ParticipantID) *mixer.Port {
 }
 
 func (b *Branch) forget(id store.ParticipantID) {
-	b.mixer.Forget(b.far[id].port)
-	delete(b.far, id)
+	b.mixer.Forget(b.remoteSpeakers[id].port)
+	delete(b.remoteSpeakers, id)
 }
 
 // sendTo has the callers of this node heard at others.
-func (b *Branch) sendTo(lines []*link.Line) {
-	slices.SortFunc(lines, func(x, y *link.Line) int { return cmp.Compare(x.Node(), y.Node()) })
+func (b *Branch) sendTo(lines []*link.Link) {
+	slices.SortFunc(lines, func(x, y *link.Link) int { return cmp.Compare(x.Node(), y.Node()) })
 	if slices.Equal(lines, b.lines) {
 		return
 	}
@@ -213,7 +213,7 @@ func (b *Branch) sendTo(lines []*link.Line) {
 // address has a caller heard at the nodes of those to whom it talks.
 func (b *Branch) address(c *Caller) {
 	mode := b.mode(c.id)
-	audience := cmp.Or(string(mode.Aside.To), audienceOf(mode))
+	audience := cmp.Or(string(mode.Whisper.To), audienceOf(mode))
 	if audience != c.audience {
 		c.port.SetMode(mixer.Mode{}) // so that no word for the one is heard by the others
 	}
@@ -221,8 +221,8 @@ func (b *Branch) address(c *Caller) {
 	case c.speaker == nil:
 	case audience == "":
 		c.speaker.To(b.lines)
-	case mode.Aside.To != "":
-		c.speaker.ToOne(audience, b.lineOf(mode.Aside.To))
+	case mode.Whisper.To != "":
+		c.speaker.ToOne(audience, b.lineOf(mode.Whisper.To))
 	case mode.Group != 0 && !mode.Broadcasts:
 		c.speaker.ToPart(audience, b.routing.lines[mode.Group])
 	default:
@@ -231,13 +231,13 @@ func (b *Branch) address(c *Caller) {
 	c.audience = audience
 }
 
-// lineOf is the way to the node that mixes a participant; nil: there is none, or it is this one.
-func (b *Branch) lineOf(id store.ParticipantID) *link.Line {
+// lineOf returns the media link to the node that mixes a participant, or nil if it is this node or has no link.
+func (b *Branch) lineOf(id store.ParticipantID) *link.Link {
 	for i := len(b.views) - 1; i >= 0; i-- {
 		v := b.views[i]
 		if m := v.roster.Member(id); m != nil {
 			at := lineTo(cmp.Or(m.Node, v.focus))
-			if j := slices.IndexFunc(b.lines, func(l *link.Line) bool { return l.Node() == at }); j >= 0 {
+			if j := slices.IndexFunc(b.lines, func(l *link.Link) bool { return l.Node() == at }); j >= 0 {
 				return b.lines[j]
 			}
 			return nil

@@ -14,9 +14,9 @@ import (
 	"github.com/conclave-voice/conclave/store"
 )
 
-// News is a roster update, which the focus sends to each node that mixes callers of the conference. Duplicate and outdated
-// updates are harmless.
-type News struct {
+// Update is a roster update, which the focus sends to each node that mixes callers of the conference. Duplicate and outdated updates are
+// harmless.
+type Update struct {
 	Conference store.Conference `json:"Conference"`
 	Alone      bool             `json:"Alone,omitempty"` // see Admission
 	// Events start at sequence number First. If Whole is set, they are a snapshot of the current state (roster.Summary) rather
@@ -26,11 +26,11 @@ type News struct {
 	Whole    bool                    `json:"Whole,omitempty"`
 	Leaving  bool                    `json:"Leaving,omitempty"`  // the conference is moving to another node
 	Homeward bool                    `json:"Homeward,omitempty"` // it is merging into its room's main conference
-	Next     *Spec                   `json:"Next,omitempty"`     // see roster.Standing
+	Next     *Spec                   `json:"Next,omitempty"`     // see roster.ParticipantState
 	Keys     []PassedKey             `json:"Keys,omitempty"`
 	// Unwatched is set until the focus is asked for active speakers, for which it needs the audio.
 	Unwatched bool `json:"Unwatched,omitempty"`
-	// Failure and Transfer are as in roster.Standing.
+	// Failure and Transfer are as in roster.ParticipantState.
 	Failure  roster.TransferFailure `json:"Failure,omitzero"`
 	Transfer *Attempt               `json:"Transfer,omitempty"`
 	Parties  roster.Parties         `json:"Parties,omitzero"`
@@ -42,39 +42,39 @@ type News struct {
 var ErrBehind = errors.New("missed roster updates of the conference")
 
 const (
-	// maxUntold is how many events may wait to be told to one node. If there are more, it is told what the conference is.
-	maxUntold = 256
-	// tellTime is how long a node may take to answer, and tellAgain the pause after which it is told again.
-	tellTime  = 2 * time.Second
-	tellAgain = 200 * time.Millisecond
+	// maxPendingEvents is how many events may be queued for one node. Beyond that it gets a snapshot.
+	maxPendingEvents = 256
+	// notifyTimeout is how long a node may take to respond, and notifyRetryPause the pause before a retry.
+	notifyTimeout    = 2 * time.Second
+	notifyRetryPause = 200 * time.Millisecond
 )
 
 // follower is another node that mixes callers of a conference of this one. The conference's lock guards it.
 type follower struct {
 	node    store.Place
-	seats   int  // of its callers, reserved ones among them
-	busy    bool // it is being told
-	news    bool // there is something to tell
-	whole   bool // it is to be told what the conference is
+	seats   int  // of its callers, including reserved ones
+	busy    bool // an update is being sent
+	pending bool // there is an update to send
+	whole   bool // it needs a snapshot
 	waiting []store.ConferenceEvent
 	keys    []PassedKey
-	since   atomic.Pointer[time.Time] // when the telling began that has not got through; nil: all has. It needs no lock
+	since   atomic.Pointer[time.Time] // start of the undelivered update, or nil; needs no lock
 }
 
-// followedBy has a node told of the conference while callers of it are in. The lock is held.
+// followedBy subscribes a node to roster updates while it has callers in the conference. The lock is held.
 func (c *Conference) followedBy(node store.Place) *follower {
 	f := c.followers[node]
 	if f == nil {
 		f = &follower{node: node, whole: true}
 		c.followers[node] = f
-		c.tell(f)
+		c.notifyFollower(f)
 	}
 	f.seats++
 	return f
 }
 
-// Untold returns how long roster updates have failed to reach the node that mixes the participant.
-func (s *Seat) Untold() time.Duration {
+// UndeliveredFor returns how long roster updates have failed to reach the node that mixes the participant.
+func (s *Seat) UndeliveredFor() time.Duration {
 	if s.follower != nil {
 		if since := s.follower.since.Load(); since != nil {
 			return s.conference.host.config.Clock.Since(*since)
@@ -83,8 +83,8 @@ func (s *Seat) Untold() time.Duration {
 	return 0
 }
 
-// LeaveAtShutdown ends the seat of another node's caller, because this node stops. The nodes of a room are told nothing more. As after
-// a crash, their callers then hear one another until they have a new focus. So do the parties of a bridge, unless one ends with this node.
+// LeaveAtShutdown ends the seat of another node's caller, because this node stops. The nodes of a room get no more updates. As after a
+// crash, their callers then hear one another until they have a new focus. So do the parties of a bridge, unless one ends with this node.
 func (s *Seat) LeaveAtShutdown() {
 	c := s.conference
 	c.mu.Lock()
@@ -99,7 +99,7 @@ func (s *Seat) LeaveAtShutdown() {
 	s.Leave(cause)
 }
 
-// unfollowed is when a caller of a node has gone. The lock is held.
+// unfollowed records that a caller of a node has left. The lock is held.
 func (c *Conference) unfollowed(node store.Place) {
 	if f := c.followers[node]; f != nil {
 		if f.seats--; f.seats == 0 {
@@ -108,27 +108,27 @@ func (c *Conference) unfollowed(node store.Place) {
 	}
 }
 
-// publish has all followers told. The lock is held.
+// publish queues events for all followers. The lock is held.
 func (c *Conference) publish(events []store.ConferenceEvent) {
 	for _, f := range c.followers {
-		if f.waiting = append(f.waiting, events...); len(f.waiting) > maxUntold {
+		if f.waiting = append(f.waiting, events...); len(f.waiting) > maxPendingEvents {
 			f.whole, f.waiting = true, nil
 		}
-		c.tell(f)
+		c.notifyFollower(f)
 	}
 }
 
-// tell has one told, in order, by a goroutine that ends when there is nothing more to tell. The lock is held.
-func (c *Conference) tell(f *follower) {
-	f.news = true
-	if f.busy || c.host.config.Tell == nil {
+// notifyFollower sends a follower's updates in order, on a goroutine that ends when none is left. The lock is held.
+func (c *Conference) notifyFollower(f *follower) {
+	f.pending = true
+	if f.busy || c.host.config.Notify == nil {
 		return
 	}
-	f.busy = c.host.telling.begin(func() {
+	f.busy = c.host.notifying.begin(func() {
 		for {
-			var n News
+			var n Update
 			more := false
-			if c.contain(func() { n, more = c.newsFor(f) }) != nil || !more {
+			if c.contain(func() { n, more = c.nextUpdate(f) }) != nil || !more {
 				return
 			}
 			f.since.CompareAndSwap(nil, new(c.host.config.Clock.Now()))
@@ -136,22 +136,23 @@ func (c *Conference) tell(f *follower) {
 			if err == nil || errors.Is(err, ErrNoSuch) { // a node that has no caller yet misses nothing
 				f.since.Store(nil)
 			}
-			if err != nil && !c.tellLater(f, n, err) {
+			if err != nil && !c.requeue(f, n, err) {
 				return
 			}
 		}
 	})
 }
 
-// newsFor takes what is to be told; false: nothing more is.
-func (c *Conference) newsFor(f *follower) (n News, more bool) {
+// nextUpdate takes a follower's pending update. more is false if there is none.
+func (c *Conference) nextUpdate(f *follower) (n Update, more bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if !f.news || c.roster == nil || c.abandoned {
+	if !f.pending || c.roster == nil || c.abandoned {
 		f.busy = false
 		return n, false
 	}
-	n = News{Conference: c.row, Alone: c.alone, First: c.seq - int64(len(f.waiting)) + 1, Events: f.waiting, Whole: f.whole, Leaving: !c.leaveBy.IsZero(), Homeward: c.homeward, Next: c.next, Keys: f.keys}
+	n = Update{Conference: c.row, Alone: c.alone, First: c.seq - int64(len(f.waiting)) + 1, Events: f.waiting, Whole: f.whole,
+		Leaving: !c.leaveBy.IsZero(), Homeward: c.homeward, Next: c.next, Keys: f.keys}
 	n.Transfer, n.Parties = c.ringingTransfer(), c.parties()
 	if n.Failure, n.Unwatched = c.transferFailure(), c.branch.policy.TwoParty && !c.watched; f.whole {
 		n.First = c.seq + 1
@@ -159,12 +160,12 @@ func (c *Conference) newsFor(f *follower) (n News, more bool) {
 	} else {
 		n.Names = c.branch.namesIn(f.waiting)
 	}
-	f.news, f.whole, f.waiting, f.keys = false, false, nil, nil
+	f.pending, f.whole, f.waiting, f.keys = false, false, nil, nil
 	return n, true
 }
 
-// tellLater keeps what a node could not be told. It is false if nobody waits for it any more.
-func (c *Conference) tellLater(f *follower, n News, err error) bool {
+// requeue keeps an undelivered update for a retry. It returns false if the node no longer needs it.
+func (c *Conference) requeue(f *follower, n Update, err error) bool {
 	c.host.config.Logger.Debug("sending a roster update to node failed", "node", f.node.Node, "conference", c.row.ID, "error", err)
 	c.mu.Lock()
 	if c.followers[f.node] != f { // its last caller has gone
@@ -172,7 +173,7 @@ func (c *Conference) tellLater(f *follower, n News, err error) bool {
 		c.mu.Unlock()
 		return false
 	}
-	f.news, f.keys = true, slices.Concat(n.Keys, f.keys)
+	f.pending, f.keys = true, slices.Concat(n.Keys, f.keys)
 	f.keys = f.keys[:min(len(f.keys), maxPassed)]
 	if f.waiting = append(n.Events[:len(n.Events):len(n.Events)], f.waiting...); n.Whole || errors.Is(err, ErrBehind) {
 		f.whole, f.waiting = true, nil
@@ -182,7 +183,7 @@ func (c *Conference) tellLater(f *follower, n News, err error) bool {
 		return true
 	}
 	select {
-	case <-c.host.config.Clock.After(tellAgain):
+	case <-c.host.config.Clock.After(notifyRetryPause):
 		return true
 	case <-c.over:
 	case <-c.host.open.Done():
@@ -193,14 +194,14 @@ func (c *Conference) tellLater(f *follower, n News, err error) bool {
 	return false
 }
 
-// send tells a node.
-func (h *Host) send(node store.Place, n News) error {
-	ctx, cancel := context.WithTimeout(h.open, tellTime)
+// send delivers an update to a node.
+func (h *Host) send(node store.Place, n Update) error {
+	ctx, cancel := context.WithTimeout(h.open, notifyTimeout)
 	defer cancel()
-	return contain.Do("news", h.config.Logger, func() error { return h.config.Tell(ctx, node, n) })
+	return contain.Do("news", h.config.Logger, func() error { return h.config.Notify(ctx, node, n) })
 }
 
-// namesIn are the recorded names of those of whom events tell. The conference's lock is held.
+// namesIn returns the recorded names of the participants in events. The conference's lock is held.
 func (b *Branch) namesIn(events []store.ConferenceEvent) map[store.ParticipantID][]int16 {
 	b.mu.Lock()
 	defer b.mu.Unlock()

@@ -57,14 +57,14 @@ type Config struct {
 	Prompts         *prompt.Library
 	Mixing          mixer.Config // for all conferences; Music is set per room
 	Recorder        Recorder     // nil: recording is disabled
-	// Happened receives a conference's events in order, and its end last. It must not block. It may be nil.
-	Happened func(store.Conference, []roster.Event)
+	// OnEvents receives a conference's events in order, and its end last. It must not block. It may be nil.
+	OnEvents func(store.Conference, []roster.Event)
 	// Closed is called for each conference whose end has been stored. It may be nil.
 	Closed func(store.Conference)
 	// Voices are the media links to other nodes with callers of the same conference. Tell sends such a node a roster update (see
 	// Host.Hear). Both are nil on a node without a cluster.
 	Voices *link.Hub
-	Tell   func(ctx context.Context, node store.Place, n News) error
+	Notify func(ctx context.Context, node store.Place, n Update) error
 	// Video forwards video. It may be nil.
 	Video *sfu.Router
 	// Relays is set at an edge, which mixes only the callers whose audio it needs itself.
@@ -88,15 +88,15 @@ type Host struct {
 	outbox     *outbox.Outbox
 	backlog    backlog
 	recordings sync.WaitGroup // segments that are being written
-	telling    tasks          // other nodes
+	notifying  tasks          // other nodes
 	recents    sync.Map       // *Branch by store.RecordingID: which has the last seconds of a recording
 	open       context.Context
 	shut       context.CancelFunc
 
 	mu        sync.Mutex
-	rooms     map[use]*Conference
+	rooms     map[roomUse]*Conference
 	following map[place]*following
-	over      map[use]uint64 // epochs that have ended here
+	over      map[roomUse]uint64 // epochs that have ended here
 	lost      lostBridges
 	seats     int                     // of those whom this node mixes
 	accounts  map[store.AccountID]int // seats by account
@@ -106,7 +106,7 @@ type Host struct {
 func NewHost(c Config) *Host {
 	h := &Host{
 		config: c, outbox: outbox.New(maxUnwritten, c.Logger),
-		rooms: map[use]*Conference{}, following: map[place]*following{}, over: map[use]uint64{}, accounts: map[store.AccountID]int{},
+		rooms: map[roomUse]*Conference{}, following: map[place]*following{}, over: map[roomUse]uint64{}, accounts: map[store.AccountID]int{},
 	}
 	h.open, h.shut = context.WithCancel(context.Background())
 	if c.Prompts != nil {
@@ -155,7 +155,7 @@ func (h *Host) Run(ctx context.Context) error {
 			}
 			h.awaitRecordings()
 			h.shut()
-			h.telling.end()
+			h.notifying.end()
 			stopWriting()
 			return g.Wait()
 		case <-tick.Chan():
@@ -191,15 +191,15 @@ type Admission struct {
 	Run uint64 `json:"Run,omitempty"`
 	// Alone is set if this node issued the epoch itself (see sites.Assignment).
 	Alone bool `json:"Alone,omitempty"`
-	// Standing is the participant's state in the conference that this one replaces; nil for a new participant. If the
+	// State is the participant's state in the conference that this one replaces; nil for a new participant. If the
 	// participant still has a seat here from another call, that seat is released without an announcement when it enters.
-	Standing *roster.Standing `json:"Standing"`
+	State *roster.ParticipantState `json:"Standing"`
 	// Newcomer is set if the participant comes from a local conference after a partition, and has never been in this one. The
 	// lock, the lobby and the participant limit then apply.
 	Newcomer bool `json:"Newcomer,omitempty"`
 	// Ingress is the node that has the call of a bridge's party.
 	Ingress store.Place `json:"Ingress,omitzero"`
-	// Transfer is the roster.Standing.Transfer that such a party had in the previous conference.
+	// Transfer is the roster.State.Transfer that such a party had in the previous conference.
 	Transfer *Attempt `json:"Transfer,omitempty"`
 	// Displaced is how long ago a partition took the participant out of the main conference, or 0.
 	Displaced time.Duration `json:"Displaced,omitempty"`
@@ -229,7 +229,7 @@ func (h *Host) Admit(ctx context.Context, a Admission) (*Seat, error) {
 			a.Room, a.Kind, a.Epoch, a.Alone = *c.room, c.row.Kind, c.row.Epoch, c.alone
 		}
 	}
-	if a.Standing != nil { // who comes back from a lost conference does not wait for words
+	if a.State != nil { // who comes back from a lost conference does not wait for words
 		h.config.Prompts.Want(string(a.Room.CustomerID))
 	} else if err := h.config.Prompts.Fetch(ctx, string(a.Room.CustomerID), PromptsOf(&a.Room)...); err != nil {
 		h.config.Logger.Warn("loading the customer's prompts failed", "error", err)
@@ -256,8 +256,7 @@ func (h *Host) Admit(ctx context.Context, a Admission) (*Seat, error) {
 			}
 			return seat, err
 		}
-		// It ended this moment: its end is written before the next one begins,
-		// for a room has at most one open conference in the store.
+		// It has just ended. Its end is written before the next one starts, because a room has at most one open conference in the store.
 		h.unreserve(c.room.AccountID, a.Mixer)
 		select {
 		case <-c.closed:
@@ -284,10 +283,10 @@ func (h *Host) reserve(a Admission) (c *Conference, created bool, err error) {
 	if a.AccountLimit > 0 && h.accounts[a.Room.AccountID] >= a.AccountLimit {
 		return nil, false, ErrAccountFull
 	}
-	if a.Standing != nil && h.lost.has(a.Room.ID) {
+	if a.State != nil && h.lost.has(a.Room.ID) {
 		return nil, false, ErrGone
 	}
-	of := use{a.Room.ID, a.Kind, a.Alone}
+	of := roomUse{a.Room.ID, a.Kind, a.Alone}
 	c = h.rooms[of]
 	if c != nil && c.row.Epoch > a.Epoch || h.isOver(of, a.Epoch) {
 		return nil, false, ErrEpochOver
@@ -310,12 +309,12 @@ func (h *Host) reserve(a Admission) (c *Conference, created bool, err error) {
 	return c, created, nil
 }
 
-// isFull says whether this node mixes nobody else. The lock is held.
+// isFull reports whether this node is at its participant limit. The lock is held.
 func (h *Host) isFull() bool {
 	return h.config.MaxParticipants > 0 && h.seats >= h.config.MaxParticipants
 }
 
-// unreserve gives back a seat of an account, and of this node if that is the one that mixes it.
+// unreserve frees a seat of an account, and of this node if it mixes the participant.
 func (h *Host) unreserve(account store.AccountID, mixer store.Place) {
 	h.mu.Lock()
 	defer h.mu.Unlock()

@@ -34,7 +34,7 @@ func (l *lastCaller) endIfDeserted(c *Conference, now time.Time) []roster.Event 
 		return nil
 	}
 	l.askedAt = now
-	h.telling.begin(func() {
+	h.notifying.begin(func() {
 		defer l.asking.Store(false)
 		if !h.config.Invitees.Ringing(h.open, c.room.ID) {
 			// It fails only if the conference has ended meanwhile.
@@ -47,6 +47,6 @@ func (l *lastCaller) endIfDeserted(c *Conference, now time.Time) []roster.Event 
 // cancelInvitees stops the calls that ring for a conference that has ended. Their answer would open it again.
 func cancelInvitees(c *Conference, cause store.ReleaseCause) {
 	if h := c.host; h.config.Invitees != nil && c.room.Opener != "" && !roster.Lost(cause) {
-		h.telling.begin(func() { h.config.Invitees.Cancel(h.open, c.room.ID) })
+		h.notifying.begin(func() { h.config.Invitees.Cancel(h.open, c.room.ID) })
 	}
 }

@@ -19,8 +19,8 @@ func (c *Caller) Key(digit byte) {
 	}
 }
 
-// order gives the conference a command of the participant.
-func (c *Caller) order(k Command) error { return c.give(c.by(k)) }
+// submit sends the conference a command from the participant.
+func (c *Caller) submit(k Command) error { return c.sendCommand(c.by(k)) }
 
 // by is a command as that of the participant, about itself if it is about nobody else.
 func (c *Caller) by(k Command) Command {
@@ -42,7 +42,7 @@ func (c *Caller) Refused(err error) {
 	}
 }
 
-// press does what a key stands for, if that concerns the participant alone. Else it gives the command for it.
+// press performs a key's action if it concerns only the participant, and otherwise returns its command.
 func (c *Caller) press(digit byte) *Command {
 	b := c.branch
 	b.mu.Lock()
@@ -91,8 +91,8 @@ func (c *Caller) member() *roster.Member {
 		return m
 	}
 	m := &roster.Member{Role: c.role}
-	if had := c.had; had != nil {
-		m.Muted, m.MutedByModerator, m.HandRaised, m.Aside = had.Muted, had.MutedByModerator, had.HandRaised, had.Aside
+	if had := c.priorState; had != nil {
+		m.Muted, m.MutedByModerator, m.HandRaised, m.Whisper = had.Muted, had.MutedByModerator, had.HandRaised, had.Whisper
 		m.Placement = had.Placement
 	}
 	return m
@@ -124,11 +124,11 @@ func (c *Caller) act(now time.Time, action store.Action) *Command {
 		}
 		return &Command{Verb: Record}
 	case store.ActionPrivate, store.ActionCoach:
-		if me.Aside.To != "" {
-			return &Command{Verb: TalkAside}
+		if me.Whisper.To != "" {
+			return &Command{Verb: Whisper}
 		}
-		if id, ok := r.Asks(c.id); ok {
-			return &Command{Verb: TalkAside, To: id, On: action == store.ActionPrivate}
+		if id, ok := r.DefaultWhisperTarget(c.id); ok {
+			return &Command{Verb: Whisper, To: id, On: action == store.ActionPrivate}
 		}
 	case store.ActionCount:
 		if me.InLobby {
@@ -143,9 +143,9 @@ func (c *Caller) act(now time.Time, action store.Action) *Command {
 	case store.ActionBreakout, store.ActionVisit, store.ActionBroadcast, store.ActionHelp, store.ActionLanguage:
 		return c.placementKey(now, action)
 	case store.ActionHearLouder:
-		c.turn(&c.hear, +1)
+		c.turn(&c.hearVolume, +1)
 	case store.ActionHearSofter:
-		c.turn(&c.hear, -1)
+		c.turn(&c.hearVolume, -1)
 	case store.ActionSpeakLouder:
 		c.turn(&c.speak, +1)
 	case store.ActionSpeakSofter:
@@ -168,7 +168,7 @@ func (c *Caller) act(now time.Time, action store.Action) *Command {
 // turn changes one of the participant's volumes by a step.
 func (c *Caller) turn(volume *int, by int) {
 	*volume = min(max(*volume+by, mixer.MinVolume), mixer.MaxVolume)
-	c.port.SetVolumes(c.hear, c.speak)
+	c.port.SetVolumes(c.hearVolume, c.speak)
 	c.say(prompt.ToneBeep)
 }
 

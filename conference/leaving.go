@@ -7,8 +7,8 @@ import (
 	"github.com/conclave-voice/conclave/store"
 )
 
-// leaveTime is how long callers have to follow a conference that goes on elsewhere. Until then
-// they are with one another here, too, so that nobody hears the move.
+// leaveTime is how long callers have to follow a conference that moves. Until then they also hear one another here, so the move is
+// inaudible.
 const leaveTime = 4 * time.Second
 
 // Supersede moves a room's conference to the node that now has the room, if the conference's epoch is lower than the given one.
@@ -20,7 +20,7 @@ func (h *Host) Supersede(room store.RoomID, kind store.ConferenceKind, epoch uin
 // Move is Supersede with the end reason to store for the conference on this node.
 func (h *Host) Move(room store.RoomID, kind store.ConferenceKind, epoch uint64, reason string) {
 	h.mu.Lock()
-	c := h.rooms[use{room, kind, false}]
+	c := h.rooms[roomUse{room, kind, false}]
 	h.mu.Unlock()
 	if c != nil && c.row.Epoch < epoch {
 		c.leave(reason)
@@ -59,15 +59,15 @@ func (d *displacement) add(a Admission, now time.Time) {
 	}
 }
 
-// isShort reports whether it has lasted at most a time. healing says that it has ended, which is remembered.
+// isShort reports whether the partition has lasted no longer than within. healing means that it has ended, which is remembered.
 func (d *displacement) isShort(now time.Time, within time.Duration, healing bool) bool {
 	recent := !d.since.IsZero() && now.Sub(d.since) <= within
 	d.short = d.short || recent && healing
 	return recent || d.short
 }
 
-// CanReturn reports whether a partition of at most a time has taken a caller of this local conference out of the main one. healing
-// says that it has ended. If it has only cut the media link, that must work again. Call it repeatedly.
+// CanReturn reports whether a partition no longer than within has displaced a caller of this local conference from the main one. healing
+// means that it has ended. If it has only cut the media link, that must work again. Call it repeatedly.
 func (c *Conference) CanReturn(within time.Duration, healing bool) bool {
 	c.mu.Lock()
 	short, d := c.displaced.isShort(c.host.config.Clock.Now(), within, healing), c.displaced
@@ -79,11 +79,11 @@ func (c *Conference) CanReturn(within time.Duration, healing bool) bool {
 	if d.unheard == (store.Place{}) || hub == nil {
 		return true
 	}
-	line, err := hub.Line(lineTo(d.unheard))
+	line, err := hub.Link(lineTo(d.unheard))
 	return err == nil && line.Probe()
 }
 
-// leave tells the callers.
+// leave notifies the callers that the conference moves.
 func (c *Conference) leave(reason string) {
 	_ = c.command(func(*roster.Roster, time.Time) ([]roster.Event, error) {
 		if c.leaveBy.IsZero() {
@@ -92,7 +92,7 @@ func (c *Conference) leave(reason string) {
 		} else if reason == store.EndDrain { // the poll for newer assignments was faster
 			c.why = reason
 		}
-		return nil, nil // who is in is told its standing
+		return nil, nil // participants get their new state
 	})
 }
 
@@ -103,15 +103,15 @@ func (c *Conference) Leaving() bool {
 	return !c.leaveBy.IsZero()
 }
 
-// isLate says whether the time of a conference that goes on elsewhere is over.
+// isLate reports whether a moving conference is past its deadline.
 func (c *Conference) isLate() bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return !c.leaveBy.IsZero() && !c.host.config.Clock.Now().Before(c.leaveBy)
 }
 
-// isSilent says whether nobody is to hear an event: a program steers the calls, or the participants follow the
-// conference one after the other, and lose nobody. The lock is held.
+// isSilent reports whether an event gets no announcement: an application controls the calls, or the participants are only following a
+// move, one by one. The lock is held.
 func (b *Branch) isSilent(e roster.Event) bool {
 	switch e.Kind {
 	case roster.Joined, roster.Left, roster.RecordingStarted, roster.RecordingStopped, roster.RecordingFailed:

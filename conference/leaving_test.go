@@ -9,16 +9,15 @@ import (
 	"github.com/conclave-voice/conclave/store"
 )
 
-// The callers of a conference that goes on elsewhere are told, follow it one after the
-// other, and stay with one another meanwhile: it does not end when its moderator has gone there
-// first. Who is still here when the time is over is let go, to be moved.
-func TestConferenceIsLeft(t *testing.T) {
+// The callers of a moving conference are notified, follow it one by one, and hear one another meanwhile. It does not end if its moderator
+// moves first. Callers who remain at the deadline are released, to be moved.
+func TestCallersFollowAMovingConference(t *testing.T) {
 	h := newHall(t, func(_ *Config, r *Spec) { r.Moderated = true })
 	host, one, two := h.join(store.RoleModerator), h.join(store.RoleSpeaker), h.join(store.RoleSpeaker)
 	c := host.seat.Conference()
 	h.host.Supersede(h.room.ID, store.KindMain, 100)
 	for _, g := range []guest{host, one, two} {
-		if st := <-g.seat.Standing(); !st.Leaving {
+		if st := <-g.seat.StateUpdates(); !st.Leaving {
 			t.Errorf("%s is not told: %+v", g.id, st)
 		}
 	}
@@ -67,7 +66,7 @@ func TestAMergeIsCalledOff(t *testing.T) {
 	one := h.join(store.RoleSpeaker)
 	c := one.seat.Conference()
 	awaitLeaving := func(want bool) {
-		for st := range one.seat.Standing() {
+		for st := range one.seat.StateUpdates() {
 			if st.Leaving == want && st.Homeward == want {
 				return
 			}

@@ -37,7 +37,7 @@ func (l lostBridges) has(room store.RoomID) bool {
 // LoseParty releases the other party of a bridge, or refuses it when it rejoins. It returns ErrEpochOver if that party may look for
 // a later assignment, whose node must get the report too: one that is just joining does not get its release.
 func (h *Host) LoseParty(p LostParty) error {
-	of := use{p.Room, store.KindMain, false}
+	of := roomUse{p.Room, store.KindMain, false}
 	h.mu.Lock()
 	c, over := h.rooms[of], h.isOver(of, p.Epoch)
 	if c == nil && !over {

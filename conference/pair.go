@@ -18,16 +18,16 @@ import (
 // ErrGone means that the originator of a bridge hung up before the called party joined.
 var ErrGone = errors.New("originator hung up")
 
-// mayOpen says whether a participant may be the first: who is called comes to somebody.
+// mayOpen reports whether a participant may open the conference. A callee only joins an existing one.
 func (a Admission) mayOpen() bool {
-	return !PolicyOf(a.Room).TwoParty || a.Standing != nil || a.Role == store.RoleModerator
+	return !PolicyOf(a.Room).TwoParty || a.State != nil || a.Role == store.RoleModerator
 }
 
 // callOther calls the second party when the first one has joined, unless that one's own node does. If the first party rejoins after
 // a loss, the second has been called already. The lock is held.
 func (c *Conference) callOther(s *Seat) {
-	if c.policy.Dial == DialPeer && !c.summoned && c.host.config.CallOut != nil {
-		if c.summoned = true; s.before == nil && s.role == store.RoleModerator && !s.callsPeer {
+	if c.policy.Dial == DialPeer && !c.inviteesCalled && c.host.config.CallOut != nil {
+		if c.inviteesCalled = true; s.before == nil && s.role == store.RoleModerator && !s.callsPeer {
 			c.call(*c.room, s)
 		}
 	}
@@ -141,7 +141,7 @@ type PassedKey struct {
 // maxPassed is how many keys may wait to be told to one node. Further ones are dropped.
 const maxPassed = 32
 
-// passKey has the other telephone get a key, at whatever node: a machine may ask for it. The lock is held.
+// passKey sends a DTMF digit to the other party, at any node, because that may be an IVR. The lock is held.
 func (c *Conference) passKey(by store.ParticipantID, digit byte) error {
 	if c.policy.Keys != KeysPassThrough {
 		return roster.ErrForbidden
@@ -152,13 +152,13 @@ func (c *Conference) passKey(by store.ParticipantID, digit byte) error {
 	for _, f := range c.followers {
 		if len(f.keys) < maxPassed {
 			f.keys = append(f.keys, k)
-			c.tell(f)
+			c.notifyFollower(f)
 		}
 	}
 	return nil
 }
 
-// passKeys sends keys to the telephones of this node, each key once.
+// passKeys sends each DTMF digit once to this node's phones.
 func (b *Branch) passKeys(v *view, keys ...PassedKey) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -170,7 +170,7 @@ func (b *Branch) passKeys(v *view, keys ...PassedKey) {
 	}
 }
 
-// sendKey leaves out the telephone that has pressed the key. The lock is held.
+// sendKey skips the phone that has pressed the key. The lock is held.
 func (b *Branch) sendKey(k PassedKey) {
 	for _, c := range b.callers {
 		if c.id != k.By {

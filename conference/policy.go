@@ -51,7 +51,7 @@ type Policy struct {
 	CountsTowardLimit bool
 }
 
-// KeyMode is what a participant's DTMF digits do.
+// KeyMode selects how a participant's DTMF digits are handled.
 type KeyMode uint8
 
 const (
@@ -60,7 +60,7 @@ const (
 	KeysIgnored                    // the conference ignores them; the customer application gets them
 )
 
-// ReferMode is what a participant's REFER does.
+// ReferMode selects how a participant's REFER is handled.
 type ReferMode uint8
 
 const (

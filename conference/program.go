@@ -14,13 +14,13 @@ import (
 
 // Attend adds a customer application's audio stream as a participant. before is its state in the conference that this one continues,
 // or nil. It returns the errors of Host.Admit and Seat.Enter.
-func (c *Conference) Attend(id store.ParticipantID, name string, before *roster.Standing, by mixer.Wire) (*Seat, error) {
+func (c *Conference) Attend(id store.ParticipantID, name string, before *roster.ParticipantState, by mixer.Wire) (*Seat, error) {
 	if <-c.opened; !c.policy.Observable {
 		return nil, fmt.Errorf("%w: this is a two-party bridge; listen to one of its calls instead", roster.ErrForbidden)
 	}
 	a := Admission{
 		Room: *c.room, Role: store.RoleSpeaker, Participant: id, Caller: name, Kind: c.row.Kind, Epoch: c.row.Epoch, Alone: c.alone,
-		Traits: roster.Traits{Program: true}, Standing: before,
+		Traits: roster.Traits{Program: true}, State: before,
 	}
 	if _, _, err := c.host.reserve(a); err != nil {
 		return nil, err
@@ -43,7 +43,7 @@ func (c *Conference) Continues() bool {
 // Participant returns the id of the seat's participant.
 func (s *Seat) Participant() store.ParticipantID { return s.id }
 
-// soundProgram tells callers that the first program has come, or that the last one has gone. The lock is held.
+// soundProgram announces that the first application has joined, or that the last has left. The lock is held.
 func (b *Branch) soundProgram(come bool) {
 	r := b.last().roster
 	if r.Recording().On() && !r.Recording().Silent || r.Ended() || come && r.Programs() > 1 || !come && r.Programs() > 0 {
@@ -53,8 +53,8 @@ func (b *Branch) soundProgram(come bool) {
 	if come {
 		words = prompt.RecordingStarted
 	}
-	b.tellAll(b.announce.say(words)...)
+	b.playToAll(b.announce.say(words)...)
 	for id, c := range b.callers {
-		c.toldRecorded = come && b.mode(id).Hears
+		c.recordingAnnounced = come && b.mode(id).Hears
 	}
 }

@@ -32,7 +32,7 @@ const (
 func (b *Branch) remember() {
 	v, h := b.last(), b.host
 	if v.focus == h.config.Place && len(b.views) > 1 {
-		return // this node goes on with it in a moment
+		return // this node is about to continue it
 	}
 	rec := v.roster.Recording()
 	if b.recent != nil && b.recent.by != v.focus && len(b.views) > 1 {
@@ -54,7 +54,7 @@ func (b *Branch) remember() {
 	for id, c := range b.callers {
 		b.recent.Track(c.port, id)
 	}
-	for id, f := range b.far {
+	for id, f := range b.remoteSpeakers {
 		b.recent.Track(f.port, id)
 	}
 	b.mixer.SetTap(b.recent)
@@ -112,7 +112,7 @@ func (b *Branch) track(p *mixer.Port, id store.ParticipantID) {
 	}
 }
 
-// recall gives what this node has of a recording that another one was writing, and for how long that has been silent; nil: nothing.
+// recall returns this node's buffered audio of a recording that another node was writing, or nil, and how long that node has been silent.
 func (h *Host) recall(id store.RecordingID) (*recording.Recent, time.Duration) {
 	found, any := h.recents.Load(id)
 	if !any {
@@ -131,7 +131,7 @@ func (b *Branch) takeRecent(id store.RecordingID) (*recording.Recent, time.Durat
 		return nil, 0
 	}
 	b.forgetRecent()
-	line, err := b.host.config.Voices.Line(lineTo(r.by))
+	line, err := b.host.config.Voices.Link(lineTo(r.by))
 	if err != nil || line.Lost() < signOfLife {
 		return nil, 0 // that node is alive, and writes
 	}

@@ -8,13 +8,13 @@ import (
 	"github.com/conclave-voice/conclave/store"
 )
 
-// The node that records is lost. The next one goes on with what it has heard since, whether its own callers come first or others.
+// The recording node is lost. The next one continues from its buffered audio, whether its own callers or others rejoin first.
 func TestRecordingHasNoGap(t *testing.T) {
 	for _, first := range []string{"p2", "p3"} {
 		t.Run("first comes "+first, func(t *testing.T) {
 			hs := newHallsWith(t, recordingInto(t, t.TempDir(), nil), "1", "2", "3")
 			hs.join("p1", "1", "1", 7, nil)
-			callers := map[store.ParticipantID]*away{"p2": hs.join("p2", "2", "1", 7, nil), "p3": hs.join("p3", "3", "1", 7, nil)}
+			callers := map[store.ParticipantID]*remoteCaller{"p2": hs.join("p2", "2", "1", 7, nil), "p3": hs.join("p3", "3", "1", 7, nil)}
 			one := hs.all[store.Place{Site: "a", Node: "1"}].host.Conferences()[0]
 			if err := one.Do(Command{Verb: Record, By: By{API: "test"}}); err != nil {
 				t.Fatal(err)
@@ -25,7 +25,7 @@ func TestRecordingHasNoGap(t *testing.T) {
 			two := hs.all[store.Place{Site: "a", Node: "2"}]
 			two.ticks(50)
 			hs.mute["1"]()
-			line, err := two.host.config.Voices.Line("a/1")
+			line, err := two.host.config.Voices.Link("a/1")
 			if err != nil {
 				t.Fatal(err)
 			}

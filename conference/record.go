@@ -96,7 +96,7 @@ func (c *Conference) carryRecording(e roster.Event) {
 	}
 }
 
-// recordingRow is what the store keeps of a recording.
+// recordingRow returns a recording's row for the store.
 func recordingRow(room *Spec, rec roster.Recording) store.Recording {
 	return store.Recording{ID: rec.ID, CustomerID: room.CustomerID, RoomID: room.ID, ConferenceID: rec.Conference, RoomName: room.Name,
 		Format: rec.Format, Tracks: rec.Tracks, Announced: !rec.Silent, Retention: room.Recording.Retention,
@@ -134,7 +134,7 @@ func (c *Conference) stopSegment(why store.RecordingEnd) {
 	c.segment = nil
 }
 
-// recordBy has what is said written into a segment from now on; nil: into none.
+// recordBy writes the audio to a segment from now on; nil stops it.
 func (b *Branch) recordBy(s *recording.Segment) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -147,15 +147,14 @@ func (b *Branch) recordBy(s *recording.Segment) {
 	for id, c := range b.callers {
 		s.Track(c.port, id)
 	}
-	for id, f := range b.far {
+	for id, f := range b.remoteSpeakers {
 		s.Track(f.port, id)
 	}
 	b.trackChannels()
 	b.mixer.SetTap(s)
 }
 
-// segmentEnded writes down what has become of a segment. If it ended by itself, the
-// participants are told.
+// segmentEnded stores a segment's outcome. If it ended by itself, the participants are notified.
 func (c *Conference) segmentEnded(rec roster.Recording, s store.RecordingSegment) {
 	c.host.putSegment(s)
 	switch s.Reason {
@@ -204,30 +203,31 @@ func (b *Branch) soundRecording(e roster.Event) {
 	}
 	switch e.Kind {
 	case roster.RecordingStarted:
-		b.tellAll(b.announce.say(prompt.RecordingStarted)...)
+		b.playToAll(b.announce.say(prompt.RecordingStarted)...)
 		for id, c := range b.callers {
-			c.toldRecorded = b.mode(id).Hears
+			c.recordingAnnounced = b.mode(id).Hears
 		}
 	case roster.RecordingStopped, roster.RecordingFailed:
 		if b.last().roster.Programs() > 0 {
-			return // they go on hearing
+			return // they keep hearing
 		}
 		if e.Reason != store.RecordingEnded {
-			b.tellAll(b.announce.say(prompt.RecordingStopped)...)
+			b.playToAll(b.announce.say(prompt.RecordingStopped)...)
 		}
 		for _, c := range b.callers {
-			c.toldRecorded = false
+			c.recordingAnnounced = false
 		}
 	}
 }
 
-// tellRecorded tells one who has not been told yet that it is recorded: who comes
-// later, has waited for the moderator, or was on hold. The lock is held.
-func (c *Caller) tellRecorded() {
+// announceRecording plays the recording announcement to a caller who has missed it by joining later, waiting for the moderator, or being
+// on hold. The lock is held.
+func (c *Caller) announceRecording() {
 	r := c.view.roster
-	if rec := r.Recording(); (!rec.On() || rec.Silent) && r.Programs() == 0 || c.toldRecorded || !r.Mode(c.id).Hears || r.Member(c.id).Program {
+	if rec := r.Recording(); (!rec.On() || rec.Silent) && r.Programs() == 0 || c.recordingAnnounced || !r.Mode(c.id).Hears ||
+		r.Member(c.id).Program {
 		return
 	}
-	c.toldRecorded = true
+	c.recordingAnnounced = true
 	c.say(prompt.IsRecorded)
 }

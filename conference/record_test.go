@@ -51,7 +51,7 @@ func recordingInto(t *testing.T, dir string, change func(*recording.Config, *Spe
 	}
 }
 
-// kept is what the store knows of recordings and segments, by time.
+// kept returns the stored recordings and segments, ordered by time.
 func (h *hall) kept() (recordings []store.Recording, segments []store.RecordingSegment) {
 	h.store.mu.Lock()
 	defer h.store.mu.Unlock()
@@ -76,7 +76,7 @@ func (h *hall) await(recordings, segments int) ([]store.Recording, []store.Recor
 	}
 }
 
-// ticks lets the engine tick so often.
+// ticks lets the engine tick n times.
 func (h *hall) ticks(n uint64) {
 	h.t.Helper()
 	from := h.engine.Load().Ticks
@@ -87,7 +87,7 @@ func (h *hall) ticks(n uint64) {
 	}
 }
 
-// history are the kinds of a conference's events about recordings.
+// history returns the kinds of a conference's recording events.
 func (h *hall) history(c *Conference) (kinds []string) {
 	h.store.mu.Lock()
 	defer h.store.mu.Unlock()
@@ -136,13 +136,13 @@ func TestRecordByKey(t *testing.T) {
 	}
 }
 
-// The room's settings: who may, and which keys there are for it.
+// The room's settings decide who may record, and with which keys.
 func TestRoomSaysWhoRecords(t *testing.T) {
 	for _, c := range []struct {
 		mode    store.RecordMode
 		key     bool
 		byAPI   error
-		already int // recordings without anybody's doing
+		already int // recordings started automatically
 	}{
 		{store.RecordOff, false, roster.ErrNoRecording, 0},
 		{store.RecordOnDemand, true, nil, 0},
@@ -174,8 +174,7 @@ func TestRoomSaysWhoRecords(t *testing.T) {
 	}
 }
 
-// Who is recorded has been told: those who are in, those who come later, and those
-// who were on hold. With an explicit setting nobody is.
+// Everybody who is recorded hears the announcement, including late joiners and callers who were on hold. An explicit setting disables it.
 func TestConsent(t *testing.T) {
 	for _, silent := range []bool{false, true} {
 		h, _ := recordingHall(t, func(_ *recording.Config, r *Spec) { r.Recording.Silent = silent })
@@ -184,8 +183,8 @@ func TestConsent(t *testing.T) {
 			c := g.seat.Conference()
 			c.mu.Lock()
 			defer c.mu.Unlock()
-			if g.seat.toldRecorded != (want && !silent) {
-				t.Errorf("silent %v: %s was told: %v", silent, g.id, g.seat.toldRecorded)
+			if g.seat.recordingAnnounced != (want && !silent) {
+				t.Errorf("silent %v: %s was told: %v", silent, g.id, g.seat.recordingAnnounced)
 			}
 		}
 		host, held := h.join(store.RoleModerator), h.join(store.RoleSpeaker)
@@ -204,7 +203,7 @@ func TestConsent(t *testing.T) {
 	}
 }
 
-// A full disk ends the recording; that is in the history, and the call goes on.
+// A full disk ends the recording. The history shows that, and the call continues.
 func TestRecordingFailsAndTheCallGoesOn(t *testing.T) {
 	h, _ := recordingHall(t, func(c *recording.Config, r *Spec) { c.MinFree, r.Recording.Mode = 1<<63, store.RecordAlways })
 	g := h.join(store.RoleSpeaker)
@@ -226,18 +225,17 @@ func TestRecordingFailsAndTheCallGoesOn(t *testing.T) {
 	}
 }
 
-// A conference that goes on at another node goes on with its recording there,
-// in the next segment, once; the participants are not told again.
+// A conference that moves continues its recording once, in the next segment, without a new announcement.
 func TestSegmentsOverNodes(t *testing.T) {
 	first, _ := recordingHall(t, nil)
 	host, g := first.join(store.RoleModerator), first.join(store.RoleSpeaker)
 	host.press("**")
 	first.ticks(10)
-	standings := map[store.ParticipantID]roster.Standing{}
+	states := map[store.ParticipantID]roster.ParticipantState{}
 	for _, x := range []guest{host, g} {
 		c := x.seat.Conference()
 		c.mu.Lock()
-		standings[x.id], _ = c.roster.Standing(x.id)
+		states[x.id], _ = c.roster.StateOf(x.id)
 		c.mu.Unlock()
 	}
 	first.supersede(store.KindMain, 100)
@@ -259,15 +257,15 @@ func TestSegmentsOverNodes(t *testing.T) {
 	second.room = first.room
 	var seats []*Seat
 	for _, x := range []guest{g, host} {
-		st := standings[x.id]
-		seat, err := second.host.Admit(t.Context(), Admission{Room: second.room, Role: st.Role, Participant: x.id, Kind: store.KindMain, Epoch: 100, Standing: &st})
+		st := states[x.id]
+		seat, err := second.host.Admit(t.Context(), Admission{Room: second.room, Role: st.Role, Participant: x.id, Kind: store.KindMain, Epoch: 100, State: &st})
 		if err != nil {
 			t.Fatal(err)
 		}
 		if err := seat.Enter(mixer.NewPort(x.port.Media(), nil), nil); err != nil {
 			t.Fatal(err)
 		}
-		if seats = append(seats, seat); !seat.toldRecorded {
+		if seats = append(seats, seat); !seat.recordingAnnounced {
 			t.Error("who was told before is told again")
 		}
 	}
@@ -290,7 +288,7 @@ func TestSegmentsOverNodes(t *testing.T) {
 	}
 }
 
-// A recording that is long goes on in another file, without anybody's doing.
+// A long recording automatically continues in another file.
 func TestNextSegment(t *testing.T) {
 	h, _ := recordingHall(t, nil)
 	host := h.join(store.RoleModerator)

@@ -9,8 +9,7 @@ import (
 	"github.com/conclave-voice/conclave/store"
 )
 
-// An epoch that has ended begins no conference again; a higher one takes the place
-// of a lower, whose callers are let go to be moved.
+// An ended epoch never reopens a conference. A higher epoch replaces a lower one, whose callers are released to be moved.
 func TestEpochs(t *testing.T) {
 	h := newHall(t, nil)
 	h.epoch = 5
@@ -54,30 +53,30 @@ func TestEpochs(t *testing.T) {
 	local.Cancel()
 }
 
-// The call knows the latest standing, and who returns with it is muted before the
-// first packet, in a conference that is locked and full.
-func TestStandingIsKept(t *testing.T) {
+// The call has the latest participant state. A caller who rejoins with it is muted before the first packet, even in a locked and full
+// conference.
+func TestParticipantStateIsRestored(t *testing.T) {
 	h := newHall(t, func(_ *Config, r *Spec) { r.MaxParticipants = 1 })
 	g := h.join(store.RoleSpeaker)
 	c := g.seat.Conference()
 	if err := errors.Join(c.Do(Command{Verb: Mute, Participant: g.id, On: true, By: By{API: "test"}}), c.Do(Command{Verb: Lock, On: true, By: By{API: "test"}})); err != nil {
 		t.Fatal(err)
 	}
-	st := <-g.seat.Standing()
+	st := <-g.seat.StateUpdates()
 	if !st.MutedByModerator || !st.Locked {
 		t.Fatalf("%+v", st)
 	}
 	h.supersede(store.KindMain, 100)
 	g.released(t)
 	<-c.closed
-	seat, err := h.host.Admit(t.Context(), Admission{Room: h.room, Role: store.RoleSpeaker, Participant: g.id, Kind: store.KindMain, Epoch: 100, Standing: &st})
+	seat, err := h.host.Admit(t.Context(), Admission{Room: h.room, Role: store.RoleSpeaker, Participant: g.id, Kind: store.KindMain, Epoch: 100, State: &st})
 	if err != nil {
 		t.Fatal(err)
 	}
 	if err := seat.Enter(g.port, nil); err != nil {
 		t.Fatal(err)
 	}
-	if now := <-seat.Standing(); now != st {
+	if now := <-seat.StateUpdates(); now != st {
 		t.Errorf("%+v, had %+v", now, st)
 	}
 	if _, err := h.host.Admit(t.Context(), Admission{Room: h.room, Role: store.RoleSpeaker, Participant: "stranger", Kind: store.KindMain, Epoch: 100}); !errors.Is(err, roster.ErrLocked) {
@@ -85,10 +84,9 @@ func TestStandingIsKept(t *testing.T) {
 	}
 }
 
-// Who returns by another call to a conference in which it still has a seat
-// has one seat, as it was; the conference goes on, though nobody else is in it, and no one
-// is told of a coming or going.
-func TestSeatIsSucceeded(t *testing.T) {
+// A participant who rejoins by another call while it still has a seat keeps one unchanged seat. The otherwise empty conference continues,
+// and no join or leave is announced.
+func TestRejoinReplacesTheSeat(t *testing.T) {
 	h := newHall(t, nil)
 	g := h.join(store.RoleModerator)
 	c := g.seat.Conference()
@@ -101,18 +99,18 @@ func TestSeatIsSucceeded(t *testing.T) {
 		return c.seq
 	}
 	before := said()
-	again := func(st roster.Standing) (*Seat, error) {
-		return h.host.Admit(t.Context(), Admission{Room: h.room, Role: store.RoleSpeaker, Participant: g.id, Kind: store.KindMain, Epoch: c.Row().Epoch, Standing: &st})
+	again := func(st roster.ParticipantState) (*Seat, error) {
+		return h.host.Admit(t.Context(), Admission{Room: h.room, Role: store.RoleSpeaker, Participant: g.id, Kind: store.KindMain, Epoch: c.Row().Epoch, State: &st})
 	}
-	heir, err := again(roster.Standing{})
+	heir, err := again(roster.ParticipantState{})
 	if err != nil {
 		t.Fatal(err)
 	}
-	if _, err := again(roster.Standing{}); !errors.Is(err, ErrReturning) {
+	if _, err := again(roster.ParticipantState{}); !errors.Is(err, ErrReturning) {
 		t.Errorf("a third seat: %v", err)
 	}
 	heir.Cancel()
-	if heir, err = again(roster.Standing{}); err != nil {
+	if heir, err = again(roster.ParticipantState{}); err != nil {
 		t.Fatal(err)
 	}
 	port := mixer.NewPort(nil, nil)
@@ -122,7 +120,7 @@ func TestSeatIsSucceeded(t *testing.T) {
 	if r := g.released(t); r.Cause != store.CauseMoved {
 		t.Errorf("%+v", r)
 	}
-	if st := <-heir.Standing(); !st.MutedByModerator || st.Role != store.RoleModerator {
+	if st := <-heir.StateUpdates(); !st.MutedByModerator || st.Role != store.RoleModerator {
 		t.Errorf("%+v", st)
 	}
 	if n := h.host.Load().Seats; n != 1 || c.branch.mixer.Len() != 1 || said() != before {
@@ -135,10 +133,10 @@ func TestSeatIsSucceeded(t *testing.T) {
 		t.Errorf("%d seats", n)
 	}
 
-	// It leaves while it returns, as the last: the room's conference is located anew.
+	// The last participant leaves while it rejoins, so the room's conference is located again.
 	g = h.join(store.RoleSpeaker)
 	c = g.seat.Conference()
-	if heir, err = again(roster.Standing{Role: store.RoleSpeaker}); err != nil {
+	if heir, err = again(roster.ParticipantState{Role: store.RoleSpeaker}); err != nil {
 		t.Fatal(err)
 	}
 	g.seat.Leave(store.CauseLost)
@@ -152,8 +150,7 @@ func TestSeatIsSucceeded(t *testing.T) {
 	}
 }
 
-// A room that was given to an earlier run of the node is not this one's: its conference,
-// which this one knows nothing of, is not opened a second time.
+// A room assigned to an earlier run of the node does not belong to this run, which must not open its conference a second time.
 func TestRoomOfAnEarlierRun(t *testing.T) {
 	h := newHall(t, nil)
 	a := Admission{Room: h.room, Role: store.RoleSpeaker, Participant: "p", Kind: store.KindMain, Epoch: 9, Run: uint64(h.host.config.Incarnation) + 1}
@@ -168,8 +165,8 @@ func TestRoomOfAnEarlierRun(t *testing.T) {
 	seat.Cancel()
 }
 
-// Who was muted and talks on while it is moved is heard at no moment.
-func TestWhoReturnsMutedIsNotHeard(t *testing.T) {
+// A muted caller who keeps talking during a move is never heard.
+func TestMutedCallerStaysSilentOnRejoin(t *testing.T) {
 	h := newHall(t, nil)
 	quiet := make(chan struct{})
 	defer close(quiet)
@@ -182,7 +179,7 @@ func TestWhoReturnsMutedIsNotHeard(t *testing.T) {
 	g.released(t)
 	<-before.closed
 	seat, err := h.host.Admit(t.Context(), Admission{Room: h.room, Role: store.RoleSpeaker, Participant: g.id, Kind: store.KindMain, Epoch: 100,
-		Standing: &roster.Standing{Role: store.RoleSpeaker, Muted: true, Open: true}})
+		State: &roster.ParticipantState{Role: store.RoleSpeaker, Muted: true, Open: true}})
 	if err != nil {
 		t.Fatal(err)
 	}

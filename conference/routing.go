@@ -13,14 +13,14 @@ import (
 // routing maps breakout rooms and language channels to the mixer's buses and to media links. The branch's lock guards it.
 type routing struct {
 	channels []string                        // languages, by the index of their bus; a later conference may add others
-	lines    map[roster.GroupID][]*link.Line // to the other nodes that need a breakout room's voices
+	lines    map[roster.GroupID][]*link.Link // to the other nodes that need a breakout room's voices
 }
 
 // audienceOf names who hears a participant that does not whisper. It is empty for the main room. The name is part of the voice's
 // name on media links, so a voice is heard only if the nodes of speaker and listener agree on it.
 func audienceOf(m roster.Mode) string {
 	switch {
-	case m.Aside.To != "":
+	case m.Whisper.To != "":
 		return ""
 	case m.Broadcasts:
 		return "all rooms"
@@ -37,7 +37,7 @@ func (r *routing) buses(m roster.Mode) (into, from mixer.Bus) {
 		from = r.channel(m.Listens)
 	}
 	switch {
-	case m.Aside.To != "":
+	case m.Whisper.To != "":
 		into = mixer.Main // unused
 	case m.Broadcasts:
 		into = mixer.Everywhere
@@ -59,12 +59,12 @@ func (r *routing) channel(language string) mixer.Bus {
 }
 
 // addLine notes that a node needs a room's voices. line is nil for this node.
-func (r *routing) addLine(room roster.GroupID, line *link.Line) {
+func (r *routing) addLine(room roster.GroupID, line *link.Link) {
 	if room == 0 || line == nil || slices.Contains(r.lines[room], line) {
 		return
 	}
 	if r.lines == nil {
-		r.lines = map[roster.GroupID][]*link.Line{}
+		r.lines = map[roster.GroupID][]*link.Link{}
 	}
 	r.lines[room] = append(r.lines[room], line)
 }

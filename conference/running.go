@@ -9,8 +9,8 @@ import (
 	"github.com/conclave-voice/conclave/store"
 )
 
-// Question is a query for running conferences. An empty field matches all.
-type Question struct {
+// Query is a query for running conferences. An empty field matches all.
+type Query struct {
 	Scope       store.Scope         `json:"Scope,omitzero"`
 	Room        store.RoomID        `json:"Room,omitempty"`
 	Conference  store.ConferenceID  `json:"Conference,omitempty"`
@@ -32,7 +32,7 @@ func (f *AdHocFilter) matches(room *Spec) bool {
 }
 
 // One reports whether the query is for a single conference rather than a list.
-func (q Question) One() bool { return q.Conference != "" || q.Participant != "" }
+func (q Query) One() bool { return q.Conference != "" || q.Participant != "" }
 
 // Running is a running conference as its focus reports it, in the form that the store would return.
 type Running struct {
@@ -46,7 +46,7 @@ type Running struct {
 }
 
 // Running answers a query about this node's conferences. A conference that is moving is left for its new focus to report.
-func (h *Host) Running(q Question) []Running {
+func (h *Host) Running(q Query) []Running {
 	var found []Running
 	for _, c := range h.Conferences() {
 		if told, asked := c.running(q); asked {
@@ -62,12 +62,12 @@ func (h *Host) Hosted(s store.Scope, id store.ConferenceID) (row store.Conferenc
 	if err != nil {
 		return row, false
 	}
-	told, found := c.running(Question{Scope: s})
+	told, found := c.running(Query{Scope: s})
 	return told.Row, found
 }
 
-// running is what the conference tells, if it is one of those that are asked about.
-func (c *Conference) running(q Question) (told Running, asked bool) {
+// running describes the conference, if it matches the query.
+func (c *Conference) running(q Query) (told Running, asked bool) {
 	if !q.asksFor(c.row) || !q.AdHocOf.matches(c.room) {
 		return told, false
 	}
@@ -95,16 +95,16 @@ func (c *Conference) running(q Question) (told Running, asked bool) {
 	return told, true
 }
 
-// asStored is an instant as the store gives it back.
+// asStored truncates a time to the store's precision.
 func asStored(t time.Time) time.Time { return t.Truncate(time.Microsecond) }
 
-func (q Question) asksFor(c store.Conference) bool {
+func (q Query) asksFor(c store.Conference) bool {
 	return q.Scope.Covers(c.CustomerID, c.AccountID) && (q.Room == "" || q.Room == c.RoomID) &&
 		(q.Conference == "" || q.Conference == c.ID) && string(c.ID) > q.Page.After
 }
 
 // Cut sorts conferences by id, and truncates the list to the query's limit.
-func (q Question) Cut(list []Running) []Running {
+func (q Query) Cut(list []Running) []Running {
 	slices.SortFunc(list, func(a, b Running) int { return cmp.Compare(a.Row.ID, b.Row.ID) })
 	if most := q.Page.Limit; most > 0 && len(list) > most {
 		return list[:most]

@@ -7,7 +7,7 @@ import (
 	"github.com/conclave-voice/conclave/store"
 )
 
-// A node tells of its conferences what the store would, to those who may know.
+// A node reports its conferences as the store would, and only to authorized readers.
 func TestRunning(t *testing.T) {
 	h := newHall(t, func(_ *Config, r *Spec) { r.CustomerID = "acme" })
 	host, guest := h.join(store.RoleModerator), h.join(store.RoleSpeaker)
@@ -15,12 +15,12 @@ func TestRunning(t *testing.T) {
 	if err := c.Do(Command{Verb: Mute, Participant: guest.id, On: true, By: By{API: "desk"}}); err != nil {
 		t.Fatal(err)
 	}
-	for _, q := range []Question{{}, {Scope: store.Scope{CustomerID: "acme"}, Room: h.room.ID, Page: store.Page{Limit: 1}}} {
+	for _, q := range []Query{{}, {Scope: store.Scope{CustomerID: "acme"}, Room: h.room.ID, Page: store.Page{Limit: 1}}} {
 		if list := h.host.Running(q); len(list) != 1 || list[0].Row != c.Row() || list[0].Events != nil {
 			t.Errorf("%+v: %+v", q, list)
 		}
 	}
-	for _, q := range []Question{
+	for _, q := range []Query{
 		{Scope: store.Scope{CustomerID: "other"}, Conference: c.ID()}, {Scope: store.Scope{CustomerID: "other"}, Participant: guest.id},
 		{Room: "another"}, {Conference: "another"}, {Participant: "nobody"}, {Page: store.Page{After: string(c.ID())}},
 	} {
@@ -28,7 +28,7 @@ func TestRunning(t *testing.T) {
 			t.Errorf("%+v: %+v", q, list)
 		}
 	}
-	list := h.host.Running(Question{Participant: guest.id})
+	list := h.host.Running(Query{Participant: guest.id})
 	if len(list) != 1 {
 		t.Fatalf("%+v", list)
 	}
@@ -48,7 +48,7 @@ func TestRunning(t *testing.T) {
 	if _, found := h.host.Hosted(store.Scope{}, c.ID()); found {
 		t.Error("a conference that goes on at another node is commanded here")
 	}
-	if list := h.host.Running(Question{}); len(list) != 0 {
+	if list := h.host.Running(Query{}); len(list) != 0 {
 		t.Errorf("a conference that goes on at another node is told of: %+v", list)
 	}
 }

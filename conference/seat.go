@@ -32,16 +32,16 @@ type Seat struct {
 	leg        roster.Leg
 	ingress    store.Place // see Admission
 	transfer   *Attempt    // likewise
-	mixer      store.Place // that node; zero: this one does
-	follower   *follower   // the same; nil: this one does
-	from       *Caller     // in the conference that it comes from; nil: it comes from none here
-	before     *roster.Standing
+	mixer      store.Place // the node that mixes it; zero: this one
+	follower   *follower   // for that node; nil: this one
+	from       *Caller     // in its previous conference at this node, or nil
+	before     *roster.ParticipantState
 	traits     roster.Traits
 	muted      bool // from the start
 	callsPeer  bool // see Admission
 	newcomer   bool // likewise
 	released   chan Release
-	told       atomic.Pointer[func()] // nil: nobody wants to know
+	onChange   atomic.Pointer[func()] // see Notify; may be nil
 
 	// Guarded by the conference's lock.
 	state   seatState
@@ -59,7 +59,8 @@ type Release struct {
 }
 
 func newSeat(c *Conference, a Admission) *Seat {
-	s := &Seat{conference: c, id: a.Participant, role: a.Role, caller: a.Caller, mixer: a.Mixer, from: a.From, before: a.Standing, traits: a.Traits, muted: a.Muted,
+	s := &Seat{conference: c, id: a.Participant, role: a.Role, caller: a.Caller, mixer: a.Mixer, from: a.From, before: a.State,
+		traits: a.Traits, muted: a.Muted,
 		identity: a.Identity, leg: a.Leg, callsPeer: a.CallsPeer, newcomer: a.Newcomer, language: firstOf(a.Chosen, a.Language),
 		ingress: a.Ingress, transfer: a.Transfer, released: make(chan Release, 1)}
 	if a.Mixer == (store.Place{}) {
@@ -93,12 +94,12 @@ func (s *Seat) Enter(port *mixer.Port, name mixer.Sound) error {
 		c.callOther(s)
 		if s.Caller == nil {
 			if before != nil && s.follower != nil { // a return may cause no event, and that node has forgotten the roster
-				c.tell(s.follower)
+				c.notifyFollower(s.follower)
 			}
 			c.branch.name(s.id, name)
 			return events, nil
 		}
-		c.sit(s, port, name)
+		c.attach(s, port, name)
 		if s.unheard == "" {
 			return events, nil
 		}
@@ -113,13 +114,12 @@ func (s *Seat) Enter(port *mixer.Port, name mixer.Sound) error {
 	}
 	if before != nil {
 		c.host.unreserve(c.room.AccountID, before.mixer)
-		before.tellReleased()
+		before.notifyReleased()
 	}
 	return err
 }
 
-// pressUnheard heeds the keys that the participant had pressed before, at once and before it is heard: it may have
-// muted itself. The conference's lock is held.
+// pressUnheard applies the participant's pending DTMF digits before it is heard, because they may mute it. The conference's lock is held.
 func (s *Seat) pressUnheard(r *roster.Roster, now time.Time) (last []roster.Event) {
 	c := s.conference
 	for _, digit := range []byte(s.unheard) {
@@ -150,7 +150,7 @@ func (s *Seat) enter(r *roster.Roster, now time.Time) ([]roster.Event, error) {
 	}
 	events, err := r.JoinAs(now, s.id, s.role, s.caller, s.traits)
 	if err == nil && s.muted {
-		muting, _ := r.SetMuted(now, s.id, true, By{Participant: s.id}) // who is in may
+		muting, _ := r.SetMuted(now, s.id, true, By{Participant: s.id}) // allowed for any member
 		events = append(events, muting...)
 	}
 	if channel := r.ChannelFor(s.language); err == nil && channel != "" {
@@ -168,7 +168,7 @@ func (s *Seat) enter(r *roster.Roster, now time.Time) ([]roster.Event, error) {
 
 // Expected returns the state that the participant would have had. It is used to join the next conference if this one ends before
 // Enter.
-func (s *Seat) Expected() roster.Standing {
+func (s *Seat) Expected() roster.ParticipantState {
 	if s.before != nil {
 		return *s.before
 	}
@@ -179,13 +179,13 @@ func (s *Seat) Expected() roster.Standing {
 		st.Traits, st.InLobby = s.traits, st.InLobby && roster.NeedsAdmission(s.role, s.traits)
 		return st
 	}
-	return roster.Standing{Role: s.role}
+	return roster.ParticipantState{Role: s.role}
 }
 
-// Notify registers f, which is called whenever Standing or Released has a new value. It runs with the conference and the branch
+// Notify registers f, which is called whenever StateUpdates or Released has a new value. It runs with the conference and the branch
 // locked, so it must not block or call the Seat.
 func (s *Seat) Notify(f func()) {
-	s.told.Store(&f)
+	s.onChange.Store(&f)
 	if s.Caller != nil {
 		s.Caller.Notify(f)
 	}
@@ -222,7 +222,7 @@ func (s *Seat) Leave(cause store.ReleaseCause) {
 // Released delivers the end of the stay, once. By then the port has been removed from the conference.
 func (s *Seat) Released() <-chan Release { return s.released }
 
-// leave takes the participant's audio out. It says whether the participant was in. The conference's lock is held.
+// leave removes the participant's audio, and reports whether it had joined. The conference's lock is held.
 func (s *Seat) leave(cause store.ReleaseCause) bool {
 	if s.state != seatIn {
 		return false
@@ -230,15 +230,15 @@ func (s *Seat) leave(cause store.ReleaseCause) bool {
 	s.state, s.cause, s.leftAt = seatOut, cause, s.conference.host.config.Clock.Now() // with its monotonic reading, by which the stay is charged
 	s.parting = s.conference.parting
 	if s.Caller != nil {
-		s.branch.rise(s.Caller)
+		s.branch.detach(s.Caller)
 	}
 	return true
 }
 
-// tellReleased wakes the call.
-func (s *Seat) tellReleased() {
+// notifyReleased wakes the call.
+func (s *Seat) notifyReleased() {
 	s.released <- Release{Cause: s.cause, Parting: s.parting, At: s.leftAt, Prompts: Farewell(s.cause)}
-	if f := s.told.Load(); f != nil {
+	if f := s.onChange.Load(); f != nil {
 		(*f)()
 	}
 }

@@ -56,7 +56,7 @@ func (b *Branch) speaker(t mixer.Talk) (Speaker, bool) {
 			return Speaker{Participant: id, Talking: t.Talking, Level: float64(t.Level)}, true
 		}
 	}
-	for id, f := range b.far {
+	for id, f := range b.remoteSpeakers {
 		if f.port == t.Port {
 			return Speaker{Participant: id, Talking: t.Talking, Level: float64(t.Level)}, true
 		}

@@ -19,7 +19,7 @@ import (
 	"github.com/conclave-voice/conclave/store"
 )
 
-// hum joins one whose telephone sends a tone, 20 ms by 20 ms, until quiet is closed.
+// hum joins a caller who sends a tone every 20 ms, until quiet is closed.
 func (h *hall) hum(quiet <-chan struct{}) guest {
 	h.t.Helper()
 	g, err := h.admit(store.RoleSpeaker)
@@ -75,7 +75,7 @@ func sendTone(socket *net.UDPConn, quiet <-chan struct{}) {
 	}
 }
 
-// A conference tells who begins and ends to speak, and who speaks now.
+// A conference reports its active speakers and their changes.
 func TestSpeakers(t *testing.T) {
 	h := newHall(t, nil)
 	quiet := make(chan struct{})

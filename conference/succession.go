@@ -8,11 +8,10 @@ import (
 	"github.com/conclave-voice/conclave/store"
 )
 
-// How a branch goes from one conference to the one that takes its place, so that its callers hear no break.
+// How a branch switches to the conference that replaces its own, without an audible gap.
 
-// overTime is how long callers are heard of whom only a conference knows that another has taken the place of: as long
-// as any of them may take to get there.
-const overTime = 15 * time.Second
+// oldViewLifetime is how long callers known only to a replaced conference are still heard: the longest that they may take to rejoin.
+const oldViewLifetime = 15 * time.Second
 
 // origin is a branch, and the conference that its callers come from. The zero origin is none.
 type origin struct {
@@ -20,24 +19,23 @@ type origin struct {
 	view   *view
 }
 
-// originOf finds the branch that a caller's conference is to go on with: the caller's own, or else one that follows an
-// earlier epoch of the room. A newcomer, or a caller who was taken over, may be there before the callers of that branch. The
-// host's lock is held.
+// originOf finds the branch that a caller's conference should reuse: the caller's own, or else one that follows an earlier epoch of the
+// room. A newcomer, or a caller after a failover, may arrive before that branch's callers. The host's lock is held.
 func (h *Host) originOf(a Admission) (o origin) {
 	if a.From != nil {
 		return origin{a.From.branch, a.From.view}
 	}
 	var latest uint64
 	for of, f := range h.following {
-		if of.use == (use{a.Room.ID, a.Kind, a.Alone}) && of.epoch < a.Epoch && of.epoch >= latest {
+		if of.roomUse == (roomUse{a.Room.ID, a.Kind, a.Alone}) && of.epoch < a.Epoch && of.epoch >= latest {
 			o, latest = origin{f.branch, f.view}, of.epoch
 		}
 	}
 	return o
 }
 
-// comesAlong takes the branch into use, unless it has ended or has turned to another conference.
-func (o origin) comesAlong() bool {
+// acquire takes a reference to the branch, unless it has closed or has switched to another conference.
+func (o origin) acquire() bool {
 	b := o.branch
 	if b == nil {
 		return false
@@ -51,41 +49,41 @@ func (o origin) comesAlong() bool {
 	return true
 }
 
-// outlasts says whether the caller stays in the mixer though an event says that it has left. One who has come back to a
-// conference at another node may only now hear of its last seat's end. If it is this seat's, the focus hangs up.
+// outlasts reports whether the caller stays in the mixer despite an event that it has left. After it has rejoined a remote conference, the
+// event may be about its previous seat. If it is about this seat, the focus hangs up.
 func (c *Caller) outlasts(left roster.Event) bool {
-	return c.rises != nil && c.had != nil && roster.Lost(left.Cause)
+	return c.onDetach != nil && c.priorState != nil && roster.Lost(left.Cause)
 }
 
-// outdated says whether the conference has a caller's seat from before a cut, and does not know yet that the caller was silenced or moved
-// since.
+// outdated reports whether the conference has a caller's seat from before a partition, and does not know yet that the caller was silenced
+// or moved since.
 func (b *Branch) outdated(c *Caller) bool {
 	if c.view == b.last() && !c.bridging {
 		return false
 	}
-	st, known := c.view.roster.Standing(c.id)
+	st, known := c.view.roster.StateOf(c.id)
 	if c.bridging {
-		st, known = *c.had, true
+		st, known = *c.priorState, true
 	}
 	kept := b.last().roster.Member(c.id)
 	return known && kept != nil && (len(kept.Lacks(st)) > 0 || b.last().roster.Misplaces(kept, st))
 }
 
-// endBridging notes that the conference has the caller as it has come. The lock is held.
+// endBridging records that the conference has the state with which the caller arrived. The lock is held.
 func (b *Branch) endBridging(c *Caller) {
 	if c.bridging && c.view.roster.Member(c.id) != nil && !b.outdated(c) {
 		c.bridging = false
 	}
 }
 
-// isMove says whether an event is about a conference that goes on elsewhere: who has left it so is there, or on the way.
+// isMove reports whether an event is caused by a conference's move. A participant who left that way has rejoined, or is about to.
 func isMove(e roster.Event) bool {
 	return e.Kind == roster.Ended || e.Kind == roster.Left && e.Cause == store.CauseMoved
 }
 
-// strike takes one who has left out of the conferences that callers come from, which will never tell of it. It
-// would count as a speaker, and make a crowd of a few. The lock is held.
-func (b *Branch) strike(left roster.Event) {
+// removeFromOldViews removes a participant who has left from the previous conferences, which will never report that. It would otherwise
+// count as a speaker, and trigger speaker selection too early. The lock is held.
+func (b *Branch) removeFromOldViews(left roster.Event) {
 	for _, v := range b.views[:len(b.views)-1] {
 		if v.roster.Member(left.Participant) != nil {
 			v.roster.Follow([]roster.Event{left})
@@ -93,27 +91,27 @@ func (b *Branch) strike(left roster.Event) {
 	}
 }
 
-// turn has the branch follow another conference, from which its callers come to that one.
-func (b *Branch) turn(to *view) {
+// switchTo makes the branch follow another conference, to which its callers move.
+func (b *Branch) switchTo(to *view) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	b.last().over = b.host.config.Clock.Now()
 	b.views = append(b.views, to)
 }
 
-// tidy forgets the conferences that nobody comes from any more.
-func (b *Branch) tidy(now time.Time) {
+// pruneViews forgets the previous conferences from which no more callers come.
+func (b *Branch) pruneViews(now time.Time) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	b.keepLines()
 	first := 0
-	for first < len(b.views)-1 && now.Sub(b.views[first].over) >= overTime {
+	for first < len(b.views)-1 && now.Sub(b.views[first].over) >= oldViewLifetime {
 		first++
 	}
 	changed := first > 0
 	for _, c := range b.callers {
-		// By now the focus has taken in what the caller has brought. A roster that differs from that is newer.
-		if c.bridging && now.Sub(c.arrived) >= overTime && c.view.roster.Member(c.id) != nil {
+		// By now the focus has applied the caller's state. A roster that differs from it is newer.
+		if c.bridging && now.Sub(c.arrived) >= oldViewLifetime && c.view.roster.Member(c.id) != nil {
 			c.bridging, changed = false, true
 		}
 	}

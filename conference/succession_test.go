@@ -7,12 +7,12 @@ import (
 	"github.com/conclave-voice/conclave/store"
 )
 
-// expects says whether a caller's node mixes the voice of another node's caller for it.
-func (w *away) expects(other *away) bool {
+// expects reports whether a caller's node mixes the audio of another node's caller for it.
+func (w *remoteCaller) expects(other *remoteCaller) bool {
 	b := w.caller.branch
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	_, heard := b.far[other.id]
+	_, heard := b.remoteSpeakers[other.id]
 	return heard
 }
 

@@ -9,7 +9,7 @@ type tasks struct {
 	runs   sync.WaitGroup
 }
 
-// begin starts one; false: it is too late.
+// begin starts a task. It returns false if that is too late.
 func (t *tasks) begin(f func()) bool {
 	t.mu.Lock()
 	defer t.mu.Unlock()

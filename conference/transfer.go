@@ -122,7 +122,7 @@ func (c *Conference) moveParties(next *Spec) {
 func (s *Seat) leaveBridge(r *roster.Roster, now time.Time, to Transfer) []roster.Event {
 	c := s.conference
 	events := r.Leave(now, s.id, store.CauseLeft, By{Participant: s.id})
-	c.next, c.summoned = to.Next, true
+	c.next, c.inviteesCalled = to.Next, true
 	return events
 }
 
@@ -133,7 +133,7 @@ func (s *Seat) beginTransfer(r *roster.Roster, now time.Time, a Attempt, next *S
 		return nil, roster.ErrNotIn
 	}
 	t := &transfer{Attempt: a, deadline: now.Add(ringTimeout)}
-	c.transfer, c.summoned = t, true
+	c.transfer, c.inviteesCalled = t, true
 	r.BeginTransfer(a.Transferor)
 	switch {
 	case a.Transferor != s.id:

@@ -53,7 +53,7 @@ func TestATargetWaitsForTheTransfereeAtANewFocus(t *testing.T) {
 	<-transferor.seat.Conference().closed
 	rejoin := func(g *guest, role store.Role) (err error) {
 		g.seat, err = h.host.Admit(t.Context(), Admission{Room: h.room, Role: role, Participant: g.id, Kind: store.KindMain, Epoch: h.epoch,
-			Standing: &roster.Standing{Role: role, Open: true, Connected: true}, Transfer: &Attempt{ID: 1, Transferor: transferor.id, To: "cat"}})
+			State: &roster.ParticipantState{Role: role, Open: true, Connected: true}, Transfer: &Attempt{ID: 1, Transferor: transferor.id, To: "cat"}})
 		if err != nil {
 			return err
 		}

@@ -101,5 +101,5 @@ func (b *Branch) hasFloor(id store.ParticipantID) bool {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	mode := b.mode(id)
-	return mode.Aside.To == "" && mode.Interprets == ""
+	return mode.Whisper.To == "" && mode.Interprets == ""
 }

@@ -41,7 +41,7 @@ func (a *Application) callAbsentee(ctx context.Context, absent *queueing.Absente
 		o.Call, err = a.config.Dialer.Invite(ctx, outbound.Invitation{
 			Room: *k.Room, Origin: dialplan.FromApplication, To: dialplan.Number(absent.Number), Shown: absent.Called,
 			By: "queue " + absent.Place.Queue,
-			Told: func(store.Ending) {
+			OnOutcome: func(store.Ending) {
 				a.node.Tasks.Notify(func(ctx context.Context) { _, _ = a.Board().Do(ctx, freeAgent) }) // the agent may have left
 			},
 		})

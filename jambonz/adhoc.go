@@ -14,7 +14,7 @@ import (
 	"github.com/conclave-voice/conclave/store"
 )
 
-func (l line) Open(k control.Command) (room conference.Spec, in bool, err error) {
+func (l controlledCall) Open(k control.Command) (room conference.Spec, in bool, err error) {
 	m := l.member
 	err = l.inTurn(func() (err error) {
 		ctx, cancel := l.call.Node.StoreContext(context.Background())

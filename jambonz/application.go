@@ -83,8 +83,8 @@ func (a *Application) Accept(ctx context.Context, c *call.Call) (call.Acceptance
 		}
 	}
 	ctl := a.controllerOf(c)
-	ctl.program, ctl.state = app, interp.Steering{Application: app.ID, Program: &interp.State{}}
-	ctl.state.Payload = payloadOf(app, line{ctl}.Invite())
+	ctl.program, ctl.state = app, interp.AppState{Application: app.ID, Program: &interp.State{}}
+	ctl.state.Payload = payloadOf(app, controlledCall{ctl}.Invite())
 	ctl.member.SetRoom(a.lobby(app.CustomerID, app.AccountID, app.Name), store.RoleSpeaker)
 	c.Row.CustomerID = app.CustomerID
 	return call.Acceptance{App: verbs{controller: ctl}, EarlyMedia: true}, nil
@@ -107,7 +107,7 @@ func (a *Application) lobby(customer store.CustomerID, account store.AccountID, 
 
 // Saved is the application's share of a checkpoint. Its JSON is the format between nodes.
 type Saved struct {
-	Steering *interp.Steering   `json:"Steering,omitempty"`
+	AppState *interp.AppState   `json:"Steering,omitempty"`
 	Absentee *queueing.Absentee `json:"Absentee,omitempty"` // the checkpoint is of a queue place, and not of a call
 	Stream   *SavedStream       `json:"Stream,omitempty"`   // or of a conference's audio stream
 }
@@ -121,8 +121,8 @@ func (a *Application) Restore(c *call.Call, _ *call.Checkpoint) (call.App, error
 func (a *Application) ExtendRestored(c *call.Call, cp *call.Checkpoint) error {
 	var saved Saved
 	err := cp.Decode(&saved)
-	if err == nil && saved.Steering != nil {
-		a.controllerOf(c).load(*saved.Steering)
+	if err == nil && saved.AppState != nil {
+		a.controllerOf(c).load(*saved.AppState)
 	}
 	return err
 }

@@ -11,15 +11,15 @@ import (
 )
 
 // appState wraps the state of a new call for the dialer.
-func appState(s *interp.Steering, name string, headers []store.Header) *outbound.AppState {
+func appState(s *interp.AppState, name string, headers []store.Header) *outbound.AppState {
 	choices := outbound.AppChoices{Known: s.Known, Trunk: s.Trunk, Auth: outbound.AppLogin(s.Auth)}
 	return &outbound.AppState{AppChoices: choices, Name: name, Headers: headers, Value: s}
 }
 
 // stateOf is the inverse of appState.
-func stateOf(app *outbound.AppState) (s interp.Steering, err error) {
+func stateOf(app *outbound.AppState) (s interp.AppState, err error) {
 	switch v := app.Value.(type) {
-	case *interp.Steering:
+	case *interp.AppState:
 		s = *v
 	case json.RawMessage:
 		err = json.Unmarshal(v, &s)

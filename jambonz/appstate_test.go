@@ -13,7 +13,7 @@ import (
 
 // The checkpoint's golden file freezes that JSON.
 func TestAppStateTravelsAsTheJSONOfItsValue(t *testing.T) {
-	state := interp.Steering{Known: "call", Trunk: "carrier", Auth: verb.Auth{Username: "user", Password: "secret"}}
+	state := interp.AppState{Known: "call", Trunk: "carrier", Auth: verb.Auth{Username: "user", Password: "secret"}}
 	sent := appState(&state, "", nil)
 	state.Watched = true
 	want, _ := json.Marshal(state)

@@ -22,12 +22,12 @@ var errAlone = notNow("the call is not in a conference or a bridge")
 
 // awaitedState is a command that waits for its effect on the participant state.
 type awaitedState struct {
-	holds   func(roster.Standing) bool
+	holds   func(roster.ParticipantState) bool
 	reached chan struct{}
 	until   time.Time
 }
 
-func (ctl *controller) changed(st roster.Standing) {
+func (ctl *controller) changed(st roster.ParticipantState) {
 	if ctl.seat != nil {
 		closeIf(st.Open, ctl.seat.Open)
 		closeIf(st.Connected, ctl.seat.Connected)
@@ -60,7 +60,7 @@ func (ctl *controller) left(cause store.ReleaseCause) {
 	ctl.call.Flush()
 }
 
-func (l line) Enter(e interp.Entry) (*interp.Seat, error) {
+func (l controlledCall) Enter(e interp.Entry) (*interp.Seat, error) {
 	seat := interp.NewSeat()
 	return seat, l.inTurn(func() error {
 		m := l.member
@@ -74,7 +74,7 @@ func (l line) Enter(e interp.Entry) (*interp.Seat, error) {
 	})
 }
 
-func (l line) Seat() *interp.Seat {
+func (l controlledCall) Seat() *interp.Seat {
 	found := make(chan *interp.Seat, 1)
 	if l.inTurn(func() error { found <- l.seat; return nil }) != nil {
 		return nil
@@ -82,13 +82,13 @@ func (l line) Seat() *interp.Seat {
 	return <-found
 }
 
-func (l line) Leave() { l.ifActive(func() { l.member.Quit(store.CauseProgram) }) }
+func (l controlledCall) Leave() { l.ifActive(func() { l.member.Quit(store.CauseProgram) }) }
 
-func (l line) Join() { l.ifActive(l.member.Join) }
+func (l controlledCall) Join() { l.ifActive(l.member.Join) }
 
 // command sends the conference a command, and waits until the participant state shows its effect. prepare runs on the call's turn
 // first, and reports whether the command is needed now.
-func (l line) command(k conference.Command, holds func(roster.Standing) bool, prepare func() (needed bool, err error)) error {
+func (l controlledCall) command(k conference.Command, holds func(roster.ParticipantState) bool, prepare func() (needed bool, err error)) error {
 	c := l.call
 	a := awaitedState{holds, make(chan struct{}), c.Now().Add(commandTimeout)}
 	prepared := false
@@ -132,9 +132,9 @@ func (l line) command(k conference.Command, holds func(roster.Standing) bool, pr
 }
 
 // Mute cannot unmute a caller who has muted itself. It returns once that caller has been asked.
-func (l line) Mute(on bool) error {
+func (l controlledCall) Mute(on bool) error {
 	m := l.member
-	holds := func(st roster.Standing) bool {
+	holds := func(st roster.ParticipantState) bool {
 		return st.Muted == on || !on && (st.UnmuteRequested || st.Role == store.RoleListenOnly && !st.MutedByApplication)
 	}
 	return l.command(conference.Command{Verb: conference.Mute, On: on, Application: true}, holds, func() (bool, error) {
@@ -150,21 +150,21 @@ func (l line) Mute(on bool) error {
 	})
 }
 
-func (l line) Record(on bool) error {
+func (l controlledCall) Record(on bool) error {
 	k := conference.Command{Verb: conference.StopRecording}
 	if on {
 		k.Verb = conference.Record
 	}
-	return l.command(k, func(st roster.Standing) bool { return st.Recording.On() == on }, func() (bool, error) {
+	return l.command(k, func(st roster.ParticipantState) bool { return st.Recording.On() == on }, func() (bool, error) {
 		l.state.Records, l.recording = on, on && l.established()
 		l.call.Failover.Save()
 		return l.established(), nil
 	})
 }
 
-func (l line) Aside(to store.ParticipantID) error {
-	holds := func(st roster.Standing) bool { return st.Aside.To == to }
-	return l.command(conference.Command{Verb: conference.TalkAside, To: to}, holds, func() (bool, error) {
+func (l controlledCall) Whisper(to store.ParticipantID) error {
+	holds := func(st roster.ParticipantState) bool { return st.Whisper.To == to }
+	return l.command(conference.Command{Verb: conference.Whisper, To: to}, holds, func() (bool, error) {
 		if !l.member.Joined() {
 			return false, errAlone
 		}
@@ -172,7 +172,7 @@ func (l line) Aside(to store.ParticipantID) error {
 	})
 }
 
-func (l line) Hold(on bool) error {
+func (l controlledCall) Hold(on bool) error {
 	return l.inTurn(func() error {
 		switch {
 		case l.member.Joined():
@@ -188,7 +188,7 @@ func (l line) Hold(on bool) error {
 	})
 }
 
-func (l line) Tag(tag string) {
+func (l controlledCall) Tag(tag string) {
 	l.ifActive(func() {
 		l.state.Member = tag
 		l.call.Failover.Save()

@@ -42,7 +42,7 @@ type controller struct {
 	member  *member.Member
 	session *interp.Session
 	program store.Program
-	state   interp.Steering
+	state   interp.AppState
 	started bool // the session has been given state.Program
 	// interrupted is set if the call was ringing at a lost node.
 	interrupted bool
@@ -80,7 +80,7 @@ func (a *Application) controllerOf(c *call.Call) *controller {
 	ctl, found := call.Find[*controller](c)
 	if !found {
 		ctl = &controller{app: a, call: c, member: member.Of(c), playing: map[int]chan struct{}{}, overlays: map[int]chan struct{}{}}
-		ctl.session = interp.New(&a.config.Sessions, line{ctl})
+		ctl.session = interp.New(&a.config.Sessions, controlledCall{ctl})
 		ctl.session.SetConfidential(ctl.member.Identity.Confidential())
 		c.Attach(ctl)
 	}
@@ -88,7 +88,7 @@ func (a *Application) controllerOf(c *call.Call) *controller {
 }
 
 // load takes the state from another node, or from the originator of the call.
-func (ctl *controller) load(state interp.Steering) {
+func (ctl *controller) load(state interp.AppState) {
 	ctl.member.Options.Audible = state.Application != "" || state.Parent != "" || state.Program != nil ||
 		state.Background != nil || state.Held
 	if ctl.state, ctl.member.Options.Held = state, state.Held; state.Program != nil {
@@ -159,7 +159,7 @@ func (ctl *controller) startBackground() {
 	}
 }
 
-func (ctl *controller) snapshot() *interp.Steering {
+func (ctl *controller) snapshot() *interp.AppState {
 	s := ctl.state
 	s.Meets, s.Held = ctl.seat != nil, ctl.member.Options.Held
 	state, running := ctl.session.State()
@@ -174,7 +174,7 @@ func (ctl *controller) snapshot() *interp.Steering {
 	return &s
 }
 
-func (ctl *controller) Save() any { return Saved{Steering: ctl.snapshot()} }
+func (ctl *controller) Save() any { return Saved{AppState: ctl.snapshot()} }
 
 // SaveCompact leaves the verbs out. The next node asks the customer application for them again.
 func (ctl *controller) SaveCompact() any {
@@ -182,7 +182,7 @@ func (ctl *controller) SaveCompact() any {
 	if s.Background = nil; s.Program != nil {
 		s.Program = new(s.Program.Brief())
 	}
-	return Saved{Steering: s}
+	return Saved{AppState: s}
 }
 
 func (ctl *controller) Describe(v *callinfo.Call) {
@@ -266,7 +266,7 @@ func (ctl *controller) reportInterrupted() {
 		if state.Application != "" {
 			app, _ = a.config.Catalogue.Application(ctx, store.Scope{}, string(state.Application)) // else only the call's own hook is known
 		}
-		interp.TellUnanswered(&a.config.Sessions, app, *state.Program, ended)
+		interp.ReportUnanswered(&a.config.Sessions, app, *state.Program, ended)
 	})
 }
 

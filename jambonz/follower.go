@@ -33,12 +33,12 @@ var (
 
 // SavedStream is what the next conference needs to connect a stream again. Its JSON is the format between nodes.
 type SavedStream struct {
-	Verb        verb.Verb           `json:"Verb,omitzero"`
-	Room        store.RoomID        `json:"Room"`
-	Conference  store.ConferenceID  `json:"Conference"` // that it is in, or was in last
-	Participant store.ParticipantID `json:"Participant"`
-	Standing    *roster.Standing    `json:"Standing,omitempty"` // nil for a new stream
-	Token       string              `json:"Token,omitempty"`    // as in control.Command
+	Verb             verb.Verb                `json:"Verb,omitzero"`
+	Room             store.RoomID             `json:"Room"`
+	Conference       store.ConferenceID       `json:"Conference"` // that it is in, or was in last
+	Participant      store.ParticipantID      `json:"Participant"`
+	ParticipantState *roster.ParticipantState `json:"Standing,omitempty"` // nil for a new stream
+	Token            string                   `json:"Token,omitempty"`    // as in control.Command
 }
 
 // follower takes a conference's stream along when the conference moves. It has a checkpoint, like a call. If its node is lost, the
@@ -110,7 +110,7 @@ func (f *follower) accompany(ctx context.Context, seat *conference.Seat, stream 
 	}
 	for {
 		select {
-		case st := <-seat.Standing():
+		case st := <-seat.StateUpdates():
 			if f.keep(st); !st.Leaving {
 				continue
 			}
@@ -135,11 +135,11 @@ func (f *follower) accompany(ctx context.Context, seat *conference.Seat, stream 
 func (f *follower) adopt() { f.finish(f.follow()) }
 
 // keep replicates the stream with the part of its state that is its own. Callers restore that of the conference.
-func (f *follower) keep(st roster.Standing) {
-	own := roster.Standing{
+func (f *follower) keep(st roster.ParticipantState) {
+	own := roster.ParticipantState{
 		Role: st.Role, Muted: st.Muted, MutedByModerator: st.MutedByModerator, AllMuted: st.AllMuted, Traits: st.Traits, Consent: st.Consent,
 	}
-	if f.saved.Standing = &own; f.clustered() && f.ctx.Err() == nil {
+	if f.saved.ParticipantState = &own; f.clustered() && f.ctx.Err() == nil {
 		s := call.Snapshot{Call: store.Call{ID: f.id}}
 		if standby := f.app.node.Replication.Standby; standby != nil {
 			s.Migration.Standby = standby.Site()

@@ -19,20 +19,20 @@ import (
 	"github.com/conclave-voice/conclave/store"
 )
 
-// line is the interpreter's view of a call. Its methods run on the interpreter's goroutines, and are documented at interp.Line.
-type line struct{ *controller }
+// controlledCall is the interpreter's view of a call. Its methods run on the interpreter's goroutines, and are documented at interp.Line.
+type controlledCall struct{ *controller }
 
-var _ interp.Line = line{}
+var _ interp.Line = controlledCall{}
 
 var errRelayed = notNow("its node is an edge, which relays the audio of a room")
 
-func (l line) inTurn(f func() error) error { return inTurn(l.call, f) }
+func (l controlledCall) inTurn(f func() error) error { return inTurn(l.call, f) }
 
 // ifActive is inTurn for work that an ended call does not need.
-func (l line) ifActive(f func()) { _ = l.call.InTurn(func() error { f(); return nil }) }
+func (l controlledCall) ifActive(f func()) { _ = l.call.InTurn(func() error { f(); return nil }) }
 
 // ifAudible is inTurn for work on the caller's audio.
-func (l line) ifAudible(f func() error) error {
+func (l controlledCall) ifAudible(f func() error) error {
 	return l.inTurn(func() error {
 		if !l.member.MakeAudible() {
 			return errRelayed
@@ -41,15 +41,17 @@ func (l line) ifAudible(f func() error) error {
 	})
 }
 
-func (l line) Call() callinfo.Call { return *l.call.Live() }
+func (l controlledCall) Call() callinfo.Call { return *l.call.Live() }
 
 // Invite is set before the call begins.
-func (l line) Invite() callinfo.Invite { return *cmp.Or(l.call.Party.Invite, &callinfo.Invite{}) }
+func (l controlledCall) Invite() callinfo.Invite {
+	return *cmp.Or(l.call.Party.Invite, &callinfo.Invite{})
+}
 
 // Language does not change during a controlled call.
-func (l line) Language() string { return l.call.Target.Language }
+func (l controlledCall) Language() string { return l.call.Target.Language }
 
-func (l line) Steerable() error {
+func (l controlledCall) CheckRoutable() error {
 	return l.inTurn(func() error {
 		if !l.member.Policy().CallCommands || l.call.Charge.Stay == nil {
 			return notNow("it is a call to a room; command its conference or its participant")
@@ -58,20 +60,20 @@ func (l line) Steerable() error {
 	})
 }
 
-func (l line) Answer() error { return l.inTurn(l.answer) }
+func (l controlledCall) Answer() error { return l.inTurn(l.answer) }
 
-func (l line) HasEarlyMedia() (heard bool) {
+func (l controlledCall) HasEarlyMedia() (heard bool) {
 	return l.inTurn(func() error { heard = l.call.Audio.Heard(); return nil }) == nil && heard
 }
 
-func (l line) answer() error {
+func (l controlledCall) answer() error {
 	if !l.call.Answer() {
 		return interp.ErrEnded
 	}
 	return nil
 }
 
-func (l line) End(cause store.ReleaseCause, status int) {
+func (l controlledCall) End(cause store.ReleaseCause, status int) {
 	c := l.call
 	c.Do(func() {
 		if !c.Active() {
@@ -86,7 +88,7 @@ func (l line) End(cause store.ReleaseCause, status int) {
 	})
 }
 
-func (l line) Decline(f interp.Farewell) error {
+func (l controlledCall) Decline(f interp.Farewell) error {
 	c := l.call
 	release := func(headers []store.Header) {
 		call.SetFarewell(c, f.Phrase, headers)
@@ -116,9 +118,9 @@ func (l line) Decline(f interp.Farewell) error {
 	})
 }
 
-func (l line) PassOn(e store.Ending) { l.ifActive(func() { l.call.PassOn(e) }) }
+func (l controlledCall) PassOn(e store.Ending) { l.ifActive(func() { l.call.PassOn(e) }) }
 
-func (l line) Refer(ctx context.Context, to string, headers []store.Header) (statuses <-chan int, over func(status int), err error) {
+func (l controlledCall) Refer(ctx context.Context, to string, headers []store.Header) (statuses <-chan int, over func(status int), err error) {
 	var r *transfer.Referral
 	if err := l.inTurn(func() error { r = l.app.config.Transfers.NewReferral(l.call, l.program); return nil }); err != nil {
 		return nil, nil, err
@@ -126,7 +128,7 @@ func (l line) Refer(ctx context.Context, to string, headers []store.Header) (sta
 	return r.Send(ctx, to, headers)
 }
 
-func (l line) Play(ctx context.Context, sound mixer.Sound) error {
+func (l controlledCall) Play(ctx context.Context, sound mixer.Sound) error {
 	over := make(chan struct{})
 	err := l.ifAudible(func() error {
 		tag := l.call.Audio.NewTag()
@@ -150,18 +152,18 @@ func (l line) Play(ctx context.Context, sound mixer.Sound) error {
 	})
 }
 
-func (l line) Hush() { l.ifActive(l.hush) }
+func (l controlledCall) Hush() { l.ifActive(l.hush) }
 
-func (l line) Prompt(id prompt.ID) mixer.Sound {
+func (l controlledCall) Prompt(id prompt.ID) mixer.Sound {
 	return l.recordingOf(func(a *call.Audio) prompt.Recording { return a.Library().Recording(a.Language(), id) })
 }
 
-func (l line) Music() mixer.Sound {
+func (l controlledCall) Music() mixer.Sound {
 	return l.recordingOf(func(a *call.Audio) prompt.Recording { return conference.MusicOf(l.member.Room(), a.Library()) })
 }
 
 // recordingOf returns silence if the call has ended.
-func (l line) recordingOf(pick func(*call.Audio) prompt.Recording) (r prompt.Recording) {
+func (l controlledCall) recordingOf(pick func(*call.Audio) prompt.Recording) (r prompt.Recording) {
 	found := make(chan prompt.Recording, 1)
 	if l.inTurn(func() error { found <- pick(&l.call.Audio); return nil }) == nil {
 		r = <-found
@@ -169,11 +171,11 @@ func (l line) recordingOf(pick func(*call.Audio) prompt.Recording) (r prompt.Rec
 	return r
 }
 
-func (l line) Press(digit byte) error {
+func (l controlledCall) Press(digit byte) error {
 	return l.ifAudible(func() error { l.member.SendDTMF(digit); return nil })
 }
 
-func (l line) Wire(w mixer.Wire) error {
+func (l controlledCall) Wire(w mixer.Wire) error {
 	if w == nil {
 		return l.inTurn(func() error { l.member.Tap(nil); l.call.Publish(); return nil })
 	}
@@ -189,14 +191,14 @@ func (l line) Wire(w mixer.Wire) error {
 	})
 }
 
-func (l line) Mail(ctx context.Context, to string, wav []byte) error {
+func (l controlledCall) Mail(ctx context.Context, to string, wav []byte) error {
 	if l.app.config.VoiceMail == nil {
 		return errors.New("this node is not configured to send e-mail")
 	}
 	return l.app.config.VoiceMail(ctx, l.Call(), to, wav)
 }
 
-func (l line) Keep() {
+func (l controlledCall) Keep() {
 	l.call.Do(func() {
 		if l.call.Active() {
 			l.call.Failover.Save()
@@ -204,9 +206,9 @@ func (l line) Keep() {
 	})
 }
 
-func (l line) Note(step, detail string) { l.call.Do(func() { l.note(step, detail) }) }
+func (l controlledCall) Note(step, detail string) { l.call.Do(func() { l.note(step, detail) }) }
 
-func (l line) Mistake(err error) {
+func (l controlledCall) ReportError(err error) {
 	count := l.errors.Add(1)
 	if count > maxErrors {
 		return

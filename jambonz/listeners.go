@@ -167,7 +167,7 @@ func (a *Application) seatStream(
 	if err != nil {
 		return nil, nil, err
 	}
-	seat, err := conf.Attend(saved.Participant, call.Readable(cmp.Or(want.Name, "program")), saved.Standing, stream)
+	seat, err := conf.Attend(saved.Participant, call.Readable(cmp.Or(want.Name, "program")), saved.ParticipantState, stream)
 	if err != nil {
 		cancel()
 		_ = stream.Run(ctx) // closes the connection at once

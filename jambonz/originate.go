@@ -17,9 +17,9 @@ import (
 )
 
 // Ring makes the call of a dial verb.
-func (l line) Ring(r interp.Ring) (store.CallID, error) {
+func (l controlledCall) Ring(r interp.Ring) (store.CallID, error) {
 	a, c, me := l.app, l.call, l.Call()
-	state := interp.Steering{Known: store.NewCallID(), Parent: me.Known, Application: me.Application, Program: r.Confirm}
+	state := interp.AppState{Known: store.NewCallID(), Parent: me.Known, Application: me.Application, Program: r.Confirm}
 	state.Hooks, state.Background = r.Hooks, r.Background
 	state.Choose(r.To)
 	in := outbound.Invitation{
@@ -55,7 +55,7 @@ func (l line) Ring(r interp.Ring) (store.CallID, error) {
 	unwatch := a.watch(state.Known, r.Responded)
 	in.Report(func(e store.Ending) {
 		unwatch()
-		r.Told(state.Known, e)
+		r.OnOutcome(state.Known, e)
 	})
 	if _, err = a.config.Dialer.Invite(ctx, in); err != nil {
 		unwatch()
@@ -93,7 +93,7 @@ func (a *Application) originate(ctx context.Context, o control.Order) (store.Cal
 	if o.To.Type == "phone" && o.To.Trunk != "" && !app.MayChoose(o.To.Trunk) {
 		o.To.Trunk, o.Ignored = "", append(o.Ignored, "to."+interp.TrunkNotAllowed)
 	}
-	state := interp.Steering{Known: store.NewCallID(), Application: app.ID, TimeLimit: o.TimeLimit, Ignored: o.Ignored}
+	state := interp.AppState{Known: store.NewCallID(), Application: app.ID, TimeLimit: o.TimeLimit, Ignored: o.Ignored}
 	state.Choose(o.To)
 	state.Payload = callinfo.Payload{Dialect: app.Dialect, From: call.Readable(o.From), To: call.Readable(o.To.String())}
 	if o.Key != "" {
@@ -172,7 +172,7 @@ func (a *Application) withoutEffect(ctx context.Context, o control.Order) (names
 
 // reportPlaced has the status hook of a call with verbs notified until conclude is called with the call's answer or failure.
 func (a *Application) reportPlaced(
-	o control.Order, app store.Program, state *interp.Steering,
+	o control.Order, app store.Program, state *interp.AppState,
 ) (conclude func(store.Ending), unwatch func()) {
 	if state.Program == nil {
 		return func(store.Ending) {}, func() {}

@@ -7,7 +7,7 @@ import (
 	"github.com/conclave-voice/conclave/jambonz/verb"
 )
 
-func (l line) Overlay(ctx context.Context, sound mixer.Sound, loop bool, gain verb.Decibels) error {
+func (l controlledCall) Overlay(ctx context.Context, sound mixer.Sound, loop bool, gain verb.Decibels) error {
 	over, tag := make(chan struct{}), 0
 	err := l.ifAudible(func() error {
 		tag = l.call.Audio.NewTag()
@@ -30,4 +30,4 @@ func (l line) Overlay(ctx context.Context, sound mixer.Sound, loop bool, gain ve
 	})
 }
 
-func (l line) MuteMusic(on bool) { l.ifActive(func() { l.call.Audio.MuteMusic(on) }) }
+func (l controlledCall) MuteMusic(on bool) { l.ifActive(func() { l.call.Audio.MuteMusic(on) }) }

@@ -29,7 +29,7 @@ func (a *Application) Places(_ context.Context, account store.AccountID, name st
 	return list, nil
 }
 
-func (l line) Stand(p *queueing.Place, result string) error {
+func (l controlledCall) SetQueuePlace(p *queueing.Place, result string) error {
 	return l.inTurn(func() error {
 		if l.place == nil && p != nil && l.app.queuesAreFull(l.call.Payer.Account) {
 			return notNow(fmt.Sprintf("the account's queues have %d calls at this node", control.MaxPlaces))
@@ -40,7 +40,7 @@ func (l line) Stand(p *queueing.Place, result string) error {
 	})
 }
 
-func (l line) CallBack() error {
+func (l controlledCall) CallBack() error {
 	c := l.call
 	return l.inTurn(func() error {
 		if !l.waits() {

@@ -11,15 +11,15 @@ import (
 	"github.com/conclave-voice/conclave/store"
 )
 
-func (l line) Alert(info string) error {
+func (l controlledCall) Alert(info string) error {
 	return l.inTurn(func() error { return indialog.Alert(l.call, info) })
 }
 
-func (l line) Send(ctx context.Context, r *verb.Request) (status int, err error) {
+func (l controlledCall) Send(ctx context.Context, r *verb.Request) (status int, err error) {
 	return indialog.Send(ctx, l.call, r)
 }
 
-func (l line) Adopt(st interp.State) error {
+func (l controlledCall) Adopt(st interp.State) error {
 	return l.inTurn(func() error {
 		if _, running := l.session.State(); running {
 			return notNow("the callee has verbs already")

@@ -9,7 +9,7 @@ import (
 	"github.com/conclave-voice/conclave/store"
 )
 
-func (l line) Recognize(r interp.Recognition) (stop func(discard bool), err error) {
+func (l controlledCall) Recognize(r interp.Recognition) (stop func(discard bool), err error) {
 	var session *transcriber.Session
 	err = l.ifAudible(func() (err error) {
 		if err := l.answer(); err != nil { // the caller's audio is not free
@@ -31,7 +31,7 @@ func (l line) Recognize(r interp.Recognition) (stop func(discard bool), err erro
 }
 
 // forCustomer reduces an error of recognition to what an application may know.
-func (l line) forCustomer(err error) error {
+func (l controlledCall) forCustomer(err error) error {
 	for _, known := range []error{nil, recognizer.ErrNone, store.ErrInsufficientFunds} {
 		if errors.Is(err, known) {
 			return known

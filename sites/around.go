@@ -10,15 +10,15 @@ import (
 	"github.com/conclave-voice/conclave/store"
 )
 
-// ErrNoWay means that this node cannot reach the conference's focus, and no other node of the site can host it.
-var ErrNoWay = errors.New("no other node of the site can host the conference")
+// ErrNoOtherNode means that this node cannot reach the conference's focus, and no other node of the site can host it.
+var ErrNoOtherNode = errors.New("no other node of the site can host the conference")
 
 const (
 	// aroundEvery is how often a node has a room moved because it does not reach its focus.
 	// So it does not wander for long among nodes of which each loses another one.
 	aroundEvery = 10 * time.Second
-	// signTime is how long a node that is to have a conference may take to answer.
-	signTime = 600 * time.Millisecond
+	// respondTimeout is how long a node that is to have a conference may take to answer.
+	respondTimeout = 600 * time.Millisecond
 )
 
 // Around routes around a partial partition. It returns an assignment for this node's callers when their focus is alive and has
@@ -31,10 +31,10 @@ func (c *Cluster) Around(ctx context.Context, room store.Room, where, over Assig
 	case where.Focus.Site != self && c.Home(room.HomeSite) != self:
 		return c.local(ctx, room, over)
 	case where.Focus.Site != self || c.movedJustNow(room.ID):
-		return Assignment{}, ErrNoWay
+		return Assignment{}, ErrNoOtherNode
 	}
 	for _, n := range candidates(c.config.Nodes(), c.config.Self, room.ID) {
-		if n.Place == c.config.Self || n.Place == where.Focus || n.load() >= full || !c.givesSign(ctx, n.Place) {
+		if n.Place == c.config.Self || n.Place == where.Focus || n.load() >= full || !c.responds(ctx, n.Place) {
 			continue
 		}
 		a, err := c.assign(ctx, registry.Assign{Room: string(room.ID), Kind: kinds[where.Kind], Replace: where.Epoch, Floor: where.Epoch}, []Node{n})
@@ -45,7 +45,7 @@ func (c *Cluster) Around(ctx context.Context, room store.Room, where, over Assig
 		}
 		return a, err
 	}
-	return Assignment{}, ErrNoWay
+	return Assignment{}, ErrNoOtherNode
 }
 
 func (c *Cluster) movedJustNow(room store.RoomID) bool {
@@ -63,8 +63,8 @@ func (c *Cluster) noteMoved(room store.RoomID) {
 	c.moved[room] = c.config.Clock.Now()
 }
 
-func (c *Cluster) givesSign(ctx context.Context, node store.Place) bool {
-	ctx, cancel := context.WithTimeout(ctx, signTime)
+func (c *Cluster) responds(ctx context.Context, node store.Place) bool {
+	ctx, cancel := context.WithTimeout(ctx, respondTimeout)
 	defer cancel()
 	return c.config.Peers.Ping(ctx, node) == nil
 }

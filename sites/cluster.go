@@ -71,8 +71,8 @@ const (
 	// the site counts as not to be reached; askNodes is how many are asked.
 	pingTime = time.Second
 	askNodes = 2
-	// askTime is how long a site that lives has for its answer: it may be electing.
-	askTime = 3500 * time.Millisecond
+	// queryTimeout is how long a site that lives has for its answer: it may be electing.
+	queryTimeout = 3500 * time.Millisecond
 	// remember is how long that is believed, without asking again, while the verdict
 	// on the site does not say so yet.
 	remember = 3 * time.Second
@@ -110,7 +110,7 @@ func NewCluster(c Config) *Cluster {
 // home site is unreachable the conference is local, and while this site has no quorum this node hosts it. over is an assignment
 // that has ended, or zero; a new one of the same kind replaces it.
 func (c *Cluster) Locate(ctx context.Context, room store.Room, over Assignment) (Assignment, error) {
-	return c.find(ctx, room, over, lookup{usable: c.unlessSilent(c.config.Welcomes), patient: true})
+	return c.find(ctx, room, over, lookup{usable: c.unlessSilent(c.config.Welcomes), waitWhileUsable: true})
 }
 
 // Follow is Locate for a caller who is in, or has just lost, the conference of the assignment from. The callers of a local
@@ -234,8 +234,7 @@ func (c *Cluster) assign(ctx context.Context, ask registry.Assign, candidates []
 // kinds are the registry's for the store's.
 var kinds = map[store.ConferenceKind]registry.Kind{store.KindMain: registry.KindMain, store.KindLocal: registry.KindLocal}
 
-// lost says whether the registry could not be asked, or had no node to give, unlike that
-// it refused.
+// lost reports whether the registry was unreachable or had no node available, as opposed to refusing.
 func lost(err error) bool {
 	var refusal registry.Refusal
 	return err != nil && (!errors.As(err, &refusal) || refusal == registry.Expired || refusal == registry.Unknown || refusal == registry.Draining)

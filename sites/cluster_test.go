@@ -86,9 +86,9 @@ func (s *site) WhereIs(ctx context.Context, node store.Place, room store.Room, o
 	return s.others[node.Site].cluster(node.Node).WhereIs(ctx, room, over, mixers...)
 }
 
-// askings are how many questions nodes of other sites were asked, with those that were under
-// way when the first answer came. It is for a test in a bubble of synctest.
-func (s *site) askings() int {
+// queryCount returns the number of queries to nodes of other sites, including those in flight at the first response. It needs a synctest
+// bubble.
+func (s *site) queryCount() int {
 	synctest.Wait()
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -110,7 +110,7 @@ func (s *site) setCut(site string, cut bool) {
 	s.cut[site] = cut
 }
 
-// mix says which nodes have callers of every room.
+// mix sets the nodes that have callers of every room.
 func (s *site) mix(nodes ...store.Place) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -147,9 +147,9 @@ func two() (a, b *site) {
 	return a, b
 }
 
-// drain has the site drained, or no longer, and tells nobody else.
-func (s *site) drain(on bool, deputy string, floor uint64) {
-	s.apply(registry.Order{Kind: registry.DrainSite, Name: s.name, Own: true, On: on, Deputy: deputy, Floor: floor})
+// drain drains or undrains the site, without notifying other sites.
+func (s *site) drain(on bool, standby string, floor uint64) {
+	s.apply(registry.Order{Kind: registry.DrainSite, Name: s.name, Own: true, On: on, Standby: standby, Floor: floor})
 }
 
 // learn takes what the others know of drains.
@@ -210,9 +210,9 @@ func TestLocalConference(t *testing.T) {
 			t.Errorf("another local conference: %+v and %+v", again, local)
 		}
 		// It was two nodes that were asked; after that it is remembered.
-		asked := b.askings()
+		asked := b.queryCount()
 		locate(t, b1, r, Assignment{})
-		if b.askings() != asked {
+		if b.queryCount() != asked {
 			t.Error("the silent site was asked again at once")
 		}
 		b.setCut("a", false)
@@ -222,8 +222,8 @@ func TestLocalConference(t *testing.T) {
 		}
 		// The verdict alone is enough not to ask.
 		b.verdict["a"] = true
-		asked = b.askings()
-		if got := locate(t, b2, r, Assignment{}); got != local || b.askings() != asked {
+		asked = b.queryCount()
+		if got := locate(t, b2, r, Assignment{}); got != local || b.queryCount() != asked {
 			t.Errorf("against the verdict: %+v", got)
 		}
 	})
@@ -253,9 +253,9 @@ func TestCallersWaitForTheMainConferenceDuringAShortCut(t *testing.T) {
 	})
 }
 
-// After the heal new callers go home before the site is trusted with those who talk, and a local
-// conference goes on in its site: also when its node is lost, or another one takes it.
-func TestALocalConferenceGoesOnAfterTheHeal(t *testing.T) {
+// After a partition heals, new callers go to the home site before it is trusted with existing ones. A local conference continues in its
+// site, even if its node is lost or another takes it over.
+func TestALocalConferenceContinuesAfterTheHeal(t *testing.T) {
 	_, b := two()
 	r, b1 := room("r", "a"), b.cluster("b1")
 	b.verdict["a"] = true
@@ -287,8 +287,7 @@ func TestALocalConferenceGoesOnAfterTheHeal(t *testing.T) {
 	}
 }
 
-// Who cannot hear the home site, though it answers, gets the site's local
-// conference.
+// A caller who gets no audio from the home site, although that responds, joins the local conference.
 func TestLocalThoughHomeAnswers(t *testing.T) {
 	_, b := two()
 	r := room("r", "a")
@@ -332,12 +331,12 @@ func TestConferenceMovesToWhereBothReach(t *testing.T) {
 	if now := locate(t, others[2], r, Assignment{}); now != got {
 		t.Errorf("located at %+v, want %+v", now, got)
 	}
-	if _, err := others[0].Around(t.Context(), r, got, Assignment{}); !errors.Is(err, ErrNoWay) {
+	if _, err := others[0].Around(t.Context(), r, got, Assignment{}); !errors.Is(err, ErrNoOtherNode) {
 		t.Errorf("moved again at once: %v", err)
 	}
 	clock.Advance(aroundEvery)
 	s.setCut("a", true)
-	if _, err := others[0].Around(t.Context(), r, got, Assignment{}); !errors.Is(err, ErrNoWay) {
+	if _, err := others[0].Around(t.Context(), r, got, Assignment{}); !errors.Is(err, ErrNoOtherNode) {
 		t.Errorf("moved to a node that gives no sign of life: %v", err)
 	}
 }
@@ -378,9 +377,8 @@ func TestNoQuorum(t *testing.T) {
 	}
 }
 
-// What is over is replaced, under a higher epoch, also one that only the database
-// knows of.
-func TestOverIsReplaced(t *testing.T) {
+// An ended assignment is replaced under a higher epoch, even one that only the database knows.
+func TestEndedAssignmentIsReplaced(t *testing.T) {
 	a, _ := two()
 	r := room("r", "a")
 	first := locate(t, a.cluster("a1"), r, Assignment{})
@@ -401,7 +399,7 @@ func TestOverIsReplaced(t *testing.T) {
 	}
 }
 
-// A conference that is lost goes on where some of its callers are, if that node can take it.
+// A lost conference continues at a node with some of its callers, if that node can take it.
 func TestALostConferenceGoesToItsCallers(t *testing.T) {
 	a, b := two()
 	for i := range 20 {

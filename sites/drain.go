@@ -9,27 +9,26 @@ import (
 	"github.com/conclave-voice/conclave/store"
 )
 
-// While a site drains, another stands in for it: its deputy, which the registries of all
-// sites know from the order. Who has not heard of the order asks the site itself, which
-// passes the question on; so there is one answer, and one main conference of a room.
+// While a site drains, its standby site stands in for it. All sites' registries learn the standby from the admin command. A node that has
+// not learned it queries the draining site, which forwards the query. So all get the same answer, and a room has one main conference.
 
 // ErrNotHome means that the queried site is neither the room's home nor its standby site.
 var ErrNotHome = errors.New("the room's conferences do not run in this site")
 
-// maxDeputies is how many sites may stand in for one another in a row.
-const maxDeputies = 16
+// maxStandbyChain is how many sites may stand in for one another in a row.
+const maxStandbyChain = 16
 
 // Home returns the site that currently hosts the main conferences of rooms whose home is site: site itself or, while it drains, its
-// standby site (deputy). A draining site without a deputy keeps its rooms.
+// standby site. A draining site without a standby keeps its rooms.
 func (c *Cluster) Home(site string) string {
 	home := site
 	_ = c.config.Registry.View(func(s *registry.State) {
-		for range maxDeputies {
+		for range maxStandbyChain {
 			drain := s.Order(registry.DrainSite, home)
-			if !drain.On || drain.Deputy == "" {
+			if !drain.On || drain.Standby == "" {
 				return
 			}
-			home = drain.Deputy
+			home = drain.Standby
 		}
 		home = site // they name one another
 	})

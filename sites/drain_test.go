@@ -10,7 +10,7 @@ import (
 	"github.com/conclave-voice/conclave/store"
 )
 
-// three are sites that know one another.
+// three returns three sites that know one another.
 func three() (a, b, c *site) {
 	clock := clockwork.NewFakeClock()
 	a, b, c = newSite("a", clock, "a1", "a2"), newSite("b", clock, "b1", "b2"), newSite("c", clock, "c1")
@@ -24,14 +24,14 @@ func three() (a, b, c *site) {
 	return a, b, c
 }
 
-// While a site drains, its deputy has one main conference of each room, for all
-// sites, also for those that have not heard of it; epochs grow there and back.
-func TestADeputyStandsIn(t *testing.T) {
+// While a site drains, its standby hosts each room's one main conference, even for sites unaware of the drain. Epochs grow with both
+// moves.
+func TestStandbyHostsRoomsOfADrainingSite(t *testing.T) {
 	a, b, c := three()
 	r := room("r", "a")
 	home := locate(t, c.cluster("c1"), r, Assignment{})
 	a.drain(true, "b", 0)
-	// Nobody else has heard of it: the home passes the question on, and the deputy asks.
+	// No other site knows of the drain: the home site forwards the query, and the standby fetches the drain state.
 	stand := locate(t, c.cluster("c1"), r, home)
 	if stand.Focus.Site != "b" || stand.Kind != store.KindMain || stand.Epoch <= home.Epoch {
 		t.Fatalf("%+v, was %+v", stand, home)
@@ -54,7 +54,7 @@ func TestADeputyStandsIn(t *testing.T) {
 	c.setCut("a", false)
 
 	a.drain(false, "", b.state.Epoch())
-	// The site asked has not heard so, and the former deputy has.
+	// The queried site has not learned that, but the former standby has.
 	b.learn(t.Context())
 	if b.cluster("b1").Stays(r, store.KindMain) || !a.cluster("a1").Stays(r, store.KindMain) {
 		t.Error("the room stays at the deputy")
@@ -68,8 +68,8 @@ func TestADeputyStandsIn(t *testing.T) {
 	}
 }
 
-// Deputies of deputies, and a circle of them, which leaves rooms at home.
-func TestDeputiesInARow(t *testing.T) {
+// A chain of standby sites, and a cycle, which leaves rooms at home.
+func TestChainOfStandbys(t *testing.T) {
 	a, b, c := three()
 	a.drain(true, "b", 0)
 	b.drain(true, "c", 0)
@@ -86,9 +86,9 @@ func TestDeputiesInARow(t *testing.T) {
 	}
 }
 
-// A site that drains hosts nothing; when its deputy cannot be reached, callers
-// that are still at its nodes talk there. Who is asked for a room that is not its own says so.
-func TestADeputyThatIsSilent(t *testing.T) {
+// A draining site hosts nothing, but if its standby is unreachable, callers still at its nodes talk there. A site refuses a query for a
+// room that is not its own.
+func TestUnreachableStandby(t *testing.T) {
 	a, b, _ := three()
 	r := room("r", "a")
 	a.drain(true, "b", 0)

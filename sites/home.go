@@ -12,9 +12,9 @@ import (
 // lookup is the policy for asking another site.
 type lookup struct {
 	usable func(site string) bool
-	// patient waits for a silent site for as long as it is usable. A local conference that a new caller opens stays separate from the
+	// waitWhileUsable waits for a silent site for as long as it is usable. A local conference that a new caller opens stays separate from the
 	// main one, which a delay of a second must not cause.
-	patient bool
+	waitWhileUsable bool
 }
 
 // askHome asks the room's home site, or the one that stands in for it: a few of its nodes at once, of which the first answer holds.
@@ -27,7 +27,7 @@ func (c *Cluster) askHome(ctx context.Context, site string, room store.Room, ove
 	if len(nodes) == 0 {
 		return Assignment{}, fmt.Errorf("no node of site %s is known", site)
 	}
-	ctx, cancel := context.WithTimeout(ctx, askTime)
+	ctx, cancel := context.WithTimeout(ctx, queryTimeout)
 	defer cancel()
 	answers, signs := make(chan answer, len(nodes)), make(chan error, len(nodes))
 	mixers := slices.Concat(given, c.config.Mixers(room.ID))
@@ -47,7 +47,7 @@ func (c *Cluster) ping(ctx context.Context, node store.Place, l lookup) error {
 		err := c.config.Peers.Ping(within, node)
 		timedOut := within.Err() != nil && ctx.Err() == nil
 		cancel()
-		if err == nil || !timedOut || !l.patient || !l.usable(node.Site) {
+		if err == nil || !timedOut || !l.waitWhileUsable || !l.usable(node.Site) {
 			return err
 		}
 	}

@@ -41,7 +41,7 @@ func TestANewCallerWaitsUntilTheProbesGiveASiteUp(t *testing.T) {
 	}{
 		"a hiccup":    {2200 * time.Millisecond, time.Hour, 2200 * time.Millisecond, store.KindMain},
 		"a partition": {time.Hour, 1500 * time.Millisecond, 2 * pingTime, store.KindLocal},
-		"no verdict":  {time.Hour, time.Hour, askTime, store.KindLocal},
+		"no verdict":  {time.Hour, time.Hour, queryTimeout, store.KindLocal},
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {

@@ -47,7 +47,7 @@ func (s *Single) Main(ctx context.Context, room store.Room, over Assignment) (As
 
 // Around always fails, because there is no other node.
 func (s *Single) Around(context.Context, store.Room, Assignment, Assignment) (Assignment, error) {
-	return Assignment{}, ErrNoWay
+	return Assignment{}, ErrNoOtherNode
 }
 
 // Healed always returns false, because there are no other sites.

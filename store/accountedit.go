@@ -7,17 +7,16 @@ import (
 	"github.com/conclave-voice/conclave/store/money"
 )
 
-// AccountEdit is what is to be changed of an account. What is nil stays as it is, and as others
-// have set it meanwhile.
+// AccountEdit is a partial update of an account. Nil fields are left unchanged, so concurrent edits to them survive.
 type AccountEdit struct {
-	Name            *string // as CleanName gives it
+	Name            *string // normalized by CleanName
 	TariffID        *TariffID
 	ProductID       *ProductID // to "": none
 	CreditLimit     *money.Amount
 	LowBalance      **money.Amount // to nil: none
-	OfflineCredit   **money.Amount // to nil: what the nodes give to every account
+	OfflineCredit   **money.Amount // to nil: the nodes' default
 	MaxParticipants *int
-	// Those of Account.Calls.
+	// The fields of Account.Calls.
 	CallsTo     *[]string
 	CallsPrice  *money.Amount
 	CallsAtOnce *int
@@ -36,7 +35,7 @@ type AccountEdit struct {
 	MaxVideoParticipants *int
 }
 
-// Validate says what is wrong with it, or nil.
+// Validate returns an error if the edit is invalid.
 func (e AccountEdit) Validate() error {
 	if e.Name != nil {
 		if err := clean("account name", *e.Name); err != nil {

@@ -7,7 +7,7 @@ import (
 	"strings"
 )
 
-// Action is what an in-call key does. A key is one to three DTMF digits, such as *6.
+// Action is the function of an in-call key. A key is one to three DTMF digits, such as *6.
 type Action string
 
 // The actions. [KeyActions] describes them.

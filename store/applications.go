@@ -11,8 +11,8 @@ import (
 
 // Applications keeps the programs of customers that answer calls.
 type Applications interface {
-	// PutApplication adds an application, or replaces the one with its id. ErrConflict: its name is taken.
-	// If it is for its account's telephones, no other is any more.
+	// PutApplication adds an application, or replaces the one with its id. ErrConflict: its name is taken. If it serves its account's
+	// phones, it takes that role from any other.
 	PutApplication(ctx context.Context, p Program) error
 	// Application finds one by its id or its name. ErrConflict: several customers have one of that name.
 	Application(ctx context.Context, s Scope, idOrName string) (Program, error)
@@ -30,10 +30,10 @@ type Program struct {
 	ID         ApplicationID
 	CustomerID CustomerID
 	AccountID  AccountID // pays for its calls
-	Name       string    // unique among those of its customer; as CleanName gives it
+	Name       string    // unique per customer; normalized by CleanName
 	// URL, FallbackURL and Script are asked in this order: the next one when one fails. Each may be empty.
 	URL, FallbackURL, Script string
-	StatusURL                string            // is told how calls go, and of the program's mistakes; empty: nobody is
+	StatusURL                string            // receives call status and application errors; optional
 	Variables                map[string]string // that the program is given with each call
 	Secret                   string            // signs the requests
 	Phones                   bool              // it takes what the account's SIP users dial, if that is nothing else
@@ -62,7 +62,7 @@ const (
 	DialectJambonz  Dialect = "jambonz"
 )
 
-// What an application has at most.
+// Limits of an application.
 const (
 	MaxScript      = 32 << 10 // bytes
 	maxCarrierName = 100
@@ -100,7 +100,7 @@ func (p Program) Validate() error {
 		ValidateProgramURL(p.URL), ValidateProgramURL(p.FallbackURL), ValidateProgramURL(p.StatusURL))
 }
 
-// ValidateProgramURL says what is wrong with the address of a program, if there is one.
+// ValidateProgramURL checks an application's URL, which may be empty.
 func ValidateProgramURL(address string) error {
 	u, err := url.Parse(address)
 	if address != "" && (err != nil || !slices.Contains([]string{"https", "http", "wss", "ws"}, u.Scheme) || u.Hostname() == "" || len(address) > maxURL) {

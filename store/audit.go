@@ -2,11 +2,10 @@ package store
 
 import "github.com/conclave-voice/conclave/store/money"
 
-// Audit is what came of adding up everything that has to do with money. All is well if
-// nothing is Wrong.
+// Audit is the result of reconciling all money. Wrong is empty if everything adds up.
 type Audit struct {
-	Accounts int // that were looked at
-	Records  int // xDRs, likewise
+	Accounts int // number checked
+	Records  int // number of xDRs checked
 	Wrong    []Discrepancy
 	Books    []BookSum
 }
@@ -15,17 +14,16 @@ type Audit struct {
 type Discrepancy struct {
 	Account AccountID
 	Record  ParticipantID // empty: none is concerned
-	// What is wrong: the "balance" of an account, against its entries; what it has "reserved",
-	// against its open stays and leases; the "charge" or the "correction" of a record, against its entries; or
-	// an entry whose "record" is missing, or is of another "account", or that is in the wrong
-	// "book"; or the "currency" of a record, which is not its account's; or a record that charges for the "outage" of its node.
+	// What names the failed check: an account's "balance" against its entries; its "reserved" amount against its open stays and leases; a
+	// record's "charge" or "correction" against its entries; an entry whose "record" is missing or of another "account", or that is in the
+	// wrong "book"; a record's "currency" against its account's; or a record that charges for an "outage" of its node.
 	What string
-	Says money.Amount // what the row says
-	Sum  money.Amount // what it should be
+	Says money.Amount // stored value
+	Sum  money.Amount // expected value
 }
 
-// BookSum is what a book of the carrier has had, in one currency: above zero it has gained.
-// With the balances of the accounts in that currency, all books come to zero.
+// BookSum is the total of one of the carrier's books in one currency; positive is a gain. The books and account balances of a currency sum
+// to zero.
 type BookSum struct {
 	Currency string
 	Book     Book

@@ -67,7 +67,7 @@ type RaisedReservation struct {
 	Conferencing *money.Amount `json:",omitempty"` // as Participant.ReservedConferencing; nil: unchanged
 }
 
-// Move says that a stay goes on in another conference.
+// Move records that a stay continues in another conference.
 type Move struct {
 	ID     ParticipantID
 	To     ConferenceID
@@ -90,13 +90,13 @@ type ConferenceEnd struct {
 	Reason string
 }
 
-// Empty says whether it holds no record.
+// Empty reports whether the batch has no records.
 func (b Batch) Empty() bool {
 	return len(b.Opened)+len(b.Calls)+len(b.Steps)+len(b.Stays)+len(b.Raised)+len(b.Refused)+len(b.Moves)+len(b.Roles)+
 		len(b.Events)+len(b.Ends)+len(b.Closed)+len(b.Beats)+len(b.Trail)+len(b.Spoken) == 0
 }
 
-// Validate says what is wrong with the records, as their own methods would.
+// Validate checks the records as their own methods would.
 func (b Batch) Validate() error {
 	var errs []error
 	for _, c := range b.Opened {
@@ -129,7 +129,7 @@ func (b Batch) Validate() error {
 	return errors.Join(errs...)
 }
 
-// about says which record an error is about.
+// about adds the record's identity to an error.
 func about[ID ~string](what string, id ID, err error) error {
 	if err == nil {
 		return nil

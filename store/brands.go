@@ -12,7 +12,7 @@ import (
 // Brand is the name, logo and colour of the operator or of a customer. Each may be empty.
 type Brand struct {
 	CustomerID CustomerID // empty for the operator's brand
-	Name       string     // as CleanName gives it
+	Name       string     // normalized by CleanName
 	Colour     string     // #rrggbb, in lower case
 	Logo       LogoID
 }

@@ -5,10 +5,10 @@ import (
 	"time"
 )
 
-// Callbacks keeps whose telephones are rung back.
+// Callbacks stores callback phones.
 type Callbacks interface {
-	// PutCallbackPhone adds a telephone, or changes it. A grant stays, also if p is Ungranted. ErrConflict: another
-	// account of the customer has it, or p is a grant and another customer has one.
+	// PutCallbackPhone adds or updates a phone. A grant stays, even if p is Ungranted. ErrConflict: another account of the customer has
+	// it, or p is a grant and another customer has one.
 	PutCallbackPhone(ctx context.Context, p CallbackPhone) error
 	// CallbackPhone finds the entry of the scope's customer. Without one it finds the granted entry, or else the only
 	// one; ErrConflict: several customers list the number, and none has a grant.
@@ -19,26 +19,25 @@ type Callbacks interface {
 	DeleteCallbackPhone(ctx context.Context, s Scope, number string) error
 }
 
-// CallbackPhone is a telephone that is rung back, after a call that was not answered or by the callback page. Its
-// account pays. Any customer may list any number for its own callback numbers, so an entry proves nothing unless an
-// operator has granted it.
+// CallbackPhone is a phone that is called back, after an unanswered call or from the callback page. Its account pays. Any customer may
+// list any number for its own callback numbers, so an entry proves nothing unless an operator has granted it.
 type CallbackPhone struct {
-	Number     string // with the code of its country; unique among the entries of a customer, and among the granted ones
+	Number     string // with country code; unique per customer, and among granted entries
 	CustomerID CustomerID
 	AccountID  AccountID
-	// To is whom it is connected with; empty: its user keys the number in.
+	// To is the destination; empty: the user dials it by DTMF.
 	To string
-	// PIN is the hash of that for the callback page, by bcrypt; empty: the page does not call it.
+	// PIN is the bcrypt hash of the callback page's PIN; empty: the page does not call the phone.
 	PIN       string
 	CreatedAt time.Time
 	// Ungranted: only its customer's own callback numbers serve it, and not the shared ones.
 	Ungranted bool `json:",omitzero"`
 }
 
-// Cursor is its place in a list.
+// Cursor returns the entry's pagination cursor.
 func (p CallbackPhone) Cursor() string { return p.Number + "_" + string(p.CustomerID) }
 
-// Validate says what is wrong with it, or nil.
+// Validate returns an error if the entry is invalid.
 func (p CallbackPhone) Validate() error {
 	err := first(digits("number of a callback", p.Number), identified("account of a callback", p.AccountID), identified("customer of a callback", p.CustomerID))
 	if err == nil && p.To != "" {

@@ -15,9 +15,8 @@ type CallFilter struct {
 	Room   RoomID // that the caller was in
 	Causes []ReleaseCause
 	Status StatusRange // of the final response to the INVITE
-	Open   bool        // only those that go on
-	// Unasked leaves out calls that were answered by a question for the password alone: telephones call
-	// again with it.
+	Open   bool        // only calls in progress
+	// Unasked excludes calls that only got a digest challenge, which phones retry with credentials.
 	Unasked  bool
 	From, To time.Time // StartedAt in [From, To)
 }

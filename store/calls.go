@@ -25,11 +25,11 @@ type NodeRun struct {
 	Incarnation int64 // start time in µs since 1970; higher than that of any earlier run of the node
 	StartedAt   time.Time
 	HeartbeatAt time.Time
-	Steady      time.Duration `json:",omitzero"` // of the heartbeat, by this run; 0: not told
+	Steady      time.Duration `json:",omitzero"` // of the heartbeat, by this run; 0: unknown
 	StoppedAt   time.Time     // zero: running, or died
 }
 
-// ConferenceKind tells a room's one main conference from local ones.
+// ConferenceKind distinguishes a room's one main conference from local ones.
 type ConferenceKind string
 
 const (
@@ -74,7 +74,7 @@ type Participant struct {
 	Incarnation int64         `json:"Incarnation"` // of the ingress node's run
 	Epoch       uint64        `json:"Epoch"`
 	JoinedAt    time.Time     `json:"JoinedAt"`
-	Steady      time.Duration `json:"Steady,omitzero"` // of JoinedAt, by the ingress's run; 0: not told
+	Steady      time.Duration `json:"Steady,omitzero"` // of JoinedAt, by the ingress's run; 0: unknown
 	LeftAt      time.Time     `json:"LeftAt,omitzero"`
 	Cause       ReleaseCause  `json:"Cause"`
 	Rate        Rate          `json:"Rate"` // as it was when the stay was authorized; later changes do not touch it
@@ -90,19 +90,17 @@ type Participant struct {
 	// ReservedConferencing is the part of a called participant's reservation that pays for conferencing. The daily limit
 	// of calls counts the rest.
 	ReservedConferencing money.Amount `json:"ReservedConferencing,omitzero"`
-	// Opened is the conference as its focus has opened it, for a store that has not been told:
-	// it may still be in the focus's journal, or lost with its disk. Nil: it is not known, or was read from
-	// the store.
+	// Opened is the conference as its focus opened it, in case the store lacks it: it may still be in the focus's journal, or lost with
+	// its disk. It is nil if unknown, or when read from the store.
 	Opened *Conference `json:"Opened,omitempty"`
-	// Places is how many the account may have in conferences when the stay begins; 0: no limit. It is not kept.
+	// Places is the account's participant limit when the stay begins; 0: no limit. It is not stored.
 	Places int `json:"-"`
 }
 
 // StillWaits is the Participant.Waited of one who does not pay Rate yet.
 const StillWaits = -time.Second
 
-// In has the stay go on in a conference, of which a node of an older version tells no more
-// than its ID.
+// In assigns the stay to a conference. Older nodes send only its ID.
 func (p *Participant) In(c Conference) {
 	p.ConferenceID, p.Opened = c.ID, nil
 	if !c.StartedAt.IsZero() {
@@ -115,10 +113,10 @@ func (p *Participant) In(c Conference) {
 type Leg struct {
 	ID    ParticipantID `json:"ID"`    // of its xDR
 	Since time.Time     `json:"Since"` // when it was answered
-	Rate  Rate          `json:"Rate"`  // Rate.Service says which way it went
+	Rate  Rate          `json:"Rate"`  // Rate.Service gives the direction
 }
 
-// Carriage is what a carrier charges us for a call. The zero value: that is not known.
+// Carriage is a carrier's price for a call. The zero value means unknown.
 type Carriage struct {
 	Carrier  string `json:"Carrier"` // its name
 	Rate     Rate   `json:"Rate"`
@@ -144,7 +142,7 @@ const (
 	CausePeerLost      ReleaseCause = "peer-lost"     // the other party of a two-party call was lost
 	CauseNodeFailure   ReleaseCause = "node-failure"  // the call has not survived the failure of its node
 	CauseShutdown      ReleaseCause = "shutdown"      // the node was stopped
-	CauseMoved         ReleaseCause = "moved"         // the room's conference goes on at another node
+	CauseMoved         ReleaseCause = "moved"         // the conference continues at another node
 	CauseRefused       ReleaseCause = "refused"       // not admitted
 	CauseCancelled     ReleaseCause = "cancelled"     // the caller gave up before the answer
 	CauseBadCode       ReleaseCause = "bad-code"      // three wrong access codes
@@ -153,18 +151,17 @@ const (
 	CauseMediaTimeout  ReleaseCause = "media-timeout" // no RTP for too long
 	CauseError         ReleaseCause = "error"
 	CauseClosed        ReleaseCause = "closed"         // the room has a schedule, and no conference now
-	CauseBusy          ReleaseCause = "busy"           // the called person is on the telephone
+	CauseBusy          ReleaseCause = "busy"           // the callee is busy
 	CauseNoAnswer      ReleaseCause = "no-answer"      // or cannot be reached now
 	CauseDeclined      ReleaseCause = "declined"       // the called person does not want to talk
 	CauseNoNumber      ReleaseCause = "no-such-number" // nobody can be called by it
 	CauseProgram       ReleaseCause = "program"        // a program has ended the call
-	CauseProgramFailed ReleaseCause = "program-failed" // its program did not answer, or made a mistake
+	CauseProgramFailed ReleaseCause = "program-failed" // its application timed out or failed
 	CauseReferred      ReleaseCause = "referred"       // a peer has made the call in our place, after a REFER
 )
 
-// ConferenceEvent is one entry of a conference's history. The events of a
-// conference, in order, give back who was in, in which role and mode, at every
-// instant (conference/roster folds them).
+// ConferenceEvent is one entry of a conference's history. Replayed in order (conference/roster), the events yield the participants, roles
+// and modes at any instant.
 type ConferenceEvent struct {
 	ConferenceID  ConferenceID    `json:"ConferenceID"`
 	Seq           int64           `json:"Seq"` // 1, 2, 3 … without gaps within the conference
@@ -293,7 +290,7 @@ func (x XDR) Records() []XDR {
 	return []XDR{x, leg}
 }
 
-// Total is what all of it costs.
+// Total returns the total cost.
 func (x XDR) Total() (sum money.Amount) {
 	for _, r := range x.Records() {
 		sum += r.Amount
@@ -330,8 +327,7 @@ const (
 	EntryCorrection EntryKind = "correction" // of an xDR's amount
 )
 
-// Book is the carrier's side of a ledger entry: what an account gains, a book gives, and the
-// other way round. So each entry is double, and all accounts and books together are zero.
+// Book is the carrier's side of a ledger entry in double-entry bookkeeping. All accounts and books sum to zero.
 type Book string
 
 const (
@@ -358,7 +354,7 @@ type LedgerEntry struct {
 	AccountID AccountID
 	At        time.Time
 	Kind      EntryKind
-	Amount    money.Amount // negative takes money away
+	Amount    money.Amount // negative: a debit
 	Balance   money.Amount // after this entry
 	XDR       ParticipantID
 	Reason    string
@@ -374,10 +370,10 @@ type XDRFilter struct {
 	ConferenceID ConferenceID
 }
 
-// UsageSum is what several stays come to.
+// UsageSum is the total of several stays.
 type UsageSum struct {
-	At       time.Time // when the quarter of an hour begins; zero: of any time
-	RoomID   RoomID    // empty: of any room, or of no one
+	At       time.Time // start of the quarter hour; zero: any time
+	RoomID   RoomID    // empty: any room, or none
 	RoomName string    // one that it had then
 	Currency string
 	Stays    int64         // without those of extra services

@@ -14,7 +14,7 @@ import (
 	"github.com/conclave-voice/conclave/store/week"
 )
 
-// Carriers keeps where calls to the outside go.
+// Carriers stores carriers and outbound routes.
 type Carriers interface {
 	// PutCarrier adds a carrier, or changes it. ErrConflict: another one has the name.
 	PutCarrier(ctx context.Context, c Carrier) error
@@ -30,49 +30,48 @@ type Carriers interface {
 	DeleteRoute(ctx context.Context, id RouteID) error
 }
 
-// Carrier takes calls to the outside.
+// Carrier is a SIP trunk for outbound calls.
 type Carrier struct {
 	ID   CarrierID
-	Name string // unique; as CleanName gives it
-	// Address is the HOST or HOST:PORT of its SIP; of a host without a port DNS tells it.
+	Name string // unique; normalized by CleanName
+	// Address is its SIP HOST or HOST:PORT. A missing port is resolved by DNS.
 	Address   string
 	Transport string // TransportUDP, TransportTCP, TransportTLS or TransportDNS
-	// Username and Password answer its challenges; empty: it knows us by our address.
+	// Username and Password answer its challenges; empty: it authenticates by IP address.
 	Username, Password string
-	// Before is what it wants before a number with the code of its country: "+", "00", or nothing.
+	// Before is the prefix that it requires before the country code: "+", "00", or nothing.
 	Before string
-	// Codecs are the names of those that it is offered; none: what all carriers take.
+	// Codecs names the codecs offered to it; empty: those that all carriers accept.
 	Codecs []string
-	// TariffID is what it charges us by, as outgoing calls; empty: that is not known.
+	// TariffID is the tariff whose outgoing rates it charges us; empty: unknown.
 	TariffID TariffID
-	// Off: it gets no calls.
+	// Off disables calls to it.
 	Off bool
-	// Registers: the nodes register there with its user name.
+	// Registers makes the nodes register there as Username.
 	Registers bool
-	// AtOnce and PerSecond are how many calls it may have from all nodes together, and get in a second; 0: no limit.
+	// AtOnce and PerSecond limit its concurrent calls and call rate across all nodes; 0: no limit.
 	AtOnce, PerSecond int
 	SIP               CarrierSIP
 }
 
-// CarrierUsage is what calls by a carrier came to.
+// CarrierUsage totals the calls through a carrier.
 type CarrierUsage struct {
-	Carrier      string // its name, as it was then
+	Carrier      string // its name at the time
 	Calls        int64
 	Duration     time.Duration
 	Charged      money.Amount // to accounts
 	Currency     string
-	Cost         money.Amount // what the carrier charges
-	CostCurrency string       // empty: that is not known
+	Cost         money.Amount // the carrier's charges
+	CostCurrency string       // empty: unknown
 }
 
-// Route says that calls to some numbers may go by a carrier. Package callflow/dialplan/routing chooses among
-// routes.
+// Route maps a number prefix to a carrier. Package callflow/dialplan/routing chooses among routes.
 type Route struct {
 	ID        RouteID
 	CarrierID CarrierID
-	Prefix    string // of numbers with the code of their country; empty: all
-	Priority  int    // the lower, the sooner it is tried
-	Weight    int    // its share of the calls, among routes that are as good
+	Prefix    string // with country code; empty: all numbers
+	Priority  int    // lower is tried first
+	Weight    int    // its share of the calls among equal routes
 	// When is the part of the week in which it may be used, by the clock of Zone; zero: always.
 	When week.Span
 	Zone string // an IANA name; empty: UTC
@@ -89,7 +88,7 @@ var (
 	numberStart = regexp.MustCompile(`^\+?[0-9*#]{0,16}$`)
 )
 
-// Validate says what is wrong with the carrier, or nil; the error is ErrInvalid.
+// Validate returns ErrInvalid if the carrier is invalid.
 func (c Carrier) Validate() error {
 	if err := first(identified("carrier id", c.ID), clean("carrier name", c.Name), sipHost("address of the carrier", c.Address)); err != nil {
 		return err
@@ -135,7 +134,7 @@ func sipHost(field, address string) error {
 	return nil
 }
 
-// Validate says what is wrong with the route, or nil; the error is ErrInvalid.
+// Validate returns ErrInvalid if the route is invalid.
 func (r Route) Validate() error {
 	if err := first(identified("route id", r.ID), identified("carrier of the route", r.CarrierID), digits("prefix", r.Prefix)); err != nil {
 		return err

@@ -37,7 +37,7 @@ func (h IdentityHeader) Name() string {
 		IdentityPreferred: "P-Preferred-Identity"}[h]
 }
 
-// CarrierPrivacy says what the From of a call with a withheld number contains. Such a call always has "Privacy: id".
+// CarrierPrivacy selects the From of a call with a withheld number. Such a call always has "Privacy: id".
 type CarrierPrivacy string
 
 const (
@@ -45,7 +45,7 @@ const (
 	PrivacyHeader    CarrierPrivacy = "header" // From has the number, and the carrier hides it
 )
 
-// SRTPKeying says whether the audio to a carrier is encrypted, and how the keys are exchanged.
+// SRTPKeying selects whether audio to a carrier is encrypted, and how keys are exchanged.
 type SRTPKeying string
 
 const (
@@ -54,7 +54,7 @@ const (
 	SRTPOff    SRTPKeying = "off"
 )
 
-// RedirectPolicy says which 3xx responses of a carrier are followed.
+// RedirectPolicy selects which 3xx responses of a carrier are followed.
 type RedirectPolicy string
 
 const (

@@ -12,11 +12,11 @@ import (
 // Customer is a tenant. No customer sees or reaches what belongs to another.
 type Customer struct {
 	ID        CustomerID
-	Name      string // unique; as CleanName gives it
+	Name      string // unique; normalized by CleanName
 	CreatedAt time.Time
 	// BlockedBy is empty unless the customer is blocked. Its accounts are then blocked too.
 	BlockedBy Blocker `json:",omitzero"`
-	// RemovedAt is when it was removed; zero: it is there. Its name is free for another one then.
+	// RemovedAt is the time of removal, or zero. Removal frees the name.
 	RemovedAt time.Time `json:",omitzero"`
 }
 
@@ -24,11 +24,11 @@ type Customer struct {
 type Account struct {
 	ID         AccountID  `json:"ID"`
 	CustomerID CustomerID `json:"CustomerID"`
-	Name       string     `json:"Name"`     // unique, what people call the account: "conf1234"; as CleanName gives it
+	Name       string     `json:"Name"`     // unique, such as "conf1234"; normalized by CleanName
 	Currency   string     `json:"Currency"` // ISO 4217, three upper-case letters
-	// TariffID is what it pays by, where its product has no tariff.
+	// TariffID applies where its product has no tariff.
 	TariffID TariffID `json:"TariffID"`
-	// ProductID is the product that it has; empty: none.
+	// ProductID is optional.
 	ProductID   ProductID    `json:"ProductID"`
 	Balance     money.Amount `json:"Balance"`     // always the sum of the account's ledger entries
 	CreditLimit money.Amount `json:"CreditLimit"` // how far below zero the balance may go, >= 0
@@ -43,11 +43,9 @@ type Account struct {
 	// 0 is no limit.
 	MaxCallTime time.Duration `json:"MaxCallTime,omitzero"`
 	MaxInbound  int           `json:"MaxInbound,omitzero"`
-	// LowBalance is what its owner is warned at, by webhooks, when the balance falls below
-	// it; nil: at nothing.
+	// LowBalance is the threshold for low-balance webhooks; nil: none.
 	LowBalance *money.Amount `json:"LowBalance"`
-	// OfflineCredit is what it may use at each site while the store cannot be asked; nil: what
-	// the nodes give to every account.
+	// OfflineCredit is the amount that it may spend at each site during a database outage; nil: the nodes' default.
 	OfflineCredit *money.Amount `json:"OfflineCredit"`
 	// MaxParticipants limits all conferences of the account together; 0 is no limit.
 	MaxParticipants int        `json:"MaxParticipants"`
@@ -91,22 +89,22 @@ func SafeCallLimits() CallLimits {
 	return CallLimits{Price: money.Unit / 2, AtOnce: 5, ADay: 20 * money.Unit}
 }
 
-// Funds is what the account can still promise.
+// Funds returns the amount that can still be reserved.
 func (a Account) Funds() money.Amount { return a.Balance + a.CreditLimit - a.Reserved }
 
-// Application is what answers an access number.
+// Application is the call handler of an access number.
 type Application string
 
 // ApplicationConference asks for an access code and joins the caller to its room.
 const ApplicationConference Application = "conference"
 
-// ApplicationForward connects the caller with the telephone of an account.
+// ApplicationForward connects the caller to an account's phone.
 const ApplicationForward Application = "forward"
 
 // ApplicationCallback does not answer, and rings the caller back.
 const ApplicationCallback Application = "callback"
 
-// ApplicationProgram has a customer's program say what happens.
+// ApplicationProgram lets a customer's application control the call.
 const ApplicationProgram Application = "program"
 
 // Forwarding is where the calls to an account's number go.
@@ -190,7 +188,7 @@ type CallRule struct {
 	Action    RuleAction
 }
 
-// MatchSource says whether the rule's source network takes in addr.
+// MatchSource reports whether the rule's source network contains addr.
 func (r CallRule) MatchSource(addr netip.Addr) bool {
 	return !r.Source.IsValid() || r.Source.Contains(addr.Unmap())
 }
@@ -218,7 +216,7 @@ type SIPUser struct {
 	ExtensionOwner CustomerID `json:",omitzero"`
 	// PickupGroup names the colleagues whose calls the user can pick up by the group code. Empty is no group.
 	PickupGroup string `json:",omitzero"`
-	// VoiceMail says whether unanswered calls go to the user's mailbox. Its default is Office.VoiceMail.
+	// VoiceMail sends unanswered calls to the user's mailbox. Its default is Office.VoiceMail.
 	VoiceMail Switch `json:",omitzero"`
 	// Email is the address of the person whose phone this is, or empty.
 	Email string `json:",omitzero"`
@@ -227,7 +225,7 @@ type SIPUser struct {
 // Key names the user's mailbox and other state within its customer.
 func (u SIPUser) Key() string { return cmp.Or(string(u.ID), u.Username) }
 
-// OwnedUser is a SIP user with its customer, as a Clerk gets it.
+// OwnedUser is a SIP user with its customer, as an Auditor gets it.
 type OwnedUser struct {
 	SIPUser
 	CustomerID CustomerID
@@ -239,7 +237,7 @@ const MaxDisplayName = 64
 // Address is the name with the realm, which no other user has.
 func (u SIPUser) Address() string { return u.Username + "@" + u.Realm }
 
-// TokenRole is what an API token may do.
+// TokenRole defines an API token's permissions.
 type TokenRole string
 
 const (
@@ -250,7 +248,7 @@ const (
 	TokenReseller TokenRole = "reseller" // manages a set of customers, with their accounts and SIP users; not for people
 )
 
-// APIToken lets a program, or a person who has signed in, use the API. Only a SHA-256 of the secret is kept.
+// APIToken authenticates an API client or a signed-in person. Only a SHA-256 of the secret is stored.
 type APIToken struct {
 	ID         TokenID
 	Name       string
@@ -262,7 +260,7 @@ type APIToken struct {
 	Ceiling    Ceiling     // likewise
 	CreatedAt  time.Time
 	ExpiresAt  time.Time // zero: never
-	// PersonID is who has signed in, if the token is a session.
+	// PersonID is the signed-in person, if the token is a session.
 	PersonID PersonID
 	Device   string // that the session is at, as its browser calls itself, and its address
 }

@@ -48,8 +48,8 @@ var callerStatuses = map[int]int{
 	404: 404, 410: 410, 480: 480, 483: 483, 484: 484, 485: 404, 486: 486, 600: 600, 603: 603, 604: 604, 607: 607, 608: 603,
 }
 
-// ForCaller returns what a caller is told about a callee that was not connected. A fault on the callee's side becomes "no answer":
-// a challenge or a redirect is not meant for the caller, and a server error would make its carrier place the call again elsewhere.
+// ForCaller returns the ending reported to a caller whose callee was not connected. A fault on the callee's side becomes "no answer": a
+// challenge or a redirect is not meant for the caller, and a server error would make its carrier retry elsewhere.
 func (e Ending) ForCaller() Ending {
 	switch e.Cause {
 	case CauseBusy, CauseDeclined, CauseNoNumber, CauseRefused:

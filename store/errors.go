@@ -39,16 +39,15 @@ var (
 	// ErrSchema: the database has no tables, or older ones than this program
 	// needs; Migrate makes them.
 	ErrSchema = errors.New("the database schema is missing or too old")
-	// ErrUnreached: the store, or the part of it that has what was asked for, cannot be
-	// reached, or takes nothing from anybody. Nothing is wrong with the question.
+	// ErrUnreached means that the store, or its part with the requested data, is unreachable or rejects all requests. The query is not at
+	// fault.
 	ErrUnreached = errors.New("the database is unreachable")
 	// ErrNotAsked: the store was not even asked, and so has done nothing.
 	ErrNotAsked = errors.New("the query was not sent to the database")
 )
 
-// Answered says whether err (or nil) is an answer of the store. Any other error says
-// nothing about what was asked: the store could not be reached, was too slow, or is not
-// ready; asking again later may help, and a write may have taken place.
+// Answered reports whether err (or nil) is a definite answer of the store. Any other error means that the store was unreachable, too slow
+// or not ready: a retry may help, and a write may have taken effect.
 func Answered(err error) bool {
 	if err == nil {
 		return true

@@ -22,7 +22,7 @@ type JournalID struct{ Node, ID string }
 type Checkpoint struct {
 	Position uint64
 	At       time.Time // zero: the database has never heard of the node
-	// Origin tells databases apart. A replica and a backup have that of their source.
+	// Origin identifies the database. Replicas and backups inherit it.
 	Origin string
 }
 

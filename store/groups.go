@@ -19,7 +19,7 @@ type Group struct {
 	CreatedAt time.Time
 }
 
-// GroupSettings say how a group takes calls. A duration of 0 selects its default.
+// GroupSettings define how a group takes calls. A duration of 0 selects its default.
 type GroupSettings struct {
 	Kind     GroupKind
 	Strategy Strategy
@@ -42,7 +42,7 @@ type GroupSettings struct {
 	Callback bool `json:",omitzero"`
 }
 
-// GroupKind tells ring groups from queues.
+// GroupKind distinguishes ring groups from queues.
 type GroupKind string
 
 const (

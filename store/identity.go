@@ -1,7 +1,7 @@
 package store
 
-// CallerIdentity is what is known of a caller. It travels with a call to the calls that are made on the caller's behalf, and is not stored.
-// Its JSON is the format between nodes.
+// CallerIdentity describes a caller. It is passed to the calls made on the caller's behalf, and is not stored. Its JSON is the format
+// between nodes.
 type CallerIdentity struct {
 	Name string `json:"Name,omitempty"` // display name
 	// Number is the caller ID: a telephone number, with a plus sign if it is international, or a name.

@@ -23,7 +23,7 @@ type (
 	SegmentID      string // a recording's segment
 	TranscriptID   string
 	WebhookID      string
-	EventID        string // of what a webhook is told
+	EventID        string // of a webhook event
 	TrailID        string // an entry of the audit trail
 	CarrierID      string // takes calls to the outside
 	RouteID        string // to a carrier

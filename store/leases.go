@@ -6,8 +6,8 @@ import (
 	"github.com/conclave-voice/conclave/store/money"
 )
 
-// Leases lets nodes hold a part of what an account may use, so that they can begin stays without asking. What is
-// leased counts as used for everybody else: for BeginStay, BeginCall, ExtendReservation and other leases.
+// Leases lets nodes hold part of an account's funds and limits, to begin stays without a query. Leased amounts count as used for
+// BeginStay, BeginCall, ExtendReservation and other leases.
 //
 // The store does not know which stays came from a lease. Its holder reports them by RecordStay, and gives their part
 // of the lease up after that. In between they count twice, which can refuse a stay and never admits one.
@@ -64,7 +64,7 @@ type LeaseHolder struct {
 	Incarnation int64 `json:"Incarnation"`
 }
 
-// LeaseRequest says what a holder's lease of an account is to be.
+// LeaseRequest is the desired state of a holder's lease of an account.
 type LeaseRequest struct {
 	Account  AccountID   `json:"Account"`
 	Holder   LeaseHolder `json:"Holder"`
@@ -73,7 +73,7 @@ type LeaseRequest struct {
 	More     Allowance   `json:"More"`
 }
 
-// Lease is what a holder has of an account.
+// Lease is a holder's share of an account.
 type Lease struct {
 	Account  AccountID
 	Revision int64

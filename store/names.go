@@ -8,10 +8,8 @@ import (
 	"golang.org/x/text/unicode/norm"
 )
 
-// CleanName is a name as it is kept, so that no two that look alike differ: in Unicode's
-// composed form (NFC), without blanks at its ends and invisible letters, which come along
-// when people copy, and with one blank where there are several, or a line break. The error
-// is ErrInvalid.
+// CleanName normalizes a name for storage, so that names that look alike are equal. It applies NFC, trims spaces, drops the invisible
+// characters that come with pasted text, and turns line breaks and runs of spaces into one space. The error is ErrInvalid.
 func CleanName(name string) (string, error) {
 	if err := needed("name", name); err != nil {
 		return "", err
@@ -31,7 +29,7 @@ func CleanName(name string) (string, error) {
 		}
 		clean, last = append(clean, letter), letter
 	}
-	out := norm.NFC.String(strings.TrimSuffix(string(clean), " ")) // what an invisible letter kept apart
+	out := norm.NFC.String(strings.TrimSuffix(string(clean), " ")) // composes across dropped characters
 	return out, needed("name", out)
 }
 
@@ -40,18 +38,16 @@ func invisible(letter rune) bool {
 		!unicode.Is(unicode.Prepended_Concatenation_Mark, letter)
 }
 
-// joins says whether a letter tells how its neighbours are written: U+200C and U+200D.
+// joins reports whether a rune is a join control: U+200C or U+200D.
 func joins(letter rune) bool { return unicode.Is(unicode.Join_Control, letter) }
 
-// joined says whether that changes how the letter before looks, as in Persian, Hindi and
-// emoji.
+// joined reports whether a join control affects the preceding rune, as in Persian, Hindi and emoji.
 func joined(before rune) bool {
 	return !unicode.In(before, unicode.Latin, unicode.Greek, unicode.Cyrillic, unicode.Nd, unicode.P, unicode.Zs, unicode.Join_Control)
 }
 
-// Spellings are the forms in which a name may have been stored before names were kept
-// clean, the likeliest first: as it is given, clean, and with letters and their accents
-// apart, blanks that keep a line together, a blank at the ends, or one of them typed twice.
+// Spellings returns the forms that an unnormalized stored name may have, likeliest first: as given, clean, decomposed, and with no-break
+// spaces, a space at the ends, or a doubled space.
 func Spellings(name string) []string {
 	all := []string{name}
 	clean, err := CleanName(name)
@@ -77,7 +73,7 @@ func Spellings(name string) []string {
 	return all
 }
 
-// SameName says whether two names are one to people.
+// SameName reports whether people would read two names as the same.
 func SameName(a, b string) bool {
 	if a == b {
 		return true

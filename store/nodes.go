@@ -33,13 +33,11 @@ type Nodes interface {
 	// with cause "node-failure", and returns how many.
 	CloseCallsOfDeadRuns(ctx context.Context, node string, incarnation int64) (int, error)
 
-	// CreditParts says how the nodes of a site share out what an account may use there while
-	// the store cannot be asked: into how many equal parts each divides it, to have one of
-	// them; 0: the node is counted, and has none yet.
+	// CreditParts returns how a site's nodes divide the offline credit. A node with the value n has 1/n; with 0 it is counted, but has no
+	// part yet.
 	CreditParts(ctx context.Context, site string) (map[string]int, error)
-	// TakeCreditPart gives a node one of so many parts, or 0: none. A smaller part than it has
-	// is always given; any other, if there are no more nodes than parts and none has a larger
-	// one, so that all together never have more than the whole. given is false otherwise.
+	// TakeCreditPart gives a node 1/parts of the credit, or none for 0, and reports whether it did. Shrinking a part always succeeds.
+	// Otherwise there must be no more nodes than parts, and none with a larger part, so that the sum never exceeds the whole.
 	TakeCreditPart(ctx context.Context, at Place, parts int) (given bool, err error)
 	// DropCreditPart forgets a node that will not come back: the others may have its part.
 	DropCreditPart(ctx context.Context, node string) error

@@ -15,7 +15,7 @@ type People interface {
 	// e-mail address.
 	CreatePerson(ctx context.Context, p Person) error
 	Person(ctx context.Context, s Scope, id PersonID) (Person, error)
-	// PersonByEmail finds a person by the address, as CleanEmail gives it. ErrConflict: the scope has several.
+	// PersonByEmail finds a person by an address normalized by CleanEmail. ErrConflict: the scope has several.
 	PersonByEmail(ctx context.Context, s Scope, email string) (Person, error)
 	// PeopleByEmail lists the people of all customers with an address: an operator first, then the oldest, MaxNamesakes at most.
 	PeopleByEmail(ctx context.Context, email string) ([]Person, error)
@@ -52,10 +52,10 @@ const MaxNamesakes = 8
 type Person struct {
 	ID         PersonID
 	Name       string
-	Email      string // unique within its customer, so that customers learn nothing of one another; as CleanEmail gives it
+	Email      string // unique per customer, so that customers learn nothing of one another; normalized by CleanEmail
 	Role       TokenRole
 	CustomerID CustomerID // empty for TokenOperator
-	Password   string     // its hash; empty: none has been chosen, and nobody can sign in by one
+	Password   string     // its hash; empty: no sign-in by password
 	CreatedAt  time.Time
 
 	// Link is the hash of the secret in a link by which the person can choose a password, once and before LinkEnds.
@@ -63,7 +63,7 @@ type Person struct {
 	Link     string
 	LinkEnds time.Time
 
-	// Authenticator is the secret by which the person's authenticator makes codes; empty: it needs none to sign in.
+	// Authenticator is the secret for one-time codes; empty: sign-in needs none.
 	Authenticator string
 	LastCode      int64    // when the last code that was used was made, in the authenticator's steps of time
 	RecoveryCodes []string // hashes of codes that stand for the authenticator, once each
@@ -71,7 +71,7 @@ type Person struct {
 	Identity Identity // at an OpenID Connect provider, by which the person signs in; unique; the zero value: none
 }
 
-// Identity is who somebody is to an OpenID Connect provider. E-mail addresses are none: they can change hands there.
+// Identity identifies a person at an OpenID Connect provider. Email addresses do not, because they can be reassigned.
 type Identity struct {
 	Issuer  string // the URL of the provider
 	Subject string // the person's id there
@@ -84,7 +84,7 @@ func (i Identity) validate() error {
 	return first(needed("issuer of an identity", i.Issuer), needed("subject of an identity", i.Subject))
 }
 
-// Validate says what is wrong with the person, or nil.
+// Validate returns an error if the person is invalid.
 func (p Person) Validate() error {
 	email, name, err := CleanEmail(p.Email)
 	if err == nil && (email != p.Email || name != "") {
@@ -96,8 +96,8 @@ func (p Person) Validate() error {
 // maxEmail is how long an address can be (RFC 5321, section 4.5.3.1.3).
 const maxEmail = 254
 
-// CleanEmail is an e-mail address as it is kept and looked for: in small letters, for nobody has two that differ
-// only by that. People may write it as programs copy it: "Ann Lee <ann@example.com>"; then name is Ann Lee.
+// CleanEmail normalizes an email address to lower case, for storage and lookup. It also accepts "Ann Lee <ann@example.com>", and then
+// returns the name.
 func CleanEmail(typed string) (email, name string, err error) {
 	a, err := mail.ParseAddress(strings.TrimPrefix(strings.TrimSpace(typed), "mailto:"))
 	if err != nil || len(a.Address) > maxEmail || strings.ContainsAny(a.Address, " \"") {

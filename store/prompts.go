@@ -9,39 +9,38 @@ import (
 	"time"
 )
 
-// Prompt is what a customer has recorded for its callers. Its sound never changes: another one takes its place.
+// Prompt is a customer's recording for its callers. Its sound is immutable: a new prompt replaces it.
 type Prompt struct {
 	ID         PromptID
 	CustomerID CustomerID
-	RoomID     RoomID // whose name it is; empty: it is no room's
-	Name       string // what it is heard for, such as "welcome"; PromptMusic or PromptRoomName
-	Language   string // BCP 47; empty: callers of all languages hear it
+	RoomID     RoomID // the room that it names, if any
+	Name       string // its purpose, such as "welcome", PromptMusic or PromptRoomName
+	Language   string // BCP 47; empty: all languages
 	File       string // that was uploaded
 	Length     time.Duration
 	CreatedAt  time.Time
 }
 
-// Names of prompts beside those of the system's own sentences.
+// Prompt names other than those of the system prompts.
 const (
-	PromptMusic    = "music"     // for who waits
-	PromptRoomName = "room-name" // heard by who joins the room
+	PromptMusic    = "music"     // played while waiting
+	PromptRoomName = "room-name" // played on joining the room
 )
 
-// What a customer may have.
+// Limits per customer.
 const (
 	MaxPrompts      = 200
-	MaxPromptLength = 15 * time.Minute // of all of them
+	MaxPromptLength = 15 * time.Minute // in total
 )
 
-// Prompts keeps customers' prompts. Sounds are mu-law at 16 kHz.
+// Prompts stores customers' prompts. Sounds are mu-law at 16 kHz.
 type Prompts interface {
-	// PutPrompt adds a prompt, in the place of the customer's last one of the same name, room and language.
-	// ErrInvalid: it would have too many.
+	// PutPrompt adds a prompt, replacing the customer's one with the same name, room and language. ErrInvalid: it would have too many.
 	PutPrompt(ctx context.Context, p Prompt, sound []byte) error
 	ListPrompts(ctx context.Context, s Scope, p Page) ([]Prompt, error)
 	Prompt(ctx context.Context, s Scope, id PromptID) (Prompt, error)
 	DeletePrompt(ctx context.Context, s Scope, id PromptID) error
-	// PromptsOf are all of a customer's.
+	// PromptsOf returns all prompts of a customer.
 	PromptsOf(ctx context.Context, c CustomerID) ([]Prompt, error)
 	PromptSound(ctx context.Context, id PromptID) ([]byte, error)
 }
@@ -58,7 +57,7 @@ func (p Prompt) Validate() error {
 	return first(identified("prompt id", p.ID), identified("customer of the prompt", p.CustomerID), needed("name of the prompt", p.Name))
 }
 
-// Language is a language tag as people write it (de_DE) in the form of BCP 47 (de-DE).
+// Language converts a typed language tag (de_DE) to BCP 47 (de-DE).
 func Language(typed string) string { return strings.ReplaceAll(strings.TrimSpace(typed), "_", "-") }
 
 // languageTag is the form of BCP 47.

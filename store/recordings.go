@@ -5,16 +5,16 @@ import (
 	"time"
 )
 
-// RecordMode is who may have a room's conferences recorded.
+// RecordMode defines who may record a room's conferences.
 type RecordMode string
 
 const (
 	RecordOff      RecordMode = ""          // nobody
-	RecordOnDemand RecordMode = "on-demand" // moderators by key, and the API
+	RecordOnDemand RecordMode = "on-demand" // moderators by DTMF, and the API
 	RecordAlways   RecordMode = "always"    // each conference, from its first participant on; the API may stop it
 )
 
-// RecordingFormat is what the files of a recording are.
+// RecordingFormat is the file format of a recording.
 type RecordingFormat string
 
 const (
@@ -22,19 +22,17 @@ const (
 	FormatOgg RecordingFormat = "ogg" // Opus in Ogg (RFC 7845)
 )
 
-// RecordingSettings are what a room says of recordings. The zero value: there are none.
+// RecordingSettings configure a room's recordings. The zero value disables them.
 type RecordingSettings struct {
 	Mode   RecordMode      `json:"Mode"`
 	Format RecordingFormat `json:"Format"` // empty: FormatWAV
 	Tracks bool            `json:"Tracks"` // each participant in a file of its own too
-	// Silent: nobody is told that the conference is recorded. In many countries that is
-	// against the law.
+	// Silent suppresses the recording announcement, which is illegal in many countries.
 	Silent    bool `json:"Silent"`
-	Retention int  `json:"Retention"` // days that recordings are kept after their end; 0: as long as the node's default says
+	Retention int  `json:"Retention"` // days after a recording's end; 0: the node's default
 }
 
-// Recording is a recording of a room's conference. It goes on where the conference does,
-// in segments, each of which is written by one node.
+// Recording is a recording of a room's conference. It follows the conference, in segments that are each written by one node.
 type Recording struct {
 	ID           RecordingID     `json:"ID"`
 	CustomerID   CustomerID      `json:"CustomerID"`
@@ -43,30 +41,30 @@ type Recording struct {
 	RoomName     string          `json:"RoomName"`     // as it was then
 	Format       RecordingFormat `json:"Format"`
 	Tracks       bool            `json:"Tracks"`
-	Announced    bool            `json:"Announced"` // the participants were told
+	Announced    bool            `json:"Announced"` // to the participants
 	Retention    int             `json:"Retention"` // days; see RecordingSettings
 	StartedAt    time.Time       `json:"StartedAt"`
 	StartedBy    string          `json:"StartedBy"` // a participant's id, "api:TOKEN-NAME", or empty: the room's settings
-	StoppedAt    time.Time       `json:"StoppedAt"` // zero: it goes on
+	StoppedAt    time.Time       `json:"StoppedAt"` // zero: running
 	StoppedBy    string          `json:"StoppedBy"` // likewise
 	Reason       RecordingEnd    `json:"Reason"`
-	RemovedAt    time.Time       `json:"RemovedAt"` // zero: it is kept. Its files, and then its rows, are removed soon after
+	RemovedAt    time.Time       `json:"RemovedAt"` // zero: not removed. Its files, and then its rows, are deleted soon after
 	RemovedBy    string          `json:"RemovedBy"` // "api:TOKEN-NAME", or RemovedByRetention
 }
 
-// RemovedByRetention is in Recording.RemovedBy where the time to keep it was over.
+// RemovedByRetention is the Recording.RemovedBy of an expired recording.
 const RemovedByRetention = "retention"
 
 // RecordingEnd is why a recording, or one of its segments, ended.
 type RecordingEnd string
 
 const (
-	RecordingStopped     RecordingEnd = "stopped"      // by key or API
+	RecordingStopped     RecordingEnd = "stopped"      // by DTMF or API
 	RecordingEnded       RecordingEnd = "ended"        // with the conference
-	RecordingMoved       RecordingEnd = "moved"        // the conference goes on elsewhere: the next segment too
-	RecordingFull        RecordingEnd = "full"         // the file has its greatest length: the next segment goes on
+	RecordingMoved       RecordingEnd = "moved"        // the next segment is at the conference's new node
+	RecordingFull        RecordingEnd = "full"         // maximum file length; another segment follows
 	RecordingDiskFull    RecordingEnd = "disk-full"    //
-	RecordingTooSlow     RecordingEnd = "too-slow"     // the disk took nothing for too long
+	RecordingTooSlow     RecordingEnd = "too-slow"     // the disk stalled for too long
 	RecordingFailed      RecordingEnd = "error"        // the files could not be written
 	RecordingNodeFailure RecordingEnd = "node-failure" // the node died; the files are whole until then
 )
@@ -75,7 +73,7 @@ const (
 type RecordingSegment struct {
 	ID           SegmentID       `json:"ID"`
 	RecordingID  RecordingID     `json:"RecordingID"`
-	Number       int             `json:"Number"` // 1, 2, 3 … by time; two that went on in a partition may have the same
+	Number       int             `json:"Number"` // 1, 2, 3 … by time; may repeat after a partition
 	ConferenceID ConferenceID    `json:"ConferenceID"`
 	Place        Place           `json:"Place"`       // whose disk has the files
 	Incarnation  int64           `json:"Incarnation"` // of the node's run
@@ -84,8 +82,8 @@ type RecordingSegment struct {
 	EndedAt      time.Time       `json:"EndedAt"` // zero: it is being written
 	Length       time.Duration   `json:"Length"`  // of the audio, gaps included
 	Octets       int64           `json:"Octets"`  // of all files
-	Gaps         int             `json:"Gaps"`    // how often audio was lost, for the disk was slow: silence in the files
-	GapTime      time.Duration   `json:"GapTime"` // how much
+	Gaps         int             `json:"Gaps"`    // audio losses due to a slow disk, which are silence in the files
+	GapTime      time.Duration   `json:"GapTime"` // their total duration
 	Tracks       []ParticipantID `json:"Tracks"`
 	Reason       RecordingEnd    `json:"Reason"` // why it ended
 	Detail       string          `json:"Detail"` // the error, where it failed
@@ -94,10 +92,10 @@ type RecordingSegment struct {
 // RecordingFilter selects recordings; zero fields select all.
 type RecordingFilter struct {
 	RoomID       RoomID
-	ConferenceID ConferenceID // in which it began, or went on
+	ConferenceID ConferenceID // in which it began or continued
 }
 
-// maxRetention is what a room may ask for, in days: a hundred years.
+// maxRetention bounds a room's retention, in days: a hundred years.
 const maxRetention = 36525
 
 func (s RecordingSettings) validate() error {

@@ -39,7 +39,7 @@ type EntrySum struct {
 	Amount  money.Amount
 }
 
-// RevenueSum is what usage records were charged, and what carriers charged for them.
+// RevenueSum totals the charges and the carrier costs of usage records.
 type RevenueSum struct {
 	CustomerID   CustomerID
 	CustomerName string

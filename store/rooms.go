@@ -9,7 +9,7 @@ import (
 	"github.com/conclave-voice/conclave/store/schedule"
 )
 
-// Role is what a participant may do in a conference.
+// Role defines a participant's permissions in a conference.
 type Role string
 
 const (
@@ -18,15 +18,15 @@ const (
 	RoleListenOnly Role = "listen-only"
 )
 
-// AfterCut is what becomes of a room's local conferences when its home site can be reached again.
+// AfterCut is the policy for a room's local conferences after a partition from its home site.
 type AfterCut string
 
 const (
-	AfterCutDrain  AfterCut = "drain"  // they go on until their last caller leaves
+	AfterCutDrain  AfterCut = "drain"  // they continue until their last caller leaves
 	AfterCutBridge AfterCut = "bridge" // their callers come back into the main conference
 )
 
-// EntrySound is what is heard when somebody joins or leaves.
+// EntrySound is played when a participant joins or leaves.
 type EntrySound string
 
 const (
@@ -35,7 +35,7 @@ const (
 	SoundName EntrySound = "name" // the caller's recorded name
 )
 
-// Room is the lasting record that codes lead to.
+// Room is the stored record that an access code selects.
 type Room struct {
 	ID         RoomID     `json:"ID"`
 	CustomerID CustomerID `json:"CustomerID"` // of the account; kept here so that every scoped query is one lookup
@@ -58,13 +58,13 @@ type Room struct {
 	GuestRole       Role              `json:"GuestRole"`
 	EntrySound      EntrySound        `json:"EntrySound"`
 	ExitSound       EntrySound        `json:"ExitSound"`
-	AnnounceCount   bool              `json:"AnnounceCount"` // tell who joins how many are in
+	AnnounceCount   bool              `json:"AnnounceCount"` // announce the participant count on joining
 	Music           bool              `json:"Music"`         // while alone or waiting
 	Keys            map[string]Action `json:"Keys"`          // nil: DefaultKeys
 	Language        string            `json:"Language"`      // empty: the access number's
 	Recording       RecordingSettings `json:"Recording"`
 	Captions        CaptionMode       `json:"Captions,omitzero"`
-	// Calls are whom the room calls when its conference begins: numbers with the code of their country.
+	// Calls lists the numbers, with country code, to dial when its conference begins.
 	Calls []string `json:"Calls,omitempty"`
 	// Interpretation lists the language channels, as BCP 47 tags.
 	Interpretation []string `json:"Interpretation,omitempty"`
@@ -72,7 +72,7 @@ type Room struct {
 	MaxVideoSenders int `json:"MaxVideoSenders,omitzero"`
 	// Video allows cameras and screen sharing.
 	Video bool `json:"Video,omitzero"`
-	// CallBack: who was lost in a conference is called, and may come back by a key.
+	// CallBack calls dropped participants, who may rejoin with a DTMF digit.
 	CallBack bool     `json:"CallBack,omitzero"`
 	AfterCut AfterCut `json:"AfterCut,omitempty"` // empty: AfterCutDrain
 	// Schedule is when its conferences take place.
@@ -89,23 +89,22 @@ const (
 	MaxVideoSenders     = 100
 )
 
-// How many codes of others a customer may hit upon, and within what time.
+// The limit on a customer's collisions with other customers' codes, and its period.
 const (
 	MaxGuesses = 5
 	GuessTime  = 24 * time.Hour
 )
 
-// CodeMatch is what an access code leads to.
+// CodeMatch is the room and role that an access code selects.
 type CodeMatch struct {
 	Room Room `json:"Room"`
 	Role Role `json:"Role"` // RoleModerator for the host code, else the room's GuestRole
 }
 
-// Why a conference ended at its node while its room's goes on at another, in
-// Conference.EndReason.
+// Values of Conference.EndReason for a conference that continues at another node.
 const (
-	EndSuperseded = "superseded" // one of a higher epoch has taken its place
-	EndDrain      = "drain"      // the node, or its site, was taken out of use
+	EndSuperseded = "superseded" // replaced by one with a higher epoch
+	EndDrain      = "drain"      // the node or its site was drained
 	EndMoved      = "moved"      // its room was given to another node
 	// EndNodeFailure: its node seems lost.
 	EndNodeFailure = "node-failure"
@@ -117,7 +116,7 @@ const minCode, maxCode = 4, 12
 // maxGrace bounds the graces of a moderated room.
 const maxGrace = 24 * time.Hour
 
-// Validate says what is wrong with the room, or nil; the error is ErrInvalid.
+// Validate returns ErrInvalid if the room is invalid.
 func (r Room) Validate() error {
 	return first(code("moderator code", r.HostCode), code("guest code", r.GuestCode), r.validateBesidesCodes())
 }

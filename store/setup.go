@@ -2,7 +2,7 @@ package store
 
 import "context"
 
-// Inventory says which of the objects that calls need exist. Removed ones do not count.
+// Inventory shows which of the objects that calls need exist. Removed ones do not count.
 type Inventory struct {
 	Carrier                   bool
 	Route                     bool // to a carrier that is enabled

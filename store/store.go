@@ -7,8 +7,7 @@ import (
 	"github.com/conclave-voice/conclave/store/money"
 )
 
-// Store is all of it. Consumers declare the few methods that they use; this sum
-// is what an implementation provides and what storetest runs against.
+// Store is the whole interface, which implementations provide and storetest tests. Consumers declare only the methods that they use.
 type Store interface {
 	Catalogue
 	Carriers
@@ -34,45 +33,36 @@ type Store interface {
 	Trail
 	Nodes
 
-	// Deliver records all of a batch in one transaction, or nothing of it. In effect it is
-	// as if each record's own method were called, kind by kind in the order of Batch's
-	// fields, and as often repeated without harm. It takes two round trips to the
-	// database however many records there are (three if a balance falls below its warning), and holds
-	// no row between them. Where one is refused it is the error of
-	// that one; to find out which, tell them one by one.
+	// Deliver records a batch atomically and idempotently, as if each record's own method were called, kind by kind in the order of
+	// Batch's fields. It takes two round trips for any size (three if a balance falls below its warning), and locks no row between them.
+	// It returns the error of a refused record; deliver them singly to find out which.
 	Deliver(ctx context.Context, b Batch) error
 
-	// Migrate brings the schema to this program's version. An older program may
-	// go on running on the newer schema. Several nodes may migrate at once.
-	// Before it, every other method is ErrSchema.
+	// Migrate upgrades the schema to this release's version. Older releases can keep running on it. Several nodes may migrate at once.
+	// Before it, every other method returns ErrSchema.
 	Migrate(ctx context.Context) error
-	// Once runs seed in one transaction if no call named name has succeeded
-	// before, and says whether it ran. It is for first-time data. seed may be
-	// run again from its beginning, must use tx only, and must return the errors
-	// of its writes: after one of them the transaction is spent.
+	// Once runs seed in one transaction unless a call with that name has succeeded before, and reports whether it ran. It is for initial
+	// data. seed may be retried, must use only tx, and must return the errors of its writes, which abort the transaction.
 	Once(ctx context.Context, name string, seed func(ctx context.Context, tx Store) error) (ran bool, err error)
-	// Together runs do in one transaction: all that it does by tx is kept, or nothing if it returns an
-	// error. do may be run again from its beginning. Within a transaction, tx.Together does so for a part:
-	// after its error, the rest may go on. Errors that are no answers (Answered) must be returned.
+	// Together runs do in one transaction, which is rolled back if do returns an error. do may be retried. A nested tx.Together rolls back
+	// only its part, and the rest may continue. Errors that are not definite (Answered) must be returned.
 	Together(ctx context.Context, do func(ctx context.Context, tx Store) error) error
 	// Draft runs do, and saves all that it has changed through d in one transaction, or nothing if it returns an
 	// error. The round trips to the database hardly grow with the number of changes, and no lock is held while do runs.
 	// do is run several times, at first with rows missing, and only the last run counts. So it must have no other
 	// effect, must read the same rows each time, and should go on to its next change after an error.
 	Draft(ctx context.Context, do func(ctx context.Context, d Draft) error) error
-	// Ping says whether the database answers.
+	// Ping returns an error unless the database answers.
 	Ping(ctx context.Context) error
 	Close() error
 }
 
-// Catalogue is what calls are decided by: numbers, rules, users, tariffs. It
-// changes seldom and is read for each call.
+// Catalogue has the data for call setup: numbers, rules, users, tariffs. It seldom changes, and is read for each call.
 //
-// What others refer to is not removed: that is ErrInUse, which names the first of them. Customers,
-// accounts and tariffs are kept when they are removed, because the past refers to them. They can be
-// read and restored, and nothing new can refer to them.
+// Removing a referenced object returns ErrInUse, which names the first references. Customers, accounts and tariffs are soft-deleted,
+// because history refers to them. They can be read and restored, but nothing new can refer to them.
 type Catalogue interface {
-	// Names are those of the customers, accounts, tariffs, products, rooms and applications with these ids.
+	// Names returns the names of the customers, accounts, tariffs, products, rooms and applications with these ids.
 	Names(ctx context.Context, ids []string) (map[string]string, error)
 
 	Customers
@@ -87,11 +77,10 @@ type Catalogue interface {
 // Customers stores customers.
 type Customers interface {
 	CreateCustomer(ctx context.Context, c Customer) error
-	// Customer is one with an id, removed or not.
+	// Customer returns a customer, even a removed one.
 	Customer(ctx context.Context, s Scope, id CustomerID) (Customer, error)
 	ListCustomers(ctx context.Context, s Scope, p Page) ([]Customer, error)
-	// CustomersNamed are those with this name or, if there is none, with one of its Spellings, or else
-	// removed ones that were called so.
+	// CustomersNamed returns the customers with this name, or else with one of its Spellings, or else removed ones that had it.
 	CustomersNamed(ctx context.Context, s Scope, name string) ([]Customer, error)
 	RenameCustomer(ctx context.Context, id CustomerID, name string) (Customer, error)
 	// AccountsEndingCalls returns the blocked accounts that have EndsCalls set.
@@ -109,15 +98,14 @@ type AccessNumbers interface {
 	AccessNumber(ctx context.Context, s Scope, id AccessNumberID) (AccessNumber, error)
 	// UpdateAccessNumber replaces the number with this id.
 	UpdateAccessNumber(ctx context.Context, n AccessNumber) error
-	// DeleteAccessNumber removes a number. The last by which rooms are reached is in use.
+	// DeleteAccessNumber removes a number. The last one that leads to some rooms counts as in use.
 	DeleteAccessNumber(ctx context.Context, id AccessNumberID) error
-	// ListAccessNumbers lists what the scope may use: its own and those of nobody, but none
-	// that enters the room of another.
+	// ListAccessNumbers lists the scope's own and the shared numbers, except those that enter another customer's room.
 	ListAccessNumbers(ctx context.Context, s Scope, p Page) ([]AccessNumber, error)
 	// CodeSpaces returns a few of the code spaces of the conference numbers that ask for the codes of a customer's
 	// rooms. If space is not empty, it returns that one if the customer may use it, or none.
 	CodeSpaces(ctx context.Context, c CustomerID, space string) ([]string, error)
-	// AccessNumberByNumber finds what was dialled.
+	// AccessNumberByNumber looks up a dialled number.
 	AccessNumberByNumber(ctx context.Context, number string) (AccessNumber, error)
 }
 
@@ -140,8 +128,7 @@ type SIPUsers interface {
 	ListSIPUsers(ctx context.Context, p Page) ([]SIPUser, error)
 	// SIPUsersOf is ListSIPUsers within a scope.
 	SIPUsersOf(ctx context.Context, s Scope, p Page) ([]SIPUser, error)
-	// RenameSIPUser puts u in the place of the user who had a name in its realm. ErrConflict: another
-	// one has the new name.
+	// RenameSIPUser replaces the user named username in its realm with u. ErrConflict: the new name is taken.
 	RenameSIPUser(ctx context.Context, username string, u SIPUser) error
 	DeleteSIPUser(ctx context.Context, realm, username string) error
 }
@@ -150,11 +137,10 @@ type SIPUsers interface {
 type Tariffs interface {
 	CreateTariff(ctx context.Context, t Tariff) error
 	ListTariffs(ctx context.Context, p Page) ([]Tariff, error)
-	// TariffNamed finds the tariff with this id or name or, if there is none, with one of the
-	// name's Spellings, or else a removed one that was called so. ErrInvalid: several have one; it
-	// tells their ids.
+	// TariffNamed finds the tariff with this id or name, or else with one of the name's Spellings, or else a removed one that had it. If
+	// several match, ErrInvalid lists their ids.
 	TariffNamed(ctx context.Context, idOrName string) (Tariff, error)
-	// SetFreeWaiting changes whether guests who wait pay. Stays that have begun keep what was.
+	// SetFreeWaiting changes whether waiting guests pay. Running stays are unaffected.
 	SetFreeWaiting(ctx context.Context, id TariffID, free bool) (Tariff, error)
 	RenameTariff(ctx context.Context, id TariffID, name string) (Tariff, error)
 	DeleteTariff(ctx context.Context, id TariffID, at time.Time) error
@@ -168,20 +154,18 @@ type Tariffs interface {
 	DeleteRate(ctx context.Context, r Rate) error
 	// ListRates returns the tariff's rates by service, prefix and time.
 	ListRates(ctx context.Context, t TariffID) ([]Rate, error)
-	// RatesAfter returns the next of them, limit at most: those that come after last, which names
-	// its tariff, and nothing else for the first page.
+	// RatesAfter returns up to limit rates after last. For the first page, last has only its tariff set.
 	RatesAfter(ctx context.Context, last Rate, limit int) ([]Rate, error)
 	// FindRates is RatesAfter for the rates that match a filter.
 	FindRates(ctx context.Context, f RateFilter, last Rate, limit int) ([]Rate, error)
-	// RateFor finds what an account pays by for a use of a service that begins at a time:
-	// the rate, within the tariff that its product has for the service and number, or else
-	// its own. ErrNotFound: it may not use the service by that number. It may be ErrBlockedPrefix.
+	// RateFor finds an account's rate for a use of a service that begins at a time, in its product's tariff for the service and number, or
+	// else in its own. ErrNotFound, which may be ErrBlockedPrefix: it may not use the service with that number.
 	RateFor(ctx context.Context, a Account, s Service, number string, at time.Time) (Rate, error)
 }
 
 // Products stores products.
 type Products interface {
-	// PutProduct adds a product, or gives it another name and other services.
+	// PutProduct adds a product, or updates its name and services.
 	PutProduct(ctx context.Context, p Product) error
 	ListProducts(ctx context.Context, p Page) ([]Product, error)
 	// ProductNamed finds a product as TariffNamed finds a tariff.
@@ -194,7 +178,7 @@ type Tokens interface {
 	CreateToken(ctx context.Context, t APIToken) error
 	// TokenByHash finds a token by the hex SHA-256 of its secret. Expiry is the caller's to check.
 	TokenByHash(ctx context.Context, hash string) (APIToken, error)
-	// ListTokens lists those that are no sessions.
+	// ListTokens lists the tokens that are not sessions.
 	ListTokens(ctx context.Context, p Page) ([]APIToken, error)
 	// TokensOf is ListTokens within a scope. Only the operator's has the tokens of operators and resellers.
 	TokensOf(ctx context.Context, s Scope, p Page) ([]APIToken, error)
@@ -204,12 +188,11 @@ type Tokens interface {
 	DeleteToken(ctx context.Context, id TokenID) error
 }
 
-// Rooms keeps rooms and their codes.
+// Rooms stores rooms and their codes.
 type Rooms interface {
-	// CreateRoom adds a room. An empty HostCode or GuestCode is filled with a
-	// random unused code of codeDigits digits (4 to 12), or is ErrNoFreeCode. It
-	// returns the room as kept, with Version 1. ErrConflict names a code of r
-	// that is taken, and not by whom. The account must be the customer's.
+	// CreateRoom adds a room, and returns it as stored, with Version 1. An empty HostCode or GuestCode gets a random unused code of
+	// codeDigits digits (4 to 12), or the error is ErrNoFreeCode. ErrConflict names a taken code, but not its owner. The account must be
+	// the customer's.
 	CreateRoom(ctx context.Context, r Room, codeDigits int) (Room, error)
 	Room(ctx context.Context, s Scope, id RoomID) (Room, error)
 	ListRooms(ctx context.Context, s Scope, p Page) ([]Room, error)
@@ -223,29 +206,26 @@ type Rooms interface {
 	// DeleteRoom removes the room and frees its codes and numbers; its past conferences,
 	// participants and xDRs stay. ErrInUse while a conference of it is open.
 	DeleteRoom(ctx context.Context, s Scope, id RoomID) error
-	// ChooseCodes says whether a customer may give a room the codes that r names and it does not
-	// have yet. ErrConflict: one is taken. If another customer has it, that counts as a guess: after
-	// MaxGuesses codes within GuessTime, nothing is told of codes in code spaces that others may
-	// use, but ErrRandomOnly. An operator, whose scope is empty, may always.
+	// ChooseCodes checks that a customer may give a room the new codes in r. ErrConflict: one is taken. Another customer's code counts as
+	// a guess: after MaxGuesses codes within GuessTime, shared code spaces return only ErrRandomOnly. An operator, whose scope is empty,
+	// is always allowed.
 	ChooseCodes(ctx context.Context, s Scope, r Room, at time.Time) error
 	// RoomByCode finds the room and role that a code leads to.
 	RoomByCode(ctx context.Context, codeSpace, code string) (CodeMatch, error)
 }
 
-// Conferences keeps conferences, who is in them, and their history.
+// Conferences stores conferences, their participants and their history.
 type Conferences interface {
-	// OpenConference records a new conference; one that has ended already (EndedAt
-	// is set) as it was, whatever its epoch. For a KindMain that has not: an epoch lower than
-	// one the room has had is ErrStaleEpoch, for a repetition too; while one of
-	// the same epoch is open it is ErrConflict; an open one of a lower epoch is
-	// closed, with the reason EndSuperseded, and this one takes its place.
+	// OpenConference records a new conference. An ended one (EndedAt is set) is stored as given, whatever its epoch. For a running
+	// KindMain it returns ErrStaleEpoch if the room has had a higher epoch, even on a repeated call, and ErrConflict while one of the same
+	// epoch is open. It closes an open one of a lower epoch with EndSuperseded.
 	OpenConference(ctx context.Context, c Conference) error
 	// RoomEpoch is the highest epoch that the room's main conferences have had; 0: none.
 	RoomEpoch(ctx context.Context, room RoomID) (uint64, error)
 	// HighestEpoch is the highest RoomEpoch of any room. It reads them all.
 	HighestEpoch(ctx context.Context) (uint64, error)
-	// CloseConference ends it. Closing twice keeps the first end; but EndDrain and EndMoved
-	// take the place of EndSuperseded, for they are why, and so does any end that was not after it.
+	// CloseConference ends a conference. The first end wins, except that EndSuperseded is replaced by its causes, EndDrain and EndMoved,
+	// and by any end that is not later.
 	CloseConference(ctx context.Context, id ConferenceID, at time.Time, reason string) error
 	Conference(ctx context.Context, s Scope, id ConferenceID) (Conference, error)
 	// ListConferences lists open ones, or with ended true all of them.
@@ -254,11 +234,11 @@ type Conferences interface {
 	ConferencesNamed(ctx context.Context, s Scope, room string, p Page) ([]Conference, error)
 
 	Participant(ctx context.Context, s Scope, id ParticipantID) (Participant, error)
-	// MoveStay says that a stay goes on in another conference. It is ErrNotFound if it has ended.
+	// MoveStay moves a stay to another conference. It returns ErrNotFound if the stay has ended.
 	MoveStay(ctx context.Context, m Move) error
 	// MoveParticipant is MoveStay for a conference that the store knows.
 	MoveParticipant(ctx context.Context, id ParticipantID, to ConferenceID, focus Place, epoch uint64) error
-	// ListParticipants lists who is in, or with left true also who was.
+	// ListParticipants lists the current participants and, if left is set, the former ones.
 	ListParticipants(ctx context.Context, s Scope, conference ConferenceID, left bool, p Page) ([]Participant, error)
 
 	// AppendConferenceEvents adds to the history, all or none. Events already
@@ -266,38 +246,34 @@ type Conferences interface {
 	AppendConferenceEvents(ctx context.Context, events []ConferenceEvent) error
 	// ConferenceEvents returns the history up to and including until (zero: all), by Seq.
 	ConferenceEvents(ctx context.Context, s Scope, id ConferenceID, until time.Time) ([]ConferenceEvent, error)
-	// ConferenceEventsAfter returns the next of them behind a Seq, at most limit.
+	// ConferenceEventsAfter returns up to limit events after seq.
 	ConferenceEventsAfter(ctx context.Context, s Scope, id ConferenceID, seq int64, limit int) ([]ConferenceEvent, error)
 }
 
-// Recordings keeps what has been recorded, and which node has the files.
+// Recordings stores recordings and the locations of their files.
 type Recordings interface {
-	// PutRecording inserts the recording, or records its end. Of several ends the latest
-	// counts: a part of a partition may have thought that it was the last. Any end replaces
-	// the guess of EndLostRecordings. It does nothing for a recording that has been removed.
+	// PutRecording inserts the recording, or records its end. The latest end wins, because each side of a partition may report one. Any
+	// end replaces the guess of EndLostRecordings. It ignores a removed recording.
 	PutRecording(ctx context.Context, r Recording) error
 	// PutSegment inserts the segment of a recording, or records its end, once. An end with audio
 	// replaces one without. It does nothing for a recording that has been removed.
 	PutSegment(ctx context.Context, s RecordingSegment) error
-	// Recording is one that has not been removed, with its segments by number.
+	// Recording returns a recording that has not been removed, with its segments by number.
 	Recording(ctx context.Context, s Scope, id RecordingID) (Recording, []RecordingSegment, error)
 	// ListRecordings lists those that have not been removed.
 	ListRecordings(ctx context.Context, s Scope, f RecordingFilter, p Page) ([]Recording, error)
-	// RemoveRecording has a recording removed: nobody sees it any more, and the nodes
-	// that have its files remove them (RemovedSegments). ErrInUse while it goes on.
+	// RemoveRecording hides a recording, and the nodes then delete its files (RemovedSegments). It returns ErrInUse while the recording
+	// runs.
 	RemoveRecording(ctx context.Context, s Scope, id RecordingID, at time.Time, by string) error
-	// ExpireRecordings has those removed, by RemovedByRetention, that ended longer ago than
-	// they are to be kept, and returns how many. Those of rooms that do not say how long are
-	// kept for standard; 0: for ever. It deletes the rows of those that were removed and have
-	// no segment left.
+	// ExpireRecordings removes recordings past their retention, as RemovedByRetention, and returns how many. standard is the default
+	// retention; 0: for ever. It deletes the rows of removed recordings without segments.
 	ExpireRecordings(ctx context.Context, now time.Time, standard time.Duration) (int, error)
-	// EndLostRecordings ends those that nobody has gone on with since a time, with their last
-	// segment, and returns how many: the node that wrote it has died, or no caller came back.
+	// EndLostRecordings ends, with their last segment, the recordings that no node has continued since a time, and returns how many. Their
+	// node has died, or no caller came back.
 	EndLostRecordings(ctx context.Context, since time.Time) (int, error)
-	// OpenSegments are those that the node writes, or was writing when it died.
+	// OpenSegments returns the segments that the node is writing, or was when it died.
 	OpenSegments(ctx context.Context, node string) ([]RecordingSegment, error)
-	// RemovedSegments are those whose files the node has and is to remove; some of them,
-	// if there are many.
+	// RemovedSegments returns a bounded number of segments whose files the node must delete.
 	RemovedSegments(ctx context.Context, node string) ([]RecordingSegment, error)
 	// ForgetSegment deletes the row of a segment whose files are gone. Deleting it again
 	// changes nothing.
@@ -318,66 +294,59 @@ type Recordings interface {
 	MarkRecordingPurged(ctx context.Context, id RecordingID) error
 }
 
-// Calls keeps the searchable trace of each call.
+// Calls stores the searchable trace of each call.
 type Calls interface {
-	// PutCall inserts the call or replaces what is known of it. A call that has
-	// ended is not opened again.
+	// PutCall inserts or updates a call. An ended call is not reopened.
 	PutCall(ctx context.Context, c Call) error
 	// AppendCallSteps adds steps, all or none; those already there (same call and Seq) stay as they are.
 	AppendCallSteps(ctx context.Context, steps []CallStep) error
 	Call(ctx context.Context, s Scope, id CallID) (Call, []CallStep, error)
-	// ListCalls lists calls that started in [from, to), by when they did; zero bounds are open.
+	// ListCalls lists calls that started in [from, to), by start time; zero bounds are open.
 	ListCalls(ctx context.Context, s Scope, from, to time.Time, p Page) ([]Call, error)
-	// SearchCalls lists calls in the same order that pass the filter. It looks through a part of a large
-	// store at once: next is the Page.After of what follows, also where a page has few calls or none; empty:
-	// that was all.
+	// SearchCalls lists the matching calls in the same order. Each scan is bounded, so a page may be short or empty. next is the following
+	// Page.After, or empty at the end.
 	SearchCalls(ctx context.Context, s Scope, f CallFilter, p Page) (found []Call, next string, err error)
 }
 
-// Accounts keeps accounts and their ledgers.
+// Accounts stores accounts and their ledgers.
 type Accounts interface {
 	// CreateAccount adds an account. A Balance other than zero becomes its first
 	// ledger entry (EntryTopUp, reason "opening balance", by author); Reserved
 	// begins at zero. The tariff must have the account's currency.
 	CreateAccount(ctx context.Context, a Account, author string) error
 	Account(ctx context.Context, s Scope, id AccountID) (Account, error)
-	// AccountByName finds the account whose name is one of the Spellings, the first first, or else the
-	// latest removed one that was called so.
+	// AccountByName finds the account with the first matching one of the name's Spellings, or else the latest removed one that had the
+	// name.
 	AccountByName(ctx context.Context, s Scope, name string) (Account, error)
 	ListAccounts(ctx context.Context, s Scope, p Page) ([]Account, error)
-	// EditAccount changes what is given, all of it or nothing, and returns the account as it is
-	// then. Tariff and product must be in its currency. Stays that run keep their prices.
+	// EditAccount applies an edit atomically, and returns the updated account. Tariff and product must be in its currency. Running stays
+	// keep their prices.
 	EditAccount(ctx context.Context, s Scope, id AccountID, e AccountEdit) (Account, error)
-	// DeleteAccount removes an account that nothing refers to, as Catalogue says. One that has money, or
-	// pays for calls that go on, is in use.
+	// DeleteAccount removes an unreferenced account; see Catalogue. One with money or running calls is in use.
 	DeleteAccount(ctx context.Context, id AccountID, at time.Time) error
 	// RestoreAccount is as RestoreCustomer. ErrInUse: its customer is removed, too.
 	RestoreAccount(ctx context.Context, id AccountID) (Account, error)
-	// SetAccountTariff changes what the account pays by; product empty: it has none. Both
-	// must be in its currency. Stays that run keep their prices.
+	// SetAccountTariff sets the account's tariff and optional product. Both must be in its currency. Running stays keep their prices.
 	SetAccountTariff(ctx context.Context, id AccountID, tariff TariffID, product ProductID) error
 	// SetAccountLimits changes credit limit, participant limit and block.
 	SetAccountLimits(ctx context.Context, s Scope, id AccountID, creditLimit money.Amount, maxParticipants int, blocked bool) error
-	// SetLowBalance changes what the account's owner is warned at: when the balance falls
-	// below it, whatever changes it, the same transaction makes one EventLowBalance for each
-	// webhook of the customer that wants it. Going on below it makes no more. nil: at nothing.
+	// SetLowBalance sets the warning threshold; nil: none. Any transaction that takes the balance below it creates one EventLowBalance for
+	// each subscribed webhook of the customer. Falling further creates no more.
 	SetLowBalance(ctx context.Context, s Scope, id AccountID, below *money.Amount) error
-	// SetOfflineCredit changes what the account may use at each site while the store cannot be
-	// asked. nil: what the nodes give to every account.
+	// SetOfflineCredit sets Account.OfflineCredit; nil: the nodes' default.
 	SetOfflineCredit(ctx context.Context, s Scope, id AccountID, sum *money.Amount) error
 	// PostEntry adds a ledger entry and changes the balance, in one
 	// transaction. Balance is filled in. Posting an id again changes nothing
 	// and returns the first entry; ErrConflict if that is another account's.
 	PostEntry(ctx context.Context, e LedgerEntry) (LedgerEntry, error)
 	ListEntries(ctx context.Context, s Scope, id AccountID, p Page) ([]LedgerEntry, error)
-	// Audit compares each account's balance with its ledger, what it has reserved with its
-	// open stays, and each xDR with what was charged for it. It reads everything there is:
-	// it is for the night, not for the minute.
+	// Audit compares each account's balance with its ledger, its reserved amount with its open stays, and each xDR with its charges. It
+	// reads everything, so it is meant for nightly runs.
 	Audit(ctx context.Context) (Audit, error)
 }
 
-// Usage is the life of a stay: begun with money reserved, kept up, settled once. A stay's conference is recorded with
-// it if the store does not know it yet (Participant.Opened). Refusals by funds and limits are a [Shortage].
+// Usage covers a stay's life cycle: it begins with a reservation, is extended, and is settled once. A conference that the store lacks is
+// recorded with its stay (Participant.Opened). Refusals by funds and limits are a [Shortage].
 type Usage interface {
 	// BeginStay records that a participant joined and reserves amount of its
 	// account, in one transaction. ErrInsufficientFunds where
@@ -388,49 +357,38 @@ type Usage interface {
 	// if p.Places are taken: by all open stays in conferences and people who are being called into
 	// one, at any node that has been heard of lately.
 	BeginStay(ctx context.Context, p Participant, amount money.Amount) error
-	// BeginCall is BeginStay for a call to the outside, which is in no conference, within limits of its
-	// account: ErrCallsAtOnce, ErrCallsADay, and ErrAccountFull as above. p.JoinedAt is when it will be answered at the latest: of a
-	// node that dies before, it costs nothing. TakeStay says when it was answered, and what it has become.
+	// BeginCall is BeginStay for an outbound call, which is in no conference. It enforces the account's limits: ErrCallsAtOnce,
+	// ErrCallsADay, and ErrAccountFull as above. p.JoinedAt is the latest possible answer time, so the call is free if its node dies
+	// earlier. TakeStay records the actual answer time and the stay's later state.
 	//
 	// It also begins the stay of an extra service. p.Places then limits the open stays of that service, and this reservation and
 	// its extensions leave funds for ExtraHeadroomMinutes of the account's other stays.
 	BeginCall(ctx context.Context, p Participant, amount money.Amount, limits CallLimits) error
-	// TellCallLimit has a customer's webhooks know that a limit of an account has refused a call.
-	TellCallLimit(ctx context.Context, customer CustomerID, l CallLimit, at time.Time) error
-	// RefuseStay ends a stay of which BeginStay's answer was lost: its money is given back, and it
-	// has no record. One that is not there cannot begin any more, for the database may still carry
-	// out what it was asked. ErrNotFound if its conference is not there either.
+	// NotifyCallLimit notifies a customer's webhooks that an account's limit has refused a call.
+	NotifyCallLimit(ctx context.Context, customer CustomerID, l CallLimit, at time.Time) error
+	// RefuseStay ends a stay whose BeginStay response was lost: its reservation is released, and it gets no record. An unknown stay is
+	// barred from beginning, because the database may still run that request. ErrNotFound if its conference is unknown too.
 	RefuseStay(ctx context.Context, p Participant) error
-	// RecordStay records what a node promised while the store could not be asked: the
-	// stay is recorded unless it has been, and what it has reserved is raised to
-	// total, whether or not the account has so much, and whatever has become of
-	// the conference. A lower total, and a stay that has ended, change nothing.
+	// RecordStay records a promise that a node made without the store. It inserts the stay if needed and raises its reservation to total,
+	// regardless of the funds and the conference's state. A lower total or an ended stay changes nothing.
 	RecordStay(ctx context.Context, p Participant, total money.Amount) error
-	// TakeStay records that a stay's call goes on at another node, which meters and
-	// settles it from now on: p.Ingress, in the run p.Incarnation, as the p.IngressTerm-th
-	// to take it over. A stay that is not there yet is recorded, and total reserved, as
-	// RecordStay does. One that has ended, or that a later node has taken, stays as it is.
+	// TakeStay records takeover number p.IngressTerm of a stay's call: p.Ingress, in the run p.Incarnation, now meters and settles it. An
+	// unknown stay is recorded, and total reserved, as by RecordStay. One that has ended, or that a later node has taken, is unchanged.
 	TakeStay(ctx context.Context, p Participant, total money.Amount) error
-	// ExtendReservation raises what an open stay has reserved to total, so that
-	// repeating it adds nothing; a lower total changes nothing.
-	// ErrInsufficientFunds leaves it as it was, and so does ErrCallsADay for a participant who was called;
-	// ErrClosed if the stay has ended.
+	// ExtendReservation idempotently raises an open stay's reservation to total; a lower total changes nothing. It fails without effect
+	// with ErrInsufficientFunds, ErrCallsADay for a called participant, or ErrClosed if the stay has ended.
 	ExtendReservation(ctx context.Context, id ParticipantID, total money.Amount) error
 	// ExtendCalledStay is ExtendReservation for a called participant in a conference. conferencing becomes its
 	// Participant.ReservedConferencing.
 	ExtendCalledStay(ctx context.Context, id ParticipantID, total, conferencing money.Amount) error
 	// CallSpending is how much of its daily limit an account has used: spent today, reserved by running calls, or leased.
 	CallSpending(ctx context.Context, id AccountID) (money.Amount, error)
-	// SettleStay ends a stay, in one transaction: the participant's LeftAt and
-	// Cause, its xDR, the ledger entry of its amount, the account's balance,
-	// and the reservation given back. Exactly the first call for an id has an
-	// effect; it returns true. A stay that was never begun is ErrNotFound. What
-	// the xDR says of account, customer and room must be the stay's; its conference
-	// may be a later one of the room, which the stay has gone on in. Where a later
-	// node has taken the call over (TakeStay), that one settles, and this is false.
-	// A stay whose record is provisional is settled a second time, by a record that is
-	// not: it becomes the Correction, and the difference a ledger entry. If that correction was itself made for a failed
-	// node, the final record adds a supplement: a record of the remaining difference, with the id [SupplementID].
+	// SettleStay ends a stay in one transaction: it writes LeftAt, Cause, the xDR, the ledger entry and the balance, and releases the
+	// reservation. Only the first call for an id has an effect, and returns true. A stay that never began is ErrNotFound. The xDR's
+	// account, customer and room must be the stay's; its conference may be a later one of the room. It returns false if a later node has
+	// taken the call over (TakeStay), because that node settles. A final record settles a provisional one again: it becomes the
+	// Correction, and the difference a ledger entry. If that correction was itself made for a failed node, the final record adds a
+	// supplement: a record of the remaining difference, with the id [SupplementID].
 	SettleStay(ctx context.Context, x XDR) (settled bool, err error)
 	// SetParticipantRole records a role or ownership changed in the conference.
 	SetParticipantRole(ctx context.Context, id ParticipantID, r Role, owner bool) error
@@ -438,59 +396,55 @@ type Usage interface {
 	XDR(ctx context.Context, s Scope, id ParticipantID) (XDR, error)
 	// ListXDRs lists by EndedAt, then by id. Page.After is the id of a record, or ErrInvalid.
 	ListXDRs(ctx context.Context, s Scope, f XDRFilter, p Page) ([]XDR, error)
-	// UsageByTime adds up xDRs as they are after their corrections, by the quarter of an hour in which the stays ended
-	// and by currency, from the earliest on. Days of every time zone are made of such quarters.
+	// UsageByTime sums corrected xDRs by currency and by the quarter hour of their end, earliest first. Days in every time zone consist of
+	// such quarters.
 	UsageByTime(ctx context.Context, s Scope, f XDRFilter) ([]UsageSum, error)
 	// UsageByRoom adds them up by room and currency.
 	UsageByRoom(ctx context.Context, s Scope, f XDRFilter) ([]UsageSum, error)
 	// CarrierUsage adds up calls that ended in [from, to), by carrier and currencies.
 	CarrierUsage(ctx context.Context, from, to time.Time) ([]CarrierUsage, error)
-	// NewXDRs lists records for who fetches what is new: a record that comes later is always
-	// listed behind those that have been listed, however late it is and whatever the clocks of
-	// nodes say. Who goes on behind the last one gets each record once.
+	// NewXDRs lists records for incremental export. A new record always follows those already listed, regardless of delays and clock skew,
+	// so a client that resumes after the last one gets each record once.
 	NewXDRs(ctx context.Context, s Scope, f XDRFilter, p Page) ([]XDR, error)
 	// NewCorrections lists records that have a Correction in the same way, by when they got it.
 	NewCorrections(ctx context.Context, s Scope, f XDRFilter, p Page) ([]XDR, error)
 }
 
-// Webhooks keeps whom customers have told of events, and the events until some time after
-// they have been told. Any node may tell them; each does for itself what it has claimed.
+// Webhooks stores webhooks, and their events until some time after delivery. Any node may claim events and deliver them.
 type Webhooks interface {
 	// CreateWebhook adds a webhook; ErrInvalid if the customer has MaxWebhooks.
 	CreateWebhook(ctx context.Context, w Webhook) error
 	ListWebhooks(ctx context.Context, s Scope, p Page) ([]Webhook, error)
 	// DeleteWebhook removes the webhook, and its events.
 	DeleteWebhook(ctx context.Context, s Scope, id WebhookID) error
-	// RotateSecret gives the webhook a new secret (Webhook.Rotated) and returns it as it is
-	// then. Giving the same secret again changes nothing.
+	// RotateSecret sets a new secret (Webhook.Rotated), and returns the updated webhook. It is idempotent.
 	RotateSecret(ctx context.Context, s Scope, id WebhookID, secret string, now, until time.Time) (Webhook, error)
 	// TestWebhook makes an EventTest for the webhook. ErrInUse while many events wait for it.
 	TestWebhook(ctx context.Context, s Scope, id WebhookID, at time.Time) (Event, error)
-	// StreamWebhooks are those that ask for events of the stream.
+	// StreamWebhooks returns the webhooks that subscribe to stream events.
 	StreamWebhooks(ctx context.Context) ([]Webhook, error)
-	// PutEvents has a webhook told of such events, each id once. ErrInUse while very many wait for it.
+	// PutEvents queues such events for a webhook, each id once. ErrInUse while its queue is full.
 	PutEvents(ctx context.Context, id WebhookID, events []Event) error
-	// ListEvents lists what the webhook was told, and is to be told.
+	// ListEvents lists a webhook's past and pending events.
 	ListEvents(ctx context.Context, s Scope, id WebhookID, p Page) ([]Event, error)
 
-	// ClaimEvents takes the oldest event that is due in each lane but those that are
-	// busy, most at most, and counts an attempt. Nobody else gets them before until.
+	// ClaimEvents claims the oldest due event of each lane that is not busy, up to most, and counts an attempt. The claim expires at
+	// until.
 	ClaimEvents(ctx context.Context, now, until time.Time, busy []Lane, most int) ([]DueEvent, error)
-	// EndAttempt records how the sending of a claimed event went. A failure does not count
-	// when the event was claimed again since; nothing does when it has ended.
+	// EndAttempt records the result of sending a claimed event. It ignores a failure if the event was claimed again, and any result if it
+	// has ended.
 	EndAttempt(ctx context.Context, a Attempt) error
-	// ForgetEvents deletes events that ended before t, some of them, and says how many.
+	// ForgetEvents deletes some events that ended before t, and returns how many.
 	ForgetEvents(ctx context.Context, t time.Time) (int, error)
 }
 
-// Trail is the audit trail. Changes that are made under [WithClerk] are entered in it by the methods
-// that make them, in the same transaction: those of Catalogue, Rooms and Webhooks, CreateAccount,
-// EditAccount, PostEntry and RemoveRecording. Whoever gives other orders puts their entries.
+// Trail is the audit trail. Under [WithAuditor], these methods write their entries in the same transaction: those of Catalogue, Rooms and
+// Webhooks, CreateAccount, EditAccount, PostEntry and RemoveRecording. For other operations the caller puts the entry.
 type Trail interface {
-	// PutTrailEntry enters what no transaction of the store has entered.
+	// PutTrailEntry adds an entry that no transaction of the store has written.
 	PutTrailEntry(ctx context.Context, e TrailEntry) error
 	// ListTrail lists by At. Page.After is the Cursor of an entry.
 	ListTrail(ctx context.Context, s Scope, f TrailFilter, p Page) ([]TrailEntry, error)
-	// ForgetTrail deletes entries from before t, some of them, and says how many.
+	// ForgetTrail deletes some entries from before t, and returns how many.
 	ForgetTrail(ctx context.Context, t time.Time) (int, error)
 }

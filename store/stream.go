@@ -2,7 +2,7 @@ package store
 
 import "slices"
 
-// The events of the stream. api/asyncapi.go tells what each means, and its data.
+// The events of the stream. api/asyncapi.go describes their meaning and data.
 const (
 	EventCallStarted        EventType = "call.started"
 	EventCallAnswered       EventType = "call.answered"
@@ -21,19 +21,19 @@ const (
 	EventQueueLeft          EventType = "queue.left"
 	EventBalanceChanged     EventType = "balance.changed"
 	EventPresenceChanged    EventType = "presence.changed"
-	// Webhooks are not told of speakers: there are too many.
+	// Webhooks get no speaker events, which are too frequent.
 	EventSpeakerStarted EventType = "speaker.started"
 	EventSpeakerStopped EventType = "speaker.stopped"
-	// Nor of captions, because their deliveries are stored, beyond the rules for transcripts.
+	// Nor do they get captions, because deliveries are stored outside the rules for transcripts.
 	EventCaptionAdded EventType = "caption.added"
 )
 
-// StreamTypes are the events of the stream that a webhook can ask for.
+// StreamTypes returns the stream events that a webhook can subscribe to.
 func StreamTypes() []EventType {
 	return []EventType{EventCallStarted, EventCallAnswered, EventCallJoined, EventCallEnded, EventApplicationError, EventConferenceStarted, EventConferenceChanged,
 		EventConferenceEnded, EventParticipantJoined, EventParticipantChanged, EventParticipantLeft, EventRecordingStarted, EventRecordingStopped, EventQueueEntered,
 		EventQueueLeft, EventBalanceChanged, EventPresenceChanged}
 }
 
-// Streamed says whether it is one of them.
+// Streamed reports whether t is one of StreamTypes.
 func (t EventType) Streamed() bool { return slices.Contains(StreamTypes(), t) }

@@ -16,16 +16,16 @@ type Tariff struct {
 	// FreeWaiting: a participant who waits for the moderator of a moderated room pays for conferencing
 	// from when the room opens.
 	FreeWaiting bool
-	// RemovedAt is as that of a Customer. What was charged by it stays as it is.
+	// RemovedAt is as in Customer. Past charges are unaffected.
 	RemovedAt time.Time `json:",omitzero"`
 }
 
-// Service is what a rate is for.
+// Service is the kind of usage that a rate prices.
 type Service string
 
 const (
 	ServiceConferencing Service = "conferencing" // one participant's stay in a conference
-	ServiceIncoming     Service = "incoming"     // a call that comes in, as a voice call
+	ServiceIncoming     Service = "incoming"     // an inbound voice call
 	ServiceOutgoing     Service = "outgoing"     // a call to another number
 	// ServiceOnNet prices a phone's call to a number of another customer. Its usage record is an outgoing one.
 	ServiceOnNet         Service = "on-net"
@@ -39,27 +39,24 @@ func (s Service) Extra() bool { return s == ServiceVideo || s == ServiceTranscri
 // ExtraHeadroomMinutes is how many minutes of an account's other open stays an extra service must leave funds for.
 const ExtraHeadroomMinutes = 5
 
-// Rate is the price of a service within a tariff, from some time on. Of several rates that
-// fit, the one with the longest prefix counts, and of these the latest that has begun.
+// Rate is the price of a service within a tariff, from its effective date on. The longest matching prefix wins, and then the latest rate
+// in effect.
 type Rate struct {
 	TariffID TariffID `json:"TariffID"`
 	Service  Service  `json:"Service"`
-	// Prefix limits the rate to numbers that begin with these digits: the number that was
-	// dialled to get in, which for conferencing is the access number, or the one that is
-	// called. Empty: all.
+	// Prefix limits the rate to called numbers that begin with these digits. For conferencing that is the access number. Empty: all.
 	Prefix string `json:"Prefix"`
-	// From is when the rate begins; zero: it has always been. What began before keeps the
-	// price that it had then.
+	// From is the effective date; zero: always. Stays that began earlier keep their price.
 	From  time.Time `json:"From"`
 	State RateState `json:"State,omitempty"`
 	// Name is that of the destination, such as "Germany Mobile". It is only for display, so RateFor leaves it out.
 	Name string `json:"Name,omitempty"`
 	Price
-	// FreeWaiting is what the tariff says. Only RateFor fills it in.
+	// FreeWaiting is copied from the tariff, only by RateFor.
 	FreeWaiting bool `json:"-"`
 }
 
-// RateState says whether a rate has a price. One that has none ends the rate before it, which stays for the records charged by it.
+// RateState shows whether a rate has a price. One without ends the previous rate, which remains for the records charged by it.
 type RateState string
 
 // The states.
@@ -85,7 +82,7 @@ type RateFilter struct {
 // RateList are rates that were put at once, for the audit trail.
 type RateList []Rate
 
-// ChargeStep is the least difference between two charges: 0.0001.
+// ChargeStep is the granularity of charges: 0.0001.
 const ChargeStep = money.Unit / 10_000
 
 // MaxUse is the longest use that is charged, a year: far beyond any call, and far from any
@@ -101,14 +98,13 @@ type Price struct {
 	First   time.Duration `json:"First"`
 	Next    time.Duration `json:"Next"`
 	Connect money.Amount  `json:"Connect"` // once, on top of the time
-	Free    time.Duration `json:"Free"`    // at the beginning of a use that cost nothing but Connect
+	Free    time.Duration `json:"Free"`    // initial time that costs only Connect
 	Grace   time.Duration `json:"Grace"`   // a use that ends within it costs nothing at all; 0: none
-	// Least and Most bound what a use costs that does not end within Grace. Most 0 is no bound.
+	// Least and Most bound the cost of a use that outlasts Grace. Most 0 is no bound.
 	Least money.Amount `json:"Least"`
 	Most  money.Amount `json:"Most"`
-	// Periods are parts of the week with another price of a minute. The first that an
-	// interval begins in counts, by the clock of the time zone Zone (an IANA name such as
-	// "Europe/Berlin"; empty: UTC).
+	// Periods are parts of the week with another per-minute price. An interval uses the first one in which it begins, in the local time of
+	// Zone (an IANA name such as "Europe/Berlin"; empty: UTC).
 	Periods []Period `json:"Periods"`
 	Zone    string   `json:"Zone"`
 }
@@ -119,8 +115,7 @@ type Period struct {
 	PerMinute money.Amount `json:"PerMinute"`
 }
 
-// Product is what an account can have besides its tariff: services, each with a tariff of its
-// own.
+// Product is an optional set of services for an account, each with its own tariff.
 type Product struct {
 	ID       ProductID
 	Name     string // unique

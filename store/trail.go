@@ -8,41 +8,38 @@ import (
 	"time"
 )
 
-// TrailEntry is one of the audit trail: what somebody has changed by the API or a command, or was
-// refused.
+// TrailEntry is an audit entry: a change made or refused through the API or a command.
 type TrailEntry struct {
 	ID TrailID
 	At time.Time
-	// CustomerID is whose the object is. That customer may see the entry. Empty: the operator alone.
+	// CustomerID owns the object, and may see the entry. Empty: only the operator may.
 	CustomerID CustomerID
 	By         Author
-	Node       Place  // that took the order
+	Node       Place  // that handled the request
 	Operation  string // as the API calls it, such as edit-room
 	Object     Object
 	Fields     []FieldChange
-	Refused    int // the HTTP status that it was refused with; 0: it was done
-	// Omitted is how many requests of the same author were refused before and have no entry, because
-	// there were too many.
+	Refused    int // HTTP status of the refusal; 0: success
+	// Omitted counts the author's earlier refused requests that have no entry, because there were too many.
 	Omitted int
 }
 
-// Author is who has changed something, and where from.
+// Author identifies the originator of a change.
 type Author struct {
 	Name       string     // of the person, token or program
 	TokenID    TokenID    // of a person: its id
 	CustomerID CustomerID // the token's; empty: it is an operator's
-	Address    string     // of IP
+	Address    string     // IP address
 }
 
-// Object is what a change is about.
+// Object is the target of a change.
 type Object struct {
 	Kind string // such as room
 	ID   string
 	Name string // empty: it has none
 }
 
-// FieldChange is what a field was, and what it is now, in the words of the API. Of a secret it is
-// only known that it has changed.
+// FieldChange has a field's old and new values, in the API's terms. For a secret it shows only that it changed.
 type FieldChange struct {
 	Name   string `json:"name"`
 	Old    string `json:"old,omitempty"`
@@ -50,17 +47,16 @@ type FieldChange struct {
 	Secret bool   `json:"secret,omitempty"`
 }
 
-// Validate says what is wrong with the entry, or nil.
+// Validate returns an error if the entry is invalid.
 func (e TrailEntry) Validate() error {
 	return first(identified("id of a trail entry", e.ID), needed("operation of a trail entry", e.Operation))
 }
 
-// Cursor says where the entry is in a list. It stays valid when the entry has been deleted, and tells
-// nothing of others.
+// Cursor returns the entry's pagination cursor. It outlives the entry, and reveals nothing about others.
 func (e TrailEntry) Cursor() string { return fmt.Sprintf("%d.%s", e.At.UnixMicro(), e.ID) }
 
-// TrailPlace reads a Cursor.
-func TrailPlace(cursor string) (at time.Time, id TrailID, err error) {
+// ParseTrailCursor parses a Cursor.
+func ParseTrailCursor(cursor string) (at time.Time, id TrailID, err error) {
 	micros, rest, _ := strings.Cut(cursor, ".")
 	n, err := strconv.ParseInt(micros, 10, 64)
 	if err != nil || rest == "" {
@@ -69,7 +65,7 @@ func TrailPlace(cursor string) (at time.Time, id TrailID, err error) {
 	return time.UnixMicro(n).UTC(), TrailID(rest), nil
 }
 
-// TrailFilter selects entries. What is empty selects nothing.
+// TrailFilter selects entries. Empty fields are ignored.
 type TrailFilter struct {
 	Who       string // name or id of a token
 	Object    string // name or id
@@ -77,21 +73,19 @@ type TrailFilter struct {
 	From, To  time.Time // [From, To)
 }
 
-// Clerk writes the entry of a change, given what there was and what there is now: values of this
-// package's types, or nil. changed is false if nothing has changed that anybody would look for.
-// A clerk must not wait. It is asked again when a transaction is repeated.
-type Clerk func(before, after any) (e TrailEntry, changed bool)
+// Auditor builds the audit entry of a change from the old and new values, which have this package's types or are nil. changed is false if
+// nothing relevant changed. It must not block, and is called again when a transaction is retried.
+type Auditor func(before, after any) (e TrailEntry, changed bool)
 
-type clerkKey struct{}
+type auditorKey struct{}
 
-// WithClerk has changes that are made under the context entered in the audit trail, each in the
-// transaction that makes it: see [Trail].
-func WithClerk(ctx context.Context, c Clerk) context.Context {
-	return context.WithValue(ctx, clerkKey{}, c)
+// WithAuditor returns a context under which each change is audited in the transaction that makes it: see [Trail].
+func WithAuditor(ctx context.Context, c Auditor) context.Context {
+	return context.WithValue(ctx, auditorKey{}, c)
 }
 
-// ClerkOf is the clerk of a context; nil: there is none.
-func ClerkOf(ctx context.Context) Clerk {
-	c, _ := ctx.Value(clerkKey{}).(Clerk)
+// AuditorOf returns the context's auditor, or nil.
+func AuditorOf(ctx context.Context) Auditor {
+	c, _ := ctx.Value(auditorKey{}).(Auditor)
 	return c
 }

@@ -31,7 +31,7 @@ func needed(field, value string) error {
 	return nil
 }
 
-// identified checks an id that must be there.
+// identified checks a required id.
 func identified[ID ~string](field string, id ID) error {
 	if id == "" {
 		return invalid(field, "", "it must not be empty; ids are made with New…ID")
@@ -39,7 +39,7 @@ func identified[ID ~string](field string, id ID) error {
 	return nil
 }
 
-// maxEpoch is what fits into the signed 64 bits of a database.
+// maxEpoch is the largest value of a signed 64-bit column.
 const maxEpoch = math.MaxInt64
 
 func epoch(e uint64) error {
@@ -49,7 +49,7 @@ func epoch(e uint64) error {
 	return nil
 }
 
-// wholeSeconds checks a duration of which only seconds are kept.
+// wholeSeconds checks a duration that is stored in seconds.
 func wholeSeconds(field string, d, least time.Duration) error {
 	if d < least || d%time.Second != 0 {
 		return invalid(field, d, fmt.Sprintf("it must be whole seconds, at least %v", least))
@@ -57,7 +57,7 @@ func wholeSeconds(field string, d, least time.Duration) error {
 	return nil
 }
 
-// object checks JSON that is to be an object; nil is none.
+// object checks an optional JSON object.
 func object(field string, raw json.RawMessage) error {
 	if raw != nil && (!json.Valid(raw) || !strings.HasPrefix(strings.TrimSpace(string(raw)), "{")) {
 		return invalid(field, string(raw), "it must be a JSON object, or nil")
@@ -65,7 +65,7 @@ func object(field string, raw json.RawMessage) error {
 	return nil
 }
 
-// first is the first error that is one.
+// first returns the first non-nil error.
 func first(errs ...error) error {
 	for _, err := range errs {
 		if err != nil {
@@ -75,8 +75,7 @@ func first(errs ...error) error {
 	return nil
 }
 
-// Validate says what is wrong with the customer, or nil; the error is ErrInvalid. So
-// do those below.
+// Validate returns ErrInvalid if the customer is invalid, like the methods below.
 func (c Customer) Validate() error {
 	return first(identified("customer id", c.ID), clean("customer name", c.Name))
 }
@@ -103,7 +102,7 @@ func videoLimit(participants int) error {
 	return nil
 }
 
-// maxPrefixes is how many beginnings of numbers an account may name.
+// maxPrefixes bounds an account's number prefixes.
 const maxPrefixes = 300
 
 func (l CallLimits) Validate() error {
@@ -136,7 +135,7 @@ func bounded(field string, a money.Amount) error {
 	return nil
 }
 
-// ValidateLimits says what is wrong with limits of an account, or nil.
+// ValidateLimits checks an account's limits.
 func ValidateLimits(creditLimit money.Amount, maxParticipants int) error {
 	switch {
 	case creditLimit < 0 || creditLimit > maxMoney:
@@ -147,7 +146,7 @@ func ValidateLimits(creditLimit money.Amount, maxParticipants int) error {
 	return nil
 }
 
-// ValidateOfflineCredit says what is wrong with an account's own offline credit, or nil.
+// ValidateOfflineCredit checks an account's own offline credit.
 func ValidateOfflineCredit(sum *money.Amount) error {
 	if sum != nil && (*sum < 0 || *sum > maxMoney) {
 		return invalid("offline credit", *sum, fmt.Sprintf("it must be 0 to %s", maxMoney))
@@ -155,7 +154,7 @@ func ValidateOfflineCredit(sum *money.Amount) error {
 	return nil
 }
 
-// ValidateReservation says what is wrong with an amount to reserve, or nil.
+// ValidateReservation checks an amount to reserve.
 func ValidateReservation(amount money.Amount) error {
 	if amount < 0 || amount > maxMoney {
 		return invalid("reservation", amount, fmt.Sprintf("it must be 0 to %s", maxMoney))
@@ -204,11 +203,11 @@ func (r Rate) validateState() error {
 	return nil
 }
 
-// maxPeriods bounds what a price is looked up in, while callers wait.
+// maxPeriods bounds the price lookup during call setup.
 const maxPeriods = 100
 
-// Validate says what nothing can be charged by. It allocates nothing for a price that is
-// right: package billing/rating asks it for each charge.
+// Validate returns an error if the price is unusable. It does not allocate for a valid one, because billing/rating calls it for each
+// charge.
 func (p Price) Validate() error {
 	if err := first(
 		price("price per minute", p.PerMinute),
@@ -248,7 +247,7 @@ func price(field string, a money.Amount) error {
 	return nil
 }
 
-// charge checks a bound of what is charged, which is in whole steps.
+// charge checks a minimum or maximum charge, which must be in whole steps.
 func charge(field string, a money.Amount) error {
 	if a%ChargeStep != 0 {
 		return invalid(field, a, "it must have at most four digits after the point, like every charged amount")
@@ -271,7 +270,7 @@ func (s Service) validate() error {
 	return invalid("service", s, "write conferencing, incoming, outgoing, on-net, video or transcription")
 }
 
-// digits checks the beginning of a number; empty is that of all.
+// digits checks a number prefix; empty matches all.
 func digits(field, value string) error {
 	if strings.Trim(value, "0123456789") != "" || len(value) > MaxDigits {
 		return invalid(field, value, fmt.Sprintf("write at most %d digits, without a plus sign", MaxDigits))
@@ -365,7 +364,7 @@ func (t APIToken) Validate() error {
 	return first(t.validateScope(), identified("token id", t.ID), needed("token name", t.Name))
 }
 
-// belongs says whether a role goes with a customer.
+// belongs checks that a role is consistent with a customer.
 func belongs(what string, role TokenRole, customer CustomerID) error {
 	switch role {
 	case TokenOperator:

@@ -2,8 +2,7 @@ package store
 
 import "fmt"
 
-// What nodes record is checked less than what people write: a call that has taken
-// place is kept as it was. What follows are mistakes of a program.
+// Nodes' records are validated less strictly than user input, because a call that took place must be stored. These checks catch bugs.
 
 func (r NodeRun) Validate() error {
 	if r.StartedAt.IsZero() {
@@ -133,11 +132,11 @@ func (t CallStep) Validate() error {
 	return needed("step", t.Step)
 }
 
-// maxPage is the most that one listing returns; defaultPage, what it returns unasked.
+// maxPage and defaultPage are the maximum and default page sizes.
 const maxPage, defaultPage = 1000, 100
 
-// Size is how many rows the page has at most. A limit out of range is an error, and
-// not cut: who asked for 5,000 and got 1,000 would think that there are no more.
+// Size returns the page's maximum number of rows. A limit out of range is an error, because a client would mistake a clamped page for the
+// last.
 func (p Page) Size() (int, error) {
 	switch {
 	case p.Limit == 0:

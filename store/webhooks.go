@@ -11,24 +11,24 @@ import (
 	"github.com/conclave-voice/conclave/store/money"
 )
 
-// Webhook has a customer told of events, by HTTP requests to an address of theirs.
+// Webhook notifies a customer of events by HTTP requests.
 type Webhook struct {
 	ID         WebhookID
 	CustomerID CustomerID
 	URL        string
-	Secret     string      // signs the requests; only whoever makes the webhook is told it
-	Old        []OldSecret // sign beside it, the latest first; receivers may still go by them
-	Events     []EventType // that it is told of; none: all that are not of the stream
+	Secret     string      // signs the requests; shown only to the webhook's creator
+	Old        []OldSecret // also sign, newest first; receivers may still use them
+	Events     []EventType // subscribed; empty: all but stream events
 	CreatedAt  time.Time
 }
 
-// OldSecret is one that a webhook had before, which is valid for some time.
+// OldSecret is a previous secret that stays valid for a while.
 type OldSecret struct {
 	Secret string
 	Until  time.Time
 }
 
-// Secrets are those that sign a request at a time: the present one first.
+// Secrets returns the signing secrets at a time, the current one first.
 func (w Webhook) Secrets(at time.Time) []string {
 	list := []string{w.Secret}
 	for _, old := range w.Old {
@@ -39,9 +39,8 @@ func (w Webhook) Secrets(at time.Time) []string {
 	return list
 }
 
-// Rotated is the webhook with a new secret. Those of before stay valid as long as they were to,
-// the present one until a time; if that is not after now, all end at once. ErrInUse: so many are
-// valid that one has to end first.
+// Rotated returns the webhook with a new secret. Old secrets keep their expiry, and the current one expires at until; if that is not after
+// now, all expire at once. ErrInUse: too many are still valid.
 func (w Webhook) Rotated(secret string, now, until time.Time) (Webhook, error) {
 	old := []OldSecret{{w.Secret, until}}
 	for _, o := range w.Old {
@@ -62,7 +61,7 @@ func (w Webhook) Rotated(secret string, now, until time.Time) (Webhook, error) {
 // maxOldSecrets are valid at once: each is one more signature in every request.
 const maxOldSecrets = 3
 
-// Wants says whether the webhook is told of such events.
+// Wants reports whether the webhook subscribes to t.
 func (w Webhook) Wants(t EventType) bool {
 	return len(w.Events) == 0 && !t.Streamed() || slices.Contains(w.Events, t)
 }
@@ -76,33 +75,31 @@ func (w Webhook) Destination() string {
 	return strings.ToLower(u.Host)
 }
 
-// EventType is what has happened.
+// EventType is the type of a webhook or stream event.
 type EventType string
 
 const (
 	EventLowBalance EventType = "account.low-balance" // its data is a LowBalance
 	EventCallLimit  EventType = "account.call-limit"  // its data is a CallLimit
-	EventTest       EventType = "webhook.test"        // somebody asked for it; it has no data
+	EventTest       EventType = "webhook.test"        // sent on request; it has no data
 )
 
-// EventTypes are those that a webhook can ask for.
+// EventTypes returns the events that a webhook can subscribe to.
 func EventTypes() []EventType {
 	return append([]EventType{EventLowBalance, EventCallLimit}, StreamTypes()...)
 }
 
-// LowBalance is the data of EventLowBalance, as receivers read it: the account when its
-// balance has fallen below what its owner wants to be warned at.
+// LowBalance is the payload of EventLowBalance: the account when its balance fell below the warning threshold.
 type LowBalance struct {
 	AccountID   AccountID    `json:"accountId"`
 	AccountName string       `json:"accountName"`
 	Balance     money.Amount `json:"balance"`
 	Threshold   money.Amount `json:"threshold"`
 	Currency    string       `json:"currency"`
-	Funds       money.Amount `json:"funds"` // what the account can still promise
+	Funds       money.Amount `json:"funds"` // still available to reserve
 }
 
-// CallLimit is the data of EventCallLimit, as receivers read it: a call to the outside was refused by a limit
-// of the account.
+// CallLimit is the payload of EventCallLimit: an account's limit has refused an outbound call.
 type CallLimit struct {
 	AccountID   AccountID `json:"accountId"`
 	AccountName string    `json:"accountName"`
@@ -110,7 +107,7 @@ type CallLimit struct {
 	Reason      string    `json:"reason"`
 }
 
-// Event is something that a webhook is to be told, and what became of that.
+// Event is a webhook event with its delivery state.
 type Event struct {
 	ID        EventID
 	WebhookID WebhookID
@@ -137,7 +134,7 @@ type Lane struct {
 	Destination string // empty: all of the customer's
 }
 
-// Attempt is how sending an event went.
+// Attempt is the result of sending an event.
 type Attempt struct {
 	Event  EventID
 	Number int       // as the DueEvent had it in Attempts
@@ -165,8 +162,7 @@ func (w Webhook) Validate() error {
 	return first(identified("webhook id", w.ID), identified("customer of the webhook", w.CustomerID), needed("secret of the webhook", w.Secret))
 }
 
-// ValidateLowBalance says what is wrong with the balance that an account's owner is to be
-// warned at, or nil.
+// ValidateLowBalance checks a low-balance threshold.
 func ValidateLowBalance(below *money.Amount) error {
 	if below == nil {
 		return nil

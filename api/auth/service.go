@@ -48,10 +48,10 @@ type Config struct {
 // from NewContext.
 type Service struct {
 	cfg       Config
-	passwords *password.Desk
+	passwords *password.Verifier
 }
 
 // New returns a Service.
-func New(c Config) *Service { return &Service{cfg: c, passwords: password.NewDesk()} }
+func New(c Config) *Service { return &Service{cfg: c, passwords: password.NewVerifier()} }
 
 func (s *Service) now() time.Time { return s.cfg.Clock.Now().UTC() }

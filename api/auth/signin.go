@@ -76,7 +76,7 @@ func (s *Service) comparePassword(ctx context.Context, p store.Person, password 
 	if s.cfg.Guard.Locked(lockoutKey(ctx, p)) {
 		return false, lockedOut()
 	}
-	return s.passwords.Right(ctx, p.Password, password)
+	return s.passwords.Verify(ctx, p.Password, password)
 }
 
 // checkSecondFactor completes the attempt of a person whose password is right, and reports it to the Guard.

@@ -29,20 +29,20 @@ var html string
 var page = template.Must(template.New("callback").Parse(html))
 
 const (
-	// policy lets the page load nothing, and send its form to where it comes from.
+	// policy lets the page load nothing, and post its form only to its own origin.
 	policy = "default-src 'none'; style-src 'unsafe-inline'; form-action 'self'; base-uri 'none'; frame-ancestors 'none'"
-	// maxForm bounds what is sent to it.
+	// maxForm bounds the request body.
 	maxForm = 4096
-	// ringTime bounds what is asked before the telephone rings.
+	// ringTime bounds the queries before the phone rings.
 	ringTime = 10 * time.Second
 )
 
-// Ringer rings telephones; callflow/app/callback implements it.
+// Ringer calls phones; callflow/app/callback implements it.
 type Ringer interface {
 	RingBack(ctx context.Context, phone store.CallbackPhone, to, by string) (store.CallID, error)
 }
 
-// Phones knows the telephones.
+// Phones looks up callback phones.
 type Phones interface {
 	CallbackPhone(ctx context.Context, s store.Scope, number string) (store.CallbackPhone, error)
 }
@@ -53,24 +53,24 @@ type Config struct {
 	Ringer  Ringer
 	Guard   *screening.Guard
 	Country telephone.Country
-	// Refusal says why a call is refused, in words for whoever asked; false: that is no business of theirs.
+	// Refusal reports whether an error is a refusal that the requester may see.
 	Refusal func(error) bool
 	Logger  hclog.Logger
 }
 
-// view is what the page shows.
+// view is the data of the page's template.
 type view struct {
 	Number, To, Problem string
 	Rings               bool
 }
 
-// site is the page as a node has it.
+// site serves the page.
 type site struct {
 	Config
-	turn chan struct{} // of size 1: whose PIN is looked at
+	turn chan struct{} // size 1: serializes PIN checks
 }
 
-// New makes the page's handler.
+// New returns the page's handler.
 func New(config Config) http.Handler {
 	c := site{config, make(chan struct{}, 1)}
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
@@ -99,10 +99,10 @@ func New(config Config) http.Handler {
 	})
 }
 
-// wrong is what is said of a number that is not known, too: nobody is to learn which are.
+// wrong is also shown for an unknown number, so that numbers cannot be enumerated.
 const wrong = "The number or the PIN is wrong."
 
-// ring does what the form asks for.
+// ring handles a submitted form.
 func (c site) ring(w http.ResponseWriter, r *http.Request) (view, int) {
 	r.Body = http.MaxBytesReader(w, r.Body, maxForm)
 	if err := r.ParseForm(); err != nil {
@@ -135,14 +135,14 @@ func (c site) ring(w http.ResponseWriter, r *http.Request) (view, int) {
 
 var errWrong = errors.New("wrong number or PIN")
 
-// nobody is the hash of no PIN: to look at it takes as long as at another.
-var nobody = sync.OnceValue(func() []byte {
-	hash, _ := bcrypt.GenerateFromPassword([]byte("no PIN has letters"), bcrypt.DefaultCost) // only a long one fails
+// dummyHash matches no PIN, and takes as long to compare as a real hash.
+var dummyHash = sync.OnceValue(func() []byte {
+	hash, _ := bcrypt.GenerateFromPassword([]byte("no PIN has letters"), bcrypt.DefaultCost) // fails only for a long PIN
 	return hash
 })
 
-// admit finds the telephone of a number, if the PIN is right. It looks at one entry only. If it tried those of all
-// customers, one of them could guess another's PIN by changing its own, and never be wrong.
+// admit returns the phone with a number, if the PIN is right. It checks only one entry. If it tried those of all customers, one could
+// guess another's PIN by changing its own, without any failed attempt.
 func (c site) admit(ctx context.Context, scope store.Scope, typed, pin, from string) (store.CallbackPhone, error) {
 	source, err := netip.ParseAddrPort(from)
 	if err != nil {
@@ -166,7 +166,7 @@ func (c site) admit(ctx context.Context, scope store.Scope, typed, pin, from str
 	}
 	hash := []byte(phone.PIN)
 	if len(hash) == 0 {
-		hash = nobody()
+		hash = dummyHash()
 	}
 	right, err := c.compare(ctx, hash, pin)
 	if err != nil {
@@ -182,11 +182,11 @@ func (c site) admit(ctx context.Context, scope store.Scope, typed, pin, from str
 	return phone, nil
 }
 
-// After each PIN the checks pause for restFactor times as long, so that strangers cannot use up a processor that callers need. A
-// check that was slow because the machine is busy must not make the next request time out, so the pause is at most maxRest.
-const restFactor, maxRest = 4, time.Second
+// After each PIN the checks pause for pauseFactor times as long, so that strangers cannot use up a processor that callers need. A check
+// that was slow because the machine is busy must not make the next request time out, so the pause is at most maxPause.
+const pauseFactor, maxPause = 4, time.Second
 
-// compare says whether a PIN has a hash.
+// compare reports whether a PIN matches a hash.
 func (c site) compare(ctx context.Context, hash []byte, pin string) (bool, error) {
 	select {
 	case c.turn <- struct{}{}:
@@ -195,6 +195,6 @@ func (c site) compare(ctx context.Context, hash []byte, pin string) (bool, error
 	}
 	began := time.Now()
 	right := bcrypt.CompareHashAndPassword(hash, []byte(pin)) == nil
-	time.AfterFunc(min(restFactor*time.Since(began), maxRest), func() { <-c.turn })
+	time.AfterFunc(min(pauseFactor*time.Since(began), maxPause), func() { <-c.turn })
 	return right, nil
 }

@@ -23,7 +23,7 @@ type Client struct {
 	base  *url.URL
 	token string
 	http  *http.Client
-	// FromNodes is told of each answer that is not from the database, for that does not answer; may be nil.
+	// FromNodes is called for each response that comes from the nodes because the database is unavailable. It may be nil.
 	FromNodes func(v1.FromNodes)
 }
 
@@ -50,7 +50,7 @@ type Error struct {
 
 func (e *Error) Error() string { return e.Detail }
 
-// IsNotFound says whether what was asked for is not there.
+// IsNotFound reports whether an error means that the requested object does not exist.
 func IsNotFound(err error) bool {
 	var e *Error
 	return errors.As(err, &e) && e.Status == http.StatusNotFound
@@ -189,7 +189,7 @@ const maxProblem = 64 << 10
 
 // failure reads problem details (RFC 9457), or what there is instead of them.
 func failure(res *http.Response) error {
-	text, _ := io.ReadAll(io.LimitReader(res.Body, maxProblem)) // what could be read is told
+	text, _ := io.ReadAll(io.LimitReader(res.Body, maxProblem)) // a partial body is still reported
 	if speaksHTTPS(res, text) {
 		return &Error{Status: res.StatusCode, Detail: "the node uses HTTPS; begin its address with https://"}
 	}

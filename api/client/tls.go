@@ -32,7 +32,7 @@ func explain(err error) error {
 	return err
 }
 
-// speaksHTTPS says whether an answer is that of net/http to plain HTTP where it expects HTTPS.
+// speaksHTTPS reports whether a response is net/http's reply to plain HTTP on an HTTPS port.
 func speaksHTTPS(res *http.Response, text []byte) bool {
 	return res.StatusCode == http.StatusBadRequest && strings.HasPrefix(string(text), "Client sent an HTTP request to an HTTPS server")
 }

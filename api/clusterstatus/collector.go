@@ -73,7 +73,7 @@ func (c *Collector) drainOf(site string) *v1.SiteDrain {
 	if !o.On {
 		return nil
 	}
-	d := &v1.SiteDrain{To: o.Deputy}
+	d := &v1.SiteDrain{To: o.Standby}
 	if o.Until > 0 {
 		d.Until = time.Unix(int64(o.Until), 0).UTC()
 	}

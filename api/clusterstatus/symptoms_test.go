@@ -61,11 +61,11 @@ func TestFrequentSamplesTakeBoundedMemory(t *testing.T) {
 func TestDeliveryFailuresCountOnlyWhileStalledAndReachable(t *testing.T) {
 	s := newSampler()
 	for _, step := range []struct {
-		name   string
-		lag    time.Duration
-		away   bool
-		failed uint64
-		want   int
+		name        string
+		lag         time.Duration
+		unavailable bool
+		failed      uint64
+		want        int
 	}{
 		{"retries that succeed", 2 * time.Second, false, 50, 0},
 		{"an outage", time.Minute, true, 5, 0},
@@ -76,7 +76,7 @@ func TestDeliveryFailuresCountOnlyWhileStalledAndReachable(t *testing.T) {
 		{"still stalled", time.Minute, false, 1, 3},
 		{"caught up", time.Second, false, 1, 0},
 	} {
-		s.Oldest, s.Unavailable = s.At.Add(time.Second-step.lag), step.away
+		s.Oldest, s.Unavailable = s.At.Add(time.Second-step.lag), step.unavailable
 		s.Failed += step.failed
 		got := s.after(time.Second)
 		if got.JournalFailures.Count != step.want || got.JournalFailures.Since.IsZero() != (step.want == 0) ||

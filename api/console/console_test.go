@@ -34,9 +34,8 @@ func TestPages(t *testing.T) {
 	}
 }
 
-// What the first page loads is kept by the browser until another version of the program has other files. A node of another
-// version has it, too, but nobody keeps that.
-func TestPagesAreKept(t *testing.T) {
+// The browser caches the first page's assets until a release changes them. A node of another release serves them too, but uncached.
+func TestPagesAreCached(t *testing.T) {
 	first := get(t, "/console/")
 	version := regexp.MustCompile(`src="(\w+)/app.js"`).FindStringSubmatch(first.Body.String())
 	if version == nil || first.Header().Get("Cache-Control") != "no-cache" || !strings.Contains(first.Body.String(), "<style>") {

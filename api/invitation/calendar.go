@@ -47,7 +47,7 @@ func (i Invitation) Calendar(now time.Time) (string, error) {
 	return calendar.Serialize(ics.WithNewLineWindows), nil
 }
 
-// addZone says what the clock shows at the conferences (RFC 5545, section 3.6.5).
+// addZone adds the time zone of the conferences (RFC 5545, section 3.6.5).
 func (i Invitation) addZone(calendar *ics.Calendar) error {
 	changes, err := i.Schedule.Changes()
 	if err != nil {

@@ -9,11 +9,11 @@ import (
 	"github.com/conclave-voice/conclave/store/schedule"
 )
 
-// Invitation is to the conferences of a room.
+// Invitation invites people to a room's conferences.
 type Invitation struct {
 	Room     string
-	ID       string // of the event, the same each time
-	Version  int    // of the room: a calendar takes the highest
+	ID       string // stable id of the calendar event
+	Version  int    // of the room; calendars keep the highest
 	Schedule schedule.Schedule
 	Link     string // for joining in a browser; empty if there is none
 	Numbers  []Number
@@ -21,18 +21,18 @@ type Invitation struct {
 	Host     bool // the code makes its callers moderators
 }
 
-// Number is one to call.
+// Number is a dial-in number.
 type Number struct {
-	Dial    string // as a telephone takes it
-	Written string // as people write it
+	Dial    string // for dialling
+	Written string // for display
 	Country string // empty: none, or several
-	NoCode  bool   // it leads into the room
+	NoCode  bool   // enters the room without a code
 }
 
-// shown is how many of the next conferences the text tells.
+// shown is the number of upcoming conferences in the text.
 const shown = 5
 
-// Text is to be read by people.
+// Text returns the invitation as plain text.
 func (i Invitation) Text(now time.Time) string {
 	var b strings.Builder
 	fmt.Fprintf(&b, "%s\n", i.Room)
@@ -67,7 +67,7 @@ func (i Invitation) browser() string {
 	return text + ":\n" + i.Link + "\n"
 }
 
-// calls says which numbers to call, and the code.
+// calls lists the dial-in numbers and the code.
 func (i Invitation) calls() string {
 	if len(i.Numbers) == 0 {
 		return ""
@@ -94,7 +94,7 @@ func (i Invitation) calls() string {
 	return b.String()
 }
 
-// dialString calls a number and, after two pauses, keys in the code.
+// dialString returns the number, two pauses and the code.
 func (i Invitation) dialString(n Number) string {
 	if n.NoCode {
 		return "tel:" + n.Dial

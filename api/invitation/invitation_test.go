@@ -24,7 +24,7 @@ func board(t *testing.T) Invitation {
 			{Dial: "+4989123456", Written: "+49 89 123456", Country: "Germany", NoCode: true}}}
 }
 
-// What people read, and what calendars do: the files in testdata were looked at, and read by another program.
+// The golden text and calendar files in testdata were reviewed, and parsed by another program.
 func TestInvitation(t *testing.T) {
 	i := board(t)
 	calendar, err := i.Calendar(now)

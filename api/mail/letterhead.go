@@ -24,7 +24,7 @@ const logoName = "logo.png"
 const logoHeight = 40
 
 // Mail programs drop style sheets and ignore max-width on most elements, hence inline styles and a table.
-var letterHTML = template.Must(template.New("letter").Parse(`<!doctype html>
+var emailHTML = template.Must(template.New("letter").Parse(`<!doctype html>
 <html lang="en"><head><meta charset="utf-8"><meta name="viewport" content="width=device-width"><title>{{.Subject}}</title></head>
 <body style="margin:0;padding:16px;background:#f5f5f5">
 <table role="presentation" align="center" width="100%" cellpadding="0" cellspacing="0" style="max-width:600px;background:#ffffff;` +
@@ -79,7 +79,7 @@ func (h Letterhead) html(m Message) (string, error) {
 		page.Lines = append(page.Lines, spansOf(strings.TrimRight(line, "\r\n")))
 	}
 	var out strings.Builder
-	if err := letterHTML.Execute(&out, page); err != nil {
+	if err := emailHTML.Execute(&out, page); err != nil {
 		return "", fmt.Errorf("compose the e-mail's HTML: %w", err)
 	}
 	return out.String(), nil

@@ -22,24 +22,24 @@ import (
 	"github.com/conclave-voice/conclave/internal/pacing"
 )
 
-// ErrNoServer: the configuration names none.
+// ErrNoServer means that no mail server is configured.
 var ErrNoServer = errors.New("no mail server is configured; set mail-server and mail-from")
 
 const (
 	keep       = 24 * time.Hour
 	firstPause = time.Minute
-	mostPause  = time.Hour
+	maxPause   = time.Hour
 	timeout    = 10 * time.Second // of each step
-	portSMTPS  = 465              // TLS from the beginning (RFC 8314)
+	portSMTPS  = 465              // implicit TLS (RFC 8314)
 )
 
-// Config says which server takes mail, and from whom it is.
+// Config names the SMTP server and the sender.
 type Config struct {
 	Server   string // HOST:PORT; empty: none
 	From     string // such as Conclave <conferences@example.com>
-	User     string // empty: the server wants no password
+	User     string // empty: no authentication
 	Password string
-	// Plain: without TLS. So is all mail to a server on this machine.
+	// Plain disables TLS. A server on this machine is always used without TLS.
 	Plain bool
 	// PerDay is how many e-mails one customer may send in a day; 0: DefaultPerDay.
 	PerDay int
@@ -47,7 +47,7 @@ type Config struct {
 	Letterhead func() Letterhead
 }
 
-// Attachment is a file that goes with a letter.
+// Attachment is a file attached to an e-mail.
 type Attachment struct {
 	Name    string
 	Type    string // such as text/calendar; charset=utf-8; method=REQUEST
@@ -68,17 +68,17 @@ func (m Message) size() int {
 	return size
 }
 
-// Mailer sends letters one after another. Make one with New; call Run.
+// Mailer sends e-mails one at a time. Create it with New, and call Run.
 type Mailer struct {
 	config Config
 	from   *mail.Address
 	client *smtp.Client // nil: there is no server
 	clock  clockwork.Clock
 	logger hclog.Logger
-	news   chan struct{}
+	wake   chan struct{}
 
 	mu       sync.Mutex
-	waiting  []*letter
+	waiting  []*email
 	shares   shares
 	turns    int // attempts so far
 	lastTurn map[Sender]int
@@ -90,21 +90,21 @@ type Stats struct {
 	Waiting int
 	Sent    int
 	Refused int // by a quota, or because the queue was full
-	Failed  int // taken, but never delivered
+	Failed  int // queued, but never delivered
 }
 
-type letter struct {
+type email struct {
 	message    *smtp.Msg
 	sender     Sender
-	release    func() // its room in the queue
+	release    func() // frees its queue slots
 	to         string
 	taken, due time.Time
 	failures   int
 }
 
-// New makes one. The error says what is wrong with the configuration.
+// New returns a Mailer, or an error if the configuration is invalid.
 func New(c Config, clock clockwork.Clock, logger hclog.Logger) (*Mailer, error) {
-	m := &Mailer{config: c, clock: clock, logger: logger, news: make(chan struct{}, 1), lastTurn: map[Sender]int{},
+	m := &Mailer{config: c, clock: clock, logger: logger, wake: make(chan struct{}, 1), lastTurn: map[Sender]int{},
 		shares: newShares(cmp.Or(c.PerDay, DefaultPerDay))}
 	if c.Server == "" {
 		return m, nil
@@ -135,16 +135,16 @@ func New(c Config, clock clockwork.Clock, logger hclog.Logger) (*Mailer, error) 
 	return m, nil
 }
 
-// local says whether a host is this machine.
+// local reports whether a host is this machine.
 func local(host string) bool {
 	addr, err := netip.ParseAddr(host)
 	return err == nil && addr.IsLoopback() || host == "localhost"
 }
 
-// Sends says whether there is a server.
+// Sends reports whether a server is configured.
 func (m *Mailer) Sends() bool { return m != nil && m.client != nil }
 
-// Stats tells how it has gone.
+// Stats returns the counters.
 func (m *Mailer) Stats() Stats {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -153,7 +153,7 @@ func (m *Mailer) Stats() Stats {
 	return stats
 }
 
-// Send has one of the operator's letters sent to one address.
+// Send queues an e-mail from the operator to one address.
 func (m *Mailer) Send(to, subject, text string, attachments ...Attachment) error {
 	return m.SendAs(Sender{}, Message{subject, text, attachments}, to)
 }
@@ -172,28 +172,28 @@ func (m *Mailer) SendAs(sender Sender, message Message, to ...string) error {
 		return err
 	}
 	now := m.clock.Now()
-	letters := make([]*letter, len(to))
+	emails := make([]*email, len(to))
 	for i, address := range to {
 		composed, err := m.compose(message, head, html, address, now)
 		if err != nil {
 			return err
 		}
-		letters[i] = &letter{message: composed, sender: sender, to: address, taken: now, due: now}
+		emails[i] = &email{message: composed, sender: sender, to: address, taken: now, due: now}
 	}
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	releases, err := m.shares.take(sender, len(letters), message.size()+len(html), now)
+	releases, err := m.shares.take(sender, len(emails), message.size()+len(html), now)
 	if err != nil {
-		m.stats.Refused += len(letters)
+		m.stats.Refused += len(emails)
 		return err
 	}
-	for i, l := range letters {
+	for i, l := range emails {
 		l.release = releases[i]
 	}
-	m.waiting = append(m.waiting, letters...)
+	m.waiting = append(m.waiting, emails...)
 	select {
-	case m.news <- struct{}{}:
-	default: // Run has not looked since the last one, and will
+	case m.wake <- struct{}{}:
+	default: // a wake-up is already pending
 	}
 	return nil
 }
@@ -221,7 +221,7 @@ func (m *Mailer) compose(from Message, head Letterhead, html, to string, now tim
 	message.Subject(strings.Join(strings.Fields(from.Subject), " "))
 	message.SetDateWithValue(now)
 	message.SetMessageID()
-	message.SetGenHeader("Auto-Submitted", "auto-generated") // RFC 3834: nobody's absence is to be told
+	message.SetGenHeader("Auto-Submitted", "auto-generated") // suppresses out-of-office replies (RFC 3834)
 	message.SetBodyString(smtp.TypeTextPlain, head.signed(from.Text))
 	if html != "" {
 		message.AddAlternativeString(smtp.TypeTextHTML, html)
@@ -235,12 +235,12 @@ func (m *Mailer) compose(from Message, head Letterhead, html, to string, now tim
 	return message, nil
 }
 
-// Run sends letters until ctx is done.
+// Run sends e-mails until ctx is done.
 func (m *Mailer) Run(ctx context.Context) error {
 	for {
 		timer := m.clock.NewTimer(m.deliver(ctx))
 		select {
-		case <-m.news:
+		case <-m.wake:
 			timer.Stop()
 		case <-timer.Chan():
 		case <-ctx.Done():
@@ -255,7 +255,7 @@ func (m *Mailer) Run(ctx context.Context) error {
 	}
 }
 
-// deliver sends what is due, and says when to look again.
+// deliver sends the due e-mails, and returns the pause before the next run.
 func (m *Mailer) deliver(ctx context.Context) (pause time.Duration) {
 	var connected error
 	dialled, began := false, m.clock.Now()
@@ -272,9 +272,9 @@ func (m *Mailer) deliver(ctx context.Context) (pause time.Duration) {
 		}
 	}
 	if dialled && connected == nil {
-		_ = m.client.Close() // all that was sent has been answered
+		_ = m.client.Close() // every sent e-mail has had its reply
 	}
-	pause = mostPause
+	pause = maxPause
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	for _, l := range m.waiting {
@@ -283,8 +283,8 @@ func (m *Mailer) deliver(ctx context.Context) (pause time.Duration) {
 	return pause
 }
 
-// next picks a letter that is due: sign-in mail first, and otherwise the oldest of the sender whose last turn is longest ago.
-func (m *Mailer) next() (best *letter) {
+// next picks a due e-mail: sign-in mail first, and otherwise the oldest of the least recently served sender.
+func (m *Mailer) next() (best *email) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	now := m.clock.Now()
@@ -304,8 +304,8 @@ func (m *Mailer) next() (best *letter) {
 	return best
 }
 
-// settle forgets a letter that has arrived or never will, or has it tried again.
-func (m *Mailer) settle(l *letter, err error) {
+// settle removes an e-mail that was delivered or has failed permanently, or schedules a retry.
+func (m *Mailer) settle(l *email, err error) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	now := m.clock.Now()
@@ -321,11 +321,11 @@ func (m *Mailer) settle(l *letter, err error) {
 			err)
 	default:
 		l.failures++
-		pause := pacing.Backoff(firstPause, mostPause, l.failures)
+		pause := pacing.Backoff(firstPause, maxPause, l.failures)
 		m.logger.Warn("e-mail delivery failed, will retry", "to", l.to, "server", m.config.Server, "retry_in", pause, "error", err)
 		l.due = now.Add(pause)
 		return
 	}
 	l.release()
-	m.waiting = slices.DeleteFunc(m.waiting, func(other *letter) bool { return other == l })
+	m.waiting = slices.DeleteFunc(m.waiting, func(other *email) bool { return other == l })
 }

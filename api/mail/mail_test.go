@@ -24,7 +24,7 @@ func mailer(t *testing.T, at *smtp.Server, clock clockwork.Clock) *Mailer {
 	return m
 }
 
-// run has letters sent until the test ends.
+// run runs the mailer until the test ends.
 func run(t *testing.T, m *Mailer) {
 	done := make(chan error, 1)
 	go func() { done <- m.Run(t.Context()) }()
@@ -35,8 +35,8 @@ func run(t *testing.T, m *Mailer) {
 	})
 }
 
-// What users have written arrives as they have written it, and makes no header.
-func TestLettersArriveAsWritten(t *testing.T) {
+// Users' text arrives unchanged, and cannot inject a header.
+func TestEmailsArriveAsWritten(t *testing.T) {
 	server := smtp.New(t)
 	server.Start(t)
 	m := mailer(t, server, clockwork.NewRealClock())
@@ -45,7 +45,7 @@ func TestLettersArriveAsWritten(t *testing.T) {
 	if err := m.Send("Ann <ann@example.com>", "Einladung: Größe\r\nBcc: eve@example.com", text, Attachment{"Jour fixe.ics", "text/calendar; charset=utf-8; method=REQUEST", []byte("BEGIN:VCALENDAR\r\n")}); err != nil {
 		t.Fatal(err)
 	}
-	got := server.Letters(t, 1)[0]
+	got := server.Emails(t, 1)[0]
 	subject, err := new(mime.WordDecoder).DecodeHeader(got.Header.Get("Subject"))
 	if err != nil || subject != "Einladung: Größe Bcc: eve@example.com" || got.Header.Get("Bcc") != "" || got.Header.Get("X-RcptTo") != "ann@example.com" {
 		t.Errorf("%v %q\n%v", err, subject, got.Header)
@@ -69,8 +69,8 @@ func TestLettersArriveAsWritten(t *testing.T) {
 	}
 }
 
-// A letter waits for a server that is away, and is sent once.
-func TestLettersAreTriedAgain(t *testing.T) {
+// An e-mail waits for an unavailable server, and is sent once.
+func TestEmailsAreRetried(t *testing.T) {
 	server := smtp.New(t)
 	clock := clockwork.NewFakeClock()
 	m := mailer(t, server, clock)
@@ -83,7 +83,7 @@ func TestLettersAreTriedAgain(t *testing.T) {
 	}
 	server.Start(t)
 	clock.Advance(firstPause)
-	got := server.Letters(t, 1)
+	got := server.Emails(t, 1)
 	body, err := io.ReadAll(quotedprintable.NewReader(got[0].Body))
 	if err != nil || strings.TrimSpace(string(body)) != "Hello" {
 		t.Errorf("%v %q", err, body)

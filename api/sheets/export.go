@@ -64,7 +64,7 @@ func (e *Export) WriteCSV(ctx context.Context, w io.Writer, raw bool) error {
 	err := e.write(ctx, func(row []string) error {
 		if !raw {
 			for i := range row {
-				row[i] = spreadsheet.Kept(row[i])
+				row[i] = spreadsheet.Escape(row[i])
 			}
 		}
 		return rows.Write(row)

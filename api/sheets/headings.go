@@ -107,7 +107,7 @@ func (p *plan) add(t spreadsheet.Table, header int, days spreadsheet.DayOrder) {
 	for _, row := range t.Rows {
 		l := Row{number: row.Number, nameHeading: p.kind.columns[0].heading, cells: map[string]string{}, source: row}
 		for i, c := range p.kind.columns {
-			if cell := spreadsheet.Plain(row.Cell(p.columns[i])); cell != "" {
+			if cell := spreadsheet.Unescape(row.Cell(p.columns[i])); cell != "" {
 				l.cells[c.heading] = cell
 			}
 		}

@@ -145,7 +145,7 @@ func (p *plan) value(s *step, column int) (any, error) {
 	c, at := p.kind.columns[column], p.columns[column]
 	cell := s.cells[c.heading]
 	if c.form == listCell || c.form == daysCell || c.form == pairsCell {
-		cell = spreadsheet.Plain(s.source.Lines(at)) // line breaks separate items too
+		cell = spreadsheet.Unescape(s.source.Lines(at)) // line breaks separate items too
 	}
 	return p.reader.read(c.form, cell, s.source.IsNumeric(at))
 }

@@ -28,7 +28,7 @@ const (
 
 // Site is some files as they are sent.
 type Site struct {
-	// Leads says which other names lead to the first page; nil: none does.
+	// Leads reports whether another name also serves the first page. It may be nil.
 	Leads func(name string) bool
 
 	prefix  string
@@ -137,6 +137,6 @@ func (s *Site) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	}
 	h.Set("Content-Length", fmt.Sprint(len(p.text)))
 	if r.Method != http.MethodHead {
-		_, _ = w.Write(p.text) // who has gone misses nothing
+		_, _ = w.Write(p.text) // fails only if the client has gone
 	}
 }

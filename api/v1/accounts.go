@@ -15,7 +15,7 @@ type Customer struct {
 	RemovedAt time.Time `json:"removedAt,omitzero" doc:"Absent unless it is removed"`
 }
 
-// Rename gives something another name.
+// Rename is a request to rename an object.
 type Rename struct {
 	Name string `json:"name" minLength:"1" maxLength:"255" doc:"New name"`
 }

@@ -2,7 +2,7 @@ package v1
 
 import "time"
 
-// Application is a customer's program that says what happens in calls.
+// Application is a customer's server or script that controls calls.
 type Application struct {
 	ID           string            `json:"id"`
 	CustomerID   string            `json:"customerId"`

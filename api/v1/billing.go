@@ -2,7 +2,7 @@ package v1
 
 import "github.com/conclave-voice/conclave/store/money"
 
-// Audit is what came of adding up everything that has to do with money.
+// Audit is the result of reconciling all financial records.
 type Audit struct {
 	Accounts int           `json:"accounts" doc:"Number of accounts checked"`
 	Records  int           `json:"records" doc:"Number of xDRs checked"`
@@ -21,14 +21,14 @@ type Discrepancy struct {
 	Sum       money.Amount `json:"sum" example:"9.97"`
 }
 
-// BookSum is what a book of the carrier has had.
+// BookSum is the total of one of the operator's books.
 type BookSum struct {
 	Currency string       `json:"currency" example:"USD"`
 	Book     string       `json:"book" enum:"revenue,payments,adjustments"`
 	Sum      money.Amount `json:"sum" doc:"Positive if the book has gained. The books and account balances of a currency sum to zero" example:"1249.90"`
 }
 
-// SettledStays says how many stays were settled.
+// SettledStays is the number of settled stays.
 type SettledStays struct {
 	Stays int `json:"stays"`
 }

@@ -2,7 +2,7 @@ package v1
 
 import "time"
 
-// Callback is a telephone that is rung back.
+// Callback is a phone that is called back.
 type Callback struct {
 	Number     string    `json:"number" example:"4989123456"`
 	CustomerID string    `json:"customerId"`
@@ -16,7 +16,7 @@ type Callback struct {
 	AccountName  string `json:"accountName,omitempty"`
 }
 
-// PutCallback says what is to be done for a telephone.
+// PutCallback sets the callback settings of a phone.
 type PutCallback struct {
 	Account string `json:"account" minLength:"1" maxLength:"255" doc:"The account that pays: id or name"`
 	To      string `json:"to,omitempty" maxLength:"64" doc:"Number to connect to. If omitted, the user enters it by DTMF" example:"+43 1 234567"`

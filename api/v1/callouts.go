@@ -6,7 +6,7 @@ type NewCalls struct {
 	Role    string   `json:"role,omitempty" enum:"moderator,speaker,listen-only" doc:"Role of the callees. Default: the room's guest role"`
 }
 
-// CalledNumber is what has come of one of them.
+// CalledNumber is the result for one number of NewCalls.
 type CalledNumber struct {
 	Number  string `json:"number"`
 	CallID  string `json:"callId,omitempty" doc:"Id of the call, for its trace"`
@@ -19,7 +19,7 @@ type NewConnection struct {
 	To   string `json:"to" minLength:"1" doc:"Called once the first number has answered" example:"+43 1 234567"`
 }
 
-// Connecting is what has come of it so far.
+// Connecting is the result of a NewConnection so far.
 type Connecting struct {
 	CallID string `json:"callId" doc:"Id of the first call, whose trace shows when the two are connected or why not"`
 }

@@ -127,7 +127,7 @@ type Destination struct {
 	Carriers    []string `json:"carriers" doc:"In the order in which they would be tried"`
 }
 
-// CarrierUsage is what calls by a carrier came to.
+// CarrierUsage has the totals of a carrier's calls.
 type CarrierUsage struct {
 	Carrier         string        `json:"carrier"`
 	Calls           int64         `json:"calls"`
@@ -146,7 +146,7 @@ type NewTestCall struct {
 	Carrier string `json:"carrier,omitempty" maxLength:"255" doc:"Id or name of the carrier to use. Default: chosen by the routes"`
 }
 
-// TestCall is what has come of a test call.
+// TestCall is the result of a test call.
 type TestCall struct {
 	CallID   string    `json:"callId" doc:"Id of the call, for its trace"`
 	Outcome  string    `json:"outcome" enum:"answered,busy,no-answer,declined,no-such-number,failed"`

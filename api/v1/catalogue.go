@@ -110,7 +110,7 @@ type SIPUser struct {
 	Phones      []Phone         `json:"phones,omitempty" doc:"Registered phones at all reachable sites"`
 }
 
-// Phone is a registered telephone.
+// Phone is a registered phone.
 type Phone struct {
 	Contact   string    `json:"contact"`
 	Agent     string    `json:"agent,omitempty" doc:"Its User-Agent"`
@@ -177,7 +177,7 @@ type TokenEdit struct {
 	Ceiling   *Ceiling   `json:"ceiling,omitempty" doc:"Replaces a reseller's ceiling; {} removes it"`
 }
 
-// TokenSecret is a token when it is made: the only time that its secret is told.
+// TokenSecret is a new token with its secret, which is returned only once.
 type TokenSecret struct {
 	Token
 	Secret string `json:"secret" doc:"Send it as Authorization: Bearer SECRET. It cannot be read again"`

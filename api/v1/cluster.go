@@ -172,7 +172,7 @@ type Occurrences struct {
 	Since time.Time `json:"since" doc:"When the problem began, which may be before the counted period"`
 }
 
-// NodeDetail is a node with what it says of itself.
+// NodeDetail is a node with the status that it reports.
 type NodeDetail struct {
 	Node
 	NodeStatus
@@ -211,7 +211,7 @@ type SiteView struct {
 	Probes  []Probe   `json:"probes,omitempty"`
 }
 
-// Probe is what the probes of a node of a site say.
+// Probe has the probe results of a site's node.
 type Probe struct {
 	Node        string    `json:"node"`
 	Failures    int       `json:"failures" doc:"Consecutive failed probes"`
@@ -269,7 +269,7 @@ type Revoking struct {
 	Lists string `json:"lists" maxLength:"524288" doc:"In PEM, signed by the cluster's CA"`
 }
 
-// Revoked says which nodes refuse those that are revoked.
+// Revoked reports how many nodes have the revocation lists, and which lack them.
 type Revoked struct {
 	Nodes   int          `json:"nodes" doc:"Nodes that have the lists"`
 	Lack    []SilentNode `json:"lack,omitempty" nullable:"false" doc:"Live nodes that lack them"`

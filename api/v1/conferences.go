@@ -26,7 +26,7 @@ type Conference struct {
 	EndReason  string    `json:"endReason,omitempty"`
 }
 
-// ConferenceState is a conference at one instant, as its history tells it.
+// ConferenceState is a conference at one instant of its history.
 type ConferenceState struct {
 	Conference
 	At           time.Time `json:"at" doc:"The instant that is shown"`
@@ -65,7 +65,7 @@ type Source struct {
 // Told is nil for an answer from the database.
 func (s Source) Told() *FromNodes { return s.FromNodes }
 
-// FromNodes says how far to rely on an answer of the nodes.
+// FromNodes describes the reliability of a response that comes from the nodes instead of the database.
 type FromNodes struct {
 	AsOf   time.Time    `json:"asOf" doc:"When the nodes were queried"`
 	Silent []SilentNode `json:"silent,omitempty" nullable:"false" doc:"Nodes that did not respond. Their conferences are missing"`
@@ -77,7 +77,7 @@ type SilentNode struct {
 	Problem string `json:"problem"`
 }
 
-// Member is one who is in.
+// Member is a present participant.
 type Member struct {
 	ParticipantID    string    `json:"participantId"`
 	Caller           string    `json:"caller"`
@@ -131,7 +131,7 @@ type Participant struct {
 	JoinedAt     time.Time `json:"joinedAt"`
 	LeftAt       time.Time `json:"leftAt,omitzero"`
 	Cause        string    `json:"cause,omitempty" doc:"Why the stay ended"`
-	// Media is of one who is in. What is known of one who has left is in its usage record.
+	// Media is set while the participant is present. Afterwards the usage record has the data.
 	Media *ParticipantMedia `json:"media,omitempty" doc:"Current media quality. Absent if the participant has left or the node does not respond"`
 	Source
 }

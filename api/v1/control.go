@@ -5,7 +5,7 @@ import (
 	"time"
 )
 
-// LiveCall is a call that is going on.
+// LiveCall is a call in progress.
 type LiveCall struct {
 	ID            string    `json:"id"`
 	ParentID      string    `json:"parentId,omitempty" doc:"The call whose application placed this one"`
@@ -30,21 +30,21 @@ type LiveCall struct {
 	CallLine
 }
 
-// Live is a list of what is going on.
+// Live is a list of objects that are active now.
 type Live[T any] struct {
 	Items   []T    `json:"items" nullable:"false"`
 	Next    string `json:"next,omitempty" doc:"Cursor for after. Absent on the last page"`
 	Partial bool   `json:"partial,omitempty" doc:"A node did not respond. Sites known to be unreachable are not queried"`
 }
 
-// Target is who is called: one of the three.
+// Target is a callee. Set one of its three alternatives.
 type Target struct {
 	Number string `json:"number,omitempty" maxLength:"64" example:"+49 89 1234567"`
 	User   string `json:"user,omitempty" maxLength:"255" doc:"A SIP user of the customer; all its phones ring"`
 	SIP    string `json:"sip,omitempty" maxLength:"255" doc:"A SIP URI at a host that the application may call"`
 }
 
-// Script is how a call goes on: one of the two.
+// Script says how a call continues. Set one of its two alternatives.
 type Script struct {
 	URL   string            `json:"url,omitempty" maxLength:"2000" doc:"URL of an application that returns verbs"`
 	Verbs []json.RawMessage `json:"verbs,omitempty" doc:"Verbs, as an application would return them"`
@@ -67,23 +67,23 @@ type Switch struct {
 	On bool `json:"on"`
 }
 
-// Words are what a caller is to hear.
+// Words is an announcement for a caller.
 type Words struct {
 	Text     string `json:"text" minLength:"1" maxLength:"4000"`
 	Language string `json:"language,omitempty" maxLength:"35"`
 }
 
-// Sound is a file that a caller is to hear.
+// Sound is a file to play to a caller.
 type Sound struct {
 	URL string `json:"url" minLength:"1" maxLength:"2000" doc:"WAV or MP3"`
 }
 
-// Keys are pressed for a caller's telephone to hear.
+// Keys are DTMF digits to send to a caller's phone.
 type Keys struct {
 	Keys string `json:"keys" minLength:"1" maxLength:"64" doc:"DTMF digits; w pauses for half a second" example:"12w34#"`
 }
 
-// OtherCall names one.
+// OtherCall identifies a second call.
 type OtherCall struct {
 	Call string `json:"call" minLength:"1" maxLength:"64" doc:"Id of the other call"`
 }
@@ -94,7 +94,7 @@ type Joining struct {
 	Role string `json:"role,omitempty" enum:"moderator,speaker,listen-only" doc:"Default: speaker"`
 }
 
-// Commanded is what a command was about.
+// Commanded identifies the subject of a command.
 type Commanded struct {
 	CallID        string `json:"callId,omitempty"`
 	RoomID        string `json:"roomId,omitempty" doc:"Room of the ad-hoc conference. Its callers join a moment later"`
@@ -102,7 +102,7 @@ type Commanded struct {
 	Slot          int    `json:"slot,omitempty" doc:"The slot in which the call is parked"`
 }
 
-// Stream asks for audio to a program.
+// Stream requests an audio stream to an application.
 type Stream struct {
 	URL        string            `json:"url" minLength:"1" maxLength:"2000" example:"wss://example.com/audio"`
 	Format     string            `json:"format,omitempty" enum:"jambonz,twilio" doc:"Default: jambonz"`
@@ -113,7 +113,7 @@ type Stream struct {
 	Metadata   map[string]string `json:"metadata,omitempty" doc:"Sent to the application first"`
 }
 
-// Queue is one of an account that somebody is in.
+// Queue is a non-empty queue of an account.
 type Queue struct {
 	Name        string       `json:"name"`
 	Waiting     int          `json:"waiting" doc:"Waiting callers, including those who await a callback"`
@@ -123,7 +123,7 @@ type Queue struct {
 	Callers     []QueuedCall `json:"callers" nullable:"false" doc:"In queue order; at most 100"`
 }
 
-// QueuedCall is a caller who waits.
+// QueuedCall is a waiting caller.
 type QueuedCall struct {
 	CallID   string    `json:"callId"`
 	Priority int       `json:"priority" doc:"Lower values are served first"`

@@ -1,6 +1,6 @@
 package v1
 
-// Invitation is what people are invited to a room's conferences by.
+// Invitation invites people to a room's conferences.
 type Invitation struct {
 	Subject  string          `json:"subject" doc:"The room's name"`
 	Text     string          `json:"text" doc:"The browser link, the times, the numbers to call, and the access code"`
@@ -10,7 +10,7 @@ type Invitation struct {
 	Code     string          `json:"code"`
 }
 
-// InvitedNumber is one by which people get into a room.
+// InvitedNumber is a dial-in number in an invitation.
 type InvitedNumber struct {
 	Number  string `json:"number" example:"+1 866-555-2637"`
 	Country string `json:"country,omitempty" example:"United States"`
@@ -23,7 +23,7 @@ type SendInvitation struct {
 	Words string   `json:"words,omitempty" maxLength:"5000" doc:"A personal message above the invitation"`
 }
 
-// SentInvitation tells to whom an invitation is on its way.
+// SentInvitation lists the recipients of a queued invitation.
 type SentInvitation struct {
 	To []string `json:"to" nullable:"false"`
 }

@@ -5,7 +5,7 @@ import (
 	"time"
 )
 
-// DeadLetter is a record that the database has refused for good.
+// DeadLetter is a record that the database has permanently refused.
 type DeadLetter struct {
 	ID     string          `json:"id"`
 	Dead   time.Time       `json:"dead" doc:"When it became a dead letter"`
@@ -16,7 +16,7 @@ type DeadLetter struct {
 	Record json.RawMessage `json:"record,omitempty" doc:"The record"`
 }
 
-// Journal is how the journal of a node is.
+// Journal is the state of a node's journal.
 type Journal struct {
 	Site        string       `json:"site"`
 	Node        string       `json:"node"`
@@ -33,7 +33,7 @@ type Requeue struct {
 	IDs []string `json:"ids,omitempty" maxItems:"1000" doc:"If omitted: all readable ones"`
 }
 
-// Discard names dead letters that are given up.
+// Discard names the dead letters to drop.
 type Discard struct {
 	IDs []string `json:"ids" minItems:"1" maxItems:"1000"`
 	Why string   `json:"why" minLength:"1" maxLength:"255" doc:"The reason, which is stored with them"`

@@ -1,6 +1,6 @@
 package v1
 
-// CallLine is what a switchboard shows of a live call.
+// CallLine is a switchboard's view of a live call.
 type CallLine struct {
 	User        string `json:"user,omitempty" doc:"The SIP user whose phone has the call. Each phone that rings has a call of its own"`
 	State       string `json:"state,omitempty" enum:"calling,ringing,active,holding,held,parked" doc:"calling: the caller waits for an answer. ringing: the callee rings. holding: its phone has put the call on hold. held: a command has. parked: the call stands for a park slot"`

@@ -35,7 +35,7 @@ type MediaDirection struct {
 	Reported     *ReportedMedia `json:"reported,omitempty" doc:"The endpoint's own RTCP XR metrics (RFC 3611 section 4.7)"`
 }
 
-// ReportedMedia is what a telephone tells of what it hears. What it does not tell is left out.
+// ReportedMedia is the reception quality that a phone reports. Unreported values are omitted.
 type ReportedMedia struct {
 	MOS              float64 `json:"mos,omitempty" doc:"Conversational MOS"`
 	ListeningMOS     float64 `json:"listeningMos,omitempty"`

@@ -55,7 +55,7 @@ type LoadPoint struct {
 	Audio        int   `json:"a"` // percent
 }
 
-// DrainPreview is what becomes of callers if a node or a site is taken out of use.
+// DrainPreview predicts the effect on callers of draining a node or a site.
 type DrainPreview struct {
 	Moves  []DrainMove  `json:"moves" nullable:"false" doc:"Destinations of the conferences, which move with all participants and without an audio gap"`
 	Stays  []DrainStay  `json:"stays" nullable:"false" doc:"Conferences that cannot move and stay until they end; the largest 100"`

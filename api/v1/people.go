@@ -50,7 +50,7 @@ type GoToProvider struct {
 	Link string `json:"link,omitempty" maxLength:"100" doc:"Secret of a link, whose owner is then connected to the provider. Omit it if already connected"`
 }
 
-// ProvePassword shows that it is still the one who has signed in.
+// ProvePassword re-authenticates the signed-in person.
 type ProvePassword struct {
 	Password string `json:"password" maxLength:"500" doc:"Your current password"`
 }
@@ -60,7 +60,7 @@ type ProviderPage struct {
 	URL string `json:"url" doc:"Valid for the requesting browser, for 10 minutes"`
 }
 
-// ProviderAnswer is what the provider has added to the address that it sent the browser back to.
+// ProviderAnswer has the parameters that the provider has added to the redirect URL.
 type ProviderAnswer struct {
 	State string `json:"state" maxLength:"500"`
 	Code  string `json:"code,omitempty" maxLength:"4000"`
@@ -93,7 +93,7 @@ type OwnSession struct {
 	Current   bool      `json:"current"`
 }
 
-// AuthenticatorSecret is what an authenticator makes codes by. It counts when a code has shown that it is there.
+// AuthenticatorSecret is a TOTP secret. It takes effect once a code has confirmed it.
 type AuthenticatorSecret struct {
 	Secret string   `json:"secret"`
 	URL    string   `json:"url" doc:"otpauth URL for an app on the same device"`
@@ -121,7 +121,7 @@ type NewPerson struct {
 	Password   string `json:"password,omitempty" maxLength:"500" doc:"If omitted, the user cannot sign in with a password yet"`
 }
 
-// EditPerson changes a person. What is left out stays as it is.
+// EditPerson changes a person. Omitted fields keep their values.
 type EditPerson struct {
 	Email         *string `json:"email,omitempty" minLength:"3" maxLength:"500"`
 	Name          *string `json:"name,omitempty" maxLength:"255"`
@@ -139,7 +139,7 @@ type SignIn struct {
 	Code     string `json:"code,omitempty" maxLength:"30" doc:"Authenticator or recovery code, if two-factor authentication is on"`
 }
 
-// Session tells who asks, and what the portal may show.
+// Session describes the caller, and what the portal may show.
 type Session struct {
 	Kind          string    `json:"kind" enum:"person,sip-user,token,local,nobody" doc:"person: a signed-in user; sip-user: a signed-in SIP user; token: an API token; local: a local client of an open API; nobody: not signed in yet"`
 	CodeNeeded    bool      `json:"codeNeeded,omitempty" doc:"The password is right; repeat the request with an authenticator code or the PIN"`

@@ -2,7 +2,7 @@ package v1
 
 import "time"
 
-// Prompt is what a customer has recorded for its callers.
+// Prompt is a customer's recorded announcement.
 type Prompt struct {
 	ID            string    `json:"id"`
 	CustomerID    string    `json:"customerId"`
@@ -17,7 +17,7 @@ type Prompt struct {
 	Note          string    `json:"note,omitempty" doc:"Warning about a file that was accepted despite a defect"`
 }
 
-// Sentence is what the system says.
+// Sentence is a built-in announcement.
 type Sentence struct {
 	Name string `json:"name" example:"welcome"`
 	Text string `json:"text" example:"Welcome."`

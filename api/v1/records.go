@@ -41,7 +41,7 @@ type Ladder struct {
 	Omitted  int          `json:"omittedMessages,omitempty" doc:"Number of messages dropped before the last ones, in a call with very many"`
 }
 
-// SIPParty is who sends and gets SIP messages of a call.
+// SIPParty is a sender or receiver of a call's SIP messages.
 type SIPParty struct {
 	Name    string `json:"name" example:"caller"`
 	Kind    string `json:"kind" enum:"caller,node,carrier,telephone"`
@@ -105,8 +105,7 @@ type XDR struct {
 	Correction      Correction      `json:"correction,omitzero" doc:"The actual stay, as reported by the node after its return. Absent if there is no correction"`
 }
 
-// Correction is what a provisional usage record should have said. The difference of the
-// amounts is a ledger entry of its own.
+// Correction has the final values of a provisional usage record. The difference of the amounts is a separate ledger entry.
 type Correction struct {
 	At              time.Time    `json:"at"`
 	EndedAt         time.Time    `json:"endedAt"`

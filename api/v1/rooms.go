@@ -39,7 +39,7 @@ type Room struct {
 	UpdatedAt        time.Time         `json:"updatedAt"`
 }
 
-// RoomRecording is what a room says of recordings.
+// RoomRecording has a room's recording settings.
 type RoomRecording struct {
 	Mode          string `json:"mode" enum:"off,on-demand,always" doc:"on-demand: started by a moderator's DTMF command or by the API; always: every conference, from its first participant"`
 	Format        string `json:"format" enum:"wav,ogg"`
@@ -88,8 +88,7 @@ type RoomRecordingEdit struct {
 	RetentionDays *int    `json:"retentionDays,omitempty" minimum:"0" maximum:"36525" doc:"New room: 0, the node's default"`
 }
 
-// RoomSettings are what can be said of a room when it is made and later. What is left
-// out keeps its value; for a new room, its default.
+// RoomSettings are the settings for creating or editing a room. An omitted field keeps its value or, in a new room, gets its default.
 type RoomSettings struct {
 	HostCode         *string            `json:"hostCode,omitempty" pattern:"^([0-9]{4,12}|random)$" patternDescription:"4 to 12 digits, or random" doc:"The moderator access code, unique in the code space. New room: random if omitted"`
 	GuestCode        *string            `json:"guestCode,omitempty" pattern:"^([0-9]{4,12}|random)$" patternDescription:"4 to 12 digits, or random" doc:"Like hostCode, and different from it"`

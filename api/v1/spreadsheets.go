@@ -1,6 +1,6 @@
 package v1
 
-// Import tells what an import of a spreadsheet has done, or would do.
+// Import is the result of a spreadsheet import or its dry run.
 type Import struct {
 	DryRun   bool         `json:"dryRun" doc:"Nothing was changed"`
 	New      int          `json:"new"`
@@ -20,7 +20,7 @@ const (
 	LineRefused = "refused"
 )
 
-// ImportLine is what a line of a spreadsheet does.
+// ImportLine is the result for one line of a spreadsheet.
 type ImportLine struct {
 	Line    int           `json:"line"`
 	Name    string        `json:"name"`

@@ -15,7 +15,7 @@ type Tariff struct {
 	RemovedAt time.Time `json:"removedAt,omitzero" doc:"Absent unless it is removed"`
 }
 
-// TariffWaiting says what guests pay who wait.
+// TariffWaiting says what waiting guests pay.
 type TariffWaiting struct {
 	Waiting string `json:"waiting" enum:"free,charged" doc:"What guests pay for conferencing while they wait for the moderator"`
 }
@@ -27,7 +27,7 @@ type NewTariff struct {
 	Waiting  string `json:"waiting,omitempty" enum:"free,charged" default:"free" doc:"What guests pay for conferencing while they wait for the moderator"`
 }
 
-// RateKey says which rate of a tariff is meant.
+// RateKey identifies a rate in a tariff.
 type RateKey struct {
 	Service string    `json:"service,omitempty" enum:"conferencing,incoming,outgoing,on-net,video,transcription" default:"conferencing"`
 	Prefix  string    `json:"prefix,omitempty" maxLength:"64" doc:"Number prefix; for conferencing, of the access number. The longest match wins. Empty: all numbers" example:"+1 866"`

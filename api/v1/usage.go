@@ -2,7 +2,7 @@ package v1
 
 import "github.com/conclave-voice/conclave/store/money"
 
-// Usage is what the stays of a day, or those in a room, come to.
+// Usage has the totals of the stays of a day or a room.
 type Usage struct {
 	Day             string       `json:"day,omitempty" doc:"By day only: the date on which the stays ended" example:"2026-03-01"`
 	RoomID          string       `json:"roomId,omitempty" doc:"By room only. Absent: calls without a room"`

@@ -2,7 +2,7 @@ package v1
 
 import "time"
 
-// Webhook has a customer told of events, by signed HTTP requests.
+// Webhook notifies a customer of events by signed HTTP requests.
 type Webhook struct {
 	ID         string    `json:"id"`
 	CustomerID string    `json:"customerId"`
@@ -26,13 +26,13 @@ type NewSecret struct {
 	Overlap *int `json:"overlapSeconds,omitempty" minimum:"0" maximum:"2592000" doc:"How long requests are also signed with the old secret; 0 expires all old secrets at once. Default: one day"`
 }
 
-// WebhookSecret is a webhook when it is made, or has a new secret: the only time that it is told.
+// WebhookSecret is a webhook with its secret, which is returned only on creation and rotation.
 type WebhookSecret struct {
 	Webhook
 	Secret string `json:"secret" doc:"Signs the requests (Standard Webhooks). It cannot be read again"`
 }
 
-// Delivery is what became of an event that a webhook is told of.
+// Delivery is the outcome of sending an event to a webhook.
 type Delivery struct {
 	ID       string    `json:"id" doc:"Id of the event, sent as webhook-id with each attempt"`
 	Type     string    `json:"type" example:"account.low-balance"`

@@ -24,8 +24,8 @@ type Store interface {
 }
 
 const (
-	// lookEvery is how often a node looks for events.
-	lookEvery = 2 * time.Second
+	// pollInterval is how often a node looks for events.
+	pollInterval = 2 * time.Second
 	// atOnce requests are under way at a node, and atOnceEach of a customer to one destination, so that one
 	// that is slow does not hold up the others.
 	atOnce, atOnceEach = 64, 4
@@ -70,18 +70,17 @@ func New(s Store, r Reach, clock clockwork.Clock, logger hclog.Logger) *Delivere
 		busy: map[store.Lane]int{}, ended: make(chan struct{}, 1)}
 }
 
-// Stats tells how it has gone.
+// Stats returns the counters.
 func (d *Deliverer) Stats() Stats {
 	return Stats{Delivered: d.delivered.Load(), Failed: d.failed.Load(), GivenUp: d.givenUp.Load()}
 }
 
-// Run delivers events until ctx is done. What is being sent then is broken off, and left to
-// others.
+// Run delivers events until ctx is done. Requests in flight are then aborted, and left to other nodes.
 func (d *Deliverer) Run(ctx context.Context) error {
 	defer d.client.CloseIdleConnections()
 	var sending sync.WaitGroup
 	defer sending.Wait()
-	ticker := d.clock.NewTicker(lookEvery)
+	ticker := d.clock.NewTicker(pollInterval)
 	defer ticker.Stop()
 	var forgotten time.Time
 	for {
@@ -100,8 +99,7 @@ func (d *Deliverer) Run(ctx context.Context) error {
 	}
 }
 
-// take claims an event in each lane that has one and is not busy, and begins to send
-// them. It says whether there may be more.
+// take claims an event in each idle lane, and starts sending them. It reports whether there may be more.
 func (d *Deliverer) take(ctx context.Context, sending *sync.WaitGroup) bool {
 	busy, free := d.load()
 	if free == 0 || ctx.Err() != nil {
@@ -126,7 +124,7 @@ func (d *Deliverer) take(ctx context.Context, sending *sync.WaitGroup) bool {
 	return len(due) > 0
 }
 
-// load tells which lanes are busy, and how many requests more there may be.
+// load returns the busy lanes and the number of free request slots.
 func (d *Deliverer) load() (busy []store.Lane, free int) {
 	d.mu.Lock()
 	defer d.mu.Unlock()

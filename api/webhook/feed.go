@@ -17,9 +17,8 @@ type FeedStore interface {
 	PutEvents(ctx context.Context, id store.WebhookID, events []store.Event) error
 }
 
-// Feed puts the events of a site's stream into the store, for the webhooks that want them. Each node has one, and that of the
-// site's leader
-// works. A new leader begins with all that it has: the store takes each event once.
+// Feed stores the events of a site's stream for the subscribed webhooks. Each node has one, but only the site leader's is active. A new
+// leader starts with all its events, and the store deduplicates them.
 type Feed struct {
 	Store     FeedStore
 	Hub       *events.Hub
@@ -69,7 +68,7 @@ func (f *Feed) feed(ctx context.Context) error {
 			f.place = events.Place{} // a new one gets what has happened since it was made
 		}
 		if f.webhooks, f.full = list, map[store.WebhookID]bool{}; len(list) > 0 {
-			f.Hub.Wish(events.Wish{})
+			f.Hub.Subscribe(events.Wish{})
 		}
 	}
 	for len(f.webhooks) > 0 && f.Leads() {

@@ -12,20 +12,19 @@ import (
 	"github.com/conclave-voice/conclave/store"
 )
 
-// Reach is where webhooks may go, and the requests to customers' programs.
+// Reach restricts the destinations of webhooks and of requests to customers' applications.
 type Reach struct {
-	// Private lets them go to private networks and to this machine too, and without TLS.
+	// Private also allows private networks, this machine, and plain HTTP.
 	Private bool
-	// Own says whether an address is this machine's; nil: none is known to be.
+	// Own reports whether an address is this machine's. It may be nil.
 	Own func(netip.Addr) bool
 }
 
-// CheckURL says what is wrong with an address as far as one can see without asking DNS; the
-// error is store.ErrInvalid.
+// CheckURL validates an address without a DNS lookup. Its errors are store.ErrInvalid.
 func (r Reach) CheckURL(address string) error {
 	u, err := url.Parse(address)
 	if err != nil || r.Private || address == "" {
-		return nil // the store says what is wrong
+		return nil // the store reports this error
 	}
 	if u.Scheme == "http" || u.Scheme == "ws" {
 		return fmt.Errorf("%w URL %q: it must begin with %ss://, because the data is confidential", store.ErrInvalid, address, u.Scheme)
@@ -38,9 +37,8 @@ func (r Reach) CheckURL(address string) error {
 	return nil
 }
 
-// special are networks that are not the Internet: IANA's special-purpose registries (RFC 6890)
-// and multicast. Of IPv6 only 2000::/3 is the Internet; those here are within it, and
-// 2002::/16 has IPv4 addresses in it.
+// special lists the non-public networks: IANA's special-purpose registries (RFC 6890) and multicast. In IPv6 only 2000::/3 is public, so
+// only ranges within it are listed; 2002::/16 embeds IPv4 addresses.
 var special = prefixes("0.0.0.0/8", "10.0.0.0/8", "100.64.0.0/10", "127.0.0.0/8", "169.254.0.0/16", "172.16.0.0/12", "192.0.0.0/24",
 	"192.0.2.0/24", "192.88.99.0/24", "192.168.0.0/16", "198.18.0.0/15", "198.51.100.0/24", "203.0.113.0/24", "224.0.0.0/3",
 	"2001::/23", "2001:db8::/32", "2002::/16", "3fff::/20")
@@ -54,7 +52,7 @@ func prefixes(texts ...string) (all []netip.Prefix) {
 	return all
 }
 
-// check says whether webhooks may go to an address.
+// check returns an error if webhooks may not connect to an address.
 func (r Reach) check(a netip.Addr) error {
 	a = a.Unmap().WithZone("")
 	switch {
@@ -67,14 +65,13 @@ func (r Reach) check(a netip.Addr) error {
 	return nil
 }
 
-// Dial connects to an address, if webhooks may go there.
+// Dial connects to an address, if it is allowed.
 func (r Reach) Dial(ctx context.Context, network, address string) (net.Conn, error) {
 	dialer := net.Dialer{Timeout: requestTime, ControlContext: r.control}
 	return dialer.DialContext(ctx, network, address)
 }
 
-// control is called by the dialer with the very address that it is about to connect to, so
-// that a name cannot lead elsewhere than when it was looked at.
+// control checks the resolved address just before the dialer connects, which prevents DNS rebinding.
 func (r Reach) control(_ context.Context, _, address string, _ syscall.RawConn) error {
 	to, err := netip.ParseAddrPort(address)
 	if err != nil {

@@ -18,7 +18,7 @@ import (
 const (
 	// requestTime is for the whole of a request and its answer.
 	requestTime = 15 * time.Second
-	// maxAnswer is how much of an answer is read, and thrown away: what it says is its status.
+	// maxAnswer bounds how much of a response is read and discarded. Only its status matters.
 	maxAnswer = 4 << 10
 )
 
@@ -44,7 +44,7 @@ func newClient(r Reach) *http.Client {
 	}
 }
 
-// send sends an event once. nil: the receiver has it.
+// send makes one delivery attempt, and returns nil if the receiver has accepted the event.
 func (d *Deliverer) send(ctx context.Context, e store.DueEvent) error {
 	body, err := json.Marshal(payload{e.ID, e.Type, e.At, e.Data})
 	if err != nil {

@@ -10,18 +10,17 @@ import (
 	"time"
 )
 
-// secretPrefix tells scanners of source code what was left there.
+// secretPrefix lets secret scanners recognize a leaked secret.
 const secretPrefix = "whsec_"
 
-// NewSecret makes the secret of a webhook.
+// NewSecret generates a webhook secret.
 func NewSecret() string {
 	var key [32]byte
 	_, _ = rand.Read(key[:]) // it never fails (crypto/rand)
 	return secretPrefix + base64.StdEncoding.EncodeToString(key[:])
 }
 
-// signatures are what a request has in its header: one by each secret, so that a receiver can
-// go by any of them.
+// signatures returns the header value with one signature per secret, so that a receiver can verify with any of them.
 func signatures(secrets []string, id string, at time.Time, body []byte) (string, error) {
 	var list []string
 	for _, secret := range secrets {
@@ -34,7 +33,7 @@ func signatures(secrets []string, id string, at time.Time, body []byte) (string,
 	return strings.Join(list, " "), nil
 }
 
-// sign is the signature of a request whose body is about the event id, sent at a time.
+// sign returns the signature of an event's id, send time and body.
 func sign(secret, id string, at time.Time, body []byte) (string, error) {
 	key, err := base64.StdEncoding.DecodeString(strings.TrimPrefix(secret, secretPrefix))
 	if err != nil {

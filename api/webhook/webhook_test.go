@@ -27,7 +27,7 @@ import (
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 
-// watched is a store that tells how each attempt went, once it has recorded it.
+// watched is a store that reports each attempt after recording it.
 type watched struct {
 	*sqlstore.Store
 	attempts chan store.Attempt
@@ -137,8 +137,8 @@ func (f *fixture) event(r *receiver) store.Event {
 
 var anywhere = Reach{Private: true}
 
-// The owner is told of a low balance by a signed request, which says what it is about.
-func TestLowBalanceIsTold(t *testing.T) {
+// A signed request notifies the owner of a low balance, and names its subject.
+func TestLowBalanceIsDelivered(t *testing.T) {
 	f := newFixture(t, sqltest.SQLite(t))
 	r := f.receive(nil)
 	_, err := f.store.PostEntry(t.Context(), store.LedgerEntry{ID: store.NewEntryID(), AccountID: f.account.ID, At: f.clock.Now(), Kind: store.EntryAdjustment, Amount: -2 * money.Unit, Reason: "test", Author: "ann"})
@@ -176,7 +176,7 @@ func TestRotatedSecret(t *testing.T) {
 	for _, knows := range []store.Webhook{r.webhook, rotated} {
 		r.webhook = knows
 		f.test(r, 1)
-		f.clock.Advance(lookEvery)
+		f.clock.Advance(pollInterval)
 		<-r.got
 		if n := <-signatures; n != 2 {
 			t.Errorf("%d signatures", n)
@@ -322,8 +322,7 @@ func TestSeveralDeliverers(t *testing.T) {
 	}
 }
 
-// What a node was sending when it stopped is sent by the next at once; what one was
-// sending when it died, when its lease is over.
+// The next node resends an event in flight at once after a stop, and when its lease has expired after a crash.
 func TestRestart(t *testing.T) {
 	f := newFixture(t, sqltest.SQLite(t))
 	r := f.receive(func(_ http.ResponseWriter, req *http.Request) {

@@ -79,8 +79,8 @@ func (d *day) named(name string) *account {
 	return d.accounts[slices.IndexFunc(d.accounts, func(a *account) bool { return a.Name == name })]
 }
 
-// unjust says why an answer to a caller of the account is wrong; nothing if it is right, or may be,
-// because a node has no more than a copy of the account, and part of its money.
+// unjust describes why an answer to a caller is wrong. It returns "" if the answer may be right, given that a node has only a replica of
+// the account and part of its funds.
 func (a *account) unjust(answer error, r *run) string {
 	var want error
 	switch {
@@ -99,7 +99,7 @@ func (a *account) unjust(answer error, r *run) string {
 	return fmt.Sprintf("the answer is %v, not %v", answer, want)
 }
 
-// topUp is told twice, as by somebody who has not seen the answer.
+// topUp posts twice, like a client that has missed the response.
 func (d *day) topUp(a *account, amount money.Amount) {
 	id := store.NewEntryID()
 	for range 2 {

@@ -9,7 +9,7 @@ import (
 	"github.com/conclave-voice/conclave/store"
 )
 
-// caller is somebody who calls once, and knows what really happens.
+// caller makes one call, and knows the ground truth.
 type caller struct {
 	history
 	day     *day
@@ -21,7 +21,7 @@ type caller struct {
 	talks   time.Duration
 	unheard time.Duration // until another node has the call, should this one be gone
 
-	run     *run // that has the call; nil: it is over
+	run     *run // owns the call; nil: ended
 	parting *parting
 	stay    *billing.Stay
 	call    store.CallID
@@ -99,7 +99,7 @@ func (c *caller) join(r *run, answered time.Time) {
 		c.note("stay %s begins at %s, whose clock shows %s, with %s reserved of account %s", c.id, r.place.Node, c.shown.Format(time.DateTime), stay.Reserved(), c.account.Name)
 		r.site.keep(r, c.call, stay)
 		if c.talks == 0 {
-			c.turnAway()
+			c.reject()
 		}
 	}
 }
@@ -118,8 +118,8 @@ func (c *caller) participant(r *run, answered time.Time) store.Participant {
 	return p
 }
 
-// turnAway: the conference is full.
-func (c *caller) turnAway() {
+// reject: the conference is full.
+func (c *caller) reject() {
 	if c.run.do(func() { c.stay.Void(c.run.clock.Now(), store.CauseLimit) }) {
 		c.over(full, 0)
 	}
@@ -143,7 +143,7 @@ func (c *caller) tick() {
 	}
 }
 
-// tick says whether the stay has to end.
+// tick reports whether the stay must end.
 func (r *run) tick(s *billing.Stay) (end bool) {
 	for {
 		switch s.Tick(context.Background(), r.clock.Now()).Kind {

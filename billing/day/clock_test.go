@@ -10,10 +10,8 @@ import (
 	"github.com/jonboulle/clockwork"
 )
 
-// wallClock is the clock of one machine. Its time passes as everybody's, but somebody may have set
-// it. Times that were read from it are as far apart as they really were, for they
-// have monotonic readings, which know nothing of that. Without these readings, as when they were
-// stored or sent to another machine, they are as far apart as the clock showed.
+// wallClock is one machine's clock. It runs at the true rate, but may be stepped. Differences between its times are true while they have
+// monotonic readings. Times that were stored or sent lack those, so their differences include the steps.
 type wallClock struct {
 	clockwork.Clock
 	ahead atomic.Int64 // of the right time

@@ -27,21 +27,20 @@ var (
 	stays = flag.Int("stays", 0, "in the day; 0: as many as the test takes")
 )
 
-// The day is one on which clocks in Berlin are set back. It begins at noon, to have that in its middle;
-// when it ends, nothing goes wrong any more.
+// Berlin's summer time ends in the middle of the simulated day, which begins at noon. Faults stop when it ends.
 var (
 	dayBegins = time.Date(2026, 10, 24, 12, 0, 0, 0, time.UTC)
 	dayEnds   = dayBegins.Add(24 * time.Hour)
 )
 
-// poorCredit is what an account that has little may use at a site while the database is away.
+// poorCredit is the offline credit of an account with little money.
 const poorCredit = money.Unit
 
-// day is what happens, and to whom.
+// day is the state of the simulation.
 type day struct {
 	t        *testing.T
 	db       *sqlstore.Store
-	clock    clockwork.Clock // the right time
+	clock    clockwork.Clock // true time
 	dir      string
 	accounts []*account
 	nodes    []*node
@@ -49,16 +48,16 @@ type day struct {
 	all      sync.WaitGroup
 
 	mu       sync.Mutex
-	told     []store.XDR // to the database
-	mistakes int
+	told     []store.XDR // delivered to the database
+	failures int
 }
 
-// wrong reports a mistake; not all of them, if there are many.
+// wrong reports a failure, unless there are many already.
 func (d *day) wrong(format string, args ...any) {
 	d.t.Helper()
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	if d.mistakes++; d.mistakes <= 10 {
+	if d.failures++; d.failures <= 10 {
 		d.t.Errorf("seed %d, %d stays: %s", *seed, len(d.callers), fmt.Sprintf(format, args...))
 	}
 }
@@ -70,8 +69,7 @@ func (d *day) must(err error) {
 	}
 }
 
-// Whatever happens to nodes, clocks and the database on a day, each stay has one record, which costs
-// what it is to cost, and all money adds up.
+// Under any faults of nodes, clocks and the database, each stay has one correctly priced record, and all money adds up.
 func TestDay(t *testing.T) {
 	n := 10_000
 	if !testenv.LongRun() {
@@ -129,19 +127,19 @@ func (d *day) prepare(stays int) {
 	}
 }
 
-// pass lets the day go by.
+// pass runs the day.
 func (d *day) pass() {
 	for i, n := range d.nodes {
 		d.all.Go(func() { n.live(newChance(uint64(10 + i))) })
-		d.all.Go(func() { d.weather(newChance(uint64(20+i)), n) })
+		d.all.Go(func() { d.injectDBFaults(newChance(uint64(20+i)), n) })
 	}
-	d.all.Go(func() { d.weather(newChance(30), d.nodes...) })
+	d.all.Go(func() { d.injectDBFaults(newChance(30), d.nodes...) })
 	d.all.Go(func() { d.office(newChance(40)) })
 	for _, c := range d.callers {
 		d.all.Go(c.live)
 	}
 	d.all.Wait()
-	time.Sleep(time.Hour) // for what is late
+	time.Sleep(time.Hour) // for stragglers
 	d.repeat()
 	for _, n := range d.nodes {
 		n.run.Load().close()
@@ -149,14 +147,14 @@ func (d *day) pass() {
 	}
 }
 
-// settled notes what the database was told.
+// settled notes a record delivered to the database.
 func (d *day) settled(x store.XDR) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	d.told = append(d.told, x)
 }
 
-// repeat tells the database all records again, in any order.
+// repeat delivers all records again, in any order.
 func (d *day) repeat() {
 	d.mu.Lock()
 	told := slices.Clone(d.told)
@@ -168,7 +166,7 @@ func (d *day) repeat() {
 	}
 }
 
-// check compares what was charged with what really happened.
+// check compares the charges with the ground truth.
 func (d *day) check() {
 	records := map[store.ParticipantID]store.XDR{}
 	for page := (store.Page{Limit: 1000}); ; {
@@ -227,7 +225,7 @@ func (d *day) lowest(a *account) (lowest money.Amount) {
 	}
 }
 
-// endings counts how stays have ended, to see that everything has been there.
+// endings counts how stays have ended, to show that all cases are covered.
 func (d *day) endings() map[ending]int {
 	n := map[ending]int{}
 	for _, c := range d.callers {
@@ -236,7 +234,7 @@ func (d *day) endings() map[ending]int {
 	return n
 }
 
-// story is what happened to a caller, and to the nodes meanwhile.
+// story returns the events of a caller, and of the nodes during its call.
 func (d *day) story(c *caller) string {
 	events := slices.Clone(c.events)
 	for _, n := range d.nodes {

@@ -9,7 +9,7 @@ import (
 	"time"
 )
 
-// history is what has happened to somebody, for whoever has to find out why a charge is wrong.
+// history is an event log for diagnosing wrong charges.
 type history struct {
 	mu     sync.Mutex
 	events []event

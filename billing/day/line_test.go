@@ -11,30 +11,30 @@ import (
 	"github.com/conclave-voice/conclave/store/sqlstore"
 )
 
-// trouble is what goes wrong between a node and the database.
+// trouble is a fault between a node and the database.
 type trouble struct {
-	away   bool          // nothing gets through, and the node is told so
-	silent bool          // nothing gets through, and nobody says so
-	slow   time.Duration // everything takes so much longer
-	tardy  bool          // what takes too long for who asked is done later all the same
-	deaf   bool          // what is asked for is done, and the answers are lost
+	unavailable bool          // queries fail with an error
+	silent      bool          // queries hang
+	slow        time.Duration // added latency
+	tardy       bool          // queries that time out still take effect
+	deaf        bool          // queries take effect, but responses are lost
 }
 
-// mostSilent is when the store itself gives up a question that nobody answers.
+// mostSilent is the store's own query timeout.
 const mostSilent = 10 * time.Second
 
 var errLine = errors.New("the line to the database is broken")
 
-// line is the way of a process to the database. Nothing passes it any more once that is dead.
-type line struct {
+// dbLink connects a process to the database. It passes nothing once the process is dead.
+type dbLink struct {
 	*sqlstore.Store
 	trouble *atomic.Pointer[trouble]
 	dead    <-chan struct{}
 	day     *day
 }
 
-// pass waits until a question has got through.
-func (l *line) pass(ctx context.Context) error {
+// pass waits until a query has got through.
+func (l *dbLink) pass(ctx context.Context) error {
 	wrong := *l.trouble.Load()
 	wait := wrong.slow
 	if wrong.silent {
@@ -48,13 +48,13 @@ func (l *line) pass(ctx context.Context) error {
 		case <-l.dead:
 		}
 	}
-	if l.isDead() || wrong.away || wrong.silent {
+	if l.isDead() || wrong.unavailable || wrong.silent {
 		return errLine
 	}
 	return nil
 }
 
-func (l *line) isDead() bool {
+func (l *dbLink) isDead() bool {
 	select {
 	case <-l.dead:
 		return true
@@ -63,8 +63,8 @@ func (l *line) isDead() bool {
 	}
 }
 
-// read asks a question, and write has something done.
-func read[T any](ctx context.Context, l *line, ask func(context.Context) (T, error)) (answer T, err error) {
+// read runs a query over the link.
+func read[T any](ctx context.Context, l *dbLink, ask func(context.Context) (T, error)) (answer T, err error) {
 	wrong := *l.trouble.Load()
 	if err = l.pass(ctx); err == nil {
 		answer, err = ask(ctx)
@@ -80,62 +80,62 @@ func read[T any](ctx context.Context, l *line, ask func(context.Context) (T, err
 	return answer, err
 }
 
-func (l *line) write(ctx context.Context, ask func(context.Context) error) error {
+func (l *dbLink) write(ctx context.Context, ask func(context.Context) error) error {
 	_, err := read(ctx, l, func(ctx context.Context) (struct{}, error) { return struct{}{}, ask(ctx) })
 	return err
 }
 
-func (l *line) Ping(ctx context.Context) error {
+func (l *dbLink) Ping(ctx context.Context) error {
 	return l.write(ctx, func(ctx context.Context) error { return l.Store.Ping(ctx) })
 }
 
-func (l *line) AccessNumberByNumber(ctx context.Context, number string) (store.AccessNumber, error) {
+func (l *dbLink) AccessNumberByNumber(ctx context.Context, number string) (store.AccessNumber, error) {
 	return read(ctx, l, func(ctx context.Context) (store.AccessNumber, error) {
 		return l.Store.AccessNumberByNumber(ctx, number)
 	})
 }
 
-func (l *line) Account(ctx context.Context, s store.Scope, id store.AccountID) (store.Account, error) {
+func (l *dbLink) Account(ctx context.Context, s store.Scope, id store.AccountID) (store.Account, error) {
 	return read(ctx, l, func(ctx context.Context) (store.Account, error) { return l.Store.Account(ctx, s, id) })
 }
 
-func (l *line) RateFor(ctx context.Context, a store.Account, s store.Service, number string, at time.Time) (store.Rate, error) {
+func (l *dbLink) RateFor(ctx context.Context, a store.Account, s store.Service, number string, at time.Time) (store.Rate, error) {
 	return read(ctx, l, func(ctx context.Context) (store.Rate, error) { return l.Store.RateFor(ctx, a, s, number, at) })
 }
 
-func (l *line) XDR(ctx context.Context, s store.Scope, id store.ParticipantID) (store.XDR, error) {
+func (l *dbLink) XDR(ctx context.Context, s store.Scope, id store.ParticipantID) (store.XDR, error) {
 	return read(ctx, l, func(ctx context.Context) (store.XDR, error) { return l.Store.XDR(ctx, s, id) })
 }
 
-func (l *line) OpenConference(ctx context.Context, c store.Conference) error {
+func (l *dbLink) OpenConference(ctx context.Context, c store.Conference) error {
 	return l.write(ctx, func(ctx context.Context) error { return l.Store.OpenConference(ctx, c) })
 }
 
-func (l *line) CloseConferenceOfDeadRun(ctx context.Context, id store.ConferenceID) error {
+func (l *dbLink) CloseConferenceOfDeadRun(ctx context.Context, id store.ConferenceID) error {
 	return l.write(ctx, func(ctx context.Context) error { return l.Store.CloseConferenceOfDeadRun(ctx, id) })
 }
 
-func (l *line) BeginStay(ctx context.Context, p store.Participant, amount money.Amount) error {
+func (l *dbLink) BeginStay(ctx context.Context, p store.Participant, amount money.Amount) error {
 	return l.write(ctx, func(ctx context.Context) error { return l.Store.BeginStay(ctx, p, amount) })
 }
 
-func (l *line) RefuseStay(ctx context.Context, p store.Participant) error {
+func (l *dbLink) RefuseStay(ctx context.Context, p store.Participant) error {
 	return l.write(ctx, func(ctx context.Context) error { return l.Store.RefuseStay(ctx, p) })
 }
 
-func (l *line) ExtendReservation(ctx context.Context, id store.ParticipantID, total money.Amount) error {
+func (l *dbLink) ExtendReservation(ctx context.Context, id store.ParticipantID, total money.Amount) error {
 	return l.write(ctx, func(ctx context.Context) error { return l.Store.ExtendReservation(ctx, id, total) })
 }
 
-func (l *line) RecordStay(ctx context.Context, p store.Participant, total money.Amount) error {
+func (l *dbLink) RecordStay(ctx context.Context, p store.Participant, total money.Amount) error {
 	return l.write(ctx, func(ctx context.Context) error { return l.Store.RecordStay(ctx, p, total) })
 }
 
-func (l *line) TakeStay(ctx context.Context, p store.Participant, total money.Amount) error {
+func (l *dbLink) TakeStay(ctx context.Context, p store.Participant, total money.Amount) error {
 	return l.write(ctx, func(ctx context.Context) error { return l.Store.TakeStay(ctx, p, total) })
 }
 
-func (l *line) SettleStay(ctx context.Context, x store.XDR) (bool, error) {
+func (l *dbLink) SettleStay(ctx context.Context, x store.XDR) (bool, error) {
 	return read(ctx, l, func(ctx context.Context) (bool, error) {
 		settled, err := l.Store.SettleStay(ctx, x)
 		if err == nil {
@@ -145,7 +145,7 @@ func (l *line) SettleStay(ctx context.Context, x store.XDR) (bool, error) {
 	})
 }
 
-func (l *line) Deliver(ctx context.Context, b store.Batch) error {
+func (l *dbLink) Deliver(ctx context.Context, b store.Batch) error {
 	return l.write(ctx, func(ctx context.Context) error {
 		err := l.Store.Deliver(ctx, b)
 		for _, x := range b.Ends {
@@ -157,34 +157,34 @@ func (l *line) Deliver(ctx context.Context, b store.Batch) error {
 	})
 }
 
-func (l *line) StartRun(ctx context.Context, r store.NodeRun) error {
+func (l *dbLink) StartRun(ctx context.Context, r store.NodeRun) error {
 	return l.write(ctx, func(ctx context.Context) error { return l.Store.StartRun(ctx, r) })
 }
 
-func (l *line) Heartbeat(ctx context.Context, node string, incarnation int64, at time.Time) error {
+func (l *dbLink) Heartbeat(ctx context.Context, node string, incarnation int64, at time.Time) error {
 	return l.write(ctx, func(ctx context.Context) error { return l.Store.Heartbeat(ctx, node, incarnation, at) })
 }
 
-func (l *line) StopRun(ctx context.Context, node string, incarnation int64, at time.Time) error {
+func (l *dbLink) StopRun(ctx context.Context, node string, incarnation int64, at time.Time) error {
 	return l.write(ctx, func(ctx context.Context) error { return l.Store.StopRun(ctx, node, incarnation, at) })
 }
 
-func (l *line) OpenStaysOfDeadRuns(ctx context.Context, node string, incarnation int64) ([]store.DeadStay, error) {
+func (l *dbLink) OpenStaysOfDeadRuns(ctx context.Context, node string, incarnation int64) ([]store.DeadStay, error) {
 	return read(ctx, l, func(ctx context.Context) ([]store.DeadStay, error) {
 		return l.Store.OpenStaysOfDeadRuns(ctx, node, incarnation)
 	})
 }
 
-func (l *line) CloseConferencesOfDeadRuns(ctx context.Context, node string, incarnation int64) (int, error) {
+func (l *dbLink) CloseConferencesOfDeadRuns(ctx context.Context, node string, incarnation int64) (int, error) {
 	return read(ctx, l, func(ctx context.Context) (int, error) {
 		return l.Store.CloseConferencesOfDeadRuns(ctx, node, incarnation)
 	})
 }
 
-func (l *line) CloseCallsOfDeadRuns(ctx context.Context, node string, incarnation int64) (int, error) {
+func (l *dbLink) CloseCallsOfDeadRuns(ctx context.Context, node string, incarnation int64) (int, error) {
 	return read(ctx, l, func(ctx context.Context) (int, error) { return l.Store.CloseCallsOfDeadRuns(ctx, node, incarnation) })
 }
 
-func (l *line) Conference(ctx context.Context, s store.Scope, id store.ConferenceID) (store.Conference, error) {
+func (l *dbLink) Conference(ctx context.Context, s store.Scope, id store.ConferenceID) (store.Conference, error) {
 	return read(ctx, l, func(ctx context.Context) (store.Conference, error) { return l.Store.Conference(ctx, s, id) })
 }

@@ -9,7 +9,7 @@ import (
 	"github.com/conclave-voice/conclave/store/week"
 )
 
-// price is what docs/operator/billing.md describes. Durations are in seconds.
+// price models docs/operator/billing.md. Durations are in seconds.
 type price struct {
 	minute, night        money.Amount // the night is from 20:00 to 08:00 in Berlin
 	first, next          int

@@ -57,7 +57,7 @@ func (c *caller) part() {
 	c.move(to)
 }
 
-// haunt goes on with a stay whose caller is elsewhere.
+// haunt keeps running a stay whose caller has moved to another node.
 func (r *run) haunt(s *billing.Stay, p *parting) {
 	for end := false; !end; {
 		select {
@@ -73,8 +73,7 @@ func (r *run) haunt(s *billing.Stay, p *parting) {
 	}
 }
 
-// move has another node go on with the stay. It cannot reach a caller who has hung up meanwhile,
-// and then the stay ends when that is found out.
+// move fails the stay over to another node. If the caller has hung up meanwhile, the stay ends when that node finds out.
 func (c *caller) move(to *run) {
 	c.at(to)
 	var stay *billing.Stay

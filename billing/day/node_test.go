@@ -23,13 +23,13 @@ import (
 
 const (
 	heartbeat = time.Minute
-	// copyEvery is how old a node's copy of the accounts may be.
+	// copyEvery is the maximum age of a node's replica of the accounts.
 	copyEvery = 5 * time.Minute
-	// offlineCredit is what an account may use at a site while the database is away.
+	// offlineCredit is an account's credit at each site during a database outage.
 	offlineCredit = 20 * money.Unit
 )
 
-// node is a machine: what it has outlives its processes.
+// node is a machine, whose state outlives its processes.
 type node struct {
 	history
 	day     *day
@@ -39,25 +39,25 @@ type node struct {
 	dir     string
 	copy    *replica.Replica
 	run     atomic.Pointer[run]       // nil: it takes no calls
-	trouble atomic.Pointer[trouble]   // on its line to the database
-	mended  atomic.Pointer[time.Time] // when that ended last
-	given   []time.Time               // when it was taken for lost; history.mu guards it
+	trouble atomic.Pointer[trouble]   // on its link to the database
+	mended  atomic.Pointer[time.Time] // when the last fault ended
+	given   []time.Time               // when it was declared lost; guarded by history.mu
 }
 
-// run is one life of a node's process, with the parts that cmd/node/server gives it.
+// run is one lifetime of a node's process, wired as in cmd/node/server.
 type run struct {
 	*node
 	store.NodeRun
-	line     *line
+	line     *dbLink
 	journal  *journal.Journal
 	service  *billing.Service
-	stopping chan struct{} // closed when it gives its calls away
-	dead     chan struct{} // closed when the process is
+	stopping chan struct{} // closed when it hands its calls over
+	dead     chan struct{} // closed when the process dies
 	end      context.CancelFunc
 	parts    sync.WaitGroup
 	work     sync.WaitGroup // for callers
 	parting  atomic.Pointer[parting]
-	beaten   atomic.Pointer[time.Time] // when the last sign of life was written
+	beaten   atomic.Pointer[time.Time] // time of the last heartbeat
 }
 
 func (d *day) newNode(name string, s *site) *node {
@@ -72,18 +72,18 @@ func (d *day) newNode(name string, s *site) *node {
 	return n
 }
 
-// start begins a run with what earlier ones have left on the disk.
+// start begins a run from the state on the disk.
 func (n *node) start() {
 	logger, now := hclog.NewNullLogger(), n.clock.Now().UTC()
 	r := &run{node: n, stopping: make(chan struct{}), dead: make(chan struct{}), NodeRun: store.NodeRun{Place: n.place, Incarnation: now.UnixMicro(), StartedAt: now}}
 	r.beaten.Store(new(time.Now()))
 	r.parting.Store(newParting())
-	r.line = &line{Store: n.day.db, trouble: &n.trouble, dead: r.dead, day: n.day}
+	r.line = &dbLink{Store: n.day.db, trouble: &n.trouble, dead: r.dead, day: n.day}
 	guard := breaker.New(breaker.DefaultConfig(), r.line.Ping, n.clock, logger)
 	credit := billing.NewCredit(offlineCredit, n.copy.CopiedAt, n.clock)
 	credit.Divide(len(n.site.nodes))
 	var err error
-	r.journal, err = journal.Open(journal.Config{Config: wal.Config{Dir: n.journalDir()}, Recorded: credit.Told, Settled: credit.Told},
+	r.journal, err = journal.Open(journal.Config{Config: wal.Config{Dir: n.journalDir()}, Recorded: credit.Delivered, Settled: credit.Delivered},
 		r.line, guard, n.clock, logger)
 	n.day.must(err)
 	for _, p := range r.journal.Promises() {
@@ -98,7 +98,7 @@ func (n *node) start() {
 		mortal
 	}{replica.NewReader(r.line, n.copy, guard), disk}, billing.DefaultPolicy(), n.clock, logger, billing.WithJournal(disk, credit))
 	recovery := billing.NewRecovery(r.line, r.journal.Drained, n.site.goingOn, r.NodeRun, n.clock, logger)
-	heart := billing.NewHeart(disk, r.NodeRun, heartbeat, n.clock, logger)
+	heart := billing.NewHeartbeater(disk, r.NodeRun, heartbeat, n.clock, logger)
 	for _, part := range []func(context.Context) error{guard.Run, r.journal.Run, r.service.Run, recovery.Run, heart.Run, r.keepCopy} {
 		r.parts.Go(func() {
 			if err := part(ctx); err != nil && !r.line.isDead() {
@@ -110,7 +110,7 @@ func (n *node) start() {
 	n.note("%s starts", n.place.Node)
 }
 
-// keepCopy is the replica's Run, but for the line that can break.
+// keepCopy is the replica's Run, over a link that can fail.
 func (r *run) keepCopy(ctx context.Context) error {
 	for {
 		if r.line.Ping(ctx) == nil {
@@ -124,7 +124,7 @@ func (r *run) keepCopy(ctx context.Context) error {
 	}
 }
 
-// kill ends the process as a loss of power does: what it has not on its disk is gone.
+// kill simulates a power loss: only the disk survives.
 func (n *node) kill() {
 	n.note("%s dies", n.place.Node)
 	r := n.run.Swap(nil)
@@ -132,14 +132,14 @@ func (n *node) kill() {
 	r.close()
 }
 
-// burn kills the process, and its journal is lost. What the database was told remains.
+// burn kills the process and destroys its journal. Delivered records remain.
 func (n *node) burn() {
 	n.kill()
 	n.note("the disk of %s is lost", n.place.Node)
 	n.day.must(os.RemoveAll(n.journalDir()))
 }
 
-// remove kills the process, and the node is given up for lost; but it comes back.
+// remove kills the process and declares the node lost, but it comes back.
 func (n *node) remove() {
 	n.kill()
 	err := billing.ErrAlive
@@ -152,7 +152,7 @@ func (n *node) remove() {
 
 func (n *node) journalDir() string { return filepath.Join(n.dir, "journal") }
 
-// stop ends the process in order, once others have had time to take its calls.
+// stop ends the process gracefully, after other nodes have had time to take its calls.
 func (n *node) stop() {
 	n.note("%s stops", n.place.Node)
 	r := n.run.Swap(nil)
@@ -171,10 +171,10 @@ func (r *run) close() {
 	r.day.must(r.journal.Close())
 }
 
-// heard is how long after a moment the process gave its last sign of life.
+// heard returns the time from after to the last heartbeat.
 func (r *run) heard(after time.Time) time.Duration { return max(r.beaten.Load().Sub(after), 0) }
 
-// do has the process do something for a caller, and says whether it lived to the end of it.
+// do runs work in the process, and reports whether the process survived it.
 func (r *run) do(work func()) (lived bool) {
 	if r.line.isDead() {
 		return false
@@ -189,7 +189,7 @@ func (r *run) do(work func()) (lived bool) {
 	return lived
 }
 
-// mortal is the journal of a process, of whose goroutines none writes any more once it is dead.
+// mortal is a journal that stops writing once its process is dead.
 type mortal struct {
 	*journal.Journal
 	run *run
@@ -228,7 +228,7 @@ func (m mortal) RefuseStay(ctx context.Context, p store.Participant) error {
 
 var errDead = errors.New("the process is dead")
 
-// Heartbeat notes the last sign of life on the disk.
+// Heartbeat notes the last heartbeat on the disk.
 func (m mortal) Heartbeat(ctx context.Context, node string, incarnation int64, at time.Time) error {
 	if m.run.line.isDead() {
 		return errDead

@@ -10,35 +10,33 @@ import (
 	"github.com/conclave-voice/conclave/store"
 )
 
-// site is what its nodes know together: whose the calls are, and the state by which another node
-// can go on with them (package callflow/custody).
+// site models call-state replication (package callflow/custody): the owners of calls, and their checkpoints.
 type site struct {
 	name  string
 	nodes []*node
 
 	mu    sync.Mutex
-	calls map[store.CallID]kept
+	calls map[store.CallID]checkpoint
 }
 
-// kept is the state of a stay, as text, and when that was made.
-type kept struct {
+// checkpoint is the encoded state of a stay, with its time.
+type checkpoint struct {
 	state []byte
 	at    time.Time
 }
 
-func newSite(name string) *site { return &site{name: name, calls: map[store.CallID]kept{}} }
+func newSite(name string) *site { return &site{name: name, calls: map[store.CallID]checkpoint{}} }
 
-// keep keeps what another node needs to go on with a stay of a run.
+// keep checkpoints a stay for failover.
 func (s *site) keep(r *run, call store.CallID, stay *billing.Stay) {
 	text, err := json.Marshal(stay.State(r.clock.Now()))
 	r.day.must(err)
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.calls[call] = kept{text, time.Now()}
+	s.calls[call] = checkpoint{text, time.Now()}
 }
 
-// resume has a run go on with a stay. The nodes know how long ago its state was kept, whatever their
-// clocks show.
+// resume continues a stay in a run. Nodes know the checkpoint's age, whatever their clocks show.
 func (s *site) resume(r *run, call store.CallID) *billing.Stay {
 	s.mu.Lock()
 	k := s.calls[call]
@@ -50,7 +48,7 @@ func (s *site) resume(r *run, call store.CallID) *billing.Stay {
 	return stay
 }
 
-// other is a run of another node, if there is one that takes calls.
+// other returns a run of another node that takes calls, if any.
 func (s *site) other(than *node) *run {
 	for _, n := range s.nodes {
 		if r := n.run.Load(); r != nil && n != than {
@@ -75,12 +73,12 @@ func (s *site) goingOn(context.Context) (func(store.CallID) bool, error) {
 	}, nil
 }
 
-// hosted is a conference and the run that has it.
+// hosted is a conference and its focus.
 type hosted struct {
 	store.Conference
 	by     *run
-	opened chan struct{} // closed when that has done what it can
-	over   bool          // the database says so
+	opened chan struct{} // closed after the attempt to open it
+	over   bool          // according to the database
 }
 
 // end forgets a conference that has ended.
@@ -92,7 +90,7 @@ func (a *account) end(id store.ConferenceID) {
 	}
 }
 
-// conference is that of an account's room. If there is none, or its node is gone, it begins anew at r.
+// conference returns the conference of an account's room. If there is none, or its node is gone, it opens one at r.
 func (r *run) conference(a *account) store.Conference {
 	a.mu.Lock()
 	h := a.conference

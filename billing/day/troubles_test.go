@@ -13,8 +13,7 @@ import (
 	"github.com/conclave-voice/conclave/store/money"
 )
 
-// What goes wrong during the day. Each node and line has its own random numbers, so that what
-// happens to one does not depend on how fast another is.
+// Fault injection. Each node and link has its own random source, so that its faults do not depend on the speed of the others.
 
 type chance struct{ *rand.Rand }
 
@@ -25,8 +24,7 @@ func (c chance) between(least, most time.Duration) time.Duration {
 	return least + time.Duration(c.Int64N(int64((most-least)/time.Millisecond)+1))*time.Millisecond
 }
 
-// live starts a node, and has it die, stop, lose its disk or the other nodes of its site, and so on,
-// until the day ends.
+// live starts a node, and injects crashes, stops, disk losses, partitions and other faults until the day ends.
 func (n *node) live(c chance) {
 	n.start()
 	for {
@@ -44,7 +42,7 @@ func (n *node) live(c chance) {
 			continue
 		case chance < 6:
 			n.stop()
-		case chance == 6 && told: // or else it is known to nobody what is lost
+		case chance == 6 && told: // otherwise the loss would be unknown
 			n.burn()
 		case chance == 7 && told:
 			n.remove()
@@ -61,7 +59,7 @@ func (n *node) setClock(by time.Duration) {
 	n.clock.set(by)
 }
 
-// part cuts the node off from its site for a while.
+// part partitions the node from its site for a while.
 func (n *node) part(d time.Duration) {
 	r := n.run.Load()
 	p := r.parting.Swap(newParting())
@@ -72,14 +70,14 @@ func (n *node) part(d time.Duration) {
 	close(p.ends)
 }
 
-// weather has things go wrong between the database and some nodes, until the day ends.
-func (d *day) weather(c chance, nodes ...*node) {
+// injectDBFaults disturbs the database links of some nodes until the day ends.
+func (d *day) injectDBFaults(c chance, nodes ...*node) {
 	for {
 		time.Sleep(c.between(10*time.Minute, 3*time.Hour))
 		if !time.Now().Before(dayEnds) {
 			return
 		}
-		wrong := []trouble{{away: true}, {away: true}, {silent: true}, {deaf: true}, {slow: c.between(time.Millisecond, 3*time.Second)}, {slow: c.between(time.Millisecond, 3*time.Second), tardy: true}}[c.IntN(6)]
+		wrong := []trouble{{unavailable: true}, {unavailable: true}, {silent: true}, {deaf: true}, {slow: c.between(time.Millisecond, 3*time.Second)}, {slow: c.between(time.Millisecond, 3*time.Second), tardy: true}}[c.IntN(6)]
 		for _, n := range nodes {
 			n.note("between %s and the database there is %+v", n.place.Node, wrong)
 			n.trouble.Store(&wrong)
@@ -98,7 +96,7 @@ func (d *day) weather(c chance, nodes ...*node) {
 	}
 }
 
-// giveUp has somebody take the node for lost whom the database tells that nothing was heard of it.
+// giveUp declares the node lost, if the database shows that it is silent.
 func (n *node) giveUp() (err error) {
 	settled, err := billing.NewLosses(n.day.db, n.day.clock, hclog.NewNullLogger()).Settle(context.Background(), n.place.Node)
 	if err == nil {
@@ -110,14 +108,14 @@ func (n *node) giveUp() (err error) {
 	return err
 }
 
-// wasGivenUp says whether that was after the beginning of a stay, and before a next run could settle it.
+// wasGivenUp reports whether the node was declared lost after a stay began, and before a later run could settle it.
 func (n *node) wasGivenUp(began time.Time) bool {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	return slices.ContainsFunc(n.given, func(at time.Time) bool { return at.After(began) && at.Before(began.Add(6*time.Hour)) })
 }
 
-// fine says whether the node has long had the database.
+// fine reports whether the node's database link has long been healthy.
 func (n *node) fine() bool {
 	return *n.trouble.Load() == trouble{} && time.Since(*n.mended.Load()) > time.Minute
 }

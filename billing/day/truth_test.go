@@ -8,7 +8,7 @@ import (
 	"github.com/conclave-voice/conclave/store/money"
 )
 
-// truth is what really happened to a stay, and what it was to cost then.
+// truth is the actual history of a stay, and its expected cost.
 type truth struct {
 	id     store.ParticipantID
 	price  price
@@ -36,7 +36,7 @@ const (
 	full     ending = "not let in"
 )
 
-// charged is what counts of a record.
+// charged returns the effective duration and amount of a record.
 func charged(x store.XDR) (lasted time.Duration, amount money.Amount) {
 	if x.Correction.At.IsZero() {
 		return x.Duration, x.Amount
@@ -44,7 +44,7 @@ func charged(x store.XDR) (lasted time.Duration, amount money.Amount) {
 	return x.Correction.Duration, x.Correction.Amount
 }
 
-// judge says what is wrong with the records of a stay; nothing if they are as they should be.
+// judge describes the error in a stay's records, or returns "".
 func (t *truth) judge(records map[store.ParticipantID]store.XDR) string {
 	x, there := records[t.id]
 	lasted, amount := charged(x)

@@ -33,7 +33,7 @@ type limits struct {
 
 func limitsOf(a store.Account) limits { return limits{a.MaxParticipants, a.Calls.AtOnce, a.Calls.ADay} }
 
-// holding is this node's lease of one account. Its owner tells it the time and the database's answers.
+// holding is this node's lease of one account. Its owner passes in the time and the database's responses.
 type holding struct {
 	free     store.Allowance // may be promised
 	promised store.Allowance // to stays that the database has not reserved it for
@@ -67,7 +67,7 @@ func (h *holding) want(now time.Time, a store.Account, need store.Allowance) {
 	h.largest, h.demand, h.used = h.largest.Max(need), h.demand.Plus(need), now
 }
 
-// age forgets old demand, and gives up what may not be promised any more.
+// age forgets old demand, and releases funds that may no longer be promised.
 func (h *holding) age(now time.Time) {
 	if since := now.Sub(h.window); since >= 2*renewEvery {
 		h.before, h.demand, h.window = store.Allowance{}, store.Allowance{}, now
@@ -144,7 +144,7 @@ func (h *holding) request(now time.Time, revision int64) store.LeaseRequest {
 	return r
 }
 
-// answered takes in what came of a request; nil: it failed.
+// answered applies the result of a request. l is nil if it failed.
 func (h *holding) answered(r store.LeaseRequest, l *store.Lease) {
 	if r.Revision != h.revision {
 		return
@@ -157,7 +157,7 @@ func (h *holding) answered(r store.LeaseRequest, l *store.Lease) {
 	h.free = h.free.Plus(more).Min(l.Limit.Beyond(h.promised))
 }
 
-// yield gives up all that is not promised, and returns the request that says so.
+// yield releases the unpromised part, and returns the request that reports this.
 func (h *holding) yield(now time.Time, revision int64) store.LeaseRequest {
 	if fault.Planted(fault.LeaseKept) {
 		return store.LeaseRequest{Revision: revision, Keep: h.promised}

@@ -30,8 +30,8 @@ type Config struct {
 	Reachable func() bool
 	// Flush waits until the database has the promises made so far. It may be nil.
 	Flush func(context.Context)
-	// Ask calls Yield at another node by RPC. It is nil if there are no other nodes.
-	Ask func(ctx context.Context, holder store.LeaseHolder, account store.AccountID) (store.LeaseRequest, error)
+	// RemoteYield calls Yield at another node by RPC. It is nil if there are no other nodes.
+	RemoteYield func(ctx context.Context, holder store.LeaseHolder, account store.AccountID) (store.LeaseRequest, error)
 	// Timeout bounds a caller's wait for a renewal, and for each step of a recall.
 	Timeout time.Duration
 	Clock   clockwork.Clock
@@ -66,7 +66,7 @@ type Keeper struct {
 type entry struct {
 	holding
 	renewing bool
-	renewed  chan struct{} // closed when the next answer is in; nil: nobody waits
+	renewed  chan struct{} // closed on the next response; nil: no waiters
 }
 
 // Stats holds counters since the node started.
@@ -295,7 +295,7 @@ func (k *Keeper) answered(requests []store.LeaseRequest, leases []store.Lease) {
 	}
 }
 
-// giveBack yields all leases. What fails is dropped by the node's next run.
+// giveBack yields all leases. The node's next run drops those for which this fails.
 func (k *Keeper) giveBack(ctx context.Context) {
 	var requests []store.LeaseRequest
 	k.mu.Lock()

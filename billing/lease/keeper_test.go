@@ -40,7 +40,7 @@ func (c *counted) RenewLeases(ctx context.Context, r []store.LeaseRequest) ([]st
 	return c.Store.RenewLeases(ctx, r)
 }
 
-// A crowd at an account without a lease shares a few renewals. What is left goes back when the node stops.
+// Many callers of an account without a lease share a few renewals. The rest is returned when the node stops.
 func TestACrowdSharesRenewals(t *testing.T) {
 	w := newWorld(t, sqltest.SQLite(t), 100_000*money.Unit, 0, store.CallLimits{})
 	n, db := w.nodes[0], &counted{Store: w.db}
@@ -170,7 +170,7 @@ func TestFundsOfASilentHolderAreNotMissing(t *testing.T) {
 	w.renew(holder)
 	begin := func(amount money.Amount) error {
 		p, _ := w.stay(amount, false)
-		return other.Insist(w.ctx, w.account.ID, func() error { return w.db.BeginStay(w.ctx, p, amount) })
+		return other.ReserveWithRecall(w.ctx, w.account.ID, func() error { return w.db.BeginStay(w.ctx, p, amount) })
 	}
 	holder.silent = true
 	if err := begin(100); !errors.Is(err, ErrHeld) {

@@ -87,7 +87,7 @@ func (m *model) end(i int, cost money.Amount) {
 	m.running = slices.Delete(m.running, i, i+1)
 }
 
-// failOver has another node go on with a stay, which the store may not know yet.
+// failOver continues a stay at another node. The store may not know the stay yet.
 func (m *model) failOver(t *rapid.T) {
 	s, _ := pick(t, m.running, "stay")
 	s.at = m.node(t)

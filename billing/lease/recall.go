@@ -16,8 +16,8 @@ const mostRecalls = 3
 // ErrHeld accompanies a refusal for lack of funds if a lease could not be recalled. The account may have the money.
 var ErrHeld = errors.New("a node that does not answer holds a part of the funds")
 
-// Insist runs a reservation in the database. While that is refused and the account has leases, it recalls them and retries.
-func (k *Keeper) Insist(ctx context.Context, account store.AccountID, reserve func() error) error {
+// ReserveWithRecall runs a reservation in the database. While that is refused and the account has leases, it recalls them and retries.
+func (k *Keeper) ReserveWithRecall(ctx context.Context, account store.AccountID, reserve func() error) error {
 	for recalls := 0; ; recalls++ {
 		err := reserve()
 		short, refused := errors.AsType[*store.Shortage](err)
@@ -60,8 +60,8 @@ func (k *Keeper) Recall(ctx context.Context, accounts ...store.AccountID) {
 	_ = recalling.Wait()
 }
 
-// recall asks the holders to yield, and tells the store for them: a holder may be in reach when the store is not in
-// its reach. It returns how many of the leases are still held.
+// recall asks the holders to yield, and updates the store on their behalf, because a holder may be unable to reach it. It returns how many
+// leases are still held.
 func (k *Keeper) recall(ctx context.Context, account store.AccountID, holders []store.LeaseHolder) (missed int) {
 	answers := make([]store.LeaseRequest, len(holders))
 	var asking sync.WaitGroup
@@ -93,12 +93,12 @@ func (k *Keeper) recall(ctx context.Context, account store.AccountID, holders []
 }
 
 func (k *Keeper) ask(ctx context.Context, holder store.LeaseHolder, account store.AccountID) (store.LeaseRequest, error) {
-	if holder.Node == k.config.Self.Node || k.config.Ask == nil {
+	if holder.Node == k.config.Self.Node || k.config.RemoteYield == nil {
 		return k.Yield(ctx, holder, account)
 	}
 	ctx, cancel := context.WithTimeout(ctx, k.config.Timeout)
 	defer cancel()
-	return k.config.Ask(ctx, holder, account)
+	return k.config.RemoteYield(ctx, holder, account)
 }
 
 // Yield gives up the unpromised part of a lease, and takes no new lease for a while. It returns the request that reports this to

@@ -71,7 +71,7 @@ func (w *world) must(err error) {
 
 func (w *world) keeper(self store.LeaseHolder) *Keeper {
 	always := func() bool { return true }
-	return NewKeeper(Config{Self: self, Store: w.db, Wanted: always, Reachable: always, Ask: w.ask, Timeout: time.Hour,
+	return NewKeeper(Config{Self: self, Store: w.db, Wanted: always, Reachable: always, RemoteYield: w.ask, Timeout: time.Hour,
 		Clock: w.clock, Logger: hclog.NewNullLogger()})
 }
 
@@ -84,7 +84,7 @@ func (w *world) ask(_ context.Context, holder store.LeaseHolder, account store.A
 	return store.LeaseRequest{}, errors.New("no answer")
 }
 
-// stay is a caller, or somebody who is called, with its need.
+// stay returns a caller or a callee, and the allowance that it needs.
 func (w *world) stay(amount money.Amount, calledOut bool) (store.Participant, store.Allowance) {
 	c := w.conference
 	p := store.Participant{ID: store.NewParticipantID(), ConferenceID: c.ID, RoomID: c.RoomID, CustomerID: c.CustomerID, AccountID: c.AccountID,
@@ -107,7 +107,7 @@ func (w *world) fromLease(n *node, p store.Participant, need store.Allowance) bo
 
 // atStore has the store decide.
 func (w *world) atStore(n *node, p store.Participant, amount money.Amount) bool {
-	err := n.Insist(w.ctx, w.account.ID, func() error {
+	err := n.ReserveWithRecall(w.ctx, w.account.ID, func() error {
 		if p.CalledOut {
 			return w.db.BeginCall(w.ctx, p, amount, w.account.Calls)
 		}

@@ -28,7 +28,7 @@ var (
 	// quantity is a number with an optional currency or unit, such as $0.05, 5 ct, 30s or 60/1.
 	quantity = regexp.MustCompile(`(?i)^[-+(]?(?:\pL{0,2}\p{Sc}|[a-z]{3})? ?[.,]?\d[\d.,'/+ ]*(?:e[-+]?\d+)? ?` +
 		`(?:%|\p{Sc}|\pL{1,3}|cents?|pence|euros?|dollars?|secs|seconds?|mins|minutes?)?(?: ?/ ?\pL+)?\)?$`)
-	// fraction tells an amount from a label. It leaves out 1.0 and lists such as 151,152.
+	// fraction distinguishes amounts from labels. It excludes 1.0 and lists such as 151,152.
 	fraction = regexp.MustCompile(`\p{Sc}|\.\d*[1-9]|\b0,\d*[1-9]`)
 )
 

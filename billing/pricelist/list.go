@@ -64,8 +64,7 @@ type Problem struct {
 // Error implements the error interface.
 func (p Problem) Error() string { return fmt.Sprintf("row %d, %q: %s", p.Row, p.Value, p.Why) }
 
-// oldEncoding is that of lists that are not in Unicode. Western Windows shows the letters of most, and digits are the
-// same in all.
+// oldEncoding is assumed for lists that are not in Unicode. It suits most, and digits are the same in all code pages.
 const oldEncoding = "windows-1252"
 
 // Read parses a price list. An error means that none of it can be used.
@@ -92,7 +91,7 @@ func Read(file []byte, o Options) (*List, error) {
 	return nil, failed
 }
 
-// fold makes wide digits and letters ordinary ones: Japanese keyboards write ４９.
+// fold normalizes full-width characters: Japanese keyboards write ４９.
 func fold(rows []spreadsheet.Row) {
 	for _, row := range rows {
 		for i, cell := range row.Cells {
@@ -114,7 +113,7 @@ type reader struct {
 	price, setup unit
 	notes        []spreadsheet.Row // rows without a price
 	sums         sums
-	start        time.Time // of rows without their own, as a title says
+	start        time.Time // default for undated rows, from a title
 	startRow     int       // of that title
 	undated      bool      // some row has no start of its own
 }
@@ -159,7 +158,7 @@ func (r *reader) read() error {
 	return nil
 }
 
-// prepare settles all that holds for whole columns.
+// prepare determines the properties of whole columns.
 func (r *reader) prepare() (err error) {
 	c, o := r.columns, r.options
 	for _, at := range spreadsheet.Filled(r.table.Rows) {

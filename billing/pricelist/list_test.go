@@ -17,7 +17,7 @@ import (
 	"github.com/conclave-voice/conclave/testenv/bounded"
 )
 
-// simple is a list as a program would write it.
+// simple is a machine-written list.
 const simple = `Destination,Prefix,Price,Increment,Effective date
 Germany,49,0.0123,60/60,2027-01-01
 Österreich mobil,43660,0.1,1/1,2027-02-13
@@ -31,7 +31,7 @@ func day(month time.Month, day int) time.Time {
 	return time.Date(2027, month, day, 0, 0, 0, 0, time.UTC)
 }
 
-// read wants a list without problems, and returns its prices without their rows.
+// read requires a list without problems, and returns its prices without their rows.
 func read(t *testing.T, file []byte, o Options) []Price {
 	t.Helper()
 	l, err := Read(file, o)
@@ -90,7 +90,7 @@ func TestOneListInManyForms(t *testing.T) {
 	}
 }
 
-// workbook has the same list as numbers and days, behind a sheet that has none.
+// workbook returns the same list in number and date cells, after a sheet without prices.
 func workbook(t testing.TB, since1904 bool) []byte {
 	t.Helper()
 	book := excelize.NewFile()
@@ -114,7 +114,7 @@ func workbook(t testing.TB, since1904 bool) []byte {
 	return file.Bytes()
 }
 
-// Numbers stand in lists, ranges, and apart from their country.
+// Prefixes come as lists, as ranges, and separate from their country code.
 func TestPrefixes(t *testing.T) {
 	const full, one, noRange = "in full", "one prefix or several", "not a range"
 	for cell, want := range map[string]string{
@@ -142,7 +142,7 @@ func TestPrefixes(t *testing.T) {
 	}
 }
 
-// What cannot be read, or in two ways, is told with its row and the way out. The rest is read.
+// Unreadable or ambiguous rows are reported with their number and a fix. The rest is read.
 func TestProblems(t *testing.T) {
 	for row, want := range map[string]string{
 		"4.9151E+11,0.01,1/1,2027-01-01":  "format the column as text",
@@ -171,7 +171,7 @@ func TestProblems(t *testing.T) {
 	}
 }
 
-// A file of which nothing can be read says why, and what to do.
+// The error for an unreadable file gives the reason and a fix.
 func TestRefusedFiles(t *testing.T) {
 	for file, want := range map[string]string{
 		"":                                         "empty",
@@ -217,7 +217,7 @@ func TestNamedColumns(t *testing.T) {
 	}
 }
 
-// FuzzRead wants little work, and prefixes that are some.
+// FuzzRead checks that work is bounded and prefixes are valid.
 func FuzzRead(f *testing.F) {
 	for _, file := range []string{simple, strings.ReplaceAll(simple, ",", ";"), "sep=\t\n\t", "Country Code|Area Code|Rate\n1|2-9|1e9\n",
 		"Code,Rate (cents/sec),Status,From,Until,Origin\n49,1,blocked,1/2/27,13/2/27,\n49,2,,,,33\n",

@@ -8,7 +8,7 @@ import (
 	"time"
 )
 
-// summary tells all that a list says, in short.
+// summary formats a whole list compactly.
 func summary(l *List) string {
 	var parts []string
 	for _, p := range l.Prices {

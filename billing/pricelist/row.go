@@ -16,7 +16,7 @@ import (
 	"github.com/conclave-voice/conclave/store/spreadsheet"
 )
 
-// entry is what one row says. Its Prefix is empty.
+// entry is a parsed row. Its Prefix is empty.
 type entry struct {
 	Price
 	prefixes spans

@@ -11,10 +11,10 @@ import (
 	"github.com/conclave-voice/conclave/store/spreadsheet"
 )
 
-// unit is what a heading says of the amounts below it.
+// unit is the unit of a column's amounts, from its heading.
 type unit struct {
 	cents   bool
-	seconds int64 // that a price is for; 0: not said
+	seconds int64 // that a price is for; 0: not stated
 	unclear bool  // it names something else that a price may be for
 }
 

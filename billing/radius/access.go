@@ -150,8 +150,8 @@ func (c *Config) nas(a attributes) {
 // nasIPv6Address is the attribute NAS-IPv6-Address (RFC 3162 section 2.1).
 const nasIPv6Address wire.Type = 95
 
-// leg says which call and stay it is about. Servers put together what has the same
-// h323-conf-id, so it is the stay's: a caller may have several stays in a call.
+// leg adds the attributes that identify the call and the stay. Servers group by h323-conf-id, so that is the stay's id: a call may have
+// several stays.
 func (c *Config) leg(a attributes, call store.CallID, stay store.ParticipantID, outgoing bool) {
 	id, origin := string(stay), "answer"
 	if id == "" {

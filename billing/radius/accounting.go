@@ -29,14 +29,14 @@ type Session struct {
 	Outgoing bool
 }
 
-// record is what waits on the disk.
+// record is an accounting record queued on disk.
 type record struct {
 	Status  rfc2866.AcctStatusType
 	At      time.Time // when it happened
 	Session Session
 }
 
-// newRecord leaves out what no server is told.
+// newRecord omits the fields that are never sent.
 func newRecord(status rfc2866.AcctStatusType, at time.Time, s Session) record {
 	s.Stay.Quality = nil
 	return record{status, at, s}
@@ -108,7 +108,7 @@ func (a attributes) service(s store.Service) {
 	}
 }
 
-// quality tells how good the media was, the worse direction of both.
+// quality adds the media quality of the worse direction.
 func (a attributes) quality(x store.XDR) {
 	worst := x.Inbound.MOS
 	if worst == 0 || x.Outbound.MOS != 0 && x.Outbound.MOS < worst {

@@ -104,8 +104,7 @@ func TestRefusalsOfMoney(t *testing.T) {
 	}
 }
 
-// What a server sends, or who pretends to be one, ends no program and gives no time without
-// bound by mistake.
+// No response, genuine or forged, causes a panic or wrongly grants unlimited time.
 func FuzzAnswer(f *testing.F) {
 	request, answer := replied(f, wire.CodeAccessAccept, func(a attributes) {
 		a.vendor(creditTime, "60")

@@ -44,8 +44,7 @@ var (
 	creditCurrency  = vendorAttribute{110, "h323-currency"}
 )
 
-// attributes puts together what a packet says. What is empty is left out, and what is too
-// long is cut off: no record may fail to be sent because a room has a long name.
+// attributes builds a packet. Empty values are omitted and long ones truncated, so that a long room name cannot make a record unsendable.
 type attributes struct{ *wire.Packet }
 
 func (a attributes) text(kind wire.Type, value string) {
@@ -75,7 +74,7 @@ func (a attributes) cisco(kind byte, value string) {
 	a.Add(rfc2865.VendorSpecific_Type, append(append(b, kind, byte(2+len(value))), value...))
 }
 
-// cut shortens text to at most n bytes, and leaves its letters whole.
+// cut truncates s to at most n bytes, at a rune boundary.
 func cut(s string, n int) string {
 	if len(s) <= n {
 		return s

@@ -66,7 +66,7 @@ func TestRecordIsAsOldAsItSays(t *testing.T) {
 	}
 }
 
-// Whoever adds a cause has to say what servers are told.
+// Each new cause needs a RADIUS mapping.
 func TestEveryCauseIsKnown(t *testing.T) {
 	file, err := parser.ParseFile(token.NewFileSet(), "../../store/calls.go", nil, 0)
 	if err != nil {

@@ -44,7 +44,7 @@ var causes = map[store.ReleaseCause]cause{
 	store.CauseError:         {rfc2866.AcctTerminateCause_Value_NASError, 41},
 }
 
-// causeOf is what to call a cause; one that is not known is an error of ours.
+// causeOf maps a release cause. An unknown one counts as an internal error.
 func causeOf(c store.ReleaseCause) cause {
 	if known, ok := causes[c]; ok {
 		return known
@@ -52,8 +52,8 @@ func causeOf(c store.ReleaseCause) cause {
 	return causes[store.CauseError]
 }
 
-// impairment is the ICPIF of a call, 0 (none) to 93, which h323-voice-quality tells: what is
-// missing to the best R of the E-model, 93.2. mos is in hundredths, above 0.
+// impairment returns the ICPIF for h323-voice-quality, 0 (none) to 93: the distance from the E-model's best R, 93.2. mos is in hundredths,
+// above 0.
 func impairment(mos int) (icpif int) {
 	for icpif < 93 && quality.MOS(93.2-float64(icpif))*100 > float64(mos)+0.5 {
 		icpif++

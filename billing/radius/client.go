@@ -123,20 +123,20 @@ func (c *Client) authorize(ctx context.Context, r Request) (Grant, error) {
 // Start queues an accounting Start record. Like Update and Stop, it returns once the record is on disk. After a disk error or
 // wal.ErrFull, the record is not sent. Without an accounting server, all three do nothing.
 func (c *Client) Start(s Session) error {
-	return c.tell(rfc2866.AcctStatusType_Value_Start, s)
+	return c.enqueue(rfc2866.AcctStatusType_Value_Start, s)
 }
 
 // Update queues an Interim-Update record; see Start.
 func (c *Client) Update(s Session) error {
-	return c.tell(rfc2866.AcctStatusType_Value_InterimUpdate, s)
+	return c.enqueue(rfc2866.AcctStatusType_Value_InterimUpdate, s)
 }
 
 // Stop queues a Stop record; see Start.
 func (c *Client) Stop(s Session) error {
-	return c.tell(rfc2866.AcctStatusType_Value_Stop, s)
+	return c.enqueue(rfc2866.AcctStatusType_Value_Stop, s)
 }
 
-func (c *Client) tell(status rfc2866.AcctStatusType, s Session) error {
+func (c *Client) enqueue(status rfc2866.AcctStatusType, s Session) error {
 	if c.delivery == nil {
 		return nil
 	}

@@ -20,9 +20,9 @@ const (
 	// window is how many records are in memory, some 1 kB each; the others stay on the disk
 	// until there is room.
 	window = 4096
-	// lastWords is how long records that are under way may take when the node ends, so that
+	// stopTimeout is how long records that are under way may take when the node ends, so that
 	// the server need not get them again.
-	lastWords = 2 * time.Second
+	stopTimeout = 2 * time.Second
 )
 
 // delivery brings records from the disk to the servers.
@@ -77,7 +77,7 @@ func signal(c chan struct{}) {
 	}
 }
 
-// outcome is what became of a lane's first record.
+// outcome is the result of sending a lane's first record.
 type outcome struct {
 	lane *lane
 	err  error
@@ -114,7 +114,7 @@ func (d *delivery) run(ctx, listening context.Context) {
 
 // finish waits for what is under way.
 func (d *delivery) finish(outcomes <-chan outcome, stop func()) {
-	timeout := d.clock.After(lastWords)
+	timeout := d.clock.After(stopTimeout)
 	for d.queue.underWay > 0 {
 		select {
 		case o := <-outcomes:
@@ -162,8 +162,8 @@ func (d *delivery) dispatch(ctx context.Context, outcomes chan<- outcome) time.T
 	}
 }
 
-// send offers a record to the servers. Each is told how old it is when it is asked first; what
-// is sent again to the same one is the same, so that it sees that it is (RFC 5080 section 2.2.2).
+// send offers a record to the servers. Its age is fixed at the first transmission to each, so that the server can detect duplicates (RFC
+// 5080 section 2.2.2).
 func (d *delivery) send(ctx context.Context, r record) error {
 	_, err := d.pool.ask(ctx, func(secret Secret) (*wire.Packet, error) {
 		return d.config.accountingRequest(r, d.clock.Now(), secret), nil
@@ -171,7 +171,7 @@ func (d *delivery) send(ctx context.Context, r record) error {
 	return err
 }
 
-// settle takes a record away that a server has acknowledged.
+// settle removes an acknowledged record.
 func (d *delivery) settle(o outcome) {
 	first := o.lane.items[0]
 	if o.err == nil {
@@ -195,10 +195,10 @@ func (d *delivery) done(seq uint64) {
 	}
 }
 
-// giveUp puts a record aside that no server wants.
+// giveUp makes a dead letter of a record that no server accepts.
 func (d *delivery) giveUp(l *lane, why error) {
 	first := l.items[0]
-	if err := putAside(filepath.Join(d.config.Log.Dir, "unwanted.jsonl"), first.record); err != nil {
+	if err := appendDeadLetter(filepath.Join(d.config.Log.Dir, "unwanted.jsonl"), first.record); err != nil {
 		d.logger.Error("failed to move a RADIUS record that no server accepts to unwanted.jsonl; retrying", "error", err)
 		return
 	}
@@ -209,8 +209,8 @@ func (d *delivery) giveUp(l *lane, why error) {
 	d.done(first.seq)
 }
 
-// putAside adds a record to a file, a line each.
-func putAside(path string, r record) error {
+// appendDeadLetter adds a record to a file, a line each.
+func appendDeadLetter(path string, r record) error {
 	b, err := r.encode()
 	if err != nil {
 		return err

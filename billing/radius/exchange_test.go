@@ -91,7 +91,7 @@ func TestCallerWhoHangsUp(t *testing.T) {
 	}
 }
 
-// What happens when the disk has no room: doc.go says it.
+// A full disk is handled as doc.go describes.
 func TestFullLog(t *testing.T) {
 	conn := deaf(t)
 	c := Config{Identifier: "conclave", Authentication: servers(conn.LocalAddr().String()), Accounting: servers(conn.LocalAddr().String()),
@@ -115,7 +115,7 @@ func TestFullLog(t *testing.T) {
 	}
 }
 
-func TestUnwantedRecordIsPutAside(t *testing.T) {
+func TestUnwantedRecordIsADeadLetter(t *testing.T) {
 	c := Config{Identifier: "conclave", Accounting: servers("127.0.0.1:1813"), Log: wal.Config{Dir: t.TempDir()}}
 	client, err := Open(c, clockwork.NewRealClock(), hclog.NewNullLogger())
 	if err != nil {

@@ -87,8 +87,7 @@ func (i identifier) forget() {
 	i.port.waiting[i.value] = nil
 }
 
-// send sends a datagram. Whether it arrives only an answer tells, so an error is nothing
-// else than a loss: the network may be there for the next one.
+// send sends a datagram. An error counts as packet loss, because the network may be back for the next one.
 func (i identifier) send(b []byte) error {
 	_, err := i.port.conn.WriteToUDPAddrPort(b, i.port.server)
 	return err

@@ -11,12 +11,12 @@ import (
 )
 
 const (
-	atOnce      = 64               // records under way
-	pauseFirst  = time.Second      // after a failure; each further one doubles it
-	pauseMost   = 30 * time.Second // while no server answers
-	laneMost    = 10 * time.Minute // while the servers take others
-	mostStrikes = 10               // ignored so often, and for so long, a record is unwanted
-	wantedFor   = 24 * time.Hour
+	atOnce     = 64               // records under way
+	pauseFirst = time.Second      // after a failure; each further one doubles it
+	pauseMost  = 30 * time.Second // while no server answers
+	laneMost   = 10 * time.Minute // while the servers take others
+	maxStrikes = 10               // ignored so often, and for so long, a record is unwanted
+	wantedFor  = 24 * time.Hour
 )
 
 // item is a record that waits on the disk, by its number there.
@@ -34,8 +34,7 @@ type lane struct {
 	notUntil time.Time
 }
 
-// queue decides which record is sent next. It does nothing itself: what is sent, and what
-// became of it, is told.
+// queue decides which record is sent next. It does no I/O: its owner reports transmissions and their results.
 type queue struct {
 	lanes    map[store.ParticipantID]*lane
 	order    []*lane // those that are not busy
@@ -127,7 +126,7 @@ func (q *queue) failed(l *lane, now time.Time) (unwanted bool) {
 	}
 	l.strikes++
 	l.notUntil = now.Add(pacing.Backoff(pauseFirst, laneMost, l.strikes))
-	return l.strikes >= mostStrikes && now.Sub(l.items[0].record.At) >= wantedFor
+	return l.strikes >= maxStrikes && now.Sub(l.items[0].record.At) >= wantedFor
 }
 
 // hurry ends the pause of all: a server is back.

@@ -19,7 +19,7 @@ func waiting(seq uint64, id store.ParticipantID, status rfc2866.AcctStatusType) 
 	return item{seq, newRecord(status, noon, stay(id))}
 }
 
-// sends fails unless the next record is the one of a number; 0: there must be none.
+// sends fails unless the next record has the number want; 0 expects none.
 func sends(t *testing.T, q *queue, at time.Time, want uint64) *lane {
 	t.Helper()
 	l, _ := q.next(at)
@@ -57,7 +57,7 @@ func TestRecordsOfStayKeepTheirOrder(t *testing.T) {
 	}
 }
 
-func TestNothingIsSentToServersThatAreAway(t *testing.T) {
+func TestNothingIsSentToUnavailableServers(t *testing.T) {
 	q := newQueue()
 	q.add(waiting(1, "a", ends))
 	q.add(waiting(2, "b", ends))
@@ -90,7 +90,7 @@ func TestIgnoredRecordIsGivenUpLate(t *testing.T) {
 			break
 		}
 	}
-	if after := now.Sub(noon); after < wantedFor || after > wantedFor+laneMost || tries < mostStrikes {
+	if after := now.Sub(noon); after < wantedFor || after > wantedFor+laneMost || tries < maxStrikes {
 		t.Errorf("given up after %v and %d attempts", after, tries)
 	}
 	if len(q.lanes)+len(q.order)+q.held+q.underWay != 0 {

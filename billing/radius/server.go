@@ -15,7 +15,7 @@ import (
 	"github.com/conclave-voice/conclave/internal/pacing"
 )
 
-// server is one that is asked.
+// server is one RADIUS server.
 type server struct {
 	Server
 	firstWait, rest time.Duration
@@ -23,7 +23,7 @@ type server struct {
 	clock           clockwork.Clock
 	logger          hclog.Logger
 	ports           []*port
-	free            chan identifier // the one that was given back first comes first
+	free            chan identifier // FIFO
 
 	mu     sync.Mutex
 	health health
@@ -55,7 +55,7 @@ func (s *server) close() error {
 	return errors.Join(errs...)
 }
 
-// take says whether a request may go to the server: see health.take.
+// take reports whether a request may go to the server: see health.take.
 func (s *server) take() bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -65,14 +65,14 @@ func (s *server) take() bool {
 func (s *server) resting() bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return !s.health.restsUntil.IsZero()
+	return !s.health.downUntil.IsZero()
 }
 
-// request makes a packet for a server, whose secret hides what is in it.
+// request builds a packet, whose content is hidden with the server's secret.
 type request func(secret Secret) (*wire.Packet, error)
 
-// ask sends a request until it is answered, or has been sent often enough, and notes what
-// that says of the server. The error is ErrNoAnswer, or why there is no request.
+// ask sends a request until it is answered or the retransmissions run out, and updates the server's health. It returns ErrNoAnswer, or the
+// error of building the request.
 func (s *server) ask(ctx context.Context, r request) (*wire.Packet, error) {
 	began := s.clock.Now()
 	answer, err := s.exchange(ctx, r, s.sends)
@@ -82,7 +82,7 @@ func (s *server) ask(ctx context.Context, r request) (*wire.Packet, error) {
 	switch {
 	case err == nil:
 		s.health.answer(now)
-	// Who hangs up at once says nothing of the server; who waits in vain does.
+	// An early hangup does not count against the server; a long wait does.
 	case !errors.Is(err, ErrNoAnswer) || ctx.Err() != nil && now.Sub(began) < s.firstWait:
 		s.health.unknown()
 	case s.health.silence(began, now, s.rest):
@@ -91,7 +91,7 @@ func (s *server) ask(ctx context.Context, r request) (*wire.Packet, error) {
 	return answer, err
 }
 
-// exchange is one request, and its answer.
+// exchange sends one request and returns its response.
 func (s *server) exchange(ctx context.Context, r request, sends int) (*wire.Packet, error) {
 	packet, err := r(s.Secret)
 	if err != nil {
@@ -113,7 +113,7 @@ func (s *server) exchange(ctx context.Context, r request, sends int) (*wire.Pack
 	defer id.forget()
 
 	var wait time.Duration
-	var wrong error // with what came, or with sending
+	var wrong error // a bad response or a send error
 	for range sends {
 		if err := id.send(datagram); err != nil {
 			wrong = err
@@ -133,8 +133,7 @@ func (s *server) exchange(ctx context.Context, r request, sends int) (*wire.Pack
 	return nil, s.silent(wrong)
 }
 
-// await waits for an answer that the server has sent; nil if none comes in time. The error
-// is what was wrong with the last that came.
+// await waits for an authentic response, and returns nil on timeout. The error describes the last invalid one.
 func (s *server) await(ctx context.Context, answers <-chan []byte, request []byte, wait time.Duration) (p *wire.Packet, wrong error) {
 	timeout := s.clock.NewTimer(wait)
 	defer timeout.Stop()
@@ -162,7 +161,7 @@ func (s *server) silent(why error) error {
 	return fmt.Errorf("%w: %v: %w", ErrNoAnswer, s.Address, why)
 }
 
-// watch asks a server that rests how it is, until ctx is done, and tells when it is back.
+// watch probes the server while it is marked down, until ctx is done, and calls back when it recovers.
 func (s *server) watch(ctx context.Context, back func()) {
 	for {
 		pause := s.rest / 3
@@ -172,7 +171,7 @@ func (s *server) watch(ctx context.Context, back func()) {
 		if !s.resting() {
 			continue
 		}
-		// It is not sent again (RFC 5997): the next one is a question of its own.
+		// No retransmission (RFC 5997): each probe is a new request.
 		_, err := s.exchange(ctx, func(secret Secret) (*wire.Packet, error) {
 			return wire.New(wire.CodeStatusServer, []byte(secret)), nil
 		}, 1)

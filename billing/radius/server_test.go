@@ -27,8 +27,8 @@ poor	Auth-Type := Reject
 DEFAULT	Service-Type == Call-Check, Auth-Type := Accept
 `
 
-// patient is how often a request is sent in tests that need the answer: for half a minute.
-const patient = 8
+// testSends is how often a request is sent in tests that need the answer: for half a minute.
+const testSends = 8
 
 // asks is for some servers that are quick, or dead.
 func asks(s ...*freeradius.Server) Config {
@@ -44,7 +44,7 @@ func TestServerGrantsTime(t *testing.T) {
 	server := freeradius.Start(t, freeradius.Config{Secret: secret, Users: users})
 	for _, chap := range []bool{false, true} {
 		c := asks(server)
-		c.CHAP, c.Sends = chap, patient
+		c.CHAP, c.Sends = chap, testSends
 		client, _ := running(t, c)
 		g, err := client.Authorize(t.Context(), Request{User: "conf1234", Password: "1234", Stay: store.NewParticipantID()})
 		if err != nil {
@@ -66,7 +66,7 @@ func TestServerGrantsTime(t *testing.T) {
 func TestServerRefusesWithReason(t *testing.T) {
 	server := freeradius.Start(t, freeradius.Config{Secret: secret, Users: users})
 	c := asks(server)
-	c.Sends = patient
+	c.Sends = testSends
 	client, _ := running(t, c)
 	_, err := client.Authorize(t.Context(), Request{User: "poor", Stay: store.NewParticipantID()})
 	var refusal *Refusal
@@ -101,7 +101,7 @@ func TestAnswerMustBeSigned(t *testing.T) {
 		}
 		seen = errors.Is(err, errUnsigned)
 	}
-	c.Authentication[0].Unsigned, c.Sends = true, patient
+	c.Authentication[0].Unsigned, c.Sends = true, testSends
 	client, _ = running(t, c)
 	if _, err := client.Authorize(t.Context(), request); err != nil {
 		t.Errorf("though it is allowed: %v", err)
@@ -112,7 +112,7 @@ func TestAnswerMustBeSigned(t *testing.T) {
 func TestManyAtOnce(t *testing.T) {
 	server := freeradius.Start(t, freeradius.Config{Secret: secret, Users: users})
 	c := asks(server)
-	c.Sends, c.Ports = patient, 2
+	c.Sends, c.Ports = testSends, 2
 	client, _ := running(t, c)
 	var all sync.WaitGroup
 	for range 700 {

@@ -77,7 +77,7 @@ func decode(answer, request, secret []byte, unsigned bool) (*wire.Packet, error)
 	return p, nil
 }
 
-// answers says whether a packet of a code may be the answer to one of another.
+// answers reports whether a response code is valid for a request code.
 func answers(answer, request wire.Code) bool {
 	switch answer {
 	case wire.CodeAccessAccept:

@@ -5,9 +5,8 @@ import "time"
 // maxWait is the longest pause between two transmissions (MRT of RFC 5080 section 2.2.1).
 const maxWait = 16 * time.Second
 
-// nextWait is how long to wait for an answer after a transmission, by RFC 5080 section
-// 2.2.1. before is the wait of the one before, 0 for the first; jitter is evenly spread over
-// -0.1 to 0.1.
+// nextWait returns the retransmission timeout (RFC 5080 section 2.2.1). before is the previous one, or 0; jitter is uniform in -0.1 to
+// 0.1.
 func nextWait(before, first time.Duration, jitter float64) time.Duration {
 	spread := func(d time.Duration) time.Duration { return d + time.Duration(jitter*float64(d)) }
 	if before == 0 {
@@ -19,43 +18,42 @@ func nextWait(before, first time.Duration, jitter float64) time.Duration {
 	return spread(maxWait)
 }
 
-// health is what is known of a server, from what became of requests.
+// health is a server's state, derived from the results of requests.
 type health struct {
-	restsUntil time.Time // zero: it does not rest
-	tried      bool      // its rest is over, and one request finds out
-	answered   time.Time // when the last request was answered
+	downUntil time.Time // zero: not marked down
+	tried     bool      // the dead time is over, and one trial request is in flight
+	answered  time.Time // when the last request was answered
 }
 
-// take says whether a request may go to the server. Whoever is told so says how it went.
+// take reports whether a request may go to the server. If so, the caller must report the result.
 func (h *health) take(now time.Time) bool {
-	if h.restsUntil.IsZero() {
+	if h.downUntil.IsZero() {
 		return true
 	}
-	if h.tried || now.Before(h.restsUntil) {
+	if h.tried || now.Before(h.downUntil) {
 		return false
 	}
 	h.tried = true
 	return true
 }
 
-// answer: a request was answered.
+// answer records a response.
 func (h *health) answer(now time.Time) { *h = health{answered: now} }
 
-// revive: the server says that it is there.
-func (h *health) revive() { h.restsUntil, h.tried = time.Time{}, false }
+// revive marks the server up.
+func (h *health) revive() { h.downUntil, h.tried = time.Time{}, false }
 
-// silence: a request that was first sent at some time was not answered. The server rests,
-// unless it answered another since: it may have ignored just this one. silence says whether
-// its rest begins.
+// silence records the timeout of a request first sent at since. It marks the server down, unless that has answered another request
+// meanwhile and may have ignored only this one. It reports whether the dead time begins.
 func (h *health) silence(since, now time.Time, rest time.Duration) (begins bool) {
 	h.tried = false
 	if h.answered.After(since) {
 		return false
 	}
-	begins = h.restsUntil.IsZero()
-	h.restsUntil = now.Add(rest)
+	begins = h.downUntil.IsZero()
+	h.downUntil = now.Add(rest)
 	return begins
 }
 
-// unknown: a request was given up before anything could be said.
+// unknown records that a request was abandoned without a result.
 func (h *health) unknown() { h.tried = false }

@@ -20,8 +20,7 @@ type clock struct {
 	ahead    int64
 }
 
-// read tells the day of the week and the seconds since midnight that the clock shows, and for
-// how many seconds at least nobody sets it.
+// read returns the local weekday, the seconds since midnight, and a lower bound on the seconds until the offset changes.
 func (c *clock) read(at int64) (day time.Weekday, second int, runs int64) {
 	if at < c.from || at >= c.to {
 		c.set(at)

@@ -14,7 +14,7 @@ func drawFunds(t *rapid.T) money.Amount {
 	return money.Amount(rapid.Int64Range(0, 500*int64(money.Unit)).Draw(t, "funds"))
 }
 
-// What is promised is exactly what can be paid.
+// The granted duration is exactly the affordable one.
 func TestMaxDurationIsTheLastSecondThatFits(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		p, start, funds := drawPrice(t), drawStart(t), drawFunds(t)

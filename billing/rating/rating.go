@@ -54,8 +54,7 @@ func begin(p store.Price, start time.Time) (use, error) {
 	return use{price: p, start: start.Unix(), clock: clock{zone: zone}}, nil
 }
 
-// charge is what d seconds cost, and how many are billed. An amount out of range is
-// math.MaxInt64.
+// charge returns the billed seconds and the cost of d seconds. An amount out of range is math.MaxInt64.
 func (u *use) charge(d int64) (billed int64, amount money.Amount) {
 	p := &u.price
 	first, next, free, grace := int64(p.First/time.Second), int64(p.Next/time.Second), int64(p.Free/time.Second), int64(p.Grace/time.Second)

@@ -42,7 +42,7 @@ func slow(p store.Price, start time.Time, d time.Duration) (billed time.Duration
 	return billed, amount
 }
 
-// slowPrice looks at the clock on the wall.
+// slowPrice looks the price up by local time.
 func slowPrice(p store.Price, at time.Time) money.Amount {
 	zone, err := week.Zone(p.Zone)
 	if err != nil {
@@ -160,7 +160,7 @@ func full() store.Price {
 	return p
 }
 
-// Who stays longer never pays less, or no search could find how long money lasts.
+// The charge is monotonic in the duration, as the search for the maximum duration requires.
 func TestChargeNeverFalls(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		p, start := drawPrice(t), drawStart(t)

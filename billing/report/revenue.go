@@ -11,7 +11,7 @@ import (
 	"github.com/conclave-voice/conclave/store/money"
 )
 
-// Revenue is what a month's usage in one currency was charged, and what it cost: for one customer, or for all.
+// Revenue has a month's charges and costs in one currency, for one customer or for all.
 type Revenue struct {
 	Month        Month
 	CustomerID   store.CustomerID

@@ -51,7 +51,7 @@ type Line struct {
 	Rounded money.Amount // to the currency's digits
 }
 
-// Kind says what a line is.
+// Kind is the type of a statement line.
 type Kind string
 
 const (

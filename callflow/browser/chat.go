@@ -80,7 +80,7 @@ func (p *page) restoreChat(from *meeting) {
 }
 
 // trackWaiting notes when the participant was let in. It never reads what was written before.
-func (p *page) trackWaiting(st roster.Standing) {
+func (p *page) trackWaiting(st roster.ParticipantState) {
 	if member.Waits(st) {
 		p.chatSince = time.Time{}
 	} else if p.chatSince.IsZero() {

@@ -82,7 +82,7 @@ func (s *Service) poll(ctx context.Context, m *meeting, viewer store.Participant
 	q.once.Do(func() {
 		ctx, cancel := context.WithTimeout(ctx, focus.RPCTimeout)
 		defer cancel()
-		found := s.config.Focus.Running(ctx, m.focus, conference.Question{Conference: m.id, ChatAfter: new(textlog.Cursor(m.fetched.Load()))})
+		found := s.config.Focus.Running(ctx, m.focus, conference.Query{Conference: m.id, ChatAfter: new(textlog.Cursor(m.fetched.Load()))})
 		if len(found) != 1 {
 			return
 		}

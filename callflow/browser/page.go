@@ -265,7 +265,7 @@ func selfOf(c *call.Call, m *member.Member) self {
 	}
 	st := m.Latest()
 	s.Muted, s.Asked, s.Hand = st.Muted, st.UnmuteRequested, st.HandRaised
-	s.Listener, s.Whispers = st.Role == store.RoleListenOnly, st.Aside.To != ""
+	s.Listener, s.Whispers = st.Role == store.RoleListenOnly, st.Whisper.To != ""
 	s.Silenced, s.Recording = st.MutedByModerator || s.Listener, st.Recording.On()
 	s.Moderator, s.Locked, s.AllMuted = st.Role == store.RoleModerator, st.Locked, st.AllMuted
 	s.Waits, s.Lobby, s.InLobby = !st.Open && !s.Moderator, st.Lobby.On, st.InLobby

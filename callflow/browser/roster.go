@@ -77,7 +77,7 @@ func viewOf(r *roster.Roster, speakers []conference.Speaker, from viewpoint) (vi
 	view.people = append(view.people, lobby...)
 	for _, s := range speakers {
 		mode := r.Mode(s.Participant)
-		if s.Talking && mode.Speaks && mode.Aside.To == "" && mode.Interprets == "" && r.Member(s.Participant).VisibleIn(from.room) {
+		if s.Talking && mode.Speaks && mode.Whisper.To == "" && mode.Interprets == "" && r.Member(s.Participant).VisibleIn(from.room) {
 			view.speaking = append(view.speaking, s.Participant)
 		}
 	}

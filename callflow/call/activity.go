@@ -19,7 +19,7 @@ type userDialog struct {
 	lifted    bool // see ShowLifted
 }
 
-// SavedActivity has what the rest of a checkpoint does not say of a userDialog. Its JSON is the format between nodes.
+// SavedActivity has the state of a userDialog that the rest of a checkpoint lacks. Its JSON is the format between nodes.
 type SavedActivity struct {
 	ActivityParty activity.Party `json:"ActivityParty,omitzero"` // if it is not the call's Party
 	ShownName     string         `json:"ShownName,omitempty"`

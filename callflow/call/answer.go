@@ -23,9 +23,9 @@ func (c *Call) Peer() leg.Peer {
 	source, _ := netip.ParseAddrPort(c.Row.Source)
 	p := session.Peer{Host: source.Addr()}
 	if c.Party.Trusted {
-		p.Patience = leg.UnheardTime
+		p.ConsentTimeout = leg.UnheardTime
 		if c.Target.EarlyMedia {
-			p.Patience += earlyMediaTime
+			p.ConsentTimeout += earlyMediaTime
 		}
 	}
 	return leg.Peer{Peer: p, Internal: strings.EqualFold(c.Row.Transport, signaling.Internal)}
@@ -36,8 +36,8 @@ func (c *Call) Accept(ctx context.Context, in *signaling.Invite, a Acceptance) b
 	c.Switch(a.App)
 	peer := c.Peer()
 	peer.Local = netip.AddrPortFrom(in.Flow().Local.Addr(), 0)
-	if a.EarlyMedia && peer.Patience > 0 {
-		peer.Patience += c.Node.RingTime
+	if a.EarlyMedia && peer.ConsentTimeout > 0 {
+		peer.ConsentTimeout += c.Node.RingTime
 	}
 	if err := c.Leg.Open(peer); err != nil {
 		c.Reject(in, c.NoPort(err, 30*time.Second))

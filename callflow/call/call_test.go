@@ -34,10 +34,10 @@ func TestHowFarAnSDPIsBelieved(t *testing.T) {
 		c := newTestCall(store.Call{Source: "127.0.0.1:5062"})
 		c.Party.Trusted, c.Target.EarlyMedia = test.trusted, test.early
 		p := c.Peer()
-		if p.Patience != test.want || p.Host != netip.MustParseAddr("127.0.0.1") {
+		if p.ConsentTimeout != test.want || p.Host != netip.MustParseAddr("127.0.0.1") {
 			t.Errorf("%+v: %+v", test, p)
 		}
-		if cp := roundTrip(t, c, Snapshot{State: leg.State{Peer: &p.Peer}}); cp.Peer.Patience != test.want {
+		if cp := roundTrip(t, c, Snapshot{State: leg.State{Peer: &p.Peer}}); cp.Peer.ConsentTimeout != test.want {
 			t.Errorf("another node knows %+v", cp.Peer)
 		}
 	}

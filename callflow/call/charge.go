@@ -160,7 +160,7 @@ func (ch *Charge) Settle(at time.Time, cause store.ReleaseCause) {
 	at, cause = end.At, end.Cause
 	if ch.call.Failover.site.doubtful() {
 		for stay := range ch.stays {
-			stay.Doubt()
+			stay.MarkProvisional()
 		}
 	}
 	for service := range ch.extras {
@@ -181,7 +181,7 @@ func (ch *Charge) Settle(at time.Time, cause store.ReleaseCause) {
 		q = mediastats.Of(media)
 	}
 	c.Emit(Settling{stay.Participant.ID, &q, at})
-	c.Node.Grades.Add(q)
+	c.Node.MOS.Add(q)
 	ch.SettleConferencing(at, cause)
 	if c.Leg.Presence().MissedAnswer() || c.Failover.stall.hides(c.answeredAt) {
 		ch.Stay = nil

@@ -217,7 +217,7 @@ func (n *Node) Restore(cp *Checkpoint) *Call {
 		c.Failover.lastAlive = Earliest(c.Failover.lastAlive, c.answeredAt.Add(max(cp.Answered-cp.Absent, 0)))
 	}
 	if cp.Call.SIPCallID == "" { // the record of an outbound call has none
-		c.FollowDialog(cp.sipCallID(), ladder.Peer{Kind: ladder.Telephone})
+		c.FollowDialog(cp.sipCallID(), ladder.Peer{Kind: ladder.Phone})
 	}
 	return c
 }

@@ -20,7 +20,7 @@ var (
 	_ leg.Application     = legEvents{}
 	_ leg.Transferable    = legEvents{}
 	_ leg.Watchable       = legEvents{}
-	_ leg.Wisher          = legEvents{}
+	_ leg.PageInfoHandler = legEvents{}
 	_ signaling.Messenger = legEvents{}
 )
 
@@ -179,7 +179,7 @@ func (c legEvents) silenceBefore(end signaling.End) time.Duration {
 	return 0
 }
 
-// Gone releases a caller who has been silent for a time. That time is not charged.
+// Gone releases a caller after a silence, which is not charged.
 func (c legEvents) Gone(silence time.Duration, why string) {
 	c.Step("media", Failed, why)
 	c.Emit(MediaTimeout{max(silence, c.Failover.Outage())})

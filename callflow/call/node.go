@@ -34,7 +34,7 @@ type Config struct {
 	Prompts     *prompt.Library
 	// Country is used for numbers without a country code. It may be the zero value.
 	Country     telephone.Country
-	Carriers    *trunk.Desk // may be nil
+	Carriers    *trunk.CarrierHealth // may be nil
 	Tracing     Tracing
 	Replication Replication
 
@@ -73,7 +73,7 @@ type Requests struct {
 type Tracing struct {
 	Store    Traces
 	Tracer   *tracing.Tracer // OpenTelemetry
-	Messages *ladder.Book    // SIP messages
+	Messages *ladder.Tracker // SIP messages
 	Events   *events.Hub
 }
 
@@ -91,7 +91,7 @@ type Node struct {
 	Tasks Tasks
 	// Activity has the calls of SIP users at all nodes.
 	Activity  *activity.Board
-	Grades    mediastats.Histogram // of finished stays
+	MOS       mediastats.Histogram // of finished stays
 	Handovers Handovers
 	Outcomes  Outcomes
 

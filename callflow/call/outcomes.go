@@ -25,7 +25,7 @@ const (
 	lost
 )
 
-// Counts say what has become of calls in failovers and handovers. Each call is counted at one node.
+// Counts has the outcomes of failovers and handovers. Each call is counted at one node.
 type Counts struct {
 	Moved uint64 // calls of other nodes that continue here
 	Kept  uint64 // calls that stay here, because another node has not reached their endpoints

@@ -57,7 +57,7 @@ func (f *Failover) reclaimed() {
 func (f *Failover) watchOwner() {
 	c := f.call
 	if leaderless := c.Node.Replication.Leaderless; leaderless != nil && c.Answered() && c.Leg.HasStopped() && leaderless() {
-		c.Leg.IfOvertaken(func() {
+		c.Leg.IfTakenOver(func() {
 			c.Node.Outcomes.departed(false)
 			f.Lose("its endpoint talks to another node")
 		})

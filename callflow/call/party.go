@@ -19,7 +19,7 @@ const Anonymous = store.Anonymous
 // ErrNotAsserted refuses to call a caller back.
 var ErrNotAsserted = errors.New("the caller's number is only claimed: no trust rule that names a network has admitted the call")
 
-// Party is what is known of the remote party, besides the numbers in the call's record.
+// Party describes the remote party, beyond the numbers in the call's record.
 type Party struct {
 	// Name is the display name that its endpoint has sent.
 	Name string
@@ -87,7 +87,7 @@ func (c *Call) PublicName() string {
 	return remote
 }
 
-// Identity returns the remote party's, for the calls that Call.Payer makes on its behalf.
+// Identity returns the remote party's identity, for the calls that Call.Payer makes on its behalf.
 func (c *Call) Identity() store.CallerIdentity {
 	p := &c.Party
 	id := store.CallerIdentity{

@@ -57,7 +57,7 @@ func (r *ringingCheckpoint) stop() (replicated bool) {
 type ringing struct {
 	call       *Call
 	checkpoint ringingCheckpoint
-	// What the last checkpoint of an inbound call had. Nothing else that changes is needed to end the call.
+	// The values in an inbound call's last checkpoint. No other changing state is needed to end the call.
 	stay  *billing.Stay
 	steps int64
 

@@ -11,10 +11,10 @@ import (
 	"github.com/conclave-voice/conclave/store"
 )
 
-// Standby is what a node knows of its site's standby site; a standby.Guard. Only Offer waits.
+// Standby is a node's view of its standby site; standby.Guard implements it. Only Offer blocks.
 type Standby interface {
 	Site() string
-	// Outcome tells what has become of a call with a Migration.Term.
+	// Outcome returns the outcome of a call with a Migration.Term.
 	Outcome(call store.CallID, term uint64) SiteOutcome
 	// Evacuates reports whether calls must leave the site, and the standby site takes them.
 	Evacuates() bool
@@ -156,7 +156,7 @@ func (g *siteGuard) defend(there SiteOutcome) {
 			}
 		})
 	case quiet > freshTime:
-		c.Leg.IfOvertaken(func() {
+		c.Leg.IfTakenOver(func() {
 			if g.doubtful() {
 				g.lose(overtaken)
 			}

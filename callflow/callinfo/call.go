@@ -21,7 +21,7 @@ const (
 // Call is a running call.
 type Call struct {
 	ID store.CallID `json:"ID"`
-	// Known is the id that programs know it by. It is another one than ID where one request has several telephones rung.
+	// Known is the id that applications see. It differs from ID if one request rings several phones.
 	Known       store.CallID        `json:"Known"`
 	Parent      store.CallID        `json:"Parent,omitempty"`
 	Customer    store.CustomerID    `json:"Customer"`
@@ -73,7 +73,7 @@ type Membership struct {
 	Held        bool                `json:"Held,omitempty"`
 }
 
-// Filter says which calls are wanted. An empty field leaves none out.
+// Filter selects calls. An empty field matches all.
 type Filter struct {
 	Scope   store.Scope     `json:"Scope,omitzero"`
 	Account store.AccountID `json:"Account,omitempty"`
@@ -87,7 +87,7 @@ type Filter struct {
 	Bridges map[store.RoomID]bool `json:"Bridges,omitempty"` // as BridgeOf returns them
 }
 
-// Line is what a switchboard shows of a call.
+// Line is a switchboard's view of a call.
 type Line struct {
 	User string `json:"User,omitempty"` // the SIP user whose phone has the call
 	Slot int    `json:"Slot,omitempty"` // the park slot that the call stands for

@@ -6,7 +6,7 @@ import (
 	"github.com/conclave-voice/conclave/store"
 )
 
-// Payload is what only the messages to a customer application say about a call.
+// Payload has the call data that appears only in messages to a customer application.
 type Payload struct {
 	Dialect store.Dialect `json:"Dialect,omitempty"`
 	// From and To are the numbers as the INVITE or the application has written them. They may be empty.

@@ -11,8 +11,8 @@ import (
 	"github.com/conclave-voice/conclave/store"
 )
 
-// askTimeout is how long a caller waits for the other nodes' counts.
-const askTimeout = 500 * time.Millisecond
+// queryTimeout is how long a caller waits for the other nodes' counts.
+const queryTimeout = 500 * time.Millisecond
 
 // Limit allows so many calls with the same key. Name is for the trace.
 type Limit struct {
@@ -20,8 +20,8 @@ type Limit struct {
 	Most      int // 0 is no limit
 }
 
-// Question asks how many calls precede one that has arrived. Its JSON is the format between nodes.
-type Question struct {
+// Query asks how many calls precede one that has arrived. Its JSON is the format between nodes.
+type Query struct {
 	Keys    []string     `json:"Keys"`
 	Call    store.CallID `json:"Call"`
 	Arrived time.Time    `json:"Arrived"`
@@ -31,7 +31,7 @@ type Question struct {
 type Peers interface {
 	// Others returns all other live nodes.
 	Others() []store.Place
-	Count(ctx context.Context, node store.Place, q Question) ([]int, error)
+	Count(ctx context.Context, node store.Place, q Query) ([]int, error)
 }
 
 // Counter has the limited calls of a node. Any goroutine may use it.
@@ -51,7 +51,7 @@ func New(peers Peers) *Counter {
 // Admit counts a call until it is closed, or returns store.ErrAccountFull. A call is listed before the others are counted, so of two
 // that arrive together at least one sees the other, and the earlier one wins.
 func (n *Counter) Admit(ctx context.Context, c *call.Call, limits ...Limit) error {
-	q, applied := Question{Call: c.Row.ID}, []Limit(nil)
+	q, applied := Query{Call: c.Row.ID}, []Limit(nil)
 	for _, l := range limits {
 		if l.Most > 0 && !fault.Planted(fault.InboundUnlimited) {
 			q.Keys, applied = append(q.Keys, l.Key), append(applied, l)
@@ -72,7 +72,7 @@ func (n *Counter) Admit(ctx context.Context, c *call.Call, limits ...Limit) erro
 }
 
 // Count returns the number of this node's calls that precede the one in question, for each key.
-func (n *Counter) Count(q Question) []int {
+func (n *Counter) Count(q Query) []int {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	counts := make([]int, len(q.Keys))
@@ -86,12 +86,12 @@ func (n *Counter) Count(q Question) []int {
 	return counts
 }
 
-func (n *Counter) countAll(ctx context.Context, q Question) []int {
+func (n *Counter) countAll(ctx context.Context, q Query) []int {
 	sums := n.Count(q)
 	if n.peers == nil {
 		return sums
 	}
-	ctx, cancel := context.WithTimeout(ctx, askTimeout)
+	ctx, cancel := context.WithTimeout(ctx, queryTimeout)
 	defer cancel()
 	nodes := n.peers.Others()
 	answers := make(chan []int, len(nodes))

@@ -16,7 +16,7 @@ func (c *Custody) Adopt(ctx context.Context, call store.CallID, state []byte) er
 	if err := c.beginTaking(call); err != nil {
 		return err
 	}
-	defer c.took(call)
+	defer c.endTaking(call)
 	ctx, cancel := context.WithTimeout(ctx, groupTime)
 	defer cancel()
 	err := c.config.Group.PutDialog(ctx, string(call), adoptedVersion, c.config.Sealer.Seal(string(call), state))

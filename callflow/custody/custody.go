@@ -27,12 +27,11 @@ type Group interface {
 
 // Calls are the calls of this node; a callflow.Engine.
 type Calls interface {
-	// TakeOver goes on with a call that is this node's from now on; state is what was
-	// kept of it last. It returns when the caller has answered, or will not.
+	// TakeOver continues a call that this node now owns, from its last checkpoint. It returns when the endpoint has answered, or will not.
 	TakeOver(ctx context.Context, call store.CallID, state []byte)
 	// Lost: another node has taken the call over. over is set if that one has ended it, too.
 	Lost(call store.CallID, over bool)
-	// Keeps reports whether a call can go on here although another node tries to take it over or, if over is set, has given it up.
+	// Keeps reports whether a call can continue here although another node tries to take it over or, if over is set, has given it up.
 	Keeps(call store.CallID, over bool) bool
 	// Reclaimed: such a call is this node's again.
 	Reclaimed(call store.CallID)
@@ -65,9 +64,9 @@ const (
 	groupTime = 5 * time.Second
 	// retryTime is the pause before a request to the group that failed is made again.
 	retryTime = time.Second
-	// lookEvery is how often the group's state is looked at, at least; lookPause, at most.
-	lookEvery = time.Second
-	lookPause = 50 * time.Millisecond
+	// scanInterval is how often the group's state is looked at, at least; scanPause, at most.
+	scanInterval = time.Second
+	scanPause    = 50 * time.Millisecond
 	// takeAtOnce is how many calls are asked for at the same time.
 	takeAtOnce = 16
 	// paceTime is how long a takeover counts toward that limit, so that endpoints that do not answer delay no others.
@@ -95,7 +94,7 @@ type Custody struct {
 // entry is a call of this node. There is one worker for it at most.
 type entry struct {
 	version uint64 // the last one that was put, or tried
-	state   []byte // to be put; nil: nothing
+	state   []byte // pending checkpoint, or nil
 	ended   bool   // to be dropped when nothing is left to be put
 	working bool
 	pause   time.Time         // no worker before
@@ -178,11 +177,11 @@ func (c *Custody) work(call store.CallID, e *entry) {
 		return
 	}
 	e.working = true
-	c.workers.Go(func() { c.tell(call, e) })
+	c.workers.Go(func() { c.replicate(call, e) })
 }
 
-// tell tells the group of a call until there is nothing to tell, or it fails.
-func (c *Custody) tell(call store.CallID, e *entry) {
+// replicate writes a call's changes to the Raft group until none is pending, or a write fails.
+func (c *Custody) replicate(call store.CallID, e *entry) {
 	for {
 		c.mu.Lock()
 		state, ended := e.state, e.ended

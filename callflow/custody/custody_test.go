@@ -17,8 +17,7 @@ import (
 	"github.com/conclave-voice/conclave/store"
 )
 
-// The calls of a node that is gone are shared out: each is taken once, by one node,
-// as it was kept last.
+// A failed node's calls are distributed: exactly one node takes each, with its last checkpoint.
 func TestOrphansAreSharedOut(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := newSite(t, "a", "b", "c")
@@ -38,7 +37,7 @@ func TestOrphansAreSharedOut(t *testing.T) {
 			t.Fatalf("taken from a live node: %v %v", a.has, b.has)
 		}
 		s.do(registry.NodeGone{Instance: c.self})
-		time.Sleep(lookEvery)
+		time.Sleep(scanInterval)
 		synctest.Wait()
 		if len(a.has)+len(b.has) != 60 || len(a.has) < 15 || len(b.has) < 15 {
 			t.Errorf("%d and %d calls are taken", len(a.has), len(b.has))
@@ -54,10 +53,10 @@ func TestOrphansAreSharedOut(t *testing.T) {
 		}
 		synctest.Wait()
 		s.is("call-7", s.dialog("call-7")[:1]+":on")
-		// c was not dead: it learns what it has lost, once, and drops nothing of it.
+		// c was alive. It learns once which calls it has lost, and deletes none of them.
 		s.do(registry.NodeUp{Instance: c.self})
 		c.run()
-		time.Sleep(2 * lookEvery)
+		time.Sleep(2 * scanInterval)
 		synctest.Wait()
 		if len(c.lost) != 60 || c.custody.Own() != 0 || c.custody.Owner(t.Context(), "call-7") != Moved {
 			t.Errorf("%d calls are known to be lost, %d kept", len(c.lost), c.custody.Own())
@@ -91,7 +90,7 @@ func TestCallsOfABridgeStayTogether(t *testing.T) {
 				b.run()
 				synctest.Wait()
 				leave(c, ids)
-				time.Sleep(lookEvery)
+				time.Sleep(scanInterval)
 				a.stop()
 				b.stop()
 				if len(a.has)+len(b.has) != 60 || len(a.has) < 10 || len(b.has) < 10 {
@@ -107,15 +106,15 @@ func TestCallsOfABridgeStayTogether(t *testing.T) {
 	}
 }
 
-// A node stands still. When it goes on, its call has been taken over and has ended, and the site
-// knows nothing of it any more: the call is not the node's for that.
+// While a node stalls, its call is taken over, ends, and is deleted from the site's state. The node must not conclude that it still owns
+// the call.
 func TestTakenCallThatHasEnded(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := newSite(t, "a", "b")
 		a, b := s.nodes["a"], s.nodes["b"]
 		a.custody.Keep("1", []byte("x"))
 		a.run()
-		time.Sleep(lookEvery)
+		time.Sleep(scanInterval)
 		a.stop()
 		if err := b.custody.Take(t.Context(), b, "1", a.self); err != nil {
 			t.Fatal(err)
@@ -127,7 +126,7 @@ func TestTakenCallThatHasEnded(t *testing.T) {
 			t.Error("the node is told that it has the call")
 		}
 		a.run()
-		time.Sleep(reclaimDelay + lookEvery)
+		time.Sleep(reclaimDelay + scanInterval)
 		synctest.Wait()
 		if len(a.lost) != 1 || a.custody.Own() != 0 {
 			t.Errorf("lost are %v, kept %d", a.lost, a.custody.Own())
@@ -136,8 +135,7 @@ func TestTakenCallThatHasEnded(t *testing.T) {
 	})
 }
 
-// A node whose turn it is and that does nothing does not keep the others for long;
-// a node that starts again takes its own calls, where there is no other.
+// A node that does not use its turn delays the others only briefly. A restarted node takes its own calls if it is alone.
 func TestEachHasItsTurn(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := newSite(t, "a", "b", "c")
@@ -148,7 +146,7 @@ func TestEachHasItsTurn(t *testing.T) {
 		synctest.Wait()
 		s.do(registry.NodeGone{Instance: c.self})
 		a.run()
-		time.Sleep(turnTime + 2*lookEvery)
+		time.Sleep(turnTime + 2*scanInterval)
 		synctest.Wait()
 		if len(a.has) != 20 {
 			t.Errorf("%d are taken", len(a.has))
@@ -165,7 +163,7 @@ func TestEachHasItsTurn(t *testing.T) {
 			Sealer: envelope.New(s.secrets), Placement: placementOf})
 		s.do(registry.NodeUp{Instance: now.self})
 		now.run()
-		time.Sleep(lookEvery)
+		time.Sleep(scanInterval)
 		synctest.Wait()
 		if now.has["1"] != "x" {
 			t.Errorf("has %v", now.has)
@@ -174,9 +172,8 @@ func TestEachHasItsTurn(t *testing.T) {
 	})
 }
 
-// Of what comes faster than the group takes it, the latest is kept; what it does not take
-// is told again; a call that has ended is dropped in the end.
-func TestTheLatestStateIsKept(t *testing.T) {
+// Fast updates are coalesced to the latest, failed writes are retried, and an ended call is eventually deleted.
+func TestTheLatestStateIsReplicated(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := newSite(t, "a")
 		a := s.nodes["a"]
@@ -191,7 +188,7 @@ func TestTheLatestStateIsKept(t *testing.T) {
 			t.Errorf("%d requests", n)
 		}
 		a.mu.Lock()
-		a.hang, a.away = func() {}, errors.New("no quorum")
+		a.hang, a.unavailable = func() {}, errors.New("no quorum")
 		a.mu.Unlock()
 		a.custody.Keep("1", []byte("later"))
 		a.custody.Keep("2", []byte("new"))
@@ -200,19 +197,19 @@ func TestTheLatestStateIsKept(t *testing.T) {
 		a.custody.Release("3")
 		s.is("1", "a:99")
 		a.mu.Lock()
-		a.away = nil
+		a.unavailable = nil
 		a.mu.Unlock()
 		time.Sleep(2 * retryTime)
 		s.is("1", "a:later")
 		s.is("2", "a:new")
 		a.mu.Lock()
-		a.away = errors.New("no quorum")
+		a.unavailable = errors.New("no quorum")
 		a.mu.Unlock()
 		a.custody.Release("1")
 		a.custody.Release("2")
 		time.Sleep(10 * time.Second)
 		a.mu.Lock()
-		a.away = nil
+		a.unavailable = nil
 		a.mu.Unlock()
 		time.Sleep(2 * retryTime)
 		s.is("1", "none")
@@ -225,14 +222,14 @@ func TestTheLatestStateIsKept(t *testing.T) {
 	})
 }
 
-// A call too large to be kept is not told of again and again.
+// An oversized checkpoint is not retried.
 func TestRefusedStateIsLeft(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := newSite(t, "a")
 		a := s.nodes["a"]
 		var asked atomic.Int32
 		a.hang = func() { asked.Add(1) }
-		a.away = registry.Invalid
+		a.unavailable = registry.Invalid
 		a.run()
 		a.custody.Keep("1", []byte("x"))
 		time.Sleep(time.Minute)
@@ -243,9 +240,8 @@ func TestRefusedStateIsLeft(t *testing.T) {
 	})
 }
 
-// A node that stops gives its calls to others, in their latest state: to the next
-// where one does not answer, and to nobody where there is none.
-func TestCallsAreGiven(t *testing.T) {
+// A stopping node hands its calls over with their latest state. It skips unresponsive nodes, and hands nothing over if it is alone.
+func TestCallsAreHandedOver(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := newSite(t, "a", "b", "c")
 		a := s.nodes["a"]
@@ -275,7 +271,7 @@ func TestCallsAreGiven(t *testing.T) {
 	})
 }
 
-// An answer that is lost leaves no call without a node: whoever owns it has it.
+// After a lost response, each call still runs at its owner.
 func TestLostAnswers(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := newSite(t, "a", "b")
@@ -289,7 +285,7 @@ func TestLostAnswers(t *testing.T) {
 		if err := b.custody.Take(t.Context(), b, "1", a.self); err == nil {
 			t.Error("taken twice")
 		}
-		b.deaf, b.away = nil, errors.New("no quorum")
+		b.deaf, b.unavailable = nil, errors.New("no quorum")
 		if err := b.custody.Take(t.Context(), b, "2", a.self); err == nil || len(b.has) != 1 {
 			t.Errorf("%v, has %v", err, b.has)
 		}
@@ -305,11 +301,11 @@ func TestACallThatIsGrantedLateIsTaken(t *testing.T) {
 		a, b := s.nodes["a"], s.nodes["b"]
 		a.custody.Keep("1", []byte("x"))
 		synctest.Wait()
-		b.away = errors.New("no quorum")
+		b.unavailable = errors.New("no quorum")
 		if err := b.custody.Take(t.Context(), b, "1", a.self); err == nil {
 			t.Fatal("taken without a quorum")
 		}
-		b.away = nil
+		b.unavailable = nil
 		b.run()
 		time.Sleep(time.Minute)
 		s.do(registry.TakeDialog{Call: "1", From: a.self, To: b.self}) // the next leader commits the request

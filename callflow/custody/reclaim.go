@@ -29,7 +29,7 @@ const (
 // ownership needs the lock. e may be nil.
 func (c *Custody) ownership(e *entry, d registry.Dialog, exists bool) Ownership {
 	switch {
-	case exists && d.Owner == c.config.Self, !exists && (e == nil || !e.takenAway()):
+	case exists && d.Owner == c.config.Self, !exists && (e == nil || !e.endedElsewhere()):
 		return Mine
 	case !exists:
 		return Over
@@ -86,7 +86,7 @@ func (c *Custody) Confirm(call store.CallID) bool {
 	return false
 }
 
-// findings are what a look at the group's state has shown about the calls of this node.
+// findings is the result of checking this node's calls against the group's state.
 type findings struct {
 	gone      bool // the site still counts this node as failed, and gives it no calls
 	lost      []registry.Dialog
@@ -102,7 +102,7 @@ type contest struct {
 }
 
 // review compares a call with the group's state, and reports whether it is this node's. The lock is held.
-func (c *Custody) review(call store.CallID, e *entry, d registry.Dialog, exists bool, news *findings) bool {
+func (c *Custody) review(call store.CallID, e *entry, d registry.Dialog, exists bool, found *findings) bool {
 	// The state here may be behind the takeover, and after a restart behind several.
 	unseen := e.from != registry.Instance{} && d.Owner != c.config.Self && d.Version <= e.taken
 	if exists && (e.version == 0 || unseen) {
@@ -122,7 +122,7 @@ func (c *Custody) review(call store.CallID, e *entry, d registry.Dialog, exists 
 		}
 		if !e.contested.IsZero() {
 			d.Call = string(call)
-			e.contested, e.pause, e.refused, news.reclaimed = time.Time{}, time.Time{}, false, append(news.reclaimed, d)
+			e.contested, e.pause, e.refused, found.reclaimed = time.Time{}, time.Time{}, false, append(found.reclaimed, d)
 			e.notify()
 		}
 		return true
@@ -130,34 +130,34 @@ func (c *Custody) review(call store.CallID, e *entry, d registry.Dialog, exists 
 		if d.Call = string(call); e.contested.IsZero() {
 			e.contested = c.config.Clock.Now()
 		}
-		news.contested = append(news.contested, contest{dialog: d, over: o == Over, ended: e.ended, since: e.contested})
+		found.contested = append(found.contested, contest{dialog: d, over: o == Over, ended: e.ended, since: e.contested})
 		return false
 	}
 	c.lose(call)
 	d.Call = string(call)
-	news.lost = append(news.lost, d)
+	found.lost = append(found.lost, d)
 	return false
 }
 
-// settle tells the calls of the findings, and returns those that are to be taken back now.
-func (c *Custody) settle(news findings, calls Calls) (reclaim []registry.Dialog) {
-	for _, d := range news.lost {
+// settle notifies the calls of the findings, and returns those to reclaim now.
+func (c *Custody) settle(found findings, calls Calls) (reclaim []registry.Dialog) {
+	for _, d := range found.lost {
 		c.config.Logger.Warn("call failed over to another node", "call", d.Call)
 		calls.Lost(store.CallID(d.Call), c.placementOf(d).Pinned)
 	}
-	for _, d := range news.reclaimed {
+	for _, d := range found.reclaimed {
 		if !c.placementOf(d).Pinned {
 			calls.Reclaimed(store.CallID(d.Call))
 		}
 	}
-	for _, k := range news.contested {
+	for _, k := range found.contested {
 		call, due := store.CallID(k.dialog.Call), c.config.Clock.Since(k.since) >= reclaimDelay
 		switch {
 		case !k.ended && !calls.Keeps(call, k.over && due) && !c.placementOf(k.dialog).Pinned:
 			c.update(call, func(*entry) { c.lose(call) })
 			c.config.Logger.Warn("call failed over to another node", "call", call)
 			calls.Lost(call, k.over)
-		case !due || news.gone:
+		case !due || found.gone:
 		case k.over:
 			c.update(call, func(e *entry) { e.known = false }) // so it is put anew
 		default:

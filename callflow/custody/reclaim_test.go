@@ -19,7 +19,7 @@ func stalled(t *testing.T, reached bool) (s *site, a, b *node) {
 	b.shutOut.Store(!reached)
 	a.custody.Keep("1", []byte("x"))
 	a.run()
-	time.Sleep(lookEvery)
+	time.Sleep(scanInterval)
 	a.stop()
 	s.do(registry.NodeGone{Instance: a.self})
 	b.run()
@@ -170,7 +170,7 @@ func TestOfferedCallMovesOnlyIfItIsReached(t *testing.T) {
 		if err := offer(); !errors.Is(err, ErrNotReached) {
 			t.Errorf("offer to a node that is shut out: %v", err)
 		}
-		time.Sleep(3 * lookEvery)
+		time.Sleep(3 * scanInterval)
 		s.is("1", "a:reclaimed")
 		b.shutOut.Store(false)
 		if err := offer(); err != nil {
@@ -219,7 +219,7 @@ func TestStalledNodeTakesARingingCallBack(t *testing.T) {
 		a.unanswered.Store(true)
 		a.custody.Keep("1", []byte("ringing"))
 		a.run()
-		time.Sleep(lookEvery)
+		time.Sleep(scanInterval)
 		a.stop()
 		s.do(registry.NodeGone{Instance: a.self})
 		b.run()
@@ -245,16 +245,16 @@ func TestALateStateOfACallThatEndedElsewhereIsDropped(t *testing.T) {
 		a.unanswered.Store(true)
 		a.custody.Keep("1", []byte("waiting"))
 		a.run()
-		time.Sleep(2 * lookEvery)
+		time.Sleep(2 * scanInterval)
 		a.mu.Lock()
 		a.hang = func() { <-thawed }
 		a.mu.Unlock()
 		a.custody.Keep("1", []byte("late"))
 		s.do(registry.TakeDialog{Call: "1", From: a.self, To: b.self})
 		s.do(registry.Dialogs{Owner: b.self, Changes: []registry.DialogChange{{Call: "1", Drop: true}}})
-		time.Sleep(2 * lookEvery)
+		time.Sleep(2 * scanInterval)
 		close(thawed)
-		time.Sleep(2 * lookEvery)
+		time.Sleep(2 * scanInterval)
 		a.stop()
 		if s.is("1", "none"); len(a.lost) != 1 || a.puts.Load() != 2 || a.custody.Own() != 0 {
 			t.Errorf("a has lost %v, put %d states, and keeps %d", a.lost, a.puts.Load(), a.custody.Own())

@@ -17,13 +17,13 @@ func TestStatesAreSealedAgain(t *testing.T) {
 		a, b := s.nodes["a"], s.nodes["b"]
 		a.run()
 		a.custody.Keep("call", []byte("access code"))
-		time.Sleep(2 * lookEvery)
+		time.Sleep(2 * scanInterval)
 		synctest.Wait()
 		if d, found := s.stored("call"); !found || strings.Contains(string(d.State), "access code") {
 			t.Errorf("the site has %q", d.State)
 		}
 		s.secret.Add(1)
-		time.Sleep(5 * lookEvery)
+		time.Sleep(5 * scanInterval)
 		a.stop()
 		if a.puts.Load() != 2 {
 			t.Errorf("%d puts, want one for each change", a.puts.Load())
@@ -31,7 +31,7 @@ func TestStatesAreSealedAgain(t *testing.T) {
 		b.custody.config.Sealer = envelope.New(s.secrets) // it has restarted
 		b.run()
 		s.do(registry.NodeGone{Instance: a.self})
-		time.Sleep(lookEvery)
+		time.Sleep(scanInterval)
 		if b.stop(); b.has["call"] != "access code" {
 			t.Errorf("taken over as %q", b.has["call"])
 		}

@@ -11,8 +11,7 @@ import (
 	"github.com/conclave-voice/conclave/store"
 )
 
-// failed decides what becomes of a request that the group did not take. What it may take
-// later is tried again by Run.
+// failed handles a request that the group did not accept. Run retries temporary failures.
 func (c *Custody) failed(call store.CallID, e *entry, state []byte, err error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -21,7 +20,7 @@ func (c *Custody) failed(call store.CallID, e *entry, state []byte, err error) {
 		c.rest(call, e, false)
 		return
 	}
-	if e.refused = errors.Is(err, registry.NotOwner); !e.refused { // else Run tells the call, or reclaims it
+	if e.refused = errors.Is(err, registry.NotOwner); !e.refused { // otherwise Run notifies or reclaims the call
 		c.config.Logger.Debug("call state replication failed; retrying", "call", call, "error", err)
 	}
 	if e.state == nil && !e.ended {
@@ -31,14 +30,13 @@ func (c *Custody) failed(call store.CallID, e *entry, state []byte, err error) {
 	c.rest(call, e, false)
 }
 
-// Run takes over the calls of nodes that are gone, tells calls that another node has taken
-// them, and tries again what the group did not take, until ctx is done.
+// Run takes over the calls of failed nodes, notifies calls that another node has taken, and retries failed writes, until ctx is done.
 func (c *Custody) Run(ctx context.Context, calls Calls) error {
 	var taking sync.WaitGroup
 	slots := make(chan struct{}, takeAtOnce)
 	for ctx.Err() == nil {
 		changed := c.config.Group.Changed()
-		due, reclaim := c.look(calls)
+		due, reclaim := c.scan(calls)
 		for _, d := range reclaim {
 			taking.Go(func() { c.reclaim(ctx, d) })
 		}
@@ -46,7 +44,7 @@ func (c *Custody) Run(ctx context.Context, calls Calls) error {
 			select {
 			case slots <- struct{}{}:
 			case <-ctx.Done():
-				c.took(store.CallID(d.Call))
+				c.endTaking(store.CallID(d.Call))
 				continue
 			}
 			taking.Go(func() {
@@ -64,9 +62,9 @@ func (c *Custody) Run(ctx context.Context, calls Calls) error {
 	return nil
 }
 
-// pause waits until it is worth looking again.
+// pause waits until the next scan is due.
 func (c *Custody) pause(ctx context.Context, changed <-chan struct{}) {
-	least, most := c.config.Clock.NewTimer(lookPause), c.config.Clock.NewTimer(lookEvery)
+	least, most := c.config.Clock.NewTimer(scanPause), c.config.Clock.NewTimer(scanInterval)
 	defer least.Stop()
 	defer most.Stop()
 	select {
@@ -81,20 +79,20 @@ func (c *Custody) pause(ctx context.Context, changed <-chan struct{}) {
 	}
 }
 
-// look looks at what the group knows. It returns the calls that are to be taken over now, and those that are to be taken back.
-func (c *Custody) look(calls Calls) (due, reclaim []registry.Dialog) {
+// scan reads the group's state, and returns the calls to take over now and those to reclaim.
+func (c *Custody) scan(calls Calls) (due, reclaim []registry.Dialog) {
 	current := c.config.Sealer.Current()
 	var orphans []registry.Dialog
-	var news findings
+	var found findings
 	err := c.config.Group.View(func(s *registry.State) {
 		c.mu.Lock()
 		defer c.mu.Unlock()
 		orphans, due = s.OrphanDialogs(), c.grantedLate(s)
 		c.dropRevived(s)
 		self, _ := s.Node(c.config.Self.Node)
-		news.gone = self.Gone
+		found.gone = self.Gone
 		for call, e := range c.calls {
-			if d, ok := s.Dialog(string(call)); c.review(call, e, d, ok, &news) {
+			if d, ok := s.Dialog(string(call)); c.review(call, e, d, ok, &found) {
 				if ok && d.Owner == c.config.Self && !current(d.State) {
 					c.reseal(e, d)
 				}
@@ -106,7 +104,7 @@ func (c *Custody) look(calls Calls) (due, reclaim []registry.Dialog) {
 		c.config.Logger.Debug("reading the site's replicated calls failed", "error", err)
 		return nil, nil
 	}
-	reclaim = c.settle(news, calls)
+	reclaim = c.settle(found, calls)
 	return append(due, c.dueOrphans(orphans)...), reclaim
 }
 
@@ -143,14 +141,13 @@ func (c *Custody) open(d registry.Dialog) []byte {
 	return state
 }
 
-// takenAway says of a call that the group does not know whether another node has ended it: only
-// its owner can have dropped it. The lock is held.
-func (e *entry) takenAway() bool { return e.known && !e.ended }
+// endedElsewhere reports whether another node has ended a call that the group lacks: only its owner can have deleted it. The lock is held.
+func (e *entry) endedElsewhere() bool { return e.known && !e.ended }
 
-// takeOrphan takes a call over whose node is gone, if no other node is faster.
+// takeOrphan takes over a failed node's call, unless another node is faster.
 func (c *Custody) takeOrphan(ctx context.Context, calls Calls, d registry.Dialog) {
 	call := store.CallID(d.Call)
-	defer c.took(call)
+	defer c.endTaking(call)
 	err := contain.Do("custody", c.config.Logger, func() error {
 		state, err := c.acquire(ctx, call, d.Owner)
 		if err == nil {
@@ -165,7 +162,7 @@ func (c *Custody) takeOrphan(ctx context.Context, calls Calls, d registry.Dialog
 	}
 }
 
-// beginTaking marks a call until took.
+// beginTaking marks a call until endTaking.
 func (c *Custody) beginTaking(call store.CallID) error {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -176,14 +173,14 @@ func (c *Custody) beginTaking(call store.CallID) error {
 	return nil
 }
 
-func (c *Custody) took(call store.CallID) {
+func (c *Custody) endTaking(call store.CallID) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	delete(c.taking, call)
 }
 
-// Take takes a call over that a node gives away. It returns when the caller has answered,
-// or will not; with an error the call is still the other node's.
+// Take accepts a call that another node hands over. It returns when the endpoint has answered, or will not. After an error the other node
+// still owns the call.
 func (c *Custody) Take(ctx context.Context, calls Calls, call store.CallID, from registry.Instance) error {
 	return c.take(ctx, call, from, func(state []byte) { calls.TakeOver(ctx, call, state) })
 }
@@ -192,7 +189,7 @@ func (c *Custody) take(ctx context.Context, call store.CallID, from registry.Ins
 	if err := c.beginTaking(call); err != nil {
 		return err
 	}
-	defer c.took(call)
+	defer c.endTaking(call)
 	state, err := c.acquire(ctx, call, from)
 	if err == nil {
 		resume(state)
@@ -200,8 +197,8 @@ func (c *Custody) take(ctx context.Context, call store.CallID, from registry.Ins
 	return err
 }
 
-// Claim takes a call over whose caller has come to this node, if its state is rightful. It is false if the site has no such call. The
-// node that had it finds out from the group.
+// Claim takes over a call whose caller has come to this node, if rightful accepts its state. It returns false if the site has no such
+// call. The previous owner learns of it from the group.
 func (c *Custody) Claim(ctx context.Context, calls Calls, call store.CallID, rightful func(state []byte) bool) (found bool, err error) {
 	var d registry.Dialog
 	if err = c.config.Group.Sync(ctx); err == nil {
@@ -222,7 +219,7 @@ func (c *Custody) acquire(ctx context.Context, call store.CallID, from registry.
 	defer cancel()
 	d, err := c.config.Group.TakeDialog(within, string(call), from)
 	if err != nil {
-		// It may be ours all the same; if it is not, this finds out nothing.
+		// The request may have been committed despite the error.
 		if d = c.owned(within, call); d.Call == "" {
 			c.mu.Lock()
 			c.unanswered[call] = from
@@ -237,8 +234,7 @@ func (c *Custody) acquire(ctx context.Context, call store.CallID, from registry.
 	return state, nil
 }
 
-// owned is a dialog that the group says is this node's; without a call if it is not, or
-// if the group cannot be asked.
+// owned returns a dialog if the group lists this node as its owner. Otherwise, or if the group is unreachable, its Call is empty.
 func (c *Custody) owned(ctx context.Context, call store.CallID) (d registry.Dialog) {
 	if c.config.Group.Sync(ctx) != nil {
 		return d

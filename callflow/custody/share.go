@@ -70,7 +70,7 @@ func (c *Custody) isDue(o orphan, takers []string, now time.Time) bool {
 	return isDue(takers, c.config.Self.Node, o.Affinity, without)
 }
 
-// placementOf gives a call without an affinity its id as one.
+// placementOf uses a call's id as its default affinity.
 func (c *Custody) placementOf(d registry.Dialog) (p Placement) {
 	if state, err := c.config.Sealer.Open(d.Call, d.State); err == nil {
 		p = c.config.Placement(state)
@@ -89,7 +89,7 @@ func Order(nodes []string, key string) []string {
 	return sorted
 }
 
-// isDue says whether a call that has been without a node for so long is self's to take.
+// isDue reports whether it is self's turn to take a call that has had no owner for the given time.
 func isDue(nodes []string, self, key string, without time.Duration) bool {
 	turn := slices.Index(Order(nodes, key), self)
 	return turn >= 0 && without >= time.Duration(turn)*turnTime

@@ -37,16 +37,16 @@ func (s *site) secrets() [][]byte { return [][]byte{{byte(s.secret.Load())}} }
 type node struct {
 	stale atomic.Pointer[registry.State] // replaces the state that it sees
 	*site
-	self    registry.Instance
-	custody *Custody
-	dumb    bool // others do not hear it
-	mu      sync.Mutex
-	away    error        // what the group answers, having done nothing
-	deaf    error        // what the group answers, having done it
-	puts    atomic.Int32 // that were done
-	hang    func()       // before the group does anything
-	has     map[store.CallID]string
-	lost    []store.CallID
+	self        registry.Instance
+	custody     *Custody
+	dumb        bool // others do not hear it
+	mu          sync.Mutex
+	unavailable error        // what the group answers, having done nothing
+	deaf        error        // what the group answers, having done it
+	puts        atomic.Int32 // that were done
+	hang        func()       // before the group does anything
+	has         map[store.CallID]string
+	lost        []store.CallID
 	// shutOut is set if no endpoint answers it. fresh is set if its endpoints still send it audio.
 	shutOut, fresh atomic.Bool
 	unanswered     atomic.Bool // so it has no calls that it could keep by a re-INVITE
@@ -121,10 +121,10 @@ func (n *node) stop() {
 
 func (n *node) request(op registry.Op) (registry.Result, error) {
 	n.mu.Lock()
-	away, deaf, hang := n.away, n.deaf, n.hang
+	unavailable, deaf, hang := n.unavailable, n.deaf, n.hang
 	n.mu.Unlock()
-	if hang(); away != nil {
-		return registry.Result{}, away
+	if hang(); unavailable != nil {
+		return registry.Result{}, unavailable
 	}
 	r := n.do(op)
 	if deaf != nil {
@@ -157,7 +157,7 @@ func (n *node) TakeDialog(_ context.Context, call string, from registry.Instance
 func (n *node) Sync(context.Context) error {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	return n.away
+	return n.unavailable
 }
 
 func (n *node) View(read func(*registry.State)) error {
@@ -209,7 +209,7 @@ func (n *node) Reclaimed(call store.CallID) {
 	n.custody.Keep(call, []byte("reclaimed"))
 }
 
-// dialog is what the site has of a call, decrypted.
+// dialog returns a call's decrypted checkpoint.
 func (s *site) dialog(call store.CallID) string {
 	d, ok := s.stored(call)
 	if !ok {

@@ -13,7 +13,7 @@ import (
 
 const (
 	methodSilence = "node.silence"
-	// witnessTimeout bounds the question, and witnessLifetime is how long its answer serves the other calls of that node.
+	// witnessTimeout bounds the query, and witnessLifetime is how long its result is reused for that node's other calls.
 	witnessTimeout, witnessLifetime = 500 * time.Millisecond, 5 * time.Second
 )
 

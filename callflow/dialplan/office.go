@@ -6,7 +6,7 @@ import (
 	"github.com/conclave-voice/conclave/store"
 )
 
-// Office answers the dial plan's questions about the phone system of the requester's customer.
+// Office answers the dial plan's queries about the phone system of the requester's customer.
 type Office interface {
 	Settings() store.Office
 	Extension(digits string) (user store.SIPUser, found bool)

@@ -22,7 +22,7 @@ var (
 	ErrNumberAtCarrier = errors.New("it is a telephone number at a carrier; use a target of type phone")
 )
 
-// Facts answers the dial plan's questions about the catalogue. It is asked only what the destination needs.
+// Facts answers the dial plan's queries about the catalogue. Only the data that the destination needs is queried.
 type Facts interface {
 	Country() telephone.Country
 	Realm() string
@@ -33,7 +33,7 @@ type Facts interface {
 	// User returns an empty customer if there is no such user.
 	User(name string) (store.SIPUser, store.CustomerID)
 	PhonesApplication(store.AccountID) (app store.ApplicationID, found bool)
-	Routes(number string) ([]routing.Way, error)
+	Routes(number string) ([]routing.Route, error)
 	Parse(uri string) (Address, error)
 	// AtCarrier reports whether an address leads to a carrier.
 	AtCarrier(Address) (bool, error)

@@ -41,9 +41,9 @@ func (catalogue) PhonesApplication(a store.AccountID) (store.ApplicationID, bool
 	return "pbx", a == "scripted"
 }
 
-func (catalogue) Routes(number string) ([]routing.Way, error) {
+func (catalogue) Routes(number string) ([]routing.Route, error) {
 	if strings.HasPrefix(number, "49") {
-		return []routing.Way{{}}, nil
+		return []routing.Route{{}}, nil
 	}
 	return nil, nil
 }

@@ -34,7 +34,7 @@ type Target struct {
 	Group   store.Group
 	// URI is that of a SIPHost. For a referral it is also set if the URI names a number.
 	URI    string
-	Routes []routing.Way // of a Carrier
+	Routes []routing.Route // of a Carrier
 	// Foreign marks an OwnNumber that leads to the phones or the application of another customer. A call to it has two legs.
 	Foreign bool
 	// Dialled marks a call that a phone makes or transfers itself. The dial plan does not set it.

@@ -74,7 +74,7 @@ func (b *backlog) trim(keep int) int {
 }
 
 // read answers a customer's request that reaches back beyond the log. rest is the log's own first page, with its gap.
-func (a *archive) read(ask Ask, rest Page) Page {
+func (a *archive) read(ask PageRequest, rest Page) Page {
 	b := cmp.Or(a.byCustomer[ask.Customer], &backlog{})
 	from, whole := a.origin, a.whole
 	if b.from > from {

@@ -10,7 +10,7 @@ import (
 	"github.com/conclave-voice/conclave/store"
 )
 
-// Decided tells of what a conference has decided. It is conference.Config.Happened.
+// Decided emits a conference's roster events. It is conference.Config.Happened.
 func (h *Hub) Decided(row store.Conference, decided []roster.Event) {
 	for _, e := range decided {
 		data := conferenceOf(row, e.Participant)
@@ -19,7 +19,7 @@ func (h *Hub) Decided(row store.Conference, decided []roster.Event) {
 			data.RecordingID = e.Recording.ID
 		}
 		data.InLobby, data.BreakoutRoom, data.Language, data.Interpreter = e.InLobby, int(e.Group), e.Language, e.Interprets
-		if st := e.Standing; e.Kind == roster.Returned {
+		if st := e.State; e.Kind == roster.Returned {
 			data.Role, data.InLobby = st.Role, st.InLobby
 			data.BreakoutRoom, data.Language, data.Interpreter = int(st.Group), st.Language, st.Interprets
 		}
@@ -34,7 +34,7 @@ func conferenceOf(row store.Conference, who store.ParticipantID) Conference {
 		AccountID: row.AccountID, ParticipantID: who}
 }
 
-// typeOf is empty for what concerns the nodes alone.
+// typeOf returns "" for internal events.
 func typeOf(e roster.Event) store.EventType {
 	switch e.Kind {
 	case roster.MixedAt, roster.Restored, roster.RecordingResumed:
@@ -58,23 +58,23 @@ func typeOf(e roster.Event) store.EventType {
 	return store.EventConferenceChanged
 }
 
-// How often speakers are looked at, while somebody wants them and while nobody does.
-const speakersEvery, wishesEvery = 40 * time.Millisecond, 250 * time.Millisecond
+// The polling intervals for speakers, with and without subscribers.
+const speakersEvery, idleSpeakersEvery = 40 * time.Millisecond, 250 * time.Millisecond
 
-// WatchSpeakers tells who begins and ends to speak in a node's conferences, until ctx is done.
+// WatchSpeakers emits events when participants of a node's conferences start or stop speaking, until ctx is done.
 func (h *Hub) WatchSpeakers(ctx context.Context, host *conference.Host) error {
 	var before map[store.ConferenceID]map[store.ParticipantID]bool
 	for ctx.Err() == nil {
 		wanted := h.SpeakersWanted()
 		if wanted == nil {
 			before = nil
-			pacing.Sleep(ctx, h.config.Clock, wishesEvery)
+			pacing.Sleep(ctx, h.config.Clock, idleSpeakersEvery)
 			continue
 		}
 		now := map[store.ConferenceID]map[store.ParticipantID]bool{}
 		for _, c := range host.Conferences() {
 			if wanted(c.Row().CustomerID) {
-				now[c.ID()] = h.tellSpeakers(c, before[c.ID()])
+				now[c.ID()] = h.emitSpeakers(c, before[c.ID()])
 			}
 		}
 		before = now
@@ -83,8 +83,8 @@ func (h *Hub) WatchSpeakers(ctx context.Context, host *conference.Host) error {
 	return nil
 }
 
-// tellSpeakers tells what has changed, and returns who speaks.
-func (h *Hub) tellSpeakers(c *conference.Conference, before map[store.ParticipantID]bool) map[store.ParticipantID]bool {
+// emitSpeakers emits the changes, and returns the current speakers.
+func (h *Hub) emitSpeakers(c *conference.Conference, before map[store.ParticipantID]bool) map[store.ParticipantID]bool {
 	row, now := c.Row(), map[store.ParticipantID]bool{}
 	for _, s := range c.Speakers() {
 		now[s.Participant] = true
@@ -103,7 +103,7 @@ func (h *Hub) tellSpeakers(c *conference.Conference, before map[store.Participan
 	return now
 }
 
-// Charged tells of a usage record that has been made.
+// Charged emits the event of a new usage record.
 func (h *Hub) Charged(x store.XDR) {
 	if amount := x.Total(); amount != 0 {
 		h.Emit(store.EventBalanceChanged, About{Customer: x.CustomerID, Account: x.AccountID},

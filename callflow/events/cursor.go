@@ -64,5 +64,5 @@ func (c Cursor) without(but string) string {
 	return text
 }
 
-// lead is what stands before the number of a place.
+// lead returns the prefix of a place's number in a cursor.
 func lead(site, era string) string { return "," + url.QueryEscape(site) + ":" + era + ":" }

@@ -7,7 +7,7 @@ import (
 	"github.com/conclave-voice/conclave/store/money"
 )
 
-// Kind is a type of events, as the AsyncAPI document tells of it.
+// Kind describes an event type for the AsyncAPI document.
 type Kind struct {
 	Type    store.EventType
 	Meaning string
@@ -132,7 +132,7 @@ type Presence struct {
 	Note       string           `json:"note,omitempty" doc:"The text that the user's phone has published"`
 }
 
-// Lost tells that events of a site cannot be had.
+// Lost reports that events of a site are unavailable.
 type Lost struct {
 	Site  string    `json:"site"`
 	Until time.Time `json:"until" doc:"The site's events from the reader's last one until about this time may be missing"`

@@ -44,7 +44,7 @@ func (d *demand) holds(now time.Time) bool {
 // noteReader records that a reader, a webhook or another site wants events.
 func (h *Hub) noteReader() {
 	h.demand.first.Do(func() { h.own.setKeep(cmp.Or(h.config.Keep, DefaultKeep)) })
-	h.demand.extend(h.config.Clock.Now().Add(wishTime))
+	h.demand.extend(h.config.Clock.Now().Add(subscriptionLifetime))
 }
 
 // gather waits between two batches. Without readers it waits longer, unless one arrives.

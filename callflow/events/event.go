@@ -11,7 +11,7 @@ import (
 	"github.com/conclave-voice/conclave/store"
 )
 
-// What a reader is told beside events.
+// Types of a reader's control messages.
 const (
 	TypeReady  store.EventType = "stream.ready"  // all that happens from now on will be told
 	TypeCursor store.EventType = "stream.cursor" // nothing that it wants has happened
@@ -23,7 +23,7 @@ const noCustomer store.CustomerID = "none"
 
 // About is whom an event concerns.
 type About struct {
-	Customer store.CustomerID `json:"Customer,omitempty"` // empty: operators alone
+	Customer store.CustomerID `json:"Customer,omitempty"` // empty: only for operators
 	Account  store.AccountID  `json:"Account,omitempty"`
 	Payer    store.AccountID  `json:"Payer,omitempty"` // as in callinfo.Call
 	// From and To are those of its call, without a plus sign.
@@ -40,7 +40,7 @@ type Event struct {
 	Data json.RawMessage `json:"Data"`
 }
 
-// Filter says which events a reader wants. An empty field leaves none out.
+// Filter selects a reader's events. An empty field matches all.
 type Filter struct {
 	Customer  store.CustomerID
 	Customers store.CustomerSet // of a reseller; both fields are then those of its store.Scope

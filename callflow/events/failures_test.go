@@ -62,7 +62,7 @@ func TestASiteWithoutReadersWritesOnceASecond(t *testing.T) {
 			}
 		})
 		node.Emit(store.EventCallStarted, About{}, "waits")
-		node.Wish(Wish{})
+		node.Subscribe(Wish{})
 		time.Sleep(2 * batchPause)
 		if n := node.Stats().Published; n != 2001 {
 			t.Errorf("%d events are published when a reader has come", n)
@@ -74,7 +74,7 @@ func TestASiteKeepsFewerEventsUntilItsFirstReader(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		node := newWorld(t).start("a1", 0)
 		node.emit(nil, keepUnread+5)
-		node.Wish(Wish{})
+		node.Subscribe(Wish{})
 		node.emit(nil, 100)
 		if page, _ := node.Own(Place{}); page.Next != 6 {
 			t.Errorf("the oldest event has the number %d", page.Next)
@@ -85,7 +85,7 @@ func TestASiteKeepsFewerEventsUntilItsFirstReader(t *testing.T) {
 func TestAnOlderBatchHidesNoNewerEvent(t *testing.T) {
 	l := &log{keep: 10}
 	l.add(Place{"era", 1}, []*Event{{At: time.Unix(1, 0)}, {At: time.Unix(3, 0)}, {At: time.Unix(1, 0)}}, time.Time{})
-	if page := l.read(Ask{Since: time.Unix(2, 0)}); page.Next != 2 {
+	if page := l.read(PageRequest{Since: time.Unix(2, 0)}); page.Next != 2 {
 		t.Errorf("a reader begins at %d", page.Next)
 	}
 }

@@ -16,7 +16,7 @@ import (
 const waitTime = 2 * time.Second
 
 // Fetch answers a node that asks for events of this site.
-func (h *Hub) Fetch(ctx context.Context, ask Ask) Page {
+func (h *Hub) Fetch(ctx context.Context, ask PageRequest) Page {
 	h.noteReader()
 	timer := h.config.Clock.NewTimer(waitTime)
 	defer timer.Stop()
@@ -36,21 +36,21 @@ func (h *Hub) Fetch(ctx context.Context, ask Ask) Page {
 	}
 }
 
-// keepWishing repeats what the readers of this node want, for nodes that have come or were out of reach.
-func (h *Hub) keepWishing() {
-	for pacing.Sleep(h.open, h.config.Clock, wishEvery); h.open.Err() == nil; pacing.Sleep(h.open, h.config.Clock, wishEvery) {
-		if w, any := h.wishOfReaders(); any {
+// renewSubscriptions repeats what the readers of this node want, for nodes that have come or were out of reach.
+func (h *Hub) renewSubscriptions() {
+	for pacing.Sleep(h.open, h.config.Clock, renewInterval) {
+		if w, any := h.readersSubscription(); any {
 			h.followSites()
-			h.wishEverywhere(w)
+			h.subscribeEverywhere(w)
 		}
 	}
 }
 
-func (h *Hub) wishOfReaders() (w Wish, any bool) {
+func (h *Hub) readersSubscription() (w Wish, any bool) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	for r := range h.readers {
-		w.Speakers = append(w.Speakers, r.wish().Speakers...)
+		w.Speakers = append(w.Speakers, r.subscription().Speakers...)
 	}
 	slices.Sort(w.Speakers)
 	return Wish{slices.Compact(w.Speakers)}, len(h.readers) > 0
@@ -82,7 +82,7 @@ func (h *Hub) follow(site string, into *log) {
 			pacing.Sleep(h.open, h.config.Clock, retryPause)
 			continue
 		}
-		page, err := h.fetch(nodes[turn%len(nodes)], Ask{Place: into.end(), Since: since, Wait: true})
+		page, err := h.fetch(nodes[turn%len(nodes)], PageRequest{Place: into.end(), Since: since, Wait: true})
 		if len(page.Events) == 0 {
 			turn++
 		}
@@ -95,19 +95,19 @@ func (h *Hub) follow(site string, into *log) {
 	}
 }
 
-func (h *Hub) fetch(node store.Place, ask Ask) (Page, error) {
-	patience := askTime
+func (h *Hub) fetch(node store.Place, ask PageRequest) (Page, error) {
+	timeout := rpcTimeout
 	if ask.Wait {
-		patience += waitTime
+		timeout += waitTime
 	}
-	ctx, cancel := context.WithTimeout(h.open, patience)
+	ctx, cancel := context.WithTimeout(h.open, timeout)
 	defer cancel()
 	return h.cluster.Fetch(ctx, node, ask)
 }
 
 // older looks among the nodes of a site for events that this node lacks. have is the best that it has. It is not sure if
 // one of them does not answer.
-func (h *Hub) older(site string, ask Ask, have Page) (best Page, sure bool) {
+func (h *Hub) older(site string, ask PageRequest, have Page) (best Page, sure bool) {
 	if h.cluster == nil {
 		return have, true
 	}

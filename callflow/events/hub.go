@@ -18,18 +18,18 @@ import (
 	"github.com/conclave-voice/conclave/store"
 )
 
-// Cluster is the other nodes.
+// Cluster gives access to the other nodes.
 type Cluster interface {
-	// Ready says why the site cannot have events yet; nil: it can.
+	// Ready returns an error until the site supports events.
 	Ready() error
-	// Publish has Hub.Applied called with a batch at all nodes of the site, once for each serial number.
+	// Publish delivers a batch to Hub.Applied at all nodes of the site, once per serial number.
 	Publish(ctx context.Context, serial uint64, count int, data []byte) error
-	// Sites are the other ones. Nodes are the live ones of a site that are in reach, without this one.
+	// Sites returns the other sites. Nodes returns a site's live, reachable nodes, except this one.
 	Sites() []string
 	Nodes(site string) []store.Place
-	// Fetch and Wish are answered by the method of Hub with the same name.
-	Fetch(ctx context.Context, node store.Place, ask Ask) (Page, error)
-	Wish(ctx context.Context, node store.Place, w Wish) error
+	// Fetch and Subscribe call the Hub method of the same name at another node.
+	Fetch(ctx context.Context, node store.Place, ask PageRequest) (Page, error)
+	Subscribe(ctx context.Context, node store.Place, w Wish) error
 	// Leads reports whether this node is the site's Raft leader.
 	Leads() bool
 	// Self is this run of the node.
@@ -39,34 +39,34 @@ type Cluster interface {
 // Config is what a Hub needs.
 type Config struct {
 	Site   string
-	Keep   int // events of the own site; 0: DefaultKeep
+	Keep   int // retained events of this site; 0: DefaultKeep
 	Clock  clockwork.Clock
 	Logger hclog.Logger
 }
 
 const (
 	DefaultKeep = 100_000
-	// keepOfOthers events of each other site are kept. Readers who are further behind ask there.
+	// keepOfOthers is the number of retained events per other site. Readers further behind fetch from that site.
 	keepOfOthers = 4096
-	// keepUnread events of the own site are kept at most until the first reader has asked for any.
+	// keepUnread bounds the retained events of this site until the first read.
 	keepUnread = 10_000
-	// wishTime is how long a wish holds after its last reader has gone: it may come back.
-	wishTime  = 2 * time.Minute
-	wishEvery = 10 * time.Second
-	// askTime bounds a question to another node.
-	askTime = time.Second
+	// subscriptionLifetime is how long a subscription outlasts its last reader, who may reconnect.
+	subscriptionLifetime = 2 * time.Minute
+	renewInterval        = 10 * time.Second
+	// rpcTimeout bounds an RPC to another node.
+	rpcTimeout = time.Second
 )
 
-// Hub is a node's part in the stream. Make one with New; call Run. A nil Hub takes events, and drops them.
+// Hub is a node's part of the event stream. Create it with New, and call Run. A nil Hub drops events.
 type Hub struct {
 	config  Config
-	cluster Cluster // nil: there is none
+	cluster Cluster // nil outside a cluster
 	own     *log
 	began   time.Time
 	demand  demand
 	ends    runEnds
 	outbox  outbox
-	places  *quota.Pool[store.CustomerID] // of customers' readers
+	places  *quota.Pool[store.CustomerID] // customers' reader slots
 	// Each event wakes all readers. They take turns, or they would fill every processor for a moment and delay the audio.
 	turns *quota.Turns[store.CustomerID]
 	open  context.Context
@@ -75,27 +75,27 @@ type Hub struct {
 
 	mu       sync.Mutex
 	others   map[string]*log
-	changed  chan struct{}                  // closed when a log has more
+	changed  chan struct{}                  // closed when a log grows
 	readers  map[*reader]bool               // of this node
-	speakers map[store.CustomerID]time.Time // until when theirs are wanted; "": those of all
+	speakers map[store.CustomerID]time.Time // expiry of speaker subscriptions; "": all customers
 }
 
-// New makes the hub of a node without a cluster, until Join.
+// New returns a hub that is standalone until Join.
 func New(c Config) *Hub {
 	h := &Hub{config: c, began: c.Clock.Now().Truncate(time.Microsecond), own: &log{keep: min(cmp.Or(c.Keep, DefaultKeep), keepUnread)},
 		outbox: newOutbox(), places: quota.NewPool[store.CustomerID](customerReaders, readersEach), others: map[string]*log{},
 		changed: make(chan struct{}), readers: map[*reader]bool{}, speakers: map[store.CustomerID]time.Time{},
 		turns: quota.NewTurns[store.CustomerID](quota.Limits{Running: max(runtime.NumCPU()/2, 2), RunningEach: 1, WaitingEach: MaxReaders})}
 	h.demand.renewed, h.ends.stopped = make(chan struct{}, 1), map[string]uint64{}
-	h.demand.extend(h.began.Add(2 * wishEvery)) // the readers of other nodes have not told this one yet
+	h.demand.extend(h.began.Add(2 * renewInterval)) // other nodes' readers have not subscribed here yet
 	h.open, h.shut = context.WithCancel(context.Background())
 	return h
 }
 
-// Join makes it one of a cluster; before Run.
+// Join connects the hub to a cluster. Call it before Run.
 func (h *Hub) Join(c Cluster) { h.cluster = c }
 
-// Ready says why nobody can read yet; nil: they can.
+// Ready returns an error until events can be read.
 func (h *Hub) Ready() error {
 	if h.cluster == nil {
 		return nil
@@ -108,7 +108,7 @@ func (h *Hub) Run(ctx context.Context) error {
 	if h.cluster == nil {
 		h.own.add(Place{eraOf(h.began.String()), 1}, nil, h.began)
 	} else {
-		h.tasks.Go(h.keepWishing)
+		h.tasks.Go(h.renewSubscriptions)
 		h.tasks.Go(h.reportFailures)
 	}
 	h.publish(ctx)
@@ -119,7 +119,7 @@ func (h *Hub) Run(ctx context.Context) error {
 	return nil
 }
 
-// Applied takes a batch in the order of the site. It is a raftgroup.Events.
+// Applied receives batches in the site's order. It is a raftgroup.Events.
 func (h *Hub) Applied(group string, first uint64, data []byte) {
 	var batch []*Event
 	if data != nil {
@@ -150,31 +150,31 @@ func (h *Hub) wake() {
 	h.changed = make(chan struct{})
 }
 
-// next is closed when there are more events.
+// next returns a channel that is closed when more events arrive.
 func (h *Hub) next() <-chan struct{} {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	return h.changed
 }
 
-// Wish says that somebody wants events.
+// Subscription announces that readers want events.
 type Wish struct {
-	Speakers []store.CustomerID `json:"Speakers,omitempty"` // whose speakers are wanted too; "": those of all
+	Speakers []store.CustomerID `json:"Speakers,omitempty"` // customers whose speaker events are wanted too; "": all
 }
 
-// Wish has this node publish its events without delay, and produce the optional ones.
-func (h *Hub) Wish(w Wish) {
+// Subscribe makes this node publish its events without delay, and produce the optional ones.
+func (h *Hub) Subscribe(w Wish) {
 	h.noteReader()
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	now := h.config.Clock.Now()
 	maps.DeleteFunc(h.speakers, func(_ store.CustomerID, until time.Time) bool { return now.After(until) })
 	for _, customer := range w.Speakers {
-		h.speakers[customer] = now.Add(wishTime)
+		h.speakers[customer] = now.Add(subscriptionLifetime)
 	}
 }
 
-// SpeakersWanted says of each customer whether its speakers are to be told of; nil: nobody's are.
+// SpeakersWanted returns a predicate for the customers whose speaker events are wanted, or nil if there are none.
 func (h *Hub) SpeakersWanted() func(store.CustomerID) bool {
 	h.mu.Lock()
 	defer h.mu.Unlock()
@@ -185,30 +185,30 @@ func (h *Hub) SpeakersWanted() func(store.CustomerID) bool {
 	return func(c store.CustomerID) bool { return !until[""].IsZero() || !until[c].IsZero() }
 }
 
-// wishEverywhere tells all nodes that are in reach, and waits for them.
-func (h *Hub) wishEverywhere(w Wish) {
-	if h.Wish(w); h.cluster == nil {
+// subscribeEverywhere subscribes at all reachable nodes, and waits for them.
+func (h *Hub) subscribeEverywhere(w Wish) {
+	if h.Subscribe(w); h.cluster == nil {
 		return
 	}
-	ctx, cancel := context.WithTimeout(h.open, askTime)
+	ctx, cancel := context.WithTimeout(h.open, rpcTimeout)
 	defer cancel()
 	var told sync.WaitGroup
 	for _, site := range append(h.cluster.Sites(), h.config.Site) {
 		for _, node := range h.cluster.Nodes(site) {
-			told.Go(func() { _ = h.cluster.Wish(ctx, node, w) }) // it is told again in a while
+			told.Go(func() { _ = h.cluster.Subscribe(ctx, node, w) }) // the next renewal retries
 		}
 	}
 	told.Wait()
 }
 
-// Stats are counts of now, and since the start.
+// Stats has current values, and totals since the start.
 type Stats struct {
 	Readers   int
 	Published uint64 // by this node
-	Dropped   uint64 // for the site did not take them in time
+	Dropped   uint64 // not accepted by the site in time
 }
 
-// Stats tells how it goes.
+// Stats returns the counters.
 func (h *Hub) Stats() Stats {
 	h.mu.Lock()
 	defer h.mu.Unlock()

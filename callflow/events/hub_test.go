@@ -43,7 +43,7 @@ func newWorld(t *testing.T) *world {
 	return &world{T: t, nodes: map[store.Place]*member{}, next: map[string]uint64{}}
 }
 
-// start starts a node that keeps so many events. The first letter of its name is its site.
+// start starts a node that retains keep events. The first letter of its name is its site.
 func (w *world) start(name string, keep int) *member {
 	m := &member{world: w, place: store.Place{Site: name[:1], Node: name}}
 	m.Hub = New(Config{Site: m.place.Site, Keep: keep, Clock: clockwork.NewRealClock(), Logger: hclog.NewNullLogger()})
@@ -133,7 +133,7 @@ func (n network) reach(node store.Place) (*member, error) {
 	return w.nodes[node], nil
 }
 
-func (n network) Fetch(ctx context.Context, node store.Place, ask Ask) (Page, error) {
+func (n network) Fetch(ctx context.Context, node store.Place, ask PageRequest) (Page, error) {
 	m, err := n.reach(node)
 	if err != nil {
 		return Page{}, err
@@ -143,10 +143,10 @@ func (n network) Fetch(ctx context.Context, node store.Place, ask Ask) (Page, er
 	return page, err
 }
 
-func (n network) Wish(_ context.Context, node store.Place, w Wish) error {
+func (n network) Subscribe(_ context.Context, node store.Place, w Wish) error {
 	m, err := n.reach(node)
 	if err == nil {
-		m.Wish(w)
+		m.Subscribe(w)
 	}
 	return err
 }
@@ -181,7 +181,7 @@ func (c *customer) WriteText(messages ...[]byte) error {
 	return nil
 }
 
-// read reads so many messages at most, for a second.
+// read reads up to most messages, for a second.
 func (c *customer) read(at *member, most int) {
 	from, err := ParseCursor(c.cursor, time.Now())
 	if err != nil {
@@ -226,7 +226,7 @@ func TestReaderGoesOnAtAnyNode(t *testing.T) {
 					if names[i][1] != '1' { // one of each site remembers
 						nodes[i].stop()
 						nodes[i] = w.start(names[i], 0)
-						nodes[i].Wish(Wish{})
+						nodes[i].Subscribe(Wish{})
 					}
 				case 1:
 					w.setCut(dice.IntN(2) == 0)

@@ -16,8 +16,8 @@ type Place struct {
 	Next uint64 `json:"Next,omitempty"` // the number of the next event
 }
 
-// Ask asks for the events of a site from a place on or, if there is none, from a time on.
-type Ask struct {
+// PageRequest asks for the events of a site from a place on or, if there is none, from a time on.
+type PageRequest struct {
 	Place
 	Since time.Time `json:"Since"`
 	Wait  bool      `json:"Wait,omitempty"` // a while, if there are none yet
@@ -87,7 +87,7 @@ func (l *log) setKeep(keep int) {
 	l.keep = keep
 }
 
-func (l *log) read(ask Ask) Page {
+func (l *log) read(ask PageRequest) Page {
 	l.mu.RLock()
 	defer l.mu.RUnlock()
 	page, skip := Page{Place: l.first}, 0

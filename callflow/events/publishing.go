@@ -29,7 +29,7 @@ type outbox struct {
 	published, dropped atomic.Uint64
 
 	mu      sync.Mutex
-	waiting []happening
+	waiting []pendingEvent
 	held    map[store.CustomerID]int  // how many of them each customer has
 	lost    map[store.CustomerID]bool // customers whose events were dropped after those that wait
 }
@@ -44,12 +44,12 @@ func (o *outbox) put(e *Event, data any) bool {
 		return false
 	}
 	o.held[e.Customer]++
-	o.waiting = append(o.waiting, happening{e, data})
+	o.waiting = append(o.waiting, pendingEvent{e, data})
 	return true
 }
 
 // take removes the oldest events. The lock is held.
-func (o *outbox) take(most int) []happening {
+func (o *outbox) take(most int) []pendingEvent {
 	taken := o.waiting[:min(len(o.waiting), most)]
 	o.waiting = o.waiting[len(taken):]
 	for _, t := range taken {
@@ -60,13 +60,13 @@ func (o *outbox) take(most int) []happening {
 	return taken
 }
 
-// happening is an event whose data is not JSON yet: that is not done under the locks of who tells of it.
-type happening struct {
+// pendingEvent is an event whose data is not encoded yet, to keep that work outside the emitter's locks.
+type pendingEvent struct {
 	event *Event
 	data  any
 }
 
-// Emit tells of something that has happened. It does not wait.
+// Emit queues an event. It does not block.
 func (h *Hub) Emit(t store.EventType, about About, data any) {
 	if h != nil {
 		h.enqueue(t, about, data)
@@ -134,7 +134,7 @@ func (h *Hub) publish(ctx context.Context) {
 	}
 }
 
-// order gives a batch its place among the site's events.
+// order appends a batch to the site's event sequence.
 func (h *Hub) order(ctx context.Context, serial uint64, batch []*Event) {
 	if h.cluster == nil {
 		h.own.add(h.own.end(), batch, time.Time{})

@@ -16,14 +16,14 @@ import (
 )
 
 const (
-	// MaxReaders read at one node.
+	// MaxReaders bounds the readers of one node.
 	MaxReaders = 2048
 	// Customers may have customerReaders of them, and each readersEach. The rest is the operator's.
 	customerReaders, readersEach = 1536, 256
-	// cursorEvery is how often a reader who is told nothing gets its cursor: an old one might point at what is forgotten.
+	// cursorEvery is how often an idle reader gets its cursor, because an old one might point to discarded events.
 	cursorEvery = 10 * time.Second
-	// doubtTime is how long a reader waits for a node of its own site that may have what it lacks.
-	doubtTime = 15 * time.Second
+	// gapTimeout is how long a reader waits for a node of its own site that may have its missing events.
+	gapTimeout = 15 * time.Second
 )
 
 // Refusals of readers.
@@ -32,41 +32,41 @@ var (
 	ErrStopped = errors.New("this node is shutting down; continue at another node")
 )
 
-// reader is who follows the stream.
+// reader is a consumer of the stream.
 type reader struct {
-	endTurn func() // may be called more than once
-	hub     *Hub
-	filter  Filter
-	cursor  Cursor
-	ear     Ear
-	told    time.Time
-	doubts  map[string]time.Time // since when it has been looking for missing events of a site
+	endTurn  func() // may be called more than once
+	hub      *Hub
+	filter   Filter
+	cursor   Cursor
+	sink     Sink
+	sentAt   time.Time
+	gapSince map[string]time.Time // by site: start of the search for missing events
 }
 
-// Ear is where a reader's messages go.
-type Ear interface {
-	// WriteText may take its time, until Abandon.
+// Sink receives a reader's messages.
+type Sink interface {
+	// WriteText may block until Abandon.
 	WriteText(messages ...[]byte) error // must not keep the messages
 	Abandon(why string)
 }
 
-// Read tells what has happened after a cursor, and what happens, as messages in JSON. It returns when ctx is done, the ear fails,
-// allowed says why the reader is not any more, or the node stops.
-func (h *Hub) Read(ctx context.Context, f Filter, from Cursor, ear Ear, allowed func() error) error {
-	defer context.AfterFunc(h.open, func() { ear.Abandon(ErrStopped.Error()) })()
-	r := &reader{hub: h, filter: f, cursor: from, ear: ear, doubts: map[string]time.Time{}}
+// Read sends the past events after a cursor, and then live ones, as JSON messages. It returns when ctx is done, the sink fails, allowed
+// returns an error, or the node stops.
+func (h *Hub) Read(ctx context.Context, f Filter, from Cursor, sink Sink, allowed func() error) error {
+	defer context.AfterFunc(h.open, func() { sink.Abandon(ErrStopped.Error()) })()
+	r := &reader{hub: h, filter: f, cursor: from, sink: sink, gapSince: map[string]time.Time{}}
 	first, err := h.admit(r)
 	if err != nil {
 		return err
 	}
 	defer h.dismiss(r)
-	if w := r.wish(); first || len(w.Speakers) > 0 {
+	if w := r.subscription(); first || len(w.Speakers) > 0 {
 		h.followSites()
-		h.wishEverywhere(w)
+		h.subscribeEverywhere(w)
 	}
 	look := h.config.Clock.NewTicker(time.Second)
 	defer look.Stop()
-	for err = r.say(TypeReady, nil); err == nil; {
+	for err = r.sendControl(TypeReady, nil); err == nil; {
 		if err := allowed(); err != nil {
 			return err
 		}
@@ -81,9 +81,9 @@ func (h *Hub) Read(ctx context.Context, f Filter, from Cursor, ear Ear, allowed 
 		select {
 		case <-more:
 		case <-look.Chan():
-			if h.config.Clock.Since(r.told) >= cursorEvery {
-				h.Wish(r.wish())
-				err = r.say(TypeCursor, nil)
+			if h.config.Clock.Since(r.sentAt) >= cursorEvery {
+				h.Subscribe(r.subscription())
+				err = r.sendControl(TypeCursor, nil)
 			}
 		case <-ctx.Done():
 			return ctx.Err()
@@ -94,7 +94,7 @@ func (h *Hub) Read(ctx context.Context, f Filter, from Cursor, ear Ear, allowed 
 	return err
 }
 
-// ReserveReader takes one of a customer's places for readers, until release is called. The operator, whose id is empty, needs none.
+// ReserveReader takes one of a customer's reader slots until release is called. The operator, whose id is empty, needs none.
 func (h *Hub) ReserveReader(customer store.CustomerID) (release func(), err error) {
 	if customer == "" {
 		return func() {}, nil
@@ -108,7 +108,7 @@ func (h *Hub) ReserveReader(customer store.CustomerID) (release func(), err erro
 	return release, nil
 }
 
-// admit says whether other nodes may not know yet that events are wanted.
+// admit registers a reader, and reports whether other nodes may not have its subscription yet.
 func (h *Hub) admit(r *reader) (first bool, err error) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
@@ -130,14 +130,14 @@ func (h *Hub) dismiss(r *reader) {
 	h.tasks.Done()
 }
 
-func (r *reader) wish() Wish {
+func (r *reader) subscription() Wish {
 	if slices.ContainsFunc(r.filter.Types, ofSpeaker) {
 		return Wish{Speakers: append(r.filter.Customers.IDs(), r.filter.Customer)}
 	}
 	return Wish{}
 }
 
-// logs are those of all sites.
+// logs returns the logs of all sites.
 func (h *Hub) logs() map[string]*log {
 	h.mu.Lock()
 	defer h.mu.Unlock()
@@ -146,11 +146,11 @@ func (h *Hub) logs() map[string]*log {
 	return all
 }
 
-// catchUp tells a page of each site, and says whether there may be more.
+// catchUp sends one page of each site, and reports whether there may be more.
 func (r *reader) catchUp() (behind bool, err error) {
 	defer r.endTurn()
 	for site, l := range r.hub.logs() {
-		ask := Ask{Place: r.cursor.places[site], Since: r.cursor.since, Customer: r.filter.scope().Customer()}
+		ask := PageRequest{Place: r.cursor.places[site], Since: r.cursor.since, Customer: r.filter.scope().Customer()}
 		page, borrowed := l.read(ask), false
 		if !page.Gap.IsZero() {
 			r.endTurn()
@@ -161,7 +161,7 @@ func (r *reader) catchUp() (behind bool, err error) {
 		if page.Era == "" {
 			continue
 		}
-		if err := r.tellPage(site, page); err != nil {
+		if err := r.sendPage(site, page); err != nil {
 			return false, err
 		}
 		behind = behind || len(page.Events) == pageSize || page.Numbers != nil || borrowed && len(page.Events) > 0
@@ -169,17 +169,17 @@ func (r *reader) catchUp() (behind bool, err error) {
 	return behind, nil
 }
 
-// seek finds the page with the least missing before it; false: it is worth waiting. A site that is out of reach is waited for.
-func (r *reader) seek(site string, ask Ask, have Page) (Page, bool) {
+// seek finds the page with the smallest gap before it. It returns false if waiting may help, as for an unreachable site.
+func (r *reader) seek(site string, ask PageRequest, have Page) (Page, bool) {
 	page, sure := r.hub.older(site, ask, have)
 	now := r.hub.config.Clock.Now()
-	if r.doubts[site].IsZero() {
-		r.doubts[site] = now
+	if r.gapSince[site].IsZero() {
+		r.gapSince[site] = now
 	}
-	if !sure && (site != r.hub.config.Site || now.Sub(r.doubts[site]) < doubtTime) {
+	if !sure && (site != r.hub.config.Site || now.Sub(r.gapSince[site]) < gapTimeout) {
 		return page, false
 	}
-	delete(r.doubts, site)
+	delete(r.gapSince, site)
 	return page, true
 }
 
@@ -192,9 +192,9 @@ type messageBatch struct {
 // batches are reused, because each reader formats each event, and every garbage collection can delay audio.
 var batches = sync.Pool{New: func() any { return new(messageBatch) }}
 
-func (r *reader) tellPage(site string, page Page) error {
+func (r *reader) sendPage(site string, page Page) error {
 	if r.cursor.places[site] = page.Place; !page.Gap.IsZero() {
-		if err := r.say(TypeLost, Lost{Site: site, Until: page.Gap.UTC()}); err != nil {
+		if err := r.sendControl(TypeLost, Lost{Site: site, Until: page.Gap.UTC()}); err != nil {
 			return err
 		}
 	}
@@ -209,7 +209,7 @@ func (r *reader) tellPage(site string, page Page) error {
 			continue
 		}
 		if name == nil {
-			name, _ = json.Marshal(site) // text cannot fail
+			name, _ = json.Marshal(site) // a string always encodes
 			cursor = r.cursor.without(site) + lead(site, page.Era)
 		}
 		start := len(out.text)
@@ -219,12 +219,12 @@ func (r *reader) tellPage(site string, page Page) error {
 	if len(out.messages) == 0 {
 		return nil
 	}
-	defer time.AfterFunc(time.Millisecond, r.endTurn).Stop() // a socket that takes nothing keeps no other reader waiting
-	r.told = r.hub.config.Clock.Now()
-	return r.ear.WriteText(out.messages...)
+	defer time.AfterFunc(time.Millisecond, r.endTurn).Stop() // a blocked socket must not delay other readers
+	r.sentAt = r.hub.config.Clock.Now()
+	return r.sink.WriteText(out.messages...)
 }
 
-// Message is what a reader gets.
+// Message is a message to a reader.
 type Message struct {
 	ID        store.EventID   `json:"id,omitempty" doc:"Of the event"`
 	Type      store.EventType `json:"type"`
@@ -235,7 +235,7 @@ type Message struct {
 	Data      json.RawMessage `json:"data,omitempty"`
 }
 
-// appendMessage appends a Message. It is put together by hand, for each reader has its own cursor, and there may be a thousand.
+// appendMessage appends a Message. It encodes by hand, because each of perhaps a thousand readers has its own cursor.
 func (e *Event) appendMessage(b, site []byte, number uint64, cursor string) []byte {
 	b = append(append(append(append(b, `{"id":"`...), e.ID...), `","type":"`...), e.Type...)
 	b = e.At.AppendFormat(append(b, `","timestamp":"`...), time.RFC3339Nano)
@@ -244,27 +244,27 @@ func (e *Event) appendMessage(b, site []byte, number uint64, cursor string) []by
 	return append(append(append(b, `","data":`...), e.Data...), '}')
 }
 
-// say tells something about the stream itself.
-func (r *reader) say(t store.EventType, data any) error {
+// sendControl sends a message about the stream itself.
+func (r *reader) sendControl(t store.EventType, data any) error {
 	m := Message{Type: t, Cursor: r.cursor.String()}
 	if data != nil {
-		m.Data, _ = json.Marshal(data) // a Lost cannot fail
+		m.Data, _ = json.Marshal(data) // a Lost always encodes
 	}
 	text, _ := json.Marshal(m)
-	r.told = r.hub.config.Clock.Now()
-	return r.ear.WriteText(text)
+	r.sentAt = r.hub.config.Clock.Now()
+	return r.sink.WriteText(text)
 }
 
-// Own gives the events of this node's site from a place on, as far as this node has them.
+// Own returns this node's retained events of its site, from a place on.
 func (h *Hub) Own(from Place) (page Page, next Place) {
-	page = h.own.read(Ask{Place: from})
+	page = h.own.read(PageRequest{Place: from})
 	return page, page.end()
 }
 
-// Archived returns a customer's events from a place on that Own has no more.
+// Archived returns a customer's events from a place on that Own no longer has.
 func (h *Hub) Archived(customer store.CustomerID, from Place) (events []*Event) {
 	for {
-		page := h.own.read(Ask{Place: from, Customer: customer})
+		page := h.own.read(PageRequest{Place: from, Customer: customer})
 		if page.Numbers == nil {
 			return events
 		}

@@ -26,11 +26,11 @@ const eventsLabel = "events"
 
 // Serve lets other nodes read this node's events.
 func Serve(s *rpc.Server, hub *Hub) {
-	rpc.Handle(s, methodFetchEvents, func(ctx context.Context, _ certs.Identity, query Ask) (Page, error) {
+	rpc.Handle(s, methodFetchEvents, func(ctx context.Context, _ certs.Identity, query PageRequest) (Page, error) {
 		return hub.Fetch(ctx, query), nil
 	})
 	rpc.Handle(s, methodSubscribe, func(_ context.Context, _ certs.Identity, w Wish) (struct{}, error) {
-		hub.Wish(w)
+		hub.Subscribe(w)
 		return struct{}{}, nil
 	})
 }
@@ -100,12 +100,12 @@ func (s Stream) Nodes(site string) (nodes []store.Place) {
 }
 
 // Fetch reads a page of events from a node.
-func (s Stream) Fetch(ctx context.Context, node store.Place, query Ask) (Page, error) {
-	return rpc.Ask[Ask, Page](ctx, s.Client, s.Topology.Identity(node), methodFetchEvents, query)
+func (s Stream) Fetch(ctx context.Context, node store.Place, query PageRequest) (Page, error) {
+	return rpc.Ask[PageRequest, Page](ctx, s.Client, s.Topology.Identity(node), methodFetchEvents, query)
 }
 
-// Wish tells a node which optional events this node's readers want.
-func (s Stream) Wish(ctx context.Context, node store.Place, w Wish) error {
+// Subscribe tells a node which optional events this node's readers want.
+func (s Stream) Subscribe(ctx context.Context, node store.Place, w Wish) error {
 	_, err := rpc.Ask[Wish, struct{}](ctx, s.Client, s.Topology.Identity(node), methodSubscribe, w)
 	return err
 }

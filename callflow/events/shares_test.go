@@ -58,7 +58,7 @@ func TestTheLargestBacklogsGiveWay(t *testing.T) {
 	for i := range 2000 {
 		l.add(l.end(), []*Event{{At: time.Unix(int64(i), 0), About: About{Customer: store.CustomerID(fmt.Sprint(i % 20))}}}, time.Time{})
 	}
-	if page := l.read(Ask{Place: Place{"era", 1}, Customer: "quiet"}); !page.Gap.IsZero() || len(page.Numbers) != 1 || l.older.size > 50 {
+	if page := l.read(PageRequest{Place: Place{"era", 1}, Customer: "quiet"}); !page.Gap.IsZero() || len(page.Numbers) != 1 || l.older.size > 50 {
 		t.Errorf("%+v, with %d events in the archive", page, l.older.size)
 	}
 }

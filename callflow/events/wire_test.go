@@ -44,7 +44,7 @@ func TestJSONBetweenNodesIsFrozen(t *testing.T) {
 		lost,
 	})
 	place := Place{Era: "1x", Next: 42}
-	wiretest.Frozen(t, "ask", Ask{Place: place, Since: at, Wait: true, Customer: "customer"})
+	wiretest.Frozen(t, "ask", PageRequest{Place: place, Since: at, Wait: true, Customer: "customer"})
 	wiretest.Frozen(t, "page", Page{Place: place, Events: []*Event{lost}, Gap: at, Numbers: []uint64{42}})
 	wiretest.Frozen(t, "failure", []*Event{
 		event(typeStopMarker, NodeRun{Node: "west-1", Incarnation: 7}), event(TypeLost, Lost{Site: "west", Until: at, Cause: causeNodeFailure}),

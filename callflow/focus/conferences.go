@@ -63,7 +63,7 @@ func (s *Service) Nodes() []store.Place {
 }
 
 // Running queries the conferences of any node. It returns none if that node does not answer.
-func (s *Service) Running(ctx context.Context, node store.Place, q conference.Question) []conference.Running {
+func (s *Service) Running(ctx context.Context, node store.Place, q conference.Query) []conference.Running {
 	if node == s.node.Place {
 		return s.config.Host.Running(q)
 	}

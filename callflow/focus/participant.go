@@ -41,9 +41,9 @@ type participant struct {
 
 	// Owned by the leg's turn.
 	span        *tracing.Trail
-	released    <-chan conference.Release // nil before the seat is entered
-	updates     <-chan roster.Standing    // nil unless the caller is relayed
-	state       roster.Standing
+	released    <-chan conference.Release      // nil before the seat is entered
+	updates     <-chan roster.ParticipantState // nil unless the caller is relayed
+	state       roster.ParticipantState
 	stateUnsent bool
 	outage      time.Duration // as in conference.Parting
 	checkedAt   time.Time     // when the ingress was last asked about the call
@@ -127,7 +127,7 @@ func (p *participant) enter(name []int16) {
 	}
 	p.released = p.seat.Released()
 	if !p.mixedAtIngress {
-		p.updates = p.seat.Standing()
+		p.updates = p.seat.StateUpdates()
 	}
 	p.Step("join", call.OK, string(p.seat.Conference().ID()))
 }
@@ -187,15 +187,15 @@ func (p *participant) isOrphan() bool {
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), RPCTimeout)
 	defer cancel()
-	return errors.Is(nodes.Standing(ctx, p.ingress, p.id, p.state), ErrNoSuchCaller)
+	return errors.Is(nodes.UpdateState(ctx, p.ingress, p.id, p.state), ErrNoSuchCaller)
 }
 
 // sendState sends the participant state to the ingress, which needs it if this node is lost. The next tick retries.
-func (p *participant) sendState(st roster.Standing) {
+func (p *participant) sendState(st roster.ParticipantState) {
 	ctx, cancel := context.WithTimeout(context.Background(), RPCTimeout)
 	defer cancel()
 	p.state = st
-	err := p.service.config.Peers.Standing(ctx, p.ingress, p.id, st)
+	err := p.service.config.Peers.UpdateState(ctx, p.ingress, p.id, st)
 	if p.stateUnsent = err != nil; p.stateUnsent {
 		p.Log().Debug("sending the participant state to the ingress failed", "error", err)
 	}
@@ -273,7 +273,7 @@ func (p *participant) close() {
 func (p *participant) report() (r mediastats.Report, known bool) {
 	media := p.Leg.Live()
 	if media == nil {
-		r.Inbound, r.Untold = mediastats.DirectionOf(p.service.config.Host.VoiceRating(p.id)), p.seat.Untold()
+		r.Inbound, r.Untold = mediastats.DirectionOf(p.service.config.Host.VoiceRating(p.id)), p.seat.UndeliveredFor()
 		return r, p.mixedAtIngress
 	}
 	r.Quality, r.Source = mediastats.Of(media), media.Source()

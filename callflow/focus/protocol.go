@@ -49,7 +49,7 @@ type Reservation struct {
 type Reserved struct {
 	Conference store.Conference
 	// Expected is the state that the participant will have.
-	Expected *roster.Standing
+	Expected *roster.ParticipantState
 	// Mixed tells the ingress to mix the caller, and to send an INVITE without audio.
 	Mixed bool
 }

@@ -21,12 +21,12 @@ import (
 type Peers interface {
 	// EarlyKey is served by Service.EarlyKey.
 	EarlyKey(ctx context.Context, node store.Place, key EarlyKey) error
-	// Standing sends a relayed caller's participant state to its ingress.
-	Standing(ctx context.Context, node store.Place, p store.ParticipantID, st roster.Standing) error
+	// UpdateState sends a relayed caller's participant state to its ingress.
+	UpdateState(ctx context.Context, node store.Place, p store.ParticipantID, st roster.ParticipantState) error
 	// MediaEnded sends the final media report of a relayed caller to its ingress.
 	MediaEnded(ctx context.Context, node store.Place, p store.ParticipantID, r mediastats.Report) error
 	// Running queries the conferences of a node.
-	Running(ctx context.Context, node store.Place, q conference.Question) ([]conference.Running, error)
+	Running(ctx context.Context, node store.Place, q conference.Query) ([]conference.Running, error)
 	// Others returns all other live nodes.
 	Others() []store.Place
 	// Alive reports whether gossip considers a node alive.

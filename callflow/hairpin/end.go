@@ -146,7 +146,7 @@ func (e *end) Ready() func() {
 	return nil
 }
 
-// declaredUse returns that of the inbound call, for the outbound one.
+// declaredUse returns the use that the inbound call has declared, for the outbound one.
 func (e *end) declaredUse() roster.Use {
 	if other := e.other(); other != nil {
 		if use := other.use.Load(); use != nil {

@@ -26,7 +26,7 @@ type Service struct {
 	ringing map[string]*invitation // by SIP Call-ID, for as long as Dial runs
 }
 
-// invitation is what an outbound call tells its inbound call, besides the SDP.
+// invitation is the data that an outbound call passes to its inbound call, besides the SDP.
 type invitation struct {
 	from     store.CallID
 	payer    store.AccountID

@@ -18,7 +18,7 @@ const (
 	runnableEach = 4
 )
 
-// Processors tells whether this process has time for another call. It is safe for concurrent use.
+// Processors reports whether this process has CPU time for another call. It is safe for concurrent use.
 type Processors struct {
 	count int
 

@@ -7,27 +7,26 @@ import (
 	"github.com/conclave-voice/conclave/media/offeranswer"
 )
 
-// A node may take RTP at one address of each family, and have others in front of a NAT. The telephone's RTP
-// decides the family if the node has an address of it, else its SIP does. Between nodes it is always the
-// first address.
+// A node may receive RTP at one address per family, and have public ones in front of a NAT. The endpoint's RTP address selects the family
+// if the node has it; otherwise its SIP address does. Between nodes the first address is always used.
 
-// UnheardTime is how long, over the whole call, a trusted peer is sent audio where its SDP says, though
-// nothing has come from there. Telephones and gateways send within a second of the answer.
+// UnheardTime is how long, over the whole call, audio is sent to a trusted peer's SDP address without receiving any from there. Phones and
+// gateways send within a second of the answer.
 const UnheardTime = 10 * time.Second
 
-// portTime is how long a new call waits for a port at which its RTP can be told from that of others. Their streams are
+// portTimeout is how long a new call waits for a port at which its RTP can be distinguished from other calls'. Their streams are
 // identified within a round trip and four packets.
-const portTime = 2 * time.Second
+const portTimeout = 2 * time.Second
 
-// answerAt takes the telephone's RTP where it can come to, and returns the address that the answer to an offer tells.
-func (n *negotiation) answerAt(offered offeranswer.Media, patience time.Duration) (netip.AddrPort, error) {
+// answerAt selects an RTP address that the endpoint can reach, and returns it for the SDP answer.
+func (n *negotiation) answerAt(offered offeranswer.Media, timeout time.Duration) (netip.AddrPort, error) {
 	l := n.leg
 	n.mu.Lock()
 	if remote := offered.Remote.Addr(); !remote.IsUnspecified() && remote != l.media.Agreed().Remote.Addr() {
 		n.home = n.meet(remote)
 	}
 	n.mu.Unlock()
-	if err := l.media.Meet(offered, patience); err != nil && patience > 0 { // a call that is under way stays where it is
+	if err := l.media.ChoosePort(offered, timeout); err != nil && timeout > 0 { // an established call keeps its port
 		return netip.AddrPort{}, err
 	}
 	n.mu.Lock()
@@ -36,27 +35,27 @@ func (n *negotiation) answerAt(offered offeranswer.Media, patience time.Duration
 	return n.home, nil
 }
 
-// meet has the session speak the family of the telephone's RTP if that can be reached from here, else that
-// of its signaling. It returns what the telephone is told of it. The lock is held.
+// meet sets the session's address family to that of the endpoint's RTP if reachable, or else that of its signaling. It returns the address
+// to advertise. The lock is held.
 func (n *negotiation) meet(remote netip.Addr) netip.AddrPort {
 	l := n.leg
 	signals := n.peer.Host
-	if remote.IsValid() && l.config.Ports.Reaches(remote) && l.media.Face(remote) == nil {
-		return n.toldTo(signals, remote)
+	if remote.IsValid() && l.config.Ports.Reaches(remote) && l.media.MatchFamily(remote) == nil {
+		return n.advertisedAddress(signals, remote)
 	}
-	if err := l.media.Face(signals); err != nil && signals.IsValid() {
+	if err := l.media.MatchFamily(signals); err != nil && signals.IsValid() {
 		l.app.Log().Warn("the caller may not be heard: this node has no RTP address of the caller's IP version", "error", err)
 	}
-	return n.toldTo(signals)
+	return n.advertisedAddress(signals)
 }
 
-// toldTo is what the telephone is told of the session, by where it is seen. No NAT is between nodes.
-func (n *negotiation) toldTo(seen ...netip.Addr) netip.AddrPort {
+// advertisedAddress returns the session's address for an endpoint at the seen addresses. There is no NAT between nodes.
+func (n *negotiation) advertisedAddress(seen ...netip.Addr) netip.AddrPort {
 	l := n.leg
 	if n.peer.Node {
-		return l.media.Told()
+		return l.media.AdvertisedAddr()
 	}
-	return l.media.Told(seen...)
+	return l.media.AdvertisedAddr(seen...)
 }
 
 // ServiceAddress returns the service address that the leg uses, or the zero value. Any goroutine may call it.
@@ -78,7 +77,7 @@ func (l *Leg) useService(local netip.Addr) {
 	}
 }
 
-// Shunned says, once, that the telephone is sent nothing where its SDP says: it may hear nothing.
+// Shunned returns, once, why no audio is sent to the endpoint's SDP address, so that it may hear nothing.
 func (l *Leg) Shunned() (why string) {
 	switch {
 	case l.audio.shunned:
@@ -86,9 +85,9 @@ func (l *Leg) Shunned() (why string) {
 	case l.media.Clashes():
 		why = "another call has " + l.media.Agreed().Remote.String() +
 			" at the same port of this node, so this one has no audio: give the node more ports with --rtp"
-	case l.media.Unencrypted() != nil:
-		why = l.media.Unencrypted().Error()
-	case l.media.GivenUp():
+	case l.media.KeyingError() != nil:
+		why = l.media.KeyingError().Error()
+	case l.media.ConsentExpired():
 		why = "nothing comes from " + l.media.Agreed().Remote.Addr().String() +
 			", the address in the caller's SDP: no audio is sent there until RTP arrives"
 	}

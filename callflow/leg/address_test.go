@@ -30,8 +30,8 @@ func connection(sdp []byte) string {
 	return line[len("IP4 "):]
 }
 
-// What callers are told of where to send their RTP, by where they are.
-func TestTelephoneIsToldAnAddressThatFits(t *testing.T) {
+// The advertised RTP address depends on the caller's location.
+func TestAdvertisedAddressSuitsTheEndpoint(t *testing.T) {
 	const v4, v6, public = "127.0.0.1", "::1", "203.0.113.5"
 	for _, c := range []struct{ name, signals, offers, want string }{
 		{"IPv4", "127.0.0.1", "127.0.0.1:9", v4},
@@ -53,9 +53,8 @@ func TestTelephoneIsToldAnAddressThatFits(t *testing.T) {
 	}
 }
 
-// Without an offer there is the family of the signaling; a re-INVITE may change it, and one that
-// changes nothing changes no address.
-func TestFamilyFollowsTheTelephone(t *testing.T) {
+// Without an offer the signaling's family is used. A re-INVITE may change it, and an unchanged one keeps the address.
+func TestFamilyFollowsTheEndpoint(t *testing.T) {
 	l, _ := open(t, from("::1"))
 	offer, err := l.LocalOffer()
 	if err != nil || connection(offer) != "::1" {
@@ -70,8 +69,8 @@ func TestFamilyFollowsTheTelephone(t *testing.T) {
 	}
 }
 
-// Who takes a call over tells the telephone an address of its own that fits.
-func TestTakenOverTelephoneIsToldItsFamily(t *testing.T) {
+// After a failover the new node advertises a suitable address of its own.
+func TestFailoverAdvertisesTheEndpointsFamily(t *testing.T) {
 	l, _ := open(t, from("::1"))
 	l.sdp.resume(State{Session: 7, Version: 3}, nil)
 	offer, err := l.LocalOffer()

@@ -15,7 +15,7 @@ import (
 	"github.com/conclave-voice/conclave/testenv/loopback"
 )
 
-// app is an application that notes what it is told.
+// app is an Application that records its callbacks.
 type app struct {
 	Idle
 	pressed []byte

@@ -11,12 +11,12 @@ import (
 type audio struct {
 	leg     *Leg
 	port    *mixer.Port
-	own     *mixer.Mixer // of this leg alone; nil while a conference or another node has its audio
+	own     *mixer.Mixer // private mixer; nil while a conference or another node has the audio
 	keys    Digits
 	shunned bool // Leg.Shunned has reported a fault
 }
 
-// Attach puts the telephone into a mixer of its own, in which it hears what is played to it.
+// Attach connects the leg to a private mixer, for playing sounds to it.
 func (l *Leg) Attach() {
 	if l.audio.own != nil {
 		return
@@ -26,8 +26,8 @@ func (l *Leg) Attach() {
 	l.config.Media.Add(l.audio.own)
 }
 
-// Detach takes it out, so that a conference can have its audio, or another node. A mixer is large, and a
-// call is in a conference for most of its time.
+// Detach frees the private mixer, so that a conference or another node can take the audio. A mixer is large, and a call spends most of its
+// time in a conference.
 func (l *Leg) Detach() {
 	if l.audio.own == nil {
 		return
@@ -37,7 +37,7 @@ func (l *Leg) Detach() {
 	l.audio.own = nil
 }
 
-// Port is the telephone as a mixer has it.
+// Port returns the leg's mixer port.
 func (l *Leg) Port() *mixer.Port {
 	if l.audio.port == nil {
 		l.audio.port = mixer.NewPort(l.media, l.Wake)
@@ -45,20 +45,19 @@ func (l *Leg) Port() *mixer.Port {
 	return l.audio.port
 }
 
-// Play has the telephone hear sounds, after those that it is to hear already. The application is told by
-// their tag when it has.
+// Play queues sounds for the endpoint. Application.Played gets the tag when they have ended.
 func (l *Leg) Play(tag int, sounds ...mixer.Sound) { l.audio.port.Play(tag, sounds...) }
 
-// Silence takes back what is still to be heard.
+// Silence discards the sounds that have not been played yet.
 func (l *Leg) Silence() { l.audio.port.Stop() }
 
-// Capture records what the telephone says, until StopCapture and no longer than limit.
+// Capture records the endpoint's audio until StopCapture, for at most limit.
 func (l *Leg) Capture(limit time.Duration) { l.audio.port.Capture(limit) }
 
-// StopCapture ends it; the application gets what there is.
+// StopCapture ends the recording, and passes it to the application.
 func (l *Leg) StopCapture() { l.audio.port.StopCapture() }
 
-// heard is what the application is to be told of the audio now; nil: nothing.
+// heard returns the callback for the next audio event, or nil.
 func (a *audio) heard() func() {
 	l := a.leg
 	if a.port == nil {
@@ -83,7 +82,7 @@ func (a *audio) heard() func() {
 	return func() { a.press(byte(e.Digit), how) }
 }
 
-// Press tells the application of a key that another node has heard.
+// Press passes the application a DTMF digit that another node has detected.
 func (l *Leg) Press(digit byte) { l.Do(func() { l.audio.press(digit, ByInfo) }) }
 
 func (a *audio) press(d byte, how Method) {
@@ -93,9 +92,9 @@ func (a *audio) press(d byte, how Method) {
 	}
 }
 
-// SendKey presses a key at this side of the call.
+// SendKey sends a DTMF digit to the endpoint.
 func (l *Leg) SendKey(digit byte) error {
-	ctx, cancel := context.WithTimeout(context.Background(), byeTime)
+	ctx, cancel := context.WithTimeout(context.Background(), byeTimeout)
 	defer cancel()
 	return l.Dialog().SendKey(ctx, digit)
 }

@@ -23,7 +23,7 @@ type Digits struct {
 	at    time.Time
 }
 
-// Take says whether the digit is one that has not been taken yet.
+// Take reports whether a digit is new, and not a duplicate.
 func (s *Digits) Take(d byte, how Method, now time.Time) bool {
 	s.info = s.info || how == ByInfo
 	copied := how != s.how && d == s.digit && now.Sub(s.at) < sameDigit

@@ -137,7 +137,7 @@ func (e *EarlyMedia) Declined(sdp []byte) {
 	e.exclude()
 }
 
-// answered puts the SDP of the callee who has answered into force. If that one was followed, its audio goes on without a break.
+// answered applies the SDP of the callee who has answered. If its early media was playing, the audio continues without a gap.
 func (e *EarlyMedia) answered(dialog signaling.DialogState, sdp []byte) error {
 	l := e.leg
 	e.mu.Lock()
@@ -147,7 +147,7 @@ func (e *EarlyMedia) answered(dialog signaling.DialogState, sdp []byte) error {
 	e.drop(func(c *callee) bool { return c != winner })
 	e.callees, e.followed = nil, nil
 	peer := l.media.Expected()
-	peer.Host, peer.Patience = dialog.Peer.Addr(), UnheardTime
+	peer.Host, peer.ConsentTimeout = dialog.Peer.Addr(), UnheardTime
 	l.media.Expect(peer)
 	defer e.exclude()
 	if winner == nil || winner.updated == nil {

@@ -11,11 +11,10 @@ import (
 	"github.com/conclave-voice/conclave/sip/signaling"
 )
 
-// ErrUnusableAnswer: the telephone has taken the call, but its answer to our offer cannot be used.
+// ErrUnusableAnswer means that the endpoint has accepted the call with an SDP answer that we cannot use.
 var ErrUnusableAnswer = errors.New("the SDP answer is unusable")
 
-// Describe makes our session description for a call that has come in: the answer to the offer, or the
-// offer to a call that came without.
+// Describe returns our SDP for an inbound call: the answer, or an offer if the INVITE had none.
 func (l *Leg) Describe(in *signaling.Invite) ([]byte, error) {
 	l.sdp.mu.Lock()
 	local := &l.sdp.local
@@ -25,7 +24,7 @@ func (l *Leg) Describe(in *signaling.Invite) ([]byte, error) {
 	}
 	l.sdp.mu.Unlock()
 	if offer := in.Offer(); offer != nil {
-		return l.sdp.answer(offer, portTime)
+		return l.sdp.answer(offer, portTimeout)
 	}
 	return l.LocalOffer()
 }
@@ -68,8 +67,7 @@ func (l *Leg) PickUp() error {
 	return l.Dialog().Answer()
 }
 
-// Explain tells the telephone why an offer cannot be answered. What went wrong inside the node is for the
-// log alone.
+// Explain converts a negotiation error to a SIP response. Internal errors are only logged.
 func (l *Leg) Explain(err error) *signaling.StatusError {
 	status, warning := 488, signaling.Warning(signaling.WarnOther, "the media cannot be set up")
 	switch {
@@ -81,7 +79,7 @@ func (l *Leg) Explain(err error) *signaling.StatusError {
 	return &signaling.StatusError{Status: status, Warning: warning.Value}
 }
 
-// codecNames are the codecs that this node takes.
+// codecNames lists the codecs that this node accepts.
 func (l *Leg) codecNames() string {
 	var names []string
 	for _, f := range l.config.Registry.Formats() {
@@ -92,7 +90,7 @@ func (l *Leg) codecNames() string {
 	return strings.Join(names, ", ")
 }
 
-// Agreement tells of the media that was agreed on.
+// Agreement describes the negotiated media.
 func (l *Leg) Agreement() string {
 	m := l.media.Agreed()
 	if m.Profile.ICE { // the address is not known yet

@@ -8,14 +8,14 @@ import (
 	"github.com/conclave-voice/conclave/sip/signaling"
 )
 
-// State is what another node needs to go on with a leg. It encodes as JSON.
+// State is a leg's checkpoint for failover. It encodes as JSON.
 type State struct {
 	Dialog  signaling.DialogState `json:"Dialog"`
 	Session uint64                `json:"Session"` // id of our session description (RFC 4566 section 5.2)
-	Version uint64                `json:"Version"` // of it
+	Version uint64                `json:"Version"` // of that description
 	Held    bool                  `json:"Held"`
 	OneWay  bool                  `json:"OneWay,omitempty"` // the endpoint has never wanted our audio
-	Peer    *session.Peer         `json:"Peer,omitempty"`   // where its media is; nil in checkpoints of early releases
+	Peer    *session.Peer         `json:"Peer,omitempty"`   // its media address; nil in checkpoints of early releases
 	Profile offeranswer.Profile   `json:"Profile,omitzero"`
 	Codec   string                `json:"Codec,omitempty"` // is offered first, so that a wideband call stays one
 	Keys    []byte                `json:"Keys,omitempty"`  // sealed
@@ -25,17 +25,17 @@ type State struct {
 	Source netip.AddrPort `json:"Source,omitzero"`
 }
 
-// State is the leg as data.
+// State returns the leg's checkpoint.
 func (l *Leg) State() State {
 	peer, format := l.media.Expected(), l.media.Agreed().Format
 	l.sdp.mu.Lock()
 	defer l.sdp.mu.Unlock()
 	dialog := l.Dialog().State()
 	dialog.LocalSDP = offeranswer.WithoutSecrets(dialog.LocalSDP)
-	dialog.LocalContact = "" // another node makes one of its own
+	dialog.LocalContact = "" // the next node uses its own
 	st := State{Dialog: dialog, Session: l.sdp.local.SessionID, Version: l.sdp.local.Version, Held: l.sdp.held, Peer: &peer,
 		OneWay: !l.sdp.twoWay && !l.sdp.peer.Internal, Profile: l.sdp.local.Profile, Codec: format.Name, Login: l.sdp.sealLogin(dialog.Credentials)}
-	if !(signaling.Flow{Network: dialog.Network}).WebSocket() { // a browser comes back with new ones
+	if !(signaling.Flow{Network: dialog.Network}).WebSocket() { // a browser reconnects with new keys
 		st.Keys = l.sdp.sealed()
 	}
 	if l.ServiceAddress().IsValid() {
@@ -44,8 +44,7 @@ func (l *Leg) State() State {
 	return st
 }
 
-// Mark changes when another node should know of the leg anew: where the telephone is to be reached, and
-// what was agreed on.
+// Mark changes when the leg needs a new checkpoint, because the endpoint's address or the negotiated media has changed.
 type Mark struct {
 	target  string
 	peer    netip.AddrPort
@@ -55,10 +54,10 @@ type Mark struct {
 	keys    string
 }
 
-// Mark is what the leg is like now.
+// Mark returns the leg's current Mark.
 func (l *Leg) Mark() Mark { return l.State().Mark() }
 
-// Mark is that of the state.
+// Mark returns the state's Mark.
 func (st State) Mark() Mark {
 	m := Mark{target: st.Dialog.RemoteTarget, peer: st.Dialog.Peer, source: st.Source, version: st.Version,
 		keys: string(st.Keys) + string(st.Login)}

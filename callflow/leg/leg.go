@@ -18,7 +18,7 @@ import (
 	"github.com/conclave-voice/conclave/sip/signaling"
 )
 
-// Config is what legs need of their node.
+// Config has the dependencies of a node's legs.
 type Config struct {
 	Dial    func(context.Context, signaling.DialRequest, signaling.DialogHandler) (*signaling.Dialog, []byte, error)
 	Restore func(context.Context, signaling.DialogState, signaling.DialogHandler) (*signaling.Dialog, error)
@@ -29,53 +29,52 @@ type Config struct {
 	Ports    *sockets.Ports
 	Registry *codec.Registry
 	Media    *engine.Engine
-	// ClusterKeys are the secrets that all nodes have, the one in use first; nil: there is no cluster.
+	// ClusterKeys returns the shared keys, with the current one first. It is nil outside a cluster.
 	ClusterKeys func() [][]byte
 	Clock       clockwork.Clock
 	Logger      hclog.Logger
 }
 
-// Application has a leg. All that happens to it is told in turn, but for Agreed.
+// Application owns a leg and receives its events. All calls except Agreed are serialized in the leg's turn.
 type Application interface {
-	// Pressed is a key, once, however the telephone has sent it.
+	// Pressed reports each DTMF digit once, however it was sent.
 	Pressed(digit byte, how Method)
-	// Played: what was played with a tag has been heard.
+	// Played reports that the sounds with a tag have ended.
 	Played(tag int)
-	// Captured is what the telephone has said since Capture.
+	// Captured delivers the audio recorded since Capture.
 	Captured(samples []int16, rate int)
-	// Held: the telephone holds the call, or has resumed it.
+	// Held reports that the endpoint has held or resumed the call.
 	Held(held bool)
-	// Ended: the dialog is over, since a moment.
+	// Ended reports that the dialog has ended, and when.
 	Ended(end signaling.End, at time.Time)
-	// Gone: the telephone has given no sign of life for so long.
+	// Gone reports that the endpoint has given no sign of life for the time quiet.
 	Gone(quiet time.Duration, why string)
-	// AudioFailed: the program has made a mistake with the leg's audio. Nothing is heard any more.
+	// AudioFailed is called after a panic in the leg's media path. The audio has stopped.
 	AudioFailed()
-	// Agreed: what was agreed on with the telephone may have changed. It is told at once, by the goroutine
-	// that negotiates.
+	// Agreed reports that the negotiated media may have changed. The negotiating goroutine calls it at once.
 	Agreed()
 
-	// Ready is what else there is to do now; nil: nothing.
+	// Ready returns the application's next pending task, or nil.
 	Ready() func()
-	// Due is when Tick is to be called next. It is called once a second at least; the zero value: that will do.
+	// Due returns the time of the next Tick, or zero if the regular one each second is enough.
 	Due() time.Time
 	Tick()
-	// Thawed: the node has been stalled since a moment.
+	// Thawed reports the end of a stall that began at since.
 	Thawed(since time.Time)
-	// Broken: the program has made a mistake in one of these methods. The application ends.
+	// Broken is called after a panic in one of these methods. The application must end.
 	Broken()
-	// Over says whether the application has ended.
+	// Over reports whether the application has ended.
 	Over() bool
 
-	// Log says which call something is about.
+	// Log returns the call's logger.
 	Log() hclog.Logger
 }
 
-// Peer is what is known of the telephone.
+// Peer describes the remote endpoint.
 type Peer struct {
-	// Host is where its signaling comes from.
+	// Host is the source of its signaling.
 	session.Peer
-	// Node: it is another node of ours, which has no NAT before it, and tells by other means of a hold.
+	// Node is set for another node of the cluster, which is not behind a NAT and signals hold by other means.
 	Node bool
 	// Internal is set if it is another leg of this node.
 	Internal bool
@@ -86,7 +85,7 @@ type Peer struct {
 	Local netip.AddrPort
 }
 
-// Leg is one telephone at the end of a call.
+// Leg is one SIP dialog with its media.
 type Leg struct {
 	turns
 	// HangupCause is the Q.850 cause with which the endpoint has hung up, or 0. It is set before HungUp is true.
@@ -97,13 +96,13 @@ type Leg struct {
 	config Config
 	app    Application
 	media  *session.Session
-	live   atomic.Pointer[session.Session] // media, once the telephone is heard
+	live   atomic.Pointer[session.Session] // media, once the endpoint is heard
 	hungUp atomic.Bool
 
 	sdp     negotiation
 	dialogs dialogs
 
-	// Owned by the goroutine that handles what happens.
+	// Owned by the goroutine that handles the leg's events.
 	audio        audio
 	presence     Presence
 	referDecided <-chan struct{} // see DelayAccept
@@ -125,7 +124,7 @@ func (d *dialogs) next() (serial int, previous *signaling.Dialog) {
 	return d.serial, d.current
 }
 
-// New makes a leg for an application.
+// New returns a leg for an application.
 func New(c Config, app Application) *Leg {
 	l := &Leg{config: c, app: app}
 	l.turns.init(l)
@@ -133,7 +132,7 @@ func New(c Config, app Application) *Leg {
 	return l
 }
 
-// Open takes ports for the leg's audio.
+// Open allocates the leg's RTP ports.
 func (l *Leg) Open(p Peer) error {
 	if !l.config.Ports.Service.Has(p.Local.Addr()) {
 		p.Local = netip.AddrPort{}
@@ -155,16 +154,16 @@ func (l *Leg) Open(p Peer) error {
 	return nil
 }
 
-// Media is the leg's audio; nil before Open.
+// Media returns the leg's RTP session, or nil before Open.
 func (l *Leg) Media() *session.Session { return l.media }
 
-// Live is the leg's audio from when the telephone is heard on; nil before. Any goroutine may ask.
+// Live returns the RTP session once the endpoint is heard, and nil before. Any goroutine may call it.
 func (l *Leg) Live() *session.Session { return l.live.Load() }
 
-// HungUp says whether the telephone has hung up, also if the application has not been told yet.
+// HungUp reports whether the endpoint has hung up, even before the application is notified.
 func (l *Leg) HungUp() bool { return l.hungUp.Load() }
 
-// Dialog is the leg's dialog; nil: there is none yet.
+// Dialog returns the leg's dialog, or nil if it has none yet.
 func (l *Leg) Dialog() *signaling.Dialog {
 	l.dialogs.mu.Lock()
 	defer l.dialogs.mu.Unlock()
@@ -177,11 +176,11 @@ func (l *Leg) setDialog(d *signaling.Dialog) {
 	l.dialogs.current = d
 }
 
-// byeTime bounds how long a BYE is waited for.
-const byeTime = 5 * time.Second
+// byeTimeout bounds the wait for the response to a BYE.
+const byeTimeout = 5 * time.Second
 
-// handler is told of one dialog. Each call has its own, so that none takes the end of the one before for
-// its own.
+// handler receives the events of one dialog. Each has its own, so that the end of an earlier dialog is not mistaken for that of the
+// current one.
 type handler struct {
 	*Leg
 	serial int // of its dialog
@@ -209,7 +208,7 @@ func (h handler) Message(ctx context.Context, r signaling.Request) (_ signaling.
 	return signaling.Response{}, false
 }
 
-// Ended: the dialog is over.
+// Ended handles the end of the dialog.
 func (h handler) Ended(end signaling.End) {
 	if at := h.config.Clock.Now(); h.current() {
 		h.HangupCause.Store(uint32(end.Q850()))
@@ -222,29 +221,29 @@ func (h handler) Ended(end signaling.End) {
 	}
 }
 
-// current says whether the telephone has not been called again since.
+// current reports whether the handler's dialog is the leg's latest.
 func (h handler) current() bool {
 	h.dialogs.mu.Lock()
 	defer h.dialogs.mu.Unlock()
 	return h.serial == h.dialogs.serial
 }
 
-// Hangup ends the call. Whether the telephone answers is nobody's business: it is over.
+// Hangup ends the call, whether or not the endpoint responds.
 func (l *Leg) Hangup(status int, why string) { l.Disconnect(signaling.ReasonFor(status, 0, why)) }
 
 // Disconnect is Hangup with any reason.
 func (l *Leg) Disconnect(why signaling.Reason) {
-	ctx, cancel := context.WithTimeout(context.Background(), byeTime)
+	ctx, cancel := context.WithTimeout(context.Background(), byeTimeout)
 	defer cancel()
 	if err := l.Dialog().Hangup(ctx, why); err != nil {
 		l.app.Log().Debug("sending BYE failed", "error", err)
 	}
 }
 
-// Stop has the application told nothing any more.
+// Stop ends all callbacks to the application.
 func (l *Leg) Stop() { l.shut() }
 
-// Close gives back what the leg holds. The call must have ended, or never have come about.
+// Close frees the leg's resources. The call must have ended, or never have been established.
 func (l *Leg) Close() {
 	l.Stop()
 	l.presence.probes.Wait()
@@ -253,7 +252,7 @@ func (l *Leg) Close() {
 	}
 }
 
-// contain has a panic in what f does for the leg end no other.
+// contain runs f, and confines a panic to this leg.
 func (l *Leg) contain(f func()) error {
 	return contain.Do("call", l.config.Logger, func() error { f(); return nil })
 }

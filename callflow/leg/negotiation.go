@@ -23,7 +23,7 @@ type negotiation struct {
 	service atomic.Pointer[netip.Addr] // see Leg.ServiceAddress
 
 	mu      sync.Mutex
-	formats []codec.Format    // that are offered and taken; nil: all
+	formats []codec.Format    // offered and accepted; nil: all
 	local   offeranswer.Local // our latest description
 	listed  string            // the formats of the endpoint's latest description, if it may send several
 	peer    Peer
@@ -33,7 +33,7 @@ type negotiation struct {
 	keys    sealedValue
 	login   sealedValue
 	size    offerSize
-	home    netip.AddrPort // where this node takes the telephone's RTP, as that is told
+	home    netip.AddrPort // our advertised RTP address
 }
 
 // offerSize keeps offers within a datagram. All of negotiation.formats are still accepted.
@@ -43,7 +43,7 @@ type offerSize struct {
 	unlimited bool // see Leg.OfferAllCodecs
 }
 
-// offer makes one of a description, with a codec first. The lock is held.
+// offer builds an SDP offer that prefers the codec first. The lock is held.
 func (n *negotiation) offer(local offeranswer.Local, first string) ([]byte, error) {
 	video := n.offerVideo(local)
 	formats := n.offered()
@@ -118,19 +118,19 @@ func (n *negotiation) next(addr netip.AddrPort) offeranswer.Local {
 	return n.local
 }
 
-// again is a new version that tells what was told before. The lock is held.
+// again returns a new version of the previous description. The lock is held.
 func (n *negotiation) again() offeranswer.Local { return n.next(n.home) }
 
-// OnHold says whether the telephone holds the call.
+// OnHold reports whether the endpoint holds the call.
 func (l *Leg) OnHold() bool {
 	l.sdp.mu.Lock()
 	defer l.sdp.mu.Unlock()
 	return l.sdp.held
 }
 
-// hold notes whether an agreement puts the call on hold, and says whether that is news. A stream that only the endpoint has sent from
-// its start is no hold, but an announcement.
-func (n *negotiation) hold(m offeranswer.Media) (held, news bool) {
+// hold records whether the negotiated media puts the call on hold, and reports whether that has changed. A stream that was one-way from
+// the endpoint from its start is an announcement, not a hold.
+func (n *negotiation) hold(m offeranswer.Media) (held, changed bool) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	if n.peer.Internal { // see Leg.SetHeld
@@ -138,8 +138,8 @@ func (n *negotiation) hold(m offeranswer.Media) (held, news bool) {
 	}
 	n.twoWay = n.twoWay || !m.PeerOnHold
 	held = m.PeerOnHold && (n.twoWay || m.Direction != offeranswer.RecvOnly)
-	news, n.held = held != n.held && !n.peer.Node, held
-	return held, news
+	changed, n.held = held != n.held && !n.peer.Node, held
+	return held, changed
 }
 
 // heed has later descriptions keep the dialog's payload types, name the streams that were refused, and be encrypted in the same way.
@@ -157,8 +157,8 @@ func (n *negotiation) heed(description []byte, agreed offeranswer.Media) {
 // Offer answers a re-INVITE or UPDATE, and puts what is agreed into force.
 func (l *Leg) Offer(offer []byte) ([]byte, error) { return l.sdp.answer(offer, 0) }
 
-// answer answers any offer. Only a new call has the patience to wait for a port.
-func (n *negotiation) answer(offer []byte, patience time.Duration) ([]byte, error) {
+// answer answers any offer. Only a new call has a timeout to wait for a port.
+func (n *negotiation) answer(offer []byte, timeout time.Duration) ([]byte, error) {
 	if n.leg.media == nil {
 		return n.silent()
 	}
@@ -180,8 +180,8 @@ func (n *negotiation) answer(offer []byte, patience time.Duration) ([]byte, erro
 	if agreed.Profile.Keying == offeranswer.Plain && local.Profile.Keying != offeranswer.Plain && n.requiresSRTP() {
 		return nil, fmt.Errorf("%w: this call requires SRTP", offeranswer.ErrNoCommonMedia)
 	}
-	// The telephone's address is known now, and may be better met at another of ours.
-	at, err := n.answerAt(agreed, patience)
+	// The endpoint's address is known now, and another local address may suit it better.
+	at, err := n.answerAt(agreed, timeout)
 	if err != nil {
 		return nil, err
 	}
@@ -200,9 +200,8 @@ func (n *negotiation) answer(offer []byte, patience time.Duration) ([]byte, erro
 	return n.sendAnswer(n.answerVideo(offer, answer)), nil
 }
 
-// apply puts an agreement into force, and tells the application. The lock is not held: the application,
-// which may have to make room for the news first, needs it. The dialog has one offer under way at a time,
-// so news come in order.
+// apply applies the negotiated media, and notifies the application. The lock must not be held, because the application may need it to
+// drain its event queue first. A dialog has one pending offer at a time, so notifications stay in order.
 func (n *negotiation) apply(m offeranswer.Media, theirs []byte) error {
 	l := n.leg
 	if err := l.media.Apply(m, l.config.Media.Now()); err != nil {
@@ -210,7 +209,7 @@ func (n *negotiation) apply(m offeranswer.Media, theirs []byte) error {
 	}
 	n.heed(theirs, m)
 	l.app.Agreed()
-	if held, news := n.hold(m); news {
+	if held, changed := n.hold(m); changed {
 		l.media.SetHeld(held) // the turn may be busy for seconds
 		l.Do(func() { l.app.Held(held) })
 	}
@@ -269,7 +268,7 @@ func (n *negotiation) current() (offeranswer.Local, []codec.Format) {
 
 // Info takes a digit, a browser's wish or a request for a key frame that came by SIP INFO.
 func (l *Leg) Info(contentType string, body []byte) int {
-	if app, takes := l.app.(Wisher); takes && contentType == wishType {
+	if app, takes := l.app.(PageInfoHandler); takes && contentType == pageInfoType {
 		l.Do(func() { app.Wished(string(body)) })
 		return 200
 	}

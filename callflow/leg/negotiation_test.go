@@ -11,7 +11,7 @@ import (
 	"github.com/conclave-voice/conclave/sip/signaling"
 )
 
-// Who holds while more keys wait than there is room for leaves the application what it needs to take them.
+// A hold while the DTMF queue is full does not keep the application from draining it.
 func TestHoldBehindManyKeys(t *testing.T) {
 	l, a := open(t, from("127.0.0.1"))
 	offerTo(t, l, sdpWith("0"))

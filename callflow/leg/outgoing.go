@@ -13,8 +13,8 @@ import (
 	"github.com/conclave-voice/conclave/sip/signaling"
 )
 
-// Dial calls, and returns when the telephone has answered. The request has no offer: the leg makes it,
-// of the codecs that are named; none: all that fit into the INVITE. After an error, it can dial again.
+// Dial places a call, and returns when it is answered. The leg adds the offer, with the named codecs or, by default, all that fit into the
+// INVITE. It can dial again after an error.
 func (l *Leg) Dial(ctx context.Context, r signaling.DialRequest, codecs []string) error {
 	if r.Flow != nil && r.Flow.Internal() {
 		l.sdp.internal()
@@ -48,7 +48,7 @@ func (l *Leg) OfferAllCodecs() (more bool) {
 	return more
 }
 
-// Encrypt says how the next call that is made offers its audio.
+// Encrypt sets the media profile of the next outbound offer.
 func (l *Leg) Encrypt(p offeranswer.Profile) {
 	l.sdp.mu.Lock()
 	defer l.sdp.mu.Unlock()
@@ -68,10 +68,10 @@ func (n *negotiation) requiresSRTP() bool {
 // firstOffer makes the offer for a peer that is called.
 func (n *negotiation) firstOffer(peer netip.Addr, codecs []string, room int) ([]byte, error) {
 	l := n.leg
-	if err := l.media.Face(peer); err != nil {
+	if err := l.media.MatchFamily(peer); err != nil {
 		return nil, fmt.Errorf("offer audio to %s: %w", peer, err)
 	}
-	l.media.Expect(session.Peer{Host: peer, Patience: UnheardTime}) // early media may come from there
+	l.media.Expect(session.Peer{Host: peer, ConsentTimeout: UnheardTime}) // early media may come from there
 	formats := slices.DeleteFunc(l.config.Registry.Formats(), func(f codec.Format) bool {
 		return len(codecs) > 0 && !slices.ContainsFunc(codecs, func(name string) bool { return strings.EqualFold(name, f.Name) })
 	})

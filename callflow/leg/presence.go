@@ -10,32 +10,29 @@ import (
 	"github.com/conclave-voice/conclave/sip/signaling"
 )
 
-// RTP and RTCP are signs of life. Who holds the call or is muted may send neither: its telephone is asked
-// by OPTIONS whether it still knows the call.
+// RTP and RTCP are signs of life. An endpoint that holds or is muted may send neither, so it is probed with an in-dialog OPTIONS.
 
-// answerTime is how long a telephone has to answer a question: as long as SIP repeats it (RFC 3261
-// section 17.1.2.2, timer F).
-const answerTime = 32 * time.Second
+// probeTimeout bounds a probe. It equals SIP's retransmission time (RFC 3261 section 17.1.2.2, timer F).
+const probeTimeout = 32 * time.Second
 
-// Presence tells whether the endpoint is still there, and probes a silent one with OPTIONS.
+// Presence tracks whether the endpoint is alive, and probes a silent one with OPTIONS.
 type Presence struct {
-	leg     *Leg
-	probes  sync.WaitGroup
-	asked   bool      // and has not answered yet
-	known   time.Time // when it last knew the call; zero: it was never asked
-	doubted time.Time // when it was last asked whether it talks to another node
+	leg              *Leg
+	probes           sync.WaitGroup
+	asked            bool      // a probe is pending
+	known            time.Time // last successful probe; zero: never probed
+	takeoverProbedAt time.Time // last probe for a takeover by another node
 }
 
-// Presence returns the leg's. The call's turn owns it.
+// Presence returns the leg's Presence, which the call's turn owns.
 func (l *Leg) Presence() *Presence { return &l.presence }
 
-// Watch looks whether the telephone is still there, and tells the application by Gone when it has given no
-// sign of life for limit. It is to be called about once a second.
+// Watch calls Application.Gone once the endpoint has given no sign of life for limit. Call it about once a second.
 func (l *Leg) Watch(limit time.Duration) {
-	quiet, rightly := l.presence.quiet()
+	quiet, expected := l.presence.quiet()
 	switch {
 	case limit == 0 || quiet <= limit:
-	case rightly:
+	case expected:
 		l.presence.ask(limit)
 	default:
 		l.app.Gone(quiet, "no RTP for "+limit.String())
@@ -60,19 +57,19 @@ func (p *Presence) MissedAnswer() bool {
 	if d := l.Dialog(); d == nil || d.Confirmed() {
 		return false
 	}
-	quiet, rightly := l.Quiet()
+	quiet, expected := l.Quiet()
 	since := l.config.Clock.Now().Sub(p.known)
-	return since > ackDelay && (rightly || quiet >= since)
+	return since > ackDelay && (expected || quiet >= since)
 }
 
-// quiet is how long there was no sign of life, and whether there need not be one by RTP.
-func (p *Presence) quiet() (quiet time.Duration, rightly bool) {
+// quiet returns the time since the last sign of life, and whether the absence of RTP is expected.
+func (p *Presence) quiet() (quiet time.Duration, expected bool) {
 	l := p.leg
-	quiet, rightly = l.media.Quiet(l.config.Media.Now())
-	return min(quiet, l.config.Clock.Now().Sub(p.known)), rightly
+	quiet, expected = l.media.Quiet(l.config.Media.Now())
+	return min(quiet, l.config.Clock.Now().Sub(p.known)), expected
 }
 
-// ask asks the telephone whether it knows the call, unless it is being asked.
+// ask probes the endpoint, unless a probe is pending.
 func (p *Presence) ask(limit time.Duration) {
 	l := p.leg
 	if p.asked {
@@ -80,67 +77,66 @@ func (p *Presence) ask(limit time.Duration) {
 	}
 	p.asked = true
 	p.probes.Go(func() {
-		ctx, cancel := context.WithTimeout(l.open, answerTime)
+		ctx, cancel := context.WithTimeout(l.open, probeTimeout)
 		defer cancel()
 		var err error
-		_ = l.contain(func() { err = l.Dialog().Alive(ctx) }) // a mistake here is none of the caller's
+		_ = l.contain(func() { err = l.Dialog().Alive(ctx) }) // a panic here must not count against the caller
 		l.Do(func() { p.answered(err, limit) })
 	})
 }
 
-// answered takes what came of the question.
+// answered handles a probe's result.
 func (p *Presence) answered(err error, limit time.Duration) {
 	l := p.leg
 	p.asked = false
-	quiet, rightly := p.quiet()
+	quiet, expected := p.quiet()
 	switch {
 	case err == nil:
 		p.known = l.config.Clock.Now()
-	case rightly && quiet > limit: // else it was heard meanwhile
+	case expected && quiet > limit: // else it was heard meanwhile
 		l.app.Gone(quiet, "no RTP, and the OPTIONS probe failed: "+err.Error())
 	}
 }
 
 const (
-	// stoppedAfter so long without RTP, a telephone may be sending it to another node.
+	// stoppedAfter is the RTP silence after which an endpoint may be sending to another node.
 	stoppedAfter = 500 * time.Millisecond
-	// doubtEvery is how often it is asked then.
-	doubtEvery = 5 * time.Second
+	// takeoverProbeInterval is how often it is probed then.
+	takeoverProbeInterval = 5 * time.Second
 )
 
-// Quiet returns how long the endpoint has sent neither RTP nor RTCP, and whether it need not. Any goroutine may call it.
-func (l *Leg) Quiet() (quiet time.Duration, rightly bool) {
+// Quiet returns how long the endpoint has sent neither RTP nor RTCP, and whether that is expected. Any goroutine may call it.
+func (l *Leg) Quiet() (quiet time.Duration, expected bool) {
 	if media := l.Live(); media != nil {
 		return media.Quiet(l.config.Media.Now())
 	}
 	return math.MaxInt64, false
 }
 
-// HasStopped says whether RTP that should come has stopped coming.
+// HasStopped reports whether expected RTP has stopped.
 func (l *Leg) HasStopped() bool {
-	quiet, rightly := l.Quiet()
-	return quiet > stoppedAfter && !rightly
+	quiet, expected := l.Quiet()
+	return quiet > stoppedAfter && !expected
 }
 
-// IfOvertaken asks the telephone whether another node has gone on with its call, and if so calls do in turn. It
-// does not wait.
-func (l *Leg) IfOvertaken(do func()) {
+// IfTakenOver probes the endpoint, and calls do in turn if another node has taken over its call. It does not block.
+func (l *Leg) IfTakenOver(do func()) {
 	now := l.config.Clock.Now()
-	if now.Sub(l.presence.doubted) < doubtEvery {
+	if now.Sub(l.presence.takeoverProbedAt) < takeoverProbeInterval {
 		return
 	}
-	l.presence.doubted = now
-	l.presence.probe(doubtEvery, func(ctx context.Context) {
+	l.presence.takeoverProbedAt = now
+	l.presence.probe(takeoverProbeInterval, func(ctx context.Context) {
 		if l.Dialog().Overtaken(ctx) {
 			l.Do(do)
 		}
 	})
 }
 
-// Verify asks the endpoint whether it still knows the call. If it says so or denies it, answered is called in turn. It does not wait.
+// Verify probes whether the endpoint still knows the call. After a definite response it calls answered in turn. It does not block.
 func (p *Presence) Verify(answered func(known bool)) {
 	l := p.leg
-	p.probe(answerTime, func(ctx context.Context) {
+	p.probe(probeTimeout, func(ctx context.Context) {
 		err := l.Dialog().Alive(ctx)
 		if refused, is := errors.AsType[*signaling.StatusError](err); is && refused.Status == 481 {
 			l.Do(func() { answered(false) })

@@ -36,7 +36,7 @@ func (l *Leg) Replace(ctx context.Context, in *signaling.Invite, dismiss func(*s
 
 // Dismiss sends the BYE in a dialog that another has replaced (RFC 3891 section 3). It is over whatever the response is.
 func Dismiss(d *signaling.Dialog) {
-	ctx, cancel := context.WithTimeout(context.Background(), byeTime)
+	ctx, cancel := context.WithTimeout(context.Background(), byeTimeout)
 	defer cancel()
 	_ = d.Hangup(ctx, signaling.Reason{})
 }
@@ -47,7 +47,7 @@ func (n *negotiation) restart(host netip.Addr) (restore func()) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	expected, local, peer, home := media.Expected(), n.local, n.peer, n.home
-	media.Expect(session.Peer{Host: host, Patience: expected.Patience})
+	media.Expect(session.Peer{Host: host, ConsentTimeout: expected.ConsentTimeout})
 	n.local, n.peer.Host = offeranswer.Local{Secrets: media.Secrets(), Profile: local.Profile}, host
 	n.home = n.meet(netip.Addr{})
 	return func() {
@@ -58,8 +58,8 @@ func (n *negotiation) restart(host netip.Addr) (restore func()) {
 	}
 }
 
-// wishType is that of an INFO by which a browser asks for something in a word.
-const wishType = "application/conclave-wish"
+// pageInfoType is that of an INFO by which a browser asks for something in a word.
+const pageInfoType = "application/conclave-wish"
 
-// Wisher is an Application that takes such words.
-type Wisher interface{ Wished(what string) }
+// PageInfoHandler is an Application that takes such words.
+type PageInfoHandler interface{ Wished(what string) }

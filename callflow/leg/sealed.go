@@ -49,13 +49,13 @@ func (c *Config) Unseal(sealed []byte) ([]byte, error) {
 	return nil, errors.New("the cluster's keys have been rotated since the call began")
 }
 
-// sealed are the keys of the leg; nil: it has none, or there is no other node. The lock is held.
+// sealed returns the leg's encrypted keys, or nil without keys or outside a cluster. The lock is held.
 func (n *negotiation) sealed() []byte {
 	l := n.leg
 	if l.config.ClusterKeys == nil {
 		return nil
 	}
-	return n.keys.seal(&l.config, l.media.Heritage())
+	return n.keys.seal(&l.config, l.media.ExportKeys())
 }
 
 // inherit restores the SRTP keys from the checkpoint of a call that fails over.
@@ -65,7 +65,7 @@ func (t Takeover) inherit(sealed []byte) error {
 	if err != nil {
 		return err
 	}
-	return l.media.Inherit(plain)
+	return l.media.ImportKeys(plain)
 }
 
 // sealLogin returns nil for a leg without credentials. The lock is held.

@@ -71,7 +71,7 @@ func (t Takeover) Reassert() {
 // Fence re-INVITEs the endpoint with a CSeq above floor, if ready returns true. It does not wait, and calls done in turn.
 func (t Takeover) Fence(floor uint32, ready func(context.Context) bool, done func(error)) {
 	l := t.leg
-	l.presence.probe(answerTime, func(ctx context.Context) {
+	l.presence.probe(probeTimeout, func(ctx context.Context) {
 		err := errors.New("the site has not stored its CSeq")
 		if ready(ctx) {
 			err = l.Dialog().Reassert(ctx, floor, l.sdp.offerSame, l.RemoteAnswer)
@@ -102,7 +102,7 @@ func (t Takeover) openMedia(st State, host netip.Addr) error {
 	l := t.leg
 	peer := Peer{Peer: session.Peer{Host: host}, Internal: st.Dialog.Network == signaling.Internal, Codec: st.Codec}
 	if st.Peer != nil {
-		peer.Heard, peer.SSRC, peer.Patience = st.Peer.Heard, st.Peer.SSRC, st.Peer.Patience
+		peer.Heard, peer.SSRC, peer.ConsentTimeout = st.Peer.Heard, st.Peer.SSRC, st.Peer.ConsentTimeout
 	}
 	peer.Local = netip.AddrPortFrom(st.Dialog.Local.Addr(), st.Port)
 	if l.media != nil {
@@ -163,8 +163,8 @@ func (n *negotiation) limit(room int) {
 // deaf is a leg that has no media, and will end at once: it agrees to nothing.
 type deaf struct{ handler }
 
-var errDeaf = errors.New("the call is ending")
+var errEnding = errors.New("the call is ending")
 
-func (deaf) Offer([]byte) ([]byte, error) { return nil, errDeaf }
-func (deaf) LocalOffer() ([]byte, error)  { return nil, errDeaf }
-func (deaf) RemoteAnswer([]byte) error    { return errDeaf }
+func (deaf) Offer([]byte) ([]byte, error) { return nil, errEnding }
+func (deaf) LocalOffer() ([]byte, error)  { return nil, errEnding }
+func (deaf) RemoteAnswer([]byte) error    { return errEnding }

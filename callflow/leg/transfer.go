@@ -7,19 +7,19 @@ import (
 	"github.com/conclave-voice/conclave/sip/signaling"
 )
 
-// Transferable is an application that takes a telephone's request to transfer its call.
+// Transferable is an Application that accepts REFER.
 type Transferable interface {
 	// Transfer handles a REFER. Leg.Notify reports the progress, from another goroutine: a NOTIFY waits for the 202.
 	Transfer(to signaling.Contact)
 }
 
-// Watchable is an application whose telephone may watch the conference that it is in.
+// Watchable is an Application whose endpoint may subscribe to its conference.
 type Watchable interface {
-	// Watch takes a subscription that begins, goes on or ends.
+	// Watch handles a new, refreshed or ended subscription.
 	Watch(s *signaling.Subscription)
 }
 
-// Watch hands the telephone's subscription on.
+// Watch passes a subscription to the application.
 func (h handler) Watch(s *signaling.Subscription) bool {
 	app, can := h.app.(Watchable)
 	if can {
@@ -67,9 +67,9 @@ func DelayAccept(l *Leg, decided <-chan struct{}) { l.referDecided = decided }
 
 // Notify reports a status to the sender of a REFER, and waits for the response. Any goroutine may call it.
 func (l *Leg) Notify(to signaling.Contact, status int) {
-	ctx, cancel := context.WithTimeout(context.Background(), byeTime)
+	ctx, cancel := context.WithTimeout(context.Background(), byeTimeout)
 	defer cancel()
-	if err := to.Told(ctx, status); err != nil {
+	if err := to.NotifyStatus(ctx, status); err != nil {
 		l.app.Log().Debug("sending the NOTIFY for a transfer failed", "error", err)
 	}
 }

@@ -16,8 +16,8 @@ const (
 	housekeeping = time.Second
 	// together is a grid that those calls keep to. To wake a thread costs more than a leg's housekeeping, so one waking serves many.
 	together = 100 * time.Millisecond
-	// frozenTime without a look at the clock says that the node stood still.
-	frozenTime = 3 * housekeeping
+	// stallThreshold without a look at the clock says that the node stood still.
+	stallThreshold = 3 * housekeeping
 )
 
 // turns run the goroutine of a leg. It has one only while there is something to handle, because callers
@@ -32,15 +32,15 @@ type turns struct {
 	open    context.Context // done when nothing is taken any more
 	shut    context.CancelFunc
 
-	mu     sync.Mutex
-	begun  bool            // things are handled; before that they wait
-	busy   bool            // a goroutine is at it, and looks again before it ends
-	again  bool            // it was woken meanwhile
-	rang   bool            // the clock has to be looked at
-	alarm  clockwork.Timer // nil before the first rest
-	rested instant         // when there was nothing to do last
-	tickIn time.Duration   // from then to the next regular tick; 0: it is not set yet
-	after  func()          // called at the end
+	mu        sync.Mutex
+	begun     bool            // things are handled; before that they wait
+	busy      bool            // a goroutine is at it, and looks again before it ends
+	again     bool            // it was woken meanwhile
+	rang      bool            // the clock has to be looked at
+	alarm     clockwork.Timer // nil before the first rest
+	idleSince instant         // when there was nothing to do last
+	tickIn    time.Duration   // from then to the next regular tick; 0: it is not set yet
+	after     func()          // called at the end
 }
 
 // instant is a time by the node's clock, and by the machine's.
@@ -75,22 +75,22 @@ func (t *turns) Do(f func()) {
 // Closed is closed when nothing is done in turn any more.
 func (t *turns) Closed() <-chan struct{} { return t.open.Done() }
 
-// Wake has the application asked what there is to do. It does not wait.
+// Wake makes the leg poll the application for work. It does not block.
 func (t *turns) Wake() {
-	if t.rouse(false) {
+	if t.markPending(false) {
 		go t.attend(nil)
 	}
 }
 
 // ring is the alarm, which has a goroutine of its own.
 func (t *turns) ring() {
-	if t.rouse(true) {
+	if t.markPending(true) {
 		t.attend(nil)
 	}
 }
 
-// rouse notes that there is something to do. It says whether the leg has rested, so that a goroutine has to attend.
-func (t *turns) rouse(rang bool) bool {
+// markPending records pending work. It reports whether the leg was idle, and so needs a goroutine.
+func (t *turns) markPending(rang bool) bool {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	t.rang = t.rang || rang
@@ -121,7 +121,7 @@ func (t *turns) attend(handle func()) {
 
 // serve does what there is to do, until the application is over, or the leg rests.
 func (t *turns) serve(handle func()) (resting bool) {
-	if since, frozen := t.wasFrozen(); frozen && handle == nil {
+	if since, frozen := t.wasStalled(); frozen && handle == nil {
 		t.leg.app.Thawed(since)
 	}
 	for !resting && !t.leg.app.Over() { // a leg that rests is no more this goroutine's
@@ -138,16 +138,16 @@ func (t *turns) serve(handle func()) (resting bool) {
 	return resting
 }
 
-// wasFrozen says whether the alarm was missed by so much that the node stood still. Audio runs in real time, so a jump of
-// an injected clock alone is no stall.
-func (t *turns) wasFrozen() (since time.Time, frozen bool) {
+// wasStalled reports whether the alarm was so late that the node must have stalled. Audio runs in real time, so a jump of an injected
+// clock alone is no stall.
+func (t *turns) wasStalled() (since time.Time, frozen bool) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	gap := t.leg.config.Clock.Now().Sub(t.rested.Time)
-	return t.rested.Time, gap > frozenTime && time.Since(t.rested.real) > max(frozenTime, gap/2)
+	gap := t.leg.config.Clock.Now().Sub(t.idleSince.Time)
+	return t.idleSince.Time, gap > stallThreshold && time.Since(t.idleSince.real) > max(stallThreshold, gap/2)
 }
 
-// next is the next that there is to do; nil: nothing.
+// next returns the next task, or nil.
 func (t *turns) next() (handle func()) {
 	if handle = t.leg.audio.heard(); handle != nil {
 		return handle
@@ -181,11 +181,11 @@ func (t *turns) rest() bool {
 	now := t.leg.config.Clock.Now()
 	left := housekeeping - time.Duration(now.UnixNano())%together
 	if t.tickIn != 0 { // other work must not postpone it
-		left = t.tickIn - now.Sub(t.rested.Time)
+		left = t.tickIn - now.Sub(t.idleSince.Time)
 	}
-	t.rested, t.tickIn = instant{now, time.Now()}, left
+	t.idleSince, t.tickIn = instant{now, time.Now()}, left
 	if !due.IsZero() {
-		left = min(left, due.Sub(t.rested.Time))
+		left = min(left, due.Sub(t.idleSince.Time))
 	}
 	if left <= 0 {
 		t.rang = true

@@ -24,7 +24,7 @@ func TestStateJSONIsFrozen(t *testing.T) {
 			LocalSDP: []byte("v=0\r\n"),
 		},
 		Session: 1<<61 + 1, Version: 3, Held: true,
-		Peer: &session.Peer{Heard: netip.MustParseAddr("192.0.2.4"), SSRC: 0xdeadbeef, Learned: true, Patience: 10 * time.Second},
+		Peer: &session.Peer{Heard: netip.MustParseAddr("192.0.2.4"), SSRC: 0xdeadbeef, Learned: true, ConsentTimeout: 10 * time.Second},
 		Profile: offeranswer.Profile{
 			Keying: offeranswer.SDES, Transport: "RTP/SAVP", Suite: "AES_CM_128_HMAC_SHA1_80", Tag: 1,
 			Client: true, ICE: true, Mid: "0", Bundle: true,

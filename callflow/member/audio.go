@@ -32,7 +32,7 @@ func (a *audioPath) enter(s *conference.Seat) error {
 func (a *audioPath) switchTo(next *conference.Caller) {
 	previous := a.mixed
 	if a.mixed = next; previous != nil && previous != next {
-		previous.Rise()
+		previous.Detach()
 	}
 	next.SetVideo(a.video)
 	for _, old := range []seat{a.member.seat, a.lingering} {
@@ -48,8 +48,8 @@ func (a *audioPath) switchTo(next *conference.Caller) {
 // detach takes the caller's audio out of its conference.
 func (a *audioPath) detach() {
 	if m := a.member; a.mixed != nil {
-		m.standing = m.Latest()
-		a.mixed.Rise()
+		m.participantState = m.Latest()
+		a.mixed.Detach()
 		a.mixed = nil
 		m.call.Emit(Detached{})
 	}
@@ -58,7 +58,7 @@ func (a *audioPath) detach() {
 
 // restoreIfDropped is for a caller who lingers. The focus's last update may follow its BYE, and take the caller out of the mixer.
 func (a *audioPath) restoreIfDropped() {
-	if a.lingering != nil && a.mixed != nil && !a.mixed.Sits() {
+	if a.lingering != nil && a.mixed != nil && !a.mixed.Attached() {
 		a.restore()
 	}
 }

@@ -55,7 +55,7 @@ type focusLeg struct {
 	parting     atomic.Pointer[conference.Parting] // for the BYE; may be nil
 	older       *focusLeg                          // of the same caller; guarded by Service.mu
 
-	updates     chan roster.Standing // holds the latest
+	updates     chan roster.ParticipantState // holds the latest
 	released    chan conference.Release
 	releaseOnce sync.Once
 }
@@ -97,7 +97,7 @@ func dialFocus(ctx context.Context, m *Member, node store.Place, a conference.Ad
 	}
 	l := &focusLeg{
 		member: m, node: node, participant: a.Participant, relays: !mixed,
-		updates: make(chan roster.Standing, 1), released: make(chan conference.Release, 1),
+		updates: make(chan roster.ParticipantState, 1), released: make(chan conference.Release, 1),
 	}
 	if config.EncryptsTo != nil && config.EncryptsTo(node) {
 		request.Node, l.encrypted = focus.NodeName(node), true
@@ -152,7 +152,7 @@ func (l *focusLeg) Ended(end signaling.End) {
 }
 
 // update takes the participant state from an RPC. It replaces one that the call has not read yet.
-func (l *focusLeg) update(st roster.Standing) {
+func (l *focusLeg) update(st roster.ParticipantState) {
 	for {
 		select {
 		case l.updates <- st:

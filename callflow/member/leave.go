@@ -119,7 +119,7 @@ func (m *Member) reset(at time.Time, cause store.ReleaseCause) {
 	m.audio.restore()
 	m.service.removeStay(m)
 	m.call.Charge.SettleConferencing(at, cause)
-	m.route, m.standing, m.unheard = newRouter(m), roster.Standing{}, unheardDTMF{}
+	m.route, m.participantState, m.unheard = newRouter(m), roster.ParticipantState{}, unheardDTMF{}
 	m.transfer, m.Identity.peer = nil, roster.Party{}
 	m.call.Emit(Reset{})
 }

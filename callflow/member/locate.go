@@ -63,7 +63,7 @@ func (s *Service) findQuorumless(room store.RoomID, site string) (where sites.As
 	var first sync.Once
 	for _, node := range slices.DeleteFunc(s.config.Focus.Nodes(), func(node store.Place) bool { return node.Site != site }) {
 		asking.Go(func() {
-			for _, c := range s.config.Focus.Running(ctx, node, conference.Question{Room: room}) {
+			for _, c := range s.config.Focus.Running(ctx, node, conference.Query{Room: room}) {
 				if c.Row.Kind == store.KindLocal {
 					first.Do(func() { where = sites.Assignment{Focus: node, Kind: store.KindLocal, Epoch: c.Row.Epoch, Alone: true} })
 					cancel()
@@ -129,7 +129,7 @@ func (r *router) locateBridge(ctx context.Context, over sites.Assignment) (sites
 func (r *router) bypass(where sites.Assignment) (sites.Assignment, error) {
 	m := r.member
 	if r.hasPeer() && where.Focus.Site != m.call.Node.Place.Site {
-		return sites.Assignment{}, sites.ErrNoWay
+		return sites.Assignment{}, sites.ErrNoOtherNode
 	}
 	m.call.Log().Error("this node cannot reach another node that is alive: "+
 		"check firewalls for TCP to its SIP and RPC ports, and for UDP from and to its RTP ports", "node", where.Focus.Node, "at", where.Focus.Site)

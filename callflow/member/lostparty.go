@@ -20,7 +20,7 @@ const (
 // show. That party would then fail over, and wait for this one.
 func (o *outage) verifyEnd() {
 	m, s := o.member, o.member.service
-	if s.config.Foci == nil || !m.Joined() || !m.standing.Connected || o.lasts() || m.route.where.Kind != store.KindMain {
+	if s.config.Foci == nil || !m.Joined() || !m.participantState.Connected || o.lasts() || m.route.where.Kind != store.KindMain {
 		return
 	}
 	if m.transfer != nil || m.call.Now().Sub(o.transferAt) < conference.ArrivalTimeout { // the bridge outlives a transferor

@@ -48,7 +48,7 @@ func TestAHangUpIsReportedIfANodeHasJustFailed(t *testing.T) {
 			site := &siteWithStall{silent: c.silent}
 			node := call.NewNode(call.Config{Clock: clockwork.NewRealClock(), Logger: hclog.NewNullLogger()})
 			m := New(node, Config{Foci: site, Locator: site}).Attach(node.NewCall(store.Call{}))
-			m.room, m.state, m.standing.Connected, m.transfer = &conference.Spec{Room: store.Room{}}, joined, true, c.transfer
+			m.room, m.state, m.participantState.Connected, m.transfer = &conference.Spec{Room: store.Room{}}, joined, true, c.transfer
 			m.route.where = sites.Assignment{Kind: store.KindMain, Focus: store.Place{Node: "focus"}}
 			m.Identity.peer.Node = store.Place{Node: "peer"}
 			m.outage.verifyEnd()

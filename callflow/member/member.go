@@ -28,7 +28,7 @@ type Options struct {
 	// Name is the recorded name by which the caller is announced, or nil.
 	Name mixer.Sound
 	// Resume is the participant state that a caller who is called back had before, or nil.
-	Resume *roster.Standing
+	Resume *roster.ParticipantState
 	// Muted makes the caller join muted.
 	Muted bool
 	// Audible makes an edge mix the caller instead of relaying it; see Member.MakeAudible.
@@ -60,17 +60,17 @@ type Member struct {
 	outage  outage
 	cover   cover
 
-	seat       seat // nil unless joined
-	released   <-chan conference.Release
-	updates    <-chan roster.Standing
-	conference store.ConferenceID
-	standing   roster.Standing
-	failed     uint32              // the id of the bridge's last transfer, if that has failed
-	transfer   *conference.Attempt // of the bridge, while its target rings
-	savedMuted bool                // in the last checkpoint
-	state      state
-	unheard    unheardDTMF
-	stats      remoteStats
+	seat             seat // nil unless joined
+	released         <-chan conference.Release
+	updates          <-chan roster.ParticipantState
+	conference       store.ConferenceID
+	participantState roster.ParticipantState
+	failed           uint32              // the id of the bridge's last transfer, if that has failed
+	transfer         *conference.Attempt // of the bridge, while its target rings
+	savedMuted       bool                // in the last checkpoint
+	state            state
+	unheard          unheardDTMF
+	stats            remoteStats
 
 	failedOverAt atomic.Int64 // Unix ns, or 0
 }
@@ -111,12 +111,12 @@ func (m *Member) Join() {
 		return
 	}
 	// If the conference is lost before it sends the real state, a caller who may have been muted must not be heard.
-	m.standing = roster.Standing{Role: m.role, Muted: true}
+	m.participantState = roster.ParticipantState{Role: m.role, Muted: true}
 	m.outage = outage{member: m}
 	m.route.begin()
 }
 
-// Joining reports whether the caller is on its way into a conference, for the first time or in a move.
+// Joining reports whether the caller is joining a conference, for the first time or in a move.
 func (m *Member) Joining() bool { return m.state == joining && m.call.Active() }
 
 // Joined reports whether the caller is in a conference.
@@ -143,7 +143,7 @@ func (m *Member) Participant() store.ParticipantID {
 func (m *Member) stay() *billing.Stay { return cmp.Or(m.call.Charge.Conferencing, m.call.Charge.Stay) }
 
 // State returns the participant state of the last Changed.
-func (m *Member) State() roster.Standing { return m.standing }
+func (m *Member) State() roster.ParticipantState { return m.participantState }
 
 // TransferFailed reports whether the attempt with this id is the bridge's last, and has failed.
 func (m *Member) TransferFailed(attempt uint32) bool { return m.failed == attempt }
@@ -154,17 +154,19 @@ func (m *Member) TransferResumes(attempt uint32) bool {
 }
 
 // Latest is State with the changes that the mixer knows of and the call has yet to handle, such as a mute.
-func (m *Member) Latest() roster.Standing {
+func (m *Member) Latest() roster.ParticipantState {
 	if m.audio.mixed == nil {
-		return m.standing
+		return m.participantState
 	}
-	st := m.audio.mixed.Latest(m.standing)
-	st.Connected = m.standing.Connected // the call must see this transition itself
+	st := m.audio.mixed.Latest(m.participantState)
+	st.Connected = m.participantState.Connected // the call must see this transition itself
 	return st
 }
 
 // Waits reports whether a participant in this state waits for the moderator, or in the lobby.
-func Waits(st roster.Standing) bool { return st.InLobby || !st.Open && st.Role != store.RoleModerator }
+func Waits(st roster.ParticipantState) bool {
+	return st.InLobby || !st.Open && st.Role != store.RoleModerator
+}
 
 // Do sends the conference a command by and about the caller, who must be joined. It does not wait.
 func (m *Member) Do(k conference.Command) {
@@ -239,9 +241,9 @@ func (m *Member) name() string {
 }
 
 // changed handles a new participant state.
-func (m *Member) changed(st roster.Standing) {
-	c, had := m.call, m.standing
-	m.standing, m.failed, m.unheard.unconfirmed = st.Lasting(), st.Failure.ID, false
+func (m *Member) changed(st roster.ParticipantState) {
+	c, had := m.call, m.participantState
+	m.participantState, m.failed, m.unheard.unconfirmed = st.Lasting(), st.Failure.ID, false
 	m.transfer = st.Transfer
 	m.Identity.meet(st.Peer)
 	if m.route.unvouched && m.Joined() {
@@ -253,7 +255,7 @@ func (m *Member) changed(st roster.Standing) {
 	if st.Homeward {
 		m.route.goHome()
 	}
-	if m.outage.observe(); m.standing != had {
+	if m.outage.observe(); m.participantState != had {
 		m.unheard.heardAt = c.Now()
 	}
 	if st.Connected && !had.Connected { // the other party has answered
@@ -307,7 +309,7 @@ func (m *Member) transferTo(next *conference.Spec) {
 	if room.Opener == m.call.Row.ID {
 		role = store.RoleModerator
 	}
-	m.Options.Muted = m.standing.Muted || m.standing.MutedByModerator
+	m.Options.Muted = m.participantState.Muted || m.participantState.MutedByModerator
 	m.stepOut(store.CauseMoved)
 	m.SetRoom(room, role)
 	m.Join()

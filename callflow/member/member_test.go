@@ -16,7 +16,7 @@ import (
 	"github.com/conclave-voice/conclave/store"
 )
 
-// A node that a caller did not get to is suspect for a while.
+// A node that a caller has failed to reach is suspect for a while.
 func TestSuspects(t *testing.T) {
 	node, now := store.Place{Site: "s", Node: "a"}, time.Unix(1000, 0)
 	var d suspects
@@ -36,7 +36,7 @@ func TestSuspects(t *testing.T) {
 	}
 }
 
-// After a cut a focus answers while gossip still has it for dead. That is no death.
+// After a partition, a focus that responds counts as alive although gossip still lists it as dead.
 func TestGossipIsBehind(t *testing.T) {
 	var h focusHealth
 	for _, step := range []struct{ alive, died bool }{{false, false}, {false, false}, {true, false}, {false, true}} {
@@ -46,14 +46,14 @@ func TestGossipIsBehind(t *testing.T) {
 	}
 }
 
-// What an attempt to join has failed by. Who is refused for good does not try again.
+// Join failures are classified, and a permanent refusal is not retried.
 func TestWhyACallerDidNotGetIn(t *testing.T) {
 	for _, c := range []struct {
 		step string
 		err  error
 		want journey.Failure
 	}{
-		{"forward", errUnreachable, journey.Passing}, {"join", fmt.Errorf("enter the conference: %w", roster.ErrEnded), journey.Ended},
+		{"forward", errUnreachable, journey.Transient}, {"join", fmt.Errorf("enter the conference: %w", roster.ErrEnded), journey.Ended},
 		{"seat", conference.ErrEpochOver, journey.Ended}, {"authorize", store.ErrStaleEpoch, journey.Ended}, {"authorize", errUnreachable, journey.Final},
 		{"seat", roster.ErrLocked, journey.Final}, {"seat", roster.ErrFull, journey.Final}, {"move", focus.ErrTaken, journey.Taken},
 	} {
@@ -63,7 +63,7 @@ func TestWhyACallerDidNotGetIn(t *testing.T) {
 	}
 }
 
-// A call that has moved sleeps as it did before: nothing of the move is still due.
+// No timer of a move remains after it.
 func TestNothingIsDueAfterAMove(t *testing.T) {
 	clock := clockwork.NewFakeClock()
 	node := call.NewNode(call.Config{Clock: clock, Logger: hclog.NewNullLogger()})
@@ -79,16 +79,15 @@ func TestNothingIsDueAfterAMove(t *testing.T) {
 	}
 }
 
-// A conference that ends as soon as a caller is in tells both at once, what the caller has
-// there and that it is over. The call hears the first before it moves, or the caller would be
-// mute in the next conference.
-func TestStandingComesBeforeTheRelease(t *testing.T) {
-	for range 100 { // a select takes any
-		standing, release := make(chan roster.Standing, 1), make(chan conference.Release, 1)
-		standing <- roster.Standing{Role: store.RoleSpeaker}
+// A conference that ends just after a join sends the participant state and the release together. The call must apply the state before it
+// moves, or the caller would be muted in the next conference.
+func TestParticipantStateComesBeforeTheRelease(t *testing.T) {
+	for range 100 { // select chooses at random
+		participantState, release := make(chan roster.ParticipantState, 1), make(chan conference.Release, 1)
+		participantState <- roster.ParticipantState{Role: store.RoleSpeaker}
 		release <- conference.Release{Cause: store.CauseMoved}
-		c := part{&Member{updates: standing, released: release}}
-		if c.Ready() == nil || len(standing) != 0 || len(release) != 1 {
+		c := part{&Member{updates: participantState, released: release}}
+		if c.Ready() == nil || len(participantState) != 0 || len(release) != 1 {
 			t.Fatal("the release came first")
 		}
 	}

@@ -27,25 +27,25 @@ func newMixedSeat(l *focusLeg, a conference.Admission) (_ *mixedSeat, err error)
 	s.caller.Notify(m.call.Leg.Wake)
 	if a.From == nil { // a newcomer's audio must be in the mixer before the focus announces the caller
 		m.call.Leg.Detach()
-		s.caller.Sit(m.call.Leg.Port(), m.Options.Name)
+		s.caller.Attach(m.call.Leg.Port(), m.Options.Name)
 	}
 	return s, nil
 }
 
 func (s *mixedSeat) connect() {
 	m := s.member
-	s.caller.Sit(m.call.Leg.Port(), m.Options.Name)
+	s.caller.Attach(m.call.Leg.Port(), m.Options.Name)
 	m.audio.switchTo(s.caller)
 	s.caller.PressUnheard()
 }
 
-func (s *mixedSeat) Standing() <-chan roster.Standing { return s.caller.Standing() }
-func (s *mixedSeat) press(e call.DTMF)                { s.caller.Key(e.Digit) }
-func (s *mixedSeat) Hold(held bool)                   { s.caller.Hold(held) }
-func (s *mixedSeat) HoldByApplication()               { s.caller.HoldByApplication() }
-func (s *mixedSeat) Say(prompts ...prompt.ID)         { s.caller.Say(prompts...) }
-func (s *mixedSeat) order(k conference.Command)       { s.caller.Order(k) }
-func (s *mixedSeat) unanswered() []conference.Command { return s.commands.takeAll() }
+func (s *mixedSeat) StateUpdates() <-chan roster.ParticipantState { return s.caller.StateUpdates() }
+func (s *mixedSeat) press(e call.DTMF)                            { s.caller.Key(e.Digit) }
+func (s *mixedSeat) Hold(held bool)                               { s.caller.Hold(held) }
+func (s *mixedSeat) HoldByApplication()                           { s.caller.HoldByApplication() }
+func (s *mixedSeat) Say(prompts ...prompt.ID)                     { s.caller.Say(prompts...) }
+func (s *mixedSeat) order(k conference.Command)                   { s.caller.Order(k) }
+func (s *mixedSeat) unanswered() []conference.Command             { return s.commands.takeAll() }
 
 // submit sends the focus a command that the local branch has derived from the caller's input. It does not wait.
 func (s *mixedSeat) submit(k conference.Command) error {
@@ -82,7 +82,7 @@ func (s *mixedSeat) tick() {
 }
 
 func (s *mixedSeat) linger() bool {
-	mixing := s.caller.Sits()
+	mixing := s.caller.Attached()
 	if mixing {
 		s.suspend()
 	}
@@ -96,7 +96,7 @@ func (s *mixedSeat) collect() { s.member.stats.addLink(s.report.voice()) }
 // close leaves the caller in the mixer if it still hears this conference.
 func (s *mixedSeat) close() {
 	if s.focusLeg.close(); s.member.audio.mixed != s.caller {
-		s.caller.Rise()
+		s.caller.Detach()
 	}
 }
 

@@ -119,7 +119,7 @@ func (r *router) readmission(where sites.Assignment) conference.Admission {
 	st.Bridged = r.where.Kind == store.KindLocal && where.Kind == store.KindMain
 	st.Calling = r.member.peer.ringing
 	a := r.admission(where)
-	a.Role, a.Standing, a.Newcomer, a.From = st.Role, &st, r.localOnly && st.Bridged, r.member.audio.mixed
+	a.Role, a.State, a.Newcomer, a.From = st.Role, &st, r.localOnly && st.Bridged, r.member.audio.mixed
 	a.Transfer = r.member.transfer
 	if where.Kind == store.KindLocal && !r.displaced.IsZero() {
 		a.Displaced, a.Unheard = r.member.call.Now().Sub(r.displaced), r.unheard

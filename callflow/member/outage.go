@@ -96,7 +96,9 @@ func (o *outage) notePeerSilence(silence time.Duration) {
 	o.member.call.Failover.Save()
 }
 
-func (o *outage) hadPeer() bool { return o.member.standing.Connected || o.member.standing.PeerLost }
+func (o *outage) hadPeer() bool {
+	return o.member.participantState.Connected || o.member.participantState.PeerLost
+}
 
 // lingers reports whether a room's caller still hears those on its side, as in a local conference, while it looks for the next focus.
 // If that takes longer than a failover, the conference is unavailable.
@@ -116,7 +118,7 @@ func (o *outage) observe() {
 		return
 	}
 	var down time.Duration
-	if m.standing.Connected && m.audio.mixed != nil {
+	if m.participantState.Connected && m.audio.mixed != nil {
 		_, down, _ = m.audio.mixed.Peer()
 	}
 	lasted := o.lasts()
@@ -127,7 +129,7 @@ func (o *outage) observe() {
 		o.begin(now.Add(-m.Identity.peer.Leg.Outage))
 	case m.state == joining && !o.lingers():
 		o.begin(now.Add(-max(m.call.Failover.Outage(), m.route.journey.Took(now))))
-	case m.standing.PeerLost: // after a stall, the node learns of it late
+	case m.participantState.PeerLost: // after a stall, the node learns of it late
 		o.begin(now.Add(-m.call.Failover.Outage()))
 	case o.lasts():
 		o.back = now

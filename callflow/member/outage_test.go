@@ -21,7 +21,7 @@ func TestAByeDuringAnOutageEndsTheStayAtItsBeginning(t *testing.T) {
 		clock := clockwork.NewFakeClock()
 		node := call.NewNode(call.Config{Clock: clock, Logger: hclog.NewNullLogger()})
 		m, began := New(node, Config{}).Attach(node.NewCall(store.Call{})), clock.Now()
-		m.standing.Connected = true
+		m.participantState.Connected = true
 		m.outage.since, m.outage.back = began, began.Add(c.back)
 		clock.Advance(max(c.bye, c.back))
 		end := call.Ending{At: began.Add(c.bye), Cause: store.CauseHangup}

@@ -18,11 +18,11 @@ type part struct{ *Member }
 
 // Saved is a member's share of a checkpoint. Its JSON is the format between nodes.
 type Saved struct {
-	Found    *SavedRoom       `json:"Found,omitempty"`
-	Where    sites.Assignment `json:"Where"`
-	Standing roster.Standing  `json:"Standing"`
-	Stranger bool             `json:"Stranger,omitempty"` // the caller has been in local conferences only
-	Calling  bool             `json:"Calling,omitempty"`  // the node waits for the second party of the caller's bridge
+	Found            *SavedRoom              `json:"Found,omitempty"`
+	Where            sites.Assignment        `json:"Where"`
+	ParticipantState roster.ParticipantState `json:"Standing"`
+	Stranger         bool                    `json:"Stranger,omitempty"` // the caller has been in local conferences only
+	Calling          bool                    `json:"Calling,omitempty"`  // the node waits for the second party of the caller's bridge
 	// OutageAfter is how long after the answer an outage began that has not ended, or 0.
 	OutageAfter time.Duration `json:"OutageAfter,omitempty"`
 	// PeerSilentAfter is the same for a silence of the other party's endpoint.
@@ -47,7 +47,7 @@ type SavedRoom struct {
 }
 
 func (m part) Save() any {
-	s := Saved{Where: m.route.where, Standing: m.Latest(), Stranger: m.route.localOnly, Calling: m.peer.ringing}
+	s := Saved{Where: m.route.where, ParticipantState: m.Latest(), Stranger: m.route.localOnly, Calling: m.peer.ringing}
 	s.Shown, s.Redial, s.Withheld, s.Use = m.call.Party.Shown, m.transfer, m.Identity.withholds(), m.Identity.use
 	if m.outage.saved = m.outage.lasts() && m.call.Answered(); m.outage.saved {
 		s.OutageAfter = max(m.outage.since.Sub(m.call.AnsweredAt()), 1)
@@ -68,7 +68,7 @@ func (m part) Save() any {
 	if !m.route.displaced.IsZero() {
 		s.DisplacedAfter = m.route.displaced.Sub(m.call.AnsweredAt())
 	}
-	m.savedMuted = s.Standing.Muted
+	m.savedMuted = s.ParticipantState.Muted
 	return s
 }
 
@@ -100,7 +100,7 @@ func (s *Service) Restore(c *call.Call, cp *call.Checkpoint) error {
 		c.Payer.Account = saved.CallAccount
 		m.SetRoom(&saved.Found.Room, saved.Found.Role)
 	}
-	m.standing, m.route.where, m.route.localOnly = saved.Standing, saved.Where, saved.Stranger
+	m.participantState, m.route.where, m.route.localOnly = saved.ParticipantState, saved.Where, saved.Stranger
 	c.Party.Shown, m.transfer, m.Identity.withheld, m.Identity.use = saved.Shown, saved.Redial, saved.Withheld, saved.Use
 	if m.HasJoined() && cp.Stay != nil {
 		m.route.participant = cp.Stay.Participant.ID
@@ -116,7 +116,7 @@ func (s *Service) Restore(c *call.Call, cp *call.Checkpoint) error {
 	}
 	// It may have muted itself since the copy. A roster that still has the caller ignores this.
 	if cp.Migration.Stale && m.HasJoined() && !m.Policy().TwoParty {
-		m.standing.Muted, m.route.unvouched = true, true
+		m.participantState.Muted, m.route.unvouched = true, true
 	}
 	if saved.Calling {
 		m.peer.call = &peerCall{failure: &store.Ending{Cause: store.CauseNodeFailure}}
@@ -128,7 +128,7 @@ func (m part) Describe(v *callinfo.Call) {
 	if id := m.Participant(); id != "" {
 		v.Membership = callinfo.Membership{
 			Room: m.room.ID, RoomName: m.room.Name, Pair: m.Policy().TwoParty, Conference: m.conference, Participant: id,
-			Muted: m.standing.Muted || m.standing.MutedByModerator, Held: m.onHold(),
+			Muted: m.participantState.Muted || m.participantState.MutedByModerator, Held: m.onHold(),
 		}
 	}
 }

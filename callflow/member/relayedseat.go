@@ -68,9 +68,9 @@ func (s *relayedSeat) connect() {
 	s.renegotiate()
 }
 
-func (s *relayedSeat) Standing() <-chan roster.Standing { return s.updates }
-func (s *relayedSeat) linger() bool                     { return false }
-func (s *relayedSeat) unanswered() []conference.Command { return nil }
+func (s *relayedSeat) StateUpdates() <-chan roster.ParticipantState { return s.updates }
+func (s *relayedSeat) linger() bool                                 { return false }
+func (s *relayedSeat) unanswered() []conference.Command             { return nil }
 
 func (s *relayedSeat) press(e call.DTMF) {
 	s.member.unheard.press(e, s.member.call.Now())
@@ -180,7 +180,7 @@ func (s *relayedSeat) renegotiate() {
 // offer is always sendrecv: hold is signalled by RPC, and silence must mean that the focus is dead. The lock is held.
 func (s *relayedSeat) offer(f relayFormat) ([]byte, error) {
 	media := offeranswer.Media{Format: f.Format, DTMF: f.DTMF, PacketTime: f.PacketTime, XR: f.XR}
-	return offeranswer.OfferSame(media, s.sdp.next(s.media.Told()), offeranswer.SendRecv)
+	return offeranswer.OfferSame(media, s.sdp.next(s.media.AdvertisedAddr()), offeranswer.SendRecv)
 }
 
 // apply takes the focus's answer. The lock is held.
@@ -208,7 +208,7 @@ func (s *relayedSeat) RemoteAnswer(answer []byte) error {
 func (s *relayedSeat) Offer(offer []byte) ([]byte, error) {
 	s.sdp.mu.Lock()
 	defer s.sdp.mu.Unlock()
-	answer, agreed, err := offeranswer.Answer(offer, []codec.Format{s.offered.Format}, s.sdp.next(s.media.Told()))
+	answer, agreed, err := offeranswer.Answer(offer, []codec.Format{s.offered.Format}, s.sdp.next(s.media.AdvertisedAddr()))
 	if err != nil {
 		return nil, err
 	}

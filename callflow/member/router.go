@@ -90,9 +90,9 @@ func (r *router) attempt() {
 		case journey.Locate:
 			where, err := r.locate(step.Where)
 			step = r.journey.Located(c.Now(), where, m.service.suspects.has(where.Focus, c.Now()), err)
-		case journey.Ask:
+		case journey.Ping:
 			answers := m.service.ping(step.Where.Focus)
-			step = r.journey.Signed(c.Now(), answers, m.service.config.Foci.Alive(step.Where.Focus))
+			step = r.journey.Pinged(c.Now(), answers, m.service.config.Foci.Alive(step.Where.Focus))
 		case journey.Around:
 			around, err := r.bypass(step.Where)
 			step = r.journey.Found(c.Now(), around, err)
@@ -103,7 +103,7 @@ func (r *router) attempt() {
 			}
 			failure := failureOf(reached, err)
 			if errors.Is(err, conference.ErrGone) && m.peer.awaitsCaller(m) {
-				failure, r.seeksMain = journey.Passing, step.Where.Kind == store.KindLocal
+				failure, r.seeksMain = journey.Transient, step.Where.Kind == store.KindLocal
 				if !r.seeksMain {
 					r.quorumless = m.service.findQuorumless(m.room.ID, step.Where.Focus.Site)
 				}
@@ -139,7 +139,7 @@ func failureOf(step string, err error) journey.Failure {
 	case step == "authorize" || focus.RefusalOf(err).Err != nil:
 		return journey.Final
 	}
-	return journey.Passing
+	return journey.Transient
 }
 
 // enter takes the caller into a conference. With an error it returns the trace step that has failed.
@@ -157,7 +157,7 @@ func (r *router) enter(where sites.Assignment) (step string, err error) {
 		c.Audio.Fetch(m.room.CustomerID, own...)
 	}
 	a := r.admission(where)
-	a.Role, a.Muted, a.Traits, a.Standing = m.role, m.Options.Muted, m.Options.Traits, m.Options.Resume
+	a.Role, a.Muted, a.Traits, a.State = m.role, m.Options.Muted, m.Options.Traits, m.Options.Resume
 	a.CallsPeer = m.callsPeer()
 	if m.Policy().CountsTowardLimit {
 		account, err := m.service.config.Catalogue.Account(ctx, store.Scope{}, m.room.AccountID)
@@ -262,7 +262,7 @@ func (r *router) joinRemote(ctx context.Context, where sites.Assignment, a confe
 	}
 	m.service.addStay(m)
 	if got.Expected != nil { // if the conference is lost before it sends the state, the caller must not stay muted
-		m.standing, m.unheard.unconfirmed = *got.Expected, true
+		m.participantState, m.unheard.unconfirmed = *got.Expected, true
 	}
 	s.connect()
 	r.seated(s, where, "forward", got.Conference.ID)
@@ -272,7 +272,7 @@ func (r *router) joinRemote(ctx context.Context, where sites.Assignment, a confe
 func (r *router) reserve(ctx context.Context, node store.Place, a conference.Admission, term uint64) (focus.Reserved, error) {
 	config := &r.member.service.config
 	want := focus.Reservation{Admission: a, Name: spokenname.Encode(r.member.Options.Name), Term: term}
-	captioned := a.Room.Captions == store.CaptionsAlways || a.Standing != nil && a.Standing.Captions != nil
+	captioned := a.Room.Captions == store.CaptionsAlways || a.State != nil && a.State.Captions != nil
 	want.Mixes = config.Host.Mixes(r.member.Options.Audible || r.member.Options.Video && r.member.Policy().Video || captioned)
 	got, err := config.Foci.Reserve(ctx, node, want)
 	if err != nil {
@@ -306,7 +306,7 @@ func (s *Service) ping(node store.Place) bool {
 
 // authorize reserves money for the time in the conference, if that is billed. expected may be nil.
 func (r *router) authorize(
-	ctx context.Context, id store.ParticipantID, conf store.Conference, where sites.Assignment, expected *roster.Standing,
+	ctx context.Context, id store.ParticipantID, conf store.Conference, where sites.Assignment, expected *roster.ParticipantState,
 ) error {
 	m, c := r.member, r.member.call
 	p := c.Charge.Participant(id)
@@ -374,7 +374,7 @@ func (r *router) seated(s seat, where sites.Assignment, step string, conf store.
 	} else if !m.HasJoined() {
 		r.localOnly = true
 	}
-	m.state, m.seat, m.released, m.updates, m.conference, r.where = joined, s, s.Released(), s.Standing(), conf, where
+	m.state, m.seat, m.released, m.updates, m.conference, r.where = joined, s, s.Released(), s.StateUpdates(), conf, where
 	r.participant = m.Participant()
 	detail := string(conf)
 	if where.Focus != c.Node.Place {

@@ -197,8 +197,8 @@ func (s *Service) Shed(limit int) (begun int) {
 	return begun
 }
 
-// Standing takes the participant state of a caller from its focus. A focus that the caller has left is refused.
-func (s *Service) Standing(from store.Place, id store.ParticipantID, st roster.Standing) error {
+// UpdateState takes the participant state of a caller from its focus. A focus that the caller has left is refused.
+func (s *Service) UpdateState(from store.Place, id store.ParticipantID, st roster.ParticipantState) error {
 	l, err := s.legTo(from, id)
 	if err == nil {
 		l.update(st)

@@ -47,12 +47,12 @@ func (s *AppState) UnmarshalJSON(text []byte) error {
 
 // chosenRoutes returns the routes of the carrier that the application has named. It can only narrow the number's routes. As in
 // jambonz, a name that does not match leaves them as they are.
-func (a *attempt) chosenRoutes() []routing.Way {
+func (a *attempt) chosenRoutes() []routing.Route {
 	all, app := a.target.Routes, a.in.App
 	if app == nil || app.Trunk == "" {
 		return all
 	}
-	chosen := slices.DeleteFunc(slices.Clone(all), func(w routing.Way) bool { return !strings.EqualFold(w.Carrier.Name, app.Trunk) })
+	chosen := slices.DeleteFunc(slices.Clone(all), func(w routing.Route) bool { return !strings.EqualFold(w.Carrier.Name, app.Trunk) })
 	if len(chosen) == 0 {
 		a.call.Step("trunk", call.OK, fmt.Sprintf("ignored: %q is no carrier for this number", call.Readable(app.Trunk)))
 		return all

@@ -105,7 +105,7 @@ func (a *attempt) Handle(e call.Event) bool {
 	case call.Delivered:
 		a.delivered = true
 		joined := a.in.Joined
-		if a.in.Told, a.in.Joined = nil, nil; joined != nil {
+		if a.in.OnOutcome, a.in.Joined = nil, nil; joined != nil {
 			joined()
 		}
 	case call.Closing:
@@ -124,8 +124,8 @@ func (a *attempt) Handle(e call.Event) bool {
 }
 
 func (a *attempt) reportFailure() {
-	if told := a.in.Told; told != nil {
-		a.in.Told = nil
+	if told := a.in.OnOutcome; told != nil {
+		a.in.OnOutcome = nil
 		_ = a.call.Contain(func() { told(a.call.Row.Ending()) })
 	}
 }
@@ -241,7 +241,7 @@ func (a *attempt) ringNumber(ctx context.Context) bool {
 		return false
 	}
 	routes := a.chosenRoutes()
-	if config.Carriers.AllRest(routes) && (a.reroute() || c.Charge.Stay == nil) {
+	if config.Carriers.AllDown(routes) && (a.reroute() || c.Charge.Stay == nil) {
 		return false
 	}
 	to := trunk.Call{To: c.Row.To, From: c.Row.From, Caller: a.in.shown, Hops: a.in.hops(), MayCall: a.mayFollowCarrier}
@@ -265,7 +265,7 @@ func (a *attempt) ringNumber(ctx context.Context) bool {
 }
 
 // carriageOf returns what a carrier charges for the call.
-func carriageOf(routes []routing.Way, carrier string) store.Carriage {
+func carriageOf(routes []routing.Route, carrier string) store.Carriage {
 	for _, r := range routes {
 		if r.Carrier.Name == carrier {
 			return store.Carriage{Carrier: carrier, Rate: r.Rate, Currency: r.Currency}

@@ -72,9 +72,9 @@ func (d *Dialer) branchInvitation(from store.Place, r Ringing, amend func(*Rung)
 	in := Invitation{
 		Room: r.Room, Role: r.Role, By: r.By, App: r.App, id: r.Call, shown: identity.Presentation{Number: r.Caller},
 		Parallel: r.Parallel, Waiting: waitingAt(d, from, r.Call, r.RingTime),
-		forked: forkedCall{phone: r.Phone, refusal: refusal},
-		Joined: func() { d.node.Tasks.Notify(func(context.Context) { report(Rung{}) }) },
-		Told:   func(e store.Ending) { report(Rung{Cause: e.Cause, Status: e.Status, Q850: e.Q850}) },
+		forked:    forkedCall{phone: r.Phone, refusal: refusal},
+		Joined:    func() { d.node.Tasks.Notify(func(context.Context) { report(Rung{}) }) },
+		OnOutcome: func(e store.Ending) { report(Rung{Cause: e.Cause, Status: e.Status, Q850: e.Q850}) },
 	}
 	if r.Agent {
 		in.Delivery = DeliverToAgent

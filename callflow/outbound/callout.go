@@ -22,7 +22,7 @@ func (d *Dialer) CallOut(want conference.CallOut) {
 func (d *Dialer) callOut(want conference.CallOut) {
 	in := Invitation{
 		Room: want.Room, Origin: dialplan.FromRoom, To: dialplan.Number(want.Number), By: "the room",
-		Inviter: want.Name, InviterNumber: d.InviterNumber(want.Caller), Told: want.Failed, Over: want.Over,
+		Inviter: want.Name, InviterNumber: d.InviterNumber(want.Caller), OnOutcome: want.Failed, Over: want.Over,
 		Reason: CancelReason(want.Q850, nil),
 	}
 	if conference.PolicyOf(want.Room).TwoParty {
@@ -33,7 +33,7 @@ func (d *Dialer) callOut(want conference.CallOut) {
 		in.By = "participant " + string(want.By)
 	}
 	if want.Say != nil {
-		in.Told = func(e store.Ending) {
+		in.OnOutcome = func(e store.Ending) {
 			if id, known := failurePrompts[e.Cause]; known {
 				want.Say(id)
 			}

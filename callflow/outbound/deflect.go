@@ -106,14 +106,14 @@ func (r forkResult) followDeflection(d *Dialer) bool {
 		return false
 	}
 	if call.IsClosed(next.Over) {
-		next.tell(store.Ending{Cause: store.CauseCancelled})
+		next.notifyOutcome(store.Ending{Cause: store.CauseCancelled})
 		return true
 	}
 	ctx, cancel := d.node.StoreContext(context.Background())
 	defer cancel()
 	if _, err := d.Invite(ctx, *next); err != nil {
 		d.node.Logger.Warn("deflection refused", "by", next.By, "reason", err)
-		next.tell(store.Ending{Cause: refusalCause(err), Status: StatusOf(err)})
+		next.notifyOutcome(store.Ending{Cause: refusalCause(err), Status: StatusOf(err)})
 	}
 	return true
 }

@@ -34,8 +34,8 @@ const (
 
 // Trunks is the route table; a trunk.Book.
 type Trunks interface {
-	// Ways returns the routes for a number, in the order in which to try them.
-	Ways(ctx context.Context, number string) ([]routing.Way, error)
+	// Routes returns the routes for a number, in the order in which to try them.
+	Routes(ctx context.Context, number string) ([]routing.Route, error)
 	// Shown returns the caller ID of a room's calls, or "".
 	Shown(ctx context.Context, r store.Room, a store.Account) (string, error)
 	// IsCarrier reports whether a SIP URI leads to a carrier.
@@ -52,7 +52,7 @@ type Config struct {
 	Directory    directory.Directory
 	Registrar    *registrar.Service
 	Trunks       Trunks
-	Carriers     *trunk.Desk
+	Carriers     *trunk.CarrierHealth
 	EarlyMedia   earlymedia.Service
 	Inside       Inside
 	Applications Applications

@@ -9,8 +9,8 @@ import (
 	"github.com/conclave-voice/conclave/store"
 )
 
-// Question asks where a call would go. It may name either the account that calls, or the SIP user that dials.
-type Question struct {
+// Query asks where a call would go. It may name either the account that calls, or the SIP user that dials.
+type Query struct {
 	Dialled string
 	Account store.AccountID
 	User    string
@@ -21,7 +21,7 @@ type Question struct {
 var errToItself = fmt.Errorf("%w destination: a user cannot forward calls to itself", store.ErrInvalid)
 
 // Explain returns the target of a call and, as Check does, its refusal.
-func (d *Dialer) Explain(ctx context.Context, q Question) (dialplan.Target, error) {
+func (d *Dialer) Explain(ctx context.Context, q Query) (dialplan.Target, error) {
 	r := dialplan.Request{To: dialplan.Number(q.Dialled), Account: q.Account}
 	if q.User != "" {
 		user, customer := d.config.Directory.User(ctx, q.User)

@@ -59,8 +59,8 @@ func (f facts) PhonesApplication(account store.AccountID) (store.ApplicationID, 
 	return app.ID, err == nil
 }
 
-func (f facts) Routes(number string) ([]routing.Way, error) {
-	return f.config.Trunks.Ways(f.ctx, number)
+func (f facts) Routes(number string) ([]routing.Route, error) {
+	return f.config.Trunks.Routes(f.ctx, number)
 }
 
 func (f facts) Parse(uri string) (dialplan.Address, error) {

@@ -187,7 +187,7 @@ func (d *Dialer) fork(permit *gate.Permit, in Invitation, branches []branch) {
 		d.endStay(permit, cmp.Or(result.ending.Cause, store.CauseMoved))
 	}
 	if !redirected && !result.followDeflection(d) && (result.answered || !called.divert(result.ending, len(branches) > 0)) {
-		in.tell(result.ending)
+		in.notifyOutcome(result.ending)
 	}
 }
 

@@ -75,8 +75,8 @@ func (c callee) refuse(permit *gate.Permit) bool {
 		return false
 	}
 	busy := store.Ending{Cause: store.CauseBusy, Status: 486}
-	if c.dialer.endStay(permit, busy.Cause); !c.divert(busy, true) && c.in.Told != nil {
-		c.in.Told(busy)
+	if c.dialer.endStay(permit, busy.Cause); !c.divert(busy, true) && c.in.OnOutcome != nil {
+		c.in.OnOutcome(busy)
 	}
 	return true
 }

@@ -72,7 +72,7 @@ func (g groupCall) ring(permit *gate.Permit) {
 		last.deflection.Parallel = g.in.Parallel
 	}
 	if !last.followDeflection(d) && (last.isFinal() || !g.fallBack(last.ending)) {
-		g.in.tell(last.ending)
+		g.in.notifyOutcome(last.ending)
 	}
 }
 
@@ -112,10 +112,10 @@ func (g groupCall) skips(member store.SIPUser) bool {
 // toQueue returns the invitation for the queue's application, which refuses it as busy if the queue is full.
 func (g groupCall) toQueue() Invitation {
 	in := g.in
-	in.Told = func(e store.Ending) {
+	in.OnOutcome = func(e store.Ending) {
 		g.dialer.node.Tasks.Go("call out", func() {
 			if e.Cause != store.CauseBusy || !g.fallBack(e) {
-				g.in.tell(e)
+				g.in.notifyOutcome(e)
 			}
 		})
 	}

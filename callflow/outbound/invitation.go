@@ -35,13 +35,13 @@ type Invitation struct {
 	// Inviter is the recorded name that the callee hears. Without one it hears the digits of InviterNumber, if any.
 	Inviter       mixer.Sound `json:"-"`
 	InviterNumber string      `json:"InviterNumber"`
-	// Told is called if the call does not reach its destination, and Joined if it does. Both may be nil.
-	Told   func(store.Ending) `json:"-"`
-	Joined func()             `json:"-"`
+	// OnOutcome is called if the call does not reach its destination, and Joined if it does. Both may be nil.
+	OnOutcome func(store.Ending) `json:"-"`
+	Joined    func()             `json:"-"`
 	// Contact is the SIP URI or user that is called, and empty for a number. The Dialer sets it.
 	Contact string `json:"Contact,omitempty"`
 	// Back is the participant state of a callee whose call to the conference was lost.
-	Back *roster.Standing `json:"Back,omitempty"`
+	Back *roster.ParticipantState `json:"Back,omitempty"`
 	// Over stops the ringing when it is closed. It may be nil.
 	Over <-chan struct{} `json:"-"`
 	// Reason returns that of the CANCEL, once Over is closed; see CancelReason. It may be nil.
@@ -67,7 +67,7 @@ type Invitation struct {
 	forked forkedCall
 }
 
-// Waiting is what a caller needs who waits for the callee.
+// Waiting has the data of a caller who waits for the callee.
 type Waiting struct {
 	// RingTime replaces RingTimeout, unless it is 0.
 	RingTime time.Duration
@@ -109,7 +109,7 @@ type history struct {
 	payer store.AccountID // of the group that has forwarded it last, if any
 }
 
-// forkedCall is what one call of a fork has. It is the zero value for any other call.
+// forkedCall is the state of one call of a fork. It is the zero value for any other call.
 type forkedCall struct {
 	phone *registrar.Binding // that is called for the user in Invitation.Contact
 	// refusal reports the answer. It returns why the call must end, as when another phone has been first, or nil.
@@ -136,16 +136,16 @@ func (f *forkedCall) beginStay(ctx context.Context, c *call.Call) {
 // Report has the outcome reported exactly once. The empty cause means that the call has reached its destination.
 func (in *Invitation) Report(outcome func(store.Ending)) {
 	var once sync.Once
-	in.Told = func(e store.Ending) { once.Do(func() { outcome(e) }) }
-	told := in.Told
+	in.OnOutcome = func(e store.Ending) { once.Do(func() { outcome(e) }) }
+	told := in.OnOutcome
 	in.Joined = func() { told(store.Ending{}) }
 }
 
-// tell reports an outcome. The empty cause means that the call has reached its destination.
-func (in *Invitation) tell(e store.Ending) {
+// notifyOutcome reports an outcome. The empty cause means that the call has reached its destination.
+func (in *Invitation) notifyOutcome(e store.Ending) {
 	switch {
-	case e.Cause != "" && in.Told != nil:
-		in.Told(e)
+	case e.Cause != "" && in.OnOutcome != nil:
+		in.OnOutcome(e)
 	case e.Cause == "" && in.Joined != nil:
 		in.Joined()
 	}

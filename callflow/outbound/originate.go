@@ -184,9 +184,9 @@ func (d *Dialer) originate(permit *gate.Permit, in Invitation) error {
 		go a.dial() // the node's table of calls owns it
 		return nil
 	}
-	if d.endStay(permit, store.CauseLimit); target.Kind == dialplan.SIPHost && in.Told != nil { // as for a phone of a fork
+	if d.endStay(permit, store.CauseLimit); target.Kind == dialplan.SIPHost && in.OnOutcome != nil { // as for a phone of a fork
 		d.node.Logger.Info("call to a SIP address refused", "account", in.Room.AccountID, "reason", err)
-		d.node.Tasks.Go("call out", func() { in.Told(store.Ending{Cause: store.CauseLimit}) })
+		d.node.Tasks.Go("call out", func() { in.OnOutcome(store.Ending{Cause: store.CauseLimit}) })
 		return nil
 	}
 	return err

@@ -38,7 +38,7 @@ func (in Invitation) redirectedBy(user store.SIPUser, to dialplan.Destination, r
 func (in Invitation) checkPath(t dialplan.Target) error {
 	switch {
 	case in.hasPassed(t):
-		return routing.ErrCircle
+		return routing.ErrLoop
 	case len(in.passed.users) > maxRedirects:
 		return routing.ErrTooMany
 	}
@@ -131,7 +131,7 @@ func (a *attempt) callInstead(ctx context.Context, to signaling.Contact) (callin
 		return false
 	}
 	c.Step("redirect", call.OK, "the account calls the number: call "+string(id))
-	a.in.Told = nil // the new call reports
+	a.in.OnOutcome = nil // the new call reports
 	return true
 }
 

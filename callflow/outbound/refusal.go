@@ -34,7 +34,7 @@ var refusals = []struct {
 }{
 	{402, []error{store.ErrInsufficientFunds}},
 	{403, []error{
-		billing.ErrBlocked, billing.ErrNotCallable, billing.ErrTooDear, store.ErrCallsAtOnce, store.ErrCallsADay, store.ErrAccountFull,
+		billing.ErrBlocked, billing.ErrNotCallable, billing.ErrTooExpensive, store.ErrCallsAtOnce, store.ErrCallsADay, store.ErrAccountFull,
 		ErrClosed, dialplan.ErrEmergency, dialplan.ErrNotGranted, dialplan.ErrUntrusted, dialplan.ErrNumberAtCarrier,
 	}},
 	{404, []error{dialplan.ErrUnknown, dialplan.ErrNoRoute}},

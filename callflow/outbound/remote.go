@@ -21,7 +21,7 @@ var errNoTalk = notNow("this phone cannot be answered remotely; answer at the ph
 
 func notNow(why any) error { return fmt.Errorf("%w: %v", callinfo.ErrNotNow, why) }
 
-// alerting is what a phone that rings has said about remote control. Any goroutine may use it.
+// alerting has the remote control that a ringing phone has advertised. Any goroutine may use it.
 type alerting struct {
 	begun call.Latch
 	talk  atomic.Pointer[signaling.Talk]

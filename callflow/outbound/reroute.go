@@ -26,28 +26,28 @@ type Sites interface {
 	Elsewhere() []store.Place
 	// Reroute may return ErrUnsure.
 	Reroute(ctx context.Context, node store.Place, r Reroute) error
-	Fate(ctx context.Context, node store.Place, call store.CallID, e store.Ending) error
+	Outcome(ctx context.Context, node store.Place, call store.CallID, e store.Ending) error
 	Progress(ctx context.Context, node store.Place, p Progress) error
 }
 
 // Reroute is a call that another node is to make, with its trace and its stay. Its JSON is the format between nodes.
 type Reroute struct {
-	Call          store.Call             `json:"Call"`
-	Steps         int64                  `json:"Steps"` // of its trace
-	Room          conference.Spec        `json:"Room"`
-	Role          store.Role             `json:"Role"`
-	By            string                 `json:"By"`
-	Inviter       []int16                `json:"Inviter"` // the recorded name, at 8 kHz
-	InviterNumber string                 `json:"InviterNumber"`
-	Stay          billing.StayState      `json:"Stay"`
-	Tried         []string               `json:"Tried"`           // sites that could not make the call
-	Asked         bool                   `json:"Asked"`           // the sender wants the cause of a failure
-	Joins         bool                   `json:"Joins,omitempty"` // and also a success, as the empty cause
-	Back          *roster.Standing       `json:"Back,omitempty"`
-	App           *AppState              `json:"Steering,omitempty"`
-	Shown         *identity.Presentation `json:"Shown,omitempty"`
-	Parallel      bool                   `json:"Parallel,omitempty"`
-	RingTime      time.Duration          `json:"RingTime,omitzero"` // as in Ringing
+	Call          store.Call               `json:"Call"`
+	Steps         int64                    `json:"Steps"` // of its trace
+	Room          conference.Spec          `json:"Room"`
+	Role          store.Role               `json:"Role"`
+	By            string                   `json:"By"`
+	Inviter       []int16                  `json:"Inviter"` // the recorded name, at 8 kHz
+	InviterNumber string                   `json:"InviterNumber"`
+	Stay          billing.StayState        `json:"Stay"`
+	Tried         []string                 `json:"Tried"`           // sites that could not make the call
+	Asked         bool                     `json:"Asked"`           // the sender wants the cause of a failure
+	Joins         bool                     `json:"Joins,omitempty"` // and also a success, as the empty cause
+	Back          *roster.ParticipantState `json:"Back,omitempty"`
+	App           *AppState                `json:"Steering,omitempty"`
+	Shown         *identity.Presentation   `json:"Shown,omitempty"`
+	Parallel      bool                     `json:"Parallel,omitempty"`
+	RingTime      time.Duration            `json:"RingTime,omitzero"` // as in Ringing
 }
 
 // ErrUnsure means that the other node has not answered, and may make the call anyway.
@@ -141,11 +141,11 @@ func (a *attempt) rerouteTo(node store.Place, why string) bool {
 	r := Reroute{
 		Call: c.Row, Steps: c.Steps(), Room: in.Room, Role: in.Role, By: in.By, Back: in.Back, App: in.App, Shown: &in.shown,
 		Inviter: spokenname.Encode(in.Inviter), InviterNumber: in.InviterNumber,
-		Stay: c.Charge.Stay.State(now), Tried: in.passed.sites, Asked: in.Told != nil, Joins: true, Parallel: in.Parallel,
+		Stay: c.Charge.Stay.State(now), Tried: in.passed.sites, Asked: in.OnOutcome != nil, Joins: true, Parallel: in.Parallel,
 		RingTime: in.Waiting.RingTime,
 	}
 	r.Room.Forward.Hops = in.hops()
-	if told, joined := in.Told, in.Joined; r.Asked {
+	if told, joined := in.OnOutcome, in.Joined; r.Asked {
 		d.rerouted.add(c.Row.ID, in.Waiting, func(e store.Ending) {
 			if e.Cause != "" {
 				told(e)
@@ -174,7 +174,7 @@ func (a *attempt) rerouteTo(node store.Place, why string) bool {
 // watchRerouted reports a call as failed if its new node is lost, and passes a cancellation on to that node.
 func (d *Dialer) watchRerouted(node store.Place, id store.CallID, in *Invitation) {
 	over := func() bool { return !d.rerouted.has(id) }
-	d.whenLost(node, call.StallGrace, over, func() { d.Fate(id, store.Ending{Cause: store.CauseNodeFailure}) })
+	d.whenLost(node, call.StallGrace, over, func() { d.Outcome(id, store.Ending{Cause: store.CauseNodeFailure}) })
 	if in.Over != nil {
 		d.when(over, func() bool { return call.IsClosed(in.Over) }, func() { d.unringAt(node, id, in.cancelReason()) })
 	}
@@ -194,12 +194,12 @@ func (d *Dialer) Reroute(ctx context.Context, from store.Place, r Reroute) error
 		in.shown = *r.Shown
 	}
 	if r.Asked {
-		in.Told = func(e store.Ending) { d.sendOutcome(from, r.Call.ID, e) }
+		in.OnOutcome = func(e store.Ending) { d.sendOutcome(from, r.Call.ID, e) }
 	}
 	if r.Asked && r.Joins {
 		in.Joined = func() { d.node.Tasks.Notify(func(context.Context) { d.sendOutcome(from, r.Call.ID, store.Ending{}) }) }
 	}
-	routes, err := d.config.Trunks.Ways(ctx, r.Call.To)
+	routes, err := d.config.Trunks.Routes(ctx, r.Call.To)
 	if err != nil {
 		return fmt.Errorf("call %s: %w", r.Call.To, err)
 	}
@@ -226,13 +226,13 @@ func (d *Dialer) Reroute(ctx context.Context, from store.Place, r Reroute) error
 func (d *Dialer) sendOutcome(node store.Place, id store.CallID, e store.Ending) {
 	ctx, cancel := context.WithTimeout(context.Background(), rpcTimeout)
 	defer cancel()
-	if err := d.config.Sites.Fate(ctx, node, id, e); err != nil {
+	if err := d.config.Sites.Outcome(ctx, node, id, e); err != nil {
 		d.node.Logger.Info("sending the outcome of a rerouted call failed", "call", id, "error", err)
 	}
 }
 
-// Fate takes the outcome of a call that another node has made for this one.
-func (d *Dialer) Fate(id store.CallID, e store.Ending) {
+// Outcome takes the outcome of a call that another node has made for this one.
+func (d *Dialer) Outcome(id store.CallID, e store.Ending) {
 	if report := d.rerouted.take(id); report != nil {
 		report(e)
 	}

@@ -64,7 +64,7 @@ func TestALostFinalReportIsRepeated(t *testing.T) {
 				t.Errorf("an answer whose report was lost is refused with %v", why)
 			}
 			link.loses = loses
-			in.Told(store.Ending{Cause: store.CauseCancelled})
+			in.OnOutcome(store.Ending{Cause: store.CauseCancelled})
 			for range 2 * maxRepeats {
 				d.Poll()
 				synctest.Wait()

@@ -115,9 +115,9 @@ func (c *Client) Replace(ctx context.Context, node store.Place, r transfer.Repla
 	return rpc.Call[transfer.Replacement, transfer.Replaced](ctx, c.rpc, c.identity(node), methodReplace, r)
 }
 
-// Standing sends a participant's state to its ingress.
-func (c *Client) Standing(ctx context.Context, node store.Place, p store.ParticipantID, st roster.Standing) error {
-	_, err := rpc.Call[standingRequest, empty](ctx, c.rpc, c.identity(node), methodStanding, standingRequest{Participant: p, Standing: st})
+// UpdateState sends a participant's state to its ingress.
+func (c *Client) UpdateState(ctx context.Context, node store.Place, p store.ParticipantID, st roster.ParticipantState) error {
+	_, err := rpc.Call[stateRequest, empty](ctx, c.rpc, c.identity(node), methodState, stateRequest{Participant: p, State: st})
 	return err
 }
 
@@ -147,8 +147,8 @@ func (c *Client) Reroute(ctx context.Context, node store.Place, r outbound.Rerou
 	return err
 }
 
-// Fate reports the result of such a call to the node that requested it.
-func (c *Client) Fate(ctx context.Context, node store.Place, call store.CallID, e store.Ending) error {
+// Outcome reports the result of such a call to the node that requested it.
+func (c *Client) Outcome(ctx context.Context, node store.Place, call store.CallID, e store.Ending) error {
 	_, err := rpc.Call[callResult, empty](ctx, c.rpc, c.identity(node), methodCallResult, callResult{call, e})
 	return err
 }

@@ -13,7 +13,7 @@ import (
 // Conferences are the conferences that a node hosts.
 type Conferences interface {
 	Commands
-	Running(q conference.Question) []conference.Running
+	Running(q conference.Query) []conference.Running
 }
 
 // Commands controls running conferences and lists their speakers.
@@ -41,7 +41,7 @@ func ServeConferences(s *rpc.Server, here Conferences, users Users) {
 	rpc.Handle(s, methodSpeakers, func(ctx context.Context, _ certs.Identity, id store.ConferenceID) ([]conference.Speaker, error) {
 		return here.Speakers(ctx, id)
 	})
-	rpc.Handle(s, methodRunning, func(_ context.Context, _ certs.Identity, q conference.Question) (packed, error) {
+	rpc.Handle(s, methodRunning, func(_ context.Context, _ certs.Identity, q conference.Query) (packed, error) {
 		return compress(here.Running(q))
 	})
 }

@@ -10,12 +10,12 @@ import (
 )
 
 func serveCounts(s *rpc.Server, counter Counter) {
-	rpc.Handle(s, methodCount, func(_ context.Context, _ certs.Identity, q concurrency.Question) ([]int, error) {
+	rpc.Handle(s, methodCount, func(_ context.Context, _ certs.Identity, q concurrency.Query) ([]int, error) {
 		return counter.Count(q), nil
 	})
 }
 
 // Count asks a node how many of its calls precede one that has a limit.
-func (c *Client) Count(ctx context.Context, node store.Place, q concurrency.Question) ([]int, error) {
-	return rpc.Ask[concurrency.Question, []int](ctx, c.rpc, c.identity(node), methodCount, q)
+func (c *Client) Count(ctx context.Context, node store.Place, q concurrency.Query) ([]int, error) {
+	return rpc.Ask[concurrency.Query, []int](ctx, c.rpc, c.identity(node), methodCount, q)
 }

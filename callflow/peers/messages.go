@@ -31,7 +31,7 @@ const (
 	methodTransfer    = "seat.transfer"
 	methodPeerReport  = "bridge.peer"
 	methodLoseParty   = "bridge.lost-party"
-	methodStanding    = "caller.standing"
+	methodState       = "caller.standing"
 	methodMedia       = "seat.media"
 	methodQualities   = "caller.quality"
 	methodMediaEnded  = "caller.media-ended"
@@ -66,7 +66,7 @@ func Codes() rpc.Codes {
 		"stale-epoch": store.ErrStaleEpoch, "not-home": sites.ErrNotHome, "no-such-caller": focus.ErrNoSuchCaller,
 		"taken-over": focus.ErrTaken,
 		"behind":     conference.ErrBehind, "no-recording": roster.ErrNoRecording, "no-recorder": conference.ErrNoRecorder,
-		"no-opus": recording.ErrNoOpus, "to-itself": roster.ErrToItself, "old-node": conference.ErrOldNode,
+		"no-opus": recording.ErrNoOpus, "to-itself": roster.ErrWhisperToSelf, "old-node": conference.ErrOldNode,
 		"not-in-lobby": roster.ErrNotInLobby, "waiting": conference.ErrWaiting, "chat-busy": textlog.ErrBusy,
 		"no-group": roster.ErrNoGroup, "no-language": roster.ErrNoLanguage, "unsuitable": roster.ErrUnsuitable,
 		"no-captions": conference.ErrNoCaptions, "no-recognizer": conference.ErrNoRecognizer,
@@ -82,10 +82,10 @@ type reserveRequest struct {
 }
 
 type reserveResponse struct {
-	Conference store.ConferenceID `json:"Conference"`
-	Row        store.Conference   `json:"Row,omitzero"`
-	Expected   *roster.Standing   `json:"Expected,omitempty"`
-	Mixed      bool               `json:"Mixed,omitempty"`
+	Conference store.ConferenceID       `json:"Conference"`
+	Row        store.Conference         `json:"Row,omitzero"`
+	Expected   *roster.ParticipantState `json:"Expected,omitempty"`
+	Mixed      bool                     `json:"Mixed,omitempty"`
 }
 
 // seatRequest concerns a caller whose seat is at the receiving node.
@@ -105,7 +105,7 @@ type seatCommand struct {
 
 // rosterUpdate is a conference.News. A full snapshot may be large.
 type rosterUpdate struct {
-	conference.News
+	conference.Update
 	Names map[store.ParticipantID][]byte `json:"Names,omitempty"`
 	All   packed                         `json:"All,omitempty"` // the events, if they are Whole
 }
@@ -115,9 +115,9 @@ type earlyMediaRequest struct {
 	Call store.CallID `json:"Call"`
 }
 
-type standingRequest struct {
-	Participant store.ParticipantID `json:"Participant"`
-	Standing    roster.Standing     `json:"Standing"`
+type stateRequest struct {
+	Participant store.ParticipantID     `json:"Participant"`
+	State       roster.ParticipantState `json:"Standing"`
 }
 
 type mediaRequest struct {

@@ -13,14 +13,14 @@ import (
 
 // Mixing receives roster updates from a focus, and offers of early media; a conference.Host.
 type Mixing interface {
-	Hear(from store.Place, n conference.News) error
+	ApplyUpdate(from store.Place, n conference.Update) error
 	ExpectEarlyMedia(from store.Place, room store.RoomID, call store.CallID) (conference.Audience, error)
 }
 
 // ServeMixing registers the methods for roster updates and media links.
 func ServeMixing(s *rpc.Server, h Mixing, voices *link.Hub) {
 	rpc.Handle(s, methodRoster, func(_ context.Context, peer certs.Identity, r rosterUpdate) (empty, error) {
-		n := r.News
+		n := r.Update
 		if n.Whole {
 			var err error
 			if n.Events, err = expand[[]store.ConferenceEvent](r.All); err != nil {
@@ -31,16 +31,16 @@ func ServeMixing(s *rpc.Server, h Mixing, voices *link.Hub) {
 		for id, name := range r.Names {
 			n.Names[id] = unpack(name)
 		}
-		return empty{}, h.Hear(topology.PlaceOf(peer), n)
+		return empty{}, h.ApplyUpdate(topology.PlaceOf(peer), n)
 	})
 	rpc.Handle(s, methodEarlyMedia, func(_ context.Context, peer certs.Identity, r earlyMediaRequest) (conference.Audience, error) {
 		return h.ExpectEarlyMedia(topology.PlaceOf(peer), r.Room, r.Call)
 	})
 	rpc.Handle(s, methodGreet, func(_ context.Context, peer certs.Identity, theirs link.Terms) (link.Terms, error) {
-		return voices.Meet(peer.Site+"/"+peer.Node, theirs)
+		return voices.AnswerGreeting(peer.Site+"/"+peer.Node, theirs)
 	})
 	rpc.Handle(s, methodPassOn, func(_ context.Context, peer certs.Identity, of string) (empty, error) {
-		return empty{}, voices.PassOn(peer.Site+"/"+peer.Node, of)
+		return empty{}, voices.Relay(peer.Site+"/"+peer.Node, of)
 	})
 }
 
@@ -50,9 +50,9 @@ func (c *Client) PassOn(ctx context.Context, node store.Place, of string) error 
 	return err
 }
 
-// Tell sends a roster update to a node that mixes callers of the conference.
-func (c *Client) Tell(ctx context.Context, node store.Place, n conference.News) error {
-	r := rosterUpdate{News: n, Names: map[store.ParticipantID][]byte{}}
+// Notify sends a roster update to a node that mixes callers of the conference.
+func (c *Client) Notify(ctx context.Context, node store.Place, n conference.Update) error {
+	r := rosterUpdate{Update: n, Names: map[store.ParticipantID][]byte{}}
 	for id, name := range n.Names {
 		r.Names[id] = pack(name)
 	}

@@ -27,7 +27,7 @@ type fileRequest struct {
 	Format    store.RecordingFormat `json:"Format"`
 	Track     store.ParticipantID   `json:"Track,omitempty"`
 	Offset    int64                 `json:"Offset"`
-	Length    int                   `json:"Length"` // at most maxPart; 0: the size alone is asked for
+	Length    int                   `json:"Length"` // at most maxPart; 0: only the size
 }
 
 type filePart struct {
@@ -78,8 +78,7 @@ func NewRecordings(self store.Place, here Archive, client *Client) *Recordings {
 	return &Recordings{self: self, here: here, client: client}
 }
 
-// Open opens a segment's mix, or a participant's track. What is at another node is read
-// from there, in parts, while ctx lasts.
+// Open opens a segment's mix or a participant's track. A remote file is read in parts, until ctx is done.
 func (r *Recordings) Open(ctx context.Context, s store.RecordingSegment, f store.RecordingFormat,
 	track store.ParticipantID) (io.ReadSeekCloser, error) {
 	if s.Place == r.self {

@@ -30,7 +30,7 @@ type Silence struct {
 
 // Running queries all nodes in parallel for running conferences, which the API needs while the database is unavailable.
 // A query for one conference ends with the first node that has it. Otherwise silent lists the nodes that failed.
-func (e *Everywhere) Running(ctx context.Context, q conference.Question) (found []conference.Running, silent []Silence) {
+func (e *Everywhere) Running(ctx context.Context, q conference.Query) (found []conference.Running, silent []Silence) {
 	var mu sync.Mutex
 	silent = e.each(ctx, func(ctx context.Context, node store.Place) (enough bool, err error) {
 		got, err := e.runningAt(ctx, node, q)
@@ -42,7 +42,7 @@ func (e *Everywhere) Running(ctx context.Context, q conference.Question) (found 
 	return q.Cut(found), silent
 }
 
-func (e *Everywhere) runningAt(ctx context.Context, node store.Place, q conference.Question) ([]conference.Running, error) {
+func (e *Everywhere) runningAt(ctx context.Context, node store.Place, q conference.Query) ([]conference.Running, error) {
 	if node == e.self {
 		return e.here.Running(q), nil
 	}
@@ -50,8 +50,8 @@ func (e *Everywhere) runningAt(ctx context.Context, node store.Place, q conferen
 }
 
 // Running asks a node about the conferences that it has.
-func (c *Client) Running(ctx context.Context, node store.Place, q conference.Question) ([]conference.Running, error) {
-	answer, err := rpc.Call[conference.Question, packed](ctx, c.rpc, c.identity(node), methodRunning, q)
+func (c *Client) Running(ctx context.Context, node store.Place, q conference.Query) ([]conference.Running, error) {
+	answer, err := rpc.Call[conference.Query, packed](ctx, c.rpc, c.identity(node), methodRunning, q)
 	if err != nil {
 		return nil, err
 	}

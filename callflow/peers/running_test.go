@@ -18,14 +18,14 @@ import (
 	"github.com/conclave-voice/conclave/store"
 )
 
-// hosts is a node that hosts conferences; silent: it does not answer in time.
+// hosts is a node with conferences. If silent, it times out.
 type hosts struct {
 	Conferences
 	ids    []store.ConferenceID
 	silent chan struct{}
 }
 
-func (h hosts) Running(q conference.Question) (list []conference.Running) {
+func (h hosts) Running(q conference.Query) (list []conference.Running) {
 	if h.silent != nil {
 		<-h.silent
 	}
@@ -42,7 +42,7 @@ type callers map[store.ParticipantID]member.Origin
 
 func (c callers) Origins([]store.ParticipantID) map[store.ParticipantID]member.Origin { return c }
 
-// fakeDirectory holds all nodes for alive but one.
+// fakeDirectory reports all nodes but one as alive.
 type fakeDirectory struct{}
 
 func (fakeDirectory) SIP(store.Place) (netip.AddrPort, bool) { return netip.AddrPort{}, false }
@@ -51,14 +51,13 @@ func (fakeDirectory) Cut(site string) bool                   { return site == "c
 func (fakeDirectory) Elsewhere() []store.Place               { return nil }
 func (fakeDirectory) Others() []store.Place                  { return nil }
 
-// All nodes are asked at once. Those that do not answer are named: dead, cut off, too slow, or of a version that does
-// not know the question.
+// All nodes are queried in parallel. The result names those that are dead, partitioned, too slow, or too old to know the RPC.
 func TestRunningEverywhere(t *testing.T) {
 	bundle := authority(t)
 	addresses := map[string]string{}
 	silent := make(chan struct{})
 	many := hosts{}
-	for i := range 4000 { // more than an RPC takes as it is
+	for i := range 4000 { // too much for an uncompressed RPC
 		many.ids = append(many.ids, store.ConferenceID(fmt.Sprintf("c%04d", i)))
 	}
 	for node, here := range map[string]Conferences{"many": many, "slow": hosts{silent: silent}, "old": nil} {
@@ -78,7 +77,7 @@ func TestRunningEverywhere(t *testing.T) {
 	e := NewEverywhere(self, hosts{ids: []store.ConferenceID{"c0000-here"}}, callers{"ann": {Called: "1"}}, NewClient("test", client, fakeDirectory{}), func() []store.Place { return all })
 
 	e.timeout = time.Minute // this machine may be slow
-	found, missing := e.Running(t.Context(), conference.Question{})
+	found, missing := e.Running(t.Context(), conference.Query{})
 	if len(found) != 4001 || found[1].Row.ID != "c0000-here" {
 		t.Errorf("%d conferences", len(found))
 	}
@@ -89,8 +88,8 @@ func TestRunningEverywhere(t *testing.T) {
 	if len(why) != 3 || !strings.Contains(why["old"], "version") || why["dead"] != errDead.Error() || why["far"] != errCut.Error() {
 		t.Errorf("%v", why)
 	}
-	all = append(all, store.Place{Site: "a", Node: "slow"}) // which nobody waits for who has an answer
-	if found, missing := e.Running(t.Context(), conference.Question{Conference: "c0007"}); len(found) != 1 || missing != nil {
+	all = append(all, store.Place{Site: "a", Node: "slow"}) // not awaited once there is a result
+	if found, missing := e.Running(t.Context(), conference.Query{Conference: "c0007"}); len(found) != 1 || missing != nil {
 		t.Errorf("%v, missing %v", found, missing)
 	}
 	if known := e.Origins(t.Context(), []store.ParticipantID{"ann"}); known["ann"].Called != "1" {
@@ -98,13 +97,13 @@ func TestRunningEverywhere(t *testing.T) {
 	}
 	e.timeout = time.Millisecond
 	all = all[len(all)-1:]
-	_, missing = e.Running(t.Context(), conference.Question{})
+	_, missing = e.Running(t.Context(), conference.Query{})
 	if len(missing) != 1 || missing[0].Why != "timeout: no response within 1ms" {
 		t.Errorf("%v", missing)
 	}
 	all = []store.Place{self, {Site: "a", Node: "many"}}
 	e.timeout = time.Minute
-	if page, _ := e.Running(t.Context(), conference.Question{Page: store.Page{Limit: 2}}); !slices.EqualFunc(page, []store.ConferenceID{"c0000", "c0000-here"},
+	if page, _ := e.Running(t.Context(), conference.Query{Page: store.Page{Limit: 2}}); !slices.EqualFunc(page, []store.ConferenceID{"c0000", "c0000-here"},
 		func(r conference.Running, id store.ConferenceID) bool { return r.Row.ID == id }) {
 		t.Errorf("%v", page)
 	}

@@ -31,7 +31,7 @@ type Hosting interface {
 
 // Counter has the calls that count toward a limit; a concurrency.Counter.
 type Counter interface {
-	Count(q concurrency.Question) []int
+	Count(q concurrency.Query) []int
 }
 
 // HostingOf combines the services of an engine.
@@ -62,7 +62,7 @@ type Focus interface {
 
 // Ingress has this node's own callers; a member.Service.
 type Ingress interface {
-	Standing(from store.Place, p store.ParticipantID, st roster.Standing) error
+	UpdateState(from store.Place, p store.ParticipantID, st roster.ParticipantState) error
 	Qualities(ctx context.Context, callers []store.ParticipantID) qualityReports
 	MediaEnded(from store.Place, p store.ParticipantID, r mediastats.Report) error
 	Message(ctx context.Context, m member.Message) (status int)
@@ -72,7 +72,7 @@ type Ingress interface {
 // Dialer makes calls for other nodes; an outbound.Dialer.
 type Dialer interface {
 	Reroute(ctx context.Context, from store.Place, r outbound.Reroute) error
-	Fate(call store.CallID, e store.Ending)
+	Outcome(call store.CallID, e store.Ending)
 	Progress(p outbound.Progress)
 }
 
@@ -112,8 +112,8 @@ func Serve(s *rpc.Server, h Hosting, l Locator) {
 	rpc.Handle(s, methodLoseParty, func(_ context.Context, _ certs.Identity, p conference.LostParty) (empty, error) {
 		return empty{}, h.LoseParty(p)
 	})
-	rpc.Handle(s, methodStanding, func(_ context.Context, peer certs.Identity, r standingRequest) (empty, error) {
-		return empty{}, h.Standing(topology.PlaceOf(peer), r.Participant, r.Standing)
+	rpc.Handle(s, methodState, func(_ context.Context, peer certs.Identity, r stateRequest) (empty, error) {
+		return empty{}, h.UpdateState(topology.PlaceOf(peer), r.Participant, r.State)
 	})
 	rpc.Handle(s, methodMedia, func(_ context.Context, peer certs.Identity, r mediaRequest) (mediaReports, error) {
 		return h.Media(topology.PlaceOf(peer), r.Callers), nil
@@ -131,7 +131,7 @@ func Serve(s *rpc.Server, h Hosting, l Locator) {
 		return empty{}, h.Reroute(ctx, topology.PlaceOf(peer), r)
 	})
 	rpc.Handle(s, methodCallResult, func(_ context.Context, _ certs.Identity, f callResult) (empty, error) {
-		h.Fate(f.Call, f.Ending)
+		h.Outcome(f.Call, f.Ending)
 		return empty{}, nil
 	})
 	rpc.Handle(s, methodReplace, func(ctx context.Context, _ certs.Identity, r transfer.Replacement) (transfer.Replaced, error) {

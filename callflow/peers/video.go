@@ -15,7 +15,7 @@ const methodGreetVideo = "video.greet"
 // ServeVideo registers the key exchange of video links.
 func ServeVideo(s *rpc.Server, links *link.Hub) {
 	rpc.Handle(s, methodGreetVideo, func(_ context.Context, peer certs.Identity, theirs link.Terms) (link.Terms, error) {
-		return links.Meet(peer.Site+"/"+peer.Node, theirs)
+		return links.AnswerGreeting(peer.Site+"/"+peer.Node, theirs)
 	})
 }
 

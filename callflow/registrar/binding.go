@@ -10,7 +10,7 @@ import (
 	"github.com/conclave-voice/conclave/store"
 )
 
-// Binding is one way to a telephone.
+// Binding is one registered contact of a phone.
 type Binding struct {
 	User     string `json:"User"`
 	Proof    string `json:"Proof"` // see ProofOf
@@ -20,7 +20,7 @@ type Binding struct {
 	RegID    int    `json:"RegID,omitempty"`
 	Agent    string `json:"Agent,omitempty"`
 
-	Node store.Place    `json:"Node"` // that the telephone has registered at, and that has its flow
+	Node store.Place    `json:"Node"` // where the phone has registered, and has its flow
 	Flow signaling.Flow `json:"Flow"`
 	Path []string       `json:"Path,omitempty"`
 	// Adopted is set if the phone has registered at a site that was lost since. No node here has its flow.
@@ -32,7 +32,7 @@ type Binding struct {
 	Until   time.Time `json:"Until"` // zero: it was removed
 }
 
-// key tells a user's bindings apart. A telephone that names itself replaces its binding, whatever its address is now.
+// key distinguishes a user's bindings. A phone with an instance id replaces its binding, even from a new address.
 func (b *Binding) key() bindingKey {
 	if b.Instance != "" {
 		return bindingKey{instance: b.Instance, regID: b.RegID}
@@ -45,15 +45,14 @@ type bindingKey struct {
 	regID         int
 }
 
-// ProofOf changes with a user's password or account, and tells nothing of them.
+// ProofOf changes with a user's password or account, and reveals neither.
 func ProofOf(u store.SIPUser) string {
 	text := append(make([]byte, 0, 192), u.HA1MD5...)
 	sum := sha256.Sum256(append(append(text, u.HA1SHA256...), u.AccountID...))
 	return hex.EncodeToString(sum[:8])
 }
 
-// Phones has one binding for each telephone of a user, the newest first. A telephone may have several flows, or have moved to
-// another site.
+// Phones returns one binding per phone of a user, newest first. A phone may have several flows, or have moved to another site.
 func Phones(u store.SIPUser, bindings []Binding) (phones []Binding) {
 	proof := ProofOf(u)
 	for _, b := range slices.SortedFunc(slices.Values(bindings), newestFirst) {

@@ -111,7 +111,7 @@ func (g *Guard) poll(ctx context.Context, m gossip.Member) {
 // Site returns the standby site.
 func (g *Guard) Site() string { return g.config.Site }
 
-// Outcome tells what has become of a call.
+// Outcome returns a call's outcome.
 func (g *Guard) Outcome(id store.CallID, term uint64) call.SiteOutcome {
 	g.mu.Lock()
 	defer g.mu.Unlock()

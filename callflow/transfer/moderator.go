@@ -35,8 +35,8 @@ func (s *Service) invite(c *call.Call, sub *subscription) {
 	in := outbound.Invitation{
 		Room: *m.Room(), Origin: dialplan.FromTransfer, To: dialplan.Any(to.URI), By: "participant " + string(m.Participant()),
 		Inviter: m.Options.Name, InviterNumber: s.dialer.InviterNumber(c.PublicName()),
-		Joined: func() { sub.notify(200) },
-		Told:   func(e store.Ending) { sub.notify(statusOf(e)) },
+		Joined:    func() { sub.notify(200) },
+		OnOutcome: func(e store.Ending) { sub.notify(statusOf(e)) },
 	}
 	s.node.Tasks.Notify(func(ctx context.Context) {
 		_, err := s.dialer.Invite(ctx, in)

@@ -39,8 +39,8 @@ func (s *Service) Order(c *call.Call, to string, report func(*Refusal)) *Refusal
 	return nil
 }
 
-// tell sends the outcome of the pending transfer to whoever has asked for it.
-func (t *transferor) tell(status int, reason string) {
+// reportStatus sends the outcome of the pending transfer to whoever has asked for it.
+func (t *transferor) reportStatus(status int, reason string) {
 	report := t.report
 	switch t.report = nil; {
 	case report == nil:

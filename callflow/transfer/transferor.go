@@ -185,7 +185,7 @@ func (t *transferor) leave(cause store.ReleaseCause) {
 // finish reports the outcome of the pending transfer.
 func (t *transferor) finish(status int, reason string) {
 	c := t.call
-	t.tell(status, reason)
+	t.reportStatus(status, reason)
 	t.pending, t.resumed = nil, false
 	if status == 200 {
 		c.Step("transfer", call.OK, "")

@@ -17,7 +17,7 @@ import (
 const lookupTime = 2 * time.Second
 
 // IsCarrier reports whether a SIP URI leads to a carrier, its proxy or one of its redirect hosts, by name or by address.
-func (b *Book) IsCarrier(ctx context.Context, to signaling.Contact) (bool, error) {
+func (b *RouteTable) IsCarrier(ctx context.Context, to signaling.Contact) (bool, error) {
 	k, err := b.read(ctx)
 	if err != nil {
 		return false, fmt.Errorf("read carriers: %w", err)
@@ -52,7 +52,7 @@ func addressesOf(ctx context.Context, c store.Carrier) []netip.AddrPort {
 }
 
 // Trust returns the certificates that are accepted from the TLS server with a name. Carriers that share a name share their settings.
-func (b *Book) Trust(ctx context.Context, name string) (trust signaling.ServerTrust, err error) {
+func (b *RouteTable) Trust(ctx context.Context, name string) (trust signaling.ServerTrust, err error) {
 	k, err := b.read(ctx)
 	if err != nil {
 		return trust, fmt.Errorf("read the CAs of carriers: %w", err)

@@ -16,7 +16,7 @@ import (
 	"github.com/conclave-voice/conclave/store"
 )
 
-// Store is what a Book reads.
+// Store is the part of the store that a RouteTable reads.
 type Store interface {
 	ListRoutes(ctx context.Context) ([]store.Route, error)
 	ListCarriers(ctx context.Context, p store.Page) ([]store.Carrier, error)
@@ -26,9 +26,8 @@ type Store interface {
 	Room(ctx context.Context, s store.Scope, id store.RoomID) (store.Room, error)
 }
 
-// Book knows by which carriers numbers are called, and which number a call shows. It is safe for
-// concurrent use.
-type Book struct {
+// RouteTable selects the carriers and the caller ID of outbound calls. It is safe for concurrent use.
+type RouteTable struct {
 	store Store
 	clock clockwork.Clock
 
@@ -36,7 +35,7 @@ type Book struct {
 	known known
 }
 
-// known is what was read last. It holds for freshTime: a node that calls many people asks for it each time.
+// known caches the last read for freshTime, because every outbound call needs it.
 type known struct {
 	at         time.Time
 	routes     []store.Route
@@ -47,21 +46,23 @@ type known struct {
 
 const (
 	freshTime = 2 * time.Second
-	atOnce    = 1000 // rows that are read
+	pageSize  = 1000 // rows per query
 )
 
-// NewBook makes one over a store.
-func NewBook(s Store, clock clockwork.Clock) *Book { return &Book{store: s, clock: clock} }
+// NewRouteTable returns a RouteTable that reads from a store.
+func NewRouteTable(s Store, clock clockwork.Clock) *RouteTable {
+	return &RouteTable{store: s, clock: clock}
+}
 
-// Fresh has the next question read everything anew, for who has just changed it.
-func (b *Book) Fresh() *Book {
+// Fresh invalidates the cache, for a caller that has just changed the data.
+func (b *RouteTable) Fresh() *RouteTable {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	b.known = known{}
 	return b
 }
 
-func (b *Book) read(ctx context.Context) (known, error) {
+func (b *RouteTable) read(ctx context.Context) (known, error) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	if !b.known.at.IsZero() && b.clock.Now().Sub(b.known.at) < freshTime {
@@ -95,17 +96,17 @@ func (b *Book) read(ctx context.Context) (known, error) {
 
 // pages reads a list to its end.
 func pages[T any](ctx context.Context, list func(context.Context, store.Page) ([]T, error), id func(T) string) (all []T, err error) {
-	for page := (store.Page{Limit: atOnce}); ; page.After = id(all[len(all)-1]) {
+	for page := (store.Page{Limit: pageSize}); ; page.After = id(all[len(all)-1]) {
 		rows, err := list(ctx, page)
-		if all = append(all, rows...); err != nil || len(rows) < atOnce {
+		if all = append(all, rows...); err != nil || len(rows) < pageSize {
 			return all, err
 		}
 	}
 }
 
-// Ways are the carriers for a number, in the order in which to try them. Before it says that there are none, it
-// reads everything anew: somebody may have added a route at another node just now.
-func (b *Book) Ways(ctx context.Context, number string) (ways []routing.Way, err error) {
+// Routes returns the routes for a number, in the order in which to try them. It reloads before it returns none, because a route may just
+// have been added at another node.
+func (b *RouteTable) Routes(ctx context.Context, number string) (ways []routing.Route, err error) {
 	if ways, err = b.ways(ctx, number); err != nil || len(ways) > 0 {
 		return ways, err
 	}
@@ -116,7 +117,7 @@ func (b *Book) Ways(ctx context.Context, number string) (ways []routing.Way, err
 	return ways, err
 }
 
-func (b *Book) ways(ctx context.Context, number string) ([]routing.Way, error) {
+func (b *RouteTable) ways(ctx context.Context, number string) ([]routing.Route, error) {
 	k, err := b.read(ctx)
 	if err != nil {
 		return nil, fmt.Errorf("read routes and carriers: %w", err)
@@ -135,12 +136,12 @@ func (b *Book) ways(ctx context.Context, number string) ([]routing.Way, error) {
 		}
 		return rate, k.currencies[c.TariffID]
 	}}
-	return routing.Ways(number, now, t, rand.IntN), nil
+	return routing.Routes(number, now, t, rand.IntN), nil
 }
 
-// Shown is the number that calls of a room show: the account's own, or one by which the room is called. It
-// is empty if there is none, and never one of another customer.
-func (b *Book) Shown(ctx context.Context, r store.Room, a store.Account) (string, error) {
+// Shown returns the caller ID for a room's calls: the account's own number, or an access number of the room. It may be empty, and is never
+// another customer's.
+func (b *RouteTable) Shown(ctx context.Context, r store.Room, a store.Account) (string, error) {
 	k, err := b.read(ctx)
 	if err != nil {
 		return "", fmt.Errorf("read access numbers: %w", err)
@@ -163,8 +164,8 @@ func (b *Book) Shown(ctx context.Context, r store.Room, a store.Account) (string
 	return cmp.Or(own, access), nil
 }
 
-// ownerOf is the customer whose number it is; empty: it is shared.
-func (b *Book) ownerOf(ctx context.Context, n store.AccessNumber) (store.CustomerID, error) {
+// ownerOf returns a number's customer, or "" if it is shared.
+func (b *RouteTable) ownerOf(ctx context.Context, n store.AccessNumber) (store.CustomerID, error) {
 	if n.CustomerID != "" || n.RoomID == "" {
 		return n.CustomerID, nil
 	}

@@ -33,7 +33,7 @@ func (c *catalogue) Room(_ context.Context, _ store.Scope, id store.RoomID) (sto
 
 func TestCallsShowNoNumberOfAnotherCustomer(t *testing.T) {
 	const conference = store.ApplicationConference
-	b := NewBook(&catalogue{numbers: []store.AccessNumber{
+	b := NewRouteTable(&catalogue{numbers: []store.AccessNumber{
 		{Number: "1", CodeSpace: "x", Application: conference, CustomerID: "b"},
 		{Number: "2", CodeSpace: "x", Application: store.ApplicationCallback},
 		{Number: "3", CodeSpace: "x", Application: conference, RoomID: "d"},
@@ -54,9 +54,9 @@ func TestCallsShowNoNumberOfAnotherCustomer(t *testing.T) {
 // A route that was added at another node is known here at once where it is the only one.
 func TestANewRouteIsFound(t *testing.T) {
 	c := &catalogue{}
-	b := NewBook(c, clockwork.NewFakeClock())
+	b := NewRouteTable(c, clockwork.NewFakeClock())
 	for want := range 2 {
-		if ways, err := b.Ways(t.Context(), "4989"); err != nil || len(ways) != want {
+		if ways, err := b.Routes(t.Context(), "4989"); err != nil || len(ways) != want {
 			t.Errorf("%d ways, %v; want %d", len(ways), err, want)
 		}
 		c.routes = []store.Route{{ID: "r", CarrierID: "a", Weight: 1}}
@@ -81,7 +81,7 @@ func TestCarriersAreKnownByAddress(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		b := NewBook(&catalogue{address: c.carrier}, clockwork.NewFakeClock())
+		b := NewRouteTable(&catalogue{address: c.carrier}, clockwork.NewFakeClock())
 		if got, err := b.IsCarrier(t.Context(), to); err != nil || got != c.want {
 			t.Errorf("%+v: %v, %v", c, got, err)
 		}

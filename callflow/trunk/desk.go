@@ -21,13 +21,13 @@ import (
 )
 
 const (
-	// restAfter is how many calls in a row a carrier may refuse with a fault of its own. One that does not
+	// downAfter is how many calls in a row a carrier may refuse with a fault of its own. One that does not
 	// answer at all rests at once.
-	restAfter = 3
+	downAfter = 3
 	// probeEvery is how often a carrier that rests is asked whether it works again.
 	probeEvery = 10 * time.Second
-	// askTime is how long a carrier has to answer a probe, or to take a registration.
-	askTime = 5 * time.Second
+	// requestTimeout is how long a carrier has to answer a probe, or to take a registration.
+	requestTimeout = 5 * time.Second
 	// maxRegisterBackoff is the longest pause after a registrar has refused the credentials.
 	maxRegisterBackoff = 5 * time.Minute
 )
@@ -44,10 +44,10 @@ type Signaling interface {
 	Registration(r signaling.DialRequest) *signaling.Registration
 }
 
-// Desk watches the carriers for a node: how many calls each has, whether it works, and whether this node is
+// CarrierHealth watches the carriers for a node: how many calls each has, whether it works, and whether this node is
 // registered there. It is safe for concurrent use.
-type Desk struct {
-	book   *Book
+type CarrierHealth struct {
+	table  *RouteTable
 	sip    Signaling
 	share  Share
 	clock  clockwork.Clock
@@ -66,9 +66,8 @@ type hosts struct {
 	found []netip.AddrPort
 }
 
-// Share says which of how many nodes this one is, beginning with 0. A limit of a carrier is for all of them
-// together: each keeps to its part, so that the limit holds also when they do not reach one another. A node behind an edge
-// is none of them: its rank is below 0.
+// Share returns this node's rank, from 0, and the number of nodes. They divide a carrier's limits, so that these hold during a partition
+// too. A node behind an edge has no share, and a negative rank.
 type Share func() (rank, nodes int)
 
 // part is this node's part of a limit.
@@ -83,32 +82,32 @@ func (s Share) part(limit int) int {
 
 // state is how a carrier is.
 type state struct {
-	calls    int
-	second   time.Time // in which it got these calls
-	got      int
-	faults   int       // in a row
-	rests    time.Time // since when; zero: it works
-	problem  string
-	probed   time.Time
-	reached  string // the address at which it last took a call or answered a probe
-	register *signaling.Registration
-	as       store.Carrier // whom that was made for
-	renewed  time.Time     // at the last attempt
-	renewAt  time.Time
-	until    time.Time // this node is registered
+	calls     int
+	second    time.Time // in which it got these calls
+	got       int
+	faults    int       // in a row
+	downSince time.Time // zero: the carrier is up
+	problem   string
+	probed    time.Time
+	reached   string // the address at which it last took a call or answered a probe
+	register  *signaling.Registration
+	as        store.Carrier // whom that was made for
+	renewed   time.Time     // at the last attempt
+	renewAt   time.Time
+	until     time.Time // this node is registered
 
 	rejectedCalls, failedRegistrations streak
 	backoff                            time.Duration // after the last REGISTER, if its credentials were refused
 }
 
-// NewDesk makes one; call Run.
-func NewDesk(b *Book, s Signaling, share Share, clock clockwork.Clock, logger hclog.Logger) *Desk {
-	return &Desk{book: b, sip: s, share: share, clock: clock, logger: logger, states: map[store.CarrierID]*state{},
+// NewCarrierHealth returns a CarrierHealth. Call its Run.
+func NewCarrierHealth(b *RouteTable, s Signaling, share Share, clock clockwork.Clock, logger hclog.Logger) *CarrierHealth {
+	return &CarrierHealth{table: b, sip: s, share: share, clock: clock, logger: logger, states: map[store.CarrierID]*state{},
 		hosts: map[store.CarrierID]hosts{}}
 }
 
 // of is the state of a carrier. The lock is held.
-func (d *Desk) of(c store.Carrier) *state {
+func (d *CarrierHealth) of(c store.Carrier) *state {
 	s := d.states[c.ID]
 	if s == nil {
 		s = &state{}
@@ -118,29 +117,29 @@ func (d *Desk) of(c store.Carrier) *state {
 }
 
 // order has carriers that rest tried last: one of them may work again.
-func (d *Desk) order(ways []routing.Way) []routing.Way {
+func (d *CarrierHealth) order(ways []routing.Route) []routing.Route {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	ordered := slices.Clone(ways)
-	rank := func(w routing.Way) int {
-		if d.of(w.Carrier).rests.IsZero() {
+	rank := func(w routing.Route) int {
+		if d.of(w.Carrier).downSince.IsZero() {
 			return 0
 		}
 		return 1
 	}
-	slices.SortStableFunc(ordered, func(a, b routing.Way) int { return cmp.Compare(rank(a), rank(b)) })
+	slices.SortStableFunc(ordered, func(a, b routing.Route) int { return cmp.Compare(rank(a), rank(b)) })
 	return ordered
 }
 
-// AllRest says whether there is no carrier that is known to work.
-func (d *Desk) AllRest(ways []routing.Way) bool {
+// AllDown reports whether none of the carriers is known to work.
+func (d *CarrierHealth) AllDown(ways []routing.Route) bool {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	return !slices.ContainsFunc(ways, func(w routing.Way) bool { return d.of(w.Carrier).rests.IsZero() })
+	return !slices.ContainsFunc(ways, func(w routing.Route) bool { return d.of(w.Carrier).downSince.IsZero() })
 }
 
 // take counts a call that a carrier gets, if it may have one more.
-func (d *Desk) take(c store.Carrier) error {
+func (d *CarrierHealth) take(c store.Carrier) error {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	s, now := d.of(c), d.clock.Now().Truncate(time.Second)
@@ -158,20 +157,20 @@ func (d *Desk) take(c store.Carrier) error {
 	return nil
 }
 
-// give counts a call that has ended.
-func (d *Desk) give(c store.Carrier) {
+// release counts a call that has ended.
+func (d *CarrierHealth) release(c store.Carrier) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	d.of(c).calls--
 }
 
 // note takes what has come of a call: a carrier that fails rests.
-func (d *Desk) note(c store.Carrier, t Try) {
+func (d *CarrierHealth) note(c store.Carrier, t Try) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	s := d.of(c)
 	if t.Outcome != Failed {
-		s.faults, s.rests, s.problem, s.rejectedCalls = 0, time.Time{}, "", streak{}
+		s.faults, s.downSince, s.problem, s.rejectedCalls = 0, time.Time{}, "", streak{}
 		s.reached = c.Address
 		return
 	}
@@ -180,14 +179,14 @@ func (d *Desk) note(c store.Carrier, t Try) {
 	}
 	s.faults++
 	s.problem = t.failure()
-	if s.rests.IsZero() && (t.Status == 0 || s.faults >= restAfter) {
-		s.rests, s.probed = d.clock.Now(), d.clock.Now()
+	if s.downSince.IsZero() && (t.Status == 0 || s.faults >= downAfter) {
+		s.downSince, s.probed = d.clock.Now(), d.clock.Now()
 		d.logger.Warn("carrier marked down", "carrier", c.Name, "reason", t.Reason, "status", t.Status)
 	}
 }
 
 // Hosts are the addresses that carriers answer from: they may send as fast as they get calls.
-func (d *Desk) Hosts() (all []netip.Prefix) {
+func (d *CarrierHealth) Hosts() (all []netip.Prefix) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	for _, h := range d.hosts {
@@ -201,28 +200,28 @@ func (d *Desk) Hosts() (all []netip.Prefix) {
 // Condition is how a carrier is, as this node sees it.
 type Condition struct {
 	Calls      int
-	Rests      time.Time // since when; zero: it works
+	DownSince  time.Time // zero: the carrier is up
 	Reached    bool      // it has taken a call or answered a probe at its current address
 	Registered bool
 	Problem    string
 }
 
-// Condition tells how a carrier is.
-func (d *Desk) Condition(c store.Carrier) Condition {
+// Condition returns a carrier's health.
+func (d *CarrierHealth) Condition(c store.Carrier) Condition {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	s := d.of(c)
-	return Condition{Calls: s.calls, Rests: s.rests, Registered: s.register != nil && d.clock.Now().Before(s.until),
+	return Condition{Calls: s.calls, DownSince: s.downSince, Registered: s.register != nil && d.clock.Now().Before(s.until),
 		Reached: s.reached != "" && s.reached == c.Address, Problem: cmp.Or(s.problem, s.failedRegistrations.reason)}
 }
 
 // Run probes carriers that rest, and registers at those that want it, until ctx is done.
-func (d *Desk) Run(ctx context.Context) error {
+func (d *CarrierHealth) Run(ctx context.Context) error {
 	tick := d.clock.NewTicker(time.Second)
 	defer tick.Stop()
 	defer d.unregister()
 	for {
-		_ = contain.Do("carriers", d.logger, func() error { d.look(ctx); return nil })
+		_ = contain.Do("carriers", d.logger, func() error { d.poll(ctx); return nil })
 		select {
 		case <-tick.Chan():
 		case <-ctx.Done():
@@ -231,14 +230,14 @@ func (d *Desk) Run(ctx context.Context) error {
 	}
 }
 
-// look asks each carrier that is due. They are asked at once: one that is silent does not keep the others.
-func (d *Desk) look(ctx context.Context) {
-	k, err := d.book.read(ctx)
+// poll asks each carrier that is due. They are asked at once: one that is silent does not keep the others.
+func (d *CarrierHealth) poll(ctx context.Context) {
+	k, err := d.table.read(ctx)
 	if err != nil {
-		return // the database is away: all stays as it is
+		return // the database is unavailable: keep the current state
 	}
 	d.latest.Store(&k)
-	ctx, cancel := context.WithTimeout(ctx, askTime)
+	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
 	defer cancel()
 	var asked sync.WaitGroup
 	for _, c := range d.unknown(k.carriers) {
@@ -253,7 +252,7 @@ func (d *Desk) look(ctx context.Context) {
 }
 
 // unknown are the carriers whose addresses are to be looked up now. It forgets those of carriers that are gone.
-func (d *Desk) unknown(carriers []store.Carrier) (list []store.Carrier) {
+func (d *CarrierHealth) unknown(carriers []store.Carrier) (list []store.Carrier) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	now, kept := d.clock.Now(), map[store.CarrierID]hosts{}
@@ -270,7 +269,7 @@ func (d *Desk) unknown(carriers []store.Carrier) (list []store.Carrier) {
 }
 
 // find looks a carrier's addresses up. Where that fails, those found before hold.
-func (d *Desk) find(ctx context.Context, c store.Carrier) {
+func (d *CarrierHealth) find(ctx context.Context, c store.Carrier) {
 	addresses, err := reach(c).Lookup(ctx)
 	if err != nil {
 		d.logger.Debug("resolving a carrier's address failed", "carrier", c.Name, "error", err)
@@ -283,12 +282,12 @@ func (d *Desk) find(ctx context.Context, c store.Carrier) {
 	d.hosts[c.ID] = h
 }
 
-// due is what a carrier is to be asked now.
-func (d *Desk) due(c store.Carrier) (asks []func(context.Context)) {
+// due returns the requests that are due for a carrier.
+func (d *CarrierHealth) due(c store.Carrier) (asks []func(context.Context)) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	s, now := d.of(c), d.clock.Now()
-	if !s.rests.IsZero() && now.Sub(s.probed) >= probeEvery {
+	if !s.downSince.IsZero() && now.Sub(s.probed) >= probeEvery {
 		s.probed = now
 		asks = append(asks, func(ctx context.Context) { d.probe(ctx, c) })
 	}
@@ -315,7 +314,7 @@ func (s *state) renewalDue(now time.Time) bool {
 
 func sameLogin(a, b store.Carrier) bool { return reflect.DeepEqual(registration(a), registration(b)) }
 
-func (d *Desk) probe(ctx context.Context, c store.Carrier) {
+func (d *CarrierHealth) probe(ctx context.Context, c store.Carrier) {
 	err := d.sip.ProbeVia(ctx, reach(c))
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -324,17 +323,17 @@ func (d *Desk) probe(ctx context.Context, c store.Carrier) {
 		return
 	}
 	s := d.of(c)
-	s.faults, s.rests, s.problem, s.reached = 0, time.Time{}, "", c.Address
+	s.faults, s.downSince, s.problem, s.reached = 0, time.Time{}, "", c.Address
 	d.logger.Info("carrier marked up", "carrier", c.Name)
 }
 
-func (d *Desk) renew(ctx context.Context, c store.Carrier, r *signaling.Registration) {
+func (d *CarrierHealth) renew(ctx context.Context, c store.Carrier, r *signaling.Registration) {
 	holds, err := r.Renew(ctx)
 	d.noteRegistration(c, holds, err)
 }
 
 // noteRegistration takes the result of a REGISTER, and schedules the next one.
-func (d *Desk) noteRegistration(c store.Carrier, holds time.Duration, err error) {
+func (d *CarrierHealth) noteRegistration(c store.Carrier, holds time.Duration, err error) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	s, now := d.of(c), d.clock.Now()
@@ -352,8 +351,8 @@ func (d *Desk) noteRegistration(c store.Carrier, holds time.Duration, err error)
 }
 
 // unregister is at the end of the node.
-func (d *Desk) unregister() {
-	ctx, cancel := context.WithTimeout(context.Background(), askTime)
+func (d *CarrierHealth) unregister() {
+	ctx, cancel := context.WithTimeout(context.Background(), requestTimeout)
 	defer cancel()
 	d.mu.Lock()
 	defer d.mu.Unlock()

@@ -17,7 +17,7 @@ import (
 	"github.com/conclave-voice/conclave/store"
 )
 
-// answers are what carriers do with a call, by the host that is called; nil: they take it.
+// answers maps a carrier's host to its response. nil accepts the call.
 type answers map[string]error
 
 func (answers) Encrypt(offeranswer.Profile) {}
@@ -44,9 +44,9 @@ func (w working) ProbeVia(_ context.Context, r signaling.DialRequest) error {
 func (working) Registration(signaling.DialRequest) *signaling.Registration { return nil }
 
 // carriers are ways by carriers a, b and so on.
-func carriers(names ...string) (ways []routing.Way) {
+func carriers(names ...string) (ways []routing.Route) {
 	for _, n := range names {
-		ways = append(ways, routing.Way{Carrier: store.Carrier{ID: store.CarrierID(n), Name: n, Address: n, Transport: "udp", Before: "+"}})
+		ways = append(ways, routing.Route{Carrier: store.Carrier{ID: store.CarrierID(n), Name: n, Address: n, Transport: "udp", Before: "+"}})
 	}
 	return ways
 }
@@ -60,10 +60,10 @@ func tried(tries []Try) (names string) {
 
 // A carrier that does not answer, or refuses three calls in a row for a fault of its own, is tried last, until
 // it answers a probe.
-func TestAFailingCarrierRests(t *testing.T) {
+func TestAFailingCarrierIsMarkedDown(t *testing.T) {
 	for fault, calls := range map[error]int{signaling.ErrTimeout: 1, &signaling.StatusError{Status: 503}: 3} {
 		clock, works := clockwork.NewFakeClock(), working{}
-		d := NewDesk(nil, works, func() (int, int) { return 0, 1 }, clock, hclog.NewNullLogger())
+		d := NewCarrierHealth(nil, works, func() (int, int) { return 0, 1 }, clock, hclog.NewNullLogger())
 		call := func(a answers) string {
 			tries, done := d.Dial(t.Context(), a, carriers("a", "b"), Call{To: "1"}, time.Minute)
 			done()
@@ -89,12 +89,12 @@ func TestAFailingCarrierRests(t *testing.T) {
 			t.Error("it is probed at once")
 		}
 		clock.Advance(probeEvery)
-		if look() != 1 || d.Condition(a).Rests.IsZero() {
+		if look() != 1 || d.Condition(a).DownSince.IsZero() {
 			t.Error("a carrier that does not answer works")
 		}
 		works["sip:a;transport=udp"] = true
 		clock.Advance(probeEvery)
-		if look(); !d.Condition(a).Rests.IsZero() || call(answers{}) != "a" {
+		if look(); !d.Condition(a).DownSince.IsZero() || call(answers{}) != "a" {
 			t.Error("a carrier that answers again rests")
 		}
 	}
@@ -108,7 +108,7 @@ func TestLimitsOfACarrier(t *testing.T) {
 	limited[0].Carrier.AtOnce = atOnce
 	var ends []func()
 	for rank := range nodes {
-		d := NewDesk(nil, working{}, func() (int, int) { return rank, nodes }, clock, hclog.NewNullLogger())
+		d := NewCarrierHealth(nil, working{}, func() (int, int) { return rank, nodes }, clock, hclog.NewNullLogger())
 		for range atOnce {
 			if tries, done := d.Dial(t.Context(), answers{}, limited, Call{To: "1"}, time.Minute); tries[0].Outcome == Answered {
 				ends = append(ends, done)
@@ -126,7 +126,7 @@ func TestLimitsOfACarrier(t *testing.T) {
 	}
 	fast := carriers("a")
 	fast[0].Carrier.PerSecond = perSecond
-	d := NewDesk(nil, working{}, func() (int, int) { return 0, 1 }, clock, hclog.NewNullLogger())
+	d := NewCarrierHealth(nil, working{}, func() (int, int) { return 0, 1 }, clock, hclog.NewNullLogger())
 	for second := range 2 {
 		answered := 0
 		for range 2 * perSecond {
@@ -144,7 +144,7 @@ func TestLimitsOfACarrier(t *testing.T) {
 // Where carriers answer from is known until they are gone, also while names cannot be looked up.
 func TestHostsOfCarriers(t *testing.T) {
 	clock := clockwork.NewFakeClock()
-	d := NewDesk(nil, working{}, func() (int, int) { return 0, 1 }, clock, hclog.NewNullLogger())
+	d := NewCarrierHealth(nil, working{}, func() (int, int) { return 0, 1 }, clock, hclog.NewNullLogger())
 	look := func(list ...store.Carrier) string {
 		for _, c := range d.unknown(list) {
 			d.find(t.Context(), c)
@@ -190,7 +190,7 @@ func (s silentServers) Dial(ctx context.Context, r signaling.DialRequest, _ []st
 
 func TestEachServerOfACarrierHasItsOwnTimeout(t *testing.T) {
 	clock := clockwork.NewFakeClock()
-	d := NewDesk(nil, working{}, func() (int, int) { return 0, 1 }, clock, hclog.NewNullLogger())
+	d := NewCarrierHealth(nil, working{}, func() (int, int) { return 0, 1 }, clock, hclog.NewNullLogger())
 	if tries, _ := d.Dial(t.Context(), silentServers{clock, 3}, carriers("a"), Call{To: "1"}, time.Minute); tries[0].Outcome != Answered {
 		t.Errorf("%+v", tries)
 	}

@@ -22,7 +22,7 @@ type Invite interface {
 //
 // The caller gains nothing by this, because the call rules apply as if it had dialled the number. Called does not wait for the
 // database, and d may be nil.
-func (d *Desk) Called(in Invite, country telephone.Country) (telephone.Number, bool) {
+func (d *CarrierHealth) Called(in Invite, country telephone.Country) (telephone.Number, bool) {
 	if d == nil {
 		return telephone.Number{}, false
 	}
@@ -43,7 +43,7 @@ func (d *Desk) Called(in Invite, country telephone.Country) (telephone.Number, b
 
 // Login returns the credentials of the carrier at an address, for a challenge in a call that it has sent (RFC 3261 section 22.2), or
 // nil. Of several carriers at one host it prefers that whose user name was called, and then that with the same port. d may be nil.
-func (d *Desk) Login(challenger netip.AddrPort, user string) (login *signaling.Credentials) {
+func (d *CarrierHealth) Login(challenger netip.AddrPort, user string) (login *signaling.Credentials) {
 	if d == nil || d.latest.Load() == nil {
 		return nil
 	}

@@ -17,7 +17,7 @@ func (i inbound) CalledParty() signaling.Party { return signaling.Party{User: i.
 func (i inbound) To() signaling.Party          { return signaling.Party{User: i.to} }
 
 func TestCallsToARegisteredContact(t *testing.T) {
-	var d Desk
+	var d CarrierHealth
 	d.latest.Store(&known{
 		carriers: []store.Carrier{{Username: "c1234", Registers: true}, {Username: "49890", Registers: true}, {Username: "static"}},
 		numbers:  []store.AccessNumber{{Number: "49890"}, {Number: "49891"}, {Number: "49892"}},

@@ -50,7 +50,7 @@ func (t Try) failure() string {
 }
 
 // Problems lists the problems of the enabled carriers. It does not query the store.
-func (d *Desk) Problems() (list []Problem) {
+func (d *CarrierHealth) Problems() (list []Problem) {
 	k := d.latest.Load()
 	if k == nil {
 		return nil
@@ -64,9 +64,9 @@ func (d *Desk) Problems() (list []Problem) {
 		}
 		s := d.of(c)
 		switch calls := s.rejectedCalls; {
-		case !s.rests.IsZero():
-			list = append(list, Problem{c.Name, Down, s.rests, s.problem})
-		case calls.count >= restAfter && now.Sub(calls.last) < rejectionsKept:
+		case !s.downSince.IsZero():
+			list = append(list, Problem{c.Name, Down, s.downSince, s.problem})
+		case calls.count >= downAfter && now.Sub(calls.last) < rejectionsKept:
 			list = append(list, Problem{c.Name, Rejecting, calls.since, calls.reason})
 		}
 		if failed := s.failedRegistrations; failed.count > 0 && !now.Before(s.until) {

@@ -13,14 +13,14 @@ import (
 	"github.com/conclave-voice/conclave/store"
 )
 
-func deskOf(c store.Carrier) (*Desk, *clockwork.FakeClock) {
+func deskOf(c store.Carrier) (*CarrierHealth, *clockwork.FakeClock) {
 	clock := clockwork.NewFakeClock()
-	d := NewDesk(nil, working{"sip:a;transport=udp": true}, func() (int, int) { return 0, 1 }, clock, hclog.NewNullLogger())
+	d := NewCarrierHealth(nil, working{"sip:a;transport=udp": true}, func() (int, int) { return 0, 1 }, clock, hclog.NewNullLogger())
 	d.latest.Store(&known{carriers: []store.Carrier{c}})
 	return d, clock
 }
 
-func wantProblems(t *testing.T, d *Desk, when string, want ...string) {
+func wantProblems(t *testing.T, d *CarrierHealth, when string, want ...string) {
 	t.Helper()
 	var got []string
 	for _, p := range d.Problems() {
@@ -55,7 +55,7 @@ func TestCarrierIsReachedOnlyAfterASuccess(t *testing.T) {
 func TestProblemsOfCalls(t *testing.T) {
 	a := carriers("a")[0].Carrier
 	d, clock := deskOf(a)
-	for range restAfter {
+	for range downAfter {
 		d.note(a, Try{Outcome: Failed, Reason: "bad certificate"})
 		wantProblems(t, d, "after a call without a response", "a down: bad certificate")
 	}
@@ -63,7 +63,7 @@ func TestProblemsOfCalls(t *testing.T) {
 	wantProblems(t, d, "after a probe")
 
 	rejected := Try{Outcome: Failed, Status: 403, Reason: "Forbidden"}
-	for range restAfter {
+	for range downAfter {
 		wantProblems(t, d, "after a few rejections")
 		d.note(a, rejected)
 	}

@@ -28,7 +28,7 @@ var (
 	errForeignHost  = errors.New("its host is neither the carrier's nor one of its redirect hosts")
 	errUnencrypted  = errors.New("it would leave TLS")
 	errOtherNumber  = errors.New("it is another number")
-	errDearer       = errors.New("its price is higher, unknown, or on other terms")
+	errCostsMore    = errors.New("its price is higher, unknown, or on other terms")
 )
 
 // redirect is a contact that a call may follow.
@@ -37,9 +37,8 @@ type redirect struct {
 	foreign      bool // the host gets neither credentials nor extra headers
 }
 
-// call tries a carrier, and then the contacts to which it redirects, until one of them does not fail. The reason of the result
-// tells of each contact.
-func (d *Desk) call(ctx context.Context, phone Telephone, carrier store.Carrier, c Call) Try {
+// call tries a carrier, and then the contacts to which it redirects, until one does not fail. The result's reason covers each contact.
+func (d *CarrierHealth) call(ctx context.Context, phone Leg, carrier store.Carrier, c Call) Try {
 	t := try(ctx, phone, carrier, c, d.clock)
 	began, contacts, visited := t.Began, t.contacts, []string{request(carrier, c).Target}
 	var notes []string
@@ -52,7 +51,7 @@ func (d *Desk) call(ctx context.Context, phone Telephone, carrier store.Carrier,
 		contacts = contacts[1:]
 		to, err := d.follow(ctx, carrier, c, contact)
 		if err == nil && slices.Contains(visited, to.uri) {
-			err = routing.ErrCircle
+			err = routing.ErrLoop
 		}
 		if err != nil {
 			notes = append(notes, fmt.Sprintf("redirect to %.100q refused: %s", contact.URI, err))
@@ -70,7 +69,7 @@ func (d *Desk) call(ctx context.Context, phone Telephone, carrier store.Carrier,
 
 // follow applies a carrier's policy to a contact. The URI is rebuilt from the parts that were checked, so that no parameter can
 // lead elsewhere.
-func (d *Desk) follow(ctx context.Context, carrier store.Carrier, c Call, to signaling.Contact) (*redirect, error) {
+func (d *CarrierHealth) follow(ctx context.Context, carrier store.Carrier, c Call, to signaling.Contact) (*redirect, error) {
 	if cmp.Or(carrier.SIP.Redirects, store.RedirectsOff) == store.RedirectsOff {
 		return nil, errRedirectsOff
 	}
@@ -116,7 +115,7 @@ func isOwnHost(ctx context.Context, c store.Carrier, to signaling.Contact) bool 
 
 // redirectedUser returns the user part for a redirected INVITE. It has the number in the carrier's format, because a gateway could
 // read another format as another number. The parameters of number portability (RFC 4694) are kept for the dialled number.
-func (d *Desk) redirectedUser(ctx context.Context, carrier store.Carrier, c Call, user string) (string, error) {
+func (d *CarrierHealth) redirectedUser(ctx context.Context, carrier store.Carrier, c Call, user string) (string, error) {
 	parts := strings.Split(user, ";")
 	digits, _ := url.PathUnescape(parts[0])
 	if digits == "" || slices.Contains([]string{carrier.Before + c.To, "+" + c.To, c.To}, digits) {
@@ -135,7 +134,7 @@ func (d *Desk) redirectedUser(ctx context.Context, carrier store.Carrier, c Call
 	}
 	payer, err := c.MayCall(ctx, number)
 	if err == nil {
-		err = d.book.checkPrices(ctx, payer, carrier, c.To, number)
+		err = d.table.checkPrices(ctx, payer, carrier, c.To, number)
 	}
 	return carrier.Before + number, err
 }
@@ -144,12 +143,12 @@ var portability = regexp.MustCompile(`^(npdi(=yes)?|rn=\+?[0-9]+)$`)
 
 // checkPrices returns an error unless the carrier has a route to other, and a call to it costs neither the payer nor us more than
 // one to the dialled number.
-func (b *Book) checkPrices(ctx context.Context, payer store.Account, carrier store.Carrier, dialled, other string) error {
+func (b *RouteTable) checkPrices(ctx context.Context, payer store.Account, carrier store.Carrier, dialled, other string) error {
 	ways, err := b.ways(ctx, other)
 	if err != nil {
 		return err
 	}
-	if !slices.ContainsFunc(ways, func(w routing.Way) bool { return w.Carrier.ID == carrier.ID }) {
+	if !slices.ContainsFunc(ways, func(w routing.Route) bool { return w.Carrier.ID == carrier.ID }) {
 		return errors.New("no route leads to it through this carrier")
 	}
 	accounts := []store.Account{payer}
@@ -160,7 +159,7 @@ func (b *Book) checkPrices(ctx context.Context, payer store.Account, carrier sto
 		limit, err1 := b.store.RateFor(ctx, a, store.ServiceOutgoing, dialled, b.clock.Now())
 		rate, err2 := b.store.RateFor(ctx, a, store.ServiceOutgoing, other, b.clock.Now())
 		if err1 != nil || err2 != nil || !atMost(rate.Price, limit.Price) {
-			return errDearer
+			return errCostsMore
 		}
 	}
 	return nil

@@ -67,9 +67,9 @@ func redirected(t *testing.T, policy store.RedirectPolicy, responses ...error) (
 	c := exampleCarrier(store.CarrierSIP{Redirects: policy, RedirectHosts: []string{"*.example.org"}, Headers: []string{"X-Token: t"}})
 	c.Address, c.Transport, c.TariffID = "192.0.2.1", store.TransportTLS, "cost"
 	clock, phone := clockwork.NewFakeClock(), &redirector{responses: responses}
-	book := NewBook(&priced{catalogue{routes: []store.Route{{CarrierID: c.ID, Prefix: "49", Weight: 1}}}, c}, clock)
-	d := NewDesk(book, nil, func() (int, int) { return 0, 1 }, clock, hclog.NewNullLogger())
-	tries, _ := d.Dial(t.Context(), phone, []routing.Way{{Carrier: c}}, Call{To: "4955",
+	book := NewRouteTable(&priced{catalogue{routes: []store.Route{{CarrierID: c.ID, Prefix: "49", Weight: 1}}}, c}, clock)
+	d := NewCarrierHealth(book, nil, func() (int, int) { return 0, 1 }, clock, hclog.NewNullLogger())
+	tries, _ := d.Dial(t.Context(), phone, []routing.Route{{Carrier: c}}, Call{To: "4955",
 		MayCall: func(_ context.Context, number string) (store.Account, error) {
 			if number == "4911" {
 				return store.Account{}, errors.New("a forbidden destination")
@@ -146,7 +146,7 @@ func TestContactsOfRedirectsAreTriedInOrder(t *testing.T) {
 func TestNoFallbackToPlainRTP(t *testing.T) {
 	ways, phone := carriers("a", "b"), &redirector{responses: []error{&signaling.StatusError{Status: 488}}}
 	ways[0].Carrier.Transport = store.TransportTLS
-	d := NewDesk(nil, nil, func() (int, int) { return 0, 1 }, clockwork.NewFakeClock(), hclog.NewNullLogger())
+	d := NewCarrierHealth(nil, nil, func() (int, int) { return 0, 1 }, clockwork.NewFakeClock(), hclog.NewNullLogger())
 	tries, _ := d.Dial(t.Context(), phone, ways, Call{To: "1"}, time.Minute)
 	if tried(tries) != "ab" || !slices.Equal(phone.keyings, []offeranswer.Keying{offeranswer.SDES, offeranswer.Plain}) ||
 		!strings.Contains(tries[0].Reason, "SRTP") {
@@ -156,7 +156,7 @@ func TestNoFallbackToPlainRTP(t *testing.T) {
 
 func TestProxiesAndRedirectHostsCountAsTheCarrier(t *testing.T) {
 	c := store.Carrier{Address: "192.0.2.1", Transport: "udp", SIP: store.CarrierSIP{Proxy: "192.0.2.2", RedirectHosts: []string{"192.0.2.3"}}}
-	b := NewBook(&priced{carrier: c}, clockwork.NewFakeClock())
+	b := NewRouteTable(&priced{carrier: c}, clockwork.NewFakeClock())
 	for host, want := range map[string]bool{"192.0.2.1": true, "192.0.2.2": true, "192.0.2.3": true, "192.0.2.4": false} {
 		if got, err := b.IsCarrier(t.Context(), signaling.Contact{URI: "sip:1@" + host, Host: host}); err != nil || got != want {
 			t.Errorf("%s: %v, %v", host, got, err)

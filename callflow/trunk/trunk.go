@@ -19,15 +19,14 @@ import (
 // carrier's servers.
 const SilentTime = 4 * time.Second
 
-// Telephone is what is called from; a leg.Leg.
-type Telephone interface {
+// Leg places a call. leg.Leg implements it.
+type Leg interface {
 	Dial(ctx context.Context, r signaling.DialRequest, codecs []string) error
 	// Encrypt sets the media profile of the next Dial.
 	Encrypt(offeranswer.Profile)
 }
 
-// Call is whom to call, and who is shown as the caller: numbers with the code of their country. An empty
-// From is not shown.
+// Call has the called number and the caller ID, both with their country code. An empty From is not shown.
 type Call struct {
 	To, From string
 	// Caller has the rest of the caller's identity.
@@ -39,7 +38,7 @@ type Call struct {
 	redirect *redirect // that this attempt follows, if any
 }
 
-// Outcome is what has become of a call.
+// Outcome is the result of a call attempt.
 type Outcome string
 
 const (
@@ -58,7 +57,7 @@ type Try struct {
 	Status  int // of the final response; 0: there was none
 	Reason  string
 	Began   time.Time
-	Rang    time.Time // when the telephone began to ring; zero: it has not
+	Rang    time.Time // start of the ringing, or zero
 	Ended   time.Time // the attempt
 
 	contacts []signaling.Contact // of a redirect
@@ -73,7 +72,7 @@ var (
 // Dial calls by the carriers in their order, and lets it ring for so long in all. It returns what has
 // become of each attempt. The outcome of the last is that of the call; without a way there is none. A call that
 // is answered counts as one of the carrier until done is called.
-func (d *Desk) Dial(ctx context.Context, phone Telephone, ways []routing.Way, c Call, ring time.Duration) (tries []Try, done func()) {
+func (d *CarrierHealth) Dial(ctx context.Context, phone Leg, ways []routing.Route, c Call, ring time.Duration) (tries []Try, done func()) {
 	clock := d.clock
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
@@ -88,9 +87,9 @@ func (d *Desk) Dial(ctx context.Context, phone Telephone, ways []routing.Way, c 
 		tries = append(tries, t)
 		if t.Outcome == Answered {
 			d.note(w.Carrier, t)
-			return tries, func() { d.give(w.Carrier) }
+			return tries, func() { d.release(w.Carrier) }
 		}
-		d.give(w.Carrier)
+		d.release(w.Carrier)
 		if ctx.Err() != nil { // nobody waits for the carrier any more
 			break
 		}
@@ -102,7 +101,7 @@ func (d *Desk) Dial(ctx context.Context, phone Telephone, ways []routing.Way, c 
 }
 
 // try calls by one carrier.
-func try(ctx context.Context, phone Telephone, carrier store.Carrier, c Call, clock clockwork.Clock) Try {
+func try(ctx context.Context, phone Leg, carrier store.Carrier, c Call, clock clockwork.Clock) Try {
 	t := Try{Carrier: carrier.Name, Began: clock.Now()}
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
@@ -118,7 +117,7 @@ func try(ctx context.Context, phone Telephone, carrier store.Carrier, c Call, cl
 	}
 	codecs := carrier.Codecs
 	if len(codecs) == 0 {
-		codecs = usualCodecs
+		codecs = defaultCodecs
 	}
 	phone.Encrypt(profile(carrier))
 	err := phone.Dial(ctx, r, codecs)
@@ -131,9 +130,9 @@ func try(ctx context.Context, phone Telephone, carrier store.Carrier, c Call, cl
 	return t
 }
 
-// usualCodecs are offered to a carrier that names none. With all that a node has, an INVITE is too large
+// defaultCodecs are offered to a carrier that names none. With all that a node has, an INVITE is too large
 // for a datagram, and some carriers lose what comes in parts.
-var usualCodecs = []string{"PCMA", "PCMU", "G722", "G729"}
+var defaultCodecs = []string{"PCMA", "PCMU", "G722", "G729"}
 
 // OutcomeOf reads what a leg's Dial has returned.
 func OutcomeOf(err error) (o Outcome, status int, reason string) {

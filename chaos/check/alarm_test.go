@@ -10,9 +10,9 @@ import (
 	"github.com/conclave-voice/conclave/chaos/scenario"
 )
 
-// come adds a caller to the healthy run: a speaker of the red room who is in a conference
-// from 3 s after it dialled until it hangs up, and hears those whom it is with.
-func come(r *history.Run, node string, dialed, ended float64, conference string, with ...int) int {
+// addCaller adds a speaker of the red room to the healthy run. It is in a conference from 3 s after dialling until it hangs up, and hears
+// the given callers.
+func addCaller(r *history.Run, node string, dialed, ended float64, conference string, with ...int) int {
 	id := len(r.Calls) + 1
 	c := history.Call{ID: id, From: fmt.Sprint(100 + id), SIPCallID: fmt.Sprint("id", id), Site: node[:1], Node: node, Room: "111111", Role: history.Speaker,
 		Dialed: at(dialed), Answered: at(dialed + 0.1), Ended: at(ended), End: "hung up", Status: 200}
@@ -29,7 +29,7 @@ func come(r *history.Run, node string, dialed, ended float64, conference string,
 	return id
 }
 
-// What looks wrong, and is not, makes no check red.
+// Correct behaviour that looks suspicious fails no check.
 func TestNoFalseAlarms(t *testing.T) {
 	for _, c := range []struct {
 		name string
@@ -37,16 +37,16 @@ func TestNoFalseAlarms(t *testing.T) {
 	}{
 		{"who is alone in a local conference hears nobody", func(r *history.Run) {
 			r.Tenures = append(r.Tenures, history.Tenure{ID: "l2", Room: "222222", Kind: "local", Site: "a", Node: "a-3", Epoch: 8, From: at(32), To: at(45)})
-			id := come(r, "a-3", 30, 45, "l2")
+			id := addCaller(r, "a-3", 30, 45, "l2")
 			r.Calls[id-1].Room, r.Stays[id-1].Room = "222222", "222222"
 		}},
 		{"a caller notices late that it is in", func(r *history.Run) {
-			id := come(r, "a-3", 80, 90, "k2", ann, bob)
+			id := addCaller(r, "a-3", 80, 90, "k2", ann, bob)
 			r.Calls[id-1].Joined = at(86)
 			hear(r, []int{lis}, []int{lis, id}, 83, 90)
 		}},
 		{"after the heal a new caller goes home, and does not hear the local conference", func(r *history.Run) {
-			come(r, "b-3", 50.5, 60, "k1", ann, bob)
+			addCaller(r, "b-3", 50.5, 60, "k1", ann, bob)
 			hear(r, []int{lis}, []int{lis, 8}, 53.5, 60)
 		}},
 		{"the only node of a site dies, and its callers give up", func(r *history.Run) {
@@ -63,8 +63,8 @@ func TestNoFalseAlarms(t *testing.T) {
 				deafen(r, pair[0], pair[1], 60, 100)
 			}
 			r.Tenures[2].Node, r.Tenures[3].Node = "b-1", "b-1"
-			// Who came in a second before pays nothing, for nothing was heard of the stay afterwards.
-			late := &r.Calls[come(r, "b-1", 56.6, 90, "l1")-1]
+			// A caller who joined a second earlier pays nothing, because the stay was never reported again.
+			late := &r.Calls[addCaller(r, "b-1", 56.6, 90, "l1")-1]
 			late.Joined, late.End, late.Silent = at(59.2), "lost", []history.Span{{From: at(60), To: at(90)}}
 			hear(r, []int{late.ID}, []int{cid, dan}, 59.2, 60)
 			hear(r, []int{cid, dan}, []int{late.ID}, 59.2, 60)
@@ -88,13 +88,13 @@ func TestNoFalseAlarms(t *testing.T) {
 			deafen(r, ann, bob, 59.95, 61.1)
 		}},
 		{"who was not let in, and does not know it, is missed by nobody", func(r *history.Run) {
-			id := come(r, "a-2", 85, 99, "")
-			r.Calls[id-1].Joined = at(91) // nobody was there to tell it better
+			id := addCaller(r, "a-2", 85, 99, "")
+			r.Calls[id-1].Joined = at(91) // it was alone, so it could only guess
 			r.Stays[id-1].Seats, r.Stays[id-1].Record.Cause, r.Stays[id-1].Record.Ended = nil, "error", at(108)
 			r.Faults = append(r.Faults, history.Fault{ID: 3, Kind: "kill", On: []string{"a-2"}, Text: "kill a-2", From: at(86), To: at(89)})
 		}},
 		{"who comes in as the way home is cut is let in again, and pays from then on", func(r *history.Run) {
-			id := come(r, "b-3", 17.4, 60, "l1")
+			id := addCaller(r, "b-3", 17.4, 60, "l1")
 			r.Calls[id-1].Joined, r.Stays[id-1].Record.Began, r.Stays[id-1].Seats[0].From = at(20.4), at(25.2), at(25.2)
 			hear(r, []int{id, cid, dan}, []int{id}, 25.3, 60)
 			hear(r, []int{id}, []int{cid, dan}, 25.3, 60)
@@ -135,7 +135,7 @@ func TestNoFalseAlarms(t *testing.T) {
 		}},
 		{"of a crowd only some are heard", func(r *history.Run) {
 			for range 8 {
-				come(r, "a-2", 5, 60, "k1", ann)
+				addCaller(r, "a-2", 5, 60, "k1", ann)
 			}
 			for id := 8; id <= 11; id++ {
 				deafen(r, ann, id, 30, 50)
@@ -163,7 +163,7 @@ func TestNoFalseAlarms(t *testing.T) {
 	}
 }
 
-// A fault excuses only what it can have to do with, and only for as long as is promised.
+// A fault excuses only failures that it can cause, and only within its budget.
 func TestFaultsExcuseOnlyTheirOwn(t *testing.T) {
 	for _, c := range []struct {
 		kind string
@@ -193,8 +193,7 @@ func TestFaultsExcuseOnlyTheirOwn(t *testing.T) {
 	}
 }
 
-// Calls that are being moved may need any node of their site. What hits one of them then makes the
-// break longer, and what does so elsewhere or before does not.
+// Moving calls may need any node of their site. A fault at one of them during the move extends the gap; one elsewhere or earlier does not.
 func TestASecondFaultWhileCallsAreMoved(t *testing.T) {
 	for _, c := range []struct {
 		second string
@@ -221,16 +220,15 @@ func TestASecondFaultWhileCallsAreMoved(t *testing.T) {
 	}
 }
 
-// Which faults of a link a caller may notice, and a site take for a reason.
-// A node that has lost its disk cannot start without the database. Who calls it waits longer.
+// A node that has lost its disk cannot start without the database, so its callers wait longer.
 func TestANewDiskNeedsTheDatabase(t *testing.T) {
 	for text, kept := range map[string]bool{"kill a-3": false, "kill a-3, new disk": true} {
 		r := healthy()
 		r.Faults = append(r.Faults, history.Fault{ID: 3, Kind: "cut", On: []string{"a", "db"}, Text: "cut a db", From: at(102), To: at(114)},
 			history.Fault{ID: 4, Kind: "kill", On: []string{"a-3"}, Text: text, From: at(101), To: at(103)})
 		r.Tenures[1].To = at(130)
-		first := come(&r, "a-1", 95, 129, "k2", ann)
-		late := come(&r, "a-3", 104, 129, "k2", first)
+		first := addCaller(&r, "a-1", 95, 129, "k2", ann)
+		late := addCaller(&r, "a-3", 104, 129, "k2", first)
 		r.Calls[late-1].Joined = at(120)
 		deafen(&r, late, first, 104, 120)
 		deafen(&r, first, late, 104, 120)
@@ -248,13 +246,13 @@ func TestBearableFaults(t *testing.T) {
 		"impair a b, loss 30%": false, "impair a b, rate 512kbit, buffer 300ms": false, "impair a b, delay 2s": false, "cut a b": false, "cut a b, only rtp": false,
 	} {
 		kind, _, _ := strings.Cut(text, " ")
-		if got := bearable(history.Fault{Kind: kind, Text: text}); got != want {
+		if got := tolerable(history.Fault{Kind: kind, Text: text}); got != want {
 			t.Errorf("%s: %v", text, got)
 		}
 	}
 }
 
-// Whatever can be broken has a budget of its own.
+// Every kind of fault has its own budget.
 func TestEveryFaultHasItsBudget(t *testing.T) {
 	for _, e := range scenario.Menu() {
 		if _, told := Defaults().After[string(e.Kind)]; !told {

@@ -8,7 +8,7 @@ import (
 	"github.com/conclave-voice/conclave/chaos/history"
 )
 
-// lack is what a caller is without in a lapse.
+// lack is the kind of audio that a caller misses in a lapse.
 type lack int
 
 const (
@@ -23,7 +23,7 @@ type lapse struct {
 	lack   lack
 	who    *call
 	whom   *call  // nil: anybody
-	after  string // the kind of fault that excuses it for a time; empty: nothing was broken there
+	after  string // kind of the fault that excuses it for a time; empty: none
 	budget time.Duration
 	lasted time.Duration // less what nobody could have heard
 }
@@ -38,7 +38,7 @@ const (
 	moving = 30 * time.Second
 )
 
-// heard is what came of comparing what callers heard with what they should have.
+// heard is the result of comparing callers' actual and expected audio.
 type heard struct {
 	lapses       []lapse
 	forgiven     []lapse       // when nothing was promised
@@ -54,9 +54,9 @@ func (w *world) listen() (h heard) {
 		if c.joined.length() > 0 {
 			h.calls++
 			rooms[c.room] = append(rooms[c.room], c)
-			c.helpless = w.helpless(c)
+			c.unrecoverable = w.unrecoverable(c)
 			h.lapses = append(h.lapses, w.silences(c)...)
-			for _, s := range c.silent.both(spans{c.joined}).both(c.helpless) {
+			for _, s := range c.silent.both(spans{c.joined}).both(c.unrecoverable) {
 				h.forgiven = append(h.forgiven, lapse{span: s, lack: anyAudio, who: c, lasted: s.length(), budget: s.length()})
 			}
 		}
@@ -77,9 +77,9 @@ func (w *world) compare(name string, room []*call, h *heard) {
 			if who == whom || whom.Role == history.Listener {
 				continue
 			}
-			atOnce := inAtOnce(who, whom).without(whom.helpless)
+			atOnce := inAtOnce(who, whom).without(whom.unrecoverable)
 			should := w.sameConference(who, whom).both(atOnce)
-			there += atOnce.without(who.helpless).total()
+			there += atOnce.without(who.unrecoverable).total()
 			compared += should.total()
 			if len(who.seats) == 0 || len(whom.seats) == 0 {
 				unknown += atOnce.total() - should.total()
@@ -107,7 +107,7 @@ func (w *world) compare(name string, room []*call, h *heard) {
 
 // silences are the times in which no audio came to a caller at all.
 func (w *world) silences(c *call) (lapses []lapse) {
-	for _, s := range c.silent.both(spans{c.joined}).without(c.helpless).without(c.paused.deaf) {
+	for _, s := range c.silent.both(spans{c.joined}).without(c.unrecoverable).without(c.paused.deaf) {
 		l := w.judge(lapse{span: s, lack: anyAudio, who: c})
 		if l.tooLong() {
 			c.silenced = append(c.silenced, s)
@@ -120,7 +120,7 @@ func (w *world) silences(c *call) (lapses []lapse) {
 // deaf makes lapses of the times in which one caller did not hear another. Those in which one
 // of them had no audio at all are told of already.
 func (w *world) deaf(who, whom *call, missed spans) (lapses []lapse) {
-	for _, m := range missed.without(who.helpless) {
+	for _, m := range missed.without(who.unrecoverable) {
 		if who.silenced.within(m) > 0 || whom != nil && whom.silenced.within(m) > 0 {
 			continue
 		}
@@ -133,22 +133,22 @@ func (w *world) deaf(who, whom *call, missed spans) (lapses []lapse) {
 	return lapses
 }
 
-// judge says how long a lapse may be, after what kind of fault, and how long it was.
+// judge fills in a lapse's budget, excusing fault and length.
 func (w *world) judge(l lapse) lapse {
 	at := w.around(l.who, l.from)
 	if l.whom != nil {
 		at = at.and(w.around(l.whom, l.from))
 		// A fault of the focus is no excuse, but for a newcomer: the focus must tell that it is in.
 		if home := w.home[l.who.room]; !l.from.After(later(l.who.joined.from, l.whom.joined.from).Add(entering)) {
-			at = at.and(scene{[]string{home}, w.nodes[home]})
+			at = at.and(scope{[]string{home}, w.nodes[home]})
 		}
 	}
 	until, kind := w.excuse(l.from, at)
-	l.budget, l.after, l.lasted = until.Sub(l.from), kind, l.length()-w.stood.within(l.span)
+	l.budget, l.after, l.lasted = until.Sub(l.from), kind, l.length()-w.stalls.within(l.span)
 	return l
 }
 
-// in says whether a call may have been in a conference at a time, or just have left it.
+// in reports whether a call may have been in a conference at a time, or had just left it.
 func (c *call) in(t tenure, when span) bool {
 	if len(c.seats) == 0 {
 		return cross(span{t.from, t.to.Add(settling)}, when).length() > 0
@@ -160,8 +160,8 @@ func (c *call) in(t tenure, when span) bool {
 
 // around is where a call is: at the node that it called or has last moved to, as it does under overload. When the first has had a
 // fault, it is at any of its site, which may have taken it over.
-func (w *world) around(c *call, t time.Time) scene {
-	at := scene{[]string{c.Site, c.site}, []string{c.Node}}
+func (w *world) around(c *call, t time.Time) scope {
+	at := scope{[]string{c.Site, c.site}, []string{c.Node}}
 	if n, _ := slices.BinarySearchFunc(c.Moves, t, time.Time.Compare); n > 0 && n <= len(c.MovedTo) {
 		at.nodes = append(at.nodes, c.MovedTo[n-1])
 	}
@@ -173,7 +173,7 @@ func (w *world) around(c *call, t time.Time) scene {
 	}
 	for i, node := range c.MovedTo {
 		if site := w.siteOf[node]; w.Standby[site] != "" && site != c.site && i < len(c.Moves) && c.Moves[i].Before(t) {
-			at = at.and(scene{[]string{site}, w.nodes[site]})
+			at = at.and(scope{[]string{site}, w.nodes[site]})
 		}
 	}
 	return at
@@ -211,7 +211,7 @@ func (w *world) sameConference(a, b *call) spans {
 				one = append(one, both)
 			case s.local != t.local && a.site != b.site: // a cut parts them, however short it is
 				two = append(two, both)
-			case both.length() > settling: // who is moved a little later is still on its way
+			case both.length() > settling: // a caller who is moved a little later is still in transit
 				two = append(two, both)
 			}
 		}

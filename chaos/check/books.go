@@ -9,54 +9,54 @@ import (
 	"github.com/conclave-voice/conclave/chaos/history"
 )
 
-// records: every stay has one record, whose time is what the caller knows.
+// records checks that every stay has one record, whose times match the caller's.
 func (w *world) records() Verdict {
 	v := Verdict{Name: Records, Says: "Every stay has one xDR, with the times that the caller observed",
 		Of: "calls that were in a room and have ended"}
 	if w.OnlyHeard {
 		return v
 	}
-	var all []mishap
+	var all []callFailure
 	for _, c := range w.calls {
 		if c.joined.length() <= 0 || c.Ended.IsZero() {
 			continue
 		}
 		v.Checked++
 		if kind, what := w.recordOf(c); kind != "" {
-			all = append(all, mishap{c.joined, kind, c, what})
+			all = append(all, callFailure{c.joined, kind, c, what})
 		}
 	}
 	v.Broken = gather(all)
 	return v
 }
 
-// recordOf says what is wrong with what is charged for a call; empty: nothing.
+// recordOf describes the error in a call's charges, if any.
 func (w *world) recordOf(c *call) (kind, what string) {
 	var times []span
 	var lasted time.Duration
 	for _, s := range c.stays {
 		if s.Record == nil && s.Left.Equal(s.Joined) {
-			continue // its node asked for it, and did not hear in time that it had it
+			continue // its node requested it, and got no response in time
 		}
 		if s.Record == nil {
 			return "no record", fmt.Sprintf("hung up at %s and has no record of its stay, which the database calls %s", clock(c.Ended), state(s))
 		}
 		if (len(s.Seats) == 0 || s.Record.Ended.Equal(s.Record.Began)) && s.Record.Amount == 0 {
-			continue // it was not let in, or another node had its call already, and nobody pays for it
+			continue // not admitted, or another node already had the call: no charge
 		}
 		times = append(times, span{s.Record.Began, s.Record.Ended})
 		lasted += s.Record.Lasted
 	}
 	if len(times) == 0 && !c.met && (c.joined.length() < w.budgets.Enter || w.broken(c.Dialed, c.joined.from.Add(w.budgets.Enter), w.around(c, c.joined.from))) {
-		return "", "" // it only thought that it was in: the node that took its code may have died on the way there
+		return "", "" // it never joined: the node that took its code may have died meanwhile
 	}
 	if len(times) == 0 && w.lostAtOnce(c) {
-		return "", "" // nobody had heard of the stay since it began, and it costs nothing
+		return "", "" // the stay was never reported after its start, so it is free
 	}
 	if len(times) == 0 {
 		return "no stay", fmt.Sprintf("was in the room from %s to %s, and the database knows of no stay", clock(c.joined.from), clock(c.Ended))
 	}
-	if w.wrongClocks() { // how long it was is all that can be right
+	if w.wrongClocks() { // only the duration can be right
 		times = []span{{c.Ended.Add(-lasted), c.Ended}}
 	}
 	slices.SortFunc(times, func(a, b span) int { return a.from.Compare(b.from) })
@@ -71,8 +71,7 @@ func (w *world) recordOf(c *call) (kind, what string) {
 	return "", ""
 }
 
-// lostAtOnce says whether a caller's node died, and its site did not go on with the call, before that
-// node first told the database how long the stay had lasted.
+// lostAtOnce reports whether a caller's node died, without a failover, before it first stored the stay's duration.
 func (w *world) lostAtOnce(c *call) bool {
 	return slices.ContainsFunc(w.faults, func(f fault) bool {
 		return slices.Contains(silencing, f.Kind) && slices.Contains(f.nodes, c.Node) &&
@@ -96,8 +95,8 @@ func state(s history.Stay) string {
 	return "ended at " + clock(s.Left)
 }
 
-// timeOf compares the time of a call's records with what the caller knows. It came in between
-// the answer and the first voice; it left when it hung up, or when the last audio came.
+// timeOf compares the times of a call's records with the caller's. It joined between the answer and the first voice, and left at its
+// hang-up or its last audio.
 func (w *world) timeOf(c *call, record span) string {
 	early, late := w.budgets.Record, w.budgets.Record
 	began, ended := span{c.Answered, c.joined.from}, span{c.Ended, c.Ended}
@@ -106,21 +105,21 @@ func (w *world) timeOf(c *call, record span) string {
 	}
 	ended.from = earlier(ended.from, w.outageAtEnd(c))
 	if c.End == "released" {
-		early += lastWords
+		early += goodbyeTime
 	}
 	at := w.around(c, c.Ended)
-	if w.broken(c.joined.from, c.Ended, scene{nodes: at.nodes}) {
+	if w.broken(c.joined.from, c.Ended, scope{nodes: at.nodes}) {
 		early += w.budgets.Heartbeat
 		late += w.budgets.Heartbeat
 	}
 	bye := span{c.Ended.Add(-time.Second), c.Ended.Add(time.Second)}
-	if c.End != "hung up" || w.broken(bye.from, bye.to, scene{nodes: at.nodes}) || w.cutOff(c.Site, c.Node, bye) {
+	if c.End != "hung up" || w.broken(bye.from, bye.to, scope{nodes: at.nodes}) || w.cutOff(c.Site, c.Node, bye) {
 		late += w.budgets.Unnoticed // its BYE may have reached nobody
 	}
 	switch {
 	case record.from.Before(began.from.Add(-early)):
 		return fmt.Sprintf("is charged from %s on, %s before its call was answered", clock(record.from), took(began.from.Sub(record.from)))
-	case record.from.After(began.to.Add(late + w.letInAgain(c))):
+	case record.from.After(began.to.Add(late + w.readmissionDelay(c))):
 		return fmt.Sprintf("is charged from %s on, %s after it came in", clock(record.from), took(record.from.Sub(began.to)))
 	case record.to.Before(ended.from.Add(-early)):
 		return fmt.Sprintf("is charged until %s, though it stayed until %s", clock(record.to), clock(c.Ended))
@@ -142,19 +141,19 @@ func (w *world) outageAtEnd(c *call) time.Time {
 	return c.Ended
 }
 
-// letInAgain is how much later a call may be charged than it heard somebody: the node that let
-// it in, or the room's home, may have been lost to its site just then, and nobody pays for that.
-func (w *world) letInAgain(c *call) time.Duration {
-	if w.broken(c.Dialed, c.joined.from, scene{[]string{c.site, w.home[c.room]}, w.nodes[c.site]}) {
+// readmissionDelay returns how long after first hearing somebody a call's charge may start. The admitting node or the room's home may just
+// have become unreachable, and that time is free.
+func (w *world) readmissionDelay(c *call) time.Duration {
+	if w.broken(c.Dialed, c.joined.from, scope{[]string{c.site, w.home[c.room]}, w.nodes[c.site]}) {
 		return w.budgets.Heartbeat
 	}
 	if w.withoutDatabase(span{c.Dialed, c.joined.from}) {
-		return w.budgets.Unsure // who is alone can only guess when it came in
+		return w.budgets.Unsure // a lone caller can only guess when it joined
 	}
 	return 0
 }
 
-// money: a record is charged once, and an account's ledger is its balance.
+// money checks that each record is charged once, and that each ledger sums to its balance.
 func (w *world) money() Verdict {
 	v := Verdict{Name: Money, Says: "The ledger is the balance, and every record is charged once", Of: "accounts and records", Checked: len(w.Accounts)}
 	wrong := func(format string, args ...any) {
@@ -163,11 +162,11 @@ func (w *world) money() Verdict {
 	for _, a := range w.Accounts {
 		switch {
 		case a.Balance != a.Ledger:
-			wrong("Account %s has a balance of %s, but its ledger adds up to %s.", a.Name, sum(a.Balance), sum(a.Ledger))
+			wrong("Account %s has a balance of %s, but its ledger adds up to %s.", a.Name, formatMoney(a.Balance), formatMoney(a.Ledger))
 		case a.Reserved != a.Promised:
-			wrong("Account %s has %s reserved, but its open stays and leases have %s.", a.Name, sum(a.Reserved), sum(a.Promised))
+			wrong("Account %s has %s reserved, but its open stays and leases have %s.", a.Name, formatMoney(a.Reserved), formatMoney(a.Promised))
 		case a.Balance < -a.Credit-w.budgets.Credit:
-			wrong("Account %s is at %s, further below 0 than the allowed %s.", a.Name, sum(a.Balance), sum(a.Credit+w.budgets.Credit))
+			wrong("Account %s is at %s, further below 0 than the allowed %s.", a.Name, formatMoney(a.Balance), formatMoney(a.Credit+w.budgets.Credit))
 		}
 	}
 	for _, s := range w.Stays {
@@ -177,14 +176,14 @@ func (w *world) money() Verdict {
 		v.Checked++
 		if r := s.Record; r.Amount != r.Charged || r.Entries > 1 {
 			wrong("The stay of %s in room %s from %s on costs %s; the ledger took %s in %s.",
-				cmp.Or(s.From, s.ID), w.room(s.Room), clock(r.Began), sum(r.Amount), sum(r.Charged), entries(r.Entries))
+				cmp.Or(s.From, s.ID), w.room(s.Room), clock(r.Began), formatMoney(r.Amount), formatMoney(r.Charged), entries(r.Entries))
 		}
 	}
 	return v
 }
 
-// sum writes millionths as money.
-func sum(millionths int64) string { return fmt.Sprintf("%.6f", float64(millionths)/1e6) }
+// formatMoney formats an amount in millionths.
+func formatMoney(millionths int64) string { return fmt.Sprintf("%.6f", float64(millionths)/1e6) }
 
 func entries(n int) string {
 	if n == 1 {

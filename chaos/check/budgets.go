@@ -6,8 +6,7 @@ import (
 	"time"
 )
 
-// Budgets are what is promised: how long something may last before it counts as broken.
-// What is 0 or missing has the value of [Defaults].
+// Budgets are the longest durations that are not violations. Zero or missing values are taken from [Defaults].
 type Budgets struct {
 	// Calm is how long a caller may not hear what it should while nothing is broken.
 	Calm time.Duration `json:"calm"`
@@ -20,8 +19,7 @@ type Budgets struct {
 	Partly time.Duration `json:"partly"`
 	// Enter is how long after its INVITE a caller hears its room, while nothing is broken.
 	Enter time.Duration `json:"enter"`
-	// Unsure is how much longer that takes while the database is slow or away: each node finds
-	// out for itself, by questions that are not answered.
+	// Unsure is the extra time for that while the database is slow or unavailable, which each node detects by query timeouts.
 	Unsure time.Duration `json:"unsure"`
 	// Return is how long a node that starts may take until it has its calls again.
 	Return time.Duration `json:"return"`
@@ -44,8 +42,7 @@ type Budgets struct {
 	// Lamp is how long a lamp may take to follow. Stale is how long after a fault it may still show a call that its node cannot see.
 	Lamp  time.Duration `json:"lamp"`
 	Stale time.Duration `json:"stale"`
-	// Credit is by how much an account may pass its limit while the database is away, at all
-	// nodes together, in millionths.
+	// Credit is how far an account may exceed its limit in a database outage, over all nodes, in millionths.
 	Credit int64 `json:"credit"`
 	// Crowd is how many may speak in a conference before only some of them are heard.
 	Crowd int `json:"crowd"`
@@ -53,8 +50,8 @@ type Budgets struct {
 	Lost []string `json:"lost,omitempty"`
 }
 
-// Defaults are what the design promises: 3 s for the callers of a node that is lost, 5 s for those of two sites that have lost each other,
-// and 200 ms for all others, with what measuring adds.
+// Defaults returns the design's budgets plus a margin for measuring: 3 s for callers of a failed node, 5 s for those of two partitioned
+// sites, and 200 ms for all others.
 func Defaults() Budgets {
 	return Budgets{
 		Calm: 300 * time.Millisecond,

@@ -10,23 +10,21 @@ import (
 	"github.com/conclave-voice/conclave/chaos/history"
 )
 
-// mishap is something that went wrong with a call. Those of one kind that happen at a node at
-// the same time are told of as one.
-type mishap struct {
+// callFailure is a failure of one call. Simultaneous ones of the same kind and node are reported as one.
+type callFailure struct {
 	span
 	kind string // such as "was not answered"
 	call *call
 	what string // with details
 }
 
-// callsGoOn: a call is answered, gets into its room, is always in one conference, and goes on
-// until its caller hangs up.
-func (w *world) callsGoOn() Verdict {
+// callsContinue checks that a call is answered, joins its room, is always in one conference, and lasts until its caller hangs up.
+func (w *world) callsContinue() Verdict {
 	v := Verdict{Name: Calls, Says: "Every call gets into its room in time and stays there until its caller hangs up", Of: "calls"}
-	var all []mishap
+	var all []callFailure
 	for _, c := range w.calls {
 		v.Checked++
-		for _, m := range []*mishap{w.notLetIn(c), w.thrownOut(c), w.nowhere(c), w.notLetGo(c)} {
+		for _, m := range []*callFailure{w.joinFailure(c), w.unexpectedEnd(c), w.unseatedTooLong(c), w.outlastedGrace(c)} {
 			if m != nil {
 				m.call = c
 				all = append(all, *m)
@@ -40,33 +38,33 @@ func (w *world) callsGoOn() Verdict {
 	return v
 }
 
-// keying is how long a caller needs for its access code.
-const keying = 4 * time.Second
+// codeEntryTime is how long a caller takes to enter its access code.
+const codeEntryTime = 4 * time.Second
 
-// notLetIn is about a call's way into its room.
-func (w *world) notLetIn(c *call) *mishap {
+// joinFailure checks that a call got into its room.
+func (w *world) joinFailure(c *call) *callFailure {
 	at := w.around(c, c.Dialed)
 	gone := w.until(c.Ended)
 	if c.Answered.IsZero() {
 		by, _ := w.excuse(c.Dialed, at)
 		if c.End == "refused" && !w.broken(c.Dialed, gone, at) {
-			return &mishap{span{c.Dialed, gone}, "was refused", nil, fmt.Sprintf("was refused with %d %s", c.Status, c.Reason)}
+			return &callFailure{span{c.Dialed, gone}, "was refused", nil, fmt.Sprintf("was refused with %d %s", c.Status, c.Reason)}
 		}
 		if c.End != "refused" && gone.After(by.Add(w.budgets.Enter)) && !w.broken(c.Dialed, gone, at) {
-			return &mishap{span{c.Dialed, gone}, "was not answered", nil, "was not answered for " + took(gone.Sub(c.Dialed))}
+			return &callFailure{span{c.Dialed, gone}, "was not answered", nil, "was not answered for " + took(gone.Sub(c.Dialed))}
 		}
 		return nil
 	}
-	company := w.company(c)
+	company := w.firstPeerTime(c)
 	alone := company.IsZero()
 	if alone && (w.OnlyHeard || c.hadSeat()) {
 		return nil // nobody was there to be heard
 	}
-	if w.away[c.Node].within(span{c.Answered, c.Answered.Add(keying)}) > 0 {
-		return nil // the next node asks for the access code again, and the callers of a run key it once
+	if w.unavailable[c.Node].within(span{c.Answered, c.Answered.Add(codeEntryTime)}) > 0 {
+		return nil // the next node asks for the access code again, but our callers enter it only once
 	}
 	if home := w.home[c.room]; home != "" {
-		at = at.and(scene{[]string{home}, w.nodes[home]})
+		at = at.and(scope{[]string{home}, w.nodes[home]})
 	}
 	began := later(w.arrived(c), company)
 	by, kind := w.excuse(began, at)
@@ -77,23 +75,26 @@ func (w *world) notLetIn(c *call) *mishap {
 	in := later(c.joined.from, began)
 	late := c.joined.length() > 0 && in.After(by)
 	never := c.joined.length() <= 0 && gone.After(by)
-	if !late && !never || w.helpless(c).within(span{began, gone}) > 0 {
+	if !late && !never || w.unrecoverable(c).within(span{began, gone}) > 0 {
 		return nil
 	}
 	bound := promised(kind, by.Sub(began))
 	if late {
-		return &mishap{span{began, in}, "came into its room too late", nil, fmt.Sprintf("heard its room only after %s; %s", took(in.Sub(began)), bound)}
+		return &callFailure{span{began, in}, "came into its room too late", nil,
+			fmt.Sprintf("heard its room only after %s; %s", took(in.Sub(began)), bound)}
 	}
 	if alone {
-		return &mishap{span{began, gone}, "never got a seat", nil, fmt.Sprintf("was answered, and for %s was in no conference; %s", took(gone.Sub(began)), bound)}
+		return &callFailure{span{began, gone}, "never got a seat", nil,
+			fmt.Sprintf("was answered, and for %s was in no conference; %s", took(gone.Sub(began)), bound)}
 	}
-	return &mishap{span{began, gone}, "never came into its room", nil, fmt.Sprintf("was answered, and for %s did not hear its room; %s", took(gone.Sub(began)), bound)}
+	return &callFailure{span{began, gone}, "never came into its room", nil,
+		fmt.Sprintf("was answered, and for %s did not hear its room; %s", took(gone.Sub(began)), bound)}
 }
 
-// arrived is when a call could have reached its node. While that is away, a telephone repeats its
-// INVITE after pauses that double each time, so the next may come as long after as it has waited.
+// arrived returns when a call could have reached its node. While that is unavailable, a phone retransmits its INVITE at doubling
+// intervals, which may double the wait.
 func (w *world) arrived(c *call) time.Time {
-	for _, away := range w.away[c.Node] {
+	for _, away := range w.unavailable[c.Node] {
 		if (spans{away}).has(c.Dialed) {
 			return earlier(c.Answered, away.to.Add(away.to.Sub(c.Dialed)))
 		}
@@ -101,14 +102,14 @@ func (w *world) arrived(c *call) time.Time {
 	return c.Dialed
 }
 
-// hadSeat says whether the database knows a conference in which the call was.
+// hadSeat reports whether the database has the call in any conference.
 func (c *call) hadSeat() bool {
 	return slices.ContainsFunc(c.stays, func(s history.Stay) bool { return len(s.Seats) > 0 })
 }
 
-// company is when, from a call's beginning on, somebody else was first in the conference that
-// it came into. Of a call that never did, its room must have had a single one.
-func (w *world) company(c *call) (first time.Time) {
+// firstPeerTime returns when, since a call's start, another caller was first in the conference that it joined. If it never joined, its
+// room must have had a single conference.
+func (w *world) firstPeerTime(c *call) (first time.Time) {
 	called := span{c.Dialed, w.until(c.Ended)}
 	for _, other := range w.inRoom[c.room] {
 		if other == c || !other.met || other.Role == history.Listener || w.justMissed(c, other) {
@@ -127,12 +128,12 @@ func (w *world) company(c *call) (first time.Time) {
 	return first
 }
 
-// justMissed says whether a call had its seat in time, and another one left before it could be heard.
+// justMissed reports whether a call had its seat in time, but the other left before it could be heard.
 func (w *world) justMissed(c, other *call) bool {
 	return len(c.seats) > 0 && c.seats[0].from.Sub(c.Dialed) < w.budgets.Enter && other.joined.to.Before(c.seats[0].from.Add(time.Second))
 }
 
-// at are the times in which a call was in a conference.
+// at returns the periods in which a call was in a conference.
 func (c *call) at(conference string) spans {
 	var all []span
 	for _, s := range c.seats {
@@ -143,19 +144,20 @@ func (c *call) at(conference string) spans {
 	return newSpans(all, 0)
 }
 
-// broken says whether something at a place was, or had just been mended.
-func (w *world) broken(from, to time.Time, at scene) bool {
+// broken reports whether a fault in the scope was active or had just ended.
+func (w *world) broken(from, to time.Time, at scope) bool {
 	return slices.ContainsFunc(w.faults, func(f fault) bool {
 		return w.noticed(f) && f.touches(at) && cross(span{f.from, f.to.Add(w.budgets.Return)}, span{from, to}).length() > 0
 	})
 }
 
-// thrownOut is about a call that ended though its caller had not hung up.
-func (w *world) thrownOut(c *call) *mishap {
+// unexpectedEnd detects a call that ended although its caller had not hung up.
+func (w *world) unexpectedEnd(c *call) *callFailure {
 	if c.joined.length() <= 0 || c.Ended.IsZero() || c.End == "hung up" {
 		return nil
 	}
-	if w.helpless(c).within(span{c.Ended.Add(-time.Minute), c.Ended.Add(time.Second)}) > 0 || w.endedByModerator(c) || w.letGo(c) {
+	if w.unrecoverable(c).within(span{c.Ended.Add(-time.Minute), c.Ended.Add(time.Second)}) > 0 || w.endedByModerator(c) ||
+		w.endedUnmoderated(c) {
 		return nil
 	}
 	what := fmt.Sprintf("was ended by the node at %s", clock(c.Ended))
@@ -165,18 +167,17 @@ func (w *world) thrownOut(c *call) *mishap {
 	if c.Reason != "" {
 		what += " (" + c.Reason + ")"
 	}
-	return &mishap{span{c.Ended, c.Ended}, "was lost", nil, what}
+	return &callFailure{span{c.Ended, c.Ended}, "was lost", nil, what}
 }
 
-// endedByModerator says whether the room's conference may have been ended by somebody who may.
+// endedByModerator reports whether a moderator may have ended the room's conference.
 func (w *world) endedByModerator(c *call) bool {
 	return strings.Contains(c.Reason, "ended") && slices.ContainsFunc(w.inRoom[c.room], func(other *call) bool {
 		return other != c && other.Role == history.Moderator && !other.Ended.IsZero() && !other.Ended.After(c.Ended)
 	})
 }
 
-// unmoderated are the times in which a call was in its conference without a moderator, whom it
-// needs.
+// unmoderated returns the periods in which a call's conference lacked a required moderator.
 func (w *world) unmoderated(c *call) spans {
 	if w.grace[c.room] == 0 || c.Role == history.Moderator || len(c.seats) == 0 {
 		return nil
@@ -190,32 +191,32 @@ func (w *world) unmoderated(c *call) spans {
 	return without
 }
 
-// letGo says whether a call was ended because it had no moderator for as long as it may.
-func (w *world) letGo(c *call) bool {
+// endedUnmoderated reports whether a call was ended because its grace time without a moderator expired.
+func (w *world) endedUnmoderated(c *call) bool {
 	without := w.unmoderated(c)
 	return c.End == "released" && len(without) > 0 && without[len(without)-1].length() >= w.grace[c.room]-w.budgets.Record
 }
 
-// lastWords is how long a caller who is let go is told so. Nobody pays for it.
-const lastWords = 5 * time.Second
+// goodbyeTime is the length of the announcement before such a call ends. It is not charged.
+const goodbyeTime = 5 * time.Second
 
-// notLetGo is about a call that went on without a moderator.
-func (w *world) notLetGo(c *call) *mishap {
+// outlastedGrace detects a call that continued without a moderator.
+func (w *world) outlastedGrace(c *call) *callFailure {
 	for _, s := range w.unmoderated(c) {
 		by, _ := w.excuse(s.from, w.around(c, s.from))
-		most := by.Sub(s.from) + max(w.grace[c.room], settling) + lastWords // its moderator may still come back
+		most := by.Sub(s.from) + max(w.grace[c.room], settling) + goodbyeTime // its moderator may still come back
 		if s.length() > most {
-			return &mishap{s, "was not let go", nil, fmt.Sprintf("was in its conference without a moderator for %s, from %s on; %s are promised", took(s.length()), clock(s.from), took(most))}
+			return &callFailure{s, "was not let go", nil, fmt.Sprintf("was in its conference without a moderator for %s, from %s on; %s are promised", took(s.length()), clock(s.from), took(most))}
 		}
 	}
 	return nil
 }
 
-// astray is for how long a caller may be in no conference on its way from one to the next: as long as it takes to find out a site.
-const astray = 15 * time.Second
+// maxUnseated is how long a caller may be between two conferences: the time to detect an unreachable site.
+const maxUnseated = 15 * time.Second
 
-// nowhere is about a caller who is in no conference, though its call goes on (invariant 4).
-func (w *world) nowhere(c *call) *mishap {
+// unseatedTooLong detects a live call that is in no conference (invariant 4).
+func (w *world) unseatedTooLong(c *call) *callFailure {
 	if len(c.seats) == 0 {
 		return nil
 	}
@@ -223,17 +224,18 @@ func (w *world) nowhere(c *call) *mishap {
 	for _, s := range c.seats {
 		seats = append(seats, s.span)
 	}
-	for _, s := range (spans{c.joined}).without(newSpans(seats, astray)).without(w.helpless(c)) {
-		if s.length() > astray {
-			return &mishap{s, "was in no conference", nil, fmt.Sprintf("was in no conference for %s, from %s on, though it had been let in", took(s.length()), clock(s.from))}
+	for _, s := range (spans{c.joined}).without(newSpans(seats, maxUnseated)).without(w.unrecoverable(c)) {
+		if s.length() > maxUnseated {
+			return &callFailure{s, "was in no conference", nil,
+				fmt.Sprintf("was in no conference for %s, from %s on, though it had been let in", took(s.length()), clock(s.from))}
 		}
 	}
 	return nil
 }
 
-// gather makes one violation of what happened to several calls of a node at the same time.
-func gather(all []mishap) (broken []Violation) {
-	slices.SortStableFunc(all, func(a, b mishap) int {
+// gather merges simultaneous failures of a node's calls into one violation.
+func gather(all []callFailure) (broken []Violation) {
+	slices.SortStableFunc(all, func(a, b callFailure) int {
 		return cmp.Or(cmp.Compare(a.kind, b.kind), cmp.Compare(a.call.Node, b.call.Node), a.from.Compare(b.from))
 	})
 	for i := 0; i < len(all); {

@@ -53,7 +53,8 @@ func (d day) audit() (wrong []wrongCharge, checked int) {
 			continue
 		}
 		wrong = append(wrong, wrongCharge{Violation{At: c.Began, Until: c.Ended, What: fmt.Sprintf(
-			"%s pays %s for %s of %s to %s, and the model has no such bill.", c.Payer, sum(c.Amount), took(c.Lasted), c.Service, c.Called)}, c.Lasted})
+			"%s pays %s for %s of %s to %s, and the model has no such bill.", c.Payer, formatMoney(c.Amount), took(c.Lasted), c.Service,
+			c.Called)}, c.Lasted})
 	}
 	for _, b := range bills {
 		if problem, seconds := d.judgeBill(b); problem != "" {
@@ -96,7 +97,7 @@ func (s *story) bill(i int) *bill {
 	default:
 		b.begins, b.optional = span{dialled, s.over()}, true
 	}
-	if b.Service == model.Conferencing && !b.optional { // from the entry on, which nothing tells a caller who is alone
+	if b.Service == model.Conferencing && !b.optional { // charged from the join, which a lone caller cannot observe
 		until, _ := s.excuse(b.begins.to, s.at)
 		b.begins.to = later(until, s.Steps[b.Begun].To)
 		if entering := (span{dialled, b.begins.to}); s.hindered(entering) || s.withoutDatabase(entering) {
@@ -246,10 +247,10 @@ func (d day) judgeBill(b *bill) (problem string, seconds time.Duration) {
 	case (c.Lasted - c.Ended.Sub(c.Began)).Abs() > slack:
 		return fmt.Sprintf("is charged for %s of %s", took(c.Lasted), took(c.Ended.Sub(c.Began))), (c.Lasted - c.Ended.Sub(c.Began)).Abs()
 	case !slices.Contains(b.prices, c.PerMinute):
-		return fmt.Sprintf("costs %s a minute, and should cost %s", sum(c.PerMinute), sum(b.prices[len(b.prices)-1])), c.Lasted
+		return fmt.Sprintf("costs %s a minute, and should cost %s", formatMoney(c.PerMinute), formatMoney(b.prices[len(b.prices)-1])), c.Lasted
 	case c.Amount != c.PerMinute*int64(max(c.Lasted, time.Second)/time.Second)/60 || c.Charged != c.Amount || c.Entries > 1:
 		return fmt.Sprintf("costs %s for %s at %s a minute, and the ledger took %s in %s",
-			sum(c.Amount), took(c.Lasted), sum(c.PerMinute), sum(c.Charged), entries(c.Entries)), c.Lasted
+			formatMoney(c.Amount), took(c.Lasted), formatMoney(c.PerMinute), formatMoney(c.Charged), entries(c.Entries)), c.Lasted
 	}
 	return "", 0
 }

@@ -9,7 +9,7 @@ import (
 	"github.com/conclave-voice/conclave/chaos/history"
 )
 
-// Verdict is what a check has found.
+// Verdict is the result of a check.
 type Verdict struct {
 	Name    string      `json:"name"`    // one word, that stays
 	Says    string      `json:"says"`    // the promise
@@ -68,7 +68,7 @@ func All(run history.Run, b Budgets) []Verdict {
 	h := w.listen()
 	all := []Verdict{
 		w.oneFocus(), w.oneMain(), w.localOnlyWhenCut(), w.goHome(), w.linearizable(),
-		w.callsGoOn(), w.silence(h), w.oneWay(h), w.gaps(h), w.privacy(),
+		w.callsContinue(), w.silence(h), w.oneWay(h), w.gaps(h), w.privacy(),
 		w.records(), w.money(), w.crashes(), w.leftover(),
 	}
 	if len(run.Rooms) == 0 && run.Users != nil {
@@ -116,7 +116,7 @@ func (w *world) dataVerdicts() (all []Verdict) {
 	return all
 }
 
-// Kept says whether nothing is broken.
+// Kept reports whether there is no violation.
 func Kept(verdicts []Verdict) bool {
 	return !slices.ContainsFunc(verdicts, func(v Verdict) bool { return len(v.Broken) > 0 })
 }

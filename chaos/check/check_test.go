@@ -27,8 +27,8 @@ const (
 	fay
 )
 
-// healthy is a run in which all went as promised: the room's home a is cut off from b after
-// 20 s, whose callers go on in a local conference; after 70 s the focus is killed.
+// healthy returns a run without violations. After 20 s the room's home a is partitioned from b, whose callers continue in a local
+// conference; after 70 s the focus is killed.
 func healthy() history.Run {
 	r := history.Run{Scenario: "test", Began: at(0), Ended: at(130), Looked: 20,
 		Sites: []history.Site{{Name: "a", Nodes: []string{"a-1", "a-2", "a-3"}}, {Name: "b", Nodes: []string{"b-1", "b-2", "b-3"}}},
@@ -82,7 +82,7 @@ func healthy() history.Run {
 	return r
 }
 
-// hear lets each of the first hear all others but who only listens.
+// hear makes each caller of the first list hear those of the second, except listen-only ones.
 func hear(r *history.Run, who, whom []int, from, to float64) {
 	for _, a := range who {
 		for _, b := range whom {
@@ -94,7 +94,7 @@ func hear(r *history.Run, who, whom []int, from, to float64) {
 	}
 }
 
-// deafen takes from what one heard of another.
+// deafen removes a period in which one caller heard another.
 func deafen(r *history.Run, who, whom int, from, to float64) {
 	c := &r.Calls[who-1]
 	var left []history.Span
@@ -121,8 +121,7 @@ func TestHealthyRunKeepsAllPromises(t *testing.T) {
 	}
 }
 
-// Each fault that is planted in the healthy history makes one check red, which says what
-// happened to whom.
+// Each fault injected into the healthy history fails one check, which names the problem and the callers.
 func TestPlantedFaultsAreFound(t *testing.T) {
 	for _, c := range []struct {
 		name  string
@@ -152,10 +151,10 @@ func TestPlantedFaultsAreFound(t *testing.T) {
 		{"an older epoch comes back", Main, func(r *history.Run) {
 			r.Tenures = append(r.Tenures, history.Tenure{ID: "k4", Room: "222222", Kind: "main", Site: "b", Node: "b-3", Epoch: 3, From: at(101), To: at(102)})
 		}, []string{"Room blue got a main conference of an older epoch: epoch 3 at b-3 at 12:01:41.0, after epoch 5 at b-2"}},
-		{"a healed site is not used", Home, func(r *history.Run) { come(r, "b-3", 90, 100, "l1", cid, dan) },
+		{"a healed site is not used", Home, func(r *history.Run) { addCaller(r, "b-3", 90, 100, "l1", cid, dan) },
 			[]string{"call 8 (108 at b-3) got into the local conference at b-1 at 12:01:32.5, though its home site a was there"}},
 		{"a healed site is trusted at once", Home, func(r *history.Run) {
-			id := come(r, "b-3", 50.1, 60, "k1", ann, bob)
+			id := addCaller(r, "b-3", 50.1, 60, "k1", ann, bob)
 			r.Stays[id-1].Seats[0].From = at(51.2)
 			hear(r, []int{lis}, []int{lis, 8}, 53, 60)
 		}, []string{"call 8 (108 at b-3) was sent to a-1 at 12:00:51.2, which had been back for 1.2 s only"}},
@@ -172,7 +171,7 @@ func TestPlantedFaultsAreFound(t *testing.T) {
 			[]string{"was in its conference without a moderator for 1:16 min, from 12:00:23.5 on; 25.3 s are promised"}},
 		{"a caller gets no seat, where nobody could miss it", Calls, func(r *history.Run) {
 			r.Books.Rooms = append(r.Books.Rooms, history.Room{Name: "green", Codes: []string{"333333"}, Home: "b"})
-			id := come(r, "b-3", 80, 99, "")
+			id := addCaller(r, "b-3", 80, 99, "")
 			r.Calls[id-1].Room, r.Stays = "333333", r.Stays[:id-1]
 		}, []string{"Room green: call 8 (108 at b-3) was answered, and for 19.0 s was in no conference"}},
 		{"a silent call", Silence, func(r *history.Run) {

@@ -91,7 +91,7 @@ func (s *story) gaps() (all []userGap, checked int) {
 				}
 				checked++
 				for _, missed := range newSpans([]span{period}, 0).without(s.heard(leg, sound)).without(s.exposure(legs...).interrupted) {
-					g := userGap{span: missed, step: n, leg: leg, sound: sound, lasted: missed.length() - s.stood.within(missed)}
+					g := userGap{span: missed, step: n, leg: leg, sound: sound, lasted: missed.length() - s.stalls.within(missed)}
 					var until time.Time
 					until, g.after = s.excuse(missed.from, s.at)
 					g.budget = later(until, period.from.Add(firstAudio)).Sub(missed.from)
@@ -130,7 +130,7 @@ func (s *story) leaks(voices map[int]string) (broken []Violation) {
 // forbids it. The effect of a step that has failed is open, within the episode.
 func (s *story) mayHear(leg, voice int) spans {
 	var times []span
-	end := s.over().Add(onTheWay)
+	end := s.over().Add(audioInFlight)
 	for n, step := range s.Steps {
 		state := s.states[n+1]
 		if leg >= len(state.Legs) {
@@ -149,7 +149,7 @@ func (s *story) mayHear(leg, voice int) spans {
 			times = append(times, span{step.From, end})
 		case allowed && n+1 < len(s.Steps):
 			until := s.Steps[n+1].To.Add(firstAudio)
-			if voice == int(model.Music) { // it goes on while the next step cannot reach the call's focus
+			if voice == int(model.Music) { // it continues while the next step cannot reach the call's focus
 				until = s.recovered(until, callOf(state, leg))
 			}
 			times = append(times, span{step.From, until})

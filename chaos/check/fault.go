@@ -10,32 +10,32 @@ import (
 	"github.com/conclave-voice/conclave/chaos/history"
 )
 
-// fault is one of the history, with what it was done to.
+// fault is a fault of the history with its resolved targets.
 type fault struct {
 	history.Fault
 	span
-	everywhere bool     // it was done to the whole cluster
-	links      []link   // that do not pass all that they should
-	nodes      []string // that do not do all that they should
+	everywhere bool     // it affects the whole cluster
+	links      []link   // affected links
+	nodes      []string // affected nodes
 	budget     time.Duration
 }
 
 // link is one direction between two places.
 type link struct{ from, to string }
 
-// What kinds of faults do. Other kinds harm what they are done to, and nobody knows how.
+// Kinds of faults by effect. Other kinds harm their targets in unspecified ways.
 var (
 	ofLinks = []string{"cut", "flap", "impair", "forget", "part"}
 	// Nodes of such faults do nothing at all while they last.
 	silencing = []string{"kill", "power-cut", "stop", "freeze"}
 )
 
-// arrows are how a link may be written.
+// arrows are the separators in a link's name.
 var arrows = []string{"→", "->", " to "}
 
 func (w *world) newFault(f history.Fault) fault {
 	known := fault{Fault: f, span: span{f.From, w.until(f.To)}, budget: w.budgets.Calm}
-	if bearable(f) {
+	if tolerable(f) {
 		return known
 	}
 	known.everywhere = len(f.On) == 0
@@ -66,7 +66,7 @@ func (w *world) newFault(f history.Fault) fault {
 	return known
 }
 
-// budgetOf is how long callers may be without one another after a fault.
+// budgetOf returns the longest allowed audio gap after a fault.
 func (w *world) budgetOf(f fault) time.Duration {
 	budget := w.budgets.after(f.Kind)
 	if len(f.links) == 1 || strings.Contains(f.Text, ", only ") {
@@ -89,10 +89,9 @@ func (w *world) budgetOf(f fault) time.Duration {
 	return budget
 }
 
-// bearable says whether a fault of a link is one that nobody may notice: packets that are
-// late, doubled or out of order, and few that are lost; or gossip alone, for that never
-// decides. Its text says so, as in "impair a b, delay 100ms, loss 5%".
-func bearable(f history.Fault) bool {
+// tolerable reports whether a link fault must go unnoticed: delay, duplication, reordering or light loss, or a fault of gossip alone,
+// which never decides anything. It reads the fault's text, such as "impair a b, delay 100ms, loss 5%".
+func tolerable(f history.Fault) bool {
 	_, done, told := strings.Cut(f.Text, ", ")
 	if done == "only gossip" {
 		return true
@@ -116,7 +115,7 @@ func bearable(f history.Fault) bool {
 	return told && f.Kind == "impair"
 }
 
-// justGone says whether a node had gone a moment before, and another may not have had its calls yet.
+// justGone reports whether a node went down so recently that its calls may not have failed over yet.
 func (w *world) justGone(node string, t time.Time) bool {
 	return slices.ContainsFunc(w.faults, func(f fault) bool {
 		return slices.Contains(silencing, f.Kind) && slices.Contains(f.nodes, node) && t.After(f.from) && t.Before(f.from.Add(f.budget))
@@ -132,10 +131,10 @@ func cutArrow(on string) (from, to string, found bool) {
 	return "", "", false
 }
 
-// noticed says whether calls may notice it at all. Of what they may not it is no excuse.
+// noticed reports whether a fault may affect calls. Otherwise it excuses nothing.
 func (w *world) noticed(f fault) bool { return f.budget > w.budgets.Calm }
 
-// between says whether it is about what passes between two sites.
+// between reports whether the fault affects traffic between two sites.
 func (f fault) between(a, b string) bool {
 	return f.everywhere || a != b && (slices.Contains(f.links, link{a, b}) || slices.Contains(f.links, link{b, a}))
 }
@@ -147,33 +146,31 @@ func (w *world) cutOff(location, node string, s span) bool {
 	})
 }
 
-// parts says whether it parts a node from another.
+// parts reports whether the fault partitions a node from another.
 func (f fault) parts(node string) bool {
 	return slices.ContainsFunc(f.links, func(l link) bool { return l.from == node || l.to == node })
 }
 
-// scene is where something happens: what is done elsewhere is no excuse.
-type scene struct{ sites, nodes []string }
+// scope is the sites and nodes involved in an event. Faults elsewhere do not excuse it.
+type scope struct{ sites, nodes []string }
 
-func (s scene) and(other scene) scene {
-	return scene{slices.Concat(s.sites, other.sites), slices.Concat(s.nodes, other.nodes)}
+func (s scope) and(other scope) scope {
+	return scope{slices.Concat(s.sites, other.sites), slices.Concat(s.nodes, other.nodes)}
 }
 
-func (f fault) touches(s scene) bool {
+func (f fault) touches(s scope) bool {
 	there := func(place string) bool { return slices.Contains(s.sites, place) || slices.Contains(s.nodes, place) }
 	return f.everywhere || slices.ContainsFunc(f.links, func(l link) bool { return there(l.from) && there(l.to) }) ||
 		slices.ContainsFunc(f.nodes, func(n string) bool { return slices.Contains(s.nodes, n) })
 }
 
-// settling is for how long after a fault things may still move: rooms go home, calls go back
-// to their nodes.
+// settling is how long after a fault rooms may still move home, and calls back to their nodes.
 const settling = 10 * time.Second
 
-// excuse is by when a break that began at a time must be over, and the kind of fault by which
-// it is; none when nothing was broken there. A fault that comes, or is mended, in the middle
-// of a break begins its budget anew. So does one that then hits any node of these sites, for
-// that may be the one that the calls are just moved to, or that decides where they go.
-func (w *world) excuse(began time.Time, s scene) (until time.Time, kind string) {
+// excuse returns the deadline for a gap that began at a time, and the kind of fault that sets it, if any. A fault that starts or ends
+// during the gap restarts its budget. So does one at any node of these sites, because that node may be receiving the calls or placing
+// them.
+func (w *world) excuse(began time.Time, s scope) (until time.Time, kind string) {
 	until = began.Add(w.budgets.Calm)
 	sites := s
 	for _, site := range s.sites {
@@ -205,20 +202,19 @@ func (w *world) excuse(began time.Time, s scene) (until time.Time, kind string) 
 
 // addressMayReturn reports whether a service address may have gone back to its node, with its calls, as in a drain. It waits for a
 // moment at which no call rings.
-func (w *world) addressMayReturn(at time.Time, s scene) bool {
+func (w *world) addressMayReturn(at time.Time, s scope) bool {
 	return w.ServiceAddresses && slices.ContainsFunc(w.faults, func(f fault) bool {
 		return w.noticed(f) && f.hits(s.nodes) && at.After(f.to) && at.Before(f.to.Add(restart+w.budgets.Return))
 	})
 }
 
-// database is what links call it, as scenario.Database.
+// database is the database's name in links, as scenario.Database.
 const database = "db"
 
 // public is the location of outside callers, as scenario.Public.
 const public = "public"
 
-// withoutDatabase says whether the database, or the way to it, was slow or away, or nodes might
-// still have thought so.
+// withoutDatabase reports whether the database or its link was slow or unavailable, or nodes might still have assumed so.
 func (w *world) withoutDatabase(s span) bool {
 	return slices.ContainsFunc(w.faults, func(f fault) bool {
 		atDatabase := slices.ContainsFunc(f.On, func(on string) bool {
@@ -230,13 +226,12 @@ func (w *world) withoutDatabase(s span) bool {
 	})
 }
 
-// isOfAllLinks says whether a fault is done to all traffic of a site, and so to that with the database.
+// isOfAllLinks reports whether a fault affects all traffic of a site, including that to the database.
 func (w *world) isOfAllLinks(f fault) bool {
 	return slices.Contains(ofLinks, f.Kind) && len(f.On) == 1 && w.nodes[f.On[0]] != nil && !strings.Contains(f.Text, ", only ")
 }
 
-// started is when the nodes of a fault could start again: one that has lost its disk needs the
-// database for that.
+// started returns when a fault's nodes could restart. One that has lost its disk needs the database.
 func (w *world) started(f fault) time.Time {
 	at := f.to
 	if !strings.Contains(f.Text, "new disk") {
@@ -255,8 +250,7 @@ func (w *world) started(f fault) time.Time {
 	return at
 }
 
-// wrongClocks says whether nodes' clocks were set wrong, so that records have other times than
-// what was seen.
+// wrongClocks reports whether nodes' clocks were skewed, so that recorded and observed times differ.
 func (w *world) wrongClocks() bool {
 	return slices.ContainsFunc(w.faults, func(f fault) bool { return f.Kind == "clock" })
 }

@@ -13,8 +13,8 @@ import (
 type Figure struct {
 	Says     string        `json:"says"`
 	Break    bool          `json:"break"`           // it is about what callers did not hear
-	After    string        `json:"after,omitempty"` // the kind of fault; empty: nothing was broken there
-	Promised time.Duration `json:"promised"`        // 0: nothing is
+	After    string        `json:"after,omitempty"` // kind of fault; empty: none
+	Promised time.Duration `json:"promised"`        // 0: no budget
 	Worst    time.Duration `json:"worst"`
 	Seen     int           `json:"seen"` // how many times there were
 	Late     int           `json:"late"` // how many of them broke the promise
@@ -34,8 +34,8 @@ type Break struct {
 	Late   bool // it was longer than promised
 }
 
-// Seen is what came of the budgets of a run: a figure for each kind of fault that there was,
-// and one for how callers came in. The breaks are those of each call, in order.
+// Seen measures a run against its budgets: one figure for each kind of fault that occurred, and one for joining. It also returns each
+// call's gaps, in order.
 func Seen(run history.Run, b Budgets) (figures []Figure, breaks []Break) {
 	w := newWorld(run, b)
 	byKind := map[string]*Figure{"": {Break: true, Says: "An audio gap without a fault there", Promised: w.budgets.Calm}}
@@ -69,10 +69,10 @@ func Seen(run history.Run, b Budgets) (figures []Figure, breaks []Break) {
 	if run.Database != nil && len(run.Database.Losses) > 0 {
 		figures = append(figures, w.replayFigure())
 	}
-	if len(w.stood) > 0 {
-		longest := slices.MaxFunc(w.stood, func(a, b span) int { return cmp.Compare(a.length(), b.length()) })
+	if len(w.stalls) > 0 {
+		longest := slices.MaxFunc(w.stalls, func(a, b span) int { return cmp.Compare(a.length(), b.length()) })
 		figures = append(figures, Figure{Says: "Not judged: the test machine was overloaded",
-			Seen: len(w.stood), Worst: longest.length(), At: longest.from})
+			Seen: len(w.stalls), Worst: longest.length(), At: longest.from})
 	}
 	return figures, h.breaks()
 }
@@ -107,16 +107,16 @@ func (f *Figure) add(l lapse) {
 	}
 }
 
-// entries is how long callers took from dialling to hearing somebody who was there.
+// entries measures the time from dialling to hearing a caller who was already present.
 func (w *world) entries() Figure {
 	f := Figure{Says: "From dialling, including DTMF, to hearing the room", Promised: w.budgets.Enter}
 	for _, c := range w.calls {
-		company := w.company(c)
+		company := w.firstPeerTime(c)
 		if c.joined.length() <= 0 || company.IsZero() {
 			continue
 		}
 		f.Seen++
-		if w.notLetIn(c) != nil {
+		if w.joinFailure(c) != nil {
 			f.Late++
 		}
 		if took := c.joined.from.Sub(later(c.Dialed, company)); took > f.Worst {

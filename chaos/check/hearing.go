@@ -8,23 +8,22 @@ import (
 	"time"
 )
 
-// silence: whoever is in a room always gets audio.
+// silence checks that every caller in a room always receives audio.
 func (w *world) silence(h heard) Verdict {
 	return Verdict{Name: Silence, Says: "No call is silent for longer than is promised", Checked: h.calls, Of: "calls", Broken: h.tooLong(anyAudio)}
 }
 
-// oneWay: who is heard hears.
+// oneWay checks that there is no one-way audio.
 func (w *world) oneWay(h heard) Verdict {
 	return Verdict{Name: OneWay, Says: "No call goes one way for longer than is promised", Checked: h.pairs, Of: "pairs of callers", Broken: h.tooLong(theOther)}
 }
 
-// gaps: callers of one conference hear each other again in time.
+// gaps checks that callers of one conference hear each other again in time.
 func (w *world) gaps(h heard) Verdict {
 	return Verdict{Name: Gaps, Says: "Callers of a conference lose each other for no longer than is promised", Checked: h.pairs, Of: "pairs of callers", Broken: h.tooLong(eachOther)}
 }
 
-// tooLong makes one violation of all lapses of a sort that happened at the same time in one
-// room between the same sites, so that one fault does not fill a page.
+// tooLong merges simultaneous lapses of the same kind, room and sites into one violation, so that one fault does not fill a page.
 func (h heard) tooLong(of lack) (broken []Violation) {
 	type place struct{ room, sites string }
 	groups := map[place][]lapse{}
@@ -42,15 +41,15 @@ func (h heard) tooLong(of lack) (broken []Violation) {
 				until = later(until, all[n].to)
 				n++
 			}
-			broken = append(broken, tell(all[:n], until))
+			broken = append(broken, mergeLapses(all[:n], until))
 			all = all[n:]
 		}
 	}
 	return broken
 }
 
-// tell makes one violation of lapses that belong together.
-func tell(all []lapse, until time.Time) Violation {
+// mergeLapses makes one violation of related lapses.
+func mergeLapses(all []lapse, until time.Time) Violation {
 	worst := slices.MaxFunc(all, func(a, b lapse) int { return cmp.Compare(a.lasted-a.budget, b.lasted-b.budget) })
 	v := Violation{At: all[0].from, Until: until, Room: worst.who.room, Node: worst.who.Node}
 	callers := map[int]bool{}
@@ -69,7 +68,7 @@ func tell(all []lapse, until time.Time) Violation {
 	return v
 }
 
-// what says who was without what.
+// what describes the caller and the missing audio.
 func (l lapse) what() string {
 	switch {
 	case l.lack == anyAudio:
@@ -82,7 +81,7 @@ func (l lapse) what() string {
 	return fmt.Sprintf("%s did not hear %s", l.who.name(), l.whom.name())
 }
 
-// sites are those of both callers. If neither hears the other, it is one thing.
+// sites names both callers' sites, in the same way for either direction.
 func (l lapse) sites() string {
 	if l.whom == nil {
 		return l.who.site

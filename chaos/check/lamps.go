@@ -155,7 +155,7 @@ func (d day) lampErrors(l history.Lamp) (all []lampError) {
 			}
 			for _, wrong := range newSpans([]span{cross(shown, state.span)}, 0).without(unjudged) {
 				e := lampError{span: wrong, story: state.story, step: state.step, is: show.Light, want: state.want}
-				e.deadline = later(state.from, l.Shown[0].At).Add(d.budgets.Lamp + d.stood.within(e.span))
+				e.deadline = later(state.from, l.Shown[0].At).Add(d.budgets.Lamp + d.stalls.within(e.span))
 				d.excuseLamp(&e, l, shown.from)
 				all = append(all, e)
 			}

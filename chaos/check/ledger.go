@@ -26,7 +26,7 @@ func (w *world) ledger() Verdict {
 		v.Checked++
 		if r := s.Record; r.Amount < w.price(r.Lasted-time.Second) || r.Amount > w.price(r.Lasted+time.Second) {
 			found.add("price", r.Began, "The stay of %s lasted %s and costs %s; the tariff says %s.",
-				s.From, took(r.Lasted), sum(r.Amount), sum(w.price(r.Lasted)))
+				s.From, took(r.Lasted), formatMoney(r.Amount), formatMoney(w.price(r.Lasted)))
 		}
 	}
 	if w.Load != nil {
@@ -50,14 +50,14 @@ func (w *world) auditPayments(found *findings) {
 		booked[e.Reason] = append(booked[e.Reason], e)
 	}
 	for _, p := range w.Payments {
-		what := fmt.Sprintf("The %s %q of %s at %s", p.Kind, p.Reason, sum(p.Amount), p.Node)
+		what := fmt.Sprintf("The %s %q of %s at %s", p.Kind, p.Reason, formatMoney(p.Amount), p.Node)
 		switch all := booked[p.Reason]; {
 		case len(all) == 0 && p.Failure == "":
 			found.add("payment lost", p.Sent, "%s was acknowledged, and the ledger lacks it.", what)
 		case len(all) > 1:
 			found.add("payment repeated", p.Sent, "%s is booked %d times.", what, len(all))
 		case len(all) == 1 && all[0].Amount != p.Amount:
-			found.add("payment changed", p.Sent, "%s is booked as %s.", what, sum(all[0].Amount))
+			found.add("payment changed", p.Sent, "%s is booked as %s.", what, formatMoney(all[0].Amount))
 		case p.Failure != "" && !w.paymentMayFail(p):
 			found.add("payment refused", p.Sent, "%s failed although nothing was broken: %s", what, p.Failure)
 		}
@@ -65,7 +65,7 @@ func (w *world) auditPayments(found *findings) {
 	}
 	for _, e := range w.Entries {
 		if booked[e.Reason] != nil {
-			found.add("stray entry", w.Ended, "The ledger has an entry of %s (%q) that nobody asked for.", sum(e.Amount), e.Reason)
+			found.add("stray entry", w.Ended, "The ledger has an entry of %s (%q) that nobody asked for.", formatMoney(e.Amount), e.Reason)
 		}
 	}
 }
@@ -73,7 +73,7 @@ func (w *world) auditPayments(found *findings) {
 // paymentMayFail is false soon after a failover, so a node that stays on a dead or read-only server is found.
 func (w *world) paymentMayFail(p history.Payment) bool {
 	s := span{p.Sent, p.Sent.Add(w.budgets.Unsure)}
-	return w.withoutDatabase(s) || w.broken(s.from, s.to, scene{nodes: []string{p.Node}}) ||
+	return w.withoutDatabase(s) || w.broken(s.from, s.to, scope{nodes: []string{p.Node}}) ||
 		slices.ContainsFunc(w.faults, func(f fault) bool {
 			return slices.Contains(f.nodes, p.Node) && cross(span{f.from, f.to.Add(settling)}, s).length() > 0
 		})
@@ -85,7 +85,7 @@ func (w *world) auditLoadCall(found *findings, c history.LoadCall, records []his
 	lost := w.lostNode(c)
 	stayed := c.Ended.Sub(c.Answered)
 	shortest, longest := stayed-w.budgets.Record-time.Second, stayed+w.budgets.Record // records have whole seconds
-	if lost || w.broken(c.Dialed, c.Ended, scene{nodes: []string{c.Node}}) {
+	if lost || w.broken(c.Dialed, c.Ended, scope{nodes: []string{c.Node}}) {
 		longest += w.budgets.Unnoticed + w.budgets.Heartbeat
 	}
 	shortest -= w.entryDelay(c)
@@ -104,7 +104,7 @@ func (w *world) auditLoadCall(found *findings, c history.LoadCall, records []his
 			found.add("stay invented", c.Dialed, "%s was never answered, and is charged.", what)
 		}
 	case len(records) == 0:
-		lostAtOnce := lost && w.away[c.Node].within(span{c.Dialed, c.Answered.Add(w.budgets.Heartbeat)}) > 0
+		lostAtOnce := lost && w.unavailable[c.Node].within(span{c.Dialed, c.Answered.Add(w.budgets.Heartbeat)}) > 0
 		if !lostAtOnce && !c.Unseated && !w.mayNotHaveEntered(c) {
 			found.add("stay lost", c.Dialed, "%s stayed for %s, and is not charged.", what, took(stayed))
 		}

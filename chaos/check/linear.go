@@ -12,16 +12,15 @@ import (
 	"github.com/conclave-voice/conclave/chaos/history"
 )
 
-// owner is who hosts a room, as the clients of one registry see it. An epoch that has been
-// replaced or given up never returns.
+// owner is a room's focus, as the clients of one registry see it. A replaced or released epoch never returns.
 type owner struct {
 	node  string // empty: nobody
 	epoch uint64 // the highest that was seen
 }
 
-// told is whether an answer is right when it is given in this state, and the state after it.
-// Asking may make an owner, and owners go by themselves, so a higher epoch is always right.
-func (o owner) told(l history.Locate) (bool, owner) {
+// accepts reports whether a response is valid in this state, and returns the next state. A lookup may assign an owner, and owners leave
+// spontaneously, so a higher epoch is always valid.
+func (o owner) accepts(l history.Locate) (bool, owner) {
 	switch {
 	case l.Node == "":
 		return true, owner{epoch: o.epoch}
@@ -33,25 +32,24 @@ func (o owner) told(l history.Locate) (bool, owner) {
 
 var ownership = porcupine.Model{
 	Init: func() any { return owner{} },
-	Step: func(state, _, output any) (bool, any) { return state.(owner).told(output.(history.Locate)) },
+	Step: func(state, _, output any) (bool, any) { return state.(owner).accepts(output.(history.Locate)) },
 }
 
 const (
-	// searching is how long an order of the answers is looked for, of each room.
-	searching = 10 * time.Second
-	// ownEpochs are from here on those that a node gives itself while it has no registry.
-	// They are times in microseconds, and no registry counts so far.
+	// searchTimeout limits the search for a linearization, per room.
+	searchTimeout = 10 * time.Second
+	// ownEpochs is the lower bound of epochs that a node assigns itself without a registry. They are timestamps in microseconds, which no
+	// registry reaches.
 	ownEpochs = 1 << 40
 )
 
-// linearizable: the answers to "who hosts the room" have an order in which each is right, and
-// which nobody could tell from the truth.
+// linearizable checks that the focus lookups of each room are linearizable.
 func (w *world) linearizable() Verdict {
 	v := Verdict{Name: Answers, Says: "Focus lookups are linearizable across sites: none returns a focus that was replaced", Of: "answers"}
 	type registry struct{ room, site string }
 	asked := map[registry][]history.Locate{}
 	for _, l := range w.Locates {
-		// What was not answered may have had any effect, and none that the others must see.
+		// An unanswered lookup may have had any effect, but none that the others must see.
 		if l.Told.IsZero() || l.Epoch >= ownEpochs {
 			continue
 		}
@@ -71,8 +69,8 @@ func (w *world) linearizable() Verdict {
 	return v
 }
 
-// ordered looks for an order of answers. Those of one owner are in the way of others by the
-// one that was told first and the one that was asked for last: the rest would only take time.
+// ordered searches for a linearization. Of one owner's lookups, only the first answered and the last requested constrain others; the rest
+// would only cost time.
 func ordered(answers []history.Locate) porcupine.CheckResult {
 	type bounds struct{ told, asked history.Locate }
 	owners := map[owner]bounds{}
@@ -102,10 +100,10 @@ func ordered(answers []history.Locate) porcupine.CheckResult {
 		add(b.told)
 		add(b.asked)
 	}
-	return porcupine.CheckOperationsTimeout(ownership, ops, searching)
+	return porcupine.CheckOperationsTimeout(ownership, ops, searchTimeout)
 }
 
-// firstWrong finds the first answer with which there is no order any more.
+// firstWrong finds the first response that breaks linearizability.
 func firstWrong(room string, answers []history.Locate) Violation {
 	n := sort.Search(len(answers)-1, func(n int) bool { return ordered(answers[:n+1]) != porcupine.Ok })
 	wrong := answers[n]

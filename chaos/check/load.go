@@ -77,7 +77,7 @@ func (w *world) failedLoadCalls() []Violation {
 		s := span{c.Dialed, c.Ended}
 		excused := w.loadExcused(s)
 		if !c.Answered.IsZero() { // only trouble at its own node, or on the way there, may end a call
-			excused = w.broken(s.from, s.to, scene{nodes: []string{c.Node}}) || w.cutOff(c.Location, c.Node, s)
+			excused = w.broken(s.from, s.to, scope{nodes: []string{c.Node}}) || w.cutOff(c.Location, c.Node, s)
 		}
 		if c.Failure != "" && !excused {
 			failed.add(c.Node, s, 1, fmt.Sprintf("%s%s (%s)", c.From, via(c.Endpoint), c.Failure))
@@ -125,7 +125,7 @@ func (w *world) isLate(c history.LoadCall, deadline time.Time) bool {
 // lostNode reports whether a call's node was down or out of its reach at some time.
 func (w *world) lostNode(c history.LoadCall) bool {
 	s := span{c.Dialed, c.Ended.Add(w.budgets.Record)}
-	return w.away[c.Node].within(s) > 0 || w.cutOff(c.Location, c.Node, s)
+	return w.unavailable[c.Node].within(s) > 0 || w.cutOff(c.Location, c.Node, s)
 }
 
 func (w *world) lastLoadCall() (last time.Time) {

@@ -6,9 +6,8 @@ import (
 )
 
 const (
-	// hiccup is how long a machine that is too busy gives nobody any time, at the most: what
-	// lasts longer has another cause.
-	hiccup = 400 * time.Millisecond
+	// maxMachineStall is the longest stall of an overloaded machine. Longer gaps have another cause.
+	maxMachineStall = 400 * time.Millisecond
 	// recovers is how long after it a machine may still be heard badly: what came meanwhile is
 	// late, or lost, and who listens needs a while to be sure again.
 	recovers = 250 * time.Millisecond
@@ -22,7 +21,7 @@ func (w *world) busy() spans {
 		all = append(all, span{s.From, w.until(s.To).Add(recovers)})
 	}
 	for _, t := range w.allSilent() {
-		all = append(all, span{t, t.Add(hiccup + recovers)})
+		all = append(all, span{t, t.Add(maxMachineStall + recovers)})
 	}
 	return newSpans(all, 0)
 }
@@ -43,7 +42,7 @@ func (w *world) allSilent() (moments []time.Time) {
 		}
 		changes = append(changes, change{c.joined.from, c, 0, 1}, change{c.joined.to, c, 0, -1})
 		for _, s := range c.silent.both(spans{c.joined}) {
-			if s.length() < hiccup {
+			if s.length() < maxMachineStall {
 				changes = append(changes, change{s.from, c, 1, 0}, change{s.to, c, -1, 0})
 			}
 		}

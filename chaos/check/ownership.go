@@ -32,12 +32,10 @@ func (w *world) oneFocus() Verdict {
 	return v
 }
 
-// handover is how long a conference may still be open beside its successor: a focus that was
-// away learns of it first.
+// handover is how long a conference may overlap its successor, because an unavailable focus must first learn of it.
 const handover = 5 * time.Second
 
-// oneMain: at most one open main conference of a room, whatever its site, and epochs that
-// grow.
+// oneMain checks that a room has at most one open main conference over all sites, and that epochs increase.
 func (w *world) oneMain() Verdict {
 	v := Verdict{Name: Main, Says: "A room has one open main conference, and an older epoch never comes back", Of: "main conferences"}
 	last := map[string]tenure{}
@@ -86,8 +84,7 @@ func (w *world) localOnlyWhenCut() Verdict {
 	return v
 }
 
-// continues says whether a local conference is one that another node of the site gave away, as when
-// that was drained or had too much to do.
+// continues reports whether a local conference was handed over by another node of the site, as in a drain or an overload.
 func (w *world) continues(t tenure) bool {
 	return slices.ContainsFunc(w.tenures, func(u tenure) bool {
 		return u.Kind == t.Kind && u.Room == t.Room && u.Site == t.Site && u.Epoch < t.Epoch && (u.End == "moved" || u.End == "drain") &&
@@ -95,22 +92,22 @@ func (w *world) continues(t tenure) bool {
 	})
 }
 
-// merged are calls that were taken from a local conference into the main one, though another node
-// of the site could have had it.
-func (w *world) merged() (all []mishap) {
+// merged finds calls that moved from a local conference into the main one, although another node of the site could have hosted it.
+func (w *world) merged() (all []callFailure) {
 	known := map[string]tenure{}
 	for _, t := range w.tenures {
 		known[t.ID] = t
 	}
 	for _, c := range w.calls {
 		if w.bridges[c.room] {
-			continue // that is what the room wants
+			continue // the room's policy
 		}
 		for i := range c.seats[:max(len(c.seats)-1, 0)] {
 			from, to, at := known[c.seats[i].conference], known[c.seats[i+1].conference], c.seats[i+1].span
 			if from.Kind == "local" && (from.End == "moved" || from.End == "drain") && to.Kind == "main" && w.hasOther(from, at.from) &&
 				!w.displacedLately(c, at.from, known) {
-				all = append(all, mishap{at, "was merged", c, fmt.Sprintf("was in the local conference at %s, and was taken into the main one at %s at %s", from.Node, to.Node, clock(at.from))})
+				all = append(all, callFailure{at, "was merged", c,
+					fmt.Sprintf("was in the local conference at %s, and was taken into the main one at %s at %s", from.Node, to.Node, clock(at.from))})
 			}
 		}
 	}
@@ -142,7 +139,7 @@ func (w *world) displacedBriefly(c *call, f fault, known map[string]tenure) bool
 	})
 }
 
-// hasOther says whether another node of a conference's site had no fault at a time.
+// hasOther reports whether another node of a conference's site was healthy at a time.
 func (w *world) hasOther(t tenure, at time.Time) bool {
 	return slices.ContainsFunc(w.nodes[t.Site], func(n string) bool {
 		return n != t.Node && !slices.ContainsFunc(w.faults, func(f fault) bool {
@@ -151,28 +148,28 @@ func (w *world) hasOther(t tenure, at time.Time) bool {
 	})
 }
 
-// aloneForReason says whether a node that hosts a conference without asking anybody may have
-// lost the others of its site, as when just the one that leads them does not hear it.
+// aloneForReason reports whether a node that assigned itself a conference may have lost contact with its site, even if only with the
+// leader.
 func (w *world) aloneForReason(t tenure) bool {
-	return t.Epoch >= ownEpochs && w.broken(t.from, t.from.Add(time.Second), scene{nodes: w.nodes[t.Site]})
+	return t.Epoch >= ownEpochs && w.broken(t.from, t.from.Add(time.Second), scope{nodes: w.nodes[t.Site]})
 }
 
-// goHome: callers of other sites come into the room's home conference, but for those whose
-// site could not reach it; and a site that was cut off is not trusted at once.
+// goHome checks that callers of other sites join the main conference unless it was unreachable, and that a site is not trusted immediately
+// after a partition.
 func (w *world) goHome() Verdict {
 	v := Verdict{Name: Home, Says: "Callers of other sites come into the room's home conference, as soon as it can be trusted", Of: "calls"}
 	kinds := map[string]tenure{}
 	for _, t := range w.tenures {
 		kinds[t.ID] = t
 	}
-	var all []mishap
+	var all []callFailure
 	for _, c := range w.calls {
 		home := w.home[c.room]
 		if len(c.seats) == 0 || home == "" || c.site == home {
 			continue
 		}
 		if s, f, late := w.keptApart(c, home, kinds); late {
-			all = append(all, mishap{s, "was kept apart", c, fmt.Sprintf(
+			all = append(all, callFailure{s, "was kept apart", c, fmt.Sprintf(
 				"was still in a local conference %s after %q was over, and was to return to the main one", took(s.to.Sub(f.to)), f.Text)})
 		}
 		first := c.seats[0]
@@ -182,17 +179,19 @@ func (w *world) goHome() Verdict {
 		}
 		v.Checked++
 		if t.Kind == "local" && !w.apart(c.site, home, first.from) {
-			all = append(all, mishap{first.span, "was kept away", c, fmt.Sprintf("got into the local conference at %s at %s, though %s", t.Node, clock(first.from), w.reached(c.site, home))})
+			all = append(all, callFailure{first.span, "was kept away", c,
+				fmt.Sprintf("got into the local conference at %s at %s, though %s", t.Node, clock(first.from), w.reached(c.site, home))})
 		}
 		if f, early := w.justBack(c, home, first.from); t.Kind == "main" && t.Site == home && early {
-			all = append(all, mishap{first.span, "was sent home too early", c, fmt.Sprintf("was sent to %s at %s, which had been back for %s only after %q", t.Node, clock(first.from), took(first.from.Sub(f.to)), f.Text)})
+			all = append(all, callFailure{first.span, "was sent home too early", c,
+				fmt.Sprintf("was sent to %s at %s, which had been back for %s only after %q", t.Node, clock(first.from), took(first.from.Sub(f.to)), f.Text)})
 		}
 	}
 	v.Broken = gather(all)
 	return v
 }
 
-// keptApart finds a cut that was over, with nothing else broken, while a caller who was to return stayed in a local conference for too
+// keptApart finds a healed partition after which, with no other fault, a caller who should have returned stayed in a local conference too
 // long.
 func (w *world) keptApart(c *call, home string, kinds map[string]tenure) (s span, f fault, found bool) {
 	for _, seat := range c.seats {
@@ -215,18 +214,17 @@ func (w *world) keptApart(c *call, home string, kinds map[string]tenure) (s span
 }
 
 const (
-	// surely is how long a site must have been cut off to have been found out by everybody,
-	// and soonest, for how long no newcomer goes there then: 2 s from its first answer, which
-	// may come a little before the repair is written down.
-	surely  = 15 * time.Second
-	soonest = 1500 * time.Millisecond
+	// detectionTime is how long all nodes take to detect a partitioned site. minHoldDown is how long no new caller goes there afterwards:
+	// 2 s from its first response, which may slightly precede the recorded repair.
+	detectionTime = 15 * time.Second
+	minHoldDown   = 1500 * time.Millisecond
 )
 
-// justBack finds a cut between a newcomer's site and the room's home that was mended a moment before.
+// justBack finds a partition between a new caller's site and the room's home that has just healed.
 func (w *world) justBack(c *call, home string, t time.Time) (f fault, found bool) {
 	for _, f := range w.faults {
 		whole := f.Kind == "cut" && !strings.Contains(f.Text, "only") && slices.Contains(f.links, link{c.site, home}) && slices.Contains(f.links, link{home, c.site})
-		if whole && f.length() >= surely && !c.Dialed.Before(f.to) && t.Before(f.to.Add(soonest)) {
+		if whole && f.length() >= detectionTime && !c.Dialed.Before(f.to) && t.Before(f.to.Add(minHoldDown)) {
 			return f, true
 		}
 	}
@@ -240,7 +238,7 @@ func (w *world) reached(site, home string) string {
 	return "its home site " + home + " was there, and nothing between them was broken"
 }
 
-// before names the faults that may have been taken for a reason.
+// before names the faults that may have been the cause.
 func (w *world) before(t time.Time) string {
 	var names []string
 	for _, f := range w.faults {
@@ -254,21 +252,19 @@ func (w *world) before(t time.Time) string {
 	return "Active faults: " + strings.Join(names, ", ") + "."
 }
 
-// orderly are faults that are none: what an operator may do at any time. Of a site that has
-// three nodes enough are always there.
+// orderly are the faults that are routine operations. A site of three nodes always keeps its quorum in them.
 var orderly = []string{"drain", "upgrade"}
 
-// apart says whether a site may have found another out of reach at a time: by a fault of what
-// is between them, or because too many nodes of either did not do what they should. That may
-// be believed for a while after it is over, and the longer the more often it has happened.
+// apart reports whether a site may have considered another unreachable at a time, because of a link fault or too many faulty nodes at
+// either. That verdict may outlast the fault, and lasts longer with each recurrence.
 func (w *world) apart(site, home string, t time.Time) bool {
 	trust := w.budgets.Trust
 	for _, f := range w.faults {
 		if !w.noticed(f) || slices.Contains(orderly, f.Kind) && len(w.nodes[site]) > 2 && len(w.nodes[home]) > 2 ||
-			!f.between(site, home) && !w.cripples(f, site) && !w.cripples(f, home) {
+			!f.between(site, home) && !w.breaksQuorum(f, site) && !w.breaksQuorum(f, home) {
 			continue
 		}
-		if f.Kind == "flap" { // each of its cuts is a fall
+		if f.Kind == "flap" { // each cut counts as a failure
 			trust = w.budgets.MostTrust
 		}
 		if !t.Before(f.from) && t.Before(f.to.Add(trust)) {
@@ -279,9 +275,8 @@ func (w *world) apart(site, home string, t time.Time) bool {
 	return false
 }
 
-// cripples says whether half or more of a site's nodes had a fault of any kind when this
-// one of them began.
-func (w *world) cripples(f fault, site string) bool {
+// breaksQuorum reports whether half or more of a site's nodes had any fault when this one began.
+func (w *world) breaksQuorum(f fault, site string) bool {
 	own := w.nodes[site]
 	if !slices.ContainsFunc(f.nodes, func(n string) bool { return slices.Contains(own, n) }) {
 		return false

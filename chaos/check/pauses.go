@@ -11,11 +11,11 @@ import (
 const (
 	// pressing is how long two keys or a re-INVITE take, with the way of the last word before them.
 	pressing = time.Second
-	// confirming is how long a caller is told that it is muted, or unmuted. These words may hide the others.
-	confirming = 3 * time.Second
+	// mutePromptTime is the length of the mute or unmute announcement, which may mask other callers.
+	mutePromptTime = 3 * time.Second
 )
 
-// pauses are what follows from a caller's mutes and holds.
+// pauses are the effects of a caller's mutes and holds.
 type pauses struct {
 	secret spans // nobody may hear it
 	absent spans // nobody need hear it
@@ -26,7 +26,7 @@ type pauses struct {
 // pausesOf: a pause begins at the caller's own node, whatever is broken. Its end is decided by the focus, so
 // that it may take as long as any fault allows.
 func (w *world) pausesOf(c *call) pauses {
-	anywhere := scene{slices.Collect(maps.Keys(w.nodes)), slices.Collect(maps.Keys(w.siteOf))}
+	anywhere := scope{slices.Collect(maps.Keys(w.nodes)), slices.Collect(maps.Keys(w.siteOf))}
 	decided := func(asked time.Time) time.Time {
 		by, _ := w.excuse(asked.Add(pressing), anywhere)
 		return by
@@ -41,7 +41,7 @@ func (w *world) pausesOf(c *call) pauses {
 			held = append(held, span{p.From.Add(pressing), to})
 			deaf = append(deaf, span{p.From, decided(to)})
 		} else {
-			deaf = append(deaf, span{p.From, decided(p.From).Add(confirming)}, span{to, decided(to).Add(confirming)})
+			deaf = append(deaf, span{p.From, decided(p.From).Add(mutePromptTime)}, span{to, decided(to).Add(mutePromptTime)})
 		}
 	}
 	return pauses{newSpans(secret, 0), newSpans(absent, 0), newSpans(deaf, 0), newSpans(held, 0)}

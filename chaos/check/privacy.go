@@ -9,19 +9,16 @@ import (
 )
 
 const (
-	// leaked is how long somebody must be heard to count: shorter sounds may only resemble
-	// a voice. Of somebody whom nobody knows it is strange: words that callers are told may
-	// do so for longer.
-	leaked  = 150 * time.Millisecond
-	strange = time.Second
-	// onTheWay is how long a voice may still be heard whose caller has gone, or already
-	// whose caller does not know yet that it is in.
-	onTheWay = 2 * time.Second
+	// minLeak is how long a caller must be heard to count, because shorter sounds may only resemble a voice. minUnknownLeak applies to
+	// unidentified voices, which announcements may resemble for longer.
+	minLeak        = 150 * time.Millisecond
+	minUnknownLeak = time.Second
+	// audioInFlight is how long a caller may be heard after leaving, or before it knows that it has joined.
+	audioInFlight = 2 * time.Second
 )
 
-// privacy: nobody hears a room that it was not admitted to, nor itself, and who only listens, has
-// muted itself, holds its call, or talks to another one in private, is not heard. Nor are other breakout rooms and
-// language channels. video.go has the rules for pictures.
+// privacy checks that nobody hears itself, a room that it was not admitted to, or a caller who is listen-only, muted, holding or
+// whispering to another. The same applies to other breakout rooms and language channels. video.go has the rules for video.
 func (w *world) privacy() Verdict {
 	v := Verdict{Name: Privacy, Says: "Nobody hears another room, itself, a listen-only caller or a muted one", Of: "voices that were heard"}
 	if w.hasVideo() {
@@ -33,7 +30,7 @@ func (w *world) privacy() Verdict {
 		for who, times := range c.hears {
 			v.Checked++
 			for _, s := range times {
-				if s.length() < leaked {
+				if s.length() < minLeak {
 					continue
 				}
 				if why := w.mustNotHear(c, who, s); why != "" {
@@ -49,49 +46,49 @@ func (w *world) privacy() Verdict {
 	return v
 }
 
-// mustNotHear says in words whom it heard and should not; empty: all is well.
+// mustNotHear describes the caller that c heard but should not have, if any.
 func (w *world) mustNotHear(c *call, who int, s span) string {
 	other := w.byID[who]
 	if other != nil && other != c && other.room == c.room && !c.Placed.Hears(other.Placed.Place) {
-		if after, found := afterSplit(c, other, s); found && after.length() >= leaked {
+		if after, found := afterSplit(c, other, s); found && after.length() >= minLeak {
 			return inOtherPlace(c, other)
 		}
 	}
 	switch {
-	case other == nil && s.length() < strange:
+	case other == nil && s.length() < minUnknownLeak:
 		return ""
 	case other == nil:
 		return "somebody who is none of the callers of this run"
-	case other == c && s.length() < strange && !s.to.After(c.joined.from):
-		return "" // before it was in, words are what it heard
+	case other == c && s.length() < minUnknownLeak && !s.to.After(c.joined.from):
+		return "" // before joining, it heard prompts
 	case other == c:
 		return "itself"
 	case other.room != c.room:
 		return fmt.Sprintf("%s, who was in room %s,", other.name(), other.room)
 	case other.Role == history.Listener:
 		return other.name() + ", who may only listen,"
-	case !other.Muted.IsZero() && s.to.After(other.Muted.Add(onTheWay)):
+	case !other.Muted.IsZero() && s.to.After(other.Muted.Add(audioInFlight)):
 		return other.name() + ", who had muted itself,"
-	case other.paused.secret.within(s) >= leaked:
+	case other.paused.secret.within(s) >= minLeak:
 		return other.name() + ", who had muted itself or held its call for a while,"
-	case isOutside(c, other) && s.to.After(other.Private.From.Add(onTheWay)):
+	case isOutside(c, other) && s.to.After(other.Private.From.Add(audioInFlight)):
 		return other.name() + ", who talked to another one in private,"
-	case isOutside(other, c) && s.to.After(c.Private.From.Add(onTheWay)):
+	case isOutside(other, c) && s.to.After(c.Private.From.Add(audioInFlight)):
 		return other.name() + " while it talked to another one in private"
-	case !other.Answered.IsZero() && s.from.Before(other.Answered.Add(-leaked)): // a sound's beginning is known no better
+	case !other.Answered.IsZero() && s.from.Before(other.Answered.Add(-minLeak)): // a sound's start is only this precise
 		return other.name() + " before its call was answered"
-	case c.joined.length() > 0 && s.from.Before(c.joined.from.Add(-onTheWay)) && !c.seated(s.from.Add(leaked)):
+	case c.joined.length() > 0 && s.from.Before(c.joined.from.Add(-audioInFlight)) && !c.seated(s.from.Add(minLeak)):
 		return other.name() + " before it had been let in"
-	case !other.Ended.IsZero() && s.to.After(other.Ended.Add(onTheWay)):
+	case !other.Ended.IsZero() && s.to.After(other.Ended.Add(audioInFlight)):
 		return other.name() + ", who had hung up,"
 	}
 	return ""
 }
 
-// isOutside says whether a caller is not the one to whom another one talks in private.
+// isOutside reports whether other whispers to a caller who is not c.
 func isOutside(c, other *call) bool { return other.Private.With != 0 && other.Private.With != c.ID }
 
-// unheardFrom is from when on a caller of its room is not to hear another one; zero: it is.
+// unheardFrom returns the time from which a caller must not hear another of its room, or zero if it may.
 func unheardFrom(who, whom *call) (from time.Time) {
 	ends := []time.Time{whom.Muted}
 	if isOutside(who, whom) {
@@ -111,8 +108,8 @@ func unheardFrom(who, whom *call) (from time.Time) {
 	return from
 }
 
-// seated says whether the database knows that the call was in a conference by then: a caller who has
-// heard no more than the last word of another may notice that later.
+// seated reports whether the database has the call in a conference by then. A caller who heard only another's last word may notice its
+// join later.
 func (c *call) seated(by time.Time) bool {
 	return slices.ContainsFunc(c.seats, func(s seat) bool { return !s.from.After(by) })
 }

@@ -9,9 +9,8 @@ import (
 	"github.com/conclave-voice/conclave/chaos/history"
 )
 
-// A run of a lab whose home site was cut off for half a minute is judged as it
-// was: all promises were kept, and there was something to look at for each of them. With what
-// callers of the other site heard after the cut taken away, it is not.
+// A recorded lab run, whose home site was partitioned for half a minute, passes all checks, and each has data. It fails without the audio
+// that the other site's callers heard after the cut.
 func TestRunOfALab(t *testing.T) {
 	text, err := os.ReadFile("testdata/home-cut.json")
 	if err != nil {

@@ -13,8 +13,7 @@ func (s span) length() time.Duration { return s.to.Sub(s.from) }
 // spans are in order and do not touch one another.
 type spans []span
 
-// newSpans puts times in order, and makes one of those with less than a hole between them.
-// Times that end before they begin are left out.
+// newSpans sorts spans, and merges those less than hole apart. It drops spans that end before they begin.
 func newSpans(all []span, hole time.Duration) spans {
 	all = slices.DeleteFunc(slices.Clone(all), func(s span) bool { return !s.to.After(s.from) })
 	slices.SortFunc(all, func(a, b span) int { return a.from.Compare(b.from) })

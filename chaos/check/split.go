@@ -18,7 +18,7 @@ func splitting(who *call) spans {
 
 // afterSplit returns the part of a time in which both callers had their places.
 func afterSplit(a, b *call, s span) (after span, found bool) {
-	after = span{later(s.from, a.Placed.To.Add(onTheWay)), s.to}
+	after = span{later(s.from, a.Placed.To.Add(audioInFlight)), s.to}
 	return after, !a.Placed.To.IsZero() && !b.Placed.To.IsZero() && after.length() > 0
 }
 

@@ -46,7 +46,7 @@ func (s *story) delay(step history.Step) (delay, budget time.Duration) {
 			budget += max(0, cross(span{f.from, f.from.Add(f.budget)}, during).length())
 		}
 	}
-	return during.length() - step.Waits - s.stood.within(during), budget
+	return during.length() - step.Waits - s.stalls.within(during), budget
 }
 
 // mayFail looks at the time that a step should have taken, because a fault that begins during its timeout explains nothing.
@@ -76,7 +76,7 @@ func (s *story) ringsForItsCaller() bool {
 	return s.done == 1 && s.Steps[0].Verb == model.Dials && s.states[1].Act.Refused == 0
 }
 
-// hasStaleRows reports whether the operator has changed a party as the database went away, so that a replica may lack the change.
+// hasStaleRows reports whether the operator changed a party as the database became unavailable, so that a replica may lack the change.
 func (d day) hasStaleRows(s *story, at time.Time) bool {
 	for _, other := range d.stories {
 		for _, step := range other.Steps {

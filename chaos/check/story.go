@@ -26,7 +26,7 @@ type story struct {
 	// done counts the steps that have succeeded, so states[done] is the last one that is certain.
 	done int
 	// at has the sites of all parties and all their nodes, because any of them may have a part of a call.
-	at scene
+	at scope
 }
 
 func (w *world) newDay() day {
@@ -50,7 +50,7 @@ func (w *world) newDay() day {
 		}
 		for _, site := range used {
 			if !slices.Contains(s.at.sites, site) {
-				s.at = s.at.and(scene{[]string{site}, w.nodes[site]})
+				s.at = s.at.and(scope{[]string{site}, w.nodes[site]})
 			}
 		}
 		d.stories = append(d.stories, s)
@@ -86,7 +86,7 @@ func (s *story) party(leg int) string {
 		via(s.Users.Endpoints[l.Party].Via))
 }
 
-// violation tells the steps up to the nth, and then the problem.
+// violation describes the steps up to the nth, and then the problem.
 func (s *story) violation(n int, during span, format string, args ...any) Violation {
 	told := model.Episode{}
 	for _, step := range s.Steps[:n+1] {

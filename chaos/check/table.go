@@ -66,11 +66,11 @@ func (f fault) betweenAny(sites ...string) bool {
 	})
 }
 
-// exposure is what the faults may do to a call.
+// exposure is the allowed effect of the faults on a call.
 type exposure struct {
 	// interrupted are the times in which it may have no audio.
 	interrupted spans
-	// doomed is from when on it may end; zero: never.
+	// doomed is the time from which the call may end; zero: never.
 	doomed time.Time
 }
 

@@ -66,7 +66,7 @@ func (t *Totals) addRoomCall(w *world, c *call, records []history.Record) {
 		return
 	case !in && c.End != "hung up":
 		t.Failed++
-	case in && c.End != "hung up" && !w.endedByModerator(c) && !w.letGo(c):
+	case in && c.End != "hung up" && !w.endedByModerator(c) && !w.endedUnmoderated(c):
 		t.Dropped++
 	}
 	if kind, _ := w.recordOf(c); kind != "" && c.joined.length() > 0 && !w.OnlyHeard {

@@ -5,10 +5,9 @@ import (
 	"time"
 )
 
-// A run that has seen nothing of a promise does not show that it is kept. So a check that has
-// found nothing to look at is a violation, where there was something.
+// A check without data proves nothing. So it is a violation if there should have been data.
 
-// unseen says what should have been looked at for a verdict, and was not; empty: nothing.
+// unseen describes the data that a verdict should have checked but did not, if any.
 func (w *world) unseen(v Verdict, h heard) string {
 	switch {
 	case v.Name == Office:
@@ -19,7 +18,7 @@ func (w *world) unseen(v Verdict, h heard) string {
 		return when(v.Name == Calls, "Nobody called.")
 	case h.calls == 0:
 		return when(v.Name == Silence, "No caller was in its room.")
-	case v.Name == Silence && 2*w.stood.within(span{w.Began, w.Ended}) > w.Ended.Sub(w.Began):
+	case v.Name == Silence && 2*w.stalls.within(span{w.Began, w.Ended}) > w.Ended.Sub(w.Began):
 		return "The test machine was overloaded for most of the run, and the audio of that time is not judged."
 	case v.Name == Gaps && len(h.missed) > 0:
 		return "Callers were in the same room at the same time. But they were never in one conference, or it is not known whether they were: " + strings.Join(h.missed, ", ") + "."
@@ -28,7 +27,7 @@ func (w *world) unseen(v Verdict, h heard) string {
 	case v.Name == Privacy:
 		return when(h.there > noticeable, "Nobody heard anybody.")
 	case v.Name == Home:
-		return when(!w.OnlyHeard && w.anyAway(), "Nothing is known of the conferences that callers of other sites came into.")
+		return when(!w.OnlyHeard && w.anyRemoteCaller(), "Nothing is known of the conferences that callers of other sites came into.")
 	}
 	return when(!w.OnlyHeard, "Nothing was found to check: "+v.Of+".")
 }
@@ -40,8 +39,8 @@ func when(is bool, text string) string {
 	return ""
 }
 
-// anyAway says whether a caller was in a room whose home is another site than its own.
-func (w *world) anyAway() bool {
+// anyRemoteCaller reports whether a caller was in a room whose home is another site.
+func (w *world) anyRemoteCaller() bool {
 	for _, c := range w.calls {
 		if home := w.home[c.room]; c.joined.length() > 0 && home != "" && c.site != home {
 			return true
@@ -50,6 +49,5 @@ func (w *world) anyAway() bool {
 	return false
 }
 
-// noticeable is how long callers must have been in a room together for it to be strange that
-// nothing is known of what they heard.
+// noticeable is how long callers must share a room before a lack of audio data is suspicious.
 const noticeable = 5 * time.Second

@@ -55,8 +55,7 @@ func TestNothingSeenIsNoSuccess(t *testing.T) {
 	}
 }
 
-// Of another conference server only what callers heard is known, and of a caller who is alone
-// not even that.
+// With another conference server only the callers' audio is known, and for a lone caller not even that.
 func TestWhatCannotBeSeenIsNotMissed(t *testing.T) {
 	r := healthy()
 	other := history.Run{Began: r.Began, Ended: r.Ended, Sites: r.Sites, OnlyHeard: true, Tenures: r.Tenures[3:]}

@@ -87,5 +87,5 @@ func (w *world) inPrivate(c *call) spans {
 	if partner == nil {
 		return nil
 	}
-	return newSpans([]span{{c.Private.From.Add(onTheWay), earlier(w.until(c.Ended), w.until(partner.Ended))}}, 0)
+	return newSpans([]span{{c.Private.From.Add(audioInFlight), earlier(w.until(c.Ended), w.until(partner.Ended))}}, 0)
 }

@@ -12,23 +12,23 @@ import (
 // world is the history, arranged so that checks find what they look for.
 type world struct {
 	history.Run
-	budgets Budgets
-	nodes   map[string][]string // of each site
-	siteOf  map[string]string   // of each node
-	faults  []fault
-	away    map[string]spans // when a node did nothing at all
-	stood   spans            // when the machine had no time
-	roomOf  map[string]string
-	home    map[string]string        // of rooms
-	grace   map[string]time.Duration // of rooms that need a moderator
-	bridges map[string]bool          // rooms whose callers are to be together again after a cut
-	calls   []*call
-	byID    map[int]*call
-	inRoom  map[string][]*call
-	tenures []tenure
-	hosted  map[string][]tenure  // of each room
-	over    map[string]time.Time // when conferences could not be hosted any more
-	singles map[string]spans     // of rooms: see single
+	budgets     Budgets
+	nodes       map[string][]string // of each site
+	siteOf      map[string]string   // of each node
+	faults      []fault
+	unavailable map[string]spans // when a node did nothing at all
+	stalls      spans            // when the machine had no time
+	roomOf      map[string]string
+	home        map[string]string        // of rooms
+	grace       map[string]time.Duration // of rooms that need a moderator
+	bridges     map[string]bool          // rooms whose callers are to be together again after a cut
+	calls       []*call
+	byID        map[int]*call
+	inRoom      map[string][]*call
+	tenures     []tenure
+	hosted      map[string][]tenure  // of each room
+	over        map[string]time.Time // when conferences could not be hosted any more
+	singles     map[string]spans     // of rooms: see single
 }
 
 // tenure is a conference at a node.
@@ -38,7 +38,7 @@ type tenure struct {
 	alive spans // when its node could host it
 }
 
-// call is a caller's call, with what the database says of it.
+// call is a caller's call with its database rows.
 type call struct {
 	history.Call
 	room   string // its name
@@ -51,8 +51,8 @@ type call struct {
 	seats  []seat
 	paused pauses
 
-	helpless spans // when nothing was promised to it
-	silenced spans // when it had no audio for too long
+	unrecoverable spans // when nothing was promised to it
+	silenced      spans // when it had no audio for too long
 }
 
 type seat struct {
@@ -63,7 +63,8 @@ type seat struct {
 
 func newWorld(run history.Run, b Budgets) *world {
 	w := &world{Run: run, budgets: b.orDefaults(), nodes: map[string][]string{}, siteOf: map[string]string{},
-		away: map[string]spans{}, roomOf: map[string]string{}, home: map[string]string{}, grace: map[string]time.Duration{}, bridges: map[string]bool{}, byID: map[int]*call{}, inRoom: map[string][]*call{}, hosted: map[string][]tenure{},
+		unavailable: map[string]spans{}, roomOf: map[string]string{}, home: map[string]string{}, grace: map[string]time.Duration{},
+		bridges: map[string]bool{}, byID: map[int]*call{}, inRoom: map[string][]*call{}, hosted: map[string][]tenure{},
 		over: map[string]time.Time{}, singles: map[string]spans{}}
 	for _, s := range run.Sites {
 		w.nodes[s.Name] = s.Nodes
@@ -82,7 +83,7 @@ func newWorld(run history.Run, b Budgets) *world {
 	w.addFaults()
 	w.addTenures()
 	w.addCalls()
-	w.stood = w.busy()
+	w.stalls = w.busy()
 	return w
 }
 
@@ -120,7 +121,7 @@ func (w *world) addFaults() {
 		}
 	}
 	for n, times := range silent {
-		w.away[n] = newSpans(times, 0)
+		w.unavailable[n] = newSpans(times, 0)
 	}
 }
 
@@ -133,7 +134,7 @@ func (w *world) addTenures() {
 				known.to = earlier(known.to, f.from)
 			}
 		}
-		known.alive = newSpans([]span{known.span}, 0).without(w.away[t.Node])
+		known.alive = newSpans([]span{known.span}, 0).without(w.unavailable[t.Node])
 		w.tenures = append(w.tenures, known)
 		w.over[t.ID] = known.to
 		if n := len(known.alive); n > 0 {
@@ -180,7 +181,7 @@ func (w *world) addCalls() {
 	}
 	for _, c := range w.calls {
 		for who, times := range c.hears {
-			if !slices.ContainsFunc(times, func(s span) bool { return s.length() >= leaked }) {
+			if !slices.ContainsFunc(times, func(s span) bool { return s.length() >= minLeak }) {
 				continue // it may only resemble a voice
 			}
 			c.met = true
@@ -237,16 +238,15 @@ func (c *call) resume(hosted []tenure) {
 // copying is how long after the answer a call may be known to its own node alone.
 const copying = 50 * time.Millisecond
 
-// helpless are the times in which nothing can save a call: its node is away, and so is the
-// majority of its site that would give it to another. That lasts until the node has had
-// time to return. Nor can anything save a call whose node is lost just as it answers.
-func (w *world) helpless(c *call) spans {
+// unrecoverable returns the periods in which a call cannot fail over: its node and the majority of its site are unavailable. Each lasts
+// until the node has had time to return. A call whose node fails just as it answers is also unrecoverable.
+func (w *world) unrecoverable(c *call) spans {
 	if slices.Contains(w.budgets.Lost, c.site) && len(w.Faults) > 0 {
 		return spans{{w.faults[0].from, w.until(time.Time{})}}
 	}
 	var times []span
 	noQuorum := w.unprotected(c.site, c.migrates)
-	for _, away := range w.away[c.Node] {
+	for _, away := range w.unavailable[c.Node] {
 		if away.from.Sub(c.Answered).Abs() < copying {
 			times = append(times, span{away.from, w.until(c.Ended)})
 		}
@@ -270,11 +270,11 @@ func (w *world) helpless(c *call) spans {
 	return newSpans(times, 0)
 }
 
-// noQuorum are the times in which half or more of a site's nodes are away.
+// noQuorum returns the periods in which half or more of a site's nodes are unavailable.
 func (w *world) noQuorum(site string) spans {
 	var changes []time.Time
 	for _, n := range w.nodes[site] {
-		for _, a := range w.away[n] {
+		for _, a := range w.unavailable[n] {
 			changes = append(changes, a.from, a.to)
 		}
 	}
@@ -283,7 +283,7 @@ func (w *world) noQuorum(site string) spans {
 	for i := 1; i < len(changes); i++ {
 		gone := 0
 		for _, n := range w.nodes[site] {
-			if w.away[n].has(changes[i-1]) {
+			if w.unavailable[n].has(changes[i-1]) {
 				gone++
 			}
 		}

@@ -79,7 +79,7 @@ func (c *Caller) await(ctx context.Context) error {
 	}
 }
 
-// in is when the caller came into its room; zero: it has not yet.
+// in returns when the caller joined its room, or zero.
 func (c *Caller) in() (at time.Time) {
 	if since := c.since.Load(); since != 0 {
 		at = time.Unix(0, since)
@@ -140,7 +140,7 @@ func (c *Caller) TakePlace(p history.Placed) {
 	}
 }
 
-// Press has the caller send keys, which must be on a telephone.
+// Press sends DTMF digits, which must be valid.
 func (c *Caller) Press(keys string) { c.keys.Store(&keys) }
 
 // Number is that from which it calls.
@@ -186,13 +186,12 @@ func (c *Caller) interrupted() {
 	c.hearing.stop()
 }
 
-// mayHear says whether somebody of the same room should be heard.
+// mayHear reports whether another caller of the same room should be audible.
 func (c *Caller) mayHear(other *Caller) bool {
 	return other != c && (c.room.group || other.seat.Role != history.Listener && !other.hasLeft())
 }
 
-// hears notes who is heard between two moments: who may be, and who should not be, but has been
-// for longer.
+// hears records the callers heard in an interval: the allowed ones, and forbidden ones that have persisted.
 func (c *Caller) hears(from, to time.Time, who []*Caller, accused []int, longer time.Time) {
 	all, members := make([]heard, 0, len(who)+len(accused)), c.room.all()
 	for _, id := range accused {
@@ -215,8 +214,7 @@ func (c *Caller) hears(from, to time.Time, who []*Caller, accused []int, longer 
 	}
 }
 
-// unheard is since when another caller may have been heard who is heard from a moment on:
-// since its turn before, if both have been in for so long.
+// unheard returns since when a newly heard caller may have been audible: since its previous turn, if both had joined by then.
 func (c *Caller) unheard(other *Caller, from time.Time) time.Time {
 	_, _, before := other.turnAt(from)
 	for _, in := range []time.Time{c.in(), other.in()} {
@@ -247,9 +245,8 @@ func (c *Caller) join(at time.Time) {
 	}
 }
 
-// Who hears nobody, and is heard by nobody, is taken to be in the room some time after its
-// access code: a while if there is nobody else, longer if there is. For then it is alone in
-// a conference that was cut off from the others, or hears nothing that it should.
+// A caller who neither hears nor is heard counts as joined some time after its access code. The time is longer if there are other callers,
+// because it is then alone in a partitioned conference, or is missing audio.
 const (
 	alone  = 3 * time.Second
 	unsure = 10 * time.Second
@@ -262,7 +259,7 @@ func (c *Caller) wait(heard time.Time) {
 	c.mu.Lock()
 	c.heard, c.looked = heard, now
 	pressed := c.pressed
-	givesUp := !c.gaveUp && c.isForsaken(now)
+	givesUp := !c.gaveUp && c.mediaTimedOut(now)
 	c.gaveUp = c.gaveUp || givesUp
 	call := c.call
 	c.mu.Unlock()
@@ -294,8 +291,7 @@ func (c *Caller) finish(at time.Time) {
 	}
 }
 
-// silence is c.quiet with the silence that goes on, if there is one, until now. What came
-// since the last look is not known, and is no silence. mu is held.
+// silence returns c.quiet plus any current silence. The time since the last poll is unknown, and does not count. mu is held.
 func (c *Caller) silence(now time.Time) []history.Span {
 	if c.looked.Sub(c.heard) < silentFrom || len(c.quiet) >= maxSpans {
 		return c.quiet
@@ -303,8 +299,8 @@ func (c *Caller) silence(now time.Time) []history.Span {
 	return append(c.quiet[:len(c.quiet):len(c.quiet)], history.Span{From: c.heard.Add(frame), To: now})
 }
 
-// told is what the caller knows of its call until now.
-func (c *Caller) told(now time.Time) history.Call {
+// snapshot returns the caller's record of its call so far.
+func (c *Caller) snapshot(now time.Time) history.Call {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	r := c.record

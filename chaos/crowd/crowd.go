@@ -23,13 +23,12 @@ import (
 type Seat struct {
 	Site, Node string
 	Endpoint   endpoint.Kind
-	Target     netip.AddrPort // of the node's SIP, for that kind
+	Target     netip.AddrPort // the node's SIP address for that kind
 	Number     string         // that is dialled
 	Code       string         // the access code; a # is keyed after it. Empty: nothing is keyed
-	// Room is what all codes of a room have in common, and its name in the history; empty:
-	// the room has no other code than this.
+	// Room identifies the room across its codes, and names it in the history; empty: this is its only code.
 	Room string
-	Role history.Role // that the code gives
+	Role history.Role // granted by the code
 	// Video makes the caller a video phone.
 	Video bool
 }
@@ -38,10 +37,9 @@ type Seat struct {
 type Options struct {
 	// Phone returns the options for the phone of all callers of a kind at a location. They must have Listen.
 	Phone func(ctx context.Context, location string, kind endpoint.Kind) (caller.Options, error)
-	// Patience is how long a caller waits for a node that sends nothing before it hangs up;
-	// 0: 30 s.
-	Patience time.Duration
-	Log      hclog.Logger
+	// MediaTimeout is how long a caller waits for a silent node before it hangs up; 0: 30 s.
+	MediaTimeout time.Duration
+	Log          hclog.Logger
 }
 
 // Crowd are the callers of a run.
@@ -53,13 +51,13 @@ type Crowd struct {
 	ctx       context.Context // of all parts
 	stop      context.CancelFunc
 
-	mu      sync.Mutex
-	closed  time.Time // zero: it is not
-	phones  map[phoneKey]*caller.Phone
-	rooms   map[string]*room
-	callers []*Caller
-	left    []leaver // those whose signature is still theirs, in the order in which they left
-	book    *signature.Book
+	mu         sync.Mutex
+	closed     time.Time // zero: still open
+	phones     map[phoneKey]*caller.Phone
+	rooms      map[string]*room
+	callers    []*Caller
+	left       []leaver // those whose signature is still theirs, in the order in which they left
+	signatures *signature.Registry
 
 	handsets   int // members that groups have had
 	recordings map[int]signature.Pair
@@ -77,8 +75,8 @@ type leaver struct {
 
 // New makes an empty crowd.
 func New(o Options) (*Crowd, error) {
-	o.Patience = cmp.Or(o.Patience, 30*time.Second)
-	c := &Crowd{options: o, phones: map[phoneKey]*caller.Phone{}, rooms: map[string]*room{}, book: signature.NewBook(1),
+	o.MediaTimeout = cmp.Or(o.MediaTimeout, 30*time.Second)
+	c := &Crowd{options: o, phones: map[phoneKey]*caller.Phone{}, rooms: map[string]*room{}, signatures: signature.NewRegistry(1),
 		recordings: map[int]signature.Pair{}}
 	c.ctx, c.stop = context.WithCancel(context.Background())
 	speaker := newSpeaker()
@@ -168,7 +166,7 @@ func (c *Crowd) connect(who *Caller, call *caller.Call, voice *caller.Voice) err
 	now := time.Now()
 	who.answer(call, now)
 	voice.Use(call.Codec())
-	l := &line{caller: who, call: call, voice: voice, audio: audio, codec: call.Codec(), last: now}
+	l := &callAudio{caller: who, call: call, voice: voice, audio: audio, codec: call.Codec(), last: now}
 	c.speaking.add(l)
 	c.listening.add(l)
 	return nil
@@ -181,9 +179,9 @@ func (c *Crowd) seat(s Seat) (*Caller, error) {
 	if !c.closed.IsZero() {
 		return nil, fmt.Errorf("call from %s: %w", s.Site, net.ErrClosed)
 	}
-	c.forget(time.Now().Add(-echoes))
+	c.forget(time.Now().Add(-signatureRetention))
 	id, name := len(c.callers)+1, cmp.Or(s.Room, s.Code)
-	pair, free := c.book.Give(id, name)
+	pair, free := c.signatures.Assign(id, name)
 	if !free {
 		return nil, fmt.Errorf("call %d: there are more callers than signatures", id)
 	}
@@ -223,7 +221,7 @@ func (c *Crowd) phone(ctx context.Context, site string, kind endpoint.Kind) (*ca
 	return p, nil
 }
 
-// Calls is what all callers know until now, in the order of their IDs.
+// Calls returns all callers' records so far, ordered by ID.
 func (c *Crowd) Calls() []history.Call {
 	c.mu.Lock()
 	callers, now := c.callers[:len(c.callers):len(c.callers)], c.closed
@@ -233,7 +231,7 @@ func (c *Crowd) Calls() []history.Call {
 	}
 	calls := make([]history.Call, 0, len(callers))
 	for _, who := range callers {
-		calls = append(calls, who.told(now))
+		calls = append(calls, who.snapshot(now))
 	}
 	return calls
 }
@@ -242,7 +240,7 @@ func (c *Crowd) Calls() []history.Call {
 func (c *Crowd) whose(strange, present signature.Set, room string) []int {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	return c.book.Whose(strange, present, room)
+	return c.signatures.Identify(strange, present, room)
 }
 
 // byeFor is how long a BYE is repeated.
@@ -278,7 +276,7 @@ func (c *Crowd) forget(before time.Time) {
 	for len(c.left) > 0 && c.left[0].at.Before(before) {
 		who := c.left[0]
 		who.room.leave(who.Caller)
-		c.book.TakeBack(who.id)
+		c.signatures.Release(who.id)
 		c.left = c.left[1:]
 	}
 }

@@ -38,7 +38,7 @@ func newFixture(t *testing.T) *fixture {
 	t.Cleanup(cancel)
 	f := &fixture{T: t, ctx: ctx, node: node.Start(t, node.Options{})}
 	var err error
-	f.crowd, err = New(Options{Log: hclog.NewNullLogger(), Patience: 5 * time.Second, Phone: onLoopback})
+	f.crowd, err = New(Options{Log: hclog.NewNullLogger(), MediaTimeout: 5 * time.Second, Phone: onLoopback})
 	f.must(err)
 	t.Cleanup(func() { f.must(f.crowd.Close()) })
 	f.must(f.node.WaitReady(ctx))
@@ -52,7 +52,7 @@ func (f *fixture) must(err error) {
 	}
 }
 
-// room makes a room whose guests have a role; its moderators key 9 before the code.
+// room creates a room whose guests have a role. Its moderators dial 9 before the code.
 func (f *fixture) room(code, guests string) {
 	f.Helper()
 	body := fmt.Sprintf(`{"account": "conf1234", "name": "Room %[1]s", "guestCode": "%[1]s", "hostCode": "9%[1]s", "guestRole": %[2]q,
@@ -92,7 +92,7 @@ func (f *fixture) call(seats ...Seat) []*Caller {
 	return callers
 }
 
-// steady is for how long all must be as it should.
+// steady is how long the expected state must hold.
 const steady = 500 * time.Millisecond
 
 // awaitHeard waits until each caller hears exactly whom it should, and has for a while.
@@ -101,7 +101,7 @@ func (f *fixture) awaitHeard(should func(listener, speaker history.Call) bool) {
 	tick := time.NewTicker(50 * time.Millisecond)
 	defer tick.Stop()
 	for {
-		wrong := mistakes(f.crowd.Calls(), time.Now().Add(-steady), should)
+		wrong := mismatches(f.crowd.Calls(), time.Now().Add(-steady), should)
 		if wrong == "" {
 			return
 		}
@@ -113,8 +113,8 @@ func (f *fixture) awaitHeard(should func(listener, speaker history.Call) bool) {
 	}
 }
 
-// mistakes are those that callers hear, or do not, since a moment.
-func mistakes(calls []history.Call, since time.Time, should func(listener, speaker history.Call) bool) string {
+// mismatches describes the callers wrongly heard or missed since a time.
+func mismatches(calls []history.Call, since time.Time, should func(listener, speaker history.Call) bool) string {
 	var wrong strings.Builder
 	for _, listener := range calls {
 		if !listener.Ended.IsZero() {
@@ -139,14 +139,13 @@ func mistakes(calls []history.Call, since time.Time, should func(listener, speak
 	return wrong.String()
 }
 
-// wellHeard is what holds in a room that is well: all are heard but those who only listen.
+// wellHeard is the expectation for a healthy room: all but listen-only callers are heard.
 func wellHeard(listener, speaker history.Call) bool {
 	return listener.ID != speaker.ID && listener.Room == speaker.Room && speaker.Role != history.Listener
 }
 
-// Some dozens of callers in several rooms hear exactly whom they should, also when one of
-// them mutes itself, when one hangs up, and when one is sent away. When the node dies, all see
-// it.
+// Dozens of callers in several rooms hear exactly the expected callers, also after a mute, a hang-up and a kick. All notice when the node
+// dies.
 func TestEverybodyHearsWhomTheyShould(t *testing.T) {
 	testenv.Long(t)
 	f := newFixture(t)

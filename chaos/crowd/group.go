@@ -28,7 +28,7 @@ type Group struct {
 func (c *Crowd) Recording(id int) []byte {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	pair, _ := c.book.Give(id, signature.Everywhere) // the book is still nearly empty
+	pair, _ := c.signatures.Assign(id, signature.Everywhere) // the book is still nearly empty
 	c.recordings[id] = pair
 	return pair.Loop()
 }
@@ -60,10 +60,10 @@ func (g *Group) Add(call *caller.Call) (*Caller, error) {
 	if !c.closed.IsZero() {
 		return nil, net.ErrClosed
 	}
-	c.forget(time.Now().Add(-echoes))
+	c.forget(time.Now().Add(-signatureRetention))
 	c.handsets++
 	id := firstHandset + c.handsets
-	pair, free := c.book.Give(id, g.room.name)
+	pair, free := c.signatures.Assign(id, g.room.name)
 	if !free {
 		return nil, fmt.Errorf("call %s: there are more callers than signatures", call.ID())
 	}

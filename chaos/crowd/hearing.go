@@ -7,39 +7,38 @@ import (
 	"github.com/conclave-voice/conclave/chaos/history"
 )
 
-// maxSpans is how many spans of each kind a call notes.
+// maxSpans limits a call's recorded spans of each kind.
 const maxSpans = 10_000
 
-// spans are times that follow one another, some of which go on.
+// spans is a sequence of periods, some of them still open.
 type spans struct {
 	over []history.Span
 	open []span // one of each caller at most
 }
 
-// span goes on. It was certain until a moment, and nothing has said otherwise since.
+// span is an open period. It was confirmed up to a time, and not contradicted since.
 type span struct {
 	history.Span
 	certain time.Time
 }
 
-// absence is why somebody is not heard.
+// absence is the reason that a caller is not heard.
 type absence int
 
 const (
-	missing absence = iota // it should be
-	pausing                // it says nothing just now
-	left                   // it is there no more
+	missing absence = iota // it should be audible
+	pausing                // it is not speaking now
+	left                   // it has left
 )
 
-// heard is somebody who is heard, and perhaps was already before: since is from when on
-// nothing has said otherwise.
+// heard is an audible caller. since is the earliest time from which it may have been audible.
 type heard struct {
 	who   int
 	since time.Time
 }
 
-// hear takes in who is heard until a moment. Whose span goes on is heard without a break,
-// or has made a pause; why says which of the others have.
+// hear records the callers heard up to a time. A span stays open while its caller is heard or pausing; why returns the reason for an
+// absence.
 func (s *spans) hear(to time.Time, all []heard, why func(who int) absence) {
 	s.open = slices.DeleteFunc(s.open, func(o span) bool {
 		if slices.ContainsFunc(all, func(h heard) bool { return h.who == o.Who }) {
@@ -74,7 +73,7 @@ func (s *spans) end(o span) {
 	}
 }
 
-// stop ends all.
+// stop closes all spans.
 func (s *spans) stop() {
 	for _, o := range s.open {
 		s.end(o)
@@ -82,7 +81,7 @@ func (s *spans) stop() {
 	s.open = nil
 }
 
-// all are the spans in the order in which they began.
+// all returns the spans ordered by start.
 func (s *spans) all() []history.Span {
 	list := slices.Clone(s.over)
 	for _, o := range s.open {

@@ -17,7 +17,7 @@ func at(looks int) time.Time {
 	return time.Date(2026, 1, 2, 3, 4, 5, 0, time.UTC).Add(time.Duration(looks) * look)
 }
 
-// listen has spans hear callers, one look after the other, from a moment on.
+// listen feeds the spans successive polls, from a start time.
 func (s *spans) listen(first int, why absence, looks ...[]int) {
 	for i, who := range looks {
 		var all []heard
@@ -35,7 +35,7 @@ func (s *spans) want(t *testing.T, want ...history.Span) {
 	}
 }
 
-// Who is heard again and again has one span; a break makes two, and silence ends all.
+// A continuously heard caller has one span. A gap splits it, and silence ends all spans.
 func TestSpans(t *testing.T) {
 	var s spans
 	s.listen(0, missing, []int{1}, []int{1, 2}, []int{2}, []int{2, 1}, []int{2, 1})
@@ -52,8 +52,7 @@ func TestSpans(t *testing.T) {
 	}
 }
 
-// A pause is no break if the speaker is heard after it, or has left in it. If it is not,
-// the break began with the pause.
+// A pause is no gap if the speaker is heard after it, or left during it. Otherwise the gap began with the pause.
 func TestPauses(t *testing.T) {
 	var s spans
 	s.listen(0, missing, []int{1})
@@ -66,8 +65,7 @@ func TestPauses(t *testing.T) {
 	s.want(t, history.Span{Who: 1, From: at(0), To: at(5)})
 }
 
-// In a crowded room all have their turns, a few at a time; who is heard for the first time
-// may have been heard since its turn before.
+// In a crowded room callers speak in turns, a few at a time. A newly heard one may have been audible since its previous turn.
 func TestTurns(t *testing.T) {
 	r := &room{}
 	var callers []*Caller

@@ -26,8 +26,7 @@ import (
 // company is how many callers are in each room of the benchmark.
 const company = 4
 
-// conference is a node that costs little: it answers all calls, and sends each caller what
-// it would hear in a room of company.
+// conference is a cheap fake node. It answers all calls, and sends each caller the mix of its room.
 type conference struct {
 	crowd *Crowd
 	sip   *net.UDPConn
@@ -35,7 +34,7 @@ type conference struct {
 
 	mu      sync.Mutex
 	callers []*attendee
-	used    time.Duration // processor time of the audio
+	used    time.Duration // CPU time for audio
 }
 
 type attendee struct {
@@ -80,14 +79,14 @@ func (n *conference) admit(r *sip.Request, from netip.AddrPort) {
 	n.crowd.mu.Unlock()
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	if !slices.ContainsFunc(n.callers, func(a *attendee) bool { return a.Caller == who }) { // the INVITE is no repetition
+	if !slices.ContainsFunc(n.callers, func(a *attendee) bool { return a.Caller == who }) { // not a retransmission
 		n.callers = append(n.callers, &attendee{Caller: who, to: &net.UDPAddr{IP: from.Addr().AsSlice(), Port: port}})
 	}
 }
 
 // speak sends everybody's audio until ctx is done, a part of it every millisecond.
 func (n *conference) speak(ctx context.Context) error {
-	runtime.LockOSThread() // whose time is told apart from the crowd's; it ends with the goroutine
+	runtime.LockOSThread() // to measure its CPU time separately; it ends with the goroutine
 	if err := n.elsewhere(); err != nil {
 		return err
 	}
@@ -126,7 +125,7 @@ func (n *conference) speak(ctx context.Context) error {
 	return nil
 }
 
-// elsewhere has this thread run where the crowd does not, if that was put on one processor.
+// elsewhere moves this thread to another CPU if the crowd is pinned to one.
 func (n *conference) elsewhere() error {
 	var crowd, others unix.CPUSet
 	if err := unix.SchedGetaffinity(0, &crowd); err != nil {
@@ -145,23 +144,22 @@ func (n *conference) elsewhere() error {
 	return nil
 }
 
-// processor is how much time of processors was used.
+// processor returns the CPU time used.
 func processor(who int) time.Duration {
 	var used unix.Rusage
-	_ = unix.Getrusage(who, &used) // it knows both
+	_ = unix.Getrusage(who, &used) // both values of who are valid
 	return time.Duration(used.Utime.Nano() + used.Stime.Nano())
 }
 
-// without is what all but the far end's audio has used.
+// without returns the CPU time used, excluding the fake node's audio.
 func (n *conference) without() time.Duration {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	return processor(unix.RUSAGE_SELF) - n.used
 }
 
-// An operation is a caller: -benchtime 1000x has 1,000 of them in rooms of four, for ten
-// seconds. It tells what each costs, without the far end, and how much of the time it heard
-// all others. With "GOMAXPROCS=2 taskset -c 0" the crowd has one processor for itself.
+// An operation is a caller: -benchtime 1000x runs 1,000 in rooms of four, for ten seconds. It reports each one's cost, excluding the fake
+// node, and the share of time in which it heard all others. With "GOMAXPROCS=2 taskset -c 0" the crowd has a CPU to itself.
 func BenchmarkHold(b *testing.B) {
 	crowd, err := New(Options{Log: hclog.NewNullLogger(), Phone: onLoopback})
 	if err != nil {
@@ -202,7 +200,7 @@ func BenchmarkHold(b *testing.B) {
 		b.Fatal(err)
 	}
 	hold := 10 * time.Second
-	if b.N < 100 { // it is only tried whether this works
+	if b.N < 100 { // only a smoke test
 		hold = time.Second
 	}
 	b.ResetTimer()
@@ -212,7 +210,7 @@ func BenchmarkHold(b *testing.B) {
 	b.StopTimer()
 
 	heard, strange := time.Duration(0), 0
-	to = to.Add(-2 * look) // what came last has not been looked at
+	to = to.Add(-2 * look) // the latest audio is not analysed yet
 	for _, c := range crowd.Calls() {
 		for _, s := range c.Hears {
 			if crowd.callers[max(0, s.Who-1)].room.name != c.Room || s.Who == c.ID || s.Who == 0 {

@@ -18,8 +18,8 @@ const (
 	silentFrom = 4 * frame
 )
 
-// line is the audio of a call.
-type line struct {
+// callAudio is the audio of a call.
+type callAudio struct {
 	caller *Caller
 	call   *caller.Call
 	audio  *socket

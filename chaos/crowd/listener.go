@@ -12,31 +12,31 @@ import (
 	"github.com/conclave-voice/conclave/testenv/pcap"
 )
 
-// listener hears all lines, one after the other.
+// listener analyses the audio of all calls in turn.
 type listener struct {
 	crowd    *Crowd
 	analyzer *signature.Analyzer
-	chord    signature.Chord
+	chord    signature.Spectrum
 	batch    []ipv4.Message
 }
 
-// atOnce is how many packets are read at once. More wait for the next time.
-const atOnce = 8
+// readBatch is the number of packets per read. The rest wait for the next.
+const readBatch = 8
 
 func newListener(c *Crowd) *listener {
-	l := &listener{crowd: c, analyzer: signature.NewAnalyzer(), batch: make([]ipv4.Message, atOnce)}
+	l := &listener{crowd: c, analyzer: signature.NewAnalyzer(), batch: make([]ipv4.Message, readBatch)}
 	for i := range l.batch {
 		l.batch[i].Buffers, l.batch[i].OOB = [][]byte{make([]byte, 2048)}, make([]byte, arrival.Control)
 	}
 	return l
 }
 
-// listen takes what a line was sent, and says whether the call goes on.
-func (h *listener) listen(l *line) bool {
+// listen reads a call's packets, and reports whether the call is still active.
+func (h *listener) listen(l *callAudio) bool {
 	for {
 		n, err := l.audio.read(h.batch)
 		if err != nil {
-			break // nothing there, or an ICMP error about a packet of ours: the node may be away
+			break // no packet, or an ICMP error: the node may be unavailable
 		}
 		for _, m := range h.batch[:n] {
 			h.take(l, m.Buffers[0][:m.N], arrival.Time(m.OOB[:m.NN]))
@@ -56,9 +56,8 @@ func (h *listener) listen(l *line) bool {
 	return true
 }
 
-// take takes a packet, and listens when there are enough: who is late to read them hears
-// all the same.
-func (h *listener) take(l *line, b []byte, at time.Time) {
+// take buffers a packet, and analyses when there are enough, so that a late reader misses nothing.
+func (h *listener) take(l *callAudio, b []byte, at time.Time) {
 	timestamp, source, audio, ok := payload(b, l.codec)
 	if !ok {
 		return
@@ -108,10 +107,10 @@ var fromALaw = func() (table [256]byte) {
 	return table
 }()
 
-// hear finds out who is heard on a line.
-func (h *listener) hear(l *line) {
+// hear identifies the callers audible in a call.
+func (h *listener) hear(l *callAudio) {
 	h.analyzer.Hear(&l.ear, &h.chord)
-	// What the ear keeps ends a frame after the last packet came; most weight is in the middle.
+	// The buffer ends a frame after the last packet arrived, and its middle has most weight.
 	to := l.last.Add(frame - signature.Kept/2 + look/2)
 	from := l.looked
 	if from.IsZero() || to.Sub(from) > 2*look || to.Before(from) {
@@ -136,8 +135,8 @@ func (h *listener) hear(l *line) {
 			doubtful = append(doubtful, m)
 		}
 	}
-	// An announcement may pass for anybody for a moment. So only what lasts counts of those who
-	// should not be heard, and before the caller is in its room of all.
+	// An announcement may briefly resemble any caller. So unexpected callers count only if they persist, and before the join so do all
+	// callers.
 	certain := l.strangers.Watch(&h.chord, present.Without(explained))
 	lasting := from.Add(-(signature.Lasting - 1) * look)
 	if !in {

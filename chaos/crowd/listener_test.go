@@ -14,7 +14,7 @@ import (
 // seated is a crowd of callers who sit in rooms, three in the first and one in the second,
 // and one more in the first who only listens. They have no calls.
 func seated(t *testing.T) (*Crowd, []*Caller) {
-	c := &Crowd{rooms: map[string]*room{}, book: signature.NewBook(1)}
+	c := &Crowd{rooms: map[string]*room{}, signatures: signature.NewRegistry(1)}
 	var callers []*Caller
 	for _, s := range []Seat{{Code: "1"}, {Code: "1"}, {Code: "1"}, {Code: "2"}, {Code: "1", Role: history.Listener}} {
 		who, err := c.seat(s)
@@ -28,8 +28,7 @@ func seated(t *testing.T) (*Crowd, []*Caller) {
 	return c, callers
 }
 
-// What comes in bursts, or late, is played without a break by a telephone that has met it
-// before; what is missing is not.
+// Bursty or late packets play without a gap once the jitter buffer has adapted. Missing ones cause a gap.
 func TestPlayout(t *testing.T) {
 	var p playout
 	const samples = 160
@@ -69,7 +68,7 @@ func TestPlayout(t *testing.T) {
 // Somebody who hears nobody is in after a while: sooner where there is nobody to hear.
 func TestAlone(t *testing.T) {
 	crowd, callers := seated(t)
-	crowd.options.Patience = time.Hour
+	crowd.options.MediaTimeout = time.Hour
 	callers[0].join(at(1))
 	for _, test := range []struct {
 		who   *Caller
@@ -110,9 +109,9 @@ func packet(n int, speakers ...*Caller) []byte {
 
 // Before a caller is in its room it hears words, which may sound like somebody for a moment:
 // nobody is heard, and it is not in.
-func TestWordsAreNobody(t *testing.T) {
+func TestSpeechMatchesNoCaller(t *testing.T) {
 	crowd, callers := seated(t)
-	l, listener := &line{caller: callers[0], last: at(0)}, newListener(crowd)
+	l, listener := &callAudio{caller: callers[0], last: at(0)}, newListener(crowd)
 	for n := range 50 {
 		var sound []*Caller
 		if n%20 < 8 {
@@ -120,18 +119,17 @@ func TestWordsAreNobody(t *testing.T) {
 		}
 		listener.take(l, packet(n, sound...), at(0).Add(time.Duration(n)*frame))
 	}
-	if got := callers[0].told(at(1)); len(got.Hears) > 0 || !got.Joined.IsZero() {
+	if got := callers[0].snapshot(at(1)); len(got.Hears) > 0 || !got.Joined.IsZero() {
 		t.Errorf("%+v", got)
 	}
 }
 
-// What a caller hears is noted with its lengths: who comes and goes, a gap of one, a time
-// without packets, an echo, somebody from another room, and somebody who should only listen,
-// if it was more than a sound like its own.
+// A caller records, with durations: joins and leaves, a speaker's gap, missing packets, an echo, a caller of another room, and a
+// listen-only caller, unless that was only a similar sound.
 func TestWhatIsHeardAndForHowLong(t *testing.T) {
 	crowd, callers := seated(t)
 	self, one, other, stranger, quiet := callers[0], callers[1], callers[2], callers[3], callers[4]
-	l, listener := &line{caller: self, last: at(0)}, newListener(crowd)
+	l, listener := &callAudio{caller: self, last: at(0)}, newListener(crowd)
 	const second = 50
 	begin := at(0)
 	for n := range 8 * second {
@@ -152,7 +150,7 @@ func TestWhatIsHeardAndForHowLong(t *testing.T) {
 		}
 		listener.take(l, packet(n, speakers...), begin.Add(time.Duration(n)*frame))
 	}
-	got := self.told(begin.Add(8 * time.Second))
+	got := self.snapshot(begin.Add(8 * time.Second))
 	want := []struct{ who, from, to int }{{one.id, 0, 120}, {other.id, 0, 60}, {other.id, 70, 120}, {one.id, 140, 400}, {other.id, 140, 400},
 		{self.id, 200, 250}, {stranger.id, 300, 350}, {quiet.id, 360, 390}}
 	near := func(at time.Time, n int) bool {

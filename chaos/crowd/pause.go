@@ -48,7 +48,7 @@ func (c *Caller) Resume(ctx context.Context) error {
 	return nil
 }
 
-// isForsaken says whether the caller has waited for audio in vain for too long. On hold it waits for none. mu is held.
-func (c *Caller) isForsaken(now time.Time) bool {
-	return !c.holds && !c.room.group && min(now.Sub(c.heard), now.Sub(c.resumed)) >= c.crowd.options.Patience
+// mediaTimedOut reports whether the caller has had no audio for too long. On hold it expects none. mu is held.
+func (c *Caller) mediaTimedOut(now time.Time) bool {
+	return !c.holds && !c.room.group && min(now.Sub(c.heard), now.Sub(c.resumed)) >= c.crowd.options.MediaTimeout
 }

@@ -13,8 +13,8 @@ import (
 	"github.com/conclave-voice/conclave/testenv/caller"
 )
 
-// telephone is one that is not of the crowd, in a room.
-func (f *fixture) telephone(code string) *caller.Call {
+// outsideCall joins a room from a phone outside the crowd.
+func (f *fixture) outsideCall(code string) *caller.Call {
 	f.Helper()
 	phone, err := caller.Open(caller.Options{Address: localhost, Log: hclog.NewNullLogger()})
 	f.must(err)
@@ -23,7 +23,7 @@ func (f *fixture) telephone(code string) *caller.Call {
 	f.must(err)
 	voice := caller.NewVoice([]byte{0xff})
 	f.must(voice.Press(code + "#"))
-	// What the node sends gives the time.
+	// The node's packets set the pace.
 	for b := make([]byte, 2048); voice.Pressing(); {
 		_, err := call.Media().Read(b)
 		f.must(err)
@@ -34,7 +34,7 @@ func (f *fixture) telephone(code string) *caller.Call {
 	return call
 }
 
-// relay has a telephone say what another one, or itself, hears.
+// relay makes a call send the audio that it or another call receives.
 func (f *fixture) relay(from, to *caller.Call) {
 	done := make(chan struct{})
 	go func() {
@@ -56,9 +56,8 @@ func (f *fixture) relay(from, to *caller.Call) {
 	})
 }
 
-// Callers who are heard in another room are known there by name, and who hears itself says
-// so: the crowd sees what a node might do wrong.
-func TestPlantedWrongsAreSeen(t *testing.T) {
+// The crowd detects a node's possible bugs: it identifies callers who leak into another room, and echoes.
+func TestInjectedLeaksAreDetected(t *testing.T) {
 	testenv.Long(t)
 	f := newFixture(t)
 	for _, code := range []string{"71000", "72000", "73000"} {
@@ -68,8 +67,8 @@ func TestPlantedWrongsAreSeen(t *testing.T) {
 	}
 	f.awaitHeard(wellHeard)
 
-	leak, mirror := f.telephone("71000"), f.telephone("73000")
-	f.relay(leak, f.telephone("72000"))
+	leak, mirror := f.outsideCall("71000"), f.outsideCall("73000")
+	f.relay(leak, f.outsideCall("72000"))
 	f.relay(mirror, mirror)
 	f.awaitHeard(func(listener, speaker history.Call) bool {
 		return wellHeard(listener, speaker) || listener.Room == "72000" && speaker.Room == "71000" || listener.Room == "73000" && speaker.ID == listener.ID

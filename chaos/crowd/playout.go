@@ -6,27 +6,27 @@ import (
 	"github.com/conclave-voice/conclave/chaos/crowd/signature"
 )
 
-// playout tells whether a telephone would play a stream without a break. It has a jitter
-// buffer: what comes late is played all the same once something has come as late before.
+// playout models whether a phone would play a stream without a gap. Its adaptive jitter buffer plays a late packet if an earlier one was
+// as late.
 type playout struct {
 	source uint32
-	begin  time.Time // when the packet with the timestamp first came, or would have at best
+	begin  time.Time // earliest possible arrival of the first timestamp
 	first  uint32
 	until  uint32        // the timestamp after the latest packet
-	last   time.Time     // when that came
-	delay  time.Duration // of what is played, against begin
+	last   time.Time     // its arrival
+	delay  time.Duration // playout delay, relative to begin
 }
 
 const (
-	// leastDelay is that of a telephone that has known no jitter of late.
+	// leastDelay is the playout delay without recent jitter.
 	leastDelay = 2 * frame
-	// forgets is by how much the delay comes down with each packet: 20 ms in a second.
-	forgets = frame / 50
-	// broken is the gap from which on somebody is no longer heard: three packets.
+	// delayDecay is the delay's decrease per packet: 20 ms a second.
+	delayDecay = frame / 50
+	// broken is the shortest gap that interrupts a speaker: three packets.
 	broken = 3 * frame
 )
 
-// take takes a packet, and says whether the sound goes on with it.
+// take accepts a packet, and reports whether it plays without a gap.
 func (p *playout) take(source, timestamp uint32, samples int, at time.Time) (goesOn bool) {
 	missing := clock(timestamp - p.until)
 	if p.last.IsZero() || source != p.source || missing.Abs() > time.Minute {
@@ -39,7 +39,7 @@ func (p *playout) take(source, timestamp uint32, samples int, at time.Time) (goe
 		p.begin, p.delay, late = p.begin.Add(late), p.delay-late, 0
 	}
 	goesOn = missing < broken && late-p.delay < broken
-	p.delay = max(late, p.delay-forgets, leastDelay)
+	p.delay = max(late, p.delay-delayDecay, leastDelay)
 	if missing >= 0 {
 		p.until = timestamp + uint32(samples)
 	}
@@ -47,7 +47,7 @@ func (p *playout) take(source, timestamp uint32, samples int, at time.Time) (goe
 	return goesOn
 }
 
-// clock is the time between two timestamps.
+// clock converts a timestamp difference to a duration.
 func clock(samples uint32) time.Duration {
 	return time.Duration(int32(samples)) * time.Second / signature.Rate
 }

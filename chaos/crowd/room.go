@@ -8,10 +8,10 @@ import (
 	"github.com/conclave-voice/conclave/chaos/history"
 )
 
-// room is who is with whom.
+// room is a set of callers who are together.
 type room struct {
 	name string
-	// group is set for that of a Group, whose members all speak all the time.
+	// group is set for a Group's room, whose members speak continuously.
 	group bool
 	// members are all callers who may be heard in it, also those who left a moment ago, and
 	// those who only listen. The list is replaced, never changed.
@@ -21,26 +21,25 @@ type room struct {
 }
 
 const (
-	// echoes is for how long a caller who has left is still known by its sound.
-	echoes = 10 * time.Second
-	// A conference of more speakers than crowded lets only some be heard at once, the loudest
-	// or the first. So that all are heard, so many speak together, one turn after the other.
+	// signatureRetention is how long a caller who has left is still recognized.
+	signatureRetention = 10 * time.Second
+	// With more than crowded speakers, a conference mixes only the loudest or the first. So they take turns, in groups of size together.
 	crowded, together = 8, 4
 	turn              = time.Second
-	// settling is how long after its turn began a speaker is surely heard: those before it
-	// must have been silent for a while, and the way takes its time.
+	// settling is how long after its turn starts a speaker is certainly heard. It covers the previous speakers' hangover and the path's
+	// delay.
 	settling = 800 * time.Millisecond
 )
 
-// enter puts a caller in. The crowd's lock is held.
+// enter adds a caller. The crowd's lock is held.
 func (r *room) enter(c *Caller) { r.change(append(slices.Clone(r.all()), c)) }
 
-// leave takes a caller out. The crowd's lock is held.
+// leave removes a caller. The crowd's lock is held.
 func (r *room) leave(c *Caller) {
 	r.change(slices.DeleteFunc(slices.Clone(r.all()), func(other *Caller) bool { return other == c }))
 }
 
-// change has the members be others, and gives the turns anew.
+// change replaces the members, and reassigns the turns.
 func (r *room) change(members []*Caller) {
 	speakers := int64(0)
 	for _, c := range members {
@@ -64,15 +63,15 @@ func (r *room) all() []*Caller {
 	return nil
 }
 
-// audible says whether a caller should hear anybody else.
+// audible reports whether a caller should hear anybody else.
 func (r *room) audible(c *Caller) bool {
 	return slices.ContainsFunc(r.all(), func(other *Caller) bool {
 		return other != c && other.seat.Role != history.Listener && !other.in().IsZero() && !other.hasLeft()
 	})
 }
 
-// turnAt says whether a caller speaks at a moment, how long it has, and when its turn before
-// that ended. Where all speak all the time there are no turns: long is longer than any.
+// turnAt returns whether a caller speaks at a time, for how long it has, and the end of its previous turn. In a room without turns, long
+// exceeds any turn.
 func (c *Caller) turnAt(now time.Time) (speaks bool, long time.Duration, before time.Time) {
 	groups := c.room.groups.Load()
 	if groups == 0 || c.seat.Role == history.Listener {
@@ -84,7 +83,7 @@ func (c *Caller) turnAt(now time.Time) (speaks bool, long time.Duration, before 
 	return long < turn, long, now.Add(turn - long - round)
 }
 
-// absent says why a caller is not heard at a moment.
+// absent returns the reason that a caller is not heard at a time.
 func (c *Caller) absent(now time.Time) absence {
 	speaks, long, _ := c.turnAt(now)
 	given := now.UnixNano() - c.room.changed.Load()

@@ -13,9 +13,7 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// socket is what a call's audio goes through. Go's runtime does not know of it: wheels look
-// for packets when they come by, and nobody is to be woken by each that arrives, which would
-// cost more than to read it.
+// socket carries a call's audio. It bypasses Go's poller: the wheels poll it, because a wake-up per packet would cost more than the read.
 type socket struct {
 	descriptor
 	users   atomic.Int32 // wheels that have it; the last one closes it

@@ -6,30 +6,29 @@ import (
 	"github.com/conclave-voice/conclave/media/uring"
 )
 
-// speaker speaks for all lines, one after the other. Where the machine can do it, the
-// packets of many leave in one system call.
+// speaker sends the audio of all calls in turn, batching packets into one system call where possible.
 type speaker struct {
 	ring *uring.Ring // nil: each packet is sent at once
 }
 
-// batched is how many packets leave at once at most.
-const batched = 64
+// sendBatch is the maximum number of packets per system call.
+const sendBatch = 64
 
 func newSpeaker() *speaker {
 	if uring.Probe() != nil {
-		return &speaker{} // it is forbidden here, or this is an old kernel
+		return &speaker{} // io_uring is forbidden, or the kernel is old
 	}
-	ring, err := uring.New(batched)
+	ring, err := uring.New(sendBatch)
 	if err != nil {
 		return &speaker{}
 	}
 	return &speaker{ring}
 }
 
-// speak sends a packet, and says whether the call goes on.
-func (s *speaker) speak(l *line) bool {
+// speak sends a packet, and reports whether the call is still active.
+func (s *speaker) speak(l *callAudio) bool {
 	to, event, wanted := l.call.Wants()
-	if !wanted && !l.call.Holds() { // a telephone that holds may send music, which nobody must hear
+	if !wanted && !l.call.Holds() { // a holding phone may send music, which nobody must hear
 		return l.call.Over().IsZero()
 	}
 	now := time.Now()
@@ -41,7 +40,7 @@ func (s *speaker) speak(l *line) bool {
 		l.audio.aim(to)
 	}
 	if keys := l.caller.keys.Swap(nil); keys != nil {
-		_ = l.voice.Press(*keys) // Caller.Press wants valid ones
+		_ = l.voice.Press(*keys) // Caller.Press requires valid digits
 	}
 	pressing := l.voice.Pressing()
 	speaks, _, _ := l.caller.turnAt(now)
@@ -54,8 +53,8 @@ func (s *speaker) speak(l *line) bool {
 	return true
 }
 
-// send sends a line's packet, at the next flush at the latest; until then it stays as it is.
-func (s *speaker) send(l *line) {
+// send sends a call's packet by the next flush. It must not change until then.
+func (s *speaker) send(l *callAudio) {
 	switch {
 	case s.ring == nil:
 		l.audio.send(l.packet)
@@ -65,7 +64,7 @@ func (s *speaker) send(l *line) {
 	}
 }
 
-// flush sends what waits. Lost audio is lost.
+// flush sends the queued packets, without retries.
 func (s *speaker) flush() {
 	if s.ring == nil {
 		return
@@ -75,7 +74,7 @@ func (s *speaker) flush() {
 	}
 }
 
-// close has each packet sent at once from now on.
+// close turns batching off.
 func (s *speaker) close() {
 	if s.ring != nil {
 		_ = s.ring.Close()

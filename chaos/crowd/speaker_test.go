@@ -8,8 +8,7 @@ import (
 	"time"
 )
 
-// What is said arrives, by itself or with that of others, by IPv4 and IPv6, and until both
-// wheels are done with a socket.
+// Audio arrives singly or batched, by IPv4 and IPv6, until both wheels are done with a socket.
 func TestWhatIsSaidArrives(t *testing.T) {
 	batching := newSpeaker()
 	defer batching.close()
@@ -33,9 +32,9 @@ func TestWhatIsSaidArrives(t *testing.T) {
 			}
 			audio.aim(ends[1].LocalAddr().(*net.UDPAddr).AddrPort())
 			audio.letGo()
-			var lines [2*batched + 1]line
+			var lines [2*sendBatch + 1]callAudio
 			for n := range lines {
-				lines[n] = line{audio: audio, packet: fmt.Append(nil, n)}
+				lines[n] = callAudio{audio: audio, packet: fmt.Append(nil, n)}
 				s.send(&lines[n])
 			}
 			s.flush()

@@ -11,21 +11,21 @@ import (
 // that the work is spread evenly.
 type wheel struct {
 	every time.Duration // between two parts
-	do    func(*line) (goesOn bool)
+	do    func(*callAudio) (goesOn bool)
 	done  func() // after each part
 
 	mu    sync.Mutex
 	over  bool // nothing turns any more
-	parts [][]*line
+	parts [][]*callAudio
 	next  int // the part that the next line comes into
 }
 
-func newWheel(turn time.Duration, parts int, do func(*line) bool, done func()) *wheel {
-	return &wheel{every: turn / time.Duration(parts), do: do, done: done, parts: make([][]*line, parts)}
+func newWheel(turn time.Duration, parts int, do func(*callAudio) bool, done func()) *wheel {
+	return &wheel{every: turn / time.Duration(parts), do: do, done: done, parts: make([][]*callAudio, parts)}
 }
 
 // add has the wheel serve a line, and let its socket go in the end.
-func (w *wheel) add(l *line) {
+func (w *wheel) add(l *callAudio) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	if w.over {
@@ -36,8 +36,8 @@ func (w *wheel) add(l *line) {
 	w.next = (w.next + 1) % len(w.parts)
 }
 
-// stood is how late a wheel may be and still do all that it has missed.
-const stood = time.Second
+// stallThreshold is how late a wheel may be and still do all that it has missed.
+const stallThreshold = time.Second
 
 // run turns until ctx is done.
 func (w *wheel) run(ctx context.Context) error {
@@ -52,7 +52,7 @@ func (w *wheel) run(ctx context.Context) error {
 		}
 		w.turn(part)
 		due = due.Add(w.every)
-		if now := time.Now(); now.Sub(due) > stood {
+		if now := time.Now(); now.Sub(due) > stallThreshold {
 			due = now // the machine stood still: that is over
 		}
 		timer.Reset(time.Until(due))
@@ -64,7 +64,7 @@ func (w *wheel) turn(part int) {
 	w.mu.Lock()
 	lines := w.parts[part]
 	w.mu.Unlock()
-	var over []*line
+	var over []*callAudio
 	for _, l := range lines {
 		if !w.do(l) {
 			over = append(over, l)
@@ -79,7 +79,7 @@ func (w *wheel) turn(part int) {
 	}
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	w.parts[part] = slices.DeleteFunc(w.parts[part], func(l *line) bool { return slices.Contains(over, l) })
+	w.parts[part] = slices.DeleteFunc(w.parts[part], func(l *callAudio) bool { return slices.Contains(over, l) })
 }
 
 func (w *wheel) stop() {

@@ -13,26 +13,24 @@ import (
 	"go.yaml.in/yaml/v4"
 )
 
-// largest bounds what a wrong file can cost, in octets.
-const largest = 1 << 20
+// maxFileSize bounds the cost of a wrong file, in bytes.
+const maxFileSize = 1 << 20
 
-// Load reads a file by a function that gets its path, for what is said of mistakes, and its
-// text.
+// Load reads a file, and passes parse its path, for error messages, and its text.
 func Load[T any](path string, parse func(string, []byte) (T, error)) (value T, err error) {
 	f, err := os.Open(path)
 	if err != nil {
-		return value, err // it says what was done, and with which file
+		return value, err // it names the operation and the file
 	}
 	defer f.Close()
-	text, err := io.ReadAll(io.LimitReader(f, largest))
+	text, err := io.ReadAll(io.LimitReader(f, maxFileSize))
 	if err != nil {
 		return value, err
 	}
 	return parse(path, text)
 }
 
-// Read has the root of a text read. what says what belongs there, for one that is empty. The
-// error joins one for each mistake.
+// Read calls read with the text's root. what describes the expected content, for an empty text. The error joins all problems.
 func Read(path string, text []byte, what string, read func(*Reader, *yaml.Node)) error {
 	var root yaml.Node
 	if err := yaml.Unmarshal(text, &root); err != nil {
@@ -46,7 +44,7 @@ func Read(path string, text []byte, what string, read func(*Reader, *yaml.Node))
 	return errors.Join(r.problems...)
 }
 
-// Reader reads nodes of YAML and collects what is wrong with them.
+// Reader reads YAML nodes and collects their errors.
 type Reader struct {
 	file     string
 	problems []error
@@ -59,7 +57,7 @@ func (r *Reader) Fail(at *yaml.Node, err error) {
 	}
 }
 
-// Failed says whether anything was wrong so far.
+// Failed reports whether there has been an error.
 func (r *Reader) Failed() bool { return len(r.problems) > 0 }
 
 // Pairs calls do for each key of a section in order. A key that is there twice is refused.
@@ -104,7 +102,7 @@ func (r *Reader) List(n *yaml.Node, do func(*yaml.Node)) {
 	}
 }
 
-// Scalar reads one value by a function of its text.
+// Scalar returns a function that parses one value with read.
 func Scalar[T any](r *Reader, to *T, read func(string) (T, error)) func(*yaml.Node) {
 	return func(n *yaml.Node) {
 		if n.Kind != yaml.ScalarNode {
@@ -131,7 +129,7 @@ func Words(r *Reader, to *[]string) func(*yaml.Node) {
 	}
 }
 
-// Text is a word or a sentence, which must be there.
+// Text accepts any non-empty string.
 func Text(s string) (string, error) {
 	if s = strings.TrimSpace(s); s == "" {
 		return "", errors.New("there is nothing here: write a value, or remove the key")

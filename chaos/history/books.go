@@ -5,8 +5,7 @@ import (
 	"time"
 )
 
-// Books are what the database says when all is over. Whoever reads it does so by SQL, and
-// late enough for the nodes to have told it everything.
+// Books are the database's contents after the run, read by SQL once the nodes have delivered everything.
 type Books struct {
 	Rooms    []Room    `json:"rooms,omitempty"`
 	Stays    []Stay    `json:"stays,omitempty"`
@@ -43,7 +42,7 @@ type Room struct {
 	Name  string   `json:"name"`
 	Codes []string `json:"codes"` // of guests first, then of hosts
 	Home  string   `json:"home"`  // the site where its conference runs when all is well
-	// Grace is how long its callers may go on without a moderator; 0: they need none.
+	// Grace is how long its callers may continue without a moderator; 0: they need none.
 	Grace time.Duration `json:"grace,omitempty"`
 	// Recorded: all its conferences are.
 	Recorded bool `json:"recorded,omitempty"`
@@ -69,15 +68,14 @@ type Stay struct {
 type Seat struct {
 	Conference string    `json:"conference"` // Tenure.ID
 	From       time.Time `json:"from"`
-	To         time.Time `json:"to"` // zero: it went on
+	To         time.Time `json:"to"` // zero: still open
 }
 
-// Record is what is charged for a stay. Money is in millionths of the currency's unit.
+// Record is a stay's usage record. Money is in millionths of the currency unit.
 type Record struct {
 	Began time.Time `json:"began"`
 	Ended time.Time `json:"ended"`
-	// Lasted is the time that is charged, which a clock that is set does not change; 0: it is
-	// not known.
+	// Lasted is the charged duration, unaffected by clock changes; 0: unknown.
 	Lasted  time.Duration `json:"lasted,omitempty"`
 	Cause   string        `json:"cause"`
 	Amount  int64         `json:"amount"`  // after any correction

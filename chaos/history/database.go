@@ -2,7 +2,7 @@ package history
 
 import "time"
 
-// Database is what was seen of the database's servers, and of its going back in time.
+// Database has the observations of the database's servers and of lost commits.
 type Database struct {
 	// Primary and Replica are the places of the servers at the beginning. Each promotion swaps them.
 	Primary string `json:"primary"`
@@ -21,7 +21,7 @@ type Database struct {
 	Probes int `json:"probes,omitempty"`
 }
 
-// ChangeKind is what an administrator does.
+// ChangeKind is a kind of administrative change.
 type ChangeKind string
 
 const (
@@ -39,12 +39,12 @@ type Change struct {
 	From    time.Time  `json:"from"`
 	To      time.Time  `json:"to"`
 	Failure string     `json:"failure,omitempty"`
-	// Exists says whether the database has the object at the end, and Audited how many audit entries it has of it.
+	// Exists reports whether the database has the object at the end, and Audited how many audit entries it has of it.
 	Exists  bool `json:"exists"`
 	Audited int  `json:"audited"`
 }
 
-// Removes reports whether the change takes its object away.
+// Removes reports whether the change deletes its object.
 func (c Change) Removes() bool { return c.Kind == RevokesToken || c.Kind == RemovesRoom }
 
 // Attempt is a request with a token.

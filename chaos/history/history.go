@@ -17,8 +17,7 @@ type Run struct {
 	Locates  []Locate  `json:"locates,omitempty"`
 	Writes   []Sample  `json:"writes,omitempty"` // rows written to the database since the sample before
 	Logs     []LogLine `json:"logs,omitempty"`   // warnings and errors of the nodes
-	// Left is what was found when all calls had ended, all faults were over, and the time
-	// that the scenario gives for it had passed.
+	// Left is the state left over after all calls and faults had ended and the scenario's rest time had passed.
 	Left []Remnant `json:"left,omitempty"`
 	// Program is the build that the nodes have run, unless that is the harness's own.
 	Program string `json:"program,omitempty"`
@@ -63,7 +62,7 @@ type Fault struct {
 	Missed bool `json:"missed,omitempty"`
 }
 
-// Role is what a caller may do in its room.
+// Role is a caller's role in its room.
 type Role string
 
 const (
@@ -72,7 +71,7 @@ const (
 	Listener  Role = "listener" // hears, and must never be heard
 )
 
-// Call is what one caller knows of its call. It never read anything but its own sockets.
+// Call is a caller's record of its call, based only on its own sockets.
 type Call struct {
 	ID        int       `json:"id"`   // from 1 on; others name it so in Hears
 	From      string    `json:"from"` // the number that it called from, which is in the records
@@ -83,13 +82,13 @@ type Call struct {
 	Role      Role      `json:"role"`
 	Dialed    time.Time `json:"dialed"`
 	Answered  time.Time `json:"answered"`       // zero: never
-	Joined    time.Time `json:"joined"`         // when its code had been keyed and it heard the room; zero: never
-	Muted     time.Time `json:"muted,omitzero"` // when it had muted itself by *6, for good; zero: never
+	Joined    time.Time `json:"joined"`         // when it had entered its code and heard the room; zero: never
+	Muted     time.Time `json:"muted,omitzero"` // when it muted itself permanently by *6; zero: never
 	// Private is whom alone it has heard, and been heard by, from a time on.
 	Private Private   `json:"private,omitzero"`
 	Pauses  []Pause   `json:"pauses,omitempty"`
 	Placed  Placed    `json:"placed,omitzero"`
-	Ended   time.Time `json:"ended"` // zero: it went on
+	Ended   time.Time `json:"ended"` // zero: still open
 	// End is how it ended: "hung up" by the caller, "released" by a BYE, "refused" with the
 	// Status, or "lost": the caller gave up on a node that was silent.
 	End    string `json:"end"`
@@ -125,7 +124,7 @@ type Private struct {
 
 // Span is a time; in Call.Hears, one in which one caller was heard.
 type Span struct {
-	Who  int       `json:"who,omitempty"` // Call.ID; 0: somebody whose sound is nobody's of this run
+	Who  int       `json:"who,omitempty"` // Call.ID; 0: no caller of this run
 	From time.Time `json:"from"`
 	To   time.Time `json:"to"`
 }
@@ -139,12 +138,11 @@ type Tenure struct {
 	Node  string    `json:"node"`
 	Epoch uint64    `json:"epoch"`
 	From  time.Time `json:"from"`
-	To    time.Time `json:"to"` // zero: it went on
+	To    time.Time `json:"to"` // zero: still open
 	End   string    `json:"end,omitempty"`
 }
 
-// Locate is one question to a site, who hosts a room, and its answer: what linearizability
-// is judged by.
+// Locate is one focus lookup at a site with its response, for the linearizability check.
 type Locate struct {
 	Client int       `json:"client"` // one client asks one thing at a time
 	Site   string    `json:"site"`

@@ -2,7 +2,7 @@ package history
 
 import "time"
 
-// Load is what was seen of a scenario's load.
+// Load has the observations of a scenario's load.
 type Load struct {
 	Calls []LoadCall `json:"calls"`
 	// Offline are the increases of the nodes' counters of stays on offline credit.

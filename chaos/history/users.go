@@ -7,7 +7,7 @@ import (
 	"github.com/conclave-voice/conclave/chaos/model"
 )
 
-// Users is what the endpoints of a scenario's users and its office have seen.
+// Users has the observations of the endpoints of a scenario's users and office.
 type Users struct {
 	Endpoints map[string]model.Endpoint `json:"endpoints"`
 	Episodes  []Episode                 `json:"episodes"` // in the order in which they began
@@ -75,7 +75,7 @@ type Leg struct {
 	Hears []Span `json:"hears,omitempty"`
 }
 
-// LampKind is what a lamp shows.
+// LampKind is a lamp's function.
 type LampKind string
 
 const (

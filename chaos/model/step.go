@@ -7,7 +7,7 @@ import (
 	"time"
 )
 
-// Verb is what a party does in a step.
+// Verb is a party's action in a step.
 type Verb string
 
 // The verbs of endpoints.

@@ -12,13 +12,13 @@ const (
 	laneHigh  = 9.0
 	wideLane  = 13.0 // with a label each
 	crowdHigh = 34.0
-	// seen is how long a break must be to be drawn: shorter ones are no news.
+	// seen is the shortest gap worth drawing.
 	seen = 150 * time.Millisecond
 )
 
 // lane is one call as a line: thin until it is in its room, thick while it is; what it did
 // not hear is taken out of it.
-func (a *artist) lane(label string, c *caller, high float64) {
+func (a *renderer) lane(label string, c *caller, high float64) {
 	r := row{Label: label}
 	ended := a.until(c.Ended)
 	whole := a.bar("dialling", c.Dialed, ended, a.y+high/2-1, 1.5)
@@ -83,7 +83,7 @@ const (
 
 // together are many calls as areas: how many were in their room, and how many of them did not
 // hear what they should.
-func (a *artist) together(label string, calls []*caller) {
+func (a *renderer) together(label string, calls []*caller) {
 	var changes []change
 	during := func(sort int, from, to time.Time) {
 		changes = append(changes, change{from, sort, 1}, change{to, sort, -1})

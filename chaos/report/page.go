@@ -12,7 +12,7 @@ import (
 	"github.com/conclave-voice/conclave/chaos/history"
 )
 
-// page is what the template writes down.
+// page is the template's data.
 type page struct {
 	Style    template.CSS
 	Run      history.Run
@@ -54,7 +54,7 @@ type violation struct {
 
 func (v *violation) title() string { return fmt.Sprintf("%d: %s", v.Number, v.What) }
 
-// Lasted is how long it went on; empty: it was a moment.
+// Lasted returns the duration, or "" for an instant.
 func (v *violation) Lasted() string {
 	if d := v.Until.Sub(v.At); d > 0 {
 		return took(d)
@@ -68,18 +68,18 @@ type figure struct {
 	Used, Limit float64
 }
 
-// What a page has of each at most. All is in the JSON.
+// Limits of a page. The JSON has everything.
 const (
-	mostRooms = 150
-	mostCalls = 200 // of a room
-	mostLines = 40  // of logs, at a violation
-	mostLogs  = 500 // in all
-	around    = 5 * time.Second
+	maxRooms = 150
+	maxCalls = 200 // of a room
+	maxLines = 40  // of logs, at a violation
+	maxLogs  = 500 // in all
+	around   = 5 * time.Second
 )
 
 func newPage(run history.Run, verdicts []check.Verdict, b check.Budgets) page {
 	figures, breaks := check.Seen(run, b)
-	a := &artist{Run: run, breaks: map[int][]check.Break{}}
+	a := &renderer{Run: run, breaks: map[int][]check.Break{}}
 	for _, b := range breaks {
 		a.breaks[b.Call] = append(a.breaks[b.Call], b)
 	}
@@ -109,14 +109,14 @@ func newPage(run history.Run, verdicts []check.Verdict, b check.Budgets) page {
 	p.Timeline = a.timeline()
 	p.Rooms, p.Omitted = a.each()
 	a.link(p.Rooms)
-	p.Logs = plain(run.Logs[:min(len(run.Logs), mostLogs)])
+	p.Logs = plain(run.Logs[:min(len(run.Logs), maxLogs)])
 	p.MoreLogs = len(run.Logs) - len(p.Logs)
 	return p
 }
 
 // times are those that are drawn: from the first call or fault to the last, and not the time
 // that it took to start and to end everything.
-func (a *artist) times() scale {
+func (a *renderer) times() scale {
 	var all []time.Time
 	for _, c := range a.Calls {
 		all = append(all, c.Dialed, a.until(c.Ended))
@@ -141,7 +141,7 @@ func (a *artist) times() scale {
 }
 
 // until is when something ended, or else the run.
-func (a *artist) until(t time.Time) time.Time {
+func (a *renderer) until(t time.Time) time.Time {
 	if t.IsZero() {
 		return a.Ended
 	}
@@ -164,7 +164,7 @@ func headline(verdicts []verdict) (text string, unproven int) {
 }
 
 // summary says in a sentence or two what the run was, and what callers noticed.
-func (a *artist) summary(figures []figure) string {
+func (a *renderer) summary(figures []figure) string {
 	text := fmt.Sprintf("%s at %s called %s while %s.", several(len(a.Calls), "caller"), several(len(a.Sites), "site"),
 		several(len(a.rooms), "room"), several(len(a.Faults), "fault")+" happened")
 	if len(a.Faults) == 0 {
@@ -196,7 +196,7 @@ func (a *artist) summary(figures []figure) string {
 }
 
 // facts begin with a carrier's figures.
-func (a *artist) facts(t check.Totals) []fact {
+func (a *renderer) facts(t check.Totals) []fact {
 	nodes := 0
 	for _, s := range a.Sites {
 		nodes += len(s.Nodes)
@@ -222,11 +222,11 @@ func bars(figures []check.Figure) (all []figure) {
 	return all
 }
 
-// mostNamed is how many calls of a violation are linked to.
-const mostNamed = 12
+// maxNamed is how many calls of a violation are linked to.
+const maxNamed = 12
 
 // link has violations lead to their calls.
-func (a *artist) link(rooms []roomView) {
+func (a *renderer) link(rooms []roomView) {
 	shown := map[int]bool{}
 	for _, r := range rooms {
 		for _, c := range r.Calls {
@@ -235,7 +235,7 @@ func (a *artist) link(rooms []roomView) {
 	}
 	for _, v := range a.wrong {
 		for _, id := range v.Calls {
-			if shown[id] && len(v.Shown) < mostNamed {
+			if shown[id] && len(v.Shown) < maxNamed {
 				v.Shown = append(v.Shown, id)
 			}
 		}
@@ -244,7 +244,7 @@ func (a *artist) link(rooms []roomView) {
 
 // logAround are the lines that the nodes of a violation wrote at its time; if there are none
 // of them, those of all.
-func (a *artist) logAround(v check.Violation) (lines []history.LogLine, more int) {
+func (a *renderer) logAround(v check.Violation) (lines []history.LogLine, more int) {
 	nodes := map[string]bool{v.Node: v.Node != ""}
 	for _, c := range a.Calls {
 		if slices.Contains(v.Calls, c.ID) {
@@ -263,7 +263,7 @@ func (a *artist) logAround(v check.Violation) (lines []history.LogLine, more int
 	if len(lines) == 0 {
 		lines = all
 	}
-	shown := lines[:min(len(lines), mostLines)]
+	shown := lines[:min(len(lines), maxLines)]
 	return plain(shown), len(lines) - len(shown)
 }
 

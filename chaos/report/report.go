@@ -25,7 +25,7 @@ func HTML(w io.Writer, run history.Run, verdicts []check.Verdict, b check.Budget
 	if err != nil {
 		return fmt.Errorf("read the report's template: %w", err)
 	}
-	var text bytes.Buffer // so that a mistake leaves no half page
+	var text bytes.Buffer // so that an error leaves no partial page
 	if err := page.Execute(&text, newPage(run, verdicts, b)); err != nil {
 		return fmt.Errorf("write the report: %w", err)
 	}

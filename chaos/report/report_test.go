@@ -21,8 +21,7 @@ var noon = time.Date(2026, 3, 1, 12, 0, 0, 0, time.UTC)
 
 func at(s float64) time.Time { return noon.Add(time.Duration(s * float64(time.Second))) }
 
-// sample is a run of rooms with callers at two sites that lose each other. One node comes
-// back too late.
+// sample returns a run with callers at two sites that are partitioned. One node returns too late.
 func sample(rooms, callers int) history.Run {
 	random := rand.New(rand.NewPCG(1, 2))
 	r := history.Run{Scenario: "home-site-cut", Seed: 42, Began: at(0), Ended: at(180), OnlyHeard: true,
@@ -96,18 +95,17 @@ func write(t *testing.T, r history.Run) string {
 	if err := HTML(&page, r, check.All(r, check.Budgets{}), check.Budgets{}); err != nil {
 		t.Fatal(err)
 	}
-	// With -artifacts it stays, to be looked at.
+	// -artifacts keeps it for inspection.
 	if err := os.WriteFile(filepath.Join(t.ArtifactDir(), "page.html"), page.Bytes(), 0o644); err != nil {
 		t.Fatal(err)
 	}
 	return page.String()
 }
 
-// tags without an end.
+// single are the tags without an end tag.
 var single = map[string]bool{"meta": true}
 
-// wellFormed says what is wrong with a page: tags that do not match, links that lead
-// nowhere, and anything that is not in the file.
+// wellFormed checks a page for mismatched tags, broken links and external resources.
 func wellFormed(t *testing.T, page string) {
 	t.Helper()
 	var open []string
@@ -189,7 +187,7 @@ func TestPageNamesTheBuildAndMissedAims(t *testing.T) {
 	}
 }
 
-// What comes from outside is text, wherever it stands.
+// External text is escaped everywhere.
 func TestTextFromOutsideIsEscaped(t *testing.T) {
 	const evil = `"><script>alert(1)</script><a href="javascript:x" onclick='y'>`
 	r := sample(1, 4)

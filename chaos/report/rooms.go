@@ -11,7 +11,7 @@ import (
 	"github.com/conclave-voice/conclave/chaos/history"
 )
 
-// room is a room with who was in it.
+// room is a room with its callers.
 type room struct {
 	Name, About string
 	Tenures     []history.Tenure
@@ -19,12 +19,12 @@ type room struct {
 	wrong       int // violations
 }
 
-// caller is a call with what is told of it.
+// caller is a call with its reported figures.
 type caller struct {
 	history.Call
-	In      time.Time     // when it came into its room; zero: never
-	Longest time.Duration // of its breaks
-	Late    bool          // one of them was longer than promised
+	In      time.Time     // join time; zero: never
+	Longest time.Duration // longest gap
+	Late    bool          // a gap exceeded its budget
 }
 
 type roomView struct {
@@ -33,8 +33,8 @@ type roomView struct {
 	More  int // calls that are not drawn
 }
 
-// gather puts calls and owners to their rooms. Rooms with broken promises come first.
-func (a *artist) gather() {
+// gather groups calls and owners by room. Rooms with violations come first.
+func (a *renderer) gather() {
 	rooms := map[string]*room{}
 	of := func(code string) *room {
 		name := a.RoomOf(code)
@@ -46,7 +46,7 @@ func (a *artist) gather() {
 	seated := a.seated()
 	for _, c := range a.Calls {
 		known := &caller{Call: c, In: c.Joined}
-		// Who is alone in its conference knows that only when somebody comes.
+		// A lone caller notices that it has joined only when another arrives.
 		if in := seated[c.SIPCallID]; in.After(c.Answered) && (c.Joined.IsZero() || in.Before(c.Joined)) && in.Before(a.until(c.Ended)) {
 			known.In = in
 		}
@@ -71,7 +71,7 @@ func (a *artist) gather() {
 			r.wrong++
 		}
 	}
-	for _, known := range a.Run.Rooms { // in their order, and then those that nobody knows
+	for _, known := range a.Run.Rooms { // in their order, then the unknown ones
 		if r := rooms[known.Name]; r != nil {
 			a.rooms = append(a.rooms, *r)
 			delete(rooms, known.Name)
@@ -83,8 +83,8 @@ func (a *artist) gather() {
 	slices.SortStableFunc(a.rooms, func(r, s room) int { return cmp.Compare(s.wrong, r.wrong) })
 }
 
-// seated are the times at which calls got their first seat, by their Call-ID.
-func (a *artist) seated() map[string]time.Time {
+// seated returns when each call got its first seat, by Call-ID.
+func (a *renderer) seated() map[string]time.Time {
 	first := map[string]time.Time{}
 	for _, stay := range a.Stays {
 		for _, s := range stay.Seats {
@@ -97,16 +97,16 @@ func (a *artist) seated() map[string]time.Time {
 }
 
 // each draws every room by itself, a lane for each caller.
-func (a *artist) each() (views []roomView, omitted int) {
+func (a *renderer) each() (views []roomView, omitted int) {
 	for _, r := range a.rooms {
-		if len(views) == mostRooms {
-			return views, len(a.rooms) - mostRooms
+		if len(views) == maxRooms {
+			return views, len(a.rooms) - maxRooms
 		}
 		v := roomView{room: r}
-		if len(r.Calls) > mostCalls { // those with the longest breaks are worth a look
+		if len(r.Calls) > maxCalls { // those with the longest breaks are worth a look
 			v.Calls = slices.Clone(r.Calls)
 			slices.SortStableFunc(v.Calls, func(c, d *caller) int { return cmp.Compare(d.Longest, c.Longest) })
-			v.Calls, v.More = v.Calls[:mostCalls], len(r.Calls)-mostCalls
+			v.Calls, v.More = v.Calls[:maxCalls], len(r.Calls)-maxCalls
 		}
 		a.y, a.rows = top, nil
 		a.owners(r)
@@ -123,7 +123,7 @@ func (a *artist) each() (views []roomView, omitted int) {
 	return views, 0
 }
 
-// sites are those whose callers were in the room, by name.
+// sites returns the sites of the room's callers, by name.
 func (r room) sites() (names []string) {
 	for _, c := range r.Calls {
 		names = append(names, c.Site)

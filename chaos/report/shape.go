@@ -44,10 +44,10 @@ type shape struct {
 
 // The measures of a drawing, in its own units; a page shows it as wide as it can.
 const (
-	width  = 1200.0
-	left   = 176.0
-	right  = 14.0
-	letter = 6.3 // the width of one, about
+	width     = 1200.0
+	left      = 176.0
+	right     = 14.0
+	charWidth = 6.3 // the width of one, about
 )
 
 // scale turns times into places.
@@ -73,12 +73,12 @@ func (s scale) bar(class string, from, to time.Time, y, h float64) shape {
 var steps = []time.Duration{time.Second, 2 * time.Second, 5 * time.Second, 10 * time.Second, 20 * time.Second, 30 * time.Second,
 	time.Minute, 2 * time.Minute, 5 * time.Minute, 10 * time.Minute, 30 * time.Minute, time.Hour, 2 * time.Hour, 6 * time.Hour}
 
-const mostTicks = 13
+const maxTicks = 13
 
 func (s scale) ticks() (all []tick) {
 	step := steps[len(steps)-1]
 	for _, d := range steps {
-		if s.span/d < mostTicks {
+		if s.span/d < maxTicks {
 			step = d
 			break
 		}
@@ -103,7 +103,7 @@ func newArea(x, base float64) *area {
 	return a
 }
 
-// to goes on at a height from x on.
+// to continues the area at a height from x.
 func (a *area) to(x, height float64) {
 	fmt.Fprintf(&a.text, "H%gV%g", round(x), round(a.base-height))
 }

@@ -11,8 +11,8 @@ import (
 	"github.com/conclave-voice/conclave/chaos/history"
 )
 
-// artist draws a run.
-type artist struct {
+// renderer draws a run.
+type renderer struct {
 	history.Run
 	scale
 	breaks map[int][]check.Break // of each call
@@ -30,7 +30,7 @@ const (
 
 // timeline draws the whole run: faults above, then rooms with their owners and callers, and
 // the writes of the database below.
-func (a *artist) timeline() drawing {
+func (a *renderer) timeline() drawing {
 	a.y, a.rows = top, nil
 	a.faults()
 	a.violations()
@@ -45,7 +45,7 @@ func (a *artist) timeline() drawing {
 	return a.finish()
 }
 
-func (a *artist) finish() drawing {
+func (a *renderer) finish() drawing {
 	d := drawing{Width: width, Height: a.y + 4, Left: left, Ticks: a.ticks(), Rows: a.rows}
 	for _, f := range a.Faults {
 		band := a.bar("band", f.From, a.until(f.To), top-4, a.y-top+4)
@@ -55,20 +55,20 @@ func (a *artist) finish() drawing {
 }
 
 // add puts a row below the others.
-func (a *artist) add(r row, high float64) {
+func (a *renderer) add(r row, high float64) {
 	r.Y, r.Middle = round(a.y), round(a.y+high/2)
 	a.rows = append(a.rows, r)
 	a.y += high
 }
 
 // heading is a row that names those below it.
-func (a *artist) heading(label, note string) {
+func (a *renderer) heading(label, note string) {
 	a.y += 10
 	a.add(row{Class: "heading", Label: label, Note: note}, 18)
 }
 
 // faults are bars with their words, in as few rows as there is room for.
-func (a *artist) faults() {
+func (a *renderer) faults() {
 	if len(a.Faults) == 0 {
 		a.add(row{Label: "Faults", Shapes: []shape{{Text: "none", TextX: left, TextY: a.y + 12, Class: "quiet"}}}, faultHigh)
 		return
@@ -81,11 +81,11 @@ func (a *artist) faults() {
 		s.Text, s.TextX = text, s.X+5
 		s.Title = fmt.Sprintf("%s, from %s to %s", text, clock(f.From), clock(f.To))
 		s.ID = fmt.Sprintf("fault-%d", f.ID)
-		begins, ends1 := s.X, max(s.X+s.W, s.X+10+letter*float64(len(text)))
+		begins, ends1 := s.X, max(s.X+s.W, s.X+10+charWidth*float64(len(text)))
 		if ends1 > width { // its words stand before it
-			s.TextX = max(left, s.X-5-letter*float64(len(text)))
+			s.TextX = max(left, s.X-5-charWidth*float64(len(text)))
 			begins, ends1 = s.TextX, s.X+s.W
-		} else if s.W < 10+letter*float64(len(text)) {
+		} else if s.W < 10+charWidth*float64(len(text)) {
 			s.TextX = s.X + s.W + 4
 			ends1 += s.W
 		}
@@ -106,7 +106,7 @@ func (a *artist) faults() {
 }
 
 // violations are marks with their numbers; those that would cover one another are one.
-func (a *artist) violations() {
+func (a *renderer) violations() {
 	if len(a.wrong) == 0 {
 		return
 	}
@@ -123,14 +123,14 @@ func (a *artist) violations() {
 			r.Shapes[n].Title += "\n" + v.title()
 			if !strings.HasSuffix(r.Shapes[n].Text, "+") {
 				r.Shapes[n].Text += "+"
-				r.Shapes[n].W += letter
-				end += letter
+				r.Shapes[n].W += charWidth
+				end += charWidth
 			}
 			continue
 		}
 		mark, v.Mark = v.Number, v.Number
 		text := fmt.Sprint(v.Number)
-		wide := max(size, 6+letter*float64(len(text)))
+		wide := max(size, 6+charWidth*float64(len(text)))
 		r.Shapes = append(r.Shapes, shape{Class: "violation", X: x, Y: a.y, W: wide, H: size, Text: text, TextX: x + 4, TextY: a.y + 11.5,
 			Title: v.title(), Link: fmt.Sprintf("#broken-%d", v.Number), ID: fmt.Sprintf("mark-%d", v.Number)})
 		end = x + wide + 2
@@ -139,7 +139,7 @@ func (a *artist) violations() {
 }
 
 // room draws a room's owners, and its callers by site.
-func (a *artist) room(r room, each bool) {
+func (a *renderer) room(r room, each bool) {
 	a.heading(r.Name, r.About)
 	a.owners(r)
 	for _, site := range r.sites() {
@@ -160,7 +160,7 @@ func (a *artist) room(r room, each bool) {
 }
 
 // others draws the callers of many rooms together.
-func (a *artist) others(rooms []room) {
+func (a *renderer) others(rooms []room) {
 	a.heading(fmt.Sprintf("%d other rooms", len(rooms)), "each is drawn by itself further below")
 	sites := map[string][]*caller{}
 	for _, r := range rooms {
@@ -174,7 +174,7 @@ func (a *artist) others(rooms []room) {
 }
 
 // owners are the nodes that hosted a room, and below them those of its local conferences.
-func (a *artist) owners(r room) {
+func (a *renderer) owners(r room) {
 	kinds := map[string][]history.Tenure{}
 	var order []string
 	for _, t := range r.Tenures {
@@ -194,7 +194,7 @@ func (a *artist) owners(r room) {
 		for _, t := range kinds[label] {
 			s := a.bar("owner "+t.Kind, t.From, a.until(t.To), a.y, high-3)
 			s.Title = fmt.Sprintf("%s hosts the %s conference of %s with epoch %d from %s to %s", t.Node, t.Kind, r.Name, t.Epoch, clock(t.From), clock(t.To))
-			if s.W > 8+letter*float64(len(t.Node)) {
+			if s.W > 8+charWidth*float64(len(t.Node)) {
 				s.Text, s.TextX, s.TextY = t.Node, s.X+4, a.y+9.5
 			}
 			row.Shapes = append(row.Shapes, s)
@@ -204,7 +204,7 @@ func (a *artist) owners(r room) {
 }
 
 // writes are the rows written to the database, in a second.
-func (a *artist) writes() {
+func (a *renderer) writes() {
 	if len(a.Writes) < 2 {
 		return
 	}

@@ -54,7 +54,7 @@ func (a *administrator) administer(ctx context.Context) {
 		if nodes := slices.DeleteFunc(a.nodes(), a.breaker.Out); len(nodes) > 0 {
 			a.change(ctx, changeCycle[i%len(changeCycle)], nodes[a.random.IntN(len(nodes))], fmt.Sprintf("%s change %d", a.name, i+1))
 		}
-		pass(ctx, time.Until(due))
+		sleep(ctx, time.Until(due))
 	}
 }
 
@@ -126,7 +126,7 @@ func (a *administrator) probe(ctx context.Context, node string, nth int) {
 	if t.name == "" {
 		return
 	}
-	ctx, cancel := context.WithTimeout(ctx, lookTime)
+	ctx, cancel := context.WithTimeout(ctx, inspectTimeout)
 	defer cancel()
 	at := time.Now()
 	status, err := a.system.Status(ctx, node, "/api/v1/cluster", t.secret)

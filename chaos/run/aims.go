@@ -25,7 +25,7 @@ func (a *aims) await(ctx context.Context, fault scenario.Step) (hit bool) {
 	select {
 	case <-taken:
 		hit = true
-		pass(ctx, fault.Aim.Delay)
+		sleep(ctx, fault.Aim.Delay)
 	case <-time.After(scenario.AimTime):
 	case <-ctx.Done():
 	}

@@ -167,7 +167,7 @@ func (b *books) charges() (all []history.Charge) {
 	return all
 }
 
-// xdrs reads the usage records of the accounts that match. One that was provisional says what its correction says.
+// xdrs reads the usage records of the matching accounts, with corrections applied to provisional ones.
 func (b *books) xdrs(accounts string, take func(id string, c history.Charge)) {
 	b.rows(`SELECT x.id, substr(a.name, length($1) + 2), x.service, x.rate_per_minute, x.called,
 			x.started_at, CASE WHEN x.corrected_at > 0 THEN x.corrected_ended_at ELSE x.ended_at END,
@@ -218,8 +218,7 @@ func (b *books) entries() (all []history.Entry) {
 	return all
 }
 
-// locates are the answers that callers' sites got to the question who hosts a room: when a
-// caller was let in, its node had asked and had been told where.
+// locates derives focus lookups from the history: each admission implies that the caller's node looked up the focus.
 func locates(seen history.Run) (all []history.Locate) {
 	calls, tenures := map[string]history.Call{}, map[string]history.Tenure{}
 	for _, c := range seen.Calls {

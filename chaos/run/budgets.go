@@ -5,7 +5,7 @@ import (
 	"github.com/conclave-voice/conclave/chaos/scenario"
 )
 
-// Budgets are what a scenario promises. What it does not say is as for every run.
+// Budgets returns a scenario's budgets. Unspecified ones have their defaults.
 func Budgets(s scenario.Scenario) check.Budgets {
 	b := check.Defaults()
 	if s.Expect.Calm > 0 {

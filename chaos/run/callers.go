@@ -16,7 +16,7 @@ import (
 	"github.com/conclave-voice/conclave/testenv/endpoint"
 )
 
-// callers are all places in all rooms, and who has them.
+// callers are the seats of all rooms, with their occupants.
 type callers struct {
 	*runner
 	places int
@@ -101,7 +101,7 @@ const redial = time.Second
 func (c *callers) at(when time.Duration) {
 	select {
 	case <-c.there:
-		pass(c.over, when-c.since())
+		sleep(c.over, when-c.since())
 	case <-c.over.Done():
 	}
 }
@@ -118,7 +118,7 @@ func (c *callers) occupy(room room, party scenario.Party, nth int, random *rand.
 		})
 		if err != nil {
 			c.Log.Info("a caller failed to join", "room", room.Name, "node", node.Name, "error", err)
-			pass(c.over, redial)
+			sleep(c.over, redial)
 			continue
 		}
 		if isFirst {
@@ -211,7 +211,7 @@ func (p *pace) wait(ctx context.Context) bool {
 	}
 	p.next = turn.Add(p.every)
 	p.mu.Unlock()
-	pass(ctx, time.Until(turn))
+	sleep(ctx, time.Until(turn))
 	return ctx.Err() == nil
 }
 

@@ -22,7 +22,7 @@ type databaseWatch struct {
 	*runner
 	stop    context.CancelFunc
 	polling sync.WaitGroup
-	admin   *administrator // nil: the database does not go back
+	admin   *administrator // nil: the database loses no commits
 
 	mu     sync.Mutex
 	found  history.Database
@@ -80,7 +80,7 @@ func (w *databaseWatch) end() {
 // readLedger names a charge by its stay and a payment by its reason: an entry that is booked again may have a new id.
 // Corrections are left out, because a stay that is booked again with its true end needs none.
 func (w *databaseWatch) readLedger(ctx context.Context) {
-	ctx, cancel := context.WithTimeout(ctx, lookTime)
+	ctx, cancel := context.WithTimeout(ctx, inspectTimeout)
 	defer cancel()
 	b, present := books{ctx: ctx, db: w.system.Store(), name: w.name}, map[string]bool{}
 	b.rows(`SELECT CASE kind WHEN 'usage' THEN xdr_id ELSE reason END FROM ledger_entry
@@ -105,7 +105,7 @@ func (w *databaseWatch) readAlarms(ctx context.Context) {
 		if w.breaker.Out(node) {
 			continue
 		}
-		asking, cancel := context.WithTimeout(ctx, lookTime)
+		asking, cancel := context.WithTimeout(ctx, inspectTimeout)
 		out, err := w.system.Do(asking, node, "cluster", "alarms", "--output", "json")
 		cancel()
 		var alarms []history.Alarm
@@ -133,7 +133,7 @@ func (w *databaseWatch) awaitReplay(ctx context.Context) {
 	}
 	deadline := time.Now().Add(Budgets(w.Scenario).Replay)
 	for {
-		pass(ctx, 2*ledgerEvery)
+		sleep(ctx, 2*ledgerEvery)
 		w.mu.Lock()
 		missing := len(w.ledger.missing)
 		w.mu.Unlock()

@@ -15,10 +15,9 @@ import (
 	"github.com/conclave-voice/conclave/testenv/lab"
 )
 
-// furniture is what callers need. All of it is the run's own, so that a system that is there
-// already can have one run after the other.
-type furniture struct {
-	name   string // of the customer and the account, and before that of each room
+// fixtures are the objects that callers need. Each run has its own, so that an existing system can serve successive runs.
+type fixtures struct {
+	name   string // of the customer and the account, and the prefix of room names
 	number string // the access number
 	rooms  []room
 }
@@ -30,10 +29,10 @@ type room struct {
 	guest, host string
 	couple      chan *crowd.Caller // the first two, who talk in private
 	takers      chan placeTaker    // with room for all Places
-	mixed       string             // the node that does so, of another conference server; empty: the database knows
+	mixed       string             // the mixing node of another conference server; empty: see the database
 }
 
-// code is what a caller keys.
+// code returns the access code for a role.
 func (r room) code(role history.Role) string {
 	if role == history.Moderator {
 		return r.host
@@ -41,20 +40,19 @@ func (r room) code(role history.Role) string {
 	return r.guest
 }
 
-// in is what the system calls a room.
-func (f furniture) in(room string) string { return f.name + " " + room }
+// in returns a room's name in the system under test.
+func (f fixtures) in(room string) string { return f.name + " " + room }
 
 // The run's account, in millionths.
 var tariff = history.Tariff{PerMinute: 50_000, Minimum: time.Minute}
 
 const openingBalance = 1_000_000 * 1e6
 
-// money writes millionths as the program reads them.
+// money formats millionths for the CLI.
 func money(millionths int64) string { return fmt.Sprintf("%d.%06d", millionths/1e6, millionths%1e6) }
 
-// furnish makes an account with money, an access number whose callers are trusted, and the
-// rooms.
-func (r *runner) furnish(ctx context.Context) error {
+// provision creates a funded account, an access number with trusted callers, and the rooms.
+func (r *runner) provision(ctx context.Context) error {
 	if r.system.Store() == nil {
 		if r.HasLoad() {
 			return errors.New("a load needs Conclave's database, and this is another conference server: choose a scenario without load")
@@ -76,7 +74,7 @@ func (r *runner) furnish(ctx context.Context) error {
 		{"tariffs", "add", r.name, "--currency", "EUR"},
 		{"tariffs", "set-rate", r.name, money(tariff.PerMinute), "--first", fmt.Sprint(tariff.Minimum.Seconds()), "--next", "1"},
 		{"accounts", "add", r.name, "--customer", r.name, "--tariff", r.name, "--balance", money(openingBalance)},
-		// As many may call as a scenario wants, while the database is away too.
+		// Enough credit for any scenario's callers in a database outage.
 		{"accounts", "edit", r.name, "--offline-credit", "100000.00"},
 		{"numbers", "add", r.number},
 		{"rules", "add", "trust", "--position", strconv.FormatInt(second%1e9, 10), "--called", r.number + "*"},
@@ -89,7 +87,7 @@ func (r *runner) furnish(ctx context.Context) error {
 		next := room{Room: known, number: r.number, guest: strconv.Itoa(200001 + i), host: strconv.Itoa(700001 + i), couple: make(chan *crowd.Caller, 2)}
 		args := []string{"rooms", "add", r.in(known.Name), "--account", r.name, "--code-space", r.number, "--home-site", known.Home,
 			"--guest-code", next.guest, "--host-code", next.host,
-			// What callers hear is to be the others.
+			// Callers must hear only one another.
 			"--entry-sound", "none", "--exit-sound", "none", "--announce-count=false", "--music=false"}
 		if slices.ContainsFunc(known.Callers, func(p scenario.Party) bool { return p.Role == history.Listener }) {
 			args = append(args, "--guest-role", "listen-only")
@@ -119,13 +117,13 @@ func (r *runner) furnish(ctx context.Context) error {
 			Grace: known.Grace, Bridge: known.Bridge, Recorded: known.Record})
 	}
 	if r.HasLoad() {
-		return r.furnishLoad(ctx, by)
+		return r.provisionLoad(ctx, by)
 	}
 	return nil
 }
 
 func (r *runner) make(ctx context.Context, by string, args ...string) error {
-	return lab.Insist(ctx, func() error {
+	return lab.Retry(ctx, func() error {
 		_, err := r.system.Do(ctx, by, args...)
 		return err
 	})

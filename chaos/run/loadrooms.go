@@ -14,10 +14,10 @@ import (
 )
 
 // loadNumber is the number that leads straight into the nth room of the load. It extends the run's access number.
-func (f furniture) loadNumber(nth int) string { return fmt.Sprintf("%s%04d", f.number, nth) }
+func (f fixtures) loadNumber(nth int) string { return fmt.Sprintf("%s%04d", f.number, nth) }
 
-// furnishLoad imports the rooms of the load and their numbers through a node of the first site.
-func (r *runner) furnishLoad(ctx context.Context, by string) (err error) {
+// provisionLoad imports the rooms of the load and their numbers through a node of the first site.
+func (r *runner) provisionLoad(ctx context.Context, by string) (err error) {
 	rooms := [][]string{{"name", "account", "code space", "guest code", "host code", "home site"}}
 	numbers := [][]string{{"number", "room", "early media"}}
 	for i := range r.Load.Rooms {

@@ -62,7 +62,7 @@ type offlineCounter struct {
 
 // read reports whether the node answered.
 func (c *offlineCounter) read(ctx context.Context) bool {
-	ctx, cancel := context.WithTimeout(ctx, lookTime)
+	ctx, cancel := context.WithTimeout(ctx, inspectTimeout)
 	defer cancel()
 	text, err := c.system.Get(ctx, c.node, "/metrics")
 	if err != nil {

@@ -12,7 +12,7 @@ import (
 // Nothing is known of it but what callers hear: it has rooms already, each is taken to be one
 // conference all the time, and what concerns records and ownership is not looked at.
 
-// borrow gives the scenario's rooms those that the server has.
+// borrow maps the scenario's rooms to the server's existing ones.
 func (r *runner) borrow(have []system.Room) error {
 	r.seen.OnlyHeard = true
 	wanted := r.AllRooms()

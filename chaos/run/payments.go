@@ -27,13 +27,13 @@ func (r *runner) payWhileTalking(ctx context.Context, choose func(string, *rand.
 	defer paying.Wait()
 	random, began := rand.New(rand.NewPCG(r.Seed, 0)), time.Now()
 	for i := range payments {
-		if pass(ctx, time.Until(began.Add(time.Duration(i)*r.Payments))); ctx.Err() != nil {
+		if sleep(ctx, time.Until(began.Add(time.Duration(i)*r.Payments))); ctx.Err() != nil {
 			return payments[:i]
 		}
 		node := choose(r.Sites[i%len(r.Sites)].Name, random).Name
 		paying.Go(func() { payments[i] = r.pay(ctx, i, node) })
 	}
-	pass(ctx, time.Until(began.Add(r.Lasts)))
+	sleep(ctx, time.Until(began.Add(r.Lasts)))
 	return payments
 }
 

@@ -8,8 +8,7 @@ import (
 	"github.com/conclave-voice/conclave/testenv/invariants"
 )
 
-// awaitRest waits until nothing is left of the run, as long as the scenario gives for it,
-// and writes down what is left then.
+// awaitRest waits up to the scenario's rest time for the system to become idle, and records any leftovers.
 func (r *runner) awaitRest(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(ctx, r.Expect.Rest)
 	defer cancel()
@@ -30,16 +29,16 @@ func (r *runner) awaitRest(ctx context.Context) {
 			r.seen.Left, r.seen.Looked = append(r.seen.Left, left...), looked
 			return
 		}
-		pass(ctx, 500*time.Millisecond)
+		sleep(ctx, 500*time.Millisecond)
 	}
 }
 
-// lookTime bounds one look at everything.
-const lookTime = 10 * time.Second
+// inspectTimeout bounds one full inspection.
+const inspectTimeout = 10 * time.Second
 
-// look finds what is left, and says how many rules and figures it has looked at.
+// look returns the leftovers, and the number of rules and metrics checked.
 func (r *runner) look(ctx context.Context) (left []history.Remnant, looked int) {
-	ctx, cancel := context.WithTimeout(ctx, lookTime)
+	ctx, cancel := context.WithTimeout(ctx, inspectTimeout)
 	defer cancel()
 	rules := append(invariants.Always(), invariants.AtRest()...)
 	broken, err := invariants.CheckStore(ctx, r.system.Store(), rules)

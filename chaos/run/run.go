@@ -18,16 +18,16 @@ import (
 	"github.com/conclave-voice/conclave/chaos/users"
 )
 
-// Options say how a scenario is carried out.
+// Options configure a run.
 type Options struct {
-	// Start gives the system, whose nodes are ready. Run closes it.
+	// Start returns the system with its nodes ready. Run closes it.
 	Start func(context.Context) (system.System, error)
-	Seed  uint64                           // of who calls which node, and how long callers stay
-	Say   func(format string, args ...any) // what is being done, for people
+	Seed  uint64                           // for callers' nodes and stay lengths
+	Say   func(format string, args ...any) // prints progress
 	Log   hclog.Logger
 }
 
-// runner is a run that goes on.
+// runner is a run in progress.
 type runner struct {
 	scenario.Scenario
 	Options
@@ -37,16 +37,15 @@ type runner struct {
 	users   *users.Player // nil if the scenario has neither users nor an office
 	aims    aims
 	faults  atomic.Pointer[faults] // nil until they begin
-	furniture
-	began    time.Time // when all callers were in
+	fixtures
+	began    time.Time // when all callers had joined
 	seen     history.Run
 	database *databaseWatch // nil: the database does not go back in time
 	sights   sights         // nil: the nodes' clocks are right
 }
 
-// Run carries out a scenario, and returns what was seen. An error is one of the harness, or
-// the end of ctx, and what was seen until then is returned with it; whether the system has
-// kept its promises is for package check.
+// Run runs a scenario and returns its history, which package check judges. An error means that the harness failed or ctx ended, and comes
+// with the history so far.
 func Run(ctx context.Context, s scenario.Scenario, o Options) (seen history.Run, err error) {
 	r := &runner{Scenario: s, Options: o, aims: aims{waiting: map[*scenario.Step]chan struct{}{}}}
 	r.seen = history.Run{Scenario: s.Name, Text: s.String(), Seed: o.Seed, Began: time.Now(), ServiceAddresses: s.ServiceAddresses,
@@ -69,7 +68,7 @@ func Run(ctx context.Context, s scenario.Scenario, o Options) (seen history.Run,
 		r.seen.Sites = append(r.seen.Sites, known)
 	}
 	o.Say("provisioning: rooms %d", len(s.AllRooms()))
-	if err := r.furnish(ctx); err != nil {
+	if err := r.provision(ctx); err != nil {
 		return r.seen, err
 	}
 	if r.crowd, err = crowd.New(crowd.Options{Phone: r.system.Phone, Log: o.Log}); err != nil {
@@ -97,7 +96,7 @@ func Run(ctx context.Context, s scenario.Scenario, o Options) (seen history.Run,
 	return r.seen, errors.Join(err, r.readBooks(context.WithoutCancel(ctx)))
 }
 
-// live is the time from the first call until the system is at rest.
+// live runs from the first call until the system is idle.
 func (r *runner) live(ctx context.Context) error {
 	looking := r.watch(ctx)
 	defer looking.end(&r.seen)
@@ -176,7 +175,6 @@ func (r *runner) talkUnderLoad(ctx context.Context, callers *callers) (err error
 	return nil
 }
 
-// nodes are the names of all nodes.
 func (r *runner) nodes() (names []string) {
 	for _, s := range r.seen.Sites {
 		names = append(names, s.Nodes...)
@@ -184,8 +182,8 @@ func (r *runner) nodes() (names []string) {
 	return names
 }
 
-// pass lets a time pass, or less if ctx ends.
-func pass(ctx context.Context, d time.Duration) {
+// sleep waits for d, or until ctx ends.
+func sleep(ctx context.Context, d time.Duration) {
 	timer := time.NewTimer(d)
 	defer timer.Stop()
 	select {
@@ -194,5 +192,5 @@ func pass(ctx context.Context, d time.Duration) {
 	}
 }
 
-// since is the time of the run, as the scenario counts it.
+// since returns the elapsed scenario time.
 func (r *runner) since() time.Duration { return time.Since(r.began).Round(100 * time.Millisecond) }

@@ -38,11 +38,9 @@ faults:
   - at 2s for 6s: cut a b
 `
 
-// A whole run, from the start of two sites to their rest after
-// the last call, leaves a history in which everything is, and by which the promises that are
-// not of speed were kept.
+// A full run, from starting two sites until they are idle again, yields a complete history that passes all checks apart from timing.
 func TestShortRun(t *testing.T) {
-	seen := runPatiently(t, short)
+	seen := runLeniently(t, short)
 	if len(seen.Sites) != 2 || len(seen.Faults) != 1 || !seen.Faults[0].To.After(seen.Faults[0].From) ||
 		len(seen.Calls) < 5 || len(seen.Stays) < 5 || len(seen.Tenures) < 2 {
 		t.Errorf("%d sites, %d faults, %d calls, %d stays, %d tenures",
@@ -69,7 +67,7 @@ faults:
 func TestEveryKindOfEndpoint(t *testing.T) {
 	testenv.Long(t)
 	tools.Need(t, tools.Nftables)
-	seen := runPatiently(t, mixed)
+	seen := runLeniently(t, mixed)
 	answered := map[string]int{}
 	for _, c := range seen.Load.Calls {
 		if c.Failure == "" {
@@ -104,14 +102,14 @@ lasts: 14s
 `
 
 func TestUsers(t *testing.T) {
-	seen := runPatiently(t, usersDay)
+	seen := runLeniently(t, usersDay)
 	if u := seen.Users; len(u.Episodes) != 2 || len(u.Charges) == 0 || len(u.Lamps) == 0 || len(u.Episodes[0].Steps) < 2 {
 		t.Errorf("%d episodes, %d charges, %d lamps", len(u.Episodes), len(u.Charges), len(u.Lamps))
 	}
 }
 
-// runPatiently runs a scenario, and fails the test unless the checks pass with patient budgets.
-func runPatiently(t *testing.T, text string) history.Run {
+// runLeniently runs a scenario, and fails the test unless the checks pass with lenient budgets.
+func runLeniently(t *testing.T, text string) history.Run {
 	tools.NeedNamespaces(t)
 	s, err := scenario.Parse("test.yaml", []byte(text))
 	if err != nil {
@@ -126,7 +124,7 @@ func runPatiently(t *testing.T, text string) history.Run {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, v := range check.All(seen, patient()) {
+	for _, v := range check.All(seen, lenientBudgets()) {
 		t.Logf("%s: %d %s", v.Name, v.Checked, v.Of)
 		for _, b := range v.Broken {
 			t.Errorf("%s: %s", v.Says, b.What)
@@ -135,14 +133,14 @@ func runPatiently(t *testing.T, text string) history.Run {
 	return seen
 }
 
-// patient are budgets that the slowest machine keeps.
-func patient() check.Budgets {
+// lenientBudgets returns budgets that the slowest machine meets.
+func lenientBudgets() check.Budgets {
 	const long = time.Minute
 	return check.Budgets{Calm: long, After: map[string]time.Duration{"cut": 2 * long}, Enter: long, Return: long, Trust: long, MostTrust: 4 * long,
 		Record: long, Heartbeat: long, Unnoticed: long, Lamp: long, Stale: long}
 }
 
-// What nodes are meant by their parts in a room is found when the fault begins.
+// Nodes named by their role in a room are resolved when the fault begins.
 func TestNeighbour(t *testing.T) {
 	sites := []system.Site{{Name: "a", Nodes: []system.Node{{Name: "a-1"}, {Name: "a-2"}, {Name: "a-3"}}}, {Name: "b", Nodes: []system.Node{{Name: "b-1"}}}}
 	out := func(node string) bool { return node == "a-2" }
@@ -157,8 +155,7 @@ func TestNeighbour(t *testing.T) {
 	}
 }
 
-// What callers were told when they were let in is one answer each, to a question that was
-// asked when the call was answered.
+// Each admission counts as one lookup, which began when the call was answered.
 func TestLocates(t *testing.T) {
 	at := func(s int) time.Time { return time.Unix(int64(s), 0) }
 	seen := history.Run{

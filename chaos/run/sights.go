@@ -8,24 +8,24 @@ import (
 	"github.com/conclave-voice/conclave/chaos/scenario"
 )
 
-// sights are when the run first saw in the database what nodes had written there of conferences,
-// by their ids. That counts where clocks are wrong, and not what the nodes say.
+// sights has the times at which the run first saw conferences' rows in the database, by ID. They replace the nodes' timestamps if clocks
+// are skewed.
 type sights map[string]*sight
 
 type sight struct {
-	began, ended time.Time   // the end is zero while it goes on
+	began, ended time.Time   // ended is zero while it is open
 	events       []time.Time // by their numbers, which begin at 1
 }
 
-// sightEvery is how often the run looks, and how wrong its times are.
+// sightEvery is the polling interval, and so the precision of these times.
 const sightEvery = 200 * time.Millisecond
 
-// hasWrongClocks says whether nodes may write down wrong times.
+// hasWrongClocks reports whether nodes may store wrong times.
 func (r *runner) hasWrongClocks() bool {
 	return slices.ContainsFunc(r.Faults, func(s scenario.Step) bool { return s.Kind == scenario.Clock })
 }
 
-// look notes what is new.
+// look records new rows.
 func (s sights) look(ctx context.Context, r *runner) error {
 	b := books{ctx: ctx, db: r.system.Store(), name: r.name}
 	b.rows(`SELECT c.id, c.ended_at, (SELECT coalesce(max(e.seq), 0) FROM conference_event e WHERE e.conference_id = c.id)
@@ -54,7 +54,7 @@ func (s sights) note(conference string, ended bool, events int, now time.Time) {
 	}
 }
 
-// event is when one was; a number that has not been seen is of just now.
+// event returns an event's time, or now if it has not been seen.
 func (s *sight) event(number int) time.Time {
 	if number > len(s.events) {
 		return time.Now()

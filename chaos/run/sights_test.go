@@ -5,7 +5,7 @@ import (
 	"time"
 )
 
-// What nodes with wrong clocks have written down was when the run saw it first.
+// Rows from nodes with skewed clocks are dated when the run first saw them.
 func TestSights(t *testing.T) {
 	at := func(s int64) time.Time { return time.Unix(s, 0) }
 	s := sights{}

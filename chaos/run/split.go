@@ -46,7 +46,7 @@ func (c *callers) split(room room) {
 		}
 	}
 	to := time.Now()
-	pass(c.over, time.Second) // until each interpreter's node knows that it is muted
+	sleep(c.over, time.Second) // until each interpreter's node knows that it is muted
 	for _, taker := range all {
 		taker.TakePlace(history.Placed{Place: taker.place, From: from, To: to})
 	}

@@ -13,8 +13,8 @@ import (
 
 const storedEvery = 250 * time.Millisecond
 
-// awaitStored polls until each answered call has its usage record, and notes when each was first seen. It goes on beyond the
-// budget, so that the report can say how late records were.
+// awaitStored polls until each answered call has its usage record, and notes when each was first seen. It continues beyond the budget, so
+// that the report can say how late records were.
 func (r *runner) awaitStored(ctx context.Context, calls []history.LoadCall) {
 	missing := map[string]*history.LoadCall{}
 	for i, c := range calls {
@@ -51,7 +51,7 @@ func (r *runner) awaitStored(ctx context.Context, calls []history.LoadCall) {
 		if !slices.ContainsFunc(slices.Collect(maps.Values(missing)), r.outlivedByItsNode) {
 			break
 		}
-		pass(ctx, storedEvery)
+		sleep(ctx, storedEvery)
 	}
 	r.Say("load: %d calls, %d answered, %d hung up without a seat, %d usage records stored after %v",
 		len(calls), answered, unseated, answered-unseated-len(missing), time.Since(began).Round(100*time.Millisecond))

@@ -70,7 +70,7 @@ const mendTime = 2 * time.Minute
 func (f *faults) carryOut(i int, step scenario.Step) error {
 	done := sync.OnceFunc(func() { close(f.broken[i]) })
 	defer done()
-	pass(f.ctx, step.At-time.Since(f.began))
+	sleep(f.ctx, step.At-time.Since(f.began))
 	f.awaitServers(step, step.At)
 	if f.ctx.Err() != nil {
 		return nil
@@ -116,7 +116,7 @@ func (f *faults) carryOut(i int, step scenario.Step) error {
 		f.fail(step, err)
 	}
 	if step.For > 0 {
-		pass(f.ctx, ends-time.Since(f.began))
+		sleep(f.ctx, ends-time.Since(f.began))
 		f.awaitServers(step, step.At+step.For)
 	} else if step.Lasts() {
 		<-f.ctx.Done()
@@ -187,7 +187,7 @@ func (r *runner) partitioned(since time.Time) bool {
 	})
 }
 
-// where is what a fault is done to, as the history has it.
+// where returns a fault's targets for the history.
 func where(f scenario.Fault) []string {
 	if f.OneWay {
 		return []string{f.On[0] + "→" + f.On[1]}
@@ -248,7 +248,7 @@ func (r *runner) focus(ctx context.Context, room string) (node string, err error
 	if r.system.Store() == nil {
 		return r.mixer(room), nil
 	}
-	for began := time.Now(); ; pass(ctx, 200*time.Millisecond) {
+	for began := time.Now(); ; sleep(ctx, 200*time.Millisecond) {
 		err = r.system.Store().QueryRowContext(ctx, `SELECT node FROM conference WHERE room_name = $1 AND kind = 'main'
 			ORDER BY ended_at = 0 DESC, epoch DESC LIMIT 1`, r.in(room)).Scan(&node)
 		if err == nil || ctx.Err() != nil || time.Since(began) > failoverTime {

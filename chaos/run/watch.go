@@ -13,14 +13,14 @@ import (
 	"github.com/conclave-voice/conclave/testenv/invariants"
 )
 
-// watch is what is looked at while callers talk.
+// watch monitors the system while callers talk.
 type watch struct {
 	*runner
 	stop  context.CancelFunc
 	ended sync.WaitGroup
 
 	writes []history.Sample
-	stood  []history.Span
+	stalls []history.Span
 	broken []history.Remnant
 }
 
@@ -34,18 +34,18 @@ func (r *runner) watch(ctx context.Context) *watch {
 		if r.hasWrongClocks() {
 			r.sights = sights{}
 			w.ended.Go(func() {
-				every(ctx, sightEvery, func() { _ = r.sights.look(ctx, r) }) // what fails now is seen the next time
+				every(ctx, sightEvery, func() { _ = r.sights.look(ctx, r) }) // the next poll makes up for a failure
 			})
 		}
 	}
 	return w
 }
 
-// end stops looking and adds to the history what was seen.
+// end stops monitoring, and adds the observations to the history.
 func (w *watch) end(seen *history.Run) {
 	w.stop()
 	w.ended.Wait()
-	seen.Writes, seen.Stood = w.writes, w.stood
+	seen.Writes, seen.Stood = w.writes, w.stalls
 	seen.Left = append(w.broken, seen.Left...)
 }
 
@@ -63,14 +63,13 @@ func every(ctx context.Context, d time.Duration, do func()) {
 	}
 }
 
-// countWrites notes how many rows are written each second. PostgreSQL tells its count up to
-// a second late.
+// countWrites records the rows written per second. PostgreSQL's count lags by up to a second.
 func (w *watch) countWrites(ctx context.Context) {
 	last := -1.0
 	every(ctx, time.Second, func() {
 		var n float64
 		if err := w.system.Store().QueryRowContext(ctx, `SELECT coalesce(sum(n_tup_ins + n_tup_upd + n_tup_del), 0) FROM pg_stat_user_tables`).Scan(&n); err != nil {
-			return // another database does not count so, and one that is away has no writes
+			return // not PostgreSQL, or unavailable and so without writes
 		}
 		if last >= 0 && n >= last { // another server, or a restored one, counts anew
 			w.writes = append(w.writes, history.Sample{At: time.Now(), Value: n - last})
@@ -79,8 +78,7 @@ func (w *watch) countWrites(ctx context.Context) {
 	})
 }
 
-// A machine that gives this program no time for longer than stalled has lost sound too, or
-// may have: nothing is known of what callers heard.
+// If this process gets no CPU time for longer than stalled, audio may be lost, so the callers' audio is unknown.
 const (
 	stallLook = 20 * time.Millisecond
 	stalled   = 120 * time.Millisecond
@@ -91,23 +89,23 @@ func (w *watch) noteStalls(ctx context.Context) {
 	every(ctx, stallLook, func() {
 		now := time.Now()
 		if now.Sub(last) > stalled {
-			w.stood = append(w.stood, history.Span{From: last, To: now})
+			w.stalls = append(w.stalls, history.Span{From: last, To: now})
 		}
 		last = now
 	})
 }
 
-// recordTime is how long a record may be on its way to the database: a node that freezes in the middle
-// of a transaction holds its account locked, until the database gives that up.
+// recordTime is how long a record may take to reach the database. A node that stalls in a transaction keeps the account locked until the
+// database aborts it.
 const recordTime = 70 * time.Second
 
-// checkAlways looks whether what must hold at every moment does.
+// checkAlways checks the invariants that must always hold.
 func (w *watch) checkAlways(ctx context.Context) {
-	since := map[string]time.Time{} // when what is broken was seen first
+	since := map[string]time.Time{} // when each violation was first seen
 	every(ctx, 3*time.Second, func() {
 		broken, err := invariants.CheckStore(ctx, w.system.Store(), invariants.Always())
 		if err != nil {
-			return // the database is what is broken, or the run is over
+			return // the database has a fault, or the run is over
 		}
 		now := time.Now()
 		maps.DeleteFunc(since, func(b string, _ time.Time) bool { return !slices.Contains(broken, b) })
@@ -127,7 +125,7 @@ func (w *watch) checkAlways(ctx context.Context) {
 	})
 }
 
-// remnant takes a broken rule apart, as package invariants words it.
+// remnant parses a violation from package invariants.
 func remnant(where, text string) history.Remnant {
 	rule, what, _ := strings.Cut(text, ": ")
 	return history.Remnant{Where: where, Rule: rule, What: what}

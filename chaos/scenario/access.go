@@ -21,7 +21,7 @@ type Access struct {
 // Location is where the callers of a site are.
 func (a Access) Location(site string) string { return cmp.Or(a.From, site) }
 
-// String is what follows the site in a party, with a leading space.
+// String returns the text after a party's site, with a leading space.
 func (a Access) String() (text string) {
 	if a.Via != "" {
 		text = " via " + string(a.Via)

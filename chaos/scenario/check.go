@@ -18,7 +18,7 @@ type problem struct {
 	err  error
 }
 
-// Validate says what cannot be in a scenario that was not read from a text.
+// Validate checks a scenario that was not parsed from text.
 func (s Scenario) Validate() error {
 	var all []error
 	for _, p := range s.problems() {
@@ -31,9 +31,9 @@ var siteName, roomName = regexp.MustCompile(`^[a-z0-9]{1,12}$`), regexp.MustComp
 
 // Bounds of what makes sense on one machine.
 const (
-	mostNodes = 40
-	mostRooms = 2000
-	longest   = 24 * time.Hour
+	maxNodes = 40
+	maxRooms = 2000
+	longest  = 24 * time.Hour
 )
 
 func (s Scenario) problems() (all []problem) {
@@ -41,8 +41,9 @@ func (s Scenario) problems() (all []problem) {
 	if s.Shows == "" {
 		wrong("shows", "it does not say what it shows: add one sentence, as in: shows: A node dies and its callers talk on.")
 	}
-	if len(s.Sites) == 0 || len(s.Nodes()) > mostNodes {
-		wrong("sites", "there are %d sites with %d nodes: write at least one and at most %d nodes, as in: sites: {a: 3, b: 2}", len(s.Sites), len(s.Nodes()), mostNodes)
+	if len(s.Sites) == 0 || len(s.Nodes()) > maxNodes {
+		wrong("sites", "there are %d sites with %d nodes: write at least one and at most %d nodes, as in: sites: {a: 3, b: 2}", len(s.Sites),
+			len(s.Nodes()), maxNodes)
 	}
 	if s.hasSite(Public) {
 		wrong("sites", "%s is the location of outside callers: give the site another name", Public)
@@ -55,8 +56,8 @@ func (s Scenario) problems() (all []problem) {
 	if s.Lasts <= 0 || s.Lasts > longest {
 		wrong("lasts", "write how long callers talk, at most %s, as in: lasts: 90s", Duration(longest))
 	}
-	if len(s.Rooms) == 0 && !s.HasUsers() || len(s.AllRooms()) > mostRooms {
-		wrong("rooms", "there are %d rooms: write 1 to %d, or users", len(s.AllRooms()), mostRooms)
+	if len(s.Rooms) == 0 && !s.HasUsers() || len(s.AllRooms()) > maxRooms {
+		wrong("rooms", "there are %d rooms: write 1 to %d, or users", len(s.AllRooms()), maxRooms)
 	}
 	for _, r := range s.Rooms {
 		if err := s.checkRoom(r); err != nil {
@@ -67,8 +68,8 @@ func (s Scenario) problems() (all []problem) {
 		wrong("load", "%w", err)
 	}
 	s.checkUsers(wrong)
-	if len(s.Office) > mostDays {
-		wrong("office", "there are %d days, and each needs a park slot: write at most %d", len(s.Office), mostDays)
+	if len(s.Office) > maxDays {
+		wrong("office", "there are %d days, and each needs a park slot: write at most %d", len(s.Office), maxDays)
 	}
 	for _, d := range s.Office {
 		if err := s.checkDay(d); err != nil {
@@ -117,8 +118,8 @@ func (s Scenario) checkRoom(r Room) error {
 	if !s.hasSite(r.Home) {
 		return fmt.Errorf("its home %q is no site: there are %s", r.Home, s.siteNames())
 	}
-	if r.Times < 0 || r.Times > mostRooms {
-		return fmt.Errorf("%d times: write 1 to %d", r.Times, mostRooms)
+	if r.Times < 0 || r.Times > maxRooms {
+		return fmt.Errorf("%d times: write 1 to %d", r.Times, maxRooms)
 	}
 	if r.From >= s.Lasts || r.Mute >= s.Lasts {
 		return fmt.Errorf("its callers come, or mute themselves, after all have hung up, at %s: let them talk longer (lasts), or do so sooner", Duration(s.Lasts))

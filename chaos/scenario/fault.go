@@ -9,12 +9,11 @@ import (
 	"github.com/conclave-voice/conclave/testenv/wan"
 )
 
-// Fault is one thing that is broken. Which fields count is told by the menu.
+// Fault is one injected fault. The menu defines which fields apply.
 type Fault struct {
 	Kind Kind
-	// On is what it is done to. Of a link it is the two places, or one that loses all its
-	// links. Nodes are named by themselves, by their site, or by their part in a room, such
-	// as "focus of red": see [PartOf].
+	// On lists the targets. For a link these are its two ends, or one place that loses all its links. Nodes are given by name, by site, or
+	// by their role in a room, such as "focus of red": see [PartOf].
 	On      []string
 	OneWay  bool           // of a link: only what goes from the first place to the second
 	Only    string         // of a link: this class of packets, as the lab names them; empty: all
@@ -23,12 +22,12 @@ type Fault struct {
 	NewDisk bool           // nodes come back without their data
 
 	To       float64       // of Starve: the share of the time that a node has left to run in, 0 to 1
-	Ahead    time.Duration // of Clock: by so much it is wrong; below 0: it is behind
+	Ahead    time.Duration // for Clock: the offset; negative: behind
 	Drift    float64       // of Clock: seconds that it gains in each
 	Slow     time.Duration // of Disk and Trouble: by so much each answer comes later
 	Full     bool          // of Disk: there is no room left
 	ReadOnly bool          // of Disk: what is written fails
-	Failing  bool          // of Disk: what is to be kept for sure fails; of Names: each question does
+	Failing  bool          // for Disk: fsync fails; for Names: each query fails
 	Silent   bool          // of Names: nobody answers
 	Refuse   bool          // of Trouble: connections break, and new ones are refused
 	Conflict float64       // of Trouble: the share of transactions that others were faster than
@@ -54,7 +53,7 @@ func PartOf(target string) (part, room string) {
 	return part, room
 }
 
-// String is what [ParseFault] reads.
+// String returns the form that [ParseFault] reads.
 func (f Fault) String() string {
 	between := " "
 	if f.OneWay {
@@ -143,7 +142,7 @@ func (f *Fault) readOption(e Entry, phrase string) error {
 	return wrong
 }
 
-// complete says what is missing.
+// complete returns an error if a required value is missing.
 func (f *Fault) complete() error {
 	switch {
 	case f.Kind == Flap && f.Every < 2*shortestFlap:

@@ -26,9 +26,9 @@ type Traffic struct {
 const (
 	// longestLoadStay is below the time after which nodes release a caller who sends no RTP.
 	longestLoadStay = 30 * time.Second
-	mostLoadRate    = 1000
-	// mostLoadCalls bounds memory and the report, which has every call.
-	mostLoadCalls = 1_000_000
+	maxLoadRate     = 1000
+	// maxLoadCalls bounds memory and the report, which has every call.
+	maxLoadCalls = 1_000_000
 )
 
 // HasLoad reports whether the scenario has a load.
@@ -63,12 +63,12 @@ func (s Scenario) checkLoad() error {
 		return nil
 	case t.Rate <= 0 || t.Rooms == 0 || t.Stay <= 0:
 		return errLoadIncomplete
-	case t.Rooms < 0 || t.Rooms > mostRooms:
-		return fmt.Errorf("the load has %d rooms: write 1 to %d", t.Rooms, mostRooms)
+	case t.Rooms < 0 || t.Rooms > maxRooms:
+		return fmt.Errorf("the load has %d rooms: write 1 to %d", t.Rooms, maxRooms)
 	case t.Stay > longestLoadStay:
 		return fmt.Errorf("load calls send no audio, so nodes would release them: let them stay at most %s", Duration(longestLoadStay))
-	case t.Rate > mostLoadRate || calls > mostLoadCalls:
-		return fmt.Errorf("the load is too high: write a rate of at most %d, and make at most %d calls in all", mostLoadRate, mostLoadCalls)
+	case t.Rate > maxLoadRate || calls > maxLoadCalls:
+		return fmt.Errorf("the load is too high: write a rate of at most %d, and make at most %d calls in all", maxLoadRate, maxLoadCalls)
 	}
 	for _, a := range t.Via {
 		if err := s.checkAccess(a); err != nil {

@@ -33,7 +33,7 @@ const (
 	Restore    Kind = "restore"
 )
 
-// Target is what a fault is done to.
+// Target is the kind of object that a fault affects.
 type Target int
 
 // The targets.

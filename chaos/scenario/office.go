@@ -52,8 +52,8 @@ const (
 // Actions are the steps of every day, in order.
 var Actions = []Action{Dial, Answer, Hold, Park, Retrieve, Transfer, Leave, Listen, Finish}
 
-// mostDays is the number of a customer's park slots.
-const mostDays = 9
+// maxDays is the number of a customer's park slots.
+const maxDays = 9
 
 const (
 	phonesExample = "phones: caller at a-1, receptionist at a-2, colleague at b-1, owner at b-1"

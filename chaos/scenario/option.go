@@ -14,7 +14,7 @@ import (
 // option is something that can be said of a fault behind a comma.
 type option struct {
 	read  func(f *Fault, phrase string) (is bool, err error)
-	write func(f Fault) string // empty: it is not said
+	write func(f Fault) string // empty: omitted
 }
 
 // valued is an option that is a word and a value.
@@ -70,7 +70,7 @@ func flag(words string, field func(*Fault) *bool) option {
 	}
 }
 
-// What can be said of faults.
+// The options of faults.
 var (
 	only     = valued("only", func(f *Fault) *string { return &f.Only }, class, func(s string) string { return s })
 	every    = timed("every", func(f *Fault) *time.Duration { return &f.Every })

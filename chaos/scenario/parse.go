@@ -21,8 +21,7 @@ const Extension = ".yaml"
 // Load reads the scenario of a file.
 func Load(path string) (Scenario, error) { return document.Load(path, Parse) }
 
-// Parse reads a scenario and checks it. path is that of its file, for its name and for what
-// is said of mistakes.
+// Parse reads and validates a scenario. path supplies its name, and appears in errors.
 func Parse(path string, text []byte) (Scenario, error) {
 	s := Scenario{Name: strings.TrimSuffix(filepath.Base(path), Extension)}
 	err := document.Read(path, text, "what it shows, its sites, its rooms and how long it lasts",

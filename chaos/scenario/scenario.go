@@ -13,13 +13,13 @@ import (
 // Database is the place of the database, which has a link to each site.
 const Database = "db"
 
-// Scenario is a run that is to be.
+// Scenario describes a run.
 type Scenario struct {
-	Name    string   // that of its file, without .yaml
+	Name    string   // the file's name, without .yaml
 	Shows   string   // in one sentence
-	Proves  []string // names of requirements, as its author has them
+	Proves  []string // requirement names, chosen by its author
 	Sites   []Site
-	WAN     wan.Impairment // between all places, when nothing is broken
+	WAN     wan.Impairment // between all places, without faults
 	Servers Servers        // of the database
 	// ServiceAddresses gives each node one, which UDP callers dial.
 	ServiceAddresses bool
@@ -31,8 +31,8 @@ type Scenario struct {
 	Users        Users
 	Payments     time.Duration // between two top-ups, refunds or adjustments by the API; 0: there are none
 	Playback     time.Duration // when finished recordings are played besides at the end; 0: only then
-	Pace         float64       // calls that are begun in a second at most
-	Lasts        time.Duration // from when all callers are in, until they hang up
+	Pace         float64       // maximum new calls per second
+	Lasts        time.Duration // from the last join until the callers hang up
 	Faults       []Step        // in the order of their times
 	Expect       Expect
 }
@@ -43,15 +43,15 @@ type Site struct {
 	Nodes int
 }
 
-// Room is a room, and who talks there.
+// Room is a room with its callers.
 type Room struct {
 	Name    string
-	Home    string // the site that has it when all is well
+	Home    string // home site
 	Callers []Party
 	// Shortest and Longest are how long a caller stays before it hangs up and another one
 	// calls in its place. Both 0: until the end.
 	Shortest, Longest time.Duration
-	// From is when its callers come, from when all others are in; 0: they are some of those.
+	// From is when its callers dial, counted from when the initial callers have joined; 0: they are initial callers.
 	From time.Duration
 	// Mute is when its callers mute themselves by *6, counted as From; 0: never.
 	Mute time.Duration
@@ -61,21 +61,20 @@ type Room struct {
 	// Split is when its callers take their Places, of which there is one for each. It is counted as From; 0: never.
 	Split  time.Duration
 	Places []history.Place
-	// Bridge: when sites had lost each other, its callers are to be together again.
+	// Bridge merges its conferences after a partition.
 	Bridge bool
 	// Record: all its conferences are recorded.
 	Record bool
 	// Video: its callers are video phones.
 	Video bool
-	// Grace is for how long its callers may go on without a moderator, whom they need; 0: they need
-	// none.
+	// Grace is how long its callers may continue without a moderator; 0: they need none.
 	Grace time.Duration
 	// Times is how many such rooms there are: the first has the name, the others NAME-2 and
 	// so on.
 	Times int
 }
 
-// Party is callers who are alike.
+// Party is a group of identical callers.
 type Party struct {
 	Count  int
 	Role   history.Role
@@ -83,10 +82,10 @@ type Party struct {
 	Access Access
 }
 
-// Step is a fault in its time.
+// Step is a scheduled fault.
 type Step struct {
-	At  time.Duration // from when all callers are in
-	For time.Duration // until it is mended; 0: when the callers hang up, or it mends itself
+	At  time.Duration // after all callers have joined
+	For time.Duration // until the repair; 0: until the callers hang up, or it ends by itself
 	Aim Aim
 	Fault
 }
@@ -100,31 +99,28 @@ type Aim struct {
 // AimTime is how long a fault waits for its step. Then it comes anyway.
 const AimTime = 8 * time.Second
 
-// Expect is what may come of a run. What it does not say is promised for every run, and
-// package check has it.
+// Expect is a run's allowed outcome. Package check has the defaults.
 type Expect struct {
-	Calm  time.Duration          // for which a caller may be without its room when nothing is broken
+	Calm  time.Duration          // longest audio gap without a fault
 	After map[Kind]time.Duration // the same after a fault of a kind
-	// Lost are sites whose callers may lose their calls: all that could go on with them is
-	// broken.
+	// Lost are the sites whose calls may drop, because no node is left to fail over to.
 	Lost []string
-	// Rest is how long after the end, when all faults are mended and all callers have hung
-	// up, something may be left.
+	// Rest is how long state may linger after all faults and calls have ended.
 	Rest time.Duration
 	// Stored is how long after the last call of the load its usage records may take; 0: the default.
 	Stored time.Duration
 }
 
-// The values of what a scenario does not say.
+// Defaults of a scenario.
 const (
 	defaultPace = 5
 	defaultRest = 2 * time.Minute
 )
 
-// Node is the name of the nth node, from 1 on.
+// Node returns the name of the nth node, counted from 1.
 func (s Site) Node(n int) string { return fmt.Sprintf("%s-%d", s.Name, n) }
 
-// Nodes are those of all sites.
+// Nodes returns the nodes of all sites.
 func (s Scenario) Nodes() (names []string) {
 	for _, site := range s.Sites {
 		for n := range site.Nodes {
@@ -139,7 +135,7 @@ func (s Scenario) Records() bool {
 	return slices.ContainsFunc(s.Rooms, func(r Room) bool { return r.Record })
 }
 
-// AllRooms are the rooms with those that are alike, each by itself.
+// AllRooms returns the rooms with Times expanded.
 func (s Scenario) AllRooms() (rooms []Room) {
 	for _, r := range s.Rooms {
 		times := max(r.Times, 1)

@@ -45,7 +45,7 @@ expect:
   rest: 3m
 `
 
-// What is written is what is read, so that a random run can be kept as a file.
+// Scenarios round-trip through text, so that a random run can be saved.
 func TestTextIsReadAndWritten(t *testing.T) {
 	s, err := Parse("dir/sample.yaml", []byte(sample))
 	if err != nil {
@@ -70,8 +70,8 @@ func TestTextIsReadAndWritten(t *testing.T) {
 	}
 }
 
-// A mistake is told with its line, and with what to write instead.
-func TestMistakes(t *testing.T) {
+// An error names its line and the fix.
+func TestParseErrors(t *testing.T) {
 	for _, c := range []struct{ old, new, says string }{
 		{"lasts: 1m30s", "lasts: long", `line 20: "long": write a time`},
 		{"lasts: 1m30s", "length: 90s", `line 20: there is no key "length" here: there are database, expect, faults, lasts`},

@@ -24,7 +24,7 @@ faults:
   - at 40s: restore, dump
 `
 
-func TestServerMistakes(t *testing.T) {
+func TestServerErrors(t *testing.T) {
 	if s, err := Parse("x.yaml", []byte(failover)); err != nil || s.String() != failover {
 		t.Fatalf("%v\n%s", err, s)
 	}

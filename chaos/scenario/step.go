@@ -10,7 +10,7 @@ import (
 	"github.com/conclave-voice/conclave/chaos/model"
 )
 
-// String is the step as a scenario has it: "at 10s for 20s: cut a b".
+// String returns the step in scenario syntax: "at 10s for 20s: cut a b".
 func (s Step) String() string { return s.when() + ": " + s.Fault.String() }
 
 func (s Step) when() string {
@@ -37,7 +37,7 @@ func parseAim(text string) (Aim, error) {
 	return Aim{model.Verb(verb), d}, nil
 }
 
-// Lasts is whether it goes on until it is mended. Other faults are over by themselves.
+// Lasts reports whether the fault persists until repaired. Others end by themselves.
 func (f Fault) Lasts() bool { return f.Kind.entry().Lasts }
 
 // parseWhen reads "at 10s for 20s", and an aim behind a comma.
@@ -65,7 +65,7 @@ func parseWhen(text string) (s Step, err error) {
 	return s, nil
 }
 
-// Duration is a time without parts that are 0: 2m, not 2m0s.
+// Duration formats d without zero units: 2m, not 2m0s.
 func Duration(d time.Duration) string {
 	text := d.String()
 	if strings.HasSuffix(text, "m0s") {

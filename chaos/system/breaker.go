@@ -26,7 +26,7 @@ type Breaker struct {
 	hosts map[string]*host
 }
 
-// linkFaults are those that go on, in the order in which they began.
+// linkFaults are the active link faults, ordered by start.
 type linkFaults struct {
 	sync.Mutex
 	next   int
@@ -39,7 +39,7 @@ type activeLink struct {
 	scenario.Fault
 }
 
-// host is what goes on at a node. Its lock is held while the node is changed.
+// host has a node's active faults. Its lock is held while the node is changed.
 type host struct {
 	sync.Mutex
 	name         string
@@ -66,9 +66,8 @@ type Mend func(context.Context) error
 
 func nothing(context.Context) error { return nil }
 
-// Break begins a fault, whose nodes have been found: On has no parts such as "focus of red".
-// It returns when things are broken or, for a fault that ends by itself, when it is over.
-// When it fails, what it could do of it stays until it is mended.
+// Break injects a fault whose nodes are resolved: On has no roles such as "focus of red". It returns when the fault is in effect or, if it
+// ends by itself, is over. After an error, partial effects remain until mended.
 func (b *Breaker) Break(ctx context.Context, f scenario.Fault) (Mend, error) {
 	b.log.Info("break", "fault", f.String())
 	switch f.Kind {
@@ -141,7 +140,7 @@ func (l *linkFaults) remove(ctx context.Context, b *Breaker, id int) error {
 	return l.set(ctx, b)
 }
 
-// set has all links be as the faults say that go on. The lock is held.
+// set applies the active faults to all links. The lock is held.
 func (l *linkFaults) set(ctx context.Context, b *Breaker) error {
 	var faults []scenario.Fault
 	for _, a := range l.active {

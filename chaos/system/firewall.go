@@ -12,7 +12,7 @@ import (
 	"github.com/conclave-voice/conclave/testenv/wan"
 )
 
-// table is the one that cuts are made with. Who removes it at a host mends all of them.
+// table is the nftables table for cuts. Deleting it at a host heals them all.
 const table = "inet conclave_chaos"
 
 // firewall is the script for nft(8) that has a node of a site drop what is cut: what comes

@@ -26,7 +26,7 @@ import (
 	"github.com/conclave-voice/conclave/testenv/wan"
 )
 
-// Hosts is a cluster that an inventory tells of.
+// Hosts is a cluster described by an inventory.
 type Hosts struct {
 	inventory Inventory
 	program   string // for the operator's commands

@@ -24,8 +24,7 @@ type Inventory struct {
 	Sites    []InventorySite
 	// Rooms are there if this is another conference server, which has no Store.
 	Rooms []Room
-	// Commands are what is run by a shell at a host, with the node's name in $NODE; by
-	// default those of systemd for the unit "conclave".
+	// Commands are shell commands run at a host, with the node's name in $NODE. The defaults use the systemd unit "conclave".
 	Commands map[string]string
 }
 
@@ -73,7 +72,7 @@ func systemd() map[string]string {
 // LoadInventory reads an inventory's file.
 func LoadInventory(path string) (Inventory, error) { return document.Load(path, ParseInventory) }
 
-// ParseInventory reads an inventory. path is that of its file, for what is said of mistakes.
+// ParseInventory reads an inventory. path appears in errors.
 func ParseInventory(path string, text []byte) (Inventory, error) {
 	i := Inventory{Commands: systemd()}
 	err := document.Read(path, text, "the URL of its database, or rooms, and its sites", func(r *document.Reader, n *yaml.Node) {

@@ -87,7 +87,7 @@ rooms: [{number: "600", node: yate}, {number: "601", node: yate, code: "1234"}]
 	}
 }
 
-// The rules for a firewall are what is cut, and nft takes them.
+// The firewall rules match the cuts, and nft accepts them.
 func TestFirewall(t *testing.T) {
 	i, err := ParseInventory("i.yaml", []byte(inventoryText))
 	if err != nil {
@@ -125,11 +125,11 @@ func TestFirewall(t *testing.T) {
 	}
 }
 
-// load has nft(8) take a script, in a namespace of its own, twice.
+// load runs a script through nft(8) twice, in a private namespace.
 func load(t *testing.T, script string) {
 	t.Helper()
 	if _, err := exec.LookPath("nft"); err != nil {
-		return // the texts are looked at all the same
+		return // the texts are still checked
 	}
 	tools.NeedNamespaces(t)
 	set, err := netns.New(t.Context())

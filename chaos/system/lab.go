@@ -22,7 +22,7 @@ import (
 	"github.com/conclave-voice/conclave/testenv/wan"
 )
 
-// LabOptions say what lab is made for a scenario.
+// LabOptions configure a scenario's lab.
 type LabOptions struct {
 	Scenario scenario.Scenario // its sites, its WAN, and what has to be there to be broken
 	Seed     uint64            // of what the WAN loses
@@ -49,7 +49,7 @@ const again = time.Second
 // StartLab fails, nothing is left but its directory.
 func StartLab(ctx context.Context, o LabOptions) (*Lab, error) {
 	spec := lab.Spec{Database: o.Scenario.Servers.PrimaryAt(), Replica: o.Scenario.Servers.Replica,
-		WAN: o.Scenario.WAN, Seed: o.Seed, Dir: o.Dir, Again: again, Log: o.Log,
+		WAN: o.Scenario.WAN, Seed: o.Seed, Dir: o.Dir, RestartDelay: again, Log: o.Log,
 		Public: o.Scenario.HasPublic(), ServiceAddresses: o.Scenario.ServiceAddresses, StandbySites: o.Scenario.StandbySites,
 		TLS: slices.ContainsFunc(o.Scenario.Accesses(), func(a scenario.Access) bool { return a.Via == endpoint.TLS })}
 	for _, s := range o.Scenario.Sites {
@@ -136,7 +136,7 @@ func (s *Lab) Kill(_ context.Context, node string) error {
 	return err
 }
 
-// stopTime is far more than a node needs to give its calls away.
+// stopTime is far more than a node needs to hand over its calls.
 const stopTime = time.Minute
 
 // Stop sends SIGTERM. A node that does not end in time writes its goroutines into its log,

@@ -8,8 +8,7 @@ import (
 	"github.com/conclave-voice/conclave/testenv/wan"
 )
 
-// states are those of all directions between places while faults go on, in the order in
-// which these began. calm is how links are otherwise.
+// states returns the state of every link direction under the active faults, which are ordered by start. calm is the baseline.
 func states(places []string, calm wan.Impairment, active []scenario.Fault) (all []wan.State) {
 	for _, from := range places {
 		for _, to := range places {

@@ -23,7 +23,7 @@ func fault(t *testing.T, text string) scenario.Fault {
 	return f
 }
 
-// What links do follows from the faults that go on: the end of one leaves the others.
+// Link states derive from the active faults, so ending one leaves the others.
 func TestFaultsOfLinksAddUp(t *testing.T) {
 	for _, c := range []struct {
 		faults []string
@@ -68,7 +68,7 @@ func inWords(s wan.State) string {
 	return text
 }
 
-// fake is a system that notes what is done to it.
+// fake is a system that records its calls.
 type fake struct {
 	System
 	sync.Mutex
@@ -83,7 +83,7 @@ func (f *fake) note(words ...string) error {
 	return nil
 }
 
-func (f *fake) told() string {
+func (f *fake) recorded() string {
 	f.Lock()
 	defer f.Unlock()
 	text := strings.Join(f.did, "; ")
@@ -127,8 +127,7 @@ func newFake() (*fake, *Breaker) {
 	return f, NewBreaker(f, wan.Impairment{}, hclog.NewNullLogger())
 }
 
-// A node that two faults have taken down starts after the end of both, and one that was
-// frozen meanwhile stands still again.
+// A node downed by two faults starts after both end, and one that was frozen meanwhile is frozen again.
 func TestFaultsOfNodesOverlap(t *testing.T) {
 	f, b := newFake()
 	ctx := t.Context()
@@ -147,7 +146,7 @@ func TestFaultsOfNodesOverlap(t *testing.T) {
 	}
 	want := func(text string) {
 		t.Helper()
-		if got := f.told(); got != text {
+		if got := f.recorded(); got != text {
 			t.Errorf("done: %s\nwant: %s", got, text)
 		}
 	}

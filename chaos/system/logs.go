@@ -53,8 +53,7 @@ func readLog(node, file string, in io.Reader, since time.Time) (found []history.
 	return found, nil
 }
 
-// readLine gives the time of a line, if it has one, whether it is worth to be told, and
-// whether the program died or had a data race.
+// readLine returns a line's time, if any, whether it is worth reporting, and whether it shows a crash or a data race.
 func readLine(line []byte) (at time.Time, bad, crash bool) {
 	text := string(line)
 	for _, word := range fatal {

@@ -25,11 +25,11 @@ func (s *Lab) Harm(ctx context.Context, f scenario.Fault) (Mend, error) {
 	case scenario.Part:
 		return s.part(ctx, f)
 	case scenario.Trouble:
-		return s.trouble(f)
+		return s.breakDatabase(f)
 	case scenario.Starve:
 		return s.toNodes(f, func(p *lab.Process) error { return p.Starve(f.To) }, func(p *lab.Process) error { p.Feed(); return nil })
 	case scenario.Clock:
-		return s.toNodes(f, func(p *lab.Process) error { return p.SetClock(f.Ahead, f.Drift) }, (*lab.Process).RightClock)
+		return s.toNodes(f, func(p *lab.Process) error { return p.SetClock(f.Ahead, f.Drift) }, (*lab.Process).ResetClock)
 	case scenario.Disk:
 		return s.toNodes(f, func(p *lab.Process) error { return breakDisk(p.Disk, f) }, func(p *lab.Process) error { return mendDisk(p.Disk, f) })
 	case scenario.PowerCut:
@@ -39,7 +39,8 @@ func (s *Lab) Harm(ctx context.Context, f scenario.Fault) (Mend, error) {
 		if f.Silent {
 			mood = names.Silent
 		}
-		return s.toNodes(f, func(p *lab.Process) error { p.Names.Be(mood); return nil }, func(p *lab.Process) error { p.Names.Be(names.Well); return nil })
+		return s.toNodes(f, func(p *lab.Process) error { p.Names.SetMode(mood); return nil },
+			func(p *lab.Process) error { p.Names.SetMode(names.Healthy); return nil })
 	case scenario.Expire:
 		return s.toNodes(f, func(p *lab.Process) error { return s.operator.Certify(p.Name, time.Now()) },
 			func(p *lab.Process) error { return s.operator.Certify(p.Name, time.Now().AddDate(1, 0, 0)) })
@@ -123,9 +124,8 @@ func (s *Lab) part(ctx context.Context, f scenario.Fault) (Mend, error) {
 	return func(ctx context.Context) error { return all(ctx, s.lab.HealNodes) }, all(ctx, s.lab.CutNodes)
 }
 
-// trouble has something go wrong with the database for some sites or nodes, or for all. Who
-// looks at the database for the run is at none of them.
-func (s *Lab) trouble(f scenario.Fault) (Mend, error) {
+// breakDatabase injects a database fault for some sites or nodes, or all. The run's own connection is unaffected.
+func (s *Lab) breakDatabase(f scenario.Fault) (Mend, error) {
 	from := f.On
 	if len(from) == 0 {
 		for _, site := range s.Sites() {

@@ -132,7 +132,7 @@ func (b *Breaker) near(node string) (list []string) {
 	return list
 }
 
-// rotateKeys gives all nodes new keys, by the first that is there.
+// rotateKeys rotates all nodes' keys through the first available node.
 func (b *Breaker) rotateKeys(ctx context.Context) error {
 	var err error
 	for _, site := range b.system.Sites() {

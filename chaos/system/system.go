@@ -28,7 +28,7 @@ type System interface {
 	// Start starts a node that has ended, with its data or, with a new disk, without. It may
 	// not be ready when Start returns.
 	Start(ctx context.Context, node string, newDisk bool) error
-	// Freeze has a node stand still, or go on.
+	// Freeze pauses or resumes a node.
 	Freeze(ctx context.Context, node string, on bool) error
 	// Harm does what a system can have wrong with its machines and its database; nodes are
 	// named by themselves. Where it has no such fault, that is an error.
@@ -48,8 +48,8 @@ type System interface {
 	Phone(ctx context.Context, location string, kind endpoint.Kind) (caller.Options, error)
 	// Callers is the network from which the nodes see a site's phones come.
 	Callers(site string) netip.Prefix
-	// Store is the database, seen from where no cut is in the way; nil: this is another
-	// conference server, and there is neither that nor what Get, Do and Logs are for.
+	// Store returns a database connection that bypasses all cuts. It is nil for another conference server, to which Get, Do and Logs do
+	// not apply either.
 	Store() *sql.DB
 	// StrayWrites names the tables that have changed at a running old primary since it was superseded.
 	StrayWrites(ctx context.Context) ([]string, error)
@@ -71,7 +71,7 @@ type Site struct {
 // Room is one of another conference server.
 type Room struct {
 	Number string // that is called
-	Code   string // that is keyed in then, with a # behind it; empty: none
+	Code   string // then entered, followed by #; empty: none
 	Node   string // where it is mixed
 }
 

@@ -70,7 +70,7 @@ func randomEpisodes(endpoints []model.Endpoint, lasts time.Duration, random *ran
 		if len(free) < max(3, len(endpoints)/4) { // otherwise the same few would meet again and again
 			continue
 		}
-		e := model.Episode{At: at, Steps: tell(byName, castOf(free, random), random), Patient: random.IntN(3) > 0}
+		e := model.Episode{At: at, Steps: randomSteps(byName, castOf(free, random), random), Patient: random.IntN(3) > 0}
 		end := at + StepTimes(e)[len(e.Steps)]
 		if len(e.Steps) == 0 || end > lasts {
 			continue

@@ -28,8 +28,8 @@ type story struct {
 	steps     []model.Step
 }
 
-// tell returns the steps of an episode with some of a cast, or none.
-func tell(endpoints map[string]model.Endpoint, cast []string, random *rand.Rand) []model.Step {
+// randomSteps returns the steps of an episode with some of a cast, or none.
+func randomSteps(endpoints map[string]model.Endpoint, cast []string, random *rand.Rand) []model.Step {
 	s := &story{random: random, endpoints: endpoints, cast: cast, state: model.Begin(endpoints)}
 	for length := 3 + random.IntN(7); len(s.steps) == 0 || !s.state.Done(); {
 		verbs := model.Verbs

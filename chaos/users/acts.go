@@ -18,7 +18,7 @@ const (
 	announcement = 7 * time.Second
 	// keying is how long an access code takes.
 	keying = 2 * time.Second
-	// breakoutPrompt is how long a caller is told its new room.
+	// breakoutPrompt is the length of the new room's announcement.
 	breakoutPrompt = 4 * time.Second
 )
 
@@ -37,7 +37,7 @@ func (e *episode) waits(step model.Step) time.Duration {
 	return 0
 }
 
-// act does what the actor does. Requests that wait for the other parties go on in the background.
+// act performs the actor's step. Requests that wait for other parties continue in the background.
 func (e *episode) act(ctx context.Context, step model.Step, next model.State) error {
 	if step.Verb.OfOperator() {
 		return e.operate(ctx, step, next)

@@ -19,8 +19,8 @@ const (
 	pollEvery = 30 * time.Millisecond
 	// stepTimeout is well beyond the budgets, so that the report can say how late a step was. A certain step waits longer.
 	stepTimeout, certainTimeout = 15 * time.Second, 30 * time.Second
-	// patience outlasts every gap after which a call may go on.
-	patience = 45 * time.Second
+	// mediaTimeout exceeds every gap that a call may survive.
+	mediaTimeout = 45 * time.Second
 	// mergeTime is how long after a repair a participant may still be in a local conference.
 	mergeTime = 5 * time.Second
 )
@@ -76,7 +76,7 @@ func (e *episode) pause(ctx context.Context, next model.Step) bool {
 		switch {
 		case wait <= 0 && (!e.plan.Patient || deaf == model.None || e.state.Prompts()):
 			return ctx.Err() == nil
-		case wait < -patience:
+		case wait < -mediaTimeout:
 			e.seen.Loss = &history.CallLoss{At: time.Now(), Leg: deaf, Silent: true, Reason: "its party gave up"}
 			return false
 		case wait <= 0:

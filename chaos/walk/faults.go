@@ -53,7 +53,7 @@ func (w *walker) otherThan(site scenario.Site) scenario.Site {
 	return one(w, slices.DeleteFunc(slices.Clone(w.sites), func(s scenario.Site) bool { return s == site })...)
 }
 
-// outage takes the majority of a site's nodes away, for so long that callers give up.
+// outage takes down the majority of a site's nodes until callers give up.
 func (w *walker) outage(at time.Duration, site scenario.Site) scenario.Step {
 	nodes := scenario.Scenario{Sites: []scenario.Site{site}}.Nodes()
 	w.random.Shuffle(len(nodes), func(i, k int) { nodes[i], nodes[k] = nodes[k], nodes[i] })

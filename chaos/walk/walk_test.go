@@ -13,7 +13,7 @@ import (
 	"github.com/conclave-voice/conclave/chaos/traffic"
 )
 
-// A seed gives one scenario, which can be, and which can be written and read.
+// A seed determines one valid scenario, which round-trips through text.
 func TestRandomIsRepeatable(t *testing.T) {
 	kinds, hit, aimed := map[scenario.Kind]int{}, map[string]bool{}, 0
 	for seed := range uint64(300) {

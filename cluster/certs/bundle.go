@@ -25,7 +25,7 @@ type Bundle struct {
 	now      atomic.Pointer[content]
 }
 
-// content is what the files held when they were read.
+// content holds the files as they were last read.
 type content struct {
 	certificate tls.Certificate
 	authorities []*x509.Certificate

@@ -86,7 +86,7 @@ func connect(t *testing.T, client, server *tls.Config) (Identity, error) {
 }
 
 // Nodes of one cluster know each other, and nobody else is let in.
-func TestWhoIsLetIn(t *testing.T) {
+func TestWhichPeersAreAccepted(t *testing.T) {
 	c, other := newCluster(t, "one"), newCluster(t, "one")
 	a, b, far := c.node("west", "a"), c.node("west", "b"), c.node("east", "far")
 	stranger := other.node("west", "b")

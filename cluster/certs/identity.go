@@ -24,8 +24,7 @@ func (i Identity) uri() *url.URL {
 	return &url.URL{Scheme: scheme, Host: i.Cluster, Path: "/" + i.Site + "/" + i.Node}
 }
 
-// names are what a cluster, a site and a node may be called: they become parts of host
-// names, file names and metrics.
+// names matches valid cluster, site and node names, which become parts of host names, file names and metrics.
 var names = regexp.MustCompile(`^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$`)
 
 // Validate returns an error if one of the names is invalid.

@@ -29,7 +29,7 @@ type Revocation struct {
 // Lists holds certificate revocation lists (CRLs), at most one for each CA.
 type Lists []list
 
-// list is what an authority has revoked (RFC 5280, section 5).
+// list is a CA's certificate revocation list (RFC 5280, section 5).
 type list struct {
 	*x509.RevocationList
 	nodes []revokedNode
@@ -82,7 +82,7 @@ func parseLists(text []byte) (lists Lists, err error) {
 	return lists, nil
 }
 
-// signedBy has the lists that one of the authorities has signed. The error tells of the others.
+// signedBy returns the lists that one of the authorities has signed. The error describes the others.
 func (l Lists) signedBy(authorities []*x509.Certificate) (believed Lists, err error) {
 	var refused []error
 	for _, list := range l {
@@ -113,23 +113,23 @@ func readLists(path string, authorities []*x509.Certificate) (Lists, error) {
 	return lists, nil
 }
 
-// by says whether both lists are of one authority.
+// by reports whether both lists have the same issuer.
 func (l list) by(other list) bool {
 	return bytes.Equal(l.RawIssuer, other.RawIssuer) && bytes.Equal(l.AuthorityKeyId, other.AuthorityKeyId)
 }
 
 // Join returns the newest list of each CA, and reports whether any of them came from others.
-func (l Lists) Join(others Lists) (joined Lists, news bool) {
+func (l Lists) Join(others Lists) (joined Lists, changed bool) {
 	joined = slices.Clone(l)
 	for _, o := range others {
 		switch at := slices.IndexFunc(joined, o.by); {
 		case at < 0:
-			joined, news = append(joined, o), true
+			joined, changed = append(joined, o), true
 		case o.Number.Cmp(joined[at].Number) > 0:
-			joined[at], news = o, true
+			joined[at], changed = o, true
 		}
 	}
-	return joined, news
+	return joined, changed
 }
 
 // PEM encodes the lists for files and messages.
@@ -293,11 +293,11 @@ func (b *Bundle) Lists() Lists { return b.now.Load().revoked }
 
 // Learn adopts the lists that are newer than those in force, and reports whether there were any. An error means that they are in
 // force but could not be saved to disk.
-func (b *Bundle) Learn(lists Lists) (news bool, err error) {
+func (b *Bundle) Learn(lists Lists) (changed bool, err error) {
 	b.changing.Lock()
 	defer b.changing.Unlock()
 	c := *b.now.Load()
-	if c.revoked, news = c.revoked.Join(lists); !news {
+	if c.revoked, changed = c.revoked.Join(lists); !changed {
 		return false, nil
 	}
 	b.now.Store(&c)

@@ -18,16 +18,16 @@ func (c *cluster) revoke(site, node string) Lists {
 	return lists
 }
 
-func (c *cluster) learn(b *Bundle, lists Lists) (news bool) {
+func (c *cluster) learn(b *Bundle, lists Lists) (changed bool) {
 	c.Helper()
-	news, err := b.Learn(lists)
+	changed, err := b.Learn(lists)
 	if err != nil {
 		c.Fatal(err)
 	}
-	return news
+	return changed
 }
 
-// letsIn says whether a server lets a client in.
+// letsIn reports whether a server accepts a client.
 func letsIn(t *testing.T, server, client *Bundle) bool {
 	t.Helper()
 	_, err := connect(t, client.ClientTLS(client.AnyNode()), server.ServerTLS(server.AnyNode()))
@@ -134,7 +134,7 @@ func TestAnOlderListReplacesNoNewerOne(t *testing.T) {
 			t.Error("an older list is in force")
 		}
 	}
-	// A copy of the authority that knows of nothing goes on from what nodes have.
+	// A copy of the CA without a revocation list continues from the nodes' list.
 	if err := os.Remove(filepath.Join(c.authority(), revokedFile)); err != nil {
 		t.Fatal(err)
 	}

@@ -19,8 +19,8 @@ type Statement struct {
 	Chain     [][]byte `json:"Chain"` // the node's certificate and any intermediates, in DER
 }
 
-// saying sets what is signed as a statement apart from all else that a node signs with its key.
-const saying = "conclave statement\x00"
+// statementPrefix sets what is signed as a statement apart from all else that a node signs with its key.
+const statementPrefix = "conclave statement\x00"
 
 // algorithmOf is how a key signs.
 func algorithmOf(key crypto.PublicKey) (a x509.SignatureAlgorithm, hash crypto.Hash) {
@@ -42,7 +42,7 @@ func (b *Bundle) State(text []byte) (Statement, error) {
 	if !ok {
 		return Statement{}, fmt.Errorf("%s cannot sign", keyFile)
 	}
-	signed := append([]byte(saying), text...)
+	signed := append([]byte(statementPrefix), text...)
 	_, hash := algorithmOf(key.Public())
 	if hash != 0 {
 		sum := sha256.Sum256(signed)
@@ -76,7 +76,7 @@ func (b *Bundle) StatedBy(s Statement) (Identity, error) {
 		return Identity{}, err
 	}
 	algorithm, _ := algorithmOf(chain[0].PublicKey)
-	if err := chain[0].CheckSignature(algorithm, append([]byte(saying), s.Text...), s.Signature); err != nil {
+	if err := chain[0].CheckSignature(algorithm, append([]byte(statementPrefix), s.Text...), s.Signature); err != nil {
 		return Identity{}, fmt.Errorf("a statement of %s: %w", id, err)
 	}
 	return id, b.AnyNode()(id)

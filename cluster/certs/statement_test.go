@@ -6,8 +6,7 @@ import (
 	"time"
 )
 
-// Everybody can tell who has made a statement, and nobody can change it or make one for another. That
-// of a revoked node is not believed.
+// Any node can verify a statement's author, and none can alter or forge one. A revoked node's statement is rejected.
 func TestStatement(t *testing.T) {
 	c := newCluster(t, "one")
 	a, b := c.node("west", "a"), c.node("east", "b")

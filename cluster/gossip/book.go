@@ -26,8 +26,8 @@ const (
 	refreshAfter = time.Hour
 )
 
-// book keeps the addresses at which members were seen, in memory and in a file.
-type book struct {
+// addressBook keeps the addresses at which members were seen, in memory and in a file.
+type addressBook struct {
 	file string
 
 	mu    sync.Mutex
@@ -48,12 +48,12 @@ type sighting struct {
 	Seen    time.Time      `json:"seen"`
 }
 
-func newBook(file string) *book {
-	return &book{file: file, seen: [2]map[netip.AddrPort]time.Time{{}, {}}}
+func newAddressBook(file string) *addressBook {
+	return &addressBook{file: file, seen: [2]map[netip.AddrPort]time.Time{{}, {}}}
 }
 
-// load reads the file, if there is one. What it cannot read it leaves out.
-func (b *book) load() error {
+// load reads the file, if there is one, and skips unreadable entries.
+func (b *addressBook) load() error {
 	if b.file == "" {
 		return nil
 	}
@@ -80,7 +80,7 @@ func (b *book) load() error {
 }
 
 // learn notes that a member was seen at the address.
-func (b *book) learn(k kind, addr netip.AddrPort, now time.Time) {
+func (b *addressBook) learn(k kind, addr netip.AddrPort, now time.Time) {
 	if !addr.IsValid() || addr.Port() == 0 {
 		return
 	}
@@ -100,7 +100,7 @@ func (b *book) learn(k kind, addr netip.AddrPort, now time.Time) {
 }
 
 // forget drops the address of a node that left.
-func (b *book) forget(k kind, addr netip.AddrPort) {
+func (b *addressBook) forget(k kind, addr netip.AddrPort) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	if _, known := b.seen[k][addr]; known {
@@ -110,7 +110,7 @@ func (b *book) forget(k kind, addr netip.AddrPort) {
 }
 
 // addresses are those of one pool, the last seen first.
-func (b *book) addresses(k kind) []netip.AddrPort {
+func (b *addressBook) addresses(k kind) []netip.AddrPort {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	var list []netip.AddrPort
@@ -120,9 +120,8 @@ func (b *book) addresses(k kind) []netip.AddrPort {
 	return list
 }
 
-// sorted gives one pool's sightings, the newest first, without those that are to be
-// forgotten. b.mu is held.
-func (b *book) sorted(k kind) []sighting {
+// sorted returns one pool's sightings, newest first, without those due to be forgotten. b.mu is held.
+func (b *addressBook) sorted(k kind) []sighting {
 	list := make([]sighting, 0, len(b.seen[k]))
 	for addr, seen := range b.seen[k] {
 		list = append(list, sighting{addr, seen})
@@ -140,7 +139,7 @@ func (b *book) sorted(k kind) []sighting {
 
 // save writes the file if there is something new: beside the old one, and then in its
 // place.
-func (b *book) save() error {
+func (b *addressBook) save() error {
 	b.saving.Lock()
 	defer b.saving.Unlock()
 	b.mu.Lock()

@@ -11,10 +11,10 @@ import (
 
 func port(n int) netip.AddrPort { return netip.AddrPortFrom(host(1), uint16(n)) }
 
-func TestTheBookKeepsWhatItLearns(t *testing.T) {
+func TestAddressBookKeepsLearntAddresses(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "seeds.json")
 	now := time.Date(2030, 1, 1, 0, 0, 0, 0, time.UTC)
-	b := newBook(file)
+	b := newAddressBook(file)
 	b.learn(local, port(1), now)
 	b.learn(local, port(2), now.Add(time.Hour))
 	b.learn(wide, port(3), now)
@@ -26,7 +26,7 @@ func TestTheBookKeepsWhatItLearns(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	again := newBook(file)
+	again := newAddressBook(file)
 	if err := again.load(); err != nil {
 		t.Fatal(err)
 	}
@@ -41,8 +41,8 @@ func TestTheBookKeepsWhatItLearns(t *testing.T) {
 	}
 }
 
-func TestTheBookForgets(t *testing.T) {
-	b := newBook("")
+func TestAddressBookForgets(t *testing.T) {
+	b := newAddressBook("")
 	now := time.Date(2030, 1, 1, 0, 0, 0, 0, time.UTC)
 	b.learn(local, port(1), now)
 	b.learn(local, port(2), now.Add(forgetAfter))

@@ -82,7 +82,7 @@ func start(t *testing.T, c Config) *Gossip {
 func localSeed(g *Gossip) string { return g.self.get().Addresses.LocalGossip.String() }
 func wideSeed(g *Gossip) string  { return g.self.get().Addresses.WideGossip.String() }
 
-// find gives a member as a node knows it; the zero Member if it does not.
+// find returns a node's view of a member, or the zero Member.
 func find(g *Gossip, id string) Member {
 	for _, m := range g.Members() {
 		if m.ID() == id {

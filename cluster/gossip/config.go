@@ -97,8 +97,8 @@ func WideTiming() Timing {
 	}
 }
 
-// name is what clusters, sites and nodes may be called. No slash: it parts site and
-// node, and memberlist reads it in addresses.
+// name matches valid cluster, site and node names. It excludes the slash, which separates site and node, and which memberlist parses in
+// addresses.
 var name = regexp.MustCompile(`^[A-Za-z0-9][A-Za-z0-9._-]{0,62}$`)
 
 // Validate returns an error that lists all problems of the configuration.
@@ -164,7 +164,7 @@ func (p PoolConfig) validate(pool string) error {
 	return nil
 }
 
-// member is what the node says at first.
+// member returns the node's initial metadata.
 func (c Config) member() Member {
 	return Member{Site: c.Site, Node: c.Node, Incarnation: c.Incarnation, Role: c.Role,
 		Addresses: c.Addresses, Raft: c.Raft, Version: c.Version, Level: Level, Alive: true, Since: time.Now()}

@@ -22,7 +22,7 @@ type Gossip struct {
 	self    *self
 	local   *pool
 	wide    *pool
-	book    *book
+	book    *addressBook
 	keys    *keys
 	changed *watch.Set
 	cancel  context.CancelFunc
@@ -48,7 +48,7 @@ func Start(c Config) (*Gossip, error) {
 		c.Network = listen
 	}
 	ctx, cancel := context.WithCancel(context.Background())
-	g := &Gossip{self: &self{member: c.member()}, book: newBook(c.SeedFile), keys: keys,
+	g := &Gossip{self: &self{member: c.member()}, book: newAddressBook(c.SeedFile), keys: keys,
 		changed: &watch.Set{}, cancel: cancel, notes: startNotes(c.Logger.Named("gossip"))}
 	if err := g.book.load(); err != nil {
 		c.Logger.Warn("failed to read the file of known cluster addresses; starting with the seeds alone", "error", err)
@@ -64,7 +64,7 @@ func Start(c Config) (*Gossip, error) {
 	return g, nil
 }
 
-// open binds both pools before it starts either, for each tells the other's address.
+// open binds both pools before it starts either, because each advertises the other's address.
 func (g *Gossip) open(ctx context.Context, c Config) error {
 	var transports [2]memberlist.NodeAwareTransport
 	var addrs [2]netip.AddrPort

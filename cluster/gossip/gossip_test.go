@@ -10,8 +10,7 @@ import (
 	"time"
 )
 
-// One address of either pool and the key are enough to join both pools, and
-// everybody hears what a node says of itself.
+// One address of either pool and the key suffice to join both pools, and all nodes receive a node's metadata.
 func TestOneAddressIsEnoughToJoin(t *testing.T) {
 	network := newCuts()
 	c := config("a", 1, network)
@@ -97,7 +96,7 @@ func TestWhenOthersBegan(t *testing.T) {
 	}
 }
 
-// Who leaves is not taken for failed, and may come back.
+// A node that leaves does not count as failed, and may rejoin.
 func TestLeavingIsNotFailing(t *testing.T) {
 	network := newCuts()
 	a1 := start(t, config("a", 1, network))
@@ -221,7 +220,7 @@ func TestADamagedSeedFileStopsNobody(t *testing.T) {
 	}
 }
 
-// What is sent is encrypted, and the key can be changed while all run.
+// Gossip is encrypted, and the key can be rotated while all nodes run.
 func TestKeysAreChangedWhileRunning(t *testing.T) {
 	network := newCuts()
 	var packets, readable atomic.Int64
@@ -297,7 +296,7 @@ func TestKeysThatCannotBeChangedSo(t *testing.T) {
 	}
 }
 
-// Who does not belong is refused, and the log says what to do.
+// A foreign node is refused, and the log names the fix.
 func TestStrangersAreRefused(t *testing.T) {
 	for name, test := range map[string]struct {
 		spoil func(*Config)

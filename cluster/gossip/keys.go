@@ -7,9 +7,8 @@ import (
 	"github.com/hashicorp/memberlist"
 )
 
-// maxKeys is one key in use and one that comes or goes. It is also what makes removal
-// safe: memberlist's Keyring gives its readers the slice from whose middle it removes,
-// which moves nothing only when the key removed is the last.
+// maxKeys allows the key in use and one being added or removed. It also makes removal safe: memberlist's Keyring removes keys in place
+// from a slice that its readers share, which moves no element only if the removed key is the last.
 const maxKeys = 2
 
 // keys are the encryption keys that both pools hold.

@@ -42,8 +42,7 @@ const (
 	fieldPrimary
 )
 
-// encode gives the version byte and then fields in the protocol buffers wire format,
-// zero values left out.
+// encode returns the version byte and then the non-zero fields in the protocol buffers wire format.
 func (m metadata) encode() []byte {
 	e := encoder{metadataVersion}
 	e.text(fieldSite, m.Site)
@@ -112,7 +111,7 @@ func decode(b []byte) (metadata, error) {
 	return m, nil
 }
 
-// consume reads one field and tells its length.
+// consume reads one field and returns its length.
 func (m *metadata) consume(b []byte) (int, error) {
 	field, kind, tag := protowire.ConsumeTag(b)
 	if tag < 0 {

@@ -13,7 +13,7 @@ import (
 	"github.com/hashicorp/memberlist"
 )
 
-// cuts say which packets and connections between hosts get through.
+// cuts decides which packets and connections between hosts get through.
 type cuts struct {
 	mu   sync.Mutex
 	cut  map[[2]netip.Addr]bool
@@ -118,7 +118,7 @@ func (m *memory) listen(ctx context.Context, bind netip.AddrPort, _ *log.Logger)
 	return p, addr, nil
 }
 
-// find gives the port at an address, nil if nobody is there.
+// find returns the port at an address, or nil.
 func (m *memory) find(from netip.AddrPort, addr string, packet []byte) *memoryPort {
 	to := netip.MustParseAddrPort(addr)
 	if m.lost(from.Addr(), to.Addr(), packet) {

@@ -40,8 +40,7 @@ func startNotes(logger hclog.Logger) *notes {
 	return n
 }
 
-// stop logs what waits, and ends. What memberlist still says after its shutdown goes
-// nowhere.
+// stop logs the queued messages and ends. Messages from memberlist after its shutdown are dropped.
 func (n *notes) stop() {
 	close(n.quit)
 	<-n.done
@@ -72,7 +71,7 @@ func (n *notes) log(e note, last map[string]time.Time) {
 	}
 }
 
-// repeated tells whether the note was logged a moment ago.
+// repeated reports whether the note was logged recently.
 func repeated(last map[string]time.Time, e note) bool {
 	now := time.Now()
 	for key, at := range last { // few: warnings of the last half minute
@@ -106,7 +105,7 @@ func (n *notes) debug(text string, args ...any) {
 
 const decryption = "decrypt"
 
-// advice is what to do about some of memberlist's messages, by a part of their text.
+// advice maps substrings of memberlist's messages to hints for the operator.
 var advice = []struct{ part, text string }{
 	{`stream with unacceptable label ""`, "gossip connection failed before its cluster label arrived: the other node or this one was " +
 		"too slow, or the other cluster has no name"},

@@ -10,7 +10,7 @@ import (
 	"github.com/hashicorp/memberlist"
 )
 
-// kind says which of the two pools.
+// kind identifies one of the two pools.
 type kind int
 
 const (
@@ -20,9 +20,8 @@ const (
 
 func (k kind) String() string { return [...]string{"local", "wide"}[k] }
 
-// reclaimAfter is how long a name must have been dead before it may come back at
-// another address: not at all, for [pool.NotifyAlive] admits only newer runs. With 0
-// memberlist would never let it.
+// reclaimAfter is how long a name must have been dead before it may return at another address. No wait is needed, because
+// [pool.NotifyAlive] admits only newer runs, but to memberlist 0 means never.
 const reclaimAfter = time.Millisecond
 
 // smallPool is the number of members up to which Timing.LoadInterval applies as it is.
@@ -36,13 +35,13 @@ type pool struct {
 	self    *self
 	timing  Timing
 	seeds   []string
-	book    *book
+	book    *addressBook
 	notes   *notes
 	members *table
 	other   *pool
 	list    *memberlist.Memberlist // set by open
 
-	urgent, relaxed chan struct{} // what the node says of itself has changed
+	urgent, relaxed chan struct{} // this node's metadata has changed
 	kick            chan struct{} // there may be new addresses to join
 }
 
@@ -57,8 +56,8 @@ func (c PoolConfig) timing(k kind) Timing {
 	}
 }
 
-// open starts memberlist. The label keeps clusters apart, and the pools of one cluster
-// where a seed has the port of the wrong one: what has another label is not even read.
+// open starts memberlist. Packets with another label are discarded unread. That separates clusters, and also the pools of one cluster if a
+// seed has the wrong pool's port.
 func (p *pool) open(t memberlist.Transport, cluster string, keys *memberlist.Keyring, logger *log.Logger) error {
 	c := memberlist.DefaultLANConfig()
 	c.Name = p.id
@@ -72,7 +71,7 @@ func (p *pool) open(t memberlist.Transport, cluster string, keys *memberlist.Key
 	c.GossipInterval, c.PushPullInterval = p.timing.GossipInterval, p.timing.SyncInterval
 	c.TCPTimeout = p.timing.StreamTimeout
 	c.DeadNodeReclaimTime = reclaimAfter
-	c.EnableCompression = false // packets are small, and processors are for voices
+	c.EnableCompression = false // packets are small, and audio needs the CPU
 	c.Delegate, c.Events, c.Alive, c.Merge, c.Conflict, c.Ping = p, p, p, p, p, p
 	c.Logger = logger
 	list, err := memberlist.Create(c)
@@ -83,8 +82,7 @@ func (p *pool) open(t memberlist.Transport, cluster string, keys *memberlist.Key
 	return nil
 }
 
-// publish tells the pool what has changed at this node: the load at most once in the
-// LoadInterval, the rest in the GossipInterval.
+// publish broadcasts this node's changes: the load at most once per LoadInterval, the rest once per GossipInterval.
 func (p *pool) publish(ctx context.Context) {
 	var last time.Time
 	for {
@@ -98,7 +96,7 @@ func (p *pool) publish(ctx context.Context) {
 			}
 		}
 		last = time.Now()
-		// The news is queued at once; to wait until it was sent would only delay the next.
+		// The update is queued at once; waiting until it is sent would only delay the next.
 		_ = p.list.UpdateNode(time.Millisecond)
 		if !pause(ctx, p.timing.GossipInterval, nil) {
 			return
@@ -106,14 +104,14 @@ func (p *pool) publish(ctx context.Context) {
 	}
 }
 
-// loadInterval grows with the pool. Every member passes each update on several times, so frequent updates from many members would
-// fill all gossip packets, and crowd out the news of failures.
+// loadInterval grows with the pool. Every member relays each update several times, so frequent updates from many members would fill all
+// gossip packets, and crowd out failure reports.
 func (p *pool) loadInterval() time.Duration {
 	return p.timing.LoadInterval * time.Duration(max(p.list.NumMembers(), smallPool)) / smallPool
 }
 
-// leave tells why first: memberlist does not say whether a member left or failed. When
-// that is not sent in time, it is taken for failed, which does no harm.
+// leave first announces the departure, because memberlist does not report whether a member left or failed. If that is not sent in time,
+// the node counts as failed, which is harmless.
 func (p *pool) leave(timeout time.Duration) error {
 	_ = p.list.UpdateNode(timeout / 2)
 	if err := p.list.Leave(timeout / 2); err != nil {

@@ -36,7 +36,7 @@ func (p *pool) rejoin(ctx context.Context) {
 	}
 }
 
-// pause waits for d or a token of early; it tells whether the context goes on.
+// pause waits for d or a signal on early, and reports whether ctx is still active.
 func pause(ctx context.Context, d time.Duration, early <-chan struct{}) bool {
 	timer := time.NewTimer(d)
 	defer timer.Stop()
@@ -64,14 +64,13 @@ func (p *pool) joinMissing(ctx context.Context) {
 	round.Wait()
 	for i, err := range errs {
 		if err != nil && ctx.Err() == nil {
-			p.tellFailure(candidates[i], err)
+			p.logJoinFailure(candidates[i], err)
 		}
 	}
 }
 
-// tellFailure warns when no other node was ever found, which is what a wrong
-// configuration looks like. Otherwise a node is simply down.
-func (p *pool) tellFailure(addr netip.AddrPort, err error) {
+// logJoinFailure warns if no other node was ever found, which suggests a wrong configuration. Otherwise a node is simply down.
+func (p *pool) logJoinFailure(addr netip.AddrPort, err error) {
 	if first := errors.Unwrap(err); first != nil {
 		err = first // memberlist's list of errors has one, and takes four lines for it
 	}

@@ -5,7 +5,7 @@ import (
 	"sync"
 )
 
-// self is what the node says of itself. Both pools share it.
+// self is this node's metadata. Both pools share it.
 type self struct {
 	mu     sync.Mutex
 	member Member
@@ -17,7 +17,7 @@ func (s *self) get() Member {
 	return s.member
 }
 
-// change applies f and tells whether there is something new to be told.
+// change applies f and reports whether the metadata has changed.
 func (s *self) change(f func(*Member)) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -26,8 +26,7 @@ func (s *self) change(f func(*Member)) bool {
 	return !bytes.Equal(before, metadata{s.member}.encode())
 }
 
-// encode gives the metadata for a pool. What the node announces to its site's Raft
-// group is of no use elsewhere and stays out of the wide pool's packets.
+// encode returns the metadata for a pool. The Raft announcement matters only within the site, so the wide pool omits it.
 func (s *self) encode(k kind) []byte {
 	m := s.get()
 	if k == wide {

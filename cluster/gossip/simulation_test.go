@@ -50,7 +50,7 @@ func (m *memory) cluster(t *testing.T, sites string, perSite int) []*Gossip {
 	return nodes
 }
 
-// converged tells whether all know all, in both pools.
+// converged reports whether all nodes know one another in both pools.
 func converged(nodes []*Gossip) bool {
 	for _, g := range nodes {
 		for _, other := range nodes {
@@ -67,8 +67,8 @@ func converged(nodes []*Gossip) bool {
 	return true
 }
 
-// A dead node is known to all of its site within a second. Who probes whom next is
-// chance; in a large site one node in a thousand escapes notice a little longer.
+// A site detects a dead node within a second. The probe order is random, so in a large site one failure in a thousand takes a little
+// longer.
 func TestADeadNodeIsKnownWithinASecond(t *testing.T) {
 	for _, size := range []int{2, 3, 5, 10, 40} {
 		t.Run(fmt.Sprintf("%d nodes", size), func(t *testing.T) {
@@ -142,9 +142,8 @@ func TestTheLivingStayAlive(t *testing.T) {
 	}
 }
 
-// A load that changes all the time is told at most once in the interval, and the last
-// one always.
-func TestTheLoadIsToldRarely(t *testing.T) {
+// A constantly changing load is published at most once per interval, and its last value always.
+func TestLoadUpdatesAreRateLimited(t *testing.T) {
 	simulate(t, func(t *testing.T) {
 		nodes := newMemory(time.Millisecond).cluster(t, "a", 2)
 		news, last := 0, uint32(0)

@@ -25,7 +25,7 @@ type Survey struct {
 
 // KnownAddresses returns the wide-pool addresses that a node would try to join: its seeds, and those in its seed file.
 func KnownAddresses(seeds []string, seedFile string) []string {
-	b := newBook(seedFile)
+	b := newAddressBook(seedFile)
 	_ = b.load() // Start reports a damaged file
 	addresses := slices.Clone(seeds)
 	for _, a := range b.addresses(wide) {

@@ -14,7 +14,7 @@ const (
 	maxDead  = 1024 // of one pool; beyond, the one longest dead is forgotten
 )
 
-// table is what one pool knows of the other nodes.
+// table is one pool's view of the other nodes.
 type table struct {
 	changed *watch.Set
 	mu      sync.Mutex
@@ -31,8 +31,7 @@ func newTable(changed *watch.Set) *table {
 	return &table{changed: changed, members: map[string]entry{}}
 }
 
-// alive takes a member's news and tells whether it is a new one, a new run or one that
-// was dead.
+// alive records a member's update, and reports whether the member is new, has restarted or was dead.
 func (t *table) alive(m Member, at netip.AddrPort, now time.Time) (appeared bool) {
 	t.mu.Lock()
 	before, known := t.members[m.ID()]

@@ -7,8 +7,8 @@ import (
 	"github.com/hashicorp/memberlist"
 )
 
-// Nodes tell each other how long their runs have lasted, by their monotonic clocks. So a node can
-// say of a time at another one when it was by its own clock, whatever the time of day is there.
+// Nodes exchange their uptimes, measured by monotonic clocks. So a node can convert another node's time to its own clock, whatever that
+// node's wall clock shows.
 
 // run is a run of another node, as pings have measured it.
 type run struct {
@@ -45,8 +45,7 @@ func (g *Gossip) LastHeard(site, node string, incarnation uint64) (at time.Time)
 	return at
 }
 
-// AckPayload implements memberlist.PingDelegate: it says which run this is, and how long it has
-// lasted.
+// AckPayload implements memberlist.PingDelegate. It returns this run's incarnation and uptime.
 func (p *pool) AckPayload() []byte {
 	own := p.self.get()
 	b := binary.BigEndian.AppendUint64(nil, own.Incarnation)

@@ -38,7 +38,7 @@ func (b *addressBook) ServerAddr(id raft.ServerID) (raft.ServerAddress, error) {
 	return "", fmt.Errorf("server %s is not live", id)
 }
 
-// learn forgets who is no member, and adds members that were never seen.
+// learn forgets non-members, and adds members that were never seen.
 func (b *addressBook) learn(servers []raft.Server) {
 	b.mu.Lock()
 	defer b.mu.Unlock()

@@ -30,8 +30,8 @@ func (g *Group) BeginAnew() error {
 	return nil
 }
 
-// goOn takes that back once the group has a leader after all.
-func (g *Group) goOn() {
+// cancelAnew takes that back once the group has a leader after all.
+func (g *Group) cancelAnew() {
 	if leader, _, _ := g.leadership.now(); leader == "" || !g.anew.Load() {
 		return
 	}
@@ -44,7 +44,7 @@ func (g *Group) goOn() {
 	g.logger.Info("the site has a leader again: re-bootstrap cancelled")
 }
 
-// renew gives the disk the new id, and its snapshots, if that was decided.
+// renew writes the new id to the disk and its snapshots, if BeginAnew has requested that.
 func (d *disk) renew(dir string) (err error) {
 	if d.anew, err = d.get(keyAnew); err != nil || d.anew == "" {
 		return err
@@ -75,7 +75,7 @@ func (g *Group) beginAnew(store *terms, transport raft.Transport) error {
 	return errors.Join(g.disk.join(group), g.disk.store.Set(keyAnew, nil))
 }
 
-// anew is a machine whose registry goes on in another group.
+// anew is a state machine whose registry continues in a new group.
 type anew struct {
 	*machine
 	group string

@@ -14,11 +14,11 @@ const (
 	retryMost  = 200 * time.Millisecond
 )
 
-// patient is ctx for one request: it also ends when Timing.Patience is over or the
+// withTimeout is ctx for one request: it also ends when Timing.Patience is over or the
 // group is closed, and its cause says so.
-func (g *Group) patient(ctx context.Context) (context.Context, context.CancelFunc) {
+func (g *Group) withTimeout(ctx context.Context) (context.Context, context.CancelFunc) {
 	ctx, end := g.untilClosed(ctx)
-	ctx, stop := context.WithTimeoutCause(ctx, g.cfg.Timing.Patience, ErrNoQuorum)
+	ctx, stop := context.WithTimeoutCause(ctx, g.cfg.Timing.RequestTimeout, ErrNoQuorum)
 	return ctx, func() { stop(); end() }
 }
 
@@ -67,7 +67,7 @@ func (g *Group) ask(patient context.Context, req request) ([]byte, error) {
 // awaitLeader waits until that there is no leader, since lost, has changed. It is
 // false when the wait is over.
 func (g *Group) awaitLeader(ctx, tenure context.Context, lost time.Time) bool {
-	timer := time.NewTimer(time.Until(lost.Add(g.cfg.Timing.Patience)))
+	timer := time.NewTimer(time.Until(lost.Add(g.cfg.Timing.RequestTimeout)))
 	defer timer.Stop()
 	select {
 	case <-tenure.Done():
@@ -79,7 +79,7 @@ func (g *Group) awaitLeader(ctx, tenure context.Context, lost time.Time) bool {
 	}
 }
 
-// giveUp says why there was no answer, and whether there may yet be consequences.
+// giveUp returns the error for an unanswered request, which shows whether it may still take effect.
 func giveUp(ctx context.Context, sent error) error {
 	err := ErrNoQuorum // unless it was the caller or Close who ended it
 	if ctx.Err() != nil {

@@ -21,7 +21,7 @@ func newCensus() *census {
 		absent: map[registry.Instance]time.Time{}, reached: map[raft.ServerID]struct{}{}}
 }
 
-// update takes in who is live at now.
+// update records which members are live at now.
 func (c *census) update(now time.Time, live map[raft.ServerID]Member, servers []raft.Server, nodes []registry.Node) {
 	liveRuns := map[registry.Instance]bool{}
 	lasting := map[raft.ServerID]bool{}
@@ -49,7 +49,7 @@ func (c *census) update(now time.Time, live map[raft.ServerID]Member, servers []
 	mark(c.absent, absent, now)
 }
 
-// mark gives each of current the time now unless it has one, and forgets the rest.
+// mark stamps the new keys of current with now, and deletes keys that are not in current.
 func mark[K comparable](since map[K]time.Time, current map[K]bool, now time.Time) {
 	for k := range since {
 		if !current[k] {
@@ -63,12 +63,12 @@ func mark[K comparable](since map[K]time.Time, current map[K]bool, now time.Time
 	}
 }
 
-// liveFor are the servers that have been live for at least d.
+// liveFor returns the servers that have been live for at least d.
 func (c *census) liveFor(d time.Duration, now time.Time) map[raft.ServerID]bool {
 	return atLeast(c.seen, d, now)
 }
 
-// missingFor are the members that have been missing for at least d.
+// missingFor returns the members that have been missing for at least d.
 func (c *census) missingFor(d time.Duration, now time.Time) map[raft.ServerID]bool {
 	return atLeast(c.missing, d, now)
 }
@@ -81,12 +81,11 @@ func atLeast[K comparable](since map[K]time.Time, d time.Duration, now time.Time
 	return long
 }
 
-// raftKnowsBetter is how many times Timing.Gone a node may be missing from gossip as
-// long as it answers Raft.
-const raftKnowsBetter = 50
+// goneFactorWithRaft multiplies Timing.Gone for a node that is missing from gossip but still answers Raft.
+const goneFactorWithRaft = 50
 
-// rollCall compares the registry with who is live. It returns what the leader should
-// tell the registry: runs that are there, and runs that are over.
+// rollCall compares the registry with the live members. It returns the changes for the leader to propose: runs that are up, and runs that
+// have ended.
 func (c *census) rollCall(now time.Time, gone time.Duration, live map[raft.ServerID]Member,
 	servers []raft.Server, nodes []registry.Node, unanswered map[raft.ServerID]bool) []registry.Op {
 	var ops []registry.Op
@@ -106,18 +105,18 @@ func (c *census) rollCall(now time.Time, gone time.Duration, live map[raft.Serve
 		if !absent {
 			continue
 		}
-		patience := gone
+		timeout := gone
 		if answers(n.Node, servers, unanswered) {
-			patience = raftKnowsBetter * gone
+			timeout = goneFactorWithRaft * gone
 		}
-		if now.Sub(since) >= patience {
+		if now.Sub(since) >= timeout {
 			ops = append(ops, registry.NodeGone{Instance: n.Instance})
 		}
 	}
 	return ops
 }
 
-// answers says whether Raft reaches one of the node's servers.
+// answers reports whether Raft reaches one of the node's servers.
 func answers(node string, servers []raft.Server, unanswered map[raft.ServerID]bool) bool {
 	for _, s := range servers {
 		if nodeOf(s.ID) == node && !unanswered[s.ID] {

@@ -10,7 +10,7 @@ import (
 	"github.com/conclave-voice/conclave/cluster/registry"
 )
 
-// Who counts as gone, and when.
+// Which nodes count as gone, and when.
 func TestRollCall(t *testing.T) {
 	const gone = time.Second
 	start := time.Unix(1000, 0)
@@ -43,7 +43,7 @@ func TestRollCall(t *testing.T) {
 		{"missing, but not for long", []registry.Node{known(a), known(b)}, []Member{a}, []string{"b"}, gone - 1, "[]"},
 		{"missing for long enough", []registry.Node{known(a), known(b)}, []Member{a}, []string{"b"}, gone, "[gone b 1]"},
 		{"missing, but Raft reaches it", []registry.Node{known(a), known(b)}, []Member{a}, nil, gone, "[]"},
-		{"even so, some time", []registry.Node{known(a), known(b)}, []Member{a}, nil, raftKnowsBetter * gone, "[gone b 1]"},
+		{"even so, some time", []registry.Node{known(a), known(b)}, []Member{a}, nil, goneFactorWithRaft * gone, "[gone b 1]"},
 	} {
 		live := map[raft.ServerID]Member{}
 		for _, m := range c.live {

@@ -72,9 +72,9 @@ type Timing struct {
 	// leader without contact to a quorum steps down after half of it. An exchange with a peer times out after all of it; a peer
 	// with a slow disk is then sent the same entries again, and has them by that time.
 	Election time.Duration
-	// Patience is the request timeout, which covers finding a leader and waiting for its response. The default is six times
+	// RequestTimeout is the request timeout, which covers finding a leader and waiting for its response. The default is six times
 	// Election, which outlasts an election with one split vote.
-	Patience time.Duration
+	RequestTimeout time.Duration
 	// Gone is how long a node that Raft cannot reach must also be missing from Live before its run is declared over; 200 ms by
 	// default. If Raft does reach it, the time is fifty times as long, because gossip is then more likely wrong than the node dead.
 	Gone time.Duration
@@ -105,7 +105,7 @@ func (t Timing) withDefaults() Timing {
 		}
 	}
 	set(&t.Election, 500*time.Millisecond)
-	set(&t.Patience, 6*t.Election)
+	set(&t.RequestTimeout, 6*t.Election)
 	set(&t.Gone, 200*time.Millisecond)
 	set(&t.Stable, 5*time.Second)
 	set(&t.Dead, 10*time.Second)

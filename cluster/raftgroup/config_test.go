@@ -9,7 +9,7 @@ import (
 	"github.com/conclave-voice/conclave/cluster/raftgroup"
 )
 
-// What cannot work is refused at the start, in words, and the listener is closed.
+// An invalid configuration is refused at startup with a clear error, and the listener is closed.
 func TestConfigIsChecked(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {

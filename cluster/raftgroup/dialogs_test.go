@@ -15,7 +15,7 @@ import (
 func TestDialogsAreReplicatedInBatches(t *testing.T) {
 	t.Parallel()
 	s := idleSite(t, "n1", "n2")
-	s.timing.Patience = patience
+	s.timing.RequestTimeout = testTimeout
 	s.start("n1")
 	var held *gate
 	err := s.tryStart("n2", func(c *raftgroup.Config) {

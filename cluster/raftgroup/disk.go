@@ -21,7 +21,7 @@ import (
 type disk struct {
 	id        string
 	group     string
-	anew      string // see BeginAnew; empty: nothing was decided
+	anew      string // see BeginAnew; empty: not requested
 	store     *raftboltdb.BoltStore
 	snapshots *raft.FileSnapshotStore
 }

@@ -9,9 +9,8 @@ import (
 	"github.com/conclave-voice/conclave/cluster/registry"
 )
 
-// Three nodes; the leader dies without goodbye; the others go on, with
-// higher epochs, and give away what it hosted.
-func TestSiteGoesOnWhenTheLeaderDies(t *testing.T) {
+// The leader of three nodes crashes. The others continue with higher epochs, and reassign its rooms.
+func TestSiteSurvivesLeaderFailure(t *testing.T) {
 	t.Parallel()
 	s := siteOfThree(t)
 	leader := s.leader()
@@ -39,8 +38,7 @@ func TestSiteGoesOnWhenTheLeaderDies(t *testing.T) {
 	s.same()
 }
 
-// A leader that is cut off assigns nothing, and says so. The site without
-// it goes on.
+// An isolated leader assigns nothing, and returns an error. The rest of the site continues.
 func TestIsolatedLeaderCannotAssign(t *testing.T) {
 	t.Parallel()
 	s := siteOfThree(t)
@@ -65,9 +63,9 @@ func TestIsolatedLeaderCannotAssign(t *testing.T) {
 	s.same()
 }
 
-// Once a node knows that there is no quorum it says so without waiting: calls
-// are hosted by other rules meanwhile. A thousand waits would outlast the test's patience.
-func TestKnownLackOfQuorumIsSaidAtOnce(t *testing.T) {
+// A node that knows that there is no quorum fails requests at once, because other rules place calls meanwhile. A thousand waits would
+// exceed the test's timeout.
+func TestKnownLackOfQuorumFailsFast(t *testing.T) {
 	t.Parallel()
 	s := newSite(t, "n1", "n2", "n3")
 	s.voters("n1", "n2", "n3")
@@ -75,7 +73,7 @@ func TestKnownLackOfQuorumIsSaidAtOnce(t *testing.T) {
 	s.crash("n2")
 	alone := s.node("n3")
 	s.eventually("it knows", func() bool { return alone.running().Status().Leader == "" })
-	ctx, cancel := context.WithTimeout(t.Context(), patience)
+	ctx, cancel := context.WithTimeout(t.Context(), testTimeout)
 	defer cancel()
 	for i := range 1000 {
 		_, err := alone.running().Assign(ctx, registry.Assign{
@@ -89,28 +87,26 @@ func TestKnownLackOfQuorumIsSaidAtOnce(t *testing.T) {
 	}
 }
 
-// Pre-vote is on. Without it the term of a node that is cut off rises with each attempt to be
-// elected, and when it comes back makes the site elect again, though nothing was wrong
-// with its leader.
+// Pre-vote is on. Without it an isolated node's term rises with each campaign, and forces an election when the node returns, although the
+// leader is healthy.
 func TestIsolatedNodeAsksBeforeItVotes(t *testing.T) {
 	t.Parallel()
 	s := siteOfThree(t)
-	away := s.others(s.leader())[0]
-	s.isolate(away.name)
+	isolated := s.others(s.leader())[0]
+	s.isolate(isolated.name)
 	s.eventually("the isolated node has no leader", func() bool {
-		return away.running().Status().Leader == ""
+		return isolated.running().Status().Leader == ""
 	})
-	before := away.running().Status().Term
-	campaigns(s, away, 3)
-	if term := away.running().Status().Term; term != before {
+	before := isolated.running().Status().Term
+	campaigns(s, isolated, 3)
+	if term := isolated.running().Status().Term; term != before {
 		t.Errorf("the isolated node went from term %d to %d: it asked for votes without asking first", before, term)
 	}
-	s.rejoin(away.name)
-	s.eventually("the node is back", func() bool { return away.running().Status().Leader != "" })
+	s.rejoin(isolated.name)
+	s.eventually("the node is back", func() bool { return isolated.running().Status().Leader != "" })
 }
 
-// campaigns waits until a node that reaches nobody has tried to be elected so many
-// times. Each time it dials the two others.
+// campaigns waits until an isolated node has campaigned count times. Each time it dials the two others.
 func campaigns(s *site, n *node, count int64) {
 	s.t.Helper()
 	enough := n.dials.Load() + 2*count

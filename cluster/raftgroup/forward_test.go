@@ -69,7 +69,7 @@ func (l *loser) Forward(ctx context.Context, node string, request []byte) ([]byt
 func TestRepeatedRequestIsCarriedOutOnce(t *testing.T) {
 	t.Parallel()
 	s := idleSite(t, "n1", "n2")
-	s.timing.Patience = patience
+	s.timing.RequestTimeout = testTimeout
 	leader := s.start("n1")
 	var seen registry.Assignment
 	release := func() {
@@ -98,11 +98,11 @@ func TestRepeatedRequestIsCarriedOutOnce(t *testing.T) {
 	}
 }
 
-// A request that is waiting when its node is closed ends, and says what it knows.
-func TestCloseEndsThoseWhoWait(t *testing.T) {
+// Closing a node ends its pending requests, which report what is known of their outcome.
+func TestCloseEndsPendingRequests(t *testing.T) {
 	t.Parallel()
 	s := idleSite(t, "n1", "n2")
-	s.timing.Patience = patience
+	s.timing.RequestTimeout = testTimeout
 	s.timing.Stable = time.Hour // n2 has no vote
 	s.startAll()
 	s.up()
@@ -127,8 +127,7 @@ func TestCloseEndsThoseWhoWait(t *testing.T) {
 	}
 }
 
-// A node that has been told how far to read, and then gets no further, does not wait
-// for ever.
+// A node that has got a read index but never reaches it does not wait forever.
 func TestReadThatIsNeverReachedEnds(t *testing.T) {
 	t.Parallel()
 	s := idleSite(t, "n1", "n2")

@@ -129,7 +129,7 @@ func (g *Group) Close() error {
 	g.mu.Unlock()
 	g.cancel(ErrClosed)
 	g.loops.Wait()
-	g.goOn()
+	g.cancelAnew()
 	g.waiting.Wait()
 	err := g.raft.Shutdown().Error()
 	g.leadership.close()

@@ -18,7 +18,7 @@ import (
 	"github.com/conclave-voice/conclave/cluster/registry"
 )
 
-// call is what a client asked for in one room.
+// call is a client's request for one room.
 type call struct {
 	op    string // assign, release, read, or start: a new run of a node
 	room  string
@@ -61,7 +61,7 @@ func (s roomState) current(node string) uint64 {
 	return 0
 }
 
-// held says whether an assignment is in force: one of a run that is over is not.
+// held reports whether an assignment is in force. That of an ended run is not.
 func (s roomState) held() bool {
 	return (s.epoch != 0 || s.unknown) && s.current(s.focus.Node) == s.focus.Incarnation
 }
@@ -128,10 +128,10 @@ func (s roomState) step(c call, r reply) (bool, roomState) {
 	panic("the model does not know " + c.op)
 }
 
-// errDown is what a client of a node that does not run gets.
+// errDown is the error for a client of a stopped node.
 var errDown = errors.New("connection refused")
 
-// history is what clients did, with times from one monotonic clock.
+// history holds the clients' operations, with times from one monotonic clock.
 type history struct {
 	base time.Time
 
@@ -183,7 +183,7 @@ func (h *history) addError(t testing.TB, client int, began int64, c call, err er
 func (h *history) check(runs ...registry.Instance) porcupine.CheckResult {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	return porcupine.CheckOperationsTimeout(roomModel(runs), h.ops, patience)
+	return porcupine.CheckOperationsTimeout(roomModel(runs), h.ops, testTimeout)
 }
 
 // String is the history as one can read it.

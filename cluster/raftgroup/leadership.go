@@ -8,27 +8,25 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// leadership follows what Raft says of the leader, and, on the leader, of who does
-// not answer its heartbeats.
+// leadership tracks Raft's leader and, on the leader, the servers that do not answer heartbeats.
 type leadership struct {
-	doubt   time.Duration // for how long a leader that was lost counts as not answering
-	mu      sync.Mutex
-	leader  raft.ServerID
-	lost    time.Time       // when there was last a leader; set while there is none
-	tenure  context.Context // ends when the leader changes
-	end     context.CancelFunc
-	failing map[raft.ServerID]time.Time // since when
-	fallen  raft.ServerID               // the last leader that was lost
+	suspectFor time.Duration // for how long a leader that was lost counts as not answering
+	mu         sync.Mutex
+	leader     raft.ServerID
+	lost       time.Time       // when there was last a leader; set while there is none
+	tenure     context.Context // ends when the leader changes
+	end        context.CancelFunc
+	failing    map[raft.ServerID]time.Time // since when
+	lostLeader raft.ServerID               // the last leader that was lost
 }
 
 func newLeadership(election time.Duration) *leadership {
-	l := &leadership{doubt: 2 * election, lost: time.Now(), failing: map[raft.ServerID]time.Time{}}
+	l := &leadership{suspectFor: 2 * election, lost: time.Now(), failing: map[raft.ServerID]time.Time{}}
 	l.tenure, l.end = context.WithCancel(context.Background())
 	return l
 }
 
-// observer has Raft call observe. What is done in the filter is not dropped and
-// needs no goroutine; nothing is sent to the channel.
+// observer makes Raft call observe as a filter, which drops no observation and needs no goroutine. Nothing is sent to the channel.
 func (l *leadership) observer() *raft.Observer {
 	return raft.NewObserver(nil, false, func(o *raft.Observation) bool {
 		l.observe(o.Data)
@@ -72,7 +70,7 @@ func (l *leadership) agree(r interface {
 
 func (l *leadership) replace(leader raft.ServerID) {
 	if leader == "" && l.leader != "" {
-		l.lost, l.fallen = time.Now(), l.leader
+		l.lost, l.lostLeader = time.Now(), l.leader
 	}
 	l.leader = leader
 	clear(l.failing)
@@ -98,8 +96,8 @@ func (l *leadership) unanswered() map[raft.ServerID]bool {
 	for id := range l.failing {
 		failing[id] = true
 	}
-	if l.fallen != "" && l.fallen != l.leader && time.Since(l.lost) < l.doubt {
-		failing[l.fallen] = true
+	if l.lostLeader != "" && l.lostLeader != l.leader && time.Since(l.lost) < l.suspectFor {
+		failing[l.lostLeader] = true
 	}
 	return failing
 }

@@ -68,9 +68,8 @@ func (g *Group) isAlone() bool {
 	return len(servers) == 1 && servers[0].ID == g.self
 }
 
-// isForgotten says whether another node leads and does not have this one as a member.
-// All are asked: a node that was taken out may be the last to hear of it, and then
-// hears of no leader either.
+// isForgotten reports whether another node leads and does not list this one as a member. It queries all nodes, because a removed node may
+// be the last to learn of its removal, and then knows no leader either.
 func (g *Group) isForgotten(ctx context.Context) bool {
 	for _, m := range g.cfg.Live() {
 		if m.Node == g.cfg.Node {
@@ -121,8 +120,7 @@ func (g *Group) remove(ctx context.Context, node registry.Instance) error {
 	return err
 }
 
-// successors are the other voters that are live and answer. Left to itself, Raft may choose
-// one that is dead, for it looks only at how far the logs go.
+// successors returns the other voters that are live and respond. Raft alone may choose a dead one, because it only compares log positions.
 func (g *Group) successors() (list []raft.Server) {
 	live := map[raft.ServerID]bool{}
 	for _, m := range g.cfg.Live() {

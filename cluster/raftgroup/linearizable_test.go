@@ -19,8 +19,8 @@ const (
 	retryAfter     = 5 * time.Millisecond
 )
 
-// faults are what happens to a site of three while clients use it: what begins it, and
-// what ends it. Between them the clients get answers from those who can give them.
+// faults lists how to start and end each fault of a three-node site under load. In between, the nodes that can still answer serve the
+// clients.
 var faults = []struct {
 	name       string
 	begin, end func(s *site, leader *node)
@@ -30,9 +30,9 @@ var faults = []struct {
 		s.deposed(leader)
 	}, healAll},
 	{"a follower is isolated", func(s *site, leader *node) {
-		away := s.others(leader)[0]
-		s.isolate(away.name)
-		s.eventually("it knows that it has no leader", func() bool { return away.running().Status().Leader == "" })
+		isolated := s.others(leader)[0]
+		s.isolate(isolated.name)
+		s.eventually("it knows that it has no leader", func() bool { return isolated.running().Status().Leader == "" })
 	}, healAll},
 	{"the leader is not heard", func(s *site, leader *node) {
 		s.setDirections(leader.name, true, false)
@@ -162,7 +162,7 @@ func (u *users) work(ctx context.Context, client int, random *rand.Rand) {
 			c = call{op: "release", room: room, epoch: seen[room]}
 		}
 		began := u.history.now()
-		found, err := u.carryOut(ctx, at, c)
+		found, err := u.applyChange(ctx, at, c)
 		if err == nil {
 			u.history.add(client, began, c, reply{answered, found})
 			seen[room] = max(seen[room], found.Epoch)
@@ -173,7 +173,7 @@ func (u *users) work(ctx context.Context, client int, random *rand.Rand) {
 	}
 }
 
-func (u *users) carryOut(ctx context.Context, at *node, c call) (found registry.Assignment, err error) {
+func (u *users) applyChange(ctx context.Context, at *node, c call) (found registry.Assignment, err error) {
 	group := at.running()
 	if group == nil {
 		return found, errDown

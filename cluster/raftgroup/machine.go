@@ -16,7 +16,7 @@ import (
 // machine applies the log to this node's registry. It implements raft.FSM.
 type machine struct {
 	logger hclog.Logger
-	events Events // nil: nobody wants them
+	events Events // nil: not delivered
 	ended  RunEnded
 	bytes  atomic.Uint64 // of the applied entries
 
@@ -34,7 +34,7 @@ type Events func(group string, first uint64, data []byte)
 // RunEnded is called in log order, like Events, when a run of a node ends without having left the group: it has failed, or was stopped.
 type RunEnded func(node string, incarnation uint64)
 
-// outcome is what Raft hands from Apply to the one who asked.
+// outcome is the result of Apply, which Raft returns to the proposer.
 type outcome struct {
 	result registry.Result
 	err    error

@@ -13,10 +13,9 @@ import (
 	"github.com/conclave-voice/conclave/cluster/registry"
 )
 
-// In a rolling upgrade a node meets an entry of a later version. It stands
-// still, rather than come to another state than the others, until it is upgraded or
-// is sent a snapshot that it can read.
-func TestMachineStandsStillAtWhatItCannotRead(t *testing.T) {
+// In a rolling upgrade a node meets an entry of a later version. It halts rather than diverge, until it is upgraded or gets a snapshot
+// that it can read.
+func TestMachineHaltsAtAnUnreadableEntry(t *testing.T) {
 	m := newMachine(hclog.NewNullLogger())
 	up := func(index, incarnation uint64) *raft.Log {
 		op := registry.NodeUp{Instance: registry.Instance{Node: "a", Incarnation: incarnation}}

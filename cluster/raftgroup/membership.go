@@ -8,13 +8,13 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// view is what the leader decides membership by.
+// view is the input of the leader's membership decisions.
 type view struct {
 	self      raft.ServerID
 	group     string
 	maxVoters int
 	servers   []raft.Server            // the group's members now
-	live      map[raft.ServerID]Member // this server among them
+	live      map[raft.ServerID]Member // including this server
 	left      map[string]uint64        // nodes that left: up to which incarnation
 	removed   map[string]bool          // nodes that an operator has removed
 	stable    map[raft.ServerID]bool   // live for Timing.Stable, with the whole log
@@ -40,7 +40,7 @@ const (
 	handOver action = "transfer leadership"
 )
 
-// decide says what the leader should do next. In order:
+// decide returns the leader's next membership change. In order:
 //
 //  1. A member that left is removed, and so is a voter that an operator has removed and that
 //     is back; the leader itself hands over first. If the others have no majority then, because
@@ -55,7 +55,7 @@ const (
 //     stable.
 //  5. A dead voter becomes a non-voter when a stable non-voter can take its place.
 //
-// No voter is taken away unless a majority of those that stay is live.
+// No voter is removed unless a majority of the remaining ones is live.
 func decide(v view) change {
 	for _, step := range []func() change{
 		v.removeLeft, v.removeReplaced, v.addLive, v.fitVoters, v.replaceDead,
@@ -129,7 +129,7 @@ func (v view) fitVoters() change {
 	return change{}
 }
 
-// demoteOne takes a dead voter, else a live one, but never the leader.
+// demoteOne picks a dead voter, else a live one, but never the leader.
 func (v view) demoteOne(why string) change {
 	s, ok := v.first(func(s raft.Server) bool { return v.isDeadVoter(s) && v.canSpare(s) })
 	if !ok {
@@ -152,7 +152,7 @@ func (v view) replaceDead() change {
 	return change{do: demote, server: s.ID, why: "it is dead, and another node can replace it"}
 }
 
-// canSpare says whether the group has a live majority of voters without s.
+// canSpare reports whether the group has a live majority of voters without s.
 func (v view) canSpare(s raft.Server) bool {
 	if !isVoter(s) {
 		return true
@@ -173,7 +173,7 @@ func (v view) replacedBy(id raft.ServerID) (Member, bool) {
 	return Member{}, false
 }
 
-// hasLeft says whether the node left and no later run of it is live.
+// hasLeft reports whether the node left and no later run of it is live.
 func (v view) hasLeft(id raft.ServerID) bool {
 	incarnation, left := v.left[nodeOf(id)]
 	if !left {
@@ -187,8 +187,7 @@ func (v view) hasLeft(id raft.ServerID) bool {
 	return true
 }
 
-// foreign says whether a node has been in another group, or in one that it does not
-// remember: its log must not be mixed with ours.
+// foreign reports whether a node has been in another group, or in one that it does not remember. Its log must not be mixed with ours.
 func (v view) foreign(m Member) bool { return !m.Fresh && m.Group != v.group }
 
 func (v view) sortedLive() []Member {

@@ -165,7 +165,7 @@ func TestDecideSettles(t *testing.T) {
 
 func majority(v view) bool { return 2*v.count(v.isLiveVoter) > v.count(isVoter) }
 
-// apply does to a view what Raft and time do: who is added becomes stable.
+// apply simulates Raft and time on a view: an added server becomes stable.
 func (v *view) apply(c change) {
 	i := slices.IndexFunc(v.servers, func(s raft.Server) bool { return s.ID == c.server })
 	switch c.do {

@@ -21,7 +21,7 @@ type node struct {
 	ip   net.IP // source address
 	dir  string
 
-	dials atomic.Int64 // of Raft, to others
+	dials atomic.Int64 // outgoing Raft connections
 
 	// While it runs; under site.mu.
 	group  *raftgroup.Group
@@ -29,7 +29,7 @@ type node struct {
 	front  *front
 }
 
-// live is what gossip would tell the node.
+// live returns the members that gossip would report to the node.
 func (n *node) live() []raftgroup.Member {
 	n.site.mu.Lock()
 	defer n.site.mu.Unlock()
@@ -45,8 +45,7 @@ func (n *node) live() []raftgroup.Member {
 	return live
 }
 
-// gossips says whether two nodes know that both are live: they reach each other, or one that
-// runs reaches both. site.mu is held.
+// gossips reports whether two nodes see each other as live: they are connected, or a running node reaches both. site.mu is held.
 func (s *site) gossips(a, b *node) bool {
 	linked := func(a, b *node) bool {
 		return a == b || s.network.open(a.name, b.name) && s.network.open(b.name, a.name)
@@ -59,7 +58,7 @@ func (s *site) gossips(a, b *node) bool {
 	return linked(a, b)
 }
 
-// dialer shows the others where a connection comes from.
+// dialer binds the node's source address, so that others can identify it.
 func (n *node) dialer() *net.Dialer {
 	return &net.Dialer{
 		LocalAddr: &net.TCPAddr{IP: n.ip},
@@ -88,7 +87,7 @@ func (n *node) instance() registry.Instance {
 	return registry.Instance{Node: n.name, Incarnation: n.member.Incarnation}
 }
 
-// knowsItsGroup says whether the group's id is on the node's disk. A node that crashes before, and is removed, is not let in again.
+// knowsItsGroup reports whether the group's id is on the node's disk. A node that crashes earlier, and is removed, is not readmitted.
 func (n *node) knowsItsGroup() bool {
 	n.site.mu.Lock()
 	defer n.site.mu.Unlock()
@@ -121,7 +120,7 @@ func (f forwarder) Forward(ctx context.Context, to string, request []byte) ([]by
 	return answer, err
 }
 
-// hasSnapshot says whether there is a finished snapshot on the node's disk.
+// hasSnapshot reports whether the node's disk has a finished snapshot.
 func (n *node) hasSnapshot() bool {
 	found, _ := filepath.Glob(filepath.Join(n.dir, "raft", "*", "snapshots", "*", "state.bin"))
 	return slices.ContainsFunc(found, func(path string) bool { return !strings.Contains(path, ".tmp") })

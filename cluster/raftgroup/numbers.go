@@ -7,9 +7,8 @@ import (
 	"github.com/conclave-voice/conclave/cluster/registry"
 )
 
-// numbers gives out request numbers. The registry remembers the last RequestWindow of
-// them: one that is open is never further behind the latest, so that it can be sent
-// again at any time. What is ahead of the window waits.
+// numbers allocates request numbers. The registry remembers the last RequestWindow of them. An open request never falls further behind, so
+// it can always be resent. Requests beyond the window wait.
 type numbers struct {
 	mu   sync.Mutex
 	last uint64
@@ -18,7 +17,7 @@ type numbers struct {
 
 func newNumbers() *numbers { return &numbers{open: map[uint64]chan struct{}{}} }
 
-// take gives the next number. Each one that is taken must be ended.
+// take returns the next number. The caller must end it.
 func (n *numbers) take(ctx context.Context) (uint64, error) {
 	for {
 		seq, ended := n.tryTake()
@@ -33,7 +32,7 @@ func (n *numbers) take(ctx context.Context) (uint64, error) {
 	}
 }
 
-// tryTake gives the next number, or what must end first.
+// tryTake returns the next number, or the channel of the request that must end first.
 func (n *numbers) tryTake() (seq uint64, ended <-chan struct{}) {
 	n.mu.Lock()
 	defer n.mu.Unlock()

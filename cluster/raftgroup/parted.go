@@ -8,17 +8,16 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// Two nodes of a site may lose each other while others reach both. Gossip goes by the others,
-// and holds both for live; Raft does not. If one of the two leads, the other has no leader
-// and cannot get one, for most voters are content. So the lead goes to who reaches all.
+// Two nodes of a site may be partitioned while others reach both. Gossip probes indirectly and considers both live; Raft does not. If one
+// of the two leads, the other has no leader and cannot elect one, because most voters have one. So leadership moves to a node that reaches
+// all.
 
-// yieldEvery is how often a leader does so at most: it must not wander while no node's Raft
-// reaches all others, though their RPC does.
+// yieldEvery is the minimum time between such transfers. Leadership must not keep moving while RPC reaches all nodes but no node's Raft
+// does.
 const yieldEvery = time.Minute
 
-// leaveNobodyOut gives the lead to a voter that reaches all live members, if this leader does
-// not.
-func (s *supervisor) leaveNobodyOut(ctx context.Context, now time.Time, live map[raft.ServerID]Member, servers []raft.Server) error {
+// yieldIfPartitioned transfers leadership to a voter that reaches all live members, if this leader does not.
+func (s *supervisor) yieldIfPartitioned(ctx context.Context, now time.Time, live map[raft.ServerID]Member, servers []raft.Server) error {
 	g := s.g
 	if now.Sub(s.asked) < g.cfg.Timing.Election || now.Sub(s.yielded) < yieldEvery {
 		return nil
@@ -50,7 +49,7 @@ func (s *supervisor) leaveNobodyOut(ctx context.Context, now time.Time, live map
 	return nil
 }
 
-// reachesAll asks a node whether it reaches all of these. One that is slow to say does not.
+// reachesAll queries whether a node reaches all the given nodes. A slow response counts as no.
 func (s *supervisor) reachesAll(ctx context.Context, node string, all []string) bool {
 	ctx, cancel := context.WithTimeout(ctx, lookEvery)
 	defer cancel()
@@ -58,7 +57,7 @@ func (s *supervisor) reachesAll(ctx context.Context, node string, all []string) 
 	return a.is == statusDone && len(a.body) == 1 && a.body[0] == 1
 }
 
-// reaches answers whether this node reaches others, within a leader's patience.
+// reaches answers whether this node reaches the nodes, within the leader's timeout.
 func (g *Group) reaches(ctx context.Context, nodes []string) answer {
 	ctx, cancel := context.WithTimeout(ctx, lookEvery)
 	defer cancel()

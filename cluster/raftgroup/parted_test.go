@@ -4,7 +4,7 @@ import "testing"
 
 // Two nodes lose each other, of which one leads, and a third reaches both. It
 // leads then, so that no node is without a leader.
-func TestLeadGoesToWhoReachesAll(t *testing.T) {
+func TestLeadershipMovesToAFullyConnectedNode(t *testing.T) {
 	t.Parallel()
 	s := siteOfThree(t)
 	leader := s.leader()

@@ -66,7 +66,7 @@ func (g *Group) TakeDialog(ctx context.Context, call string, from registry.Insta
 
 // propose has an op carried out once, under a new request id.
 func (g *Group) propose(ctx context.Context, op registry.Op) (registry.Result, error) {
-	ctx, done := g.patient(ctx)
+	ctx, done := g.withTimeout(ctx)
 	defer done()
 	seq, err := g.numbers.take(ctx)
 	if err != nil {

@@ -180,7 +180,7 @@ func TestSiteGrows(t *testing.T) {
 	s.same()
 }
 
-// A node leaves, the leader among them, and the rest goes on at its size.
+// Nodes leave, including the leader, and the smaller group continues.
 func TestNodesLeave(t *testing.T) {
 	t.Parallel()
 	s := siteOfThree(t)
@@ -253,8 +253,8 @@ func TestDeadNodeIsRemoved(t *testing.T) {
 	s.voters(slices.Sorted(slices.Values(append(voters[1:], dead.name)))...)
 }
 
-// The only voter of two is gone for good. The other one begins the site anew with all that it knows,
-// and goes on so after each start. The first comes back with its disk, and changes nothing there.
+// The only voter of two is lost. The other node founds a new group from its own state, and keeps it across restarts. The first returns
+// with its disk, and changes nothing there.
 func TestTheLastNodeBeginsAnew(t *testing.T) {
 	t.Parallel()
 	s := newSite(t, "n1", "n2")

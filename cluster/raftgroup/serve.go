@@ -59,7 +59,7 @@ func (g *Group) apply(ctx context.Context, command []byte) answer {
 	if _, err := registry.DecodeCommand(command); err != nil {
 		return because(statusFailed, err)
 	}
-	enqueue := g.cfg.Timing.Patience
+	enqueue := g.cfg.Timing.RequestTimeout
 	if deadline, ok := ctx.Deadline(); ok {
 		enqueue = max(time.Until(deadline), time.Millisecond) // 0 would be no limit
 	}
@@ -94,7 +94,7 @@ func outcomeOf(future raft.ApplyFuture) answer {
 	return because(statusUnknown, err)
 }
 
-// has says whether a server is a member, as far as this leader knows.
+// has answers whether a server is a member, as far as this leader knows.
 func (g *Group) has(id raft.ServerID) answer {
 	if _, ok := find(g.raft.GetConfiguration().Configuration().Servers, id); ok {
 		return done([]byte{1})

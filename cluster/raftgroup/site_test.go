@@ -22,9 +22,8 @@ import (
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 
-// patience is how long a test waits for what must happen. No test measures time
-// against it: a machine that is slow only makes the test slow.
-const patience = 2 * time.Minute
+// testTimeout bounds the wait for an expected event. No test measures time against it, so a slow machine only makes the test slow.
+const testTimeout = 2 * time.Minute
 
 // site is the nodes of a test: real groups, sockets and files. Gossip is played by
 // the test: see gossips.
@@ -38,7 +37,7 @@ type site struct {
 	entries uint64 // SnapshotEntries
 	seeds   []string
 
-	// started is told of each new run of a node, and when it may have begun.
+	// started is called for each new run of a node, with its earliest possible start.
 	started func(began time.Time, run registry.Instance)
 
 	mu          sync.Mutex
@@ -241,7 +240,7 @@ func (s *site) setDirections(name string, from, to bool) {
 // eventually waits until what is said holds.
 func (s *site) eventually(what string, holds func() bool) {
 	s.t.Helper()
-	ctx, cancel := context.WithTimeout(s.t.Context(), patience)
+	ctx, cancel := context.WithTimeout(s.t.Context(), testTimeout)
 	defer cancel()
 	ticker := time.NewTicker(10 * time.Millisecond)
 	defer ticker.Stop()
@@ -344,7 +343,7 @@ func (s *site) others(but ...*node) []*node {
 	return others
 }
 
-// assign has a room assigned to candidate, asked for at n, however often it takes.
+// assign assigns a room to candidate through n, retrying until it succeeds.
 func (s *site) assign(n *node, room string, candidate *node) registry.Assignment {
 	s.t.Helper()
 	return s.replace(n, room, candidate, 0)
@@ -376,7 +375,7 @@ func (s *site) settled(what string, ask func() error) (err error) {
 	return err
 }
 
-// has checks what a read at n says of the room.
+// has checks the room's assignment as read at n.
 func (s *site) has(n *node, room string, want registry.Assignment) {
 	s.t.Helper()
 	var now registry.Assignment

@@ -24,8 +24,7 @@ const (
 	handshakes    = 64 // at once; more wait in the kernel's queue
 )
 
-// streams are the group's connections, as the Raft transport wants them. Whoever
-// connects says which server it wants, and reaches that one or none.
+// streams is the stream layer of the Raft transport. A connecting peer names the server that it wants, and reaches that one or none.
 type streams struct {
 	self     raft.ServerAddress
 	listener net.Listener
@@ -92,7 +91,7 @@ func (s *streams) Dial(address raft.ServerAddress, timeout time.Duration) (net.C
 	return s.keep(conn)
 }
 
-// Accept gives the next connection whose other end has shown its certificate.
+// Accept returns the next connection whose peer has presented its certificate.
 func (s *streams) Accept() (net.Conn, error) {
 	select {
 	case conn := <-s.accepted:

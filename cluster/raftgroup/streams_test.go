@@ -44,10 +44,8 @@ func TestOnlyPeersThatNameTheServerAreLetIn(t *testing.T) {
 	}
 }
 
-// letIn says whether the server answers Raft on a connection. With TLS 1.3 a client
-// learns only from the first read whether its certificate was accepted, so it sends
-// what Raft's transport answers by closing or not: a kind of message that there is
-// none of. A server that let us in reads it and closes cleanly.
+// letIn reports whether the server accepts a Raft connection. With TLS 1.3 a client learns only from the first read whether its
+// certificate was accepted. So it sends an unknown message type, which an accepting server reads before it closes cleanly.
 func letIn(t *testing.T, address string, config *tls.Config) bool {
 	conn, err := tls.Dial("tcp", address, config)
 	if err != nil {

@@ -16,23 +16,23 @@ import (
 
 const (
 	lookEvery   = 100 * time.Millisecond
-	changeTime  = time.Second // for Raft to take a change up
-	closeEnough = 64          // entries that a new voter may be behind
+	changeTime  = time.Second // for Raft to accept a change
+	maxVoterLag = 64          // entries that a new voter may be behind
 )
 
-// supervisor is what the supervising goroutine remembers.
+// supervisor is the state of the supervising goroutine.
 type supervisor struct {
 	g         *Group
 	census    *census
 	announced *Member
 	led       uint64                   // the term in which this leader has seen the whole log
 	warned    map[raft.ServerID]string // about a live node in this other group
-	asked     time.Time                // who reaches the nodes that this leader does not
-	yielded   time.Time                // to one that does
+	asked     time.Time                // last search for a better connected leader
+	yielded   time.Time                // last transfer to such a node
 }
 
-// supervise looks after the group until ctx is done: every node keeps its own
-// description up to date, a seed founds, the leader tends nodes and members.
+// supervise maintains the group until ctx is done: every node updates its own description, a seed founds the group, and the leader manages
+// nodes and members.
 func (g *Group) supervise(ctx context.Context) {
 	s := &supervisor{g: g, census: newCensus(), warned: map[raft.ServerID]string{}}
 	ticker := time.NewTicker(lookEvery)
@@ -51,7 +51,7 @@ func (g *Group) supervise(ctx context.Context) {
 func (s *supervisor) look(ctx context.Context, now time.Time) {
 	g := s.g
 	g.leadership.agree(g.raft)
-	g.goOn()
+	g.cancelAnew()
 	if err := s.learnGroup(); err != nil {
 		g.logger.Error("failed to write the Raft group's id to disk", "error", err)
 	}
@@ -66,7 +66,7 @@ func (s *supervisor) look(ctx context.Context, now time.Time) {
 	g.addresses.learn(servers)
 	var nodes []registry.Node
 	if g.View(func(r *registry.State) { nodes = r.Nodes() }) != nil {
-		s.makeWay()
+		s.yieldIfOutdated()
 		return
 	}
 	s.census.update(now, live, servers, nodes)
@@ -82,15 +82,14 @@ func (s *supervisor) look(ctx context.Context, now time.Time) {
 	}
 }
 
-// makeWay hands over the lead when this node's program cannot read the log: another
-// node may have been upgraded already.
-func (s *supervisor) makeWay() {
+// yieldIfOutdated transfers leadership when this release cannot read the log, because another node may have been upgraded already.
+func (s *supervisor) yieldIfOutdated() {
 	if err := s.g.handOver(); err != nil {
 		s.g.logger.Warn("this node cannot lead the Raft group, and the leadership transfer failed", "error", err)
 	}
 }
 
-// learnGroup writes the group's id down when the registry first says it.
+// learnGroup persists the group's id once the registry has it.
 func (s *supervisor) learnGroup() error {
 	var group string
 	err := s.g.View(func(r *registry.State) { group = r.Group() })
@@ -100,7 +99,7 @@ func (s *supervisor) learnGroup() error {
 	return s.g.disk.join(group)
 }
 
-// announce describes this node, and tells the others if anything is new.
+// announce returns this node's description, and publishes it if it has changed.
 func (s *supervisor) announce() Member {
 	g := s.g
 	self := Member{
@@ -114,9 +113,8 @@ func (s *supervisor) announce() Member {
 	return self
 }
 
-// mayFound says whether this node should start a new group: it is the first seed,
-// every seed is there, and nobody who is there has ever been in a group. A seed that
-// lost its disk so finds the group that it was in.
+// mayFound reports whether this node should start a new group: it is the first seed, every seed is live, and no live node has ever been in
+// a group. So a seed that has lost its disk rejoins its former group.
 func mayFound(seeds []string, self Member, live map[raft.ServerID]Member) bool {
 	if len(seeds) == 0 || slices.Min(seeds) != self.Node {
 		return false
@@ -136,8 +134,7 @@ func mayFound(seeds []string, self Member, live map[raft.ServerID]Member) bool {
 	return true
 }
 
-// seedsConfirm asks the other seeds themselves whether they have never been in a group:
-// what gossip says of them may be from before.
+// seedsConfirm queries the other seeds directly whether they have never been in a group, because gossip may be stale.
 func (s *supervisor) seedsConfirm(ctx context.Context) bool {
 	for _, seed := range s.g.cfg.Seeds {
 		if seed == s.g.cfg.Node {
@@ -157,8 +154,7 @@ func (s *supervisor) found(self Member) {
 	s.g.logger.Info("bootstrapping the site's Raft group", "server", self.server(), "error", err)
 }
 
-// lead does what falls to the leader. It decides only by a registry that has
-// everything that earlier leaders have committed.
+// lead performs the leader's duties. It decides only once the registry has all entries that earlier leaders have committed.
 func (s *supervisor) lead(ctx context.Context, now time.Time, live map[raft.ServerID]Member, nodes []registry.Node) error {
 	g := s.g
 	if term := g.raft.CurrentTerm(); s.led != term {
@@ -166,13 +162,13 @@ func (s *supervisor) lead(ctx context.Context, now time.Time, live map[raft.Serv
 			return fmt.Errorf("waiting for the commits of earlier leaders: %w", err)
 		}
 		s.led = term
-		return nil // and look again
+		return nil // check again next round
 	}
 	if g.disk.group == "" {
 		if _, err := g.propose(ctx, registry.Found{Group: randomID()}); err != nil {
 			return fmt.Errorf("naming the group: %w", err)
 		}
-		return nil // and look again
+		return nil // check again next round
 	}
 	configuration := g.raft.GetConfiguration()
 	servers := configuration.Configuration().Servers
@@ -185,9 +181,9 @@ func (s *supervisor) lead(ctx context.Context, now time.Time, live map[raft.Serv
 	}
 	v := s.view(ctx, now, live, servers, nodes)
 	if c := decide(v); c.do != nothing {
-		return s.carryOut(c, configuration.Index())
+		return s.applyChange(c, configuration.Index())
 	}
-	return s.leaveNobodyOut(ctx, now, live, servers)
+	return s.yieldIfPartitioned(ctx, now, live, servers)
 }
 
 func (s *supervisor) view(ctx context.Context, now time.Time, live map[raft.ServerID]Member,
@@ -214,14 +210,13 @@ func (s *supervisor) view(ctx context.Context, now time.Time, live map[raft.Serv
 	return v
 }
 
-// caughtUp asks a server how far its log goes. One that had all of it once has been
-// fed ever since, for it is dropped from the census when it is missing.
+// caughtUp queries a server's log position. A server that has caught up once stays so, because the census drops it when it goes missing.
 func (s *supervisor) caughtUp(ctx context.Context, id raft.ServerID) bool {
 	if _, ok := s.census.reached[id]; ok {
 		return true
 	}
 	last, err := s.lastIndexOf(ctx, nodeOf(id))
-	if err != nil || last+closeEnough < s.g.raft.LastIndex() {
+	if err != nil || last+maxVoterLag < s.g.raft.LastIndex() {
 		return false
 	}
 	s.census.reached[id] = struct{}{}
@@ -239,7 +234,7 @@ func (s *supervisor) lastIndexOf(ctx context.Context, node string) (uint64, erro
 	return decodeIndex(a.body)
 }
 
-// withoutOutsiders leaves out who is in another group: it hosts nothing for this one.
+// withoutOutsiders omits the members of other groups, which host nothing for this one.
 func (s *supervisor) withoutOutsiders(live map[raft.ServerID]Member, servers []raft.Server) map[raft.ServerID]Member {
 	ours := map[raft.ServerID]Member{}
 	for id, m := range live {
@@ -259,8 +254,8 @@ func (s *supervisor) withoutOutsiders(live map[raft.ServerID]Member, servers []r
 	return ours
 }
 
-// carryOut makes one change. The index keeps it from overtaking another change.
-func (s *supervisor) carryOut(c change, index uint64) error {
+// applyChange makes one membership change. The index keeps it from overtaking another.
+func (s *supervisor) applyChange(c change, index uint64) error {
 	if c.do == nothing {
 		return nil
 	}

@@ -8,7 +8,7 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// The operator is told once of each node that is left out: also of one that has crashed before it wrote its group down.
+// Each excluded node is logged once, including one that crashed before it persisted its group.
 func TestOutsidersAreNamed(t *testing.T) {
 	for _, group := range []string{"theirs", ""} {
 		var log strings.Builder

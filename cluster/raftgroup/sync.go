@@ -12,7 +12,7 @@ import (
 // exchange with a quorum, which concurrent callers share. It returns the errors of this package and of ctx, but never
 // ErrUnknownOutcome.
 func (g *Group) Sync(ctx context.Context) error {
-	ctx, done := g.patient(ctx)
+	ctx, done := g.withTimeout(ctx)
 	defer done()
 	body, err := g.ask(ctx, request{is: kindSync})
 	if err != nil {
@@ -36,10 +36,10 @@ func (g *Group) Changed() <-chan struct{} { return g.machine.next() }
 type syncer struct {
 	mu    sync.Mutex
 	round *round
-	kick  chan struct{} // one place: a round has somebody who waits
+	kick  chan struct{} // of size 1: a round has a waiter
 }
 
-// round is one barrier and who waits for it.
+// round is one barrier and its waiters.
 type round struct {
 	done  chan struct{}
 	index uint64
@@ -89,7 +89,7 @@ func (g *Group) runSyncs(ctx context.Context) {
 			return
 		}
 		r := g.syncs.next()
-		r.err = g.raft.Barrier(g.cfg.Timing.Patience).Error()
+		r.err = g.raft.Barrier(g.cfg.Timing.RequestTimeout).Error()
 		if r.err == nil {
 			r.err = g.machine.view(func(s *registry.State) { r.index = s.Index() })
 		}

@@ -19,7 +19,7 @@ type terms struct {
 	logger hclog.Logger
 
 	mu    sync.Mutex
-	ahead uint64 // the term that the disk has not taken; 0: it has all
+	ahead uint64 // a term not yet persisted; 0: none
 }
 
 type onDisk interface {

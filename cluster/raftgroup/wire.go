@@ -2,7 +2,7 @@ package raftgroup
 
 import "fmt"
 
-// kind says what is asked of another node.
+// kind is the type of a request to another node.
 type kind byte
 
 // The kinds. Their numbers are on the wire between versions: never change one.
@@ -14,7 +14,7 @@ const (
 	kindReaches kind = 5 // answered by any node; body: nodes, one a line; answer: 1 if it reaches all, else 0
 )
 
-// status says how an answer is to be taken.
+// status is the result code of an answer.
 type status byte
 
 const (

@@ -50,8 +50,7 @@ func (e *encoder) dialog(d Dialog) {
 	e.bytes(d.State)
 }
 
-// decoder reads what encoder wrote. After the first error it gives zero values, so
-// that only done needs to be checked. It copies what it gives.
+// decoder reads the output of encoder, and returns copies. After the first error it returns zero values, so only done needs to be checked.
 type decoder struct {
 	buf []byte
 	err error

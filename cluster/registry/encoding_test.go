@@ -41,7 +41,7 @@ func examples() []registry.Command {
 	return commands
 }
 
-// What version 1 has written stays readable, and means what it meant.
+// Data written by version 1 stays readable and keeps its meaning.
 func TestVersion1StaysReadable(t *testing.T) {
 	s := registry.New()
 	for i, c := range examples() {

@@ -238,7 +238,7 @@ func (m *model) repeat(t *rapid.T) {
 	}
 }
 
-// restart goes on from a snapshot, while the original goes its own way.
+// restart continues from a snapshot, independently of the original.
 func (m *model) restart(t *rapid.T) {
 	clone := m.state.Clone()
 	var first bytes.Buffer

@@ -19,8 +19,8 @@ type Order struct {
 
 	// Own marks the site of this registry.
 	Own bool `json:"Own"`
-	// Deputy is the standby site that takes over the drained site's rooms. If it is empty, conferences stay until they end.
-	Deputy string `json:"Deputy"`
+	// Standby is the standby site that takes over the drained site's rooms. If it is empty, conferences stay until they end.
+	Standby string `json:"Deputy"`
 	// Until is the deadline for the remaining calls, in Unix seconds; 0 means none.
 	Until uint64 `json:"Until"`
 	// Serial orders the commands about one site, which reach other sites late and out of order. A new op has 0, and the registry
@@ -37,7 +37,7 @@ type OrderKind uint8
 // The kinds. Their numbers are in logs and snapshots: never change one.
 const (
 	DrainNode OrderKind = 1 // the node takes no calls and no rooms
-	DrainSite OrderKind = 2 // nor does any node of the site; its rooms go to the deputy
+	DrainSite OrderKind = 2 // nor does any node of the site; its rooms go to the standby site
 	Verdict   OrderKind = 3 // overrides this site's reachability verdict on another site
 )
 
@@ -79,8 +79,8 @@ func (o Order) validate() error {
 	if o.Floor > MaxFloor {
 		return fmt.Errorf("floor %d is above %d", o.Floor, MaxFloor)
 	}
-	if len(o.Deputy) > MaxName || o.Deputy == o.Name {
-		return fmt.Errorf("standby site %q of site %s: name another site, in at most %d bytes", o.Deputy, o.Name, MaxName)
+	if len(o.Standby) > MaxName || o.Standby == o.Name {
+		return fmt.Errorf("standby site %q of site %s: name another site, in at most %d bytes", o.Standby, o.Name, MaxName)
 	}
 	return validateName("the subject of the admin command", o.Name)
 }
@@ -91,7 +91,7 @@ func (o Order) apply(s *State) Result {
 	case o.Kind != DrainSite:
 		return s.keep(o, known && current == o)
 	case o.Serial == 0:
-		if known && o.On == current.On && o.Deputy == current.Deputy && o.Until == current.Until && o.Mode == current.Mode {
+		if known && o.On == current.On && o.Standby == current.Standby && o.Until == current.Until && o.Mode == current.Mode {
 			return Result{}
 		}
 		o.Serial = current.Serial + 1
@@ -126,7 +126,7 @@ func (s *State) keep(o Order, same bool) Result {
 	return Result{Changed: true}
 }
 
-// drains says whether the node takes no rooms, by its own order or by that of the site.
+// drains reports whether the node takes no rooms, because it or its site is drained.
 func (s *State) drains(node string) bool {
 	if s.nodes[node].Draining || s.orders[orderKey{DrainNode, node}].On {
 		return true
@@ -163,7 +163,7 @@ func (o Order) encode(e *encoder) {
 	e.bool(o.On)
 	e.byte(byte(o.Mode))
 	e.bool(o.Own)
-	e.string(o.Deputy)
+	e.string(o.Standby)
 	e.uint(o.Until)
 	e.uint(o.Serial)
 	e.uint(o.Floor)
@@ -171,5 +171,5 @@ func (o Order) encode(e *encoder) {
 
 func (d *decoder) order() Order {
 	return Order{Kind: OrderKind(d.byte()), Name: d.string(), On: d.bool(), Mode: Mode(d.byte()), Own: d.bool(),
-		Deputy: d.string(), Until: d.uint(), Serial: d.uint(), Floor: d.uint()}
+		Standby: d.string(), Until: d.uint(), Serial: d.uint(), Floor: d.uint()}
 }

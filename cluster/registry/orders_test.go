@@ -9,15 +9,15 @@ import (
 	"github.com/conclave-voice/conclave/cluster/registry"
 )
 
-// drainSite is an order that the drained site itself gives.
-func drainSite(on bool, deputy string) registry.Order {
-	return registry.Order{Kind: registry.DrainSite, Name: "a", Own: true, On: on, Deputy: deputy}
+// drainSite returns an admin command issued by the drained site itself.
+func drainSite(on bool, standby string) registry.Order {
+	return registry.Order{Kind: registry.DrainSite, Name: "a", Own: true, On: on, Standby: standby}
 }
 
-// A node stays drained when it restarts, and until it is told otherwise.
+// A node stays drained across restarts, until it is undrained.
 func TestADrainOutlivesTheRun(t *testing.T) {
 	s := newSite(t, n2)
-	s.accept(registry.Order{Kind: registry.DrainNode, Name: "n1", On: true}) // it is off
+	s.accept(registry.Order{Kind: registry.DrainNode, Name: "n1", On: true}) // the node is down
 	s.accept(registry.NodeUp{Instance: n1})
 	s.refuse(assign("room", n1), registry.Draining)
 	s.accept(registry.NodeUp{Instance: n1b})
@@ -30,8 +30,8 @@ func TestADrainOutlivesTheRun(t *testing.T) {
 	}
 }
 
-// A node that was removed gets no rooms when it comes back, until it is taken into use again.
-// Earlier versions read the order as a drain: its encoding must not change.
+// A removed node that returns gets no rooms until it is put back into service. Earlier versions read the command as a drain, so its
+// encoding must not change.
 func TestARemovedNode(t *testing.T) {
 	s := newSite(t, n2)
 	s.accept(registry.RemoveNode("n1"))
@@ -50,10 +50,9 @@ func TestARemovedNode(t *testing.T) {
 	s.accept(assign("room", n1))
 }
 
-// From a site's drain on, no node of it is given a room, and the deputy's
-// epochs are higher than all that the site gave; when the drain ends, the site's are.
-func TestADrainHandsEpochsOver(t *testing.T) {
-	home, deputy := newSite(t, n1), newSite(t, n2)
+// No node of a draining site gets a room, and the standby's epochs exceed all of the site's. After the drain, the site's are higher again.
+func TestEpochsGrowAcrossASiteDrain(t *testing.T) {
+	home, standby := newSite(t, n1), newSite(t, n2)
 	home.index = 500
 	before := home.accept(assign("room", n1)).Assignment
 	home.accept(drainSite(true, "b"))
@@ -63,17 +62,17 @@ func TestADrainHandsEpochsOver(t *testing.T) {
 	}
 	told := home.Order(registry.DrainSite, "a")
 	told.Own = false
-	deputy.accept(told)
-	at := deputy.accept(assign("room", n2)).Assignment
+	standby.accept(told)
+	at := standby.accept(assign("room", n2)).Assignment
 	if at.Epoch <= before.Epoch {
 		t.Errorf("epoch %d at the deputy, and %d at home", at.Epoch, before.Epoch)
 	}
 	for range 100 {
-		deputy.accept(registry.Release{Room: "room", Epoch: at.Epoch})
-		at = deputy.accept(assign("room", n2)).Assignment
+		standby.accept(registry.Release{Room: "room", Epoch: at.Epoch})
+		at = standby.accept(assign("room", n2)).Assignment
 	}
 	back := drainSite(false, "")
-	back.Floor = deputy.Epoch()
+	back.Floor = standby.Epoch()
 	home.accept(back)
 	home.accept(registry.Release{Room: "room", Epoch: before.Epoch})
 	if again := home.accept(assign("room", n1)).Assignment; again.Epoch <= at.Epoch {
@@ -81,9 +80,9 @@ func TestADrainHandsEpochsOver(t *testing.T) {
 	}
 }
 
-// What is said of a site reaches another late, twice and out of order; the last
-// word holds. A site whose disks were lost gets its own back, and goes on from it.
-func TestTheLastWordOnASiteHolds(t *testing.T) {
+// Commands about a site reach another late, twice and out of order; the latest wins. A site that has lost its disks gets its own command
+// back, and continues from it.
+func TestLatestSiteCommandWins(t *testing.T) {
 	home, other := newSite(t, n1), newSite(t, n2)
 	var told []registry.Order
 	for _, o := range []registry.Order{drainSite(true, "b"), drainSite(true, "b"), drainSite(false, ""), drainSite(true, "c")} {
@@ -112,10 +111,10 @@ func TestTheLastWordOnASiteHolds(t *testing.T) {
 	}
 }
 
-// Orders are bounded, and are read back as they were, in logs and snapshots.
+// Admin commands are bounded, and round-trip through logs and snapshots.
 func TestOrdersAreReadBack(t *testing.T) {
 	orders := []registry.Order{{Kind: registry.DrainNode, Name: "n1", On: true},
-		{Kind: registry.DrainSite, Name: "a", On: true, Own: true, Deputy: "b", Until: 1_800_000_000, Serial: 7, Floor: 99},
+		{Kind: registry.DrainSite, Name: "a", On: true, Own: true, Standby: "b", Until: 1_800_000_000, Serial: 7, Floor: 99},
 		{Kind: registry.Verdict, Name: "c", Mode: registry.ModeDown}}
 	s := newSite(t, n1)
 	for i, o := range orders {
@@ -140,7 +139,7 @@ func TestOrdersAreReadBack(t *testing.T) {
 	}
 	s.refuse(registry.Order{Kind: registry.Verdict, Name: "one more", Mode: registry.ModeUp}, registry.Full)
 	for _, bad := range []registry.Order{{Kind: 9, Name: "a"}, {Kind: registry.Verdict, Name: "a", Mode: 3}, {Kind: registry.DrainNode},
-		{Kind: registry.DrainSite, Name: "a", Deputy: "a"}, {Kind: registry.DrainSite, Name: "a", Floor: registry.MaxFloor + 1}} {
+		{Kind: registry.DrainSite, Name: "a", Standby: "a"}, {Kind: registry.DrainSite, Name: "a", Floor: registry.MaxFloor + 1}} {
 		s.refuse(bad, registry.Invalid)
 	}
 }

@@ -49,8 +49,8 @@ func (a Assign) apply(s *State) Result {
 
 func (a Assign) again(_ *State, r Result) Result { return r }
 
-// void says whether an assignment is in force in name only: its focus is over, or
-// the database has seen a later one, which a site that lost its disks has forgotten.
+// void reports whether an assignment is obsolete: its focus's run has ended, or the database has seen a later epoch, which a site that
+// lost its disks has forgotten.
 func (s *State) void(a Assignment, floor uint64) bool {
 	return s.over(a.Focus) || a.Epoch < floor
 }

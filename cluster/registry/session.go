@@ -36,7 +36,7 @@ func (s *session) clone() *session {
 	return &c
 }
 
-// session gives the memory for a run of a node, in place of that of an earlier run.
+// session returns the session of a node's run, which replaces that of an earlier run.
 func (s *State) session(from Instance) (*session, Refusal) {
 	current, ok := s.sessions[from.Node]
 	if ok && current.incarnation > from.Incarnation {
@@ -74,8 +74,8 @@ func (s *session) find(seq uint64) (Result, sight) {
 	return Result{}, unseen
 }
 
-// inOrder says whether a Dialogs command comes after all that were carried out. One
-// that was overtaken on its way would bring back what a later one has dropped.
+// inOrder reports whether a Dialogs command is newer than all applied ones. An overtaken command would restore dialogs that a later one
+// has dropped.
 func (s *session) inOrder(seq uint64) bool {
 	if seq < s.dialogs {
 		return false

@@ -8,7 +8,7 @@ type Instance struct {
 	Incarnation uint64 `json:"Incarnation"`
 }
 
-// Kind tells a room's main conference from a local one.
+// Kind distinguishes a room's main conference from a local one.
 type Kind uint8
 
 // The kinds. A local conference is the fallback at a site that cannot reach the room's home site.
@@ -87,15 +87,15 @@ func (s *State) Clone() *State {
 	return &c
 }
 
-// unheardOf is more epochs than a site gives while one of its nodes hears nothing of the others.
-const unheardOf = 1 << 32
+// epochLeap exceeds the number of epochs that a site can assign while one of its nodes is isolated.
+const epochLeap = 1 << 32
 
 // Anew returns a copy for a re-bootstrapped Raft group. The lost nodes may have assigned epochs that this one has not seen, so the
 // copy's epochs start far above them.
 func (s *State) Anew(group string) *State {
 	c := s.Clone()
 	c.group = group
-	c.epoch += unheardOf
+	c.epoch += epochLeap
 	return c
 }
 
@@ -126,14 +126,13 @@ func (s *State) Apply(index uint64, c Command) Result {
 	return result
 }
 
-// alive says whether this run of the node is the current one and not over.
+// alive reports whether this is the node's current run and has not ended.
 func (s *State) alive(i Instance) bool {
 	n, ok := s.nodes[i.Node]
 	return ok && n.Incarnation == i.Incarnation && !n.Gone
 }
 
-// over says whether this run is known to have ended. A node that the registry has
-// never heard of is neither alive nor over.
+// over reports whether this run is known to have ended. An unknown node is neither alive nor over.
 func (s *State) over(i Instance) bool {
 	n, ok := s.nodes[i.Node]
 	return ok && (n.Incarnation > i.Incarnation || n.Incarnation == i.Incarnation && n.Gone)

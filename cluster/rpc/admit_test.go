@@ -15,7 +15,7 @@ func TestServerIsUnreachableForARefusedNode(t *testing.T) {
 	w.serve(server, s)
 	for from, want := range map[*certs.Bundle]error{welcome: nil, refused: ErrUnreachable} {
 		c := w.client(from)
-		_, err := Call[question, answer](t.Context(), c, server.Identity(), "where", question{"room"})
+		_, err := Call[roomQuery, answer](t.Context(), c, server.Identity(), "where", roomQuery{"room"})
 		if ping := c.Ping(t.Context(), server.Identity()); !errors.Is(err, want) || !errors.Is(ping, want) {
 			t.Errorf("%s: call %v, ping %v; want %v", from.Identity(), err, ping, want)
 		}

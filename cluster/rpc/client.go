@@ -142,7 +142,7 @@ func (c *Client) do(ctx context.Context, node certs.Identity, path string, body 
 	if deadline, ok := ctx.Deadline(); ok {
 		r.Header.Set(timeoutHeader, strconv.FormatInt(max(time.Until(deadline).Milliseconds(), 1), 10))
 	}
-	if token := orderedBy(ctx); token != "" {
+	if token := tokenToSend(ctx); token != "" {
 		r.Header.Set(tokenHeader, token)
 	}
 	resp, err := c.http.Do(r)

@@ -12,10 +12,10 @@ import (
 	"github.com/conclave-voice/conclave/cluster/stuck"
 )
 
-// line is the connection that a request goes by. Should it be stuck it is closed, and all that
+// requestConn is the connection that a request goes by. Should it be stuck it is closed, and all that
 // waits for answers by it fails at once; the next request makes another. Likewise if the node at
 // the other end was revoked meanwhile: it does not get the request.
-type line struct {
+type requestConn struct {
 	mu    sync.Mutex
 	conn  net.Conn // nil: none yet
 	timer *time.Timer
@@ -25,10 +25,10 @@ type line struct {
 // follow has the line of the request that is made with the context it returns looked at until stop
 // is called.
 func follow(ctx context.Context, bundle *certs.Bundle) (_ context.Context, stop func()) {
-	l := &line{}
+	l := &requestConn{}
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	l.timer = time.AfterFunc(stuck.After, l.look)
+	l.timer = time.AfterFunc(stuck.After, l.check)
 	return httptrace.WithClientTrace(ctx, &httptrace.ClientTrace{GotConn: func(got httptrace.GotConnInfo) {
 		l.mu.Lock()
 		defer l.mu.Unlock()
@@ -39,7 +39,7 @@ func follow(ctx context.Context, bundle *certs.Bundle) (_ context.Context, stop 
 	}}), l.stop
 }
 
-func (l *line) look() {
+func (l *requestConn) check() {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	switch {
@@ -51,7 +51,7 @@ func (l *line) look() {
 	}
 }
 
-func (l *line) stop() {
+func (l *requestConn) stop() {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.over = true

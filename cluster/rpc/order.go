@@ -6,10 +6,10 @@ import (
 	"github.com/conclave-voice/conclave/cluster/certs"
 )
 
-// What a user orders at one node may have to be done by another one. The order goes there with the
-// user's token, and that node checks it: no node can order by itself what only users may.
+// A user's admin command may have to run at another node. It carries the user's token, which that node checks, so no node can issue such
+// commands on its own.
 
-// tokenHeader has the token of the user who gives an order.
+// tokenHeader carries the token of the user who issues an admin command.
 const tokenHeader = "Conclave-User-Token"
 
 type (
@@ -33,8 +33,8 @@ func Order[Req, Resp any](ctx context.Context, c *Client, node certs.Identity, m
 	return Call[Req, Resp](context.WithValue(ctx, orderKey{}, true), c, node, method, req)
 }
 
-// orderedBy is the token that a call is to tell.
-func orderedBy(ctx context.Context) string {
+// tokenToSend returns the user token that an RPC should carry.
+func tokenToSend(ctx context.Context) string {
 	if order, _ := ctx.Value(orderKey{}).(bool); order {
 		return TokenOf(ctx)
 	}

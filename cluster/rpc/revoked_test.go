@@ -9,8 +9,8 @@ import (
 	"github.com/conclave-voice/conclave/cluster/certs"
 )
 
-// A node is revoked while it has connections: it gets no more answers, nor questions, by them or by
-// new ones, and is told why. Other nodes notice nothing.
+// A node is revoked while connected. It gets no more responses or requests, on old or new connections, and learns the reason. Other nodes
+// are unaffected.
 func TestARevokedNodeIsCutOff(t *testing.T) {
 	w := newWorld(t)
 	a, stolen, b := w.bundle("west", "a"), w.bundle("west", "stolen"), w.bundle("west", "b")
@@ -18,7 +18,7 @@ func TestARevokedNodeIsCutOff(t *testing.T) {
 	w.serve(stolen, newServer(nil, nil))
 	toA, toStolen, fromB := w.client(stolen), w.client(a), w.client(b)
 	ask := func(c *Client, node certs.Identity) error {
-		_, err := Call[question, answer](t.Context(), c, node, "where", question{"r"})
+		_, err := Call[roomQuery, answer](t.Context(), c, node, "where", roomQuery{"r"})
 		return err
 	}
 	for _, err := range []error{ask(toA, a.Identity()), ask(toStolen, stolen.Identity()), ask(fromB, a.Identity())} {

@@ -93,14 +93,14 @@ func (w *world) serve(b *certs.Bundle, s *Server) (stop func()) {
 	return stop
 }
 
-type question struct{ Room string }
+type roomQuery struct{ Room string }
 type answer struct{ Peer, Room string }
 
 // newServer answers "where", which is full for the room "full"; "wait" waits until the
 // call ends, and says so.
 func newServer(entered chan<- struct{}, ended chan<- error) *Server {
 	s := NewServer(codes, hclog.NewNullLogger())
-	Handle(s, "where", func(_ context.Context, peer certs.Identity, q question) (answer, error) {
+	Handle(s, "where", func(_ context.Context, peer certs.Identity, q roomQuery) (answer, error) {
 		switch q.Room {
 		case "full":
 			return answer{}, fmt.Errorf("room %s: %w", q.Room, errFull)
@@ -109,7 +109,7 @@ func newServer(entered chan<- struct{}, ended chan<- error) *Server {
 		}
 		return answer{Peer: peer.Node, Room: q.Room}, nil
 	})
-	Handle(s, "wait", func(ctx context.Context, _ certs.Identity, _ question) (answer, error) {
+	Handle(s, "wait", func(ctx context.Context, _ certs.Identity, _ roomQuery) (answer, error) {
 		entered <- struct{}{}
 		<-ctx.Done()
 		ended <- ctx.Err()
@@ -118,12 +118,12 @@ func newServer(entered chan<- struct{}, ended chan<- error) *Server {
 	return s
 }
 
-// A call reaches the node that it is for, which knows who calls.
+// An RPC reaches the intended node, which knows the caller's identity.
 func TestCall(t *testing.T) {
 	w := newWorld(t)
 	a, b := w.bundle("west", "a"), w.bundle("east", "b")
 	w.serve(b, newServer(nil, nil))
-	got, err := Call[question, answer](t.Context(), w.client(a), b.Identity(), "where", question{"r"})
+	got, err := Call[roomQuery, answer](t.Context(), w.client(a), b.Identity(), "where", roomQuery{"r"})
 	if err != nil || got != (answer{"a", "r"}) {
 		t.Errorf("%+v %v", got, err)
 	}
@@ -146,14 +146,14 @@ func TestErrors(t *testing.T) {
 		{"where", "odd", "where at east/b: something odd", nil},
 		{"none", "", "the node has no such method", ErrNoMethod},
 	} {
-		_, err := Call[question, answer](t.Context(), c, b.Identity(), x.method, question{x.room})
+		_, err := Call[roomQuery, answer](t.Context(), c, b.Identity(), x.method, roomQuery{x.room})
 		var remote *Error
 		if !errors.As(err, &remote) || !strings.Contains(err.Error(), x.text) || x.is != nil && !errors.Is(err, x.is) || errors.Is(err, ErrUnreachable) {
 			t.Errorf("%s %s: %v", x.method, x.room, err)
 		}
 	}
-	long := question{strings.Repeat("x", maxBody)}
-	if _, err := Call[question, answer](t.Context(), c, b.Identity(), "where", long); err == nil || !strings.Contains(err.Error(), "too large") {
+	long := roomQuery{strings.Repeat("x", maxBody)}
+	if _, err := Call[roomQuery, answer](t.Context(), c, b.Identity(), "where", long); err == nil || !strings.Contains(err.Error(), "too large") {
 		t.Errorf("a request that is too long: %v", err)
 	}
 }
@@ -174,7 +174,7 @@ func TestOnlyTheNodeThatIsMeant(t *testing.T) {
 	}
 }
 
-// A call ends at both ends when who calls waits no longer.
+// An RPC ends on both sides when the caller stops waiting.
 func TestDeadlineIsCarriedOver(t *testing.T) {
 	w := newWorld(t)
 	a, b := w.bundle("west", "a"), w.bundle("east", "b")
@@ -186,7 +186,7 @@ func TestDeadlineIsCarriedOver(t *testing.T) {
 	}
 	ctx, cancel := context.WithTimeout(t.Context(), 50*time.Millisecond)
 	defer cancel()
-	if _, err := Call[question, answer](ctx, c, b.Identity(), "wait", question{}); !errors.Is(err, context.DeadlineExceeded) {
+	if _, err := Call[roomQuery, answer](ctx, c, b.Identity(), "wait", roomQuery{}); !errors.Is(err, context.DeadlineExceeded) {
 		t.Error(err)
 	}
 	<-ended
@@ -205,7 +205,7 @@ func TestBusy(t *testing.T) {
 	for range maxCalls {
 		calls.Go(func() {
 			for ctx.Err() == nil { // a busy machine does not get all through at once
-				if _, err := Call[question, answer](ctx, c, b.Identity(), "wait", question{}); !errors.Is(err, ErrUnreachable) {
+				if _, err := Call[roomQuery, answer](ctx, c, b.Identity(), "wait", roomQuery{}); !errors.Is(err, ErrUnreachable) {
 					return
 				}
 			}
@@ -224,13 +224,13 @@ func TestBusy(t *testing.T) {
 		}
 	}
 	serves(maxCalls)
-	if _, err := Call[question, answer](t.Context(), c, b.Identity(), "where", question{"r"}); !errors.Is(err, ErrBusy) {
+	if _, err := Call[roomQuery, answer](t.Context(), c, b.Identity(), "where", roomQuery{"r"}); !errors.Is(err, ErrBusy) {
 		t.Error(err)
 	}
 	if err := c.Ping(t.Context(), b.Identity()); err != nil {
 		t.Error(err)
 	}
-	if _, err := Call[question, answer](t.Context(), w.client(other), b.Identity(), "where", question{"r"}); err != nil {
+	if _, err := Call[roomQuery, answer](t.Context(), w.client(other), b.Identity(), "where", roomQuery{"r"}); err != nil {
 		t.Error(err)
 	}
 	cancel()

@@ -28,7 +28,7 @@ const (
 	maxCalls = 512
 	// stopTime bounds the wait for calls that are being served when the server stops.
 	stopTime = 5 * time.Second
-	// timeoutHeader says how many milliseconds the other end will wait.
+	// timeoutHeader carries the client's timeout in milliseconds.
 	timeoutHeader = "Conclave-Timeout"
 	prefix        = "/rpc/"
 	pingPath      = "/ping"
@@ -95,7 +95,7 @@ func (s *Server) Run(ctx context.Context, l net.Listener, bundle *certs.Bundle) 
 		if err := verify(state); !errors.Is(err, certs.ErrRevoked) {
 			return err
 		}
-		return nil // ServeHTTP tells it so, and serves nothing else
+		return nil // ServeHTTP reports that to it, and serves nothing else
 	}
 	protocols := new(http.Protocols)
 	protocols.SetHTTP2(true)

@@ -125,8 +125,8 @@ func (i *Interface) Remove(a netip.Addr) error {
 	return nil
 }
 
-// ConfiguredOn returns the interface that has an address from the machine's own configuration, or "". Such an address stays when its
-// lease ends. One that a node has added is told from it by its short lifetime.
+// ConfiguredOn returns the interface that has an address from the machine's own configuration, or "". Such an address stays when its lease
+// ends. An address that a node has added is recognized by its short lifetime.
 func ConfiguredOn(a netip.Addr) (string, error) {
 	all, err := netlink.AddrList(nil, netlink.FAMILY_ALL)
 	if err != nil && !errors.Is(err, netlink.ErrDumpInterrupted) { // by a renewal; the list may then lack an address

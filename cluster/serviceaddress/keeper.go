@@ -37,7 +37,7 @@ type Network interface {
 	Announce(a netip.Addr) error
 }
 
-// Config is what a Keeper needs.
+// Config configures a Keeper.
 type Config struct {
 	Self  registry.Instance
 	Group Group

@@ -46,7 +46,7 @@ type record struct {
 	Next     string `json:"Next,omitempty"`
 }
 
-// decode gives an unreadable record no addresses.
+// decode returns a record without addresses if state is unreadable.
 func decode(state []byte) (r record) {
 	_ = json.Unmarshal(state, &r)
 	return r
@@ -202,7 +202,7 @@ func (l *lease) take(ctx context.Context) {
 	if l.look(); l.dialog.Version != seen.Version || l.dialog.Owner != seen.Owner {
 		return
 	}
-	_ = l.request(ctx, func(ctx context.Context) error { // after an error the next look tells
+	_ = l.request(ctx, func(ctx context.Context) error { // after an error, the next poll shows the outcome
 		d, err := l.config.Group.TakeDialog(ctx, l.name, seen.Owner)
 		if err == nil {
 			l.see(d)
@@ -297,7 +297,7 @@ func (l *lease) serve(addresses []Address) error {
 	return l.introduce(fresh)
 }
 
-// introduce opens the sockets of fresh addresses, and tells the network.
+// introduce opens the sockets of fresh addresses, and announces the addresses on the network.
 func (l *lease) introduce(fresh bool) error {
 	if fresh {
 		for _, a := range l.served {

@@ -13,7 +13,7 @@ import (
 	"github.com/conclave-voice/conclave/testenv/tools"
 )
 
-// What a firewall has forgotten is told from a program that does not answer.
+// Lost firewall state is distinguished from a peer process that does not respond.
 func TestConn(t *testing.T) {
 	tools.NeedNamespaces(t)
 	ctx := t.Context()

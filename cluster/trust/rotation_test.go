@@ -14,7 +14,7 @@ import (
 
 func TestMain(m *testing.M) { clustertest.Main(m) }
 
-// cannotRead is what the log has when a node meets a key that it does not hold.
+// cannotRead appears in the log when a node meets a key that it does not hold.
 const cannotRead = "decrypt"
 
 // sharedKeys reports whether all nodes have the same keys, one of each kind, in force and on disk.

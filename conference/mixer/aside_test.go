@@ -2,14 +2,14 @@ package mixer
 
 import "testing"
 
-// What is said to one alone is heard by that one, at any rate, and is in no recording.
-func TestTalkAside(t *testing.T) {
+// A whisper reaches its listener at any sample rate, and is in no recording.
+func TestWhisper(t *testing.T) {
 	l := newLab(t, nil)
 	coach := l.join("PCMU", 400, talk)
 	coached := l.join("PCMU", 700, talk)
 	other := l.join("G722", 1100, talk)
 	settle := func(of, to *caller, private bool) {
-		of.port.SetMode(Mode{Speaks: true, Hears: true, Aside: true, To: to.port, Private: private})
+		of.port.SetMode(Mode{Speaks: true, Hears: true, Whisper: true, To: to.port, Private: private})
 	}
 	settle(coach, coached, false)
 	l.settle()
@@ -39,11 +39,11 @@ func TestTalkAside(t *testing.T) {
 	other.hears(t, "one to whom they are back", l, 400, 700)
 }
 
-// Nobody hears by accident what was for one who has gone, or for nobody here.
-func TestNobodyIsToldAside(t *testing.T) {
+// Nobody overhears a whisper whose listener has left or is not here.
+func TestWhisperWithoutListenerIsUnheard(t *testing.T) {
 	l := newLab(t, nil)
 	a, b, c := l.join("PCMU", 400, talk), l.join("PCMU", 700, talk), l.join("PCMU", 1100, talk)
-	a.port.SetMode(Mode{Speaks: true, Hears: true, Aside: true, To: b.port})
+	a.port.SetMode(Mode{Speaks: true, Hears: true, Whisper: true, To: b.port})
 	l.settle()
 	l.mixer.Remove(b.port)
 	l.callers = []*caller{a, c}

@@ -9,7 +9,7 @@ type capture struct {
 
 func (c *capture) start(frames int) { *c = capture{left: frames} }
 
-// add keeps a frame and says whether that was the last.
+// add stores a frame and reports whether it was the last.
 func (c *capture) add(pcm []int16, rate int) bool {
 	if c.pcm == nil {
 		// The one allocation of a recording, at its first frame.

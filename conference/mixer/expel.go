@@ -7,8 +7,7 @@ import (
 	"github.com/conclave-voice/conclave/media/warm"
 )
 
-// each does something with all ports, one after the other. A port that it panics with is taken out, and the others go on.
-// The mixer's lock is held.
+// each calls do for every port. If do panics, that port is removed and the others continue. The mixer's lock is held.
 func (m *Mixer) each(do func(*Port)) {
 	for m.at = 0; m.at < len(m.ports); {
 		if contain.Do("port", m.config.Logger, func() error { m.rest(do); return nil }) != nil {
@@ -17,7 +16,7 @@ func (m *Mixer) each(do func(*Port)) {
 	}
 }
 
-// eachLocked is each for what needs more of a port than the tick owns.
+// eachLocked is each with the port's lock held, for state that the tick does not own.
 func (m *Mixer) eachLocked(do func(*Port)) {
 	m.each(func(p *Port) {
 		warm.UseBefore(m.trail, p, &p.name)
@@ -25,21 +24,21 @@ func (m *Mixer) eachLocked(do func(*Port)) {
 	})
 }
 
-// rest does it with those whose turn has not come yet.
+// rest calls do for the remaining ports.
 func (m *Mixer) rest(do func(*Port)) {
 	for ; m.at < len(m.ports); m.at++ {
 		do(m.ports[m.at])
 	}
 }
 
-// locked gives the lock back also when do panics.
+// locked calls do under the port's lock, and unlocks even if do panics.
 func (p *Port) locked(do func(*Port)) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	do(p)
 }
 
-// expel takes a port out whose audio cannot go on, and tells its call. The lock is held.
+// expel removes a port whose audio has failed, and notifies its call. The lock is held.
 func (m *Mixer) expel(p *Port) {
 	m.settleTalk(p, false)
 	m.ports, m.may, m.heard = without(m.ports, p), without(m.may, p), without(m.heard, p)

@@ -2,7 +2,7 @@ package mixer
 
 import "testing"
 
-// bomb is a sound that can be prepared and not played.
+// bomb is a sound that can be prepared, but panics when played.
 type bomb struct{ prepared bool }
 
 func (b *bomb) PCM(rate int) []int16 {
@@ -13,7 +13,7 @@ func (b *bomb) PCM(rate int) []int16 {
 	return make([]int16, rate)
 }
 
-// ended takes what a port tells, and says whether the last of it is that it was taken out.
+// ended drains a port's events, and reports whether the last one is its removal.
 func ended(p *Port) bool {
 	failed := false
 	for e, more := p.Next(); more; e, more = p.Next() {
@@ -22,8 +22,7 @@ func ended(p *Port) bool {
 	return failed
 }
 
-// What panics with one caller takes that one out, whether it is heard or hears; the others go
-// on hearing each other, in that tick too.
+// A panic in one caller's input or output removes that caller. The others keep hearing each other, even in that tick.
 func TestAPortThatPanicsLeavesAlone(t *testing.T) {
 	for part, plant := range map[string]func(p *Port){
 		"receive": func(p *Port) { p.media = nil },
@@ -52,8 +51,8 @@ func TestAPortThatPanicsLeavesAlone(t *testing.T) {
 	}
 }
 
-// A full queue of events does not hide that the port is out.
-func TestAPortThatIsOutSaysSo(t *testing.T) {
+// A full event queue does not hide the port's removal.
+func TestExpelledPortReportsFailure(t *testing.T) {
 	l := newLab(t, nil)
 	c := l.join("PCMU", 0, talk)
 	for range maxEvents + 1 {
@@ -66,7 +65,7 @@ func TestAPortThatIsOutSaysSo(t *testing.T) {
 	}
 }
 
-// What panics with the conference as a whole takes all out, and who comes later.
+// A panic in the mix itself removes all ports, including those added later.
 func TestAMixThatPanicsEndsOnce(t *testing.T) {
 	l := newLab(t, nil)
 	a, b := l.join("PCMU", 400, talk), l.join("PCMU", 700, talk)

@@ -16,7 +16,7 @@ import (
 // trailing is for how many ticks after its last sound a caller is still sent to other nodes: half a second.
 const trailing = 25
 
-// entrance is where ports wait that are to be let in. Who lets them in need not wait for a tick.
+// entrance queues ports to be added, so that adding one does not wait for a tick.
 type entrance struct {
 	mu      sync.Mutex
 	waiting []*Port
@@ -24,15 +24,15 @@ type entrance struct {
 
 // Expect returns the port of a remote participant, whose audio arrives over a media link. Call Forget when it must no longer be
 // heard.
-func (m *Mixer) Expect(hub *link.Hub, participant string, at *link.Line, mode Mode) *Port {
+func (m *Mixer) Expect(hub *link.Hub, participant string, at *link.Link, mode Mode) *Port {
 	p := &Port{name: participant, hear: unity, speak: unity, mode: mode, turn: silent()}
-	p.far = hub.Expect(participant, at, func() { m.entrance.add(p) })
+	p.remote = hub.Expect(participant, at, func() { m.entrance.add(p) })
 	return p
 }
 
 // Forget permanently removes a port that Expect returned.
 func (m *Mixer) Forget(p *Port) {
-	p.far.Close()
+	p.remote.Close()
 	m.entrance.forget(p)
 	m.Remove(p)
 }
@@ -52,8 +52,8 @@ func (e *entrance) forget(p *Port) {
 	e.waiting = without(e.waiting, p)
 }
 
-// letIn begins a tick with those who have begun to speak. The lock is held.
-func (m *Mixer) letIn() {
+// addPending begins a tick with those who have begun to speak. The lock is held.
+func (m *Mixer) addPending() {
 	m.entrance.mu.Lock()
 	defer m.entrance.mu.Unlock()
 	for _, p := range m.entrance.waiting {
@@ -65,15 +65,15 @@ func (m *Mixer) letIn() {
 	m.entrance.waiting = m.entrance.waiting[:0]
 }
 
-// seeOff ends a tick without those who have fallen silent. The lock is held.
-func (m *Mixer) seeOff() {
-	m.ports = slices.DeleteFunc(m.ports, func(p *Port) bool { return p.far != nil && p.quiet })
+// removeSilentRemotes ends a tick without those who have fallen silent. The lock is held.
+func (m *Mixer) removeSilentRemotes() {
+	m.ports = slices.DeleteFunc(m.ports, func(p *Port) bool { return p.remote != nil && p.quiet })
 }
 
-// takeFar is take for a caller of another node, which has found out how loud it is.
-func (p *Port) takeFar(now time.Duration, scratch *session.Scratch) {
+// takeRemote is take for a caller of another node, which has found out how loud it is.
+func (p *Port) takeRemote(now time.Duration, scratch *session.Scratch) {
 	p.in = scratch.Narrow(maxFrame)
-	n, sound, heard := p.far.Read(p.in, now)
+	n, sound, heard := p.remote.Read(p.in, now)
 	p.rate, p.quiet = 50*n, n == 0
 	p.input.may = p.mode.Speaks && n > 0
 	p.input.activity = voice.Activity{Sound: sound, Voice: sound && heard.Voice, Level: heard.Level}
@@ -87,9 +87,8 @@ func (p *Port) SetSpeaker(s *link.Speaker) {
 	p.speaker = s
 }
 
-// tell sends what the port adds to the mix to other nodes: at the rate at which it has come, with its volume going to
-// a gain. Who is silent is not sent.
-func (p *Port) tell(sounds bool, to int, scratch *session.Scratch) {
+// sendToNodes sends the port's audio to other nodes, at its input rate and ramped to a gain. Silence is not sent.
+func (p *Port) sendToNodes(sounds bool, to int, scratch *session.Scratch) {
 	if p.speaker == nil {
 		return
 	}

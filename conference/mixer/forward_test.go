@@ -126,7 +126,7 @@ func TestForwardingYieldsToMixing(t *testing.T) {
 	const short = 200 * time.Millisecond
 	mode := func(m Mode) func(*lab, *caller) { return func(_ *lab, c *caller) { c.port.SetMode(m) } }
 	for name, begin := range map[string]func(*lab, *caller){
-		"mute": mode(Mode{Hears: true}), "hold": mode(Mode{Music: true}), "whisper": mode(Mode{Speaks: true, Hears: true, Aside: true}),
+		"mute": mode(Mode{Hears: true}), "hold": mode(Mode{Music: true}), "whisper": mode(Mode{Speaks: true, Hears: true, Whisper: true}),
 		"prompt":       func(_ *lab, c *caller) { c.port.Play(0, Pause(short)) },
 		"announcement": func(l *lab, _ *caller) { l.mixer.Announce(Pause(short)) },
 		"capture":      func(_ *lab, c *caller) { c.port.Capture(short) },

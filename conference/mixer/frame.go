@@ -3,21 +3,19 @@ package mixer
 import "github.com/conclave-voice/conclave/media/session"
 
 const (
-	// maxShared is how many encodings of one frame there are for listeners to share: one
-	// for each codec, packet time and phase that they have. Who finds no room encodes for
-	// itself.
+	// maxShared limits the shared encodings of a frame: one for each codec, packet time and phase in use. Further listeners encode for
+	// themselves.
 	maxShared = 16
-	// idle is for how many ticks an encoding is kept that nobody wants: 10 s.
+	// idle is how many ticks an unused encoding is kept: 10 s.
 	idle = 500
 )
 
-// frame is 20 ms that several listeners hear alike, at the rate of the mix and, as they
-// are asked for, at theirs, with the encodings that were made of it.
+// frame is 20 ms of audio that several listeners share: at the mix's rate, at their own rates on demand, and in its encodings.
 type frame struct {
 	tick   uint64
 	rate   int
 	pcm    []int16
-	calm   bool // it is a mix, and neither that nor what a speaker hears of it is over the ceiling
+	calm   bool // it is a mix, and neither it nor any speaker's N-1 exceeds the ceiling
 	others []version
 	shared []encoding
 }
@@ -25,12 +23,12 @@ type frame struct {
 // version is the frame at a listener's rate.
 type version struct {
 	rate int
-	made uint64 // the tick that pcm is of
+	made uint64 // the tick of pcm
 	pcm  []int16
 	down converter
 }
 
-// encoding is what listeners with one codec share.
+// encoding is shared by the listeners with the same codec.
 type encoding struct {
 	*session.Shared
 	made uint64 // the last tick that it encoded
@@ -60,10 +58,10 @@ func (f *frame) release() {
 	f.shared = nil
 }
 
-// wide is the frame at the rate of the mix.
+// wide returns the frame at the mix's rate.
 func (f *frame) wide() []int16 { return f.pcm }
 
-// at gives the frame at a listener's rate.
+// at returns the frame at a listener's rate.
 func (f *frame) at(rate int) []int16 {
 	if rate == f.rate {
 		return f.pcm
@@ -94,7 +92,7 @@ func (f *frame) send(p *Port, by *session.Traffic) {
 	}
 }
 
-// encoding finds the encoding of this tick for a port, or makes it; nil: there is none.
+// encoding finds or creates this tick's shared encoding for a port. It returns nil if none is available.
 func (f *frame) encoding(p *Port, by *session.Traffic) *encoding {
 	kind, waiting, _ := p.media.Sharing()
 	for i := range f.shared {
@@ -102,7 +100,7 @@ func (f *frame) encoding(p *Port, by *session.Traffic) *encoding {
 		if e.made == f.tick && e.Served(kind, waiting) {
 			return e
 		}
-		// One that has missed a tick goes on if no packet of it is half made.
+		// An encoding that has missed a tick is reused unless it has a partial packet.
 		if e.made != f.tick && e.Fits(kind, waiting) && (e.made+1 == f.tick || waiting == 0) {
 			return f.encode(e, p.rate, by)
 		}

@@ -67,7 +67,7 @@ func (r ramp) scale(out, pcm []int16) {
 	}
 }
 
-// mix puts pcm into out at the gain, adds that to sum, and gives its highest magnitude.
+// mix writes pcm to out at the gain, adds that to sum, and returns its peak magnitude.
 func (r ramp) mix(sum, out []int32, pcm []int16) int {
 	if r.from == r.to {
 		return vector.Mix(sum, out, pcm, r.to)
@@ -80,8 +80,7 @@ func (r ramp) mix(sum, out []int32, pcm []int16) int {
 	return max(vector.Peak(out[:n]), vector.Mix(sum[n:], out[n:], pcm[n:], r.to))
 }
 
-// settling is the last part of a frame, 2.5 ms, that a fade to silence leaves empty: so
-// much may be under way in a resampler.
+// settling is the last part of a frame, 2.5 ms, that a fade to silence leaves empty, because a resampler may buffer that much.
 const settling = 400
 
 // fadeOut brings a frame to silence before its end.

@@ -5,8 +5,7 @@ import (
 	"testing"
 )
 
-// What mix does at once is what the gain is at each sample, and no sample is over the
-// magnitude that it gives.
+// mix equals applying the gain sample by sample, and no sample exceeds the peak that it returns.
 func TestMixFollowsTheRamp(t *testing.T) {
 	random := rand.New(rand.NewPCG(1, 2))
 	pcm := make([]int16, 160)

@@ -6,26 +6,24 @@ import (
 	"github.com/conclave-voice/conclave/media/vector"
 )
 
-// Where the codec has memory, one who is about to share the encoding of others goes on for
-// a while with its own, of the same audio, until both encoders are much alike, and then
-// until nobody makes a sound. With G.722 the change adds -42 dBFS of noise for 0.1 s after
-// the while, as much as the codec has by itself, and less in a pause; at once it would add
-// -24 dBFS (measured under speech).
+// With a stateful codec, a port that is about to use a shared encoding first encodes the same audio itself until both encoders converge,
+// and then until there is silence. With G.722 the switch then adds -42 dBFS of noise for 0.1 s, as much as the codec itself, and less in a
+// pause. An immediate switch would add -24 dBFS (measured with speech).
 const (
-	alike  = 5   // ticks, 0.1 s
-	steady = 100 // ticks, 2 s, after which no pause is waited for any more
-	hasty  = 20  // the same for Opus that may pause: it costs ten times as much, and is made to get over lost packets
+	convergeTicks    = 5   // ticks, 0.1 s
+	maxPauseWait     = 100 // ticks, 2 s: the longest wait for a pause
+	maxPauseWaitOpus = 20  // the same for Opus with DTX, which costs ten times as much and tolerates loss
 )
 
-// giveAll sends all ports their frames: first to those who have one of their own, for an
-// encoder that goes over from a shared one takes its state as of the last tick.
-func (m *Mixer) giveAll(by *session.Traffic) {
+// sendAll sends all ports their frames. Ports with their own frame come first, because an encoder that leaves a shared one copies its
+// state as of the last tick.
+func (m *Mixer) sendAll(by *session.Traffic) {
 	m.eachLocked(func(p *Port) {
 		p.output.shares = nil
 		switch {
-		case p.rate == 0 || p.far != nil: // nothing negotiated yet, or nothing to be heard
+		case p.rate == 0 || p.remote != nil: // nothing negotiated yet, or nothing to be heard
 		case m.alone(p):
-			m.giveAlone(p, by)
+			m.sendOwnMix(p, by)
 		default:
 			p.output.shares = m.shared(p)
 		}
@@ -37,7 +35,7 @@ func (m *Mixer) giveAll(by *session.Traffic) {
 	})
 }
 
-// shared is what the port hears, its own voice and sounds apart.
+// shared returns the frame that the port hears, apart from its own voice and sounds.
 func (m *Mixer) shared(p *Port) *frame {
 	switch {
 	case p.mode.Music && !p.noMusic && (!p.mode.Hears || !m.announcing):
@@ -49,27 +47,27 @@ func (m *Mixer) shared(p *Port) *frame {
 	}
 }
 
-// alone says whether a port has a frame of its own.
+// alone reports whether a port has a frame of its own.
 func (m *Mixer) alone(p *Port) bool {
 	out := &p.output
 	if m.differs(p) {
 		out.since = 0
 		return true
 	}
-	if out.since == steady {
+	if out.since == maxPauseWait {
 		return false
 	}
 	out.since++
 	_, _, stateful := p.media.Sharing()
-	if !stateful || out.since > alike && m.lull || out.since > hasty && p.turn.hushed > 0 {
-		out.since = steady
+	if !stateful || out.since > convergeTicks && m.lull || out.since > maxPauseWaitOpus && p.turn.hushed > 0 {
+		out.since = maxPauseWait
 	}
-	return out.since < steady
+	return out.since < maxPauseWait
 }
 
-// differs says whether a port hears something that nobody else does.
+// differs reports whether a port hears something that no other does.
 func (m *Mixer) differs(p *Port) bool {
-	if p.player.playing() || m.isTold(p) || p.wire != nil || len(p.overlays) > 0 {
+	if p.player.playing() || m.hearsWhisper(p) || p.wire != nil || len(p.overlays) > 0 {
 		return true
 	}
 	switch m.shared(p) {
@@ -84,16 +82,14 @@ func (m *Mixer) differs(p *Port) bool {
 	return p.hear != unity || p.output.gain != unity
 }
 
-// giveAlone sends a port the mix less its own voice (N-1), at the volume that it chose,
-// with its own sounds. All of that is at the port's rate: subtracting after resampling is
-// the same as before, and what is under way in a resampler is not lost when a listener
-// begins to speak.
-func (m *Mixer) giveAlone(p *Port, by *session.Traffic) {
+// sendOwnMix sends a port the mix less its own voice (N-1), at its chosen volume, with its own sounds. It works at the port's rate:
+// subtraction commutes with resampling, and a resampler's buffered audio is not lost when a listener begins to speak.
+func (m *Mixer) sendOwnMix(p *Port, by *session.Traffic) {
 	out := m.narrow[:p.rate/50]
 	from := m.shared(p)
-	still := p.wire == nil && !m.isTold(p) && p.hear == unity && p.output.gain == unity && !p.player.playing() && p.output.limit.idle()
+	still := p.wire == nil && !m.hearsWhisper(p) && p.hear == unity && p.output.gain == unity && !p.player.playing() && p.output.limit.idle()
 	if still && len(p.overlays) == 0 && from.calm && p.input.mixed && p.rate == m.rate.now {
-		// What most speakers hear needs no more than this.
+		// This suffices for most speakers.
 		vector.Subtract(out, from.wide(), p.input.own)
 	} else {
 		m.compose(p, from, out)
@@ -106,16 +102,16 @@ func (m *Mixer) giveAlone(p *Port, by *session.Traffic) {
 	}
 }
 
-// compose makes what giveAlone sends, of a frame that others hear, too.
+// compose builds the audio for sendOwnMix from a shared frame.
 func (m *Mixer) compose(p *Port, from *frame, pcm []int16) {
 	out := m.wide[:len(pcm)]
 	extend(out, from.at(p.rate))
 	if from != &m.tune && from != &m.quiet && p.input.mixed {
 		m.add(out, p.input.own, -1, &p.output.down)
 	}
-	if m.isTold(p) {
-		m.rate.smooth(p.output.beside)
-		m.add(out, p.output.beside, 1, &p.output.near)
+	if m.hearsWhisper(p) {
+		m.rate.smooth(p.output.whispers)
+		m.add(out, p.output.whispers, 1, &p.output.near)
 	}
 	gain := p.hear
 	playing := p.player.playing()
@@ -146,7 +142,7 @@ func extend(out []int32, pcm []int16) {
 	}
 }
 
-// add adds a voice at the mix's rate to what a port hears, or takes it away.
+// add adds a voice at the mix's rate to a port's output, or subtracts it.
 func (m *Mixer) add(out, voice []int32, sign int32, down *converter) {
 	if len(out) == len(voice) {
 		for i, v := range voice {

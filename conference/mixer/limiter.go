@@ -8,11 +8,10 @@ const (
 	ceiling = 26_300
 	// recovery is by how much the gain comes back in a frame: 0.9 dB, 45 dB/s.
 	recovery = unity * 109 / 100
-	// patience is for how many frames the gain stays where it is after it was needed. A
-	// low note that is louder than the ceiling all the time is thus turned down evenly.
-	patience = 5
-	// quickest is how long the gain takes to fall, at the least: 1 ms, as a part of a
-	// second. What is over the ceiling within it is bent (see knee), not cut.
+	// holdFrames is how many frames a reduced gain is held, so that a low note constantly above the ceiling is attenuated evenly.
+	holdFrames = 5
+	// quickest is the minimum attack time as a fraction of a second: 1 ms. Samples above the ceiling during the attack are soft-clipped
+	// (see knee).
 	quickest = 1000
 )
 
@@ -24,8 +23,8 @@ type limiter struct {
 	hold    int // frames before it may rise
 }
 
-// plan gives the gain for a frame whose highest magnitude is peak; first gives the index of
-// its first sample over a limit. If the gain is still, no sample is over the ceiling.
+// plan returns the gain for a frame with the given peak; first returns the index of its first sample over a limit. If the gain is
+// constant, no sample exceeds the ceiling.
 func (l *limiter) plan(peak int, first func(over int) int, rate int) ramp {
 	gain := unity - l.lowered
 	need := unity
@@ -34,7 +33,7 @@ func (l *limiter) plan(peak int, first func(over int) int, rate int) ramp {
 	}
 	switch {
 	case need < gain:
-		l.lowered, l.hold = unity-need, patience
+		l.lowered, l.hold = unity-need, holdFrames
 		return ramp{gain, need, max(first(ceiling*unity/gain), rate/quickest)}
 	case gain == unity:
 		return ramp{unity, unity, 0}

@@ -5,7 +5,7 @@ import (
 	"testing"
 )
 
-// distortion is what is left of a signal without some frequencies, in dB of the signal.
+// distortion returns the residual of a signal without some frequencies, in dB relative to the signal.
 func distortion(pcm []int16, rate int, frequencies ...float64) float64 {
 	rest := make([]float64, len(pcm))
 	var all, left float64

@@ -107,7 +107,7 @@ func (m *Mixer) Remove(p *Port) {
 	m.stopForwarding(false)
 	m.settleTalk(p, false)
 	m.ports = without(m.ports, p)
-	m.forsake(p)
+	m.endWhispersTo(p)
 	if len(m.ports) == 0 {
 		// Encoders may hold memory that the collector knows nothing of.
 		for _, f := range []*frame{&m.full, &m.tune, &m.quiet} {
@@ -200,7 +200,7 @@ func (m *Mixer) Tick(now time.Duration, by *session.Traffic) {
 // process is a tick. The lock is held.
 func (m *Mixer) process(now time.Duration, by *session.Traffic) {
 	m.tick++
-	m.letIn()
+	m.addPending()
 	if m.forward(now, by) {
 		return
 	}
@@ -219,15 +219,15 @@ func (m *Mixer) process(now time.Duration, by *session.Traffic) {
 	}
 	m.settleRate(best)
 	m.mixAll(now)
-	m.giveAll(by)
-	m.seeOff()
+	m.sendAll(by)
+	m.removeSilentRemotes()
 }
 
 // selectSpeakers selects the speakers of one mix. all counts those of other nodes too, if they are known.
 func (m *Mixer) selectSpeakers(may []*Port, all int) {
 	speakers := len(may)
 	for _, p := range may {
-		if all > 0 && p.far != nil && !p.turn.sound { // it is in all, unless it has left
+		if all > 0 && p.remote != nil && !p.turn.sound { // it is in all, unless it has left
 			speakers--
 		}
 	}
@@ -237,14 +237,14 @@ func (m *Mixer) selectSpeakers(may []*Port, all int) {
 	}
 }
 
-// takeAll receives from all ports, and gives the best rate that any of them can hear.
+// takeAll receives from all ports, and returns the highest rate that any of them can hear.
 func (m *Mixer) takeAll(now time.Duration, by *session.Traffic) (best int) {
 	m.may, m.waiting = m.may[:0], false
 	first, second := 0, 0 // of the rates of all
 	m.eachLocked(func(p *Port) {
 		switch {
-		case p.far != nil:
-			p.takeFar(now, m.scratch)
+		case p.remote != nil:
+			p.takeRemote(now, m.scratch)
 		case p.media == nil && p.wire != nil:
 			p.takeWire(m)
 		default:
@@ -263,19 +263,19 @@ func (m *Mixer) takeAll(now time.Duration, by *session.Traffic) (best int) {
 		p.turn.level = p.input.activity.Level
 		p.output.from = p.mode.From
 		m.use(p.output.from)
-		switch into := m.use(p.input.aside.bus); {
+		switch into := m.use(p.input.whisper.bus); {
 		case !p.input.may:
 			m.settleTalk(p, false)
 			p.turn = silent()
-		case p.input.aside.one || p.input.aside.bus == Everywhere: // takes nobody's place
-			m.settleTalk(p, !p.input.aside.one && p.input.activity.Voice)
+		case p.input.whisper.one || p.input.whisper.bus == Everywhere: // takes nobody's place
+			m.settleTalk(p, !p.input.whisper.one && p.input.activity.Voice)
 			p.turn.note()
 			p.turn.placed = true
 		default:
 			into.may = append(into.may, p)
 		}
 		m.waiting = m.waiting || p.mode.Music
-		if p.far == nil || m.tap != nil { // no caller here hears more than callers here say
+		if p.remote == nil || m.tap != nil { // no caller here hears more than callers here say
 			best = max(best, p.rate)
 		}
 		first, second = max(first, p.rate), max(second, min(first, p.rate))
@@ -297,12 +297,12 @@ func (m *Mixer) mixAll(now time.Duration) {
 	}
 	m.heard = m.heard[:0]
 	m.each(func(p *Port) {
-		if !p.join(m.ear(p, sum), rate, m.tick, m.scratch) {
+		if !p.join(m.destination(p, sum), rate, m.tick, m.scratch) {
 			return
 		}
-		into := m.use(p.input.aside.bus)
+		into := m.use(p.input.whisper.bus)
 		into.heard = append(into.heard, p)
-		p.input.mixed = into == &m.mix || p.input.aside.bus == p.output.from
+		p.input.mixed = into == &m.mix || p.input.whisper.bus == p.output.from
 	})
 	var comfort []int16
 	if m.comfort != nil {
@@ -311,9 +311,9 @@ func (m *Mixer) mixAll(now time.Duration) {
 	m.addBackground(&m.mix, sum, comfort)
 	m.rate.smooth(sum)
 	m.limitMix(&m.mix, sum)
-	m.listenIn((*Mixer).tapVoices)
+	m.callTap((*Mixer).tapVoices)
 	m.mixSubmixes(comfort)
-	m.listenIn((*Mixer).tapMixes)
+	m.callTap((*Mixer).tapMixes)
 	m.playMusic(now)
 	clear(m.begin(&m.quiet))
 }
@@ -323,7 +323,7 @@ func (m *Mixer) begin(f *frame) []int16 {
 	return f.begin(m.rate.now, m.scratch.Narrow(m.rate.now/50))
 }
 
-// playMusic makes the frame of those who wait. The music goes on where there are none.
+// playMusic builds the frame for waiting callers. The music advances even if there are none.
 func (m *Mixer) playMusic(now time.Duration) {
 	rate := m.rate.now
 	out := m.begin(&m.tune)
@@ -345,9 +345,7 @@ func (m *Mixer) playMusic(now time.Duration) {
 	}
 }
 
-// limitMix makes the full mix, no louder than can be sent. What each speaker hears, the
-// mix less its own voice, may be louder than that: it counts too, so that one gain does
-// for all.
+// limitMix builds the full mix and limits its level. A speaker's N-1 mix may be louder, so those count too, and one gain serves all.
 func (m *Mixer) limitMix(x *mix, sum []int32) {
 	all := vector.Peak(sum)
 	peak := all
@@ -380,9 +378,9 @@ func (m *Mixer) limitMix(x *mix, sum []int32) {
 	}
 }
 
-// listenIn tells the tap. One that panics is told no more.
-func (m *Mixer) listenIn(tell func(*Mixer)) {
-	if t := m.tap; t != nil && contain.Do("tap", m.config.Logger, func() error { tell(m); return nil }) != nil {
+// callTap feeds the tap. A tap that panics is removed.
+func (m *Mixer) callTap(deliver func(*Mixer)) {
+	if t := m.tap; t != nil && contain.Do("tap", m.config.Logger, func() error { deliver(m); return nil }) != nil {
 		m.tap = nil
 		t.Lost()
 	}

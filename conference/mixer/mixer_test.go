@@ -175,7 +175,7 @@ func (l *lab) run(ticks int) {
 	}
 }
 
-// tick is what the engine does.
+// tick stands in for the engine.
 func (l *lab) tick() {
 	l.by.Forward(l.now())
 	l.mixer.Tick(l.now(), l.by)
@@ -259,7 +259,7 @@ func TestWidebandAndNarrowbandTogether(t *testing.T) {
 	if alias := narrow.level(3000); alias > 60 {
 		t.Errorf("5 kHz comes out as 3 kHz at %.0f", alias)
 	}
-	// The last wideband callers leave: the mix is narrowband again and goes on.
+	// The last wideband callers leave, and the mix continues in narrowband.
 	for _, p := range []*caller{wide, wide2} {
 		l.mixer.Remove(p.port)
 	}
@@ -311,8 +311,7 @@ func TestMusic(t *testing.T) {
 	talking.hears(t, "the one who talks", l)
 }
 
-// What is said to one caller is heard by nobody else, ducks the mix, and
-// tells when it has been heard.
+// A prompt for one caller is heard by nobody else, ducks the mix, and reports its end.
 func TestPrivatePrompt(t *testing.T) {
 	l := newLab(t, nil)
 	a, b := l.join("PCMU", 400, talk), l.join("PCMU", 700, talk)
@@ -347,8 +346,7 @@ func TestAnnouncementIsHeardByAllWhoHear(t *testing.T) {
 	}
 }
 
-// One who is alone with the music hears announcements, whether its
-// telephone sends anything or not, and itself never.
+// A lone caller with music hears announcements, whether or not its phone sends audio, and never itself.
 func TestAnnouncementToOneAlone(t *testing.T) {
 	for _, sends := range []bool{true, false} {
 		l := newLab(t, newTone(900, time.Second))

@@ -14,7 +14,7 @@ import (
 	"github.com/conclave-voice/conclave/testenv/tone/speech"
 )
 
-// ofBrowsers is what the join page asks for.
+// ofBrowsers has the Opus parameters that the join page requests.
 const ofBrowsers = "useinbandfec=1;usedtx=1;maxplaybackrate=16000"
 
 // browsers is a room of callers with Opus.
@@ -44,7 +44,7 @@ func withOpus(t testing.TB) *codec.Registry {
 // turnTicks is for how long one of four speaks: 4 s.
 const turnTicks = 200
 
-// takingTurns is what one of four sends who speak one after the other, beginning with its own turn; nil in a pause.
+// takingTurns returns the audio of one of four alternating speakers, starting with its own turn. Pauses are nil.
 func takingTurns(t testing.TB, registry *codec.Registry, f codec.Format) (pcm [][]int16, payloads [][]byte) {
 	said := speech.Say(t, f.SampleRate, "Good morning to all of you. Let us begin with the figures of last week, which were better than we had hoped.").Samples
 	all := make([]int16, 4*turnTicks*f.SampleRate/50)
@@ -106,7 +106,7 @@ func TestSilenceCostsNoEncoding(t *testing.T) {
 		if tick < 2*turnTicks { // the third speaks from now on
 			continue
 		}
-		if !codec.Hushed(pcm[tick%turnTicks]) {
+		if !codec.IsSilent(pcm[tick%turnTicks]) {
 			words++
 		}
 		sent, heard = sent+min(len(got[2]), 1), heard+min(len(got[3]), 1)
@@ -120,7 +120,7 @@ func TestSilenceCostsNoEncoding(t *testing.T) {
 }
 
 // Nobody hears more than others say.
-func TestOneCallerWithFullBandAmongTelephones(t *testing.T) {
+func TestOneCallerWithFullBandAmongPhones(t *testing.T) {
 	l := browsers(t, withOpus(t), 1, "")
 	l.join("PCMU", 400, talk)
 	l.run(2 * soon)

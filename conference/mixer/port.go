@@ -23,8 +23,8 @@ type Mode struct {
 	Music  bool // hears music
 	// Into is the mix in which it is heard, and From the one that it hears, which is not Everywhere.
 	Into, From Bus
-	// Aside means whisper: the port is left out of the mix, and only To hears it. To is nil if the listener is on another node.
-	Aside   bool
+	// Whisper means whisper: the port is left out of the mix, and only To hears it. To is nil if the listener is on another node.
+	Whisper bool
 	To      *Port
 	Private bool // hears only whispers addressed to it
 }
@@ -49,14 +49,13 @@ type Event struct {
 	Rate     int // of Captured
 }
 
-// maxEvents is how many events may wait to be taken. When that many do, whoever takes
-// them stands still: further digits are dropped and counted.
+// maxEvents bounds the event queue. A full queue means that its reader has stalled; further digits are dropped and counted.
 const maxEvents = 64
 
 // Port is one caller's audio in a mixer. Its methods are safe for concurrent use.
 type Port struct {
-	media *session.Session
-	far   *link.Voice // of a caller whom another node mixes; nil: this one does
+	media  *session.Session
+	remote *link.Voice // set if another node mixes the caller
 
 	mu       sync.Mutex
 	mode     Mode
@@ -64,8 +63,8 @@ type Port struct {
 	hear     int // gains that the caller chose
 	speak    int
 	capture  capture
-	speaker  *link.Speaker // nil: no other node is to hear it
-	wire     *wiring       // nil: no program is
+	speaker  *link.Speaker // nil: not sent to other nodes
+	wire     *wiring       // nil: no application's audio stream
 	speech   *speechTap    // a list; nil: its speech is not recognized
 	overlays []overlay
 	noMusic  bool
@@ -79,16 +78,16 @@ type Port struct {
 	turn   turn
 	output output
 
-	// What few ticks need comes last, for the processor's cache.
+	// Rarely used fields come last, for the CPU cache.
 	name   string // for wires
-	notify func() // events are there; nil: nobody wants to know
+	notify func() // called when events are queued; may be nil
 	// forgotten: the far voice is not to be let in any more; the entrance's lock guards it.
 	forgotten bool
 	events    []Event // at most maxEvents; under mu
 	dropped   uint64  // likewise
 }
 
-// input is what becomes of a port's voice.
+// input is the processing state of a port's incoming audio.
 type input struct {
 	may      bool // in is of this tick, and may be heard
 	activity voice.Activity
@@ -96,33 +95,33 @@ type input struct {
 	rate     int        // of detector
 	auto     voice.Gain // brings it to the loudness of others
 	aim      int        // the gain that it is to have
-	gain     int        // the gain that it has; 0: it is not in the mix
+	gain     int        // current gain; 0: not in the mix
 	up       converter  // from its rate to the mix's
 	own      []int32    // as it went into the mix
 	peak     int        // no sample of own has a higher magnitude
 	mixed    bool       // own is of this tick, and in the mix that the port hears
-	aside    aside
+	whisper  whisper
 }
 
-// output is what a port hears, where that is not what others hear, too.
+// output is the state of a port's outgoing audio, where it differs from the shared mix.
 type output struct {
 	gain   int // of the mix in it
 	from   Bus // that mix, as of the start of this tick
 	down   converter
 	limit  limiter
 	shares *frame // with others, in this tick; nil: none
-	// beside is what others say to it alone, if told is this tick.
-	beside []int32
-	told   uint64
-	near   converter // of beside
-	since  int       // ticks since what it heard was another frame than others', up to steady
+	// whispers is the audio whispered to the port, if whisperTick is this tick.
+	whispers    []int32
+	whisperTick uint64
+	near        converter // of beside
+	since       int       // ticks since what it heard was another frame than others', up to steady
 }
 
 // NewPort returns a port for a session, which neither speaks nor hears. notify, unless nil, is called when Next has an event. It
 // runs in the tick, so it must not block or call the port.
 func NewPort(media *session.Session, notify func()) *Port {
 	return &Port{media: media, notify: notify, hear: unity, speak: unity,
-		turn: silent(), output: output{gain: unity, since: steady}}
+		turn: silent(), output: output{gain: unity, since: maxPauseWait}}
 }
 
 // Next removes and returns the oldest event, or false if there is none.

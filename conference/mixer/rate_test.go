@@ -81,8 +81,7 @@ func TestThreeBandsTogether(t *testing.T) {
 	deaf.hears(t, "a listener", l, 600, 11_000, 5000, 1200)
 }
 
-// What is said to one caller alone goes on evenly while the rate of the mix
-// changes around it.
+// A private prompt plays smoothly while the mix's rate changes.
 func TestPromptWhileTheRateChanges(t *testing.T) {
 	l := newLab(t, nil)
 	a := l.join("PCMU", 0, talk)

@@ -58,8 +58,8 @@ func TestOneEncodingForAllListeners(t *testing.T) {
 	}
 }
 
-// A listener whose codec has memory, who begins to speak, and ends, hears no seam: its
-// own encoder goes on where the shared one was, and back in a pause of the speaker.
+// A listener with a stateful codec hears no glitch when it starts or stops speaking. Its own encoder continues from the shared one, and
+// switches back in a pause of the speaker.
 func TestListenerBecomesSpeaker(t *testing.T) {
 	for _, c := range []codec.Codec{codec.G722(), codec.Opus(MaxRate)} {
 		if c.Missing != nil {

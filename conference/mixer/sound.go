@@ -43,10 +43,10 @@ type player struct {
 
 type queued struct {
 	sound Sound
-	tag   int // told when this sound has ended; 0: nobody wants to know
+	tag   int // reported when this sound ends; 0: no report
 }
 
-// add appends sounds; the last one carries the tag. It says whether all fit.
+// add appends sounds, the last with the tag, and reports whether all fit.
 func (p *player) add(tag int, sounds ...Sound) bool {
 	if len(p.queue)+len(sounds) > MaxQueue {
 		return false

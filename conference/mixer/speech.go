@@ -41,7 +41,7 @@ func (p *Port) AddSpeechTap(t SpeechTap) (remove func()) {
 
 // tapSpeech gives the taps this tick's frame. The port's lock is held.
 func (p *Port) tapSpeech(m *Mixer) {
-	open := m.config.Solo || p.input.may && !p.mode.Aside || fault.Planted(fault.PrivateTranscribed)
+	open := m.config.Solo || p.input.may && !p.mode.Whisper || fault.Planted(fault.PrivateTranscribed)
 	for t := p.speech; t != nil; t = t.next {
 		moved := t.into != p.mode.Into // a gap keeps the words for different listeners apart
 		if t.into = p.mode.Into; open && p.rate > 0 && !moved {

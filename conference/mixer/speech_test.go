@@ -23,8 +23,8 @@ func TestOnlyOpenSpeechIsTapped(t *testing.T) {
 		"muted":      {Hears: true},
 		"on hold":    {},
 		"waiting":    {Music: true},
-		"coaching":   {Speaks: true, Hears: true, Aside: true, To: b.port},
-		"in private": {Speaks: true, Hears: true, Aside: true, Private: true},
+		"coaching":   {Speaks: true, Hears: true, Whisper: true, To: b.port},
+		"in private": {Speaks: true, Hears: true, Whisper: true, Private: true},
 	} {
 		a.port.SetMode(talk)
 		l.run(50)

@@ -138,7 +138,7 @@ func (m *Mixer) mixSubmixes(comfort []int16) {
 // spreadMainSpeakers adds those who speak everywhere to the breakout rooms, and notes who has its own voice in the submix that it hears.
 func (m *Mixer) spreadMainSpeakers() {
 	for _, p := range m.heard {
-		everywhere, from := p.input.aside.bus == Everywhere, p.output.from
+		everywhere, from := p.input.whisper.bus == Everywhere, p.output.from
 		for s := range m.active {
 			if everywhere && !s.bus.isChannel() {
 				accumulate(s.sum, p.input.own)
@@ -171,7 +171,7 @@ func (m *Mixer) addFloor(s *submix) {
 	gain.apply(floor)
 	accumulate(s.sum, floor)
 	for _, p := range s.heard {
-		if p.input.aside.bus != s.bus {
+		if p.input.whisper.bus != s.bus {
 			gain.apply(p.input.own)
 		}
 	}

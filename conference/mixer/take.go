@@ -7,9 +7,8 @@ import (
 	"github.com/conclave-voice/conclave/media/voice"
 )
 
-// take takes one frame of what has arrived, through the tone filter, into in. Where nobody
-// has a use for it, it is not decoded.
-func (p *Port) take(by *session.Traffic, line session.Line, scratch *session.Scratch, autoGain bool) {
+// take reads one received frame, through the tone filter, into in. A frame that nobody needs is not decoded.
+func (p *Port) take(by *session.Traffic, line session.TickInfo, scratch *session.Scratch, autoGain bool) {
 	if line.Digits {
 		for d, ok := p.media.Digit(); ok; d, ok = p.media.Digit() {
 			p.tones.keyed()
@@ -17,7 +16,7 @@ func (p *Port) take(by *session.Traffic, line session.Line, scratch *session.Scr
 		}
 	}
 	p.input.may = p.mode.Speaks && !line.Held
-	// Who was muted in the middle of a word is heard for one frame more, fading out.
+	// A caller muted in mid-word is heard for one more frame, fading out.
 	fading := p.input.gain != 0
 	if !p.input.may && !fading && p.capture.left == 0 && p.wire == nil && p.speech == nil && !line.InBand && !p.tones.watching() {
 		p.rate = p.media.Skip() * 50
@@ -40,7 +39,7 @@ func (p *Port) take(by *session.Traffic, line session.Line, scratch *session.Scr
 	if p.capture.left > 0 && p.capture.add(frame, p.rate) {
 		p.endCapture()
 	}
-	if p.turn.hushed++; !line.Pauses || !codec.Hushed(frame) {
+	if p.turn.hushed++; !line.Pauses || !codec.IsSilent(frame) {
 		p.turn.hushed = 0
 	}
 	if p.input.may {
@@ -49,7 +48,7 @@ func (p *Port) take(by *session.Traffic, line session.Line, scratch *session.Scr
 	}
 }
 
-// listen finds out whether there is voice, and how loud it should be.
+// listen runs voice detection and automatic gain control.
 func (in *input) listen(frame []int16, rate int, status playout.Status, autoGain bool) {
 	in.aim = unity
 	if in.rate != rate {
@@ -70,8 +69,8 @@ func (in *input) listen(frame []int16, rate int, status playout.Status, autoGain
 	}
 }
 
-// join adds in to the mix, or to what one other hears, at its rate and the port's volume, and keeps what it added as own.
-// It says whether the port is in the mix in this tick.
+// join adds in to the mix or to a whisper, at its rate and the port's volume, and stores the added audio as own. It reports whether the
+// port is in this tick's mix.
 func (p *Port) join(sum []int32, rate int, tick uint64, scratch *session.Scratch) bool {
 	in := &p.input
 	to := 0
@@ -79,8 +78,8 @@ func (p *Port) join(sum []int32, rate int, tick uint64, scratch *session.Scratch
 		to = in.aim
 	}
 	sounds := (to != 0 || in.gain != 0) && len(p.in) > 0 && p.rate > 0
-	in.mixed = sounds && !in.aside.one
-	p.tell(sounds, to, scratch)
+	in.mixed = sounds && !in.whisper.one
+	p.sendToNodes(sounds, to, scratch)
 	if !sounds {
 		in.gain = 0
 		return false

@@ -38,13 +38,13 @@ func (m *Mixer) Watch(c chan<- Talk, dropped func()) (stop func()) {
 	}
 }
 
-// watcher is told who is talking.
+// watcher receives changes of active speakers.
 type watcher struct {
 	c       chan<- Talk
 	dropped func()
 }
 
-// settleTalk finds out whether the port's talking has changed, and tells.
+// settleTalk notifies the watchers if the port has started or stopped talking.
 func (m *Mixer) settleTalk(p *Port, talking bool) {
 	if p.turn.talking == talking {
 		return

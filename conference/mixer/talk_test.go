@@ -2,8 +2,7 @@ package mixer
 
 import "testing"
 
-// Who watches is told when a voice begins and ends, a word's pause apart; a
-// mute, and leaving, end it at once.
+// A watcher learns when speech starts and ends, ignoring pauses between words. A mute or a leave ends it at once.
 func TestTalking(t *testing.T) {
 	l := newLab(t, nil)
 	a, b := l.join("PCMU", 0, talk), l.join("PCMU", 0, talk)

@@ -3,28 +3,24 @@ package mixer
 import "github.com/conclave-voice/conclave/media/dtmf"
 
 const (
-	// watchedKeys is for how many keys by event a caller's audio is watched: those of
-	// an access code.
+	// watchedKeys is for how many DTMF events a caller's audio is checked for tones: those of an access code.
 	watchedKeys = 6
-	// watchedTicks is how long it is watched for each: a second, within which the key's
-	// audio has come through the jitter buffer.
+	// watchedTicks is how long each check lasts: a second, within which the tone has passed the jitter buffer.
 	watchedTicks = 50
 )
 
-// toneFilter takes keys out of the audio of a caller whose telephone sends them as
-// tones: in place of telephone events, or beside them, as some gateways do. Which
-// these are shows at the caller's first keys, which the others do not hear yet; the
-// audio of all others is left alone, for the filter costs time and holds one frame
-// back.
+// toneFilter removes DTMF tones from the audio of a caller who sends them in-band, instead of telephone events or, like some gateways, in
+// addition. The first digits reveal such callers, before others hear them. Other callers are not filtered, because that costs CPU time and
+// one frame of delay.
 type toneFilter struct {
 	filter *dtmf.Filter // while it is used
 	rate   int
-	keys   int  // that came by event
+	keys   int  // digits received as events
 	left   int  // ticks for which the audio is still watched
-	beside bool // tones come beside the events
+	beside bool // tones accompany the events
 }
 
-// keyed notes a key that came by event.
+// keyed counts a digit received as an event.
 func (t *toneFilter) keyed() {
 	t.keys = min(t.keys+1, watchedKeys+1)
 	t.left = 0
@@ -33,12 +29,10 @@ func (t *toneFilter) keyed() {
 	}
 }
 
-// watching says whether the audio is wanted to be looked at, even of one whom nobody
-// hears.
+// watching reports whether the audio must be checked, even if nobody hears the caller.
 func (t *toneFilter) watching() bool { return t.left > 0 }
 
-// process blanks tones in the frame. Where digits are in-band, it gives the one that
-// they complete.
+// process blanks tones in the frame. With in-band DTMF, it returns a completed digit.
 func (t *toneFilter) process(frame []int16, rate int, inBand bool) (dtmf.Digit, bool) {
 	blanks := inBand || t.beside
 	watches := t.left > 0
@@ -63,7 +57,7 @@ func (t *toneFilter) process(frame []int16, rate int, inBand bool) (dtmf.Digit, 
 	return 0, false
 }
 
-// prepare makes the filter. It is false for a rate that no mix has.
+// prepare creates the filter. It returns false for a rate that no mix has.
 func (t *toneFilter) prepare(rate int) bool {
 	if t.rate == rate {
 		return true

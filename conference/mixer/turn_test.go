@@ -68,7 +68,7 @@ func TestLoudestAreHeard(t *testing.T) {
 	c.want(t, "it goes on shouting", 3, 7, 9, 11)
 }
 
-// Who pauses between words keeps the place, unless another one wants it.
+// A speaker keeps its slot between words, unless another port needs it.
 func TestPauses(t *testing.T) {
 	c := newAudience(20)
 	all := map[int]float32{0: -20, 1: -20, 2: -20, 3: -20}

@@ -49,7 +49,7 @@ func (p *Port) SetWire(w Wire) {
 	p.wire = made
 }
 
-// wireRate is that of a port without a telephone.
+// wireRate is the sample rate of a port without a phone.
 const wireRate = 16000
 
 // NewWirePort returns the port of a participant that is a customer application. Like any new port, it neither speaks nor hears.
@@ -62,7 +62,7 @@ func NewWirePort(w Wire) *Port {
 // SetName sets the name that Wire.Voice reports for the port. It must not change while the port is in a mixer.
 func (p *Port) SetName(name string) { p.name = name }
 
-// takeWire is take for such a participant. What it says while it may not is lost, as with a telephone.
+// takeWire is take for an application's port. As with a phone, audio is discarded while it may not speak.
 func (p *Port) takeWire(m *Mixer) {
 	p.rate = wireRate
 	status := playout.Voice
@@ -80,7 +80,7 @@ func (m *Mixer) silence(rate int) []int16 {
 	return frame
 }
 
-// pull is what the program says in this tick, at a rate; nil: nothing.
+// pull returns the application's audio for this tick at a rate, or nil.
 func (w *wiring) pull(m *Mixer, rate int) []int16 {
 	frame := m.scratch.Narrow(w.back / 50)
 	if !w.Pull(frame) {
@@ -89,7 +89,7 @@ func (w *wiring) pull(m *Mixer, rate int) []int16 {
 	return w.in.at(rate, frame, m.tick, m.scratch)
 }
 
-// push gives the program a tick, in which the port has heard a frame.
+// push sends the application one tick, with the frame that the port has heard.
 func (w *wiring) push(m *Mixer, p *Port, heard []int16) {
 	if w.voices != nil && m.shared(p) == &m.full {
 		w.pushVoices(m, p)
@@ -122,7 +122,7 @@ func (w *wiring) pushVoices(m *Mixer, p *Port) {
 	}
 }
 
-// at is a frame at a rate.
+// at returns a frame resampled to a rate.
 func (c *converter) at(rate int, frame []int16, tick uint64, scratch *session.Scratch) []int16 {
 	if len(frame) == rate/50 {
 		return frame

@@ -16,8 +16,8 @@ import (
 	"github.com/conclave-voice/conclave/store"
 )
 
-// Shelf is the part of the database that lists recordings and their segments. See package store for the contracts.
-type Shelf interface {
+// ArchiveStore is the part of the database that lists recordings and their segments. See package store for the contracts.
+type ArchiveStore interface {
 	PutRecording(ctx context.Context, r store.Recording) error
 	PutSegment(ctx context.Context, s store.RecordingSegment) error
 	ExpireRecordings(ctx context.Context, now time.Time, standard time.Duration) (int, error)
@@ -30,8 +30,8 @@ type Shelf interface {
 const (
 	// sweepEvery is how often it is looked for recordings to be removed.
 	sweepEvery = time.Minute
-	// lostAfter is how long after its last segment a recording ends that no node goes on
-	// with. Nodes that could not reach the database have time to tell of theirs.
+	// lostAfter is how long after its last segment a recording ends if no node continues it. That leaves nodes that could not reach the
+	// database time to report their segments.
 	lostAfter = time.Hour
 	sweepTime = 30 * time.Second
 )
@@ -40,17 +40,17 @@ const (
 // download. Create one with NewArchive, and call Run.
 type Archive struct {
 	root        *os.Root
-	shelf       Shelf
+	shelf       ArchiveStore
 	node        string
 	incarnation int64
-	retention   time.Duration // of recordings whose room does not say how long; 0: for ever
+	retention   time.Duration // default for rooms that set none; 0: forever
 	finished    func(folder string)
 	clock       clockwork.Clock
 	logger      hclog.Logger
 }
 
 // NewArchive opens the directory c.Dir, which this node's Recorder writes to.
-func NewArchive(c Config, shelf Shelf, retention time.Duration) (*Archive, error) {
+func NewArchive(c Config, shelf ArchiveStore, retention time.Duration) (*Archive, error) {
 	root, err := openRoot(c.Dir)
 	if err != nil {
 		return nil, err
@@ -99,7 +99,7 @@ func (a *Archive) recoverAll(ctx context.Context) {
 	}
 }
 
-// recover finishes a segment of an earlier run, and tells of it.
+// recover finishes and reports a segment of an earlier run.
 func (a *Archive) recover(ctx context.Context, folder string) error {
 	before, err := readNote(a.root, folder)
 	if err != nil {
@@ -152,8 +152,7 @@ func (a *Archive) Sweep(ctx context.Context) error {
 	return errors.Join(errs...)
 }
 
-// closeOpen tells of segments that the store holds for open, and that an earlier run has
-// ended, or was writing.
+// closeOpen reports the segments that the store lists as open, and that an earlier run has ended or was writing.
 func (a *Archive) closeOpen(ctx context.Context) error {
 	open, err := a.shelf.OpenSegments(ctx, a.node)
 	if err != nil {

@@ -162,12 +162,11 @@ func TestWriterToBeKilled(t *testing.T) {
 	select {}
 }
 
-// leastLeft is what is on the disk at least of the 4.2 s that the killed process was given
-// at once: a second may wait to be written, and one to fill a page of Ogg.
+// leastLeft is the minimum on disk of the 4.2 s that the killed process got at once: one second may be unwritten, and another in an
+// unfinished Ogg page.
 const leastLeft = 4200*time.Millisecond - 2*time.Second - 200*time.Millisecond
 
-// Files of a node that was killed play, and are finished by its next run, which tells
-// the store.
+// A killed node's files are playable. Its next run finishes them and updates the store.
 func TestKilledWriter(t *testing.T) {
 	dir := t.TempDir()
 	cmd := exec.Command(os.Args[0], "-test.run", "^TestWriterToBeKilled$")

@@ -18,8 +18,8 @@ import (
 	"github.com/conclave-voice/conclave/testenv/tools"
 )
 
-// The tap neither allocates nor waits, also when nobody takes what it puts.
-func TestTapIsForTheTick(t *testing.T) {
+// The tap neither allocates nor blocks, even if nothing reads its frames.
+func TestTapNeitherAllocatesNorBlocks(t *testing.T) {
 	hung := make(chan struct{})
 	s := newStudio(t, nil)
 	s.recorder.disk = slowDisk{s.recorder.disk, func() { <-hung }}
@@ -55,8 +55,7 @@ func (f slowFile) WriteAt(p []byte, off int64) (int, error) {
 	return f.handle.WriteAt(p, off)
 }
 
-// A disk that stands still for some seconds leaves a gap, which is silence, is told
-// of, and keeps the rest in its place.
+// A disk that stalls for some seconds leaves a gap, which is reported and filled with silence, so later audio keeps its position.
 func TestGap(t *testing.T) {
 	var gate sync.RWMutex
 	writing := make(chan bool, 1000)
@@ -77,10 +76,10 @@ func TestGap(t *testing.T) {
 		}
 	}
 	fill(1, 700)
-	<-writing // it stands still, and takes nothing more: else there may be room again, and a second gap
+	<-writing // the writer must be stalled, or there may be room again, and a second gap
 	// The write that hangs may be of the frame before, and this one still in the ring.
 	free := len(k.ring.heads) - int(k.ring.in.Load()-k.ring.out.Load())
-	fill(free+500, 700) // 500 ticks at least do not fit: what was taken before is not known
+	fill(free+500, 700) // at least 500 ticks do not fit; how many were read before is unknown
 	gate.Unlock()
 	k.written()
 	k.play(50, 8000, map[*mixer.Port]float64{p: 1100})
@@ -119,8 +118,7 @@ func read(t *testing.T, k *take) contents {
 	return c
 }
 
-// A disk that hangs ends the recording, which is told at once, though its writer
-// cannot be.
+// A hung disk ends the recording. That is reported at once, although the writer is blocked.
 func TestTooSlow(t *testing.T) {
 	hung := make(chan struct{})
 	s := newStudio(t, nil)
@@ -146,7 +144,7 @@ func TestTooSlow(t *testing.T) {
 	}
 }
 
-// A full disk ends the recording with what there is, and the files are whole.
+// A full disk ends the recording, and leaves valid files with the audio so far.
 func TestDiskFull(t *testing.T) {
 	dir := t.TempDir()
 	if err := syscall.Mount("tmpfs", dir, "tmpfs", 0, "size=256k"); err != nil {
@@ -184,7 +182,7 @@ func TestDiskFull(t *testing.T) {
 	}
 }
 
-// Recordings leave room for others.
+// Recordings leave free disk space.
 func TestMinFree(t *testing.T) {
 	s := newStudio(t, func(c *Config) { c.MinFree = math.MaxUint64 })
 	if row := s.begin(store.FormatWAV, false).over(); row.Reason != store.RecordingDiskFull || !strings.Contains(row.Detail, "a separate disk") {
@@ -192,7 +190,7 @@ func TestMinFree(t *testing.T) {
 	}
 }
 
-// Who asks for Ogg where there is no Opus is told what to install.
+// Requesting Ogg without Opus returns an error that names what to install.
 func TestNoOpus(t *testing.T) {
 	s := newStudio(t, func(c *Config) { c.Codecs = codec.NewRegistry() })
 	if err := s.recorder.Check(store.FormatOgg); !errors.Is(err, ErrNoOpus) || !strings.Contains(err.Error(), "libopus0") {
@@ -208,7 +206,7 @@ func TestNoOpus(t *testing.T) {
 	}
 }
 
-// A recording that the program makes a mistake with ends as failed, and no other does.
+// A panic fails only its own recording.
 func TestARecordingThatPanicsEndsAlone(t *testing.T) {
 	s := newStudio(t, nil)
 	good := s.begin(store.FormatWAV, false)

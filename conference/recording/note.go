@@ -8,8 +8,7 @@ import (
 	"github.com/conclave-voice/conclave/store"
 )
 
-// noteSize is what segment.json has from the beginning on, in octets: it is written over
-// when the segment ends, and needs no space then.
+// noteSize is the preallocated size of segment.json in bytes, so that overwriting it at the segment's end needs no space.
 const noteSize = 16 << 10
 
 // maxDetail bounds the error in it.

@@ -64,7 +64,7 @@ type oggStream struct {
 	granule uint64 // of its last packet
 }
 
-// fits says whether a packet fits into the page to come.
+// fits reports whether a packet fits into the next page.
 func (o *oggStream) fits(packet []byte) bool {
 	return len(o.lacing)+len(packet)/255+1 <= oggSegments
 }

@@ -12,8 +12,8 @@ import (
 	"github.com/conclave-voice/conclave/store"
 )
 
-// fakeOpus is a registry with a codec that is called Opus, whose packets are silence of
-// about so many octets: what is tested is what is round them. Its encoder takes 16 kHz.
+// fakeOpus returns a registry with a fake 16 kHz Opus codec, whose packets are silence of about the given size. Only the container is
+// tested.
 func fakeOpus(octets int) *codec.Registry {
 	f := codec.Format{Name: "opus", ClockRate: opusRate, SampleRate: 16000, Channels: 1, PayloadType: -1, FrameTime: 20 * time.Millisecond}
 	return codec.NewRegistry(codec.Codec{Format: f, Backend: "test",
@@ -141,8 +141,7 @@ func torn(t *testing.T, file string, content []byte, length time.Duration) {
 	}
 }
 
-// What other programs decode of an Ogg file with Opus has the right tones, in the
-// right places, in the mix and in each track.
+// Other programs decode the right tones at the right times from an Ogg Opus file, in the mix and in each track.
 func TestOggTones(t *testing.T) {
 	s := newStudio(t, nil)
 	if err := s.recorder.Check(store.FormatOgg); err != nil {

@@ -56,7 +56,7 @@ func createOpus(f handle, codecs *codec.Registry, r store.Recording, segment, ra
 	return o, nil
 }
 
-// serial tells streams apart that somebody may chain.
+// serial distinguishes Ogg streams, in case they are chained.
 func serial(id store.RecordingID, segment int) uint32 {
 	h := fnv.New32a()
 	fmt.Fprintf(h, "%s/%d", id, segment)

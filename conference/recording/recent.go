@@ -59,8 +59,8 @@ func (r *Recent) put(h head, pcm []int16) {
 	}
 }
 
-// goOnFrom begins the segment with the last of what r has, for at most as long as it says. The mixer must not have r any more.
-func (s *Segment) goOnFrom(r *Recent, length time.Duration) {
+// continueFrom begins the segment with the last of what r has, for at most as long as it says. The mixer must not have r any more.
+func (s *Segment) continueFrom(r *Recent, length time.Duration) {
 	first := r.ticks - min(r.ticks, uint64(length/engine.FrameTime))
 	for h, any := r.ring.oldest(); any && (h.tick < first || r.ring.isNearlyFull()); h, any = r.ring.oldest() {
 		r.ring.take(r.old[:])

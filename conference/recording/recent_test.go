@@ -10,7 +10,7 @@ import (
 )
 
 // A segment begins with what was said while nobody was recording: no more than that, however long it was listened to.
-func TestGoOnFromWhatWasHeard(t *testing.T) {
+func TestContinueFromRecentAudio(t *testing.T) {
 	s := newStudio(t, nil)
 	p := port(t)
 	r := NewRecent(true)

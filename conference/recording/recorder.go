@@ -111,7 +111,7 @@ type Spec struct {
 func (r *Recorder) Start(spec Spec) *Segment {
 	s := newSegment(r, spec)
 	if spec.Before != nil {
-		s.goOnFrom(spec.Before, spec.Missing)
+		s.continueFrom(spec.Before, spec.Missing)
 	}
 	r.mu.Lock()
 	r.active[s] = struct{}{}

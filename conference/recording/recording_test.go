@@ -92,8 +92,7 @@ func sine(rate, tick int, frequency float64) []int16 {
 	return pcm
 }
 
-// play gives frames: the mix has the tones of all voices. It waits for the writer, as a
-// tick does not.
+// play feeds frames whose mix has the tones of all voices. Unlike a tick, it waits for the writer.
 func (k *take) play(ticks, rate int, voices map[*mixer.Port]float64) {
 	k.t.Helper()
 	for range ticks {
@@ -165,7 +164,7 @@ func port(t *testing.T) *mixer.Port {
 	return mixer.NewPort(s, nil)
 }
 
-// probe is what ffprobe says of a file.
+// probe returns ffprobe's description of a file.
 func probe(t *testing.T, file string) (format, codec string, rate int, d time.Duration) {
 	t.Helper()
 	out := tool(t, "ffprobe", "-v", "error", "-of", "default=nk=1:nw=1", "-show_entries", "format=format_name,duration:stream=codec_name,sample_rate", file)
@@ -285,7 +284,7 @@ func TestRateChanges(t *testing.T) {
 	}
 }
 
-// What is being written when the node stops is finished.
+// Open segments are finished when the node stops.
 func TestStopOfTheNode(t *testing.T) {
 	s := newStudio(t, nil)
 	k := s.begin(store.FormatWAV, false)

@@ -128,8 +128,7 @@ func repairAll(root *os.Root, folder string, c *contents) error {
 	return nil
 }
 
-// repair makes a file whole, and says how large and long it is, and when it was written
-// last.
+// repair makes a file valid, and returns its size, duration and modification time.
 func repair(root *os.Root, name string) (size int64, length time.Duration, changed time.Time, err error) {
 	f, err := root.OpenFile(name, os.O_RDWR, 0)
 	if err != nil {

@@ -10,25 +10,23 @@ const (
 	// ringSeconds of the mix fit into the ring at maxRate; at lower ones it is more.
 	ringSeconds = 2
 	maxRate     = mixer.MaxRate
-	// ringVoices is for how many who speak at once, at 16 kHz, there is room for 2 s of
-	// their tracks.
+	// ringVoices is the number of simultaneous 16 kHz speakers whose tracks have room for 2 s.
 	ringVoices = 32
 )
 
-// head says what a piece of audio is. It is one frame of 20 ms.
+// head describes one 20 ms frame in the ring.
 type head struct {
-	port *mixer.Port // whose voice; nil: the mix
+	port *mixer.Port // the speaker; nil: the mix
 	tick uint64      // of the segment, from 0
 	rate int         // Hz
 	n    int         // samples
 }
 
-// ring holds audio between the tick, which puts, and the writer, which takes: one goroutine
-// each. Neither ever waits for the other. When it is full, put refuses.
+// ring is a non-blocking buffer with one producer, the tick, and one consumer, the writer. put fails when it is full.
 type ring struct {
 	heads   []head
 	samples []int16
-	// Counts of what has ever gone in and out; only their differences count.
+	// Running totals; only their differences matter.
 	in, out       atomic.Uint64 // heads
 	written, read atomic.Uint64 // samples
 }
@@ -42,7 +40,7 @@ func newRing(tracks bool) *ring {
 	return &ring{heads: make([]head, heads), samples: make([]int16, samples)}
 }
 
-// put copies a frame in. It says whether there was room.
+// put copies a frame in, and reports whether there was room.
 func (r *ring) put(h head, pcm []int16) bool {
 	in, written := r.in.Load(), r.written.Load()
 	if in-r.out.Load() == uint64(len(r.heads)) || int(written-r.read.Load())+len(pcm) > len(r.samples) {
@@ -58,8 +56,7 @@ func (r *ring) put(h head, pcm []int16) bool {
 	return true
 }
 
-// take copies the oldest frame out into pcm, which has room for any. ok is false if there
-// is none.
+// take copies the oldest frame into pcm, which must fit any frame. ok is false if there is none.
 func (r *ring) take(pcm []int16) (h head, frame []int16, ok bool) {
 	out := r.out.Load()
 	if out == r.in.Load() {
@@ -78,7 +75,7 @@ func (r *ring) take(pcm []int16) (h head, frame []int16, ok bool) {
 	return h, frame, true
 }
 
-// oldest says what take would give next. Only who takes may ask.
+// oldest returns the head that take would return next. Only the consumer may call it.
 func (r *ring) oldest() (h head, ok bool) {
 	out := r.out.Load()
 	if out == r.in.Load() {
@@ -87,12 +84,12 @@ func (r *ring) oldest() (h head, ok bool) {
 	return r.heads[out%uint64(len(r.heads))], true
 }
 
-// isNearlyFull says whether more than three quarters are taken.
+// isNearlyFull reports whether more than three quarters are used.
 func (r *ring) isNearlyFull() bool {
 	return int(r.written.Load()-r.read.Load()) > len(r.samples)*3/4 || int(r.in.Load()-r.out.Load()) > len(r.heads)*3/4
 }
 
-// renumber makes a tick that of number 0. Nobody may put or take meanwhile.
+// renumber makes first tick 0. It must not run concurrently with put or take.
 func (r *ring) renumber(first uint64) {
 	for i := r.out.Load(); i != r.in.Load(); i++ {
 		r.heads[i%uint64(len(r.heads))].tick -= first

@@ -25,7 +25,7 @@ type Segment struct {
 	ring     *ring
 	wake     chan struct{} // of size 1: there is something in the ring
 	stopped  chan struct{} // closed when it is to end
-	once     sync.Once     // Spec.Ended is told
+	once     sync.Once     // guards the call of Spec.Ended
 	row      store.RecordingSegment
 	video    *videofiles.Recorder
 
@@ -37,7 +37,7 @@ type Segment struct {
 	reason store.RecordingEnd // why it was stopped
 	ports  map[*mixer.Port]store.ParticipantID
 
-	// What the writer has done, for row.
+	// The writer's counters, for row.
 	octets, gaps, gapTicks atomic.Int64
 }
 
@@ -120,8 +120,7 @@ func (s *Segment) Long() bool { return s.length() >= MaxLength }
 
 func (s *Segment) length() time.Duration { return time.Duration(s.ticks.Load()) * engine.FrameTime }
 
-// watch ends the segment if the disk has taken nothing for too long. Its writer may hang
-// in a write for ever: so the end is told here.
+// watch ends the segment if no write has completed for too long. It reports the end itself, because the writer may block forever.
 func (s *Segment) watch() {
 	if time.Duration(s.lost.Load())*engine.FrameTime < GiveUp {
 		return
@@ -153,7 +152,7 @@ func (s *Segment) run() {
 	}
 }
 
-// end tells of the end, once.
+// end reports the end, once.
 func (s *Segment) end(why store.RecordingEnd, tracks []store.ParticipantID, err error) {
 	s.once.Do(func() {
 		row := s.now(why, err)

@@ -79,7 +79,7 @@ func (w *wav) append() error {
 	return err
 }
 
-// head tells of what there is: two writes, of which the one that players go by is last.
+// head updates the header's lengths in two writes. The one that players rely on comes last.
 func (w *wav) head() error {
 	var h [wavHead]byte
 	setWAVLength(h[:], w.end-wavHead)

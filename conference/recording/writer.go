@@ -13,8 +13,7 @@ import (
 const (
 	mixName  = "mix"
 	noteName = "segment.json"
-	// maxTracks bounds the open files of a segment. Who speaks when there are so many has
-	// no track, and is in the mix.
+	// maxTracks bounds the open files of a segment. Further speakers are only in the mix.
 	maxTracks = 256
 	// flushEvery is how much is written at once at most, in ticks: 1 s.
 	flushEvery = 50
@@ -113,7 +112,7 @@ func (w *writer) flush() error {
 // write writes one frame.
 func (w *writer) write(h head, pcm []int16) error {
 	if w.mix == nil {
-		// The first frame, of whomever it is, says what the rate of the files is.
+		// The first frame, from any source, sets the files' sample rate.
 		t, err := w.open(mixName, h.rate)
 		if err != nil {
 			return err
@@ -150,7 +149,7 @@ func (w *writer) gap(before uint64) {
 
 func seconds(ticks uint64) float64 { return float64(ticks) / 50 }
 
-// trackOf is the track of a port's participant; nil: it has none.
+// trackOf returns the track of a port's participant, or nil.
 func (w *writer) trackOf(p *mixer.Port) (*track, error) {
 	if t, known := w.byPort[p]; known {
 		return t, nil
@@ -221,7 +220,7 @@ func (w *writer) trackIDs() []store.ParticipantID {
 	return ids
 }
 
-// count tells how much has been written.
+// count publishes how much has been written.
 func (w *writer) count() {
 	if w.mix == nil {
 		return

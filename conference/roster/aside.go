@@ -11,23 +11,23 @@ import (
 // Whisper: a member is heard by only one other member. A coach still hears everybody. In a private talk, each of the two
 // hears only the other.
 
-// Aside is a member's whisper state. The zero value means that everybody hears the member.
-type Aside struct {
+// Whisper is a member's whisper state. The zero value means that everybody hears the member.
+type Whisper struct {
 	To      store.ParticipantID `json:"to,omitempty"`      // the only listener; empty: everybody
 	Private bool                `json:"private,omitempty"` // the member hears only whispers addressed to it
 }
 
-// ErrToItself means that the speaker and the listener of a whisper are the same participant.
-var ErrToItself = errors.New("a participant cannot whisper to itself; name another participant")
+// ErrWhisperToSelf means that the speaker and the listener of a whisper are the same participant.
+var ErrWhisperToSelf = errors.New("a participant cannot whisper to itself; name another participant")
 
-// TalkAside starts a member's whisper to another member, or ends it. Any member may end its own whisper.
-func (r *Roster) TalkAside(now time.Time, id store.ParticipantID, a Aside, by By) ([]Event, error) {
+// SetWhisper starts a member's whisper to another member, or ends it. Any member may end its own whisper.
+func (r *Roster) SetWhisper(now time.Time, id store.ParticipantID, a Whisper, by By) ([]Event, error) {
 	m, other := r.Member(id), r.Member(a.To)
 	switch {
 	case m == nil || a.To != "" && (other == nil || other.InLobby || m.InLobby):
 		return nil, ErrNotIn
 	case m == other:
-		return nil, ErrToItself
+		return nil, ErrWhisperToSelf
 	case r.ended:
 		return nil, ErrEnded
 	case a.To == "" && by.Participant == id:
@@ -40,69 +40,69 @@ func (r *Roster) TalkAside(now time.Time, id store.ParticipantID, a Aside, by By
 		return nil, fmt.Errorf("%w: the two are in different breakout rooms; move one of them first", ErrUnsuitable)
 	}
 	s := r.step(now, by)
-	if m.Aside == a {
+	if m.Whisper == a {
 		return nil, nil
 	}
-	s.talkToAll(m)
+	s.endWhisper(m)
 	if other == nil {
 		return s.events, nil
 	}
 	if a.Private {
-		s.talkToAll(other)
-		s.emit(Event{Kind: TalksAside, Participant: other.ID, Aside: &Aside{To: id, Private: true}})
+		s.endWhisper(other)
+		s.emit(Event{Kind: WhisperStarted, Participant: other.ID, Whisper: &Whisper{To: id, Private: true}})
 	}
-	s.emit(Event{Kind: TalksAside, Participant: id, Aside: &a})
-	if other.HandRaised { // that is what it was raised for
+	s.emit(Event{Kind: WhisperStarted, Participant: id, Whisper: &a})
+	if other.HandRaised { // the whisper answers the raised hand
 		s.emit(Event{Kind: HandLowered, Participant: other.ID})
 	}
 	return s.events, nil
 }
 
-// talkToAll ends what a member says aside, for both who talk in private.
-func (s *step) talkToAll(m *Member) {
-	was := m.Aside
+// endWhisper ends a member's whisper; in a private talk, for both members.
+func (s *step) endWhisper(m *Member) {
+	was := m.Whisper
 	if was.To == "" {
 		return
 	}
-	s.emit(Event{Kind: TalksToAll, Participant: m.ID})
-	if other := s.r.Member(was.To); was.Private && other != nil && other.Aside == (Aside{To: m.ID, Private: true}) {
-		s.emit(Event{Kind: TalksToAll, Participant: other.ID})
+	s.emit(Event{Kind: WhisperEnded, Participant: m.ID})
+	if other := s.r.Member(was.To); was.Private && other != nil && other.Whisper == (Whisper{To: m.ID, Private: true}) {
+		s.emit(Event{Kind: WhisperEnded, Participant: other.ID})
 	}
 }
 
-// desert ends what members say to one who is gone. They may be in the middle of a word that is not for all, so that they are
-// muted until they say otherwise.
-func (s *step) desert(gone func(*Member) bool) {
+// endWhispersTo ends the whispers to a listener who is gone. The speakers may be in the middle of a private word, so they are muted until
+// they unmute.
+func (s *step) endWhispersTo(gone func(*Member) bool) {
 	for _, m := range s.r.members {
-		if m.Aside.To == "" || !gone(m) {
+		if m.Whisper.To == "" || !gone(m) {
 			continue
 		}
 		s.mute(m)
-		s.emit(Event{Kind: TalksToAll, Participant: m.ID})
+		s.emit(Event{Kind: WhisperEnded, Participant: m.ID})
 	}
 }
 
-// isForsaken says whether a member talks in private to one who is in, but who talks to others: that one came back earlier, or later.
-func (r *Roster) isForsaken(m *Member) bool {
-	other := r.Member(m.Aside.To)
-	return m.Aside.Private && other != nil && other.Aside != Aside{To: m.ID, Private: true}
+// isOneSidedWhisper reports whether a member talks in private to one who is present but talks to others, having rejoined earlier or later.
+func (r *Roster) isOneSidedWhisper(m *Member) bool {
+	other := r.Member(m.Whisper.To)
+	return m.Whisper.Private && other != nil && other.Whisper != Whisper{To: m.ID, Private: true}
 }
 
-// await notes since when members talk to one who is not in: it may have been lost, and come back.
-func (r *Roster) await(now time.Time) {
+// noteAbsentListeners records since when a whisper's listener has been absent. It may have been lost, and may rejoin.
+func (r *Roster) noteAbsentListeners(now time.Time) {
 	for _, m := range r.members {
 		switch {
-		case m.Aside.To == "" || r.Member(m.Aside.To) != nil:
-			m.awaits = time.Time{}
-		case m.awaits.IsZero():
-			m.awaits = now
+		case m.Whisper.To == "" || r.Member(m.Whisper.To) != nil:
+			m.listenerAbsentSince = time.Time{}
+		case m.listenerAbsentSince.IsZero():
+			m.listenerAbsentSince = now
 		}
 	}
 }
 
-// Asks returns the default whisper target for a moderator: the first participant with a raised hand, or else the last one to
+// DefaultWhisperTarget returns the default whisper target for a moderator: the first participant with a raised hand, or else the last one to
 // join. It is in the moderator's room.
-func (r *Roster) Asks(moderator store.ParticipantID) (store.ParticipantID, bool) {
+func (r *Roster) DefaultWhisperTarget(moderator store.ParticipantID) (store.ParticipantID, bool) {
 	var last store.ParticipantID
 	var room Group
 	if m := r.Member(moderator); m != nil {

@@ -28,7 +28,7 @@ var (
 // Group is the number of a breakout room, from 1. Zero is the main room.
 type Group uint8
 
-// GroupID tells a breakout room from those with the same number that were opened at another time, or on the other side of a
+// GroupID distinguishes a breakout room from those with the same number that were opened at another time, or on the other side of a
 // partition. Zero is the main room.
 type GroupID int64
 
@@ -78,7 +78,7 @@ type Placement struct {
 }
 
 // GroupID returns the id of the participant's room.
-func (st Standing) GroupID() GroupID { return st.Breakout.ID(st.Group) }
+func (st ParticipantState) GroupID() GroupID { return st.Breakout.ID(st.Group) }
 
 // BreakoutPlan is how a moderator wants the breakout rooms.
 type BreakoutPlan struct {
@@ -145,7 +145,7 @@ func (r *Roster) OpenBreakout(now time.Time, plan BreakoutPlan, by By) ([]Event,
 		if plan.Distribute {
 			s.distribute()
 		}
-		s.desert(r.whispersAcross)
+		s.endWhispersTo(r.whispersAcross)
 		return nil
 	})
 }
@@ -175,7 +175,7 @@ func (r *Roster) MoveTo(now time.Time, id store.ParticipantID, g Group, by By) (
 	}
 	s := r.step(now, by)
 	s.move(m, g)
-	s.desert(r.whispersAcross)
+	s.endWhispersTo(r.whispersAcross)
 	return s.events, nil
 }
 
@@ -270,7 +270,7 @@ func (s *step) move(m *Member, g Group) {
 
 // whispersAcross reports whether a member whispers to somebody in another room.
 func (r *Roster) whispersAcross(m *Member) bool {
-	other := r.Member(m.Aside.To)
+	other := r.Member(m.Whisper.To)
 	return other != nil && other.Group != m.Group
 }
 
@@ -308,7 +308,7 @@ func (s *step) muteDisplaced(next Breakout) {
 // restoreBreakout takes over the breakout rooms of the conference that a participant comes from, if their state is newer. A merge
 // after a partition neither changes open rooms nor reopens closed ones. A participant whose room is gone returns to the main room,
 // muted.
-func (s *step) restoreBreakout(st *Standing) {
+func (s *step) restoreBreakout(st *ParticipantState) {
 	if fault.Planted(fault.GroupForgotten) {
 		st.Group = 0
 	}
@@ -329,19 +329,19 @@ func (s *step) restoreBreakout(st *Standing) {
 }
 
 // restorePlacement puts a member whose seat has outlasted a partition where it believes to be.
-func (s *step) restorePlacement(m *Member, st Standing) {
+func (s *step) restorePlacement(m *Member, st ParticipantState) {
 	if m.Broadcasts && !st.Broadcasts {
 		s.emit(Event{Kind: BroadcastStopped, Participant: m.ID})
 	}
 	if st.Breakout.Round == s.r.breakout.Round {
 		s.move(m, st.Group)
-		s.desert(s.r.whispersAcross)
+		s.endWhispersTo(s.r.whispersAcross)
 	}
 	s.setLanguage(m, st.Language, st.Interprets)
 }
 
 // Misplaces reports whether a member has an audience that it does not expect, given its state st in another conference.
-func (r *Roster) Misplaces(m *Member, st Standing) bool {
+func (r *Roster) Misplaces(m *Member, st ParticipantState) bool {
 	otherRoom := st.Group != 0 && st.GroupID() != r.breakout.ID(m.Group)
 	otherChannel := st.Interprets && (!m.Interprets || m.Language != st.Language)
 	return !m.Muted && (otherRoom || otherChannel || m.Broadcasts && !st.Broadcasts)

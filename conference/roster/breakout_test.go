@@ -51,7 +51,7 @@ func (c class) successor(ids ...store.ParticipantID) class {
 
 func (c class) take(from class, bridged bool, ids ...store.ParticipantID) {
 	for _, id := range ids {
-		st, _ := from.Standing(id)
+		st, _ := from.StateOf(id)
 		st.Bridged = bridged
 		c.must(c.Return(at(1), id, string(id), st))
 	}
@@ -110,7 +110,7 @@ func TestBreakoutRefusals(t *testing.T) {
 	refused(ErrForbidden)(c.SetBroadcast(t0, bob, true, guest))
 	refused(ErrUnsuitable)(c.SetBroadcast(t0, bob, true, desk))
 	refused(ErrUnsuitable)(c.MoveTo(t0, "stream", 1, desk))
-	refused(ErrUnsuitable)(c.TalkAside(t0, bob, Aside{To: cy}, desk))
+	refused(ErrUnsuitable)(c.SetWhisper(t0, bob, Whisper{To: cy}, desk))
 	c.must(c.MoveTo(t0, ann, 1, desk))
 	refused(ErrUnsuitable)(c.SetBroadcast(t0, ann, true, desk))
 
@@ -139,7 +139,7 @@ func TestBreakoutTimerOutlivesAFailover(t *testing.T) {
 
 func TestAWhisperDoesNotCrossRooms(t *testing.T) {
 	c := newClass(t)
-	c.must(c.TalkAside(t0, ann, Aside{To: bob, Private: true}, desk))
+	c.must(c.SetWhisper(t0, ann, Whisper{To: bob, Private: true}, desk))
 	c.must(c.OpenBreakout(t0, twoRooms, desk))
 	c.check("both are muted", "ann< bob<dee, cy< dee< ")
 }
@@ -184,7 +184,7 @@ func TestBreakoutRoomsOfAShortPartition(t *testing.T) {
 	main := newClass(t)
 	local := main.successor(cy, dee)
 	local.must(local.OpenBreakout(t0, BreakoutPlan{Groups: 1, Distribute: true}, desk))
-	st, _ := local.Standing(cy)
+	st, _ := local.StateOf(cy)
 	if !main.Misplaces(main.Member(cy), st) {
 		t.Error("cy would be heard before the main conference knows of its room")
 	}
@@ -252,7 +252,7 @@ func TestPlacementUnderRandomCommands(t *testing.T) {
 			case 9:
 				events, _ = r.SetRole(now, id, roles[n], by)
 			case 10:
-				events, _ = r.TalkAside(now, id, Aside{To: other}, by)
+				events, _ = r.SetWhisper(now, id, Whisper{To: other}, by)
 			case 11:
 				events, _ = r.AskForHelp(now, id, on)
 			case 12:
@@ -269,7 +269,7 @@ func TestPlacementUnderRandomCommands(t *testing.T) {
 		}
 		next, _ := Start(t0, settings)
 		for _, m := range r.Members() {
-			st, _ := r.Standing(m.ID)
+			st, _ := r.StateOf(m.ID)
 			if _, err := next.Return(t0, m.ID, "", st); err != nil {
 				t.Fatal(err)
 			}
@@ -287,7 +287,7 @@ func checkApart(t *rapid.T, r *Roster) {
 			t.Fatalf("%+v in %+v", l, r.Breakout())
 		}
 		for _, s := range r.Members() {
-			onAir := s.Interprets && s.Group == 0 && s.Aside.To == ""
+			onAir := s.Interprets && s.Group == 0 && s.Whisper.To == ""
 			if r.Hears(l.ID, s.ID) && !s.Broadcasts && (s.Group != l.Group || onAir && s.Language != l.Language) {
 				t.Fatalf("%+v hears %+v", l, s)
 			}

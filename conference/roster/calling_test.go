@@ -12,7 +12,7 @@ func TestBridgeWaitsForAPartyThatRings(t *testing.T) {
 	began := time.Date(2026, 3, 1, 12, 0, 0, 0, time.UTC)
 	for _, calling := range []bool{false, true} {
 		r, _ := Start(began, Settings{Pair: true})
-		if _, err := r.Return(began, "first", "ann", Standing{Role: store.RoleModerator, Calling: calling}); err != nil {
+		if _, err := r.Return(began, "first", "ann", ParticipantState{Role: store.RoleModerator, Calling: calling}); err != nil {
 			t.Fatal(err)
 		}
 		if r.Tick(began.Add(40 * time.Second)); r.Ended() == calling {

@@ -117,7 +117,7 @@ func (r *Roster) Leave(now time.Time, id store.ParticipantID, cause store.Releas
 	s := r.step(now, by)
 	s.emit(Event{Kind: Left, Participant: id, Cause: cause})
 	if !Lost(cause) {
-		s.desert(func(m *Member) bool { return m.Aside.To == id })
+		s.endWhispersTo(func(m *Member) bool { return m.Whisper.To == id })
 	}
 	if !m.Program {
 		r.deserted = r.rules().endsWhenAlone && !Lost(cause)
@@ -202,7 +202,7 @@ func (r *Roster) owner() *Member {
 	return nil
 }
 
-// end ends the conference, and its recording if that does not go on elsewhere.
+// end ends the conference, and its recording unless that continues elsewhere.
 func (s *step) end(cause store.ReleaseCause) {
 	if s.r.recording.On() && cause != store.CauseMoved {
 		s.stopRecording(RecordingStopped, store.RecordingEnded)
@@ -218,14 +218,16 @@ const returnTime = 10 * time.Second
 // after a failover, and a partition has kept their moderator away.
 func (r *Roster) Tick(now time.Time) []Event {
 	s := r.step(now, By{})
-	if r.isParted() && now.Sub(r.parted) >= returnTime {
+	if r.lostModeratorEarlier() && now.Sub(r.parted) >= returnTime {
 		s.emit(Event{Kind: EndScheduled, Until: r.parted.Add(max(r.settings.LostGrace, returnTime)), Cause: store.CauseEnded})
 	}
 	if !r.ended && !r.endAt.IsZero() && !now.Before(r.endAt) {
 		s.end(r.endCause)
 	}
 	if !r.ended {
-		s.desert(func(m *Member) bool { return !m.awaits.IsZero() && now.Sub(m.awaits) >= returnTime })
+		s.endWhispersTo(func(m *Member) bool {
+			return !m.listenerAbsentSince.IsZero() && now.Sub(m.listenerAbsentSince) >= returnTime
+		})
 		s.runBreakoutTimer()
 	}
 	s.keepTime()
@@ -233,9 +235,8 @@ func (r *Roster) Tick(now time.Time) []Event {
 	return s.events
 }
 
-// isParted says whether the conference has to end some time after its moderator was lost, and that
-// was before it began here.
-func (r *Roster) isParted() bool {
+// lostModeratorEarlier reports whether the conference must end some time after losing its moderator, and lost it before it started here.
+func (r *Roster) lostModeratorEarlier() bool {
 	return !r.parted.IsZero() && !r.ended && r.endAt.IsZero() && r.settings.Moderated && r.open && r.settings.LostGrace > 0 && r.Moderators() == 0
 }
 

@@ -11,34 +11,34 @@ import (
 type Kind string
 
 const (
-	Started      Kind = "started"       // Settings; always the first
-	Joined       Kind = "joined"        // Role, Owner, Caller, MutedByModerator, InLobby, Traits
-	Returned     Kind = "returned"      // Caller, Standing: rejoined from the conference that this one replaces
-	Restored     Kind = "restored"      // Standing: conference state taken over from there
-	Left         Kind = "left"          // Cause
-	RoleChanged  Kind = "role"          // Role
-	OwnerChanged Kind = "owner"         // Participant is the new owner
-	Muted        Kind = "muted"         // by the participant, unless MutedByApplication
-	Unmuted      Kind = "unmuted"       //
-	ModMuted     Kind = "mod-muted"     // by a moderator or the API
-	ModUnmuted   Kind = "mod-unmuted"   //
-	AllMuted     Kind = "all-muted"     // everyone but moderators
-	AllUnmuted   Kind = "all-unmuted"   //
-	Held         Kind = "held"          // the participant's phone has put the call on hold
-	Resumed      Kind = "resumed"       //
-	HandRaised   Kind = "hand-raised"   //
-	HandLowered  Kind = "hand-lowered"  //
-	TalksAside   Kind = "talks-aside"   // Aside: a whisper has started
-	TalksToAll   Kind = "talks-to-all"  // the whisper has ended
-	MixedAt      Kind = "mixed-at"      // Node
-	Locked       Kind = "locked"        // only moderators may join
-	Unlocked     Kind = "unlocked"      //
-	Opened       Kind = "opened"        // the first moderator of a moderated room has joined
-	EndScheduled Kind = "end-scheduled" // the last moderator has left; the conference ends at Until
-	EndCancelled Kind = "end-cancelled" // a moderator has rejoined
-	ClosingSoon  Kind = "closing-soon"  // the room's schedule ends the conference at Until
-	Rescheduled  Kind = "rescheduled"   // Schedule: the room's new schedule
-	Ended        Kind = "ended"         // Cause; always the last
+	Started        Kind = "started"       // Settings; always the first
+	Joined         Kind = "joined"        // Role, Owner, Caller, MutedByModerator, InLobby, Traits
+	Returned       Kind = "returned"      // Caller, Standing: rejoined from the conference that this one replaces
+	Restored       Kind = "restored"      // Standing: conference state taken over from there
+	Left           Kind = "left"          // Cause
+	RoleChanged    Kind = "role"          // Role
+	OwnerChanged   Kind = "owner"         // Participant is the new owner
+	Muted          Kind = "muted"         // by the participant, unless MutedByApplication
+	Unmuted        Kind = "unmuted"       //
+	ModMuted       Kind = "mod-muted"     // by a moderator or the API
+	ModUnmuted     Kind = "mod-unmuted"   //
+	AllMuted       Kind = "all-muted"     // everyone but moderators
+	AllUnmuted     Kind = "all-unmuted"   //
+	Held           Kind = "held"          // the participant's phone has put the call on hold
+	Resumed        Kind = "resumed"       //
+	HandRaised     Kind = "hand-raised"   //
+	HandLowered    Kind = "hand-lowered"  //
+	WhisperStarted Kind = "talks-aside"   // Aside: a whisper has started
+	WhisperEnded   Kind = "talks-to-all"  // the whisper has ended
+	MixedAt        Kind = "mixed-at"      // Node
+	Locked         Kind = "locked"        // only moderators may join
+	Unlocked       Kind = "unlocked"      //
+	Opened         Kind = "opened"        // the first moderator of a moderated room has joined
+	EndScheduled   Kind = "end-scheduled" // the last moderator has left; the conference ends at Until
+	EndCancelled   Kind = "end-cancelled" // a moderator has rejoined
+	ClosingSoon    Kind = "closing-soon"  // the room's schedule ends the conference at Until
+	Rescheduled    Kind = "rescheduled"   // Schedule: the room's new schedule
+	Ended          Kind = "ended"         // Cause; always the last
 
 	UnmuteRequested Kind = "unmute-requested" // a moderator or an application asks the participant to unmute itself
 	UnmuteDeclined  Kind = "unmute-declined"  // the participant stays muted
@@ -84,12 +84,12 @@ type Event struct {
 	Until            time.Time          `json:"until,omitzero"`
 	Settings         *Settings          `json:"settings,omitempty"`
 	Schedule         *schedule.Schedule `json:"schedule,omitempty"`
-	Standing         *Standing          `json:"standing,omitempty"`
+	State            *ParticipantState  `json:"standing,omitempty"`
 	Recording        *Recording         `json:"recording,omitempty"`
 	Captions         *Captions          `json:"captions,omitempty"`
 	Reason           store.RecordingEnd `json:"reason,omitempty"`
 	Node             *store.Place       `json:"node,omitempty"`
-	Aside            *Aside             `json:"aside,omitempty"`
+	Whisper          *Whisper           `json:"aside,omitempty"`
 	Traits
 
 	MutedByApplication bool `json:"mutedByApplication,omitempty"`

@@ -5,14 +5,14 @@ import (
 	"github.com/conclave-voice/conclave/store"
 )
 
-// Mode is what the mixer does for one participant.
+// Mode determines how the mixer treats one participant.
 type Mode struct {
 	Speaks bool // is heard: by all who hear, or by the whisper's listener
 	Hears  bool // hears the other speakers
 	Music  bool // hears music on hold while waiting or alone
 	// LeftOnHold means that it hears music on hold because the other party of a bridge has put the call on hold.
 	LeftOnHold bool
-	Aside      Aside
+	Whisper    Whisper
 
 	Group      GroupID // the room in which it speaks and hears
 	Broadcasts bool    // all rooms hear it
@@ -30,10 +30,10 @@ func (r *Roster) Mode(id store.ParticipantID) Mode {
 		return Mode{Music: r.settings.Music}
 	}
 	mode := Mode{
-		Speaks: m.Role != store.RoleListenOnly && !m.Muted && !m.MutedByModerator && !m.OnHold && !r.unheard(m),
-		Hears:  !m.OnHold,
-		Music:  r.settings.Music && r.Present() == 1 && !r.peerLost, // a mailbox would record the ringback tone
-		Aside:  m.Aside,
+		Speaks:  m.Role != store.RoleListenOnly && !m.Muted && !m.MutedByModerator && !m.OnHold && !r.unheard(m),
+		Hears:   !m.OnHold,
+		Music:   r.settings.Music && r.Present() == 1 && !r.peerLost, // a mailbox would record the ringback tone
+		Whisper: m.Whisper,
 
 		LeftOnHold: r.leftOnHold(m),
 		Broadcasts: m.Broadcasts,
@@ -55,8 +55,8 @@ func (r *Roster) Hears(listener, speaker store.ParticipantID) bool {
 	if listener == speaker || !hears.Hears || !speaks.Speaks {
 		return false
 	}
-	if speaks.Aside.To != "" || hears.Aside.Private {
-		return speaks.Aside.To == listener
+	if speaks.Whisper.To != "" || hears.Whisper.Private {
+		return speaks.Whisper.To == listener
 	}
 	return speaks.Broadcasts || speaks.Group == hears.Group && (speaks.Interprets == "" || speaks.Interprets == hears.Listens)
 }

@@ -15,7 +15,7 @@ const restoreWindow = time.Minute
 // Lobby is the state of a conference's lobby.
 type Lobby struct {
 	On bool `json:"on,omitempty"`
-	// Version counts the switches. It tells the newest state from older ones when participants rejoin after a failover.
+	// Version counts the switches. It identifies the newest state when participants rejoin after a failover.
 	Version uint32 `json:"version,omitempty"`
 }
 
@@ -80,7 +80,7 @@ func (r *Roster) Deny(now time.Time, id store.ParticipantID, by By) ([]Event, er
 }
 
 // Screen returns the state of a participant who has only been in a local conference. If that had no lobby, nobody has admitted it.
-func (r *Roster) Screen(st Standing) Standing {
+func (r *Roster) Screen(st ParticipantState) ParticipantState {
 	st.InLobby = st.InLobby || r.lobby.On && !st.Lobby.On && NeedsAdmission(st.Role, st.Traits)
 	return st
 }
@@ -97,7 +97,7 @@ func (s *step) admit(m *Member) {
 
 // restoreLobby takes over the lobby of the conference that a participant comes from, if its state is newer. It admits nobody, and
 // a merge after a partition never switches the lobby off.
-func (s *step) restoreLobby(st *Standing) {
+func (s *step) restoreLobby(st *ParticipantState) {
 	if fault.Planted(fault.LobbySkipped) {
 		st.InLobby = false
 	}

@@ -25,7 +25,7 @@ func TestLobbySurvivesAMove(t *testing.T) {
 			case 0:
 				next, _ := Start(t0, settings)
 				for _, m := range rapid.Permutation(r.Members()).Draw(t, "order") {
-					st, _ := r.Standing(m.ID)
+					st, _ := r.StateOf(m.ID)
 					next.Return(t0, m.ID, "", st)
 				}
 				r = next
@@ -59,7 +59,7 @@ func TestLobbyRules(t *testing.T) {
 	if next, _ := r.NextInLobby(); next != bob || r.Present() != 2 {
 		t.Errorf("%s is next, and %d are present", next, r.Present())
 	}
-	if _, err := r.TalkAside(t0, ann, Aside{To: bob}, host); !errors.Is(err, ErrNotIn) {
+	if _, err := r.SetWhisper(t0, ann, Whisper{To: bob}, host); !errors.Is(err, ErrNotIn) {
 		t.Errorf("whisper into the lobby: %v", err)
 	}
 	if _, err := r.Deny(t0, bob, By{Participant: "called"}); !errors.Is(err, ErrForbidden) {
@@ -78,15 +78,15 @@ func TestLobbyRules(t *testing.T) {
 func TestNoGuestSlipsPastTheLobby(t *testing.T) {
 	r, _ := Start(t0, Settings{})
 	join(t, r, t0, bob, store.RoleSpeaker)
-	r.Return(t0, ann, "", Standing{Role: store.RoleModerator, Open: true, Lobby: Lobby{On: true, Version: 1}})
+	r.Return(t0, ann, "", ParticipantState{Role: store.RoleModerator, Open: true, Lobby: Lobby{On: true, Version: 1}})
 	if r.Hears(bob, ann) {
 		t.Error("a guest got in by joining first after a failover")
 	}
-	r.Return(t0, "far", "", r.Screen(Standing{Role: store.RoleSpeaker, Open: true, Bridged: true, Lobby: Lobby{Version: 2}}))
+	r.Return(t0, "far", "", r.Screen(ParticipantState{Role: store.RoleSpeaker, Open: true, Bridged: true, Lobby: Lobby{Version: 2}}))
 	if r.Hears("far", ann) || !r.LobbyOn() {
 		t.Error("a guest got in from a local conference without a lobby")
 	}
-	st, _ := r.Standing(bob)
+	st, _ := r.StateOf(bob)
 	st.Bridged = true
 	if r.Return(t0, bob, "", st); r.Hears(bob, ann) {
 		t.Error("a guest got in by a short partition")

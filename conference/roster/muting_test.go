@@ -8,8 +8,8 @@ import (
 	"github.com/conclave-voice/conclave/store"
 )
 
-// Whatever others do, and wherever the conference goes on, a member who has muted itself or has only listened is not heard
-// until it unmutes itself.
+// Whatever others do, and wherever the conference moves, a member who has muted itself or has only listened is not heard until it unmutes
+// itself.
 func TestOnlyItsOwnerOpensAMicrophone(t *testing.T) {
 	roles := rapid.SampledFrom([]store.Role{store.RoleModerator, store.RoleSpeaker, store.RoleListenOnly})
 	rapid.Check(t, func(t *rapid.T) {

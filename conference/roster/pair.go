@@ -23,12 +23,12 @@ func (r *Roster) pair(e Event) {
 		r.alone, r.peerLost = time.Time{}, false
 	case e.Kind == Left && e.Cause == store.CauseLeft && len(r.members) == 1:
 		r.alone, r.peerLost = e.At.Add(transferTime-returnTime), false
-	case e.Kind == Returned && e.Standing != nil && e.Standing.Calling: // its own node gives up in time
+	case e.Kind == Returned && e.State != nil && e.State.Calling: // its own node gives up in time
 		r.alone = time.Time{}
 	case e.Kind == Left:
 		r.alone, r.peerLost = e.At, Lost(e.Cause)
 	case e.Kind == Returned:
-		r.alone, r.peerLost = e.At, e.Standing != nil && (e.Standing.Connected || e.Standing.PeerLost)
+		r.alone, r.peerLost = e.At, e.State != nil && (e.State.Connected || e.State.PeerLost)
 	}
 }
 
@@ -55,7 +55,7 @@ func (r *Roster) unheard(m *Member) bool {
 	return r.leftBehind || len(r.members) > 1 && !slices.ContainsFunc(r.members, listens)
 }
 
-// transferTime is how long one of two waits for somebody in the place of the other: a telephone rings less long.
+// transferTime is how long a party waits for the other's replacement. It is longer than a phone rings.
 const transferTime = time.Minute
 
 // partyLeft ends a bridge that a party has left, unless that party may rejoin or another one is to replace it.

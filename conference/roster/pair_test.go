@@ -7,13 +7,13 @@ import (
 	"github.com/conclave-voice/conclave/store"
 )
 
-// When one of two hangs up, the call of the other ends. Who was lost has a time to come back.
-func TestTwoAreConnected(t *testing.T) {
+// When one party hangs up, the other's call ends. A lost party has some time to rejoin.
+func TestBridgeEndsWithEitherParty(t *testing.T) {
 	began := time.Date(2026, 3, 1, 12, 0, 0, 0, time.UTC)
 	for _, c := range []struct {
 		name  string
 		does  func(r *Roster)
-		after time.Duration // the conference ends; 0: at once, -1: not
+		after time.Duration // until the conference ends; 0: at once, -1: never
 		cause store.ReleaseCause
 	}{
 		{"hangs up", func(r *Roster) { r.Leave(began, "b", store.CauseHangup, By{}) }, 0, store.CauseHangup},
@@ -33,7 +33,7 @@ func TestTwoAreConnected(t *testing.T) {
 		}, -1, ""},
 		{"comes back", func(r *Roster) {
 			r.Leave(began, "b", store.CauseMoved, By{})
-			_, _ = r.Return(began.Add(returnTime/2), "b", "b", Standing{Role: store.RoleSpeaker})
+			_, _ = r.Return(began.Add(returnTime/2), "b", "b", ParticipantState{Role: store.RoleSpeaker})
 		}, -1, ""},
 		{"both talk", func(*Roster) {}, -1, ""},
 	} {
@@ -58,8 +58,8 @@ func TestTwoAreConnected(t *testing.T) {
 	}
 }
 
-// The one who waits for the other is told why it does not come. While its telephone rings, nothing ends.
-func TestTheOtherDoesNotCome(t *testing.T) {
+// The waiting party learns why the other does not join. Nothing ends while the phone rings.
+func TestSecondPartyNeverJoins(t *testing.T) {
 	began := time.Date(2026, 3, 1, 12, 0, 0, 0, time.UTC)
 	r, _ := Start(began, Settings{Pair: true})
 	if _, err := r.Join(began, "a", store.RoleModerator, "a"); err != nil {

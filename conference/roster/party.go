@@ -85,7 +85,7 @@ func (p Parties) Restrict(id store.ParticipantID, m Mode) Mode {
 	switch peer := p.Other(id); {
 	case peer.Participant == "":
 	case p[0].Leg.Use == UseConfidential || p[1].Leg.Use == UseConfidential:
-		m.Aside = Aside{To: peer.Participant}
+		m.Whisper = Whisper{To: peer.Participant}
 	case peer.Leg.Use == UseWaiting && !fault.Planted(fault.HeldRecorded):
 		m.Speaks = false
 	}

@@ -104,7 +104,7 @@ func (r *Roster) NextSegment(now time.Time) []Event {
 	return s.events
 }
 
-// nextSegment goes on with a recording: here, or in the place of a conference that was lost.
+// nextSegment continues a recording, of this conference or of a lost one that it replaces.
 func (s *step) nextSegment(rec Recording) {
 	rec.Segment++
 	s.emit(Event{Kind: RecordingResumed, Recording: &rec})

@@ -25,7 +25,7 @@ func has(events []Event, want Kind) bool {
 	return false
 }
 
-// Who may have a conference recorded, by the room's settings.
+// The room's settings decide who may record.
 func TestWhoMayRecord(t *testing.T) {
 	key, guest, desk := By{Participant: ann}, By{Participant: bob}, By{API: "desk"}
 	for _, c := range []struct {
@@ -63,8 +63,7 @@ func TestWhoMayRecord(t *testing.T) {
 	}
 }
 
-// A room that is always recorded is so from the first participant on, but not again
-// after it was stopped or has failed.
+// An always-recorded room starts recording with the first participant, but not again after a stop or a failure.
 func TestAlwaysRecorded(t *testing.T) {
 	for _, mode := range []store.RecordMode{store.RecordOff, store.RecordOnDemand, store.RecordAlways} {
 		r, _ := Start(t0, Settings{Record: mode})
@@ -84,7 +83,7 @@ func TestAlwaysRecorded(t *testing.T) {
 	}
 }
 
-// A recording ends with its conference, but not where that goes on elsewhere.
+// A recording ends with its conference, unless that moves.
 func TestRecordingEndsWithTheConference(t *testing.T) {
 	for cause, stops := range map[store.ReleaseCause]bool{store.CauseHangup: true, store.CauseShutdown: true, store.CauseMoved: false} {
 		r, _ := Start(t0, Settings{Record: store.RecordOnDemand})
@@ -99,9 +98,8 @@ func TestRecordingEndsWithTheConference(t *testing.T) {
 	}
 }
 
-// Where a conference goes on, its recording does, once, with the next segment;
-// what has been stopped is not begun again by somebody who does not know.
-func TestRecordingGoesOn(t *testing.T) {
+// After a move the recording continues once, with the next segment. A participant with stale state does not restart a stopped recording.
+func TestRecordingContinuesAfterAMove(t *testing.T) {
 	settings := Settings{Record: store.RecordOnDemand}
 	lost, _ := Start(t0, settings)
 	join(t, lost, t0, ann, store.RoleModerator)
@@ -114,7 +112,7 @@ func TestRecordingGoesOn(t *testing.T) {
 	}
 	next, _ := Start(at(5), settings)
 	for _, id := range []store.ParticipantID{ann, bob} {
-		st, _ := lost.Standing(id)
+		st, _ := lost.StateOf(id)
 		events, err := next.Return(at(6), id, "", st)
 		if err != nil || has(events, RecordingResumed) != (id == ann) {
 			t.Errorf("%s: %v, %v", id, kinds(events), err)
@@ -128,8 +126,8 @@ func TestRecordingGoesOn(t *testing.T) {
 	if next.RecordingLost(at(7), tape.ID, 2, store.RecordingFailed) != nil {
 		t.Error("the loss of an earlier segment counts")
 	}
-	// bob is away while the recording is stopped.
-	st, _ := next.Standing(bob)
+	// bob is absent when the recording is stopped.
+	st, _ := next.StateOf(bob)
 	next.Leave(at(8), bob, store.CauseLost, By{})
 	if _, err := next.StopRecording(at(9), By{Participant: ann}); err != nil {
 		t.Fatal(err)

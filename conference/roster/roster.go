@@ -33,13 +33,13 @@ type Member struct {
 	HeldByApplication bool // with OnHold: its phone has not put the call on hold
 	HandRaised        bool
 	InLobby           bool
-	Aside             Aside
+	Whisper           Whisper
 	Placement
 	Traits
 	Consent
-	JoinedAt time.Time
-	Node     store.Place // the node that mixes it; the zero value: the focus
-	awaits   time.Time   // since when the one to whom it talks aside has not been in; zero: that one is
+	JoinedAt            time.Time
+	Node                store.Place // the node that mixes it; the zero value: the focus
+	listenerAbsentSince time.Time   // zero unless its whisper's listener is absent
 }
 
 // Moderates reports whether the member is a moderator.
@@ -81,18 +81,18 @@ type Roster struct {
 	open        bool      // not moderated, or a moderator has been in
 	endAt       time.Time // zero: no end is scheduled
 	endCause    store.ReleaseCause
-	closesAt    time.Time // by the schedule; zero: it does not
+	closesAt    time.Time // by the schedule; zero: never
 	warned      bool      // of that
 	rescheduled bool      // the schedule is another one than the conference began with
 	parted      time.Time // when the first came back from a lost conference, before a moderator did
-	alone       time.Time // since when one of two is, who talked to the other before; zero: not so
+	alone       time.Time // since when a connected party has been alone, or zero
 	peerLost    bool      // the other one was lost, and may rejoin
 	leftBehind  bool      // the transferor of its only party has gone
 	transfer    transfer  // of a bridge
 	deserted    bool      // the last caller to leave an ad-hoc conference has hung up
 	ended       bool
 	continued   bool              // a participant has rejoined from another conference
-	recording   Recording         // zero: none goes on
+	recording   Recording         // zero: not recording
 	recorded    store.RecordingID // the last one that has ended here
 	captions    captionState
 
@@ -175,8 +175,7 @@ func (r *Roster) Moderators() int {
 	return n
 }
 
-// apply changes the state by one event. An event about somebody who is not in
-// changes nothing.
+// apply changes the state by one event. An event about a non-member changes nothing.
 func (r *Roster) apply(e Event) {
 	defer r.pair(e)
 	switch e.Kind {
@@ -189,20 +188,20 @@ func (r *Roster) apply(e Event) {
 	case Joined:
 		r.add(&Member{ID: e.Participant, Caller: e.Caller, Role: e.Role, InLobby: e.InLobby,
 			Owner: e.Owner, MutedByModerator: e.MutedByModerator, Traits: e.Traits, JoinedAt: e.At})
-		r.await(e.At)
+		r.noteAbsentListeners(e.At)
 	case Returned:
 		r.continued = true
-		if st := e.Standing; st != nil {
+		if st := e.State; st != nil {
 			r.add(&Member{ID: e.Participant, Caller: e.Caller, Role: st.Role, Owner: st.Owner,
-				Muted: st.Muted, MutedByModerator: st.MutedByModerator, HandRaised: st.HandRaised, Aside: st.Aside,
+				Muted: st.Muted, MutedByModerator: st.MutedByModerator, HandRaised: st.HandRaised, Whisper: st.Whisper,
 				Traits: st.Traits, Consent: st.Consent, InLobby: st.InLobby, Placement: st.Placement, JoinedAt: e.At})
-			r.await(e.At)
+			r.noteAbsentListeners(e.At)
 			if r.parted.IsZero() && r.Moderators() == 0 {
 				r.parted = e.At
 			}
 		}
 	case Restored:
-		if st := e.Standing; st != nil {
+		if st := e.State; st != nil {
 			r.locked, r.allMuted, r.open = st.Locked, st.AllMuted, st.Open
 			if !st.EndsAt.IsZero() {
 				r.endAt, r.endCause = st.EndsAt, store.CauseEnded
@@ -215,18 +214,18 @@ func (r *Roster) apply(e Event) {
 		r.setInLobby(r.Member(e.Participant), false)
 		r.members = slices.DeleteFunc(r.members, func(m *Member) bool { return m.ID == e.Participant })
 		delete(r.byID, e.Participant)
-		r.await(e.At)
+		r.noteAbsentListeners(e.At)
 	case OwnerChanged:
 		for _, m := range r.members {
 			m.Owner = m.ID == e.Participant
 		}
-	case TalksAside, TalksToAll:
+	case WhisperStarted, WhisperEnded:
 		if m := r.Member(e.Participant); m != nil {
-			m.Aside = Aside{}
-			if e.Aside != nil {
-				m.Aside = *e.Aside
+			m.Whisper = Whisper{}
+			if e.Whisper != nil {
+				m.Whisper = *e.Whisper
 			}
-			r.await(e.At)
+			r.noteAbsentListeners(e.At)
 		}
 	case AllMuted, AllUnmuted:
 		r.allMuted = e.Kind == AllMuted

@@ -75,8 +75,8 @@ func TestWhoHearsWhom(t *testing.T) {
 	check("all unmuted", "ann<bob,dee, bob<ann,dee, cy<ann,bob,dee, dee<ann,bob, ")
 }
 
-// Who hears whom when some talk aside.
-func TestTalkAside(t *testing.T) {
+// Who hears whom during whispers.
+func TestWhisper(t *testing.T) {
 	r, _ := Start(t0, Settings{})
 	join(t, r, t0, ann, store.RoleModerator)
 	for _, id := range []store.ParticipantID{bob, cy, dee} {
@@ -88,44 +88,44 @@ func TestTalkAside(t *testing.T) {
 			t.Errorf("%s:\n got %s\nwant %s", what, got, want)
 		}
 	}
-	aside := func(id store.ParticipantID, a Aside, by By) {
+	whisper := func(id store.ParticipantID, a Whisper, by By) {
 		t.Helper()
-		if _, err := r.TalkAside(t0, id, a, by); err != nil {
+		if _, err := r.SetWhisper(t0, id, a, by); err != nil {
 			t.Errorf("%s talks to %+v: %v", id, a, err)
 		}
 	}
 	key := By{Participant: ann}
 	const all = "ann<bob,cy,dee, bob<ann,cy,dee, cy<ann,bob,dee, dee<ann,bob,cy, "
-	aside(ann, Aside{To: bob}, key)
+	whisper(ann, Whisper{To: bob}, key)
 	check("ann coaches bob", "ann<bob,cy,dee, bob<ann,cy,dee, cy<bob,dee, dee<bob,cy, ")
-	aside(ann, Aside{}, key)
+	whisper(ann, Whisper{}, key)
 	check("ann drops in", all)
-	aside(ann, Aside{To: bob, Private: true}, key)
+	whisper(ann, Whisper{To: bob, Private: true}, key)
 	check("ann and bob in private", "ann<bob, bob<ann, cy<dee, dee<cy, ")
-	aside(cy, Aside{To: bob}, By{API: "desk"})
+	whisper(cy, Whisper{To: bob}, By{API: "desk"})
 	check("cy coaches bob meanwhile", "ann<bob, bob<ann,cy, cy<dee, dee< ")
-	aside(cy, Aside{}, By{Participant: cy})
-	aside(ann, Aside{To: dee, Private: true}, key)
+	whisper(cy, Whisper{}, By{Participant: cy})
+	whisper(ann, Whisper{To: dee, Private: true}, key)
 	check("ann goes on to dee", "ann<dee, bob<cy, cy<bob, dee<ann, ")
 	r.SetMuted(t0, dee, true, By{Participant: dee})
 	check("dee is muted", "ann< bob<cy, cy<bob, dee<ann, ")
 	r.SetMuted(t0, dee, false, By{Participant: dee})
-	aside(dee, Aside{}, By{Participant: dee})
+	whisper(dee, Whisper{}, By{Participant: dee})
 	check("dee goes back to all, ann with it", all)
 	for _, c := range []struct {
 		id   store.ParticipantID
 		to   store.ParticipantID
 		by   By
 		want error
-	}{{bob, cy, By{Participant: bob}, ErrForbidden}, {ann, ann, key, ErrToItself}, {ann, "nobody", key, ErrNotIn}} {
-		if _, err := r.TalkAside(t0, c.id, Aside{To: c.to}, c.by); !errors.Is(err, c.want) {
+	}{{bob, cy, By{Participant: bob}, ErrForbidden}, {ann, ann, key, ErrWhisperToSelf}, {ann, "nobody", key, ErrNotIn}} {
+		if _, err := r.SetWhisper(t0, c.id, Whisper{To: c.to}, c.by); !errors.Is(err, c.want) {
 			t.Errorf("%s to %s: %v, want %v", c.id, c.to, err, c.want)
 		}
 	}
 }
 
-// What is said to one who has gone is not for all. One who was lost may come back to hear it.
-func TestTheOtherHasGone(t *testing.T) {
+// A whisper to a member who has left does not become public. A lost listener may rejoin and hear it.
+func TestWhisperListenerHasLeft(t *testing.T) {
 	for _, c := range []struct {
 		cause store.ReleaseCause
 		after int // seconds until ann is back with the others
@@ -134,10 +134,10 @@ func TestTheOtherHasGone(t *testing.T) {
 		join(t, r, t0, ann, store.RoleModerator)
 		join(t, r, t0, bob, store.RoleSpeaker)
 		join(t, r, t0, cy, store.RoleSpeaker)
-		if _, err := r.TalkAside(t0, ann, Aside{To: bob, Private: true}, By{Participant: ann}); err != nil {
+		if _, err := r.SetWhisper(t0, ann, Whisper{To: bob, Private: true}, By{Participant: ann}); err != nil {
 			t.Fatal(err)
 		}
-		st, _ := r.Standing(bob)
+		st, _ := r.StateOf(bob)
 		r.Leave(at(1), bob, c.cause, By{})
 		for s := 1; s < 1+c.after; s++ {
 			if r.Tick(at(s)); hearing(r) != "ann< cy< " {
@@ -159,7 +159,7 @@ func TestTheOtherHasGone(t *testing.T) {
 			t.Errorf("bob is back before ann: %s", hearing(r))
 		}
 		// She has ended the talk meanwhile.
-		if _, err := r.Return(at(7), ann, "", Standing{Role: store.RoleModerator}); err != nil {
+		if _, err := r.Return(at(7), ann, "", ParticipantState{Role: store.RoleModerator}); err != nil {
 			t.Fatal(err)
 		}
 		if hearing(r) != "cy<ann, bob<cy,ann, ann<cy, " || !r.Member(bob).Muted {
@@ -227,8 +227,8 @@ func TestEndOfModeratedConference(t *testing.T) {
 			t.Error("did not end")
 		}
 	})
-	// What guests had who come back from a lost conference.
-	guest := Standing{Role: store.RoleSpeaker, Open: true}
+	// The state of guests who rejoin from a lost conference.
+	guest := ParticipantState{Role: store.RoleSpeaker, Open: true}
 	t.Run("a cut has parted the guests from it", func(t *testing.T) {
 		r, _ := Start(t0, settings)
 		r.Return(at(0), bob, "", guest)
@@ -246,7 +246,7 @@ func TestEndOfModeratedConference(t *testing.T) {
 	t.Run("it comes back with the guests", func(t *testing.T) {
 		r, _ := Start(t0, settings)
 		r.Return(at(0), bob, "", guest)
-		r.Return(at(1), ann, "", Standing{Role: store.RoleModerator, Open: true})
+		r.Return(at(1), ann, "", ParticipantState{Role: store.RoleModerator, Open: true})
 		if ev := r.Tick(at(1e6)); ev != nil {
 			t.Errorf("%v", ev)
 		}
@@ -254,7 +254,7 @@ func TestEndOfModeratedConference(t *testing.T) {
 	t.Run("the end that was scheduled comes where the conference goes on", func(t *testing.T) {
 		old := begin(t, settings)
 		old.Leave(at(10), ann, store.CauseHangup, By{Participant: ann})
-		st, _ := old.Standing(bob)
+		st, _ := old.StateOf(bob)
 		r, _ := Start(at(20), settings)
 		r.Return(at(20), bob, "", st)
 		if r.Tick(at(39)); r.Ended() {
@@ -305,8 +305,8 @@ func TestRefusals(t *testing.T) {
 	}
 }
 
-// Whatever happens: one owner as long as there is a moderator, the history gives
-// back the state, nobody hears while waiting, and an ended conference stays so.
+// Invariants: there is one owner while there is a moderator, the history reproduces the state, waiting members hear nobody, and an ended
+// conference stays ended.
 func TestInvariantsUnderRandomCommands(t *testing.T) {
 	ids := []store.ParticipantID{ann, bob, cy, dee}
 	roles := []store.Role{store.RoleModerator, store.RoleSpeaker, store.RoleListenOnly}
@@ -344,7 +344,7 @@ func TestInvariantsUnderRandomCommands(t *testing.T) {
 				events = r.Tick(now)
 			case 11, 12:
 				to := rapid.SampledFrom(append(ids, "")).Draw(t, "to")
-				events, _ = r.TalkAside(now, id, Aside{To: to, Private: on && to != ""}, by)
+				events, _ = r.SetWhisper(now, id, Whisper{To: to, Private: on && to != ""}, by)
 			}
 			history = append(history, events...)
 			owners := 0
@@ -361,8 +361,8 @@ func TestInvariantsUnderRandomCommands(t *testing.T) {
 			}
 			for _, l := range r.Members() {
 				for _, s := range r.Members() {
-					if s.Aside.To != "" && s.Aside.To != l.ID && r.Hears(l.ID, s.ID) {
-						t.Fatalf("step %d: %s hears what %s says to %s alone", i, l.ID, s.ID, s.Aside.To)
+					if s.Whisper.To != "" && s.Whisper.To != l.ID && r.Hears(l.ID, s.ID) {
+						t.Fatalf("step %d: %s hears what %s says to %s alone", i, l.ID, s.ID, s.Whisper.To)
 					}
 				}
 			}
@@ -382,7 +382,7 @@ func TestInvariantsUnderRandomCommands(t *testing.T) {
 	})
 }
 
-// seen is what can be seen of a conference from outside.
+// seen returns a conference's observable state.
 func seen(r *Roster) string {
 	text := fmt.Sprint(r.Locked(), r.AllMuted(), r.Open(), r.Ended(), r.EndAt(), r.Recording(), hearing(r))
 	for _, m := range r.Members() {
@@ -416,8 +416,7 @@ func dump(r *Roster) string {
 	return text
 }
 
-// Who returns has what it had, the conference is what it was, and the history
-// says so.
+// Rejoining restores the state of the participant and of the conference, and the history shows it.
 func TestReturn(t *testing.T) {
 	now := time.Unix(1000, 0)
 	before, _ := Start(now, Settings{Moderated: true, MaxParticipants: 2})
@@ -435,7 +434,7 @@ func TestReturn(t *testing.T) {
 
 	after, history := Start(now, Settings{Moderated: true, MaxParticipants: 2})
 	for _, id := range []store.ParticipantID{"guest", "host"} { // the moderator is late
-		st, _ := before.Standing(id)
+		st, _ := before.StateOf(id)
 		events, err := after.Return(now, id, "caller "+string(id), st)
 		if err != nil {
 			t.Fatal(err)
@@ -447,8 +446,8 @@ func TestReturn(t *testing.T) {
 	}
 	for _, r := range []*Roster{after, Replay(history)} {
 		for _, id := range []store.ParticipantID{"host", "guest"} {
-			was, _ := before.Standing(id)
-			if is, in := r.Standing(id); !in || is != was {
+			was, _ := before.StateOf(id)
+			if is, in := r.StateOf(id); !in || is != was {
 				t.Errorf("%s has %+v, had %+v", id, is, was)
 			}
 			if r.Mode(id) != before.Mode(id) {
@@ -459,8 +458,8 @@ func TestReturn(t *testing.T) {
 			t.Errorf("a stranger: %v", err)
 		}
 	}
-	// One who was unmuted after all were muted stays so, whoever returns after it.
-	st := Standing{Role: store.RoleSpeaker, AllMuted: true, Open: true}
+	// A member unmuted after a mute-all stays unmuted, whoever rejoins later.
+	st := ParticipantState{Role: store.RoleSpeaker, AllMuted: true, Open: true}
 	third, _ := Start(now, Settings{})
 	_, _ = third.Return(now, "unmuted", "", st)
 	st.MutedByModerator = true
@@ -470,13 +469,13 @@ func TestReturn(t *testing.T) {
 	}
 }
 
-// A moderator is back first after a cut, and mutes all. That includes who is still on the way.
+// A moderator rejoins first after a partition, and mutes all. That includes members who rejoin later.
 func TestMuteAllReachesWhoReturnsLater(t *testing.T) {
 	now := time.Unix(1000, 0)
 	r, _ := Start(now, Settings{})
-	_, _ = r.Return(now, "host", "", Standing{Role: store.RoleModerator})
+	_, _ = r.Return(now, "host", "", ParticipantState{Role: store.RoleModerator})
 	_, _ = r.SetAllMuted(now, true, By{Participant: "host"})
-	for id, st := range map[store.ParticipantID]Standing{
+	for id, st := range map[store.ParticipantID]ParticipantState{
 		"guest":            {Role: store.RoleSpeaker},
 		"second host":      {Role: store.RoleModerator},
 		"allowed to speak": {Role: store.RoleSpeaker, AllMuted: true},
@@ -487,15 +486,15 @@ func TestMuteAllReachesWhoReturnsLater(t *testing.T) {
 	}
 }
 
-// The cut was so short that the main conference has kept the seats. What was decided in the local one holds all the same.
+// The partition was so short that the main conference has kept the seats. Changes made in the local one still apply.
 func TestBridgeAfterAShortCut(t *testing.T) {
 	now := time.Unix(1000, 0)
-	for name, st := range map[string]Standing{
+	for name, st := range map[string]ParticipantState{
 		"muted itself":    {Role: store.RoleSpeaker, Muted: true},
 		"muted by a host": {Role: store.RoleSpeaker, MutedByModerator: true},
 		"all muted":       {Role: store.RoleSpeaker, AllMuted: true},
 		"made a listener": {Role: store.RoleListenOnly},
-		"talks aside":     {Role: store.RoleSpeaker, Aside: Aside{To: "other", Private: true}},
+		"talks aside":     {Role: store.RoleSpeaker, Whisper: Whisper{To: "other", Private: true}},
 	} {
 		r, _ := Start(now, Settings{})
 		_, _ = r.Join(now, "other", store.RoleSpeaker, "")

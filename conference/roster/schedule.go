@@ -12,7 +12,7 @@ import (
 // aheadTime is how far the clock of the node may be ahead that has let the first caller in.
 const aheadTime = time.Minute
 
-// closing is when the schedule ends a conference that goes on at an instant; zero: never.
+// closing returns when the schedule ends a conference that is running at now, or zero for never.
 func closing(s schedule.Schedule, now time.Time) time.Time {
 	for _, at := range []time.Time{now, now.Add(aheadTime)} {
 		if end, open := s.Open(at); open {

@@ -8,7 +8,7 @@ import (
 	"github.com/conclave-voice/conclave/store/schedule"
 )
 
-// tick lets the time pass, second by second, and says what happened when.
+// tick advances the time second by second, and returns when each kind of event occurred.
 func tick(r *Roster, from, to int) map[Kind]int {
 	seen := map[Kind]int{}
 	for s := from; s <= to; s++ {
@@ -24,7 +24,7 @@ func ofLength(length time.Duration) schedule.Schedule {
 	return schedule.Schedule{Start: t0.Format("2006-01-02T15:04"), Length: length, Warning: 5 * time.Minute, Early: time.Minute}
 }
 
-// Callers are warned once, and let go at the end; somebody who comes early, or whose node's clock is ahead, is not.
+// Callers are warned once and released at the end, unless they come early or their node's clock is ahead.
 func TestScheduledEnd(t *testing.T) {
 	for _, begins := range []int{-110, -50, 0, 1800} {
 		r, _ := Start(at(begins), Settings{Schedule: ofLength(time.Hour)})
@@ -38,8 +38,7 @@ func TestScheduledEnd(t *testing.T) {
 	}
 }
 
-// A conference that goes on follows the changed schedule of its room, also where it goes on at another node;
-// one that the schedule does not know is left alone.
+// A running conference follows changes to its room's schedule, even after a move. One outside the schedule is unaffected.
 func TestRescheduled(t *testing.T) {
 	r, _ := Start(t0, Settings{Schedule: ofLength(time.Hour)})
 	join(t, r, t0, ann, store.RoleModerator)
@@ -51,7 +50,7 @@ func TestRescheduled(t *testing.T) {
 	if events, _ := r.Reschedule(at(3401), later, By{API: "desk"}); len(events) > 0 {
 		t.Errorf("%v", events)
 	}
-	had, _ := r.Standing(ann)
+	had, _ := r.StateOf(ann)
 	moved, _ := Start(at(3500), Settings{Schedule: ofLength(time.Hour)})
 	if _, err := moved.Return(at(3500), ann, "ann", had); err != nil {
 		t.Fatal(err)

@@ -6,6 +6,6 @@ import "github.com/conclave-voice/conclave/store"
 // private. A listener and a coach only watch. A mute changes nothing. Mode.Group and Mode.Broadcasts say which others.
 func (r *Roster) Sight(id store.ParticipantID) (visible, sees bool) {
 	mode := r.Mode(id)
-	sees = mode.Hears && !mode.Aside.Private
-	return sees && mode.Aside.To == "" && r.Member(id).Role != store.RoleListenOnly, sees
+	sees = mode.Hears && !mode.Whisper.Private
+	return sees && mode.Whisper.To == "" && r.Member(id).Role != store.RoleListenOnly, sees
 }

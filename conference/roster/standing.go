@@ -9,14 +9,14 @@ import (
 
 // Standing is a participant's state, together with that of its conference. It is restored in the next conference after a move or
 // failover, so that mutes, roles and the lock stay in force.
-type Standing struct {
+type ParticipantState struct {
 	Role             store.Role `json:"role"`
 	Owner            bool       `json:"owner,omitempty"`
 	Muted            bool       `json:"muted,omitempty"`
 	MutedByModerator bool       `json:"mutedByModerator,omitempty"`
 	HandRaised       bool       `json:"handRaised,omitempty"`
 	InLobby          bool       `json:"inLobby,omitempty"`
-	Aside            Aside      `json:"aside,omitzero"`
+	Whisper          Whisper    `json:"aside,omitzero"`
 	Placement
 	Traits
 	Consent
@@ -56,20 +56,21 @@ type Standing struct {
 }
 
 // Lasting returns the state without the fields that announce something, which the next conference must not get.
-func (st Standing) Lasting() Standing {
+func (st ParticipantState) Lasting() ParticipantState {
 	st.Leaving, st.Homeward, st.Next, st.Failure = false, false, nil, TransferFailure{}
 	st.Transfer, st.Peer = nil, Party{} // they would be stored with the event of its return
 	return st
 }
 
-// Standing returns a member's state, or false for a non-member.
-func (r *Roster) Standing(id store.ParticipantID) (Standing, bool) {
+// StateOf returns a member's state, or false for a non-member.
+func (r *Roster) StateOf(id store.ParticipantID) (ParticipantState, bool) {
 	m := r.Member(id)
 	if m == nil {
-		return Standing{}, false
+		return ParticipantState{}, false
 	}
-	st := Standing{Role: m.Role, Owner: m.Owner, Muted: m.Muted, MutedByModerator: m.MutedByModerator, HandRaised: m.HandRaised, Aside: m.Aside,
-		Traits: m.Traits, Consent: m.Consent, InLobby: m.InLobby, Lobby: r.lobby, Placement: m.Placement, Breakout: r.breakout,
+	st := ParticipantState{Role: m.Role, Owner: m.Owner, Muted: m.Muted, MutedByModerator: m.MutedByModerator, HandRaised: m.HandRaised,
+		Whisper: m.Whisper,
+		Traits:  m.Traits, Consent: m.Consent, InLobby: m.InLobby, Lobby: r.lobby, Placement: m.Placement, Breakout: r.breakout,
 		Locked: r.locked, AllMuted: r.allMuted, Open: r.open, EndsAt: r.endAt, Recording: r.recording, Connected: r.rules().twoParty && len(r.members) > 1}
 	st.PeerLost, st.PeerHolds, st.Captions = r.peerLost, r.peerHolds(id), r.Captions()
 	if r.rescheduled {
@@ -80,14 +81,14 @@ func (r *Roster) Standing(id store.ParticipantID) (Standing, bool) {
 }
 
 // Newcomer returns the initial state of a participant who joins in this role.
-func (r *Roster) Newcomer(role store.Role) Standing {
-	return Standing{Role: role, MutedByModerator: r.allMuted && role != store.RoleModerator,
+func (r *Roster) Newcomer(role store.Role) ParticipantState {
+	return ParticipantState{Role: role, MutedByModerator: r.allMuted && role != store.RoleModerator,
 		InLobby: r.lobby.On && role != store.RoleModerator, Lobby: r.lobby,
 		Locked: r.locked, AllMuted: r.allMuted, Open: r.open, EndsAt: r.endAt, Recording: r.recording, Captions: r.Captions()}
 }
 
 // bridge joins what two conferences have decided while they did not know of each other: the stricter one wins.
-func (s *step) bridge(st *Standing) {
+func (s *step) bridge(st *ParticipantState) {
 	if st.AllMuted && !s.r.allMuted {
 		s.emit(Event{Kind: AllMuted})
 	}
@@ -98,15 +99,15 @@ func (s *step) bridge(st *Standing) {
 }
 
 // Lacks returns the events that would restrict the member's audio at least as much as st does.
-func (m *Member) Lacks(st Standing) (events []Event) {
+func (m *Member) Lacks(st ParticipantState) (events []Event) {
 	if st.Role == store.RoleListenOnly && m.Role == store.RoleSpeaker {
 		events = append(events, Event{Kind: RoleChanged, Participant: m.ID, Role: st.Role})
 	}
 	if st.MutedByModerator && !m.MutedByModerator {
 		events = append(events, Event{Kind: ModMuted, Participant: m.ID})
 	}
-	// Who has begun to talk aside is muted, as when the other one is gone. So is a host who was made a listener.
-	if !m.Muted && (st.Muted || st.Aside.To != "" && st.Aside != m.Aside || st.Role == store.RoleListenOnly && m.Moderates()) {
+	// A member who has started a whisper is muted, as when its listener is gone. So is a moderator who was made a listener.
+	if !m.Muted && (st.Muted || st.Whisper.To != "" && st.Whisper != m.Whisper || st.Role == store.RoleListenOnly && m.Moderates()) {
 		events = append(events, Event{Kind: Muted, Participant: m.ID, MutedByApplication: st.MutedByApplication})
 	}
 	if m.MutedByApplication && st.Muted && !st.MutedByApplication {
@@ -117,7 +118,7 @@ func (m *Member) Lacks(st Standing) (events []Event) {
 
 // Return adds a participant who rejoins from the conference that this one replaces. It had a seat there, so neither the lock nor
 // the participant limit applies. The first participant to rejoin also restores the conference's state.
-func (r *Roster) Return(now time.Time, id store.ParticipantID, caller string, st Standing) ([]Event, error) {
+func (r *Roster) Return(now time.Time, id store.ParticipantID, caller string, st ParticipantState) ([]Event, error) {
 	if r.ended {
 		return nil, ErrEnded
 	}
@@ -138,7 +139,8 @@ func (r *Roster) Return(now time.Time, id store.ParticipantID, caller string, st
 		st.MutedByModerator = true
 	}
 	if st.Locked && !r.locked || st.AllMuted && !r.allMuted || st.Open && !r.open || !st.EndsAt.IsZero() && r.endAt.IsZero() {
-		s.emit(Event{Kind: Restored, Standing: &Standing{Locked: st.Locked || r.locked, AllMuted: st.AllMuted || r.allMuted, Open: st.Open || r.open, EndsAt: st.EndsAt}})
+		s.emit(Event{Kind: Restored, State: &ParticipantState{Locked: st.Locked || r.locked, AllMuted: st.AllMuted || r.allMuted,
+			Open: st.Open || r.open, EndsAt: st.EndsAt}})
 	}
 	if st.Schedule != nil && !r.rescheduled {
 		s.emit(Event{Kind: Rescheduled, Schedule: st.Schedule})
@@ -156,8 +158,8 @@ func (r *Roster) Return(now time.Time, id store.ParticipantID, caller string, st
 	st.Owner = st.Owner && r.owner() == nil
 	had := st
 	had.Recording, had.Breakout, had.Captions = Recording{}, Breakout{}, nil // they have events of their own
-	s.emit(Event{Kind: Returned, Participant: id, Caller: caller, Standing: &had})
-	s.desert(func(m *Member) bool { return r.isForsaken(m) || r.whispersAcross(m) })
+	s.emit(Event{Kind: Returned, Participant: id, Caller: caller, State: &had})
+	s.endWhispersTo(func(m *Member) bool { return r.isOneSidedWhisper(m) || r.whispersAcross(m) })
 	if st.Role == store.RoleModerator {
 		s.moderatorIn()
 	}

@@ -12,7 +12,7 @@ func (r *Roster) Summary(now time.Time) []Event {
 	settings := r.settings
 	events := []Event{
 		{Kind: Started, At: now, Settings: &settings},
-		{Kind: Restored, At: now, Standing: &Standing{Locked: r.locked, AllMuted: r.allMuted, Open: r.open}},
+		{Kind: Restored, At: now, State: &ParticipantState{Locked: r.locked, AllMuted: r.allMuted, Open: r.open}},
 	}
 	if r.lobby != (Lobby{On: settings.Lobby}) {
 		events = append(events, Event{Kind: pick(r.lobby.On, LobbyEnabled, LobbyDisabled), At: now, LobbyVersion: r.lobby.Version})
@@ -21,9 +21,9 @@ func (r *Roster) Summary(now time.Time) []Event {
 		events = append(events, Event{Kind: pick(b.Open(), BreakoutOpened, BreakoutClosed), At: now, Breakout: &b})
 	}
 	for _, m := range r.members {
-		standing, _ := r.Standing(m.ID)
-		standing.Aside, standing.Breakout = Aside{}, Breakout{} // below, when all are in; above
-		events = append(events, Event{Kind: Returned, At: m.JoinedAt, Participant: m.ID, Caller: m.Caller, Standing: &standing})
+		state, _ := r.StateOf(m.ID)
+		state.Whisper, state.Breakout = Whisper{}, Breakout{} // below, when all are in; above
+		events = append(events, Event{Kind: Returned, At: m.JoinedAt, Participant: m.ID, Caller: m.Caller, State: &state})
 		if m.Node != (store.Place{}) {
 			node := m.Node
 			events = append(events, Event{Kind: MixedAt, At: now, Participant: m.ID, Node: &node})
@@ -33,12 +33,12 @@ func (r *Roster) Summary(now time.Time) []Event {
 		}
 	}
 	for _, m := range r.members {
-		if aside := m.Aside; aside.To != "" {
+		if whisper := m.Whisper; whisper.To != "" {
 			since := now
-			if !m.awaits.IsZero() {
-				since = m.awaits
+			if !m.listenerAbsentSince.IsZero() {
+				since = m.listenerAbsentSince
 			}
-			events = append(events, Event{Kind: TalksAside, At: since, Participant: m.ID, Aside: &aside})
+			events = append(events, Event{Kind: WhisperStarted, At: since, Participant: m.ID, Whisper: &whisper})
 		}
 	}
 	if !r.endAt.IsZero() {

@@ -113,8 +113,8 @@ func (t transfer) crosses(now time.Time, id store.ParticipantID) bool {
 	return id == t.by && now.Before(t.failedAt.Add(crossingTime))
 }
 
-// Vacate removes a party for which the parties of another bridge are about to join. Unlike Leave, it keeps an empty bridge open for
-// some seconds, so that the call to its second party goes on ringing.
+// Vacate removes a party for which the parties of another bridge are about to join. Unlike Leave, it keeps an empty bridge open for some
+// seconds, so that the call to its second party keeps ringing.
 func (r *Roster) Vacate(now time.Time, id store.ParticipantID) []Event {
 	if r.Member(id) == nil || r.ended {
 		return nil

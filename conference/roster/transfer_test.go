@@ -17,7 +17,7 @@ func TestTransfer(t *testing.T) {
 		r.CompleteTransfer(began)
 	}
 	rejoin := func(r *Roster, id store.ParticipantID) {
-		if _, err := r.Return(began, id, string(id), Standing{Role: store.RoleSpeaker}); err != nil {
+		if _, err := r.Return(began, id, string(id), ParticipantState{Role: store.RoleSpeaker}); err != nil {
 			t.Fatal(err)
 		}
 		r.CompleteTransfer(began)

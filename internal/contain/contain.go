@@ -11,18 +11,18 @@ import (
 	"github.com/conclave-voice/conclave/internal/fault"
 )
 
-// ErrPanic: the program made a mistake, which the log has.
+// ErrPanic reports a recovered panic. The log has the details.
 var ErrPanic = errors.New("internal error (panic), see the node's log")
 
-// panics has no parts by a label: an alert sees the first panic only if the count was there before.
+// panics has no labels, because an alert sees the first panic only if the series existed before.
 var panics = prometheus.NewCounter(prometheus.CounterOpts{Name: "conclave_panics_total",
 	Help: "Recovered panics, each of which ended one call, conference, request or record. The log has the stack trace."})
 
-// Panics counts them.
+// Panics returns the counter of recovered panics.
 func Panics() prometheus.Collector { return panics }
 
-// Do runs f, whose error it returns. If f panics, that is an ErrPanic. part is what may go
-// wrong, in a word or two, and one of few; a nil log is the program's default.
+// Do runs f and returns its error, or ErrPanic if it panics. part names the component in a word or two, from a small set. A nil log means
+// the default logger.
 func Do(part string, log hclog.Logger, f func() error) (err error) {
 	defer func() {
 		if p := recover(); p != nil {
@@ -35,7 +35,7 @@ func Do(part string, log hclog.Logger, f func() error) (err error) {
 	return f()
 }
 
-// Caught logs and counts a panic that somebody else has recovered from, and makes an error of it.
+// Caught logs and counts a panic that the caller has recovered, and returns it as an error.
 func Caught(part string, log hclog.Logger, p any) error {
 	panics.Inc()
 	if log == nil {

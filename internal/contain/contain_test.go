@@ -49,7 +49,7 @@ func counted(t *testing.T) (n float64) {
 	return n
 }
 
-// misread makes the kind of mistake that this package is for.
+// misread panics with an index out of range.
 func misread(list []error) error { return list[len(list)+1] }
 
 func TestDoCostsNoMemory(t *testing.T) {

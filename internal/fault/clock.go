@@ -23,8 +23,7 @@ type wrongClock struct {
 	known atomic.Pointer[wrong]
 }
 
-// wrong is what a file says: how far the clock is ahead since the file was written, and how
-// much it gains in each second since.
+// wrong is the clock error that a file specifies: an offset from the time of writing, and a drift per second since.
 type wrong struct {
 	by    time.Duration
 	drift float64
@@ -45,7 +44,7 @@ func (c *wrongClock) Now() time.Time {
 	return set(now, w.by+time.Duration(w.drift*float64(now.Sub(w.file.ModTime()))))
 }
 
-// wrong looks at the file each time, and reads it only if it is another than the one known.
+// wrong checks the file on each call, and reads it only if it has changed.
 func (c *wrongClock) wrong() (*wrong, error) {
 	file, err := os.Stat(c.path)
 	if errors.Is(err, fs.ErrNotExist) {

@@ -1,9 +1,9 @@
 package fault
 
-// Fault is a mistake, by the name that the environment gives it.
+// Fault is an injected bug, by its name in the environment.
 type Fault string
 
-// The mistakes that can be planted, and what is wrong with them.
+// The bugs that can be injected, and their effects.
 const (
 	// EpochUnchecked: whoever writes last has a room's main conference in the store, even
 	// by an older epoch.
@@ -37,7 +37,7 @@ const (
 	LeaseUnfenced Fault = "lease-unfenced"
 	// LeaseForgetful: a node gives up the part of a lease that it has promised before the store knows of the promise.
 	LeaseForgetful Fault = "lease-forgetful"
-	// LeaseKept: a node that has given a lease back goes on promising from it.
+	// LeaseKept: a node keeps reserving from a lease that it has returned.
 	LeaseKept Fault = "lease-kept"
 	// ReplaySkipped: a database that has gone back in time does not get the lost records again.
 	ReplaySkipped Fault = "replay-skipped"
@@ -57,7 +57,7 @@ const (
 	TLSUnpinned Fault = "tls-unpinned"
 	// StateUnsealed: the state of calls goes into the Raft log unencrypted.
 	StateUnsealed Fault = "state-unsealed"
-	// CallbackTaken: a callback number serves the telephones of any customer.
+	// CallbackTaken: a callback number serves the phones of any customer.
 	CallbackTaken Fault = "callback-taken"
 	// ForeignNumberShown: a call shows a number of another customer.
 	ForeignNumberShown Fault = "foreign-number-shown"
@@ -95,7 +95,7 @@ const (
 	MailboxOverheard Fault = "mailbox-overheard"
 	// OldPasswordTransfers: a call transfers although its user's password has been changed.
 	OldPasswordTransfers Fault = "old-password-transfers"
-	// StreamOutlives: an audio stream goes on after its token is removed.
+	// StreamOutlives: an audio stream continues after its token is removed.
 	StreamOutlives Fault = "stream-outlives"
 	// PayerNotOwner: a forwarded call belongs to the account of the first call, and not to its payer.
 	PayerNotOwner Fault = "payer-not-owner"
@@ -107,7 +107,7 @@ const (
 	UserChangesHidden Fault = "user-changes-hidden"
 	// RemovedNumberShown: a removed number stays an account's caller ID.
 	RemovedNumberShown Fault = "removed-number-shown"
-	// LegUnrecorded: a call goes on without a usage record after the one that covered it has ended.
+	// LegUnrecorded: a call continues without a usage record after the one that covered it has ended.
 	LegUnrecorded Fault = "leg-unrecorded"
 	// ConnectFeeIgnored: the price limit disregards connect fees.
 	ConnectFeeIgnored Fault = "connect-fee-ignored"
@@ -117,8 +117,8 @@ const (
 	MuteLate Fault = "mute-late"
 	// EchoHeard: who speaks hears itself.
 	EchoHeard Fault = "echo-heard"
-	// AsideHeard: what is said to one participant alone is heard by all.
-	AsideHeard Fault = "aside-heard"
+	// WhisperHeard: what is said to one participant alone is heard by all.
+	WhisperHeard Fault = "aside-heard"
 	// PrivateTranscribed: the recognizer gets the speech of a participant who is muted, waits, is on hold or whispers.
 	PrivateTranscribed Fault = "private-transcribed"
 	// CaptionOverheard: a caption reaches participants who have not heard its speaker.
@@ -153,7 +153,7 @@ const (
 	WrongRoom Fault = "wrong-room"
 	// CallersMixedUp: at a shared port, packets from an unknown address are given to the latest call.
 	CallersMixedUp Fault = "callers-mixed-up"
-	// EventsShared: a customer is told the events of all customers.
+	// EventsShared: a customer receives the events of all customers.
 	EventsShared Fault = "events-shared"
 	// EventsCrowdedOut: one customer's events push those of the others out of the retained stream.
 	EventsCrowdedOut Fault = "events-crowded-out"

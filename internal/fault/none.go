@@ -4,8 +4,8 @@ package fault
 
 import "github.com/jonboulle/clockwork"
 
-// Planted says whether the program makes a mistake. This one makes none on purpose.
+// Planted reports whether a bug is injected. This build has none.
 func Planted(Fault) bool { return false }
 
-// Clock is what the program takes the time of day from.
+// Clock returns Conclave's wall clock.
 func Clock() clockwork.Clock { return clockwork.NewRealClock() }

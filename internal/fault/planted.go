@@ -27,8 +27,7 @@ var all = []Fault{
 	HeldRecorded, MailboxOverheard, OldPasswordTransfers, StreamOutlives, PayerNotOwner, ForwardingMischarged,
 	NameInherited, UserChangesHidden, RemovedNumberShown, LegUnrecorded, ConnectFeeIgnored, ParkedVideoCharged}
 
-// planted is the one that the environment names. A wrong name ends the program: who looks
-// for a mistake that is not there learns nothing.
+// planted is the bug that the environment names. An unknown name ends the process, because a test for a bug that is absent proves nothing.
 var planted = sync.OnceValue(func() Fault {
 	f := Fault(os.Getenv("CONCLAVE_FAULT"))
 	if f != "" && !slices.Contains(all, f) {
@@ -38,15 +37,14 @@ var planted = sync.OnceValue(func() Fault {
 	return f
 })
 
-// Planted says whether the program makes a mistake: the one that CONCLAVE_FAULT names.
+// Planted reports whether f is the injected bug, which CONCLAVE_FAULT names.
 func Planted(f Fault) bool { return planted() == f }
 
-// Clock is what the program takes the time of day from: the system's clock, or one that is
-// as wrong as the file says that CONCLAVE_FAULT_CLOCK names.
+// Clock returns Conclave's wall clock: the system's, or one skewed by the file that CONCLAVE_FAULT_CLOCK names.
 func Clock() clockwork.Clock { return clock() }
 
 var clock = sync.OnceValue(func() clockwork.Clock {
-	planted() // looks at the name before anything runs
+	planted() // validates the name before anything runs
 	if path := os.Getenv("CONCLAVE_FAULT_CLOCK"); path != "" {
 		return &wrongClock{Clock: clockwork.NewRealClock(), path: path}
 	}

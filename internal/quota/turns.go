@@ -106,7 +106,7 @@ func remove[T comparable](list []T, element T) []T {
 	return slices.Delete(list, at, at+1)
 }
 
-// review gives the free turns away after a change of q.
+// review grants the free turns after a change of q.
 func (t *Turns[Owner]) review(q *queue[Owner]) {
 	t.watch(q) // before the grants, so that a pause cannot end unnoticed in between
 	for t.running < t.limits.Running {

@@ -118,7 +118,7 @@ func (c *Conn) Read() (message []byte, text bool, err error) { return c.ReadGate
 // ReadGated is like Read, but calls gate after size bytes of a message. The gate may wait, or end the reading with an error.
 func (c *Conn) ReadGated(size int, gate func() error) (message []byte, text bool, err error) {
 	for {
-		_ = c.conn.SetReadDeadline(time.Now().Add(c.timing.DeadAfter)) // the next read tells of a connection that is closed
+		_ = c.conn.SetReadDeadline(time.Now().Add(c.timing.DeadAfter)) // the next read reports a closed connection
 		head, err := c.frames.NextFrame()
 		if err == nil && head.OpCode.IsControl() {
 			if err = c.control(head, &c.frames); err == nil {
@@ -178,7 +178,7 @@ func (c *Conn) send(op ws.OpCode, payloads ...[]byte) error {
 	wire := c.framed(buffer, op, payloads...)
 	c.sends.Lock()
 	defer c.sends.Unlock()
-	_ = c.conn.SetWriteDeadline(time.Now().Add(writeTime)) // Write tells of a connection that is closed
+	_ = c.conn.SetWriteDeadline(time.Now().Add(writeTime)) // Write reports a closed connection
 	_, err := c.conn.Write(wire)
 	if err != nil {
 		c.conn.Close() // half a frame may have gone
@@ -205,7 +205,7 @@ func (c *Conn) framed(wire *bytes.Buffer, op ws.OpCode, payloads ...[]byte) []by
 // Close ends the socket for good.
 func (c *Conn) Close() { c.close(ws.StatusNormalClosure, "") }
 
-// Abandon ends it, and tells the peer that things go on by another one.
+// Abandon closes the connection, and signals to the peer that another one replaces it.
 func (c *Conn) Abandon(why string) { c.close(ws.StatusGoingAway, why) }
 
 func (c *Conn) close(code ws.StatusCode, why string) {

@@ -13,8 +13,8 @@ import (
 	"github.com/conclave-voice/conclave/media/soundfile"
 )
 
-// jambonz is the format of the verb listen: one JSON message, and then samples of 16 bits, little endian. The frames of
-// single speakers begin with the 36 letters of their participant's id.
+// jambonz is the format of the verb listen: one JSON message, and then 16-bit little-endian samples. The frames of single speakers begin
+// with their 36-character participant id.
 type jambonz struct {
 	stream *Stream
 	about  About

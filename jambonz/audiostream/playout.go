@@ -16,8 +16,8 @@ const (
 	maxMarks, maxMarkName = 1000, 1000
 	// smallPiece is up to how many samples pieces are joined, which bounds their number.
 	smallPiece = 1024
-	// patience is for how many ticks the rest of a frame is waited for.
-	patience = 2
+	// partialFrameTicks is how long to wait for the rest of a frame.
+	partialFrameTicks = 2
 )
 
 var errMarkName = fmt.Errorf("the name of a mark or the id of a sound is longer than the limit of %d bytes", maxMarkName)
@@ -26,7 +26,7 @@ var errMarkName = fmt.Errorf("the name of a mark or the id of a sound is longer 
 type playout struct {
 	rate    int
 	deaf    bool          // the program is not to be heard
-	tell    func(message) // does not wait
+	notify  func(message) // does not wait
 	reserve func(bytes int) (release func(), err error)
 
 	mu       sync.Mutex
@@ -113,7 +113,7 @@ func (p *playout) drop(audio bool) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	for _, m := range p.marks {
-		p.tell(m.dropped)
+		p.notify(m.dropped)
 	}
 	if p.marks = nil; audio {
 		p.free()
@@ -124,7 +124,7 @@ func (p *playout) pull(frame []int16) bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	n := 0
-	if p.waited++; p.ahead >= len(frame) || p.waited > patience {
+	if p.waited++; p.ahead >= len(frame) || p.waited > partialFrameTicks {
 		for n < len(frame) && len(p.pieces) > 0 {
 			copied := copy(frame[n:], p.pieces[0])
 			if n, p.pieces[0] = n+copied, p.pieces[0][copied:]; len(p.pieces[0]) == 0 {
@@ -137,7 +137,7 @@ func (p *playout) pull(frame []int16) bool {
 		}
 	}
 	for len(p.marks) > 0 && p.marks[0].at <= p.played {
-		p.tell(p.marks[0].heard)
+		p.notify(p.marks[0].heard)
 		p.marks = p.marks[1:]
 	}
 	return n > 0

@@ -6,9 +6,9 @@ import (
 )
 
 // A program's messages need not fit frames, or samples. Its marks come back when what was before them has been heard.
-func TestProgramIsHeardAsItHasSent(t *testing.T) {
+func TestApplicationAudioIsPlayedUnchanged(t *testing.T) {
 	var heard []string
-	p := playout{rate: 8000, tell: func(m message) { heard = append(heard, string(m.bytes)) }}
+	p := playout{rate: 8000, notify: func(m message) { heard = append(heard, string(m.bytes)) }}
 	tick := func() {
 		if frame := make([]int16, 2); p.pull(frame) {
 			heard = append(heard, fmt.Sprint(frame))

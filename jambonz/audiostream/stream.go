@@ -18,28 +18,28 @@ import (
 )
 
 const (
-	// maxUnsent messages wait for the program: two seconds of a few speakers.
+	// maxUnsent bounds the messages queued for the application: two seconds of a few speakers.
 	maxUnsent = 400
 	// spareFrames are allocated in advance, so that the tick need not allocate while the writer is briefly behind.
 	spareFrames = 16
-	// maxMessage bounds one of the program, in bytes.
+	// maxMessage bounds a message from the application, in bytes.
 	maxMessage = 8 << 20
 )
 
-// About is what the program is told first.
+// About is the content of the first message to the application.
 type About struct {
 	Call, Conference, Account string // one of the first two is empty
 	From, To, Direction       string
 }
 
-// format is how a program and a node talk. What is nil is not sent.
+// format is the wire protocol between a node and an application. A nil message is not sent.
 type format interface {
 	protocol() string
 	first() []message
 	audio(track string, pcm []int16) message
 	key(digit byte) message
 	last() message
-	// take does what a message of the program says. errDone: it wants the end.
+	// take handles a message from the application. It returns errDone if that ends the stream.
 	take(ctx context.Context, m message) error
 }
 
@@ -48,8 +48,8 @@ type message struct {
 	text  bool
 }
 
-// outgoing is a message, a frame of audio or a key that waits to be sent. The writer formats the last two: the tick must not
-// allocate, or it would have to help the garbage collector while all callers wait.
+// outgoing is a queued message, audio frame or DTMF digit. The writer formats the last two: the tick must not allocate, or it would have
+// to assist the garbage collector while all callers wait.
 type outgoing struct {
 	message
 	track string
@@ -59,7 +59,7 @@ type outgoing struct {
 
 var errDone = errors.New("the application has ended the stream")
 
-// Stream is audio to one program. It is a mixer.Wire. Who has opened one must Run it.
+// Stream carries audio to one application. It is a mixer.Wire. Run must follow Open.
 type Stream struct {
 	want   *verb.Listen
 	member bool // it is a participant, and has no caller
@@ -70,16 +70,16 @@ type Stream struct {
 	spare  chan []int16 // frames that have been sent
 	paused atomic.Bool
 	back   playout
-	both   []int16 // the tick's
+	both   []int16 // owned by the tick
 }
 
 var _ mixer.Wire = (*Stream)(nil)
 
-// Open connects to the program.
+// Open connects to the application.
 func Open(ctx context.Context, dial socket.Dialer, share Share, address *url.URL, want *verb.Listen, about About) (*Stream, error) {
 	s := &Stream{want: want, share: share, member: about.Conference != "",
 		unsent: make(chan outgoing, maxUnsent), spare: make(chan []int16, spareFrames)}
-	samples := want.Rate / 50 // of a tick
+	samples := want.Rate / 50 // per tick
 	if want.Mix == "stereo" {
 		samples *= 2
 	}
@@ -87,7 +87,7 @@ func Open(ctx context.Context, dial socket.Dialer, share Share, address *url.URL
 	for range spareFrames {
 		s.spare <- make([]int16, 0, samples)
 	}
-	s.back = playout{rate: want.Back.Rate, deaf: want.OneWay, tell: s.send, reserve: share.reserve}
+	s.back = playout{rate: want.Back.Rate, deaf: want.OneWay, notify: s.send, reserve: share.reserve}
 	if s.format = (&jambonz{s, about}); want.Format == "twilio" {
 		s.format = newTwilio(s, about)
 	}
@@ -105,7 +105,7 @@ func Open(ctx context.Context, dial socket.Dialer, share Share, address *url.URL
 	return s, nil
 }
 
-// metadata is what the program has asked to be told first.
+// metadata returns the application's own data for the first message.
 func (s *Stream) metadata() (o object) {
 	if json.Unmarshal(s.want.Metadata, &o) != nil || o == nil {
 		return object{}
@@ -113,24 +113,24 @@ func (s *Stream) metadata() (o object) {
 	return o
 }
 
-// Run carries audio until ctx is done or the program ends it. The error says why it broke off.
+// Run carries audio until ctx is done or the application ends the stream. It returns an error for any other end.
 func (s *Stream) Run(ctx context.Context) error {
 	ctx, end := context.WithCancelCause(ctx)
 	var both sync.WaitGroup
 	both.Go(func() { end(contain.Do("audio stream", nil, func() error { return s.read(ctx) })) })
 	both.Go(func() { end(s.write(ctx)) })
 	<-ctx.Done()
-	defer time.AfterFunc(time.Second, s.conn.Close).Stop() // a program that takes nothing is not waited for
+	defer time.AfterFunc(time.Second, s.conn.Close).Stop() // do not wait for an application that does not read
 	both.Wait()
 	s.back.drop(true)
-	if err := context.Cause(ctx); errors.As(err, new(brokenOff)) {
+	if err := context.Cause(ctx); errors.As(err, new(abortError)) {
 		return err
 	}
 	return nil
 }
 
-// brokenOff is an end that nobody wanted.
-type brokenOff struct{ error }
+// abortError marks an unexpected end of the stream.
+type abortError struct{ error }
 
 func (s *Stream) read(ctx context.Context) error {
 	var speed pace
@@ -140,7 +140,7 @@ func (s *Stream) read(ctx context.Context) error {
 			return err
 		}
 		if err != nil {
-			return brokenOff{fmt.Errorf("audio stream failed: %w", err)}
+			return abortError{fmt.Errorf("audio stream failed: %w", err)}
 		}
 		if wait := speed.delay(size, time.Now()); wait > 0 {
 			if !pacing.SleepReal(ctx, wait) {
@@ -156,7 +156,7 @@ func (s *Stream) write(ctx context.Context) error {
 		select {
 		case m := <-s.unsent:
 			if err := s.put(s.formatted(m)); err != nil {
-				return brokenOff{fmt.Errorf("sending audio to the application failed: %w", err)}
+				return abortError{fmt.Errorf("sending audio to the application failed: %w", err)}
 			}
 		case <-ctx.Done():
 			for len(s.unsent) > 0 && s.put(s.formatted(<-s.unsent)) == nil {
@@ -191,7 +191,7 @@ func (s *Stream) formatted(o outgoing) message {
 	return m
 }
 
-// queue does not wait.
+// queue does not block.
 func (s *Stream) queue(o outgoing) {
 	select {
 	case s.unsent <- o:
@@ -214,14 +214,14 @@ func (s *Stream) sendAudio(track string, pcm []int16) {
 	s.queue(outgoing{track: track, pcm: append(frame[:0], pcm...)})
 }
 
-// Press tells the program of a key, if it wants to know.
+// Press sends a DTMF digit to the application, if it has asked for them.
 func (s *Stream) Press(digit byte) {
 	if s.want.PassKeys || s.want.Format == "twilio" {
 		s.queue(outgoing{digit: digit})
 	}
 }
 
-// Pause has no audio sent, or again.
+// Pause stops or resumes sending audio.
 func (s *Stream) Pause(on bool) { s.paused.Store(on) }
 
 func (s *Stream) Form() (out, back int, voices bool) {

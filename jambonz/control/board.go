@@ -15,12 +15,12 @@ import (
 	"github.com/conclave-voice/conclave/store"
 )
 
-// Cluster is the other nodes.
+// Cluster gives access to the other nodes.
 type Cluster interface {
-	// Others are those that live, and are in reach. One that does not answer gives ErrUnsure. The values for one node are equal.
+	// Others returns the live, reachable nodes. An unresponsive one returns ErrUnsure. The values for one node are equal.
 	Others() []Node
-	// Kept says whether the site has a call that some node has, or is about to take over.
-	Kept(call store.CallID) bool
+	// IsReplicated reports whether the site has a call's checkpoint, so that some node has the call or is about to take it over.
+	IsReplicated(call store.CallID) bool
 	// SharesQueues reports whether all nodes publish their queue places on the activity board.
 	SharesQueues() bool
 }
@@ -28,7 +28,7 @@ type Cluster interface {
 // Here is this node.
 type Here interface {
 	Node
-	// Make makes a call, unless vacant says that it must not: that is asked when no other request with the same key can begin here.
+	// Make places a call unless vacant objects. vacant runs once no other request with the same idempotency key can begin here.
 	Make(ctx context.Context, o Order, vacant func() (Outcome, error)) (Outcome, error)
 }
 
@@ -38,13 +38,13 @@ type Board struct {
 	Activity *activity.Board
 
 	here    Here
-	cluster Cluster // nil: there is none
+	cluster Cluster // nil outside a cluster
 	clock   clockwork.Clock
 	glances glances
 	owners  owners
 }
 
-// NewBoard makes one.
+// NewBoard returns a Board.
 func NewBoard(here Here, cluster Cluster, clock clockwork.Clock) *Board {
 	return &Board{here: here, cluster: cluster, clock: clock}
 }
@@ -52,8 +52,8 @@ func NewBoard(here Here, cluster Cluster, clock clockwork.Clock) *Board {
 const (
 	// listTime is how long a list waits for the slowest node.
 	listTime = time.Second
-	// commandTime bounds a command. The longest ones ask a program.
-	commandTime = 12 * time.Second
+	// commandTimeout bounds a command. The slowest ones call an application's hook.
+	commandTimeout = 12 * time.Second
 )
 
 type answer[T any] struct {
@@ -61,7 +61,7 @@ type answer[T any] struct {
 	err   error
 }
 
-// askOthers asks all of them at once, and gives the answers as they come. Who stops listening ends the questions.
+// askOthers queries all other nodes in parallel, and yields the responses as they arrive. Stopping early cancels the queries.
 func askOthers[T any](
 	ctx context.Context, b *Board, patience time.Duration, ask func(context.Context, Node) (T, error),
 ) func(func(T, error) bool) {
@@ -89,7 +89,7 @@ func askOthers[T any](
 	}
 }
 
-// Live are the calls that a filter lets through, by their ids, and whether all nodes have told theirs.
+// Live returns the matching calls, sorted by id, and whether all nodes have responded.
 func (b *Board) Live(ctx context.Context, f callinfo.Filter) (calls []callinfo.Call, whole bool) {
 	calls, _ = b.here.Live(ctx, f) // it does not fail
 	whole = true
@@ -97,7 +97,7 @@ func (b *Board) Live(ctx context.Context, f callinfo.Filter) (calls []callinfo.C
 		calls, whole = append(calls, more...), whole && err == nil
 	}
 	slices.SortFunc(calls, func(a, b callinfo.Call) int { return cmp.Compare(a.ID, b.ID) })
-	calls = slices.CompactFunc(calls, func(a, b callinfo.Call) bool { return a.ID == b.ID }) // one may be on its way to another node
+	calls = slices.CompactFunc(calls, func(a, b callinfo.Call) bool { return a.ID == b.ID }) // a call may be moving between nodes
 	return calls[:min(len(calls), callinfo.MaxListed)], whole
 }
 
@@ -115,19 +115,19 @@ func (b *Board) Find(ctx context.Context, f callinfo.Filter) (callinfo.Call, err
 }
 
 func (b *Board) missing(call store.CallID, sure bool) error {
-	if !sure || b.cluster != nil && b.cluster.Kept(call) {
+	if !sure || b.cluster != nil && b.cluster.IsReplicated(call) {
 		return callinfo.ErrUnsure
 	}
 	return fmt.Errorf("call %.64s: %w", call, callinfo.ErrNoCall)
 }
 
-// Do has a command carried out by the node that has the call.
+// Do runs a command at the node that has the call.
 func (b *Board) Do(ctx context.Context, k Command) (Outcome, error) {
 	if o, err := b.here.Control(ctx, k); !errors.Is(err, callinfo.ErrNoCall) {
 		return o, err
 	}
 	sure := true
-	for o, err := range askOthers(ctx, b, commandTime, b.ownerFirst(k)) {
+	for o, err := range askOthers(ctx, b, commandTimeout, b.ownerFirst(k)) {
 		if !errors.Is(err, callinfo.ErrNoCall) && !errors.Is(err, callinfo.ErrUnsure) {
 			return o, err
 		}
@@ -139,8 +139,8 @@ func (b *Board) Do(ctx context.Context, k Command) (Outcome, error) {
 	return Outcome{}, b.missing(k.Call, sure)
 }
 
-// Make makes a call at this node, unless a node has made it for the same key. Each notes a key before it asks the others. So of
-// two that get a request at once, at most one makes the call.
+// Make places a call at this node, unless a node has done so for the same idempotency key. Each records the key before it queries the
+// others, so at most one of two concurrent requests places the call.
 func (b *Board) Make(ctx context.Context, o Order) (Outcome, error) {
 	return b.here.Make(ctx, o, func() (Outcome, error) {
 		if o.Key == "" {

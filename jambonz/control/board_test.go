@@ -66,15 +66,15 @@ func (n *node) Make(_ context.Context, _ Order, vacant func() (Outcome, error)) 
 
 type others []Node
 
-func (o others) Others() []Node            { return o }
-func (others) SharesQueues() bool          { return false }
-func (others) Kept(call store.CallID) bool { return call == "moving" }
+func (o others) Others() []Node                    { return o }
+func (others) SharesQueues() bool                  { return false }
+func (others) IsReplicated(call store.CallID) bool { return call == "moving" }
 
 func board(here *node, nodes ...Node) *Board {
 	return NewBoard(here, others(nodes), clockwork.NewRealClock())
 }
 
-// A program is told that a call is over only if it surely is.
+// A call is reported as ended only if that is certain.
 func TestCommandFindsItsCall(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		there, silent := &node{places: []queueing.Place{{Call: "ann"}}}, &node{silent: true}
@@ -87,7 +87,7 @@ func TestCommandFindsItsCall(t *testing.T) {
 			{board(&node{}, silent, there), "ann", nil, 0},
 			{board(&node{}, there), "bob", callinfo.ErrNoCall, 0},
 			{board(&node{}, there), "moving", callinfo.ErrUnsure, 0},
-			{board(&node{}, there, silent), "bob", callinfo.ErrUnsure, commandTime},
+			{board(&node{}, there, silent), "bob", callinfo.ErrUnsure, commandTimeout},
 		} {
 			began := time.Now()
 			if _, err := c.board.Do(t.Context(), Command{Call: c.call}); !errors.Is(err, c.want) || time.Since(began) != c.takes {

@@ -12,25 +12,25 @@ import (
 	"github.com/conclave-voice/conclave/store"
 )
 
-// Node is the calls of one node.
+// Node gives access to the calls of one node.
 type Node interface {
-	// Live are its calls that a filter lets through, MaxListed at most.
+	// Live returns up to MaxListed matching calls.
 	Live(ctx context.Context, f callinfo.Filter) ([]callinfo.Call, error)
-	// Places are those in queues of an account; name is that of one, or empty for all.
+	// Places returns the entries of an account's named queue, or of all if name is empty.
 	Places(ctx context.Context, account store.AccountID, name string) ([]queueing.Place, error)
-	// Control carries out a command. ErrNoCall: the call is not at this node.
+	// Control runs a command. It returns ErrNoCall if the call is not at this node.
 	Control(ctx context.Context, k Command) (Outcome, error)
-	// Made is what has come of a request for a call that had this key. ErrNoCall: none had. ErrUnsure: it is being made.
+	// Made returns the outcome of the call request with an idempotency key: ErrNoCall if there was none, and ErrUnsure while it runs.
 	Made(ctx context.Context, key Key) (Outcome, error)
 }
 
-// Verb says what a Command is about. Nodes of two versions know one another's.
+// Verb is the type of a Command. Its values must stay compatible between releases.
 type Verb string
 
 const (
 	Answer   Verb = "answer"
 	End      Verb = "end"
-	Redirect Verb = "redirect" // Hook or Verbs; On: after the verbs that there are
+	Redirect Verb = "redirect" // Hook or Verbs; On: append to the current verbs
 	Whisper  Verb = "whisper"  // Verbs
 	Mute     Verb = "mute"     // On
 	Hold     Verb = "hold"     // On; Hook: for verbs in place of the music
@@ -38,18 +38,18 @@ const (
 	Keys     Verb = "keys"     // Text
 	Tag      Verb = "tag"      // Data
 	Member   Verb = "member"   // Text: its tag in its conference
-	Coach    Verb = "coach"    // Text: the tag of who alone hears it; empty: all do
+	Coach    Verb = "coach"    // Text: the tag of its only listeners; empty: everybody
 	Leave    Verb = "leave"    // its conference
-	Stream   Verb = "stream"   // Verbs: a listen, which goes on beside other verbs; none: that ends
+	Stream   Verb = "stream"   // Verbs: a background listen; none: stop it
 	Pause    Verb = "pause"    // On: the stream has no audio
 	Open     Verb = "open"     // AdHoc: an ad-hoc conference; the outcome has its Room
 	Enter    Verb = "enter"    // Room, Role
 	Claim    Verb = "claim"    // a caller who waits in the queue Text: for an agent in Room, or for Hook or Verbs
-	Ask      Verb = "ask"      // Hook, Text, Data: a call that this one has made asks its program; the outcome has Data
+	Ask      Verb = "ask"      // Hook, Text, Data: a child call queries this call's application; the outcome has Data
 	Progress Verb = "progress" // Data: the Response to an outbound call, for the node that has asked for it
-	Split    Verb = "split"    // Data: how the callee of its dial goes on; Hook or Verbs, if any, as for Redirect
+	Split    Verb = "split"    // Data: how the callee of its dial continues; Hook or Verbs, if any, as for Redirect
 	Report   Verb = "report"   // Hook: where the call's status goes from now on
-	Attend   Verb = "attend"   // not a call, but Conference or that of Room. Verbs: a listen; none: all listeners go
+	Attend   Verb = "attend"   // for Conference or that of Room, not a call. Verbs: a listen; none: remove all listeners
 	Reattend Verb = "reattend" // Data: a stream of a conference that has moved, for the conference that continues it
 	Dub      Verb = "dub"      // Verbs: one dub
 	Request  Verb = "request"  // Verbs: one sip:request
@@ -60,14 +60,14 @@ const (
 	Transcribed Verb = "transcribed" // Data: text of that callee's speech, for the dial's transcriptionHook
 )
 
-// Command is what a program or the API wants of a call. It names what is to be, and not a change.
+// Command is a request of an application or the API to a call. It names the desired state, not a change.
 type Command struct {
 	Verb  Verb         `json:"Verb"`
 	Call  store.CallID `json:"Call,omitempty"`
 	Scope store.Scope  `json:"Scope,omitzero"`
-	// Account is whose call it must be; empty: anybody's in the scope.
+	// Account must own the call. If it is empty, any account in the scope may.
 	Account store.AccountID `json:"Account,omitempty"`
-	// By is the user who asks, for the trace. If none does, From is the call whose program does.
+	// By is the requesting user, for the trace. Without one, From is the call whose application makes the request.
 	By   string       `json:"By,omitempty"`
 	From store.CallID `json:"From,omitempty"`
 	Key  Key          `json:"Key,omitempty"`
@@ -88,7 +88,7 @@ type Command struct {
 	AdHoc AdHoc       `json:"AdHoc,omitzero"`
 }
 
-// Outcome is what has come of a command.
+// Outcome is the result of a command.
 type Outcome struct {
 	Call        store.CallID        `json:"Call,omitempty"`
 	Room        *conference.Spec    `json:"Room,omitempty"`
@@ -98,15 +98,15 @@ type Outcome struct {
 	Status      int                 `json:"Status,omitempty"` // of a Refer: 200, or 486 if its target is busy
 }
 
-// Order asks for a call to be made.
+// Order is a request to place a call.
 type Order struct {
 	Account store.Account
 	To      verb.Target
-	From    string // that is to be shown; empty: the account's number
+	From    string // caller ID; empty: the account's number
 	By      string
 	Key     Key
 	Token   string        // as in Command
-	Rings   time.Duration // at most; 0: as long as telephones do
+	Rings   time.Duration // ring timeout; 0: the default
 	// Inviter is the SIP user who is shown as the caller, if any.
 	Inviter string
 	// Name and Headers are as in outbound.AppState.
@@ -118,8 +118,7 @@ type Order struct {
 	Ignored []string
 	// Jambonz marks a request to jambonz's REST path. Without an Application it has the dialect of the account's oldest one.
 	Jambonz bool
-	// When it is answered it goes into Room or, if that is nil, does what a program says: Verbs, those of Hook, or else those of
-	// Application.
+	// The answered call joins Room. If that is nil, it runs Verbs, those of Hook, or else those of Application.
 	Room        *conference.Spec
 	Application store.ApplicationID
 	Hook        verb.Hook

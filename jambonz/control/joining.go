@@ -26,7 +26,7 @@ func RoomOf(customer store.CustomerID, account store.AccountID, name, site strin
 	return r
 }
 
-// AdHoc is what a request wants of an ad-hoc conference. Each field may be empty.
+// AdHoc has the requested settings of an ad-hoc conference. Each field may be empty.
 type AdHoc struct {
 	Name    string          `json:"Name,omitempty"`
 	Owner   store.AccountID `json:"Owner,omitempty"` // an account of the call's customer

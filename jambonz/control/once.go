@@ -12,41 +12,41 @@ import (
 	"github.com/conclave-voice/conclave/internal/fault"
 )
 
-// Key names a request, so that it is carried out once however often it comes. The empty key names none.
+// Key is an idempotency key: a repeated request runs only once. The empty key disables that.
 type Key string
 
-// KeyOf makes one of what a user has called a request, and of all that makes it that request: who asks, and for what.
+// KeyOf derives a Key from the user's idempotency key, the requester and the request's content.
 func KeyOf(called string, request ...any) Key {
 	if called == "" {
 		return ""
 	}
-	text, _ := json.Marshal(append(request, called)) // it has come as JSON
+	text, _ := json.Marshal(append(request, called)) // it was decoded from JSON
 	sum := sha256.Sum256(text)
 	return Key(base64.RawURLEncoding.EncodeToString(sum[:12]))
 }
 
 const (
-	// KeyTime is how long a key is remembered, if no more than maxKeys come meanwhile.
+	// KeyTime is how long a key is remembered, unless more than maxKeys arrive meanwhile.
 	KeyTime = 10 * time.Minute
 	maxKeys = 1 << 17
 )
 
-// Memory has what has come of the requests that a node has carried out. The zero value is empty.
+// Memory has the outcomes of the requests that a node has run. The zero value is empty.
 type Memory struct {
 	mu    sync.Mutex
-	done  map[Key]*deed
-	order []*deed // the oldest first
+	done  map[Key]*execution
+	order []*execution // the oldest first
 }
 
-type deed struct {
+type execution struct {
 	key     Key
 	at      time.Time
-	over    chan struct{} // closed when what follows is known
+	over    chan struct{} // closed when the fields below are set
 	outcome Outcome
 	err     error
 }
 
-// Once carries a request out, unless that has been done. What has failed is tried again when it comes again.
+// Once runs a request unless it has already succeeded. A failed one runs again when it is repeated.
 func (m *Memory) Once(ctx context.Context, key Key, now time.Time, do func() (Outcome, error)) (Outcome, error) {
 	if key == "" || fault.Planted(fault.CommandRepeated) {
 		return do()
@@ -65,7 +65,7 @@ func (m *Memory) Once(ctx context.Context, key Key, now time.Time, do func() (Ou
 	return d.outcome, d.err
 }
 
-func (m *Memory) begin(key Key, now time.Time) (d *deed, first bool) {
+func (m *Memory) begin(key Key, now time.Time) (d *execution, first bool) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	for len(m.order) > 0 && (len(m.order) >= maxKeys || now.Sub(m.order[0].at) > KeyTime) {
@@ -76,14 +76,14 @@ func (m *Memory) begin(key Key, now time.Time) (d *deed, first bool) {
 		return d, false
 	}
 	if m.done == nil {
-		m.done = map[Key]*deed{}
+		m.done = map[Key]*execution{}
 	}
-	d = &deed{key: key, at: now, over: make(chan struct{}), err: callinfo.ErrUnsure} // should it panic
+	d = &execution{key: key, at: now, over: make(chan struct{}), err: callinfo.ErrUnsure} // in case do panics
 	m.done[key], m.order = d, append(m.order, d)
 	return d, true
 }
 
-func (m *Memory) end(d *deed) {
+func (m *Memory) end(d *execution) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	if close(d.over); d.err != nil {
@@ -92,13 +92,13 @@ func (m *Memory) end(d *deed) {
 }
 
 // forget is called with the lock held.
-func (m *Memory) forget(d *deed) {
+func (m *Memory) forget(d *execution) {
 	if m.done[d.key] == d {
 		delete(m.done, d.key)
 	}
 }
 
-// Recall is what has come of a request. ErrNoCall: it is not known. ErrUnsure: it is being carried out.
+// Recall returns a request's outcome: ErrNoCall if it is unknown, and ErrUnsure while it runs.
 func (m *Memory) Recall(key Key) (Outcome, error) {
 	m.mu.Lock()
 	defer m.mu.Unlock()

@@ -72,8 +72,8 @@ func (c Remote) Others() (list []Node) {
 	return list
 }
 
-// Kept reports whether a call's state is replicated in this site. It is false once the group has stopped.
-func (c Remote) Kept(call store.CallID) (replicated bool) {
+// IsReplicated reports whether a call's state is replicated in this site. It is false once the group has stopped.
+func (c Remote) IsReplicated(call store.CallID) (replicated bool) {
 	_ = c.Group.View(func(r *registry.State) { _, replicated = r.Dialog(string(call)) })
 	return replicated
 }

@@ -40,7 +40,7 @@ func (bh *bridgeHooks) dial() *verb.Dial {
 	return &verb.Dial{}
 }
 
-// The statuses that the sender of a REFER is told.
+// The statuses reported to the sender of a REFER.
 const (
 	referTaken    = 200
 	referFailed   = 500
@@ -96,7 +96,7 @@ func (bh *bridgeHooks) replaceVerbs(verbs []verb.Verb) error {
 	return bh.redirected(control.Command{Verbs: verbs})
 }
 
-// release lets the callee go on with verbs of its own, and with this call's application.
+// release lets the callee continue with its own verbs, and with this call's application.
 func (bh *bridgeHooks) release(callee store.CallID, verbs []verb.Verb) error {
 	st, me := bh.current(), bh.line.Call()
 	own := State{Source: st.Source, Hook: st.Hook, StatusHook: st.StatusHook, Tag: st.Tag, Voice: st.Voice, Verbs: verbs}

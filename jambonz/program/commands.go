@@ -17,7 +17,7 @@ func (s *Session) Do(ctx context.Context, k control.Command) (o control.Outcome,
 	}
 	switch k.Verb {
 	case control.Redirect, control.Deflect, control.Stream, control.Open, control.Enter, control.Leave, control.Record, control.Coach:
-		if err := s.line.Steerable(); err != nil {
+		if err := s.line.CheckRoutable(); err != nil {
 			return o, err
 		}
 	}

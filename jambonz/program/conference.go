@@ -228,7 +228,7 @@ func (cs *conferences) notifyEvents(v *verb.Conference, me callinfo.Call, events
 // coach lets only the first member with a tag hear the caller. The empty tag lets everybody.
 func (cs *conferences) coach(ctx context.Context, tag string) error {
 	if tag == "" {
-		return cs.line.Aside("")
+		return cs.line.Whisper("")
 	}
 	me := cs.line.Call()
 	members := cs.members(ctx, me)
@@ -236,7 +236,7 @@ func (cs *conferences) coach(ctx context.Context, tag string) error {
 	if found < 0 {
 		return notNow("no member of the call's conference has the tag %.100q", tag)
 	}
-	return cs.line.Aside(members[found].Participant)
+	return cs.line.Whisper(members[found].Participant)
 }
 
 // members returns the calls in the same conference as a call.

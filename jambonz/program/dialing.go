@@ -155,7 +155,7 @@ func (dl *dialer) ringTarget(v *verb.Dial, r Ring, target verb.Target, results c
 	}
 	r.Payload, r.Capture, r.Responded = callee.view.Payload, calleeCapture(v, r.Room, callee.view), callee.responded
 	r.Watched = dl.client.reaches(dl.current().StatusHook)
-	r.Told = func(call store.CallID, e store.Ending) {
+	r.OnOutcome = func(call store.CallID, e store.Ending) {
 		d := dialed{e, callee.conclude(call, e)}
 		if e.Cause != "" {
 			dl.client.notifyStatus(d.call)
@@ -164,7 +164,7 @@ func (dl *dialer) ringTarget(v *verb.Dial, r Ring, target verb.Target, results c
 	}
 	if _, err := dl.line.Ring(r); err != nil {
 		dl.client.reportIfFailed(fmt.Errorf("dial %.64s: %w", target, err))
-		r.Told("", store.Ending{Cause: store.CauseRefused})
+		r.OnOutcome("", store.Ending{Cause: store.CauseRefused})
 	}
 }
 
@@ -196,7 +196,7 @@ func (dl *dialer) talk(ctx context.Context, v *verb.Dial, seat *Seat, with diale
 	dl.bridged(ctx, v, seat, other, until, false)
 }
 
-// bridged is the part of talk that goes on after a failover.
+// bridged is the part of talk that resumes after a failover.
 func (dl *dialer) bridged(ctx context.Context, v *verb.Dial, seat *Seat, other callinfo.Call, until time.Time, resumed bool) {
 	defer func() {
 		if other.Status = callinfo.Ended; !dl.current().consumedVerb().Adopted {

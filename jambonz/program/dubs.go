@@ -81,7 +81,7 @@ func (ds *dubs) command(verbs []verb.Verb) error {
 	if len(verbs) != 1 || verbs[0].Name != "dub" {
 		return invalid(errors.New("it needs the verb dub"))
 	}
-	if err := ds.line.Steerable(); err != nil {
+	if err := ds.line.CheckRoutable(); err != nil {
 		return err
 	}
 	return ds.dub(*verbs[0].Does.(*verb.Dub))

@@ -76,7 +76,7 @@ func (s *Session) resume(ctx context.Context, st State) ([]verb.Verb, error) {
 	}
 	if seat := s.line.Seat(); seat != nil {
 		if st.Place != nil {
-			s.client.reportIfFailed(s.line.Stand(st.Place, ""))
+			s.client.reportIfFailed(s.line.SetQueuePlace(st.Place, ""))
 		}
 		running := st.consumedVerb()
 		ctx = context.WithValue(ctx, verbID{}, running.Verb.ID)
@@ -91,6 +91,6 @@ func (s *Session) resume(ctx context.Context, st State) ([]verb.Verb, error) {
 	if st.Due == nil {
 		return nil, nil
 	}
-	s.queues.stand(nil, "")
+	s.queues.setPlace(nil, "")
 	return s.client.actionHook(ctx, st.Due.Hook, st.Due.Data)
 }

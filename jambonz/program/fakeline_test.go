@@ -70,7 +70,7 @@ func (l *fakeLine) Call() callinfo.Call {
 
 func (l *fakeLine) Invite() callinfo.Invite { return l.node.invite }
 
-func (l *fakeLine) Steerable() error { return l.do("Steerable", "", nil) }
+func (l *fakeLine) CheckRoutable() error { return l.do("Steerable", "", nil) }
 
 func (l *fakeLine) HasEarlyMedia() bool { return true }
 
@@ -208,7 +208,7 @@ func (l *fakeLine) Mute(on bool) error   { return l.do("Mute", "mute "+onOff(on)
 func (l *fakeLine) Hold(on bool) error   { return l.do("Hold", "hold "+onOff(on), nil) }
 func (l *fakeLine) Record(on bool) error { return l.do("Record", "record "+onOff(on), nil) }
 
-func (l *fakeLine) Aside(to store.ParticipantID) error {
+func (l *fakeLine) Whisper(to store.ParticipantID) error {
 	return l.do("Aside", fmt.Sprintf("speak only to %q", to), nil)
 }
 
@@ -232,7 +232,7 @@ func (l *fakeLine) Ring(r Ring) (store.CallID, error) {
 
 func (l *fakeLine) PassOn(store.Ending) {}
 
-func (l *fakeLine) Stand(p *queueing.Place, result string) error {
+func (l *fakeLine) SetQueuePlace(p *queueing.Place, result string) error {
 	if p == nil {
 		return l.do("", "", func() {
 			if l.place != nil {
@@ -263,7 +263,7 @@ func (l *fakeLine) Note(step, detail string) {
 	_ = l.do("Note", "", func() { l.trace = append(l.trace, strings.TrimSpace(step+" "+detail)) })
 }
 
-func (l *fakeLine) Mistake(err error) { _ = l.do("Mistake", "error "+err.Error(), nil) }
+func (l *fakeLine) ReportError(err error) { _ = l.do("Mistake", "error "+err.Error(), nil) }
 
 func onOff(on bool) string {
 	if on {
@@ -272,7 +272,7 @@ func onOff(on bool) string {
 	return "off"
 }
 
-// What callers and callees do.
+// Actions of callers and callees.
 
 func (l *fakeLine) hangUp() { l.End(store.CauseHangup, 0) }
 
@@ -292,7 +292,7 @@ func (l *fakeLine) ringOf(target string) Ring {
 }
 
 func (l *fakeLine) calleeFails(target string, cause store.ReleaseCause) {
-	l.ringOf(target).Told(store.CallID("to-"+target), store.Ending{Cause: cause})
+	l.ringOf(target).OnOutcome(store.CallID("to-"+target), store.Ending{Cause: cause})
 }
 
 func (l *fakeLine) calleeAnswers(target string) {

@@ -204,7 +204,7 @@ func TestUnansweredCallsAreReported(t *testing.T) {
 		causes := []store.ReleaseCause{store.CauseBusy, store.CauseDeclined, store.CauseNoAnswer, store.CauseNoNumber}
 		for _, cause := range causes {
 			call := callinfo.Call{Known: store.CallID(cause), Status: callinfo.Ended, Cause: cause, SIPStatus: 400}
-			TellUnanswered(n.config, store.Program{StatusURL: "http://app.test/status"}, State{}, call)
+			ReportUnanswered(n.config, store.Program{StatusURL: "http://app.test/status"}, State{}, call)
 		}
 		n.notifications.check(t, strings.ReplaceAll(`
 			0s busy busy $

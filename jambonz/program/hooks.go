@@ -256,7 +256,7 @@ func (cl *client) notifyStatus(c callinfo.Call) {
 
 // report writes an error to the trace and the event stream, and notifies the application.
 func (cl *client) report(err error) {
-	cl.line.Mistake(err)
+	cl.line.ReportError(err)
 	cl.notify(programError, cl.current().StatusHook, object{"error": err.Error()})
 }
 

@@ -24,7 +24,7 @@ func TestStatusesOfADialledCall(t *testing.T) {
 			for _, r := range []callinfo.Response{{Status: 180}, {Status: 100}, {Status: 180}, {Status: 183, Media: true}, {Status: status}} {
 				ring.Responded("to-bob", r)
 			}
-			ring.Told("to-bob", store.Ending{Cause: cause, Status: status})
+			ring.OnOutcome("to-bob", store.Ending{Cause: cause, Status: status})
 			ring.Responded("to-bob", callinfo.Response{Status: 180})
 		}
 	}

@@ -15,27 +15,27 @@ import (
 	"github.com/conclave-voice/conclave/store"
 )
 
-// ErrEnded: the call has ended, or is about to.
+// ErrEnded means that the call has ended, or is about to.
 var ErrEnded = errors.New("the call has ended")
 
 // Line is the call that a session controls. Its methods are safe for concurrent use. Unless they say otherwise, their errors are
 // ErrEnded or wrap callinfo.ErrNotNow.
 type Line interface {
-	// Call is what it is now.
+	// Call returns the call's current state.
 	Call() callinfo.Call
-	// Invite is that of an inbound call. After a failover it is the zero value.
+	// Invite describes the INVITE of an inbound call. After a failover it is the zero value.
 	Invite() callinfo.Invite
-	// Steerable returns an error if an application may not route the call.
-	Steerable() error
+	// CheckRoutable returns an error if an application may not route the call.
+	CheckRoutable() error
 	Answer() error
 	// HasEarlyMedia reports whether the caller hears what is played before the answer.
 	HasEarlyMedia() bool
-	// End ends the call. If it is not answered, it is refused with the status; 0: with one that fits the cause.
+	// End ends the call. An unanswered one is rejected with the status or, if that is 0, with one that fits the cause.
 	End(cause store.ReleaseCause, status int)
 	// Decline ends the call as the application has asked. Only a redirect can fail, with the errors of Refer.
 	Decline(f Farewell) error
-	// Refer asks the telephone to call a number or a SIP URI; see signaling.Dialog.Refer. Unless it fails, over must be
-	// called once, with the final status of that call; 0: the telephone has told none. The error may be a dialplan.DialInstead.
+	// Refer asks the endpoint to call a number or a SIP URI; see signaling.Dialog.Refer. Unless it fails, call over once with that call's
+	// final status, or 0 if none was reported. The error may be a dialplan.DialInstead.
 	Refer(ctx context.Context, to string, headers []store.Header) (statuses <-chan int, over func(status int), err error)
 	// Alert sends a 180 with Alert-Info, and Send a request in the call's dialog. They may return any error.
 	Alert(info string) error
@@ -49,63 +49,62 @@ type Line interface {
 	Overlay(ctx context.Context, sound mixer.Sound, loop bool, gain verb.Decibels) error
 	// MuteMusic keeps the node's music on hold from the caller.
 	MuteMusic(on bool)
-	// Hush ends what the caller is being played.
+	// Hush stops the playback.
 	Hush()
 	Prompt(id prompt.ID) mixer.Sound
 	Music() mixer.Sound
 	Language() string
 	Press(key byte) error
-	// Wire has a program hear the caller, and be heard, which answers the call; nil ends that.
+	// Wire answers the call, and connects its audio to an application in both directions. nil disconnects it.
 	Wire(w mixer.Wire) error
 	// Recognize answers the call, and recognizes the caller's speech until stop is called. Utterances that have begun are still
 	// recognized, unless it is called with discard. The errors are also those of the recognizer and of billing.
 	Recognize(r Recognition) (stop func(discard bool), err error)
 
-	// Enter sets out for a conference. The call leaves the one that it is in.
+	// Enter starts joining a conference, and leaves the current one.
 	Enter(e Entry) (*Seat, error)
-	// Seat is that of the conference that the call is in, or on its way to; nil: there is none.
+	// Seat returns the seat in the conference that the call is in or is joining, or nil.
 	Seat() *Seat
 	Leave()
-	// Join has a call that was made for a conference go into it.
+	// Join makes a call enter the conference for which it was placed.
 	Join()
-	// Open gives the conference that the call is in. Two who talk to one another become one; a call that is in none gets a new
-	// one, which it has yet to enter.
+	// Open returns the call's conference. A bridge becomes one. A call without any gets a new one, which it has yet to enter.
 	Open(control.Command) (room conference.Spec, in bool, err error)
 	// Mute, Hold and Record are in force in the call's conference when they return. Mute and Record also hold for later ones.
 	Mute(on bool) error
 	Hold(on bool) error
 	Record(on bool) error
-	// Aside has one participant alone hear the caller; empty: all.
-	Aside(to store.ParticipantID) error
+	// Whisper makes the caller audible to one participant only, or to all if to is empty.
+	Whisper(to store.ParticipantID) error
 	Tag(member string)
 
-	// Ring calls somebody into a room. The id is empty if it is not known yet. The errors are also those of calls to the outside.
+	// Ring calls a party into a room. The id is empty if it is not known yet. It may also return the errors of outbound calls.
 	Ring(r Ring) (store.CallID, error)
 	// PassOn notes how a dialled call has failed, for the caller's final response if its verbs end without a further bridge.
 	PassOn(e store.Ending)
-	// Stand gives the call a place in a queue, in that of the one before; nil: none. result is why it waits no more.
-	Stand(p *queueing.Place, result string) error
-	// CallBack keeps the call's place for when it has ended.
+	// SetQueuePlace replaces the call's place in a queue, or removes it if p is nil. result is the reason why the wait has ended.
+	SetQueuePlace(p *queueing.Place, result string) error
+	// CallBack keeps the call's place in the queue after it has ended.
 	CallBack() error
 	// Mail sends a message to one of the customer's people.
 	Mail(ctx context.Context, to string, wav []byte) error
 
-	// Keep has Session.State kept for other nodes.
+	// Keep replicates Session.State to other nodes.
 	Keep()
-	// Note adds to the call's trace. Mistake does so too, and is an event.
+	// Note adds a step to the call's trace. ReportError also emits an event.
 	Note(step, detail string)
-	Mistake(err error)
+	ReportError(err error)
 }
 
 // Farewell is the BYE or, before the answer, the final response with which an application ends its call.
 type Farewell struct {
-	Status  int    // 0: one that fits
-	Phrase  string // empty: the usual one
+	Status  int    // 0: a suitable default
+	Phrase  string // empty: the standard phrase
 	Target  string // of a redirect: a number or a SIP URI
 	Headers []store.Header
 }
 
-// Entry is how a call comes into a conference.
+// Entry describes how a call joins a conference.
 type Entry struct {
 	Room   conference.Spec
 	Role   store.Role
@@ -117,38 +116,38 @@ type Entry struct {
 type Seat struct {
 	In        chan struct{}
 	Open      chan struct{} // the conference has begun
-	Connected chan struct{} // the other one of two is in
+	Connected chan struct{} // the other party of a bridge has joined
 	Out       chan struct{}
 	Cause     store.ReleaseCause // of Out
 }
 
-// NewSeat makes one that nothing has happened to.
+// NewSeat returns a Seat with all channels open.
 func NewSeat() *Seat {
 	return &Seat{In: make(chan struct{}), Open: make(chan struct{}), Connected: make(chan struct{}), Out: make(chan struct{})}
 }
 
-// Ring asks to call somebody.
+// Ring is a request for an outbound call.
 type Ring struct {
 	Room       conference.Spec
 	To         verb.Target
-	Shown      string   // the number that is to be shown, if the account may
+	Shown      string   // caller ID, if the account may use it
 	Trusted    []string // SIP hosts that may be called
-	Confirm    *State   // what the called person goes through first; nil: nothing
+	Confirm    *State   // verbs that the callee runs first, or nil
 	Name       string   // the display name to show
 	Hooks      DialHooks
-	Background *State // what runs in the call once it is bridged; nil: nothing
+	Background *State // runs in the call once it is bridged; may be nil
 	Over       <-chan struct{}
 	Headers    []store.Header // for the INVITE
 	// Parallel is set if the verb has other targets too.
 	Parallel bool
 	// AnsweredElsewhere reports, once Over is closed, whether another target has answered.
 	AnsweredElsewhere func() bool
-	// Payload, Capture and Watched are as in Steering.
+	// Payload, Capture and Watched are as in AppState.
 	Payload callinfo.Payload
 	Capture *Capture
 	Watched bool
-	// Responded gets the responses to the call until Told. It must not wait.
+	// Responded gets the responses to the call until OnOutcome. It must not block.
 	Responded func(store.CallID, callinfo.Response)
-	// Told is told once which call has come in, or why none has. It must not wait.
-	Told func(call store.CallID, e store.Ending)
+	// OnOutcome is called once, with the call that has joined or the reason why none has. It must not block.
+	OnOutcome func(call store.CallID, e store.Ending)
 }

@@ -100,8 +100,8 @@ func (p *Placed) Conclude(id store.CallID, e store.Ending) (wait func()) {
 	return p.session.client.notifier.finish
 }
 
-// TellUnanswered notifies an application that a call for it has failed before its session began. It blocks until that is sent.
-func TellUnanswered(c *Config, app store.Program, st State, call callinfo.Call) {
+// ReportUnanswered notifies an application that a call for it has failed before its session began. It blocks until that is sent.
+func ReportUnanswered(c *Config, app store.Program, st State, call callinfo.Call) {
 	unansweredSession(c, app, st, call).End(false)()
 }
 

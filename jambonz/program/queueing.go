@@ -49,9 +49,9 @@ func (qs *queues) claim(k control.Command) error {
 	return nil
 }
 
-// stand sets and replicates the call's place in a queue. result says why the caller has stopped waiting.
-func (qs *queues) stand(p *queueing.Place, result string) error {
-	err := qs.line.Stand(p, result)
+// setPlace sets and replicates the call's place in a queue. result says why the caller has stopped waiting.
+func (qs *queues) setPlace(p *queueing.Place, result string) error {
+	err := qs.line.SetQueuePlace(p, result)
 	qs.change(func(st *State) { st.Place = p })
 	return err
 }
@@ -70,27 +70,27 @@ func (qs *queues) enqueue(ctx context.Context, v *verb.Enqueue) ([]verb.Verb, er
 			"queue_result": result}
 	}
 	for {
-		if err := qs.stand(&place, ""); errors.Is(err, callinfo.ErrNotNow) {
+		if err := qs.setPlace(&place, ""); errors.Is(err, callinfo.ErrNotNow) {
 			qs.client.reportIfFailed(fmt.Errorf("enqueue: %w", err))
-			qs.stand(nil, "")
+			qs.setPlace(nil, "")
 			return qs.client.actionHook(ctx, v.ActionHook, outcome("error"))
 		}
 		claim, result := qs.queue(ctx, v, place, outcome)
 		switch {
 		case claim == nil:
-			qs.stand(nil, map[string]string{"hangup": "abandoned", "leave": "left", "timeout": "timeout", "callback": "callback"}[result])
+			qs.setPlace(nil, map[string]string{"hangup": "abandoned", "leave": "left", "timeout": "timeout", "callback": "callback"}[result])
 			return qs.client.actionHook(ctx, v.ActionHook, outcome(result))
 		case claim.Room == nil:
-			qs.stand(nil, "answered")
+			qs.setPlace(nil, "answered")
 			return nil, qs.redirected(*claim)
 		}
 		if seat, met := qs.conferences.bridge(ctx, *claim.Room, bridgeTimeout); met {
 			bridged, talks := outcome("bridged"), place
 			talks.Part = queueing.Attended
 			qs.flow.consume(v.ActionHook, bridged)
-			qs.stand(&talks, "answered")
+			qs.setPlace(&talks, "answered")
 			qs.conferences.remain(ctx, seat, time.Time{})
-			qs.stand(nil, "")
+			qs.setPlace(nil, "")
 			return qs.client.actionHook(ctx, v.ActionHook, bridged)
 		}
 	}
@@ -181,10 +181,10 @@ func (qs *queues) dequeue(ctx context.Context, v *verb.Dequeue) ([]verb.Verb, er
 	defer cancel()
 	for {
 		if v.Call == "" {
-			qs.client.reportIfFailed(qs.stand(&place, ""))
+			qs.client.reportIfFailed(qs.setPlace(&place, ""))
 		}
 		room, caller := qs.claimNext(waiting, me, v)
-		if qs.stand(nil, ""); room == nil {
+		if qs.setPlace(nil, ""); room == nil {
 			break
 		}
 		timeout := bridgeTimeout

@@ -31,7 +31,7 @@ type Config struct {
 	Check  func(url string) error
 	Client *http.Client
 	Dial   socket.Dialer
-	// Connections counts those that Client and Dial have open for each customer. NewConnections makes it; nil: no limit.
+	// Connections counts each customer's open connections of Client and Dial. Create it with NewConnections; nil means no limit.
 	Connections *quota.Pool[store.CustomerID]
 	// Clients reaches the applications whose URL is store.ClientURL.
 	Clients *tunnel.Hub

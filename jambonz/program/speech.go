@@ -14,8 +14,8 @@ import (
 const (
 	// maxSpeechEvents may wait for a verb. Beyond that, interim results are dropped, and the recognizer waits with the others.
 	maxSpeechEvents = 32
-	// hookPatience is how long a result waits for the response to the one before. Applications need not respond to them.
-	hookPatience = 250 * time.Millisecond
+	// previousHookTimeout is how long a result waits for the response to the one before. Applications need not respond to them.
+	previousHookTimeout = 250 * time.Millisecond
 )
 
 // Recognition asks a Line to recognize the caller's speech.
@@ -114,9 +114,9 @@ func newResultHook(cl *client, hook verb.Hook) *resultHook {
 	return &resultHook{client: cl, request: request, verbs: make(chan []verb.Verb, 1)}
 }
 
-// send waits for hookPatience at most. That also bounds the requests in flight, because each ends after hookTimeout.
+// send waits for previousHookTimeout at most. That also bounds the requests in flight, because each ends after hookTimeout.
 func (h *resultHook) send(ctx context.Context, speech object) {
-	waiting, answered := h.client.withTimeout(ctx, hookPatience)
+	waiting, answered := h.client.withTimeout(ctx, previousHookTimeout)
 	h.requests.Go(func() {
 		defer answered()
 		verbs, err := h.request(ctx, object{"speech": speech})
@@ -141,7 +141,7 @@ type speechInput struct {
 	pending int // utterances that have begun, and are not done
 }
 
-// handle returns the outcome of the gather, or nil if it goes on. hush stops its prompt.
+// handle returns the outcome of the gather, or nil if it continues. hush stops its prompt.
 func (in *speechInput) handle(ctx context.Context, e speechEvent, prompting bool, hush func()) (outcome object) {
 	switch {
 	case e.begun:

@@ -11,7 +11,7 @@ import (
 	"github.com/conclave-voice/conclave/jambonz/verb"
 )
 
-// continuation is how a party of a dial goes on: with verbs, or with those of a hook.
+// continuation is how a party of a dial continues: with verbs, or with those of a hook.
 type continuation struct {
 	Hook  verb.Hook   `json:"Hook,omitzero"`
 	Verbs []verb.Verb `json:"Verbs,omitempty"`
@@ -42,7 +42,7 @@ func redirectOf(update map[string]json.RawMessage) (control.Command, error) {
 	return k, nil
 }
 
-// split ends a dial, and lets its callee go on with verbs of its own. The caller is redirected too if the command says so.
+// split ends a dial, and lets its callee continue with its own verbs. The caller is redirected too if the command says so.
 func (s *Session) split(k control.Command) error {
 	var next continuation
 	if err := json.Unmarshal(k.Data, &next); err != nil {

@@ -11,9 +11,9 @@ import (
 	"github.com/conclave-voice/conclave/store"
 )
 
-// Steering is the call-control state of a call. It is part of the call's checkpoint, and travels with a call that another node is to
+// AppState is the call-control state of a call. It is part of the call's checkpoint, and travels with a call that another node is to
 // make. Its JSON is the format between nodes.
-type Steering struct {
+type AppState struct {
 	Known       store.CallID        `json:"Known,omitempty"` // see callinfo.Call
 	Parent      store.CallID        `json:"Parent,omitempty"`
 	Application store.ApplicationID `json:"Application,omitempty"`
@@ -45,7 +45,7 @@ type Steering struct {
 const TrunkNotAllowed = "trunk (the operator has not allowed this carrier)"
 
 // Choose takes the carrier or the credentials of a target.
-func (s *Steering) Choose(to verb.Target) {
+func (s *AppState) Choose(to verb.Target) {
 	switch to.Type {
 	case "phone":
 		s.Trunk = fmt.Sprintf("%.100s", to.Trunk)

@@ -165,11 +165,11 @@ func (t *transcription) setForParent(v *verb.Transcribe) {
 	}
 	ctx, stop := context.WithCancel(t.ctx)
 	t.stopForParent = stop
-	t.spawn(func() { t.run(ctx, v, verb.CalleeChannel, &resultHook{client: t.client, request: t.tellParent}) })
+	t.spawn(func() { t.run(ctx, v, verb.CalleeChannel, &resultHook{client: t.client, request: t.notifyParent}) })
 }
 
-// tellParent sends a result to the parent. If that no longer wants any, the transcription ends.
-func (t *transcription) tellParent(ctx context.Context, data object) ([]verb.Verb, error) {
+// notifyParent sends a result to the parent. If that no longer wants any, the transcription ends.
+func (t *transcription) notifyParent(ctx context.Context, data object) ([]verb.Verb, error) {
 	_, err := t.askParent(ctx, control.Transcribed, data)
 	if errors.Is(err, callinfo.ErrNotNow) {
 		t.change(func(*State) { t.setForParent(nil) })
@@ -178,7 +178,7 @@ func (t *transcription) tellParent(ctx context.Context, data object) ([]verb.Ver
 	return nil, err
 }
 
-// serveCallee is the parent's side of tellParent.
+// serveCallee is the parent's side of notifyParent.
 func (t *transcription) serveCallee(ctx context.Context, k control.Command) error {
 	var data struct {
 		Parent string          `json:"parent_call_sid"`

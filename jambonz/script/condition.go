@@ -16,7 +16,7 @@ import (
 // that the variable "zone" names.
 type condition map[string]values
 
-// values are written as one, or as a list.
+// values is written as a scalar or a list.
 type values []string
 
 func (v *values) UnmarshalYAML(node *yaml.Node) error {
@@ -56,7 +56,7 @@ var (
 	weekdays = []string{"sun", "mon", "tue", "wed", "thu", "fri", "sat"}
 )
 
-// during says whether it is one of some times, which have commas in between: Mon-Fri 09:00-17:00, 12-25, 2027-03-26.
+// during reports whether now is in a comma-separated list of times, such as Mon-Fri 09:00-17:00, 12-25, 2027-03-26.
 func during(times string, now time.Time) (is bool, err error) {
 	for span := range strings.SplitSeq(strings.ReplaceAll(strings.ToLower(times), "–", "-"), ",") {
 		if span = strings.Join(strings.Fields(span), " "); span == "" {
@@ -83,7 +83,7 @@ func onDay(day string, now time.Time) (is, valid bool) {
 	return false, false
 }
 
-// inWeek takes hours that end before they begin to go on into the next day.
+// inWeek treats hours that end before they begin as extending into the next day.
 func inWeek(span string, now time.Time) (is, valid bool) {
 	m := weekly.FindStringSubmatch(span)
 	if m == nil {

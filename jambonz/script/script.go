@@ -20,13 +20,13 @@ import (
 // First is the hook that a call begins with.
 const First = "/"
 
-// Script is a file that has been read.
+// Script is a parsed script file.
 type Script struct {
 	Variables map[string]string `yaml:"variables"`
 	Hooks     map[string][]step `yaml:"hooks"`
 }
 
-// step is a verb, and when it is used.
+// step is a verb with its conditions.
 type step struct {
 	line       int
 	when, not  condition
@@ -47,7 +47,7 @@ func (s *step) UnmarshalYAML(node *yaml.Node) error {
 	return nil
 }
 
-// Read reads a file, and says what is wrong with it. Variables take the place of those in the file.
+// Read parses and validates a script. variables override those in the file.
 func Read(text string, variables map[string]string) (*Script, error) {
 	var document yaml.Node
 	if err := yaml.NewDecoder(strings.NewReader(text)).Decode(&document); err != nil {
@@ -60,7 +60,7 @@ func Read(text string, variables map[string]string) (*Script, error) {
 		return nil, p
 	}
 	s := &Script{}
-	file := yaml.NewDecoder(strings.NewReader(text)) // a node cannot be decoded with known fields
+	file := yaml.NewDecoder(strings.NewReader(text)) // yaml.Node.Decode cannot reject unknown fields
 	file.KnownFields(true)
 	if err := file.Decode(s); err != nil {
 		return nil, unreadable(err)
@@ -76,13 +76,13 @@ func Read(text string, variables map[string]string) (*Script, error) {
 	return s, nil
 }
 
-// Has says whether the script has a variable.
+// Has reports whether the script has a variable.
 func (s *Script) Has(name string) bool {
 	_, has := s.Variables[name]
 	return has
 }
 
-// Knows says which of some variables it has not.
+// Knows returns an error for a variable that the script lacks.
 func (s *Script) Knows(variables map[string]string) error {
 	for _, name := range slices.Sorted(maps.Keys(variables)) {
 		if !s.Has(name) {
@@ -92,11 +92,11 @@ func (s *Script) Knows(variables map[string]string) error {
 	return nil
 }
 
-// Facts are what a script can know of a call.
+// Facts are the call properties that a script can use.
 var Facts = []string{"call_sid", "from", "to", "caller_name", "direction", "digits", "reason", "dial_call_status", "dequeue_result",
 	"queue_result", "queue_time", "queue_size", "queue_position", "queue_place", "refer_status", "duration"}
 
-// check returns the size of a step's verb in bytes, or 0 if no call comes to it.
+// check returns the size of a step's verb in bytes, or 0 if it is unreachable.
 func (s *Script) check(step step, f *filler) (size int, err error) {
 	when, wrong := step.when.holds(f, time.Time{})
 	not, wrongToo := step.not.holds(f, time.Time{})
@@ -126,12 +126,12 @@ func (s *Script) check(step step, f *filler) (size int, err error) {
 	return len(text), nil
 }
 
-// decides says whether a condition is the same for all calls.
+// decides reports whether a condition is the same for all calls.
 func (s *Script) decides(c condition) bool {
 	return len(c) > 0 && !slices.ContainsFunc(slices.Collect(maps.Keys(c)), func(name string) bool { return !s.Has(name) })
 }
 
-// Answer gives the verbs of a hook as JSON.
+// Answer returns the verbs of a hook as JSON.
 func (s *Script) Answer(hook string, facts map[string]string, now time.Time) ([]byte, error) {
 	steps, has := s.Hooks[hook]
 	if !has {
@@ -151,11 +151,11 @@ func (s *Script) Answer(hook string, facts map[string]string, now time.Time) ([]
 	return json.Marshal(verbs)
 }
 
-// filler puts values in the place of ${name}. It does so after the file is read, so that what callers say stays text.
+// filler substitutes values for ${name}. It runs after parsing, so that callers' input stays text.
 type filler struct {
 	variables, facts map[string]string
-	unknown          error // the first name that there is no value for
-	bytes            int   // of the values that were asked for
+	unknown          error // the first undefined name
+	bytes            int   // total size of the requested values
 }
 
 func (s *Script) filler(facts map[string]string) *filler {
@@ -217,10 +217,10 @@ func (f *filler) fill(value any) any {
 //go:embed examples/*.yaml
 var examples embed.FS
 
-// Examples are the scripts that are ready to be used, by their names.
+// Examples returns the ready-made scripts by name.
 func Examples() map[string]string {
 	all := map[string]string{}
-	files, _ := examples.ReadDir("examples") // they are in the program
+	files, _ := examples.ReadDir("examples") // they are embedded
 	for _, file := range files {
 		text, _ := examples.ReadFile("examples/" + file.Name())
 		all[strings.TrimSuffix(file.Name(), ".yaml")] = string(text)

@@ -25,7 +25,7 @@ func TestExamplesAreRight(t *testing.T) {
 	}
 }
 
-func TestMistakesAreNamedWithTheirLine(t *testing.T) {
+func TestErrorsAreNamedWithTheirLine(t *testing.T) {
 	const head = "variables: {zone: UTC}\nhooks:\n  /:\n    - "
 	bomb := "hooks:\n  /:\n    - {verb: tag, data: {a0: &a0 [x, x, x, x, x, x, x, x, x]"
 	for i := '1'; i <= '9'; i++ {
@@ -52,7 +52,7 @@ func TestMistakesAreNamedWithTheirLine(t *testing.T) {
 	}
 }
 
-func TestWhatCallersBringStaysText(t *testing.T) {
+func TestCallerInputStaysText(t *testing.T) {
 	s, err := Read("variables: {pin: '1234', word: Hi}\nhooks: {/: [{verb: say, text: '${word} ${caller_name}'}, {verb: hangup, if: {digits: [1, 2]}, unless: {from: ann}}]}", map[string]string{"word": "Hello"})
 	if err != nil {
 		t.Fatal(err)

@@ -35,7 +35,7 @@ func (l *Library) Playlist(customer store.CustomerID) *Playlist {
 	return &Playlist{playing: l.playing, customer: customer}
 }
 
-// Add accounts for a sound of the library, or says which limit it exceeds.
+// Add accounts for a sound of the library, or returns the limit that it exceeds as an error.
 func (p *Playlist) Add(sound prompt.Recording) error {
 	switch p.length += lengthOf(sound); {
 	case p.length > maxPlaylist:

@@ -74,7 +74,7 @@ func New(c Config) *Library {
 // source starts to fetch or make a file. size is -1 if it is not known. Close reports a failure at the file's end.
 type source func(context.Context) (file io.ReadCloser, size int64, err error)
 
-// File is the sound at a URL, for a customer.
+// File returns the sound at a URL, for a customer.
 func (l *Library) File(ctx context.Context, customer store.CustomerID, address *url.URL) (prompt.Recording, error) {
 	key := "file " + string(customer) + " " + address.String()
 	sound, err := l.get(ctx, customer, key, address.Path, fileTime, func(ctx context.Context) (io.ReadCloser, int64, error) {

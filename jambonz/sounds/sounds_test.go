@@ -19,7 +19,7 @@ import (
 	"github.com/conclave-voice/conclave/testenv/tone"
 )
 
-// serving is a library whose speech and files come from one server. asked has the paths and texts that this was asked for.
+// serving returns a library whose speech and files come from one server. asked has the requested paths and texts.
 func serving(t *testing.T) (l *Library, address *url.URL, clock *clockwork.FakeClock, asked chan string) {
 	asked, clock = make(chan string, 10), clockwork.NewFakeClock()
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {

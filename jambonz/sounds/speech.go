@@ -48,7 +48,7 @@ func NewSpeech(setting, key string) (Speech, error) {
 func (s Speech) Configured() bool { return s.server != nil || s.command != nil }
 
 var (
-	// word is what a customer may name a language or a voice by: it becomes an argument of a command.
+	// word restricts the names of languages and voices, because they become arguments of a command.
 	word   = regexp.MustCompile(`^([A-Za-z0-9][A-Za-z0-9_+-]{0,63})?$`)
 	markup = regexp.MustCompile(`<[^>]*>`)
 

@@ -153,7 +153,7 @@ func (h *Hook) UnmarshalJSON(text []byte) error {
 
 const maxURL, maxCredentials = 2000, 256
 
-// Target is who is called.
+// Target is a callee.
 type Target struct {
 	Type        string `json:"type"` // phone, user or sip
 	Number      string `json:"number,omitempty"`
@@ -164,7 +164,7 @@ type Target struct {
 	Trunk       string `json:"trunk,omitempty"` // the carrier for a phone target
 }
 
-// Check says what it lacks.
+// Check returns an error if the target is incomplete.
 func (t Target) Check() error {
 	needs := map[string]string{"phone": "number", "user": "name", "sip": "sipUri"}[t.Type]
 	switch {
@@ -188,7 +188,7 @@ type Voice struct {
 	Name     any    `json:"voice,omitempty"` // a string, but for some vendors
 }
 
-// Keys says what is wrong with keys that are to be pressed. w is a pause.
+// Keys validates DTMF digits to send. w is a pause.
 func Keys(keys string) error {
 	if keys == "" || len(keys) > 64 || strings.Trim(strings.ToUpper(keys), "0123456789*#ABCDW") != "" {
 		return fmt.Errorf("%.20q is not valid DTMF; write 1 to 64 of 0 to 9, *, #, A to D, and w for a pause", keys)

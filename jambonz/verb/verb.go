@@ -11,7 +11,7 @@ import (
 	"strings"
 )
 
-// What a list has at most.
+// Limits of a list of verbs.
 const (
 	MaxVerbs = 100
 	MaxBytes = 256 << 10
@@ -20,20 +20,20 @@ const (
 // Verb is one step of a call.
 type Verb struct {
 	Name string
-	ID   string // that the program has given it
+	ID   string // assigned by the application
 	Does Action
-	// Ignored are properties that it was given, and that nothing is done about.
+	// Ignored lists the given properties that have no effect.
 	Ignored []string
 	raw     json.RawMessage
 }
 
 // Action is a pointer to one of the types of verbs.go.
 type Action interface {
-	// check says what is wrong with it, and fills in what was left out.
+	// check validates the action, and fills in defaults.
 	check() error
 }
 
-// MarshalJSON gives the verb as the program has written it.
+// MarshalJSON returns the verb's original JSON.
 func (v Verb) MarshalJSON() ([]byte, error) { return v.raw, nil }
 
 // IsZero reports whether it has no JSON, because it was not parsed.
@@ -46,7 +46,7 @@ func (v *Verb) UnmarshalJSON(text []byte) error {
 		return errors.New(`it is not an object; write one such as {"verb": "say", "text": "Hello"}`)
 	}
 	*v = Verb{raw: bytes.Clone(text)}
-	_ = json.Unmarshal(properties["id"], &v.ID) // it may have none
+	_ = json.Unmarshal(properties["id"], &v.ID) // the id is optional
 	if json.Unmarshal(properties["verb"], &v.Name) != nil {
 		return errors.New(`it has no name; give it one such as "verb": "say"`)
 	}
@@ -81,7 +81,7 @@ func article(value string) string {
 	return "a " + value
 }
 
-// kindOf is how a type is written in JSON.
+// kindOf names the JSON type of a Go type.
 func kindOf(t reflect.Type) string {
 	switch t.Kind() {
 	case reflect.String:
@@ -98,7 +98,7 @@ func kindOf(t reflect.Type) string {
 	return "a number"
 }
 
-// Parse reads a list. Nothing at all is an empty one.
+// Parse parses a list of verbs. Empty input is an empty list.
 func Parse(text []byte) ([]Verb, error) {
 	if len(text) > MaxBytes {
 		return nil, fmt.Errorf("the verbs have more than %d bytes; send fewer, and the others by a redirect", MaxBytes)
@@ -122,7 +122,7 @@ func Parse(text []byte) ([]Verb, error) {
 	return verbs, nil
 }
 
-// Of makes a verb of its name and its properties.
+// Of builds a verb from its name and properties.
 func Of(name string, properties map[string]any) (v Verb, err error) {
 	all := map[string]any{"verb": name}
 	maps.Copy(all, properties)
@@ -133,7 +133,7 @@ func Of(name string, properties map[string]any) (v Verb, err error) {
 	return v, v.UnmarshalJSON(text)
 }
 
-// Only says which verb of a list is none of some, for a place where only those can be.
+// Only returns an error for a verb that is not among the names allowed in a context.
 func Only(verbs []Verb, where string, names ...string) error {
 	for i, v := range verbs {
 		if !slices.Contains(names, v.Name) {

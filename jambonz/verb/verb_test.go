@@ -11,7 +11,7 @@ import (
 	"github.com/conclave-voice/conclave/testenv/bounded"
 )
 
-func TestMistakesAreNamed(t *testing.T) {
+func TestErrorsAreNamed(t *testing.T) {
 	for text, want := range map[string]string{
 		`[{"verb":"say","text":"` + strings.Repeat("7", 801) + `"}]`: "more than 800 digits",
 
@@ -45,7 +45,7 @@ func TestMistakesAreNamed(t *testing.T) {
 	}
 }
 
-func TestVerbsAsProgramsWriteThem(t *testing.T) {
+func TestVerbsAsApplicationsWriteThem(t *testing.T) {
 	for text, want := range map[string]Action{
 		`{"verb":"say","text":["Hi","Hello"],"loop":"2"}`:                                            &Say{Text: Texts{"Hi", "Hello"}, Loop: 2},
 		`{"verb":"pause","length":"1.5"}`:                                                            &Pause{Length: 1.5},
@@ -60,14 +60,14 @@ func TestVerbsAsProgramsWriteThem(t *testing.T) {
 	}
 }
 
-func TestWhatIsIgnoredIsTold(t *testing.T) {
+func TestIgnoredPropertiesAreReported(t *testing.T) {
 	v, err := Of("gather", map[string]any{"id": "a", "input": []string{"digits", "speech"}, "recognizer": map[string]any{}, "timeout": 3})
 	if want := []string{"recognizer", "input by speech"}; err != nil || !slices.Equal(v.Ignored, want) {
 		t.Errorf("%q, %v", v.Ignored, err)
 	}
 }
 
-// What a node has taken, the next one takes too, and does the same.
+// Verbs that one node has accepted parse identically at the next.
 func FuzzParse(f *testing.F) {
 	f.Add([]byte(`[{"verb":"dial","target":[{"type":"phone","number":"1"}],"listen":{"url":"/a"}},{"verb":"gather","say":{"text":"a"},"actionHook":"/b"}]`))
 	f.Add([]byte("[" + strings.Repeat("0,", 100_000) + "0]"))

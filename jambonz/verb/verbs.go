@@ -36,7 +36,7 @@ func (plain) check() error { return nil }
 type (
 	// Answer answers the call.
 	Answer struct{ plain }
-	// Leave takes a caller who waits out of its queue or conference.
+	// Leave takes a waiting caller out of its queue or conference.
 	Leave struct{ plain }
 	// Callback takes a caller out of its queue, and keeps its place: it is called when it is its turn.
 	Callback struct{ plain }
@@ -176,7 +176,7 @@ type Streams struct {
 	Stream *Listen `json:"stream"`
 }
 
-// Wanted is the one that is asked for; nil: none.
+// Wanted returns the requested stream, or nil.
 func (s Streams) Wanted() *Listen { return cmp.Or(s.Stream, s.Listen) }
 
 const maxTargets = 10
@@ -296,7 +296,7 @@ func (l Listen) Verb() (v Verb, err error) {
 	return v, v.UnmarshalJSON(text)
 }
 
-// Redirect has another hook say how the call goes on.
+// Redirect continues the call with the verbs of another hook.
 type Redirect struct {
 	ActionHook Hook `json:"actionHook"`
 	StatusHook Hook `json:"statusHook"`
@@ -331,7 +331,7 @@ func (d *Decline) Phrase() string {
 	return fmt.Sprintf("%.100s", OneLine(text))
 }
 
-// Refer asks the caller's telephone to call somebody else.
+// Refer asks the caller's phone to call another party.
 type Refer struct {
 	To         string `json:"referTo"`
 	ActionHook Hook   `json:"actionHook"`
@@ -359,12 +359,12 @@ type Record struct {
 	Action string `json:"action"`
 }
 
-// On says which of the two.
+// On reports whether the action starts or resumes the recording.
 func (r Record) On() bool {
 	return r.Action == "startCallRecording" || r.Action == "resumeCallRecording"
 }
 
-// Check says whether it is either.
+// Check returns an error for an unknown action.
 func (r Record) Check() error {
 	return needs("the action startCallRecording, stopCallRecording, pauseCallRecording or resumeCallRecording",
 		r.On() || r.Action == "stopCallRecording" || r.Action == "pauseCallRecording")
@@ -372,7 +372,7 @@ func (r Record) Check() error {
 
 func (r *Record) check() error { return r.Check() }
 
-// Tag has data told with each hook.
+// Tag sets data that is sent with each hook.
 type Tag struct {
 	Data json.RawMessage `json:"data"`
 }

@@ -6,22 +6,21 @@ import (
 	"slices"
 )
 
-// discard is the port that the kernel is asked about; nothing is sent to it.
+// discard is the port used for route lookups; nothing is sent to it.
 const discard = 9
 
 // shared are the addresses behind the NATs of providers: RFC 6598 and RFC 7335.
 var shared = []netip.Prefix{netip.MustParsePrefix("100.64.0.0/10"), netip.MustParsePrefix("192.0.0.0/29")}
 
-// Private says whether an address means nothing outside a network or machine of its own.
+// Private reports whether an address is valid only within its own network or machine.
 func Private(a netip.Addr) bool {
 	a = a.Unmap()
 	return a.IsPrivate() || a.IsLoopback() || a.IsLinkLocalUnicast() || a.IsUnspecified() ||
 		slices.ContainsFunc(shared, func(p netip.Prefix) bool { return p.Contains(a) })
 }
 
-// Plausible says whether a peer that is seen at one address may be at another that it names. One that
-// means nothing outside a network or machine is believed of who is there as well: from elsewhere it
-// would lead to somebody in our own. The zero value of seen is a peer whose address is not known.
+// Plausible reports whether a peer seen at one address may be at another that it names. A private or machine-local address is accepted
+// only from a peer in the same scope: otherwise it would point into our own network. A zero seen means that the peer's address is unknown.
 func Plausible(named, seen netip.Addr) bool {
 	named, seen = named.Unmap(), seen.Unmap()
 	switch {
@@ -37,12 +36,12 @@ func Plausible(named, seen netip.Addr) bool {
 	return !named.IsUnspecified() && (!Private(named) || Private(seen))
 }
 
-// Public are the addresses that a 1:1 NAT in front of a node gives it, one of a family at most.
+// Public holds a node's external addresses behind a 1:1 NAT, at most one per family.
 type Public []netip.Addr
 
-// Told is what peers are told in place of an address of ours. Who is in a private network, as all
-// these peers are, is taken to be in ours, and is told the address itself.
-func (p Public) Told(own netip.Addr, peers ...netip.Addr) netip.Addr {
+// Advertised returns the address to advertise to peers in place of own. If all the peers have private addresses, they are assumed to be in
+// our network, and get own itself.
+func (p Public) Advertised(own netip.Addr, peers ...netip.Addr) netip.Addr {
 	if !slices.ContainsFunc(peers, func(a netip.Addr) bool { return !Private(a) }) {
 		return own
 	}
@@ -54,8 +53,7 @@ func (p Public) Told(own netip.Addr, peers ...netip.Addr) netip.Addr {
 	return own
 }
 
-// Source is the address of this machine that the kernel would send from to a peer; the zero
-// value if it knows no way there.
+// Source returns the local address from which the kernel would send to a peer, or the zero value if there is no route.
 func Source(peer netip.Addr) netip.Addr {
 	c, err := net.DialUDP("udp", nil, net.UDPAddrFromAddrPort(netip.AddrPortFrom(peer, discard)))
 	if err != nil {
@@ -65,12 +63,12 @@ func Source(peer netip.Addr) netip.Addr {
 	return c.LocalAddr().(*net.UDPAddr).AddrPort().Addr().Unmap()
 }
 
-// Reaches says whether a peer can be sent something from an address of ours.
+// Reaches reports whether a peer is reachable from a local address.
 func Reaches(own, peer netip.Addr) bool {
 	if own.Is4() != peer.Is4() || peer.IsUnspecified() {
 		return false
 	}
 	source := Source(peer)
-	// What leaves from a loopback address stays on this machine.
+	// Packets from a loopback address stay on this machine.
 	return source.IsValid() && (!own.IsLoopback() || source.IsLoopback() || source == peer)
 }

@@ -17,7 +17,7 @@ func TestPrivate(t *testing.T) {
 	}
 }
 
-// What a peer says of where it is, is believed of who is there as well.
+// A private address is accepted only from a peer in the same scope.
 func TestPlausible(t *testing.T) {
 	for _, c := range []struct {
 		named, seen string
@@ -48,7 +48,7 @@ func TestPlausible(t *testing.T) {
 	}
 }
 
-func TestToldIsThePublicAddressToCallersFromOutside(t *testing.T) {
+func TestPublicAddressIsAdvertisedToExternalCallers(t *testing.T) {
 	inside, outside := netip.MustParseAddr("172.31.4.9"), netip.MustParseAddr("198.51.100.7")
 	own, public := netip.MustParseAddr("172.31.0.5"), netip.MustParseAddr("203.0.113.5")
 	nat := Public{public}
@@ -67,7 +67,7 @@ func TestToldIsThePublicAddressToCallersFromOutside(t *testing.T) {
 		{"no NAT", nil, own, []netip.Addr{outside}, own},
 		{"the NAT is of the other family", nat, netip.MustParseAddr("2001:db8::5"), []netip.Addr{outside}, netip.MustParseAddr("2001:db8::5")},
 	} {
-		if got := c.nat.Told(c.own, c.peers...); got != c.want {
+		if got := c.nat.Advertised(c.own, c.peers...); got != c.want {
 			t.Errorf("%s: told %s, want %s", c.name, got, c.want)
 		}
 	}

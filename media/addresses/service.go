@@ -56,13 +56,13 @@ func (s *Service) Facing(peer netip.Addr) netip.Addr {
 	return x.Addr
 }
 
-// Told is Public.Told for an address that may be a service address. Such an address has a public one of its own, or none.
-func (s *Service) Told(node Public, own netip.Addr, peers ...netip.Addr) netip.Addr {
+// Advertised is Public.Told for an address that may be a service address. Such an address has a public one of its own, or none.
+func (s *Service) Advertised(node Public, own netip.Addr, peers ...netip.Addr) netip.Addr {
 	switch x, found := s.find(func(x Served) bool { return x.Addr == own }); {
 	case !found:
-		return node.Told(own, peers...)
+		return node.Advertised(own, peers...)
 	case x.Public.IsValid():
-		return Public{x.Public}.Told(own, peers...)
+		return Public{x.Public}.Advertised(own, peers...)
 	}
 	return own
 }

@@ -6,21 +6,19 @@ import (
 	"slices"
 )
 
-// Golden is a piece of audio with what a codec must make of it.
+// Golden is a test vector: audio with a codec's expected output.
 type Golden struct {
-	PCM []int16 // what is encoded, a whole multiple of FrameTime; nil: the codec is not tried
+	PCM []int16 // the input, a whole multiple of FrameTime; nil: no self-test
 	// Packet is how many samples of PCM are encoded at once, where a Payload is not given:
 	// 0 is all of them.
 	Packet int
-	// Payload is what the encoder must give, to the bit. Nil where implementations
-	// may differ; then what was encoded is decoded.
+	// Payload is the encoder's bit-exact output. It is nil if implementations may differ; the actual output is then decoded.
 	Payload []byte
-	// Decoded is what the decoder must give, to the bit. If nil, the decoded
-	// audio must have as many samples as PCM and a level within 6 dB of it.
+	// Decoded is the decoder's bit-exact output. If nil, the decoded audio must have as many samples as PCM and a level within 6 dB of it.
 	Decoded []int16
 }
 
-// maxGoldenPayload is enough for one second of any telephone codec.
+// maxGoldenPayload is enough for one second of any telephony codec.
 const maxGoldenPayload = 8000
 
 // tryEncoder encodes the golden audio. A panic inside is an error here: a codec

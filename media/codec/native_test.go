@@ -11,8 +11,7 @@ import (
 	"github.com/conclave-voice/conclave/media/codec/speex"
 )
 
-// The codecs of libraries are listed, work where their library is, and say what to
-// install where it is not.
+// Library codecs are listed. They work if the library is installed, and otherwise name its package.
 func TestAll(t *testing.T) {
 	want := map[string]bool{"opus": true, "speex": true, "G729": true, "G723": true}
 	for _, s := range All(48000, false).Status() {
@@ -30,7 +29,7 @@ func TestAll(t *testing.T) {
 	}
 }
 
-// What the peer says in its a=fmtp is what it is sent.
+// The encoder follows the peer's a=fmtp.
 func TestEncodingFollowsThePeer(t *testing.T) {
 	for peer, want := range map[string]opus.EncoderConfig{
 		"":               {SampleRate: 48000},
@@ -59,8 +58,8 @@ func TestEncodingFollowsThePeer(t *testing.T) {
 	}
 }
 
-// Opus has what only some codecs have, behind the interfaces of this package.
-func TestOpusIsMore(t *testing.T) {
+// Opus implements the optional interfaces of this package.
+func TestOpusOptionalInterfaces(t *testing.T) {
 	c := Opus(16000)
 	if c.Missing != nil {
 		codectest.NeedLibrary(t, c.Missing)

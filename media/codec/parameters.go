@@ -7,10 +7,8 @@ import (
 	"time"
 )
 
-// Agree settles the parameters of a codec that both ends have: f is ours, peer are the
-// parameters of the other end (a=fmtp, without the payload type). It returns what is in
-// force, with what to answer in Fmtp. It gives the same to the end that offers and to the
-// one that answers.
+// Agree negotiates the parameters of a common codec: f is ours, and peer is the peer's a=fmtp without the payload type. It returns the
+// effective format, with the answer's parameters in Fmtp. Offerer and answerer get the same result.
 func (f Format) Agree(peer string) Format {
 	f.Peer = peer
 	theirs := Parameters(peer)
@@ -23,7 +21,7 @@ func (f Format) Agree(peer string) Format {
 		f.agreeSilence("annexa", theirs)
 	case "OPUS":
 		f.agreeRate(theirs)
-		if f.Pauses() {
+		if f.UsesDTX() {
 			f.Fmtp = string(Parameters(f.Fmtp).with("usedtx", "1"))
 		}
 	}

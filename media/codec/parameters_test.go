@@ -5,7 +5,7 @@ import (
 	"time"
 )
 
-// What two ends make of the parameters of each.
+// Negotiation of a=fmtp parameters.
 func TestAgree(t *testing.T) {
 	opus := Format{Name: "opus", ClockRate: 48000, SampleRate: 48000, Channels: 2, Fmtp: "stereo=0"}
 	ilbc := Format{Name: "iLBC", ClockRate: 8000, SampleRate: 8000, Channels: 1, FrameTime: 20 * time.Millisecond, Fmtp: "mode=20"}

@@ -8,9 +8,8 @@ import (
 	"github.com/conclave-voice/conclave/media/codec/g722"
 )
 
-// Standard has the codecs that need nothing but this program: the two that every
-// peer has, G.722, and the others of RFC 3551, the more often met and the better
-// sounding first. Who prefers wideband makes a registry in another order.
+// Standard returns the codecs that need no library: PCMU and PCMA, G.722, and the others of RFC 3551, the more common and better ones
+// first. To prefer wideband, build a registry in another order.
 func Standard() *Registry { return NewRegistry(standard()...) }
 
 func standard() []Codec {

@@ -1,8 +1,6 @@
 package codec
 
-// What implementations that are not ours (spandsp 0.0.6, ffmpeg 5.1) make of
-// sweep(80) by G.711 and of sweep(160) by G.722: payloads, and 16-bit big-endian
-// PCM.
+// Output of spandsp 0.0.6 and ffmpeg 5.1 for sweep(80) in G.711 and sweep(160) in G.722: payloads, and 16-bit big-endian PCM.
 const (
 	goldenMuPayload = "" +
 		"ff7f7d7b78767678fff2e7dcdce5785a4b57f3cdc7e94a41ffbdc84939dab0762cf5ab522dbbb72affa82d4fa427d8ab" +

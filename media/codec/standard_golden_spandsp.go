@@ -1,7 +1,6 @@
 package codec
 
-// What spandsp 0.0.6 makes of sweep(80) by G.726 and DVI4, and of sweep(160) by GSM 06.10,
-// as in standard_golden.go.
+// Output of spandsp 0.0.6 for sweep(80) in G.726 and DVI4, and for sweep(160) in GSM 06.10, as in standard_golden.go.
 
 type golden struct{ payload, decoded string }
 

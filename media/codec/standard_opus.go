@@ -7,12 +7,11 @@ import (
 	"github.com/conclave-voice/conclave/media/codec/opus"
 )
 
-// Opus is Opus by libopus, at the rate that is agreed: 8, 16 or 48 kHz, but no more than most,
-// in Hz, for what nobody mixes need not be encoded.
+// Opus returns the libopus codec. It runs at the negotiated 8, 16 or 48 kHz, capped at most Hz, because encoding above the mixing rate
+// gains nothing.
 func Opus(most int) Codec {
 	c := Codec{
-		// useinbandfec: we decode the copies that packets have of the frame before. What is
-		// not said has its default: mono is preferred (RFC 7587 section 6.1).
+		// useinbandfec: we decode FEC. Omitted parameters take their defaults, so mono is preferred (RFC 7587 section 6.1).
 		Format:  Format{Name: "opus", ClockRate: 48000, SampleRate: most, Channels: 2, PayloadType: -1, FrameTime: 20 * time.Millisecond, Fmtp: "useinbandfec=1"},
 		Backend: "libopus",
 		Golden:  voiced(most, 20*time.Millisecond),
@@ -27,14 +26,14 @@ func Opus(most int) Codec {
 	}
 	c.NewEncoder = func(f Format) (Encoder, error) {
 		e, err := library.NewEncoder(opusEncoding(f))
-		return &opusEncoder{Encoder: e, pauses: f.Pauses()}, err
+		return &opusEncoder{Encoder: e, pauses: f.UsesDTX()}, err
 	}
 	c.Economize = library.Economize
 	c.NewDecoder = func(f Format) (Decoder, error) { return library.NewDecoder(f.SampleRate) }
 	return c
 }
 
-// opusEncoding is what the peer wants to be sent (RFC 7587 section 6.1).
+// opusEncoding returns the encoder settings that the peer requests (RFC 7587 section 6.1).
 func opusEncoding(f Format) opus.EncoderConfig {
 	peer := Parameters(f.Peer)
 	return opus.EncoderConfig{
@@ -43,21 +42,21 @@ func opusEncoding(f Format) opus.EncoderConfig {
 	}
 }
 
-// opusEncoder is opus.Encoder as a StateCopier. It finds pauses by itself: libopus takes as long for that as to encode them.
+// opusEncoder adapts opus.Encoder to StateCopier. It detects silence itself, because libopus takes as long to detect it as to encode it.
 type opusEncoder struct {
 	*opus.Encoder
-	pauses bool
-	hushed int // packets in a row
+	pauses        bool
+	silentPackets int // consecutive
 }
 
-// As libopus has it, a pause begins after 10 packets, and then every 20th tells of the noise.
+// As in libopus, DTX begins after 10 packets, and then every 20th updates the comfort noise.
 const pauseAfter, noiseEvery = 10, 20
 
 func (e *opusEncoder) Encode(dst []byte, pcm []int16) (int, error) {
-	if e.hushed++; !e.pauses || !Hushed(pcm) {
-		e.hushed = 0
+	if e.silentPackets++; !e.pauses || !IsSilent(pcm) {
+		e.silentPackets = 0
 	}
-	if e.hushed > pauseAfter && e.hushed%noiseEvery != 0 {
+	if e.silentPackets > pauseAfter && e.silentPackets%noiseEvery != 0 {
 		return 0, nil
 	}
 	return e.Encoder.Encode(dst, pcm)
@@ -66,7 +65,7 @@ func (e *opusEncoder) Encode(dst []byte, pcm []int16) (int, error) {
 func (e *opusEncoder) CopyState(from Encoder) bool {
 	other, ok := from.(*opusEncoder)
 	if ok = ok && e.Encoder.CopyState(other.Encoder); ok {
-		e.hushed = other.hushed
+		e.silentPackets = other.silentPackets
 	}
 	return ok
 }

@@ -8,8 +8,7 @@ import (
 	"github.com/conclave-voice/conclave/media/codec/speex"
 )
 
-// Speex is Speex by libspeex, narrowband and wideband. A peer that is told nothing sends
-// narrowband at 8 kbit/s; we would rather have 15 (mode 5).
+// Speex returns the narrowband and wideband libspeex codecs. By default a peer sends narrowband at 8 kbit/s; we request 15 (mode 5).
 func Speex() []Codec {
 	library, err := speex.Open()
 	codecs := make([]Codec, 2)
@@ -29,8 +28,7 @@ func Speex() []Codec {
 	return codecs
 }
 
-// speexEncoding is the first mode of those that the peer prefers and we have, or what we like
-// if it takes any. What a peer prefers that says nothing is in RFC 5574 section 4.1.
+// speexEncoding selects the first of the peer's modes that we support, or our own choice for "any". RFC 5574 section 4.1 has the defaults.
 func speexEncoding(f Format) speex.EncoderConfig {
 	c := speex.EncoderConfig{SampleRate: f.SampleRate}
 	modes, said := Parameters(f.Peer).Get("mode")

@@ -7,12 +7,11 @@ import (
 	"time"
 )
 
-// What must hold for every codec: the tick does not allocate, and no payload or
-// destination makes it panic.
+// Properties of every codec: the tick does not allocate, and no payload or destination makes it panic.
 
 func TestNoAllocation(t *testing.T) {
 	registry := All(48000, false)
-	if raceEnabled { // it drops what sync.Pool keeps, where calls of libraries have their arguments
+	if raceEnabled { // the race detector drops sync.Pool items, which hold the arguments of library calls
 		registry = Standard()
 	}
 	for _, c := range registry.Codecs() {
@@ -38,8 +37,7 @@ func TestSeveralFrames(t *testing.T) {
 	}
 }
 
-// through is what comes out of PCM that is encoded and decoded, with so many samples in
-// each payload.
+// through encodes and decodes pcm, with size samples per payload.
 func through(t *testing.T, c Codec, pcm []int16, size int) (out []int16) {
 	t.Helper()
 	encoder, decoder, _, payload := stream(t, c)

@@ -74,7 +74,7 @@ func TestChangeOfEncoders(t *testing.T) {
 	}
 }
 
-// An encoder that takes over another one's state goes on exactly where that is.
+// An encoder that copies another's state continues its stream exactly.
 func TestCopyState(t *testing.T) {
 	without, with := pair(t)
 	c := G722()

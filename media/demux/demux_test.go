@@ -22,7 +22,7 @@ func (p *port) add(name string, peer Peer) *Call[string] {
 	return c
 }
 
-// talks adds a call that has been found.
+// talks adds a latched call.
 func (p *port) talks(name string, peer Peer, from string, ssrc uint32) *Call[string] {
 	p.t.Helper()
 	peer.Source, peer.Heard = at(from), at(from).Addr()
@@ -31,7 +31,7 @@ func (p *port) talks(name string, peer Peer, from string, ssrc uint32) *Call[str
 	return c
 }
 
-// gives has a packet come, which is to be given to a call; "" is nobody.
+// gives checks that a packet is routed to the call want; "" means none.
 func (p *port) gives(from string, ssrc uint32, want string) {
 	p.t.Helper()
 	p.sequence++
@@ -50,7 +50,7 @@ func behindNAT(signalsFrom string) Peer {
 	return Peer{Host: netip.MustParseAddr(signalsFrom), Signalled: at("192.168.1.2:4000")}
 }
 
-func TestTheHostTellsSoughtCallsApart(t *testing.T) {
+func TestHostDistinguishesUnlatchedCalls(t *testing.T) {
 	p := newPort(t)
 	p.add("a", gateway("192.0.2.1:4000"))
 	p.add("b", gateway("192.0.2.2:4000"))
@@ -61,7 +61,7 @@ func TestTheHostTellsSoughtCallsApart(t *testing.T) {
 	p.gives("192.0.2.2:4002", 4, "c")
 }
 
-func TestWhoSentBeforeACallIsNotThatCall(t *testing.T) {
+func TestStreamOlderThanACallIsNotMatched(t *testing.T) {
 	p := newPort(t)
 	p.gives("192.0.2.1:5000", 1, "")
 	p.Remove(p.talks("gone", behindNAT("192.0.2.1"), "192.0.2.1:5002", 2))
@@ -71,10 +71,10 @@ func TestWhoSentBeforeACallIsNotThatCall(t *testing.T) {
 		p.gives("192.0.2.1:5002", 2, "")
 		p.Age()
 	}
-	p.gives("192.0.2.1:5002", 3, "new") // the same telephone has dialled again
+	p.gives("192.0.2.1:5002", 3, "new") // the same phone has dialled again
 }
 
-func TestEarlyMediaIsNobodyElses(t *testing.T) {
+func TestEarlyMediaGoesToNoOtherCall(t *testing.T) {
 	p := newPort(t)
 	p.add("phone", behindNAT("192.0.2.1"))
 	rings := p.add("rings", Peer{Host: netip.MustParseAddr("198.51.100.1")})
@@ -97,7 +97,7 @@ func TestAStreamIsFollowed(t *testing.T) {
 	p := newPort(t)
 	p.talks("a", behindNAT("192.0.2.1"), "192.0.2.1:5000", 1)
 	p.talks("b", behindNAT("192.0.2.1"), "192.0.2.1:5002", 2)
-	p.gives("192.0.2.1:6000", 3, "") // either may have begun anew
+	p.gives("192.0.2.1:6000", 3, "") // either may have restarted
 	p.gives("192.0.2.1:5000", 1, "a")
 	p.gives("192.0.2.1:6000", 3, "b")
 	p.add("new", behindNAT("192.0.2.1"))
@@ -161,15 +161,15 @@ func TestNothingIsLeft(t *testing.T) {
 	p := newPort(t)
 	c := p.talks("a", behindNAT("192.0.2.1"), "192.0.2.1:5000", 1)
 	p.Remove(c)
-	for i := range uint32(3 * maxStrangers) {
+	for i := range uint32(3 * maxUnknownStreams) {
 		p.gives("198.51.100.1:9", i, "")
 	}
-	if n := len(p.strangers.recent); n > maxStrangers {
+	if n := len(p.unknownStreams.recent); n > maxUnknownStreams {
 		t.Errorf("%d strangers are remembered", n)
 	}
 	p.Age()
 	p.Age()
-	if n := p.Len() + len(p.sought) + len(p.holders) + len(p.hosts) + len(p.ssrcs) + len(p.byAddress) + len(p.byStream) + len(p.strangers.older); n != 0 {
+	if n := p.Len() + len(p.unlatched) + len(p.holders) + len(p.hosts) + len(p.ssrcs) + len(p.byAddress) + len(p.byStream) + len(p.unknownStreams.older); n != 0 {
 		t.Errorf("left: %+v", p.Table)
 	}
 }

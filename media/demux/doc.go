@@ -8,7 +8,6 @@
 //	secure.go     ICE checks and DTLS handshakes
 //	fit.go        whether another call can be told apart from those at a port
 //
-// A call's source is open ("sought") until its first packets arrive, because a NAT or a gateway may send them from an
-// address other than that in the SDP. The table only says which call a packet may belong to. Package session decides
-// whether that call accepts it.
+// A call is unlatched until its first packets arrive, because a NAT or a gateway may send them from an address other than that in the SDP.
+// The table only finds the call that a packet may belong to. Package session decides whether that call accepts it.
 package demux

@@ -23,23 +23,23 @@ const (
 	Never
 )
 
-// Fit says how well the peer of a call would fit in. That call may be in the table.
+// Fit rates how well a call's peer could be distinguished at this port. The call may already be in the table.
 func (t *Table[T]) Fit(c *Call[T], p Peer) Fit {
 	fit := Clear
 	for _, a := range p.addresses() {
 		others := without(slices.Clone(t.holders[a]), c)
-		if !apart(&p, others) {
+		if !distinguishable(&p, others) {
 			return Never
 		}
-		if len(others) > 0 || t.strangers.from(a) {
+		if len(others) > 0 || t.unknownStreams.from(a) {
 			fit = Likely
 		}
 	}
-	if !p.Sought() {
+	if !p.Unlatched() {
 		return fit
 	}
 	hosts := p.hosts()
-	for _, o := range t.sought {
+	for _, o := range t.unlatched {
 		switch neighbour := slices.ContainsFunc(hosts, o.peer.at); {
 		case o == c:
 		case p.Hidden() && o.peer.Hidden() && (neighbour || p.anywhere() || o.peer.anywhere()):
@@ -55,7 +55,7 @@ func (t *Table[T]) Fit(c *Call[T], p Peer) Fit {
 	return fit
 }
 
-// Symmetric says whether a host has shown that it sends from the ports in its SDPs (RFC 4961).
+// Symmetric reports whether a host has been seen to send from the ports in its SDPs (RFC 4961).
 func (t *Table[T]) Symmetric(host netip.Addr) bool {
 	return slices.ContainsFunc(t.hosts[host], func(c *Call[T]) bool { return c.peer.Source.Addr() == host && c.peer.Source == c.peer.Signalled })
 }

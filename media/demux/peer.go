@@ -7,39 +7,39 @@ import (
 	"github.com/conclave-voice/conclave/media/addresses"
 )
 
-// Peer is what is known of the other end of a call. What is not known has the zero value.
+// Peer describes the remote end of a call. Unknown fields are zero.
 type Peer struct {
-	Host      netip.Addr     // where its SIP comes from
-	Heard     netip.Addr     // where its RTP has come from, at another node perhaps
-	Signalled netip.AddrPort // where its SDP says that it takes RTP
-	RTCP      netip.AddrPort // and RTCP
-	Source    netip.AddrPort // where its RTP has come from since that SDP
-	Previous  netip.AddrPort // and before, until there is a Source
-	SSRC      uint32         // that its SDP names
-	HeardSSRC uint32         // that it had when it was found, at another node perhaps
-	Ufrag     string         // by which its checks of ICE ask for the call; Signalled is then where they have come from
+	Host      netip.Addr     // source of its SIP
+	Heard     netip.Addr     // source of its RTP, possibly at another node
+	Signalled netip.AddrPort // RTP address in its SDP
+	RTCP      netip.AddrPort // RTCP address in its SDP
+	Source    netip.AddrPort // source of its RTP since that SDP
+	Previous  netip.AddrPort // the earlier source, until Source is set
+	SSRC      uint32         // from its SDP
+	HeardSSRC uint32         // seen when it was latched, possibly at another node
+	Ufrag     string         // identifies the call in ICE checks; Signalled is then their source
 	Exact     bool           // it sends just as its SDP says, as our nodes do
 }
 
-// Answered says whether the peer's SDP is there.
+// Answered reports whether the peer's SDP has arrived.
 func (p *Peer) Answered() bool { return p.Signalled.IsValid() }
 
-// Sought says whether its packets may come from an address that is not known yet.
-func (p *Peer) Sought() bool {
+// Unlatched reports whether the peer's packets may come from an address that is not known yet.
+func (p *Peer) Unlatched() bool {
 	return !p.Source.IsValid() && !(p.Exact && p.Answered()) && p.Ufrag == ""
 }
 
-// Hidden says whether its SDP is of no help in finding it, as behind a NAT.
+// Hidden reports whether the peer's SDP does not reveal its source, as behind a NAT.
 func (p *Peer) Hidden() bool {
 	named := p.Signalled.Addr()
 	return p.Answered() && !p.Exact && (named.IsUnspecified() || !addresses.Plausible(named, p.Host))
 }
 
-// anywhere says whether not even its host is known: its SIP may come by way of a proxy.
+// anywhere reports whether even the peer's host is unknown: its SIP may come through a proxy.
 func (p *Peer) anywhere() bool { return p.Hidden() && !p.Heard.IsValid() }
 
-// addresses are those whose packets are the peer's without a doubt. That in a hidden peer's SDP is none of them: many homes
-// have a telephone at 192.168.1.2.
+// addresses returns the sources that are certainly the peer's. A hidden peer's SDP address is excluded: many homes have a phone at
+// 192.168.1.2.
 func (p *Peer) addresses() []netip.AddrPort {
 	if p.Hidden() {
 		return distinct(p.Source, p.Previous)
@@ -47,7 +47,7 @@ func (p *Peer) addresses() []netip.AddrPort {
 	return distinct(p.Source, p.Previous, p.Signalled)
 }
 
-// hosts are where its packets are likely to come from.
+// hosts returns the peer's likely source hosts.
 func (p *Peer) hosts() []netip.Addr {
 	if p.Hidden() {
 		return distinct(p.Host, p.Heard)
@@ -55,12 +55,12 @@ func (p *Peer) hosts() []netip.Addr {
 	return distinct(p.Host, p.Heard, p.Signalled.Addr())
 }
 
-// at says whether a host is one of them.
+// at reports whether host is among p.hosts.
 func (p *Peer) at(host netip.Addr) bool {
 	return host == p.Host || host == p.Heard || host == p.Signalled.Addr()
 }
 
-// distinct are the values that are not zero, each once.
+// distinct returns the non-zero values without duplicates.
 func distinct[T comparable](values ...T) (list []T) {
 	var zero T
 	for _, v := range values {

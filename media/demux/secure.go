@@ -6,9 +6,9 @@ import (
 	"strings"
 )
 
-// What encrypted calls send before their RTP. Its first octet tells what it is (RFC 7983).
+// Encrypted calls send STUN and DTLS before RTP. The first octet identifies the protocol (RFC 7983).
 
-// IsSTUN says whether a datagram is a check of ICE, by its looks.
+// IsSTUN reports whether a datagram looks like an ICE check.
 func IsSTUN(b []byte) bool {
 	const magicCookie = 0x2112A442
 	return len(b) >= stunHeader && b[0] < 4 && binary.BigEndian.Uint32(b[4:]) == magicCookie
@@ -16,10 +16,10 @@ func IsSTUN(b []byte) bool {
 
 const stunHeader = 20
 
-// IsDTLS says whether it is part of a handshake.
+// IsDTLS reports whether a datagram is a DTLS record.
 func IsDTLS(b []byte) bool { return len(b) > 0 && b[0] >= 20 && b[0] <= 63 }
 
-// STUN is the call that a check asks for, or nil. Whether it knows the password is for that call to see.
+// STUN returns the call that an ICE check addresses, or nil. That call must verify the password.
 func (t *Table[T]) STUN(b []byte) *Call[T] { return t.byUfrag[Ufrag(b)] }
 
 // Ufrag returns our part of the user name in a check, or "".
@@ -36,14 +36,15 @@ func Ufrag(b []byte) string {
 	return ""
 }
 
-// DTLS is the call that a part of a handshake is of, or nil. With the wrong call it would fail, for the certificate is another.
+// DTLS returns the call that a handshake record belongs to, or nil. With the wrong call the handshake fails, because the certificate
+// differs.
 func (t *Table[T]) DTLS(from netip.AddrPort) *Call[T] {
 	if holders := t.holders[from]; len(holders) > 0 {
 		return holders[0]
 	}
-	if c, n := one(t.sought, func(c *Call[T]) bool { return c.peer.at(from.Addr()) }); n > 0 {
+	if c, n := one(t.unlatched, func(c *Call[T]) bool { return c.peer.at(from.Addr()) }); n > 0 {
 		return c
 	}
-	c, _ := one(t.sought, func(*Call[T]) bool { return true })
+	c, _ := one(t.unlatched, func(*Call[T]) bool { return true })
 	return c
 }

@@ -6,24 +6,24 @@ import (
 	"slices"
 )
 
-// Packet is what tells whose an RTP packet is.
+// Packet holds the fields by which an RTP packet is demultiplexed.
 type Packet struct {
 	From     netip.AddrPort
 	SSRC     uint32
 	Sequence uint16
 }
 
-// moment orders what happens at a port: it counts the packets that have come there.
+// moment is a port's logical clock: the number of packets received.
 type moment uint64
 
-// Call is one of those at a port.
+// Call is a call's entry in a Table.
 type Call[T any] struct {
 	// Of the last packet that came from one of its addresses.
-	heard    moment // 0: none has come
+	heard    moment // 0: none yet
 	ssrc     uint32
 	sequence uint16
 
-	Value T // is its owner's
+	Value T // for the owner's use
 
 	peer   Peer
 	joined moment
@@ -31,38 +31,38 @@ type Call[T any] struct {
 
 // Table has the calls at one port. Make it with NewTable.
 type Table[T any] struct {
-	now     moment
-	calls   []*Call[T]
-	sought  []*Call[T]
-	holders index[netip.AddrPort, T] // in the order in which they came by the address
-	hosts   index[netip.Addr, T]
-	ssrcs   index[uint32, T]
+	now       moment
+	calls     []*Call[T]
+	unlatched []*Call[T]
+	holders   index[netip.AddrPort, T] // in the order in which they acquired the address
+	hosts     index[netip.Addr, T]
+	ssrcs     index[uint32, T]
 
-	// What holders says, for one look: who has an address alone, and who has one stream from it.
+	// Derived from holders, for a single lookup: the calls that own an address, and those that own one stream from it.
 	byAddress map[netip.AddrPort]*Call[T]
 	byStream  map[stream]*Call[T]
 
 	byUfrag map[string]*Call[T]
 
-	strangers strangers
+	unknownStreams unknownStreams
 }
 
-// NewTable makes one without calls.
+// NewTable returns an empty table.
 func NewTable[T any]() *Table[T] {
 	return &Table[T]{holders: index[netip.AddrPort, T]{}, hosts: index[netip.Addr, T]{}, ssrcs: index[uint32, T]{},
 		byAddress: map[netip.AddrPort]*Call[T]{}, byStream: map[stream]*Call[T]{}, byUfrag: map[string]*Call[T]{}}
 }
 
-// Len is how many calls there are.
+// Len returns the number of calls.
 func (t *Table[T]) Len() int { return len(t.calls) }
 
-// Calls are all. The list must not be changed.
+// Calls returns all calls. The list must not be changed.
 func (t *Table[T]) Calls() []*Call[T] { return t.calls }
 
-// Used says whether any RTP has come.
+// Used reports whether any RTP has arrived.
 func (t *Table[T]) Used() bool { return t.now > 0 }
 
-// Only is the call that has the port to itself, or nil.
+// Only returns the port's sole call, or nil.
 func (t *Table[T]) Only() *Call[T] {
 	if len(t.calls) != 1 {
 		return nil
@@ -70,14 +70,14 @@ func (t *Table[T]) Only() *Call[T] {
 	return t.calls[0]
 }
 
-// Add takes a call in, before its peer is told of the port. So no stream that has come until now is that call's.
+// Add adds a call, before its peer learns the port. So no earlier stream belongs to it.
 func (t *Table[T]) Add(c *Call[T], p Peer) {
 	c.joined = t.now
 	t.calls = append(t.calls, c)
 	t.Update(c, p)
 }
 
-// Update takes note of what is known of a call's peer now.
+// Update replaces the description of a call's peer.
 func (t *Table[T]) Update(c *Call[T], p Peer) {
 	before, after := c.peer.addresses(), p.addresses()
 	for _, a := range before {
@@ -85,7 +85,7 @@ func (t *Table[T]) Update(c *Call[T], p Peer) {
 		if !slices.Contains(after, a) {
 			t.holders.remove(c, a)
 			if c.heard != 0 {
-				t.strangers.disown(Packet{a, c.ssrc, c.sequence})
+				t.unknownStreams.disown(Packet{a, c.ssrc, c.sequence})
 			}
 		}
 	}
@@ -100,10 +100,10 @@ func (t *Table[T]) Update(c *Call[T], p Peer) {
 	}
 	t.hosts.remove(c, c.peer.hosts()...)
 	t.hosts.add(c, p.hosts()...)
-	if t.sought = without(t.sought, c); p.Sought() {
-		t.sought = append(t.sought, c)
+	if t.unlatched = without(t.unlatched, c); p.Unlatched() {
+		t.unlatched = append(t.unlatched, c)
 	}
-	if seen := t.strangers.of(stream{p.Source, p.HeardSSRC}); seen != nil && !slices.Contains(before, p.Source) {
+	if seen := t.unknownStreams.of(stream{p.Source, p.HeardSSRC}); seen != nil && !slices.Contains(before, p.Source) {
 		t.adopt(c, p.HeardSSRC)
 		c.heard, c.sequence = seen.last, seen.sequence
 	}
@@ -113,25 +113,25 @@ func (t *Table[T]) Update(c *Call[T], p Peer) {
 	}
 }
 
-// Remove takes a call out. What its peer goes on sending is nobody's.
+// Remove removes a call. Further packets from its peer match no call.
 func (t *Table[T]) Remove(c *Call[T]) {
-	if c.peer.Sought() {
-		t.strangers.orphan(&c.peer, c.joined)
+	if c.peer.Unlatched() {
+		t.unknownStreams.orphan(&c.peer, c.joined)
 	}
 	t.Update(c, Peer{})
 	t.ssrcs.remove(c, c.ssrc)
-	t.calls, t.sought = without(t.calls, c), without(t.sought, c)
+	t.calls, t.unlatched = without(t.calls, c), without(t.unlatched, c)
 }
 
-// route settles who gets the packets from an address. Those who share one are told apart by SSRC. So is a node of ours from the
-// start, whose next call may be heard before its SDP is here.
+// route assigns the packets from an address. Calls that share one are distinguished by SSRC. Calls from our own nodes always are, because
+// a node's next call may send RTP before its SDP arrives.
 func (t *Table[T]) route(a netip.AddrPort) {
 	holders := t.holders[a]
 	if len(holders) == 1 && !(holders[0].peer.Exact && holders[0].peer.SSRC != 0) {
 		t.byAddress[a] = holders[0]
 		return
 	}
-	for _, c := range slices.Backward(holders) { // the first keeps what it has
+	for _, c := range slices.Backward(holders) { // the earliest holder wins
 		if c.peer.SSRC != 0 {
 			t.byStream[stream{a, c.peer.SSRC}] = c
 		} else if c == holders[0] && c.heard != 0 {
@@ -147,26 +147,26 @@ func (t *Table[T]) unroute(a netip.AddrPort) {
 	}
 }
 
-// Clashes says whether a call's SDP names an address that another call has had first, and no SSRC tells the two apart. Such a
-// call must be sent nothing, for the peer could not tell them apart either.
+// Clashes reports whether a call's SDP names an address that another call had first, and no SSRC distinguishes them. Nothing must be sent
+// for such a call, because the peer could not distinguish them either.
 func (t *Table[T]) Clashes(c *Call[T]) bool {
 	holders := t.holders[c.peer.Signalled]
 	at := slices.Index(holders, c)
-	return at > 0 && !apart(&c.peer, holders[:at])
+	return at > 0 && !distinguishable(&c.peer, holders[:at])
 }
 
-// apart says whether SSRCs in SDPs tell a peer from others at its address.
-func apart[T any](p *Peer, others []*Call[T]) bool {
+// distinguishable reports whether signalled SSRCs separate a peer from the others at its address.
+func distinguishable[T any](p *Peer, others []*Call[T]) bool {
 	return !slices.ContainsFunc(others, func(o *Call[T]) bool { return p.SSRC == 0 || o.peer.SSRC == 0 || p.SSRC == o.peer.SSRC })
 }
 
-// RTP is the call that a packet is of, or nil.
+// RTP returns the call that a packet belongs to, or nil.
 func (t *Table[T]) RTP(p Packet) *Call[T] {
 	t.now++
 	c := t.byAddress[p.From]
 	if c == nil {
 		if c = t.byStream[stream{p.From, p.SSRC}]; c == nil {
-			return t.stranger(p)
+			return t.matchUnknown(p)
 		}
 	}
 	if c.heard == 0 || c.ssrc != p.SSRC {
@@ -179,14 +179,14 @@ func (t *Table[T]) RTP(p Packet) *Call[T] {
 	return c
 }
 
-// adopt makes an SSRC that of a call.
+// adopt assigns an SSRC to a call.
 func (t *Table[T]) adopt(c *Call[T], ssrc uint32) {
 	t.ssrcs.remove(c, c.ssrc)
 	t.ssrcs.add(c, ssrc)
 	c.ssrc = ssrc
 }
 
-// RTCP is the call that a report is of, or nil. Behind a NAT it comes from any port, and is known by its sender's SSRC.
+// RTCP returns the call that a report belongs to, or nil. Behind a NAT it may come from any port, and is matched by its sender's SSRC.
 func (t *Table[T]) RTCP(from netip.AddrPort, sender uint32) *Call[T] {
 	if c := t.Only(); c != nil {
 		return c
@@ -202,7 +202,7 @@ func (t *Table[T]) RTCP(from netip.AddrPort, sender uint32) *Call[T] {
 	return c
 }
 
-// one is the call for which something holds, if that is just one, and for how many it holds.
+// one returns the call that satisfies holds, if it is unique, and the number of matches.
 func one[T any](calls []*Call[T], holds func(*Call[T]) bool) (found *Call[T], n int) {
 	for _, c := range calls {
 		if holds(c) {
@@ -216,7 +216,7 @@ func one[T any](calls []*Call[T], holds func(*Call[T]) bool) (found *Call[T], n 
 	return found, n
 }
 
-// index finds calls by something that several may have.
+// index maps a non-unique key to calls.
 type index[K comparable, T any] map[K][]*Call[T]
 
 func (x index[K, T]) add(c *Call[T], keys ...K) {

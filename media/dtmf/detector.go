@@ -30,7 +30,7 @@ type Detector struct {
 	filled int
 
 	last    finding // of the block before
-	run     int     // blocks in a row that go on with last.digit
+	run     int     // consecutive blocks with last.digit
 	digit   Digit   // being held down: reported, and not yet followed by a pause
 	missing int     // blocks in a row without digit
 	tail    bool    // the block is the first without a tone that had been suspected
@@ -38,7 +38,7 @@ type Detector struct {
 
 // finding is a block that holds the two frequencies of a key.
 type finding struct {
-	digit     Digit // 0: it does not
+	digit     Digit // 0: none
 	row, col  int
 	low, high phasor
 }
@@ -53,9 +53,8 @@ func NewDetector() *Detector {
 	return d
 }
 
-// Process listens to the next frame, 20 ms of 8 kHz audio. ok says that digit was
-// recognized in this frame. Any other length is taken too, but of more than one
-// digit in 50 ms or longer only the last is told.
+// Process analyses the next frame, 20 ms of 8 kHz audio. ok reports whether digit was recognized in it. Other lengths work too, but if a
+// frame of 50 ms or more has several digits, only the last is returned.
 func (d *Detector) Process(pcm []int16) (digit Digit, ok bool) {
 	for _, s := range pcm {
 		d.block[d.filled] = float64(s)
@@ -70,9 +69,8 @@ func (d *Detector) Process(pcm []int16) (digit Digit, ok bool) {
 	return digit, ok
 }
 
-// Suspect says whether the last whole 10 ms of the audio belong to a tone, one
-// that is perhaps not yet long enough to be a digit, or has just ended. Who
-// blanks by this alone lets up to 30 ms of the beginning pass; [Filter] does not.
+// Suspect reports whether the last whole 10 ms belong to a tone, which may still be too short for a digit, or may have just ended.
+// Blanking by this alone leaks up to 30 ms of the onset; [Filter] does not.
 func (d *Detector) Suspect() bool {
 	return d.run >= suspectBlocks || (d.run > 0 && d.last.digit == d.digit) || d.tail
 }
@@ -84,7 +82,7 @@ func (d *Detector) step() Digit {
 	switch {
 	case f.digit == 0:
 		d.run = 0
-	case d.run > 0 && d.goesOn(f):
+	case d.run > 0 && d.continues(f):
 		d.run++
 	default:
 		d.run = 1
@@ -134,9 +132,8 @@ func (d *Detector) find() finding {
 	return finding{digit: keypad[row][col], row: row, col: col, low: low[row], high: high[col]}
 }
 
-// voiced says whether either frequency comes with its second harmonic, as in a
-// voice, which is what else has two strong frequencies. Where the low one's
-// harmonic cannot be told from the high frequency itself, it is not looked at.
+// voiced reports whether either frequency has a second harmonic, which indicates speech. The low tone's harmonic is ignored where it is
+// too close to the high tone.
 func (d *Detector) voiced(row, col int, lowPower, highPower float64) bool {
 	h := d.lowHarmonics[row]
 	if math.Abs(h.frequency-d.high[col].frequency) > sampleRate/blockSize &&
@@ -146,7 +143,7 @@ func (d *Detector) voiced(row, col int, lowPower, highPower float64) bool {
 	return d.highHarmonics[col].measure(&d.block).power() > maxHarmonic*highPower
 }
 
-// strongest gives the frequency of a group that leads the others clearly, or -1.
+// strongest returns the clearly dominant frequency of a group, or -1.
 func strongest(group *[4]phasor) (best int, power float64) {
 	second := 0.0
 	for i, p := range group {
@@ -163,9 +160,8 @@ func strongest(group *[4]phasor) (best int, power float64) {
 	return best, power
 }
 
-// goesOn says whether f is the same tone as that of the block before: the same
-// key, as loud, and of the right frequencies as the advance of their phases shows.
-func (d *Detector) goesOn(f finding) bool {
+// continues reports whether f is the previous block's tone: the same digit and level, and the right frequencies by their phase advance.
+func (d *Detector) continues(f finding) bool {
 	return f.digit == d.last.digit &&
 		steady(d.low[f.row], d.last.low, f.low) && steady(d.high[f.col], d.last.high, f.high)
 }

@@ -1,15 +1,15 @@
 package dtmf
 
-// Digit is a key: '0' to '9', '*', '#', 'A' to 'D'. The zero Digit is none.
+// Digit is a DTMF digit: '0' to '9', '*', '#', 'A' to 'D'. The zero Digit is none.
 type Digit byte
 
-// keys are the digits in the order of their event codes (RFC 4733 section 3.2).
-const keys = "0123456789*#ABCD"
+// digitsByCode lists the digits by event code (RFC 4733 section 3.2).
+const digitsByCode = "0123456789*#ABCD"
 
-// Valid says whether d is one of the sixteen keys.
+// Valid reports whether d is one of the sixteen digits.
 func (d Digit) Valid() bool { return d.code() >= 0 }
 
-// String gives the key, or nothing for the zero Digit.
+// String returns the digit, or "" for the zero Digit.
 func (d Digit) String() string {
 	if d == 0 {
 		return ""
@@ -19,8 +19,8 @@ func (d Digit) String() string {
 
 // code is the event code, or -1.
 func (d Digit) code() int {
-	for i := range len(keys) {
-		if keys[i] == byte(d) {
+	for i := range len(digitsByCode) {
+		if digitsByCode[i] == byte(d) {
 			return i
 		}
 	}

@@ -9,12 +9,10 @@ import (
 // blocksPerFrame is how many blocks of the detector a frame has.
 const blocksPerFrame = 2
 
-// Filter keeps tones out of the audio that passes through it. It gives each frame
-// one frame later, so that when a tone is known for one, at most 40 ms after it
-// began, all of it is still there to be blanked: nothing of it is heard, at the
-// cost of 20 ms of delay and of up to 10 ms of speech on either side of the tone.
+// Filter removes DTMF tones from audio. It delays each frame by one, so that a tone, which is detected within 40 ms, can be blanked
+// entirely. That costs 20 ms of delay, and up to 10 ms of speech on either side of the tone.
 //
-// What is not certain to be a key, but looks like one for 20 ms, is blanked too.
+// Audio that merely resembles a digit for 20 ms is blanked too.
 type Filter struct {
 	detector *Detector
 	down     *resample.Resampler
@@ -63,7 +61,7 @@ func (f *Filter) Process(pcm []int16) (digit Digit, ok bool) {
 	return digit, ok
 }
 
-// Blanked says whether any of the frame that Process gave last was blanked.
+// Blanked reports whether any part of the last frame from Process was blanked.
 func (f *Filter) Blanked() bool { return f.blanked }
 
 // blankBefore blanks what led to a suspicion at block i: the block with which it

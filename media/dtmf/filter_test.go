@@ -20,22 +20,22 @@ func filterFor(t testing.TB, rate int) *Filter {
 // and end anywhere in a frame.
 func TestNothingOfAToneIsHeard(t *testing.T) {
 	for _, rate := range []int{8000, 16000, 48000} {
-		for i := range len(keys) {
+		for i := range len(digitsByCode) {
 			for offset := 0; offset < 20; offset++ {
 				for _, length := range []time.Duration{50, 73, 120} {
-					tone, err := Generate(Digit(keys[i]), rate, length*time.Millisecond, -8)
+					tone, err := Generate(Digit(digitsByCode[i]), rate, length*time.Millisecond, -8)
 					if err != nil {
 						t.Fatal(err)
 					}
 					pcm := make([]int16, rate/2)
 					copy(pcm[rate/10+offset*rate/1000:], tone)
 					heard, digits := pass(filterFor(t, rate), pcm)
-					if digits != string(keys[i]) {
-						t.Fatalf("%d Hz: heard %q, want %c", rate, digits, keys[i])
+					if digits != string(digitsByCode[i]) {
+						t.Fatalf("%d Hz: heard %q, want %c", rate, digits, digitsByCode[i])
 					}
 					// A millisecond of the tone at full strength would be 1000.
 					if leak := leaked(heard, tone, rate); leak > 300 {
-						t.Errorf("%d Hz, key %c at %d ms for %d ms: leaked %.0f µs of tone", rate, keys[i], offset, length, leak)
+						t.Errorf("%d Hz, key %c at %d ms for %d ms: leaked %.0f µs of tone", rate, digitsByCode[i], offset, length, leak)
 					}
 				}
 			}

@@ -2,7 +2,7 @@ package dtmf
 
 import "math"
 
-// sampleRate is what the detector works at: the tones end at 1.7 kHz.
+// sampleRate is the detector's rate: the tones end at 1.7 kHz.
 const sampleRate = 8000
 
 // blockSize is the time resolution of the detector: 10 ms. Of a tone of 40 ms,
@@ -21,7 +21,7 @@ func newResonator(frequency float64) resonator {
 	return resonator{frequency: frequency, cos: math.Cos(w), sin: math.Sin(w), turn: w * blockSize}
 }
 
-// phasor is what a resonator finds in a block.
+// phasor is a resonator's output for one block.
 type phasor struct{ re, im float64 }
 
 // power is the mean square, in PCM units, of a sine that would leave p.

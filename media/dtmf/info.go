@@ -28,11 +28,9 @@ const (
 //	application/dtmf-relay   Signal=5 and Duration=160, a line each, in ms
 //	application/dtmf         5
 //
-// There is no standard for these; what telephones are known to vary is taken:
-// either form under either type, letters of either case, spaces about "=", any
-// line ends, further lines, the event codes 10 to 15 in place of * # A B C D, and
-// no or a zero duration, which gives 250 ms. The error wraps ErrContentType or
-// ErrInfo.
+// These have no standard, so the known variants are accepted: either form under either type, letters of either case, spaces around "=",
+// any line ends, further lines, the event codes 10 to 15 in place of * # A B C D, and a missing or zero duration, which means 250 ms. The
+// error wraps ErrContentType or ErrInfo.
 func ParseInfo(contentType string, body []byte) (Digit, time.Duration, error) {
 	media, _, err := mime.ParseMediaType(contentType)
 	// A broken parameter does not matter: none has a meaning here.
@@ -97,10 +95,10 @@ func parseSignal(text string) (Digit, error) {
 		return Digit(text[0]), nil
 	}
 	// Two digits are an event code, as in RFC 4733.
-	if code, err := strconv.ParseUint(text, 10, 8); err == nil && len(text) == 2 && code >= 10 && int(code) < len(keys) {
-		return Digit(keys[code]), nil
+	if code, err := strconv.ParseUint(text, 10, 8); err == nil && len(text) == 2 && code >= 10 && int(code) < len(digitsByCode) {
+		return Digit(digitsByCode[code]), nil
 	}
-	return 0, fmt.Errorf("%w: signal %q is not a DTMF digit, want one of %s", ErrInfo, text, keys)
+	return 0, fmt.Errorf("%w: signal %q is not a DTMF digit, want one of %s", ErrInfo, text, digitsByCode)
 }
 
 func parseDuration(text string) (time.Duration, error) {

@@ -2,35 +2,31 @@ package dtmf
 
 import "encoding/binary"
 
-// PayloadSize is that of one telephone event (RFC 4733 section 2.3).
+// PayloadSize is the size of one telephone event (RFC 4733 section 2.3).
 const PayloadSize = 4
 
-// maxDuration is the longest duration that an event's field holds. A longer event
-// goes on in a further segment (section 2.5.1.3).
+// maxDuration is the largest value of the duration field. A longer event continues in another segment (section 2.5.1.3).
 const maxDuration = 0xffff
 
-// remembered is how many presses are known when their packets come again: more than ten
-// seconds of the fastest dialling.
-const remembered = 16
+// maxKnownPresses bounds the history for detecting duplicates: more than ten seconds of the fastest dialling.
+const maxKnownPresses = 16
 
 // Receiver turns the packets of telephone events into digits: exactly one for each press,
 // with its first packet that arrives, whichever it is. The zero Receiver is ready for use.
 // It belongs to one RTP stream.
 //
-// By RFC 4733 the timestamp tells presses apart. Many senders give each packet one of its own,
-// or several presses the same. So it is looked at what two packets of a key, in the order in which
-// they were sent, say of each other ([packet.goesOn]).
+// In RFC 4733 the timestamp identifies a press. But many senders change it with each packet, or reuse it for several presses. So packets
+// of one digit are compared pairwise, in sending order ([packet.continues]).
 type Receiver struct {
-	known [remembered]press // a ring, the newest before next
+	known [maxKnownPresses]press // a ring, the newest before next
 	next  uint8
 	count uint8 // of the presses in known
 }
 
-// press is what has been seen of one press of a key: its packets from first to last, as they
-// were sent.
+// press holds the first and last packets seen of one key press, in sending order.
 type press struct{ first, last packet }
 
-// packet is what one says.
+// packet is a parsed telephone event.
 type packet struct {
 	timestamp uint32
 	sequence  uint16
@@ -40,30 +36,28 @@ type packet struct {
 	end       bool
 }
 
-// read is false if the packet has no key.
+// read returns false if the packet has no digit.
 func read(sequence uint16, timestamp uint32, marker bool, payload []byte) (packet, bool) {
-	if len(payload) < PayloadSize || int(payload[0]) >= len(keys) {
+	if len(payload) < PayloadSize || int(payload[0]) >= len(digitsByCode) {
 		return packet{}, false
 	}
 	return packet{sequence: sequence, timestamp: timestamp, marker: marker, code: payload[0], end: payload[1]&0x80 != 0,
 		duration: binary.BigEndian.Uint16(payload[2:])}, true
 }
 
-// Packet takes one packet, in any order and any number of times. Sequence number, timestamp and
-// marker are those of the RTP header. Codes that are not a key, and payloads that are too short,
-// are ignored.
+// Packet takes one packet, which may be reordered or duplicated. Sequence number, timestamp and marker come from the RTP header. Non-DTMF
+// events and short payloads are ignored.
 func (r *Receiver) Packet(sequence uint16, timestamp uint32, marker bool, payload []byte) (Digit, bool) {
 	p, ok := read(sequence, timestamp, marker, payload)
 	if !ok || r.follow(p) {
 		return 0, false
 	}
 	r.known[r.next] = press{first: p, last: p}
-	r.next, r.count = (r.next+1)%remembered, min(r.count+1, remembered)
-	return Digit(keys[p.code]), true
+	r.next, r.count = (r.next+1)%maxKnownPresses, min(r.count+1, maxKnownPresses)
+	return Digit(digitsByCode[p.code]), true
 }
 
-// Known takes a packet only if it belongs to a press that has been taken already, and says
-// whether it does.
+// Known reports whether a packet belongs to a known press, and records it only then.
 func (r *Receiver) Known(sequence uint16, timestamp uint32, marker bool, payload []byte) bool {
 	p, ok := read(sequence, timestamp, marker, payload)
 	return ok && r.follow(p)
@@ -72,27 +66,27 @@ func (r *Receiver) Known(sequence uint16, timestamp uint32, marker bool, payload
 // follow finds the press that a packet belongs to, the newest first, and adds it there.
 func (r *Receiver) follow(p packet) bool {
 	for i := range r.count {
-		if k := &r.known[(r.next+remembered-1-i)%remembered]; k.first.code == p.code && k.add(p) {
+		if k := &r.known[(r.next+maxKnownPresses-1-i)%maxKnownPresses]; k.first.code == p.code && k.add(p) {
 			return true
 		}
 	}
 	return false
 }
 
-// add is false if the packet is of another press of the key.
+// add returns false if the packet belongs to another press of the digit.
 func (k *press) add(p packet) bool {
 	switch {
 	case p.after(k.last):
-		if !k.last.goesOn(p) {
+		if !k.last.continues(p) {
 			return false
 		}
 		k.last = p
 	case k.first.after(p):
-		if !p.goesOn(k.first) {
+		if !p.continues(k.first) {
 			return false
 		}
 		k.first = p
-	default: // among them, unless the numbers have come round since
+	default: // within the press, unless the numbers have wrapped
 		return p.timestamp-k.first.timestamp <= k.last.timestamp-k.first.timestamp
 	}
 	return true
@@ -100,24 +94,24 @@ func (k *press) add(p packet) bool {
 
 func (p packet) after(q packet) bool { return int16(p.sequence-q.sequence) > 0 }
 
-// between is the least number of packets from the last update of one press to the second of the
-// next: the ends of the one (section 2.5.1.4) and the start of the other.
-const between = endPackets + 1
+// minPacketsBetween is the least number of packets from one press's last update to the next press's second packet: the end packets
+// (section 2.5.1.4) and one start packet.
+const minPacketsBetween = endPackets + 1
 
-// goesOn says whether a packet that was sent after p, of the same key, is of the same press.
-func (p packet) goesOn(later packet) bool {
+// continues reports whether a later packet of the same digit belongs to p's press.
+func (p packet) continues(later packet) bool {
 	step := later.timestamp - p.timestamp
 	switch {
 	case p.end && !later.end:
 		return false // whatever the timestamp
 	case step == 0:
-		return !later.marker || later.duration >= p.duration // some mark each packet
+		return !later.marker || later.duration >= p.duration // some senders mark every packet
 	case later.marker && later.duration <= p.duration:
 		return false
-	case !p.end && later.sequence-p.sequence <= between && step <= uint32(later.duration):
-		return true // it has lasted since then: there was no room for another press
+	case !p.end && later.sequence-p.sequence <= minPacketsBetween && step <= uint32(later.duration):
+		return true // its duration covers the step, and no other press fits in between
 	case !p.end && (step == uint32(p.duration) || step == maxDuration):
-		return true // the next segment; that before was of the longest duration, if its last packets are lost
+		return true // the next segment; if the previous one's last packets are lost, it had maxDuration
 	}
-	return step < uint32(p.duration) // no press begins while one lasts
+	return step < uint32(p.duration) // presses do not overlap
 }

@@ -14,8 +14,8 @@ import (
 // frame is 20 ms at 8 kHz.
 const frame = 160
 
-// line is what a caller has sent: audio, and keys by a sender. Audio has a sequence number, and no packet here.
-type line struct {
+// callerStream is a caller's audio and DTMF. Audio uses up sequence numbers, but has no packets here.
+type callerStream struct {
 	t        testing.TB
 	sequence uint16
 	clock    uint32 // of the audio
@@ -27,15 +27,15 @@ type numbered struct {
 	sequence uint16
 }
 
-// bend is what a sender makes of the packets of a press, which begins at a timestamp; audio goes on after
-// it. first is the timestamp of the call's first press.
-type bend func(packets []sent, first uint32) []sent
+// senderQuirk alters the packets of a press as some sender would; audio continues after it. first is the timestamp of the call's first
+// press.
+type senderQuirk func(packets []sent, first uint32) []sent
 
 // keep is the sender that bends nothing.
 func keep(packets []sent, _ uint32) []sent { return packets }
 
 // every changes packet after packet.
-func every(change func(i int, p *sent, first uint32)) bend {
+func every(change func(i int, p *sent, first uint32)) senderQuirk {
 	return func(packets []sent, first uint32) []sent {
 		for i := range packets {
 			change(i, &packets[i], first)
@@ -44,7 +44,7 @@ func every(change func(i int, p *sent, first uint32)) bend {
 	}
 }
 
-func both(a, b bend) bend {
+func both(a, b senderQuirk) senderQuirk {
 	return func(packets []sent, first uint32) []sent { return b(a(packets, first), first) }
 }
 
@@ -53,7 +53,7 @@ func (p *sent) duration() uint16   { return binary.BigEndian.Uint16(p.payload[2:
 func (p *sent) lasts(units uint16) { binary.BigEndian.PutUint16(p.payload[2:], units) }
 
 // senders are those of public reports, and the like of them.
-var senders = map[string]bend{
+var senders = map[string]senderQuirk{
 	"RFC 4733": keep,
 	"a new timestamp with each packet": every(func(i int, p *sent, _ uint32) {
 		p.timestamp += uint32(i * frame)
@@ -87,7 +87,7 @@ func sameTimestamp(_ int, p *sent, first uint32) { p.timestamp = first }
 func noMarker(_ int, p *sent, _ uint32)          { p.marker = false }
 
 // keys has a sender press keys, each for so many frames, with so many of audio after it.
-func (l *line) keys(digits string, by bend, frames, pause func() int) {
+func (l *callerStream) keys(digits string, by senderQuirk, frames, pause func() int) {
 	first := l.clock
 	for _, d := range digits {
 		n := uint32(frames() * frame)
@@ -101,7 +101,7 @@ func (l *line) keys(digits string, by bend, frames, pause func() int) {
 	}
 }
 
-func (l *line) heard(r *Receiver) string {
+func (l *callerStream) heard(r *Receiver) string {
 	var digits strings.Builder
 	for _, p := range l.packets {
 		if d, ok := r.Packet(p.sequence, p.timestamp, p.marker, p.payload[:]); ok {
@@ -119,7 +119,7 @@ func TestEachPressCountsOnce(t *testing.T) {
 	for name, by := range senders {
 		t.Run(name, func(t *testing.T) {
 			for _, start := range []uint32{0, 0xffffff00} {
-				l := &line{t: t, sequence: 65500, clock: start}
+				l := &callerStream{t: t, sequence: 65500, clock: start}
 				l.keys(digits, by, always(6), always(5))
 				if got := l.heard(&Receiver{}); got != digits {
 					t.Errorf("received %q, want %q", got, digits)
@@ -141,7 +141,7 @@ func TestEachPressCountsOnceWhateverTheNetworkDoes(t *testing.T) {
 	rapid.Check(t, func(rt *rapid.T) {
 		name := rapid.SampledFrom(names).Draw(rt, "sender")
 		random := rand.New(rand.NewPCG(rapid.Uint64().Draw(rt, "seed"), 1))
-		l := &line{t: t, sequence: uint16(random.Uint32()), clock: random.Uint32()}
+		l := &callerStream{t: t, sequence: uint16(random.Uint32()), clock: random.Uint32()}
 		digits := rapid.StringOfN(rapid.SampledFrom([]rune("1234*#")), 1, 20, -1).Draw(rt, "digits")
 		l.keys(digits, senders[name], func() int { return 6 + random.IntN(30) }, func() int { return 4 + random.IntN(100) })
 		l.disturb(random)
@@ -155,7 +155,7 @@ func TestEachPressCountsOnceWhateverTheNetworkDoes(t *testing.T) {
 }
 
 // disturb has a network do to the packets what networks do.
-func (l *line) disturb(random *rand.Rand) {
+func (l *callerStream) disturb(random *rand.Rand) {
 	type late struct {
 		numbered
 		at int
@@ -182,17 +182,17 @@ func (l *line) disturb(random *rand.Rand) {
 
 // A long press has segments that follow each other (RFC 4733 section 2.5.1.3), here with the last packets of
 // one and the first of the next one lost; or durations that begin anew.
-func TestLongKeyIsOneDigit(t *testing.T) {
+func TestLongPressIsOneDigit(t *testing.T) {
 	const units = 3*maxDuration + 500
 	for _, lose := range []int{0, 1, 5, 50} {
-		l := &line{t: t, clock: 0xffff0000}
+		l := &callerStream{t: t, clock: 0xffff0000}
 		l.keys("7", keep, always(units/frame), always(5))
 		l.packets = slices.DeleteFunc(l.packets, func(p numbered) bool { return int(p.duration()) <= lose*frame })
 		if got := l.heard(&Receiver{}); got != "7" {
 			t.Errorf("without the first %d packets of each segment: %q", lose, got)
 		}
 	}
-	round := &line{t: t}
+	round := &callerStream{t: t}
 	round.keys("77", func(packets []sent, _ uint32) []sent {
 		for i := range packets {
 			packets[i].timestamp = packets[0].timestamp
@@ -226,7 +226,7 @@ func TestReceiverCases(t *testing.T) {
 		"unknown events":           {[]numbered{other(16), other(255)}, ""},
 	} {
 		t.Run(name, func(t *testing.T) {
-			if got := (&line{packets: c.packets}).heard(&Receiver{}); got != c.want {
+			if got := (&callerStream{packets: c.packets}).heard(&Receiver{}); got != c.want {
 				t.Errorf("received %q, want %q", got, c.want)
 			}
 		})
@@ -235,7 +235,7 @@ func TestReceiverCases(t *testing.T) {
 
 // Known follows a key that is still held down.
 func TestKnownFollowsAPress(t *testing.T) {
-	l := &line{t: t}
+	l := &callerStream{t: t}
 	l.keys("11", senders["a new timestamp with each packet"], always(20), always(5))
 	var r Receiver
 	r.Packet(l.packets[0].sequence, l.packets[0].timestamp, true, l.packets[0].payload[:])

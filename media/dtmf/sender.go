@@ -26,7 +26,7 @@ type Sender struct {
 // power in dBm0, 0 to -63.
 func NewSender(d Digit, timestamp, duration, step uint32, level int) (*Sender, error) {
 	if !d.Valid() {
-		return nil, fmt.Errorf("dtmf: %q is not a DTMF digit, use one of %s", byte(d), keys)
+		return nil, fmt.Errorf("dtmf: %q is not a DTMF digit, use one of %s", byte(d), digitsByCode)
 	}
 	if step == 0 || step > maxDuration || duration == 0 {
 		return nil, fmt.Errorf("dtmf: duration %d and step %d must be at least 1, the step at most %d", duration, step, maxDuration)

@@ -2,7 +2,7 @@ package dtmf
 
 import "testing"
 
-// sent is a packet as a Sender gives it.
+// sent is a packet from a Sender.
 type sent struct {
 	timestamp uint32
 	marker    bool

@@ -48,17 +48,17 @@ func TestTalkOff(t *testing.T) {
 func TestSpandspHearsWhatWeGenerate(t *testing.T) {
 	spandsp := codectest.NewSpandsp(t)
 	var pcm []int16
-	for i := range len(keys) {
-		tone, err := Generate(Digit(keys[i]), sampleRate, 60_000_000, -12)
+	for i := range len(digitsByCode) {
+		tone, err := Generate(Digit(digitsByCode[i]), sampleRate, 60_000_000, -12)
 		if err != nil {
 			t.Fatal(err)
 		}
 		pcm = append(append(pcm, tone...), make([]int16, 60*ms)...)
 	}
-	if got := string(spandsp.Run(t, "dtmf", codectest.Bytes(pcm))); got != keys {
+	if got := string(spandsp.Run(t, "dtmf", codectest.Bytes(pcm))); got != digitsByCode {
 		t.Errorf("spandsp heard %q", got)
 	}
-	if got := listen(pcm); got != keys {
+	if got := listen(pcm); got != digitsByCode {
 		t.Errorf("we heard %q", got)
 	}
 }

@@ -12,7 +12,7 @@ var (
 	highTones = [4]float64{1209, 1336, 1477, 1633}
 )
 
-// keypad gives the key at each pair.
+// keypad maps each frequency pair to its digit.
 var keypad = [4][4]Digit{
 	{'1', '2', '3', 'A'},
 	{'4', '5', '6', 'B'},
@@ -32,7 +32,7 @@ func amplitude(level float64) float64 { return 32768 * math.Pow(10, (level-overl
 func Generate(d Digit, rate int, dur time.Duration, level float64) ([]int16, error) {
 	low, high, ok := d.tones()
 	if !ok {
-		return nil, fmt.Errorf("dtmf: %q is not a DTMF digit, use one of %s", byte(d), keys)
+		return nil, fmt.Errorf("dtmf: %q is not a DTMF digit, use one of %s", byte(d), digitsByCode)
 	}
 	if rate < 4000 || rate > 192000 || dur < 0 || dur > time.Minute {
 		return nil, fmt.Errorf("dtmf: a tone of %v at %d Hz: at most 1m, 4000..192000 Hz", dur, rate)

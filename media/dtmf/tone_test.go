@@ -43,7 +43,7 @@ func each(f func(want string, low, high float64, offset int)) {
 
 const ms = sampleRate / 1000
 
-func TestAllKeysAtAllLevels(t *testing.T) {
+func TestAllDigitsAtAllLevels(t *testing.T) {
 	for level := -5.0; level >= -30; level-- {
 		each(func(want string, low, high float64, offset int) {
 			if got := listen(dual(low, high, level, level, offset, 40*ms)); got != want {
@@ -140,7 +140,7 @@ func TestNoise(t *testing.T) {
 	}
 }
 
-func TestNoiseAloneAndMusicalTonesAreNoKeys(t *testing.T) {
+func TestNoiseAndMusicalTonesAreNotDigits(t *testing.T) {
 	random := rand.New(rand.NewPCG(5, 6))
 	pcm := make([]int16, 120*sampleRate)
 	for i := range pcm {
@@ -158,13 +158,13 @@ func TestNoiseAloneAndMusicalTonesAreNoKeys(t *testing.T) {
 }
 
 func TestGenerateAndItsRefusals(t *testing.T) {
-	for i := range len(keys) {
-		pcm, err := Generate(Digit(keys[i]), 8000, 60*time.Millisecond, -10)
+	for i := range len(digitsByCode) {
+		pcm, err := Generate(Digit(digitsByCode[i]), 8000, 60*time.Millisecond, -10)
 		if err != nil || len(pcm) != 480 {
 			t.Fatalf("%d samples, %v", len(pcm), err)
 		}
-		if got := listen(append(pcm, make([]int16, 480)...)); got != string(keys[i]) {
-			t.Errorf("generated %c, heard %q", keys[i], got)
+		if got := listen(append(pcm, make([]int16, 480)...)); got != string(digitsByCode[i]) {
+			t.Errorf("generated %c, heard %q", digitsByCode[i], got)
 		}
 	}
 	if _, err := Generate('E', 8000, time.Second, -10); err == nil {

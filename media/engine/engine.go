@@ -21,9 +21,9 @@ const FrameTime = 20 * time.Millisecond
 // late. A receiver's jitter buffer hides less than a frame.
 const lateAfter = 5 * time.Millisecond
 
-// much is how much processor time a worker's ticks take on average from which on its audio has a
+// heavyTick is how much processor time a worker's ticks take on average from which on its audio has a
 // part in it when they are late: a tenth of a processor. Below that, others have had the processors.
-const much = FrameTime / 10
+const heavyTick = FrameTime / 10
 
 // Ticker is called once in every FrameTime, by one goroutine at a time. It must
 // not block. now is the time since the engine was made; what is
@@ -66,7 +66,7 @@ type worker struct {
 // Option is about an engine that is made.
 type Option func(*Engine)
 
-// Sending says how the workers send. Without it, every datagram is sent at once.
+// Sending sets the workers' send method. By default, every datagram is sent at once.
 func Sending(m sockets.Method) Option { return func(e *Engine) { e.sending = m } }
 
 // New makes an engine with n workers; 0 means one for each processor.
@@ -87,7 +87,7 @@ func New(n int, options ...Option) *Engine {
 // Now is the time that tickers are told.
 func (e *Engine) Now() time.Duration { return time.Since(e.start) }
 
-// Active says whether there has been a tick within the last second.
+// Active reports whether there was a tick within the last second.
 func (e *Engine) Active() bool {
 	last := time.Duration(e.lastTick.Load())
 	return last > 0 && e.Now()-last < time.Second
@@ -174,14 +174,13 @@ func (e *Engine) tick(w *worker, due time.Duration, by *session.Traffic) time.Du
 			e.worst.Store(int64(late))
 		}
 	}
-	// After a stall (a stopped process, a paused machine) what was missed is not
-	// made up for: a burst of old audio would only be thrown away by the peers.
+	// Ticks missed in a stall (a stopped process, a paused machine) are skipped: the peers would discard a burst of old audio.
 	missed := 0
 	for ; begun >= due+FrameTime; due += FrameTime {
 		missed++
 	}
 	e.skipped.Add(uint64(missed))
-	if w.takes >= much {
+	if w.takes >= heavyTick {
 		e.own.Add(uint64(unpunctual + missed))
 	}
 	by.Missed(missed)
@@ -195,7 +194,7 @@ func (e *Engine) tick(w *worker, due time.Duration, by *session.Traffic) time.Du
 	return due + FrameTime
 }
 
-// tickAll ticks all tickers. One that panics is taken out, and the others go on.
+// tickAll ticks all tickers. One that panics is removed, and the others continue.
 func (w *worker) tickAll(now time.Duration, by *session.Traffic) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -214,7 +213,7 @@ func (w *worker) tickRest(now time.Duration, by *session.Traffic) {
 	}
 }
 
-// Load is what the engine has done since it was made.
+// Load holds the engine's statistics since its creation.
 type Load struct {
 	Ticks   uint64        // over all workers
 	Late    uint64        // ticks that began more than 5 ms late

@@ -128,7 +128,7 @@ func (f *faulty) Tick(now time.Duration, by *session.Traffic) {
 }
 
 // A ticker that panics is ticked no more; the others are, in that tick too.
-func TestATickerThatPanicsLeavesAlone(t *testing.T) {
+func TestPanicRemovesOnlyItsTicker(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		ctx, stop := context.WithCancel(t.Context())
 		e := New(1)
@@ -150,7 +150,7 @@ func TestATickerThatPanicsLeavesAlone(t *testing.T) {
 
 // Late ticks are the audio's own where there is much of it, and else those of others who have
 // had the processors.
-func TestWhoseLatenessItIs(t *testing.T) {
+func TestLatenessIsAttributed(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		for _, c := range []struct {
 			takes        time.Duration

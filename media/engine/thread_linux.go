@@ -8,9 +8,9 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// eager is by how much the threads that tick come before the others (nice), where the system
+// niceBoost is by how much the threads that tick come before the others (nice), where the system
 // allows it: audio that waits is heard, and nothing else that a node does is.
-const eager = 15
+const niceBoost = 15
 
 // ownThread keeps the goroutine on a thread of its own, before others in line for a
 // processor. It lasts as long as the goroutine, whose thread ends with it.
@@ -25,7 +25,7 @@ func ownThread() {
 // raise sets the best nice value that the system allows, at most eager below the present one. Without the right to any, all
 // threads are alike.
 func raise(present int, set func(nice int) error) {
-	for nice := max(present-eager, -20); nice < present && set(nice) != nil; nice++ {
+	for nice := max(present-niceBoost, -20); nice < present && set(nice) != nil; nice++ {
 	}
 }
 

@@ -10,28 +10,28 @@ import (
 // a busy node a worker sleeps in the kernel, which knows its priority. It wakes early, takes an idle processor of Go's scheduler,
 // and sleeps the rest of the time without giving that back. On a quiet node the timer will do, and costs less.
 const (
-	// tardy is how late a worker must wake to show that the node is busy. Any may take a millisecond.
-	tardy = 2 * time.Millisecond
+	// lateWakeUp is how late a worker must wake to show that the node is busy. Any may take a millisecond.
+	lateWakeUp = 2 * time.Millisecond
 	// lead is how early it wakes from then on.
 	lead = 8 * time.Millisecond
-	// waryTime is for how long.
-	waryTime = 10 * time.Second
+	// earlyWakeTime is for how long.
+	earlyWakeTime = 10 * time.Second
 	// spare is how many extra processors there are, so that a worker finds an idle one during a burst of other work.
 	spare = 10
 )
 
-// alarm is what a worker waits for its ticks by.
+// alarm wakes a worker for its ticks.
 type alarm struct {
-	now   func() time.Duration
-	sleep func(time.Duration) // sleeps in the kernel
-	keep  func(time.Duration) // sleeps, and keeps the processor; nil: there are too few for that
-	timer *time.Timer
-	wary  time.Duration // until when it wakes early
+	now        func() time.Duration
+	sleep      func(time.Duration) // sleeps in the kernel
+	keep       func(time.Duration) // sleeps without releasing the processor; nil if there are too few processors
+	timer      *time.Timer
+	earlyUntil time.Duration // until when it wakes early
 }
 
-// wait returns at a time; false: ctx is done.
+// wait blocks until due. It returns false if ctx is done.
 func (a *alarm) wait(ctx context.Context, due time.Duration) bool {
-	if a.keep != nil && due < a.wary {
+	if a.keep != nil && due < a.earlyUntil {
 		if left := due - lead - a.now(); left > 0 {
 			a.sleep(left)
 			a.woke(due - lead)
@@ -59,8 +59,8 @@ func (a *alarm) ring(ctx context.Context, at time.Duration) bool {
 
 // woke notes whether a sleep that should have ended at a time shows a busy node.
 func (a *alarm) woke(at time.Duration) {
-	if a.now()-at > tardy {
-		a.wary = at + waryTime
+	if a.now()-at > lateWakeUp {
+		a.earlyUntil = at + earlyWakeTime
 	}
 }
 

@@ -28,16 +28,16 @@ func TestAlarmRingsEarlyOnABusyNode(t *testing.T) {
 			a.wait(t.Context(), due)
 			return time.Since(begun) - due
 		}
-		if late := tick(tardy); late != tardy || tick(0) != 0 || kept != 0 || slept != 0 {
+		if late := tick(lateWakeUp); late != lateWakeUp || tick(0) != 0 || kept != 0 || slept != 0 {
 			t.Errorf("a quiet node: %v late, then it sleeps for %v and keeps its processor for %v", late, slept, kept)
 		}
-		tick(2 * tardy)
-		for range 2 * waryTime / FrameTime {
+		tick(2 * lateWakeUp)
+		for range 2 * earlyWakeTime / FrameTime {
 			if late := tick(7 * time.Millisecond); late != 0 || slept == 0 || kept != lead-7*time.Millisecond {
 				t.Fatalf("a busy node: %v late, it sleeps for %v and keeps its processor for %v", late, slept, kept)
 			}
 		}
-		for range waryTime / FrameTime {
+		for range earlyWakeTime / FrameTime {
 			tick(0)
 		}
 		if kept != 0 || slept != 0 {
@@ -55,7 +55,7 @@ func TestSpareProcessorsNeedSeveralCPUsAndNoLimit(t *testing.T) {
 }
 
 func TestPriorityIsRaisedAsFarAsAllowed(t *testing.T) {
-	for _, c := range []struct{ present, limit, want int }{{0, -20, -eager}, {0, -10, -10}, {0, 0, 0}, {-10, -20, -20}, {5, 19, 5}} {
+	for _, c := range []struct{ present, limit, want int }{{0, -20, -niceBoost}, {0, -10, -10}, {0, 0, 0}, {-10, -20, -20}, {5, 19, 5}} {
 		got := c.present
 		raise(c.present, func(nice int) error {
 			if nice < c.limit {

@@ -20,11 +20,11 @@ const (
 const wideband = 16000
 
 // codingFor is the coding for a voice of a rate, to a node of the same site or of another.
-func codingFor(rate int, near bool) coding {
+func codingFor(rate int, sameSite bool) coding {
 	switch {
 	case rate == 8000:
 		return narrow
-	case near:
+	case sameSite:
 		return plain
 	}
 	return wide
@@ -45,7 +45,7 @@ func (c coding) clock() int {
 	return 8000
 }
 
-// known says whether a payload type is one of them.
+// known reports whether c is an audio coding of media links.
 func (c coding) known() bool { return c == narrow || c == wide || c == plain }
 
 func (c coding) codec() codec.Codec {

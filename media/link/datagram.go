@@ -8,14 +8,14 @@ var buffers = sync.Pool{New: func() any { return new([maxDatagram]byte) }}
 
 // Send encrypts and sends a datagram. It is lost while the keys are being exchanged.
 func (h *Hub) Send(node string, content []byte) {
-	l, err := h.line(node)
+	l, err := h.link(node)
 	if err != nil {
 		return
 	}
 	b := buffers.Get().(*[maxDatagram]byte)
 	defer buffers.Put(b)
 	// A node that has restarted has other keys and another port, and does not greet us if it only wants to receive.
-	if l.Want(); l.Lost() > 4*keepTime {
+	if l.Want(); l.Lost() > 4*keepAliveInterval {
 		l.greet()
 	}
 	l.send(b[:0], [headerLength]byte{0: 2 << 6, 1: opaque}, content)

@@ -14,66 +14,66 @@ import (
 	"github.com/hashicorp/go-hclog"
 )
 
-// ID is a participant, as datagrams name it.
+// ID identifies a participant in datagrams.
 type ID [16]byte
 
-// IDOf is that of a participant.
+// IDOf returns a participant's ID.
 func IDOf(participant string) ID {
 	sum := sha256.Sum256([]byte(participant))
 	return ID(sum[:16])
 }
 
-// Conn is a socket for UDP, as a [net.UDPConn] is.
+// Conn is a UDP socket, such as [net.UDPConn].
 type Conn interface {
 	ReadFromUDPAddrPort(b []byte) (int, netip.AddrPort, error)
 	WriteToUDPAddrPort(b []byte, to netip.AddrPort) (int, error)
 	Close() error
 }
 
-// Config is what a Hub needs.
+// Config configures a Hub.
 type Config struct {
-	Conn    Conn           // takes and sends all datagrams; Run closes it
-	Address netip.AddrPort // that others are told of
-	// Greet tells a node our terms, and gives its own.
+	Conn    Conn           // carries all datagrams; Run closes it
+	Address netip.AddrPort // advertised to other nodes
+	// Greet sends our terms to a node, and returns the node's.
 	Greet func(ctx context.Context, node string, ours Terms) (Terms, error)
-	// Ask has a node pass on to this one what it hears of another: see PassOn.
-	Ask  func(ctx context.Context, node, of string) error
-	Near func(node string) bool // says whether a node is of this site
-	Now  func() time.Duration   // the clock of the mixers
-	// Deliver gets the datagrams of Hub.Send. A hub that has it needs neither Ask nor Near.
+	// RequestRelay asks node to relay another node's audio to this one: see [Hub.Relay].
+	RequestRelay func(ctx context.Context, node, of string) error
+	SameSite     func(node string) bool // reports whether a node is in this site
+	Now          func() time.Duration   // the clock of the mixers
+	// Deliver receives the datagrams of Hub.Send. If it is set, RequestRelay and SameSite are not needed.
 	Deliver func(node string, content []byte)
-	// Logger is for what goes wrong.
+	// Logger logs failures.
 	Logger hclog.Logger
 }
 
 // Hub is a node's end of all links. Make one with NewHub; call Run.
 type Hub struct {
-	config    Config
-	runs      sync.WaitGroup // questions to other nodes
-	open      context.Context
-	shut      context.CancelFunc
-	sent      atomic.Uint64
-	taken     atomic.Uint64
-	strangers atomic.Uint64
+	config   Config
+	runs     sync.WaitGroup // RPCs in flight
+	open     context.Context
+	shut     context.CancelFunc
+	sent     atomic.Uint64
+	taken    atomic.Uint64
+	rejected atomic.Uint64
 
 	mu     sync.RWMutex
 	closed bool
-	lines  map[string]*Line
-	from   map[netip.AddrPort]*Line // by where they send from
+	links  map[string]*Link
+	from   map[netip.AddrPort]*Link // by source address
 	voices map[ID][]*Voice          // a list is replaced, never changed
 }
 
-// NewHub makes one without links.
+// NewHub returns a hub without links.
 func NewHub(c Config) *Hub {
-	h := &Hub{config: c, lines: map[string]*Line{}, from: map[netip.AddrPort]*Line{}, voices: map[ID][]*Voice{}}
+	h := &Hub{config: c, links: map[string]*Link{}, from: map[netip.AddrPort]*Link{}, voices: map[ID][]*Voice{}}
 	h.open, h.shut = context.WithCancel(context.Background())
 	return h
 }
 
-// Close gives the socket of a hub back that has not run.
+// Close closes the socket of a hub that has not run.
 func (h *Hub) Close() { h.config.Conn.Close() }
 
-// start has another node asked something, beside what the hub does; false: the hub is closed.
+// start runs an RPC in the background. It returns false if the hub is closed.
 func (h *Hub) start(ask func(context.Context)) bool {
 	h.mu.RLock()
 	defer h.mu.RUnlock()
@@ -81,14 +81,14 @@ func (h *Hub) start(ask func(context.Context)) bool {
 		return false
 	}
 	h.runs.Go(func() {
-		ctx, cancel := context.WithTimeout(h.open, greetTime)
+		ctx, cancel := context.WithTimeout(h.open, greetTimeout)
 		defer cancel()
 		ask(ctx)
 	})
 	return true
 }
 
-// end waits for the questions that are left.
+// end waits for the remaining RPCs.
 func (h *Hub) end() {
 	h.mu.Lock()
 	h.closed = true
@@ -99,7 +99,7 @@ func (h *Hub) end() {
 // maxDatagram is longer than any that a hub sends.
 const maxDatagram = 2048
 
-// Run takes datagrams until ctx is done.
+// Run receives datagrams until ctx is done.
 func (h *Hub) Run(ctx context.Context) error {
 	stop := context.AfterFunc(ctx, func() {
 		h.shut()
@@ -107,7 +107,7 @@ func (h *Hub) Run(ctx context.Context) error {
 	})
 	defer stop()
 	defer h.end()
-	h.runs.Go(func() { h.keep(ctx) })
+	h.runs.Go(func() { h.keepAlive(ctx) })
 	b := make([]byte, maxDatagram)
 	for {
 		n, from, err := h.config.Conn.ReadFromUDPAddrPort(b)
@@ -122,18 +122,18 @@ func (h *Hub) Run(ctx context.Context) error {
 	}
 }
 
-// take takes one in, if it is expected.
+// take processes a datagram, if it is expected.
 func (h *Hub) take(b []byte, from netip.AddrPort) {
 	h.mu.RLock()
 	l := h.from[from]
 	h.mu.RUnlock()
 	if l == nil {
-		h.strangers.Add(1)
+		h.rejected.Add(1)
 		return
 	}
 	content, err := l.open(b)
 	if err != nil || len(content) <= len(ID{}) {
-		h.strangers.Add(1)
+		h.rejected.Add(1)
 		return
 	}
 	now := h.config.Now()
@@ -144,13 +144,13 @@ func (h *Hub) take(b []byte, from netip.AddrPort) {
 		return
 	}
 	id := ID(content[:len(ID{})])
-	if id == nobody {
-		l.kept(content[len(id):], now)
-		l.passOn(b[:headerLength], append(relayedKeepAlive[:], l.node...), now)
+	if id == keepAliveID {
+		l.receiveKeepAlive(content[len(id):], now)
+		l.relay(b[:headerLength], append(relayedKeepAlive[:], l.node...), now)
 		return
 	}
 	if id == relayedKeepAlive {
-		h.keptByDetour(string(content[len(id):]), now)
+		h.receiveRelayedKeepAlive(string(content[len(id):]), now)
 		return
 	}
 	h.mu.RLock()
@@ -166,13 +166,13 @@ func (h *Hub) take(b []byte, from netip.AddrPort) {
 	if taken {
 		h.taken.Add(1)
 	}
-	if direct { // else it would never come to rest
-		l.passOn(b[:headerLength], content, now)
+	if direct { // prevents relay loops
+		l.relay(b[:headerLength], content, now)
 	}
 }
 
-// found notes where a node sends from.
-func (h *Hub) found(l *Line, address netip.AddrPort) {
+// found records a node's source address.
+func (h *Hub) found(l *Link, address netip.AddrPort) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	if old := l.to.Load(); old != nil && h.from[*old] == l {
@@ -184,10 +184,10 @@ func (h *Hub) found(l *Line, address netip.AddrPort) {
 // Stats are counts since the hub began.
 type Stats struct {
 	Sent, Taken uint64 // datagrams
-	Strangers   uint64 // datagrams that no node of ours has sent
+	Rejected    uint64 // datagrams that are not from our nodes
 }
 
-// Stats tells them.
+// Stats returns the hub's counters.
 func (h *Hub) Stats() Stats {
-	return Stats{Sent: h.sent.Load(), Taken: h.taken.Load(), Strangers: h.strangers.Load()}
+	return Stats{Sent: h.sent.Load(), Taken: h.taken.Load(), Rejected: h.rejected.Load()}
 }

@@ -9,54 +9,54 @@ import (
 	"time"
 )
 
-// Terms are what a node tells another one: where it takes datagrams, and the key of its own.
+// Terms are the link parameters that nodes exchange: the receiving address and the sending key.
 type Terms struct {
 	Address netip.AddrPort `json:"Address"`
 	Key     []byte         `json:"Key"`
 }
 
 const (
-	// greetPause is how soon a node is asked again that has not answered, and greetTime how long it may take.
-	greetPause = 500 * time.Millisecond
-	greetTime  = 2 * time.Second
+	// greetPause is the retry interval of a greeting, and greetTimeout limits each attempt.
+	greetPause   = 500 * time.Millisecond
+	greetTimeout = 2 * time.Second
 )
 
-// Line is the way to one node. It is made once, and stays.
-type Line struct {
-	hub   *Hub
-	node  string
-	near  bool // the node is of this site
-	sends *sealer
-	ours  Terms
+// Link is the media link to one node. It is created once, and never removed.
+type Link struct {
+	hub      *Hub
+	node     string
+	sameSite bool
+	sends    *sealer
+	ours     Terms
 
 	to     atomic.Pointer[netip.AddrPort] // nil: not known yet
-	detour atomic.Pointer[Line]           // by which its voices come, too; nil: there is none
-	passes passing
-	// By the mixers' clock: when the line was last wanted, when anything came, and when the other node said so of us.
+	detour atomic.Pointer[Link]           // also relays the node's audio; may be nil
+	relays relayTargets
+	// By the mixers' clock: when the link was last wanted, last received anything, and was last acknowledged by the other node.
 	wanted, heard, good atomic.Int64
 	relayed             atomic.Int64 // when a keep-alive last came through the detour
 
 	probeUntil, confirmedUntil atomic.Int64 // see Probe
 
-	mu     sync.Mutex
-	asking bool
-	asked  time.Duration
-	opens  *opener // used by the hub's reader; nil: no key is known
+	mu        sync.Mutex
+	greeting  bool
+	greetedAt time.Duration
+	opens     *opener // used by the hub's reader; nil: no key is known
 }
 
-// Line gives the way to a node, and has the node greeted if that has not been done.
-func (h *Hub) Line(node string) (*Line, error) {
-	l, err := h.line(node)
+// Link returns the link to a node, and starts the greeting if necessary.
+func (h *Hub) Link(node string) (*Link, error) {
+	l, err := h.link(node)
 	if err == nil && l.to.Load() == nil {
 		l.greet()
 	}
 	return l, err
 }
 
-func (h *Hub) line(node string) (*Line, error) {
+func (h *Hub) link(node string) (*Link, error) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	if l := h.lines[node]; l != nil {
+	if l := h.links[node]; l != nil {
 		return l, nil
 	}
 	key := make([]byte, keyLength)
@@ -65,34 +65,35 @@ func (h *Hub) line(node string) (*Line, error) {
 	if err != nil {
 		return nil, err
 	}
-	near := h.config.Near != nil && h.config.Near(node)
-	l := &Line{hub: h, node: node, near: near, sends: &sealer{aead: aead}, ours: Terms{Address: h.config.Address, Key: key}, asked: -greetPause}
-	h.lines[node] = l
+	sameSite := h.config.SameSite != nil && h.config.SameSite(node)
+	l := &Link{hub: h, node: node, sameSite: sameSite, sends: &sealer{aead: aead}, ours: Terms{Address: h.config.Address, Key: key},
+		greetedAt: -greetPause}
+	h.links[node] = l
 	return l, nil
 }
 
-// Meet answers a node that greets this one.
-func (h *Hub) Meet(node string, theirs Terms) (Terms, error) {
-	l, err := h.line(node)
+// AnswerGreeting stores a node's terms, and returns ours.
+func (h *Hub) AnswerGreeting(node string, theirs Terms) (Terms, error) {
+	l, err := h.link(node)
 	if err != nil {
 		return Terms{}, err
 	}
 	return l.ours, l.learn(theirs)
 }
 
-// Node is the node that it leads to.
-func (l *Line) Node() string { return l.node }
+// Node returns the name of the remote node.
+func (l *Link) Node() string { return l.node }
 
-// greet asks the node for its terms, if that is not being done. It does not wait.
-func (l *Line) greet() {
+// greet requests the node's terms, unless a request is in flight. It does not block.
+func (l *Link) greet() {
 	now := l.hub.config.Now()
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if l.asking || now-l.asked < greetPause {
+	if l.greeting || now-l.greetedAt < greetPause {
 		return
 	}
-	l.asked = now
-	l.asking = l.hub.start(func(ctx context.Context) {
+	l.greetedAt = now
+	l.greeting = l.hub.start(func(ctx context.Context) {
 		theirs, err := l.hub.config.Greet(ctx, l.node, l.ours)
 		if err == nil {
 			err = l.learn(theirs)
@@ -101,13 +102,13 @@ func (l *Line) greet() {
 			l.hub.config.Logger.Debug("media link key exchange failed", "node", l.node, "error", err)
 		}
 		l.mu.Lock()
-		l.asking = false
+		l.greeting = false
 		l.mu.Unlock()
 	})
 }
 
-// learn takes the terms of the node.
-func (l *Line) learn(t Terms) error {
+// learn applies the node's terms.
+func (l *Link) learn(t Terms) error {
 	aead, err := newAEAD(t.Key)
 	if err != nil {
 		return err
@@ -121,8 +122,8 @@ func (l *Line) learn(t Terms) error {
 	return nil
 }
 
-// open gives the content of a datagram of the node.
-func (l *Line) open(b []byte) ([]byte, error) {
+// open decrypts a datagram from the node.
+func (l *Link) open(b []byte) ([]byte, error) {
 	l.mu.Lock()
 	opens := l.opens
 	l.mu.Unlock()
@@ -130,7 +131,7 @@ func (l *Line) open(b []byte) ([]byte, error) {
 }
 
 // send seals a datagram into b, and sends it. One that cannot be sent is lost, as on any network.
-func (l *Line) send(b []byte, header [headerLength]byte, content []byte) []byte {
+func (l *Link) send(b []byte, header [headerLength]byte, content []byte) []byte {
 	to := l.to.Load()
 	if to == nil {
 		l.greet()

@@ -35,15 +35,15 @@ func newNodes(t *testing.T, names ...string) *nodes {
 		}
 		site, _, _ := strings.Cut(name, "/")
 		h := NewHub(Config{Conn: conn, Address: conn.LocalAddr().(*net.UDPAddr).AddrPort(), Logger: hclog.NewNullLogger(),
-			Near: func(other string) bool { return strings.HasPrefix(other, site+"/") },
-			Now:  func() time.Duration { return time.Duration(n.now.Load()) },
+			SameSite: func(other string) bool { return strings.HasPrefix(other, site+"/") },
+			Now:      func() time.Duration { return time.Duration(n.now.Load()) },
 			Greet: func(_ context.Context, node string, ours Terms) (Terms, error) {
 				if n.cut.Load() {
 					return Terms{}, errors.New("cut")
 				}
-				return n.hubs[node].Meet(name, ours)
+				return n.hubs[node].AnswerGreeting(name, ours)
 			},
-			Ask: func(_ context.Context, node, of string) error { return n.hubs[node].PassOn(name, of) }})
+			RequestRelay: func(_ context.Context, node, of string) error { return n.hubs[node].Relay(name, of) }})
 		n.hubs[name] = h
 		runs.Go(func() {
 			if err := h.Run(ctx); err != nil {
@@ -54,7 +54,7 @@ func newNodes(t *testing.T, names ...string) *nodes {
 	return n
 }
 
-// until waits for something that other goroutines do at once.
+// until waits for a condition that other goroutines meet promptly.
 func (n *nodes) until(what string, done func() bool) {
 	n.Helper()
 	for deadline := time.Now().Add(30 * time.Second); !done(); runtime.Gosched() {
@@ -64,10 +64,10 @@ func (n *nodes) until(what string, done func() bool) {
 	}
 }
 
-// line is the way between two nodes that have greeted each other.
-func (n *nodes) line(from, to string) *Line {
+// link returns the link between two nodes after their greeting.
+func (n *nodes) link(from, to string) *Link {
 	n.Helper()
-	l, err := n.hubs[from].Line(to)
+	l, err := n.hubs[from].Link(to)
 	if err != nil {
 		n.Fatal(err)
 	}
@@ -75,7 +75,7 @@ func (n *nodes) line(from, to string) *Line {
 	return l
 }
 
-// says has a speaker say a tone for some ticks, and gives what a listener hears of it: how loud in each tick.
+// says sends a tone for some ticks, and returns the received level of each tick.
 func (n *nodes) says(s *Speaker, v *Voice, rate, ticks int) (levels []float64) {
 	frame, heard := make([]int16, rate/50), make([]int16, 960)
 	for tick := range ticks {
@@ -96,16 +96,15 @@ func (n *nodes) says(s *Speaker, v *Voice, rate, ticks int) (levels []float64) {
 	return levels
 }
 
-// A voice of any rate arrives as it was said, at a node of the same site and at one of another; its encoding is made
-// once for nodes that take the same.
+// Audio of any rate arrives intact, within a site and across sites. It is encoded once per coding.
 func TestVoicesArrive(t *testing.T) {
 	n := newNodes(t, "a/1", "a/2", "b/1")
 	for _, rate := range []int{8000, 16000, 48000} {
 		for _, to := range []string{"a/2", "b/1"} {
-			line := n.line("a/1", to)
+			line := n.link("a/1", to)
 			s, woken := n.hubs["a/1"].Speaker("p"), 0
-			s.To([]*Line{line})
-			v := n.hubs[to].Expect("p", n.line(to, "a/1"), func() { woken++ })
+			s.To([]*Link{line})
+			v := n.hubs[to].Expect("p", n.link(to, "a/1"), func() { woken++ })
 			levels := n.says(s, v, rate, 20)
 			for _, level := range levels[5:] {
 				if math.Abs(level-8000/math.Sqrt2) > 400 {
@@ -121,12 +120,12 @@ func TestVoicesArrive(t *testing.T) {
 	}
 }
 
-// After a second of silence a voice is not listened to any more; when it speaks again, its listener is woken.
+// A voice becomes idle after a second of silence; new audio wakes its listener.
 func TestSilenceIsNotHeard(t *testing.T) {
 	n := newNodes(t, "a/1", "b/1")
 	s, woken := n.hubs["a/1"].Speaker("p"), 0
-	s.To([]*Line{n.line("a/1", "b/1")})
-	v := n.hubs["b/1"].Expect("p", n.line("b/1", "a/1"), func() { woken++ })
+	s.To([]*Link{n.link("a/1", "b/1")})
+	v := n.hubs["b/1"].Expect("p", n.link("b/1", "a/1"), func() { woken++ })
 	n.says(s, v, 8000, 5)
 	pcm := make([]int16, 960)
 	for range 49 {
@@ -145,22 +144,21 @@ func TestSilenceIsNotHeard(t *testing.T) {
 	}
 }
 
-// What is forged, sent again, or said by a node for a caller of another one is not heard; nor is one whom nobody
-// expects.
-func TestStrangersAreNotHeard(t *testing.T) {
+// Datagrams are dropped if forged, replayed, sent for another node's caller, or unexpected.
+func TestForgedAndUnexpectedDatagramsAreDropped(t *testing.T) {
 	n := newNodes(t, "a/1", "a/2", "b/1")
-	v := n.hubs["b/1"].Expect("p", n.line("b/1", "a/1"), func() { t.Error("a stranger is heard") })
+	v := n.hubs["b/1"].Expect("p", n.link("b/1", "a/1"), func() { t.Error("a stranger is heard") })
 	pcm := make([]int16, 160)
 	for _, s := range []*Speaker{n.hubs["a/2"].Speaker("p"), n.hubs["a/1"].Speaker("q")} {
 		from := "a/1"
 		if s.participant == "p" {
 			from = "a/2"
 		}
-		s.To([]*Line{n.line(from, "b/1")})
+		s.To([]*Link{n.link(from, "b/1")})
 		s.Say(pcm, 8000, Loudness{})
 	}
-	sealed := n.line("a/1", "b/1").sends.seal(nil, [headerLength]byte{0: 2 << 6}, append(v.id[:], 0, 1, 2, 3))
-	aead, err := newAEAD(n.line("a/1", "b/1").ours.Key)
+	sealed := n.link("a/1", "b/1").sends.seal(nil, [headerLength]byte{0: 2 << 6}, append(v.id[:], 0, 1, 2, 3))
+	aead, err := newAEAD(n.link("a/1", "b/1").ours.Key)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -184,29 +182,29 @@ func TestStrangersAreNotHeard(t *testing.T) {
 	if _, err := stranger.Write(sealed); err != nil {
 		t.Fatal(err)
 	}
-	n.until("the stranger is counted", func() bool { return n.hubs["b/1"].Stats().Strangers == 1 })
+	n.until("the stranger is counted", func() bool { return n.hubs["b/1"].Stats().Rejected == 1 })
 	if got := n.hubs["b/1"].Stats().Taken; got != 0 {
 		t.Errorf("%d datagrams were taken", got)
 	}
 }
 
-// A node that cannot be greeted is greeted again when there is something to say, but not for each datagram.
+// A failed greeting is retried when there is audio to send, but not for each datagram.
 func TestANodeIsGreetedAgain(t *testing.T) {
 	n := newNodes(t, "a/1", "b/1")
 	n.cut.Store(true)
-	l, err := n.hubs["a/1"].Line("b/1")
+	l, err := n.hubs["a/1"].Link("b/1")
 	if err != nil {
 		t.Fatal(err)
 	}
 	resting := func() bool {
 		l.mu.Lock()
 		defer l.mu.Unlock()
-		return !l.asking
+		return !l.greeting
 	}
 	n.until("it has been tried", resting)
 	n.cut.Store(false)
 	s := n.hubs["a/1"].Speaker("p")
-	s.To([]*Line{l})
+	s.To([]*Link{l})
 	s.Say(make([]int16, 160), 8000, Loudness{})
 	if n.until("nothing is tried", resting); l.to.Load() != nil {
 		t.Error("it is greeted again at once")
@@ -216,7 +214,7 @@ func TestANodeIsGreetedAgain(t *testing.T) {
 	n.until("they have met", func() bool { return l.to.Load() != nil })
 }
 
-// Numbers are taken once, in any order within the window.
+// Each number is accepted once, in any order within the window.
 func TestWindow(t *testing.T) {
 	var w window
 	for _, c := range []struct {
@@ -229,12 +227,12 @@ func TestWindow(t *testing.T) {
 	}
 }
 
-// While a conference moves to a node, two mixers there expect the same voice. The one that stays goes on hearing it.
+// While a conference moves to a node, two mixers there expect the same voice. The remaining one keeps receiving it.
 func TestVoiceIsExpectedTwice(t *testing.T) {
 	n := newNodes(t, "a/1", "a/2")
 	s := n.hubs["a/1"].Speaker("p")
-	s.To([]*Line{n.line("a/1", "a/2")})
-	expect := func() *Voice { return n.hubs["a/2"].Expect("p", n.line("a/2", "a/1"), func() {}) }
+	s.To([]*Link{n.link("a/1", "a/2")})
+	expect := func() *Voice { return n.hubs["a/2"].Expect("p", n.link("a/2", "a/1"), func() {}) }
 	stays, goes := expect(), expect()
 	for _, when := range []string{"beside the other", "after it"} {
 		if levels := n.says(s, stays, 8000, 10); levels[9] < 5000 {

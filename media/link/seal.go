@@ -8,9 +8,9 @@ import (
 	"sync/atomic"
 )
 
-// A datagram is an RTP packet whose payload is sealed by AES-GCM. The header is in clear, so that captures can
-// be read. The number after it grows with each datagram of a key. SRTP has only the last 16 bits of such a
-// number in each packet, and a receiver that comes late, as after a cut, may never find out the others.
+// A datagram is an RTP packet whose payload is sealed by AES-GCM. The header is in clear, so that captures can be read. It is followed by
+// a counter of the key's datagrams. SRTP sends only the low 16 bits of its counter, so a receiver that joins late, as after a partition,
+// may never learn the rest.
 const (
 	headerLength = 12
 	openLength   = headerLength + 8
@@ -34,7 +34,7 @@ func newAEAD(key []byte) (cipher.AEAD, error) {
 	return cipher.NewGCM(block)
 }
 
-// nonce is what a number is for the cipher.
+// nonce derives the cipher's nonce from a datagram's counter.
 func nonce(number []byte) (n [12]byte) {
 	copy(n[4:], number)
 	return n
@@ -49,13 +49,13 @@ func (s *sealer) seal(b []byte, header [headerLength]byte, content []byte) []byt
 	return s.aead.Seal(b, n[:], content, b[begin:])
 }
 
-// opener opens what one node has sealed. One goroutine uses it.
+// opener decrypts one node's datagrams. One goroutine uses it.
 type opener struct {
 	aead cipher.AEAD
 	seen window
 }
 
-// open gives the content of a datagram, which it writes over.
+// open decrypts a datagram in place, and returns its content.
 func (o *opener) open(b []byte) ([]byte, error) {
 	if len(b) < openLength+tagLength {
 		return nil, errForged
@@ -68,16 +68,16 @@ func (o *opener) open(b []byte) ([]byte, error) {
 	return content, nil
 }
 
-// window knows which of the latest numbers have come.
+// window is the replay window.
 type window struct {
 	highest uint64
 	seen    [windowSize / 64]uint64
 }
 
-// windowSize is how far datagrams may overtake one another: what 20 speakers send in a second.
+// windowSize bounds reordering: one second of datagrams from 20 speakers.
 const windowSize = 1024
 
-// first says whether a number comes for the first time. What is older than the window counts as seen.
+// first reports whether a number is new. Numbers older than the window count as seen.
 func (w *window) first(n uint64) bool {
 	if n > w.highest {
 		for i := w.highest + 1; i <= n && i <= w.highest+windowSize; i++ {

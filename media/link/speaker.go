@@ -9,8 +9,7 @@ import (
 	"github.com/conclave-voice/conclave/media/codec"
 )
 
-// Speaker is a caller of this node, as other nodes hear it. To may be called at any time, Say, Pause and Miss by the
-// tick of its mixer.
+// Speaker sends a local caller's audio to other nodes. To may be called at any time; Say, Pause and Miss only by its mixer's tick.
 type Speaker struct {
 	participant string
 	to          atomic.Pointer[audience]
@@ -18,63 +17,63 @@ type Speaker struct {
 	ssrc     uint32
 	sequence uint16
 	ticks    uint32
-	speaks   bool // it did in the tick before
+	speaks   bool // in the previous tick
 	encoders map[coding]codec.Encoder
 	convert  converter
 	content  []byte
 	datagram []byte
 }
 
-// audience is who hears a speaker, and by which name.
+// audience is a speaker's stream name and destinations.
 type audience struct {
 	id    ID
-	lines []*Line
+	links []*Link
 }
 
-// AsideTo names what a participant says to another one alone. As long as a node does not expect a voice by this
-// name, it plays it to nobody.
-func AsideTo(participant, listener string) string { return participant + " to " + listener }
+// WhisperName returns the stream name of a participant's whisper to one listener. A node plays it to nobody until it expects that name.
+func WhisperName(participant, listener string) string { return participant + " to " + listener }
 
-// Within names what a participant says to a part of the conference, such as a breakout room. It is protected as by AsideTo.
-func Within(participant, part string) string { return participant + " in " + part }
+// PartName returns the stream name of a participant's audio for a part of the conference, such as a breakout room. It protects the audio
+// as WhisperName does.
+func PartName(participant, part string) string { return participant + " in " + part }
 
-// Speaker makes one that nobody hears yet.
+// Speaker returns a new speaker without destinations.
 func (h *Hub) Speaker(participant string) *Speaker {
 	s := &Speaker{participant: participant, ssrc: rand.Uint32(), ticks: rand.Uint32N(1 << 24), encoders: map[coding]codec.Encoder{}}
 	s.To(nil)
 	return s
 }
 
-// To says which nodes hear it from now on.
-func (s *Speaker) To(lines []*Line) { s.to.Store(&audience{IDOf(s.participant), lines}) }
+// To sets the nodes that receive the audio.
+func (s *Speaker) To(lines []*Link) { s.to.Store(&audience{IDOf(s.participant), lines}) }
 
-// ToOne has one participant alone hear it, at the node to which the line leads; nil: at no other node.
-func (s *Speaker) ToOne(listener string, line *Line) {
-	to := audience{id: IDOf(AsideTo(s.participant, listener))}
+// ToOne sends the audio to one participant only, over the given link. With a nil link, no other node receives it.
+func (s *Speaker) ToOne(listener string, line *Link) {
+	to := audience{id: IDOf(WhisperName(s.participant, listener))}
 	if line != nil {
-		to.lines = []*Line{line}
+		to.links = []*Link{line}
 	}
 	s.to.Store(&to)
 }
 
-// ToPart has a part of the conference hear it, at the nodes to which the lines lead.
-func (s *Speaker) ToPart(part string, lines []*Line) {
-	s.to.Store(&audience{IDOf(Within(s.participant, part)), lines})
+// ToPart sends the audio to a part of the conference, over the given links.
+func (s *Speaker) ToPart(part string, lines []*Link) {
+	s.to.Store(&audience{IDOf(PartName(s.participant, part)), lines})
 }
 
-// Pause lets 20 ms pass in which it is silent.
+// Pause advances by 20 ms of silence.
 func (s *Speaker) Pause() {
 	s.ticks++
 	s.speaks = false
 }
 
-// Miss lets ticks pass that a busy node has left out. Without that, others would play all that follows later by so much.
+// Miss advances past ticks that a busy node has skipped. Otherwise receivers would delay all later audio by that time.
 func (s *Speaker) Miss(ticks int) { s.ticks += uint32(ticks) }
 
-// Say sends 20 ms of its voice, at any rate that a call may have. Each coding is made once for all nodes.
+// Say sends 20 ms of audio, at any rate that a call may have. It encodes once per coding.
 func (s *Speaker) Say(pcm []int16, rate int, l Loudness) {
 	to := s.to.Load()
-	if len(to.lines) == 0 {
+	if len(to.links) == 0 {
 		s.Pause()
 		return
 	}
@@ -87,8 +86,8 @@ func (s *Speaker) Say(pcm []int16, rate int, l Loudness) {
 	}
 	for _, c := range []coding{narrow, plain, wide} {
 		coded := false
-		for _, line := range to.lines {
-			if codingFor(rate, line.near) != c {
+		for _, line := range to.links {
+			if codingFor(rate, line.sameSite) != c {
 				continue
 			}
 			if !coded && !s.encode(c, to.id, pcm, l) {
@@ -111,7 +110,7 @@ func (s *Speaker) header(c coding, begins bool) (b [headerLength]byte) {
 	return b
 }
 
-// encode makes content: who speaks, how loud, and the voice.
+// encode builds the content: the speaker's ID, the loudness and the audio.
 func (s *Speaker) encode(c coding, id ID, pcm []int16, l Loudness) bool {
 	encoder := s.encoders[c]
 	if encoder == nil {

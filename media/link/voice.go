@@ -10,13 +10,13 @@ import (
 	"github.com/conclave-voice/conclave/media/quality"
 )
 
-// Loudness is what is known of a frame of a voice without listening to it.
+// Loudness describes a frame without the need to decode it.
 type Loudness struct {
-	Level float32 // dBFS, as the caller's telephone had sent it
-	Voice bool    // it is speech, and not another sound
+	Level float32 // dBFS, as received from the caller's phone
+	Voice bool    // the frame is speech
 }
 
-// octet is the loudness as RFC 6464 has it.
+// octet encodes the loudness as in RFC 6464.
 func (l Loudness) octet() byte {
 	b := byte(min(max(-l.Level, 0), 127))
 	if l.Voice {
@@ -29,30 +29,30 @@ func loudnessOf(b byte) Loudness {
 	return Loudness{Level: -float32(b & 127), Voice: b&(1<<7) != 0}
 }
 
-// silence is how long a voice is listened to after its last datagram.
+// silence is how long a voice stays active after its last datagram.
 const silence = time.Second
 
-// Voice is a caller of another node, as this one hears it.
+// Voice receives the audio of a caller at another node.
 type Voice struct {
 	hub  *Hub
 	id   ID
-	from *Line
+	from *Link
 	wake func()
 
 	mu       sync.Mutex
 	coding   coding
-	buffer   *playout.Buffer // nil: it is silent
+	buffer   *playout.Buffer // nil while silent
 	loudness Loudness
 	heard    time.Duration // when its last datagram came
 	meter    quality.Meter
 	rated    quality.Counts // of the buffer, when it was last rated
 }
 
-// Expect has a participant's voice taken from its node. wake is called when there is something to Read, after
-// a time in which there was not. It must not wait.
+// Expect starts receiving a participant's audio from its node. wake is called when Read has audio again after an idle period, and must not
+// block.
 //
-// Several may expect one participant: while a conference moves, a node can mix the old one and the new.
-func (h *Hub) Expect(participant string, from *Line, wake func()) *Voice {
+// A participant may be expected more than once: while a conference moves, a node can mix the old one and the new.
+func (h *Hub) Expect(participant string, from *Link, wake func()) *Voice {
 	v := &Voice{hub: h, id: IDOf(participant), from: from, wake: wake}
 	h.mu.Lock()
 	defer h.mu.Unlock()
@@ -60,7 +60,7 @@ func (h *Hub) Expect(participant string, from *Line, wake func()) *Voice {
 	return v
 }
 
-// Close: the voice is expected no more.
+// Close stops receiving the voice.
 func (v *Voice) Close() {
 	v.hub.mu.Lock()
 	defer v.hub.mu.Unlock()
@@ -70,14 +70,14 @@ func (v *Voice) Close() {
 	}
 }
 
-// take takes a datagram in, of which the header is known to be there.
+// take processes a datagram whose header is known to be complete.
 func (v *Voice) take(header, content []byte, now time.Duration) {
 	if v.push(coding(header[1]&127), binary.BigEndian.Uint16(header[2:]), binary.BigEndian.Uint32(header[4:]), content, now) {
 		v.wake()
 	}
 }
 
-// push says whether the voice was silent before.
+// push reports whether the voice was silent before.
 func (v *Voice) push(c coding, sequence uint16, stamp uint32, content []byte, now time.Duration) (begins bool) {
 	v.mu.Lock()
 	defer v.mu.Unlock()
@@ -100,11 +100,11 @@ func (v *Voice) push(c coding, sequence uint16, stamp uint32, content []byte, no
 	return begins
 }
 
-// bitRate is that of plain.
+// bitRate is the bit rate of the coding plain.
 const bitRate = 16 * wideband
 
-// Read gives the next 20 ms, of n samples, for which pcm has room at any rate. sound says whether there is
-// anything to hear. If n is 0 the voice has fallen silent; it is not to be read until wake is called.
+// Read writes the next 20 ms, n samples, to pcm, which must be large enough for any rate. sound reports whether they are audible. If n is
+// 0 the voice is idle: do not read it until wake is called.
 func (v *Voice) Read(pcm []int16, now time.Duration) (n int, sound bool, l Loudness) {
 	v.mu.Lock()
 	defer v.mu.Unlock()

@@ -28,9 +28,9 @@ func TestDatagramFormat(t *testing.T) {
 	}
 	conn := &tap{}
 	h := &Hub{config: Config{Conn: conn, Now: func() time.Duration { return 0 }}}
-	l := &Line{hub: h, sends: &sealer{aead: aead}}
+	l := &Link{hub: h, sends: &sealer{aead: aead}}
 	l.to.Store(new(netip.MustParseAddrPort("192.0.2.1:20000")))
-	h.lines = map[string]*Line{"munich/m2": l}
+	h.links = map[string]*Link{"munich/m2": l}
 	s := h.Speaker("alice")
 	s.ssrc, s.ticks = 0x01020304, 5
 
@@ -40,16 +40,16 @@ func TestDatagramFormat(t *testing.T) {
 		s.Say([]int16{0, 1000, -1000, 8000}, rate, Loudness{Level: -20, Voice: true})
 		sent(name)
 	}
-	s.To([]*Line{l})
+	s.To([]*Link{l})
 	say("narrowband", 8000)
 	say("wideband-between-sites", wideband)
-	l.near = true
+	l.sameSite = true
 	say("wideband-within-a-site", wideband)
 	s.ToOne("bob", l)
 	say("whisper", 8000)
-	s.ToPart("1", []*Line{l})
+	s.ToPart("1", []*Link{l})
 	say("breakout", 8000)
-	l.keep(0)
+	l.keepAlive(0)
 	sent("keep-alive")
 	h.Send("munich/m2", []byte("video"))
 	sent("opaque")

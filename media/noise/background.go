@@ -9,7 +9,7 @@ type Background struct {
 	random rand.PCG
 }
 
-// NewBackground makes one at a rate in Hz and a level in dBFS.
+// NewBackground returns background noise at a rate in Hz and a level in dBFS.
 func NewBackground(rate int, level float64) Background {
 	b := Background{second: make([]int16, rate)}
 	New(rate, level).AddTo(b.second)

@@ -7,8 +7,7 @@ import (
 	"github.com/conclave-voice/conclave/media/codec"
 )
 
-// Answer answers an offer with our formats. It returns the answer's text and
-// what is now agreed, or ErrMalformed or ErrNoCommonMedia.
+// Answer answers an offer with our formats. It returns the SDP and the negotiated media, or ErrMalformed or ErrNoCommonMedia.
 func Answer(offer []byte, formats []codec.Format, l Local) ([]byte, Media, error) {
 	d, err := read(offer)
 	if err != nil {
@@ -21,8 +20,7 @@ func Answer(offer []byte, formats []codec.Format, l Local) ([]byte, Media, error
 	return write(l, m.word(2), []codec.Format{agreed.Format}, agreed, agreed.Refused, &agreed.Keys), agreed, nil
 }
 
-// choose picks the first stream with a codec that we have. An unreadable stream
-// spoils the description only if no other one serves.
+// choose picks the first stream with a supported codec. A malformed stream is an error only if no other is usable.
 func (d *description) choose(formats []codec.Format, l Local) (*section, Media, error) {
 	failure := fmt.Errorf("%w: no enabled audio stream over RTP or SRTP", ErrNoCommonMedia)
 	for i := range d.streams {
@@ -40,7 +38,7 @@ func (d *description) choose(formats []codec.Format, l Local) (*section, Media, 
 			failure = fmt.Errorf("%w: the peer offers %s", ErrNoCommonMedia, names(s.payloads))
 			continue
 		}
-		if agreed.Refused = d.beside(i); l.offered && l.Sent != nil {
+		if agreed.Refused = d.otherStreams(i); l.offered && l.Sent != nil {
 			agreed.Inbound = inboundOf(l.Sent, s, formats, agreed)
 		}
 		return m, agreed, nil
@@ -65,13 +63,12 @@ func agree(s stream, formats []codec.Format) (Media, bool) {
 	return agreed, found
 }
 
-// likeRTCP says whether packets of a payload type could be taken for RTCP (RFC 5761 section 4).
+// likeRTCP reports whether packets of a payload type could be mistaken for RTCP (RFC 5761 section 4).
 func likeRTCP(payloadType uint8) bool { return payloadType >= 64 && payloadType <= 95 }
 
-// event finds the type of telephone events. They count time by the clock of the audio
-// beside them (RFC 4733 section 2.1); some peers offer one type for each clock, and some
-// have one of 8000 Hz beside wideband audio: better that than no keys. otherClock is that
-// of the events if it is not the audio's.
+// event finds the payload type of telephone events. They use the audio's clock (RFC 4733 section 2.1). Some peers offer one type per
+// clock, and some only 8000 Hz with wideband audio, which is better than no DTMF. otherClock is the events' clock if it differs from the
+// audio's.
 func event(s stream, clock int) (number uint8, otherClock int) {
 	for _, rate := range []int{clock, 8000} {
 		for _, p := range s.payloads {
@@ -87,8 +84,7 @@ func event(s stream, clock int) (number uint8, otherClock int) {
 	return 0, 0
 }
 
-// packetTime is what we send: what the peer prefers, in whole frames of the codec,
-// and no more than it can take, but for a single frame.
+// packetTime returns the packet time to send: the peer's preference in whole codec frames, capped at its maximum, but at least one frame.
 func packetTime(s stream, frame time.Duration) time.Duration {
 	t := s.packetTime
 	if t == 0 {

@@ -60,7 +60,7 @@ func readCrypto(w []string) (c crypto, ok bool) {
 // maxMKI is the longest MKI, in octets (RFC 4568 section 6.1).
 const maxMKI = 128
 
-// readMKI gives the octets that name a key in each packet.
+// readMKI returns the octets that identify a key in each packet.
 func readMKI(value, length string) (string, bool) {
 	size, err := strconv.Atoi(length)
 	if err != nil || size < 1 || size > maxMKI || len(value) > 3*maxMKI {

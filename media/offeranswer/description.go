@@ -5,28 +5,26 @@ import (
 	"strings"
 )
 
-// What is read of a session description. Offers of browsers with video, the longest that we
-// know, have some 200 lines, 3 streams and 8,000 bytes.
+// Limits of the SDP parser. Browser offers with video, the longest known, have about 200 lines, 3 streams and 8,000 bytes.
 const (
 	maxSize    = 64 << 10 // bytes
 	maxLines   = 2000
 	maxStreams = 64
 )
 
-// description is a session description (RFC 8866), with what a negotiation needs of it.
+// description holds the parts of a session description (RFC 8866) that negotiation needs.
 //
-// It is read as it is meant: what peers send has c= behind t=, no s=, line ends of all kinds,
-// and streams of sorts that nobody here knows. No such line leaves a doubt about the audio, so
-// none is an error, and lines that are not needed are not looked at.
+// Parsing is lenient: peers send c= after t=, no s=, all kinds of line ends, and unknown media types. None of these makes the audio
+// ambiguous, so none is an error. Unneeded lines are ignored.
 type description struct {
 	session section
 	streams []section
 }
 
-// section is what belongs to one m= line, or, before the first one, to the session.
+// section is a media section, or the session section before the first m= line.
 type section struct {
 	media      []string // the words of the m= line
-	connection []string // those of c=; nil: there is none
+	connection []string // the words of c=; nil if absent
 	attributes []attribute
 	bitrate    int // of b=, in bit/s; 0 if there is none
 }
@@ -75,13 +73,12 @@ func read(text []byte) (*description, error) {
 
 func isLineEnd(r rune) bool { return r == '\r' || r == '\n' }
 
-// words splits at blanks and control characters, which so never get into an answer.
+// words splits at blanks and control characters, which keeps them out of answers.
 func words(s string) []string {
 	return strings.FieldsFunc(s, func(r rune) bool { return r <= ' ' })
 }
 
-// attribute finds one of a stream, else of the session: many peers say there what belongs to
-// the stream.
+// attribute looks in the stream and then in the session, where many peers put media attributes.
 func (d *description) attribute(of *section, key string) (string, bool) {
 	for _, s := range []*section{of, &d.session} {
 		for _, a := range s.attributes {
@@ -93,7 +90,7 @@ func (d *description) attribute(of *section, key string) (string, bool) {
 	return "", false
 }
 
-// word is one of the m= line: of the media, port, transport and formats. What is missing is "".
+// word returns field i of the m= line (media, port, transport, formats), or "".
 func (s *section) word(i int) string {
 	if i < len(s.media) {
 		return s.media[i]
@@ -101,11 +98,10 @@ func (s *section) word(i int) string {
 	return ""
 }
 
-// formats are what the stream may consist of: payload types, where it is RTP.
+// formats returns the format list of the m= line: for RTP, payload types.
 func (s *section) formats() []string { return s.media[min(3, len(s.media)):] }
 
-// refused is the m= line as it came, with port 0: our word on a stream that we do not take
-// (RFC 3264 section 6). Where it lacks words it gets some, for the line must have them.
+// refused returns the m= line with port 0, which rejects the stream (RFC 3264 section 6). Missing mandatory fields are filled in.
 func (s *section) refused() string {
 	kind, transport, formats := s.word(0), s.word(2), strings.Join(s.formats(), " ")
 	if kind == "" {
@@ -118,14 +114,14 @@ func (s *section) refused() string {
 		formats = "0"
 	}
 	lines := "m=" + kind + " 0 " + transport + " " + formats + "\r\n"
-	if mid := s.mid(); mid != "" { // browsers take no answer without it
+	if mid := s.mid(); mid != "" { // browsers reject an answer without it
 		lines += "a=mid:" + mid + "\r\n"
 	}
 	return lines
 }
 
-// beside are the lines of all streams but one, as they stand in answers and later offers.
-func (d *description) beside(index int) Refused {
+// otherStreams returns the lines of all streams except index, for answers and later offers.
+func (d *description) otherStreams(index int) Refused {
 	var before, after strings.Builder
 	for i := range d.streams {
 		switch {

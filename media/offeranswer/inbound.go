@@ -126,8 +126,8 @@ func (m Media) Offered() Media {
 	return m
 }
 
-// Continuing returns the agreement on an offer that repeats the formats of the peer's answer in before. What could arrive then still
-// can, unless its payload type has another meaning now: many peers do not read the answer to a session refresh.
+// Continuing returns the negotiated media for an offer that repeats the formats of the peer's answer in before. Earlier inbound payload
+// types stay valid unless redefined, because many peers ignore the answer to a session refresh.
 func (m Media) Continuing(before Media) Media {
 	if before.Inbound == nil {
 		return m

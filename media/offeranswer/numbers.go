@@ -7,8 +7,7 @@ import (
 	"github.com/conclave-voice/conclave/media/codec"
 )
 
-// First dynamic payload types of our offers; 101 for events is what every peer
-// expects, though any dynamic type would do.
+// First dynamic payload types of our offers. Every peer expects 101 for events, though any dynamic type is valid.
 const (
 	firstDynamic = 96
 	lastDynamic  = 127
@@ -73,8 +72,7 @@ func (n Numbers) of(what string) (number int) {
 	return 0
 }
 
-// number gives each format without a static payload type a dynamic one, and events theirs: what
-// they had in the dialog, or one that stands for nothing yet.
+// number assigns dynamic payload types to events and to formats without a static one: their earlier type in the dialog, or an unused one.
 func (n Numbers) number(formats []codec.Format) (numbered []codec.Format, events uint8) {
 	used := map[int]bool{}
 	next := firstDynamic

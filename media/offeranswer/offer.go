@@ -8,8 +8,7 @@ import (
 	"github.com/conclave-voice/conclave/media/codec"
 )
 
-// Offer describes what we can do, for a call that we make or for an INVITE that
-// came without an offer. The direction is d, for example SendOnly to hold.
+// Offer returns an SDP offer, for an outbound call or an INVITE without an offer. The direction is d, for example SendOnly to hold.
 func Offer(formats []codec.Format, l Local, d Direction) ([]byte, error) {
 	formats, events := l.Numbers.number(formats)
 	m := Media{DTMF: events, Direction: d, PacketTime: defaultPacketTime, XR: true, Mux: true, Profile: l.Profile}
@@ -19,10 +18,8 @@ func Offer(formats []codec.Format, l Local, d Direction) ([]byte, error) {
 	return writeOffer(formats, l, m)
 }
 
-// OfferSame describes just what another leg has agreed on, so that its packets can be
-// passed on as they are: its codec, its packet time, and telephone events and extended reports
-// only if it has them. It is encrypted as l.Profile says, whatever the other leg is.
-// The answer is read by ReadAnswer with m.Format alone.
+// OfferSame offers exactly another leg's media, so that its packets can be relayed unchanged: its codec, its packet time, and telephone
+// events and extended reports only if it has them. Encryption follows l.Profile, not the other leg. Pass only m.Format to ReadAnswer.
 func OfferSame(m Media, l Local, d Direction) ([]byte, error) {
 	m.Direction, m.Profile = d, l.Profile
 	return writeOffer([]codec.Format{m.Format}, l, m)
@@ -41,7 +38,7 @@ func ReadAnswer(answer []byte, formats []codec.Format, offered Direction) (Media
 	return Local{}.ReadAnswer(answer, formats, offered)
 }
 
-// ReadAnswer reads the answer to an Offer that was made for this end. It must be encrypted as that was.
+// ReadAnswer reads the answer to an Offer made with l. Its encryption must match the offer's.
 func (l Local) ReadAnswer(answer []byte, formats []codec.Format, offered Direction) (Media, error) {
 	d, err := read(answer)
 	if err != nil {
@@ -59,8 +56,7 @@ func (l Local) ReadAnswer(answer []byte, formats []codec.Format, offered Directi
 	return agreed, nil
 }
 
-// narrow is what is left when we offered one direction and the peer allows
-// another.
+// narrow returns the intersection of the offered and the allowed direction.
 func narrow(offered, allowed Direction) Direction {
 	sends := offered.Sends() && allowed.Sends()
 	receives := offered.Receives() && allowed.Receives()

@@ -32,7 +32,7 @@ func offer(lines ...string) []byte {
 	return []byte(strings.Join(append(head, lines...), "\r\n") + "\r\n")
 }
 
-// What is agreed for offers that phones and gateways send.
+// Answers to offers from phones and gateways.
 func TestAnswer(t *testing.T) {
 	for _, c := range []struct {
 		name  string
@@ -163,7 +163,7 @@ func TestAnswer(t *testing.T) {
 			if got != c.want {
 				t.Errorf("agreed\n%+v, want\n%+v", got, c.want)
 			}
-			var d sdp.SessionDescription // of a reader that is strict, and not ours
+			var d sdp.SessionDescription // a strict, independent parser
 			if err := d.Unmarshal(text); err != nil {
 				t.Errorf("%v:\n%s", err, text)
 			}
@@ -232,7 +232,7 @@ func TestOfferAndAnswerAgree(t *testing.T) {
 	}
 }
 
-// What is offered on behalf of a third party names its ports, that of RTCP too.
+// An offer on behalf of a third party names its RTP and RTCP ports.
 func TestOfferOnBehalfOfAnother(t *testing.T) {
 	caller := Media{Format: g726, DTMF: 97, PacketTime: 30 * time.Millisecond}
 	caller.Format.PayloadType = 105

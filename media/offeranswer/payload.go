@@ -18,15 +18,14 @@ type payload struct {
 	fmtp     string
 }
 
-// mapping is what an a=rtpmap line says of a payload type: NAME/CLOCK[/CHANNELS] (RFC 8866
-// section 6.6).
+// mapping is a parsed a=rtpmap value: NAME/CLOCK[/CHANNELS] (RFC 8866 section 6.6).
 type mapping struct {
 	name      string
 	clockRate int
-	channels  int // 0: not said
+	channels  int // 0: unspecified
 }
 
-// payloads are those of an m= line, each once, with their attributes.
+// payloads returns the distinct payload types of an m= line, with their attributes.
 func (d *description) payloads(m *section) ([]payload, error) {
 	var list []payload
 	var places [128]int // in the list, from 1
@@ -60,7 +59,7 @@ func (d *description) payloads(m *section) ([]payload, error) {
 }
 
 func readMapping(encoding string) mapping {
-	m := mapping{clockRate: 8000} // where none can be read: that of telephony
+	m := mapping{clockRate: 8000} // the default if no rate can be parsed
 	parts := strings.Split(encoding, "/")
 	m.name = strings.TrimSpace(parts[0])
 	if len(parts) > 1 {
@@ -74,15 +73,14 @@ func readMapping(encoding string) mapping {
 	return m
 }
 
-// matches says whether the payload type carries this format. A static payload
-// type needs no rtpmap (RFC 3551 section 6).
+// matches reports whether the payload type carries this format. A static type needs no rtpmap (RFC 3551 section 6).
 func (p payload) matches(f codec.Format) bool {
 	if len(p.mappings) == 0 {
 		return f.PayloadType >= 0 && int(p.number) == f.PayloadType
 	}
 	for _, m := range p.mappings {
 		same := strings.EqualFold(m.name, f.Name) && m.clockRate == f.ClockRate && (m.channels == 0 || m.channels == max(f.Channels, 1))
-		// A static type is what it is, also as G729a, G723.1 or G722/16000.
+		// A static type also matches when named G729a, G723.1 or G722/16000.
 		static := p.number < firstDynamic && int(p.number) == f.PayloadType && strings.HasPrefix(strings.ToUpper(m.name), strings.ToUpper(f.Name))
 		if same || static {
 			return true
@@ -91,11 +89,10 @@ func (p payload) matches(f codec.Format) bool {
 	return false
 }
 
-// events says whether the payload type carries telephone events of a clock rate.
+// events reports whether the payload type carries telephone events at a clock rate.
 func (p payload) events(clockRate int) bool { return p.named(telephoneEvent, clockRate) }
 
-// noise says whether it is comfort noise for audio of a clock rate. The static type needs no
-// a=rtpmap.
+// noise reports whether the payload type is comfort noise at a clock rate. The static type needs no a=rtpmap.
 func (p payload) noise(clockRate int) bool {
 	return len(p.mappings) == 0 && p.number == StaticNoise && clockRate == 8000 || p.named(comfortNoise, clockRate)
 }
@@ -109,7 +106,7 @@ func (p payload) named(name string, clockRate int) bool {
 	return false
 }
 
-// names tells people what was offered: the beginning of a long list.
+// names lists the offered formats for messages, truncating a long list.
 func names(list []payload) string {
 	const most = 10
 	var text []string

@@ -53,7 +53,7 @@ func shuffled(t *rapid.T, name string, lines ...string) []string {
 	return some[:rapid.IntRange(0, len(some)).Draw(t, name+" kept")]
 }
 
-// Whatever is left out, doubled or moved: an agreement or an error that says what is wrong.
+// Omitted, duplicated or moved lines yield an answer or a descriptive error.
 func TestAnyLinesGiveAnAnswerOrAnError(t *testing.T) {
 	all := append(append(append([]string{}, sessionLines...), audioLines...), otherStreams...)
 	rapid.Check(t, func(t *rapid.T) {

@@ -50,10 +50,10 @@ func (p Profile) transport() string {
 // Credentials are those of one end of ICE.
 type Credentials struct{ Ufrag, Password string }
 
-// Keys are what the peer has told for an encrypted stream.
+// Keys are the peer's signalled parameters of an encrypted stream.
 type Keys struct {
 	Master      string // of SDES: key and salt, as octets
-	MKI         string // that each packet names this key by, as octets; empty: none
+	MKI         string // the key's identifier in each packet, as octets; empty: none
 	Fingerprint string // of its certificate for DTLS, such as "sha-256 0a:1b:…", in lower case
 	ICE         Credentials
 }
@@ -96,7 +96,7 @@ func SuiteNamed(name string) (Suite, bool) {
 	return Suite{}, false
 }
 
-// secure says whether the m= line asks for SRTP.
+// secure reports whether the m= line requests SRTP.
 func (s *section) secure() bool {
 	switch strings.ToUpper(s.word(2)) {
 	case "RTP/SAVP", "RTP/SAVPF", "UDP/TLS/RTP/SAVP", "UDP/TLS/RTP/SAVPF":
@@ -114,7 +114,7 @@ func (d *description) security(m *section, l Local) (p Profile, k Keys, err erro
 		return p, k, nil
 	}
 	if k.Fingerprint = d.fingerprint(m); k.Fingerprint != "" && m.secure() {
-		p.Keying, p.Client = DTLS, d.begins(m, l.Profile.Client)
+		p.Keying, p.Client = DTLS, d.isDTLSClient(m, l.Profile.Client)
 	} else if c, found := m.crypto(); found {
 		p.Keying, p.Suite, p.Tag, k = SDES, c.suite, c.tag, Keys{Master: c.master, MKI: c.mki}
 	} else if m.secure() {
@@ -144,8 +144,9 @@ func (d *description) fingerprint(m *section) string {
 	return ""
 }
 
-// begins says whether we begin the handshake. Who leaves the choice to us does so itself: it may be behind a NAT.
-func (d *description) begins(m *section, before bool) bool {
+// isDTLSClient reports whether we start the handshake. With actpass the peer starts it, because it may be behind a NAT, unless we were the
+// client before.
+func (d *description) isDTLSClient(m *section, before bool) bool {
 	setup, _ := d.attribute(m, "setup")
 	return strings.EqualFold(setup, "passive") || strings.EqualFold(setup, "actpass") && before
 }
@@ -165,7 +166,7 @@ func (d *description) credentials(m *section) (c Credentials) {
 // maxMid bounds a name that we repeat.
 const maxMid = 64
 
-// mid is the stream's name; empty: it has none.
+// mid returns the stream's a=mid, or "".
 func (s *section) mid() string {
 	for _, a := range s.attributes {
 		if w := words(a.value); a.key == "mid" && len(w) == 1 && len(w[0]) <= maxMid {
@@ -175,7 +176,7 @@ func (s *section) mid() string {
 	return ""
 }
 
-// bundles says whether a stream is in a bundle.
+// bundles reports whether a stream is in a bundle.
 func (d *description) bundles(mid string) bool {
 	for _, a := range d.session.attributes {
 		if a.key == "group" && strings.HasPrefix(a.value, "BUNDLE ") && strings.Contains(a.value+" ", " "+mid+" ") {

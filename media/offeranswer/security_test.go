@@ -92,7 +92,7 @@ func TestEncryptedOffersThatAreRefused(t *testing.T) {
 	}
 }
 
-// What was offered encrypted is never agreed on in clear.
+// An encrypted offer is never negotiated down to plain RTP.
 func TestAnswersKeepToTheOffer(t *testing.T) {
 	for _, p := range []Profile{{Keying: SDES}, {Keying: DTLS}, {Keying: DTLS, ICE: true, Mid: "0", Bundle: true}} {
 		l := secured

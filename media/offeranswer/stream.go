@@ -10,14 +10,14 @@ import (
 	"unicode"
 )
 
-// defaultPacketTime is what telephony uses where nothing is said.
+// defaultPacketTime applies if the SDP names none.
 const defaultPacketTime = 20 * time.Millisecond
 
 // extendedReports is the attribute that asks for them, and voipMetrics the one sort of
 // block that we ask for.
 const extendedReports, voipMetrics = "rtcp-xr", "voip-metrics"
 
-// stream is what one m= line says.
+// stream is a parsed media section.
 type stream struct {
 	remote, remoteRTCP netip.AddrPort
 	direction          Direction // as the peer says it
@@ -32,7 +32,7 @@ type stream struct {
 	payloads           []payload // in the peer's order
 }
 
-// usable says whether the line is audio over RTP or SRTP that is not turned off.
+// usable reports whether the section is enabled audio over RTP or SRTP.
 func (s *section) usable() bool { return s.carries("audio") }
 
 // carries is usable for any kind of media.
@@ -101,8 +101,7 @@ func (d *description) address(m *section) (addr netip.Addr, known bool, err erro
 	return addr.Unmap().WithZone(""), true, nil
 }
 
-// isHostName tells names from addresses, also from wrong ones: the last label of a name has a
-// letter (RFC 1123 section 2.1).
+// isHostName distinguishes names from addresses, even invalid ones: a name's last label has a letter (RFC 1123 section 2.1).
 func isHostName(s string) bool {
 	last := s[strings.LastIndexByte(strings.TrimSuffix(s, "."), '.')+1:]
 	return !strings.Contains(s, ":") && strings.ContainsFunc(last, unicode.IsLetter)

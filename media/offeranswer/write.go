@@ -70,7 +70,7 @@ func VersionOf(description []byte) uint64 {
 	return n
 }
 
-// CNAME names a source of ours, in SDP and RTCP, by a value that tells nothing (RFC 7022).
+// CNAME returns an opaque name for one of our sources, for SDP and RTCP (RFC 7022).
 func CNAME(ssrc uint32) string { return string(AppendCNAME(nil, ssrc)) }
 
 // AppendCNAME is CNAME without an allocation.

@@ -1,10 +1,8 @@
 package playout
 
-// Advance lets the next 20 ms pass unheard: what would have been played is thrown away
-// without being decoded. After it, Read begins as after a silence.
+// Advance discards the next 20 ms without decoding them. The next Read starts as after silence.
 //
-// A decoder with memory has missed what was thrown away, and takes some frames to find
-// back in step.
+// A stateful decoder then needs a few frames to resynchronize.
 func (b *Buffer) Advance() {
 	b.conceal.forget()
 	if b.started {
@@ -18,8 +16,7 @@ func (b *Buffer) Advance() {
 	b.stats.Passed++
 }
 
-// pass moves on by a frame. As in Read, time stands still while nothing waits, for what is
-// late may still come.
+// pass advances by a frame. As in Read, playout stops while the queue is empty, because late packets may still arrive.
 func (b *Buffer) pass() {
 	if b.queue.front() == nil {
 		b.starved += int64(b.frame)
@@ -32,11 +29,11 @@ func (b *Buffer) pass() {
 	}
 }
 
-// forget has nothing to go on with: what comes next begins.
+// forget resets the concealer, so that the next audio starts as after silence.
 func (c *concealer) forget() {
 	if c.silent && !c.active {
 		return
 	}
-	c.active, c.silent, c.made, c.release = false, true, 0, 0
+	c.active, c.silent, c.synthesized, c.release = false, true, 0, 0
 	clear(c.history)
 }

@@ -16,8 +16,7 @@ func (d *numbered) Decode(pcm []int16, payload []byte) (int, error) {
 	return 160, nil
 }
 
-// Who is not heard is not decoded, and loses nothing when it is heard again:
-// the next frame is the one whose turn it is, at the same delay, and no packet is lost.
+// Advance decodes nothing. The next Read returns the frame that is due, at the same delay, and no packet is lost.
 func TestAdvance(t *testing.T) {
 	for _, unheard := range []int{1, 7, 100} {
 		decoder := &numbered{}
@@ -50,7 +49,7 @@ func TestAdvance(t *testing.T) {
 	}
 }
 
-// Where nothing was sent meanwhile, nothing is made up: it was not heard.
+// A gap that passes during Advance is not concealed.
 func TestAdvanceThroughSilence(t *testing.T) {
 	decoder := &numbered{}
 	b := New(Config{Decoder: decoder})
@@ -66,7 +65,7 @@ func TestAdvanceThroughSilence(t *testing.T) {
 	if status := b.Read(pcm); status != Silence || pcm[0] != 0 {
 		t.Errorf("status %v, sample %d", status, pcm[0])
 	}
-	for i := 61; i < 70; i++ { // it goes on after the pause
+	for i := 61; i < 70; i++ { // the stream resumes
 		b.Push(uint16(i-51), uint32(160*i), []byte{byte(i)}, time.Duration(i)*Frame)
 		b.Read(pcm)
 	}

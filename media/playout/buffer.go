@@ -7,7 +7,7 @@ import (
 	"github.com/conclave-voice/conclave/media/warm"
 )
 
-// Frame is how much Read gives.
+// Frame is the duration of one Read.
 const Frame = 20 * time.Millisecond
 
 // MaxDelay is the most that packets are held back for others, where a Config says no less.
@@ -15,12 +15,12 @@ const MaxDelay = 200 * time.Millisecond
 
 const (
 	longest      = 120 * time.Millisecond // the most audio that a packet may hold
-	asked        = 60 * time.Millisecond  // the most that peers are asked for (a=maxptime); some send more
+	maxPtime     = 60 * time.Millisecond  // the most that peers are asked for (a=maxptime); some send more
 	longestShift = 10 * time.Millisecond  // the most that is put in or taken out at once
 
-	// farOff is a transit so far from the base that it is not jitter: the
+	// maxJump is a transit so far from the base that it is not jitter: the
 	// timestamps have jumped.
-	farOff = time.Second
+	maxJump = time.Second
 	// giveUp is how many packets in a row may come too late before the timeline
 	// is laid anew: the path, or the sender's clock, is another one.
 	giveUp = 5
@@ -28,7 +28,7 @@ const (
 	lasting = 10
 )
 
-// Config describes a stream. What is left zero has the default.
+// Config describes a stream. Zero fields take their defaults.
 type Config struct {
 	Decoder    codec.Decoder // if it is a codec.Concealer or Recoverer too, it fills gaps itself
 	ClockRate  int           // Hz of the RTP timestamp, 8000
@@ -62,39 +62,39 @@ func (c Config) normal() Config {
 
 // Buffer is the receiving end of one stream. Make it with New.
 type Buffer struct {
-	config    Config
-	frame     int   // samples
-	far       int64 // samples of farOff
-	bound     int64 // samples: the delay at which audio is skipped
-	shift     int   // samples of longestShift
-	native    codec.Concealer
-	recoverer codec.Recoverer
-	sizer     codec.Sizer
-	queue     queue
-	numbers   sequence
-	conceal   concealer
-	jitter    jitter
-	stats     Stats // counts only
+	config         Config
+	frame          int   // samples
+	maxJumpSamples int64 // samples of maxJump
+	bound          int64 // samples: the delay at which audio is skipped
+	shift          int   // samples of longestShift
+	native         codec.Concealer
+	recoverer      codec.Recoverer
+	sizer          codec.Sizer
+	queue          queue
+	numbers        sequence
+	conceal        concealer
+	jitter         jitter
+	stats          Stats // counts only
 
 	// The sender's clock, extended to 64 bits.
 	stamped bool
 	stamp   uint32
 	time    int64 // of stamp, in its units
 
-	started bool
-	clock   int64   // samples read since New
-	play    int64   // position of the next sample to be played, on the sender's clock
-	end     int64   // position after the last sample that was received and played
-	ahead   []int16 // decoded and not yet played, from play on
-	filled  int     // samples in ahead
-	made    int     // of those, how many from the first on the codec has made up
-	played  int64   // sequence number of the last packet that was decoded
-	damaged bool    // a packet after it could not be decoded
-	packet  int64   // samples of the last packet that was decoded
-	starved int64   // samples made up since the queue ran dry, while play stood still
-	silent  bool    // the last frame was silence
-	pausing bool    // nothing is to come after what waits
-	dtx     dtx
+	started     bool
+	clock       int64   // samples read since New
+	play        int64   // position of the next sample to be played, on the sender's clock
+	end         int64   // position after the last sample that was received and played
+	ahead       []int16 // decoded and not yet played, from play on
+	filled      int     // samples in ahead
+	synthesized int     // of those, how many from the first on the codec has made up
+	played      int64   // sequence number of the last packet that was decoded
+	damaged     bool    // a packet after it could not be decoded
+	packet      int64   // samples of the last packet that was decoded
+	starved     int64   // samples made up since the queue ran dry, while play stood still
+	silent      bool    // the last frame was silence
+	pausing     bool    // nothing is to come after what waits
+	dtx         dtx
 
 	resuming bool // nothing has been played since Suspend
 
@@ -113,7 +113,7 @@ type Buffer struct {
 func New(config Config) *Buffer {
 	c := config.normal()
 	b := &Buffer{
-		config: c, frame: int(samples(Frame, c.SampleRate)), far: samples(farOff, c.SampleRate),
+		config: c, frame: int(samples(Frame, c.SampleRate)), maxJumpSamples: samples(maxJump, c.SampleRate),
 		queue: newQueue(c.BitRate),
 		bound: samples(c.MaxDelay+Frame, c.SampleRate), shift: int(samples(longestShift, c.SampleRate)),
 		delay: newEstimator(c.SampleRate, c.MinDelay, c.MaxDelay), conceal: newConcealer(c.SampleRate),
@@ -122,7 +122,7 @@ func New(config Config) *Buffer {
 	b.native, _ = c.Decoder.(codec.Concealer)
 	b.recoverer, _ = c.Decoder.(codec.Recoverer)
 	if b.sizer, _ = c.Decoder.(codec.Sizer); b.sizer == nil || b.native != nil {
-		b.ahead = make([]int16, samples(Frame+longestShift+asked, c.SampleRate))
+		b.ahead = make([]int16, samples(Frame+longestShift+maxPtime, c.SampleRate))
 	}
 	return b
 }
@@ -211,8 +211,7 @@ func (b *Buffer) Pass(number uint16, timestamp uint32, arrival time.Duration) {
 	}
 }
 
-// Reset begins another stream, with another SSRC. What waits is thrown away;
-// counts and what is known of the network stay.
+// Reset starts a stream with a new SSRC. It discards queued audio, and keeps the counters and network estimates.
 func (b *Buffer) Reset() {
 	b.numbers.forget()
 	b.jitter = jitter{value: b.jitter.value}
@@ -275,7 +274,7 @@ func (b *Buffer) start(extended, position int64) {
 	b.starved, b.silent, b.damaged = 0, true, false
 }
 
-// restart lays it anew for a stream that goes on at another place.
+// restart resets the timeline for a stream that continues at another position.
 func (b *Buffer) restart(extended, position int64) {
 	b.queue.clear()
 	b.delay.rebase()
@@ -288,7 +287,7 @@ func (b *Buffer) restart(extended, position int64) {
 // the second one begins the timeline anew.
 func (b *Buffer) plausible(extended, position int64) bool {
 	off := b.delay.above(b.clock - position)
-	if off < b.far && off > -b.far {
+	if off < b.maxJumpSamples && off > -b.maxJumpSamples {
 		b.odd = false
 		return true
 	}
@@ -301,10 +300,10 @@ func (b *Buffer) plausible(extended, position int64) bool {
 	return true
 }
 
-// drop throws away what was decoded, and hides the seam.
+// drop discards the decoded audio, and smooths the discontinuity.
 func (b *Buffer) drop() {
 	if b.filled > 0 {
 		b.conceal.seam()
 	}
-	b.filled, b.made = 0, 0
+	b.filled, b.synthesized = 0, 0
 }

@@ -16,15 +16,15 @@ type concealer struct {
 	history []int16 // what was played last, 36 ms; while active, oldest first
 	oldest  int     // index in history
 
-	silent  bool // nothing was played, or it has faded out
-	active  bool
-	period  int // samples of a pitch period
-	cycle   int // samples that are repeated: one or two periods
-	phase   int // in the cycle
-	made    int // samples since the gap began
-	release int // samples left of a quick fade; 0: none
-	level   int // gain at the start of that fade, 15 bits
-	jump    int // the step from the last sample to the first repeated one, which is faded out
+	silent      bool // nothing was played, or it has faded out
+	active      bool
+	period      int // samples of a pitch period
+	cycle       int // samples that are repeated: one or two periods
+	phase       int // in the cycle
+	synthesized int // samples since the gap began
+	release     int // samples left of a quick fade; 0: none
+	level       int // gain at the start of that fade, 15 bits
+	jump        int // the step from the last sample to the first repeated one, which is faded out
 }
 
 func newConcealer(rate int) concealer {
@@ -59,13 +59,12 @@ func (c *concealer) begin() {
 	c.straighten()
 	coarse := max(1, c.rate/4000)
 	c.period, _ = similarity(c.history, c.rate/shortestPitch, c.rate/longestPitch, c.rate/matchedOver, coarse)
-	c.active, c.cycle, c.phase, c.made, c.release = true, c.period, 0, 0, 0
+	c.active, c.cycle, c.phase, c.synthesized, c.release = true, c.period, 0, 0, 0
 	last := len(c.history) - 1
 	c.jump = int(c.history[last]) - int(c.history[last-c.period])
 }
 
-// fill writes the next samples of the gap. It says whether any of them can be
-// heard; after 60 ms none can.
+// fill writes the next samples of the gap, and reports whether any is audible. After 60 ms none is.
 func (c *concealer) fill(pcm []int16) (audible bool) {
 	if c.silent {
 		clear(pcm)
@@ -105,14 +104,13 @@ func (c *concealer) fadeOut(pcm []int16) {
 	}
 }
 
-// join leads from the gap back to pcm, which is what was received, by fading from
-// one to the other; the longer the gap, the longer the fade, 4 to 10 ms.
+// join cross-fades from the concealment to the received pcm, over 4 to 10 ms: longer after a longer gap.
 func (c *concealer) join(pcm []int16) {
 	if !c.active {
-		c.made = 0 // the codec filled the gap, if there was one, and joins by itself
+		c.synthesized = 0 // the codec filled the gap, if there was one, and joins by itself
 		return
 	}
-	n := min(4*c.rate/1000+c.made*2/5, c.rate/100, len(pcm))
+	n := min(4*c.rate/1000+c.synthesized*2/5, c.rate/100, len(pcm))
 	for i := range n {
 		synthetic := c.next() * c.gain() >> 15
 		pcm[i] = int16(synthetic + (int(pcm[i])-synthetic)*(i+1)/(n+1))
@@ -120,7 +118,7 @@ func (c *concealer) join(pcm []int16) {
 	c.active = false
 }
 
-// seam prepares to hide that the audio goes on at another place.
+// seam prepares to smooth a discontinuity.
 func (c *concealer) seam() {
 	if !c.silent {
 		c.begin()
@@ -129,20 +127,20 @@ func (c *concealer) seam() {
 
 // skip takes note of a gap that the codec itself has filled.
 func (c *concealer) skip(pcm []int16) {
-	c.made += len(pcm)
+	c.synthesized += len(pcm)
 	c.record(pcm)
 }
 
-// exhausted says whether the gap is so long that nothing can be heard any more.
+// exhausted reports whether the concealment has faded to silence.
 func (c *concealer) exhausted() bool { return c.silent || c.gain() == 0 }
 
 // gain is 1 for 10 ms and falls by a fifth in each 10 ms after that.
 func (c *concealer) gain() int {
 	hold := c.rate / 100
-	if c.made <= hold {
+	if c.synthesized <= hold {
 		return 1 << 15
 	}
-	return max(0, 1<<15-(c.made-hold)*(1<<15)/(5*hold))
+	return max(0, 1<<15-(c.synthesized-hold)*(1<<15)/(5*hold))
 }
 
 // next is the next sample before any fade.
@@ -156,13 +154,13 @@ func (c *concealer) next() int {
 		earlier := int(c.history[n-2*c.cycle+c.phase])
 		v += (earlier - v) * (overlap - left + 1) / (overlap + 1)
 	}
-	if c.made < overlap {
-		v += c.jump * (overlap - c.made) / overlap
+	if c.synthesized < overlap {
+		v += c.jump * (overlap - c.synthesized) / overlap
 	}
-	c.made++
+	c.synthesized++
 	if c.phase++; c.phase == c.cycle {
 		c.phase = 0
-		if c.cycle == c.period && c.made >= c.rate/100 {
+		if c.cycle == c.period && c.synthesized >= c.rate/100 {
 			c.cycle, c.phase = 2*c.period, c.period
 		}
 	}

@@ -41,8 +41,7 @@ func newEstimator(rate int, least, most time.Duration) estimator {
 
 func samples(d time.Duration, rate int) int64 { return int64(d) * int64(rate) / int64(time.Second) }
 
-// rebase forgets the base: the next packet gives a new one. What is known of the
-// jitter stays.
+// rebase clears the base, which the next packet sets again. The jitter estimate stays.
 func (e *estimator) rebase() {
 	e.known, e.based = [baseWindows]bool{}, false
 }

@@ -14,4 +14,4 @@ func (b *Buffer) ExpectDTX() { b.dtx.expected = true }
 
 func (d *dtx) silence() { d.paused = d.expected }
 
-func (d *dtx) played(pcm []int16) { d.paused = d.paused && codec.Hushed(pcm) }
+func (d *dtx) played(pcm []int16) { d.paused = d.paused && codec.IsSilent(pcm) }

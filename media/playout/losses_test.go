@@ -8,7 +8,7 @@ import (
 	"github.com/conclave-voice/conclave/media/quality"
 )
 
-// What was heard, lost or too late, in the order of sequence numbers.
+// Packets count as played, lost or late, in sequence order.
 func TestLosses(t *testing.T) {
 	numbers := func(late map[uint16]bool, list ...uint16) quality.Counts {
 		var s sequence
@@ -18,7 +18,7 @@ func TestLosses(t *testing.T) {
 				s.tooLate(extended)
 			}
 		}
-		s.forget() // judges the rest
+		s.forget() // classifies the rest
 		return s.losses.Counts()
 	}
 	run := func(from, to int) (list []uint16) {
@@ -47,7 +47,7 @@ func TestLosses(t *testing.T) {
 	}
 }
 
-// What is passed on is counted, with its jitter, and not played.
+// Relayed packets count towards statistics and jitter, but are not played.
 func TestPass(t *testing.T) {
 	b := New(Config{Decoder: g711.MuLaw()})
 	at := time.Duration(0)

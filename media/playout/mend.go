@@ -1,10 +1,8 @@
 package playout
 
-// mend has the codec fill a gap where packets were lost, one packet at a time: from the copy
-// that the packet after the gap may hold (FEC), else by its own concealment. Unlike hide it
-// does so in the codec's frames, wherever ours begin, and only once the packet after the gap
-// is there. It says whether it did.
-func (b *Buffer) mend(front *packet, next int64) bool {
+// repair lets the codec fill a gap, one lost packet at a time: from the next packet's FEC, or else by its own concealment. Unlike hide, it
+// works in the codec's frames, and only once the packet after the gap has arrived. It reports whether it did.
+func (b *Buffer) repair(front *packet, next int64) bool {
 	if front == nil || b.native == nil || b.filled > 0 || !b.damaged && !b.numbers.missing(b.played, front.sequence) {
 		return false
 	}
@@ -17,14 +15,14 @@ func (b *Buffer) mend(front *packet, next int64) bool {
 	if b.conceal.exhausted() || b.native.Conceal(b.ahead[:n]) != n {
 		return false
 	}
-	b.filled, b.made = n, n
+	b.filled, b.synthesized = n, n
 	return true
 }
 
-// playMade plays what mend has made up, and returns how much that was: 0 if the next sample
+// playSynthesized plays what mend has made up, and returns how much that was: 0 if the next sample
 // is of a packet.
-func (b *Buffer) playMade(pcm []int16) int {
-	n := copy(pcm, b.ahead[:b.made])
+func (b *Buffer) playSynthesized(pcm []int16) int {
+	n := copy(pcm, b.ahead[:b.synthesized])
 	if n == 0 {
 		return 0
 	}
@@ -40,6 +38,6 @@ func (b *Buffer) playMade(pcm []int16) int {
 func (b *Buffer) use(n int) {
 	copy(b.ahead, b.ahead[n:b.filled])
 	b.filled -= n
-	b.made = max(0, b.made-n)
+	b.synthesized = max(0, b.synthesized-n)
 	b.play += int64(n)
 }

@@ -27,8 +27,7 @@ func (copying) Recover(pcm []int16, next []byte) int {
 // afterTheEnd is how many frames are concealed when no packet comes any more.
 const afterTheEnd = 3
 
-// A packet that was lost is played from the copy in the next one: nothing is missing,
-// whether or not frames begin where packets do.
+// A lost packet is fully recovered from the next one's FEC, whether or not frames align with packets.
 func TestCopiesFillGaps(t *testing.T) {
 	for _, perPacket := range []int{80, 160, 240} {
 		b := New(Config{Decoder: copying{}, BitRate: 512000, MinDelay: 80 * time.Millisecond})
@@ -75,8 +74,7 @@ func TestCodecConcealsPackets(t *testing.T) {
 	}
 }
 
-// What Opus gains by its copies, through a jitter buffer. The figures are in
-// docs/operator/codecs.md.
+// Measures the benefit of Opus FEC through a jitter buffer. The figures are in docs/operator/codecs.md.
 func TestOpusThroughLoss(t *testing.T) {
 	opus := codec.Opus(16000)
 	if opus.Missing != nil {
@@ -94,8 +92,7 @@ func TestOpusThroughLoss(t *testing.T) {
 	}
 }
 
-// throughOpus is what is heard of speech where packets are lost at random, the same each
-// time, with and without copies.
+// throughOpus returns speech after reproducible random packet loss, with or without FEC.
 func throughOpus(t *testing.T, opus codec.Codec, speech []int16, loss float64, copies bool) (heard []int16) {
 	t.Helper()
 	f := opus.Agree("useinbandfec=1")

@@ -386,8 +386,7 @@ func BenchmarkPushRead(b *testing.B) {
 	})
 }
 
-// A path becomes longer in two steps, by more than any delay that is allowed. What is missing is no more than
-// these steps take.
+// The network delay grows in two steps, beyond the maximum buffer delay. No more audio is lost than the steps' length.
 func TestPathGrowsPastTheBound(t *testing.T) {
 	for _, steps := range [][2]int{{8, 4}, {10, 3}, {6, 6}, {8, 6}} {
 		packets := stream(speech(12), 160, func(i int) time.Duration {

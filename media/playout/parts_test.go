@@ -145,7 +145,7 @@ func TestNoStepAtTheSeams(t *testing.T) {
 			if at, step := steepest(out); step > limit {
 				t.Errorf("%d Hz of %.0f Hz: a step of %d at sample %d, %d are its own", rate, f, step, at-4*n, limit-1500)
 			}
-			for _, change := range []func(frame, x []int16, lag int) int{takeOut, putIn} {
+			for _, change := range []func(frame, x []int16, lag int) int{shortenFrame, lengthenFrame} {
 				lag, _ := similarity(tone[:n], n/4, n/2, n/2, rate/4000)
 				frame := make([]int16, n)
 				used := change(frame, tone, lag)
@@ -283,7 +283,7 @@ func TestShortReadDoesNothing(t *testing.T) {
 	}
 }
 
-// What a burst needed is given back when the path is calm again, and nothing is lost.
+// The queue frees a burst's memory when the network is calm again, and loses nothing.
 func TestQueueShrinks(t *testing.T) {
 	q := newQueue(64000)
 	number := int64(0)

@@ -79,7 +79,7 @@ func play(b *Buffer, packets []packetAt, clock float64) (pcm []int16, status []S
 	return pcm, status, worst
 }
 
-// counting is a signal that tells each sample apart and never is quiet.
+// counting returns a signal with distinct samples that is never quiet.
 func counting(n int) []int16 {
 	s := make([]int16, n)
 	for i := range s {
@@ -221,7 +221,7 @@ func TestLossAndJitter(t *testing.T) {
 	}
 }
 
-// What is made up is like what was lost.
+// Concealed audio resembles the lost audio.
 func TestConcealmentResemblesSpeech(t *testing.T) {
 	random := rand.New(rand.NewPCG(3, 4))
 	signal := speech(20)

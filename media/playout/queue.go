@@ -2,8 +2,7 @@ package playout
 
 import "slices"
 
-// Bounds of the queue. A full queue makes room by giving up its oldest packets:
-// what came last is what will be heard if the delay is cut to its bound.
+// Bounds of the queue. A full queue drops its oldest packets, because the newest are played when the delay is cut to its bound.
 const (
 	maxPackets = 24   // 240 ms in packets of 10 ms
 	maxPayload = 1024 // octets of the largest packet that is taken
@@ -47,8 +46,7 @@ func (q *queue) front() *packet {
 
 func (q *queue) payload(p *packet) []byte { return q.bytes[p.offset : p.offset+p.length] }
 
-// full says whether packets have to be given up before one of so many octets, at most
-// maxPayload, can be inserted.
+// full reports whether packets must be dropped to insert one of the given size, at most maxPayload.
 func (q *queue) full(octets int) bool {
 	return len(q.packets) == maxPackets || q.used+octets > q.limit
 }
@@ -90,7 +88,7 @@ func (q *queue) pop() {
 	}
 }
 
-// shrink gives half of the memory back, unless there would be less than is made at first.
+// shrink halves the memory, unless that would be less than the initial size.
 func (q *queue) shrink(first int) {
 	q.calm = 0
 	if half := len(q.bytes) / 2; half >= first {

@@ -1,6 +1,6 @@
 package playout
 
-// Status is what a frame holds.
+// Status classifies the content of a frame.
 type Status uint8
 
 const (
@@ -9,8 +9,7 @@ const (
 	Concealed               // at least a part of it stands in for what is missing
 )
 
-// Read plays the next 20 ms: SampleRate/50 samples. A shorter pcm is filled with
-// zeros and the time does not go on.
+// Read plays the next 20 ms: SampleRate/50 samples. A shorter pcm is filled with zeros, and playout does not advance.
 func (b *Buffer) Read(pcm []int16) Status {
 	if len(pcm) < b.frame {
 		clear(pcm)
@@ -66,9 +65,8 @@ func (b *Buffer) settle() {
 		return
 	}
 	if b.starved > 0 {
-		// What was made up while the queue was empty stands for what never came.
-		// Where the next packet follows at once, nothing was missing: it was
-		// late, and the delay has grown by what was made up.
+		// Audio concealed while the queue was empty replaces the lost packets. If the next packet is contiguous, it was only late, and the
+		// delay has grown by the concealed time.
 		if gap := front.position - b.play; gap > 0 {
 			b.play += min(gap, b.starved)
 		}
@@ -82,8 +80,7 @@ func (b *Buffer) settle() {
 	switch {
 	case b.latency() <= b.bound:
 	case b.slow >= lasting:
-		// No packet is as quick as the base any more. To cut would throw away each one that comes,
-		// until the base is forgotten.
+		// All packets are now slower than the base. Cutting would discard every one until the base expires.
 		b.delay.rebase()
 	default:
 		b.cut(b.latency() - b.delay.required)
@@ -119,7 +116,7 @@ func (b *Buffer) piece(pcm []int16) (int, Status) {
 		return len(pcm), Voice
 	}
 	b.decode(len(pcm))
-	if n := b.playMade(pcm); n > 0 {
+	if n := b.playSynthesized(pcm); n > 0 {
 		return n, Concealed
 	}
 	if b.filled > 0 {
@@ -194,7 +191,7 @@ func (b *Buffer) decode(n int) {
 		front := b.queue.front()
 		next := b.play + int64(b.filled)
 		if front == nil || front.position > next {
-			if b.mend(front, next) {
+			if b.repair(front, next) {
 				continue
 			}
 			return
@@ -238,8 +235,7 @@ func (b *Buffer) took(got int) {
 	b.queue.pop()
 }
 
-// enlarge makes room for the longest packets, where the codec does not say how long one is. It is
-// false if there is.
+// enlarge makes room for the longest packets, for a codec that cannot report their length. It returns false if there already is room.
 func (b *Buffer) enlarge() bool {
 	need := int(samples(Frame+longestShift+longest, b.config.SampleRate))
 	if b.sizer != nil || len(b.ahead) >= need {

@@ -9,7 +9,7 @@ const (
 	window     = 128  // packets that one may come late (MAX_MISORDER is 100); they are remembered, to know doubles
 )
 
-// arrival is what a sequence number says about its packet.
+// arrival classifies a packet by its sequence number.
 type arrival uint8
 
 const (
@@ -36,7 +36,7 @@ type sequence struct {
 	reportedExpected, reportedReceived int64 // at the last report
 }
 
-// take counts a packet and gives its extended number.
+// take counts a packet and returns its extended sequence number.
 func (s *sequence) take(number uint16) (int64, arrival) {
 	if !s.started {
 		s.begin(number)
@@ -124,14 +124,13 @@ func (s *sequence) mark(extended int64) {
 	s.seen[back/64] |= 1 << (back % 64)
 }
 
-// has says whether a packet has come. What is older than the window counts as
-// lost.
+// has reports whether a packet has arrived. Packets older than the window count as lost.
 func (s *sequence) has(extended int64) bool {
 	back := s.highest - extended
 	return back >= 0 && back < window && s.seen[back/64]>>(back%64)&1 == 1
 }
 
-// missing says whether a packet between two, both excluded, has not come.
+// missing reports whether a packet strictly between after and before has not arrived.
 func (s *sequence) missing(after, before int64) bool {
 	if before-after > window {
 		return true
@@ -154,8 +153,7 @@ func (s *sequence) expected() int64 {
 // lost is how many packets have not come, in this stream and those before it.
 func (s *sequence) lost() int64 { return s.before + max(0, s.expected()-s.distinct) }
 
-// report gives the loss fields of an RTCP report block and begins a new interval
-// (RFC 3550 appendix A.3).
+// report returns the loss fields of an RTCP report block and begins a new interval (RFC 3550 appendix A.3).
 func (s *sequence) report() (fraction uint8, total uint32, highest uint32) {
 	expected := s.expected() - s.reportedExpected
 	lost := expected - (s.received - s.reportedReceived)

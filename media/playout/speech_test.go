@@ -7,9 +7,7 @@ import (
 	"github.com/conclave-voice/conclave/media/codec/codectest"
 )
 
-// A caller on a bad link is still understood, by an objective measure of
-// intelligibility against what was said: 0.75 is what listeners understand nearly all
-// sentences at.
+// Speech on a bad link stays intelligible by an objective measure: at 0.75, listeners understand nearly all sentences.
 func TestSpeechOnABadLinkIsUnderstood(t *testing.T) {
 	said := codectest.Speech(t, "flite", "The quick brown fox jumps over the lazy dog, while five boxing wizards wait for the "+
 		"evening train to leave the station; and when all of them had gone, the old man closed the door and counted what was left.", "8000")

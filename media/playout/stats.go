@@ -6,7 +6,7 @@ import (
 	"github.com/conclave-voice/conclave/media/quality"
 )
 
-// Stats is what happened since New, over all streams.
+// Stats covers all streams since New.
 type Stats struct {
 	// Packets.
 	Received  uint64 // duplicates included
@@ -33,7 +33,7 @@ type Stats struct {
 	Packet time.Duration // how much audio the last packet that was played had
 }
 
-// Report is what RTCP wants to know (RFC 3550 section 6.4.1).
+// Report holds the fields of an RTCP report block (RFC 3550 section 6.4.1).
 type Report struct {
 	FractionLost    uint8  // in 256ths, since the last Report
 	TotalLost       uint32 // of this stream, 0 to 0x7fffff
@@ -45,7 +45,7 @@ type Report struct {
 func (b *Buffer) Stats() Stats {
 	s := b.stats
 	s.Lost = uint64(b.numbers.lost())
-	// What was made up while nothing came is not delay yet: nothing waits.
+	// Audio concealed while the queue is empty does not count as delay yet.
 	s.Delay = b.duration(max(0, b.latency()-b.starved))
 	s.Target = b.duration(b.delay.required)
 	s.Packet = b.duration(b.packet)
@@ -57,8 +57,7 @@ func (b *Buffer) Stats() Stats {
 // packets behind, for those that may still come.
 func (b *Buffer) Losses() quality.Losses { return b.numbers.losses }
 
-// Report gives the fields of a report block and begins its next interval, so it
-// is called once for each report that is sent.
+// Report returns the fields of a report block and begins the next interval. Call it once per report sent.
 func (b *Buffer) Report() Report {
 	fraction, total, highest := b.numbers.report()
 	return Report{FractionLost: fraction, TotalLost: total, HighestSequence: highest, Jitter: uint32(b.jitter.value >> 4)}

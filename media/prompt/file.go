@@ -28,7 +28,7 @@ func isSound(name string) bool {
 	return false
 }
 
-// FileID is which prompt a file of a language's folder holds; false: it is no sound file.
+// FileID returns the prompt ID of a file in a language's folder, or false if it is not a sound file.
 func FileID(name string) (ID, bool) {
 	return ID(stem(name)), isSound(name) && !strings.HasPrefix(name, ".")
 }

@@ -27,7 +27,7 @@ func (g german) number(n int) []ID {
 	return g.times(n, 1000, Thousand)
 }
 
-// times says how many of a unit there are, if there is more than one, and then what is over.
+// times returns the prompts for the count of a unit, if it exceeds one, and then for the remainder.
 func (g german) times(n, unit int, word ID) (ids []ID) {
 	if many := n / unit; many > 1 {
 		ids = g.number(many)

@@ -55,15 +55,14 @@ func (l *Library) Number(lang string, n int) []ID {
 	return l.put(lang, func(g grammar) []ID { return g.number(n) })
 }
 
-// Count says how many participants there are; more than one.
+// Count returns the prompts that announce n participants, for n above 1.
 func (l *Library) Count(lang string, n int) []ID {
 	return l.put(lang, func(g grammar) []ID { return around(ThereAre, g.counted(min(n, MaxNumber)), ParticipantsIn) })
 }
 
 func around(before ID, ids []ID, after ID) []ID { return append(append([]ID{before}, ids...), after) }
 
-// Keys returns the prompts that speak telephone keys (0-9, *, #) one by one.
-// Other characters are left out.
+// Keys returns the prompts that speak DTMF digits (0-9, *, #) one by one. Other characters are left out.
 func (l *Library) Keys(keys string) []ID {
 	var ids []ID
 	for _, key := range keys {

@@ -8,7 +8,7 @@ import (
 	"time"
 )
 
-// say is what a language says by the prompts.
+// say returns the text of the prompts in a language.
 func say(t *testing.T, lang string, ids []ID) string {
 	t.Helper()
 	var words []string

@@ -26,8 +26,7 @@ const (
 	Reconnected     ID = "reconnected"      // You have been reconnected.
 )
 
-// Who is there. A count is spoken as ThereAre, Number, ParticipantsIn; a name is
-// played before HasJoined and HasLeft.
+// Participant announcements. A count is spoken as ThereAre, Number, ParticipantsIn; a name is played before HasJoined and HasLeft.
 const (
 	FirstIn        ID = "first-in"        // You are the first participant.
 	ThereAre       ID = "there-are"       // There are
@@ -213,7 +212,7 @@ const (
 	ToneJoin  ID = "tone-join"  // two notes up: somebody came in
 	ToneLeave ID = "tone-leave" // two notes down: somebody left
 	ToneBeep  ID = "tone-beep"  // one short note: speak now
-	ToneRings ID = "tone-rings" // one ring and its pause, for a loop: the called telephone rings
+	ToneRings ID = "tone-rings" // ringback: one ring and its pause, for a loop
 )
 
 // ownPrefix begins the ids of an operator's own prompts, such as the greeting of

@@ -11,15 +11,14 @@ import (
 // is spoken where a caller's language lacks a prompt.
 const DefaultLanguage = "en"
 
-// The sampling rates, in Hz, at which clips are to be had.
+// The sampling rates, in Hz, at which clips are available.
 const (
 	Narrowband = 8000
 	Wideband   = 16000
-	Fullband   = 48000 // made of Wideband when it is first asked for, and kept
+	Fullband   = 48000 // derived from Wideband on first use, and cached
 )
 
-// Clip is a piece of mono sound. Its samples are shared by all who play it and
-// must not be written to.
+// Clip is a piece of mono sound. Its samples are shared, and must not be modified.
 type Clip struct {
 	PCM  []int16
 	Rate int // in Hz: Narrowband, Wideband or Fullband
@@ -82,14 +81,14 @@ type Library struct {
 	languages map[string]map[ID]recording // by language tag in lower case
 	music     recording                   // empty: the base's
 
-	uploads            *uploads // of one customer, looked into before all else; nil: there are none
-	shelf              *shelf   // of all customers; nil: nobody uploads any
-	base               *Library // where what is missing here is looked for; nil: there is none
+	uploads            *uploads     // one customer's, searched first; may be nil
+	uploadCache        *uploadCache // of all customers; nil: uploads are disabled
+	base               *Library     // the fallback for missing prompts; may be nil
 	numbers, customers scopes
 	notes              []string
 }
 
-// Notes say of the operator's files what is not as it should be, and was taken all the same.
+// Notes returns warnings about the operator's files that did not prevent loading.
 func (l *Library) Notes() []string { return slices.Clone(l.notes) }
 
 // Clip returns a prompt in a language (a BCP 47 tag in any case, such as
@@ -110,7 +109,7 @@ func (l *Library) Has(lang string, id ID) bool {
 	return ok
 }
 
-// Speaks reports whether there is a recording of id in the very language, and not in English instead.
+// Speaks reports whether id is recorded in lang itself, without the fallback to English.
 func (l *Library) Speaks(lang string, id ID) bool {
 	base, _, _ := strings.Cut(strings.ToLower(lang), "-")
 	tags := fallbacks(lang)
@@ -121,7 +120,7 @@ func (l *Library) Speaks(lang string, id ID) bool {
 	return ok
 }
 
-// Missing is how many of the prompts that a language needs callers hear in English.
+// Missing returns how many of a language's required prompts fall back to English.
 func (l *Library) Missing(lang string) (missing, of int) {
 	base, _, _ := strings.Cut(strings.ToLower(lang), "-")
 	if base == "" || base == DefaultLanguage {
@@ -151,8 +150,7 @@ func (l *Library) Languages() []string {
 	return tags
 }
 
-// Music returns the music for those who wait. Its end continues in its beginning
-// without a click: play it in a loop.
+// Music returns the hold music, which loops without a click.
 func (l *Library) Music(rate int) Clip { return l.musicHere().clip(rate) }
 
 func (l *Library) musicHere() recording {

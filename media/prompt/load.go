@@ -98,7 +98,7 @@ func (l *loader) addTree(tree fs.FS) (problems []error) {
 // language is the form of the tags by which callers' languages are known (RFC 5646).
 var language = regexp.MustCompile(`^(?i)[a-z]{2,3}(-[a-z0-9]{1,8})*$`)
 
-// IsLanguage says whether a folder can be of a language.
+// IsLanguage reports whether name is valid for a language folder.
 func IsLanguage(name string) bool { return language.MatchString(name) }
 
 func (l *loader) addLanguage(tree fs.FS, dir string) (problems []error) {
@@ -155,7 +155,7 @@ func (l *loader) checkID(id ID) error {
 	return CheckID(id)
 }
 
-// CheckID says whether there can be a prompt of that name.
+// CheckID returns an error if id is not a valid prompt name.
 func CheckID(id ID) error {
 	if strings.HasPrefix(string(id), ownPrefix) || isWritten(id) || isTone(id) {
 		return nil

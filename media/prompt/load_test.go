@@ -196,7 +196,7 @@ func TestOverridesReplaceInOrder(t *testing.T) {
 	}
 }
 
-// What lies above 4 kHz does not fold back, what lies below passes.
+// Frequencies above 4 kHz do not alias, and those below pass.
 func TestResamplingIsClean(t *testing.T) {
 	sine := func(rate int, f float64) []int16 {
 		return synthesize([]note{{f, 1e9}}, rate)
@@ -255,9 +255,8 @@ func TestFullband(t *testing.T) {
 	}
 }
 
-// What there is of a file that is cut short is played, and told with both lengths. A file
-// of which nobody has counted the data is whole.
-func TestCutShort(t *testing.T) {
+// A truncated file is played as far as it goes, and reported with both lengths. A file with an unspecified data length counts as complete.
+func TestTruncatedFile(t *testing.T) {
 	whole := wavFile(8000, 1, wavePCM, 8000).Data
 	law := wavFile(8000, 1, waveALaw, 8000).Data
 	uncounted := slices.Clone(whole)

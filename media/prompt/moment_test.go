@@ -6,7 +6,7 @@ import (
 	"time"
 )
 
-// spoken is what the built-in voice says.
+// spoken returns the text of built-in prompts.
 func spoken(t *testing.T, ids []ID) string {
 	t.Helper()
 	texts := constants(t)

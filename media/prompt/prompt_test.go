@@ -234,7 +234,7 @@ func TestMusicHasNoSeam(t *testing.T) {
 	}
 }
 
-// What is said in one language and lacks in another.
+// Prompts that one language has and another lacks.
 func TestLanguagesFallBack(t *testing.T) {
 	l := with(t, tree{"de/welcome.wav": wavFile(8000, 1, wavePCM, 100), "de-AT/goodbye.wav": wavFile(8000, 1, wavePCM, 200)})
 	if got, want := l.Languages(), []string{"de", "de-at", "en"}; !slices.Equal(got, want) {

@@ -4,7 +4,7 @@ package prompt
 // while it plays. The zero Recording plays as nothing.
 type Recording struct {
 	r recording
-	// FileRate is the sample rate of the file that it was made of, or 0 if that is not known.
+	// FileRate is the sample rate of the source file, or 0 if unknown.
 	FileRate int
 }
 
@@ -19,11 +19,10 @@ func (l *Library) Recording(lang string, id ID) Recording {
 	return Recording{r: r}
 }
 
-// MusicRecording is the music for those who wait, for a loop.
+// MusicRecording returns the hold music, for a loop.
 func (l *Library) MusicRecording() Recording { return Recording{r: l.musicHere()} }
 
-// NewRecording makes a Recording of what was captured at Narrowband or Wideband.
-// It is empty if pcm is, or for another rate.
+// NewRecording returns a Recording of pcm at Narrowband or Wideband. It is empty if pcm is, or for another rate.
 func NewRecording(pcm []int16, rate int) Recording {
 	switch rate {
 	case Narrowband:

@@ -8,7 +8,7 @@ import (
 	"github.com/conclave-voice/conclave/media/vector"
 )
 
-// edge says what lies beyond the ends of a clip.
+// edge selects how a clip is extended beyond its ends.
 type edge int
 
 const (
@@ -85,7 +85,7 @@ func upsample(pcm []int16, e edge) []int16 {
 	var even, odd []float64
 	for i, tap := range lowPass() {
 		if i%2 == 0 {
-			even = append(even, 2*tap) // twice, for the zeros halve the level
+			even = append(even, 2*tap) // doubled, because the zeros halve the level
 		} else {
 			odd = append(odd, 2*tap)
 		}

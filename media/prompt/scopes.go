@@ -17,16 +17,14 @@ const (
 // scopes are the libraries of those that have prompts of their own.
 type scopes map[string]*Library
 
-// For returns the library for calls to an access number and, once it is known, into
-// rooms of a customer, by its id; either may be empty. What the customer has of its own
-// wins over what the number has, and that over what everybody hears. Within that, a
-// prompt in the caller's language always wins over one in another.
+// For returns the library for an access number and a customer ID; either may be empty. The customer's prompts override the number's, which
+// override the defaults. Within that, a prompt in the caller's language always wins over one in another.
 func (l *Library) For(number, customer string) *Library {
 	view := l.recorded(number, customer)
-	if customer == "" || l.shelf == nil {
+	if customer == "" || l.uploadCache == nil {
 		return view
 	}
-	return &Library{uploads: l.shelf.of(customer), base: view}
+	return &Library{uploads: l.uploadCache.of(customer), base: view}
 }
 
 // recorded is For without what customers have uploaded.

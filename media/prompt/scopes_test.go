@@ -45,7 +45,7 @@ func TestPromptsOfOnesOwn(t *testing.T) {
 	}
 }
 
-func TestPromptsInTheWrongPlaceAreTold(t *testing.T) {
+func TestMisplacedPromptsAreReported(t *testing.T) {
 	for name, want := range map[string]string{
 		"numbers/welcome.wav":            "numbers/18665552637/en/welcome.wav",
 		"numbers/1800/welcome.wav":       "numbers/1800: welcome.wav",
@@ -59,8 +59,8 @@ func TestPromptsInTheWrongPlaceAreTold(t *testing.T) {
 	}
 }
 
-// What nobody hears is told: by whom there is a folder for, and by notes.
-func TestFoldersOfNobody(t *testing.T) {
+// Unused prompts are reported, through the folders' owners and in notes.
+func TestUnusedFoldersAreReported(t *testing.T) {
 	file := wavFile(8000, 1, wavePCM, 10)
 	l := few(t, tree{"numbers/+1800/en/welcome.wav": file, "numbers/1900/de_DE/welcome.wav": file, "customers/acme/en/welcome.wav": file, "pt-BR/welcome.wav": file})
 	numbers, customers := l.Owners()

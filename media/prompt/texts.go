@@ -12,7 +12,7 @@ import (
 	"sync"
 )
 
-// TextsName is the file, in the folder of a language, that says what its prompts say.
+// TextsName is the file in a language's folder that has the texts of its prompts.
 const TextsName = "prompts.tsv"
 
 //go:embed en/prompts.tsv de/prompts.tsv es/prompts.tsv
@@ -35,13 +35,13 @@ func menuTexts(lang string) (list []Text) {
 	return list
 }
 
-// Text is what a prompt says.
+// Text is the wording of a prompt.
 type Text struct {
 	ID   ID
 	Text string
 }
 
-// builtInTexts are those of each language that the program has texts of.
+// builtInTexts returns the embedded texts by language.
 var builtInTexts = sync.OnceValue(func() map[string][]Text {
 	all := map[string][]Text{}
 	names, _ := fs.Glob(written, "*/"+TextsName)
@@ -59,13 +59,13 @@ var builtInTexts = sync.OnceValue(func() map[string][]Text {
 	return all
 })
 
-// Texts are what the prompts of a language say, such as "de"; nil if the program has no texts of it.
+// Texts returns the built-in texts of a language such as "de", or nil.
 func Texts(lang string) []Text { return builtInTexts()[strings.ToLower(lang)] }
 
-// Written are the languages that the program has texts of, sorted.
+// Written returns the languages with built-in texts, sorted.
 func Written() []string { return slices.Sorted(maps.Keys(builtInTexts())) }
 
-// ReadTexts reads lines of id, tab and text. Empty lines and those that begin with # are passed over.
+// ReadTexts reads lines of id, tab and text. It skips empty lines and those that begin with #.
 func ReadTexts(r io.Reader) ([]Text, error) {
 	var list []Text
 	seen := map[ID]bool{}
@@ -89,7 +89,7 @@ func ReadTexts(r io.Reader) ([]Text, error) {
 	return list, scanner.Err()
 }
 
-// isWritten says whether any language of the program has such a prompt.
+// isWritten reports whether any language has a built-in text for id.
 func isWritten(id ID) bool {
 	for _, texts := range builtInTexts() {
 		if slices.ContainsFunc(texts, func(t Text) bool { return t.ID == id }) {

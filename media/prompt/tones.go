@@ -12,7 +12,7 @@ type note struct {
 	length    time.Duration
 }
 
-// isTone says whether an id is that of a tone.
+// isTone reports whether id names a tone.
 func isTone(id ID) bool { return slices.Contains([]ID{ToneJoin, ToneLeave, ToneBeep, ToneRings}, id) }
 
 // toneLevel is the level of the tones in dBFS: a little under speech.

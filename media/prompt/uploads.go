@@ -16,17 +16,17 @@ import (
 // Music is the id of music that a customer has uploaded.
 const Music ID = musicName
 
-// RoomName is the id of what a customer has recorded as the name of a room.
+// RoomName returns the id of a room's recorded name.
 func RoomName(room string) ID { return ID("room-name-" + room) }
 
-// Upload is a prompt of a customer's own. What has an id never changes.
+// Upload is a customer's own prompt. The content under an id never changes.
 type Upload struct {
 	ID       string
 	Prompt   ID
 	Language string // empty: callers of all languages hear it
 }
 
-// Uploads tells what customers have uploaded.
+// Uploads is the source of customers' uploads.
 type Uploads interface {
 	Uploads(ctx context.Context, customer string) ([]Upload, error)
 	// Sound is mu-law at Wideband.
@@ -34,74 +34,73 @@ type Uploads interface {
 }
 
 const (
-	// freshTime is how long what a customer has is not asked for again.
+	// freshTime is how long a customer's cached uploads count as current.
 	freshTime = 5 * time.Second
-	// fetchTime bounds how long a caller waits for it.
-	fetchTime = 2 * time.Second
-	// mostUploads bounds the memory, in samples at Wideband: an hour, with some 170 MB. Conferences that go on
-	// keep theirs.
-	mostUploads = 3600 * Wideband
-	// mostWanted is for how many customers Run may have to do at a time.
-	mostWanted = 100
+	// fetchTimeout bounds a caller's wait for uploads.
+	fetchTimeout = 2 * time.Second
+	// maxUploadSamples bounds the cache, at Wideband: an hour, about 170 MB. Running conferences keep their prompts.
+	maxUploadSamples = 3600 * Wideband
+	// maxWanted bounds Run's queue of customers.
+	maxWanted = 100
 )
 
-// Serve has the library play what customers upload, too. Call it before anybody uses the library, and then Run.
+// Serve enables customers' uploads. Call it before the library is used, and then Run.
 func (l *Library) Serve(from Uploads) {
-	l.shelf = &shelf{from: from, customers: map[string]*uploads{}, wanted: make(chan string, mostWanted)}
+	l.uploadCache = &uploadCache{from: from, customers: map[string]*uploads{}, wanted: make(chan string, maxWanted)}
 }
 
-// Run fetches what is wanted until ctx is done.
+// Run fetches the uploads requested by Want until ctx is done.
 func (l *Library) Run(ctx context.Context) error {
 	for {
 		select {
-		case customer := <-l.shelf.wanted:
-			_ = l.Fetch(ctx, customer) // the next caller who waits for it tells
+		case customer := <-l.uploadCache.wanted:
+			_ = l.Fetch(ctx, customer) // the next blocking Fetch reports the error
 		case <-ctx.Done():
 			return nil
 		}
 	}
 }
 
-// Want has Run fetch what a customer has uploaded. Nobody waits for it: until it is there, the system's own words are heard.
+// Want asks Run to fetch a customer's uploads. It does not block: until they arrive, the default prompts play.
 func (l *Library) Want(customer string) {
-	if l.shelf == nil || customer == "" {
+	if l.uploadCache == nil || customer == "" {
 		return
 	}
 	select {
-	case l.shelf.wanted <- customer:
+	case l.uploadCache.wanted <- customer:
 	default: // the next caller asks again
 	}
 }
 
-// Fetch brings what a customer has uploaded up to date, for who is about to hear it. If it cannot be had in time,
-// callers hear what was there before. The cache does not count as fresh while it lacks one of the needed prompts.
+// Fetch refreshes a customer's uploads before they are played. On a timeout, callers hear the previous ones. The cache does not count as
+// fresh while it lacks one of the needed prompts.
 func (l *Library) Fetch(ctx context.Context, customer string, needed ...ID) error {
-	if l.shelf == nil || customer == "" {
+	if l.uploadCache == nil || customer == "" {
 		return nil
 	}
-	ctx, cancel := context.WithTimeout(ctx, fetchTime)
+	ctx, cancel := context.WithTimeout(ctx, fetchTimeout)
 	defer cancel()
-	u := l.shelf.of(customer)
+	u := l.uploadCache.of(customer)
 	before, _ := u.find("", Music)
-	if err := u.refresh(ctx, l.shelf.from, customer, needed); err != nil {
+	if err := u.refresh(ctx, l.uploadCache.from, customer, needed); err != nil {
 		return fmt.Errorf("prompts of customer %s: %w", customer, err)
 	}
-	l.shelf.tidy(customer)
-	if _, has := u.find("", Music); has && !before.exists() && l.shelf.gotMusic != nil {
-		l.shelf.gotMusic(customer)
+	l.uploadCache.evict(customer)
+	if _, has := u.find("", Music); has && !before.exists() && l.uploadCache.gotMusic != nil {
+		l.uploadCache.gotMusic(customer)
 	}
 	return nil
 }
 
 // WatchMusic has f called when a customer's music has been loaded in place of the system's. Call it after Serve, and before Run.
 func (l *Library) WatchMusic(f func(customer string)) {
-	if l.shelf != nil {
-		l.shelf.gotMusic = f
+	if l.uploadCache != nil {
+		l.uploadCache.gotMusic = f
 	}
 }
 
-// shelf has the uploads of the customers who were heard last.
-type shelf struct {
+// uploadCache holds the uploads of the most recently used customers.
+type uploadCache struct {
 	from      Uploads
 	mu        sync.Mutex
 	customers map[string]*uploads
@@ -109,7 +108,7 @@ type shelf struct {
 	gotMusic  func(customer string)
 }
 
-func (s *shelf) of(customer string) *uploads {
+func (s *uploadCache) of(customer string) *uploads {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	u := s.customers[customer]
@@ -120,8 +119,8 @@ func (s *shelf) of(customer string) *uploads {
 	return u
 }
 
-// tidy forgets those that nobody has asked for the longest, but not the one who was just heard.
-func (s *shelf) tidy(keep string) {
+// evict drops the least recently used customers, except keep.
+func (s *uploadCache) evict(keep string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	size := int64(0)
@@ -132,25 +131,25 @@ func (s *shelf) tidy(keep string) {
 		return int(s.customers[a].asked.Load() - s.customers[b].asked.Load())
 	})
 	for _, customer := range oldest {
-		if u := s.customers[customer]; customer != keep && (size > mostUploads || len(s.customers) > mostCustomers) {
+		if u := s.customers[customer]; customer != keep && (size > maxUploadSamples || len(s.customers) > maxCustomers) {
 			size -= u.size.Load()
 			delete(s.customers, customer)
 		}
 	}
 }
 
-// mostCustomers are on the shelf.
-const mostCustomers = 10_000
+// maxCustomers bounds the cache.
+const maxCustomers = 10_000
 
 // uploads are those of one customer.
 type uploads struct {
-	turn  chan struct{} // whoever has put something in refreshes them
-	asked atomic.Int64  // when, in seconds
+	turn  chan struct{} // a semaphore, held during a refresh
+	asked atomic.Int64  // last use, in seconds
 	size  atomic.Int64  // in samples at Wideband
 	sound atomic.Pointer[map[Upload]recording]
 }
 
-// find looks for a prompt in a language, and then for one that is for all.
+// find looks for a prompt in a language, and then for a language-neutral one.
 func (u *uploads) find(lang string, id ID) (recording, bool) {
 	if u == nil {
 		return recording{}, false
@@ -185,7 +184,7 @@ func (u *uploads) lacks(id ID) bool {
 	return true
 }
 
-// refresh reads what has changed.
+// refresh loads the changed uploads.
 func (u *uploads) refresh(ctx context.Context, from Uploads, customer string, needed []ID) error {
 	select {
 	case u.turn <- struct{}{}:
@@ -213,7 +212,7 @@ func (u *uploads) refresh(ctx context.Context, from Uploads, customer string, ne
 				return err
 			}
 			pcm, e := make([]int16, len(law)), once
-			_, _ = g711.MuLaw().Decode(pcm, law) // it fails only where the destination is shorter
+			_, _ = g711.MuLaw().Decode(pcm, law) // fails only if the destination is too short
 			if IsMusic(upload.Prompt) {
 				e = loop
 			}

@@ -60,7 +60,7 @@ func TestUploads(t *testing.T) {
 	})
 }
 
-// Who does not wait hears it as soon as it has come.
+// After Want, an upload plays as soon as it has been fetched.
 func TestWantedUploads(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		l := few(t)
@@ -81,16 +81,16 @@ func TestWantedUploads(t *testing.T) {
 }
 
 // The shelf has a bound, and what was heard last stays on it.
-func TestShelfIsTidied(t *testing.T) {
+func TestUploadCacheEvicts(t *testing.T) {
 	l := few(t)
 	l.Serve(&shop{})
 	for i, name := range []string{"a", "b", "c"} {
-		u := l.shelf.of(name)
-		u.size.Store(mostUploads/2 + 1)
+		u := l.uploadCache.of(name)
+		u.size.Store(maxUploadSamples/2 + 1)
 		u.asked.Store(int64(i))
 	}
-	l.shelf.tidy("a")
-	if n := len(l.shelf.customers); n != 1 || l.shelf.customers["a"] == nil {
+	l.uploadCache.evict("a")
+	if n := len(l.uploadCache.customers); n != 1 || l.uploadCache.customers["a"] == nil {
 		t.Errorf("%d customers on the shelf", n)
 	}
 }

@@ -2,7 +2,7 @@ package prompt
 
 import "time"
 
-// Mailbox says how many new and saved messages a mailbox has.
+// Mailbox returns the prompts that announce the numbers of new and saved messages.
 func (l *Library) Mailbox(lang string, fresh, saved int) []ID {
 	return l.put(lang, func(g grammar) []ID {
 		count := func(n int, one, many ID) []ID {
@@ -22,7 +22,7 @@ func (l *Library) Mailbox(lang string, fresh, saved int) []ID {
 	})
 }
 
-// Received says how long ago a message came. Unlike a time of the day, that is right in every time zone.
+// Received returns the prompts that announce a message's age. Unlike a time of day, that is right in every time zone.
 func (l *Library) Received(lang string, age time.Duration) []ID {
 	const day = 24 * time.Hour
 	unit, word := day, MailDaysAgo

@@ -6,19 +6,17 @@ import (
 	"time"
 )
 
-// Codec is what a codec does to speech. A wideband codec's figures are on the scale of
-// G.107.1.
+// Codec holds a codec's E-model parameters. A wideband codec's are on the scale of G.107.1.
 type Codec struct {
 	Ie        float64       // equipment impairment factor without loss
-	Bpl       float64       // packet-loss robustness factor, with concealment: more bears more loss
+	Bpl       float64       // packet-loss robustness factor, with concealment: higher is more robust
 	Wideband  bool          // 50 to 7,000 Hz at least
-	LookAhead time.Duration // what the encoder waits for beyond the audio of its packet
-	// Assumed says that no figures are published for this codec, and these are ours.
+	LookAhead time.Duration // the encoder's delay beyond the packet time
+	// Assumed means that the figures are our estimates, because none are published.
 	Assumed bool
 }
 
-// codecs are the figures by the name in SDP, in small letters; of some that have several
-// sample rates, by name and rate.
+// codecs holds the figures by lower-case SDP name, or by name and rate for some codecs with several sample rates.
 //
 // Published are: Ie and Bpl of G.711 with the concealment of its Appendix I, which is how
 // package playout conceals, of G.729A and of G.723.1 (both with VAD), and Ie of the ADPCM
@@ -56,7 +54,7 @@ var codecs = map[string]Codec{
 	"speex/16000": {Ie: 13, Bpl: 15, Wideband: true, LookAhead: 14 * time.Millisecond, Assumed: true},
 }
 
-// unknownCodec is what is assumed of any other: that it is neither good nor robust.
+// unknownCodec rates any other codec as neither good nor robust.
 var unknownCodec = Codec{Ie: 10, Bpl: 10, Assumed: true}
 
 // CodecNamed is the codec with this name in SDP, compared without case, and the sample rate

@@ -25,7 +25,7 @@ const (
 // narrow is the narrowband model with these values, which do not change.
 var narrow = newNarrowband()
 
-// narrowband is what of G.107 is the same for all calls.
+// narrowband holds the terms of G.107 that are the same for all calls.
 type narrowband struct {
 	noise        float64 // No: all noise, at the 0 dBr point
 	noiseRatio   float64 // Ro

@@ -13,12 +13,11 @@ type Path struct {
 	// BurstRatio is how long losses in a row are, as a multiple of what they would be if
 	// each packet were lost by chance: 1 to 8. Less than 1 counts as 1.
 	BurstRatio float64
-	// Delay is the time from mouth to ear. The model knows up to 500 ms; more is not
-	// rated worse without bound, for the curve flattens.
+	// Delay is the mouth-to-ear delay. The model covers up to 500 ms; beyond that its curve flattens.
 	Delay time.Duration
 }
 
-// Rating is what the E-model says of a path.
+// Rating is the E-model's result for a path.
 type Rating struct {
 	R            float64 // 0 to 100; a wideband rating is divided by 1.29, as G.107.1 Annex A does
 	MOS          float64 // in conversation, 1 to 4.5: with what delay does to it

@@ -13,7 +13,7 @@ func near(t *testing.T, what string, got, want, tolerance float64) {
 	}
 }
 
-// With every default the model gives what ITU-T G.107 says it does.
+// With all defaults, the model yields the result stated in ITU-T G.107.
 func TestDefaultConnection(t *testing.T) {
 	near(t, "Ro", narrow.noiseRatio, 94.77, 0.005)
 	near(t, "Is", narrow.simultaneous, 1.41, 0.005)
@@ -35,8 +35,7 @@ func TestMOSOfR(t *testing.T) {
 	}
 }
 
-// What delay costs. The published figures are those of the well-known straight lines
-// that were fitted to G.107 for planning: 0.024 a millisecond, and 0.11 more above 177.3.
+// The delay impairment matches the published linear approximation of G.107: 0.024 per millisecond, and 0.11 more above 177.3.
 func TestDelay(t *testing.T) {
 	for _, ms := range []float64{0, 20, 50, 100, 150, 200, 250, 300} {
 		fitted := 93.2 - 0.024*ms - 0.11*max(0, ms-177.3)

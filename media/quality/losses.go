@@ -82,7 +82,7 @@ func (l *Losses) settle() {
 // Counts are those since the beginning.
 func (l *Losses) Counts() Counts { return l.counts }
 
-// Since is what was counted after an earlier reading.
+// Since returns the difference from an earlier reading.
 func (c Counts) Since(earlier Counts) Counts {
 	return Counts{Heard: c.Heard - earlier.Heard, Lost: c.Lost - earlier.Lost, Late: c.Late - earlier.Late, Strings: c.Strings - earlier.Strings}
 }

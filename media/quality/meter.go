@@ -10,7 +10,7 @@ type Meter struct {
 	missed  float64 // likewise of the loss
 }
 
-// Sample is what was measured in one interval.
+// Sample holds the measurements of one interval.
 type Sample struct {
 	Path
 	Jitter time.Duration
@@ -34,9 +34,9 @@ func (m *Meter) Add(s Sample) {
 	f.MeanLoss, f.MeanMOS = m.missed/f.Rated.Seconds(), m.sum/f.Rated.Seconds()
 }
 
-// Figures are what a Meter tells of a direction.
+// Figures are a Meter's results for one direction.
 type Figures struct {
-	Rated      time.Duration // how much audio was rated; 0: nothing is known, and all else is 0 too
+	Rated      time.Duration // the audio rated; if 0, all other fields are 0 too
 	Loss       float64       // lately: share of packets that were not heard, 0 to 1
 	BurstRatio float64       // lately
 	Jitter     time.Duration // lately

@@ -9,7 +9,7 @@ import (
 
 var rates = []int{8000, 12000, 16000, 24000, 32000, 48000}
 
-// Known says whether there are conversions from and to a rate in Hz.
+// Known reports whether a rate in Hz is supported.
 func Known(rate int) bool { return slices.Contains(rates, rate) }
 
 // filters are shared by all resamplers, which a mixer makes during its tick.

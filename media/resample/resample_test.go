@@ -64,8 +64,7 @@ func TestPassBandIsFlat(t *testing.T) {
 	}
 }
 
-// Going up, no image of what was there appears; going down, what the lower rate
-// cannot carry does not fold into the telephone band.
+// Upsampling creates no images, and downsampling no aliases in the telephone band.
 func TestImagesAndAliasesAreRejected(t *testing.T) {
 	for _, rates := range telephony {
 		from, to := rates[0], rates[1]

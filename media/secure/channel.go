@@ -16,27 +16,27 @@ type Channel struct {
 	out *sealer
 
 	seed    [32]byte
-	sealers map[string]*sealer // by suite of SDES: a key that comes back must not count from 0 again
+	sealers map[string]*sealer // by SDES suite: a reused key must not restart its counter
 	profile offeranswer.Profile
 	peer    offeranswer.Keys
 	ice     ice
 
-	masters *masters   // of in and out, if they are by DTLS
-	shake   *handshake // nil: none is under way
-	failure error
-	shakes  sync.WaitGroup
+	masters   *masters   // of in and out, with DTLS
+	handshake *handshake // nil unless in progress
+	failure   error
+	shakes    sync.WaitGroup
 }
 
 var _ offeranswer.Secrets = (*Channel)(nil)
 
-// New makes one with secrets of its own.
+// New returns a channel with fresh secrets.
 func New() *Channel {
 	c := &Channel{}
 	rand.Read(c.seed[:])
 	return c
 }
 
-// Master is our key and salt for a suite of SDES.
+// Master returns our key and salt for an SDES suite.
 func (c *Channel) Master(suite string) []byte {
 	s, _ := offeranswer.SuiteNamed(suite)
 	mac := hmac.New(sha512.New, c.seed[:])
@@ -44,21 +44,21 @@ func (c *Channel) Master(suite string) []byte {
 	return mac.Sum(nil)[:s.Key+s.Salt]
 }
 
-// Apply puts a negotiation into force. Keys that have not changed go on. A handshake that has failed is repeated: it may
-// have timed out while the call was ringing.
+// Apply applies a negotiation. Unchanged keys keep their state. A failed handshake is repeated: it may have timed out while the call was
+// ringing.
 func (c *Channel) Apply(p offeranswer.Profile, peer offeranswer.Keys) error {
 	if p.ICE {
 		c.ice.theirs = peer.ICE
 	}
 	switch same := p.Keying == c.profile.Keying; {
 	case p.Keying == offeranswer.SDES && !(same && p.Suite == c.profile.Suite && peer.Master == c.peer.Master && peer.MKI == c.peer.MKI):
-		if err := c.describe(p.Suite, peer); err != nil {
+		if err := c.applySDES(p.Suite, peer); err != nil {
 			return fmt.Errorf("install the keys for %s: %w", p.Suite, err)
 		}
 		c.endHandshake()
 	case p.Keying == offeranswer.DTLS && !(same && p.Client == c.profile.Client && peer.Fingerprint == c.peer.Fingerprint && c.failure == nil):
 		c.endHandshake()
-		if c.profile.Keying != offeranswer.Plain { // else it has none, or inherited ones
+		if c.profile.Keying != offeranswer.Plain { // otherwise it has no keys, or imported ones
 			c.in, c.out, c.masters, c.failure = nil, nil, nil, nil
 		}
 		c.beginHandshake(p, peer.Fingerprint)
@@ -68,8 +68,8 @@ func (c *Channel) Apply(p offeranswer.Profile, peer offeranswer.Keys) error {
 	return nil
 }
 
-// describe takes the keys that stand in the descriptions.
-func (c *Channel) describe(suite string, peer offeranswer.Keys) error {
+// applySDES installs the keys from the SDP.
+func (c *Channel) applySDES(suite string, peer offeranswer.Keys) error {
 	in, err := newOpener(profiles[suite], []byte(peer.Master), []byte(peer.MKI))
 	if err != nil {
 		return err
@@ -88,10 +88,10 @@ func (c *Channel) describe(suite string, peer offeranswer.Keys) error {
 	return nil
 }
 
-// Ready says whether there are keys.
+// Ready reports whether the channel has keys.
 func (c *Channel) Ready() bool { return c.out != nil }
 
-// Failure says why there will be none; nil: there are, or may be.
+// Failure returns an error if the key exchange has failed.
 func (c *Channel) Failure() error { return c.failure }
 
 // Close ends a handshake, and waits for it.

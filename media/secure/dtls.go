@@ -62,15 +62,14 @@ func (*Channel) Fingerprint() string { return fingerprint("sha-256", certificate
 // handshake is one that is under way. To pion it is the socket.
 type handshake struct {
 	in, out chan []byte
-	result  chan agreed
+	result  chan handshakeResult
 	over    context.Context
 	end     context.CancelFunc
 	reading *deadline.Deadline
 	done    bool // the channel has taken the result
 }
 
-// agreed is what has come of a handshake.
-type agreed struct {
+type handshakeResult struct {
 	in      *opener
 	out     *sealer
 	masters *masters
@@ -78,14 +77,15 @@ type agreed struct {
 }
 
 func (c *Channel) beginHandshake(p offeranswer.Profile, peer string) {
-	h := &handshake{in: make(chan []byte, maxFlight), out: make(chan []byte, maxFlight), result: make(chan agreed, 1), reading: deadline.New()}
+	h := &handshake{in: make(chan []byte, maxFlight), out: make(chan []byte, maxFlight), result: make(chan handshakeResult, 1),
+		reading: deadline.New()}
 	h.over, h.end = context.WithTimeout(context.Background(), handshakeTime)
-	c.shake = h
+	c.handshake = h
 	c.shakes.Go(func() {
 		defer h.end()
 		if err := contain.Do("DTLS", hclog.Default(), func() error { return h.run(p, peer) }); err != nil {
 			select {
-			case h.result <- agreed{err: fmt.Errorf("DTLS handshake failed: %w", err)}:
+			case h.result <- handshakeResult{err: fmt.Errorf("DTLS handshake failed: %w", err)}:
 			default:
 			}
 		}
@@ -93,28 +93,27 @@ func (c *Channel) beginHandshake(p offeranswer.Profile, peer string) {
 }
 
 func (c *Channel) endHandshake() {
-	if c.shake != nil {
-		c.shake.end()
-		c.shake = nil
+	if c.handshake != nil {
+		c.handshake.end()
+		c.handshake = nil
 	}
 }
 
-// Shake takes a datagram of the handshake. It is false if none is under way.
-func (c *Channel) Shake(record []byte) bool {
-	if c.shake == nil {
+// ReceiveHandshake takes a datagram of the handshake. It is false if none is under way.
+func (c *Channel) ReceiveHandshake(record []byte) bool {
+	if c.handshake == nil {
 		return false
 	}
 	select {
-	case c.shake.in <- bytes.Clone(record):
+	case c.handshake.in <- bytes.Clone(record):
 	default:
 	}
 	return true
 }
 
-// Flight is the next datagram of the handshake that is to be sent; nil: there is none now. Call it in each tick: it also takes the keys
-// when they are there.
+// Flight returns the next handshake datagram to send, or nil. Call it in each tick: it also installs the keys when they are ready.
 func (c *Channel) Flight() []byte {
-	h := c.shake
+	h := c.handshake
 	if h == nil {
 		return nil
 	}
@@ -185,7 +184,7 @@ func (h *handshake) open(p offeranswer.Profile, peer string) (*dtls.Conn, error)
 }
 
 // keysOf are those of SRTP that a handshake has led to (RFC 5764 section 4.2).
-func keysOf(conn *dtls.Conn, client bool) (a agreed, err error) {
+func keysOf(conn *dtls.Conn, client bool) (a handshakeResult, err error) {
 	profile, chosen := conn.SelectedSRTPProtectionProfile()
 	state, done := conn.ConnectionState()
 	if !chosen || !done {

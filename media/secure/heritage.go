@@ -7,41 +7,41 @@ import (
 	"github.com/pion/srtp/v3"
 )
 
-// Many telephones keep the keys that they began with, whatever a re-INVITE says. So a node that takes a call over needs them. It
-// sends under an SSRC of its own, which gives it a key stream of its own.
+// Many phones keep their initial keys, whatever a re-INVITE says, so failover needs those keys. The new node sends under its own SSRC,
+// which gives it a separate key stream.
 
-// heritage is what that node needs.
-type heritage struct {
+// exportedKeys is the state that failover needs.
+type exportedKeys struct {
 	Seed []byte   `json:"Seed"`
 	DTLS *masters `json:"DTLS,omitempty"`
 }
 
-// masters are the keys that a handshake has led to, each with its salt.
+// masters are the master keys from a handshake, each with its salt.
 type masters struct {
 	Profile srtp.ProtectionProfile `json:"Profile"`
 	Ours    []byte                 `json:"Ours"`
 	Theirs  []byte                 `json:"Theirs"`
 }
 
-func (m *masters) open() (a agreed) {
+func (m *masters) open() (a handshakeResult) {
 	if a.in, a.err = newOpener(m.Profile, m.Theirs, nil); a.err == nil {
 		a.out, a.err = newSealer(m.Profile, m.Ours)
 	}
 	if a.masters = m; a.err != nil {
-		return agreed{err: a.err}
+		return handshakeResult{err: a.err}
 	}
 	return a
 }
 
-// Heritage are the secrets of the call. Who has them can listen to it.
-func (c *Channel) Heritage() []byte {
-	text, _ := json.Marshal(heritage{c.seed[:], c.masters}) // nothing in it can fail
+// ExportKeys returns the call's secrets, which suffice to decrypt it.
+func (c *Channel) ExportKeys() []byte {
+	text, _ := json.Marshal(exportedKeys{c.seed[:], c.masters}) // cannot fail
 	return text
 }
 
-// Inherit goes on with those of another node. Call it before anything else. Keys of DTLS hold until the peer shakes hands anew, if it does.
-func (c *Channel) Inherit(text []byte) error {
-	var h heritage
+// ImportKeys restores another node's ExportKeys. Call it before anything else. DTLS keys stay valid until the peer makes a new handshake.
+func (c *Channel) ImportKeys(text []byte) error {
+	var h exportedKeys
 	if err := json.Unmarshal(text, &h); err != nil || len(h.Seed) != len(c.seed) {
 		return fmt.Errorf("the SRTP state from another node cannot be read (%d octets)", len(text))
 	}

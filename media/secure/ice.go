@@ -13,13 +13,13 @@ import (
 // The node has an address that callers can reach, so it makes no checks itself. A check shows where the peer is, also
 // behind a NAT: it needs no STUN server.
 
-// ice is what both ends have told.
+// ice holds the credentials of both ends.
 type ice struct {
 	ours, theirs offeranswer.Credentials
-	found        bool // a check has come with these
+	found        bool // a check with these credentials has arrived
 }
 
-// ICE are our credentials for a peer that has these.
+// ICE returns our credentials for a peer with the given ones.
 func (c *Channel) ICE(peer offeranswer.Credentials) offeranswer.Credentials {
 	var none offeranswer.Credentials
 	if restarts := peer != none && c.ice.theirs != none && peer != c.ice.theirs; restarts || c.ice.ours == none {
@@ -28,11 +28,11 @@ func (c *Channel) ICE(peer offeranswer.Credentials) offeranswer.Credentials {
 	return c.ice.ours
 }
 
-// Ufrag is the name by which checks ask for this call; empty: it has no ICE.
+// Ufrag returns the name that identifies this call in ICE checks, or "" without ICE.
 func (c *Channel) Ufrag() string { return c.ice.ours.Ufrag }
 
-// Check answers a binding request; nil: it is not the peer's. chosen says that media is to take the way that it has come: it is
-// the first, or the peer has nominated it.
+// Check returns the response to a binding request, or nil if it is not from the peer. chosen reports whether media should use its path,
+// because it is the first or the peer has nominated it.
 func (c *Channel) Check(request []byte, from netip.AddrPort) (response []byte, chosen bool) {
 	var m stun.Message
 	var user stun.Username

@@ -30,7 +30,7 @@ type span struct{ first, last uint32 }
 
 func (s span) contains(timestamp uint32) bool { return timestamp-s.first <= s.last-s.first }
 
-// stream is what is known of one SSRC of the peer.
+// stream is the state of one SSRC of the peer.
 type stream struct {
 	context   *srtp.Context // the opener's, until a restart
 	span      span          // since the last restart

@@ -27,7 +27,7 @@ func apply(t testing.TB, c *Channel, p offeranswer.Profile, peer offeranswer.Key
 	}
 }
 
-// bySDES has each of two take the other's key.
+// bySDES exchanges the keys of two channels.
 func bySDES(t testing.TB, a, b *Channel, suite string) {
 	p := offeranswer.Profile{Keying: offeranswer.SDES, Suite: suite}
 	apply(t, a, p, offeranswer.Keys{Master: string(b.Master(suite))})
@@ -41,7 +41,7 @@ func packet(ssrc uint32, sequence uint16) []byte {
 	return append(binary.BigEndian.AppendUint32(append(b, 0, 0, 0, 0), ssrc), speech...)
 }
 
-// hears says whether a packet of one gets to the other.
+// hears reports whether one channel can decrypt a packet of the other.
 func hears(to, from *Channel, ssrc uint32, sequence uint16) bool {
 	sealed, ok := from.Seal(packet(ssrc, sequence))
 	if !ok {
@@ -80,7 +80,7 @@ func TestOnlyThePeerIsHeardAndOnce(t *testing.T) {
 	}
 }
 
-// After hours, a node takes a call over. The telephone keeps its keys, and does not tell how often its numbers have run over.
+// Failover after hours: the phone keeps its keys, and does not signal its rollover counter.
 func TestCallIsTakenOver(t *testing.T) {
 	suite := offeranswer.Suites[0].Name
 	phone, first, next := channel(t), channel(t), channel(t)
@@ -89,7 +89,7 @@ func TestCallIsTakenOver(t *testing.T) {
 	for n := 0; n < rollovers<<16; n += 1 << 13 {
 		phone.Seal(packet(1, uint16(n)))
 	}
-	if err := next.Inherit(first.Heritage()); err != nil {
+	if err := next.ImportKeys(first.ExportKeys()); err != nil {
 		t.Fatal(err)
 	}
 	apply(t, next, first.profile, first.peer)
@@ -101,13 +101,13 @@ func TestCallIsTakenOver(t *testing.T) {
 	}
 }
 
-// shake passes the flights of two on, as ticks do, but for those that lose says.
+// shake exchanges the flights of two channels, as ticks do, and drops those that lose selects.
 func shake(a, b *Channel, lose func(n int) bool) {
 	for n, tick := 0, 0; tick < 2000 && !((a.Ready() || a.Failure() != nil) && (b.Ready() || b.Failure() != nil) && tick > 50); tick++ {
 		for _, way := range [][2]*Channel{{a, b}, {b, a}} {
 			for record := way[0].Flight(); record != nil; record = way[0].Flight() {
 				if n++; !lose(n) {
-					way[1].Shake(record)
+					way[1].ReceiveHandshake(record)
 				}
 			}
 		}
@@ -129,11 +129,11 @@ func TestHandshakeThroughLoss(t *testing.T) {
 			if !hears(a, b, 1, 1) || !hears(b, a, 2, 1) {
 				t.Fatalf("without datagram %d: %v, %v", lost, a.Failure(), b.Failure())
 			}
-			if a.Flight() != nil || b.Flight() != nil || a.shake != nil || b.shake != nil {
+			if a.Flight() != nil || b.Flight() != nil || a.handshake != nil || b.handshake != nil {
 				t.Error("the handshake goes on, though both have shown that they have the keys")
 			}
-			// The telephone ignores that the next node has another certificate.
-			if err := next.Inherit(b.Heritage()); err != nil {
+			// The phone ignores that the next node has another certificate.
+			if err := next.ImportKeys(b.ExportKeys()); err != nil {
 				t.Fatal(err)
 			}
 			apply(t, next, b.profile, b.peer)
@@ -210,7 +210,7 @@ func FuzzDatagram(f *testing.F) {
 	})
 }
 
-// What a tick costs more for one caller: a packet of G.711 is opened, and one is sealed.
+// The cost of SRTP per caller and tick: one G.711 packet is decrypted, and one encrypted.
 func BenchmarkPacket(b *testing.B) {
 	for _, suite := range offeranswer.Suites[:2] {
 		b.Run(suite.Name, func(b *testing.B) {

@@ -27,7 +27,7 @@ var profiles = map[string]srtp.ProtectionProfile{
 	"AEAD_AES_256_GCM":        srtp.ProtectionProfileAeadAes256Gcm,
 }
 
-// newContext makes one of a master key with its salt behind it.
+// newContext creates an SRTP context from a master key followed by its salt.
 func newContext(p srtp.ProtectionProfile, master []byte, options ...srtp.ContextOption) (*srtp.Context, error) {
 	n, err := p.KeyLen()
 	if err != nil {

@@ -10,6 +10,6 @@ import (
 // The SRTP keys of a call go to the node that takes it over.
 func TestKeyFormat(t *testing.T) {
 	wiretest.Check(t, "testdata/keys.golden", map[string]reflect.Type{
-		"keys": reflect.TypeFor[heritage](),
+		"keys": reflect.TypeFor[exportedKeys](),
 	})
 }

@@ -2,18 +2,17 @@ package session
 
 import "time"
 
-// A peer that we hear may not hear us. By its reports that is known: they tell up to which of our
-// packets it has any (RFC 3550 section 6.4.1).
+// A peer that we hear may not hear us. Its reports reveal that, by the highest sequence number received (RFC 3550 section 6.4.1).
 
-// arrivals is what the reports of a peer tell of that. It counts packets, and no time: a peer that
-// does not report says nothing, and nothing that was not sent can be missing.
+// arrivals tracks which of our packets the peer has reported. It counts packets, not time, so that neither absent reports nor a pause in
+// sending look like loss.
 type arrivals struct {
-	last    uint32 // sequence number that it has told of
-	known   uint32 // packets that had been sent when it last told of another one
-	unheard uint32 // packets that had been sent since, at its last report
+	last    uint32 // the last reported sequence number
+	known   uint32 // packets sent when that number last changed
+	unheard uint32 // packets sent since then, as of the last report
 }
 
-// upTo takes a report that tells of packets up to a number; so many had been sent when it came.
+// upTo records a report's highest sequence number; sent is our packet count at its arrival.
 func (a *arrivals) upTo(number, sent uint32) {
 	if number != a.last {
 		a.last, a.known = number, sent
@@ -21,30 +20,30 @@ func (a *arrivals) upTo(number, sent uint32) {
 	a.nothing(sent)
 }
 
-// nothing takes one that tells of no packet of ours, though it would.
+// nothing records a report that lacks the expected block for our stream.
 func (a *arrivals) nothing(sent uint32) { a.unheard = uint32(max(0, int32(sent-a.known))) }
 
-// anew is when the peer, or the way there, may be another.
-func (a *arrivals) anew(sent uint32) { a.known, a.unheard = sent, 0 }
+// reset is called when the peer or the path may have changed.
+func (a *arrivals) reset(sent uint32) { a.known, a.unheard = sent, 0 }
 
-// ReportEvery has reports sent so often, with some variation, rather than every 5 s: to a peer that
-// must know soon whether its packets arrive. Call it before the first Apply.
+// ReportEvery sets the mean RTCP interval, 5 s by default, for a peer that must learn quickly whether its packets arrive. Call it before
+// the first Apply.
 func (s *Session) ReportEvery(interval time.Duration) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.reports.every = interval
 }
 
-// ExpectReports has the peer's reports looked for so often, rather than every second. Such a peer
-// tells of all that arrives: where it does not tell of this session's packets, none has arrived.
+// ExpectReports sets how often the peer's reports are polled, by default every second. Such a peer reports every stream, so a missing
+// block means that none of our packets has arrived.
 func (s *Session) ExpectReports(interval time.Duration) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.reports.expect = interval
 }
 
-// Unheard is how much audio was sent, by the peer's last report, since the last packet of which it
-// has told that it arrived. It is 0 for a peer that does not report on what it gets.
+// Unheard returns how much audio had been sent after the last acknowledged packet, as of the peer's last report. It is 0 for a peer that
+// sends no reception reports.
 func (s *Session) Unheard() time.Duration {
 	s.mu.Lock()
 	defer s.mu.Unlock()

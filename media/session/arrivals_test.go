@@ -9,7 +9,7 @@ import (
 	"github.com/conclave-voice/conclave/media/offeranswer"
 )
 
-// A peer that is heard, and does not hear us, is known by its reports.
+// The peer's reports reveal one-way audio.
 func TestPeerDoesNotHearUs(t *testing.T) {
 	s, _ := open(t)
 	p := newPeer(t)
@@ -22,7 +22,7 @@ func TestPeerDoesNotHearUs(t *testing.T) {
 			s.Send(make([]int16, 160))
 		}
 	}
-	// report tells of packets up to a number of ours, and says what the session makes of it.
+	// report sends reception reports, and returns the session's Unheard.
 	report := func(blocks ...rtcp.ReceptionReport) time.Duration {
 		t.Helper()
 		p.report(s, blocks...)
@@ -62,8 +62,8 @@ func TestPeerDoesNotHearUs(t *testing.T) {
 	}
 }
 
-// A telephone may report on nothing that it gets.
-func TestPeerTellsOfNothing(t *testing.T) {
+// A phone may send reports without reception blocks.
+func TestPeerSendsNoReportBlocks(t *testing.T) {
 	s, _ := open(t)
 	p := newPeer(t)
 	apply(t, s, p.media(offeranswer.SendRecv), 0)

@@ -6,19 +6,19 @@ import (
 	"github.com/conclave-voice/conclave/media/playout"
 )
 
-// loudestNoise bounds, in dBFS, what a peer can have us play as the noise of its line.
+// loudestNoise caps the level of a peer's comfort noise, in dBFS.
 const loudestNoise = -35
 
-// comfort is the noise of a peer that sends nothing else in its pauses (RFC 3389).
+// comfort generates comfort noise during the peer's pauses (RFC 3389).
 type comfort struct {
-	source *noise.Generator // nil: it has not sent any
+	source *noise.Generator // nil until the first comfort noise packet
 	rate   int              // of source
-	on     bool             // it pauses
-	ending bool             // audio has come again, and is not played yet
+	on     bool             // the peer is pausing
+	ending bool             // audio has resumed, but is not played yet
 }
 
-// isNoise says whether a payload type is comfort noise: what was agreed on, or the static
-// type of RFC 3551, which some send without asking.
+// isNoise reports whether a payload type is comfort noise: the negotiated type, or the static one of RFC 3551, which some peers send
+// unnegotiated.
 func isNoise(m *offeranswer.Media, payloadType uint8) bool {
 	if int(payloadType) == m.Format.PayloadType {
 		return false
@@ -27,14 +27,14 @@ func isNoise(m *offeranswer.Media, payloadType uint8) bool {
 	return static || m.ComfortNoise != 0 && payloadType == m.ComfortNoise
 }
 
-// newest is what tells of a packet whether it describes a pause.
+// newest holds the fields of the last packet that show whether it starts a pause.
 type newest struct {
 	payloadType uint8
 	length      uint16
 }
 
-// pauses says whether the peer need send nothing after it until it speaks: comfort noise, or what
-// G.729 (annex B) and G.723.1 (annex A) have in its place (RFC 3551 sections 4.5.6 and 4.5.3).
+// pauses reports whether the peer may stop sending after this packet: it is comfort noise, or the equivalent in G.729 annex B or G.723.1
+// annex A (RFC 3551 sections 4.5.6 and 4.5.3).
 func (n newest) pauses(m *offeranswer.Media) bool {
 	switch {
 	case isNoise(m, n.payloadType):
@@ -55,8 +55,7 @@ func noiseType(m offeranswer.Media) uint8 {
 	return offeranswer.StaticNoise
 }
 
-// take takes a packet that says how loud the noise is: -dBov in the first octet. How it
-// sounds, in what may follow, is left alone (RFC 3389 section 3).
+// take reads the noise level, in -dBov, from the first octet. Spectral information is ignored (RFC 3389 section 3).
 func (c *comfort) take(payload []byte, rate int) {
 	if len(payload) == 0 {
 		return

@@ -8,22 +8,22 @@ import (
 	"github.com/conclave-voice/conclave/media/offeranswer"
 )
 
-// Nobody can have audio sent to others: who is not heard from where its SDP says is sent some there for a
-// while, or none, by how far it is trusted.
+// An SDP must not direct audio at a third party. An unconfirmed SDP address gets audio for a limited time or not at all, depending on
+// trust.
 
-const patience = 10 * time.Second
+const timeout = 10 * time.Second
 
 var signals = netip.MustParseAddr("198.51.100.7") // where nat is, too
 
-// sends says whether our packets go to an address after a time in which nothing has come.
+// sends reports whether our packets still go to an address after a time without inbound packets.
 func (s *source) sends(to netip.AddrPort, now time.Duration) bool {
 	for s.looked < now { // as often as a session does
-		s.look(min(now, s.looked+controlTime))
+		s.updateConsent(min(now, s.looked+controlTime))
 	}
 	return s.to == to || s.also == to
 }
 
-func TestWhoIsNotThereIsSentNothing(t *testing.T) {
+func TestNoAudioIsSentWithoutConsent(t *testing.T) {
 	for _, c := range []struct {
 		name          string
 		signalled     string
@@ -32,18 +32,18 @@ func TestWhoIsNotThereIsSentNothing(t *testing.T) {
 	}{
 		{"a telephone at its own address", "198.51.100.7:4000", Peer{Host: signals}, true, true},
 		{"a telephone with a password that names another", "203.0.113.9:4000", Peer{Host: signals}, false, false},
-		{"a gateway that names another", "203.0.113.9:4000", Peer{Host: signals, Patience: patience}, true, false},
+		{"a gateway that names another", "203.0.113.9:4000", Peer{Host: signals, ConsentTimeout: timeout}, true, false},
 		{"a gateway whose media was heard at another node", "203.0.113.9:4000", Peer{Host: signals, Heard: stranger.Addr()}, true, true},
-		{"a gateway that names our network", "10.0.0.9:4000", Peer{Host: signals, Patience: patience}, false, false},
-		{"a gateway that names this machine", "127.0.0.1:4000", Peer{Host: netip.MustParseAddr("10.0.0.7"), Patience: patience}, false, false},
-		{"a gateway of our network", "10.0.0.9:4000", Peer{Host: netip.MustParseAddr("10.0.0.7"), Patience: patience}, true, false},
+		{"a gateway that names our network", "10.0.0.9:4000", Peer{Host: signals, ConsentTimeout: timeout}, false, false},
+		{"a gateway that names this machine", "127.0.0.1:4000", Peer{Host: netip.MustParseAddr("10.0.0.7"), ConsentTimeout: timeout}, false, false},
+		{"a gateway of our network", "10.0.0.9:4000", Peer{Host: netip.MustParseAddr("10.0.0.7"), ConsentTimeout: timeout}, true, false},
 		{"nothing is known", "203.0.113.9:4000", Peer{}, true, true},
 	} {
 		to := netip.MustParseAddrPort(c.signalled)
-		s := source{peer: c.peer, left: c.peer.Patience}
-		s.look(time.Hour) // the node had been running when it called
+		s := source{peer: c.peer, left: c.peer.ConsentTimeout}
+		s.updateConsent(time.Hour) // the node had been running when it called
 		s.arm(to, time.Hour)
-		if s.sends(to, time.Hour) != c.first || s.sends(to, time.Hour+patience+time.Second) != c.always {
+		if s.sends(to, time.Hour) != c.first || s.sends(to, time.Hour+timeout+time.Second) != c.always {
 			t.Errorf("%s: sent to at first: %v, later: %v", c.name, !c.first, s.to == to)
 		}
 		s.accept(to, 1, 1, 2*time.Hour)
@@ -54,8 +54,8 @@ func TestWhoIsNotThereIsSentNothing(t *testing.T) {
 }
 
 // One who names a new address again and again is not believed for longer by that.
-func TestPatienceIsForTheWholeCall(t *testing.T) {
-	s := source{peer: Peer{Host: signals}, left: patience}
+func TestConsentTimeoutCoversTheWholeCall(t *testing.T) {
+	s := source{peer: Peer{Host: signals}, left: timeout}
 	sent := 0
 	for i := range 100 {
 		to := netip.AddrPortFrom(stranger.Addr(), uint16(4000+2*i))
@@ -70,10 +70,9 @@ func TestPatienceIsForTheWholeCall(t *testing.T) {
 	}
 }
 
-// A gateway that listens at one host and sends from another is sent to both if the first one gives a
-// sign of life as well, by RTCP.
+// A gateway that listens at one host and sends from another gets audio at both, if the first sends RTCP.
 func TestReportsAreASignOfLife(t *testing.T) {
-	s := source{peer: Peer{Host: signals}, left: patience}
+	s := source{peer: Peer{Host: signals}, left: timeout}
 	s.arm(signalled, 0)
 	for i := range uint16(latchPackets) {
 		s.accept(stranger, 1, i, tick(int(i)))
@@ -91,7 +90,7 @@ func TestReportsAreASignOfLife(t *testing.T) {
 
 // The first RTP of a stranger does not take over the audio of a caller, who may be slower, and behind a
 // NAT.
-func TestCallerWinsBackFromAStranger(t *testing.T) {
+func TestCallerReplacesAWronglyLatchedSource(t *testing.T) {
 	for _, c := range []struct {
 		name string
 		says string
@@ -123,7 +122,7 @@ func TestCallerWinsBackFromAStranger(t *testing.T) {
 }
 
 // Strangers who send all the time do not keep a caller behind a NAT from being found.
-func TestCallerIsFoundAmongStrangers(t *testing.T) {
+func TestCallerIsFoundAmongUnknownSources(t *testing.T) {
 	s := source{peer: Peer{Host: signals}}
 	s.arm(netip.MustParseAddrPort("10.0.0.5:4000"), 0)
 	for i := range latchPackets {
@@ -139,7 +138,7 @@ func TestCallerIsFoundAmongStrangers(t *testing.T) {
 // With sockets: a peer that names somebody else's address, and later is there.
 func TestAudioStopsAndGoesOn(t *testing.T) {
 	s, _ := open(t)
-	s.Expect(Peer{Host: netip.MustParseAddr("127.0.0.2"), Patience: patience})
+	s.Expect(Peer{Host: netip.MustParseAddr("127.0.0.2"), ConsentTimeout: timeout})
 	p := newPeer(t)
 	apply(t, s, p.media(offeranswer.SendOnly), 0) // it only listens, and need not send
 	sent := func(from, to time.Duration) uint64 {
@@ -150,18 +149,18 @@ func TestAudioStopsAndGoesOn(t *testing.T) {
 		}
 		return s.Stats().Sent - before
 	}
-	if n := sent(0, patience); n < 400 || s.GivenUp() {
-		t.Errorf("%d packets at first, given up: %v", n, s.GivenUp())
+	if n := sent(0, timeout); n < 400 || s.ConsentExpired() {
+		t.Errorf("%d packets at first, given up: %v", n, s.ConsentExpired())
 	}
-	sent(patience, patience+2*time.Second)
+	sent(timeout, timeout+2*time.Second)
 	p.receive(p.rtp)
 	p.receive(p.rtcp)
-	n := sent(patience+2*time.Second, time.Minute)
-	if audio, reports := len(p.receive(p.rtp)), len(p.receive(p.rtcp)); n != 0 || audio+reports != 0 || !s.GivenUp() {
+	n := sent(timeout+2*time.Second, time.Minute)
+	if audio, reports := len(p.receive(p.rtp)), len(p.receive(p.rtcp)); n != 0 || audio+reports != 0 || !s.ConsentExpired() {
 		t.Errorf("%d packets and %d reports to one who never answers", audio, reports)
 	}
 	p.report(s)
-	if n := sent(time.Minute, time.Minute+2*time.Second); n < 20 || len(p.receive(p.rtp)) < 20 || s.GivenUp() {
+	if n := sent(time.Minute, time.Minute+2*time.Second); n < 20 || len(p.receive(p.rtp)) < 20 || s.ConsentExpired() {
 		t.Errorf("%d packets after its report", n)
 	}
 }

@@ -10,22 +10,18 @@ import (
 	"github.com/conclave-voice/conclave/media/quality"
 )
 
-// Extended reports (RFC 3611) are sent to a peer that has asked for them in SDP, or sends
-// them. Others would have to ignore them (RFC 3550 section 6.1), but some gateways count
-// what they do not know as errors.
+// Extended reports (RFC 3611) go only to a peer that requests them in SDP, or sends them. Others should ignore them (RFC 3550 section
+// 6.1), but some gateways count unknown types as errors.
 
-// unavailable is what a field of one octet says that has nothing to tell (RFC 3611
-// section 4.7).
+// unavailable marks a one-octet field without a value (RFC 3611 section 4.7).
 const unavailable = 127
 
-// What Receiver Configuration says of us (section 4.7.6): losses are concealed by what was
-// heard before, and the jitter buffer adapts.
+// Our Receiver Configuration (section 4.7.6): concealment from earlier audio, and an adaptive jitter buffer.
 const adaptiveConcealing = 3<<6 | 3<<4
 
-// PeerMetrics are what the peer tells of what it hears of us (RFC 3611 section 4.7). What
-// it does not tell is zero.
+// PeerMetrics are the peer's VoIP metrics for our stream (RFC 3611 section 4.7). Unreported fields are zero.
 type PeerMetrics struct {
-	Known             bool    // it has told something
+	Known             bool    // the peer has sent metrics
 	MOS, ListeningMOS float64 // as the peer itself rates it, 1 to 5
 	R                 float64 // likewise, 1 to 100
 	Lost, Discarded   float64 // share of the packets of the whole call, 0 to 1
@@ -35,11 +31,11 @@ type PeerMetrics struct {
 	NoiseLevel        int           // of silence, dBm0
 }
 
-// extends says whether the peer is sent extended reports.
-func (s *Session) extends() bool { return s.agreed.XR || s.reports.extended }
+// sendsXR reports whether the peer gets extended reports.
+func (s *Session) sendsXR() bool { return s.agreed.XR || s.reports.extended }
 
-// extendedReport tells how the peer's stream was over the whole call; and the time, to a
-// peer of whom we only receive, so that it can answer with how long it took (section 4.4).
+// extendedReport describes the peer's stream over the whole call. If we only receive, it adds a reference time, to measure the round trip
+// (section 4.4).
 func (s *Session) extendedReport(now time.Duration) *rtcp.ExtendedReport {
 	x := &rtcp.ExtendedReport{SenderSSRC: s.encode.header.SSRC}
 	if s.decode.known {
@@ -68,7 +64,7 @@ func (s *Session) metrics() *rtcp.VoIPMetricsReportBlock {
 		SignalLevel: unavailable, NoiseLevel: unavailable, RERL: unavailable, Gmin: quality.Gmin,
 		RFactor: unavailable, ExtRFactor: unavailable, MOSLQ: unavailable, MOSCQ: unavailable,
 	}
-	if st.Voice+st.Concealed+st.Passed > 0 { // else it is passed on, and played by another
+	if st.Voice+st.Concealed+st.Passed > 0 { // otherwise it is relayed, and played elsewhere
 		b.RXConfig = adaptiveConcealing
 		b.JBNominal, b.JBMaximum, b.JBAbsMax = milliseconds(st.Target), milliseconds(playout.MaxDelay), milliseconds(playout.MaxDelay)
 	}
@@ -124,7 +120,7 @@ func peerMetrics(b *rtcp.VoIPMetricsReportBlock) PeerMetrics {
 // fraction is a share in 256ths, as RTCP counts.
 func fraction(share float64) uint8 { return uint8(min(256*share, 255)) }
 
-// milliseconds is a time as the block has it.
+// milliseconds converts a duration for the metrics block.
 func milliseconds(d time.Duration) uint16 { return uint16(min(d.Milliseconds(), math.MaxUint16)) }
 
 // shortTime is a time in 1/65536 s.

@@ -43,10 +43,10 @@ func TestSessionOfBothFamilies(t *testing.T) {
 	talk := func(p *peer) {
 		t.Helper()
 		remote := p.rtp.LocalAddr().(*net.UDPAddr).AddrPort().Addr()
-		if err := s.Face(remote); err != nil {
+		if err := s.MatchFamily(remote); err != nil {
 			t.Fatal(err)
 		}
-		if told := s.Told(); told != netip.AddrPortFrom(remote, s.Addr().Port()) {
+		if told := s.AdvertisedAddr(); told != netip.AddrPortFrom(remote, s.Addr().Port()) {
 			t.Errorf("%s is told %s", remote, told)
 		}
 		apply(t, s, p.media(offeranswer.SendRecv), 0)
@@ -60,7 +60,7 @@ func TestSessionOfBothFamilies(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if _, err := p.rtp.WriteToUDPAddrPort(packet, s.Told()); err != nil {
+		if _, err := p.rtp.WriteToUDPAddrPort(packet, s.AdvertisedAddr()); err != nil {
 			t.Fatal(err)
 		}
 		by.Receive(s, tick(1))
@@ -90,7 +90,7 @@ func TestSessionBehindOneToOneNAT(t *testing.T) {
 	s, ports := open(t)
 	ports.Public = addresses.Public{netip.MustParseAddr("203.0.113.5")}
 	for peer, want := range map[string]string{"198.51.100.7": "203.0.113.5", "10.0.0.7": "127.0.0.1"} {
-		if told := s.Told(netip.MustParseAddr(peer)); told != netip.AddrPortFrom(netip.MustParseAddr(want), s.Addr().Port()) {
+		if told := s.AdvertisedAddr(netip.MustParseAddr(peer)); told != netip.AddrPortFrom(netip.MustParseAddr(want), s.Addr().Port()) {
 			t.Errorf("%s is told %s, want %s", peer, told, want)
 		}
 	}

@@ -23,7 +23,7 @@ func (s *Session) Forget() (Sender, bool) {
 	from.signalled = netip.AddrPort{}
 	s.unlatch()
 	if s.encryption != nil {
-		s.encryption.shakes = netip.AddrPort{}
+		s.encryption.handshakeFrom = netip.AddrPort{}
 	}
 	return sender, learned
 }
@@ -43,15 +43,15 @@ func (s *Session) Exclude(senders []Sender) {
 func (s *Session) unlatch() {
 	from := &s.source
 	from.locked, from.previous, from.candidateRun = netip.AddrPort{}, netip.AddrPort{}, 0
-	from.peer = Peer{Host: from.peer.Host, Patience: from.peer.Patience}
+	from.peer = Peer{Host: from.peer.Host, ConsentTimeout: from.peer.ConsentTimeout}
 	from.sure = from.certain()
-	from.aim()
+	from.updateTargets()
 	if s.decode.buffer != nil {
 		s.decode.buffer.Reset()
 	}
 	s.decode.known, s.decode.comfort, s.digits, s.events = false, comfort{}, digitQueue{}, dtmf.Receiver{}
 	if !s.closed {
-		s.tellPort()
+		s.updateDemux()
 	}
 }
 
@@ -62,6 +62,6 @@ func (s *source) excludes(from netip.AddrPort, ssrc uint32) bool {
 		if x.SSRC != 0 {
 			return x == Sender{from, ssrc}
 		}
-		return x.Addr == from || x.Addr.Addr() == from.Addr() && s.likeness(from) == 0
+		return x.Addr == from || x.Addr.Addr() == from.Addr() && s.plausibility(from) == 0
 	})
 }

@@ -18,8 +18,8 @@ const (
 	maxPause = 500 * time.Millisecond
 	// packetCost and maxBurst limit a sender to 55 packets a second, and 11 at once.
 	packetCost, maxBurst = 18 * time.Millisecond, 200 * time.Millisecond
-	// forwardStall is the gap between two passes after which the backlog is dropped. Forwarding goes on: a node that stalls may not
-	// have the CPU time to mix all its calls.
+	// forwardStall is the gap between two passes after which the backlog is dropped. Forwarding continues: a node that stalls may lack the
+	// CPU time to mix all its calls.
 	forwardStall = 150 * time.Millisecond
 	// controlInterval is how often forwarded sessions attend to RTCP.
 	controlInterval = 100 * time.Millisecond
@@ -155,7 +155,7 @@ func (f *flow) receive(d sockets.Datagram, now time.Duration, by *Traffic) bool 
 	if s.closed {
 		return false
 	}
-	if b, ok := s.opened(d, now, by); !ok || !s.accept(p, b, d.From, now) {
+	if b, ok := s.decrypt(d, now, by); !ok || !s.accept(p, b, d.From, now) {
 		return false
 	}
 	audio := int(p.PayloadType) == s.agreed.Format.PayloadType && len(p.Payload) > 0 && len(p.Payload) <= f.recent.size

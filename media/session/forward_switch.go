@@ -14,10 +14,10 @@ import (
 // maxJitter is how long after its last packet a peer counts as pausing, and not as late.
 const maxJitter = 3 * FrameTime
 
-// forwardFormat is what two sessions must have in common. Payload types and encryption may differ.
+// forwardFormat must be equal in both sessions. Payload types and encryption may differ.
 type forwardFormat struct {
 	codec   codec.Format
-	bitRate int // the most that the peer wants of Opus; 0: any
+	bitRate int // the peer's Opus limit; 0: none
 	lead    int // delay of an encoder and a decoder, in samples
 	size    int // of the largest payload that is forwarded
 }
@@ -42,7 +42,7 @@ func (s *Session) forwardable(now time.Duration) bool {
 	if s.closed || s.held || s.decode.rate == 0 || !s.sending() || !s.agreed.Direction.Receives() || s.agreed.PacketTime != FrameTime {
 		return false
 	}
-	if s.agreed.DTMF == 0 || s.digits.held > 0 || s.pressing.now != nil || len(s.pressing.waiting) > 0 || s.encode.pack.pending > 0 {
+	if s.agreed.DTMF == 0 || s.digits.held > 0 || s.outgoingDigits.now != nil || len(s.outgoingDigits.waiting) > 0 || s.encode.pack.pending > 0 {
 		return false
 	}
 	_, _, regular := s.decode.buffer.Newest()
@@ -59,8 +59,8 @@ func (s *Session) readyFormat(now time.Duration, by *Traffic) (forwardFormat, bo
 	return format, s.forwardable(now) && int(s.newest.length) <= format.size
 }
 
-// StartForwarding takes the place of one tick's Receive, Read and Send, for two sessions that hear just each other. From then on
-// by.Forward passes their packets on. If they cannot be forwarded now, it returns nil, and the tick goes on as usual.
+// StartForwarding replaces one tick's Receive, Read and Send, for two sessions that hear only each other. From then on by.Forward forwards
+// their packets. If that is not possible now, it returns nil, and the tick continues as usual.
 func StartForwarding(a, b *Session, now time.Duration, by *Traffic) *Forwarder {
 	format, ok := a.readyFormat(now, by)
 	if other, otherOK := b.readyFormat(now, by); !ok || !otherOK || format != other {

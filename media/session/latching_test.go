@@ -8,9 +8,9 @@ import (
 	"github.com/conclave-voice/conclave/media/offeranswer"
 )
 
-// Whose packets are taken, and where ours go, with real sockets.
+// Tests of latching and of the send destination, with real sockets.
 
-// What does not come from the peer is counted and not heard.
+// Packets from other sources are counted and dropped.
 func TestStraysAreCountedAndDropped(t *testing.T) {
 	s, _ := open(t)
 	p, stranger := newPeer(t), newPeer(t)
@@ -35,8 +35,8 @@ func TestStraysAreCountedAndDropped(t *testing.T) {
 	}
 }
 
-// A peer that sends from another port than the one in its SDP hears wherever it listens: there, as
-// a gateway does, or behind its NAT.
+// A peer that sends from a port other than its SDP's gets audio wherever it listens: at the SDP's port, as a gateway does, or behind its
+// NAT.
 func TestAsymmetricRTP(t *testing.T) {
 	s, _ := open(t)
 	p, behind := newPeer(t), newPeer(t)
@@ -65,8 +65,7 @@ func TestAsymmetricRTP(t *testing.T) {
 	}
 }
 
-// A peer whose SDP names no address that can be used is sent nothing until its RTP comes, and then
-// hears us there. That is no hold.
+// A peer without a usable SDP address gets nothing until its RTP arrives, and then gets audio at that source. This is not hold.
 func TestPeerWithoutAnAddress(t *testing.T) {
 	s, _ := open(t)
 	p := newPeer(t)
@@ -84,7 +83,7 @@ func TestPeerWithoutAnAddress(t *testing.T) {
 	if st := s.Stats(); st.Sent != 1 || st.SendErrors != 0 || len(p.receive(p.rtp)) != 1 {
 		t.Errorf("%+v", st)
 	}
-	m.Remote = netip.AddrPortFrom(netip.IPv4Unspecified(), 5) // a re-INVITE, while its RTP goes on
+	m.Remote = netip.AddrPortFrom(netip.IPv4Unspecified(), 5) // a re-INVITE, while its RTP continues
 	apply(t, s, m, late+time.Second)
 	p.send(s, 0, make([]byte, 160))
 	s.Receive(late + time.Second)
@@ -97,7 +96,7 @@ func TestPeerWithoutAnAddress(t *testing.T) {
 	}
 }
 
-// Where no NAT can be, one who is somewhere else is not answered.
+// Where NAT is ruled out, other sources get no audio.
 func TestSignalledAddressAlone(t *testing.T) {
 	s, _ := open(t)
 	s.TrustSignalled()

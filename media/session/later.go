@@ -6,22 +6,21 @@ import (
 	"github.com/conclave-voice/conclave/media/sockets"
 )
 
-// A frame of 20 ms may end in the middle of a packet, as with packets of 30 ms. Sent when they
-// are full, these would leave 20 and 40 ms apart, which the peer takes for jitter. So some wait
-// for a part of the tick. They are few, and a timer sends them.
+// A 20 ms frame may end in mid-packet, as with 30 ms packets. Sent as soon as they are full, these would leave 20 and 40 ms apart, which
+// the peer sees as jitter. So a timer sends a few of them between ticks.
 
-// directly sends each datagram at once. It may be used by all.
+// directly sends each datagram at once. It is safe for concurrent use.
 var directly = &Traffic{}
 
-// later is a packet that waits for its time between two ticks.
+// delayedPacket is a packet that is due between two ticks.
 type later struct {
 	timer *time.Timer
-	data  []byte // empty: none waits
+	data  []byte // empty: none
 }
 
-// evenly is how many samples of the next packet there are at most when one is full: so long
-// after the end of its audio packets leave, if that is not always the same. 0: it is.
-func evenly(perPacket, frame int) int {
+// pacingSamples returns the most samples that can be left over when a packet is full. Packets are sent that long after their audio ends.
+// It returns 0 if they need no pacing.
+func pacingSamples(perPacket, frame int) int {
 	if perPacket < frame || perPacket%frame == 0 {
 		return 0
 	}
@@ -32,7 +31,7 @@ func evenly(perPacket, frame int) int {
 	return frame - a
 }
 
-// wait is how much later than the tick a packet leaves after which samples of the next are pending.
+// wait returns a packet's delay after the tick, given the pending samples of the next one.
 func (e *encoding) wait(rate int) time.Duration {
 	if e.rest == 0 {
 		return 0
@@ -40,8 +39,7 @@ func (e *encoding) wait(rate int) time.Duration {
 	return time.Duration(max(0, e.rest-e.pack.pending)) * time.Second / time.Duration(rate)
 }
 
-// pace is the same for a packet that is relayed in a tick. It has come at any time since the tick
-// before; so it is the last one that tells when this is due.
+// pace is wait for a relayed packet. It arrived at any time since the last tick, so it is scheduled relative to the previous packet.
 func (e *encoding) pace(now, length time.Duration) time.Duration {
 	if e.rest == 0 {
 		return 0
@@ -52,18 +50,18 @@ func (e *encoding) pace(now, length time.Duration) time.Duration {
 	return e.due - now
 }
 
-// postpone has a datagram leave after a time that is less than a tick.
+// postpone sends a datagram after a delay of less than a tick.
 func (s *Session) postpone(b []byte, wait time.Duration) {
-	if s.later == nil {
-		s.later = &later{data: make([]byte, 0, sockets.MaxSent)}
-		s.later.timer = time.AfterFunc(wait, s.sendLater)
+	if s.delayed == nil {
+		s.delayed = &later{data: make([]byte, 0, sockets.MaxSent)}
+		s.delayed.timer = time.AfterFunc(wait, s.sendLater)
 	} else {
-		s.later.timer.Reset(wait)
+		s.delayed.timer.Reset(wait)
 	}
-	s.later.data = append(s.later.data[:0], b...)
+	s.delayed.data = append(s.delayed.data[:0], b...)
 }
 
-// sendLater is what the timer does.
+// sendLater is the timer's callback.
 func (s *Session) sendLater() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -73,8 +71,8 @@ func (s *Session) sendLater() {
 }
 
 func (s *Session) sendWaiting() {
-	if len(s.later.data) > 0 {
-		s.sendOff(s.later.data, directly)
-		s.later.data = s.later.data[:0]
+	if len(s.delayed.data) > 0 {
+		s.sendOff(s.delayed.data, directly)
+		s.delayed.data = s.delayed.data[:0]
 	}
 }

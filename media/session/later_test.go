@@ -14,7 +14,7 @@ func TestPacketsLeaveEvenly(t *testing.T) {
 	for _, length := range []int{30, 35, 50, 10, 20, 40, 60} {
 		const rate, frame = 8000, 160
 		perPacket := rate * length / 1000
-		e := encoding{rest: evenly(perPacket, frame)}
+		e := encoding{rest: pacingSamples(perPacket, frame)}
 		e.pack.resize(perPacket, frame)
 		var left []time.Duration // when packets leave
 		for i := range 60 {

@@ -10,43 +10,42 @@ import (
 )
 
 const (
-	// meterInterval is how long what arrives is counted before it is rated.
+	// meterInterval is the period over which inbound audio is rated.
 	meterInterval = 5 * time.Second
-	// fewPackets are too few to be rated: the interval goes on.
+	// fewPackets are too few to rate: the interval is extended.
 	fewPackets = 25
-	// peerBuffer is assumed of the peer's jitter buffer while it does not tell: two packets.
+	// peerBuffer is the peer's assumed jitter buffer delay until it reports one: two packets.
 	peerBuffer = 40 * time.Millisecond
 )
 
-// Quality is how good both directions are, as far as this end can know.
+// Quality rates both directions, as far as this end can measure.
 type Quality struct {
-	Inbound  quality.Figures // what is heard of the peer
-	Outbound quality.Figures // what the peer hears of us, by its reports; zero if it sends none
+	Inbound  quality.Figures // from the peer
+	Outbound quality.Figures // to the peer, by its reports; zero if it sends none
 	Peer     PeerMetrics
 }
 
-// metering rates both directions: the inbound one by what is counted here, the outbound
-// one by each report of the peer.
+// metering rates inbound audio by local counters, and outbound audio by the peer's reports.
 type metering struct {
 	codec    quality.Codec
-	begin    quality.Counts // at the begin of the interval
+	begin    quality.Counts // at the start of the interval
 	inbound  quality.Meter
 	outbound quality.Meter
 
 	reported   bool         // the peer has reported on our stream
 	reportedTo uint16       // up to this sequence number
-	peer       *PeerMetrics // what it has told; nil: nothing
+	peer       *PeerMetrics // nil until reported
 }
 
-// told is what the peer has told, which most never do.
-func (m *metering) told() PeerMetrics {
+// reportedMetrics returns the peer's metrics. Most peers send none.
+func (m *metering) reportedMetrics() PeerMetrics {
 	if m.peer == nil {
 		return PeerMetrics{}
 	}
 	return *m.peer
 }
 
-// meter rates what arrived since the last time, if it is due.
+// meter rates the inbound audio since the last rating, if one is due.
 func (s *Session) meter(now time.Duration) {
 	m := &s.metering
 	if s.decode.rate == 0 || now < s.rating {
@@ -62,8 +61,7 @@ func (s *Session) meter(now time.Duration) {
 	m.inbound.Add(s.arrived(part, s.decode.buffer.Stats()))
 }
 
-// arrived is a sample of the inbound direction. Its delay is that of the network, of the
-// packet that has to be full before it is sent, and of the jitter buffer.
+// arrived returns a sample of the inbound direction. Its delay covers the network, packetization and the jitter buffer.
 func (s *Session) arrived(part quality.Counts, st playout.Stats) quality.Sample {
 	return quality.Sample{
 		Path: quality.Path{Codec: s.metering.codec, Loss: part.Share(), BurstRatio: part.BurstRatio(),
@@ -72,10 +70,9 @@ func (s *Session) arrived(part quality.Counts, st playout.Stats) quality.Sample 
 	}
 }
 
-// heardOf rates the outbound direction by a block of the peer's report. What the peer
-// received and threw away, for it came too late, only extended reports tell, over the
-// whole call.
-func (s *Session) heardOf(r rtcp.ReceptionReport) {
+// rateOutbound rates our stream by a block of the peer's report. Packets discarded as late appear only in extended reports, for the whole
+// call.
+func (s *Session) rateOutbound(r rtcp.ReceptionReport) {
 	m := &s.metering
 	to := uint16(r.LastSequenceNumber)
 	packets := int64(int16(to - m.reportedTo))
@@ -84,9 +81,9 @@ func (s *Session) heardOf(r rtcp.ReceptionReport) {
 	}
 	m.reported, m.reportedTo = true, to
 	if packets <= 0 || packets > int64(s.reports.packets) {
-		return // a repetition, an older one, or a report on what was not sent
+		return // a duplicate or older report, or one on unsent packets
 	}
-	peer := m.told()
+	peer := m.reportedMetrics()
 	if peer.Buffer == 0 {
 		peer.Buffer = peerBuffer
 	}
@@ -97,8 +94,7 @@ func (s *Session) heardOf(r rtcp.ReceptionReport) {
 	})
 }
 
-// quality is what Stats tells. A call that is too short for an interval is rated by what
-// there is.
+// quality returns the figures for Stats. A call shorter than an interval is rated by its packets so far.
 func (s *Session) quality(st playout.Stats) Quality {
 	m := &s.metering
 	inbound := m.inbound
@@ -106,5 +102,5 @@ func (s *Session) quality(st playout.Stats) Quality {
 		losses := s.decode.buffer.Losses()
 		inbound.Add(s.arrived(losses.Counts(), st))
 	}
-	return Quality{Inbound: inbound.Figures(), Outbound: m.outbound.Figures(), Peer: m.told()}
+	return Quality{Inbound: inbound.Figures(), Outbound: m.outbound.Figures(), Peer: m.reportedMetrics()}
 }

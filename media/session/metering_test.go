@@ -164,7 +164,7 @@ func TestQualityFollowsLoss(t *testing.T) {
 				l.loss[0] = 0.05
 				l.run(30 * time.Second)
 				heard, told, other := l.quality(1).Inbound, l.quality(0).Outbound, l.quality(0).Inbound
-				// A report tells of some 250 packets, of which 5 % are not always so many.
+				// A report covers about 250 packets, so the measured loss varies around 5 %.
 				if heard.WorstMOS > clean-0.15 || heard.Loss < 0.005 || heard.Loss > 0.12 || told.WorstMOS > clean-0.15 || told.Loss < 0.005 || told.Loss > 0.12 {
 					t.Errorf("with loss: heard %+v, told %+v", heard, told)
 				}
@@ -207,15 +207,13 @@ func TestQualityFollowsDelay(t *testing.T) {
 	})
 }
 
-// RFC 3611 section 4.7: each end tells the other what it hears; who was not asked
-// answers who sends them.
+// RFC 3611 section 4.7: both ends report their reception. An end that receives extended reports sends them too, even unnegotiated.
 func TestExtendedReports(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		l := newLink(t, "PCMU", [2]bool{true, false}, both())
 		l.loss[1] = 0.1
 		l.run(60 * time.Second)
-		// The stream from 1 to 0 is lossy, which 0 tells 1; and 1, which has seen 0's
-		// reports, tells that it hears 0 well.
+		// The stream from 1 to 0 is lossy, which 0 reports. Having seen these reports, 1 reports good reception.
 		bad, good := l.quality(1).Peer, l.quality(0).Peer
 		if !bad.Known || bad.Lost < 0.06 || bad.Lost > 0.14 || bad.MOS < 1 || bad.MOS > 4 || bad.ListeningMOS < bad.MOS || bad.Buffer <= 0 || bad.EndSystemDelay <= 0 {
 			t.Errorf("of the lossy stream: %+v", bad)
@@ -282,7 +280,7 @@ func TestReportsCountOnce(t *testing.T) {
 		s.Send(make([]int16, 160))
 	}
 	rated := func(upTo uint16) time.Duration {
-		s.heardOf(rtcp.ReceptionReport{LastSequenceNumber: 7<<16 | uint32(first+upTo)})
+		s.rateOutbound(rtcp.ReceptionReport{LastSequenceNumber: 7<<16 | uint32(first+upTo)})
 		return s.Stats().Quality.Outbound.Rated
 	}
 	const all = 200 * FrameTime // the first report is on all so far

@@ -10,8 +10,7 @@ import (
 	"github.com/conclave-voice/conclave/media/sockets"
 )
 
-// After a stall of the node its callers hear a pause, and not everything later for the
-// rest of the call: the timestamps go on with the clock, the sequence numbers without a gap.
+// A stall causes a gap, not a lasting delay: timestamps follow the clock, and sequence numbers stay contiguous.
 func TestMissedTicksAreNoDelay(t *testing.T) {
 	s, _ := open(t)
 	p := newPeer(t)
@@ -50,11 +49,10 @@ func TestMissedTicksAreNoDelay(t *testing.T) {
 	}
 }
 
-// Who has talked to a node that stood still is not heard when it wakes: by then others
-// have gone on with its calls. A key that was pressed meanwhile is.
+// Audio received during a stall is dropped, because the node's calls have failed over by then. DTMF digits are still delivered.
 func TestNothingOldIsHeardAfterAStall(t *testing.T) {
 	r := newRelayPair(t)
-	voice := make([]byte, 160) // as loud as can be
+	voice := make([]byte, 160) // full scale
 	said := func() {
 		for range 2 * maxDrain {
 			r.caller.send(r.a, 0, voice)

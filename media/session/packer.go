@@ -2,15 +2,15 @@ package session
 
 import "github.com/conclave-voice/conclave/media/codec"
 
-// packer makes frames of 20 ms into packets of the time that was agreed.
+// packer repacks 20 ms frames into the negotiated packet time.
 type packer struct {
 	encoder   codec.Encoder
 	perPacket int     // samples
-	samples   []int16 // room for what waits and a frame more; at most codec.MaxPacketTime and FrameTime
-	pending   int     // of them, waiting
+	samples   []int16 // room for the pending samples and one frame; at most codec.MaxPacketTime plus FrameTime
+	pending   int     // samples not yet encoded
 }
 
-// resize agrees on another packet time. What waits stays.
+// resize changes the packet time, and keeps the pending samples.
 func (p *packer) resize(perPacket, frame int) {
 	p.perPacket = perPacket
 	room := perPacket
@@ -26,13 +26,13 @@ func (p *packer) resize(perPacket, frame int) {
 
 func (p *packer) add(pcm []int16) { p.pending += copy(p.samples[p.pending:], pcm) }
 
-// drop forgets what waits.
+// drop discards the pending samples.
 func (p *packer) drop() { p.pending = 0 }
 
-// ready says whether there is enough for a packet.
+// ready reports whether a whole packet is pending.
 func (p *packer) ready() bool { return p.perPacket > 0 && p.pending >= p.perPacket }
 
-// protect tells the encoder what share of our packets is lost, 0 to 1.
+// protect sets the encoder's expected packet loss, 0 to 1.
 func (p *packer) protect(loss float64) {
 	if a, ok := p.encoder.(codec.LossAdapter); ok {
 		a.SetLoss(loss)

@@ -17,20 +17,20 @@ func (s *Session) Addr() netip.AddrPort {
 	return s.place.Addr()
 }
 
-// Told is where peers who are seen at these addresses are told to send their RTP; with none of them, it is Addr.
-func (s *Session) Told(peers ...netip.Addr) netip.AddrPort {
+// AdvertisedAddr returns the RTP address to signal to peers at these addresses. Without peers, it returns Addr.
+func (s *Session) AdvertisedAddr(peers ...netip.Addr) netip.AddrPort {
 	at := s.Addr()
-	return netip.AddrPortFrom(s.ports.Service.Told(s.ports.Public, at.Addr(), peers...), at.Port())
+	return netip.AddrPortFrom(s.ports.Service.Advertised(s.ports.Public, at.Addr(), peers...), at.Port())
 }
 
-// SSRC is that of what the session sends.
+// SSRC returns the SSRC of the outbound stream.
 func (s *Session) SSRC() uint32 {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return s.encode.header.SSRC
 }
 
-// Prefer makes Face choose a service address over the node's own one of that family. The zero value means none.
+// Prefer makes MatchFamily choose a service address over the node's own one of that family. The zero value means none.
 func (s *Session) Prefer(service netip.Addr) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -44,9 +44,9 @@ func (s *Session) Service() netip.Addr {
 	return s.service
 }
 
-// Face has the session go on at the node's address of a peer's family. What is on its way to the other address is lost. With an
-// error it stays where it is.
-func (s *Session) Face(peer netip.Addr) error {
+// MatchFamily moves the session to the node's address in the peer's address family. Packets in flight to the old address are lost. On an
+// error the session does not move.
+func (s *Session) MatchFamily(peer netip.Addr) error {
 	own, ok := s.ports.Facing(peer)
 	if !ok {
 		return fmt.Errorf("this node has no address in the family of %s", peer)
@@ -64,23 +64,23 @@ func (s *Session) Face(peer netip.Addr) error {
 	return s.moveTo(place)
 }
 
-// Meet finds the port for a peer that has made an offer. Call it before the answer is written, and then Apply. It may wait as long as
-// it has patience; after an error with patience, the session is of no use any more.
-func (s *Session) Meet(offered offeranswer.Media, patience time.Duration) error {
+// ChoosePort finds the port for a peer that has made an offer. Call it before writing the answer, and then Apply. It may wait up to
+// timeout; after an error with a non-zero timeout, the session is unusable.
+func (s *Session) ChoosePort(offered offeranswer.Media, timeout time.Duration) error {
 	s.mu.Lock()
 	place, peer, first := s.place, s.peer(), s.decode.rate == 0
 	stays := s.closed || heldByAddress(&offered) || offered.Remote == peer.Signalled && !s.clashes
 	peer.Signalled, peer.RTCP, peer.SSRC = offered.Remote, offered.RemoteRTCP, offered.RemoteSSRC
 	peer.Source, peer.Previous = netip.AddrPort{}, netip.AddrPort{}
-	if offered.Profile.ICE { // it is told from all others by its checks
+	if offered.Profile.ICE { // its ICE checks identify it
 		peer = demux.Peer{Ufrag: s.channel().Ufrag()}
 	}
 	s.mu.Unlock()
-	// Within a call, the port changes only if it must: not all telephones follow.
+	// Within a call, the port changes only if it must: not all phones follow.
 	if stays || !first && place.Fit(peer) <= demux.Likely {
 		return nil
 	}
-	better, err := s.ports.Place(place, peer, patience)
+	better, err := s.ports.Place(place, peer, timeout)
 	if err != nil || better == place {
 		return err
 	}
@@ -101,14 +101,14 @@ func (s *Session) moveTo(place *sockets.Endpoint) error {
 	return nil
 }
 
-// Clashes says whether the peer is neither heard nor sent anything, for it cannot be told from that of another call at the same port.
+// Clashes reports whether audio is blocked both ways, because the peer is indistinguishable from another call's at the same port.
 func (s *Session) Clashes() bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return s.clashes && s.agreed.Direction.Sends()
 }
 
-// peer is what tells the peer's packets from others.
+// peer describes the peer for demultiplexing.
 func (s *Session) peer() demux.Peer {
 	from := &s.source
 	p := demux.Peer{Host: from.peer.Host, Heard: from.peer.Heard, HeardSSRC: from.peer.SSRC, Exact: from.exact,
@@ -121,8 +121,8 @@ func (s *Session) peer() demux.Peer {
 	return p
 }
 
-// tellPort is called when that has changed.
-func (s *Session) tellPort() {
+// updateDemux is called when the result of peer has changed.
+func (s *Session) updateDemux() {
 	s.place.Expect(s.peer())
 	s.clashes = s.place.Clashes()
 }

@@ -89,7 +89,7 @@ func arrive(t *testing.T, r *rand.Rand, ports *sockets.Ports, registry *codec.Re
 	t.Cleanup(v.session.Close)
 	v.session.Expect(Peer{Host: signals})
 	if v.answers == now {
-		if err := v.session.Meet(v.offer, 0); errors.Is(err, sockets.ErrNoPort) {
+		if err := v.session.ChoosePort(v.offer, 0); errors.Is(err, sockets.ErrNoPort) {
 			v.session.Close()
 			return nil
 		} else if err != nil {

@@ -6,38 +6,38 @@ import (
 	"github.com/conclave-voice/conclave/media/dtmf"
 )
 
-// Keys that the peer is to hear: those that the other telephone of a call has pressed.
+// Outbound DTMF: the digits that the other party of a call has pressed.
 
 const (
-	// keyTime is how long a key is pressed, and keyLevel how loud it would be as a tone, in dBm0.
-	keyTime, keyLevel = 100 * time.Millisecond, -10
-	// keyPause is how many frames of audio are between two keys.
-	keyPause = 4
+	// digitTime is a digit's duration, and digitLevel its level in dBm0.
+	digitTime, digitLevel = 100 * time.Millisecond, -10
+	// digitPause is the number of audio frames between two digits.
+	digitPause = 4
 )
 
-// pressing are keys that wait to be sent, and the one that is.
-type pressing struct {
+// outgoingDigits holds the queued digits and the one being sent.
+type outgoingDigits struct {
 	waiting []dtmf.Digit
 	now     *dtmf.Sender // nil: none
 	pause   int          // frames until the next one
 }
 
-// Press has a key sent as a telephone event, in place of the audio. It is false if the peer has not agreed to
-// those, or if too many keys wait.
+// Press queues a digit as a telephone event, which replaces the audio. It returns false if events were not negotiated, or the queue is
+// full.
 func (s *Session) Press(d dtmf.Digit) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.closed || s.agreed.DTMF == 0 || len(s.pressing.waiting) == maxDigits || !d.Valid() {
+	if s.closed || s.agreed.DTMF == 0 || len(s.outgoingDigits.waiting) == maxDigits || !d.Valid() {
 		return false
 	}
 	s.interrupt()
-	s.pressing.waiting = append(s.pressing.waiting, d)
+	s.outgoingDigits.waiting = append(s.outgoingDigits.waiting, d)
 	return true
 }
 
-// sendKey sends the next packet of a key; false: there is none, and it is the turn of the audio.
-func (s *Session) sendKey(by *Traffic) bool {
-	p, e := &s.pressing, &s.encode
+// sendDigit sends the next DTMF packet. It returns false if there is none, and audio should be sent.
+func (s *Session) sendDigit(by *Traffic) bool {
+	p, e := &s.outgoingDigits, &s.encode
 	if p.now == nil {
 		if p.pause > 0 {
 			p.pause--
@@ -49,12 +49,13 @@ func (s *Session) sendKey(by *Traffic) bool {
 		if clock == 0 {
 			clock = s.agreed.Format.ClockRate
 		}
-		p.now, _ = dtmf.NewSender(p.waiting[0], e.header.Timestamp, uint32(clock)*uint32(keyTime/FrameTime)/50, uint32(clock)/50, keyLevel) // Press takes no other
+		p.now, _ = dtmf.NewSender(p.waiting[0], e.header.Timestamp, uint32(clock)*uint32(digitTime/FrameTime)/50, uint32(clock)/50,
+			digitLevel) // Press has validated the digit
 		p.waiting = p.waiting[1:]
 	}
 	timestamp, marker, more := p.now.Next(by.room())
 	if !more {
-		p.now, p.pause = nil, keyPause
+		p.now, p.pause = nil, digitPause
 		return false
 	}
 	audio := e.header

@@ -9,9 +9,8 @@ import (
 	"github.com/conclave-voice/conclave/media/offeranswer"
 )
 
-// Keys go out as telephone events, each once, and the audio goes on in the same stream. A peer that has agreed
-// to none gets none.
-func TestKeysAreSent(t *testing.T) {
+// Each digit is sent once as a telephone event, and audio continues in the same stream. A peer that has not negotiated events gets none.
+func TestDigitsAreSent(t *testing.T) {
 	s, _ := open(t)
 	p := newPeer(t)
 	m := p.media(offeranswer.SendRecv)

@@ -16,9 +16,8 @@ import (
 
 var errClosed = errors.New("the media session is closed")
 
-// Receive takes in what has arrived since the last tick, and sends a report when
-// one is due. now is the time since the engine's start. Who has many sessions has a
-// [Traffic].
+// Receive processes the packets since the last tick, and sends a report when one is due. now is the time since the engine's start. For
+// many sessions, use a [Traffic].
 func (s *Session) Receive(now time.Duration) {
 	by := spare.Get().(*Traffic)
 	defer spare.Put(by)
@@ -28,8 +27,8 @@ func (s *Session) Receive(now time.Duration) {
 
 var spare = sync.Pool{New: func() any { return NewTraffic(sockets.OneByOne) }}
 
-// Line is what who ticks a session wants to know of it each time: one look for all.
-type Line struct {
+// TickInfo is the session state that each tick needs, read in one call.
+type TickInfo struct {
 	Rate   int  // see [Session.Rate]
 	InBand bool // see [Session.InBand]
 	Pauses bool // it is sent nothing in silence
@@ -45,7 +44,7 @@ func (s *Session) SetHeld(held bool) {
 	s.interrupt()
 }
 
-func (s *Session) receive(now time.Duration, by *Traffic) Line {
+func (s *Session) receive(now time.Duration, by *Traffic) TickInfo {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if !s.closed {
@@ -53,7 +52,7 @@ func (s *Session) receive(now time.Duration, by *Traffic) Line {
 			s.decode.buffer.Warm(by.Trail())
 		}
 		for _, d := range s.place.RTP(by.reader(now), by.limit()) {
-			if b, ok := s.opened(d, now, by); ok {
+			if b, ok := s.decrypt(d, now, by); ok {
 				s.takeRTP(&by.packet, b, d.From, now)
 			}
 		}
@@ -62,7 +61,7 @@ func (s *Session) receive(now time.Duration, by *Traffic) Line {
 		}
 		s.control(now, by)
 	}
-	return Line{Rate: s.decode.rate, InBand: s.agreed.DTMF == 0, Pauses: s.encode.pauses, Digits: s.digits.held > 0, Held: s.held}
+	return TickInfo{Rate: s.decode.rate, InBand: s.agreed.DTMF == 0, Pauses: s.encode.pauses, Digits: s.digits.held > 0, Held: s.held}
 }
 
 // warm notes what a tick needs of the session.
@@ -83,7 +82,7 @@ func (s *Session) control(now time.Duration, by *Traffic) {
 	}
 	if now >= s.reports.look {
 		s.reports.look = now + jittered(cmp.Or(s.reports.expect, controlTime))
-		s.source.look(now)
+		s.source.updateConsent(now)
 		s.clashes = s.clashes && s.place.Clashes()
 		for _, d := range s.place.RTCP(by.reader(now), maxDrain) {
 			clock := time.Now()
@@ -95,8 +94,8 @@ func (s *Session) control(now time.Duration, by *Traffic) {
 	s.report(now, by.report[:])
 }
 
-// accept reads a datagram into packet, and says whether it is one of the peer's
-// stream that is to be played: no stray, and not while the call is held. The packet gets the payload type that we send.
+// accept parses a datagram into packet, and reports whether to play it: it is from the peer, and the call is not on hold. The packet gets
+// the payload type that we send.
 func (s *Session) accept(packet *rtp.Packet, b []byte, from netip.AddrPort, now time.Duration) bool {
 	if s.decode.rate == 0 {
 		s.stats.Strays++
@@ -115,7 +114,7 @@ func (s *Session) accept(packet *rtp.Packet, b []byte, from netip.AddrPort, now 
 	}
 	if !known && from == s.source.locked {
 		s.source.peer.SSRC, s.source.peer.Learned = h.SSRC, from != s.source.signalled
-		s.tellPort()
+		s.updateDemux()
 	}
 	if otherCodec && !s.follow(h.PayloadType, now) {
 		s.stats.Malformed++
@@ -160,7 +159,7 @@ func (s *Session) takeAccepted(packet *rtp.Packet, now time.Duration) {
 	}
 }
 
-// expected says whether the payload type was agreed.
+// expected reports whether the payload type was negotiated.
 func (s *Session) expected(pt uint8) bool {
 	return int(pt) == s.agreed.Format.PayloadType || (s.agreed.DTMF != 0 && pt == s.agreed.DTMF) || isNoise(&s.agreed, pt)
 }
@@ -193,8 +192,8 @@ func (s *Session) readFrame(pcm []int16, next *decodeBatch) (n int, status playo
 	return n, status
 }
 
-// Skip is Read for who is not listened to: the next 20 ms pass without being decoded. It
-// returns how many samples Read would have given.
+// Skip replaces Read when nobody listens: it discards the next 20 ms without decoding. It returns the number of samples that Read would
+// have.
 func (s *Session) Skip() int {
 	s.mu.Lock()
 	defer s.mu.Unlock()

@@ -9,7 +9,7 @@ import (
 
 func (s *Session) received() int { return int(s.Stats().Received) }
 
-// What a stranger sends, or what is no audio, does not hold up the peer's audio.
+// Stray and non-audio packets do not delay the peer's audio.
 func TestStrayDoesNotDelayThePeer(t *testing.T) {
 	const intruders = 3
 	for name, intrude := range map[string]func(*Session, *peer) (own int){

@@ -15,10 +15,8 @@ import (
 // decoding it: for a caller whose conference is mixed at another node. It is ticked in
 // place of what reads and sends the sessions' audio.
 //
-// Either side sees one stream that goes on: SSRC, sequence numbers and timestamps stay
-// those of the session, whatever is mixed or relayed into it, and whoever relays. Gaps
-// and reordering of the one side show at the other, whose jitter buffer deals with
-// them. Each side has reports (RTCP) of its own.
+// Each side sees one continuous stream, with the session's own SSRC, sequence numbers and timestamps, whichever mixer or relay feeds it.
+// Gaps and reordering pass through to the other side's jitter buffer. Each side has its own RTCP.
 type Relay struct {
 	a, b   end
 	passed *atomic.Uint64
@@ -27,8 +25,7 @@ type Relay struct {
 // end is one of a relay's two sessions.
 type end struct {
 	*Session
-	// taken are the telephone events that were taken here before the relay began.
-	// What still comes of them is no key pressed at the other side.
+	// taken holds the telephone events consumed before the relay began. Their remaining packets must not become digits at the other side.
 	taken dtmf.Receiver
 	// pressed are the latest keys that were passed on, the oldest first.
 	pressed []Press
@@ -43,8 +40,7 @@ type Press struct {
 // maxPresses is how many a relay remembers.
 const maxPresses = 16
 
-// NewRelay makes one; tick it with the engine. It counts the packets that it passes on
-// in passed, which many relays may share.
+// NewRelay returns a relay for the engine to tick. It counts its packets in passed, which relays may share.
 func NewRelay(a, b *Session, passed *atomic.Uint64) *Relay {
 	return &Relay{a: endOf(a), b: endOf(b), passed: passed}
 }
@@ -96,7 +92,7 @@ type relayed struct {
 	codec string // of the session that it came to
 }
 
-// arrived is what has come since the last tick.
+// arrived returns the datagrams since the last tick.
 func (s *end) arrived(now time.Duration, by *Traffic) []sockets.Datagram {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -114,7 +110,7 @@ func (s *end) read(d sockets.Datagram, now time.Duration, by *Traffic) (h relaye
 	if s.closed {
 		return h, nil
 	}
-	if b, ok := s.opened(d, now, by); !ok || !s.accept(packet, b, d.From, now) {
+	if b, ok := s.decrypt(d, now, by); !ok || !s.accept(packet, b, d.From, now) {
 		return h, nil
 	}
 	h = s.described(packet)
@@ -140,7 +136,7 @@ func (s *end) read(d sockets.Datagram, now time.Duration, by *Traffic) (h relaye
 	return h, packet.Payload
 }
 
-// described says of a packet what who passes it on has to know. The lock is held.
+// described returns the details needed to relay a packet. The lock is held.
 func (s *Session) described(packet *rtp.Packet) relayed {
 	event := s.agreed.DTMF != 0 && packet.PayloadType == s.agreed.DTMF
 	return relayed{Header: packet.Header, codec: s.agreed.Format.Name, event: event, noise: !event && isNoise(&s.agreed, packet.PayloadType)}
@@ -209,7 +205,7 @@ func (s *Session) relay(h relayed, payload []byte, now time.Duration, by *Traffi
 		wait = e.pace(now, s.agreed.PacketTime)
 	}
 	s.putAfter(wait, copy(by.room(), payload), by)
-	// Our own stream, when it goes on, goes on behind the newest packet.
+	// When our own stream resumes, it follows the newest packet.
 	after := e.header
 	e.header = next
 	if int16(after.SequenceNumber-next.SequenceNumber) >= 0 {

@@ -70,8 +70,7 @@ func continuous(t *testing.T, list []rtp.Packet) {
 	}
 }
 
-// What is relayed arrives as it was sent, as one stream with what was mixed here
-// before and after, even when another node goes on with it.
+// Relayed audio arrives unchanged, in one stream with the mixed audio before and after it, even when another node continues it.
 func TestRelayedAudioIsOneStream(t *testing.T) {
 	r := newRelayPair(t)
 	frame, voice := make([]int16, 160), []byte{1, 2, 3, 4}
@@ -148,9 +147,9 @@ func TestRelayTranslatesEvents(t *testing.T) {
 	}
 }
 
-// The end of the key that ended the access code is no key for the conference, and a key
-// that the conference took is none for whoever goes on afterwards.
-func TestRelayTakesEachKeyOnce(t *testing.T) {
+// The end packets of the access code's last digit do not reach the conference, and a digit that the conference consumed is not delivered
+// again afterwards.
+func TestRelayTakesEachDigitOnce(t *testing.T) {
 	r := newRelayPair(t)
 	event := []byte{11, 0x0a, 0, 160} // the pound key
 	r.caller.send(r.a, 101, event)
@@ -178,7 +177,7 @@ func TestRelayTakesEachKeyOnce(t *testing.T) {
 	}
 }
 
-// Strays are not relayed, nor is what a held call sends.
+// Neither strays nor the packets of a held call are relayed.
 func TestRelayPassesOnOnlyThePeers(t *testing.T) {
 	r := newRelayPair(t)
 	stranger := newPeer(t)

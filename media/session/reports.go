@@ -19,8 +19,8 @@ const ntpEpoch = 2_208_988_800
 
 // reports is the state of RTCP: what we sent, and the peer's last reports.
 type reports struct {
-	every   time.Duration // between ours; 0: reportInterval
-	expect  time.Duration // between two looks for the peer's; 0: controlTime
+	every   time.Duration // between our reports; 0: reportInterval
+	expect  time.Duration // between polls for the peer's; 0: controlTime
 	next    time.Duration // when ours is due; 0 before start
 	look    time.Duration // when the peer's are looked for next
 	packets uint32        // sent so far
@@ -58,7 +58,7 @@ func (s *Session) report(now time.Duration, buffer []byte) {
 	}
 	s.reports.next = now + jittered(s.reports.interval())
 	b := appendDescription(s.appendOwnReport(buffer[:0], now), s.encode.header.SSRC)
-	if s.extends() {
+	if s.sendsXR() {
 		extended, err := s.extendedReport(now).Marshal()
 		if err != nil {
 			s.stats.SendErrors++
@@ -190,7 +190,7 @@ func (s *Session) takeReception(list []rtcp.ReceptionReport, arrival time.Time) 
 	if r.LastSenderReport != 0 {
 		s.tripped(r.LastSenderReport, r.Delay, arrival)
 	}
-	s.heardOf(r)
+	s.rateOutbound(r)
 }
 
 // tripped finds the round trip time, of a report of ours that the peer had for a while

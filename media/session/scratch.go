@@ -8,7 +8,7 @@ type Scratch struct {
 	wide   slab[int32]
 }
 
-// Scratch begins a tick. What was taken in the one before is used no more.
+// Scratch begins a tick, and invalidates the buffers of the previous one.
 func (t *Traffic) Scratch() *Scratch {
 	t.scratch.narrow.used, t.scratch.wide.used = 0, 0
 	return &t.scratch

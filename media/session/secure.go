@@ -10,13 +10,13 @@ import (
 	"github.com/conclave-voice/conclave/media/sockets"
 )
 
-// encryption is what a session has that is, or was, encrypted. Plain ones do without.
+// encryption is the state of a session that is or was encrypted.
 type encryption struct {
 	*secure.Channel
-	shakes netip.AddrPort // where the handshake comes from, if that is not where the SDP says
+	handshakeFrom netip.AddrPort // set if it differs from the SDP's address
 }
 
-// channel makes that on first use. The lock is held.
+// channel returns the encryption state, creating it on first use. The lock is held.
 func (s *Session) channel() *encryption {
 	if s.encryption == nil {
 		s.encryption = &encryption{Channel: secure.New()}
@@ -28,7 +28,7 @@ func (s *Session) encrypted() bool {
 	return s.encryption != nil && s.agreed.Profile.Keying != offeranswer.Plain
 }
 
-// Secrets are what our descriptions say of an encrypted stream.
+// Secrets returns the encryption parameters for our SDP.
 func (s *Session) Secrets() offeranswer.Secrets { return secrets{s} }
 
 type secrets struct{ *Session }
@@ -51,25 +51,25 @@ func (s secrets) ICE(peer offeranswer.Credentials) offeranswer.Credentials {
 	return s.channel().ICE(peer)
 }
 
-// Heritage are the keys, for a node that takes the call over; nil: it is plain.
-func (s *Session) Heritage() []byte {
+// ExportKeys returns the keys for failover, or nil if the session is unencrypted.
+func (s *Session) ExportKeys() []byte {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if !s.encrypted() {
 		return nil
 	}
-	return s.encryption.Heritage()
+	return s.encryption.ExportKeys()
 }
 
-// Inherit goes on with them, before the first offer.
-func (s *Session) Inherit(heritage []byte) error {
+// ImportKeys restores the result of ExportKeys. Call it before the first offer.
+func (s *Session) ImportKeys(keys []byte) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return s.channel().Inherit(heritage)
+	return s.channel().ImportKeys(keys)
 }
 
-// Unencrypted says why an encrypted session has no keys, and so no audio; nil: it has, or may get them.
-func (s *Session) Unencrypted() error {
+// KeyingError returns an error if the key exchange has failed, which leaves an encrypted session without audio.
+func (s *Session) KeyingError() error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if !s.encrypted() {
@@ -78,15 +78,15 @@ func (s *Session) Unencrypted() error {
 	return s.encryption.Failure()
 }
 
-// opened is the RTP in a datagram, which is valid until the next one; false: it has none.
-func (s *Session) opened(d sockets.Datagram, now time.Duration, by *Traffic) (packet []byte, ok bool) {
+// decrypt returns the RTP packet in a datagram, valid until the next one, or false if it has none.
+func (s *Session) decrypt(d sockets.Datagram, now time.Duration, by *Traffic) (packet []byte, ok bool) {
 	switch {
 	case !s.encrypted():
 		return d.Data, true
 	case demux.IsSTUN(d.Data):
 		s.check(d, now)
 	case demux.IsDTLS(d.Data):
-		s.shake(d)
+		s.receiveHandshake(d)
 	default:
 		if packet, ok = s.encryption.Open(by.plain[:0], d.Data); !ok {
 			s.stats.Strays++
@@ -95,7 +95,7 @@ func (s *Session) opened(d sockets.Datagram, now time.Duration, by *Traffic) (pa
 	return packet, ok
 }
 
-// check answers a check of ICE. Only the peer knows the password, so it is where its checks come from.
+// check answers an ICE check. Only the peer knows the password, so a valid check proves its address.
 func (s *Session) check(d sockets.Datagram, now time.Duration) {
 	response, chosen := s.encryption.Check(d.Data, d.From)
 	if response == nil {
@@ -104,35 +104,35 @@ func (s *Session) check(d sockets.Datagram, now time.Duration) {
 	}
 	if chosen && s.agreed.Profile.ICE && d.From != s.source.signalled {
 		s.source.arm(d.From, now)
-		s.tellPort()
+		s.updateDemux()
 	}
-	_ = s.place.Send(response, d.From) // the peer asks again
+	_ = s.place.Send(response, d.From) // the peer retries
 }
 
-// shake takes a part of the handshake. Behind a NAT it is the first that comes from the peer.
-func (s *Session) shake(d sockets.Datagram) {
+// receiveHandshake processes a DTLS datagram. Behind a NAT it is the peer's first packet.
+func (s *Session) receiveHandshake(d sockets.Datagram) {
 	stray := s.source.exact && d.From != s.source.signalled && d.From != s.source.previous || s.source.excludes(d.From, 0)
-	if stray || !s.encryption.Shake(d.Data) {
+	if stray || !s.encryption.ReceiveHandshake(d.Data) {
 		s.stats.Strays++
 	} else if !s.source.exact {
-		s.encryption.shakes = d.From
+		s.encryption.handshakeFrom = d.From
 	}
 }
 
 // sendFlight sends our part of the handshake.
 func (s *Session) sendFlight() {
-	to := s.encryption.shakes
+	to := s.encryption.handshakeFrom
 	if !to.IsValid() {
 		to = s.source.to
 	}
 	for record := s.encryption.Flight(); record != nil; record = s.encryption.Flight() {
 		if !to.Addr().IsUnspecified() {
-			_ = s.place.Send(record, to) // it is sent again
+			_ = s.place.Send(record, to) // DTLS retransmits
 		}
 	}
 }
 
-// reportable says whether RTCP can be sent. At a port of its own it would need a handshake of its own (RFC 5764 section 4.1).
+// reportable reports whether RTCP can be sent. On a separate port it would need its own handshake (RFC 5764 section 4.1).
 func (s *Session) reportable() bool {
 	return !s.encrypted() || s.encryption.Ready() && (s.agreed.Mux || s.agreed.Profile.Keying != offeranswer.DTLS)
 }

@@ -30,7 +30,7 @@ func (c *checker) negotiate(password string) {
 	m.Profile = offeranswer.Profile{Keying: offeranswer.SDES, Suite: suite, ICE: true}
 	m.Keys = offeranswer.Keys{Master: string(c.Master(suite)), ICE: offeranswer.Credentials{Ufrag: "peer", Password: password}}
 	c.ours = c.session.Secrets().ICE(m.Keys.ICE)
-	if err := c.session.Meet(m, 0); err != nil {
+	if err := c.session.ChoosePort(m, 0); err != nil {
 		c.t.Fatal(err)
 	}
 	apply(c.t, c.session, m, 0)
@@ -50,7 +50,7 @@ func (c *checker) check() {
 	c.session.Receive(0)
 }
 
-// talk has a packet go each way, and says which of them arrive.
+// talk sends a packet each way, and reports which arrive.
 func (c *checker) talk() (heard, hears bool) {
 	c.seq++
 	b, _ := (&rtp.Packet{Header: rtp.Header{Version: 2, SequenceNumber: c.seq, Timestamp: 160 * uint32(c.seq), SSRC: 7}, Payload: make([]byte, 160)}).Marshal()

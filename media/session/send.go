@@ -22,7 +22,7 @@ func (s *Session) send(pcm []int16, by *Traffic) {
 		e.pause(uint32(s.agreed.Format.ClockRate / 50))
 		return
 	}
-	if s.sendKey(by) {
+	if s.sendDigit(by) {
 		return
 	}
 	if e.shared != nil {
@@ -61,7 +61,7 @@ func (s *Session) catchUp(by *Traffic) {
 	}
 }
 
-// sending says whether the peer is to hear us, and it is known where.
+// sending reports whether the peer should get audio, and its address is known.
 func (s *Session) sending() bool {
 	return s.agreed.Direction.Sends() && !s.clashes && !heldByAddress(&s.agreed) && !s.source.to.Addr().IsUnspecified() &&
 		(!s.encrypted() || s.encryption.Ready()) && s.last >= s.withheld
@@ -110,7 +110,7 @@ func (s *Session) putAfter(wait time.Duration, n int, by *Traffic) {
 		s.stats.SendErrors++
 		return
 	}
-	if s.later != nil {
+	if s.delayed != nil {
 		s.sendWaiting() // it should have left by now
 	}
 	if wait > 0 {

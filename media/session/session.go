@@ -24,7 +24,7 @@ import (
 const FrameTime = 20 * time.Millisecond
 
 const (
-	maxDrain     = 32                                               // packets taken in a tick: 32 times what a caller sends; more wait in the inbox, or find it full
+	maxDrain     = 32                                               // packets read per tick, 32 times the normal rate; more wait in the inbox, or overflow it
 	maxBacklog   = 4096                                             // the same after a stall: more than an inbox holds
 	maxDigits    = 32                                               // digits waiting to be taken; more are dropped and counted
 	maxFrame     = 960                                              // samples of 20 ms at 48 kHz
@@ -34,25 +34,25 @@ const (
 
 // Session is one caller's RTP and RTCP. All methods are safe for concurrent use.
 type Session struct {
-	// What each tick needs comes first, for the processor's cache: see warm.
-	mu         sync.Mutex // of the whole session
-	place      *sockets.Endpoint
-	closed     bool
-	held       bool   // see SetHeld
-	clashes    bool   // see Clashes
-	newest     newest // the last packet that was no telephone event
-	decode     decoding
-	encode     encoding
-	digits     digitQueue
-	pressing   pressing
-	reports    reports
-	stats      Counts
-	encryption *encryption   // nil: it has always been plain
-	later      *later        // nil: none had to wait yet
-	last       time.Duration // when the last packet was taken, or the format agreed
-	withheld   time.Duration // see Withhold
-	rating     time.Duration // when what has arrived is rated next
-	followAt   time.Duration // from when the peer's codec may be followed again; 0 if it never was
+	// The fields used per tick come first, for cache locality: see warm.
+	mu             sync.Mutex // guards the whole session
+	place          *sockets.Endpoint
+	closed         bool
+	held           bool   // see SetHeld
+	clashes        bool   // see Clashes
+	newest         newest // the last packet other than a telephone event
+	decode         decoding
+	encode         encoding
+	digits         digitQueue
+	outgoingDigits outgoingDigits
+	reports        reports
+	stats          Counts
+	encryption     *encryption   // nil if never encrypted
+	delayed        *later        // nil until first needed
+	last           time.Duration // when the last packet was taken, or the format agreed
+	withheld       time.Duration // see Withhold
+	rating         time.Duration // when inbound audio is rated next
+	followAt       time.Duration // from when the peer's codec may be followed again; 0 if it never was
 
 	source   source
 	agreed   offeranswer.Media
@@ -65,11 +65,11 @@ type Session struct {
 	forwarder *Forwarder // nil unless its audio is forwarded
 }
 
-// decoding is the receiving half: of what was negotiated.
+// decoding is the receiving half.
 type decoding struct {
-	rate    int // Hz of the frames that Read gives; 0 before the first Apply
+	rate    int // Hz of Read's frames; 0 before the first Apply
 	buffer  *playout.Buffer
-	decoder codec.Decoder // that of buffer
+	decoder codec.Decoder // used by buffer
 	comfort comfort
 	ssrc    uint32
 	known   bool // ssrc is set
@@ -78,38 +78,38 @@ type decoding struct {
 // encoding is the sending half.
 type encoding struct {
 	pack   packer
-	kind   Kind    // what Shared encodings it can use
-	pauses bool    // see codec.Format.Pauses
-	memory bool    // the codec has some
-	shared *Shared // whose packets were sent last; nil: those of pack
+	kind   Kind    // selects the usable Shared encodings
+	pauses bool    // see codec.Format.UsesDTX
+	memory bool    // the codec is stateful
+	shared *Shared // the source of the last packets sent; nil: pack
 	header rtp.Header
 	marker bool          // the next packet is the first after a pause
 	step   uint32        // RTP timestamp units per packet
-	rest   int           // see evenly
-	due    time.Duration // when the last packet left that was relayed, if they leave between ticks
-	splice splice        // of what is relayed
+	rest   int           // see pacingSamples
+	due    time.Duration // send time of the last relayed packet, if paced
+	splice splice        // for relayed packets
 }
 
-// Stats is what happened since the session was opened.
+// Stats covers the time since the session was opened.
 type Stats struct {
 	Counts
 	Playout playout.Stats
 	Quality Quality
 }
 
-// Counts are what a session keeps itself: of packets, but for the times.
+// Counts are the session's own statistics, in packets except for the times.
 type Counts struct {
 	Received, Sent uint64
-	Strays         uint64 // from a source that is not the peer, or not sealed by its key
+	Strays         uint64 // not from the peer, or not encrypted with its key
 	Malformed      uint64 // not RTP, or a payload type that was not agreed
 	DigitsDropped  uint64
 	SendErrors     uint64
-	RoundTrip      time.Duration // by the last receiver report that let us know; 0: unknown
+	RoundTrip      time.Duration // from the last usable receiver report; 0: unknown
 	PeerLoss       float64       // share of our packets that the peer lost lately, 0..1
 	PeerJitter     time.Duration
 }
 
-// Open takes a place at a port. Nothing is sent, and everything that arrives is a stray, until Apply.
+// Open allocates a port slot. Until Apply, nothing is sent, and all inbound packets are strays.
 func Open(ports *sockets.Ports, registry *codec.Registry) (*Session, error) {
 	return OpenAt(ports, registry, netip.AddrPort{})
 }
@@ -128,13 +128,12 @@ func OpenAt(ports *sockets.Ports, registry *codec.Registry, service netip.AddrPo
 		return nil, fmt.Errorf("open a media session: %w", err)
 	}
 	s := &Session{ports: ports, registry: registry, place: place, service: service.Addr()}
-	// A receiver of SRTP that misses the first packets must not miss that their numbers have run over (RFC 3711 section 3.3.1).
+	// An SRTP receiver that misses the first packets must not miss a rollover (RFC 3711 section 3.3.1).
 	s.encode.header = rtp.Header{Version: 2, SSRC: rand.Uint32(), Timestamp: rand.Uint32(), SequenceNumber: rand.N[uint16](1 << 15)}
 	return s, nil
 }
 
-// Apply puts a negotiation into force. What can go on goes on: our SSRC and
-// sequence numbers always, the jitter buffer if the codec is the same.
+// Apply applies a negotiation. Our SSRC and sequence numbers always continue, and so does the jitter buffer if the codec is the same.
 func (s *Session) Apply(m offeranswer.Media, now time.Duration) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -143,7 +142,7 @@ func (s *Session) Apply(m offeranswer.Media, now time.Duration) error {
 	}
 	s.interrupt()
 	if same, listed := m.Following(uint8(s.agreed.Format.PayloadType)); listed && s.followAt != 0 && same.Format == s.agreed.Format {
-		m = same // a repeated answer does not undo what the peer has chosen
+		m = same // a repeated answer does not undo the peer's choice
 	}
 	if s.decode.rate == 0 || m.Format != s.agreed.Format {
 		if err := s.changeFormat(m); err != nil {
@@ -160,18 +159,18 @@ func (s *Session) Apply(m offeranswer.Media, now time.Duration) error {
 	}
 	s.packetize(m)
 	s.source.exact = s.source.exact || m.Profile.ICE
-	if !heldByAddress(&m) && !(m.Profile.ICE && s.agreed.Profile.ICE) { // else the way that was checked holds until another one is
+	if !heldByAddress(&m) && !(m.Profile.ICE && s.agreed.Profile.ICE) { // otherwise the verified path stays until another is verified
 		s.source.arm(m.Remote, now)
 	}
 	s.agreed = m
-	s.tellPort()
+	s.updateDemux()
 	if m.Mux {
 		s.place.Multiplex()
 	}
 	s.last = now
 	s.reports.start(now)
 	s.settle()
-	s.reports.arrived.anew(s.reports.packets)
+	s.reports.arrived.reset(s.reports.packets)
 	if s.rating == 0 {
 		s.rating = now + meterInterval
 	}
@@ -182,7 +181,7 @@ func (s *Session) Apply(m offeranswer.Media, now time.Duration) error {
 func (s *Session) packetize(m offeranswer.Media) {
 	perPacket := s.decode.rate * int(m.PacketTime/time.Millisecond) / 1000
 	s.encode.pack.resize(perPacket, s.decode.rate/50)
-	s.encode.rest = evenly(perPacket, s.decode.rate/50)
+	s.encode.rest = pacingSamples(perPacket, s.decode.rate/50)
 	s.encode.kind = kind(m)
 	s.encode.step = uint32(m.Format.ClockRate * int(m.PacketTime/time.Millisecond) / 1000)
 }
@@ -208,7 +207,7 @@ func (s *Session) changeFormat(m offeranswer.Media) error {
 	s.decode.known, s.decode.comfort = false, comfort{}
 	s.metering.codec, s.metering.begin = quality.CodecNamed(m.Format.Name, m.Format.SampleRate), quality.Counts{}
 	s.encode.memory, s.encode.shared = !c.Stateless, nil
-	if s.encode.pauses = m.Format.Pauses(); s.encode.pauses {
+	if s.encode.pauses = m.Format.UsesDTX(); s.encode.pauses {
 		s.decode.buffer.ExpectDTX()
 	}
 	s.encode.pack = packer{encoder: encoder}
@@ -217,7 +216,7 @@ func (s *Session) changeFormat(m offeranswer.Media) error {
 	return nil
 }
 
-// release gives back what encoder and decoder hold.
+// release frees the encoder and decoder.
 func (s *Session) release() {
 	release(s.encode.pack.encoder)
 	release(s.decode.decoder)
@@ -229,31 +228,28 @@ func release(encoderOrDecoder any) {
 	}
 }
 
-// Rate is the sample rate of the frames that Read gives and Send takes, in Hz;
-// 0 before the first Apply.
+// Rate returns the sample rate of Read and Send in Hz, or 0 before the first Apply.
 func (s *Session) Rate() int {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return s.decode.rate
 }
 
-// Agreed is the negotiation in force.
+// Agreed returns the negotiated media.
 func (s *Session) Agreed() offeranswer.Media {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return s.agreed
 }
 
-// InBand says whether the peer's digits are to be looked for in its audio: no
-// telephone events were agreed.
+// InBand reports whether DTMF must be detected in the audio, because telephone events were not negotiated.
 func (s *Session) InBand() bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return s.agreed.DTMF == 0
 }
 
-// Silence is how long no packet has come that should have: zero while the peer
-// holds the call.
+// Silence returns how long expected packets have been missing. It is zero while the peer holds the call.
 func (s *Session) Silence(now time.Duration) time.Duration {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -263,8 +259,8 @@ func (s *Session) Silence(now time.Duration) time.Duration {
 	return now - s.last
 }
 
-// Quiet is how long the peer has given no sign of life, neither RTP nor RTCP. It may rightly send
-// nothing while it holds the call, or only listens, or has said that it pauses.
+// Quiet returns the time since the peer's last RTP or RTCP. rightly is set if it need not send: it holds the call, only listens, or has
+// signalled a pause.
 func (s *Session) Quiet(now time.Duration) (quiet time.Duration, rightly bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -274,41 +270,39 @@ func (s *Session) Quiet(now time.Duration) (quiet time.Duration, rightly bool) {
 	return now - max(s.last, s.reports.heard), s.agreed.PeerOnHold || !s.agreed.Direction.Receives() || s.newest.pauses(&s.agreed)
 }
 
-// TrustSignalled has packets taken from the addresses in the peer's SDP alone: for
-// peers that are known to be behind no NAT. Call it before the first Apply.
+// TrustSignalled accepts packets only from the addresses in the SDP, for peers known not to be behind a NAT. Call it before the first
+// Apply.
 func (s *Session) TrustSignalled() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.source.exact = true
-	s.tellPort()
+	s.updateDemux()
 }
 
-// Expect says what is known of the peer, so that it cannot have audio sent to others. Call it before
-// the first Apply; without it, the SDP is believed.
+// Expect describes the peer, so that its SDP cannot direct audio at third parties. Call it before the first Apply; without it, the SDP is
+// trusted.
 func (s *Session) Expect(p Peer) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.source.peer, s.source.left = p, p.Patience
-	s.tellPort()
+	s.source.peer, s.source.left = p, p.ConsentTimeout
+	s.updateDemux()
 }
 
-// Expected is the same as of now, for another node that goes on with the call.
+// Expected returns the current description of the peer, for failover.
 func (s *Session) Expected() Peer {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return s.source.peer
 }
 
-// GivenUp says whether the peer is sent nothing any more where its SDP says, for nothing has come from
-// there.
-func (s *Session) GivenUp() bool {
+// ConsentExpired reports whether sending to the SDP's address has stopped, because nothing has arrived from it.
+func (s *Session) ConsentExpired() bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return !s.source.sure && s.source.peer.Patience > 0 && s.source.left <= 0
+	return !s.source.sure && s.source.peer.ConsentTimeout > 0 && s.source.left <= 0
 }
 
-// Source is whose packets are taken; the zero value until one has come since the peer's
-// address was last negotiated.
+// Source returns the latched address, or the zero value if no packet has arrived since the peer's address was last negotiated.
 func (s *Session) Source() netip.AddrPort {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -322,7 +316,7 @@ func (s *Session) Latch(source netip.AddrPort, now time.Duration) {
 	defer s.mu.Unlock()
 	if source.IsValid() && !s.source.locked.IsValid() && !s.closed {
 		s.source.lock(source, now)
-		s.tellPort()
+		s.updateDemux()
 	}
 }
 
@@ -346,7 +340,7 @@ func (s *Session) Stats() Stats {
 	return st
 }
 
-// Close says goodbye by RTCP and gives the place at the port up. Closing twice is harmless.
+// Close sends an RTCP BYE and releases the port slot. Closing twice is harmless.
 func (s *Session) Close() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -354,8 +348,8 @@ func (s *Session) Close() {
 		return
 	}
 	s.closed = true
-	if s.later != nil {
-		s.later.timer.Stop()
+	if s.delayed != nil {
+		s.delayed.timer.Stop()
 	}
 	s.sendBye()
 	s.release()
@@ -365,8 +359,7 @@ func (s *Session) Close() {
 	s.place.Close()
 }
 
-// digitQueue keeps digits in the order they came. It is bounded: a peer that
-// floods events loses them, the call goes on.
+// digitQueue is a bounded FIFO of digits: a peer that floods events loses some, and the call continues.
 type digitQueue struct {
 	ring        [maxDigits]dtmf.Digit
 	first, held uint8

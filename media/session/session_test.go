@@ -160,7 +160,7 @@ func TestAudioBothWays(t *testing.T) {
 	}
 }
 
-// Who may be silent, and what is a sign of life.
+// When a peer may be silent, and which packets show that it is alive.
 func TestSignsOfLife(t *testing.T) {
 	const later = time.Minute
 	none := func(*Session, *peer) {}
@@ -316,7 +316,6 @@ func TestReports(t *testing.T) {
 	}
 }
 
-// What was opened is given back.
 func TestCloseGivesPortsAndDescriptorsBack(t *testing.T) {
 	first := uint16(testports.Ports(t, 20)) // that nobody else has
 	ports, err := sockets.NewPorts(loopback, first, first+19)

@@ -13,19 +13,16 @@ import (
 // that are agreed.
 const maxShared = 4
 
-// Shared is one encoding for all sessions that hear the same audio and have agreed on the
-// same codec, parameters and packet time. Sequence numbers and timestamps stay each
-// session's own. Encode, Send of sessions, and Close are called by who mixes, one at a
-// time; a session may leave for another mixer meanwhile.
+// Shared is one encoding for all sessions with the same audio, codec, parameters and packet time. Each session keeps its own sequence
+// numbers and timestamps. The mixer calls Encode, the sessions' Send, and Close, one at a time; a session may move to another mixer
+// meanwhile.
 //
-// Codecs with memory need care at both ends of sharing, for the far end's decoder follows
-// the encoder. Where a session that was sent a Shared goes on with Send, its own encoder
-// takes over the state of the shared one (codec.StateCopier), so that nothing is heard of
-// it: for that, Send must come before the Shared is given the next frame. On the way back,
-// see [Session.SendShared].
+// Stateful codecs need care when sharing starts and ends, because the remote decoder tracks the encoder. When a session switches from a
+// Shared to Send, its own encoder copies the shared state (codec.StateCopier), so the switch is inaudible. For that, Send must precede the
+// Shared's next frame. For the reverse, see [Session.SendShared].
 type Shared struct {
 	kind    Kind
-	before  int // samples that waited before the last frame
+	before  int // samples pending before the last frame
 	packets [maxShared]struct {
 		at, n int // of out
 	}
@@ -34,12 +31,12 @@ type Shared struct {
 	loss    lossMean
 	out     [maxPayload]byte
 
-	mu     sync.Mutex // a session that was moved may take its state over
+	mu     sync.Mutex // a moved session may copy the state
 	pack   packer
 	closed bool
 }
 
-// Kind is what sessions must have in common to be sent the same payloads.
+// Kind is equal for sessions that can be sent the same payloads.
 type Kind unique.Handle[string]
 
 func kind(m offeranswer.Media) Kind {
@@ -47,17 +44,16 @@ func kind(m offeranswer.Media) Kind {
 	return Kind(unique.Make(fmt.Sprintf("%s/%d/%d/%v;%s;%s", f.Name, f.ClockRate, f.SampleRate, m.PacketTime, f.Fmtp, f.Peer)))
 }
 
-// Sharing says which Shared can send for this session: one of the same kind, in which as
-// many samples wait (packets of more than 20 ms end at different frames for different
-// sessions). stateful says that the codec has memory. The kind is zero before Apply.
+// Sharing returns the kind and the number of pending samples that a Shared must have to serve this session (packets over 20 ms end at
+// different frames in different sessions), and whether the codec is stateful. The kind is zero before Apply.
 func (s *Session) Sharing() (kind Kind, waiting int, stateful bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return s.encode.kind, s.encode.pack.pending, s.encode.memory
 }
 
-// NewShared makes an encoding that this session and those like it can be sent. It goes on
-// where the session's own is; nil if that is in the middle of a packet.
+// NewShared returns an encoding for this session and compatible ones, which continues from the session's encoder. It returns nil if that
+// is in mid-packet.
 func (s *Session) NewShared() (*Shared, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -82,12 +78,12 @@ func (s *Session) NewShared() (*Shared, error) {
 	return sh, nil
 }
 
-// Fits says whether the next frame's packets are for a session of this Sharing.
+// Fits reports whether the next frame's packets suit a session with this Sharing.
 func (sh *Shared) Fits(kind Kind, waiting int) bool {
 	return sh.pack.pending == waiting && sh.kind == kind
 }
 
-// Served says whether the last frame's packets were for a session of this Sharing.
+// Served reports whether the last frame's packets suit a session with this Sharing.
 func (sh *Shared) Served(kind Kind, waiting int) bool {
 	return sh.before == waiting && sh.kind == kind
 }
@@ -121,11 +117,10 @@ func (sh *Shared) encode(pcm []int16, batch *encodeBatch) error {
 	return failed
 }
 
-// lossFrames is how often a shared encoder is told of losses: each second.
+// lossFrames is the interval of a shared encoder's loss updates: one second.
 const lossFrames = 50
 
-// lossMean is the loss that the sessions of a Shared have, in the mean: what protects
-// against it costs all of them, so it is no more than fits most.
+// lossMean is the mean loss of a Shared's sessions. Loss protection costs all of them, so it is sized for the typical one.
 type lossMean struct {
 	sum    float64
 	count  int
@@ -137,7 +132,7 @@ func (l *lossMean) add(loss float64) {
 	l.count++
 }
 
-// frame counts a frame; when it is time, it gives the mean and begins anew.
+// frame counts a frame. When an update is due, it returns the mean and resets it.
 func (l *lossMean) frame() (mean float64, due bool) {
 	if l.frames++; l.frames < lossFrames || l.count == 0 {
 		return 0, false
@@ -147,7 +142,7 @@ func (l *lossMean) frame() (mean float64, due bool) {
 	return mean, true
 }
 
-// Close gives back what the encoder holds. Sessions that were sent it go on.
+// Close frees the encoder. Its sessions remain usable.
 func (sh *Shared) Close() {
 	sh.mu.Lock()
 	defer sh.mu.Unlock()
@@ -157,7 +152,7 @@ func (sh *Shared) Close() {
 	}
 }
 
-// handBack lets a session's own packer go on where the shared one is.
+// handBack copies the shared state to a session's own packer.
 func (sh *Shared) handBack(to *packer) {
 	sh.mu.Lock()
 	defer sh.mu.Unlock()
@@ -182,10 +177,8 @@ func copyState(to, from codec.Encoder) {
 	}
 }
 
-// SendShared sends the packets that the shared encoding made of the last frame, if it
-// Served the session's Sharing; if not, it does nothing and is false. Where the session's
-// own encoder sent before, a decoder with memory now follows another one, which is heard
-// unless both have had the same audio for a while.
+// SendShared sends the shared packets of the last frame. It does nothing and returns false unless sh Served the session's Sharing. With a
+// stateful codec, a switch from the session's own encoder is audible, unless both have had the same audio for a while.
 func (s *Session) SendShared(sh *Shared) bool { return s.sendShared(sh, &Traffic{}) }
 
 func (s *Session) sendShared(sh *Shared, by *Traffic) bool {
@@ -201,7 +194,7 @@ func (s *Session) sendShared(sh *Shared, by *Traffic) bool {
 		e.pause(uint32(s.agreed.Format.ClockRate / 50))
 		return true
 	}
-	if s.sendKey(by) {
+	if s.sendDigit(by) {
 		return true
 	}
 	e.pack.pending, e.shared = sh.pack.pending, sh

@@ -10,8 +10,7 @@ import (
 	"github.com/conclave-voice/conclave/media/sockets"
 )
 
-// careful is PCMU as a codec with memory that is told of losses: its state is how many
-// frames of 20 ms it has encoded, which takes the place of the first octet.
+// careful is a stateful, loss-adapting PCMU. Its state is its count of 20 ms frames, which replaces the first octet.
 type careful struct {
 	codec.Encoder
 	frames *int
@@ -73,7 +72,7 @@ func newSharers(t *testing.T, n int, packet time.Duration) *sharers {
 	return sh
 }
 
-// first is the number of the frame in each packet that a peer has got.
+// first returns the frame number in each packet that a peer has received.
 func (sh *sharers) first(i int) (list []byte) {
 	for _, b := range sh.peers[i].receive(sh.peers[i].rtp) {
 		list = append(list, b[headerLength])
@@ -81,8 +80,7 @@ func (sh *sharers) first(i int) (list []byte) {
 	return list
 }
 
-// A shared encoding is sent to all who agreed on the same, in packets of any
-// time; who then goes on alone goes on where it was, in the middle of a packet, too.
+// A shared encoding serves all matching sessions, at any packet time. A session that leaves it continues seamlessly, even in mid-packet.
 func TestShared(t *testing.T) {
 	for _, c := range []struct {
 		packet  time.Duration
@@ -98,7 +96,7 @@ func TestShared(t *testing.T) {
 		const alone = 7 // not at the end of a packet of 30, 40 or 60 ms
 		for i := range 12 {
 			if i >= alone {
-				other.Send(pcm) // before the shared one goes on
+				other.Send(pcm) // before the shared encoder advances
 			}
 			if kind, waiting, stateful := one.Sharing(); !stateful || !sh.Fits(kind, waiting) {
 				t.Fatalf("%v: frame %d does not fit", c.packet, i)
@@ -111,8 +109,8 @@ func TestShared(t *testing.T) {
 			}
 		}
 		for i := range sharers.list {
-			if s := sharers.list[i]; s.later != nil {
-				s.sendLater() // the last packet waits for its time
+			if s := sharers.list[i]; s.delayed != nil {
+				s.sendLater() // the last packet is delayed
 			}
 			got := sharers.first(i)
 			if len(got) != c.packets {
@@ -128,11 +126,11 @@ func TestShared(t *testing.T) {
 		sh.Close()
 		sh.Close()
 		other.Send(pcm)
-		one.Send(pcm) // it was sent a Shared that has gone
+		one.Send(pcm) // its Shared is closed
 	}
 }
 
-// A session with other parameters is not sent what does not fit.
+// A session with other parameters does not get the shared packets.
 func TestSharedOfAnotherKind(t *testing.T) {
 	sharers := newSharers(t, 2, FrameTime)
 	m := sharers.list[1].Agreed()
@@ -150,7 +148,7 @@ func TestSharedOfAnotherKind(t *testing.T) {
 	}
 }
 
-// A shared encoder is told of the loss that its sessions have in the mean.
+// A shared encoder gets the mean loss of its sessions.
 func TestSharedProtectsAgainstLoss(t *testing.T) {
 	sharers := newSharers(t, 4, FrameTime)
 	sh, err := sharers.list[0].NewShared()

@@ -15,45 +15,43 @@ const (
 	// caller behind a NAT sends within a second or two of the answer; the rest
 	// is for callers who first listen to early media or are slow to start.
 	latchWindow = 10 * time.Second
-	// moveTime is how long the peer must have been silent where it was before it is believed to
-	// be at another port of the same host: ten packets, which are seldom lost in a row.
+	// moveTime is how long the latched source must be silent before another port of its host may replace it: ten packets, which are seldom
+	// lost in a row.
 	moveTime = 200 * time.Millisecond
-	// stayTime is how long the source that was taken before an offer/answer goes on until it is
-	// believed to be that of the peer still.
+	// stayTime is how long the previous source must keep sending after an offer/answer to be latched again.
 	stayTime = time.Second
 )
 
-// Peer is what is known of a peer beside its SDP.
+// Peer describes a peer beyond its SDP.
 type Peer struct {
-	// Host is where its signaling comes from; the zero value: it is not known, and the SDP is believed.
-	Host netip.Addr `json:"-"` // who goes on with the call knows it
-	// Heard is a host that its media has come from, at another node perhaps; the zero value: none.
+	// Host is the source of its signaling. If it is zero, the SDP is trusted.
+	Host netip.Addr `json:"-"` // the new node knows it after a failover
+	// Heard is a source host of its media, possibly at another node, or zero.
 	Heard netip.Addr `json:"Heard,omitzero"`
-	// SSRC is what it was heard with, and Learned says that this was not where its SDP says. So the next node knows the telephones
-	// behind one NAT apart.
+	// SSRC is that of its media, and Learned is set if the source differed from the SDP. They let the next node distinguish phones behind
+	// one NAT.
 	SSRC    uint32 `json:"SSRC,omitempty"`
 	Learned bool   `json:"Learned,omitempty"`
-	// Patience is how long, over the whole call, it is sent audio where its SDP says though nothing has
-	// come from there. 0: it gets none there before.
-	Patience time.Duration `json:"Patience,omitempty"`
+	// ConsentTimeout is how long, over the whole call, audio is sent to the SDP's address while nothing has arrived from it. With 0, none
+	// is sent until then.
+	ConsentTimeout time.Duration `json:"Patience,omitempty"`
 }
 
-// source decides whose packets are taken, and where ours go. It is pure: time comes with each
-// call. See the package comment for what it trusts.
+// source decides which packets are accepted, and where ours go. It is pure: each call passes the time. The package comment has the rules.
 type source struct {
-	// What each packet needs comes before peer.
-	locked netip.AddrPort // whose packets are taken; zero until one is
+	// The fields used per packet precede peer.
+	locked netip.AddrPort // the latched source, or zero
 	heard  time.Duration  // when the last packet came from there
 	to     netip.AddrPort // where our packets go; unspecified: nowhere
-	also   netip.AddrPort // and where else; zero: nowhere
+	also   netip.AddrPort // a second destination, or zero
 
 	peer      Peer
-	sure      bool           // the peer is where its SDP says, see certain
-	exact     bool           // nobody but who was signalled is learned
-	left      time.Duration  // of Peer.Patience
-	looked    time.Duration  // when that was counted last
-	signalled netip.AddrPort // from the SDP; unspecified: it names no address that can be used
-	previous  netip.AddrPort // locked before the last re-arm: taken until the new peer shows
+	sure      bool           // the SDP's address is confirmed, see certain
+	exact     bool           // only the signalled address is accepted
+	left      time.Duration  // of Peer.ConsentTimeout
+	looked    time.Duration  // when left was last updated
+	signalled netip.AddrPort // from the SDP; unspecified if unusable
+	previous  netip.AddrPort // locked before the last re-arm: accepted until the new peer sends
 	deadline  time.Duration  // end of the window for learning; 0: it was never open
 
 	candidate     netip.AddrPort
@@ -70,17 +68,17 @@ func (s *source) arm(signalled netip.AddrPort, now time.Duration) {
 	if signalled == s.signalled && s.locked.IsValid() {
 		return // nothing moved: a session refresh, hold, or a change of codec
 	}
-	s.look(now)
+	s.updateConsent(now)
 	// Packets of the old peer still arrive while the new one starts.
 	s.previous = s.locked
 	s.signalled, s.locked = signalled, netip.AddrPort{}
 	s.deadline = now + latchWindow
 	s.candidateRun = 0
 	s.sure = s.certain()
-	s.aim()
+	s.updateTargets()
 }
 
-// accept says whether a packet is taken.
+// accept reports whether a packet is the peer's.
 func (s *source) accept(from netip.AddrPort, ssrc uint32, seq uint16, now time.Duration) bool {
 	switch {
 	case from == s.locked:
@@ -89,7 +87,7 @@ func (s *source) accept(from netip.AddrPort, ssrc uint32, seq uint16, now time.D
 	case s.excludes(from, ssrc):
 		return false
 	case s.locked.IsValid():
-		likelier := !s.exact && s.likeness(from) > s.likeness(s.locked)
+		likelier := !s.exact && s.plausibility(from) > s.plausibility(s.locked)
 		near := from == s.signalled || !s.exact && from.Addr() == s.locked.Addr()
 		return (likelier || near) && s.learn(from, ssrc, seq, now) && (likelier || now-s.heard >= moveTime) && s.lock(from, now)
 	case from == s.signalled:
@@ -104,12 +102,11 @@ func (s *source) accept(from netip.AddrPort, ssrc uint32, seq uint16, now time.D
 	return !s.exact && !late && s.learn(from, ssrc, seq, now) && s.lock(from, now)
 }
 
-// nowhere says whether the peer can only be found by its packets.
+// nowhere reports whether the peer can only be found by its packets.
 func (s *source) nowhere() bool { return s.signalled.Addr().IsUnspecified() }
 
-// likeness is how likely packets are the peer's, by where they come from. A stranger who was faster
-// than the peer has to give way to it.
-func (s *source) likeness(from netip.AddrPort) int {
+// plausibility ranks how likely an address is the peer's, so that the peer can replace a wrong source that sent first.
+func (s *source) plausibility(from netip.AddrPort) int {
 	switch {
 	case from == s.signalled:
 		return 2
@@ -119,14 +116,14 @@ func (s *source) likeness(from netip.AddrPort) int {
 	return 0
 }
 
-// learn counts consecutive packets of a stranger, and says whether enough came. Those before
-// that are not taken: a burst of one packet each from many sources must not be heard.
+// learn counts consecutive packets of an unknown source, and reports whether there are enough. Earlier ones are dropped, so that single
+// packets from many sources are not played.
 func (s *source) learn(from netip.AddrPort, ssrc uint32, seq uint16, now time.Duration) bool {
 	switch {
 	case from == s.candidate && ssrc == s.candidateSSRC && seq == s.candidateSeq+1:
 		s.candidateRun++
-	case s.candidateRun > 0 && now-s.candidateAt < moveTime && s.likeness(from) < s.likeness(s.candidate):
-		return false // it must not interrupt the peer's
+	case s.candidateRun > 0 && now-s.candidateAt < moveTime && s.plausibility(from) < s.plausibility(s.candidate):
+		return false // do not interrupt a more plausible candidate
 	default:
 		s.candidate, s.candidateSSRC, s.candidateRun = from, ssrc, 1
 	}
@@ -134,18 +131,18 @@ func (s *source) learn(from netip.AddrPort, ssrc uint32, seq uint16, now time.Du
 	return s.candidateRun >= latchPackets
 }
 
-// lock takes packets from there alone; it is true.
+// lock latches onto from, and returns true.
 func (s *source) lock(from netip.AddrPort, now time.Duration) bool {
-	s.look(now)
+	s.updateConsent(now)
 	s.locked, s.previous, s.heard = from, netip.AddrPort{}, now
 	s.peer.Heard = from.Addr()
 	s.sure = s.sure || s.certain()
-	s.aim()
+	s.updateTargets()
 	return true
 }
 
-// aim decides where our packets go.
-func (s *source) aim() {
+// updateTargets decides where our packets go.
+func (s *source) updateTargets() {
 	s.to, s.also = s.signalled, netip.AddrPort{}
 	if s.locked.IsValid() && s.locked != s.signalled {
 		s.to = s.locked
@@ -160,31 +157,29 @@ func (s *source) aim() {
 	}
 }
 
-// certain says whether the peer is where its SDP says, as far as can be seen: it signals from there, or
-// media has come from there. Else an SDP could have anybody flooded.
+// certain reports whether signaling or media has come from the SDP's host. Without this check, an SDP could direct a flood at anybody.
 func (s *source) certain() bool {
 	host := s.signalled.Addr()
 	return s.exact || !s.peer.Host.IsValid() || host == s.peer.Host || host == s.peer.Heard
 }
 
-// look counts how long the SDP has been believed without a sign of life. It is called now and then,
-// and before anything changes.
-func (s *source) look(now time.Duration) {
+// updateConsent counts the time during which the SDP's address is unconfirmed. It is called periodically, and before any change.
+func (s *source) updateConsent(now time.Duration) {
 	if blind := !s.sure && s.left > 0 && s.signalled.IsValid(); blind && (s.to == s.signalled || s.also.IsValid()) {
 		if s.left -= now - s.looked; s.left <= 0 {
-			s.aim()
+			s.updateTargets()
 		}
 	}
 	s.looked = now
 }
 
-// reported takes note of RTCP, and says whether it is the peer's: from a host where that is, or may be.
+// reported records an RTCP packet, and reports whether it is from a known or possible host of the peer.
 func (s *source) reported(from netip.Addr) bool {
 	if from == s.signalled.Addr() && !s.sure {
 		if s.sure = true; !s.locked.IsValid() {
 			s.peer.Heard = from
 		}
-		s.aim()
+		s.updateTargets()
 	}
 	return from == s.locked.Addr() || from == s.signalled.Addr()
 }
@@ -192,8 +187,8 @@ func (s *source) reported(from netip.Addr) bool {
 // target is where to send.
 func (s *source) target() netip.AddrPort { return s.to }
 
-// reaches says whether a peer that is heard from one address may be found at another, which it
-// has signalled: not if that is valid in its own network only.
+// reaches reports whether a peer heard from one address may be reachable at its signalled one, which is false if that is private to its
+// network.
 func reaches(heard, signalled netip.Addr) bool {
 	return signalled.IsValid() && !signalled.IsUnspecified() && signalled.Unmap().Is4() == heard.Unmap().Is4() &&
 		(!addresses.Private(signalled) || addresses.Private(heard))

@@ -11,8 +11,7 @@ import (
 	"github.com/conclave-voice/conclave/media/warm"
 )
 
-// Traffic is what the sessions that one worker ticks receive and send by, in few system calls. One goroutine uses it, and calls
-// Flush when the tick is over.
+// Traffic batches the I/O of one worker's sessions into few system calls. One goroutine uses it, and calls Flush at the end of the tick.
 type Traffic struct {
 	in      *sockets.Reader
 	now     time.Duration         // of the last tick
@@ -31,7 +30,7 @@ type Traffic struct {
 	forwarded, stalled time.Duration // when Forward last ran, and when it last ran after a stall
 }
 
-// NewTraffic makes one that sends by a method. Close it.
+// NewTraffic returns a Traffic that sends by method m. The caller must close it.
 func NewTraffic(m sockets.Method) *Traffic {
 	t := &Traffic{in: sockets.NewReader(), writer: sockets.NewWriter(m)}
 	t.in.Trail = &t.trail
@@ -46,19 +45,18 @@ func NewTraffic(m sockets.Method) *Traffic {
 // node. Keys that were pressed count all the same.
 const stall = time.Second
 
-// Missed tells of ticks that were left out before the one that begins, 0 as a rule. Nothing was
-// sent in them, but their time has passed: the peers are told by the timestamps, and do not play
-// everything later from then on (RFC 3550 section 5.1).
+// Missed sets the number of ticks skipped before this one, usually 0. The timestamps advance past them, so that peers do not delay all
+// later audio (RFC 3550 section 5.1).
 func (t *Traffic) Missed(ticks int) {
 	t.missed = ticks
 	t.in.Stalled = time.Duration(ticks)*FrameTime >= stall
 }
 
-// Skipped is what Missed was told.
+// Skipped returns the value passed to Missed.
 func (t *Traffic) Skipped() int { return t.missed }
 
 // Receive is [Session.Receive].
-func (t *Traffic) Receive(s *Session, now time.Duration) Line { return s.receive(now, t) }
+func (t *Traffic) Receive(s *Session, now time.Duration) TickInfo { return s.receive(now, t) }
 
 // Read is [Session.Read]. It may also decode the session's next packet ahead of time.
 func (t *Traffic) Read(s *Session, pcm []int16) (n int, status playout.Status) {
@@ -126,7 +124,7 @@ func (t *Traffic) Flush() {
 	t.now = -1
 }
 
-// Close flushes, and gives back what it has of the kernel.
+// Close flushes, and frees the kernel resources.
 func (t *Traffic) Close() error {
 	t.encodes.run(t)
 	if t.watcher != nil {

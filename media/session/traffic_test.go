@@ -48,7 +48,7 @@ func talkers(t *testing.T, n int) (list []talker) {
 	return list
 }
 
-// frameOf is audio that tells the talker and the tick.
+// frameOf returns audio that identifies the talker and the tick.
 func frameOf(talker, tick int) []int16 {
 	pcm := make([]int16, 160)
 	for i := range pcm {
@@ -109,7 +109,7 @@ func TestTrafficDeliversAsSendDoes(t *testing.T) {
 	}
 }
 
-// What could not be sent is counted as when it is sent at once, and stops nothing else.
+// A failed batched send is counted like a direct one, and affects no others.
 func TestTrafficCountsWhatWasNotSent(t *testing.T) {
 	by, list := newTraffic(t), talkers(t, 3)
 	list[1].source.to = netip.AddrPortFrom(loopback, 0) // which the kernel refuses

@@ -26,10 +26,10 @@ type Endpoint struct {
 // Addr is where RTP is received. RTCP is received there too, and at the port above.
 func (e *Endpoint) Addr() netip.AddrPort { return e.pair.rtp.local }
 
-// Expect says what is known of the peer now.
+// Expect updates the description of the peer.
 func (e *Endpoint) Expect(peer demux.Peer) {
 	e.pair.update(e, peer)
-	e.pair.ports.news.give()
+	e.pair.ports.changed.broadcast()
 }
 
 // Fit is how well a peer would be told from the others here.
@@ -38,7 +38,7 @@ func (e *Endpoint) Fit(peer demux.Peer) demux.Fit {
 	return fit
 }
 
-// Clashes says whether the peer cannot be told from that of another call, which was here first.
+// Clashes reports whether the peer is indistinguishable from that of an earlier call at this port.
 func (e *Endpoint) Clashes() bool {
 	e.pair.mu.Lock()
 	defer e.pair.mu.Unlock()
@@ -91,18 +91,18 @@ func (e *Endpoint) Send(b []byte, to netip.AddrPort) error { return e.pair.rtp.s
 // SendRTCP sends one from the port above.
 func (e *Endpoint) SendRTCP(b []byte, to netip.AddrPort) error { return e.pair.rtcp.send(b, to) }
 
-// Unsent is what a Writer has taken and could not send, since this was last asked.
+// Unsent returns the counts that a Writer has failed to send since the last call.
 func (e *Endpoint) Unsent() (packets, octets uint32) {
 	return e.unsentPackets.Swap(0), e.unsentOctets.Swap(0)
 }
 
-// Close gives the place up.
+// Close releases the port slot.
 func (e *Endpoint) Close() {
 	e.pair.withdraw(e)
-	e.letGo()
+	e.unref()
 }
 
-func (e *Endpoint) letGo() {
+func (e *Endpoint) unref() {
 	if e.users.Add(-1) > 0 || fault.Planted(fault.PortLeaked) {
 		return
 	}

@@ -7,33 +7,34 @@ import (
 	"time"
 )
 
-// Datagram is one that has come.
+// Datagram is a received datagram.
 type Datagram struct {
 	Data    []byte
 	From    netip.AddrPort
 	arrival int64
 }
 
-// Arrival is when a report has come.
+// Arrival returns the arrival time of an RTCP packet.
 func (d *Datagram) Arrival() time.Time { return time.Unix(0, d.arrival) }
 
-// inboxes are those of a call.
+// inboxes are the receive queues of a call.
 type inboxes struct {
-	watch     *Watch // is told of RTP; may be nil
+	watch     *Watch // notified of RTP; may be nil
 	rtp, rtcp inbox
 }
 
-// inbox has datagrams one after the other, each behind its length, sender and time. So a caller's packet is in one piece of memory.
+// inbox stores datagrams contiguously, each after its length, sender and time, so that a caller's packet is in one piece of memory.
 type inbox []byte
 
 const (
 	envelope = 2 + 16 + 2 + 8
-	// maxInbox is what six seconds of G.711 take. More is dropped.
+	// maxInbox holds six seconds of G.711. More is dropped.
 	maxInbox = 64 << 10
 	// firstInbox holds two packets of G.711, so that jitter does not make a tick allocate, and then wait for the garbage collector.
 	firstInbox = 2 * (envelope + 12 + 160)
-	// keptInbox is how large one may stay when it is empty. It holds the backlog of a late tick, so that the next one does not allocate.
-	keptInbox = 2 << 10
+	// maxIdleInbox is the capacity that an empty inbox may keep. It holds the backlog of a late tick, so that the next one does not
+	// allocate.
+	maxIdleInbox = 2 << 10
 )
 
 func (in *inbox) put(b []byte, from netip.AddrPort, arrival int64) {
@@ -48,13 +49,13 @@ func (in *inbox) put(b []byte, from netip.AddrPort, arrival int64) {
 	*in = append(all, b...)
 }
 
-// taken is what was last taken from an inbox. It is a copy, for another worker may fill the inbox while it is read.
+// taken is the last batch read from an inbox. It is a copy, because another worker may fill the inbox meanwhile.
 type taken struct {
 	octets    []byte
 	datagrams []Datagram
 }
 
-// take takes up to so many out, the oldest first.
+// take removes a limited number of datagrams, oldest first.
 func (in *inbox) take(to *taken, most int) []Datagram {
 	to.octets, to.datagrams = append(to.octets[:0], *in...), to.datagrams[:0]
 	rest := to.octets
@@ -64,7 +65,7 @@ func (in *inbox) take(to *taken, most int) []Datagram {
 		to.datagrams = append(to.datagrams, Datagram{rest[envelope:end:end], from, int64(binary.NativeEndian.Uint64(rest[20:]))})
 		rest = rest[end:]
 	}
-	if *in = append((*in)[:0], rest...); len(rest) == 0 && cap(*in) > max(keptInbox, 2*len(to.octets)) {
+	if *in = append((*in)[:0], rest...); len(rest) == 0 && cap(*in) > max(maxIdleInbox, 2*len(to.octets)) {
 		*in = nil
 	}
 	return to.datagrams

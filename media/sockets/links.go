@@ -13,8 +13,8 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// Links is where nodes send one another voices: at a socket for RTCP, which calls go on using. Voices look like RTP, and no
-// caller sends that there. So none can be taken for a caller's, or a caller's for one.
+// Links carries the media links, on an RTCP socket that calls also use. Link datagrams look like RTP, which no caller sends there, so the
+// two cannot be confused.
 //
 // Voices must be read when no call ticks, too. So this socket alone is read as its datagrams come, by who reads the voices.
 type Links struct {

@@ -13,7 +13,7 @@ type Method string
 
 const (
 	OneByOne Method = "sendto"
-	Messages Method = "sendmmsg" // and io_uring, where that can be had, for the datagrams of many sockets
+	Messages Method = "sendmmsg" // and io_uring, if available, for the datagrams of many sockets
 	Ring     Method = "io_uring"
 )
 

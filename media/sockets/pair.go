@@ -18,8 +18,8 @@ const (
 	maxRoom = 256
 	// bufferPerCall is how much of a socket's buffer a call needs: for four packets, which the kernel may count as 2 KiB each.
 	bufferPerCall = 8 << 10
-	// strangersTime is for how long at least a stream that is no call's is remembered.
-	strangersTime = 10 * time.Second
+	// unknownStreamTime is for how long at least a stream that is no call's is remembered.
+	unknownStreamTime = 10 * time.Second
 )
 
 // pair is the sockets for RTP and RTCP, and the calls that share them.
@@ -108,7 +108,7 @@ func (pr *pair) withdraw(e *Endpoint) {
 		e.withdrawn = true
 		e.unwatch()
 		pr.table.Remove(&e.call)
-		pr.ports.news.give()
+		pr.ports.changed.broadcast()
 	}
 }
 
@@ -141,7 +141,7 @@ func (pr *pair) drain(s *socket, r *Reader) {
 	}
 }
 
-// deliver takes one datagram to its inbox. What is of no known kind is counted by a call that has the pair to itself.
+// deliver puts a datagram into its inbox. One of unknown type is counted by the pair's call, if it has only one.
 func (pr *pair) deliver(s *socket, r *Reader, i int) {
 	b, from := r.datagram(i)
 	if s == pr.rtcp || IsRTCP(b) {
@@ -182,13 +182,13 @@ func (pr *pair) deliverReport(b []byte, from netip.AddrPort, arrival time.Time) 
 	c.Value.rtcp.put(b, from, arrival.UnixNano())
 }
 
-// IsRTCP tells it from RTP at the same port (RFC 5761 section 4). Only the types that begin a report count, for a peer that
+// IsRTCP distinguishes RTCP from RTP at the same port (RFC 5761 section 4). Only the types that begin a report count, because a peer that
 // does not multiplex may use the others for audio.
 func IsRTCP(b []byte) bool { return len(b) >= 8 && b[0]>>6 == 2 && b[1] >= 200 && b[1] <= 207 }
 
 // age has the table forget strangers who have gone. The lock is held.
 func (pr *pair) age() {
-	if time.Since(pr.aged) >= strangersTime {
+	if time.Since(pr.aged) >= unknownStreamTime {
 		pr.aged = time.Now()
 		pr.table.Age()
 	}

@@ -10,10 +10,10 @@ import (
 	"github.com/conclave-voice/conclave/media/demux"
 )
 
-// While the range has free pairs, a call shares one only where that is as safe as a pair of its own. When it has none, the call
-// goes where it is best told from the others.
+// While the range has free pairs, a call shares one only if that is as safe as having its own. Otherwise it goes where it is easiest to
+// distinguish.
 
-// Open gives a call a place at an address of the node, before the peer's SDP is known.
+// Open allocates a port slot at an address of the node, before the peer's SDP is known.
 func (p *Ports) Open(own netip.Addr, peer demux.Peer) (*Endpoint, error) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -26,8 +26,8 @@ func (p *Ports) Open(own netip.Addr, peer demux.Peer) (*Endpoint, error) {
 	return pr.admit(peer), nil
 }
 
-// Reopen gives a call the port that it had at another node, whose service address this node has taken over. If that port cannot be had,
-// it is Open.
+// Reopen gives a call the port that it had at another node, whose service address this node has taken over. If that port is unavailable,
+// it acts like Open.
 func (p *Ports) Reopen(at netip.AddrPort, peer demux.Peer) (*Endpoint, error) {
 	if e := p.reopen(at, peer); e != nil {
 		return e, nil
@@ -51,30 +51,30 @@ func (p *Ports) reopen(at netip.AddrPort, peer demux.Peer) *Endpoint {
 	return pr.admit(peer)
 }
 
-// Place finds the best place for a call whose peer has made an offer. That may be the one that it has; if not, the caller closes
-// that. Where others must be found first, it waits for them as long as it has patience.
-func (p *Ports) Place(e *Endpoint, peer demux.Peer, patience time.Duration) (*Endpoint, error) {
-	over := time.NewTimer(patience)
+// Place finds the best slot for a call whose peer has made an offer. If the result is not e, the caller closes e. If other calls must be
+// latched first, it waits up to timeout.
+func (p *Ports) Place(e *Endpoint, peer demux.Peer, timeout time.Duration) (*Endpoint, error) {
+	over := time.NewTimer(timeout)
 	defer over.Stop()
-	for waits := patience > 0; ; {
-		news := p.news.next()
+	for waits := timeout > 0; ; {
+		changed := p.changed.next()
 		if placed, err := p.place(e, peer, waits); placed != nil || err != nil {
 			return placed, err
 		}
 		select {
-		case <-news:
+		case <-changed:
 		case <-over.C:
 			waits = false
 		}
 	}
 }
 
-// place is one try. It gives neither a place nor an error if it is better to wait.
+// place makes one attempt. It returns nil, nil if it is better to wait.
 func (p *Ports) place(e *Endpoint, peer demux.Peer, waits bool) (*Endpoint, error) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	own := e.Addr().Addr()
-	// A hidden peer is whoever sends first, so its port should be one that no stranger knows.
+	// A hidden peer is matched to the first sender, so it needs a port that no other source knows.
 	if !peer.Hidden() {
 		if pr := p.fullestClear(own, e, peer); pr != nil {
 			return pr.keepOrAdmit(e, peer), nil
@@ -92,7 +92,7 @@ func (p *Ports) place(e *Endpoint, peer demux.Peer, waits bool) (*Endpoint, erro
 	case fit == demux.Never:
 		return nil, fmt.Errorf("%w: each has a call from %s already, and no SSRC in the SDP tells them apart", full, peer.Signalled)
 	case waits && fit >= demux.Hinders && (peer.Hidden() || !p.symmetric(peer.Signalled.Addr())):
-		e.pair.withdraw(e) // else those who wait would wait for one another
+		e.pair.withdraw(e) // or waiting calls would block one another
 		return nil, nil
 	case fit == demux.NotYet:
 		return nil, fmt.Errorf("%w: each waits for the first audio of another caller behind a NAT", full)
@@ -100,7 +100,7 @@ func (p *Ports) place(e *Endpoint, peer demux.Peer, waits bool) (*Endpoint, erro
 	return pr.keepOrAdmit(e, peer), nil
 }
 
-// fullestClear is the pair with the most calls that has room for a peer, and no doubt about it: few sockets are cheaper than many.
+// fullestClear returns the fullest pair that has room for the peer without ambiguity: fewer sockets are cheaper.
 func (p *Ports) fullestClear(own netip.Addr, e *Endpoint, peer demux.Peer) (best *pair) {
 	most := 0
 	for _, pr := range p.open {
@@ -128,7 +128,7 @@ func (p *Ports) leastBad(own netip.Addr, e *Endpoint, peer demux.Peer) (best *pa
 	return best, bestFit
 }
 
-// symmetric says whether a host has shown that it sends from the ports in its SDPs.
+// symmetric reports whether a host has been seen to send from the ports in its SDPs.
 func (p *Ports) symmetric(host netip.Addr) bool {
 	return slices.ContainsFunc(p.open, func(pr *pair) bool {
 		pr.mu.Lock()
@@ -137,10 +137,10 @@ func (p *Ports) symmetric(host netip.Addr) bool {
 	})
 }
 
-// signal wakes all who wait for it. The zero value is ready.
+// signal wakes all its waiters. The zero value is ready.
 type signal struct {
 	mu    sync.Mutex
-	given chan struct{} // nil: nobody waits
+	given chan struct{} // nil: no waiters
 }
 
 func (s *signal) next() <-chan struct{} {
@@ -152,7 +152,7 @@ func (s *signal) next() <-chan struct{} {
 	return s.given
 }
 
-func (s *signal) give() {
+func (s *signal) broadcast() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.given != nil {

@@ -20,8 +20,7 @@ var ErrNoPort = errors.New("no free RTP port")
 // Ports is a range of UDP ports in pairs: RTP on an even one and RTCP on the next (RFC 3550 section 11). It is safe for
 // concurrent use.
 type Ports struct {
-	// Public are what callers from outside are told in place of the addresses; nil: no NAT is in
-	// front of the node. It is set before the first call.
+	// Public holds the addresses advertised to external callers, or nil if the node is not behind a NAT. It is set before the first call.
 	Public addresses.Public
 	// Service has further addresses, at which calls may ask for ports. It may be nil, and is set before the first call.
 	Service *addresses.Service
@@ -32,13 +31,13 @@ type Ports struct {
 
 	calls     atomic.Int64
 	unclaimed atomic.Uint64
-	news      signal // a call was found, or has left
+	changed   signal // a call was found, or has left
 
-	mu     sync.Mutex
-	open   []*pair
-	taken  map[netip.AddrPort]bool
-	rests  map[netip.AddrPort]time.Time // until when peers may still send to a pair that was closed
-	reader *Reader                      // for what has come before a call; nil: none was needed yet
+	mu         sync.Mutex
+	open       []*pair
+	taken      map[netip.AddrPort]bool
+	quarantine map[netip.AddrPort]time.Time // until when peers may still send to a pair that was closed
+	reader     *Reader                      // reads packets that precede a call; nil until needed
 }
 
 // NewPorts serves the pairs within from to to (both inclusive) on addr, and on an address of the
@@ -49,7 +48,8 @@ func NewPorts(addr netip.Addr, from, to uint16, other ...netip.Addr) (*Ports, er
 	if from < 1024 || size < 1 {
 		return nil, fmt.Errorf("RTP port range %d-%d: need at least one even port and the one above it, from 1024 up", from, to)
 	}
-	return &Ports{addrs: append([]netip.Addr{addr}, other...), first: first, size: size, taken: map[netip.AddrPort]bool{}, rests: map[netip.AddrPort]time.Time{}}, nil
+	return &Ports{addrs: append([]netip.Addr{addr}, other...), first: first, size: size, taken: map[netip.AddrPort]bool{},
+		quarantine: map[netip.AddrPort]time.Time{}}, nil
 }
 
 // few is up to how many pairs a range is held as a whole.
@@ -101,7 +101,7 @@ func (p *Ports) InUse() (n int) {
 // Unclaimed counts the packets that were of no call, or could have been of several.
 func (p *Ports) Unclaimed() uint64 { return p.unclaimed.Load() }
 
-// Reaches says whether a peer can be sent RTP from an address of this node.
+// Reaches reports whether this node can send RTP to a peer.
 func (p *Ports) Reaches(peer netip.Addr) bool {
 	own, ok := p.Facing(peer)
 	return ok && (len(p.addrs) == 1 || addresses.Reaches(own, peer)) // with one there is no choice
@@ -123,7 +123,7 @@ func (p *Ports) openPair(own netip.Addr) (*pair, error) {
 	start, now := rand.IntN(p.size), time.Now()
 	for i := range 2 * p.size { // the second time round, those that rest will do
 		at := netip.AddrPortFrom(own, uint16(p.first+2*((start+i)%p.size)))
-		if p.taken[at] || i < p.size && now.Before(p.rests[at]) {
+		if p.taken[at] || i < p.size && now.Before(p.quarantine[at]) {
 			continue
 		}
 		if pr, err := p.openPairAt(at); !errors.Is(err, syscall.EADDRINUSE) {
@@ -142,7 +142,7 @@ func (p *Ports) openPairAt(at netip.AddrPort) (*pair, error) {
 	return pr, err
 }
 
-// closeIfUnused gives a pair back to the range. The lock is held.
+// closeIfUnused returns a pair to the range. The lock is held.
 func (p *Ports) closeIfUnused(pr *pair) {
 	if pr.users > 0 || pr.held || pr.linked.Load() {
 		return
@@ -151,7 +151,7 @@ func (p *Ports) closeIfUnused(pr *pair) {
 	pr.rtcp.close()
 	delete(p.taken, pr.rtp.local)
 	if pr.table.Used() {
-		p.rests[pr.rtp.local] = time.Now().Add(strangersTime)
+		p.quarantine[pr.rtp.local] = time.Now().Add(unknownStreamTime)
 	}
 	p.open = slices.DeleteFunc(p.open, func(o *pair) bool { return o == pr })
 }

@@ -18,11 +18,11 @@ const (
 	maxDatagram = 2048 + 64
 )
 
-// Reader is what one goroutine receives by, for any endpoints.
+// Reader receives datagrams for any endpoints. One goroutine uses it.
 type Reader struct {
 	// Stalled has sockets emptied however much they hold: the node has stood still.
 	Stalled bool
-	// Trail is told which endpoints are read. NewReader makes one.
+	// Trail records which endpoints are read. NewReader creates it.
 	Trail *warm.Trail
 
 	round   uint64
@@ -47,7 +47,7 @@ type timestamp struct {
 	at     unix.Timespec
 }
 
-// NewReader makes one.
+// NewReader returns a new Reader.
 func NewReader() *Reader {
 	r := &Reader{used: together, Trail: new(warm.Trail)}
 	for i := range r.headers {

@@ -53,15 +53,15 @@ func openSocket(addr netip.AddrPort) (*socket, error) {
 	return &socket{fd: fd, local: addr}, nil
 }
 
-// Buffer is what a shared socket asks for in each direction. Linux grants twice of it, but without CAP_NET_ADMIN no more than twice
-// of net.core.rmem_max and wmem_max.
+// Buffer is the size that a shared socket requests in each direction. Linux grants twice that, but without CAP_NET_ADMIN at most twice
+// net.core.rmem_max and wmem_max.
 const Buffer = 4 << 20
 
 // enlarge makes room for the packets of many calls, and returns the size of the smaller buffer.
 func (s *socket) enlarge() int {
 	grow := func(forced, option int) int {
 		if unix.SetsockoptInt(s.fd, unix.SOL_SOCKET, forced, Buffer) != nil {
-			_ = unix.SetsockoptInt(s.fd, unix.SOL_SOCKET, option, Buffer) // what it has got is asked for
+			_ = unix.SetsockoptInt(s.fd, unix.SOL_SOCKET, option, Buffer) // the actual size is read below
 		}
 		size, _ := unix.GetsockoptInt(s.fd, unix.SOL_SOCKET, option)
 		return size
@@ -81,8 +81,7 @@ func sockaddr(a netip.AddrPort) unix.Sockaddr {
 	return &unix.SockaddrInet6{Port: int(a.Port()), Addr: a.Addr().As16()}
 }
 
-// send gives one datagram to the kernel. What the kernel cannot take is lost, as
-// on any network; the peer's receiver reports tell.
+// send sends one datagram. If the kernel cannot take it, it is lost, which shows in the peer's receiver reports.
 func (s *socket) send(b []byte, to netip.AddrPort) error {
 	var a address
 	if err := a.set(to, s.local.Addr()); err != nil {

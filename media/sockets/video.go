@@ -59,7 +59,7 @@ func (p *Ports) OpenVideo(own netip.Addr) (*VideoPair, error) {
 		p.mu.Lock()
 		defer p.mu.Unlock()
 		delete(p.taken, pr.rtp.local)
-		p.rests[pr.rtp.local] = time.Now().Add(strangersTime)
+		p.quarantine[pr.rtp.local] = time.Now().Add(unknownStreamTime)
 	})}
 	if err := errors.Join(v.RTP.open(), v.RTCP.open()); err != nil {
 		v.Close()
@@ -68,7 +68,7 @@ func (p *Ports) OpenVideo(own netip.Addr) (*VideoPair, error) {
 	return v, nil
 }
 
-// Close closes both sockets, and gives the ports back.
+// Close closes both sockets, and releases the ports.
 func (v *VideoPair) Close() {
 	_, _ = v.RTP.Close(), v.RTCP.Close()
 	v.release()

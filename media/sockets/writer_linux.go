@@ -12,11 +12,11 @@ import (
 // MaxSent is the largest datagram that a Writer takes: header, payload, and the tag of SRTP.
 const MaxSent = 12 + 1024 + 16
 
-// Writer collects what one goroutine sends, for any endpoints, and gives it to the kernel in few system calls: when it is full, and
-// with Flush. A nil Writer sends each datagram at once.
+// Writer batches one goroutine's datagrams, for any endpoints, and sends them when it is full and on Flush. A nil Writer sends each
+// datagram at once.
 type Writer struct {
 	method  Method
-	ring    ring // nil: it cannot be had
+	ring    ring // nil if unavailable
 	waiting []outgoing
 	headers [together]messageHeader
 }
@@ -28,16 +28,16 @@ type ring interface {
 	Close() error
 }
 
-// outgoing is a datagram that waits.
+// outgoing is a queued datagram.
 type outgoing struct {
-	from *Endpoint // nil: it has left
+	from *Endpoint // nil once sent
 	fd   int
 	to   address
 	part unix.Iovec
 	data [MaxSent]byte
 }
 
-// NewWriter makes one. Without io_uring it uses sendmmsg in its place. Close it.
+// NewWriter returns a Writer, which the caller must close. Without io_uring it falls back to sendmmsg.
 func NewWriter(m Method) *Writer {
 	if m == OneByOne {
 		return nil
@@ -51,7 +51,7 @@ func NewWriter(m Method) *Writer {
 	return w
 }
 
-// Send takes a datagram for the port of RTP. If it cannot be sent later on, [Endpoint.Unsent] tells.
+// Send queues a datagram for the RTP port. [Endpoint.Unsent] reports later failures.
 func (w *Writer) Send(from *Endpoint, b []byte, to netip.AddrPort) error {
 	if w == nil {
 		return from.Send(b, to)
@@ -71,7 +71,7 @@ func (w *Writer) Send(from *Endpoint, b []byte, to netip.AddrPort) error {
 	return nil
 }
 
-// Flush sends what waits.
+// Flush sends the queued datagrams.
 func (w *Writer) Flush() {
 	if w == nil || len(w.waiting) == 0 {
 		return
@@ -87,7 +87,7 @@ func (w *Writer) Flush() {
 	w.waiting = w.waiting[:0]
 }
 
-// scattered says whether what waits is of many sockets, for each of which sendmmsg would be called.
+// scattered reports whether the queue spans many sockets, each of which would need a sendmmsg call.
 func (w *Writer) scattered() bool {
 	var seen [256]bool
 	sockets := 0
@@ -100,7 +100,7 @@ func (w *Writer) scattered() bool {
 	return sockets > together/4
 }
 
-// submit sends by the ring. What that does not take goes on waiting.
+// submit sends through the ring. Datagrams that it does not take stay queued.
 func (w *Writer) submit() {
 	for i := range w.waiting {
 		o := &w.waiting[i]
@@ -143,11 +143,11 @@ func (o *outgoing) failed() {
 }
 
 func (o *outgoing) done() {
-	o.from.letGo()
+	o.from.unref()
 	o.from = nil
 }
 
-// Close flushes, and gives the ring back.
+// Close flushes, and closes the ring.
 func (w *Writer) Close() error {
 	if w.Flush(); w == nil || w.ring == nil {
 		return nil

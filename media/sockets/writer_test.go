@@ -76,7 +76,7 @@ func TestInboxIsBounded(t *testing.T) {
 			kept++
 		}
 	}
-	if kept != maxInbox/(envelope+172) || cap(in) > keptInbox {
+	if kept != maxInbox/(envelope+172) || cap(in) > maxIdleInbox {
 		t.Errorf("%d were kept, and %d octets are afterwards", kept, cap(in))
 	}
 }

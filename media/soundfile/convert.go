@@ -10,7 +10,7 @@ import (
 	"github.com/conclave-voice/conclave/internal/isolate"
 )
 
-// Conversion says how a customer's file is made fit for callers.
+// Conversion specifies how a customer's file is prepared for playback.
 type Conversion struct {
 	Name    string        // of the file; it matters for bare G.711 and G.729 only
 	Longest time.Duration // a longer sound is refused

@@ -70,7 +70,7 @@ func TestUnusualRatesAreConvertedCleanly(t *testing.T) {
 	}
 }
 
-// However a sound is cut into pieces, it gives the samples that it would give with silence or copies of itself around it.
+// However a sound is split, the output equals that of the whole sound padded with silence or copies of itself.
 func TestResamplingInPieces(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		rates := rapid.SampledFrom([]int{8000, 16000, 44100, 48000})

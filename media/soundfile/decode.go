@@ -12,7 +12,7 @@ import (
 	"github.com/conclave-voice/conclave/media/codec/g711"
 )
 
-// Sound is what a file holds, in one channel.
+// Sound is a file's decoded mono audio.
 type Sound struct {
 	Rate    int       // in Hz
 	Samples []float32 // in units of 16-bit PCM: full scale is 32768
@@ -26,8 +26,8 @@ const (
 	highestRate = 384_000
 )
 
-// mostChannels are taken; more are in no file of speech or music.
-const mostChannels = 32
+// maxChannels are taken; more are in no file of speech or music.
+const maxChannels = 32
 
 // Duration is how long the sound is.
 func (s Sound) Duration() time.Duration { return lasting(len(s.Samples), s.Rate) }
@@ -79,7 +79,7 @@ func Open(name string, content []byte, longest time.Duration) (*File, error) {
 	return f, nil
 }
 
-// padding is what encoders add to a sound that was cut to the limit.
+// padding allows for the audio that encoders add to a sound cut to the limit.
 const padding = 250 * time.Millisecond
 
 var errNoSound = errors.New("holds no sound")
@@ -87,8 +87,7 @@ var errNoSound = errors.New("holds no sound")
 // Duration is the length of the sound.
 func (f *File) Duration() time.Duration { return lasting(f.frames, f.rate) }
 
-// Cheap says whether decoding is little work, and takes only this package's own code: the file is short and uncompressed,
-// and has a usual rate.
+// Cheap reports whether decoding is fast and uses only this package's code: the file is short and uncompressed, and has a usual rate.
 func (f *File) Cheap() bool {
 	return !f.compressed && UsualRate(f.rate) && f.frames*f.channels <= 256<<10
 }
@@ -178,7 +177,7 @@ func withoutTag(content []byte) []byte {
 // checkFormat refuses what no program writes.
 func checkFormat(rate, channels int) error {
 	switch {
-	case channels < 1 || channels > mostChannels:
+	case channels < 1 || channels > maxChannels:
 		return fmt.Errorf("says that it has %d channels: it is damaged", channels)
 	case rate < lowestRate || rate > highestRate:
 		return fmt.Errorf("says that its sampling rate is %d Hz: it is damaged, or not audio", rate)

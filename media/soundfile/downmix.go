@@ -37,6 +37,6 @@ func (d *downmix) mono(piece []float32) []float32 {
 	return out
 }
 
-// opposed says whether a good part of the sound has opposite signs in the two channels, as from a miswired microphone.
-// The mean would cancel it.
+// opposed reports whether the two channels have opposite polarity in a good part of the sound, as from a miswired microphone. Their mean
+// would cancel it.
 func (d *downmix) opposed() bool { return d.opposite > d.frames/20 }

@@ -15,11 +15,11 @@ const (
 	full = 1 << 15
 	// highestPeak leaves room for what mu-law adds: no sample is over -3 dBFS.
 	highestPeak = full * 0.68
-	// mostGain, in dB: what needs more is noise.
-	mostGain = 40.0
+	// maxGain, in dB: what needs more is noise.
+	maxGain = 40.0
 )
 
-// Level has the sound at a level, and its peaks below -3 dBFS. What is silent stays so.
+// Level normalizes a sound to a level, with peaks below -3 dBFS. Silence stays silent.
 func Level(s Sound, level float64) Sound {
 	if loudness(s) == 0 {
 		return s
@@ -27,8 +27,8 @@ func Level(s Sound, level float64) Sound {
 	gain, at := 0.0, s
 	out, allowed := make([]float32, len(s.Samples)), make([]float32, len(s.Samples)+2*limiterWindow(s))
 	for range 3 { // taking the peaks down costs some level
-		if gain += level - 20*math.Log10(loudness(at)/full); gain > mostGain {
-			gain = mostGain
+		if gain += level - 20*math.Log10(loudness(at)/full); gain > maxGain {
+			gain = maxGain
 		}
 		limit(out, allowed, s, math.Pow(10, gain/20))
 		at.Samples = out

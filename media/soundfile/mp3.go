@@ -13,12 +13,12 @@ import (
 // header is the first word of an MPEG audio frame (ISO/IEC 11172-3 section 2.4.1.3).
 type header uint32
 
-// isFrame says whether the word can begin a frame: the sync word, and no value that is reserved.
+// isFrame reports whether h can begin a frame: it has the sync word, and no reserved value.
 func (h header) isFrame() bool {
 	return h>>21 == 0x7FF && h>>19&3 != 1 && h>>17&3 != 0 && h>>12&15 != 15 && h>>10&3 != 3
 }
 
-// layer3, mpeg1 and mpeg25 say what kind of frame it is.
+// layer3, mpeg1 and mpeg25 classify the frame.
 func (h header) layer3() bool { return h>>17&3 == 1 }
 func (h header) mpeg1() bool  { return h>>19&3 == 3 }
 func (h header) mpeg25() bool { return h>>19&3 == 0 }
@@ -85,7 +85,7 @@ func openMP3(content []byte) (*File, error) {
 	case h.mpeg25():
 		return nil, errors.New("is an MP3 file at 8, 11 or 12 kHz, which cannot be read: save it at 16 kHz or more, or as WAV")
 	}
-	f := &File{rate: h.rate(), channels: 2, frames: countSamples(content), compressed: true} // the decoder gives two channels of any file
+	f := &File{rate: h.rate(), channels: 2, frames: countSamples(content), compressed: true} // the decoder always outputs stereo
 	f.pieces = func(take func([]float32)) error { return decodeMP3(content, f.frames, take) }
 	return f, nil
 }

@@ -23,7 +23,7 @@ func UsualRates() []int {
 	return []int{8000, 11025, 12000, 16000, 22050, 24000, 32000, 44100, 48000, 64000, 88200, 96000}
 }
 
-// UsualRate says whether it is one of [UsualRates].
+// UsualRate reports whether rate is one of [UsualRates].
 func UsualRate(rate int) bool { return slices.Contains(UsualRates(), rate) }
 
 // At is the sound at another rate, without delay. A loop continues in its beginning; anything else has

@@ -118,7 +118,7 @@ func TestWhatCannotBeReadIsNamed(t *testing.T) {
 	}
 }
 
-func TestCutShort(t *testing.T) {
+func TestTruncatedFile(t *testing.T) {
 	files := made(t, kind{"a.wav", "-ar 16000 -c:a pcm_s24le -ac 2", 0}, kind{"a.mp3", "", 0})
 	wav, mp3 := files[0], files[1]
 	s, err := Decode("a.wav", wav[:len(wav)/2], 0)

@@ -19,7 +19,7 @@ const (
 	waveExtensible = 0xFFFE // the tag is in the sub-format
 )
 
-// otherTags are what else programs for telephones and dictation write.
+// otherTags are further formats that telephony and dictation software writes.
 var otherTags = map[uint16]string{0x02: "ADPCM", 0x11: "ADPCM", 0x31: "GSM 6.10", 0x40: "G.721", 0x64: "G.726", 0x85: "G.729", 0x22: "TrueSpeech"}
 
 // ofPipe is the least length of data that nobody has counted.
@@ -48,8 +48,7 @@ func openWAV(content []byte) (*File, error) {
 	return nil, errors.New("is truncated before its audio data: copy it again")
 }
 
-// openWAVData reads the data, of which the file says how long it is, at the beginning
-// of rest.
+// openWAVData reads the data chunk at the start of rest; length is its declared size.
 func openWAVData(format, rest []byte, length uint64) (*File, error) {
 	if len(format) < 16 {
 		return nil, errors.New("has no format chunk before its audio data: it is damaged")

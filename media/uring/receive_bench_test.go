@@ -160,7 +160,7 @@ func ringReceive(looks int) func(testing.TB, *wires) func() int {
 	}
 }
 
-// buffers are what a multishot receive fills.
+// buffers are filled by a multishot receive.
 type buffers struct {
 	list, memory []byte
 	tail         uint16

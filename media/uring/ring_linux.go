@@ -88,10 +88,8 @@ func (r *Ring) next() *submission {
 	return s
 }
 
-// Submit has the kernel send all queued datagrams, in their order, in one system call. The
-// kernel took the first n; failures are those of them that it could not send. If it did not
-// take the others, err says why. The queue is empty afterwards in any case. failures is valid
-// until the next call.
+// Submit sends all queued datagrams in order, in one system call. The kernel accepted the first n; failures lists those of them that it
+// could not send, and is valid until the next call. err is set if it did not accept the rest. The queue is always empty afterwards.
 func (r *Ring) Submit() (n int, failures []Failure, err error) {
 	if r.queued == 0 {
 		return 0, nil, nil
@@ -104,8 +102,7 @@ func (r *Ring) Submit() (n int, failures []Failure, err error) {
 	return n, r.failures, err
 }
 
-// enter gives the queue to the kernel. It does not block, so a raw system call will do, of
-// which Go's scheduler knows nothing.
+// enter submits the queue. It does not block, so a raw system call, which bypasses Go's scheduler, is safe.
 func (r *Ring) enter(flags uintptr) (n int, err error) {
 	queued := r.queued
 	r.queued = 0

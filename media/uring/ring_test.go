@@ -84,7 +84,7 @@ func TestFullRingTakesNoMore(t *testing.T) {
 }
 
 // A socket that cannot send does not stop those behind it, and only its failure is reported.
-func TestFailuresAreToldAndStopNothing(t *testing.T) {
+func TestFailuresAreReportedAndStopNothing(t *testing.T) {
 	r, ws := testRing(t, 4), newWires(t, 1)
 	fd := int(ws.fds[0])
 	data, nowhere := []byte{0, 0, 0, 9}, &unix.RawSockaddrInet6{Family: unix.AF_INET6}

@@ -46,7 +46,7 @@ type HighPass struct {
 // Memory is how many earlier samples a HighPass needs of its input and output.
 const Memory = 2
 
-// NewHighPass makes one whose corner is at a share of the sample rate.
+// NewHighPass returns a filter whose corner frequency is a fraction of the sample rate.
 func NewHighPass(corner float64) *HighPass {
 	k := math.Tan(math.Pi * corner)
 	norm := 1 / (1 + math.Sqrt2*k + k*k)

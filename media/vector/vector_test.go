@@ -50,7 +50,7 @@ func TestPeakAtEachPlace(t *testing.T) {
 	}
 }
 
-// BenchmarkSpeaker is what a mixer does for one who speaks.
+// BenchmarkSpeaker measures the mixer's work for one speaker.
 func BenchmarkSpeaker(b *testing.B) {
 	pcm, out := noise[int16](rand.New(rand.NewPCG(1, 2)), 160, 14), make([]int16, 160)
 	sum, own := make([]int32, 160), make([]int32, 160)

@@ -30,7 +30,7 @@ func TestNormalize(t *testing.T) {
 	}
 }
 
-// The frame data of a normalized VP8 payload is what pion's parser finds in the original.
+// The frame data of a normalized VP8 payload matches pion's parse of the original.
 func FuzzNormalize(f *testing.F) {
 	f.Add([]byte("\x90\xf0\x80\x01\x02\x03\x00a"))
 	f.Fuzz(func(t *testing.T, b []byte) {

@@ -33,7 +33,7 @@ func (c Codec) MarshalText() ([]byte, error) { return []byte(c.String()), nil }
 // UnmarshalText reads such a name.
 func (c *Codec) UnmarshalText(text []byte) error { return parse(c, text, VP8, H264) }
 
-// Kind tells a participant's sources apart. The values are part of the protocol between nodes.
+// Kind distinguishes a participant's sources. The values are part of the protocol between nodes.
 type Kind uint8
 
 const (

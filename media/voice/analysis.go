@@ -14,29 +14,29 @@ const (
 
 var highPass = vector.NewHighPass(corner / 8000)
 
-// analysis is one line's audio, as the detector looks at it. It keeps no more than the next frame needs: with many lines, each
-// octet has to be fetched from main memory.
+// analysis is the detector's signal state for one call. It keeps only the data for the next frame: with many calls, every octet comes from
+// main memory.
 type analysis struct {
-	each    int                    // samples of the line for one of the analysis
+	each    int                    // input samples per analysis sample
 	in, out [vector.Memory]float32 // the last samples of the high-pass
 	past    [longest]float32       // the end of the last view
 	lag     int                    // the last pitch period that was found
 }
 
-// view is a frame above 200 Hz, at 4 kHz, behind the longest period before it.
+// view is a frame above 200 Hz, at 4 kHz, preceded by the longest pitch period.
 type view [longest + slow]float32
 
-// take looks at a frame, and makes its view, which is zero. level is that above 200 Hz; hum says that nearly all of the
-// frame's power is below.
+// take analyses a frame and fills v, which must be zero. level is measured above 200 Hz; hum reports whether nearly all the power is below
+// that.
 func (a *analysis) take(pcm []int16, v *view) (level float32, hum bool) {
 	copy(v[:], a.past[:])
-	if a.each == 1 && a.rests(float32(pcm[0])) && *(*[frame - 1]int16)(pcm) == *(*[frame - 1]int16)(pcm[1:]) {
+	if a.each == 1 && a.settled(float32(pcm[0])) && *(*[frame - 1]int16)(pcm) == *(*[frame - 1]int16)(pcm[1:]) {
 		clear(a.past[:]) // digital silence, which in the A-law is not 0
 		return Least, pcm[0] != 0
 	}
 	var in, out [vector.Memory + frame]float32
 	line, filtered := in[vector.Memory:], out[vector.Memory:]
-	var wide float32 // the power of the line, with what is above 4 kHz
+	var wide float32 // the input's power, including that above 4 kHz
 	switch a.each {
 	case 1:
 		vector.Widen(line, pcm)
@@ -54,17 +54,17 @@ func (a *analysis) take(pcm []int16, v *view) (level float32, hum bool) {
 	copy(a.past[:], v[slow:])
 
 	whole, high := vector.Product(line, line), vector.Product(filtered, filtered)
-	// What is above 4 kHz is not in the analysis, but it is in the level.
+	// Frequencies above 4 kHz count for the level, but not for the analysis.
 	return levelOf(max(wide-(whole-high), high) / frame), high*humFactor < whole
 }
 
-// rests says whether nothing would come out of the high-pass, if the input stayed at x.
-func (a *analysis) rests(x float32) bool {
+// settled reports whether the high-pass would output nothing if the input stayed at x.
+func (a *analysis) settled(x float32) bool {
 	const faded = 1e-30 // as a power
 	return a.in[0] == x && a.in[1] == x && a.out[0]*a.out[0]+a.out[1]*a.out[1] < faded
 }
 
-// narrow puts the mean of each so many samples into line. It returns their sum of squares, as if they had the rate of line.
+// narrow downsamples pcm into line, averaging groups of each samples. It returns their sum of squares, scaled to the rate of line.
 func narrow(line []float32, pcm []int16, each int) (power float32) {
 	scale := 1 / float32(each)
 	for i := range line {
@@ -86,8 +86,8 @@ func halve(line []float32, pcm []int16) (power float32) {
 	return vector.Product(samples[:], samples[:]) / 2
 }
 
-// pitched says whether a frame repeats itself, as voiced speech, tones and
-// music do. A period is sought in steps of 0.25 ms; of shorter waves, several make one.
+// pitched reports whether a frame is periodic, as voiced speech, tones and music are. It searches in steps of 0.25 ms; shorter periods
+// match at a multiple.
 func (a *analysis) pitched(v *view) bool {
 	power := v.product(0, 0)
 	if power == 0 {
@@ -105,13 +105,13 @@ func (a *analysis) pitched(v *view) bool {
 	return false
 }
 
-// repeats says whether the frame, which has a power, is what was a lag before.
+// repeats reports whether the frame, of the given power, matches the audio lag samples earlier.
 func (v *view) repeats(lag int, power float32) bool {
 	both := v.product(0, lag)
 	return both > 0 && both*both > hasPitch*hasPitch*power*v.product(lag, lag)
 }
 
-// product is the scalar product of what was two lags before the frame.
+// product returns the dot product of the frame at two lags.
 func (v *view) product(lag, other int) float32 {
 	return vector.Product(v[longest-lag:][:slow], v[longest-other:])
 }

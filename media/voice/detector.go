@@ -12,7 +12,7 @@ const (
 	onsetFrame = 1<<onsetOf - 1
 )
 
-// Activity is what one frame of a line is.
+// Activity is the detector's result for one frame.
 type Activity struct {
 	Sound bool // it is clearly more than the line's noise
 	// Voice: there has been sound for 60 ms, no click or rest of a key, and there was
@@ -29,7 +29,7 @@ type Detector struct {
 	left     int   // frames until voice ends
 }
 
-// NewDetector makes one for audio at a rate of 8, 16, 24, 32 or 48 kHz.
+// NewDetector returns a detector for 8, 16, 24, 32 or 48 kHz.
 func NewDetector(rate int) (*Detector, error) {
 	if rate < 8000 || rate > 48000 || rate%8000 != 0 {
 		return nil, fmt.Errorf("detect voice: %d Hz is not a multiple of 8000 up to 48000", rate)
@@ -50,19 +50,19 @@ func (d *Detector) Process(pcm []int16) Activity {
 		d.floor.learn(level)
 	}
 	sound := level > inaudible && !hum && (above > plain || pitched)
-	return Activity{Sound: sound, Voice: d.goesOn(sound), Level: level}
+	return Activity{Sound: sound, Voice: d.isVoice(sound), Level: level}
 }
 
 // Silence takes 20 ms in which the line sent nothing. Nothing is learned of its noise.
 func (d *Detector) Silence() Activity {
-	return Activity{Voice: d.goesOn(false), Level: Least}
+	return Activity{Voice: d.isVoice(false), Level: Least}
 }
 
 // Noise is the level of the line's noise as it is known so far, in dBFS, -73 to -23.
 func (d *Detector) Noise() float32 { return d.floor.level + bias }
 
-// goesOn says whether there is voice.
-func (d *Detector) goesOn(sound bool) bool {
+// isVoice reports whether there is voice activity.
+func (d *Detector) isVoice(sound bool) bool {
 	d.recent = d.recent << 1 & onsetFrame
 	if sound {
 		d.recent |= 1

@@ -8,7 +8,7 @@ const (
 	quietest     = -75 // dBFS: no line is taken to be quieter
 	loudest      = -25 // dBFS: nor to have more noise, for then nobody could be heard over it
 	bias         = 2   // dB by which the least level of a noise is below its mean
-	digital      = -80 // dBFS: less is a telephone that mutes, and says nothing of the line
+	digital      = -80 // dBFS: lower levels come from a muted phone, not from line noise
 )
 
 // floor follows the noise of a line by the least of its latest levels.
@@ -17,7 +17,7 @@ type floor struct {
 	full    int // windows of past that hold something
 	next    int // the one that is written next
 	least   float32
-	counted int // frames of the window that goes on
+	counted int // frames in the current window
 	level   float32
 }
 

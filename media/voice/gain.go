@@ -23,11 +23,10 @@ type Gain struct {
 	level  float32 // of power
 	frames int     // of speech, up to memory
 	db     float32
-	factor float32 // of db; 0: of none
+	factor float32 // db as a factor; 0: not computed yet
 }
 
-// Next takes what a frame is and the line's noise in dBFS, and gives the factor for the
-// frame, from 0.5 to 5.6.
+// Next takes a frame's activity and the noise level in dBFS, and returns the frame's gain factor, from 0.5 to 5.6.
 func (g *Gain) Next(a Activity, noise float32) float32 {
 	if a.Sound && a.Voice && a.Level > noise+overNoise {
 		g.hear(a.Level)
@@ -45,8 +44,7 @@ func (g *Gain) Decibels() float32 { return g.db }
 // hear takes the level of a frame of speech.
 func (g *Gain) hear(level float32) {
 	if g.frames > 0 && level < g.level-margin {
-		// A pause, or another and softer speaker: the mean gives way, so that it does not
-		// hold on to what was loud once.
+		// A pause, or a softer speaker: the mean decays, so that it forgets earlier loud speech.
 		g.power *= 1 - 0.2/memory
 	} else {
 		g.frames = min(g.frames+1, memory)

@@ -89,7 +89,7 @@ func frames(pcm []int16, rate int) (list [][]int16) {
 	return list
 }
 
-// heard is what a detector makes of a signal.
+// heard returns a detector's results for a signal.
 func heard(t *testing.T, rate int, pcm []int16) []Activity {
 	t.Helper()
 	d, err := NewDetector(rate)
@@ -206,8 +206,8 @@ func TestTonesAndMusic(t *testing.T) {
 	}
 }
 
-// What a filter leaves of a key is no voice.
-func TestRestOfAKeyIsNoVoice(t *testing.T) {
+// The residue of a filtered DTMF tone is not voice.
+func TestDTMFResidueIsNotVoice(t *testing.T) {
 	var pcm []int16
 	for _, key := range "159D7" {
 		key, err := dtmf.Generate(dtmf.Digit(key), 8000, 80_000_000, -10)
@@ -307,7 +307,7 @@ func BenchmarkDetector(b *testing.B) {
 	}
 }
 
-// The filter is not run over digital silence. What it would have said is said all the same.
+// Skipping the filter for digital silence does not change the results.
 func TestDigitalSilence(t *testing.T) {
 	for _, idle := range []int16{0, 8} { // of the µ-law and the A-law
 		word := frames(tone(8000, 5*frame, -20, 440), 8000)
@@ -326,7 +326,7 @@ func TestDigitalSilence(t *testing.T) {
 			if level, hum := a.take(pcm, new(view)); level != levelOf(high/frame) || hum != (high*humFactor < whole) {
 				t.Errorf("frame %d, with pauses of %d: level %v, hum %v; the filter finds %v of %v", i, idle, level, hum, high, whole)
 			}
-			if i == len(word)+len(pause)-1 && !a.rests(float32(idle)) {
+			if i == len(word)+len(pause)-1 && !a.settled(float32(idle)) {
 				t.Errorf("after 200 ms of %d the filter still runs", idle)
 			}
 		}

@@ -26,7 +26,7 @@ func TestLengthOfATrail(t *testing.T) {
 	}
 }
 
-// The memory of a caller who has left is freed, and the next tick passes where it was.
+// A departed caller's memory is freed, and the next tick safely passes its address.
 func TestTrailKeepsNothingAlive(t *testing.T) {
 	var trail Trail
 	gone := new([4096]byte)

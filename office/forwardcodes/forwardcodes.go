@@ -118,7 +118,7 @@ func (s *session) forward(dialled string) error {
 	c := s.call
 	ctx, cancel := c.Node.StoreContext(context.Background())
 	defer cancel()
-	target, err := s.app.dialer.Explain(ctx, outbound.Question{Dialled: dialled, User: s.user.Username, Forwarding: true})
+	target, err := s.app.dialer.Explain(ctx, outbound.Query{Dialled: dialled, User: s.user.Username, Forwarding: true})
 	if err != nil {
 		c.Step("forwarding", call.Refused, call.Readable(dialled)+": "+err.Error())
 		return err

@@ -35,7 +35,7 @@ type Package struct {
 	Forwarding Forwarding
 }
 
-// Serve registers the package with a notifier, and tells that of all changes.
+// Serve registers the package with a notifier, and reports all changes to it.
 func (p Package) Serve(n *notifier.Service) {
 	n.Register(p)
 	p.Board.Watch(func(party activity.Party) { n.Changed(event, notifier.Resource(party)) })

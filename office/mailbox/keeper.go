@@ -17,7 +17,8 @@ const (
 	checkInterval = 5 * time.Second
 	// sweepInterval is how often all clips are compared with the records, if no node has come or gone and no copy has failed.
 	sweepInterval = 10 * time.Minute
-	// draftInterval is how often abandoned drafts are looked for. Before the first time, a node that was away learns their fate.
+	// draftInterval is the interval of the search for abandoned drafts. Before the first search, a node that was unavailable learns their
+	// outcome.
 	draftInterval = time.Minute
 	// retryInterval is the pause before copies that have failed are tried again.
 	retryInterval = 20 * time.Second

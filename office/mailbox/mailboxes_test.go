@@ -108,7 +108,7 @@ func TestAbandonedDraftIsDeliveredOnce(t *testing.T) {
 	}
 }
 
-func TestDeletionReachesANodeThatWasAway(t *testing.T) {
+func TestDeletionReachesANodeThatWasUnavailable(t *testing.T) {
 	for name, remove := range map[string]func(*node) error{
 		"message and greeting": func(n *node) error { return errors.Join(n.Delete(bob, "m"), n.RemoveGreeting(bob)) },
 		"user":                 func(n *node) error { return n.config.State.DeleteOwner(bob.Customer, bob.Owner) },

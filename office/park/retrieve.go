@@ -96,15 +96,15 @@ func (r *retriever) claim(ctx context.Context) (call.Connected, *call.Rejection)
 
 // candidates returns the calls in the slot: those of this site first, and then the oldest. There are several only after a partition.
 func (r *retriever) candidates() []activity.Dialog {
-	var near, far []activity.Dialog
+	var near, remote []activity.Dialog
 	for _, d := range replaces.Narrow(r.call, r.app.node.Activity.Of(slotOf(r.call))) {
 		if d.Node.Site == r.app.node.Place.Site {
 			near = append(near, d)
 		} else {
-			far = append(far, d)
+			remote = append(remote, d)
 		}
 	}
-	return append(near, far...)
+	return append(near, remote...)
 }
 
 func (r *retriever) Start() {

@@ -51,7 +51,7 @@ func (p *parked) ringBack(now time.Time) {
 	}
 	in.Caller = c.Identity()
 	in.Caller.Headers = nil
-	in.Told = func(e store.Ending) { c.Do(func() { p.ringEnded(string(e.Cause)) }) }
+	in.OnOutcome = func(e store.Ending) { c.Do(func() { p.ringEnded(string(e.Cause)) }) }
 	in.ClaimBy(c.Row.ID, func() bool { return c.InTurn(func() error { return p.answered(r, in.Room.ID) }) == nil })
 	p.ring, r.until = r, now.Add(p.app.settings(c).RingTime)
 	c.Step("ring-back", "begun", p.state.Parker)

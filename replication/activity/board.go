@@ -268,7 +268,7 @@ func (b *Board) Expire() {
 // changes are the parties whose watchers are to be told.
 type changes []Party
 
-// change runs f under the lock, and then tells the watchers.
+// change runs f under the lock, and then notifies the watchers.
 func (b *Board) change(f func(*changes)) {
 	var c changes
 	b.mu.Lock()

@@ -28,7 +28,7 @@ const (
 	// A page stays within the size limit of an RPC even if escaping doubles it.
 	recordsPerPage, bytesPerPage = 500, 400 << 10
 
-	// A deletion is remembered for so long that a node which was away cannot bring the record back.
+	// A tombstone lasts long enough that a node returning from an outage cannot resurrect the record.
 	durableTombstone  = 35 * 24 * time.Hour
 	volatileTombstone = 24 * time.Hour
 )
@@ -232,7 +232,7 @@ func (s *State) write(records ...Record) error {
 	}
 	s.mu.Unlock()
 	s.database.queue(records)
-	s.tell(records)
+	s.notify(records)
 	return s.file.save(records)
 }
 
@@ -308,7 +308,7 @@ func (s *State) apply(records []Record) (newer []Record) {
 		}
 	}
 	s.mu.Unlock()
-	s.tell(newer)
+	s.notify(newer)
 	return newer
 }
 
@@ -354,10 +354,10 @@ func (s *State) expire() {
 	if err := s.file.remove(gone); err != nil {
 		s.logger.Error("pruning the office state on the disk failed", "error", err)
 	}
-	s.tell(slices.DeleteFunc(gone, Record.deleted))
+	s.notify(slices.DeleteFunc(gone, Record.deleted))
 }
 
-func (s *State) tell(records []Record) {
+func (s *State) notify(records []Record) {
 	for _, r := range records {
 		s.mu.RLock()
 		watchers := s.watchers[r.Kind]

@@ -69,18 +69,18 @@ func TestPacket(t *testing.T) {
 }
 
 // An access code that is sent by INFO does not leave the node.
-func TestDigitsAreNotTold(t *testing.T) {
+func TestDigitsAreNotCopied(t *testing.T) {
 	info := "INFO sip:b@192.0.2.1 SIP/2.0\r\nCSeq: 12 INFO\r\n\r\nSignal=7\r\nDuration=160\r\n"
-	if got := string(discreet([]byte(info))); got != strings.Replace(info, "Signal=7\r\nDuration=160", "Signal=x\r\nDuration=xxx", 1) {
+	if got := string(redacted([]byte(info))); got != strings.Replace(info, "Signal=7\r\nDuration=160", "Signal=x\r\nDuration=xxx", 1) {
 		t.Errorf("%q", got)
 	}
 	invite := "INVITE sip:b@192.0.2.1 SIP/2.0\r\n\r\nm=audio 4000"
-	if got := string(discreet([]byte(invite))); got != invite {
+	if got := string(redacted([]byte(invite))); got != invite {
 		t.Errorf("%q", got)
 	}
 }
 
-// What cannot be sent at once is counted, and nobody waits; what is left goes out at the end.
+// Messages that cannot be sent at once are counted, and nothing blocks. The queue is flushed at the end.
 func TestQueue(t *testing.T) {
 	server, err := net.ListenPacket("udp", "127.0.0.1:0")
 	if err != nil {
@@ -112,7 +112,7 @@ func TestQueue(t *testing.T) {
 func TestSecretsAreNotCopied(t *testing.T) {
 	for _, line := range []string{"Conclave-Link: secret", "conclave-code:secret", "Conclave-Seat: secret", "a=crypto:1 AES_CM_128_HMAC_SHA1_80 inline:secret", "a=ice-pwd:secret"} {
 		message := "INVITE sip:room@example.com SIP/2.0\r\n" + line + "\r\nkept\r\n"
-		if got := string(discreet([]byte(message))); strings.Contains(got, "secret") || len(got) != len(message) || !strings.HasSuffix(got, "\r\nkept\r\n") {
+		if got := string(redacted([]byte(message))); strings.Contains(got, "secret") || len(got) != len(message) || !strings.HasSuffix(got, "\r\nkept\r\n") {
 			t.Errorf("%q", got)
 		}
 	}
@@ -121,7 +121,7 @@ func TestSecretsAreNotCopied(t *testing.T) {
 func TestChatIsNotCopied(t *testing.T) {
 	for _, contentType := range []string{"application/conclave-wish", "application/conclave-scene+json"} {
 		head, body := "INFO sip:room@example.com SIP/2.0\r\nContent-Type: "+contentType+"\r\n\r\n", `{"text":"Grüße"}`
-		if got := string(discreet([]byte(head + body))); got != head+strings.Repeat("x", len(body)) {
+		if got := string(redacted([]byte(head + body))); got != head+strings.Repeat("x", len(body)) {
 			t.Errorf("%q", got)
 		}
 	}

@@ -25,11 +25,11 @@ const (
 	lookupTime = 5 * time.Second
 )
 
-// Config is what a Sender needs.
+// Config configures a Sender.
 type Config struct {
 	Server string // HOST:PORT of the capture server, by UDP
 	Agent  uint32 // the capture agent's number, which the server shows
-	Key    string // that the server wants; empty: none
+	Key    string // required by the server; empty: none
 	Node   string // the node's name
 	Clock  clockwork.Clock
 	Logger hclog.Logger
@@ -47,7 +47,7 @@ func New(c Config) *Sender { return &Sender{config: c, queue: make(chan packet, 
 
 // Message takes a copy of a SIP message that came, or is about to leave. It does not wait.
 func (s *Sender) Message(network string, from, to netip.AddrPort, raw []byte) {
-	p := packet{at: s.config.Clock.Now(), tcp: network != "UDP", from: from, to: to, raw: discreet(raw)}
+	p := packet{at: s.config.Clock.Now(), tcp: network != "UDP", from: from, to: to, raw: redacted(raw)}
 	select {
 	case s.queue <- p:
 	default:
@@ -81,8 +81,8 @@ func (s *Sender) dial(ctx context.Context) (net.Conn, error) {
 	return dialer.DialContext(ctx, "udp", s.config.Server)
 }
 
-// feed sends what comes, until ctx is done. A datagram that is refused is no reason to
-// stop, for the server may be starting; that nothing can be sent at all is.
+// feed sends queued messages until ctx is done. It continues after a refused datagram, because the server may be starting, but stops if
+// nothing can be sent at all.
 func (s *Sender) feed(ctx context.Context, conn net.Conn) error {
 	failures := 0
 	for {
@@ -142,9 +142,8 @@ func (s *Sender) discard(ctx context.Context, d time.Duration) {
 // secrets finds keys of SRTP, passwords of ICE, and what lets a browser into a room.
 var secrets = regexp.MustCompile(`(?im)^(?:a=crypto:.*?inline:|a=ice-pwd:|Conclave-(?:Link|Code|Seat):)([^\r\n]*)`)
 
-// discreet is a copy of a message, without its secrets, and without the digits that a telephone sends by INFO: they
-// may be an access code.
-func discreet(raw []byte) []byte {
+// redacted returns a copy of a message without its secrets, and without DTMF digits in INFO, which may be an access code.
+func redacted(raw []byte) []byte {
 	text := bytes.Clone(raw)
 	for _, at := range secrets.FindAllSubmatchIndex(text, -1) {
 		copy(text[at[2]:at[3]], bytes.Repeat([]byte("x"), at[3]-at[2])) // so Content-Length stays right

@@ -8,12 +8,12 @@ import (
 	"github.com/jonboulle/clockwork"
 )
 
-// mostUnclaimed INVITEs may wait for somebody to take them for a call. When that many do, the oldest is
+// maxUnclaimed INVITEs may wait for somebody to take them for a call. When that many do, the oldest is
 // forgotten: it was answered without one.
-const mostUnclaimed = 1024
+const maxUnclaimed = 1024
 
-// Book has the logs of the calls that go on at a node. It is safe for concurrent use. A nil one has none.
-type Book struct {
+// Tracker holds the logs of a node's live calls. It is safe for concurrent use. A nil Tracker has none.
+type Tracker struct {
 	node  string
 	clock clockwork.Clock
 
@@ -33,19 +33,18 @@ type dialog struct {
 	last    summary
 }
 
-// over says whether nothing more is to come: an answered INVITE ends with the response to a BYE, and a refused
-// one with an ACK.
+// over reports whether the dialog is complete: an answered INVITE ends with the response to a BYE, and a refused one with an ACK.
 func (d *dialog) over() bool {
 	return d.last.method == "" || d.last.method == "BYE" && d.last.status >= 200 || d.last.method == "ACK" && !d.up
 }
 
-// NewBook makes a book for a node.
-func NewBook(node string, clock clockwork.Clock) *Book {
-	return &Book{node: node, clock: clock, dialogs: map[string]*dialog{}}
+// NewTracker makes a book for a node.
+func NewTracker(node string, clock clockwork.Clock) *Tracker {
+	return &Tracker{node: node, clock: clock, dialogs: map[string]*dialog{}}
 }
 
 // Observe takes a message. It does not wait, and does not keep raw. It is a signaling.Config.Observe.
-func (b *Book) Observe(sent bool, peer netip.AddrPort, raw []byte) {
+func (b *Tracker) Observe(sent bool, peer netip.AddrPort, raw []byte) {
 	id := callIDOf(raw)
 	if id == nil {
 		return
@@ -60,7 +59,7 @@ func (b *Book) Observe(sent bool, peer netip.AddrPort, raw []byte) {
 	if !ok {
 		return
 	}
-	// With the same Call-ID, a telephone calls again that was asked for its password.
+	// A challenged phone retries with the same Call-ID.
 	if !sent && s.initial && s.method == "INVITE" && (d == nil || s.cseq != d.invite && !d.up) {
 		d = &dialog{log: b.newLog(), callID: strings.Clone(string(id)), invite: s.cseq}
 		d.peer = d.log.meet(Peer{})
@@ -75,9 +74,9 @@ func (b *Book) Observe(sent bool, peer netip.AddrPort, raw []byte) {
 }
 
 // wait keeps a dialog until somebody claims it.
-func (b *Book) wait(d *dialog) {
+func (b *Tracker) wait(d *dialog) {
 	b.unclaimed = append(b.unclaimed, d)
-	if len(b.unclaimed) > mostUnclaimed {
+	if len(b.unclaimed) > maxUnclaimed {
 		if oldest := b.unclaimed[0]; !oldest.claimed {
 			b.forget(oldest)
 		}
@@ -86,7 +85,7 @@ func (b *Book) wait(d *dialog) {
 	}
 }
 
-func (b *Book) forget(d *dialog) {
+func (b *Tracker) forget(d *dialog) {
 	if b.dialogs[d.callID] == d {
 		delete(b.dialogs, d.callID)
 	}
@@ -94,7 +93,7 @@ func (b *Book) forget(d *dialog) {
 
 // Claim is the log of a call that has come in, with the messages since its INVITE. Without a Call-ID it is that
 // of a call which this node makes.
-func (b *Book) Claim(callID string, from Peer) *Log {
+func (b *Tracker) Claim(callID string, from Peer) *Log {
 	if b == nil {
 		return nil
 	}
@@ -114,4 +113,4 @@ func (b *Book) Claim(callID string, from Peer) *Log {
 	return d.log
 }
 
-func (b *Book) newLog() *Log { return &Log{book: b} }
+func (b *Tracker) newLog() *Log { return &Log{tracker: b} }

@@ -13,8 +13,8 @@ import (
 )
 
 var (
-	began     = time.Date(2027, 1, 2, 3, 4, 5, 0, time.UTC)
-	telephone = netip.MustParseAddrPort("192.0.2.1:5060")
+	began = time.Date(2027, 1, 2, 3, 4, 5, 0, time.UTC)
+	phone = netip.MustParseAddrPort("192.0.2.1:5060")
 )
 
 // sip is a message of a call: "INVITE 1", or "200 OK / INVITE 1".
@@ -32,7 +32,7 @@ func sip(callID, what string, more ...string) []byte {
 	return []byte(strings.Join(lines, "\r\n") + "\r\n\r\n")
 }
 
-// told are the messages of steps as text.
+// told returns the messages of steps as text.
 func told(t *testing.T, details ...string) string {
 	t.Helper()
 	var steps []store.CallStep
@@ -69,8 +69,8 @@ func told(t *testing.T, details ...string) string {
 const offer = "v=0\r\no=- 1 1 IN IP4 192.0.2.1\r\ns=secret\r\nm=audio 4000 RTP/AVP 8 0 96 101\r\na=rtpmap:96 opus/48000/2\r\na=rtpmap:101 telephone-event/8000\r\n"
 
 func TestMessagesOfACall(t *testing.T) {
-	b := NewBook("n1", clockwork.NewFakeClockAt(began))
-	seen := func(sent bool, raw []byte) { b.Observe(sent, telephone, raw) }
+	b := NewTracker("n1", clockwork.NewFakeClockAt(began))
+	seen := func(sent bool, raw []byte) { b.Observe(sent, phone, raw) }
 	invite := append(sip("a@b", "INVITE 1", "Authorization: Digest secret", "Content-Type: application/sdp"), offer...)
 	seen(false, invite)
 	seen(true, sip("a@b", "100 Trying / INVITE 1"))
@@ -123,17 +123,17 @@ func TestMessagesOfACall(t *testing.T) {
 	}
 }
 
-// A telephone that was asked for its password calls again with the same Call-ID.
+// A challenged phone retries with the same Call-ID.
 func TestSecondCallWithTheSameCallID(t *testing.T) {
-	b := NewBook("n1", clockwork.NewFakeClockAt(began))
-	b.Observe(false, telephone, sip("x", "INVITE 1"))
+	b := NewTracker("n1", clockwork.NewFakeClockAt(began))
+	b.Observe(false, phone, sip("x", "INVITE 1"))
 	first := b.Claim("x", Peer{Kind: Caller})
-	b.Observe(true, telephone, sip("x", "401 Unauthorized / INVITE 1"))
-	b.Observe(false, telephone, sip("x", "ACK 1"))
-	b.Observe(false, telephone, sip("x", "INVITE 2"))
+	b.Observe(true, phone, sip("x", "401 Unauthorized / INVITE 1"))
+	b.Observe(false, phone, sip("x", "ACK 1"))
+	b.Observe(false, phone, sip("x", "INVITE 2"))
 	second := b.Claim("x", Peer{Kind: Caller})
 	first.Close()
-	b.Observe(true, telephone, sip("x", "200 OK / INVITE 2"))
+	b.Observe(true, phone, sip("x", "200 OK / INVITE 2"))
 	if got := told(t, first.Take(true)); got != "<caller INVITE\n>caller INVITE 401 Unauthorized\n<caller ACK\n" {
 		t.Errorf("first:\n%s", got)
 	}
@@ -142,41 +142,41 @@ func TestSecondCallWithTheSameCallID(t *testing.T) {
 	}
 }
 
-// However many messages there are, what is kept is bounded: how the call began, and how it ended.
+// The log is bounded: it keeps a call's first and last messages.
 func TestBounds(t *testing.T) {
-	b := NewBook("n1", clockwork.NewFakeClockAt(began))
-	for i := range 3 * mostUnclaimed {
-		b.Observe(false, telephone, sip(fmt.Sprint("stranger ", i), "INVITE 1"))
+	b := NewTracker("n1", clockwork.NewFakeClockAt(began))
+	for i := range 3 * maxUnclaimed {
+		b.Observe(false, phone, sip(fmt.Sprint("stranger ", i), "INVITE 1"))
 	}
-	if len(b.dialogs) != mostUnclaimed || len(b.unclaimed) != mostUnclaimed {
+	if len(b.dialogs) != maxUnclaimed || len(b.unclaimed) != maxUnclaimed {
 		t.Errorf("%d dialogs, %d unclaimed", len(b.dialogs), len(b.unclaimed))
 	}
 	l := b.Claim("long", Peer{Kind: Caller})
 	for i := range 1000 {
-		b.Observe(false, telephone, sip("long", fmt.Sprint("INFO ", i)))
+		b.Observe(false, phone, sip("long", fmt.Sprint("INFO ", i)))
 	}
-	for i := range 2 * mostPeers {
+	for i := range 2 * maxPeers {
 		l.Follow(fmt.Sprint("leg ", i), Peer{Kind: Node})
 	}
 	first, last := l.Take(false), l.Take(true)
-	if got := strings.Count(told(t, first, last), "INFO"); got != mostFirst+mostLast {
+	if got := strings.Count(told(t, first, last), "INFO"); got != maxFirst+maxLast {
 		t.Errorf("%d messages are kept", got)
 	}
-	if !strings.HasSuffix(told(t, last), fmt.Sprint(1000-mostFirst-mostLast, " omitted\n")) || len(l.peers) != mostPeers {
+	if !strings.HasSuffix(told(t, last), fmt.Sprint(1000-maxFirst-maxLast, " omitted\n")) || len(l.peers) != maxPeers {
 		t.Errorf("%s, %d peers", last[len(last)-60:], len(l.peers))
 	}
 }
 
 func TestWhatIsNoMessage(t *testing.T) {
-	b := NewBook("n1", clockwork.NewFakeClockAt(began))
+	b := NewTracker("n1", clockwork.NewFakeClockAt(began))
 	l := b.Claim("x", Peer{})
 	for _, raw := range []string{"", "\r\n", "INVITE", "i: x", "SIP/2.0 abc\r\ni: x\r\n\r\n", "BYE x SIP/2.0\r\nCall-ID: x\r\nCSeq: many BYE\r\n\r\n", "BYE x SIP/2.0\r\nCall-ID: x\r\n\r\n"} {
-		b.Observe(false, telephone, []byte(raw))
+		b.Observe(false, phone, []byte(raw))
 	}
 	if got := l.Take(true); got != "" {
 		t.Error(got)
 	}
-	var none *Book
+	var none *Tracker
 	nobody := none.Claim("x", Peer{})
 	nobody.Follow("y", Peer{})
 	nobody.Close()
@@ -201,13 +201,13 @@ func TestMediaInAWord(t *testing.T) {
 	}
 }
 
-// What a message costs its call.
+// The cost of tracing one message.
 func BenchmarkObserve(b *testing.B) {
-	book := NewBook("n1", clockwork.NewRealClock())
+	tracker := NewTracker("n1", clockwork.NewRealClock())
 	raw := append(sip("x", "INVITE 1", "Content-Type: application/sdp"), offer...)
-	l := book.Claim("x", Peer{})
+	l := tracker.Claim("x", Peer{})
 	for b.Loop() {
-		book.Observe(true, telephone, raw)
+		tracker.Observe(true, phone, raw)
 	}
 	_ = l.Take(true)
 }

@@ -7,23 +7,23 @@ import (
 )
 
 const (
-	// mostFirst messages of a call are kept, and mostLast of those behind them: how it began and how it ended.
-	mostFirst, mostLast = 100, 40
-	// mostPeers a call may have; the messages of further ones count as the last one's.
-	mostPeers = 16
+	// maxFirst messages of a call are kept, and maxLast of those behind them: how it began and how it ended.
+	maxFirst, maxLast = 100, 40
+	// maxPeers a call may have; the messages of further ones count as the last one's.
+	maxPeers = 16
 	// copies of a message are looked for among so many before it.
 	copiesWithin = 8
 )
 
 // Kinds of peers.
 const (
-	Caller    = "caller"
-	Telephone = "telephone" // that was called
-	Carrier   = "carrier"
-	Node      = "node"
+	Caller  = "caller"
+	Phone   = "telephone" // that was called
+	Carrier = "carrier"
+	Node    = "node"
 )
 
-// Peer is who is at the other end of a dialog.
+// Peer is the remote end of a dialog.
 type Peer struct {
 	Kind    string `json:"k"`
 	Name    string `json:"n,omitempty"`
@@ -36,7 +36,7 @@ type Message struct {
 	Peer   int    `json:"p"`           // among those of the part
 	Sent   bool   `json:"s,omitempty"` // by this node
 	Method string `json:"m"`           // of a response: of the request that it answers
-	Status int    `json:"c,omitempty"` // 0: it is a request
+	Status int    `json:"c,omitempty"` // 0 for a request
 	Reason string `json:"r,omitempty"`
 	CSeq   uint32 `json:"q"`
 	Media  string `json:"d,omitempty"`
@@ -48,7 +48,7 @@ func (m Message) At() time.Time { return time.UnixMicro(m.Micros).UTC() }
 
 // Log has the messages of one call that have not been taken yet. The methods of a nil one do nothing.
 type Log struct {
-	book    *Book
+	tracker *Tracker
 	dialogs []*dialog
 
 	// Guarded by the book's lock.
@@ -64,20 +64,20 @@ func (l *Log) Follow(callID string, p Peer) {
 	if l == nil {
 		return
 	}
-	l.book.mu.Lock()
-	defer l.book.mu.Unlock()
+	l.tracker.mu.Lock()
+	defer l.tracker.mu.Unlock()
 	l.follow(callID, p)
 }
 
 func (l *Log) follow(callID string, p Peer) {
 	d := &dialog{log: l, callID: callID, claimed: true, peer: l.meet(p)}
 	l.dialogs = append(l.dialogs, d)
-	l.book.dialogs[callID] = d
+	l.tracker.dialogs[callID] = d
 }
 
 // meet is the place of a peer.
 func (l *Log) meet(p Peer) int {
-	if len(l.peers) < mostPeers {
+	if len(l.peers) < maxPeers {
 		l.peers = append(l.peers, p)
 	}
 	return len(l.peers) - 1
@@ -91,7 +91,7 @@ func (l *Log) add(at time.Time, sent bool, peer int, address netip.AddrPort, s s
 	m := Message{Micros: at.UnixMicro(), Peer: peer, Sent: sent, Method: s.method, Status: s.status, Reason: s.reason, CSeq: s.cseq,
 		Media: s.media}
 	list := &l.first
-	if l.total >= mostFirst {
+	if l.total >= maxFirst {
 		list = &l.last
 	}
 	for i := len(*list) - 1; i >= max(0, len(*list)-copiesWithin); i-- {
@@ -103,21 +103,20 @@ func (l *Log) add(at time.Time, sent bool, peer int, address netip.AddrPort, s s
 	}
 	l.total++
 	*list = append(*list, m)
-	if len(l.last) > mostLast {
+	if len(l.last) > maxLast {
 		l.last = slices.Delete(l.last, 0, 1)
 		l.omitted++
 	}
 }
 
-// Take returns the messages since it was last called, as the detail of a step; empty: there are none. Of a call
-// with very many, the last ones come at its end.
+// Take returns the messages since its last call as the detail of a step, or "". If a call has very many, the last ones come at its end.
 func (l *Log) Take(end bool) string {
 	if l == nil {
 		return ""
 	}
-	l.book.mu.Lock()
-	defer l.book.mu.Unlock()
-	p := part{Node: l.book.node, Peers: l.peers, Messages: l.first}
+	l.tracker.mu.Lock()
+	defer l.tracker.mu.Unlock()
+	p := part{Node: l.tracker.node, Peers: l.peers, Messages: l.first}
 	l.first = nil
 	if end {
 		p.Messages, p.Omitted = append(p.Messages, l.last...), l.omitted
@@ -129,13 +128,13 @@ func (l *Log) Take(end bool) string {
 	return p.encode()
 }
 
-// Settled says whether all dialogs have come to their end.
+// Settled reports whether all dialogs have ended.
 func (l *Log) Settled() bool {
 	if l == nil {
 		return true
 	}
-	l.book.mu.Lock()
-	defer l.book.mu.Unlock()
+	l.tracker.mu.Lock()
+	defer l.tracker.mu.Unlock()
 	return !slices.ContainsFunc(l.dialogs, func(d *dialog) bool { return !d.over() })
 }
 
@@ -144,9 +143,9 @@ func (l *Log) Close() {
 	if l == nil {
 		return
 	}
-	l.book.mu.Lock()
-	defer l.book.mu.Unlock()
+	l.tracker.mu.Lock()
+	defer l.tracker.mu.Unlock()
 	for _, d := range l.dialogs {
-		l.book.forget(d)
+		l.tracker.forget(d)
 	}
 }

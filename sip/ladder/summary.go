@@ -7,10 +7,10 @@ import (
 	"unicode"
 )
 
-// summary is what is read of a message.
+// summary holds the traced fields of a message.
 type summary struct {
-	method  string // of a response: of the request that it answers
-	status  int    // 0: it is a request
+	method  string // for a response, that of its request
+	status  int    // 0 for a request
 	reason  string
 	cseq    uint32
 	initial bool // it belongs to no dialog yet
@@ -18,12 +18,12 @@ type summary struct {
 }
 
 const (
-	// longestReason is how much of a reason phrase is kept, and mostCodecs how many codecs are named.
-	longestReason = 60
-	mostCodecs    = 3
+	// maxReason limits the length of a reason phrase, and maxCodecs the number of codecs listed.
+	maxReason = 60
+	maxCodecs = 3
 )
 
-// callIDOf finds the Call-ID, which decides whether the rest is looked at. It copies nothing.
+// callIDOf finds the Call-ID, which decides whether the rest is parsed. It copies nothing.
 func callIDOf(raw []byte) []byte {
 	for len(raw) > 0 {
 		var line []byte
@@ -46,7 +46,7 @@ func isNamed(name []byte, long, short string) bool {
 	return len(name) == len(long) && strings.EqualFold(string(name), long) || len(name) == len(short) && strings.EqualFold(string(name), short)
 }
 
-// summarize reads a message; false: it is none that is understood.
+// summarize parses a message. ok is false if that fails.
 func summarize(raw []byte) (s summary, ok bool) {
 	head, body, _ := bytes.Cut(bytes.TrimLeft(raw, "\r\n"), []byte("\r\n\r\n"))
 	first, rest, _ := bytes.Cut(head, []byte("\r\n"))
@@ -74,13 +74,13 @@ func summarize(raw []byte) (s summary, ok bool) {
 		if err != nil {
 			return s, false
 		}
-		s.status, s.reason, s.initial = status, readable(reason, longestReason), false
+		s.status, s.reason, s.initial = status, readable(reason, maxReason), false
 	}
 	s.media = mediaOf(body)
 	return s, s.method != ""
 }
 
-// readable is text from outside as it can be shown, and no longer than it may be.
+// readable sanitizes and truncates untrusted text for display.
 func readable(text string, most int) string {
 	text = strings.Map(func(r rune) rune {
 		if !unicode.IsPrint(r) {
@@ -94,11 +94,10 @@ func readable(text string, most int) string {
 	return text
 }
 
-// fixed are the names of payload types that need no rtpmap (RFC 3551).
-var fixed = map[string]string{"0": "PCMU", "3": "GSM", "4": "G723", "8": "PCMA", "9": "G722", "18": "G729"}
+// staticPayloadTypes names the payload types that need no rtpmap (RFC 3551).
+var staticPayloadTypes = map[string]string{"0": "PCMU", "3": "GSM", "4": "G723", "8": "PCMA", "9": "G722", "18": "G729"}
 
-// mediaOf says in a word what a session description has of audio: the codecs, the preferred first, or that the
-// telephone holds the call.
+// mediaOf summarizes the audio of an SDP body: the codecs in order of preference, or that the call is on hold.
 func mediaOf(body []byte) string {
 	if !bytes.HasPrefix(body, []byte("v=0")) {
 		return ""
@@ -128,14 +127,14 @@ func mediaOf(body []byte) string {
 	for _, t := range types {
 		name := names[t]
 		if name == "" {
-			name = fixed[t]
+			name = staticPayloadTypes[t]
 		}
 		if name != "" && !strings.EqualFold(name, "telephone-event") && !strings.EqualFold(name, "CN") {
 			codecs = append(codecs, readable(name, 12))
 		}
 	}
-	if len(codecs) > mostCodecs {
-		codecs = append(codecs[:mostCodecs], "…")
+	if len(codecs) > maxCodecs {
+		codecs = append(codecs[:maxCodecs], "…")
 	}
 	if word != "" {
 		codecs = append(codecs, word)

@@ -21,10 +21,9 @@ type Users interface {
 	SIPUser(ctx context.Context, realm, username string) (store.SIPUser, error)
 }
 
-// ChallengerConfig says how callers are challenged.
+// ChallengerConfig configures digest challenges.
 type ChallengerConfig struct {
-	// Realm is what users are shown and what their hashes are made with: changing
-	// it makes all passwords invalid. Printable ASCII without " and \.
+	// Realm is shown to users and is part of their hashes, so changing it invalidates all passwords. Printable ASCII without " and \.
 	Realm string
 	// NonceLife is how long a nonce may be used: at least 1 s. Longer saves round
 	// trips; it does not weaken anything, since each count is good only once.
@@ -32,15 +31,12 @@ type ChallengerConfig struct {
 	// MaxNonces is how many nonces in use are remembered, some 100 bytes each. Past
 	// it the callers longest there are challenged once more.
 	MaxNonces int
-	// Algorithms are offered in this order: "SHA-256", "MD5" or both. RFC 8760
-	// wants both, the stronger first; but a telephone that does not know SHA-256 may
-	// fail at the mere sight of it (baresip 1.0 does) or look at the first challenge
-	// only (SIPp 3.6 does).
+	// Algorithms are offered in this order: "SHA-256", "MD5" or both. RFC 8760 wants both, the stronger first. But a phone without SHA-256
+	// may fail when it is offered (baresip 1.0), or read only the first challenge (SIPp 3.6).
 	Algorithms []string
 }
 
-// DefaultChallengerConfig is nonces of five minutes, 65,536 of them (7 MB), and the
-// algorithm that every telephone can do.
+// DefaultChallengerConfig allows 65,536 nonces (7 MB) of five minutes, and offers the algorithm that every phone supports.
 func DefaultChallengerConfig(realm string) ChallengerConfig {
 	return ChallengerConfig{Realm: realm, NonceLife: 5 * time.Minute, MaxNonces: 65536, Algorithms: []string{"MD5"}}
 }
@@ -93,7 +89,7 @@ func (c *Challenger) Challenges(source netip.Addr, stale bool) []string {
 	return values
 }
 
-// Outcome is what came of the credentials.
+// Outcome is the result of checking credentials.
 type Outcome uint8
 
 const (
@@ -118,7 +114,7 @@ type Verdict struct {
 	Username string
 }
 
-// Request is what Verify needs of a SIP request.
+// Request holds the parts of a SIP request that Verify needs.
 type Request struct {
 	Authorization []string // values of the Authorization or Proxy-Authorization headers
 	Method        string
@@ -126,10 +122,9 @@ type Request struct {
 	Source        netip.Addr
 }
 
-// Verify checks the credentials of a request. An error means that users could not be
-// asked: answer 503. The answer and the work are the same for a wrong password and
-// for a user who does not exist. Wrong is only said of a caller who has got an answer
-// at its source address, so a forged address cannot get its owner locked out.
+// Verify checks the credentials of a request. An error means that the user lookup failed: respond with 503. A wrong password and an
+// unknown user get the same result for the same work. Wrong is returned only for a caller who has received a response at its source
+// address, so a forged address cannot lock its owner out.
 func (c *Challenger) Verify(ctx context.Context, r Request, users Users) (Verdict, error) {
 	given, outcome := parseCredentials(r.Authorization, c.config.Realm)
 	if given == nil {

@@ -239,8 +239,7 @@ func TestPicksTheCredentialsOfItsRealm(t *testing.T) {
 	}
 }
 
-// An expired nonce is told apart from a wrong password, so that phones retry
-// without asking their user.
+// An expired nonce is distinguished from a wrong password, so that phones retry without asking their user.
 func TestExpiredNonceIsStale(t *testing.T) {
 	c, clock := newChallenger(t, 10)
 	phone := newClient(t, c.Challenges(source, false)[0], "alice", password)
@@ -363,7 +362,7 @@ func FuzzVerify(f *testing.F) {
 	})
 }
 
-// What stands in for the hash of a user who has none opens nothing.
+// The placeholder for a user's missing hash authenticates nobody.
 func TestStandInHashIsNoPassword(t *testing.T) {
 	for _, name := range []string{"bob", "hashless"} {
 		for i, challenge := range []int{0, 1} {

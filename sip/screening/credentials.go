@@ -33,9 +33,8 @@ var algorithms = [...]algorithm{
 	{"MD5", 2 * md5.Size, func(u store.SIPUser) string { return u.HA1MD5 }},
 }
 
-// HA1 is what is kept of a password: the hex MD5 and SHA-256 of
-// username:realm:password (RFC 7616 section 3.4.2). Who has one can log in with it
-// in this realm: it is a secret like the password.
+// HA1 returns the stored form of a password: the hex MD5 and SHA-256 of username:realm:password (RFC 7616 section 3.4.2). Either suffices
+// to log in to this realm, so they are as secret as the password.
 func HA1(username, realm, password string) (md5Hex, sha256Hex string) {
 	return algorithms[1].hash(username, realm, password), algorithms[0].hash(username, realm, password)
 }
@@ -68,7 +67,7 @@ type credentials struct {
 	count     uint32
 }
 
-// response is what the right answer would be (RFC 7616 section 3.4.1; without qop RFC 2617 section 3.2.2.1).
+// response computes the expected digest response (RFC 7616 section 3.4.1; without qop RFC 2617 section 3.2.2.1).
 func (a algorithm) response(ha1, method string, c *credentials) string {
 	if c.count == uncounted {
 		return a.hash(strings.ToLower(ha1), c.Nonce, a.hash(method, c.URI))
@@ -191,13 +190,12 @@ func checkable(given *digest.Credentials) *credentials {
 	return nil
 }
 
-// sameUser says whether two SIP URIs have the same user part. RFC 7616 section 3.4.6
-// wants the whole to be the same; but proxies on the way rewrite host, port and
-// parameters, and what must not be swapped is the number that is called.
+// sameUser reports whether two SIP URIs have the same user part. RFC 7616 section 3.4.6 compares whole URIs, but proxies rewrite host,
+// port and parameters, and only the called number needs protection.
 func sameUser(a, b string) bool { return a == b || userPart(a) == userPart(b) }
 
-// userPart is what stands before the "@" of a SIP URI, or the number of a tel URI,
-// without password and parameters. A URI without it, as of REGISTER, has none.
+// userPart returns the user of a SIP URI or the number of a tel URI, without password and parameters. A SIP URI without "@", as in
+// REGISTER, has none.
 func userPart(uri string) string {
 	scheme, rest, _ := strings.Cut(uri, ":")
 	user, _, ok := strings.Cut(rest, "@")

@@ -9,16 +9,14 @@ import (
 	"github.com/jonboulle/clockwork"
 )
 
-// Guard counts wrong guesses, of passwords and of access codes, and locks out who makes too many.
-// It is safe for concurrent use.
+// Guard counts wrong passwords and access codes, and locks out callers with too many. It is safe for concurrent use.
 //
-// A guesser is locked out for itself, and with its network if that lets callers claim any number.
-// What more callers have in common, an account or a code space, is never locked out. While it sees
-// far more wrong guesses than people make by mistake, it is strained: then a guesser's first wrong
-// guess uses up all its free ones.
+// A guesser is locked out individually, and with its network if that lets callers claim any number. An account or a code space, which many
+// callers share, is never locked out. While it sees far more wrong guesses than typos explain, it is strained: a guesser's first wrong
+// guess then uses up all its free ones.
 //
-// It remembers at most GuardConfig.Capacity keys. When it is full, the key whose last wrong guess
-// is longest ago is forgotten, but none that is locked out.
+// It remembers at most GuardConfig.Capacity keys. When full, it evicts the key whose last wrong guess is oldest, but never a locked-out
+// one.
 type Guard struct {
 	config GuardConfig
 	clock  clockwork.Clock
@@ -28,7 +26,7 @@ type Guard struct {
 	order    *list.List            // by last wrong guess, the oldest first
 	deferred map[Key]int           // guesses that wait to be judged
 	repeats  repeats
-	news     news
+	updates  updates
 	wrong    uint64
 	evicted  uint64
 }
@@ -36,8 +34,7 @@ type Guard struct {
 const (
 	// maxLockout bounds Limit.Most.
 	maxLockout = 365 * 24 * time.Hour
-	// maxPassed is how many keys that are locked out are passed over to find one that can be
-	// forgotten.
+	// maxPassed is how many locked-out keys are skipped in search of one to evict.
 	maxPassed = 64
 )
 
@@ -45,12 +42,12 @@ const (
 type counter struct {
 	key      Key
 	failures int
-	rights   int       // that have not made up for a failure yet
-	since    time.Time // what failures has leaked is counted from here
-	locked   time.Time // until
+	rights   int       // right guesses that have not offset a failure yet
+	since    time.Time // failures leak from this time on
+	locked   time.Time // end of the lockout
 }
 
-// NewGuard makes a guard that knows of no failures.
+// NewGuard returns an empty Guard.
 func NewGuard(c GuardConfig, clock clockwork.Clock) (*Guard, error) {
 	if c.Capacity < 1 {
 		return nil, fmt.Errorf("guard capacity %d: it must be at least 1", c.Capacity)
@@ -62,22 +59,21 @@ func NewGuard(c GuardConfig, clock clockwork.Clock) (*Guard, error) {
 		}
 	}
 	return &Guard{config: c, clock: clock, keys: map[Key]*list.Element{}, order: list.New(), deferred: map[Key]int{},
-		repeats: repeats{known: map[string]bool{}}, news: newNews()}, nil
+		repeats: repeats{known: map[string]bool{}}, updates: newUpdates()}, nil
 }
 
-// Ruling is what comes of a guess.
+// Ruling is the outcome of a guess.
 type Ruling struct {
 	Accepted bool
-	// Ignored: the guesser was locked out, so the guess counts as wrong, and for nothing else.
+	// Ignored means that the guesser was locked out, so the guess fails and is not counted.
 	Ignored bool
-	// Locked is for how long this wrong guess locks the guesser out; 0: not at all.
+	// Locked is the length of the lockout that this wrong guess starts, or 0.
 	Locked time.Duration
-	// Strains: with this wrong guess there are far more than people make by mistake.
+	// Strains means that, with this wrong guess, there are far more than typos explain.
 	Strains bool
 }
 
-// Judge decides about a guess and counts it. Guesses made at the same time are judged one after
-// the other, so that nobody gets more of them by that.
+// Judge decides on a guess and counts it. Concurrent guesses are serialized, so they gain no extra tries.
 func (g *Guard) Judge(who Guesser, right bool) Ruling {
 	g.mu.Lock()
 	defer g.mu.Unlock()
@@ -92,15 +88,14 @@ func (g *Guard) Judge(who Guesser, right bool) Ruling {
 	return g.fail(who, now)
 }
 
-// Locked says whether a guess would be ignored.
+// Locked reports whether a guess would be ignored.
 func (g *Guard) Locked(who Guesser) bool {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	return g.isLocked(who, g.clock.Now())
 }
 
-// Strained says whether something that the guesser shares with others sees far more wrong guesses
-// than people make by mistake.
+// Strained reports whether one of the guesser's shared keys sees far more wrong guesses than typos explain.
 func (g *Guard) Strained(who Guesser) bool {
 	g.mu.Lock()
 	defer g.mu.Unlock()
@@ -125,7 +120,7 @@ func (g *Guard) isStrained(who Guesser, now time.Time) bool {
 	return false
 }
 
-// over says whether a key is locked out, or strained.
+// over reports whether a key is locked out or strained.
 func (g *Guard) over(k Key, now time.Time) bool {
 	e, known := g.keys[k]
 	return known && e.Value.(*counter).locked.After(now)
@@ -149,7 +144,7 @@ func (g *Guard) fail(who Guesser, now time.Time) (r Ruling) {
 		if until := g.count(k, count, now); k.Kind.locks() {
 			r.Locked = max(r.Locked, until.Sub(now))
 		}
-		g.news.wrong(k, count)
+		g.updates.wrong(k, count)
 	}
 	r.Strains = !strained && g.isStrained(who, now)
 	return r
@@ -165,19 +160,18 @@ func (g *Guard) count(k Key, failures int, now time.Time) time.Time {
 	return c.locked
 }
 
-// succeed lets a right guess make up for wrong ones: typing errors put right. It does not make up
-// for all, or else who has one good code could try others for ever between uses of it. A lock that
-// is running goes on.
+// succeed lets a right guess offset wrong ones, as corrected typos. It does not offset all, or a caller with one valid code could try
+// others forever between its uses. A running lockout continues.
 func (g *Guard) succeed(who Guesser, now time.Time) {
 	for _, k := range who.keys() {
-		if g.makeUp(k, 1, now) {
-			g.news.right(k)
+		if g.credit(k, 1, now) {
+			g.updates.right(k)
 		}
 	}
 }
 
-// makeUp counts right guesses of a key; false: it has no wrong ones.
-func (g *Guard) makeUp(k Key, rights int, now time.Time) bool {
+// credit counts right guesses of a key. It returns false if the key has no wrong ones.
+func (g *Guard) credit(k Key, rights int, now time.Time) bool {
 	e, known := g.keys[k]
 	if !known {
 		return false
@@ -194,7 +188,7 @@ func (g *Guard) makeUp(k Key, rights int, now time.Time) bool {
 	return true
 }
 
-// counter returns the key's counter, a new one if need be, as the youngest; nil: there is no room.
+// counter finds or creates the key's counter, and marks it most recent. It returns nil if there is no room.
 func (g *Guard) counter(k Key, now time.Time) *counter {
 	if e, known := g.keys[k]; known {
 		g.order.MoveToBack(e)
@@ -208,7 +202,7 @@ func (g *Guard) counter(k Key, now time.Time) *counter {
 	return c
 }
 
-// forget makes room for another key; false: there is none.
+// forget evicts a key to make room, and reports whether it could.
 func (g *Guard) forget(now time.Time) bool {
 	g.evicted++
 	for range min(maxPassed, g.order.Len()) {

@@ -25,10 +25,10 @@ func newGuard(t interface{ Fatal(...any) }, c GuardConfig) (*Guard, *clockwork.F
 
 func number(text string) telephone.Number { return telephone.Country{}.Read(text) }
 
-// caller is one whom a trusted gateway sends.
+// caller returns a guesser behind a trusted gateway.
 func caller(text string) Guesser { return ByNumber(number(text)).At("main") }
 
-// guess is how many wrong guesses are counted before the guesser is locked out, at most most.
+// guess returns how many wrong guesses are counted before the lockout, up to most.
 func guess(g *Guard, who Guesser, most int) (counted int) {
 	for range most {
 		r := g.Judge(who, false)
@@ -40,8 +40,7 @@ func guess(g *Guard, who Guesser, most int) (counted int) {
 	return counted
 }
 
-// A few typing errors have no consequence; then each failure locks out twice as
-// long, up to the most.
+// A few typos have no consequence; then each failure doubles the lockout, up to the maximum.
 func TestLockoutGrows(t *testing.T) {
 	g, clock := newGuard(t, DefaultGuardConfig())
 	who := caller("491701234567")
@@ -106,7 +105,7 @@ func TestSuccessTakesBackOne(t *testing.T) {
 	}
 }
 
-// What callers can choose makes no new caller of an old one, and no caller is taken for another.
+// A caller cannot get a new key by changing fields that it controls, and different callers have different keys.
 func TestWhoIsCounted(t *testing.T) {
 	at := netip.MustParseAddr
 	same := map[string][]Guesser{
@@ -146,8 +145,8 @@ func (g Guesser) self() Key {
 	return *g.Self
 }
 
-// A gateway has 1,000 callers, of whom one guesses: the others are not hindered, also when they
-// mistype, and the guesser is locked out. That one cannot help itself by a plus sign.
+// One of a gateway's 1,000 callers guesses and is locked out; adding a plus sign does not help it. The others are unaffected, even when
+// they mistype.
 func TestOneGuesserOfAGateway(t *testing.T) {
 	g, _ := newGuard(t, DefaultGuardConfig())
 	got := guess(g, caller("+4989100000"), 1000) + guess(g, caller("4989100000"), 1000) + guess(g, caller("+49 89 100000"), 1000)
@@ -165,7 +164,7 @@ func TestOneGuesserOfAGateway(t *testing.T) {
 	}
 }
 
-// Who may claim any number is locked out with its network if it claims many, and alone if not.
+// A caller who may claim any number is locked out with its network if it claims many, and otherwise alone.
 func TestClaimedNumbers(t *testing.T) {
 	g, _ := newGuard(t, DefaultGuardConfig())
 	from := func(i int, address string) Guesser {
@@ -189,8 +188,8 @@ func TestClaimedNumbers(t *testing.T) {
 	}
 }
 
-// Who takes a new number for each guess strains the code space: then each caller gets fewer tries,
-// and who keys in the right code gets in. It ends when the guessing does, also if people mistype.
+// A new number for each guess strains the code space: each caller then gets fewer tries, but the right code still works. That ends with
+// the guessing, even if people mistype.
 func TestStrainedCodeSpace(t *testing.T) {
 	g, clock := newGuard(t, DefaultGuardConfig())
 	strained := 0
@@ -225,8 +224,8 @@ func TestStrainedCodeSpace(t *testing.T) {
 	}
 }
 
-// Failing on purpose does not lock out the owner of an account, and a telephone with a wrong
-// password does not lock out the others of its office; who tries many users is locked out.
+// Deliberate failures do not lock out an account's owner, and a phone with a wrong password does not lock out its office. A caller who
+// tries many users is locked out.
 func TestPasswords(t *testing.T) {
 	g, _ := newGuard(t, DefaultGuardConfig())
 	office, away := netip.MustParseAddr("192.0.2.1"), netip.MustParseAddr("198.51.100.1")
@@ -285,19 +284,18 @@ func TestFullTable(t *testing.T) {
 	}
 }
 
-// Nodes that tell one another count together: a guesser gets no more tries by going from one to the
-// other. One that begins learns the rest.
+// Nodes that exchange updates count together, so switching nodes gains no tries. A starting node fetches the existing state.
 func TestNodesCountTogether(t *testing.T) {
 	a, _ := newGuard(t, DefaultGuardConfig())
 	b, clock := newGuard(t, DefaultGuardConfig())
 	who, got := caller("491"), 0
 	tell := func(from, to *Guard) {
-		text, err := json.Marshal(from.News())
+		text, err := json.Marshal(from.TakeUpdates())
 		var told []Count
 		if err := json.Unmarshal(text, &told); err != nil {
 			t.Fatal(err)
 		}
-		if to.Hear(told); err != nil {
+		if to.ApplyUpdates(told); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -311,15 +309,15 @@ func TestNodesCountTogether(t *testing.T) {
 		t.Errorf("%d guesses", got)
 	}
 	select {
-	case <-a.HasNews():
+	case <-a.HasUpdates():
 	default:
 		t.Error("no signal")
 	}
-	if a.Judge(caller("492"), true); len(a.HasNews()) > 0 {
+	if a.Judge(caller("492"), true); len(a.HasUpdates()) > 0 {
 		t.Error("a right code alone is news")
 	}
 	begins, its := newGuard(t, DefaultGuardConfig())
-	begins.Learn(a.Standings())
+	begins.Learn(a.KeyStates())
 	if !begins.Locked(who) {
 		t.Error("a node that begins lets the guesser guess")
 	}
@@ -328,14 +326,14 @@ func TestNodesCountTogether(t *testing.T) {
 	if r, same := begins.Judge(who, false), b.Judge(who, false); r != same || r.Locked != 20*time.Second {
 		t.Errorf("the next lock: %+v, elsewhere %+v", r, same)
 	}
-	b.Hear([]Count{{Key: Key{kinds, who.Self.ID}, Wrong: 9}, {Key: Key{KindCaller, "x"}, Wrong: 9}, {Key: *caller("493").Self, Wrong: -9, Right: -9}})
+	b.ApplyUpdates([]Count{{Key: Key{kinds, who.Self.ID}, Wrong: 9}, {Key: Key{KindCaller, "x"}, Wrong: 9}, {Key: *caller("493").Self, Wrong: -9, Right: -9}})
 	if b.Locked(caller("493")) {
 		t.Error("news that make no sense lock somebody out")
 	}
 }
 
-// Whatever the order of events, a guesser who never succeeds gets no more guesses
-// than the free ones, those that grew the lock, the leak's, and one a longest lock.
+// In any order of events, a guesser who never succeeds gets only the free guesses, those that grew the lockout, the leaked ones, and one
+// per maximum lockout.
 func TestGuessesAreBounded(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		limit := Limit{Free: rapid.IntRange(0, 5).Draw(t, "free"), Leak: time.Duration(rapid.IntRange(1, 600).Draw(t, "leak")) * time.Second, Rights: 1,

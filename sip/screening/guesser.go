@@ -10,15 +10,13 @@ import (
 	"github.com/conclave-voice/conclave/store/telephone"
 )
 
-// Key is one thing that wrong guesses are counted for. ID is a hash: of a fixed size, whatever
-// callers send, and the same at all nodes.
+// Key identifies a counter of wrong guesses. ID is a hash, so it has a fixed size and is the same at all nodes.
 type Key struct {
 	Kind Kind   `json:"Kind"`
 	ID   string `json:"ID"`
 }
 
-// idBytes of a hash are enough that nobody finds another text with the same. They have idLength
-// characters.
+// idBytes of a hash suffice to resist second preimages. They encode to idLength characters.
 const idBytes, idLength = 15, 20
 
 func newKey(kind Kind, parts ...string) Key {
@@ -26,25 +24,25 @@ func newKey(kind Kind, parts ...string) Key {
 	return Key{kind, base64.RawURLEncoding.EncodeToString(sum[:idBytes])}
 }
 
-// Guesser is who gives a code or a password. What callers can choose makes no new one of them: no
-// port, no spelling of a number and, unless a trusted network vouches for it, no number either.
+// Guesser identifies a caller who enters a code or a password. A caller cannot become a new guesser by changing its port, the spelling of
+// its number or, unless a trusted network vouches for it, the number.
 type Guesser struct {
-	Self   *Key  `json:"Self,omitempty"`   // nil: the caller cannot be told apart from others
-	Shared []Key `json:"Shared,omitempty"` // what it has in common with others
+	Self   *Key  `json:"Self,omitempty"`   // nil: the caller cannot be identified
+	Shared []Key `json:"Shared,omitempty"` // keys that it shares with other callers
 }
 
-// ByNumber is a caller whom a trusted network names. One who withholds the number even from us
-// cannot be told apart, and is not locked out for what others do.
+// ByNumber returns the guesser for a caller whom a trusted network identifies. A caller who withholds the number even from us cannot be
+// identified, and is not locked out for others' guesses.
 func ByNumber(number telephone.Number) Guesser {
 	name := fold(number.Key())
-	if slices.Contains(nobody, name) || strings.Trim(name, "0") == "" {
+	if slices.Contains(anonymousNames, name) || strings.Trim(name, "0") == "" {
 		return Guesser{}
 	}
 	return guesser(newKey(KindCaller, "number", name))
 }
 
-// nobody are what gateways write in the place of a number that they do not tell.
-var nobody = []string{"anonymous", "private", "restricted", "unavailable", "unknown", "withheld"}
+// anonymousNames are gateways' placeholders for a withheld number.
+var anonymousNames = []string{"anonymous", "private", "restricted", "unavailable", "unknown", "withheld"}
 
 // ByUser is a caller who has logged in with a password.
 func ByUser(realm, username string, from netip.Addr) Guesser {
@@ -63,8 +61,8 @@ func ByAccount(account string, claimed telephone.Number) Guesser {
 	return guesser(newKey(KindCaller, "account", account, fold(claimed.Key())), newKey(KindNetwork, "account", account))
 }
 
-// Login is who tries a password of a user. Behind a trusted network there are many callers: it is
-// not locked out for one of them.
+// Login returns the guesser for an attempt at a user's password. A trusted network has many callers, so it is not locked out for one of
+// them.
 func Login(realm, username string, from netip.Addr, trusted bool) Guesser {
 	realm, username, source := fold(realm), fold(username), network(from)
 	keys := []Key{
@@ -78,7 +76,7 @@ func Login(realm, username string, from netip.Addr, trusted bool) Guesser {
 	return g
 }
 
-// At is the guesser at the codes of a code space.
+// At scopes the guesser to the access codes of a code space.
 func (g Guesser) At(codeSpace string) Guesser {
 	return Guesser{g.Self, append(slices.Clone(g.Shared), newKey(KindCodeSpace, codeSpace))}
 }
@@ -92,10 +90,10 @@ func (g Guesser) AtMailbox(customer, mailbox, colleague string) Guesser {
 
 func guesser(self Key, shared ...Key) Guesser { return Guesser{&self, shared} }
 
-// fold makes one of the ways in which a name can be written.
+// fold normalizes the case and spacing of a name.
 func fold(name string) string { return strings.ToLower(strings.Join(strings.Fields(name), "")) }
 
-// network is what one customer of an internet provider usually has, or a part of it.
+// network returns the prefix that one ISP customer usually has, or a part of it.
 func network(addr netip.Addr) string {
 	addr = addr.Unmap().WithZone("")
 	bits := 24

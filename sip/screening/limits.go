@@ -6,8 +6,7 @@ import (
 	"github.com/conclave-voice/conclave/internal/pacing"
 )
 
-// Kind is what a [Key] stands for. Nodes of different releases tell one another of keys: a
-// number keeps its meaning.
+// Kind is the type of a [Key]. Nodes of different releases exchange keys, so the numbers must not change.
 type Kind uint8
 
 const (
@@ -21,8 +20,8 @@ const (
 // kindRepeat is a wrong code of one caller at one room. It has no counter, and nodes that do not know it ignore it.
 const kindRepeat Kind = 128
 
-// locks says whether a key of the kind is locked out after too many wrong guesses. The others are
-// strained: many have them in common, and all of these would be locked out by one.
+// locks reports whether too many wrong guesses lock out a key of this kind. Other kinds are only strained, because one caller would lock
+// out all who share the key.
 func (k Kind) locks() bool { return k == KindCaller || k == KindNetwork }
 
 // Limit is how much a key may fail, and what follows.

@@ -6,52 +6,52 @@ import (
 	"time"
 )
 
-// What nodes tell one another, so that a guesser is the same one everywhere. None of them needs the
-// store for that, and one that begins learns what the others know.
+// Updates between nodes, so that a guesser is counted once across the cluster. They need no store, and a starting node fetches the others'
+// state.
 
 const (
-	// maxNews is how many keys may wait to be told to other nodes. Of more, others are not told.
-	maxNews = 4096
-	// maxCount bounds what one piece of news may say of a key.
+	// maxUpdates is how many keys may be queued for other nodes. Further keys are not sent.
+	maxUpdates = 4096
+	// maxCount bounds a key's counts in one update.
 	maxCount = 1 << 20
-	// maxStandings is how many keys a node that begins is told of.
-	maxStandings = 8192
+	// maxKeyStates is how many keys a starting node receives.
+	maxKeyStates = 8192
 )
 
-// Count is what has happened to a key since the last news of it.
+// Count holds a key's guesses since its last update.
 type Count struct {
 	Key
 	Wrong int `json:"Wrong,omitempty"`
 	Right int `json:"Right,omitempty"`
 }
 
-// Standing is how a key stands at one node, for another that begins.
-type Standing struct {
+// KeyState is a key's state at one node, as sent to a starting node.
+type KeyState struct {
 	Key
 	Failures int           `json:"Failures"`
-	Locked   time.Duration `json:"Locked,omitempty"` // from now on
+	Locked   time.Duration `json:"Locked,omitempty"` // remaining lockout
 }
 
-// news are what other nodes have not been told yet. The guard's lock is held.
-type news struct {
+// updates holds the counts not yet sent to other nodes. The guard's lock is held.
+type updates struct {
 	counts map[Key]*Count
 	signal chan struct{}
 }
 
-func newNews() news { return news{counts: map[Key]*Count{}, signal: make(chan struct{}, 1)} }
+func newUpdates() updates { return updates{counts: map[Key]*Count{}, signal: make(chan struct{}, 1)} }
 
-func (n *news) of(k Key) *Count {
+func (n *updates) of(k Key) *Count {
 	c := n.counts[k]
 	if c == nil {
 		c = &Count{Key: k}
-		if len(n.counts) < maxNews {
+		if len(n.counts) < maxUpdates {
 			n.counts[k] = c
 		}
 	}
 	return c
 }
 
-func (n *news) wrong(k Key, count int) {
+func (n *updates) wrong(k Key, count int) {
 	n.of(k).Wrong += count
 	select {
 	case n.signal <- struct{}{}:
@@ -59,30 +59,30 @@ func (n *news) wrong(k Key, count int) {
 	}
 }
 
-// right waits until there is a wrong guess to tell of: most guesses are right.
-func (n *news) right(k Key) { n.of(k).Right++ }
+// right counts a right guess. It is sent only with the next wrong one, because most guesses are right.
+func (n *updates) right(k Key) { n.of(k).Right++ }
 
-// HasNews gets a signal when there is something to tell others.
-func (g *Guard) HasNews() <-chan struct{} { return g.news.signal }
+// HasUpdates signals when there are updates for other nodes.
+func (g *Guard) HasUpdates() <-chan struct{} { return g.updates.signal }
 
-// News are what to tell others. They are told once.
-func (g *Guard) News() []Count {
+// TakeUpdates returns and clears the updates for other nodes.
+func (g *Guard) TakeUpdates() []Count {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	told := make([]Count, 0, len(g.news.counts))
-	for _, c := range g.news.counts {
+	told := make([]Count, 0, len(g.updates.counts))
+	for _, c := range g.updates.counts {
 		told = append(told, *c)
 	}
-	clear(g.news.counts)
+	clear(g.updates.counts)
 	return told
 }
 
-// Hear counts what another node has told.
-func (g *Guard) Hear(told []Count) {
+// ApplyUpdates adds another node's counts.
+func (g *Guard) ApplyUpdates(told []Count) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	now := g.clock.Now()
-	for _, c := range told[:min(len(told), maxNews)] {
+	for _, c := range told[:min(len(told), maxUpdates)] {
 		if c.Kind == kindRepeat && len(c.ID) == idLength {
 			g.repeats.add(c.ID, now)
 		}
@@ -90,7 +90,7 @@ func (g *Guard) Hear(told []Count) {
 			continue
 		}
 		if c.Right > 0 {
-			g.makeUp(c.Key, min(c.Right, maxCount), now)
+			g.credit(c.Key, min(c.Right, maxCount), now)
 		}
 		if c.Wrong > 0 {
 			g.count(c.Key, min(c.Wrong, maxCount), now)
@@ -98,33 +98,33 @@ func (g *Guard) Hear(told []Count) {
 	}
 }
 
-// valid says whether this release knows the kind of key.
+// valid reports whether this release knows the kind of key.
 func (k Key) valid() bool { return k.Kind < kinds && len(k.ID) == idLength }
 
-// Standings are what a node that begins has to know, those first that are locked out for longest.
-func (g *Guard) Standings() []Standing {
+// KeyStates returns the state for a starting node, longest lockouts first.
+func (g *Guard) KeyStates() []KeyState {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	now := g.clock.Now()
-	var all []Standing
+	var all []KeyState
 	for c := range g.counters() {
 		c.leak(g.config.Limits[c.key.Kind], now)
 		if c.failures > 0 || c.locked.After(now) {
-			all = append(all, Standing{c.key, c.failures, max(c.locked.Sub(now), 0)})
+			all = append(all, KeyState{c.key, c.failures, max(c.locked.Sub(now), 0)})
 		}
 	}
-	slices.SortFunc(all, func(a, b Standing) int {
+	slices.SortFunc(all, func(a, b KeyState) int {
 		return cmp.Or(cmp.Compare(b.Locked, a.Locked), cmp.Compare(b.Failures, a.Failures))
 	})
-	return all[:min(len(all), maxStandings)]
+	return all[:min(len(all), maxKeyStates)]
 }
 
-// Learn takes over what another node knows, where that is more.
-func (g *Guard) Learn(known []Standing) {
+// Learn adopts another node's values where they are higher.
+func (g *Guard) Learn(known []KeyState) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	now := g.clock.Now()
-	for _, s := range known[:min(len(known), maxStandings)] {
+	for _, s := range known[:min(len(known), maxKeyStates)] {
 		if !s.valid() {
 			continue
 		}
@@ -144,12 +144,12 @@ func (g *Guard) Learn(known []Standing) {
 // GuardStats are for operators.
 type GuardStats struct {
 	Locked    int    // callers and networks that are locked out now
-	Strained  int    // accounts and code spaces that see far more wrong guesses than people make by mistake
+	Strained  int    // accounts and code spaces with far more wrong guesses than typos explain
 	Wrong     uint64 // guesses at this node
 	Forgotten uint64 // keys for which there was no room
 }
 
-// Stats tells how much guessing there is.
+// Stats returns the guard's statistics.
 func (g *Guard) Stats() GuardStats {
 	g.mu.Lock()
 	defer g.mu.Unlock()
@@ -167,7 +167,7 @@ func (g *Guard) Stats() GuardStats {
 	return s
 }
 
-// counters are all that there are. The lock is held.
+// counters iterates over all counters. The lock is held.
 func (g *Guard) counters() func(yield func(*counter) bool) {
 	return func(yield func(*counter) bool) {
 		for e := g.order.Front(); e != nil; e = e.Next() {

@@ -32,8 +32,8 @@ func (g *Guard) JudgeCode(who Guesser, room, code string, right bool) Ruling {
 	case !g.repeats.add(guess.ID, now):
 		return Ruling{}
 	}
-	if len(g.news.counts) < maxNews/2 { // the counts matter more
-		g.news.of(guess)
+	if len(g.updates.counts) < maxUpdates/2 { // the counts matter more
+		g.updates.of(guess)
 	}
 	return g.fail(who, now)
 }

@@ -16,7 +16,7 @@ func TestARepeatedCodeCountsOnceAtAllNodes(t *testing.T) {
 			if r := g.JudgeCode(office, "weekly", "123456", false); r != (Ruling{}) {
 				t.Fatalf("%+v", r)
 			}
-			b.Hear(a.News())
+			b.ApplyUpdates(a.TakeUpdates())
 		}
 	}
 	if wrong := a.Stats().Wrong + b.Stats().Wrong; wrong != 1 {

@@ -33,7 +33,7 @@ func newCounts(capacity int) *counts {
 	return &counts{capacity: capacity, seen: map[nonceID]window{}, floor: -1}
 }
 
-// use says whether count of the nonce is used for the first time, and marks it.
+// use marks a nonce count as used, and reports whether it was new.
 func (c *counts) use(id nonceID, count uint32) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()

@@ -12,22 +12,19 @@ import (
 	"github.com/conclave-voice/conclave/store/telephone"
 )
 
-// Caller is what is known of a call before anything is asked.
+// Caller describes a call before any challenge.
 type Caller struct {
-	Source    netip.AddrPort // of the packet or connection, not what a header says
+	Source    netip.AddrPort // of the packet or connection, not from a header
 	Transport string         // "udp", "tcp", "tls", "ws", "wss", in any case
 	Certified bool           // it has shown the certificate of a carrier
 	Called    telephone.Number
-	// Own: Source is one of this machine's own addresses. A program may call from any of
-	// them, also when it calls 127.0.0.1: what a rule says of that is meant for all.
-	// Packets of others cannot have such a source: the kernel drops them as martians.
+	// Own means that Source is one of this machine's addresses. A local client may use any of them, even when it calls 127.0.0.1, so a
+	// rule for that address covers all. Other hosts cannot forge such a source: the kernel drops those packets as martians.
 	Own bool
 }
 
-// Decide returns how the call is to be authorized, and the rule that said so: the
-// first of rules (in the order of ListCallRules) that matches in all its fields. No
-// match is a refusal, with a nil rule. An action that this program does not know is
-// a refusal too. The rule points into rules.
+// Decide returns how to authorize the call, and the deciding rule: the first of rules (in the order of ListCallRules) that matches in all
+// fields. No match is a refusal, with a nil rule. An action unknown to this release is a refusal too. The rule points into rules.
 //
 // Any web page can open a WebSocket from its visitor's address, and so can whoever is behind the same HTTP proxy. So a rule trusts
 // WebSockets only if it names their transport. Other trust rules ask them for a password or a link, unless a later rule trusts them.
@@ -61,9 +58,8 @@ func mayTrust(r *store.CallRule, c Caller) bool {
 	return !webSocket || strings.EqualFold(r.Transport, c.Transport) || fault.Planted(fault.WebSocketTrusted)
 }
 
-// FromTrusted says whether the call comes from a network that some rule trusts by its address or certificate,
-// as those of carriers' gateways are: a password may be asked of them for some numbers alone. A rule
-// for all addresses names no network.
+// FromTrusted reports whether some rule trusts the call's network by address or certificate, as for carriers' gateways, which may still
+// need a password for some numbers. A rule for all addresses does not count.
 func FromTrusted(rules []store.CallRule, c Caller) bool {
 	return slices.ContainsFunc(rules, func(r store.CallRule) bool {
 		named := r.Source.IsValid() && r.Source.Bits() > 0
@@ -80,8 +76,8 @@ func matches(r *store.CallRule, c Caller) bool {
 		(r.Called == "" || matchCalled(r.Called, c.Called))
 }
 
-// matchCalled says whether a pattern fits what is called: a name as it is, a number in any of
-// its forms, with and without its plus sign.
+// matchCalled reports whether a pattern matches the called party: a name as it is, or a number in any of its forms, with and without its
+// plus sign.
 func matchCalled(pattern string, called telephone.Number) bool {
 	if !called.Known() {
 		return matchPattern(pattern, called.Key())
@@ -99,17 +95,14 @@ func matchCalled(pattern string, called telephone.Number) bool {
 }
 
 func matchesSource(r *store.CallRule, c Caller) bool {
-	return r.MatchSource(c.Source.Addr().WithZone("")) || // a prefix never takes in a zone
+	return r.MatchSource(c.Source.Addr().WithZone("")) || // a prefix never matches an address with a zone
 		c.Own && r.MatchSource(netip.AddrFrom4([4]byte{127, 0, 0, 1}))
 }
 
-// matchPattern says whether the whole of text fits pattern: "*" stands for any run
-// of characters, also none, "?" for exactly one. Letters are compared as they are:
-// user parts are case-sensitive (RFC 3261 section 19.1.4). It takes at most
-// len(pattern) × len(text) steps, whatever the pattern.
+// matchPattern reports whether all of text matches pattern: "*" matches zero or more characters, and "?" exactly one. It is
+// case-sensitive, like user parts (RFC 3261 section 19.1.4), and takes at most len(pattern) × len(text) steps.
 func matchPattern(pattern, text string) bool {
-	// Where to go on if what follows the last "*" does not fit: the star takes one
-	// character more. An earlier star never has to be tried again.
+	// The backtracking point: on a mismatch, the last "*" takes one more character. An earlier star never needs a retry.
 	afterStar, retry := -1, 0
 	p, t := 0, 0
 	for t < len(text) {

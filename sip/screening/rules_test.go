@@ -21,7 +21,7 @@ func field(s string) string {
 	return s
 }
 
-// A telephone on this machine is this machine's, from whichever address it calls.
+// A phone on this machine counts as local, from whichever address it calls.
 func TestOwnAddresses(t *testing.T) {
 	rules := []store.CallRule{
 		{Position: 1, Source: netip.MustParsePrefix("127.0.0.0/8"), Action: store.RuleTrust},
@@ -89,8 +89,7 @@ func decided(t *testing.T, rules []store.CallRule, f []string) {
 	}
 }
 
-// A pattern means the number, however the rule and the call write it. What a caller adds as a
-// parameter is no part of it.
+// A pattern matches a number however the rule and the call write it. Parameters that a caller adds are ignored.
 func TestRulesMatchAllFormsOfANumber(t *testing.T) {
 	germany, err := telephone.In("DE")
 	if err != nil {
@@ -144,8 +143,7 @@ func TestPatternsAgreeWithRegexp(t *testing.T) {
 	})
 }
 
-// A pattern made to be slow is not: 2,000 stars over a long user part end at once
-// or the test never does.
+// A pathological pattern, 2,000 stars against a long user part, finishes at once; otherwise the test hangs.
 func TestHostilePatternEnds(t *testing.T) {
 	if matchPattern(strings.Repeat("*a", 2000)+"b", strings.Repeat("a", 20000)) {
 		t.Error("matched without a b")
@@ -166,7 +164,7 @@ func FuzzMatchPattern(f *testing.F) {
 	})
 }
 
-// A carrier is trusted by its certificate wherever it is, and nobody else who has TLS.
+// A carrier is trusted by its certificate at any address; other TLS peers are not.
 func TestRulesForCertificates(t *testing.T) {
 	rules := []store.CallRule{{Transport: store.MutualTLS, Action: store.RuleTrust}, {Transport: "tls", Action: store.RuleDigest}}
 	for certified, want := range map[bool]store.RuleAction{true: store.RuleTrust, false: store.RuleDigest} {

@@ -14,5 +14,5 @@ func TestJSONBetweenNodesIsFrozen(t *testing.T) {
 	login := Login("example.com", "ann", from, false)
 	wiretest.Frozen(t, "guessers", []Guesser{login, ByUser("example.com", "ann", from)})
 	wiretest.Frozen(t, "count", Count{Key: *login.Self, Wrong: 2, Right: 1})
-	wiretest.Frozen(t, "standing", Standing{Key: *login.Self, Failures: 5, Locked: time.Minute})
+	wiretest.Frozen(t, "standing", KeyState{Key: *login.Self, Failures: 5, Locked: time.Minute})
 }

@@ -11,7 +11,7 @@ import (
 	"github.com/emiago/sipgo/sip"
 )
 
-// Party is who a call is from or to.
+// Party identifies a caller or a callee.
 type Party struct {
 	User    string `json:"User"` // as it came: escapes are kept
 	Host    string `json:"Host"`

@@ -2,12 +2,10 @@ package signaling
 
 import "context"
 
-// Alive asks the peer by OPTIONS whether it still knows the call; nil: it does. A peer that
-// refuses OPTIONS in a dialog has looked for the dialog first (RFC 3261 section 12.2.2), so
-// that every final response but 481 and 408 is a sign of life. Those two are a *StatusError;
-// ErrTimeout and ErrTransport stand for no answer, and so does the error of ctx, if it ends
-// first. An *EndedError is a dialog that is over here. Nothing becomes of the dialog by it:
-// who asks decides.
+// Alive sends an in-dialog OPTIONS, and returns nil if the peer still knows the call. A peer looks up the dialog before it refuses OPTIONS
+// (RFC 3261 section 12.2.2), so every final response but 481 and 408 counts. Those two return a *StatusError. No response returns
+// ErrTimeout, ErrTransport or the error of ctx, and a dialog that has ended here an *EndedError. Alive never ends the dialog; its caller
+// decides.
 func (d *Dialog) Alive(ctx context.Context) error {
 	select {
 	case <-d.over:

@@ -19,11 +19,11 @@ func TestAlive(t *testing.T) {
 	}
 	for status, alive := range map[int]bool{200: true, 405: true, 486: true, 500: true, 481: false, 408: false} {
 		result := ask(t.Context())
-		question := p.expectRequest("OPTIONS")
-		if tagOf(question.get("to")) != p.tag || question.get("call-id") != p.callID {
-			t.Errorf("OPTIONS is outside the dialog: %v", question.fields)
+		query := p.expectRequest("OPTIONS")
+		if tagOf(query.get("to")) != p.tag || query.get("call-id") != p.callID {
+			t.Errorf("OPTIONS is outside the dialog: %v", query.fields)
 		}
-		p.respond(question, status, "")
+		p.respond(query, status, "")
 		var refused *StatusError
 		if err := wait(t, result, "the answer"); alive != (err == nil) || !alive && (!errors.As(err, &refused) || refused.Status != status) {
 			t.Errorf("after %d: %v", status, err)

@@ -6,15 +6,14 @@ import (
 	"strings"
 )
 
-// What is looked at of a multipart body.
+// Limits for parsing a multipart body.
 const (
 	maxParts   = 8 // of each multipart
-	maxNesting = 3 // of multiparts in one another
+	maxNesting = 3 // of nested multiparts
 )
 
-// sessionDescription is the SDP of a body: the whole of it, or a part of a multipart, as
-// gateways send that carry ISUP beside it. It is false for a body that must be understood
-// and is not; a body that is marked optional counts as none (RFC 3261 section 20.11).
+// sessionDescription returns a message's SDP: the whole body, or one part of a multipart, as from gateways that add ISUP. It returns false
+// for an unsupported body, unless that is marked optional, which counts as no body (RFC 3261 section 20.11).
 func sessionDescription(m *message) ([]byte, bool) {
 	if sdp := m.findSDP(maxNesting); sdp != nil {
 		return sdp, true
@@ -22,7 +21,7 @@ func sessionDescription(m *message) ([]byte, bool) {
 	return nil, strings.EqualFold(parameter(m.get("content-disposition"), "handling"), "optional")
 }
 
-// findSDP looks for it in a message, or in a part of one; nil: there is none.
+// findSDP returns the SDP of a message or a body part, or nil.
 func (m *message) findSDP(nesting int) []byte {
 	if e := m.get("content-encoding"); e != "" && !strings.EqualFold(e, "identity") {
 		return nil
@@ -58,9 +57,8 @@ func (m *message) requiresOtherPart(nesting int) bool {
 	})
 }
 
-// parts splits the body of a multipart (RFC 2046 section 5.1.1). What stands before the first
-// boundary and after the last is no part; the line end before a boundary belongs to it. The
-// last boundary is missing in what some peers send.
+// parts splits a multipart body (RFC 2046 section 5.1.1). The preamble and the epilogue are dropped, and the line end before a boundary
+// belongs to the boundary. Some peers omit the closing boundary.
 func parts(body []byte, boundary string) []*message {
 	var list []*message
 	add := func(part []byte) {
@@ -92,8 +90,7 @@ func parts(body []byte, boundary string) []*message {
 	return list
 }
 
-// parameter is one of a header field's value, such as the boundary of a Content-Type; "" if it
-// has none.
+// parameter returns a parameter of a header value, such as the boundary of a Content-Type, or "".
 func parameter(value, name string) string {
 	for _, p := range split(value, ';')[1:] {
 		key, text, _ := strings.Cut(p, "=")

@@ -13,8 +13,8 @@ import (
 	"github.com/conclave-voice/conclave/media/offeranswer"
 )
 
-// What telephones, gateways and carriers send gets the answer that stands below it; see
-// testdata/callers/README.md. Nothing is sent: their addresses are made up.
+// Each request of a phone, gateway or carrier gets the response listed below it; see testdata/callers/README.md. Nothing is sent, because
+// their addresses are made up.
 func TestCallersOfManyMakes(t *testing.T) {
 	files, err := filepath.Glob("testdata/callers/*.txt")
 	if err != nil || len(files) < 25 {
@@ -37,7 +37,7 @@ func TestCallersOfManyMakes(t *testing.T) {
 	}
 }
 
-// transcribed is the message that a text in testdata/callers stands for.
+// transcribed converts a text in testdata/callers to its message.
 func transcribed(text string) []byte {
 	end := "\r\n"
 	for strings.HasPrefix(text, "#") || strings.HasPrefix(text, "%") {
@@ -53,7 +53,7 @@ func transcribed(text string) []byte {
 	return []byte(strings.ReplaceAll(head+"\n", "\n", end) + body)
 }
 
-// answerTo is the status of the answer to an INVITE, and what it says of media.
+// answerTo returns the status and the media of the response to an INVITE.
 func answerTo(raw []byte) string {
 	m, bad := scan(raw)
 	if m == nil {

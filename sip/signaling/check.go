@@ -8,7 +8,7 @@ import (
 	"github.com/emiago/sipgo/sip"
 )
 
-// What we take, as it stands in Allow, Accept and Supported.
+// Our capabilities, as listed in Allow, Accept and Supported.
 const (
 	allowed    = "INVITE, ACK, BYE, CANCEL, OPTIONS, INFO, UPDATE, PRACK, REFER, SUBSCRIBE, NOTIFY"
 	accepted   = "application/sdp, multipart/mixed"

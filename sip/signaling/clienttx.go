@@ -28,7 +28,7 @@ var (
 type clientTx struct {
 	*sip.ClientTx
 	layer *clientLayer
-	way   *way
+	path  *requestPath
 	heard atomic.Bool // there was a response
 	final atomic.Bool // a final one has arrived, and may still be queued
 
@@ -119,8 +119,8 @@ func (cl *clientLayer) start(req *sip.Request, f flow, again func(*sip.Response)
 	if err != nil {
 		return nil, fmt.Errorf("start transaction: %w", err)
 	}
-	w := &way{flow: f}
-	t := &clientTx{ClientTx: sip.NewClientTx(key, req, w, silent), layer: cl, way: w}
+	w := &requestPath{flow: f}
+	t := &clientTx{ClientTx: sip.NewClientTx(key, req, w, silent), layer: cl, path: w}
 	t.OnTerminate(func(string, error) {
 		cl.mu.Lock()
 		defer cl.mu.Unlock()
@@ -144,7 +144,7 @@ func (cl *clientLayer) start(req *sip.Request, f flow, again func(*sip.Response)
 		return nil, fmt.Errorf("%w: %w", ErrTransport, err)
 	}
 	if isStream && !isWebSocket(c.kind) {
-		cl.tasks.spawnIO(func() { cl.attend(t, w, c) })
+		cl.tasks.spawnIO(func() { cl.watchConn(t, w, c) })
 	}
 	return t, nil
 }
@@ -184,7 +184,7 @@ func (cl *clientLayer) unanswered(req *sip.Request, t *clientTx) error {
 	return fmt.Errorf("%s: %w", req.Method, ErrTimeout)
 }
 
-// responseMessage gives a response the form that everything else here reads.
+// responseMessage converts a sipgo response to a message.
 func responseMessage(res *sip.Response, f flow) *message {
 	m := &message{flow: f, status: res.StatusCode, reason: res.Reason, body: res.Body()}
 	for _, h := range res.Headers() {

@@ -20,12 +20,12 @@ type ListenAddr struct {
 	Addr    string // IP:port; [IP]:port for IPv6; an empty IP means all addresses
 }
 
-// Config is what an Endpoint needs. Zero fields other than Listen get defaults.
+// Config configures an Endpoint. Zero fields other than Listen get defaults.
 type Config struct {
 	Listen    []ListenAddr
 	TLS       *TLS               // nil: no TLS address, and only the system's CAs
 	Nodes     Nodes              // nil: there is no cluster
-	Public    addresses.Public   // what a NAT in front makes of these addresses; nil: there is none
+	Public    addresses.Public   // these addresses as seen outside a NAT; nil: no NAT
 	Service   *addresses.Service // the service addresses, each with a socket from ListenService; may be nil
 	UserAgent string             // sent as Server and User-Agent; empty: neither is sent
 	Logger    hclog.Logger
@@ -48,7 +48,7 @@ type Config struct {
 	// Mirror, if set, is given each message as it came, and as it is about to leave. It must
 	// neither wait nor change it.
 	Mirror func(network string, from, to netip.AddrPort, raw []byte)
-	// Observe, if set, is given the same messages, with whether they are ours and who is at the other end.
+	// Observe, if set, receives the same messages, with their direction and peer.
 	Observe func(sent bool, peer netip.AddrPort, raw []byte)
 }
 

@@ -33,9 +33,9 @@ type peerKey struct {
 }
 
 func keysOf(t *tcpConn) []peerKey {
-	keys := []peerKey{{addr: t.far, node: nodeOf(t)}}
+	keys := []peerKey{{addr: t.remoteAddr, node: nodeOf(t)}}
 	if t.server != nil {
-		keys = append(keys, peerKey{addr: t.far, name: t.server.name})
+		keys = append(keys, peerKey{addr: t.remoteAddr, name: t.server.name})
 	}
 	return keys
 }
@@ -60,13 +60,13 @@ func (c *connections) webSockets() int {
 func (c *connections) add(t *tcpConn, stranger bool) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	source := t.far.Addr()
+	source := t.remoteAddr.Addr()
 	if len(c.all) >= room(c.limits.MaxConnections, stranger) || c.bySource[source] >= c.limits.MaxConnectionsPerSource {
 		return false
 	}
 	// A forwarded WebSocket has the port of its proxy's connection, and two proxies may use the same one for a client.
-	for isWebSocket(t.kind) && c.byPeer[peerKey{addr: t.far}] != nil {
-		t.far = netip.AddrPortFrom(source, t.far.Port()%math.MaxUint16+1)
+	for isWebSocket(t.kind) && c.byPeer[peerKey{addr: t.remoteAddr}] != nil {
+		t.remoteAddr = netip.AddrPortFrom(source, t.remoteAddr.Port()%math.MaxUint16+1)
 	}
 	c.all[t] = struct{}{}
 	for _, key := range keysOf(t) {
@@ -87,7 +87,7 @@ func (c *connections) remove(t *tcpConn) {
 		c.web--
 	}
 	c.unlist(t)
-	source := t.far.Addr()
+	source := t.remoteAddr.Addr()
 	if c.bySource[source]--; c.bySource[source] <= 0 {
 		delete(c.bySource, source)
 	}
@@ -130,8 +130,8 @@ func (c *connections) closeAll() {
 	}
 }
 
-// alive has idle connections with carriers and nodes asked after. One that a firewall has forgotten
-// is given up before a call needs it, which would wait for two seconds.
+// alive is the TCP keep-alive for carriers and nodes. It closes an idle connection whose firewall state is lost before a call would wait
+// two seconds on it.
 var alive = net.KeepAliveConfig{Enable: true, Idle: 5 * time.Second, Interval: time.Second, Count: 3}
 
 // acceptedProbes replaces that count for a connection that the peer has opened. It outlasts a short partition, because such a
@@ -160,8 +160,8 @@ func (tr *transport) accept(c net.Conn, kind string) {
 // disposed of the connection.
 func (tr *transport) open(t *tcpConn, begin func() bool) error {
 	t.sent, t.needed = tr.config.sent, func() bool { return tr.isNeeded(t) }
-	stranger := t.node == nil && !tr.limiter.trusts(t.far.Addr())
-	if tcp, ok := bare(t.conn).(*net.TCPConn); ok && !stranger { // strangers may be telephones, whose batteries it would cost
+	stranger := t.node == nil && !tr.limiter.trusts(t.remoteAddr.Addr())
+	if tcp, ok := bare(t.conn).(*net.TCPConn); ok && !stranger { // untrusted peers may be phones, whose batteries it would drain
 		probing := alive
 		if t.accepted {
 			probing.Count = acceptedProbes
@@ -187,8 +187,8 @@ func (tr *transport) open(t *tcpConn, begin func() bool) error {
 	return nil
 }
 
-// isNeeded says whether a registration or a dialog has its peer at a connection. Who is behind a NAT is reached by
-// that one alone, and may say nothing until the session is refreshed.
+// isNeeded reports whether a registration or a dialog uses a connection. A peer behind a NAT is reachable only through it, and may be
+// silent until the session refresh.
 func (tr *transport) isNeeded(t *tcpConn) bool {
 	return tr.keepsNodeConn(t) || tr.held.holds(t, tr.config.Clock.Now()) || tr.hasDialog(t)
 }

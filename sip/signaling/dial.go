@@ -31,7 +31,7 @@ type DialRequest struct {
 	TLSName string
 	// Node, if set, names the node of the cluster that is at Target. The call then uses mutual TLS (Config.Nodes).
 	Node string
-	// Flow, if set, is the way to a registered telephone, whose Contact is Target. Path are the proxies on it.
+	// Flow, if set, leads to a registered phone, whose Contact is Target. Path lists the proxies in between.
 	Flow *Flow
 	Path []string
 	From Party // an empty Host means our address
@@ -47,7 +47,7 @@ type DialRequest struct {
 	Offer       []byte // nil: the callee offers, and DialogHandler.Offer answers
 	Credentials *Credentials
 	MaxForwards int // 0: 70
-	// Progress, if set, is told of provisional responses, 100 among them, and of an early answer.
+	// Progress, if set, is called for provisional responses, including 100, and for an early answer.
 	Progress func(status int, sdp []byte)
 	// Early, if set, follows the media of the early dialogs. It needs an Offer.
 	Early EarlyHandler
@@ -194,7 +194,7 @@ func (l *leg) open(ctx context.Context) (flow, error) {
 	return l.endpoint.transport.flowTo(ctx, l.hop, l.peer, nil)
 }
 
-// init gives the dialog what it has before there is an answer.
+// init sets the dialog state that is known before the answer.
 func (l *leg) init(f flow) {
 	e, r := l.endpoint, l.request
 	from := r.From
@@ -250,7 +250,7 @@ func escapeUser(text string) string {
 	return b.String()
 }
 
-// invite sends INVITEs until there is an answer that is no question.
+// invite sends INVITEs until a final response calls for no retry.
 func (l *leg) invite(ctx context.Context) (*message, uint32, error) {
 	d := l.dialog
 	for attempt := 1; ; attempt++ {
@@ -294,7 +294,7 @@ func (l *leg) supported() Header {
 
 var supportedWithOffer = Header{"Supported", supported + ", 100rel, 199"}
 
-// tryAgain: the refusal was a question that we have an answer to.
+// tryAgain reports whether a corrected INVITE can overcome the rejection.
 func (l *leg) tryAgain(res *message) bool {
 	return l.dialog.uac.raiseInterval(res) || l.dialog.uac.auth.retry(res, &l.realms)
 }

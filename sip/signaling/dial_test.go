@@ -13,8 +13,7 @@ import (
 	"github.com/icholy/digest"
 )
 
-// Who has given up does not wait for a callee that says nothing. Should it
-// answer after all, it is acknowledged and hung up.
+// A cancelled Dial does not wait for a silent callee. A late answer gets an ACK and a BYE.
 func TestNobodyWaitsForASilentCallee(t *testing.T) {
 	e := serve(t, Config{}, newAnswering())
 	p := newPeer(t, address0(e, "udp"))

@@ -22,12 +22,11 @@ const (
 	maxDeferred = 16
 )
 
-// DialogHandler is told what happens in a dialog. All calls of one dialog are
-// made one after the other, in the order of arrival. A method must not call
-// Dialog.Negotiate or Reinvite; it may call Hangup.
+// DialogHandler receives a dialog's events, one at a time and in order of arrival. A method must not call Dialog.Negotiate or Reinvite; it
+// may call Hangup.
 type DialogHandler interface {
-	// Offer answers a re-INVITE, UPDATE or PRACK with an offer. An error refuses it with
-	// 488, or with the status of a *StatusError; the dialog goes on unchanged.
+	// Offer answers a re-INVITE, UPDATE or PRACK with an offer. An error refuses it with 488, or with the status of a *StatusError; the
+	// dialog continues unchanged.
 	Offer(sdp []byte) (answer []byte, err error)
 	// LocalOffer makes our offer, for a re-INVITE without one.
 	LocalOffer() (sdp []byte, err error)
@@ -40,8 +39,7 @@ type DialogHandler interface {
 	Ended(End)
 }
 
-// DialogState is a dialog as data (RFC 3261 section 12), so that another node can
-// go on with it.
+// DialogState is a dialog as data (RFC 3261 section 12), so that another node can continue it.
 type DialogState struct {
 	CallID          string `json:"CallID"`
 	LocalTag        string `json:"LocalTag"`
@@ -84,7 +82,7 @@ type Dialog struct {
 	offers   offerLock
 	early    *early     // nil: the dialog began with its answer
 	apart    bool       // it is no call, but a subscription
-	refers   sync.Mutex // held until a REFER is answered: what has come of it is told after that
+	refers   sync.Mutex // held until a REFER is answered, so that its NOTIFYs come later
 
 	settled chan struct{} // closed: the ACK is here, or will not come
 	over    chan struct{} // closed: the end is decided
@@ -96,7 +94,7 @@ type Dialog struct {
 	timer       sessionTimer
 	localSDP    []byte
 	ackSDP      []byte
-	referred    chan int // gets what comes of our REFER; nil: there is none
+	referred    chan int // receives the statuses of our REFER; nil: there is none
 	established bool     // the handler knows of the dialog
 	tentative   bool     // see Tentative
 	abandoned   bool
@@ -127,8 +125,8 @@ func newDialog(e *Endpoint, h DialogHandler, f flow) *Dialog {
 	return d
 }
 
-// initAsServer fills the state from an INVITE (RFC 3261 section 12.1.1). What it takes it
-// copies, for any part of a message keeps the whole of it.
+// initAsServer fills the state from an INVITE (RFC 3261 section 12.1.1). It copies strings, because a substring would retain the whole
+// message.
 func (d *Dialog) initAsServer(r *request, localTag, contact string) {
 	d.state = DialogState{
 		CallID: strings.Clone(r.callID), LocalTag: localTag, RemoteTag: strings.Clone(r.from.param("tag")),
@@ -202,7 +200,7 @@ func (d *Dialog) State() DialogState {
 	if u, is := d.flow.(*udpFlow); is {
 		s.BehindNAT = u.source.nat
 	}
-	s.SessionExpires, s.WeRefresh, s.Refreshed = d.timer.interval, d.timer.weDo, d.timer.started
+	s.SessionExpires, s.WeRefresh, s.Refreshed = d.timer.interval, d.timer.weRefresh, d.timer.started
 	if auth := d.uac.auth; auth != nil {
 		s.Credentials = new(auth.credentials)
 	}
@@ -228,7 +226,7 @@ func (d *Dialog) finish(end End, bye bool, reason ...Header) bool {
 	return true
 }
 
-// establish: from now on the handler is told. False if the dialog was given up.
+// establish starts delivering events to the handler. It returns false if the dialog was abandoned.
 func (d *Dialog) establish(ackSDP []byte) bool {
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -249,7 +247,7 @@ func (d *Dialog) abandon() bool {
 	return d.abandoned
 }
 
-// afterACK is what Accept returns.
+// afterACK returns the results of Accept.
 func (d *Dialog) afterACK() (*Dialog, []byte, error) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -261,9 +259,8 @@ func (d *Dialog) afterACK() (*Dialog, []byte, error) {
 	return d, answer, nil
 }
 
-// Hangup sends BYE and waits for its answer. The dialog has ended even when that
-// does not come; the error tells why. A second Hangup is an *EndedError. A call that is not
-// answered is refused instead, with the cause if that is such a status, else with 403.
+// Hangup sends BYE and waits for its response. The dialog ends even without one; the error gives the reason. A second Hangup returns an
+// *EndedError. An unanswered call is rejected instead, with the cause if that is a suitable status, else with 403.
 func (d *Dialog) Hangup(ctx context.Context, why Reason) error {
 	status, headers := why.rejection()
 	farewell := cmp.Or(d.farewell.Load(), &Farewell{})
@@ -329,7 +326,7 @@ func (t *dialogTable) find(callID, localTag string) *Dialog {
 	return nil
 }
 
-// tagged finds a call by our tag alone; nil: there is none.
+// tagged finds a call by our tag alone, or returns nil.
 func (t *dialogTable) tagged(localTag string) *Dialog {
 	t.mu.Lock()
 	defer t.mu.Unlock()

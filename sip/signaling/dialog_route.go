@@ -49,14 +49,14 @@ func (uac *dialogClient) outgoing(ctx context.Context, method string, cseq uint3
 	return o, nil
 }
 
-// keepsFlow says whether requests go back by the flow, whatever the Contact says. The lock is held.
+// keepsFlow reports whether requests reuse the flow, regardless of the Contact. The lock is held.
 func (uac *dialogClient) keepsFlow() bool {
 	d := uac.dialog
 	f := nameOf(d.flow)
 	return f.WebSocket() || f.Internal() || (d.state.Registered || f.Encrypted()) && d.flow.alive()
 }
 
-// reachBy is the next hop of a dialog that has had a transport. What was encrypted stays so.
+// reachBy returns the next hop of a dialog that has used the given transport. An encrypted dialog stays encrypted.
 func (uac *dialogClient) reachBy(network string) (hop, error) {
 	h, err := uac.nextHop()
 	if network == "TLS" {
@@ -95,11 +95,11 @@ func (uac *dialogClient) destination(ctx context.Context) (next hop, peer netip.
 	}
 	peers, err := h.resolve(ctx)
 	peers = prefer(peers, func(a netip.AddrPort) bool { return a == f.remote() }) // another server may not know the dialog
-	peers = slices.DeleteFunc(peers, func(a netip.AddrPort) bool { return !d.endpoint.transport.speaks(a.Addr()) })
+	peers = slices.DeleteFunc(peers, func(a netip.AddrPort) bool { return !d.endpoint.transport.supportsFamily(a.Addr()) })
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	switch {
-	case len(peers) > 0 && uac.astray(peers[0].Addr()),
+	case len(peers) > 0 && uac.isUnreachable(peers[0].Addr()),
 		len(peers) == 0 && len(d.state.RouteSet) == 0 && h.network == d.flow.network():
 		return hopBy(d.flow.network(), d.flow.remote()), d.flow.remote(), nil
 	case err != nil:
@@ -115,13 +115,13 @@ func hopBy(network string, peer netip.AddrPort) hop {
 	return hop{network: network, host: peer.Addr().String(), port: int(peer.Port())}
 }
 
-// astray says whether a request would not reach the peer at a host. The lock is held.
-func (uac *dialogClient) astray(host netip.Addr) bool {
+// isUnreachable reports whether a request to host would miss the peer. The lock is held.
+func (uac *dialogClient) isUnreachable(host netip.Addr) bool {
 	d := uac.dialog
 	from := d.flow.remote().Addr()
 	u, _ := d.flow.(*udpFlow)
 	nat := u != nil && u.source.nat && len(d.state.RouteSet) == 0
-	return leadsNowhere(host, from, nat) || uac.unheard >= maxUnheard && host != from && host != uac.answers
+	return isUnroutable(host, from, nat) || uac.unheard >= maxUnheard && host != from && host != uac.answers
 }
 
 // noteAnswer takes note of whether a request was answered where it went.

@@ -27,10 +27,10 @@ type dialogClient struct {
 	pinned    *candidate     // the server of all requests until a 2xx names the remote target; nil afterwards
 	responded func()         // called for each response to a request outside a call; may be nil
 
-	doubt atomic.Pointer[func() bool] // see Dialog.WithholdBye
+	withholdBye atomic.Pointer[func() bool] // see Dialog.WithholdBye
 }
 
-// sentACK is what a retransmitted 2xx is answered with.
+// sentACK is the ACK to repeat for a retransmitted 2xx.
 type sentACK struct {
 	cseq  uint32
 	bytes []byte
@@ -91,7 +91,7 @@ func (uac *dialogClient) authenticates(res *message, answered *challenged) bool 
 	return auth.retry(res, answered)
 }
 
-// SendKey presses a key of the telephone that this side is, by INFO.
+// SendKey sends a DTMF digit by INFO.
 func (d *Dialog) SendKey(ctx context.Context, key byte) error {
 	return d.Inform(ctx, "application/dtmf-relay", []byte("Signal="+string(key)+"\r\nDuration=160\r\n"))
 }
@@ -105,8 +105,7 @@ func (d *Dialog) Inform(ctx context.Context, contentType string, body []byte) er
 	return err
 }
 
-// Reinvite offers a new session description and returns the peer's answer: Negotiate,
-// for who has nothing else that changes what is offered.
+// Reinvite offers a new session description and returns the peer's answer. It is Negotiate for callers whose offer nothing else changes.
 func (d *Dialog) Reinvite(ctx context.Context, offer []byte) (answer []byte, err error) {
 	err = d.Negotiate(ctx, func() ([]byte, error) { return offer, nil }, func(a []byte) error {
 		answer = a
@@ -132,8 +131,8 @@ func (d *Dialog) endedError() error {
 	return &EndedError{d.end}
 }
 
-// reinviteOnce has an offer made, sends it, and has the answer read, while no other
-// offer is under way. unheard is told when there is no response at all.
+// reinviteOnce creates an offer, sends it and processes the answer, while no other offer is pending. unheard is called if there is no
+// response at all.
 func (uac *dialogClient) reinviteOnce(
 	ctx context.Context, offer func() ([]byte, error), answered func([]byte) error, unheard func(error),
 ) error {
@@ -188,7 +187,7 @@ func (uac *dialogClient) sendReinvite(ctx context.Context, offer []byte) (*messa
 		return nil, nil, err
 	}
 	res, err := d.endpoint.clients.invite(ctx, req, f, inviteHooks{again: uac.acknowledgeAgain, over: d.over,
-		// The call may go on at another node, and the peer would end it for a missing ACK.
+		// The call may continue at another node, and the peer would end it for a missing ACK.
 		orphaned: func(*message) { _ = uac.acknowledge(o.cseq, nil) }})
 	uac.noteAnswer(f, err)
 	if errors.Is(err, errDialogOver) {
@@ -274,7 +273,7 @@ func (uac *dialogClient) acknowledgeAgain(res *message) {
 }
 
 func (uac *dialogClient) bye(ctx context.Context, headers []Header) error {
-	if doubt := uac.doubt.Load(); doubt != nil && (*doubt)() {
+	if doubt := uac.withholdBye.Load(); doubt != nil && (*doubt)() {
 		return nil
 	}
 	res, err := uac.exchange(ctx, "BYE", headers, nil)

@@ -37,7 +37,7 @@ func TestLateOffer(t *testing.T) {
 		t.Errorf("ended: %v", end)
 	}
 
-	// No answer in the ACK: the call cannot go on.
+	// No answer in the ACK: the call cannot continue.
 	p = newPeer(t, address0(e, "udp"))
 	p.ask("INVITE", "")
 	p.remote = tagOf(p.expect("INVITE", 200).get("to"))
@@ -76,7 +76,7 @@ func TestReinviteRefused(t *testing.T) {
 	p.ack("")
 	p.ask("UPDATE", testOffer)
 	p.expect("UPDATE", 488)
-	// The dialog goes on, and a refusal of the peer ends it only with 481.
+	// The dialog continues; a rejection by the peer ends it only with 481.
 	for status, ends := range map[int]bool{488: false, 500: false} {
 		done := make(chan error, 1)
 		go func() {
@@ -121,7 +121,7 @@ func TestGlare(t *testing.T) {
 	p.ack("")
 	p.respond(ours, 491, "")
 	p.expectRequest("ACK")
-	// Ours has given its turn up, and waits for a clock that stands still; the peer's goes first.
+	// Our re-INVITE has backed off, and waits on a stopped clock; the peer's goes first.
 	eventually(t, "nothing is under way", func() bool {
 		d.offers.mu.Lock()
 		defer d.offers.mu.Unlock()
@@ -349,7 +349,7 @@ func TestSessionTimers(t *testing.T) {
 	})
 }
 
-// Overload is refused early, and says when to come back.
+// Overload is refused early, with Retry-After.
 func TestLimits(t *testing.T) {
 	release := make(chan struct{})
 	e := serve(t, Config{Limits: Limits{MaxPending: 1, MaxTransactions: 3}}, handlerFunc(func(_ context.Context, in *Invite) {
@@ -401,7 +401,7 @@ func TestAbandonedAcceptHangsUpAfterTheACK(t *testing.T) {
 	if err := wait(t, result, "the end of Accept"); !errors.Is(err, context.Canceled) {
 		t.Errorf("Accept: %v", err)
 	}
-	for range 2 { // it is still sent again
+	for range 2 { // it is still retransmitted
 		if m := p.next(); m.status != 200 {
 			t.Errorf("before the ACK came %s %d", m.method, m.status)
 		}
@@ -413,7 +413,7 @@ func TestAbandonedAcceptHangsUpAfterTheACK(t *testing.T) {
 	}
 }
 
-// What the handler passes cannot add header fields.
+// Values from the handler cannot inject header fields.
 func TestNoHeaderInjection(t *testing.T) {
 	e := serve(t, Config{}, handlerFunc(func(_ context.Context, in *Invite) {
 		_ = in.Reject(Rejection{Status: 486, Reason: "a\r\nX-Bad: 1", Warning: "b\r\nX-Bad: 2", Headers: []Header{{"X-Good", "c\r\nX-Bad: 3"}}})

@@ -123,7 +123,7 @@ func (w *dialogWorker) work() {
 	}
 }
 
-// duty is what a dialog needs.
+// duty is the kind of work that a dialog needs.
 type duty uint8
 
 const (
@@ -133,8 +133,7 @@ const (
 	end              // the dialog is over
 )
 
-// next says what is to be done. When that is nothing, another goroutine may be started at
-// once.
+// next returns the next piece of work. If there is none, another goroutine may start at once.
 func (w *dialogWorker) next() (event, duty) {
 	d := w.dialog
 	d.mu.Lock()
@@ -166,8 +165,7 @@ func (w *dialogWorker) next() (event, duty) {
 	return event{}, rest
 }
 
-// due is when tick has something to do; zero: never. The lock is held, by the goroutine
-// that looks after the dialog.
+// due returns when tick next has work, or zero for never. The dialog's worker goroutine holds the lock.
 func (w *dialogWorker) due() (first time.Time) {
 	d := w.dialog
 	times := []time.Time{d.timer.refreshAt(), d.timer.expiresAt()}
@@ -193,7 +191,7 @@ func (w *dialogWorker) tick() {
 		d.uas.resend(now)
 	}
 	if d.early != nil && d.early.unpracked != nil {
-		d.uas.pressOn(now)
+		d.uas.retransmitReliable(now)
 	}
 	d.mu.Lock()
 	expires, refresh := d.timer.expiresAt(), d.timer.refreshAt()
@@ -213,7 +211,7 @@ func (w *dialogWorker) tick() {
 	}
 }
 
-// close answers what is left and tells the handler.
+// close responds to the remaining requests and notifies the handler.
 func (w *dialogWorker) close() {
 	d := w.dialog
 	d.mu.Lock()

@@ -97,7 +97,7 @@ func (e *Endpoint) onRequest(r *request) {
 	switch {
 	case r.method == "CANCEL":
 		e.onCancel(t)
-	case r.method == "REGISTER": // some telephones repeat our tag
+	case r.method == "REGISTER": // some phones repeat our tag
 		e.registers.serve(t)
 	case r.method == "MESSAGE" || r.method == "PUBLISH" || asksForColleagues(r):
 		e.onOutOfDialog(t)
@@ -186,7 +186,7 @@ func (e *Endpoint) onOptions(t *serverTx) {
 	t.reject(200, "", e.capabilities()...)
 }
 
-// capabilities are what OPTIONS asks for (RFC 3261 section 11.2).
+// capabilities returns the headers of a response to OPTIONS (RFC 3261 section 11.2).
 func (e *Endpoint) capabilities() []Header {
 	accept := Header{"Accept", accepted + ", text/plain, message/cpim, application/pidf+xml"}
 	return []Header{allowAllHeader, accept, {"Accept-Encoding", "identity"}, {"Accept-Language", "en"}, servesHeader, e.events.allowEvents()}

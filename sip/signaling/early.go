@@ -18,8 +18,7 @@ import (
 // servesHeader is Supported in responses. Of our requests, only the first INVITE names 100rel (earlydialogs.go).
 var servesHeader = Header{"Supported", supported + ", 100rel"}
 
-// early is what a dialog has until the ACK of its answer. All but invite and acked is owned by the
-// goroutine that looks after the dialog.
+// early is a dialog's state until the ACK of its answer. The dialog's worker goroutine owns all fields but invite and acked.
 type early struct {
 	invite     *Invite
 	number     uint32     // RSeq; 0: no response is reliable
@@ -44,10 +43,9 @@ type unpracked struct {
 	deadline time.Time
 }
 
-// Progress has the caller hear us, and us the caller, before the call is answered. sdp is the
-// answer to Offer. Without one it is our offer, and nothing is heard until the ACK. The dialog is
-// the call's from now on, and ServeInvite may return: Dialog.Answer answers it, Dialog.Hangup
-// refuses it. h is told when the caller gives up, like any other end.
+// Progress starts two-way early media. sdp is the answer to Offer. Without an offer it is ours, and no audio flows until the ACK. The
+// dialog now represents the call, and ServeInvite may return: Dialog.Answer answers it, and Dialog.Hangup rejects it. A cancellation
+// reaches h like any other end.
 func (in *Invite) Progress(sdp []byte, h DialogHandler) (*Dialog, error) {
 	d, err := in.beginEarly(sdp, h)
 	if err != nil {
@@ -73,7 +71,7 @@ func (in *Invite) beginEarly(sdp []byte, h DialogHandler) (*Dialog, error) {
 	if in.early != nil {
 		return nil, errors.New("the INVITE has early media already")
 	}
-	r := in.way.request
+	r := in.responseTx.request
 	d := newDialog(in.endpoint, h, r.flow)
 	d.initAsServer(r, in.localTag, in.contact(r.flow))
 	d.localSDP, d.established = sdp, true
@@ -91,7 +89,7 @@ func (uas *dialogServer) progress() {
 	d := uas.dialog
 	in := d.early.invite
 	in.mu.Lock()
-	way, closed := in.way, in.closed
+	way, closed := in.responseTx, in.closed
 	in.mu.Unlock()
 	if closed != nil || d.early.heard {
 		return
@@ -102,9 +100,9 @@ func (uas *dialogServer) progress() {
 	uas.provisional(183, d.early.number != 0, true)
 }
 
-// pressOn sends a reliable response again, with twice the pause each time, until the PRACK (RFC 3262
+// retransmitReliable sends a reliable response again, with twice the pause each time, until the PRACK (RFC 3262
 // section 3).
-func (uas *dialogServer) pressOn(now time.Time) {
+func (uas *dialogServer) retransmitReliable(now time.Time) {
 	d := uas.dialog
 	u := d.early.unpracked
 	switch {
@@ -237,8 +235,8 @@ func (uas *dialogServer) answerEarly() {
 	}
 }
 
-// refuseInvite gives the INVITE its final response where a dialog ends before the answer, for a
-// BYE is for answered calls (RFC 3261 section 15). False: the call was answered.
+// refuseInvite sends the INVITE's final response if a dialog ends before the answer, because BYE is for answered calls (RFC 3261 section
+// 15). It returns false if the call was answered.
 func (d *Dialog) refuseInvite(status int, phrase string, extra ...Header) bool {
 	d.mu.Lock()
 	early := d.early

@@ -5,7 +5,7 @@ import (
 	"strconv"
 )
 
-// Side is who did something.
+// Side identifies one end of a dialog.
 type Side uint8
 
 const (

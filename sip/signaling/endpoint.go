@@ -102,15 +102,14 @@ func Listen(c Config, h Handler) (*Endpoint, error) {
 // Addrs are the bound addresses, in the order of Config.Listen by network.
 func (e *Endpoint) Addrs() []Address { return e.transport.addrs() }
 
-// Drain says whether new calls are refused with 503; dialogs go on.
+// Drain sets whether new calls are refused with 503. Existing dialogs continue.
 func (e *Endpoint) Drain(on bool) { e.draining.Store(on) }
 
-// Avoid says whether peers who ask by OPTIONS are told to call elsewhere. What becomes of calls
-// that come all the same is the handler's to decide.
+// Avoid sets whether responses to OPTIONS direct peers to call elsewhere. The handler decides about calls that still arrive.
 func (e *Endpoint) Avoid(on bool) { e.avoided.Store(on) }
 
-// Trust says which networks have no rate limit, in place of Limits.Trusted: carriers and
-// nodes come and go. The list is not to be changed any more.
+// Trust replaces Limits.Trusted, the networks without a rate limit, as carriers and nodes change. The caller must not modify the list
+// afterwards.
 func (e *Endpoint) Trust(networks []netip.Prefix) { e.limiter.trusted.Store(&networks) }
 
 // Run serves until ctx is done. Then it refuses new calls, ends the contexts of

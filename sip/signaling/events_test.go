@@ -99,7 +99,7 @@ func TestNotifyReconnectsOnlyToTheSubscriber(t *testing.T) {
 	ctx, cancel := context.WithCancel(t.Context())
 	done := make(chan error, 1)
 	go func() { done <- e.Notify(ctx, d, Notification{CSeq: 2, Lasts: time.Minute}) }()
-	_ = l.(*net.TCPListener).SetDeadline(time.Now().Add(patience))
+	_ = l.(*net.TCPListener).SetDeadline(time.Now().Add(testTimeout))
 	conn, err := l.Accept()
 	if err != nil {
 		t.Fatal(err)

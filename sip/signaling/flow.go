@@ -12,9 +12,8 @@ import (
 	"github.com/pion/stun/v4"
 )
 
-// flow is where a message came from, or goes to: a pair of addresses and the
-// socket between them. Its life does not depend on who uses it, so sipgo's counts
-// of references do nothing.
+// flow is a message's path: a pair of addresses and the socket between them. Its lifetime does not depend on its users, so sipgo's
+// reference counting is a no-op.
 type flow interface {
 	sip.Connection
 	network() string // "UDP", "TCP", "TLS", "WS", "WSS" or Internal, as in Via
@@ -24,7 +23,7 @@ type flow interface {
 	alive() bool
 }
 
-// Flow names one, by which a telephone has registered (RFC 5626 section 3.3). Behind a NAT there is no other way to it.
+// Flow identifies the flow over which a phone has registered (RFC 5626 section 3.3). It is the only way to reach a phone behind a NAT.
 type Flow struct {
 	Network string         `json:"Network"`
 	Local   netip.AddrPort `json:"Local"`
@@ -33,13 +32,13 @@ type Flow struct {
 
 func nameOf(f flow) Flow { return Flow{f.network(), f.local(), f.remote()} }
 
-// Encrypted says whether nobody on the way can read what is sent by it.
+// Encrypted reports whether the flow uses TLS.
 func (f Flow) Encrypted() bool { return f.Network == "TLS" || f.Network == "WSS" }
 
-// WebSocket says whether a browser is at its other end, as a rule. It cannot be connected to.
+// WebSocket reports whether the flow is a WebSocket, usually from a browser. We cannot connect to such a peer.
 func (f Flow) WebSocket() bool { return isWebSocket(f.Network) }
 
-// find is the flow of a name. One by UDP may have been another node's.
+// find resolves a Flow. A UDP flow may have been another node's.
 func (tr *transport) find(f Flow) (flow, error) {
 	if f.Internal() {
 		return tr.internal, nil
@@ -60,7 +59,7 @@ func (e *Endpoint) Disconnect(f Flow) {
 	}
 }
 
-// heldFlows are those of registrations and subscriptions.
+// heldFlows holds the flows of registrations and subscriptions.
 type heldFlows struct {
 	mu    sync.Mutex
 	flows map[Flow]*heldFlow
@@ -115,8 +114,8 @@ func (h *heldFlows) allow(f flow, now time.Time) bool {
 	return true
 }
 
-// pong answers the STUN by which a registered telephone keeps its NAT open (RFC 5626 section 4.4.2). Strangers get no answer,
-// for it is longer than the question.
+// pong answers a registered phone's STUN keep-alive (RFC 5626 section 4.4.2). Unknown peers get no response, because it is larger than the
+// request.
 func (tr *transport) pong(raw []byte, f flow) {
 	tr.stats.dropped("keepalive")
 	u, is := f.(*udpFlow)
@@ -126,6 +125,6 @@ func (tr *transport) pong(raw []byte, f flow) {
 	}
 	seen := net.UDPAddrFromAddrPort(u.to)
 	if answer, err := stun.Build(&m, stun.BindingSuccess, &stun.XORMappedAddress{IP: seen.IP, Port: seen.Port}); err == nil {
-		_ = u.write(answer.Raw) // it asks again
+		_ = u.write(answer.Raw) // the phone retries
 	}
 }

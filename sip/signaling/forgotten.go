@@ -16,15 +16,15 @@ import (
 // connection, nobody hears it, and its dialog would be given up after half a minute. So the same
 // request goes by another connection then; should the peer have heard it after all, it is a copy.
 
-// way is the connection that a request went by last.
-type way struct {
+// requestPath is the connection that a request went by last.
+type requestPath struct {
 	flow // the first
 	last atomic.Pointer[tcpConn]
 	// stale stops the retransmission of an INVITE whose dialog has ended here. A late copy would undo another node's offer.
 	stale atomic.Bool
 }
 
-func (w *way) WriteMsg(m sip.Message) error {
+func (w *requestPath) WriteMsg(m sip.Message) error {
 	if req, is := m.(*sip.Request); is && req.IsInvite() && w.stale.Load() {
 		return nil
 	}
@@ -34,9 +34,9 @@ func (w *way) WriteMsg(m sip.Message) error {
 	return w.flow.WriteMsg(m)
 }
 
-// attend sees to a request that went by TCP until there is a response. It looks at once: after a cut, the
-// connection may be stuck on an earlier request, which TCP repeats ever more seldom.
-func (cl *clientLayer) attend(t *clientTx, w *way, c *tcpConn) {
+// watchConn monitors the connection of a TCP request until there is a response. It checks at once, because after a partition the
+// connection may be stuck on an earlier request, in TCP's retransmission backoff.
+func (cl *clientLayer) watchConn(t *clientTx, w *requestPath, c *tcpConn) {
 	tick := time.NewTicker(stuck.After) // it is the kernel that keeps time here
 	defer tick.Stop()
 	for !t.heard.Load() {
@@ -57,26 +57,25 @@ func (cl *clientLayer) attend(t *clientTx, w *way, c *tcpConn) {
 }
 
 // resend sends a request by another connection if there is one, and returns the one that it went by last.
-func (cl *clientLayer) resend(t *clientTx, w *way, c *tcpConn) *tcpConn {
-	next, err := cl.anew(t.Origin(), c)
+func (cl *clientLayer) resend(t *clientTx, w *requestPath, c *tcpConn) *tcpConn {
+	next, err := cl.reconnect(t.Origin(), c)
 	if err != nil {
 		return c // the link is cut: the connection may live when that is mended
 	}
 	if !c.forgotten.Swap(true) { // it is read all the same: perhaps it was slow only
-		cl.logger.Info("SIP connection is dead, possibly dropped by a firewall; switched to another connection", "peer", c.far)
+		cl.logger.Info("SIP connection is dead, possibly dropped by a firewall; switched to another connection", "peer", c.remoteAddr)
 	}
 	w.last.Store(next)
 	_ = next.WriteMsg(t.Origin()) // what fails now is found out in the next turn
 	return next
 }
 
-// anew finds or makes another connection to where a request goes. Who is behind a NAT cannot be
-// called so.
-func (cl *clientLayer) anew(req *sip.Request, instead *tcpConn) (*tcpConn, error) {
+// reconnect finds or opens another connection to a request's destination. It cannot reach a peer behind a NAT.
+func (cl *clientLayer) reconnect(req *sip.Request, instead *tcpConn) (*tcpConn, error) {
 	if s := instead.server; s != nil {
 		ctx, cancel := context.WithTimeout(cl.tasks.calls, 2*tcpProbe)
 		defer cancel()
-		return cl.another(ctx, hop{network: "TLS", host: s.name}, instead.far, instead)
+		return cl.another(ctx, hop{network: "TLS", host: s.name}, instead.remoteAddr, instead)
 	}
 	target := req.Recipient
 	if route := req.GetHeader("Route"); route != nil {
@@ -102,7 +101,7 @@ func (cl *clientLayer) anew(req *sip.Request, instead *tcpConn) (*tcpConn, error
 		return nil, err
 	}
 	for _, peer := range peers {
-		if peer.Addr() == instead.far.Addr() {
+		if peer.Addr() == instead.remoteAddr.Addr() {
 			return cl.another(ctx, to, peer, instead)
 		}
 	}

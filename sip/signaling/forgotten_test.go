@@ -60,7 +60,7 @@ func TestForgottenConnection(t *testing.T) {
 				return
 			}
 			next := &peer{t: t, tag: "busy", wire: &tcpWire{conn: conn}}
-			go newTCPConn(conn, "TCP", Limits{IdleTimeout: patience, MessageTimeout: patience}).serve(func(b []byte, _ flow) bool {
+			go newTCPConn(conn, "TCP", Limits{IdleTimeout: testTimeout, MessageTimeout: testTimeout}).serve(func(b []byte, _ flow) bool {
 				if m, _ := scan(b); m.method == "INVITE" {
 					again <- m.get("via")
 					next.respond(m, 486, "")
@@ -76,14 +76,14 @@ func TestForgottenConnection(t *testing.T) {
 			t.Errorf("another request than those that were lost: %s", via)
 		}
 	}
-	if c := e.transport.connections.to("TCP", l.Addr().(*net.TCPAddr).AddrPort()); c == nil || c.near.String() == dead.Load() {
+	if c := e.transport.connections.to("TCP", l.Addr().(*net.TCPAddr).AddrPort()); c == nil || c.localAddr.String() == dead.Load() {
 		t.Errorf("the next request would go by %+v", c)
 	}
 }
 
 // Idle connections with carriers and nodes are asked after, so that calls do not find out that a
 // firewall has forgotten them.
-func TestIdleConnectionsAreAskedAfter(t *testing.T) {
+func TestIdleConnectionsGetKeepAlives(t *testing.T) {
 	for _, trusted := range [][]netip.Prefix{{netip.MustParsePrefix("127.0.0.0/8")}, nil} {
 		l, err := net.Listen("tcp", "127.0.0.1:0")
 		if err != nil {

@@ -31,8 +31,8 @@ func (s *sink) send(b []byte) error {
 	return nil
 }
 
-// FuzzReceive feeds datagrams to everything before a handler: the split, the checks
-// and the refusals. What is answered must be a SIP response, and nothing panics.
+// FuzzReceive feeds datagrams to everything before a handler: the split, the checks and the refusals. Any reply must be a SIP response,
+// and nothing may panic.
 func FuzzReceive(f *testing.F) {
 	for _, raw := range torture.All(f) {
 		f.Add(raw)

@@ -15,9 +15,9 @@ import (
 )
 
 const (
-	testOffer  = "v=0\r\no=- 1 1 IN IP4 127.0.0.1\r\ns=-\r\nc=IN IP4 127.0.0.1\r\nt=0 0\r\nm=audio 4000 RTP/AVP 8\r\n"
-	testAnswer = "v=0\r\no=- 2 1 IN IP4 127.0.0.1\r\ns=-\r\nc=IN IP4 127.0.0.1\r\nt=0 0\r\nm=audio 5000 RTP/AVP 8\r\n"
-	patience   = 10 * time.Second // a bound for what must happen, not a measure
+	testOffer   = "v=0\r\no=- 1 1 IN IP4 127.0.0.1\r\ns=-\r\nc=IN IP4 127.0.0.1\r\nt=0 0\r\nm=audio 4000 RTP/AVP 8\r\n"
+	testAnswer  = "v=0\r\no=- 2 1 IN IP4 127.0.0.1\r\ns=-\r\nc=IN IP4 127.0.0.1\r\nt=0 0\r\nm=audio 5000 RTP/AVP 8\r\n"
+	testTimeout = 10 * time.Second // a bound for what must happen, not a measure
 )
 
 // handlerFunc is a Handler.
@@ -25,7 +25,7 @@ type handlerFunc func(ctx context.Context, in *Invite)
 
 func (f handlerFunc) ServeInvite(ctx context.Context, in *Invite) { f(ctx, in) }
 
-// recorder is a DialogHandler that tells what it was told.
+// recorder is a DialogHandler that records its events.
 type recorder struct {
 	infos   chan string
 	offers  chan string
@@ -160,7 +160,7 @@ type udpWire struct {
 func (w *udpWire) write(b []byte) { _, _ = w.conn.WriteToUDPAddrPort(b, w.to) }
 func (w *udpWire) read() ([]byte, error) {
 	b := make([]byte, 65536)
-	_ = w.conn.SetReadDeadline(time.Now().Add(patience))
+	_ = w.conn.SetReadDeadline(time.Now().Add(testTimeout))
 	n, from, err := w.conn.ReadFromUDPAddrPort(b)
 	if err == nil {
 		w.to = from
@@ -312,7 +312,7 @@ func wait[T any](t *testing.T, c <-chan T, what string) T {
 	select {
 	case v := <-c:
 		return v
-	case <-time.After(patience):
+	case <-time.After(testTimeout):
 		t.Fatalf("%s did not happen", what)
 		panic("unreachable")
 	}
@@ -320,7 +320,7 @@ func wait[T any](t *testing.T, c <-chan T, what string) T {
 
 func eventually(t *testing.T, what string, f func() bool) {
 	t.Helper()
-	deadline := time.Now().Add(patience)
+	deadline := time.Now().Add(testTimeout)
 	for !f() {
 		if time.Now().After(deadline) {
 			t.Fatalf("%s did not happen", what)

@@ -27,18 +27,18 @@ type Invite struct {
 	ctx      context.Context
 	cancel   context.CancelCauseFunc
 
-	mu     sync.Mutex
-	way    *serverTx // by which the responses go: tx, or that of a later copy
-	closed error     // why there can be no further final response; nil: there can
-	early  *Dialog   // that Progress has begun
-	focus  bool      // see LeadsToConference
+	mu         sync.Mutex
+	responseTx *serverTx // by which the responses go: tx, or that of a later copy
+	closed     error     // set once no final response can be sent, with the reason
+	early      *Dialog   // that Progress has begun
+	focus      bool      // see LeadsToConference
 
 	expiry   clockwork.Timer // of its Expires; nil if it has none
 	asserted []Header        // see Assert
 }
 
 func newInvite(e *Endpoint, t *serverTx) *Invite {
-	in := &Invite{Origin: Origin{t}, endpoint: e, way: t, localTag: rand.Text()}
+	in := &Invite{Origin: Origin{t}, endpoint: e, responseTx: t, localTag: rand.Text()}
 	in.ctx, in.cancel = context.WithCancelCause(e.tasks.calls)
 	e.pending.Add(1)
 	t.state.mu.Lock()
@@ -66,7 +66,7 @@ func (in *Invite) serve() {
 	}
 }
 
-// close gives the final response that the handler did not give.
+// close sends a final response if the handler has not.
 func (in *Invite) close() {
 	in.cancel(nil)
 	if in.begun() != nil {
@@ -100,7 +100,7 @@ func (in *Invite) begun() *Dialog {
 	return in.early
 }
 
-// settle claims the right to send the final response, once, and says which way it goes.
+// settle claims the right to send the final response, once, and returns the transaction for it.
 func (in *Invite) settle(as error) (*serverTx, error) {
 	in.mu.Lock()
 	defer in.mu.Unlock()
@@ -113,7 +113,7 @@ func (in *Invite) settle(as error) (*serverTx, error) {
 	if in.early == nil {
 		in.endpoint.pending.Add(-1)
 	}
-	return in.way, nil
+	return in.responseTx, nil
 }
 
 func (in *Invite) refuse(status int, reason string, extra ...Header) error {
@@ -131,7 +131,7 @@ func (in *Invite) refuse(status int, reason string, extra ...Header) error {
 // CallID is the caller's Call-ID.
 func (in *Invite) CallID() string { return in.tx.callID }
 
-// From is who calls, by the caller's own word.
+// From returns the caller's unverified From address.
 func (in *Invite) From() Party { return in.tx.from.party() }
 
 // To is whom the caller meant.
@@ -145,7 +145,7 @@ func (in *Invite) RequestURI() Party {
 // Local is the address that the INVITE came to.
 func (in *Invite) Local() netip.AddrPort { return in.tx.flow.local() }
 
-// Offer is the caller's session description; nil: the caller wants ours.
+// Offer returns the caller's session description, or nil if the caller wants our offer.
 func (in *Invite) Offer() []byte { return in.tx.sdp }
 
 // MaxForwards is how many hops are left for a call made on behalf of this one; 70
@@ -176,8 +176,9 @@ func (in *Invite) Ringing(extra ...Header) error {
 	if in.closed != nil || in.tx.hasToken("require", "100rel") {
 		return in.closed
 	}
-	contact := Header{"Contact", in.contact(in.way.flow)}
-	return in.way.respond(in.endpoint.response(in.way.message, 180, "", in.localTag, append([]Header{contact, allowHeader}, extra...)...))
+	contact := Header{"Contact", in.contact(in.responseTx.flow)}
+	return in.responseTx.respond(in.endpoint.response(in.responseTx.message, 180, "", in.localTag,
+		append([]Header{contact, allowHeader}, extra...)...))
 }
 
 // Rejection is a final response other than 2xx.
@@ -220,18 +221,16 @@ func (in *Invite) contact(f flow) string {
 	return in.endpoint.transport.contact(user, f)
 }
 
-// LeadsToConference has our Contact say that this end is the focus of a conference (isfocus, RFC 4579 section 3), so
-// that the telephone knows that it can watch it. Call it before the first response.
+// LeadsToConference adds isfocus to our Contact (RFC 4579 section 3), so that the phone knows that it can subscribe to the conference.
+// Call it before the first response.
 func (in *Invite) LeadsToConference() { in.focus = true }
 
 // Accept answers with 200 and waits for the ACK. The 200 is sent again until then
 // (RFC 3261 section 13.3.1.4); without an ACK in 64*T1 the dialog is ended with BYE.
 //
-// sdp is the answer to Offer, or our own offer when there was none; then ackSDP is
-// the caller's answer. h is told what happens in the dialog from the ACK on, which
-// may be before Accept has returned. When Accept returns an error h.Ended is not
-// called: ErrCancelled, an *EndedError (hung up before the ACK, or no ACK), or that
-// of ctx; then a BYE follows as soon as it may.
+// sdp is the answer to Offer, or our own offer when there was none; then ackSDP is the caller's answer. h receives the dialog's events
+// from the ACK on, possibly before Accept returns. h.Ended is not called if Accept returns an error: ErrCancelled, an *EndedError (hung up
+// before the ACK, or no ACK), or that of ctx; then a BYE follows as soon as it may.
 func (in *Invite) Accept(ctx context.Context, sdp []byte, h DialogHandler) (d *Dialog, ackSDP []byte, err error) {
 	if d, err = in.answer(sdp, h); err != nil {
 		return nil, nil, err

@@ -12,7 +12,7 @@ type inviteHooks struct {
 	progress func(*message)  // 100 to 199
 	again    func(*message)  // further 2xx: copies, or those of other branches
 	over     <-chan struct{} // closed: the dialog has ended, and the response is for nobody
-	late     func(*message)  // a 2xx after invite has returned; nil: it does not return before
+	late     func(*message)  // gets a 2xx after invite has returned; nil: invite waits
 	orphaned func(*message)  // a 2xx after over; may be nil
 
 	// serve answers requests in early dialogs. It is called after each provisional response, and when requests has a value. Its
@@ -21,12 +21,9 @@ type inviteHooks struct {
 	requests <-chan struct{}
 }
 
-// invite runs an INVITE of ours up to its final response, whatever the number of
-// provisional ones. When ctx ends it sends CANCEL, as soon as a provisional
-// response allows that (RFC 3261 section 9.1), and goes on waiting: a 200 may have
-// won the race, and then the caller has to send ACK and BYE. After a CANCEL the
-// wait is at most 64*T1. Where there is no response at all, hooks.late is told of what
-// still comes, and nobody waits.
+// invite runs an outgoing INVITE up to its final response, after any number of provisional ones. When ctx ends it sends CANCEL as soon as
+// a provisional response allows (RFC 3261 section 9.1), and keeps waiting for at most 64*T1: a 200 may have won the race, and then the
+// caller must send ACK and BYE. If there was no response at all, it does not wait, and hooks.late gets a late answer.
 func (cl *clientLayer) invite(ctx context.Context, req *sip.Request, f flow, hooks inviteHooks) (*message, error) {
 	var again func(*sip.Response)
 	if hooks.again != nil {
@@ -78,7 +75,7 @@ func (cl *clientLayer) invite(ctx context.Context, req *sip.Request, f flow, hoo
 				return nil, context.Cause(ctx)
 			}
 		case <-hooks.over:
-			if t.way.stale.Store(true); proceeding {
+			if t.path.stale.Store(true); proceeding {
 				cancel()
 			}
 			cl.tasks.spawn(func() { cl.drain(t, f, nil, hooks.orphaned) })

@@ -136,7 +136,7 @@ func nest(levels int, inner string) string {
 	return strings.ReplaceAll(inner, "--b0", "--b")
 }
 
-// What a caller sends is repeated in responses: no line of it begins there on its own.
+// Caller input that responses echo never starts a new line in them.
 func TestNothingIsInjectedIntoResponses(t *testing.T) {
 	e := serve(t, Config{}, newAnswering())
 	for _, odd := range []string{"\r", "\r\r", "\rEvil: 1\r", "\x00", "\n Evil: 1", "\r Evil: 1"} {

@@ -95,7 +95,7 @@ func (l *limiter) bucketsOf(a netip.Addr, now time.Time) (own, all *bucket) {
 	return l.bucket(netip.PrefixFrom(a, a.BitLen()), l.source, now), l.bucket(netip.PrefixFrom(a, networkBits).Masked(), l.network, now)
 }
 
-// trusts says whether an address is one of the carriers' or nodes'.
+// trusts reports whether an address belongs to a carrier or a node.
 func (l *limiter) trusts(a netip.Addr) bool {
 	a = a.Unmap().WithZone("")
 	return slices.ContainsFunc(*l.trusted.Load(), func(p netip.Prefix) bool { return p.Contains(a) })

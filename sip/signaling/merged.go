@@ -1,12 +1,11 @@
 package signaling
 
-// The same INVITE may come by two ways, which are two transactions. Mostly the first way was
-// given up before: our response was lost, or a proxy fails over. To refuse the second with 482,
-// as RFC 3261 section 8.2.2.2 has it for a request that was forked, would lose the call then. So
-// the call goes on by the newest way, and the older one is told of the loop; a fork is served
-// once by that too. The same INVITE after a refusal is a new call: a proxy tries its next target.
+// The same INVITE may arrive by two paths, as two transactions. Usually the first path has been abandoned: our response was lost, or a
+// proxy fails over. Rejecting the second with 482, as RFC 3261 section 8.2.2.2 prescribes for a forked request, would then lose the call.
+// So the call continues on the newest path, and the older one gets the 482; that also serves a fork once. The same INVITE after a
+// rejection is a new call, because a proxy tries its next target.
 
-// rejoin serves an INVITE that is here already by another way. False: it is a new call.
+// rejoin serves an INVITE that has already arrived by another path. It returns false for a new call.
 func (e *Endpoint) rejoin(t *serverTx) bool {
 	if t.earlier == nil {
 		return false
@@ -30,7 +29,7 @@ func (e *Endpoint) rejoin(t *serverTx) bool {
 	return true
 }
 
-// moveTo has the responses go by another way from now on; false: the final one has gone.
+// moveTo sends further responses on another transaction. It returns false if the final one has been sent.
 func (in *Invite) moveTo(t *serverTx) bool {
 	in.mu.Lock()
 	defer in.mu.Unlock()
@@ -40,15 +39,15 @@ func (in *Invite) moveTo(t *serverTx) bool {
 	t.state.mu.Lock()
 	t.state.invite, t.state.tag = in, in.localTag
 	t.state.mu.Unlock()
-	in.way.reject(482, in.localTag)
-	in.way = t
+	in.responseTx.reject(482, in.localTag)
+	in.responseTx = t
 	if in.early != nil {
 		_ = in.early.worker.enqueue(event{call: in.early.uas.progress}) // fails only if the dialog ends
 	}
 	return true
 }
 
-// answerAgain sends the 2xx by another way, unless its ACK is here.
+// answerAgain sends the 2xx by another path, unless its ACK has arrived.
 func (uas *dialogServer) answerAgain(t *serverTx) {
 	d := uas.dialog
 	u := uas.unacked

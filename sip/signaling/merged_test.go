@@ -7,7 +7,7 @@ import (
 )
 
 // The caller's proxy tries again by a branch of its own: there is one call all the same.
-func TestInviteByAnotherWay(t *testing.T) {
+func TestInviteByAnotherPath(t *testing.T) {
 	t.Run("before the answer", func(t *testing.T) {
 		h, answer := newAnswering(), make(chan struct{})
 		e := serve(t, Config{}, handlerFunc(func(ctx context.Context, in *Invite) {

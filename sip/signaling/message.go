@@ -101,7 +101,7 @@ func (m *message) list(key string) []string {
 	return values
 }
 
-// hasToken says whether a list has the word, whatever its case.
+// hasToken reports whether a header's list contains token, ignoring case.
 func (m *message) hasToken(key, token string) bool {
 	return slices.ContainsFunc(m.list(key), func(v string) bool { return strings.EqualFold(v, token) })
 }
@@ -190,7 +190,7 @@ func (m *message) noteSpelling(name string) {
 	m.spelled[fieldKey(name)] = name
 }
 
-// isFolded: the line goes on with the one before (RFC 3261 section 7.3.1).
+// isFolded reports whether the line continues the previous one (RFC 3261 section 7.3.1).
 func isFolded(line string) bool { return line != "" && (line[0] == ' ' || line[0] == '\t') }
 
 // split cuts a value at a separator outside quotes and angle brackets, and trims

@@ -8,16 +8,15 @@ import (
 	"github.com/conclave-voice/conclave/media/addresses"
 )
 
-// source is what a request that came by UDP tells of the way back to who sent it.
+// source is the return path of a UDP request.
 type source struct {
 	answers netip.AddrPort // where responses go
-	nat     bool           // there is one in between
+	nat     bool           // the sender is behind a NAT
 }
 
-// sourceOf reads the first Via of a datagram. Responses go to its port, unless it asks by rport
-// for that which the request came from (RFC 3261 section 18.2.2, RFC 3581 section 4). They go there
-// too where a NAT is seen: nobody behind it could hear them otherwise. The address is always that
-// of who asked, whatever maddr says: nothing is sent to third parties.
+// sourceOf reads the first Via of a datagram. Responses go to the Via's port, or with rport to the source port (RFC 3261 section 18.2.2,
+// RFC 3581 section 4). They also go there if a NAT is detected, or they would not arrive. The address is always the source's, regardless
+// of maddr, so nothing is sent to third parties.
 func sourceOf(raw []byte, from netip.AddrPort) source {
 	s := source{answers: from}
 	top, _, _ := cutValue(firstVia(raw), ',')
@@ -26,7 +25,7 @@ func sourceOf(raw []byte, from netip.AddrPort) source {
 		return s
 	}
 	if host, err := netip.ParseAddr(v.host); err == nil {
-		s.nat = addresses.Private(host) && !near(host, from.Addr())
+		s.nat = addresses.Private(host) && !sameNetwork(host, from.Addr())
 	}
 	if _, symmetric := v.param("rport"); !symmetric && !s.nat {
 		s.answers = netip.AddrPortFrom(from.Addr(), uint16(portOrDefault(v.port)))
@@ -34,9 +33,9 @@ func sourceOf(raw []byte, from netip.AddrPort) source {
 	return s
 }
 
-// near says whether two addresses are of one network, so that no NAT is between them: it has
-// different ones on its two sides. A server may well send from another address than it names.
-func near(a, b netip.Addr) bool {
+// sameNetwork reports whether two addresses are in one network, which rules out a NAT between them. A server may well send from another
+// address than it names.
+func sameNetwork(a, b netip.Addr) bool {
 	bits := 24
 	if a.Is6() {
 		bits = 64
@@ -45,7 +44,7 @@ func near(a, b netip.Addr) bool {
 	return err == nil && network.Contains(b.WithZone(""))
 }
 
-// firstVia is the first Via field of a request; of anything else it is empty.
+// firstVia returns the first Via field of a request, or "" for any other message.
 func firstVia(raw []byte) string {
 	raw = bytes.TrimLeft(raw, "\r\n")
 	if bytes.HasPrefix(raw, []byte("SIP/2.0 ")) {
@@ -66,10 +65,9 @@ func firstVia(raw []byte) string {
 	return string(value)
 }
 
-// leadsNowhere says whether a Contact is of no use from here, so that requests go back where the
-// peer's came from: it means something only in a network, or on a machine, that is not ours, as a NAT
-// was seen or the source is elsewhere. A Contact may name another host on purpose, such as a gateway
-// beside the one that signals: that one is called.
-func leadsNowhere(contact, from netip.Addr, nat bool) bool {
+// isUnroutable reports whether a Contact is unusable from here, so that requests must go to the peer's source address: it is local to a
+// network or machine that is not ours, as a NAT or the source shows. A Contact that names another host on purpose, such as a gateway
+// beside the signalling one, is used.
+func isUnroutable(contact, from netip.Addr, nat bool) bool {
 	return contact != from && (!addresses.Plausible(contact, from) || nat && addresses.Private(contact))
 }

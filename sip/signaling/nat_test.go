@@ -66,7 +66,7 @@ func TestContactThatLeadsNowhere(t *testing.T) {
 		{"link-local, from our network", "169.254.1.2", "10.0.0.7", false, true},
 		{"multicast", "224.0.1.75", "10.0.0.7", false, true},
 	} {
-		if got := leadsNowhere(netip.MustParseAddr(c.contact), netip.MustParseAddr(c.from), c.nat); got != c.want {
+		if got := isUnroutable(netip.MustParseAddr(c.contact), netip.MustParseAddr(c.from), c.nat); got != c.want {
 			t.Errorf("%s: %v", c.name, got)
 		}
 	}
@@ -123,8 +123,7 @@ func TestCallBackThroughNAT(t *testing.T) {
 	}
 }
 
-// Who names other hosts in Contact or Record-Route does not have them called without end. One that
-// answers is called on.
+// Requests to third-party hosts in Contact or Record-Route are limited. A host that responds keeps getting them.
 func TestOthersAreNotCalledWithoutEnd(t *testing.T) {
 	for _, name := range []string{"Contact", "Record-Route"} {
 		t.Run(name, func(t *testing.T) {
@@ -203,7 +202,7 @@ func TestIdleConnectionOfADialogStaysOpen(t *testing.T) {
 	wait(t, h.ended, "the end")
 }
 
-// Behind a 1:1 NAT, callers from outside are told the address that it gives us.
+// Behind a 1:1 NAT, outside callers get our public address.
 func TestContactBehindOneToOneNAT(t *testing.T) {
 	e := serve(t, Config{Public: addresses.Public{netip.MustParseAddr("203.0.113.5")}}, newAnswering())
 	own := netip.MustParseAddrPort("10.0.0.5:5060")

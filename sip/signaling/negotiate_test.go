@@ -60,8 +60,7 @@ func TestNegotiateInTurn(t *testing.T) {
 	p.bye()
 }
 
-// Who hangs up while our offer is under way is not waited for; what it answers to
-// the offer all the same is acknowledged.
+// Negotiate does not wait for a peer that hangs up during our offer. A late answer is still acknowledged.
 func TestNegotiateEndsWithTheDialog(t *testing.T) {
 	h := newAnswering()
 	e := serve(t, Config{}, h)

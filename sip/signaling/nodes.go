@@ -132,7 +132,7 @@ func (tr *transport) connectNode(ctx context.Context, c net.Conn, node string) (
 
 // acceptNode does the handshake on a plain connection that has begun with one, and has the TLS connection served in its place.
 func (tr *transport) acceptNode(plain *tcpConn) error {
-	if !tr.limiter.allow(plain.far.Addr(), tr.config.Clock.Now()) {
+	if !tr.limiter.allow(plain.remoteAddr.Addr(), tr.config.Clock.Now()) {
 		return errors.New("rate limit exceeded")
 	}
 	config := tr.config.Nodes.ServerTLS()
@@ -177,7 +177,7 @@ func (tr *transport) screen(t *tcpConn) (plain bool) {
 	if err := tr.acceptNode(t); err != nil {
 		t.Close()
 		tr.stats.dropped("handshake")
-		tr.logger.Debug("TLS handshake at the SIP port failed", "peer", t.far, "error", err)
+		tr.logger.Debug("TLS handshake at the SIP port failed", "peer", t.remoteAddr, "error", err)
 	}
 	return false
 }
@@ -202,7 +202,7 @@ func peek(c net.Conn, timeout time.Duration) (byte, error) {
 
 // keepsNodeConn reports whether an idle connection with a node stays open. The node that made it decides, and keeps one.
 func (tr *transport) keepsNodeConn(t *tcpConn) bool {
-	return t.node != nil && t.alive() && (t.node.accepted || tr.connections.toHop(hop{network: "TLS", node: t.node.name}, t.far) == t)
+	return t.node != nil && t.alive() && (t.node.accepted || tr.connections.toHop(hop{network: "TLS", node: t.node.name}, t.remoteAddr) == t)
 }
 
 // admits reports whether a request may enter the dialog: that of a node takes requests only from that node, over TLS, and an

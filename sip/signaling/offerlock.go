@@ -5,16 +5,14 @@ import (
 	"sync"
 )
 
-// offerLock lets one offer, or one INVITE, be under way in a dialog (RFC 3261
-// section 14.1, RFC 3311 section 5.2).
+// offerLock allows one pending offer or INVITE per dialog (RFC 3261 section 14.1, RFC 3311 section 5.2).
 type offerLock struct {
 	mu     sync.Mutex
 	holder Side          // 0: nobody
-	free   chan struct{} // tells who waits for it; nil: nobody ever has
+	free   chan struct{} // wakes a waiter; nil until there has been one
 }
 
-// tryPeer takes the lock for a request of the peer. False: ours is under way, and
-// the peer's is answered 491.
+// tryPeer takes the lock for a request of the peer. It returns false if ours is pending; the peer's then gets 491.
 func (l *offerLock) tryPeer() bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -25,7 +23,7 @@ func (l *offerLock) tryPeer() bool {
 	return true
 }
 
-// acquire waits until nothing is under way, then takes the lock for us.
+// acquire waits until nothing is pending, then takes the lock for us.
 func (l *offerLock) acquire(ctx context.Context, over <-chan struct{}) error {
 	for {
 		l.mu.Lock()

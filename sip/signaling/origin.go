@@ -17,7 +17,7 @@ func (o Origin) Flow() Flow { return nameOf(o.tx.flow) }
 // Node names the node of the cluster that has sent the request over TLS. It is empty for all other requests.
 func (o Origin) Node() string { return nodeOf(o.tx.flow) }
 
-// Certified says whether the peer has shown a certificate of one of [TLS].Authorities.
+// Certified reports whether the peer has presented a certificate from one of [TLS].Authorities.
 func (o Origin) Certified() bool { return certified(o.tx.flow) }
 
 func certified(f flow) bool {

@@ -41,7 +41,7 @@ func (d *Dialog) Pending() (PendingInvite, bool) {
 	}
 	in := early.invite
 	in.mu.Lock()
-	way, closed := in.way, in.closed
+	way, closed := in.responseTx, in.closed
 	in.mu.Unlock()
 	if closed != nil {
 		return PendingInvite{}, false

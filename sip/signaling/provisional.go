@@ -16,7 +16,7 @@ func (d *Dialog) Report(status int) {
 	}})
 }
 
-// take notes a status to report, and returns whether it is news.
+// take records a status to report, and returns whether it is new.
 func (e *early) take(status int) bool {
 	if status == 183 && e.invite.Offer() == nil && e.number == 0 { // the caller cannot hear the early media
 		status = 180
@@ -49,7 +49,7 @@ func (uas *dialogServer) provisional(status int, reliable, withSDP bool) {
 	d := uas.dialog
 	in, e := d.early.invite, d.endpoint
 	in.mu.Lock()
-	way, closed := in.way, in.closed
+	way, closed := in.responseTx, in.closed
 	in.mu.Unlock()
 	if closed != nil {
 		return

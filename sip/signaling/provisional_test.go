@@ -179,7 +179,7 @@ func TestPartyPrivacy(t *testing.T) {
 func TestAnUnsentProvisionalResponseIsOnlyLost(t *testing.T) {
 	accepted := make(chan error, 1)
 	e := serve(t, Config{}, handlerFunc(func(ctx context.Context, in *Invite) {
-		socket := in.way.flow.(*udpFlow).socket.conn
+		socket := in.responseTx.flow.(*udpFlow).socket.conn
 		_ = socket.SetWriteDeadline(time.Unix(1, 0))
 		_ = in.Ringing()
 		_ = socket.SetWriteDeadline(time.Time{})

@@ -2,8 +2,7 @@ package signaling
 
 import "golang.org/x/sys/unix"
 
-// Reads says whether messages that come by UDP are read: it is false if one waits, and none was
-// read since the last time that Reads was called.
+// Reads reports whether UDP messages are being read. It is false if one is waiting, and none was read since the last call.
 func (e *Endpoint) Reads() bool {
 	all := true
 	for _, s := range e.transport.sockets {
@@ -15,7 +14,7 @@ func (e *Endpoint) Reads() bool {
 	return all
 }
 
-// waiting says whether the kernel has a datagram that was not read yet.
+// waiting reports whether the kernel has an unread datagram.
 func (s *udpSocket) waiting() bool {
 	size := 0
 	err := s.raw.Control(func(fd uintptr) { size, _ = unix.IoctlGetInt(int(fd), unix.SIOCINQ) })

@@ -12,13 +12,13 @@ import (
 type Contact struct {
 	URI  string
 	User string
-	Host string // that a request would go to
+	Host string // the destination of a request
 	Port int    // 0: the URI has none
 	// Transport is in lower case: "tls" for a SIPS URI, and empty if the URI names none.
 	Transport string
-	// Replaces is the call whose place this one is to take; nil: none.
+	// Replaces is the dialog that this call replaces, or nil.
 	Replaces *Replaced
-	// Leaves: it is no call that is wanted, but the end of one (Refer-To with method=BYE).
+	// Leaves requests the end of a call instead of a new one (Refer-To with method=BYE).
 	Leaves bool
 	// Refer is set if the contact comes from a REFER.
 	Refer *ReferDetails
@@ -27,22 +27,22 @@ type Contact struct {
 	eventID string  // the CSeq of that REFER (RFC 3515 section 2.4.6)
 }
 
-// Replaced names a dialog, as the side has it that is to give it up (RFC 3891).
+// Replaced identifies a dialog, as seen by the side that is to replace it (RFC 3891).
 type Replaced struct {
 	CallID    string `json:"CallID"`
 	LocalTag  string `json:"LocalTag"`
 	RemoteTag string `json:"RemoteTag"`
 }
 
-// Is says whether this is a dialog of ours.
+// Is reports whether r identifies d.
 func (r Replaced) Is(d *Dialog) bool {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	return r == Replaced{d.state.CallID, d.state.LocalTag, d.state.RemoteTag}
 }
 
-// Redirects are the contacts of a 3xx, the most wanted first (RFC 3261 section 20.10). There are none if err is
-// something else. What cannot be read is left out.
+// Redirects returns the contacts of a 3xx in order of preference (RFC 3261 section 20.10), and none for other errors. Unreadable ones are
+// skipped.
 func Redirects(err error) (contacts []Contact) {
 	var refused *StatusError
 	if !errors.As(err, &refused) || refused.Status < 300 || refused.Status > 399 {

@@ -79,9 +79,9 @@ func (uas *dialogServer) refer(t *serverTx) (status int, extra []Header) {
 	return status, extra
 }
 
-// Told sends the NOTIFY with a status of the call that a REFER has asked for (RFC 3515 section 2.4.5), and waits for its response.
+// NotifyStatus sends the NOTIFY with a status of the call that a REFER has asked for (RFC 3515 section 2.4.5), and waits for its response.
 // A final status ends the subscription. Without a subscription it does nothing.
-func (c Contact) Told(ctx context.Context, status int) error {
+func (c Contact) NotifyStatus(ctx context.Context, status int) error {
 	d := c.asked
 	if d == nil {
 		return nil
@@ -139,7 +139,7 @@ func replacedBy(to *address) (*Replaced, error) {
 // Refer asks the peer to call an address instead. Once the peer has agreed, the channel delivers the statuses that it reports for
 // that call. The last one is 200 or higher.
 func (d *Dialog) Refer(ctx context.Context, to Contact, extra ...Header) (statuses <-chan int, err error) {
-	told := make(chan int, maxTold)
+	told := make(chan int, maxUnreadStatuses)
 	d.mu.Lock()
 	d.referred = told
 	d.mu.Unlock()
@@ -150,8 +150,8 @@ func (d *Dialog) Refer(ctx context.Context, to Contact, extra ...Header) (status
 	return told, err
 }
 
-// maxTold bounds the unread statuses. Further ones are dropped.
-const maxTold = 8
+// maxUnreadStatuses bounds the unread statuses. Further ones are dropped.
+const maxUnreadStatuses = 8
 
 // onNotify takes a status of the call that our REFER has asked for (RFC 3515 section 2.4.5).
 func (uas *dialogServer) onNotify(t *serverTx) (status int) {

@@ -20,7 +20,7 @@ func TestReferSubscriptions(t *testing.T) {
 	notified := func(to Contact, status int, id, state string) {
 		t.Helper()
 		told := make(chan error, 1)
-		go func() { told <- to.Told(t.Context(), status) }()
+		go func() { told <- to.NotifyStatus(t.Context(), status) }()
 		m := p.expectRequest("NOTIFY")
 		if m.get("event") != "refer;id="+id || !strings.HasPrefix(m.get("subscription-state"), state) ||
 			!strings.HasPrefix(string(m.body), fmt.Sprint("SIP/2.0 ", status, " ")) {
@@ -40,7 +40,7 @@ func TestReferSubscriptions(t *testing.T) {
 	if accepted.get("refer-sub") != "false" || silent.EventID() != "" {
 		t.Errorf("Refer-Sub is %q, and the id %q", accepted.get("refer-sub"), silent.EventID())
 	}
-	if err := silent.Told(t.Context(), 200); err != nil { // a NOTIFY would come before the next one
+	if err := silent.NotifyStatus(t.Context(), 200); err != nil { // a NOTIFY would come before the next one
 		t.Error(err)
 	}
 	notified(first, 100, firstID, "active;expires=")

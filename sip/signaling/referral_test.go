@@ -36,7 +36,7 @@ func TestReferSubscriptionIsRefreshedAndEnded(t *testing.T) {
 	p.ask("REFER", "", "Refer-To: <sip:carol@example.com>")
 	p.expect("REFER", 202)
 	to := wait(t, h.referred, "the REFER")
-	go func() { _ = to.Told(context.Background(), 180) }()
+	go func() { _ = to.NotifyStatus(context.Background(), 180) }()
 	p.respond(p.following("NOTIFY"), 200, "")
 	for _, c := range []struct{ expires, state string }{{"60", "active;expires=60"}, {"0", "terminated;reason=timeout"}} {
 		p.ask("SUBSCRIBE", "", "Event: refer;id="+to.EventID(), "Expires: "+c.expires)
@@ -48,7 +48,7 @@ func TestReferSubscriptionIsRefreshedAndEnded(t *testing.T) {
 			t.Errorf("NOTIFY with %v and %q", m.fields, m.body)
 		}
 	}
-	if err := to.Told(t.Context(), 200); err != nil { // a NOTIFY would get no response
+	if err := to.NotifyStatus(t.Context(), 200); err != nil { // a NOTIFY would get no response
 		t.Error(err)
 	}
 	p.ask("SUBSCRIBE", "", "Event: refer;id="+to.EventID())

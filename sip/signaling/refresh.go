@@ -13,10 +13,9 @@ const (
 	refreshPause = 10 * time.Second
 )
 
-// refresh keeps the session alive (RFC 4028 section 7.4): by UPDATE if the peer takes it, else
-// by re-INVITE with the description that is in force. Some peers allow UPDATE and reject it, or
-// do not answer: they get the re-INVITE as well. When both fail, it is tried again until the
-// session would run out, for the caller may hear and be heard all the time.
+// refresh keeps the session alive (RFC 4028 section 7.4): by UPDATE if the peer allows it, else by re-INVITE with the current SDP. Peers
+// that allow UPDATE but reject or ignore it get the re-INVITE too. If both fail, it retries until the session would expire, because audio
+// may still be flowing.
 func (uac *dialogClient) refresh() {
 	d := uac.dialog
 	if uac.refreshByUpdate() || uac.refreshByReinvite() {

@@ -11,47 +11,47 @@ import (
 	"time"
 )
 
-// Telephones tell where they are (RFC 3261 section 10.3, RFC 5626). This file has the formats; a Registrar decides.
+// REGISTER (RFC 3261 section 10.3, RFC 5626). This file has the formats; a Registrar decides.
 
 // Registrar is a Handler that takes registrations.
 type Registrar interface {
-	// ServeRegister returns all contacts that the user has afterwards, or why the request is refused.
+	// ServeRegister returns all contacts that the user has afterwards, or a rejection.
 	ServeRegister(ctx context.Context, r *Register) ([]Registered, *Rejection)
 }
 
-// Register is what a telephone asks for.
+// Register is a phone's REGISTER request.
 type Register struct {
 	Origin
-	User     string // whose telephone it is, without escapes
+	User     string // the phone's user, unescaped
 	Domain   string // the host of its address of record, with the port if that has one; empty if it is too long
 	Contacts []Registered
 	All      bool // every contact of the user is to be removed
 	CallID   string
 	CSeq     uint32
 	Path     []string // proxies in between (RFC 3327)
-	Agent    string   // what the telephone calls itself
+	Agent    string   // the phone's User-Agent
 	// Answered, if the Registrar sets it, is called once the 200 has been sent. A phone may refuse requests that arrive earlier.
 	Answered func()
 }
 
-// Registered is one telephone.
+// Registered is one phone's binding.
 type Registered struct {
 	URI      string
-	Instance string        // names the telephone wherever it is; empty: it does not tell
-	RegID    int           // names one of its flows; 0: it does not tell
-	Lasts    time.Duration // as it is granted; 0: it is to be removed
+	Instance string        // identifies the phone at any address; empty: not given
+	RegID    int           // identifies one of its flows; 0: not given
+	Lasts    time.Duration // the granted expiry; 0: remove it
 }
 
-// For how long a registration is granted.
+// Registration expiry times.
 const (
 	shortestRegistration = 10 * time.Second
 	longestRegistration  = time.Hour
-	// natRegistration has a telephone behind a NAT register so often that its port stays open: many close after 30 s. Who keeps
-	// its flow alive by itself is told the same time for that.
+	// natRegistration makes a phone behind a NAT register often enough to keep its port open; many NATs close it after 30 s. A phone that
+	// sends its own keep-alives gets the same interval for them.
 	natRegistration = 25 * time.Second
 )
 
-// Bounds of what is kept of a request.
+// Limits on the stored parts of a request.
 const (
 	maxContacts = 16
 	maxContact  = 512 // bytes, also of an instance and of all proxies together
@@ -59,7 +59,7 @@ const (
 	maxDomain   = 128
 )
 
-// decide answers a request from outside a call by something that may take its time, unless too many are waiting.
+// decide runs a possibly slow handler for an out-of-dialog request, unless too many are pending.
 func (e *Endpoint) decide(t *serverTx, answer func()) {
 	if e.draining.Load() || e.pending.Load() >= int64(room(e.config.Limits.MaxPending, t.stranger)) {
 		t.reject(503, "", retryAfter(jittered(overloadPause)))
@@ -75,7 +75,7 @@ func (e *Endpoint) decide(t *serverTx, answer func()) {
 	}
 }
 
-// readRegister copies what it takes, for any part of a message keeps the whole of it.
+// readRegister copies strings, because a substring would retain the whole message.
 func readRegister(t *serverTx) (*Register, *refusal) {
 	user, err := url.PathUnescape(t.to.uri.User)
 	if err != nil || user == "" {
@@ -129,12 +129,12 @@ func (r *Register) readContact(text string) (Registered, *refusal) {
 	return c, nil
 }
 
-// outbound says whether a telephone keeps its flow alive by itself, and registers anew when that fails.
+// outbound reports whether a phone keeps its flow alive itself, and registers again when that fails.
 func (r *Register) outbound(c Registered) bool {
 	return c.RegID != 0 && r.tx.hasToken("supported", "outbound") && len(r.tx.list("via")) == 1
 }
 
-// answer are the header fields of the 200.
+// answer returns the header fields of the 200.
 func (r *Register) answer(all []Registered) []Header {
 	headers := make([]Header, 0, len(all)+1)
 	for _, c := range all {

@@ -51,7 +51,7 @@ func (s *registerServer) try(req *request) bool {
 			s.granted.add(key, text, now)
 		}
 		e.stats.answered(req.method, status)
-		e.fared(t, status, isStale(headers))
+		e.noteResponse(t, status, isStale(headers))
 		_ = req.flow.send(text) // the phone retransmits, or connects again
 	})
 	return true

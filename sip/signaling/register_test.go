@@ -9,7 +9,7 @@ import (
 	"github.com/pion/stun/v4"
 )
 
-// granting grants what is asked for, and tells of it.
+// granting grants and records every registration.
 type granting struct {
 	Handler
 	asked chan *Register
@@ -22,7 +22,7 @@ func (g granting) ServeRegister(_ context.Context, r *Register) ([]Registered, *
 
 var contactLine = regexp.MustCompile("Contact: .*\r\n")
 
-// register asks with header fields of its own. Behind a NAT, its Via has an address that means nothing here.
+// register sends a REGISTER with the given headers. With nat, its Via has an unroutable address.
 func (p *peer) register(nat bool, headers ...string) {
 	p.cseq++
 	text := contactLine.ReplaceAllString(p.request("REGISTER", "", p.cseq, ""), strings.Join(append(headers, ""), "\r\n"))
@@ -62,8 +62,8 @@ func TestRegister(t *testing.T) {
 	}
 }
 
-// A telephone behind a NAT is called where it has registered from, for the whole call. Only it has its keep-alives answered.
-func TestRegisteredTelephonesAreCalledByTheirFlows(t *testing.T) {
+// A phone behind a NAT is reached over its registered flow for the whole call. Only its keep-alives are answered.
+func TestRegisteredPhonesAreCalledByTheirFlows(t *testing.T) {
 	g := granting{asked: make(chan *Register, 1)}
 	e := serve(t, Config{}, g)
 	for _, p := range []*peer{newPeer(t, address0(e, "udp")), newTCPPeer(t, e)} {
@@ -71,7 +71,7 @@ func TestRegisteredTelephonesAreCalledByTheirFlows(t *testing.T) {
 		udp := p.wire.network() == "UDP"
 		ping := stun.MustBuild(stun.TransactionID, stun.BindingRequest).Raw
 		if udp {
-			p.wire.write(ping) // an answer would be no SIP, and end the test
+			p.wire.write(ping) // a reply would not be SIP, and would fail the test
 		}
 		p.register(false, contact)
 		p.expect("REGISTER", 200)

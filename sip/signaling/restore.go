@@ -14,7 +14,7 @@ import (
 	"github.com/conclave-voice/conclave/media/addresses"
 )
 
-// CauseElsewhere: the dialog goes on at another node (Dialog.Abandon).
+// CauseElsewhere means that the dialog continues at another node (Dialog.Abandon).
 const CauseElsewhere Cause = "elsewhere"
 
 // cseqLeap is how far the CSeq of a restored dialog is ahead of the last that is known:
@@ -29,9 +29,8 @@ const (
 	ArrivalLeap = 8 * FenceLeap
 )
 
-// Restore goes on with a dialog that another endpoint has had. Nothing is sent: the peer
-// is told of the new Contact by a Reinvite, and what it sends to the old one until then
-// is lost. h is told of what happens from now on.
+// Restore continues another endpoint's dialog. It sends nothing: the peer learns the new Contact from a Reinvite, and its requests to the
+// old one are lost until then. h receives all further events.
 //
 // It fails if the dialog is here, if the endpoint has as many as it may, or if there is
 // no way to the peer; ErrTransport where that is a TCP connection that cannot be made.
@@ -67,7 +66,7 @@ func (e *Endpoint) restore(ctx context.Context, st DialogState, h DialogHandler)
 	d.target = target
 	d.uac.auth = newDigestClient(st.Credentials) // without nonces: their counts may have gone on, so the peer challenges again
 	var err error
-	d.timer = sessionTimer{interval: st.SessionExpires, weDo: st.WeRefresh, started: e.config.Clock.Now()}
+	d.timer = sessionTimer{interval: st.SessionExpires, weRefresh: st.WeRefresh, started: e.config.Clock.Now()}
 	if d.flow, err = e.flowFor(ctx, d); err != nil {
 		return nil, err
 	}
@@ -176,7 +175,7 @@ func (d *Dialog) Confirm() error {
 }
 
 // Reassert is Negotiate for a dialog that another node has tried to take over. That node's re-INVITE may have arrived, or may still
-// arrive: this one undoes it, or makes the peer refuse it. Its CSeq exceeds floor. Without a response the dialog goes on.
+// arrive: this one undoes it, or makes the peer refuse it. Its CSeq exceeds floor. Without a response the dialog continues.
 func (d *Dialog) Reassert(ctx context.Context, floor uint32, offer func() ([]byte, error), answered func(answer []byte) error) error {
 	d.mu.Lock()
 	floor = max(d.state.LocalCSeq, floor)
@@ -193,7 +192,7 @@ func (d *Dialog) Reassert(ctx context.Context, floor uint32, offer func() ([]byt
 var ErrOvertaken = errors.New("the peer has seen a higher CSeq")
 
 // WithholdBye makes the dialog end without a BYE if doubt then reports that another endpoint may have it.
-func (d *Dialog) WithholdBye(doubt func() bool) { d.uac.doubt.Store(&doubt) }
+func (d *Dialog) WithholdBye(doubt func() bool) { d.uac.withholdBye.Store(&doubt) }
 
 // Disconnect closes the dialog's WebSocket, if it has one: a page learns by that that it is to come back.
 func (d *Dialog) Disconnect() {
@@ -204,8 +203,8 @@ func (d *Dialog) Disconnect() {
 	}
 }
 
-// Abandon ends the dialog at this endpoint without a word to the peer: it goes on at
-// another. False: it has ended before.
+// Abandon ends the dialog here without notifying the peer, because it continues at another endpoint. It returns false if it had already
+// ended.
 func (d *Dialog) Abandon() bool {
 	return d.finish(End{By: ByLocal, Cause: CauseElsewhere}, false)
 }

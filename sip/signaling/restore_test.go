@@ -9,9 +9,9 @@ import (
 	"testing"
 )
 
-// A dialog goes on at another endpoint, by its state alone, whichever side began it
-// and however it came; the peer then sends what it has to say to the new one.
-func TestDialogGoesOnElsewhere(t *testing.T) {
+// A dialog continues at another endpoint from its state alone, whichever side began it and however it arrived. The peer then sends its
+// requests to the new endpoint.
+func TestDialogContinuesAtAnotherEndpoint(t *testing.T) {
 	for _, network := range []string{"udp", "tcp"} {
 		t.Run(network, func(t *testing.T) {
 			listen := Config{Listen: []ListenAddr{{"udp", "127.0.0.1:0"}, {"tcp", "127.0.0.1:0"}}}
@@ -33,7 +33,7 @@ func TestDialogGoesOnElsewhere(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			if _, err := d.Reinvite(ctx, []byte(testOffer)); err != nil { // which the state does not know of
+			if _, err := d.Reinvite(ctx, []byte(testOffer)); err != nil { // not reflected in the saved state
 				t.Fatal(err)
 			}
 			if !d.Abandon() || d.Abandon() {
@@ -70,8 +70,7 @@ func TestDialogGoesOnElsewhere(t *testing.T) {
 	}
 }
 
-// A peer that has hung up meanwhile answers 481, and a state that cannot be one is
-// refused.
+// A peer that has hung up meanwhile answers 481, and an invalid state is refused.
 func TestDialogIsOverElsewhere(t *testing.T) {
 	phone, second := serve(t, Config{}, newAnswering()), serve(t, Config{}, newAnswering())
 	state := DialogState{CallID: "x", LocalTag: "a", RemoteTag: "b", LocalURI: "<sip:a@127.0.0.1>", RemoteURI: "<sip:b@127.0.0.1>",
@@ -104,7 +103,7 @@ func TestDialogIsOverElsewhere(t *testing.T) {
 	}
 }
 
-// Who takes a dialog over calls nobody whom a route from outside names in our own network.
+// A restored dialog does not follow an outside peer's route into our own network.
 func TestRouteIntoOurNetworkIsNotTakenOver(t *testing.T) {
 	e := serve(t, Config{}, newAnswering())
 	peer := netip.MustParseAddrPort("198.51.100.7:5060")

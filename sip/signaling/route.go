@@ -100,7 +100,7 @@ func (tr *transport) flowTo(ctx context.Context, h hop, peer netip.AddrPort, nea
 
 // datagramsTo is a flow by UDP from the node's own address.
 func (tr *transport) datagramsTo(peer netip.AddrPort) (flow, error) {
-	fits := slices.IndexFunc(tr.sockets, func(s *udpSocket) bool { return speaks(s.bound.Addr(), peer.Addr()) })
+	fits := slices.IndexFunc(tr.sockets, func(s *udpSocket) bool { return supportsFamily(s.bound.Addr(), peer.Addr()) })
 	if fits < 0 {
 		return nil, fmt.Errorf("%w: no UDP socket can reach %s; listen on an address of its IP version", ErrTransport, peer)
 	}
@@ -112,14 +112,14 @@ func (tr *transport) datagramsTo(peer netip.AddrPort) (flow, error) {
 	return f, nil
 }
 
-// speaks says whether a socket that is bound to an address can send to another, by their families.
-func speaks(bound, peer netip.Addr) bool {
+// supportsFamily reports whether a socket bound to one address can send to the other's address family.
+func supportsFamily(bound, peer netip.Addr) bool {
 	return bound.Is4() == peer.Is4() || bound.Is6() && bound.IsUnspecified()
 }
 
-// speaks says whether we have a socket of an address's family.
-func (tr *transport) speaks(peer netip.Addr) bool {
-	return slices.ContainsFunc(tr.addrs(), func(a Address) bool { return speaks(a.Addr.Addr(), peer) })
+// supportsFamily reports whether we have a socket of an address's family.
+func (tr *transport) supportsFamily(peer netip.Addr) bool {
+	return slices.ContainsFunc(tr.addrs(), func(a Address) bool { return supportsFamily(a.Addr.Addr(), peer) })
 }
 
 // contactAddr is where a flow's peer can send requests to us: the local address, or what a NAT in front
@@ -140,7 +140,7 @@ func (tr *transport) contactAddr(f flow) netip.AddrPort {
 	if node { // there is no NAT between nodes
 		return netip.AddrPortFrom(a.Addr(), port)
 	}
-	return netip.AddrPortFrom(tr.config.Service.Told(tr.config.Public, a.Addr(), f.remote().Addr()), port)
+	return netip.AddrPortFrom(tr.config.Service.Advertised(tr.config.Public, a.Addr(), f.remote().Addr()), port)
 }
 
 func (tr *transport) contact(user string, f flow) string {
@@ -161,7 +161,7 @@ func transportParam(f flow) string {
 	return map[string]string{"TCP": ";transport=tcp", "TLS": ";transport=tls", "WS": ";transport=ws", "WSS": ";transport=ws"}[f.network()]
 }
 
-// focusContact is the Contact of a focus. It names the call, by which the telephone may subscribe.
+// focusContact returns the Contact of a focus. It identifies the call, so that the phone can subscribe.
 func (tr *transport) focusContact(user, tag string, f flow) string {
 	uri := strings.TrimSuffix(tr.contact(user, f), ">")
 	return uri + ";" + tagParam + "=" + tag + ">" + isFocus

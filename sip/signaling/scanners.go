@@ -8,8 +8,8 @@ import (
 	"time"
 )
 
-// Scanners try numbers, names and passwords by the thousand. Config.Shun has them get no answer, so that they cost nothing and go away.
-// The sender of a datagram can be forged, so whoever has a call or a registration is heard all the same.
+// Scanners try numbers, names and passwords by the thousand. With Config.Shun they get no response, so they cost nothing and move on. A
+// datagram's source can be forged, so peers with a call or a registration are still served.
 
 const (
 	// An address is shunned for shunTime when it has been refused so often within refusalTime, and never let in.
@@ -27,7 +27,7 @@ type record struct {
 	since, shunned time.Time // the first of them; until when
 }
 
-// shuns says whether a request is to get no answer.
+// shuns reports whether a request is to be ignored.
 func (e *Endpoint) shuns(r *request) bool {
 	now, from := e.config.Clock.Now(), r.flow.remote().Addr()
 	if !e.config.Shun || !e.isStranger(r) || e.transport.held.holds(r.flow, now) {
@@ -38,8 +38,8 @@ func (e *Endpoint) shuns(r *request) bool {
 	return shunned
 }
 
-// fared notes the answer to a stranger.
-func (e *Endpoint) fared(t *serverTx, status int, stale bool) {
+// noteResponse notes the answer to a stranger.
+func (e *Endpoint) noteResponse(t *serverTx, status int, stale bool) {
 	if !e.config.Shun || !t.stranger {
 		return
 	}
@@ -49,7 +49,7 @@ func (e *Endpoint) fared(t *serverTx, status int, stale bool) {
 		case status < 300 && t.method != "OPTIONS":
 			rec.refusals = 0
 		case status < 400 || status >= 500:
-		case status == 401 && t.get("authorization") == "": // each telephone begins so, and an office's all at once
+		case status == 401 && t.get("authorization") == "": // every phone starts this way, and a whole office at once
 		case stale: // after a restart, all phones of an office come with their old nonces
 		case t.method == "SUBSCRIBE" && status != 401 && status != 403: // one phone has fifty keys, which may all be outdated
 		case rec.refusals == 0 || now.Sub(rec.since) > refusalTime:

@@ -10,13 +10,13 @@ import (
 	"github.com/emiago/sipgo/sip"
 )
 
-// errAnswered: the transaction has its final response.
+// errAnswered means that the transaction has its final response.
 var errAnswered = errors.New("the request already has a final response")
 
-// errRefused: it was a refusal of ours.
+// errRefused means that the final response was our rejection.
 var errRefused = errors.New("the INVITE has been rejected")
 
-// silent is the log of sipgo's parts: they log whole messages at error level.
+// silent is the logger for sipgo, which logs whole messages at error level.
 var silent = slog.New(slog.DiscardHandler)
 
 // serverTx is a request that we answer.
@@ -24,17 +24,15 @@ type serverTx struct {
 	*request
 	state    *transaction // outlives the request; nil in registerServer.try
 	endpoint *Endpoint
-	earlier  *transaction // of the same INVITE, by another way; nil: none
+	earlier  *transaction // of the same INVITE, by another path; nil: none
 	stranger bool         // see isStranger
-	// once: a refusal is sent once, and nothing is kept of it (RFC 3261 section 8.2.7). Strangers may
-	// forge where a datagram comes from, and others would get what is sent again. Who misses the
-	// refusal sends the request again, and it is a new one.
+	// once makes a rejection stateless (RFC 3261 section 8.2.7), because an untrusted peer may forge its source, and a third party would
+	// get the retransmissions. A peer that misses the rejection retransmits its request, which counts as new.
 	once bool
 }
 
-// transaction is what is kept of a request for half a minute after its answer, for copies
-// of it that are still under way (RFC 3261 section 17.2): the request itself is not, and the
-// answer only as the text to be sent again. The state machine is sipgo's.
+// transaction is the state kept for half a minute after a response, to absorb retransmissions (RFC 3261 section 17.2). It holds only the
+// response's text, and not the request. The state machine is sipgo's.
 type transaction struct {
 	*sip.ServerTx
 
@@ -44,13 +42,12 @@ type transaction struct {
 	tag    string  // ours, of such an INVITE
 }
 
-// texts is the flow of a transaction. What its state machine sends has its whole text as
-// the body.
+// texts is the flow of a transaction. Each message from the state machine carries its whole text as the body.
 type texts struct{ flow }
 
 func (t texts) WriteMsg(m sip.Message) error {
 	if len(m.Body()) == 0 {
-		return nil // sipgo's own 100, for which ours was sent, or what is only for the state machine
+		return nil // sipgo's own 100, which ours replaces, or a message only for the state machine
 	}
 	// A datagram that cannot be sent, as while a service address fails over, counts as lost. An error would end the transaction.
 	if err := t.send(m.Body()); t.network() != "UDP" {
@@ -69,11 +66,11 @@ func (t *serverTx) respond(res *sip.Response) error {
 	if res.StatusCode >= 200 {
 		t.state.final, t.state.invite = res.StatusCode, nil
 		t.endpoint.stats.answered(t.method, t.state.final)
-		t.endpoint.fared(t, t.state.final, res.StatusCode == 401 && isStale(headersOf(res)))
+		t.endpoint.noteResponse(t, t.state.final, res.StatusCode == 401 && isStale(headersOf(res)))
 	} else {
-		t.once = false // with a provisional response, the request is not sent again
+		t.once = false // after a provisional response, the request is not retransmitted
 	}
-	if t.method == "INVITE" && res.IsSuccess() { // the dialog sends it again, and not the transaction (RFC 6026 section 7.1)
+	if t.method == "INVITE" && res.IsSuccess() { // the dialog retransmits it, not the transaction (RFC 6026 section 7.1)
 		if err := t.flow.WriteMsg(res); err != nil {
 			t.state.Terminate()
 			return err
@@ -106,8 +103,8 @@ func (t *serverTx) reject(status int, toTag string, extra ...Header) {
 	}
 }
 
-// absorbACK hands the ACK of a refusal to the state machine. sipgo passes ACKs on
-// with a goroutine that waits until someone takes them; this one does.
+// absorbACK passes the ACK of a rejection to the state machine, and consumes it, because sipgo forwards ACKs on a goroutine that blocks
+// until they are read.
 func (e *Endpoint) absorbACK(t *transaction) {
 	e.tasks.spawnIO(func() {
 		select {
@@ -118,22 +115,21 @@ func (e *Endpoint) absorbACK(t *transaction) {
 	_ = t.Receive(sip.NewRequest(sip.ACK, sip.Uri{}))
 }
 
-// serverTable holds the transactions of requests that came (RFC 3261 section
-// 17.2.3), up to a limit.
+// serverTable holds a bounded number of server transactions (RFC 3261 section 17.2.3).
 type serverTable struct {
 	limit    int
 	accepted *sip.Response // tells a state machine that an INVITE has had its 2xx
 
 	mu      sync.Mutex
 	byKey   map[string]*transaction
-	invites map[string]*transaction // outside dialogs: the newest by what its copies have in common
+	invites map[string]*transaction // out-of-dialog INVITEs: the newest for each copyKey
 	origins map[origin]*sip.Request
 }
 
-// origin is what a state machine wants of its request. Those alike share one.
+// origin has the parts of a request that a state machine needs. Transactions with equal origins share one.
 type origin struct{ method, network string }
 
-// request stands in for a request. The lock is held.
+// request returns a placeholder for a request. The lock is held.
 func (s *serverTable) request(r *request) *sip.Request {
 	o := origin{strings.Clone(r.method), r.flow.network()}
 	if s.origins[o] == nil {
@@ -160,8 +156,7 @@ func (s *serverTable) find(key string) *transaction {
 	return s.byKey[key]
 }
 
-// serverKey matches copies of a request, and the ACK or CANCEL of an INVITE when
-// that method is asked for.
+// serverKey matches retransmissions of a request and, with the method INVITE, its ACK or CANCEL.
 func serverKey(r *request, method string) string {
 	parts := append(make([]string, 0, 6), method)
 	if branch := r.via.branch(); len(branch) > len(sip.RFC3261BranchMagicCookie) && strings.HasPrefix(branch, sip.RFC3261BranchMagicCookie) {
@@ -172,19 +167,18 @@ func serverKey(r *request, method string) string {
 	return strings.Join(parts, "\x00")
 }
 
-// copyKey is equal for copies of an INVITE that came on several ways (RFC 3261
-// section 8.2.2.2).
+// copyKey is equal for copies of an INVITE that arrived by several paths (RFC 3261 section 8.2.2.2).
 func copyKey(r *request) string {
 	return strings.Join([]string{r.callID, r.from.param("tag"), strconv.Itoa(int(r.cseq))}, "\x00")
 }
 
-// isStranger says whether neither a carrier nor a node has sent a request, and it belongs to no dialog.
+// isStranger reports whether a request belongs to no dialog, and comes from neither a carrier nor a node.
 func (e *Endpoint) isStranger(r *request) bool {
 	return !certified(r.flow) && !isInternal(r.flow) && !e.limiter.trusts(r.flow.remote().Addr()) &&
 		(!r.inDialog() || e.dialogs.find(r.callID, r.to.param("tag")) == nil)
 }
 
-// addServerTx makes a transaction. Another refusal than nil: the table is full.
+// addServerTx creates a transaction, or returns a refusal if the table is full.
 func (e *Endpoint) addServerTx(r *request, key string) (*serverTx, *refusal) {
 	s := e.servers
 	stranger := e.isStranger(r)

@@ -9,7 +9,7 @@ import (
 const (
 	// minimumMinSE is the least that RFC 4028 section 4 lets anyone ask for.
 	minimumMinSE = 90 * time.Second
-	// defaultMinSE is what a missing Min-SE means.
+	// defaultMinSE applies if Min-SE is missing.
 	defaultMinSE = minimumMinSE
 	// maxSessionExpires bounds what a peer can say, in seconds.
 	maxSessionExpires = 7 * 24 * 3600
@@ -17,17 +17,17 @@ const (
 
 // sessionTimer is the state of RFC 4028 in one dialog. The zero value is off.
 type sessionTimer struct {
-	interval time.Duration
-	weDo     bool      // we are the refresher
-	started  time.Time // of the last refresh
-	asked    bool      // a refresh of ours is under way
-	again    time.Time // when to try once more, after one that has failed; else zero
+	interval  time.Duration
+	weRefresh bool      // we are the refresher
+	started   time.Time // of the last refresh
+	asked     bool      // a refresh of ours is under way
+	again     time.Time // when to try once more, after one that has failed; else zero
 }
 
 // refreshAt is when we send a refresh: at half time (RFC 4028 section 7.2), and again until
 // one is answered. Zero: never.
 func (t *sessionTimer) refreshAt() time.Time {
-	if t.interval == 0 || !t.weDo || t.asked {
+	if t.interval == 0 || !t.weRefresh || t.asked {
 		return time.Time{}
 	}
 	if !t.again.IsZero() {
@@ -78,8 +78,7 @@ func secondsHeader(name string, d time.Duration, refresher string) Header {
 	return Header{name, v}
 }
 
-// knowsTimers says whether the sender of a request knows session timers. Where it does not,
-// a proxy may have put Session-Expires in.
+// knowsTimers reports whether a request's sender supports session timers. If not, a proxy may have added Session-Expires.
 func knowsTimers(m *message) bool {
 	return m.hasToken("supported", "timer") || m.hasToken("require", "timer")
 }
@@ -114,7 +113,7 @@ func answerSessionTimer(m *message, c Config, now time.Time) (sessionTimer, []He
 	} else if refresher != "uas" {
 		refresher = "uac"
 	}
-	t := sessionTimer{interval: interval, weDo: refresher == "uas", started: now}
+	t := sessionTimer{interval: interval, weRefresh: refresher == "uas", started: now}
 	headers := []Header{secondsHeader("Session-Expires", interval, refresher)}
 	if refresher == "uac" {
 		headers = append(headers, Header{"Require", "timer"}) // RFC 4028 section 9
@@ -127,7 +126,7 @@ func answerSessionTimer(m *message, c Config, now time.Time) (sessionTimer, []He
 func askSessionTimer(c Config, current sessionTimer, least time.Duration) []Header {
 	headers := []Header{}
 	switch {
-	case current.interval > 0 && current.weDo:
+	case current.interval > 0 && current.weRefresh:
 		headers = append(headers, secondsHeader("Session-Expires", max(current.interval, least), "uac"))
 	case current.interval > 0:
 		headers = append(headers, secondsHeader("Session-Expires", max(current.interval, least), "uas"))
@@ -142,12 +141,11 @@ func askSessionTimer(c Config, current sessionTimer, least time.Duration) []Head
 	return headers
 }
 
-// renewed is the timer after the 2xx to a further request of ours. A peer that knows
-// nothing of session timers leaves them out of it; where we refresh for that reason we
-// go on, which nothing forbids (RFC 4028 section 7.2), for it shows that the peer lives.
+// renewed returns the timer after the 2xx to a later request of ours. A peer without session timers omits them. If we refresh for that
+// reason, we keep doing so (RFC 4028 section 7.2 permits it), because it shows that the peer is alive.
 func (t sessionTimer) renewed(m *message, now time.Time) sessionTimer {
-	if interval, _ := sessionExpires(m); interval == 0 && t.weDo {
-		return sessionTimer{interval: t.interval, weDo: true, started: now}
+	if interval, _ := sessionExpires(m); interval == 0 && t.weRefresh {
+		return sessionTimer{interval: t.interval, weRefresh: true, started: now}
 	}
 	return takeSessionTimer(m, now)
 }
@@ -159,5 +157,5 @@ func takeSessionTimer(m *message, now time.Time) sessionTimer {
 	if interval > 0 {
 		interval = max(interval, minimumMinSE)
 	}
-	return sessionTimer{interval: interval, weDo: refresher != "uas", started: now}
+	return sessionTimer{interval: interval, weRefresh: refresher != "uas", started: now}
 }

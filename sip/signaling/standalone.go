@@ -16,8 +16,7 @@ import (
 
 // Requests that belong to no call.
 
-// Probe asks a peer by OPTIONS whether it takes requests; nil: it does. Every answer below 500 is one of a
-// peer that works, for not all of them know OPTIONS.
+// Probe sends OPTIONS, and returns nil if the peer accepts requests. Any status below 500 counts, because not all peers support OPTIONS.
 func (e *Endpoint) Probe(ctx context.Context, target string) error {
 	return e.ProbeVia(ctx, DialRequest{Target: target})
 }
@@ -72,8 +71,8 @@ func (e *Endpoint) standalone(ctx context.Context, r DialRequest, target sip.Uri
 // registerTime is for how long a registration is asked for, unless the registrar demands more.
 const registerTime = 10 * time.Minute
 
-// Registration tells a registrar where calls for a user come to (RFC 3261 section 10). All requests of it
-// have one Call-ID, so that the registrar keeps them in order.
+// Registration is our registration at a remote registrar (RFC 3261 section 10). Its requests share one Call-ID, so that the registrar
+// keeps them in order.
 type Registration struct {
 	endpoint *Endpoint
 	request  DialRequest          // its Target is the registrar
@@ -85,8 +84,8 @@ type Registration struct {
 	accepted bool          // the last request has succeeded
 }
 
-// Registration makes one; Renew registers. The request must have credentials, and its target is a URI without a user. From is the
-// address of record; its defaults are the user of the credentials and the host of the registrar.
+// Registration creates a Registration; Renew registers it. The request must have credentials, and its target is a URI without a user. From
+// is the address of record, and defaults to the credentials' user at the registrar's host.
 func (e *Endpoint) Registration(r DialRequest) *Registration {
 	return &Registration{endpoint: e, request: r, expires: registerTime}
 }

@@ -8,7 +8,7 @@ import (
 	"time"
 )
 
-// A peer that answers works, whatever it says of OPTIONS, but for what says that it does not.
+// Any response to OPTIONS counts as success, except one that reports a failure of the peer.
 func TestProbe(t *testing.T) {
 	e := serve(t, Config{}, newAnswering())
 	p := newPeer(t, address0(e, "udp"))
@@ -22,8 +22,7 @@ func TestProbe(t *testing.T) {
 	}
 }
 
-// A registration answers the challenge, holds as long as the registrar says of its own Contact, and is renewed
-// and ended under the same Call-ID.
+// A registration answers the challenge, uses the expiry granted for its own Contact, and is renewed and ended under the same Call-ID.
 func TestRegistration(t *testing.T) {
 	e := serve(t, Config{}, newAnswering())
 	p := newPeer(t, address0(e, "udp"))

@@ -48,7 +48,7 @@ type refusal struct {
 	extra  []Header
 }
 
-// badRequest says what is wrong with a request twice: proxies replace the reason phrase.
+// badRequest states the problem twice, because proxies replace the reason phrase.
 func badRequest(reason string) *refusal {
 	return &refusal{status: 400, reason: reason, extra: []Header{Warning(WarnOther, reason)}}
 }
@@ -58,8 +58,7 @@ func retryAfter(d time.Duration) Header {
 	return Header{"Retry-After", strconv.Itoa(max(1, int((d+time.Second-1)/time.Second)))}
 }
 
-// reasonPhrases are those of RFC 3261 section 21 and of later RFCs where HTTP has
-// none, or another, for the code.
+// reasonPhrases has the phrases of RFC 3261 section 21 and later RFCs that HTTP lacks or words differently.
 var reasonPhrases = map[int]string{
 	100: "Trying", 180: "Ringing", 183: "Session Progress", 302: "Moved Temporarily",
 	408: "Request Timeout", 412: "Conditional Request Failed", 414: "Request-URI Too Long", 416: "Unsupported URI Scheme",

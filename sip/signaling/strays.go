@@ -32,8 +32,8 @@ type StrayRequest struct {
 	Node   string `json:"Node,omitempty"`
 }
 
-// Strays handles requests for dialogs that are not here. A proxy may send them to any node of the site, and a service address moves
-// just before its calls do. A 481 would make the peer drop a call that goes on, and a lost BYE would leave it charged.
+// Strays handles requests for dialogs that are not here. A proxy may send them to any node of the site, and a service address moves just
+// before its calls do. A 481 would make the peer drop a live call, and a lost BYE would leave it charged.
 type Strays struct {
 	endpoint *Endpoint
 	waiting  atomic.Int32

@@ -7,7 +7,7 @@ import (
 	"time"
 )
 
-// watched is a focus whose telephones may subscribe.
+// watched is a focus that accepts subscriptions.
 type watched struct {
 	*answering
 	subscriptions chan *Subscription
@@ -32,8 +32,7 @@ func (p *peer) subscribe(uri string, headers ...string) {
 	p.send(strings.Replace(p.request("SUBSCRIBE", "", p.cseq, "", headers...), "sip:bob@"+p.wire.addr(), uri, 1))
 }
 
-// A telephone watches the conference of its call, in that call or beside it: by the Contact of the focus, or by naming
-// the call.
+// A phone subscribes to its call's conference in the dialog, or outside it: by the focus's Contact, or by naming the call.
 func TestSubscribe(t *testing.T) {
 	w := &watched{newAnswering(), make(chan *Subscription, 10)}
 	e := serve(t, Config{}, w)
@@ -108,7 +107,7 @@ func TestSubscribe(t *testing.T) {
 	stranger.expect("SUBSCRIBE", 404)
 }
 
-// referred is a focus whose telephones may say who is to be in.
+// referred is a focus that accepts REFER.
 type referred struct {
 	*watched
 	wishes chan Contact
@@ -126,7 +125,7 @@ func (r *referred) ServeInvite(ctx context.Context, in *Invite) {
 	}
 }
 
-// A telephone says beside its call who is to be in the conference, and hears there what has come of it.
+// A phone manages participants by an out-of-dialog REFER, and gets the outcome in that REFER's dialog.
 func TestReferBesideTheCall(t *testing.T) {
 	r := &referred{&watched{newAnswering(), make(chan *Subscription, 1)}, make(chan Contact, 1)}
 	e := serve(t, Config{}, r)
@@ -147,7 +146,7 @@ func TestReferBesideTheCall(t *testing.T) {
 		t.Errorf("%+v", to)
 	}
 	told := make(chan error, 1)
-	go func() { told <- to.Told(t.Context(), 200) }()
+	go func() { told <- to.NotifyStatus(t.Context(), 200) }()
 	notify := beside.expectRequest("NOTIFY")
 	if notify.get("call-id") != beside.callID || !strings.HasPrefix(string(notify.body), "SIP/2.0 200 ") {
 		t.Errorf("told %s in %s", notify.body, notify.get("call-id"))

@@ -20,34 +20,34 @@ import (
 // tcpConn is a TCP connection, accepted or made, with or without TLS and WebSocket. Reads have two time limits: one
 // between messages, and a shorter one inside a message.
 type tcpConn struct {
-	accepted      bool // the peer has opened it
-	conn          net.Conn
-	kind          string      // as in Via
-	certified     atomic.Bool // see Origin.Certified
-	node          *nodeConn   // nil: the peer is not authenticated as a node
-	server        *tlsServer  // nil unless we have opened it, with TLS, to a host that is no node
-	near, far     netip.AddrPort
-	idle, message time.Duration
-	writing       sync.Mutex
-	closed        atomic.Bool
-	forgotten     atomic.Bool        // by a firewall, as it seems: nothing new is sent by it
-	messagesSoFar int                // owned by the reader
-	sent          func(flow, []byte) // is told of each message; nil: nothing is
-	needed        func() bool        // whether it stays open though nothing comes; nil: it does not
+	accepted              bool // the peer has opened it
+	conn                  net.Conn
+	kind                  string      // as in Via
+	certified             atomic.Bool // see Origin.Certified
+	node                  *nodeConn   // nil: the peer is not authenticated as a node
+	server                *tlsServer  // nil unless we have opened it, with TLS, to a host that is no node
+	localAddr, remoteAddr netip.AddrPort
+	idle, message         time.Duration
+	writing               sync.Mutex
+	closed                atomic.Bool
+	forgotten             atomic.Bool        // by a firewall, as it seems: nothing new is sent by it
+	messagesSoFar         int                // owned by the reader
+	sent                  func(flow, []byte) // called for each message; may be nil
+	needed                func() bool        // whether it stays open while idle; nil: no
 }
 
 func newTCPConn(c net.Conn, kind string, l Limits) *tcpConn {
 	return &tcpConn{
 		conn: c, kind: kind,
-		near: unmap(c.LocalAddr().(*net.TCPAddr).AddrPort()),
-		far:  unmap(c.RemoteAddr().(*net.TCPAddr).AddrPort()),
-		idle: l.IdleTimeout, message: l.MessageTimeout,
+		localAddr:  unmap(c.LocalAddr().(*net.TCPAddr).AddrPort()),
+		remoteAddr: unmap(c.RemoteAddr().(*net.TCPAddr).AddrPort()),
+		idle:       l.IdleTimeout, message: l.MessageTimeout,
 	}
 }
 
 func (c *tcpConn) network() string        { return c.kind }
-func (c *tcpConn) local() netip.AddrPort  { return c.near }
-func (c *tcpConn) remote() netip.AddrPort { return c.far }
+func (c *tcpConn) local() netip.AddrPort  { return c.localAddr }
+func (c *tcpConn) remote() netip.AddrPort { return c.remoteAddr }
 func (c *tcpConn) alive() bool            { return !c.closed.Load() && !c.forgotten.Load() && !c.node.revoked() }
 func (c *tcpConn) LocalAddr() net.Addr    { return c.conn.LocalAddr() }
 func (c *tcpConn) Ref(int) int            { return 1 }
@@ -87,7 +87,7 @@ func (c *tcpConn) write(b []byte) error {
 	return err
 }
 
-// Errors that end a connection. The peer is told where that is possible.
+// Errors that end a connection. The peer is notified where possible.
 var (
 	errTooLarge = errors.New("message too large")
 	errNoLength = errors.New("missing or malformed Content-Length")
@@ -157,7 +157,7 @@ func (c *tcpConn) next(r *bufio.Reader) ([]byte, error) {
 	return raw, err
 }
 
-// firstWait is how long the next message may be in coming. Who connects has something to say.
+// firstWait returns the timeout for the next message. A peer that has just connected is expected to send one.
 func (c *tcpConn) firstWait() time.Duration {
 	if c.messagesSoFar == 0 {
 		return c.message

@@ -7,11 +7,11 @@ import (
 	"net"
 )
 
-// TLS is what SIP over TLS needs.
+// TLS configures SIP over TLS.
 type TLS struct {
 	// Server has our certificates for listening. It may be nil if no address is for TLS.
 	Server *tls.Config
-	// Authorities are those of carriers, as they are now; nil: there are none. A peer whose certificate they have signed is certified
+	// Authorities returns the carriers' current CAs; nil: there are none. A peer whose certificate they have signed is certified
 	// (Origin.Certified).
 	Authorities func() []*x509.Certificate
 
@@ -47,8 +47,8 @@ func (t *TLS) authorities() []*x509.Certificate {
 	return t.Authorities()
 }
 
-// certifies says whether an authority of ours vouches for a peer. Gateways show the certificate that they serve with, so its
-// purposes do not count (RFC 5922 section 7.4).
+// certifies reports whether one of our CAs has signed a peer's chain. Gateways present their server certificate, so its key usage is
+// ignored (RFC 5922 section 7.4).
 func (t *TLS) certifies(chain []*x509.Certificate) bool {
 	if len(chain) == 0 {
 		return false
@@ -69,7 +69,7 @@ func (tr *transport) greet(t *tcpConn) bool {
 	if err := c.HandshakeContext(ctx); err != nil {
 		t.Close()
 		tr.stats.dropped("handshake")
-		tr.logger.Debug("TLS handshake failed", "peer", t.far, "error", err)
+		tr.logger.Debug("TLS handshake failed", "peer", t.remoteAddr, "error", err)
 		return false
 	}
 	t.certified.Store(tr.config.TLS.certifies(c.ConnectionState().PeerCertificates))

@@ -14,7 +14,7 @@ import (
 	"sync/atomic"
 )
 
-// ServerTrust says which certificates are accepted from a host that we connect to.
+// ServerTrust specifies which certificates are accepted from a host that we connect to.
 type ServerTrust struct {
 	// Authorities, if there are any, replace all other CAs.
 	Authorities []*x509.Certificate

@@ -12,9 +12,8 @@ import (
 	"github.com/conclave-voice/conclave/testenv/torture"
 )
 
-// rfc4475 is what each message of RFC 4475 must get from a user agent that takes
-// calls and has no registrar. 0: silence. "invite" cases are answered by the
-// handler.
+// rfc4475 lists the expected response to each message of RFC 4475, from a user agent that takes calls and has no registrar. 0 means none.
+// The handler answers the "invite" cases.
 var rfc4475 = []struct {
 	name   string
 	status int
@@ -123,8 +122,8 @@ func answeredAt(raw []byte) string {
 	return sourceOf(raw, netip.AddrPortFrom(host, 0)).answers.String()
 }
 
-// firstFinal is the first final response to a message that is not the peer's own;
-// 0: there was none up to that, or to the end of the connection.
+// firstFinal returns the first final response to a message other than the peer's own, or 0 if none comes before the response to that, or
+// the end of the connection.
 func firstFinal(p *peer) int {
 	for {
 		raw, err := p.wire.read()
@@ -168,8 +167,8 @@ func (w *tcpWire) read() ([]byte, error) {
 			return nil, net.ErrClosed
 		}
 		return b, nil
-	case <-time.After(patience):
-		return nil, fmt.Errorf("nothing within %v", patience)
+	case <-time.After(testTimeout):
+		return nil, fmt.Errorf("nothing within %v", testTimeout)
 	}
 }
 
@@ -192,7 +191,7 @@ func newTCPPeer(t *testing.T, e *Endpoint) *peer {
 }
 
 func tcpPeerOn(t *testing.T, conn net.Conn) *peer {
-	w := &tcpWire{conn: conn, tcp: newTCPConn(conn, "TCP", Limits{IdleTimeout: patience, MessageTimeout: patience}), in: make(chan []byte, 100)}
+	w := &tcpWire{conn: conn, tcp: newTCPConn(conn, "TCP", Limits{IdleTimeout: testTimeout, MessageTimeout: testTimeout}), in: make(chan []byte, 100)}
 	go func() {
 		defer close(w.in)
 		w.tcp.serve(func(b []byte, _ flow) bool {

@@ -112,7 +112,7 @@ func (w wsWire) write(b []byte) { _ = wsutil.WriteClientText(w.conn, b) }
 func (w wsWire) addr() string   { return "df7jal23ls0d.invalid" }
 func (wsWire) network() string  { return "WS" }
 func (w wsWire) read() ([]byte, error) {
-	_ = w.conn.SetReadDeadline(time.Now().Add(patience))
+	_ = w.conn.SetReadDeadline(time.Now().Add(testTimeout))
 	return wsutil.ReadServerText(w.conn)
 }
 

@@ -171,7 +171,7 @@ func TestTrap04TwoHundredIsSentAgainAndThenBye(t *testing.T) {
 // advance waits until the dialog's goroutine sleeps on the clock.
 func advance(t *testing.T, c *clockwork.FakeClock, d time.Duration) {
 	t.Helper()
-	ctx, cancel := context.WithTimeout(context.Background(), patience)
+	ctx, cancel := context.WithTimeout(context.Background(), testTimeout)
 	defer cancel()
 	if err := c.BlockUntilContext(ctx, 1); err != nil {
 		t.Fatal(err)
@@ -242,9 +242,8 @@ func TestTrap06AnyNumberOfProvisionalResponses(t *testing.T) {
 	p.respond(bye, 200, "")
 }
 
-// Who is trusted may change while the endpoint runs: a node that joins its
-// cluster later sends as fast as it has calls.
-func TestTrustFollowsWhoIsThere(t *testing.T) {
+// Trusted networks may change at run time, so a node that joins the cluster later is not rate-limited.
+func TestTrustedNetworksChangeAtRunTime(t *testing.T) {
 	e := serve(t, Config{Limits: Limits{SourceBurst: 2, SourceRate: 0.001, Trusted: []netip.Prefix{netip.MustParsePrefix("192.0.2.0/24")}}}, newAnswering())
 	p := newPeer(t, address0(e, "udp"))
 	ask := func(n int) {
@@ -367,8 +366,7 @@ func TestTrap10TargetRefreshAndCSeq(t *testing.T) {
 	wait(t, h.ended, "the end")
 }
 
-// What sipgo leaves out has tests of its own: session timers, digest of a client,
-// forking. Here: a refusal where sipgo is silent.
+// A rejection is sent where sipgo stays silent. Other gaps in sipgo have their own tests: session timers, client digest and forking.
 func TestTrap12RefusalsAreSent(t *testing.T) {
 	e := serve(t, Config{}, newAnswering())
 	base := func(p *peer, method string) string { return p.request(method, "", 1, "") }

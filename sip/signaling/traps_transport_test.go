@@ -1,6 +1,6 @@
 package signaling
 
-// What sipgo v1.7.2 gets wrong in transport, and this package puts right; see traps_test.go.
+// Transport bugs of sipgo v1.7.2 that this package corrects; see traps_test.go.
 
 import (
 	"context"

@@ -23,7 +23,7 @@ type udpSocket struct {
 	raw      syscall.RawConn
 	bound    netip.AddrPort
 	wildcard bool               // bound to all addresses: the kernel is asked for the one in use
-	sent     func(flow, []byte) // is told of each message; nil: nothing is
+	sent     func(flow, []byte) // called for each message; may be nil
 
 	read, seen atomic.Uint64 // datagrams: all, and those when Reads was last called
 }
@@ -124,12 +124,12 @@ func arrivedAt(oob []byte) netip.Addr {
 	return netip.Addr{}
 }
 
-// udpFlow is one peer of a UDP socket. What is sent by the flow that a request came by is a
-// response to it; requests have flows of their own (flowTo).
+// udpFlow is one peer of a UDP socket. The flow of a received request carries only its responses; outgoing requests have their own flows
+// (flowTo).
 type udpFlow struct {
 	socket   *udpSocket
 	from, to netip.AddrPort
-	source   source // zero: nothing came by it
+	source   source // zero: nothing was received on it
 }
 
 func (f *udpFlow) network() string        { return "UDP" }

@@ -13,8 +13,7 @@ const (
 )
 
 const (
-	// warnAgent is who warns. It is a pseudonym, which the grammar allows in place of an
-	// address.
+	// warnAgent is the warn-agent: a pseudonym, which the grammar allows in place of an address.
 	warnAgent = "conclave"
 	// maxWarning is how many characters of a text are sent: a datagram is small, and some of
 	// it may be the peer's own.

@@ -21,7 +21,7 @@ func TestWarning(t *testing.T) {
 	}
 }
 
-// Who sends a bad request reads why, though a proxy has put a phrase of its own into the answer.
+// The sender of a bad request learns the reason, even if a proxy replaces the reason phrase.
 func TestBadRequestsSayWhy(t *testing.T) {
 	e := serve(t, Config{}, newAnswering())
 	p := newPeer(t, address0(e, "udp"))

@@ -19,9 +19,9 @@ import (
 
 const subprotocol = "sip"
 
-// ServeHTTP takes a WebSocket. It looks at no Origin and no cookie: who calls shows a password or a link, unless a call rule trusts
-// WebSockets by name (screening.Decide). The source and the transport are those of the request, which behind a trusted proxy are not
-// those of the connection.
+// ServeHTTP accepts a WebSocket. It ignores Origin and cookies, because a caller presents a password or a link, unless a call rule trusts
+// WebSockets by name (screening.Decide). The source and the transport come from the request, and differ from the connection's behind a
+// trusted proxy.
 func (e *Endpoint) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	if !slices.Contains(split(r.Header.Get("Sec-WebSocket-Protocol"), ','), subprotocol) {
 		http.Error(w, "this is SIP over WebSocket (RFC 7118): connect with the subprotocol sip", http.StatusBadRequest)
@@ -47,7 +47,7 @@ func (e *Endpoint) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	t := newTCPConn(c, kind, e.config.Limits)
 	t.accepted = true
 	if client, err := netip.ParseAddrPort(r.RemoteAddr); err == nil && !fault.Planted(fault.ProxyAsSource) {
-		t.far = unmap(client)
+		t.remoteAddr = unmap(client)
 	}
 	_ = e.transport.open(t, func() bool { return true }) // a refusal is counted, and closes it
 }
@@ -102,7 +102,7 @@ func (c *tcpConn) control(h ws.Header, payload io.Reader) error {
 	return err
 }
 
-// framed is a message as it leaves. What peers have sent is repeated in it, and may be no UTF-8.
+// framed returns a message as a WebSocket text frame. It replaces invalid UTF-8, which echoed input from peers may contain.
 func framed(b []byte) []byte {
 	return ws.MustCompileFrame(ws.NewTextFrame(bytes.ToValidUTF8(b, []byte("?"))))
 }

@@ -110,7 +110,7 @@ func (d *Drainer) DrainSite(ctx context.Context, site string, want SiteDrain) (e
 		if want.Within > 0 {
 			o.Until = uint64(d.clock.Now().Add(time.Duration(want.Within) * time.Second).Unix())
 		}
-		o.Deputy, err = d.chooseStandby(ctx, want.To)
+		o.Standby, err = d.chooseStandby(ctx, want.To)
 	} else {
 		o.Floor, err = d.standbyEpoch(ctx)
 	}
@@ -120,12 +120,12 @@ func (d *Drainer) DrainSite(ctx context.Context, site string, want SiteDrain) (e
 	return d.order(ctx, o)
 }
 
-// order commits a change of this site's drain, and tells the other sites.
+// order commits a change of this site's drain, and notifies the other sites.
 func (d *Drainer) order(ctx context.Context, o registry.Order) error {
 	if err := d.executor.submit(ctx, o); err != nil {
 		return err
 	}
-	d.logger.Info("site drain changed", "on", o.On, "standby", o.Deputy, "for_stop", o.ForStop())
+	d.logger.Info("site drain changed", "on", o.On, "standby", o.Standby, "for_stop", o.ForStop())
 	d.relay.push(ctx)
 	return nil
 }
@@ -144,7 +144,7 @@ func (d *Drainer) drainOtherSite(ctx context.Context, site string, want SiteDrai
 // standbyEpoch returns the highest epoch that the standby site has assigned, or 0. This site continues above it.
 func (d *Drainer) standbyEpoch(ctx context.Context) (uint64, error) {
 	var standby string
-	err := d.group.View(func(s *registry.State) { standby = s.Order(registry.DrainSite, d.self.Site).Deputy })
+	err := d.group.View(func(s *registry.State) { standby = s.Order(registry.DrainSite, d.self.Site).Standby })
 	if err != nil || standby == "" {
 		return 0, err
 	}

@@ -20,7 +20,7 @@ const methodApply = "orders.obey"
 // Drain is a node's drain state.
 type Drain struct {
 	On bool
-	// Until is when the remaining calls are ended; zero if they may go on.
+	// Until is when the remaining calls are ended, or zero for never.
 	Until time.Time
 	// Removed means that the node was removed from the cluster or revoked, but is still running.
 	Removed bool

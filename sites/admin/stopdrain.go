@@ -20,7 +20,8 @@ func (d *Drainer) DrainForStop(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	return d.order(ctx, registry.Order{Kind: registry.DrainSite, Name: d.self.Site, Own: true, On: true, Mode: registry.ModeDown, Deputy: standby})
+	return d.order(ctx, registry.Order{Kind: registry.DrainSite, Name: d.self.Site, Own: true, On: true, Mode: registry.ModeDown,
+		Standby: standby})
 }
 
 // EndDrainForStop undoes DrainForStop, unless an operator has drained this node. Without such a drain it only reads memory.

@@ -9,23 +9,21 @@ import (
 )
 
 const (
-	calmTargets   = 2 // pinged of a site that answers
-	doubtTargets  = 5 // pinged of a site of which fewer answer
-	evidence      = 2 // of them kept for the failures that they have shown
-	lateness      = 4 // times the time-out, an answer is waited for
-	pingsPerNode  = 7 // under way at once: with DefaultConfig, all whose answers may come yet
-	questionsEach = 3 // to other sites about one
+	calmTargets    = 2 // pinged of a site that answers
+	suspectTargets = 5 // pinged of a site of which fewer answer
+	evidence       = 2 // of them kept for the failures that they have shown
+	lateness       = 4 // times the time-out, an answer is waited for
+	pingsPerNode   = 7 // under way at once: with DefaultConfig, all whose answers may come yet
+	queriesPerSite = 3 // to other sites about one
 )
 
-// choose says which of a site's targets to ping next.
+// choose returns the targets of a site to ping next.
 //
-// While two of those pinged answer, it is they: different ones for each prober, for the
-// first are taken at random. Else it is five: those that failed most, for a verdict
-// needs their failures; those that have not yet failed patience times in a row; and in
-// place of the others new ones, the living first, so that in a large site the last node
-// that answers is found.
-func choose(targets []Target, st reach.Status, patience int) []Target {
-	order := ranks(st, patience)
+// While two pinged nodes respond, it keeps them; they differ between probers, because the first choice is random. Otherwise it picks five:
+// those that failed most, because a verdict needs their failures; those with fewer than maxFailures failures in a row; and then new ones,
+// live ones first, so that the last responding node of a large site is found.
+func choose(targets []Target, st reach.Status, maxFailures int) []Target {
+	order := ranks(st, maxFailures)
 	rank := func(t Target) int {
 		if r, pinged := order[t.Node]; pinged {
 			return r
@@ -42,7 +40,7 @@ func choose(targets []Target, st reach.Status, patience int) []Target {
 	if len(st.Nodes) > 0 && st.Own != reach.Unknown {
 		for _, t := range targets[:min(calmTargets, len(targets))] {
 			if rank(t) != rankAnswering {
-				most = doubtTargets
+				most = suspectTargets
 			}
 		}
 	}
@@ -60,7 +58,7 @@ const (
 )
 
 // ranks are those of the nodes that are pinged already.
-func ranks(st reach.Status, patience int) map[string]int {
+func ranks(st reach.Status, maxFailures int) map[string]int {
 	nodes := slices.Clone(st.Nodes)
 	slices.SortStableFunc(nodes, func(a, b reach.NodeStatus) int { return cmp.Compare(b.Failures, a.Failures) })
 	order := map[string]int{}
@@ -70,7 +68,7 @@ func ranks(st reach.Status, patience int) map[string]int {
 			order[n.Node] = rankAnswering
 		case i < evidence:
 			order[n.Node] = rankEvidence
-		case n.Failures < patience:
+		case n.Failures < maxFailures:
 			order[n.Node] = rankTried
 		default:
 			order[n.Node] = rankGivenUp

@@ -16,7 +16,7 @@ import (
 	"github.com/conclave-voice/conclave/sites/reach"
 )
 
-// The tests run in a synctest bubble: its clock is what all of them wait for.
+// The tests run in a synctest bubble, and wait on its clock.
 
 // A dead site is known within 3 s, and found again by itself.
 func TestADeadSiteIsKnownAndFoundAgain(t *testing.T) {

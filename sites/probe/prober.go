@@ -140,7 +140,7 @@ func (p *Prober) Force(site string, mode reach.Mode) error {
 // channel is not closed.
 func (p *Prober) Watch(ctx context.Context) <-chan struct{} { return p.changed.Watch(ctx) }
 
-// step lets the machine take an event, and tells of changes.
+// step feeds an event to the machine, and reports changes.
 func (p *Prober) step(e reach.Event) reach.Effects {
 	p.mu.Lock()
 	out := p.machine.Step(p.config.Clock.Now(), e)

@@ -15,7 +15,7 @@ import (
 func (p *Prober) Run(ctx context.Context) error {
 	ctx, cancel := context.WithCancel(ctx)
 	r := &running{prober: p, ctx: ctx, clock: p.config.Clock, outcomes: make(chan outcome),
-		underWay: map[string]int{}, sites: map[string][]Target{}, wake: p.config.Clock.NewTimer(p.config.Interval)}
+		inFlight: map[string]int{}, sites: map[string][]Target{}, wake: p.config.Clock.NewTimer(p.config.Interval)}
 	defer r.begun.Wait()
 	defer cancel()
 	defer r.wake.Stop()
@@ -35,9 +35,9 @@ func (p *Prober) Run(ctx context.Context) error {
 				r.step(o.event)
 				continue
 			}
-			r.underWay[o.ended]--
-			if r.underWay[o.ended] == 0 {
-				delete(r.underWay, o.ended)
+			r.inFlight[o.ended]--
+			if r.inFlight[o.ended] == 0 {
+				delete(r.inFlight, o.ended)
 			}
 		}
 	}
@@ -50,12 +50,12 @@ type running struct {
 	clock    clockwork.Clock
 	wake     clockwork.Timer
 	sites    map[string][]Target // as of the last round
-	underWay map[string]int      // pings by node, questions by site
+	inFlight map[string]int      // pings by node, queries by site
 	begun    sync.WaitGroup
-	outcomes chan outcome // those who send wait, unless Run has ended
+	outcomes chan outcome // senders block, unless Run has ended
 }
 
-// outcome is what a ping or a question has learnt, or that it has ended.
+// outcome reports a result, or the end, of a ping or a query.
 type outcome struct {
 	event reach.Event
 	ended string
@@ -91,7 +91,7 @@ func (r *running) round() {
 	r.step(reach.Tick{})
 }
 
-// group gives the targets of other sites that can be pinged, by site.
+// group returns the targets of other sites that can be pinged, by site.
 func (r *running) group(members []Target) map[string][]Target {
 	sites := map[string][]Target{}
 	for _, t := range members {
@@ -112,12 +112,11 @@ func (r *running) step(e reach.Event) {
 	}
 }
 
-// errSlow is the failure of a ping whose answer is not there in time. It may come yet.
+// errSlow means that a ping has timed out. Its response may still arrive.
 var errSlow = errors.New("timeout")
 
-// ping begins one, unless too many of the node still wait. When the time-out is over it has
-// failed; an answer that comes later all the same is told too: the site can be reached, and it
-// is the machines or the path that are slow.
+// ping starts a ping, unless too many to the node are in flight. It fails at the timeout, but a late response is reported too: the site is
+// reachable, and only the machines or the path are slow.
 func (r *running) ping(t Target) {
 	config := r.prober.config
 	r.begin("ping "+t.Site+"/"+t.Node, pingsPerNode, time.Duration(lateness)*config.Reach.Timeout, func(ctx context.Context, tell func(reach.Event)) {
@@ -145,7 +144,7 @@ func (r *running) ping(t Target) {
 	})
 }
 
-// ask asks one node each of a few other sites that answer.
+// ask queries one node in each of a few other responding sites.
 func (r *running) ask(about string) {
 	config := r.prober.config
 	if config.ThirdParty == nil {
@@ -159,7 +158,7 @@ func (r *running) ask(about string) {
 		if !found {
 			continue
 		}
-		r.begin("ask about "+about, questionsEach, config.Reach.AskEvery, func(ctx context.Context, tell func(reach.Event)) {
+		r.begin("ask about "+about, queriesPerSite, config.Reach.AskEvery, func(ctx context.Context, tell func(reach.Event)) {
 			up, err := config.ThirdParty(ctx, via, about)
 			if err != nil {
 				r.prober.logger.Debug("failed to get a site's view of another site", "asked", via.Site,
@@ -171,7 +170,7 @@ func (r *running) ask(about string) {
 	}
 }
 
-// answering gives a node of the site that answered its last ping.
+// answering returns a node of the site that answered its last ping.
 func (r *running) answering(site string) (Target, bool) {
 	for _, n := range r.prober.status(site).Nodes {
 		if n.Failures > 0 || n.Answered.IsZero() {
@@ -186,13 +185,12 @@ func (r *running) answering(site string) (Target, bool) {
 	return Target{}, false
 }
 
-// begin does something in a goroutine of its own for at most the time, unless as many
-// of the same are under way. It tells what it learns.
+// begin runs do in a goroutine with a timeout and reports its results, unless too many with the same key are in flight.
 func (r *running) begin(what string, most int, timeout time.Duration, do func(ctx context.Context, tell func(reach.Event))) {
-	if r.underWay[what] >= most {
+	if r.inFlight[what] >= most {
 		return
 	}
-	r.underWay[what]++
+	r.inFlight[what]++
 	r.begun.Go(func() {
 		ctx, cancel := clockwork.WithTimeout(r.ctx, r.clock, timeout)
 		defer cancel()

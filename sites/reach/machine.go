@@ -32,8 +32,7 @@ func (m *Machine) Step(now time.Time, e Event) Effects {
 	return out
 }
 
-// find gives the site of an event. Only a probe's target and the operator make one
-// known.
+// find returns the site of an event. Only a probe's target or the operator adds a site.
 func (m *Machine) find(now time.Time, e Event) *site {
 	if s := m.sites[e.site()]; s != nil {
 		return s
@@ -55,15 +54,15 @@ func (m *Machine) find(now time.Time, e Event) *site {
 	return s
 }
 
-// judge brings the verdict up to date and tells a change of what is seen from outside.
+// judge updates the verdict and reports an externally visible change.
 func (m *Machine) judge(now time.Time, s *site, out *Effects) {
-	before := s.told
+	before := s.reported
 	s.step(now, m.config)
 	if s.size == 0 && s.mode == Auto {
 		s.move(now, Unknown)
 	}
 	if after := s.verdict(); after != before {
-		s.told, s.toldAt = after, now
+		s.reported, s.reportedAt = after, now
 		out.Changes = append(out.Changes, Change{s.name, before, after, s.why(now, m.config)})
 	}
 	if s.size == 0 && s.mode == Auto {

@@ -9,7 +9,7 @@ import (
 	"pgregory.net/rapid"
 )
 
-// TestRules lets anything happen in any order and checks what must always hold. What it knows of the past it keeps by itself.
+// TestRules checks the invariants under random events in any order. It keeps its own record of the past.
 func TestRules(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		c := DefaultConfig()

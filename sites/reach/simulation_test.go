@@ -26,10 +26,10 @@ type simulation struct {
 	changes []seen
 	asked   int
 
-	// lost tells whether a packet to the node, or back from it, is lost.
+	// lost reports whether a packet to or from the node is lost.
 	lost  func(at time.Duration, node string, forth bool) bool
 	delay time.Duration // one way
-	// others is what a third site answers; nil: there is none.
+	// others returns a third site's answer; nil: there is no third site.
 	others func(at time.Duration) (up bool)
 }
 
@@ -63,7 +63,7 @@ func (s *simulation) step(e Event) {
 	s.wake = out.Wake
 }
 
-// run goes on to the time since the start, probing every node at every interval.
+// run advances to a time since the start, probing every node at every interval.
 func (s *simulation) run(until time.Duration) {
 	for ; s.at() < until; s.advance(interval) {
 		for _, node := range s.nodes {
@@ -80,7 +80,7 @@ func (s *simulation) run(until time.Duration) {
 
 func (s *simulation) later(d time.Duration, e Event) { heap.Push(&s.queue, arrival{s.now.Add(d), e}) }
 
-// advance takes the events of the next while, in order.
+// advance processes the events of the next d, in order.
 func (s *simulation) advance(d time.Duration) {
 	end := s.now.Add(d)
 	for {
@@ -126,7 +126,7 @@ func (s *simulation) wantVerdicts(want ...Verdict) {
 	}
 }
 
-// wantChange wants the first change to the verdict after a time to come within bounds.
+// wantChange checks that the first change to the verdict after a time comes within bounds.
 func (s *simulation) wantChange(to Verdict, after, least, most time.Duration) {
 	s.t.Helper()
 	for _, c := range s.changes {

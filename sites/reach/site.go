@@ -8,22 +8,22 @@ import (
 	"github.com/conclave-voice/conclave/internal/pacing"
 )
 
-// site is what the machine knows of one other site.
+// site is the machine's state for one other site.
 type site struct {
 	name string
 	own  Verdict // by the probes
-	// since is when own became what it is.
+	// since is when own last changed.
 	since time.Time
 	met   time.Time // when own last ceased to be Unknown
 	mode  Mode
-	// told is the verdict last seen from outside.
-	told   Verdict
-	toldAt time.Time
+	// reported is the last externally visible verdict.
+	reported   Verdict
+	reportedAt time.Time
 
-	nodes map[string]*node // those that are probed
-	size  int              // those that could be
+	nodes map[string]*node // the probed nodes
+	size  int              // the number of nodes that could be probed
 
-	falls   int       // losses of trust, each soon after its gain
+	falls   int       // times that trust was lost soon after it was gained
 	relapse int       // how often it has fallen silent while it was Returning
 	trusted time.Time // when own last became Up after Down; zero: never
 
@@ -32,21 +32,20 @@ type site struct {
 	askAt        time.Time
 }
 
-// node is what the probes of one node say.
+// node holds the probe results of one node.
 type node struct {
 	failures int // in a row
-	// late tells that the last result was a failure that did not count.
+	// late means that the last result was a failure that did not count.
 	late bool
-	// gone tells that it was silent already when another node of the site answered. Its
-	// silence says nothing of the site.
+	// gone means that it was already silent when another node of the site responded, so its silence is no evidence about the site.
 	gone     bool
-	answered time.Time // when it last did; zero: never
-	sent     time.Time // when the probe was that it answered
+	answered time.Time // last response; zero: never
+	sent     time.Time // when the last answered probe was sent
 	rtt      time.Duration
 	failure  string // the last
 }
 
-// witness is what a third site says.
+// witness is a third site's report.
 type witness struct {
 	up bool
 	at time.Time
@@ -60,7 +59,7 @@ func (s *site) take(now time.Time, e Event, c Config) {
 	case Probed:
 		if n := s.nodes[e.Node]; n != nil {
 			n.take(now, e, c)
-			s.tellGone(c)
+			s.markGone(c)
 		}
 	case Gossip:
 		s.alive, s.known = e.Alive, e.Known
@@ -86,8 +85,7 @@ func (s *site) watch(e Watching) {
 	}
 }
 
-// take notes a result. A failure of a probe that was sent before one that was answered
-// is old news.
+// take records a result. It ignores the failure of a probe that was sent before an answered one.
 func (n *node) take(now time.Time, e Probed, c Config) {
 	switch {
 	case e.Failure == "":
@@ -96,7 +94,7 @@ func (n *node) take(now time.Time, e Probed, c Config) {
 		}
 	case e.Sent.Before(n.sent):
 	case now.Sub(e.Sent) > c.Timeout+c.Slack && !n.late:
-		n.late = true // we stood still; once more in a row, and it counts
+		n.late = true // this node stalled; a second time in a row counts
 	default:
 		n.failures++
 		n.failure = e.Failure
@@ -115,7 +113,7 @@ func (s *site) step(now time.Time, c Config) {
 	case Up:
 		if s.failing(c.Doubts, 2*c.Doubts) {
 			s.move(now, Suspect)
-			s.step(now, c) // where Failures are reached with the same event
+			s.step(now, c) // the same event may also reach Failures
 		}
 	case Suspect:
 		switch {
@@ -149,7 +147,7 @@ func (s *site) move(now time.Time, to Verdict) {
 	s.own, s.since = to, now
 }
 
-// fall is the way from trust to Down.
+// fall moves a trusted site to Down.
 func (s *site) fall(now time.Time, c Config) {
 	if !s.trusted.IsZero() && now.Sub(s.trusted) < c.ForgetAfter {
 		s.falls++
@@ -166,13 +164,13 @@ func (s *site) hold(c Config) time.Duration { return pacing.Backoff(c.Hold, c.Ma
 // would be moved away again at once.
 func (s *site) calm(c Config) time.Duration { return pacing.Backoff(c.Calm, s.hold(c), s.relapse+1) }
 
-// welcomes says whether new callers go there.
+// welcomes reports whether new callers go to the site.
 func (s *site) welcomes(now time.Time, c Config) bool {
 	v := s.verdict()
 	return v.Usable() || v == Unknown || v == Returning && s.answers() && now.Sub(s.since) >= s.calm(c)
 }
 
-// verdict is what is seen from outside.
+// verdict returns the externally visible verdict.
 func (s *site) verdict() Verdict {
 	switch s.mode {
 	case ForceUp:
@@ -184,7 +182,7 @@ func (s *site) verdict() Verdict {
 	}
 }
 
-// answers tells whether the last probe of any node was answered.
+// answers reports whether the last probe of any node was answered.
 func (s *site) answers() bool {
 	for _, n := range s.nodes {
 		if n.failures == 0 && !n.answered.IsZero() {
@@ -194,8 +192,8 @@ func (s *site) answers() bool {
 	return false
 }
 
-// tellGone marks the nodes that are silent while another answers.
-func (s *site) tellGone(c Config) {
+// markGone marks the nodes that are silent while another answers.
+func (s *site) markGone(c Config) {
 	if !s.answers() {
 		return
 	}
@@ -204,8 +202,7 @@ func (s *site) tellGone(c Config) {
 	}
 }
 
-// evidence are the nodes whose silence says something: those that are not gone, or all
-// if there is no other.
+// evidence returns the nodes whose silence counts: those that are not gone, or all if none is left.
 func (s *site) evidence() []*node {
 	var there, all []*node
 	for _, n := range s.nodes {
@@ -220,8 +217,7 @@ func (s *site) evidence() []*node {
 	return all
 }
 
-// failing tells whether every node has failed so many times in a row, and all together
-// so many times.
+// failing reports whether the consecutive failures reach each for every node, and all in total.
 func (s *site) failing(each, all int) bool {
 	sum := 0
 	for _, n := range s.evidence() {
@@ -233,7 +229,7 @@ func (s *site) failing(each, all int) bool {
 	return sum >= all && sum > 0
 }
 
-// dead tells whether the site fails beyond doubt: see the package's documentation.
+// dead reports whether the site is certainly down; see the package documentation.
 func (s *site) dead(now time.Time, c Config) bool {
 	nodes, silent := s.evidence(), 0
 	for _, n := range nodes {
@@ -252,8 +248,7 @@ func (s *site) dead(now time.Time, c Config) bool {
 	return s.failing(c.Doubts, all)
 }
 
-// confirmed tells whether gossip or a third site says that the site is down, and none
-// that it is up.
+// confirmed reports whether gossip or a third site sees the site as down, and none sees it as up.
 func (s *site) confirmed(now time.Time, c Config) bool {
 	confirmed := s.known > 0 && s.alive == 0
 	for _, w := range s.witnesses {
@@ -268,7 +263,7 @@ func (s *site) confirmed(now time.Time, c Config) bool {
 	return confirmed
 }
 
-// doubtful tells whether what others say of the site is of interest.
+// doubtful reports whether others' reports on the site are needed.
 func (s *site) doubtful() bool {
 	for _, n := range s.nodes {
 		if n.failures > 0 {
@@ -278,7 +273,7 @@ func (s *site) doubtful() bool {
 	return false
 }
 
-// due is when the passing of time alone changes something; zero: never.
+// due returns when time alone next changes the state, or zero for never.
 func (s *site) due(now time.Time, c Config) time.Time {
 	var due time.Time
 	switch s.own {

@@ -78,10 +78,10 @@ func (m *Machine) Status(now time.Time, site string) (st Status, ok bool) {
 	if s == nil {
 		return Status{}, false
 	}
-	st = Status{Site: s.name, Verdict: s.verdict(), Since: s.toldAt, Mode: s.mode, Own: s.own,
+	st = Status{Site: s.name, Verdict: s.verdict(), Since: s.reportedAt, Mode: s.mode, Own: s.own,
 		Why: s.why(now, m.config), Size: s.size, Alive: s.alive, Known: s.known,
 		Hold: s.hold(m.config), Falls: s.falls}
-	if s.toldAt.IsZero() {
+	if s.reportedAt.IsZero() {
 		st.Since = s.since
 	}
 	for _, name := range slices.Sorted(maps.Keys(s.nodes)) {
@@ -112,7 +112,7 @@ func (s *site) why(now time.Time, c Config) string {
 	}
 	parts = append(parts, s.whyOwn(now, c))
 	if s.own == Down || s.own == Suspect || s.own == Returning {
-		parts = append(parts, s.hearsay(now, c)...)
+		parts = append(parts, s.thirdPartyReports(now, c)...)
 	}
 	return strings.Join(parts, "; ")
 }
@@ -141,7 +141,7 @@ func (s *site) whyOwn(now time.Time, c Config) string {
 	}
 }
 
-// answering tells how many of the probed nodes do.
+// answering describes how many of the probed nodes respond.
 func (s *site) answering() string {
 	answering := 0
 	for _, n := range s.nodes {
@@ -171,8 +171,8 @@ func (s *site) failuresInWords(now time.Time) string {
 	return strings.Join(parts, ", ")
 }
 
-// hearsay is what gossip and other sites say.
-func (s *site) hearsay(now time.Time, c Config) []string {
+// thirdPartyReports describes the reports of gossip and other sites.
+func (s *site) thirdPartyReports(now time.Time, c Config) []string {
 	var parts []string
 	if s.known > 0 {
 		parts = append(parts, fmt.Sprintf("gossip has %d of %s alive", s.alive, count(s.known, "node")))

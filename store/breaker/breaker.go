@@ -14,25 +14,24 @@ import (
 	"github.com/conclave-voice/conclave/store"
 )
 
-// ErrOpen: the store was not asked, because it has not answered before.
+// ErrOpen means that the query was not sent, because the breaker is open.
 var ErrOpen = errors.New("the database is unavailable")
 
-// Config is how long things take.
+// Config has the breaker's timings.
 type Config struct {
-	// Budget bounds a read, and a ping.
+	// Budget is the timeout of a read or a ping.
 	Budget time.Duration
-	// Probe is the pause before the store is asked how it is, and between such
-	// questions. It doubles, up to ProbeMost, each time that the breaker opens again
-	// before it has been closed for Stable.
+	// Probe is the pause before each probe. It doubles, up to ProbeMost, whenever the breaker reopens before it has been closed for
+	// Stable.
 	Probe, ProbeMost, Stable time.Duration
 }
 
-// DefaultConfig gives a question half a second, and looks twice a second.
+// DefaultConfig has a query timeout and a probe interval of half a second.
 func DefaultConfig() Config {
 	return Config{Budget: 500 * time.Millisecond, Probe: 500 * time.Millisecond, ProbeMost: 15 * time.Second, Stable: 30 * time.Second}
 }
 
-// Validate says what is wrong with the configuration, or nil.
+// Validate returns an error if the configuration is invalid.
 func (c Config) Validate() error {
 	switch {
 	case c.Budget <= 0:
@@ -45,10 +44,10 @@ func (c Config) Validate() error {
 	return nil
 }
 
-// patience times the budget bounds a write that waits for an account's row. Queries that time out for so long open the breaker.
-const patience = 3
+// contentionFactor times the budget bounds a write that waits for an account's row. Queries that time out for so long open the breaker.
+const contentionFactor = 3
 
-// Breaker guards questions to one store. It is safe for concurrent use.
+// Breaker is the circuit breaker for one store. It is safe for concurrent use.
 type Breaker struct {
 	// Ping must not wait behind other queries. It may be set before the breaker is used; by default it is the probe.
 	Ping func(context.Context) error
@@ -58,55 +57,53 @@ type Breaker struct {
 	logger hclog.Logger
 	wake   chan struct{} // of size 1: the breaker has opened, or a query is slow
 
-	mu     sync.Mutex
-	state  state
-	closed chan struct{}   // closed while the breaker is
-	trust  context.Context // ends when the breaker opens
-	lose   context.CancelFunc
-	trips  uint64
+	mu           sync.Mutex
+	state        state
+	closed       chan struct{}   // closed while the breaker is closed
+	closedCtx    context.Context // ends when the breaker opens
+	cancelClosed context.CancelFunc
+	trips        uint64
 }
 
-// New makes a closed breaker; call Run. probe tells whether the store may be used again. The configuration is one that Validate
-// accepts.
+// New returns a closed breaker; call Run. probe checks whether the store is usable again. c must be valid.
 func New(c Config, probe func(context.Context) error, clock clockwork.Clock, logger hclog.Logger) *Breaker {
 	b := &Breaker{Ping: probe, probe: probe, clock: clock, logger: logger, wake: make(chan struct{}, 1), state: state{config: c},
 		closed: make(chan struct{})}
 	close(b.closed)
-	b.trust, b.lose = context.WithCancel(context.Background())
+	b.closedCtx, b.cancelClosed = context.WithCancel(context.Background())
 	return b
 }
 
-// Do asks, if the breaker is closed, within the budget; otherwise the error is ErrOpen at
-// once. Errors that are answers (store.Answered) come back as they are and count as
-// success. So does that ctx is done: it is the caller's doing.
-func (b *Breaker) Do(ctx context.Context, ask func(context.Context) error) error {
-	return b.ask(ctx, b.state.config.Budget, "", ask)
+// Do runs query within the budget, or returns ErrOpen at once if the breaker is open. Definite errors (store.Answered) are returned
+// unchanged and count as success, as does the end of the caller's ctx.
+func (b *Breaker) Do(ctx context.Context, query func(context.Context) error) error {
+	return b.query(ctx, b.state.config.Budget, "", query)
 }
 
 // Contend is Do for a write that competes for the row of an account. It may take longer, as long as the store answers pings.
-func (b *Breaker) Contend(ctx context.Context, account store.AccountID, ask func(context.Context) error) error {
-	return b.ask(ctx, patience*b.state.config.Budget, account, ask)
+func (b *Breaker) Contend(ctx context.Context, account store.AccountID, query func(context.Context) error) error {
+	return b.query(ctx, contentionFactor*b.state.config.Budget, account, query)
 }
 
-func (b *Breaker) ask(ctx context.Context, timeout time.Duration, account store.AccountID, ask func(context.Context) error) error {
+func (b *Breaker) query(ctx context.Context, timeout time.Duration, account store.AccountID, query func(context.Context) error) error {
 	b.mu.Lock()
-	trust := b.trust
+	closedCtx := b.closedCtx
 	b.mu.Unlock()
-	if trust.Err() != nil {
+	if closedCtx.Err() != nil {
 		return ErrOpen
 	}
 	began := time.Now()
 	within, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
-	defer context.AfterFunc(trust, cancel)()
+	defer context.AfterFunc(closedCtx, cancel)()
 	defer time.AfterFunc(b.state.config.Budget/4, b.alert).Stop()
-	err := ask(within)
+	err := query(within)
 	switch {
 	case store.Answered(err):
 		b.mu.Lock()
 		defer b.mu.Unlock()
 		b.state.answered()
-	case ctx.Err() != nil || trust.Err() != nil:
+	case ctx.Err() != nil || closedCtx.Err() != nil:
 	case within.Err() == nil || b.timedOut(began, account):
 		b.failed(err)
 	}
@@ -119,11 +116,11 @@ func (b *Breaker) timedOut(began time.Time, account store.AccountID) (stalled bo
 	return b.state.timedOut(began, time.Now(), account)
 }
 
-// alert has Run look at the store.
+// alert wakes Run to check the store.
 func (b *Breaker) alert() {
 	select {
 	case b.wake <- struct{}{}:
-	default: // Run has not looked since the last time, and will
+	default: // a wakeup is pending
 	}
 }
 
@@ -154,25 +151,25 @@ func (b *Breaker) failed(err error) {
 	b.trips++
 	b.closed = make(chan struct{})
 	b.logger.Error("database unavailable (query failed or timeout); continuing without it", "error", err)
-	b.lose()
+	b.cancelClosed()
 	b.alert()
 }
 
-// Open says whether the store counts as away.
+// Open reports whether the store counts as unavailable.
 func (b *Breaker) Open() bool {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	return b.state.open
 }
 
-// Trips is how often the breaker has opened.
+// Trips returns how often the breaker has opened.
 func (b *Breaker) Trips() uint64 {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	return b.trips
 }
 
-// WaitClosed waits until the store counts as there, or ctx is done.
+// WaitClosed waits until the breaker is closed or ctx is done.
 func (b *Breaker) WaitClosed(ctx context.Context) error {
 	b.mu.Lock()
 	closed := b.closed
@@ -225,6 +222,6 @@ func (b *Breaker) probed(err error) {
 		return
 	}
 	close(b.closed)
-	b.trust, b.lose = context.WithCancel(context.Background())
+	b.closedCtx, b.cancelClosed = context.WithCancel(context.Background())
 	b.logger.Info("database available again")
 }

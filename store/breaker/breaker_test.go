@@ -18,16 +18,16 @@ import (
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 
-var errAway = errors.New("away")
+var errUnavailable = errors.New("away")
 
 // One caller waits for a ping; those behind it do not wait, and nobody does for
 // the probes.
 func TestOneCallerWaits(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		var away atomic.Bool
+		var unavailable atomic.Bool
 		var probes atomic.Int64
 		hang := func(ctx context.Context) error {
-			if !away.Load() {
+			if !unavailable.Load() {
 				return nil
 			}
 			<-ctx.Done()
@@ -46,7 +46,7 @@ func TestOneCallerWaits(t *testing.T) {
 			return time.Since(start)
 		}
 		took(nil)
-		away.Store(true)
+		unavailable.Store(true)
 		began := time.Now()
 		if err := b.Contend(ctx, "account", hang); err == nil || time.Since(began) != DefaultConfig().Budget*5/4 {
 			t.Errorf("the first waited %v: %v", time.Since(began), err)
@@ -60,7 +60,7 @@ func TestOneCallerWaits(t *testing.T) {
 		if n := probes.Load(); n < 5 || n > 20 {
 			t.Errorf("%d probes in 10 s", n)
 		}
-		away.Store(false)
+		unavailable.Store(false)
 		start := time.Now()
 		if err := b.WaitClosed(ctx); err != nil || time.Since(start) > time.Second {
 			t.Errorf("%v after %v", err, time.Since(start))
@@ -73,7 +73,7 @@ func TestOneCallerWaits(t *testing.T) {
 	})
 }
 
-// What the store answers, and what the caller gives up, says nothing against the store.
+// Definite errors and cancellations do not count as failures.
 func TestAnswersAreNoFailures(t *testing.T) {
 	b := New(DefaultConfig(), nil, clockwork.NewFakeClock(), hclog.NewNullLogger())
 	for _, answer := range []error{store.ErrNotFound, store.ErrInsufficientFunds, fmt.Errorf("x: %w", store.ErrStaleEpoch)} {
@@ -86,7 +86,7 @@ func TestAnswersAreNoFailures(t *testing.T) {
 	if err := b.Do(ctx, func(ctx context.Context) error { return ctx.Err() }); !errors.Is(err, context.Canceled) || b.Open() {
 		t.Errorf("%v, open %v", err, b.Open())
 	}
-	for _, failure := range []error{errAway, store.ErrSchema} {
+	for _, failure := range []error{errUnavailable, store.ErrSchema} {
 		b := New(DefaultConfig(), nil, clockwork.NewFakeClock(), hclog.NewNullLogger())
 		if err := b.Do(t.Context(), func(context.Context) error { return failure }); !errors.Is(err, failure) || !b.Open() || b.Trips() != 1 {
 			t.Errorf("%v: %v, open %v", failure, err, b.Open())
@@ -153,7 +153,7 @@ func TestSlowQueries(t *testing.T) {
 
 // A node that was frozen during a ping blames the store only if a second one fails too.
 func TestAStallOfTheNodeIsNoOutage(t *testing.T) {
-	for _, second := range []error{nil, errAway} {
+	for _, second := range []error{nil, errUnavailable} {
 		synctest.Test(t, func(t *testing.T) {
 			pings := 0
 			b := New(DefaultConfig(), func(ctx context.Context) error {

@@ -6,7 +6,7 @@ import (
 	"github.com/conclave-voice/conclave/store"
 )
 
-// state decides. It is pure: whoever owns it tells it the time.
+// state is the breaker's pure state machine. Its owner passes in the time.
 type state struct {
 	config  Config
 	open    bool
@@ -19,7 +19,7 @@ type state struct {
 // silence is a series of timeouts without an answer between them. The zero value is none.
 type silence struct {
 	from, to time.Time
-	account  store.AccountID // that all of them were about; empty if there is none
+	account  store.AccountID // common to all of them, or empty
 	timeouts int
 }
 
@@ -28,7 +28,7 @@ func (s *state) answered() { s.silence = silence{} }
 
 // timedOut counts a query, and reports whether the store has stalled: it has been silent for long, and not only about one account.
 func (s *state) timedOut(began, now time.Time, account store.AccountID) bool {
-	long, q := patience*s.config.Budget, &s.silence
+	long, q := contentionFactor*s.config.Budget, &s.silence
 	if q.timeouts == 0 || began.Sub(q.to) > long {
 		*q = silence{from: began, account: account}
 	}
@@ -38,7 +38,7 @@ func (s *state) timedOut(began, now time.Time, account store.AccountID) bool {
 	return q.timeouts > 1 && q.account == "" && now.Sub(q.from) >= long
 }
 
-// failed: a question had no answer. It says whether that opened the breaker.
+// failed records an unanswered query, and reports whether that opened the breaker.
 func (s *state) failed(now time.Time) bool {
 	if s.open {
 		return false
@@ -52,7 +52,7 @@ func (s *state) failed(now time.Time) bool {
 	return true
 }
 
-// probed tells what came of a probe, and says whether that closed the breaker.
+// probed records a probe's result, and reports whether that closed the breaker.
 func (s *state) probed(now time.Time, ok bool) bool {
 	if !s.open {
 		return false

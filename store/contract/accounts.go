@@ -135,7 +135,7 @@ func testParallelEntries(f *fixture) {
 	f.consistent(f.account.ID)
 }
 
-// What could leave 64 bits is refused, and nothing is changed.
+// Amounts that could overflow 64 bits are refused without effect.
 func testMoneyRange(f *fixture) {
 	ctx := f.Context()
 	topUp := func(amount money.Amount) error {

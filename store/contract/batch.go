@@ -51,8 +51,8 @@ func (f *fixture) told(b store.Batch) {
 	}
 }
 
-// scene is what a batch is about.
-type scene struct {
+// batchFixture has the objects that a batch refers to.
+type batchFixture struct {
 	conference store.Conference
 	account    store.AccountID
 	run        store.NodeRun
@@ -60,13 +60,13 @@ type scene struct {
 	stays      []store.Participant
 }
 
-// scene makes a room with an open conference and an account of 100, and the run of a node.
-func (f *fixture) scene(name string) *scene {
+// batchFixture makes a room with an open conference and an account of 100, and the run of a node.
+func (f *fixture) batchFixture(name string) *batchFixture {
 	f.Helper()
 	_, _, a := f.tenant(name, 100*money.Unit)
 	r := f.room(name, "", "")
 	r.CustomerID, r.AccountID = a.CustomerID, a.ID
-	s := &scene{conference: f.conference(f.createRoom(r), 1), account: a.ID}
+	s := &batchFixture{conference: f.conference(f.createRoom(r), 1), account: a.ID}
 	s.conference.Focus.Node = name
 	f.must(f.s.OpenConference(f.Context(), s.conference))
 	s.run = store.NodeRun{Place: store.Place{Site: "a", Node: name}, Incarnation: 1, StartedAt: t0}
@@ -79,7 +79,7 @@ func (f *fixture) scene(name string) *scene {
 }
 
 // records are some by chance, among them repetitions and ends of what has ended.
-func (s *scene) records(rng *rand.Rand) (b store.Batch) {
+func (s *batchFixture) records(rng *rand.Rand) (b store.Batch) {
 	for range rng.IntN(12) {
 		i := rng.IntN(len(s.stays))
 		call := s.calls[i]
@@ -107,11 +107,11 @@ func testBatchIsAsOneByOne(f *fixture) {
 	seed := rand.Uint64()
 	f.Logf("seed %d", seed)
 	for round := range 3 {
-		singly, together := f.scene(fmt.Sprint("singly ", round)), f.scene(fmt.Sprint("together ", round))
+		singly, together := f.batchFixture(fmt.Sprint("singly ", round)), f.batchFixture(fmt.Sprint("together ", round))
 		one, other := rand.New(rand.NewPCG(seed, uint64(round))), rand.New(rand.NewPCG(seed, uint64(round)))
 		for part := range 4 {
 			if part == 2 { // another node takes a call over
-				for _, s := range []*scene{singly, together} {
+				for _, s := range []*batchFixture{singly, together} {
 					p := s.stays[0]
 					p.IngressTerm = 1
 					f.must(f.s.TakeStay(f.Context(), p, money.Unit))
@@ -128,7 +128,7 @@ func testBatchIsAsOneByOne(f *fixture) {
 }
 
 // traces is all that the store has of a scene, without what differs in any two.
-func (f *fixture) traces(s *scene) (all []string) {
+func (f *fixture) traces(s *batchFixture) (all []string) {
 	f.Helper()
 	ctx := f.Context()
 	add := func(format string, args ...any) { all = append(all, fmt.Sprintf(format, args...)) }
@@ -171,7 +171,7 @@ func (f *fixture) traces(s *scene) (all []string) {
 
 func testBatchWholeOrNot(f *fixture) {
 	ctx := f.Context()
-	s := f.scene("x")
+	s := f.batchFixture("x")
 	p := s.stays[0]
 	good := func() store.Batch {
 		return store.Batch{Calls: s.calls[:1], Stays: []store.PromisedStay{{Participant: p, Total: money.Unit}}, Ends: []store.XDR{record(p, 10)}}

@@ -4,7 +4,7 @@ import "github.com/conclave-voice/conclave/store"
 
 var callbackTests = []test{{"Callbacks", testCallbacks}, {"CallbacksWithoutAGrant", testUngrantedCallbacks}}
 
-// A telephone belongs to one account, whose customer alone sees it.
+// A phone belongs to one account, and only its customer sees it.
 func testCallbacks(f *fixture) {
 	ctx := f.Context()
 	stranger, _, theirs := f.tenant("two", 0)

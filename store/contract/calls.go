@@ -162,7 +162,7 @@ func pagesOfSearch(f *fixture, sc store.Scope, filter store.CallFilter, p store.
 	}
 }
 
-// What passes the filter may be far behind what does not, and come by several ways.
+// Matches may follow many other calls, and come from several indexes.
 func testCallSearchInParts(f *fixture) {
 	var calls []store.Call
 	for i := range 60 {
@@ -185,8 +185,7 @@ func testCallSearchInParts(f *fixture) {
 	}
 }
 
-// What callers send holds any bytes. It is kept readable, and is never a reason not to
-// keep the record.
+// Callers may send any bytes. They are stored readably, and never cause a record to be refused.
 func testAnyBytes(f *fixture) {
 	ctx := f.Context()
 	call := f.call(t0)

@@ -19,7 +19,7 @@ type T interface {
 	Fatalf(format string, args ...any)
 }
 
-// test is one behaviour, which its name tells.
+// test checks the one behaviour that it is named for.
 type test struct {
 	name string
 	run  func(*fixture)
@@ -35,7 +35,7 @@ type Case struct {
 func Cases() (all []Case) {
 	for _, c := range slices.Concat(catalogueTests, removalTests, tariffTests, carrierTests, callbackTests, applicationTests, promptTests,
 		peopleTests, scopeTests, roomTests, codeTests, conferenceTests, callTests, correctionTests, brandTests, officeTests, accountTests,
-		listTests, stayTests, xdrTests, newsTests, batchTests, openingTests, leaseTests, reportTests, nodeTests, recordingTests,
+		listTests, stayTests, xdrTests, feedTests, batchTests, openingTests, leaseTests, reportTests, nodeTests, recordingTests,
 		transcriptTests, webhookTests, trailTests, officeRecordTests, limitedScopeTests, blockTests, generalTests) {
 		all = append(all, Case{c.name, func(t T, s store.Store) { c.run(newFixture(t, s)) }})
 	}

@@ -160,7 +160,7 @@ func testHistory(f *fixture) {
 		{ConferenceID: c.ID, Seq: 3, At: t0.Add(time.Second), Kind: "muted", ParticipantID: "p"},
 	}
 	f.must(f.s.AppendConferenceEvents(ctx, events[:2]))
-	// What is there stays; what is new is added.
+	// Existing events stay, and new ones are added.
 	f.must(f.s.AppendConferenceEvents(ctx, []store.ConferenceEvent{events[0], {ConferenceID: c.ID, Seq: 2, At: t0, Kind: "other"}, events[2]}))
 	f.must(f.s.AppendConferenceEvents(ctx, nil))
 	got, err := f.s.ConferenceEvents(ctx, f.own, c.ID, time.Time{})
@@ -211,7 +211,7 @@ func testParticipants(f *fixture) {
 	f.is(err, store.ErrNotFound)
 }
 
-// A stay goes on in another conference of the room, until it has ended.
+// A stay can move to another conference of the room until it has ended.
 func testMove(f *fixture) {
 	ctx := f.Context()
 	from, to := f.open("a"), f.open("b")

@@ -18,7 +18,7 @@ import (
 type Load struct {
 	Nodes   []store.Store // of one empty database
 	Callers int           // at each node; each makes one call after the other
-	Calls   int           // that each caller makes at least; they go on until the operator is done
+	Calls   int           // minimum per caller; they continue until the operator is done
 	Users   int           // that the operator imports
 }
 

@@ -68,8 +68,8 @@ func testDraftIsAllOrNothing(f *fixture) {
 // overtaken runs a draft, and has another writer commit after the draft has read its rows and before it is saved.
 func (f *fixture) overtaken(do func(context.Context, store.Draft) error, other func() error) error {
 	done := false
-	// The clerk is asked only about the changes that are being saved.
-	ctx := store.WithClerk(f.Context(), func(any, any) (store.TrailEntry, bool) {
+	// The auditor is called only for the changes that are being saved.
+	ctx := store.WithAuditor(f.Context(), func(any, any) (store.TrailEntry, bool) {
 		if !done {
 			done = true
 			f.must(other())
@@ -117,7 +117,7 @@ func testDraftStartsAgain(f *fixture) {
 	}, func() error { return f.s.DeleteAccount(ctx, spare.ID, t0) }), store.ErrNotFound)
 }
 
-// Two writers cannot each take away one of the last two numbers that lead to a room.
+// Two writers cannot each remove one of the last two numbers that lead to a room.
 func testDraftKeepsOneNumber(f *fixture) {
 	r := f.createRoom(f.room("room", "", ""))
 	var numbers []store.AccessNumber

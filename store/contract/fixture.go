@@ -131,9 +131,8 @@ func (f *fixture) read(id store.AccountID) store.Account {
 	return a
 }
 
-// consistent checks the invariants of an account's money: its balance is the sum of
-// its entries, each entry tells the balance after it, and what is reserved is what
-// its open stays hold.
+// consistent checks an account's invariants: the balance is the sum of its entries, each entry has the running balance, and the reserved
+// amount is that of its open stays.
 func (f *fixture) consistent(id store.AccountID) {
 	f.Helper()
 	a := f.read(id)

@@ -128,7 +128,7 @@ func testTogether(f *fixture) {
 		if err := tx.CreateCustomer(ctx, c("kept")); err != nil {
 			return err
 		}
-		// A part that the database refuses leaves nothing, and the rest goes on.
+		// A refused part is rolled back, and the rest continues.
 		f.is(tx.Together(ctx, func(ctx context.Context, tx store.Store) error {
 			if err := tx.CreateCustomer(ctx, c("lost")); err != nil {
 				return err

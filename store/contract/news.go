@@ -9,10 +9,10 @@ import (
 	"github.com/conclave-voice/conclave/store/money"
 )
 
-var newsTests = []test{
+var feedTests = []test{
 	{"NewRecordsAreFoundOnce", testNewXDRs},
 	{"NewCorrectionsAreFoundOnce", testNewCorrections},
-	{"NewsAddUpToTheLedgerWhileStaysEnd", testNewsAddUp},
+	{"NewsAddUpToTheLedgerWhileStaysEnd", testFeedAddsUp},
 	{"UsageIsAddedUp", testUsage},
 }
 
@@ -98,9 +98,9 @@ func testNewCorrections(f *fixture) {
 	f.is(err, store.ErrInvalid)
 }
 
-// testNewsAddUp: several ask for what is new while stays end and are corrected. Each has each
+// testFeedAddsUp: several ask for what is new while stays end and are corrected. Each has each
 // record and each correction once, and they come to what the account was charged.
-func testNewsAddUp(f *fixture) {
+func testFeedAddsUp(f *fixture) {
 	const writers, readers, stays = 4, 3, 25
 	ctx := f.Context()
 	before := f.read(f.account.ID).Balance

@@ -49,7 +49,7 @@ func testPlaces(f *fixture) {
 		allLeave()
 	}
 	f.consistent(f.account.ID)
-	// Who is called has a place from then on.
+	// A callee counts toward the limit once it is called.
 	called, limits := f.calledOut(c), store.CallLimits{AtOnce: 100, ADay: 100 * money.Unit}
 	called.Places = 1
 	f.must(f.s.BeginCall(ctx, called, money.Unit, limits))

@@ -19,7 +19,7 @@ var recordingTests = []test{
 
 const day = 24 * time.Hour
 
-// recording is one of a conference, which goes on.
+// recording returns a running recording of a conference.
 func (f *fixture) recording(c store.Conference) store.Recording {
 	return store.Recording{ID: store.NewRecordingID(), CustomerID: c.CustomerID, RoomID: c.RoomID, ConferenceID: c.ID, RoomName: c.RoomName,
 		Format: store.FormatWAV, StartedAt: t0, StartedBy: "api:desk", Announced: true}
@@ -235,7 +235,7 @@ func testRecordingsExpire(f *fixture) {
 	f.equal(ids, err, []store.RecordingID{short.ID, standard.ID, long.ID})
 }
 
-// A recording whose node has died and that no other goes on with ends with what there is.
+// A dead node's recording that no other node continues ends with its existing segments.
 func testLostRecordings(f *fixture) {
 	ctx := f.Context()
 	c := f.open("a")

@@ -130,7 +130,7 @@ func testRoomRemoved(f *fixture) {
 	f.is(f.s.DeleteRoom(ctx, f.own, c.RoomID), store.ErrNotFound)
 	_, err := f.s.Room(ctx, f.own, c.RoomID)
 	f.is(err, store.ErrNotFound)
-	// What was, stays.
+	// The history remains.
 	_, err = f.s.Conference(ctx, f.own, c.ID)
 	f.must(err)
 	_, err = f.s.Participant(ctx, f.own, p.ID)

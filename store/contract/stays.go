@@ -179,8 +179,7 @@ func testExtensions(f *fixture) {
 	f.consistent(f.account.ID)
 }
 
-// What a node promised on its own is recorded whatever the account has, and whatever
-// became of the conference.
+// A node's own promises are recorded regardless of the funds and the conference's state.
 func testRecordStay(f *fixture) {
 	ctx := f.Context()
 	c := f.open("a")
@@ -408,7 +407,7 @@ func testMixedLoad(f *fixture) {
 	}
 }
 
-// A stay is kept with how long it has cost nothing, however the store is told of that, and of late news too.
+// A stay's free waiting time is stored however it is reported, even late.
 func testWaiting(f *fixture) {
 	ctx := f.Context()
 	c := f.open("a")

@@ -12,18 +12,18 @@ import (
 )
 
 var trailTests = []test{
-	{"ChangesAreEnteredInTheTrail", testChangesAreEntered},
+	{"ChangesAreEnteredInTheTrail", testChangesAreAudited},
 	{"WhatIsNotChangedHasNoEntry", testUnchangedHasNoEntry},
 	{"TheTrailCanBeSearched", testTrailSearch},
 	{"TheTrailIsForgotten", testTrailForgotten},
 }
 
-// note is what a clerk was told.
+// note has the arguments of one call to an auditor.
 type note struct{ before, after any }
 
-// under has changes entered, and notes what the clerk is told.
+// under returns a context whose auditor appends to notes.
 func (f *fixture) under(notes *[]note) context.Context {
-	return store.WithClerk(f.Context(), func(before, after any) (store.TrailEntry, bool) {
+	return store.WithAuditor(f.Context(), func(before, after any) (store.TrailEntry, bool) {
 		*notes = append(*notes, note{before, after})
 		e := f.trailEntry(fmt.Sprintf("%T to %T", before, after), t0)
 		e.Fields = []store.FieldChange{{Name: "a", Old: "1", New: "2"}, {Name: "b", Secret: true}}
@@ -44,8 +44,8 @@ func (f *fixture) trail(sc store.Scope, filter store.TrailFilter, p store.Page) 
 	return list
 }
 
-// Whatever is made, changed and removed is entered once, with what it was and is.
-func testChangesAreEntered(f *fixture) {
+// Each creation, change and removal is audited once, with its old and new values.
+func testChangesAreAudited(f *fixture) {
 	var notes []note
 	ctx, plain := f.under(&notes), f.Context()
 	c := store.Customer{ID: store.NewCustomerID(), Name: "new", CreatedAt: t0}
@@ -124,7 +124,7 @@ func testChangesAreEntered(f *fixture) {
 	}
 }
 
-// What is refused, or was done before, leaves nothing.
+// Refused and repeated changes leave no entry.
 func testUnchangedHasNoEntry(f *fixture) {
 	var notes []note
 	ctx := f.under(&notes)
@@ -142,7 +142,7 @@ func testUnchangedHasNoEntry(f *fixture) {
 	f.is(f.s.DeleteCallRule(ctx, "nothing"), store.ErrNotFound)
 	f.is(f.s.DeleteWebhook(ctx, everything, "nothing"), store.ErrNotFound)
 	f.is(f.s.DeleteRate(ctx, store.Rate{TariffID: "nothing"}), store.ErrNotFound)
-	ctx = store.WithClerk(f.Context(), func(before, after any) (store.TrailEntry, bool) { return store.TrailEntry{}, true })
+	ctx = store.WithAuditor(f.Context(), func(before, after any) (store.TrailEntry, bool) { return store.TrailEntry{}, true })
 	if err := f.s.CreateTariff(ctx, store.Tariff{ID: store.NewTariffID(), Name: "unsaid", Currency: "USD"}); err == nil {
 		f.Error("a change was made whose entry cannot be kept")
 	}

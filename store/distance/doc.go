@@ -1,4 +1,4 @@
-// Package distance tells whether the database is too far away for calls to wait for it.
+// Package distance detects whether the database is too distant for calls to wait for it.
 //
 // That matters to a node that does not learn of all changes (package coherence). It queries a near database at each step of a
 // call, and so never acts on stale data; with a distant one it relies on its replica all the same. [Gauge] decides by timing a

@@ -37,7 +37,7 @@ type Gauge struct {
 	roundTrip atomic.Int64
 }
 
-// NewGauge makes one that takes the database for near.
+// NewGauge returns a gauge that initially assumes a near database.
 func NewGauge(p Probe, clock clockwork.Clock, logger hclog.Logger) *Gauge {
 	return &Gauge{probe: p, clock: clock, logger: logger}
 }

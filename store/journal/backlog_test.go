@@ -10,8 +10,7 @@ import (
 	"github.com/conclave-voice/conclave/store/money"
 )
 
-// What has piled up is delivered in a few batches; a record in them that the store
-// refuses, or never takes, does not keep the others.
+// A backlog is delivered in a few batches. A record that is refused, or always fails, does not block the others.
 func TestBacklogIsDeliveredInBatches(t *testing.T) {
 	w := newWorld(t)
 	ctx := t.Context()
@@ -72,7 +71,7 @@ func TestARecordWaitsForItsPartOfTheStore(t *testing.T) {
 	w.until(func() bool {
 		w.must(w.journal.Heartbeat(ctx, "n", 1, w.clock.Now()))
 		s := w.journal.Stats()
-		return s.Failed > 2*mostStrikes || s.Died > 0
+		return s.Failed > 2*maxStrikes || s.Died > 0
 	})
 	lost.Store(false)
 	w.until(w.empty)

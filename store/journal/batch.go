@@ -37,7 +37,7 @@ func (b *stayTaken) join(all *store.Batch) {
 	all.Stays = append(all.Stays, store.PromisedStay{Participant: b.Participant, Total: b.Total, Taken: true})
 }
 
-// joins says whether a record may be delivered together with others.
+// joins reports whether a record may be batched.
 func (r record) joins() bool {
 	_, ok := r.body.(joiner)
 	return ok
@@ -53,7 +53,7 @@ func deliverTogether(ctx context.Context, s Store, work []record) (receipt store
 	return receipt, err
 }
 
-// outcome is what a record of a batch that was delivered would have got by itself.
+// outcome returns the result that a record of a delivered batch would have had alone.
 func outcome(b body, receipt store.Receipt) error {
 	switch b := b.(type) {
 	case *conferenceOpened:

@@ -50,7 +50,7 @@ func (d deadLetters) add(now time.Time, reason error, text []byte) error {
 	return err
 }
 
-// appendLine adds a letter to a file, and returns when it is on the disk.
+// appendLine durably appends a dead letter to a file.
 func appendLine(path string, letter deadLetter) error {
 	line, err := json.Marshal(letter)
 	if err != nil {
@@ -100,8 +100,7 @@ func (d deadLetters) count() (n int, err error) {
 	return n, err
 }
 
-// read gives the letters of a file in order. A last line that a crash has torn is left
-// out: its record is still in the log.
+// read yields a file's dead letters in order. It skips a last line torn by a crash, whose record is still in the log.
 func read(path string, each func(deadLetter) error) error {
 	f, err := os.Open(path)
 	if errors.Is(err, fs.ErrNotExist) {

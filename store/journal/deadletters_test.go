@@ -11,8 +11,7 @@ import (
 	"github.com/conclave-voice/conclave/store/money"
 )
 
-// What the store will never take is put aside with the reason, and goes on when it
-// has been put back; the records behind it are not kept.
+// A permanently refused record becomes a dead letter with the reason, and can be requeued. It does not block later records.
 func TestDeadLetters(t *testing.T) {
 	w := newWorld(t)
 	ctx := t.Context()
@@ -46,7 +45,7 @@ func TestDeadLetters(t *testing.T) {
 	if n, err := w.journal.Requeue(nil, "test"); n != 0 || err != nil {
 		t.Errorf("%d %v", n, err)
 	}
-	// Invalid ones are refused before they are kept; a stay that never began is none.
+	// Invalid records are refused before they are journaled. A stay that never began is not invalid.
 	x.Amount = -1
 	if _, err := w.journal.SettleStay(ctx, x); !errors.Is(err, store.ErrInvalid) {
 		t.Error(err)
@@ -59,8 +58,7 @@ func TestDeadLetters(t *testing.T) {
 	}
 }
 
-// A record that the program makes a mistake with is a dead letter, and not the end of each run
-// that finds it; those that were delivered with it are.
+// A record that panics becomes a dead letter, instead of crashing each run. The rest of its batch is delivered.
 func TestARecordThatPanicsIsADeadLetter(t *testing.T) {
 	w := newWorld(t)
 	ctx := t.Context()
@@ -99,8 +97,7 @@ func TestARecordThatPanicsIsADeadLetter(t *testing.T) {
 	}
 }
 
-// An operator sees why records were refused, puts one back, and gives one up,
-// which is kept with who and why.
+// An operator sees why records were refused, requeues one, and discards one, which is archived with author and reason.
 func TestDeadLettersAreSettled(t *testing.T) {
 	w := newWorld(t)
 	ctx := t.Context()

@@ -20,7 +20,7 @@ const (
 	atOnce = 4
 	// window is how many records are in memory. While so many wait, the others stay
 	// on disk.
-	window      = 2 * batchMost
+	window      = 2 * maxBatch
 	attemptTime = 10 * time.Second // for one attempt
 	batchTime   = 30 * time.Second // for one of many records: other nodes deliver too, and wait for each other
 	lastTime    = 5 * time.Second  // for what is left when the node stops
@@ -71,7 +71,7 @@ type delivery struct {
 	warned   time.Time // of a failure
 }
 
-// result is what came of an attempt.
+// result is the outcome of an attempt.
 type result struct {
 	work    []record
 	receipt store.Receipt // of a batch
@@ -188,8 +188,7 @@ func (d *delivery) deliverOne(ctx context.Context, b body) error {
 	return err
 }
 
-// try has a record that panics be refused, and become a dead letter: the node would not get
-// past it in any of its runs.
+// try turns a panic into a refusal, and so a dead letter. Otherwise no run of the node would get past the record.
 func (d *delivery) try(deliver func() error) error { return store.Try(d.journal.logger, deliver) }
 
 // finish decides what becomes of records after an attempt.
@@ -242,7 +241,7 @@ func (d *delivery) finishOne(r record, err error) {
 	switch {
 	case err == nil || errors.Is(err, errSuperseded):
 		j.delivered.Add(1)
-		_ = d.try(func() error { j.tell(r, err); return nil }) // the store has it
+		_ = d.try(func() error { j.notify(r, err); return nil }) // the store has it
 	case errors.Is(err, errNoStay) && d.schedule.postpone(r.Key, j.clock.Now()):
 		return
 	case (early(r.body, err) || j.retention.awaits(r, err)) && d.schedule.early(r.Key, j.clock.Now()):
@@ -250,7 +249,7 @@ func (d *delivery) finishOne(r record, err error) {
 		j.logger.Debug("journal record is waiting for a row from another node", "key", r.Key, "error", err)
 		return
 	case answered || unread:
-		if !d.bury(r, err) {
+		if !d.makeDeadLetter(r, err) {
 			return
 		}
 	default:
@@ -259,7 +258,7 @@ func (d *delivery) finishOne(r record, err error) {
 			d.schedule.failed(r.Key, j.clock.Now())
 			return
 		}
-		if !d.bury(r, fmt.Errorf("failed %d times while others were delivered: %w", mostStrikes, err)) {
+		if !d.makeDeadLetter(r, fmt.Errorf("failed %d times while others were delivered: %w", maxStrikes, err)) {
 			return
 		}
 	}
@@ -270,8 +269,8 @@ func (d *delivery) finishOne(r record, err error) {
 	j.gone(r.Key, r.body)
 }
 
-// bury makes a dead letter of a record. If that cannot be written the record waits.
-func (d *delivery) bury(r record, reason error) bool {
+// makeDeadLetter moves a record to the dead letters. If that write fails, the record stays queued.
+func (d *delivery) makeDeadLetter(r record, reason error) bool {
 	j := d.journal
 	text := []byte(r.Body)
 	if _, unread := r.body.(unreadable); !unread {
@@ -280,7 +279,7 @@ func (d *delivery) bury(r record, reason error) bool {
 			text = r.Body
 		}
 	}
-	if err := j.keepDead(reason, text); err != nil {
+	if err := j.saveDeadLetter(reason, text); err != nil {
 		j.logger.Error("database rejected a journal record, and moving it to the dead letters failed; it stays queued",
 			"kind", r.Kind, "key", r.Key, "refused", reason, "error", err)
 		d.schedule.failed(r.Key, j.clock.Now())
@@ -292,8 +291,8 @@ func (d *delivery) bury(r record, reason error) bool {
 	return true
 }
 
-// tell lets those know who want to.
-func (j *Journal) tell(r record, err error) {
+// notify lets those know who want to.
+func (j *Journal) notify(r record, err error) {
 	switch b := r.body.(type) {
 	case *conferenceOpened:
 		if errors.Is(err, errSuperseded) && j.config.Superseded != nil {

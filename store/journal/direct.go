@@ -18,8 +18,8 @@ func (j *Journal) Direct() Direct { return Direct{j} }
 // PostEntry is the store's. The entry and its audit entry are on this node's disk and on the reachable nodes when it returns.
 func (d Direct) PostEntry(ctx context.Context, e store.LedgerEntry) (store.LedgerEntry, error) {
 	var audit store.TrailEntry
-	if clerk := store.ClerkOf(ctx); clerk != nil {
-		ctx = store.WithClerk(ctx, func(before, after any) (store.TrailEntry, bool) {
+	if clerk := store.AuditorOf(ctx); clerk != nil {
+		ctx = store.WithAuditor(ctx, func(before, after any) (store.TrailEntry, bool) {
 			entry, changed := clerk(before, after)
 			if changed { // the store may ask again, to retry or to correct the balance
 				entry.ID = cmp.Or(audit.ID, entry.ID)
@@ -39,7 +39,7 @@ func (d Direct) PostEntry(ctx context.Context, e store.LedgerEntry) (store.Ledge
 	}
 	if err != nil {
 		if !store.Answered(err) {
-			d.j.retention.doubtEntry(e.ID, records)
+			d.j.retention.markInDoubt(e.ID, records)
 		}
 		return posted, err
 	}
@@ -87,7 +87,7 @@ func (j *Journal) retaining(key string, b body, write func(context.Context) erro
 	}
 }
 
-// confirming wraps a question to the store, so that "not found" is no answer if the store may have lost the row.
+// confirming wraps a query, so that "not found" is not definite if the store may have lost the row.
 func (j *Journal) confirming(ask func(context.Context) error) func(context.Context) error {
 	return func(ctx context.Context) error { return j.retention.confirm(ctx, ask(ctx)) }
 }

@@ -59,7 +59,7 @@ func TestRoleBeforeItsStay(t *testing.T) {
 	}
 }
 
-// A key that always has records waiting does not keep anybody who waits for the earlier ones.
+// A steady stream of records for a key does not starve waiters for the earlier ones.
 func TestBarrierIgnoresLaterRecords(t *testing.T) {
 	waits := tally{}
 	waits.add("room")

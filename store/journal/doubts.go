@@ -16,33 +16,33 @@ const (
 	maxDoubts = 1000
 )
 
-// doubts are the payments to which the store's answer was lost. An operator who finds one in the ledger does not repeat it, so it
+// inDoubt are the payments to which the store's answer was lost. An operator who finds one in the ledger does not repeat it, so it
 // must be replayed like an acknowledged one.
-type doubts struct {
+type inDoubt struct {
 	mu   sync.Mutex
-	list []*doubt
+	list []*inDoubtEntry
 }
 
-type doubt struct {
+type inDoubtEntry struct {
 	entry   store.EntryID
 	records []record
 	until   time.Time
 }
 
-// doubtEntry has a payment's records retained if the store turns out to have it.
-func (r *retention) doubtEntry(id store.EntryID, records []record) {
+// markInDoubt has a payment's records retained if the store turns out to have it.
+func (r *retention) markInDoubt(id store.EntryID, records []record) {
 	if r == nil || r.config.Revisions == nil {
 		return
 	}
-	d := &r.doubts
+	d := &r.inDoubt
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	d.list = append(d.list[max(0, len(d.list)+1-maxDoubts):], &doubt{id, records, r.journal.clock.Now().Add(doubtTime)})
+	d.list = append(d.list[max(0, len(d.list)+1-maxDoubts):], &inDoubtEntry{id, records, r.journal.clock.Now().Add(doubtTime)})
 }
 
-// resolveDoubts retains and shares the payments that the store has, and forgets those that it cannot get any more.
-func (r *retention) resolveDoubts(ctx context.Context) error {
-	d, now, retain := &r.doubts, r.journal.clock.Now(), r.begin()
+// resolveInDoubt retains and shares the payments that the store has, and forgets those that it cannot get any more.
+func (r *retention) resolveInDoubt(ctx context.Context) error {
+	d, now, retain := &r.inDoubt, r.journal.clock.Now(), r.begin()
 	d.mu.Lock()
 	asked := slices.Clone(d.list)
 	d.mu.Unlock()
@@ -58,7 +58,7 @@ func (r *retention) resolveDoubts(ctx context.Context) error {
 		return err
 	}
 	var found []record
-	resolved := map[*doubt]bool{}
+	resolved := map[*inDoubtEntry]bool{}
 	for _, p := range asked {
 		posted := !slices.Contains(missing, p.entry)
 		if resolved[p] = posted || now.After(p.until); posted {
@@ -72,6 +72,6 @@ func (r *retention) resolveDoubts(ctx context.Context) error {
 	}
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	d.list = slices.DeleteFunc(d.list, func(p *doubt) bool { return resolved[p] })
+	d.list = slices.DeleteFunc(d.list, func(p *inDoubtEntry) bool { return resolved[p] })
 	return nil
 }

@@ -10,7 +10,7 @@ import (
 	"github.com/conclave-voice/conclave/store/journal/wal"
 )
 
-// fill opens a conference, and tells of it until the journal takes no more.
+// fill opens a conference, and appends its records until the journal is full.
 func (w *world) fill(c store.Conference) {
 	w.Helper()
 	w.must(w.journal.OpenConference(w.Context(), c))
@@ -25,7 +25,7 @@ func (w *world) fill(c store.Conference) {
 	}
 }
 
-// A journal that is full refuses histories first; money goes to the store itself.
+// A full journal refuses histories first. Billing records go directly to the store.
 func TestFull(t *testing.T) {
 	w := newWorld(t)
 	w.stop()
@@ -107,9 +107,8 @@ func TestAcceptsWithLittleRoom(t *testing.T) {
 	}
 }
 
-// What the disk does not take is told the store at once, unless something waits that has
-// to be there before: the node may be started again with a disk that does not remember.
-func TestWhatTheDiskDoesNotTakeIsToldTheStore(t *testing.T) {
+// If an append fails, the record goes directly to the store, unless a prerequisite is queued: the disk may not have it after a restart.
+func TestFailedAppendsGoToTheStore(t *testing.T) {
 	w := newWorld(t)
 	w.stop()
 	w.config.SegmentBytes, w.config.MaxBytes = 4096, 16<<10
@@ -137,7 +136,7 @@ func TestWhatTheDiskDoesNotTakeIsToldTheStore(t *testing.T) {
 	}
 }
 
-// Events of several conferences come in one write. Those that the store refuses take no others with them, whether the disk has room or not.
+// One write has events of several conferences. Refused ones do not affect the others, even with a full disk.
 func TestEventsOfSeveralConferences(t *testing.T) {
 	for _, full := range []bool{false, true} {
 		w := newWorld(t)

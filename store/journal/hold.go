@@ -37,8 +37,8 @@ func (*replayOrdered) deliver(context.Context, Store) error { return nil }
 // keptReleases outlast the copies of their holds that may still be on their way.
 const keptReleases = 100
 
-// orders has the holds on the disk: they must outlast the database.
-type orders struct {
+// replayCommands has the holds on the disk: they must outlast the database.
+type replayCommands struct {
 	file string
 
 	mu      sync.Mutex
@@ -47,7 +47,7 @@ type orders struct {
 	lost    []revision.Header // by that replay
 }
 
-func (o *orders) add(more replayOrdered, now time.Time) error {
+func (o *replayCommands) add(more replayOrdered, now time.Time) error {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	next := replayOrdered{Released: slices.Concat(o.sum.Released, more.Released)}
@@ -73,14 +73,14 @@ func hasRevision(list []revision.Header, id revision.ID) bool {
 	return slices.ContainsFunc(list, func(h revision.Header) bool { return h.ID == id })
 }
 
-func (o *orders) leavesOut() bool {
+func (o *replayCommands) leavesOut() bool {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	return len(o.sum.LeftOut) > 0
 }
 
 // holds reports whether the replay of some revisions must wait. If not, it returns all that are left out.
-func (o *orders) holds(lost []revision.Header) (held bool, leftOut []revision.Header) {
+func (o *replayCommands) holds(lost []revision.Header) (held bool, leftOut []revision.Header) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	if o.waiting, o.lost = len(o.sum.Holds) > 0, nil; o.waiting {
@@ -98,7 +98,7 @@ func (r *replay) awaitRelease(ctx context.Context, lost []record) error {
 	tick := r.journal.clock.NewTicker(r.config.Interval)
 	defer tick.Stop()
 	for warned := false; ; warned = true {
-		switch held, leftOut := r.orders.holds(headers); {
+		switch held, leftOut := r.replayCommands.holds(headers); {
 		case !held && len(leftOut) == 0:
 			return nil
 		case !held:
@@ -133,7 +133,7 @@ type ReplayStatus struct {
 
 // Status returns this node's.
 func (p Replay) Status() ReplayStatus {
-	o := &p.r.orders
+	o := &p.r.replayCommands
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	return ReplayStatus{o.sum.Holds, o.waiting, o.lost}
@@ -164,7 +164,7 @@ func (p Replay) Release(ctx context.Context, leaveOut []revision.ID) (unreached 
 }
 
 func (p Replay) order(ctx context.Context, o replayOrdered) (unreached []string, err error) {
-	if err := p.r.orders.add(o, p.r.journal.clock.Now()); err != nil {
+	if err := p.r.replayCommands.add(o, p.r.journal.clock.Now()); err != nil {
 		return nil, err
 	}
 	return p.r.share(ctx, record{body: &o}), nil

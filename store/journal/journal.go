@@ -19,7 +19,7 @@ import (
 	"github.com/conclave-voice/conclave/store/outbox"
 )
 
-// Store is what records are delivered to.
+// Store receives the journal's records.
 type Store interface {
 	OpenConference(ctx context.Context, c store.Conference) error
 	CloseConference(ctx context.Context, id store.ConferenceID, at time.Time, reason string) error
@@ -31,7 +31,7 @@ type Store interface {
 	BeginStay(ctx context.Context, p store.Participant, amount money.Amount) error
 	XDR(ctx context.Context, s store.Scope, id store.ParticipantID) (store.XDR, error)
 	RefuseStay(ctx context.Context, p store.Participant) error
-	TellCallLimit(ctx context.Context, customer store.CustomerID, l store.CallLimit, at time.Time) error
+	NotifyCallLimit(ctx context.Context, customer store.CustomerID, l store.CallLimit, at time.Time) error
 	BeginCall(ctx context.Context, p store.Participant, amount money.Amount, limits store.CallLimits) error
 	RecordStay(ctx context.Context, p store.Participant, total money.Amount) error
 	TakeStay(ctx context.Context, p store.Participant, total money.Amount) error
@@ -51,26 +51,25 @@ type Store interface {
 	Deliver(ctx context.Context, b store.Batch) error
 }
 
-// Guard asks the store within a short time, or says at once that it does not answer.
+// Guard queries the store with a short timeout, or fails at once if it is unavailable.
 type Guard interface {
 	Do(ctx context.Context, ask func(context.Context) error) error
 	// Contend is Do for a write that may have to wait for an account's row.
 	Contend(ctx context.Context, account store.AccountID, ask func(context.Context) error) error
 }
 
-// Config is how a journal is kept.
+// Config configures a journal.
 type Config struct {
 	wal.Config
 	// MinFree is how many bytes have to be free on the disk for new stays to begin; 64
 	// MiB if 0. See Accepts.
 	MinFree int64
-	// Recorded is told of each stay that the store has recorded by RecordStay, and
-	// Settled of each that it has settled; Superseded, of each conference that was
-	// opened without asking and has lost to a higher epoch: whoever still runs it must stop.
-	// They are called by Run, and must not wait. nil: nobody is told.
+	// Recorded is called for each stay that the store has recorded by RecordStay, and Settled for each that it has settled. Superseded is
+	// called for each conference that was opened without a query and has lost to a higher epoch: its focus must stop. Run calls them; they
+	// must not block, and may be nil.
 	Recorded, Settled func(store.ParticipantID)
 	Superseded        func(store.Conference)
-	// Reserved is told, like Recorded, that the store has reserved total for a stay.
+	// Reserved is called, like Recorded, when the store has reserved total for a stay.
 	Reserved func(id store.ParticipantID, total money.Amount)
 	// Deferred reports whether a conference is opened without asking the store; nil: none is.
 	Deferred func(store.Conference) bool
@@ -88,40 +87,39 @@ type Journal struct {
 	guard     Guard
 	log       *wal.Log
 	dead      deadLetters
-	retention *retention // nil: there is none
+	retention *retention // may be nil
 	clock     clockwork.Clock
 	logger    hclog.Logger
 	wake      chan struct{} // there is something to deliver
 
 	mu      sync.Mutex
 	pending tally // all records, by key
-	ahead   tally // those that the store has to know before it is asked about their key
+	ahead   tally // records that must be delivered before a query about their key
 	charges tally // the ends of stays, by account
 	flushes []flush
-	// rooms says under which key conferences and stays are kept, while they go on.
+	// rooms maps running conferences and stays to their keys.
 	rooms    map[string]string
 	payers   map[store.ParticipantID]store.AccountID // of the stays in rooms
 	beats    map[int64]time.Time                     // the last heartbeats of earlier runs
 	promises map[store.ParticipantID]Promise         // found when it was opened
 
-	letters                             sync.Mutex // the file of dead letters
+	deadLettersMu                       sync.Mutex // guards the file of dead letters
 	delivered, failed, dying, recovered atomic.Uint64
 	deadNow                             atomic.Int64
 	oldest                              atomic.Int64          // µs since 1970; 0: nothing waits
-	unkept                              atomic.Pointer[error] // why the last record was not kept; nil: it was
+	appendErr                           atomic.Pointer[error] // error of the last append, or nil
 }
 
-// Promise is a stay of which the store has not been told yet when the journal was opened.
+// Promise is a stay that was undelivered when the journal was opened.
 type Promise struct {
 	Participant store.Participant
-	Total       money.Amount // what it was promised
-	Known       money.Amount // of that, what the store has reserved
+	Total       money.Amount // amount promised
+	Known       money.Amount // the part that the store has reserved
 	Settled     bool
 	Cost        money.Amount // of a stay that is settled
 }
 
-// Owed is what the promise may cost its account beyond what the store has reserved: what
-// the stay has cost, or all of it.
+// Owed returns the possible cost beyond the store's reservation, based on the stay's cost if settled, or else the whole promise.
 func (p Promise) Owed() money.Amount {
 	if p.Settled {
 		return max(p.Cost-p.Known, 0)
@@ -129,8 +127,7 @@ func (p Promise) Owed() money.Amount {
 	return max(p.Total-p.Known, 0)
 }
 
-// Open opens the journal in its folder, which one process at a time may use, with what an
-// earlier run of the node has left in it.
+// Open opens the journal with the records of earlier runs. Only one process at a time may use its folder.
 func Open(c Config, s Store, g Guard, clock clockwork.Clock, logger hclog.Logger) (*Journal, error) {
 	if c.MinFree == 0 {
 		c.MinFree = 64 << 20
@@ -161,7 +158,7 @@ func Open(c Config, s Store, g Guard, clock clockwork.Clock, logger hclog.Logger
 	return j, nil
 }
 
-// survey looks at everything that waits.
+// survey scans all queued records.
 func (j *Journal) survey() error {
 	for after := uint64(0); ; {
 		entries, err := j.log.After(after, 1024)
@@ -190,7 +187,7 @@ func (j *Journal) survey() error {
 	return err
 }
 
-// open decodes an entry. What cannot be read has a body that says so when it is delivered.
+// open decodes an entry. An unreadable one gets a body that reports the error on delivery.
 func (j *Journal) open(e wal.Entry) (r record) {
 	err := store.Try(j.logger, func() (err error) { r, err = decode(e.Body); return err })
 	if e.Err != nil {
@@ -209,7 +206,7 @@ func (j *Journal) open(e wal.Entry) (r record) {
 	return r
 }
 
-// remember keeps what later records, and billing, need to know of a record.
+// remember keeps the facts of a record that later records and billing need.
 func (j *Journal) remember(r record) {
 	j.mu.Lock()
 	defer j.mu.Unlock()
@@ -247,7 +244,7 @@ func (j *Journal) Promises() []Promise {
 	return list
 }
 
-// Close closes the log. Run must have ended. What waits is delivered by the next run.
+// Close closes the log. Run must have ended. The next run delivers the queued records.
 func (j *Journal) Close() (err error) {
 	if j.retention != nil {
 		j.retention.sync()
@@ -262,8 +259,8 @@ func (j *Journal) Verify(ctx context.Context) error { return j.retention.verify(
 // Current returns a channel that is closed when the journal has compared the store with its retained records, and replayed them.
 func (j *Journal) Current() <-chan struct{} { return j.retention.caughtUp() }
 
-// append keeps records, all or none, and returns when they are on the disk. Essential is what money
-// depends on. In a write of an outbox, the outbox waits for the disk instead.
+// append writes records atomically, and returns when they are on disk. Records are essential if money depends on them. In a write of an
+// outbox, the outbox waits for the disk instead.
 func (j *Journal) append(ctx context.Context, essential bool, records ...record) (err error) {
 	texts := make([][]byte, len(records))
 	for i, r := range records {
@@ -278,32 +275,32 @@ func (j *Journal) put(ctx context.Context, essential bool, records []record, tex
 	for _, r := range records {
 		j.expect(r.Key, r.body)
 	}
-	unkept := func(err error) error {
+	appendErr := func(err error) error {
 		for _, r := range records {
 			j.gone(r.Key, r.body)
 		}
-		j.unkept.Store(&err)
+		j.appendErr.Store(&err)
 		return fmt.Errorf("journal: %w", err)
 	}
 	_, commit, err := j.log.Begin(essential, texts...)
 	if err != nil {
-		return unkept(err)
+		return appendErr(err)
 	}
 	return outbox.Commit(ctx, func() error {
 		if err := commit(); err != nil {
-			return unkept(err)
+			return appendErr(err)
 		}
-		j.unkept.Store(nil)
+		j.appendErr.Store(nil)
 		j.poke()
 		return nil
 	})
 }
 
-// poke has Run look for records to deliver.
+// poke wakes Run to deliver records.
 func (j *Journal) poke() {
 	select {
 	case j.wake <- struct{}{}:
-	default: // Run has not looked since the last time, and will
+	default: // a wakeup is pending
 	}
 }
 
@@ -320,7 +317,7 @@ func (j *Journal) expect(key string, b body) {
 	}
 }
 
-// gone counts one less.
+// gone undoes expect.
 func (j *Journal) gone(key string, b body) {
 	j.mu.Lock()
 	defer j.mu.Unlock()
@@ -333,7 +330,7 @@ func (j *Journal) gone(key string, b body) {
 	}
 }
 
-// flushed waits until the records of a key that wait now are gone, or ctx is done.
+// flushed waits until a key's currently queued records are gone, or ctx is done.
 func (j *Journal) flushed(ctx context.Context, waits tally, key string) error {
 	j.mu.Lock()
 	passed := waits.barrier(key)
@@ -350,15 +347,14 @@ func (j *Journal) flushed(ctx context.Context, waits tally, key string) error {
 	}
 }
 
-// Charges returns a channel that is closed when the usage records of an account that wait now are gone; nil if none waits.
+// Charges returns a channel that is closed when an account's currently queued usage records are gone; nil if there are none.
 func (j *Journal) Charges(account store.AccountID) <-chan struct{} {
 	j.mu.Lock()
 	defer j.mu.Unlock()
 	return j.charges.barrier(string(account))
 }
 
-// Drained waits until everything that waits now has been delivered or is a dead letter,
-// or until ctx is done.
+// Drained waits until all currently queued records are delivered or dead letters, or ctx is done.
 func (j *Journal) Drained(ctx context.Context) error {
 	if j.retention != nil {
 		select {
@@ -383,12 +379,11 @@ func (j *Journal) Drained(ctx context.Context) error {
 	return nil
 }
 
-// Accepts is nil while a stay that begins now can be recorded to its end. Otherwise it
-// says why new calls are to be refused, before the records of those that go on are lost:
-// three quarters of the log are in use, the disk is nearly full, or it failed last.
+// Accepts returns an error if new calls must be refused, to protect the records of running ones: the log is three quarters full, the disk
+// is nearly full, or the last write failed.
 func (j *Journal) Accepts() error {
 	u := j.log.Usage()
-	failed := j.unkept.Load()
+	failed := j.appendErr.Load()
 	switch {
 	case failed != nil:
 		return fmt.Errorf("journal: failed to write the last record: %w", *failed)
@@ -402,7 +397,7 @@ func (j *Journal) Accepts() error {
 	return nil
 }
 
-// Stats tell how it goes.
+// Stats has the journal's counters.
 type Stats struct {
 	wal.Usage
 	Recovered   uint64    // records that an earlier run had left
@@ -410,11 +405,11 @@ type Stats struct {
 	Failed      uint64    // attempts that are repeated
 	Died        uint64    // records that became dead letters since the start
 	DeadLetters int64     // records in the file of dead letters
-	Oldest      time.Time // when the record was made that waits longest, as of the last second or so; zero: none
+	Oldest      time.Time // creation time of the oldest queued record, as of about a second ago; zero: none
 	Retention   RetentionStats
 }
 
-// Stats tells how it goes.
+// Stats returns the current counters.
 func (j *Journal) Stats() Stats {
 	s := Stats{Usage: j.log.Usage(), Recovered: j.recovered.Load(), Delivered: j.delivered.Load(),
 		Failed: j.failed.Load(), Died: j.dying.Load(), DeadLetters: j.deadNow.Load(), Retention: j.retention.stats()}

@@ -18,8 +18,8 @@ import (
 	"github.com/conclave-voice/conclave/store/revision"
 )
 
-// Conferences begin and end while the store fails by chance, before and after
-// it has written; the node is restarted again and again. Everything arrives, once.
+// Conferences begin and end while the store fails at random, before and after writing, and the node keeps restarting. Everything arrives
+// once.
 func TestEverythingArrivesOnce(t *testing.T) {
 	w := newWorld(t)
 	seed := rand.Uint64()
@@ -104,8 +104,7 @@ func TestStayBeforeItsConference(t *testing.T) {
 	}
 }
 
-// The node that hosts the conference has lost its disk, and with it that it opened it
-// while the store was away. Whoever has a stay in it tells the store of both.
+// The focus has lost its disk, with the record of a conference opened during an outage. A node with a stay in it delivers both.
 func TestStayOfAConferenceThatOnlyALostDiskKnew(t *testing.T) {
 	w := newWorld(t)
 	c := w.conference(1)
@@ -125,9 +124,8 @@ func TestStayOfAConferenceThatOnlyALostDiskKnew(t *testing.T) {
 	}
 }
 
-// A stay of a conference that another node hosts, and that the store has not been
-// told of, is not refused: it may begin on this node's word. A conference of this node is
-// known, or there is none.
+// A stay may begin on this node's authority in a remote conference that the store does not know yet. This node's own conferences must be
+// known.
 func TestStayOfAConferenceThatIsNotKnownYet(t *testing.T) {
 	w := newWorld(t)
 	elsewhere := w.conference(1)
@@ -139,8 +137,7 @@ func TestStayOfAConferenceThatIsNotKnownYet(t *testing.T) {
 	w.must(w.journal.BeginStay(t.Context(), p, money.Unit))
 }
 
-// A conference opened without asking that had lost to a higher epoch is kept as
-// history, and its focus is told.
+// A conference that was opened without a query and has lost to a higher epoch is stored as history, and its focus is notified.
 func TestSuperseded(t *testing.T) {
 	w := newWorld(t)
 	ctx := t.Context()
@@ -166,13 +163,13 @@ func TestSuperseded(t *testing.T) {
 	}
 }
 
-// The store is asked only when it knows what came before; until then it counts as away.
-func TestQuestionsWaitForWhatCameBefore(t *testing.T) {
+// A query waits until earlier records are delivered. Until then the store counts as unavailable.
+func TestQueriesWaitForEarlierRecords(t *testing.T) {
 	w := newWorld(t)
 	ctx := t.Context()
 	c := w.conference(1)
 	w.must(w.journal.OpenConference(ctx, c))
-	w.must(w.journal.CloseConference(ctx, c.ID, t0, "empty")) // not delivered: nobody runs
+	w.must(w.journal.CloseConference(ctx, c.ID, t0, "empty")) // not delivered: Run is not running
 	short, cancel := context.WithTimeout(ctx, time.Millisecond)
 	defer cancel()
 	next := w.conference(1)
@@ -189,9 +186,8 @@ func TestQuestionsWaitForWhatCameBefore(t *testing.T) {
 	w.until(func() bool { return w.journal.ExtendReservation(ctx, p.ID, money.Unit) == nil })
 }
 
-// The store has all the time for its answer that it is given, however long it took to tell it
-// what came before: it would be taken for dead.
-func TestQuestionsHaveTheirOwnTime(t *testing.T) {
+// Delivering earlier records does not use up a query's timeout, or the store would seem dead.
+func TestQueriesHaveTheirOwnTimeout(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		told := tally{}
 		told.add("room")
@@ -217,19 +213,19 @@ func TestQuestionsHaveTheirOwnTime(t *testing.T) {
 	})
 }
 
-// A room's history does not keep those who join it from their money.
+// A room's queued history does not delay reservations.
 func TestHistoriesAreNotWaitedFor(t *testing.T) {
 	w := newWorld(t)
 	ctx := t.Context()
 	c := w.conference(1)
 	w.must(w.journal.OpenConference(ctx, c))
-	w.must(w.journal.AppendConferenceEvents(ctx, []store.ConferenceEvent{{ConferenceID: c.ID, Seq: 1, At: t0, Kind: "joined"}})) // not delivered: nobody runs
+	w.must(w.journal.AppendConferenceEvents(ctx, []store.ConferenceEvent{{ConferenceID: c.ID, Seq: 1, At: t0, Kind: "joined"}})) // not delivered: Run is not running
 	p, _ := w.stay(c)
 	w.must(w.journal.BeginStay(ctx, p, money.Unit))
 	w.must(w.journal.ExtendReservation(ctx, p.ID, 2*money.Unit))
 }
 
-// At the next start billing learns what was promised.
+// Billing learns of earlier promises at the next start.
 func TestPromises(t *testing.T) {
 	w := newWorld(t)
 	ctx := t.Context()
@@ -260,7 +256,7 @@ func TestPromises(t *testing.T) {
 	}
 }
 
-// What is kept is read back as it was, each kind.
+// Each kind of record survives a round trip.
 func TestRecordsAreReadBack(t *testing.T) {
 	w := newWorld(t)
 	c := w.conference(7)
@@ -302,8 +298,8 @@ func TestRecordsAreReadBack(t *testing.T) {
 	}
 }
 
-// The store opens a conference, and who asked for it has no time left when the answer would come.
-// The journal goes on with it, so that its end is told too.
+// The store opens a conference, but the caller times out before the response. The journal keeps tracking it, so that its end is delivered
+// too.
 func TestConferenceWhoseOpenerGaveUp(t *testing.T) {
 	w := newWorld(t)
 	w.run()

@@ -14,20 +14,20 @@ import (
 	"github.com/conclave-voice/conclave/store"
 )
 
-// What operators see of dead letters and do with them.
+// Operators' commands for dead letters.
 
 // DeadLetter is a record that the store has refused for good.
 type DeadLetter struct {
-	ID     string    // names it among the dead letters of this node
-	Dead   time.Time // when it was put aside
-	Reason string    // what the store said
-	Made   time.Time // the record, and what it is; zero if it cannot be read
+	ID     string    // unique within this node
+	Dead   time.Time // when it became a dead letter
+	Reason string    // the store's error
+	Made   time.Time // the record's time and description; zero if unreadable
 	Kind   string
 	Key    string
 	Record json.RawMessage // whole; nil if it is no JSON
 }
 
-// id is the beginning of the letter's hash.
+// id returns a prefix of the dead letter's hash.
 func (l deadLetter) id() string {
 	hash := sha256.New()
 	fmt.Fprintln(hash, l.Dead.UnixNano(), l.Reason)
@@ -36,10 +36,10 @@ func (l deadLetter) id() string {
 	return hex.EncodeToString(hash.Sum(nil)[:8])
 }
 
-// keepDead makes a dead letter of a record, unless the replay after an earlier restore has done so.
-func (j *Journal) keepDead(reason error, text []byte) error {
-	j.letters.Lock()
-	defer j.letters.Unlock()
+// saveDeadLetter makes a dead letter of a record, unless the replay after an earlier restore has done so.
+func (j *Journal) saveDeadLetter(reason error, text []byte) error {
+	j.deadLettersMu.Lock()
+	defer j.deadLettersMu.Unlock()
 	if j.dead.has(text) {
 		return nil
 	}
@@ -50,10 +50,10 @@ func (j *Journal) keepDead(reason error, text []byte) error {
 	return nil
 }
 
-// DeadLetters are those of this node, the oldest first, at most so many.
+// DeadLetters returns up to most of this node's dead letters, oldest first.
 func (j *Journal) DeadLetters(most int) ([]DeadLetter, error) {
-	j.letters.Lock()
-	defer j.letters.Unlock()
+	j.deadLettersMu.Lock()
+	defer j.deadLettersMu.Unlock()
 	list := []DeadLetter{}
 	err := read(j.dead.path, func(l deadLetter) error {
 		if len(list) == most {
@@ -72,15 +72,14 @@ func (j *Journal) DeadLetters(most int) ([]DeadLetter, error) {
 	return list, nil
 }
 
-// Requeue puts dead letters back into the journal, behind what waits, and returns how
-// many; no ids are all that can be read. A record that still cannot be delivered becomes a
-// dead letter again. by is who wants it so.
+// Requeue appends dead letters to the journal, and returns how many. Empty ids select all readable ones. A record that still fails becomes
+// a dead letter again. by names the requester.
 func (j *Journal) Requeue(ids []string, by string) (int, error) {
 	return j.settle(ids, func(l deadLetter) error {
 		r, err := decode(l.Record)
 		if err != nil {
 			if len(ids) == 0 {
-				return errStays
+				return errKeepDeadLetter
 			}
 			return fmt.Errorf("%w: dead letter %s: %w; discard it, or requeue it with the Conclave version that wrote it",
 				store.ErrInvalid, l.id(), err)
@@ -93,11 +92,10 @@ func (j *Journal) Requeue(ids []string, by string) (int, error) {
 	})
 }
 
-// discardedFile keeps the dead letters that were given up.
+// discardedFile archives discarded dead letters.
 const discardedFile = "discarded-letters.jsonl"
 
-// Discard gives dead letters up that will never be delivered, and returns how many. They
-// are kept in discarded-letters.jsonl, with who wanted it so, and why.
+// Discard moves undeliverable dead letters to discarded-letters.jsonl, with the requester and the reason, and returns how many.
 func (j *Journal) Discard(ids []string, why, by string) (int, error) {
 	if len(ids) == 0 || why == "" {
 		return 0, fmt.Errorf("%w: name the dead letters to discard, and give a reason", store.ErrInvalid)
@@ -113,15 +111,14 @@ func (j *Journal) Discard(ids []string, why, by string) (int, error) {
 	})
 }
 
-// errStays: this dead letter stays where it is.
-var errStays = errors.New("the dead letter is kept")
+// errKeepDeadLetter leaves a dead letter in place.
+var errKeepDeadLetter = errors.New("the dead letter is kept")
 
-// settle does something with the dead letters of the ids, or with all, and takes those out
-// that it was done with, up to the first that it fails with. After a crash in between it
-// may be done again, which changes nothing: records count once.
+// settle calls do for the dead letters with the ids, or for all, and removes those handled before the first failure. A crash may repeat
+// do, which is harmless because records are idempotent.
 func (j *Journal) settle(ids []string, do func(deadLetter) error) (n int, err error) {
-	j.letters.Lock()
-	defer j.letters.Unlock()
+	j.deadLettersMu.Lock()
+	defer j.deadLettersMu.Unlock()
 	var keep []deadLetter
 	missing := slices.Clone(ids)
 	var failed error
@@ -134,7 +131,7 @@ func (j *Journal) settle(ids []string, do func(deadLetter) error) (n int, err er
 				n++
 				return nil
 			}
-			if !errors.Is(err, errStays) {
+			if !errors.Is(err, errKeepDeadLetter) {
 				failed = err
 			}
 		}

@@ -14,8 +14,7 @@ import (
 	"github.com/conclave-voice/conclave/store/money"
 )
 
-// body is what is told to the store. It is kept as JSON, so that a later version of the
-// program reads what an earlier one has left.
+// body is a record's payload. It is stored as JSON, so that later releases can read it.
 type body interface {
 	deliver(ctx context.Context, s Store) error
 }
@@ -45,7 +44,7 @@ type (
 	}
 	staySettled struct{ XDR store.XDR }
 	stayRefused struct{ Participant store.Participant }
-	// stayDiscarded is what older releases have kept in place of stayRefused.
+	// stayDiscarded is the form of stayRefused in older releases.
 	stayDiscarded     struct{ XDR store.XDR }
 	runStarted        struct{ Run store.NodeRun }
 	recordingPut      struct{ Recording store.Recording }
@@ -92,7 +91,7 @@ func (b *roleChanged) deliver(ctx context.Context, s Store) error {
 	return err
 }
 
-// deliver: who has left meanwhile need not be moved.
+// deliver ignores a participant who has left meanwhile.
 func (b *participantMoved) deliver(ctx context.Context, s Store) error {
 	err := s.MoveStay(ctx, store.Move(*b))
 	if errors.Is(err, store.ErrNotFound) {
@@ -184,9 +183,8 @@ func (b *trailEntered) deliver(ctx context.Context, s Store) error {
 	return s.PutTrailEntry(ctx, b.Entry)
 }
 
-// precedes says whether the store has to know of it before it is asked about the same room:
-// whether a conference may be opened, or a stay may have money. Histories and ends of
-// stays need not be waited for.
+// precedes reports whether b must be delivered before a query that opens a conference or reserves funds in the same room. Histories and
+// ends of stays need not be.
 func precedes(b body) bool {
 	switch b.(type) {
 	case *conferenceOpened, *conferenceClosed, *stayRecorded, *stayTaken:
@@ -218,9 +216,8 @@ func accountOf(b body) store.AccountID {
 	return account
 }
 
-// early says whether the store did not take a record because it does not know yet what the
-// record refers to: the conference of a stay, if another node hosts it; the recording of a
-// segment, if another node began it.
+// early reports whether the store refused a record because it still lacks another node's row: a stay's conference, or a segment's
+// recording.
 func early(b body, err error) bool {
 	switch b.(type) {
 	case *stayRecorded, *stayTaken, *segmentPut:

@@ -11,8 +11,8 @@ import (
 	"github.com/conclave-voice/conclave/store"
 )
 
-// What cannot be read is put aside as it is, and counted.
-func TestUnreadableRecordsArePutAside(t *testing.T) {
+// Unreadable records become dead letters verbatim, and are counted.
+func TestUnreadableRecordsAreDeadLetters(t *testing.T) {
 	d := newDeadLetters(filepath.Join(t.TempDir(), "dead"))
 	for i, text := range []string{"", "\xff", "{", "null", "a\nb", `{"kind":"from-the-future"}`, strings.Repeat("x", 1<<16)} {
 		_, err := decode([]byte(text))

@@ -10,8 +10,7 @@ import (
 	"github.com/conclave-voice/conclave/store/money"
 )
 
-// errBehind: the store was not asked, because it has not been told yet what it would
-// have to know.
+// errBehind means that the query was not sent, because its prerequisites are still queued.
 var errBehind = errors.New("the room's earlier records have not reached the database yet")
 
 // errAhead: the store does not know the stay's conference, which another node hosts, and
@@ -27,13 +26,13 @@ func (j *Journal) direct(ctx context.Context, key string, ask func(context.Conte
 // report returns when a record is on the disk or, where that takes no more, when the store itself
 // has it, behind all that waits of the same key. "On the disk" below means either.
 func (j *Journal) report(ctx context.Context, essential bool, key string, b body) error {
-	unkept := j.append(ctx, essential, record{Key: key, body: b})
-	if unkept == nil || errors.Is(unkept, store.ErrInvalid) {
-		return unkept
+	appendErr := j.append(ctx, essential, record{Key: key, body: b})
+	if appendErr == nil || errors.Is(appendErr, store.ErrInvalid) {
+		return appendErr
 	}
 	deliver := j.retaining(key, b, func(ctx context.Context) error { return b.deliver(ctx, j.store) })
 	if err := j.behind(ctx, j.pending, key, deliver); err != nil {
-		return errors.Join(unkept, err)
+		return errors.Join(appendErr, err)
 	}
 	return nil
 }
@@ -54,8 +53,7 @@ func (j *Journal) reportAll(ctx context.Context, records []record) (refused erro
 	return refused
 }
 
-// behind asks the store when nothing of a key waits any more. The store is not blamed for the
-// time in which it is told of that.
+// behind runs a query after a key's queued records are delivered. That wait does not count against the store.
 func (j *Journal) behind(ctx context.Context, waits tally, key string, ask func(context.Context) error) error {
 	behind := false
 	err := j.guard.Do(ctx, func(ctx context.Context) error {
@@ -71,7 +69,7 @@ func (j *Journal) behind(ctx context.Context, waits tally, key string, ask func(
 	return j.guard.Do(ctx, ask)
 }
 
-// keyOf is the key of a conference or stay that goes on, or fallback.
+// keyOf returns the key of a running conference or stay, or fallback.
 func (j *Journal) keyOf(id, fallback string) string {
 	j.mu.Lock()
 	defer j.mu.Unlock()
@@ -106,9 +104,9 @@ func (j *Journal) forget(id string) {
 	delete(j.rooms, id)
 }
 
-// OpenConference asks the store, as it says there, unless Config.Deferred says not to. Then, or if the store does not
-// answer, the conference is opened on this node's word, and Config.Superseded is told if it should not have been. So it
-// is, too, when ctx is done before the answer: the store may have opened it, and somebody has to end it.
+// OpenConference calls the store's method. If Config.Deferred applies or the store does not answer, it opens the conference on this node's
+// authority, and Config.Superseded is called if that was wrong. It also does so if ctx ends before the response, because the store may
+// have opened the conference, which must then be closed.
 func (j *Journal) OpenConference(ctx context.Context, c store.Conference) error {
 	if err := c.Validate(); err != nil {
 		return fmt.Errorf("open conference: %w", err)
@@ -228,9 +226,9 @@ func (j *Journal) begin(ctx context.Context, p store.Participant, amount money.A
 	return err
 }
 
-// TellCallLimit asks the store: an event that comes late is of no use.
-func (j *Journal) TellCallLimit(ctx context.Context, customer store.CustomerID, l store.CallLimit, at time.Time) error {
-	return j.guard.Do(ctx, func(ctx context.Context) error { return j.store.TellCallLimit(ctx, customer, l, at) })
+// NotifyCallLimit asks the store: an event that comes late is of no use.
+func (j *Journal) NotifyCallLimit(ctx context.Context, customer store.CustomerID, l store.CallLimit, at time.Time) error {
+	return j.guard.Do(ctx, func(ctx context.Context) error { return j.store.NotifyCallLimit(ctx, customer, l, at) })
 }
 
 // ExtendReservation asks the store, as BeginStay does, and again if the stay was still in the journal.
@@ -283,15 +281,15 @@ func (j *Journal) TakeStay(ctx context.Context, p store.Participant, total money
 	return j.report(ctx, true, key, &stayTaken{p, total})
 }
 
-// SettleStay returns when the record is on the disk, with true: whether it was the first
-// will be seen. If the journal cannot keep it, it is told to the store directly.
+// SettleStay returns true once the record is on disk, without knowing whether it is the first. If the append fails, it writes directly to
+// the store.
 func (j *Journal) SettleStay(ctx context.Context, x store.XDR) (settled bool, err error) {
 	if err := x.Validate(); err != nil {
 		return false, fmt.Errorf("settle a stay: %w", err)
 	}
 	key := j.keyOf(string(x.ID), roomKey(x.RoomID))
-	unkept := j.append(ctx, true, record{Key: key, body: &staySettled{x}})
-	if unkept == nil {
+	appendErr := j.append(ctx, true, record{Key: key, body: &staySettled{x}})
+	if appendErr == nil {
 		j.copyCharge(&staySettled{x})
 		return true, nil
 	}
@@ -300,9 +298,9 @@ func (j *Journal) SettleStay(ctx context.Context, x store.XDR) (settled bool, er
 		return err
 	})
 	if err != nil {
-		return false, errors.Join(unkept, err)
+		return false, errors.Join(appendErr, err)
 	}
-	j.logger.Error("journal write failed, but the record is in the database", "participant", x.ID, "error", unkept)
+	j.logger.Error("journal write failed, but the record is in the database", "participant", x.ID, "error", appendErr)
 	j.forget(string(x.ID))
 	if j.config.Settled != nil {
 		j.config.Settled(x.ID)

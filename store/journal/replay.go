@@ -123,8 +123,8 @@ func hasKind(text []byte, kind string) bool {
 	return len(rest) > len(kind) && string(rest[:len(kind)]) == kind && rest[len(kind)] == '"'
 }
 
-// deliverUpTo delivers in chunks. The checkpoint follows, so that an interrupted replay goes on where it was. It keeps its
-// time, which is the beginning of the lost span.
+// deliverUpTo delivers in chunks. The checkpoint advances, so that an interrupted replay can resume, but keeps its time, which is the
+// start of the lost span.
 func (r *replay) deliverUpTo(ctx context.Context, end uint64) (failed error) {
 	var chunk []record
 	flush := func(position uint64) bool {
@@ -138,7 +138,7 @@ func (r *replay) deliverUpTo(ctx context.Context, end uint64) (failed error) {
 		if !hasKind(e.Text, "checkpoint") && (e.Position > r.surveyed || !goesFirst(e.Text)) {
 			chunk = append(chunk, r.open(e))
 		}
-		return len(chunk) < batchMost || flush(e.Position)
+		return len(chunk) < maxBatch || flush(e.Position)
 	})
 	if err == nil && failed == nil {
 		flush(end)

@@ -239,7 +239,7 @@ type flaky struct {
 func (f *flaky) Advance(ctx context.Context, j store.JournalID, from, to uint64, at time.Time) error {
 	err := f.Checkpoints.Advance(ctx, j, from, to, at)
 	if f.calls.Add(1)%3 != 0 {
-		return errAway
+		return errUnavailable
 	}
 	return err
 }
@@ -378,7 +378,7 @@ func TestALostAccountComesBackWithItsMoney(t *testing.T) {
 
 // Records of an account whose name is taken become dead letters, and do not keep the others back. A gap in the retained
 // records is reported.
-func TestAReplayTellsWhatItCannotBringBack(t *testing.T) {
+func TestAReplayReportsWhatItCannotRestore(t *testing.T) {
 	t.Parallel()
 	r, ctx := newRetentive(t), t.Context()
 	goBack := r.dump()

@@ -37,11 +37,11 @@ type Retention struct {
 	// Revisions replays the configuration changes of Direct.Revise, which Sealer encrypts.
 	Revisions Revisions
 	Sealer    Sealer
-	// Share gives lines to the other nodes' Copies.Receive, and returns the nodes that lack them after a bounded wait. Charged
-	// is told of each settlement, and must not wait. Both are nil on a single node.
+	// Share sends lines to the other nodes' Copies.Receive, and returns the nodes that lack them after a bounded wait. Charged is called
+	// for each settlement, and must not block. Both are nil on a single node.
 	Share   func(ctx context.Context, lines []byte) (unreached []string)
 	Charged func(store.XDR)
-	// Revised is told of the configuration changes of all nodes before they are acknowledged. It may be nil.
+	// Revised is called with the configuration changes of all nodes before they are acknowledged. It may be nil.
 	Revised func(revision.Revision)
 	// NewAccounts returns those that it has not returned before. The node's charges need them, and not every node shares its revisions.
 	NewAccounts func(context.Context) ([]store.NewAccount, error)
@@ -61,14 +61,14 @@ var ErrReplaying = errors.New("the journal is verifying its checkpoint, or repla
 // retention keeps delivered records in the order of their commits, and the store's checkpoint in step with them.
 // Its methods that others than run call do nothing if it is nil.
 type retention struct {
-	journal *Journal
-	config  Retention
-	log     *retained.Log
-	file    string // of identity
-	id      store.JournalID
-	wake    chan struct{}
-	orders  orders
-	doubts  doubts
+	journal        *Journal
+	config         Retention
+	log            *retained.Log
+	file           string // of identity
+	id             store.JournalID
+	wake           chan struct{}
+	replayCommands replayCommands
+	inDoubt        inDoubt
 	// inherited are the positions of the last segment of earlier runs.
 	inherited struct{ after, last uint64 }
 	readBeats sync.Once
@@ -86,7 +86,7 @@ type retention struct {
 	warned                    atomic.Int64 // when, in seconds since 1970
 }
 
-// identity is the file that tells the journal from others of its node, and its database from others.
+// identity is the file that identifies the journal and its database.
 type identity struct{ ID, Origin string }
 
 func openRetention(j *Journal, c Retention) (r *retention, err error) {
@@ -106,8 +106,8 @@ func openRetention(j *Journal, c Retention) (r *retention, err error) {
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", r.file, err)
 	}
-	r.orders.file = filepath.Join(dir, "hold.json")
-	if r.orders.sum, err = durable.ReadJSON[replayOrdered](r.orders.file); err != nil {
+	r.replayCommands.file = filepath.Join(dir, "hold.json")
+	if r.replayCommands.sum, err = durable.ReadJSON[replayOrdered](r.replayCommands.file); err != nil {
 		return nil, fmt.Errorf("read the hold of the replay: %w", err)
 	}
 	r.id, r.origin = store.JournalID{Node: c.Node, ID: kept.ID}, kept.Origin
@@ -148,7 +148,7 @@ func (r *retention) checkpoint(ctx context.Context) error {
 	if err := within(ctx, batchTime, r.retainNewAccounts); err != nil {
 		return err
 	}
-	if err := within(ctx, attemptTime, r.resolveDoubts); err != nil {
+	if err := within(ctx, attemptTime, r.resolveInDoubt); err != nil {
 		return err
 	}
 	r.mu.Lock()
@@ -232,7 +232,7 @@ func (r *retention) resume(ctx context.Context) error {
 	return r.checkpoint(ctx)
 }
 
-// noticed is told that the store has lost commits.
+// noticed is called when the store has lost commits.
 func (r *retention) noticed() {
 	if !r.rewound.Swap(true) {
 		r.rewinds.Add(1)
@@ -330,7 +330,7 @@ func (r *retention) awaits(rec record, err error) bool {
 	if r == nil || !errors.Is(err, store.ErrNotFound) {
 		return false
 	}
-	if _, payment := rec.body.(*entryPosted); payment && r.orders.leavesOut() { // its account may be among them
+	if _, payment := rec.body.(*entryPosted); payment && r.replayCommands.leavesOut() { // its account may be among them
 		return false
 	}
 	return strings.HasPrefix(rec.Key, replayedKey) || r.replayedLately()
@@ -392,8 +392,8 @@ func (r *retention) sync() {
 	}
 }
 
-// tidy gives way to the records that wait, and to others on a disk that is filling up. Age counts only while the store is
-// known to have the records: the node may have been off for days.
+// tidy frees space for queued records, and for other users of a disk that is filling up. Age counts only while the store is known to have
+// the records: the node may have been off for days.
 func (r *retention) tidy() {
 	waiting := r.journal.log.Usage()
 	room := waiting.Max - waiting.Bytes

@@ -148,19 +148,19 @@ func (r *replay) redo(ctx context.Context, lost, accounts []record) error {
 		err = r.deliverSingly(ctx, accounts)
 	}
 	if err == nil {
-		err = try(refused, r.bury)
+		err = try(refused, r.makeDeadLetter)
 	}
 	return err
 }
 
-func (r *replay) bury(rec record, refusal error) error {
+func (r *replay) makeDeadLetter(rec record, refusal error) error {
 	b := *rec.body.(*revised)
 	if len(rec.text) > wal.MaxEntry { // it could not be requeued
 		b.Rows = nil
 	}
 	text, err := encode(rec.Key, rec.At, &b)
 	if err == nil {
-		err = r.journal.keepDead(refusal, json.RawMessage(text))
+		err = r.journal.saveDeadLetter(refusal, json.RawMessage(text))
 	}
 	if err != nil {
 		return errors.Join(refusal, err)

@@ -76,7 +76,7 @@ func TestAnotherNodeReplaysChangesAndPayments(t *testing.T) {
 	added.ID, added.Name, added.Balance = store.NewAccountID(), "added", 300*money.Unit
 	a.must(a.Store.CreateAccount(t.Context(), added, "test"))
 	a.setLimits(added.ID, 0, true)
-	audited := store.WithClerk(t.Context(), func(_, _ any) (store.TrailEntry, bool) {
+	audited := store.WithAuditor(t.Context(), func(_, _ any) (store.TrailEntry, bool) {
 		return store.TrailEntry{ID: store.NewTrailID(), At: t0, Operation: "top-up"}, true
 	})
 	_, err := a.journal.Direct().PostEntry(audited, store.LedgerEntry{ID: store.NewEntryID(), AccountID: added.ID, At: t0,
@@ -210,7 +210,7 @@ func TestPaymentToALeftOutAccountIsNamed(t *testing.T) {
 	b.must(err)
 	b.until(func() bool { return b.journal.Stats().DeadLetters > 0 })
 	letters, err := b.journal.DeadLetters(1)
-	if err != nil || !strings.Contains(letters[0].Reason, "top-up of 11.00 by ann") || b.journal.Stats().Failed > mostStrikes/2 {
+	if err != nil || !strings.Contains(letters[0].Reason, "top-up of 11.00 by ann") || b.journal.Stats().Failed > maxStrikes/2 {
 		t.Errorf("%+v, %v; %+v", letters, err, b.journal.Stats())
 	}
 	conflicts := func() []losses.Conflict {
@@ -228,8 +228,8 @@ func TestPaymentToALeftOutAccountIsNamed(t *testing.T) {
 	}
 }
 
-func TestOrdersAddUpInAnyOrder(t *testing.T) {
-	o := orders{file: storetest.Folder(t) + "/hold.json"}
+func TestReplayCommandsCommute(t *testing.T) {
+	o := replayCommands{file: storetest.Folder(t) + "/hold.json"}
 	for _, more := range []replayOrdered{{Released: []string{"first"}},
 		{Holds: []Hold{{ID: "first"}, {ID: "second"}}}, {Holds: []Hold{{ID: "second"}}}} {
 		if err := o.add(more, time.Now()); err != nil {
@@ -292,7 +292,7 @@ func TestAPaymentWhoseAnswerWasLostIsReplayed(t *testing.T) {
 		}
 	}
 	a.until(func() bool {
-		d := &a.journal.retention.doubts
+		d := &a.journal.retention.inDoubt
 		d.mu.Lock()
 		defer d.mu.Unlock()
 		return len(d.list) <= 1

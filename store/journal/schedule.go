@@ -11,13 +11,13 @@ const (
 	pauseFirst = 50 * time.Millisecond
 	pauseMost  = time.Second // while the store does not answer
 	laneMost   = 5 * time.Second
-	// mostStrikes is how often the store may fail with a record while it takes others.
-	mostStrikes = 100
+	// maxStrikes is how often the store may fail with a record while it takes others.
+	maxStrikes = 100
 	// earlyMost makes that some 45 minutes for a record that another node's has to precede.
 	earlyMost = 30 * time.Second
-	// batchMost are in a batch: some 400 calls with all that is told of them. A batch takes two round trips whatever
-	// its size, so this bounds how many records a second reach a distant database.
-	batchMost = 4096
+	// maxBatch bounds a batch, to the records of about 400 calls. A batch takes two round trips whatever its size, so this bounds the
+	// throughput to a distant database.
+	maxBatch = 4096
 	// splitMost is the size of a failed batch up to which its records are tried one by one. A larger one is halved.
 	splitMost = 8
 	// A transaction costs as much as a dozen records. So after each one records gather for a while, until there are gatherMost.
@@ -69,7 +69,7 @@ func (l *lane) joining() (n int) {
 }
 
 func newSchedule(atOnce int, gatherTime time.Duration) *schedule {
-	return &schedule{atOnce: atOnce, gatherTime: gatherTime, room: batchMost, lanes: map[string]*lane{}}
+	return &schedule{atOnce: atOnce, gatherTime: gatherTime, room: maxBatch, lanes: map[string]*lane{}}
 }
 
 // add puts a record behind those of its key.
@@ -84,9 +84,8 @@ func (s *schedule) add(r record) {
 	s.held++
 }
 
-// next is what to deliver now, one record or a batch; else when there may be something, zero
-// if only an event can tell. The lanes of the records are busy until over, failed, early
-// or refused.
+// next returns the record or batch to deliver now, or else the time to check again (zero: after an event). The records' lanes are busy
+// until over, failed, early or refused is called.
 func (s *schedule) next(now time.Time) (work []record, wake time.Time) {
 	if now.Before(s.notUntil) {
 		return nil, s.notUntil
@@ -99,7 +98,7 @@ func (s *schedule) next(now time.Time) (work []record, wake time.Time) {
 	if s.underWay >= most {
 		return nil, wake
 	}
-	gathers := s.failures == 0 && !s.urgent && s.held < gatherMost && s.room == batchMost && now.Before(s.gathering)
+	gathers := s.failures == 0 && !s.urgent && s.held < gatherMost && s.room == maxBatch && now.Before(s.gathering)
 	if s.failures == 0 && !s.batch && !gathers {
 		work = s.gather()
 	}
@@ -178,14 +177,13 @@ func (s *schedule) single(besideBatch bool) []record {
 	return nil
 }
 
-// ended: an attempt is over, whatever came of it. What did is told next.
+// ended records the end of an attempt. Its result is reported next.
 func (s *schedule) ended(records int) {
 	s.underWay--
 	s.batch = s.batch && records == 1
 }
 
-// over: the first record of a key needs no more attempts. answered says whether the
-// store had to do with it.
+// over finishes the first record of a key. answered is whether the store was involved.
 func (s *schedule) over(key string, answered bool) {
 	l := s.lanes[key]
 	s.held--
@@ -236,7 +234,7 @@ func (s *schedule) setAside(work []record, blocked func(record) bool, now time.T
 }
 
 // fits: a batch was taken. The next may be larger again.
-func (s *schedule) fits() { s.room = min(2*s.room, batchMost) }
+func (s *schedule) fits() { s.room = min(2*s.room, maxBatch) }
 
 // expects reports whether a record up to a sequence number is held that is not being retried.
 func (s *schedule) expects(upTo uint64) bool {
@@ -270,9 +268,8 @@ func (s *schedule) fail(now time.Time) {
 	s.notUntil = now.Add(pacing.Backoff(pauseFirst, pauseMost, s.failures))
 }
 
-// stubborn counts a failure of the first record of a key against the record itself, if
-// others succeeded meanwhile, and says whether that has been so too often. That there was no answer
-// in time is nobody's fault: an account may be locked for long.
+// stubborn counts a failure against the first record of a key if others succeeded meanwhile, and reports whether it has too many. Timeouts
+// do not count, because an account may be locked for long.
 func (s *schedule) stubborn(key string, answered bool) bool {
 	l := s.lanes[key]
 	if s.successes > l.seen {
@@ -282,7 +279,7 @@ func (s *schedule) stubborn(key string, answered bool) bool {
 			l.slow++
 		}
 	}
-	return l.strikes-l.slow >= mostStrikes
+	return l.strikes-l.slow >= maxStrikes
 }
 
 // failed: the first record of a key was not taken, and is to be tried again: later than
@@ -299,9 +296,8 @@ func (s *schedule) failed(key string, now time.Time) {
 	s.paused = append(s.paused, l)
 }
 
-// early: the store does not know yet what the first record of a key refers to, and which
-// another node may have to tell. It says whether the record is to wait, and others go on;
-// false: that has been so too often.
+// early postpones the first record of a key, which refers to a row that another node may still deliver, while others proceed. It returns
+// false after too many attempts.
 func (s *schedule) early(key string, now time.Time) bool {
 	l := s.lanes[key]
 	l.strikes++
@@ -316,7 +312,7 @@ func (s *schedule) postpone(key string, now time.Time) bool {
 }
 
 func (s *schedule) pause(l *lane, attempts int, now time.Time) bool {
-	if attempts >= mostStrikes {
+	if attempts >= maxStrikes {
 		return false
 	}
 	l.taken = 0

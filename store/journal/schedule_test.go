@@ -9,9 +9,8 @@ import (
 	"pgregory.net/rapid"
 )
 
-// Whatever fails and whenever: the records of a key are over in order, those of a batch
-// together; no more than so many attempts are under way, and one while the store does not
-// answer, and never two batches; all are over in the end.
+// Under any failures: a key's records finish in order, and those of a batch together; attempts in flight are bounded, with one during an
+// outage and never two batches; all records finish eventually.
 func TestSchedule(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		const most = 3
@@ -46,20 +45,20 @@ func TestSchedule(t *testing.T) {
 				t.Fatalf("%d under way, %d batches", len(underWay), batches)
 			}
 		}
-		end := func(work []record, fate int) {
+		end := func(work []record, outcome int) {
 			for _, r := range work {
 				busy[r.Key] = false
 			}
 			s.ended(len(work))
 			first := work[0]
 			switch {
-			case fate > 0 && len(work) > 1 && fate%2 == 0:
+			case outcome > 0 && len(work) > 1 && outcome%2 == 0:
 				s.refused(work)
 				return
-			case fate > 0 && len(work) > 1:
+			case outcome > 0 && len(work) > 1:
 				s.unanswered(work, now)
 				return
-			case fate > 0 && !s.stubborn(first.Key, true):
+			case outcome > 0 && !s.stubborn(first.Key, true):
 				s.failed(first.Key, now)
 				return
 			case len(work) > 1:
@@ -67,10 +66,10 @@ func TestSchedule(t *testing.T) {
 			}
 			for _, r := range work {
 				over[r.Key]++
-				s.over(r.Key, fate == 0)
+				s.over(r.Key, outcome == 0)
 			}
 		}
-		step := func(fate int) {
+		step := func(outcome int) {
 			work, wake := s.next(now)
 			switch {
 			case len(work) > 0:
@@ -78,7 +77,7 @@ func TestSchedule(t *testing.T) {
 			case len(underWay) > 0:
 				work := underWay[0]
 				underWay = underWay[1:]
-				end(work, fate)
+				end(work, outcome)
 			case !wake.IsZero():
 				if wake.Sub(now) > laneMost || !wake.After(now) {
 					t.Fatalf("wakes in %v", wake.Sub(now))
@@ -116,7 +115,7 @@ func TestSchedule(t *testing.T) {
 	})
 }
 
-// After a delivery records gather, but for those that are delivered by themselves, and unless they are many or somebody waits.
+// After a delivery records accumulate, unless they are unbatchable, many, or awaited.
 func TestRecordsGather(t *testing.T) {
 	const gather = 50 * time.Millisecond
 	now, keys := time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC), 0
@@ -125,7 +124,7 @@ func TestRecordsGather(t *testing.T) {
 		pause         time.Duration // since the last delivery
 		with          body
 		urgent        bool
-		records, want int // that are added, and that leave at once
+		records, want int // added, and delivered at once
 	}{
 		{"a quiet node", gather, &trailEntered{}, false, 3, 3},
 		{"a busy node", 0, &stayRecorded{}, false, 3, 0},
@@ -159,14 +158,13 @@ func TestRecordsGather(t *testing.T) {
 	}
 }
 
-// A record that fails by itself does not keep the others, and is given up. None is while the
-// store is away, or does not answer in time about that record.
+// A record that alone fails does not block others, and is given up. Outages and timeouts never cause that.
 func TestStubbornRecord(t *testing.T) {
 	s := newSchedule(4, 0)
 	now := time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC)
 	s.add(record{Key: "bad"})
 	for n := 0; ; n++ {
-		if n > mostStrikes {
+		if n > maxStrikes {
 			t.Fatal("it is never given up")
 		}
 		s.add(record{Key: fmt.Sprint(n)})
@@ -190,7 +188,7 @@ func TestStubbornRecord(t *testing.T) {
 	}
 	locked := newSchedule(4, 0)
 	locked.add(record{Key: "locked"})
-	for n := range 10 * mostStrikes { // its account is, and others are delivered
+	for n := range 10 * maxStrikes { // its account is locked, and others are delivered
 		locked.add(record{Key: fmt.Sprint(n)})
 		for done := false; !done; now = now.Add(time.Second) {
 			switch key := nextKey(locked, now); key {
@@ -208,21 +206,21 @@ func TestStubbornRecord(t *testing.T) {
 			}
 		}
 	}
-	away := newSchedule(4, 0)
-	away.add(record{Key: "a"})
-	away.add(record{Key: "b"})
-	for range 10 * mostStrikes {
+	unavailable := newSchedule(4, 0)
+	unavailable.add(record{Key: "a"})
+	unavailable.add(record{Key: "b"})
+	for range 10 * maxStrikes {
 		now = now.Add(pauseMost)
-		key := nextKey(away, now)
-		if key == "" || away.stubborn(key, true) {
+		key := nextKey(unavailable, now)
+		if key == "" || unavailable.stubborn(key, true) {
 			t.Fatalf("%q, given up though nothing succeeds", key)
 		}
-		away.ended(1)
-		away.failed(key, now)
+		unavailable.ended(1)
+		unavailable.failed(key, now)
 	}
 }
 
-// What waits for another node's record is given up in the end, and holds nobody back.
+// A record that waits for another node's blocks no others, and is eventually given up.
 func TestEarlyRecord(t *testing.T) {
 	s := newSchedule(4, 0)
 	begin := time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC)
@@ -250,7 +248,7 @@ func TestEarlyRecord(t *testing.T) {
 	}
 }
 
-// nextKey is the key of the record to deliver, one that is delivered by itself; empty: none now.
+// nextKey returns the key of the next record, which is unbatched, or "" if none is due.
 func nextKey(s *schedule, now time.Time) string {
 	if work, _ := s.next(now); len(work) > 0 {
 		return work[0].Key

@@ -9,7 +9,7 @@ import (
 	"github.com/conclave-voice/conclave/store"
 )
 
-// share gives records to the other nodes, and returns those that lack them so far.
+// share sends records to the other nodes, and returns the nodes that still lack them.
 func (r *retention) share(ctx context.Context, records ...record) (unreached []string) {
 	if r == nil || r.config.Share == nil {
 		return nil
@@ -17,7 +17,7 @@ func (r *retention) share(ctx context.Context, records ...record) (unreached []s
 	return r.config.Share(ctx, append(bytes.Join(r.textsOf(records), []byte("\n")), '\n'))
 }
 
-// copyCharge gives the end of a stay to a second node.
+// copyCharge sends the end of a stay to a second node.
 func (j *Journal) copyCharge(b body) {
 	if s, settles := b.(*staySettled); settles && j.config.Retention != nil && j.config.Retention.Charged != nil {
 		j.config.Retention.Charged(s.XDR)
@@ -42,7 +42,7 @@ func (c Copies) Receive(lines []byte) error {
 		}
 		switch b := rec.body.(type) {
 		case *replayOrdered:
-			if err := r.orders.add(*b, now); err != nil {
+			if err := r.replayCommands.add(*b, now); err != nil {
 				return err
 			}
 		case *revised:
@@ -69,7 +69,7 @@ func (c Copies) Receive(lines []byte) error {
 type State struct {
 	ID       store.JournalID
 	Database string    // store.Checkpoint.Origin
-	Oldest   time.Time // of the records that wait; zero: none does
+	Oldest   time.Time // of the queued records; zero: none
 	// Current: the database has all that the journal has delivered. Resumes counts how often that had to be established.
 	Current bool
 	Resumes uint64

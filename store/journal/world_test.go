@@ -27,43 +27,43 @@ import (
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 
 var (
-	t0      = time.Date(2026, 1, 2, 15, 4, 5, 123456000, time.UTC)
-	errAway = errors.New("the store is away")
-	_       = Guard((*breaker.Breaker)(nil))
+	t0             = time.Date(2026, 1, 2, 15, 4, 5, 123456000, time.UTC)
+	errUnavailable = errors.New("the store is away")
+	_              = Guard((*breaker.Breaker)(nil))
 )
 
-// gate is a real store that can be away: for all, or by chance before or after a write.
+// gate is a real store that can be unavailable: entirely, or at random before or after a write.
 type gate struct {
 	*sqlstore.Store
-	mu     sync.Mutex
-	away   bool
-	chance *rand.Rand
-	never  func(store.ParticipantID) bool // SettleStay never succeeds
-	why    error                          // it does not; nil: errAway
-	short  bool                           // questions are given up soon, which may be wrong
-	opened func()                         // when set: a conference was opened, and nobody hears of it
+	mu          sync.Mutex
+	unavailable bool
+	chance      *rand.Rand
+	never       func(store.ParticipantID) bool // SettleStay never succeeds
+	why         error                          // the outage's error; nil: errUnavailable
+	short       bool                           // queries time out early, perhaps spuriously
+	opened      func()                         // when set: a conference was opened, and nobody hears of it
 
 	batches atomic.Int64
 }
 
-func (g *gate) set(away bool) {
+func (g *gate) set(unavailable bool) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	g.away = away
+	g.unavailable = unavailable
 }
 
 func (g *gate) Do(ctx context.Context, ask func(context.Context) error) error {
 	g.mu.Lock()
-	away := g.away
+	unavailable := g.unavailable
 	g.mu.Unlock()
-	if away {
-		return errAway
+	if unavailable {
+		return errUnavailable
 	}
-	patience := time.Minute
+	timeout := time.Minute
 	if g.short {
-		patience = 20 * time.Millisecond
+		timeout = 20 * time.Millisecond
 	}
-	ctx, cancel := context.WithTimeout(ctx, patience)
+	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 	return ask(ctx)
 }
@@ -75,19 +75,19 @@ func (g *gate) Contend(ctx context.Context, _ store.AccountID, ask func(context.
 // through carries out a write, or loses it, or its answer.
 func (g *gate) through(do func() error) error {
 	g.mu.Lock()
-	away, before, after := g.away, false, false
+	unavailable, before, after := g.unavailable, false, false
 	if g.chance != nil {
 		before, after = g.chance.IntN(5) == 0, g.chance.IntN(5) == 0
 	}
 	g.mu.Unlock()
-	if away || before {
-		return errAway
+	if unavailable || before {
+		return errUnavailable
 	}
 	if err := do(); err != nil {
 		return err
 	}
 	if after {
-		return errAway
+		return errUnavailable
 	}
 	return nil
 }
@@ -123,7 +123,7 @@ func (g *gate) Heartbeat(ctx context.Context, node string, incarnation int64, at
 
 func (g *gate) SettleStay(ctx context.Context, x store.XDR) (settled bool, err error) {
 	if g.never != nil && g.never(x.ID) {
-		return false, cmp.Or(g.why, errAway)
+		return false, cmp.Or(g.why, errUnavailable)
 	}
 	err = g.through(func() error { settled, err = g.Store.SettleStay(ctx, x); return err })
 	return settled, err
@@ -135,7 +135,7 @@ func (g *gate) PutTrailEntry(ctx context.Context, e store.TrailEntry) error {
 
 func (g *gate) Deliver(ctx context.Context, b store.Batch) error {
 	if g.never != nil && slices.ContainsFunc(b.Ends, func(x store.XDR) bool { return g.never(x.ID) }) {
-		return cmp.Or(g.why, errAway)
+		return cmp.Or(g.why, errUnavailable)
 	}
 	return g.through(func() error { g.batches.Add(1); return g.Store.Deliver(ctx, b) })
 }
@@ -219,10 +219,10 @@ func (w *world) run() {
 // until lets time pass until something is so.
 func (w *world) until(ok func() bool) {
 	w.Helper()
-	patience := time.After(time.Minute)
+	timeout := time.After(time.Minute)
 	for !ok() {
 		select {
-		case <-patience:
+		case <-timeout:
 			w.Fatalf("not within a minute: %+v", w.journal.Stats())
 		case <-time.After(time.Millisecond):
 			w.clock.Advance(time.Second)

@@ -10,7 +10,7 @@ import (
 	"github.com/conclave-voice/conclave/store"
 )
 
-// Evidence is what the database knows of its lost commits.
+// Evidence is the database's information about its lost commits.
 type Evidence struct {
 	// Rewinds are those that no operator has acknowledged, by their beginning.
 	Rewinds []store.Rewind

@@ -69,9 +69,8 @@ func (o *Outbox) Run(ctx context.Context) error {
 	}
 }
 
-// retry repeats a write that has failed with err, until it succeeds, is refused for good, or ctx is done; then it
-// tries a last time. The pauses are in real time, for it is a real store that
-// recovers in them.
+// retry repeats a write that has failed with err, until it succeeds, is refused for good, or ctx is done; then it tries a last time. It
+// backs off in real time, because the store is real.
 func (o *Outbox) retry(ctx context.Context, w Write, err error) {
 	for n := 1; err != nil; n++ {
 		delay := pacing.Backoff(retryFirst, retryMost, n)
@@ -112,7 +111,7 @@ func (o *Outbox) attempt(ctx context.Context, w Write) error {
 	return err
 }
 
-// start calls Do. An error that will never go away counts as success.
+// start calls Do. A permanent error counts as success.
 func (o *Outbox) start(ctx context.Context, w Write) error {
 	ctx, cancel := context.WithTimeout(ctx, attemptTime)
 	defer cancel()

@@ -10,7 +10,7 @@ import (
 func TestBrandsWithoutTheStore(t *testing.T) {
 	w := newWorld(t)
 	ctx, r := t.Context(), w.open()
-	reader := NewReader(w.source, r, &guard{away: true})
+	reader := NewReader(w.source, r, &guard{unavailable: true})
 	var previous store.LogoID
 	for _, image := range []string{"copied with everything", "copied as a change"} {
 		for _, owner := range []store.CustomerID{"", w.room.CustomerID} {

@@ -78,7 +78,7 @@ func (l *Logins) readRecent(ctx context.Context) error {
 	if r.held.Load() || !l.Usable() {
 		return nil
 	}
-	ctx, cancel := context.WithTimeout(ctx, r.config.QuickPatience)
+	ctx, cancel := context.WithTimeout(ctx, r.config.QuickTimeout)
 	defer cancel()
 	edits := r.source.Edits()
 	changes, err := sqlstore.Logins{Store: r.source}.ChangedSince(ctx, r.Stats().Changes.Add(-catchUpOverlap))

@@ -43,10 +43,10 @@ func openGrantSet(file string, logger hclog.Logger) *grantSet {
 	return v
 }
 
-func merged(known map[grantKey]knownGrant, news []knownGrant) map[grantKey]knownGrant {
-	all := make(map[grantKey]knownGrant, len(known)+len(news))
+func merged(known map[grantKey]knownGrant, updates []knownGrant) map[grantKey]knownGrant {
+	all := make(map[grantKey]knownGrant, len(known)+len(updates))
 	maps.Copy(all, known)
-	for _, g := range news {
+	for _, g := range updates {
 		if key := (grantKey{g.Kind, g.Key}); g.Number >= all[key].Number {
 			all[key] = g
 		}
@@ -55,14 +55,14 @@ func merged(known map[grantKey]knownGrant, news []knownGrant) map[grantKey]known
 }
 
 func (v *grantSet) add(grants []revision.Grant, number int64, now time.Time) {
-	var news []knownGrant
+	var updates []knownGrant
 	for _, g := range grants {
 		if _, was := v.find(g.Kind, g.Key); was || !g.New {
-			news = append(news, knownGrant{g, number, now})
+			updates = append(updates, knownGrant{g, number, now})
 		}
 	}
-	if len(news) > 0 {
-		v.store(merged(*v.known.Load(), news))
+	if len(updates) > 0 {
+		v.store(merged(*v.known.Load(), updates))
 	}
 }
 

@@ -9,7 +9,7 @@ import (
 func TestOfficesWithoutTheStore(t *testing.T) {
 	w := newWorld(t)
 	ctx, customer, r := t.Context(), w.room.CustomerID, w.open()
-	reader := NewReader(w.source, r, &guard{away: true})
+	reader := NewReader(w.source, r, &guard{unavailable: true})
 	w.must(r.Refresh(ctx))
 	// The second round moves the extension between two users in one refresh.
 	for _, extensions := range [][2]string{{"101", ""}, {"", "101"}} {

@@ -13,7 +13,7 @@ import (
 	"github.com/conclave-voice/conclave/store/revision"
 )
 
-// Reads is what calls are decided by. The store and its copy have it.
+// Reads has the queries of call setup. The store and its replica implement it.
 type Reads interface {
 	store.BrandReader
 	ListCallRules(ctx context.Context) ([]store.CallRule, error)
@@ -57,7 +57,7 @@ type Reader struct {
 	store   Reads
 	replica *Replica
 	guard   Guard
-	prefers func() bool // the copy; nil: never
+	prefers func() bool // the replica; nil: never
 	copied  atomic.Uint64
 }
 
@@ -76,7 +76,7 @@ func (r *Reader) Copied() uint64 { return r.copied.Load() }
 // source says when the copy's answer to a lookup holds.
 type source[T any] struct {
 	tables []string
-	// id returns that of the row found, whose edits alone matter then; nil: those of all rows do.
+	// id returns the found row's id, so that only its edits matter; nil: edits of all rows do.
 	id func(T) string
 	// expected: the row is there as a rule, so one that the copy lacks may be new and is worth a round trip. Other
 	// lookups find nothing in ordinary calls.
@@ -114,7 +114,7 @@ func readCopy[T any](ctx context.Context, r *Replica, from source[T], ask func(c
 	return found, !slices.ContainsFunc(from.tables, func(table string) bool { return r.source.EditedSince(edits, table, id) }), err
 }
 
-// read asks the store, or the copy. If neither can be asked the error tells of both.
+// read queries the store or the replica. If both are unavailable, the error covers both.
 func read[T any](ctx context.Context, r *Reader, from source[T], ask func(context.Context, Reads) (T, error)) (found T, err error) {
 	if r.prefers != nil && r.prefers() && store.ReadsReplica(ctx) {
 		if found, ok, err := readCopy(ctx, r.replica, from, ask); ok {
@@ -126,15 +126,15 @@ func read[T any](ctx context.Context, r *Reader, from source[T], ask func(contex
 
 // readStoreFirst uses the replica only if the store does not answer.
 func readStoreFirst[T any](ctx context.Context, r *Reader, ask func(context.Context, Reads) (T, error)) (found T, err error) {
-	away := r.guard.Do(ctx, func(ctx context.Context) (err error) {
+	unavailable := r.guard.Do(ctx, func(ctx context.Context) (err error) {
 		found, err = ask(ctx, r.store)
 		return err
 	})
-	if store.Answered(away) || ctx.Err() != nil {
-		return found, away
+	if store.Answered(unavailable) || ctx.Err() != nil {
+		return found, unavailable
 	}
 	if err := r.replica.Usable(); err != nil {
-		return found, errors.Join(away, err)
+		return found, errors.Join(unavailable, err)
 	}
 	found, err = ask(ctx, r.replica.cache.Load())
 	if err == nil || store.Answered(err) {
@@ -143,7 +143,7 @@ func readStoreFirst[T any](ctx context.Context, r *Reader, ask func(context.Cont
 		store.NoteAge(ctx, age)
 		return found, err
 	}
-	return found, errors.Join(away, fmt.Errorf("local replica: %w", err))
+	return found, errors.Join(unavailable, fmt.Errorf("local replica: %w", err))
 }
 
 func (r *Reader) ListCallRules(ctx context.Context) ([]store.CallRule, error) {

@@ -27,20 +27,18 @@ var (
 // Config is how a copy is kept.
 type Config struct {
 	Path string // of the file; its folder is made if need be
-	// Changes is the pause between two looks at what has changed; Balances, between
-	// two looks at whose money has moved; All, between two readings of everything.
+	// Changes, Balances and All are the refresh intervals for changed rows, changed balances and everything.
 	Changes, Balances, All time.Duration
-	// Overlap is how late a transaction may commit, and how far clocks may be apart,
-	// for a change to be seen at the next look, and not at the next reading of everything.
+	// Overlap is the tolerated commit delay and clock skew. A change beyond it may wait for the next full refresh.
 	Overlap time.Duration
 	// Keep is how long changes stay noted in the store. A copy that was not refreshed
 	// for half of it is made anew.
 	Keep time.Duration
-	// MaxAge is how old a copy may be to be used; 0: of any age.
+	// MaxAge is the age up to which the replica is used; 0: no limit.
 	MaxAge time.Duration
-	// Patience bounds one reading of everything or of balances; QuickPatience, a look at
+	// Timeout bounds one reading of everything or of balances; QuickTimeout, a look at
 	// what has changed; Silence, how long each of them waits for the next row.
-	Patience, QuickPatience, Silence time.Duration
+	Timeout, QuickTimeout, Silence time.Duration
 	// Confirm returns an error if the store may lack changes that the copy has, so that it must not replace them. It may be nil.
 	Confirm func(context.Context) error
 }
@@ -48,10 +46,10 @@ type Config struct {
 // DefaultConfig keeps a copy at a path: a second behind, and good for a day.
 func DefaultConfig(path string) Config {
 	return Config{Path: path, Changes: time.Second, Balances: 30 * time.Second, All: time.Hour, Overlap: 2 * time.Minute,
-		Keep: 24 * time.Hour, MaxAge: 24 * time.Hour, Patience: 10 * time.Minute, QuickPatience: 5 * time.Second, Silence: 10 * time.Second}
+		Keep: 24 * time.Hour, MaxAge: 24 * time.Hour, Timeout: 10 * time.Minute, QuickTimeout: 5 * time.Second, Silence: 10 * time.Second}
 }
 
-// Validate says what is wrong with the configuration, or nil.
+// Validate returns an error if the configuration is invalid.
 func (c Config) Validate() error {
 	switch {
 	case c.Path == "":
@@ -62,9 +60,9 @@ func (c Config) Validate() error {
 	case c.Overlap <= 0 || c.Keep < 4*c.Overlap:
 		return fmt.Errorf("local replica: overlap %v and retention %v; the first must be above 0, the second at least four times the first",
 			c.Overlap, c.Keep)
-	case c.MaxAge < 0 || c.Patience <= 0 || c.QuickPatience <= 0 || c.Silence <= 0:
+	case c.MaxAge < 0 || c.Timeout <= 0 || c.QuickTimeout <= 0 || c.Silence <= 0:
 		return fmt.Errorf("local replica: maximum age %v, timeouts %v and %v, idle timeout %v; the first must be 0 or more, the others above 0",
-			c.MaxAge, c.Patience, c.QuickPatience, c.Silence)
+			c.MaxAge, c.Timeout, c.QuickTimeout, c.Silence)
 	}
 	return nil
 }
@@ -99,8 +97,7 @@ type Stats struct {
 	Failing   bool   // the last refresh failed
 }
 
-// Open opens the copy in its file, or makes an empty one. A file that is no database is
-// moved aside: the copy can be made again, and the node is to start.
+// Open opens or creates the replica's file. It renames a corrupt file, because the replica can be rebuilt and the node must start.
 func Open(ctx context.Context, c Config, source *sqlstore.Store, clock clockwork.Clock, logger hclog.Logger) (*Replica, error) {
 	if err := c.Validate(); err != nil {
 		return nil, err
@@ -156,7 +153,7 @@ func moveAside(path, aside string) error {
 // Close closes the file. Run must have ended.
 func (r *Replica) Close() error { return r.copy.Close() }
 
-// Stats tells how the copy is.
+// Stats returns the replica's status.
 func (r *Replica) Stats() Stats {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -175,7 +172,7 @@ func (r *Replica) Age() (time.Duration, bool) {
 // CopiedAt is when the balances of the copy were read, or a little before that.
 func (r *Replica) CopiedAt() time.Time { return r.Stats().Balances }
 
-// Usable says whether calls may be decided by the copy: nil, ErrNoCopy or ErrTooOld.
+// Usable returns ErrNoCopy or ErrTooOld unless the replica may serve calls.
 func (r *Replica) Usable() error {
 	age, ok := r.Age()
 	switch {
@@ -256,10 +253,10 @@ func (r *Replica) follow(ctx context.Context) error {
 	if !r.whole || due(have.All, now, r.config.All) || due(have.Changes, now, r.config.Keep/2) {
 		return r.all(ctx, now)
 	}
-	n, err := r.changes(ctx, have.Changes, now, r.config.QuickPatience)
+	n, err := r.changes(ctx, have.Changes, now, r.config.QuickTimeout)
 	if errors.Is(err, context.DeadlineExceeded) && ctx.Err() == nil {
 		// A price list may have changed a million rates. A store that says nothing is given up soon.
-		n, err = r.changes(ctx, have.Changes, now, r.config.Patience)
+		n, err = r.changes(ctx, have.Changes, now, r.config.Timeout)
 	}
 	if errors.Is(err, sqlstore.ErrTooMany) {
 		return r.all(ctx, now)
@@ -273,7 +270,7 @@ func (r *Replica) follow(ctx context.Context) error {
 	}
 	balances := have.Balances
 	if due(have.Balances, now, r.config.Balances) {
-		slow, cancel := context.WithTimeout(ctx, r.config.Patience)
+		slow, cancel := context.WithTimeout(ctx, r.config.Timeout)
 		defer cancel()
 		if err := r.copier.Balances(slow, have.Balances, now); err != nil {
 			return err
@@ -290,8 +287,8 @@ func (r *Replica) follow(ctx context.Context) error {
 }
 
 // changes copies what has changed, within a time.
-func (r *Replica) changes(ctx context.Context, since, now time.Time, patience time.Duration) (int, error) {
-	ctx, cancel := context.WithTimeout(ctx, patience)
+func (r *Replica) changes(ctx context.Context, since, now time.Time, timeout time.Duration) (int, error) {
+	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 	n, err := r.copier.Changes(ctx, since, now)
 	if n > 0 {
@@ -301,14 +298,14 @@ func (r *Replica) changes(ctx context.Context, since, now time.Time, patience ti
 	return n, err
 }
 
-// due says whether it is time again; also after the clock was set back.
+// due reports whether the interval has passed, or the clock was set back.
 func due(last, now time.Time, every time.Duration) bool {
 	return last.IsZero() || now.Sub(last) >= every || now.Before(last)
 }
 
 // all reads everything, and lets the store forget old notes.
 func (r *Replica) all(ctx context.Context, now time.Time) error {
-	slow, cancel := context.WithTimeout(ctx, r.config.Patience)
+	slow, cancel := context.WithTimeout(ctx, r.config.Timeout)
 	defer cancel()
 	if err := r.copier.All(slow, now); err != nil {
 		return err
@@ -343,7 +340,7 @@ func (r *Replica) confirm(ctx context.Context) error {
 // forget lets the store forget notes from before t, a few at a time.
 func (r *Replica) forget(ctx context.Context, t time.Time) error {
 	for {
-		quick, cancel := context.WithTimeout(ctx, r.config.QuickPatience)
+		quick, cancel := context.WithTimeout(ctx, r.config.QuickTimeout)
 		n, err := r.source.ForgetChanges(quick, t)
 		cancel()
 		if n == 0 || err != nil {
@@ -352,7 +349,7 @@ func (r *Replica) forget(ctx context.Context, t time.Time) error {
 	}
 }
 
-// count tells how it went, when that changes.
+// count records a refresh's result, and logs when that changes.
 func (r *Replica) count(err error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()

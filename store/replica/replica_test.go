@@ -90,19 +90,19 @@ func (w *world) open() *Replica {
 	return r
 }
 
-// guard is a store that is there, or not.
-type guard struct{ away bool }
+// guard simulates the store's availability.
+type guard struct{ unavailable bool }
 
-var errAway = errors.New("away")
+var errUnavailable = errors.New("away")
 
 func (g *guard) Do(ctx context.Context, ask func(context.Context) error) error {
-	if g.away {
-		return errAway
+	if g.unavailable {
+		return errUnavailable
 	}
 	return ask(ctx)
 }
 
-// everything is what a reader answers.
+// everything returns a reader's answers to all queries.
 func everything(t *testing.T, w *world, r Reads) []any {
 	t.Helper()
 	ctx := t.Context()
@@ -133,15 +133,15 @@ func everything(t *testing.T, w *world, r Reads) []any {
 	return list
 }
 
-// Without the store the copy gives the same answers, in this process and the next.
+// Without the store the replica gives the same answers, even after a restart.
 func TestReadsWithoutTheStore(t *testing.T) {
 	w := newWorld(t)
 	r := w.open()
 	g := &guard{}
 	reader := NewReader(w.source, r, g)
 	want := everything(t, w, reader)
-	g.away = true
-	if _, err := reader.ListCallRules(t.Context()); !errors.Is(err, ErrNoCopy) || !errors.Is(err, errAway) {
+	g.unavailable = true
+	if _, err := reader.ListCallRules(t.Context()); !errors.Is(err, ErrNoCopy) || !errors.Is(err, errUnavailable) {
 		t.Errorf("without a copy: %v", err)
 	}
 	w.must(r.Refresh(t.Context()))
@@ -169,8 +169,8 @@ func TestReadsWithoutTheStore(t *testing.T) {
 	}
 }
 
-// What the store says counts, also that something is gone of which there is a copy.
-func TestTheStoreCounts(t *testing.T) {
+// The store's answer overrides the replica's, even "not found".
+func TestTheStoreIsAuthoritative(t *testing.T) {
 	w := newWorld(t)
 	r := w.open()
 	w.must(r.Refresh(t.Context()))
@@ -186,15 +186,14 @@ func TestTheStoreCounts(t *testing.T) {
 	}
 }
 
-// While it runs, the copy follows; while the store is away it says how old it is;
-// then it follows again.
+// A running replica follows the store, reports its age during an outage, and then catches up.
 func TestRun(t *testing.T) {
 	w := newWorld(t)
 	r := w.open()
 	ctx, cancel := context.WithCancel(t.Context())
 	done := make(chan error)
 	go func() { done <- r.Run(ctx) }()
-	// until waits for what the next refreshes will bring.
+	// until waits for refreshes to satisfy a condition.
 	until := func(what string, ok func() bool) {
 		t.Helper()
 		for !ok() {
@@ -237,10 +236,10 @@ func TestRun(t *testing.T) {
 	}
 }
 
-// Everything is read once after a start, and then what has changed.
+// After a start there is one full refresh, and then incremental ones.
 func TestEverythingIsReadOnce(t *testing.T) {
 	w := newWorld(t)
-	for range 2 { // of what another run has read, nothing is known
+	for range 2 { // an earlier run's reads are unknown
 		r := w.open()
 		began := w.clock.Now()
 		for range 2 {
@@ -260,7 +259,7 @@ func TestManyChangesTakeTheirTime(t *testing.T) {
 	r := w.open()
 	w.must(r.Refresh(t.Context()))
 	w.must(w.source.CreateCallRule(t.Context(), store.CallRule{ID: store.NewRuleID(), Position: 2, Action: store.RuleRefuse}))
-	w.config.QuickPatience = time.Nanosecond
+	w.config.QuickTimeout = time.Nanosecond
 	r.config = w.config
 	w.must(r.Refresh(t.Context()))
 	if rules, err := r.copy.ListCallRules(t.Context()); len(rules) != 2 || err != nil || r.Stats().Followed == 0 {
@@ -268,8 +267,7 @@ func TestManyChangesTakeTheirTime(t *testing.T) {
 	}
 }
 
-// A network that swallows answers does not hold the copy up for as long as a reading of
-// everything may take.
+// A silent network does not stall the replica for the whole timeout of a full refresh.
 func TestSilentStore(t *testing.T) {
 	w := newWorld(t)
 	proxy := postgres.NewProxy(t, onPostgreSQL.Copy(t))
@@ -310,7 +308,7 @@ func TestCallbackPhonesAreReplicated(t *testing.T) {
 	w := newWorld(t)
 	r := w.open()
 	w.must(r.Refresh(t.Context()))
-	reader := NewReader(w.source, r, &guard{away: true})
+	reader := NewReader(w.source, r, &guard{unavailable: true})
 	for _, ungranted := range []bool{false, true} {
 		phone := store.CallbackPhone{Number: "49891234567", CustomerID: w.room.CustomerID, AccountID: w.room.AccountID,
 			CreatedAt: began, Ungranted: ungranted}
@@ -332,10 +330,10 @@ func TestTheAgeOfAnAnswer(t *testing.T) {
 	r := w.open()
 	w.must(r.Refresh(t.Context()))
 	w.clock.Advance(time.Minute)
-	for away, want := range map[bool]time.Duration{false: 0, true: time.Minute} {
+	for unavailable, want := range map[bool]time.Duration{false: 0, true: time.Minute} {
 		ctx, age := store.WithAge(t.Context())
-		if _, err := NewReader(w.source, r, &guard{away: away}).AccountsEndingCalls(ctx); err != nil || age() != want {
-			t.Errorf("database unavailable: %v; the answer is %v old, %v", away, age(), err)
+		if _, err := NewReader(w.source, r, &guard{unavailable: unavailable}).AccountsEndingCalls(ctx); err != nil || age() != want {
+			t.Errorf("database unavailable: %v; the answer is %v old, %v", unavailable, age(), err)
 		}
 	}
 }

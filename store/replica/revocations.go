@@ -21,7 +21,7 @@ const (
 // revocations are the revoked credentials, new passwords and blocks that the node knows of, and that the replica or the database may lack.
 type revocations struct {
 	mu sync.Mutex // of writers
-	// recent hold until the replica has them, because the database may go away before the next refresh.
+	// recent hold until the replica has them, because the database may fail before the next refresh.
 	recent *grantSet
 	// observed were read from the database, and their revisions have not arrived, as in a partition. So this node cannot replay them.
 	observed *grantSet

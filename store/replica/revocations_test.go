@@ -12,7 +12,7 @@ import (
 	"github.com/conclave-voice/conclave/store/revision"
 )
 
-// learning returns a refreshed replica that is told of the store's changes.
+// learning returns a refreshed replica that is notified of the store's changes.
 func (w *world) learning() *Replica {
 	r := w.open()
 	w.must(r.Refresh(w.Context()))
@@ -32,7 +32,7 @@ func (w *world) block(on bool) {
 	w.must(err)
 }
 
-// The database goes away before the next refresh, and then the node restarts.
+// The database fails before the next refresh, and then the node restarts.
 func TestRevocationsHoldBeforeTheReplicaHasThem(t *testing.T) {
 	w, ctx := newWorld(t), t.Context()
 	first := w.learning()
@@ -42,7 +42,7 @@ func TestRevocationsHoldBeforeTheReplicaHasThem(t *testing.T) {
 	w.block(true)
 	w.must(first.Close())
 	r := w.open()
-	reader := NewReader(w.source, r, &guard{away: true})
+	reader := NewReader(w.source, r, &guard{unavailable: true})
 	check := func(when string) {
 		_, token := reader.TokenByHash(ctx, w.token.Hash)
 		user, err := reader.SIPUser(ctx, "r", "ann")
@@ -67,7 +67,7 @@ func TestRevocationsHoldBeforeTheReplicaHasThem(t *testing.T) {
 func TestARevocationCanBeUndone(t *testing.T) {
 	w, ctx := newWorld(t), t.Context()
 	w.setPassword("0")
-	reader := NewReader(w.source, w.learning(), &guard{away: true})
+	reader := NewReader(w.source, w.learning(), &guard{unavailable: true})
 	w.block(true)
 	w.block(false)
 	if a, err := reader.Account(ctx, store.Scope{}, w.user.AccountID); err != nil || a.Blocked {
@@ -91,9 +91,9 @@ func TestATokenThatTheDatabaseHasRefusedStaysRefused(t *testing.T) {
 	r := w.open()
 	w.must(r.Refresh(t.Context()))
 	w.must(w.source.DeleteToken(t.Context(), w.token.ID))
-	for _, g.away = range []bool{false, true} {
+	for _, g.unavailable = range []bool{false, true} {
 		if _, err := NewReader(w.source, r, g).TokenByHash(t.Context(), w.token.Hash); !errors.Is(err, store.ErrNotFound) {
-			t.Errorf("away %v: %v", g.away, err)
+			t.Errorf("away %v: %v", g.unavailable, err)
 		}
 	}
 }
@@ -106,10 +106,10 @@ func TestARevocationOutlastsAnUnconfirmedRefresh(t *testing.T) {
 	r := w.learning()
 	w.must(w.source.DeleteToken(ctx, w.token.ID))
 	w.must(w.source.CreateToken(ctx, w.token))
-	doubt = errAway
+	doubt = errUnavailable
 	w.clock.Advance(time.Second)
 	refresh := r.Refresh(ctx)
-	_, err := NewReader(w.source, r, &guard{away: true}).TokenByHash(ctx, w.token.Hash)
+	_, err := NewReader(w.source, r, &guard{unavailable: true}).TokenByHash(ctx, w.token.Hash)
 	if !errors.Is(refresh, doubt) || !errors.Is(err, store.ErrNotFound) {
 		t.Errorf("the refresh: %v; the token: %v", refresh, err)
 	}

@@ -2,7 +2,7 @@ package revision
 
 import "slices"
 
-// Layout says how the rows of a table are merged.
+// Layout defines how the rows of a table are merged.
 type Layout struct {
 	Columns []string
 	// Volatile columns are changed by calls and sign-ins. A replay sets them only in a new row.

@@ -6,18 +6,18 @@ import (
 	"github.com/teambition/rrule-go"
 )
 
-// What calendars want of a schedule (RFC 5545). Times of a clock are local to the time zone.
+// iCalendar export (RFC 5545). Times are local to the schedule's zone.
 
 const localTime = "20060102T150405"
 
-// Event are the values of an event's properties.
+// Event has the property values of a calendar event.
 type Event struct {
-	Start, End string   // as a clock shows it
+	Start, End string   // local time
 	Rule       string   // RRULE; empty: it does not repeat
-	Except     []string // EXDATE, as a clock shows it
+	Except     []string // EXDATE, in local time
 }
 
-// Event is that of all conferences.
+// Event returns the calendar event for the whole series.
 func (s Schedule) Event() (Event, error) {
 	zone, err := ZoneNamed(s.Zone)
 	if err != nil {

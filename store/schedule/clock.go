@@ -8,13 +8,13 @@ import (
 	"github.com/conclave-voice/conclave/store/week"
 )
 
-// clockLayout is what a clock shows. Such a time is kept as if the clock were in UTC.
+// clockLayout is the format of local times, which are represented as if in UTC.
 const clockLayout = "2006-01-02T15:04"
 
-// instant is when a clock of the zone shows this. A time that is skipped when summer begins is taken by the
-// offset before the change, and of one that comes twice the first counts (RFC 5545, section 3.3.5).
+// instant converts a local time to an instant. A time skipped by DST uses the offset before the change, and a repeated one means its first
+// occurrence (RFC 5545, section 3.3.5).
 func instant(shown time.Time, zone *time.Location) time.Time {
-	const beyond = 24 * time.Hour // any change is nearer than that, and no other
+	const beyond = 24 * time.Hour // spans the relevant transition, and no other
 	_, before := shown.Add(-beyond).In(zone).Zone()
 	_, after := shown.Add(beyond).In(zone).Zone()
 	for _, offset := range []int{before, after} {
@@ -26,7 +26,7 @@ func instant(shown time.Time, zone *time.Location) time.Time {
 	return shown.Add(-time.Duration(before) * time.Second)
 }
 
-// clock is what a clock of the zone shows at an instant.
+// clock converts an instant to local time.
 func clock(at time.Time, zone *time.Location) time.Time {
 	at = at.In(zone)
 	return time.Date(at.Year(), at.Month(), at.Day(), at.Hour(), at.Minute(), at.Second(), 0, time.UTC)

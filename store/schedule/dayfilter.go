@@ -7,7 +7,7 @@ import (
 	"github.com/teambition/rrule-go"
 )
 
-// dayFilter tells which days match the BY parts of a rule, other than BYSETPOS (RFC 5545, section 3.3.10).
+// dayFilter selects the days that match the BY parts of a rule, other than BYSETPOS (RFC 5545, section 3.3.10).
 type dayFilter struct{ rrule.ROption }
 
 // newDayFilter lets the start name the day, if the rule names none.
@@ -46,7 +46,7 @@ func (f *dayFilter) matches(d day) bool {
 	return len(f.Byeaster) == 0 || slices.Contains(f.Byeaster, int(d-easter(d.midnight().Year())))
 }
 
-// isWeekday says whether the day is such as MO or, in monthly and yearly rules, such as 2MO or -1MO.
+// isWeekday reports whether the day matches a weekday such as MO or, in monthly and yearly rules, 2MO or -1MO.
 func (f *dayFilter) isWeekday(d day, w rrule.Weekday) bool {
 	switch {
 	case w.Day() != d.weekday():
@@ -59,10 +59,10 @@ func (f *dayFilter) isWeekday(d day, w rrule.Weekday) bool {
 	return d.inYear().inWeeks().is(w.N())
 }
 
-// place is how many of its kind come before something and after it.
+// place is a position, as the number of items before and after it.
 type place struct{ before, after int }
 
-// is says whether the place is the nth; negative numbers count from the end.
+// is reports whether the place is the nth; negative numbers count from the end.
 func (p place) is(n int) bool { return n == p.before+1 || n == -p.after-1 }
 
 func (p place) among(numbers []int) bool { return slices.ContainsFunc(numbers, p.is) }

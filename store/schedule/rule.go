@@ -25,8 +25,7 @@ const (
 	maxCount      = 10_000
 )
 
-// readRule reads how a conference repeats as people write it: a word, or a rule of iCalendar. The last day
-// is apart from the rule; zero: there is none.
+// readRule parses a typed recurrence: a word or an iCalendar rule. It returns the last day separately; zero: none.
 func readRule(text string, start time.Time, zone *time.Location) (rule string, last time.Time, err error) {
 	text = strings.Trim(strings.ToUpper(strings.Join(strings.Fields(text), "")), ";")
 	if word, known := words[text]; known || text == "" {

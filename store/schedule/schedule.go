@@ -5,18 +5,17 @@ import (
 	"time"
 )
 
-// Schedule is when the conferences of a room take place. The zero value: whenever somebody calls.
+// Schedule defines when a room's conferences take place. The zero value means at any time.
 type Schedule struct {
-	Start  string        `json:"start,omitempty"` // of the first, as the clock of Zone shows it: "2026-03-01T10:00"
+	Start  string        `json:"start,omitempty"` // of the first, local to Zone: "2026-03-01T10:00"
 	Zone   string        `json:"zone,omitempty"`  // an IANA name such as "Europe/Berlin"; empty: UTC
 	Length time.Duration `json:"length,omitempty"`
 	// Repeat is an RRULE without its name and its end, such as "FREQ=WEEKLY;BYDAY=MO"; empty: there is one
 	// conference.
 	Repeat string   `json:"repeat,omitempty"`
-	Until  string   `json:"until,omitempty"`  // the last date on which there may be one; empty: it goes on
+	Until  string   `json:"until,omitempty"`  // the last possible date; empty: no end
 	Except []string `json:"except,omitempty"` // dates on which there is none: "2026-12-24"
-	// Early is how long before the start callers may come in, and Warning how long before the end they are
-	// told of it; 0: they are not.
+	// Early is how long before the start callers may join, and Warning how long before the end they are warned; 0: no warning.
 	Early   time.Duration `json:"early,omitempty"`
 	Warning time.Duration `json:"warning,omitempty"`
 }
@@ -27,18 +26,17 @@ type Occurrence struct{ Start, End time.Time }
 // maxJoined is how many conferences without a pause count as one.
 const maxJoined = 1000
 
-// IsZero says whether callers may come in at any time.
+// IsZero reports whether callers may join at any time.
 func (s Schedule) IsZero() bool { return s.Start == "" }
 
-// Open says whether callers may come in, and when their conference ends; zero: never. Conferences between
-// which nobody has to leave are one.
+// Open reports whether callers may join, and when their conference ends; zero: never. Back-to-back conferences count as one.
 func (s Schedule) Open(now time.Time) (end time.Time, open bool) {
 	if s.IsZero() {
 		return time.Time{}, true
 	}
 	next, err := s.occurrences(now)
 	if err != nil {
-		return time.Time{}, true // a newer program may know it: rather too many callers than none
+		return time.Time{}, true // fail open: a newer release may have written it
 	}
 	reach := now
 	for range maxJoined {
@@ -53,7 +51,7 @@ func (s Schedule) Open(now time.Time) (end time.Time, open bool) {
 	return end, !end.IsZero()
 }
 
-// Next is the first conference that begins after now; false: there is none.
+// Next returns the first conference that begins after now, if any.
 func (s Schedule) Next(now time.Time) (Occurrence, bool) {
 	for _, o := range s.After(now, 1) {
 		return o, true
@@ -61,7 +59,7 @@ func (s Schedule) Next(now time.Time) (Occurrence, bool) {
 	return Occurrence{}, false
 }
 
-// After lists the conferences that begin after now, most at most.
+// After returns up to most conferences that begin after now.
 func (s Schedule) After(now time.Time, most int) []Occurrence {
 	next, err := s.occurrences(now)
 	if err != nil {
@@ -80,7 +78,7 @@ func (s Schedule) After(now time.Time, most int) []Occurrence {
 	return list
 }
 
-// occurrences returns one after the other, until more is false. Most of those that are over by now are left out.
+// occurrences returns an iterator, which skips most of the occurrences that are over by now.
 func (s Schedule) occurrences(now time.Time) (next func() (o Occurrence, more bool), err error) {
 	zone, err := ZoneNamed(s.Zone)
 	if err != nil {

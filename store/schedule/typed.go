@@ -8,8 +8,7 @@ import (
 	"time"
 )
 
-// Dates are understood as people type them, in English, German and Spanish. What could be two dates, such as
-// 3/4/2026, is asked back about.
+// Typed dates are parsed in English, German and Spanish. Ambiguous ones, such as 3/4/2026, are refused.
 
 // forms are the ways to write a date, each with the parts that it has in order.
 var forms = []struct {
@@ -87,7 +86,7 @@ func readDate(text string) (date time.Time, rest string, err error) {
 	return date, "", fmt.Errorf("%q has no date with its year; write it like 2026-03-31", text)
 }
 
-// dayAndMonth tells which is which, if only one can be.
+// dayAndMonth identifies the day and the month, if they are unambiguous.
 func dayAndMonth(first, second string, year int) (day, month int, err error) {
 	a, _ := strconv.Atoi(first) // the pattern has digits only
 	b, _ := strconv.Atoi(second)

@@ -7,7 +7,7 @@ import (
 	"time"
 )
 
-// What a schedule may have.
+// Limits of a schedule.
 const (
 	maxLength  = 7 * 24 * time.Hour
 	maxEarly   = 24 * time.Hour
@@ -17,8 +17,7 @@ const (
 	checkedYears = 100
 )
 
-// Read returns a schedule whose fields are as people type them in the form that is kept, or says what is
-// wrong.
+// Read converts a schedule's typed fields to their stored form.
 func (s Schedule) Read() (Schedule, error) {
 	if s.Start == "" {
 		return Schedule{}, nil
@@ -71,7 +70,7 @@ func readDay(text string) (time.Time, error) {
 	return day, err
 }
 
-// Validate says what is wrong with a schedule as it is kept, or nil.
+// Validate checks a schedule in its stored form.
 func (s Schedule) Validate() error {
 	if s.IsZero() {
 		return nil
@@ -91,7 +90,7 @@ func (s Schedule) Validate() error {
 	return s.validateDays()
 }
 
-// validateDays looks at the days on which the conferences are.
+// validateDays checks the days of the conferences.
 func (s Schedule) validateDays() error {
 	start, err := time.Parse(clockLayout, s.Start)
 	if err != nil {

@@ -9,7 +9,7 @@ import (
 	"time"
 )
 
-// DayOrder says how a date such as 03/04/2027 is read. The zero value refuses it.
+// DayOrder selects how a date such as 03/04/2027 is read. The zero value refuses it.
 type DayOrder string
 
 // The orders, as users name them.
@@ -26,7 +26,7 @@ type Dates struct {
 
 var numericDate = regexp.MustCompile(`\b(\d{1,2})([./-]) ?(\d{1,2})[./-] ?(?:\d{4}|\d\d)\b`)
 
-// DatesOf looks at the dates in some columns of a table. Unless the order is stated, a date such as 15/01/2027 settles it.
+// DatesOf infers the date format of some columns. Unless the order is stated, a date such as 15/01/2027 settles it.
 func DatesOf(t Table, stated DayOrder, columns ...int) Dates {
 	d := Dates{order: stated, since1904: len(t.Rows) > 0 && t.Rows[0].Since1904}
 	if stated != "" {

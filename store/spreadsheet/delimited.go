@@ -21,7 +21,7 @@ func readDelimited(text string, b *budget) ([]Table, error) {
 	}
 	separators := likelySeparators(text)
 	if said, _, found := strings.Cut(text, "\n"); found && len(said) == len("sep=;") && strings.HasPrefix(said, "sep=") {
-		text, separators = text[len(said):], []rune(said[4:]) // the line break stays, for the numbers of rows
+		text, separators = text[len(said):], []rune(said[4:]) // keep the line break, to preserve row numbers
 	}
 	var tables []Table
 	for i, separator := range separators {

@@ -10,5 +10,5 @@
 // that is still ambiguous.
 //
 // Spreadsheets reinterpret texts: 0049 as a number, 1-2 as a date, =1+2 as a formula. [NewWorkbook] makes cells that
-// are text. CSV cannot say that, so [Kept] puts an apostrophe before such texts, and [Plain] removes it.
+// are text. CSV cannot say that, so [Escape] puts an apostrophe before such texts, and [Unescape] removes it.
 package spreadsheet

@@ -29,7 +29,7 @@ func textOf(file []byte, encoding string) (string, error) {
 // western is the old encoding that is likeliest.
 const western = "windows-1252"
 
-// oldText reads a text of an old code page, of which the file does not say which it is.
+// oldText decodes text in a legacy code page, which the file does not declare.
 func oldText(file []byte, encoding string) (string, error) {
 	if encoding == "" {
 		line, word := strange(file)
@@ -52,8 +52,8 @@ func oldText(file []byte, encoding string) (string, error) {
 func strange(file []byte) (line int, word []byte) {
 	at := 0
 	for at < len(file) {
-		letter, size := utf8.DecodeRune(file[at:])
-		if letter == utf8.RuneError && size == 1 {
+		char, size := utf8.DecodeRune(file[at:])
+		if char == utf8.RuneError && size == 1 {
 			break
 		}
 		at += size

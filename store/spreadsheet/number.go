@@ -21,7 +21,7 @@ type Numbers struct {
 	semicolons   bool // separate the columns, as they do where decimals follow a comma
 }
 
-// NumbersOf looks at the numbers in some columns of a table.
+// NumbersOf infers the number format of some columns.
 func NumbersOf(t Table, columns ...int) Numbers {
 	n := Numbers{semicolons: t.Separator == ';'}
 	for _, row := range t.Rows {

@@ -19,17 +19,17 @@ func TestTextsAreKept(t *testing.T) {
 		"1.10": "'1.10", "2E5": "'2E5", "Mar 1": "'Mar 1", "12 Dez": "'12 Dez", "May": "May", "3rd floor": "3rd floor", "=1+2": "'=1+2", "@x": "'@x", "'t": "''t",
 		"a;=1": "a;'=1", "true": "'true", "9:30": "'9:30",
 	} {
-		if got := Kept(text); got != want || Plain(got) != text {
-			t.Errorf("%q is written %q and read %q, want %q", text, got, Plain(got), want)
+		if got := Escape(text); got != want || Unescape(got) != text {
+			t.Errorf("%q is written %q and read %q, want %q", text, got, Unescape(got), want)
 		}
 	}
-	if got := Plain("'Til Tuesday"); got != "'Til Tuesday" {
+	if got := Unescape("'Til Tuesday"); got != "'Til Tuesday" {
 		t.Errorf("an apostrophe of its own: %q", got)
 	}
 	rapid.Check(t, func(t *rapid.T) {
 		text := rapid.StringOf(rapid.RuneFrom([]rune("a0'=+-@;\"\t 1e.,＝"))).Draw(t, "text")
-		if got := Plain(Kept(text)); got != text {
-			t.Errorf("%q is written %q and read %q", text, Kept(text), got)
+		if got := Unescape(Escape(text)); got != text {
+			t.Errorf("%q is written %q and read %q", text, Escape(text), got)
 		}
 	})
 }

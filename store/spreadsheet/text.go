@@ -6,11 +6,11 @@ import (
 )
 
 const (
-	// formulaStarts have a spreadsheet run a cell; the wide ones do in East Asian versions.
+	// formulaStarts begin a formula; the full-width ones do so in East Asian versions.
 	formulaStarts = "=+-@\t\r\n＝＋－＠"
 	// cellEnds end a cell in some countries, even though CSV has commas.
 	cellEnds = ";\t\r\n"
-	// mark has a spreadsheet leave a text alone.
+	// mark makes a spreadsheet treat a cell as text.
 	mark = '\''
 )
 
@@ -18,10 +18,9 @@ var (
 	// plainNumber is a telephone number or an amount. A spreadsheet shows it as a number at
 	// worst, and programs read it.
 	plainNumber = regexp.MustCompile(`^[+-]?[0-9]+(\.[0-9]+)?$`)
-	// sameNumber is one that a spreadsheet shows, and saves, as it is: without a zero before it, and not so
-	// long that it is rounded.
+	// sameNumber matches numbers that a spreadsheet preserves: without a leading zero, and too short to be rounded.
 	sameNumber = regexp.MustCompile(`^(0|[1-9][0-9]{0,10})$`)
-	// likeNumber is what spreadsheets make numbers, times and days of.
+	// likeNumber matches text that spreadsheets convert to numbers, times or dates.
 	likeNumber = regexp.MustCompile(`(?i)^(\(?[+-]?[0-9][0-9 .,:/'’()%-]*(e[+-]?[0-9]+)?( ?[ap]m?)?` +
 		`|[0-9]{1,4}[ .-]*(jan|feb|mar|m[aä]r|apr|ma[yi]|jun|jul|aug|sep|o[ck]t|nov|de[cz])[a-z]*([ .-]*[0-9]{1,4})?` +
 		`|(jan|feb|mar|m[aä]r|apr|ma[yi]|jun|jul|aug|sep|o[ck]t|nov|de[cz])[a-z]*[ .-]*[0-9]{1,4}|true|false|wahr|falsch|vrai|faux)$`)
@@ -36,58 +35,58 @@ func Guarded(cell string) string {
 	return guard(cell, formulaStarts)
 }
 
-// Kept is a text for a cell of CSV that comes back from a spreadsheet: guarded, and with an apostrophe also
-// where a spreadsheet would make a number or a day of it.
-func Kept(text string) string {
+// Escape makes a CSV cell survive a round trip through a spreadsheet. It is Guarded, plus an apostrophe before text that would become a
+// number or a date.
+func Escape(text string) string {
 	if guarded := guard(text, formulaStarts+string(mark)); guarded != text || sameNumber.MatchString(text) || !likeNumber.MatchString(text) {
 		return guarded
 	}
 	return string(mark) + text
 }
 
-// Plain is the text that Kept was given, and any other text as it is.
-func Plain(cell string) string {
+// Unescape undoes Escape, and leaves other text unchanged.
+func Unescape(cell string) string {
 	if rest, found := strings.CutPrefix(cell, string(mark)); found && likeNumber.MatchString(rest) {
 		return rest
 	}
 	var out strings.Builder
 	begins, marked := true, false
-	for i, letter := range cell {
-		if begins && !marked && letter == mark && startsWithAny(cell[i+1:], formulaStarts+string(mark)) {
+	for i, char := range cell {
+		if begins && !marked && char == mark && startsWithAny(cell[i+1:], formulaStarts+string(mark)) {
 			marked = true
 			continue
 		}
-		out.WriteRune(letter)
-		begins, marked = goesOn(begins, letter), false
+		out.WriteRune(char)
+		begins, marked = cellMayBegin(begins, char), false
 	}
 	return out.String()
 }
 
-func startsWithAny(text, letters string) bool {
-	for _, letter := range text {
-		return strings.ContainsRune(letters, letter)
+func startsWithAny(text, chars string) bool {
+	for _, char := range text {
+		return strings.ContainsRune(chars, char)
 	}
 	return false
 }
 
-// goesOn says whether a cell may begin behind a letter.
-func goesOn(begins bool, letter rune) bool {
-	return strings.ContainsRune(cellEnds, letter) || begins && letter == '"'
+// cellMayBegin reports whether a cell may begin after char.
+func cellMayBegin(begins bool, char rune) bool {
+	return strings.ContainsRune(cellEnds, char) || begins && char == '"'
 }
 
-// guard puts an apostrophe before each of the letters that stands where a cell may begin.
-func guard(cell, letters string) string {
-	if !strings.ContainsAny(cell, letters) {
+// guard puts an apostrophe before each of chars that is where a cell may begin.
+func guard(cell, chars string) string {
+	if !strings.ContainsAny(cell, chars) {
 		return cell
 	}
 	var out strings.Builder
 	begins := true
-	for _, letter := range cell {
-		if begins && strings.ContainsRune(letters, letter) {
+	for _, char := range cell {
+		if begins && strings.ContainsRune(chars, char) {
 			out.WriteRune(mark)
 		}
-		out.WriteRune(letter)
-		begins = goesOn(begins, letter)
+		out.WriteRune(char)
+		begins = cellMayBegin(begins, char)
 	}
 	return out.String()
 }

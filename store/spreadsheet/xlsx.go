@@ -185,14 +185,14 @@ func (b *book) readSharedStrings(part string) error {
 	})
 }
 
-// escapedLetter is how workbooks store control characters (ECMA-376 Part 1, 22.9.2.19).
-var escapedLetter = regexp.MustCompile(`_x00[0-9A-Fa-f]{2}_`)
+// escapedChar is how workbooks store control characters (ECMA-376 Part 1, 22.9.2.19).
+var escapedChar = regexp.MustCompile(`_x00[0-9A-Fa-f]{2}_`)
 
 func cellText(stored string) string {
 	if strings.Contains(stored, "_x00") {
-		stored = escapedLetter.ReplaceAllStringFunc(stored, func(escape string) string {
-			letter, _ := strconv.ParseUint(escape[2:6], 16, 8)
-			return string(rune(letter))
+		stored = escapedChar.ReplaceAllStringFunc(stored, func(escape string) string {
+			char, _ := strconv.ParseUint(escape[2:6], 16, 8)
+			return string(rune(char))
 		})
 	}
 	return tidy(stored)

@@ -23,7 +23,7 @@ type xmlScanner struct {
 
 func newXMLScanner(r io.Reader) *xmlScanner {
 	tokens := bufio.NewScanner(r)
-	tokens.Buffer(nil, 4*maxRowText) // entities are longer than their letters
+	tokens.Buffer(nil, 4*maxRowText) // entities are longer than their characters
 	tokens.Split(splitXML)
 	return &xmlScanner{tokens: tokens}
 }

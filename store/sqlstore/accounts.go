@@ -40,7 +40,7 @@ func usableTariff(id store.TariffID, t store.Tariff, found bool, currency string
 	return fits("tariff", string(id), t.Name, t.Currency, found, currency)
 }
 
-// fits says whether what was looked for is there, and in the currency.
+// fits returns an error unless the object was found and has the currency.
 func fits(kind, id, name, has string, found bool, currency string) error {
 	switch {
 	case !found:

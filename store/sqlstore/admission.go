@@ -17,7 +17,7 @@ import (
 // them, and only then locks the accounts, for one statement that reserves the money and checks the limits. It also reads what each
 // account has left, so if a check fails, the stays that do not fit are known without a further round trip.
 
-// limitTerms are what an account's limits depend on. The stays of an account in one batch have the same.
+// limitTerms are the inputs of an account's limits. Its stays in one batch share them.
 type limitTerms struct {
 	places    int
 	extra     store.Service // empty unless it is an extra service
@@ -67,7 +67,7 @@ func (s *Store) admit(ctx context.Context, batch []*admission, answer func(*admi
 		err := s.pipelined(ctx, "admission", func(r runner) error {
 			p := s.newPipeline()
 			openConferencesOf(p, batch)
-			found := readStanding(p, batch)
+			found := readAdmissionState(p, batch)
 			reserveFirstShares(p, batch)
 			err := r.run(ctx, p)
 			if !errors.Is(err, errGuard) {
@@ -109,7 +109,7 @@ func openConferencesOf(p *pipeline, batch []*admission) {
 	raiseEpochs(p, sorted, nil)
 	supersede(p, sorted)
 	insertConferences(p, inSuccession(sorted, nil))
-	// One that was closed because its node seemed lost goes on, for only that node lets somebody in.
+	// Reopen a conference that was closed because its node seemed lost: only that node admits participants.
 	p.each("id", conferencesOf(batch), `UPDATE conference SET ended_at = 0, end_reason = ''
 		WHERE id IN (SELECT id FROM v) AND ended_at <> 0 AND end_reason = 'node-failure'
 		AND (kind <> 'main' OR epoch >= (SELECT epoch FROM room_epoch WHERE room_epoch.room_id = conference.room_id))`)
@@ -183,16 +183,16 @@ func reserveFirstShares(p *pipeline, batch []*admission) {
 		FROM v WHERE account.id = v.account_id AND account.id IN (SELECT account_id FROM v) AND `+left.cover("0", "0"))
 }
 
-// standing is what the database has said about the stays of a batch.
-type standing struct {
+// admissionState is the database's state for the stays of a batch.
+type admissionState struct {
 	begun   map[store.ParticipantID]bool
 	closed  map[store.ConferenceID]error // nil for an open conference
 	left    map[store.AccountID]store.Allowance
 	holders map[store.AccountID][]store.LeaseHolder
 }
 
-func readStanding(p *pipeline, batch []*admission) standing {
-	s := standing{map[store.ParticipantID]bool{}, map[store.ConferenceID]error{}, map[store.AccountID]store.Allowance{},
+func readAdmissionState(p *pipeline, batch []*admission) admissionState {
+	s := admissionState{map[store.ParticipantID]bool{}, map[store.ConferenceID]error{}, map[store.AccountID]store.Allowance{},
 		map[store.AccountID][]store.LeaseHolder{}}
 	var stays []store.ParticipantID
 	for _, a := range batch {
@@ -239,7 +239,7 @@ func closedBy(ended bool, reason string) error {
 
 // sort returns the answers to the admissions that need no write, and those that fit together. One that fits only by itself is in
 // neither: its refusal would rest on stays that may never begin.
-func (s standing) sort(batch []*admission) (decided map[*admission]error, fitting []*admission) {
+func (s admissionState) sort(batch []*admission) (decided map[*admission]error, fitting []*admission) {
 	decided, rest := map[*admission]error{}, maps.Clone(s.left)
 	for _, a := range batch {
 		account := a.stay.AccountID
@@ -256,7 +256,7 @@ func (s standing) sort(batch []*admission) (decided map[*admission]error, fittin
 	return decided, fitting
 }
 
-func (s standing) refusal(a *admission) error {
+func (s admissionState) refusal(a *admission) error {
 	left, exists := s.left[a.stay.AccountID]
 	closed, known := s.closed[a.stay.ConferenceID]
 	switch {

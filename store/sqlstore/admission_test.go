@@ -15,7 +15,7 @@ import (
 	"github.com/conclave-voice/conclave/store/money"
 )
 
-// queued runs begin for each index, and lets the store's admissions go on only when all of them wait.
+// queued runs begin for each index, and holds the store's admissions until all are queued.
 func queued(s *Store, n int, begin func(i int)) {
 	q := &s.admissions
 	q.mu.Lock()

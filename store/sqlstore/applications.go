@@ -30,7 +30,7 @@ func (s *Store) PutApplication(ctx context.Context, p store.Program) error {
 	return s.transact(ctx, "put application "+p.Name, func(q tx) error {
 		q.watch(ctx, applications, "id", p.ID)
 		q.watch(ctx, applications, "account_id", p.AccountID)
-		if err := there(ctx, q, accounts, p.AccountID); err != nil {
+		if err := requireExisting(ctx, q, accounts, p.AccountID); err != nil {
 			return err
 		}
 		old, err := was(ctx, q, scanApplication, "SELECT "+applicationColumns+" FROM application WHERE id = $1", p.ID)
@@ -50,14 +50,14 @@ func (s *Store) PutApplication(ctx context.Context, p store.Program) error {
 				return err
 			}
 		}
-		if err := enter(ctx, q, old, p); err != nil {
+		if err := auditChange(ctx, q, old, p); err != nil {
 			return err
 		}
 		return changed(ctx, q, applications, p.ID)
 	})
 }
 
-// takePhones leaves an application the only one for its account's telephones.
+// takePhones makes an application the only one for its account's phones.
 func takePhones(ctx context.Context, q tx, p store.Program) error {
 	others, err := rows(ctx, q, scanName, "UPDATE application SET phones = 0 WHERE account_id = $1 AND phones = 1 AND id <> $2 RETURNING id", p.AccountID, p.ID)
 	for _, id := range others {
@@ -116,7 +116,7 @@ func (s *Store) DeleteApplication(ctx context.Context, sc store.Scope, id store.
 		if _, err := q.ExecContext(ctx, "DELETE FROM application WHERE id = $1", id); err != nil {
 			return err
 		}
-		if err := enter(ctx, q, old, nil); err != nil {
+		if err := auditChange(ctx, q, old, nil); err != nil {
 			return err
 		}
 		return changed(ctx, q, applications, id)

@@ -7,12 +7,11 @@ import (
 	"github.com/conclave-voice/conclave/store/money"
 )
 
-// mostWrong is how many discrepancies of each kind are told.
-const mostWrong = 1000
+// maxDiscrepancies bounds the reported discrepancies of each kind.
+const maxDiscrepancies = 1000
 
-// checks find what does not add up, by name (store.Discrepancy). Each tells the account, the record,
-// what the row says, and what it comes to. An entry of the kind adjustment that has a record is a
-// correction of that (keptKind). PostgreSQL adds integers up to a NUMERIC, so the sums are cast.
+// checks find discrepancies, by name (store.Discrepancy). Each selects the account, the record, and the stored and expected values. An
+// adjustment with a record is a correction (storedKind). Sums are cast, because PostgreSQL sums integers as NUMERIC.
 var checks = []struct{ what, statement string }{
 	{"balance", `SELECT account.id, '', balance, CAST(COALESCE(total, 0) AS BIGINT) FROM account
 		LEFT JOIN (SELECT account_id, SUM(amount) AS total FROM ledger_entry GROUP BY account_id) AS entries ON account_id = account.id
@@ -53,8 +52,7 @@ var checks = []struct{ what, statement string }{
 		ORDER BY xdr.id LIMIT $1`},
 }
 
-// Audit adds up in the database. Each sum and what it is compared with are read by one
-// statement, hence of one instant, whatever goes on meanwhile.
+// Audit reconciles in the database. Each comparison is one statement, so it is consistent under concurrent writes.
 func (s *Store) Audit(ctx context.Context) (a store.Audit, err error) {
 	err = s.report(ctx, "audit the ledgers", func(q querier) error {
 		a = store.Audit{}
@@ -66,7 +64,7 @@ func (s *Store) Audit(ctx context.Context) (a store.Audit, err error) {
 				d.What = check.what
 				err = r.Scan(&d.Account, &d.Record, &d.Says, &d.Sum)
 				return d, err
-			}, check.statement, mostWrong)
+			}, check.statement, maxDiscrepancies)
 			if err != nil {
 				return err
 			}

@@ -11,8 +11,8 @@ import (
 	"github.com/conclave-voice/conclave/store/money"
 )
 
-// BenchmarkStay begins a stay and settles it: two transactions. In "one account" all
-// stays change one row. SQLite's file is on a disk, for that is what one waits for.
+// BenchmarkStay begins a stay and settles it: two transactions. In "one account" all stays change one row. SQLite's file is on a disk,
+// because that dominates the latency.
 func BenchmarkStay(b *testing.B) {
 	for name, dsn := range empty {
 		for _, accounts := range []int{1, 64} {
@@ -79,7 +79,7 @@ func BenchmarkCrowd(b *testing.B) {
 	}
 }
 
-// BenchmarkRoomByCode is what each caller waits for after the last digit.
+// BenchmarkRoomByCode measures the lookup after a caller's last digit.
 func BenchmarkRoomByCode(b *testing.B) {
 	for name, dsn := range empty {
 		b.Run(name, func(b *testing.B) {
@@ -93,8 +93,7 @@ func BenchmarkRoomByCode(b *testing.B) {
 	}
 }
 
-// BenchmarkBacklog delivers stays that began and ended while the database was away, one
-// record at a time or a batch.
+// BenchmarkBacklog delivers the stays of an outage, singly or as a batch.
 func BenchmarkBacklog(b *testing.B) {
 	for name, dsn := range empty {
 		for _, stays := range []int{1, 10, 50} {
@@ -113,7 +112,7 @@ func BenchmarkBacklog(b *testing.B) {
 	}
 }
 
-// deliver tells of so many stays; of one, record by record.
+// deliver delivers a number of stays; a single one goes record by record.
 func deliver(b *testing.B, w *world, stays int) error {
 	var all store.Batch
 	for range stays {

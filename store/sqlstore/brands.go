@@ -47,7 +47,7 @@ func (s *Store) EditBrand(ctx context.Context, c store.CustomerID, e store.Brand
 	err = s.transact(ctx, "edit the branding", func(q tx) error {
 		q.watch(ctx, brands, "customer_id", c)
 		q.watch(ctx, "brand_logo", "customer_id", c)
-		if err := there(ctx, q, customers, c); err != nil {
+		if err := requireExisting(ctx, q, customers, c); err != nil {
 			return err
 		}
 		stored, err := rows(ctx, q, scanBrand, brandQuery, c)
@@ -67,7 +67,7 @@ func (s *Store) EditBrand(ctx context.Context, c store.CustomerID, e store.Brand
 				return err
 			}
 		}
-		if err := enter(ctx, q, old, b); err != nil {
+		if err := auditChange(ctx, q, old, b); err != nil {
 			return err
 		}
 		return changed(ctx, q, brands, c)

@@ -11,7 +11,7 @@ import (
 
 const callbackColumns = "number, customer_id, account_id, leads_to, pin, created_at"
 
-// Granted telephones are in callback_phone, whose key is the number, and the others in customer_callback_phone.
+// Granted phones are in callback_phone, whose key is the number, and the others in customer_callback_phone.
 const selectCallbacks = "SELECT " + callbackColumns + ", ungranted FROM (" +
 	"SELECT " + callbackColumns + ", 0 AS ungranted FROM callback_phone UNION ALL " +
 	"SELECT " + callbackColumns + ", 1 FROM customer_callback_phone) AS phone"
@@ -35,7 +35,7 @@ func (s *Store) PutCallbackPhone(ctx context.Context, p store.CallbackPhone) err
 	return s.transact(ctx, "put callback "+p.Number, func(q tx) error {
 		q.watch(ctx, callbacks, "number", p.Number)
 		q.watch(ctx, "customer_callback_phone", "number", p.Number)
-		if err := there(ctx, q, accounts, p.AccountID); err != nil {
+		if err := requireExisting(ctx, q, accounts, p.AccountID); err != nil {
 			return err
 		}
 		query, args := callbackQuery(store.Scope{CustomerID: p.CustomerID}, p.Number)
@@ -61,15 +61,15 @@ func (s *Store) PutCallbackPhone(ctx context.Context, p store.CallbackPhone) err
 		if err != nil {
 			return err
 		}
-		if err := enter(ctx, q, old, next); err != nil {
+		if err := auditChange(ctx, q, old, next); err != nil {
 			return err
 		}
 		return changed(ctx, q, callbacks, p.Number)
 	})
 }
 
-// deleteCallback removes a customer's entry. It looks into both tables, for a node of the release before grants a number
-// without knowing that the customer has listed it.
+// deleteCallback removes a customer's entry from both tables, because the previous release grants a number without knowing that the
+// customer has listed it.
 func deleteCallback(ctx context.Context, q tx, p store.CallbackPhone) error {
 	for _, table := range []string{"callback_phone", "customer_callback_phone"} {
 		if _, err := q.ExecContext(ctx, "DELETE FROM "+table+" WHERE number = $1 AND customer_id = $2", p.Number, p.CustomerID); err != nil {
@@ -146,7 +146,7 @@ func (s *Store) DeleteCallbackPhone(ctx context.Context, sc store.Scope, number 
 		if err := deleteCallback(ctx, q, old); err != nil {
 			return err
 		}
-		if err := enter(ctx, q, old, nil); err != nil {
+		if err := auditChange(ctx, q, old, nil); err != nil {
 			return err
 		}
 		return changed(ctx, q, callbacks, number)

@@ -52,7 +52,7 @@ func (s *Store) DeleteCallLink(ctx context.Context, c store.CustomerID, id store
 		if err != nil {
 			return q.gone(err)
 		}
-		if err := enter(ctx, q, old, nil); err != nil {
+		if err := auditChange(ctx, q, old, nil); err != nil {
 			return err
 		}
 		return changed(ctx, q, callLinks, id)

@@ -20,7 +20,7 @@ func (s *Store) PutCall(ctx context.Context, c store.Call) error {
 	return s.deliver(ctx, "record call "+string(c.ID), store.Batch{Calls: []store.Call{c}})
 }
 
-// latest is what remains of each call: a statement changes a row once.
+// latest returns the final state of each call, because a statement may change a row only once.
 func latest(calls []store.Call) []store.Call {
 	var kept []store.Call
 	place := map[store.CallID]int{}

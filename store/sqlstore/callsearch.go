@@ -11,20 +11,19 @@ import (
 )
 
 const (
-	// numberEnd is how many characters of a number's end have an index: enough for few numbers to share
-	// them, and no more than there are without an area code.
+	// numberEnd is the length of the indexed suffix of numbers: selective, but no longer than a number without its area code.
 	numberEnd = 7
-	// mostLooked is how many calls, or a few more, a search looks at before it returns with what it has.
-	mostLooked = 100_000
+	// maxScanned is roughly how many calls a search scans before it returns a partial result.
+	maxScanned = 100_000
 )
 
-// callSearch goes through calls in the order of the list. There may be several ways to those that it looks
-// at, each of which has an index in that order; those that pass all tests are found.
+// callSearch scans calls in list order, and finds those that pass all tests. It may use several access paths, each with an index in that
+// order.
 type callSearch struct {
 	store  *Store
 	scope  store.Scope
 	filter store.CallFilter
-	ways   []test
+	paths  []test
 	tests  []test
 	newest bool
 	limit  int
@@ -50,7 +49,7 @@ func (s *Store) SearchCalls(ctx context.Context, sc store.Scope, f store.CallFil
 	if err != nil {
 		return nil, "", fmt.Errorf("search calls: %w", err)
 	}
-	var from store.Call // behind which the page begins
+	var from store.Call // the page begins after it
 	if p.After != "" {
 		at, err := placeOf(ctx, s, "search calls", "call", "started_at", sc, p.After)
 		if err != nil {
@@ -62,7 +61,7 @@ func (s *Store) SearchCalls(ctx context.Context, sc store.Scope, f store.CallFil
 		}
 	}
 	look := callSearch{store: s, scope: sc, filter: f, newest: p.Newest, limit: limit}
-	// A customer has fewer calls than its numbers may have: they are all looked through.
+	// A customer has fewer calls than its numbers may have, so all its calls are scanned.
 	if len(f.Number) > 0 && len(f.Number[0]) >= numberEnd && sc.CustomerID == "" && f.Room == "" {
 		whole := look
 		whole.byNumberEnd()
@@ -87,20 +86,20 @@ func (s *Store) SearchCalls(ctx context.Context, sc store.Scope, f store.CallFil
 	return look.from(ctx, from)
 }
 
-// byNumberEnd finds numbers that end as the filter says.
+// byNumberEnd searches by number suffix.
 func (c *callSearch) byNumberEnd() {
 	end := c.filter.Number[0]
 	end = end[len(end)-numberEnd:]
 	var either test
 	for _, column := range []string{"from_user", "to_user"} {
-		c.ways = append(c.ways, test{fmt.Sprintf("substr(%s, length(%[1]s) - %d) = ?", column, numberEnd-1), []any{end}})
+		c.paths = append(c.paths, test{fmt.Sprintf("substr(%s, length(%[1]s) - %d) = ?", column, numberEnd-1), []any{end}})
 		either.or(column, "%", c.filter.Number, "")
 	}
 	c.tests = append(c.tests, either)
 	c.test(len(c.filter.Causes) > 0)
 }
 
-// byRest looks through the calls of a room, or those that ended in some ways, or all.
+// byRest scans by room, by cause, or all calls.
 func (c *callSearch) byRest() {
 	if len(c.filter.Number) > 0 {
 		var either test
@@ -116,18 +115,19 @@ func (c *callSearch) byRest() {
 	byCause := len(c.filter.Causes) > 0 && c.scope.CustomerID == "" && c.filter.Room == ""
 	switch {
 	case c.filter.Room != "":
-		c.ways = []test{{"id IN (SELECT call_id FROM participant WHERE conference_id IN (SELECT id FROM conference WHERE room_id = ?))", []any{c.filter.Room}}}
+		c.paths = []test{{"id IN (SELECT call_id FROM participant WHERE conference_id IN (SELECT id FROM conference WHERE room_id = ?))",
+			[]any{c.filter.Room}}}
 	case byCause:
 		for _, cause := range c.filter.Causes {
-			c.ways = append(c.ways, test{"cause = ?", []any{cause}})
+			c.paths = append(c.paths, test{"cause = ?", []any{cause}})
 		}
 	default:
-		c.ways = []test{{}}
+		c.paths = []test{{}}
 	}
 	c.test(len(c.filter.Causes) > 0 && !byCause)
 }
 
-// numberColumns returns expressions for the numbers that the reader may see, so that a search tells it no withheld one.
+// numberColumns returns expressions for the numbers that the reader may see, so that a search leaks no withheld one.
 func (c *callSearch) numberColumns() []string {
 	if c.filter.ByOperator || c.scope.ShownNumber("", true) == "" {
 		return []string{"from_user", "to_user"}
@@ -136,7 +136,7 @@ func (c *callSearch) numberColumns() []string {
 	return []string{fmt.Sprintf(shown, "in", "from_user"), fmt.Sprintf(shown, "out", "to_user")}
 }
 
-// or adds that a column is like one of some texts. What LIKE takes for a sign of its own stands for any character.
+// or adds the alternative that a column is LIKE one of texts. Metacharacters of LIKE in them match any character.
 func (t *test) or(column, before string, texts []string, behind string) {
 	for _, text := range texts {
 		if t.text != "" {
@@ -147,7 +147,7 @@ func (t *test) or(column, before string, texts []string, behind string) {
 	}
 }
 
-// test adds what is left of the filter.
+// test adds the rest of the filter.
 func (c *callSearch) test(causes bool) {
 	if causes {
 		t := test{text: "cause IN (?" + strings.Repeat(", ?", len(c.filter.Causes)-1) + ")"}
@@ -170,8 +170,7 @@ func (c *callSearch) test(causes bool) {
 	}
 }
 
-// from returns what is found behind a call; behind none: from the beginning. Each round looks at ten times as
-// many calls as the one before.
+// from returns the matches after last, or from the start if that is zero. Each round scans ten times as many calls as the one before.
 func (c *callSearch) from(ctx context.Context, last store.Call) (found []store.Call, next string, err error) {
 	for looked := c.limit; ; looked *= 10 {
 		passed, err := c.read(ctx, last, looked, c.tests, fmt.Sprint(" LIMIT ", c.limit-len(found)))
@@ -179,12 +178,12 @@ func (c *callSearch) from(ctx context.Context, last store.Call) (found []store.C
 			return nil, "", err
 		}
 		var ends []store.Call
-		if len(c.tests) > 0 { // else a way has ended that does not fill the page
+		if len(c.tests) > 0 { // else a path that does not fill the page is exhausted
 			if ends, err = c.read(ctx, last, looked, nil, fmt.Sprint(" LIMIT 1 OFFSET ", looked-1)); err != nil {
 				return nil, "", err
 			}
 		}
-		for _, call := range passed { // behind the first end of a way, others have been looked at further
+		for _, call := range passed { // other paths were scanned beyond the earliest end
 			if len(found) == c.limit || len(ends) > 0 && c.order(call, ends[0]) > 0 {
 				break
 			}
@@ -195,23 +194,22 @@ func (c *callSearch) from(ctx context.Context, last store.Call) (found []store.C
 			return found, string(found[len(found)-1].ID), nil
 		case len(ends) == 0:
 			return found, "", nil
-		case looked >= mostLooked:
+		case looked >= maxScanned:
 			return found, string(ends[0].ID), nil
 		}
 		last = ends[0]
 	}
 }
 
-// read reads by each way so many calls behind one, of these those that pass the tests, and of these again a
-// part. They come in the order of the list, each once.
+// read scans looked calls after last on each path, and returns a part of those that pass the tests, in list order and without duplicates.
 func (c *callSearch) read(ctx context.Context, last store.Call, looked int, tests []test, part string) ([]store.Call, error) {
 	behind, order := ">", " ORDER BY started_at, id"
 	if c.newest {
 		behind, order = "<", " ORDER BY started_at DESC, id DESC"
 	}
 	var args []any
-	ways := make([]string, len(c.ways))
-	for i, way := range c.ways {
+	paths := make([]string, len(c.paths))
+	for i, way := range c.paths {
 		w := where{args: args}
 		if way.text != "" {
 			w.meet(way)
@@ -225,15 +223,15 @@ func (c *callSearch) read(ctx context.Context, last store.Call, looked int, test
 			outer.meet(test{"(" + t.text + ")", t.args})
 		}
 		args = outer.args
-		ways[i] = fmt.Sprintf("SELECT * FROM (SELECT %s FROM (SELECT %[1]s FROM call%s%s LIMIT %d) AS looked%s%s%s) AS way%d",
+		paths[i] = fmt.Sprintf("SELECT * FROM (SELECT %s FROM (SELECT %[1]s FROM call%s%s LIMIT %d) AS looked%s%s%s) AS way%d",
 			callColumns, w.text(), order, looked, outer.text(), order, part, i)
 	}
-	found, err := all(ctx, c.store, "search calls", scanCall, strings.Join(ways, " UNION ALL "), args...)
+	found, err := all(ctx, c.store, "search calls", scanCall, strings.Join(paths, " UNION ALL "), args...)
 	slices.SortFunc(found, c.order)
 	return slices.CompactFunc(found, func(a, b store.Call) bool { return a.ID == b.ID }), err
 }
 
-// order compares two calls as the list has them.
+// order compares two calls in list order.
 func (c *callSearch) order(a, b store.Call) int {
 	n := cmp.Or(a.StartedAt.Compare(b.StartedAt), cmp.Compare(a.ID, b.ID))
 	if c.newest {

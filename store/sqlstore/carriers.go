@@ -66,7 +66,7 @@ func (s *Store) PutCarrier(ctx context.Context, c store.Carrier) error {
 		if err != nil {
 			return err
 		}
-		if err := enter(ctx, q, old, c); err != nil {
+		if err := auditChange(ctx, q, old, c); err != nil {
 			return err
 		}
 		values, err := carrierValues(c)
@@ -104,7 +104,7 @@ func (s *Store) DeleteCarrier(ctx context.Context, id store.CarrierID) error {
 		if err := changed(ctx, q, carriers, id); err != nil {
 			return err
 		}
-		return enter(ctx, q, old, nil)
+		return auditChange(ctx, q, old, nil)
 	})
 }
 
@@ -135,7 +135,7 @@ func (s *Store) CreateRoute(ctx context.Context, r store.Route) error {
 		if err := changed(ctx, q, carriers, r.CarrierID); err != nil {
 			return err
 		}
-		return enter(ctx, q, nil, r)
+		return auditChange(ctx, q, nil, r)
 	})
 }
 
@@ -153,7 +153,7 @@ func (s *Store) DeleteRoute(ctx context.Context, id store.RouteID) error {
 		if err := changed(ctx, q, carriers, old.CarrierID); err != nil {
 			return err
 		}
-		return enter(ctx, q, old, nil)
+		return auditChange(ctx, q, old, nil)
 	})
 }
 

@@ -21,9 +21,8 @@ func (s *Store) CreateCustomer(ctx context.Context, c store.Customer) error {
 	return s.draftOne(ctx, fmt.Sprintf("create customer %q", c.Name), func(d *draft) error { return d.CreateCustomer(ctx, c) })
 }
 
-// create inserts a row unless one with the same id is there already, which makes
-// creating idempotent. unique is what another row may have taken, and made what the row
-// says. The first of args is the id.
+// create inserts a row unless its id exists, which makes it idempotent. unique names the value that may conflict, and made is the new
+// object. The first of args is the id.
 func (s *Store) create(ctx context.Context, what, unique string, made any, table entity, columns string, args ...any) error {
 	return s.createFor(ctx, what, unique, made, "", table, columns, args...)
 }
@@ -33,14 +32,14 @@ func (s *Store) createFor(ctx context.Context, what, unique string, made any, c 
 	id := fmt.Sprint(args[0])
 	return s.transact(ctx, what, func(q tx) error {
 		q.watch(ctx, table, "id", id)
-		if err := there(ctx, q, customers, c); err != nil {
+		if err := requireExisting(ctx, q, customers, c); err != nil {
 			return err
 		}
 		n, err := insert(ctx, q, string(table), columns, "ON CONFLICT (id) DO NOTHING", args...)
 		if err != nil || n == 0 {
 			return s.taken(err, unique)
 		}
-		if err := enter(ctx, q, nil, made); err != nil {
+		if err := auditChange(ctx, q, nil, made); err != nil {
 			return err
 		}
 		return changed(ctx, q, table, id)
@@ -203,7 +202,7 @@ func (s *Store) UpdateCallRule(ctx context.Context, r store.CallRule) error {
 		if err != nil {
 			return err
 		}
-		if err := enter(ctx, q, old, r); err != nil {
+		if err := auditChange(ctx, q, old, r); err != nil {
 			return err
 		}
 		if err := replace(ctx, q, callRules, ruleColumns, ruleRow(r)); err != nil {
@@ -224,7 +223,7 @@ func (s *Store) DeleteCallRule(ctx context.Context, id store.RuleID) error {
 		if err != nil {
 			return q.gone(err)
 		}
-		if err := enter(ctx, q, old, nil); err != nil {
+		if err := auditChange(ctx, q, old, nil); err != nil {
 			return err
 		}
 		return changed(ctx, q, callRules, id)
@@ -367,7 +366,7 @@ func (s *Store) UpdateToken(ctx context.Context, t store.APIToken) error {
 		if err != nil {
 			return err
 		}
-		if err := enter(ctx, q, old, is); err != nil {
+		if err := auditChange(ctx, q, old, is); err != nil {
 			return err
 		}
 		return changed(ctx, q, apiTokens, t.ID)
@@ -381,7 +380,7 @@ func (s *Store) DeleteToken(ctx context.Context, id store.TokenID) error {
 		if err != nil {
 			return q.gone(err)
 		}
-		if err := enter(ctx, q, old, nil); err != nil {
+		if err := auditChange(ctx, q, old, nil); err != nil {
 			return err
 		}
 		return changed(ctx, q, apiTokens, id)

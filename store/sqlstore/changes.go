@@ -41,10 +41,8 @@ func noteRow[ID ~string](e entity, name ID, details ...string) []any {
 	return []any{micros(fault.Clock().Now()), uuid.NewString(), e, name, strings.Join(details, " ")}
 }
 
-// changed notes that something was made, changed or removed, in the transaction that
-// does it. What stays reserve and cost is not noted: that changes all the time, and
-// copies look for them from time to time. With details, only some rows of that name have
-// changed ([part]); nodes of the version before take it for all.
+// changed adds a creation, update or removal to the change log, in its transaction. Reservations and charges are too frequent to log;
+// replicas poll for them. details narrow the change to some rows of that name ([part]); the previous release ignores them.
 func changed[ID ~string](ctx context.Context, q querier, e entity, name ID, details ...string) error {
 	row := noteRow(e, name, details...)
 	if t, ok := q.(tx); ok {
@@ -68,9 +66,8 @@ func noted[ID ~string](ctx context.Context, q querier, e entity, name ID, n int6
 // stand in the way of those who make new ones.
 const forgetAtOnce = 1000
 
-// ForgetChanges removes notes of changes from before t, some of them at a time, and says
-// how many: ask again until none is left. Copies that have not been refreshed since then
-// have to be made anew. It also removes expired revisions.
+// ForgetChanges deletes some change log entries from before t, and returns how many; repeat it until none is left. Replicas older than t
+// then need a full refresh. It also removes expired revisions.
 func (s *Store) ForgetChanges(ctx context.Context, t time.Time) (forgotten int, err error) {
 	err = s.transact(ctx, fmt.Sprint("prune the change log before ", t.UTC()), func(q tx) error {
 		r, err := q.ExecContext(ctx, "DELETE FROM change WHERE (at, id) IN (SELECT at, id FROM change WHERE at < $1 ORDER BY at LIMIT $2)", micros(t), forgetAtOnce)

@@ -132,7 +132,7 @@ func TestAReferenceWaitsForARemovalOnTheModel(t *testing.T) {
 	for name, add := range map[string]func() error{
 		"draft": func() error { _, err := w.s.CreateRoom(t.Context(), w.newRoom(), 8); return err },
 		"transaction": func() error {
-			return w.s.transact(t.Context(), "test", func(q tx) error { return there(t.Context(), q, accounts, w.account.ID) })
+			return w.s.transact(t.Context(), "test", func(q tx) error { return requireExisting(t.Context(), q, accounts, w.account.ID) })
 		},
 	} {
 		if _, err := other.write.ExecContext(t.Context(), "UPDATE account SET removed_at = 0"); err != nil {
@@ -153,7 +153,7 @@ func TestAccountKeys(t *testing.T) {
 		return is
 	}
 	dsn := onPostgreSQL.Copy(t)
-	plain, upgraded := open(t, dsn, Unasked()), openMigrated(t, postgres.Modelled(t, dsn, postgres.Cockroach{}).DSN())
+	plain, upgraded := open(t, dsn, WithoutPing()), openMigrated(t, postgres.Modelled(t, dsn, postgres.Cockroach{}).DSN())
 	if err := plain.AccountKeys().Drop(t.Context()); err != nil || present(plain) || !present(upgraded) {
 		t.Errorf("PostgreSQL, and a database that older nodes may use, must keep their keys; %v", err)
 	}

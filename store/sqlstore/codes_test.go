@@ -8,7 +8,7 @@ import (
 	"github.com/conclave-voice/conclave/store"
 )
 
-// Where all codes are taken, who asks for a room is told so; longer codes are free.
+// Creating a room fails if all codes are taken. Longer codes are still free.
 func TestAFullCodeSpace(t *testing.T) {
 	onEach(t, func(t *testing.T, dsn string) {
 		w := newWorld(t, openMigrated(t, dsn))

@@ -94,7 +94,7 @@ func TestRemovalSeesALateReference(t *testing.T) {
 // Writes that occupy every connection are no outage.
 func TestPingBesideLongWrites(t *testing.T) {
 	onEach(t, func(t *testing.T, dsn string) {
-		s, err := Open(t.Context(), patient(dsn), WithConnections(1))
+		s, err := Open(t.Context(), withLongTimeout(dsn), WithConnections(1))
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -17,12 +17,10 @@ import (
 //
 // # How changes are found
 //
-// Who changes something notes it in the table change, in the same transaction, with the
-// time of its own clock. Notes are read back for the last few minutes each time (overlap), so
-// that one whose transaction committed late, or whose clock is behind, is found if it is
-// not later than that. What is later is found by counting the notes from time to time. What is changed
-// by hand, or by an older program that does not note it, is found by All, which is therefore to be
-// repeated. Balances are not noted, for they change with every stay; Balances finds them by stays and ledgers.
+// Writers note each change in the table change, in the same transaction, with their own clock's time. Each refresh rereads the last few
+// minutes (overlap), to find notes with a late commit or a slow clock. Still later ones are found by counting the notes periodically.
+// Unnoted changes, manual or by an older release, are found only by All, which must therefore be repeated. Balances are not noted, because
+// every stay changes them; Balances finds them by stays and ledgers.
 type Copier struct {
 	// Confirm, unless it is nil, is asked when the connection of a reading is open. Its error keeps the copy as it is.
 	Confirm func(context.Context) error
@@ -30,23 +28,22 @@ type Copier struct {
 	from, to *Store
 	overlap  time.Duration
 	silence  time.Duration
-	// tellEvery is how often the log says how far a copy of everything is.
-	tellEvery time.Duration
-	applied   map[string]int64 // notes that the copy has, with their times
-	paying    []string         // accounts that had open stays when their balances were copied
-	followed  []note           // by the last call of Changes
-	grants    []revision.Grant
-	census    census
-	edits     uint64
+	// progressEvery is the interval of progress logs during a full copy.
+	progressEvery time.Duration
+	applied       map[string]int64 // notes that the copy has, with their times
+	paying        []string         // accounts that had open stays when their balances were copied
+	followed      []note           // by the last call of Changes
+	grants        []revision.Grant
+	census        census
+	edits         uint64
 }
 
 // Edits is how many of the source's ([Store.Edits]) the copy has.
 func (c *Copier) Edits() uint64 { return c.edits }
 
-// NewCopier copies to a SQLite store that has been migrated, and that nobody else writes
-// to. It gives a reading up when nothing has come from the source for silence.
+// NewCopier returns a copier to a migrated SQLite store with no other writer. silence is the idle timeout of reads from the source.
 func NewCopier(from, to *Store, overlap, silence time.Duration) *Copier {
-	return &Copier{from: from, to: to, overlap: overlap, silence: silence, tellEvery: tellEvery, applied: map[string]int64{}}
+	return &Copier{from: from, to: to, overlap: overlap, silence: silence, progressEvery: progressEvery, applied: map[string]int64{}}
 }
 
 // ErrTooMany: so much has changed that All is the better way, or changes were missed.
@@ -92,14 +89,14 @@ var parts = []part{
 	{brands, "brand", brandColumns, []string{"customer_id"}},
 }
 
-// What the table copy_state keeps.
+// The keys of the table copy_state.
 const (
 	stateChanges  = "changes"  // the copy has all changes that were noted until then
 	stateAll      = "all"      // the last time everything was copied
 	stateBalances = "balances" // balances are as they were then
 )
 
-// CopyTimes says of when a copy is, by the clock of this machine. Zero times: never.
+// CopyTimes has the replica's refresh times, by the local clock. Zero means never.
 type CopyTimes struct{ Changes, All, Balances time.Time }
 
 // Times reads of when the copy is.
@@ -130,7 +127,7 @@ func (c *Copier) All(ctx context.Context, now time.Time) error {
 		return c.from.wrap(what, err)
 	}
 	err := c.transfer(ctx, what, true, func(ctx context.Context, from, to querier) error {
-		// What is noted by now is in what is read below.
+		// The read below includes all changes noted so far.
 		list, err := notes(ctx, from, now.Add(-c.overlap), -1)
 		if err != nil {
 			return err
@@ -155,12 +152,12 @@ func (c *Copier) All(ctx context.Context, now time.Time) error {
 				return err
 			}
 			count := func() {
-				if copied++; time.Since(told) >= c.tellEvery {
+				if copied++; time.Since(told) >= c.progressEvery {
 					told = time.Now()
 					c.from.logger.Info("copying the database to this node's replica", "table", p.table, "number", i+1, "of", len(parts), "rows", copied)
 				}
 			}
-			if err := p.insert(ctx, from, telling{to, count}, "", nil); err != nil {
+			if err := p.insert(ctx, from, progressQuerier{to, count}, "", nil); err != nil {
 				return err
 			}
 		}
@@ -230,7 +227,7 @@ func (c *Copier) transfer(ctx context.Context, what string, past bool, do func(c
 				}
 			}
 			heard()
-			return c.to.withoutReferences(ctx, func(to querier) error { return do(ctx, source, telling{to, heard}) })
+			return c.to.withoutReferences(ctx, func(to querier) error { return do(ctx, source, progressQuerier{to, heard}) })
 		})
 		if errors.As(err, new(unconfirmed)) {
 			return other, err

@@ -10,8 +10,7 @@ import (
 // The money of an account changes while it has open stays, and with each entry of its ledger.
 const (
 	payingQuery = "SELECT DISTINCT account_id FROM participant WHERE left_at = 0"
-	// The nodes make the ids of entries, which begin with the time, just before they write them.
-	// Clients may make those of entries that people make.
+	// Entry ids begin with the time, and nodes generate them just before writing. Clients may choose those of manual entries.
 	postedQuery = `SELECT account_id FROM ledger_entry WHERE id >= $1
 		UNION SELECT account_id FROM ledger_entry WHERE at >= $2 AND kind <> 'usage'`
 )
@@ -34,7 +33,7 @@ func (c *Copier) Balances(ctx context.Context, since, now time.Time) error {
 		for _, id := range slices.Concat(c.paying, paying, posted) {
 			changes = append(changes, note{entity: accounts, name: id})
 		}
-		// Nodes of the version before note no changes of carriers, of which there are few.
+		// The previous release notes no changes of carriers, which are few.
 		for _, side := range []querier{from, to} {
 			ids, err := rows(ctx, side, scanID, "SELECT id FROM carrier")
 			if err != nil {
@@ -58,8 +57,8 @@ func (c *Copier) Balances(ctx context.Context, since, now time.Time) error {
 	return err
 }
 
-// copySpending gives the copy the same CallSpending as the source. The copy has no stays and leases, so what they hold
-// counts as spent: today, and tomorrow, in case the outage lasts past midnight.
+// copySpending gives the replica the same CallSpending as the source. The replica has no stays and leases, so their amounts count as
+// spent: today, and tomorrow, in case the outage lasts past midnight.
 func copySpending(ctx context.Context, from, to querier) error {
 	type spending struct {
 		account     string
@@ -86,7 +85,7 @@ func copySpending(ctx context.Context, from, to querier) error {
 	return nil
 }
 
-// idsFrom comes before all UUIDv7 that were made at a time or later, and after the others.
+// idsFrom returns the lower bound of the UUIDv7s generated at t or later.
 func idsFrom(t time.Time) string {
 	ms := max(t.UnixMilli(), 0)
 	return fmt.Sprintf("%08x-%04x", ms>>16, ms&0xffff)

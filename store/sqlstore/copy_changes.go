@@ -8,8 +8,7 @@ import (
 	"time"
 )
 
-// Changes copies what has changed since the time that Times gives for changes, and
-// returns how many things did. ErrTooMany asks for All.
+// Changes copies the changes since the time that Times returns for them, and returns their number. After ErrTooMany, call All.
 func (c *Copier) Changes(ctx context.Context, since, now time.Time) (changes int, err error) {
 	c.followed, c.grants = nil, nil
 	from := since.Add(-c.overlap)
@@ -68,8 +67,8 @@ func (c *Copier) Changes(ctx context.Context, since, now time.Time) (changes int
 	return len(found), nil
 }
 
-// unapplied returns the notes that the copy lacks; more than mostChanges may not be all. After an import the overlap has thousands of
-// known notes. They are not read every second if a count shows that the latest notes have all the news.
+// unapplied returns the notes that the replica lacks; more than mostChanges may not be all. After an import the overlap has thousands of
+// known notes. They are not reread if a count shows that only the latest notes are new.
 func (c *Copier) unapplied(ctx context.Context, source querier, since time.Time) ([]note, error) {
 	read := func(from time.Time) ([]note, error) {
 		list, err := notes(ctx, source, from, mostChanges+1+len(c.applied))
@@ -96,7 +95,7 @@ func (c *Copier) unapplied(ctx context.Context, source querier, since time.Time)
 	return read(from)
 }
 
-// note says that something changed.
+// note is an entry of the change log.
 type note struct {
 	id, name string
 	entity   entity
@@ -104,22 +103,19 @@ type note struct {
 	at       int64
 }
 
-// notes are those since a time, the oldest first; most of them, or all if that is
-// negative.
+// notes returns up to most notes since a time, oldest first; all if most is negative.
 func notes(ctx context.Context, q querier, since time.Time, most int) ([]note, error) {
 	return notesOf(ctx, q, "change", since, most)
 }
 
-// nearby is the table of notes at the nearest replica of CockroachDB, as it was some
-// seconds ago, and followerLag by how many at most, where replication is well.
+// nearby is the change log as a CockroachDB follower read, and followerLag its maximum staleness while replication is healthy.
 const (
 	nearby      = "change AS OF SYSTEM TIME follower_read_timestamp()"
 	followerLag = 10 * time.Second
 )
 
-// quiet says whether the nearest replica knows of no change that the copy lacks: which is
-// nearly always so, and saves a look at another region every second. What it knows of is
-// then read where it is true.
+// quiet reports whether a follower read shows no unapplied change. That is usual, and saves a cross-region query every second. Changes are
+// then read from the authoritative source.
 func (c *Copier) quiet(ctx context.Context, since time.Time) (bool, error) {
 	list, err := notesOf(ctx, c.from.read, nearby, since, mostChanges+1+len(c.applied))
 	for _, n := range list {
@@ -141,8 +137,8 @@ func notesOf(ctx context.Context, q querier, table string, since time.Time, most
 	}, query, args...)
 }
 
-// follow replaces what has changed, many things with each statement: the source may be far away.
-// First all is removed, for a code may have gone from one room to another.
+// follow replaces the changed rows, many per statement, because the source may be distant. All deletions come first, because a code may
+// have moved between rooms.
 func follow(ctx context.Context, from, to querier, changes []note) error {
 	for _, p := range parts {
 		for _, w := range p.about(changes) {
@@ -161,8 +157,7 @@ func follow(ctx context.Context, from, to querier, changes []note) error {
 	return nil
 }
 
-// about finds the part's rows that have changed: each condition some of them, as a statement
-// must not have too many parameters. No row is found twice.
+// about returns disjoint conditions for the part's changed rows, split to bound the parameters per statement.
 func (p part) about(changes []note) (all []where) {
 	var whole []string
 	var single [][]string
@@ -205,8 +200,7 @@ func (p part) about(changes []note) (all []where) {
 	return all
 }
 
-// keyOf are the values of the key, or of its first columns, that a note is about. If it does not
-// have the details for all of them, as from a node of another version, it is about the name.
+// keyOf returns the key, or key prefix, that a note refers to. With incomplete details, as from another release, that is only the name.
 func (p part) keyOf(n note) []string {
 	key := append([]string{n.name}, strings.Split(n.detail, " ")...)
 	if n.detail == "" || len(key) != len(p.key) {

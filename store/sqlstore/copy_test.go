@@ -237,7 +237,7 @@ func TestCopyFollowsEveryChange(t *testing.T) {
 		}
 		c.balances()
 		c.same("after reading balances")
-		// Another process goes on where this one was.
+		// Another process resumes from here.
 		c.change(rng)
 		c.copier = NewCopier(c.s, c.copy, overlap, time.Minute)
 		c.follow()
@@ -326,8 +326,7 @@ func TestCopyFindsLateChanges(t *testing.T) {
 	})
 }
 
-// Who reads the copy while it is refreshed sees it whole: a code leads to its room,
-// always, and a refresh that breaks off changes nothing.
+// Refreshes are atomic to readers: a code always leads to its room, and an aborted refresh changes nothing.
 func TestCopyIsAlwaysWhole(t *testing.T) {
 	onEach(t, func(t *testing.T, dsn string) {
 		c := newCopying(t, dsn)

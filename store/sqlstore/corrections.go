@@ -16,7 +16,7 @@ type recordBook struct {
 	money     *postings
 }
 
-// recordRow is what a correction needs to know of a row of the table xdr.
+// recordRow has the columns of the table xdr that a correction needs.
 type recordRow struct {
 	service     store.Service
 	amount      money.Amount
@@ -53,9 +53,8 @@ func (b *recordBook) add(x store.XDR, charge store.LedgerEntry) {
 	b.money.spend(x, x.Amount)
 }
 
-// correct puts the provisional records of a stay right, when the node that had the call tells what it knows, and
-// charges or gives back the difference. It reports whether there was anything to correct. With evenFinal, the records
-// need not be provisional. leftAt is the end of the stay as it stands.
+// correct amends a stay's provisional records from the report of the call's node, and charges or refunds the difference. It reports
+// whether it corrected anything. With evenFinal, the records need not be provisional. leftAt is the stay's recorded end.
 func (b *recordBook) correct(x store.XDR, charges []store.LedgerEntry, leftAt time.Time, evenFinal bool) (corrected bool) {
 	records, charges := x.Records(), slices.Clone(charges)
 	first := b.known[x.ID]

@@ -8,22 +8,20 @@ import (
 	"github.com/pressly/goose/v3/lock"
 )
 
-// dialect is what differs between the databases.
+// dialect has the differences between databases.
 type dialect struct {
 	name string
-	// unprepared, as the first argument, has a statement carried out without preparing it;
-	// nil: there is no such thing.
+	// unprepared, as the first argument, runs a statement without preparing it; nil: unsupported.
 	unprepared any
 	// pipelines: a [pipeline] can be sent as one message.
 	pipelines bool
 	manyRows  manyRows
 	// postgres is set as soon as a connection has led to PostgreSQL itself; nil: SQLite.
 	postgres *atomic.Bool
-	// classify says what an error means; none for nil.
+	// classify returns an error's class; none for nil.
 	classify func(error) class
 
-	// How the schema is migrated: goose's dialect, the files as this database reads
-	// them, and what keeps others from migrating at the same time.
+	// For migrations: goose's dialect, the files for this database, and the migration lock.
 	goose      goose.Dialect
 	migrations func(fs.FS) fs.FS
 	locker     func() (lock.Locker, error)
@@ -34,12 +32,12 @@ type dialect struct {
 // cockroach reports whether the server is CockroachDB. It is also true before the first connection.
 func (d dialect) cockroach() bool { return d.postgres != nil && !d.postgres.Load() }
 
-// class is what an error of a database means.
+// class is the category of a database error.
 type class uint8
 
 const (
 	none class = iota
-	// other: trying again changes nothing, as far as we know.
+	// other: a retry is not known to help.
 	other
 	noRows
 	// Constraints. The transaction has no effect.
@@ -53,15 +51,14 @@ const (
 	// raceLost: serialization failure, deadlock, busy. The transaction has no
 	// effect; the next attempt may succeed.
 	raceLost
-	// connectionLost while a statement was under way. If it was COMMIT, nobody knows
-	// whether it had an effect.
+	// connectionLost during a statement. After COMMIT the outcome is unknown.
 	connectionLost
 )
 
-// again says whether another attempt may succeed.
+// again reports whether a retry may succeed.
 func (c class) again() bool { return c == raceLost || c == connectionLost }
 
-// aborted says that the transaction has certainly had no effect.
+// aborted reports whether the transaction certainly had no effect.
 func (c class) aborted() bool {
 	switch c {
 	case uniqueViolation, referenceViolation, valueRefused, raceLost:
@@ -70,9 +67,9 @@ func (c class) aborted() bool {
 	return false
 }
 
-// manyRows is how a statement for many rows is written.
+// manyRows describes the form of multi-row statements.
 type manyRows struct {
-	parameters int  // that it has at most
-	fewSizes   bool // it has one of a few numbers of rows, because statements are kept prepared
-	unnumbered bool // they are "?": SQLite and its driver search all numbers for each one
+	parameters int  // maximum per statement
+	fewSizes   bool // use few distinct row counts, because prepared statements are cached
+	unnumbered bool // use "?": SQLite and its driver look numbered ones up linearly
 }

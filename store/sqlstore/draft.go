@@ -62,7 +62,7 @@ type pass struct {
 
 // auditedChange becomes an entry of the audit trail when the draft is saved.
 type auditedChange struct {
-	clerk         store.Clerk
+	auditor       store.Auditor
 	before, after any
 }
 
@@ -173,10 +173,10 @@ func (d *draft) load(ctx context.Context) error {
 	return err
 }
 
-// record notes a change for the audit trail and for replicas. What was, or is, not there is nil.
+// record notes a change for the audit trail and for replicas. before is nil for a creation, after for a removal.
 func (d *draft) record(ctx context.Context, before, after any, e entity, names ...string) {
-	if clerk := store.ClerkOf(ctx); clerk != nil {
-		d.audited = append(d.audited, auditedChange{clerk, before, after})
+	if auditor := store.AuditorOf(ctx); auditor != nil {
+		d.audited = append(d.audited, auditedChange{auditor, before, after})
 	}
 	for _, name := range names {
 		d.notes = append(d.notes, note{entity: e, name: name})
@@ -227,7 +227,7 @@ func failed(err error, what string, args ...any) error {
 	return fmt.Errorf("%s: %w", fmt.Sprintf(what, args...), err)
 }
 
-// visible says whether a scope may see what belongs to a customer.
+// visible reports whether a scope may see a customer's objects.
 func visible(sc store.Scope, owner store.CustomerID) bool {
 	return sc.Covers(owner, "")
 }

@@ -33,7 +33,7 @@ const openingBalance = "opening balance"
 
 func accountRow(a store.Account) []any {
 	return []any{a.ID, a.CustomerID, a.Name, a.Currency, a.TariffID, a.Balance, a.CreditLimit, 0, flag(a.Blocked), a.MaxParticipants,
-		micros(a.CreatedAt), optional(a.ProductID), perhaps(a.LowBalance), perhaps(a.OfflineCredit),
+		micros(a.CreatedAt), optional(a.ProductID), nullableAmount(a.LowBalance), nullableAmount(a.OfflineCredit),
 		strings.Join(a.Calls.To, ","), a.Calls.Price, a.Calls.AtOnce, a.Calls.ADay, a.Calls.From, flag(a.AdHocOff),
 		flag(a.VideoOff), a.MaxVideoParticipants, a.BlockedBy, flag(a.EndsCalls), seconds(a.MaxCallTime), a.MaxInbound, 0, 0, ""}
 }

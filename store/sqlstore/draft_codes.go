@@ -58,8 +58,7 @@ func (c *codeDraft) held(r store.Room) {
 	}
 }
 
-// fill checks the codes that a room names, and gives it random ones for the others. Of a code that is taken it does not
-// tell whose it is.
+// fill checks a room's given codes, and generates the missing ones. It does not reveal the owner of a taken code.
 func (c *codeDraft) fill(r *store.Room, digits int) (err error) {
 	for _, named := range namedCodes(*r) {
 		k := key{r.CodeSpace, named.code}

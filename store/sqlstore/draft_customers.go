@@ -155,7 +155,7 @@ func (p *customerDraft) needCustomer(id store.CustomerID) error {
 	return nil
 }
 
-// repeated says whether an earlier call has created the row.
+// repeated reports whether an earlier call has created the row.
 func repeated[T any, ID ~string](d *draft, t *table[T], id ID) bool {
 	if !d.repeatable {
 		return false

@@ -162,8 +162,8 @@ func (p *numberDraft) dispensable(n store.AccessNumber) error {
 	return errUsed(n.Number, "no other number leads to its rooms: add one with the same code space first", by)
 }
 
-// another says whether a customer, or with none everybody, has a second number for the code space of n. The draft then
-// depends on that number, so that two writers cannot each rely on the one that the other removes.
+// another reports whether owner (empty: every customer) has a second number for the code space of n. The draft then depends on that
+// number, so that two writers cannot each rely on the one that the other removes.
 func (p *numberDraft) another(n store.AccessNumber, owner store.CustomerID) bool {
 	for other := range p.bySpaceAndOwner.inMemory(key{n.CodeSpace, string(owner)}) {
 		if other.ID != n.ID {

@@ -91,7 +91,7 @@ func (p *referenceDraft) followUser(ctx context.Context, customer store.Customer
 // userAddress matches a SIP URI. Its groups are the user name and the host.
 var userAddress = regexp.MustCompile(`(?i:sips?):([^@;]+)[^@]*@([^:;>?]+)`)
 
-// readdressed gives the number of a removed user a name that nobody has, so that its callers hear that.
+// readdressed points a removed user's number to an unused name, so that callers hear that the user is gone.
 func readdressed(n store.AccessNumber, old store.SIPUser, name string) (_ store.AccessNumber, found bool) {
 	parts := userAddress.FindStringSubmatch(n.Forwarding.Contact)
 	if parts == nil || !strings.EqualFold(parts[2], old.Realm) {

@@ -99,7 +99,7 @@ func (d *draft) plan() (*pipeline, error) {
 	p.insert("change", noteColumns, "", notes)
 	var entries []store.TrailEntry
 	for _, c := range d.audited {
-		if e, changed := c.clerk(c.before, c.after); changed {
+		if e, changed := c.auditor(c.before, c.after); changed {
 			entries = append(entries, e)
 		}
 	}

@@ -149,7 +149,8 @@ func (p *userDraft) claimExtension(old store.SIPUser, u *store.SIPUser) error {
 	return nil
 }
 
-// checkName refuses a name that is new to a customer and would hide one of its groups or extensions, for the dial plan tries names first.
+// checkName refuses a name that is new to a customer and would hide one of its groups or extensions, because the dial plan tries names
+// first.
 func (p *userDraft) checkName(old, u store.SIPUser) error {
 	account, found := p.d.accounts.get(keyOf(u.AccountID))
 	if !found || u.Username == old.Username && u.AccountID == old.AccountID {

@@ -9,7 +9,7 @@ import (
 	"strings"
 )
 
-// target is what a DSN names: a file, or the URL of a server.
+// target is a parsed DSN: a file or a server's URL.
 type target struct{ file, url string }
 
 // forms is the fix for a DSN of no known form.

@@ -9,8 +9,8 @@ import (
 	"github.com/jackc/pgx/v5/pgconn"
 )
 
-// MayBePlain says whether a DSN leads to another machine and leaves TLS to chance, because nobody has
-// said an sslmode: then it is used only if the server offers it, and no certificate is looked at.
+// MayBePlain reports whether a DSN names a remote host without an sslmode. TLS is then used only if the server offers it, and the
+// certificate is not verified.
 func MayBePlain(dsn string) bool {
 	at, err := parseDSN(dsn)
 	if err != nil || at.url == "" {
@@ -38,8 +38,8 @@ func Unverified(dsn string) bool {
 	if err != nil {
 		return false
 	}
-	ways := append(config.Fallbacks, &pgconn.FallbackConfig{Host: config.Host, TLSConfig: config.TLSConfig})
-	return slices.ContainsFunc(ways, func(way *pgconn.FallbackConfig) bool {
+	paths := append(config.Fallbacks, &pgconn.FallbackConfig{Host: config.Host, TLSConfig: config.TLSConfig})
+	return slices.ContainsFunc(paths, func(way *pgconn.FallbackConfig) bool {
 		t := way.TLSConfig
 		return !thisMachine(way.Host) && (t == nil || t.InsecureSkipVerify && t.VerifyPeerCertificate == nil)
 	})

@@ -31,7 +31,7 @@ func (e Exports) NewCorrections(ctx context.Context, sc store.Scope, f store.XDR
 	return e.s.news(ctx, newCorrections.keptBy(e.keep), sc, f, p)
 }
 
-func (n news) keptBy(keep BatchKeeper) news {
+func (n feed) keptBy(keep BatchKeeper) feed {
 	n.keep = keep
 	return n
 }
@@ -50,12 +50,12 @@ func (s *Store) RestoreExportBatch(ctx context.Context, b store.ExportBatch) err
 }
 
 // ownPlace is the condition that a row of export_place is that of a row of xdr.
-func (n news) ownPlace() string {
+func (n feed) ownPlace() string {
 	return fmt.Sprintf("export_place.corrections = %d AND export_place.id = xdr.id", flag(n.corrections))
 }
 
-// restorePlaces gives records that have come back their places. It fails while those of some node are missing.
-func (s *Store) restorePlaces(ctx context.Context, n news) error {
+// restorePlaces restores the feed positions of replayed records. It fails while some node's records are missing.
+func (s *Store) restorePlaces(ctx context.Context, n feed) error {
 	var missing, places int64
 	err := s.query(ctx, "list "+n.what, func(q querier) error {
 		return q.QueryRowContext(ctx, `SELECT
@@ -89,6 +89,6 @@ func (s *Store) restorePlaces(ctx context.Context, n news) error {
 }
 
 // lostPlace is that of a record that has not come back, if somebody may have got it before.
-func (s *Store) lostPlace(ctx context.Context, n news, id string) ([]place, error) {
+func (s *Store) lostPlace(ctx context.Context, n feed, id string) ([]place, error) {
 	return all(ctx, s, "xDR "+id, scanPlace, "SELECT batch, at, id FROM export_place WHERE corrections = $1 AND id = $2", flag(n.corrections), id)
 }

@@ -42,10 +42,10 @@ type Fence struct {
 	open     map[socket]store.Generation // admitted connections, if their server has its own generation
 }
 
-// Knowing has the store refuse servers from before a generation.
-func Knowing(newest store.Generation) Option { return func(o *options) { o.known = newest } }
+// WithGeneration has the store refuse servers from before a generation.
+func WithGeneration(newest store.Generation) Option { return func(o *options) { o.known = newest } }
 
-// Claiming is Knowing for a node, which also begins a new generation when it finds that the server has been replaced.
+// Claiming is WithGeneration for a node, which also begins a new generation when it finds that the server has been replaced.
 func Claiming(newest store.Generation) Option {
 	return func(o *options) { o.claims, o.known = true, newest }
 }
@@ -136,7 +136,7 @@ var errNoIdentity = fmt.Errorf("%w: the table database_identity is empty, as dur
 // identity is a server's answer to identityQuery.
 type identity struct {
 	readOnly   bool
-	generation store.Generation // zero: it does not tell
+	generation store.Generation // zero: not reported
 	replaced   bool             // the generation was begun for another server
 }
 
@@ -244,7 +244,7 @@ func (f *Fence) noteRefusal(err error) {
 	switch {
 	case errors.Is(err, store.ErrSuperseded):
 		f.refusal = store.ErrSuperseded
-	case errors.Is(err, store.ErrReadOnly) && f.refusal == nil: // a standby beside a superseded primary is not the news
+	case errors.Is(err, store.ErrReadOnly) && f.refusal == nil: // a superseded primary is more worth reporting than its standby
 		f.refusal = store.ErrReadOnly
 	}
 }

@@ -24,7 +24,7 @@ func succeed(t *testing.T, errs ...error) {
 // startNode opens a store as a node does that knows a generation.
 func startNode(t *testing.T, dsn string, known store.Generation) *sqlstore.Store {
 	t.Helper()
-	s, err := sqlstore.Open(t.Context(), dsn, sqlstore.Unasked(), sqlstore.Claiming(known))
+	s, err := sqlstore.Open(t.Context(), dsn, sqlstore.WithoutPing(), sqlstore.Claiming(known))
 	succeed(t, err)
 	t.Cleanup(func() { s.Close() })
 	return s

@@ -27,7 +27,7 @@ func (s *Store) PutGroup(ctx context.Context, g store.Group) error {
 	row := groupRow(g)
 	return s.transact(ctx, "put group "+g.Name, func(q tx) error {
 		q.watch(ctx, groups, "id", g.ID)
-		if err := there(ctx, q, accounts, g.AccountID); err != nil {
+		if err := requireExisting(ctx, q, accounts, g.AccountID); err != nil {
 			return err
 		}
 		if err := extensionFree(ctx, q, g); err != nil {
@@ -44,7 +44,7 @@ func (s *Store) PutGroup(ctx context.Context, g store.Group) error {
 		if _, err := insert(ctx, q, string(groups), groupColumns, "ON CONFLICT (id) DO UPDATE SET "+strings.Join(set, ", "), row...); err != nil {
 			return s.taken(err, "the name")
 		}
-		if err := enter(ctx, q, old, g); err != nil {
+		if err := auditChange(ctx, q, old, g); err != nil {
 			return err
 		}
 		return changed(ctx, q, groups, g.ID)
@@ -103,7 +103,7 @@ func (s *Store) DeleteGroup(ctx context.Context, sc store.Scope, id store.GroupI
 		if err != nil {
 			return q.gone(err)
 		}
-		if err := enter(ctx, q, old, nil); err != nil {
+		if err := auditChange(ctx, q, old, nil); err != nil {
 			return err
 		}
 		return changed(ctx, q, groups, id)

@@ -10,14 +10,13 @@ import (
 	"github.com/conclave-voice/conclave/testenv/populate"
 )
 
-// grown is a store with many rooms, and a copy of it.
+// grown is a store with many rooms, and its replica.
 type grown struct {
 	*copying
 	rates int
 }
 
-// BenchmarkGrowth shows whether what changes a tariff, and what keeps copies up to date, takes
-// longer in a larger database.
+// BenchmarkGrowth shows whether tariff changes and replica refreshes slow down in a larger database.
 func BenchmarkGrowth(b *testing.B) {
 	for name, dsn := range databases {
 		b.Run(name, func(b *testing.B) {
@@ -59,7 +58,7 @@ func (g *grown) findRate() error {
 	return err
 }
 
-// setRate is what a user waits for who sets a rate.
+// setRate sets a rate as a user does.
 func (g *grown) setRate() error {
 	r := g.rate()
 	before := r
@@ -73,14 +72,14 @@ func (g *grown) pageOfRates() error {
 	return err
 }
 
-// copyRate is what a node does after somebody has set a rate.
+// copyRate is a node's refresh after a rate change.
 func (g *grown) copyRate() error {
 	err := g.s.PutRate(g.t.Context(), g.rate())
 	g.follow()
 	return err
 }
 
-// copyBalances is what a node does twice a minute.
+// copyBalances is the refresh that a node runs twice a minute.
 func (g *grown) copyBalances() error {
 	p := g.newStay()
 	err := errors.Join(g.s.BeginStay(g.t.Context(), p, money.Unit), yes(g.s.SettleStay(g.t.Context(), settlement(p))))

@@ -7,7 +7,7 @@ import (
 	"github.com/conclave-voice/conclave/testenv/populate"
 )
 
-// What benchmarks fill databases with is as a node would have written it.
+// The benchmarks' data is as a node would have written it.
 func TestPopulatedStore(t *testing.T) {
 	onEach(t, func(t *testing.T, dsn string) {
 		const rooms = 20

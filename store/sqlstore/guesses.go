@@ -70,8 +70,8 @@ func (d *draft) ChooseCodes(_ context.Context, sc store.Scope, r store.Room, at 
 	return failed(err, "choose codes for room %q", r.Name)
 }
 
-// choose returns an error if the customer may not have the codes, and the code that counts as a guess. It looks at all
-// of them before it says anything of one that is not the customer's, so that each takes as long.
+// choose returns an error if the customer may not have the codes, and the code that counts as a guess. It checks all codes before
+// reporting another customer's, so that timing reveals nothing.
 func (c *codeDraft) choose(m *memo, customer store.CustomerID, r store.Room, at time.Time) (guessed string, refused error) {
 	strange := false
 	for _, code := range namedCodes(r) {
@@ -98,8 +98,7 @@ func (c *codeDraft) choose(m *memo, customer store.CustomerID, r store.Room, at 
 	return guessed, refused
 }
 
-// guessedUntil is when the customer may choose codes again in a code space; zero: now. One that
-// nobody else may use is always free to it.
+// guessedUntil returns when the customer may choose codes again in a code space; zero: now. A private code space is never restricted.
 func guessedUntil(m *memo, c store.CustomerID, space string, at time.Time) time.Time {
 	// The time is no argument: each pass has another, and would miss the memo.
 	times := recall(m, scanCount, "SELECT at FROM code_guess WHERE customer_id = $1 ORDER BY at", c)

@@ -28,8 +28,7 @@ type hosts struct {
 	surveying *semaphore.Weighted
 }
 
-// alive has idle connections end some 6 s after their host has vanished. Else each would cost a
-// question, one after the other.
+// alive closes idle connections about 6 s after their host has vanished. Otherwise each would fail one query.
 var alive = net.KeepAliveConfig{Enable: true, Idle: 3 * time.Second, Interval: time.Second, Count: 3}
 
 // surveyTime is how long a host that is down delays the use of the others.
@@ -38,23 +37,23 @@ const surveyTime = 2 * time.Second
 func connectorTo(config *pgx.ConnConfig, fence *Fence) *hosts {
 	config.DialFunc = (&net.Dialer{KeepAliveConfig: alive, Control: limitRetransmission}).DialContext
 	// With sslmode=prefer a host comes twice in a row: with TLS, and without.
-	ways := append([]*pgconn.FallbackConfig{{Host: config.Host, Port: config.Port, TLSConfig: config.TLSConfig}}, config.Fallbacks...)
+	paths := append([]*pgconn.FallbackConfig{{Host: config.Host, Port: config.Port, TLSConfig: config.TLSConfig}}, config.Fallbacks...)
 	same := func(a, b *pgconn.FallbackConfig) bool { return a.Host == b.Host && a.Port == b.Port }
 	config.ValidateConnect, config.OnPgError = fence.admit, fence.refusedWrite // whatever target_session_attrs says
 	h := &hosts{fence: fence, surveying: semaphore.NewWeighted(1)}
-	for i, way := range ways {
-		if i > 0 && same(way, ways[i-1]) {
+	for i, way := range paths {
+		if i > 0 && same(way, paths[i-1]) {
 			continue
 		}
 		c := config.Copy()
 		c.Host, c.Port, c.TLSConfig = way.Host, way.Port, way.TLSConfig
-		c.Fallbacks = slices.Concat(ways[i+1:], ways[:i])
+		c.Fallbacks = slices.Concat(paths[i+1:], paths[:i])
 		h.from = append(h.from, stdlib.GetConnector(*c, stdlib.OptionShouldPing(disturbed), stdlib.OptionResetSession(fence.reuse)))
 	}
 	return h
 }
 
-// Connect looks at the other hosts before it uses a server that has been away: a replica may have been promoted meanwhile.
+// Connect checks the other hosts before it uses a server that was unavailable: a replica may have been promoted meanwhile.
 func (h *hosts) Connect(ctx context.Context) (driver.Conn, error) {
 	c, err := h.connect(ctx)
 	if err != nil || !h.rivals() {

@@ -11,8 +11,7 @@ import (
 	"github.com/conclave-voice/conclave/testenv/postgres"
 )
 
-// A host of the URL that takes connections and says nothing costs one question; the next host
-// answers the others.
+// A host that accepts connections but hangs fails one query. The next host serves the rest.
 func TestHostsInTurn(t *testing.T) {
 	first, second, s := openAtTwo(t)
 	first.Stall()
@@ -64,7 +63,7 @@ func openAtTwo(t *testing.T) (first, second *postgres.Proxy, s *Store) {
 	query := both.Query()
 	query.Set("connect_timeout", "600") // pgx would try the next host itself
 	both.RawQuery = query.Encode()
-	s, err = Open(t.Context(), both.String(), Unasked())
+	s, err = Open(t.Context(), both.String(), WithoutPing())
 	if err != nil {
 		t.Fatal(err)
 	}

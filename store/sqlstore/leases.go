@@ -12,8 +12,8 @@ import (
 const requestColumns = `account_id, node, incarnation, site, revision,
 	keep_amount, keep_seats, keep_calls, keep_spend, want_amount, want_seats, want_calls, want_spend`
 
-// leaseLimits is the table v with a quarter of what each account has left beside the lease that is asked for. It shifts,
-// for CockroachDB divides integers exactly.
+// leaseLimits returns the table v, with a quarter of each account's remainder apart from the requested lease. It shifts, because
+// CockroachDB's division does not truncate.
 func leaseLimits() string {
 	const own = "lease.node = v.node AND lease.incarnation = v.incarnation"
 	const others = "NOT (" + own + ")"

@@ -18,7 +18,7 @@ func scanEntry(r scanner) (e store.LedgerEntry, err error) {
 	return e, err
 }
 
-// kindOf is the inverse of keptKind.
+// kindOf is the inverse of storedKind.
 func kindOf(kept store.EntryKind, book store.Book) store.EntryKind {
 	switch {
 	case kept == store.EntryAdjustment && book == store.BookRevenue:
@@ -29,15 +29,15 @@ func kindOf(kept store.EntryKind, book store.Book) store.EntryKind {
 	return kept
 }
 
-// keptKind is the kind in the table, which knows three; the book tells the others.
-func keptKind(k store.EntryKind) store.EntryKind {
+// storedKind maps a kind to one of the table's three. The book distinguishes the others.
+func storedKind(k store.EntryKind) store.EntryKind {
 	if k == store.EntryCorrection || k == store.EntryRefund {
 		return store.EntryAdjustment
 	}
 	return k
 }
 
-// PostEntry holds the account's row for no round trip, for nodes write to it all the time.
+// PostEntry never locks the account's row across a round trip, because nodes write to it constantly.
 func (s *Store) PostEntry(ctx context.Context, e store.LedgerEntry) (posted store.LedgerEntry, err error) {
 	if err := e.Validate(); err != nil {
 		return e, fmt.Errorf("post ledger entry: %w", err)
@@ -66,8 +66,7 @@ func (s *Store) RepostEntry(ctx context.Context, e store.LedgerEntry) error {
 	})
 }
 
-// postOnce posts an entry unless it is there. It returns the entry of the audit trail if that has another balance than
-// the account turned out to have.
+// postOnce posts an entry unless it exists. It returns the audit entry if its balance differs from the account's actual one.
 func (s *Store) postOnce(ctx context.Context, r runner, e store.LedgerEntry, evenIfRemoved bool,
 ) (posted store.LedgerEntry, stale *store.TrailEntry, err error) {
 	readEntry := func(p *pipeline) {
@@ -83,7 +82,7 @@ func (s *Store) postOnce(ctx context.Context, r runner, e store.LedgerEntry, eve
 	switch {
 	case posted.ID != "" && posted.AccountID != e.AccountID:
 		return e, nil, fmt.Errorf("%w: the entry's id is taken; make a new one", store.ErrConflict)
-	case posted.ID != "": // posted before: the call is a repetition
+	case posted.ID != "": // a repeated call
 		_, err := queueAudit(ctx, write, posted, posted)
 		return posted, nil, cmp.Or(err, r.run(ctx, write))
 	case a == nil || !a.RemovedAt.IsZero() && !evenIfRemoved:
@@ -109,9 +108,9 @@ func (s *Store) postOnce(ctx context.Context, r runner, e store.LedgerEntry, eve
 	return posted, stale, err
 }
 
-// amendTrail gives the audit trail's entry the true balance, which a stay has changed while the entry was on its way.
+// amendTrail corrects the audit entry's balance, which a stay has changed concurrently.
 func (s *Store) amendTrail(ctx context.Context, audit store.TrailEntry, posted store.LedgerEntry) {
-	truth, _ := store.ClerkOf(ctx)(nil, posted)
+	truth, _ := store.AuditorOf(ctx)(nil, posted)
 	fields, err := json.Marshal(truth.Fields)
 	if err == nil {
 		err = s.pipelined(ctx, "amend the audit trail", func(r runner) error {
@@ -126,7 +125,7 @@ func (s *Store) amendTrail(ctx context.Context, audit store.TrailEntry, posted s
 }
 
 func entryRow(e store.LedgerEntry) []any {
-	return []any{e.ID, e.AccountID, micros(e.At), keptKind(e.Kind), e.Amount, e.Balance, e.XDR, e.Reason, e.Author, e.Kind.Book()}
+	return []any{e.ID, e.AccountID, micros(e.At), storedKind(e.Kind), e.Amount, e.Balance, e.XDR, e.Reason, e.Author, e.Kind.Book()}
 }
 
 func (s *Store) ListEntries(ctx context.Context, sc store.Scope, id store.AccountID, p store.Page) ([]store.LedgerEntry, error) {

@@ -11,7 +11,7 @@ import (
 // These SQL expressions count what the row "account" has in use of its limits: by open stays, and by the leases that
 // meet a condition. They hold still while that row is locked.
 
-// fundsLeft is what the account has neither reserved nor leased.
+// fundsLeft is the account's funds that are neither reserved nor leased.
 const fundsLeft = "(account.balance + account.credit_limit - account.reserved)"
 
 // silentFor is how long a node must be silent until its seats and calls stop counting toward limits. Its money stays reserved.
@@ -70,12 +70,12 @@ func (u usage) calls(leases string) string {
 	return "((SELECT COUNT(*) FROM " + openCalls + u.stays() + ") + " + leased("calls", leases+u.leases()) + ")"
 }
 
-// spend is what these calls have reserved, and what the ended ones have cost today.
+// spend sums the reservations of these calls and today's cost of the ended ones.
 func (u usage) spend(leases string) string {
 	return "(" + u.spendHeld(leases) + " + " + spentOn(today()) + ")"
 }
 
-// spendHeld is what running calls and leases hold of the daily limit. A call counts for the day on which it ends.
+// spendHeld is the part of the daily limit held by running calls and leases. A call counts for the day on which it ends.
 func (u usage) spendHeld(leases string) string {
 	return "(" + sumOf("reserved - reserved_conferencing", openCalls+u.stays()) + " + " + leased("spend", leases+u.leases()) + ")"
 }

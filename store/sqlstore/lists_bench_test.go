@@ -9,8 +9,7 @@ import (
 	"github.com/conclave-voice/conclave/testenv/populate"
 )
 
-// lists are what a click or a command waits for, about the customer, account and room number seven
-// unless they say something else.
+// lists are the queries behind the portal and the CLI. By default they use customer, account and room number seven.
 var lists = []struct {
 	name string
 	ask  func(context.Context, *Store) error

@@ -11,8 +11,8 @@ import (
 	"github.com/conclave-voice/conclave/store"
 )
 
-// A batch of a journal has the records of many accounts. If somebody keeps the row of one locked, the batch gives up and names that
-// account, so that the others can go ahead.
+// A journal batch has records of many accounts. If one account's row stays locked, the batch fails and names it, so that the others can
+// proceed.
 
 // lockTimeout is far above the time for which nodes hold an account's row.
 const lockTimeout = "2s"

@@ -40,7 +40,7 @@ func (l Logins) read(ctx context.Context, w where, visit func(store.SIPUser, sto
 	return err
 }
 
-// LoginChanges says which SIP users have changed, and whether a call rule has.
+// LoginChanges lists the changed SIP users, and whether a call rule has changed.
 type LoginChanges struct {
 	Users map[string]string // the id of the latest change, by user name
 	Rules bool

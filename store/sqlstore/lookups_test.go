@@ -9,7 +9,7 @@ import (
 	"testing"
 )
 
-// A lookup that is remembered tells what is true now: after it has failed, and after rows and tables have changed.
+// A cached statement returns current data after a failure, and after rows and tables have changed.
 func TestLookupsSeeChanges(t *testing.T) {
 	s := openFile(t)
 	read := func(ctx context.Context) (n int, err error) {

@@ -25,9 +25,8 @@ var migrations embed.FS
 // migrateFix is the fix for a schema that is missing.
 const migrateFix = "a node migrates the database when it starts"
 
-// Migrate brings the schema up to this program's version. If it is there already, or
-// newer, nothing is written, so that a node needs no right to make tables then. It
-// waits for others who migrate. What broke off is begun anew.
+// Migrate upgrades the schema to this release's version. If that is current or newer it writes nothing, and needs no DDL privileges. It
+// waits for concurrent migrations, and restarts an interrupted one.
 func (s *Store) Migrate(ctx context.Context) error {
 	if s.tx != nil {
 		return errors.New("migrate: not allowed within a transaction")
@@ -36,7 +35,7 @@ func (s *Store) Migrate(ctx context.Context) error {
 	if err == nil && len(missing) == 0 || err != nil && !errors.Is(err, store.ErrSchema) {
 		return err
 	}
-	if err := s.migrate(ctx, tellEvery); err != nil {
+	if err := s.migrate(ctx, progressEvery); err != nil {
 		return fmt.Errorf("migrate %s: %w", s.dialect.name, err)
 	}
 	if len(missing) == all { // no older node has used this database
@@ -47,7 +46,7 @@ func (s *Store) Migrate(ctx context.Context) error {
 	return s.CheckSchema(ctx)
 }
 
-func (s *Store) migrate(ctx context.Context, tellEvery time.Duration) error {
+func (s *Store) migrate(ctx context.Context, progressEvery time.Duration) error {
 	if err := s.createBaseline(ctx); err != nil {
 		return fmt.Errorf("create the tables: %w", err)
 	}
@@ -57,7 +56,7 @@ func (s *Store) migrate(ctx context.Context, tellEvery time.Duration) error {
 	}
 	told, stop := context.WithCancel(ctx)
 	var teller sync.WaitGroup
-	teller.Go(func() { s.tellOfMigration(told, tellEvery) })
+	teller.Go(func() { s.logMigrationProgress(told, progressEvery) })
 	err = s.despiteSchemaLocks(ctx, func() error {
 		_, err := steps.Up(ctx)
 		return err
@@ -67,12 +66,12 @@ func (s *Store) migrate(ctx context.Context, tellEvery time.Duration) error {
 	return err
 }
 
-// tellEvery is how often the log says how far it is with what takes long.
-const tellEvery = 5 * time.Second
+// progressEvery is the interval of progress logs for long operations.
+const progressEvery = 5 * time.Second
 
-// tellOfMigration logs which step is under way: a large table takes minutes, and who starts a
+// logMigrationProgress logs which step is under way: a large table takes minutes, and who starts a
 // node would think that it hangs.
-func (s *Store) tellOfMigration(ctx context.Context, every time.Duration) {
+func (s *Store) logMigrationProgress(ctx context.Context, every time.Duration) {
 	tick := time.NewTicker(every)
 	defer tick.Stop()
 	for {
@@ -102,8 +101,7 @@ func (s *Store) steps() (*goose.Provider, error) {
 		goose.WithAllowOutofOrder(true), goose.WithDisableGlobalRegistry(true), goose.WithLocker(locker), goose.WithSlog(silent()))
 }
 
-// CheckSchema is nil if the schema has everything this program needs; a newer program
-// may have added to it. Otherwise it is store.ErrSchema and tells the fix.
+// CheckSchema returns store.ErrSchema, with the fix, unless the schema has everything that this release needs. A newer schema is accepted.
 func (s *Store) CheckSchema(ctx context.Context) error {
 	missing, all, err := s.missing(ctx)
 	if err == nil && len(missing) > 0 {

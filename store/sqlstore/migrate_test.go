@@ -9,7 +9,7 @@ import (
 	"github.com/conclave-voice/conclave/store"
 )
 
-// A schema that is missing is an error that tells the fix, for every method.
+// Without a schema, every method returns an error that names the fix.
 func TestMissingSchema(t *testing.T) {
 	on(empty, t, func(t *testing.T, dsn string) {
 		s := open(t, dsn)
@@ -47,8 +47,7 @@ func TestParallelMigration(t *testing.T) {
 	})
 }
 
-// A program goes on with a schema that a newer one has migrated, and leaves it as
-// it is.
+// A release works with a newer schema, and leaves it unchanged.
 func TestNewerSchema(t *testing.T) {
 	onEach(t, func(t *testing.T, dsn string) {
 		s := openMigrated(t, dsn)
@@ -75,7 +74,7 @@ func TestNewerSchema(t *testing.T) {
 	})
 }
 
-// A migration that broke off half-way is finished by the next.
+// An interrupted migration is finished by the next.
 func TestMigrationThatBrokeOff(t *testing.T) {
 	onEach(t, func(t *testing.T, dsn string) {
 		s := openMigrated(t, dsn)

@@ -89,8 +89,8 @@ func (n *NewAccounts) read(ctx context.Context, ids []string) (found []store.New
 	return found, err
 }
 
-// RecreateAccount creates an account again that the database has lost, with its customer and tariff if need be. What is there
-// stays as it is. The tariff gets no rates, and the account its product only if that is there.
+// RecreateAccount restores an account that the database has lost, with its customer and tariff if needed. Existing rows are unchanged. The
+// tariff gets no rates, and the account gets its product only if that exists.
 func (s *Store) RecreateAccount(ctx context.Context, n store.NewAccount) error {
 	a, c, t := n.Account, n.Customer, n.Tariff
 	a.Balance, a.ProductID = 0, ""

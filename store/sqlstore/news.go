@@ -8,11 +8,9 @@ import (
 	"github.com/conclave-voice/conclave/store"
 )
 
-// news is what programs fetch as it comes. No clock tells what is new: those of nodes differ, and
-// a transaction may be in long after its time. So who asks for news first makes a batch of what
-// is in the database and in no batch yet, and batches are counted. Within its batch, a record has
-// the place that the version before gives it.
-type news struct {
+// feed is a sequence of records that clients fetch incrementally. Timestamps cannot order it, because clocks differ and transactions may
+// commit late. So a reader first assigns unbatched records to a numbered batch. Within a batch, the order is that of the previous release.
+type feed struct {
 	what  string
 	batch string // column: the number of the batch; 0: none yet
 	at    string // column
@@ -23,8 +21,8 @@ type news struct {
 }
 
 var (
-	newRecords     = news{what: "new xDRs", batch: "export_batch", at: "arrived_at", among: "TRUE"}
-	newCorrections = news{what: "new corrections", batch: "correction_batch", at: "corrected_at", among: "corrected_at <> 0", corrections: true}
+	newRecords     = feed{what: "new xDRs", batch: "export_batch", at: "arrived_at", among: "TRUE"}
+	newCorrections = feed{what: "new corrections", batch: "correction_batch", at: "corrected_at", among: "corrected_at <> 0", corrections: true}
 )
 
 // batchSize is how many records a batch has at most, so that its transaction is short.
@@ -38,7 +36,7 @@ func (s *Store) NewCorrections(ctx context.Context, sc store.Scope, f store.XDRF
 	return s.news(ctx, newCorrections, sc, f, p)
 }
 
-func (s *Store) news(ctx context.Context, n news, sc store.Scope, f store.XDRFilter, p store.Page) (found []store.XDR, err error) {
+func (s *Store) news(ctx context.Context, n feed, sc store.Scope, f store.XDRFilter, p store.Page) (found []store.XDR, err error) {
 	limit, err := p.Size()
 	if err != nil {
 		return nil, fmt.Errorf("list %s: %w", n.what, err)
@@ -75,7 +73,7 @@ func (s *Store) news(ctx context.Context, n news, sc store.Scope, f store.XDRFil
 	}
 }
 
-// place is where a record is in the order of the news.
+// place is a record's position in the feed.
 type place struct {
 	batch, at int64
 	id        string
@@ -86,9 +84,9 @@ func scanPlace(r scanner) (p place, err error) {
 	return p, err
 }
 
-// placeOf is that of a record that somebody has and may see, if need be by making batches: a node
-// of the version before may have listed it.
-func (s *Store) placeOf(ctx context.Context, n news, sc store.Scope, id string) (p place, err error) {
+// placeOf returns the position of a record visible to the scope. It makes batches if needed, because a node of the previous release may
+// have listed the record.
+func (s *Store) placeOf(ctx context.Context, n feed, sc store.Scope, id string) (p place, err error) {
 	var w where
 	w.and("id = ?", id).is(n.among).accountScope(sc, ofAccount)
 	for {
@@ -113,9 +111,9 @@ func (s *Store) placeOf(ctx context.Context, n news, sc store.Scope, id string) 
 	}
 }
 
-// makeBatch makes the next batch, and returns its number; 0: there is nothing new. Two that are
-// made at once get different numbers, for transactions are serializable.
-func (s *Store) makeBatch(ctx context.Context, n news) (made int64, err error) {
+// makeBatch makes the next batch, and returns its number; 0: nothing is new. Concurrent batches get different numbers, because
+// transactions are serializable.
+func (s *Store) makeBatch(ctx context.Context, n feed) (made int64, err error) {
 	keep := n.keep
 	if keep == nil {
 		keep = func(_ context.Context, make func() (store.ExportBatch, error)) error { _, err := make(); return err }
@@ -130,7 +128,7 @@ func (s *Store) makeBatch(ctx context.Context, n news) (made int64, err error) {
 	return made, err
 }
 
-func (n news) nextBatch(ctx context.Context, q querier) (store.ExportBatch, error) {
+func (n feed) nextBatch(ctx context.Context, q querier) (store.ExportBatch, error) {
 	last, err := count(ctx, q, fmt.Sprintf(`SELECT COALESCE(MAX(batch), 0) FROM (SELECT MAX(%s) AS batch FROM xdr WHERE %s
 		UNION ALL SELECT MAX(batch) FROM export_place WHERE corrections = $1) AS batches`, n.batch, n.among), flag(n.corrections))
 	if err != nil {

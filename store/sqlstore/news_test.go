@@ -22,8 +22,8 @@ func (w *world) ended(t testing.TB) store.XDR {
 	return x
 }
 
-// isNews checks what is new behind a record.
-func (w *world) isNews(t testing.TB, after, want store.ParticipantID) {
+// checkFeed checks what is new behind a record.
+func (w *world) checkFeed(t testing.TB, after, want store.ParticipantID) {
 	t.Helper()
 	page, err := w.s.NewXDRs(t.Context(), store.Scope{}, store.XDRFilter{}, store.Page{After: string(after)})
 	if err != nil || len(page) != 1 || page[0].ID != want {
@@ -33,24 +33,24 @@ func (w *world) isNews(t testing.TB, after, want store.ParticipantID) {
 
 // A record is found however wrong the clock is that says when it arrived. Nodes of earlier
 // versions write no time at all.
-func TestNewsWithWrongClocks(t *testing.T) {
+func TestFeedWithWrongClocks(t *testing.T) {
 	onEach(t, func(t *testing.T, dsn string) {
 		w := newWorld(t, openMigrated(t, dsn))
 		last := w.ended(t).ID
-		w.isNews(t, "", last)
+		w.checkFeed(t, "", last)
 		for _, at := range []int64{1, 0, 4_000_000_000_000_000, 2} {
 			x := w.ended(t)
 			if _, err := w.s.write.ExecContext(t.Context(), fmt.Sprintf("UPDATE xdr SET arrived_at = %d WHERE id = '%s'", at, x.ID)); err != nil {
 				t.Fatal(err)
 			}
-			w.isNews(t, last, x.ID)
+			w.checkFeed(t, last, x.ID)
 			last = x.ID
 		}
 	})
 }
 
 // A transaction that was long under way brings its record behind those that were fetched meanwhile.
-func TestNewsOfALongTransaction(t *testing.T) {
+func TestFeedWithALongTransaction(t *testing.T) {
 	w := newWorld(t, openMigrated(t, onPostgreSQL.Copy(t)))
 	p := w.newStay()
 	if err := w.s.BeginStay(t.Context(), p, 0); err != nil {
@@ -65,9 +65,9 @@ func TestNewsOfALongTransaction(t *testing.T) {
 		t.Fatal(err)
 	}
 	quick := w.ended(t)
-	w.isNews(t, "", quick.ID)
+	w.checkFeed(t, "", quick.ID)
 	if err := long.Commit(); err != nil {
 		t.Fatal(err)
 	}
-	w.isNews(t, quick.ID, p.ID)
+	w.checkFeed(t, quick.ID, p.ID)
 }

@@ -30,7 +30,7 @@ func (s *Store) EditOffice(ctx context.Context, c store.CustomerID, edit func(*s
 func (s *Store) editOffice(ctx context.Context, c store.CustomerID, edit func(tx, *store.Office) error) (o store.Office, err error) {
 	err = s.transact(ctx, "edit the office settings", func(q tx) error {
 		q.watch(ctx, offices, "customer_id", c)
-		if err := there(ctx, q, customers, c); err != nil {
+		if err := requireExisting(ctx, q, customers, c); err != nil {
 			return err
 		}
 		stored, err := rows(ctx, q, scanOffice, officeQuery, c)
@@ -53,7 +53,7 @@ func (s *Store) editOffice(ctx context.Context, c store.CustomerID, edit func(tx
 		if _, err := insert(ctx, q, string(offices), officeColumns, upsert, c, settings); err != nil {
 			return err
 		}
-		if err := enter(ctx, q, old, o); err != nil {
+		if err := auditChange(ctx, q, old, o); err != nil {
 			return err
 		}
 		return changed(ctx, q, offices, c)

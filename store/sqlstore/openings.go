@@ -18,30 +18,30 @@ import (
 
 // openings are the conferences that a batch opens, closes, or has stays in.
 type openings struct {
-	told  map[store.ConferenceID]store.Conference
-	known map[store.ConferenceID]store.RoomID // to the database
+	reported map[store.ConferenceID]store.Conference
+	known    map[store.ConferenceID]store.RoomID // to the database
 }
 
 func readConferences(p *pipeline, b store.Batch) openings {
 	o := openings{map[store.ConferenceID]store.Conference{}, map[store.ConferenceID]store.RoomID{}}
-	tell := func(c *store.Conference) {
+	report := func(c *store.Conference) {
 		if c != nil {
-			o.told[c.ID] = *c
+			o.reported[c.ID] = *c
 		}
 	}
 	for _, s := range b.Stays {
-		tell(s.Participant.Opened)
+		report(s.Participant.Opened)
 	}
 	for _, s := range b.Refused {
-		tell(s.Opened)
+		report(s.Opened)
 	}
 	for _, m := range b.Moves {
-		tell(m.Opened)
+		report(m.Opened)
 	}
 	for _, c := range b.Opened {
-		tell(&c)
+		report(&c)
 	}
-	ids := slices.Collect(maps.Keys(o.told))
+	ids := slices.Collect(maps.Keys(o.reported))
 	for _, end := range b.Closed {
 		ids = append(ids, end.ID)
 	}
@@ -65,7 +65,7 @@ func (o openings) write(p *pipeline, b store.Batch, receipt *store.Receipt) erro
 	var rooms []store.RoomID
 	for _, end := range slices.Backward(b.Closed) { // the first end counts
 		room, known := o.known[end.ID]
-		if _, told := o.told[end.ID]; !known && !told {
+		if _, told := o.reported[end.ID]; !known && !told {
 			return fmt.Errorf("conference %s: %w", end.ID, store.ErrNotFound)
 		}
 		if ends[end.ID] = end; known {
@@ -73,7 +73,7 @@ func (o openings) write(p *pipeline, b store.Batch, receipt *store.Receipt) erro
 		}
 	}
 	var fresh []store.Conference
-	for id, c := range o.told {
+	for id, c := range o.reported {
 		if _, known := o.known[id]; !known {
 			fresh = append(fresh, c)
 		}

@@ -50,8 +50,7 @@ func (s *Store) TakeCreditPart(ctx context.Context, at store.Place, parts int) (
 	return given && err == nil, err
 }
 
-// leaves says whether what the nodes of a site have leaves one of so many parts for node: then
-// all parts together are at most the whole, as before.
+// leaves reports whether node can take 1/parts without the site's parts exceeding the whole.
 func leaves(all map[string]int, node string, parts int) bool {
 	if parts == 0 || all[node] != 0 && all[node] <= parts {
 		return true

@@ -58,7 +58,7 @@ func (s *Store) CreatePerson(ctx context.Context, p store.Person) error {
 	}
 	return s.transact(ctx, "create person "+p.Email, func(q tx) error {
 		q.watch(ctx, "person", "id", p.ID)
-		if err := there(ctx, q, customers, p.CustomerID); err != nil {
+		if err := requireExisting(ctx, q, customers, p.CustomerID); err != nil {
 			return err
 		}
 		email, shared, err := emailColumns(ctx, q, p)
@@ -72,7 +72,7 @@ func (s *Store) CreatePerson(ctx context.Context, p store.Person) error {
 		if err != nil || n == 0 {
 			return s.taken(err, emailTaken)
 		}
-		return enter(ctx, q, nil, p)
+		return auditChange(ctx, q, nil, p)
 	})
 }
 
@@ -152,7 +152,7 @@ func (s *Store) EditPerson(ctx context.Context, sc store.Scope, id store.PersonI
 			p.Identity.Issuer, p.Identity.Subject, id); err != nil {
 			return s.taken(err, "the identity at the provider")
 		}
-		if err := enter(ctx, q, old, p); err != nil {
+		if err := auditChange(ctx, q, old, p); err != nil {
 			return err
 		}
 		if !sameRights(p, old) {
@@ -178,12 +178,12 @@ func moveEmail(ctx context.Context, q querier, old, p store.Person) error {
 	return err
 }
 
-// sameRights says whether what sessions rest on is the same: what the person may do, and how it shows who it is.
+// sameRights reports whether the permissions and credentials, on which sessions depend, are equal.
 func sameRights(a, b store.Person) bool {
 	return a.Role == b.Role && a.CustomerID == b.CustomerID && a.Password == b.Password && a.Identity == b.Identity
 }
 
-// renameSessions has what is done from now on told by the person's present name.
+// renameSessions attributes future actions to the person's current name.
 func renameSessions(ctx context.Context, q querier, id store.PersonID, name string) error {
 	renamed, err := rows(ctx, q, scanID, "UPDATE api_token SET name = $1 WHERE person_id = $2 AND name <> $1 RETURNING id", name, id)
 	for _, session := range renamed {
@@ -218,7 +218,7 @@ func (s *Store) DeletePerson(ctx context.Context, sc store.Scope, id store.Perso
 		if err := endSessions(ctx, q, *sessions.and("person_id = ?", id)); err != nil {
 			return err
 		}
-		return enter(ctx, q, old, nil)
+		return auditChange(ctx, q, old, nil)
 	})
 }
 
@@ -252,7 +252,7 @@ func (s *Store) BeginSession(ctx context.Context, by store.Person, t store.APITo
 				return err
 			}
 		}
-		if err := enter(ctx, q, nil, t); err != nil {
+		if err := auditChange(ctx, q, nil, t); err != nil {
 			return err
 		}
 		return changed(ctx, q, apiTokens, t.ID)
@@ -278,7 +278,7 @@ func (s *Store) EndSession(ctx context.Context, id store.PersonID, session store
 		if err != nil {
 			return q.gone(err)
 		}
-		if err := enter(ctx, q, old, nil); err != nil {
+		if err := auditChange(ctx, q, old, nil); err != nil {
 			return err
 		}
 		return changed(ctx, q, apiTokens, session)

@@ -37,7 +37,7 @@ type pipeline struct {
 type statement struct {
 	with, text string
 	args       []any
-	each       func(scanner) error // is called for each row of the result; nil: there is none
+	each       func(scanner) error // called for each result row; nil: no result
 	rows       int                 // that it must change; 0: any number
 	guard      bool                // its one value must be 1
 }
@@ -232,8 +232,7 @@ func (s statement) plain() string {
 	return "WITH " + s.with + " " + s.text
 }
 
-// checked has the server itself fail the statement, by a division by zero: SQL has no assertion that PostgreSQL and
-// CockroachDB both know.
+// checked makes the server fail the statement by a division by zero, because PostgreSQL and CockroachDB have no common assertion.
 func (s statement) checked() string {
 	switch {
 	case s.guard:

@@ -25,9 +25,8 @@ const postgreSQL = "PostgreSQL"
 // after the end; a new attempt finds out at once.
 const connectTime = 3 * time.Second
 
-// abandoned is after how long the server gives up a transaction whose client says nothing. Else the
-// locks of a client that is gone, and that it was not told of, last until TCP finds out: for hours.
-// It is longer than a node that copies everything writes to a slow disk between two questions.
+// abandoned is the server's timeout for idle transactions. Without it, a vanished client's locks last until TCP notices, for hours. It
+// exceeds the pause between two queries of a full copy to a slow disk.
 const abandoned = "60s"
 
 // limitTransactions does so for a connection, unless the DSN says otherwise. It is no parameter of
@@ -75,7 +74,7 @@ func (s *Store) openPostgreSQL(ctx context.Context, dsn string, o options) error
 	s.dialect = dialect{name: postgreSQL, classify: classifyPostgreSQL,
 		unprepared: mode, pipelines: true, postgres: &s.fence.postgres, manyRows: manyRows{parameters: 30_000}, // of 65,535
 		goose: goose.DialectPostgres, migrations: func(files fs.FS) fs.FS { return files }, locker: tableLocker}
-	if o.unasked {
+	if o.skipPing {
 		return nil
 	}
 	ctx, cancel := context.WithTimeout(ctx, openTime)
@@ -98,7 +97,7 @@ func classifyPostgreSQL(err error) class {
 	case errors.Is(err, errGuard):
 		return raceLost
 	case errors.As(err, &connect), errors.Is(err, context.Canceled), errors.Is(err, context.DeadlineExceeded):
-		return other // the server is away, or the caller's time is up
+		return other // the server is unavailable, or the caller timed out
 	case errors.As(err, &pg):
 		if metRollback(pg) {
 			return raceLost
@@ -155,7 +154,7 @@ func classifySQLState(code string) class {
 	return other
 }
 
-// broken says whether the connection is what failed.
+// broken reports whether err is a connection failure.
 func broken(err error) bool {
 	var network net.Error
 	return errors.As(err, &network) || pgconn.SafeToRetry(err) ||

@@ -111,7 +111,7 @@ func (m *postings) warn(ctx context.Context, s *Store, r runner, write *pipeline
 	for _, w := range warnings {
 		about := store.LowBalance{AccountID: w.ID, AccountName: w.Name, Balance: w.Balance,
 			Threshold: *w.LowBalance, Currency: w.Currency, Funds: w.Funds()}
-		if err := tellCustomer(write, webhooks[w.CustomerID], store.EventLowBalance, w.at, about); err != nil {
+		if err := notifyCustomer(write, webhooks[w.CustomerID], store.EventLowBalance, w.at, about); err != nil {
 			return err
 		}
 	}

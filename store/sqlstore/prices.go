@@ -10,7 +10,7 @@ import (
 	"github.com/conclave-voice/conclave/store/money"
 )
 
-// terms is what a price has beyond its minutes, and when its rate began, as it is kept.
+// terms is the stored form of a price's additional terms and its rate's start.
 type terms struct {
 	Begins  int64           `json:"begins,omitzero"` // µs since 1970; in the records of stays
 	Connect money.Amount    `json:"connect,omitzero"`
@@ -63,7 +63,7 @@ func priceTo(p *store.Price, begins *time.Time) []any {
 // termsTo reads kept terms.
 type termsTo struct {
 	price  *store.Price
-	begins *time.Time  // nil: a column of its own says it
+	begins *time.Time  // nil: stored in its own column
 	rate   *store.Rate // takes the state and the name; nil: there are none
 }
 
@@ -88,15 +88,15 @@ func (r termsTo) Scan(v any) error {
 	return nil
 }
 
-// keptLeg is a voice call as it is kept with its stay.
-type keptLeg struct {
+// storedLeg is a voice call as it is kept with its stay.
+type storedLeg struct {
 	ID    store.ParticipantID `json:"id"`
 	Since int64               `json:"since"` // µs since 1970
-	keptRate
+	storedRate
 }
 
-// keptRate is a rate that something was begun by.
-type keptRate struct {
+// storedRate is a rate that something was begun by.
+type storedRate struct {
 	Service   store.Service  `json:"service"`
 	Tariff    store.TariffID `json:"tariff"`
 	Prefix    string         `json:"prefix,omitzero"`
@@ -106,12 +106,12 @@ type keptRate struct {
 	terms
 }
 
-func keptRateOf(r store.Rate) keptRate {
-	return keptRate{Service: r.Service, Tariff: r.TariffID, Prefix: r.Prefix,
+func storedRateOf(r store.Rate) storedRate {
+	return storedRate{Service: r.Service, Tariff: r.TariffID, Prefix: r.Prefix,
 		PerMinute: r.PerMinute, First: seconds(r.First), Next: seconds(r.Next), terms: termsOf(r.Price, r.From)}
 }
 
-func (k keptRate) to(r *store.Rate) error {
+func (k storedRate) to(r *store.Rate) error {
 	*r = store.Rate{TariffID: k.Tariff, Service: k.Service, Prefix: k.Prefix,
 		Price: store.Price{PerMinute: k.PerMinute, First: time.Duration(k.First) * time.Second, Next: time.Duration(k.Next) * time.Second}}
 	k.terms.to(&r.Price)
@@ -123,18 +123,18 @@ func legOf(l store.Leg) string {
 	if l.IsZero() {
 		return ""
 	}
-	text, err := json.Marshal(keptLeg{ID: l.ID, Since: micros(l.Since), keptRate: keptRateOf(l.Rate)})
+	text, err := json.Marshal(storedLeg{ID: l.ID, Since: micros(l.Since), storedRate: storedRateOf(l.Rate)})
 	if err != nil { // nothing in it can fail
 		panic(err)
 	}
 	return string(text)
 }
 
-// keptCarriage is what a carrier charges, as it is kept.
-type keptCarriage struct {
+// storedCarriage is the stored form of a carrier's price.
+type storedCarriage struct {
 	Carrier  string `json:"carrier"`
 	Currency string `json:"currency,omitzero"`
-	keptRate
+	storedRate
 }
 
 // carriageOf is the value of the column carriage: text that is empty where nothing is known.
@@ -142,7 +142,7 @@ func carriageOf(c store.Carriage) string {
 	if c.Carrier == "" {
 		return ""
 	}
-	text, err := json.Marshal(keptCarriage{c.Carrier, c.Currency, keptRateOf(c.Rate)})
+	text, err := json.Marshal(storedCarriage{c.Carrier, c.Currency, storedRateOf(c.Rate)})
 	if err != nil { // nothing in it can fail
 		panic(err)
 	}
@@ -161,7 +161,7 @@ func (r carriageTo) Scan(v any) error {
 	if text == "" {
 		return nil
 	}
-	var k keptCarriage
+	var k storedCarriage
 	if err := json.Unmarshal([]byte(text), &k); err != nil {
 		return fmt.Errorf("a carrier's price: %w", err)
 	}
@@ -181,7 +181,7 @@ func (r legTo) Scan(v any) error {
 	if text == "" {
 		return nil
 	}
-	var k keptLeg
+	var k storedLeg
 	if err := json.Unmarshal([]byte(text), &k); err != nil {
 		return fmt.Errorf("the voice call of a stay: %w", err)
 	}

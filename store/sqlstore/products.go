@@ -27,7 +27,7 @@ func (s *Store) PutProduct(ctx context.Context, p store.Product) error {
 	return s.transact(ctx, fmt.Sprintf("put product %q", p.Name), func(q tx) error {
 		q.watch(ctx, products, "id", p.ID)
 		q.watch(ctx, "product_service", "product_id", p.ID)
-		if err := enterProduct(ctx, q, p); err != nil {
+		if err := auditProduct(ctx, q, p); err != nil {
 			return err
 		}
 		_, err := insert(ctx, q, "product", productColumns, "ON CONFLICT (id) DO UPDATE SET name = excluded.name", p.ID, p.Name, p.Currency)
@@ -89,7 +89,7 @@ func (s *Store) DeleteProduct(ctx context.Context, id store.ProductID) error {
 				return err
 			}
 		}
-		if err := enter(ctx, q, old, nil); err != nil {
+		if err := auditChange(ctx, q, old, nil); err != nil {
 			return err
 		}
 		return changed(ctx, q, products, id)
@@ -108,19 +108,19 @@ func wholeProduct(ctx context.Context, q tx, id store.ProductID) (p store.Produc
 	return p, err
 }
 
-// enterProduct enters in the audit trail what a product becomes.
-func enterProduct(ctx context.Context, q tx, p store.Product) error {
-	if store.ClerkOf(ctx) == nil {
+// auditProduct enters in the audit trail what a product becomes.
+func auditProduct(ctx context.Context, q tx, p store.Product) error {
+	if store.AuditorOf(ctx) == nil {
 		return nil
 	}
 	old, err := wholeProduct(ctx, q, p.ID)
 	switch {
 	case errors.Is(err, sql.ErrNoRows):
-		return enter(ctx, q, nil, p)
+		return auditChange(ctx, q, nil, p)
 	case err != nil:
 		return err
 	}
-	return enter(ctx, q, old, p)
+	return auditChange(ctx, q, old, p)
 }
 
 func (s *Store) ListProducts(ctx context.Context, p store.Page) ([]store.Product, error) {

@@ -21,18 +21,18 @@ func (l lines) Write(b []byte) (int, error) {
 
 func (l lines) logger() hclog.Logger { return hclog.New(&hclog.LoggerOptions{Output: l}) }
 
-// Who starts a node on a large database reads what it waits for.
-func TestLongCopyTellsHowFarItIs(t *testing.T) {
+// A node that starts on a large database logs its progress.
+func TestLongCopyLogsProgress(t *testing.T) {
 	c := newCopying(t, onSQLite.Copy(t))
 	log := make(lines, 100)
-	c.s.logger, c.copier.tellEvery = log.logger(), 0
+	c.s.logger, c.copier.progressEvery = log.logger(), 0
 	c.must(c.copier.All(t.Context(), time.Now()))
 	if line := <-log; !strings.Contains(line, "copying") || !strings.Contains(line, "table=customer number=1 of=22 rows=1") {
 		t.Error(line)
 	}
 }
 
-func TestLongMigrationTellsHowFarItIs(t *testing.T) {
+func TestLongMigrationLogsProgress(t *testing.T) {
 	s := openMigrated(t, onPostgreSQL.Copy(t))
 	ctx := t.Context()
 	if _, err := s.write.ExecContext(ctx, "DELETE FROM goose_db_version WHERE version_id = 10"); err != nil {

@@ -32,7 +32,7 @@ func (s *Store) PutPrompt(ctx context.Context, p store.Prompt, sound []byte) err
 	return s.transact(ctx, "put prompt "+p.Name, func(q tx) error {
 		q.watch(ctx, prompts, "customer_id", p.CustomerID)
 		q.watch(ctx, "prompt_sound", "prompt_id", p.ID)
-		if err := there(ctx, q, customers, p.CustomerID); err != nil {
+		if err := requireExisting(ctx, q, customers, p.CustomerID); err != nil {
 			return err
 		}
 		have, err := promptsOf(ctx, q, p.CustomerID)
@@ -67,7 +67,7 @@ func (s *Store) PutPrompt(ctx context.Context, p store.Prompt, sound []byte) err
 			}
 			part++
 		}
-		if err := enter(ctx, q, old, p); err != nil {
+		if err := auditChange(ctx, q, old, p); err != nil {
 			return err
 		}
 		return changed(ctx, q, prompts, p.ID)
@@ -123,7 +123,7 @@ func (s *Store) DeletePrompt(ctx context.Context, sc store.Scope, id store.Promp
 		if err != nil {
 			return q.gone(err)
 		}
-		if err := enter(ctx, q, old, nil); err != nil {
+		if err := auditChange(ctx, q, old, nil); err != nil {
 			return err
 		}
 		return changed(ctx, q, prompts, id)

@@ -12,8 +12,7 @@ import (
 	"time"
 )
 
-// cutter stands between a store and PostgreSQL, and breaks the connection when it is told to:
-// of the next COMMIT or, if at is set, of the next message that has that text.
+// cutter is a PostgreSQL proxy that breaks the connection on demand: at the next COMMIT or, if at is set, the next message with that text.
 type cutter struct {
 	listener net.Listener
 	socket   string

@@ -11,10 +11,10 @@ import (
 // The rows of a removed recording go when its writers have deleted their files. A tombstone in recording_removal stays. It tells
 // the holders of copies to delete them, and keeps a journal that delivers its records again from bringing the recording back.
 
-// entomb gives removed recordings a tombstone. Nodes of the previous release remove recordings without one.
-const entomb = "INSERT INTO recording_removal (id, removed_at) SELECT id, removed_at FROM recording WHERE removed_at <> 0"
+// insertTombstones gives removed recordings a tombstone. Nodes of the previous release remove recordings without one.
+const insertTombstones = "INSERT INTO recording_removal (id, removed_at) SELECT id, removed_at FROM recording WHERE removed_at <> 0"
 
-const unlessEntombed = " ON CONFLICT (id) DO NOTHING"
+const unlessTombstoned = " ON CONFLICT (id) DO NOTHING"
 
 // idsPerQuery bounds the parameters of one statement.
 const idsPerQuery = 500
@@ -71,7 +71,7 @@ func (s *Store) RestoreRemovals(ctx context.Context, ids []store.RecordingID, at
 		}
 		condition, args := among("id", part)
 		err := s.transact(ctx, "remove recordings again", func(q tx) error {
-			if err := insertAll(ctx, q, "recording_removal", "id, removed_at", unlessEntombed, tombstones); err != nil {
+			if err := insertAll(ctx, q, "recording_removal", "id, removed_at", unlessTombstoned, tombstones); err != nil {
 				return err
 			}
 			_, err := q.ExecContext(ctx, `UPDATE recording SET removed_at = (SELECT t.removed_at FROM recording_removal t WHERE t.id = recording.id)

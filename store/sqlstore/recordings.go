@@ -31,13 +31,13 @@ func (s *Store) PutRecording(ctx context.Context, r store.Recording) error {
 	})
 }
 
-// keptRecording are the conditions of a recording that has not been removed.
-func keptRecording(sc store.Scope, id store.RecordingID) *where {
+// existingRecording are the conditions of a recording that has not been removed.
+func existingRecording(sc store.Scope, id store.RecordingID) *where {
 	return new(where).and("id = ?", id).and("removed_at = ?", 0).accountScope(sc, ofConferenceOwner)
 }
 
 func (s *Store) Recording(ctx context.Context, sc store.Scope, id store.RecordingID) (store.Recording, []store.RecordingSegment, error) {
-	w := keptRecording(sc, id)
+	w := existingRecording(sc, id)
 	r, err := find(ctx, s, "recording "+string(id), scanRecording, "SELECT "+recordingColumns+" FROM recording"+w.text(), w.args...)
 	if err != nil {
 		return r, nil, err
@@ -60,7 +60,7 @@ func (s *Store) ListRecordings(ctx context.Context, sc store.Scope, f store.Reco
 
 func (s *Store) RemoveRecording(ctx context.Context, sc store.Scope, id store.RecordingID, at time.Time, by string) error {
 	return s.transact(ctx, "remove recording "+string(id), func(q tx) error {
-		w := keptRecording(sc, id)
+		w := existingRecording(sc, id)
 		r, err := scanRecording(q.QueryRowContext(ctx, "SELECT "+recordingColumns+" FROM recording"+w.text(), w.args...))
 		if err != nil {
 			return q.gone(err)
@@ -68,12 +68,12 @@ func (s *Store) RemoveRecording(ctx context.Context, sc store.Scope, id store.Re
 		if r.StoppedAt.IsZero() {
 			return fmt.Errorf("%w: it is in progress; stop it first", store.ErrInUse)
 		}
-		if err := enter(ctx, q, r, nil); err != nil {
+		if err := auditChange(ctx, q, r, nil); err != nil {
 			return err
 		}
 		return s.finish(ctx, q, func(p *pipeline) {
 			p.exec("UPDATE recording SET removed_at = $1, removed_by = $2 WHERE id = $3", micros(at), by, id)
-			p.exec(entomb+" AND id = $1"+unlessEntombed, id)
+			p.exec(insertTombstones+" AND id = $1"+unlessTombstoned, id)
 		})
 	})
 }
@@ -94,7 +94,7 @@ func (s *Store) ExpireRecordings(ctx context.Context, now time.Time, standard ti
 			expired += int(n)
 		}
 		return s.finish(ctx, q, func(p *pipeline) {
-			p.exec(entomb + unlessEntombed)
+			p.exec(insertTombstones + unlessTombstoned)
 			p.exec(`DELETE FROM recording WHERE removed_at <> 0
 				AND NOT EXISTS (SELECT 1 FROM recording_segment s WHERE s.recording_id = recording.id)`)
 		})
@@ -160,18 +160,18 @@ func (s *Store) OpenSegments(ctx context.Context, node string) ([]store.Recordin
 		"SELECT "+segmentColumns+" FROM recording_segment WHERE ended_at = 0 AND node = $1 ORDER BY id", node)
 }
 
-// mostRemoved are the segments that a node is told of at once.
-const mostRemoved = 1000
+// maxRemoved bounds the removed segments returned to a node at once.
+const maxRemoved = 1000
 
 func (s *Store) RemovedSegments(ctx context.Context, node string) ([]store.RecordingSegment, error) {
 	return all(ctx, s, "segments of removed recordings", scanSegment, "SELECT "+segmentColumns+` FROM recording_segment
-		WHERE node = $1 AND recording_id IN (SELECT id FROM recording WHERE removed_at <> 0) ORDER BY id LIMIT $2`, node, mostRemoved)
+		WHERE node = $1 AND recording_id IN (SELECT id FROM recording WHERE removed_at <> 0) ORDER BY id LIMIT $2`, node, maxRemoved)
 }
 
 func (s *Store) ForgetSegment(ctx context.Context, id store.SegmentID) error {
 	return s.transact(ctx, "delete segment "+string(id), func(q tx) error {
 		// Without segments, a node of the previous release may delete the recording's row at any time.
-		_, err := q.ExecContext(ctx, entomb+" AND id = (SELECT recording_id FROM recording_segment WHERE id = $1)"+unlessEntombed, id)
+		_, err := q.ExecContext(ctx, insertTombstones+" AND id = (SELECT recording_id FROM recording_segment WHERE id = $1)"+unlessTombstoned, id)
 		if err != nil {
 			return err
 		}

@@ -10,8 +10,8 @@ import (
 	"github.com/conclave-voice/conclave/testenv/postgres"
 )
 
-// A migration from schema 9 that is interrupted goes on where it was, and keeps the usage records.
-func TestRecordsOfBefore(t *testing.T) {
+// An interrupted migration from schema 9 resumes, and keeps the usage records.
+func TestMigrationKeepsRecords(t *testing.T) {
 	const records = 2500
 	t.Run("SQLite", func(t *testing.T) {
 		s := open(t, empty["SQLite"](t))

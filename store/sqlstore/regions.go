@@ -10,16 +10,12 @@ import (
 	"github.com/conclave-voice/conclave/store"
 )
 
-// Regions of CockroachDB. They are an overlay on the one schema: it is the same without
-// them, and nothing here is ever said to PostgreSQL.
+// CockroachDB regions are an overlay on the common schema. Nothing here is sent to PostgreSQL.
 //
-// What calls are decided by is read everywhere and changed seldom: GLOBAL tables, which
-// every region reads without asking another. What tells of calls is written where the call
-// is: REGIONAL BY ROW, by the hidden column that CockroachDB adds, whose default is the
-// region of the database's node that is connected to (gateway_region). So the mapping of
-// sites to regions is who connects where, and a site more needs no change of the tables.
-// Money and epochs are one truth for all, and stay in the primary region, which is the
-// default.
+// Call setup data is read everywhere and seldom changed, so its tables are GLOBAL, which every region reads locally. Call records are
+// written where the call is: REGIONAL BY ROW, by CockroachDB's hidden column, which defaults to the connected node's region
+// (gateway_region). So connections map sites to regions, and a new site needs no schema change. Money and epochs need one authority, and
+// stay in the primary region, the default.
 var (
 	globalTables = []string{"customer", "tariff", "rate", "tariff_rate", "product", "product_service", "sip_user", "api_token", "call_rule", "room_code",
 		"room", "application", "access_number", "carrier", "route", "callback_phone", "customer_callback_phone",
@@ -39,7 +35,7 @@ const (
 	versionQuery    = "SELECT version()"
 )
 
-// misplaced returns the tables that do not have the locality they should, given those that they have.
+// misplaced returns the tables whose locality in have is wrong.
 func misplaced(have map[string]string) []string {
 	return slices.DeleteFunc(slices.Concat(globalTables, regionalTables), func(table string) bool { return have[table] == localityOf(table) })
 }
@@ -52,7 +48,6 @@ func localityOf(table string) string {
 	return localityByRow
 }
 
-// isCockroachDB says whether the server is one.
 func (s *Store) isCockroachDB(ctx context.Context) (is bool, err error) {
 	if s.dialect.name != postgreSQL {
 		return false, nil
@@ -66,8 +61,7 @@ func (s *Store) isCockroachDB(ctx context.Context) (is bool, err error) {
 	return is, err
 }
 
-// hasRegion is nil if the database is CockroachDB and has the region; else ErrInvalid, which
-// says what is wrong, and the fix.
+// hasRegion returns ErrInvalid, with the fix, unless the database is CockroachDB and has the region.
 func (s *Store) hasRegion(ctx context.Context, region string) error {
 	is, err := s.isCockroachDB(ctx)
 	if err != nil {
@@ -89,11 +83,9 @@ func (s *Store) hasRegion(ctx context.Context, region string) error {
 	return nil
 }
 
-// Localize gives the tables of a CockroachDB database with regions their localities, and
-// returns how many it has changed: none when it is done already. region is one that the
-// database must have. Where there are none nothing is changed, and the error is
-// store.ErrInvalid. It takes as long as CockroachDB takes to write the tables anew, and
-// goes on where it broke off. Call Migrate before.
+// Localize sets the table localities of a multi-region CockroachDB database, and returns how many it changed. If the database lacks
+// region, it changes nothing and returns store.ErrInvalid. It waits while the tables are rewritten, and resumes after an interruption.
+// Call Migrate first.
 func (s *Store) Localize(ctx context.Context, region string) (changed int, err error) {
 	if s.tx != nil {
 		return 0, errors.New("localize: not allowed within a transaction")
@@ -167,10 +159,8 @@ func (s *Store) setLocalities(ctx context.Context, tables []string) (changed int
 	return changed, nil
 }
 
-// CheckRegion tells what is wrong with the region that a node says it is in: that the
-// database has none such, or that the node is connected to another, where its rows then
-// are. nil: all is well. If the database has the region, a Copier looks for changes at the
-// nearest replica from then on.
+// CheckRegion returns an error if the database lacks the node's configured region, or the node is connected to another, which then gets
+// its rows. If the region exists, a Copier polls the nearest replica from then on.
 func (s *Store) CheckRegion(ctx context.Context, region string) error {
 	if err := s.hasRegion(ctx, region); err != nil {
 		return err

@@ -22,8 +22,7 @@ import (
 	"github.com/conclave-voice/conclave/testenv/postgres"
 )
 
-// scripted is a server that knows a few questions, and notes what it is told. It stands for
-// CockroachDB where none is at hand: it shows what is said to it, not that it understands.
+// scripted is a fake CockroachDB that answers a few queries and records statements. It shows which are sent, not that they are valid.
 type scripted struct {
 	mu      sync.Mutex
 	answers map[string][][]driver.Value
@@ -212,7 +211,7 @@ func TestLocalitiesOfNewTables(t *testing.T) {
 	}
 }
 
-// Who is in no region of the database is told so, and what to do.
+// An unknown region is an error that names the fix.
 func TestRegionsThatAreNotThere(t *testing.T) {
 	for _, c := range []struct{ version, region, want string }{
 		{cockroachVersion, "mars", `the database has ["eu" "us"]`},
@@ -242,8 +241,7 @@ func TestOtherDatabasesHaveNoRegions(t *testing.T) {
 	})
 }
 
-// A nearest replica that cannot be asked (PostgreSQL does not understand the question)
-// costs nothing but the question: changes are found as ever.
+// A failed follower read (PostgreSQL has none) costs only that query: changes are still found.
 func TestChangesWithoutANearestReplica(t *testing.T) {
 	from, to := openMigrated(t, onPostgreSQL.Copy(t)), openMigrated(t, onSQLite.Copy(t))
 	from.nearby.Store(true)
@@ -260,8 +258,8 @@ func TestChangesWithoutANearestReplica(t *testing.T) {
 	}
 }
 
-// What the nearest replica knows of is copied from where it is true; while it knows of
-// nothing, nobody else is asked, and the copy does not count as newer than it is.
+// Changes seen by a follower read are copied from the authoritative source. Without any, no other query is sent, and the replica's age
+// includes the lag.
 func TestTheNearestReplicaIsAsked(t *testing.T) {
 	source := openMigrated(t, onPostgreSQL.Copy(t))
 	to := openMigrated(t, onSQLite.Copy(t))

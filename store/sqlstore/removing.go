@@ -14,10 +14,10 @@ import (
 // them. The name of a removed one is free: it is kept in removed_name.
 const removalColumns = ", removed_at, removed_name"
 
-// removal reads these columns, the second into the name.
+// removal scans these columns, the second into name.
 func removal(name *string, at *time.Time) []any { return []any{instant{at}, formerly{name}} }
 
-// formerly reads the name that a removed thing had.
+// formerly scans a removed object's former name.
 type formerly struct{ name *string }
 
 func (f formerly) Scan(v any) error {
@@ -31,7 +31,7 @@ func (f formerly) Scan(v any) error {
 	return nil
 }
 
-// removed are the conditions of a list of what is there, or of what has been removed.
+// removed returns the conditions for listing either live or removed rows.
 func removed(p store.Page) (w where) {
 	if p.Removed {
 		w.is("removed_at > 0")
@@ -41,7 +41,7 @@ func removed(p store.Page) (w where) {
 	return w
 }
 
-// nameColumn has the names of what removed selects.
+// nameColumn returns the name column of the rows that removed selects.
 func nameColumn(p store.Page) []string {
 	if p.Removed {
 		return []string{"removed_name"}
@@ -49,7 +49,7 @@ func nameColumn(p store.Page) []string {
 	return []string{"name"}
 }
 
-// kind is how a table that keeps what is removed is read.
+// kind describes a table with soft deletion.
 type kind[T any] struct {
 	table   entity
 	columns string
@@ -63,7 +63,7 @@ var (
 	tariffKind   = kind[store.Tariff]{tariffs, tariffColumns, scanTariff, func(t store.Tariff) string { return t.Name }}
 )
 
-// read reads one that has been removed, or has not.
+// read reads either a removed or a live row.
 func (k kind[T]) read(ctx context.Context, q querier, id string, removed bool) (T, error) {
 	is := "="
 	if removed {
@@ -72,8 +72,8 @@ func (k kind[T]) read(ctx context.Context, q querier, id string, removed bool) (
 	return k.scan(queryRow(ctx, q, fmt.Sprintf("SELECT %s FROM %s WHERE id = $1 AND removed_at %s 0", k.columns, k.table, is), id))
 }
 
-// remove removes one that nothing refers to. free says whether anything else keeps it, and idle is the same as a condition
-// on the row ($1); empty: there is none.
+// remove removes an unreferenced row. free checks for other obstacles, and idle is the same check as an optional condition on the row
+// ($1).
 //
 // It runs at READ COMMITTED, because calls keep updating accounts. Changing the unique name waits for transactions that
 // have written a reference to the row, and blocks new ones. So the checks are repeated behind it.
@@ -90,7 +90,7 @@ func (k kind[T]) remove(ctx context.Context, s *Store, id string, at time.Time, 
 		if err := free(q, old); err != nil {
 			return err
 		}
-		if err := enter(ctx, q, old, nil); err != nil {
+		if err := auditChange(ctx, q, old, nil); err != nil {
 			return err
 		}
 		if err := changed(ctx, q, k.table, id); err != nil {
@@ -110,13 +110,13 @@ func (k kind[T]) remove(ctx context.Context, s *Store, id string, at time.Time, 
 	})
 }
 
-// restore undoes a removal, if nobody has the name now. free says whether anything else is in the way.
+// restore undoes a removal, if the name is still free. free checks for other obstacles.
 func (k kind[T]) restore(ctx context.Context, s *Store, id string, free func(tx, T) error) (restored T, err error) {
 	err = s.transact(ctx, "restore "+string(k.table), func(q tx) error {
 		q.watch(ctx, k.table, "id", id)
 		old, err := k.read(ctx, q, id, true)
 		if errors.Is(err, sql.ErrNoRows) {
-			restored, err = k.read(ctx, q, id, false) // it is there: the call is a repetition
+			restored, err = k.read(ctx, q, id, false) // not removed: a repeated call
 			return err
 		}
 		if err != nil {
@@ -131,7 +131,7 @@ func (k kind[T]) restore(ctx context.Context, s *Store, id string, free func(tx,
 		if restored, err = k.read(ctx, q, id, false); err != nil {
 			return err
 		}
-		if err := enter(ctx, q, nil, restored); err != nil {
+		if err := auditChange(ctx, q, nil, restored); err != nil {
 			return err
 		}
 		return changed(ctx, q, k.table, id)
@@ -139,7 +139,6 @@ func (k kind[T]) restore(ctx context.Context, s *Store, id string, free func(tx,
 	return restored, err
 }
 
-// rename gives one another name.
 func (k kind[T]) rename(ctx context.Context, s *Store, id, name string) (renamed T, err error) {
 	if err := validateRename(k.table, name); err != nil {
 		return renamed, err
@@ -150,7 +149,7 @@ func (k kind[T]) rename(ctx context.Context, s *Store, id, name string) (renamed
 		if err != nil {
 			return err
 		}
-		if err := alone(ctx, q, k.table, id, name); err != nil {
+		if err := requireFreeName(ctx, q, k.table, id, name); err != nil {
 			return err
 		}
 		if _, err := q.ExecContext(ctx, "UPDATE "+string(k.table)+" SET name = $1 WHERE id = $2", name, id); err != nil {
@@ -159,7 +158,7 @@ func (k kind[T]) rename(ctx context.Context, s *Store, id, name string) (renamed
 		if renamed, err = k.read(ctx, q, id, false); err != nil {
 			return err
 		}
-		if err := enter(ctx, q, old, renamed); err != nil {
+		if err := auditChange(ctx, q, old, renamed); err != nil {
 			return err
 		}
 		return changed(ctx, q, k.table, id)
@@ -175,8 +174,8 @@ func validateRename(table entity, name string) error {
 	return failed(err, "rename %s", table)
 }
 
-// alone says whether another one has the name, in any of its spellings.
-func alone(ctx context.Context, q querier, table entity, id, name string) error {
+// requireFreeName returns an error if another row has the name, in any spelling.
+func requireFreeName(ctx context.Context, q querier, table entity, id, name string) error {
 	w := spelled(store.Spellings(name))
 	w.and("id <> ?", id)
 	n, err := count(ctx, q, "SELECT COUNT(*) FROM "+string(table)+w.text(), w.args...)

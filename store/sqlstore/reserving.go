@@ -83,7 +83,7 @@ func (s *Store) ExtendCalledStay(ctx context.Context, id store.ParticipantID, to
 	return s.extend(ctx, id, total, fmt.Sprint(int64(conferencing)))
 }
 
-// What the stay $1 has reserved: in all, and for conferencing.
+// The reservation of the stay $1: in total, and for conferencing.
 const (
 	held             = "(SELECT stay.reserved FROM participant AS stay WHERE stay.id = $1)"
 	heldConferencing = "(SELECT stay.reserved_conferencing FROM participant AS stay WHERE stay.id = $1)"

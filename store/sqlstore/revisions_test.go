@@ -172,7 +172,7 @@ func (r rewound) hasLimits(credit money.Amount, blocked bool) {
 
 func TestNodesReplayTogether(t *testing.T) {
 	onRewound(t, func(r rewound, ctx context.Context) {
-		audited := store.WithClerk(ctx, func(_, _ any) (store.TrailEntry, bool) {
+		audited := store.WithAuditor(ctx, func(_, _ any) (store.TrailEntry, bool) {
 			return store.TrailEntry{ID: store.NewTrailID(), At: t0, Operation: "edit"}, true
 		})
 		a := r.account

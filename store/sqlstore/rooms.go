@@ -133,7 +133,7 @@ func (s *Store) DeleteRoom(ctx context.Context, sc store.Scope, id store.RoomID)
 				return err
 			}
 		}
-		if err := cmp.Or(changed(ctx, q, rooms, id), enter(ctx, q, old[0], nil)); err != nil {
+		if err := cmp.Or(changed(ctx, q, rooms, id), auditChange(ctx, q, old[0], nil)); err != nil {
 			return err
 		}
 		return s.finish(ctx, q, func(p *pipeline) {

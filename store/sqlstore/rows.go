@@ -53,7 +53,7 @@ func (j asJSON) Scan(v any) error {
 	return json.Unmarshal([]byte(text), j.into)
 }
 
-// jsonOf is what asJSON reads; empty is whether the value is the zero value.
+// jsonOf encodes a value for asJSON. empty is whether it is the zero value.
 func jsonOf(v any, empty bool) (string, error) {
 	if empty {
 		return "", nil
@@ -110,8 +110,8 @@ func optional[ID ~string](id ID) any {
 	return string(id)
 }
 
-// perhaps is an amount that may be none, which is NULL.
-func perhaps(a *money.Amount) any {
+// nullableAmount is an amount that may be none, which is NULL.
+func nullableAmount(a *money.Amount) any {
 	if a == nil {
 		return nil
 	}

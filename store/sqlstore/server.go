@@ -6,15 +6,14 @@ import (
 	"time"
 )
 
-// Server is what a database says of itself.
+// Server describes the database server.
 type Server struct {
 	Version   string        // such as "PostgreSQL 15.4"
-	RoundTrip time.Duration // of a question on a connection that is open
+	RoundTrip time.Duration // of a query on an open connection
 	// Admission is how long a transaction takes that reads the tables of an admission, in as many statements. It can be several
 	// round trips on CockroachDB, where the member that answers goes to the primary region for each. 0: there are no tables.
 	Admission time.Duration
-	// Ahead is by how much its clock is ahead of this machine's, and less than 0 if it is
-	// behind; right to within half the round trip.
+	// Ahead is its clock's offset from the local one, negative if behind, accurate to half the round trip.
 	Ahead time.Duration
 }
 
@@ -24,8 +23,7 @@ const admissionStatements = 12
 // clockQuery gives µs since 1970.
 const clockQuery = "SELECT CAST(EXTRACT(EPOCH FROM clock_timestamp()) * 1000000 AS BIGINT)"
 
-// Server asks the database what it is, how far away, and what time it has. Of SQLite, which is
-// in the program, there is only a name.
+// Server queries the database's version, latency and clock. For the embedded SQLite it returns only a name.
 func (s *Store) Server(ctx context.Context) (about Server, err error) {
 	if s.dialect.name != postgreSQL {
 		return Server{Version: s.dialect.name}, nil
@@ -35,7 +33,7 @@ func (s *Store) Server(ctx context.Context) (about Server, err error) {
 			return err
 		}
 		about.RoundTrip = time.Hour
-		for range 5 { // the quickest answer tells the time best
+		for range 5 { // the fastest response gives the best offset
 			var at int64
 			asked := time.Now()
 			if err := q.QueryRowContext(ctx, clockQuery).Scan(&at); err != nil {
@@ -50,7 +48,7 @@ func (s *Store) Server(ctx context.Context) (about Server, err error) {
 	if err == nil {
 		about.Admission = s.timeAdmission(ctx)
 	}
-	about.Version, _, _ = strings.Cut(about.Version, " (") // the rest tells of the compiler
+	about.Version, _, _ = strings.Cut(about.Version, " (") // drop the compiler details
 	return about, err
 }
 
@@ -74,8 +72,8 @@ func (s *Store) timeAdmission(ctx context.Context) (shortest time.Duration) {
 	return shortest
 }
 
-// Probe reads from the accounts, which are where money is decided, in one round trip. It reports whether readers wait for
-// uncommitted writes there, as they do on CockroachDB. SQLite is in the program, and is not asked.
+// Probe reads from the accounts, where funds are decided, in one round trip. It reports whether readers wait for uncommitted writes there,
+// as on CockroachDB. The embedded SQLite is not queried.
 func (s *Store) Probe(ctx context.Context) (blocks bool, err error) {
 	if s.dialect.name != postgreSQL {
 		return false, nil

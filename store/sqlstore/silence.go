@@ -16,13 +16,13 @@ func unlessSilent(ctx context.Context, most time.Duration) (_ context.Context, h
 	return ctx, func() { timer.Reset(most) }, func() { timer.Stop(); cancel(nil) }
 }
 
-// telling says after each statement that it has been carried out.
-type telling struct {
+// progressQuerier says after each statement that it has been carried out.
+type progressQuerier struct {
 	querier
 	done func()
 }
 
-func (t telling) ExecContext(ctx context.Context, query string, args ...any) (sql.Result, error) {
+func (t progressQuerier) ExecContext(ctx context.Context, query string, args ...any) (sql.Result, error) {
 	r, err := t.querier.ExecContext(ctx, query, args...)
 	t.done()
 	return r, err

@@ -8,7 +8,7 @@ import (
 	"time"
 )
 
-// Work that takes long goes on for as long as something is heard, and ends when nothing is.
+// Long work continues while it makes progress, and ends when it stalls.
 func TestUnlessSilent(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		ctx, heard, stop := unlessSilent(t.Context(), time.Second)

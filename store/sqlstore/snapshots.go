@@ -90,7 +90,7 @@ func (s *Store) awaitPast(ctx context.Context) error {
 	if !s.dialect.cockroach() {
 		return nil
 	}
-	if err := s.answers(ctx); err != nil { // the first connection tells the kind of server
+	if err := s.answers(ctx); err != nil { // the first connection detects the kind of server
 		return err
 	}
 	pacing.SleepReal(ctx, s.ReportLag())

@@ -20,8 +20,7 @@ import (
 // sqliteReaders is how many connections read at the same time.
 const sqliteReaders = 4
 
-// What each connection may keep of the file in memory, in KiB. A reader has to forget it as
-// soon as anybody has written; the kernel has the file in any case.
+// Page cache per connection, in KiB. Any write invalidates a reader's, and the kernel caches the file anyway.
 const (
 	writerCache = "cache_size(-512)"
 	readerCache = "cache_size(-128)"
@@ -56,8 +55,7 @@ func (s *Store) openSQLite(ctx context.Context, path string) error {
 	return nil
 }
 
-// touch makes the file and its folder, for nobody else's eyes: SQLite gives its log
-// files the same permissions.
+// touch creates the file and its folder with owner-only permissions, which SQLite's log files inherit.
 func touch(path string) error {
 	if err := os.MkdirAll(filepath.Dir(path), 0o700); err != nil {
 		return fmt.Errorf("create the directory: %w", err)

@@ -7,46 +7,45 @@ import (
 	"github.com/conclave-voice/conclave/store"
 )
 
-// What becomes of a write when the database reports one of its codes. They are those of PostgreSQL's
-// appendix A that say something of the server, and CockroachDB's own.
+// The outcome of a write for each SQLSTATE: the server-related ones of PostgreSQL's appendix A, and CockroachDB's own.
 func TestSQLStates(t *testing.T) {
 	const (
-		again   = "it is tried again"
-		away    = "the store counts as away, and a record waits"
-		refused = "the store refuses it, and a record becomes a dead letter"
+		again       = "it is tried again"
+		unavailable = "the store counts as away, and a record waits"
+		refused     = "the store refuses it, and a record becomes a dead letter"
 	)
 	s := openMigrated(t, onPostgreSQL.Copy(t))
 	for code, want := range map[string]string{
 		"08000": again, "08001": again, "08003": again, "08004": again, "08006": again, "08007": again, "08P01": again, // connection exceptions
-		"22003": refused, // a number that is too large
-		"23503": refused, // a reference to nothing
-		"23505": refused, // a second row of the same key
-		"23514": refused, // a CHECK
-		"25P03": again,   // a transaction was idle for too long
-		"25P04": again,   // a transaction took too long
-		"40000": away,    // transaction rolled back, whatever for
-		"40001": again,   // serialization failure; CockroachDB: restart transaction
-		"40002": away,    // a constraint, at COMMIT
-		"40003": again,   // completion unknown; CockroachDB: result is ambiguous
-		"40P01": again,   // deadlock
-		"53000": away,    // insufficient resources
-		"53100": away,    // disk full
-		"53200": away,    // out of memory; CockroachDB: memory budget exceeded
-		"53300": away,    // too many connections
-		"53400": away,    // a configured limit; CockroachDB: too many transactions at one member
-		"57000": away,    // operator intervention
-		"57014": away,    // cancelled, or the time for a statement is up
-		"57P01": again,   // the server is shut down
-		"57P02": again,   // the server crashes
-		"57P03": away,    // the server starts
-		"57P04": away,    // the database was dropped
-		"57P05": again,   // a connection was idle for too long
-		"58000": away,    // system error
-		"58030": away,    // a disk fails
-		"58C00": again,   // CockroachDB: data whose replicas cannot be reached
-		"58C01": again,   // CockroachDB: its members do not reach one another
-		"XX000": away,    // internal error
-		"XXC02": away,    // CockroachDB: no valid licence
+		"22003": refused,     // a number that is too large
+		"23503": refused,     // a reference to nothing
+		"23505": refused,     // a second row of the same key
+		"23514": refused,     // a CHECK
+		"25P03": again,       // a transaction was idle for too long
+		"25P04": again,       // a transaction took too long
+		"40000": unavailable, // transaction rolled back, whatever for
+		"40001": again,       // serialization failure; CockroachDB: restart transaction
+		"40002": unavailable, // a constraint, at COMMIT
+		"40003": again,       // completion unknown; CockroachDB: result is ambiguous
+		"40P01": again,       // deadlock
+		"53000": unavailable, // insufficient resources
+		"53100": unavailable, // disk full
+		"53200": unavailable, // out of memory; CockroachDB: memory budget exceeded
+		"53300": unavailable, // too many connections
+		"53400": unavailable, // a configured limit; CockroachDB: too many transactions at one member
+		"57000": unavailable, // operator intervention
+		"57014": unavailable, // cancelled, or the time for a statement is up
+		"57P01": again,       // the server is shut down
+		"57P02": again,       // the server crashes
+		"57P03": unavailable, // the server starts
+		"57P04": unavailable, // the database was dropped
+		"57P05": again,       // a connection was idle for too long
+		"58000": unavailable, // system error
+		"58030": unavailable, // a disk fails
+		"58C00": again,       // CockroachDB: data whose replicas cannot be reached
+		"58C01": again,       // CockroachDB: its members do not reach one another
+		"XX000": unavailable, // internal error
+		"XXC02": unavailable, // CockroachDB: no valid licence
 	} {
 		runs := 0
 		err := s.transact(t.Context(), "test", func(q tx) error {
@@ -56,7 +55,7 @@ func TestSQLStates(t *testing.T) {
 			_, err := q.ExecContext(t.Context(), fmt.Sprintf("DO $$BEGIN RAISE EXCEPTION 'on purpose' USING ERRCODE = '%s'; END$$", code))
 			return err
 		})
-		got := away
+		got := unavailable
 		switch {
 		case err == nil:
 			got = again

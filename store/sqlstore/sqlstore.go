@@ -23,11 +23,11 @@ import (
 type Store struct {
 	write      *sql.DB         // transactions
 	read       *sql.DB         // single SELECTs; on PostgreSQL the same pool
-	lookups    *lookups        // read, with statements that are remembered; nil: the driver does that
-	writes     *preparedWrites // write, with statements that are remembered; nil: not SQLite
+	lookups    *lookups        // read, with cached statements; nil: the driver caches them
+	writes     *preparedWrites // write, with cached statements; nil: not SQLite
 	dialect    dialect
 	logger     hclog.Logger
-	nearby     atomic.Bool            // the nearest replica may be asked: see CheckRegion
+	nearby     atomic.Bool            // follower reads are allowed: see CheckRegion
 	notice     atomic.Pointer[string] // the last about CockroachDB's licence
 	spares     *spares                // nil: connecting costs nothing
 	fence      *Fence                 // nil: SQLite
@@ -43,29 +43,27 @@ type Store struct {
 
 var _ store.Store = (*Store)(nil)
 
-// Option changes how Open opens.
+// Option configures Open.
 type Option func(*options)
 
 type options struct {
 	logger      hclog.Logger
 	connections int
-	unasked     bool
+	skipPing    bool
 	claims      bool
 	known       store.Generation
 	tracer      pgx.QueryTracer // for tests
 }
 
-// WithLogger logs what is tried again, and why. Without it nothing is logged.
+// WithLogger logs retries and their reasons. By default nothing is logged.
 func WithLogger(l hclog.Logger) Option { return func(o *options) { o.logger = l } }
 
-// WithConnections is how many connections to PostgreSQL there may be at most, 32 if
-// not said. What finds none free waits for one. SQLite has one that writes and four
-// that read.
+// WithConnections limits the connections to PostgreSQL; the default is 32. Queries wait for a free one. SQLite has one writer and four
+// readers.
 func WithConnections(most int) Option { return func(o *options) { o.connections = most } }
 
-// Unasked opens a PostgreSQL store that may be away: Open fails for a wrong DSN only, and
-// whoever uses the store finds out whether it answers.
-func Unasked() Option { return func(o *options) { o.unasked = true } }
+// WithoutPing opens a PostgreSQL store that may be unavailable. Open then fails only for an invalid DSN.
+func WithoutPing() Option { return func(o *options) { o.skipPing = true } }
 
 // Open connects to sqlite:///path/to/file.db (or a plain path; the file and its
 // folder are made if need be) or postgresql://user@host:port/database, which may name several
@@ -96,7 +94,7 @@ func Open(ctx context.Context, dsn string, opts ...Option) (*Store, error) {
 // openTime bounds the first contact.
 const openTime = 10 * time.Second
 
-// answers says whether both pools reach the database.
+// answers returns an error unless both pools reach the database.
 func (s *Store) answers(ctx context.Context) error {
 	if err := s.write.PingContext(ctx); err != nil {
 		return err
@@ -107,7 +105,7 @@ func (s *Store) answers(ctx context.Context) error {
 	return s.read.PingContext(ctx)
 }
 
-// Close disconnects, after what is under way.
+// Close disconnects after running queries have finished.
 func (s *Store) Close() error {
 	if s.tx != nil {
 		return errors.New("close the database: not allowed within a transaction")
@@ -121,7 +119,7 @@ func (s *Store) Close() error {
 
 // Once runs seed in one transaction unless it has succeeded before.
 func (s *Store) Once(ctx context.Context, name string, seed func(ctx context.Context, tx store.Store) error) (bool, error) {
-	run := uuid.NewString() // tells this call's mark from another's
+	run := uuid.NewString() // identifies this call's mark
 	ran := false
 	err := s.transact(ctx, "once "+name, func(q tx) error {
 		ran = false
@@ -139,13 +137,13 @@ func (s *Store) Once(ctx context.Context, name string, seed func(ctx context.Con
 	return ran && err == nil, err
 }
 
-// within is the store of which everything happens in a transaction.
+// within returns a store that runs everything in the transaction q.
 func (s *Store) within(q tx) *Store {
 	q.capture = nil // a row may be written before a later part watches it
 	return &Store{write: s.write, read: s.read, lookups: s.lookups, dialect: s.dialect, logger: s.logger, tx: &q}
 }
 
-// Together runs do in one transaction, or behind a savepoint of the one that there is.
+// Together runs do in one transaction, or under a savepoint of the current one.
 func (s *Store) Together(ctx context.Context, do func(ctx context.Context, tx store.Store) error) error {
 	const what = "several changes"
 	if s.tx == nil {

@@ -19,8 +19,8 @@ import (
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 
-// patient gives a machine that is busy time to connect.
-func patient(dsn string) string {
+// withLongTimeout gives a busy machine time to connect.
+func withLongTimeout(dsn string) string {
 	if u, err := url.Parse(dsn); err == nil && u.Scheme == "postgresql" {
 		query := u.Query()
 		query.Set("connect_timeout", "60")
@@ -32,7 +32,7 @@ func patient(dsn string) string {
 
 func open(t testing.TB, dsn string, options ...Option) *Store {
 	t.Helper()
-	s, err := Open(t.Context(), patient(dsn), options...)
+	s, err := Open(t.Context(), withLongTimeout(dsn), options...)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -181,7 +181,7 @@ func (b *stayBook) create(x store.XDR, conferences openings) {
 	p := store.Participant{ID: x.ID, RoomID: x.RoomID, CustomerID: x.CustomerID, AccountID: x.AccountID, CallID: x.CallID, Role: store.RoleSpeaker,
 		Caller: x.Caller, Called: x.Called, Concealed: x.Concealed, Ingress: x.Ingress, IngressTerm: x.IngressTerm, Focus: x.Focus, Epoch: x.Epoch,
 		JoinedAt: x.StartedAt, Rate: x.Rate, Currency: x.Currency, Waited: x.Waited}
-	if x.Service == store.ServiceOutgoing { // the participant is the one who was called
+	if x.Service == store.ServiceOutgoing { // the participant is the callee
 		p.Caller, p.Called = x.Called, x.Caller
 	}
 	if _, known := conferences.known[x.ConferenceID]; known {
@@ -190,7 +190,7 @@ func (b *stayBook) create(x store.XDR, conferences openings) {
 	b.begin(p)
 }
 
-// close ends a stay, and gives its reservation back.
+// close ends a stay, and releases its reservation.
 func (b *stayBook) close(row *stayRow, at time.Time, cause store.ReleaseCause) {
 	b.money.reserve(row.AccountID, -row.reserved)
 	row.LeftAt, row.Cause, row.reserved, row.changed = at, cause, 0, true
@@ -219,7 +219,7 @@ func (b *stayBook) settle(x store.XDR, charges []store.LedgerEntry, copied bool)
 	switch {
 	case row.open() && !fits:
 		return false, fmt.Errorf("%w xDR: its room, customer, account or currency is not the stay's; copy them from the participant", store.ErrInvalid)
-	case x.IngressTerm < row.IngressTerm: // the stay goes on at the node that has taken its call over
+	case x.IngressTerm < row.IngressTerm: // another node has taken the call over
 		return false, nil
 	case row.open():
 		for i, r := range x.Records() {

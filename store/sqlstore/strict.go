@@ -6,14 +6,11 @@ import (
 	"strings"
 )
 
-// strict shows the migrations as SQLite has to read them to refuse wrong types, which
-// it accepts in ordinary tables: STRICT is switched on, and BIGINT is called INTEGER,
-// which has 64 bits there and is the only name a strict table knows. The others read
-// the mark /* STRICT */ as the comment that it is. A step is one transaction, for SQLite
-// cannot be told to add a column unless it is there, when a step is begun anew. A constraint
-// is dropped by changing the text of the table, as SQLite's manual of ALTER TABLE has it;
-// that has to come before another change of the schema, from which other connections learn. A
-// default cannot be changed; of the usage records of before, exports make batches as of new ones.
+// strict rewrites the migrations so that SQLite refuses wrong types. It enables the mark /* STRICT */, which other databases read as a
+// comment, and replaces BIGINT with INTEGER, a strict table's only 64-bit integer type. Each step is one transaction, because SQLite lacks
+// ADD COLUMN IF NOT EXISTS for restarted steps. A constraint is dropped by editing the table's text, as in SQLite's ALTER TABLE manual;
+// another schema change must follow, so that other connections notice. Defaults cannot be changed, so exports batch old usage records like
+// new ones.
 type strict struct{ fs.FS }
 
 var strictly = strings.NewReplacer("/* STRICT */", "STRICT", "BIGINT", "INTEGER",

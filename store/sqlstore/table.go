@@ -39,7 +39,7 @@ type table[T any] struct {
 	order   []key      // of written
 }
 
-// anyTable is what a draft does with all its tables.
+// anyTable is the interface common to a draft's tables.
 type anyTable interface {
 	reset()
 	incomplete() bool

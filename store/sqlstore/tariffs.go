@@ -36,7 +36,7 @@ func (s *Store) SetFreeWaiting(ctx context.Context, id store.TariffID, free bool
 		}
 		t = old
 		t.FreeWaiting = free
-		if err := enter(ctx, q, old, t); err != nil {
+		if err := auditChange(ctx, q, old, t); err != nil {
 			return err
 		}
 		n, err := affected(q.ExecContext(ctx, "UPDATE tariff SET free_waiting = $1 WHERE id = $2", flag(free), id))
@@ -62,8 +62,8 @@ func scanRate(r scanner) (t store.Rate, err error) {
 	return t, err
 }
 
-// prohibitive is stored as the price of a rate that has none. A program that does not know states then refuses the call, and does not
-// give it away.
+// prohibitive is stored as the price of a rate that has none, so that a release without rate states refuses the call instead of making it
+// free.
 const prohibitive = 999_999_999 * money.Unit
 
 func rateRow(r store.Rate) []any {
@@ -91,7 +91,7 @@ func (s *Store) PutRate(ctx context.Context, r store.Rate) error {
 		if err != nil {
 			return err
 		}
-		if err := enter(ctx, q, old, r); err != nil {
+		if err := auditChange(ctx, q, old, r); err != nil {
 			return err
 		}
 		if err := changed(ctx, q, rates, r.TariffID, string(r.Service), r.Prefix); err != nil {
@@ -128,7 +128,7 @@ func (s *Store) PutRates(ctx context.Context, list []store.Rate) error {
 	}
 	return s.transact(ctx, "put rates", func(q tx) error {
 		q.watchRateList(ctx, list, all)
-		if err := enter(ctx, q, nil, store.RateList(list)); err != nil {
+		if err := auditChange(ctx, q, nil, store.RateList(list)); err != nil {
 			return err
 		}
 		if err := s.finish(ctx, q, func(p *pipeline) { p.insert("tariff_rate", rateColumns, replaceRate, all) }); err != nil {
@@ -206,7 +206,7 @@ func (s *Store) DeleteRate(ctx context.Context, r store.Rate) error {
 		if err != nil {
 			return err
 		}
-		if err := enter(ctx, q, old, nil); err != nil {
+		if err := auditChange(ctx, q, old, nil); err != nil {
 			return err
 		}
 		return changed(ctx, q, rates, r.TariffID, string(r.Service), r.Prefix)

@@ -62,29 +62,29 @@ func findable(name string) string {
 	return name
 }
 
-// enter enters a change in the audit trail, if it is made under a clerk, in the transaction that makes
-// it. What was, or is, not there is nil.
-func enter(ctx context.Context, q tx, before, after any) error {
+// auditChange adds a change to the audit trail in its transaction, if ctx has an auditor. before is nil for a creation, after for a
+// removal.
+func auditChange(ctx context.Context, q tx, before, after any) error {
 	_, err := queueAudit(ctx, q.later, before, after)
 	return err
 }
 
 // queueAudit is enter for a pipeline. It returns the entry, or nil if there is none.
 func queueAudit(ctx context.Context, p *pipeline, before, after any) (*store.TrailEntry, error) {
-	clerk := store.ClerkOf(ctx)
-	if clerk == nil {
+	auditor := store.AuditorOf(ctx)
+	if auditor == nil {
 		return nil, nil
 	}
-	e, changed := clerk(before, after)
+	e, changed := auditor(before, after)
 	if !changed {
 		return nil, nil
 	}
 	return &e, queueTrail(p, e)
 }
 
-// was reads a row before it changes, for enter; nil if there is none, or no clerk asks.
+// was reads a row before it changes, for auditChange; nil if there is no row or no auditor.
 func was[T any](ctx context.Context, q querier, scan func(scanner) (T, error), query string, args ...any) (any, error) {
-	if store.ClerkOf(ctx) == nil {
+	if store.AuditorOf(ctx) == nil {
 		return nil, nil
 	}
 	v, err := scan(queryRow(ctx, q, query, args...))
@@ -114,7 +114,7 @@ func (s *Store) ListTrail(ctx context.Context, sc store.Scope, f store.TrailFilt
 		behind, order = "<", " DESC"
 	}
 	if p.After != "" {
-		at, id, err := store.TrailPlace(p.After)
+		at, id, err := store.ParseTrailCursor(p.After)
 		if err != nil {
 			return nil, fmt.Errorf("%s: %w", what, err)
 		}

@@ -14,18 +14,17 @@ import (
 	"github.com/conclave-voice/conclave/store"
 )
 
-// querier is what a database and a transaction have in common.
+// querier is a database or a transaction.
 type querier interface {
 	ExecContext(ctx context.Context, query string, args ...any) (sql.Result, error)
 	QueryContext(ctx context.Context, query string, args ...any) (*sql.Rows, error)
 	QueryRowContext(ctx context.Context, query string, args ...any) *sql.Row
 }
 
-// tx is a transaction under way.
+// tx is an open transaction.
 type tx struct {
 	querier
-	// unsure: an earlier run of this transaction may have committed. What is found
-	// in the database may be its doing.
+	// unsure is set if an earlier attempt may have committed, so existing rows may be its own.
 	unsure   bool
 	manyRows // of the dialect
 	edits    *edits
@@ -38,8 +37,7 @@ type tx struct {
 // run runs a pipeline within the transaction, in one round trip.
 func (t tx) run(ctx context.Context, p *pipeline) error { return t.session.run(ctx, p) }
 
-// mine says whether rows that are there already were written by an earlier run of
-// this very transaction. query counts marks that nobody else makes.
+// mine reports whether an earlier attempt of this transaction wrote the existing rows. query counts marks unique to it.
 func (t tx) mine(ctx context.Context, query string, args ...any) (bool, error) {
 	if !t.unsure {
 		return false, nil
@@ -48,7 +46,7 @@ func (t tx) mine(ctx context.Context, query string, args ...any) (bool, error) {
 	return n > 0, err
 }
 
-// gone takes "not found" for done where an earlier run may have removed it.
+// gone treats "not found" as success if an earlier attempt may have removed the row.
 func (t tx) gone(err error) error {
 	if t.unsure && (errors.Is(err, store.ErrNotFound) || errors.Is(err, sql.ErrNoRows)) {
 		return nil
@@ -59,16 +57,14 @@ func (t tx) gone(err error) error {
 const (
 	pauseFirst = 2 * time.Millisecond
 	pauseMost  = 250 * time.Millisecond
-	// lostMost is how often a connection may break before it is an error: the
-	// caller knows better how long an outage may last.
-	lostMost = 3
-	// loudAfter so many attempts the log says more than at debug level.
+	// maxConnectionLosses bounds retries after broken connections: the caller knows better how long an outage may last.
+	maxConnectionLosses = 3
+	// loudAfter is the number of attempts after which retries are logged above debug level.
 	loudAfter = 20
 )
 
-// transact runs do in one serializable transaction, and from the beginning again for
-// as long as it loses races and ctx allows. do must have no effect but on the
-// database and on variables that it sets anew. what is for errors.
+// transact runs do in a serializable transaction, and retries it on conflicts while ctx allows. do may affect only the database and
+// variables that it resets. what labels errors.
 func (s *Store) transact(ctx context.Context, what string, do func(q tx) error) error {
 	return s.transactAt(ctx, serializable, what, do)
 }
@@ -102,7 +98,7 @@ func (s *Store) transactAt(ctx context.Context, level isolation, what string, do
 	return s.wrap(what, revised.publish(ctx))
 }
 
-// attempt runs the transaction on one connection, and says whether an error came from COMMIT or from the writes sent with it.
+// attempt runs the transaction on one connection, and reports whether an error came from COMMIT or from the writes sent with it.
 func (s *Store) attempt(ctx context.Context, level isolation, unsure bool, nextCapture func() *capture, do func(q tx) error,
 ) (committing bool, err error) {
 	t, err := s.begin(ctx, level)
@@ -147,8 +143,7 @@ func (s *Store) query(ctx context.Context, what string, do func(q querier) error
 	})
 }
 
-// retry runs attempt until it succeeds, fails for good, or ctx is done. Pauses
-// double and are spread, so that those who met once do not meet again.
+// retry runs attempt until it succeeds, fails permanently, or ctx is done, with exponential backoff and jitter.
 func (s *Store) retry(ctx context.Context, what string, attempt func() (class, error)) error {
 	lost := 0
 	for try := 1; ; try++ {
@@ -156,7 +151,7 @@ func (s *Store) retry(ctx context.Context, what string, attempt func() (class, e
 		if c == connectionLost {
 			lost++
 		}
-		if !c.again() || lost > lostMost || ctx.Err() != nil {
+		if !c.again() || lost > maxConnectionLosses || ctx.Err() != nil {
 			return s.wrap(what, err)
 		}
 		if try >= loudAfter {
@@ -172,7 +167,7 @@ func (s *Store) retry(ctx context.Context, what string, attempt func() (class, e
 
 const danglingReference = "it refers to something that does not exist, or that belongs to another customer"
 
-// wrap says what was being done, and turns what databases say into store's errors.
+// wrap names the operation, and maps database errors to those of package store.
 func (s *Store) wrap(what string, err error) error {
 	if err == nil {
 		return nil
@@ -196,8 +191,7 @@ func (s *Store) wrap(what string, err error) error {
 	return fmt.Errorf("%s: %w", what, err)
 }
 
-// texts passes statements on with text that every database takes: PostgreSQL has
-// only UTF-8 without NUL, and what callers send holds any bytes.
+// texts sanitizes the text in statements: PostgreSQL accepts only UTF-8 without NUL, but callers may send any bytes.
 type texts struct {
 	querier
 	unprepared any // of the dialect
@@ -223,8 +217,7 @@ func (t texts) ready(args []any) []any {
 	return append([]any{t.unprepared}, args...)
 }
 
-// clean puts U+FFFD in the place of bytes that are not UTF-8, and of NUL, and plain values
-// in the place of those of types of our own. It changes args itself.
+// clean replaces invalid UTF-8 and NUL with U+FFFD, and values of our own types with plain ones. It modifies args in place.
 func clean(args []any) []any {
 	for i, a := range args {
 		switch v := reflect.ValueOf(a); v.Kind() {

@@ -71,8 +71,7 @@ func settlement(p store.Participant) store.XDR {
 		Amount: money.Unit, Currency: "USD", RecordedAt: t0.Add(time.Minute)}
 }
 
-// The connection breaks at COMMIT, before it or after it took effect. Every write
-// is done once and gives the answer of the one who did it.
+// The connection breaks before or after COMMIT takes effect. Each write happens once, and returns its first result.
 func TestLostCommit(t *testing.T) {
 	cutter, dsn := newCutter(t, onPostgreSQL.Copy(t))
 	w := newWorld(t, replaying(t, openMigrated(t, dsn)).Store)
@@ -192,8 +191,7 @@ func TestLostStatement(t *testing.T) {
 	}
 }
 
-// What a stay holds grows while other things about it change, and other stays of the account
-// begin. The account has reserved what its stays hold.
+// A reservation grows while its stay changes and other stays begin. The account's reserved amount equals that of its stays.
 func TestExtendedWhileItChanges(t *testing.T) {
 	w := newWorld(t, openMigrated(t, onPostgreSQL.Copy(t)))
 	ctx := t.Context()
@@ -317,15 +315,14 @@ func TestWriteSkew(t *testing.T) {
 	}
 }
 
-// Trying again is bounded by ctx, and for broken connections by number; what will not
-// change is not tried again.
+// Retries are bounded by ctx, and for broken connections by count. Permanent errors are not retried.
 func TestRetries(t *testing.T) {
 	s := &Store{logger: hclog.NewNullLogger(), dialect: dialect{classify: func(error) class { return other }}}
 	broken := errors.New("broken")
 	for _, c := range []struct {
 		class class
 		want  int
-	}{{other, 1}, {uniqueViolation, 1}, {connectionLost, 1 + lostMost}} {
+	}{{other, 1}, {uniqueViolation, 1}, {connectionLost, 1 + maxConnectionLosses}} {
 		tries := 0
 		err := s.retry(t.Context(), "test", func() (class, error) { tries++; return c.class, broken })
 		if tries != c.want || !errors.Is(err, broken) {
@@ -362,12 +359,12 @@ func TestWaitingForTheWriterEndsWithContext(t *testing.T) {
 	}
 }
 
-// A server that is away is an error at once, not a call that hangs.
-func TestServerAway(t *testing.T) {
+// An unavailable server causes an immediate error, not a hang.
+func TestServerUnavailable(t *testing.T) {
 	cutter, dsn := newCutter(t, onPostgreSQL.Copy(t))
 	s := openMigrated(t, dsn)
 	cutter.listener.Close()
-	s.write.SetMaxIdleConns(0) // drops what is connected
+	s.write.SetMaxIdleConns(0) // drops open connections
 	err := s.CreateCustomer(t.Context(), store.Customer{ID: store.NewCustomerID(), Name: "x"})
 	if err == nil || !strings.Contains(err.Error(), "refused") {
 		t.Error(err)

@@ -56,18 +56,18 @@ func transcriptRow(t store.Transcript) []any {
 		t.Retention, micros(t.StartedAt), t.StartedBy, micros(t.EndedAt)}
 }
 
-// keptTranscripts selects those of a scope that have not been removed.
-func keptTranscripts(sc store.Scope) *where {
+// existingTranscripts selects those of a scope that have not been removed.
+func existingTranscripts(sc store.Scope) *where {
 	return new(where).is("removed_at = 0").accountScope(sc, ofAccount)
 }
 
 func (s *Store) Transcript(ctx context.Context, sc store.Scope, id store.TranscriptID) (store.Transcript, error) {
-	w := keptTranscripts(sc).and("id = ?", id)
+	w := existingTranscripts(sc).and("id = ?", id)
 	return find(ctx, s, "transcript "+string(id), scanTranscript, "SELECT "+transcriptColumns+" FROM transcript"+w.text(), w.args...)
 }
 
 func (s *Store) ListTranscripts(ctx context.Context, sc store.Scope, f store.TranscriptFilter, p store.Page) ([]store.Transcript, error) {
-	w := keptTranscripts(sc)
+	w := existingTranscripts(sc)
 	named(w, "room_id", f.RoomID)
 	if f.ConferenceID != "" {
 		w.and("id IN (SELECT transcript_id FROM transcript_line WHERE conference_id = ?)", f.ConferenceID)
@@ -92,12 +92,12 @@ func (s *Store) TranscriptLines(ctx context.Context, sc store.Scope, id store.Tr
 
 func (s *Store) RemoveTranscript(ctx context.Context, sc store.Scope, id store.TranscriptID, at time.Time) error {
 	return s.transact(ctx, "remove transcript "+string(id), func(q tx) error {
-		w := keptTranscripts(sc).and("id = ?", id)
+		w := existingTranscripts(sc).and("id = ?", id)
 		t, err := scanTranscript(q.QueryRowContext(ctx, "SELECT "+transcriptColumns+" FROM transcript"+w.text(), w.args...))
 		if err != nil {
 			return q.gone(err)
 		}
-		if err := enter(ctx, q, t, nil); err != nil {
+		if err := auditChange(ctx, q, t, nil); err != nil {
 			return err
 		}
 		if q.capture != nil && !q.capture.inherited {
@@ -110,7 +110,7 @@ func (s *Store) RemoveTranscript(ctx context.Context, sc store.Scope, id store.T
 
 const removedTranscriptColumns = transcriptColumns + ", removed_at"
 
-// removeTranscriptsAgain replays removals. It inserts the transcripts that the database lacks, so that their lines stay away.
+// removeTranscriptsAgain replays removals. It inserts the transcripts that the database lacks, so that their lines cannot reappear.
 func removeTranscriptsAgain(p *pipeline, removed revision.Table) {
 	for _, c := range removed.Changes {
 		p.insert(transcriptTable, strings.Join(removed.Columns, ", "), `ON CONFLICT (id) DO UPDATE

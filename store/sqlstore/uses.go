@@ -10,14 +10,14 @@ import (
 	"github.com/conclave-voice/conclave/store"
 )
 
-// use is a way in which a thing ($1) is used: by the rows of a table, which have names.
+// use describes the rows of a table that refer to an object ($1).
 type use struct {
-	one, many string // what the rows are
-	name      string // the column that people know them by; empty: there is none
+	one, many string // singular and plural noun for the rows
+	name      string // their name column, if any
 	from      string // the table, and which of its rows
 }
 
-// usesOf are those that keep a thing from being removed.
+// usesOf lists the references that prevent a removal.
 var usesOf = map[entity][]use{
 	customers: {
 		{"account", "accounts", "name", "account WHERE customer_id = $1 AND removed_at = 0"},
@@ -50,10 +50,10 @@ var usesOf = map[entity][]use{
 	},
 }
 
-// namedUses is how many of those that use a thing an error names.
+// namedUses is how many referring rows an error names.
 const namedUses = 3
 
-// unused returns ErrInUse if anything uses a thing. fix is what to do.
+// unused returns ErrInUse, with the advice fix, if anything refers to the object.
 func unused[ID ~string](ctx context.Context, q tx, e entity, id ID, name, fix string) error {
 	uses := usesOf[e]
 	counts, names := make([][]int64, len(uses)), make([][]string, len(uses))
@@ -79,7 +79,7 @@ func unused[ID ~string](ctx context.Context, q tx, e entity, id ID, name, fix st
 	return errUsed(name, fix, by...)
 }
 
-// describe tells of n such rows, of which names are the first.
+// describe describes n such rows, given the first names.
 func (u use) describe(n int, names []string) string {
 	what := u.many
 	if n == 1 {
@@ -99,9 +99,9 @@ func errUsed(name, fix string, by ...string) error {
 	return fmt.Errorf("%s is %w by %s; %s", name, store.ErrInUse, strings.Join(by, ", "), fix)
 }
 
-// there says whether customers, accounts or tariffs that something new refers to are there, and have not been
-// removed. The tables would take removed ones. It locks the row against a removal.
-func there[ID ~string](ctx context.Context, q tx, e entity, id ID) error {
+// requireExisting returns an error if a referenced customer, account or tariff is missing or removed; the tables would accept removed
+// ones. It locks the row against removal.
+func requireExisting[ID ~string](ctx context.Context, q tx, e entity, id ID) error {
 	if id == "" {
 		return nil
 	}

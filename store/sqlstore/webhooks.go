@@ -35,7 +35,7 @@ func (s *Store) RotateSecret(ctx context.Context, sc store.Scope, id store.Webho
 		if err := w.Validate(); err != nil {
 			return err
 		}
-		if err := enter(ctx, q, old, w); err != nil {
+		if err := auditChange(ctx, q, old, w); err != nil {
 			return err
 		}
 		text, err := jsonOf(w.Old, len(w.Old) == 0)
@@ -57,7 +57,7 @@ func (s *Store) CreateWebhook(ctx context.Context, w store.Webhook) error {
 	}
 	return s.transact(ctx, "create webhook", func(q tx) error {
 		q.watch(ctx, "webhook", "id", w.ID)
-		if err := there(ctx, q, customers, w.CustomerID); err != nil {
+		if err := requireExisting(ctx, q, customers, w.CustomerID); err != nil {
 			return err
 		}
 		others, err := count(ctx, q, "SELECT COUNT(*) FROM webhook WHERE customer_id = $1 AND id <> $2", w.CustomerID, w.ID)
@@ -72,7 +72,7 @@ func (s *Store) CreateWebhook(ctx context.Context, w store.Webhook) error {
 		if err != nil || n == 0 {
 			return err
 		}
-		return enter(ctx, q, nil, w)
+		return auditChange(ctx, q, nil, w)
 	})
 }
 
@@ -99,7 +99,7 @@ func (s *Store) DeleteWebhook(ctx context.Context, sc store.Scope, id store.Webh
 		if err != nil {
 			return q.gone(err)
 		}
-		return enter(ctx, q, old, nil)
+		return auditChange(ctx, q, old, nil)
 	})
 }
 
@@ -118,8 +118,8 @@ func scanWebhookEventAnd(r scanner, e *store.Event, more ...any) error {
 	return err
 }
 
-// tell makes an event for a webhook, which is due at once.
-func tell(p *pipeline, w store.Webhook, t store.EventType, at time.Time, data string) store.Event {
+// queueEvent makes an event for a webhook, which is due at once.
+func queueEvent(p *pipeline, w store.Webhook, t store.EventType, at time.Time, data string) store.Event {
 	if at.IsZero() {
 		at = time.UnixMicro(1) // no time would mean that it is not due
 	}
@@ -129,14 +129,14 @@ func tell(p *pipeline, w store.Webhook, t store.EventType, at time.Time, data st
 	return e
 }
 
-func (s *Store) TellCallLimit(ctx context.Context, customer store.CustomerID, l store.CallLimit, at time.Time) error {
+func (s *Store) NotifyCallLimit(ctx context.Context, customer store.CustomerID, l store.CallLimit, at time.Time) error {
 	return s.pipelined(ctx, "queue the limit event of account "+string(l.AccountID), func(r runner) error {
 		read, write := s.newPipeline(), s.newPipeline()
 		webhooks := readWebhooks(read, []store.CustomerID{customer})
 		if err := r.run(ctx, read); err != nil {
 			return err
 		}
-		if err := tellCustomer(write, webhooks[customer], store.EventCallLimit, at, l); err != nil {
+		if err := notifyCustomer(write, webhooks[customer], store.EventCallLimit, at, l); err != nil {
 			return err
 		}
 		return r.run(ctx, write)
@@ -154,8 +154,8 @@ func readWebhooks(p *pipeline, customers []store.CustomerID) map[store.CustomerI
 	return found
 }
 
-// tellCustomer makes an event for each of a customer's webhooks that wants it.
-func tellCustomer(p *pipeline, webhooks []store.Webhook, t store.EventType, at time.Time, about any) error {
+// notifyCustomer makes an event for each of a customer's webhooks that wants it.
+func notifyCustomer(p *pipeline, webhooks []store.Webhook, t store.EventType, at time.Time, about any) error {
 	data, err := json.Marshal(about)
 	if err != nil {
 		return err
@@ -166,7 +166,7 @@ func tellCustomer(p *pipeline, webhooks []store.Webhook, t store.EventType, at t
 		}
 		p.lock("SELECT 1 FROM webhook WHERE id = $1", w.ID)
 		p.require("EXISTS (SELECT 1 FROM webhook WHERE id = $1)", w.ID)
-		tell(p, w, t, at, string(data))
+		queueEvent(p, w, t, at, string(data))
 	}
 	return nil
 }
@@ -187,7 +187,7 @@ func (s *Store) TestWebhook(ctx context.Context, sc store.Scope, id store.Webhoo
 		if waiting >= mostWaiting {
 			return fmt.Errorf("%w: %d events are already queued for it; check its deliveries", store.ErrInUse, waiting)
 		}
-		e = tell(q.later, w, store.EventTest, at, "{}")
+		e = queueEvent(q.later, w, store.EventTest, at, "{}")
 		return nil
 	})
 	return e, err

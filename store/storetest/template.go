@@ -41,9 +41,7 @@ func (m *Template) Copy(t testing.TB) (dsn string) {
 // memory is where files are kept in memory, and needed how much has to be free there.
 const memory, needed = "/dev/shm", 1 << 30
 
-// Folder is one in memory, where there is enough, which is removed when the test ends. What is
-// written for good waits for the disk elsewhere, and nothing of a test is to outlive a failure of
-// the machine.
+// Folder returns a folder that is removed when the test ends. It is in memory if there is enough, because tests need not wait for fsync.
 func Folder(t testing.TB) string {
 	var there syscall.Statfs_t
 	if err := syscall.Statfs(memory, &there); err != nil || there.Bavail*uint64(there.Bsize) < needed {

@@ -10,16 +10,15 @@ import (
 	"github.com/nyaruka/phonenumbers"
 )
 
-// Country is where numbers are dialled from that do not say of which country they are. The
-// zero value is none: such numbers are compared as they are.
+// Country is the dialling context for numbers without a country code. With the zero value they are compared literally.
 type Country struct {
 	region string         // ISO 3166-1: "DE"
 	code   string         // "49"
-	trunk  string         // what is dialled before a national number: "0"; empty: nothing is
-	abroad *regexp.Regexp // and before the code of another country: "00"
+	trunk  string         // national prefix: "0"; may be empty
+	abroad *regexp.Regexp // international prefix: "00"
 }
 
-// In is the country with a code of two letters (ISO 3166-1), such as DE. Empty is none.
+// In returns the country with an ISO 3166-1 code such as DE, or none for "".
 func In(region string) (Country, error) {
 	region = strings.ToUpper(strings.TrimSpace(region))
 	code := phonenumbers.GetCountryCodeForRegion(region)
@@ -40,10 +39,10 @@ func In(region string) (Country, error) {
 	return c, nil
 }
 
-// Code is what numbers of the country begin with, such as 49; empty: there is no country.
+// Code returns the country code, such as 49, or "" for no country.
 func (c Country) Code() string { return c.code }
 
-// dialledAbroad finds what is dialled in a region before the code of another country.
+// dialledAbroad returns the pattern of a region's international prefix.
 func dialledAbroad(region string) (*regexp.Regexp, error) {
 	all, err := phonenumbers.MetadataCollection()
 	if err != nil {
@@ -57,9 +56,8 @@ func dialledAbroad(region string) (*regexp.Regexp, error) {
 	return nil, errors.New("its numbering plan is unknown")
 }
 
-// of is the country that a number's phone-context names. A context does not stand before the
-// number, it says where the number is valid (RFC 3966 section 5.1.5). That of a domain is a
-// numbering plan of its own.
+// of returns the country of a phone-context. A context is no prefix, but the scope in which the number is valid (RFC 3966 section 5.1.5).
+// A domain has its own numbering plan.
 func (c Country) of(context string) Country {
 	digits, plus, ok := digitsOf(context)
 	if !ok || !plus {
@@ -68,7 +66,7 @@ func (c Country) of(context string) Country {
 	if c.code != "" && strings.HasPrefix(digits, c.code) {
 		return c
 	}
-	for n := 1; n <= min(3, len(digits)); n++ { // no country code is the beginning of another
+	for n := 1; n <= min(3, len(digits)); n++ { // no country code is a prefix of another
 		code, err := strconv.Atoi(digits[:n])
 		if err != nil {
 			break
@@ -80,15 +78,14 @@ func (c Country) of(context string) Country {
 	return Country{}
 }
 
-// international is the number, dialled in this country without a plus sign, with its country
-// code; empty if it is not certain to be one. Digits that could be a short number, or an
-// international one without its plus sign, are not.
+// international converts digits dialled in this country without a plus sign to a number with country code. It returns "" if they are
+// ambiguous, such as a short number or an international one without its plus sign.
 func (c Country) international(digits string) string {
 	if c.region == "" || len(digits) > maxRead {
 		return ""
 	}
 	if c.trunk != "" && !strings.HasPrefix(digits, c.trunk) && !strings.HasPrefix(digits, c.code) && !c.abroad.MatchString(digits) {
-		return "" // at once, for most numbers that carriers send without a plus sign
+		return "" // fast path for most numbers that carriers send without a plus sign
 	}
 	n, err := phonenumbers.ParseAndKeepRawInput(digits, c.region)
 	if err != nil {
@@ -109,8 +106,7 @@ func (c Country) international(digits string) string {
 	return e164(n)
 }
 
-// maxRead is the length of what can be a number with all that is dialled before it. E.164 has
-// 15 digits.
+// maxRead bounds a number including its dialling prefixes. E.164 has 15 digits.
 const maxRead = 24
 
 func possible(n *phonenumbers.PhoneNumber) bool {
@@ -121,7 +117,7 @@ func e164(n *phonenumbers.PhoneNumber) string {
 	return strings.TrimPrefix(phonenumbers.Format(n, phonenumbers.E164), "+")
 }
 
-// within is how an international number of this country is dialled in it.
+// within returns the national form of one of this country's numbers.
 func (c Country) within(global string) string {
 	if rest, ours := strings.CutPrefix(global, c.code); ours && c.code != "" && rest != "" {
 		return c.trunk + rest

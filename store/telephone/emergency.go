@@ -9,8 +9,7 @@ import (
 // longestShort is the length of the longest number that is called in an emergency anywhere.
 const longestShort = 6
 
-// Emergency says whether a number, as somebody has dialled it, leads to an emergency service: here or, if
-// it is short, anywhere.
+// Emergency reports whether a dialled number reaches an emergency service in this country or, if it is short, in any.
 func (c Country) Emergency(dialled string) bool {
 	digits, plus, ok := digitsOf(dialled)
 	if !ok || plus || digits == "" {

@@ -7,16 +7,15 @@ import (
 	"strings"
 )
 
-// Number is whom a SIP message calls, or who calls: a telephone number, or a name. The zero
-// value is nobody.
+// Number is the caller or callee of a SIP message: a phone number or a name. The zero value is nobody.
 type Number struct {
-	raw      string // as it came
+	raw      string // as received
 	dialled  string // its digits, * and #, without a plus sign; empty: it is a name
 	global   string // country code and national number; empty: not known
-	national string // as it is dialled within the country; empty: it is of another, or that is not known
+	national string // national form; empty: foreign or unknown
 }
 
-// Known says whether it is a number, and no name.
+// Known reports whether it is a number rather than a name.
 func (n Number) Known() bool { return n.dialled != "" }
 
 // Key is the same for all forms of a number.
@@ -38,8 +37,7 @@ func (n Number) String() string {
 	return n.Key()
 }
 
-// Forms are what the number may have been stored as, without a plus sign: first as it was
-// dialled, then its key, then as it is dialled within the country.
+// Forms yields the forms in which the number may be stored, without a plus sign: as dialled, its key, and its national form.
 func (n Number) Forms() iter.Seq[string] {
 	return func(yield func(string) bool) {
 		first := cmp.Or(n.dialled, n.raw)
@@ -92,9 +90,8 @@ func parameter(all, name string) string {
 	return ""
 }
 
-// digitsOf reads a number of which nothing is known but its text: its digits, * and #, and
-// whether a plus sign stood before them. ok is false for what is no number. It allocates
-// nothing for a number without separators.
+// digitsOf returns a text's digits, * and #, and whether a plus sign precedes them. ok is false if it is not a number. It does not
+// allocate for a number without separators.
 func digitsOf(text string) (digits string, plus, ok bool) {
 	rest := strings.TrimPrefix(text, "+")
 	if plain(rest) {
@@ -119,15 +116,14 @@ func digitsOf(text string) (digits string, plus, ok bool) {
 	return b.String(), plus, b.Len() > 0
 }
 
-// plain says whether a text is nothing but digits, * and #.
+// plain reports whether text has only digits, * and #.
 func plain(text string) bool {
 	return text != "" && !strings.ContainsFunc(text, func(r rune) bool { return !isPlain(r) })
 }
 
 func isPlain(r rune) bool { return r >= '0' && r <= '9' || r == '*' || r == '#' }
 
-// zeros are the first digits of the scripts that telephones and keyboards give us: ASCII,
-// full-width, Arabic-Indic, Persian and Devanagari.
+// zeros are the zero digits of the scripts that phones and keyboards send: ASCII, full-width, Arabic-Indic, Persian and Devanagari.
 var zeros = [...]rune{'0', '０', '٠', '۰', '०'}
 
 // digitOf is the digit that a character stands for; * and # are digits too.
@@ -143,9 +139,8 @@ func digitOf(r rune) (byte, bool) {
 	return 0, false
 }
 
-// separates says whether a character stands in a number for the eye alone: RFC 3966 has
-// - . ( and ), people write blanks, dashes of all kinds and slashes, and what is copied from
-// a page may begin with a mark of its writing direction.
+// separates reports whether r is a visual separator: - . ( and ) as in RFC 3966, spaces, dashes, slashes, or a direction mark in pasted
+// text.
 func separates(r rune) bool {
 	switch r {
 	case '-', '.', '(', ')', '/', ' ', '\t', '\u00a0', '\u202f', '\u3000', '−', '－', '（', '）':

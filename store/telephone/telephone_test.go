@@ -71,7 +71,7 @@ func TestKeys(t *testing.T) {
 	}
 }
 
-// What is stored was dialled once: it is found again, whatever the form.
+// A stored number is found in any form.
 func TestForms(t *testing.T) {
 	for _, c := range []struct{ country, user, forms string }{
 		{"", "+4989123456", "4989123456"},

@@ -8,8 +8,7 @@ import (
 	"github.com/nyaruka/phonenumbers"
 )
 
-// Typed reads a number that a person has typed, and returns its key. It takes letters as on
-// a telephone's keys too: 1-800-FLOWERS.
+// Typed parses a typed number, and returns its key. It accepts keypad letters: 1-800-FLOWERS.
 func (c Country) Typed(text string) (string, error) {
 	phone, extension := phonenumbers.MaybeSeparateExtensionFromPhone(text)
 	if extension != "" {
@@ -36,8 +35,7 @@ func (c Country) Typed(text string) (string, error) {
 	return e164(whole), nil
 }
 
-// Prefix reads the first digits of numbers, as a person has typed them for a rate. What is
-// dialled before a country code or a national number is no part of them.
+// Prefix parses the typed prefix of a rate. International and national dialling prefixes are no part of it.
 func (c Country) Prefix(text string) (string, error) {
 	digits, plus, ok := digitsOf(text)
 	switch {
@@ -57,8 +55,7 @@ func (c Country) Prefix(text string) (string, error) {
 	return digits, nil
 }
 
-// Pattern is a pattern over numbers, in which * and ? stand for others, without what is there
-// for the eye alone. A pattern over names stays as it is.
+// Pattern strips visual separators from a number pattern with the wildcards * and ?. A name pattern is unchanged.
 func Pattern(text string) string {
 	if !strings.ContainsFunc(text, func(r rune) bool { return r != '+' && r != '?' && !isPlain(r) }) {
 		return text

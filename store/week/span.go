@@ -14,7 +14,7 @@ type Days uint8
 // All is every day.
 const All Days = 1<<7 - 1
 
-// Has says whether a day is in the set.
+// Has reports whether a day is in the set.
 func (d Days) Has(day time.Weekday) bool { return d>>day&1 != 0 }
 
 // Span is a part of the week: on each of its days it begins at From, and it lasts until the
@@ -25,9 +25,8 @@ type Span struct {
 	From, To int
 }
 
-// At says whether the span holds a moment, by what the clock on the wall shows then: the day
-// and the minutes since midnight. It stays so for the next minutes at least, which do not
-// pass midnight.
+// At reports whether the span contains a local time, given as weekday and minutes since midnight. The result holds for at least the
+// returned minutes, which do not pass midnight.
 func (s Span) At(day time.Weekday, minute int) (holds bool, minutes int) {
 	end := s.To // since the midnight before From
 	if end <= s.From {
@@ -44,7 +43,7 @@ func (s Span) At(day time.Weekday, minute int) (holds bool, minutes int) {
 	return false, minutesOfDay - minute
 }
 
-// Validate says what is wrong with the span, or nil; the error is ErrSyntax.
+// Validate returns ErrSyntax if the span is invalid.
 func (s Span) Validate() error {
 	switch {
 	case s.Days == 0 || s.Days > All:

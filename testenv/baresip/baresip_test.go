@@ -32,7 +32,7 @@ func must(t *testing.T, errs ...error) {
 
 const second = time.Second
 
-// Two telephones hear each other's tone, and not their own.
+// Two phones hear each other's tone, and not their own.
 func TestTwoPhonesTalk(t *testing.T) {
 	for name, o := range map[string]Options{
 		"PCMU over UDP": {Codecs: []Codec{PCMU}},
@@ -83,7 +83,7 @@ func loudest(s tone.Sound, frequency float64) float64 {
 	return top
 }
 
-// Keys as RFC 4733 events and as INFO, as the other telephone tells them.
+// The other phone reports DTMF sent as RFC 4733 events and as INFO.
 func TestDigitsArrive(t *testing.T) {
 	for name, info := range map[string]bool{"RFC 4733": false, "INFO": true} {
 		t.Run(name, func(t *testing.T) {
@@ -101,7 +101,7 @@ func TestDigitsArrive(t *testing.T) {
 	}
 }
 
-// keys returns the next n keys that a phone received.
+// keys returns the next n DTMF digits that a phone received.
 func keys(t *testing.T, ctx context.Context, p *Phone, n int) string {
 	t.Helper()
 	var got strings.Builder
@@ -113,7 +113,7 @@ func keys(t *testing.T, ctx context.Context, p *Phone, n int) string {
 	return got.String()
 }
 
-// SIPp calls a telephone: its keys and its tone arrive.
+// SIPp calls a phone, which receives its DTMF and its tone.
 func TestSIPpKeysAndTalksToAPhone(t *testing.T) {
 	for name, codec := range map[string]pcap.Codec{"PCMU": pcap.PCMU, "PCMA": pcap.PCMA} {
 		t.Run(name, func(t *testing.T) {
@@ -135,13 +135,13 @@ func TestSIPpKeysAndTalksToAPhone(t *testing.T) {
 	}
 }
 
-// Only the end packets of a key arrive: it counts (RFC 4733 section 2.5.2).
+// A digit counts even if only its end packets arrive (RFC 4733 section 2.5.2).
 func TestSIPpLosesTheBeginningOfAKey(t *testing.T) {
 	ctx := bounded(t)
 	bob := Start(t, Options{Name: "bob", Answers: true})
 	stream := pcap.New(pcap.PCMU).Silence(300*time.Millisecond).Event('7', 100*time.Millisecond, true).Silence(second)
 	caller := sipp.Start(t, sipp.Caller{Target: bob.Address(), Number: "bob", Steps: []sipp.Step{sipp.Play(stream)}})
-	// baresip tells a key that it has not seen begin by its end only.
+	// baresip reports only the end of a digit whose start it missed.
 	_, err := bob.Await(ctx, KeyUp)
 	must(t, err)
 	result, err := caller.Wait(ctx)
@@ -151,7 +151,7 @@ func TestSIPpLosesTheBeginningOfAKey(t *testing.T) {
 	}
 }
 
-// A telephone calls SIPp, which sends back what it hears.
+// A phone calls SIPp, which echoes.
 func TestPhoneHearsItsEcho(t *testing.T) {
 	ctx := bounded(t)
 	echo := sipp.Answer(t, sipp.Answerer{Echo: true, End: sipp.AwaitBye})
@@ -181,7 +181,7 @@ func awaitReinvites(ctx context.Context, p *Phone, answerer *sipp.Running, n int
 	})
 }
 
-// What is said is found in its order: again only when it was said again.
+// Utterances are matched in order, and each only once.
 func TestHearsWhatIsSaid(t *testing.T) {
 	ctx := bounded(t)
 	pause := tone.Silence(8000, second/2)
@@ -224,7 +224,7 @@ func TestRefusalOfAPhone(t *testing.T) {
 	}
 }
 
-// The node's BYE, seen by a telephone.
+// The node's BYE, seen by a phone.
 func TestHungUpByTheOther(t *testing.T) {
 	ctx := bounded(t)
 	answerer := sipp.Answer(t, sipp.Answerer{Steps: []sipp.Step{sipp.Wait(second)}, End: sipp.HangUp})

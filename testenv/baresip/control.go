@@ -34,7 +34,7 @@ const (
 	KeyUp          EventType = "CALL_DTMF_END"
 )
 
-// Event is something that baresip tells.
+// Event is an event from baresip.
 type Event struct {
 	Type      EventType `json:"type"`
 	Direction string    `json:"direction"` // "incoming" or "outgoing"

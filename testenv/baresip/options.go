@@ -32,7 +32,7 @@ const (
 	DTLS Encryption = "dtls_srtp"
 )
 
-// Options say what kind of telephone it is.
+// Options configure a phone.
 type Options struct {
 	Name   string           // user part of its address, and of its log's name; default "phone"
 	Local  string           // its address; default 127.0.0.1
@@ -41,7 +41,7 @@ type Options struct {
 	TLS    bool             // or over TLS; it believes any certificate
 	Codecs []Codec          // offered, best first; default PCMU, PCMA
 
-	// Encryption is what it wants of its audio; default none. With ICE it makes checks, and has RTCP at the port of RTP.
+	// Encryption is the requested media encryption; default none. With ICE it runs connectivity checks, and multiplexes RTCP with RTP.
 	Encryption Encryption
 	ICE        bool
 
@@ -121,7 +121,7 @@ func (o Options) voice(t testing.TB) tone.Sound {
 	return all
 }
 
-// ports of one telephone.
+// ports of one phone.
 type ports struct {
 	sip     int // and the next one, which baresip takes for TLS
 	control int
@@ -146,7 +146,7 @@ func (o Options) configuration(p ports, voice, recordings string) string {
 		"net_interface\t" + o.Local, // must be an address, or it looks for others
 		certificate,
 		"audio_source\taufile," + voice,
-		// A bridge whose other end nobody takes: it gives the pace of a sound card.
+		// A bridge with an unused end paces audio like a sound card.
 		"audio_player\taubridge,nobody",
 		"audio_alert\taubridge,alert",
 		fmt.Sprintf("ausrc_srate\t%d", o.rate()),

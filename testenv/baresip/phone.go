@@ -36,10 +36,10 @@ type Phone struct {
 	next int // of the events that Await has not passed yet
 }
 
-// PID is that of the telephone's process.
+// PID returns the phone's process ID.
 func (p *Phone) PID() int { return p.process.PID() }
 
-// Start starts a telephone and returns when it can be used. It ends with the test.
+// Start starts a phone and returns when it can be used. It ends with the test.
 func Start(t testing.TB, o Options) *Phone {
 	t.Helper()
 	tools.Need(t, tools.Baresip)
@@ -169,8 +169,7 @@ func (p *Phone) Events() []Event {
 	return slices.Clone(p.control.events)
 }
 
-// keyTime is from one key to the next, as a person who is quick at it keys them.
-// baresip holds each key until it is told the next one or the release.
+// keyTime is a fast typist's interval between digits. baresip holds each digit until the next one or the release.
 const keyTime = 120 * time.Millisecond
 
 // SendDigits keys digits (0-9, *, #), one after the other.
@@ -203,18 +202,17 @@ func pace(ctx context.Context, d time.Duration) error {
 	}
 }
 
-// Hold puts the call on hold by a re-INVITE. What is heard after it is in a new
-// recording.
-func (p *Phone) Hold(ctx context.Context) error { return p.tell(ctx, "hold") }
+// Hold puts the call on hold by a re-INVITE. Later audio goes to a new recording.
+func (p *Phone) Hold(ctx context.Context) error { return p.sendCommand(ctx, "hold") }
 
 // Resume ends the hold.
-func (p *Phone) Resume(ctx context.Context) error { return p.tell(ctx, "resume") }
+func (p *Phone) Resume(ctx context.Context) error { return p.sendCommand(ctx, "resume") }
 
 // Hangup ends the call.
-func (p *Phone) Hangup(ctx context.Context) error { return p.tell(ctx, "hangup") }
+func (p *Phone) Hangup(ctx context.Context) error { return p.sendCommand(ctx, "hangup") }
 
 // Accept takes an incoming call.
-func (p *Phone) Accept(ctx context.Context) error { return p.tell(ctx, "accept") }
+func (p *Phone) Accept(ctx context.Context) error { return p.sendCommand(ctx, "accept") }
 
 // Transfer asks the other side to call somebody else instead, by REFER.
 func (p *Phone) Transfer(ctx context.Context, uri string) error {
@@ -236,12 +234,12 @@ func (p *Phone) Replaces() (string, error) {
 // sentACK matches the tags and the Call-ID of an ACK, in the order in which baresip writes them.
 var sentACK = regexp.MustCompile(`ACK sip:.*\n(?:.+\n)*?To:.*;tag=(\S+)\s+From:.*;tag=(\S+)\s+Call-ID: (\S+)`)
 
-func (p *Phone) tell(ctx context.Context, command string) error {
+func (p *Phone) sendCommand(ctx context.Context, command string) error {
 	_, err := p.control.command(ctx, command, "")
 	return err
 }
 
-// Mute turns the microphone off or on; packets go on.
+// Mute turns the microphone off or on; RTP continues.
 func (p *Phone) Mute(ctx context.Context, on bool) error {
 	if p.muted == on {
 		return nil
@@ -262,7 +260,7 @@ func (p *Phone) Kill() { p.process.Kill() }
 
 // Stop hangs up all calls and ends it.
 func (p *Phone) Stop(ctx context.Context) error {
-	told := p.tell(ctx, "quit") // an error if it has ended before its answer was out
+	told := p.sendCommand(ctx, "quit") // an error if it has ended before its answer was out
 	code, err := p.process.Wait(ctx)
 	if err != nil {
 		return errors.Join(told, err)
@@ -273,7 +271,7 @@ func (p *Phone) Stop(ctx context.Context) error {
 	return nil
 }
 
-// AwaitRegistered waits until the registrar has taken the telephone. That may have been before it could be controlled.
+// AwaitRegistered waits until the phone has registered, which may precede its control connection.
 func (p *Phone) AwaitRegistered(ctx context.Context) error {
 	return p.process.Poll(ctx, func() error {
 		told, err := p.control.command(ctx, "reginfo", "")

@@ -42,9 +42,9 @@ func (p *Phone) AwaitMessage(ctx context.Context, from, text string) error {
 // Publish publishes that the user is online or offline.
 func (p *Phone) Publish(ctx context.Context, online bool) error {
 	if online {
-		return p.tell(ctx, "presence_online")
+		return p.sendCommand(ctx, "presence_online")
 	}
-	return p.tell(ctx, "presence_offline")
+	return p.sendCommand(ctx, "presence_offline")
 }
 
 // AwaitColleague waits until the phone shows the colleague as "Online", "Busy" or "Offline".

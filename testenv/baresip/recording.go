@@ -23,8 +23,7 @@ type Recording struct {
 // Began is when its first sample was heard.
 func (r Recording) Began() time.Time { return r.Ended.Add(-r.Duration()) }
 
-// Recordings returns what the phone has heard, the oldest first, those of calls
-// that go on as far as they are.
+// Recordings returns the phone's received audio, oldest first, including that of live calls so far.
 func (p *Phone) Recordings() ([]Recording, error) {
 	paths, err := filepath.Glob(filepath.Join(p.recordings, "*-dec.wav")) // sorted by name, which is the time of the start
 	if err != nil {
@@ -124,7 +123,7 @@ type place struct {
 // searchStep is how much more must have been heard before it is searched again.
 const searchStep = 500 * time.Millisecond
 
-// HasHeard says whether what was said is anywhere in what the phone has heard.
+// HasHeard reports whether said occurs anywhere in the phone's recordings.
 func (p *Phone) HasHeard(said tone.Sound) (bool, error) {
 	heard, err := p.Heard()
 	if err != nil {

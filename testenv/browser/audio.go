@@ -40,8 +40,8 @@ func SpeakingIn(t testing.TB, in *netns.Namespace, frequency float64) *Browser {
 		chromedp.Flag("use-file-for-fake-audio-capture", voice), chromedp.IgnoreCertErrors, chromedp.ModifyCmdFunc(enter))
 }
 
-// ear listens to what a page plays from then on. It also has the microphone left as it is, for a browser takes a steady tone
-// for noise, or for an echo. And it gives tests the sockets and connections that the page makes.
+// ear captures a page's audio output. It disables microphone processing, which would treat a steady tone as noise or echo, and exposes the
+// page's sockets and connections to tests.
 const ear = `{
 	const ask = navigator.mediaDevices.getUserMedia.bind(navigator.mediaDevices);
 	navigator.mediaDevices.getUserMedia = wanted => ask(wanted.video ? wanted
@@ -77,7 +77,7 @@ const ear = `{
 // Listen has the page that is open listened to, before it calls.
 func (b *Browser) Listen() { b.t.Helper(); b.Evaluate(ear + "; 0") }
 
-// TimeTo has the page measure how long it takes from sending its form to playing a tone (Hz). The element #timed then tells.
+// TimeTo has the page measure the time from submitting its form to playing a tone (Hz). The element #timed shows the result.
 func (b *Browser) TimeTo(frequency float64) {
 	b.t.Helper()
 	b.Evaluate(fmt.Sprintf(`addEventListener('submit', async ({ timeStamp }) => {

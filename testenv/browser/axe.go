@@ -65,8 +65,8 @@ func unpack(archive, name string) (string, error) {
 	}
 }
 
-// Complaints are what axe-core, as Axe fetches it, finds in the page.
-func (b *Browser) Complaints(axe string) []string {
+// AccessibilityViolations returns the page's findings by axe-core, which Axe fetches.
+func (b *Browser) AccessibilityViolations(axe string) []string {
 	b.t.Helper()
 	// An element that is fading in has too little contrast.
 	b.Holds("document.getAnimations().every(a => a.playState != 'running' || a.effect.getTiming().iterations == Infinity)")

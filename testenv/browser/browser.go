@@ -54,12 +54,12 @@ func start(t testing.TB, more ...chromedp.ExecAllocatorOption) *Browser {
 	return b
 }
 
-// patience is how long something may take that a page does.
-const patience = time.Minute
+// pageTimeout limits each action of a page.
+const pageTimeout = time.Minute
 
 func (b *Browser) do(steps ...chromedp.Action[chromedp.Void]) {
 	b.t.Helper()
-	ctx, cancel := context.WithTimeout(b.ctx, patience)
+	ctx, cancel := context.WithTimeout(b.ctx, pageTimeout)
 	defer cancel()
 	if err := chromedp.Do(ctx, steps...); err != nil {
 		b.t.Fatalf("%v; the page says:\n%s", err, b.text())
@@ -67,7 +67,7 @@ func (b *Browser) do(steps ...chromedp.Action[chromedp.Void]) {
 }
 
 func (b *Browser) text() string {
-	ctx, cancel := context.WithTimeout(b.ctx, patience)
+	ctx, cancel := context.WithTimeout(b.ctx, pageTimeout)
 	defer cancel()
 	text, err := chromedp.Run(ctx, chromedp.Evaluate[string]("document.body.innerText"))
 	if err != nil {
@@ -115,7 +115,7 @@ func (b *Browser) awaits(wanted func(string) bool, what string) {
 	})
 }
 
-// Rows tells how many rows the page's only table has.
+// Rows returns the row count of the page's only table.
 func (b *Browser) Rows() int {
 	b.t.Helper()
 	n, err := chromedp.Run(b.ctx, chromedp.Evaluate[int]("document.querySelectorAll('tbody tr').length"))
@@ -132,7 +132,7 @@ func (b *Browser) Evaluate(script string) {
 	awaitValue[chromedp.Void](b, "waiting for the page's events", "scheduler.postTask(() => {})")
 }
 
-// AnswerDialogs answers each question that the page asks with yes.
+// AnswerDialogs accepts all confirmation dialogs.
 func (b *Browser) AnswerDialogs() { b.t.Helper(); b.Evaluate("window.confirm = () => true") }
 
 // Picture is the page as PNG.
@@ -153,7 +153,7 @@ func (b *Browser) Holds(script string) {
 		if err == nil && ok {
 			return
 		}
-		if time.Since(began) > patience {
+		if time.Since(began) > pageTimeout {
 			b.t.Fatalf("%s never holds (%v); the page says:\n%s", script, err, b.text())
 		}
 	}

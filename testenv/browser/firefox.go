@@ -57,7 +57,7 @@ func StartFirefox(t testing.TB, frequency float64) *Firefox {
 	}
 	p := process.Start(t, process.Command{Name: "firefox", Path: firefox.Program, Env: []string{"HOME=" + profile},
 		Args: []string{"--headless", "--no-remote", "--profile", profile, "--remote-debugging-port", strconv.Itoa(port), "about:blank"}})
-	ctx, cancel := context.WithTimeout(t.Context(), 2*patience)
+	ctx, cancel := context.WithTimeout(t.Context(), 2*pageTimeout)
 	defer cancel()
 	f := &Firefox{t: t}
 	if err := p.Poll(ctx, func() (err error) {
@@ -85,7 +85,7 @@ func (f *Firefox) call(method string, params object, result any) {
 	}
 	request, err := json.Marshal(object{"id": 1, "method": method, "params": params})
 	check(err)
-	check(f.socket.SetDeadline(time.Now().Add(2 * patience)))
+	check(f.socket.SetDeadline(time.Now().Add(2 * pageTimeout)))
 	check(wsutil.WriteClientText(f.socket, request))
 	text, err := wsutil.ReadServerText(f.socket)
 	check(err)
@@ -133,7 +133,7 @@ func (f *Firefox) Holds(expression string) {
 		if value == true {
 			return
 		}
-		if time.Since(began) > patience {
+		if time.Since(began) > pageTimeout {
 			f.t.Fatalf("%s never holds (%s); the page says:\n%s", expression, exception, f.Evaluate("document.body.innerText"))
 		}
 	}

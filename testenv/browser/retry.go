@@ -14,7 +14,7 @@ const pollInterval = 20 * time.Millisecond
 // retry repeats an attempt until it succeeds. At the timeout it fails the test with the last reason and the page's text.
 func (b *Browser) retry(doing string, attempt func(context.Context) error) {
 	b.t.Helper()
-	ctx, cancel := context.WithTimeout(b.ctx, patience)
+	ctx, cancel := context.WithTimeout(b.ctx, pageTimeout)
 	defer cancel()
 	var reason error
 	for {

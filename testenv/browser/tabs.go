@@ -32,7 +32,7 @@ func (b *Browser) NewTab() *Browser { b.t.Helper(); return b.attach() }
 // Duplicate opens the page in another tab, which gets a copy of its sessionStorage.
 func (b *Browser) Duplicate() *Browser {
 	b.t.Helper()
-	ctx, cancel := context.WithTimeout(b.ctx, patience)
+	ctx, cancel := context.WithTimeout(b.ctx, pageTimeout)
 	defer cancel()
 	opened := chromedp.WaitNewTarget(ctx, func(info *target.Info) bool { return info.URL != "" })
 	b.Evaluate("void window.open(location.href)")

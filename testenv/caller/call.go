@@ -19,7 +19,7 @@ type Dial struct {
 	Number string         // that is dialled
 	From   string         // the calling number; empty: "caller"
 	Keys   string         // pressed once answered, such as an access code and #
-	Tone   int            // what the caller says, a whole number of Hz; 0: silence
+	Tone   int            // sent tone in Hz; 0: silence
 	// Apart has somebody else speak and listen for the caller: see [Call.Media]. Keys and
 	// Tone are not used then, and the Timeline has events alone.
 	Apart bool
@@ -128,14 +128,14 @@ func (c *Call) NextHop() netip.AddrPort {
 	return c.next
 }
 
-// Over is when the call ended; zero while it goes on.
+// Over returns when the call ended, or zero while it is active.
 func (c *Call) Over() time.Time {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return c.over
 }
 
-// Ended says why the call ended; false while it goes on.
+// Ended returns why the call ended, or false while it is active.
 func (c *Call) Ended() (reason string, ended bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -160,7 +160,7 @@ func (c *Call) Remote() netip.AddrPort {
 	return c.remote.media
 }
 
-// Timeline is what was heard, and what happened, until now.
+// Timeline returns the call's audio and events so far.
 func (c *Call) Timeline() Timeline {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -211,7 +211,7 @@ func (c *Call) end(reason string) {
 	close(c.ended)
 }
 
-// wanted says whether we may send audio. mu is held.
+// wanted reports whether we may send audio. mu is held.
 func (c *Call) wanted() bool {
 	return !c.answered.IsZero() && !c.held && c.over.IsZero() && c.remote.wantsAudio()
 }
@@ -220,15 +220,14 @@ func (c *Call) wanted() bool {
 // closes when the call ends, and which has the kernel note when packets arrive.
 func (c *Call) Media() *net.UDPConn { return c.media }
 
-// Wants says whether the node wants audio now; where to; and the payload type of
-// telephone events.
+// Wants returns the audio's destination, the payload type of telephone events, and whether the node wants audio now.
 func (c *Call) Wants() (to netip.AddrPort, event uint8, now bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return c.remote.media, c.remoteEvent(), c.wanted()
 }
 
-// Holds says whether the call goes on, and is on hold by [Call.Hold].
+// Holds reports whether the call is active and held by [Call.Hold].
 func (c *Call) Holds() bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()

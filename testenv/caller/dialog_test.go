@@ -138,14 +138,14 @@ func soon(t *testing.T) context.Context {
 	return ctx
 }
 
-// during runs what the test's main part answers to, and gives its error afterwards.
+// during runs f in the background while the test responds, and delivers its error.
 func during(f func() error) <-chan error {
 	ended := make(chan error, 1)
 	go func() { ended <- f() }()
 	return ended
 }
 
-// connect is a call that is answered.
+// connect returns an answered call.
 func connect(t *testing.T, d Dial) (*Call, *peer) {
 	t.Helper()
 	ctx, phone, p := soon(t), newPhone(t), newPeer(t)
@@ -182,7 +182,7 @@ func TestCallIsAnsweredAndHungUp(t *testing.T) {
 	}
 }
 
-// A re-INVITE moves the audio, and a repetition of it gets the same answer.
+// A re-INVITE moves the audio, and its retransmission gets the same answer.
 func TestReinviteMovesTheAudio(t *testing.T) {
 	c, p := connect(t, Dial{Tone: 420})
 	other := newPeer(t)
@@ -208,8 +208,7 @@ func TestReinviteMovesTheAudio(t *testing.T) {
 	}
 }
 
-// Another node takes the dialog over, from its own address. What follows goes
-// to it.
+// Another node takes over the dialog from its own address, and gets all later traffic.
 func TestAnotherNodeTakesOver(t *testing.T) {
 	c, p := connect(t, Dial{})
 	heir := newPeer(t)
@@ -253,8 +252,7 @@ func TestRequestsInTheDialog(t *testing.T) {
 	}
 }
 
-// A phone keeps the dialog alone where somebody else speaks and listens: it says where to,
-// and leaves the socket to them.
+// With external media, a phone handles only the dialog. It reports the destination, and leaves the socket alone.
 func TestApart(t *testing.T) {
 	c, p := connect(t, Dial{Apart: true})
 	if to, event, now := c.Wants(); !now || to != addressOf(p.audio) || event != 97 {
@@ -300,7 +298,7 @@ func TestHoldAndResume(t *testing.T) {
 	}
 }
 
-// A refusal is told, and a challenge is answered with the password.
+// A rejection is reported, and a challenge is answered with the password.
 func TestRefusalAndPassword(t *testing.T) {
 	ctx, phone, p := soon(t), newPhone(t), newPeer(t)
 	call := func() error {
@@ -351,7 +349,7 @@ func TestRepetitionAndCancel(t *testing.T) {
 	p.expect(sip.CANCEL)
 }
 
-// What is heard over a real socket, and what is not heard once it is silent.
+// A tone is detected over a real socket, and no longer after it stops.
 func TestToneAndSilence(t *testing.T) {
 	c, p := connect(t, Dial{Tone: 420})
 	caller := netip.AddrPortFrom(localhost, uint16(udpPort(c.media)))

@@ -32,7 +32,7 @@ const (
 type ear struct {
 	tones   []int // that are listened for, in Hz
 	heard   Timeline
-	open    map[int]int // tone to the place in heard.Heard of the span that goes on
+	open    map[int]int // tone to the index of its open span in heard.Heard
 	pending []int16
 	began   time.Time // when the first packet of pending came
 	last    time.Time // when the last packet came
@@ -90,13 +90,13 @@ func (e *ear) listen(audio []int16) {
 			continue
 		}
 		if add(&e.heard.Heard, Span{t, e.began, e.began.Add(window)}, &e.heard.Dropped) {
-			clear(e.open) // the places have moved: spans that go on begin anew
+			clear(e.open) // the indexes have moved: open spans restart
 		}
 		e.open[t] = len(e.heard.Heard) - 1
 	}
 }
 
-// timeline is what was heard until now; a gap that goes on ends now.
+// timeline returns the audio so far. An open gap ends now.
 func (e *ear) timeline(now time.Time) Timeline {
 	t := e.heard
 	t.Heard, t.Gaps, t.Pauses = slices.Clone(t.Heard), slices.Clone(t.Gaps), slices.Clone(t.Pauses)

@@ -39,7 +39,7 @@ func (c *Call) listen() error {
 			return nil
 		}
 		if err != nil {
-			continue // an ICMP error about a packet of ours: the node may be away for a while
+			continue // an ICMP error: the node may be temporarily unavailable
 		}
 		c.hear(buffer[:n], arrival.Time(control[:controls]), from)
 	}

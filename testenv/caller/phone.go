@@ -257,7 +257,7 @@ func (p *Phone) speakInCalls(ctx context.Context) {
 			}
 		case <-ticker.C:
 		}
-		// A ticker drops what it is late for: what is due is told by the clock.
+		// A ticker drops late ticks, so the clock determines which slots are due.
 		due := int(time.Since(begun) / (frame / slots))
 		if due-sent > slots*50 {
 			sent = due - 1 // the machine stood still for a second: that is over

@@ -30,7 +30,7 @@ func describe(local netip.AddrPort, version int, direction string, codec pcap.Co
 
 var codecNames = map[pcap.Codec]string{pcap.PCMU: "PCMU", pcap.PCMA: "PCMA"}
 
-// remote is what the other side wants.
+// remote has the peer's media parameters.
 type remote struct {
 	media     netip.AddrPort
 	video     netip.AddrPort

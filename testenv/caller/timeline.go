@@ -31,7 +31,7 @@ type Event struct {
 	What string
 }
 
-// Timeline is what a caller heard and what happened to it, in order.
+// Timeline is a caller's received audio and events, in order.
 type Timeline struct {
 	Heard   []Span
 	Gaps    []Gap
@@ -81,24 +81,24 @@ func overlap(from, to, begin, end time.Time) time.Duration {
 
 // String is the whole timeline, a line for each entry.
 func (t Timeline) String() string {
-	type line struct {
+	type entry struct {
 		at   time.Time
 		text string
 	}
-	var lines []line
+	var lines []entry
 	for _, e := range t.Events {
-		lines = append(lines, line{e.At, e.What})
+		lines = append(lines, entry{e.At, e.What})
 	}
 	for _, s := range t.Heard {
-		lines = append(lines, line{s.From, fmt.Sprintf("hears %d Hz for %v", s.Tone, s.To.Sub(s.From).Round(time.Millisecond))})
+		lines = append(lines, entry{s.From, fmt.Sprintf("hears %d Hz for %v", s.Tone, s.To.Sub(s.From).Round(time.Millisecond))})
 	}
 	for _, g := range t.Gaps {
-		lines = append(lines, line{g.From, fmt.Sprintf("no audio for %v", g.To.Sub(g.From).Round(time.Millisecond))})
+		lines = append(lines, entry{g.From, fmt.Sprintf("no audio for %v", g.To.Sub(g.From).Round(time.Millisecond))})
 	}
 	for _, s := range t.Sources {
-		lines = append(lines, line{s.At, fmt.Sprintf("audio comes from %v, SSRC %08x", s.From, s.SSRC)})
+		lines = append(lines, entry{s.At, fmt.Sprintf("audio comes from %v, SSRC %08x", s.From, s.SSRC)})
 	}
-	slices.SortStableFunc(lines, func(a, b line) int { return cmp.Compare(a.at.UnixNano(), b.at.UnixNano()) })
+	slices.SortStableFunc(lines, func(a, b entry) int { return cmp.Compare(a.at.UnixNano(), b.at.UnixNano()) })
 	var b strings.Builder
 	for _, l := range lines {
 		fmt.Fprintf(&b, "%s  %s\n", l.at.UTC().Format("15:04:05.000"), l.text)

@@ -42,7 +42,7 @@ type Voice struct {
 	began uint32 // timestamp of the key that is being sent
 }
 
-// NewVoice makes one of a sound in µ-law, which goes on with its beginning where it ends.
+// NewVoice returns a voice that loops a µ-law sound.
 func NewVoice(sound []byte) *Voice {
 	return &Voice{sequence: uint16(rand.Uint32()), timestamp: rand.Uint32(), ssrc: rand.Uint32(), sound: sound, pause: keyDelay}
 }
@@ -71,7 +71,7 @@ func steady(hertz int) (ulaw []byte) {
 	return ulaw
 }
 
-// checkKeys refuses what is on no telephone.
+// checkKeys rejects invalid DTMF digits.
 func checkKeys(keys string) error {
 	for _, k := range keys {
 		if !strings.ContainsRune(allKeys, k) {
@@ -81,7 +81,7 @@ func checkKeys(keys string) error {
 	return nil
 }
 
-// Press has keys sent after those that still are. A key that is on no telephone is an error.
+// Press queues DTMF digits. It returns an error for an invalid one.
 func (v *Voice) Press(keys string) error {
 	if err := checkKeys(keys); err != nil {
 		return err
@@ -90,7 +90,7 @@ func (v *Voice) Press(keys string) error {
 	return nil
 }
 
-// Pressing says whether keys are still to be sent.
+// Pressing reports whether digits are still queued.
 func (v *Voice) Pressing() bool { return v.keys != "" }
 
 // Mute has silence sent instead of the sound, or the sound again.

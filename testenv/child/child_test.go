@@ -13,7 +13,7 @@ import (
 	"time"
 )
 
-// A program goes on when the thread ends that its starter was on.
+// A child survives the end of the thread that started it.
 func TestOutlivesAThread(t *testing.T) {
 	cmd := exec.Command("cat")
 	in, err := cmd.StdinPipe()

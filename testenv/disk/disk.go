@@ -20,7 +20,7 @@ type Disk struct {
 	pid int // of the process that has it, or had it last
 }
 
-// Check says what is missing on this machine, and what to do about it.
+// Check returns an error with a remedy if this machine lacks a prerequisite.
 func Check() error {
 	if os.Geteuid() != 0 {
 		return errors.New("disks for single processes need root: run it with sudo")

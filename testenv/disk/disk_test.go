@@ -18,11 +18,11 @@ import (
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 
-// writer is a shell that has a disk, and does what it is told.
+// writer is a shell that runs commands on a disk.
 type writer struct {
 	*testing.T
 	cmd   *exec.Cmd
-	tell  io.Writer
+	stdin io.Writer
 	heard *bufio.Scanner
 	ended chan struct{}
 }
@@ -55,7 +55,7 @@ func startWriter(t *testing.T, d *Disk) *writer {
 	must(t, err)
 	out, err := w.cmd.StdoutPipe()
 	must(t, err, d.Start(w.cmd, (*exec.Cmd).Start, w.ended))
-	w.tell, w.heard = in, bufio.NewScanner(out)
+	w.stdin, w.heard = in, bufio.NewScanner(out)
 	t.Cleanup(w.kill)
 	w.does("true")
 	return w
@@ -72,7 +72,7 @@ func (w *writer) kill() {
 // run has the shell run a line, and returns what that wrote.
 func (w *writer) run(line string) (said string, worked bool) {
 	w.Helper()
-	_, err := fmt.Fprintln(w.tell, line)
+	_, err := fmt.Fprintln(w.stdin, line)
 	must(w.T, err)
 	for w.heard.Scan() {
 		if status, over := strings.CutPrefix(w.heard.Text(), "= "); over {
@@ -160,6 +160,6 @@ func TestSlowAndFailingSyncs(t *testing.T) {
 	d.FailSyncs(false)
 	w.does(fmt.Sprintf(writes, "whole"))
 	d.Slow(time.Hour) // which a kill does not wait for
-	_, err := fmt.Fprintf(w.tell, writes+"\n", "hanging")
+	_, err := fmt.Fprintf(w.stdin, writes+"\n", "hanging")
 	must(t, err)
 }

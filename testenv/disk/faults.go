@@ -10,17 +10,16 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// Slow lets each fsync take so long, one after another, from now on. 0: as it was.
+// Slow serializes fsyncs, and makes each take the given time. 0 restores normal speed.
 func (d *Disk) Slow(by time.Duration) { d.syncs.slow.Store(int64(by)) }
 
-// FailSyncs has each fsync fail (EIO), or no more. What it was about may be on the disk all
-// the same.
+// FailSyncs sets whether each fsync fails with EIO. The data may still reach the disk.
 func (d *Disk) FailSyncs(on bool) { d.syncs.fail.Store(on) }
 
-// ballast is what fills the disk, out of the way of the process.
+// ballast is the file that fills the disk, out of the process's way.
 const ballast = "lost+found/ballast"
 
-// Fill takes all the room that is left on the disk, until Free, also for later processes.
+// Fill uses up the disk's free space until Free, also for later processes.
 func (d *Disk) Fill() error {
 	return d.inside("fill", func(root *os.File) error {
 		fd, err := unix.Openat(int(root.Fd()), ballast, unix.O_CREAT|unix.O_RDWR|unix.O_CLOEXEC, 0o600)
@@ -43,7 +42,7 @@ func (d *Disk) Fill() error {
 	})
 }
 
-// Free gives the room back that Fill has taken.
+// Free undoes Fill.
 func (d *Disk) Free() error {
 	return d.inside("free", func(root *os.File) error {
 		if err := unix.Unlinkat(int(root.Fd()), ballast, 0); !errors.Is(err, unix.ENOENT) {
@@ -53,8 +52,7 @@ func (d *Disk) Free() error {
 	})
 }
 
-// TurnReadOnly is what a file system does that has found an error: what is written fails
-// (EROFS), what is there can be read. The next process finds the disk as good as new.
+// TurnReadOnly simulates a file system error: writes fail with EROFS, and reads succeed. The next process gets a healthy disk.
 func (d *Disk) TurnReadOnly() error {
 	return d.inside("turn read-only", func(root *os.File) error {
 		var stat unix.Stat_t
@@ -66,20 +64,18 @@ func (d *Disk) TurnReadOnly() error {
 	})
 }
 
-// Fail has all that is read and written fail (EIO), as of a disk that is gone. The next
-// process finds it as it was then.
+// Fail makes all reads and writes fail with EIO, as if the disk were gone. The next process finds its contents as of the failure.
 func (d *Disk) Fail() error {
 	return d.inside("fail", func(root *os.File) error { return shutDown(root, 0) })
 }
 
-// Lose is Fail for a machine without power: what was not on the disk yet never comes there.
-// The process is to be killed at once.
+// Lose is Fail for a power loss: unsynced data is lost. The process must be killed at once.
 func (d *Disk) Lose() error {
 	const withoutLog = 2
 	return d.inside("lose", func(root *os.File) error { return shutDown(root, withoutLog) })
 }
 
-// shutDown ends all traffic of a file system (EXT4_IOC_SHUTDOWN).
+// shutDown stops all I/O of a file system (EXT4_IOC_SHUTDOWN).
 func shutDown(root *os.File, how int) error {
 	const request = 0x8004587d
 	return unix.IoctlSetPointerInt(int(root.Fd()), request, how)
@@ -88,8 +84,7 @@ func shutDown(root *os.File, how int) error {
 // loopDevice is the major number of loop devices.
 const loopDevice = 7
 
-// inside does something to the file system that the process sees. It makes sure that it is
-// the disk, and not one of the machine's.
+// inside calls do on the file system that the process sees, after verifying that it is this disk and not one of the machine's.
 func (d *Disk) inside(what string, do func(root *os.File) error) error {
 	d.mu.Lock()
 	defer d.mu.Unlock()

@@ -73,8 +73,8 @@ func askForSyncs() (*os.File, error) {
 	return os.NewFile(fd, "seccomp"), nil
 }
 
-// question and reply are struct seccomp_notif and struct seccomp_notif_resp.
-type question struct {
+// notification and reply are struct seccomp_notif and struct seccomp_notif_resp.
+type notification struct {
 	id         uint64
 	pid, flags uint32
 	data       [64]byte
@@ -94,7 +94,7 @@ func (s *syncs) answer(questions *os.File, ended <-chan struct{}) {
 		return // it is closed already
 	}
 	for {
-		var q question
+		var q notification
 		asked := false
 		err := raw.Read(func(fd uintptr) bool {
 			poll := []unix.PollFd{{Fd: int32(fd), Events: unix.POLLIN}}

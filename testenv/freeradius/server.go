@@ -21,7 +21,7 @@ import (
 //go:embed radiusd.conf
 var configuration string
 
-// Config is what a server knows.
+// Config configures a server.
 type Config struct {
 	Secret string // of clients on this machine
 	Users  string // its users file (man 5 users): whom it accepts, with which reply

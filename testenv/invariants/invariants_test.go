@@ -86,7 +86,7 @@ func TestRulesFindWhatIsWrong(t *testing.T) {
 	}
 }
 
-// What a node still holds, or does not tell, is named.
+// A node's leftover resources and missing metrics are reported.
 func TestIdleNode(t *testing.T) {
 	text := "# HELP conclave_calls Calls in any phase.\n# TYPE conclave_calls gauge\nconclave_sip_dropped_total{reason=\"a b\"} 3\n"
 	for _, i := range idle {

@@ -11,8 +11,7 @@ import (
 // Metrics are a node's figures without labels, by name.
 type Metrics map[string]float64
 
-// ReadMetrics reads the text that a node's /metrics serves (the Prometheus exposition
-// format). What has labels is left out.
+// ReadMetrics parses a node's /metrics (the Prometheus exposition format). It skips series with labels.
 func ReadMetrics(text []byte) (Metrics, error) {
 	m := Metrics{}
 	lines := bufio.NewScanner(bytes.NewReader(text))

@@ -14,7 +14,7 @@ import (
 // that a test has ended stays down until the test starts it.
 func TestNodeThatEndsByItselfComesBack(t *testing.T) {
 	testenv.Long(t)
-	l := start(t, lab.Spec{Sites: []lab.SiteSpec{{Name: "alpha", Nodes: 1}}, Again: 50 * time.Millisecond})
+	l := start(t, lab.Spec{Sites: []lab.SiteSpec{{Name: "alpha", Nodes: 1}}, RestartDelay: 50 * time.Millisecond})
 	ctx := soon(t)
 	must(t, l.WaitReady(ctx))
 	p, err := l.Node("alpha-1")

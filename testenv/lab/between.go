@@ -9,17 +9,16 @@ import (
 	postgres "github.com/conclave-voice/conclave/testenv/postgres/server"
 )
 
-// nobody is a hardware address that no host has: a bridge gives its packets to all, and
-// none takes them.
-const nobody = "02:00:00:00:00:00"
+// unusedMAC belongs to no host, so a bridge floods its packets and no host accepts them.
+const unusedMAC = "02:00:00:00:00:00"
 
-// CutNodes loses all packets from one node to another of its site, on the way that callers
-// do not go: they reach both. The way back is whole; between sites, [Lab.WAN] cuts.
+// CutNodes drops all packets from one node to another of its site. Callers still reach both, and the reverse direction works. Between
+// sites, use [Lab.WAN].
 func (l *Lab) CutNodes(ctx context.Context, from, to string) error {
-	return l.between(ctx, from, to, "neighbour replace %v lladdr "+nobody+" nud permanent dev eth0")
+	return l.between(ctx, from, to, "neighbour replace %v lladdr "+unusedMAC+" nud permanent dev eth0")
 }
 
-// HealNodes takes back what CutNodes did.
+// HealNodes undoes CutNodes.
 func (l *Lab) HealNodes(ctx context.Context, from, to string) error {
 	return l.between(ctx, from, to, "neighbour delete %v dev eth0")
 }
@@ -39,9 +38,8 @@ func (l *Lab) between(ctx context.Context, from, to, command string) error {
 	return l.network.hosts[from].IP(ctx, fmt.Sprintf(command, b.Address))
 }
 
-// BreakDatabase has something go wrong with the database, until mend is called, for a site,
-// for one node, or for all if from is empty. Where the database is cut off silently, that is
-// the WAN's doing: its class is "database".
+// BreakDatabase injects a database fault until mend is called, for a site, a node, or all if from is empty. For a silent cut, use the
+// WAN's class "database".
 func (l *Lab) BreakDatabase(from string, f postgres.Fault) (mend func(), err error) {
 	if l.database == nil {
 		return nil, errors.New("break the database: the lab has none")

@@ -13,7 +13,7 @@ import (
 
 // CallRequest has a caller at a site call a node.
 type CallRequest struct {
-	ID       string         `json:"id,omitempty"` // unlike that of any other call that goes on, for HangUp
+	ID       string         `json:"id,omitempty"` // unique among active calls, for HangUp
 	Site     string         `json:"site"`
 	Endpoint endpoint.Kind  `json:"endpoint,omitempty"`
 	Node     string         `json:"node"` // by name
@@ -27,13 +27,13 @@ type CallRequest struct {
 	To       netip.AddrPort `json:"to,omitzero"` // instead of Node
 }
 
-// CallReport is what a caller heard.
+// CallReport is the result of a call.
 type CallReport struct {
 	Ended    string          `json:"ended"` // why
 	Timeline caller.Timeline `json:"timeline"`
 }
 
-// CallStatus is a call that has been answered and goes on.
+// CallStatus describes an active, answered call.
 type CallStatus struct {
 	ID     string         `json:"id,omitempty"`
 	Site   string         `json:"site"`
@@ -41,15 +41,15 @@ type CallStatus struct {
 	Number string         `json:"number"`
 	From   string         `json:"from,omitempty"`
 	Keys   string         `json:"keys,omitempty"`
-	Tone   int            `json:"tone,omitempty"` // Hz, that it speaks
+	Tone   int            `json:"tone,omitempty"` // sent tone in Hz
 	Since  time.Time      `json:"since"`          // of the answer
 	Media  netip.AddrPort `json:"media"`          // where its audio goes
 	Hears  []int          `json:"hears"`          // Hz: the tones of the last second
-	// Silent is for how long it has had no audio at all, not even silence; 0 while it has.
+	// Silent is how long no audio packet has arrived; 0 while they arrive.
 	Silent time.Duration `json:"silent,omitempty"`
 }
 
-// heldCall is a call that goes on.
+// heldCall is an active call.
 type heldCall struct {
 	CallRequest
 	*caller.Call
@@ -90,10 +90,10 @@ func (s *server) call(ctx context.Context, r CallRequest) (CallReport, error) {
 	case <-ctx.Done():
 	}
 	s.forget(held)
-	heard := c.Timeline() // that the node is silent after the BYE is no gap
+	heard := c.Timeline() // silence after the BYE is no gap
 	bounded, cancel := context.WithTimeout(context.WithoutCancel(ctx), 5*time.Second)
 	defer cancel()
-	// A node that does not answer the BYE is what some tests are about.
+	// Some tests expect the node not to answer the BYE.
 	if err := c.HangUp(bounded); err != nil {
 		s.lab.spec.Log.Info("no answer to the BYE", "error", err)
 	}
@@ -101,7 +101,7 @@ func (s *server) call(ctx context.Context, r CallRequest) (CallReport, error) {
 	return CallReport{reason, heard}, nil
 }
 
-// forget takes a call out of those that go on; false: it is none of them any more.
+// forget removes an active call, and reports whether it was still listed.
 func (s *server) forget(c *heldCall) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -136,7 +136,7 @@ func (s *server) hangUp(_ context.Context, c callChange) (none, error) {
 
 func (s *server) list(context.Context, none) ([]CallStatus, error) { return s.statuses(), nil }
 
-// statuses are of all calls that go on.
+// statuses returns the status of all active calls.
 func (s *server) statuses() []CallStatus {
 	s.mu.Lock()
 	calls := slices.Clone(s.calls)
@@ -150,9 +150,8 @@ func (s *server) statuses() []CallStatus {
 	return all
 }
 
-// hearing are the tones that were there for half of the last second: a prompt that
-// passes for a tone in single windows is none. What is judged ends a little before now,
-// since a window is judged when it is full.
+// hearing returns the tones present for half of the last second, which excludes prompts that briefly resemble one. That second ends
+// slightly before now, because only full windows are analysed.
 func hearing(t caller.Timeline, now time.Time) []int {
 	const judged = 150 * time.Millisecond
 	tones := []int{}
@@ -167,13 +166,13 @@ func hearing(t caller.Timeline, now time.Time) []int {
 	return tones
 }
 
-// silent is how long the gap lasts that goes on.
+// silent returns the length of the current gap.
 func silent(t caller.Timeline, now time.Time) time.Duration {
 	if len(t.Gaps) == 0 {
 		return 0
 	}
 	last := t.Gaps[len(t.Gaps)-1]
-	if last.To.Before(now) { // a gap that goes on ends when the timeline was asked for
+	if last.To.Before(now) { // an open gap ends when the timeline was requested
 		return 0
 	}
 	return last.To.Sub(last.From)

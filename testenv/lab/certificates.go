@@ -11,9 +11,8 @@ import (
 	"time"
 )
 
-// Certify gives a node another certificate that ends at a time, which may be over. The node
-// takes it within some ten seconds, or when it is started. The program's own command makes
-// certificates for two years; this one is the same but for the time, of the same authority.
+// Certify issues a node a certificate with the given expiry, which may be past. The node loads it within about ten seconds, or at startup.
+// Otherwise it equals the CLI's two-year certificates, with the same authority.
 func (o *Operator) Certify(node string, until time.Time) error {
 	if err := o.certify(filepath.Join(o.dir, node, "node.crt"), until); err != nil {
 		return fmt.Errorf("issue a new certificate for %s: %w", node, err)

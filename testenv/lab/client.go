@@ -16,7 +16,7 @@ import (
 	"github.com/conclave-voice/conclave/testenv/endpoint"
 )
 
-// Client steers a lab that another program serves.
+// Client controls a lab that another process serves.
 type Client struct {
 	state State
 	web   *http.Client
@@ -44,7 +44,7 @@ func NewClient(dir string) (*Client, error) {
 // State says where the lab is.
 func (c *Client) State() State { return c.state }
 
-// Status says how the lab is now.
+// Status returns the lab's current state.
 func (c *Client) Status(ctx context.Context) (s Status, err error) {
 	err = c.do(ctx, http.MethodGet, "/status", nil, &s)
 	return s, err
@@ -87,7 +87,7 @@ func (c *Client) Call(ctx context.Context, r CallRequest) (report CallReport, er
 	return report, err
 }
 
-// Calls are those that go on.
+// Calls returns the active calls.
 func (c *Client) Calls(ctx context.Context) (calls []CallStatus, err error) {
 	err = c.do(ctx, http.MethodGet, "/calls", nil, &calls)
 	return calls, err

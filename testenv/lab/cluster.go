@@ -9,7 +9,7 @@ import (
 	"strings"
 )
 
-// Operator is who runs a lab's cluster, by the program's own commands.
+// Operator administers a lab's cluster through the CLI.
 type Operator struct {
 	program string
 	dir     string // of the authority and of the nodes' certificates
@@ -98,7 +98,7 @@ func (o *Operator) prepare(ctx context.Context, l *Lab) error {
 	return nil
 }
 
-// Token is the operator's, for the API of any node.
+// Token returns the operator's API token, valid at any node.
 func (o *Operator) Token() string { return o.token }
 
 // Do runs a command of the program, such as "rooms", "list", by a node's API, from where
@@ -136,7 +136,7 @@ func (o *Operator) Open(ctx context.Context, l *Lab, node, number string) error 
 }
 
 func (o *Operator) make(ctx context.Context, l *Lab, node string, args ...string) error {
-	return Insist(ctx, func() error {
+	return Retry(ctx, func() error {
 		_, err := o.Do(ctx, l, node, args...)
 		return err
 	})

@@ -40,10 +40,10 @@ func TestNamesFailAndCertificatesEnd(t *testing.T) {
 		})
 	}
 	must(t, p.Stop(ctx))
-	p.Names.Be(names.Failed)
+	p.Names.SetMode(names.Failed)
 	must(t, p.Start())
 	says("lookup database.lab")
-	p.Names.Be(names.Well)
+	p.Names.SetMode(names.Healthy)
 	must(t, p.WaitReady(ctx), p.Stop(ctx), operator.Certify("alpha-2", time.Now().Add(-time.Minute)), p.Start())
 	says("certificate has expired")
 	must(t, operator.Certify("alpha-2", time.Now().Add(time.Hour)), p.WaitReady(ctx))

@@ -17,8 +17,7 @@ import (
 // none is for commands that need or give nothing.
 type none struct{}
 
-// handle reads a request, runs a command, and writes its result. A mistake is the text
-// of a 400.
+// handle reads a request, runs a command, and writes its result. An error becomes the body of a 400.
 func handle[In, Out any](command func(context.Context, In) (Out, error)) http.HandlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) {
 		var in In

@@ -18,7 +18,7 @@ import (
 // stateFile is in the lab's directory while it is served.
 const stateFile = "lab.json"
 
-// State is what a program needs to find a lab that runs.
+// State lets another process find a running lab.
 type State struct {
 	ID     string `json:"id"`
 	PID    int    `json:"pid"` // of the program that has it
@@ -55,9 +55,8 @@ type LinkChange struct {
 	Impairment wan.Impairment `json:"impairment"`
 }
 
-// Serve lets other programs steer the lab, until ctx ends, whose error it returns, or
-// one of them asks for the lab's end ([Client.Down]), which returns nil. It does not
-// close the lab.
+// Serve lets other processes control the lab. It returns ctx's error when that ends, or nil after [Client.Down]. It does not close the
+// lab.
 func Serve(ctx context.Context, l *Lab) error {
 	c, err := Listen(l)
 	if err != nil {
@@ -121,7 +120,7 @@ type server struct {
 	down  chan struct{}
 
 	mu    sync.Mutex
-	calls []*heldCall // that go on, in the order of their answers
+	calls []*heldCall // active, in order of answer
 }
 
 // run answers until ctx ends or Down is asked for; commands under way end with it.

@@ -13,8 +13,8 @@ import (
 	"github.com/conclave-voice/conclave/testenv/wan"
 )
 
-// Another program steers a lab that runs, and ends it.
-func TestALabIsSteeredFromOutside(t *testing.T) {
+// Another process controls a running lab, and stops it.
+func TestALabIsControlledFromOutside(t *testing.T) {
 	l := start(t, lab.Spec{Sites: []lab.SiteSpec{{Name: "alpha", Nodes: 1}, {Name: "beta"}}})
 	ctx := soon(t)
 	must(t, l.WaitReady(ctx))
@@ -46,7 +46,7 @@ func TestALabIsSteeredFromOutside(t *testing.T) {
 		t.Errorf("the call ended: %s\n%s", report.Ended, report.Timeline)
 	}
 
-	// A call that goes on is seen with what it hears, and ends when it is told to.
+	// An active call is listed with the tones that it hears, and ends on request.
 	reports := make(chan lab.CallReport, 1)
 	go func() {
 		report, err := c.Call(ctx, lab.CallRequest{ID: "one", Site: "beta", Node: "alpha-1", Number: number, Keys: code, User: user, Password: password, Hold: time.Hour})

@@ -93,7 +93,7 @@ func (d *Database) replica() (*databaseServer, error) {
 	return nil, errors.New("the lab has no replica: start one that has")
 }
 
-// kill takes the network away first, so that clients are not told.
+// kill disconnects the network first, so that clients are not notified.
 func (s *databaseServer) kill(ctx context.Context) error {
 	if s.down {
 		return errors.New("the primary is down already")

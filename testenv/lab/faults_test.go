@@ -17,7 +17,7 @@ import (
 	"github.com/conclave-voice/conclave/testenv/tools"
 )
 
-// await looks every few milliseconds until there is no error.
+// await polls every few milliseconds until there is no error.
 func await(t *testing.T, ctx context.Context, look func() error) {
 	t.Helper()
 	tick := time.NewTicker(5 * time.Millisecond)
@@ -35,8 +35,7 @@ func await(t *testing.T, ctx context.Context, look func() error) {
 	}
 }
 
-// A node has no time to run in, cannot reach another, or goes by a wrong clock,
-// each alone, and is as before when that is over.
+// CPU starvation, a cut between nodes and clock skew each apply in isolation, and are reversible.
 func TestWhatBreaksANode(t *testing.T) {
 	testenv.Long(t)
 	l := start(t, lab.Spec{Sites: []lab.SiteSpec{{Name: "alpha", Nodes: 2}}, Command: dev(node.Faulty(t)), DiskSize: 256 << 20})
@@ -50,7 +49,7 @@ func TestWhatBreaksANode(t *testing.T) {
 	t.Run("a wrong clock", func(t *testing.T) { wrongClock(t, ctx, l, one) })
 }
 
-// stands says whether a process has been stopped by a signal.
+// stands reports whether a process has been stopped by a signal.
 func stands(t *testing.T, p *lab.Process) bool {
 	t.Helper()
 	stat, err := os.ReadFile(fmt.Sprintf("/proc/%d/stat", p.PID()))
@@ -111,8 +110,7 @@ func cutFromAnother(t *testing.T, ctx context.Context, l *lab.Lab) {
 	}
 }
 
-// brokenDisk: a node without room for its records takes no calls, until there is some; and
-// it starts again after a power cut.
+// brokenDisk checks that a node with a full disk takes no calls until there is space, and that it restarts after a power cut.
 func brokenDisk(t *testing.T, ctx context.Context, p *lab.Process) {
 	must(t, p.Disk.Fill())
 	await(t, ctx, func() error {
@@ -145,10 +143,10 @@ func wrongClock(t *testing.T, ctx context.Context, l *lab.Lab, p *lab.Process) {
 	if ahead := time.Until(recorded.Items[0].StartedAt).Round(time.Hour); ahead != 3*time.Hour {
 		t.Errorf("a node whose clock is 3 h ahead has written down a call of in %v", ahead)
 	}
-	must(t, p.RightClock(), p.RightClock())
+	must(t, p.ResetClock(), p.ResetClock())
 }
 
-// A mistake is not planted into a program that would go on without it.
+// Injecting a bug fails if the binary would ignore it.
 func TestFaultsNeedTheirProgram(t *testing.T) {
 	tools.NeedNamespaces(t)
 	_, err := lab.Start(soon(t), lab.Spec{Sites: []lab.SiteSpec{{Name: "alpha", Nodes: 1}}, Dir: t.TempDir(), Faults: map[string]string{"": "echo-heard"}, Command: dev(node.Several(t))})

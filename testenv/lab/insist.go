@@ -6,14 +6,14 @@ import (
 	"time"
 )
 
-// insistTime is how long a database may take until it answers: all of a lab starts at once, on one
+// retryTimeout is how long a database may take until it answers: all of a lab starts at once, on one
 // machine.
-const insistTime = time.Minute
+const retryTimeout = time.Minute
 
-// Insist has a command carried out that makes something. While the database does not answer it is tried
+// Retry has a command carried out that makes something. While the database does not answer it is tried
 // again; and if that may have done it all the same, what is taken by then counts as made.
-func Insist(ctx context.Context, do func() error) error {
-	ctx, cancel := context.WithTimeout(ctx, insistTime)
+func Retry(ctx context.Context, do func() error) error {
+	ctx, cancel := context.WithTimeout(ctx, retryTimeout)
 	defer cancel()
 	doubtful := false
 	for {

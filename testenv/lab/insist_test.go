@@ -6,7 +6,7 @@ import (
 	"testing/synctest"
 )
 
-func TestInsist(t *testing.T) {
+func TestRetry(t *testing.T) {
 	away, taken, wrong := errors.New("the database does not answer, and may have done what was asked"), errors.New("the name is taken; choose another"), errors.New("wrong")
 	for name, c := range map[string]struct {
 		come []error // what the attempts come to; the last one again and again
@@ -17,7 +17,7 @@ func TestInsist(t *testing.T) {
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			attempt := 0
-			err := Insist(t.Context(), func() error {
+			err := Retry(t.Context(), func() error {
 				attempt++
 				return c.come[min(attempt, len(c.come))-1]
 			})

@@ -22,7 +22,7 @@ import (
 	"github.com/conclave-voice/conclave/testenv/wan"
 )
 
-// Spec says what lab to make.
+// Spec describes a lab.
 type Spec struct {
 	Sites []SiteSpec
 	// Database is the site that PostgreSQL is at; one that is not in Sites is made for it
@@ -38,12 +38,10 @@ type Spec struct {
 	// PostgreSQL is started at that site.
 	Store string
 	Dir   string // for data and logs; it is made, and kept
-	// DiskSize is that of a disk of its own that each node has, in octets, so that it can be
-	// broken: see [Process.Disk]. 0: their data are in Dir.
+	// DiskSize is the size in bytes of each node's own disk, for fault injection: see [Process.Disk]. 0: their data is in Dir.
 	DiskSize int64
-	// Again is after how long a node that ended by itself is started again, as a service
-	// manager does. 0: it stays down.
-	Again time.Duration
+	// RestartDelay is the time after which a node that exited by itself is restarted, as by a service manager. 0: it stays down.
+	RestartDelay time.Duration
 	// Names: nodes find one another and the database by name, which may fail: see
 	// [Process.Names].
 	Names bool
@@ -64,9 +62,8 @@ type Spec struct {
 	// Prepare, if not nil, is called when the network and the database are there, and no
 	// node runs yet: to make the tables, say.
 	Prepare func(ctx context.Context, l *Lab) error
-	// Faults are mistakes that nodes make, by their names in the program's package fault:
-	// one for each node that is named, and one for all others under "". The program must be
-	// one that can make them: see [Process.SetClock].
+	// Faults maps node names to injected bugs, as named in package fault. The key "" applies to all other nodes. The binary must support
+	// them: see [Process.SetClock].
 	Faults map[string]string
 	Log    hclog.Logger
 }
@@ -156,7 +153,7 @@ func (l *Lab) start(ctx context.Context) (err error) {
 		}
 	}
 	for _, n := range l.Plan.Nodes() {
-		p := newProcess(n, l.network.hosts[n.Name], l.command(n), l.spec.Again, l.spec.Log)
+		p := newProcess(n, l.network.hosts[n.Name], l.command(n), l.spec.RestartDelay, l.spec.Log)
 		l.nodes[n.Name] = p
 		if size := l.spec.DiskSize; size > 0 {
 			if p.Disk, err = disk.New(n.Dir+".disk", n.Dir, size); err != nil {
@@ -171,7 +168,7 @@ func (l *Lab) start(ctx context.Context) (err error) {
 	}
 	for _, p := range l.nodes {
 		if l.spec.Faults != nil {
-			if err := p.command.takesFaults(); err != nil {
+			if err := p.command.checkFaultSupport(); err != nil {
 				return err
 			}
 		}
@@ -311,8 +308,7 @@ func (l *Lab) around(site string, do func(wan.Link, string) error) error {
 	return nil
 }
 
-// Readdress gives a node that does not run another address of its site, with which it
-// starts next. Plan keeps the one that it had first.
+// Readdress gives a stopped node another address of its site for its next start. Plan keeps the original.
 func (l *Lab) Readdress(ctx context.Context, name string, to netip.Addr) error {
 	p, err := l.Node(name)
 	if err != nil {

@@ -114,7 +114,7 @@ func TestCallersAtTwoSitesAndACut(t *testing.T) {
 	a, b := call(t, l, "beta", "alpha-1", toneA), call(t, l, "gamma", "alpha-1", toneB)
 	must(t, a.AwaitTone(ctx, toneB, steady), b.AwaitTone(ctx, toneA, steady))
 
-	// What gamma says is not heard any more, but gamma hears.
+	// gamma is no longer heard, but still hears.
 	must(t, l.WAN().Cut(wan.Link{From: "gamma", To: "alpha"}, ""))
 	must(t, a.AwaitNoTone(ctx, toneB, steady))
 	silent := time.Now()
@@ -125,7 +125,7 @@ func TestCallersAtTwoSitesAndACut(t *testing.T) {
 	must(t, l.WAN().Heal(wan.Link{From: "gamma", To: "alpha"}, ""))
 	must(t, a.AwaitTone(ctx, toneB, steady))
 
-	// Hold and mute are as a telephone's.
+	// Hold and mute work as on a phone.
 	must(t, b.Hold(ctx), a.AwaitNoTone(ctx, toneB, steady), b.Resume(ctx), a.AwaitTone(ctx, toneB, steady))
 	b.Mute(true)
 	must(t, a.AwaitNoTone(ctx, toneB, steady))
@@ -261,7 +261,7 @@ func TestDatabaseThatIsThere(t *testing.T) {
 	must(t, err, direct.Close(ctx))
 }
 
-// The telephones that others make live at a site too.
+// Third-party phones can run at a site too.
 func TestSIPpAndBaresipAtTheirSites(t *testing.T) {
 	tools.Need(t, tools.SIPp, tools.Baresip)
 	l := start(t, lab.Spec{Sites: []lab.SiteSpec{{Name: "alpha", Nodes: 1}, {Name: "beta"}, {Name: "gamma"}}})

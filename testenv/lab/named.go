@@ -40,7 +40,7 @@ func (l *Lab) hosts() map[string]netip.Addr {
 	return all
 }
 
-// nameServer is where each node has one of its own: what one is told, another need not be.
+// nameServer is the address of each node's private name server, so that nodes can get different answers.
 var nameServer = netip.AddrPortFrom(netip.AddrFrom4([4]byte{127, 0, 0, 1}), 53)
 
 // serveNames gives a process a name server.
@@ -56,9 +56,9 @@ func (p *Process) serveNames(hosts map[string]netip.Addr) error {
 // resolver is the file that takes the place of /etc/resolv.conf.
 func (p *Process) resolver() string { return p.Dir + ".resolv.conf" }
 
-// asking has a command ask the process's own name server: it becomes the program once the
+// useNameServer has a command ask the process's own name server: it becomes the program once the
 // file is in its place, for itself alone.
-func (p *Process) asking(cmd *exec.Cmd) {
+func (p *Process) useNameServer(cmd *exec.Cmd) {
 	const script = `mount --bind "$0" /etc/resolv.conf && exec "$@"`
 	cmd.Args = append([]string{"sh", "-c", script, p.resolver(), cmd.Path}, cmd.Args[1:]...)
 	cmd.Path = "/bin/sh"

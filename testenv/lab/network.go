@@ -26,7 +26,7 @@ type network struct {
 	ends      []wan.Site
 }
 
-// CallersNamespace is what `ip netns` calls the place of a site's callers.
+// CallersNamespace returns the `ip netns` name of a site's callers.
 func (s State) CallersNamespace(site string) string {
 	return netns.Prefix + s.ID + "-" + site + callersHost
 }
@@ -34,8 +34,7 @@ func (s State) CallersNamespace(site string) string {
 // callersHost follows the name of the site in that of the callers' namespace.
 const callersHost = "-callers"
 
-// newNetwork makes the namespaces of a plan, and says in a directory whose they are. What it
-// has made is in the result even when it fails; close it in any case.
+// newNetwork creates a plan's namespaces, and records their owner in dir. Close the result even after an error.
 func newNetwork(ctx context.Context, p Plan, dir string) (*network, error) {
 	set, err := netns.New(ctx)
 	if err != nil {

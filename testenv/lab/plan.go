@@ -57,7 +57,7 @@ type SiteSpec struct {
 	Nodes int    `json:"nodes"`
 }
 
-// Plan says who is where in a lab.
+// Plan is a lab's topology.
 type Plan struct {
 	Sites    []Site `json:"sites"`
 	Database string `json:"database,omitempty"` // its URL; empty: there is none

@@ -29,8 +29,7 @@ type Command struct {
 	Env  []string // NAME=value, added to this program's environment
 	// Input is its standard input.
 	Input string
-	// Ready is where /readyz is asked for, as seen from the node itself; empty: its
-	// address, port 8080.
+	// Ready is the address of /readyz, as seen from the node; empty: its address, port 8080.
 	Ready netip.AddrPort
 }
 
@@ -46,17 +45,16 @@ func (c Command) withDefaults(n Node) Command {
 type Process struct {
 	Node
 	Log string // the path of the file with what it has written since its first start
-	// Disk is what its data are on, to be broken; nil: they are on the machine's own, for
-	// the lab's DiskSize is 0.
+	// Disk holds its data, for fault injection. It is nil if the lab's DiskSize is 0, and the machine's disk is used.
 	Disk *disk.Disk
-	// Names answers its questions for names, or fails to; nil: the lab has no names.
+	// Names is its name server, which can be made to fail; nil: the lab has no names.
 	Names *names.Server
 
-	namespace *netns.Namespace
-	command   Command
-	log       hclog.Logger
-	client    *http.Client
-	again     time.Duration // see Spec.Again
+	namespace    *netns.Namespace
+	command      Command
+	log          hclog.Logger
+	client       *http.Client
+	restartDelay time.Duration // see Spec.Again
 
 	mu     sync.Mutex
 	cmd    *exec.Cmd
@@ -64,12 +62,12 @@ type Process struct {
 	code   int           // its exit code, to be read after ended is closed; -1: a signal
 	paused bool
 	wanted bool // to run: it was started, and nobody has ended it since
-	// starving takes the processor away from it; nil: nobody does.
+	// starving limits its CPU time; nil: no limit.
 	starving *starving
 }
 
 func newProcess(n Node, namespace *netns.Namespace, c Command, again time.Duration, log hclog.Logger) *Process {
-	return &Process{Node: n, Log: n.Dir + ".log", namespace: namespace, command: c, again: again, log: log,
+	return &Process{Node: n, Log: n.Dir + ".log", namespace: namespace, command: c, restartDelay: again, log: log,
 		client: &http.Client{Transport: &http.Transport{DialContext: namespace.DialContext, DisableKeepAlives: true}, Timeout: 10 * time.Second}}
 }
 
@@ -98,7 +96,7 @@ func (p *Process) start() error {
 	cmd.Env = append(cmd.Env, clockVariable+"="+p.clock())
 	cmd.Stdout, cmd.Stderr = out, out
 	if p.Names != nil {
-		p.asking(cmd)
+		p.useNameServer(cmd)
 	}
 	ended := make(chan struct{})
 	start := func() error { return p.namespace.Start(cmd) }
@@ -128,7 +126,7 @@ func (p *Process) hasEnded(cmd *exec.Cmd, err error, ended chan struct{}) {
 	p.log.Info("node exited", "node", p.Name, "how", cmd.ProcessState, "error", err)
 	p.code = cmd.ProcessState.ExitCode()
 	close(ended)
-	p.comeBack()
+	p.scheduleRestart()
 }
 
 // running wants mu.
@@ -189,15 +187,15 @@ func (p *Process) signal(s syscall.Signal) error {
 // happened.
 func (p *Process) Pause() error { return p.pause(true, syscall.SIGSTOP) }
 
-// Resume lets it go on (SIGCONT).
+// Resume continues the process (SIGCONT).
 func (p *Process) Resume() error { return p.pause(false, syscall.SIGCONT) }
 
 func (p *Process) pause(on bool, s syscall.Signal) error {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if p.comesBack() {
+	if p.willRestart() {
 		if p.paused = on; !on {
-			p.comeBack()
+			p.scheduleRestart()
 		}
 		return nil
 	}
@@ -237,15 +235,15 @@ func (p *Process) CutPower() error {
 	return p.Disk.Lose()
 }
 
-// lastWords is how long a node that does not stop has to write down where it stands.
-const lastWords = 5 * time.Second
+// stackDumpTime is how long a node that does not stop has to write down where it stands.
+const stackDumpTime = 5 * time.Second
 
 // Stop asks the node to end (SIGTERM), and waits for it. When ctx ends first it is made to
 // write its goroutines into its log (SIGQUIT), and killed. Another exit code than 0 is an
 // error.
 func (p *Process) Stop(ctx context.Context) error {
 	p.mu.Lock()
-	if p.comesBack() {
+	if p.willRestart() {
 		p.wanted = false
 		p.mu.Unlock()
 		return nil
@@ -265,7 +263,7 @@ func (p *Process) Stop(ctx context.Context) error {
 		p.mu.Unlock()
 		select {
 		case <-ended:
-		case <-time.After(lastWords):
+		case <-time.After(stackDumpTime):
 			p.Kill()
 		}
 		return fmt.Errorf("stop %s: %w; see %s", p.Name, context.Cause(ctx), p.Log)

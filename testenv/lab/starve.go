@@ -6,16 +6,14 @@ import (
 	"time"
 )
 
-// starvePeriod is the time in which a starved node runs once and stands still once, as
-// the kernel's own limits and busy hypervisors have it.
+// starvePeriod is one run-and-pause cycle of a starved node, as with kernel CPU limits and busy hypervisors.
 const starvePeriod = 100 * time.Millisecond
 
-// starving is what takes the processor away from a node, until it is told to end.
+// starving limits a node's CPU time until it is stopped.
 type starving struct{ stop, ended chan struct{} }
 
-// Starve leaves a node a share of the time to run in, over 0 and under 1, as a machine does
-// that is overloaded, or whose owner has sold it twice. A node that is started again is
-// starved as before, until Feed.
+// Starve lets a node run for only a share of the time, strictly between 0 and 1, as on an overloaded or oversold machine. It lasts across
+// restarts, until Feed.
 func (p *Process) Starve(share float64) error {
 	if !(share > 0 && share < 1) {
 		return fmt.Errorf("starve %s: a share of %v: give one over 0 and under 1, such as 0.2; a node that has none is paused", p.Name, share)
@@ -54,7 +52,7 @@ func (p *Process) starve(s *starving, runs time.Duration) {
 	}
 }
 
-// wait is false when the node is to be fed before the time has passed.
+// wait returns false if starvation ends before d has passed.
 func (s *starving) wait(d time.Duration) bool {
 	timer := time.NewTimer(d)
 	defer timer.Stop()
@@ -70,6 +68,6 @@ func (p *Process) unlessPaused(s syscall.Signal) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if !p.paused {
-		_ = p.signal(s) // or it does not run now
+		_ = p.signal(s) // fails if it is not running
 	}
 }

@@ -23,7 +23,7 @@ func must(t *testing.T, errs ...error) {
 	}
 }
 
-// A telephone hears its echo, before it holds the call and after.
+// A phone hears its echo, before it holds the call and after.
 func TestACall(t *testing.T) {
 	for name, ice := range map[string]bool{"as it comes": false, "with ICE": true} {
 		t.Run(name, func(t *testing.T) {

@@ -18,23 +18,23 @@ import (
 	"github.com/conclave-voice/conclave/testenv/tools"
 )
 
-// Options say what kind of telephone it is.
+// Options configure a phone.
 type Options struct {
 	Name string           // user part of its address, and of its log's name; default "linphone"
 	In   *netns.Namespace // where it runs; nil: where the test does
-	Tone float64          // the frequency in Hz of the sine that it says, at -20 dBFS; 0: silence
-	// ICE has it offer candidates, and RTP/AVPF, as Linphone's program for desktops does.
+	Tone float64          // frequency in Hz of the sine that it sends, at -20 dBFS; 0: silence
+	// ICE makes it offer candidates and RTP/AVPF, like desktop Linphone.
 	ICE bool
-	// Encryption is what it demands of its audio: "srtp" or "dtls"; default none.
+	// Encryption is the required media encryption: "srtp" or "dtls"; default none.
 	Encryption string
-	// Registrar is the HOST:PORT that it registers at, for Name, with ";transport=tcp" or ";transport=tls" if not by UDP; default
-	// none. It believes any certificate.
+	// Registrar is the HOST:PORT at which it registers Name, with ";transport=tcp" or ";transport=tls" unless UDP; default none. It
+	// accepts any certificate.
 	Registrar, Password string
 	// Colleague is a user at the Registrar. The phone then publishes its presence, and watches that user's.
 	Colleague string
 }
 
-// talkTime is for how long it has something to say.
+// talkTime is the length of the audio that it sends.
 const talkTime = 3 * time.Minute
 
 // Phone is a linphonec that runs. Its methods may be called by one goroutine at a time.
@@ -43,12 +43,12 @@ type Phone struct {
 	dir        string
 	process    *process.Process
 	commands   *os.File // its standard input
-	read       int      // of its output, by tells
+	read       int      // output consumed by awaitOutput
 	recordings int
 	rate       int // of the last one
 }
 
-// Start starts a telephone. It ends with the test.
+// Start starts a phone. It ends with the test.
 func Start(t testing.TB, o Options) *Phone {
 	t.Helper()
 	tools.Need(t, tools.Linphone)
@@ -81,13 +81,13 @@ func Start(t testing.TB, o Options) *Phone {
 	p.commands = commands
 	p.process = process.Start(t, process.Command{Name: filepath.Base(dir), Path: tools.Linphone.Program, Stdin: input, In: o.In,
 		Args: []string{"-c", p.file("linphonerc"), "-d", "6", "-l", p.file("trace.log")}, Env: []string{"HOME=" + dir, "TERM=dumb"}})
-	if err := p.does("soundcard use files", "play "+p.file("voice.wav")); err != nil {
+	if err := p.send("soundcard use files", "play "+p.file("voice.wav")); err != nil {
 		t.Fatal(err)
 	}
 	return p
 }
 
-// configuration has what tests that run side by side need, and nothing else.
+// configuration returns the minimal configuration for parallel tests.
 func (o Options) configuration(port int) string {
 	lines := []string{
 		"[sip]", "contact=sip:" + o.Name + "@unknown-host",
@@ -113,10 +113,10 @@ func (o Options) configuration(port int) string {
 
 func (p *Phone) file(name string) string { return filepath.Join(p.dir, name) }
 
-// Trace is the path of the file with the SIP messages, and with all else that it has done.
+// Trace returns the path of the full log, including SIP messages.
 func (p *Phone) Trace() string { return p.file("trace.log") }
 
-// What linphonec writes about its call.
+// linphonec's messages about its call.
 const (
 	talks       = "Media streams established"
 	connected   = " connected."
@@ -134,60 +134,59 @@ func (p *Phone) Call(ctx context.Context, number, node string) error {
 // CallAndWait is Call with a function that runs while the call is not answered.
 func (p *Phone) CallAndWait(ctx context.Context, number, node string, ringing func() error) error {
 	return p.recorded(ctx, func() error {
-		return errors.Join(p.does("call sip:"+number+"@"+node), ringing(), p.tells(ctx, connected), p.tells(ctx, talks))
+		return errors.Join(p.send("call sip:"+number+"@"+node), ringing(), p.awaitOutput(ctx, connected), p.awaitOutput(ctx, talks))
 	})
 }
 
 // Answer takes the call that dial makes, and returns when both can talk. linphonec crashes if it is told to record while it rings.
 func (p *Phone) Answer(ctx context.Context, dial func() error) error {
 	return p.recorded(ctx, func() error {
-		if err := errors.Join(p.after(ctx, "autoanswer enable", "Auto answer enabled"), dial()); err != nil {
+		if err := errors.Join(p.sendAndAwait(ctx, "autoanswer enable", "Auto answer enabled"), dial()); err != nil {
 			return err
 		}
-		return p.tells(ctx, talks)
+		return p.awaitOutput(ctx, talks)
 	})
 }
 
-// SendDigits presses keys, one in a second. It does not wait for them to be sent.
-func (p *Phone) SendDigits(digits string) error { return p.does(digits) }
+// SendDigits sends DTMF, one digit a second, without waiting.
+func (p *Phone) SendDigits(digits string) error { return p.send(digits) }
 
 // Hold holds the call.
-func (p *Phone) Hold(ctx context.Context) error { return p.after(ctx, "pause", paused) }
+func (p *Phone) Hold(ctx context.Context) error { return p.sendAndAwait(ctx, "pause", paused) }
 
-// Resume goes on with a call that is held.
+// Resume resumes a held call.
 func (p *Phone) Resume(ctx context.Context) error { return p.talk(ctx, "resume") }
 
 // Transfer makes a blind transfer of the call, and returns when the other side has reported success.
 func (p *Phone) Transfer(ctx context.Context, uri string) error {
-	return p.after(ctx, "transfer "+uri, transferred)
+	return p.sendAndAwait(ctx, "transfer "+uri, transferred)
 }
 
 // TransferToCall begins an attended transfer. Calls are numbered from 1, in the order in which they began. Both then end.
 func (p *Phone) TransferToCall(call, other int) error {
-	return p.does(fmt.Sprintf("transfer %d --to-call %d", call, other))
+	return p.send(fmt.Sprintf("transfer %d --to-call %d", call, other))
 }
 
 // Message sends an instant message to a SIP URI. It does not wait for the response.
-func (p *Phone) Message(uri, text string) error { return p.does("chat " + uri + " " + text) }
+func (p *Phone) Message(uri, text string) error { return p.send("chat " + uri + " " + text) }
 
 // Prints waits until the phone prints a text, such as a message or a colleague's presence, after those that were waited for before.
-func (p *Phone) Prints(ctx context.Context, text string) error { return p.tells(ctx, text) }
+func (p *Phone) Prints(ctx context.Context, text string) error { return p.awaitOutput(ctx, text) }
 
 // Hangup ends the call.
-func (p *Phone) Hangup(ctx context.Context) error { return p.after(ctx, "terminate", ended) }
+func (p *Phone) Hangup(ctx context.Context) error { return p.sendAndAwait(ctx, "terminate", ended) }
 
 // Closed waits until the other side has ended the call.
-func (p *Phone) Closed(ctx context.Context) error { return p.tells(ctx, ended) }
+func (p *Phone) Closed(ctx context.Context) error { return p.awaitOutput(ctx, ended) }
 
-// talk types a command after which both can talk. What is heard then is a recording of its own,
-// for its sampling rate is that of the codec.
+// talk sends a command that starts audio. That gets a new recording, because the sampling rate depends on the codec.
 func (p *Phone) talk(ctx context.Context, command string) error {
-	return p.recorded(ctx, func() error { return p.after(ctx, command, talks) })
+	return p.recorded(ctx, func() error { return p.sendAndAwait(ctx, command, talks) })
 }
 
 func (p *Phone) recorded(ctx context.Context, begin func() error) error {
 	p.recordings++
-	if err := errors.Join(p.does("record "+p.recording()), begin()); err != nil {
+	if err := errors.Join(p.send("record "+p.recording()), begin()); err != nil {
 		return err
 	}
 	return p.process.Poll(ctx, func() (err error) {
@@ -196,28 +195,27 @@ func (p *Phone) recorded(ctx context.Context, begin func() error) error {
 	})
 }
 
-// does types commands.
-func (p *Phone) does(commands ...string) error {
+// send types commands.
+func (p *Phone) send(commands ...string) error {
 	if _, err := p.commands.WriteString(strings.Join(commands, "\n") + "\n"); err != nil {
 		return fmt.Errorf("telling %s to %s: %w", p.name, commands[0], err)
 	}
 	return nil
 }
 
-// after types a command and waits for what it brings.
-func (p *Phone) after(ctx context.Context, command, want string) error {
-	if err := p.does(command); err != nil {
+// sendAndAwait types a command and waits for its output.
+func (p *Phone) sendAndAwait(ctx context.Context, command, want string) error {
+	if err := p.send(command); err != nil {
 		return err
 	}
-	if err := p.tells(ctx, want); err != nil {
+	if err := p.awaitOutput(ctx, want); err != nil {
 		return fmt.Errorf("%s: %w", command, err)
 	}
 	return nil
 }
 
-// tells waits until linphonec writes a text, after those that were waited for before. That the
-// call has failed or ended instead is an error.
-func (p *Phone) tells(ctx context.Context, want string) error {
+// awaitOutput waits until linphonec writes a text, after the previous match. It returns an error if the call fails or ends instead.
+func (p *Phone) awaitOutput(ctx context.Context, want string) error {
 	var over error
 	err := p.process.Poll(ctx, func() error {
 		content, err := os.ReadFile(p.process.Log())

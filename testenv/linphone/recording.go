@@ -79,7 +79,7 @@ func (p *Phone) heard() (tone.Sound, error) {
 
 var recorderRate = regexp.MustCompile(`-->MSFileRec:\S+ from rate \[\d+\] to rate \[(\d+)\]`)
 
-// recordingRate is the sampling rate of the last recording, which only the trace tells.
+// recordingRate returns the last recording's sampling rate, which only the trace has.
 func (p *Phone) recordingRate() (int, error) {
 	trace, err := os.ReadFile(p.Trace())
 	if err != nil {

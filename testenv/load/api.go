@@ -21,7 +21,7 @@ type Room struct {
 	Code string // the access code
 }
 
-// AddRooms makes rooms of the demo account, with money for all who will be in them.
+// AddRooms creates rooms for the demo account, with funds for all their callers.
 func (t *Target) AddRooms(ctx context.Context, n int) ([]Room, error) {
 	return t.AddAccountsRooms(ctx, n, 0, 1)
 }
@@ -90,7 +90,7 @@ func Codes(rooms []Room) (list []string) {
 	return list
 }
 
-// NeedCodecs says which of the codecs the node has not, and what it lacks.
+// NeedCodecs returns an error that names the node's unavailable codecs and their missing dependencies.
 func (t *Target) NeedCodecs(ctx context.Context, wanted []codecs.Codec) error {
 	var has []codecStatus
 	if err := t.call(ctx, http.MethodGet, "/codecs", nil, &has); err != nil {
@@ -108,17 +108,17 @@ func (t *Target) NeedCodecs(ctx context.Context, wanted []codecs.Codec) error {
 	return nil
 }
 
-// codecStatus is what the API tells of a codec.
+// codecStatus is a codec in the API.
 type codecStatus struct {
 	Name                        string
 	Available, Encodes, Decodes bool
 	Reason                      string // why it is not available, and what to install
 }
 
-// page is how the API answers with a list.
+// page is a list response of the API.
 type page[T any] struct{ Items []T }
 
-// call asks the node's API, and reads its answer into out (nil: it is not read).
+// call sends an API request, and decodes the response into out unless that is nil.
 func (t *Target) call(ctx context.Context, method, path string, body, out any) error {
 	answer, err := t.request(ctx, method, t.api+"/api/v1"+path, body)
 	if err == nil && out != nil {

@@ -8,14 +8,13 @@ import (
 )
 
 const (
-	// leaving is how long after its BYE a caller may still be heard, in jitter buffers and
-	// in the sockets on the way.
-	leaving = 2 * time.Second
-	// noticed is how long before the node's BYE a caller may have been gone.
-	noticed = time.Second
+	// audibleAfterBye is how long after its BYE a caller's audio may remain in jitter buffers and sockets.
+	audibleAfterBye = 2 * time.Second
+	// goneBeforeBye is how long before the node's BYE a caller may have left.
+	goneBeforeBye = time.Second
 )
 
-// attendance keeps who spoke in which room when, for the judging afterwards.
+// attendance records each room's speakers over time, for later judging.
 type attendance struct {
 	settle time.Duration
 	chosen int
@@ -40,18 +39,18 @@ func (a *attendance) came(s *seat, now time.Time) {
 	a.rooms[s.room] = append(a.rooms[s.room], judge.Presence{Seat: s.place, Voice: s.voice, Called: now, In: now.Add(a.settle)})
 }
 
-// went notes that it was heard until a moment for certain.
+// went records the time until which the caller was certainly audible.
 func (a *attendance) went(s *seat, out time.Time) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	if i, there := a.open[s.n]; there {
 		p := &a.rooms[s.room][i]
-		p.Out, p.Gone = out, out.Add(leaving)
+		p.Out, p.Gone = out, out.Add(audibleAfterBye)
 		delete(a.open, s.n)
 	}
 }
 
-// room is who spoke in a room, up to now.
+// room returns a room's speakers so far.
 func (a *attendance) room(n int) judge.Room {
 	a.mu.Lock()
 	defer a.mu.Unlock()

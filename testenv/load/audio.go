@@ -20,7 +20,7 @@ import (
 
 const (
 	frame = 20 * time.Millisecond
-	slots = 20 // the frame is sent in so many parts, callers spread over them
+	slots = 20 // send slots per frame, over which callers are spread
 	batch = 64 // packets in one system call
 )
 
@@ -60,9 +60,8 @@ func openAudio(o Options) (*audio, error) {
 	return &audio{options: o, conn: quiet, batches: ipv4.NewPacketConn(quiet), callers: map[path]*stream{}}, nil
 }
 
-// enlarge gives a socket a large receive buffer. What does not fit the system's bound
-// needs CAP_NET_ADMIN; less is taken too, and a loss by it would show as loss at everybody
-// at once.
+// enlarge gives a socket a large receive buffer. Exceeding the system's limit needs CAP_NET_ADMIN. A smaller one is accepted; its overflow
+// would show as simultaneous loss for all callers.
 func enlarge(conn *net.UDPConn) error {
 	raw, err := conn.SyscallConn()
 	if err != nil {
@@ -115,7 +114,7 @@ func (a *audio) add(seat *seat, by path, sealed *keys, now time.Time) {
 	a.slots[slot] = append(a.slots[slot], s)
 }
 
-// remove ends it. What was measured of it in this window stays.
+// remove ends a stream. Its measurements stay in the current window.
 func (a *audio) remove(by path) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
@@ -178,8 +177,8 @@ func (a *audio) send(ctx context.Context) error {
 	return nil
 }
 
-// sendSlot sends a part of the packets: in full batches, each made under the lock and
-// written without it. Who comes or goes in between is a frame early or late.
+// sendSlot sends a slot's packets in full batches, each built under the lock and written without it. A caller who joins or leaves in
+// between is a frame early or late.
 func (a *audio) sendSlot(slot int, list []ipv4.Message, late time.Duration) error {
 	for first, filled := 0, 0; ; {
 		filled, first = a.fill(slot, first, list, late)
@@ -192,7 +191,7 @@ func (a *audio) sendSlot(slot int, list []ipv4.Message, late time.Duration) erro
 	}
 }
 
-// fill makes the packets of the streams of a slot from the first on, as many as fit, and says which stream is next.
+// fill builds packets for a slot's streams from first until list is full, and returns the count and the next stream.
 func (a *audio) fill(slot, first int, list []ipv4.Message, late time.Duration) (filled, next int) {
 	next = first
 	a.mu.Lock()
@@ -225,11 +224,10 @@ func (a *audio) write(list []ipv4.Message) error {
 	return nil
 }
 
-// gather is how long packets are let come together in the socket before they are read.
-// When each came, the kernel has noted.
-const gather = 2 * time.Millisecond
+// readInterval is how long packets accumulate in the socket between reads. The kernel timestamps their arrival.
+const readInterval = 2 * time.Millisecond
 
-// receive takes what the node sends until the socket is closed.
+// receive reads the node's packets until the socket is closed.
 func (a *audio) receive(ctx context.Context) error {
 	list := make([]ipv4.Message, batch)
 	for i := range list {
@@ -254,7 +252,7 @@ func (a *audio) receive(ctx context.Context) error {
 			}
 		}
 		a.mu.Unlock()
-		if n < len(list) && Sleep(ctx, gather) != nil {
+		if n < len(list) && Sleep(ctx, readInterval) != nil {
 			return nil
 		}
 	}

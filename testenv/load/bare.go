@@ -15,9 +15,8 @@ import (
 	"github.com/conclave-voice/conclave/testenv/load/codecs"
 )
 
-// Bare measures what a caller's tick costs a bare loop on this machine: it receives the datagrams of all callers from one socket, and sends
-// each one back, 64 by one system call, every 20 ms. It does nothing with the audio. The result is the processor time of a thread on the
-// processor cpu (below 0: any), in the mean over all callers and the ticks of a span.
+// Bare measures the baseline cost of a caller's tick: every 20 ms a loop reads all callers' datagrams from one socket and echoes them
+// unprocessed, 64 per system call. It returns the mean CPU time per caller and tick over span, of a thread pinned to cpu (negative: any).
 func Bare(ctx context.Context, cpu, callers int, span time.Duration) (time.Duration, error) {
 	type result struct {
 		mean time.Duration

@@ -31,10 +31,10 @@ type call struct {
 	tries    int
 }
 
-// pending says whether a request of the call waits for its response.
+// pending reports whether a request of the call waits for its response.
 func (c *call) pending() bool { return c.state == calling || c.state == leavingCall }
 
-// due says whether it has to be sent again (RFC 3261 sections 17.1.1.2 and 17.1.2.2).
+// due reports whether a retransmission is due (RFC 3261 sections 17.1.1.2 and 17.1.2.2).
 func (c *call) due(now time.Time) bool {
 	const t1 = 500 * time.Millisecond
 	return c.pending() && now.Sub(c.sent) > t1<<min(c.tries-1, 3)

@@ -7,17 +7,16 @@ import (
 )
 
 const (
-	// churnStep is how often it is looked who has to come or go. One call at most begins in
-	// each step.
+	// churnStep is the interval of checks for due joins and leaves. At most one call begins per step.
 	churnStep = 20 * time.Millisecond
-	// away is how long a seat is empty between two callers.
-	away = time.Second
-	// again is when a caller tries anew who was refused or hung up on.
-	again = 5 * time.Second
+	// vacantTime is how long a seat is empty between two callers.
+	vacantTime = time.Second
+	// redialDelay is the wait after a caller was refused or hung up on.
+	redialDelay = 5 * time.Second
 )
 
-// Churn has callers come and go until ctx is done, then it returns nil. They are in
-// already (Enter); each stays a random time, the next one takes the seat soon after.
+// Churn replaces callers until ctx is done, and then returns nil. Call Enter first. Each caller stays a random time, and the next takes
+// its seat soon after.
 func (c *Crowd) Churn(ctx context.Context) error {
 	tick := time.NewTicker(churnStep)
 	defer tick.Stop()
@@ -47,16 +46,16 @@ type seatTurn struct {
 	until time.Time
 }
 
-// churn does what is due at a seat, and says whether a call was begun.
+// churn performs a seat's due action, and reports whether it dialled.
 func (c *Crowd) churn(s *seat, t *seatTurn, now time.Time, mayDial bool) (dialled bool) {
 	busy := c.phone.busy(s)
 	switch {
 	case t.taken && !busy: // refused, or hung up on
-		*t = seatTurn{until: now.Add(again)}
+		*t = seatTurn{until: now.Add(redialDelay)}
 	case now.Before(t.until):
 	case t.taken:
 		c.phone.hangUp(s)
-		*t = seatTurn{until: now.Add(away)}
+		*t = seatTurn{until: now.Add(vacantTime)}
 	case !busy && mayDial:
 		c.phone.dial(s)
 		*t = seatTurn{taken: true, until: now.Add(c.stay())}
@@ -65,8 +64,7 @@ func (c *Crowd) churn(s *seat, t *seatTurn, now time.Time, mayDial bool) (dialle
 	return false
 }
 
-// stay is how long a caller stays: long enough to hear its room, then as chance has it,
-// whatever the time it has been in.
+// stay returns a stay's length: enough to hear the room, plus a memoryless random time.
 func (c *Crowd) stay() time.Duration {
 	least := c.options.Settle + 2*shortestHeard
 	return least + time.Duration(rand.ExpFloat64()*float64(max(0, c.options.Stay-least)))

@@ -19,12 +19,12 @@ import (
 	"golang.org/x/sync/errgroup"
 )
 
-// Commands is how many a customer's program gives each second. Each mutes what is not muted, or the other way round.
+// Commands are an application's commands per second. Each toggles a mute.
 type Commands struct {
 	ToCalls, ToRooms int // each has one event, and one for each speaker who stops or starts by it
 }
 
-// Commanded is what has come of them.
+// Commanded is the result of the commands.
 type Commanded struct {
 	Commands, Events float64       // each second
 	Late             time.Duration // 99 % of the events were read within it
@@ -37,7 +37,7 @@ func (c Commanded) String() string {
 // connections carry the commands of each kind.
 const connections = 16
 
-// Command gives commands for a time, and reads their events.
+// Command sends commands for a time, and reads their events.
 func (t *Target) Command(ctx context.Context, rates Commands, d time.Duration) (Commanded, error) {
 	calls, conferences, err := t.running(ctx)
 	if err != nil {
@@ -91,7 +91,7 @@ func (t *Target) Command(ctx context.Context, rates Commands, d time.Duration) (
 	return Commanded{float64(given.Load()) / seconds, float64(len(late)) / seconds, append(late, 0)[len(late)*99/100]}, err
 }
 
-// running are the paths by which three of four conferences are muted, and the calls of the others.
+// running returns the API paths for muting three in four conferences, and the calls of the rest.
 func (t *Target) running(ctx context.Context) (calls, conferences []string, err error) {
 	var live page[struct{ ID, ConferenceID string }]
 	if err := t.call(ctx, http.MethodGet, "/live-calls?limit=1000", nil, &live); err != nil {
@@ -115,7 +115,7 @@ func (t *Target) running(ctx context.Context) (calls, conferences []string, err 
 	return calls, conferences, nil
 }
 
-// lateness is how long after it has happened each event is read, until the socket closes.
+// lateness returns each event's delivery delay, reading until the socket closes.
 func lateness(events io.ReadWriter) (late []time.Duration) {
 	for {
 		text, err := wsutil.ReadServerText(events)

@@ -25,7 +25,7 @@ type Crowd struct {
 	close func() error
 }
 
-// Open makes ready for the callers of o. ffmpeg codes what they will say.
+// Open prepares the callers of o. ffmpeg encodes their audio.
 func Open(ctx context.Context, o Options) (*Crowd, error) {
 	o, err := o.check()
 	if err != nil {
@@ -56,7 +56,7 @@ func Open(ctx context.Context, o Options) (*Crowd, error) {
 	return c, nil
 }
 
-// Close ends what serves the callers, and removes what listeners heard.
+// Close stops the crowd's goroutines, and deletes the listeners' audio.
 func (c *Crowd) Close() error { return c.close() }
 
 func (c *Crowd) shut() error {
@@ -66,14 +66,14 @@ func (c *Crowd) shut() error {
 	return errors.Join(c.parts.Wait(), os.RemoveAll(c.options.Dir))
 }
 
-// Calls is what became of the calls so far.
-func (c *Crowd) Calls() Calls { return c.phone.told() }
+// Calls returns the calls' outcomes so far.
+func (c *Crowd) Calls() Calls { return c.phone.outcomes() }
 
-// Cut returns what was measured since the last Cut, or since the first call.
+// Cut returns the measurements since the last Cut, or the first call.
 func (c *Crowd) Cut() Window { return c.audio.cut() }
 
-// Enter calls with all, at the pace asked for, and returns when all are in and surely hear
-// their rooms. That some were refused is no error here: Calls tells.
+// Enter dials all callers at the configured rate, and returns when all have joined and must hear their rooms. Refusals are no error; see
+// Calls.
 func (c *Crowd) Enter(ctx context.Context) error {
 	if err := c.atPace(ctx, c.phone.dial); err != nil {
 		return err
@@ -95,7 +95,7 @@ func (c *Crowd) Leave(ctx context.Context) error {
 	return c.settled(ctx)
 }
 
-// atPace does something for each seat, so many times a second as calls may be begun.
+// atPace calls do for each seat, at the call rate.
 func (c *Crowd) atPace(ctx context.Context, do func(*seat)) error {
 	pace := time.NewTicker(time.Duration(float64(time.Second) / c.options.Rate))
 	defer pace.Stop()
@@ -121,7 +121,7 @@ func (c *Crowd) settled(ctx context.Context) error {
 	return nil
 }
 
-// joined waits until everybody who was answered is in. Who is not, has failed.
+// joined waits until all answered callers have joined. Any others count as failed.
 func (c *Crowd) joined(ctx context.Context) error {
 	if c.options.Joined == nil {
 		return nil

@@ -12,7 +12,7 @@ import (
 	"github.com/prometheus/common/model"
 )
 
-// Figures are what the node says of itself, and the system of it.
+// Figures are the node's metrics and its process statistics.
 type Figures struct {
 	Participants int
 	Admitted     int // callers who are in a conference and paid for; a participant has its seat a little earlier

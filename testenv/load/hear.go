@@ -72,7 +72,7 @@ func (c *Crowd) keep(ctx context.Context, v judge.Verdict, ended []*spool) error
 	return nil
 }
 
-// Room is who has spoken in a room.
+// Room returns a room's speakers so far.
 func (c *Crowd) Room(n int) judge.Room { return c.attendance.room(n) }
 
 // listen judges one listener.
@@ -91,9 +91,8 @@ func (c *Crowd) listen(ctx context.Context, s *spool) (judge.Findings, error) {
 	return judge.Listen(e, c.Room(s.seat.room)), nil
 }
 
-// decode is the sound of frames by index, at least one. Those that never came are missing
-// in what the decoder gets, as they are for a telephone that conceals nothing, and are
-// silence in the sound.
+// decode decodes one or more frames, given by index. Missing frames are skipped in the decoder's input, as in a phone without loss
+// concealment, and are silent in the result.
 func decode(ctx context.Context, codec codecs.Codec, frames map[int64][]byte) (sound tone.Sound, missing int, err error) {
 	order, list := slices.Sorted(maps.Keys(frames)), inOrder(frames)
 	decoded, err := codec.Decode(ctx, list)

@@ -10,7 +10,7 @@ import (
 	"strings"
 )
 
-// Live is what a node uses of its memory once its garbage is collected, in octets.
+// Live is a node's memory use after garbage collection, in bytes.
 type Live struct {
 	Heap   int64 // of objects
 	Stacks int64 // of goroutines

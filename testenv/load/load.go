@@ -11,7 +11,7 @@ import (
 	"github.com/conclave-voice/conclave/testenv/load/judge"
 )
 
-// Options say what to put on the node.
+// Options describe the load.
 type Options struct {
 	SIP      netip.AddrPort // of the node, UDP
 	Local    netip.Addr     // ours, on loopback
@@ -24,7 +24,7 @@ type Options struct {
 	Speakers int            // of each room, the first; 0: all
 	Others   Line           // what the rest sends
 	Codecs   []codecs.Codec // by turns; none: PCMU
-	Chosen   int            // how many the node lets be heard at once in rooms of more than twice as many; 0: all
+	Chosen   int            // speakers that the node mixes in rooms of more than twice as many; 0: all
 	Listen   int            // how many callers are listened to
 	Dir      string         // for what they hear; "": the system's for temporary files
 	Keep     string         // a directory for what the worst listeners heard; "": it is not kept
@@ -35,8 +35,7 @@ type Options struct {
 	Hold   time.Duration // measured, once all are in: Run
 	Stay   time.Duration // how long callers stay on average: Churn
 	Limits judge.Limits  // of what is heard: Run
-	// Joined says how many callers the node has in conferences; nil: it is not asked,
-	// and all who hear audio count.
+	// Joined returns the node's number of participants. If it is nil, all callers who receive audio count.
 	Joined func(ctx context.Context) (int, error)
 	Begun  func() // called when the measurement of Run begins; may be nil
 	Done   func() // called when it ends; may be nil
@@ -45,15 +44,15 @@ type Options struct {
 // Chosen is how many "conclave dev" lets be heard at once in large rooms.
 const Chosen = 4
 
-// Line is what a caller sends who does not speak.
+// Line is the audio that a non-speaking caller sends.
 type Line string
 
 const (
-	Silence Line = "silence" // a muted telephone: frames of digital silence
+	Silence Line = "silence" // a muted phone: frames of digital silence
 	Noise   Line = "noise"   // an open line: noise at -50 dBFS
 )
 
-// check says what cannot be done, and fills in what was left out.
+// check validates the options, and fills in defaults.
 func (o Options) check() (Options, error) {
 	if o.Callers < 1 || o.RoomSize < 1 || o.Rate <= 0 {
 		return o, fmt.Errorf("%d callers in rooms of %d, %g calls a second: each must be 1 or more", o.Callers, o.RoomSize, o.Rate)
@@ -85,7 +84,7 @@ func (o Options) check() (Options, error) {
 
 func (o Options) rooms() int { return (o.Callers + o.RoomSize - 1) / o.RoomSize }
 
-// Report is what was measured.
+// Report has a run's measurements.
 type Report struct {
 	Calls  Calls
 	Window Window

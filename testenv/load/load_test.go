@@ -53,9 +53,8 @@ func run(t *testing.T, o Options) (Report, *Target) {
 	return r, target
 }
 
-// allHear wants every caller listened to, and to hear what it should: who is in its room,
-// nobody else, and not itself. A machine that is busy leaves gaps, which are not judged;
-// where the tool itself was late, much of what it sent came too late to be heard.
+// allHear checks that every caller was analysed, and heard exactly the others of its room. Gaps are ignored, because a busy machine causes
+// them. If the tool itself was late, much of its audio arrived too late to be heard.
 func allHear(t *testing.T, r Report, callers int) {
 	t.Helper()
 	v, absent := r.Heard, 0.1
@@ -70,8 +69,7 @@ func allHear(t *testing.T, r Report, callers int) {
 	}
 }
 
-// The tool reaches the real node, everybody is in, and hears the others of the
-// room and not itself. How late the audio is, is not judged here.
+// All callers join a real node, and hear their room's others but not themselves. Latency is not checked.
 func TestCallersHearTheirRoom(t *testing.T) {
 	testenv.Long(t)
 	r, _ := run(t, Options{Callers: 18, RoomSize: 4})
@@ -80,7 +78,7 @@ func TestCallersHearTheirRoom(t *testing.T) {
 	allHear(t, r, 6)
 	browser, _ := codecs.Find("opus-browser")
 	r, _ = run(t, Options{Callers: 8, RoomSize: 4, Speakers: 1, SRTP: true, Codecs: []codecs.Codec{browser}})
-	allHear(t, r, 6) // who speaks hears nobody
+	allHear(t, r, 6) // the speaker hears nobody
 }
 
 // In one room with callers in all codecs, as many speakers are heard as may be at
@@ -172,7 +170,7 @@ func TestListenersAreSpread(t *testing.T) {
 	}
 }
 
-// What never came is silence in the sound, at its place.
+// Missing frames become silence at their positions.
 func TestMissingFramesAreSilence(t *testing.T) {
 	tools.Need(t, tools.FFmpeg)
 	c, _ := codecs.Find("PCMU")
@@ -204,7 +202,7 @@ func TestMissingFramesAreSilence(t *testing.T) {
 	}
 }
 
-// The bare system calls take some time, of which the machine says how much.
+// The bare system calls take a nonzero, machine-dependent time.
 func TestBare(t *testing.T) {
 	cost, err := Bare(t.Context(), -1, 10, 5*time.Millisecond)
 	if err != nil || cost <= 0 || cost > 10*time.Millisecond {

@@ -12,9 +12,8 @@ import (
 	"github.com/conclave-voice/conclave/testenv/node"
 )
 
-// What a caller may use of the node's memory by Go's own accounting, without garbage, soon
-// after it has come in: there are still the transactions of its INVITE. Where
-// packets come in bursts the jitter buffers need some more.
+// Limits of a caller's live memory at the node, by Go's accounting, soon after joining, while its INVITE transactions still exist. Bursty
+// packets need some more for jitter buffers.
 const (
 	heapLimit  = 24_000 // octets
 	stackLimit = 4_000  // fewer than one goroutine
@@ -64,8 +63,7 @@ const eventSize = 500
 // looks is how often the node is asked, with a pause of 100 ms.
 const looks = 20
 
-// least is what the node uses for sure: what it has only while it does something, for callers
-// whose packets have come in a burst, say, is gone at the next look.
+// least returns the node's minimum memory use over several samples, which excludes transient use, as for packet bursts.
 func least(t *testing.T, ctx context.Context, target *Target) (l Live) {
 	for i := range looks {
 		now, err := target.Live(ctx)

@@ -48,8 +48,8 @@ func openPhone(o Options, audio *audio, attendance *attendance) (*phone, error) 
 
 func (p *phone) close() { p.conn.Close() }
 
-// told is what became of the calls so far.
-func (p *phone) told() Calls {
+// outcomes returns the calls' outcomes so far.
+func (p *phone) outcomes() Calls {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	count := p.count
@@ -89,7 +89,7 @@ func (p *phone) hangUp(s *seat) {
 	p.request(c, c.message("BYE", 2, p.local(), p.uri(), "", ""))
 }
 
-// busy says whether a seat has a call that is not over.
+// busy reports whether a seat has a call that is not over.
 func (p *phone) busy(s *seat) bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -163,8 +163,7 @@ func (p *phone) run(ctx context.Context) error {
 	}
 }
 
-// take handles one message. What belongs to no call is answered too, for the node may
-// repeat the BYE of one that is over.
+// take handles one message. It also responds to unknown calls, because the node may retransmit an ended call's BYE.
 func (p *phone) take(text string) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -230,7 +229,7 @@ func (p *phone) asked(c *call, text, first string) {
 		return
 	}
 	p.count.Up--
-	p.attendance.went(c.seat, time.Now().Add(-noticed))
+	p.attendance.went(c.seat, time.Now().Add(-goneBeforeBye))
 	p.audio.remove(c.rtp)
 	p.fail(c, fmt.Sprintf("%v was hung up on after %v: %s", c.seat, time.Since(c.answered).Round(time.Millisecond), header(text, "Reason")))
 }

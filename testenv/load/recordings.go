@@ -13,7 +13,7 @@ import (
 	"github.com/conclave-voice/conclave/testenv/tone"
 )
 
-// recording is what the API tells of one.
+// recording is a recording in the API.
 type recording struct {
 	ID        string
 	Reason    string
@@ -27,7 +27,7 @@ type recording struct {
 	}
 }
 
-// Record has the conference of a room recorded, which must be going on.
+// Record starts recording a room's conference, which must be open.
 func (t *Target) Record(ctx context.Context, r Room) error {
 	conference, err := t.conference(ctx, r)
 	if err != nil {
@@ -36,7 +36,7 @@ func (t *Target) Record(ctx context.Context, r Room) error {
 	return t.call(ctx, http.MethodPost, "/conferences/"+conference+"/recording", map[string]any{"format": "wav"}, nil)
 }
 
-// StopRecording ends it.
+// StopRecording stops a room's recording.
 func (t *Target) StopRecording(ctx context.Context, r Room) error {
 	conference, err := t.conference(ctx, r)
 	if err != nil {
@@ -45,7 +45,7 @@ func (t *Target) StopRecording(ctx context.Context, r Room) error {
 	return t.call(ctx, http.MethodDelete, "/conferences/"+conference+"/recording", nil, nil)
 }
 
-// conference is the id of the one that goes on in a room.
+// conference returns the ID of a room's open conference.
 func (t *Target) conference(ctx context.Context, r Room) (string, error) {
 	var list page[struct{ ID string }]
 	if err := t.call(ctx, http.MethodGet, "/conferences?room="+r.ID, nil, &list); err != nil {
@@ -57,8 +57,7 @@ func (t *Target) conference(ctx context.Context, r Room) (string, error) {
 	return list.Items[0].ID, nil
 }
 
-// Recorded downloads the recordings of a room, which have ended, and judges each of their
-// segments by who spoke in the room.
+// Recorded downloads a room's finished recordings, and checks each segment against the room's speakers.
 func (t *Target) Recorded(ctx context.Context, r Room, spoke judge.Room) ([]judge.Findings, error) {
 	var list page[recording]
 	if err := t.call(ctx, http.MethodGet, "/recordings?room="+r.ID, nil, &list); err != nil {
@@ -84,7 +83,7 @@ func (t *Target) Recorded(ctx context.Context, r Room, spoke judge.Room) ([]judg
 	return findings, nil
 }
 
-// awaitFiles waits until the files of a recording are whole, and reads what is told of it.
+// awaitFiles waits until a recording's files are complete, and reads its metadata.
 func (t *Target) awaitFiles(ctx context.Context, one *recording) error {
 	for deadline := time.Now().Add(30 * time.Second); ; {
 		if err := t.call(ctx, http.MethodGet, "/recordings/"+one.ID, nil, one); err != nil {

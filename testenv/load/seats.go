@@ -24,8 +24,7 @@ type seat struct {
 	frames      [][]byte // a second of what it sends, played in a loop
 }
 
-// makeSeats gives everybody a place. Rooms use other tones than their neighbours, so that
-// what leaks from one to another is mostly noticed.
+// makeSeats creates all seats. Neighbouring rooms use different tones, so that most leaks are detected.
 func makeSeats(ctx context.Context, o Options) ([]*seat, error) {
 	seats, loops := make([]*seat, o.Callers), map[string][][]byte{}
 	for n := range seats {

@@ -9,10 +9,10 @@ import (
 	"github.com/pion/srtp/v3"
 )
 
-// suite is the one that nearly all telephones have, and the dearest.
+// suite is the most widely supported SRTP suite, and the most expensive.
 const suite, keyLength, saltLength = "AES_CM_128_HMAC_SHA1_80", 16, 14
 
-// keys are those of an encrypted call; nil: it is plain.
+// keys are a call's SRTP contexts; nil: plain RTP.
 type keys struct{ ours, nodes *srtp.Context }
 
 // encrypted is an offer that demands SRTP, with a new key.
@@ -22,7 +22,7 @@ func encrypted(offer string) string {
 	return strings.Replace(offer, "RTP/AVP", "RTP/SAVP", 1) + "a=crypto:1 " + suite + " inline:" + base64.StdEncoding.EncodeToString(master) + "\r\n"
 }
 
-// keysOf reads them from offer and answer.
+// keysOf reads the keys from an offer and its answer.
 func keysOf(offer, answer string) (*keys, error) {
 	ours, err := keyIn(offer)
 	nodes, bad := keyIn(answer)
@@ -39,15 +39,15 @@ func keyIn(description string) (*srtp.Context, error) {
 	return srtp.CreateContext(master[:keyLength], master[keyLength:], srtp.ProtectionProfileAes128CmHmacSha1_80)
 }
 
-// seal encrypts a packet in its place, and returns its length then.
+// seal encrypts a packet in place, and returns its new length.
 func (k *keys) seal(packet []byte) int {
 	if k != nil {
-		packet, _ = k.ours.EncryptRTP(packet, packet, nil) // it is of our own making
+		packet, _ = k.ours.EncryptRTP(packet, packet, nil) // our own packet is valid
 	}
 	return len(packet)
 }
 
-// open decrypts one in its place; nil: the node has not sealed it.
+// open decrypts a packet in place. It returns nil if authentication fails.
 func (k *keys) open(packet []byte) []byte {
 	if k != nil {
 		packet, _ = k.nodes.DecryptRTP(packet, packet, nil)

@@ -26,14 +26,14 @@ type stream struct {
 	to     *net.UDPAddr
 	sealed *keys
 
-	// What is sent.
+	// Send state.
 	sequence  uint16
 	timestamp uint32
 	ssrc      uint32
 	keys      string
 	frames    int
 
-	// What is received, from ready on.
+	// Receive state, counted from ready.
 	ready        time.Time
 	known        bool
 	origin, last int64         // extended sequence numbers: the first, and the highest
@@ -58,7 +58,7 @@ const maxPacket = 12 + 1275
 // quietFrames is how seldom a browser sends a packet in silence.
 const quietFrames = 20
 
-// skips says whether no packet is sent for the next frame, and lets that pass.
+// skips reports whether the next frame has no packet, and if so advances past it.
 func (s *stream) skips() bool {
 	if !s.seat.quiet || s.frames%quietFrames == 0 || s.frames < keyDelay+len(s.keys)*(keyPackets+keyPause) {
 		return false
@@ -143,8 +143,7 @@ const onTheWay = 300 * time.Millisecond
 // cut adds what was measured to w, and begins the next window.
 func (s *stream) cut(w *Window, now time.Time) {
 	expected := uint64(max(0, s.last-s.counted))
-	// A node that has fallen silent sends no sequence numbers that would tell. What comes
-	// later all the same has been counted, as lost.
+	// A silent node sends no sequence numbers that would reveal the loss. Packets that still arrive later have been counted as lost.
 	if due := now.Sub(s.since) - onTheWay; due > 0 && !s.seat.alone {
 		expected = max(expected, uint64(due/frame))
 	}

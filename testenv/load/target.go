@@ -20,7 +20,7 @@ import (
 type Target struct {
 	SIP     netip.AddrPort
 	Start   time.Duration // from the start of its process until it was ready
-	client  *http.Client  // each question has a connection of its own: none stays open in the node, to be counted
+	client  *http.Client  // one connection per request, so that none stays open and is counted
 	program string
 	api     string
 	token   string // empty: the API is open

@@ -9,7 +9,7 @@ import (
 // more would delay everybody.
 const TooLate = frame
 
-// Window is what was measured from one moment to another, of all callers who were in.
+// Window has the measurements of all joined callers over a period.
 type Window struct {
 	Expected, Received uint64 // audio packets
 	Lost               uint64
@@ -31,7 +31,7 @@ func (w *Window) Add(x Window) {
 	w.SenderLate.Add(x.SenderLate)
 }
 
-// Blame says whether the tool itself was too slow for its figures to say anything.
+// Blame returns an error if the tool itself was too slow for valid figures.
 func (w Window) Blame() error {
 	if p := w.SenderLate.Quantile(0.999); p > 10*time.Millisecond {
 		return fmt.Errorf("the load tool itself was late: 99.9%% of its packets within %v; the figures say nothing about the node", p)

@@ -11,38 +11,37 @@ import (
 	"golang.org/x/net/dns/dnsmessage"
 )
 
-// Mood is how a server answers.
-type Mood int32
+// Mode is how a server responds.
+type Mode int32
 
 const (
-	Well   Mood = iota
-	Failed      // each question fails (SERVFAIL)
-	Silent      // nobody is answered
+	Healthy Mode = iota
+	Failed       // each query fails (SERVFAIL)
+	Silent       // no responses
 )
 
-// ttl is how long an answer may be kept, in seconds: not at all.
+// ttl is in seconds. 0 disables caching.
 const ttl = 0
 
-// Server answers questions for IPv4 addresses. Names that it does not know do not exist.
+// Server answers queries for IPv4 addresses. Unknown names do not exist.
 type Server struct {
 	conn  *net.UDPConn
 	hosts map[string]netip.Addr
-	mood  atomic.Int32
+	mode  atomic.Int32
 	ended chan error
 }
 
-// Serve answers at a socket, which it closes at its end. The names of the hosts are in lower
-// case, without a dot at the end.
+// Serve answers queries on conn, and closes it at the end. Host names are in lower case, without a trailing dot.
 func Serve(conn *net.UDPConn, hosts map[string]netip.Addr) *Server {
 	s := &Server{conn: conn, hosts: hosts, ended: make(chan error, 1)}
 	go func() { s.ended <- s.run() }()
 	return s
 }
 
-// Be changes how questions are answered from now on.
-func (s *Server) Be(m Mood) { s.mood.Store(int32(m)) }
+// SetMode changes how later queries are answered.
+func (s *Server) SetMode(m Mode) { s.mode.Store(int32(m)) }
 
-// Close ends the server and waits for its end.
+// Close stops the server and waits for it.
 func (s *Server) Close() error {
 	err := s.conn.Close()
 	return errors.Join(err, <-s.ended)
@@ -59,23 +58,23 @@ func (s *Server) run() error {
 			return fmt.Errorf("answer questions for names: %w", err)
 		}
 		if answer, ok := s.answer(buf[:n]); ok {
-			_, _ = s.conn.WriteToUDPAddrPort(answer, from) // who has gone needs none
+			_, _ = s.conn.WriteToUDPAddrPort(answer, from) // the client may have gone
 		}
 	}
 }
 
-// answer is false where there is to be none.
-func (s *Server) answer(question []byte) ([]byte, bool) {
+// answer returns the response, or false if none is to be sent.
+func (s *Server) answer(query []byte) ([]byte, bool) {
 	var m dnsmessage.Message
-	mood := Mood(s.mood.Load())
-	if mood == Silent || m.Unpack(question) != nil || len(m.Questions) != 1 {
+	mode := Mode(s.mode.Load())
+	if mode == Silent || m.Unpack(query) != nil || len(m.Questions) != 1 {
 		return nil, false
 	}
 	q := m.Questions[0]
 	host, known := s.hosts[strings.ToLower(strings.TrimSuffix(q.Name.String(), "."))]
 	m.Response, m.RecursionAvailable, m.Additionals = true, true, nil
 	switch {
-	case mood == Failed:
+	case mode == Failed:
 		m.RCode = dnsmessage.RCodeServerFailure
 	case !known:
 		m.RCode = dnsmessage.RCodeNameError

@@ -42,20 +42,20 @@ func TestNames(t *testing.T) {
 	if _, err := ask("two.lab."); err == nil || !err.IsNotFound {
 		t.Errorf("two.lab: %v", err)
 	}
-	s.Be(Failed)
+	s.SetMode(Failed)
 	if _, err := ask("one.lab."); err == nil || err.IsNotFound || !err.IsTemporary {
 		t.Errorf("a server that fails: %v", err)
 	}
-	s.Be(Silent)
-	question := dnsmessage.Message{Questions: []dnsmessage.Question{{Name: dnsmessage.MustNewName("one.lab."), Type: dnsmessage.TypeA, Class: dnsmessage.ClassINET}}}
-	packed, err := question.Pack()
+	s.SetMode(Silent)
+	query := dnsmessage.Message{Questions: []dnsmessage.Question{{Name: dnsmessage.MustNewName("one.lab."), Type: dnsmessage.TypeA, Class: dnsmessage.ClassINET}}}
+	packed, err := query.Pack()
 	if err != nil {
 		t.Fatal(err)
 	}
 	if _, answered := s.answer(packed); answered {
 		t.Error("a silent server answers")
 	}
-	s.Be(Well)
+	s.SetMode(Healthy)
 	if _, err := ask("one.lab."); err != nil {
 		t.Error(err)
 	}

@@ -63,8 +63,7 @@ func (n *Namespace) Attach(ctx context.Context, bridge string, host *Namespace, 
 		fmt.Sprintf("route add default via %s", gateway))
 }
 
-// tunQueue is how many packets wait in the kernel for a reader that is late; more are
-// dropped there, which `ip -s link` tells.
+// tunQueue is how many packets the kernel queues for a slow reader. `ip -s link` shows the drops beyond that.
 const tunQueue = 4096
 
 // OpenTUN makes a TUN device in the namespace and brings it up: a point-to-point

@@ -18,8 +18,7 @@ import (
 // DialContext.
 type Namespace struct{ name string }
 
-// Find is a namespace that another program may have made, by the name that `ip netns`
-// gives it: to work in, while it exists.
+// Find returns a namespace, possibly another process's, by its `ip netns` name. It is usable while it exists.
 func Find(name string) (*Namespace, error) {
 	if _, err := os.Stat(filepath.Join(mounts, name)); err != nil {
 		return nil, fmt.Errorf("there is no network namespace %s (ip netns list shows all): %w", name, err)
@@ -27,11 +26,10 @@ func Find(name string) (*Namespace, error) {
 	return &Namespace{name: name}, nil
 }
 
-// Name is what `ip netns` calls it.
+// Name returns the `ip netns` name.
 func (n *Namespace) Name() string { return n.name }
 
-// Do calls f on a thread that is inside the namespace. What f opens or starts itself
-// stays in the namespace; goroutines that f starts are not in it.
+// Do calls f on a thread inside the namespace. Sockets and processes that f creates stay in it; goroutines that f starts are outside.
 func (n *Namespace) Do(f func() error) error {
 	if n == nil {
 		return f()

@@ -149,8 +149,7 @@ func crash() {
 	os.Exit(3) // no cleanup runs
 }
 
-// What a crash leaves is removed by the next that starts, once who cleans up behind
-// the dead has ended; what is alive is left alone.
+// The next start removes a crashed owner's leftovers once its cleanup process has exited. Live namespaces are untouched.
 func TestTheDeadAreSwept(t *testing.T) {
 	living := newSet(t)
 	n, err := living.Add(t.Context(), "living")
@@ -171,7 +170,7 @@ func TestTheDeadAreSwept(t *testing.T) {
 	}
 }
 
-// sweeps has a program die, and looks at what is left when sweep returns.
+// sweeps lets a process die, and checks for leftovers after sweep.
 func sweeps(t *testing.T, sweep func(ctx context.Context, id string) error) {
 	written := filepath.Join(t.TempDir(), "last words")
 	input, hold, err := os.Pipe()

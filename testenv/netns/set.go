@@ -32,7 +32,7 @@ type Set struct {
 	names []string
 }
 
-// Check says what is missing on this machine, and what to do about it.
+// Check returns an error with a remedy if this machine lacks a prerequisite.
 func Check() error {
 	if os.Geteuid() != 0 {
 		return errors.New("network namespaces need root: run it with sudo")
@@ -85,8 +85,8 @@ func claim(id string, flags int) (*os.File, error) {
 // ID is the four letters and digits in the names of the set's namespaces.
 func (s *Set) ID() string { return s.id }
 
-// Claim is what the set's owner holds. A program that is given it as well (see
-// exec.Cmd.ExtraFiles) may clean up behind a dead owner: nothing is swept before it has ended.
+// Claim returns the owner's lock file. A process that inherits it (see exec.Cmd.ExtraFiles) may clean up after a dead owner, because
+// nothing is swept until it exits.
 func (s *Set) Claim() *os.File { return s.lock }
 
 // Path is a place for a file, such as a socket, that is to go with the set: Close and
@@ -120,7 +120,7 @@ func (s *Set) Add(ctx context.Context, name string) (*Namespace, error) {
 	return n, n.IP(ctx, "link set lo up")
 }
 
-// Close kills what still runs in the namespaces, deletes them, and gives the id back.
+// Close kills the namespaces' processes, deletes the namespaces, and releases the ID.
 func (s *Set) Close() error {
 	s.mu.Lock()
 	defer s.mu.Unlock()

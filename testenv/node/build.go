@@ -32,9 +32,8 @@ func (v variant) build() (string, error) {
 	return once.(func() (string, error))()
 }
 
-// RaceSeveral says that nodes of which several run on this machine have the race detector,
-// as single ones have under go test -race. It makes each several times as busy, and leaves
-// the telephones beside them no time: CONCLAVE_RACE_NODES=1 has it all the same.
+// RaceSeveral reports whether multi-node tests use the race detector, as single nodes do under go test -race. That needs
+// CONCLAVE_RACE_NODES=1, because it multiplies CPU use and starves the phones.
 func RaceSeveral() bool { return Race && os.Getenv("CONCLAVE_RACE_NODES") != "" }
 
 // compile returns the program's path in Go's build cache, where go run keeps executables. So all test processes of a user share
@@ -76,7 +75,7 @@ func (v variant) goRun(root string) (string, error) {
 		env = append(env, "CGO_ENABLED=1")
 		args = append(args, "-race")
 		for _, pkg := range []string{"modernc.org/sqlite/lib", "modernc.org/libc/...", "modernc.org/memory", "golang.org/x/crypto/blowfish"} {
-			args = append(args, "-gcflags="+pkg+"=-race=false") // as scripts/test does, which says why
+			args = append(args, "-gcflags="+pkg+"=-race=false") // see scripts/test for the reason
 		}
 	case Race:
 		env = append(env, "CGO_ENABLED=0") // it shares no package with this test, so it is built as a release is

@@ -11,7 +11,7 @@ import (
 	"testing"
 )
 
-// Program is the path of the program, built if need be.
+// Program returns the binary's path, building it if needed.
 func Program(t testing.TB) string {
 	t.Helper()
 	return built(t, variant{program, Race, false})
@@ -23,15 +23,13 @@ func WithoutRace(t testing.TB) string {
 	return built(t, variant{program, false, false})
 }
 
-// Several is the path of the program for a test in which several nodes run on this
-// machine. See RaceSeveral.
+// Several returns the binary's path for a multi-node test. See RaceSeveral.
 func Several(t testing.TB) string {
 	t.Helper()
 	return built(t, variant{program, RaceSeveral(), false})
 }
 
-// Faulty is like [Several] for a program that makes mistakes on purpose, as the environment
-// says: CONCLAVE_FAULT names one (package fault of the program has the names).
+// Faulty is like [Several] for a binary with injected bugs. CONCLAVE_FAULT selects one by its name in package fault.
 func Faulty(t testing.TB) string {
 	t.Helper()
 	return built(t, variant{program, RaceSeveral(), true})
@@ -46,13 +44,12 @@ func built(t testing.TB, v variant) string {
 	return path
 }
 
-// Command runs a command of the program, such as "rooms", "list", against this node as
-// a user would, and returns what it printed. The error has what it said.
+// Command runs a CLI command, such as "rooms", "list", against this node, and returns its output. An error includes its message.
 func (n *Node) Command(ctx context.Context, args ...string) (string, error) {
 	return n.CommandWith(ctx, "", args...)
 }
 
-// CommandWith gives it something to read.
+// CommandWith is Command with standard input.
 func (n *Node) CommandWith(ctx context.Context, input string, args ...string) (string, error) {
 	cmd := exec.CommandContext(ctx, n.path, args...)
 	cmd.Env = append(os.Environ(), "CONCLAVE_API="+n.API(), "CONCLAVE_API_CA="+n.cert, "CONCLAVE_TOKEN="+n.options.Token)
@@ -68,7 +65,7 @@ func (n *Node) CommandWith(ctx context.Context, input string, args ...string) (s
 	return out.String(), nil
 }
 
-// Read runs a command with --output json, and reads what it printed into v.
+// Read runs a command with --output json, and decodes the output into v.
 func (n *Node) Read(ctx context.Context, v any, args ...string) error {
 	out, err := n.Command(ctx, append(args, "--output", "json")...)
 	if err != nil {

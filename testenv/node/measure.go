@@ -19,9 +19,8 @@ import (
 // Labels select the series of a metric: those that have all of these.
 type Labels map[string]string
 
-// Metric returns the value of a metric, summed over all series that have the
-// labels (nil: all). Of a histogram or summary it is the count. That there is no
-// such series is an error.
+// Metric returns a metric's sum over all series with the labels (nil: all), or the count of a histogram or summary. It returns an error if
+// no series matches.
 func (n *Node) Metric(ctx context.Context, name string, labels Labels) (float64, error) {
 	body, err := n.get(ctx, "/metrics")
 	if err != nil {

@@ -38,7 +38,7 @@ type Options struct {
 	Package  string           // the program, from the module's root; default ./cmd/conclave
 	Path     string           // a built program to run instead, such as an older release
 	Several  bool             // other nodes run beside it: see RaceSeveral
-	Faulty   bool             // it makes mistakes on purpose, as Env says: see Faulty
+	Faulty   bool             // has the injected bugs that Env selects: see Faulty
 }
 
 // Node is a node that runs, or has run and may be started again.

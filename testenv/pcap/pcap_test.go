@@ -34,7 +34,7 @@ func TestOneStreamOfSoundAndKeys(t *testing.T) {
 		if p.SSRC != packets[0].SSRC || p.SequenceNumber != packets[0].SequenceNumber+uint16(i) {
 			t.Errorf("packet %d: SSRC %x, sequence number %d", i, p.SSRC, p.SequenceNumber)
 		}
-		// Sound goes on at the time that the keys have left off.
+		// Audio resumes at the time at which the DTMF ended.
 		if at := s.packets[i].at; p.PayloadType != EventType && p.Timestamp-packets[0].Timestamp != uint32(at*rate/time.Second) {
 			t.Errorf("packet %d, sent at %v, has time %d", i, at, p.Timestamp-packets[0].Timestamp)
 		}
@@ -107,7 +107,7 @@ func soxDecode(t *testing.T, kind string, octets []byte) []int16 {
 
 func distance(a, b int16) int { return max(int(a)-int(b), int(b)-int(a)) }
 
-// What is decoded is coded to the same octet again; µ-law has two zeros.
+// Decoding and encoding gives the same octet, except that µ-law has two zeros.
 func TestG711Decodes(t *testing.T) {
 	for i := range 256 {
 		for _, c := range []Codec{PCMU, PCMA} {

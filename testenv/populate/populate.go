@@ -127,8 +127,7 @@ func FillWithoutRecords(t testing.TB, dsn string, rooms int) {
 	}
 }
 
-// database is how one is filled quickly. What refers to what is known to be right, and indexes are
-// made anew afterwards.
+// database describes how to fill a database quickly. References are known to be valid, and indexes are rebuilt afterwards.
 type database struct {
 	driver, source string
 	before         []string

@@ -100,7 +100,7 @@ func TestConflicts(t *testing.T) {
 	}
 }
 
-// A commit has been done, and who asked for it does not know.
+// A commit succeeds without the client learning of it.
 func TestDoubtfulCommits(t *testing.T) {
 	b := newBroken(t)
 	mend := func() {}

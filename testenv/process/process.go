@@ -18,7 +18,7 @@ import (
 	"github.com/conclave-voice/conclave/testenv/netns"
 )
 
-// Command is what to run.
+// Command describes a process to run.
 type Command struct {
 	Name string           // of the log file and in messages, such as "alice"
 	Path string           // of the program, or its name in PATH
@@ -154,9 +154,8 @@ func (p *Process) Tail(lines int) string {
 	return strings.Join(all[max(0, len(all)-lines):], "\n")
 }
 
-// Poll calls look, with a [Backoff] from 20 ms, until it returns nil, and returns its last error
-// when ctx ends first, or at once when the process has ended (nil *Process: is
-// not watched). It is for what gives no event: a file, a port, a page.
+// Poll calls look, with a [Backoff] from 20 ms, until it returns nil. It returns the last error when ctx ends or the process exits; a nil
+// *Process is not watched. Use it for conditions without an event, such as a file, a port or a page.
 func (p *Process) Poll(ctx context.Context, look func() error) error {
 	var ended <-chan struct{}
 	if p != nil {

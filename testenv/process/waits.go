@@ -8,11 +8,10 @@ import (
 	"time"
 )
 
-// Waits is how long each thread of some processes has waited for a processor since it began. What
-// is late because of that is the machine's fault.
+// Waits is the total time that each thread of some processes has waited for a CPU. Such delays are the machine's fault.
 type Waits map[string]time.Duration
 
-// WaitsOf looks at processes that run.
+// WaitsOf samples running processes.
 func WaitsOf(pids ...int) (Waits, error) {
 	w := Waits{}
 	for _, pid := range pids {
@@ -35,7 +34,7 @@ func WaitsOf(pids ...int) (Waits, error) {
 	return w, nil
 }
 
-// Longest is how long a single thread has waited since an earlier look.
+// Longest returns the longest wait of any thread since an earlier sample.
 func (w Waits) Longest(since Waits) (longest time.Duration) {
 	for thread, waited := range w {
 		longest = max(longest, waited-since[thread])

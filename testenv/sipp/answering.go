@@ -14,7 +14,7 @@ const keepDialog = `<ereg regexp="[^ ].*" search_in="hdr" header="From:" assign_
 
 // scenario returns the XML of a called party.
 func (a Answerer) scenario(captures map[*pcap.Stream]string) string {
-	s := open(a.Codec, a.Patience, captures)
+	s := open(a.Codec, a.Timeout, captures)
 	const tag = ";tag=[pid]called[call_number]"
 	s.local, s.remote = "[$local]"+tag, "[$remote]"
 	s.line(`<recv request="INVITE" rrs="true"><action>%s</action></recv>`, keepDialog)

@@ -8,7 +8,7 @@ import (
 
 // scenario returns the XML of a caller.
 func (c Caller) scenario(captures map[*pcap.Stream]string) string {
-	s := open(c.Codec, c.Patience, captures)
+	s := open(c.Codec, c.Timeout, captures)
 	s.noEvents, s.refusal = c.NoEvents, c.RefuseReinvites
 	s.local = fmt.Sprintf("<sip:%s@[local_ip]>;tag=[pid]caller[call_number]", c.From)
 	s.remote = fmt.Sprintf("<%s>[peer_tag_param]", c.uri())
@@ -117,8 +117,7 @@ func (c Caller) answerChallenge(s *scenario) {
 	c.invite(s, fmt.Sprintf("[authentication username=%s password=%s]", c.Username, c.Password))
 }
 
-// cancel gives up. The answer may be faster (RFC 3261 section 9.1): the call is
-// then up, and goes on at labelAnswered.
+// cancel sends CANCEL. If the answer wins the race (RFC 3261 section 9.1), the call continues at labelAnswered.
 func (c Caller) cancel(s *scenario) {
 	const answered = `optional="true" rrs="true" next="` + labelAnswered + `"`
 	some := s.newLabel()

@@ -31,7 +31,7 @@ type Dialog struct {
 	Provisional []int
 	// Reinvites counts those received, and answered, in the call.
 	Reinvites int
-	// EndedBy is who sent the first BYE.
+	// EndedBy is the side that sent the first BYE.
 	EndedBy Side
 
 	Begun    time.Time // the INVITE
@@ -47,7 +47,7 @@ func (d Dialog) Status() int {
 	return d.Statuses[len(d.Statuses)-1]
 }
 
-// Result is what happened.
+// Result is the outcome of a run.
 type Result struct {
 	// Created, Successful and Failed count calls. A call is successful if it went
 	// as its script says.
@@ -60,7 +60,7 @@ type Result struct {
 	// Messages is the path of the log with every message in full; there is none
 	// of a load of more than 100 calls.
 	Messages string
-	// Errors is what SIPp says was not as it should be, for people to read.
+	// Errors is SIPp's human-readable error log.
 	Errors string
 }
 

@@ -90,7 +90,7 @@ func (c Caller) withDefaults() Caller {
 	setDefault(&c.Local, "127.0.0.1")
 	setDefault(&c.From, "5550199")
 	setDefault(&c.Expect, 200)
-	setDefault(&c.Patience, 30*time.Second)
+	setDefault(&c.Timeout, 30*time.Second)
 	setDefault(&c.Load.Calls, 1)
 	setDefault(&c.Load.Rate, 10)
 	setDefault(&c.Load.Limit, c.Load.Calls)
@@ -100,7 +100,7 @@ func (c Caller) withDefaults() Caller {
 func (a Answerer) withDefaults() Answerer {
 	setDefault(&a.Local, "127.0.0.1")
 	setDefault(&a.Status, 200)
-	setDefault(&a.Patience, 30*time.Second)
+	setDefault(&a.Timeout, 30*time.Second)
 	return a
 }
 
@@ -257,8 +257,8 @@ func (r *Running) read(file string) string {
 	return string(content)
 }
 
-// listens reports, by an error, that the process does not listen at an address yet. The kernel's
-// table of sockets tells it: to bind the address as a trial may be in the process's way.
+// listens returns an error until the process listens at an address. It reads the kernel's socket table, because a trial bind could
+// obstruct the process.
 func listens(pid int, address string, tcp bool) error {
 	at, err := netip.ParseAddrPort(address)
 	if err != nil {

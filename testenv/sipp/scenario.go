@@ -19,8 +19,7 @@ const (
 	firstLabel    = 10
 )
 
-// hangUpRequest is the request by which the test itself tells a call to hang up:
-// SIPp has no other way to be told something about a call that is under way.
+// hangUpRequest is the method by which a test makes a call hang up. SIPp has no other way to control an active call.
 const hangUpRequest = "MESSAGE"
 
 // scenario is an XML scenario being written. The dialog's own CSeq numbers and
@@ -31,7 +30,7 @@ type scenario struct {
 	codec         pcap.Codec
 	noEvents      bool
 	refusal       int // status of the answers to re-INVITEs; 0: 200
-	patience      time.Duration
+	timeout       time.Duration
 	sequence      int // CSeq of our last request
 	version       int // of our last SDP
 	labels        int
@@ -39,8 +38,8 @@ type scenario struct {
 }
 
 // open returns a scenario with its head.
-func open(codec pcap.Codec, patience time.Duration, captures map[*pcap.Stream]string) *scenario {
-	s := &scenario{codec: codec, patience: patience, labels: firstLabel, captures: captures}
+func open(codec pcap.Codec, timeout time.Duration, captures map[*pcap.Stream]string) *scenario {
+	s := &scenario{codec: codec, timeout: timeout, labels: firstLabel, captures: captures}
 	s.line(`<?xml version="1.0" encoding="UTF-8"?>`)
 	s.line(`<scenario name="conclave">`)
 	return s
@@ -111,8 +110,7 @@ func (s *scenario) response(status, attributes, body string) {
 		"[last_From:]", "[last_To:]", "[last_Call-ID:]", "[last_CSeq:]", contact, agent)
 }
 
-// sdp returns a session description with the codec, and telephone events if they
-// are wanted, only, so that what is played is what was agreed.
+// sdp returns a session description with only the codec and optional telephone events, so that the played audio matches the negotiation.
 func (s *scenario) sdp(d direction) string {
 	s.version++
 	encoding := map[pcap.Codec]string{pcap.PCMU: "PCMU", pcap.PCMA: "PCMA"}[s.codec]
@@ -135,10 +133,8 @@ func (s *scenario) sdp(d direction) string {
 	}, attributes...), "\n")
 }
 
-// during lets a time pass. What the other side asks meanwhile is answered; its BYE
-// ends the call. The
-// time-out is at the first message, where SIPp stands, and at the last, which it
-// looks at after an optional one that led nowhere.
+// during waits for d, responding to the peer's requests; a BYE ends the call. The timeout is set on the first message, where SIPp waits,
+// and on the last, which it checks after an optional one without a jump.
 func (s *scenario) during(d time.Duration) {
 	again, reinvited, over := s.newLabel(), s.newLabel(), s.newLabel()
 	s.label(again)
@@ -156,14 +152,13 @@ func (s *scenario) during(d time.Duration) {
 	s.label(over)
 }
 
-// breath is a short wait behind a send. SIPp goes on with the next command only
-// after it has looked at its sockets, and what comes in while it stands at a
-// command that is no receive is unexpected.
-const breath = time.Millisecond
+// sendPause is a short wait after a send. SIPp polls its sockets before the next command, and treats a message as unexpected unless it is
+// at a receive.
+const sendPause = time.Millisecond
 
 // steps writes what a party does in the call. It begins behind an ACK.
 func (s *scenario) steps(steps []Step) {
-	s.during(breath)
+	s.during(sendPause)
 	for _, step := range steps {
 		if step.stream != nil {
 			s.line(`<nop><action><exec play_pcap_audio="%s"/></action></nop>`, html.EscapeString(s.captures[step.stream]))
@@ -188,7 +183,7 @@ func (s *scenario) steps(steps []Step) {
 			s.receive("response", "100", `optional="true"`)
 			s.receive("response", "200", `rrs="true"`)
 			s.request("ACK", "", "", "")
-			s.during(breath)
+			s.during(sendPause)
 		}
 		if step.wait > 0 {
 			s.during(step.wait)
@@ -196,7 +191,7 @@ func (s *scenario) steps(steps []Step) {
 	}
 }
 
-// watch subscribes, looks at each notification, and ends that.
+// watch subscribes, checks each notification, and unsubscribes.
 func (s *scenario) watch(notifications []string) {
 	subscribe := func(expires string) {
 		s.request("SUBSCRIBE", resend, "", "", "Event: conference", "Accept: application/conference-info+xml", "Expires: "+expires)
@@ -220,7 +215,7 @@ func (s *scenario) notified(where, want string) {
 // closing writes the end of the call and of the scenario.
 func (s *scenario) closing(end End) {
 	if end == AwaitBye {
-		s.during(s.patience)
+		s.during(s.timeout)
 	}
 	s.label(labelHangUp)
 	s.request("BYE", resend, "", "")

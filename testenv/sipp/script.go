@@ -103,9 +103,8 @@ type Caller struct {
 	LateOffer bool // the INVITE has no SDP, the ACK answers the one in the 200
 	NoEvents  bool // offers no telephone events: its keys are tones in the audio
 	Echo      bool // sends back what it hears; in a single call
-	// RefuseReinvites is the status by which it refuses each re-INVITE; 0: it answers
-	// them. What it plays goes to where the stream began in either case: SIPp does not
-	// turn it to another address.
+	// RefuseReinvites is the status with which it rejects each re-INVITE; 0: it accepts them. Either way, SIPp keeps sending audio to the
+	// original address.
 	RefuseReinvites int
 
 	Username, Password string   // for a digest challenge; none is expected if empty
@@ -115,11 +114,11 @@ type Caller struct {
 	// regular expressions for the notifications, after which it ends that.
 	Visits []string
 
-	Expect   int // the final status to the INVITE; default 200
-	Cancel   Cancellation
-	Steps    []Step
-	End      End
-	Patience time.Duration // see AwaitBye, and for any answer; default 30 s
+	Expect  int // the final status to the INVITE; default 200
+	Cancel  Cancellation
+	Steps   []Step
+	End     End
+	Timeout time.Duration // see AwaitBye, and for any answer; default 30 s
 
 	Load Load
 }
@@ -142,10 +141,10 @@ type Answerer struct {
 
 	Username, Password string // challenge a caller, and refuse it with 403 if it has others
 
-	Ring     time.Duration // between 180 and the answer; 0 sends no 180
-	Status   int           // refuse with it; default 200
-	Contact  string        // a URI: redirect to it, with a Status of 3xx
-	Steps    []Step        // as a Caller's
-	End      End           // as a Caller's; a called party mostly awaits the BYE
-	Patience time.Duration
+	Ring    time.Duration // between 180 and the answer; 0 sends no 180
+	Status  int           // refuse with it; default 200
+	Contact string        // a URI: redirect to it, with a Status of 3xx
+	Steps   []Step        // as a Caller's
+	End     End           // as a Caller's; a called party mostly awaits the BYE
+	Timeout time.Duration
 }

@@ -148,8 +148,8 @@ func TestRefusals(t *testing.T) {
 	}
 }
 
-// A refusal that is not the one expected fails the call, and is told.
-func TestUnexpectedRefusalIsTold(t *testing.T) {
+// An unexpected rejection fails the call, and is reported.
+func TestUnexpectedRefusalIsReported(t *testing.T) {
 	answerer := Answer(t, Answerer{Status: 486})
 	result := Call(t, bounded(t), Caller{Target: answerer.Address(), Number: "1", Steps: []Step{Wait(moment)}})
 	if result.Failed != 1 || result.Only().Status() != 486 || result.Reasons["FailedUnexpectedMessage"] != 1 {
@@ -198,7 +198,7 @@ func TestCancelTooLate(t *testing.T) {
 	}
 }
 
-func TestToldToHangUp(t *testing.T) {
+func TestHangUpOnRequest(t *testing.T) {
 	answerer := Answer(t, Answerer{End: AwaitBye})
 	caller := Start(t, Caller{Target: answerer.Address(), Number: "1", Steps: []Step{Wait(time.Hour)}})
 	settledCall := func() error {

@@ -48,8 +48,8 @@ func (s *Server) Start(t testing.TB, args ...string) {
 	})
 }
 
-// Letters waits until so many have come, and reads them in their order.
-func (s *Server) Letters(t testing.TB, n int) []*mail.Message {
+// Emails waits until so many have come, and reads them in their order.
+func (s *Server) Emails(t testing.TB, n int) []*mail.Message {
 	t.Helper()
 	var names []string
 	s.eventually(t, "the letters come", func() bool {

@@ -49,7 +49,7 @@ const (
 // WarmUp is the time of WarmsUp.
 const WarmUp = 300 * time.Millisecond
 
-// Request is what a client has sent besides the audio.
+// Request is a client's parameters, without the audio.
 type Request struct {
 	Authorization, Language, Model string
 	Hints                          []string

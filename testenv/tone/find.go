@@ -14,8 +14,7 @@ const (
 	pictureStep   = 20 * time.Millisecond
 	pictureWindow = 40 * time.Millisecond
 	pictureFloor  = -55.0 // dBFS: what is quieter counts as this
-	// The bands, in Hz, are those that a telephone passes, each some two main lobes
-	// of the window from the next.
+	// The bands, in Hz, cover the voice band, about two main lobes of the window apart.
 	bands, bandFirst, bandStep = 25, 300.0, 125.0
 )
 
@@ -28,9 +27,9 @@ const (
 	slipCost = 0.05
 )
 
-// Find looks where a sound is most like said, such as a prompt in what a telephone heard, and how like: 1 is the same, 0 is nothing
-// in common. It compares levels in bands of frequency over time, so that a codec, a steady tone underneath, a lost packet or the
-// slip of a jitter buffer changes little. Where said is longer than heard the likeness is 0.
+// Find returns the position in heard that best matches said, such as a prompt, and the likeness, from 0 (unrelated) to 1 (identical). It
+// compares band levels over time, so a codec, a steady background tone, a lost packet or a jitter buffer slip matters little. The likeness
+// is 0 if said is longer than heard.
 func Find(heard, said Sound) (at time.Duration, likeness float64) {
 	whole, part := picture(heard), picture(said)
 	if len(part) == 0 || len(part) > len(whole) {

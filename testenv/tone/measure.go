@@ -6,7 +6,7 @@ import (
 	"time"
 )
 
-// Level is what one window of a sound measured, in dBFS.
+// Level is the measurement of one window of a sound, in dBFS.
 type Level struct {
 	At    time.Duration // of its beginning
 	RMS   float64       // of everything

@@ -98,7 +98,7 @@ func Mix(parts ...Sound) Sound {
 	return all
 }
 
-// mustMatch panics if two rates are to be put together, a mistake in the test.
+// mustMatch panics if the sampling rates differ, which is a bug in the test.
 func mustMatch(all *Sound, part Sound) {
 	if all.Rate != 0 && all.Rate != part.Rate {
 		panic(fmt.Sprintf("tone: sounds of %d and %d Hz put together", all.Rate, part.Rate))

@@ -35,7 +35,7 @@ var (
 	Janus        = Tool{"janus", "janus"}
 	Nftables     = Tool{"nft", "nftables"}
 	RTPEngine    = Tool{"rtpengine", "rtpengine-daemon"}
-	// With its path, for it is where only root looks for programs.
+	// With its path, because it is only in root's PATH.
 	PgBouncer  = Tool{"/usr/sbin/pgbouncer", "pgbouncer"}
 	FreeRADIUS = Tool{"/usr/sbin/freeradius", "freeradius"}
 	Kamailio   = Tool{"/usr/sbin/kamailio", "kamailio"}
@@ -89,8 +89,8 @@ func NeedRoot(t testing.TB, why string) {
 	}
 }
 
-// WithoutNamespaces is the variable that says that tests at several sites are not to be run: the
-// machine has no network namespaces or TUN devices, which no test command could install.
+// WithoutNamespaces is the environment variable that disables multi-site tests on a machine without network namespaces or TUN devices,
+// which cannot be installed.
 const WithoutNamespaces = "CONCLAVE_WITHOUT_NAMESPACES"
 
 // MissingPrivilege is like [Missing] for something that a container may forbid even to root, such as a mount. If
@@ -108,8 +108,7 @@ func MissingPrivilege(t testing.TB, what string, err error) {
 // NeedNamespaces skips or fails the test, as [MissingPrivilege] does, where network namespaces and TUN devices cannot be made.
 func NeedNamespaces(t testing.TB) {
 	t.Helper()
-	// Tests that run side by side look at once; and a lab that starts sweeps away what has
-	// the name of a lab.
+	// Parallel tests probe concurrently, and a starting lab sweeps namespaces named like a lab's.
 	name := "probe-" + rand.Text()
 	if out, err := exec.Command("ip", "netns", "add", name).CombinedOutput(); err != nil {
 		MissingPrivilege(t, "network namespaces", fmt.Errorf("%w: %s", err, out))

@@ -25,7 +25,7 @@ type PortRange struct{ First, Last uint16 }
 // Port is the range of one port.
 func Port(n uint16) PortRange { return PortRange{n, n} }
 
-// Class is a rule that gives packets a name. A packet is of the first class that fits.
+// Class is a rule that labels packets. The first matching class applies.
 type Class struct {
 	Name     string
 	Protocol Protocol
@@ -49,7 +49,7 @@ func (c Class) fits(h header) bool {
 
 func (r PortRange) has(port uint16) bool { return port >= r.First && port <= r.Last }
 
-// header is what the router reads of a packet.
+// header has the packet fields that the router reads.
 type header struct {
 	from, to       netip.Addr
 	protocol       Protocol

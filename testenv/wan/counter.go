@@ -24,7 +24,7 @@ type Counter struct {
 	Reordered       uint64 `json:"reordered"`
 }
 
-func (c *Counter) count(f fate, size int) {
+func (c *Counter) count(f outcome, size int) {
 	c.Sent++
 	c.SentOctets += uint64(size)
 	switch f.why {

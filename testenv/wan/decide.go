@@ -18,8 +18,8 @@ const (
 	overflow        // too many packets are under way
 )
 
-// fate is what becomes of one packet.
-type fate struct {
+// outcome is the decision about one packet.
+type outcome struct {
 	why       reason
 	at        time.Time // when it arrives, if it passes
 	twice     bool      // a second one arrives with it
@@ -61,9 +61,8 @@ func newDirection(seed uint64, from, to string, classes []string) *direction {
 
 func (d *direction) isCut(class int) bool { return d.cut || d.classes[class].cut }
 
-// decide says what becomes of a packet of a class and a size in octets that is sent
-// now. Times must not go back from one call to the next.
-func (d *direction) decide(now time.Time, class, size int) fate {
+// decide returns the outcome for a packet of a class and a size in bytes, sent now. now must not decrease between calls.
+func (d *direction) decide(now time.Time, class, size int) outcome {
 	c := &d.classes[class]
 	i, p := d.base, &d.shared
 	if c.own != nil {
@@ -73,18 +72,18 @@ func (d *direction) decide(now time.Time, class, size int) fate {
 	loss, duplicate, reorder, jitter := c.random.Float64(), c.random.Float64(), c.random.Float64(), c.random.Float64()
 	switch {
 	case d.isCut(class) || i.isDown(now):
-		return fate{why: cut}
+		return outcome{why: cut}
 	case i.MaxPacket > 0 && size > i.MaxPacket:
-		return fate{why: tooLarge}
+		return outcome{why: tooLarge}
 	}
 	sent, ok := p.send(now, i, size)
 	switch {
 	case !ok:
-		return fate{why: waits}
+		return outcome{why: waits}
 	case loss < i.Loss:
-		return fate{why: lost}
+		return outcome{why: lost}
 	}
-	f := fate{at: sent.Add(i.Delay + time.Duration(jitter*float64(i.Jitter))), twice: duplicate < i.Duplicate}
+	f := outcome{at: sent.Add(i.Delay + time.Duration(jitter*float64(i.Jitter))), twice: duplicate < i.Duplicate}
 	if f.at.Before(p.last) {
 		f.at = p.last
 	}

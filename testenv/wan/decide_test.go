@@ -17,16 +17,16 @@ func newTestDirection(seed uint64) *direction {
 	return newDirection(seed, "a", "b", []string{"sip", Other})
 }
 
-// fates are those of n packets of 200 octets, one every millisecond.
-func fates(d *direction, class, n int) []fate {
-	var all []fate
+// outcomes are those of n packets of 200 octets, one every millisecond.
+func outcomes(d *direction, class, n int) []outcome {
+	var all []outcome
 	for i := range n {
 		all = append(all, d.decide(start.Add(time.Duration(i)*time.Millisecond), class, 200))
 	}
 	return all
 }
 
-func count(all []fate, is func(fate) bool) (n int) {
+func count(all []outcome, is func(outcome) bool) (n int) {
 	for _, f := range all {
 		if is(f) {
 			n++
@@ -35,16 +35,16 @@ func count(all []fate, is func(fate) bool) (n int) {
 	return n
 }
 
-func isLost(f fate) bool { return f.why == lost }
+func isLost(f outcome) bool { return f.why == lost }
 
 // The same seed and the same packets give the same decisions.
-func TestSameSeedSameFate(t *testing.T) {
+func TestSameSeedSameOutcome(t *testing.T) {
 	i := Impairment{Delay: time.Millisecond, Jitter: 5 * time.Millisecond, Loss: 0.3, Duplicate: 0.2, Reorder: 0.1}
 	a, b, c := newTestDirection(7), newTestDirection(7), newTestDirection(8)
 	a.base, b.base, c.base = i, i, i
-	fates(b, sip, 500) // what another class does makes no difference
+	outcomes(b, sip, 500) // what another class does makes no difference
 	b.shared = pipe{}
-	first, second, third := fates(a, other, 1000), fates(b, other, 1000), fates(c, other, 1000)
+	first, second, third := outcomes(a, other, 1000), outcomes(b, other, 1000), outcomes(c, other, 1000)
 	different := 0
 	for k := range first {
 		if first[k] != second[k] {
@@ -64,7 +64,7 @@ func TestParametersAreIndependent(t *testing.T) {
 	plain, more := newTestDirection(7), newTestDirection(7)
 	plain.base = Impairment{Loss: 0.3}
 	more.base = Impairment{Loss: 0.3, Delay: time.Second, Jitter: time.Second, Duplicate: 0.5, Reorder: 0.5}
-	first, second := fates(plain, other, 1000), fates(more, other, 1000)
+	first, second := outcomes(plain, other, 1000), outcomes(more, other, 1000)
 	for k := range first {
 		if isLost(first[k]) != isLost(second[k]) {
 			t.Fatalf("packet %d is lost in one of both", k)
@@ -77,8 +77,8 @@ func TestShares(t *testing.T) {
 	for _, share := range []float64{0, 0.01, 0.3, 1} {
 		d := newTestDirection(1)
 		d.base = Impairment{Loss: share, Duplicate: 0.5, Reorder: 0.2}
-		all := fates(d, other, n)
-		passed := float64(count(all, func(f fate) bool { return f.why == passes }))
+		all := outcomes(d, other, n)
+		passed := float64(count(all, func(f outcome) bool { return f.why == passes }))
 		near := func(what string, got int, of, want float64) {
 			// Five standard deviations of a binomial; with this seed it always holds or never.
 			if math.Abs(float64(got)-of*want) > 5*math.Sqrt(of*want*(1-want)) {
@@ -86,8 +86,8 @@ func TestShares(t *testing.T) {
 			}
 		}
 		near("lost", count(all, isLost), n, share)
-		near("twice", count(all, func(f fate) bool { return f.twice }), passed, 0.5)
-		near("reordered", count(all, func(f fate) bool { return f.reordered }), passed, 0.2)
+		near("twice", count(all, func(f outcome) bool { return f.twice }), passed, 0.5)
+		near("reordered", count(all, func(f outcome) bool { return f.reordered }), passed, 0.2)
 	}
 }
 
@@ -95,7 +95,7 @@ func TestDelayJitterAndOrder(t *testing.T) {
 	d := newTestDirection(1)
 	d.base = Impairment{Delay: 80 * time.Millisecond, Jitter: 10 * time.Millisecond}
 	last := start
-	for k, f := range fates(d, other, 1000) {
+	for k, f := range outcomes(d, other, 1000) {
 		late := f.at.Sub(start.Add(time.Duration(k) * time.Millisecond))
 		if late < 80*time.Millisecond || late > 90*time.Millisecond || f.at.Before(last) {
 			t.Fatalf("packet %d takes %v, and arrives %v after the one before", k, late, f.at.Sub(last))
@@ -109,7 +109,7 @@ func TestReorder(t *testing.T) {
 	d := newTestDirection(3)
 	d.base = Impairment{Reorder: 0.1, HoldBack: 5 * time.Millisecond}
 	overtaken := 0
-	for k, f := range fates(d, other, 1000) {
+	for k, f := range outcomes(d, other, 1000) {
 		sent := start.Add(time.Duration(k) * time.Millisecond)
 		switch late := f.at.Sub(sent); {
 		case f.reordered && late == 5*time.Millisecond:
@@ -127,7 +127,7 @@ func TestReorder(t *testing.T) {
 func TestRateAndBuffer(t *testing.T) {
 	d := newTestDirection(1)
 	d.base = Impairment{Rate: 160_000, Buffer: 50 * time.Millisecond}
-	all := fates(d, other, 1000)
+	all := outcomes(d, other, 1000)
 	passed := 0
 	for k, f := range all {
 		if f.why != passes {
@@ -139,7 +139,7 @@ func TestRateAndBuffer(t *testing.T) {
 		}
 	}
 	// A second's worth, and what waits at its end.
-	if passed < 100 || passed > 106 || count(all, func(f fate) bool { return f.why == waits }) != 1000-passed {
+	if passed < 100 || passed > 106 || count(all, func(f outcome) bool { return f.why == waits }) != 1000-passed {
 		t.Errorf("%d of 1000 pass", passed)
 	}
 	if f := d.decide(start.Add(time.Minute), other, 200); !f.at.Equal(start.Add(time.Minute + 10*time.Millisecond)) {
@@ -185,7 +185,7 @@ func TestFlapping(t *testing.T) {
 	there, back := newTestDirection(1), newTestDirection(2)
 	there.base = Impairment{Up: 30 * time.Millisecond, Down: 20 * time.Millisecond}
 	back.base = there.base
-	first, second := fates(there, other, 500), fates(back, other, 500)
+	first, second := outcomes(there, other, 500), outcomes(back, other, 500)
 	changes := 0
 	for i := range first {
 		if first[i].why != second[i].why {
@@ -195,7 +195,7 @@ func TestFlapping(t *testing.T) {
 			changes++
 		}
 	}
-	if down := count(first, func(f fate) bool { return f.why == cut }); down != 200 || changes < 18 || changes > 20 {
+	if down := count(first, func(f outcome) bool { return f.why == cut }); down != 200 || changes < 18 || changes > 20 {
 		t.Errorf("%d of 500 packets are lost, in %d changes", down, changes)
 	}
 	if (Impairment{Down: time.Second}).Validate() == nil {

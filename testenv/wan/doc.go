@@ -8,9 +8,9 @@
 //
 // # Determinism
 //
-// decide.go is pure: the time and the size of a packet go in, its fate comes out. Each class of each direction has its
-// own random numbers, a fixed count for each packet. So with the same seed, the nth packet of a class in a direction
-// has the same fate, whatever the others do. Changing one parameter does not affect the decisions of the others.
+// decide.go is pure: a packet's time and size go in, and its outcome comes out. Each class of each direction has its own random numbers, a
+// fixed count per packet. So with the same seed, the nth packet of a class in a direction has the same outcome, whatever the others do.
+// Changing one parameter does not affect the decisions of the others.
 //
 // # Queues
 //

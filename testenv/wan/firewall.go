@@ -9,9 +9,8 @@ import (
 // mostConnections is how many connections a firewall knows at most. Further ones do not pass.
 const mostConnections = 65536
 
-// firewall lets TCP pass between two sites. It knows the connections that have begun since it was
-// made, and drops what belongs to none: a restart, or a change to a spare without the state of the
-// first, makes one from which all others are dead, and nobody is told.
+// firewall is a stateful TCP filter between two sites. It passes only connections opened since its creation. So a new one silently kills
+// all existing connections, like a restart or a failover without state.
 type firewall map[connection]struct{}
 
 // connection is one of TCP, from the end that began it.
@@ -23,7 +22,7 @@ const (
 	ackFlag = 1 << 4
 )
 
-// passes says whether a packet does. One that begins a connection does, and makes it known.
+// passes reports whether a packet may pass. One that opens a connection passes, and registers it.
 func (f firewall) passes(h header, packet []byte) bool {
 	if f == nil || h.protocol != TCP || !h.ports {
 		return true

@@ -5,10 +5,10 @@ import (
 	"time"
 )
 
-// Impairment is what one direction does to packets. The zero value is a perfect line.
+// Impairment is one direction's effect on packets. The zero value is a perfect link.
 type Impairment struct {
 	Delay  time.Duration `json:"delay,omitempty"`  // of every packet
-	Jitter time.Duration `json:"jitter,omitempty"` // up to so much more, evenly spread; the order is kept
+	Jitter time.Duration `json:"jitter,omitempty"` // maximum extra delay, uniformly distributed; preserves order
 
 	Loss      float64 `json:"loss,omitempty"`      // share of packets, 0 to 1
 	Duplicate float64 `json:"duplicate,omitempty"` // share of packets that arrive twice
@@ -17,16 +17,15 @@ type Impairment struct {
 	// HoldBack is how much later a reordered packet comes; 0: 20 ms.
 	HoldBack time.Duration `json:"holdBack,omitempty"`
 
-	Rate int64 `json:"rate,omitempty"` // bits in a second; 0: no limit
-	// Buffer is how long a packet waits for the rate at most; one that would wait longer
-	// is dropped. 0: 200 ms.
+	Rate int64 `json:"rate,omitempty"` // bit/s; 0: no limit
+	// Buffer is the longest queueing delay at the rate limit, beyond which packets are dropped. 0: 200 ms.
 	Buffer time.Duration `json:"buffer,omitempty"`
 	// MaxPacket is the size in octets, with the IP header, up to which packets pass;
 	// larger ones vanish, as in a path with a wrong MTU and no ICMP. 0: no limit.
 	MaxPacket int `json:"maxPacket,omitempty"`
 
-	// Up and Down make the line flap: it carries packets for Up, then none for Down, and so
-	// on, at the same times as all lines that have the same Up and Down. Down 0: it does not.
+	// Up and Down make the link flap: it carries packets for Up, then none for Down, in phase with all links that have the same values.
+	// Down 0: no flapping.
 	Up   time.Duration `json:"up,omitempty"`
 	Down time.Duration `json:"down,omitempty"`
 }
@@ -36,7 +35,7 @@ const (
 	defaultBuffer   = 200 * time.Millisecond
 )
 
-// Validate says which field cannot be.
+// Validate returns an error that names an invalid field.
 func (i Impairment) Validate() error {
 	shares := []struct {
 		name  string
@@ -61,7 +60,7 @@ func (i Impairment) Validate() error {
 	return nil
 }
 
-// isDown says whether a line that flaps carries nothing now.
+// isDown reports whether a flapping link is down now.
 func (i Impairment) isDown(now time.Time) bool {
 	return i.Down > 0 && time.Duration(now.UnixNano())%(i.Up+i.Down) >= i.Up
 }

@@ -310,7 +310,7 @@ func counter(w *world, l wan.Link, class string) wan.Counter {
 	return wan.Counter{}
 }
 
-// await polls what gives no event.
+// await polls until done returns true.
 func await(t *testing.T, done func() bool) {
 	t.Helper()
 	tick := time.NewTicker(5 * time.Millisecond)

@@ -34,8 +34,7 @@ func (q *deliveries) Pop() any {
 	return d
 }
 
-// due takes the next delivery if its time has come, and else says how long to wait;
-// idle if there is none.
+// due removes the next delivery if it is due, and otherwise returns the time to wait, which is idle if there is none.
 func (q *deliveries) due(now time.Time) (d delivery, wait time.Duration, ok bool) {
 	const idle = time.Hour
 	if len(*q) == 0 {

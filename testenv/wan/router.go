@@ -24,14 +24,14 @@ const inFlight = 16384
 type Site struct {
 	Name     string
 	Networks []netip.Prefix // whose packets belong to it
-	// Device takes and gives one IPv4 packet in each Write and Read. Run closes it.
+	// Device transfers one IPv4 packet per Write or Read. Run closes it.
 	Device io.ReadWriteCloser
 }
 
-// Options say what a router joins.
+// Options configure a router.
 type Options struct {
 	Sites   []Site
-	Classes []Class // the first that fits counts
+	Classes []Class // the first match applies
 	Seed    uint64
 	MTU     int // of the devices, in octets; 0: 1500
 	Log     hclog.Logger
@@ -66,19 +66,19 @@ type Router struct {
 type end struct {
 	Site
 	arriving deliveries
-	wake     chan struct{} // one token: arriving has a new first
+	wake     chan struct{} // capacity 1: arriving has a new head
 }
 
 // path is one direction with its counters.
 type path struct {
 	*direction
-	firewall // nil: there is none; that of the other direction is the same
+	firewall // shared with the reverse direction; may be nil
 	to       *end
 	underWay int
 	counters []Counter // by class
 }
 
-// New makes a router whose lines are all perfect.
+// New returns a router without impairments.
 func New(o Options) (*Router, error) {
 	r := &Router{log: o.Log, mtu: o.MTU, classes: o.Classes, paths: map[Link]*path{}, announced: map[netip.Addr]*end{}}
 	if r.mtu == 0 {
@@ -132,7 +132,7 @@ func (r *Router) Run(ctx context.Context) error {
 	return group.Wait()
 }
 
-// read takes what a site sends.
+// read receives a site's packets.
 func (r *Router) read(ctx context.Context, e *end) error {
 	buffer := make([]byte, r.mtu)
 	for {
@@ -147,7 +147,7 @@ func (r *Router) read(ctx context.Context, e *end) error {
 	}
 }
 
-// route decides about a packet, and puts it on its way.
+// route decides a packet's outcome, and queues it.
 func (r *Router) route(from *end, packet []byte, now time.Time) {
 	h, err := readHeader(packet)
 	r.mu.Lock()
@@ -189,8 +189,7 @@ func (r *Router) route(from *end, packet []byte, now time.Time) {
 	}
 }
 
-// endOf finds the site of an address. mu is held.
-// Announce routes one address to a site, as a host route by BGP does.
+// Announce routes one address to a site, like a BGP host route.
 func (r *Router) Announce(a netip.Addr, site string) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -224,7 +223,7 @@ func (r *Router) classOf(h header) int {
 	return len(r.classes)
 }
 
-// deliver gives a site its packets when their time has come.
+// deliver writes a site's packets when they are due.
 func (r *Router) deliver(ctx context.Context, e *end) error {
 	timer := time.NewTimer(0)
 	defer timer.Stop()
@@ -246,8 +245,7 @@ func (r *Router) deliver(ctx context.Context, e *end) error {
 	}
 }
 
-// next takes the next packet for a site that has arrived. What was cut while it was
-// under way is lost too, so that nothing passes once Cut has returned.
+// next returns a site's next due packet. A cut also drops packets in flight, so that nothing passes once Cut has returned.
 func (r *Router) next(e *end, now time.Time) (packet []byte, wait time.Duration) {
 	r.mu.Lock()
 	defer r.mu.Unlock()

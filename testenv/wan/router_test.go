@@ -116,7 +116,7 @@ func TestPacketsArriveWhenTheyShould(t *testing.T) {
 	})
 }
 
-// What is cut is cut at once, in one direction, with what is under way.
+// A cut applies at once, in one direction, including packets in flight.
 func TestCutTakesWhatIsUnderWay(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		r, a, b := newTestRouter(t)
@@ -170,7 +170,7 @@ func TestWhatBelongsNowhere(t *testing.T) {
 	})
 }
 
-func TestMistakesAreNamed(t *testing.T) {
+func TestErrorsAreNamed(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		r, _, _ := newTestRouter(t)
 		for want, err := range map[string]error{

@@ -25,8 +25,7 @@ const (
 	sayPerfect   = "perfect"
 )
 
-// String is what is done to packets, in words that [ParseImpairment] reads: "delay 80ms,
-// loss 5%", or "perfect".
+// String returns the form that [ParseImpairment] reads: "delay 80ms, loss 5%", or "perfect".
 func (i Impairment) String() string {
 	var words []string
 	say := func(name string, is bool, value string) {

@@ -49,8 +49,7 @@ func listen(t testing.TB, size int, take func(udp []byte)) {
 // maxHeaders are those of IP, which the socket takes off, and of UDP (RFC 768).
 const maxHeaders = 60 + 8
 
-// read reads until the socket is closed. What comes while its buffer is full is not
-// counted: no test may want an exact number of many.
+// read reads until the socket is closed. Packets are lost while its buffer is full, so tests must not expect exact large counts.
 func read(conn net.PacketConn, buf []byte, take func(udp []byte)) {
 	for {
 		n, _, err := conn.ReadFrom(buf)

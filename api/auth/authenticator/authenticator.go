@@ -16,22 +16,22 @@ import (
 )
 
 const (
-	step = 30 // seconds that a code is shown for
-	// drift is how many steps the clock of a telephone may be wrong by.
+	step = 30 // lifetime of a code, in seconds
+	// drift is the tolerated clock error of a phone, in steps.
 	drift = 1
-	// recoveryCodes are made at once, each of recoveryBytes random ones.
+	// recoveryCodes is the number of codes in a set. Each has recoveryBytes random bytes.
 	recoveryCodes = 10
 	recoveryBytes = 10
 )
 
-// Secret is what an app makes codes by.
+// Secret is the TOTP secret of an authenticator app.
 type Secret struct {
-	Text string   // as people can type it
-	URL  string   // for an app on the same telephone
-	QR   []string // the URL as a picture: a line for each row, with 1 for black and 0 for white
+	Text string   // for manual entry
+	URL  string   // for an app on the same phone
+	QR   []string // the URL as a QR code: a string per row, 1 for black and 0 for white
 }
 
-// New makes a secret for somebody's account.
+// New generates a secret for an account.
 func New(account string) (s Secret, err error) {
 	key, err := totp.Generate(totp.GenerateOpts{Issuer: "Conclave", AccountName: account})
 	if err != nil {
@@ -56,8 +56,7 @@ func New(account string) (s Secret, err error) {
 	return s, nil
 }
 
-// Check says whether a code is one of the secret's now, and when it was made: pass that as last the next time, for no
-// code counts twice.
+// Check reports whether a code is valid now, and when it was generated. Pass that as last next time, so that no code is accepted twice.
 func Check(secret, typed string, last int64, now time.Time) (made int64, ok bool) {
 	typed = plain(typed)
 	for at := now.Unix()/step - drift; at <= now.Unix()/step+drift; at++ {
@@ -69,7 +68,7 @@ func Check(secret, typed string, last int64, now time.Time) (made int64, ok bool
 	return last, false
 }
 
-// RecoveryCodes makes new ones, and the hashes that are kept of them.
+// RecoveryCodes generates recovery codes and the hashes to store.
 func RecoveryCodes() (codes, hashes []string) {
 	for range recoveryCodes {
 		var b [recoveryBytes]byte
@@ -81,7 +80,7 @@ func RecoveryCodes() (codes, hashes []string) {
 	return codes, hashes
 }
 
-// Recover uses a recovery code up. It returns the hashes of the others.
+// Recover consumes a recovery code, and returns the remaining hashes.
 func Recover(typed string, hashes []string) (rest []string, ok bool) {
 	i := slices.Index(hashes, hash(plain(typed)))
 	if i < 0 {
@@ -90,13 +89,13 @@ func Recover(typed string, hashes []string) (rest []string, ok bool) {
 	return slices.Delete(slices.Clone(hashes), i, i+1), true
 }
 
-// hash of a code needs neither salt nor time: nobody can guess ten random bytes.
+// hash needs neither salt nor stretching, because ten random bytes cannot be guessed.
 func hash(text string) string {
 	sum := sha256.Sum256([]byte(text))
 	return hex.EncodeToString(sum[:])
 }
 
-// plain leaves out what people put between the letters of a code.
+// plain removes the separators from a typed code.
 func plain(typed string) string {
 	return strings.ToLower(strings.ReplaceAll(strings.Join(strings.Fields(typed), ""), "-", ""))
 }

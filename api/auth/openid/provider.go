@@ -15,31 +15,31 @@ import (
 	"golang.org/x/oauth2"
 )
 
-// patience is how long the provider has for each answer.
-const patience = 10 * time.Second
+// timeout bounds each request to the provider.
+const timeout = 10 * time.Second
 
-// Config names a provider, and what this portal is to it.
+// Config identifies a provider, and this portal as its client.
 type Config struct {
-	Issuer           string // URL, as the provider calls itself
+	Issuer           string // the provider's issuer URL
 	ClientID, Secret string
-	Name             string   // as people know the provider
+	Name             string   // display name
 	Scopes           []string // besides openid
-	Return           string   // URL where browsers come back to
+	Return           string   // redirect URL
 }
 
-// Provider is one that people sign in by.
+// Provider is an OpenID Connect provider.
 type Provider struct {
 	Config
 	client *http.Client
-	found  atomic.Pointer[oidc.Provider] // nil until it has told where its pages are
+	found  atomic.Pointer[oidc.Provider] // nil until discovery succeeds
 }
 
-// New takes a provider, which need not answer yet.
+// New returns a Provider, which need not be reachable yet.
 func New(c Config) *Provider {
-	return &Provider{Config: c, client: &http.Client{Timeout: patience}}
+	return &Provider{Config: c, client: &http.Client{Timeout: timeout}}
 }
 
-// flow is how the provider is asked. It is looked for until it has answered once.
+// flow returns the OAuth 2 configuration. Each call runs discovery until that has succeeded once.
 func (p *Provider) flow(ctx context.Context) (*oauth2.Config, *oidc.Provider, error) {
 	found := p.found.Load()
 	if found == nil {
@@ -53,17 +53,16 @@ func (p *Provider) flow(ctx context.Context) (*oauth2.Config, *oidc.Provider, er
 		Scopes: append([]string{oidc.ScopeOpenID}, p.Scopes...)}, found, nil
 }
 
-// derived is one of the values that follow from a browser's secret, and do not tell it. A nonce is to be made like this
-// (OpenID Connect Core 1.0, section 15.5.2).
+// derived derives a value from a browser's secret without revealing it, as OpenID Connect Core 1.0, section 15.5.2 recommends for a nonce.
 func derived(secret, purpose string) string {
 	mac := hmac.New(sha256.New, []byte(secret))
 	mac.Write([]byte(purpose))
-	return base64.RawURLEncoding.EncodeToString(mac.Sum(nil)) // 43 letters, as many as PKCE wants (RFC 7636, section 4.1)
+	return base64.RawURLEncoding.EncodeToString(mac.Sum(nil)) // 43 characters, as PKCE requires (RFC 7636, section 4.1)
 }
 
 const state, nonce, verifier = "state", "nonce", "verifier"
 
-// Address is where a browser that keeps this secret is to go.
+// Address returns the authorization URL for the browser with this secret.
 func (p *Provider) Address(ctx context.Context, secret string) (string, error) {
 	flow, _, err := p.flow(oidc.ClientContext(ctx, p.client))
 	if err != nil {
@@ -73,12 +72,12 @@ func (p *Provider) Address(ctx context.Context, secret string) (string, error) {
 		oauth2.S256ChallengeOption(derived(secret, verifier))), nil
 }
 
-// Sent says whether a browser that keeps this secret was sent to the provider with that state.
+// Sent reports whether a state parameter belongs to the browser with this secret.
 func Sent(secret, with string) bool {
 	return secret != "" && hmac.Equal([]byte(derived(secret, state)), []byte(with))
 }
 
-// Subject is who has signed in at the provider, which has given the browser a code for that.
+// Subject redeems an authorization code, and returns the subject who has signed in.
 func (p *Provider) Subject(ctx context.Context, secret, code string) (string, error) {
 	ctx = oidc.ClientContext(ctx, p.client)
 	flow, provider, err := p.flow(ctx)

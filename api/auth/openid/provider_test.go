@@ -9,12 +9,12 @@ import (
 	"testing"
 )
 
-// A provider that is away is asked again, and a browser goes there with nothing that tells its secret.
-func TestProviderThatWasAway(t *testing.T) {
-	away := true
+// An unavailable provider is retried, and the authorization URL does not reveal the browser's secret.
+func TestUnavailableProviderIsRetried(t *testing.T) {
+	unavailable := true
 	var server *httptest.Server
 	server = httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		if away {
+		if unavailable {
 			w.WriteHeader(http.StatusServiceUnavailable)
 			return
 		}
@@ -25,7 +25,7 @@ func TestProviderThatWasAway(t *testing.T) {
 	if _, err := p.Address(t.Context(), "browser's"); err == nil {
 		t.Error("it was found while it was away")
 	}
-	away = false
+	unavailable = false
 	address, err := p.Address(t.Context(), "browser's")
 	if err != nil {
 		t.Fatal(err)

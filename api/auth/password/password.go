@@ -14,23 +14,23 @@ import (
 	"golang.org/x/text/secure/precis"
 )
 
-// least is how many letters a password has at least.
-const least = 10
+// minLength is the minimum length of a password, in characters.
+const minLength = 10
 
-// Check says why a password is too easy to guess for who has these names, or nil.
+// Check returns an error if a password is too easy to guess for a person with these names.
 func Check(typed string, names ...string) error {
 	text, err := precis.OpaqueString.String(typed)
 	if err != nil {
 		return fmt.Errorf("the password contains a character that cannot be typed; remove control characters")
 	}
-	if n := utf8.RuneCountInString(text); n < least {
-		return fmt.Errorf("the password has %d characters; choose %d or more, such as four words", n, least)
+	if n := utf8.RuneCountInString(text); n < minLength {
+		return fmt.Errorf("the password has %d characters; choose %d or more, such as four words", n, minLength)
 	}
 	different := map[rune]bool{}
-	for _, letter := range text {
-		different[letter] = true
+	for _, char := range text {
+		different[char] = true
 	}
-	if len(different) < least/2 {
+	if len(different) < minLength/2 {
 		return fmt.Errorf("the password repeats a few characters; choose several words")
 	}
 	for _, name := range names {
@@ -41,7 +41,7 @@ func Check(typed string, names ...string) error {
 	return nil
 }
 
-// Hash is what is kept of a password.
+// Hash returns the stored form of a password.
 func Hash(typed string) (string, error) {
 	hash, err := bcrypt.GenerateFromPassword(digest(typed), bcrypt.DefaultCost)
 	if err != nil {
@@ -50,36 +50,35 @@ func Hash(typed string) (string, error) {
 	return string(hash), nil
 }
 
-// digest makes any password one of 43 letters, for bcrypt takes no more than 72 octets. The same letters are the same
-// password, however a keyboard sends them (RFC 8265, section 4.2).
+// digest maps a password to 43 characters, because bcrypt takes at most 72 bytes. It normalizes Unicode first (RFC 8265, section 4.2).
 func digest(typed string) []byte {
 	if text, err := precis.OpaqueString.String(typed); err == nil {
 		typed = text
 	}
-	sum := sha256.Sum256([]byte("conclave " + typed)) // not that of the password alone, which others may have lost
+	sum := sha256.Sum256([]byte("conclave " + typed)) // the prefix defeats plain hashes leaked elsewhere
 	return []byte(base64.RawStdEncoding.EncodeToString(sum[:]))
 }
 
-// nobodys is the hash of no password: to look at it takes as long as at another.
-var nobodys = sync.OnceValue(func() string {
-	hash, _ := bcrypt.GenerateFromPassword(make([]byte, sha256.Size), bcrypt.DefaultCost) // only a long one fails
+// dummyHash matches no password, and takes as long to compare as a real hash.
+var dummyHash = sync.OnceValue(func() string {
+	hash, _ := bcrypt.GenerateFromPassword(make([]byte, sha256.Size), bcrypt.DefaultCost) // fails only for a long password
 	return string(hash)
 })
 
-// rest is how much longer than a look nobody else's password is looked at.
-const rest = 3
+// pauseFactor is the pause after a comparison, as a multiple of its duration.
+const pauseFactor = 3
 
-// Desk looks at passwords. Make one with NewDesk.
-type Desk struct{ turn chan struct{} }
+// Verifier checks passwords one at a time. Create it with NewVerifier.
+type Verifier struct{ turn chan struct{} }
 
-// NewDesk makes one.
-func NewDesk() *Desk { return &Desk{make(chan struct{}, 1)} }
+// NewVerifier returns a Verifier.
+func NewVerifier() *Verifier { return &Verifier{make(chan struct{}, 1)} }
 
-// Right says whether a password has the hash. That takes as long if there is none, and nothing is right then.
-func (d *Desk) Right(ctx context.Context, hash, typed string) (bool, error) {
+// Verify reports whether a password matches the hash. An empty hash matches nothing, but takes as long.
+func (d *Verifier) Verify(ctx context.Context, hash, typed string) (bool, error) {
 	none := hash == ""
 	if none {
-		hash = nobodys()
+		hash = dummyHash()
 	}
 	select {
 	case d.turn <- struct{}{}:
@@ -88,6 +87,6 @@ func (d *Desk) Right(ctx context.Context, hash, typed string) (bool, error) {
 	}
 	began := time.Now()
 	right := bcrypt.CompareHashAndPassword([]byte(hash), digest(typed)) == nil
-	time.AfterFunc(rest*time.Since(began), func() { <-d.turn })
+	time.AfterFunc(pauseFactor*time.Since(began), func() { <-d.turn })
 	return right && !none, nil
 }

@@ -46,7 +46,7 @@ func (d *dialOut) perform(e dialogue.Effect) {
 	}
 }
 
-// introduction says who calls.
+// introduction returns the sounds that announce the inviter.
 func (d *dialOut) introduction() []mixer.Sound {
 	audio := &d.call.Audio
 	switch {

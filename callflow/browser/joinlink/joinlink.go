@@ -20,14 +20,14 @@ var (
 	ErrInvalid = errors.New("the link is incomplete, or has been revoked")
 )
 
-// Link is what one says.
+// Link is the content of a join link.
 type Link struct {
 	Host  bool   // else it is a guest's
 	Name  string // empty: the page asks for one
 	Until time.Time
 }
 
-// Role is what its holder is in a room.
+// Role returns the holder's role in a room.
 func (l Link) Role(room store.Room) store.Role {
 	if l.Host {
 		return store.RoleModerator

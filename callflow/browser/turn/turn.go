@@ -8,7 +8,7 @@ import (
 	"time"
 )
 
-// lasts is how long a password is taken. A server may ask for it again as long as the call goes on.
+// lasts is the lifetime of a credential. A server may ask for it again throughout the call.
 const lasts = 24 * time.Hour
 
 // Servers are those of a node's settings.

@@ -9,14 +9,14 @@ import (
 // are dissatisfied (G.107 Annex B).
 var bounds = [...]float64{1.5, 2, 2.5, 3, 3.3, 3.6, 3.8, 4, 4.1, 4.2, 4.3, 4.4, 4.5}
 
-// Grade is the label set of a MOS histogram.
-type Grade struct {
+// MOSBucket is the label set of a MOS histogram.
+type MOSBucket struct {
 	Codec    string
 	Outbound bool // the audio to callers; otherwise from them
 }
 
-// Grades is a MOS histogram.
-type Grades struct {
+// MOSCounts is a MOS histogram.
+type MOSCounts struct {
 	Count uint64
 	Sum   float64
 	Below map[float64]uint64 // cumulative counts by upper bound
@@ -25,7 +25,7 @@ type Grades struct {
 // Histogram counts finished stays by their mean MOS, for each codec and direction. The zero value is ready.
 type Histogram struct {
 	mu     sync.Mutex
-	counts map[Grade]*tally
+	counts map[MOSBucket]*tally
 }
 
 type tally struct {
@@ -37,16 +37,16 @@ type tally struct {
 func (h *Histogram) Add(q Quality) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	h.add(Grade{Codec: q.Codec}, q.Inbound)
-	h.add(Grade{Codec: q.Codec, Outbound: true}, q.Outbound)
+	h.add(MOSBucket{Codec: q.Codec}, q.Inbound)
+	h.add(MOSBucket{Codec: q.Codec, Outbound: true}, q.Outbound)
 }
 
-func (h *Histogram) add(grade Grade, d Direction) {
+func (h *Histogram) add(grade MOSBucket, d Direction) {
 	if !d.Known() {
 		return
 	}
 	if h.counts == nil {
-		h.counts = map[Grade]*tally{}
+		h.counts = map[MOSBucket]*tally{}
 	}
 	t := h.counts[grade]
 	if t == nil {
@@ -59,12 +59,12 @@ func (h *Histogram) add(grade Grade, d Direction) {
 }
 
 // Snapshot returns the counts so far.
-func (h *Histogram) Snapshot() map[Grade]Grades {
+func (h *Histogram) Snapshot() map[MOSBucket]MOSCounts {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	all := map[Grade]Grades{}
+	all := map[MOSBucket]MOSCounts{}
 	for grade, t := range h.counts {
-		g := Grades{Sum: t.sum, Below: map[float64]uint64{}}
+		g := MOSCounts{Sum: t.sum, Below: map[float64]uint64{}}
 		for i, n := range t.buckets {
 			g.Count += n
 			if i < len(bounds) {

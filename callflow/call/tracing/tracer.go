@@ -25,23 +25,22 @@ type Config struct {
 	// Collector is the URL of an OTLP/HTTP receiver, such as http://127.0.0.1:4318. Without a
 	// path it is /v1/traces. Headers come from OTEL_EXPORTER_OTLP_HEADERS, as everywhere.
 	Collector string
-	Percent   int // of the calls that are traced, 1 to 100, the same at all nodes
+	Percent   int // share of traced calls, 1 to 100; the same at all nodes
 	Place     store.Place
 	Version   string
 	Logger    hclog.Logger
 }
 
 const (
-	// maxWaiting spans wait to be sent. When that many do, further ones are dropped.
+	// maxWaiting bounds the queue of unsent spans. Further ones are dropped.
 	maxWaiting = 8192
-	// patience is how long the collector may take for one request, and how long the spans
-	// that are left may take when the node stops.
-	patience = 5 * time.Second
-	// complaints are not logged more often than this.
-	complaints = time.Minute
+	// exportTimeout bounds each request to the collector, and the final flush when the node stops.
+	exportTimeout = 5 * time.Second
+	// warnInterval is the minimum time between logged failures.
+	warnInterval = time.Minute
 )
 
-// Tracer makes traces of calls. A nil one makes none. Make one with New; call Close.
+// Tracer traces calls. A nil Tracer does nothing. Create it with New, and call Close.
 type Tracer struct {
 	provider *sdk.TracerProvider
 	tracer   trace.Tracer
@@ -49,14 +48,13 @@ type Tracer struct {
 	sender   *sender
 }
 
-// New makes a tracer. Whether the collector is there is found out when there is something
-// to send.
+// New returns a Tracer. It does not contact the collector before the first export.
 func New(ctx context.Context, c Config) (*Tracer, error) {
 	target, err := Collector(c.Collector)
 	if err != nil {
 		return nil, err
 	}
-	exporter, err := otlptracehttp.New(ctx, otlptracehttp.WithEndpointURL(target), otlptracehttp.WithTimeout(patience))
+	exporter, err := otlptracehttp.New(ctx, otlptracehttp.WithEndpointURL(target), otlptracehttp.WithTimeout(exportTimeout))
 	if err != nil {
 		return nil, fmt.Errorf("traces to %s: %w", c.Collector, err)
 	}
@@ -66,9 +64,9 @@ func New(ctx context.Context, c Config) (*Tracer, error) {
 
 func newTracer(c Config, s *sender) *Tracer {
 	provider := sdk.NewTracerProvider(
-		sdk.WithBatcher(s, sdk.WithMaxQueueSize(maxWaiting), sdk.WithExportTimeout(patience)),
+		sdk.WithBatcher(s, sdk.WithMaxQueueSize(maxWaiting), sdk.WithExportTimeout(exportTimeout)),
 		sdk.WithIDGenerator(ids{}),
-		sdk.WithSampler(sdk.AlwaysSample()), // Tracer.chosen has decided
+		sdk.WithSampler(sdk.AlwaysSample()), // Tracer.isSampled has decided
 		sdk.WithResource(resource.NewSchemaless(
 			attribute.String("service.name", "conclave"),
 			attribute.String("service.version", c.Version),
@@ -80,7 +78,7 @@ func newTracer(c Config, s *sender) *Tracer {
 	return &Tracer{provider: provider, tracer: provider.Tracer("github.com/conclave-voice/conclave"), percent: uint64(c.Percent), sender: s}
 }
 
-// Collector is the whole URL that spans go to, or an error that says what to write.
+// Collector returns the full export URL, or an error that describes the expected form.
 func Collector(text string) (string, error) {
 	u, err := url.Parse(text)
 	if err != nil || u.Scheme != "http" && u.Scheme != "https" || u.Host == "" {
@@ -92,34 +90,34 @@ func Collector(text string) (string, error) {
 	return u.String(), nil
 }
 
-// Close sends what is left, and ends the tracer. A second call does nothing.
+// Close flushes and stops the tracer. It is idempotent.
 func (t *Tracer) Close() error {
 	if t == nil {
 		return nil
 	}
-	ctx, cancel := context.WithTimeout(context.Background(), patience)
+	ctx, cancel := context.WithTimeout(context.Background(), exportTimeout)
 	defer cancel()
 	return t.provider.Shutdown(ctx)
 }
 
-// Spans is how many spans the collector has taken, and how many it has not.
+// Spans returns the numbers of exported and failed spans.
 func (t *Tracer) Spans() (sent, failed uint64) { return t.sender.sent.Load(), t.sender.failed.Load() }
 
-// chosen says whether a call is traced. All nodes come to the same answer, for it is in the
-// call's id, whose last 56 bits are random (RFC 9562 section 5.7).
-func (t *Tracer) chosen(id uuid.UUID) bool {
+// isSampled reports whether a call is traced. All nodes agree, because it depends on the call's id, whose last 56 bits are random (RFC
+// 9562 section 5.7).
+func (t *Tracer) isSampled(id uuid.UUID) bool {
 	random := binary.BigEndian.Uint64(id[8:]) & (1<<56 - 1)
 	return random/((1<<56)/100+1) < t.percent
 }
 
-// wanted is the key of the ids of a span that is about to begin.
-type wanted struct{}
+// spanIDsKey is the context key for the ids of the next span.
+type spanIDsKey struct{}
 
-// ids gives the span of a call the ids that follow from the call's, and all others random ones.
+// ids derives the ids of a call's span from the call's id. Other spans get random ones.
 type ids struct{}
 
 func (ids) NewIDs(ctx context.Context) (trace.TraceID, trace.SpanID) {
-	if id, ok := ctx.Value(wanted{}).(uuid.UUID); ok {
+	if id, ok := ctx.Value(spanIDsKey{}).(uuid.UUID); ok {
 		return trace.TraceID(id), rootOf(id)
 	}
 	random := uuid.New()
@@ -128,19 +126,19 @@ func (ids) NewIDs(ctx context.Context) (trace.TraceID, trace.SpanID) {
 
 func (ids) NewSpanID(context.Context, trace.TraceID) trace.SpanID { return rootOf(uuid.New()) }
 
-// rootOf is the second half of an id: nearly all of it is random, and it is never zero.
+// rootOf returns the second half of an id, which is mostly random and never zero.
 func rootOf(id uuid.UUID) trace.SpanID { return trace.SpanID(id[8:]) }
 
-// sender hands spans to the exporter, and counts what becomes of them.
+// sender passes spans to the exporter, and counts the outcomes.
 type sender struct {
 	sdk.SpanExporter
 	logger       hclog.Logger
 	to           string
 	sent, failed atomic.Uint64
-	complained   time.Time // the batcher's goroutine alone is here
+	warnedAt     time.Time // owned by the batcher's goroutine
 }
 
-// ExportSpans never fails: the SDK would tell its global error handler.
+// ExportSpans never fails, because the SDK would call its global error handler.
 func (s *sender) ExportSpans(ctx context.Context, spans []sdk.ReadOnlySpan) error {
 	err := s.SpanExporter.ExportSpans(ctx, spans)
 	if err == nil {
@@ -148,8 +146,8 @@ func (s *sender) ExportSpans(ctx context.Context, spans []sdk.ReadOnlySpan) erro
 		return nil
 	}
 	s.failed.Add(uint64(len(spans)))
-	if time.Since(s.complained) >= complaints {
-		s.complained = time.Now()
+	if time.Since(s.warnedAt) >= warnInterval {
+		s.warnedAt = time.Now()
 		s.logger.Warn("exporting traces failed: traces are lost, calls are not affected", "collector", s.to, "error", err)
 	}
 	return nil

@@ -20,7 +20,7 @@ import (
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 
-// node is one of a cluster, whose spans are kept.
+// node returns a node's tracer, which records its spans.
 func node(t *testing.T, percent int, name string) (*Tracer, func() tracetest.SpanStubs) {
 	kept := tracetest.NewInMemoryExporter()
 	tracer := newTracer(Config{Percent: percent, Place: store.Place{Site: "s", Node: name}, Logger: hclog.NewNullLogger()}, &sender{SpanExporter: kept})
@@ -43,8 +43,7 @@ func walk(trail *Trail, from int, steps ...string) {
 	}
 }
 
-// A call that is mixed at another node, loses it, and then its own node, is one
-// trace of three nodes.
+// A call that loses its remote focus and then its ingress has one trace across three nodes.
 func TestTraceOfThreeNodes(t *testing.T) {
 	a, spansOfA := node(t, 100, "a")
 	b, spansOfB := node(t, 100, "b")
@@ -85,7 +84,7 @@ func TestTraceOfThreeNodes(t *testing.T) {
 	}
 }
 
-// What went wrong is where it is seen first.
+// Failures are marked where a reader looks first.
 func TestFailuresStandOut(t *testing.T) {
 	a, spans := node(t, 100, "a")
 	call := store.Call{ID: store.NewCallID(), StartedAt: began, EndedAt: began.Add(time.Second), SIPStatus: 503, Cause: store.CauseLimit}
@@ -97,17 +96,17 @@ func TestFailuresStandOut(t *testing.T) {
 	}
 }
 
-// All nodes trace the same calls, and about as many as they are told.
+// All nodes sample the same calls, at about the configured rate.
 func TestShare(t *testing.T) {
 	a, _ := node(t, 20, "a")
-	chosen := 0
+	isSampled := 0
 	for range 5000 {
-		if a.chosen(uuid.Must(uuid.NewV7())) {
-			chosen++
+		if a.isSampled(uuid.Must(uuid.NewV7())) {
+			isSampled++
 		}
 	}
-	if chosen < 800 || chosen > 1200 {
-		t.Errorf("%d of 5000 calls were traced, not some 1000", chosen)
+	if isSampled < 800 || isSampled > 1200 {
+		t.Errorf("%d of 5000 calls were traced, not some 1000", isSampled)
 	}
 	var none *Tracer
 	trail := none.Call(store.Call{ID: store.NewCallID()})
@@ -135,8 +134,8 @@ type broken struct{ sdk.SpanExporter }
 func (broken) ExportSpans(context.Context, []sdk.ReadOnlySpan) error { return errors.New("no answer") }
 func (broken) Shutdown(context.Context) error                        { return nil }
 
-// A collector that is away costs its spans, and a line in the log now and then.
-func TestCollectorIsAway(t *testing.T) {
+// While the collector is unavailable, spans are dropped and failures are logged occasionally.
+func TestCollectorIsUnavailable(t *testing.T) {
 	var log strings.Builder
 	s := &sender{SpanExporter: broken{}, to: "http://x", logger: hclog.New(&hclog.LoggerOptions{Output: &log})}
 	for range 3 {

@@ -12,22 +12,21 @@ import (
 	"github.com/conclave-voice/conclave/store"
 )
 
-// Trail is the part that one node has in the trace of a call. A nil one notes nothing. It is
-// used by one goroutine at a time.
+// Trail is one node's part of a call's trace. A nil Trail does nothing. It is not safe for concurrent use.
 type Trail struct {
 	tracer trace.Tracer
-	call   trace.Span // the whole call; of the focus, its part
+	call   trace.Span // the whole call, or the focus's part of it
 	whole  bool
-	part   trace.Span // of the call, that is under way; nil: none
+	part   trace.Span // the call's current phase, or nil
 }
 
-// Call begins the trace of a caller's call, or goes on with it where another node had it.
+// Call starts a call's trace, or continues it after a failover.
 func (t *Tracer) Call(c store.Call) *Trail {
 	id, traced := t.traced(c.ID)
 	if !traced {
 		return nil
 	}
-	ctx := context.WithValue(context.Background(), wanted{}, id)
+	ctx := context.WithValue(context.Background(), spanIDsKey{}, id)
 	_, span := t.tracer.Start(ctx, "call", trace.WithNewRoot(), trace.WithTimestamp(c.StartedAt), trace.WithSpanKind(trace.SpanKindServer),
 		trace.WithAttributes(
 			attribute.String("conclave.call", string(c.ID)),
@@ -40,7 +39,7 @@ func (t *Tracer) Call(c store.Call) *Trail {
 	return &Trail{tracer: t.tracer, call: span, whole: true}
 }
 
-// Focus begins the part of the node that hosts the conference of another node's caller.
+// Focus starts the focus's span for a caller of another node.
 func (t *Tracer) Focus(call store.CallID, p store.ParticipantID, from store.Place, at time.Time) *Trail {
 	id, traced := t.traced(call)
 	if !traced {
@@ -61,22 +60,22 @@ func (t *Tracer) traced(call store.CallID) (uuid.UUID, bool) {
 		return uuid.UUID{}, false
 	}
 	id, err := uuid.Parse(string(call))
-	return id, err == nil && t.chosen(id)
+	return id, err == nil && t.isSampled(id)
 }
 
-// Outcomes of steps that tell that something went wrong.
+// Step outcomes that indicate a failure.
 const (
 	refused = "refused"
 	failed  = "failed"
 )
 
-// parts are those of a call, by the step that begins them where it came out well.
+// parts maps a step to the phase that its success begins.
 var parts = map[string]string{
 	"invite": "setup", "answer": "dialogue", "join": "conference", "forward": "conference",
 	"move": "conference", "take-over": "move", "release": "farewell",
 }
 
-// partOf is the part of the call that a step begins; empty: none.
+// partOf returns the phase that a step begins, or "".
 func partOf(s store.CallStep) string {
 	switch {
 	case s.Outcome == refused || s.Outcome == failed:
@@ -87,7 +86,7 @@ func partOf(s store.CallStep) string {
 	return parts[s.Step]
 }
 
-// Step notes a step of the call.
+// Step records a step of the call.
 func (t *Trail) Step(s store.CallStep) {
 	if t == nil {
 		return
@@ -117,7 +116,7 @@ func (t *Trail) endPart(at time.Time) {
 	}
 }
 
-// End ends the call.
+// End ends the call's trace.
 func (t *Trail) End(c store.Call) {
 	if t == nil {
 		return
@@ -139,7 +138,7 @@ func (t *Trail) End(c store.Call) {
 	t.call.End(trace.WithTimestamp(c.EndedAt))
 }
 
-// Leave ends this node's part at a time: another node goes on with the call, and ends it.
+// Leave ends this node's part. Another node continues the trace, and ends it.
 func (t *Trail) Leave(at time.Time) {
 	if t == nil {
 		return

@@ -129,7 +129,7 @@ func (s *Service) Working() bool {
 	return slices.ContainsFunc(s.engines, func(e *engine) bool { return e.problem(now) == nil })
 }
 
-// Problem tells the operator why speech recognition fails. It is empty if it does not.
+// Problem describes why speech recognition fails, for the operator. It is empty while recognition works.
 func (s *Service) Problem() string {
 	now := s.config.Clock.Now()
 	if at := s.missedAt.Load(); at != nil && now.Sub(*at) < problemTime {

@@ -33,7 +33,7 @@ type Request struct {
 	recorded    bool
 }
 
-// hypothesis is what a recognizer has made of the audio since its last final one.
+// hypothesis is a recognizer's result for the audio since its last final one.
 type hypothesis struct {
 	text       string
 	confidence float64

@@ -245,7 +245,7 @@ func (x *exchange) finish() error {
 			if err := x.handle(message); err != nil {
 				return err
 			}
-		case <-x.patience(stopped):
+		case <-x.readTimeout(stopped):
 			if stopped {
 				return nil
 			}
@@ -255,8 +255,8 @@ func (x *exchange) finish() error {
 	}
 }
 
-// patience returns when to stop waiting for the next message. A server that has said nothing at all must close the connection.
-func (x *exchange) patience(stopped bool) <-chan time.Time {
+// readTimeout returns the timer for the next message. A server that has sent nothing at all must close the connection.
+func (x *exchange) readTimeout(stopped bool) <-chan time.Time {
 	switch {
 	case stopped && !x.answered:
 		return nil

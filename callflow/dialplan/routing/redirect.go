@@ -7,38 +7,38 @@ import (
 	"strings"
 )
 
-// Why a redirect is not followed.
+// Reasons for not following a redirect.
 var (
 	ErrUntrusted = errors.New("the target is not trusted")
-	ErrCircle    = errors.New("redirect loop")
+	ErrLoop      = errors.New("redirect loop")
 	ErrTooMany   = errors.New("too many redirects")
 )
 
-// mostRedirects is how often a call is redirected.
-const mostRedirects = 5
+// maxRedirects bounds the redirects of a call.
+const maxRedirects = 5
 
-// Redirects are those of one call. It begins with the URI that is called first.
+// Redirects tracks the redirects of one call, from its first URI on.
 type Redirects struct {
 	trusted []string
-	been    []string
+	visited []string
 }
 
-// Redirected begins with the URI that is called first, and what it may redirect to: see store.Forwarding.
+// Redirected returns the Redirects for a first URI and its trusted targets; see store.Forwarding.
 func Redirected(from string, trusted []string) *Redirects {
-	return &Redirects{trusted: trusted, been: []string{from}}
+	return &Redirects{trusted: trusted, visited: []string{from}}
 }
 
-// Follow says why the call does not go on to a URI at a host; nil: it does.
+// Follow returns an error if the call may not be redirected to a URI at a host.
 func (r *Redirects) Follow(uri, host string) error {
 	switch {
 	case !Trusts(r.trusted, host):
 		return ErrUntrusted
-	case slices.ContainsFunc(r.been, func(b string) bool { return strings.EqualFold(b, uri) }):
-		return ErrCircle
-	case len(r.been) > mostRedirects:
+	case slices.ContainsFunc(r.visited, func(b string) bool { return strings.EqualFold(b, uri) }):
+		return ErrLoop
+	case len(r.visited) > maxRedirects:
 		return ErrTooMany
 	}
-	r.been = append(r.been, uri)
+	r.visited = append(r.visited, uri)
 	return nil
 }
 
@@ -47,7 +47,7 @@ func Trusts(trusted []string, host string) bool {
 	return slices.ContainsFunc(trusted, func(t string) bool { return hasHost(t, host) })
 }
 
-// hasHost says whether what is trusted takes in a host.
+// hasHost reports whether a trusted entry includes a host.
 func hasHost(trusted, host string) bool {
 	address, err := netip.ParseAddr(strings.Trim(host, "[]"))
 	if err != nil {
@@ -64,7 +64,7 @@ func hasHost(trusted, host string) bool {
 	return err == nil && one.Unmap() == address.Unmap()
 }
 
-// IsHost says whether text is what may be trusted.
+// IsHost reports whether text is valid as a trusted entry.
 func IsHost(text string) bool {
 	if _, err := netip.ParsePrefix(text); err == nil {
 		return true

@@ -6,7 +6,7 @@ import (
 	"testing"
 )
 
-// A call is redirected only to who is trusted, not in a circle, and not for ever.
+// Redirects lead only to trusted hosts, never loop, and are bounded.
 func TestRedirects(t *testing.T) {
 	trusted := []string{"192.0.2.0/24", "2001:db8::/32", "198.51.100.7", "pbx.example.com", "*.example.org"}
 	for host, want := range map[string]error{
@@ -23,7 +23,7 @@ func TestRedirects(t *testing.T) {
 		t.Error(err)
 	}
 	for _, uri := range []string{"sip:1@PBX.example.com", "sip:2@192.0.2.1"} {
-		if err := r.Follow(uri, "192.0.2.1"); !errors.Is(err, ErrCircle) {
+		if err := r.Follow(uri, "192.0.2.1"); !errors.Is(err, ErrLoop) {
 			t.Errorf("%s: %v", uri, err)
 		}
 	}
@@ -33,7 +33,7 @@ func TestRedirects(t *testing.T) {
 			followed++
 		}
 	}
-	if followed != mostRedirects-1 {
+	if followed != maxRedirects-1 {
 		t.Errorf("%d more were followed", followed)
 	}
 }

@@ -10,61 +10,60 @@ import (
 	"github.com/conclave-voice/conclave/store/week"
 )
 
-// Way is a carrier that a call can go by.
-type Way struct {
+// Route is a carrier that can take a call.
+type Route struct {
 	Carrier store.Carrier
 	Route   store.Route
-	// Rate is what the carrier charges us for the number, in a currency; empty: that is not known.
+	// Rate is the carrier's price for the number, in Currency, which is empty if the price is unknown.
 	Rate     store.Rate
 	Currency string
 }
 
-// Table is what is chosen from.
+// Table has the candidates for route selection.
 type Table struct {
 	Routes   []store.Route
 	Carriers []store.Carrier
-	// Price is what a carrier charges for the number, and in which currency; empty: that is not known.
-	// A carrier whose rate is blocked does not take the number.
+	// Price returns a carrier's rate for the number and its currency, which is empty if unknown. A blocked rate excludes the carrier.
 	Price func(store.Carrier) (store.Rate, string)
 }
 
-// Chance returns a number from 0 to below n.
+// Chance returns a random number in [0, n).
 type Chance func(n int) int
 
-// Ways are the carriers for a number with the code of its country, in the order in which to try them.
-func Ways(number string, at time.Time, t Table, chance Chance) []Way {
+// Routes returns the routes for a number with its country code, in the order in which to try them.
+func Routes(number string, at time.Time, t Table, chance Chance) []Route {
 	carriers := map[store.CarrierID]store.Carrier{}
 	for _, c := range t.Carriers {
 		if !c.Off {
 			carriers[c.ID] = c
 		}
 	}
-	var fit []Way
+	var fit []Route
 	for _, r := range t.Routes {
 		c, there := carriers[r.CarrierID]
 		if !there || !strings.HasPrefix(number, r.Prefix) || !open(r, at) {
 			continue
 		}
-		w := Way{Carrier: c, Route: r}
+		w := Route{Carrier: c, Route: r}
 		if w.Rate, w.Currency = t.Price(c); w.Rate.State != store.RateBlocked {
 			fit = append(fit, w)
 		}
 	}
-	slices.SortStableFunc(fit, better)
+	slices.SortStableFunc(fit, compareRoutes)
 	for from := 0; from < len(fit); {
 		to := from + 1
-		for to < len(fit) && better(fit[from], fit[to]) == 0 {
+		for to < len(fit) && compareRoutes(fit[from], fit[to]) == 0 {
 			to++
 		}
-		draw(fit[from:to], chance)
+		shuffleByWeight(fit[from:to], chance)
 		from = to
 	}
-	return onceEach(fit)
+	return uniqueCarriers(fit)
 }
 
-// better says which of two ways is tried first; 0: chance decides.
-func better(a, b Way) int {
-	priced := func(w Way) int {
+// compareRoutes orders routes by preference. Ties are broken at random.
+func compareRoutes(a, b Route) int {
+	priced := func(w Route) int {
 		if w.Currency != "" {
 			return 0
 		}
@@ -74,8 +73,8 @@ func better(a, b Way) int {
 		cmp.Compare(priced(a), priced(b)), cmp.Compare(a.Rate.PerMinute, b.Rate.PerMinute))
 }
 
-// draw puts ways that are as good in an order by chance: each is first as often as its weight says.
-func draw(ways []Way, chance Chance) {
+// shuffleByWeight shuffles equal routes, so that each comes first in proportion to its weight.
+func shuffleByWeight(ways []Route, chance Chance) {
 	for i := range ways {
 		sum := 0
 		for _, w := range ways[i:] {
@@ -91,34 +90,33 @@ func draw(ways []Way, chance Chance) {
 	}
 }
 
-// onceEach leaves out ways to a carrier that is tried before.
-func onceEach(ways []Way) []Way {
+// uniqueCarriers keeps only the first route of each carrier.
+func uniqueCarriers(ways []Route) []Route {
 	seen := map[store.CarrierID]bool{}
-	return slices.DeleteFunc(ways, func(w Way) bool {
+	return slices.DeleteFunc(ways, func(w Route) bool {
 		before := seen[w.Carrier.ID]
 		seen[w.Carrier.ID] = true
 		return before
 	})
 }
 
-// open says whether a route may be used at a time.
+// open reports whether a route may be used at a time.
 func open(r store.Route, at time.Time) bool {
 	if r.When == (week.Span{}) {
 		return true
 	}
 	zone, err := week.Zone(r.Zone)
 	if err != nil {
-		return false // no such route can be kept
+		return false // such a route cannot be stored
 	}
 	clock := at.In(zone)
 	holds, _ := r.When.At(clock.Weekday(), clock.Hour()*60+clock.Minute())
 	return holds
 }
 
-// calledParty are the SIP statuses (RFC 3261 section 21) that are about the called person or number, and
-// not about the carrier: another carrier would find the same.
+// calledParty lists the SIP statuses (RFC 3261 section 21) that concern the callee or the number, so another carrier would return the
+// same.
 var calledParty = []int{404, 410, 480, 484, 485, 486, 487, 600, 603, 604, 607, 608}
 
-// MayTryNext says whether another carrier may do better, after one has refused a call with a SIP status;
-// 0: it did not answer.
+// MayTryNext reports whether to try another carrier after a SIP status, which is 0 if there was no response.
 func MayTryNext(status int) bool { return !slices.Contains(calledParty, status) }

@@ -36,7 +36,7 @@ func table(routes ...store.Route) Table {
 	return t
 }
 
-func names(ways []Way) (text string) {
+func names(ways []Route) (text string) {
 	for _, w := range ways {
 		text += w.Carrier.Name
 	}
@@ -45,8 +45,7 @@ func names(ways []Way) (text string) {
 
 func first(int) int { return 0 }
 
-// The best route comes first: by prefix, priority, price. What is closed, off or for other numbers is
-// left out, and each carrier comes once.
+// Routes are ordered by prefix, priority and price. Closed, disabled and non-matching ones are omitted, and each carrier appears once.
 func TestOrder(t *testing.T) {
 	office, err := week.Parse("mon-fri 08:00-18:00")
 	if err != nil {
@@ -59,7 +58,7 @@ func TestOrder(t *testing.T) {
 		"bac": {{CarrierID: "c"}, {CarrierID: "a"}, {CarrierID: "b"}, {CarrierID: "b", Priority: 5}},
 		"ab":  {{CarrierID: "b", When: office, Zone: "America/Los_Angeles"}, {CarrierID: "a", When: office, Zone: "Europe/Berlin", Prefix: "4"}, {CarrierID: "b", Priority: 9}},
 	} {
-		if got := names(Ways("498912", monday, table(routes...), first)); got != want {
+		if got := names(Routes("498912", monday, table(routes...), first)); got != want {
 			t.Errorf("%s, not %s: %+v", got, want, routes)
 		}
 	}
@@ -72,7 +71,7 @@ func TestWeights(t *testing.T) {
 	random, count := rand.New(rand.NewPCG(1, 2)), 0
 	const calls = 10_000
 	for range calls {
-		if ways := Ways("1", monday, same, random.IntN); len(ways) != 2 {
+		if ways := Routes("1", monday, same, random.IntN); len(ways) != 2 {
 			t.Fatal(ways)
 		} else if ways[0].Carrier.Name == "a" {
 			count++
@@ -85,7 +84,7 @@ func TestWeights(t *testing.T) {
 
 // Whatever the routes are: every way fits, no carrier comes twice, none that could take the call is
 // left out, and no way is better than the one before it.
-func TestWaysOfAnyTable(t *testing.T) {
+func TestRoutesOfAnyTable(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		digits := rapid.StringMatching(`[1-3]{0,3}`)
 		var routes []store.Route
@@ -94,13 +93,13 @@ func TestWaysOfAnyTable(t *testing.T) {
 				Priority: rapid.IntRange(0, 2).Draw(t, "priority"), Weight: rapid.IntRange(1, 3).Draw(t, "weight")})
 		}
 		number, seed := digits.Draw(t, "number"), rapid.Uint64().Draw(t, "seed")
-		ways := Ways(number, monday, table(routes...), rand.New(rand.NewPCG(seed, 0)).IntN)
+		ways := Routes(number, monday, table(routes...), rand.New(rand.NewPCG(seed, 0)).IntN)
 		got := names(ways)
 		for i, w := range ways {
 			if !strings.HasPrefix(number, w.Route.Prefix) || strings.Count(got, w.Carrier.Name) != 1 || w.Carrier.Off {
 				t.Fatalf("%s for %s", got, number)
 			}
-			if i > 0 && better(ways[i-1], w) > 0 {
+			if i > 0 && compareRoutes(ways[i-1], w) > 0 {
 				t.Fatalf("%+v comes before %+v", ways[i-1], w)
 			}
 		}

@@ -38,7 +38,7 @@ var (
 	ErrFull       = errors.New("the replay cache for inter-node tokens is full")
 )
 
-// Keys gives those of the cluster: the one to sign with first, and all that are believed.
+// Keys returns all accepted cluster keys, with the signing key first.
 type Keys func() [][]byte
 
 // Handovers makes and checks proofs at one node. It is safe for concurrent use.
@@ -51,12 +51,12 @@ type Handovers struct {
 
 var _ focus.Handovers = (*Handovers)(nil)
 
-// New makes one for the node at self.
+// New returns the Handovers of the node self.
 func New(self store.Place, keys Keys, clock clockwork.Clock) *Handovers {
 	return &Handovers{self: self, keys: keys, clock: clock, used: newUsed()}
 }
 
-// claims are what a token says. The receiver is its audience, the sender its issuer.
+// claims is a token's content. The receiver is its audience, and the sender its issuer.
 type claims struct {
 	jwt.RegisteredClaims
 	Call store.CallID `json:"call"`

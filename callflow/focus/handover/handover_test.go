@@ -42,7 +42,7 @@ func sign(t testing.TB, h *Handovers, of focus.Handover) string {
 	return proof
 }
 
-// What one node signs, the other reads, once.
+// A token that one node signs is accepted once by the other.
 func TestTakenOnce(t *testing.T) {
 	from, to, clock := pair(keys(newKey, oldKey), keys(oldKey, newKey))
 	proof := sign(t, from, handed)

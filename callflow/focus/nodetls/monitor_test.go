@@ -116,14 +116,14 @@ func (f *firewall) forward(near net.Conn, to netip.AddrPort) {
 	if first, err := r.Peek(1); err != nil || f.inspects.Load() && first[0] < 'A' {
 		return
 	}
-	far, err := net.Dial("tcp", to.String())
+	remote, err := net.Dial("tcp", to.String())
 	if err != nil {
 		return
 	}
 	var back sync.WaitGroup
-	back.Go(func() { _, _ = io.Copy(near, far); near.Close() })
-	_, _ = io.Copy(dropper{far, &f.drops}, r)
-	far.Close()
+	back.Go(func() { _, _ = io.Copy(near, remote); near.Close() })
+	_, _ = io.Copy(dropper{remote, &f.drops}, r)
+	remote.Close()
 	back.Wait()
 }
 

@@ -25,8 +25,8 @@ const (
 	destinations = 3
 	// firstKeyTime is how long the first digit may take, once it is asked, and nextKeyTime each other one.
 	firstKeyTime, nextKeyTime = 15 * time.Second, 10 * time.Second
-	// longestNumber is longer than any number with what is dialled before it.
-	longestNumber = 24
+	// maxNumberLength is longer than any number with what is dialled before it.
+	maxNumberLength = 24
 )
 
 // Begin asks for the number.
@@ -38,11 +38,11 @@ func (d *Destination) ask(now time.Time, words ...prompt.ID) []Effect {
 		words = append(words, prompt.EnterNumber)
 	}
 	d.asked++
-	d.digits, d.deadline = nil, now.Add(longestAsking)
+	d.digits, d.deadline = nil, now.Add(maxPromptTime)
 	return []Effect{{Kind: Play, Prompts: words}}
 }
 
-// Refused says why the number is not called, and asks for another.
+// Refused announces why the number is not called, and asks for another.
 func (d *Destination) Refused(now time.Time, why prompt.ID) []Effect {
 	if d.asked >= destinations {
 		return d.end(store.CauseRefused, why)
@@ -72,7 +72,7 @@ func (d *Destination) Digit(now time.Time, digit byte) []Effect {
 	case digit == '*':
 		d.digits = nil
 	case digit != '#':
-		d.digits = append(d.digits[:min(len(d.digits), longestNumber)], digit)
+		d.digits = append(d.digits[:min(len(d.digits), maxNumberLength)], digit)
 	case first && d.Default == "":
 		return nil
 	case first:

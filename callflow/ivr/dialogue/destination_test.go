@@ -9,8 +9,7 @@ import (
 	"github.com/conclave-voice/conclave/store"
 )
 
-// A number is keyed in, taken back and keyed in again. Who gives none, or none that can be called, is asked three
-// times.
+// A number is entered, cleared and entered again. A caller who enters no callable number is asked three times.
 func TestDestination(t *testing.T) {
 	now := time.Date(2026, 3, 1, 12, 0, 0, 0, time.UTC)
 	d := &Destination{}

@@ -15,11 +15,10 @@ type Config struct {
 	Overall       time.Duration // after which a caller without a code is released
 	MaxLength     int           // digits after which the entry ends by itself
 	NameTime      time.Duration // longest recorded name
-	Welcome       []prompt.ID   // what the access number says first; nil: prompt.Welcome
+	Welcome       []prompt.ID   // the access number's greeting; nil: prompt.Welcome
 }
 
-// DefaultConfig is what callers know from other systems: three tries within two
-// minutes.
+// DefaultConfig allows the customary three tries within two minutes.
 func DefaultConfig() Config {
 	return Config{
 		Tries: 3, FirstDigit: 10 * time.Second, BetweenDigits: 4 * time.Second,
@@ -27,7 +26,7 @@ func DefaultConfig() Config {
 	}
 }
 
-// Kind says what the owner is to do.
+// Kind is the action that the owner must perform.
 type Kind uint8
 
 const (
@@ -39,9 +38,9 @@ const (
 	Join                   // the caller goes in
 	Release                // say Prompts and hang up with Cause
 	Dial                   // call the number Code, and Join, or call Refused
-	Introduce              // say who calls, and then Prompts, then call Played
+	Introduce              // announce the inviter, play Prompts, then call Played
 	Offer                  // offer Languages, then call Played
-	Speak                  // go on in the language of Languages, if there is one, with Code as the first digit
+	Speak                  // continue in the language of Languages, if any, with Code as the first digit
 )
 
 // Effect is one thing to do.
@@ -102,7 +101,7 @@ func (d *Dialogue) ask(prompts ...prompt.ID) []Effect {
 // Deadline is when Tick has something to do; zero for never.
 func (d *Dialogue) Deadline() time.Time { return d.deadline }
 
-// Over says whether the conversation has ended, one way or the other.
+// Over reports whether the dialogue has ended.
 func (d *Dialogue) Over() bool { return d.state == over }
 
 // Played: the prompts have been said to the end.
@@ -173,7 +172,7 @@ func (d *Dialogue) Found(now time.Time, wantsName bool) []Effect {
 		return []Effect{{Kind: Join}}
 	}
 	d.state = naming
-	// A caller whose audio stands still must not wait for ever.
+	// A caller whose audio has stalled must not wait for ever.
 	d.deadline = now.Add(d.config.NameTime + namePrompt)
 	return []Effect{{Kind: RecordName, Prompts: []prompt.ID{prompt.SayName, prompt.ToneBeep}, Limit: d.config.NameTime}}
 }

@@ -17,8 +17,7 @@ var update = flag.Bool("update", false, "write what the dialogue does into the t
 
 var t0 = time.Date(2026, 1, 2, 15, 0, 0, 0, time.UTC)
 
-// The conversations, as transcripts that one can read. A line "> input" is
-// what happens; the lines after it are what the dialogue does.
+// In a transcript, a line "> input" is an event, and the lines after it are the dialogue's effects.
 func TestTranscripts(t *testing.T) {
 	files, err := filepath.Glob("testdata/*.txt")
 	if err != nil || len(files) == 0 {

@@ -7,8 +7,7 @@ import (
 	"github.com/conclave-voice/conclave/store"
 )
 
-// Invitation is the conversation with somebody who was called into a conference. It hears who calls, and
-// confirms with a key: an answering machine presses none, and does not join.
+// Invitation is the IVR for a dial-out. The callee hears who calls, and confirms with a digit, so that an answering machine does not join.
 type Invitation struct {
 	asked    int
 	deadline time.Time
@@ -16,30 +15,30 @@ type Invitation struct {
 }
 
 const (
-	// invitations is how often it is asked, and confirmTime how long it has for an answer.
+	// invitations is how often the callee is prompted, and confirmTime the timeout for each reply.
 	invitations = 3
 	confirmTime = 6 * time.Second
-	// longestAsking bounds the words, for somebody whose audio stands still.
-	longestAsking = 30 * time.Second
+	// maxPromptTime bounds the prompt, in case the audio stalls.
+	maxPromptTime = 30 * time.Second
 )
 
-// Keys of an invitation.
+// DTMF digits of an invitation.
 const (
 	keyAccept  = '1'
 	keyDecline = '9'
 )
 
-// Begin says who calls.
+// Begin announces the inviter.
 func (i *Invitation) Begin(now time.Time) []Effect {
 	i.asked++
-	i.deadline = now.Add(longestAsking)
+	i.deadline = now.Add(maxPromptTime)
 	return []Effect{{Kind: Introduce, Prompts: []prompt.ID{prompt.AcceptCall}}}
 }
 
-// Deadline is when Tick has something to do; zero for never.
+// Deadline returns when Tick is due, or zero for never.
 func (i *Invitation) Deadline() time.Time { return i.deadline }
 
-// Played: the words have been heard.
+// Played handles the end of the prompt.
 func (i *Invitation) Played(now time.Time) []Effect {
 	if !i.over {
 		i.deadline = now.Add(confirmTime)
@@ -47,7 +46,7 @@ func (i *Invitation) Played(now time.Time) []Effect {
 	return nil
 }
 
-// Digit: a key was pressed.
+// Digit handles a DTMF digit.
 func (i *Invitation) Digit(_ time.Time, digit byte) []Effect {
 	switch {
 	case i.over:
@@ -61,10 +60,10 @@ func (i *Invitation) Digit(_ time.Time, digit byte) []Effect {
 	return nil
 }
 
-// Named does not happen: nobody is asked for a name.
+// Named does nothing, because no name is recorded.
 func (i *Invitation) Named() []Effect { return nil }
 
-// Tick: time passes.
+// Tick handles timeouts.
 func (i *Invitation) Tick(now time.Time) []Effect {
 	switch {
 	case i.over || i.deadline.IsZero() || now.Before(i.deadline):

@@ -17,8 +17,8 @@ type Language struct {
 }
 
 const (
-	// longestOffer bounds the words, for somebody whose audio stands still.
-	longestOffer = time.Minute
+	// maxOfferTime bounds the prompt, in case the audio stalls.
+	maxOfferTime = time.Minute
 	choiceTime   = 5 * time.Second
 )
 
@@ -27,7 +27,7 @@ func NewLanguages(offered []Language) *Languages { return &Languages{offered: of
 
 // Begin offers them.
 func (l *Languages) Begin(now time.Time) []Effect {
-	l.deadline = now.Add(longestOffer)
+	l.deadline = now.Add(maxOfferTime)
 	return []Effect{{Kind: Offer, Languages: l.offered}}
 }
 
@@ -62,7 +62,7 @@ func (l *Languages) Digit(_ time.Time, digit byte) []Effect {
 // Named does not happen: nobody is asked for a name.
 func (l *Languages) Named() []Effect { return nil }
 
-// Tick: time passes. Who does not choose hears the language of the number.
+// Tick handles timeouts. A caller who does not choose gets the access number's language.
 func (l *Languages) Tick(now time.Time) []Effect {
 	if l.over || now.Before(l.deadline) {
 		return nil

@@ -2,7 +2,7 @@ package dialogue
 
 import "time"
 
-// Silent is the conversation with somebody who is in as soon as the telephone is answered.
+// Silent is the IVR for a callee who joins on answer, without a prompt.
 type Silent struct{}
 
 // Begin lets it in.

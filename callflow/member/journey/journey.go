@@ -13,13 +13,13 @@ const (
 	// joinTime bounds how long a new caller tries to get into the room's conference. If its node has just
 	// died, or drains, the site needs a moment to notice, and to elect a leader.
 	joinTime = 8 * time.Second
-	// returnTime bounds how long a caller tries who has lost its conference. It outlasts a partition of 30 s.
+	// returnTime bounds the attempts to rejoin a lost conference. It outlasts a partition of 30 s.
 	returnTime = 45 * time.Second
 	// pause is between two attempts.
 	pause = 200 * time.Millisecond
-	// partedTime is how long a node of this site stays silent and live until it is this node that has lost
+	// partitionTime is how long a node of this site stays silent and live until it is this node that has lost
 	// it: one that has died is known to be dead by then.
-	partedTime = 500 * time.Millisecond
+	partitionTime = 500 * time.Millisecond
 )
 
 var (
@@ -27,12 +27,12 @@ var (
 	errNoAudio     = errors.New("SIP or audio to the conference's node is lost, although the node answers RPC")
 )
 
-// Kind is what is to be done next.
+// Kind is the type of a Step.
 type Kind uint8
 
 const (
 	Locate Kind = iota // ask where the room's conference runs, if not at Where: Located
-	Ask                // ask the node of Where for a sign of life: Signed
+	Ping               // ask the node of Where for a sign of life: Signed
 	Around             // ask for a way around the node of Where, which lives and is not heard: Found
 	Enter              // take the caller to Where: Failed, if it does not get in
 	Wait               // until Due: Next
@@ -44,7 +44,7 @@ func (k Kind) String() string {
 	return [...]string{"locate", "ask", "around", "enter", "wait", "refuse", "leave"}[k]
 }
 
-// Step is what is to be done next.
+// Step is the next action of the join state machine.
 type Step struct {
 	Kind  Kind
 	Where sites.Assignment
@@ -53,14 +53,14 @@ type Step struct {
 	Slow bool
 }
 
-// Failure says what kind of failure an attempt had.
+// Failure classifies a failed attempt.
 type Failure uint8
 
 const (
-	Passing Failure = iota // it may go away
-	Ended                  // the conference had ended there by then, which says nothing against the next one
-	Final                  // the caller is not let in
-	Taken                  // another node has taken the call over
+	Transient Failure = iota // a retry may succeed
+	Ended                    // the conference had ended there by then, which says nothing against the next one
+	Final                    // the caller is not let in
+	Taken                    // another node has taken the call over
 )
 
 // Journey is one caller's way from conference to conference.
@@ -100,13 +100,13 @@ func (j *Journey) Next(now time.Time) Step {
 }
 
 // Located takes where the conference runs. doubted: other callers did not get to its node of late.
-func (j *Journey) Located(now time.Time, where sites.Assignment, doubted bool, err error) Step {
+func (j *Journey) Located(now time.Time, where sites.Assignment, suspected bool, err error) Step {
 	j.where, j.around = where, false
 	if err != nil {
-		return j.Failed(now, Passing, err)
+		return j.Failed(now, Transient, err)
 	}
-	if doubted && where.Focus.Site != j.Here.Site {
-		j.setback.doubt(where.Focus, now)
+	if suspected && where.Focus.Site != j.Here.Site {
+		j.setback.suspect(where.Focus, now)
 	}
 	switch {
 	case where.Focus == j.Here || where.Focus != j.setback.from:
@@ -114,18 +114,18 @@ func (j *Journey) Located(now time.Time, where sites.Assignment, doubted bool, e
 	case j.setback.times > maxReturns:
 		return Step{Kind: Around, Where: where}
 	}
-	return Step{Kind: Ask, Where: where}
+	return Step{Kind: Ping, Where: where}
 }
 
-// Signed takes whether the node gives a sign of life. lives: it does to others of its site.
-func (j *Journey) Signed(now time.Time, signs, lives bool) Step {
+// Pinged handles the result of a Ping. lives is set if the node responds to others of its site.
+func (j *Journey) Pinged(now time.Time, responds, lives bool) Step {
 	switch {
-	case signs:
+	case responds:
 		return Step{Kind: Enter, Where: j.where}
-	case !j.around && lives && j.where.Focus.Site == j.Here.Site && now.Sub(j.setback.first) >= partedTime:
+	case !j.around && lives && j.where.Focus.Site == j.Here.Site && now.Sub(j.setback.first) >= partitionTime:
 		return Step{Kind: Around, Where: j.where}
 	}
-	return j.Failed(now, Passing, errStillSilent)
+	return j.Failed(now, Transient, errStillSilent)
 }
 
 // Found takes the way around a node; an error: there is none.
@@ -139,9 +139,9 @@ func (j *Journey) Found(now time.Time, around sites.Assignment, err error) Step 
 		return j.Failed(now, Final, fmt.Errorf("%w: %w", errNoAudio, err))
 	case unheard:
 		j.around = true
-		return Step{Kind: Ask, Where: j.where}
+		return Step{Kind: Ping, Where: j.where}
 	}
-	return j.Failed(now, Passing, errStillSilent)
+	return j.Failed(now, Transient, errStillSilent)
 }
 
 // Failed takes why an attempt has come to nothing.
@@ -152,7 +152,7 @@ func (j *Journey) Failed(now time.Time, f Failure, err error) Step {
 	switch {
 	case f == Taken:
 		return Step{Kind: Leave}
-	case f == Final || j.Took(now) > j.patience(f):
+	case f == Final || j.Took(now) > j.timeout(f):
 		return Step{Kind: Refuse, Err: err}
 	}
 	j.tries++
@@ -160,8 +160,8 @@ func (j *Journey) Failed(now time.Time, f Failure, err error) Step {
 	return Step{Kind: Wait, Err: err, Slow: j.returns && j.tries == 2}
 }
 
-// patience is how long the caller tries.
-func (j *Journey) patience(f Failure) time.Duration {
+// timeout returns how long to retry after a failure.
+func (j *Journey) timeout(f Failure) time.Duration {
 	switch {
 	case j.returns:
 		return returnTime

@@ -13,11 +13,11 @@ var (
 	here       = store.Place{Site: "s", Node: "a"}
 	near       = store.Place{Site: "s", Node: "b"}
 	third      = store.Place{Site: "s", Node: "c"}
-	far        = store.Place{Site: "t", Node: "a"}
+	remote     = store.Place{Site: "t", Node: "a"}
 	errProblem = errors.New("something went wrong")
 )
 
-// transcript is a caller's way: what it is told, and what it is to do then.
+// transcript feeds events to a Journey, and checks its steps.
 type transcript struct {
 	*testing.T
 	journey Journey
@@ -46,7 +46,7 @@ func (j *transcript) located(node store.Place) *transcript {
 	return j
 }
 
-// later is the next attempt.
+// later makes the next attempt.
 func (j *transcript) later(d time.Duration) *transcript {
 	j.now = j.now.Add(d)
 	j.step = j.journey.Next(j.now)
@@ -65,7 +65,7 @@ func TestNewCaller(t *testing.T) {
 		after   time.Duration
 		want    Kind
 	}{
-		{Passing, joinTime, Wait}, {Passing, joinTime + time.Second, Refuse},
+		{Transient, joinTime, Wait}, {Transient, joinTime + time.Second, Refuse},
 		{Ended, 2 * joinTime, Wait}, {Ended, 2*joinTime + time.Second, Refuse},
 		{Final, 0, Refuse}, {Taken, 0, Leave},
 	} {
@@ -86,17 +86,17 @@ func TestConferenceHasEnded(t *testing.T) {
 	j.later(1).want(Locate, near)
 }
 
-// Who has lost a conference goes back to its node if that answers, twice; then it goes around it.
+// A caller returns twice to a lost focus that responds, and then bypasses it.
 func TestSilentNode(t *testing.T) {
 	j := begin(t, true)
 	for range maxReturns {
 		j.journey.Lost(near, j.now)
 		j.journey.Begin(j.now, true)
-		j.later(0).located(near).want(Ask, near)
-		j.step = j.journey.Signed(j.now, false, false)
+		j.later(0).located(near).want(Ping, near)
+		j.step = j.journey.Pinged(j.now, false, false)
 		j.want(Wait, store.Place{})
 		j.later(pause).located(near)
-		j.step = j.journey.Signed(j.now, true, true)
+		j.step = j.journey.Pinged(j.now, true, true)
 		j.want(Enter, near)
 		j.journey.Returned(near, j.now)
 		j.now = j.now.Add(time.Second)
@@ -107,9 +107,9 @@ func TestSilentNode(t *testing.T) {
 	j.want(Enter, third)
 
 	j.located(near)
-	j.step = j.journey.Found(j.now, sites.Assignment{}, errProblem) // there is no way around: back, if it answers
-	j.want(Ask, near)
-	j.step = j.journey.Signed(j.now, true, true)
+	j.step = j.journey.Found(j.now, sites.Assignment{}, errProblem) // without a bypass it returns, if the node responds
+	j.want(Ping, near)
+	j.step = j.journey.Pinged(j.now, true, true)
 	j.want(Enter, near)
 	j.now = j.now.Add(returnTime + time.Second)
 	j.journey.Begin(j.now, true)
@@ -118,39 +118,39 @@ func TestSilentNode(t *testing.T) {
 	j.want(Refuse, store.Place{})
 }
 
-// A node of this site that others hear is lost by this one alone: the conference goes elsewhere.
-func TestPartedNode(t *testing.T) {
+// Only this node has lost a node of its site, so the conference moves.
+func TestPartitionedNode(t *testing.T) {
 	j := begin(t, true)
 	j.journey.Lost(near, j.now)
 	j.located(near)
-	j.step = j.journey.Signed(j.now, false, true)
+	j.step = j.journey.Pinged(j.now, false, true)
 	j.want(Wait, store.Place{})
-	j.later(partedTime).located(near)
-	j.step = j.journey.Signed(j.now, false, true)
+	j.later(partitionTime).located(near)
+	j.step = j.journey.Pinged(j.now, false, true)
 	j.want(Around, near)
 }
 
-// Others did not get to a node of another site: one loss is enough.
-func TestDoubtedNode(t *testing.T) {
+// One loss is enough if other callers have failed to reach a node of another site.
+func TestSuspectNode(t *testing.T) {
 	j := begin(t, true)
-	j.step = j.journey.Located(j.now, sites.Assignment{Focus: far}, true, nil)
-	j.want(Ask, far)
-	j.journey.Lost(far, j.now)
-	j.step = j.journey.Located(j.now, sites.Assignment{Focus: far}, true, nil)
-	j.want(Around, far)
+	j.step = j.journey.Located(j.now, sites.Assignment{Focus: remote}, true, nil)
+	j.want(Ping, remote)
+	j.journey.Lost(remote, j.now)
+	j.step = j.journey.Located(j.now, sites.Assignment{Focus: remote}, true, nil)
+	j.want(Around, remote)
 }
 
-// The caller is told once that it takes a moment.
+// The delay is announced once.
 func TestCallerIsTold(t *testing.T) {
 	j := begin(t, true)
 	for attempt := 1; attempt < 5; attempt++ {
-		if j.later(pause).located(near).failed(Passing); j.step.Slow != (attempt == 2) {
+		if j.later(pause).located(near).failed(Transient); j.step.Slow != (attempt == 2) {
 			t.Errorf("after attempt %d: told is %t", attempt, j.step.Slow)
 		}
 	}
 }
 
-// Returns to the same node count in a row, until its audio has arrived for long, or another node was lost.
+// Returns to one node count as consecutive until its audio has been stable, or another node is lost.
 func TestReturnsInARow(t *testing.T) {
 	j := Journey{Here: here}
 	now := time.Unix(1000, 0)
@@ -166,31 +166,31 @@ func TestReturnsInARow(t *testing.T) {
 	lost(near, 2*time.Second, 2)
 	j.Returned(near, now)
 	lost(near, 2*time.Second, 3)
-	j.Returned(third, now) // it goes on elsewhere
+	j.Returned(third, now) // it continues elsewhere
 	lost(third, 2*time.Second, 1)
 	j.Returned(third, now)
 	lost(third, steadyTime, 1)
 	j.Returned(near, now)
 	lost(third, time.Second, 1) // it was never back
 
-	j.setback.doubt(near, now) // others have lost it
+	j.setback.suspect(near, now) // others have lost it
 	lost(near, time.Second, maxReturns+1)
-	j.setback.doubt(near, now)
+	j.setback.suspect(near, now)
 	lost(near, time.Second, maxReturns+2)
 }
 
 func TestInterruptionsAddUpOnlyWithoutAudio(t *testing.T) {
-	for audio, want := range map[time.Duration]Kind{0: Refuse, 2 * time.Second: Ask} {
+	for audio, want := range map[time.Duration]Kind{0: Refuse, 2 * time.Second: Ping} {
 		j := begin(t, true)
 		for range 10 {
-			j.journey.Returned(far, j.now)
-			j.journey.Lost(far, j.now.Add(4*time.Second))
+			j.journey.Returned(remote, j.now)
+			j.journey.Lost(remote, j.now.Add(4*time.Second))
 			j.journey.Heard(j.now.Add(audio))
 			j.now = j.now.Add(12 * time.Second)
 		}
 		j.journey.Begin(j.now, true)
-		j.located(far).want(Around, far)
+		j.located(remote).want(Around, remote)
 		j.step = j.journey.Found(j.now, sites.Assignment{}, errProblem)
-		j.want(want, far)
+		j.want(want, remote)
 	}
 }

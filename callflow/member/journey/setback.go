@@ -7,9 +7,8 @@ import (
 )
 
 const (
-	// maxReturns is how often in a row a caller goes back to the same node, if there is another place to go
-	// to: after that it is there within 7 s of the first packet that was missing. Where there is none it
-	// goes back for returnTime.
+	// maxReturns bounds a caller's consecutive returns to one node if there is an alternative, which it then reaches within 7 s of the
+	// first lost packet. Otherwise it keeps returning for returnTime.
 	maxReturns = 2
 	// steadyTime is how long the node's RTP must arrive to be trusted as before.
 	steadyTime = 10 * time.Second
@@ -17,7 +16,7 @@ const (
 	provenTime = time.Second
 )
 
-// setback is from which node a caller was moved last, and how often in a row.
+// setback records the last node that a caller has lost, and how many times in a row.
 type setback struct {
 	from  store.Place // zero: none
 	times int
@@ -26,7 +25,7 @@ type setback struct {
 	back  time.Time // when the caller went back to it; zero: not yet
 }
 
-// Lost notes that the caller's node has fallen silent.
+// Lost records that the caller's focus has fallen silent.
 func (j *Journey) Lost(node store.Place, now time.Time) {
 	s := &j.setback
 	if s.from != node || s.back.IsZero() || now.Sub(s.back) >= steadyTime {
@@ -42,26 +41,26 @@ func (j *Journey) Heard(until time.Time) {
 	}
 }
 
-// Returned notes where the caller goes on.
+// Returned records where the caller has rejoined.
 func (j *Journey) Returned(to store.Place, now time.Time) {
 	if to == j.setback.from {
 		j.setback.back = now
 	}
 }
 
-// Unanswered notes that a node did not answer a call to it. If it gives signs of life all the same, SIP gets
-// lost on the way there, and to ask again would cost the caller as long again.
-func (j *Journey) Unanswered(node store.Place, signs bool, now time.Time) {
+// Unanswered records that a node did not answer an INVITE. If it responds to pings, SIP to it is being lost, and a retry would cost the
+// same delay again.
+func (j *Journey) Unanswered(node store.Place, responds bool, now time.Time) {
 	switch {
-	case signs:
+	case responds:
 		j.setback = setback{from: node, times: maxReturns + 1, first: now, back: now}
 	case j.setback.from != node:
 		j.setback = setback{from: node, times: 1, first: now}
 	}
 }
 
-// doubt has a node count as lost so often that once more is enough.
-func (s *setback) doubt(node store.Place, now time.Time) {
+// suspect raises a node's loss count so that one more loss reaches the limit.
+func (s *setback) suspect(node store.Place, now time.Time) {
 	if s.from != node {
 		*s = setback{from: node, first: now}
 	}

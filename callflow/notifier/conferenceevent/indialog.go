@@ -29,7 +29,7 @@ type inDialog struct {
 type subscriber struct {
 	*signaling.Subscription
 	renewed   bool // the next NOTIFY must have the full state
-	documents conferenceinfo.Teller
+	documents conferenceinfo.Encoder
 	over      bool
 }
 
@@ -52,7 +52,7 @@ func (p Package) InDialog(c *call.Call, sub *signaling.Subscription) {
 		return
 	default:
 		c.Step("watch", call.OK, "")
-		d.subscribers = append(d.subscribers, &subscriber{Subscription: sub, renewed: true, documents: conferenceinfo.Teller{Entity: sub.Entity}})
+		d.subscribers = append(d.subscribers, &subscriber{Subscription: sub, renewed: true, documents: conferenceinfo.Encoder{Entity: sub.Entity}})
 	}
 	d.notify()
 }
@@ -104,7 +104,7 @@ func (s *subscriber) sender(now time.Time) func(context.Context, *conferenceinfo
 	current, renewed := s.Subscription, s.renewed
 	s.renewed = false
 	return func(ctx context.Context, conf *conferenceinfo.Conference) {
-		document := s.documents.Tell(conf, renewed)
+		document := s.documents.Next(conf, renewed)
 		if !now.Before(current.Until) {
 			s.over = current.Notify(ctx, "timeout", document)
 		} else if document != nil || renewed {

@@ -40,7 +40,7 @@ func (p Package) Resolve(ctx context.Context, subscriber store.SIPUser, _ store.
 
 // NewPoller follows a room's conference from its beginning to its end.
 func (p Package) NewPoller(room, entity string) notifier.Poller {
-	documents := conferenceinfo.Teller{Entity: entity}
+	documents := conferenceinfo.Encoder{Entity: entity}
 	var at location
 	var nextSearch time.Time
 	return func(ctx context.Context, usedVersions uint32, full bool) (document []byte, gone bool) {
@@ -58,7 +58,7 @@ func (p Package) NewPoller(room, entity string) notifier.Poller {
 			at = found
 		}
 		documents.Skip(int(usedVersions))
-		return documents.Tell(conf, full), false
+		return documents.Next(conf, full), false
 	}
 }
 
@@ -77,7 +77,7 @@ func (p Package) search(ctx context.Context, room store.RoomID) (at location) {
 	running := make([][]conference.Running, len(nodes))
 	var queries sync.WaitGroup // in parallel, because the round trips would add up
 	for i, node := range nodes {
-		queries.Go(func() { running[i] = p.Focus.Running(ctx, node, conference.Question{Room: room}) })
+		queries.Go(func() { running[i] = p.Focus.Running(ctx, node, conference.Query{Room: room}) })
 	}
 	queries.Wait()
 	for i, node := range nodes {
@@ -97,7 +97,7 @@ func (p Package) read(ctx context.Context, at location) *conferenceinfo.Conferen
 	}
 	ctx, cancel := context.WithTimeout(ctx, queryTimeout)
 	defer cancel()
-	found := p.Focus.Running(ctx, at.focus, conference.Question{Conference: at.conference, Participant: at.viewer})
+	found := p.Focus.Running(ctx, at.focus, conference.Query{Conference: at.conference, Participant: at.viewer})
 	if len(found) != 1 {
 		return nil
 	}

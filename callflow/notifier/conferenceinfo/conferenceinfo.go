@@ -9,37 +9,36 @@ import (
 	"github.com/conclave-voice/conclave/store"
 )
 
-// maxUsers are told of by name, those who have been in for longest. A document of so many still fits a UDP datagram; the
-// number of all is always told.
+// maxUsers bounds the listed users, earliest first, so that a document fits a UDP datagram. The total count is always included.
 const maxUsers = 140
 
-// Conference is what there is to tell.
+// Conference is the state to report.
 type Conference struct {
 	ID     store.ConferenceID
 	Room   string
 	Roster *roster.Roster
-	Most   int // participants that there may be; 0: no limit
+	Most   int // participant limit; 0: none
 	// Viewer is the participant who has subscribed. It is empty for a SIP user who watches from outside, and sees what guests see.
 	Viewer store.ParticipantID
 }
 
-// Teller tells one subscriber. The zero value has told nothing yet.
-type Teller struct {
+// Encoder builds the documents for one subscriber. The zero value starts with the full state.
+type Encoder struct {
 	Entity  string // the URI that was subscribed to
 	version int
-	last    *document // nil: the next one is whole
+	last    *document // nil: the next document has the full state
 	of      store.ConferenceID
 }
 
 // Skip continues above the versions that another node may have sent, with the full state.
-func (t *Teller) Skip(versions int) {
+func (t *Encoder) Skip(versions int) {
 	if t.version < versions {
 		t.version, t.last = versions, nil
 	}
 }
 
-// Tell returns the next document, or nil if c is nil or has not changed. After a reset, the next document has the full state.
-func (t *Teller) Tell(c *Conference, reset bool) []byte {
+// Next returns the next document, or nil if c is nil or has not changed. After a reset, the next document has the full state.
+func (t *Encoder) Next(c *Conference, reset bool) []byte {
 	if reset {
 		t.last = nil
 	}
@@ -61,7 +60,7 @@ func (t *Teller) Tell(c *Conference, reset bool) []byte {
 	out := *told
 	out.Entity, out.Version = t.Entity, t.version
 	text, err := xml.Marshal(out)
-	if err != nil { // nothing in it can fail
+	if err != nil { // a document always encodes
 		panic(err)
 	}
 	return append([]byte(xml.Header), text...)
@@ -120,7 +119,7 @@ type media struct {
 
 const full, partial, deleted = "full", "partial", "deleted"
 
-// describe makes the whole document.
+// describe builds the full document.
 func describe(c Conference) *document {
 	d := &document{State: full, Description: &description{c.Room, c.Most}, Users: &users{State: full},
 		Conference: &state{Count: c.Roster.Present(), Active: c.Roster.Open(), Locked: c.Roster.Locked()}}
@@ -152,7 +151,7 @@ func describe(c Conference) *document {
 	return d
 }
 
-// URI names a participant. It has no number: who withholds it is known by no other name either.
+// URI identifies a participant without its number, which may be withheld.
 func URI(id store.ParticipantID) string { return "sip:" + string(id) + "@participant.invalid" }
 
 func userOf(r *roster.Roster, m *roster.Member) user {
@@ -170,7 +169,7 @@ func userOf(r *roster.Roster, m *roster.Member) user {
 	return user{Entity: URI(m.ID), State: full, Text: m.Caller, Roles: &roles{string(m.Role)}, Endpoint: &e}
 }
 
-// since is what has changed since another document; nil: nothing.
+// since returns the changes since another document, or nil if there are none.
 func (d *document) since(before *document) *document {
 	change := &document{State: partial}
 	if *d.Conference != *before.Conference {

@@ -12,8 +12,8 @@ import (
 
 var t0 = time.Date(2026, 3, 2, 12, 0, 0, 0, time.UTC)
 
-// The first document is whole, the next ones tell what has changed, and nothing is told twice.
-func TestTeller(t *testing.T) {
+// The first document is full, and later ones carry each change once.
+func TestEncoder(t *testing.T) {
 	r, _ := roster.Start(t0, roster.Settings{})
 	join := func(id store.ParticipantID, role store.Role, caller string) {
 		if _, err := r.Join(t0, id, role, caller); err != nil {
@@ -22,17 +22,17 @@ func TestTeller(t *testing.T) {
 	}
 	join("one", store.RoleModerator, "+4989123")
 	join("two", store.RoleSpeaker, `<anonymous> & "friends"`)
-	teller := Teller{Entity: "sip:1866@192.0.2.1;call=x"}
+	teller := Encoder{Entity: "sip:1866@192.0.2.1;call=x"}
 	c := Conference{ID: "c", Room: "Board", Roster: r, Most: 20, Viewer: "one"}
 	tell := func(want ...string) {
 		t.Helper()
-		text := string(teller.Tell(&c, false))
+		text := string(teller.Next(&c, false))
 		for _, w := range want {
 			if !strings.Contains(text, w) {
 				t.Errorf("no %s in %s", w, text)
 			}
 		}
-		if again := teller.Tell(&c, false); again != nil {
+		if again := teller.Next(&c, false); again != nil {
 			t.Errorf("told again: %s", again)
 		}
 		if len(want) == 0 && text != "" {
@@ -48,7 +48,7 @@ func TestTeller(t *testing.T) {
 	tell(`state="partial" version="2"><users state="partial"><user entity="sip:two@participant.invalid" state="full">`, "<status>muted-via-focus<", "<status>recvonly<")
 	r.Leave(t0, "two", store.CauseHangup, roster.By{})
 	tell(`version="3"><conference-state><user-count>1<`, `<user entity="sip:two@participant.invalid" state="deleted"></user>`)
-	teller.Tell(nil, true)
+	teller.Next(nil, true)
 	tell(`state="full" version="4"`)
 	c.ID = "elsewhere" // the conference has moved
 	tell(`state="full" version="5"`)
@@ -66,8 +66,8 @@ func TestManyUsers(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	teller := Teller{Entity: "sip:1866@192.0.2.1"}
-	text := string(teller.Tell(&Conference{Room: strings.Repeat("Board", 51), Roster: r}, false))
+	teller := Encoder{Entity: "sip:1866@192.0.2.1"}
+	text := string(teller.Next(&Conference{Room: strings.Repeat("Board", 51), Roster: r}, false))
 	if !strings.Contains(text, "<user-count>1000<") || len(text) > 63000 {
 		t.Errorf("%d bytes", len(text))
 	}

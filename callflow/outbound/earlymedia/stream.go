@@ -46,7 +46,7 @@ func (s Service) Play(c *call.Call, room conference.Spec) (stop func()) {
 	if !conference.PolicyOf(room).Ringback || !room.Music {
 		return func() {}
 	}
-	st := &stream{service: s, node: c.Node, room: room.Room, call: c.Row.ID, lines: map[store.Place]*link.Line{}}
+	st := &stream{service: s, node: c.Node, room: room.Room, call: c.Row.ID, lines: map[store.Place]*link.Link{}}
 	ctx, cancel := context.WithCancel(context.Background())
 	var offering sync.WaitGroup
 	st.prepare = sync.OnceFunc(func() {
@@ -78,7 +78,7 @@ type stream struct {
 
 	// Owned by the goroutine that offers.
 	nodes []store.Place
-	lines map[store.Place]*link.Line // to those that listen
+	lines map[store.Place]*link.Link // to those that listen
 }
 
 var _ leg.EarlyListener = (*stream)(nil)
@@ -159,7 +159,7 @@ func (st *stream) offer(ctx context.Context, node store.Place) error {
 	}
 	st.learn(audience.Others...)
 	if delete(st.lines, node); audience.Listens {
-		line, err := st.service.Links.Line(node.Site + "/" + node.Node)
+		line, err := st.service.Links.Link(node.Site + "/" + node.Node)
 		if err != nil {
 			return err
 		}

@@ -19,18 +19,17 @@ import (
 )
 
 const (
-	// RingTime is how long a telephone rings.
+	// RingTime bounds the ringing.
 	RingTime = 30 * time.Second
 	// talkTime bounds the call: the announcement takes half of it.
 	talkTime = 10 * time.Second
-	// lastWordTime is the silence before the BYE, with which telephones throw away what is in their
-	// jitter buffers.
-	lastWordTime = 300 * time.Millisecond
+	// trailingSilence precedes the BYE, on which phones discard their jitter buffers.
+	trailingSilence = 300 * time.Millisecond
 	// traceTime bounds the writing of the trace.
 	traceTime = 5 * time.Second
 )
 
-// Traces keeps what has happened to calls.
+// Traces stores call traces.
 type Traces interface {
 	PutCall(ctx context.Context, c store.Call) error
 	AppendCallSteps(ctx context.Context, steps []store.CallStep) error
@@ -39,28 +38,28 @@ type Traces interface {
 // Caller makes test calls from a node.
 type Caller struct {
 	Legs    leg.Config
-	Desk    *trunk.Desk
+	Health  *trunk.CarrierHealth
 	Place   store.Place
 	Prompts *prompt.Library
 	Traces  Traces
-	// Messages has the SIP messages of the calls; nil: they are not kept.
-	Messages *ladder.Book
+	// Messages records the calls' SIP messages. It may be nil.
+	Messages *ladder.Tracker
 	Clock    clockwork.Clock
 	Logger   hclog.Logger
 }
 
-// Report is what has come of a test call.
+// Report is the result of a test call.
 type Report struct {
 	Call  store.CallID
 	Tries []trunk.Try
-	Codec string // that was agreed on, if it was answered
-	// Received and Sent are how many packets of audio came and went.
+	Codec string // negotiated, if the call was answered
+	// Received and Sent count audio packets.
 	Received, Sent uint64
-	// HungUp: the called person did, before the announcement had ended.
+	// HungUp is set if the callee hung up before the announcement ended.
 	HungUp bool
 }
 
-// Outcome is that of the last attempt; Failed, if there was none.
+// Outcome returns the outcome of the last attempt, or Failed if there was none.
 func (r Report) Outcome() trunk.Outcome {
 	if len(r.Tries) == 0 {
 		return trunk.Failed
@@ -68,8 +67,8 @@ func (r Report) Outcome() trunk.Outcome {
 	return r.Tries[len(r.Tries)-1].Outcome
 }
 
-// Call calls a number by the ways, says that this is a test, and hangs up.
-func (c *Caller) Call(ctx context.Context, ways []routing.Way, to trunk.Call) (Report, error) {
+// Call calls a number over the routes, plays a test announcement, and hangs up.
+func (c *Caller) Call(ctx context.Context, routes []routing.Route, to trunk.Call) (Report, error) {
 	t := &test{caller: c, trace: c.begin(to)}
 	messages := c.Messages.Claim("", ladder.Peer{})
 	defer messages.Close()
@@ -80,7 +79,7 @@ func (c *Caller) Call(ctx context.Context, ways []routing.Way, to trunk.Call) (R
 	if err := t.leg.Open(leg.Peer{}); err != nil {
 		return Report{}, fmt.Errorf("call %s: %w", to.To, err)
 	}
-	tries, done := c.Desk.Dial(ctx, t.leg, ways, to, RingTime)
+	tries, done := c.Health.Dial(ctx, t.leg, routes, to, RingTime)
 	defer done()
 	r := Report{Call: t.row.ID, Tries: tries}
 	for _, try := range r.Tries {
@@ -102,7 +101,7 @@ func (c *Caller) Call(ctx context.Context, ways []routing.Way, to trunk.Call) (R
 	return r, nil
 }
 
-// test is what happens once the telephone has answered. It is a leg.Application.
+// test is the leg.Application of an answered test call.
 type test struct {
 	leg.Idle
 	*trace
@@ -120,7 +119,7 @@ func (t *test) speak(ctx context.Context) {
 	t.leg.Begin(func() {
 		t.until = t.clock.Now().Add(talkTime)
 		t.leg.Attach()
-		t.leg.Play(1, t.caller.Prompts.Recording(prompt.DefaultLanguage, prompt.TestCall), mixer.Pause(lastWordTime))
+		t.leg.Play(1, t.caller.Prompts.Recording(prompt.DefaultLanguage, prompt.TestCall), mixer.Pause(trailingSilence))
 	}, func() { close(over) })
 	<-over
 }
@@ -130,10 +129,10 @@ func (t *test) hangUp() {
 	t.leg.Hangup(200, "the test is over")
 }
 
-// Played: the announcement has been heard.
+// Played hangs up after the announcement.
 func (t *test) Played(int) { t.hangUp() }
 
-// Ended: the called person has hung up.
+// Ended records that the callee has hung up.
 func (t *test) Ended(signaling.End, time.Time) { t.hungUp, t.over = true, true }
 
 func (t *test) Tick() {
@@ -147,7 +146,7 @@ func (t *test) Broken()           { t.hangUp() }
 func (t *test) Over() bool        { return t.over }
 func (t *test) Log() hclog.Logger { return t.caller.Logger.With("call", t.row.ID, "to", t.row.To) }
 
-// trace is what is kept of the call.
+// trace collects the call's record and steps.
 type trace struct {
 	row   store.Call
 	steps []store.CallStep
@@ -166,7 +165,7 @@ func (t *trace) step(step, outcome, detail string) {
 		Outcome: outcome, Detail: detail})
 }
 
-// end keeps the trace. The test has its result without it.
+// end stores the trace. A failure does not affect the test's result.
 func (c *Caller) end(t *trace, r Report) {
 	t.row.EndedAt, t.row.Cause = c.Clock.Now().UTC(), store.CauseRefused
 	if r.Outcome() == trunk.Answered {

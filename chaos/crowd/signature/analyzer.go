@@ -18,7 +18,7 @@ type Analyzer struct {
 	reverse [Period / 2]uint8
 }
 
-// NewAnalyzer makes one.
+// NewAnalyzer returns an Analyzer.
 func NewAnalyzer() *Analyzer {
 	a := &Analyzer{}
 	for b := range a.linear {
@@ -43,12 +43,12 @@ func turn(part, of int) complex64 {
 	return complex64(cmplx.Rect(1, -2*math.Pi*float64(part)/float64(of)))
 }
 
-// Chord is what an Analyzer found: the phasor of each tone of the grid. Its magnitude is
-// the amplitude; its phase stays the same for as long as the tone does.
-type Chord [highest + 1]complex64
+// Spectrum is an Analyzer's result: the phasor of each grid tone. Its magnitude is the amplitude, and its phase is constant while the tone
+// lasts.
+type Spectrum [highest + 1]complex64
 
 // Power is the square of a tone's amplitude.
-func (c *Chord) Power(tone uint8) float32 {
+func (c *Spectrum) Power(tone uint8) float32 {
 	v := c[tone]
 	return real(v)*real(v) + imag(v)*imag(v)
 }
@@ -61,12 +61,12 @@ const (
 )
 
 // Tones are those that are in what was heard.
-func (c *Chord) Tones() Set { return c.tones(1) }
+func (c *Spectrum) Tones() Set { return c.tones(1) }
 
 // TonesOfChannel is Tones for a listener of a language channel.
-func (c *Chord) TonesOfChannel() Set { return c.tones(softFloor) }
+func (c *Spectrum) TonesOfChannel() Set { return c.tones(softFloor) }
 
-func (c *Chord) tones(scale float32) (s Set) {
+func (c *Spectrum) tones(scale float32) (s Set) {
 	var power [highest + 1]float32
 	loudest := float32(0)
 	for tone := lowest; tone <= highest; tone++ {
@@ -83,7 +83,7 @@ func (c *Chord) tones(scale float32) (s Set) {
 }
 
 // Hear finds the tones in the last 128 ms of an ear, which is [Ear.Full].
-func (a *Analyzer) Hear(e *Ear, c *Chord) {
+func (a *Analyzer) Hear(e *Ear, c *Spectrum) {
 	a.fold(e)
 	a.transform()
 	for k := lowest; k <= highest; k++ {

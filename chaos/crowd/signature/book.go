@@ -5,8 +5,8 @@ import (
 	"slices"
 )
 
-// Book knows which caller has which signature.
-type Book struct {
+// Registry maps callers to their signatures.
+type Registry struct {
 	random *rand.Rand
 	taken  map[Pair]bool
 	owners map[int]owner
@@ -18,23 +18,21 @@ type owner struct {
 	room string
 }
 
-// NewBook makes an empty one. Books with one seed give the same signatures to the same
-// callers.
-func NewBook(seed uint64) *Book {
-	return &Book{random: rand.New(rand.NewPCG(seed, 0)), taken: map[Pair]bool{}, owners: map[int]owner{}}
+// NewRegistry returns an empty registry. The same seed assigns the same signatures to the same callers.
+func NewRegistry(seed uint64) *Registry {
+	return &Registry{random: rand.New(rand.NewPCG(seed, 0)), taken: map[Pair]bool{}, owners: map[int]owner{}}
 }
 
 // Everywhere is the room of a sound that may be heard in any room. Two callers with one of its tones each would sound like it.
 const Everywhere = "everywhere"
 
-// tries is how many signatures are looked at for the best one.
+// tries is the number of candidates for each signature.
 const tries = 64
 
-// Give gives a caller of a room a signature that nobody else has: one whose tones are not
-// in the room yet, nor beside them, if there is any among some. A book has 13,000; false
-// says that nearly all are taken.
-func (b *Book) Give(caller int, room string) (Pair, bool) {
-	var near [highest + 3]int // how much a tone is in the way of others
+// Assign gives a caller a unique signature, preferring tones that are neither used in its room nor adjacent to such. It returns false if
+// nearly all 13,000 are taken.
+func (b *Registry) Assign(caller int, room string) (Pair, bool) {
+	var near [highest + 3]int // each tone's interference with others
 	for _, o := range b.owners {
 		if o.room != room && o.room != Everywhere {
 			continue
@@ -67,11 +65,11 @@ func (b *Book) Give(caller int, room string) (Pair, bool) {
 	return best, true
 }
 
-// apart is how many places of the grid are between the tones of a pair at the least: of
-// two that are 125 Hz apart and near 2 kHz, Conclave's voice detection hears no pitch.
+// apart is the minimum grid distance between a pair's tones. Conclave's voice detection finds no pitch in two tones 125 Hz apart near 2
+// kHz.
 const apart = 10
 
-func (b *Book) tone() uint8 {
+func (b *Registry) tone() uint8 {
 	for {
 		if tone := lowest + b.random.IntN(highest-lowest+1); usable(tone) {
 			return uint8(tone)
@@ -79,8 +77,8 @@ func (b *Book) tone() uint8 {
 	}
 }
 
-// TakeBack lets a signature be given to others.
-func (b *Book) TakeBack(caller int) {
+// Release frees a caller's signature.
+func (b *Registry) Release(caller int) {
 	o, found := b.owners[caller]
 	if !found {
 		return
@@ -92,19 +90,17 @@ func (b *Book) TakeBack(caller int) {
 	}
 }
 
-// suspect is a caller who may be where its tones are heard.
+// suspect is a caller who may be the source of unexpected tones.
 type suspect struct {
 	caller int
 	owner
 }
 
-// Whose says whose the tones are that a listener in a room hears and that are of nobody in
-// it. present are all that it hears, for a stranger may share a tone with somebody who is
-// in the room. A 0 stands for tones of which it cannot be said.
-func (b *Book) Whose(strange, present Set, room string) (callers []int) {
+// Identify returns the callers whose tones are heard in a room but belong to none of its members. present is all tones heard, because an
+// outsider may share one with a member. A 0 stands for unidentified tones.
+func (b *Registry) Identify(strange, present Set, room string) (callers []int) {
 	whole, half := b.suspects(strange, present, room)
-	// Where many are strange, some of their tones make pairs by chance. But it is mostly
-	// a whole room that is heard: who has company is believed.
+	// Many unexpected tones form some pairs by chance. But usually a whole room leaks, so suspects who share a room are accepted.
 	company := map[string]int{}
 	for _, s := range whole {
 		company[s.room]++
@@ -130,15 +126,14 @@ func (b *Book) Whose(strange, present Set, room string) (callers []int) {
 	return slices.Compact(callers)
 }
 
-// inRoom says whether somebody in a room has a tone. Alone it is no stranger's: who is heard
-// twice, as by an echo, may lose one of its tones where the two cancel.
-func (b *Book) inRoom(tone uint8, room string) bool {
+// inRoom reports whether a member of a room has a tone. Alone, such a tone proves no leak, because an echo may cancel the member's other
+// tone.
+func (b *Registry) inRoom(tone uint8, room string) bool {
 	return slices.ContainsFunc(b.byTone[tone], func(caller int) bool { return b.owners[caller].room == room })
 }
 
-// suspects are the callers of other rooms whose tones are both strange, and those of whom
-// one is, and the other is present.
-func (b *Book) suspects(strange, present Set, room string) (whole, half []suspect) {
+// suspects returns the callers of other rooms with two unexpected tones, and those with one whose other tone is present.
+func (b *Registry) suspects(strange, present Set, room string) (whole, half []suspect) {
 	for tone := range strange.All {
 		for _, caller := range b.byTone[tone] {
 			o := b.owners[caller]
@@ -156,7 +151,7 @@ func (b *Book) suspects(strange, present Set, room string) (whole, half []suspec
 	return whole, half
 }
 
-// likeliest is the one suspect with a tone who has most company; 0: there is not one.
+// likeliest returns the suspect with a tone whose room has the most callers found, or 0 if there is no single one.
 func likeliest(half []suspect, tone uint8, found map[string]int) (caller int) {
 	most := -1
 	for _, s := range half {

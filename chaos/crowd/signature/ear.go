@@ -8,9 +8,7 @@ const Kept = window * time.Second / Rate
 // window is the number of samples that are looked at at once: two periods.
 const window = 2 * Period
 
-// Ear keeps the last 128 ms that a listener was sent, by their timestamps. Of a packet
-// that was lost there is still the sound of two periods before, which is what it would
-// have had.
+// Ear buffers a listener's last 128 ms by timestamp. A lost packet leaves the audio of two periods earlier, which is identical.
 type Ear struct {
 	last  [window]byte
 	until uint32 // the timestamp after the latest sample
@@ -35,5 +33,5 @@ func (e *Ear) Take(timestamp uint32, payload []byte) {
 // Restart forgets what was heard.
 func (e *Ear) Restart() { e.taken = 0 }
 
-// Full says whether an ear has heard enough for an [Analyzer].
+// Full reports whether there is enough audio for an [Analyzer].
 func (e *Ear) Full() bool { return e.taken == window }

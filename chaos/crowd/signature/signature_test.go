@@ -40,10 +40,10 @@ func conference(random *rand.Rand, voices []voice, frame int) []byte {
 func TestWhoIsInAMix(t *testing.T) {
 	random := rand.New(rand.NewPCG(7, 7))
 	for _, speaking := range []int{0, 1, 2, 5, 12, 30} {
-		book, analyzer := NewBook(uint64(speaking)), NewAnalyzer()
+		book, analyzer := NewRegistry(uint64(speaking)), NewAnalyzer()
 		var pairs []Pair
 		for id := range 30 {
-			p, _ := book.Give(id+1, "room")
+			p, _ := book.Assign(id+1, "room")
 			pairs = append(pairs, p)
 		}
 		var voices []voice
@@ -51,7 +51,7 @@ func TestWhoIsInAMix(t *testing.T) {
 			voices = append(voices, voice{p, random.IntN(Period), math.Pow(10, 3*(2*random.Float64()-1)/20)})
 		}
 		var ear Ear
-		var chord Chord
+		var chord Spectrum
 		var strangers Strangers
 		first := random.Uint32()
 		for n := range 200 {
@@ -86,7 +86,7 @@ func TestAnalyzerMeasures(t *testing.T) {
 	want := math.Pow(10, level/20)
 	for _, p := range []Pair{{lowest, highest}, {41, 64}, {100, 128}} {
 		var ear Ear
-		var chord, before Chord
+		var chord, before Spectrum
 		for n := range 50 {
 			ear.Take(uint32(1<<32-20*packet+n*packet), conference(rand.New(rand.NewPCG(1, 1)), []voice{{p, 0, 2}}, n)) // over the end of the timestamps
 			if !ear.Full() {
@@ -108,12 +108,12 @@ func TestAnalyzerMeasures(t *testing.T) {
 }
 
 // members are rooms of callers with signatures, in a book.
-func members(rooms, size int) (*Book, [][]int) {
-	book, list := NewBook(3), make([][]int, rooms)
+func members(rooms, size int) (*Registry, [][]int) {
+	book, list := NewRegistry(3), make([][]int, rooms)
 	for r := range list {
 		for range size {
 			id := len(book.owners) + 1
-			if _, ok := book.Give(id, string(rune('A'+r))); ok {
+			if _, ok := book.Assign(id, string(rune('A'+r))); ok {
 				list[r] = append(list[r], id)
 			}
 		}
@@ -121,7 +121,7 @@ func members(rooms, size int) (*Book, [][]int) {
 	return book, list
 }
 
-func (b *Book) tones(callers ...int) (s Set) {
+func (b *Registry) tones(callers ...int) (s Set) {
 	for _, c := range callers {
 		s.AddPair(b.owners[c].pair)
 	}
@@ -144,7 +144,7 @@ func TestSignaturesAreUnique(t *testing.T) {
 		}
 	}
 	for c := range 3000 {
-		book.TakeBack(c + 1)
+		book.Release(c + 1)
 	}
 	if len(book.taken) != 0 || len(book.owners) != 0 || slices.ContainsFunc(book.byTone[:], func(l []int) bool { return len(l) > 0 }) {
 		t.Error("what was taken back is not free")
@@ -152,18 +152,16 @@ func TestSignaturesAreUnique(t *testing.T) {
 }
 
 func TestNoCallerHasAToneOfTheMusic(t *testing.T) {
-	book := NewBook(406)
-	music, _ := book.Give(-2, Everywhere)
+	book := NewRegistry(406)
+	music, _ := book.Assign(-2, Everywhere)
 	for id := 1; id <= 1000; id++ {
-		if p, _ := book.Give(id, string(rune('A'+id/5))); p.shares(music) {
+		if p, _ := book.Assign(id, string(rune('A'+id/5))); p.shares(music) {
 			t.Fatalf("caller %d has %v, and the music %v", id, p, music)
 		}
 	}
 }
 
-// Of 2,400 callers in rooms of eight, one who is heard in another room is named, and so
-// are all of a room that is heard in another one. Seldom is one taken for somebody else, or
-// not noticed.
+// Among 2,400 callers in rooms of eight, a caller or a whole room that leaks into another room is identified, with few errors or misses.
 func TestWhoseTones(t *testing.T) {
 	book, rooms := members(300, 8)
 	for _, strangers := range []int{1, 2, 7} {
@@ -171,7 +169,7 @@ func TestWhoseTones(t *testing.T) {
 		for r := range rooms {
 			home, away := rooms[r], rooms[(r+1)%len(rooms)][:strangers]
 			present := book.tones(append(slices.Clone(home), away...)...)
-			got := book.Whose(present.Without(book.tones(home...)), present, string(rune('A'+r)))
+			got := book.Identify(present.Without(book.tones(home...)), present, string(rune('A'+r)))
 			for _, c := range got {
 				switch {
 				case c == 0:
@@ -200,16 +198,16 @@ func TestHalfAMemberIsNoStranger(t *testing.T) {
 	book, rooms := members(300, 8)
 	var tone Set
 	tone.Add(book.owners[rooms[0][0]].pair.Low)
-	if got := book.Whose(tone, book.tones(rooms[0][1:]...), "A"); len(got) > 0 {
+	if got := book.Identify(tone, book.tones(rooms[0][1:]...), "A"); len(got) > 0 {
 		t.Errorf("it is taken for %v", got)
 	}
-	if got := book.Whose(tone, book.tones(rooms[1]...), "B"); len(got) != 1 {
+	if got := book.Identify(tone, book.tones(rooms[1]...), "B"); len(got) != 1 {
 		t.Errorf("in another room it is taken for %v", got)
 	}
 }
 
 func BenchmarkHear(b *testing.B) {
-	analyzer, chord := NewAnalyzer(), &Chord{}
+	analyzer, chord := NewAnalyzer(), &Spectrum{}
 	var ear Ear
 	for n := range 7 {
 		ear.Take(uint32(n*packet), Pair{25, 100}.Loop()[:packet])

@@ -1,8 +1,7 @@
 package signature
 
-// Strangers watches tones that are of nobody who should be heard. What lasts, with one
-// phase, is somebody's signature; speech, music and clicks are not. The zero value is
-// ready.
+// Strangers tracks unexpected tones. One that persists with a constant phase is part of a signature, unlike speech, music and clicks. The
+// zero value is ready.
 type Strangers struct {
 	watched []watched
 }
@@ -13,12 +12,11 @@ type watched struct {
 	times  int
 }
 
-// Lasting is how many times in a row a tone is there that is a stranger's.
+// Lasting is the number of consecutive detections that confirm an unexpected tone.
 const Lasting = 3
 
-// Watch takes the tones of one moment that nobody explains, and gives those that have been
-// there for some time.
-func (s *Strangers) Watch(c *Chord, strange Set) (certain Set) {
+// Watch takes the current unexpected tones, and returns those that have persisted.
+func (s *Strangers) Watch(c *Spectrum, strange Set) (certain Set) {
 	if len(s.watched) == 0 && strange == (Set{}) {
 		return certain
 	}
@@ -39,7 +37,7 @@ func (s *Strangers) Watch(c *Chord, strange Set) (certain Set) {
 	return certain
 }
 
-// alike says whether two phasors are less than a quarter of the greater one apart.
+// alike reports whether two phasors are less than a quarter of the greater one apart.
 func alike(a, b complex64) bool {
 	square := func(v complex64) float32 { return real(v)*real(v) + imag(v)*imag(v) }
 	return square(a-b) < max(square(a), square(b))/16

@@ -9,32 +9,32 @@ const (
 	Period = 512
 	step   = float64(Rate) / Period // Hz from one tone of the grid to the next
 
-	lowest, highest = 20, 216 // of the grid: 312 to 3,375 Hz, what a telephone passes
-	// Of the keys' tones the low ones, 697 to 941 Hz, are left out with what is near them.
+	lowest, highest = 20, 216 // grid indexes: the voice band, 312 to 3,375 Hz
+	// The low DTMF frequencies, 697 to 941 Hz, and their neighbours are excluded.
 	keysFrom, keysTo = 42, 63
 )
 
-// usable says whether signatures use a tone of the grid.
+// usable reports whether signatures use a tone of the grid.
 func usable(tone int) bool {
 	return tone >= lowest && tone <= highest && (tone < keysFrom || tone > keysTo)
 }
 
-// Set is a set of tones, by their places in the grid.
+// Set is a set of tones, by grid index.
 type Set [4]uint64
 
-// Add puts a tone in.
+// Add adds a tone.
 func (s *Set) Add(tone uint8) { s[tone>>6] |= 1 << (tone & 63) }
 
-// Has says whether a tone is in.
+// Has reports whether s contains a tone.
 func (s Set) Has(tone uint8) bool { return s[tone>>6]>>(tone&63)&1 != 0 }
 
-// AddPair puts both tones of a signature in.
+// AddPair adds both tones of a signature.
 func (s *Set) AddPair(p Pair) { s.Add(p.Low); s.Add(p.High) }
 
-// HasPair says whether both are in.
+// HasPair reports whether s contains both tones.
 func (s Set) HasPair(p Pair) bool { return s.Has(p.Low) && s.Has(p.High) }
 
-// Without is s less the tones of other.
+// Without returns s minus other.
 func (s Set) Without(other Set) Set {
 	for i, word := range other {
 		s[i] &^= word
@@ -42,7 +42,7 @@ func (s Set) Without(other Set) Set {
 	return s
 }
 
-// With is s and the tones of other.
+// With returns the union of s and other.
 func (s Set) With(other Set) Set {
 	for i, word := range other {
 		s[i] |= word
@@ -50,7 +50,7 @@ func (s Set) With(other Set) Set {
 	return s
 }
 
-// Len is how many tones are in.
+// Len returns the number of tones.
 func (s Set) Len() (n int) {
 	for _, word := range s {
 		n += bits.OnesCount64(word)

@@ -86,7 +86,7 @@ func (o *adHocOffice) liveCall(direction, to string) v1.LiveCall {
 func (o *adHocOffice) addColleagues(account, call string) {
 	o.Helper()
 	for _, number := range []string{bobsNumber, carolsNumber} {
-		order(o.T, o.ctx, o.node, "/accounts/"+account+"/calls", "", `{"to":{"number":"+`+number+`"},"join":"`+call+`"}`)
+		mustPost(o.T, o.ctx, o.node, "/accounts/"+account+"/calls", "", `{"to":{"number":"+`+number+`"},"join":"`+call+`"}`)
 	}
 	o.hearOneAnother(0, 1, 2, 3)
 }
@@ -188,10 +188,10 @@ func TestAdHocConferenceIsBilledThroughAFailover(t *testing.T) {
 	o.addAccount("sales", "Acme", "Standard", "10.00")
 	o.addAccount("empty", "Acme", "Standard", "0.00")
 	call := o.peterCallsAlice(o.node)
-	if status, answer := ask(t, ctx, c.nodes["a2"], "/calls/"+call+"/conference", "", `{"owner":"empty"}`); status != http.StatusPaymentRequired {
+	if status, answer := postAPI(t, ctx, c.nodes["a2"], "/calls/"+call+"/conference", "", `{"owner":"empty"}`); status != http.StatusPaymentRequired {
 		t.Errorf("an owner without funds, at another node: %d %s", status, answer)
 	}
-	order(t, ctx, c.nodes["a2"], "/calls/"+call+"/conference", "", `{"owner":"sales"}`)
+	mustPost(t, ctx, c.nodes["a2"], "/calls/"+call+"/conference", "", `{"owner":"sales"}`)
 	o.listed(2, 0)
 	o.addColleagues("sales", call)
 	must(t, o.alice.Hangup(ctx))
@@ -247,7 +247,7 @@ func TestAdHocConferenceOfARecordedCall(t *testing.T) {
 	ctx := within(t, 2*time.Minute)
 	o := newAdHocOffice(t, ctx, startRun(t, ctx, "--country", "DE"))
 	call := o.peterCallsAlice(o.node)
-	order(t, ctx, o.node, "/calls/"+call+"/record", "", `{"on":true}`)
+	mustPost(t, ctx, o.node, "/calls/"+call+"/record", "", `{"on":true}`)
 	o.run("calls", "conference", call, "--name", "Order 4711")
 	await(t, ctx, "the call's recording has ended, and the conference's runs", func() (list []v1.Recording, _ bool) {
 		must(t, o.node.Read(ctx, &list, "recordings", "list"))
@@ -289,7 +289,7 @@ func TestAdHocConferenceIsBilledWithoutTheDatabase(t *testing.T) {
 
 func (o *adHocOffice) refused(call, body string, status int, why string) {
 	o.Helper()
-	if got, answer := ask(o.T, o.ctx, o.node, "/calls/"+call+"/conference", "", body); got != status || !strings.Contains(answer, why) {
+	if got, answer := postAPI(o.T, o.ctx, o.node, "/calls/"+call+"/conference", "", body); got != status || !strings.Contains(answer, why) {
 		o.Errorf("%s: %d %s; want %d and %q", body, got, answer, status, why)
 	}
 }
@@ -347,7 +347,7 @@ func TestAdHocConferenceOptions(t *testing.T) {
 		t.Errorf("an account's list has another's conference: %+v, %v", page, err)
 	}
 	o.addColleagues("alice", call)
-	order(t, ctx, o.node, "/calls/"+call+"/hold", "", `{"on":true}`)
+	mustPost(t, ctx, o.node, "/calls/"+call+"/hold", "", `{"on":true}`)
 	must(t, o.alice.Hears(ctx, tone.Caller(music), 500*time.Millisecond))
 	must(t, o.alice.Hangup(ctx))
 	for _, nth := range []int{welcome, join, leave} {
@@ -388,7 +388,7 @@ func TestAdHocConferenceWaitsForARingingCall(t *testing.T) {
 	addUser(t, ctx, o.node, "dave", "bob")
 	dave := deskPhone(t, ctx, 4, "dave", o.node.SIP(), baresip.Options{})
 	addAndLeave := func() {
-		order(t, ctx, o.node, "/accounts/alice/calls", "", `{"to":{"user":"dave"},"join":"`+o.peterCallsAlice(o.node)+`"}`)
+		mustPost(t, ctx, o.node, "/accounts/alice/calls", "", `{"to":{"user":"dave"},"join":"`+o.peterCallsAlice(o.node)+`"}`)
 		if call, err := dave.Await(ctx, baresip.Incoming); err != nil || !strings.HasPrefix(call.Peer, "sip:alice@") {
 			t.Fatalf("Dave is shown %q, %v", call.Peer, err)
 		}
@@ -434,12 +434,12 @@ func TestAdHocConferenceBeginsWithItsFirstInvitee(t *testing.T) {
 	talk(t, ctx, o.alice, 1, o.bob, 2)
 	call := o.liveCall("in", "bob").ID
 	for _, to := range []string{`{"number":"+33123456789"}`, `{"user":"nobody"}`} {
-		if status, answer := ask(t, ctx, o.node, "/accounts/alice/calls", "", `{"to":`+to+`,"join":"`+call+`"}`); status < 400 {
+		if status, answer := postAPI(t, ctx, o.node, "/accounts/alice/calls", "", `{"to":`+to+`,"join":"`+call+`"}`); status < 400 {
 			t.Errorf("%s: %d %s", to, status, answer)
 		}
 	}
-	order(t, ctx, o.node, "/calls/"+call+"/conference", "", `{"name":"The refusals have opened none"}`)
-	order(t, ctx, o.node, "/accounts/alice/calls", "", `{"to":{"user":"carol"},"join":"`+call+`"}`)
+	mustPost(t, ctx, o.node, "/calls/"+call+"/conference", "", `{"name":"The refusals have opened none"}`)
+	mustPost(t, ctx, o.node, "/accounts/alice/calls", "", `{"to":{"user":"carol"},"join":"`+call+`"}`)
 	o.hearOneAnother(1, 2, 3)
 	if owner := o.accounts[o.listed(3, 0).AccountID]; owner != "alice" {
 		t.Errorf("the owner is %s", owner)
@@ -454,11 +454,11 @@ func TestTransferEndsACommandedHold(t *testing.T) {
 	o := newAdHocOffice(t, ctx, startRun(t, ctx, "--country", "DE"))
 	o.peterCallsAlice(o.node)
 	call := o.liveCall("in", alicesNumber).ID
-	order(t, ctx, o.node, "/calls/"+call+"/hold", "", `{"on":true}`)
-	order(t, ctx, o.node, "/calls/"+call+"/transfer", "", `{"user":"carol"}`)
+	mustPost(t, ctx, o.node, "/calls/"+call+"/hold", "", `{"on":true}`)
+	mustPost(t, ctx, o.node, "/calls/"+call+"/transfer", "", `{"user":"carol"}`)
 	talk(t, ctx, o.peter, 0, o.carol, 3)
-	order(t, ctx, o.node, "/calls/"+call+"/hold", "", `{"on":true}`)
-	order(t, ctx, o.node, "/calls/"+call+"/transfer", "", `{"number":"+`+bobsNumber+`"}`)
+	mustPost(t, ctx, o.node, "/calls/"+call+"/hold", "", `{"on":true}`)
+	mustPost(t, ctx, o.node, "/calls/"+call+"/transfer", "", `{"number":"+`+bobsNumber+`"}`)
 	talk(t, ctx, o.peter, 0, o.bob, 2)
 }
 

@@ -19,7 +19,7 @@ import (
 	"github.com/conclave-voice/conclave/testenv/tone"
 )
 
-// outside is a telephone at a carrier of its own, which an account may call at 0.05 a minute.
+// outside starts a phone behind its own carrier, which an account may call at 0.05 a minute.
 func outside(t *testing.T, ctx context.Context, n *node.Node, account, number string, nth int, answers bool) *baresip.Phone {
 	t.Helper()
 	p := baresip.Start(t, baresip.Options{Name: "+" + number, Tone: tone.Caller(nth), Answers: answers})
@@ -35,49 +35,49 @@ func routeTo(t *testing.T, ctx context.Context, n *node.Node, account, number, c
 	command(t, ctx, n, "tariffs", "set-rate", "Standard", "0.05", "--service", "outgoing", "--first", "60", "--next", "60")
 }
 
-// talk waits until two telephones hear one another's tones.
+// talk waits until two phones hear one another's tones.
 func talk(t *testing.T, ctx context.Context, a *baresip.Phone, nthA int, b *baresip.Phone, nthB int) {
 	t.Helper()
 	must(t, a.Hears(ctx, tone.Caller(nthB), 500*time.Millisecond))
 	must(t, b.Hears(ctx, tone.Caller(nthA), 500*time.Millisecond))
 }
 
-// A program asks for keys, tries a number that the account may not call, connects the caller with another, and says the last word.
+// An application collects digits, tries a forbidden number, connects the caller to another, and plays a final prompt.
 func TestProgramAsksAndConnects(t *testing.T) {
 	t.Parallel()
 	ctx := within(t, 2*time.Minute)
-	n := startRun(t, ctx, forPrograms(t)...)
+	n := startRun(t, ctx, localAppFlags(t)...)
 	p := startProgram(t, ctx, map[string]string{
 		"/":        `[{"verb":"tag","data":{"order":42}},{"verb":"gather","play":{"url":"/tone/5","loop":"forever"},"finishOnKey":"#","actionHook":"/chosen"}]`,
 		"/chosen":  `[{"verb":"dial","target":[{"type":"phone","number":"+12025550123"}],"actionHook":"/refused"}]`,
 		"/refused": `[{"verb":"dial","target":[{"type":"phone","number":"+49 89 1234567"}],"actionHook":"/talked"}]`,
 		"/talked":  `[{"verb":"play","url":"/tone/6"},{"verb":"hangup"}]`,
 	})
-	lead(t, ctx, n, "conf1234", "4930111", "--url", p.http("/"), "--status-url", p.http("/status"), "--set", "team=sales")
+	routeToApp(t, ctx, n, "conf1234", "4930111", "--url", p.http("/"), "--status-url", p.http("/status"), "--set", "team=sales")
 	ann, bob := phone(t, 0, baresip.Options{}), outside(t, ctx, n, "conf1234", "49891234567", 1, true)
 	command(t, ctx, n, "accounts", "edit", "conf1234", "--calls-to", "49")
 
 	must(t, ann.Call(ctx, "4930111", n.SIP()))
-	p.told("/", "from", ann.Name(), "to", "4930111", "direction", "inbound", "env_vars", "team:sales")
+	p.awaitHook("/", "from", ann.Name(), "to", "4930111", "direction", "inbound", "env_vars", "team:sales")
 	must(t, ann.Hears(ctx, tone.Caller(5), 500*time.Millisecond))
 	must(t, ann.SendDigits(ctx, "47#"))
-	p.told("/chosen", "digits", "47", "reason", "dtmfDetected", "customerData", "order:42")
-	p.told("/refused", "dial_call_status", "failed", "dial_sip_status", "403")
-	p.told("/status", "error", "+12025550123")
+	p.awaitHook("/chosen", "digits", "47", "reason", "dtmfDetected", "customerData", "order:42")
+	p.awaitHook("/refused", "dial_call_status", "failed", "dial_sip_status", "403")
+	p.awaitHook("/status", "error", "+12025550123")
 	talk(t, ctx, ann, 0, bob, 1)
 	must(t, bob.Hangup(ctx))
-	p.told("/talked", "dial_call_status", "completed")
+	p.awaitHook("/talked", "dial_call_status", "completed")
 	must(t, ann.Hears(ctx, tone.Caller(6), 500*time.Millisecond))
 	closedByNode(t, ctx, ann)
-	p.told("/status", "call_status", "completed", "direction", "inbound", "call_termination_by", "jambonz")
+	p.awaitHook("/status", "call_status", "completed", "direction", "inbound", "call_termination_by", "jambonz")
 	paid(t, ctx, n, map[string]string{"4930111": "0.02 program", "49891234567": "0.05 hangup"})
 }
 
-// A program that makes a mistake is told which. Its caller gets the fallback or, if there is none, a word.
-func TestMistakesOfPrograms(t *testing.T) {
+// An application is notified of its errors. Its caller gets the fallback, or else an announcement.
+func TestMistakesOfApplications(t *testing.T) {
 	t.Parallel()
 	ctx := within(t, 2*time.Minute)
-	n, w := startRun(t, ctx, forPrograms(t)...), loadWords(t)
+	n, w := startRun(t, ctx, localAppFlags(t)...), loadWords(t)
 	p := startProgram(t, ctx, map[string]string{"/wrong": `[{"verb":"answer"},{"verb":"sing"}]`, "/many": "[" + strings.Repeat(`{"verb":"answer"},`, 100) + `{"verb":"answer"}]`,
 		"/none": `[]`, "/fails": "fail", "/hangs": "hang", "/circles": `[{"verb":"redirect","actionHook":"/circles"}]`, "/spare": `[{"verb":"play","url":"/tone/5"}]`})
 	script := filepath.Join(t.TempDir(), "spare.yaml")
@@ -85,7 +85,7 @@ func TestMistakesOfPrograms(t *testing.T) {
 	cases := []struct {
 		number, error string
 		flags         []string
-		hears         int // 0: the word
+		hears         int // 0: the announcement
 		phone         *baresip.Phone
 	}{
 		{number: "4930001", error: `verb 2: unknown verb "sing"`, flags: []string{"--url", p.http("/wrong")}},
@@ -96,26 +96,26 @@ func TestMistakesOfPrograms(t *testing.T) {
 		{number: "4930006", error: "is in a loop", flags: []string{"--url", p.http("/circles")}},
 	}
 	for i, c := range cases {
-		lead(t, ctx, n, "conf1234", c.number, append(c.flags, "--status-url", p.http("/status"))...)
+		routeToApp(t, ctx, n, "conf1234", c.number, append(c.flags, "--status-url", p.http("/status"))...)
 		cases[i].phone = silent(t, c.number)
 		must(t, cases[i].phone.Dial(ctx, c.number, n.SIP()))
 	}
 	for _, c := range cases {
-		p.told("/status", "to", c.number, "error", c.error)
+		p.awaitHook("/status", "to", c.number, "error", c.error)
 		closedByNode(t, ctx, c.phone)
 		heard, err := c.phone.Heard()
 		must(t, err)
 		if w.heard(c.phone, c.hears == 0, prompt.ServiceError); c.hears != 0 && !has(heard, c.hears) {
 			t.Errorf("after %q the caller has not heard the fallback", c.error)
 		}
-		if _, steps := trace(t, ctx, n, c.number); !tells(steps, c.error) {
+		if _, steps := trace(t, ctx, n, c.number); !traceContains(steps, c.error) {
 			t.Errorf("the trace does not say %q: %+v", c.error, steps)
 		}
 	}
 	paid(t, ctx, n, map[string]string{"4930001": "0.00", "4930002": "0.00", "4930003": "0.00", "4930004": "0.02", "4930005": "0.02", "4930006": "0.00"})
 }
 
-// A node does not ask programs in its own network unless its operator says so.
+// A node contacts applications in its own network only if the operator allows it.
 func TestProgramsPassTheGuard(t *testing.T) {
 	t.Parallel()
 	ctx := within(t, time.Minute)
@@ -126,23 +126,23 @@ func TestProgramsPassTheGuard(t *testing.T) {
 	byName := strings.Replace(p.http("/"), "http://127.0.0.1", "https://localhost", 1)
 	script := filepath.Join(t.TempDir(), "inward.yaml")
 	must(t, os.WriteFile(script, []byte(`hooks: {/: [{verb: play, url: "`+byName+`"}, {verb: listen, url: "`+byName+`audio"}, {verb: redirect, actionHook: "`+byName+`"}]}`), 0o600))
-	lead(t, ctx, n, "conf1234", "4930111", "--script", script)
+	routeToApp(t, ctx, n, "conf1234", "4930111", "--script", script)
 	sipp.Call(t, ctx, sipp.Caller{Target: n.SIP(), Number: "4930111", End: sipp.AwaitBye})
 	if call, steps := trace(t, ctx, n, "5550199"); call.Cause != "program-failed" || strings.Count(fmt.Sprint(steps), "webhook-private") != 3 {
 		t.Errorf("a file, a stream and a hook were to be refused: %+v", steps)
 	}
 }
 
-// The verbs that end a call otherwise, and those that only called persons notice.
+// The other verbs that end a call, and those that only callees notice.
 func TestDeclineReferAndKeys(t *testing.T) {
 	testenv.Long(t)
 	t.Parallel()
 	ctx := within(t, 2*time.Minute)
-	n := startRun(t, ctx, forPrograms(t)...)
+	n := startRun(t, ctx, localAppFlags(t)...)
 	p := startProgram(t, ctx, map[string]string{"/decline": `[{"verb":"sip:decline","status":486}]`,
 		"/refer": `[{"verb":"dtmf","dtmf":"1w2"},{"verb":"sip:refer","referTo":"bob","actionHook":"/referred"}]`})
-	lead(t, ctx, n, "conf1234", "4930111", "--url", p.ws("/decline"))
-	lead(t, ctx, n, "conf1234", "4930222", "--url", p.ws("/refer"))
+	routeToApp(t, ctx, n, "conf1234", "4930111", "--url", p.ws("/decline"))
+	routeToApp(t, ctx, n, "conf1234", "4930222", "--url", p.ws("/refer"))
 	if result := sipp.Call(t, ctx, sipp.Caller{Target: n.SIP(), Number: "4930111", Expect: 486}); result.Successful != 1 {
 		t.Errorf("the call that is declined: %v", result)
 	}
@@ -155,7 +155,7 @@ func TestDeclineReferAndKeys(t *testing.T) {
 			t.Fatalf("the key %s: %+v, %v", key, e, err)
 		}
 	}
-	p.told("/referred", "refer_status", "202", "final_referred_call_status", "200")
+	p.awaitHook("/referred", "refer_status", "202", "final_referred_call_status", "200")
 	must(t, bob.Hears(ctx, tone.Caller(0), 500*time.Millisecond))
 }
 
@@ -163,7 +163,7 @@ func TestDeclineReferAndKeys(t *testing.T) {
 func TestProgramMakesAConference(t *testing.T) {
 	t.Parallel()
 	ctx := within(t, 2*time.Minute)
-	n := startRun(t, ctx, forPrograms(t)...)
+	n := startRun(t, ctx, localAppFlags(t)...)
 	p := startProgram(t, ctx, map[string]string{
 		"/caller":     `[{"verb":"conference","name":"help","startConferenceOnEnter":false,"waitHook":"/waits","actionHook":"/over"}]`,
 		"/waits":      `[{"verb":"play","url":"/tone/5"}]`,
@@ -173,14 +173,14 @@ func TestProgramMakesAConference(t *testing.T) {
 	var phones []*baresip.Phone
 	for i, part := range []string{"caller", "agent", "supervisor"} {
 		number := "493011" + string(rune('0'+i))
-		lead(t, ctx, n, "conf1234", number, "--url", p.ws("/"+part))
+		routeToApp(t, ctx, n, "conf1234", number, "--url", p.ws("/"+part))
 		phones = append(phones, phone(t, i, baresip.Options{}))
 		if must(t, phones[i].Call(ctx, number, n.SIP())); i == 0 {
 			must(t, phones[0].Hears(ctx, tone.Caller(5), 500*time.Millisecond))
 		}
 	}
 	caller, agent, supervisor := phones[0], phones[1], p.call("/supervisor", phones[2].Name())
-	p.told("/news", "event", "join", "members", "3")
+	p.awaitHook("/news", "event", "join", "members", "3")
 	hearsExactly(t, ctx, phones[2], 3, 0, 1)
 	hearsExactly(t, ctx, caller, 6, 1)
 	p.command(supervisor, "conf:participant-action", `{"action":"coach","tag":"agent"}`)
@@ -197,13 +197,13 @@ func TestProgramMakesAConference(t *testing.T) {
 	paid(t, ctx, n, map[string]string{"4930110": "0.02", "4930111": "0.02 hangup", "4930112": "0.02"})
 }
 
-// A program that floods its WebSocket with wrong messages loses it, and causes few events. Its verbs go on.
+// An application that floods its WebSocket with invalid messages loses it, and causes few events. Its verbs continue.
 func TestFloodOfWrongMessages(t *testing.T) {
 	t.Parallel()
 	ctx := within(t, 2*time.Minute)
-	n := startRun(t, ctx, forPrograms(t)...)
+	n := startRun(t, ctx, localAppFlags(t)...)
 	p := startProgram(t, ctx, map[string]string{"/": `[{"verb":"play","url":"/tone/5","loop":"forever"}]`})
-	lead(t, ctx, n, "conf1234", "4930111", "--url", p.ws("/"))
+	routeToApp(t, ctx, n, "conf1234", "4930111", "--url", p.ws("/"))
 	api, err := client.New(n.API(), n.Token())
 	must(t, err)
 	ann, reported := silent(t, "ann"), 0
@@ -219,7 +219,7 @@ func TestFloodOfWrongMessages(t *testing.T) {
 		case strings.Contains(text, "application.error"):
 			reported++
 		case strings.Contains(text, "call.ended"):
-			if _, steps := trace(t, ctx, n, "ann"); reported != 50 || !tells(steps, "closed after more than 100 invalid messages") {
+			if _, steps := trace(t, ctx, n, "ann"); reported != 50 || !traceContains(steps, "closed after more than 100 invalid messages") {
 				t.Errorf("%d events; the trace: %+v", reported, steps)
 			}
 			return

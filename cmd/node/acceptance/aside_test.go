@@ -66,7 +66,7 @@ func TestTalkInPrivate(t *testing.T) {
 		return len(state.Participants), len(state.Participants) == 3
 	})
 	command(t, ctx, c.nodes["b1"], "recordings", "start", "Weekly")
-	loadWords(t).hears(ctx, guest, prompt.RecordingStarted) // what concerns all is told to them, too
+	loadWords(t).hears(ctx, guest, prompt.RecordingStarted) // they also hear announcements to the whole room
 	talk()
 	together()
 }

@@ -14,14 +14,14 @@ import (
 	"github.com/conclave-voice/conclave/testenv/freeradius"
 )
 
-// charged is what a usage record says of money.
+// charged has a usage record's billing fields.
 type charged struct {
 	Service, Caller, Amount, Cause string
 	StartedAt, EndedAt             time.Time
 	DurationSeconds                int64
 }
 
-// charges waits until there are so many usage records.
+// charges waits for n usage records.
 func charges(t *testing.T, read func(args ...string) string, n int) (list []charged) {
 	t.Helper()
 	return await(t, t.Context(), "the usage records", func() ([]charged, bool) {
@@ -35,8 +35,7 @@ func charges(t *testing.T, read func(args ...string) string, n int) (list []char
 	})
 }
 
-// An account with a rate for incoming calls pays for a caller's stay, and for the call
-// that it came by from the answer on: two records.
+// An account with a rate for inbound calls gets two records: one for the stay, and one for the call from its answer.
 func TestVoiceCallsAreChargedApart(t *testing.T) {
 	t.Parallel()
 	ctx := within(t, 90*time.Second)
@@ -64,8 +63,7 @@ func TestVoiceCallsAreChargedApart(t *testing.T) {
 	command(t, ctx, n, "billing", "verify")
 }
 
-// A RADIUS server lets one caller in for ten seconds, and another one not; it is told of
-// the stay, which costs nothing here.
+// A RADIUS server admits one caller for ten seconds, and rejects another. It gets accounting for the stay, which is free here.
 func TestRADIUSDecidesWhoStays(t *testing.T) {
 	t.Parallel()
 	ctx := within(t, 2*time.Minute)

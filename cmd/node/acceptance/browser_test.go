@@ -21,7 +21,7 @@ func linkTo(t *testing.T, ctx context.Context, n *node.Node, room string, flags 
 	return strings.TrimSpace(command(t, ctx, n, append([]string{"rooms", "link", room}, flags...)...))
 }
 
-// Somebody joins by the room's page and its code, talks with a telephone, and uses all that the page has.
+// A browser joins by the room's page and code, talks with a phone, and uses all the page's features.
 func TestJoinInABrowser(t *testing.T) {
 	t.Parallel()
 	ctx := within(t, 4*time.Minute)
@@ -68,7 +68,7 @@ func TestJoinInABrowser(t *testing.T) {
 	b.Holds(`document.querySelector('#people li:last-child').innerText.includes('moderator')`)
 	must(t, p.SendDigits(ctx, "##"))
 	b.Shows("The conference has ended.")
-	if _, steps := trace(t, ctx, n, "Ann (browser)"); !tells(steps, "opus, SRTP by DTLS with ICE") || !hasStep(steps, "settle", "ok") {
+	if _, steps := trace(t, ctx, n, "Ann (browser)"); !traceContains(steps, "opus, SRTP by DTLS with ICE") || !hasStep(steps, "settle", "ok") {
 		t.Errorf("the trace: %+v", steps)
 	}
 }
@@ -78,7 +78,7 @@ func frontDoor(t *testing.T, nodes ...string) (address string, cut func()) {
 	return frontdoor.Open(t, nil, nodes...)
 }
 
-// A browser and two telephones with SRTP are at one node. The browser's network changes, and then the node is killed. All are back by
+// A browser and two phones with SRTP are at one node. The browser's network changes, and then the node is killed. All are back by
 // themselves, the browser with its hand still up, and each has one record.
 func TestEncryptedCallersOutliveTheirNode(t *testing.T) {
 	t.Parallel()
@@ -122,7 +122,7 @@ func TestEncryptedCallersOutliveTheirNode(t *testing.T) {
 	c.balanced()
 }
 
-// The way of a browser's audio is lost, as when a NAT forgets it, and its WebSocket is not. It finds another way within the same call.
+// A browser loses its media path, as when a NAT binding expires, but keeps its WebSocket. It finds a new path in the same call.
 func TestBrowserRestartsICE(t *testing.T) {
 	testenv.Long(t)
 	ctx := within(t, 3*time.Minute)

@@ -11,8 +11,8 @@ import (
 	"github.com/conclave-voice/conclave/testenv/tone"
 )
 
-// The node is killed that has called three people: one is in the conference, one hears who calls, one telephone
-// rings. The first stays in, the second is asked again and joins, the third costs nothing.
+// A node is killed after calling three people: one has joined, one hears the invitation, and one's phone rings. The first stays, the
+// second is asked again and joins, and the third costs nothing.
 func TestNodeThatHasCalledPeopleIsKilled(t *testing.T) {
 	t.Parallel()
 	ctx := within(t, 180*time.Second)
@@ -32,7 +32,7 @@ func TestNodeThatHasCalledPeopleIsKilled(t *testing.T) {
 	command(t, ctx, c.nodes[left], "tariffs", "set-rate", "Standard", "0.05", "--service", "outgoing", "--first", "60", "--next", "60")
 
 	told := make(chan error, 1)
-	go func() { // it is told of the first only, and then that the node has gone
+	go func() { // it reports only the first, and then the node's failure
 		_, err := c.nodes[by].Command(ctx, "rooms", "call", "Weekly", "+49891234567", "+49892234567", "+49893234567")
 		told <- err
 	}()

@@ -14,8 +14,8 @@ import (
 	"github.com/conclave-voice/conclave/testenv/tone"
 )
 
-// An operator, a moderator and the room itself call people into a conference. Who presses a key is in; an answering
-// machine, and whoever is busy, is not. The account pays for the calls, and for the stay of who is in.
+// An operator, a moderator and the room itself dial out. A callee who presses a digit joins; an answering machine and a busy callee do
+// not. The account pays for the calls and the joined callees' stays.
 func TestPeopleAreCalledIn(t *testing.T) {
 	t.Parallel()
 	ctx := within(t, 2*time.Minute)
@@ -36,7 +36,7 @@ func TestPeopleAreCalledIn(t *testing.T) {
 	dialIn(t, ctx, n, host, "987654#")
 	joined(t, ctx, n, 1)
 
-	// By the key: a number, then #.
+	// By DTMF: a number, then #.
 	must(t, host.SendDigits(ctx, "#1"))
 	w.hears(ctx, host, prompt.EnterNumber)
 	must(t, host.SendDigits(ctx, "0049891234567#"))
@@ -88,7 +88,7 @@ func TestPeopleAreCalledIn(t *testing.T) {
 	}
 }
 
-// On one machine a test telephone shows what becomes of calls.
+// On a single machine, the test callee demonstrates the outcomes of calls.
 func TestTestTelephone(t *testing.T) {
 	t.Parallel()
 	ctx := within(t, 2*time.Minute)

@@ -50,7 +50,7 @@ func startNode(t *testing.T, ctx context.Context) *node.Node {
 	return n
 }
 
-// phone is a telephone that speaks the nth tone.
+// phone starts a phone that sends the nth tone.
 func phone(t *testing.T, n int, o baresip.Options) *baresip.Phone {
 	t.Helper()
 	o.Name, o.Tone = fmt.Sprint("caller", n), tone.Caller(n)
@@ -249,7 +249,7 @@ func TestWrongCodes(t *testing.T) {
 	}
 }
 
-// What is not an access number is not found.
+// A number that is no access number is not found.
 func TestUnknownNumber(t *testing.T) {
 	ctx := within(t, 60*time.Second)
 	n := startNode(t, ctx)

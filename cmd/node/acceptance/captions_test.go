@@ -254,16 +254,16 @@ func TestSpeechInputAndVoiceMailText(t *testing.T) {
 	t.Parallel()
 	ctx := within(t, 3*time.Minute)
 	server := stt.Start(t)
-	n := startRun(t, ctx, append(flags{"--recognizer", server.WebSocket()}, forPrograms(t)...)...)
+	n := startRun(t, ctx, append(flags{"--recognizer", server.WebSocket()}, localAppFlags(t)...)...)
 	p := startProgram(t, ctx, map[string]string{
 		"/":      `[{"verb": "gather", "input": ["speech"], "actionHook": "/heard", "recognizer": {"language": "es", "hints": ["sí"]}}]`,
 		"/heard": `[{"verb": "transcribe", "transcriptionHook": "/text"}]`,
 		"/text":  `[{"verb": "hangup"}]`,
 	})
-	lead(t, ctx, n, "conf1234", "4930111", "--url", p.http("/"))
+	routeToApp(t, ctx, n, "conf1234", "4930111", "--url", p.http("/"))
 	must(t, phone(t, 0, baresip.Options{}).Call(ctx, "4930111", n.SIP()))
-	p.told("/heard", "reason", "speechDetected", "speech", stt.Text(0), "speech", "language_code:es")
-	p.told("/text", "speech", stt.Text(0))
+	p.awaitHook("/heard", "reason", "speechDetected", "speech", stt.Text(0), "speech", "language_code:es")
+	p.awaitHook("/text", "speech", stt.Text(0))
 	await(t, ctx, "one record of the transcription", func() (list []v1.XDR, _ bool) {
 		must(t, n.Read(ctx, &list, "xdrs", "list"))
 		return list, len(list) == 2 && slices.ContainsFunc(list, func(x v1.XDR) bool { return x.Service == "transcription" })
@@ -286,13 +286,13 @@ func TestSpeechOfBothPartiesOfADial(t *testing.T) {
 	node.Several(t)
 	ctx := within(t, 4*time.Minute)
 	server := stt.Start(t)
-	c := startClusterWith(t, ctx, append(flags{"--recognizer", server.WebSocket()}, forPrograms(t)...), []string{"inside1", "edge1", "edge2"})
+	c := startClusterWith(t, ctx, append(flags{"--recognizer", server.WebSocket()}, localAppFlags(t)...), []string{"inside1", "edge1", "edge2"})
 	n, p := c.nodes["inside1"], startProgram(t, ctx, map[string]string{
 		"/": `[{"verb": "dial", "target": [{"type": "phone", "number": "+49891234567"}], "referHook": "/refer",
 			"transcribe": {"transcriptionHook": "/text", "recognizer": {"language": "de"}}}]`,
 		"/refer": `[{"verb": "play", "url": "/tone/5", "loop": 0}]`,
 	})
-	lead(t, ctx, n, "acme-1", "4930111", "--url", p.ws("/"))
+	routeToApp(t, ctx, n, "acme-1", "4930111", "--url", p.ws("/"))
 	ann, bob := phone(t, 0, baresip.Options{}), outside(t, ctx, n, "acme-1", "49891234567", 1, true)
 	must(t, ann.Call(ctx, "4930111", c.nodes["edge1"].SIP()))
 	anns := p.call("/", ann.Name())
@@ -301,12 +301,12 @@ func TestSpeechOfBothPartiesOfADial(t *testing.T) {
 		p.heard = nil
 		p.mu.Unlock()
 		for nth := range 2 {
-			p.told("/text", "call_sid", anns, "speech", stt.Text(nth), "speech", fmt.Sprint("channel_tag:", nth+1), "speech", "language_code:de")
+			p.awaitHook("/text", "call_sid", anns, "speech", stt.Text(nth), "speech", fmt.Sprint("channel_tag:", nth+1), "speech", "language_code:de")
 		}
 	}
 	bothAreTranscribed()
 	c.nodes["edge1"].Kill9()
-	p.told("session:reconnect", "call_sid", anns)
+	p.awaitHook("session:reconnect", "call_sid", anns)
 	inConference(t, ctx, n, 2)
 	talk(t, ctx, ann, 0, bob, 1)
 	bothAreTranscribed()

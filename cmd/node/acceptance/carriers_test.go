@@ -15,8 +15,8 @@ import (
 	"github.com/conclave-voice/conclave/testenv/sipp"
 )
 
-// A call goes past carriers that refuse it, are silent or answer wrongly to one that takes it. A person who is busy is
-// not called again by another carrier. Whoever answers hears that this is a test.
+// A call skips carriers that refuse, time out or answer wrongly. A busy callee is not retried through another carrier. A callee who
+// answers hears that this is a test.
 func TestCarriers(t *testing.T) {
 	t.Parallel()
 	ctx := within(t, time.Minute)
@@ -78,7 +78,7 @@ func TestCarriers(t *testing.T) {
 	}
 }
 
-// The price list of a carrier, as it sends it, says what calls cost, and so which carrier is first.
+// A carrier's unedited price list determines the cost of calls, and so the order of carriers.
 func TestPriceLists(t *testing.T) {
 	t.Parallel()
 	ctx := within(t, time.Minute)

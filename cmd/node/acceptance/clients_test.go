@@ -39,7 +39,7 @@ type ivrMessage struct {
 func addClientApplication(r reception, n *node.Node, account string) {
 	script := filepath.Join(r.TempDir(), "fallback.yaml")
 	must(r.T, os.WriteFile(script, []byte("hooks:\n  /:\n    - {verb: \"sip:decline\", status: 486}\n"), 0o600))
-	lead(r.T, r.ctx, n, account, clientNumber, "--url", "client:", "--script", script)
+	routeToApp(r.T, r.ctx, n, account, clientNumber, "--url", "client:", "--script", script)
 }
 
 func connectIVR(t *testing.T, ctx context.Context, n *node.Node) ivrClient {

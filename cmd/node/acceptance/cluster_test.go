@@ -115,7 +115,7 @@ func (c *cluster) call(n int, at string) *baresip.Phone {
 	return p
 }
 
-// conference is an open one, as the API of a node tells it.
+// conference is an open conference in the API.
 type conference struct {
 	ID    string
 	Kind  string
@@ -129,8 +129,7 @@ func (c *cluster) open(by string) (list []conference) {
 	return list
 }
 
-// Callers at three nodes of two sites are in one
-// conference at one node, hear one another, and every node tells the same of it.
+// Callers at three nodes of two sites share one conference at one focus and hear one another. Every node reports the same state.
 func TestOneRoomForAllSites(t *testing.T) {
 	t.Parallel()
 	node.Several(t) // to build it takes none of the test's time
@@ -254,9 +253,8 @@ func (c *cluster) unheard(phones []*baresip.Phone, frequency float64, longest ti
 	}
 }
 
-// The node of the conference is taken out of use. Its conference goes on
-// at another, with its callers, who need not dial again; it takes no more calls; operators
-// see so at any node, give commands to the conference there, and say which site is used.
+// The focus is drained. Its conference moves to another node without redialling, and it takes no more calls. At any node, operators see
+// this, control the conference, and choose which site is used.
 func TestDrainANode(t *testing.T) {
 	t.Parallel()
 	node.Several(t) // to build it takes none of the test's time

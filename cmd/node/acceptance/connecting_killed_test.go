@@ -9,8 +9,8 @@ import (
 	"github.com/conclave-voice/conclave/testenv/tone"
 )
 
-// The node is killed that connects numbers: two talk, and go on; of two others one still rings, and the one who
-// waits for it is told. No telephone rings a second time.
+// A node that connects numbers is killed. A connected pair keeps talking; in another pair one phone still rings, and the waiting party is
+// notified. No phone rings twice.
 func TestNodeThatConnectsNumbersIsKilled(t *testing.T) {
 	t.Parallel()
 	ctx := within(t, 180*time.Second)

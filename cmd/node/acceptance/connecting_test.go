@@ -21,8 +21,7 @@ import (
 	"github.com/conclave-voice/conclave/testenv/tone"
 )
 
-// Two telephones are called, one after the other, and talk. When one hangs up, so does the other, and the
-// account pays for both calls.
+// Two phones are called, one after the other, and talk. When one hangs up, so does the other, and the account pays for both calls.
 func TestNumbersAreConnected(t *testing.T) {
 	t.Parallel()
 	ctx := within(t, 2*time.Minute)
@@ -62,8 +61,7 @@ func TestNumbersAreConnected(t *testing.T) {
 	joined(t, ctx, n, 0)
 }
 
-// The number of an account leads to its telephone. That redirects the call: to somebody who is trusted, who is rung,
-// or to others, who are not. The caller is not answered before.
+// An account's number leads to its phone, which redirects the call. Only trusted targets are rung. The caller is not answered earlier.
 func TestCallsAreForwarded(t *testing.T) {
 	t.Parallel()
 	ctx := within(t, 2*time.Minute)
@@ -96,7 +94,7 @@ func TestCallsAreForwarded(t *testing.T) {
 	}
 }
 
-// A telephone that talks to two callers connects them with one another, and is free.
+// A phone that talks to two callers connects them with one another, and is free.
 func TestCallersAreHandedOver(t *testing.T) {
 	t.Parallel()
 	ctx := within(t, 2*time.Minute)
@@ -105,12 +103,12 @@ func TestCallersAreHandedOver(t *testing.T) {
 	talks := func(number string, desk sipp.Answerer) *sipp.Running {
 		t.Helper()
 		desk.End = sipp.AwaitBye
-		telephone := sipp.Answer(t, desk)
-		command(t, ctx, n, "numbers", "add", number, "--forward", "sip:desk@"+telephone.Address(), "--account", "conf1234")
+		callee := sipp.Answer(t, desk)
+		command(t, ctx, n, "numbers", "add", number, "--forward", "sip:desk@"+callee.Address(), "--account", "conf1234")
 		caller := phone(t, len(callers), baresip.Options{})
 		must(t, caller.Call(ctx, number, n.SIP()))
 		callers = append(callers, caller)
-		return telephone
+		return callee
 	}
 	first := talks("4989111", sipp.Answerer{})
 	said := regexp.MustCompile(`(?s)From:[^\r\n]*;tag=(\S+).*SIP/2.0 200 .*To:[^\r\n]*;tag=(\S+).*Call-ID: (\S+).*ACK sip:`)
@@ -126,8 +124,8 @@ func TestCallersAreHandedOver(t *testing.T) {
 	closedByNode(t, ctx, callers[1])
 }
 
-// Who calls a number for callbacks is not answered, but rung back, and connected with the number that it keys in. The
-// callback page does so for who knows the PIN.
+// A caller of a callback number is not answered, but called back and connected to the number that it enters. The callback page does the
+// same, given the PIN.
 func TestCallersAreRungBack(t *testing.T) {
 	t.Parallel()
 	ctx := within(t, 2*time.Minute)
@@ -182,7 +180,7 @@ func TestCallersAreRungBack(t *testing.T) {
 	closedByNode(t, ctx, friend)
 }
 
-// paid waits for the records of calls to the outside, by the called number: amount and, if it is told, cause.
+// paid waits for the records of outbound calls, by called number: the amount and, if given, the cause.
 func paid(t *testing.T, ctx context.Context, n *node.Node, want map[string]string) {
 	t.Helper()
 	await(t, ctx, "the records", func() (map[string]string, bool) {

@@ -44,8 +44,8 @@ func TestGuestsKeepTheirMicrophonesAndNumbers(t *testing.T) {
 	}
 	var calls []v1.LiveCall
 	must(t, n.Read(ctx, &calls, "calls", "live", "--number", guestNumber))
-	order(t, ctx, n, "/calls/"+calls[0].ID+"/mute", "", `{"on":true}`)
-	order(t, ctx, n, "/calls/"+calls[0].ID+"/mute", "", `{"on":false}`)
+	mustPost(t, ctx, n, "/calls/"+calls[0].ID+"/mute", "", `{"on":true}`)
+	mustPost(t, ctx, n, "/calls/"+calls[0].ID+"/mute", "", `{"on":false}`)
 	words.hears(ctx, guest, prompt.UnmuteRequested, prompt.Star, prompt.Number6)
 	b.Shows("The moderator asks you to unmute.")
 	hearsExactly(t, ctx, host, 2)

@@ -16,10 +16,8 @@ import (
 	"github.com/conclave-voice/conclave/testenv/tone"
 )
 
-// An operator's day: with a browser, it makes a customer whose room is called at once, sees which codecs are on, who is in
-// a conference, mutes a caller, who is heard no more, follows a call step by step, and takes the node out of use. Who has
-// no valid token sees nothing.
-// CONCLAVE_PICTURES=DIR keeps pictures of the pages.
+// In a browser, an operator creates a customer whose room is called at once, views codecs and participants, mutes a caller, follows a
+// call's trace, and drains the node. Nothing is shown without a valid token. CONCLAVE_PICTURES=DIR saves screenshots.
 func TestConsole(t *testing.T) {
 	t.Parallel()
 	ctx := within(t, 240*time.Second)

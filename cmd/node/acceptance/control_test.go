@@ -13,7 +13,7 @@ import (
 	"github.com/conclave-voice/conclave/testenv/tone"
 )
 
-// command runs a command of the program and wants it to work.
+// command runs a CLI command, which must succeed.
 func command(t *testing.T, ctx context.Context, n *node.Node, args ...string) string {
 	t.Helper()
 	out, err := n.Command(ctx, args...)
@@ -21,7 +21,7 @@ func command(t *testing.T, ctx context.Context, n *node.Node, args ...string) st
 	return out
 }
 
-// shown is what `conclave conferences show` tells.
+// shown is the output of `conclave conferences show`.
 type shown struct {
 	ID           string
 	Phase        string
@@ -33,7 +33,7 @@ type shown struct {
 	}
 }
 
-// show reads it until it is as wanted: the history is written a moment after the fact.
+// show polls until the output is as wanted, because the history is written asynchronously.
 func show(t *testing.T, ctx context.Context, n *node.Node, wanted func(shown) bool, args ...string) (s shown) {
 	t.Helper()
 	for {
@@ -48,8 +48,7 @@ func show(t *testing.T, ctx context.Context, n *node.Node, wanted func(shown) bo
 	}
 }
 
-// An operator sees and controls a conference with the program's
-// commands, while callers are in, and reads afterwards who was in and who paid.
+// An operator views and controls a live conference by the CLI, and afterwards reads its participants and charges.
 func TestControlByCommand(t *testing.T) {
 	t.Parallel()
 	ctx := within(t, 180*time.Second)
@@ -111,8 +110,7 @@ func TestControlByCommand(t *testing.T) {
 	checkRecords(t, ctx, n, map[string]string{alice.ParticipantID: "ended", bob.ParticipantID: "ejected"})
 }
 
-// checkRecords wants exactly one usage record for each stay, with its cause, and that
-// the account paid for them: each has begun its first minute.
+// checkRecords expects exactly one usage record per stay, with its cause, and a charge for each one's first minute.
 func checkRecords(t *testing.T, ctx context.Context, n *node.Node, causes map[string]string) {
 	t.Helper()
 	var rows [][]string

@@ -15,17 +15,17 @@ import (
 	"github.com/conclave-voice/conclave/testenv/tools"
 )
 
-// deployment is what operators copy, from here.
+// deployment is the relative path of the files that operators copy.
 const deployment = "../../../deploy"
 
-// What the dashboards and alerts name is there, at a node of a cluster that had a call.
-func TestDashboardsNameWhatNodesTell(t *testing.T) {
+// A cluster node that has had a call exports every metric that the dashboards and alerts use.
+func TestDashboardsUseExportedMetrics(t *testing.T) {
 	t.Parallel()
 	ctx := within(t, 180*time.Second)
 	files, err := filepath.Glob(filepath.Join(deployment, "grafana", "*.json"))
 	must(t, err)
 	files = append(files, filepath.Join(deployment, "prometheus", "alerts.yml"))
-	names := map[string]string{} // of metrics, to a file that has them
+	names := map[string]string{} // metric name to a file that uses it
 	for _, file := range files {
 		text, err := os.ReadFile(file)
 		must(t, err)
@@ -57,7 +57,7 @@ func TestDashboardsNameWhatNodesTell(t *testing.T) {
 	}
 }
 
-// Each alert says what to do, and Prometheus takes the rules and what the dashboards ask.
+// Each alert names a remedy, and Prometheus accepts the rules and the dashboards' queries.
 func TestAlertsAndDashboardsAreUnderstood(t *testing.T) {
 	t.Parallel()
 	directory := filepath.Join(deployment, "prometheus")
@@ -68,7 +68,7 @@ func TestAlertsAndDashboardsAreUnderstood(t *testing.T) {
 	}
 	tools.Need(t, tools.Promtool)
 	for _, args := range [][]string{
-		{"check", "rules", filepath.Join(directory, "alerts.yml"), questions(t)},
+		{"check", "rules", filepath.Join(directory, "alerts.yml"), dashboardRules(t)},
 		{"check", "config", filepath.Join(directory, "prometheus.yml")},
 		{"test", "rules", filepath.Join(directory, "alerts_test.yml")},
 	} {
@@ -78,8 +78,8 @@ func TestAlertsAndDashboardsAreUnderstood(t *testing.T) {
 	}
 }
 
-// questions is a file of rules with what the dashboards ask.
-func questions(t *testing.T) string {
+// dashboardRules returns a rule file with the dashboards' queries.
+func dashboardRules(t *testing.T) string {
 	files, err := filepath.Glob(filepath.Join(deployment, "grafana", "*.json"))
 	must(t, err)
 	type rule struct {

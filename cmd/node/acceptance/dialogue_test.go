@@ -38,9 +38,8 @@ func TestSilentCaller(t *testing.T) {
 	}
 }
 
-// A telephone without telephone events keys its code, and then mutes
-// itself, by tones in its audio; one that has events keys by those, with or without
-// the tones in its audio as well. The others hear what it says and none of its keys.
+// A phone without telephone events enters its code and mutes itself by in-band DTMF. One with events uses those, with or without in-band
+// tones too. The others hear its speech but no DTMF.
 func TestKeysAreNotHeard(t *testing.T) {
 	testenv.Long(t)
 	t.Parallel()

@@ -13,7 +13,7 @@ import (
 	"github.com/conclave-voice/conclave/testenv/tone"
 )
 
-// refuses awaits that a node takes no call, and says when to try again.
+// refuses waits until a node rejects calls with a retry time.
 func (c *cluster) refuses(n int, at string) {
 	c.Helper()
 	await(c.T, c.ctx, at+" refuses a call", func() (string, bool) {
@@ -25,7 +25,7 @@ func (c *cluster) refuses(n int, at string) {
 	})
 }
 
-// only awaits that the one open conference is a main one at a site.
+// only waits until the only open conference is a main one at a site.
 func (c *cluster) only(by, site string) conference {
 	c.Helper()
 	return await(c.T, c.ctx, "one conference, at site "+site, func() (conference, bool) {
@@ -34,7 +34,7 @@ func (c *cluster) only(by, site string) conference {
 	})
 }
 
-// hearAll awaits that each phone hears all others, by their numbers.
+// hearAll waits until each phone hears all others. The map's keys are their numbers.
 func hearAll(c *cluster, phones map[int]*baresip.Phone) {
 	c.Helper()
 	for i, p := range phones {
@@ -46,10 +46,9 @@ func hearAll(c *cluster, phones map[int]*baresip.Phone) {
 	}
 }
 
-// A home site is drained. Its conference goes on at another site, as
-// one, with all callers, those too who came in by the drained site; its nodes refuse new
-// calls, also one that crashes meanwhile and is back; callers of other sites join. When it
-// is in use again, the conference comes home. Each caller has one record of one stay.
+// A home site is drained. Its conference moves whole to another site, including the drained site's callers. Its nodes refuse new calls,
+// even after a crash and restart; callers of other sites join. After the undrain the conference returns. Each caller has one record of one
+// stay.
 func TestDrainASite(t *testing.T) {
 	testenv.Long(t)
 	t.Parallel()
@@ -107,7 +106,7 @@ func TestDrainASite(t *testing.T) {
 	})
 }
 
-// endReasons awaits that no conference is open, and tells why each has ended.
+// endReasons waits until no conference is open, and returns why each ended.
 func endReasons(c *cluster, by string) []string {
 	c.Helper()
 	return await(c.T, c.ctx, "all conferences have ended", func() (reasons []string, all bool) {
@@ -122,7 +121,7 @@ func endReasons(c *cluster, by string) []string {
 	})
 }
 
-// siteShown is what `conclave sites show` tells.
+// siteShown is the output of `conclave sites show`.
 type siteShown struct {
 	Drain              struct{ To string }
 	Conferences, Calls int
@@ -134,7 +133,7 @@ type siteShown struct {
 	Views   []struct{ From struct{ Site, Node string } }
 }
 
-// showsDrain awaits that the site has given its conferences away.
+// showsDrain waits until the site has handed over its conferences.
 func (c *cluster) showsDrain(by, site string) siteShown {
 	c.Helper()
 	return await(c.T, c.ctx, "site "+site+" hosts nothing", func() (d siteShown, empty bool) {
@@ -143,8 +142,7 @@ func (c *cluster) showsDrain(by, site string) siteShown {
 	})
 }
 
-// What operators order outlives the nodes that have heard it, and who was off
-// learns it; until it is taken back.
+// Admin commands survive restarts and reach nodes that were down, until they are undone.
 func TestOrdersOutliveRestarts(t *testing.T) {
 	testenv.Long(t)
 	t.Parallel()
@@ -183,8 +181,7 @@ func TestOrdersOutliveRestarts(t *testing.T) {
 	}
 }
 
-// Without another site a drained one keeps its conferences; when the time of
-// the drain is over, the calls that are left end, with a word.
+// Without another site, a drained one keeps its conferences. At the drain's deadline the remaining calls end with an announcement.
 func TestTheTimeOfADrainIsOver(t *testing.T) {
 	testenv.Long(t)
 	t.Parallel()

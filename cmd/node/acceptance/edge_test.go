@@ -17,8 +17,7 @@ import (
 	"github.com/conclave-voice/conclave/testenv/tone"
 )
 
-// Who calls, who is called into a conference, and the telephone that a number is forwarded to: all see the edge alone, also when a
-// node behind it wants the call.
+// Callers, dial-out callees and forwarding targets see only the edge, even if a node behind it originates the call.
 func TestOnlyTheEdgeIsSeen(t *testing.T) {
 	t.Parallel()
 	node.Several(t)

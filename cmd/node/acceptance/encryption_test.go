@@ -18,8 +18,8 @@ import (
 	"github.com/conclave-voice/conclave/testenv/tone"
 )
 
-// tells says whether a step of a trace has some words.
-func tells(steps []store.CallStep, words string) bool {
+// traceContains reports whether a step of a trace contains a text.
+func traceContains(steps []store.CallStep, words string) bool {
 	return slices.ContainsFunc(steps, func(s store.CallStep) bool { return strings.Contains(s.Detail, words) })
 }
 
@@ -57,7 +57,7 @@ func TestEncryptedCalls(t *testing.T) {
 	}
 	for i, p := range phones {
 		must(t, p.Hangup(ctx))
-		if _, steps := trace(t, ctx, n, p.Name()); !tells(steps, ways[i].agreed) {
+		if _, steps := trace(t, ctx, n, p.Name()); !traceContains(steps, ways[i].agreed) {
 			t.Errorf("the trace of %s does not say %q: %+v", p.Name(), ways[i].agreed, steps)
 		}
 	}

@@ -26,18 +26,18 @@ import (
 	"github.com/conclave-voice/conclave/testenv/node"
 )
 
-// event is one that a reader has got.
+// event is an event that a reader has received.
 type event struct {
 	events.Message
 	About struct{ CallID, From string }
-	Late  time.Duration // after it has happened
+	Late  time.Duration // delivery delay
 }
 
 func (e event) String() string { return fmt.Sprint(e.Sequence, " ", e.Type, " ", e.About.From) }
 
 func sameEvent(a, b event) bool { return a.ID == b.ID && a.Sequence == b.Sequence }
 
-// reader reads events as a customer's program should: when it is cut off, it goes on at the next node with its cursor.
+// reader reads events as a customer's application should: when disconnected, it resumes at the next node with its cursor.
 type reader struct {
 	*testing.T
 	ctx context.Context
@@ -54,7 +54,7 @@ func follow(t *testing.T, ctx context.Context, types string, nodes ...*node.Node
 	return followWith(t, ctx, url.Values{"type": {types}}, func() bool { return false }, nodes...)
 }
 
-// followWith returns when the reader is ready. cut says after each event whether it is cut off there.
+// followWith returns when the reader is ready. cut decides after each event whether to disconnect.
 func followWith(t *testing.T, ctx context.Context, query url.Values, cut func() bool, nodes ...*node.Node) *reader {
 	t.Helper()
 	var apis []*client.Client
@@ -113,7 +113,7 @@ func (r *reader) note(e event) (isEvent bool) {
 	return true
 }
 
-// until waits for so many events of a type, and gives all until the last of them.
+// until waits for n events of a type, and returns all events up to the last of them.
 func (r *reader) until(kind string, n int) []event {
 	r.Helper()
 	return await(r.T, r.ctx, fmt.Sprint(n, " events ", kind), func() ([]event, bool) {
@@ -131,7 +131,7 @@ func (r *reader) until(kind string, n int) []event {
 	})
 }
 
-// inOrder wants the events of a caller to be of some types.
+// inOrder checks the types of a caller's events.
 func inOrder(t *testing.T, all []event, from string, want ...string) {
 	t.Helper()
 	var got []string
@@ -145,11 +145,11 @@ func inOrder(t *testing.T, all []event, from string, want ...string) {
 	}
 }
 
-// All that happens in a call to a room is told to a reader and to a webhook, and nothing to another customer.
+// All events of a call to a room reach a reader and a webhook, and none reaches another customer.
 func TestEventsOfACall(t *testing.T) {
 	t.Parallel()
 	ctx := within(t, 2*time.Minute)
-	n := startRun(t, ctx, forPrograms(t)...)
+	n := startRun(t, ctx, localAppFlags(t)...)
 	addRoom(t, ctx, n, "Weekly", "1111111", "2222222")
 	posted := make(chan string, 10)
 	receiver := httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) { body, _ := io.ReadAll(r.Body); posted <- string(body) }))
@@ -165,7 +165,7 @@ func TestEventsOfACall(t *testing.T) {
 	dialIn(t, ctx, n, ann, "1111111")
 	all.until("speaker.started", 1)
 	call := live(t, ctx, n, "it is in", func(calls []v1.LiveCall) bool { return len(calls) == 1 && calls[0].ConferenceID != "" })[0]
-	order(t, ctx, n, "/calls/"+call.ID+"/mute", "", `{"on":true}`)
+	mustPost(t, ctx, n, "/calls/"+call.ID+"/mute", "", `{"on":true}`)
 	all.until("participant.changed", 1)
 	command(t, ctx, n, "recordings", "start", call.ConferenceID)
 	all.until("recording.started", 1)
@@ -188,7 +188,7 @@ func TestEventsOfACall(t *testing.T) {
 	}
 }
 
-// crowd has a light telephone for many calls.
+// crowd returns a lightweight phone for many calls.
 func crowd(t *testing.T) *caller.Phone {
 	t.Helper()
 	p, err := caller.Open(caller.Options{Address: netip.MustParseAddr("127.0.0.1"), Tones: []int{}})
@@ -281,8 +281,8 @@ func TestAThousandReaders(t *testing.T) {
 	t.Log(lateness(all))
 }
 
-// A node that stops in order has published all its events. After one is killed, and after the whole site is, readers are told.
-func TestReadersAreToldOfFailedNodes(t *testing.T) {
+// A node that stops in order has published all its events. After one is killed, and after the whole site is, readers are notified.
+func TestReadersAreNotifiedOfFailedNodes(t *testing.T) {
 	testenv.Long(t)
 	t.Parallel()
 	node.Several(t)

@@ -8,9 +8,8 @@ import (
 	"github.com/conclave-voice/conclave/testenv/node"
 )
 
-// The program that users get has none of the mistakes in it that tests plant (package
-// fault).
-func TestNoFaultsInTheProgram(t *testing.T) {
+// The released binary contains none of the injected bugs of package fault.
+func TestNoFaultsInTheBinary(t *testing.T) {
 	t.Parallel()
 	file, err := elf.Open(node.Program(t))
 	must(t, err)

@@ -117,10 +117,10 @@ func TestForwardedMediaSwitchesToMixingAndBack(t *testing.T) {
 	command(t, ctx, n, "calls", "mute", id, "--off")
 	forwarded()
 
-	order(t, ctx, n, "/calls/"+id+"/record", "", `{"on":true}`)
+	mustPost(t, ctx, n, "/calls/"+id+"/record", "", `{"on":true}`)
 	forwardsCalls(t, ctx, n, 0)
 	listensOn(t, ctx, from, 5*time.Second)
-	order(t, ctx, n, "/calls/"+id+"/record", "", `{"on":false}`)
+	mustPost(t, ctx, n, "/calls/"+id+"/record", "", `{"on":false}`)
 	forwarded()
 	if mixes, _ := download(t, ctx, n, finished(t, ctx, n, 0, 1)); !has(mixes[0], 0) || !has(mixes[0], 1) {
 		t.Error("the recording lacks a party")
@@ -191,7 +191,7 @@ func TestForwardedMediaResumesAfterAThirdParty(t *testing.T) {
 		Name: "carol", Username: "carol", Password: "wonderland", Registrar: n.SIP(), Tone: tone.Caller(2), Answers: true,
 	})
 	must(t, third.AwaitRegistered(ctx))
-	order(t, ctx, n, "/accounts/conf1234/calls", "", `{"to":{"user":"carol"},"join":"`+inboundCall(t, ctx, n)+`"}`)
+	mustPost(t, ctx, n, "/accounts/conf1234/calls", "", `{"to":{"user":"carol"},"join":"`+inboundCall(t, ctx, n)+`"}`)
 	hearsExactly(t, ctx, third, 3, 0, 1)
 	forwardsCalls(t, ctx, n, 0)
 	must(t, third.Hangup(ctx))

@@ -46,7 +46,7 @@ func (c *cluster) hairpinNode(by string) string {
 	})
 }
 
-// A phone that has reached a room by one of our own numbers stays in it when the node with the internal call goes away.
+// A phone that has reached a room by one of our own numbers stays in it when the node with the internal call is lost.
 func TestHairpinFailsOver(t *testing.T) {
 	t.Parallel()
 	for name, end := range map[string]func(context.Context, *node.Node) error{

@@ -64,7 +64,7 @@ func newHog(t *testing.T, ctx context.Context, n *node.Node) *hog {
 		if path == "wrong-messages" {
 			address = strings.Replace(address, "http", "ws", 1)
 		}
-		lead(t, ctx, n, "hog-1", hogNumber(path), "--url", address)
+		routeToApp(t, ctx, n, "hog-1", hogNumber(path), "--url", address)
 	}
 	if status, answer := h.send(ctx, request{"POST", "/api/v1/spreadsheets/rooms", roomSheet("room", 1000)}); status != http.StatusOK {
 		t.Fatalf("import the hog's rooms: %d %s", status, answer)

@@ -142,10 +142,10 @@ func TestIMSServesAnApplication(t *testing.T) {
 	t.Parallel()
 	ctx := within(t, 3*time.Minute)
 	const screened = "+498912345603"
-	n := startApplicationServer(t, ctx, forPrograms(t)...)
+	n := startApplicationServer(t, ctx, localAppFlags(t)...)
 	p := startProgram(t, ctx, map[string]string{"/": `[{"verb":"dial","callerId":"` + screened + `",
 		"target":[{"type":"phone","number":"` + screened + `"}]}]`})
-	lead(t, ctx, n, "bob", screened, "--url", p.http("/"))
+	routeToApp(t, ctx, n, "bob", screened, "--url", p.http("/"))
 	caller, callee := phone(t, 0, baresip.Options{}), phone(t, 1, baresip.Options{})
 	core := kamailio.StartSCSCF(t, n.SIP(),
 		kamailio.Subscriber{Name: callee.Name(), Number: screened, Contact: "sip:" + callee.Name() + "@" + callee.Address(), Terminating: true})

@@ -27,7 +27,7 @@ func appearanceCheck(t *testing.T, b *browser.Browser) func(name string) {
 		for _, width := range []int64{390, 1280} {
 			for _, scheme := range []string{"light", "dark"} {
 				b.As(width, scheme)
-				for _, problem := range b.Complaints(axe) {
+				for _, problem := range b.AccessibilityViolations(axe) {
 					t.Errorf("%s, %d, %s: %s", name, width, scheme, problem)
 				}
 				b.Holds(fmt.Sprintf("document.documentElement.scrollWidth <= %d", width))
@@ -39,8 +39,8 @@ func appearanceCheck(t *testing.T, b *browser.Browser) func(name string) {
 	}
 }
 
-// Somebody makes a link in the portal, and joins by it with the keyboard alone. Nothing keeps anybody from using the page, as far as a
-// program can find out. It tells the time to the first sound.
+// A link is created in the portal, and used with the keyboard alone. The page passes automated accessibility checks. The test logs the
+// time to first audio.
 func TestJoinPageIsForEverybody(t *testing.T) {
 	testenv.Long(t)
 	ctx := within(t, 4*time.Minute)

@@ -32,7 +32,7 @@ func hearsAt(t *testing.T, ctx context.Context, p *baresip.Phone, frequency, lev
 	})
 }
 
-// What callers turn louder and softer, for themselves and for the others.
+// Callers change their receive and send volumes.
 func TestVolumeKeys(t *testing.T) {
 	testenv.Long(t)
 	t.Parallel()
@@ -56,9 +56,8 @@ func TestVolumeKeys(t *testing.T) {
 	hearsAt(t, ctx, other, tone.Caller(1), -17)
 }
 
-// The count, the hand, the list of keys and the moderator's keys; a key without
-// a meaning is said to have none, and so is a moderator's key to a guest; neither
-// does anything else.
+// DTMF commands: count, hand, help and the moderator's. An unassigned command, or a moderator's from a guest, is announced as unknown and
+// has no effect.
 func TestSpokenKeys(t *testing.T) {
 	testenv.Long(t)
 	t.Parallel()
@@ -85,12 +84,12 @@ func TestSpokenKeys(t *testing.T) {
 		{last, "*6", []prompt.ID{prompt.Muted}},
 		{last, "*6", []prompt.ID{prompt.Unmuted}},
 		{host, "*0", []prompt.ID{prompt.KeyMuteSelf, prompt.Star, prompt.Number6}},
-		{host, "*2", []prompt.ID{prompt.ThereAre, prompt.Number3, prompt.ParticipantsIn}}, // the list gives way
+		{host, "*2", []prompt.ID{prompt.ThereAre, prompt.Number3, prompt.ParticipantsIn}}, // interrupts the help
 	} {
 		must(t, key.by.SendDigits(ctx, key.keys))
 		w.hears(ctx, key.by, key.says...)
 	}
-	must(t, guest.SendDigits(ctx, "1")) // a lone digit is nothing, not even unknown
+	must(t, guest.SendDigits(ctx, "1")) // a lone digit is ignored silently
 	must(t, guest.Hears(ctx, tone.Caller(1), time.Second))
 	w.heard(host, false, prompt.UnknownKey, prompt.Locked, prompt.KeyEnd)
 	w.heard(guest, false, prompt.Muted, prompt.Locked, prompt.KeyLock)

@@ -18,7 +18,7 @@ import (
 	"github.com/conclave-voice/conclave/testenv/tone"
 )
 
-// talker is a caller who is silent, says a tone when it is told to, and notes when it hears one.
+// talker is a silent caller that sends a tone on demand, and records when it hears one.
 type talker struct {
 	call  *caller.Call
 	speak atomic.Bool
@@ -28,7 +28,7 @@ type talker struct {
 	gap   atomic.Int64 // the longest time between two of them, in ns
 }
 
-// talker calls a node, and is in the room.
+// talker calls a node and joins the room.
 func (c *cluster) talker(at string) *talker { return c.pacedTalker(at, 0) }
 
 // pacedTalker sends a packet in each interval; with 0, one for each that it receives.
@@ -95,8 +95,8 @@ func (w *talker) talk(voice *caller.Voice, interval time.Duration) {
 	}
 }
 
-// What one caller says is heard by another at the same node, at another one, and at another site. How long it is on its
-// way is told, from the first packet that is sent to the first that comes.
+// A caller is heard at the same node, at another node and at another site. The test logs the delay from the first packet sent to the first
+// received.
 func TestMouthToEar(t *testing.T) {
 	testenv.Long(t)
 	ctx := within(t, 180*time.Second)
@@ -144,13 +144,13 @@ func mouthToEar(t *testing.T, ctx context.Context, mouth, w *talker, where strin
 		await(t, ctx, "the tone at "+where, func() (int64, bool) { return w.heard.Load(), w.heard.Load() != 0 })
 		took = append(took, time.Duration(w.heard.Load()-mouth.said.Load()))
 	}
-	took = took[1:] // the first tone has waited for the ear to key in its code
+	took = took[1:] // the first tone waited for the listener to enter its code
 	slices.Sort(took)
 	t.Logf("measured: from mouth to ear at %s: %v, at most %v", where, took[len(took)/2].Round(time.Millisecond), took[len(took)-1].Round(time.Millisecond))
 }
 
-// One caller speaks while the focus is killed, or frozen. Callers of its node, and of another one, hear it on. The
-// longest gap is told, to the packet.
+// One caller speaks while the focus is killed or frozen. Callers at its node and another keep hearing it. The test logs the longest gap
+// between packets.
 func TestGapWhenTheFocusIsLost(t *testing.T) {
 	testenv.Long(t)
 	for how, signal := range map[string]syscall.Signal{"killed": syscall.SIGKILL, "frozen": syscall.SIGSTOP} {

@@ -16,8 +16,7 @@ import (
 	"github.com/conclave-voice/conclave/testenv/sipp"
 )
 
-// startRun is `conclave run` on a new database with the account and the number of the
-// demo data, for what `conclave dev` has no flags for.
+// startRun starts `conclave run` on a new database with the demo account and number, for flags that `conclave dev` lacks.
 func startRun(t *testing.T, ctx context.Context, flags ...string) *node.Node {
 	t.Helper()
 	return startRunWith(t, ctx, node.Options{Flags: flags})
@@ -44,7 +43,7 @@ func startRunWith(t *testing.T, ctx context.Context, o node.Options) *node.Node 
 	return n
 }
 
-// refusal is one that a caller has to hear.
+// refusal is an expected refusal announcement.
 type refusal struct {
 	caller, code string
 	says         prompt.ID
@@ -75,9 +74,8 @@ func refused(t *testing.T, ctx context.Context, n *node.Node, w words, r refusal
 	}
 }
 
-// Who is over a room's or an account's limit, or meets a lock, hears which,
-// and is released; nobody pays for it. A moderator passes the lock. What ends makes
-// room again.
+// A caller who hits a room's or an account's limit, or a lock, hears the reason and is released free of charge. A moderator passes the
+// lock. Ended calls free capacity.
 func TestRoomAndAccountLimits(t *testing.T) {
 	testenv.Long(t)
 	t.Parallel()
@@ -112,8 +110,7 @@ func TestRoomAndAccountLimits(t *testing.T) {
 	joined(t, ctx, n, 1)
 }
 
-// A node that has as many participants as it may says so to the next
-// caller; one that has as many calls as it may refuses the next with 503.
+// At its participant limit a node announces that to the next caller. At its call limit it responds with 503.
 func TestNodeLimits(t *testing.T) {
 	t.Parallel()
 	ctx := within(t, 120*time.Second)
@@ -124,7 +121,7 @@ func TestNodeLimits(t *testing.T) {
 	joined(t, ctx, n, 1)
 	refused(t, ctx, n, w, refusal{"one-too-many", "555111#", prompt.NodeFull, "the node is full"})
 
-	second := silent(t, "second") // is asked for a code: a call all the same
+	second := silent(t, "second") // still in the IVR, but counts as a call
 	must(t, second.Call(ctx, number, n.SIP()))
 	third := sipp.Call(t, ctx, sipp.Caller{Target: n.SIP(), Number: number, From: "third", Expect: 503})
 	if third.Successful != 1 || !strings.Contains(third.Log(), "Retry-After:") {

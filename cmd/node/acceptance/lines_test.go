@@ -54,12 +54,12 @@ func (d lineDesk) line(user, state string) v1.LiveCall {
 
 func (d lineDesk) do(call, name, key, body string) v1.Commanded {
 	d.Helper()
-	return order(d.T, d.ctx, d.api, "/calls/"+call+"/"+name, key, body)
+	return mustPost(d.T, d.ctx, d.api, "/calls/"+call+"/"+name, key, body)
 }
 
 func (d lineDesk) refused(call, name, body string, status int, why string) {
 	d.Helper()
-	if got, answer := ask(d.T, d.ctx, d.api, "/calls/"+call+"/"+name, "", body); got != status || !strings.Contains(answer, why) {
+	if got, answer := postAPI(d.T, d.ctx, d.api, "/calls/"+call+"/"+name, "", body); got != status || !strings.Contains(answer, why) {
 		d.Errorf("%s %s: %d %s; want %d and %q", name, body, got, answer, status, why)
 	}
 }

@@ -36,7 +36,7 @@ func TestLastModeratorLeaves(t *testing.T) {
 	dialIn(t, ctx, n, substitute, "555222#")
 	awaitEvents(t, ctx, n, "end-scheduled", "end-cancelled")
 	joined(t, ctx, n, 2)
-	// It goes on, heard by the guest, for longer than the grace time.
+	// It continues, heard by the guest, for longer than the grace time.
 	w.hears(ctx, guest, prompt.ModeratorArrived)
 	await(t, ctx, "the grace time has passed", func() (time.Duration, bool) {
 		past := time.Since(left)
@@ -60,8 +60,7 @@ func TestLastModeratorLeaves(t *testing.T) {
 	awaitEvents(t, ctx, n, "started", "joined", "opened", "end-scheduled", "end-cancelled", "end-scheduled", "ended")
 }
 
-// A moderator who vanishes has not left: the guests are told and go on
-// talking, and the stay is settled.
+// A moderator who vanishes has not left: the guests are told and keep talking, and the stay is settled.
 func TestModeratorVanishes(t *testing.T) {
 	testenv.Long(t)
 	t.Parallel()

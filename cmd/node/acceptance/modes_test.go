@@ -12,8 +12,7 @@ import (
 	"github.com/conclave-voice/conclave/testenv/tone"
 )
 
-// A listen-only guest is told so, hears the moderator, and is never heard,
-// whatever it keys.
+// A listen-only guest is told so, hears the moderator, and cannot become audible by DTMF.
 func TestListenOnly(t *testing.T) {
 	t.Parallel()
 	ctx := within(t, 90*time.Second)
@@ -33,8 +32,7 @@ func TestListenOnly(t *testing.T) {
 	}
 }
 
-// A telephone that plays music to whom it holds plays it to nobody in the
-// room; after that it is heard again.
+// A phone's hold music does not reach the room. After resuming, the phone is heard again.
 func TestHoldMusicIsNotHeard(t *testing.T) {
 	testenv.Long(t)
 	t.Parallel()

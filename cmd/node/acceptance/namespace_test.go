@@ -31,7 +31,7 @@ func againAlone(t *testing.T, ctx context.Context, env ...string) {
 	t.Log(again.Tail(1000))
 }
 
-// filter gives a namespace rules of nftables; nil: the test's own, if it is alone there.
+// filter loads nftables rules into a namespace; nil: the test's own, if it is alone there.
 func filter(t *testing.T, ctx context.Context, in *netns.Namespace, rules string) {
 	t.Helper()
 	tools.Need(t, tools.Nftables)

@@ -46,7 +46,7 @@ func besideAHog(t *testing.T, length time.Duration, env ...string) {
 	post := smtp.New(t)
 	post.Start(t)
 	n := startRunWith(t, ctx, node.Options{Env: env, RTPPorts: 500,
-		Flags: append(flags{"--mail-server", post.Address, "--mail-from", "conclave@example.com"}, forPrograms(t)...)})
+		Flags: append(flags{"--mail-server", post.Address, "--mail-from", "conclave@example.com"}, localAppFlags(t)...)})
 	for _, group := range filepath.SplitList(os.Getenv("CONCLAVE_TEST_CGROUPS")) {
 		must(t, os.WriteFile(filepath.Join(group, "cgroup.procs"), []byte(strconv.Itoa(n.PID())), 0))
 	}
@@ -96,7 +96,7 @@ func besideAHog(t *testing.T, length time.Duration, env ...string) {
 		t.Log(name, count)
 	}
 	await(t, ctx, "the quiet customer's mail", func() (got int, all bool) {
-		for _, m := range post.Letters(t, 1) {
+		for _, m := range post.Emails(t, 1) {
 			if strings.Contains(m.Header.Get("To"), "@acme.example") {
 				got++
 			}
@@ -114,7 +114,7 @@ func besideAHog(t *testing.T, length time.Duration, env ...string) {
 	}
 }
 
-// longPauses tells the longest time between two packets of any call, and in which seconds it was over 60 ms.
+// longPauses describes the longest packet gap of any call, and the seconds with gaps over 60 ms.
 func longPauses(calls []*caller.Call) string {
 	longest, over := 40*time.Millisecond, map[string]time.Duration{}
 	for _, c := range calls {

@@ -21,7 +21,7 @@ import (
 	"github.com/conclave-voice/conclave/testenv/sipp"
 )
 
-// openTelemetry is a collector that keeps what it gets.
+// openTelemetry is a collector that stores its input.
 type openTelemetry struct {
 	*httptest.Server
 	mu   sync.Mutex
@@ -62,7 +62,7 @@ func startCollector(t *testing.T) *openTelemetry {
 	return c
 }
 
-// find is the span of a trace with a name; nil: there is none yet.
+// find returns a trace's span by name, or nil.
 func (c *openTelemetry) find(trace, name string) *span {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -72,11 +72,10 @@ func (c *openTelemetry) find(trace, name string) *span {
 	return nil
 }
 
-// A call that is taken at one site and mixed at another is one trace, with the id of
-// the call, and what was done for it at either node.
+// A call answered at one site and mixed at another is one trace, with the call's ID and both nodes' spans.
 func TestCallIsOneTrace(t *testing.T) {
 	t.Parallel()
-	node.Several(t) // to build it takes none of the test's time
+	node.Several(t) // build it before the test's deadline starts
 	ctx := within(t, 180*time.Second)
 	sink := startCollector(t)
 	c := startClusterWith(t, ctx, flags{"--traces", sink.URL}, []string{"a1"}, []string{"b1"})
@@ -101,8 +100,7 @@ func TestCallIsOneTrace(t *testing.T) {
 	}
 }
 
-// A capture server gets each SIP message as it was, but for the digits of an access code
-// that a telephone sends by INFO.
+// A capture server gets each SIP message unchanged, except for access code digits sent by INFO.
 func TestSIPIsMirrored(t *testing.T) {
 	t.Parallel()
 	ctx := within(t, 120*time.Second)

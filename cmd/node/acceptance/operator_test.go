@@ -7,7 +7,7 @@ import (
 	"github.com/conclave-voice/conclave/testenv/node"
 )
 
-// What furnish makes.
+// The objects that furnish creates.
 const (
 	operatorNumber = "4989123456"
 	operatorCode   = "1234567" // of guests; the room's home is the site of the node

@@ -50,13 +50,12 @@ func TestKill9WithoutTheStore(t *testing.T) {
 	must(t, before.Hangup(ctx))
 	must(t, n.AwaitMetric(ctx, "conclave_calls", nil, func(v float64) bool { return v == 1 })) // its record is on the disk
 	n.Kill9()
-	must(t, n.Restart(ctx)) // ready, though the database is away
+	must(t, n.Restart(ctx)) // ready, though the database is unavailable
 	after := enter(2)
 	joined(t, ctx, n, 1)
 	proxy.Heal()
 	must(t, n.AwaitMetric(ctx, "conclave_store_away", nil, func(v float64) bool { return v == 0 }))
-	// What the run that was killed knew is told, and what it left open is closed, before the node
-	// stops: else the next run would do the rest.
+	// Wait until the killed run's records are delivered and its open calls closed. Otherwise the next run would finish that.
 	for figure("SELECT count(*) FROM xdr") < 2 || figure("SELECT count(*) FROM call WHERE ended_at = 0") > 1 {
 	}
 	must(t, after.Hangup(ctx))

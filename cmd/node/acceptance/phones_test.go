@@ -28,7 +28,7 @@ func addUser(t *testing.T, ctx context.Context, n *node.Node, name, account stri
 	must(t, err)
 }
 
-// deskPhone is a user's telephone that has registered, and speaks the nth tone.
+// deskPhone is a user's phone that has registered, and speaks the nth tone.
 func deskPhone(t *testing.T, ctx context.Context, n int, user, at string, o baresip.Options) *baresip.Phone {
 	t.Helper()
 	o.Name, o.Username, o.Password, o.Registrar, o.Tone = user, user, userPassword, at, tone.Caller(n)
@@ -37,7 +37,7 @@ func deskPhone(t *testing.T, ctx context.Context, n int, user, at string, o bare
 	return p
 }
 
-// hasPhones waits until a node knows of so many telephones of a user.
+// hasPhones waits until a node knows the wanted number of a user's phones.
 func hasPhones(t *testing.T, ctx context.Context, n *node.Node, user string, want int) {
 	t.Helper()
 	await(t, ctx, "the telephones of "+user+" are known", func() (u struct{ Phones []struct{ Transport string } }, ok bool) {
@@ -54,7 +54,7 @@ func rings(t *testing.T, ctx context.Context, phones ...*baresip.Phone) {
 	}
 }
 
-// picksUp has one of the telephones that ring answer; the others stop. Then the two talk, and the caller hangs up.
+// picksUp answers one of the ringing phones, and the others stop. The two then talk, and the caller hangs up.
 func picksUp(t *testing.T, ctx context.Context, caller *baresip.Phone, n int, phones ...*baresip.Phone) {
 	t.Helper()
 	rings(t, ctx, phones...)
@@ -76,8 +76,8 @@ func picksUp(t *testing.T, ctx context.Context, caller *baresip.Phone, n int, ph
 	}
 }
 
-// A user has three telephones, by UDP, TCP and TLS. A colleague calls, and a number that is forwarded to the user does.
-func TestAllTelephonesOfAUserRing(t *testing.T) {
+// A user has three phones, on UDP, TCP and TLS. They are called by a colleague, and through a forwarded number.
+func TestAllPhonesOfAUserRing(t *testing.T) {
 	t.Parallel()
 	ctx := within(t, 3*time.Minute)
 	n := node.Start(t, node.Options{TLS: true})
@@ -114,7 +114,7 @@ func TestAllTelephonesOfAUserRing(t *testing.T) {
 	}
 	command(t, ctx, n, "users", "edit", "bob", "--account", "other-1")
 	hasPhones(t, ctx, n, "bob", 0)
-	refusedWith("480", "alice") // who has no telephone
+	refusedWith("480", "alice") // who has no phone
 }
 
 // Linphone registers in each way, is called by a baresip, and calls it.
@@ -147,7 +147,7 @@ func TestLinphoneRegisters(t *testing.T) {
 	}
 }
 
-// A user's telephones hang on nodes of two sites, and one on a node that dies. A colleague at a fourth node reaches them all.
+// A user's phones are registered at nodes of two sites, one of which dies. A colleague at a fourth node reaches them all.
 func TestTelephonesAtSeveralNodes(t *testing.T) {
 	t.Parallel()
 	node.Several(t)
@@ -163,8 +163,8 @@ func TestTelephonesAtSeveralNodes(t *testing.T) {
 	must(t, ann.Dial(ctx, "bob", c.nodes["a1"].SIP()))
 	picksUp(t, ctx, ann, 2, bob...)
 
-	// The record of a call that one node has authorized is written by the node whose telephone answers.
-	order(t, ctx, c.nodes["a1"], "/accounts/acme-1/calls", "", `{"to":{"user":"bob"},"verbs":[{"verb":"pause","length":1}]}`)
+	// The record of a call that one node has authorized is written by the node whose phone answers.
+	mustPost(t, ctx, c.nodes["a1"], "/accounts/acme-1/calls", "", `{"to":{"user":"bob"},"verbs":[{"verb":"pause","length":1}]}`)
 	rings(t, ctx, bob...)
 	must(t, bob[1].Accept(ctx))
 	for _, p := range bob {
@@ -195,7 +195,7 @@ func withTLS(t *testing.T) flags {
 	return flags{"--sip-tls-cert", cert, "--sip-tls-key", key}
 }
 
-// The node of a telephone with TLS is killed. The telephone has a second flow to another, and its call goes on there.
+// The node of a phone with TLS is killed. The phone has a second flow to another, and its call continues there.
 func TestCallByTLSOutlivesItsNode(t *testing.T) {
 	t.Parallel()
 	node.Several(t)
@@ -217,7 +217,7 @@ func TestCallByTLSOutlivesItsNode(t *testing.T) {
 	c.hungUp("a1", 2)
 }
 
-// Telephones behind a NAT that lets nothing in by itself are called by the way that they have registered by.
+// Phones behind a NAT that blocks inbound traffic are called over their registration flows.
 func TestTelephonesBehindANATRing(t *testing.T) {
 	t.Parallel()
 	const at = "198.51.100.2:5060"
@@ -237,7 +237,7 @@ func TestTelephonesBehindANATRing(t *testing.T) {
 	}
 }
 
-// A telephone in a web page registers by WebSocket, and is called.
+// A phone in a web page registers by WebSocket, and is called.
 func TestTelephoneInAPage(t *testing.T) {
 	testenv.Long(t)
 	t.Parallel()
@@ -264,7 +264,7 @@ func TestTelephoneInAPage(t *testing.T) {
 	hasPhones(t, ctx, n, "bob", 0)
 }
 
-// The API calls a user who has two telephones. That is one call of the account, with one record. A blocked account makes none.
+// The API calls a user who has two phones. That is one call of the account, with one record. A blocked account makes none.
 func TestCallsToUsersBelongToTheAccount(t *testing.T) {
 	t.Parallel()
 	ctx := within(t, 2*time.Minute)
@@ -275,11 +275,11 @@ func TestCallsToUsersBelongToTheAccount(t *testing.T) {
 	const path, toBob = "/accounts/conf1234/calls", `{"to":{"user":"bob"},"verbs":[{"verb":"conference","name":"x"}]}`
 	refused := func(why string) {
 		t.Helper()
-		if status, answer := ask(t, ctx, n, path, "", toBob); status != http.StatusConflict || !strings.Contains(answer, why) {
+		if status, answer := postAPI(t, ctx, n, path, "", toBob); status != http.StatusConflict || !strings.Contains(answer, why) {
 			t.Errorf("%d %s, want a refusal with %q", status, answer, why)
 		}
 	}
-	order(t, ctx, n, path, "", toBob)
+	mustPost(t, ctx, n, path, "", toBob)
 	rings(t, ctx, desk, mobile)
 	must(t, mobile.Accept(ctx))
 	live(t, ctx, n, "bob is in", func(calls []v1.LiveCall) bool { return len(calls) == 1 && calls[0].ConferenceID != "" })

@@ -44,7 +44,7 @@ func (a officeAdmin) inspect(name string) {
 		for _, scheme := range []string{"dark", "light"} {
 			a.As(width, scheme)
 			a.Holds("!document.getAnimations().length")
-			for _, problem := range a.Complaints(a.axe) {
+			for _, problem := range a.AccessibilityViolations(a.axe) {
 				a.t.Errorf("%s, %d, %s: %s", name, width, scheme, problem)
 			}
 			a.Holds(fmt.Sprintf("document.documentElement.scrollWidth <= %d", width))

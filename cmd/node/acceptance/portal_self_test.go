@@ -31,7 +31,7 @@ func (e employee) inspect(name string) {
 		for _, scheme := range []string{"dark", "light"} {
 			e.As(width, scheme)
 			e.Holds("!document.getAnimations().length")
-			for _, problem := range e.Complaints(e.axe) {
+			for _, problem := range e.AccessibilityViolations(e.axe) {
 				e.t.Errorf("%s, %d, %s: %s", name, width, scheme, problem)
 			}
 			e.Holds(fmt.Sprintf("document.documentElement.scrollWidth <= %d", width))

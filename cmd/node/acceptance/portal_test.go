@@ -10,8 +10,8 @@ import (
 	"github.com/conclave-voice/conclave/testenv/browser"
 )
 
-// A customer's day: Anna is invited, chooses a password, makes a room, sends its code to somebody who calls, sees who is in,
-// has the conference recorded, ends it, hears the recording, and finds what it cost. CONCLAVE_PICTURES=DIR keeps pictures of the pages.
+// Anna is invited, chooses a password, creates a room, sends its code to a caller, views the participants, records and ends the
+// conference, plays the recording, and finds the cost. CONCLAVE_PICTURES=DIR saves screenshots.
 func TestPortal(t *testing.T) {
 	t.Parallel()
 	ctx := within(t, 240*time.Second)

@@ -41,7 +41,7 @@ func behindNAT(t *testing.T, ctx context.Context) (office, server *netns.Namespa
 	return office, server
 }
 
-// Four telephones behind one NAT call two rooms at the same moment, and the node has two ports for RTP.
+// Four phones behind one NAT call two rooms at the same moment, and the node has two ports for RTP.
 func TestOfficeBehindANAT(t *testing.T) {
 	t.Parallel()
 	const at = "198.51.100.2:5060"
@@ -90,8 +90,8 @@ func TestEdgeWithFewPorts(t *testing.T) {
 	}
 }
 
-// Two gateways send 120 calls each from one port, all with the same SSRC, and each into a room of its own. A telephone in each room
-// hears its gateway, and nothing of the other.
+// Two gateways send 120 calls each from one port, all with the same SSRC, and each into a room of its own. A phone in each room hears its
+// gateway, and nothing of the other.
 func TestGatewaysWithOnePort(t *testing.T) {
 	testenv.Long(t)
 	const calls = 120

@@ -24,18 +24,18 @@ import (
 	"github.com/conclave-voice/conclave/testenv/tools"
 )
 
-// What the tests of programs share: a customer's program, and a customer's way to the API.
+// Helpers for tests of applications: a customer's application and API client.
 
-// forPrograms returns the flags of a node whose customers have their programs on this machine.
-func forPrograms(t *testing.T) flags {
+// localAppFlags returns the flags of a node whose customers' applications run on this machine.
+func localAppFlags(t *testing.T) flags {
 	t.Helper()
 	tools.Need(t, tools.Espeak)
 	return flags{"--webhook-private", "--speech", "espeak-ng --stdout -v {language}"}
 }
 
-// program answers each hook with the same verbs, by HTTP and by WebSocket. /tone/N is a file with the nth caller's tone, and
-// WebSockets to /audio are handed to the test.
-type program struct {
+// customerApp answers each hook with fixed verbs, by HTTP and by WebSocket. /tone/N is a file with the nth caller's tone, and WebSockets
+// to /audio are handed to the test.
+type customerApp struct {
 	*testing.T
 	ctx    context.Context
 	server *httptest.Server
@@ -47,23 +47,23 @@ type program struct {
 	sockets map[string]*socket.Conn // by call
 }
 
-// told is a message to a program. Hook is the type of one that has none.
+// hookMessage is a message to an application. If it has no hook, Hook is its type.
 type told struct {
 	Hook string
 	Data map[string]any
 }
 
-func startProgram(t *testing.T, ctx context.Context, verbs map[string]string) *program {
-	p := &program{T: t, ctx: ctx, verbs: verbs, audio: make(chan *socket.Conn, 8), sockets: map[string]*socket.Conn{}}
+func startProgram(t *testing.T, ctx context.Context, verbs map[string]string) *customerApp {
+	p := &customerApp{T: t, ctx: ctx, verbs: verbs, audio: make(chan *socket.Conn, 8), sockets: map[string]*socket.Conn{}}
 	p.server = httptest.NewServer(p)
 	t.Cleanup(p.server.Close)
 	return p
 }
 
-func (p *program) http(path string) string { return p.server.URL + path }
-func (p *program) ws(path string) string   { return "ws" + strings.TrimPrefix(p.http(path), "http") }
+func (p *customerApp) http(path string) string { return p.server.URL + path }
+func (p *customerApp) ws(path string) string   { return "ws" + strings.TrimPrefix(p.http(path), "http") }
 
-func (p *program) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+func (p *customerApp) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	if nth, is := strings.CutPrefix(r.URL.Path, "/tone/"); is {
 		n, _ := strconv.Atoi(nth)
 		w.Write(soundfile.WAV(tone.Sine(8000, tone.Caller(n), -20, 3*time.Second).Samples, 8000, true))
@@ -93,7 +93,7 @@ func (p *program) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	}
 }
 
-func (p *program) converse(conn *socket.Conn, path string) {
+func (p *customerApp) converse(conn *socket.Conn, path string) {
 	defer conn.Close()
 	for {
 		text, _, err := conn.Read()
@@ -115,15 +115,15 @@ func (p *program) converse(conn *socket.Conn, path string) {
 	}
 }
 
-func (p *program) take(m told) (verbs string) {
+func (p *customerApp) take(m told) (verbs string) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.heard = append(p.heard, m)
 	return p.verbs[m.Hook]
 }
 
-// told waits for a message to a hook that has some values, given as name and value in turn. Each is found once.
-func (p *program) told(hook string, with ...string) (data map[string]any) {
+// awaitHook waits for a message to a hook with the given name and value pairs. Each message matches only once.
+func (p *customerApp) awaitHook(hook string, with ...string) (data map[string]any) {
 	p.Helper()
 	await(p.T, p.ctx, fmt.Sprint("the program is told ", hook, with), func() ([]told, bool) {
 		p.mu.Lock()
@@ -145,26 +145,26 @@ func (p *program) told(hook string, with ...string) (data map[string]any) {
 	return data
 }
 
-// call waits until a caller has come to a hook, and gives the call's id.
-func (p *program) call(hook, from string) string {
+// call waits until a caller reaches a hook, and returns the call's ID.
+func (p *customerApp) call(hook, from string) string {
 	p.Helper()
-	return p.told(hook, "from", from)["call_sid"].(string)
+	return p.awaitHook(hook, "from", from)["call_sid"].(string)
 }
 
-func (p *program) socket(call string) *socket.Conn {
+func (p *customerApp) socket(call string) *socket.Conn {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	return p.sockets[call]
 }
 
-// command gives a call one by its WebSocket.
-func (p *program) command(call, name, data string) {
+// command sends a command over a call's WebSocket.
+func (p *customerApp) command(call, name, data string) {
 	p.Helper()
 	must(p.T, p.socket(call).WriteText(fmt.Appendf(nil, `{"type":"command","command":%q,"data":%s}`, name, data)))
 }
 
-// lead has a number lead to a new application of an account, whose calls cost 0.02 a minute.
-func lead(t *testing.T, ctx context.Context, n *node.Node, account, number string, application ...string) {
+// routeToApp routes a number to a new application of an account, whose calls cost 0.02 a minute.
+func routeToApp(t *testing.T, ctx context.Context, n *node.Node, account, number string, application ...string) {
 	t.Helper()
 	command(t, ctx, n, append([]string{"applications", "add", "app " + number, "--account", account}, application...)...)
 	command(t, ctx, n, "tariffs", "set-rate", "Standard", "0.02", "--service", "incoming", "--first", "60", "--next", "60")
@@ -178,8 +178,8 @@ func apiOf(t *testing.T, n *node.Node) *client.Client {
 	return c
 }
 
-// ask sends a node a request with a key, if there is one, and gives the status and the answer.
-func ask(t *testing.T, ctx context.Context, n *node.Node, path, key, body string) (int, string) {
+// postAPI sends a request with an optional idempotency key, and returns the status and the body.
+func postAPI(t *testing.T, ctx context.Context, n *node.Node, path, key, body string) (int, string) {
 	t.Helper()
 	req, err := http.NewRequestWithContext(ctx, http.MethodPost, n.API()+"/api/v1"+path, strings.NewReader(body))
 	must(t, err)
@@ -195,17 +195,17 @@ func ask(t *testing.T, ctx context.Context, n *node.Node, path, key, body string
 	return res.StatusCode, string(answer)
 }
 
-// order is ask for a command that is to work.
-func order(t *testing.T, ctx context.Context, n *node.Node, path, key, body string) (done v1.Commanded) {
+// mustPost is postAPI for a request that must succeed.
+func mustPost(t *testing.T, ctx context.Context, n *node.Node, path, key, body string) (done v1.Commanded) {
 	t.Helper()
-	status, answer := ask(t, ctx, n, path, key, body)
+	status, answer := postAPI(t, ctx, n, path, key, body)
 	if status >= 300 || json.Unmarshal([]byte(answer), &done) != nil {
 		t.Fatalf("POST %s %s: %d %s", path, body, status, answer)
 	}
 	return done
 }
 
-// live waits until the calls that are going on are as wanted.
+// live waits until the live calls are as wanted.
 func live(t *testing.T, ctx context.Context, n *node.Node, what string, wanted func([]v1.LiveCall) bool) []v1.LiveCall {
 	t.Helper()
 	return await(t, ctx, what, func() ([]v1.LiveCall, bool) {
@@ -220,7 +220,7 @@ func noCalls(t *testing.T, ctx context.Context, n *node.Node) {
 	live(t, ctx, n, "no call is left", func(calls []v1.LiveCall) bool { return len(calls) == 0 })
 }
 
-// waiting waits until so many callers are in an account's one queue, and gives that.
+// waiting waits until an account's only queue has a number of callers, and returns the queue.
 func waiting(t *testing.T, ctx context.Context, n *node.Node, account string, callers int) v1.Queue {
 	t.Helper()
 	return await(t, ctx, fmt.Sprint(callers, " callers wait"), func() (v1.Queue, bool) {

@@ -18,8 +18,7 @@ import (
 	"github.com/conclave-voice/conclave/testenv/tools"
 )
 
-// A Prometheus with the configuration and the alerts that come with the program reads the
-// nodes of two sites, works every rule out, and raises an alert when a node is gone.
+// Prometheus, with the shipped configuration and alerts, scrapes two sites, evaluates every rule, and alerts when a node is down.
 func TestPrometheusReadsACluster(t *testing.T) {
 	testenv.Long(t)
 	t.Parallel()
@@ -35,7 +34,7 @@ func TestPrometheusReadsACluster(t *testing.T) {
 
 	type health struct{ Health, LastError string }
 	var targets struct{ ActiveTargets []health }
-	p.await(t, ctx, "targets", &targets, func() error { return allWell(2, targets.ActiveTargets) })
+	p.await(t, ctx, "targets", &targets, func() error { return allHealthy(2, targets.ActiveTargets) })
 	var rules struct {
 		Groups []struct {
 			Rules []struct {
@@ -51,7 +50,7 @@ func TestPrometheusReadsACluster(t *testing.T) {
 				all = append(all, rule.health)
 			}
 		}
-		return allWell(15, all)
+		return allHealthy(15, all)
 	})
 
 	c.nodes["b1"].Kill9()
@@ -67,8 +66,8 @@ func TestPrometheusReadsACluster(t *testing.T) {
 	})
 }
 
-// allWell says whether there are as many as that, and all are read without a mistake.
-func allWell[H ~struct{ Health, LastError string }](least int, all []H) error {
+// allHealthy returns an error if there are too few items, or one has an error.
+func allHealthy[H ~struct{ Health, LastError string }](least int, all []H) error {
 	for _, one := range all {
 		if h := struct{ Health, LastError string }(one); h.Health != "up" && h.Health != "ok" {
 			return fmt.Errorf("%+v", h)
@@ -84,7 +83,7 @@ func target(c *cluster, site, node string) string {
 	return fmt.Sprintf("targets: [%q], labels: {site: %s, node: %s}", strings.TrimPrefix(c.nodes[node].API(), "http://"), site, node)
 }
 
-// replacement is what operators write in the place of the example.
+// replacement is an operator's edit to the example.
 type replacement struct{ was, is string }
 
 type prometheus struct {
@@ -115,7 +114,7 @@ func startPrometheus(t *testing.T, replacements []replacement) *prometheus {
 	return &prometheus{process: p, url: "http://" + address + "/api/v1/"}
 }
 
-// await asks until what is told is as wanted.
+// await polls until the response is as wanted.
 func (p *prometheus) await(t *testing.T, ctx context.Context, what string, data any, wanted func() error) {
 	t.Helper()
 	must(t, p.process.Poll(ctx, func() error {

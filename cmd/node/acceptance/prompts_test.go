@@ -15,7 +15,7 @@ import (
 	"github.com/conclave-voice/conclave/testenv/tools"
 )
 
-// What the operator has recorded for an access number is what its callers hear.
+// Callers of an access number hear the operator's prompts for it.
 func TestPromptsOfTheOperator(t *testing.T) {
 	t.Parallel()
 	ctx := within(t, 90*time.Second)
@@ -33,8 +33,8 @@ func TestPromptsOfTheOperator(t *testing.T) {
 	must(t, p.HearsNone(ctx, time.Second, tone.Caller(5)))
 }
 
-// A caller chooses German. That is what it alone hears, also in the conference. What all hear is in the language
-// of the room, and so is what another caller hears.
+// A caller chooses German, and hears its private prompts in German, also in the conference. Room-wide prompts and another caller's use the
+// room's language.
 func TestCallersChooseTheirLanguage(t *testing.T) {
 	testenv.Long(t)
 	t.Parallel()
@@ -69,8 +69,7 @@ func TestCallersChooseTheirLanguage(t *testing.T) {
 	english.hears(ctx, jane, prompt.Unlocked)
 }
 
-// What a customer uploads is heard by the next caller: on the customer's own number, for its room, and while
-// alone in it.
+// The next caller hears a customer's uploaded prompts: on the customer's number, for its room, and while alone there.
 func TestPromptsOfACustomer(t *testing.T) {
 	t.Parallel()
 	ctx := within(t, 120*time.Second)

@@ -7,12 +7,11 @@ import (
 	"github.com/conclave-voice/conclave/testenv/baresip"
 )
 
-// rated is what is told of one direction.
+// rated is the reported quality of one direction.
 type rated struct{ RatedSeconds, MOS, MeanMOS, WorstMOS, DelayMs, Loss float64 }
 
-// Of real telephones, which send RTCP, both directions are known while they talk, and
-// are in their records.
-func TestQualityOfRealTelephones(t *testing.T) {
+// Real phones send RTCP, so both directions' quality is reported live and in their records.
+func TestQualityOfRealPhones(t *testing.T) {
 	t.Parallel()
 	ctx := within(t, 240*time.Second)
 	n := startNode(t, ctx)

@@ -19,14 +19,14 @@ import (
 	"github.com/conclave-voice/conclave/testenv/tone"
 )
 
-// The applications that are ready to be used.
+// Tests of the ready-made applications.
 
-// attached is the sound that a letter has.
-func attached(t *testing.T, letter *mail.Message) tone.Sound {
+// attached returns an email's audio attachment.
+func attached(t *testing.T, email *mail.Message) tone.Sound {
 	t.Helper()
-	_, about, err := mime.ParseMediaType(letter.Header.Get("Content-Type"))
+	_, about, err := mime.ParseMediaType(email.Header.Get("Content-Type"))
 	must(t, err)
-	for parts := multipart.NewReader(letter.Body, about["boundary"]); ; {
+	for parts := multipart.NewReader(email.Body, about["boundary"]); ; {
 		part, err := parts.NextPart()
 		if must(t, err); part.FileName() == "" {
 			continue
@@ -47,10 +47,10 @@ func TestVoiceMail(t *testing.T) {
 	ctx := within(t, 2*time.Minute)
 	post := smtp.New(t)
 	post.Start(t)
-	n := startRun(t, ctx, append(flags{"--mail-server", post.Address, "--mail-from", "conclave@example.com", "--portal-url", "https://example.com"}, forPrograms(t)...)...)
+	n := startRun(t, ctx, append(flags{"--mail-server", post.Address, "--mail-from", "conclave@example.com", "--portal-url", "https://example.com"}, localAppFlags(t)...)...)
 	command(t, ctx, n, "people", "add", "bob@example.com", "--role", "customer", "--customer", "Acme")
 	addUser(t, ctx, n, "bob", "conf1234")
-	lead(t, ctx, n, "conf1234", "4930111", "--example", "voice-mail", "--set", "user=bob", "--set", "rings=2", "--set", "mail=Bob@Example.com", "--set", "greeting=Speak.")
+	routeToApp(t, ctx, n, "conf1234", "4930111", "--example", "voice-mail", "--set", "user=bob", "--set", "rings=2", "--set", "mail=Bob@Example.com", "--set", "greeting=Speak.")
 	ann, bob := phone(t, 0, baresip.Options{}), deskPhone(t, ctx, 1, "bob", n.SIP(), baresip.Options{})
 	must(t, ann.Dial(ctx, "4930111", n.SIP()))
 	rings(t, ctx, bob)
@@ -61,8 +61,8 @@ func TestVoiceMail(t *testing.T) {
 	if mixes, _ := download(t, ctx, n, finished(t, ctx, n, 0, 1)); !has(mixes[0], 0) {
 		t.Error("the recording has not what the caller said")
 	}
-	letter := post.Letters(t, 1)[0]
-	if subject := letter.Header.Get("Subject"); !strings.Contains(subject, ann.Name()) || !has(attached(t, letter), 0) {
+	email := post.Emails(t, 1)[0]
+	if subject := email.Header.Get("Subject"); !strings.Contains(subject, ann.Name()) || !has(attached(t, email), 0) {
 		t.Errorf("the letter %q has not what the caller said", subject)
 	}
 	if m := bobsMessage(t, ctx, n); m.LengthSeconds < 1 {
@@ -88,9 +88,9 @@ func TestAttendant(t *testing.T) {
 	testenv.Long(t)
 	t.Parallel()
 	ctx := within(t, 2*time.Minute)
-	n := startRun(t, ctx, forPrograms(t)...)
+	n := startRun(t, ctx, localAppFlags(t)...)
 	addUser(t, ctx, n, "bob", "conf1234")
-	lead(t, ctx, n, "conf1234", "4930111", "--example", "attendant", "--set", "hours=Mon-Sun 00:00-24:00", "--set", "holidays=", "--set", "zone=UTC")
+	routeToApp(t, ctx, n, "conf1234", "4930111", "--example", "attendant", "--set", "hours=Mon-Sun 00:00-24:00", "--set", "holidays=", "--set", "zone=UTC")
 	ann, bob := phone(t, 0, baresip.Options{}), deskPhone(t, ctx, 1, "bob", n.SIP(), baresip.Options{})
 	must(t, ann.Call(ctx, "4930111", n.SIP()))
 	listensOn(t, ctx, ann, 3*time.Second)
@@ -107,19 +107,19 @@ func TestAttendant(t *testing.T) {
 	await(t, ctx, "a message is being taken", func() ([]recorded, bool) { list := recordings(t, ctx, n); return list, len(list) > 0 })
 }
 
-// The first of a group who answers has the call. If none does, a mobile phone takes it by a key.
+// The first group member to answer gets the call. If none does, a mobile phone accepts it by DTMF.
 func TestRingGroup(t *testing.T) {
 	testenv.Long(t)
 	t.Parallel()
 	ctx := within(t, 2*time.Minute)
-	n := startRun(t, ctx, forPrograms(t)...)
+	n := startRun(t, ctx, localAppFlags(t)...)
 	var group []*baresip.Phone
 	for i, name := range []string{"alice", "bob"} {
 		addUser(t, ctx, n, name, "conf1234")
 		group = append(group, deskPhone(t, ctx, i+1, name, n.SIP(), baresip.Options{}))
 	}
 	ann, mobile := phone(t, 0, baresip.Options{}), outside(t, ctx, n, "conf1234", "491711234567", 3, false)
-	lead(t, ctx, n, "conf1234", "4930111", "--example", "ring-group", "--set", "mobile=+49 171 1234567")
+	routeToApp(t, ctx, n, "conf1234", "4930111", "--example", "ring-group", "--set", "mobile=+49 171 1234567")
 	must(t, ann.Dial(ctx, "4930111", n.SIP()))
 	picksUp(t, ctx, ann, 2, group...)
 
@@ -133,14 +133,14 @@ func TestRingGroup(t *testing.T) {
 	talk(t, ctx, ann, 0, mobile, 3)
 }
 
-// A caller keeps its place without waiting. The agent gets it first all the same, and then the one who has waited on.
+// A caller keeps its position without holding. The agent still gets it first, and then the caller who held.
 func TestCallbackFromTheQueue(t *testing.T) {
 	testenv.Long(t)
 	t.Parallel()
 	ctx := within(t, 3*time.Minute)
-	n := startRun(t, ctx, forPrograms(t)...)
+	n := startRun(t, ctx, localAppFlags(t)...)
 	addUser(t, ctx, n, "eve", "conf1234")
-	lead(t, ctx, n, "conf1234", "4930111", "--example", "queue", "--phones")
+	routeToApp(t, ctx, n, "conf1234", "4930111", "--example", "queue", "--phones")
 	ann, bob := outside(t, ctx, n, "conf1234", "49891234567", 0, true), phone(t, 1, baresip.Options{})
 	for i, p := range []*baresip.Phone{ann, bob} {
 		must(t, p.Call(ctx, "4930111", n.SIP()))

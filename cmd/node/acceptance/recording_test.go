@@ -18,7 +18,7 @@ import (
 	"github.com/conclave-voice/conclave/testenv/tools"
 )
 
-// recorded is what `conclave recordings show` tells.
+// recorded is the output of `conclave recordings show`.
 type recorded struct {
 	ID        string
 	Format    string
@@ -39,7 +39,7 @@ type recorded struct {
 	}
 }
 
-// recordings shows those that a node knows of, in order.
+// recordings returns the recordings that a node knows, in order.
 func recordings(t *testing.T, ctx context.Context, n *node.Node) (list []recorded) {
 	t.Helper()
 	must(t, n.Read(ctx, &list, "recordings", "list"))
@@ -49,7 +49,7 @@ func recordings(t *testing.T, ctx context.Context, n *node.Node) (list []recorde
 	return list
 }
 
-// finished waits until a recording has ended, with so many segments, all of them whole.
+// finished waits until a recording has ended with a number of complete segments.
 func finished(t *testing.T, ctx context.Context, n *node.Node, nth, segments int) recorded {
 	t.Helper()
 	return await(t, ctx, "the recording is finished", func() (recorded, bool) {
@@ -66,8 +66,7 @@ func finished(t *testing.T, ctx context.Context, n *node.Node, nth, segments int
 	})
 }
 
-// download has a node give the files of a recording, and reads them: the mixes by segment,
-// and the tracks.
+// download fetches and decodes a recording's files: the mixes by segment, and the tracks.
 func download(t *testing.T, ctx context.Context, n *node.Node, r recorded) (mixes []tone.Sound, tracks map[string]tone.Sound) {
 	t.Helper()
 	dir := t.TempDir()
@@ -90,15 +89,14 @@ func download(t *testing.T, ctx context.Context, n *node.Node, r recorded) (mixe
 	return mixes, tracks
 }
 
-// has says whether a caller's tone is in a sound for half a second at least.
+// has reports whether a caller's tone is in a sound for half a second at least.
 func has(s tone.Sound, caller int) bool {
 	share := tone.Share(s.Samples, s.Rate, 0, s.Duration(), tone.Caller(caller))
 	return share*s.Duration().Seconds() >= 0.5
 }
 
-// A moderator's key has the conference recorded and ends it; all are told, who comes
-// later too. What is downloaded has everybody's tone in the mix, and each one's alone in
-// its own track.
+// A moderator starts and stops recording by DTMF. It is announced to all, including late joiners. The mix has every tone, and each track
+// only its own.
 func TestRecording(t *testing.T) {
 	t.Parallel()
 	ctx := within(t, 240*time.Second)
@@ -174,8 +172,7 @@ func TestRecording(t *testing.T) {
 	}
 }
 
-// The disk for recordings gets full, and the recording ends; the callers are told and
-// go on talking.
+// The disk for recordings gets full, and the recording ends; the callers are told and keep talking.
 func TestRecordingDiskFull(t *testing.T) {
 	testenv.Long(t)
 	t.Parallel()
@@ -206,8 +203,7 @@ func TestRecordingDiskFull(t *testing.T) {
 	must(t, n.Stop(ctx))
 }
 
-// listensOn waits until a phone has heard more by so much. Before that, the last that it has
-// heard may be from before a break.
+// listensOn waits until a phone has received that much more audio. Until then, its latest audio may predate a gap.
 func listensOn(t *testing.T, ctx context.Context, p *baresip.Phone, more time.Duration) {
 	t.Helper()
 	heard := func() time.Duration {
@@ -219,8 +215,8 @@ func listensOn(t *testing.T, ctx context.Context, p *baresip.Phone, more time.Du
 	await(t, ctx, "a phone listens on", func() (time.Duration, bool) { now := heard(); return now, now >= until })
 }
 
-// The node of a conference that is recorded is killed. The recording goes on
-// where the conference does, and when the node is back all parts are had from any node.
+// The focus of a recorded conference is killed. Recording continues at the new focus, and once the node is back any node serves all
+// segments.
 func TestRecordingGoesOnElsewhere(t *testing.T) {
 	testenv.Long(t)
 	t.Parallel()

@@ -10,9 +10,8 @@ import (
 	"github.com/conclave-voice/conclave/testenv/tone"
 )
 
-// A node that has callers is taken out of use, stopped and removed: the one that is left goes on
-// with them and takes more. The removed node comes back by mistake, and takes no calls until an
-// operator adds it again.
+// A node with callers is drained, stopped and removed. The remaining node takes over its calls and accepts more. The removed node restarts
+// by accident, and takes no calls until an operator adds it again.
 func TestRemoveANode(t *testing.T) {
 	t.Parallel()
 	node.Several(t) // to build it takes none of the test's time

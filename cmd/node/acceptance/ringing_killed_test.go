@@ -69,7 +69,7 @@ func startExchange(t *testing.T, ctx context.Context) *exchange {
 	desk, first, host := plain(1, "desk"), outside(0, "49892234567"), plain(0, "host")
 	script := filepath.Join(t.TempDir(), "dial.yaml")
 	must(t, os.WriteFile(script, []byte(`hooks: {/: [{verb: dial, answerOnBridge: true, target: [{type: user, name: dan}]}]}`), 0o600))
-	lead(t, ctx, n, "acme-1", "4930222", "--script", script)
+	routeToApp(t, ctx, n, "acme-1", "4930222", "--script", script)
 	for _, args := range [][]string{
 		{"accounts", "edit", "acme-1", "--calls-to", "*", "--calls-at-once", "10"},
 		{"tariffs", "set-rate", "Standard", "0.05", "--service", "outgoing", "--first", "60", "--next", "60"},

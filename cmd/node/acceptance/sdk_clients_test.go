@@ -31,7 +31,7 @@ func TestSDKClients(t *testing.T) {
 	ctx := within(t, 10*time.Minute)
 	dir := installNPM(t, ctx, "@jambonz/sdk@0.10.1", "@jambonz/node-client@0.4.11", "@jambonz/node-client-ws@0.2.13",
 		"@jambonz/schema@0.4.15", "express@5.3.0", "ajv@8.21.0")
-	cluster := startClusterWith(t, ctx, forPrograms(t), []string{"a1", "a2", "a3"})
+	cluster := startClusterWith(t, ctx, localAppFlags(t), []string{"a1", "a2", "a3"})
 	c := clients{ctx: ctx, node: cluster.nodes["a1"], port: loopback.Ports(t, 2)}
 	c.start(t, dir)
 	c.caller, c.carrier, c.bob = startAgent(t, ctx), startAgent(t, ctx), startAgent(t, ctx)
@@ -60,7 +60,7 @@ func TestSDKClients(t *testing.T) {
 			})
 			if !passed { // its calls would disturb the next part
 				for _, call := range live(t, ctx, c.node, "calls are listed", func([]v1.LiveCall) bool { return true }) {
-					ask(t, ctx, c.node, "/calls/"+call.ID+"/end", call.ID, "{}")
+					postAPI(t, ctx, c.node, "/calls/"+call.ID+"/end", call.ID, "{}")
 				}
 			}
 		}
@@ -76,9 +76,9 @@ func TestSDKClients(t *testing.T) {
 
 func (c clients) tour() {
 	call := c.caller.dial(c, c.number("tour"), signaling.Header{Name: "X-Ticket", Value: "7"})
-	first := c.told("session-new", `"X-Ticket":"7"`, `"to":"+49`, `"originating_sip_ip":"127.`, `"call_id":"`+call.CallID())
+	first := c.awaitHook("session-new", `"X-Ticket":"7"`, `"to":"+49`, `"originating_sip_ip":"127.`, `"call_id":"`+call.CallID())
 	id := first["call_sid"].(string)
-	played := c.told("play", id, `"playback_last_offset_pos":"24000"`, `"customerData":{"language":"en"}`)
+	played := c.awaitHook("play", id, `"playback_last_offset_pos":"24000"`, `"customerData":{"language":"en"}`)
 	if took := played["playback_milliseconds"].(float64); took < 250 {
 		c.Errorf("the last half second of the file took %v ms", took)
 	}
@@ -92,23 +92,23 @@ func (c clients) tour() {
 	if !slices.Equal(ticket, []string{"7"}) || strings.Contains(asserted, "15550100") {
 		c.Errorf("the carrier gets X-Ticket %v and P-Asserted-Identity %s", ticket, asserted)
 	}
-	c.told("call-status", id, `"call_status":"ringing"`, `"sip_status":180`, `"to":"+49891234480"`, `"call_id":"`+refused.CallID())
+	c.awaitHook("call-status", id, `"call_status":"ringing"`, `"sip_status":180`, `"to":"+49891234480"`, `"call_id":"`+refused.CallID())
 	must(c.T, refused.Reject(signaling.Rejection{Status: 480, Reason: "Not Now"}))
-	c.told("call-status", id, `"call_status":"failed"`, `"sip_status":480`, `"sip_reason":"Not Now"`)
-	c.told("dial.refused", id, `"dial_call_status":"failed"`, `"dial_sip_status":480`)
+	c.awaitHook("call-status", id, `"call_status":"failed"`, `"sip_status":480`, `"sip_reason":"Not Now"`)
+	c.awaitHook("dial.refused", id, `"dial_call_status":"failed"`, `"dial_sip_status":480`)
 
 	invite := c.bob.rung(c)
-	c.told("call-status", id, `"call_status":"ringing"`, `"to":"bob"`, `"call_id":"`+invite.CallID())
+	c.awaitHook("call-status", id, `"call_status":"ringing"`, `"to":"bob"`, `"call_id":"`+invite.CallID())
 	bob := c.bob.answer(c, invite)
-	c.told("call-status", id, `"call_status":"in-progress"`, `"to":"bob"`)
+	c.awaitHook("call-status", id, `"call_status":"in-progress"`, `"to":"bob"`)
 	must(c.T, bob.SendKey(c.ctx, '*'))
 	must(c.T, bob.SendKey(c.ctx, '9'))
-	c.told("dial-dtmf", `"dtmf":"*9"`, `"parent_call_sid":"`+id)
+	c.awaitHook("dial-dtmf", `"dtmf":"*9"`, `"parent_call_sid":"`+id)
 	must(c.T, bob.Hangup(c.ctx, signaling.Reason{}))
-	c.told("dial.talked", id, `"dial_call_status":"completed"`)
+	c.awaitHook("dial.talked", id, `"dial_call_status":"completed"`)
 	c.bob.got(c, "INVITE", invite.CallID(), "X-Ticket: 7")
 	c.caller.got(c, "BYE", call.CallID(), "X-Outcome: solved")
-	c.told("call-status", `"call_sid":"`+id, `"call_status":"completed"`)
+	c.awaitHook("call-status", `"call_sid":"`+id, `"call_status":"completed"`)
 }
 
 func (c clients) decline() {
@@ -117,20 +117,20 @@ func (c clients) decline() {
 		c.Fatal("the call is answered")
 	}
 	c.caller.got(c, "SIP/2.0 480 Gone Fishing", number, "Retry-After: 60")
-	c.told("call-status", number, `"call_status":"failed"`, `"sip_status":480`)
+	c.awaitHook("call-status", number, `"call_status":"failed"`, `"sip_status":480`)
 }
 
 // rooms has the remaining hooks send their payloads.
 func (c clients) rooms() {
 	call := c.caller.dial(c, c.number("rooms"))
-	id := c.told("conference-status", call.CallID(), `"event":"join"`)["call_sid"].(string)
-	if status, answer := ask(c.T, c.ctx, c.node, "/calls/"+id+"/leave", id, "{}"); status >= 300 {
+	id := c.awaitHook("conference-status", call.CallID(), `"event":"join"`)["call_sid"].(string)
+	if status, answer := postAPI(c.T, c.ctx, c.node, "/calls/"+id+"/leave", id, "{}"); status >= 300 {
 		c.Fatalf("leave: %d %s", status, answer)
 	}
 	c.caller.got(c, "REFER", call.CallID(), "X-Ticket: 8")
 	const hooks = "dequeue enqueue-wait enqueue listen conference-wait conference sip-refer-event sip-refer session-redirect"
 	for hook := range strings.FieldsSeq(hooks) {
-		c.told(hook, id)
+		c.awaitHook(hook, id)
 	}
 	c.caller.got(c, "BYE", call.CallID())
 }
@@ -138,15 +138,15 @@ func (c clients) rooms() {
 // split gives both parties of a dial verbs of their own.
 func (c clients) split() {
 	call := c.caller.dial(c, c.number("bridge"))
-	id := c.told("session-new", call.CallID())["call_sid"].(string)
+	id := c.awaitHook("session-new", call.CallID())["call_sid"].(string)
 	bob := c.bob.answer(c, c.bob.rung(c))
-	c.told("call-status", id, `"call_status":"in-progress"`, `"to":"bob"`)
+	c.awaitHook("call-status", id, `"call_status":"in-progress"`, `"to":"bob"`)
 	hook := "/" + c.library + "/session-redirect"
 	if strings.HasSuffix(c.library, "-ws") {
 		hook = "/session-redirect"
 	}
 	c.rest("calls.update", id, object{"call_hook": hook + ".caller", "child_call_hook": hook + ".callee"})
-	c.told("session-redirect.callee", `"parent_call_sid":"`+id)
+	c.awaitHook("session-redirect.callee", `"parent_call_sid":"`+id)
 	c.bob.got(c, "BYE", bob.CallID(), "X-Party: callee")
 	c.caller.got(c, "BYE", call.CallID(), "X-Party: caller")
 }
@@ -154,13 +154,13 @@ func (c clients) split() {
 // hooks has the callee hold the call, and then transfer it.
 func (c clients) hooks() {
 	call := c.caller.dial(c, c.number("hooks"))
-	id := c.told("session-new", call.CallID())["call_sid"].(string)
-	c.told("sip-request", id, `"result":"success"`)
+	id := c.awaitHook("session-new", call.CallID())["call_sid"].(string)
+	c.awaitHook("sip-request", id, `"result":"success"`)
 	bob := c.bob.answer(c, c.bob.rung(c))
-	c.told("call-status", id, `"call_status":"in-progress"`, `"to":"bob"`)
+	c.awaitHook("call-status", id, `"call_status":"in-progress"`, `"to":"bob"`)
 	_, err := bob.Reinvite(c.ctx, append(bytes.Replace(c.bob.sdp, []byte("o=- 1 1"), []byte("o=- 1 2"), 1), "a=sendonly\r\n"...))
 	must(c.T, err)
-	c.told("dial-hold", id, `"from":"bob"`)
+	c.awaitHook("dial-hold", id, `"from":"bob"`)
 	c.refer(bob, id)
 	c.caller.got(c, "BYE", call.CallID())
 }
@@ -170,7 +170,7 @@ func (c clients) refer(from *signaling.Dialog, id string) {
 	c.Helper()
 	_, err := from.Refer(c.ctx, signaling.Contact{URI: "sip:103@" + c.node.SIP()})
 	must(c.T, err)
-	c.told("dial-refer", id, `"refer_to_user":"103"`)
+	c.awaitHook("dial-refer", id, `"refer_to_user":"103"`)
 }
 
 func (c clients) manageApplications() {
@@ -194,12 +194,12 @@ func (c clients) placeCalls() {
 	}
 	id := create(object{"type": "user", "name": "bob"}, object{})
 	invite := c.bob.rung(c)
-	c.told("call-status", id, `"call_status":"ringing"`)
+	c.awaitHook("call-status", id, `"call_status":"ringing"`)
 	if list := fmt.Sprint(c.rest("calls.list")); !strings.Contains(list, id) || !strings.Contains(list, "call_status:ringing") {
 		c.Errorf("the list of calls is %s", list)
 	}
 	must(c.T, invite.Reject(signaling.Rejection{Status: 603}))
-	c.told("call-status", id, `"call_status":"failed"`)
+	c.awaitHook("call-status", id, `"call_status":"failed"`)
 	var statuses []string
 	for _, p := range c.seen() {
 		if p.Data["call_sid"] == id {
@@ -214,21 +214,21 @@ func (c clients) placeCalls() {
 	id = create(outside, object{"timeLimit": 1, "callerName": "Help Desk", "headers": object{"X-Ticket": "9"}})
 	call := c.carrier.answer(c, c.carrier.rung(c))
 	c.carrier.got(c, "INVITE", call.CallID(), `From: "Help Desk"`, "X-Ticket: 9")
-	c.told("session-new", id, `"defaults":`, `"to":"+49891234200"`, `"call_id":"`+call.CallID())
+	c.awaitHook("session-new", id, `"defaults":`, `"to":"+49891234200"`, `"call_id":"`+call.CallID())
 	c.carrier.got(c, "BYE", call.CallID())
-	c.told("call-status", id, `"call_status":"completed"`)
+	c.awaitHook("call-status", id, `"call_status":"completed"`)
 
 	id = create(outside, object{"referHook": hooks + "/dial-refer"})
 	call = c.carrier.answer(c, c.carrier.rung(c))
-	c.told("session-new", id)
+	c.awaitHook("session-new", id)
 	c.refer(call, id)
 	c.carrier.got(c, "BYE", call.CallID())
 
 	id = create(outside, object{})
 	c.carrier.answer(c, c.carrier.rung(c))
-	c.told("call-status", id, `"call_status":"in-progress"`)
+	c.awaitHook("call-status", id, `"call_status":"in-progress"`)
 	c.rest("calls.update", id, object{"call_status": "completed", "call_status_hook": hooks + "/call-status.moved"})
-	c.told("call-status.moved", id, `"call_status":"completed"`)
+	c.awaitHook("call-status.moved", id, `"call_status":"completed"`)
 }
 
 type object = map[string]any
@@ -271,7 +271,7 @@ func (c clients) number(application string) string {
 	if strings.HasSuffix(c.library, "-ws") {
 		flags = []string{"--url", c.url("ws", path)}
 	}
-	lead(c.T, c.ctx, c.node, "acme-1", number, append(flags, "--dialect", "jambonz")...)
+	routeToApp(c.T, c.ctx, c.node, "acme-1", number, append(flags, "--dialect", "jambonz")...)
 	return "+" + number
 }
 
@@ -326,8 +326,8 @@ func containsAll(text string, parts []string) bool {
 	return !slices.ContainsFunc(parts, func(part string) bool { return !strings.Contains(text, part) })
 }
 
-// told waits for such a payload.
-func (c clients) told(hook string, texts ...string) (data object) {
+// awaitHook waits for such a payload.
+func (c clients) awaitHook(hook string, texts ...string) (data object) {
 	c.Helper()
 	await(c.T, c.ctx, fmt.Sprint(hook, " is told ", texts), func() ([]seenPayload, bool) {
 		if data = c.find(hook, texts...); data != nil {
@@ -386,7 +386,7 @@ func (*userAgent) Info(string, []byte) int        { return 200 }
 func (*userAgent) Ended(signaling.End)            {}
 
 func (a *userAgent) Refer(to signaling.Contact) int {
-	go func() { _ = to.Told(a.ctx, 200) }() // a NOTIFY waits for the 202
+	go func() { _ = to.NotifyStatus(a.ctx, 200) }() // a NOTIFY waits for the 202
 	return 202
 }
 

@@ -22,7 +22,7 @@ import (
 	"github.com/conclave-voice/conclave/testenv/tools"
 )
 
-// sdkDir is the variable by which the test tells itself where the SDK is.
+// sdkDir is the variable that passes the SDK's path to the re-executed test.
 const sdkDir = "CONCLAVE_TEST_SDK"
 
 // The examples of jambonz's SDK run as they come from npm: once undisturbed, and once while the node of the call is killed. They
@@ -34,7 +34,7 @@ func TestSDK(t *testing.T) {
 		againAlone(t, ctx, sdkDir+"="+installNPM(t, ctx, "@jambonz/sdk@0.10.1", "express@5.3.0", "tsx@4.23.16"))
 		return
 	}
-	c := startClusterWith(t, ctx, forPrograms(t), []string{"a1", "a2", "a3"})
+	c := startClusterWith(t, ctx, localAppFlags(t), []string{"a1", "a2", "a3"})
 	s := sdk{ctx: ctx, steady: c.nodes["a1"], taker: c.nodes["a2"]}
 	must(t, s.steady.Read(ctx, &s.account, "accounts", "show", "acme-1"))
 	addUser(t, ctx, s.steady, "support-queue", "acme-1")
@@ -72,7 +72,7 @@ func installNPM(t *testing.T, ctx context.Context, packages ...string) (dir stri
 	return dir
 }
 
-// sdk is an example that runs.
+// sdk is a running example.
 type sdk struct {
 	*testing.T
 	ctx           context.Context
@@ -109,10 +109,10 @@ func (s sdk) run(file string, args ...string) *process.Process {
 		Env: []string{"JAMBONZ_BASE_URL=" + s.steady.API() + "/api", "JAMBONZ_ACCOUNT_SID=" + s.account.ID, "JAMBONZ_API_KEY=" + s.steady.Token(), "FORK_URL=ws://127.0.0.1:3000/fork"}})
 }
 
-// number is a new one that leads to a path of the example.
+// number creates a number that routes to a path of the example.
 func (s sdk) number(path string) string {
 	number := fmt.Sprint("49", time.Now().UnixMilli())
-	lead(s.T, s.ctx, s.steady, "acme-1", number, "--url", s.scheme+"://127.0.0.1:3000"+path)
+	routeToApp(s.T, s.ctx, s.steady, "acme-1", number, "--url", s.scheme+"://127.0.0.1:3000"+path)
 	return number
 }
 
@@ -142,7 +142,7 @@ func (s sdk) route(number, carrier string) {
 	}
 }
 
-// kill kills the first caller's node, if it is to, and waits until another has the call.
+// kill kills the first caller's node, if this run requires it, and waits for the failover.
 func (s sdk) kill(first *baresip.Phone) {
 	s.Helper()
 	if !s.killing {
@@ -158,7 +158,7 @@ func (s sdk) prints(words string) {
 	await(s.T, s.ctx, "the example prints "+words, func() (string, bool) { log := s.example.Tail(100); return log, strings.Contains(log, words) })
 }
 
-// hears waits until a telephone has heard a text, as the node speaks it.
+// hears waits until a phone has heard a text, as the node speaks it.
 func (s sdk) hears(p *baresip.Phone, text string) {
 	s.Helper()
 	file := filepath.Join(s.TempDir(), "said.wav")
@@ -192,7 +192,7 @@ func (s sdk) ivrMenu() {
 	must(s.T, bob.Stop(s.ctx))
 }
 
-// SIPp is who is called, and sends back what it hears. It would answer a node that has been killed, so baresip is called then.
+// The callee is SIPp, which echoes. It would respond to a killed node, so baresip is used in that case.
 func (s sdk) dial() {
 	if s.killing {
 		bob, ann := s.called("13034997111"), s.call(0, "/dial")
@@ -203,7 +203,7 @@ func (s sdk) dial() {
 		closedByNode(s.T, s.ctx, bob)
 		return
 	}
-	called := sipp.Answer(s.T, sipp.Answerer{Echo: true, End: sipp.AwaitBye, Patience: time.Hour})
+	called := sipp.Answer(s.T, sipp.Answerer{Echo: true, End: sipp.AwaitBye, Timeout: time.Hour})
 	s.route("13034997111", called.Address())
 	ann := s.call(0, "/dial")
 	must(s.T, ann.Hears(s.ctx, tone.Caller(0), 500*time.Millisecond))
@@ -229,11 +229,11 @@ func (s sdk) twoStageDialer() {
 	}
 }
 
-// The music of the example cannot be had. SIPp is the second caller, who gives up.
+// The example's music is unreachable. SIPp is the second caller, who gives up.
 func (s sdk) queueWithHold() {
 	ann := s.call(0, "/incoming")
 	waiting(s.T, s.ctx, s.steady, "acme-1", 1)
-	second := sipp.Start(s.T, sipp.Caller{Target: s.steady.SIP(), Number: s.number("/incoming"), End: sipp.AwaitBye, Patience: time.Minute})
+	second := sipp.Start(s.T, sipp.Caller{Target: s.steady.SIP(), Number: s.number("/incoming"), End: sipp.AwaitBye, Timeout: time.Minute})
 	s.kill(ann)
 	waiting(s.T, s.ctx, s.steady, "acme-1", 2)
 	bob := s.call(1, "/agent")

@@ -21,7 +21,7 @@ func TestHooksOfACallWithoutAnApplicationAreSigned(t *testing.T) {
 	testenv.Long(t)
 	t.Parallel()
 	ctx := within(t, 2*time.Minute)
-	n := startRun(t, ctx, forPrograms(t)...)
+	n := startRun(t, ctx, localAppFlags(t)...)
 	command(t, ctx, n, "accounts", "add", "acme-1", "--customer", "Acme", "--tariff", "Standard", "--balance", "10.00")
 	var oldest v1.Application
 	must(t, n.Read(ctx, &oldest, "applications", "add", "First", "--account", "acme-1", "--url", "https://example.com/"))
@@ -46,7 +46,7 @@ func TestHooksOfACallWithoutAnApplicationAreSigned(t *testing.T) {
 	request := fmt.Sprintf(`{"from":"+4989777","to":{"type":"user","name":"bob@acme.example"},
 		"call_hook":"%s/call","call_status_hook":"%[1]s/status"}`, app.URL)
 	var made struct{ SID string }
-	status, answer := ask(t, ctx, n, "/Accounts/acme-1/Calls", "", request)
+	status, answer := postAPI(t, ctx, n, "/Accounts/acme-1/Calls", "", request)
 	if status != http.StatusCreated || json.Unmarshal([]byte(answer), &made) != nil {
 		t.Fatalf("%d %s", status, answer)
 	}

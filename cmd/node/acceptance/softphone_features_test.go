@@ -20,7 +20,7 @@ func (s softphone) looksWell(axe, name string) {
 	s.t.Helper()
 	for width, scheme := range map[int64]string{360: "dark", 1100: "light"} {
 		s.As(width, scheme)
-		for _, problem := range s.Complaints(axe) {
+		for _, problem := range s.AccessibilityViolations(axe) {
 			s.t.Errorf("%s, %d, %s: %s", name, width, scheme, problem)
 		}
 		s.Holds(fmt.Sprintf("document.documentElement.scrollWidth <= %d", width))

@@ -14,7 +14,7 @@ import (
 	"github.com/conclave-voice/conclave/testenv/tone/speech"
 )
 
-// awaitMusic waits until a phone hears the music, at whatever place of it, or no more.
+// awaitMusic waits until a phone hears any part of the music, or stops hearing it.
 func awaitMusic(t *testing.T, ctx context.Context, w words, p *baresip.Phone, want bool) {
 	t.Helper()
 	const span = 2 * time.Second
@@ -29,8 +29,8 @@ func awaitMusic(t *testing.T, ctx context.Context, w words, p *baresip.Phone, wa
 	})
 }
 
-// The first is told so and hears music while alone; each who joins is told how
-// many there are; those who are in hear a tone at each coming and going.
+// The first caller is told so, and hears music while alone. Each joiner hears the count, and the others hear a tone at each join and
+// leave.
 func TestEntrySounds(t *testing.T) {
 	t.Parallel()
 	ctx := within(t, 120*time.Second)
@@ -52,8 +52,7 @@ func TestEntrySounds(t *testing.T) {
 	awaitMusic(t, ctx, w, first, true)
 }
 
-// Who joins says a name, which the others hear when it comes and when it goes.
-// One who says nothing is announced by the tone.
+// A joiner records a name, which the others hear when it joins and leaves. A silent one is announced by the tone.
 func TestRecordedNames(t *testing.T) {
 	testenv.Long(t)
 	t.Parallel()

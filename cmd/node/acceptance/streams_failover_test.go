@@ -25,8 +25,8 @@ func (s stream) awaitClose() {
 	}
 }
 
-// neverTold fails if a message to a hook has had a value, and was not taken by told.
-func (p *program) neverTold(hook, name, value string) {
+// neverReceived fails if a message to a hook had a value, and awaitHook did not consume it.
+func (p *customerApp) neverReceived(hook, name, value string) {
 	p.Helper()
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -49,12 +49,12 @@ func TestStreamFollowsItsConference(t *testing.T) {
 	t.Parallel()
 	node.Several(t)
 	ctx := within(t, 3*time.Minute)
-	c := startClusterWith(t, ctx, forPrograms(t), []string{"inside1", "inside2", "edge"})
+	c := startClusterWith(t, ctx, localAppFlags(t), []string{"inside1", "inside2", "edge"})
 	edge, p := c.nodes["edge"], startProgram(t, ctx, nil)
 	ann := c.call(0, "edge")
 	conf := inConference(t, ctx, edge, 1)[0].ConferenceID
 	request := fmt.Sprintf(`{"url":%q,"name":"Minutes","metadata":{"topic":"rent"}}`, p.ws("/audio"))
-	id := order(t, ctx, edge, "/conferences/"+conf+"/streams", "", request).ParticipantID
+	id := mustPost(t, ctx, edge, "/conferences/"+conf+"/streams", "", request).ParticipantID
 	old := p.stream()
 	old.hears(0, 8000, linear)
 	command(t, ctx, edge, "conferences", "mute", conf, "Minutes")
@@ -90,28 +90,28 @@ func TestStreamFollowsItsConference(t *testing.T) {
 	}
 }
 
-// Calls of an application fail over from a node that stops, and from one that is killed. The conference's statusHook reports only
-// what the callers do, and its stream goes on.
+// Calls of an application fail over from a node that stops, and from one that is killed. The conference's statusHook reports only what the
+// callers do, and its stream continues.
 func TestConferenceHooksSurviveFailover(t *testing.T) {
 	testenv.Long(t)
 	t.Parallel()
 	node.Several(t)
 	ctx := within(t, 3*time.Minute)
-	c := startClusterWith(t, ctx, forPrograms(t), []string{"a1", "a2", "a3"})
+	c := startClusterWith(t, ctx, localAppFlags(t), []string{"a1", "a2", "a3"})
 	p := startProgram(t, ctx, map[string]string{"/": `[{"verb":"conference","name":"team","listen":{"url":"/audio"},
 		"statusHook":"/events","statusEvents":["start","end","join","leave"]}]`})
-	lead(t, ctx, c.nodes["a1"], "acme-1", "4930111", "--url", p.ws("/"))
+	routeToApp(t, ctx, c.nodes["a1"], "acme-1", "4930111", "--url", p.ws("/"))
 	ann := phone(t, 0, baresip.Options{})
 	must(t, ann.Call(ctx, "4930111", c.nodes["a1"].SIP()))
-	anns := p.told("/events", "event", "join")["call_sid"].(string)
+	anns := p.awaitHook("/events", "event", "join")["call_sid"].(string)
 	p.stream().hears(0, 8000, linear)
 
 	must(t, c.nodes["a1"].Stop(ctx))
-	p.told("session:reconnect", "call_sid", anns)
+	p.awaitHook("session:reconnect", "call_sid", anns)
 	must(t, c.nodes["a1"].StartAgain())
 	must(t, c.nodes["a1"].WaitReady(ctx))
 	inConference(t, ctx, c.nodes["a1"], 1)
-	p.neverTold("/events", "event", "leave")
+	p.neverReceived("/events", "event", "leave")
 
 	for len(p.audio) > 0 {
 		p.stream().hears(0, 8000, linear)
@@ -119,29 +119,29 @@ func TestConferenceHooksSurviveFailover(t *testing.T) {
 	focus, _ := c.focus("a1")
 	ingress := inConference(t, ctx, c.nodes["a1"], 1)[0].Node.Node
 	c.nodes[ingress].Kill9()
-	p.told("session:reconnect", "call_sid", anns)
+	p.awaitHook("session:reconnect", "call_sid", anns)
 	if focus == ingress {
 		p.stream().hears(0, 8000, linear)
 	}
 	inConference(t, ctx, c.nodes["a1"], 1)
-	p.neverTold("/events", "event", "leave")
+	p.neverReceived("/events", "event", "leave")
 	must(t, ann.Hangup(ctx))
-	p.told("/events", "event", "leave", "call_sid", anns)
-	p.told("/events", "event", "end")
+	p.awaitHook("/events", "event", "leave", "call_sid", anns)
+	p.awaitHook("/events", "event", "end")
 }
 
-// An edge streams a bridged call, and reports its DTMF. Both go on at the other edge after a kill.
+// An edge streams a bridged call, and reports its DTMF. Both continue at the other edge after a kill.
 func TestStreamAndHooksAtAnEdge(t *testing.T) {
 	testenv.Long(t)
 	t.Parallel()
 	node.Several(t)
 	ctx := within(t, 3*time.Minute)
-	c := startClusterWith(t, ctx, forPrograms(t), []string{"inside1", "edge1", "edge2"})
+	c := startClusterWith(t, ctx, localAppFlags(t), []string{"inside1", "edge1", "edge2"})
 	inside := c.nodes["inside1"]
 	p := startProgram(t, ctx, map[string]string{"/": `[{"verb":"dial","target":[{"type":"phone","number":"+49891234567"}],
 		"listen":{"url":"/audio","mixType":"mixed"},"dtmfCapture":["*2"],"dtmfHook":"/keys","actionHook":"/dialed"},
 		{"verb":"play","url":"/tone/6","loop":0}]`})
-	lead(t, ctx, inside, "acme-1", "4930111", "--url", p.ws("/"))
+	routeToApp(t, ctx, inside, "acme-1", "4930111", "--url", p.ws("/"))
 	ann, bob := phone(t, 0, baresip.Options{}), outside(t, ctx, inside, "acme-1", "49891234567", 1, true)
 	must(t, ann.Call(ctx, "4930111", c.nodes["edge1"].SIP()))
 	anns := p.call("/", ann.Name())
@@ -151,28 +151,28 @@ func TestStreamAndHooksAtAnEdge(t *testing.T) {
 		s.hears(1, 8000, linear)
 		talk(t, ctx, ann, 0, bob, 1)
 		must(t, ann.SendDigits(ctx, "*2"))
-		p.told("/keys", "dtmf", "*2")
+		p.awaitHook("/keys", "dtmf", "*2")
 		return s
 	}
 	works()
 	c.nodes["edge1"].Kill9()
-	p.told("session:reconnect", "call_sid", anns)
+	p.awaitHook("session:reconnect", "call_sid", anns)
 	s := works()
 
 	must(t, bob.Hangup(ctx))
-	p.told("/dialed", "dial_call_status", "completed")
-	p.told("call:status", "call_status", "completed", "parent_call_sid", anns)
+	p.awaitHook("/dialed", "dial_call_status", "completed")
+	p.awaitHook("call:status", "call_status", "completed", "parent_call_sid", anns)
 	s.awaitClose()
 	must(t, ann.Hears(ctx, tone.Caller(6), 500*time.Millisecond))
 }
 
-// A forwarded call has no application, and an edge relays it. The API starts its stream, which goes on after a kill.
+// A forwarded call has no application, and an edge relays it. The API starts its stream, which continues after a kill.
 func TestStreamOfARelayedCall(t *testing.T) {
 	testenv.Long(t)
 	t.Parallel()
 	node.Several(t)
 	ctx := within(t, 3*time.Minute)
-	c := startClusterWith(t, ctx, forPrograms(t), []string{"inside1", "edge1", "edge2"})
+	c := startClusterWith(t, ctx, localAppFlags(t), []string{"inside1", "edge1", "edge2"})
 	inside, p := c.nodes["inside1"], startProgram(t, ctx, nil)
 	ann, desk := phone(t, 0, baresip.Options{}), baresip.Start(t, baresip.Options{Name: "desk", Tone: tone.Caller(1), Answers: true})
 	command(t, ctx, inside, "numbers", "add", "4989111", "--forward", "sip:desk@"+desk.Address(), "--account", "acme-1")
@@ -180,7 +180,7 @@ func TestStreamOfARelayedCall(t *testing.T) {
 	talk(t, ctx, ann, 0, desk, 1)
 	calls := inConference(t, ctx, inside, 2)
 	anns := calls[slices.IndexFunc(calls, func(c v1.LiveCall) bool { return c.Direction == "in" })].ID
-	order(t, ctx, inside, "/calls/"+anns+"/streams", "", fmt.Sprintf(`{"url":%q,"mixType":"mixed"}`, p.ws("/audio")))
+	mustPost(t, ctx, inside, "/calls/"+anns+"/streams", "", fmt.Sprintf(`{"url":%q,"mixType":"mixed"}`, p.ws("/audio")))
 	works := func(nth int) {
 		s := p.stream()
 		s.hears(0, 8000, linear)

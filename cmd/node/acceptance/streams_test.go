@@ -30,7 +30,7 @@ type stream struct {
 	*socket.Conn
 }
 
-func (p *program) stream() stream {
+func (p *customerApp) stream() stream {
 	p.Helper()
 	select {
 	case conn := <-p.audio:
@@ -56,7 +56,7 @@ func (s stream) says(words ...string) {
 	}
 }
 
-// hears waits until the audio has the nth caller's tone. samples takes a message apart; it gives nil for others.
+// hears waits until the audio has the nth caller's tone. samples decodes an audio message, and returns nil for others.
 func (s stream) hears(nth, rate int, samples func([]byte) []int16) {
 	s.Helper()
 	for heard := []int16{}; len(heard) < rate || !tone.Heard(heard[len(heard)-rate:], rate, 0, time.Second, tone.Caller(nth)); {
@@ -90,14 +90,14 @@ func (s stream) sings(nth, rate int, d time.Duration) {
 }
 
 // A program hears its caller and is heard, in one format and then in the other.
-func TestAudioOfACallToAProgram(t *testing.T) {
+func TestAudioOfACallToAnApplication(t *testing.T) {
 	t.Parallel()
 	ctx := within(t, 2*time.Minute)
-	n := startRun(t, ctx, forPrograms(t)...)
+	n := startRun(t, ctx, localAppFlags(t)...)
 	p := startProgram(t, ctx, map[string]string{
 		"/":     `[{"verb":"listen","url":"/audio","sampleRate":16000,"metadata":{"topic":"rent"},"finishOnKey":"#","actionHook":"/next"}]`,
 		"/next": `[{"verb":"stream","url":"/audio","format":"twilio"}]`})
-	lead(t, ctx, n, "conf1234", "4930111", "--url", p.http("/"))
+	routeToApp(t, ctx, n, "conf1234", "4930111", "--url", p.http("/"))
 	ann := phone(t, 0, baresip.Options{})
 	must(t, ann.Call(ctx, "4930111", n.SIP()))
 
@@ -107,7 +107,7 @@ func TestAudioOfACallToAProgram(t *testing.T) {
 	s.sings(5, 16000, 3*time.Second)
 	must(t, ann.Hears(ctx, tone.Caller(5), 500*time.Millisecond))
 	must(t, ann.SendDigits(ctx, "#"))
-	p.told("/next", "digits", "#")
+	p.awaitHook("/next", "digits", "#")
 
 	s = p.stream()
 	s.says(`"event":"connected"`)
@@ -132,7 +132,7 @@ func TestAudioOfACallToAProgram(t *testing.T) {
 func TestProgramIsAParticipant(t *testing.T) {
 	t.Parallel()
 	ctx := within(t, 2*time.Minute)
-	n, p, w := startRun(t, ctx, forPrograms(t)...), startProgram(t, ctx, nil), loadWords(t)
+	n, p, w := startRun(t, ctx, localAppFlags(t)...), startProgram(t, ctx, nil), loadWords(t)
 	addRoom(t, ctx, n, "Weekly", "1111111", "2222222")
 	phones := []*baresip.Phone{phone(t, 0, baresip.Options{}), phone(t, 1, baresip.Options{})}
 	for _, p := range phones {
@@ -142,7 +142,7 @@ func TestProgramIsAParticipant(t *testing.T) {
 		return len(calls) == 2 && calls[0].ConferenceID != "" && calls[1].ConferenceID != ""
 	})
 	conf := calls[0].ConferenceID
-	it := order(t, ctx, n, "/conferences/"+conf+"/streams", "", fmt.Sprintf(`{"url":%q,"name":"Minutes","mixType":"speakers"}`, p.ws("/audio"))).ParticipantID
+	it := mustPost(t, ctx, n, "/conferences/"+conf+"/streams", "", fmt.Sprintf(`{"url":%q,"name":"Minutes","mixType":"speakers"}`, p.ws("/audio"))).ParticipantID
 	s := p.stream()
 	s.says(conf)
 	for nth, call := range calls {
@@ -183,11 +183,11 @@ func TestMinutesOfAConference(t *testing.T) {
 	must(t, err)
 	minutes := process.Start(t, process.Command{Name: "minutes", Path: example, Args: []string{"--listen", address}})
 	must(t, minutes.Poll(ctx, func() error { return listens(address) }))
-	n := startRun(t, ctx, forPrograms(t)...)
+	n := startRun(t, ctx, localAppFlags(t)...)
 	addRoom(t, ctx, n, "Weekly", "1111111", "2222222")
 	dialIn(t, ctx, n, baresip.Start(t, baresip.Options{Codecs: []baresip.Codec{baresip.G722}, Speaks: tone.Join(said, tone.Silence(said.Rate, 2*time.Second))}), "1111111")
 	call := live(t, ctx, n, "it is in", func(calls []v1.LiveCall) bool { return len(calls) == 1 && calls[0].ConferenceID != "" })[0]
-	order(t, ctx, n, "/conferences/"+call.ConferenceID+"/streams", "", `{"url":"ws://`+address+`","name":"Minutes","mixType":"speakers","sampleRate":16000}`)
+	mustPost(t, ctx, n, "/conferences/"+call.ConferenceID+"/streams", "", `{"url":"ws://`+address+`","name":"Minutes","mixType":"speakers","sampleRate":16000}`)
 	t.Log(await(t, ctx, "it is written down", func() (string, bool) {
 		text := minutes.Tail(10)
 		return text, strings.Contains(text, call.ParticipantID+" good morning") && strings.Contains(text, "meeting")

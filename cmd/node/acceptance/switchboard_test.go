@@ -72,7 +72,7 @@ func (p switchboardPage) callFrom(from, number string, at *node.Node) (answered 
 	return func() *caller.Call { must(p.T, <-result); return c }
 }
 
-// A receptionist handles calls in Chromium. The page's node is killed in between, and the page goes on at another one with its cursor.
+// A receptionist handles calls in Chromium. The page's node is killed in between, and the page continues at another one with its cursor.
 func TestSwitchboardPageOutlivesItsNode(t *testing.T) {
 	testenv.Long(t)
 	t.Parallel()
@@ -177,7 +177,7 @@ func TestSwitchboardPageOutlivesItsNode(t *testing.T) {
 		p.As(look.width, look.scheme)
 		p.picture("conference-" + look.scheme)
 		p.Holds("document.documentElement.scrollWidth <= innerWidth")
-		for _, complaint := range p.Complaints(axe) {
+		for _, complaint := range p.AccessibilityViolations(axe) {
 			t.Errorf("%s: %s", look.scheme, complaint)
 		}
 	}

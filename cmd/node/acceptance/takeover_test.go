@@ -13,7 +13,7 @@ import (
 	"github.com/conclave-voice/conclave/testenv/tone"
 )
 
-// focus is the node of the one open conference, and the others of its site.
+// focus returns the focus of the only open conference, and its site's other nodes.
 func (c *cluster) focus(by string, site ...string) (focus string, others []string) {
 	c.Helper()
 	first := await(c.T, c.ctx, "the conference is open", func() (conference, bool) {
@@ -23,7 +23,7 @@ func (c *cluster) focus(by string, site ...string) (focus string, others []strin
 	return first.Focus.Node, slices.DeleteFunc(slices.Clone(site), func(n string) bool { return n == first.Focus.Node })
 }
 
-// historyOnFailure has a test that fails show what the open conference has decided: keys and mutes are in no log.
+// historyOnFailure prints the open conference's history if the test fails, because DTMF and mutes are not logged.
 func (c *cluster) historyOnFailure(by string) {
 	id := c.open(by)[0].ID
 	c.Cleanup(func() {
@@ -37,7 +37,7 @@ func (c *cluster) historyOnFailure(by string) {
 	})
 }
 
-// hungUp waits for the usage records of n stays, and wants no more, each ended by its caller.
+// hungUp waits for exactly n usage records, each of a stay ended by its caller.
 func (c *cluster) hungUp(by string, n int) {
 	c.Helper()
 	records := await(c.T, c.ctx, "a record of each stay", func() (string, bool) {
@@ -49,10 +49,8 @@ func (c *cluster) hungUp(by string, n int) {
 	}
 }
 
-// The node that took two calls is killed; the conference is at another.
-// Other nodes of the site go on with the calls: the callers, who do nothing, are told, and
-// are back with the others, muted who was muted. Each has one record. The node comes back
-// and changes nothing.
+// The ingress of two calls, which is not the focus, is killed. The calls fail over within the site: the callers hear an announcement and
+// rejoin automatically, with their mutes. Each has one record. The node's return changes nothing.
 func TestIngressIsKilled(t *testing.T) {
 	t.Parallel()
 	ctx := within(t, 240*time.Second)
@@ -86,8 +84,7 @@ func TestIngressIsKilled(t *testing.T) {
 	c.balanced()
 }
 
-// The node is killed that has the conference and a caller. The caller's
-// call and the conference go on at other nodes.
+// A focus that also has a caller is killed. The call and the conference fail over.
 func TestFocusWithItsCallersIsKilled(t *testing.T) {
 	testenv.Long(t)
 	t.Parallel()
@@ -116,8 +113,7 @@ func TestFocusWithItsCallersIsKilled(t *testing.T) {
 	c.balanced()
 }
 
-// The nodes of a site are stopped and started again one after the other, as for an
-// upgrade. No call ends: who talks goes on talking, and each has one record.
+// A site has a rolling restart, as for an upgrade. No call ends, audio continues, and each caller has one record.
 func TestNodesAreRestartedUnderCalls(t *testing.T) {
 	t.Parallel()
 	ctx := within(t, 240*time.Second)
@@ -146,8 +142,7 @@ func TestNodesAreRestartedUnderCalls(t *testing.T) {
 	c.balanced()
 }
 
-// The only node of a site is killed, and started again at once: it goes on with its own
-// calls, for the telephones are still there.
+// A site's only node is killed and restarted at once. It resumes its calls, because the phones are still there.
 func TestALoneNodeStartsAgain(t *testing.T) {
 	testenv.Long(t)
 	t.Parallel()

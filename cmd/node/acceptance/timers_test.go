@@ -10,10 +10,8 @@ import (
 	"github.com/conclave-voice/conclave/testenv/sipp"
 )
 
-// Session timers (RFC 4028), all with the shortest session that there may be, of 90 s, which
-// the node lets go 30 s early: a session that either side refreshes outlasts that; one
-// that nobody does is released, and so is a caller that vanishes, though no time-out
-// of its media tells of it; their stays are settled.
+// Session timers (RFC 4028) at the minimum of 90 s, which the node expires 30 s early. A session that either side refreshes survives. An
+// unrefreshed one is released, and so is a vanished caller, without a media timeout. Their stays are settled.
 func TestSessionTimers(t *testing.T) {
 	testenv.Long(t)
 	t.Parallel()
@@ -22,7 +20,7 @@ func TestSessionTimers(t *testing.T) {
 	n := startRun(t, ctx, "--media-timeout", "0")
 	addRoom(t, ctx, n, "Room", "555111", "555222")
 	begin := func(from, refresher string, end sipp.End, steps ...sipp.Step) *sipp.Running {
-		return sipp.Start(t, sipp.Caller{Target: n.SIP(), Number: number, From: from, End: end, Patience: 2 * session,
+		return sipp.Start(t, sipp.Caller{Target: n.SIP(), Number: number, From: from, End: end, Timeout: 2 * session,
 			Headers: []string{sipp.SessionExpires(session, refresher)}, Steps: append([]sipp.Step{sipp.Info("555111#")}, steps...)})
 	}
 	refreshed := begin("refreshed", "uas", sipp.HangUp, sipp.Wait(beyond))
@@ -38,7 +36,7 @@ func TestSessionTimers(t *testing.T) {
 			t.Errorf("%s: %v %v", name, err, result)
 		}
 	}
-	// Who refreshes is seen from the request: the node's own, and that of the caller.
+	// The requests show which side refreshes.
 	if log := refreshed.Result().Log(); !strings.Contains(log, "UPDATE sip:") || strings.Count(log, "Session-Expires: 90;refresher=uac") != 1 {
 		t.Errorf("the node has not refreshed:\n%s", log)
 	}

@@ -55,7 +55,7 @@ func TestTokensOfAnAccountAndAReseller(t *testing.T) {
 	testenv.Long(t)
 	t.Parallel()
 	ctx := within(t, 2*time.Minute)
-	n := startRun(t, ctx, forPrograms(t)...)
+	n := startRun(t, ctx, localAppFlags(t)...)
 	p := startProgram(t, ctx, map[string]string{"/": `[{"verb":"answer"},{"verb":"pause","length":300}]`})
 	command(t, ctx, n, "customers", "add", "Other")
 	command(t, ctx, n, "customers", "add", "Third")
@@ -71,7 +71,7 @@ func TestTokensOfAnAccountAndAReseller(t *testing.T) {
 	calls := map[string]string{}
 	for i, account := range []string{"stranger", "sibling", "conf1234"} {
 		number := "493011" + string(rune('1'+i))
-		lead(t, ctx, n, account, number, "--url", p.http("/"))
+		routeToApp(t, ctx, n, account, number, "--url", p.http("/"))
 		must(t, phone(t, i, baresip.Options{}).Call(ctx, number, n.SIP()))
 		id, err := operator.nextAnswer()
 		must(t, err)
@@ -90,7 +90,7 @@ func TestTokensOfAnAccountAndAReseller(t *testing.T) {
 		must(t, client.Send(ctx, c.holder.Client, http.MethodPost, "/calls/"+calls[c.first]+"/end", nil, nil))
 	}
 
-	// An open stream must not go on with the customers that a reseller has lost.
+	// An open stream must stop covering the customers that a reseller has lost.
 	command(t, ctx, n, "tokens", "edit", "partner", "--customer", "Third")
 	var err error
 	for err == nil {

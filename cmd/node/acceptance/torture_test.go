@@ -9,9 +9,8 @@ import (
 	"github.com/conclave-voice/conclave/testenv/torture"
 )
 
-// Torture messages, garbage, and many strange sources do not
-// stop the node; a caller gets through right after. What each message is answered
-// is tested in sip/signaling.
+// Torture messages, garbage and many unknown sources do not stop the node, and a call succeeds right after. sip/signaling tests the
+// individual responses.
 func TestTortureMessagesDoNotStopTheNode(t *testing.T) {
 	ctx := within(t, 90*time.Second)
 	n := startNode(t, ctx)

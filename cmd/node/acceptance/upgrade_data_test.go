@@ -84,7 +84,7 @@ func raftOf(t *testing.T, ctx context.Context, n *node.Node) v1.SiteRaft {
 	return site.Raft
 }
 
-// storedData is what an earlier release has stored, in the fields that all releases report.
+// storedData is an earlier release's data, in the fields that all releases report.
 type storedData struct {
 	rooms     []struct{ ID, Name, AccountID, HostCode, GuestCode string }
 	ledger    []storedEntry

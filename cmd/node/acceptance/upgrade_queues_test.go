@@ -19,13 +19,13 @@ func TestUpgradeUnderQueues(t *testing.T) {
 	t.Parallel()
 	previous, current := released.Program(t, released.Floor), node.Several(t)
 	ctx := within(t, 4*time.Minute)
-	c := startClusterOf(t, ctx, node.Options{Path: previous, Flags: forPrograms(t)}, []string{"a1", "a2", "a3"})
+	c := startClusterOf(t, ctx, node.Options{Path: previous, Flags: localAppFlags(t)}, []string{"a1", "a2", "a3"})
 	old, upgraded := c.nodes["a1"], c.nodes["a2"]
 	p := startProgram(t, ctx, map[string]string{
 		"/": `[{"verb":"enqueue","name":"help"}]`, "/agent": `[{"verb":"dequeue","name":"help","timeout":60}]`,
 	})
-	lead(t, ctx, old, "acme-1", "4930111", "--url", p.http("/"))
-	lead(t, ctx, old, "acme-1", "4930112", "--url", p.http("/agent"))
+	routeToApp(t, ctx, old, "acme-1", "4930111", "--url", p.http("/"))
+	routeToApp(t, ctx, old, "acme-1", "4930112", "--url", p.http("/agent"))
 	r := newReception(t, ctx, old, "acme-1")
 	r.forwardToGroup(old, "acme-1", "--kind", "queue", "--members", "bob")
 	must(t, upgraded.Upgrade(ctx, current))

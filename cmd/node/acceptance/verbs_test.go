@@ -31,7 +31,7 @@ func TestVerbsShapeSIP(t *testing.T) {
 	t.Parallel()
 	node.Several(t)
 	ctx := within(t, 3*time.Minute)
-	c := startClusterWith(t, ctx, forPrograms(t), []string{"inside1", "edge"})
+	c := startClusterWith(t, ctx, localAppFlags(t), []string{"inside1", "edge"})
 	n := c.nodes["inside1"]
 	pbx := sipp.Answer(t, sipp.Answerer{Username: "gate", Password: "sesame", End: sipp.AwaitBye})
 	p := startProgram(t, ctx, map[string]string{
@@ -45,7 +45,7 @@ func TestVerbsShapeSIP(t *testing.T) {
 		"/second": `[{"verb":"dial","actionHook":"/third","target":[{"type":"phone","number":"+49891234567","trunk":"Elsewhere"}]}]`,
 		"/third":  `[{"verb":"dial","target":[{"type":"phone","number":"+49891234567","trunk":"Premium"}]}]`,
 	})
-	lead(t, ctx, n, "acme-1", "4930111", "--url", p.http("/"), "--trust", "127.0.0.1", "--carriers", "second,Elsewhere")
+	routeToApp(t, ctx, n, "acme-1", "4930111", "--url", p.http("/"), "--trust", "127.0.0.1", "--carriers", "second,Elsewhere")
 	first := outside(t, ctx, n, "acme-1", "49891234567", 1, true)
 	second := baresip.Start(t, baresip.Options{Name: "+49891234567", Tone: tone.Caller(2), Answers: true})
 	for _, args := range [][]string{
@@ -57,21 +57,21 @@ func TestVerbsShapeSIP(t *testing.T) {
 	}
 	ann := phone(t, 0, baresip.Options{})
 	must(t, ann.Call(ctx, "4930111", n.SIP()))
-	anns := p.told("/sent", "result", "success", "sip_status", "200")["call_sid"].(string)
+	anns := p.awaitHook("/sent", "result", "success", "sip_status", "200")["call_sid"].(string)
 	received(t, ctx, ann, "180 Ringing", "Alert-Info: <https://example.com/ring.wav>", "X-Ticket: 42", "Signal=5")
-	p.told("/pbx", "dial_call_status", "completed")
+	p.awaitHook("/pbx", "dial_call_status", "completed")
 
 	talk(t, ctx, ann, 0, second, 2)
 	received(t, ctx, second, `From: "Acme \"Support\" X-Evil: 1"`)
 	const update = `{"sip_request":{"method":"INFO","content_type":"text/x-note","content":"beside"}}`
-	if status, answer := ask(t, ctx, n, "/Accounts/acme-1/Calls/"+anns, "", update); status != http.StatusNoContent {
+	if status, answer := postAPI(t, ctx, n, "/Accounts/acme-1/Calls/"+anns, "", update); status != http.StatusNoContent {
 		t.Fatalf("sip_request: %d %s", status, answer)
 	}
 	received(t, ctx, ann, "text/x-note", "beside")
 	must(t, second.Hangup(ctx))
 	talk(t, ctx, ann, 0, first, 1) // the carrier that it names has no route for the number
 	must(t, first.Hangup(ctx))
-	p.told("/third", "dial_call_status", "completed")
+	p.awaitHook("/third", "dial_call_status", "completed")
 	inConference(t, ctx, n, 2)
 	talk(t, ctx, ann, 0, first, 1) // the operator has not allowed this one
 	must(t, ann.Hangup(ctx))
@@ -95,7 +95,7 @@ func TestDialHooksAndTracksSurviveAKill(t *testing.T) {
 	t.Parallel()
 	node.Several(t)
 	ctx := within(t, 4*time.Minute)
-	c := startClusterWith(t, ctx, forPrograms(t), []string{"inside1", "edge1", "edge2"})
+	c := startClusterWith(t, ctx, localAppFlags(t), []string{"inside1", "edge1", "edge2"})
 	n, p := c.nodes["inside1"], startProgram(t, ctx, map[string]string{})
 	dial := `{"verb":"dial","target":[{"type":"phone","number":"%s"}],"referHook":"/refer","onHoldHook":"/held","actionHook":"/dialed",
 		"dub":[{"action":"addTrack","track":"b","play":"/tone/4","loop":true}]}`
@@ -107,7 +107,7 @@ func TestDialHooksAndTracksSurviveAKill(t *testing.T) {
 	answers("/", `[{"verb":"dub","action":"playOnTrack","track":"a","play":"/tone/3","loop":true,"gain":"-3 dB"},`+
 		fmt.Sprintf(dial, "+49891234567")+"]")
 	answers("/held", fmt.Sprintf(`[{"verb":"play","url":%q}]`, p.http("/tone/5")))
-	lead(t, ctx, n, "acme-1", "4930111", "--url", p.ws("/"))
+	routeToApp(t, ctx, n, "acme-1", "4930111", "--url", p.ws("/"))
 	ann, bob := phone(t, 0, baresip.Options{}), outside(t, ctx, n, "acme-1", "49891234567", 1, true)
 	cyd := outside(t, ctx, n, "acme-1", "49892234567", 2, true)
 	must(t, ann.Call(ctx, "4930111", c.nodes["edge1"].SIP()))
@@ -115,11 +115,11 @@ func TestDialHooksAndTracksSurviveAKill(t *testing.T) {
 	hearsExactly(t, ctx, ann, 6, 1, 3)
 	hearsExactly(t, ctx, bob, 6, 0, 4)
 	must(t, bob.Hold(ctx))
-	p.told("/held", "hold_detail", "from:+49891234567")
+	p.awaitHook("/held", "hold_detail", "from:+49891234567")
 	must(t, ann.Hears(ctx, tone.Caller(5), 500*time.Millisecond))
 
 	c.nodes["edge1"].Kill9()
-	p.told("session:reconnect", "call_sid", anns)
+	p.awaitHook("session:reconnect", "call_sid", anns)
 	inConference(t, ctx, n, 2)
 	hearsExactly(t, ctx, ann, 6, 3, 5)
 	must(t, bob.Resume(ctx)) // baresip records nothing after its own hold, so only the other party is asked
@@ -131,7 +131,7 @@ func TestDialHooksAndTracksSurviveAKill(t *testing.T) {
 	// The callee transfers the caller.
 	answers("/refer", "["+fmt.Sprintf(dial, "+49892234567")+"]")
 	must(t, bob.Transfer(ctx, "sip:sales@example.com"))
-	p.told("/refer", "refer_details", "refer_to_user:sales", "refer_details", "referred_call_sid:"+anns)
+	p.awaitHook("/refer", "refer_details", "refer_to_user:sales", "refer_details", "referred_call_sid:"+anns)
 	talk(t, ctx, ann, 0, cyd, 2)
 	received(t, ctx, bob, "terminated;reason=noresource")
 
@@ -152,11 +152,11 @@ func TestDialHooksAndTracksSurviveAKill(t *testing.T) {
 	// The caller transfers the callee, who then has the application to itself.
 	answers("/refer", `[{"verb":"gather","play":{"url":"/tone/5","loop":0},"numDigits":1,"actionHook":"/rated"}]`)
 	must(t, ann.Transfer(ctx, "sip:survey@example.com"))
-	p.told("/refer", "refer_details", "refer_to_user:survey", "refer_details", "referring_call_sid:"+anns)
-	p.told("session:adulting", "parent_call_sid", anns)
+	p.awaitHook("/refer", "refer_details", "refer_to_user:survey", "refer_details", "referring_call_sid:"+anns)
+	p.awaitHook("session:adulting", "parent_call_sid", anns)
 	must(t, cyd.Hears(ctx, tone.Caller(5), 500*time.Millisecond))
 	must(t, cyd.SendDigits(ctx, "7"))
-	p.told("/rated", "digits", "7", "parent_call_sid", anns)
+	p.awaitHook("/rated", "digits", "7", "parent_call_sid", anns)
 	noCalls(t, ctx, n)
 	c.balanced()
 }
@@ -166,16 +166,16 @@ func TestReferHookOfConfig(t *testing.T) {
 	testenv.Long(t)
 	t.Parallel()
 	ctx := within(t, 2*time.Minute)
-	n := startRun(t, ctx, forPrograms(t)...)
+	n := startRun(t, ctx, localAppFlags(t)...)
 	p := startProgram(t, ctx, map[string]string{
 		"/":      `[{"verb":"config","referHook":"/refer"},{"verb":"play","url":"/tone/4","loop":0}]`,
 		"/refer": `[{"verb":"play","url":"/tone/5","loop":0}]`,
 	})
-	lead(t, ctx, n, "conf1234", "4930111", "--url", p.http("/"))
+	routeToApp(t, ctx, n, "conf1234", "4930111", "--url", p.http("/"))
 	ann := phone(t, 0, baresip.Options{})
 	must(t, ann.Call(ctx, "4930111", n.SIP()))
 	must(t, ann.Hears(ctx, tone.Caller(4), 500*time.Millisecond))
 	must(t, ann.Transfer(ctx, "sip:sales@example.com"))
-	p.told("/refer", "refer_details", "sip:sales@example.com", "refer_details", "sip_user_agent:")
+	p.awaitHook("/refer", "refer_details", "sip:sales@example.com", "refer_details", "sip_user_agent:")
 	hearsExactly(t, ctx, ann, 6, 5)
 }

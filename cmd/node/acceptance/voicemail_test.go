@@ -122,8 +122,8 @@ func TestMailboxGreetingAndPIN(t *testing.T) {
 	await(t, ctx, "bob's phone, which does not subscribe, gets the counts", func() (string, bool) {
 		return "", strings.Contains(bob.Log(), "Voice-Message: 1/0")
 	})
-	letter := mail.Letters(t, 1)[0]
-	if subject := letter.Header.Get("Subject"); subject != "Voice mail from ann (101)" || !has(attached(t, letter), 1) {
+	email := mail.Emails(t, 1)[0]
+	if subject := email.Header.Get("Subject"); subject != "Voice mail from ann (101)" || !has(attached(t, email), 1) {
 		t.Errorf("the e-mail %q lacks what ann has said", subject)
 	}
 
@@ -149,7 +149,7 @@ func TestMailboxGreetingAndPIN(t *testing.T) {
 }
 
 // The caller's node is killed in mid-sentence. The message has both parts, and plays at another site. Its deletion reaches the node that
-// was away.
+// was down.
 func TestMessageOutlivesItsNode(t *testing.T) {
 	testenv.Long(t)
 	t.Parallel()

@@ -14,7 +14,7 @@ import (
 	"github.com/conclave-voice/conclave/testenv/tone"
 )
 
-// words are what the node says, to be looked for in what telephones heard.
+// words are the node's prompts, to be searched for in phones' recordings.
 type words struct {
 	t       *testing.T
 	library *prompt.Library
@@ -135,7 +135,7 @@ func trace(t *testing.T, ctx context.Context, n *node.Node, from string) (call s
 	return call, steps
 }
 
-// hasStep says whether a trace has a step with an outcome.
+// hasStep reports whether a trace has a step with an outcome.
 func hasStep(steps []store.CallStep, step, outcome string) bool {
 	for _, s := range steps {
 		if s.Step == step && s.Outcome == outcome {

@@ -75,5 +75,5 @@ func (s *System) Metrics(gauge, counter component.Metric) {
 	counter("voices_taken_total", "Media link datagrams accepted from other nodes.",
 		func() float64 { return float64(s.Links.Stats().Taken) })
 	counter("voices_strange_total", "Datagrams at the media link port from unknown senders, which were dropped.",
-		func() float64 { return float64(s.Links.Stats().Strangers) })
+		func() float64 { return float64(s.Links.Stats().Rejected) })
 }

@@ -24,7 +24,7 @@ import (
 	"github.com/conclave-voice/conclave/store"
 )
 
-// Config is what a System needs.
+// Config has a System's dependencies.
 type Config struct {
 	Settings
 	SIP     []netip.AddrPort // RTP uses their hosts
@@ -80,8 +80,7 @@ func New(c Config) (*System, error) {
 	return s, err
 }
 
-// openCodecs tries the codecs, and tells which there are: one line for each backend that
-// works, and one for each that does not, with what to install.
+// openCodecs probes the codecs, and logs a line for each backend, with installation advice if it fails.
 func (s *System) openCodecs() {
 	s.Codecs = codec.All(mixer.MaxRate, false)
 	var backends []string
@@ -109,7 +108,7 @@ func (s *System) openCodecs() {
 	}
 }
 
-// sending chooses how audio is sent, and tells the log.
+// sending chooses and logs the method of sending audio.
 func (s *System) sending() sockets.Method {
 	logger := s.config.Logger.Named("media")
 	if s.config.SendBatching == BatchOff {
@@ -144,11 +143,11 @@ func (s *System) openLinks() error {
 		Greet: func(ctx context.Context, node string, ours link.Terms) (link.Terms, error) {
 			return s.config.Cluster.Foci().Greet(ctx, place(node), ours)
 		},
-		Ask: func(ctx context.Context, node, of string) error {
+		RequestRelay: func(ctx context.Context, node, of string) error {
 			return s.config.Cluster.Foci().PassOn(ctx, place(node), of)
 		},
-		Near: func(node string) bool { return strings.HasPrefix(node, s.config.Site+"/") },
-		Now:  s.Engine.Now, Logger: s.config.Logger.Named("voices")})
+		SameSite: func(node string) bool { return strings.HasPrefix(node, s.config.Site+"/") },
+		Now:      s.Engine.Now, Logger: s.config.Logger.Named("voices")})
 	return nil
 }
 

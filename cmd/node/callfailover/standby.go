@@ -43,7 +43,7 @@ func (s *System) Evacuates() bool { return s.standby.Guard != nil && s.standby.G
 // giveRoomsTimeout is short, because the last node of a site may have no quorum. takeRoomsTimeout covers a silent standby site.
 const giveRoomsTimeout, takeRoomsTimeout = 2 * time.Second, 15 * time.Second
 
-// giveRoomsAway is for a stopping node. If it fails, the rooms go on as after the loss of the site.
+// giveRoomsAway is for a stopping node. If it fails, the rooms fail over as after the loss of the site.
 func (s *System) giveRoomsAway() {
 	if !s.Evacuates() {
 		return

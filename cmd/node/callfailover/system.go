@@ -39,7 +39,7 @@ const (
 	pollInterval = 50 * time.Millisecond
 )
 
-// Config is what a System depends on.
+// Config has a System's dependencies.
 type Config struct {
 	Settings
 	Addresses []serviceaddress.Address // from Settings.Check

@@ -38,7 +38,7 @@ otherwise idle machine, because it measures audio timing.`,
 	return cmd
 }
 
-// runFlags are what commands that run scenarios have in common.
+// runFlags are the common flags of commands that run scenarios.
 type runFlags struct {
 	report, logLevel, inventory, program string
 	seed                                 uint64

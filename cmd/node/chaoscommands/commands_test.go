@@ -37,7 +37,7 @@ func TestLists(t *testing.T) {
 	}
 }
 
-func TestMistakes(t *testing.T) {
+func TestUsageErrors(t *testing.T) {
 	dir := t.TempDir()
 	file := filepath.Join(dir, "mine.yaml")
 	if err := os.WriteFile(file, []byte("lasts: 3m\n"), 0o644); err != nil {
@@ -101,7 +101,7 @@ func TestDirectoryOfAReport(t *testing.T) {
 	}
 }
 
-// What was seen of a run is judged again by its report. One in which nobody called has not passed.
+// A run is judged again from its report. A run without calls does not pass.
 func TestJudgeAgain(t *testing.T) {
 	s, err := scenarios.Find("calm")
 	if err != nil {

@@ -16,7 +16,7 @@ import (
 	"github.com/conclave-voice/conclave/testenv/postgres/server"
 )
 
-// system is what starts the system of a scenario, and the scenario as it is for that one.
+// system returns a function that starts a scenario's system, and the scenario adapted to it.
 func (f *runFlags) system(s scenario.Scenario, dir string, log hclog.Logger) (start func(context.Context) (system.System, error), fitted scenario.Scenario, err error) {
 	program, err := f.findProgram()
 	if err != nil {

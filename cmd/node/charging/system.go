@@ -21,7 +21,7 @@ import (
 	"github.com/conclave-voice/conclave/store/telephone"
 )
 
-// Config is what a System needs.
+// Config has a System's dependencies.
 type Config struct {
 	Settings
 	DataDir      string
@@ -42,7 +42,7 @@ type System struct {
 	Recovery *billing.Recovery
 
 	config Config
-	heart  *billing.Heart
+	heart  *billing.Heartbeater
 	radius *radius.Client // nil without servers
 }
 
@@ -57,17 +57,17 @@ func New(c Config) (*System, error) {
 	leasing, goingOn := lease.Config{
 		Self: s.holder(), Store: data.Store, Wanted: data.DecidesLocally, Reachable: func() bool { return !data.Breaker.Open() },
 		Flush: data.Journal.Flush, Timeout: c.StoreTimeout, Clock: c.Clock, Logger: logger,
-	}, billing.NoneGoOn
+	}, billing.NoLiveCalls
 	if c.Cluster != nil {
-		leasing.Ask, goingOn = c.Cluster.Leasing().Recall, c.Cluster.GoingOn
+		leasing.RemoteYield, goingOn = c.Cluster.Leasing().Recall, c.Cluster.GoingOn
 		options = append(options, billing.WithSite(c.Cluster.CallUsage().Usage))
 	}
 	s.Leases = lease.NewKeeper(leasing)
 	options = append(options, billing.WithJournal(data.Journal, data.Credit), billing.WithLeases(s.Leases),
-		billing.WithCountry(c.Country.Code()), billing.WithWitness(c.Events.Charged), billing.WithStandby(data.Mirror.Standby()))
+		billing.WithCountry(c.Country.Code()), billing.WithObserver(c.Events.Charged), billing.WithStandby(data.Mirror.Standby()))
 	s.Service = billing.NewService(books{data.Reader, data.Journal}, policy, c.Clock, logger, options...)
 	s.Recovery = billing.NewRecovery(s.Service.Accounted(data.Retained()), data.Journal.Drained, goingOn, c.Run, c.Clock, logger)
-	s.heart = billing.NewHeart(data.Journal, c.Run, min(c.Heartbeat, store.MaxHeartbeat), c.Clock, logger)
+	s.heart = billing.NewHeartbeater(data.Journal, c.Run, min(c.Heartbeat, store.MaxHeartbeat), c.Clock, logger)
 	if c.Cluster != nil {
 		c.Cluster.Leasing().Serve(s.Leases.Yield)
 		c.Cluster.CallUsage().Serve(s.Service.Usage)
@@ -92,7 +92,7 @@ func (s *System) openRADIUS() ([]billing.Option, error) {
 		return nil, err
 	}
 	s.radius, err = radius.Open(servers, c.Clock, c.Logger.Named("radius"))
-	return []billing.Option{billing.WithExternal(billing.External{System: s.radius, Tell: len(servers.Accounting) > 0,
+	return []billing.Option{billing.WithExternal(billing.External{System: s.radius, Accounting: len(servers.Accounting) > 0,
 		Decide: len(servers.Authentication) > 0, Unanswered: c.RadiusUnanswered})}, err
 }
 

@@ -20,7 +20,7 @@ func accountsCommand() *cobra.Command {
 		`An account owns rooms and pays for all their participants. Its balance is always the sum of
 its ledger, whose entries are never changed. Name an account by its id or name.`,
 		func(c *connection) []*cobra.Command {
-			one := thing[v1.Account]{group: "accounts", one: "account"}
+			one := resource[v1.Account]{group: "accounts", one: "account"}
 			return append(spreadsheets(c, "accounts", "accounts", "accounts",
 				"  name,customer,tariff,credit limit,balance\n  acme-1,Acme,Standard,50.00,120.00\n\n"+
 					"A balance is the first ledger entry of a new account. It never changes an account that exists."),
@@ -147,7 +147,7 @@ func (l *callFlags) flags(cmd *cobra.Command) {
 	f.StringVar(&l.from, "calls-from", "", "caller ID of outbound calls, a `NUMBER` of the account; \"\": an access number of the room")
 }
 
-// given are the limits whose flags were given; nil: none.
+// given returns the limits whose flags were set, or nil.
 func (l *callFlags) given(t task) *v1.AccountCallsEdit {
 	edit := v1.AccountCallsEdit{To: given(t, "calls-to", &l.to), PerMinute: given(t, "calls-price", &l.price), AtOnce: given(t, "calls-at-once", &l.atOnce),
 		ADay: given(t, "calls-a-day", &l.perDay), From: given(t, "calls-from", &l.from)}

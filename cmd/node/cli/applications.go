@@ -34,9 +34,9 @@ See docs/integrator/applications.md.`,
 							return []any{v.ID, v.Name, v.AccountID, cmp.Or(v.URL, "script"), v.Phones}
 						})
 				})}
-			one := thing[v1.Application]{group: "applications", one: "application"}
+			one := resource[v1.Application]{group: "applications", one: "application"}
 			return []*cobra.Command{list, showApplication(c), addApplication(c), editApplication(c), exampleScript(), checkScript(c),
-				one.removeForGood(c, "It cannot be removed while an access number leads to it. Active calls are not affected.")}
+				one.removePermanently(c, "It cannot be removed while an access number leads to it. Active calls are not affected.")}
 		})
 }
 
@@ -71,7 +71,7 @@ func showApplication(c *connection) *cobra.Command {
 	return cmd
 }
 
-// applicationFlags are what add and edit share.
+// applicationFlags are the common flags of add and edit.
 type applicationFlags struct {
 	url, fallback, status, file, example, site, dialect string
 	variables, trusted, carriers                        []string

@@ -70,7 +70,7 @@ func objectText(e v1.TrailEntry) string {
 	return strings.TrimSpace(e.Kind + " " + name)
 }
 
-// changesText tells in a line what has changed.
+// changesText summarizes the changes in one line.
 func changesText(e v1.TrailEntry) string {
 	var parts []string
 	if e.Refused != 0 {

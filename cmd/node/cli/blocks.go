@@ -10,7 +10,7 @@ import (
 )
 
 // block makes the command that stops fraud. undo is the command that lifts the block, with %q for the name.
-func (k thing[T]) block(c *connection, undo string) *cobra.Command {
+func (k resource[T]) block(c *connection, undo string) *cobra.Command {
 	return &cobra.Command{Use: "block " + k.argument(), Short: "Block " + article(k.one) + " and end its calls at all sites",
 		Args: cobra.ExactArgs(1),
 		Long: "Waits until the calls have ended, for up to six seconds. New calls are refused until the block is lifted.",
@@ -34,7 +34,7 @@ func (k thing[T]) block(c *connection, undo string) *cobra.Command {
 		})}
 }
 
-func (k thing[T]) unblock(c *connection, long string) *cobra.Command {
+func (k resource[T]) unblock(c *connection, long string) *cobra.Command {
 	return &cobra.Command{Use: "unblock " + k.argument(), Short: "Lift the block of " + article(k.one), Args: cobra.ExactArgs(1), Long: long,
 		RunE: c.run(func(t task) error {
 			var v T

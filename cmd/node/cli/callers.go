@@ -29,8 +29,8 @@ decides. If none matches, the call is refused.`,
 							return []any{v.ID, v.Position, v.Source, v.Transport, v.Called, v.Action}
 						})
 				})}
-			one := thing[v1.CallRule]{group: "call-rules", one: "rule", find: ruleAt}
-			return []*cobra.Command{list, addRule(c), editRule(c, one), one.removeForGood(c, "The rule is given by its position or id.")}
+			one := resource[v1.CallRule]{group: "call-rules", one: "rule", find: ruleAt}
+			return []*cobra.Command{list, addRule(c), editRule(c, one), one.removePermanently(c, "The rule is given by its position or id.")}
 		})
 }
 
@@ -43,7 +43,7 @@ func ruleAt(t task, name string) (string, error) {
 		func(r v1.CallRule) string { return r.ID }, func(r v1.CallRule) string { return strconv.Itoa(r.Position) })
 }
 
-func editRule(c *connection, one thing[v1.CallRule]) *cobra.Command {
+func editRule(c *connection, one resource[v1.CallRule]) *cobra.Command {
 	var position int
 	var source, transport, called, action string
 	cmd := &cobra.Command{Use: "edit RULE", Short: "Change a call-handling rule, given by its position or id", Args: cobra.ExactArgs(1),
@@ -105,15 +105,15 @@ func usersCommand() *cobra.Command {
 								forwardingOf(v)}
 						})
 				})}
-			one := thing[v1.SIPUser]{group: "sip-users", one: "SIP user", realms: true}
+			one := resource[v1.SIPUser]{group: "sip-users", one: "SIP user", realms: true}
 			return append(spreadsheets(c, "users", "sip-users", "SIP users", "  username,account,password\n  alice,acme-1,correct horse"),
 				userForwarding(c), userSpeedDials(c), addSIPUser(c), resetSIPPassword(c),
-				list, one.show(c), userCalls(c, one), putUser(c), editUser(c, one), one.removeForGood(c, "Its phones no longer receive calls, "+
+				list, one.show(c), userCalls(c, one), putUser(c), editUser(c, one), one.removePermanently(c, "Its phones no longer receive calls, "+
 					"and its settings and messages are deleted. Active calls are not affected."))
 		})
 }
 
-// phonesOf says in a line where a user's telephones are.
+// phonesOf lists the locations of a user's phones in one line.
 func phonesOf(v v1.SIPUser) string {
 	var list []string
 	for _, p := range v.Phones {
@@ -135,7 +135,7 @@ func forwardingOf(v v1.SIPUser) string {
 	return strings.Join(list, ", ")
 }
 
-func userCalls(c *connection, one thing[v1.SIPUser]) *cobra.Command {
+func userCalls(c *connection, one resource[v1.SIPUser]) *cobra.Command {
 	var limit int
 	cmd := &cobra.Command{Use: "calls USERNAME", Short: "List the calls from and to a SIP user, the newest first", Args: cobra.ExactArgs(1),
 		Long: "A call to an access number counts as the user's if the phone gave the user's name as the caller.",
@@ -196,7 +196,7 @@ func putUser(c *connection) *cobra.Command {
 	return cmd
 }
 
-func editUser(c *connection, one thing[v1.SIPUser]) *cobra.Command {
+func editUser(c *connection, one resource[v1.SIPUser]) *cobra.Command {
 	var username, account string
 	var newPassword bool
 	var calling callingFlags

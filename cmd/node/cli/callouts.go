@@ -46,7 +46,7 @@ for the calls, within the limits that "conclave accounts edit" sets.`,
 	return cmd
 }
 
-// watchCalls tells what becomes of calls, until each has led into the conference, or nowhere.
+// watchCalls prints the calls' progress until each has joined or failed.
 func (t task) watchCalls(called []v1.CalledNumber) error {
 	failed := 0
 	for _, number := range called {

@@ -25,8 +25,9 @@ func carriersCommand() *cobra.Command {
 							return []any{v.ID, v.Name, v.Address, v.Transport, v.Username, v.Before, strings.Join(v.Codecs, ","), v.Off, v.State.Calls, carrierState(v)}
 						})
 				})}
-			one := thing[v1.Carrier]{group: "carriers", one: "carrier"}
-			return []*cobra.Command{list, one.show(c), setCarrier(c), one.edit(c), one.removeForGood(c, "Also removes the routes to the carrier."),
+			one := resource[v1.Carrier]{group: "carriers", one: "carrier"}
+			return []*cobra.Command{list, one.show(c), setCarrier(c), one.edit(c),
+				one.removePermanently(c, "Also removes the routes to the carrier."),
 				testCall(c), carrierUsage(c)}
 		})
 }
@@ -149,8 +150,8 @@ broken by priority, then by the carriers' prices (least-cost routing), then by w
 							return []any{v.ID, v.Prefix, v.Carrier, v.Priority, v.Weight, v.When, v.Zone}
 						})
 				})}
-			one := thing[v1.Route]{group: "routes", one: "route"}
-			return []*cobra.Command{list, showRoute(c), addRoute(c), one.removeForGood(c, "")}
+			one := resource[v1.Route]{group: "routes", one: "route"}
+			return []*cobra.Command{list, showRoute(c), addRoute(c), one.removePermanently(c, "")}
 		})
 }
 

@@ -29,7 +29,7 @@ func customersCommand() *cobra.Command {
 					}
 					return t.one(v)
 				})}
-			one := thing[v1.Customer]{group: "customers", one: "customer"}
+			one := resource[v1.Customer]{group: "customers", one: "customer"}
 			return append(spreadsheets(c, "customers", "customers", "customers", "  name\n  Acme"), list, one.show(c), add, one.edit(c), one.remove(c, `A customer cannot be removed while it has accounts, access numbers, people, tokens or webhooks: remove
 these first. Usage records, ledgers and history are kept, with their names.`), one.restore(c),
 				one.block(c, "conclave customers unblock %q"), one.unblock(c, "Accounts that are blocked on their own stay so."))
@@ -52,8 +52,8 @@ the same access codes.`,
 							return []any{v.ID, v.Number, v.CodeSpace, cmp.Or(v.RoomName, v.RoomID), cmp.Or(v.CustomerName, v.CustomerID), v.Language, leadsTo}
 						})
 				})}
-			one := thing[v1.AccessNumber]{group: "numbers", one: "number"}
-			return append(spreadsheets(c, "numbers", "numbers", "access numbers", "  number,code space,customer,language\n  +49 89 1234567,acme,Acme,de"), list, one.show(c), addNumber(c), editNumber(c), one.removeForGood(c, `Active calls are not affected. The last number through which rooms are reached by their codes
+			one := resource[v1.AccessNumber]{group: "numbers", one: "number"}
+			return append(spreadsheets(c, "numbers", "numbers", "access numbers", "  number,code space,customer,language\n  +49 89 1234567,acme,Acme,de"), list, one.show(c), addNumber(c), editNumber(c), one.removePermanently(c, `Active calls are not affected. The last number through which rooms are reached by their codes
 cannot be removed: add another one with its code space first, or remove the rooms.`))
 		})
 }

@@ -16,17 +16,17 @@ import (
 	"github.com/conclave-voice/conclave/api/v1"
 )
 
-// thing is a kind of thing that is shown, renamed and removed as the others are.
-type thing[T any] struct {
+// resource is a kind of thing that is shown, renamed and removed as the others are.
+type resource[T any] struct {
 	group string // of commands, and its path in the API: customers
 	one   string // customer
-	// find gives the id of one that is given by name, where the API does not look it up itself.
+	// find resolves a name to an ID, where the API does not.
 	find func(t task, name string) (string, error)
 	// realms: the name may have a realm, as in alice@example.com.
 	realms bool
 }
 
-func (k thing[T]) path(t task, name string, more ...string) (string, error) {
+func (k resource[T]) path(t task, name string, more ...string) (string, error) {
 	id := name
 	if k.find != nil {
 		var err error
@@ -40,9 +40,9 @@ func (k thing[T]) path(t task, name string, more ...string) (string, error) {
 	return client.Path(append([]string{k.group, id}, more...)...), nil
 }
 
-func (k thing[T]) argument() string { return strings.ToUpper(strings.ReplaceAll(k.one, " ", "-")) }
+func (k resource[T]) argument() string { return strings.ToUpper(strings.ReplaceAll(k.one, " ", "-")) }
 
-func (k thing[T]) show(c *connection) *cobra.Command {
+func (k resource[T]) show(c *connection) *cobra.Command {
 	return &cobra.Command{Use: "show " + k.argument(), Short: "Show " + article(k.one) + ", given by id or name", Args: cobra.ExactArgs(1),
 		RunE: c.run(func(t task) error {
 			path, err := k.path(t, t.args[0])
@@ -57,8 +57,8 @@ func (k thing[T]) show(c *connection) *cobra.Command {
 		})}
 }
 
-// edit makes a command that gives one another name.
-func (k thing[T]) edit(c *connection) *cobra.Command {
+// edit returns a command that renames a resource.
+func (k resource[T]) edit(c *connection) *cobra.Command {
 	var in v1.Rename
 	cmd := &cobra.Command{Use: "edit " + k.argument(), Short: "Rename " + article(k.one) + ", given by id or name", Args: cobra.ExactArgs(1),
 		RunE: c.run(func(t task) error {
@@ -78,7 +78,7 @@ func (k thing[T]) edit(c *connection) *cobra.Command {
 }
 
 // remove makes a command whose removal restore undoes.
-func (k thing[T]) remove(c *connection, long string) *cobra.Command {
+func (k resource[T]) remove(c *connection, long string) *cobra.Command {
 	return &cobra.Command{Use: "remove " + k.argument(), Short: "Remove " + article(k.one) + ", given by id or name", Args: cobra.ExactArgs(1), Long: long,
 		RunE: c.run(func(t task) error {
 			if err := k.send(t, http.MethodDelete, nil); err != nil {
@@ -89,7 +89,7 @@ func (k thing[T]) remove(c *connection, long string) *cobra.Command {
 		})}
 }
 
-func (k thing[T]) restore(c *connection) *cobra.Command {
+func (k resource[T]) restore(c *connection) *cobra.Command {
 	return &cobra.Command{Use: "restore " + k.argument(), Short: "Undo the removal of " + article(k.one) + ", given by id or name", Args: cobra.ExactArgs(1),
 		RunE: c.run(func(t task) error {
 			var v T
@@ -100,8 +100,8 @@ func (k thing[T]) restore(c *connection) *cobra.Command {
 		})}
 }
 
-// removeForGood makes a command whose removal cannot be undone.
-func (k thing[T]) removeForGood(c *connection, long string) *cobra.Command {
+// removePermanently makes a command whose removal cannot be undone.
+func (k resource[T]) removePermanently(c *connection, long string) *cobra.Command {
 	yes := false
 	cmd := &cobra.Command{Use: "remove " + k.argument(), Short: "Remove " + article(k.one), Args: cobra.ExactArgs(1), Long: long,
 		RunE: c.run(func(t task) error {
@@ -118,7 +118,7 @@ func (k thing[T]) removeForGood(c *connection, long string) *cobra.Command {
 	return cmd
 }
 
-func (k thing[T]) send(t task, method string, out any, more ...string) error {
+func (k resource[T]) send(t task, method string, out any, more ...string) error {
 	path, err := k.path(t, t.args[0], more...)
 	if err != nil {
 		return err

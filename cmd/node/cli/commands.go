@@ -2,7 +2,7 @@ package cli
 
 import "github.com/spf13/cobra"
 
-// Commands are the groups of commands, for the program's root.
+// Commands returns the command groups for the root command.
 func Commands() []*cobra.Command {
 	return []*cobra.Command{
 		statusCommand(), brandingCommand(),

@@ -152,7 +152,7 @@ func muteCommand(c *connection, mute bool) *cobra.Command {
 	return cmd
 }
 
-// unmute lifts a moderator's mute, and tells whether the participant has yet to agree.
+// unmute lifts a moderator's mute, and prints whether the participant has yet to agree.
 func (t task) unmute() error {
 	id, err := t.participant(t.args[0], t.args[1])
 	if err != nil {

@@ -13,7 +13,7 @@ import (
 	"github.com/conclave-voice/conclave/api/v1"
 )
 
-// controlCommands are about calls that are going on. The API has more.
+// controlCommands returns the commands for live calls. The API has more.
 func controlCommands(c *connection) []*cobra.Command {
 	off := false
 	toggle := func(cmd *cobra.Command) *cobra.Command {
@@ -31,7 +31,7 @@ func controlCommands(c *connection) []*cobra.Command {
 	)
 }
 
-// callCommand gives a call the command that use begins with. body is nil if that has none.
+// callCommand sends a call the command named by the first word of use. body is nil if it has no body.
 func callCommand(c *connection, use, short string, body func(args []string) any) *cobra.Command {
 	words := strings.Fields(use)
 	return &cobra.Command{Use: use, Short: short, Args: cobra.ExactArgs(len(words) - 1),
@@ -48,7 +48,7 @@ func callCommand(c *connection, use, short string, body func(args []string) any)
 		})}
 }
 
-// targetOf takes what has letters for a name.
+// targetOf treats input with letters as a name.
 func targetOf(typed string) v1.Target {
 	switch {
 	case strings.HasPrefix(typed, "sip:"):
@@ -94,7 +94,7 @@ func makeCall(c *connection) *cobra.Command {
 	f.StringVar(&in.Application, "application", "", "`APPLICATION` that controls the call once it is answered")
 	f.StringVar(&in.Join, "join", "", "`CALL` whose conference the new call joins")
 	f.StringVar(&in.From, "from", "", "`NUMBER` of the customer to present as caller ID")
-	_ = cmd.MarkFlagRequired("account") // the flag is there
+	_ = cmd.MarkFlagRequired("account") // the flag exists
 	cmd.MarkFlagsOneRequired("application", "join")
 	return cmd
 }

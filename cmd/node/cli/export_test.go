@@ -25,7 +25,7 @@ import (
 	"github.com/conclave-voice/conclave/store/sqlstore/sqltest"
 )
 
-// carrier has an account whose stays are exported, at a node that is asked by commands.
+// carrier has an account whose stays are exported from a node by the CLI.
 type carrier struct {
 	*testing.T
 	store      *sqlstore.Store
@@ -53,7 +53,7 @@ func newCarrier(t *testing.T) *carrier {
 	return c
 }
 
-// direct enters in the audit trail without a journal.
+// direct writes audit entries without a journal.
 type direct struct {
 	api.Journal
 	store *sqlstore.Store
@@ -70,7 +70,7 @@ func (c *carrier) must(err error) {
 	}
 }
 
-// stay ends a stay that costs so much, and says what the record says.
+// stay ends a stay with a cost, and returns its record.
 func (c *carrier) stay(amount string, provisional bool) store.XDR {
 	c.Helper()
 	now := time.Now().UTC()
@@ -82,7 +82,7 @@ func (c *carrier) stay(amount string, provisional bool) store.XDR {
 	return x
 }
 
-// correct tells what a provisional record should have said.
+// correct stores a correction of a provisional record.
 func (c *carrier) correct(x store.XDR, amount string) {
 	c.Helper()
 	x.Provisional, x.Amount = false, money.MustParse(amount)
@@ -100,7 +100,7 @@ func (c *carrier) export(args ...string) error {
 	return cmd.ExecuteContext(c.Context())
 }
 
-// sums reads a column of a file, and counts its records, each of which must be there once.
+// sums totals a file's column, and counts its records, which must be unique.
 func (c *carrier) sums(name, column string) (records int, sum money.Amount) {
 	c.Helper()
 	text, err := os.ReadFile(c.file(name))
@@ -134,8 +134,7 @@ func (c *carrier) sums(name, column string) (records int, sum money.Amount) {
 	return len(rows), sum
 }
 
-// Both files together have what the ledger has, after each run, and also when the runs before
-// were torn anywhere.
+// The two files together match the ledger after each run, wherever earlier runs were interrupted.
 func TestNewRecordsAndCorrections(t *testing.T) {
 	for _, end := range []string{".csv", ".jsonl"} {
 		t.Run(end, func(t *testing.T) {
@@ -160,7 +159,7 @@ func TestNewRecordsAndCorrections(t *testing.T) {
 			c.correct(first, "0.75")
 			corrected++
 			check()
-			both := c.stay("5.00", true) // comes and is corrected between two runs
+			both := c.stay("5.00", true) // created and corrected between two runs
 			c.correct(both, "7.25")
 			c.correct(second, "0")
 			c.stay("2.00", false)
@@ -179,7 +178,7 @@ func TestNewRecordsAndCorrections(t *testing.T) {
 	}
 }
 
-// An export goes neither into another's file nor beside another that runs.
+// An export refuses another export's file, and a concurrent run.
 func TestFilesOfExportsAreGuarded(t *testing.T) {
 	c := newCarrier(t)
 	c.correct(c.stay("1.00", true), "2.00")
@@ -213,7 +212,7 @@ func TestFilesOfExportsAreGuarded(t *testing.T) {
 	}
 }
 
-// A node of the version before knows no corrections. It exports the records all the same.
+// A node of the previous version has no corrections, but still exports the records.
 func TestNewRecordsOfAnEarlierVersion(t *testing.T) {
 	c := newCarrier(t)
 	c.stay("1.00", false)

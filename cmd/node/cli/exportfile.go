@@ -14,11 +14,11 @@ import (
 	"syscall"
 )
 
-// export is what can be exported to a file.
+// export is a data set that can be exported to a file.
 type export struct {
 	what string
 	path string            // of the API
-	head map[string]string // what its files begin with, by format
+	head map[string]string // file prefix, by format
 }
 
 var (
@@ -26,7 +26,7 @@ var (
 	corrections  = export{"corrections", "/xdrs/corrections", map[string]string{"csv": "id,corrected_at,", "jsonl": `{"correctedAt":"`}}
 )
 
-// mode is how a file is opened; again tells how to go on with one that broke off.
+// mode is how a file is opened. again explains how to resume an interrupted export.
 type mode struct {
 	flags int
 	again string
@@ -38,16 +38,16 @@ var (
 	fetched = mode{os.O_CREATE, "the same command resumes it"}
 )
 
-// exportToFile writes an export to a file, or goes on with one.
+// exportToFile writes an export to a file, or resumes one.
 func exportToFile(t task, e export, q query, format, name string, m mode) (err error) {
-	f, err := openAlone(name, m.flags)
+	f, err := openLocked(name, m.flags)
 	if err != nil {
 		return err
 	}
 	defer func() { err = errors.Join(err, f.Close()) }()
 	q = query{maps.Clone(q.Values)}
 	if m != whole {
-		last, err := e.cutTorn(f, format)
+		last, err := e.truncatePartial(f, format)
 		if err != nil {
 			return fmt.Errorf("resume %s: %w", name, err)
 		}
@@ -62,8 +62,8 @@ func exportToFile(t task, e export, q query, format, name string, m mode) (err e
 	return nil
 }
 
-// openAlone opens a file that nobody else exports to meanwhile: two would each add the same.
-func openAlone(name string, flags int) (*os.File, error) {
+// openLocked opens a file exclusively, because two exports would append the same records.
+func openLocked(name string, flags int) (*os.File, error) {
 	f, err := os.OpenFile(name, os.O_RDWR|flags, 0o600)
 	switch {
 	case errors.Is(err, os.ErrExist):
@@ -75,12 +75,11 @@ func openAlone(name string, flags int) (*os.File, error) {
 		f.Close()
 		return nil, fmt.Errorf("another export is writing to %s: wait until it ends", name)
 	}
-	return f, nil // a file system without locks does not keep anybody from exporting
+	return f, nil // a file system without locks must not prevent exports
 }
 
-// cutTorn cuts a record that is not whole off the end of a file, leaves the position
-// there, and returns the id of the last record; empty if there is none.
-func (e export) cutTorn(f *os.File, format string) (last string, err error) {
+// truncatePartial removes an incomplete last record, seeks to the new end, and returns the last record's ID, or "".
+func (e export) truncatePartial(f *os.File, format string) (last string, err error) {
 	if err := e.begins(f, format); err != nil {
 		return "", err
 	}
@@ -97,8 +96,7 @@ func (e export) cutTorn(f *os.File, format string) (last string, err error) {
 	return last, nil
 }
 
-// begins says whether a file begins as such an export does, as far as it goes: what is cut off
-// another file is lost.
+// begins returns an error unless the file starts like this export, because truncating another file would lose data.
 func (e export) begins(f io.ReaderAt, format string) error {
 	head := make([]byte, len(e.head[format]))
 	n, err := f.ReadAt(head, 0)
@@ -122,7 +120,7 @@ func wholeRecords(f io.ReaderAt, format string) (last string, end int64, err err
 	for first := true; ; first = false {
 		row, err := lines.Read()
 		if err != nil || !endsLine(f, lines.InputOffset()) {
-			return last, end, nil // the end, or a torn record; without a record the head is written anew
+			return last, end, nil // the end, or a partial record; without a record the header is rewritten
 		}
 		if !first {
 			last, end = row[0], lines.InputOffset()
@@ -130,7 +128,7 @@ func wholeRecords(f io.ReaderAt, format string) (last string, end int64, err err
 	}
 }
 
-// endsLine says whether there is a line break before offset.
+// endsLine reports whether there is a line break before offset.
 func endsLine(f io.ReaderAt, offset int64) bool {
 	var b [1]byte
 	_, err := f.ReadAt(b[:], offset-1)
@@ -142,7 +140,7 @@ func wholeLines(r io.Reader) (last string, end int64, err error) {
 	for {
 		line, err := lines.ReadBytes('\n')
 		if err != nil {
-			return last, end, nil // the end, or a torn line
+			return last, end, nil // the end, or a partial line
 		}
 		var record struct {
 			ID string `json:"id"`

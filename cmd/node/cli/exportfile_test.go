@@ -7,7 +7,7 @@ import (
 	"testing"
 )
 
-// An export that broke off goes on behind its last whole record, wherever it broke.
+// An interrupted export resumes after its last complete record.
 func TestTornExportIsCutToWholeRecords(t *testing.T) {
 	for format, c := range map[string]struct {
 		head, one, two string
@@ -26,7 +26,7 @@ func TestTornExportIsCutToWholeRecords(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			last, err := usageRecords.cutTorn(f, strings.Fields(format)[0])
+			last, err := usageRecords.truncatePartial(f, strings.Fields(format)[0])
 			f.Close()
 			kept, readErr := os.ReadFile(name)
 			wantLast, want := "", ""
@@ -53,7 +53,7 @@ func TestOtherFilesAreNotCut(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if _, err := usageRecords.cutTorn(f, format); err == nil {
+		if _, err := usageRecords.truncatePartial(f, format); err == nil {
 			t.Errorf("%s: it was taken for an export", format)
 		}
 		f.Close()

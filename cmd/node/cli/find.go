@@ -16,11 +16,10 @@ import (
 	"github.com/conclave-voice/conclave/store"
 )
 
-// told is how many ids an error tells.
-const told = 10
+// maxListedIDs is how many IDs an error lists.
+const maxListedIDs = 10
 
-// pick finds the one of a list whose name is asked for; one that is spelt so comes before
-// those that look so. What says what is looked for.
+// pick finds a list item by name, preferring an exact match to similar ones. what names the kind of item.
 func pick[T any](list iter.Seq2[T, error], what, name string, id, called func(T) string) (string, error) {
 	var found, alike []string
 	for item, err := range list {
@@ -32,7 +31,7 @@ func pick[T any](list iter.Seq2[T, error], what, name string, id, called func(T)
 		case store.SameName(called(item), name):
 			alike = append(alike, id(item))
 		}
-		if len(found) > told {
+		if len(found) > maxListedIDs {
 			break
 		}
 	}
@@ -44,14 +43,15 @@ func pick[T any](list iter.Seq2[T, error], what, name string, id, called func(T)
 		return "", fmt.Errorf("no %s is called %q", what, name)
 	case n == 1:
 		return found[0], nil
-	case n > told:
-		return "", fmt.Errorf("more than %d of them are called %q: give the id of the %s, such as %s", told, name, what, strings.Join(found[:told], ", "))
+	case n > maxListedIDs:
+		return "", fmt.Errorf("more than %d of them are called %q: give the id of the %s, such as %s", maxListedIDs, name, what,
+			strings.Join(found[:maxListedIDs], ", "))
 	}
 	return "", fmt.Errorf("%d of them are called %q: give the id of the %s, one of %s", len(found), name, what, strings.Join(found, ", "))
 }
 
-// ask has the node look up what has a name, by a parameter of a list.
-func ask[T any](t task, path, parameter, what, name string, id, called func(T) string) (string, error) {
+// lookUp has the node resolve a name, by a list parameter.
+func lookUp[T any](t task, path, parameter, what, name string, id, called func(T) string) (string, error) {
 	found, err := pick(client.List[T](t, t.node, path, url.Values{parameter: {name}}), what, name, id, called)
 	var refused *client.Error
 	if errors.As(err, &refused) && refused.Status == http.StatusUnprocessableEntity {
@@ -61,28 +61,27 @@ func ask[T any](t task, path, parameter, what, name string, id, called func(T) s
 	return found, err
 }
 
-// longPages asks for a list in as few pages as there can be.
+// longPages requests the largest page size.
 func longPages() url.Values { return url.Values{"limit": {"1000"}} }
 
 func isID(s string) bool { return uuid.Validate(s) == nil }
 
-// room is the id of a room that is given by id or name.
+// room resolves a room's ID or name to its ID.
 func (t task) room(name string) (string, error) {
 	if isID(name) {
 		return name, nil
 	}
-	return ask(t, "/rooms", "name", "room", name,
+	return lookUp(t, "/rooms", "name", "room", name,
 		func(r v1.Room) string { return r.ID }, func(r v1.Room) string { return r.Name })
 }
 
-// conference is the id of a conference that is given by id, or by the room that it
-// goes on in.
+// conference returns the ID of a conference, given by ID or by its room.
 func (t task) conference(name string) (string, error) {
 	if isID(name) {
 		return name, nil
 	}
 	find := func(down map[string]bool) (string, error) {
-		return ask(t, "/conferences", "roomName", "active conference", name, func(c v1.Conference) string { return c.ID },
+		return lookUp(t, "/conferences", "roomName", "active conference", name, func(c v1.Conference) string { return c.ID },
 			func(c v1.Conference) string {
 				if down[c.Focus.Node] {
 					return ""
@@ -110,7 +109,7 @@ func (t task) nodesDown() map[string]bool {
 	return down
 }
 
-// participant is the id of one who is in a conference, given by id or caller.
+// participant returns the ID of a participant, given by ID or caller.
 func (t task) participant(conference, name string) (string, error) {
 	if isID(name) {
 		return name, nil
@@ -124,7 +123,7 @@ func (t task) participant(conference, name string) (string, error) {
 	if err == nil {
 		return found, nil
 	}
-	// A program has no stay, so it is not in that list. If the conference cannot be shown either, the first error tells why.
+	// An application has no stay, so it is not in that list. If the conference cannot be shown either, the first error explains why.
 	state, _ := client.Get[v1.ConferenceState](t, t.node, client.Path("conferences", id), nil)
 	if named := slices.DeleteFunc(state.Participants, func(m v1.Member) bool { return !store.SameName(m.Caller, name) }); len(named) == 1 {
 		return named[0].ParticipantID, nil
@@ -132,16 +131,16 @@ func (t task) participant(conference, name string) (string, error) {
 	return "", err
 }
 
-// customer is the id of a customer that is given by id or name.
+// customer resolves a customer's ID or name to its ID.
 func (t task) customer(name string) (string, error) {
 	if isID(name) || name == "" {
 		return name, nil
 	}
-	return ask(t, "/customers", "name", "customer", name,
+	return lookUp(t, "/customers", "name", "customer", name,
 		func(c v1.Customer) string { return c.ID }, func(c v1.Customer) string { return c.Name })
 }
 
-// limited is a list that ends after so many items, and asks for no more than it needs.
+// limited returns at most limit items of a list, and requests no more.
 func limited[T any](t task, path string, q query, limit int) iter.Seq2[T, error] {
 	q.Set("limit", "1000")
 	if limit > 0 && limit < 1000 {

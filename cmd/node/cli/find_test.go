@@ -15,7 +15,7 @@ import (
 // refuses the parameter and lists all rooms.
 func TestRoomByName(t *testing.T) {
 	rooms := []v1.Room{{ID: "1", Name: "Sales"}, {ID: "2", Name: "Bu\u0308ro"}, {ID: "3", Name: "Sales "}, {ID: "4", Name: "Twin"}, {ID: "5", Name: "Twin"}}
-	for range told + 1 {
+	for range maxListedIDs + 1 {
 		rooms = append(rooms, v1.Room{ID: "many", Name: "Many"})
 	}
 	for _, old := range []bool{false, true} {
@@ -27,7 +27,7 @@ func TestRoomByName(t *testing.T) {
 					return
 				}
 				page.Items = nil
-				for _, room := range rooms { // a node gives what looks so, and leaves the rest to the command
+				for _, room := range rooms { // a node returns similar names, and the command chooses
 					if strings.TrimSpace(room.Name) == strings.TrimSpace(name) || name == "Büro" && room.ID == "2" {
 						page.Items = append(page.Items, room)
 					}

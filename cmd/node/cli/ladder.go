@@ -69,7 +69,7 @@ func message(m v1.SIPMessage) string {
 	return plain(fmt.Sprint(m.Status, " ", cmp.Or(m.Reason, http.StatusText(m.Status))))
 }
 
-// notes are what stands beside the arrow.
+// notes returns the text beside an arrow.
 func notes(m v1.SIPMessage) string {
 	text := fmt.Sprint(m.CSeq)
 	if m.Status != 0 {

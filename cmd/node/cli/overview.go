@@ -36,7 +36,7 @@ func Alarms() *cobra.Command {
 	return cmd
 }
 
-// previewDrain says what becomes of callers if something is taken out of use.
+// previewDrain prints a drain's effect on callers.
 func previewDrain(t task, path string, q url.Values) error {
 	v, err := client.Get[v1.DrainPreview](t, t.node, path, q)
 	if err != nil || t.json {

@@ -21,7 +21,7 @@ import (
 	"github.com/conclave-voice/conclave/store/spreadsheet"
 )
 
-// importFlags say what a price list does not say.
+// importFlags supply the values that a price list lacks.
 type importFlags struct {
 	rateimport.Options
 	from         string

@@ -13,7 +13,7 @@ import (
 )
 
 // An import sets what is new or other than what will hold by then, and shows it.
-func TestImportChangesWhatIsOther(t *testing.T) {
+func TestImportChangesOnlyDifferences(t *testing.T) {
 	now := time.Date(2026, 12, 1, 12, 0, 0, 0, time.UTC)
 	january, march := now.AddDate(0, 1, 0), now.AddDate(0, 3, 0)
 	rate := func(service, prefix, perMinute string, from time.Time) v1.Rate {

@@ -65,7 +65,7 @@ func fields(w io.Writer, of string, v reflect.Value) {
 	}
 }
 
-// table prints a list: in JSON whole, for people the columns that row gives.
+// table prints a list, as complete JSON or as the columns that row returns.
 func table[T any](p printer, list iter.Seq2[T, error], columns string, row func(T) []any) error {
 	items := []T{}
 	for item, err := range list {

@@ -28,8 +28,8 @@ those tariffs, and for everything else by its own tariff.`,
 					return table(t.printer, client.List[v1.Product](t, t.node, "/products", longPages()), "ID NAME CURRENCY SERVICES",
 						func(v v1.Product) []any { return []any{v.ID, v.Name, v.Currency, servicesText(v.Services, names)} })
 				})}
-			one := thing[v1.Product]{group: "products", one: "product"}
-			return []*cobra.Command{list, one.show(c), setProduct(c), one.edit(c), one.removeForGood(c, "A product cannot be removed while an "+
+			one := resource[v1.Product]{group: "products", one: "product"}
+			return []*cobra.Command{list, one.show(c), setProduct(c), one.edit(c), one.removePermanently(c, "A product cannot be removed while an "+
 				"account has it: give the account another one, or none, first.")}
 		})
 }

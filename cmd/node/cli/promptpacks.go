@@ -78,7 +78,7 @@ directory; conclave prompts texts lists the English ones.`,
 	return cmd
 }
 
-// progress tells how far it is, for a good voice takes its time.
+// progress prints the progress, because good voices are slow.
 func progress(w io.Writer, lang string) func(n, of int) {
 	return func(n, of int) {
 		if n%50 == 0 && n < of {

@@ -14,10 +14,10 @@ import (
 	"github.com/spf13/cobra"
 )
 
-// readyWithin is how long a node may take to say whether it is ready.
-const readyWithin = 3 * time.Second
+// readyTimeout limits the readiness request.
+const readyTimeout = 3 * time.Second
 
-// readyNode is what health checks run where there is no curl, as in our image.
+// readyNode is the health check command for systems without curl, such as our image.
 func readyNode(c *connection) *cobra.Command {
 	return &cobra.Command{Use: "ready", Short: "Report whether the node accepts calls, also in the exit status", Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
@@ -26,11 +26,11 @@ func readyNode(c *connection) *cobra.Command {
 				return err
 			}
 			address := c.api
-			// In a container, where the node beside us has its health.
+			// In a container, use the local node's monitoring address.
 			if own := os.Getenv("CONCLAVE_MONITORING"); own != "" && !cmd.Flags().Changed("api") {
 				address = "http://" + own
 			}
-			status, err := askReady(cmd.Context(), strings.TrimSuffix(address, "/")+"/readyz", trust)
+			status, err := queryReady(cmd.Context(), strings.TrimSuffix(address, "/")+"/readyz", trust)
 			if err == nil {
 				fmt.Fprintln(cmd.OutOrStdout(), status)
 			}
@@ -38,15 +38,15 @@ func readyNode(c *connection) *cobra.Command {
 		}}
 }
 
-// askReady returns what the node says of itself; an error if it takes no calls.
-func askReady(ctx context.Context, url string, trust *tls.Config) (string, error) {
-	ctx, cancel := context.WithTimeout(ctx, readyWithin)
+// queryReady returns the node's status, or an error if it takes no calls.
+func queryReady(ctx context.Context, url string, trust *tls.Config) (string, error) {
+	ctx, cancel := context.WithTimeout(ctx, readyTimeout)
 	defer cancel()
 	r, err := http.NewRequestWithContext(ctx, http.MethodGet, url, nil)
 	if err != nil {
 		return "", fmt.Errorf("query the node's readiness: %w", err)
 	}
-	// No certificate is for 127.0.0.1. Who answers there is this machine, and is told nothing.
+	// No certificate covers 127.0.0.1. The server there is this machine, and gets no secret.
 	own, err := netip.ParseAddr(r.URL.Hostname())
 	trust.InsecureSkipVerify = err == nil && own.IsLoopback() || r.URL.Hostname() == "localhost"
 	asks := &http.Client{Transport: &http.Transport{Proxy: http.ProxyFromEnvironment, TLSClientConfig: trust}}

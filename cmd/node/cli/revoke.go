@@ -17,7 +17,7 @@ import (
 // authorityDir is where the commands look for the cluster's authority.
 const authorityDir = "conclave-authority"
 
-// Revoke is `conclave cluster revoke`, which signs where the authority is, and asks a node that runs.
+// Revoke returns `conclave cluster revoke`, which signs with the local authority and contacts a running node.
 func Revoke() *cobra.Command {
 	c := &connection{}
 	var dir, list, certificate string
@@ -52,7 +52,7 @@ The node also knew the database URL and its RADIUS secrets: change them too.`,
 				if err != nil {
 					return fmt.Errorf("--list: %w", err)
 				}
-				return handOver(t, string(text), list)
+				return uploadRevocations(t, string(text), list)
 			}
 			if certificate != "" {
 				serial, _, err := certs.SerialOf(certificate)
@@ -70,19 +70,19 @@ The node also knew the database URL and its RADIUS secrets: change them too.`,
 	return cmd
 }
 
-// revoke signs a list, on top of what nodes have, and gives it to them.
+// revoke signs a list that extends the nodes' current one, and uploads it.
 func revoke(t task, dir string, r certs.Revocation) error {
-	known, _ := client.Get[v1.Trust](t, t.node, client.Path("cluster", "trust"), nil) // handOver says why it cannot be asked
+	known, _ := client.Get[v1.Trust](t, t.node, client.Path("cluster", "trust"), nil) // uploadRevocations reports the failure
 	r.At = time.Now()
 	lists, err := certs.Revoke(dir, []byte(known.Lists), r)
 	if err != nil {
 		return err
 	}
-	return handOver(t, string(lists.PEM()), filepath.Join(dir, "revoked.crl"))
+	return uploadRevocations(t, string(lists.PEM()), filepath.Join(dir, "revoked.crl"))
 }
 
-// handOver gives the nodes lists that are in a file.
-func handOver(t task, lists, file string) error {
+// uploadRevocations sends a file's revocation lists to the nodes.
+func uploadRevocations(t task, lists, file string) error {
 	var done v1.Revoked
 	if err := client.Send(t, t.node, http.MethodPost, client.Path("cluster", "revoke"), v1.Revoking{Lists: lists}, &done); err != nil {
 		return fmt.Errorf("no node has accepted the revocation list: %w\nIt is in %s. On a machine that reaches a node, run: "+

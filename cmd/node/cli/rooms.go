@@ -64,7 +64,7 @@ func addRoom(c *connection) *cobra.Command {
 		RunE: c.run(func(t task) error {
 			in.Name, in.RoomSettings = t.args[0], settings.given(t)
 			if s := in.Schedule; s != nil && s.Zone == nil {
-				s.Zone = zoneHere()
+				s.Zone = localZone()
 			}
 			var r v1.Room
 			if err := client.Send(t, t.node, http.MethodPost, "/rooms", in, &r); err != nil {

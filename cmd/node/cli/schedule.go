@@ -23,8 +23,8 @@ func (t task) showRoom(r v1.Room) error {
 	return nil
 }
 
-// zoneHere is the name of this machine's time zone; nil: it has none.
-func zoneHere() *string {
+// localZone returns the name of this machine's time zone, or nil.
+func localZone() *string {
 	name := os.Getenv("TZ")
 	if name == "" {
 		target, _ := os.Readlink("/etc/localtime") // where there is none, there is no name

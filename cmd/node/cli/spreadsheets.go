@@ -135,7 +135,7 @@ func showImport(out printer, r v1.Import) error {
 	return nil
 }
 
-// lineText tells what a line gives, and what was there before.
+// lineText describes a row's new and old values.
 func lineText(fields []v1.FieldChange) string {
 	var parts []string
 	for _, f := range fields {

@@ -12,7 +12,7 @@ import (
 	"github.com/conclave-voice/conclave/api/v1"
 )
 
-// clusterStatus is what the portal's first page says.
+// clusterStatus is the content of the portal's first page.
 type clusterStatus struct {
 	Alarms       []v1.Alarm `json:"alarms"`
 	Setup        *v1.Setup  `json:"setup,omitempty"` // nil if the node has no checklist, or could not read it

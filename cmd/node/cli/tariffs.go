@@ -35,11 +35,11 @@ an effective date. A call that began earlier keeps its price.`,
 						"SERVICE PREFIX FROM PER-MINUTE FIRST-SECONDS NEXT-SECONDS CURRENCY BESIDES NAME",
 						func(v v1.Rate) []any {
 							return []any{v.Service, v.Prefix, v.From, cmp.Or(v.State, v.PerMinute.String()), v.FirstSeconds, v.NextSeconds,
-								v.Currency, besides(v), v.Name}
+								v.Currency, rateExtras(v), v.Name}
 						})
 				})}
 			rates.Flags().StringVar(&search, "search", "", "only rates with this `TEXT` in their name, or for this prefix or number")
-			one := thing[v1.Tariff]{group: "tariffs", one: "tariff"}
+			one := resource[v1.Tariff]{group: "tariffs", one: "tariff"}
 			return []*cobra.Command{list, one.show(c), addTariff(c), one.edit(c), one.remove(c, `A tariff cannot be removed while an account, product or carrier has it: give these another one first.
 Past charges are not affected.`), one.restore(c), waiting(c), rates, setRate(c), removeRate(c), importRates(c),
 				endRate(c, "block", v1.RateBlocked, "Refuse outgoing calls to a prefix, even if a shorter one has a rate"),
@@ -47,8 +47,8 @@ Past charges are not affected.`), one.restore(c), waiting(c), rates, setRate(c),
 		})
 }
 
-// besides is what a rate has beyond the price of its minutes.
-func besides(v v1.Rate) string {
+// rateExtras describes a rate's terms other than its price per minute.
+func rateExtras(v v1.Rate) string {
 	var parts []string
 	for _, amount := range []struct {
 		name string
@@ -153,7 +153,7 @@ func setRate(c *connection) *cobra.Command {
 	return cmd
 }
 
-// endRate is a command that gives a prefix a state in the place of a price.
+// endRate returns a command that replaces a prefix's price with a state.
 func endRate(c *connection, name, state, short string) *cobra.Command {
 	in := v1.Rate{RateKey: v1.RateKey{Service: "outgoing"}, State: state, FirstSeconds: 1, NextSeconds: 1}
 	var from, zone string
@@ -178,7 +178,7 @@ func endRate(c *connection, name, state, short string) *cobra.Command {
 	return cmd
 }
 
-// addRateKey adds the flags that say which rate is meant.
+// addRateKey adds the flags that identify a rate.
 func addRateKey(cmd *cobra.Command, key *v1.RateKey, from *string) {
 	f := cmd.Flags()
 	f.StringVar(&key.Service, "service", "conferencing", "conferencing, incoming, outgoing, on-net, video or transcription")
@@ -204,6 +204,6 @@ func removeRate(c *connection) *cobra.Command {
 		})}
 	addRateKey(cmd, &key, &from)
 	cmd.Flags().StringVar(&zone, "zone", "", "time `ZONE` of --from; default: UTC")
-	_ = cmd.MarkFlagRequired("from") // the flag is there
+	_ = cmd.MarkFlagRequired("from") // the flag exists
 	return cmd
 }

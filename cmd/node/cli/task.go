@@ -20,7 +20,7 @@ type task struct {
 	printer
 }
 
-// given is a flag's value if the flag was given, else nil: what is left out is not sent.
+// given returns a flag's value if it was set, and else nil, so that it is not sent.
 func given[T any](t task, flag string, value *T) *T {
 	if t.cmd.Flags().Changed(flag) {
 		return value
@@ -40,7 +40,7 @@ func (q query) add(name, value string) {
 	}
 }
 
-// addTime adds an instant that a flag gives, local to the zone unless it says otherwise.
+// addTime adds a flag's time, in zone unless it specifies its own.
 func (q query) addTime(name, flag, value, zone string) error {
 	at, err := instant(flag, value, zone)
 	if err == nil && !at.IsZero() {
@@ -49,8 +49,7 @@ func (q query) addTime(name, flag, value, zone string) error {
 	return err
 }
 
-// instant reads a flag's time, which is local to the zone unless it says otherwise; empty: UTC. A
-// day begins at its midnight there.
+// instant parses a flag's time, in zone (empty: UTC) unless it specifies its own. A date means midnight.
 func instant(flag, value, zone string) (time.Time, error) {
 	if value == "" {
 		return time.Time{}, nil

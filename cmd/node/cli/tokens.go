@@ -20,7 +20,7 @@ func tokensCommand() *cobra.Command {
 everything for one customer, and a read-only token may read one customer's data. A reseller token manages several
 customers with their accounts and SIP users. An account token controls the calls and conferences of one account.`,
 		func(c *connection) []*cobra.Command {
-			one := thing[v1.Token]{group: "tokens", one: "token", find: tokenNamed}
+			one := resource[v1.Token]{group: "tokens", one: "token", find: tokenNamed}
 			list := &cobra.Command{Use: "list", Short: "List API tokens", Args: cobra.NoArgs,
 				RunE: c.run(func(t task) error {
 					return table(t.printer, client.List[v1.Token](t, t.node, "/tokens", nil), "ID NAME ROLE CUSTOMER CREATED EXPIRES ACCOUNT",
@@ -33,7 +33,7 @@ customers with their accounts and SIP users. An account token controls the calls
 						})
 				})}
 			return []*cobra.Command{list, addToken(c), editToken(c, one), tokenCeiling(c, one),
-				one.removeForGood(c, "Name the token by id or name. Clients that use it are refused at once, and its audio streams end.")}
+				one.removePermanently(c, "Name the token by id or name. Clients that use it are refused at once, and its audio streams end.")}
 		})
 }
 
@@ -46,7 +46,7 @@ func tokenNamed(t task, name string) (string, error) {
 		func(v v1.Token) string { return v.ID }, func(v v1.Token) string { return v.Name })
 }
 
-func editToken(c *connection, one thing[v1.Token]) *cobra.Command {
+func editToken(c *connection, one resource[v1.Token]) *cobra.Command {
 	var name string
 	var customers []string
 	var expires time.Duration
@@ -110,7 +110,7 @@ func addToken(c *connection) *cobra.Command {
 	return cmd
 }
 
-func tokenCeiling(c *connection, one thing[v1.Token]) *cobra.Command {
+func tokenCeiling(c *connection, one resource[v1.Token]) *cobra.Command {
 	var to []string
 	var price, perDay, credit money.Amount
 	var atOnce int

@@ -58,7 +58,7 @@ func listXDRs(c *connection) *cobra.Command {
 			return table(t.printer, limited[v1.XDR](t, "/xdrs", q, limit),
 				"ID ROOM CALLER CALLED STARTED SECONDS BILLED AMOUNT CURRENCY CAUSE SERVICE",
 				func(x v1.XDR) []any {
-					x = asItIs(x)
+					x = withCorrection(x)
 					return []any{x.ID, x.RoomName, x.Caller, x.Called, x.StartedAt, x.DurationSeconds, x.BilledSeconds, x.Amount, x.Currency,
 						x.Cause, x.Service}
 				})
@@ -68,8 +68,8 @@ func listXDRs(c *connection) *cobra.Command {
 	return cmd
 }
 
-// asItIs is a record with what its correction says: that is what the account was charged.
-func asItIs(x v1.XDR) v1.XDR {
+// withCorrection applies a record's correction, giving the actual charge.
+func withCorrection(x v1.XDR) v1.XDR {
 	if now := x.Correction; !now.At.IsZero() {
 		x.DurationSeconds, x.BilledSeconds, x.Amount, x.Cause = now.DurationSeconds, now.BilledSeconds, now.Amount, now.Cause+", corrected"
 	}

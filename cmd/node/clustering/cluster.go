@@ -84,8 +84,8 @@ func (c *Cluster) Generations() dbfailover.Generations {
 // SigningKeys are the secrets that all nodes sign with, the one in use first.
 func (c *Cluster) SigningKeys() [][]byte { return c.bundle.HandoverKeys() }
 
-// Patience is the timeout after which the callers of a silent focus at a site are moved.
-func (c *Cluster) Patience(site string) time.Duration {
+// FocusTimeout is the timeout after which the callers of a silent focus at a site are moved.
+func (c *Cluster) FocusTimeout(site string) time.Duration {
 	return c.config.Timing.focusTimeout(site == c.View.Self().Site)
 }
 

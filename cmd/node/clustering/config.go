@@ -47,7 +47,7 @@ type Config struct {
 	History func(from int64) []v1.LoadPoint
 	// Events receives the site's events. It may be nil.
 	Events raftgroup.Events
-	// RunEnded is told of the site's nodes that have failed or stopped. It may be nil.
+	// RunEnded is called for the site's nodes that have failed or stopped. It may be nil.
 	RunEnded raftgroup.RunEnded
 	// Directory finds other nodes in addition to Join. It may be nil.
 	Directory Directory

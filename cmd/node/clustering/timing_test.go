@@ -10,7 +10,7 @@ import (
 	"github.com/conclave-voice/conclave/sites/reach"
 )
 
-// Who configures nothing has the times that every part has by itself.
+// The default timing equals each component's own defaults.
 func TestDefaultTiming(t *testing.T) {
 	d := DefaultTiming()
 	if err := d.Validate(); err != nil {

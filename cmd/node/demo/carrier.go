@@ -8,20 +8,20 @@ import (
 	"github.com/conclave-voice/conclave/store/sqlstore"
 )
 
-// demoTelephone is the carrier of `conclave dev` that calls to the outside go to.
-const demoTelephone = "Test telephone"
+// demoCallee is the carrier of `conclave dev` that calls to the outside go to.
+const demoCallee = "Test telephone"
 
-// SeedTelephone routes outbound calls to the simulated callee at an address.
-func SeedTelephone(ctx context.Context, s *sqlstore.Store, address string) error {
+// SeedTestCallee routes outbound calls to the simulated callee at an address.
+func SeedTestCallee(ctx context.Context, s *sqlstore.Store, address string) error {
 	if _, err := s.Once(ctx, "demo telephone", func(ctx context.Context, tx store.Store) error {
-		if err := tx.PutCarrier(ctx, store.Carrier{ID: store.NewCarrierID(), Name: demoTelephone, Address: address, Transport: "udp"}); err != nil {
+		if err := tx.PutCarrier(ctx, store.Carrier{ID: store.NewCarrierID(), Name: demoCallee, Address: address, Transport: "udp"}); err != nil {
 			return err
 		}
-		return routeToTelephone(ctx, tx)
+		return routeToCallee(ctx, tx)
 	}); err != nil {
 		return err
 	}
-	c, err := s.CarrierNamed(ctx, demoTelephone)
+	c, err := s.CarrierNamed(ctx, demoCallee)
 	if errors.Is(err, store.ErrNotFound) {
 		return nil // it was removed
 	}
@@ -32,9 +32,9 @@ func SeedTelephone(ctx context.Context, s *sqlstore.Store, address string) error
 	return s.PutCarrier(ctx, c)
 }
 
-// routeToTelephone has all calls go to the test phone, but for those to the demo number: they end in the
+// routeToCallee has all calls go to the test phone, but for those to the demo number: they end in the
 // demo rooms. Routes that somebody made are left alone.
-func routeToTelephone(ctx context.Context, tx store.Store) error {
+func routeToCallee(ctx context.Context, tx store.Store) error {
 	machine, err := tx.CarrierNamed(ctx, demoCarrier)
 	if errors.Is(err, store.ErrNotFound) {
 		return nil
@@ -52,9 +52,9 @@ func routeToTelephone(ctx context.Context, tx store.Store) error {
 	if err := tx.CreateRoute(ctx, store.Route{ID: store.NewRouteID(), Prefix: Number, CarrierID: machine.ID, Weight: 1}); err != nil {
 		return err
 	}
-	telephone, err := tx.CarrierNamed(ctx, demoTelephone)
+	callee, err := tx.CarrierNamed(ctx, demoCallee)
 	if err != nil {
 		return err
 	}
-	return tx.CreateRoute(ctx, store.Route{ID: store.NewRouteID(), CarrierID: telephone.ID, Weight: 1})
+	return tx.CreateRoute(ctx, store.Route{ID: store.NewRouteID(), CarrierID: callee.ID, Weight: 1})
 }

@@ -12,7 +12,7 @@ import (
 	"github.com/conclave-voice/conclave/store/money"
 )
 
-// The demo data of `conclave dev`, as the banner tells it.
+// The demo data of `conclave dev`, as shown in the banner.
 const (
 	Number      = "18665552637"
 	Account     = "conf1234"

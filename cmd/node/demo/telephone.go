@@ -27,14 +27,14 @@ const (
 	thinking = 3 * time.Second
 )
 
-// Telephone answers calls. It is a signaling.Handler.
-type Telephone struct {
+// TestCallee answers calls. It is a signaling.Handler.
+type TestCallee struct {
 	Legs    leg.Config
 	Prompts *prompt.Library
 }
 
 // ServeInvite does what the called number says.
-func (t *Telephone) ServeInvite(ctx context.Context, in *signaling.Invite) {
+func (t *TestCallee) ServeInvite(ctx context.Context, in *signaling.Invite) {
 	number := in.RequestURI().User
 	if strings.HasSuffix(number, Busy) {
 		_ = in.Reject(signaling.Rejection{Status: 486})
@@ -48,7 +48,7 @@ func (t *Telephone) ServeInvite(ctx context.Context, in *signaling.Invite) {
 	if !pacing.Sleep(ctx, t.Legs.Clock, wait) {
 		return
 	}
-	c := &call{telephone: t, confirms: !strings.HasSuffix(number, Machine), answered: t.Legs.Clock.Now()}
+	c := &call{callee: t, confirms: !strings.HasSuffix(number, Machine), answered: t.Legs.Clock.Now()}
 	c.leg = leg.New(t.Legs, c)
 	if !c.answer(ctx, in) {
 		c.leg.Close()
@@ -63,15 +63,15 @@ func (t *Telephone) ServeInvite(ctx context.Context, in *signaling.Invite) {
 // call is one that it has answered. It is a leg.Application.
 type call struct {
 	leg.Idle
-	telephone *Telephone
-	leg       *leg.Leg
-	confirms  bool
-	answered  time.Time
-	over      bool
+	callee   *TestCallee
+	leg      *leg.Leg
+	confirms bool
+	answered time.Time
+	over     bool
 }
 
 func (c *call) answer(ctx context.Context, in *signaling.Invite) bool {
-	if err := c.leg.Open(leg.Peer{Peer: session.Peer{Host: in.Source().Addr(), Patience: leg.UnheardTime}}); err != nil {
+	if err := c.leg.Open(leg.Peer{Peer: session.Peer{Host: in.Source().Addr(), ConsentTimeout: leg.UnheardTime}}); err != nil {
 		_ = in.Reject(signaling.Rejection{Status: 503})
 		return false
 	}
@@ -85,7 +85,7 @@ func (c *call) answer(ctx context.Context, in *signaling.Invite) bool {
 
 // Tick presses the key once.
 func (c *call) Tick() {
-	if c.confirms && c.telephone.Legs.Clock.Now().Sub(c.answered) >= thinking {
+	if c.confirms && c.callee.Legs.Clock.Now().Sub(c.answered) >= thinking {
 		c.confirms = false
 		if err := c.leg.SendKey('1'); err != nil {
 			c.Log().Warn("test callee failed to send DTMF", "error", err)
@@ -105,4 +105,4 @@ func (c *call) Gone(time.Duration, string) { c.hangUp() }
 func (c *call) AudioFailed()               { c.hangUp() }
 func (c *call) Broken()                    { c.hangUp() }
 func (c *call) Over() bool                 { return c.over }
-func (c *call) Log() hclog.Logger          { return c.telephone.Legs.Logger }
+func (c *call) Log() hclog.Logger          { return c.callee.Legs.Logger }

@@ -3,7 +3,7 @@ package doctor
 import "context"
 
 // recordingBucket tries everything that a node does with its bucket.
-func recordingBucket(ctx context.Context, p *patient) {
+func recordingBucket(ctx context.Context, p *examination) {
 	b, err := p.config.Recording.OpenBucket()
 	if b == nil || err != nil { // the check of the configuration has reported the error
 		return

@@ -8,7 +8,7 @@ import (
 )
 
 // carriers asks the running node which carriers fail. Those are warnings, because the fault may be the carrier's.
-func carriers(ctx context.Context, p *patient) {
+func carriers(ctx context.Context, p *examination) {
 	if p.config.ClusterDir == "" || !p.running {
 		return
 	}

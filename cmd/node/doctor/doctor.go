@@ -12,7 +12,7 @@ import (
 	"github.com/conclave-voice/conclave/cmd/node/server"
 )
 
-// Level says how bad a finding is.
+// Level is a finding's severity.
 type Level string
 
 const (
@@ -29,15 +29,15 @@ type Finding struct {
 	Fix   string `json:"fix,omitempty"` // what to do; empty if it is well
 }
 
-// patient is what is looked at, and the findings so far.
-type patient struct {
+// examination holds the node under check, and the findings so far.
+type examination struct {
 	config   server.Config
 	places   server.Places
 	running  bool // a node of this configuration runs now
 	findings []Finding
 }
 
-func (p *patient) add(check string, level Level, fix, found string, args ...any) {
+func (p *examination) add(check string, level Level, fix, found string, args ...any) {
 	if level == OK {
 		fix = ""
 	}
@@ -49,16 +49,16 @@ const each = 10 * time.Second
 
 // Examine makes all checks for the node of a configuration, one after the other.
 func Examine(ctx context.Context, config server.Config) []Finding {
-	p := &patient{config: config}
+	p := &examination{config: config}
 	var err error
 	if p.places, err = config.Places(); err != nil {
 		p.add("configuration", Error, "correct it as the error says", "%v", err)
 	} else {
 		p.add("configuration", OK, "", "it is valid")
 	}
-	checks := []func(context.Context, *patient){limits, kernel, clock, codecs}
+	checks := []func(context.Context, *examination){limits, kernel, clock, codecs}
 	if err == nil {
-		checks = append([]func(context.Context, *patient){data, address, ports, serviceAddresses}, checks...)
+		checks = append([]func(context.Context, *examination){data, address, ports, serviceAddresses}, checks...)
 		checks = append(checks, database, recordingBucket, speechRecognizer, prompts, certificates, raftLeader, encryption, carriers,
 			standbySite, exposures, checklist)
 	}

@@ -174,7 +174,7 @@ func TestLicence(t *testing.T) {
 	}
 }
 
-// What is off by more than calls between nodes bear is an error.
+// More clock skew than inter-node calls tolerate is an error.
 func TestClocksApart(t *testing.T) {
 	at := time.Date(2026, 1, 2, 15, 0, 0, 0, time.UTC)
 	g := rpc.Greeting{RoundTrip: 100 * time.Millisecond, From: at, Until: at.Add(time.Second)}
@@ -187,7 +187,7 @@ func TestClocksApart(t *testing.T) {
 			t.Errorf("%v: off by %v, want %v", now, off, want)
 		}
 	}
-	if offLevel(-7*time.Second) != Error || offLevel(3*time.Second) != Warning || offLevel(time.Second) != OK {
+	if skewLevel(-7*time.Second) != Error || skewLevel(3*time.Second) != Warning || skewLevel(time.Second) != OK {
 		t.Error("levels")
 	}
 }

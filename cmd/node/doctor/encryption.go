@@ -15,7 +15,7 @@ import (
 )
 
 // encryption asks the running node about its calls to all other nodes.
-func encryption(ctx context.Context, p *patient) {
+func encryption(ctx context.Context, p *examination) {
 	if p.config.ClusterDir == "" || !p.running {
 		return
 	}
@@ -43,7 +43,7 @@ func encryption(ctx context.Context, p *patient) {
 }
 
 // trySIPOverTLS does the handshake with the node at an RPC address, for a node that does not run yet.
-func (p *patient) trySIPOverTLS(ctx context.Context, bundle *certs.Bundle, node certs.Identity, address string, dialer *net.Dialer) {
+func (p *examination) trySIPOverTLS(ctx context.Context, bundle *certs.Bundle, node certs.Identity, address string, dialer *net.Dialer) {
 	name := focus.NodeName(store.Place{Site: node.Site, Node: node.Node})
 	report, err := clustering.AskEncryption(ctx, bundle, node, address, dialer)
 	if err != nil {

@@ -21,15 +21,15 @@ import (
 )
 
 const (
-	// Of the journal's disk: a record is on it before a call goes on.
+	// Thresholds for the journal's disk, on which calls wait for records to be synced.
 	slowSync, badSync = 20 * time.Millisecond, 250 * time.Millisecond
-	syncs             = 9 // of which the middle one counts
-	// spareFiles are those that a node has open besides its callers'; most are connections to its API.
+	syncs             = 9 // the median counts
+	// spareFiles is the number of descriptors that a node needs besides its callers', mostly for API connections.
 	spareFiles = 5120
 )
 
-// data looks at the directory that the node keeps its journal in.
-func data(_ context.Context, p *patient) {
+// data checks the journal's directory.
+func data(_ context.Context, p *examination) {
 	dir := p.config.DataDir
 	var err error
 	if p.running, err = p.config.Running(); err != nil {
@@ -39,7 +39,7 @@ func data(_ context.Context, p *patient) {
 	if p.running {
 		p.add("data", OK, "", "a running node is using %s", dir)
 	}
-	for { // it need not be there yet
+	for { // it may not exist yet
 		if _, err := os.Stat(dir); !errors.Is(err, os.ErrNotExist) || dir == filepath.Dir(dir) {
 			break
 		}
@@ -72,7 +72,7 @@ func data(_ context.Context, p *patient) {
 	}
 }
 
-// syncTime is how long a record takes until it is on the disk, usually.
+// syncTime returns the typical time to sync a record.
 func syncTime(dir string) (time.Duration, error) {
 	f, err := os.CreateTemp(dir, ".doctor-")
 	if err != nil {
@@ -95,8 +95,8 @@ func syncTime(dir string) (time.Duration, error) {
 	return took[syncs/2].Round(10 * time.Microsecond), nil
 }
 
-// limits looks at what this process may have; a service has the limits of its unit.
-func limits(_ context.Context, p *patient) {
+// limits checks this process's resource limits. A service has those of its unit.
+func limits(_ context.Context, p *examination) {
 	const unit = "; in a systemd unit "
 	need := uint64(spareFiles)
 	if p.places.RTPLast != 0 {
@@ -113,7 +113,7 @@ func limits(_ context.Context, p *patient) {
 		p.add("limits", level, fmt.Sprintf("ulimit -Hn %d%sLimitNOFILE=%[1]d: otherwise callers are refused",
 			need, unit), "the open file limit is %d; the node needs up to %d", files.Max, need)
 	}
-	if eager() {
+	if canRaisePriority() {
 		p.add("limits", OK, "", "the audio threads may raise their priority (nice)")
 	} else {
 		p.add("limits", Warning, "ulimit -e 35"+unit+"LimitNICE=-15", "the audio threads may not raise their priority (nice): audio "+
@@ -134,11 +134,11 @@ func limits(_ context.Context, p *patient) {
 	}
 }
 
-// eager tries what the media engine does with its threads.
-func eager() bool {
+// canRaisePriority reports whether a thread may raise its priority, as the media engine does.
+func canRaisePriority() bool {
 	may := make(chan bool)
 	go func() {
-		runtime.LockOSThread() // for good: the thread ends with this goroutine
+		runtime.LockOSThread() // never unlocked: the thread ends with this goroutine
 		may <- unix.Setpriority(unix.PRIO_PROCESS, unix.Gettid(), -10) == nil
 	}()
 	return <-may
@@ -152,8 +152,8 @@ func number(file string) (int, error) {
 	return strconv.Atoi(strings.TrimSpace(string(text)))
 }
 
-// kernel looks at what the node does better with.
-func kernel(_ context.Context, p *patient) {
+// kernel checks the kernel features that benefit the node.
+func kernel(_ context.Context, p *examination) {
 	if err := uring.Probe(); err != nil {
 		p.add("kernel", Warning, "sysctl kernel.io_uring_disabled must be 0, the kernel 6.1 or later, and neither a container's "+
 			"seccomp profile nor ulimit -l may block it",
@@ -163,8 +163,8 @@ func kernel(_ context.Context, p *patient) {
 	p.add("kernel", OK, "", "io_uring sends the audio of many callers at once")
 }
 
-// clock looks at whether this machine's clock is kept right.
-func clock(_ context.Context, p *patient) {
+// clock checks that this machine's clock is synchronized.
+func clock(_ context.Context, p *examination) {
 	var t unix.Timex
 	state, err := unix.Adjtimex(&t)
 	if err != nil {
@@ -179,8 +179,8 @@ func clock(_ context.Context, p *patient) {
 	p.add("clock", OK, "", "it is synchronised, to within %v", time.Duration(t.Maxerror)*time.Microsecond)
 }
 
-// codecs tries those that need a library.
-func codecs(_ context.Context, p *patient) {
+// codecs tests the codecs that need a library.
+func codecs(_ context.Context, p *examination) {
 	var on, off []string
 	for _, s := range codec.All(mixer.MaxRate, false).Status() {
 		switch {

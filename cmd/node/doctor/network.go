@@ -17,7 +17,7 @@ import (
 )
 
 // address compares the addresses of --sip with those that the machine has.
-func address(_ context.Context, p *patient) {
+func address(_ context.Context, p *examination) {
 	list, err := net.InterfaceAddrs()
 	if err != nil {
 		p.add("address", Warning, "", "failed to list the machine's addresses: %v", err)
@@ -34,12 +34,12 @@ func address(_ context.Context, p *patient) {
 	}
 }
 
-// outside is the address of any caller who is in no private network.
+// outside is a sample public address.
 var outside = netip.MustParseAddr("203.0.113.1")
 
-// addressOf looks at one address of --sip, and those that this machine has.
-func (p *patient) addressOf(sip netip.Addr, own []netip.Addr) {
-	told := p.places.Public.Told(sip, outside)
+// addressOf checks one address of --sip against this machine's.
+func (p *examination) addressOf(sip netip.Addr, own []netip.Addr) {
+	told := p.places.Public.Advertised(sip, outside)
 	switch {
 	case !sip.IsLoopback() && !slices.Contains(own, sip):
 		var others []string
@@ -64,13 +64,13 @@ func (p *patient) addressOf(sip netip.Addr, own []netip.Addr) {
 	}
 }
 
-// port is one that the node listens at.
+// port is a listening port of the node.
 type port struct {
 	key, network, address string
 }
 
-// ports looks at whether the node's are free. Those of a node that runs are not.
-func ports(_ context.Context, p *patient) {
+// ports checks that the node's ports are free, which a running node's are not.
+func ports(_ context.Context, p *examination) {
 	p.videoPorts()
 	if p.running {
 		p.add("ports", OK, "", "the running node is using them")
@@ -115,7 +115,7 @@ func ports(_ context.Context, p *patient) {
 	p.audioPorts()
 }
 
-func (p *patient) videoPorts() {
+func (p *examination) videoPorts() {
 	switch n := int(p.places.RTPLast-p.places.RTPFirst) + 1 - int(p.places.RTPFirst%2); {
 	case p.config.Media.MaxVideoRate == 0:
 		p.add("video", OK, "", "video is turned off")
@@ -124,8 +124,8 @@ func (p *patient) videoPorts() {
 	}
 }
 
-// audioPorts looks at those for RTP, of which some may be in use for a while.
-func (p *patient) audioPorts() {
+// audioPorts checks the RTP ports, some of which may be temporarily in use.
+func (p *examination) audioPorts() {
 	first, last := int(p.places.RTPFirst), int(p.places.RTPLast)
 	taken := 0
 	for n := first; n <= last; n++ {
@@ -160,7 +160,7 @@ func (p *patient) audioPorts() {
 	}
 }
 
-// bind tries a port, and gives it back.
+// bind binds a port, and releases it.
 func bind(network, address string) error {
 	if network == "tcp" {
 		l, err := net.Listen(network, address)
@@ -176,7 +176,7 @@ func bind(network, address string) error {
 	return err
 }
 
-// reached says which of the TCP ports of another node, counted from the first, do not answer.
+// unreached returns another node's TCP ports, counted from first, that do not respond.
 func unreached(ctx context.Context, first string) (list []string) {
 	at, err := net.ResolveTCPAddr("tcp", first)
 	if err != nil {

@@ -19,18 +19,18 @@ import (
 )
 
 const (
-	// How far clocks may be apart: forwarded calls are refused beyond handover.Skew.
-	offWarning, offError = time.Second, 5 * time.Second
-	// renewBefore is how long before its end a node's certificate should be replaced.
+	// Clock skew thresholds. Inter-node calls are refused beyond handover.Skew.
+	skewWarning, skewError = time.Second, 5 * time.Second
+	// renewBefore is how long before expiry a node's certificate should be replaced.
 	renewBefore = 30 * 24 * time.Hour
 )
 
-// offLevel is how bad it is that a clock is off.
-func offLevel(off time.Duration) Level {
+// skewLevel returns the severity of a clock offset.
+func skewLevel(off time.Duration) Level {
 	switch off = off.Abs(); {
-	case off > offError:
+	case off > skewError:
 		return Error
-	case off > offWarning:
+	case off > skewWarning:
 		return Warning
 	}
 	return OK
@@ -39,14 +39,14 @@ func offLevel(off time.Duration) Level {
 const clockFix = "synchronise both clocks (NTP): calls between nodes whose clocks are 10 s apart are refused, and stays are charged " +
 	"by these clocks"
 
-// database looks at whether the store answers, and how quickly.
-func database(ctx context.Context, p *patient) {
+// database checks the store's availability and latency.
+func database(ctx context.Context, p *examination) {
 	if p.config.Storage.Store == "" && p.config.Storage.StoreFile == "" {
 		p.add("database", OK, "", "SQLite, in the data directory")
 		return
 	}
 	known, _ := storage.KnownGeneration(p.config.DataDir) // a user who may not read the data directory gets the other checks
-	s, err := sqlstore.Open(ctx, p.places.Store, sqlstore.Knowing(known))
+	s, err := sqlstore.Open(ctx, p.places.Store, sqlstore.WithGeneration(known))
 	if errors.Is(err, store.ErrSuperseded) {
 		p.add("database", Error, "point --store to the current primary: docs/operator/database-failover.md", "%v", err)
 		return
@@ -77,7 +77,7 @@ func database(ctx context.Context, p *patient) {
 			"admitting a call without a lease takes about %v, which is longer than --store-timeout", about.Admission.Round(time.Millisecond))
 	}
 	off := about.Ahead.Round(time.Millisecond)
-	p.add("clock", offLevel(off), clockFix, "the database's clock is %v off from this machine's", off.Abs())
+	p.add("clock", skewLevel(off), clockFix, "the database's clock is %v off from this machine's", off.Abs())
 	if err := p.config.CheckReleases(ctx, s); err != nil {
 		p.add("other nodes", Error, "docs/operator/operations.md#upgrade", "%v", err)
 	} else if err := s.CheckSchema(ctx); err != nil {
@@ -100,7 +100,7 @@ func database(ctx context.Context, p *patient) {
 }
 
 // localities looks for tables of CockroachDB that were left in the primary region.
-func localities(ctx context.Context, p *patient, s *sqlstore.Store) {
+func localities(ctx context.Context, p *examination, s *sqlstore.Store) {
 	const fix = "a node sets their localities when it starts; if that has failed, run conclave init with this configuration"
 	if tables, err := s.Unlocalized(ctx); err != nil {
 		p.add("database", Warning, "docs/operator/cockroachdb.md", "%v", err)
@@ -109,8 +109,8 @@ func localities(ctx context.Context, p *patient, s *sqlstore.Store) {
 	}
 }
 
-// licence looks at whether CockroachDB takes as many transactions as nodes need.
-func licence(ctx context.Context, p *patient, s *sqlstore.Store) {
+// licence checks that CockroachDB allows as many transactions as nodes need.
+func licence(ctx context.Context, p *examination, s *sqlstore.Store) {
 	const fix = "give CockroachDB a licence key, or let it send telemetry if its licence asks for that: docs/operator/cockroachdb.md"
 	if warning, err := s.CheckLicence(ctx); err != nil {
 		p.add("database", Error, fix, "%v", err)
@@ -119,8 +119,8 @@ func licence(ctx context.Context, p *patient, s *sqlstore.Store) {
 	}
 }
 
-// prompts reads the operator's as a node does when it starts.
-func prompts(ctx context.Context, p *patient) {
+// prompts loads the operator's prompts as a starting node does.
+func prompts(ctx context.Context, p *examination) {
 	library, err := p.config.LoadPrompts()
 	if err != nil {
 		p.add("prompts", Error, "correct the files as the error says", "%v", err)
@@ -128,7 +128,7 @@ func prompts(ctx context.Context, p *patient) {
 	}
 	notes := library.Notes()
 	if p.config.Storage.Store != "" || p.config.Storage.StoreFile != "" { // opening SQLite would make files
-		if s, err := sqlstore.Open(ctx, p.places.Store); err == nil { // else database tells
+		if s, err := sqlstore.Open(ctx, p.places.Store); err == nil { // the database check reports a failure
 			defer s.Close()
 			notes = server.PromptNotes(ctx, library, s)
 		}
@@ -141,15 +141,15 @@ func prompts(ctx context.Context, p *patient) {
 	}
 }
 
-// exposures looks at what strangers could read or use.
-func exposures(_ context.Context, p *patient) {
+// exposures checks for data and services open to outsiders.
+func exposures(_ context.Context, p *examination) {
 	for _, e := range p.config.Exposures() {
 		p.add("exposure", Warning, e.Fix, "%s", e.What)
 	}
 }
 
-// certificates looks at this node's, and at the other nodes by means of it.
-func certificates(ctx context.Context, p *patient) {
+// certificates checks this node's certificate, and uses it to contact the other nodes.
+func certificates(ctx context.Context, p *examination) {
 	if https := p.places.HTTPS; https != nil {
 		p.expiry("the HTTPS certificate", https.NotAfter, certfile.RenewBefore(https), "replace the files of --tls-cert and --tls-key; "+
 			"the node reloads them while it runs")
@@ -183,8 +183,8 @@ const (
 	renewNode  = revokedFix + "; the node reloads them while it runs"
 )
 
-// expiry looks at the end of a certificate, which should be replaced some time before.
-func (p *patient) expiry(whose string, end time.Time, before time.Duration, fix string) {
+// expiry checks whether a certificate is due for replacement.
+func (p *examination) expiry(whose string, end time.Time, before time.Duration, fix string) {
 	left := time.Until(end)
 	switch {
 	case left <= 0:
@@ -196,8 +196,8 @@ func (p *patient) expiry(whose string, end time.Time, before time.Duration, fix 
 	}
 }
 
-// greet asks another node who it is.
-func (p *patient) greet(ctx context.Context, bundle *certs.Bundle, address string) {
+// greet queries another node's identity.
+func (p *examination) greet(ctx context.Context, bundle *certs.Bundle, address string) {
 	if missing := unreached(ctx, address); len(missing) > 0 {
 		p.add("other nodes", Error, "check that the node is running, and that firewalls pass TCP and UDP in both directions; if it "+
 			"was removed, take it out of --join", "%s: no connection to %s", address, strings.Join(missing, ", "))
@@ -229,5 +229,5 @@ func (p *patient) greet(ctx context.Context, bundle *certs.Bundle, address strin
 	}
 	p.expiry("the certificate of "+other.Node.String(), other.Expiry, renewBefore, renewNode)
 	off := other.Off().Round(time.Millisecond)
-	p.add("clock", offLevel(off), clockFix, "the clock of %s is %v off from this machine's, or up to a second more", other.Node, off.Abs())
+	p.add("clock", skewLevel(off), clockFix, "the clock of %s is %v off from this machine's, or up to a second more", other.Node, off.Abs())
 }

@@ -12,7 +12,7 @@ import (
 const electionTime, electionPoll = 4 * time.Second, 250 * time.Millisecond
 
 // raftLeader asks the running node whether its site has a Raft leader.
-func raftLeader(ctx context.Context, p *patient) {
+func raftLeader(ctx context.Context, p *examination) {
 	if p.config.ClusterDir == "" || !p.running {
 		return
 	}

@@ -2,7 +2,7 @@ package doctor
 
 import "context"
 
-func speechRecognizer(ctx context.Context, p *patient) {
+func speechRecognizer(ctx context.Context, p *examination) {
 	if p.config.Recognition.Recognizer == "" {
 		return
 	}

@@ -17,7 +17,7 @@ const (
 )
 
 // serviceAddresses checks what a node needs to serve its service addresses, if it has any.
-func serviceAddresses(ctx context.Context, p *patient) {
+func serviceAddresses(ctx context.Context, p *examination) {
 	if len(p.places.Service) == 0 {
 		return
 	}
@@ -57,7 +57,7 @@ func hasHost(address string, host netip.Addr) bool {
 }
 
 // serviceSubnets finds the addresses that only a hook could bring to the interface.
-func (p *patient) serviceSubnets(i *serviceaddress.Interface) {
+func (p *examination) serviceSubnets(i *serviceaddress.Interface) {
 	for _, a := range p.places.Service {
 		if p.config.Failover.Hook == "" && !i.OnLink(a.Addr) {
 			p.add(serviceCheck, Warning, "choose an address of that subnet, or route it with --service-hook",
@@ -67,7 +67,7 @@ func (p *patient) serviceSubnets(i *serviceaddress.Interface) {
 }
 
 // servicePrivileges asks systemd if it has the node's unit, because the shell of the node's user lacks what the unit grants.
-func (p *patient) servicePrivileges(ctx context.Context) {
+func (p *examination) servicePrivileges(ctx context.Context) {
 	unit := unitProperties(ctx)
 	if unit["LoadState"] != "loaded" {
 		if err := serviceaddress.CheckPrivileges(); err != nil {

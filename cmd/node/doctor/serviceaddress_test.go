@@ -33,7 +33,7 @@ func mockSystemctl(t *testing.T, properties string) {
 }
 
 func examineService(t *testing.T, address, iface, hook string) []Finding {
-	p := &patient{}
+	p := &examination{}
 	p.places.SIP = []netip.AddrPort{netip.MustParseAddrPort("127.0.0.1:5060")}
 	p.places.Service = []serviceaddress.Address{{Addr: netip.MustParseAddr(address)}}
 	p.places.Join = []string{"127.0.0.3:7946", "node.example.com:7946"}

@@ -15,7 +15,7 @@ import (
 )
 
 // checklist reports the open steps of the first-run checklist. They are warnings, because the doctor runs before a node's first start.
-func checklist(ctx context.Context, p *patient) {
+func checklist(ctx context.Context, p *examination) {
 	if slices.ContainsFunc(p.findings, func(f Finding) bool { return f.Check == "database" && f.Level == Error }) {
 		return
 	}
@@ -41,7 +41,7 @@ func checklist(ctx context.Context, p *patient) {
 	}
 }
 
-func (p *patient) inventory(ctx context.Context) (store.Inventory, error) {
+func (p *examination) inventory(ctx context.Context) (store.Inventory, error) {
 	if p.config.Storage.Store == "" && p.config.Storage.StoreFile == "" {
 		if _, err := os.Stat(p.places.Store); errors.Is(err, fs.ErrNotExist) { // opening it would create it
 			return store.Inventory{}, nil

@@ -8,7 +8,7 @@ import (
 )
 
 // standbySite asks the running node whether its site's calls would survive the site.
-func standbySite(ctx context.Context, p *patient) {
+func standbySite(ctx context.Context, p *examination) {
 	if p.config.Failover.Standby == "" || !p.running {
 		return
 	}

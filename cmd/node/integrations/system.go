@@ -23,7 +23,7 @@ import (
 	"github.com/conclave-voice/conclave/store"
 )
 
-// Config is what a System needs.
+// Config has a System's dependencies.
 type Config struct {
 	Settings
 	TTS     sounds.Speech // from Settings.Check

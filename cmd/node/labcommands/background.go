@@ -15,8 +15,7 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// detach starts this command again as a program in the background, and says what it says
-// until the lab is ready: it then closes its output, see logTo.
+// detach reruns this command in the background, and relays its output until the lab is ready and closes it; see logTo.
 func detach(cmd *cobra.Command, d *directory) error {
 	program, err := os.Executable()
 	if err != nil {

@@ -118,7 +118,7 @@ func (f *callFlags) request(cmd *cobra.Command, d *directory, c *lab.Client) (la
 	return r, checkTone(r.Tone, calls)
 }
 
-func codes(has furnished) string {
+func codes(has provisioned) string {
 	var words []string
 	for _, r := range has.Rooms {
 		words = append(words, fmt.Sprintf("%s (the room of %s)", r.Code, r.Home))

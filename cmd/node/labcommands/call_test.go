@@ -11,15 +11,15 @@ import (
 	"github.com/conclave-voice/conclave/testenv/lab"
 )
 
-// A caller says what begins and what ends, once.
+// A caller reports each start and end once.
 func TestListener(t *testing.T) {
 	p := plan()
 	p.Sites[0].Nodes[0].Address = netip.MustParseAddr("10.1.0.1")
 	at, elsewhere := netip.MustParseAddrPort("10.1.0.1:20000"), netip.MustParseAddrPort("192.0.2.1:20000")
 	l := newListener(p)
 	for i, step := range []struct {
-		status lab.CallStatus
-		news   []string
+		status  lab.CallStatus
+		updates []string
 	}{
 		{lab.CallStatus{Media: at}, []string{"answered; its audio goes to a-1"}},
 		{lab.CallStatus{Media: at}, nil},
@@ -30,8 +30,8 @@ func TestListener(t *testing.T) {
 		{lab.CallStatus{Media: at, Silent: 2100 * time.Millisecond}, nil},
 		{lab.CallStatus{Media: elsewhere, Hears: []int{700}}, []string{"its audio goes to 192.0.2.1:20000, which is at no node", "hears 700 Hz", "has audio again, after some 2.1s"}},
 	} {
-		if news := l.take(step.status); !slices.Equal(news, step.news) {
-			t.Errorf("look %d: %q, want %q", i, news, step.news)
+		if updates := l.take(step.status); !slices.Equal(updates, step.updates) {
+			t.Errorf("look %d: %q, want %q", i, updates, step.updates)
 		}
 	}
 }

@@ -51,7 +51,7 @@ outside the lab is changed, and conclave lab down leaves nothing behind.`,
 	return cmd
 }
 
-// running is what commands for a lab that runs begin with.
+// running wraps a command that needs a running lab.
 func running(d *directory, do func(*cobra.Command, []string, *lab.Client) error) func(*cobra.Command, []string) error {
 	return func(cmd *cobra.Command, args []string) error {
 		c, err := d.client()
@@ -62,8 +62,8 @@ func running(d *directory, do func(*cobra.Command, []string, *lab.Client) error)
 	}
 }
 
-// words wants so many arguments, and says what they are for.
-func words(least, most int, want string) cobra.PositionalArgs {
+// argCount checks the number of arguments. want describes them.
+func argCount(least, most int, want string) cobra.PositionalArgs {
 	return func(cmd *cobra.Command, args []string) error {
 		if len(args) < least || len(args) > most {
 			return fmt.Errorf("%s with %d arguments: %s", cmd.CommandPath(), len(args), want)

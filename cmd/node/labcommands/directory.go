@@ -19,13 +19,13 @@ type directory struct{ path string }
 
 // The files of a lab's directory that are not the nodes'.
 const (
-	lockFile      = "lab.lock"
-	stateFile     = "lab.json" // as package lab calls it
-	furnishedFile = "furnished.json"
-	logFile       = "lab.log"
+	lockFile        = "lab.lock"
+	stateFile       = "lab.json" // as package lab calls it
+	provisionedFile = "furnished.json"
+	logFile         = "lab.log"
 )
 
-// flag is what commands must be given to find the lab; empty where they find it anyway.
+// flag returns the flag that commands need to find the lab, if any.
 func (d *directory) flag() string {
 	if d.path == defaultPath() {
 		return ""
@@ -60,7 +60,7 @@ const (
 	alive
 )
 
-// look says whether a lab has the directory.
+// look reports whether a lab owns the directory.
 func (d *directory) look() (liveness, error) {
 	f, err := os.Open(d.file(lockFile))
 	if errors.Is(err, fs.ErrNotExist) {
@@ -130,8 +130,8 @@ func (d *directory) client() (*lab.Client, error) {
 	return lab.NewClient(d.path)
 }
 
-// furnished is what a lab has for callers and for users of the API.
-type furnished struct {
+// provisioned is a lab's data for callers and API users.
+type provisioned struct {
 	Token  string `json:"token"`
 	Number string `json:"number"`
 	Rooms  []room `json:"rooms"`
@@ -147,10 +147,10 @@ type room struct {
 }
 
 // write keeps it for root alone: there is a token in it.
-func (d *directory) write(f furnished) error {
+func (d *directory) write(f provisioned) error {
 	text, err := json.MarshalIndent(f, "", "  ")
 	if err == nil {
-		err = os.WriteFile(d.file(furnishedFile), text, 0o600)
+		err = os.WriteFile(d.file(provisionedFile), text, 0o600)
 	}
 	if err != nil {
 		return fmt.Errorf("save the lab's description: %w", err)
@@ -158,8 +158,8 @@ func (d *directory) write(f furnished) error {
 	return nil
 }
 
-func (d *directory) read() (f furnished, err error) {
-	text, err := os.ReadFile(d.file(furnishedFile))
+func (d *directory) read() (f provisioned, err error) {
+	text, err := os.ReadFile(d.file(provisionedFile))
 	if err == nil {
 		err = json.Unmarshal(text, &f)
 	}

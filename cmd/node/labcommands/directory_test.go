@@ -7,7 +7,7 @@ import (
 	"testing"
 )
 
-// One lab has a directory; what a dead one left is cleared away, what is no lab's never.
+// One lab owns a directory. A dead lab's files are removed, and other files never.
 func TestDirectoryIsOneLabs(t *testing.T) {
 	d := &directory{path: filepath.Join(t.TempDir(), "lab")}
 	refused := func(err error, why string) {
@@ -30,10 +30,10 @@ func TestDirectoryIsOneLabs(t *testing.T) {
 	_, err = d.client()
 	refused(err, "it is starting or stopping")
 
-	if err := d.write(furnished{Token: "cv_secret"}); err != nil {
+	if err := d.write(provisioned{Token: "cv_secret"}); err != nil {
 		t.Fatal(err)
 	}
-	if info, err := os.Stat(d.file(furnishedFile)); err != nil || info.Mode().Perm() != 0o600 {
+	if info, err := os.Stat(d.file(provisionedFile)); err != nil || info.Mode().Perm() != 0o600 {
 		t.Errorf("the token's file: %v, %v", info, err)
 	}
 	lock.Close() // as when its program dies

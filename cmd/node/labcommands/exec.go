@@ -27,7 +27,7 @@ command runs behind that location's NAT, trunk firewall or proxy.`,
   conclave lab exec b -- conclave sites list
   conclave lab exec b -- bash
   conclave lab exec public --endpoint nat -- baresip`,
-		Args: words(1, math.MaxInt, "name a site, and what to run there"),
+		Args: argCount(1, math.MaxInt, "name a site, and what to run there"),
 		RunE: running(d, func(cmd *cobra.Command, args []string, c *lab.Client) error {
 			site, err := findSite(c.State().Plan, args[0])
 			if err != nil {

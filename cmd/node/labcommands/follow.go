@@ -17,8 +17,7 @@ const (
 	byeTime = 10 * time.Second
 )
 
-// follow makes a call, says what is heard while it goes on, and returns when it has
-// ended. When ctx ends, the caller hangs up.
+// follow makes a call, and prints its audio events until it ends. When ctx ends, the caller hangs up.
 func follow(ctx context.Context, c *lab.Client, r lab.CallRequest, out io.Writer) (lab.CallReport, error) {
 	type result struct {
 		report lab.CallReport

@@ -16,9 +16,9 @@ const number = "18665552637"
 
 func atoi(s string) (int, error) { return strconv.Atoi(strings.TrimSpace(s)) }
 
-// furnish makes what callers need, and a room at each site. The rooms play no music to
+// provision makes what callers need, and a room at each site. The rooms play no music to
 // those who are alone, so that what callers hear are the others.
-func furnish(ctx context.Context, o *lab.Operator, l *lab.Lab) (rooms []room, err error) {
+func provision(ctx context.Context, o *lab.Operator, l *lab.Lab) (rooms []room, err error) {
 	first := l.Nodes()[0].Name
 	if err := o.Open(ctx, l, first, number); err != nil {
 		return nil, fmt.Errorf("provision the lab: %w", err)
@@ -42,8 +42,8 @@ func code(n int) string {
 	return b.String()
 }
 
-// introduce says what there is and how to go on.
-func introduce(p *progress, d *directory, plan lab.Plan, has furnished, delay time.Duration) {
+// introduce prints the lab's contents and the next steps.
+func introduce(p *progress, d *directory, plan lab.Plan, has provisioned, delay time.Duration) {
 	p.say("ready")
 	t := tabwriter.NewWriter(p.out, 0, 8, 3, ' ', 0)
 	fmt.Fprintln(t, "\nSITE\tNODES\tAPI\tCODE OF ITS ROOM")

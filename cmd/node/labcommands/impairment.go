@@ -11,7 +11,7 @@ import (
 	"github.com/conclave-voice/conclave/testenv/wan"
 )
 
-// impairmentFlags say what a link is to do to packets.
+// impairmentFlags configure a link's impairment.
 type impairmentFlags struct {
 	perfect                         bool
 	delay, jitter, holdBack, buffer time.Duration

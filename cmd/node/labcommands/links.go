@@ -12,7 +12,7 @@ import (
 	"github.com/conclave-voice/conclave/testenv/wan"
 )
 
-// linkFlags say what of a link is meant.
+// linkFlags select a part of a link's traffic.
 type linkFlags struct {
 	oneWay bool
 	only   string
@@ -28,7 +28,7 @@ func (f *linkFlags) flags(cmd *cobra.Command) {
 	cmd.Flags().StringVar(&f.only, "only", "", "only this `KIND` of traffic: "+strings.Join(classes, ", "))
 }
 
-// directions are those of links.
+// directions returns the selected directions of links.
 func (f *linkFlags) directions(links []wan.Link) (all []wan.Link) {
 	for _, l := range links {
 		all = append(all, l)
@@ -52,7 +52,7 @@ flight are dropped too. The locations db (the database) and public (outside call
   conclave lab cut a db
   conclave lab cut a public            # outside callers still reach b
   conclave lab cut a b --only sip`,
-		Args: words(1, 2, "name two sites, or one that is cut off from all others; conclave lab status lists them"),
+		Args: argCount(1, 2, "name two sites, or one that is cut off from all others; conclave lab status lists them"),
 		RunE: running(d, func(cmd *cobra.Command, args []string, c *lab.Client) error {
 			return f.change(cmd, args, c, "cut", c.Cut)
 		}),
@@ -69,7 +69,7 @@ func healCommand(d *directory) *cobra.Command {
 		Long: `Removes cuts, including those of a single kind of traffic. Impairments from conclave lab link stay.
 The nodes trust a link again only after a hold-down time of 15 s or more.`,
 		Example: "  conclave lab heal\n  conclave lab heal a b",
-		Args:    words(0, 2, "name two sites, one, or none for all cuts"),
+		Args:    argCount(0, 2, "name two sites, one, or none for all cuts"),
 		RunE: running(d, func(cmd *cobra.Command, args []string, c *lab.Client) error {
 			return f.change(cmd, args, c, "healed", c.Heal)
 		}),
@@ -81,7 +81,7 @@ The nodes trust a link again only after a hold-down time of 15 s or more.`,
 // linkChanger is a command of the lab for one direction.
 type linkChanger func(context.Context, lab.LinkChange) error
 
-// change does something to all directions that sites and flags name, and says so.
+// change applies a change to all selected directions, and prints it.
 func (f *linkFlags) change(cmd *cobra.Command, args []string, c *lab.Client, done string, do linkChanger) error {
 	links, err := findLinks(c.State().Plan, args)
 	if err != nil {
@@ -113,7 +113,7 @@ unchanged. Without flags it shows the link's state. Every value applies to each 
   conclave lab link a b --only rtp --reorder 10%
   conclave lab link a b --perfect
   conclave lab link a b`,
-		Args: words(2, 2, "name two sites; conclave lab status lists them"),
+		Args: argCount(2, 2, "name two sites; conclave lab status lists them"),
 		RunE: running(d, func(cmd *cobra.Command, args []string, c *lab.Client) error { return f.impair(cmd, args, c, w) }),
 	}
 	w.flags(cmd)
@@ -121,7 +121,7 @@ unchanged. Without flags it shows the link's state. Every value applies to each 
 	return cmd
 }
 
-// impair changes what flags were given for, in each direction by itself.
+// impair changes only the parameters whose flags were set, per direction.
 func (f *linkFlags) impair(cmd *cobra.Command, args []string, c *lab.Client, w *impairmentFlags) error {
 	if w.perfect && w.given(cmd) {
 		return errors.New("--perfect removes all impairments: give it alone")
@@ -160,7 +160,7 @@ func (f *linkFlags) impair(cmd *cobra.Command, args []string, c *lab.Client, w *
 	return nil
 }
 
-// impairmentOf is what a direction does to a class of packets now, or to all.
+// impairmentOf returns a direction's current impairment for one class of packets, or all.
 func impairmentOf(states []wan.State, l wan.Link, class string) wan.Impairment {
 	for _, s := range states {
 		if s.Link != l {

@@ -12,22 +12,21 @@ import (
 	"github.com/conclave-voice/conclave/testenv/lab"
 )
 
-// silentFrom is how long no audio at all must come before it is said.
+// silentFrom is the shortest reported loss of all audio.
 const silentFrom = 500 * time.Millisecond
 
-// listener turns what is known of a call at each look into what is new. It has no clock
-// and does nothing itself.
+// listener turns successive call statuses into updates. It has no clock and does no I/O.
 type listener struct {
 	plan   lab.Plan
 	media  netip.AddrPort
 	hears  []int
-	silent time.Duration // that has been said; 0: there is audio
+	silent time.Duration // as reported; 0: there is audio
 }
 
 func newListener(p lab.Plan) *listener { return &listener{plan: p} }
 
-// take says what has changed since the last look.
-func (l *listener) take(s lab.CallStatus) (news []string) {
+// take returns the changes since the last status.
+func (l *listener) take(s lab.CallStatus) (updates []string) {
 	if s.Media != l.media {
 		at := fmt.Sprintf("%v, which is at no node", s.Media)
 		if n, found := l.plan.NodeAt(s.Media.Addr()); found && n.Address == s.Media.Addr() {
@@ -39,40 +38,39 @@ func (l *listener) take(s lab.CallStatus) (news []string) {
 		if !l.media.IsValid() {
 			word = "answered; its audio goes to"
 		}
-		news, l.media = append(news, word+" "+at), s.Media
+		updates, l.media = append(updates, word+" "+at), s.Media
 	}
 	for _, hz := range s.Hears {
 		if !slices.Contains(l.hears, hz) {
-			news = append(news, fmt.Sprintf("hears %d Hz", hz))
+			updates = append(updates, fmt.Sprintf("hears %d Hz", hz))
 		}
 	}
 	for _, hz := range l.hears {
 		if !slices.Contains(s.Hears, hz) {
-			news = append(news, fmt.Sprintf("does not hear %d Hz any more", hz))
+			updates = append(updates, fmt.Sprintf("does not hear %d Hz any more", hz))
 		}
 	}
 	l.hears = s.Hears
 	switch {
 	case s.Silent >= silentFrom && l.silent == 0:
-		news = append(news, "has no audio at all")
+		updates = append(updates, "has no audio at all")
 	case s.Silent == 0 && l.silent > 0:
-		news = append(news, fmt.Sprintf("has audio again, after some %.1fs", l.silent.Seconds()))
+		updates = append(updates, fmt.Sprintf("has audio again, after some %.1fs", l.silent.Seconds()))
 	}
 	if s.Silent >= silentFrom || s.Silent == 0 {
 		l.silent = s.Silent
 	}
-	return news
+	return updates
 }
 
 const (
-	// runFrom is how much of a tone must come at a time to be heard: a spoken prompt
-	// passes for tones in single windows of 50 ms.
+	// runFrom is how long a tone must last to count, because speech resembles tones in single 50 ms windows.
 	runFrom = 250 * time.Millisecond
-	// breakFrom is how long a tone, or all audio, must be away to count as a break.
+	// breakFrom is the shortest absence of a tone, or of all audio, that counts as a gap.
 	breakFrom = 200 * time.Millisecond
 )
 
-// summarize says at the end of a call what was heard, and what was not.
+// summarize prints a finished call's tones and gaps.
 func summarize(out io.Writer, r lab.CallReport) {
 	fmt.Fprintf(out, "The call has ended: %s.\n", r.Ended)
 	tones := map[int]bool{}
@@ -110,7 +108,7 @@ type run struct {
 	heard    time.Duration
 }
 
-// runs are those of a tone.
+// runs returns the runs of a tone.
 func runs(t caller.Timeline, hz int) (all []run) {
 	for _, s := range t.Heard {
 		if s.Tone != hz {
@@ -125,7 +123,7 @@ func runs(t caller.Timeline, hz int) (all []run) {
 	return slices.DeleteFunc(all, func(r run) bool { return r.heard < runFrom })
 }
 
-// breakText tells of times in which something was not there.
+// breakText describes gaps.
 func breakText(breaks []caller.Gap) string {
 	if len(breaks) == 0 {
 		return "none"

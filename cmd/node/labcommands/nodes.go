@@ -18,7 +18,7 @@ import (
 type nodeCommand struct {
 	use, short, long string
 	action           lab.Action
-	from             []string // the states of package lab in which it can be done
+	from             []string // the lab states in which it is allowed
 	done             string
 }
 
@@ -56,13 +56,12 @@ func (w nodeCommand) command(d *directory) *cobra.Command {
 	return &cobra.Command{Use: w.use + " NODE...", Short: w.short,
 		Long:    w.short + ".\n" + w.long + "\nA site's name stands for all of its nodes.",
 		Example: fmt.Sprintf("  conclave lab %[1]s a-1\n  conclave lab %[1]s b", w.use),
-		Args:    words(1, math.MaxInt, "name nodes or sites; conclave lab status lists them"),
+		Args:    argCount(1, math.MaxInt, "name nodes or sites; conclave lab status lists them"),
 		RunE:    running(d, w.run),
 	}
 }
 
-// run does it to all nodes at once: a site cannot start one after the other, for a node
-// is ready when it has a quorum.
+// run acts on all nodes concurrently, because a starting node is ready only with a quorum.
 func (w nodeCommand) run(cmd *cobra.Command, args []string, c *lab.Client) error {
 	nodes, err := findNodes(c.State().Plan, args)
 	if err != nil {
@@ -103,7 +102,7 @@ func (w nodeCommand) one(ctx context.Context, c *lab.Client, node string, lines 
 	return nil
 }
 
-// wrongState says what can be done to a node as it is.
+// wrongState returns an error that names the actions possible in the node's state.
 func wrongState(n lab.NodeStatus) error {
 	switch n.State {
 	case "running":
@@ -114,7 +113,7 @@ func wrongState(n lab.NodeStatus) error {
 	return fmt.Errorf("%s is not running: it can be started (conclave lab start %[1]s)", n.Name)
 }
 
-// findNodes are the names of nodes that words name, or of all nodes of a site.
+// findNodes expands names of nodes and sites to node names.
 func findNodes(p lab.Plan, words []string) (nodes []string, err error) {
 	for _, word := range words {
 		if site, err := homeSite(p, word); err == nil {

@@ -18,30 +18,29 @@ import (
 	"github.com/conclave-voice/conclave/testenv/netns"
 )
 
-// siteView is what a site's API tells.
+// siteView is the state that a site's API reports.
 type siteView struct {
 	Site        string       `json:"site"`
 	Asked       string       `json:"asked,omitempty"` // the node; empty: none was ready
 	Error       string       `json:"error,omitempty"` // why something is missing
 	v1.Source                // of Conferences
 	Verdicts    []v1.Site    `json:"verdicts"`    // on the other sites
-	Conferences []conference `json:"conferences"` // that go on
+	Conferences []conference `json:"conferences"` // open ones
 }
 
-// conference is one that a site knows of.
+// conference is a conference known to a site.
 type conference struct {
 	v1.ConferenceState
-	Error string `json:"error,omitempty"` // why it is not known who is in
+	Error string `json:"error,omitempty"` // why the participants are unknown
 }
 
-// askTime bounds the questions to one site: a view is of now, or it says what is missing.
-const askTime = 2 * time.Second
+// queryTimeout bounds the requests to one site, so that a view is current or names its gaps.
+const queryTimeout = 2 * time.Second
 
-// ask asks the first ready node of a site, from where the site's callers live, so that no
-// cut is in the way.
-func ask(ctx context.Context, s lab.Status, site, token string) siteView {
+// querySite queries a site's first ready node from its callers' namespace, bypassing all cuts.
+func querySite(ctx context.Context, s lab.Status, site, token string) siteView {
 	v := siteView{Site: site, Verdicts: []v1.Site{}, Conferences: []conference{}}
-	ctx, cancel := context.WithTimeout(ctx, askTime)
+	ctx, cancel := context.WithTimeout(ctx, queryTimeout)
 	defer cancel()
 	var node lab.Node
 	for _, n := range s.Nodes {
@@ -64,18 +63,18 @@ func ask(ctx context.Context, s lab.Status, site, token string) siteView {
 	return v
 }
 
-// reason is an error in one line, which is empty for none.
+// reason returns an error as one line, or "" for nil.
 func reason(err error) string {
 	switch {
 	case err == nil:
 		return ""
 	case errors.Is(err, context.DeadlineExceeded):
-		return fmt.Sprintf("timeout after %v", askTime)
+		return fmt.Sprintf("timeout after %v", queryTimeout)
 	}
 	return strings.ReplaceAll(err.Error(), "\n", " ")
 }
 
-// read asks what the site thinks of the others, and who is in which conference.
+// read fetches the site's verdicts on other sites, and its conferences' participants.
 func (v *siteView) read(ctx context.Context, a api) error {
 	var verdicts []v1.Site
 	if err := a.get(ctx, client.Path("sites"), &verdicts); err != nil {
@@ -104,13 +103,13 @@ func (v *siteView) read(ctx context.Context, a api) error {
 	return group.Wait()
 }
 
-// api asks one node. It is not package client's, which has no way into a namespace.
+// api is a client of one node. Package client cannot dial from a namespace.
 type api struct {
 	base, token string
 	web         *http.Client
 }
 
-// maxAnswer is far more than an answer about a lab has, in octets.
+// maxAnswer is far more than any response about a lab, in bytes.
 const maxAnswer = 8 << 20
 
 func (a api) get(ctx context.Context, path string, out any) error {

@@ -14,8 +14,8 @@ import (
 // view is a lab as it is at one moment.
 type view struct {
 	lab.Status
-	Seen []siteView `json:"seen"` // what each site's API tells
-	has  furnished
+	Seen []siteView `json:"seen"` // from each site's API
+	has  provisioned
 	dir  string
 }
 
@@ -62,7 +62,7 @@ hear. The sites may disagree: that is the point.`,
 }
 
 // look asks the lab, and the API of each site.
-func look(ctx context.Context, c *lab.Client, has furnished, dir string) (view, error) {
+func look(ctx context.Context, c *lab.Client, has provisioned, dir string) (view, error) {
 	status, err := c.Status(ctx)
 	if err != nil {
 		return view{}, err
@@ -71,7 +71,7 @@ func look(ctx context.Context, c *lab.Client, has furnished, dir string) (view, 
 	var group errgroup.Group
 	for i, site := range homes(status.Plan) {
 		group.Go(func() error {
-			v.Seen[i] = ask(ctx, status, site, has.Token)
+			v.Seen[i] = querySite(ctx, status, site, has.Token)
 			return nil
 		})
 	}

@@ -154,8 +154,8 @@ func (f *upFlags) live(cmd *cobra.Command, d *directory, specs []lab.SiteSpec) e
 const startTime = 5 * time.Minute
 
 // start starts the lab and furnishes it. When it fails nothing is left but the directory.
-func (f *upFlags) start(cmd *cobra.Command, d *directory, specs []lab.SiteSpec, p *progress) (*lab.Lab, furnished, error) {
-	has := furnished{Number: number}
+func (f *upFlags) start(cmd *cobra.Command, d *directory, specs []lab.SiteSpec, p *progress) (*lab.Lab, provisioned, error) {
+	has := provisioned{Number: number}
 	ctx, cancel := context.WithTimeoutCause(cmd.Context(), startTime, fmt.Errorf("timeout: the lab was not ready within %v: see the "+
 		"logs in %s, or start fewer nodes", startTime, d.path))
 	defer cancel()
@@ -183,19 +183,19 @@ func (f *upFlags) start(cmd *cobra.Command, d *directory, specs []lab.SiteSpec, 
 	p.say("starting the network, the database and the nodes (their logs are in %s)", d.path)
 	l, err := lab.Start(ctx, spec)
 	if err != nil {
-		return nil, has, told(ctx, err)
+		return nil, has, withCause(ctx, err)
 	}
 	p.say("waiting until the nodes are ready")
 	if err := l.WaitReady(ctx); err != nil {
-		return nil, has, errors.Join(told(ctx, err), l.Close())
+		return nil, has, errors.Join(withCause(ctx, err), l.Close())
 	}
 	p.say("creating an account, an access number and the rooms")
 	has.Token = operator.Token()
-	if has.Rooms, err = furnish(ctx, operator, l); err == nil {
+	if has.Rooms, err = provision(ctx, operator, l); err == nil {
 		err = d.write(has)
 	}
 	if err != nil {
-		return nil, has, errors.Join(told(ctx, err), l.Close())
+		return nil, has, errors.Join(withCause(ctx, err), l.Close())
 	}
 	return l, has, nil
 }
@@ -205,15 +205,15 @@ func ownTLS() bool {
 	return os.Getenv("CONCLAVE_SIP_TLS") != "" || os.Getenv("CONCLAVE_SIP_TLS_CERT") != ""
 }
 
-// told adds why ctx has ended, if it has.
-func told(ctx context.Context, err error) error {
+// withCause adds why ctx has ended, if it has.
+func withCause(ctx context.Context, err error) error {
 	if cause := context.Cause(ctx); cause != nil {
 		return fmt.Errorf("%w: %w", cause, err)
 	}
 	return err
 }
 
-// progress says what is being done, and after how long.
+// progress prints steps with the elapsed time.
 type progress struct {
 	out   io.Writer
 	began time.Time

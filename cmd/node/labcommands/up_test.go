@@ -43,7 +43,7 @@ func TestEachSitesRoomHasACodeOfItsOwn(t *testing.T) {
 	}
 }
 
-// Wrong use is told what would be right, before anything is looked for.
+// Usage errors name the fix, before any lookup.
 func TestWrongUse(t *testing.T) {
 	for line, why := range map[string]string{
 		"cut":                 "name two sites",

@@ -31,7 +31,7 @@ func (v view) write(out io.Writer) error {
 	return nil
 }
 
-// writeSites tells of each site its nodes, and what it thinks of the others.
+// writeSites prints each site's nodes, and its verdicts on the others.
 func (v view) writeSites(w io.Writer) {
 	fmt.Fprintln(w, "SITE\tITS ROOM\tNODES\tTHINKS OF OTHERS")
 	for _, s := range v.Seen {
@@ -45,7 +45,7 @@ func (v view) writeSites(w io.Writer) {
 	}
 }
 
-// verdicts are what a site thinks of the others.
+// verdicts formats a site's verdicts on the others.
 func verdicts(s siteView) string {
 	var words []string
 	for _, o := range s.Verdicts {
@@ -70,7 +70,7 @@ func verdicts(s siteView) string {
 	return strings.Join(words, "; ")
 }
 
-// code is that of the room whose home a site is.
+// code returns the access code of the room whose home is site.
 func (v view) code(site string) string {
 	for _, r := range v.has.Rooms {
 		if r.Home == site {
@@ -80,7 +80,7 @@ func (v view) code(site string) string {
 	return ""
 }
 
-// nodeState is what people call it.
+// nodeState returns a node's state for display.
 func nodeState(n lab.NodeStatus) string {
 	switch {
 	case n.State == "ended":
@@ -110,7 +110,7 @@ func (v view) writeLinks(w io.Writer) {
 	}
 }
 
-// writeConferences tells which conferences each site knows of.
+// writeConferences prints the conferences that each site knows.
 func (v view) writeConferences(w io.Writer) {
 	fmt.Fprintln(w, "SEEN FROM\tCONFERENCE\tHOSTED BY\tSINCE\tCALLERS")
 	some := false
@@ -148,7 +148,7 @@ func callers(c conference) string {
 	return strings.Join(names, ", ")
 }
 
-// writeCalls tells what the lab's callers hear.
+// writeCalls prints the tones that the lab's callers hear.
 func (v view) writeCalls(w io.Writer) {
 	fmt.Fprintln(w, "CALLER\tTO\tKEYED\tSINCE\tSAYS\tHEARS")
 	for _, c := range v.Calls {
@@ -180,7 +180,7 @@ func hertz(tones []int) string {
 	return strings.Join(words, ", ") + " Hz"
 }
 
-// plain is text that does nothing to a terminal: callers choose some of it.
+// plain makes text safe for a terminal, because callers control some of it.
 func plain(s string) string {
 	return strings.Map(func(r rune) rune {
 		if r < ' ' || r >= 0x7f && r < 0xa0 {

@@ -10,11 +10,11 @@ import (
 	"github.com/conclave-voice/conclave/testenv/wan"
 )
 
-// A view tells of nodes, links, what sites think, conferences and callers.
+// A view shows nodes, links, sites' verdicts, conferences and callers.
 func TestView(t *testing.T) {
 	at := time.Date(2026, 3, 1, 12, 0, 0, 0, time.UTC)
 	p := plan()
-	v := view{dir: "/lab", has: furnished{Rooms: []room{{"a", "123456"}, {"b", "234567"}}}, Status: lab.Status{State: lab.State{ID: "k2f7", Plan: p},
+	v := view{dir: "/lab", has: provisioned{Rooms: []room{{"a", "123456"}, {"b", "234567"}}}, Status: lab.Status{State: lab.State{ID: "k2f7", Plan: p},
 		Nodes: []lab.NodeStatus{{Node: p.Sites[0].Nodes[0], State: "running", Ready: true}, {Node: p.Sites[0].Nodes[1], State: "paused"}, {Node: p.Sites[1].Nodes[0], State: "ended"}},
 		Links: []wan.State{
 			{Link: wan.Link{From: "a", To: "b"}, Cut: true}, {Link: wan.Link{From: "b", To: "a"}},

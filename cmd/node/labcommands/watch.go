@@ -17,8 +17,7 @@ import (
 // watchEvery is how often a view is drawn anew.
 const watchEvery = time.Second
 
-// What a terminal is told: to go to its corner, to clear the rest of a line and of the
-// screen. Drawing over what is there does not flicker.
+// Escape sequences: cursor home, clear to the end of the line, and of the screen. Overwriting avoids flicker.
 const (
 	home      = "\x1b[H"
 	clearLine = "\x1b[K"
@@ -26,7 +25,7 @@ const (
 )
 
 // watchLab draws the lab until ctx ends, or the lab does.
-func watchLab(ctx context.Context, c *lab.Client, has furnished, dir string, out io.Writer) error {
+func watchLab(ctx context.Context, c *lab.Client, has provisioned, dir string, out io.Writer) error {
 	ticker := time.NewTicker(watchEvery)
 	defer ticker.Stop()
 	fmt.Fprint(out, home+clearRest)
@@ -53,10 +52,10 @@ func watchLab(ctx context.Context, c *lab.Client, has furnished, dir string, out
 	}
 }
 
-// area is what a terminal has room for.
+// area is a terminal's size.
 type area struct{ columns, rows int }
 
-// size is that of the terminal; what is no terminal has room for everything.
+// size returns the terminal's size. Other outputs are unlimited.
 func size(out io.Writer) area {
 	if f, ok := out.(*os.File); ok {
 		if columns, rows, err := term.GetSize(int(f.Fd())); err == nil && columns > 0 && rows > 1 {
@@ -66,8 +65,7 @@ func size(out io.Writer) area {
 	return area{math.MaxInt, math.MaxInt}
 }
 
-// crop cuts a text to what a terminal has room for, as a longer line would push others
-// out, and clears what was in the lines before.
+// crop cuts text to the terminal's size, because a longer line would scroll others out, and clears the lines' old contents.
 func crop(text string, a area) string {
 	lines := strings.Split(strings.TrimRight(text, "\n"), "\n")
 	if more := len(lines) - (a.rows - 1); more > 0 {

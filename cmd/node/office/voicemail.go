@@ -21,7 +21,7 @@ type VoiceMailConfig struct {
 	MinFree uint64
 	// Email is as mailbox.EmailConfig.Send.
 	Email func(context.Context, mailbox.Email) error
-	// Recognizer gives messages their text. It may be nil.
+	// Recognizer transcribes messages. It may be nil.
 	Recognizer *recognizer.Service
 }
 

@@ -24,7 +24,7 @@ import (
 	"github.com/conclave-voice/conclave/store/sqlstore"
 )
 
-// Config is what a System needs.
+// Config has a System's dependencies.
 type Config struct {
 	Settings
 	DataDir string

@@ -45,7 +45,7 @@ func (c Config) listens() (list []netip.AddrPort, err error) {
 	return list, nil
 }
 
-// public reads the addresses that a NAT in front of the node gives to those of sip.
+// public parses the NAT's public addresses for those of sip.
 func (c Config) public(sip []netip.AddrPort) (list addresses.Public, err error) {
 	if c.Public == "" {
 		return nil, nil

@@ -41,7 +41,7 @@ func (n *Node) newAPI() http.Handler {
 		Switchboard: n.control, BlockWait: api.BlockWait,
 		TestCalls: n.tests,
 		Trunks:    n.trunks,
-		Carriers:  n.desk,
+		Carriers:  n.carrierTracker,
 		Codecs:    api.Codecs(n.audio.Codecs),
 
 		Cluster:     n.apiCluster(),

@@ -14,7 +14,7 @@ import (
 	"github.com/conclave-voice/conclave/cmd/node/setting"
 )
 
-// linkKeys are what links to rooms are signed by: a secret of the cluster, or one that a node without a cluster keeps on its disk.
+// linkKeys returns the keys that sign room links: a cluster secret, or one on a single node's disk.
 func (n *Node) linkKeys() (joinlink.Keys, error) {
 	if n.cluster != nil {
 		return n.cluster.SigningKeys, nil

@@ -35,13 +35,13 @@ func (n *Node) openConferences(ctx context.Context) (err error) {
 		Place: n.run.Place, Incarnation: n.run.Incarnation, MaxParticipants: n.config.Calls.MaxParticipants, Engine: n.audio.Engine,
 		Store: n.storage.Journal, Prompts: n.prompts, Recorder: n.recordings.Recorder, Video: n.audio.Video.Router,
 		Clock: n.clock, Logger: n.logger.Named("conference"), Recognizes: n.stt.Recognizer.Configured(),
-		CaptionsMissed: n.stt.Recognizer.NoteMissed, Mixing: n.audio.Mixing(), Happened: n.integrations.Events.Decided,
+		CaptionsMissed: n.stt.Recognizer.NoteMissed, Mixing: n.audio.Mixing(), OnEvents: n.integrations.Events.Decided,
 		Closed:   func(c store.Conference) { n.locator.Release(c.RoomID, c.Epoch) },
 		CallOut:  func(want conference.CallOut) { n.calls.Dialer.CallOut(want) },
 		Invitees: control.Invitees{Board: func() *control.Board { return n.control.Board() }},
 	}
 	if n.cluster != nil {
-		hosting.Voices, hosting.Tell, hosting.Relays = n.audio.Links, n.cluster.Foci().Tell, n.config.Role == "edge"
+		hosting.Voices, hosting.Notify, hosting.Relays = n.audio.Links, n.cluster.Foci().Notify, n.config.Role == "edge"
 	}
 	n.host = conference.NewHost(hosting)
 	return nil
@@ -60,9 +60,9 @@ func (n *Node) openCalls(ctx context.Context) error {
 	if n.links, err = n.linkKeys(); err != nil {
 		return err
 	}
-	n.trunks = trunk.NewBook(n.storage.Reader, n.clock)
-	n.desk = trunk.NewDesk(n.trunks, carrierSignaling{n}, n.rank, n.clock, n.logger.Named("carriers"))
-	n.messages = ladder.NewBook(n.run.Node, n.clock)
+	n.trunks = trunk.NewRouteTable(n.storage.Reader, n.clock)
+	n.carrierTracker = trunk.NewCarrierHealth(n.trunks, carrierSignaling{n}, n.rank, n.clock, n.logger.Named("carriers"))
+	n.messages = ladder.NewTracker(n.run.Node, n.clock)
 	n.intake = intake.NewQueue(intake.NewProcessors(runtime.GOMAXPROCS(0)).Busy, n.logger.Named("call"))
 	n.calls = callflow.New(n.callConfig(n.checked, challenger))
 	n.registerApplications()
@@ -71,10 +71,10 @@ func (n *Node) openCalls(ctx context.Context) error {
 		return err
 	}
 	legs := leg.Config{Dial: n.dial, Ports: n.audio.Ports, Registry: n.audio.Codecs, Media: n.audio.Engine, Clock: n.clock, Logger: n.logger}
-	n.tests = &trial.Caller{Legs: legs, Desk: n.desk, Place: n.run.Place,
+	n.tests = &trial.Caller{Legs: legs, Health: n.carrierTracker, Place: n.run.Place,
 		Prompts: n.prompts, Traces: n.storage.Journal, Messages: n.messages, Clock: n.clock, Logger: n.logger.Named("call")}
 	if n.config.Seed {
-		return n.openTelephone(ctx, n.prompts, legs)
+		return n.openTestCallee(ctx, n.prompts, legs)
 	}
 	return nil
 }
@@ -84,7 +84,7 @@ func (n *Node) callConfig(s settings, challenger *screening.Challenger) callflow
 	c := callflow.Config{
 		Place: n.run.Place, Incarnation: n.run.Incarnation, Clock: n.clock, Logger: n.logger.Named("call"),
 		Catalogue: n.storage.Reader, Billing: n.charging.Service, Locator: n.locator, Host: n.host, Prompts: n.prompts, Trunks: n.trunks,
-		Carriers:     n.desk,
+		Carriers:     n.carrierTracker,
 		Legs:         leg.Config{Dial: n.dial, Ports: n.audio.Ports, Registry: n.audio.Codecs, Media: n.audio.Engine},
 		MediaTimeout: n.config.Calls.MediaTimeout,
 		Captions:     n.stt.Captions, RingTime: n.config.Calls.MaxRingTime,
@@ -95,14 +95,14 @@ func (n *Node) callConfig(s settings, challenger *screening.Challenger) callflow
 			Logins: n.storage.Replica.Logins(),
 			Intake: n.intake,
 		},
-		TURN: s.turn, BrowserVideo: n.audio.Video.Browsers, PhoneVideo: n.audio.Video.Phones, StorePatience: n.config.Storage.Timeout,
+		TURN: s.turn, BrowserVideo: n.audio.Video.Browsers, PhoneVideo: n.audio.Video.Phones, StoreTimeout: n.config.Storage.Timeout,
 	}
 	if n.cluster == nil {
 		return c
 	}
 	c.Cluster = callflow.Cluster{
 		Foci: n.cluster.Foci(), Links: n.audio.Links, Handovers: n.cluster.Handovers(), Registrars: n.cluster.Registrars(),
-		EncryptsTo: n.cluster.Encryption().TLS.Encrypts, FocusTimeout: n.cluster.Patience, Watch: n.cluster.Watch,
+		EncryptsTo: n.cluster.Encryption().TLS.Encrypts, FocusTimeout: n.cluster.FocusTimeout, Watch: n.cluster.Watch,
 		Replication: n.cluster.Replication(), StandbySockets: n.config.Failover.StandbySockets(),
 	}
 	c.Legs.ClusterKeys = n.cluster.Encryption().Sealer.Secrets

@@ -19,7 +19,7 @@ import (
 	"github.com/conclave-voice/conclave/store"
 )
 
-// locator knows where conferences run, and is told when one has ended.
+// locator finds the focus of conferences, and is notified when one ends.
 type locator interface {
 	callflow.Locator
 	Release(room store.RoomID, epoch uint64)
@@ -63,7 +63,7 @@ func (n *Node) serveCluster(context.Context) error {
 	return errors.Join(n.storage.Mirror.Join(n.cluster.Coherence(), n.storage.Journal.Copies()), n.openCallFailover(n.checked))
 }
 
-// callServices is what the RPC server needs of the call core.
+// callServices is the RPC server's view of the call core.
 type callServices struct {
 	peers.Hosting
 	custody.Calls
@@ -78,8 +78,8 @@ func (n *Node) seats() int {
 	return seats
 }
 
-// superseded is told of a conference that was opened without asking the store, and has lost to one of a higher epoch.
-// In a cluster its callers look for the room's conference anew, which gives it an epoch that the store takes.
+// superseded is called when a conference opened without a store query has lost to a higher epoch. In a cluster its callers look up the
+// focus again, which yields an epoch that the store accepts.
 func (n *Node) superseded(c store.Conference) {
 	running, err := n.host.Conference(c.ID)
 	if err != nil || running.Leaving() {
@@ -94,7 +94,7 @@ func (n *Node) superseded(c store.Conference) {
 	}
 }
 
-// clusterMetrics are about the node's part in its cluster.
+// clusterMetrics registers the node's cluster metrics.
 func (n *Node) clusterMetrics(gauge, counter component.Metric) {
 	gauge("raft_leading", "1 at the node that leads its site's Raft group.", func() float64 { return component.Flag(n.cluster.Raft().Leading) })
 	gauge("raft_term", "Term of the site's Raft group; it grows with each election.",

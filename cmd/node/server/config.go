@@ -34,14 +34,13 @@ import (
 	"github.com/conclave-voice/conclave/version"
 )
 
-// Config is how a node runs. DevConfig gives the defaults of `conclave dev`, RunConfig
-// those of `conclave run`.
+// Config configures a node. DevConfig returns the defaults of `conclave dev`, and RunConfig those of `conclave run`.
 type Config struct {
-	File string // that the configuration was read from; empty: none
+	File string // configuration file; empty: none
 
 	Site, Node string
 	DataDir    string
-	Seed       bool // put the demo data in, once
+	Seed       bool // insert the demo data, once
 
 	Storage      storage.Settings
 	Billing      charging.Settings
@@ -54,7 +53,7 @@ type Config struct {
 
 	SIP    string // HOST:PORT, or one of each family, separated by a comma; UDP and TCP
 	SIPTLS TLSSettings
-	Public string // addresses that a NAT in front gives the node, separated by commas
+	Public string // public addresses behind a NAT, separated by commas
 	Calls  CallSettings
 
 	// The node is in a cluster if ClusterDir is set; see package clustering.
@@ -75,7 +74,7 @@ type CallSettings struct {
 	OfficeMemory                     int // MiB
 }
 
-// DevConfig is a whole system on one machine, for trying and developing.
+// DevConfig returns the defaults of a single-machine system for trials and development.
 func DevConfig() Config {
 	return Config{
 		Site: "local", Node: "node1", DataDir: defaultDataDir(), Seed: true, SIP: loopbackSIP(),
@@ -90,7 +89,7 @@ func DevConfig() Config {
 	}
 }
 
-// RunConfig is a node that carriers call. It has no SIP address: that must be named.
+// RunConfig returns the defaults of a production node. The SIP address must be added.
 func RunConfig() Config {
 	c := DevConfig()
 	c.SIP, c.Seed, c.Web.OpenHTTP, c.Integrations.WebhookPrivate = "", false, false, false
@@ -104,7 +103,7 @@ func RunConfig() Config {
 	return c
 }
 
-// SystemData is the data directory of a node that is a service of its machine.
+// SystemData is the data directory of a node run as a system service.
 const SystemData = "/var/lib/conclave"
 
 // defaultDataDir is under the user's state directory (XDG base directories).
@@ -119,10 +118,10 @@ func defaultDataDir() string {
 	return filepath.Join(home, ".local", "state", "conclave")
 }
 
-// settings are the values of a Config that had to be understood.
+// settings are a Config's parsed values.
 type settings struct {
 	imsPeers ims.Peers
-	sip      []netip.AddrPort // one of each family at most; the first is that which other nodes use
+	sip      []netip.AddrPort // at most one per family; other nodes use the first
 	public   addresses.Public
 	service  []serviceaddress.Address
 	rtpFirst uint16
@@ -213,7 +212,7 @@ func (c Config) check() (settings, error) {
 // defaultClusterPort is the first of the ports for other nodes.
 const defaultClusterPort = 7940
 
-// clustering is what concerns the cluster.
+// clustering returns the cluster's configuration.
 func (c Config) clustering(s settings) clustering.Config {
 	address := c.Cluster
 	if address == "" {
@@ -224,7 +223,7 @@ func (c Config) clustering(s settings) clustering.Config {
 		Role: c.Role, SIP: s.sip[0].String(), HTTP: c.Web.HTTP, Capacity: c.Calls.MaxParticipants, Version: version.Number(), Timing: c.Timing}
 }
 
-// named is the configuration with the names that the node's certificate gives it.
+// named returns the configuration with the names from the node's certificate.
 func (c Config) named() (Config, error) {
 	if c.ClusterDir == "" {
 		return c, nil

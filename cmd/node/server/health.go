@@ -8,29 +8,27 @@ import (
 	"github.com/conclave-voice/conclave/internal/pacing"
 )
 
-// Whether a part of the node stands still, so that only a new start helps. A check that ends a
-// healthy node is worse than none. So each part is asked only for what it does in microseconds,
-// whatever the database, the disk, other nodes and callers do; and what counts is how often it was
-// asked in vain, not how much time has passed: that of a stopped process or machine does not.
+// Liveness checks detect unresponsive components, which only a restart fixes. Killing a healthy node is worse than no check. So each probe
+// takes microseconds, regardless of the database, the disk, other nodes and callers. Missed probes are counted instead of time, so that a
+// paused process or machine does not fail.
 
-// stuckAfter is how often in a row a part must be asked in vain, once in each reportEvery.
+// stuckAfter is the number of consecutive missed probes, one per reportEvery, that marks a component unresponsive.
 const stuckAfter = 10
 
-// vital is a part of the node.
-type vital struct {
+// livenessProbe monitors one component.
+type livenessProbe struct {
 	name string
-	// moves returns at once unless the part is deadlocked. It is false if the part has work and has
-	// done none since it was last asked.
-	moves func() bool
+	// progressed returns at once unless the component is deadlocked. It is false if the component has work and has done none since the
+	// last probe.
+	progressed func() bool
 
 	asked  bool
-	answer chan bool // holds one
-	vain   int       // how often in a row
+	answer chan bool // capacity 1
+	misses int       // consecutive
 }
 
-// look asks the part again, and says whether it stands still. A part that never answers keeps one
-// goroutine.
-func (v *vital) look() (stuck bool) {
+// poll probes the component, and reports whether it is unresponsive. One that never responds holds one goroutine.
+func (v *livenessProbe) poll() (stuck bool) {
 	moved := false
 	select {
 	case moved = <-v.answer:
@@ -38,26 +36,26 @@ func (v *vital) look() (stuck bool) {
 	default:
 		moved = !v.asked // else it still has not answered
 	}
-	if v.vain++; moved {
-		v.vain = 0
+	if v.misses++; moved {
+		v.misses = 0
 	}
 	if !v.asked {
 		v.asked = true
-		go func() { v.answer <- v.moves() }()
+		go func() { v.answer <- v.progressed() }()
 	}
-	return v.vain >= stuckAfter
+	return v.misses >= stuckAfter
 }
 
-// vitals are the parts without which callers cannot call, or not hear one another.
-func (n *Node) vitals() []*vital {
-	parts := []*vital{
-		{name: "audio", moves: n.audioMoves()},
-		{name: "SIP", moves: func() bool { n.sip.Stats(); return n.sip.Reads() }},
-		{name: "calls", moves: func() bool { n.calls.Calls(); return true }},
-		{name: "conferences", moves: func() bool { n.host.Load(); return true }},
+// livenessProbes covers the components essential for calls and audio.
+func (n *Node) livenessProbes() []*livenessProbe {
+	parts := []*livenessProbe{
+		{name: "audio", progressed: n.audioProgress()},
+		{name: "SIP", progressed: func() bool { n.sip.Stats(); return n.sip.Reads() }},
+		{name: "calls", progressed: func() bool { n.calls.Calls(); return true }},
+		{name: "conferences", progressed: func() bool { n.host.Load(); return true }},
 	}
 	if n.cluster != nil {
-		parts = append(parts, &vital{name: "cluster", moves: n.cluster.Moves})
+		parts = append(parts, &livenessProbe{name: "cluster", progressed: n.cluster.Moves})
 	}
 	for _, p := range parts {
 		p.answer = make(chan bool, 1)
@@ -65,8 +63,8 @@ func (n *Node) vitals() []*vital {
 	return parts
 }
 
-// audioMoves says whether audio was ticked since it was last asked, if there is any.
-func (n *Node) audioMoves() func() bool {
+// audioProgress returns a probe of whether audio, if any, was ticked since the last probe.
+func (n *Node) audioProgress() func() bool {
 	var ticks uint64
 	return func() bool {
 		l := n.audio.Engine.Load()
@@ -76,13 +74,13 @@ func (n *Node) audioMoves() func() bool {
 	}
 }
 
-// checkHealth asks the parts, for /healthz and for systemd's watchdog, until ctx is done.
+// checkHealth probes the components for /healthz and systemd's watchdog until ctx is done.
 func (n *Node) checkHealth(ctx context.Context) error {
-	parts := n.vitals()
+	parts := n.livenessProbes()
 	for pacing.Sleep(ctx, n.clock, reportEvery) {
 		var stuck []string
 		for _, p := range parts {
-			if p.look() {
+			if p.poll() {
 				stuck = append(stuck, p.name)
 			}
 		}
@@ -97,8 +95,8 @@ func (n *Node) checkHealth(ctx context.Context) error {
 	return nil
 }
 
-// serveHealth is 200 while the node does its work, whether or not it takes calls: else it is to be
-// started again, and the answer names the part that stands still.
+// serveHealth responds 200 while the node is live, even if it takes no calls. Otherwise the node needs a restart, and the response names
+// the unresponsive component.
 func (n *Node) serveHealth(w http.ResponseWriter, _ *http.Request) {
 	if stuck := n.stuck.Load(); stuck != nil && *stuck != "" {
 		http.Error(w, "stuck: "+*stuck, http.StatusServiceUnavailable)

@@ -13,17 +13,16 @@ import (
 	"github.com/conclave-voice/conclave/testenv/loopback"
 )
 
-// A part stands still when it was asked in vain ten times in a row: because it is deadlocked, or
-// because it does nothing. One answer, and it is well again.
-func TestPartsThatStandStill(t *testing.T) {
+// A deadlocked or inactive component is unresponsive after ten consecutive missed probes. One response clears that.
+func TestUnresponsiveComponents(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		lock := make(chan struct{}, 1)
 		idle := false
-		deadlocked := &vital{answer: make(chan bool, 1), moves: func() bool { lock <- struct{}{}; <-lock; return true }}
-		lazy := &vital{answer: make(chan bool, 1), moves: func() bool { return !idle }}
+		deadlocked := &livenessProbe{answer: make(chan bool, 1), progressed: func() bool { lock <- struct{}{}; <-lock; return true }}
+		lazy := &livenessProbe{answer: make(chan bool, 1), progressed: func() bool { return !idle }}
 		look := func(times int) (first, second bool) {
 			for range times {
-				first, second = deadlocked.look(), lazy.look()
+				first, second = deadlocked.poll(), lazy.poll()
 				synctest.Wait()
 			}
 			return first, second
@@ -47,7 +46,7 @@ func TestPartsThatStandStill(t *testing.T) {
 	})
 }
 
-// All parts of a node answer, and /healthz names the one that stands still.
+// All components of a node respond, and /healthz names an unresponsive one.
 func TestHealthOfANode(t *testing.T) {
 	clock := clockwork.NewRealClock()
 	n, err := New(t.Context(), labConfig(t), clock, hclog.NewNullLogger())
@@ -55,8 +54,8 @@ func TestHealthOfANode(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer n.close()
-	for _, p := range n.vitals() {
-		if !p.moves() {
+	for _, p := range n.livenessProbes() {
+		if !p.progressed() {
 			t.Errorf("%s: it stands still", p.name)
 		}
 	}

@@ -38,9 +38,9 @@ func (n *Node) metrics() *prometheus.Registry {
 	gauge("subscriptions", "Lamps and other subscriptions that this node serves.",
 		func() float64 { return float64(n.office.Notifier.Count()) })
 	gauge("carrier_problems", "Problems of carriers at this node: marked down, rejecting calls, or not registered.",
-		func() float64 { return float64(len(n.desk.Problems())) })
+		func() float64 { return float64(len(n.carrierTracker.Problems())) })
 	gauge("sip_connections", "Connections by TCP, TLS and WebSocket.", func() float64 { return float64(n.sip.Stats().Connections) })
-	r.MustRegister(sipRequests{n.sip.Stats}, stayGrades{n.calls.Node.Grades.Snapshot}, contain.Panics())
+	r.MustRegister(sipRequests{n.sip.Stats}, stayGrades{n.calls.Node.MOS.Snapshot}, contain.Panics())
 	gauge("setup_waiting", "New calls that wait because the node is busy.", func() float64 { return float64(n.intake.Stats().Waiting) })
 	counter("setup_delayed_total", "New calls that had to wait.", func() float64 { return float64(n.intake.Stats().Delayed) })
 	counter("setup_refused_total", "New calls refused with 503 for overload.", func() float64 { return float64(n.intake.Stats().Refused) })

@@ -8,21 +8,21 @@ import (
 
 // stayGrades collects how good the media of ended stays was.
 type stayGrades struct {
-	grades func() map[mediastats.Grade]mediastats.Grades
+	histograms func() map[mediastats.MOSBucket]mediastats.MOSCounts
 }
 
-var gradesDesc = prometheus.NewDesc("conclave_stay_mos",
+var mosDesc = prometheus.NewDesc("conclave_stay_mos",
 	"Mean opinion score (E-model) of the stays whose calls this node answered, for audio from the caller (inbound) and to the caller "+
 		"(outbound).", []string{"codec", "direction"}, nil)
 
-func (stayGrades) Describe(ch chan<- *prometheus.Desc) { ch <- gradesDesc }
+func (stayGrades) Describe(ch chan<- *prometheus.Desc) { ch <- mosDesc }
 
 func (c stayGrades) Collect(ch chan<- prometheus.Metric) {
-	for grade, g := range c.grades() {
+	for grade, g := range c.histograms() {
 		direction := "inbound"
 		if grade.Outbound {
 			direction = "outbound"
 		}
-		ch <- prometheus.MustNewConstHistogram(gradesDesc, g.Count, g.Sum, g.Below, grade.Codec, direction)
+		ch <- prometheus.MustNewConstHistogram(mosDesc, g.Count, g.Sum, g.Below, grade.Codec, direction)
 	}
 }

@@ -71,26 +71,26 @@ type Node struct {
 	moving       *callfailover.System // likewise
 
 	// The call core and its applications.
-	locator   locator
-	host      *conference.Host
-	prompts   *prompt.Library
-	guard     *screening.Guard
-	intake    *intake.Queue
-	calls     *callflow.Engine
-	callbacks *callback.Application
-	control   *jambonz.Application
-	tests     *trial.Caller
-	trunks    *trunk.Book
-	desk      *trunk.Desk
-	bindings  *registrar.File
-	messages  *ladder.Book
-	links     joinlink.Keys
+	locator        locator
+	host           *conference.Host
+	prompts        *prompt.Library
+	guard          *screening.Guard
+	intake         *intake.Queue
+	calls          *callflow.Engine
+	callbacks      *callback.Application
+	control        *jambonz.Application
+	tests          *trial.Caller
+	trunks         *trunk.RouteTable
+	carrierTracker *trunk.CarrierHealth
+	bindings       *registrar.File
+	messages       *ladder.Tracker
+	links          joinlink.Keys
 
-	sip       *signaling.Endpoint
-	telephone *signaling.Endpoint // of conclave dev, or nil
-	service   addresses.Service
-	carriers  []netip.Prefix // trusted when the ports were bound
-	own       ownAddresses
+	sip        *signaling.Endpoint
+	testCallee *signaling.Endpoint // of conclave dev, or nil
+	service    addresses.Service
+	carriers   []netip.Prefix // trusted when the ports were bound
+	own        ownAddresses
 
 	releasesChecked bool // another node has answered checkReleases
 	history         clusterstatus.History
@@ -111,7 +111,7 @@ func New(ctx context.Context, c Config, clock clockwork.Clock, logger hclog.Logg
 	}
 	n := &Node{config: c, checked: s, clock: clock, logger: logger}
 	n.draining.Store(&clustering.Drain{})
-	if err := n.own.look(); err != nil {
+	if err := n.own.poll(); err != nil {
 		return nil, err
 	}
 	for _, step := range []func(context.Context) error{n.lockData, n.checkReleases, n.openStorage, n.begin, n.openIntegrations,
@@ -169,8 +169,7 @@ func (n *Node) openStorage(ctx context.Context) (err error) {
 	return n.opened(n.storage, err)
 }
 
-// begin records the new run. What earlier runs left open is closed once the store knows
-// what they knew.
+// begin records the new run. Earlier runs' open state is closed once their records have reached the store.
 func (n *Node) begin(ctx context.Context) error {
 	now := n.clock.Now().UTC()
 	n.run = store.NodeRun{Place: store.Place{Site: n.config.Site, Node: n.config.Node}, Incarnation: now.UnixMicro(), StartedAt: now}
@@ -180,7 +179,7 @@ func (n *Node) begin(ctx context.Context) error {
 	if n.storage.Breaker.Open() {
 		return nil
 	}
-	if err := n.storage.Shares.Look(ctx); err != nil {
+	if err := n.storage.Shares.Rebalance(ctx); err != nil {
 		n.logger.Warn("cannot read this node's share of the offline credit; using the last known one", "error", err)
 	}
 	if n.config.Seed {

@@ -24,18 +24,18 @@ import (
 	"github.com/conclave-voice/conclave/testenv/tools"
 )
 
-// coast is a lab whose store is a PostgreSQL that can be cut off.
-type coast struct {
+// outageLab is a lab whose PostgreSQL store can be cut off.
+type outageLab struct {
 	*lab
 	config Config
 	proxy  *postgres.Proxy
 	direct *sqlstore.Store // past the proxy
 }
 
-func startCoast(t *testing.T, changes ...func(*Config)) *coast {
+func startOutageLab(t *testing.T, changes ...func(*Config)) *outageLab {
 	t.Helper()
 	dsn := postgres.Start(t)
-	c := &coast{config: labConfig(t), proxy: postgres.NewProxy(t, dsn)}
+	c := &outageLab{config: labConfig(t), proxy: postgres.NewProxy(t, dsn)}
 	c.config.Storage.Store = c.proxy.DSN()
 	for _, change := range changes {
 		change(&c.config)
@@ -52,7 +52,7 @@ func startCoast(t *testing.T, changes ...func(*Config)) *coast {
 }
 
 // cut cuts the store off, and waits until the node knows.
-func (c *coast) cut(how func()) {
+func (c *outageLab) cut(how func()) {
 	c.Helper()
 	how()
 	c.eventually("the node knows that the store is away", func() bool {
@@ -61,8 +61,8 @@ func (c *coast) cut(how func()) {
 	})
 }
 
-// heal lets the store be reached, and waits until it has been told everything.
-func (c *coast) heal() {
+// heal reconnects the store, and waits until the journal is delivered.
+func (c *outageLab) heal() {
 	c.Helper()
 	c.proxy.Heal()
 	c.eventually("the store has been told everything", func() bool {
@@ -72,13 +72,13 @@ func (c *coast) heal() {
 }
 
 // keysTheCode is a caller of the demo room, who waits until it is hung up on.
-func (c *coast) keysTheCode() sipp.Caller {
-	return sipp.Caller{Target: c.node.sip.Addrs()[0].Addr.String(), Number: demo.Number, End: sipp.AwaitBye, Patience: 5 * time.Minute,
+func (c *outageLab) keysTheCode() sipp.Caller {
+	return sipp.Caller{Target: c.node.sip.Addrs()[0].Addr.String(), Number: demo.Number, End: sipp.AwaitBye, Timeout: 5 * time.Minute,
 		Steps: []sipp.Step{sipp.Play(pcap.New(pcap.PCMU).Silence(500 * time.Millisecond).Keys("123456#"))}}
 }
 
 // joinAlone lets a caller in during a database outage, on a lease or on offline credit.
-func (c *coast) joinAlone() *sipp.Running {
+func (c *outageLab) joinAlone() *sipp.Running {
 	c.Helper()
 	promises := func() uint64 {
 		return c.node.charging.Service.Stats().Offline + c.node.charging.Leases.Stats().Promised
@@ -92,7 +92,7 @@ func (c *coast) joinAlone() *sipp.Running {
 }
 
 // leave hangs up and waits until the seat is free.
-func (c *coast) leave(call *sipp.Running) {
+func (c *outageLab) leave(call *sipp.Running) {
 	c.Helper()
 	seats := c.node.host.Load().Seats
 	if err := call.HangUp(); err != nil {
@@ -102,7 +102,7 @@ func (c *coast) leave(call *sipp.Running) {
 }
 
 // ready asks /readyz.
-func (c *coast) ready() (status int, body string) {
+func (c *outageLab) ready() (status int, body string) {
 	c.Helper()
 	r, err := http.Get("http://" + c.node.web.Addr().String() + "/readyz")
 	if err != nil {
@@ -116,9 +116,8 @@ func (c *coast) ready() (status int, body string) {
 	return r.StatusCode, string(text)
 }
 
-// complete checks what the store knows when everybody has left: one record for each stay,
-// a trace for each call, a history without gaps, and money that adds up.
-func (c *coast) complete(stays int) []store.XDR {
+// complete checks the store after all have left: one record per stay, a trace per call, a history without gaps, and balanced accounts.
+func (c *outageLab) complete(stays int) []store.XDR {
 	c.Helper()
 	ctx := c.Context()
 	xdrs, err := c.direct.ListXDRs(ctx, store.Scope{}, store.XDRFilter{}, store.Page{})
@@ -168,11 +167,10 @@ func (c *coast) complete(stays int) []store.XDR {
 	return xdrs
 }
 
-// The database is cut off for an hour. Callers join, stay and leave; those
-// who were in stay in; the node says how it is. Afterwards every stay has one record, in
-// the right length, and the money adds up.
+// The database is cut off for an hour. Calls continue, callers join and leave, and the node reports the outage. Afterwards every stay has
+// one record of the right length, and the accounts balance.
 func TestAnHourWithoutTheStore(t *testing.T) {
-	c := startCoast(t, func(c *Config) { c.Storage.Timeout = 5 * time.Second }) // a busy machine must not look like a second outage
+	c := startOutageLab(t, func(c *Config) { c.Storage.Timeout = 5 * time.Second }) // a busy machine must not look like a second outage
 	before := c.join()
 	c.cut(c.proxy.Cut)
 	if status, body := c.ready(); status != http.StatusOK || !strings.Contains(body, "store away") {
@@ -210,8 +208,7 @@ func TestAnHourWithoutTheStore(t *testing.T) {
 	}
 }
 
-// records are the records in the store.
-func (c *coast) records() []store.XDR {
+func (c *outageLab) records() []store.XDR {
 	c.Helper()
 	list, err := c.direct.ListXDRs(c.Context(), store.Scope{}, store.XDRFilter{}, store.Page{})
 	if err != nil {
@@ -220,10 +217,9 @@ func (c *coast) records() []store.XDR {
 	return list
 }
 
-// A network that loses everything, so that nobody is told: the node goes on after its
-// patience, as with a store that refuses.
+// If the network silently drops all packets, the node continues after its timeout, as when the store refuses connections.
 func TestStalledStore(t *testing.T) {
-	c := startCoast(t)
+	c := startOutageLab(t)
 	c.cut(c.proxy.Stall)
 	call := c.joinAlone()
 	c.pass(2)
@@ -232,9 +228,9 @@ func TestStalledStore(t *testing.T) {
 	c.complete(1)
 }
 
-// The caller who finds the store away is let in too, however long the node is told to wait for it.
-func TestCallerOutlastsThePatience(t *testing.T) {
-	c := startCoast(t, func(c *Config) { c.Storage.Timeout = 5 * time.Second })
+// The first caller of an outage is admitted too, however long the store timeout is.
+func TestCallerOutlastsTheStoreTimeout(t *testing.T) {
+	c := startOutageLab(t, func(c *Config) { c.Storage.Timeout = 5 * time.Second })
 	c.proxy.Stall()
 	c.leave(c.joinAlone())
 	c.heal()
@@ -243,7 +239,7 @@ func TestCallerOutlastsThePatience(t *testing.T) {
 
 // A caller is refused for want of offline credit, though the account has money. The trace says so.
 func TestRefusalWithoutTheStoreIsExplained(t *testing.T) {
-	c := startCoast(t, func(c *Config) { c.Storage.OfflineCredit = "0" })
+	c := startOutageLab(t, func(c *Config) { c.Storage.OfflineCredit = "0" })
 	c.cut(c.proxy.Cut)
 	refused := sipp.Call(t, t.Context(), c.keysTheCode())
 	if refused.Successful != 1 {
@@ -269,8 +265,8 @@ func TestRefusalWithoutTheStoreIsExplained(t *testing.T) {
 
 // A conference that was opened without the store, and has lost to one of a higher epoch,
 // ends when the store is back. Its callers' stays are settled all the same.
-func TestConferenceThatHasLost(t *testing.T) {
-	c := startCoast(t)
+func TestSupersededConference(t *testing.T) {
+	c := startOutageLab(t)
 	c.cut(c.proxy.Cut)
 	c.joinAlone()
 	winner := c.node.host.Conferences()[0].Row()
@@ -292,8 +288,8 @@ func TestConferenceThatHasLost(t *testing.T) {
 	}
 }
 
-// A node starts while the database is away, by the copy of its last run, takes calls,
-// and tells everything afterwards; without a copy it says why it cannot start.
+// A node starts in a database outage from its last run's replica, takes calls, and delivers all records later. Without a replica it
+// explains why it cannot start.
 func TestStartWithoutTheStore(t *testing.T) {
 	dsn := postgres.Start(t)
 	proxy := postgres.NewProxy(t, dsn)
@@ -305,9 +301,9 @@ func TestStartWithoutTheStore(t *testing.T) {
 		t.Fatalf("without a copy: %v", err)
 	}
 	proxy.Heal()
-	c := &coast{lab: newLab(t, config), proxy: proxy, config: config}
+	c := &outageLab{lab: newLab(t, config), proxy: proxy, config: config}
 	c.node.close()
-	// That copy is from before the demo data. A node without one makes it as it starts.
+	// That replica predates the demo data. A node without one creates it at startup.
 	if err := os.Remove(filepath.Join(config.DataDir, storage.ReplicaFile)); err != nil {
 		t.Fatal(err)
 	}
@@ -339,7 +335,7 @@ func TestStartWithoutTheStore(t *testing.T) {
 // A full disk: the running call is settled, new ones are refused with 503 before
 // records are lost, and taken again when there is room.
 func TestFullDisk(t *testing.T) {
-	c := &coast{config: labConfig(t)}
+	c := &outageLab{config: labConfig(t)}
 	dir := filepath.Join(c.config.DataDir, storage.JournalDir)
 	if err := os.Mkdir(dir, 0o700); err != nil {
 		t.Fatal(err)
@@ -388,7 +384,7 @@ func TestFullDisk(t *testing.T) {
 }
 
 func TestStatusRemembersAnOutageAndForgetsIt(t *testing.T) {
-	c := startCoast(t)
+	c := startOutageLab(t)
 	c.cut(c.proxy.Cut)
 	call := c.joinAlone()
 	c.eventually("the status shows the outage", func() bool {

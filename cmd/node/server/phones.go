@@ -51,18 +51,18 @@ func (n *Node) loadRegistrations() {
 	}
 }
 
-// openTelephone gives the node a telephone that can be called. Its port is another one each time.
-func (n *Node) openTelephone(ctx context.Context, prompts *prompt.Library, legs leg.Config) (err error) {
-	n.telephone, err = signaling.Listen(signaling.Config{Listen: []signaling.ListenAddr{{Network: "udp", Addr: "127.0.0.1:0"}},
+// openTestCallee starts the node's test callee, on a new port each time.
+func (n *Node) openTestCallee(ctx context.Context, prompts *prompt.Library, legs leg.Config) (err error) {
+	n.testCallee, err = signaling.Listen(signaling.Config{Listen: []signaling.ListenAddr{{Network: "udp", Addr: "127.0.0.1:0"}},
 		Clock: n.clock, Logger: legs.Logger},
-		&demo.Telephone{Legs: legs, Prompts: prompts})
+		&demo.TestCallee{Legs: legs, Prompts: prompts})
 	if err != nil {
 		return fmt.Errorf("open the test phone: %w", err)
 	}
 	if n.storage.Breaker.Open() {
 		return nil
 	}
-	if err := demo.SeedTelephone(ctx, n.storage.Store, n.telephone.Addrs()[0].Addr.String()); err != nil {
+	if err := demo.SeedTestCallee(ctx, n.storage.Store, n.testCallee.Addrs()[0].Addr.String()); err != nil {
 		return fmt.Errorf("create the test phone's carrier: %w", err)
 	}
 	return nil

@@ -25,7 +25,7 @@ type Places struct {
 	Service           []serviceaddress.Address
 }
 
-// Places reads a configuration as New does, with the same errors, and uses nothing of it.
+// Places parses a configuration as New does, with the same errors, but acquires nothing.
 func (c Config) Places() (Places, error) {
 	s, err := c.check()
 	if err != nil {
@@ -44,7 +44,7 @@ func (c Config) Places() (Places, error) {
 	return p, err
 }
 
-// Running says whether a node uses the data directory now.
+// Running reports whether a node uses the data directory now.
 func (c Config) Running() (bool, error) {
 	lock, err := os.Open(filepath.Join(c.DataDir, lockFile))
 	if errors.Is(err, os.ErrNotExist) {

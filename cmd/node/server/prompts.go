@@ -14,8 +14,8 @@ import (
 	"github.com/conclave-voice/conclave/store/replica"
 )
 
-// PromptsDir is the directory with the operator's prompts: the one that is named, else that in the data
-// directory, where conclave prompts build puts them. It need not be there if none is named.
+// PromptsDir returns the directory of the operator's prompts. The default, which need not exist, is in the data directory, where conclave
+// prompts build writes.
 func (c Config) PromptsDir() string {
 	if c.Calls.Prompts != "" {
 		return c.Calls.Prompts
@@ -41,15 +41,14 @@ func (c Config) LoadPrompts() (*prompt.Library, error) {
 	return library, nil
 }
 
-// Catalogue knows who may have prompts of their own, and who speaks which language.
+// Catalogue lists the possible owners of custom prompts, and their languages.
 type Catalogue interface {
 	AccessNumberByNumber(ctx context.Context, number string) (store.AccessNumber, error)
 	ListAccessNumbers(ctx context.Context, s store.Scope, p store.Page) ([]store.AccessNumber, error)
 	ListCustomers(ctx context.Context, s store.Scope, p store.Page) ([]store.Customer, error)
 }
 
-// PromptNotes say which of the operator's prompts nobody hears, or not whole, and which languages are spoken
-// in English.
+// PromptNotes lists the operator's prompts that are unused or cut short, and the languages that fall back to English.
 func PromptNotes(ctx context.Context, l *prompt.Library, c Catalogue) []string {
 	notes := append(l.Notes(), languageNotes(ctx, l, c)...)
 	unheard := func(kind, name, fix string, err error) {
@@ -95,7 +94,7 @@ func languageNotes(ctx context.Context, l *prompt.Library, c Catalogue) (notes [
 	return notes
 }
 
-// uploads are customers' prompts, from the database or this node's copy.
+// uploads reads customers' prompts from the database or the local replica.
 type uploads struct{ reader *replica.Reader }
 
 func (u uploads) Uploads(ctx context.Context, customer string) (list []prompt.Upload, err error) {
@@ -114,7 +113,7 @@ func (u uploads) Sound(ctx context.Context, id string) ([]byte, error) {
 	return u.reader.PromptSound(ctx, store.PromptID(id))
 }
 
-// warnOfPrompts says which prompts callers will not hear as the operator expects.
+// warnOfPrompts logs the prompts that will not play as the operator expects.
 func (n *Node) warnOfPrompts(ctx context.Context, prompts *prompt.Library) {
 	ctx, cancel := context.WithTimeout(ctx, n.config.Storage.Timeout)
 	defer cancel()

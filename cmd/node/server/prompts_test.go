@@ -45,7 +45,7 @@ func notesOf(t *testing.T, dir string, c Catalogue) []string {
 	return PromptNotes(t.Context(), l, c)
 }
 
-// Who is to hear another language than English, and does not, is told.
+// A configured language that falls back to English is reported.
 func TestMissingLanguagesAreNoted(t *testing.T) {
 	s, dir := sqltest.SQLite(t), t.TempDir()
 	for i, lang := range []string{"de", "en-GB", "de"} {

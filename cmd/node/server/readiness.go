@@ -10,11 +10,11 @@ import (
 	"github.com/conclave-voice/conclave/internal/pacing"
 )
 
-// recoveryTime is how long a node that has started may refuse calls while it closes what its last
-// run has left open. After that, it takes calls and goes on closing.
+// recoveryTime is how long a started node may refuse calls while it closes its last run's open state. After that, it takes calls while it
+// continues.
 const recoveryTime = 10 * time.Second
 
-// readiness is what /readyz says: whether callers can call, and what is not well.
+// readiness is the response of /readyz: whether the node takes calls, and any problems.
 type readiness struct {
 	Status  string `json:"status"` // "ready", "store away", or why callers cannot call
 	SIP     string `json:"sip"`
@@ -23,7 +23,7 @@ type readiness struct {
 	Journal string `json:"journal"`
 }
 
-// readiness tells how the node is, and whether callers can call.
+// readiness returns the node's status, and whether it takes calls.
 func (n *Node) readiness() (r readiness, ready bool) { return n.readinessWith(*n.draining.Load()) }
 
 func (n *Node) readinessWith(d clustering.Drain) (r readiness, ready bool) {
@@ -64,7 +64,7 @@ func (n *Node) readinessWith(d clustering.Drain) (r readiness, ready bool) {
 	return r, ready
 }
 
-// admit lets new calls in, or refuses them, as the node is.
+// admit accepts or refuses new calls according to the node's state.
 func (n *Node) admit() {
 	n.sip.Drain(!n.accepts())
 	n.sip.Avoid(n.storage.Full() != nil)
@@ -72,8 +72,8 @@ func (n *Node) admit() {
 
 func (n *Node) accepts() bool { return n.joined.Load() && n.ready.Load() && !n.draining.Load().On }
 
-// refuses says why this node takes no callers; empty: it does. Those whom others send into its
-// conferences need neither its journal, nor more audio than the conference allows.
+// refuses returns why this node takes no callers, or "". Callers that other nodes send to its conferences need neither its journal, nor
+// more audio than the conference allows.
 func (n *Node) refuses() (why string) {
 	switch {
 	case n.audio.Overloaded():
@@ -84,7 +84,7 @@ func (n *Node) refuses() (why string) {
 	return ""
 }
 
-// join lets calls in when the node is one of its cluster.
+// join admits calls once the node has joined its cluster.
 func (n *Node) join(ctx context.Context) error {
 	n.cluster.Join(ctx)
 	n.storage.Failover.Joined(n.cluster.Generations())
@@ -94,7 +94,7 @@ func (n *Node) join(ctx context.Context) error {
 	return nil
 }
 
-// recovered says whether what the last run has left open is closed, or has taken too long.
+// recovered reports whether closing the last run's open state has finished or timed out.
 func (n *Node) recovered() bool {
 	select {
 	case <-n.charging.Recovery.Done():

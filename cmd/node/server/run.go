@@ -68,8 +68,8 @@ func (n *Node) components() (l component.List) {
 }
 
 func (n *Node) addCalls(l *component.List) {
-	if n.telephone != nil {
-		l.Add("test phone", n.telephone.Run)
+	if n.testCallee != nil {
+		l.Add("test phone", n.testCallee.Run)
 	}
 	if n.cluster != nil {
 		l.Add("custody", func(ctx context.Context) error { return n.cluster.RunCustody(ctx, n.calls) })
@@ -86,6 +86,6 @@ func (n *Node) addCalls(l *component.List) {
 		l.Add("standby site", n.moving.RunStandby)
 	}
 	l.Add("office", n.office.Run)
-	l.Add("carriers", n.desk.Run)
+	l.Add("carriers", n.carrierTracker.Run)
 	*l = append(*l, component.Component{Name: "calls", Run: n.calls.Run, BeforeStop: n.stepAside})
 }

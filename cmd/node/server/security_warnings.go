@@ -101,8 +101,8 @@ func (c Config) secretFiles(dsn string) (list []secretFile) {
 	return list
 }
 
-// readers says who may read a file besides the node's user and its group; empty: nobody. Certificates
-// of a cluster must belong to the node's user alone, but these files may be root's.
+// readers names who may read a file besides the node's user and group, or returns "". Unlike cluster certificates, which must belong to
+// the node's user alone, these files may be root's.
 func readers(name string) string {
 	info, err := os.Stat(name)
 	if err != nil {
@@ -119,7 +119,7 @@ func readers(name string) string {
 	return ""
 }
 
-// warnOfExposures tells the log of them.
+// warnOfExposures logs the exposures.
 func (n *Node) warnOfExposures(ctx context.Context) {
 	for _, e := range n.config.Exposures() {
 		n.logger.Warn(e.What, "fix", e.Fix)

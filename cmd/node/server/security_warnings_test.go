@@ -11,7 +11,7 @@ import (
 	"github.com/jonboulle/clockwork"
 )
 
-// expose tells what of a configuration strangers could read or use.
+// expose returns a configuration's exposures.
 func expose(change func(*Config)) string {
 	c := RunConfig()
 	c.SIP = "127.0.0.1:5060"
@@ -19,7 +19,7 @@ func expose(change func(*Config)) string {
 	return fmt.Sprint(c.Exposures())
 }
 
-// What can be heard, read or used from outside is named; what cannot is not.
+// Exactly the audio, data and services open to outsiders are reported.
 func TestExposures(t *testing.T) {
 	const none = "[]"
 	for _, c := range []struct {
@@ -44,7 +44,7 @@ func TestExposures(t *testing.T) {
 	}
 }
 
-// Files with secrets that others may read are named, and stop nobody.
+// Secret files that others can read are reported, but are not fatal.
 func TestSecretsThatOthersMayRead(t *testing.T) {
 	name := filepath.Join(t.TempDir(), "node.yaml")
 	const url = "postgresql://conclave:secret@127.0.0.1/conclave"
@@ -72,7 +72,7 @@ func TestSecretsThatOthersMayRead(t *testing.T) {
 	}
 }
 
-// The demo user is named where carriers call, and not where somebody tries the program.
+// The demo user is reported in production, but not in development.
 func TestDemoUserIsNoSecret(t *testing.T) {
 	dir := t.TempDir()
 	for _, demo := range []bool{true, false} {

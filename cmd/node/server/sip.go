@@ -66,7 +66,7 @@ func (s carrierSignaling) Registration(r signaling.DialRequest) *signaling.Regis
 	return s.n.sip.Registration(r)
 }
 
-// rank says which of the live nodes this one is.
+// rank returns this node's position among the live nodes, and their number.
 func (n *Node) rank() (rank, nodes int) {
 	if n.cluster == nil {
 		return 0, 1

@@ -13,8 +13,7 @@ import (
 	"github.com/conclave-voice/conclave/testenv/sipp"
 )
 
-// Who is not trusted by its address needs a password, and learns nothing
-// without: a number that exists and one that does not look the same.
+// A caller from an untrusted address needs a password. Without it, existing and unknown numbers look the same.
 func TestStrangersNeedAPassword(t *testing.T) {
 	t.Parallel()
 	const stranger = "127.0.0.2"
@@ -47,7 +46,7 @@ func TestStrangersNeedAPassword(t *testing.T) {
 	}
 }
 
-// A telephone on this machine is let in also if it calls from the address of a network.
+// A phone on this machine is admitted even from a non-loopback address.
 func TestThisMachineNeedsNoPassword(t *testing.T) {
 	l := startLab(t, nil)
 	for own := range *l.node.own.known.Load() {

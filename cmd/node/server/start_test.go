@@ -13,7 +13,7 @@ import (
 	"github.com/conclave-voice/conclave/testenv/loopback"
 )
 
-// tryStart tries to make a node, and gives it back at once.
+// tryStart creates a node, and closes it at once.
 func tryStart(t *testing.T, change func(*Config)) error {
 	t.Helper()
 	port := loopback.Ports(t, 2)
@@ -27,9 +27,8 @@ func tryStart(t *testing.T, change func(*Config)) error {
 	return err
 }
 
-// A node that starts for the first time has a copy of the store before it is asked anything:
-// one slow answer is the end of neither the node nor a call.
-func TestFirstStartMakesACopy(t *testing.T) {
+// A first start creates the local replica before any request, so that one slow query fails neither the node nor a call.
+func TestFirstStartCreatesTheReplica(t *testing.T) {
 	n, err := New(t.Context(), labConfig(t), clockwork.NewRealClock(), hclog.NewNullLogger())
 	if err != nil {
 		t.Fatal(err)
@@ -40,7 +39,7 @@ func TestFirstStartMakesACopy(t *testing.T) {
 	}
 }
 
-// What is in the way is named, with the flag that gets around it.
+// A startup error names the obstacle, and the flag that avoids it.
 func TestStartErrorsNameTheFlag(t *testing.T) {
 	tcp, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
@@ -90,7 +89,7 @@ func TestDataDirectoryInUse(t *testing.T) {
 	}
 }
 
-// What was changed in the demo data stays changed.
+// Changes to the demo data persist.
 func TestSeedOnlyOnce(t *testing.T) {
 	dir := t.TempDir()
 	for range 2 {

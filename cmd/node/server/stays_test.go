@@ -19,8 +19,7 @@ import (
 	"github.com/conclave-voice/conclave/testenv/sipp"
 )
 
-// lab is a node in this process, with a clock that stands still until the test
-// moves it. Callers, sockets and the database are real.
+// lab is an in-process node with a fake clock. Callers, sockets and the database are real.
 type lab struct {
 	*testing.T
 	node  *Node
@@ -107,7 +106,7 @@ func (l *lab) eventually(what string, is func() bool) {
 func (l *lab) join() *sipp.Running {
 	l.Helper()
 	before := len(l.stays())
-	call := sipp.Start(l, sipp.Caller{Target: l.node.sip.Addrs()[0].Addr.String(), Number: demo.Number, End: sipp.AwaitBye, Patience: 5 * time.Minute,
+	call := sipp.Start(l, sipp.Caller{Target: l.node.sip.Addrs()[0].Addr.String(), Number: demo.Number, End: sipp.AwaitBye, Timeout: 5 * time.Minute,
 		Steps: []sipp.Step{sipp.Play(pcap.New(pcap.PCMU).Silence(500 * time.Millisecond).Keys("123456#"))}})
 	l.eventually("the caller is in", func() bool { return len(l.stays()) == before+1 && l.seen() })
 	return call
@@ -148,9 +147,8 @@ func TestPartsAreCounted(t *testing.T) {
 	l.eventually("no more than are counted wait for the clock", func() bool { return !l.seen() })
 }
 
-// seen says whether every call has looked at the present time: Advance takes away
-// the timers that are due, and a call sets its next one when it has. While the store is
-// away the breaker waits too, to ask it again.
+// seen reports whether every call has processed the current time: Advance removes due timers, and each call then sets its next one. In a
+// store outage the breaker also has a timer, for its probe.
 func (l *lab) seen() bool {
 	ctx, cancel := context.WithTimeout(l.Context(), 50*time.Millisecond)
 	defer cancel()
@@ -223,7 +221,7 @@ func TestMoneyIsUsedUp(t *testing.T) {
 			t.Fatal(err)
 		}
 	})
-	call := sipp.Start(t, sipp.Caller{Target: l.node.sip.Addrs()[0].Addr.String(), Number: demo.Number, End: sipp.AwaitBye, Patience: time.Minute,
+	call := sipp.Start(t, sipp.Caller{Target: l.node.sip.Addrs()[0].Addr.String(), Number: demo.Number, End: sipp.AwaitBye, Timeout: time.Minute,
 		Steps: []sipp.Step{sipp.Play(pcap.New(pcap.PCMU).Silence(500 * time.Millisecond).Keys("123456#"))}})
 	l.eventually("the stay has begun", func() bool { return len(l.stays()) == 1 && l.seen() })
 	for step := 0; len(l.xdrs()) == 0; step++ {

@@ -16,9 +16,8 @@ import (
 // as long.
 const reportEvery = time.Second
 
-// report tells systemd when callers can call, how the node is, and that it stops (sd_notify(3)), if
-// systemd has started it as a service of Type=notify. checkHealth feeds the watchdog: when that stops,
-// systemd restarts the node, and its calls go on.
+// report notifies systemd of readiness, status and shutdown (sd_notify(3)), in a service of Type=notify. checkHealth feeds the watchdog;
+// if that stops, systemd restarts the node, and its calls continue.
 func (n *Node) report(ctx context.Context) error {
 	started := false
 	for pacing.Sleep(ctx, n.clock, reportEvery) {

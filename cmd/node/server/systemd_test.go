@@ -37,8 +37,8 @@ func listenAsSystemd(t *testing.T) (await func(want string)) {
 	}
 }
 
-// Systemd is told when callers can call, that audio is ticked, and that the node stops.
-func TestSystemdIsTold(t *testing.T) {
+// Systemd is notified of readiness, audio ticks and shutdown.
+func TestSystemdIsNotified(t *testing.T) {
 	await := listenAsSystemd(t)
 	n, err := New(t.Context(), labConfig(t), clockwork.NewRealClock(), hclog.NewNullLogger())
 	if err != nil {

@@ -26,14 +26,14 @@ type TLSSettings struct {
 
 // sipTLS has their files.
 type sipTLS struct {
-	port         uint16 // 0: none is listened on
+	port         uint16 // 0: no listener
 	certificates []*certfile.Certificate
 	authorities  *certfile.Authorities
 	roots        *certfile.Authorities
 	wildcards    bool
 }
 
-// sipTLS reads the certificates. Without any, the node of a developer makes one later, and others have none.
+// sipTLS reads the certificates. Without any, only a development node creates one later.
 func (c Config) sipTLS(https *certfile.Certificate) (s sipTLS, err error) {
 	if c.SIPTLS.Port < 0 || c.SIPTLS.Port > 65535 {
 		return s, fmt.Errorf("--sip-tls %d: write a port, such as %d, or 0 for none", c.SIPTLS.Port, usualSIPTLS)
@@ -67,7 +67,7 @@ func (c Config) sipTLS(https *certfile.Certificate) (s sipTLS, err error) {
 	return s, err
 }
 
-// forDeveloper listens at the usual port if that is free, and has a certificate that the node has signed itself.
+// forDeveloper uses the standard port if it is free, and a self-signed certificate.
 func (s *sipTLS) forDeveloper(dir string, sip []netip.AddrPort, now time.Time) error {
 	if s.port == 0 && sip[0].Port() == usualSIP {
 		if l, err := net.Listen("tcp", netip.AddrPortFrom(sip[0].Addr(), usualSIPTLS).String()); err == nil && l.Close() == nil {

@@ -17,8 +17,7 @@ import (
 // rules trust. Both lists change while the node runs.
 
 const (
-	// trustEvery is the time between two looks at the other nodes. Every rulesEvery looks, the call
-	// rules are read, too.
+	// trustEvery is the interval of polling the other nodes. Every rulesEvery polls, the call rules are read too.
 	trustEvery = time.Second
 	rulesEvery = 10
 )
@@ -28,8 +27,8 @@ type ownAddresses struct {
 	known atomic.Pointer[map[netip.Addr]bool]
 }
 
-// look asks the system for them.
-func (o *ownAddresses) look() error {
+// poll asks the system for them.
+func (o *ownAddresses) poll() error {
 	list, err := net.InterfaceAddrs()
 	if err != nil {
 		return fmt.Errorf("list this machine's addresses: %w", err)
@@ -54,7 +53,7 @@ func (n *Node) followTrust(ctx context.Context) error {
 	carriers := n.carriers
 	for look := 1; pacing.Sleep(ctx, n.clock, trustEvery); look++ {
 		if look%rulesEvery == 0 {
-			if err := n.own.look(); err != nil {
+			if err := n.own.poll(); err != nil {
 				n.logger.Debug("cannot refresh this machine's addresses", "error", err)
 			}
 			if now, err := n.trustedNetworks(ctx); err == nil {
@@ -63,7 +62,7 @@ func (n *Node) followTrust(ctx context.Context) error {
 				n.logger.Debug("cannot refresh the trusted networks", "error", err)
 			}
 		}
-		now := slices.Concat(carriers, n.desk.Hosts(), n.peers())
+		now := slices.Concat(carriers, n.carrierTracker.Hosts(), n.peers())
 		slices.SortFunc(now, netip.Prefix.Compare)
 		if !slices.Equal(now, last) {
 			n.sip.Trust(now)

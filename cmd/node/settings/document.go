@@ -49,7 +49,7 @@ store-file: /etc/conclave/store-url
 	return b.String()
 }
 
-// Varies says whether the default of a key differs from machine to machine.
+// Varies reports whether the default of a key differs from machine to machine.
 func Varies(key string) bool {
 	_, varies := defaults()[key]
 	return varies

@@ -12,8 +12,8 @@ import (
 // exampleWidth is how many characters a line of the example has at most.
 const exampleWidth = 96
 
-// Example is a configuration file with every key and what it is for. Each but data stands
-// behind a # with its default, so that the file changes nothing until one is taken away.
+// Example returns a configuration file that documents every key. All but data are commented out with their defaults, so the file changes
+// nothing until edited.
 func Example() string {
 	var b strings.Builder
 	b.WriteString(`# Configuration of a Conclave node. Remove the # before a key to set it; other keys keep their

@@ -7,8 +7,7 @@ import (
 	"github.com/conclave-voice/conclave/cmd/node/server"
 )
 
-// The configuration file that packages bring says the defaults, and each of its lines
-// can be used when its # is taken away.
+// The packaged configuration file shows the defaults, and each line is valid when uncommented.
 func TestExampleIsTrue(t *testing.T) {
 	c, err := read(t, Example(), nil)
 	if err != nil || c.DataDir != server.SystemData || c.Site != "default" {

@@ -28,7 +28,7 @@ const (
 	sectionNetwork  = "Network"
 	sectionData     = "Storage"
 	sectionCluster  = "Cluster"
-	sectionAway     = "Database outages"
+	sectionOutage   = "Database outages"
 	sectionMoney    = "Money"
 	sectionCalls    = "Calls"
 	sectionAudio    = "Conference audio"
@@ -133,21 +133,21 @@ func keys() []key {
 			"language, numbers/NUMBER/en/... and customers/ID/en/... apply to one number or customer. Empty: prompts in the data "+
 			"directory, where conclave prompts build puts them", func(c *server.Config) *string { return &c.Calls.Prompts }),
 
-		duration(sectionAway, "store-timeout", "`TIME` after which a database query during call setup times out, 50ms to 5s, and "+
+		duration(sectionOutage, "store-timeout", "`TIME` after which a database query during call setup times out, 50ms to 5s, and "+
 			"above three round trips. If a ping takes as long, calls continue without the database. "+
 			"Its former name, store-patience, still works",
 			func(c *server.Config) *time.Duration { return &c.Storage.Timeout }),
-		text(sectionAway, "offline-credit", "`AMOUNT` that each account may spend at this site while the database is unavailable, in "+
+		text(sectionOutage, "offline-credit", "`AMOUNT` that each account may spend at this site while the database is unavailable, in "+
 			"the account's currency, and at most its last known funds; the balance may fall below the credit limit by as much. "+
 			"auto: a quarter of these funds, and at least 20.00. The "+
 			"same at all nodes of the site, which split it equally; conclave accounts edit overrides it for an account. 0: no stay "+
 			"begins, and active stays end when their reservation is used up", func(c *server.Config) *string { return &c.Storage.OfflineCredit }),
-		duration(sectionAway, "copy-max-age", "maximum age (`TIME`) of the local replica; an older one authorizes no calls. 0: no limit",
+		duration(sectionOutage, "copy-max-age", "maximum age (`TIME`) of the local replica; an older one authorizes no calls. 0: no limit",
 			func(c *server.Config) *time.Duration { return &c.Storage.CopyMaxAge }),
-		number(sectionAway, "journal-size", "`MEBIBYTES` of disk for records that have not reached the database yet, about 1 kB for "+
+		number(sectionOutage, "journal-size", "`MEBIBYTES` of disk for records that have not reached the database yet, about 1 kB for "+
 			"each call and stay; new calls are refused when it is three quarters full",
 			func(c *server.Config) *int { return &c.Storage.JournalSize }),
-		duration(sectionAway, "journal-retention",
+		duration(sectionOutage, "journal-retention",
 			"`TIME` to retain delivered records for replay, within journal-size: a database that loses the commits of no longer than "+
 				"this loses no money",
 			func(c *server.Config) *time.Duration { return &c.Storage.JournalRetention }),

@@ -112,7 +112,7 @@ func readFile(f *pflag.FlagSet, name string, names []string) (problems []error) 
 	return problems
 }
 
-// parseFile gives the keys and values of a file; nil, if it has none.
+// parseFile returns a file's keys and values, or nil if it has none.
 func parseFile(name string) (*yaml.Node, error) {
 	text, err := readText(name)
 	if err != nil {

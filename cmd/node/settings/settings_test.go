@@ -37,7 +37,7 @@ func read(t *testing.T, file string, env map[string]string, args ...string) (ser
 }
 
 // A flag wins over the environment, that over the file, that over the default.
-func TestWhoWins(t *testing.T) {
+func TestPrecedence(t *testing.T) {
 	c, err := read(t, "site: file\nnode: file\nmax-calls: 5\nmedia-timeout: 2m\n# a comment\n",
 		map[string]string{"CONCLAVE_SITE": "environment", "CONCLAVE_NODE": "environment", "CONCLAVE_SOMETHING": "x"}, "--site", "flag")
 	if err != nil || c.Site != "flag" || c.Node != "environment" || c.Calls.MaxCalls != 5 || c.Calls.MediaTimeout != 2*time.Minute || c.Billing.Heartbeat != time.Second {
@@ -120,7 +120,7 @@ func TestErrorsNameKeyValueAndFix(t *testing.T) {
 	}
 }
 
-// docs/operator/configuration.md is what the program does. After a change: go test -update.
+// docs/operator/configuration.md matches the code. After a change: go test -update.
 func TestDocumentIsTrue(t *testing.T) {
 	const name = "../../../docs/operator/configuration.md"
 	if *update {

@@ -18,7 +18,7 @@ import (
 	"github.com/conclave-voice/conclave/testenv/simnet"
 )
 
-// figures are rates by name. Traffic is what is sent, in kbit/s.
+// figures are rates by name. Traffic is outbound, in kbit/s.
 type figures map[string]float64
 
 // claims are the planning values of docs/operator/sizing.md for the busy hour of 100 nodes, and how much each may grow from 30 to 100 nodes.

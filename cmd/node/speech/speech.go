@@ -22,7 +22,7 @@ const (
 	expiryTimeout  = 30 * time.Second
 )
 
-// Config is what speech recognition needs of its node.
+// Config has the dependencies of speech recognition.
 type Config struct {
 	Settings Settings
 	Place    store.Place

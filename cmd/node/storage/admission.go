@@ -24,8 +24,8 @@ func (s *System) flush(ctx context.Context) {
 	}
 }
 
-// opensAhead reports whether a conference is opened through the journal. A site that has lost all its disks gives
-// epochs again that the database has seen, and only the database can refuse those.
+// opensAhead reports whether a conference is opened through the journal. A site that has lost all its disks reuses epochs, and only the
+// database can refuse those.
 func (s *System) opensAhead(c store.Conference) bool {
 	floor := s.epochFloor.Load()
 	return s.DecidesLocally() && (c.Kind == store.KindLocal || floor != nil && c.Epoch > *floor)
@@ -59,7 +59,7 @@ func (s *System) tendAdmission(ctx context.Context, cluster *clustering.Cluster)
 // floorTime bounds an attempt to raise the epochs.
 const floorTime = 30 * time.Second
 
-// raiseEpochs has the site's epochs go on above all that the database knows, so that opensAhead holds for them.
+// raiseEpochs raises the site's epochs above all in the database, so that opensAhead holds for them.
 func (s *System) raiseEpochs(ctx context.Context, cluster *clustering.Cluster) error {
 	ctx, cancel := context.WithTimeout(ctx, floorTime)
 	defer cancel()

@@ -1,4 +1,4 @@
-// Package storage is a node's database, with the parts that let calls go on without it: the circuit breaker, the local replica, the
+// Package storage is a node's database, with the parts that let calls continue without it: the circuit breaker, the local replica, the
 // journal and the offline credit. If the database is unavailable at startup, the node starts from the replica of its last run.
 //
 //	system.go      opens the parts, and lists their components; settings.go configures them

@@ -40,7 +40,7 @@ const (
 // contactTime bounds how long the start waits for a store that does not answer. It allows for a first host that is down.
 const contactTime = 7 * time.Second
 
-// Config is what a System needs.
+// Config has a System's dependencies.
 type Config struct {
 	Settings
 	DSN, DataDir string
@@ -101,7 +101,7 @@ func (s *System) openStore(ctx context.Context) (err error) {
 	if err != nil {
 		s.config.Logger.Warn("cannot read the generation of the database's last known primary", "error", err)
 	}
-	s.Store, err = sqlstore.Open(ctx, s.config.DSN, sqlstore.WithLogger(logger), sqlstore.Unasked(), sqlstore.Claiming(generation))
+	s.Store, err = sqlstore.Open(ctx, s.config.DSN, sqlstore.WithLogger(logger), sqlstore.WithoutPing(), sqlstore.Claiming(generation))
 	if err != nil {
 		return err
 	}
@@ -176,7 +176,8 @@ func (s *System) openJournal() (err error) {
 	}
 	s.Journal, err = journal.Open(journal.Config{Gather: s.config.JournalGather, Retention: retention,
 		Config:   wal.Config{Dir: filepath.Join(s.config.DataDir, JournalDir), MaxBytes: size},
-		Recorded: s.Credit.Told, Settled: s.Credit.Told, Superseded: s.config.Superseded, Deferred: s.opensAhead, Reserved: s.config.Reserved,
+		Recorded: s.Credit.Delivered, Settled: s.Credit.Delivered, Superseded: s.config.Superseded, Deferred: s.opensAhead,
+		Reserved: s.config.Reserved,
 	}, s.Store, s.Breaker, s.config.Clock, logger)
 	if err != nil {
 		return fmt.Errorf("--data %q: %w", s.config.DataDir, err)
@@ -208,7 +209,7 @@ func (s *System) AddDatabase(l *component.List, cluster *clustering.Cluster) {
 	l.Add("local replica", s.Replica.Run)
 	l.Add("distance", s.distance.Run)
 	l.Add("admission", func(ctx context.Context) error { return s.tendAdmission(ctx, cluster) })
-	l.Add("audit trail", s.forgetTrail)
+	l.Add("audit trail", s.pruneAudit)
 }
 
 // AddJournal lists those that write to it.

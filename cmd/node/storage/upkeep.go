@@ -9,20 +9,20 @@ import (
 )
 
 const (
-	retryInterval    = time.Second
-	forgetTrailEvery = time.Hour
-	forgetTrailTime  = 30 * time.Second // for some entries
+	retryInterval      = time.Second
+	pruneAuditInterval = time.Hour
+	pruneAuditTimeout  = 30 * time.Second // per batch
 )
 
-// forgetTrail deletes old entries of the audit trail, some at a time, until ctx is done.
-func (s *System) forgetTrail(ctx context.Context) error {
-	for pacing.Sleep(ctx, s.config.Clock, forgetTrailEvery) {
+// pruneAudit deletes old audit entries in batches until ctx is done.
+func (s *System) pruneAudit(ctx context.Context) error {
+	for pacing.Sleep(ctx, s.config.Clock, pruneAuditInterval) {
 		if s.config.AuditRetention == 0 {
 			continue
 		}
 		before := s.config.Clock.Now().AddDate(0, 0, -s.config.AuditRetention)
 		for forgotten := 1; forgotten > 0; {
-			within, cancel := context.WithTimeout(ctx, forgetTrailTime)
+			within, cancel := context.WithTimeout(ctx, pruneAuditTimeout)
 			var err error
 			if forgotten, err = s.Store.ForgetTrail(within, before); err != nil {
 				s.config.Logger.Debug("cannot delete old entries of the audit trail", "error", err)
@@ -58,7 +58,7 @@ func (s *System) migrate(ctx context.Context) error {
 	return nil
 }
 
-// checkRegion warns if the node's rows would be far away, and gives tables that a migration has added their localities.
+// checkRegion warns if the node's rows would be in a remote region, and sets the localities of tables that a migration has added.
 func (s *System) checkRegion(ctx context.Context) {
 	if s.config.StoreRegion == "" {
 		return

@@ -27,7 +27,7 @@ const (
 	maxBusy = 0.8
 )
 
-// Config is what video needs of its node.
+// Config has the dependencies of video.
 type Config struct {
 	Ports   *sockets.Ports
 	Cluster *clustering.Cluster // nil outside a cluster
@@ -131,7 +131,7 @@ func (s *System) Balance(audioStrained bool) {
 	s.balancedAt = time.Now()
 }
 
-// Close gives the ports back.
+// Close releases the ports.
 func (s *System) Close() {
 	for _, pair := range s.pairs {
 		pair.Close()

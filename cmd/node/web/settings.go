@@ -88,7 +88,7 @@ func (c Settings) https() (*certfile.Certificate, error) {
 	return certfile.Open("--tls", "HTTPS", c.TLSCert, c.TLSKey)
 }
 
-// provider is the OpenID Connect provider that people sign in by; nil: there is none. It need not answer yet.
+// provider returns the OpenID Connect provider for sign-in, or nil. It need not be reachable yet.
 func (c Settings) provider() (*openid.Provider, error) {
 	if c.OIDCIssuer+c.OIDCClientID+c.OIDCClientSecretFile+c.OIDCName+c.OIDCScopes == "" {
 		return nil, nil

@@ -150,11 +150,11 @@ func (a *Auditor) remove(removed map[store.RecordingID]bool) error {
 	var errs []error
 	for _, s := range a.disk.filter(func(s segment) bool { return removed[s.Recording] }) {
 		// Files first: a full disk has no room for the tombstone.
-		errs = append(errs, a.disk.drop(s), a.disk.entomb(s.Recording))
+		errs = append(errs, a.disk.drop(s), a.disk.addTombstone(s.Recording))
 	}
 	for _, r := range a.disk.transfers() {
 		if folder, err := a.disk.staging(r); err == nil && removed[r.Recording] {
-			errs = append(errs, a.disk.root.RemoveAll(folder), a.disk.entomb(r.Recording))
+			errs = append(errs, a.disk.root.RemoveAll(folder), a.disk.addTombstone(r.Recording))
 		}
 	}
 	return errors.Join(errs...)
@@ -177,7 +177,7 @@ func (a *Auditor) restoreMissing(ctx context.Context, ids []store.SegmentID,
 			a.config.Logger.Debug("cannot read a recording segment that the database lacks", "segment", id, "error", err)
 			continue
 		}
-		if f.Segment.Octets == 0 || a.config.Clock.Since(f.Segment.EndedAt) < deliveryTime || a.disk.entombed(f.Recording.ID) {
+		if f.Segment.Octets == 0 || a.config.Clock.Since(f.Segment.EndedAt) < deliveryTime || a.disk.hasTombstone(f.Recording.ID) {
 			continue
 		}
 		switch err := a.restore(ctx, f); {

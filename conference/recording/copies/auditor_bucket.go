@@ -57,8 +57,8 @@ func firstIDAt(t time.Time) string {
 	return fmt.Sprintf("%08x-%04x", t.UnixMilli()>>16, t.UnixMilli()&0xffff)
 }
 
-// compareBucket looks at the segments whose keys sort behind after. It finds rows that the database has lost, and uploads that
-// ended after their recording was purged.
+// compareBucket checks the segments whose keys sort behind after. It finds rows that the database has lost, and uploads that ended after
+// their recording was purged.
 func (a *Auditor) compareBucket(ctx context.Context, after string) error {
 	var batch []stored
 	err := a.config.Bucket.List(ctx, "", after, func(key string, _ int64) error {

@@ -113,7 +113,7 @@ func TestRemovalOutlivesARestore(t *testing.T) {
 	}
 }
 
-// cuttable is a bucket that the test can take away.
+// cuttable is a bucket that the test can make unavailable.
 type cuttable struct {
 	*s3.Bucket
 	cut bool
@@ -155,7 +155,7 @@ func TestLifeOfASegmentInABucket(t *testing.T) {
 	c.node("a2").unmet, a1.isolated, c.node("b1").isolated = true, true, true
 	r := a1.record()
 	c.after(0)
-	c.heldBy(r, "a1 b1") // while the bucket is away
+	c.heldBy(r, "a1 b1") // while the bucket is unavailable
 	if s := a1.replicator.Stats(); s.Single != 0 || s.Unuploaded != 1 || s.BucketFailingSince.IsZero() {
 		t.Errorf("without the bucket: %+v", s)
 	}

@@ -106,7 +106,7 @@ func (c *cluster) after(d time.Duration) {
 			n.replicator.count()
 			c.must(n.auditor.auditDisk(ctx))
 			if c.bucket != nil {
-				_ = n.auditor.auditBucket(ctx) // tests take the bucket away
+				_ = n.auditor.auditBucket(ctx) // tests make the bucket unavailable
 			}
 		}
 	}
@@ -120,7 +120,7 @@ type recorded struct {
 
 func (r recorded) ref() Ref { return Ref{r.Recording.ID, r.Segment.ID} }
 
-// record writes a segment as a Recorder does, and tells the database.
+// record writes a segment as a Recorder does, and stores its rows.
 func (n *node) record() recorded {
 	c, now := n.cluster, n.cluster.clock.Now().UTC().Truncate(time.Microsecond)
 	r := recorded{mix: make([]byte, 2*chunkSize+100)}

@@ -245,15 +245,15 @@ func (d *Disk) drop(s segment) error {
 	return nil
 }
 
-// entomb remembers that a recording has been removed.
-func (d *Disk) entomb(id store.RecordingID) error {
+// addTombstone remembers that a recording has been removed.
+func (d *Disk) addTombstone(id store.RecordingID) error {
 	if err := d.root.MkdirAll(d.removed, 0o700); err != nil {
 		return err
 	}
 	return d.root.WriteFile(path.Join(d.removed, string(id)), nil, 0o600)
 }
 
-func (d *Disk) entombed(id store.RecordingID) bool {
+func (d *Disk) hasTombstone(id store.RecordingID) bool {
 	_, err := d.root.Stat(path.Join(d.removed, string(id)))
 	return err == nil
 }

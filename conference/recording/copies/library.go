@@ -16,7 +16,7 @@ import (
 	"github.com/conclave-voice/conclave/store"
 )
 
-// locateTimeout is how long an API request waits for nodes and the bucket to say what they have.
+// locateTimeout is how long an API request waits for nodes and the bucket to list their copies.
 const locateTimeout = 2 * time.Second
 
 // Library finds finished segments for users. It is safe for concurrent use.

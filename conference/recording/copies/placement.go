@@ -10,7 +10,7 @@ import (
 
 // This file decides where a segment belongs. It does no I/O.
 
-// presence is what this node knows of another one.
+// presence is another node's state, as this node sees it.
 type presence int
 
 const (

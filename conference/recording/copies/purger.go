@@ -62,7 +62,7 @@ func (p *purger) purgeAll(ctx context.Context, s Store) error {
 	return nil
 }
 
-// purge goes on after an object that cannot be deleted. It stops if the bucket cannot be listed.
+// purge skips an object that cannot be deleted. It stops if the bucket cannot be listed.
 func (p *purger) purge(ctx context.Context, s Store, removed []store.RecordingID) error {
 	config := p.disk.config
 	for _, id := range removed {
@@ -72,7 +72,7 @@ func (p *purger) purge(ctx context.Context, s Store, removed []store.RecordingID
 		}
 		var refusal error
 		err := config.Bucket.List(ctx, string(id)+"/", "", func(key string, _ int64) error {
-			_ = p.disk.entomb(id) // a full disk must not keep the recording in the bucket
+			_ = p.disk.addTombstone(id) // a full disk must not keep the recording in the bucket
 			refusal = cmp.Or(config.Bucket.Delete(ctx, key), refusal)
 			return nil
 		})

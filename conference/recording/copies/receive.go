@@ -83,7 +83,7 @@ func (d *Disk) Offer(ctx context.Context, o Offer) (Progress, error) {
 	if held, err := d.Holds(ctx, []store.SegmentID{o.Segment}); err != nil || len(held) > 0 {
 		return Progress{Complete: err == nil}, err
 	}
-	if d.entombed(o.Recording) {
+	if d.hasTombstone(o.Recording) {
 		return Progress{}, fmt.Errorf("recording %s has been removed: %w", o.Recording, store.ErrNotFound)
 	}
 	p := Progress{Received: map[string]int64{}}

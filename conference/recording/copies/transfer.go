@@ -46,7 +46,7 @@ func (r *Replicator) send(ctx context.Context, s segment, to store.Place) error 
 	return r.config.Peers.Commit(committing, to, Commit{s.Ref, append([]store.Place{r.config.Self}, s.holders...)})
 }
 
-// announce tells the other holders of a new one, by a commit of what they have already. Their copies may be surplus now.
+// announce notifies the other holders of a new one, by committing the copies that they already have. These may be surplus now.
 func (r *Replicator) announce(ctx context.Context, v view, s segment, holder store.Place) {
 	ctx, cancel := context.WithTimeout(ctx, rpcTimeout)
 	defer cancel()

@@ -5,10 +5,10 @@ import (
 	"testing"
 )
 
-// Sentence is for Speech where any will do.
+// Sentence is a default text for Speech.
 const Sentence = "The birch canoe slid on the smooth planks. Glue the sheet to the dark blue background. It is easy to tell the depth of a well."
 
-// Open opens a library of the machine, which a test cannot do without.
+// Open opens a system library that the test requires.
 func Open[L any](t testing.TB, open func() (L, error)) L {
 	t.Helper()
 	l, err := open()
@@ -18,7 +18,7 @@ func Open[L any](t testing.TB, open func() (L, error)) L {
 	return l
 }
 
-// Encoder and Decoder are those of a library.
+// Encoder and Decoder are implemented by the library bindings.
 type (
 	Encoder interface {
 		Encode(dst []byte, pcm []int16) (int, error)
@@ -30,8 +30,8 @@ type (
 	}
 )
 
-// Encode gives a payload, of at most so many octets, for each packet of so many samples. It
-// closes the encoder; err is what came of making it.
+// Encode splits pcm into packets of the given samples, and returns their payloads, each of at most the given octets. It closes e; err is
+// the error of e's constructor.
 func Encode(t testing.TB, e Encoder, err error, pcm []int16, samples, octets int) (payloads [][]byte) {
 	t.Helper()
 	if err != nil {
@@ -49,8 +49,7 @@ func Encode(t testing.TB, e Encoder, err error, pcm []int16, samples, octets int
 	return payloads
 }
 
-// Decode gives the audio of payloads, each of at most so many samples. It closes the decoder;
-// err is what came of making it.
+// Decode returns the audio of payloads, each of at most the given samples. It closes d; err is the error of d's constructor.
 func Decode(t testing.TB, d Decoder, err error, payloads [][]byte, samples int) (pcm []int16) {
 	t.Helper()
 	if err != nil {

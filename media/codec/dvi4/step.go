@@ -1,13 +1,12 @@
 package dvi4
 
-// state is what encoder and decoder share.
+// state is common to encoder and decoder.
 type state struct {
-	value int // the sample as it was decoded last, which predicts the next
-	index int // of the step
+	value int // the last decoded sample, which predicts the next
+	index int // into steps
 }
 
-// encode gives a sample's code: a sign and how many quarters of a step it is off,
-// rounded down, at most seven.
+// encode returns a sample's code: a sign and the prediction error in quarter steps, rounded down, at most seven.
 func (s *state) encode(sample int) byte {
 	difference, sign := sample-s.value, byte(0)
 	if difference < 0 {
@@ -25,8 +24,8 @@ func (s *state) encode(sample int) byte {
 	return sign | code
 }
 
-// decode gives a code's sample. Half a quarter step is added for the rounding
-// down. The parts of a step are rounded down each by itself, as in the encoder.
+// decode returns a code's sample. It adds half a quarter step to offset the rounding. Each part of a step is rounded down separately, as
+// in the encoder.
 func (s *state) decode(code byte) int16 {
 	step := steps[s.index]
 	difference := step >> 3
@@ -43,7 +42,7 @@ func (s *state) decode(code byte) int16 {
 	return int16(s.value)
 }
 
-// indexChange is by how much a code changes the step, by its magnitude.
+// indexChange maps a code's magnitude to the change of the step index.
 var indexChange = [8]int{-1, -1, -1, -1, 2, 4, 6, 8}
 
 // steps grow by a tenth from one to the next.

@@ -13,7 +13,7 @@ var laws = []struct {
 	law  *Law
 }{{"mulaw", MuLaw()}, {"alaw", ALaw()}}
 
-// everySample is all there are.
+// everySample returns all 16-bit values.
 func everySample() []int16 {
 	pcm := make([]int16, 1<<16)
 	for i := range pcm {
@@ -81,9 +81,8 @@ func TestDecodesAsFFmpeg(t *testing.T) {
 
 func distance(a, b int16) int { return max(int(a)-int(b), int(b)-int(a)) }
 
-// TestCodesAreTheirOwn: decoding and encoding gives the same code, so that
-// passing through a mix of one talker changes nothing.
-func TestCodesAreTheirOwn(t *testing.T) {
+// Decoding and encoding yields the same code, so a mix with one talker is lossless.
+func TestCodesSurviveARoundTrip(t *testing.T) {
 	for _, l := range laws {
 		for code := range 256 {
 			b := [1]byte{}
@@ -98,7 +97,7 @@ func TestCodesAreTheirOwn(t *testing.T) {
 	}
 }
 
-// TestTabulated: the table by 14 bits gives what the law says for all 16.
+// The 14-bit table agrees with the law for all 16-bit samples.
 func TestTabulated(t *testing.T) {
 	for _, l := range []struct {
 		law  *Law

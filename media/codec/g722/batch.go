@@ -54,7 +54,7 @@ func (b *DecoderBatch) Load(lane int, d *Decoder, payload []byte) {
 // Run decodes all lanes.
 func (b *DecoderBatch) Run() { decodeLanes(laneTables, &b.work, FrameOctets) }
 
-// Store gives a lane's result to d, the decoder that was loaded there, unless d has been used since Load.
+// Store copies a lane's result to d, the decoder that was loaded there, unless d has been used since Load.
 func (b *DecoderBatch) Store(lane int, d *Decoder) {
 	if d.version == b.versions[lane] {
 		d.guess.valid, d.guess.payload = true, b.payloads[lane]

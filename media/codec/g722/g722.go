@@ -60,7 +60,7 @@ func (e *Encoder) encodePlain(payload []byte, pcm []int16) {
 	}
 }
 
-// CopyState makes the encoder go on where from is.
+// CopyState copies the state of from into e.
 func (e *Encoder) CopyState(from *Encoder) {
 	e.version++
 	e.state = from.state

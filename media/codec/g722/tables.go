@@ -17,14 +17,13 @@ var lowDecision = [29]int{
 	858, 940, 1023, 1121, 1219, 1339, 1458, 1612, 1765, 1980, 2195, 2557, 2919,
 }
 
-// lowOutput6 is what each of those intervals decodes to with all six bits (QQ6).
+// lowOutput6 is the decoded value of each interval, with all six bits (QQ6).
 var lowOutput6 = [30]int{
 	17, 54, 91, 130, 170, 211, 254, 300, 347, 396, 447, 501, 558, 618, 682, 750,
 	822, 899, 982, 1072, 1170, 1279, 1399, 1535, 1689, 1873, 2088, 2376, 2738, 3101,
 }
 
-// lowOutput4 is the same with the upper four bits only (QQ4), which is what the
-// predictor adapts on, so that the lower two can be lost on the way.
+// lowOutput4 is lowOutput6 for the upper four bits (QQ4). The predictor adapts on these, so the lower two may be lost in transit.
 var lowOutput4 = [8]int{0, 150, 323, 530, 786, 1121, 1612, 2557}
 
 // lowWeight moves the logarithm of the lower band's step (WL), by QQ4 interval.

@@ -7,8 +7,7 @@ import (
 	"github.com/conclave-voice/conclave/media/codec/native"
 )
 
-// The block of a stream: where the library's functions that free an object want its
-// address to be, and room for two texts.
+// Layout of a stream's block: the object pointers, which the library's free functions take by address, and two strings.
 const (
 	atContext    = 0
 	atPacket     = 8
@@ -19,14 +18,14 @@ const (
 	blockSize    = 96
 )
 
-// coder is what encoders and decoders have alike.
+// coder is the common part of encoders and decoders.
 type coder struct {
 	library                *Library
 	stream                 *native.Stream
 	context, packet, frame uintptr
 }
 
-// newCoder makes a context for the codec that find knows.
+// newCoder creates a context for the codec that find returns.
 func (l *Library) newCoder(find native.Function) (*coder, error) {
 	s, err := l.native.NewStream(blockSize)
 	if err != nil {
@@ -65,14 +64,13 @@ func (c *coder) allocate(find native.Function) error {
 	return nil
 }
 
-// owns has an object freed with the stream. The functions want the place where its address
-// is, and take a zero there.
+// owns registers an object to be freed with the stream. The free functions take a pointer to its address, which may be zero.
 func (c *coder) owns(at int, address uintptr, free native.Function) {
 	binary.NativeEndian.PutUint64(c.stream.Bytes(at, 8), uint64(address))
 	c.stream.Owns(c.stream.Address(at), free)
 }
 
-// text puts a text into the block, for a call.
+// text copies a string argument into the block.
 func (c *coder) text(at int, text string) uintptr {
 	b := c.stream.Bytes(at, 32)
 	b[copy(b[:31], text)] = 0
@@ -103,5 +101,5 @@ func (c *coder) set(name, value string) error {
 	return nil
 }
 
-// Close gives the library's memory back.
+// Close frees the library's memory.
 func (c *coder) Close() { c.stream.Close() }

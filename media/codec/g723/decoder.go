@@ -18,7 +18,7 @@ type Decoder struct {
 	silent bool // the last one that was not lost was comfort noise, or not sent
 }
 
-// NewDecoder makes a decoder, which Close gives back.
+// NewDecoder returns a decoder, which the caller must close.
 func (l *Library) NewDecoder() (*Decoder, error) {
 	c, err := l.newCoder(l.findDecoder)
 	if err != nil {

@@ -12,7 +12,7 @@ const bitRate = 6300
 // Encoder is for one stream. It is for one goroutine at a time.
 type Encoder struct{ *coder }
 
-// NewEncoder makes an encoder, which Close gives back.
+// NewEncoder returns an encoder, which the caller must close.
 func (l *Library) NewEncoder() (*Encoder, error) {
 	c, err := l.newCoder(l.findEncoder)
 	if err != nil {
@@ -26,8 +26,7 @@ func (l *Library) NewEncoder() (*Encoder, error) {
 	return e, nil
 }
 
-// start configures the encoder by a decoder: its context has the right format of samples,
-// and gives a frame to encode.
+// start configures the encoder from a decoder, whose context has the right sample format and provides a frame to encode.
 func (e *Encoder) start() error {
 	d, err := e.library.NewDecoder()
 	if err != nil {

@@ -24,8 +24,7 @@ var lostFrame = [24]byte{3: 0xfc, 4: 0x01}
 // silentFrame is a frame at 6.3 kbit/s; what is in it does not matter.
 var silentFrame = [24]byte{}
 
-// countFrames says how many frames a payload has. ok is false if it has none, too many, or
-// a part of one.
+// countFrames returns the number of frames in a payload. ok is false if it has none, too many, or a partial one.
 func countFrames(payload []byte) (n int, ok bool) {
 	for len(payload) > 0 {
 		size := frameOctets[payload[0]&3]
@@ -53,7 +52,7 @@ const (
 	shortLag  = 58 - 18 // codes below it are such lags: 18 samples are added to a code
 )
 
-// damaged says whether a frame has a code that no encoder sends.
+// damaged reports whether a frame has a code that no encoder sends.
 func damaged(frame []byte) bool {
 	kind := frame[0] & 3
 	if kind > lowRate {

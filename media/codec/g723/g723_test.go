@@ -25,9 +25,8 @@ func decode(t testing.TB, l *Library, payloads [][]byte) []int16 {
 	return codectest.Decode(t, d, err, payloads, maxFrames*frameLength)
 }
 
-// What our binding gives is to the bit what the ffmpeg program gives, both ways. No
-// other implementation is at hand; that G.723.1 is what libavcodec says it is, FFmpeg's own
-// tests prove by the ITU's vectors.
+// Our binding is bit-exact with the ffmpeg program in both directions. No other implementation is available; FFmpeg's own tests check
+// libavcodec against the ITU's vectors.
 func TestAsFFmpegProgram(t *testing.T) {
 	l := open(t)
 	for name, pcm := range map[string][]int16{
@@ -54,7 +53,7 @@ func TestAsFFmpegProgram(t *testing.T) {
 	}
 }
 
-// Frames of both rates, of comfort noise and of nothing, in any order.
+// Frames of both rates, comfort noise and untransmitted frames, in any order.
 func TestKindsOfFrames(t *testing.T) {
 	l := open(t)
 	d, err := l.NewDecoder()
@@ -74,7 +73,7 @@ func TestKindsOfFrames(t *testing.T) {
 	}
 }
 
-// What is lost is stood in for, and goes quiet when too much is.
+// Lost frames are concealed, and long gaps fade to silence.
 func TestConceal(t *testing.T) {
 	l := open(t)
 	d, err := l.NewDecoder()
@@ -98,7 +97,7 @@ func TestConceal(t *testing.T) {
 			t.Errorf("energy %.0f after %d lost frames", energy(pcm), n)
 		}
 	}
-	// What no encoder sends is as if it were lost.
+	// An invalid frame is treated as lost.
 	bad := encode(t, l, codectest.Tone(8000, 240, 200, 8000), 1)[0]
 	bad[3], bad[4] = bad[3]|0xfc, bad[4]|1
 	for n := range 10 {

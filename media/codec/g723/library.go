@@ -7,7 +7,7 @@ import (
 	"github.com/conclave-voice/conclave/media/codec/native"
 )
 
-// These are made once, for the tick must not allocate whatever is sent to it.
+// Preallocated, because no input may make the tick allocate.
 var (
 	errCorrupt = errors.New("g723: not a G.723.1 payload: frames have 24, 20 or 4 octets")
 	errFrame   = errors.New("g723: the audio is not a whole number of 30 ms frames")

@@ -2,9 +2,8 @@ package g726
 
 import "math/bits"
 
-// state is what encoder and decoder share: the predictor, of two poles and six
-// zeros, and the scale. What the Recommendation gives 16 bits wraps at 16 bits
-// here too; int is only the type of the arithmetic.
+// state is common to encoder and decoder: the predictor, of two poles and six zeros, and the scale. Values that have 16 bits in the
+// Recommendation wrap at 16 bits here too, although the arithmetic uses int.
 type state struct {
 	scale    scale
 	estimate int // The prediction of the next sample, 15 bits
@@ -62,7 +61,7 @@ func (s *state) update(q *quantizer, code, mixed int) (rebuilt int) {
 	if transition {                    // TRIGB
 		s.poles, s.zeros, s.scale.tone = [2]int{}, [6]int{}, false
 	}
-	s.scale.steer(q.speed[magnitude], mixed, transition)
+	s.scale.adaptSpeed(q.speed[magnitude], mixed, transition)
 
 	copy(s.differences[1:], s.differences[:5])
 	s.differences[0] = newFloat(difference, negative)

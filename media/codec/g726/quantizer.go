@@ -9,7 +9,7 @@ type quantizer struct {
 	decision []int // where one magnitude ends and the next begins (table 1 to 4/G.726)
 	output   []int // what it decodes to
 	weight   []int // W(I): how it moves the scale, 4 fractional bits
-	speed    []int // F(I): how much it tells of a signal that changes
+	speed    []int // F(I): how strongly a code indicates a changing signal
 	leak     int   // by which shift the zeros of the predictor leak
 }
 
@@ -71,7 +71,7 @@ func (q *quantizer) quantize(difference, scale int) int {
 	return magnitude
 }
 
-// split gives a code's sign and its magnitude.
+// split returns a code's sign and magnitude.
 func (q *quantizer) split(code int) (negative bool, magnitude int) {
 	if code>>(q.width-1) != 0 {
 		return true, 1<<q.width - 1 - code

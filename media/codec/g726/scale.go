@@ -20,7 +20,7 @@ func (s *scale) mix() int {
 	return slow + (s.fast-slow)*share/64 // the quotient is rounded towards zero
 }
 
-// transition is TRANS: a tone gives way to something else.
+// transition is TRANS: it detects the end of a tone.
 func (s *scale) transition(difference int) bool {
 	exponent, fraction := s.slow>>15, s.slow>>10&31
 	threshold := 31 << 10
@@ -36,8 +36,8 @@ func (s *scale) rescale(weight, mixed int) {
 	s.slow += s.fast + -s.slow>>6
 }
 
-// steer is FUNCTF, FILTA, FILTB, SUBTC, FILTC and TRIGA.
-func (s *scale) steer(speed, mixed int, transition bool) {
+// adaptSpeed is FUNCTF, FILTA, FILTB, SUBTC, FILTC and TRIGA.
+func (s *scale) adaptSpeed(speed, mixed int, transition bool) {
 	s.shortTerm += (speed<<9 - s.shortTerm) >> 5
 	s.longTerm += (speed<<11 - s.longTerm) >> 7
 	apart := s.shortTerm<<2 - s.longTerm

@@ -6,7 +6,7 @@ import (
 	"github.com/conclave-voice/conclave/media/codec/native"
 )
 
-// These are made once, for the tick must not allocate whatever is sent to it.
+// Preallocated, because no input may make the tick allocate.
 var (
 	errCorrupt = errors.New("g729: not a G.729 payload: frames have 10 octets, and the last one 10 or 2")
 	errFrame   = errors.New("g729: the audio is not a whole number of 10 ms frames, 60 ms at most")
@@ -19,7 +19,6 @@ const (
 	maxFrames = 6  // in a packet: 60 ms
 )
 
-// source is where the library is to be had.
 var source = native.Source{Names: []string{"libbcg729.so.0"}, Package: "libbcg729-0"}
 
 // Library is bcg729. It is safe for concurrent use.
@@ -41,8 +40,7 @@ func Open() (*Library, error) {
 	if err := n.Bind(native.Symbols{
 		"initBcg729EncoderChannel": &l.encoderInit, "closeBcg729EncoderChannel": &l.encoderClose, "bcg729Encoder": &l.encode,
 		"initBcg729DecoderChannel": &l.decoderInit, "closeBcg729DecoderChannel": &l.decoderClose, "bcg729Decoder": &l.decode,
-		// It came with Annex B, which gave the others more parameters, in version 1.0.2; the
-		// file is called the same before and after.
+		// Version 1.0.2 added this symbol with Annex B, and more parameters to the other functions, without changing the file name.
 		"bcg729GetRFC3389Payload": &l.annexB,
 	}); err != nil {
 		return nil, err
@@ -61,7 +59,7 @@ const (
 	blockSize = atLength + 8
 )
 
-// newStream makes a stream with an object that the library's function init gives.
+// newStream creates a stream that owns the object returned by the library function init.
 func (l *Library) newStream(init, destroy native.Function, arguments ...uintptr) (*native.Stream, uintptr, error) {
 	s, err := l.native.NewStream(blockSize)
 	if err != nil {
@@ -76,16 +74,15 @@ func (l *Library) newStream(init, destroy native.Function, arguments ...uintptr)
 	return s, address, nil
 }
 
-// Encoder is for one stream. It is for one goroutine at a time.
+// Encoder encodes one stream. It is not safe for concurrent use.
 type Encoder struct {
 	library *Library
 	stream  *native.Stream
 	address uintptr
 }
 
-// NewEncoder makes an encoder, which Close gives back. silence: pauses in speech are marked
-// by frames of comfort noise, and then by nothing (Annex B). Leave it off unless both ends
-// allow it.
+// NewEncoder returns an encoder, which the caller must close. silence enables Annex B: a pause produces comfort noise frames, and then no
+// frames. Leave it off unless both ends allow it.
 func (l *Library) NewEncoder(silence bool) (*Encoder, error) {
 	vad := uintptr(0)
 	if silence {
@@ -101,9 +98,8 @@ func (l *Library) NewEncoder(silence bool) (*Encoder, error) {
 // Encode writes the payload for pcm, up to six frames of 10 ms, to dst and returns its
 // length in octets. 0: nothing is to be sent.
 //
-// A packet cannot say that speech begins in its middle: there, each silent frame before it
-// is filled with the first frame of speech. It sounds like an early onset, and the time of
-// what follows is right.
+// A packet cannot signal that speech begins in its middle, so the silent frames before it are filled with the first speech frame. That
+// sounds like an early onset, and preserves the timing.
 func (e *Encoder) Encode(dst []byte, pcm []int16) (int, error) {
 	if e.stream.Closed() {
 		return 0, native.ErrClosed
@@ -142,17 +138,17 @@ func (e *Encoder) frame(pcm []int16) []byte {
 	return s.Bytes(atOctets, int(min(s.Bytes(atLength, 1)[0], voice)))
 }
 
-// Close gives the library's memory back.
+// Close frees the library's memory.
 func (e *Encoder) Close() { e.stream.Close() }
 
-// Decoder is for one stream. It is for one goroutine at a time.
+// Decoder decodes one stream. It is not safe for concurrent use.
 type Decoder struct {
 	library *Library
 	stream  *native.Stream
 	address uintptr
 }
 
-// NewDecoder makes a decoder, which Close gives back.
+// NewDecoder returns a decoder, which the caller must close.
 func (l *Library) NewDecoder() (*Decoder, error) {
 	s, address, err := l.newStream(l.decoderInit, l.decoderClose)
 	if err != nil {
@@ -189,8 +185,8 @@ func (d *Decoder) Decode(pcm []int16, payload []byte) (int, error) {
 	return frames * frame, nil
 }
 
-// frame decodes 10 octets of speech, 2 of comfort noise, or none: the frame was lost, or
-// not sent, which the library knows by what came before.
+// frame decodes 10 octets of speech, 2 of comfort noise, or none. The library infers from earlier frames whether a missing one was lost or
+// not sent.
 func (d *Decoder) frame(pcm []int16, octets []byte) {
 	s := d.stream
 	copy(s.Bytes(atOctets, len(octets)), octets)
@@ -205,8 +201,8 @@ func (d *Decoder) frame(pcm []int16, octets []byte) {
 	copy(pcm, s.Samples(atSamples, frame))
 }
 
-// Conceal writes what lost frames may have held, in whole frames of 10 ms, and returns how
-// many samples that is. While the other end is silent it is comfort noise.
+// Conceal replaces lost audio in whole frames of 10 ms, and returns the number of samples. While the peer is silent it writes comfort
+// noise.
 func (d *Decoder) Conceal(pcm []int16) (n int) {
 	if d.stream.Closed() {
 		return 0
@@ -217,5 +213,5 @@ func (d *Decoder) Conceal(pcm []int16) (n int) {
 	return n
 }
 
-// Close gives the library's memory back.
+// Close frees the library's memory.
 func (d *Decoder) Close() { d.stream.Close() }

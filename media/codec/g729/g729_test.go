@@ -13,7 +13,7 @@ func open(t testing.TB) *Library {
 	return codectest.Open(t, Open)
 }
 
-// encode gives one payload for so many frames.
+// encode returns payloads of the given number of frames.
 func encode(t testing.TB, l *Library, silence bool, pcm []int16, frames int) [][]byte {
 	t.Helper()
 	e, err := l.NewEncoder(silence)
@@ -26,8 +26,7 @@ func decode(t testing.TB, l *Library, payloads [][]byte) []int16 {
 	return codectest.Decode(t, d, err, payloads, maxFrames*frame)
 }
 
-// What we encode, FFmpeg's own decoder decodes, and it and ours make the same of it:
-// each decoder is tried on what the other knows to be right.
+// FFmpeg's native decoder and ours produce the same audio from our encoder's output, so each checks the other.
 func TestFFmpegAndWeDecodeTheSame(t *testing.T) {
 	l := open(t)
 	for name, pcm := range map[string][]int16{
@@ -46,8 +45,7 @@ func TestFFmpegAndWeDecodeTheSame(t *testing.T) {
 	}
 }
 
-// Pauses by Annex B. Of a second of silence little is sent; the time of the rest
-// is kept; what is decoded of a pause is quiet, but not dead.
+// Annex B: little is sent during a second of silence, the timing is preserved, and a pause decodes to quiet noise.
 func TestSilence(t *testing.T) {
 	l := open(t)
 	speech := codectest.Speech(t, "flite", "Hello.", "8000")
@@ -68,7 +66,7 @@ func TestSilence(t *testing.T) {
 			if err != nil || n > len(out) {
 				t.Fatalf("%d octets: %d samples, %v", len(p), n, err)
 			}
-			n += d.Conceal(out[n:]) // what was not sent
+			n += d.Conceal(out[n:]) // untransmitted frames
 			total += n
 		}
 		if kinds[noise] == 0 || kinds[0] == len(payloads) || octets > len(pcm)/frame*voice*3/4 {
@@ -91,7 +89,7 @@ func noiseOf(samples int, amplitude int) []int16 {
 	return pcm
 }
 
-// What is lost is stood in for, and the level stays.
+// Concealment preserves the level.
 func TestConceal(t *testing.T) {
 	l := open(t)
 	d, err := l.NewDecoder()

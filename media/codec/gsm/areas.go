@@ -1,7 +1,6 @@
 package gsm
 
-// Log area ratios are what reflection coefficients are sent as, for they bear
-// coarse steps better.
+// Reflection coefficients are sent as log area ratios, which tolerate coarse quantization better.
 
 // areaRange is how one ratio is quantized: slope and offset (tables 5.1 and 5.2),
 // the least and the largest code, and the inverse of the slope.
@@ -59,7 +58,7 @@ type part struct{ from, to int }
 // nothing of the last frame's.
 var parts = [4]part{{0, 13}, {13, 27}, {27, 40}, {40, FrameSamples}}
 
-// filter gives the reflection coefficients in a part, rp (section 5.2.9).
+// filter returns the reflection coefficients of a part, rp (section 5.2.9).
 func (a *areas) filter(part int) (r [order]int16) {
 	for i := range r {
 		r[i] = reflection(between(a.last[i], a.current[i], part))

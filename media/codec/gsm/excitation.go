@@ -60,7 +60,7 @@ func grid(x *[quarter]int16) (grid int16) {
 	return grid
 }
 
-// peakCode gives a peak 3 bits of exponent and 3 of mantissa.
+// peakCode encodes a peak as 3 bits of exponent and 3 of mantissa.
 func peakCode(peak int16) int16 {
 	exponent := 0
 	for v := peak >> 9; v > 0; v >>= 1 {

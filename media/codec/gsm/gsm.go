@@ -68,7 +68,7 @@ func (e *Encoder) frame(pcm *[FrameSamples]int16) frame {
 	s := e.input.filter(pcm)
 	f.areas = quantizeAreas(reflections(&s))
 	e.areas.next(&f.areas)
-	e.shortTerm(&s) // s is what is left of it from here on: d
+	e.shortTerm(&s) // s is now the residual, d
 	for i := range f.quarters {
 		f.quarters[i] = e.past.encode((*[quarter]int16)(s[i*quarter:]))
 	}

@@ -28,7 +28,7 @@ func decode(t *testing.T, payload []byte) []int16 {
 	return pcm
 }
 
-// payloads are what the encoder makes of the signals, and frames of random bits.
+// payloads returns the encoded test signals, and frames of random bits.
 func payloads(t *testing.T) map[string][]byte {
 	t.Helper()
 	random := codectest.Octets(1000 * FrameOctets)

@@ -1,50 +1,47 @@
 package gsm
 
-// past is the short term residual as a decoder has it, dp and drp, oldest first:
-// what the long term prediction looks back at.
+// past is the reconstructed short term residual, dp and drp, oldest first: the history of the long term predictor.
 type past [longest]int16
 
-// gainLevel and gainStep are what each gain code decodes to, and where one ends
-// and the next begins (tables 5.3a and 5.3b).
+// gainLevel and gainStep are the decoded values and the decision thresholds of the gain codes (tables 5.3a and 5.3b).
 var (
 	gainLevel = [4]int16{3277, 11469, 21299, 32767}
 	gainStep  = [3]int16{6554, 16384, 26214}
 )
 
-// encode gives the parameters of a quarter of residual, d, and remembers what a
-// decoder will make of them (sections 5.2.11 to 5.2.18).
+// encode returns the parameters of a quarter of residual, d, and stores their reconstruction (sections 5.2.11 to 5.2.18).
 func (p *past) encode(d *[quarter]int16) (f subframe) {
 	f.lag, f.gain = p.search(d)
-	foretold := p.foretell(f.lag, f.gain)
+	predicted := p.predict(f.lag, f.gain)
 	rest := *d // e
 	for k := range rest {
-		rest[k] = sub(rest[k], foretold[k])
+		rest[k] = sub(rest[k], predicted[k])
 	}
 	f.encodePulses(&rest)
-	p.remember(&f, &foretold)
+	p.remember(&f, &predicted)
 	return f
 }
 
 // decode makes the residual of a quarter (section 5.3.2).
 func (p *past) decode(f *subframe, lag int16) [quarter]int16 {
-	foretold := p.foretell(lag, f.gain)
-	return p.remember(f, &foretold)
+	predicted := p.predict(lag, f.gain)
+	return p.remember(f, &predicted)
 }
 
-// foretell is what the past says of a quarter, dpp.
-func (p *past) foretell(lag, gain int16) (foretold [quarter]int16) {
+// predict returns the long term prediction of a quarter, dpp.
+func (p *past) predict(lag, gain int16) (predicted [quarter]int16) {
 	level := gainLevel[gain]
-	for k := range foretold {
-		foretold[k] = mulRound(level, p[longest-int(lag)+k])
+	for k := range predicted {
+		predicted[k] = mulRound(level, p[longest-int(lag)+k])
 	}
-	return foretold
+	return predicted
 }
 
-// remember adds the pulses to what was foretold, which is the residual.
-func (p *past) remember(f *subframe, foretold *[quarter]int16) [quarter]int16 {
+// remember adds the pulses to the prediction, which yields the residual.
+func (p *past) remember(f *subframe, predicted *[quarter]int16) [quarter]int16 {
 	residual := f.decodePulses()
 	for k := range residual {
-		residual[k] = add(residual[k], foretold[k])
+		residual[k] = add(residual[k], predicted[k])
 	}
 	copy(p[:], p[quarter:])
 	copy(p[longest-quarter:], residual[:])

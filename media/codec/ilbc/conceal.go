@@ -64,8 +64,7 @@ func (c *concealer) periodic() float64 {
 	return max(0, min((math.Sqrt(c.voicing)-0.4)/(0.7-0.4), 1))
 }
 
-// gain falls with the length of the gap. What is repeated is what was made before, so
-// gains multiply.
+// gain falls with the length of the gap. Concealment repeats its own output, so gains multiply.
 func (c *concealer) gain() float64 {
 	switch {
 	case c.lost > 1280:
@@ -86,9 +85,8 @@ func (c *concealer) random() int {
 	return 50 + int(c.seed>>16)%70
 }
 
-// join leads from made-up samples to the good frame after them, which is the newest in the
-// history: of those that were not played yet, for the enhancer is behind, each becomes a
-// mixture of itself and of the new frame's periods, continued backwards (section 4.5.3).
+// join blends concealed samples into the next good frame, the newest in the history. Samples that the enhancer's delay has left unplayed
+// are mixed with the new frame's periods, extended backwards (section 4.5.3).
 func (e *enhancer) join(frame, delay int) {
 	begin := remembered - frame
 	block := len(e.periods) - frame/enhanced

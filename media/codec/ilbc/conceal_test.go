@@ -7,9 +7,8 @@ import (
 	"github.com/conclave-voice/conclave/media/codec/codectest"
 )
 
-// TestVowelGoesOn hears whether a steady vowel goes on through a lost packet at its pitch
-// and its level, and no step is heard when the next one comes.
-func TestVowelGoesOn(t *testing.T) {
+// A steady vowel keeps its pitch and level through a lost packet, with no click at the next one.
+func TestVowelContinuesThroughLoss(t *testing.T) {
 	vowel := vowel(8000)
 	for length, m := range frames {
 		payload := encode(t, length, vowel)
@@ -48,8 +47,7 @@ func vowel(samples int) []int16 {
 	return pcm
 }
 
-// TestLongGapFades: what is made up is gone after 200 ms, and Conceal gives as many samples
-// as asked for, in either mode.
+// Concealment fades out within 200 ms, and Conceal returns the requested number of samples in either mode.
 func TestLongGapFades(t *testing.T) {
 	for length := range frames {
 		d, _ := NewDecoder(length)

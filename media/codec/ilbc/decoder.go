@@ -16,8 +16,7 @@ type Decoder struct {
 	excitation excitation
 	enhancer   enhancer
 	concealer  concealer
-	// The filters of the last two sub-blocks, for the enhancer is behind, and of those
-	// that are decoded.
+	// The filters of the last two sub-blocks, because of the enhancer's delay, and of those being decoded.
 	filters [behind + maxSubBlocks]filter
 	speech  [order + maxSamples]float64
 	output  highPass
@@ -41,9 +40,8 @@ func NewDecoder(frame time.Duration) (*Decoder, error) {
 	return d, nil
 }
 
-// Decode writes the audio of one frame or several. It is 5 ms behind with frames of 20 ms,
-// 10 ms with those of 30 ms, for the enhancer looks ahead. A frame that is marked as empty
-// is concealed.
+// Decode writes the audio of one or more frames. The enhancer's look-ahead delays it by 5 ms with 20 ms frames, and by 10 ms with 30 ms
+// frames. A frame marked as empty is concealed.
 func (d *Decoder) Decode(pcm []int16, payload []byte) (int, error) {
 	m := modeFor(len(payload), d.agreed)
 	if m == nil {

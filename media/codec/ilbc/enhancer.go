@@ -9,7 +9,7 @@ const (
 	allowed    = 0.05 // of a block's energy may change (section 4.6.4)
 )
 
-// cycles weigh what is one, two and three periods away from a block (section 4.6.3).
+// cycles are the weights at one, two and three periods from a block (section 4.6.3).
 var cycles = [3]float64{0.853553, 0.5, 0.146447}
 
 // interpolation gives the values a quarter, half and three quarters of a sample after each
@@ -66,12 +66,12 @@ func (e *enhancer) enhance(out []float64, from int) {
 	for _, weight := range cycles {
 		at -= period
 		period = e.periodAt(at + enhanced/2 - period)
-		at = e.addLike(from, at, weight, &mean)
+		at = e.addSimilar(from, at, weight, &mean)
 	}
 	at = float64(from)
 	for _, weight := range cycles {
 		at += e.periodAfter(at + enhanced/2)
-		at = e.addLike(from, at, weight, &mean)
+		at = e.addSimilar(from, at, weight, &mean)
 	}
 	constrain(out, e.history[from:from+enhanced], mean[:])
 }
@@ -94,10 +94,9 @@ func (e *enhancer) periodAfter(place float64) float64 {
 	return period
 }
 
-// addLike finds the 80 samples near an estimated place that are most like those at from,
-// to a quarter of a sample, and adds them to the mean with a weight. It returns where they
-// are. What is not in the history counts as zeros.
-func (e *enhancer) addLike(from int, estimate, weight float64, mean *[enhanced]float64) float64 {
+// addSimilar finds the 80 samples near an estimated position that best match those at from, to a quarter sample, and adds them to the mean
+// with a weight. It returns their position. Samples outside the history count as zeros.
+func (e *enhancer) addSimilar(from int, estimate, weight float64, mean *[enhanced]float64) float64 {
 	first := int(math.Floor(estimate+0.5)) - slack
 	if first < 0 || first+2*slack+enhanced > remembered {
 		return estimate

@@ -11,8 +11,7 @@ const maxGain = 1.3
 // gainLevels are the quantizers of the three stages.
 var gainLevels = [stages][]float64{gains5[:], gains4[:], gains3[:]}
 
-// gainScale is what a stage's levels are multiplied by: the gain of the stage before it,
-// but not less than 0.1 (section 3.6.4.2).
+// gainScale returns the factor for a stage's levels: the previous stage's gain, but at least 0.1 (section 3.6.4.2).
 func gainScale(before float64) float64 { return max(0.1, math.Abs(before)) }
 
 // quantizeGain finds the nearest gain of a stage. Before is that of the stage before it,

@@ -19,7 +19,7 @@ type filter [order + 1]float64
 // spectrum is a filter as line spectral frequencies, in radians, ascending.
 type spectrum [order]float64
 
-// mode is what differs between frames of 20 and of 30 ms.
+// mode holds the parameters that differ between 20 and 30 ms frames.
 type mode struct {
 	samples   int // of a frame
 	subBlocks int
@@ -89,8 +89,7 @@ func modeOf(frame time.Duration) *mode {
 	return nil
 }
 
-// modeFor tells the mode of a payload by its length; agreed is for lengths that both
-// could have. It is nil if the payload is not whole frames of either.
+// modeFor infers a payload's mode from its length, and returns agreed if both fit. It returns nil if neither does.
 func modeFor(octets int, agreed *mode) *mode {
 	for _, m := range [...]*mode{agreed, &mode20, &mode30} {
 		if octets > 0 && octets%m.octets == 0 {

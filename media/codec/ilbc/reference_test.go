@@ -37,9 +37,8 @@ func stored(length time.Duration, payload []byte) []byte {
 	return append([]byte("#!iLBC"+strconv.Itoa(int(length.Milliseconds()))+"\n"), payload...)
 }
 
-// webrtc is the codec of the WebRTC project, with encoder, enhancer and concealment, which
-// Debian has inside of libtgowt-dev. Unpacked elsewhere, it is found by the variable
-// LIBRARY_PATH. What it gives is in testdata too, so that tests without it miss little.
+// webrtc is the WebRTC project's codec, with encoder, enhancer and concealment, from Debian's libtgowt-dev. Set LIBRARY_PATH if it is
+// unpacked elsewhere. Its output is also in testdata, so tests without it miss little.
 type webrtc struct{ path string }
 
 func newWebRTC(t testing.TB) webrtc {

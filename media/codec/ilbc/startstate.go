@@ -2,8 +2,7 @@ package ilbc
 
 import "math"
 
-// peak is what the largest sample of the start state is scaled to before each one is
-// quantized.
+// peak is the value to which the start state's largest sample is scaled before quantization.
 const peak = 4.5
 
 // place chooses where the start state of a residual is (section 3.5.1): the two

@@ -33,8 +33,7 @@ var (
 // expansion is the filter of the codebook's second section (section 3.6.3.2).
 var expansion = [8]float64{-0.033691, 0.083740, -0.144043, 0.713379, 0.806152, -0.184326, 0.108887, -0.034180}
 
-// meanSpectrum is what both ends take for that of the frame before the first (section
-// 3.2.6).
+// meanSpectrum is the assumed spectrum before the first frame (section 3.2.6).
 var meanSpectrum = spectrum{
 	0.281738, 0.445801, 0.663330, 0.962524, 1.251831, 1.533081, 1.850586, 2.137817, 2.481445, 2.777344,
 }

@@ -15,14 +15,14 @@ var (
 const (
 	// FrameSamples is 20 ms at 8 kHz.
 	FrameSamples = 160
-	// FrameOctets is how long the payload of a frame is.
+	// FrameOctets is the payload size of a frame.
 	FrameOctets = 14
 
 	order  = 10  // reflection coefficients
 	window = 240 // samples that the analysis looks at: the frame, and half of the one before
 )
 
-// parameters are what a frame says.
+// parameters are the contents of a frame.
 type parameters struct {
 	period      float64 // of the pitch, in samples; 0: the sound is not voiced
 	gain        float64 // 0 to 1
@@ -102,8 +102,7 @@ func (d *Decoder) Decode(pcm []int16, payload []byte) (int, error) {
 	return frames * FrameSamples, nil
 }
 
-// Conceal goes on with the sound of the last frame, weaker with each, in whole
-// frames. It returns 0 where there is nothing to go on with.
+// Conceal repeats the last frame's sound with falling gain, in whole frames. It returns 0 if there is nothing to repeat.
 func (d *Decoder) Conceal(pcm []int16) int {
 	n := len(pcm) / FrameSamples * FrameSamples
 	if d.voice.now.gain == 0 {
@@ -117,5 +116,5 @@ func (d *Decoder) Conceal(pcm []int16) int {
 	return n
 }
 
-// fading is what is left of the gain after each lost frame.
+// fading multiplies the gain after each lost frame.
 const fading = 0.8

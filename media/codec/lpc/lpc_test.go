@@ -133,9 +133,7 @@ func TestSilence(t *testing.T) {
 	}
 }
 
-// TestSpeechIsUnderstood goes as far as it can without an
-// implementation that is not ours: what voices say comes through. What a frame says is
-// of a time 10 ms before it is heard.
+// Speech is intelligible after a round trip; no independent implementation is available. The codec delays it by 10 ms.
 func TestSpeechIsUnderstood(t *testing.T) {
 	for _, program := range []string{"flite", "espeak-ng"} {
 		pcm := codectest.Speech(t, program, "We were away a year ago, you know, and all our women are in Rome now. "+
@@ -170,8 +168,7 @@ func track(periods []float64) (voiced, jumps int) {
 	return voiced, jumps
 }
 
-// TestConceals: what a lost frame had goes on, fading, and there is nothing where
-// nothing was.
+// Concealment continues and fades the last sound, and produces nothing if there was none.
 func TestConceals(t *testing.T) {
 	d, pcm := NewDecoder(), make([]int16, FrameSamples)
 	if n := d.Conceal(pcm); n != 0 {

@@ -19,7 +19,7 @@ type voice struct {
 	noise  uint32             // state of the generator, never 0
 }
 
-// speak makes one frame.
+// speak synthesizes one frame.
 func (v *voice) speak(pcm *[FrameSamples]int16, next *parameters) {
 	gain := (next.gain - v.now.gain) / ramp
 	var turn [order]float64
@@ -44,8 +44,7 @@ func (v *voice) speak(pcm *[FrameSamples]int16, next *parameters) {
 	v.settle()
 }
 
-// excite is what drives the filter. Pulses and noise are equally strong: over the
-// window their energy is 1.
+// excite returns the filter's excitation. Pulses and noise both have an energy of 1 over the window.
 func (v *voice) excite() float64 {
 	if v.now.period == 0 {
 		return math.Sqrt(3.0/window) * v.random()

@@ -77,7 +77,7 @@ func (l *Library) Bind(symbols Symbols) error {
 	return nil
 }
 
-// Result is what a function gave.
+// Result is the return value of a C function.
 type Result uintptr
 
 // Int is a result of C's type int.

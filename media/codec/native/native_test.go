@@ -9,7 +9,7 @@ import (
 	"testing"
 )
 
-// The C library itself is what these tests call.
+// These tests call the C library.
 var libc = Source{Names: []string{"libc.so.6"}, Package: "libc6"}
 
 type functions struct{ abs, length, post, value Function }
@@ -75,7 +75,7 @@ func TestBoundsAreKept(t *testing.T) {
 	}
 }
 
-// What is missing is said, with what to install.
+// The error names the missing library and the package to install.
 func TestMissing(t *testing.T) {
 	l, _ := open(t)
 	_, err := Open(Source{Names: []string{"libnowhere.so.7", "libnowhere.so.6"}, Package: "libnowhere7"})
@@ -120,8 +120,8 @@ func TestCloseDestroysOnce(t *testing.T) {
 	}
 }
 
-// What is forgotten is given back by the garbage collector, and what goes on is not.
-func TestForgotten(t *testing.T) {
+// The garbage collector frees unreferenced streams, but not live ones.
+func TestUnreferencedStreamIsFreed(t *testing.T) {
 	l, f := open(t)
 	sem := semaphore{stream(t, l, 128), f}
 	defer sem.Close()

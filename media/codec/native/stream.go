@@ -6,11 +6,11 @@ import (
 	"unsafe"
 )
 
-// maxArguments is more than any function has that is called here.
+// maxArguments exceeds the argument count of every function called here.
 const maxArguments = 8
 
-// Stream is what one encoder or decoder has in a library: a block of memory that it shares
-// with Go, and objects that the library made for it. It is for one goroutine at a time.
+// Stream holds the native resources of one encoder or decoder: a memory block shared with Go, and the library's objects. It is not safe
+// for concurrent use.
 type Stream struct {
 	arguments [maxArguments]uintptr // of a call: on the heap, so that a call need not allocate them
 	bytes     []byte                // the block; nil after Close
@@ -18,12 +18,11 @@ type Stream struct {
 	cleanup   runtime.Cleanup
 }
 
-// held is what must be given back. It is apart from the Stream and does not know it, as a
-// cleanup wants.
+// held holds the resources to free. It must not refer to the Stream, or the cleanup would never run.
 type held struct {
 	block   uintptr
 	free    Function
-	objects []object // in the order in which they were made
+	objects []object // in order of creation
 }
 
 type object struct {
@@ -31,8 +30,7 @@ type object struct {
 	destroy Function
 }
 
-// NewStream makes a stream with a block of so many octets, which are zero. The block begins
-// where any C type may.
+// NewStream returns a stream with a zeroed block of size octets, aligned for any C type.
 func (l *Library) NewStream(size int) (*Stream, error) {
 	block := invoke(l.calloc, []uintptr{1, uintptr(size)})
 	if block == 0 {
@@ -43,15 +41,14 @@ func (l *Library) NewStream(size int) (*Stream, error) {
 	return s, nil
 }
 
-// pointer is the address of memory that is not Go's. The detour by the variable's own
-// address tells vet, which suspects every number that becomes a pointer, that it is meant:
-// what the garbage collector does not know, it does not move.
+// pointer converts an address of non-Go memory. Going through the variable's own address avoids vet's warning. It is safe because the
+// garbage collector does not move such memory.
 func pointer(address uintptr) unsafe.Pointer {
 	return *(*unsafe.Pointer)(unsafe.Pointer(&address))
 }
 
-// Call calls a function. Addresses among the arguments are those of this stream's block and
-// objects, or of what the library keeps for ever. The stream must not be closed.
+// Call calls a function. Pointer arguments must refer to this stream's block or objects, or to the library's static data. The stream must
+// not be closed.
 func (s *Stream) Call(f Function, arguments ...uintptr) Result {
 	n := copy(s.arguments[:], arguments)
 	if n < len(arguments) {
@@ -62,13 +59,13 @@ func (s *Stream) Call(f Function, arguments ...uintptr) Result {
 	return Result(r)
 }
 
-// Owns has an object destroyed on Close, by a function that takes its address: before those
-// that were made earlier, and before the block, where the address may be.
+// Owns makes Close call destroy with the address. Objects are destroyed in reverse order, and before the block, which may contain the
+// address.
 func (s *Stream) Owns(address uintptr, destroy Function) {
 	s.held.objects = append(s.held.objects, object{address, destroy})
 }
 
-// Address is that of an octet of the block, or of the one after its end.
+// Address returns the address of an offset in the block, or of its end.
 func (s *Stream) Address(offset int) uintptr {
 	if offset < 0 || offset > len(s.bytes) {
 		panic(fmt.Sprintf("native: octet %d of a block of %d", offset, len(s.bytes)))
@@ -76,11 +73,10 @@ func (s *Stream) Address(offset int) uintptr {
 	return s.held.block + uintptr(offset)
 }
 
-// Bytes are n octets of the block, as long as the stream is not closed.
+// Bytes returns n octets of the block, valid until Close.
 func (s *Stream) Bytes(offset, n int) []byte { return s.bytes[offset : offset+n : offset+n] }
 
-// Samples are n samples in the block, from an even offset, as long as the stream is not
-// closed.
+// Samples returns n samples of the block from an even offset, valid until Close.
 func (s *Stream) Samples(offset, n int) []int16 {
 	if n == 0 {
 		return nil
@@ -92,10 +88,10 @@ func (s *Stream) Samples(offset, n int) []int16 {
 	return unsafe.Slice((*int16)(unsafe.Pointer(&b[0])), n)
 }
 
-// Closed says whether Close was called.
+// Closed reports whether Close was called.
 func (s *Stream) Closed() bool { return s.bytes == nil }
 
-// Close destroys the objects and gives the block back. Closing twice is harmless.
+// Close destroys the objects and frees the block. Closing twice is harmless.
 func (s *Stream) Close() {
 	if s.Closed() {
 		return
@@ -114,8 +110,7 @@ func (h *held) release() {
 	invoke(h.free, []uintptr{h.block})
 }
 
-// Memory is what a library keeps at an address: n octets that Go may read and write. It is
-// for those few fields of a library's structs that no function of it gives.
+// Memory returns n writable octets of library memory at an address. It is for the few struct fields that have no accessor.
 func (s *Stream) Memory(address uintptr, n int) []byte {
 	return unsafe.Slice((*byte)(pointer(address)), n)
 }

@@ -12,7 +12,7 @@ type Decoder struct {
 	step    int // samples of 2.5 ms
 }
 
-// NewDecoder makes a decoder that gives mono PCM of a rate in Hz. Close gives it back.
+// NewDecoder returns a decoder for mono PCM at a rate in Hz. The caller must close it.
 func (l *Library) NewDecoder(rate int) (*Decoder, error) {
 	if err := checkRate(rate); err != nil {
 		return nil, err
@@ -106,5 +106,5 @@ func (d *Decoder) run(pcm []int16, octets int, before bool) int {
 	return copy(pcm, s.Samples(d.at.samples, n))
 }
 
-// Close gives the decoder's memory back.
+// Close frees the decoder's memory.
 func (d *Decoder) Close() { d.stream.Close() }

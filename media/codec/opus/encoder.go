@@ -17,27 +17,26 @@ const (
 
 // Defaults of EncoderConfig.
 const (
-	DefaultComplexity = 5    // of 10: 244 µs for 20 ms at 48 kHz, against some 400 at 10, for little that is heard
-	DefaultLoss       = 0.05 // share of packets believed lost before anything is known
+	DefaultComplexity = 5    // of 10: 244 µs per 20 ms at 48 kHz; 10 takes about 400 and sounds little better
+	DefaultLoss       = 0.05 // the packet loss assumed initially
 )
 
-// EncoderConfig is what an encoder does. What is left zero has the default.
+// EncoderConfig configures an encoder. Zero fields take their defaults.
 type EncoderConfig struct {
 	SampleRate int // Hz of the PCM: 8000, 12000, 16000, 24000 or 48000
 	// Bitrate is aimed at, in bit/s; at least 6000, at most 510000. Default: 16000 up to
 	// 8 kHz, 24000 up to 16 kHz, else 40000 (RFC 7587 section 3.1.1 has a little less,
 	// without FEC).
 	Bitrate    int
-	MaxBitrate int  // bit/s that the other end wants at most; 0: it has said nothing
-	Complexity int  // 1 to 10: how much time it takes to find what sounds best
+	MaxBitrate int  // the peer's limit in bit/s; 0: none
+	Complexity int  // 1 to 10: trades CPU time for quality
 	FEC        bool // packets hold a copy of the frame before, as far as Loss makes it worth it
-	Constant   bool // packets are all of one size
-	// MaxPlayback is the highest sample rate that the other end plays, in Hz: what lies
-	// above half of it is not encoded. Default 48000.
+	Constant   bool // constant bit rate
+	// MaxPlayback is the peer's highest playback rate in Hz; frequencies above half of it are not encoded. Default 48000.
 	MaxPlayback int
 }
 
-// bandwidth is what libopus calls half a sample rate: the least that holds all of it.
+// bandwidth returns the narrowest libopus bandwidth that covers half the sample rate.
 func bandwidth(rate int) int {
 	switch {
 	case rate <= 8000:
@@ -76,16 +75,16 @@ func (c EncoderConfig) withDefaults() EncoderConfig {
 	return c
 }
 
-// Encoder is for one stream. It is for one goroutine at a time.
+// Encoder encodes one stream. It is not safe for concurrent use.
 type Encoder struct {
-	library *Library
-	config  EncoderConfig
-	stream  *native.Stream
-	at      layout
-	thrifty bool // as the stream was told last
+	library       *Library
+	config        EncoderConfig
+	stream        *native.Stream
+	at            layout
+	lowComplexity bool // as last applied to the stream
 }
 
-// NewEncoder makes an encoder, which Close gives back.
+// NewEncoder returns an encoder, which the caller must close.
 func (l *Library) NewEncoder(c EncoderConfig) (*Encoder, error) {
 	if err := checkRate(c.SampleRate); err != nil {
 		return nil, err
@@ -124,18 +123,15 @@ func (e *Encoder) set(request, value int) (code int) {
 	return e.stream.Call(e.library.encoderControl, e.stream.Address(0), uintptr(request), native.Int(value)).Int()
 }
 
-// SetLoss says what share of our packets is lost on their way, 0 to 1: the more, the more of
-// each packet is a copy of the frame before. It does nothing without FEC.
+// SetLoss sets the expected packet loss, 0 to 1. With more loss, more of each packet is spent on FEC. It does nothing without FEC.
 func (e *Encoder) SetLoss(share float64) {
 	if !e.stream.Closed() {
 		e.set(setPacketLoss, min(max(int(share*100+0.5), 0), 100))
 	}
 }
 
-// CopyState makes this encoder go on where another is: what it encodes next follows what
-// the other encoded last, and a decoder that has heard the other hears no seam. Both go on
-// by themselves then. It says whether it did: only between encoders of one library that
-// were made alike. Neither may be used meanwhile.
+// CopyState copies another encoder's state, so that e continues its stream seamlessly. It reports whether it did, which needs the same
+// library and configuration. Neither may be used during the call; afterwards they are independent.
 func (e *Encoder) CopyState(from *Encoder) bool {
 	if from.library != e.library || from.config != e.config || e.stream.Closed() || from.stream.Closed() {
 		return false
@@ -143,7 +139,7 @@ func (e *Encoder) CopyState(from *Encoder) bool {
 	// The state of one channel is one block without pointers to itself; opus.h allows
 	// that it is copied.
 	copy(e.stream.Bytes(0, e.at.samples), from.stream.Bytes(0, from.at.samples))
-	e.thrifty = from.thrifty
+	e.lowComplexity = from.lowComplexity
 	return true
 }
 
@@ -159,9 +155,9 @@ func (e *Encoder) Encode(dst []byte, pcm []int16) (int, error) {
 	if len(pcm) > e.at.room || len(dst) == 0 {
 		return 0, native.ErrBuffer
 	}
-	if thrifty := e.library.thrifty.Load(); thrifty != e.thrifty {
-		e.thrifty = thrifty
-		e.set(setComplexity, e.config.Complexity*number(!thrifty))
+	if lowComplexity := e.library.lowComplexity.Load(); lowComplexity != e.lowComplexity {
+		e.lowComplexity = lowComplexity
+		e.set(setComplexity, e.config.Complexity*number(!lowComplexity))
 	}
 	copy(e.stream.Samples(e.at.samples, len(pcm)), pcm)
 	n := e.stream.Call(e.library.encode, e.stream.Address(0), e.stream.Address(e.at.samples), uintptr(len(pcm)),
@@ -175,5 +171,5 @@ func (e *Encoder) Encode(dst []byte, pcm []int16) (int, error) {
 	return copy(dst, e.stream.Bytes(e.at.packet, n)), nil
 }
 
-// Close gives the encoder's memory back.
+// Close frees the encoder's memory.
 func (e *Encoder) Close() { e.stream.Close() }

@@ -8,7 +8,7 @@ import (
 	"github.com/conclave-voice/conclave/media/codec/native"
 )
 
-// These are made once, for the tick must not allocate whatever is sent to it.
+// Preallocated, because no input may make the tick allocate.
 var (
 	errCorrupt = errors.New("opus: not an Opus packet, or one of more than 60 ms")
 	errEncode  = errors.New("opus: the encoder failed; frames have 2.5, 5, 10, 20, 40 or 60 ms")
@@ -19,8 +19,8 @@ var source = native.Source{Names: []string{"libopus.so.0"}, Package: "libopus0"}
 
 // Library is libopus. It is safe for concurrent use.
 type Library struct {
-	native  *native.Library
-	thrifty atomic.Bool
+	native        *native.Library
+	lowComplexity atomic.Bool
 
 	encoderSize, encoderInit, encoderControl, encode native.Function
 	decoderSize, decoderInit, decode, nbSamples      native.Function
@@ -44,7 +44,7 @@ func Open() (*Library, error) {
 }
 
 // Economize has all encoders use the least complexity from their next packet on, or their own again.
-func (l *Library) Economize(on bool) { l.thrifty.Store(on) }
+func (l *Library) Economize(on bool) { l.lowComplexity.Store(on) }
 
 // Name is the file that was loaded.
 func (l *Library) Name() string { return l.native.Name() }
@@ -80,8 +80,7 @@ func failure(doing string, code int) error {
 	return fmt.Errorf("opus: %s: %s", doing, what)
 }
 
-// newStream makes a stream whose block begins with a state of the size that a function
-// gives for one channel, and goes on with samples and a packet.
+// newStream creates a stream whose block holds the codec state for one channel, as sized by size, followed by samples and a packet.
 func (l *Library) newStream(size native.Function, rate int) (*native.Stream, layout, error) {
 	ask, err := l.native.NewStream(1)
 	if err != nil {
@@ -97,7 +96,7 @@ func (l *Library) newStream(size native.Function, rate int) (*native.Stream, lay
 	return s, at, err
 }
 
-// layout is what is where in a stream's block; its state is at the beginning.
+// layout holds the offsets in a stream's block; the codec state comes first.
 type layout struct {
 	samples int // offset
 	room    int // samples there are room for

@@ -15,7 +15,7 @@ func open(t testing.TB) *Library {
 	return codectest.Open(t, Open)
 }
 
-// encode gives one packet for each 20 ms.
+// encode returns one packet per 20 ms.
 func encode(t testing.TB, l *Library, c EncoderConfig, pcm []int16) [][]byte {
 	t.Helper()
 	e, err := l.NewEncoder(c)
@@ -34,7 +34,7 @@ func ffmpeg(t testing.TB, stream []byte, args ...string) []int16 {
 	return codectest.PCM(codectest.FFmpeg(t, stream, append([]string{"-c:a", "opus", "-f", "ogg", "-i", "-"}, append(args, "-f", "s16le")...)...))
 }
 
-// What we encode, FFmpeg decodes to the same as libopus.
+// FFmpeg and libopus decode our output alike.
 func TestOthersDecodeOurs(t *testing.T) {
 	l := open(t)
 	for _, rate := range []int{8000, 16000, 48000} {
@@ -42,7 +42,7 @@ func TestOthersDecodeOurs(t *testing.T) {
 			packets := encode(t, l, EncoderConfig{SampleRate: rate, FEC: true}, pcm)
 			theirs := ffmpeg(t, ogg.Stream(ogg.OpusHeaders(rate), packets, 960))
 			ours := decode(t, l, 48000, packets)
-			d := codectest.Align(ours[:24000], theirs, 6) // they wait a little more
+			d := codectest.Align(ours[:24000], theirs, 6) // their delay is slightly longer
 			alike := codectest.SegmentalSNR(ours, theirs[d:], 48000)
 			original := codectest.SNR(pcm, decode(t, l, rate, packets), rate)
 			t.Logf("%d Hz, %s: ours against FFmpeg %.1f dB, against the original %.1f dB", rate, name, alike, original)
@@ -53,8 +53,7 @@ func TestOthersDecodeOurs(t *testing.T) {
 	}
 }
 
-// What FFmpeg's own encoder gives (CELT), and what it gives by libopus in other
-// ways than we would, our decoder decodes as FFmpeg's own does.
+// We decode like FFmpeg's native decoder, for output of its native encoder (CELT) and of libopus with settings other than ours.
 func TestWeDecodeOthers(t *testing.T) {
 	l := open(t)
 	pcm := codectest.Speech(t, "flite", codectest.Sentence, "48000")
@@ -69,7 +68,7 @@ func TestWeDecodeOthers(t *testing.T) {
 		stream := codectest.FFmpeg(t, codectest.Bytes(pcm), append(args, "-f", "ogg")...)
 		theirs := ffmpeg(t, stream, "-ac", "1")
 		ours := decode(t, l, 48000, ogg.Packets(stream))
-		// Programs skip what the header says is not audio, a decoder does not.
+		// Programs apply the header's pre-skip; a bare decoder does not.
 		d := codectest.Align(theirs[:24000], ours, 400)
 		alike := codectest.SegmentalSNR(theirs, ours[d:], 48000)
 		t.Logf("%s: %.1f dB", name, alike)
@@ -92,8 +91,7 @@ func sounds(t testing.TB, rate int) map[string][]int16 {
 	}
 }
 
-// With in-band FEC a lost packet is made again from the next one, far better than by
-// concealment.
+// In-band FEC recovers a lost packet from the next one, much better than concealment.
 func TestRecover(t *testing.T) {
 	l := open(t)
 	const rate, frame = 16000, 320
@@ -149,7 +147,7 @@ func TestRecover(t *testing.T) {
 	}
 }
 
-// An encoder that took another's state over goes on just as the other does.
+// After CopyState, both encoders produce the same output.
 func TestCopyState(t *testing.T) {
 	l := open(t)
 	c := EncoderConfig{SampleRate: 48000}
@@ -189,7 +187,7 @@ func TestCopyState(t *testing.T) {
 	}
 }
 
-// What the peer asks for is what it is sent.
+// The encoder honours the peer's parameters.
 func TestConfiguration(t *testing.T) {
 	l := open(t)
 	speech := codectest.Speech(t, "flite", codectest.Sentence, "48000")

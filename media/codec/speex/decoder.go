@@ -2,11 +2,10 @@ package speex
 
 import "github.com/conclave-voice/conclave/media/codec/native"
 
-// Decoder is for one stream. It is for one goroutine at a time.
+// Decoder decodes one stream. It is not safe for concurrent use.
 type Decoder struct{ state }
 
-// NewDecoder makes a decoder that gives PCM of 8000 or 16000 Hz, which must be what the
-// other end encoded. Close gives it back.
+// NewDecoder returns a decoder for 8000 or 16000 Hz, which must match the peer's encoder. The caller must close it.
 func (l *Library) NewDecoder(rate int) (*Decoder, error) {
 	s, err := l.newState(rate, l.decoderInit, l.decoderDestroy)
 	if err != nil {
@@ -39,8 +38,7 @@ func (d *Decoder) Decode(pcm []int16, payload []byte) (int, error) {
 	return frames * d.frame, nil
 }
 
-// Conceal writes what lost frames may have held, in whole frames of 20 ms, and returns how
-// many samples that is.
+// Conceal replaces lost audio in whole frames of 20 ms, and returns the number of samples.
 func (d *Decoder) Conceal(pcm []int16) (n int) {
 	if d.stream.Closed() {
 		return 0
@@ -51,7 +49,7 @@ func (d *Decoder) Conceal(pcm []int16) (n int) {
 	return n
 }
 
-// frameInto decodes the next frame of the bits at an address; 0: it was lost.
+// frameInto decodes the next frame from the address bits; 0 means a lost frame.
 func (d *Decoder) frameInto(pcm []int16, bits uintptr) bool {
 	code := d.stream.Call(d.library.decode, d.address, bits, d.stream.Address(atSamples)).Int()
 	copy(pcm, d.stream.Samples(atSamples, d.frame))

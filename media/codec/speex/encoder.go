@@ -20,7 +20,7 @@ const (
 	DefaultComplexity = 3
 )
 
-// EncoderConfig is what an encoder does. What is left zero has the default.
+// EncoderConfig configures an encoder. Zero fields take their defaults.
 type EncoderConfig struct {
 	SampleRate int // Hz of the PCM: 8000 for narrowband, 16000 for wideband
 	Quality    int // 1 to 10
@@ -33,7 +33,7 @@ type EncoderConfig struct {
 // Encoder is for one stream. It is for one goroutine at a time.
 type Encoder struct{ state }
 
-// NewEncoder makes an encoder, which Close gives back.
+// NewEncoder returns an encoder, which the caller must close.
 func (l *Library) NewEncoder(c EncoderConfig) (*Encoder, error) {
 	if c.Quality == 0 {
 		c.Quality = DefaultQuality

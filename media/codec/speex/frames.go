@@ -1,8 +1,7 @@
 package speex
 
-// Sizes in bits of what a payload is made of, headers included, by the Speex manual's
-// tables of bit allocation: a narrowband frame by its mode, of which there
-// are nine, and the layer that makes it wideband by its mode. 0: no such mode.
+// Sizes in bits, with headers, from the Speex manual's bit allocation tables: of a narrowband frame in each of its nine modes, and of the
+// wideband layer by mode. 0: no such mode.
 var (
 	frameBits = [16]int{5, 43, 119, 160, 220, 300, 364, 492, 79}
 	layerBits = [8]int{4, 36, 112, 192, 352}
@@ -20,7 +19,7 @@ const (
 // maxLayers that follow a narrowband frame: wideband, and ultra-wideband.
 const maxLayers = 2
 
-// countFrames says how many whole frames a payload has. ok is false if it is no Speex.
+// countFrames returns the number of whole frames in a payload. ok is false if it is not Speex.
 func countFrames(payload []byte) (n int, ok bool) {
 	b := bits{octets: payload}
 	for b.left() >= 5 {

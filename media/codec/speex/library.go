@@ -7,13 +7,12 @@ import (
 	"github.com/conclave-voice/conclave/media/codec/native"
 )
 
-// These are made once, for the tick must not allocate whatever is sent to it.
+// Preallocated, because no input may make the tick allocate.
 var (
 	errCorrupt = errors.New("speex: not a Speex payload")
 	errFrame   = errors.New("speex: the audio is not a whole number of 20 ms frames")
 )
 
-// source is where the library is to be had.
 var source = native.Source{Names: []string{"libspeex.so.1"}, Package: "libspeex1"}
 
 // Library is libspeex. It is safe for concurrent use.
@@ -61,7 +60,7 @@ const (
 	atSamples = atPayload + maxPayload
 )
 
-// state is what encoders and decoders have alike.
+// state is the common part of encoders and decoders.
 type state struct {
 	library *Library
 	stream  *native.Stream
@@ -92,5 +91,5 @@ func (l *Library) newState(rate int, init, destroy native.Function) (state, erro
 	return state{library: l, stream: s, address: address, frame: frame}, nil
 }
 
-// Close gives the library's memory back.
+// Close frees the library's memory.
 func (s *state) Close() { s.stream.Close() }

@@ -14,7 +14,7 @@ func open(t testing.TB) *Library {
 	return codectest.Open(t, Open)
 }
 
-// encode gives one payload for so many frames.
+// encode returns payloads of the given number of frames.
 func encode(t testing.TB, l *Library, c EncoderConfig, pcm []int16, frames int) [][]byte {
 	t.Helper()
 	e, err := l.NewEncoder(c)
@@ -39,7 +39,7 @@ func sounds(t testing.TB, rate int) map[string][]int16 {
 	}
 }
 
-// What we encode, one frame or several in a packet, FFmpeg decodes as libspeex does.
+// FFmpeg and libspeex decode our output alike, with one or several frames per packet.
 func TestOthersDecodeOurs(t *testing.T) {
 	l := open(t)
 	for _, rate := range []int{8000, 16000} {
@@ -53,7 +53,7 @@ func TestOthersDecodeOurs(t *testing.T) {
 	}
 }
 
-// What FFmpeg sends at several rates, our decoder decodes as FFmpeg's own does.
+// We decode FFmpeg's output at several rates as its native decoder does.
 func TestWeDecodeOthers(t *testing.T) {
 	l := open(t)
 	for _, rate := range []int{8000, 16000} {
@@ -66,7 +66,7 @@ func TestWeDecodeOthers(t *testing.T) {
 	}
 }
 
-// compare has what our decoder makes of payloads near what another one has.
+// compare checks that our decoder's output is close to another decoder's.
 func compare(t *testing.T, l *Library, name string, rate int, pcm []int16, payloads [][]byte, theirs []int16) {
 	t.Helper()
 	ours := decode(t, l, rate, payloads)
@@ -78,8 +78,7 @@ func compare(t *testing.T, l *Library, name string, rate int, pcm []int16, paylo
 	}
 }
 
-// Each mode of RFC 5574 has the size that the manual gives it, which is also what
-// payloads are checked by before the library sees them.
+// Each mode of RFC 5574 has the size in the manual, against which payloads are checked before the library sees them.
 func TestFramesAreCounted(t *testing.T) {
 	l := open(t)
 	speech := codectest.Speech(t, "flite", codectest.Sentence, "16000")[:16000]
@@ -108,7 +107,7 @@ func TestFramesAreCounted(t *testing.T) {
 	}
 }
 
-// What is lost is stood in for, and the level stays.
+// Concealment preserves the level.
 func TestConceal(t *testing.T) {
 	l := open(t)
 	tone := codectest.Tone(8000, 8000, 200, 8000)

@@ -6,9 +6,8 @@ import (
 	"testing"
 )
 
-// The committed file is what the program makes. Compilers may fuse
-// multiplications and additions on some processors, so octets may differ by a
-// step there.
+// The committed file matches the generator's output. Compilers may fuse multiplications and additions on some processors, so octets may
+// differ by a step there.
 func TestCommittedMusicIsOurs(t *testing.T) {
 	committed, err := os.ReadFile("../music.wav")
 	if err != nil {

@@ -10,15 +10,15 @@ import (
 	"github.com/conclave-voice/conclave/media/prompt"
 )
 
-// Report is how complete a language is.
+// Report describes how complete a language is.
 type Report struct {
 	Language string      `json:"language"`
 	Wanted   int         `json:"wanted"`  // prompts that it needs
 	Missing  []prompt.ID `json:"missing"` // callers hear English
-	Old      []prompt.ID `json:"old"`     // they say what the text has said before
+	Old      []prompt.ID `json:"old"`     // recorded from an outdated text
 }
 
-// Complete says whether nothing is to be done.
+// Complete reports whether no prompt is missing or outdated.
 func (r Report) Complete() bool { return len(r.Missing)+len(r.Old) == 0 }
 
 // Check looks at a language in a prompt directory.
@@ -29,14 +29,14 @@ func Check(prompts, lang string) (Report, error) {
 	}
 	texts := f.texts
 	base, _, regional := strings.Cut(lang, "-")
-	if prompt.Texts(base) == nil { // of a language without texts, what English has is wanted
+	if prompt.Texts(base) == nil { // a language without texts needs the same prompts as English
 		for _, t := range prompt.Texts(prompt.DefaultLanguage) {
 			if !slices.ContainsFunc(texts, func(own prompt.Text) bool { return own.ID == t.ID }) {
 				texts = append(texts, t)
 			}
 		}
 	}
-	if regional { // what it lacks is taken from there
+	if regional { // missing prompts come from the base language
 		general, err := open(prompts, base)
 		if err != nil {
 			return Report{}, err
@@ -66,10 +66,10 @@ func Check(prompts, lang string) (Report, error) {
 	return r, nil
 }
 
-// isBuiltIn says whether the program has a recording of what the text says.
+// isBuiltIn reports whether Conclave has a built-in recording of the text.
 func isBuiltIn(t prompt.Text) bool { return slices.Contains(prompt.Texts(prompt.DefaultLanguage), t) }
 
-// Languages are those that the program has texts of, and those that have a folder.
+// Languages returns the languages with built-in texts, and those with a folder.
 func Languages(prompts string) (written, begun []string, err error) {
 	entries, err := os.ReadDir(prompts)
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {

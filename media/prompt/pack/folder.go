@@ -14,7 +14,7 @@ import (
 	"github.com/conclave-voice/conclave/media/prompt"
 )
 
-// spokenName is the file that says what the recordings made here say.
+// spokenName is the file that lists the texts of the generated recordings.
 const spokenName = "spoken.tsv"
 
 // spoken is a recording that was made here.
@@ -113,7 +113,7 @@ func writeFile(name string, content []byte) error {
 	return os.Rename(name+".new", name)
 }
 
-// isOurs says whether the recording is as it was made here.
+// isOurs reports whether the recording was generated here and is unmodified.
 func (f *folder) isOurs(id prompt.ID) (bool, error) {
 	s, made := f.made[id]
 	if !made {

@@ -92,7 +92,7 @@ func TestPackOfALanguage(t *testing.T) {
 	}
 }
 
-func TestWhatIsWrongIsTold(t *testing.T) {
+func TestProblemsAreReported(t *testing.T) {
 	dir := t.TempDir()
 	for command, want := range map[string]string{
 		"echo no such voice >&2; exit 3": "fr/welcome: the voice",

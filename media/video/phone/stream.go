@@ -26,7 +26,7 @@ const (
 	maxDatagram = 2048
 )
 
-// Call is what a stream needs of its call. Its functions are called by any goroutine, and must not block.
+// Call connects a stream to its call. Its functions are called by any goroutine, and must not block.
 type Call struct {
 	Customer string
 	Local    netip.Addr // of the audio
@@ -56,7 +56,7 @@ func (p *Pool) Open(c Call) (*Stream, error) {
 	t := &s.transport
 	t.rtp.channel, t.rtcp.channel = secure.New(), secure.New()
 	if rtp, rtcp, has := bytes.Cut(c.Keys, []byte{'\n'}); has {
-		if err := errors.Join(t.rtp.channel.Inherit(rtp), t.rtcp.channel.Inherit(rtcp)); err != nil {
+		if err := errors.Join(t.rtp.channel.ImportKeys(rtp), t.rtcp.channel.ImportKeys(rtcp)); err != nil {
 			return nil, err
 		}
 	}
@@ -95,7 +95,7 @@ func (s *Stream) Keys() []byte {
 	if t.keying == offeranswer.Plain {
 		return nil
 	}
-	return slices.Concat(t.rtp.channel.Heritage(), []byte{'\n'}, t.rtcp.channel.Heritage())
+	return slices.Concat(t.rtp.channel.ExportKeys(), []byte{'\n'}, t.rtcp.channel.ExportKeys())
 }
 
 // Apply puts a negotiation into force. ours are the formats of our own description. If the formats or the feedback have changed, the
@@ -171,7 +171,7 @@ func (s *Stream) poll(ctx context.Context) {
 	}
 }
 
-// Close ends the stream and its peer, and gives the ports back.
+// Close ends the stream and its peer, and releases the ports.
 func (s *Stream) Close() {
 	s.stop()
 	s.pair.Close()

@@ -77,7 +77,7 @@ func (t *transport) open(c *component, b, scratch []byte, from netip.AddrPort) [
 	if !isMedia {
 		if c.acceptOther(from) {
 			if t.aliveAt = now; demux.IsDTLS(b) {
-				c.channel.Shake(b)
+				c.channel.ReceiveHandshake(b)
 			}
 		}
 		return nil

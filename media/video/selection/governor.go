@@ -9,7 +9,7 @@ const (
 	minCalm, maxCalm = 5 * time.Second, 80 * time.Second
 )
 
-// Governor sheds video step by step while a resource is overloaded, and gives it back slowly. The zero value is ready.
+// Governor sheds video step by step while a resource is overloaded, and restores it slowly. The zero value is ready.
 type Governor struct {
 	limit             Limit
 	calm              time.Duration

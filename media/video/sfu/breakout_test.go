@@ -8,17 +8,17 @@ func TestBreakoutRoomsSeeOnlyThemselves(t *testing.T) {
 	c, d := w.join("c", "y").withCamera(), w.join("d", "y").withCamera()
 	w.shows("b0 c0 d0", "a0 c0 d0", "a0 b0 d0", "a0 b0 c0")
 	b.Group, c.Group = 1, 1
-	w.tell("x", "y")
+	w.sendRoster("x", "y")
 	w.speaker = "b"
 	w.shows("d0", "c0", "b0", "a0")
 	if c.Peer.Status().Speaker != "b" || d.Peer.Status().Speaker != "" {
 		t.Errorf("c has %+v, d has %+v", c.Peer.Status(), d.Peer.Status())
 	}
 	a.Broadcasts = true
-	w.tell("x", "y")
+	w.sendRoster("x", "y")
 	w.shows("d0", "a0 c0", "a0 b0", "a0")
 	a.Broadcasts, b.Group, c.Group = false, 0, 0
-	w.tell("x", "y")
+	w.sendRoster("x", "y")
 	w.shows("b0 c0 d0", "a0 c0 d0", "a0 b0 d0", "a0 b0 c0")
 }
 
@@ -29,7 +29,7 @@ func TestMemberWhoChangesRoomsIsCutOffAtOnce(t *testing.T) {
 		a, b := w.join("a", "x").withCamera(), w.join("b", "y").withCamera()
 		w.shows("b0", "a0")
 		a.Group = 1
-		w.tell(node)
+		w.sendRoster(node)
 		w.run(2 * tickInterval) // the packets on the link, and on their way to b
 		clear(b.decoded)
 		if w.run(200 * tickInterval); len(b.decoded) > 0 {

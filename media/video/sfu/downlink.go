@@ -14,7 +14,7 @@ import (
 
 const (
 	estimateInterval = 100 * time.Millisecond
-	// overhead is what IP, UDP, RTP and SRTP add to a payload.
+	// overhead is the bytes that IP, UDP, RTP and SRTP add to a payload.
 	overhead = 20 + 8 + 20 + 16
 	// maxPadding is the most that one packet can have (RFC 3550 section 5.1).
 	maxPadding = 255

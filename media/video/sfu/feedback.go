@@ -54,7 +54,7 @@ func (p *Peer) takeRTCP(r *Room, packet rtcp.Packet) {
 	}
 }
 
-// Refresh has the endpoint sent key frames, when it has asked for them by other means than RTCP.
+// Refresh requests key frames for an endpoint that has asked for them outside RTCP.
 func (p *Peer) Refresh() {
 	defer p.lock().mu.Unlock()
 	for _, s := range p.down.slots {

@@ -22,7 +22,7 @@ type Counters struct {
 // Counters returns them.
 func (r *Router) Counters() *Counters { return &r.load.Counters }
 
-// load is what the customers of a node send, and their limits.
+// load holds the outbound traffic and limits of a node's customers.
 type load struct {
 	Counters
 

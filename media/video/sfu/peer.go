@@ -62,7 +62,7 @@ type Encoding struct {
 	Rid string `json:"rid"`
 }
 
-// Notice says why an endpoint has less video than it wants.
+// Notice is the reason why an endpoint has less video than it wants.
 type Notice string
 
 const (
@@ -74,7 +74,7 @@ const (
 	LowBandwidth Notice = "bandwidth"
 )
 
-// Status is what an endpoint should know.
+// Status is the state reported to an endpoint.
 type Status struct {
 	Tiles   []Tile                `json:"tiles,omitempty"`   // by rank
 	Send    [video.Kinds]LayerSet `json:"send"`              // the layers to encode

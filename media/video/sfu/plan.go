@@ -8,13 +8,13 @@ import (
 	"github.com/conclave-voice/conclave/media/video/selection"
 )
 
-// offer is what a room can forward: its tracks by recent speech, and each as a candidate for selection.
+// offer lists a room's forwardable tracks by recent speech, each also as a candidate for selection.
 type offer struct {
 	tracks     []*track
 	candidates []selection.Candidate
 }
 
-// plan decides which tracks exist and who gets which, and tells the endpoints and the other nodes.
+// plan decides which tracks exist, assigns them to receivers, and notifies the endpoints and the other nodes.
 func (r *Room) plan() {
 	limit := selection.Limit(r.limit.Load())
 	r.reviewTracks(limit)

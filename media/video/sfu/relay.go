@@ -110,7 +110,7 @@ func (t *track) dropSubscribers() {
 	}
 }
 
-// announce tells the audience about a local track.
+// announce notifies the audience of a local track.
 func (t *track) announce() {
 	t.dropSubscribers()
 	for _, node := range t.room.audience {

@@ -116,7 +116,7 @@ func (r *Router) index(key memberKey, room *Room, has bool) {
 	}
 }
 
-// without returns a copy of a list, so that a loop over the list may go on.
+// without returns a copy of list without item, so that a loop over list may continue.
 func without[T comparable](list []T, item T) []T {
 	return slices.DeleteFunc(slices.Clone(list), func(other T) bool { return other == item })
 }

@@ -92,17 +92,17 @@ func TestHiddenMemberIsCutOffAtOnce(t *testing.T) {
 		w.join("b", "y").withCamera()
 		w.shows("b0", "a0")
 		a.Visible, a.Sees = false, false
-		w.tell(node)
+		w.sendRoster(node)
 		w.run(tickInterval) // the packets on the link
 		w.showsNow("", "")
 		w.shows("", "")
 		a.Visible, a.Sees = true, true
-		w.tell(node)
+		w.sendRoster(node)
 		w.shows("b0", "a0")
 	}
 }
 
-func TestEachSideOfACutKeepsItsVideo(t *testing.T) {
+func TestEachSideOfAPartitionKeepsItsVideo(t *testing.T) {
 	w := newWorld(t, "x", "y")
 	a := w.join("a", "x").withCamera()
 	w.join("b", "x").withCamera()

@@ -78,8 +78,8 @@ func (w *world) run(d time.Duration) {
 	}
 }
 
-// tell gives some nodes the roster.
-func (w *world) tell(nodes ...string) {
+// sendRoster sends the roster to the given nodes.
+func (w *world) sendRoster(nodes ...string) {
 	for _, node := range nodes {
 		var members []Member
 		for _, e := range w.endpoints {
@@ -149,7 +149,7 @@ func (w *world) join(id, node string) *endpoint {
 	e.Peer.SetView(selection.View{Tiles: 3, Height: 180})
 	e.Peer.Start()
 	w.endpoints = append(w.endpoints, e)
-	w.tell(w.nodes()...)
+	w.sendRoster(w.nodes()...)
 	return e
 }
 

@@ -102,7 +102,7 @@ func (c *Conn) decrypt(b []byte, from netip.AddrPort) (plain []byte) {
 	case demux.IsSTUN(b):
 		c.check(b, from)
 	case demux.IsDTLS(b):
-		c.channel.Shake(b)
+		c.channel.ReceiveHandshake(b)
 	case sockets.IsRTCP(b):
 		plain, ok = c.channel.OpenReport(b)
 	default:

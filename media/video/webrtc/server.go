@@ -76,7 +76,7 @@ func (s *Server) Accept(b Browser) (_ *Conn, answer string, _ error) {
 	l := s.leastUsed(b.Local)
 	c := newConn(l, s.logger)
 	at := l.socket.Addr()
-	answer = n.answer(netip.AddrPortFrom(s.public.Told(at.Addr(), b.Host), at.Port()), c.channel)
+	answer = n.answer(netip.AddrPortFrom(s.public.Advertised(at.Addr(), b.Host), at.Port()), c.channel)
 	n.peer.Transport, n.peer.Changed = c, b.Changed
 	c.Peer = s.router.NewPeer(n.peer)
 	if err := c.open(n.keys); err != nil {

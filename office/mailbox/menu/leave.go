@@ -5,7 +5,7 @@ import (
 	"github.com/conclave-voice/conclave/store"
 )
 
-// Leave begins the call of somebody who is to leave a message.
+// Leave starts the menu for leaving a message.
 func (m *Menu) Leave() []Effect {
 	greeting := Effect{Kind: PlayGreeting}
 	next := func() []Effect { return m.beep(m.ResumeMessage) }
@@ -43,7 +43,7 @@ func (m *Menu) ResumeMessage() []Effect {
 	}}, Effect{Kind: RecordMessage})
 }
 
-// change has the mailbox changed, and continues with a prompt that says whether it was.
+// change requests a change of the mailbox, and then announces its result.
 func (m *Menu) change(e Effect, then func(...prompt.ID) []Effect) []Effect {
 	return m.enter(state{answered: func(ok bool) []Effect {
 		switch {

@@ -7,7 +7,7 @@ import (
 	"github.com/conclave-voice/conclave/store"
 )
 
-// Listen begins the call of somebody who is to hear the messages.
+// Listen starts the menu for hearing the messages.
 func (m *Menu) Listen(needsPIN bool) []Effect {
 	if needsPIN {
 		return m.askPIN(1)

@@ -49,13 +49,15 @@ func New(c Config) *Service {
 	c.Notifier.Register(s)
 	c.Registrar.Watch(s.registered)
 	c.Mailboxes.Watch(func(box mailbox.Box) {
-		s.tellSubscribers(box)
+		s.notifySubscribers(box)
 		s.queue.add(box, job{notify: true})
 	})
 	return s
 }
 
-func (s *Service) tellSubscribers(box mailbox.Box) { s.config.Notifier.Changed(event, resourceOf(box)) }
+func (s *Service) notifySubscribers(box mailbox.Box) {
+	s.config.Notifier.Changed(event, resourceOf(box))
+}
 
 func resourceOf(box mailbox.Box) notifier.Resource {
 	return notifier.Resource{Customer: box.Customer, Name: box.Owner}
@@ -101,7 +103,7 @@ func (s *Service) do(ctx context.Context, box mailbox.Box, j job) {
 	defer cancel()
 	if j.readCode {
 		s.codes.read(ctx, box.Customer)
-		s.tellSubscribers(box)
+		s.notifySubscribers(box)
 	}
 	if j.notify {
 		s.notify(directory.Local(ctx), box)

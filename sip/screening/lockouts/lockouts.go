@@ -41,11 +41,11 @@ type Replicator struct {
 // Serve registers the RPC methods.
 func (l Replicator) Serve(s *rpc.Server) {
 	rpc.Handle(s, methodPushFailures, func(_ context.Context, _ certs.Identity, counts []screening.Count) (struct{}, error) {
-		l.Guard.Hear(counts)
+		l.Guard.ApplyUpdates(counts)
 		return struct{}{}, nil
 	})
-	rpc.Handle(s, methodFetchLockouts, func(context.Context, certs.Identity, struct{}) ([]screening.Standing, error) {
-		return l.Guard.Standings(), nil
+	rpc.Handle(s, methodFetchLockouts, func(context.Context, certs.Identity, struct{}) ([]screening.KeyState, error) {
+		return l.Guard.KeyStates(), nil
 	})
 }
 
@@ -53,8 +53,8 @@ func (l Replicator) Serve(s *rpc.Server) {
 func (l Replicator) Run(ctx context.Context) error {
 	for {
 		select {
-		case <-l.Guard.HasNews():
-			l.push(ctx, l.Guard.News())
+		case <-l.Guard.HasUpdates():
+			l.push(ctx, l.Guard.TakeUpdates())
 		case <-ctx.Done():
 			return nil
 		}
@@ -86,7 +86,7 @@ func (l Replicator) Fetch(ctx context.Context) {
 	defer cancel()
 	remote := slices.DeleteFunc(l.View.Peers(), func(node certs.Identity) bool { return node.Site == l.View.Self().Site })
 	for _, node := range append(l.View.SitePeers(), remote...) {
-		lockouts, err := rpc.Ask[struct{}, []screening.Standing](ctx, l.Client, node, methodFetchLockouts, struct{}{})
+		lockouts, err := rpc.Ask[struct{}, []screening.KeyState](ctx, l.Client, node, methodFetchLockouts, struct{}{})
 		if err == nil {
 			l.Guard.Learn(lockouts)
 			return

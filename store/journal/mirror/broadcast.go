@@ -17,19 +17,19 @@ import (
 const (
 	// maxBacklog is how many bytes wait for one node. Beyond it the oldest are dropped; other nodes have them.
 	maxBacklog = 64 << 20
-	// patience is how long Share waits for all reachable nodes. For the first copy it waits twice as long.
-	patience = time.Second
-	// patienceByPiece is added for large changes.
-	patienceByPiece = 500 * time.Millisecond
+	// shareTimeout is how long Share waits for all reachable nodes. For the first copy it waits twice as long.
+	shareTimeout = time.Second
+	// timeoutPerPiece is added for large changes.
+	timeoutPerPiece = 500 * time.Millisecond
 )
 
-// Broadcast gives lines to all other nodes, in order. Make one with NewBroadcast; call Run. It is safe for concurrent use.
+// Broadcast sends lines to all other nodes, in order. Create it with NewBroadcast, and call Run. It is safe for concurrent use.
 type Broadcast struct {
-	transport Transport
-	logger    hclog.Logger
-	patience  time.Duration
-	wake      chan struct{}
-	uncopied  atomic.Uint64
+	transport    Transport
+	logger       hclog.Logger
+	shareTimeout time.Duration
+	wake         chan struct{}
+	uncopied     atomic.Uint64
 
 	mu       sync.Mutex
 	lanes    map[string]*lane
@@ -60,7 +60,7 @@ func (l *lane) pop() {
 
 // NewBroadcast returns one.
 func NewBroadcast(t Transport, logger hclog.Logger) *Broadcast {
-	return &Broadcast{transport: t, logger: logger, patience: patience, wake: make(chan struct{}, 1), progress: make(chan struct{})}
+	return &Broadcast{transport: t, logger: logger, shareTimeout: shareTimeout, wake: make(chan struct{}, 1), progress: make(chan struct{})}
 }
 
 // Uncopied counts the calls of Share that no other node had answered in time.
@@ -69,7 +69,7 @@ func (b *Broadcast) Uncopied() uint64 { return b.uncopied.Load() }
 // Share returns when the reachable nodes have the lines, or after a bounded wait. It names the nodes that will get them later.
 func (b *Broadcast) Share(ctx context.Context, lines []byte) (unreached []string) {
 	number, lanes := b.enqueue(lines)
-	wait := b.patience + time.Duration(len(lines)/pieceSize)*patienceByPiece
+	wait := b.shareTimeout + time.Duration(len(lines)/pieceSize)*timeoutPerPiece
 	// The change is committed, even if its client has gone.
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), 2*wait)
 	defer cancel()

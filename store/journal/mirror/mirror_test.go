@@ -142,9 +142,9 @@ func TestShareWaitsForAnotherSite(t *testing.T) {
 		uncopied          uint64
 	}{
 		"all answer":            {0, 80 * time.Millisecond, 80 * time.Millisecond, nil, 0},
-		"a neighbour is frozen": {time.Hour, 0, patience, []string{"near"}, 0},
+		"a neighbour is frozen": {time.Hour, 0, shareTimeout, []string{"near"}, 0},
 		"the site is slow":      {0, 1500 * time.Millisecond, 1500 * time.Millisecond, nil, 0},
-		"all are frozen":        {time.Hour, time.Hour, 2 * patience, []string{"far", "near"}, 1},
+		"all are frozen":        {time.Hour, time.Hour, 2 * shareTimeout, []string{"far", "near"}, 1},
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			n := newNetwork(t, "near", "far")
@@ -159,7 +159,7 @@ func TestShareWaitsForAnotherSite(t *testing.T) {
 	}
 }
 
-func TestANodeThatWasAwayGetsAllInOrder(t *testing.T) {
+func TestAnUnavailableNodeCatchesUpInOrder(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		n := newNetwork(t, "near", "far")
 		n.peers[1].down = true

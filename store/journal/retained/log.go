@@ -213,7 +213,7 @@ type Usage struct {
 	Since time.Time // zero: it is empty
 }
 
-// Usage tells how much the log holds.
+// Usage returns how much the log holds.
 func (l *Log) Usage() (u Usage) {
 	l.mu.Lock()
 	defer l.mu.Unlock()

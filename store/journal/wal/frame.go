@@ -12,7 +12,7 @@ const (
 	headerBytes = len(magic) + 8
 )
 
-// What a frame has before its body: length, checksum, kind and number.
+// prefixBytes is the size of a frame's length, checksum, kind and number.
 const prefixBytes = 4 + 4 + 1 + 8
 
 // MaxEntry is the size of the largest entry, in bytes.

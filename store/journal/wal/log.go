@@ -11,8 +11,7 @@ import (
 )
 
 var (
-	// ErrFull: the disk is full, or the log has the size that it may have. What it
-	// holds is unharmed; there is room again once entries are done.
+	// ErrFull means that the disk is full or the log is at its size limit. Its entries are intact, and free space once they are done.
 	ErrFull = errors.New("the log is full")
 	// ErrClosed: the log has been closed.
 	ErrClosed = errors.New("the log is closed")
@@ -53,7 +52,7 @@ func (c *Config) complete() error {
 	return nil
 }
 
-// Damage is what Open found that is no frame.
+// Damage describes bytes that Open could not parse as frames.
 type Damage struct {
 	Segment  string
 	From, To int64  // bytes of the segment
@@ -84,7 +83,7 @@ type Log struct {
 	syncing sync.Mutex // held by the one who syncs; taken before mu
 }
 
-// batch is what one fsync makes durable. It never reaches over two segments.
+// batch is the writes that one fsync makes durable. It never spans segments.
 type batch struct {
 	over bool // synced, or failed; guarded by Log.syncing, as is err
 	err  error
@@ -94,8 +93,7 @@ type batch struct {
 	entries int   // how many entries the segment had then
 }
 
-// Open opens a log, or makes one, and repairs what a crash has torn. What it repaired
-// it returns.
+// Open opens or creates a log. It repairs torn writes, and returns the damage.
 func Open(c Config) (*Log, []Damage, error) {
 	if err := c.complete(); err != nil {
 		return nil, nil, fmt.Errorf("open the log: %w", err)
@@ -151,7 +149,7 @@ func (l *Log) open() (damages []Damage, err error) {
 // begin starts a new segment.
 func (l *Log) begin(next uint64) error {
 	if n := len(l.segments); n > 0 && l.segments[n-1].first == next {
-		return nil // the last one is empty: it is written on
+		return nil // reuse the last one, which is empty
 	}
 	s, err := create(l.config.Dir, next)
 	if err != nil {
@@ -313,9 +311,8 @@ func (l *Log) commit(b *batch) error {
 	return l.synced(s, b, err)
 }
 
-// synced says what became of a batch of the active segment. A batch whose fsync failed
-// is taken back, with whatever was written behind it, which fails too; the log goes on
-// in a new segment. Both locks are held.
+// synced records the fsync result of a batch of the active segment. On failure, that batch and all later writes are rolled back and fail,
+// and the log starts a new segment. Both locks are held.
 func (l *Log) synced(s *segment, b *batch, err error) error {
 	b.over = true
 	if err == nil || !b.begun {
@@ -372,7 +369,7 @@ func (l *Log) Last() uint64 {
 	return l.active().end() - 1
 }
 
-// Done takes an entry away. It does not wait for the disk.
+// Done removes an entry. It does not wait for the disk.
 func (l *Log) Done(seq uint64) error {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -430,7 +427,7 @@ type Usage struct {
 	Free    int64 // bytes that the disk has left for us; -1: not known
 }
 
-// Usage tells how full the log is.
+// Usage returns how full the log is.
 func (l *Log) Usage() Usage {
 	free := int64(-1)
 	var disk syscall.Statfs_t
@@ -446,7 +443,7 @@ func (l *Log) Usage() Usage {
 	return u
 }
 
-// Close writes what is done and gives the folder free.
+// Close writes the done marks and unlocks the folder.
 func (l *Log) Close() error {
 	l.syncing.Lock()
 	defer l.syncing.Unlock()

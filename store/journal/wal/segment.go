@@ -103,7 +103,7 @@ func (s *segment) entry(offset uint32, seq uint64) ([]byte, error) {
 	return f.body, nil
 }
 
-// done marks an entry, and says whether it was waiting.
+// done marks an entry, and reports whether it was pending.
 func (s *segment) done(seq uint64) bool {
 	i := seq - s.first
 	if seq < s.first || i >= uint64(len(s.offsets)) || s.offsets[i] == 0 {
@@ -114,8 +114,8 @@ func (s *segment) done(seq uint64) bool {
 	return true
 }
 
-// load reads a segment that an earlier run left, cuts off what is torn, and keeps what
-// is damaged aside. It returns what the segment says of other entries, too.
+// load reads a segment of an earlier run, truncates a torn tail, and saves damaged bytes. It also returns the segment's done marks for
+// other entries.
 func load(path string, first uint64, damage func(Damage)) (*segment, []uint64, error) {
 	b, err := os.ReadFile(path)
 	if err != nil {
@@ -146,10 +146,10 @@ func load(path string, first uint64, damage func(Damage)) (*segment, []uint64, e
 		s.waiting++
 	}
 	for _, g := range c.gaps {
-		damage(keepAside(path, "damaged", b, g.from, g.to))
+		damage(saveDamaged(path, "damaged", b, g.from, g.to))
 	}
 	if c.end < len(b) {
-		damage(keepAside(path, "torn", b, c.end, len(b)))
+		damage(saveDamaged(path, "torn", b, c.end, len(b)))
 		if err := os.Truncate(path, int64(c.end)); err != nil {
 			return nil, nil, err
 		}
@@ -161,9 +161,8 @@ func load(path string, first uint64, damage func(Damage)) (*segment, []uint64, e
 	return s, marks, err
 }
 
-// keepAside copies bytes that are no frames to a file beside the segment. A torn tail
-// is the normal end of a crash: only its place is told.
-func keepAside(path, what string, b []byte, from, to int) Damage {
+// saveDamaged copies unparsable bytes to a file beside the segment. A torn tail is normal after a crash, so only its position is reported.
+func saveDamaged(path, what string, b []byte, from, to int) Damage {
 	d := Damage{Segment: path, From: int64(from), To: int64(to), Torn: what == "torn"}
 	if !d.Torn {
 		d.Kept = fmt.Sprintf("%s.%s-%d", path, what, from)

@@ -41,7 +41,7 @@ func (l *Log) put(t testing.TB, bodies ...string) uint64 {
 	return seq
 }
 
-// waiting are the bodies of all entries that wait.
+// waiting returns the bodies of all pending entries.
 func (l *Log) waiting(t testing.TB) (bodies []string) {
 	t.Helper()
 	for after := uint64(0); ; {
@@ -78,8 +78,7 @@ func expect(t testing.TB, got []string, want ...string) {
 	}
 }
 
-// Entries survive the process, in order; what is done does not come back; numbers
-// go on.
+// Entries survive a restart in order, done ones stay gone, and numbering continues.
 func TestReopen(t *testing.T) {
 	dir := t.TempDir()
 	l, _ := open(t, small(dir))
@@ -108,8 +107,7 @@ func TestReopen(t *testing.T) {
 	}
 }
 
-// Segments go when everything in them is done, from the oldest on, and the log does not
-// grow with what has passed through it.
+// Finished segments are removed oldest first, so the log does not grow with its throughput.
 func TestSegmentsAreRemoved(t *testing.T) {
 	dir := t.TempDir()
 	l, _ := open(t, small(dir))
@@ -131,8 +129,7 @@ func TestSegmentsAreRemoved(t *testing.T) {
 	}
 }
 
-// A crash at any byte. What was acknowledged before is there, in order; the rest is
-// cut, told, and the log goes on.
+// After a crash at any byte, acknowledged entries survive in order. The rest is truncated and reported, and the log stays usable.
 func TestTornAtEveryByte(t *testing.T) {
 	dir := t.TempDir()
 	l, _ := open(t, small(dir))
@@ -168,7 +165,7 @@ func TestTornAtEveryByte(t *testing.T) {
 				want = append(want, bodies[i])
 			}
 		}
-		// That one was done may be lost with the tail: it comes again, or not.
+		// The done mark may be lost with the tail, so the entry may reappear.
 		isDone := func(body string) bool { return body == bodies[done] }
 		got := l.waiting(t)
 		if !slices.Equal(slices.DeleteFunc(slices.Clone(got), isDone), slices.DeleteFunc(want, isDone)) {
@@ -187,7 +184,7 @@ func TestTornAtEveryByte(t *testing.T) {
 	}
 }
 
-// Bytes that go bad in the middle cost only their own entry, and are kept aside.
+// Corrupt bytes in the middle cost only their own entry, and are saved.
 func TestDamageInTheMiddle(t *testing.T) {
 	dir := t.TempDir()
 	l, _ := open(t, small(dir))
@@ -219,8 +216,7 @@ func TestDamageInTheMiddle(t *testing.T) {
 	}
 }
 
-// A full disk is an error of the one who appends; what was there stays, can be taken,
-// and there is room again afterwards.
+// A full disk fails the append. Existing entries can still be consumed, which frees space.
 func TestFullDisk(t *testing.T) {
 	l, _ := open(t, small(t.TempDir()))
 	seq := l.put(t, "before")
@@ -241,8 +237,7 @@ func TestFullDisk(t *testing.T) {
 	expect(t, l.waiting(t), "after")
 }
 
-// An fsync that fails takes its entries back, and those written behind it; the log goes
-// on in a new segment.
+// A failed fsync rolls back its entries and later ones. The log continues in a new segment.
 func TestFailedSync(t *testing.T) {
 	dir := t.TempDir()
 	l, _ := open(t, small(dir))
@@ -265,7 +260,7 @@ func TestFailedSync(t *testing.T) {
 	expect(t, l.waiting(t), "before", "after")
 }
 
-// The size is bounded, and what is essential has room that the rest has not.
+// The size is bounded, with a reserve for essential entries.
 func TestBounded(t *testing.T) {
 	l, _ := open(t, Config{Dir: t.TempDir(), SegmentBytes: 4096, MaxBytes: 32 << 10})
 	body := bytes.Repeat([]byte("x"), 1000)
@@ -341,7 +336,7 @@ func TestConcurrentAppends(t *testing.T) {
 	}
 }
 
-// Whatever is in the folder, opening neither crashes nor loses what is whole.
+// For any folder content, Open neither crashes nor loses intact entries.
 func FuzzOpen(f *testing.F) {
 	good := append(header(1), appendFrame(appendFrame(nil, frame{entryFrame, 1, []byte("one")}), frame{entryFrame, 2, []byte("two")})...)
 	good = append(good, appendFrame(nil, marksOf([]uint64{1}))...)

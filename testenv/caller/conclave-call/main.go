@@ -1,6 +1,5 @@
-// Command conclave-call calls a number, keys a code, speaks a tone, and says which tones it
-// hears: whether callers of a deployment are in one conference can be tried with it from
-// anywhere, without a telephone.
+// Command conclave-call calls a number, enters a code, sends a tone, and prints the tones that it hears. It tests from anywhere, without a
+// phone, whether a deployment's callers share a conference.
 package main
 
 import (
@@ -29,11 +28,11 @@ func main() {
 	}
 }
 
-// options are what is called, and what is listened for.
+// options are the call's target and the expected tones.
 type options struct {
 	to, number, keys, from string
 	tone, expect           int
-	patience, hold         time.Duration
+	timeout, hold          time.Duration
 }
 
 func command() *cobra.Command {
@@ -52,7 +51,7 @@ that tone, the one of another caller, for a second without a break, and fails if
 	f.StringVar(&o.from, "from", "conclave-call", "calling `NUMBER`")
 	f.IntVar(&o.tone, "tone", 420, "`HZ` of the tone that is spoken; 0: nothing")
 	f.IntVar(&o.expect, "expect", 0, "`HZ` of a tone that must be heard")
-	f.DurationVar(&o.patience, "patience", 30*time.Second, "`TIME` until it must be heard")
+	f.DurationVar(&o.timeout, "patience", 30*time.Second, "`TIME` until it must be heard")
 	f.DurationVar(&o.hold, "for", 3*time.Second, "`TIME` that the call goes on after that")
 	return cmd
 }
@@ -75,7 +74,7 @@ func (o options) run(cmd *cobra.Command) error {
 		return err
 	}
 	defer phone.Close()
-	ctx, cancel := context.WithTimeoutCause(cmd.Context(), o.patience, errors.New("the time of --patience is over"))
+	ctx, cancel := context.WithTimeoutCause(cmd.Context(), o.timeout, errors.New("the time of --patience is over"))
 	defer cancel()
 	call, err := phone.Call(ctx, caller.Dial{To: to, Number: o.number, From: o.from, Keys: o.keys, Tone: o.tone})
 	if err != nil {
@@ -104,8 +103,7 @@ func hangUp(call *caller.Call) error {
 	return call.HangUp(ctx)
 }
 
-// addressTowards is the address of this machine that packets to another one have. Nothing
-// is sent.
+// addressTowards returns the local source address for a destination. It sends nothing.
 func addressTowards(to netip.AddrPort) (netip.Addr, error) {
 	conn, err := net.DialUDP("udp", nil, net.UDPAddrFromAddrPort(to))
 	if err != nil {

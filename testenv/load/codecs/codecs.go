@@ -27,11 +27,11 @@ type Codec struct {
 	Pauses      bool   // nothing but a packet now and then is sent for silence, either way
 	PayloadType byte   // the static one (RFC 3551), or what we ask for
 	Clock       int    // of RTP timestamps, a second
-	Channels    int    // that SDP says; 0: it says none
+	Channels    int    // in SDP; 0: omitted
 	Coarse      bool   // it was made for one voice: it blurs several tones at once
 	Octets      int    // of a frame; 0: they differ, and reach ffmpeg in Ogg
 
-	format []string // what ffmpeg has to be told of coded sound that it reads
+	format []string // ffmpeg's input format arguments
 	encode []string // and of what it writes
 }
 

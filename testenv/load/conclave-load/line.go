@@ -10,8 +10,8 @@ import (
 	"github.com/conclave-voice/conclave/testenv/load/judge"
 )
 
-// line is what is told of a step.
-type line struct {
+// stepRow is a step's row in the report.
+type stepRow struct {
 	Callers       int            `json:"callers"`
 	Good          bool           `json:"good"`
 	LateP50       float64        `json:"lateP50Ms"`
@@ -36,9 +36,10 @@ type line struct {
 
 const ticksPerSecond = 50
 
-func (o *options) line(m measured) line {
+func (o *options) line(m measured) stepRow {
 	w, calls, cpu, n := m.report.Window, m.report.Calls, m.after.CPU-m.before.CPU, float64(m.callers)
-	l := line{Callers: m.callers, LateP50: ms(w.Late.Quantile(0.5)), LateP99: ms(w.Late.Quantile(0.99)), LateP999: ms(w.Late.Quantile(0.999)), LateMax: ms(w.Late.Max()),
+	l := stepRow{Callers: m.callers, LateP50: ms(w.Late.Quantile(0.5)), LateP99: ms(w.Late.Quantile(0.99)),
+		LateP999: ms(w.Late.Quantile(0.999)), LateMax: ms(w.Late.Max()),
 		LostPerMille: 1000 * float64(w.Lost) / float64(max(1, w.Expected)), BadPercent: 100 * w.Bad(),
 		LateTicks: m.after.LateTicks - m.before.LateTicks, SkippedTicks: m.after.SkippedTicks - m.before.SkippedTicks,
 		CPUShare: cpu.Seconds() / o.duration.Seconds(), CPUPerSecond: float64(cpu.Microseconds()) / o.duration.Seconds() / n,
@@ -61,7 +62,7 @@ func (o *options) head(out io.Writer) {
 	fmt.Fprintf(out, "%8s %6s %6s %7s %6s %7s %6s %5s %7s %6s %7s %8s %6s %6s\n", "callers", "p50", "p99", "p99.9", "max", "bad", "ticks", "CPU", "µs/p·s", "×sys", "kB/p", "wrong", "tool", "stolen")
 }
 
-func (o *options) print(out io.Writer, l line) {
+func (o *options) print(out io.Writer, l stepRow) {
 	if o.json {
 		_ = json.NewEncoder(out).Encode(l) // nobody reads
 		return

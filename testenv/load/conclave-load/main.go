@@ -1,5 +1,4 @@
-// Command conclave-load starts a node on one processor, puts callers on it from
-// another, and tells how they fared.
+// Command conclave-load starts a node on one CPU, loads it with callers from another, and reports the results.
 package main
 
 import (
@@ -25,11 +24,11 @@ func main() {
 	}
 }
 
-// options are what the commands share.
+// options are the commands' common flags.
 type options struct {
 	shape
 	node                string
-	first, step         int // callers of the first step, and more in each
+	first, step         int // callers in the first step, and the increment
 	duration            time.Duration
 	json                bool
 	bad                 float64

@@ -25,7 +25,7 @@ func holdOnPeer(t *testing.T, peer tools.Tool, flags ...string) {
 	if err != nil {
 		t.Fatalf("%v\n%s", err, said)
 	}
-	var l line
+	var l stepRow
 	// One caller without audio would be an eighth of all.
 	if err := json.Unmarshal([]byte(said), &l); err != nil || l.LostPerMille > 100 || l.CPUPerSecond <= 0 || l.Memory <= 0 {
 		t.Errorf("%v\n%s", err, said)

@@ -56,7 +56,7 @@ func (s *shape) load(callers int) (load.Options, error) {
 	return o, nil
 }
 
-// String says it in a line, for the head of a table.
+// String returns one line for a table's heading.
 func (s *shape) String() string {
 	rooms, who := "rooms of "+s.roomSize, "all speak"
 	if s.roomSize == "one" || s.roomSize == "0" {

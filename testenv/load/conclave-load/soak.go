@@ -89,7 +89,7 @@ func (s *soakOptions) run(ctx context.Context, out io.Writer) error {
 	s.announce(out, callers, len(rooms))
 	r, err := soak.Run(ctx, soak.Config{Target: target, Rooms: rooms, Load: l, For: s.length, Record: s.record,
 		FloorCallers: min(s.floorCallers, callers), FloorFor: s.floor, Sample: min(sampling, s.every/2), Every: s.every, Busy: s.busy,
-		Line: func(l soak.Line) { s.told(out, file, l) },
+		Line: func(l soak.Line) { s.printLine(out, file, l) },
 		Profile: func(ctx context.Context, name string, span time.Duration) error {
 			return s.profile(ctx, target, name, span)
 		}})
@@ -144,7 +144,7 @@ func (s *soakOptions) announce(out io.Writer, callers, rooms int) {
 		"µs/p·s", "RSS MB", "heap MB", "gorout", "descr", "ports", "calls", "tool")
 }
 
-func (s *soakOptions) told(out, file io.Writer, l soak.Line) {
+func (s *soakOptions) printLine(out, file io.Writer, l soak.Line) {
 	_ = json.NewEncoder(file).Encode(l) // a full disk shows when the file is closed
 	if s.json {
 		_ = json.NewEncoder(out).Encode(l)
@@ -155,7 +155,7 @@ func (s *soakOptions) told(out, file io.Writer, l soak.Line) {
 		l.BadPercent, l.LateTicks+l.SkippedTicks, 100*l.CPUShare, l.CPUPerCaller, l.Memory, l.Heap, l.Goroutines, l.Descriptors, l.Ports, l.Calls, l.ToolP999)
 }
 
-// report tells the end.
+// report prints the final result.
 func (s *soakOptions) report(out io.Writer, r soak.Result, bare time.Duration) {
 	window := func(name string, w load.Window) {
 		if w.Expected > 0 {

@@ -75,7 +75,7 @@ func TestRampEnds(t *testing.T) {
 	if err != nil {
 		t.Fatalf("%v\n%s", err, said)
 	}
-	var l line
+	var l stepRow
 	if err := json.Unmarshal([]byte(said), &l); err != nil || l.Callers != 2 || l.Good || l.CPUPerSecond <= 0 || l.BarePerSecond <= 0 || l.Heard.Listeners != 2 {
 		t.Errorf("%s: %+v, %v", said, l, err)
 	}

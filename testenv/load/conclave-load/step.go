@@ -55,31 +55,31 @@ func (o *options) ramp(ctx context.Context, out io.Writer) (capacity int, err er
 }
 
 // measure puts n callers on a fresh node.
-func (o *options) measure(ctx context.Context, program string, n int) (line, error) {
+func (o *options) measure(ctx context.Context, program string, n int) (stepRow, error) {
 	l, err := o.shape.load(n)
 	if err != nil {
-		return line{}, err
+		return stepRow{}, err
 	}
 	bareBefore, err := o.bare(ctx, n)
 	if err != nil {
-		return line{}, err
+		return stepRow{}, err
 	}
 	m, err := o.measureNode(ctx, program, l)
 	if err != nil {
-		return line{}, err
+		return stepRow{}, err
 	}
 	if err := m.report.Window.Blame(); err != nil && !o.busy {
-		return line{}, err
+		return stepRow{}, err
 	}
 	bareAfter, err := o.bare(ctx, n)
 	if err != nil {
-		return line{}, err
+		return stepRow{}, err
 	}
 	m.bare = (bareBefore + bareAfter) / 2
 	return o.line(m), nil
 }
 
-// measured is what a step gave.
+// measured is a step's result.
 type measured struct {
 	callers             int
 	report              load.Report
@@ -135,9 +135,7 @@ func (o *options) measureNode(ctx context.Context, program string, l load.Option
 	return m, err
 }
 
-// profile keeps the node's profiles: of a span of the processor's time (0: not that), of
-// the heap and of its goroutines. The figures of that time are those of a node that is
-// looked at.
+// profile saves the node's CPU profile over span (0: none), and its heap and goroutine profiles. Profiling affects that period's figures.
 func (o *options) profile(ctx context.Context, target *load.Target, name string, span time.Duration) error {
 	if o.profiles == "" {
 		return nil

@@ -16,7 +16,7 @@ const (
 	sheddingHeading  = "second  step  " + receptionHeading
 )
 
-// reception is what the participants got. docs/contributor/measuring.md explains the columns.
+// reception has the participants' receive statistics. docs/contributor/measuring.md explains the columns.
 type reception struct {
 	Packets      float64 `json:"packetsPerSecond"`
 	Megabits     float64 `json:"megabitsPerSecond"`

@@ -11,7 +11,7 @@ import (
 
 type object = map[string]any
 
-// answer is what is read of Janus's answers and events.
+// answer has the fields that we use of Janus's responses and events.
 type answer struct {
 	Data       struct{ ID uint64 }
 	JSEP       struct{ SDP string }

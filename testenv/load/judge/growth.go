@@ -5,7 +5,7 @@ import (
 	"time"
 )
 
-// Sample is what was measured at a time.
+// Sample is one timed measurement.
 type Sample struct {
 	At    time.Duration // since any moment
 	Value float64
@@ -58,6 +58,5 @@ func Fit(samples []Sample) (g Growth) {
 	return g
 }
 
-// Leak says whether it grew by more than is allowed, beyond what may be chance: twice the
-// standard error.
+// Leak reports whether the growth exceeds allowed by more than twice the standard error.
 func (g Growth) Leak(allowed float64) bool { return g.Grew-2*g.Error > allowed }

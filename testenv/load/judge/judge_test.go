@@ -28,7 +28,7 @@ func voice(v int, level float64, seconds int) tone.Sound {
 	return tone.Sine(rate, Tone(v), level, time.Duration(seconds)*time.Second)
 }
 
-// good is what seat 0 of trio hears.
+// good returns the correct audio for seat 0 of trio.
 func good(seconds int) tone.Sound { return tone.Mix(voice(1, -20, seconds), voice(2, -20, seconds)) }
 
 func silence(d time.Duration) tone.Sound { return tone.Silence(rate, d) }
@@ -37,7 +37,7 @@ func hears(s tone.Sound) Findings {
 	return Listen(Ear{Who: "caller 0", Kind: "PCMU", Begin: begin, Sound: s}, trio)
 }
 
-// Each fault that is planted is found, and no other is; what is right has none.
+// Exactly the injected faults are found, and none in correct audio.
 func TestPlantedFaults(t *testing.T) {
 	loud := good(10)
 	for i := 0; i < len(loud.Samples); i += 400 {
@@ -61,7 +61,7 @@ func TestPlantedFaults(t *testing.T) {
 		{"too short", good(1).Between(0, time.Second/2), "heard 500ms of sound"},
 	} {
 		t.Run(test.name, func(t *testing.T) {
-			// The others are well, so that the level is known.
+			// The others are correct, which sets the reference level.
 			v := Judge([]Findings{hears(test.sound), hears(good(3)), hears(good(4)), hears(good(5))}, DefaultLimits())
 			if test.want == "" {
 				if len(v.Faulty) > 0 {
@@ -103,8 +103,7 @@ func TestWorstComesFirst(t *testing.T) {
 	}
 }
 
-// Who comes and goes must be heard in between, may be heard while it comes and goes, and
-// must not be heard before and after.
+// A speaker must be heard while present, may be heard while joining or leaving, and must not be heard otherwise.
 func TestComingAndGoing(t *testing.T) {
 	room := Room{Speakers: []Presence{always(0, 0), always(1, 1),
 		{Seat: 2, Voice: 2, Called: at(3), In: at(5), Out: at(12), Gone: at(13)},
@@ -131,8 +130,7 @@ func TestAlone(t *testing.T) {
 	}
 }
 
-// Of a crowd the loudest are heard: any of those who speak, but so many. A recording hears
-// all of them; one who is itself heard, one less.
+// In a large room a fixed number of the speakers is heard. A recording hears all of these, and a selected speaker one fewer.
 func TestCrowd(t *testing.T) {
 	room := Room{Chosen: 3}
 	for seat := range 5 {
@@ -152,8 +150,8 @@ func TestCrowd(t *testing.T) {
 	}
 }
 
-// In a crowd larger than the number of tones, two of the chosen may have the same; then one
-// of all is enough, and its level says nothing. Who came one after the other shares none.
+// With more speakers than tones, two selected ones may share a tone. Then one tone suffices, and its level is ignored. Successive speakers
+// share none.
 func TestSharedVoices(t *testing.T) {
 	room := Room{Chosen: 3}
 	for seat := range 12 {
@@ -175,8 +173,7 @@ func TestSharedVoices(t *testing.T) {
 	}
 }
 
-// A leak is seen through the noise of what comes and goes; noise alone, and what grows
-// only in the first half, is none.
+// A leak is detected despite the noise of churn. Noise alone, or growth only in the first half, is no leak.
 func TestGrowth(t *testing.T) {
 	random := rand.New(rand.NewPCG(3, 4))
 	series := func(f func(minute float64) float64) (list []Sample) {

@@ -8,7 +8,7 @@ import (
 	"github.com/conclave-voice/conclave/testenv/tone"
 )
 
-// Ear is what one listener heard: frames that never came are silence in the sound.
+// Ear is one listener's audio. Missing frames are silent.
 type Ear struct {
 	Who     string // for the reader
 	Kind    string // those of one kind should hear alike: the codec
@@ -19,7 +19,7 @@ type Ear struct {
 	Missing int // frames
 }
 
-// Findings are what was found in the sound of one listener.
+// Findings are the analysis of one listener's audio.
 type Findings struct {
 	Who, Kind  string
 	Coarse     bool

@@ -22,35 +22,33 @@ func Tone(voice int) float64 {
 // Nobody is the seat of a listener that has none, such as a recording.
 const Nobody = -1
 
-// Presence is the time of one speaker in a room. Between Called and In, and between Out
-// and Gone, nothing is said about whether it is heard.
+// Presence is a speaker's time in a room. Between Called and In, and between Out and Gone, it may or may not be heard.
 type Presence struct {
 	Seat      int       // of the room; a listener does not hear its own
 	Voice     int       // its tone, 0 to Voices-1
 	Called    time.Time // it was answered
 	In        time.Time // it must be heard by now
-	Out, Gone time.Time // it was still heard then, no longer then; zero: not yet
+	Out, Gone time.Time // still audible at Out, no longer at Gone; zero: not yet
 }
 
-// Room is who spoke in a room. Speakers of one room have different voices, or share them
-// where there are more than there are voices.
+// Room lists a room's speakers. They share voices only if there are too few.
 type Room struct {
 	Speakers []Presence
-	// Chosen is how many are heard at once where the node chooses the loudest; 0: all are.
+	// Chosen is the number of loudest speakers that the node mixes; 0: all.
 	Chosen int
 }
 
-// expectation is what a listener must hear in a span of time.
+// expectation is a listener's required audio in a period.
 type expectation struct {
 	must  [Voices]bool
-	may   [Voices]int // how many speakers it may be of
-	least int         // so many voices, of those that may be heard
+	may   [Voices]int // possible speakers per voice
+	least int         // minimum number of audible voices
 }
 
-// silent says whether silence would be right.
+// silent reports whether silence would be right.
 func (e expectation) silent() bool { return e.least == 0 }
 
-// expect says what the listener of a seat must hear from one moment to another.
+// expect returns the expectation for a seat's listener in a period.
 func (r Room) expect(seat int, from, to time.Time) (e expectation) {
 	present, speaks := 0, 0
 	for _, p := range r.Speakers {
@@ -70,8 +68,7 @@ func (r Room) expect(seat int, from, to time.Time) (e expectation) {
 		}
 	}
 	if r.Chosen > 0 {
-		// The listener may be one of the chosen. Whose turn it is, is the node's choice; of
-		// many, some share a voice.
+		// The listener may be a selected speaker. The node chooses them, and in a large room some share a voice.
 		e.must = [Voices]bool{}
 		e.least = min(r.Chosen-speaks, present)
 		for _, speakers := range e.may {

@@ -9,7 +9,7 @@ import (
 	"time"
 )
 
-// Limits are what is still well.
+// Limits are the thresholds of acceptable audio.
 type Limits struct {
 	Absent     float64       // share of the tones that must be there, over all seconds
 	Foreign    int           // seconds with a tone that nobody spoke with
@@ -54,7 +54,7 @@ type Verdict struct {
 	Faulty    []Fault // the worst first
 }
 
-// Fault is what is wrong with what one listener heard.
+// Fault is a defect in one listener's audio.
 type Fault struct {
 	Who     string
 	Index   int // of its findings

@@ -179,7 +179,7 @@ func (c *Conn) handshake(ctx context.Context) error {
 	return errors.Join(inErr, outErr)
 }
 
-// Start gives the handler what has arrived and then a tick, at an interval. The phase is random, as among real clients.
+// Start periodically passes the handler the received packets and then a tick. The phase is random, as among real clients.
 func (c *Conn) Start(interval time.Duration, h Handler) {
 	c.running.Go(func() {
 		for _, b := range c.early {

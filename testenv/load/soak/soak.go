@@ -12,7 +12,7 @@ import (
 	"github.com/conclave-voice/conclave/testenv/load/judge"
 )
 
-// Config says what to do with a node that has no callers.
+// Config configures a soak test of an idle node.
 type Config struct {
 	Target *load.Target
 	Rooms  []load.Room
@@ -21,40 +21,38 @@ type Config struct {
 	Record int // rooms that are recorded from the beginning to the end
 
 	FloorCallers int           // of the first measurement, in rooms of the same size
-	FloorFor     time.Duration // 0: it is left out
+	FloorFor     time.Duration // 0: skipped
 
-	Sample time.Duration // between two looks at the node
+	Sample time.Duration // sampling interval
 	Every  time.Duration // between two lines
-	Line   func(Line)    // is given each line
-	// Profile keeps the node's profiles under a name, with that of the processor over a span
-	// (0: without it): when half of the time is over, and at its end. May be nil.
+	Line   func(Line)    // receives each line
+	// Profile saves the node's profiles under a name, with a CPU profile over span (0: none). It is called halfway and at the end, and may
+	// be nil.
 	Profile func(ctx context.Context, name string, span time.Duration) error
 
-	// Busy: the machine does other things, so that what is late or has gaps is not held
-	// against the node.
+	// Busy means that the machine has other load, so lateness and gaps do not fail the test.
 	Busy bool
 }
 
-// Result is what was measured.
+// Result has a soak test's measurements.
 type Result struct {
-	Floor   load.Window // the noise: few callers on a machine that is idle otherwise
+	Floor   load.Window // baseline: few callers on an otherwise idle machine
 	Load    load.Window
-	Before  load.Figures // after the first callers had left, without any
+	Before  load.Figures // idle, after the first callers had left
 	After   load.Figures // after all have left
 	Calls   load.Calls
 	Heard   judge.Verdict
 	Growths []Growth
-	CPU     float64  // µs of a second, for each participant
-	Wrong   []string // why the soak has failed; none: it has not
+	CPU     float64  // µs per second and participant
+	Wrong   []string // reasons for failure, if any
 }
 
-// Run does all of it. The error is of what could not be measured; what was measured and is
-// wrong is in the result.
+// Run runs the soak test. An error means that measuring failed; bad measurements are in the result.
 func Run(ctx context.Context, c Config) (r Result, err error) {
 	if r.Floor, err = c.floor(ctx); err != nil {
 		return r, fmt.Errorf("measure the machine's noise floor: %w", err)
 	}
-	if r.Before, err = c.gone(ctx, load.Figures{}); err != nil {
+	if r.Before, err = c.awaitIdle(ctx, load.Figures{}); err != nil {
 		return r, err
 	}
 	crowd, err := load.Open(ctx, c.Load)
@@ -83,7 +81,7 @@ func Run(ctx context.Context, c Config) (r Result, err error) {
 	if err := crowd.Leave(ctx); err != nil {
 		return r, told(err, crowd)
 	}
-	if r.After, err = c.gone(ctx, r.Before); err != nil {
+	if r.After, err = c.awaitIdle(ctx, r.Before); err != nil {
 		return r, err
 	}
 	r.Calls, r.Growths, r.CPU = crowd.Calls(), growths(samples), perParticipant(samples)
@@ -94,7 +92,7 @@ func Run(ctx context.Context, c Config) (r Result, err error) {
 	return r, crowd.Close()
 }
 
-// told adds to an error what the callers had to say.
+// withCallProblems adds the callers' problems to an error.
 func told(err error, crowd *load.Crowd) error {
 	for _, p := range crowd.Calls().Problems {
 		err = errors.Join(err, errors.New(p))
@@ -123,9 +121,9 @@ func (c Config) recorded() (list []int) {
 	return list
 }
 
-// hold has callers come and go for as long as was asked for, and watches the node.
+// hold churns callers for the configured time, and samples the node.
 func (c Config) hold(ctx context.Context, crowd *load.Crowd, r *Result) ([]sample, error) {
-	crowd.Cut() // what came before does not count
+	crowd.Cut() // discard earlier measurements
 	within, stop := context.WithTimeout(ctx, c.For)
 	defer stop()
 	group, within := errgroup.WithContext(within)
@@ -134,7 +132,7 @@ func (c Config) hold(ctx context.Context, crowd *load.Crowd, r *Result) ([]sampl
 	group.Go(func() error { return w.run(within) })
 	group.Go(func() error {
 		if err := pause(within, c.For/2); err != nil {
-			return nil // the others say why
+			return nil // the others report the cause
 		}
 		return c.profile(ctx, "soak-half", min(maxProfile, c.For/4))
 	})
@@ -149,7 +147,7 @@ func (c Config) hold(ctx context.Context, crowd *load.Crowd, r *Result) ([]sampl
 	return w.samples, err
 }
 
-// maxProfile is how long the processor is looked at.
+// maxProfile limits a CPU profile's length.
 const maxProfile = 30 * time.Second
 
 func (c Config) profile(ctx context.Context, name string, span time.Duration) error {
@@ -159,13 +157,12 @@ func (c Config) profile(ctx context.Context, name string, span time.Duration) er
 	return c.Profile(ctx, name, span)
 }
 
-// patience is how long is waited for the node to be as it was without callers.
-const patience = 2 * time.Minute
+// idleTimeout limits the wait for the node to return to its idle state.
+const idleTimeout = 2 * time.Minute
 
-// gone waits until the node has no callers, nor anything that belongs to them, and returns
-// its figures. If something stays behind, the figures tell.
-func (c Config) gone(ctx context.Context, before load.Figures) (load.Figures, error) {
-	for deadline := time.Now().Add(patience); ; {
+// awaitIdle waits until the node has no callers or their resources, and returns its figures, which show any leftovers.
+func (c Config) awaitIdle(ctx context.Context, before load.Figures) (load.Figures, error) {
+	for deadline := time.Now().Add(idleTimeout); ; {
 		f, err := c.Target.Figures(ctx)
 		if err != nil || len(leftBehind(before, f)) == 0 || time.Now().After(deadline) {
 			return f, err
@@ -187,7 +184,7 @@ func pause(ctx context.Context, d time.Duration) error {
 	}
 }
 
-// judge listens to all that was heard and recorded.
+// judge checks all received and recorded audio.
 func (c Config) judge(ctx context.Context, crowd *load.Crowd, recorded []int) (judge.Verdict, error) {
 	var more []judge.Findings
 	for _, i := range recorded {

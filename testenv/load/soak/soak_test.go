@@ -10,7 +10,7 @@ import (
 	"github.com/conclave-voice/conclave/testenv/load/judge"
 )
 
-// series is 45 minutes of a node with some 500 callers, and of what leaks for each call.
+// series simulates 45 minutes of a node with about 500 callers and a leak per call.
 func series(perMinute func(minutes float64, f *load.Figures)) (list []sample) {
 	random := rand.New(rand.NewPCG(5, 6))
 	for i := range 540 {
@@ -24,7 +24,7 @@ func series(perMinute func(minutes float64, f *load.Figures)) (list []sample) {
 	return list
 }
 
-// What leaks a little for each of a hundred calls a minute is found, and nothing else.
+// A small leak per call, at a hundred calls a minute, is found, and nothing else.
 func TestPlantedLeaks(t *testing.T) {
 	for _, test := range []struct {
 		name string
@@ -85,7 +85,7 @@ func TestLeftBehind(t *testing.T) {
 	}
 }
 
-// What is late is compared with the noise of the machine, and on a busy machine not at all.
+// Lateness is compared with the machine's baseline, and ignored on a busy machine.
 func TestWrong(t *testing.T) {
 	good := Result{Load: load.Window{Expected: 1000, Received: 1000}, Heard: judge.Verdict{Listeners: 5}}
 	lossy, silent, faulty, refused := good, good, good, good

@@ -15,9 +15,9 @@ const (
 	// badBeyond is the share of packets, lost or more than a frame late, that there may be
 	// beyond that with a handful.
 	badBeyond = 0.001
-	// tellsGrowth is how long half of the time must be for growth to be told from chance:
+	// minGrowthSpan is how long half of the time must be for growth to be told from chance:
 	// the collector of Go alone takes minutes to find its pace.
-	tellsGrowth = 5 * time.Minute
+	minGrowthSpan = 5 * time.Minute
 )
 
 // limits are those of what is heard.
@@ -29,7 +29,7 @@ func (c Config) limits() judge.Limits {
 	return l
 }
 
-// wrong says why the soak has failed.
+// wrong returns the reasons that the soak test failed.
 func (c Config) wrong(r Result) (list []string) {
 	blame := func(format string, args ...any) { list = append(list, fmt.Sprintf(format, args...)) }
 	if !c.Busy {
@@ -70,8 +70,8 @@ func late(floor, loaded load.Window) (list []string) {
 	return list
 }
 
-// leftBehind says what the node has that it had not before its callers came. A few
-// goroutines and files more are connections to the store and to who asks for figures.
+// leftBehind lists the resources that the node did not hold before the calls. A few extra goroutines and files are connections to the
+// store and the metrics client.
 func leftBehind(before, after load.Figures) (list []string) {
 	for _, f := range []struct {
 		what          string
@@ -100,13 +100,13 @@ type Growth struct {
 	judge.Growth
 }
 
-// Leaks says whether it grew. Of less than ten minutes in all it says no.
-func (g Growth) Leaks() bool { return g.Over >= tellsGrowth && g.Leak(g.Allowed) }
+// Leaks reports whether the value grew. It is false for runs under ten minutes.
+func (g Growth) Leaks() bool { return g.Over >= minGrowthSpan && g.Leak(g.Allowed) }
 
 func (g Growth) String() string {
 	verdict := "no leak"
 	switch {
-	case g.Over < tellsGrowth:
+	case g.Over < minGrowthSpan:
 		verdict = "too short to tell"
 	case g.Leaks():
 		verdict = "LEAK"

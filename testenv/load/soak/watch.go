@@ -13,7 +13,7 @@ type sample struct {
 	load.Figures
 }
 
-// Line is what is told of a stretch of time, mostly a minute.
+// Line is the report of one interval, usually a minute.
 type Line struct {
 	Seconds      float64 `json:"seconds"` // since the beginning, at its end
 	Callers      float64 `json:"callers"` // in conferences, on average
@@ -36,20 +36,19 @@ type Line struct {
 	ToolP999     float64 `json:"toolLateP999Ms"`
 }
 
-// watch looks at the node while callers come and go.
+// watch samples the node during churn.
 type watch struct {
-	config  Config
-	crowd   *load.Crowd
-	began   time.Time
-	samples []sample
-	told    int // the sample with which the last line ended
-	total   load.Window
+	config   Config
+	crowd    *load.Crowd
+	began    time.Time
+	samples  []sample
+	reported int // the sample with which the last line ended
+	total    load.Window
 }
 
-// run looks until ctx is done, and tells a line now and then. The last one is as long as
-// what is left.
+// run samples until ctx is done, and reports lines periodically. The last covers the remainder.
 func (w *watch) run(ctx context.Context) error {
-	// The node is asked to the end, when ctx is done.
+	// A request to the node completes even if ctx is done.
 	asking := context.WithoutCancel(ctx)
 	looks, lines := time.NewTicker(w.config.Sample), time.NewTicker(w.config.Every)
 	defer looks.Stop()
@@ -82,12 +81,12 @@ func (w *watch) look(ctx context.Context) error {
 	return err
 }
 
-// line tells what was measured since the last one.
+// line reports the measurements since the previous line.
 func (w *watch) line() {
 	window := w.crowd.Cut()
 	w.total.Add(window)
-	list := w.samples[w.told:]
-	w.told = len(w.samples) - 1
+	list := w.samples[w.reported:]
+	w.reported = len(w.samples) - 1
 	first, last, calls := list[0], list[len(list)-1], w.crowd.Calls()
 	if last.at-first.at < w.config.Sample/2 {
 		return // the end, just after a line
@@ -104,7 +103,7 @@ func (w *watch) line() {
 
 func ms(d time.Duration) float64 { return float64(d) / float64(time.Millisecond) }
 
-// participants is how many there were on average.
+// participants returns the mean number of participants.
 func participants(list []sample) float64 {
 	total := 0
 	for _, s := range list {
@@ -113,7 +112,7 @@ func participants(list []sample) float64 {
 	return float64(total) / float64(max(1, len(list)))
 }
 
-// perParticipant is how many µs of a second each participant took of a processor.
+// perParticipant returns the CPU time per participant, in µs per second.
 func perParticipant(list []sample) float64 {
 	if len(list) < 2 {
 		return 0

@@ -80,7 +80,7 @@ func (c *Crowd) Shrink() {
 	})
 }
 
-// Observe returns what the participants receive from now on, for a span of time or until ctx is done.
+// Observe measures the participants' reception for span, or until ctx is done.
 func (c *Crowd) Observe(ctx context.Context, span time.Duration) (Tally, error) {
 	c.counts.take()
 	select {

@@ -7,7 +7,7 @@ import (
 	"github.com/conclave-voice/conclave/testenv/load"
 )
 
-// Tally is what all participants have received in a span of time.
+// Tally sums all participants' reception over a period.
 type Tally struct {
 	Span                     time.Duration
 	Pictures, Packets, Bytes int               // that could be decoded

@@ -69,13 +69,13 @@ func (c *Cockroach) translate(text string) (string, time.Duration) {
 const unknownResult = `;DO $$BEGIN RAISE EXCEPTION 'result is ambiguous (on purpose)' USING ERRCODE = '40003'; END$$`
 
 // modelled passes on a query or the text of a statement.
-func (q *questions) modelled(kind byte, size int) error {
+func (q *clientMessages) modelled(kind byte, size int) error {
 	whole := make([]byte, size)
 	if _, err := io.ReadFull(q.in, whole); err != nil {
 		return err
 	}
 	body, delay := q.model.translate(string(whole[5:]))
-	if kind == query && strings.HasSuffix(body, "commit\x00") && falls(0.5) && q.deaf.Swap(false) {
+	if kind == query && strings.HasSuffix(body, "commit\x00") && chance(0.5) && q.deaf.Swap(false) {
 		body = strings.TrimSuffix(body, "\x00") + unknownResult + "\x00"
 	}
 	select {

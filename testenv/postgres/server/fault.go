@@ -31,11 +31,10 @@ func (f Fault) validate() error {
 	return nil
 }
 
-// concerns says whether it happens to a client, whose address is none on a Unix socket.
+// concerns reports whether the fault applies to a client, which has no address on a Unix socket.
 func (f Fault) concerns(client netip.Addr) bool { return !f.From.IsValid() || f.From.Contains(client) }
 
-// Break has something go wrong from now on, beside whatever does already, until mend is
-// called. What is encrypted can be slow and refused, and nothing else.
+// Break adds a fault to any active ones until mend is called. Encrypted connections can only be slowed or refused.
 func (p *Proxy) Break(f Fault) (mend func(), err error) {
 	if err := f.validate(); err != nil {
 		return nil, err
@@ -55,8 +54,8 @@ func (p *Proxy) Break(f Fault) (mend func(), err error) {
 	}, nil
 }
 
-// befalls is all that goes wrong for a client now: the worst of each.
-func (p *Proxy) befalls(client netip.Addr) Fault {
+// faultFor is all that goes wrong for a client now: the worst of each.
+func (p *Proxy) faultFor(client netip.Addr) Fault {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	return p.worst(client)
@@ -72,5 +71,5 @@ func (p *Proxy) worst(client netip.Addr) (all Fault) {
 	return all
 }
 
-// falls is true for a share of all cases.
-func falls(share float64) bool { return share > 0 && rand.Float64() < share }
+// chance is true for a share of all cases.
+func chance(share float64) bool { return share > 0 && rand.Float64() < share }

@@ -12,8 +12,8 @@ import (
 	_ "github.com/jackc/pgx/v5/stdlib" // registers the driver "pgx"
 )
 
-// patience bounds one statement of an administrator.
-const patience = 30 * time.Second
+// adminTimeout bounds one administrative statement.
+const adminTimeout = 30 * time.Second
 
 // Fresh makes an empty database at the server (PostgreSQL or CockroachDB) that a URL
 // names, whose user must be allowed to. [Drop] drops it. Its name begins with prefix.
@@ -57,7 +57,7 @@ func Drop(server, dsn string) error {
 }
 
 func administer(server, statement string) error {
-	ctx, cancel := context.WithTimeout(context.Background(), patience)
+	ctx, cancel := context.WithTimeout(context.Background(), adminTimeout)
 	defer cancel()
 	db, err := sql.Open("pgx", server)
 	if err != nil {

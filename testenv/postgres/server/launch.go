@@ -77,8 +77,8 @@ func (s *Server) startShell() (err error) {
 	return s.command.Start()
 }
 
-// tell has the shell carry out a command.
-func (s *Server) tell(command string) error {
+// sendCommand has the shell carry out a command.
+func (s *Server) sendCommand(command string) error {
 	if _, err := fmt.Fprintln(s.watched, command); err != nil {
 		return err
 	}
@@ -137,7 +137,7 @@ func (s *Server) query(ctx context.Context, to any, query string, args ...any) e
 	return db.QueryRowContext(ctx, query, args...).Scan(to)
 }
 
-// Check says what is missing on this machine, and what to do about it.
+// Check returns an error with a remedy if this machine lacks a prerequisite.
 func Check() error {
 	_, err := installed()
 	return err

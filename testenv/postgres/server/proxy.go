@@ -107,8 +107,7 @@ func (p *Proxy) Cut() {
 	}
 }
 
-// Stall lets nothing through until Heal or Cut, and nobody is told: as a network does that
-// loses all packets.
+// Stall silently blocks all traffic until Heal or Cut, like a network that drops every packet.
 func (p *Proxy) Stall() {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -116,7 +115,7 @@ func (p *Proxy) Stall() {
 	p.flow = make(chan struct{})
 }
 
-// Heal lets everything through again. What was stalled goes on.
+// Heal lets all traffic through again. Stalled connections resume.
 func (p *Proxy) Heal() {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -180,7 +179,7 @@ func (p *Proxy) add(l *link) {
 	p.links[l] = true
 	p.pumps.Go(func() {
 		defer p.end(l)
-		q := questions{l, bufio.NewReaderSize(l.client, 64<<10), bufio.NewWriter(l.server)}
+		q := clientMessages{l, bufio.NewReaderSize(l.client, 64<<10), bufio.NewWriter(l.server)}
 		_ = q.pass(p) // either side has gone
 	})
 	p.pumps.Go(func() {
@@ -238,7 +237,7 @@ func (p *Proxy) answer(l *link) {
 		if err != nil || l.deaf.Load() {
 			return
 		}
-		if slow := p.befalls(l.from).Slow; l.asked.Swap(false) && slow > 0 {
+		if slow := p.faultFor(l.from).Slow; l.asked.Swap(false) && slow > 0 {
 			select {
 			case <-time.After(slow):
 			case <-l.closed:

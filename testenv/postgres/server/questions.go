@@ -24,15 +24,15 @@ const fails = `DO $$BEGIN RAISE EXCEPTION 'could not serialize access (on purpos
 // wholeTransaction begins a query whose statements are one transaction, which commits at its end.
 const wholeTransaction = "/* transaction */"
 
-// questions are what a client asks, message by message.
-type questions struct {
+// clientMessages is a client's stream of protocol messages.
+type clientMessages struct {
 	*link
 	in  *bufio.Reader
 	out *bufio.Writer
 }
 
 // pass passes messages on until the client has gone, and makes those fail that are to.
-func (q *questions) pass(p *Proxy) error {
+func (q *clientMessages) pass(p *Proxy) error {
 	for begun := false; ; {
 		first, err := q.in.Peek(1)
 		if err != nil {
@@ -62,7 +62,7 @@ func (q *questions) pass(p *Proxy) error {
 
 // startup passes a message without a type on. Those that ask for encryption come before the
 // one with which messages begin.
-func (q *questions) startup() (begun bool, err error) {
+func (q *clientMessages) startup() (begun bool, err error) {
 	head, err := q.in.Peek(8)
 	if err != nil {
 		return false, err
@@ -72,7 +72,7 @@ func (q *questions) startup() (begun bool, err error) {
 }
 
 // message passes one on, or what is asked instead.
-func (q *questions) message(p *Proxy) error {
+func (q *clientMessages) message(p *Proxy) error {
 	head, err := q.in.Peek(5)
 	if err != nil {
 		return err
@@ -83,7 +83,7 @@ func (q *questions) message(p *Proxy) error {
 	}
 	switch kind {
 	case bind:
-		if falls(p.befalls(q.from).Conflict) {
+		if chance(p.faultFor(q.from).Conflict) {
 			return q.instead(size, message(parse, "\x00"+fails+"\x00\x00\x00"), message(bind, "\x00\x00\x00\x00\x00\x00\x00\x00"))
 		}
 	case query:
@@ -94,11 +94,11 @@ func (q *questions) message(p *Proxy) error {
 		if !bytes.EqualFold(text[5:], []byte("commit\x00")) && string(text[5:]) != wholeTransaction {
 			break
 		}
-		f := p.befalls(q.from)
-		if falls(f.Conflict) {
+		f := p.faultFor(q.from)
+		if chance(f.Conflict) {
 			return q.instead(size, message(query, "ROLLBACK; "+fails+"\x00"))
 		}
-		q.deaf.Store(falls(f.Doubt))
+		q.deaf.Store(chance(f.Doubt))
 	}
 	if q.model != nil && (kind == query || kind == parse) {
 		return q.modelled(kind, size)
@@ -108,7 +108,7 @@ func (q *questions) message(p *Proxy) error {
 }
 
 // instead asks something else than the client does.
-func (q *questions) instead(size int, messages ...[]byte) error {
+func (q *clientMessages) instead(size int, messages ...[]byte) error {
 	if _, err := q.in.Discard(size); err != nil {
 		return err
 	}

@@ -49,7 +49,7 @@ func (s *Server) CatchUp() error {
 	if s.primary == nil {
 		return fmt.Errorf("wait for replication: %w", errNoReplica)
 	}
-	ctx, cancel := context.WithTimeout(context.Background(), patience)
+	ctx, cancel := context.WithTimeout(context.Background(), adminTimeout)
 	defer cancel()
 	var position string
 	err := s.primary.query(ctx, &position, "SELECT pg_current_wal_flush_lsn()::text")

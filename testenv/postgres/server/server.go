@@ -58,7 +58,7 @@ func (s *Server) url(path string) string {
 
 // Kill ends the server as a crash does, and keeps its files. A server that is down stays so.
 func (s *Server) Kill() error {
-	if err := s.tell("stop"); err != nil {
+	if err := s.sendCommand("stop"); err != nil {
 		return fmt.Errorf("kill PostgreSQL: %w", err)
 	}
 	return nil
@@ -67,7 +67,7 @@ func (s *Server) Kill() error {
 // Start starts a killed server in the role that it had, and waits until it answers. A primary comes back as a primary
 // even if its replica has been promoted meanwhile.
 func (s *Server) Start() error {
-	if err := s.tell("start"); err != nil {
+	if err := s.sendCommand("start"); err != nil {
 		return fmt.Errorf("start PostgreSQL: %w", err)
 	}
 	return s.await("SELECT pg_is_in_recovery() = $1", s.primary != nil)

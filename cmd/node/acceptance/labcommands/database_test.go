@@ -10,17 +10,17 @@ import (
 func TestTheLabsDatabase(t *testing.T) {
 	testenv.Long(t)
 	u := newUser(t)
-	u.isTold("name one of the lab's sites", "up", "--replica", "z")
+	u.failsWith("name one of the lab's sites", "up", "--replica", "z")
 	u.does("up", "--sites", "2", "--nodes", "1", "--replica", "b", "--background")
 	u.sees(`db +10.3.0.200 +primary +runs\nb +10.2.0.200 +replica +runs`, "status")
-	u.isTold("take one first", "database", "restore")
-	u.isTold("promote the replica first", "database", "rejoin")
+	u.failsWith("take one first", "database", "restore")
+	u.failsWith("promote the replica first", "database", "rejoin")
 
 	u.does("exec", "a", "--", u.program, "customers", "add", "Kept")
 	u.sees("replica +LAGS", "database", "lag")
 	u.does("exec", "a", "--", u.program, "customers", "add", "Lost")
 	u.sees("primary +DEAD", "database", "kill")
-	u.isTold("the primary is down", "database", "backup")
+	u.failsWith("the primary is down", "database", "backup")
 	u.sees(`old primary +DEAD\nb .* primary +runs`, "database", "promote")
 	add := func(name string) { u.sees(name, "exec", "b", "--", u.program, "customers", "add", name) } // fails if the name is taken
 	add("Lost")

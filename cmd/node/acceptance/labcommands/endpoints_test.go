@@ -17,7 +17,7 @@ func TestEndpointsAtThePublicLocation(t *testing.T) {
 	u.sees(`inet 192\.168\.4\.2/24`, "exec", "public", "--endpoint", "nat", "--", "ip", "-4", "address")
 	u.sees(`inet 10\.4\.0\.201/16`, "exec", "public", "ip", "-4", "address")
 	u.sees("b-1", "exec", "--endpoint", "nat", "public", "--", u.program, "nodes", "list")
-	u.isTold("does not allow b-1: call a-1", "call", "--site", "public", "--endpoint", "trunk", "--node", "b-1", "--code", "123456")
+	u.failsWith("does not allow b-1: call a-1", "call", "--site", "public", "--endpoint", "trunk", "--node", "b-1", "--code", "123456")
 
 	atB := u.opens("call", "--site", "public", "--node", "b-1", "--code", "123456", "--tone", "420")
 	for _, kind := range endpoint.Kinds() {

@@ -24,14 +24,14 @@ import (
 func TestALabFromUpToDown(t *testing.T) {
 	t.Parallel()
 	u := newUser(t)
-	u.isTold("start one with conclave lab up", "status")
+	u.failsWith("start one with conclave lab up", "status")
 	up := u.does("up", "--sites", "2", "--nodes", "2", "--background")
 	for _, want := range []string{"123456", "234567", "cv_", "18665552637", "conclave lab call"} {
 		if !strings.Contains(up, want) {
 			t.Errorf("up does not tell %s:\n%s", want, up)
 		}
 	}
-	u.isTold("there is a lab in "+u.dir+" already", "up")
+	u.failsWith("there is a lab in "+u.dir+" already", "up")
 	u.sees(`a +123456 +a-1 ready, a-2 ready +b up\nb +234567 +b-1 ready, b-2 ready +a up`, "status")
 
 	// A machine that stalls for seconds while b joins gives it a local conference, which must not last.
@@ -41,7 +41,7 @@ func TestALabFromUpToDown(t *testing.T) {
 	a.shows("hears 700 Hz")
 	b.shows("hears 420 Hz")
 	u.sees(`Room 123456, main +a-\d .* a-420, b-700\n`, "status")
-	u.isTold("another caller, a-420, sends 420 Hz", "call", "--site", "a", "--code", "123456", "--tone", "400")
+	u.failsWith("another caller, a-420, sends 420 Hz", "call", "--site", "a", "--code", "123456", "--tone", "400")
 
 	u.does("cut", "A", "B")
 	a.shows("does not hear 700 Hz any more")
@@ -68,12 +68,12 @@ func TestALabFromUpToDown(t *testing.T) {
 func (u *user) breaksNodes() {
 	u.does("freeze", "b-2")
 	u.sees("b-2 FROZEN", "status")
-	u.isTold("b-2 is frozen", "freeze", "b-2")
+	u.failsWith("b-2 is frozen", "freeze", "b-2")
 	u.does("thaw", "b-2")
 	u.does("kill", "a-2")
 	u.sees("a-2 DEAD", "status")
-	u.isTold("a-2 is not running", "thaw", "a-2")
-	u.isTold("there are a-1, a-2, b-1, b-2", "kill", "a-3")
+	u.failsWith("a-2 is not running", "thaw", "a-2")
+	u.failsWith("there are a-1, a-2, b-1, b-2", "kill", "a-3")
 	u.does("start", "a-2")
 	u.sees("a-2 ready", "status")
 	if out := u.does("exec", "b", "--", u.program, "nodes", "list"); !strings.Contains(out, "a-1") {
@@ -81,7 +81,7 @@ func (u *user) breaksNodes() {
 	}
 }
 
-// goesDown takes the lab down, and looks whether anything is left.
+// goesDown stops the lab, and checks for leftovers.
 func (u *user) goesDown() {
 	u.Helper()
 	state := u.state()
@@ -96,7 +96,7 @@ func (u *user) goesDown() {
 			u.Errorf("process %s is left", pid)
 		}
 	}
-	u.isTold("start one with conclave lab up", "down")
+	u.failsWith("start one with conclave lab up", "down")
 }
 
 // database finds the processes of the PostgreSQL that a lab has started, and its directory.
@@ -118,7 +118,7 @@ func (u *user) database(lab int) (pids []string, dir string) {
 	return pids, dir
 }
 
-// descends says whether a process was started by another, or by one that was.
+// descends reports whether a process is a descendant of another.
 func descends(pid string, from int) bool {
 	for pid != "0" && pid != "" {
 		if pid == strconv.Itoa(from) {
@@ -134,7 +134,7 @@ func descends(pid string, from int) bool {
 	return false
 }
 
-// runs is whether a process runs that has not just taken the number of another.
+// runs reports whether a process is running, and its PID was not just reused.
 func (u *user) runs(pid string) bool {
 	line, err := os.ReadFile("/proc/" + pid + "/cmdline")
 	return err == nil && (strings.Contains(string(line), u.program) || strings.Contains(string(line), "postgres"))
@@ -155,7 +155,7 @@ func (u *user) nothingIsLeft(id string, dirs ...string) {
 	}
 }
 
-// state is what programs are told of the lab.
+// state returns the lab's machine-readable status.
 func (u *user) state() (s lab.Status) {
 	u.Helper()
 	if err := json.Unmarshal([]byte(u.does("status", "-o", "json")), &s); err != nil {
@@ -173,8 +173,7 @@ func (u *user) ip(args ...string) string {
 	return string(out)
 }
 
-// In the foreground a lab ends with Ctrl-C; on a server that is there it makes a
-// database of its own, and drops it.
+// A foreground lab ends with Ctrl-C. On an existing server it creates its own database, and drops it.
 func TestAForegroundLabOnAServerThatIsThere(t *testing.T) {
 	testenv.Long(t)
 	t.Parallel()
@@ -209,14 +208,13 @@ func TestAForegroundLabOnAServerThatIsThere(t *testing.T) {
 	}
 }
 
-// A lab that cannot start leaves its logs, which the next one clears away; what a lab
-// leaves that was killed is removed by conclave lab down.
+// A lab that cannot start leaves its logs, which the next one removes. conclave lab down cleans up after a killed lab.
 func TestADeadLab(t *testing.T) {
 	testenv.Long(t)
 	t.Parallel()
 	u := newUser(t)
-	u.isTold("a-1.log", "up", "--sites", "1", "--nodes", "1", "--log-level", "bogus")
-	u.isTold("has died", "status")
+	u.failsWith("a-1.log", "up", "--sites", "1", "--nodes", "1", "--log-level", "bogus")
+	u.failsWith("has died", "status")
 	if log, err := os.ReadFile(filepath.Join(u.dir, "a-1.log")); err != nil || !strings.Contains(string(log), "bogus") {
 		t.Errorf("the log of the node: %s, %v", log, err)
 	}

@@ -63,13 +63,13 @@ func (u *user) tellLogs() {
 	}
 }
 
-// patient are settings for the lab's nodes. The lab's network is a process, too. With the defaults, sites lose each other
+// longTimeouts are settings for the lab's nodes. The lab's network is a process, too. With the defaults, sites lose each other
 // when a busy machine keeps it waiting for 1.3 s, and callers stay in local conferences that no command has caused.
-var patient = []string{"CONCLAVE_NODE_TIMEOUT=6s", "CONCLAVE_SITE_TIMEOUT=11s"}
+var longTimeouts = []string{"CONCLAVE_NODE_TIMEOUT=6s", "CONCLAVE_SITE_TIMEOUT=11s"}
 
 func (u *user) command(ctx context.Context, args ...string) *exec.Cmd {
 	cmd := exec.CommandContext(ctx, u.program, append([]string{"lab"}, args...)...)
-	cmd.Env = slices.Concat(os.Environ(), patient, []string{"CONCLAVE_LAB=" + u.dir})
+	cmd.Env = slices.Concat(os.Environ(), longTimeouts, []string{"CONCLAVE_LAB=" + u.dir})
 	return cmd
 }
 
@@ -83,7 +83,7 @@ func (u *user) does(args ...string) string {
 	return out
 }
 
-// tries runs a command; the error is what it said.
+// tries runs a command. The error has its message.
 func (u *user) tries(args ...string) (string, error) {
 	cmd := u.command(u.ctx, args...)
 	var out, errs bytes.Buffer
@@ -94,15 +94,15 @@ func (u *user) tries(args ...string) (string, error) {
 	return out.String(), nil
 }
 
-// isTold runs a command that must fail, and say why.
-func (u *user) isTold(why string, args ...string) {
+// failsWith runs a command that must fail with a message.
+func (u *user) failsWith(why string, args ...string) {
 	u.Helper()
 	if out, err := u.tries(args...); err == nil || !strings.Contains(err.Error(), why) {
 		u.Errorf("conclave lab %s: %v, want %q\n%s", strings.Join(args, " "), err, why, out)
 	}
 }
 
-// sees looks at a command's output until it matches.
+// sees polls a command until its output matches.
 func (u *user) sees(pattern string, args ...string) {
 	u.Helper()
 	wanted := regexp.MustCompile(pattern)
@@ -125,7 +125,7 @@ func (u *user) sees(pattern string, args ...string) {
 	}
 }
 
-// terminal is one in which a command goes on.
+// terminal is a running command.
 type terminal struct {
 	u     *user
 	name  string

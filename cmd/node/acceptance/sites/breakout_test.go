@@ -39,7 +39,7 @@ func TestBreakoutAndInterpretersAtTwoSites(t *testing.T) {
 	w.until("both interpreters are appointed", func() bool {
 		return strings.Count(w.do("beta-1", "conferences", "show", room, "-o", "json"), `"interpreter": true`) == 2
 	})
-	w.deaf([]one{spanish, french}, []one{spanish, french})
+	w.deaf([]participant{spanish, french}, []participant{spanish, french})
 	ben.Click("main", "More")
 	ben.Click("main", "Keypad")
 	ben.Press("#9")
@@ -47,7 +47,7 @@ func TestBreakoutAndInterpretersAtTwoSites(t *testing.T) {
 
 	apart := func() {
 		t.Helper()
-		w.deaf([]one{inRoom, spanish, french}, []one{inRoom, spanish, french})
+		w.deaf([]participant{inRoom, spanish, french}, []participant{inRoom, spanish, french})
 		ben.HearsNone(annsTone)
 		ben.HearsNone(float64(inRoom.tone))
 		ben.HearsNone(float64(french.tone))
@@ -77,5 +77,5 @@ func TestBreakoutAndInterpretersAtTwoSites(t *testing.T) {
 
 	conferences("recall")
 	ben.Sees(browser.Red, browser.Yellow)
-	w.heard([]one{spanish, french}, inRoom)
+	w.heard([]participant{spanish, french}, inRoom)
 }

@@ -11,7 +11,7 @@ import (
 	"github.com/conclave-voice/conclave/testenv/node"
 )
 
-// A site that is cut off from the room's home and from the database goes on captioning. After the heal, one transcript has both sides.
+// A site that is cut off from the room's home and from the database keeps captioning. After the heal, one transcript has both sides.
 func TestCaptionsThroughACut(t *testing.T) {
 	testenv.Long(t)
 	t.Parallel()
@@ -20,13 +20,13 @@ func TestCaptionsThroughACut(t *testing.T) {
 	}, 1, 1)
 	const room = "Room " + code
 	w.do("alpha-1", "rooms", "edit", room, "--after-cut", "bridge")
-	home, far, other := w.call("alpha-1"), w.call("beta-1"), w.call("beta-1")
-	w.hear(home, far, other)
-	for _, c := range []one{home, far, other} {
+	home, remote, other := w.call("alpha-1"), w.call("beta-1"), w.call("beta-1")
+	w.hear(home, remote, other)
+	for _, c := range []participant{home, remote, other} {
 		c.Mute(true)
 	}
 	w.do("beta-1", "conferences", "captions", room, "on")
-	say := func(speaker one, at string) {
+	say := func(speaker participant, at string) {
 		recognized := func() float64 { return w.metrics(at)["conclave_recognizer_utterances_total"] }
 		before := recognized()
 		speaker.Mute(false)
@@ -41,7 +41,7 @@ func TestCaptionsThroughACut(t *testing.T) {
 		}
 		return strings.Count(w.do("alpha-1", "transcripts", "download", list[0].ID), "spoken at "+at)
 	}
-	say(far, "beta-1")
+	say(remote, "beta-1")
 	w.until("the line is stored", func() bool { return spokenAt("beta-1") > 0 })
 	before := spokenAt("beta-1")
 
@@ -49,11 +49,11 @@ func TestCaptionsThroughACut(t *testing.T) {
 	w.wantKinds("main at alpha", "local at beta")
 	w.cut("beta", "db")
 	say(home, "alpha-1")
-	say(far, "beta-1")
+	say(remote, "beta-1")
 	w.heal("beta", "db")
 	w.heal("alpha", "beta")
 	w.wantKinds("main at alpha")
 	say(other, "beta-1")
 	w.until("the transcript has all lines", func() bool { return spokenAt("alpha-1") > 0 && spokenAt("beta-1") >= before+2 })
-	w.hangUp(home, far, other)
+	w.hangUp(home, remote, other)
 }

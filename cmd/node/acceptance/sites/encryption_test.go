@@ -80,7 +80,7 @@ func TestNothingReadableBetweenSites(t *testing.T) {
 }
 
 // callFrom has a caller at any site call a node, under a name and number that can be searched for.
-func (w *world) callFrom(site, at string) one {
+func (w *world) callFrom(site, at string) participant {
 	w.Helper()
 	phone, err := w.Phone(site)
 	w.must(err)
@@ -89,7 +89,7 @@ func (w *world) callFrom(site, at string) one {
 	c, err := phone.Call(w.ctx, caller.Dial{To: w.process(at).At(lab.SIPPort), Number: number, From: callerName + "-" + callerNumber,
 		Keys: code + "#", Tone: hz})
 	w.must(err)
-	return one{c, hz}
+	return participant{c, hz}
 }
 
 // download fetches the only recording by a node's API, and returns its largest file.

@@ -48,7 +48,7 @@ func TestASmallBalanceAtThreeSites(t *testing.T) {
 	w.do("alpha-1", "accounts", "edit", "small", "--offline-credit", "0")
 	w.must(w.operator.AddRoom(w.ctx, w.Lab, "alpha-1", "alpha", small, "--account", "small"))
 	w.awaitReplica("beta-1")
-	callers := []one{w.callRoom("beta-1", small), w.callRoom("gamma-1", small)}
+	callers := []participant{w.callRoom("beta-1", small), w.callRoom("gamma-1", small)}
 	w.awaitStays(2)
 	w.until("beta has a lease", func() bool { return w.leased("beta-1", "small") > 0 })
 	// If the cut took the response to its report, beta would have to keep that stay's share leased too.

@@ -13,8 +13,8 @@ func TestLobbyThroughACut(t *testing.T) {
 	t.Parallel()
 	w := moderated(t)
 	const room = "Room " + code
-	home, far := w.callRoom("alpha-1", hostCode), w.call("beta-1")
-	w.hear(home, far)
+	home, remote := w.callRoom("alpha-1", hostCode), w.call("beta-1")
+	w.hear(home, remote)
 	w.do("beta-1", "conferences", "lobby", room, "on")
 	waiting := w.call("beta-1")
 	inLobby := func(n int) {
@@ -22,25 +22,25 @@ func TestLobbyThroughACut(t *testing.T) {
 			return strings.Count(w.do("alpha-1", "conferences", "show", room, "-o", "json"), `"inLobby": true`) == n
 		})
 	}
-	apart := func(a, b []one) { w.deaf(a, b); w.deaf(b, a) }
+	apart := func(a, b []participant) { w.deaf(a, b); w.deaf(b, a) }
 	inLobby(1)
-	apart([]one{waiting}, []one{home, far})
+	apart([]participant{waiting}, []participant{home, remote})
 
 	w.cut("alpha", "beta")
 	w.wantKinds("main at alpha", "local at beta")
 	late, host := w.call("beta-1"), w.callRoom("beta-1", hostCode)
-	w.hear(far, host)
-	apart([]one{waiting, late}, []one{far, host})
+	w.hear(remote, host)
+	apart([]participant{waiting, late}, []participant{remote, host})
 	w.must(host.Press("#4"))
-	w.hear(far, host, waiting)
+	w.hear(remote, host, waiting)
 
 	w.heal("alpha", "beta")
 	w.wantKinds("main at alpha")
-	w.hear(home, far, host, waiting)
+	w.hear(home, remote, host, waiting)
 	inLobby(1)
-	apart([]one{late}, []one{home, far, host, waiting})
+	apart([]participant{late}, []participant{home, remote, host, waiting})
 	w.must(home.Press("#4"))
 	w.hear(home, late)
-	w.hangUp(home, far, host, waiting, late)
+	w.hangUp(home, remote, host, waiting, late)
 	w.over()
 }

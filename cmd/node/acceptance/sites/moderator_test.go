@@ -28,13 +28,13 @@ func TestModeratorBeyondACut(t *testing.T) {
 	w.cut("alpha", "beta")
 	w.must(host.Press("*5*7"))
 	w.wantKinds("main at alpha", "local at beta")
-	w.deaf([]one{host}, []one{guest})
+	w.deaf([]participant{host}, []participant{guest})
 	w.hear(home, other)
 
 	w.heal("alpha", "beta")
 	w.wantKinds("main at alpha")
-	w.heard([]one{home, other, guest}, host)
-	w.deaf([]one{home, other, host, guest}, []one{home, other, guest})
+	w.heard([]participant{home, other, guest}, host)
+	w.deaf([]participant{home, other, host, guest}, []participant{home, other, guest})
 	var state v1.ConferenceState
 	w.must(json.Unmarshal([]byte(w.do("alpha-1", "conferences", "show", "Room "+code, "-o", "json")), &state))
 	if !state.Locked {
@@ -57,15 +57,15 @@ func TestTalkAsideByKeys(t *testing.T) {
 	w.hear(host, other, last)
 
 	w.must(host.Press("#3"))
-	w.deaf([]one{other}, []one{host})
+	w.deaf([]participant{other}, []participant{host})
 	w.hear(host, last)
 	w.hear(other, last)
 	w.must(host.Press("#3"))
 	w.hear(host, other, last)
 
 	w.must(host.Press("#2"))
-	w.deaf([]one{other}, []one{host, last})
-	w.deaf([]one{host, last}, []one{other})
+	w.deaf([]participant{other}, []participant{host, last})
+	w.deaf([]participant{host, last}, []participant{other})
 	w.hear(host, last)
 	w.must(host.Press("#2"))
 	w.hear(host, other, last)

@@ -15,8 +15,8 @@ import (
 func TestOperatorsWithoutTheDatabase(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t, 1, 1)
-	home, far := w.call("alpha-1"), w.call("beta-1")
-	w.hear(home, far)
+	home, remote := w.call("alpha-1"), w.call("beta-1")
+	w.hear(home, remote)
 	w.cut("alpha", "db")
 	w.cut("beta", "db")
 	cut := time.Now()
@@ -33,7 +33,7 @@ func TestOperatorsWithoutTheDatabase(t *testing.T) {
 		t.Errorf("the nodes that answered the callers do not tell how they hear: %s", media)
 	}
 	w.do("beta-1", "conferences", "mute", "Room "+code, "alpha-1")
-	w.deaf([]one{far}, []one{home})
+	w.deaf([]participant{remote}, []participant{home})
 	w.do("beta-1", "conferences", "lock", "Room "+code)
 	muted := func(m v1.Member) bool { return m.Caller == "alpha-1" && m.MutedByModerator }
 	if s := show(); !s.Locked || !slices.ContainsFunc(s.Participants, muted) {
@@ -47,7 +47,7 @@ func TestOperatorsWithoutTheDatabase(t *testing.T) {
 	w.do("beta-1", "conferences", "end", "Room "+code)
 	w.until("both callers are let go", func() bool {
 		_, one := home.Ended()
-		_, other := far.Ended()
+		_, other := remote.Ended()
 		return one && other
 	})
 }

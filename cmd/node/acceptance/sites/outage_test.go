@@ -7,24 +7,22 @@ import (
 	"github.com/conclave-voice/conclave/testenv"
 )
 
-// The database is cut off from both sites. Who talks goes on, who calls comes
-// in, at whichever site, for as long as it lasts, and at a node that starts then too; when
-// the database is back, each stay has one record. CONCLAVE_LONG_TESTS=1 cuts it for half
-// an hour.
+// The database is cut off from both sites. Throughout, calls continue and new callers join at either site, even at a node that starts
+// then. Afterwards each stay has one record. CONCLAVE_LONG_TESTS=1 cuts it for half an hour.
 func TestDatabaseIsCutOff(t *testing.T) {
 	testenv.Long(t)
 	t.Parallel()
 	w := newWorld(t, 3, 2)
 	w.do("alpha-1", "accounts", "edit", "lab", "--offline-credit", "1000.00") // many come and go
-	home, far := w.call("alpha-1"), w.call("beta-1")
-	w.hear(home, far)
+	home, remote := w.call("alpha-1"), w.call("beta-1")
+	w.hear(home, remote)
 	w.cut("alpha", "db")
 	w.cut("beta", "db")
 	cut := time.Now()
 	second, third := w.call("alpha-2"), w.call("beta-1")
-	w.hear(home, far, second, third)
+	w.hear(home, remote, second, third)
 	w.took("database cut: callers of both sites come in and hear the others", time.Since(cut))
-	w.hangUp(far, second)
+	w.hangUp(remote, second)
 
 	lost := w.call("beta-2") // its record is from what the node knew when it died
 	w.hear(home, lost)
@@ -47,11 +45,11 @@ func TestDatabaseIsCutOff(t *testing.T) {
 }
 
 // comeAndGo has a caller at each node come, hear those who are there, and go.
-func (w *world) comeAndGo(there ...one) {
+func (w *world) comeAndGo(there ...participant) {
 	w.Helper()
 	for _, n := range w.Nodes() {
 		fresh := w.call(n.Name)
-		w.hear(append([]one{fresh}, there...)...)
+		w.hear(append([]participant{fresh}, there...)...)
 		w.hangUp(fresh)
 		w.callers-- // its tone is free
 	}

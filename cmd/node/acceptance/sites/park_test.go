@@ -13,8 +13,8 @@ import (
 	"github.com/conclave-voice/conclave/testenv/tone"
 )
 
-// desk registers a user's phone at a node, as soon as that knows the user.
-func (w *world) desk(user, at string, hz int) (line *caller.Line) {
+// deskPhone registers a user's phone at a node, as soon as that knows the user.
+func (w *world) deskPhone(user, at string, hz int) (line *caller.Line) {
 	p := w.process(at)
 	phone, err := w.Phone(p.Site)
 	w.must(err)
@@ -26,8 +26,8 @@ func (w *world) desk(user, at string, hz int) (line *caller.Line) {
 }
 
 // parkAt has one user call another, who parks the caller in the first slot.
-func (w *world) parkAt(from, to *caller.Line) one {
-	ctx, cancel := context.WithTimeout(w.ctx, patience)
+func (w *world) parkAt(from, to *caller.Line) participant {
+	ctx, cancel := context.WithTimeout(w.ctx, waitTimeout)
 	defer cancel()
 	parked := make(chan error, 1)
 	go func() {
@@ -39,13 +39,13 @@ func (w *world) parkAt(from, to *caller.Line) one {
 	}()
 	c, err := from.Call(ctx, to.Account().User)
 	w.must(err, <-parked)
-	return one{c, from.Account().Tone}
+	return participant{c, from.Account().Tone}
 }
 
-func (w *world) retrieve(by *caller.Line) one {
+func (w *world) retrieve(by *caller.Line) participant {
 	c, err := by.Call(w.ctx, "*701")
 	w.must(err)
-	return one{c, by.Account().Tone}
+	return participant{c, by.Account().Tone}
 }
 
 // A site without the others and without the database parks and retrieves. A slot that both sides fill gives up one call after the other.
@@ -61,8 +61,8 @@ func TestSlotIsFilledTwiceInACut(t *testing.T) {
 	w.must(os.WriteFile(users, []byte(rows), 0o600))
 	w.do("alpha-1", "users", "import", users)
 	hz := func(n int) int { return int(tone.Caller(n)) }
-	ann, bob := w.desk("ann", "alpha-1", hz(0)), w.desk("bob", "alpha-1", hz(1))
-	cat, dan := w.desk("cat", "beta-1", hz(2)), w.desk("dan", "beta-1", hz(3))
+	ann, bob := w.deskPhone("ann", "alpha-1", hz(0)), w.deskPhone("bob", "alpha-1", hz(1))
+	cat, dan := w.deskPhone("cat", "beta-1", hz(2)), w.deskPhone("dan", "beta-1", hz(3))
 
 	w.awaitReplica("beta-1")
 	w.must(w.Isolate("beta"))
@@ -75,12 +75,12 @@ func TestSlotIsFilledTwiceInACut(t *testing.T) {
 	w.must(w.Reconnect("beta"))
 	lamp, err := dan.Subscribe(w.ctx, caller.DialogEvent, "ann")
 	w.must(err, lamp.Await(w.ctx, caller.Lit)) // beta sees the calls of alpha again
-	w.deaf([]one{older, newer}, []one{older, newer})
+	w.deaf([]participant{older, newer}, []participant{older, newer})
 	near := w.retrieve(dan)
 	w.hear(newer, near)
-	far := w.retrieve(w.desk("bob", "beta-1", hz(1)))
-	w.hear(older, far)
-	w.deaf([]one{older, far}, []one{newer, near})
+	remote := w.retrieve(w.deskPhone("bob", "beta-1", hz(1)))
+	w.hear(older, remote)
+	w.deaf([]participant{older, remote}, []participant{newer, near})
 	w.hangUp(older, newer)
 	w.stays = 2 + 3 + 3 // the calls, their times in the slot, and the retrievals
 	w.over()

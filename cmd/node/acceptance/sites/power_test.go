@@ -10,9 +10,8 @@ import (
 	"github.com/conclave-voice/conclave/testenv/tools"
 )
 
-// While the database is cut off, the power of two nodes is cut just when calls
-// have ended there. What a node had said to be on its disk is: the stay has its record. One
-// that says so too early, on purpose, has lost it, which shows that the test would tell.
+// In a database outage, two nodes lose power just after calls have ended there. A record that a node reported as durable survives. A node
+// with an injected bug reports that too early and loses it, which validates the test.
 func TestPowerIsCut(t *testing.T) {
 	testenv.Long(t)
 	t.Parallel()

@@ -25,7 +25,7 @@ import (
 	"github.com/conclave-voice/conclave/testenv/tone"
 )
 
-// events reads those of queues at a node. next gives the site and the type of the next one.
+// events reads queue events at a node. next returns the next one's site and type.
 func (w *world) events(at string) (next func() string) {
 	w.Helper()
 	node := w.process(at)
@@ -37,7 +37,7 @@ func (w *world) events(at string) (next func() string) {
 	w.Cleanup(conn.Close)
 	next = func() string {
 		w.Helper()
-		within, cancel := context.WithTimeout(w.ctx, patience)
+		within, cancel := context.WithTimeout(w.ctx, waitTimeout)
 		defer cancel()
 		defer context.AfterFunc(within, conn.Close)()
 		for {
@@ -86,8 +86,8 @@ func (w *world) stream(by, conference, to string) *atomic.Int32 {
 	return &count
 }
 
-// A site is cut off from the other one and from the database. A caller there waits in a queue, an agent takes it, a command mutes it,
-// and a reader there is told. A reader at the other site is told when the link is back.
+// A site is cut off from the other and from the database. A caller there waits in a queue, an agent takes it, a command mutes it, and a
+// local reader gets the events. A reader at the other site gets them after the heal.
 func TestProgramsAtASiteThatIsCutOff(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t, 1, 1)
@@ -99,17 +99,17 @@ func TestProgramsAtASiteThatIsCutOff(t *testing.T) {
 	w.do("beta-1", "applications", "add", "Help", "--account", accounts[0].ID, "--script", script)
 	w.do("beta-1", "numbers", "add", help, "--application", "Help")
 	w.awaitReplica("beta-1")
-	near, far := w.events("beta-1"), w.events("alpha-1")
+	near, remote := w.events("beta-1"), w.events("alpha-1")
 	w.cut("beta", "alpha")
 	w.cut("beta", "db")
 
 	phone, err := w.Phone("beta")
 	w.must(err)
-	call := func(from string, nth int) one {
+	call := func(from string, nth int) participant {
 		c, err := phone.Call(w.ctx, caller.Dial{To: w.process("beta-1").At(lab.SIPPort), Number: help, From: from, Tone: int(tone.Caller(nth))})
 		w.must(err)
 		w.stays++
-		return one{c, int(tone.Caller(nth))}
+		return participant{c, int(tone.Caller(nth))}
 	}
 	ann, told := call("ann", 0), []string{near()}
 	agent := call("agent", 1)
@@ -117,14 +117,14 @@ func TestProgramsAtASiteThatIsCutOff(t *testing.T) {
 	var calls []v1.LiveCall
 	w.must(json.Unmarshal([]byte(w.do("beta-1", "calls", "live", "--number", "ann", "-o", "json")), &calls))
 	w.do("beta-1", "calls", "mute", calls[0].ID)
-	w.deaf([]one{agent}, []one{ann})
+	w.deaf([]participant{agent}, []participant{ann})
 	told = append(told, near())
 	w.hangUp(ann)
 	w.until("the agent is let go", func() bool { _, ended := agent.Ended(); return ended })
 
 	w.heal("beta", "alpha")
 	w.heal("beta", "db")
-	if told = append(told, far(), far()); !slices.Equal(told, slices.Repeat([]string{"beta queue.entered", "beta queue.left"}, 2)) {
+	if told = append(told, remote(), remote()); !slices.Equal(told, slices.Repeat([]string{"beta queue.entered", "beta queue.left"}, 2)) {
 		t.Errorf("the two readers were told %q", told)
 	}
 	w.over()

@@ -12,9 +12,8 @@ import (
 	"github.com/conclave-voice/conclave/testenv/wan"
 )
 
-// heardOf is what the API says of the media of a participant, by the site that took the
-// call.
-type heardOf struct {
+// mediaQuality is the API's media statistics of a participant, by ingress site.
+type mediaQuality struct {
 	Ingress struct{ Site string }
 	Media   struct {
 		Way     string
@@ -22,8 +21,8 @@ type heardOf struct {
 	}
 }
 
-// qualities are those of the participants of a conference, by site, as a node tells.
-func (w *world) qualities(by, conference string) map[string]heardOf {
+// qualities returns a node's report of each participant's quality, by site.
+func (w *world) qualities(by, conference string) map[string]mediaQuality {
 	w.Helper()
 	p := w.process(by)
 	r, err := http.NewRequestWithContext(w.ctx, http.MethodGet, p.URL()+"/api/v1/conferences/"+conference+"/participants", nil)
@@ -34,26 +33,25 @@ func (w *world) qualities(by, conference string) map[string]heardOf {
 	defer answer.Body.Close()
 	text, err := io.ReadAll(answer.Body)
 	w.must(err)
-	var page struct{ Items []heardOf }
+	var page struct{ Items []mediaQuality }
 	if err := json.Unmarshal(text, &page); err != nil || answer.StatusCode != http.StatusOK {
 		w.Fatalf("%s: %v: %s", answer.Status, err, text)
 	}
-	bySite := map[string]heardOf{}
+	bySite := map[string]mediaQuality{}
 	for _, h := range page.Items {
 		bySite[h.Ingress.Site] = h
 	}
 	return bySite
 }
 
-// RTP of one site is lost on its way to the conference at the other. Every node's API
-// shows it of the caller of that site, while it talks, and of no other; then that the link
-// is well again; and the records tell both callers apart.
+// One site's RTP is lost on the way to the conference at the other. Every node's API shows the loss live, for that site's caller only, and
+// then the recovery. The records distinguish the two callers.
 func TestQualityOfAnImpairedLink(t *testing.T) {
 	testenv.Long(t)
 	t.Parallel()
 	w := newWorld(t, 1, 1)
-	near, far := w.call("alpha-1"), w.call("beta-1")
-	w.hear(near, far)
+	near, remote := w.call("alpha-1"), w.call("beta-1")
+	w.hear(near, remote)
 	room := w.theOne("alpha-1").ID
 	link := wan.Link{From: "beta", To: "alpha"}
 	w.must(w.WAN().Impair(link, "rtp", wan.Impairment{Delay: 20 * time.Millisecond, Loss: 0.2}))
@@ -72,7 +70,7 @@ func TestQualityOfAnImpairedLink(t *testing.T) {
 		b := w.qualities("alpha-1", room)["beta"].Media.Inbound
 		return b.Loss < 0.05 && b.MOS > b.WorstMOS
 	})
-	w.hangUp(near, far)
+	w.hangUp(near, remote)
 	w.records(2)
 	var a, b struct{ mos, worst, loss int }
 	row := "SELECT inbound_mos, inbound_mos_worst, inbound_loss FROM xdr WHERE ingress_site = $1"

@@ -49,12 +49,12 @@ func TestCalleeAnswersAfterTheQuorumIsBack(t *testing.T) {
 	for _, n := range b.nodesOf("alpha", b.farNode) {
 		b.process(n).Kill()
 	}
-	ctx, cancel := context.WithTimeout(b.ctx, 2*patience)
+	ctx, cancel := context.WithTimeout(b.ctx, 2*waitTimeout)
 	defer cancel()
-	ann, ben := one{tone: nearTone}, one{tone: farTone}
+	ann, ben := participant{tone: nearTone}, participant{tone: farTone}
 	var dialling errgroup.Group
 	dialling.Go(func() (err error) {
-		ann.Call, err = b.far.Call(ctx, caller.Dial{To: b.process(b.farNode).At(lab.SIPPort), Number: kind.number(twoParty), Tone: ann.tone})
+		ann.Call, err = b.remote.Call(ctx, caller.Dial{To: b.process(b.farNode).At(lab.SIPPort), Number: kind.number(twoParty), Tone: ann.tone})
 		return err
 	})
 	var err error

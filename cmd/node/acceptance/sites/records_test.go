@@ -85,12 +85,11 @@ func (w *world) awaitReplica(node string) {
 	})
 }
 
-// records waits until the database has so many, and tells if there are more. Those of one
-// account are told one after the other, over the WAN.
+// records waits until the database has n records, and fails if it has more. One account's records cross the WAN sequentially.
 func (w *world) records(n int) {
 	w.Helper()
 	got := 0
-	w.untilAtMost(patience+time.Duration(n)*time.Second, fmt.Sprintf("there are %d records", n), func() bool {
+	w.untilAtMost(waitTimeout+time.Duration(n)*time.Second, fmt.Sprintf("there are %d records", n), func() bool {
 		got = w.count("SELECT count(DISTINCT call_id) FROM xdr")
 		return got >= n
 	})
@@ -115,7 +114,7 @@ func metricsOf(ctx context.Context, p *lab.Process) (invariants.Metrics, error) 
 	return invariants.ReadMetrics(text)
 }
 
-// leader is the node that leads a site's Raft group, as it says itself; empty: none does.
+// leader returns the node that reports itself as a site's Raft leader, or "".
 func (w *world) leader(site string) string {
 	w.Helper()
 	for _, n := range w.nodesOf(site) {
@@ -136,8 +135,8 @@ func (w *world) always() {
 	}
 }
 
-// restTime bounds what is left after the end: records wait for a database that a busy
-// machine takes for away, and a seat whose caller's own node has died is kept for a while.
+// restTime bounds the final cleanup. On a busy machine records wait for a database that seems unavailable, and a seat whose ingress has
+// died is held for a while.
 const restTime = 3 * time.Minute
 
 // over is called when all calls have ended, the faults are over and all nodes run. In a

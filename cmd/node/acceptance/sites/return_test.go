@@ -37,24 +37,24 @@ func testReturn(w *world, change func(node string)) {
 		w.must(w.process(node).Stop(w.ctx), w.process(node).Restart(w.ctx))
 		w.until("another node leads", func() bool { node = w.leader("alpha"); return node != "" && node != "alpha-1" })
 	}
-	far := w.call("beta-1")
+	remote := w.call("beta-1")
 	near := w.call(w.nodesOf("alpha", node)[0])
 	its := w.call(node)
-	w.hear(far, near, its)
+	w.hear(remote, near, its)
 	w.process(node).Kill()
 	change(node)
 	w.must(w.process(node).Restart(w.ctx))
-	w.hear(far, near)
+	w.hear(remote, near)
 	back := w.call(node)
-	w.hear(far, near, back)
+	w.hear(remote, near, back)
 	w.allVote()
-	// The returned one counts: with another of the three away, it makes the majority.
+	// The returned node votes: with another of the three down, it completes the quorum.
 	other := w.nodesOf("alpha", node, "alpha-1")[0]
 	w.process(other).Kill()
 	w.until("the site has a leader", func() bool { l := w.leader("alpha"); return l == node || l == "alpha-1" })
 	w.must(w.process(other).Restart(w.ctx))
 	w.always()
-	w.hangUp(far, near, back)
+	w.hangUp(remote, near, back)
 	w.abandon(its)
 	w.over()
 }

@@ -18,7 +18,7 @@ import (
 type page struct {
 	*browser.Browser
 	own     int // its tone
-	partner one
+	partner participant
 	hangUp  string // its button
 }
 
@@ -28,11 +28,11 @@ func (b *bench) openPhonePage(address string, colleague *caller.Line, dial func(
 	there, err := b.Callers(lab.Public)
 	b.must(err)
 	door, _ := frontdoor.Open(b.T, there, b.process(victim).URL(), b.process("alpha-1").URL())
-	p := page{Browser: browser.SpeakingIn(b.T, there, nearTone), own: nearTone, partner: one{tone: farTone}, hangUp: "Hang up"}
+	p := page{Browser: browser.SpeakingIn(b.T, there, nearTone), own: nearTone, partner: participant{tone: farTone}, hangUp: "Hang up"}
 	p.Open(strings.Replace(address, b.process("alpha-1").URL(), "http://"+door, 1))
 	p.Listen()
 	dial(p.Browser)
-	ctx, cancel := context.WithTimeout(b.ctx, patience)
+	ctx, cancel := context.WithTimeout(b.ctx, waitTimeout)
 	defer cancel()
 	p.partner.Call, err = colleague.Ringing(ctx)
 	b.must(err)
@@ -74,7 +74,7 @@ func testStandbyOfPages(t *testing.T, nodes ...int) {
 		t.Helper()
 		began := time.Now()
 		for _, p := range pages {
-			tr.heard([]one{p.partner}, one{tone: p.own})
+			tr.heard([]participant{p.partner}, participant{tone: p.own})
 			p.Hears(float64(p.partner.tone))
 		}
 		tr.took(after+": three pages are checked", time.Since(began))
@@ -114,7 +114,7 @@ func testStandbyOfPages(t *testing.T, nodes ...int) {
 	tr.freezeSite("beta")
 	tr.awaitRest()
 	for _, p := range pages {
-		tr.heard([]one{p.partner}, one{tone: p.own})
+		tr.heard([]participant{p.partner}, participant{tone: p.own})
 		p.Hears(float64(p.partner.tone))
 	}
 	tr.until("each call has one owner", func() bool { return tr.legs() == 2*len(pages) })

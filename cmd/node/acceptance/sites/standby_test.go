@@ -121,7 +121,7 @@ func keepsCalls(name string, cause func(*trial)) outage {
 	}}
 }
 
-// siteReturns kills alpha, and restarts it while its calls go on at beta.
+// siteReturns kills alpha, and restarts it while its calls continue at beta.
 var siteReturns = outage{name: "killed", cause: func(t *trial) {
 	t.awaitCopy(len(t.calls))
 	t.killSite("alpha")
@@ -180,7 +180,7 @@ func TestStandbyMutesCallersOfAStaleCopy(t *testing.T) {
 	w := newWorldOf(t, node.Several(t), lab.Spec{StandbySites: true, Public: true}, 1, 1, 1)
 	phone, err := w.Endpoint(w.ctx, lab.Public, endpoint.UDP)
 	w.must(err)
-	ann, ben := one{tone: int(tone.Caller(1))}, w.call("gamma-1")
+	ann, ben := participant{tone: int(tone.Caller(1))}, w.call("gamma-1")
 	ann.Call, err = phone.Call(w.ctx, caller.Dial{To: w.process("alpha-1").At(lab.SIPPort), Number: number, Keys: code + "#", Tone: ann.tone})
 	w.must(err)
 	w.stays++
@@ -188,13 +188,13 @@ func TestStandbyMutesCallersOfAStaleCopy(t *testing.T) {
 	w.awaitCopy(1)
 	w.cut("alpha", "beta")
 	w.must(ann.Press("*6"))
-	w.deaf([]one{ben}, []one{ann})
+	w.deaf([]participant{ben}, []participant{ann})
 	w.until("the copy is stale", func() bool { return w.metrics("alpha-1")["conclave_standby_lag_seconds"] > 2 })
 	w.pass(time.Second)
 	w.killSite("alpha")
 	w.until("the call has moved", func() bool { return w.sumAt("beta", "failover_calls_moved_total") == 1 })
-	w.heard([]one{ann}, ben)
-	w.deaf([]one{ben}, []one{ann})
+	w.heard([]participant{ann}, ben)
+	w.deaf([]participant{ben}, []participant{ann})
 	w.must(ann.Press("*6"))
 	w.hear(ann, ben)
 	w.heal("alpha", "beta")
@@ -219,7 +219,7 @@ func TestStandbyTakesFencedCallsOfASiteThatDies(t *testing.T) {
 	w.pass(time.Second) // for an inquiry
 	w.killSite("alpha")
 	w.until("the call has moved", func() bool { return w.sumAt("beta", "failover_calls_moved_total") == 1 })
-	w.heard([]one{ann}, ben)
+	w.heard([]participant{ann}, ben)
 	for _, class := range []string{"rpc", "gossip"} {
 		w.must(w.WAN().Heal(wan.Link{From: "alpha", To: "beta"}, class))
 	}
@@ -240,7 +240,7 @@ func TestStandbyReleasesThePeerOfACallerWhoHasHungUp(t *testing.T) {
 	tr.killSite("alpha")
 	pair := tr.calls[1]
 	pair.ended = time.Now()
-	tr.abandon(one{Call: pair.near.(testPhone).Call})
+	tr.abandon(participant{Call: pair.near.(testPhone).Call})
 	tr.each(tr.calls[1:], 30*time.Second, func(ctx context.Context, s *subject) error { return s.endFar(ctx) }) // a bridge waits for 45 s
 	tr.took("its other party is released", time.Since(pair.ended))
 	tr.restartSite("alpha")
@@ -259,7 +259,7 @@ func TestStandbyTakesLinksBetweenRoomsAndStreams(t *testing.T) {
 	w.do("alpha-1", "numbers", "add", "4930200", "--application", "Meet")
 	phone, err := w.Phone("beta")
 	w.must(err)
-	ann, ben := w.call("alpha-1"), one{tone: int(tone.Caller(1))}
+	ann, ben := w.call("alpha-1"), participant{tone: int(tone.Caller(1))}
 	ben.Call, err = phone.Call(w.ctx, caller.Dial{To: w.process("alpha-1").At(lab.SIPPort), Number: "4930200", Tone: ben.tone})
 	w.must(err)
 	var calls []v1.LiveCall
@@ -341,7 +341,7 @@ func TestStandbyTakesBrowsersAndRegistrations(t *testing.T) {
 	ann, ben := b.meet("Ann", browser.Red, 180, lab.Public, "alpha-1"), b.call("beta-1")
 	together := func() {
 		t.Helper()
-		b.heard([]one{ben}, one{tone: int(tone.Caller(0))})
+		b.heard([]participant{ben}, participant{tone: int(tone.Caller(0))})
 		ann.Hears(float64(ben.tone))
 	}
 	together()
@@ -353,7 +353,7 @@ func TestStandbyTakesBrowsersAndRegistrations(t *testing.T) {
 	together()
 
 	var answering errgroup.Group
-	ctx, cancel := context.WithTimeout(b.ctx, patience)
+	ctx, cancel := context.WithTimeout(b.ctx, waitTimeout)
 	defer cancel()
 	answering.Go(func() error {
 		c, err := line.Ringing(ctx)
@@ -362,7 +362,7 @@ func TestStandbyTakesBrowsersAndRegistrations(t *testing.T) {
 		}
 		return c.Answer(ctx)
 	})
-	c, err := b.far.Call(ctx, caller.Dial{To: b.process("beta-1").SIP(endpoint.UDP), Number: "4930555"})
+	c, err := b.remote.Call(ctx, caller.Dial{To: b.process("beta-1").SIP(endpoint.UDP), Number: "4930555"})
 	b.must(err, answering.Wait())
 	b.must(c.HangUp(ctx))
 	b.stays++

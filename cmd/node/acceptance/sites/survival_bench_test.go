@@ -27,7 +27,7 @@ type bench struct {
 	serviceAddresses bool
 	standby          bool   // beta takes over the calls of alpha
 	farNode          string // of the other parties
-	far              *caller.Phone
+	remote           *caller.Phone
 	colleagues       map[string]*caller.Line
 	users            int
 }
@@ -45,7 +45,7 @@ func (b *bench) provision(kinds []endpointKind) {
 	b.ListenFor(nearTone)
 	b.ListenFor(farTone)
 	var err error
-	b.far, err = b.Endpoint(b.ctx, b.process(b.farNode).Site, endpoint.UDP)
+	b.remote, err = b.Endpoint(b.ctx, b.process(b.farNode).Site, endpoint.UDP)
 	b.must(err)
 	b.do("alpha-1", "tariffs", "set-rate", "Lab", "0.60", "--service", "incoming", "--first", "1", "--next", "1")
 	for _, e := range kinds {
@@ -53,7 +53,7 @@ func (b *bench) provision(kinds []endpointKind) {
 		b.must(b.operator.AddRoom(b.ctx, b.Lab, "alpha-1", "alpha", room[4:]))
 		b.do("alpha-1", "numbers", "add", room, "--room", "Room "+room[4:])
 		b.do("alpha-1", "numbers", "add", e.number(twoParty), "--forward", "sip:"+user+"@conclave", "--account", "lab")
-		b.colleagues[e.name], err = b.far.Register(b.ctx, caller.Account{Server: b.process(b.farNode).SIP(endpoint.UDP), User: user,
+		b.colleagues[e.name], err = b.remote.Register(b.ctx, caller.Account{Server: b.process(b.farNode).SIP(endpoint.UDP), User: user,
 			Password: password, Tone: farTone})
 		b.must(err)
 	}
@@ -181,8 +181,8 @@ func (t *trial) each(calls []*subject, limit time.Duration, step func(context.Co
 
 func (t *trial) awaitAudio(calls []*subject) {
 	t.Helper()
-	t.each(calls, patience, func(ctx context.Context, s *subject) error {
-		if err := s.far.AwaitTone(ctx, nearTone, steady); err != nil {
+	t.each(calls, waitTimeout, func(ctx context.Context, s *subject) error {
+		if err := s.remote.AwaitTone(ctx, nearTone, steady); err != nil {
 			return fmt.Errorf("its other party does not hear it: %w", err)
 		}
 		return s.near.hears(ctx)
@@ -192,7 +192,7 @@ func (t *trial) awaitAudio(calls []*subject) {
 // awaitEnd waits for the end of calls that do not survive. Each has lasted as long as its other party heard it.
 func (t *trial) awaitEnd(calls []*subject, bye bool) {
 	t.Helper()
-	t.each(calls, 2*patience, func(ctx context.Context, s *subject) error {
+	t.each(calls, 2*waitTimeout, func(ctx context.Context, s *subject) error {
 		if bye && !s.kind.registers { // a stop closes the connection of a registered phone
 			if err := s.near.released(ctx); err != nil {
 				return fmt.Errorf("it got no BYE: %w", err)
@@ -208,7 +208,7 @@ func (t *trial) awaitEnd(calls []*subject, bye bool) {
 
 func (t *trial) hangUpAll(calls []*subject) {
 	t.Helper()
-	t.each(calls, patience, func(ctx context.Context, s *subject) error {
+	t.each(calls, waitTimeout, func(ctx context.Context, s *subject) error {
 		s.ended = time.Now()
 		if err := s.near.hangUp(ctx); err != nil {
 			return err
@@ -246,12 +246,12 @@ func (t *trial) checkBills() {
 		return key{number, service, site}
 	}
 	for _, s := range t.calls {
-		near, far := s.ended.Sub(s.answered), s.far.Over().Sub(s.far.Answered())
+		near, remote := s.ended.Sub(s.answered), s.remote.Over().Sub(s.remote.Answered())
 		want[keyOf(s.number, "incoming", "alpha")] += near
 		if t.stays++; s.shape == inRoom {
 			want[keyOf(s.number, "conferencing", "alpha")] += near
-			want[keyOf(s.number, "incoming", "beta")] += far
-			want[keyOf(s.number, "conferencing", "beta")] += far
+			want[keyOf(s.number, "incoming", "beta")] += remote
+			want[keyOf(s.number, "conferencing", "beta")] += remote
 			t.stays++
 		}
 	}

@@ -65,7 +65,7 @@ type subject struct {
 	shape           shape
 	number          string
 	near            nearEnd
-	far             *caller.Call
+	remote          *caller.Call
 	answered, ended time.Time
 }
 
@@ -75,7 +75,7 @@ func (s *subject) String() string {
 
 // heard returns when the other party heard the endpoint. It leaves out the notes of the music that a lone caller hears.
 func (s *subject) heard() []caller.Span {
-	return slices.DeleteFunc(slices.Clone(s.far.Timeline().Heard), func(h caller.Span) bool {
+	return slices.DeleteFunc(slices.Clone(s.remote.Timeline().Heard), func(h caller.Span) bool {
 		return h.Tone != nearTone || h.To.Sub(h.From) < time.Second
 	})
 }
@@ -83,9 +83,9 @@ func (s *subject) heard() []caller.Span {
 // endFar ends the other party's call, after the endpoint's has ended.
 func (s *subject) endFar(ctx context.Context) error {
 	if s.shape == inRoom {
-		return s.far.HangUp(ctx)
+		return s.remote.HangUp(ctx)
 	}
-	if err := (testPhone{s.far}).released(ctx); err != nil {
+	if err := (testPhone{s.remote}).released(ctx); err != nil {
 		return fmt.Errorf("its other party got no BYE: %w", err)
 	}
 	return nil
@@ -103,27 +103,27 @@ type nearEnd interface {
 func (t *trial) place(e endpointKind) {
 	t.Helper()
 	dial := t.dialer(e)
-	ctx, cancel := context.WithTimeout(t.ctx, patience)
+	ctx, cancel := context.WithTimeout(t.ctx, waitTimeout)
 	defer cancel()
 	room := &subject{kind: e, shape: inRoom, number: e.number(inRoom)}
 	var err error
 	room.near, err = dial(ctx, room.number)
 	t.must(err)
 	room.answered = time.Now()
-	room.far, err = t.far.Call(ctx, caller.Dial{To: t.process(t.farNode).SIP(endpoint.UDP), Number: room.number, Tone: farTone})
+	room.remote, err = t.remote.Call(ctx, caller.Dial{To: t.process(t.farNode).SIP(endpoint.UDP), Number: room.number, Tone: farTone})
 	t.must(err)
 
 	pair, answered := &subject{kind: e, shape: twoParty, number: e.number(twoParty)}, make(chan error, 1)
 	go func() {
 		var err error
-		if pair.far, err = t.colleagues[e.name].Ringing(ctx); err == nil {
-			err = pair.far.Answer(ctx)
+		if pair.remote, err = t.colleagues[e.name].Ringing(ctx); err == nil {
+			err = pair.remote.Answer(ctx)
 		}
 		answered <- err
 	}()
 	pair.near, err = dial(ctx, pair.number)
 	t.must(errors.Join(err, <-answered))
-	pair.answered = pair.far.Answered()
+	pair.answered = pair.remote.Answered()
 	t.calls = append(t.calls, room, pair)
 }
 

@@ -41,7 +41,7 @@ func TestRollingUpgrade(t *testing.T) {
 	for n := range 3 {
 		w.pass(2 * time.Second)
 		if ctx.Err() != nil {
-			break // a call was lost: no need to go on
+			break // a call was lost: no need to continue
 		}
 		both, _ := errgroup.WithContext(ctx)
 		for _, site := range names[:2] {
@@ -84,7 +84,7 @@ func (t *traffic) upgrade(ctx context.Context, node string) error {
 	if err := t.awaitNoCalls(ctx, p); err != nil {
 		return err
 	}
-	stopping, cancel := context.WithTimeout(t.ctx, patience)
+	stopping, cancel := context.WithTimeout(t.ctx, waitTimeout)
 	defer cancel()
 	if err := p.Stop(stopping); err != nil {
 		return err
@@ -108,7 +108,7 @@ func (t *traffic) neighbour(p *lab.Process) string {
 
 // awaitNoCalls waits until all callers of a node have hung up.
 func (t *traffic) awaitNoCalls(ctx context.Context, p *lab.Process) error {
-	ctx, cancel := context.WithTimeout(ctx, patience)
+	ctx, cancel := context.WithTimeout(ctx, waitTimeout)
 	defer cancel()
 	ticker := time.NewTicker(100 * time.Millisecond)
 	defer ticker.Stop()
@@ -125,7 +125,7 @@ func (t *traffic) awaitNoCalls(ctx context.Context, p *lab.Process) error {
 	}
 }
 
-// use says whether a node is to be called.
+// use sets whether a node gets calls.
 func (t *traffic) use(node string, on bool) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -175,8 +175,8 @@ func (t *traffic) comeAndGo(coming context.Context, room string, hz int) error {
 }
 
 // talk waits until the caller hears another, stays for a while, and hangs up.
-func (t *traffic) talk(c one, while time.Duration) error {
-	within, cancel := context.WithTimeout(t.ctx, patience)
+func (t *traffic) talk(c participant, while time.Duration) error {
+	within, cancel := context.WithTimeout(t.ctx, waitTimeout)
 	defer cancel()
 	if err := c.awaitAnother(within); err != nil {
 		return err
@@ -194,7 +194,7 @@ func (t *traffic) talk(c one, while time.Duration) error {
 }
 
 // awaitAnother waits until some other caller is heard.
-func (c one) awaitAnother(ctx context.Context) error {
+func (c participant) awaitAnother(ctx context.Context) error {
 	ticker := time.NewTicker(50 * time.Millisecond)
 	defer ticker.Stop()
 	for {

@@ -171,5 +171,5 @@ func TestVideoThroughAKillAndACut(t *testing.T) {
 
 	w.heal("alpha", "beta")
 	together()
-	w.goesOn(audioOnly)
+	w.stillConnected(audioOnly)
 }

@@ -28,7 +28,7 @@ func TestStreamsBetweenSites(t *testing.T) {
 	testenv.Long(t)
 	t.Parallel()
 	w := newWorld(t, 1, 1)
-	all := []one{w.call("alpha-1")}
+	all := []participant{w.call("alpha-1")}
 	for range 5 {
 		all = append(all, w.call("beta-1"))
 	}

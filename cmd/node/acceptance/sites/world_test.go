@@ -45,8 +45,8 @@ const (
 	code   = "1234567" // of a room whose home is alpha
 	// steady is for how long a tone must be there or not.
 	steady = 500 * time.Millisecond
-	// patience is far more than anything takes that works.
-	patience = 40 * time.Second
+	// waitTimeout is far longer than any successful operation.
+	waitTimeout = 40 * time.Second
 )
 
 // world is a lab whose nodes are one cluster: alpha, the home of the room, other sites,
@@ -127,11 +127,10 @@ func (w *world) awaitVoters() {
 	}
 }
 
-// maxTold is how many lines of a node's log a test tells that has failed.
-const maxTold = 12
+// maxLogLines is how many lines of a node's log a failed test prints.
+const maxLogLines = 12
 
-// judge fails a test in which a node has had a panic or a data race, whatever came of it. Of one
-// that has failed it tells what went wrong at the nodes last.
+// judge fails the test if a node had a panic or a data race. For a failed test it prints the nodes' last errors.
 func judge(t *testing.T, l *lab.Lab) {
 	for _, n := range l.Nodes() {
 		text, err := os.ReadFile(n.Dir + ".log")
@@ -155,11 +154,11 @@ func judge(t *testing.T, l *lab.Lab) {
 				wrong = append(wrong, line)
 			}
 		}
-		t.Logf("%s:\n%.6000s", n.Name, strings.Join(wrong[max(0, len(wrong)-maxTold):], ""))
+		t.Logf("%s:\n%.6000s", n.Name, strings.Join(wrong[max(0, len(wrong)-maxLogLines):], ""))
 	}
 }
 
-// openDatabase looks at the database from where it is, so that no cut is in the way.
+// openDatabase connects from the database's own site, bypassing all cuts.
 func (w *world) openDatabase() {
 	w.Helper()
 	there, err := w.Callers("db")
@@ -198,17 +197,17 @@ func long(short, longer time.Duration) time.Duration {
 // until looks again and again until it is so.
 func (w *world) until(what string, so func() bool) {
 	w.Helper()
-	w.untilAtMost(patience, what, so)
+	w.untilAtMost(waitTimeout, what, so)
 }
 
-func (w *world) untilAtMost(patience time.Duration, what string, so func() bool) {
+func (w *world) untilAtMost(waitTimeout time.Duration, what string, so func() bool) {
 	w.Helper()
-	within, cancel := context.WithTimeout(w.ctx, patience)
+	within, cancel := context.WithTimeout(w.ctx, waitTimeout)
 	defer cancel()
 	for began := time.Now(); !so(); began = time.Now() {
 		select {
 		case <-within.Done():
-			w.Fatalf("in %v it did not come about that %s", patience, what)
+			w.Fatalf("in %v it did not come about that %s", waitTimeout, what)
 		case <-time.After(process.Backoff(began, 50*time.Millisecond)):
 		}
 	}

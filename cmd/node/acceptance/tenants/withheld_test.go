@@ -131,10 +131,10 @@ func TestWithheldNumbersStayHidden(t *testing.T) {
 			c.must(near.Press("#"))
 			c.must(near.AwaitNoTone(c.ctx, phoneTone, 4*time.Second))
 			c.must(near.Press("#"))
-			letter := mail.Letters(c.T, 1)[0]
-			body, err := io.ReadAll(letter.Body)
+			email := mail.Emails(c.T, 1)[0]
+			body, err := io.ReadAll(email.Body)
 			c.must(err)
-			c.note("the e-mail", fmt.Sprint(letter.Header, string(body)))
+			c.note("the e-mail", fmt.Sprint(email.Header, string(body)))
 			return near
 		},
 	}
