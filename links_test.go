@@ -155,7 +155,8 @@ func anchorsOf(text string) (anchors []string) {
 		}
 		title := markdownLink.ReplaceAllString(strings.TrimSpace(match[1]), "")
 		anchor := strings.ReplaceAll(notInAnchor.ReplaceAllString(strings.ToLower(title), ""), " ", "-")
-		if seen[anchor]++; seen[anchor] > 1 {
+		seen[anchor]++
+		if seen[anchor] > 1 {
 			anchor = fmt.Sprint(anchor, "-", seen[anchor]-1)
 		}
 		anchors = append(anchors, anchor)

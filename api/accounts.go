@@ -234,10 +234,12 @@ func checkCallerID(ctx context.Context, d *draft, a store.Account, from *string)
 // accountEdit finds the tariff and the product that a body names, and reads its amounts.
 func accountEdit(ctx context.Context, d *draft, b v1.AccountLimits) (e store.AccountEdit, err error) {
 	e = store.AccountEdit{CreditLimit: b.CreditLimit, MaxParticipants: b.MaxParticipants, Blocked: b.Blocked, BlockedBy: blockerOf(ctx)}
-	if e.MaxInbound = b.MaxInbound; b.MaxCallSeconds != nil {
+	e.MaxInbound = b.MaxInbound
+	if b.MaxCallSeconds != nil {
 		e.MaxCallTime = new(time.Duration(*b.MaxCallSeconds) * time.Second)
 	}
-	if e.MaxVideoParticipants = b.MaxVideo; b.Video != nil {
+	e.MaxVideoParticipants = b.MaxVideo
+	if b.Video != nil {
 		e.VideoOff = new(!*b.Video)
 	}
 	if b.AdHoc != nil {

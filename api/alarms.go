@@ -164,7 +164,8 @@ func (a *alarms) database(list []v1.SiteDetail) {
 			if !n.Alive || n.Problem != "" {
 				continue
 			}
-			if all++; n.Store != "away" || n.StoreProblem != "" {
+			all++
+			if n.Store != "away" || n.StoreProblem != "" {
 				continue
 			}
 			names = append(names, n.Node.Node)

@@ -156,7 +156,8 @@ func (h applicationResource) putApplication(ctx context.Context, p store.Program
 	if p.Variables == nil || edit.ReplaceVariables {
 		p.Variables = map[string]string{}
 	}
-	if maps.Copy(p.Variables, edit.Variables); edit.NewSecret {
+	maps.Copy(p.Variables, edit.Variables)
+	if edit.NewSecret {
 		p.Secret = webhook.NewSecret()
 	}
 	if err := h.checkApplication(p); err != nil {

@@ -42,7 +42,8 @@ func asyncAPI(rest *huma.OpenAPI) map[string]any {
 	for _, k := range kinds {
 		payload := huma.SchemaFromType(schemas, reflect.TypeFor[events.Message]())
 		payload.Properties["type"].Enum, payload.AdditionalProperties = []any{k.Type}, nil
-		if delete(payload.Properties, "data"); k.Data != nil {
+		delete(payload.Properties, "data")
+		if k.Data != nil {
 			payload.Properties["data"] = schemas.Schema(reflect.TypeOf(k.Data), true, "")
 		}
 		messages[string(k.Type)] = object{"name": k.Type, "summary": k.Meaning, "payload": payload}

@@ -169,7 +169,8 @@ func TestConferencesWithoutTheDatabase(t *testing.T) {
 		}
 	}
 	var list v1.Page[v1.Conference]
-	if read("operator", "/api/v1/conferences", &list); len(list.Items) != 0 {
+	read("operator", "/api/v1/conferences", &list)
+	if len(list.Items) != 0 {
 		t.Errorf("after the end: %+v", list)
 	}
 }
@@ -208,7 +209,8 @@ func operationsNameTheDatabase(t *testing.T, known bool) {
 	d := f.config.Database
 	for name, op := range f.operations() {
 		d.mu.Lock()
-		if d.available, d.lost = context.WithCancel(t.Context()); known {
+		d.available, d.lost = context.WithCancel(t.Context())
+		if known {
 			d.lost()
 		}
 		d.mu.Unlock()

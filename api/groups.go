@@ -133,7 +133,8 @@ func (h callGroups) add(ctx context.Context, in *struct{ Body v1.NewGroup }) (*r
 		return nil, problem.New(http.StatusConflict, "the customer has %d groups, which is the limit; remove one", store.MaxGroups)
 	}
 	g := store.Group{ID: store.NewGroupID(), CustomerID: account.CustomerID, AccountID: account.ID, CreatedAt: h.now()}
-	if g.Kind, g.Strategy = store.GroupRing, store.RingAll; b.Kind != nil && store.GroupKind(*b.Kind) == store.GroupQueue {
+	g.Kind, g.Strategy = store.GroupRing, store.RingAll
+	if b.Kind != nil && store.GroupKind(*b.Kind) == store.GroupQueue {
 		g.Strategy = store.RingLongestIdle
 	}
 	return h.save(ctx, g, &b.Name, b.GroupSettings)
@@ -152,7 +153,8 @@ func (h callGroups) edit(ctx context.Context, in *struct {
 		if err != nil {
 			return nil, err
 		}
-		if g.AccountID = account.ID; account.CustomerID != g.CustomerID {
+		g.AccountID = account.ID
+		if account.CustomerID != g.CustomerID {
 			return nil, problem.New(http.StatusUnprocessableEntity, "account %q: write an account of the group's customer", account.Name)
 		}
 	}

@@ -103,7 +103,8 @@ func (b jambonzCall) timeLimit() time.Duration {
 }
 
 func (b jambonzCall) voice() (v verb.Voice) {
-	if v.Language = fmt.Sprintf("%.35s", b.Language); b.Voice != "" {
+	v.Language = fmt.Sprintf("%.35s", b.Language)
+	if b.Voice != "" {
 		v.Name = fmt.Sprintf("%.100s", b.Voice)
 	}
 	return v
@@ -221,7 +222,8 @@ func (h *liveCalls) updateJambonzCall(ctx context.Context, in *struct {
 func (h *liveCalls) executeAll(ctx context.Context, in OfAccount, commands []control.Command) (*empty, error) {
 	a, err := h.findAccount(ctx, in.Account)
 	for _, k := range commands {
-		if k.Account = a.ID; err == nil {
+		k.Account = a.ID
+		if err == nil {
 			_, err = h.execute(ctx, in.InCall, k)
 		}
 	}

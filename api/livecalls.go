@@ -240,7 +240,8 @@ func (h *liveCalls) readScript(b v1.Script, hook *verb.Hook, verbs *[]verb.Verb)
 	if err != nil {
 		return problem.New(http.StatusUnprocessableEntity, "verbs: %s", err)
 	}
-	if hook.URL = b.URL; strings.HasPrefix(b.URL, "/") { // relative to the call's own application
+	hook.URL = b.URL
+	if strings.HasPrefix(b.URL, "/") { // relative to the call's own application
 		return nil
 	}
 	return h.checkURL(b.URL)
@@ -302,7 +303,8 @@ func (h *liveCalls) newOrder(ctx context.Context, account, application string, t
 		return o, err
 	}
 	setAuditObject(ctx, store.Object{Kind: "account", ID: string(o.Account.ID), Name: o.Account.Name}, o.Account.CustomerID)
-	if o.By, o.Token, o.Tag = authorOf(ctx).String(), auth.CallerOf(ctx).TokenHash(), tag; tag != nil {
+	o.By, o.Token, o.Tag = authorOf(ctx).String(), auth.CallerOf(ctx).TokenHash(), tag
+	if tag != nil {
 		if _, err := verbCommand(control.Tag, "tag", map[string]any{"data": tag}); err != nil {
 			return o, err
 		}

@@ -102,7 +102,8 @@ func (h participantResource) listParticipants(ctx context.Context, in *struct {
 		if err != nil {
 			return nil, err
 		}
-		if ended.Store(!c.EndedAt.IsZero()); c.EndedAt.IsZero() && !in.Left {
+		ended.Store(!c.EndedAt.IsZero())
+		if c.EndedAt.IsZero() && !in.Left {
 			_, err := h.store.Room(ctx, scope, c.RoomID)
 			roomless.Store(errors.Is(err, store.ErrNotFound))
 		}

@@ -34,7 +34,8 @@ func (h *liveCalls) listQueues(ctx context.Context, in *Named) (*reply[v1.Live[v
 	for _, q := range queues {
 		view := v1.Queue{Name: q.Name, Waiting: len(q.Callers), Agents: len(q.Agents), Talking: q.Talking, Callers: []v1.QueuedCall{}}
 		for i, p := range q.Callers {
-			if view.LongestWait = max(view.LongestWait, int(h.clock.Now().Sub(p.Since).Seconds())); i < maxQueued {
+			view.LongestWait = max(view.LongestWait, int(h.clock.Now().Sub(p.Since).Seconds()))
+			if i < maxQueued {
 				view.Callers = append(view.Callers,
 					v1.QueuedCall{CallID: string(p.Call), Priority: p.Priority, Since: p.Since, Callback: p.Part == queueing.Absent})
 			}

@@ -62,7 +62,8 @@ func (h ruleResource) addRule(ctx context.Context, in *struct{ Body v1.NewCallRu
 
 // setSource parses a network. Empty text matches any source.
 func setSource(r *store.CallRule, text string) (err error) {
-	if r.Source = (netip.Prefix{}); text == "" {
+	r.Source = (netip.Prefix{})
+	if text == "" {
 		return nil
 	}
 	if r.Source, err = netip.ParsePrefix(text); err != nil {

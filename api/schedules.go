@@ -64,7 +64,8 @@ func changeSchedule(s *schedule.Schedule, given *v1.RoomScheduleEdit, now time.T
 	setSeconds(&changed.Early, given.EarlySeconds)
 	setSeconds(&changed.Warning, given.WarningSeconds)
 	if s.IsZero() && given.WarningSeconds == nil {
-		if changed.Warning = defaultWarning; changed.Length <= 2*defaultWarning {
+		changed.Warning = defaultWarning
+		if changed.Length <= 2*defaultWarning {
 			changed.Warning = 0
 		}
 	}

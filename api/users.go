@@ -145,7 +145,8 @@ func setCalling(ctx context.Context, d *draft, u *store.SIPUser, b v1.SIPUserEdi
 	if b.Number == nil || *b.Number == u.Number {
 		return nil
 	}
-	if u.Number = ""; *b.Number == "" {
+	u.Number = ""
+	if *b.Number == "" {
 		return nil
 	}
 	n, err := lookUpNumber(ctx, d, d.country, *b.Number)

@@ -45,7 +45,8 @@ func TestMailbox(t *testing.T) {
 		t.Helper()
 		var page v1.Page[v1.Mailbox]
 		f.must(json.Unmarshal([]byte(f.answers(http.StatusOK, "reader", http.MethodGet, "/mailboxes", "")), &page))
-		if want.Username = "bob"; !slices.Equal(page.Items, []v1.Mailbox{want}) {
+		want.Username = "bob"
+		if !slices.Equal(page.Items, []v1.Mailbox{want}) {
 			t.Errorf("%+v, want %+v", page.Items, want)
 		}
 	}
@@ -65,7 +66,8 @@ func TestMailbox(t *testing.T) {
 	f.answers(http.StatusUnprocessableEntity, "customer", http.MethodPost, path+"/greeting", string(tooShort))
 	greeting := put[v1.Mailbox](f, http.StatusOK, http.MethodPost, prefix+path+"/greeting", bodies(f.one)["add-greeting"]).GreetingSeconds
 	f.answers(http.StatusOK, "reader", http.MethodGet, path+"/greeting", "")
-	if shows(v1.Mailbox{Heard: 1, HasPIN: true, GreetingSeconds: greeting}); greeting < 1.9 || !f.config.Mailboxes.IsPIN(box, "47114711") {
+	shows(v1.Mailbox{Heard: 1, HasPIN: true, GreetingSeconds: greeting})
+	if greeting < 1.9 || !f.config.Mailboxes.IsPIN(box, "47114711") {
 		t.Errorf("the greeting lasts %v s, or the PIN is wrong", greeting)
 	}
 

@@ -100,7 +100,8 @@ func xdrFor(c auth.Caller) func(store.XDR) v1.XDR {
 	return func(x store.XDR) v1.XDR {
 		v := xdrView(x.ShownTo(c.Scope))
 		if auth.Operator.Allows(c.Role) {
-			if v.Carrier, v.CostCurrency = x.Carrier, x.CostCurrency; x.CostCurrency != "" {
+			v.Carrier, v.CostCurrency = x.Carrier, x.CostCurrency
+			if x.CostCurrency != "" {
 				v.Cost = &x.Cost
 			}
 		}

@@ -48,7 +48,8 @@ func (s *Service) authorizeOutgoing(ctx context.Context, p store.Participant, ro
 	})
 	var stay *Stay
 	if err == nil {
-		if p.CalledOut = true; !half { // two parties are in none of the account's conferences
+		p.CalledOut = true
+		if !half { // two parties are in none of the account's conferences
 			p.Places = account.MaxParticipants
 		}
 		stay = s.newCall(p, account, roomName)

@@ -26,7 +26,8 @@ func TestOfflineCreditFollowsTheFunds(t *testing.T) {
 		{20 * money.Unit, store.Account{Balance: 10_000 * money.Unit}, 10 * money.Unit},
 	} {
 		credit := NewCredit(c.limit, time.Now, clockwork.NewRealClock())
-		if credit.Divide(2); credit.available(c.account) != c.want {
+		credit.Divide(2)
+		if credit.available(c.account) != c.want {
 			t.Errorf("%s with the setting %s for %+v, want %s", credit.available(c.account), c.limit, c.account, c.want)
 		}
 	}

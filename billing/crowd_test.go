@@ -54,7 +54,8 @@ func TestCrowdOnOneAccount(t *testing.T) {
 			for page := (store.Page{Limit: 1000}); ; {
 				all, err := w.db.ListXDRs(t.Context(), store.Scope{}, store.XDRFilter{AccountID: w.account.ID}, page)
 				w.must(err)
-				if records += len(all); len(all) < page.Limit {
+				records += len(all)
+				if len(all) < page.Limit {
 					break
 				}
 				page.After = string(all[len(all)-1].ID)

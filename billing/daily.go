@@ -17,7 +17,8 @@ import (
 
 // reserving returns p as it is recorded with a reservation of total.
 func reserving(p store.Participant, total money.Amount) store.Participant {
-	if p.ReservedConferencing = 0; !p.CalledOut || p.Leg.IsZero() {
+	p.ReservedConferencing = 0
+	if !p.CalledOut || p.Leg.IsZero() {
 		return p
 	}
 	t := tabOf(p)

@@ -64,7 +64,8 @@ func TestDailyLimitEndsRunningCalls(t *testing.T) {
 					}
 					stays = append(stays, stay)
 				}
-				if i.delivered(); source == "offline credit, fresh replica" {
+				i.delivered()
+				if source == "offline credit, fresh replica" {
 					i.refresh()
 				}
 				i.flaky.unavailable.Store(source != "store" && source != "lease")

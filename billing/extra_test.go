@@ -74,7 +74,8 @@ func TestExtraEndsLongBeforeItsCall(t *testing.T) {
 			i.must(err)
 			for video.Tick(t.Context(), i.clock.Now()).Kind != End {
 				audio.Tick(t.Context(), i.clock.Now())
-				if i.clock.Advance(5 * time.Second); database == "distant" {
+				i.clock.Advance(5 * time.Second)
+				if database == "distant" {
 					i.delivered()
 				}
 			}
@@ -88,7 +89,8 @@ func TestExtraEndsLongBeforeItsCall(t *testing.T) {
 			audio.Settle(i.clock.Now(), store.CauseHangup, nil)
 			i.flaky.unavailable.Store(false)
 			i.delivered()
-			if i.balanced(2); i.state(i.account.ID).Balance < 0 {
+			i.balanced(2)
+			if i.state(i.account.ID).Balance < 0 {
 				t.Errorf("the balance is %s", i.state(i.account.ID).Balance)
 			}
 		})

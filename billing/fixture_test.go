@@ -160,7 +160,8 @@ func (w *world) must(err error) {
 
 func (w *world) recover(left int, err error) {
 	w.t.Helper()
-	if w.must(err); left != 0 {
+	w.must(err)
+	if left != 0 {
 		w.t.Errorf("%d stays are left open", left)
 	}
 }

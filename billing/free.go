@@ -27,7 +27,8 @@ func (s *Service) AuthorizeFree(ctx context.Context, p store.Participant, roomNa
 		err = stay.beginCall(ctx, false, s.external.Decide)
 	}
 	if err != nil {
-		if s.alarm(ctx, account, p.Caller, err); errors.Is(err, store.ErrCallsAtOnce) {
+		s.alarm(ctx, account, p.Caller, err)
+		if errors.Is(err, store.ErrCallsAtOnce) {
 			err = fmt.Errorf("%w: %d at once, including API calls to SIP users", store.ErrCallsAtOnce, account.Calls.AtOnce)
 		}
 		return nil, fmt.Errorf("authorize a call: %w", err)

@@ -24,7 +24,8 @@ type dies struct {
 }
 
 func (d *dies) SettleStay(ctx context.Context, x store.XDR) (bool, error) {
-	if d.after--; d.after < 0 {
+	d.after--
+	if d.after < 0 {
 		return false, errUnavailable
 	}
 	return d.RunStore.SettleStay(ctx, x)
@@ -185,7 +186,8 @@ func (m *machine) until(t *rapid.T, d time.Duration) {
 		// Waiting takes time, in which shares may run out; and no heartbeat is to
 		// tell of a time when a stay that had ended was not settled.
 		for m.settled(); ; m.settled() {
-			if m.tick(); m.service.Unsettled() == 0 {
+			m.tick()
+			if m.service.Unsettled() == 0 {
 				break
 			}
 		}

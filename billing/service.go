@@ -162,7 +162,8 @@ func (s *Service) confirmed(ctx context.Context, id store.AccountID, check func(
 			err = fmt.Errorf("authorize a stay: account %s: %w", id, err)
 			return false
 		}
-		if err = ErrBlocked; !a.Blocked {
+		err = ErrBlocked
+		if !a.Blocked {
 			err = check(ctx, a)
 		}
 		return err != nil

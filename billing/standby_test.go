@@ -38,7 +38,8 @@ func TestStandbyGetsEachChangeOfAStay(t *testing.T) {
 	if c := standby.copies; len(c) != 1 || c[0].Lasted != w.clock.Since(began) || c[0].Reserved != s.Reserved() {
 		t.Errorf("in the next round: %+v", c)
 	}
-	if s.HandedOver(); len(standby.forgotten) != 1 {
+	s.HandedOver()
+	if len(standby.forgotten) != 1 {
 		t.Error("the standby keeps a stay that has moved")
 	}
 }

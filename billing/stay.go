@@ -72,7 +72,8 @@ func (s *Stay) Tick(ctx context.Context, now time.Time) Action {
 		a := s.meter.Next(now)
 		if a.Kind != Extend {
 			s.copied.update(s, now)
-			if s.countOffline(now); a.Kind == End && errors.Is(s.lack, store.ErrCallsADay) {
+			s.countOffline(now)
+			if a.Kind == End && errors.Is(s.lack, store.ErrCallsADay) {
 				s.service.alarm(ctx, s.Account, calledNumber(s.Participant), store.ErrCallsADay)
 			}
 			return a
@@ -157,7 +158,8 @@ func (s *Stay) charged(ctx context.Context) (sum, spent money.Amount, err error)
 		if err != nil {
 			return 0, 0, err
 		}
-		if sum += x.Amount; x.Service == store.ServiceOutgoing {
+		sum += x.Amount
+		if x.Service == store.ServiceOutgoing {
 			spent += x.Amount
 		}
 	}
@@ -253,7 +255,8 @@ func (s *Stay) Settle(at time.Time, cause store.ReleaseCause, quality json.RawMe
 		s.service.logger.Warn("stay cost more than was reserved: the database was unavailable",
 			"participant", x.ID, "account", x.AccountID, "over", over)
 	}
-	if x.Quality = quality; s.scores != nil {
+	x.Quality = quality
+	if s.scores != nil {
 		x.Inbound, x.Outbound = s.scores.inbound, s.scores.outbound
 	}
 	return s.end(x)

@@ -111,7 +111,8 @@ func (s *Service) SettleUnanswered(st StayState, lastAlive time.Time) store.XDR 
 // restore returns the stay of a checkpoint, and its start by this node's clock.
 func (s *Service) restore(st StayState, kept time.Time) (_ *Stay, began time.Time) {
 	p := st.Participant
-	if began = p.JoinedAt; !kept.IsZero() {
+	began = p.JoinedAt
+	if !kept.IsZero() {
 		began = kept.Add(-st.Lasted)
 	}
 	stay := &Stay{Participant: p, Account: st.Account, RoomName: st.RoomName, service: s, known: st.Reserved,

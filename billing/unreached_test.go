@@ -84,7 +84,8 @@ func TestTheAuditFindsABilledOutage(t *testing.T) {
 	w.balanced(1) // the node's journal may still hold heartbeats
 	w.must(w.db.StartRun(t.Context(), store.NodeRun{Place: w.run.Place, Incarnation: w.run.Incarnation + 1, StartedAt: w.clock.Now()}))
 	audit, err := w.db.Audit(t.Context())
-	if w.must(err); len(audit.Wrong) != 1 || audit.Wrong[0].What != "outage" || audit.Wrong[0].Says != w.xdrs()[0].Amount {
+	w.must(err)
+	if len(audit.Wrong) != 1 || audit.Wrong[0].What != "outage" || audit.Wrong[0].Says != w.xdrs()[0].Amount {
 		t.Errorf("found %+v", audit.Wrong)
 	}
 	// The heartbeats are lost with a disk, and another node's copy shows how long the node has lived.

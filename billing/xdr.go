@@ -14,7 +14,8 @@ import (
 func record(p store.Participant, roomName string, at time.Time, cause store.ReleaseCause, logger hclog.Logger) store.XDR {
 	x := blank(p, roomName, at, cause)
 	x.Duration = x.EndedAt.Sub(x.StartedAt).Truncate(time.Second)
-	if x.Waited = p.Waited; p.Waited == store.StillWaits || p.Waited > x.Duration {
+	x.Waited = p.Waited
+	if p.Waited == store.StillWaits || p.Waited > x.Duration {
 		x.Waited = x.Duration
 	}
 	var err error

@@ -165,7 +165,8 @@ func (e *Engine) resolve(ctx context.Context, c *call.Call, in *signaling.Invite
 		return nil, err
 	}
 	e.Dialer.NoteDialled(r, target)
-	if c.Party.Customer = r.Customer; target.IsBridged() {
+	c.Party.Customer = r.Customer
+	if target.IsBridged() {
 		return nil, e.connect(ctx, c, r, target)
 	}
 	if r.User != nil && !fault.Planted(fault.BlockedUsesServices) {
@@ -246,7 +247,8 @@ func (e *Engine) connect(ctx context.Context, c *call.Call, r dialplan.Request, 
 		return err
 	}
 	forwarding := store.ForwardingTo(r.Account, target.Name)
-	if target.Dialled = true; !target.IsNumber() { // the callee's account pays, as for any call to its phones
+	target.Dialled = true
+	if !target.IsNumber() { // the callee's account pays, as for any call to its phones
 		payer := cmp.Or(target.User.AccountID, target.Group.AccountID)
 		forwarding = store.Forwarding{AccountID: payer, Contact: e.Directory.AddressOf(target.AddressName())}
 	}

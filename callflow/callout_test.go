@@ -178,7 +178,8 @@ func TestAnotherSiteCallsUnheard(t *testing.T) {
 	h.hangUp(ctx)
 	p.eventually("the call and the stay have their records", func() bool { return len(p.xdrs()) == 2 })
 	a, err := p.store.Account(ctx, store.Scope{}, p.room.AccountID)
-	if p.must(err); a.Balance != money.MustParse("99.92") || a.Reserved != 0 {
+	p.must(err)
+	if a.Balance != money.MustParse("99.92") || a.Reserved != 0 {
 		t.Errorf("the balance is %s, reserved are %s", a.Balance, a.Reserved)
 	}
 	p.nothingLeft()

@@ -182,7 +182,8 @@ func TestOneOfTwoIsTransferred(t *testing.T) {
 				p.must(from.SendDigits(ctx, "771")) // as telephone events
 				for _, want := range []string{"7", "7", "1"} {
 					key, err := to.Await(ctx, baresip.KeyDown)
-					if p.must(err); key.Param != want {
+					p.must(err)
+					if key.Param != want {
 						t.Errorf("the key %q, want %q", key.Param, want)
 					}
 				}

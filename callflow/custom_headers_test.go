@@ -72,7 +72,8 @@ func TestDeclineIsSentAsWritten(t *testing.T) {
 			if got == nil || got.Status != c.status || c.phrase != "" && got.Reason != c.phrase || !slices.Equal(got.Contacts, c.contacts) {
 				t.Fatalf("the response is %#v", got)
 			}
-			if p.nothingLeft(); c.record != "" {
+			p.nothingLeft()
+			if c.record != "" {
 				if x := p.outgoing(2)[0]; x.Amount.String() != c.record || x.Cause != store.CauseReferred {
 					t.Errorf("the record has %s and %s, want %s", x.Amount, x.Cause, c.record)
 				}

@@ -99,7 +99,8 @@ func (p *pair) callFromOutside(t *testing.T, number string) (stop func()) {
 		dialog, _, err := eve.sip.Dial(ctx, signaling.DialRequest{
 			Target: "sip:" + number + "@" + eve.node(), From: signaling.Party{User: "+4930111222", Display: "Eve Smith"}, Offer: eve.sdp,
 		}, eve)
-		if <-ctx.Done(); err == nil {
+		<-ctx.Done()
+		if err == nil {
 			_ = dialog.Hangup(context.Background(), signaling.Reason{})
 		}
 	}()
@@ -130,7 +131,8 @@ func TestOtherPhonesLearnOfTheAnswer(t *testing.T) {
 				stop := p.callFromOutside(t, number)
 				defer stop()
 				desk.gets("INVITE", "")
-				if other.gets("INVITE", ""); answered {
+				other.gets("INVITE", "")
+				if answered {
 					close(desk.pickUp)
 				} else {
 					stop()

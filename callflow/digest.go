@@ -52,7 +52,8 @@ func (e *Engine) judgeDigest(verdict screening.Verdict, login screening.Guesser,
 			d.accepted, d.user = true, verdict.User
 			return d
 		}
-		if d.wrong = true; d.ruling.Ignored {
+		d.wrong = true
+		if d.ruling.Ignored {
 			d.detail = "too many wrong passwords"
 		}
 	case screening.Malformed:

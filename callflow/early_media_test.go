@@ -66,7 +66,8 @@ func TestEarlyMediaIsHeard(t *testing.T) {
 			callee.getsKey('7')
 			callee.media.Press('5')
 			first.hearsAnew(tone.Caller(1))
-			if callee.hasNotHeard(tone.Caller(0), 0); callee.media.Stats().Received == 0 {
+			callee.hasNotHeard(tone.Caller(0), 0)
+			if callee.media.Stats().Received == 0 {
 				t.Error("the callee is sent no silence, so a media relay would not learn our address")
 			}
 			first.hasNotHeard(ringbackTone, began)
@@ -151,7 +152,8 @@ func TestForwardedCallerHearsEarlyMedia(t *testing.T) {
 	g.progress("pbx", announcement)
 	caller.hears(tone.Caller(1), true)
 	g.update("pbx", callee)
-	if caller.hears(tone.Caller(2), true); len(answered) > 0 {
+	caller.hears(tone.Caller(2), true)
+	if len(answered) > 0 {
 		t.Error("early media has answered the caller")
 	}
 	g.respond("pbx", 200, nil)

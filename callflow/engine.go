@@ -148,7 +148,8 @@ func (e *Engine) poll(ctx context.Context) {
 			return
 		}
 		e.Focus.MergeLocal()
-		if e.Focus.Supersede(); n%int(pollInterval/mergeInterval) == 0 {
+		e.Focus.Supersede()
+		if n%int(pollInterval/mergeInterval) == 0 {
 			e.Node.Poll()
 			e.blocks.Poll(e.Node)
 			e.Dialer.Poll()

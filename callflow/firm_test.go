@@ -121,7 +121,8 @@ func (l *firmLine) dial(number string, headers ...signaling.Header) <-chan error
 	result := make(chan error, 1)
 	go func() {
 		dialog, answer, err := l.sip.Dial(l.firm.ctx, r, l.handset)
-		if l.dialog = dialog; err == nil {
+		l.dialog = dialog
+		if err == nil {
 			err = l.RemoteAnswer(answer)
 		}
 		result <- err

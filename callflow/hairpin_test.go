@@ -37,7 +37,8 @@ func newHairpins(p *pair) hairpins {
 	carrier := p.handset(7, 0)
 	p.phone.set(carrier.sip.Addrs()[0].Addr.String())
 	p.Cleanup(func() {
-		if cancel(); len(carrier.rang) > 0 {
+		cancel()
+		if len(carrier.rang) > 0 {
 			p.Error("the carrier was called")
 		}
 	})
@@ -153,7 +154,8 @@ func TestHairpinToAForwardedNumber(t *testing.T) {
 	p.forward(accountNumber, desk.uri("desk"))
 	answered := make(chan error, 1)
 	go func() { answered <- caller.callAs(p.ctx, personNumber, frontNumber, caller) }()
-	if <-desk.rang; len(answered) > 0 || desk.caller != personNumber {
+	<-desk.rang
+	if len(answered) > 0 || desk.caller != personNumber {
 		t.Errorf("answered: %v; the phone shows %q", len(answered) > 0, desk.caller)
 	}
 	desk.lift()

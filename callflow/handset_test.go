@@ -78,7 +78,8 @@ func (p *pair) handset(n int, pretended uint16) *handset {
 // ServeInvite answers a call, after it has rung for as long as the test says.
 func (h *handset) ServeInvite(ctx context.Context, in *signaling.Invite) {
 	var elsewhere string
-	if h.set(func() { elsewhere = h.elsewhere }); elsewhere != "" {
+	h.set(func() { elsewhere = h.elsewhere })
+	if elsewhere != "" {
 		_ = in.Reject(signaling.Rejection{Status: 302, Headers: []signaling.Header{{Name: "Contact", Value: "<" + elsewhere + ">"}}})
 		return
 	}

@@ -57,7 +57,8 @@ func (e *Engine) identifyRelayed(c *call.Call, in *signaling.Invite) {
 	for _, h := range in.ExtensionHeaders() {
 		headers = append(headers, store.Header(h))
 	}
-	if p.Headers = identity.Passable(headers, p.Asserted); !p.Asserted {
+	p.Headers = identity.Passable(headers, p.Asserted)
+	if !p.Asserted {
 		return
 	}
 	if p.Verstat = identity.Verstat(append(in.Header("P-Asserted-Identity"), in.Header("From")...)); p.Verstat != "" {

@@ -230,7 +230,8 @@ func (p *pair) dialFrom(
 	if p.joined != nil && l.participant != "" {
 		p.joined()
 	}
-	if l.answer.Store(&answer); p.stands != nil {
+	l.answer.Store(&answer)
+	if p.stands != nil {
 		<-p.stands
 	}
 	return dialog, answer, err

@@ -200,7 +200,8 @@ func TestParkedCallRingsBack(t *testing.T) {
 		caller.calls(parker)
 		bob.expect()
 		parker.parks("*701")
-		if bob.awaitRing(); bob.caller != outsideCaller {
+		bob.awaitRing()
+		if bob.caller != outsideCaller {
 			t.Errorf("the ring-back is from %q", bob.caller)
 		}
 		return f, caller, bob

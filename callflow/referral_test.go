@@ -18,7 +18,8 @@ type gateway struct {
 }
 
 func (g gateway) Refer(to signaling.Contact) int {
-	if g.asked <- to.User; g.status == 0 {
+	g.asked <- to.User
+	if g.status == 0 {
 		return 403
 	}
 	go func() { _ = to.NotifyStatus(g.Context(), g.status) }()

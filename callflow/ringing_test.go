@@ -239,7 +239,8 @@ func (p *pair) ringingCheckpoints(n int) {
 		found := 0
 		for _, state := range p.states() {
 			cp, err := call.ReadCheckpoint(state)
-			if p.must(err); cp.Ringing != nil && cp.Ringing.Dialog != nil && cp.Stay != nil {
+			p.must(err)
+			if cp.Ringing != nil && cp.Ringing.Dialog != nil && cp.Stay != nil {
 				found++
 			}
 		}

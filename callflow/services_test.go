@@ -213,7 +213,8 @@ func TestAgentIsShownTheCallerAfterAnAttendedTransfer(t *testing.T) {
 	bob.notified(bob.refer(second.replaces()), 200)
 	caller.hearsMusic(bob.handset)
 	f.logIn(support, "cat")
-	if cat.answers(caller); !strings.HasSuffix(outsideCaller, cat.caller) {
+	cat.answers(caller)
+	if !strings.HasSuffix(outsideCaller, cat.caller) {
 		t.Errorf("the agent's INVITE is from %s", cat.caller)
 	}
 	caller.hangsUpOn(cat)

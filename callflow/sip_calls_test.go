@@ -72,7 +72,8 @@ func TestDialledSIPCallsAreBounded(t *testing.T) {
 		t.Errorf("%+v", made)
 	}
 	p.nothingLeft()
-	if release(); pool.Used() != 0 {
+	release()
+	if pool.Used() != 0 {
 		t.Errorf("%d calls are still counted", pool.Used())
 	}
 }

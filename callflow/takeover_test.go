@@ -256,7 +256,8 @@ func TestStayEndsWhenTheCallerHangsUp(t *testing.T) {
 	defer cancel()
 	dials, busy, free := 0, make(chan bool), make(chan bool)
 	p.held = func() {
-		if dials++; dials == 2 {
+		dials++
+		if dials == 2 {
 			busy <- true
 			<-free
 		}
@@ -370,7 +371,8 @@ func TestCheckpointIsSmall(t *testing.T) {
 	p.eventually("it is in", func() bool { k, ok := p.kept(); return ok && k.Stay != nil })
 	p.site.mu.Lock()
 	for _, state := range p.site.states {
-		if t.Logf("%d bytes", len(state)); len(state) > registry.MaxDialogState/2 {
+		t.Logf("%d bytes", len(state))
+		if len(state) > registry.MaxDialogState/2 {
 			t.Errorf("%d bytes are kept of a call: %s", len(state), state)
 		}
 	}

@@ -178,7 +178,8 @@ func TestTransferorHangsUpEarly(t *testing.T) {
 		bob.expect()
 		leave(secondNumber)
 		carrier.statuses <- 486
-		if bob.awaitRing(); bob.caller != outsideCaller {
+		bob.awaitRing()
+		if bob.caller != outsideCaller {
 			t.Errorf("the call is from %q", bob.caller)
 		}
 		bob.lift()
@@ -367,7 +368,8 @@ func TestTransferWithinADial(t *testing.T) {
 	cat.awaitRing()
 	cat.lift()
 	bob.notified(statuses, 200)
-	if caller.talksTo(cat); len(ann.rang) > 0 {
+	caller.talksTo(cat)
+	if len(ann.rang) > 0 {
 		t.Error("the next verb has begun")
 	}
 	cat.hangUp(f.ctx)

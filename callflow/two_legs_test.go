@@ -33,7 +33,8 @@ func (h *handset) dialWith(number string, offer []byte, headers ...signaling.Hea
 	go func() {
 		target := "sip:" + number + "@" + h.nodes[cmp.Or(h.ingress, "a")].sip.Addrs()[0].Addr.String()
 		dialog, answer, err := h.sip.Dial(h.Context(), signaling.DialRequest{Target: target, Offer: offer, Headers: headers}, h)
-		if h.dialog = dialog; err == nil && offer != nil {
+		h.dialog = dialog
+		if err == nil && offer != nil {
 			err = h.RemoteAnswer(answer)
 		}
 		result <- err
@@ -54,7 +55,8 @@ func TestCallWithoutAnOfferRingsLikeAnyOther(t *testing.T) {
 			p.recorded("in 486 busy 17", "out 486 busy 17")
 
 			answered := caller.dialWith(p.forwardedTo("5550402", callee.uri("pbx")), nil)
-			if caller.isTold(180); len(answered) > 0 {
+			caller.isTold(180)
+			if len(answered) > 0 {
 				t.Error("the caller is answered before the callee")
 			}
 			callee.lift()
@@ -102,7 +104,8 @@ func TestRingingEndsAtTheRingTime(t *testing.T) {
 	_, result := caller.begin(t.Context(), p.forwardedTo("5550401", "sip:pbx@"+g.address()))
 	g.rings()
 	g.respond("callee", 180, nil)
-	if p.isRefused(result, 480, 0); time.Since(began) < ringTime {
+	p.isRefused(result, 480, 0)
+	if time.Since(began) < ringTime {
 		t.Errorf("it has rung for %v", time.Since(began))
 	}
 	g.next(sip.CANCEL)
@@ -123,7 +126,8 @@ func TestPBXReplacesCalls(t *testing.T) {
 	const inner = "inner;to-tag=1;from-tag=2"
 	_, err := pbx.dialog.Refer(ctx, signaling.Contact{URI: "sip:200@" + g.address() + "?Replaces=" + url.QueryEscape(inner)})
 	p.must(err)
-	if g.rings(); g.invite.GetHeader("Replaces") == nil || g.invite.GetHeader("Replaces").Value() != inner {
+	g.rings()
+	if g.invite.GetHeader("Replaces") == nil || g.invite.GetHeader("Replaces").Value() != inner {
 		t.Fatal(g.invite)
 	}
 	g.progress("target", target)
@@ -255,14 +259,16 @@ func TestTransferOutlivesTheFocus(t *testing.T) {
 			ann.calls(bob)
 			number, _ := target.expect()
 			statuses := bob.refer(number + "@example.com")
-			if target.awaitRing(); !waits {
+			target.awaitRing()
+			if !waits {
 				bob.hangUp(f.ctx)
 				f.eventually("the transferor has left", func() bool { return f.in("b") == 1 })
 			}
 			f.focus.Store(&store.Place{Site: "here", Node: "c"})
 			old := f.nodes["b"].host.Conferences()[0].Row()
 			f.nodes["b"].host.Supersede(old.RoomID, old.Kind, old.Epoch+1)
-			if target.answers(ann); waits {
+			target.answers(ann)
+			if waits {
 				bob.notified(statuses, 200)
 			}
 			ann.shows(personNumber)

@@ -156,7 +156,8 @@ func TestTheOtherPartyIsChargedUntilTheLastRTP(t *testing.T) {
 	p.eventually("both checkpoints have the silence", func() bool {
 		for id, state := range p.states() {
 			var k checkpoint
-			if p.must(json.Unmarshal(state, &k)); k.Absent > 0 {
+			p.must(json.Unmarshal(state, &k))
+			if k.Absent > 0 {
 				silent = map[store.CallID][]byte{id: state}
 			} else if k.PeerSilentAfter > 0 {
 				other = map[store.CallID][]byte{id: state}

@@ -34,7 +34,8 @@ func (k Command) Steps() []Command {
 func (k Command) decideSteps(r *roster.Roster, now time.Time) (all []roster.Event, err error) {
 	for _, step := range k.Steps() {
 		events, err := step.decide(r, now)
-		if all = append(all, events...); err != nil {
+		all = append(all, events...)
+		if err != nil {
 			return all, err
 		}
 	}

@@ -118,7 +118,8 @@ func (b *Branch) chooseMusic() {
 	if onHold == b.playsHoldMusic {
 		return
 	}
-	if b.playsHoldMusic = onHold; onHold {
+	b.playsHoldMusic = onHold
+	if onHold {
 		b.mixer.SetMusic(b.announce.music())
 	} else {
 		b.mixer.SetMusic(b.waitingSound())
@@ -142,7 +143,8 @@ func (b *Branch) renewMusic() {
 func (b *Branch) drop() {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	if b.uses--; b.uses > 0 {
+	b.uses--
+	if b.uses > 0 {
 		return
 	}
 	for id := range b.remoteSpeakers {
@@ -327,7 +329,8 @@ func (b *Branch) mode(id store.ParticipantID) roster.Mode {
 	var round int64 // of the latest breakout rooms
 	for i := len(b.views) - 1; i >= 0; i-- {
 		r := b.views[i].roster
-		if round = cmp.Or(round, r.Breakout().Round); r.Member(id) == nil {
+		round = cmp.Or(round, r.Breakout().Round)
+		if r.Member(id) == nil {
 			continue
 		}
 		if b.views[i].homeward && !r.LobbyOn() && b.last().roster.LobbyOn() {

@@ -61,7 +61,8 @@ func (c *Caller) enterBreakout(now time.Time, digit byte) *Command {
 		return nil
 	}
 	plan, valid := parseBreakout(string(d.digits))
-	if *d = (dialling{}); !valid {
+	*d = (dialling{})
+	if !valid {
 		c.say(prompt.UnknownKey)
 		return nil
 	}

@@ -36,7 +36,8 @@ func TestBreakoutByKeys(t *testing.T) {
 		}
 	}
 	h.clock.Advance(10 * time.Minute)
-	if host.seat.Conference().tick(); h.member(first).Group != 0 {
+	host.seat.Conference().tick()
+	if h.member(first).Group != 0 {
 		t.Error("the timer has not closed the room")
 	}
 }

@@ -20,7 +20,8 @@ func wantHearers(t *testing.T, h *Hearers, want ...store.ParticipantID) {
 	for _, ids := range h.ByNode() {
 		got = append(got, ids...)
 	}
-	if slices.Sort(got); !slices.Equal(got, want) {
+	slices.Sort(got)
+	if !slices.Equal(got, want) {
 		t.Errorf("the caption goes to %v, and not to %v", got, want)
 	}
 }
@@ -31,7 +32,8 @@ func TestCaptionsReachOnlyThoseWhoHeard(t *testing.T) {
 	held, other := h.join(store.RoleSpeaker), h.join(store.RoleSpeaker)
 	do := func(k Command) {
 		t.Helper()
-		if k.By = (By{API: "test"}); host.seat.Conference().Do(k) != nil {
+		k.By = (By{API: "test"})
+		if host.seat.Conference().Do(k) != nil {
 			t.Fatalf("refused: %+v", k)
 		}
 	}
@@ -63,7 +65,8 @@ func TestCaptionsStayInTheirBreakoutRoom(t *testing.T) {
 	host, ann, bob, eve := h.join(store.RoleModerator), h.join(store.RoleSpeaker), h.join(store.RoleSpeaker), h.join(store.RoleSpeaker)
 	do := func(k Command) {
 		t.Helper()
-		if k.By = (By{API: "test"}); host.seat.Conference().Do(k) != nil {
+		k.By = (By{API: "test"})
+		if host.seat.Conference().Do(k) != nil {
 			t.Fatalf("refused: %+v", k)
 		}
 	}
@@ -83,7 +86,8 @@ func TestCaptionsStayInTheirBreakoutRoom(t *testing.T) {
 	if inRoom.Public() || !broadcast.Public() || !ann.seat.Hearers().Public() {
 		t.Error("the transcript would not have just what the main room has heard")
 	}
-	if do(Command{Verb: SetLanguage, Participant: eve.id, Language: "es", On: true}); eve.seat.Captioned() {
+	do(Command{Verb: SetLanguage, Participant: eve.id, Language: "es", On: true})
+	if eve.seat.Captioned() {
 		t.Error("an interpreter is captioned in the floor's language")
 	}
 }
@@ -152,7 +156,8 @@ func TestRoomWithoutItsCaptionsIsReported(t *testing.T) {
 	h := newHall(t, func(c *Config, r *Spec) {
 		c.CaptionsMissed, r.Captions = func() { missed++ }, store.CaptionsAlways
 	})
-	if h.join(store.RoleSpeaker); missed != 1 {
+	h.join(store.RoleSpeaker)
+	if missed != 1 {
 		t.Errorf("reported %d times", missed)
 	}
 }

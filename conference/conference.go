@@ -194,7 +194,8 @@ func (c *Conference) mixing() *Branch {
 // The lock is held.
 func (c *Conference) attach(s *Seat, port *mixer.Port, name mixer.Sound) {
 	o := c.origin
-	if c.origin = (origin{}); s.from != nil {
+	c.origin = (origin{})
+	if s.from != nil {
 		o = origin{s.from.branch, s.from.view}
 	}
 	if o.branch != c.branch && c.branch.isEmpty() && o.acquire() {

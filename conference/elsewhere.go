@@ -120,7 +120,8 @@ func (h *Host) unfollow(of place, f *following) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	h.seats--
-	if f.users--; f.users == 0 {
+	f.users--
+	if f.users == 0 {
 		delete(h.following, of)
 		f.branch.drop()
 	}

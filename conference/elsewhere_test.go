@@ -319,7 +319,8 @@ func TestReturningCallerIsNotSilencedForEver(t *testing.T) {
 	back.knows(t, "the rooms are closed", func(r *roster.Roster) bool { return r.PresentIn(0) == 3 })
 	node := hs.all[store.Place{Site: "a", Node: "2"}]
 	node.clock.Advance(oldViewLifetime)
-	if node.host.tidy(); !back.mode().Speaks {
+	node.host.tidy()
+	if !back.mode().Speaks {
 		t.Error("it is not heard")
 	}
 }

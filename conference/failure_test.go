@@ -48,7 +48,8 @@ func TestAConferenceThatPanicsEndsAlone(t *testing.T) {
 	if load := h.host.Load(); load != (Load{Conferences: 1, Seats: 1}) || h.engine.Load().Tickers != 1 {
 		t.Errorf("%+v, %d mixers", load, h.engine.Load().Tickers)
 	}
-	if h.join(store.RoleSpeaker); h.member(other) == nil {
+	h.join(store.RoleSpeaker)
+	if h.member(other) == nil {
 		t.Error("the other conference has lost its caller")
 	}
 }

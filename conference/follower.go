@@ -102,7 +102,8 @@ func (s *Seat) LeaveAtShutdown() {
 // unfollowed records that a caller of a node has left. The lock is held.
 func (c *Conference) unfollowed(node store.Place) {
 	if f := c.followers[node]; f != nil {
-		if f.seats--; f.seats == 0 {
+		f.seats--
+		if f.seats == 0 {
 			delete(c.followers, node)
 		}
 	}
@@ -154,7 +155,8 @@ func (c *Conference) nextUpdate(f *follower) (n Update, more bool) {
 	n = Update{Conference: c.row, Alone: c.alone, First: c.seq - int64(len(f.waiting)) + 1, Events: f.waiting, Whole: f.whole,
 		Leaving: !c.leaveBy.IsZero(), Homeward: c.homeward, Next: c.next, Keys: f.keys}
 	n.Transfer, n.Parties = c.ringingTransfer(), c.parties()
-	if n.Failure, n.Unwatched = c.transferFailure(), c.branch.policy.TwoParty && !c.watched; f.whole {
+	n.Failure, n.Unwatched = c.transferFailure(), c.branch.policy.TwoParty && !c.watched
+	if f.whole {
 		n.First = c.seq + 1
 		n.Events = rows(c.row.ID, 1, c.roster.Summary(c.host.config.Clock.Now().UTC()))
 	} else {
@@ -175,7 +177,8 @@ func (c *Conference) requeue(f *follower, n Update, err error) bool {
 	}
 	f.pending, f.keys = true, slices.Concat(n.Keys, f.keys)
 	f.keys = f.keys[:min(len(f.keys), maxPassed)]
-	if f.waiting = append(n.Events[:len(n.Events):len(n.Events)], f.waiting...); n.Whole || errors.Is(err, ErrBehind) {
+	f.waiting = append(n.Events[:len(n.Events):len(n.Events)], f.waiting...)
+	if n.Whole || errors.Is(err, ErrBehind) {
 		f.whole, f.waiting = true, nil
 	}
 	c.mu.Unlock()

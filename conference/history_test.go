@@ -22,7 +22,8 @@ type slowDisk struct {
 
 func (d *slowDisk) AppendConferenceEvents(ctx context.Context, events []store.ConferenceEvent) error {
 	time.Sleep(10 * time.Millisecond)
-	if d.writes++; d.writes == 2 {
+	d.writes++
+	if d.writes == 2 {
 		return errors.New("the disk has a bad moment")
 	}
 	return d.memory.AppendConferenceEvents(ctx, events)

@@ -321,7 +321,8 @@ func (h *Host) unreserve(account store.AccountID, mixer store.Place) {
 	if mixer == (store.Place{}) {
 		h.seats--
 	}
-	if h.accounts[account]--; h.accounts[account] == 0 {
+	h.accounts[account]--
+	if h.accounts[account] == 0 {
 		delete(h.accounts, account)
 	}
 }

@@ -82,7 +82,8 @@ func TestAMergeIsCalledOff(t *testing.T) {
 		t.Fatal("the conference has not gone on")
 	}
 	h.host.Supersede(h.room.ID, store.KindMain, 100)
-	if c.StayLocal(); !c.Leaving() {
+	c.StayLocal()
+	if !c.Leaving() {
 		t.Error("a superseded conference stays")
 	}
 }

@@ -9,10 +9,12 @@ import (
 func TestLobbyByKeys(t *testing.T) {
 	h := newHall(t, func(_ *Config, r *Spec) { r.Lobby = true })
 	host, first, second := h.join(store.RoleModerator), h.join(store.RoleSpeaker), h.join(store.RoleSpeaker)
-	if first.press("#4"); !h.member(first).InLobby {
+	first.press("#4")
+	if !h.member(first).InLobby {
 		t.Error("a guest has admitted itself")
 	}
-	if host.press("#4"); h.member(first).InLobby || !h.member(second).InLobby {
+	host.press("#4")
+	if h.member(first).InLobby || !h.member(second).InLobby {
 		t.Errorf("%+v, %+v", h.member(first), h.member(second))
 	}
 	host.press("#5")

@@ -13,10 +13,12 @@ func TestUnmuteRequestInARoomWithoutAMuteKey(t *testing.T) {
 	if err := g.seat.Conference().Do(Command{Verb: SetRole, Participant: g.id, Role: store.RoleSpeaker, By: By{API: "desk"}}); err != nil {
 		t.Fatal(err)
 	}
-	if g.press("*1"); !h.member(g).Muted || !h.member(g).HandRaised {
+	g.press("*1")
+	if !h.member(g).Muted || !h.member(g).HandRaised {
 		t.Errorf("*1 is the room's own key: %+v", h.member(g))
 	}
-	if g.press("11"); h.member(g).Muted {
+	g.press("11")
+	if h.member(g).Muted {
 		t.Errorf("1 accepts, and then means nothing: %+v", h.member(g))
 	}
 }

@@ -27,7 +27,8 @@ func (a Admission) mayOpen() bool {
 // a loss, the second has been called already. The lock is held.
 func (c *Conference) callOther(s *Seat) {
 	if c.policy.Dial == DialPeer && !c.inviteesCalled && c.host.config.CallOut != nil {
-		if c.inviteesCalled = true; s.before == nil && s.role == store.RoleModerator && !s.callsPeer {
+		c.inviteesCalled = true
+		if s.before == nil && s.role == store.RoleModerator && !s.callsPeer {
 			c.call(*c.room, s)
 		}
 	}
@@ -123,7 +124,8 @@ func (c *Conference) represent(id store.ParticipantID, as roster.Party) error {
 	if s == nil {
 		return roster.ErrNotIn
 	}
-	if s.leg = as.Leg; as.Person() != roster.PartyOf(as.Participant, as.Node, s.identity) { // else the seat knows more of the same party
+	s.leg = as.Leg
+	if as.Person() != roster.PartyOf(as.Participant, as.Node, s.identity) { // else the seat knows more of the same party
 		s.identity = as.Identity(c.room.CustomerID)
 	}
 	c.publish(nil)

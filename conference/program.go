@@ -15,7 +15,8 @@ import (
 // Attend adds a customer application's audio stream as a participant. before is its state in the conference that this one continues,
 // or nil. It returns the errors of Host.Admit and Seat.Enter.
 func (c *Conference) Attend(id store.ParticipantID, name string, before *roster.ParticipantState, by mixer.Wire) (*Seat, error) {
-	if <-c.opened; !c.policy.Observable {
+	<-c.opened
+	if !c.policy.Observable {
 		return nil, fmt.Errorf("%w: this is a two-party bridge; listen to one of its calls instead", roster.ErrForbidden)
 	}
 	a := Admission{

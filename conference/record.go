@@ -140,7 +140,8 @@ func (b *Branch) recordBy(s *recording.Segment) {
 	defer b.mu.Unlock()
 	b.forgetRecent()
 	b.recordVideo(s)
-	if b.segment = s; s == nil {
+	b.segment = s
+	if s == nil {
 		b.mixer.SetTap(nil)
 		return
 	}

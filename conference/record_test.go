@@ -265,7 +265,8 @@ func TestSegmentsOverNodes(t *testing.T) {
 		if err := seat.Enter(mixer.NewPort(x.port.Media(), nil), nil); err != nil {
 			t.Fatal(err)
 		}
-		if seats = append(seats, seat); !seat.recordingAnnounced {
+		seats = append(seats, seat)
+		if !seat.recordingAnnounced {
 			t.Error("who was told before is told again")
 		}
 	}

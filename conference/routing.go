@@ -33,7 +33,8 @@ func audienceOf(m roster.Mode) string {
 // buses returns the bus that a participant speaks into, and the one that it hears.
 func (r *routing) buses(m roster.Mode) (into, from mixer.Bus) {
 	into = mixer.Group(uint8(m.Group.Number()))
-	if from = into; m.Listens != "" {
+	from = into
+	if m.Listens != "" {
 		from = r.channel(m.Listens)
 	}
 	switch {

@@ -138,7 +138,8 @@ func (s *Seat) beginTransfer(r *roster.Roster, now time.Time, a Attempt, next *S
 	switch {
 	case a.Transferor != s.id:
 		again := a
-		if again.To = cmp.Or(c.room.Forward.Contact, PeerCall(*c.room, "", "").Number); again.Dials() {
+		again.To = cmp.Or(c.room.Forward.Contact, PeerCall(*c.room, "", "").Number)
+		if again.Dials() {
 			t.redial = &again
 		}
 		return r.Vacate(now, s.id), nil

@@ -17,7 +17,8 @@ func (c *Caller) SetVideo(p *sfu.Peer) {
 	if c.video == p {
 		return
 	}
-	if c.video = p; p != nil {
+	c.video = p
+	if p != nil {
 		b.openVideo()
 	}
 	b.settleVideo()
@@ -56,14 +57,16 @@ func (b *Branch) settleVideo() {
 			known[m.ID] = true
 			member := sfu.Member{ID: string(m.ID), Node: b.otherNode(cmp.Or(m.Node, v.focus))}
 			mode := b.mode(m.ID)
-			if member.Broadcasts = mode.Broadcasts; mode.Hears {
+			member.Broadcasts = mode.Broadcasts
+			if mode.Hears {
 				member.Visible, member.Sees = v.roster.Sight(m.ID)
 			}
 			if !fault.Planted(fault.GroupSeen) {
 				member.Group = int64(mode.Group)
 			}
 			if c := b.callers[m.ID]; c != nil {
-				if member.Node, member.Peer = "", c.video; c.held || b.outdated(c) {
+				member.Node, member.Peer = "", c.video
+				if c.held || b.outdated(c) {
 					member.Visible, member.Sees = false, false
 				}
 			}

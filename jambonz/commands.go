@@ -95,7 +95,8 @@ func (a *Application) execute(ctx context.Context, c *call.Call, k control.Comma
 	}
 	var ctl *controller
 	err = inTurn(c, func() error {
-		if ctl = a.controllerOf(c); k.By != "" {
+		ctl = a.controllerOf(c)
+		if k.By != "" {
 			ctl.note("command", string(k.Verb)+" by "+k.By)
 		}
 		return nil

@@ -98,7 +98,8 @@ func (l controlledCall) command(k conference.Command, holds func(roster.Particip
 				return nil
 			}
 			needed, err := prepare()
-			if prepared = true; needed && err == nil {
+			prepared = true
+			if needed && err == nil {
 				l.member.Do(k)
 				l.awaited = append(l.awaited, a)
 				closeIf(holds(l.member.State()), a.reached)
@@ -122,7 +123,8 @@ func (l controlledCall) command(k conference.Command, holds func(roster.Particip
 			timer.Stop()
 			return interp.ErrEnded
 		}
-		if timer.Stop(); call.IsClosed(a.reached) {
+		timer.Stop()
+		if call.IsClosed(a.reached) {
 			return nil
 		}
 		if prepared || !c.Now().Before(a.until) {

@@ -91,10 +91,12 @@ func (a *Application) controllerOf(c *call.Call) *controller {
 func (ctl *controller) load(state interp.AppState) {
 	ctl.member.Options.Audible = state.Application != "" || state.Parent != "" || state.Program != nil ||
 		state.Background != nil || state.Held
-	if ctl.state, ctl.member.Options.Held = state, state.Held; state.Program != nil {
+	ctl.state, ctl.member.Options.Held = state, state.Held
+	if state.Program != nil {
 		ctl.call.Switch(verbs{controller: ctl})
 	}
-	if ctl.state.Ignored = nil; len(state.Ignored) > 0 {
+	ctl.state.Ignored = nil
+	if len(state.Ignored) > 0 {
 		interp.NoteIgnored(ctl.note, "request", state.Ignored)
 	}
 }
@@ -137,7 +139,8 @@ func (ctl *controller) start(resumed bool) {
 		c.Release(store.CauseError, prompt.ServiceError)
 		return
 	}
-	if c.Audio.Fetch(c.Payer.Customer); !confirms {
+	c.Audio.Fetch(c.Payer.Customer)
+	if !confirms {
 		c.Emit(call.Delivered{})
 	}
 	if resumed {
@@ -163,7 +166,8 @@ func (ctl *controller) snapshot() *interp.AppState {
 	s := ctl.state
 	s.Meets, s.Held = ctl.seat != nil, ctl.member.Options.Held
 	state, running := ctl.session.State()
-	if s.Auth = (verb.Auth{}); running {
+	s.Auth = (verb.Auth{})
+	if running {
 		s.Program = &state
 	} else if ctl.started {
 		s.Program = nil
@@ -179,7 +183,8 @@ func (ctl *controller) Save() any { return Saved{AppState: ctl.snapshot()} }
 // SaveCompact leaves the verbs out. The next node asks the customer application for them again.
 func (ctl *controller) SaveCompact() any {
 	s := ctl.snapshot()
-	if s.Background = nil; s.Program != nil {
+	s.Background = nil
+	if s.Program != nil {
 		s.Program = new(s.Program.Brief())
 	}
 	return Saved{AppState: s}
@@ -188,7 +193,8 @@ func (ctl *controller) SaveCompact() any {
 func (ctl *controller) Describe(v *callinfo.Call) {
 	s := &ctl.state
 	v.Payload, v.Response, v.Stream = s.Payload, s.Response, ctl.session.StreamHost()
-	if v.Known, v.Parent, v.Application, v.Tag = cmp.Or(s.Known, v.ID), s.Parent, s.Application, s.Member; ctl.waits() {
+	v.Known, v.Parent, v.Application, v.Tag = cmp.Or(s.Known, v.ID), s.Parent, s.Application, s.Member
+	if ctl.waits() {
 		v.Queue = ctl.place.Queue
 	}
 }
@@ -213,7 +219,8 @@ func (ctl *controller) Handle(e call.Event) (consumed bool) {
 		ctl.session.Changed(e.View)
 	case call.Resumed:
 		ctl.app.recall(ctl.state.Keys, cmp.Or(ctl.state.Known, c.Row.ID))
-		if ctl.session.Held(ctl.member.Options.Held); ctl.state.Program != nil {
+		ctl.session.Held(ctl.member.Options.Held)
+		if ctl.state.Program != nil {
 			ctl.start(true)
 		} else {
 			ctl.startBackground()
@@ -224,7 +231,8 @@ func (ctl *controller) Handle(e call.Event) (consumed bool) {
 		}
 	case member.Changed:
 		ctl.session.SetConfidential(ctl.member.Identity.Confidential())
-		if ctl.changed(e.State); e.State.Connected {
+		ctl.changed(e.State)
+		if e.State.Connected {
 			ctl.startBackground()
 		}
 		ctl.session.PeerHolds(e.State.PeerHolds, ctl.state.Hooks)
@@ -274,14 +282,16 @@ func (ctl *controller) reportInterrupted() {
 func (ctl *controller) press(digit byte) (consumed bool) {
 	c := ctl.call
 	if ctl.state.Program != nil && c.Active() && !c.Answered() {
-		if ctl.earlyDigits++; !isFree(ctl.earlyDigits, c.Now().Sub(c.Row.StartedAt)) && !c.Answer() {
+		ctl.earlyDigits++
+		if !isFree(ctl.earlyDigits, c.Now().Sub(c.Row.StartedAt)) && !c.Answer() {
 			return true
 		}
 	}
 	if ctl.member.Identity.Confidential() { // it may be a PIN
 		return false
 	}
-	if ctl.session.Press(digit); ctl.state.Capture != nil {
+	ctl.session.Press(digit)
+	if ctl.state.Capture != nil {
 		ctl.session.CaptureDigit(ctl.state.Capture, digit)
 	}
 	return ctl.member.Policy().AppControlled && !ctl.member.Joined()
@@ -319,7 +329,8 @@ func (ctl *controller) remember(key control.Key) {
 }
 
 func (ctl *controller) note(step, detail string) {
-	switch ctl.notes++; {
+	ctl.notes++
+	switch {
 	case ctl.notes < maxNotes:
 		ctl.call.Step(step, call.OK, call.Readable(detail))
 	case ctl.notes == maxNotes:

@@ -81,7 +81,8 @@ func (a *Application) newFollower(id store.CallID, saved SavedStream) *follower 
 	ctx, cancel := context.WithCancelCause(context.Background())
 	a.followers.mu.Lock()
 	defer a.followers.mu.Unlock()
-	if a.followers.cancels[id] = cancel; a.followers.stopped {
+	a.followers.cancels[id] = cancel
+	if a.followers.stopped {
 		cancel(errStopping)
 	}
 	return &follower{app: a, id: id, saved: saved, ctx: ctx}
@@ -111,7 +112,8 @@ func (f *follower) accompany(ctx context.Context, seat *conference.Seat, stream 
 	for {
 		select {
 		case st := <-seat.StateUpdates():
-			if f.keep(st); !st.Leaving {
+			f.keep(st)
+			if !st.Leaving {
 				continue
 			}
 			unfinished := f.follow() // the stream has audio from this conference meanwhile
@@ -139,7 +141,8 @@ func (f *follower) keep(st roster.ParticipantState) {
 	own := roster.ParticipantState{
 		Role: st.Role, Muted: st.Muted, MutedByModerator: st.MutedByModerator, AllMuted: st.AllMuted, Traits: st.Traits, Consent: st.Consent,
 	}
-	if f.saved.ParticipantState = &own; f.clustered() && f.ctx.Err() == nil {
+	f.saved.ParticipantState = &own
+	if f.clustered() && f.ctx.Err() == nil {
 		s := call.Snapshot{Call: store.Call{ID: f.id}}
 		if standby := f.app.node.Replication.Standby; standby != nil {
 			s.Migration.Standby = standby.Site()

@@ -79,7 +79,8 @@ func (l controlledCall) End(cause store.ReleaseCause, status int) {
 		if !c.Active() {
 			return
 		}
-		if c.RejectStatus = status; cause == store.CauseProgram {
+		c.RejectStatus = status
+		if cause == store.CauseProgram {
 			c.Release(cause)
 			return
 		}

@@ -66,7 +66,8 @@ func (l *listeners) remove(conf store.ConferenceID, address string) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.byConference[conf][address].stop()
-	if delete(l.byConference[conf], address); len(l.byConference[conf]) == 0 {
+	delete(l.byConference[conf], address)
+	if len(l.byConference[conf]) == 0 {
 		delete(l.byConference, conf)
 	}
 }

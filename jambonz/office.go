@@ -56,7 +56,8 @@ func (k officeCommand) execute(ctx context.Context) (o control.Outcome, handled 
 	default:
 		handled = false
 	}
-	if o.Call = k.live.Known; handled && err == nil && !rings && k.By != "" {
+	o.Call = k.live.Known
+	if handled && err == nil && !rings && k.By != "" {
 		k.call.Do(k.record)
 	}
 	return o, handled, err
@@ -65,7 +66,8 @@ func (k officeCommand) execute(ctx context.Context) (o control.Outcome, handled 
 // record enters the command in the trace, and its idempotency key in the checkpoint.
 func (k officeCommand) record() {
 	ctl := k.app.controllerOf(k.call)
-	if ctl.note("command", string(k.Verb)+" by "+k.By); k.Key != "" {
+	ctl.note("command", string(k.Verb)+" by "+k.By)
+	if k.Key != "" {
 		ctl.remember(k.Key)
 	}
 }

@@ -34,7 +34,8 @@ func (l controlledCall) Ring(r interp.Ring) (store.CallID, error) {
 	err := l.inTurn(func() error {
 		l.member.AwaitPeer()
 		in.Room.Forward.AudioCodec = c.Audio.Codec()
-		if in.Caller = c.Forwarded(); c.Outgoing() {
+		in.Caller = c.Forwarded()
+		if c.Outgoing() {
 			_, in.Caller.Outside = c.Numbers()
 		}
 		return nil
@@ -140,7 +141,8 @@ func (a *Application) applicationOf(ctx context.Context, o control.Order) (store
 		return app, nil
 	}
 	oldest, err := a.oldestApplication(ctx, o.Account.ID)
-	if app.Secret = oldest.Secret; o.Jambonz {
+	app.Secret = oldest.Secret
+	if o.Jambonz {
 		app.Dialect = oldest.Dialect
 	}
 	return app, err

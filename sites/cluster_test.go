@@ -243,11 +243,13 @@ func TestCallersWaitForTheMainConferenceDuringAShortCut(t *testing.T) {
 		if got, err := b1.Main(t.Context(), r, Assignment{}); got != home {
 			t.Errorf("after the repair: %+v, %v", got, err)
 		}
-		if b.verdict["a"] = true; b1.MayReturn(r) {
+		b.verdict["a"] = true
+		if b1.MayReturn(r) {
 			t.Error("callers wait for a site that is down")
 		}
 		locate(t, b1, r, Assignment{})
-		if b.verdict["a"] = false; b1.MayReturn(r) {
+		b.verdict["a"] = false
+		if b1.MayReturn(r) {
 			t.Error("callers wait although their site has a local conference")
 		}
 	})
@@ -367,7 +369,8 @@ func TestNoQuorum(t *testing.T) {
 	local := locate(t, b.cluster("b1"), room("r", "a"), Assignment{})
 	b.down = errors.New("no quorum")
 	lone := locate(t, b.cluster("b1"), room("r", "a"), Assignment{})
-	if b.down = nil; !lone.Alone || local.Alone {
+	b.down = nil
+	if !lone.Alone || local.Alone {
 		t.Errorf("alone: %+v and %+v", local, lone)
 	}
 	for _, over := range []Assignment{main, lone} {

@@ -67,7 +67,8 @@ func (c *Cluster) firstAnswer(site string, n int, answers <-chan answer, signs <
 				return a.Assignment, a.err
 			}
 			c.config.Logger.Debug("focus lookup at a node of the home site failed", "site", site, "error", a.err)
-			if failed++; failed == n {
+			failed++
+			if failed == n {
 				c.setSilent(site)
 				return Assignment{}, a.err
 			}
@@ -76,7 +77,8 @@ func (c *Cluster) firstAnswer(site string, n int, answers <-chan answer, signs <
 				signs = nil // it lives: its answer is worth waiting for
 				continue
 			}
-			if silent++; silent == n {
+			silent++
+			if silent == n {
 				c.setSilent(site)
 				return Assignment{}, fmt.Errorf("no node of site %s responds: %w", site, err)
 			}

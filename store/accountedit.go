@@ -95,7 +95,8 @@ func (e AccountEdit) Applied(a Account) Account {
 	case e.Blocked == nil:
 	case *e.Blocked:
 		by := a.Blocker().Stronger(cmp.Or(e.BlockedBy, BlockedByOperator))
-		if a.Blocked, a.BlockedBy, a.EndsCalls = true, by, a.EndsCalls || e.EndsCalls; by == BlockedByOperator {
+		a.Blocked, a.BlockedBy, a.EndsCalls = true, by, a.EndsCalls || e.EndsCalls
+		if by == BlockedByOperator {
 			a.BlockedBy = ""
 		}
 	default:

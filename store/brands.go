@@ -60,7 +60,8 @@ var hexColour = regexp.MustCompile(`^#[0-9a-f]{6}$`)
 // Apply returns the brand after the edit. The error is ErrInvalid.
 func (e BrandEdit) Apply(b Brand) (_ Brand, err error) {
 	if e.Name != nil {
-		if b.Name = ""; *e.Name != "" {
+		b.Name = ""
+		if *e.Name != "" {
 			if b.Name, err = CleanName(*e.Name); err != nil {
 				return b, err
 			}
@@ -78,7 +79,8 @@ func (e BrandEdit) Apply(b Brand) (_ Brand, err error) {
 		if len(*e.Logo) > MaxLogoSize {
 			return b, invalid("size of the logo", len(*e.Logo), fmt.Sprintf("it must have at most %d bytes", MaxLogoSize))
 		}
-		if b.Logo = ""; len(*e.Logo) > 0 {
+		b.Logo = ""
+		if len(*e.Logo) > 0 {
 			b.Logo = LogoIDOf(*e.Logo)
 		}
 	}

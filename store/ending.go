@@ -56,7 +56,8 @@ func (e Ending) ForCaller() Ending {
 	default:
 		e.Cause = CauseNoAnswer
 	}
-	if e.Status = callerStatuses[e.Status]; e.Q850.invitesRetry() {
+	e.Status = callerStatuses[e.Status]
+	if e.Q850.invitesRetry() {
 		e.Q850 = 0
 	}
 	return e

@@ -19,7 +19,8 @@ func CleanName(name string) (string, error) {
 	for _, letter := range norm.NFC.String(name) {
 		switch {
 		case unicode.IsSpace(letter):
-			if letter = ' '; last == ' ' {
+			letter = ' '
+			if last == ' ' {
 				continue
 			}
 		case unicode.IsControl(letter):

@@ -52,7 +52,8 @@ func (c *Client) openEvents(ctx context.Context, query url.Values) (*socket.Conn
 		dial, address.Host = secure.DialContext, net.JoinHostPort(address.Hostname(), cmp.Or(address.Port(), "443"))
 	}
 	address.Scheme, address.RawQuery = "ws", query.Encode()
-	if address.Path = "/" + strings.TrimPrefix(address.Path, "/"); c.token != "" {
+	address.Path = "/" + strings.TrimPrefix(address.Path, "/")
+	if c.token != "" {
 		header.Set("Authorization", "Bearer "+c.token)
 	}
 	conn, err := socket.Dial(ctx, dial, address, "", header, maxEvent)

@@ -77,10 +77,12 @@ func commandMessage(name string, op *huma.Operation, schemas huma.Registry) obje
 			params.Required = append(params.Required, p.Name)
 		}
 	}
-	if payload.Properties["params"] = params; len(params.Required) > 0 {
+	payload.Properties["params"] = params
+	if len(params.Required) > 0 {
 		payload.Required = append(payload.Required, "params")
 	}
-	if delete(payload.Properties, "body"); bodyOf(op) != nil {
+	delete(payload.Properties, "body")
+	if bodyOf(op) != nil {
 		payload.Properties["body"] = bodyOf(op)
 	}
 	if op.RequestBody != nil && op.RequestBody.Required {

@@ -116,7 +116,8 @@ func (s *session) sendHeartbeats(ctx context.Context) {
 		}
 		within, cancel := context.WithTimeout(ctx, config.Heartbeat/2) // a slow database must not look like a dead node
 		err := s.client.Allowed(within)
-		if cancel(); err != nil {
+		cancel()
+		if err != nil {
 			s.abandon(err.Error())
 			return
 		}

@@ -45,7 +45,8 @@ func TestClientOfARequest(t *testing.T) {
 		"only another header": {proxy, "Forwarded: for=192.0.2.7", false, "must set X-Forwarded-For"},
 	} {
 		r := httptest.NewRequest(http.MethodGet, "/", nil)
-		if r.RemoteAddr, r.Header = c.peer, header(c.headers); c.tls {
+		r.RemoteAddr, r.Header = c.peer, header(c.headers)
+		if c.tls {
 			r.TLS = &tls.ConnectionState{}
 		}
 		var got string

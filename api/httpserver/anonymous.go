@@ -142,7 +142,8 @@ func (s *Connections) remove(c net.Conn) {
 	}
 	delete(s.at, c)
 	from := s.order.Remove(e).(anonymous).from
-	if s.from[from]--; s.from[from] == 0 {
+	s.from[from]--
+	if s.from[from] == 0 {
 		delete(s.from, from)
 	}
 }

@@ -17,7 +17,8 @@ func TestACustomerKeepsOnlyItsShareOfConnections(t *testing.T) {
 	if k.keep(on(&net.TCPConn{}), "a") || !k.keep(on(first), "a") || !k.keep(on(&net.TCPConn{}), "b") {
 		t.Error("only a's further connection is to be closed")
 	}
-	if k.closed(first); !k.keep(on(&net.TCPConn{}), "a") {
+	k.closed(first)
+	if !k.keep(on(&net.TCPConn{}), "a") {
 		t.Error("a closed connection still counts")
 	}
 }

@@ -267,7 +267,8 @@ func (m *Mailer) deliver(ctx context.Context) (pause time.Duration) {
 		if err == nil {
 			err = m.client.Send(l.message)
 		}
-		if m.settle(l, err); err != nil && connected == nil && m.clock.Since(began) > timeout {
+		m.settle(l, err)
+		if err != nil && connected == nil && m.clock.Since(began) > timeout {
 			break // the connection may be dead; mail that has come since gets a new one
 		}
 	}

@@ -59,7 +59,8 @@ func TestDailyQuota(t *testing.T) {
 	if !takes(Sender{Customer: "b"}, 24) || !takes(Sender{Customer: "a", SignIn: true}, 1) || !takes(Sender{}, 100) {
 		t.Error("a's quota counts for others")
 	}
-	if now = now.Add(61 * time.Minute); !takes(a, 1) || takes(a, 1) {
+	now = now.Add(61 * time.Minute)
+	if !takes(a, 1) || takes(a, 1) {
 		t.Error("an hour does not bring a one more")
 	}
 }

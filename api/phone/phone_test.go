@@ -22,7 +22,8 @@ func TestEverythingThatThePageLoadsIsServed(t *testing.T) {
 		if w.Code != http.StatusOK || !strings.Contains(w.Header().Get("Content-Security-Policy"), "default-src 'none'") {
 			t.Errorf("%s: %d %v", name, w.Code, w.Header())
 		}
-		if bodies[name] = w.Body.String(); !strings.Contains(name, "jssip/") {
+		bodies[name] = w.Body.String()
+		if !strings.Contains(name, "jssip/") {
 			for _, m := range references.FindAllStringSubmatch(bodies[name], -1) {
 				load(path.Join(path.Dir(name), m[1]+m[2]))
 			}

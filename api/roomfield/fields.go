@@ -198,7 +198,8 @@ func Apply(r *store.Room, given v1.RoomSettings) {
 			r.Interpretation = append(r.Interpretation, store.Language(tag))
 		}
 	}
-	if set((*string)(&r.Captions), given.Captions); r.Captions == recordOff {
+	set((*string)(&r.Captions), given.Captions)
+	if r.Captions == recordOff {
 		r.Captions = store.CaptionsOff
 	}
 	if given.Keys != nil {
@@ -212,7 +213,8 @@ func Apply(r *store.Room, given v1.RoomSettings) {
 }
 
 func applyRecording(r *store.RecordingSettings, given v1.RoomRecordingEdit) {
-	if set((*string)(&r.Mode), given.Mode); r.Mode == recordOff {
+	set((*string)(&r.Mode), given.Mode)
+	if r.Mode == recordOff {
 		r.Mode = store.RecordOff
 	}
 	set((*string)(&r.Format), given.Format)
@@ -242,7 +244,8 @@ func set[T any](value, given *T) {
 
 // setCode leaves a "random" code empty, for the store to choose.
 func setCode(code, given *string) {
-	if set(code, given); *code == "random" {
+	set(code, given)
+	if *code == "random" {
 		*code = ""
 	}
 }

@@ -67,7 +67,8 @@ func TestDescriptionsAreComplete(t *testing.T) {
 			choices = append(choices, c[0])
 		}
 		enum := slices.Sorted(strings.FieldsFuncSeq(f.Constraint("enum"), func(r rune) bool { return r == ',' }))
-		if slices.Sort(choices); !slices.Equal(choices, enum) || (f.Kind == Enum) != (len(enum) > 0) {
+		slices.Sort(choices)
+		if !slices.Equal(choices, enum) || (f.Kind == Enum) != (len(enum) > 0) {
 			t.Errorf("%s is of kind %s with the choices %v; the API takes %v", f.Path, f.Kind, choices, enum)
 		}
 	}

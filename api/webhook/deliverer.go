@@ -154,7 +154,8 @@ func (d *Deliverer) begin(lane store.Lane) {
 func (d *Deliverer) end(lane store.Lane) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	if d.busy[lane]--; d.busy[lane] == 0 {
+	d.busy[lane]--
+	if d.busy[lane] == 0 {
 		delete(d.busy, lane)
 	}
 	d.look()

@@ -67,7 +67,8 @@ func (f *Feed) feed(ctx context.Context) error {
 		if len(list) > len(f.webhooks) {
 			f.place = events.Place{} // a new one gets what has happened since it was made
 		}
-		if f.webhooks, f.full = list, map[store.WebhookID]bool{}; len(list) > 0 {
+		f.webhooks, f.full = list, map[store.WebhookID]bool{}
+		if len(list) > 0 {
 			f.Hub.Subscribe(events.Wish{})
 		}
 	}
@@ -82,7 +83,8 @@ func (f *Feed) feed(ctx context.Context) error {
 		if err := f.put(ctx, page.Events); err != nil {
 			return err
 		}
-		if f.place = next; len(page.Events) == 0 {
+		f.place = next
+		if len(page.Events) == 0 {
 			break
 		}
 	}

@@ -57,7 +57,8 @@ func (d *day) wrong(format string, args ...any) {
 	d.t.Helper()
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	if d.failures++; d.failures <= 10 {
+	d.failures++
+	if d.failures <= 10 {
 		d.t.Errorf("seed %d, %d stays: %s", *seed, len(d.callers), fmt.Sprintf(format, args...))
 	}
 }

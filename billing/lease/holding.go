@@ -85,14 +85,16 @@ func (h *holding) active(now time.Time) bool {
 
 // take promises a stay its need, by which it has total, if so much is free.
 func (h *holding) take(now time.Time, stay store.ParticipantID, total money.Amount, need store.Allowance) bool {
-	if h.age(now); !h.free.Covers(need) {
+	h.age(now)
+	if !h.free.Covers(need) {
 		return false
 	}
 	if h.promises == nil {
 		h.promises = map[store.ParticipantID][]promise{}
 	}
 	h.promises[stay] = append(h.promises[stay], promise{total, need})
-	if h.free = h.free.Beyond(need); !fault.Planted(fault.LeaseForgetful) {
+	h.free = h.free.Beyond(need)
+	if !fault.Planted(fault.LeaseForgetful) {
 		h.promised = h.promised.Plus(need)
 	}
 	return true

@@ -172,7 +172,8 @@ func (k *Keeper) end(stay store.ParticipantID, over func(money.Amount) bool) {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	if e := k.stays[stay]; e != nil {
-		if e.end(stay, over); e.promises[stay] == nil {
+		e.end(stay, over)
+		if e.promises[stay] == nil {
 			delete(k.stays, stay)
 		}
 	}
@@ -288,7 +289,8 @@ func (k *Keeper) answered(requests []store.LeaseRequest, leases []store.Lease) {
 	for _, r := range requests {
 		e := k.accounts[r.Account]
 		e.answered(r, answers[r.Account])
-		if e.renewing = false; e.renewed != nil {
+		e.renewing = false
+		if e.renewed != nil {
 			close(e.renewed)
 			e.renewed = nil
 		}

@@ -72,12 +72,14 @@ func TestAnIdleLeaseGoesBack(t *testing.T) {
 		t.Fatal("there is no lease")
 	}
 	w.clock.Advance(idleTime)
-	if w.renew(n); w.read().Leased != money.Unit {
+	w.renew(n)
+	if w.read().Leased != money.Unit {
 		t.Errorf("%s are leased for one promise of 1", w.read().Leased)
 	}
 	w.deliver(n, 1)
 	w.renew(n)
-	if n.look(); w.read().Leased != 0 || len(n.accounts)+len(n.stays) != 0 {
+	n.look()
+	if w.read().Leased != 0 || len(n.accounts)+len(n.stays) != 0 {
 		t.Errorf("%s are leased; %d accounts and %d stays are remembered", w.read().Leased, len(n.accounts), len(n.stays))
 	}
 }
@@ -90,7 +92,8 @@ func TestALeaseShrinksWithTheFunds(t *testing.T) {
 		Kind: store.EntryRefund, Amount: -960 * money.Unit, Author: "test"})
 	w.must(err)
 	w.clock.Advance(renewEvery)
-	if w.renew(n); w.takeAll(n) != 10 {
+	w.renew(n)
+	if w.takeAll(n) != 10 {
 		t.Errorf("the lease is not a quarter of 40: %+v", w.read())
 	}
 }
@@ -120,7 +123,8 @@ func TestNewLimitsEndALease(t *testing.T) {
 	if stays := w.takeAll(n); stays != 0 {
 		t.Errorf("%d seats of the old limit", stays)
 	}
-	if w.renew(n); w.takeAll(n) != 2 {
+	w.renew(n)
+	if w.takeAll(n) != 2 {
 		t.Error("the lease is not a quarter of 8 seats")
 	}
 }
@@ -156,7 +160,8 @@ func TestUnwantedLeasesGoBack(t *testing.T) {
 	n := w.nodes[0]
 	w.warm(n)
 	n.config.Wanted = func() bool { return false }
-	if w.renew(n); w.read().Leased != 0 {
+	w.renew(n)
+	if w.read().Leased != 0 {
 		t.Errorf("%s are leased", w.read().Leased)
 	}
 }
@@ -190,7 +195,8 @@ func TestARecallWaitsForPromises(t *testing.T) {
 	n.config.Flush = func(context.Context) { w.deliver(n, len(n.journal)) }
 	p, need := w.stay(1, false)
 	w.fromLease(n, p, need)
-	if w.renew(n); !w.fromLease(n, p, need) {
+	w.renew(n)
+	if !w.fromLease(n, p, need) {
 		t.Fatal("no lease")
 	}
 	if r, err := n.Yield(w.ctx, n.config.Self, w.account.ID); err != nil || !r.Keep.IsZero() || len(n.journal) > 0 {

@@ -79,7 +79,8 @@ func (m *model) end(i int, cost money.Amount) {
 	x := store.XDR{ID: s.ID, ConferenceID: s.ConferenceID, RoomID: s.RoomID, CustomerID: s.CustomerID, AccountID: s.AccountID,
 		Service: store.ServiceConferencing, IngressTerm: s.IngressTerm, StartedAt: s.JoinedAt, EndedAt: time.Now(), RecordedAt: time.Now(),
 		Amount: cost, Currency: "EUR"}
-	if m.spent.Money += cost; s.CalledOut {
+	m.spent.Money += cost
+	if s.CalledOut {
 		x.Service = store.ServiceOutgoing
 		m.spent.Spend += cost
 	}
@@ -116,7 +117,8 @@ func (m *model) answer(t *rapid.T) {
 	if rapid.IntRange(0, 3).Draw(t, "lost") == 0 {
 		r.leases = nil
 	}
-	if r.from.answered(r.requests, r.leases); r.leases == nil {
+	r.from.answered(r.requests, r.leases)
+	if r.leases == nil {
 		m.stray = append(m.stray, r.requests)
 	}
 	m.sent = slices.Delete(m.sent, i, i+1)

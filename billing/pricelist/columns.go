@@ -163,7 +163,8 @@ func findColumns(rows []spreadsheet.Row, o Options) (columns, error) {
 		if !strings.ContainsFunc(c.code(row), unicode.IsLetter) && c.code(row) != "" {
 			break // the prices have begun
 		}
-		if c.header = i; c.code(row) != "" && c.heading(PerMinute) != "" {
+		c.header = i
+		if c.code(row) != "" && c.heading(PerMinute) != "" {
 			return c, nil
 		}
 	}

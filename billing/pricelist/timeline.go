@@ -89,7 +89,8 @@ func (l *List) oneOf(prefix string, rows []*entry) *entry {
 			if !conflict {
 				l.Problems = append(l.Problems, Problem{e.Row, prefix, fmt.Sprintf("row %d has another price for it: remove one of them", chosen.Row)})
 			}
-			if conflict = true; e.State == store.RateBlocked {
+			conflict = true
+			if e.State == store.RateBlocked {
 				chosen = e
 			}
 		}

@@ -64,7 +64,8 @@ func (u unit) convert(amount *big.Rat) {
 
 func (r *reader) findUnits() error {
 	stated, fee := r.options.Unit, r.columns.heading(Connect)
-	if r.price = unitOf(cmp.Or(stated, r.columns.heading(PerMinute))); stated != "" {
+	r.price = unitOf(cmp.Or(stated, r.columns.heading(PerMinute)))
+	if stated != "" {
 		money, _, _ := strings.Cut(stated, "/")
 		if r.price.seconds == 0 || !r.price.cents && !spreadsheet.IsCurrency(strings.ToUpper(money)) {
 			return fmt.Errorf("unit %q: write it like USD/min, cents/min or EUR/sec", stated)

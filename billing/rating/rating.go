@@ -70,7 +70,8 @@ func (u *use) charge(d int64) (billed int64, amount money.Amount) {
 	// All intervals that begin before the price changes are charged at once.
 	for from, to := int64(0), int64(0); from < billed; from = to {
 		perMinute, lasts := u.perMinute(u.start + from)
-		if to = first; from > 0 {
+		to = first
+		if from > 0 {
 			to = min(from+started(lasts, next)*next, billed)
 		}
 		sum.add(perMinute, max(to-max(from, free), 0))

@@ -180,7 +180,8 @@ func (p *page) sendCommands() {
 	c.Node.Tasks.Notify(func(ctx context.Context) {
 		err := send(ctx)
 		c.Do(func() {
-			if q.sending = false; err == nil || conference.Refuses(err) {
+			q.sending = false
+			if err == nil || conference.Refuses(err) {
 				q.finishFirst(err)
 				p.sendCommands()
 			}

@@ -58,7 +58,8 @@ func (ms *meetings) join(id store.ConferenceID, node store.Place) *meeting {
 func (ms *meetings) leave(m *meeting) {
 	ms.mu.Lock()
 	defer ms.mu.Unlock()
-	if m.pages--; m.pages == 0 {
+	m.pages--
+	if m.pages == 0 {
 		delete(ms.byID, m.id)
 	}
 }

@@ -143,7 +143,8 @@ func (s *Service) Restore(c *call.Call, cp *call.Checkpoint) error {
 	err := cp.Decode(&saved)
 	if err == nil && saved.Browser != nil {
 		p := s.attach(c, *saved.Browser)
-		if p.chatSince = saved.ChatSince; saved.UnloadedAfter > 0 {
+		p.chatSince = saved.ChatSince
+		if saved.UnloadedAfter > 0 {
 			p.unloadedAt = c.AnsweredAt().Add(saved.UnloadedAfter)
 		}
 	}
@@ -251,7 +252,8 @@ func (p *page) update(now time.Time) {
 			if meeting != p.meeting {
 				next.chat = 0
 			}
-			if p.updating = false; dialog == c.Leg.Dialog() {
+			p.updating = false
+			if dialog == c.Leg.Dialog() {
 				p.sent = next
 			}
 		})

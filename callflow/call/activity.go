@@ -103,7 +103,8 @@ func (c *Call) withdrawActivity() {
 	if !found || u.withdrawn {
 		return
 	}
-	if u.withdrawn = true; c.Failover.Gone() && u.dialog.Answered {
+	u.withdrawn = true
+	if c.Failover.Gone() && u.dialog.Answered {
 		c.Node.Activity.HandOver(c.Row.ID)
 	} else {
 		c.Node.Activity.Remove(c.Row.ID)
@@ -116,7 +117,8 @@ func (u *userDialog) identify(id signaling.DialogID) {
 }
 
 func (u *userDialog) publish() {
-	if u.dialog.Answered = u.lifted || u.call.Answered(); !u.withdrawn {
+	u.dialog.Answered = u.lifted || u.call.Answered()
+	if !u.withdrawn {
 		u.call.Node.Activity.Set(u.dialog)
 	}
 }

@@ -79,7 +79,8 @@ func (a Acceptance) confirm(ctx context.Context, c *Call, in *signaling.Invite) 
 	if rejection != nil {
 		return rejection
 	}
-	if to.showFor(c); to.Number != "" {
+	to.showFor(c)
+	if to.Number != "" {
 		in.Assert(to.party())
 	}
 	return nil
@@ -92,7 +93,8 @@ func (c *Call) MarkAnswered(detail string, beginStay func()) {
 	c.Row.AnsweredAt, c.Row.SIPStatus = c.answeredAt, 200
 	c.updateActivity()
 	c.Step("answer", OK, detail)
-	if c.Flush(); beginStay != nil {
+	c.Flush()
+	if beginStay != nil {
 		beginStay()
 	}
 	c.Failover.Save()

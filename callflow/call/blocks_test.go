@@ -26,7 +26,8 @@ func TestABlockSparesCallsThatAreNewerThanTheReplica(t *testing.T) {
 			c.Node.Calls.adopt(c)
 			blocks := &Blocks{Catalogue: oldReplica(age)}
 			blocks.Poll(c.Node)
-			if synctest.Wait(); c.Cancelled.IsSet() != ends {
+			synctest.Wait()
+			if c.Cancelled.IsSet() != ends {
 				t.Errorf("by a replica of age %v, the call has ended: %v", age, !ends)
 			}
 		})

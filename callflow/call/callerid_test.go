@@ -15,7 +15,8 @@ type countedNumbers struct {
 }
 
 func (s *countedNumbers) AccessNumberByNumber(_ context.Context, number string) (store.AccessNumber, error) {
-	if s.lookups++; number != "4930100" {
+	s.lookups++
+	if number != "4930100" {
 		return store.AccessNumber{}, store.ErrNotFound
 	}
 	return store.AccessNumber{CustomerID: "owner"}, nil

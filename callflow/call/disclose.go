@@ -51,7 +51,8 @@ func Disclose(c *Call, in *signaling.Invite) {
 // asWritten returns the user part of a URI if it is a notation of the number, and otherwise the number.
 func asWritten(c *Call, user, number string) string {
 	text, _ := url.PathUnescape(user)
-	if text, _, _ = strings.Cut(text, ";"); c.Node.Country.Read(user).String() != number {
+	text, _, _ = strings.Cut(text, ";")
+	if c.Node.Country.Read(user).String() != number {
 		text = ""
 	}
 	return Readable(cmp.Or(text, number))

@@ -45,7 +45,8 @@ func (c *Call) disconnect() {
 		other = store.Ending{}
 	}
 	status := 200
-	if row.Q850 = other.Q850; !c.Answered() {
+	row.Q850 = other.Q850
+	if !c.Answered() {
 		status = cmp.Or(c.RejectStatus, other.Status, StatusOf(other.Cause), StatusOf(row.Cause), 403)
 		switch row.Cause {
 		case store.CauseError, store.CauseOutage, store.CauseShutdown, store.CauseNodeFailure:

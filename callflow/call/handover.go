@@ -226,7 +226,8 @@ func (h *handover) offer(why string) bool {
 	h.flow = h.otherFlow()
 	f.Save()
 	err := h.untilHangup(offerTimeout, func(ctx context.Context) error { return f.custody().Offer(ctx, c.Row.ID) })
-	if h.offered = c.Now(); err == nil {
+	h.offered = c.Now()
+	if err == nil {
 		h.depart(why)
 	} else if h.unreached = errors.Is(err, custody.ErrNotReached); h.unreached || h.hidden() {
 		h.stuck.Store(!h.reconnects())

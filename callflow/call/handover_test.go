@@ -29,7 +29,8 @@ func TestADrainWaitsForTheAudioOfANewCall(t *testing.T) {
 	c.Row.AnsweredAt = c.answeredAt
 	c.Node.Handovers.Drain(true)
 	for want, after := range []time.Duration{20 * time.Millisecond, settleTime} {
-		if c.Failover.handover.tick(c.answeredAt.Add(after)); site.offers != want {
+		c.Failover.handover.tick(c.answeredAt.Add(after))
+		if site.offers != want {
 			t.Errorf("%d offers %v after the answer", site.offers, after)
 		}
 	}

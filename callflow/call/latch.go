@@ -31,7 +31,8 @@ func (l *Latch) Done() <-chan struct{} {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if l.done == nil {
-		if l.done = make(chan struct{}); l.set {
+		l.done = make(chan struct{})
+		if l.set {
 			close(l.done)
 		}
 	}

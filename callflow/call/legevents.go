@@ -108,7 +108,8 @@ func (c legEvents) Tick() {
 	now := c.Now()
 	c.Failover.site.tick(now)
 	// The parts go first: metering may wait for the database while a caller between two conferences hears nobody.
-	if c.tickParts(now); c.Active() {
+	c.tickParts(now)
+	if c.Active() {
 		c.Charge.meter(now)
 	}
 	if c.state == releasing && !now.Before(c.hangUpAt) {

@@ -58,7 +58,8 @@ func (c *Call) view() *callinfo.Call {
 	if stay := c.Charge.Stay; stay != nil && stay.Participant.AccountID != v.Account && !fault.Planted(fault.PayerNotOwner) {
 		v.Payer = stay.Participant.AccountID
 	}
-	if v.Involved[0] = c.Party.Login.Account; c.Charge.Conferencing != nil {
+	v.Involved[0] = c.Party.Login.Account
+	if c.Charge.Conferencing != nil {
 		v.Involved[1] = c.Charge.Conferencing.Participant.AccountID
 	}
 	if row.Withheld && c.Outgoing() {

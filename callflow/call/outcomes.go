@@ -96,7 +96,8 @@ func (o *Outcomes) begin(node string) (done func(outcome)) {
 		o.update(node, func(i *Incident) {
 			i.Pending--
 			i.add(result)
-			if o.totals.add(result); result == lost {
+			o.totals.add(result)
+			if result == lost {
 				o.totals.Unreached++
 			}
 		})

@@ -46,7 +46,8 @@ func (f *Failover) reclaimed() {
 		c.Log().Info("call stays at this node: another node has not reached its endpoint")
 		c.Step("take-over", "kept", "another node has not reached the caller")
 	}
-	if f.handover.counted = c.Node.Handovers.mode() != staying; f.Recovery == nil {
+	f.handover.counted = c.Node.Handovers.mode() != staying
+	if f.Recovery == nil {
 		c.Leg.Takeover().Reassert()
 	}
 	f.Save()

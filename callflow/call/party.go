@@ -94,14 +94,16 @@ func (c *Call) Identity() store.CallerIdentity {
 		Name: p.Name, Asserted: p.Asserted, Withheld: c.Row.Withheld, Verstat: p.Verstat, User: p.User, Customer: p.Customer,
 		Outside: p.Outside, Diversions: p.Diversions, Headers: p.Headers,
 	}
-	if id.Number, _ = c.Numbers(); !id.Withheld {
+	id.Number, _ = c.Numbers()
+	if !id.Withheld {
 		id.Number = c.CallerID(c.PublicName(), c.Payer.Customer)
 	}
 	if c.Outgoing() {
 		return id
 	}
 	if p.Customer != "" && p.Customer != c.Payer.Customer { // another customer's user arrives as it would from a carrier
-		if id.User, id.Customer, id.Outside = "", "", ""; p.Outside != "" {
+		id.User, id.Customer, id.Outside = "", "", ""
+		if p.Outside != "" {
 			id.Number, id.Asserted = "+"+p.Outside, true
 		}
 	}

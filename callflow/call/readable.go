@@ -23,7 +23,8 @@ func Readable(text string) string {
 	}
 	n := 0
 	for i := range text {
-		if n++; n > maxReadable {
+		n++
+		if n > maxReadable {
 			return text[:i] + "…"
 		}
 	}

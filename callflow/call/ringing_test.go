@@ -45,7 +45,8 @@ func TestALampGoesDarkWhenAnUnansweredInviteIsCancelled(t *testing.T) {
 			r.Pending(signaling.PendingInvite{})
 			before := len(c.Node.Activity.Of(c.Party.user()))
 			cancel()
-			if synctest.Wait(); before != 1 || len(c.Node.Activity.Of(c.Party.user())) != 0 {
+			synctest.Wait()
+			if before != 1 || len(c.Node.Activity.Of(c.Party.user())) != 0 {
 				t.Errorf("the user had %d calls, and has %v", before, c.Node.Activity.Of(c.Party.user()))
 			}
 			return nil, nil, ctx.Err()

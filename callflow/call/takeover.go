@@ -197,7 +197,8 @@ func (t *takeover) sendBye() {
 	for r := t.route(); ; r = (PhoneFlow{Node: c.Node.Place}) {
 		ctx, cancel := context.WithTimeout(context.Background(), byeTimeout)
 		err := c.Leg.Takeover().Hangup(ctx, t.stateBy(r), signaling.NodeLost)
-		if cancel(); err == nil || !t.isOwnFlow(r) {
+		cancel()
+		if err == nil || !t.isOwnFlow(r) {
 			return
 		}
 	}
@@ -223,7 +224,8 @@ func (t *takeover) reach() error {
 		if err = t.attempt(r, best, Earliest(began.Add(reinviteTimeout), end)); err == nil {
 			return nil
 		}
-		if t.attempted.Set(); hungUp(err) {
+		t.attempted.Set()
+		if hungUp(err) {
 			t.awaitReclaim()
 			break
 		}
@@ -370,7 +372,8 @@ func (t *takeover) waitIn(ctx context.Context, until time.Time, done func() bool
 // resumeStays takes the stays over, even if the database is unavailable. began is the start of the failover.
 func (f *Failover) resumeStays(s *Snapshot, began time.Time) {
 	c, saved := f.call, f.call.Node.Replication.savedAt(s)
-	if c.Charge.Stay = f.resumeStay(*s.Stay, saved); s.Conferencing != nil {
+	c.Charge.Stay = f.resumeStay(*s.Stay, saved)
+	if s.Conferencing != nil {
 		c.Charge.Conferencing = f.resumeStay(*s.Conferencing, saved)
 	}
 	for _, st := range s.Extras {

@@ -51,7 +51,8 @@ func (o *outbox) put(customer store.CustomerID, node store.Place, d Delivery) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	queue, sending := o.queues[node]
-	if o.queues[node] = append(queue, unsent{d, release}); !sending {
+	o.queues[node] = append(queue, unsent{d, release})
+	if !sending {
 		o.senders.Go(func() { o.drain(node) })
 	}
 }
@@ -60,7 +61,8 @@ func (o *outbox) drain(node store.Place) {
 	for batch := o.take(node); len(batch) > 0; batch = o.take(node) {
 		ctx, cancel := context.WithTimeout(context.Background(), sendTimeout)
 		err := contain.Do("captions", o.logger, func() error { return o.send(ctx, node, batch) })
-		if cancel(); err != nil {
+		cancel()
+		if err != nil {
 			o.logger.Debug("sending captions to node failed", "node", node.Node, "error", err)
 			o.discard(node)
 		}
@@ -76,7 +78,8 @@ func (o *outbox) take(node store.Place) (batch []Delivery) {
 		queue[0].release()
 		batch, recipients = append(batch, queue[0].Delivery), recipients+len(queue[0].To)
 	}
-	if o.queues[node] = queue; len(batch) == 0 {
+	o.queues[node] = queue
+	if len(batch) == 0 {
 		delete(o.queues, node)
 	}
 	return batch

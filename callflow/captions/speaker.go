@@ -54,7 +54,8 @@ func (p *speaker) Handle(e call.Event) bool {
 	case member.Joined, member.Changed:
 		p.follow()
 	case call.Tick:
-		if p.follow(); p.member.State().Captions != nil {
+		p.follow()
+		if p.member.State().Captions != nil {
 			p.member.StopRelaying()
 		}
 	case member.Detached, member.Reset: // outside a conference, the mixer withholds nothing

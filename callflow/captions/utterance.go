@@ -59,17 +59,20 @@ func (u *utterance) Recognized(r recognizer.Result) {
 	}
 	id := fmt.Sprintf("%013d-%s-%02d", r.Start.UnixMilli(), u.tag, u.lines) // sorts by time, as store.TranscriptLine needs
 	caption := Caption{ID: id, From: u.participant, Name: roster.MaskNumbers(u.name), Text: r.Text, Final: r.Final, At: r.Start}
-	if u.service.deliver(u.room.CustomerID, caption, u.hearers.ByNode()); !r.Final {
+	u.service.deliver(u.room.CustomerID, caption, u.hearers.ByNode())
+	if !r.Final {
 		u.interimAt = time.Now()
 		return
 	}
-	if u.lines++; !u.hearers.Public() {
+	u.lines++
+	if !u.hearers.Public() {
 		return
 	}
 	line := store.TranscriptLine{
 		ID: id, ConferenceID: u.conference, ParticipantID: u.participant, Speaker: u.name, StartedAt: r.Start, EndedAt: r.End, Text: r.Text,
 	}
-	if u.emit(line); u.stored() {
+	u.emit(line)
+	if u.stored() {
 		u.store(line)
 	}
 }

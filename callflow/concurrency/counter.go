@@ -128,7 +128,8 @@ func (n *Counter) remove(id store.CallID, keys []string) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	for _, key := range keys {
-		if delete(n.calls[key], id); len(n.calls[key]) == 0 {
+		delete(n.calls[key], id)
+		if len(n.calls[key]) == 0 {
 			delete(n.calls, key)
 		}
 	}

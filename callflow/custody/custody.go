@@ -186,7 +186,8 @@ func (c *Custody) replicate(call store.CallID, e *entry) {
 		c.mu.Lock()
 		state, ended := e.state, e.ended
 		e.refused = false
-		if e.state = nil; state != nil {
+		e.state = nil
+		if state != nil {
 			e.version++
 		} else if !ended || e.version == 0 { // nothing to put, or nothing was
 			c.rest(call, e, ended)

@@ -310,7 +310,8 @@ func TestACallThatIsGrantedLateIsTaken(t *testing.T) {
 		time.Sleep(time.Minute)
 		s.do(registry.TakeDialog{Call: "1", From: a.self, To: b.self}) // the next leader commits the request
 		time.Sleep(time.Minute)
-		if b.stop(); b.has["1"] != "x" || len(b.custody.unanswered) != 0 {
+		b.stop()
+		if b.has["1"] != "x" || len(b.custody.unanswered) != 0 {
 			t.Errorf("has %v, waits for %v", b.has, b.custody.unanswered)
 		}
 	})

@@ -127,7 +127,8 @@ func (c *Custody) review(call store.CallID, e *entry, d registry.Dialog, exists 
 		}
 		return true
 	case o == Contested || o == Over && e.tentative == nil:
-		if d.Call = string(call); e.contested.IsZero() {
+		d.Call = string(call)
+		if e.contested.IsZero() {
 			e.contested = c.config.Clock.Now()
 		}
 		found.contested = append(found.contested, contest{dialog: d, over: o == Over, ended: e.ended, since: e.contested})

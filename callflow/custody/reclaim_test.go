@@ -256,7 +256,8 @@ func TestALateStateOfACallThatEndedElsewhereIsDropped(t *testing.T) {
 		close(thawed)
 		time.Sleep(2 * scanInterval)
 		a.stop()
-		if s.is("1", "none"); len(a.lost) != 1 || a.puts.Load() != 2 || a.custody.Own() != 0 {
+		s.is("1", "none")
+		if len(a.lost) != 1 || a.puts.Load() != 2 || a.custody.Own() != 0 {
 			t.Errorf("a has lost %v, put %d states, and keeps %d", a.lost, a.puts.Load(), a.custody.Own())
 		}
 	})

@@ -32,7 +32,8 @@ func TestStatesAreSealedAgain(t *testing.T) {
 		b.run()
 		s.do(registry.NodeGone{Instance: a.self})
 		time.Sleep(scanInterval)
-		if b.stop(); b.has["call"] != "access code" {
+		b.stop()
+		if b.has["call"] != "access code" {
 			t.Errorf("taken over as %q", b.has["call"])
 		}
 	})

@@ -123,7 +123,8 @@ func (n *node) request(op registry.Op) (registry.Result, error) {
 	n.mu.Lock()
 	unavailable, deaf, hang := n.unavailable, n.deaf, n.hang
 	n.mu.Unlock()
-	if hang(); unavailable != nil {
+	hang()
+	if unavailable != nil {
 		return registry.Result{}, unavailable
 	}
 	r := n.do(op)

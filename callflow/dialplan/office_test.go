@@ -87,7 +87,8 @@ func TestResolveInAnOffice(t *testing.T) {
 		{origin: FromRedirect, to: Any("*01"), err: ErrUnknown},
 	} {
 		r := Request{Origin: c.origin, To: c.to, Customer: "acme", Account: "main", Office: acmeOffice{c.last}}
-		if r.User = (&store.SIPUser{CallsOut: !c.barred}); c.scripted {
+		r.User = (&store.SIPUser{CallsOut: !c.barred})
+		if c.scripted {
 			r.Account = "scripted"
 		}
 		target, err := Resolve(r, catalogue{})

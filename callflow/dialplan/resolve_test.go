@@ -118,7 +118,8 @@ func TestResolve(t *testing.T) {
 		{origin: FromNetwork, to: called("bob"), err: ErrUnknown},
 	} {
 		r := Request{Origin: c.origin, To: c.to, Customer: "acme", Account: "main", Trusted: []string{"pbx.example", "carrier.example"}}
-		if r.User = (&store.SIPUser{CallsOut: !c.barred}); c.account != "" {
+		r.User = (&store.SIPUser{CallsOut: !c.barred})
+		if c.account != "" {
 			r.Account = c.account
 		}
 		target, err := Resolve(r, catalogue{})

@@ -30,7 +30,8 @@ func (p plan) shortcut(name string, call store.FeatureCall) (Target, error) {
 	}
 	p.inShortcut = true
 	t, err := p.dialled(to, p.facts.Country().Read(to))
-	if t.Shortcut = label + " is " + to; err != nil {
+	t.Shortcut = label + " is " + to
+	if err != nil {
 		return Target{}, fmt.Errorf("%s: %w", t.Shortcut, err)
 	}
 	return t, nil

@@ -89,7 +89,8 @@ func (a *archive) read(ask PageRequest, rest Page) Page {
 		missing = ask.Next < from
 	}
 	page := rest
-	if page.Gap = cmp.Or(whole, rest.Gap); !missing {
+	page.Gap = cmp.Or(whole, rest.Gap)
+	if !missing {
 		page.Gap = time.Time{}
 	}
 	if end := min(skip+pageSize, len(b.events)); skip < end {

@@ -49,7 +49,8 @@ func (h *Hub) noteReader() {
 
 // gather waits between two batches. Without readers it waits longer, unless one arrives.
 func (h *Hub) gather(ctx context.Context) {
-	if pacing.Sleep(ctx, h.config.Clock, batchPause); h.cluster == nil || h.demand.holds(h.config.Clock.Now()) {
+	pacing.Sleep(ctx, h.config.Clock, batchPause)
+	if h.cluster == nil || h.demand.holds(h.config.Clock.Now()) {
 		return
 	}
 	timer := h.config.Clock.NewTimer(unreadPause)

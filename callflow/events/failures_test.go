@@ -42,7 +42,8 @@ func TestEventsOfASiteThatNobodyHasAskedArrive(t *testing.T) {
 		want = there.emit(want, 2)
 		w.setCut(false)
 		time.Sleep(time.Second)
-		if c.read(here, plenty); !slices.Equal(c.got, want) {
+		c.read(here, plenty)
+		if !slices.Equal(c.got, want) {
 			t.Errorf("got %v, want %v", c.got, want)
 		}
 	})
@@ -98,7 +99,8 @@ func TestReadersAreToldOfAFailedNodeOnce(t *testing.T) {
 		expect := func(when, want string) {
 			t.Helper()
 			for c, at := range readers {
-				if c.read(at, plenty); fmt.Sprint(c.got) != want {
+				c.read(at, plenty)
+				if fmt.Sprint(c.got) != want {
 					t.Errorf("%s, a reader at %s has %v, want %s", when, at.place.Node, c.got, want)
 				}
 			}

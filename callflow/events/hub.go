@@ -179,7 +179,8 @@ func (h *Hub) SpeakersWanted() func(store.CustomerID) bool {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	until, now := maps.Clone(h.speakers), h.config.Clock.Now()
-	if maps.DeleteFunc(until, func(_ store.CustomerID, t time.Time) bool { return now.After(t) }); len(until) == 0 {
+	maps.DeleteFunc(until, func(_ store.CustomerID, t time.Time) bool { return now.After(t) })
+	if len(until) == 0 {
 		return nil
 	}
 	return func(c store.CustomerID) bool { return !until[""].IsZero() || !until[c].IsZero() }
@@ -187,7 +188,8 @@ func (h *Hub) SpeakersWanted() func(store.CustomerID) bool {
 
 // subscribeEverywhere subscribes at all reachable nodes, and waits for them.
 func (h *Hub) subscribeEverywhere(w Wish) {
-	if h.Subscribe(w); h.cluster == nil {
+	h.Subscribe(w)
+	if h.cluster == nil {
 		return
 	}
 	ctx, cancel := context.WithTimeout(h.open, rpcTimeout)

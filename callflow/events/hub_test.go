@@ -164,7 +164,8 @@ func (*customer) Abandon(string) {}
 func (c *customer) WriteText(messages ...[]byte) error {
 	for _, text := range messages {
 		var m Message
-		if c.room--; c.room < 0 {
+		c.room--
+		if c.room < 0 {
 			return errors.New("it is cut off")
 		}
 		if err := json.Unmarshal(text, &m); err != nil {
@@ -172,7 +173,8 @@ func (c *customer) WriteText(messages ...[]byte) error {
 		}
 		var data any
 		json.Unmarshal(m.Data, &data)
-		if c.cursor = m.Cursor; m.Type == TypeLost {
+		c.cursor = m.Cursor
+		if m.Type == TypeLost {
 			c.got = append(c.got, fmt.Sprint("lost ", data.(map[string]any)["site"]))
 		} else if m.ID != "" {
 			c.got = append(c.got, data.(string))
@@ -259,7 +261,8 @@ func TestSlowReaderIsToldWhatItHasLost(t *testing.T) {
 		told := node.emit(nil, 1)
 		c.read(node, plenty)
 		node.emit(told, 5)
-		if c.read(node, plenty); !slices.Equal(c.got, []string{"a0", "lost a", "a3", "a4", "a5"}) {
+		c.read(node, plenty)
+		if !slices.Equal(c.got, []string{"a0", "lost a", "a3", "a4", "a5"}) {
 			t.Error(c.got)
 		}
 	})
@@ -280,7 +283,8 @@ func TestReadersGetWhatTheyAskFor(t *testing.T) {
 		node.Emit(store.EventCallStarted, About{To: "0891"}, "3")
 		node.Emit(store.EventSpeakerStarted, About{Customer: "acme"}, "4")
 		for want, c := range readers {
-			if c.read(node, plenty); fmt.Sprint(c.got) != want {
+			c.read(node, plenty)
+			if fmt.Sprint(c.got) != want {
 				t.Errorf("%+v gets %v, want %s", c.filter, c.got, want)
 			}
 		}

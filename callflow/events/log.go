@@ -99,7 +99,8 @@ func (l *log) read(ask PageRequest) Page {
 			page.Gap = l.whole
 		}
 	case ask.Era != l.first.Era || ask.Next < l.first.Next:
-		if page.Gap = l.whole; l.whole.IsZero() {
+		page.Gap = l.whole
+		if l.whole.IsZero() {
 			page.Gap = l.began(ask.Since)
 		}
 	case ask.Next-l.first.Next >= uint64(len(l.events)):

@@ -53,7 +53,8 @@ func (o *outbox) take(most int) []pendingEvent {
 	taken := o.waiting[:min(len(o.waiting), most)]
 	o.waiting = o.waiting[len(taken):]
 	for _, t := range taken {
-		if o.held[t.event.Customer]--; o.held[t.event.Customer] == 0 {
+		o.held[t.event.Customer]--
+		if o.held[t.event.Customer] == 0 {
 			delete(o.held, t.event.Customer)
 		}
 	}
@@ -119,7 +120,8 @@ func (h *Hub) publish(ctx context.Context) {
 		batch := h.batch()
 		switch {
 		case len(batch) > 0:
-			if h.order(trying, serial, batch); len(batch) < pageSize {
+			h.order(trying, serial, batch)
+			if len(batch) < pageSize {
 				h.gather(ctx)
 			}
 		case ctx.Err() != nil:

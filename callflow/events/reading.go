@@ -193,7 +193,8 @@ type messageBatch struct {
 var batches = sync.Pool{New: func() any { return new(messageBatch) }}
 
 func (r *reader) sendPage(site string, page Page) error {
-	if r.cursor.places[site] = page.Place; !page.Gap.IsZero() {
+	r.cursor.places[site] = page.Place
+	if !page.Gap.IsZero() {
 		if err := r.sendControl(TypeLost, Lost{Site: site, Until: page.Gap.UTC()}); err != nil {
 			return err
 		}

@@ -33,15 +33,18 @@ func TestAFloodCostsOtherCustomersNothing(t *testing.T) {
 				}
 				quiet.read(nodes[readsAt], plenty)
 				loud.read(nodes[readsAt], plenty)
-				if emit(before, 0); before > 0 {
+				emit(before, 0)
+				if before > 0 {
 					quiet.read(nodes[readsAt], plenty)
 				}
 				emit(pageSize+50, 40)
 				quiet.read(nodes[readsAt], 100)
-				if quiet.read(nodes[readsAt], plenty); !slices.Equal(quiet.got, want) {
+				quiet.read(nodes[readsAt], plenty)
+				if !slices.Equal(quiet.got, want) {
 					t.Errorf("at node %d the quiet customer gets %v", readsAt, quiet.got)
 				}
-				if loud.read(nodes[readsAt], plenty); loud.got[0] != "lost a" || slices.Contains(loud.got[1:], "lost a") {
+				loud.read(nodes[readsAt], plenty)
+				if loud.got[0] != "lost a" || slices.Contains(loud.got[1:], "lost a") {
 					t.Errorf("at node %d the loud customer is not told of its loss once: %v", readsAt, loud.got[:3])
 				}
 				if archived := nodes[0].Archived("quiet", Place{}); len(archived) < 200 || string(archived[0].Data) != `"0"` {

@@ -38,7 +38,8 @@ func InBridge(c *call.Call, f func(*member.Member) error) error {
 // Bridge returns that of a hairpin's inbound call. It fails while the caller is failing over, because a phone would ring in vain.
 func Bridge(c *call.Call) (room conference.Spec, err error) {
 	err = InBridge(c, func(m *member.Member) error {
-		if room = *m.Room(); m.State().PeerLost {
+		room = *m.Room()
+		if m.State().PeerLost {
 			return ErrNoBridge
 		}
 		return nil

@@ -133,7 +133,8 @@ func (e *end) Ready() func() {
 	}
 	m := member.Of(e.call)
 	if e.leftBridge {
-		if e.leftBridge = false; m.Identity.Use() == roster.UseConfidential { // the PIN opens a mailbox for its caller alone
+		e.leftBridge = false
+		if m.Identity.Use() == roster.UseConfidential { // the PIN opens a mailbox for its caller alone
 			return func() { e.call.Release(store.CauseLeft) }
 		}
 	}

@@ -59,7 +59,8 @@ func (s *Service) Dial(ctx context.Context, c *call.Call, to dialplan.Target, ca
 	defer func() {
 		s.mu.Lock()
 		defer s.mu.Unlock()
-		if delete(s.ringing, r.CallID); in.admitted != "" {
+		delete(s.ringing, r.CallID)
+		if in.admitted != "" {
 			e.peer = in.admitted
 			c.Step("internal", call.OK, "to call "+string(e.peer))
 		}

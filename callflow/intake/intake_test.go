@@ -50,7 +50,8 @@ func simulate(t *testing.T, senders map[string]*sender) {
 		if at%(5*time.Millisecond) != 0 {
 			continue
 		}
-		if refuse(l.expire(now)); l.waiting > 0 {
+		refuse(l.expire(now))
+		if l.waiting > 0 {
 			c := l.next()
 			c.served, c.last = c.served+1, now.Sub(c.came)
 			c.longest = max(c.longest, c.last)
@@ -63,7 +64,8 @@ func simulate(t *testing.T, senders map[string]*sender) {
 
 func TestABurstWaits(t *testing.T) {
 	burst := &sender{perSecond: 700, to: time.Second}
-	if simulate(t, map[string]*sender{"trunk": burst}); burst.served != 700 || burst.longest > burstWait {
+	simulate(t, map[string]*sender{"trunk": burst})
+	if burst.served != 700 || burst.longest > burstWait {
 		t.Errorf("%+v", burst)
 	}
 }

@@ -51,7 +51,8 @@ func (l *lanes[T]) add(now time.Time, party string, call T) (refused []T) {
 		l.byParty[party], l.turns = own, append(l.turns, own)
 	}
 	own.calls = append(own.calls, entry[T]{call, now})
-	if l.waiting++; l.waiting <= maxWaiting {
+	l.waiting++
+	if l.waiting <= maxWaiting {
 		return nil
 	}
 	longest := slices.MaxFunc(l.turns, func(a, b *lane[T]) int { return len(a.calls) - len(b.calls) })

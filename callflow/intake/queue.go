@@ -94,7 +94,8 @@ func (q *Queue) Run(ctx context.Context) error {
 func (q *Queue) release() {
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	if q.refuse(q.lanes.expire(time.Now())); q.lanes.waiting > 0 {
+	q.refuse(q.lanes.expire(time.Now()))
+	if q.lanes.waiting > 0 {
 		q.lanes.next() <- true
 	}
 }

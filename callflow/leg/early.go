@@ -189,7 +189,8 @@ func (e *EarlyMedia) followNewest() {
 		e.unfollow()
 		return
 	}
-	if e.exclude(); e.audio == nil {
+	e.exclude()
+	if e.audio == nil {
 		e.audio = startEarlyAudio(l, e.listener)
 	}
 }

@@ -148,7 +148,8 @@ func (l *Leg) Open(p Peer) error {
 	} else {
 		media.Expect(p.Peer)
 	}
-	if l.sdp.begin(p); p.Internal {
+	l.sdp.begin(p)
+	if p.Internal {
 		l.sdp.internal()
 	}
 	return nil

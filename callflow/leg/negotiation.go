@@ -146,7 +146,8 @@ func (n *negotiation) hold(m offeranswer.Media) (held, changed bool) {
 func (n *negotiation) heed(description []byte, agreed offeranswer.Media) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	if n.listed = ""; agreed.Inbound != nil { // the endpoint's types may not be ours
+	n.listed = ""
+	if agreed.Inbound != nil { // the endpoint's types may not be ours
 		n.listed = offeranswer.Listed(description)
 		n.local.Numbers = n.local.Numbers.And(offeranswer.NumbersIn(n.local.Sent))
 	}

@@ -85,7 +85,8 @@ func (n *negotiation) firstOffer(peer netip.Addr, codecs []string, room int) ([]
 	}
 	n.formats, n.local, n.peer.Host = formats, offeranswer.Local{Secrets: n.local.Secrets, Profile: n.local.Profile}, peer
 	n.home = n.meet(netip.Addr{})
-	if n.size.room = max(room, 1); len(codecs) > 0 || n.size.unlimited {
+	n.size.room = max(room, 1)
+	if len(codecs) > 0 || n.size.unlimited {
 		n.size.room = 0
 	}
 	return n.offer(n.next(n.home), n.peer.Codec)

@@ -127,7 +127,8 @@ func (f *farEnd) describe(legs map[string]int) (description []byte, codecs []str
 	var line, attributes string
 	for _, name := range listed {
 		number := f.typeOf(name, legs)
-		if line += fmt.Sprint(" ", number); number >= 96 || f.random.IntN(2) == 0 {
+		line += fmt.Sprint(" ", number)
+		if number >= 96 || f.random.IntN(2) == 0 {
 			attributes += fmt.Sprintf("a=rtpmap:%d %s\r\n", number, name)
 		}
 	}
@@ -181,7 +182,8 @@ func (f *farEnd) tick() (heard []int16, sent rtp.Packet) {
 		f.must(f.conn.SetReadDeadline(time.Now().Add(time.Minute)))
 		var err error
 		n, err = f.conn.Read(b)
-		if f.must(err); b[1] < 200 || b[1] > 207 {
+		f.must(err)
+		if b[1] < 200 || b[1] > 207 {
 			f.must(sent.Unmarshal(b[:n]))
 		}
 	}

@@ -31,7 +31,8 @@ func TestFrequentEventsDoNotPostponeTheTick(t *testing.T) {
 			l.Wake()
 		}
 		l.Do(func() { app.over = true })
-		if <-ended; app.ticks != 10 {
+		<-ended
+		if app.ticks != 10 {
 			t.Errorf("%d ticks in 10.4 s", app.ticks)
 		}
 	})

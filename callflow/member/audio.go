@@ -31,7 +31,8 @@ func (a *audioPath) enter(s *conference.Seat) error {
 // switchTo makes next the conference that the caller hears, and gives it the commands that the previous focus has not answered.
 func (a *audioPath) switchTo(next *conference.Caller) {
 	previous := a.mixed
-	if a.mixed = next; previous != nil && previous != next {
+	a.mixed = next
+	if previous != nil && previous != next {
 		previous.Detach()
 	}
 	next.SetVideo(a.video)

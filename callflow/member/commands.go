@@ -51,7 +51,8 @@ func (q *commandQueue) sent(k *pendingCommand, answered bool) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	q.sending = false
-	if k.attempts++; answered || k.attempts == maxAttempts {
+	k.attempts++
+	if answered || k.attempts == maxAttempts {
 		q.pending = slices.DeleteFunc(q.pending, func(p *pendingCommand) bool { return p == k })
 	}
 }

@@ -114,7 +114,8 @@ func dialFocus(ctx context.Context, m *Member, node store.Place, a conference.Ad
 	m.service.addLeg(l) // before the INVITE: the focus sends the participant state as soon as it has the call
 	established := false
 	defer unless(&established, func() {
-		if s.close(); m.audio.mixed == nil {
+		s.close()
+		if m.audio.mixed == nil {
 			c.Leg.Attach()
 		}
 	})

@@ -84,7 +84,8 @@ func (i *Identity) meet(p roster.Party) {
 	if p.Participant != "" {
 		m.outage.notePeerSilence(p.Leg.Silence)
 	}
-	if i.peer = p; p.Person() == before.Person() || p.Participant == "" || !i.isTold() {
+	i.peer = p
+	if p.Person() == before.Person() || p.Participant == "" || !i.isTold() {
 		return
 	}
 	to, known := i.connected(p)

@@ -52,7 +52,8 @@ func TestAHangUpIsReportedIfANodeHasJustFailed(t *testing.T) {
 			m.route.where = sites.Assignment{Kind: store.KindMain, Focus: store.Place{Node: "focus"}}
 			m.Identity.peer.Node = store.Place{Node: "peer"}
 			m.outage.verifyEnd()
-			if synctest.Wait(); site.reports != c.reports {
+			synctest.Wait()
+			if site.reports != c.reports {
 				t.Errorf("%+v: %d reports", c, site.reports)
 			}
 		})

@@ -255,11 +255,13 @@ func (m *Member) changed(st roster.ParticipantState) {
 	if st.Homeward {
 		m.route.goHome()
 	}
-	if m.outage.observe(); m.participantState != had {
+	m.outage.observe()
+	if m.participantState != had {
 		m.unheard.heardAt = c.Now()
 	}
 	if st.Connected && !had.Connected { // the other party has answered
-		if m.peer.ringing = false; c.Answer() {
+		m.peer.ringing = false
+		if c.Answer() {
 			c.Step("connect", call.OK, "")
 			c.Flush()
 		}
@@ -279,7 +281,8 @@ func (m *Member) changed(st roster.ParticipantState) {
 	c.Emit(Changed{st})
 	c.Failover.Save()
 	c.Publish()
-	if m.route.deferredMove = nil; st.Leaving {
+	m.route.deferredMove = nil
+	if st.Leaving {
 		m.route.followMove(st.Homeward)
 	}
 }

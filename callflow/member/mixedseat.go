@@ -67,7 +67,8 @@ func (s *mixedSeat) sendCommands() {
 	s.send("command", func(ctx context.Context) error {
 		err := s.foci().Command(ctx, s.node, s.participant, k.Command)
 		answered := err == nil || conference.Refuses(err)
-		if s.commands.sent(k, answered); !answered {
+		s.commands.sent(k, answered)
+		if !answered {
 			return err
 		}
 		s.caller.Refused(err)
@@ -95,7 +96,8 @@ func (s *mixedSeat) collect() { s.member.stats.addLink(s.report.voice()) }
 
 // close leaves the caller in the mixer if it still hears this conference.
 func (s *mixedSeat) close() {
-	if s.focusLeg.close(); s.member.audio.mixed != s.caller {
+	s.focusLeg.close()
+	if s.member.audio.mixed != s.caller {
 		s.caller.Detach()
 	}
 }

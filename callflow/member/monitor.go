@@ -71,7 +71,8 @@ func (all *monitors) remove(l *focusLeg) {
 	}
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	if delete(m.legs, l); len(m.legs) == 0 {
+	delete(m.legs, l)
+	if len(m.legs) == 0 {
 		delete(all.nodes, l.node)
 		m.stop()
 	}

@@ -100,7 +100,8 @@ func (r *router) overlap(merge bool) error {
 
 func (r *router) endOverlap() {
 	next := r.deferredMove
-	if r.leavePrevious(); next != nil {
+	r.leavePrevious()
+	if next != nil {
 		next()
 	}
 }

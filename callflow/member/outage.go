@@ -90,7 +90,8 @@ func (o *outage) notePeerSilence(silence time.Duration) {
 	if o.peerSilent.IsZero() == (silence == 0) {
 		return
 	}
-	if o.peerSilent = (time.Time{}); silence > 0 {
+	o.peerSilent = (time.Time{})
+	if silence > 0 {
 		o.peerSilent = o.member.call.Now().Add(-silence)
 	}
 	o.member.call.Failover.Save()
@@ -161,7 +162,8 @@ func (o *outage) shorten(e *call.Ending) {
 	if since.IsZero() || !o.leftAt.IsZero() && o.member.call.Now().Sub(o.leftAt) > afterTime {
 		return
 	}
-	if e.At = call.Earliest(e.At, since); e.Cause == store.CauseHangup && o.hadPeer() {
+	e.At = call.Earliest(e.At, since)
+	if e.Cause == store.CauseHangup && o.hadPeer() {
 		e.Cause = store.CausePeerLost
 	}
 }

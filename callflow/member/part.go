@@ -104,7 +104,8 @@ func (s *Service) Restore(c *call.Call, cp *call.Checkpoint) error {
 	c.Party.Shown, m.transfer, m.Identity.withheld, m.Identity.use = saved.Shown, saved.Redial, saved.Withheld, saved.Use
 	if m.HasJoined() && cp.Stay != nil {
 		m.route.participant = cp.Stay.Participant.ID
-		if m.outage.begin(c.Failover.LastAlive()); saved.OutageAfter > 0 {
+		m.outage.begin(c.Failover.LastAlive())
+		if saved.OutageAfter > 0 {
 			m.outage.begin(c.AnsweredAt().Add(saved.OutageAfter))
 		}
 		if saved.DisplacedAfter > 0 {
@@ -175,7 +176,8 @@ func (m part) Handle(e call.Event) (consumed bool) {
 			m.seat.Say(prompt.FundsLow)
 		}
 	case *call.Ending:
-		if m.outage.shorten(e); !m.HasJoined() {
+		m.outage.shorten(e)
+		if !m.HasJoined() {
 			e.At = call.Earliest(e.At, m.peer.missedAt)
 		}
 	case call.CanMove:
@@ -190,7 +192,8 @@ func (m part) Handle(e call.Event) (consumed bool) {
 		}
 		m.outage.left(store.CauseHangup)
 	case call.Settling:
-		if m.service.removeStay(m.Member); e.Quality != nil {
+		m.service.removeStay(m.Member)
+		if e.Quality != nil {
 			*e.Quality = m.stats.addTo(*e.Quality)
 		}
 	case call.StayResumed:
@@ -247,7 +250,8 @@ func (m part) tick(now time.Time) {
 func (m part) press(e call.DTMF) (consumed bool) {
 	switch {
 	case m.Joined():
-		if m.seat.press(e); m.audio.mixed != nil {
+		m.seat.press(e)
+		if m.audio.mixed != nil {
 			m.service.config.Focus.PressEarly(m.audio.mixed, e.Digit)
 		}
 	case !m.Joining():
@@ -297,7 +301,8 @@ func (m part) releasing(cause store.ReleaseCause) (deferred bool) {
 }
 
 func (m part) disconnected(e call.Disconnected) {
-	if m.cancelPeer(); !m.Joined() {
+	m.cancelPeer()
+	if !m.Joined() {
 		return
 	}
 	m.seat.PassOn(conference.Parting{Q850: m.call.Row.Q850, Outage: max(m.call.Failover.Outage(), e.Silence)})

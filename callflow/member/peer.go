@@ -104,7 +104,8 @@ func (m *Member) AwaitPeer() {
 // giveUp takes the caller out of the bridge, after the call to the second party has failed.
 func (m *Member) giveUp() {
 	failure := *m.peer.call.failed()
-	if m.peer = (peerWait{}); m.Latest().Connected {
+	m.peer = (peerWait{})
+	if m.Latest().Connected {
 		return
 	}
 	switch dialled := m.call.Target.ID == "" && !m.call.Outgoing(); {
@@ -130,7 +131,8 @@ func (m *Member) cancelPeer() {
 // the ringing stops when the bridge ends.
 func (m *Member) leavePeer() {
 	p, ringing := m.peer.call, m.peer.ringing
-	if m.peer = (peerWait{}); p == nil || !ringing {
+	m.peer = (peerWait{})
+	if p == nil || !ringing {
 		return
 	}
 	s, node, bridge := m.service, m.route.where.Focus, m.conference

@@ -311,7 +311,8 @@ func (r *router) authorize(
 	m, c := r.member, r.member.call
 	p := c.Charge.Participant(id)
 	p.Focus, p.Epoch, p.JoinedAt, p.Leg = where.Focus, where.Epoch, c.Now(), store.Leg{Since: c.AnsweredAt()}
-	if p.In(conf); expected != nil && Waits(*expected) {
+	p.In(conf)
+	if expected != nil && Waits(*expected) {
 		p.Waited = store.StillWaits
 	}
 	switch {

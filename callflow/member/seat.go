@@ -82,7 +82,8 @@ func (s localSeat) execute(_ context.Context, k conference.Command) error {
 }
 
 func (s localSeat) vacate(released <-chan conference.Release) {
-	if s.Leave(store.CauseMoved); released != nil {
+	s.Leave(store.CauseMoved)
+	if released != nil {
 		<-released
 	}
 }

@@ -79,7 +79,8 @@ func (s *Service) own(key officestate.Key, r record) (*subscription, error) {
 	}
 	r.Owner, r.Ceiling, sub.ending = s.node.Place.Node, sub.next+reserved, ""
 	now := s.node.Clock.Now()
-	if s.table.put(sub, r, now); !now.Before(r.Expires) {
+	s.table.put(sub, r, now)
+	if !now.Before(r.Expires) {
 		return sub, nil // it ends with its next NOTIFY
 	}
 	return sub, s.records.Put(key, r, r.Expires)
@@ -100,7 +101,8 @@ func (s *Service) adopt(key officestate.Key, r record) {
 func (s *Service) reserve(sub *subscription) {
 	leaderless := s.node.Replication.Leaderless
 	overtake := sub.outOfOrder && (leaderless == nil || !leaderless())
-	if sub.outOfOrder = false; !overtake && sub.next+reserved/2 < sub.Ceiling {
+	sub.outOfOrder = false
+	if !overtake && sub.next+reserved/2 < sub.Ceiling {
 		return
 	}
 	if !s.stillOwns(sub) {
@@ -155,7 +157,8 @@ func (s *Service) yield(sub *subscription, r record) {
 	if sub.next <= r.First {
 		return
 	}
-	if r.First, r.Ceiling = sub.next, max(r.Ceiling, sub.next); sub.Expires.After(r.Expires) {
+	r.First, r.Ceiling = sub.next, max(r.Ceiling, sub.next)
+	if sub.Expires.After(r.Expires) {
 		r.Expires = sub.Expires
 	}
 	s.logSaving(s.records.Put(sub.key, r, r.Expires))

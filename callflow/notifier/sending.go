@@ -134,7 +134,8 @@ func (s *Service) nextTurn(p *phone) (_ turn, found bool) {
 		if sub.queuedAt != p {
 			continue
 		}
-		if sub.queuedAt = nil; sub.phone != p {
+		sub.queuedAt = nil
+		if sub.phone != p {
 			continue
 		}
 		t := turn{sub: sub, phone: p, record: sub.record, forced: sub.forced, ending: sub.ending}

@@ -92,7 +92,8 @@ func TestRepeatedRequestMakesNoSecondSubscription(t *testing.T) {
 	k := s.phone("ann", "udp", s.start("a")).watch("bob")
 	dialog := k.to
 	k.to = "<sip:bob@test>"
-	if k.subscribe(200); k.to != dialog {
+	k.subscribe(200)
+	if k.to != dialog {
 		t.Errorf("the dialogs are %s and %s", dialog, k.to)
 	}
 	s.owns("a:1")

@@ -94,7 +94,8 @@ func (s *Service) accept(req *signaling.Subscribe, key officestate.Key, r record
 func (s *Service) accepted(sub *subscription, lasts time.Duration) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if sub.accepting--; lasts == 0 {
+	sub.accepting--
+	if lasts == 0 {
 		s.end(sub, reasonTimeout)
 	}
 	s.resend(sub)

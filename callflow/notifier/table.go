@@ -154,17 +154,21 @@ func (t *table) unlink(sub *subscription) {
 	sub.phone = nil
 	delete(t.byID, sub.key.ID)
 	delete(t.paused, sub)
-	if delete(t.byTopic[sub.topic()], sub); len(t.byTopic[sub.topic()]) == 0 {
+	delete(t.byTopic[sub.topic()], sub)
+	if len(t.byTopic[sub.topic()]) == 0 {
 		delete(t.byTopic, sub.topic())
 	}
-	if t.byCustomer[user.customer]--; t.byCustomer[user.customer] == 0 {
+	t.byCustomer[user.customer]--
+	if t.byCustomer[user.customer] == 0 {
 		delete(t.byCustomer, user.customer)
 	}
-	if delete(p.subscriptions, sub); len(p.subscriptions) == 0 {
+	delete(p.subscriptions, sub)
+	if len(p.subscriptions) == 0 {
 		delete(t.phones, p.phoneKey)
 		delete(user.phones, p)
 	}
-	if user.count--; user.count == 0 {
+	user.count--
+	if user.count == 0 {
 		delete(t.subscribers, user.credentials)
 	}
 }

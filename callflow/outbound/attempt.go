@@ -105,7 +105,8 @@ func (a *attempt) Handle(e call.Event) bool {
 	case call.Delivered:
 		a.delivered = true
 		joined := a.in.Joined
-		if a.in.OnOutcome, a.in.Joined = nil, nil; joined != nil {
+		a.in.OnOutcome, a.in.Joined = nil, nil
+		if joined != nil {
 			joined()
 		}
 	case call.Closing:
@@ -140,7 +141,8 @@ func (a *attempt) dial() {
 		c.Begin()
 		return
 	}
-	if c.Abort(); !c.Failover.Gone() {
+	c.Abort()
+	if !c.Failover.Gone() {
 		a.reportFailure()
 	}
 	c.Close()
@@ -253,7 +255,8 @@ func (a *attempt) ringNumber(ctx context.Context) bool {
 		c.Step("carrier", string(t.Outcome), fmt.Sprintf("%s: %d %s", t.Carrier, t.Status, t.Reason))
 	}
 	if outcome != trunk.Answered {
-		if c.Row.Cause = CauseOf(outcome); outcome == trunk.Failed && ctx.Err() == nil {
+		c.Row.Cause = CauseOf(outcome)
+		if outcome == trunk.Failed && ctx.Err() == nil {
 			a.reroute()
 		}
 		return false

@@ -43,7 +43,8 @@ func (d *Dialer) branchInvitation(from store.Place, r Ringing, amend func(*Rung)
 	var hasStay, orphaned, unreached atomic.Bool
 	report := func(progress Rung) bool {
 		amend(&progress)
-		if progress.Call, progress.HasStay = r.Call, hasStay.Load(); from == d.node.Place {
+		progress.Call, progress.HasStay = r.Call, hasStay.Load()
+		if from == d.node.Place {
 			return d.Rung(progress)
 		}
 		wanted, err := sendReport(d, from, r, progress)

@@ -67,7 +67,8 @@ func TestRepeatedAnswersShareOneClaim(t *testing.T) {
 			}
 		})
 	}
-	if reports.Wait(); all.claims(Rung{Call: "second"}) {
+	reports.Wait()
+	if all.claims(Rung{Call: "second"}) {
 		t.Error("a second phone has the claim too")
 	}
 }

@@ -39,7 +39,8 @@ func (d *Dialer) Connect(ctx context.Context, want Connection) (store.CallID, er
 
 // SetSecondParty makes a room of TwoPartyRoom call a number or a SIP user, and adds that to its name.
 func (d *Dialer) SetSecondParty(room *conference.Spec, t dialplan.Target) {
-	if room.Name += " to " + t.CallerID(); t.IsNumber() {
+	room.Name += " to " + t.CallerID()
+	if t.IsNumber() {
 		room.Calls = []string{t.Name}
 	} else {
 		room.Forward.Contact = d.config.Directory.AddressOf(t.AddressName())

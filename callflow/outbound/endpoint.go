@@ -103,7 +103,8 @@ func (a *attempt) ringPhone(ctx context.Context) bool {
 		return false
 	}
 	c.Step("telephone", string(trunk.Answered), phone.Flow.Remote.String())
-	if call.ShowLifted(c); !a.winsFork() {
+	call.ShowLifted(c)
+	if !a.winsFork() {
 		return false
 	}
 	a.dialer.config.Registrar.Track(c, phone.User, phone.Flow)

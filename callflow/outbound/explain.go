@@ -54,7 +54,8 @@ func (d *Dialer) Explain(ctx context.Context, q Query) (dialplan.Target, error) 
 	if target.Kind == dialplan.Group {
 		target.Notes = groupCall{dialer: d, group: target.Group}.explain(ctx)
 	}
-	if target.Dialled = r.Origin == dialplan.FromPhone; err == nil {
+	target.Dialled = r.Origin == dialplan.FromPhone
+	if err == nil {
 		err = d.Gate.Check(ctx, account, target)
 	}
 	return target, err

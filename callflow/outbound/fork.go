@@ -271,7 +271,8 @@ func (d *Dialer) await(f *fork, in *Invitation, ringTime time.Duration, follow f
 	for len(ringing) > 0 || winner != "" {
 		select {
 		case r := <-f.reports:
-			switch delete(ringing, r.Call); {
+			delete(ringing, r.Call)
+			switch {
 			case r.Answered:
 				winner, over = r.Call, nil // its final report follows
 				f.release()
@@ -283,7 +284,8 @@ func (d *Dialer) await(f *fork, in *Invitation, ringTime time.Duration, follow f
 			case r.Call == winner, r.Cause == store.CauseProgram, len(f.nodes) == 1:
 				return r.ending()
 			case r.Cause == store.CauseDeclined && winner == "": // a 603 holds for all phones of its user (RFC 3261 section 21.6.2)
-				if d.unringUser(f, ringing, f.users[r.Call]); len(ringing) == 0 {
+				d.unringUser(f, ringing, f.users[r.Call])
+				if len(ringing) == 0 {
 					return r.ending()
 				}
 			case r.Cause == store.CauseBusy, r.Cause == store.CauseNoAnswer && best.Cause != store.CauseBusy:

@@ -75,7 +75,8 @@ func (c callee) refuse(permit *gate.Permit) bool {
 		return false
 	}
 	busy := store.Ending{Cause: store.CauseBusy, Status: 486}
-	if c.dialer.endStay(permit, busy.Cause); !c.divert(busy, true) && c.in.OnOutcome != nil {
+	c.dialer.endStay(permit, busy.Cause)
+	if !c.divert(busy, true) && c.in.OnOutcome != nil {
 		c.in.OnOutcome(busy)
 	}
 	return true

@@ -21,7 +21,8 @@ func (a *attempt) ringInside(ctx context.Context) bool {
 	ctx, stop := a.withRingTimeout(ctx)
 	defer stop()
 	outcome, status, reason := trunk.OutcomeOf(inside.Dial(ctx, c, a.target, a.in.Caller, a.in.hops()))
-	if c.Step("inside", string(outcome), reason); outcome != trunk.Answered {
+	c.Step("inside", string(outcome), reason)
+	if outcome != trunk.Answered {
 		c.Row.SIPStatus, c.Row.Cause = status, CauseOf(outcome)
 		return false
 	}

@@ -73,7 +73,8 @@ func (d *Dialer) plan(ctx context.Context, in *Invitation) (payer store.Account,
 	policy := conference.PolicyOf(in.Room)
 	callerPays := policy.TwoParty || policy.AppControlled && !fault.Planted(fault.ForwardingMischarged)
 	asker := in.passed.payer
-	if r.IMS = in.Caller.IMS; in.User != "" {
+	r.IMS = in.Caller.IMS
+	if in.User != "" {
 		user, customer := d.config.Directory.User(ctx, in.User)
 		if customer != r.Customer {
 			return payer, target, fmt.Errorf("%w SIP user %.64q: it is not a user of the customer", store.ErrInvalid, in.User)
@@ -93,7 +94,8 @@ func (d *Dialer) plan(ctx context.Context, in *Invitation) (payer store.Account,
 	if err != nil {
 		return payer, target, err
 	}
-	if target.Dialled = in.Waiting.dialled; target.Kind == dialplan.Group && policy.TwoParty {
+	target.Dialled = in.Waiting.dialled
+	if target.Kind == dialplan.Group && policy.TwoParty {
 		r.Account = target.Group.AccountID
 	}
 	if payer, err = d.config.Directory.Account(ctx, store.Scope{}, r.Account); err != nil {
@@ -150,13 +152,15 @@ func (in *Invitation) customize(inside bool) {
 	if custom == nil {
 		return
 	}
-	if in.shown.Headers = identity.WithCustom(in.shown.Headers, custom.Headers); in.shown.Number != "" && in.shown.IMS == nil {
+	in.shown.Headers = identity.WithCustom(in.shown.Headers, custom.Headers)
+	if in.shown.Number != "" && in.shown.IMS == nil {
 		in.shown.Name = cmp.Or(custom.Name, in.shown.Name)
 	}
 	if !inside {
 		return
 	}
-	if in.Caller.Headers = identity.WithCustom(in.Caller.Headers, custom.Headers); !in.Caller.Withheld {
+	in.Caller.Headers = identity.WithCustom(in.Caller.Headers, custom.Headers)
+	if !in.Caller.Withheld {
 		in.Caller.Name = cmp.Or(custom.Name, in.Caller.Name)
 	}
 }
@@ -184,7 +188,8 @@ func (d *Dialer) originate(permit *gate.Permit, in Invitation) error {
 		go a.dial() // the node's table of calls owns it
 		return nil
 	}
-	if d.endStay(permit, store.CauseLimit); target.Kind == dialplan.SIPHost && in.OnOutcome != nil { // as for a phone of a fork
+	d.endStay(permit, store.CauseLimit)
+	if target.Kind == dialplan.SIPHost && in.OnOutcome != nil { // as for a phone of a fork
 		d.node.Logger.Info("call to a SIP address refused", "account", in.Room.AccountID, "reason", err)
 		d.node.Tasks.Go("call out", func() { in.OnOutcome(store.Ending{Cause: store.CauseLimit}) })
 		return nil

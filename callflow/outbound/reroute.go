@@ -208,7 +208,8 @@ func (d *Dialer) Reroute(ctx context.Context, from store.Place, r Reroute) error
 	if err != nil {
 		return err
 	}
-	if c.MarkPublished(); !d.node.Calls.Add(c) {
+	c.MarkPublished()
+	if !d.node.Calls.Add(c) {
 		return errNodeFull
 	}
 	rings := in.Waiting.ringTime() // the stay begins with the answer, which is at most that far away

@@ -24,7 +24,8 @@ type lossyLink struct {
 }
 
 func (l *lossyLink) Rung(_ context.Context, _ store.Place, r Rung) (bool, error) {
-	if l.loses--; l.loses >= 0 {
+	l.loses--
+	if l.loses >= 0 {
 		return false, context.DeadlineExceeded
 	}
 	l.arrived = append(l.arrived, r)
@@ -32,7 +33,8 @@ func (l *lossyLink) Rung(_ context.Context, _ store.Place, r Rung) (bool, error)
 }
 
 func (l *lossyLink) Unring(context.Context, store.Place, store.CallID, signaling.Reason) error {
-	if l.loses--; l.loses >= 0 {
+	l.loses--
+	if l.loses >= 0 {
 		return context.DeadlineExceeded
 	}
 	l.unrung++
@@ -48,7 +50,8 @@ func TestALostCancellationIsRepeated(t *testing.T) {
 			synctest.Wait()
 			d.Poll()
 		}
-		if synctest.Wait(); link.unrung != 1 || len(d.watches.list) > 0 {
+		synctest.Wait()
+		if link.unrung != 1 || len(d.watches.list) > 0 {
 			t.Errorf("%d cancellations have arrived, %d are still due", link.unrung, len(d.watches.list))
 		}
 	})

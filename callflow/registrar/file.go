@@ -120,7 +120,8 @@ func (f *File) write(to *os.File) error {
 		if _, err := to.Write(page.Bytes()); err != nil {
 			return err
 		}
-		if f.position, f.lines = next, f.lines+len(changed); len(changed) < bindingsPerPage {
+		f.position, f.lines = next, f.lines+len(changed)
+		if len(changed) < bindingsPerPage {
 			f.position = max(next, last)
 		}
 	}

@@ -39,7 +39,8 @@ func (f *File) change(t *testing.T, at time.Time, contacts ...signaling.Register
 func (f *File) want(t *testing.T, want ...string) {
 	t.Helper()
 	got := uris(Phones(bob, f.Table.Of("bob", f.Clock.Now())))
-	if slices.Sort(got); !slices.Equal(got, want) {
+	slices.Sort(got)
+	if !slices.Equal(got, want) {
 		t.Errorf("the phones are %v, want %v", got, want)
 	}
 }

@@ -31,7 +31,8 @@ type Page struct {
 
 // Answer answers a poll at the node of an incarnation.
 func (t *Table) Answer(p Poll, incarnation uint64) (page Page) {
-	if page.Next.Incarnation = incarnation; p.Incarnation != incarnation {
+	page.Next.Incarnation = incarnation
+	if p.Incarnation != incarnation {
 		p.Position = 0
 	}
 	page.Bindings, page.Next.Position = t.since(p.Position, bindingsPerPage, p.Direct)

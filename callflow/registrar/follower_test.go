@@ -63,7 +63,8 @@ func TestABindingTravelsOnceToEachNode(t *testing.T) {
 	for i := range 3 * bindingsPerPage {
 		s.register(t, i%2)
 	}
-	if s.settle(); s.moved != 3*s.users || s.nodes[3].Table.Count(noon) != s.users {
+	s.settle()
+	if s.moved != 3*s.users || s.nodes[3].Table.Count(noon) != s.users {
 		t.Errorf("%d bindings were sent %d times, and a node has %d", s.users, s.moved, s.nodes[3].Table.Count(noon))
 	}
 }

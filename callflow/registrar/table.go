@@ -236,7 +236,8 @@ func (t *Table) since(place uint64, most int, except []uint64) (changed []Bindin
 		if len(changed) == most {
 			break
 		}
-		if place = l.change; !l.obsolete() && !slices.Contains(except, l.entry.source) {
+		place = l.change
+		if !l.obsolete() && !slices.Contains(except, l.entry.source) {
 			changed = append(changed, l.entry.Binding)
 		}
 	}

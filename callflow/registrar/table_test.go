@@ -79,7 +79,8 @@ func TestAUserTakesLittleRoom(t *testing.T) {
 	if len(all) != MaxPhones || all[0] != "999" || table.size > maxEntries || len(table.log) > 2*maxEntries {
 		t.Errorf("%v in %d entries", all, table.size)
 	}
-	if table.Learn(nil, now.Add(2*time.Hour)); len(table.log)+len(table.users) != 0 {
+	table.Learn(nil, now.Add(2*time.Hour))
+	if len(table.log)+len(table.users) != 0 {
 		t.Errorf("%d entries are left", len(table.log))
 	}
 }

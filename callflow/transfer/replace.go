@@ -95,7 +95,8 @@ func (s *Service) Replace(ctx context.Context, r Replacement) Replaced {
 			return
 		}
 		result := s.giveUp(ctx, c, r)
-		if results <- result; result.Refusal == nil {
+		results <- result
+		if result.Refusal == nil {
 			c.Step("transfer", call.OK, "replaced in an attended transfer by participant "+string(r.Attempt.Transferor))
 			c.RejectStatus = 487
 			c.Release(store.CauseLeft)
@@ -132,7 +133,8 @@ func (s *Service) giveUp(ctx context.Context, c *call.Call, r Replacement) Repla
 		return Replaced{Refusal: refusalOf(err), Next: m.Room(), Conference: m.Conference()}
 	}
 	a := r.Attempt
-	if a.To = c.Target.Number; m.Policy().Refer == conference.ReferManages {
+	a.To = c.Target.Number
+	if m.Policy().Refer == conference.ReferManages {
 		a.Into = m.Room().ID // empty before the access code
 	}
 	if !a.Dials() {

@@ -154,7 +154,8 @@ func (t *transferor) Handle(e call.Event) bool {
 		t.replaced = t.pending != nil && e.Cause == store.CauseLeft
 		t.leave(e.Cause)
 	case call.Releasing:
-		if t.leave(e.Cause); t.sub != nil {
+		t.leave(e.Cause)
+		if t.sub != nil {
 			t.sub.flush() // a phone that gets the BYE first takes the transfer for failed
 		}
 	}

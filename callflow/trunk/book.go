@@ -98,7 +98,8 @@ func (b *RouteTable) read(ctx context.Context) (known, error) {
 func pages[T any](ctx context.Context, list func(context.Context, store.Page) ([]T, error), id func(T) string) (all []T, err error) {
 	for page := (store.Page{Limit: pageSize}); ; page.After = id(all[len(all)-1]) {
 		rows, err := list(ctx, page)
-		if all = append(all, rows...); err != nil || len(rows) < pageSize {
+		all = append(all, rows...)
+		if err != nil || len(rows) < pageSize {
 			return all, err
 		}
 	}

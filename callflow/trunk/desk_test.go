@@ -94,7 +94,8 @@ func TestAFailingCarrierIsMarkedDown(t *testing.T) {
 		}
 		works["sip:a;transport=udp"] = true
 		clock.Advance(probeEvery)
-		if look(); !d.Condition(a).DownSince.IsZero() || call(answers{}) != "a" {
+		look()
+		if !d.Condition(a).DownSince.IsZero() || call(answers{}) != "a" {
 			t.Error("a carrier that answers again rests")
 		}
 	}

@@ -35,7 +35,8 @@ type streak struct {
 }
 
 func (s *streak) add(now time.Time, reason string) {
-	if s.count++; s.count == 1 {
+	s.count++
+	if s.count == 1 {
 		s.since = now
 	}
 	s.last, s.reason = now, reason

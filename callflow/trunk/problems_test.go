@@ -122,7 +122,8 @@ func TestRefusedCredentialsAreRetriedWithBackoff(t *testing.T) {
 		if !slices.Equal(pauses, want) {
 			t.Errorf("%d: the pauses are %v s, want %v", status, pauses, want)
 		}
-		if a.Password = "corrected"; len(d.due(a)) != 1 {
+		a.Password = "corrected"
+		if len(d.due(a)) != 1 {
 			t.Errorf("%d: a new password is not tried at once", status)
 		}
 	}

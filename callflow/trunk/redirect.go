@@ -61,7 +61,8 @@ func (d *CarrierHealth) call(ctx context.Context, phone Leg, carrier store.Carri
 		t = try(ctx, phone, carrier, c, d.clock)
 		contacts = slices.Concat(t.contacts, contacts)
 	}
-	if t.Began = began; len(notes) > 0 {
+	t.Began = began
+	if len(notes) > 0 {
 		t.Reason = strings.TrimSpace(t.Reason + " (" + strings.Join(notes, "; ") + ")")
 	}
 	return t
@@ -83,7 +84,8 @@ func (d *CarrierHealth) follow(ctx context.Context, carrier store.Carrier, c Cal
 	case isOwnHost(ctx, carrier, to):
 		r.tlsName = tlsName(carrier)
 	case routing.IsHost(to.Host) && routing.Trusts(carrier.SIP.RedirectHosts, to.Host):
-		if r.foreign = true; carrier.SIP.Proxy != "" {
+		r.foreign = true
+		if carrier.SIP.Proxy != "" {
 			r.tlsName = tlsName(carrier)
 		}
 	default:

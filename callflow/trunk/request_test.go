@@ -80,7 +80,8 @@ func TestRequestsReachTheCarrier(t *testing.T) {
 		t.Errorf("INVITE: %+v", r)
 	}
 	for keying, want := range map[store.SRTPKeying]offeranswer.Keying{"": offeranswer.SDES, "dtls": offeranswer.DTLS, "off": offeranswer.Plain} {
-		if c.SIP.SRTP = keying; profile(c).Keying != want {
+		c.SIP.SRTP = keying
+		if profile(c).Keying != want {
 			t.Errorf("%q is offered as %v", keying, profile(c))
 		}
 	}

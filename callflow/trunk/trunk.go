@@ -93,7 +93,8 @@ func (d *CarrierHealth) Dial(ctx context.Context, phone Leg, ways []routing.Rout
 		if ctx.Err() != nil { // nobody waits for the carrier any more
 			break
 		}
-		if d.note(w.Carrier, t); t.Outcome != Failed {
+		d.note(w.Carrier, t)
+		if t.Outcome != Failed {
 			break
 		}
 	}

@@ -14,7 +14,8 @@ func (w *world) changes() Verdict {
 	v := Verdict{Name: Changes, Says: "Every acknowledged change of the configuration is in force, with its audit entry", Of: "changes"}
 	last, tried, acknowledged := map[string]history.Change{}, map[string]int{}, map[string]int{}
 	for _, c := range w.Database.Changes {
-		if last[c.Object], tried[c.Object] = c, tried[c.Object]+1; c.Failure == "" {
+		last[c.Object], tried[c.Object] = c, tried[c.Object]+1
+		if c.Failure == "" {
 			acknowledged[c.Object]++
 			v.Checked++
 		}

@@ -153,7 +153,8 @@ func (d day) figures() []Figure {
 }
 
 func (f *Figure) count(at time.Time, d time.Duration, late bool) {
-	if f.Seen++; late {
+	f.Seen++
+	if late {
 		f.Late++
 	}
 	if d > f.Worst {

@@ -38,7 +38,8 @@ func (d day) steps() Verdict {
 // delay is how long a step has waited for the system, and how long it may.
 func (s *story) delay(step history.Step) (delay, budget time.Duration) {
 	during := span{step.From, step.To}
-	if budget = s.budgets.Enter; s.withoutDatabase(during) {
+	budget = s.budgets.Enter
+	if s.withoutDatabase(during) {
 		budget += s.budgets.Unsure
 	}
 	for _, f := range s.faults {

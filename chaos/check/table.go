@@ -77,7 +77,8 @@ type exposure struct {
 func (e *exposure) interrupt(from, to time.Time) { e.interrupted = e.interrupted.or(spans{{from, to}}) }
 
 func (e *exposure) doom(from, forever time.Time) {
-	if e.interrupt(from, forever); e.doomed.IsZero() || from.Before(e.doomed) {
+	e.interrupt(from, forever)
+	if e.doomed.IsZero() || from.Before(e.doomed) {
 		e.doomed = from
 	}
 }
@@ -101,7 +102,8 @@ func (s *story) exposure(legs ...int) (e exposure) {
 		}
 		// The call's focus may be at the site of any party, also of one who has left.
 		if apart && f.partitions(s.at.sites...) {
-			if e.interrupt(f.from, f.to); f.Kind == "cut" && f.length() > shortFault {
+			e.interrupt(f.from, f.to)
+			if f.Kind == "cut" && f.length() > shortFault {
 				e.doom(f.from, forever)
 			}
 		}
@@ -156,7 +158,8 @@ func (s *story) exposeLeg(e *exposure, f fault, leg int, forever time.Time) {
 	registers := kind != endpoint.NAT && (renamed < 0 || s.Steps[renamed].From.After(f.to))
 	switch {
 	case f.isOneOf("freeze", "part", "starve", "expire"):
-		if e.interrupt(f.from, f.to); f.length() > shortFault {
+		e.interrupt(f.from, f.to)
+		if f.length() > shortFault {
 			e.doom(f.from, forever)
 		}
 	case !isDown || registers:

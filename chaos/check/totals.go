@@ -76,13 +76,15 @@ func (t *Totals) addRoomCall(w *world, c *call, records []history.Record) {
 
 func (t *Totals) addLoadCall(w *world, c history.LoadCall, records []history.Record) {
 	var stayed time.Duration
-	if t.Calls++; c.Answered.IsZero() {
+	t.Calls++
+	if c.Answered.IsZero() {
 		t.Failed++
 	} else if stayed = c.Ended.Sub(c.Answered); c.Failure != "" {
 		t.Dropped++
 	}
 	var found findings
-	if w.auditLoadCall(&found, c, records); len(found) > 0 {
+	w.auditLoadCall(&found, c, records)
+	if len(found) > 0 {
 		t.BilledWrongly += misbilled(stayed, records)
 	}
 }

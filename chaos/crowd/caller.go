@@ -135,7 +135,8 @@ func (c *Caller) TakePlace(p history.Placed) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.hearsChannel.Store(p.Language != "" && !p.Interprets)
-	if c.record.Placed = p; p.Interprets {
+	c.record.Placed = p
+	if p.Interprets {
 		c.Press(muteKeys)
 	}
 }

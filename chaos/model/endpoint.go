@@ -78,7 +78,8 @@ func ParseEndpoint(name, text string) (Endpoint, error) {
 	if len(words) != 3 || words[1] != "at" {
 		return e, fmt.Errorf("%q: write its customer or %q, and its node, as in: %s", phrases[0], outside, EndpointExample)
 	}
-	if e.Node = words[2]; words[0] != outside {
+	e.Node = words[2]
+	if words[0] != outside {
 		e.Customer = words[0]
 	}
 	if e.Via == "udp" {

@@ -30,7 +30,8 @@ func describe(s State) string {
 		text := l.Party + " " + string(l.Phase)
 		must, _ := s.Hears(i)
 		for _, sound := range must {
-			if text += " <"; sound == Music {
+			text += " <"
+			if sound == Music {
 				text += "music"
 			} else {
 				text += s.Legs[sound].Party

@@ -256,7 +256,8 @@ func (a *renderer) logAround(v check.Violation) (lines []history.LogLine, more i
 		if l.At.Before(v.At.Add(-around)) || l.At.After(v.Until.Add(around)) {
 			continue
 		}
-		if all = append(all, l); nodes[l.Node] {
+		all = append(all, l)
+		if nodes[l.Node] {
 			lines = append(lines, l)
 		}
 	}

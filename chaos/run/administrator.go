@@ -97,7 +97,8 @@ func (a *administrator) command(ctx context.Context, kind history.ChangeKind, no
 	defer cancel()
 	c := history.Change{Kind: kind, Object: object, Node: node, From: time.Now()}
 	out, err := a.system.Do(ctx, node, args...)
-	if c.To = time.Now(); err != nil {
+	c.To = time.Now()
+	if err != nil {
 		c.Failure = err.Error()
 	}
 	a.mu.Lock()
@@ -140,7 +141,8 @@ func (a *administrator) probe(ctx context.Context, node string, nth int) {
 	if accepted || a.accepts[key] {
 		a.attempts = append(a.attempts, history.Attempt{Token: t.name, Node: node, At: at, Accepted: accepted, Valid: valid})
 	}
-	if a.accepts[key] = accepted; !valid {
+	a.accepts[key] = accepted
+	if !valid {
 		a.probes++
 	}
 }

@@ -165,7 +165,8 @@ func (c *callers) makePauses(room room, nth int, call *crowd.Caller) {
 		if p.Caller != nth {
 			continue
 		}
-		if c.at(p.At); c.over.Err() != nil {
+		c.at(p.At)
+		if c.over.Err() != nil {
 			return
 		}
 		err := call.Pause(c.over, p.Hold)

@@ -176,7 +176,8 @@ func (l *ledgerWatch) note(now time.Time, present map[string]bool) {
 		switch i, wasMissing := l.missing[entry]; {
 		case wasMissing && present[entry]:
 			delete(l.missing, entry)
-			if l.losses[i].Missing--; l.losses[i].Missing == 0 {
+			l.losses[i].Missing--
+			if l.losses[i].Missing == 0 {
 				l.losses[i].To = now
 			}
 		case !wasMissing && !present[entry]:

@@ -27,7 +27,8 @@ func (r *runner) payWhileTalking(ctx context.Context, choose func(string, *rand.
 	defer paying.Wait()
 	random, began := rand.New(rand.NewPCG(r.Seed, 0)), time.Now()
 	for i := range payments {
-		if sleep(ctx, time.Until(began.Add(time.Duration(i)*r.Payments))); ctx.Err() != nil {
+		sleep(ctx, time.Until(began.Add(time.Duration(i)*r.Payments)))
+		if ctx.Err() != nil {
 			return payments[:i]
 		}
 		node := choose(r.Sites[i%len(r.Sites)].Name, random).Name

@@ -104,7 +104,8 @@ func (w *recordingWatch) read(ctx context.Context) (listed []history.Recording, 
 
 // play downloads and decodes each recording that was ever seen, and adds the results to the history. The nodes take turns.
 func (w *recordingWatch) play(ctx context.Context) error {
-	if w.halt(); !w.wanted() {
+	w.halt()
+	if !w.wanted() {
 		return nil
 	}
 	if _, err := w.read(ctx); err != nil {

@@ -59,7 +59,8 @@ func (s Scenario) checkAccess(a Access) error {
 // Accesses are those of all callers, of the load and of the users, each once and with its location.
 func (s Scenario) Accesses() (all []Access) {
 	add := func(a Access, site string) {
-		if a.From = a.Location(site); !slices.Contains(all, a) {
+		a.From = a.Location(site)
+		if !slices.Contains(all, a) {
 			all = append(all, a)
 		}
 	}

@@ -116,7 +116,8 @@ func (s Scenario) checkUsers(wrong func(part, format string, args ...any)) {
 	}
 	byName := map[string]model.Endpoint{}
 	for _, e := range u.Endpoints {
-		if byName[e.Name] = e; s.checkEndpoint(e) != nil {
+		byName[e.Name] = e
+		if s.checkEndpoint(e) != nil {
 			wrong("endpoint "+e.Name, "endpoint %s: %w", e.Name, s.checkEndpoint(e))
 		}
 	}

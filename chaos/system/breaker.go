@@ -156,7 +156,8 @@ func (l *linkFaults) set(ctx context.Context, b *Breaker) error {
 			errs = append(errs, fmt.Errorf("change the link %s: %w", s.Link, err))
 		}
 	}
-	if l.last = next; len(errs) > 0 {
+	l.last = next
+	if len(errs) > 0 {
 		l.last = nil // all are set the next time
 	}
 	return errors.Join(errs...)

@@ -32,7 +32,8 @@ func (b *Breaker) takeDown(ctx context.Context, f scenario.Fault, end func(conte
 // bringUp takes back one reason for which a node is down, and starts it after the last. The
 // host is locked.
 func (b *Breaker) bringUp(ctx context.Context, h *host) error {
-	if h.down--; h.down > 0 {
+	h.down--
+	if h.down > 0 {
 		return nil
 	}
 	newDisk := h.newDisk
@@ -49,14 +50,16 @@ func (b *Breaker) bringUp(ctx context.Context, h *host) error {
 func (b *Breaker) freeze(ctx context.Context, f scenario.Fault) (Mend, error) {
 	hosts := b.nodes(f.On)
 	err := each(hosts, func(h *host) error {
-		if h.frozen++; h.frozen > 1 || h.down > 0 {
+		h.frozen++
+		if h.frozen > 1 || h.down > 0 {
 			return nil
 		}
 		return b.system.Freeze(ctx, h.name, true)
 	})
 	return func(ctx context.Context) error {
 		return each(hosts, func(h *host) error {
-			if h.frozen--; h.frozen > 0 || h.down > 0 {
+			h.frozen--
+			if h.frozen > 0 || h.down > 0 {
 				return nil
 			}
 			return b.system.Freeze(ctx, h.name, false)

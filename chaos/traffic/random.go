@@ -95,7 +95,8 @@ func castOf(free []model.Endpoint, random *rand.Rand) (cast []string) {
 		case e.IsUser():
 			left = &strangers
 		}
-		if *left--; *left >= 0 {
+		*left--
+		if *left >= 0 {
 			cast = append(cast, e.Name)
 		}
 	}

@@ -46,7 +46,8 @@ func TestASeedGivesOneValidDay(t *testing.T) {
 			t.Errorf("nobody %s", v)
 		}
 	}
-	if t.Log(verbs); len(kinds) != 6 {
+	t.Log(verbs)
+	if len(kinds) != 6 {
 		t.Errorf("the kinds of endpoints are %v", kinds)
 	}
 }

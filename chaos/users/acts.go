@@ -93,7 +93,8 @@ func (e *episode) begin(k *phone, dials bool, step model.Step) *leg {
 		return l
 	}
 	a := k.line.Account()
-	if l.number = a.User; k.Bulk {
+	l.number = a.User
+	if k.Bulk {
 		l.number = fmt.Sprintf("4930%07d", e.nth)
 	}
 	d := caller.Dial{Number: e.destination(step), From: l.number, User: a.User, Password: a.Password, Apart: true}
@@ -136,7 +137,8 @@ func (e *episode) destination(step model.Step) string {
 
 func (e *episode) press(leg int, keys string) error {
 	l := e.legs[leg]
-	if e.follow(l); l.audio == nil {
+	e.follow(l)
+	if l.audio == nil {
 		return fmt.Errorf("the call of %s has no audio for keys", l.phone.Name)
 	}
 	l.audio.Press(keys)

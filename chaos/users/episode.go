@@ -122,7 +122,8 @@ func (e *episode) take(step model.Step, next model.State) bool {
 	if err == nil && (step.Verb == model.Moves || step.Verb == model.Recalls) && e.Partitioned(seen.From.Add(-mergeTime)) {
 		err = errors.New(history.LeftToMerge)
 	}
-	if seen.To = time.Now(); err != nil {
+	seen.To = time.Now()
+	if err != nil {
 		seen.Failure = err.Error()
 	}
 	e.seen.Steps = append(e.seen.Steps, seen)
@@ -210,7 +211,8 @@ func (e *episode) follow(l *leg) {
 	if c == nil || l.phone.Bulk || !c.Over().IsZero() {
 		return
 	}
-	if l.isAt(system.NodeAt(e.System.Sites(), c.Remote().Addr().String())); l.audio != nil || c.Answered().IsZero() {
+	l.isAt(system.NodeAt(e.System.Sites(), c.Remote().Addr().String()))
+	if l.audio != nil || c.Answered().IsZero() {
 		return
 	}
 	if e.group == nil {

@@ -68,7 +68,8 @@ func (e *episode) restore() {
 			if step.Failure != "" {
 				err = retry(ctx, func() error { return e.finishRename(ctx, k) })
 			}
-			if k.renamed++; err == nil {
+			k.renamed++
+			if err == nil {
 				e.clearing.Wait() // or the phone's BYE would be lost
 				err = k.restart(ctx)
 			}

@@ -155,7 +155,8 @@ func (s setup) offices() (all [][]string) {
 			[]string{"prompts", "upload", "music", s.file("music.wav"), "--customer", s.title(c)})
 		for _, service := range model.Services {
 			price := history.Price{Customer: c, Service: service, PerMinute: firstPrices[service]}
-			if s.prices = append(s.prices, price); price.PerMinute > 0 {
+			s.prices = append(s.prices, price)
+			if price.PerMinute > 0 {
 				all = append(all, s.setRate(price))
 			}
 		}

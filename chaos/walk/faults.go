@@ -39,7 +39,8 @@ func (w *walker) step(at time.Duration) scenario.Step {
 	} else if s.Fault = w.ofLinks(); isAimed {
 		s.Fault = scenario.Fault{Kind: scenario.Cut, On: []string{site.Name, w.otherThan(site).Name}}
 	}
-	if s.For = min(s.For, w.ends-s.At); !s.Lasts() {
+	s.For = min(s.For, w.ends-s.At)
+	if !s.Lasts() {
 		s.For = 0
 	}
 	return s

@@ -75,7 +75,8 @@ func (w *walker) addCluster(s *scenario.Scenario, size Size) {
 		s.Sites, blue = append(s.Sites, site), append(blue, scenario.Party{Count: 1, Role: history.Speaker, Site: site.Name, Access: from})
 		red = append(red, scenario.Party{Count: max(1, 2-i/2), Role: history.Speaker, Site: site.Name, Access: from})
 	}
-	if s.ServiceAddresses = w.random.IntN(2) == 0; size.ServiceAddresses != nil {
+	s.ServiceAddresses = w.random.IntN(2) == 0
+	if size.ServiceAddresses != nil {
 		s.ServiceAddresses = *size.ServiceAddresses
 	}
 	if s.ServiceAddresses {

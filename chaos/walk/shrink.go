@@ -17,7 +17,8 @@ func Shrink(s scenario.Scenario, tries int, fails func(scenario.Scenario) (bool,
 			if len(shorter.Faults) == 0 {
 				break
 			}
-			if tries--; tries < 0 {
+			tries--
+			if tries < 0 {
 				return s, nil
 			}
 			failed, err := fails(shorter)

@@ -46,7 +46,8 @@ func (a *Authorities) read() error {
 			list = append(list, c)
 		}
 	}
-	if a.list = list; list == nil {
+	a.list = list
+	if list == nil {
 		return fmt.Errorf("%s %s has no certificate in PEM; add those of the carriers, or of their CAs", a.flag, a.file)
 	}
 	return nil

@@ -69,7 +69,8 @@ func connect(t *testing.T, client, server *tls.Config) (Identity, error) {
 		defer conn.Close()
 		_, err = io.ReadFull(conn, make([]byte, 1))
 		var o outcome
-		if o.err = err; err == nil {
+		o.err = err
+		if err == nil {
 			o.peer, o.err = PeerOf(conn.(*tls.Conn).ConnectionState())
 		}
 		served <- o

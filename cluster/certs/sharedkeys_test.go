@@ -40,7 +40,8 @@ func TestRenewalKeepsNewerSharedKeys(t *testing.T) {
 			if test.restart {
 				var err error
 				b, err = Open(b.dir)
-				if check(err); !reflect.DeepEqual(b.Secrets(), rotated) {
+				check(err)
+				if !reflect.DeepEqual(b.Secrets(), rotated) {
 					t.Error("the node starts with the older keys")
 				}
 			}

@@ -71,12 +71,14 @@ func (s Survey) AskAll(ctx context.Context, addresses []string, grace time.Durat
 			answer, err := s.Ask(ctx, address)
 			mu.Lock()
 			defer mu.Unlock()
-			if members = append(members, answer...); err == nil && deadline == nil {
+			members = append(members, answer...)
+			if err == nil && deadline == nil {
 				deadline = time.AfterFunc(grace, cancel)
 			}
 		})
 	}
-	if asking.Wait(); deadline != nil {
+	asking.Wait()
+	if deadline != nil {
 		deadline.Stop()
 	}
 	return members

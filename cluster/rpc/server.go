@@ -205,7 +205,8 @@ func (s *Server) enter(peer certs.Identity) bool {
 func (s *Server) leave(peer certs.Identity) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.calls[peer]--; s.calls[peer] == 0 {
+	s.calls[peer]--
+	if s.calls[peer] == 0 {
 		delete(s.calls, peer)
 	}
 }

@@ -152,7 +152,8 @@ func (h *Hook) remove(ctx context.Context, a Address) { _ = h.run(ctx, "remove",
 func (h *Hook) setProblem(a Address, err error) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	if delete(h.problems, a); err != nil {
+	delete(h.problems, a)
+	if err != nil {
 		h.problems[a] = err.Error()
 	}
 }

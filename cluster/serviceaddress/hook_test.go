@@ -127,7 +127,8 @@ func TestHookRepeatsNothingForAnAddressThatHasLeft(t *testing.T) {
 	h.awaitProblem("exit status 1")
 	h.set(plainAddress, false)
 	h.stop()
-	if h.awaitCalls("add 2001:db8::21 eth0", "remove 2001:db8::21 eth0"); h.Problem(plainAddress, mappedAddress) != "" {
+	h.awaitCalls("add 2001:db8::21 eth0", "remove 2001:db8::21 eth0")
+	if h.Problem(plainAddress, mappedAddress) != "" {
 		t.Errorf("the problem stays: %s", h.Problem(plainAddress, mappedAddress))
 	}
 }

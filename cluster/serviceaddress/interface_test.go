@@ -86,7 +86,8 @@ func forEachFamily(t *testing.T, test func(s *segment, a netip.Addr)) {
 
 func TestInterfaceAddsAndRemoves(t *testing.T) {
 	forEachFamily(t, func(s *segment, a netip.Addr) {
-		if s.add(a, time.Minute); !s.has(a) {
+		s.add(a, time.Minute)
+		if !s.has(a) {
 			s.Error("the address cannot be used at once")
 		}
 		s.do(func() error {
@@ -144,7 +145,8 @@ func TestInterfaceMayBeCreatedAnew(t *testing.T) {
 	forEachFamily(t, func(s *segment, a netip.Addr) {
 		s.ip(s.node, "link delete eth0")
 		s.connect()
-		if s.add(a, time.Minute); !s.has(a) {
+		s.add(a, time.Minute)
+		if !s.has(a) {
 			s.Error("the address is missing")
 		}
 	})

@@ -259,7 +259,8 @@ func (k *Keeper) conflict(home string, addresses []Address, isNew bool) (err err
 func (k *Keeper) publish(s State) {
 	k.mu.Lock()
 	was := k.states[s.Home]
-	if k.states[s.Home] = s; s.Served != was.Served {
+	k.states[s.Home] = s
+	if s.Served != was.Served {
 		k.config.Serve(k.served())
 	}
 	k.mu.Unlock()

@@ -121,7 +121,8 @@ func (s *site) await(home, holder string) time.Duration {
 	s.Helper()
 	began := time.Now()
 	for s.holders(home) != holder {
-		if time.Sleep(10 * time.Millisecond); time.Since(began) > time.Minute {
+		time.Sleep(10 * time.Millisecond)
+		if time.Since(began) > time.Minute {
 			s.Fatalf("the address of %s is at %q, want %q", home, s.holders(home), holder)
 		}
 	}
@@ -165,9 +166,11 @@ func (n *node) propose(op registry.Op) (r registry.Result, err error) {
 	n.runs()
 	var delay time.Duration
 	n.set(func() {
-		if delay, err = n.delay, errNoQuorum; !n.cut && !n.dead {
+		delay, err = n.delay, errNoQuorum
+		if !n.cut && !n.dead {
 			r = n.apply(op)
-			if err = r.Err(); len(r.Items) == 1 && r.Items[0] != registry.None {
+			err = r.Err()
+			if len(r.Items) == 1 && r.Items[0] != registry.None {
 				err = r.Items[0]
 			}
 		}
@@ -200,7 +203,8 @@ func (n *node) Sync(context.Context) error {
 func (n *node) View(read func(*registry.State)) (err error) {
 	n.runs()
 	n.set(func() {
-		if err = errNoQuorum; !n.cut {
+		err = errNoQuorum
+		if !n.cut {
 			err = nil
 			read(n.site.state)
 		}
@@ -291,7 +295,8 @@ func TestDrainAndStopPassTheAddressOnAtOnce(t *testing.T) {
 		a.set(func() { a.draining = false })
 		s.await("a", "a")
 		began := time.Now()
-		if b.Leave(t.Context()); s.holders("b") != "a" || time.Since(began) > time.Second {
+		b.Leave(t.Context())
+		if s.holders("b") != "a" || time.Since(began) > time.Second {
 			t.Errorf("after %v of the stop, the address is at %q", time.Since(began), s.holders("b"))
 		}
 		b.stop()

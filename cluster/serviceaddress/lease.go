@@ -121,7 +121,8 @@ func (l *lease) step(ctx context.Context) {
 		}
 	case l.record.Released && l.version == l.dialog.Version && l.now().Sub(l.changed) < 2*releaseTime: // by this node
 	case l.now().Sub(l.renewed) >= renewInterval:
-		if l.renew(ctx); l.served != nil {
+		l.renew(ctx)
+		if l.served != nil {
 			l.passOn(ctx)
 		}
 	}
@@ -180,7 +181,8 @@ func (l *lease) create(ctx context.Context) {
 	if l.request(ctx, l.config.Group.Sync) != nil {
 		return
 	}
-	if l.look(); l.dialog.Call == "" && l.check(l.conflict(l.home, l.config.Own, true)) {
+	l.look()
+	if l.dialog.Call == "" && l.check(l.conflict(l.home, l.config.Own, true)) {
 		_ = l.put(ctx, record{Addresses: l.config.Own}) // the next step sees the outcome
 	}
 }
@@ -199,7 +201,8 @@ func (l *lease) take(ctx context.Context) {
 		l.noQuorum, l.notUntil = false, l.now().Add(quorumTime)
 		return
 	}
-	if l.look(); l.dialog.Version != seen.Version || l.dialog.Owner != seen.Owner {
+	l.look()
+	if l.dialog.Version != seen.Version || l.dialog.Owner != seen.Owner {
 		return
 	}
 	_ = l.request(ctx, func(ctx context.Context) error { // after an error, the next poll shows the outcome
@@ -281,7 +284,8 @@ func (l *lease) serve(addresses []Address) error {
 		return nil
 	}
 	fresh := l.served == nil
-	if l.served, l.until = addresses, l.now().Add(left); fresh {
+	l.served, l.until = addresses, l.now().Add(left)
+	if fresh {
 		l.since, l.renewals = l.now(), 0
 	}
 	for _, a := range addresses {
@@ -373,7 +377,8 @@ func (l *lease) giveUp(ctx context.Context, addresses []Address) {
 func (l *lease) release(ctx context.Context, next string) {
 	addresses := l.served
 	l.config.Logger.Info("releasing a service address", "of", l.home, "to", next)
-	if l.wanted = (time.Time{}); l.withdraw() {
+	l.wanted = (time.Time{})
+	if l.withdraw() {
 		_ = l.put(ctx, record{Addresses: addresses, Released: true, Next: next}) // else it is renewed, or expires
 	}
 }

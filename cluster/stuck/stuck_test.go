@@ -45,7 +45,8 @@ func TestConn(t *testing.T) {
 	}
 	say()
 	for range 10 { // it is acknowledged, and nobody has read it
-		if <-time.After(After / 10); Conn(conn) || Conn(secure) {
+		<-time.After(After / 10)
+		if Conn(conn) || Conn(secure) {
 			t.Fatal("stuck, though only its program is silent")
 		}
 	}

@@ -60,7 +60,8 @@ func (m *Mixer) forward(now time.Duration, by *session.Traffic) bool {
 	f.ticks++
 	if f.active != nil {
 		if !f.active.Tick(now, by) || !possible {
-			if f.backoff = min(f.backoff+1, maxBackoff); !possible || f.ticks >= shortLived {
+			f.backoff = min(f.backoff+1, maxBackoff)
+			if !possible || f.ticks >= shortLived {
 				f.backoff = 0
 			}
 			m.stopForwarding(true)

@@ -281,7 +281,8 @@ func TestForwardingReportsSpeakers(t *testing.T) {
 				l.run(every)
 				talking = l.mixer.Talking()
 			}
-			if l.wantForwarded(true); len(talking) != 1 || talking[0].Port != speaker.port {
+			l.wantForwarded(true)
+			if len(talking) != 1 || talking[0].Port != speaker.port {
 				t.Errorf("asked every %d ticks: %+v", every, talking)
 			}
 		}

@@ -133,7 +133,8 @@ func (m *Mixer) SetSpeakers(n int) {
 func (m *Mixer) SetAutoGain(on bool) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	if m.config.AutoGain = on; on {
+	m.config.AutoGain = on
+	if on {
 		m.stopForwarding(false)
 		m.forwarding = nil
 	}

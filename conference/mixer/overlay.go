@@ -48,10 +48,12 @@ func (p *Port) addOverlays(out []int32) {
 		for j, v := range pcm[from:min(from+len(out), len(pcm))] {
 			out[j] += int32(saturate(int32(float32(v) * o.factor)))
 		}
-		if o.frame++; o.frame*len(out) < len(pcm) {
+		o.frame++
+		if o.frame*len(out) < len(pcm) {
 			continue
 		}
-		if o.frame = 0; !o.loop {
+		o.frame = 0
+		if !o.loop {
 			p.emit(Event{Kind: EventPlayed, Tag: o.tag})
 			p.overlays = slices.Delete(p.overlays, i, i+1)
 		}

@@ -128,7 +128,8 @@ func TestOneCallerWithFullBandAmongPhones(t *testing.T) {
 		t.Errorf("with one, the room is mixed at %d Hz", l.mixer.rate.now)
 	}
 	l.join("opus", 0, talk)
-	if l.run(2 * soon); l.mixer.rate.now != MaxRate {
+	l.run(2 * soon)
+	if l.mixer.rate.now != MaxRate {
 		t.Errorf("with two, at %d Hz", l.mixer.rate.now)
 	}
 }

@@ -44,7 +44,8 @@ func (p *Port) tapSpeech(m *Mixer) {
 	open := m.config.Solo || p.input.may && !p.mode.Whisper || fault.Planted(fault.PrivateTranscribed)
 	for t := p.speech; t != nil; t = t.next {
 		moved := t.into != p.mode.Into // a gap keeps the words for different listeners apart
-		if t.into = p.mode.Into; open && p.rate > 0 && !moved {
+		t.into = p.mode.Into
+		if open && p.rate > 0 && !moved {
 			t.Speech(t.resample.at(SpeechRate, p.in[:p.rate/50], m.tick, m.scratch))
 		} else {
 			t.Speech(nil)

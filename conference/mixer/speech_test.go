@@ -31,7 +31,8 @@ func TestOnlyOpenSpeechIsTapped(t *testing.T) {
 		log.hears(t, "the tap", l, 400)
 		log.heard = log.heard[:0]
 		a.port.SetMode(private)
-		if l.run(5); len(log.heard) > 0 {
+		l.run(5)
+		if len(log.heard) > 0 {
 			t.Errorf("%s: the tap has got %d samples", name, len(log.heard))
 		}
 	}
@@ -44,7 +45,8 @@ func TestOnlyOpenSpeechIsTapped(t *testing.T) {
 	}
 	remove()
 	log.heard = nil
-	if l.mixer.Tick(now, l.by); len(log.heard) > 0 {
+	l.mixer.Tick(now, l.by)
+	if len(log.heard) > 0 {
 		t.Error("a removed tap is called")
 	}
 }

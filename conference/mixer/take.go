@@ -39,7 +39,8 @@ func (p *Port) take(by *session.Traffic, line session.TickInfo, scratch *session
 	if p.capture.left > 0 && p.capture.add(frame, p.rate) {
 		p.endCapture()
 	}
-	if p.turn.hushed++; !line.Pauses || !codec.IsSilent(frame) {
+	p.turn.hushed++
+	if !line.Pauses || !codec.IsSilent(frame) {
 		p.turn.hushed = 0
 	}
 	if p.input.may {

@@ -41,7 +41,8 @@ func TestTonesBesideEvents(t *testing.T) {
 		for range watchedKeys + 1 {
 			key(pause)
 		}
-		if key(tone); f.beside {
+		key(tone)
+		if f.beside {
 			t.Errorf("%d Hz: it is still watched", rate)
 		}
 	}

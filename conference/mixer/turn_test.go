@@ -208,7 +208,8 @@ func TestHallOf1000(t *testing.T) {
 		}
 		l.tick()
 		for _, c := range []*caller{speaker, listener} {
-			if c.listen(t); i < 40 {
+			c.listen(t)
+			if i < 40 {
 				c.heard = nil
 			}
 		}

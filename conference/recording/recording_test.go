@@ -303,7 +303,8 @@ func TestLong(t *testing.T) {
 	k := s.begin(store.FormatWAV, false)
 	long := uint64(MaxLength / engine.FrameTime)
 	for ticks, want := range map[uint64]bool{long - 1: false, long: true} {
-		if k.Segment.ticks.Store(ticks); k.Long() != want {
+		k.Segment.ticks.Store(ticks)
+		if k.Long() != want {
 			t.Errorf("after %d ticks it is long: %v", ticks, k.Long())
 		}
 	}

@@ -70,7 +70,8 @@ func (c *camera) send(frames clip) *camera {
 	for _, packets := range frames {
 		for _, p := range packets {
 			c.sequence++
-			if p.Sequence, p.Timestamp = c.sequence, uint32(c.take.ticks*video.ClockRate/50); c.Write(p) {
+			p.Sequence, p.Timestamp = c.sequence, uint32(c.take.ticks*video.ClockRate/50)
+			if c.Write(p) {
 				c.requests++
 			}
 		}
@@ -145,7 +146,8 @@ func TestVideoAsksForKeyFrames(t *testing.T) {
 	for range 25 {
 		c.send(red[1:])
 	}
-	if k.end(store.RecordingStopped); c.requests != 2 {
+	k.end(store.RecordingStopped)
+	if c.requests != 2 {
 		t.Errorf("%d requests in 23 s", c.requests)
 	}
 }

@@ -133,8 +133,10 @@ func (r *Roster) OpenBreakout(now time.Time, plan BreakoutPlan, by By) ([]Event,
 		if !next.Open() {
 			next = Breakout{Round: max(now.UnixMilli(), next.Round+1)}
 		}
-		if next.Groups = Group(plan.Groups); plan.Timer != nil {
-			if next.Until = 0; *plan.Timer > 0 {
+		next.Groups = Group(plan.Groups)
+		if plan.Timer != nil {
+			next.Until = 0
+			if *plan.Timer > 0 {
 				next.Until = now.Add(*plan.Timer).UnixMilli()
 			}
 		}

@@ -30,13 +30,15 @@ func newClass(t *testing.T) class {
 }
 
 func (c class) must(_ []Event, err error) {
-	if c.t.Helper(); err != nil {
+	c.t.Helper()
+	if err != nil {
 		c.t.Fatal(err)
 	}
 }
 
 func (c class) check(what, want string) {
-	if c.t.Helper(); hearing(c.Roster) != want {
+	c.t.Helper()
+	if hearing(c.Roster) != want {
 		c.t.Errorf("%s:\n got %s\nwant %s", what, hearing(c.Roster), want)
 	}
 }
@@ -93,7 +95,8 @@ func TestBreakoutRefusals(t *testing.T) {
 	c.must(c.JoinAs(t0, "stream", store.RoleSpeaker, "", Traits{Program: true}))
 	refused := func(want error) func([]Event, error) {
 		return func(events []Event, err error) {
-			if t.Helper(); !errors.Is(err, want) || len(events) > 0 {
+			t.Helper()
+			if !errors.Is(err, want) || len(events) > 0 {
 				t.Errorf("%v with %d events, want %v", err, len(events), want)
 			}
 		}

@@ -15,7 +15,8 @@ func TestBridgeWaitsForAPartyThatRings(t *testing.T) {
 		if _, err := r.Return(began, "first", "ann", ParticipantState{Role: store.RoleModerator, Calling: calling}); err != nil {
 			t.Fatal(err)
 		}
-		if r.Tick(began.Add(40 * time.Second)); r.Ended() == calling {
+		r.Tick(began.Add(40 * time.Second))
+		if r.Ended() == calling {
 			t.Errorf("calling: %v, ended: %v", calling, r.Ended())
 		}
 	}

@@ -36,7 +36,8 @@ func TestLobbySurvivesAMove(t *testing.T) {
 				admitted = admitted || allowed
 			case 3:
 				on := rapid.Bool().Draw(t, "on")
-				if r.SetLobby(t0, on, by); allowed {
+				r.SetLobby(t0, on, by)
+				if allowed {
 					admitted, lobbyOn = admitted || !on, on
 				}
 			}
@@ -88,11 +89,13 @@ func TestNoGuestSlipsPastTheLobby(t *testing.T) {
 	}
 	st, _ := r.StateOf(bob)
 	st.Bridged = true
-	if r.Return(t0, bob, "", st); r.Hears(bob, ann) {
+	r.Return(t0, bob, "", st)
+	if r.Hears(bob, ann) {
 		t.Error("a guest got in by a short partition")
 	}
 	st.InLobby = false
-	if r.Return(t0, bob, "", st); !r.Hears(bob, ann) {
+	r.Return(t0, bob, "", st)
+	if !r.Hears(bob, ann) {
 		t.Error("an admission during a short partition is lost")
 	}
 }

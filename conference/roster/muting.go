@@ -68,7 +68,8 @@ func (r *Roster) setOwnMute(now time.Time, m *Member, muted bool) ([]Event, erro
 	case muted && m.UnmuteRequested:
 		s.emit(Event{Kind: UnmuteDeclined, Participant: m.ID})
 	case muted != m.Muted, m.MutedByApplication:
-		if s.emit(Event{Kind: pick(muted, Muted, Unmuted), Participant: m.ID}); !muted {
+		s.emit(Event{Kind: pick(muted, Muted, Unmuted), Participant: m.ID})
+		if !muted {
 			s.takeTurn(m)
 		}
 	}

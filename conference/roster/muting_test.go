@@ -40,7 +40,8 @@ func TestOnlyItsOwnerOpensAMicrophone(t *testing.T) {
 				r = Replay(recorded(t, r.Summary(t0)))
 			}
 			for _, e := range events {
-				if before.Follow([]Event{e}); closed && before.Mode(bob).Speaks {
+				before.Follow([]Event{e})
+				if closed && before.Mode(bob).Speaks {
 					t.Fatalf("step %d: bob is heard after %s, without his consent", i, e.Kind)
 				}
 			}

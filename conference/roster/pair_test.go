@@ -103,7 +103,8 @@ func TestOnlyAPhonesHoldGivesTheOtherPartyMusic(t *testing.T) {
 		r.SetHold(now, "b", true)
 		want("when b's phone holds too", "a")
 		r.HoldByApplication(now, "b")
-		if r.SetHold(now, "b", false); r.Member("b").OnHold {
+		r.SetHold(now, "b", false)
+		if r.Member("b").OnHold {
 			t.Error("the application's hold does not end")
 		}
 		want("at last", "")
@@ -140,7 +141,8 @@ func TestNoRingbackWhileThePeerIsLost(t *testing.T) {
 		t.Error("the caller hears no ringback tone")
 	}
 	join(t, r, t0, "b", store.RoleSpeaker)
-	if r.Leave(t0, "a", store.CauseNodeFailure, By{}); r.Ended() || r.Mode("b").Music {
+	r.Leave(t0, "a", store.CauseNodeFailure, By{})
+	if r.Ended() || r.Mode("b").Music {
 		t.Errorf("the bridge has ended: %v; b's mode is %+v", r.Ended(), r.Mode("b"))
 	}
 }

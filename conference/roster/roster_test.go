@@ -140,11 +140,13 @@ func TestWhisperListenerHasLeft(t *testing.T) {
 		st, _ := r.StateOf(bob)
 		r.Leave(at(1), bob, c.cause, By{})
 		for s := 1; s < 1+c.after; s++ {
-			if r.Tick(at(s)); hearing(r) != "ann< cy< " {
+			r.Tick(at(s))
+			if hearing(r) != "ann< cy< " {
 				t.Errorf("%s, second %d: %s", c.cause, s, hearing(r))
 			}
 		}
-		if r.Tick(at(1 + c.after)); hearing(r) != "ann<cy, cy< " || !r.Member(ann).Muted {
+		r.Tick(at(1 + c.after))
+		if hearing(r) != "ann<cy, cy< " || !r.Member(ann).Muted {
 			t.Errorf("%s: %s", c.cause, hearing(r))
 		}
 		if c.after == 0 {
@@ -197,7 +199,8 @@ func TestEndOfModeratedConference(t *testing.T) {
 		if ev := r.Tick(at(39)); ev != nil || r.Ended() {
 			t.Fatalf("ended early: %v", ev)
 		}
-		if r.Tick(at(40)); !r.Ended() {
+		r.Tick(at(40))
+		if !r.Ended() {
 			t.Error("did not end")
 		}
 	})
@@ -205,7 +208,8 @@ func TestEndOfModeratedConference(t *testing.T) {
 		r := begin(t, settings)
 		r.Leave(at(10), ann, store.CauseHangup, By{Participant: ann})
 		join(t, r, at(20), cy, store.RoleModerator)
-		if r.Tick(at(100)); r.Ended() || !r.Member(cy).Owner {
+		r.Tick(at(100))
+		if r.Ended() || !r.Member(cy).Owner {
 			t.Error("ended, or the new moderator does not own it")
 		}
 	})
@@ -213,17 +217,20 @@ func TestEndOfModeratedConference(t *testing.T) {
 		r := begin(t, settings)
 		r.SetRole(t0, bob, store.RoleModerator, By{Participant: ann})
 		r.Leave(at(10), ann, store.CauseHangup, By{Participant: ann})
-		if r.Tick(at(100)); r.Ended() || !r.Member(bob).Owner {
+		r.Tick(at(100))
+		if r.Ended() || !r.Member(bob).Owner {
 			t.Error("ended, or ownership was not passed on")
 		}
 	})
 	t.Run("one who is lost has a grace of its own", func(t *testing.T) {
 		r := begin(t, settings)
 		r.Leave(at(10), ann, store.CauseLost, By{})
-		if r.Tick(at(69)); r.Ended() {
+		r.Tick(at(69))
+		if r.Ended() {
 			t.Fatal("ended by the wrong grace")
 		}
-		if r.Tick(at(70)); !r.Ended() {
+		r.Tick(at(70))
+		if !r.Ended() {
 			t.Error("did not end")
 		}
 	})
@@ -236,10 +243,12 @@ func TestEndOfModeratedConference(t *testing.T) {
 		if ev := r.Tick(at(9)); ev != nil {
 			t.Errorf("an end is scheduled while the moderator may come back: %v", ev)
 		}
-		if r.Tick(at(59)); r.Ended() {
+		r.Tick(at(59))
+		if r.Ended() {
 			t.Fatal("ended early")
 		}
-		if r.Tick(at(60)); !r.Ended() {
+		r.Tick(at(60))
+		if !r.Ended() {
 			t.Error("did not end")
 		}
 	})
@@ -257,17 +266,20 @@ func TestEndOfModeratedConference(t *testing.T) {
 		st, _ := old.StateOf(bob)
 		r, _ := Start(at(20), settings)
 		r.Return(at(20), bob, "", st)
-		if r.Tick(at(39)); r.Ended() {
+		r.Tick(at(39))
+		if r.Ended() {
 			t.Fatal("ended early")
 		}
-		if r.Tick(at(40)); !r.Ended() {
+		r.Tick(at(40))
+		if !r.Ended() {
 			t.Error("did not end")
 		}
 	})
 	t.Run("losing one ends nothing where the room says so", func(t *testing.T) {
 		r := begin(t, Settings{Moderated: true})
 		r.Leave(at(10), ann, store.CauseNodeFailure, By{})
-		if r.Tick(at(1e6)); r.Ended() {
+		r.Tick(at(1e6))
+		if r.Ended() {
 			t.Error("a partition ended the conference")
 		}
 	})

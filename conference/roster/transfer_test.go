@@ -58,7 +58,8 @@ func TestTransfer(t *testing.T) {
 		r.BeginTransfer("a")
 		c.does(r)
 		got := "ended"
-		if r.Tick(began.Add(time.Hour)); !r.Ended() {
+		r.Tick(began.Add(time.Hour))
+		if !r.Ended() {
 			got = ""
 			for _, m := range r.Members() {
 				got += string(m.ID)
@@ -106,7 +107,8 @@ func TestReopenTransfer(t *testing.T) {
 		r.FailTransfer(began, store.CauseBusy)
 		now := began.Add(c.after)
 		reopened := r.ReopenTransfer(now, c.by)
-		if r.Leave(now, c.by, store.CauseHangup, By{}); reopened != c.want || r.Ended() == c.want {
+		r.Leave(now, c.by, store.CauseHangup, By{})
+		if reopened != c.want || r.Ended() == c.want {
 			t.Errorf("%+v: reopened %v, ended %v", c, reopened, r.Ended())
 		}
 	}

@@ -116,7 +116,8 @@ func TestOwnerBeyondItsProcessorShareWaitsAndOthersDoNot(t *testing.T) {
 		}
 		time.Sleep(grace + maxPause)
 		synctest.Wait()
-		if turns.mu.Lock(); len(turns.owners) != 0 {
+		turns.mu.Lock()
+		if len(turns.owners) != 0 {
 			t.Errorf("owners without a debt are remembered: %v", turns.owners)
 		}
 		turns.mu.Unlock()

@@ -123,7 +123,8 @@ func (t *Turns[Owner]) review(q *queue[Owner]) {
 		close(j.turn)
 		next.running++
 		t.running++
-		if t.rotation = slices.Delete(t.rotation, at, at+1); len(next.waiting) > 0 {
+		t.rotation = slices.Delete(t.rotation, at, at+1)
+		if len(next.waiting) > 0 {
 			t.rotation = append(t.rotation, next)
 			t.watch(next)
 		}

@@ -53,7 +53,8 @@ func (p *playout) add(pcm []int16) error {
 	if p.ahead+len(pcm) > int(maxAhead.Seconds())*p.rate {
 		return fmt.Errorf("the application has sent more than %v of audio ahead", maxAhead)
 	}
-	if p.added += len(pcm); p.deaf {
+	p.added += len(pcm)
+	if p.deaf {
 		return nil
 	}
 	for step := int(bufferStep.Seconds()) * p.rate; p.ahead+len(pcm) > (1+len(p.reserved))*step; {
@@ -115,7 +116,8 @@ func (p *playout) drop(audio bool) {
 	for _, m := range p.marks {
 		p.notify(m.dropped)
 	}
-	if p.marks = nil; audio {
+	p.marks = nil
+	if audio {
 		p.free()
 	}
 }
@@ -124,7 +126,8 @@ func (p *playout) pull(frame []int16) bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	n := 0
-	if p.waited++; p.ahead >= len(frame) || p.waited > partialFrameTicks {
+	p.waited++
+	if p.ahead >= len(frame) || p.waited > partialFrameTicks {
 		for n < len(frame) && len(p.pieces) > 0 {
 			copied := copy(frame[n:], p.pieces[0])
 			if n, p.pieces[0] = n+copied, p.pieces[0][copied:]; len(p.pieces[0]) == 0 {

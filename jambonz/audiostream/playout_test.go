@@ -24,7 +24,8 @@ func TestApplicationAudioIsPlayedUnchanged(t *testing.T) {
 	p.add([]int16{4, 5})
 	p.mark(message{}, message{bytes: []byte("dropped")})
 	p.drop(true)
-	if tick(); fmt.Sprint(heard) != "[[1 2] heard [3 0] dropped]" {
+	tick()
+	if fmt.Sprint(heard) != "[[1 2] heard [3 0] dropped]" {
 		t.Error(heard)
 	}
 	if err := p.add(make([]int16, int(maxAhead.Seconds())*p.rate+1)); err == nil {

@@ -66,7 +66,8 @@ func (b *Board) Bridge(ctx context.Context, k Command, other store.CallID) error
 	if err != nil {
 		return err
 	}
-	if k.Call, k.Key = other, KeyOf(string(k.Key), other); entered.Room != nil { // that of the first time, if the request has come before
+	k.Call, k.Key = other, KeyOf(string(k.Key), other)
+	if entered.Room != nil { // that of the first time, if the request has come before
 		k.Room = entered.Room
 	}
 	_, err = b.Do(ctx, k)

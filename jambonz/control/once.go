@@ -86,7 +86,8 @@ func (m *Memory) begin(key Key, now time.Time) (d *execution, first bool) {
 func (m *Memory) end(d *execution) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	if close(d.over); d.err != nil {
+	close(d.over)
+	if d.err != nil {
 		m.forget(d)
 	}
 }

@@ -56,7 +56,8 @@ func (b *Board) Glance(account store.AccountID, name string) queueing.Queue {
 	now, of := b.clock.Now(), [2]string{string(account), name}
 	g, has := b.glances.last[of]
 	if !has || now.Sub(g.at) >= GlanceTime {
-		if maps.DeleteFunc(b.glances.last, func(_ [2]string, g glance) bool { return now.Sub(g.at) >= GlanceTime }); b.glances.last == nil {
+		maps.DeleteFunc(b.glances.last, func(_ [2]string, g glance) bool { return now.Sub(g.at) >= GlanceTime })
+		if b.glances.last == nil {
 			b.glances.last = map[[2]string]glance{}
 		}
 		g = glance{now, sync.OnceValue(func() queueing.Queue {

@@ -120,7 +120,8 @@ func (s *Session) redirected(k control.Command) error {
 		return s.flow.extend(k.Verbs)
 	}
 	s.flow.replace(func(ctx context.Context) ([]verb.Verb, error) {
-		if s.line.Leave(); k.Hook.URL == "" {
+		s.line.Leave()
+		if k.Hook.URL == "" {
 			return nil, nil
 		}
 		return s.redirect(ctx, k.Hook, verb.Hook{})
@@ -210,7 +211,8 @@ func (s *Session) askFor(ctx context.Context, k control.Command) (o control.Outc
 		return o, err
 	}
 	verbs, err := s.client.parse(k.Text, answer)
-	if s.client.reportIfFailed(err); len(verbs) > 0 {
+	s.client.reportIfFailed(err)
+	if len(verbs) > 0 {
 		o.Data = encode(verbs)
 	}
 	return o, err

@@ -183,7 +183,8 @@ func (cs *conferences) awaitStart(ctx context.Context, hook verb.Hook, seat *Sea
 // speakOnlyTo keeps the caller muted until a member with the tag has joined.
 func (cs *conferences) speakOnlyTo(ctx context.Context, tag string, muted bool) {
 	for cs.coach(ctx, tag) != nil {
-		if cs.sleep(ctx, time.Second); ctx.Err() != nil {
+		cs.sleep(ctx, time.Second)
+		if ctx.Err() != nil {
 			return
 		}
 	}

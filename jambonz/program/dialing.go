@@ -199,7 +199,8 @@ func (dl *dialer) talk(ctx context.Context, v *verb.Dial, seat *Seat, with diale
 // bridged is the part of talk that resumes after a failover.
 func (dl *dialer) bridged(ctx context.Context, v *verb.Dial, seat *Seat, other callinfo.Call, until time.Time, resumed bool) {
 	defer func() {
-		if other.Status = callinfo.Ended; !dl.current().consumedVerb().Adopted {
+		other.Status = callinfo.Ended
+		if !dl.current().consumedVerb().Adopted {
 			dl.client.notifyStatus(other)
 		}
 	}()

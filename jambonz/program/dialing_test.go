@@ -66,11 +66,13 @@ func TestDial(t *testing.T) {
 		"the first answer cancels the other targets": {
 			verbs: both,
 			during: func(t *testing.T, n *testNode, call *fakeLine) {
-				if n.at(1); isClosed(call.ringOf("bob").Over) {
+				n.at(1)
+				if isClosed(call.ringOf("bob").Over) {
 					t.Error("bob was cancelled before anybody answered")
 				}
 				call.calleeAnswers("300")
-				if n.at(2); !isClosed(call.ringOf("bob").Over) {
+				n.at(2)
+				if !isClosed(call.ringOf("bob").Over) {
 					t.Error("bob still rings")
 				}
 				if !call.ringOf("bob").AnsweredElsewhere() {

@@ -69,7 +69,8 @@ func (iv *ivr) gather(ctx context.Context, v *verb.Gather, withSpeech *verb.Spee
 func (iv *ivr) collectWithSpeech(ctx context.Context, v *verb.SpeechGather, since time.Time, spoken <-chan struct{}, hush func()) object {
 	source, err := iv.recognize(v.Recognizer)
 	if err != nil {
-		if iv.client.reportIfFailed(fmt.Errorf("gather: %w", err)); !v.TakesDigits() {
+		iv.client.reportIfFailed(fmt.Errorf("gather: %w", err))
+		if !v.TakesDigits() {
 			return speechFailure(err)
 		}
 		return iv.collect(ctx, &v.Gather, since, spoken, hush, nil)

@@ -101,7 +101,8 @@ func (ds *dubs) apply(v verb.Dub) error {
 	t := ds.tracks[v.Track]
 	switch {
 	case v.Stops():
-		if delete(ds.tracks, v.Track); t != nil {
+		delete(ds.tracks, v.Track)
+		if t != nil {
 			t.queue = nil
 			t.skip()
 		}

@@ -71,7 +71,8 @@ func (s *Session) resumeStream(st State) {
 
 // resume finishes the verb that the previous node had consumed.
 func (s *Session) resume(ctx context.Context, st State) ([]verb.Verb, error) {
-	if s.resumeStream(st); st.Transcribe != nil {
+	s.resumeStream(st)
+	if st.Transcribe != nil {
 		s.transcription.setBackground(st.Transcribe)
 	}
 	if seat := s.line.Seat(); seat != nil {

@@ -180,7 +180,8 @@ func (a *fakeApp) dial(_ context.Context, _, address string) (net.Conn, error) {
 			Protocol:  func([]byte) bool { return true },
 			OnRequest: func(uri []byte) error { s.path = string(uri); return nil },
 		}.Upgrade(server)
-		if s.protocol = handshake.Protocol; err == nil {
+		s.protocol = handshake.Protocol
+		if err == nil {
 			a.sockets <- s
 			s.read()
 		}

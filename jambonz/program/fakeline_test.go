@@ -164,7 +164,8 @@ func (l *fakeLine) Enter(e Entry) (*Seat, error) {
 		}
 		l.seat, l.entry = seat, e
 		l.call.Room, l.call.Conference, l.call.Participant = e.Room.ID, "conference", store.ParticipantID(l.call.ID)
-		if close(seat.In); e.Role == store.RoleModerator {
+		close(seat.In)
+		if e.Role == store.RoleModerator {
 			close(seat.Open)
 		}
 	})

@@ -42,7 +42,8 @@ var errReplaced = errors.New("a command has replaced the verb")
 
 // start starts the goroutine, or wakes it. The lock is held.
 func (f *flow) start() {
-	if signal(f.more); !f.runs {
+	signal(f.more)
+	if !f.runs {
 		f.runs = true
 		f.spawn(f.run)
 	}
@@ -71,7 +72,8 @@ func (f *flow) next() (ctx context.Context, do step) {
 func (f *flow) done(ctx context.Context, next []verb.Verb) (itself bool) {
 	f.change(func(st *State) {
 		if itself = ctx.Err() == nil; itself {
-			if f.drop(); len(next) > 0 {
+			f.drop()
+			if len(next) > 0 {
 				st.Verbs = next
 			}
 		}
@@ -102,10 +104,12 @@ func (f *flow) consume(hook verb.Hook, data object) {
 // replace interrupts the running verb, and runs first next. verbs replace the remaining ones, unless they are nil.
 func (f *flow) replace(first step, verbs []verb.Verb) {
 	f.change(func(st *State) {
-		if f.drop(); verbs != nil {
+		f.drop()
+		if verbs != nil {
 			st.Verbs = verbs
 		}
-		if f.urgent = first; f.interrupt != nil {
+		f.urgent = first
+		if f.interrupt != nil {
 			f.interrupt(errReplaced)
 		}
 		st.Begun = true

@@ -82,7 +82,8 @@ func TestFlow(t *testing.T) {
 		"the trace names ignored properties": {
 			verbs: `[{"verb": "answer", "colour": "red"}, {"verb": "hangup"}]`,
 			during: func(t *testing.T, n *testNode, call *fakeLine) {
-				if n.at(1); !slices.Equal(call.trace, []string{"answer ignored: colour", "hangup"}) {
+				n.at(1)
+				if !slices.Equal(call.trace, []string{"answer ignored: colour", "hangup"}) {
 					t.Errorf("trace: %q", call.trace)
 				}
 			},

@@ -207,7 +207,8 @@ func (cl *client) parse(kind string, answer []byte) ([]verb.Verb, error) {
 		return verbs, err
 	}
 	var single struct{ Verb string }
-	if _ = json.Unmarshal(answer, &single); !speaksJambonz(cl.line.Call()) && (!json.Valid(answer) || single.Verb != "") {
+	_ = json.Unmarshal(answer, &single)
+	if !speaksJambonz(cl.line.Call()) && (!json.Valid(answer) || single.Verb != "") {
 		return nil, err
 	}
 	cl.line.Note("program", "ignored: a response that is no array of verbs")

@@ -192,7 +192,8 @@ func (iv *ivr) whileWaiting(ctx context.Context, hook verb.Hook, facts func() ob
 			} else if ctx.Err() == nil {
 				iv.client.reportIfFailed(failure)
 			}
-			if verbs, filled = verbs[1:], filled || failure == nil && (v.Name == "play" || v.Name == "pause"); len(next) > 0 {
+			verbs, filled = verbs[1:], filled || failure == nil && (v.Name == "play" || v.Name == "pause")
+			if len(next) > 0 {
 				verbs = next
 			}
 		}

@@ -26,7 +26,8 @@ func (n *notifier) add(send func(context.Context)) {
 	if n.over || len(n.waiting) == maxNotifications {
 		return
 	}
-	if n.waiting = append(n.waiting, send); n.busy != nil {
+	n.waiting = append(n.waiting, send)
+	if n.busy != nil {
 		return
 	}
 	ctx, giveUp := context.WithCancel(context.Background())

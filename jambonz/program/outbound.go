@@ -32,7 +32,8 @@ func (o *outboundCall) responded(id store.CallID, r callinfo.Response) {
 	}
 	o.view.Known, o.view.Response = id, r
 	o.report(callinfo.Response{SIPCallID: r.SIPCallID})
-	if o.report(r); r.Status >= 200 && len(o.finals) < maxFinals {
+	o.report(r)
+	if r.Status >= 200 && len(o.finals) < maxFinals {
 		o.finals = append(o.finals, r)
 	}
 }
@@ -49,7 +50,8 @@ func (o *outboundCall) report(r callinfo.Response) {
 func (o *outboundCall) conclude(id store.CallID, e store.Ending) callinfo.Call {
 	o.mu.Lock()
 	defer o.mu.Unlock()
-	if o.view.Known, o.over = id, true; id != "" {
+	o.view.Known, o.over = id, true
+	if id != "" {
 		o.report(callinfo.Response{})
 	}
 	c := ended(o.view, e)

@@ -56,7 +56,8 @@ func numbersOf(c callinfo.Call) (from, to string) {
 
 // responseOf returns the latest SIP status of a call's INVITE, and its reason phrase.
 func responseOf(c callinfo.Call) (status int, phrase string) {
-	if status = c.SIPStatus; c.Status == callinfo.Ringing && c.Response.Status < 200 {
+	status = c.SIPStatus
+	if c.Status == callinfo.Ringing && c.Response.Status < 200 {
 		status = c.Response.Status
 	}
 	if status = cmp.Or(status, 100); status == c.Response.Status {

@@ -24,7 +24,8 @@ func (s *Session) run() {
 			}
 			continue
 		}
-		if steps++; s.now().Sub(since) > stepsWindow {
+		steps++
+		if s.now().Sub(since) > stepsWindow {
 			steps, since = 0, s.now()
 		}
 		next, err := do(ctx)
@@ -48,7 +49,8 @@ func (s *Session) idle() bool {
 	s.mu.Lock()
 	more := s.flow.urgent != nil || len(s.state.Verbs) > 0
 	joins := s.state.Parent != ""
-	if s.flow.runs = more; !more && joins {
+	s.flow.runs = more
+	if !more && joins {
 		s.state, s.client.peer = State{}, nil
 	}
 	s.mu.Unlock()
@@ -64,7 +66,8 @@ func (s *Session) idle() bool {
 
 // failed reports an error. Unless it is a verbError, the session falls back to the application's next source, or ends the call.
 func (s *Session) failed(err error) {
-	if s.client.report(err); errors.As(err, new(verbError)) {
+	s.client.report(err)
+	if errors.As(err, new(verbError)) {
 		return
 	}
 	s.mu.Lock()
@@ -92,7 +95,8 @@ func (s *Session) begin(ctx context.Context, resumed bool) ([]verb.Verb, error) 
 			return next, err
 		}
 	}
-	if s.change(func(st *State) { st.Begun = true }); len(st.Verbs) > 0 {
+	s.change(func(st *State) { st.Begun = true })
+	if len(st.Verbs) > 0 {
 		return nil, nil
 	}
 	kind := sessionNew
@@ -100,7 +104,8 @@ func (s *Session) begin(ctx context.Context, resumed bool) ([]verb.Verb, error) 
 		kind = dialConfirm
 	}
 	verbs, err := s.client.request(ctx, kind, st.Hook, s.client.sessionInfo())
-	if s.client.notifyStatus(s.line.Call()); err != nil || len(verbs) > 0 || st.Parent != "" {
+	s.client.notifyStatus(s.line.Call())
+	if err != nil || len(verbs) > 0 || st.Parent != "" {
 		return verbs, err
 	}
 	if _, listens := s.client.currentPeer().(*socketPeer); listens && s.flow.awaitVerbs(ctx) {

@@ -184,7 +184,8 @@ func (qs *queues) dequeue(ctx context.Context, v *verb.Dequeue) ([]verb.Verb, er
 			qs.client.reportIfFailed(qs.setPlace(&place, ""))
 		}
 		room, caller := qs.claimNext(waiting, me, v)
-		if qs.setPlace(nil, ""); room == nil {
+		qs.setPlace(nil, "")
+		if room == nil {
 			break
 		}
 		timeout := bridgeTimeout

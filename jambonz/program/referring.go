@@ -67,7 +67,8 @@ func (dl *dialer) reportReferral(v *verb.Refer, status int) {
 func (dl *dialer) referInside(ctx context.Context, v *verb.Refer, to verb.Target) ([]verb.Verb, error) {
 	outcome := func(status int) object { return object{"refer_status": 202, "final_referred_call_status": status} }
 	status, err := dl.handOver(ctx, to, func() {
-		if dl.reportReferral(v, 200); v.ActionHook.URL != "" {
+		dl.reportReferral(v, 200)
+		if v.ActionHook.URL != "" {
 			dl.client.notify(verbHook, v.ActionHook, outcome(200))
 		}
 	})
@@ -98,7 +99,8 @@ func (dl *dialer) handOver(ctx context.Context, to verb.Target, connected func()
 	}
 	dl.change(func(st *State) { st.Verbs, st.Due, dl.flow.listed = nil, nil, false }) // nor do they run after a failover
 	connected()
-	if dl.conferences.remain(ctx, seat, time.Time{}); ctx.Err() != nil {
+	dl.conferences.remain(ctx, seat, time.Time{})
+	if ctx.Err() != nil {
 		return 200, ctx.Err()
 	}
 	dl.line.End(store.CauseProgram, 0)

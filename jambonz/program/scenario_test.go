@@ -54,7 +54,8 @@ func run(t *testing.T, scenarios map[string]scenario) {
 
 func (sc scenario) run(t *testing.T) {
 	n := newTestNode(t, sc.hooks)
-	if n.program = sc.app; sc.app.URL == "" && sc.app.Script == "" {
+	n.program = sc.app
+	if sc.app.URL == "" && sc.app.Script == "" {
 		n.program.URL, n.program.StatusURL = "http://app.test/", "/status"
 	}
 	if sc.setup != nil {

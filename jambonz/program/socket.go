@@ -99,7 +99,8 @@ func (p *socketPeer) keepOpen() {
 		}
 		if err == nil {
 			began := p.client.now()
-			if err = p.read(l); p.client.now().Sub(began) > lastPause {
+			err = p.read(l)
+			if p.client.now().Sub(began) > lastPause {
 				failures = 1
 			}
 			p.opened(nil, nil)
@@ -258,7 +259,8 @@ func (p *socketPeer) send(ctx context.Context, m message) ([]byte, error) {
 		}
 		stop := context.AfterFunc(ctx, func() { l.Abandon("write timeout") })
 		err = l.WriteText(p.envelope(id, m))
-		if stop(); !m.wantsResponse() {
+		stop()
+		if !m.wantsResponse() {
 			return nil, err
 		}
 		select {

@@ -50,7 +50,8 @@ func (ss *streams) takeWire(ctx context.Context) (_ context.Context, mine *strea
 		_ = ss.line.Wire(nil) // a call that has ended has none
 		ss.change(func(st *State) {
 			st.Paused = false
-			if close(mine.over); ss.active == mine {
+			close(mine.over)
+			if ss.active == mine {
 				ss.active = nil
 			}
 		})

@@ -45,7 +45,8 @@ func (t *transcription) transcribe(ctx context.Context, v *verb.Transcribe) ([]v
 // run is a transcription beside the verbs. It lasts until ctx is done.
 func (t *transcription) run(ctx context.Context, v *verb.Transcribe, channel int, hook *resultHook) {
 	source, err := t.recognize(v.Recognizer.Recognizer)
-	if source.channel = channel; err == nil {
+	source.channel = channel
+	if err == nil {
 		_, err = t.forward(ctx, source, v, hook, false)
 	}
 	if err != nil {
@@ -71,7 +72,8 @@ func (t *transcription) forward(
 			case e.begun:
 				pending++
 			case e.done:
-				if pending--; e.err != nil {
+				pending--
+				if e.err != nil {
 					t.client.reportIfFailed(fmt.Errorf("transcribe: %w", e.err))
 				}
 			case t.confidential.Load():
@@ -123,7 +125,8 @@ func (t *transcription) setBackground(v *verb.Transcribe) {
 		if t.stopBackground != nil {
 			t.stopBackground()
 		}
-		if t.stopBackground, st.Transcribe = nil, nil; v.Enabled() {
+		t.stopBackground, st.Transcribe = nil, nil
+		if v.Enabled() {
 			ctx, stop := context.WithCancel(t.ctx)
 			t.stopBackground, st.Transcribe = stop, v
 			t.spawn(func() { t.run(ctx, v, verb.CallerChannel, newResultHook(t.client, v.Hook)) })
@@ -160,7 +163,8 @@ func (t *transcription) setForParent(v *verb.Transcribe) {
 	if t.stopForParent != nil {
 		t.stopForParent()
 	}
-	if t.stopForParent, t.state.ForParent = nil, v; v == nil {
+	t.stopForParent, t.state.ForParent = nil, v
+	if v == nil {
 		return
 	}
 	ctx, stop := context.WithCancel(t.ctx)

@@ -77,7 +77,8 @@ func (w webPeer) request(ctx context.Context, m message) (*http.Request, error) 
 	if err != nil {
 		return nil, errors.New("invalid URL")
 	}
-	if req.Header = w.client.header(body); body != nil {
+	req.Header = w.client.header(body)
+	if body != nil {
 		req.Header.Set("Content-Type", "application/json")
 	}
 	if auth := m.hook.Auth; auth != (verb.Auth{}) {

@@ -97,7 +97,8 @@ func inWeek(span string, now time.Time) (is, valid bool) {
 	until, untilValid := minuteOf(m[5], m[6])
 	day, minute := int(now.Weekday()), now.Hour()*60+now.Minute()
 	if until <= from {
-		if until += dayMinutes; minute < from {
+		until += dayMinutes
+		if minute < from {
 			day, minute = day+6, minute+dayMinutes
 		}
 	}

@@ -174,7 +174,8 @@ func (f *filler) exceeded() error {
 
 func (f *filler) value(name string) string {
 	value := f.lookUp(name)
-	if f.bytes += len(value); f.exceeded() != nil {
+	f.bytes += len(value)
+	if f.exceeded() != nil {
 		return ""
 	}
 	return value

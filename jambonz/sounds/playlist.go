@@ -101,7 +101,8 @@ func (p *playing) release(sound prompt.Recording) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	u := p.sounds[identity(sound)]
-	if u.playlists--; u.playlists == 0 {
+	u.playlists--
+	if u.playlists == 0 {
 		u.release()
 		delete(p.sounds, identity(sound))
 	}

@@ -187,7 +187,8 @@ func read(file io.Reader, size int64, beforeLarge func() error) ([]byte, error) 
 		size = maxFile
 	}
 	all := bytes.NewBuffer(append(make([]byte, 0, size+1+bytes.MinRead), begun...))
-	if _, err = all.ReadFrom(io.LimitReader(file, int64(maxFile+1-len(begun)))); all.Len() > maxFile {
+	_, err = all.ReadFrom(io.LimitReader(file, int64(maxFile+1-len(begun))))
+	if all.Len() > maxFile {
 		err = errTooLarge
 	}
 	return all.Bytes(), err

@@ -45,7 +45,8 @@ func serving(t *testing.T) (l *Library, address *url.URL, clock *clockwork.FakeC
 	}))
 	t.Cleanup(server.Close)
 	speech, err := NewSpeech(server.URL+"/v1/audio/speech?model=small&voice=ann", "key")
-	if address, _ = url.Parse(server.URL); err != nil {
+	address, _ = url.Parse(server.URL)
+	if err != nil {
 		t.Fatal(err)
 	}
 	return New(Config{Client: server.Client(), Speech: speech, Workers: isolate.NewWorkers(hclog.NewNullLogger()), Clock: clock, Logger: hclog.NewNullLogger()}), address, clock, asked

@@ -132,7 +132,8 @@ func (s Speech) ask(ctx context.Context, text, voice string) (io.ReadCloser, int
 	for name, values := range s.server.Query() {
 		fields[name] = values[0]
 	}
-	if fields["input"] = text; voice != "" {
+	fields["input"] = text
+	if voice != "" {
 		fields["voice"] = voice
 	}
 	body, _ := json.Marshal(fields) // text cannot fail
@@ -142,7 +143,8 @@ func (s Speech) ask(ctx context.Context, text, voice string) (io.ReadCloser, int
 	if err != nil {
 		return nil, 0, err
 	}
-	if req.Header.Set("Content-Type", "application/json"); s.key != "" {
+	req.Header.Set("Content-Type", "application/json")
+	if s.key != "" {
 		req.Header.Set("Authorization", "Bearer "+s.key)
 	}
 	file, size, err := download(http.DefaultClient, req)

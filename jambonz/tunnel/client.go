@@ -210,7 +210,8 @@ func (p *pipe) remove() {
 	hub.mu.Lock()
 	defer hub.mu.Unlock()
 	p.stop()
-	if delete(hub.pipes, p.id); p.client.calls[p.call] == p {
+	delete(hub.pipes, p.id)
+	if p.client.calls[p.call] == p {
 		delete(p.client.calls, p.call)
 	}
 	drain(p.unsent)

@@ -75,7 +75,8 @@ func (c *Conn) Read() (message []byte, text bool, err error) {
 	for {
 		select {
 		case f := <-c.frames:
-			if heard = clock.Now(); f.Close {
+			heard = clock.Now()
+			if f.Close {
 				c.end(errDisconnected)
 			} else if f.Message != nil {
 				return f.Message, true, nil

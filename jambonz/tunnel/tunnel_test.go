@@ -62,7 +62,8 @@ func newPair(t *testing.T) *pair {
 }
 
 func (p *pair) must(err error) {
-	if p.Helper(); err != nil {
+	p.Helper()
+	if err != nil {
 		p.Fatal(err)
 	}
 }
@@ -149,7 +150,8 @@ func TestBothEndsNoticeALostNode(t *testing.T) {
 		go func() { _, _, err := conn.Read(); broken <- err }()
 		p.must(p.clock.BlockUntilContext(t.Context(), 2))
 		p.cut.Store(true)
-		if p.lost.Store(known); known {
+		p.lost.Store(known)
+		if known {
 			p.clock.Advance(keepAlive)
 		} else {
 			p.clock.Advance(silenceLimit + watchInterval)

@@ -98,7 +98,8 @@ func fieldOf(object reflect.Value, property string) (field reflect.Value, known 
 	tagged := false
 	for _, f := range reflect.VisibleFields(t) {
 		name, _, _ := strings.Cut(f.Tag.Get("json"), ",")
-		if tagged = tagged || name != ""; name != "" && matches(name) {
+		tagged = tagged || name != ""
+		if name != "" && matches(name) {
 			return object.FieldByIndex(f.Index), true
 		}
 	}

@@ -108,7 +108,8 @@ type Texts []string
 func (t *Texts) UnmarshalJSON(text []byte) error {
 	var one string
 	if json.Unmarshal(text, &one) == nil {
-		if *t = nil; one != "" {
+		*t = nil
+		if one != "" {
 			*t = Texts{one}
 		}
 		return nil
@@ -142,7 +143,8 @@ func (h *Hook) UnmarshalJSON(text []byte) error {
 	if json.Unmarshal(text, &whole.URL) != nil && json.Unmarshal(text, &whole) != nil {
 		return fmt.Errorf(`%.20s is not a hook; write a path such as "/next", or a URL`, text)
 	}
-	if *h = (Hook{URL: whole.URL, Auth: cmp.Or(whole.BasicAuth, whole.Auth)}); strings.EqualFold(whole.Method, "GET") {
+	*h = (Hook{URL: whole.URL, Auth: cmp.Or(whole.BasicAuth, whole.Auth)})
+	if strings.EqualFold(whole.Method, "GET") {
 		h.Method = "GET"
 	}
 	if len(h.URL) > maxURL {

@@ -53,7 +53,8 @@ type opusEncoder struct {
 const pauseAfter, noiseEvery = 10, 20
 
 func (e *opusEncoder) Encode(dst []byte, pcm []int16) (int, error) {
-	if e.silentPackets++; !e.pauses || !IsSilent(pcm) {
+	e.silentPackets++
+	if !e.pauses || !IsSilent(pcm) {
 		e.silentPackets = 0
 	}
 	if e.silentPackets > pauseAfter && e.silentPackets%noiseEvery != 0 {

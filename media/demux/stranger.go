@@ -79,7 +79,8 @@ func (t *Table[T]) changesTo(c *Call[T], p Packet) bool {
 	if s.before < c.heard {
 		s.inARow = 0
 	}
-	if s.inARow++; s.began <= c.joined {
+	s.inARow++
+	if s.began <= c.joined {
 		return s.inARow >= proofAfterAnother
 	}
 	return c.heard == 0 || s.inARow >= proof
@@ -141,7 +142,8 @@ func (s *unknownStreams) see(p Packet, now moment) *sighting {
 
 // remember brings a stream into this period.
 func (s *unknownStreams) remember(key stream) *sighting {
-	if s.spare = (sighting{}); s.older[key] != nil {
+	s.spare = (sighting{})
+	if s.older[key] != nil {
 		s.spare = *s.older[key]
 	}
 	if len(s.recent) >= maxUnknownStreams {

@@ -95,12 +95,14 @@ func (t *Table[T]) Update(c *Call[T], p Peer) {
 			t.holders.add(c, a)
 		}
 	}
-	if delete(t.byUfrag, c.peer.Ufrag); p.Ufrag != "" {
+	delete(t.byUfrag, c.peer.Ufrag)
+	if p.Ufrag != "" {
 		t.byUfrag[p.Ufrag] = c
 	}
 	t.hosts.remove(c, c.peer.hosts()...)
 	t.hosts.add(c, p.hosts()...)
-	if t.unlatched = without(t.unlatched, c); p.Unlatched() {
+	t.unlatched = without(t.unlatched, c)
+	if p.Unlatched() {
 		t.unlatched = append(t.unlatched, c)
 	}
 	if seen := t.unknownStreams.of(stream{p.Source, p.HeardSSRC}); seen != nil && !slices.Contains(before, p.Source) {

@@ -95,7 +95,8 @@ func (d *Detector) step() Digit {
 		d.missing = 0
 		return 0
 	}
-	if d.missing++; d.missing >= pauseBlocks {
+	d.missing++
+	if d.missing >= pauseBlocks {
 		d.digit = 0
 	}
 	if d.run < acceptedBlocks {

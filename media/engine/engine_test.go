@@ -122,7 +122,8 @@ func TestStallIsCountedAndNotMadeUpFor(t *testing.T) {
 type faulty struct{ counter }
 
 func (f *faulty) Tick(now time.Duration, by *session.Traffic) {
-	if f.counter.Tick(now, by); len(f.at) == 3 {
+	f.counter.Tick(now, by)
+	if len(f.at) == 3 {
 		panic("planted")
 	}
 }

@@ -74,7 +74,8 @@ func TestSleepsLastLongEnough(t *testing.T) {
 	for name, sleep := range map[string]func(time.Duration){"keepProcessor": keepProcessor, "sleepInKernel": sleepInKernel} {
 		for _, d := range []time.Duration{-time.Hour, 0, 30 * time.Millisecond} { // longer than the scheduler lets it be
 			begun := time.Now()
-			if sleep(d); time.Since(begun) < d {
+			sleep(d)
+			if time.Since(begun) < d {
 				t.Errorf("%s has slept %v of %v", name, time.Since(begun), d)
 			}
 		}

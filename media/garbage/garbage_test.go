@@ -34,13 +34,16 @@ func TestCollectionIsDueAtAQuarterOfTheHeap(t *testing.T) {
 		runtime.GC()
 		heap := newGauge()
 		heap.due()
-		if litter(c.garbage - 4<<20); heap.due() {
+		litter(c.garbage - 4<<20)
+		if heap.due() {
 			t.Errorf("with %d MiB in use, a collection is due before %d MiB of garbage", c.live>>20, c.garbage>>20)
 		}
-		if litter(8 << 20); !heap.due() {
+		litter(8 << 20)
+		if !heap.due() {
 			t.Errorf("with %d MiB in use, no collection is due after %d MiB of garbage", c.live>>20, c.garbage>>20)
 		}
-		if runtime.GC(); heap.due() {
+		runtime.GC()
+		if heap.due() {
 			t.Error("a collection is due right after one")
 		}
 		runtime.KeepAlive(live)
@@ -79,7 +82,8 @@ func TestRunStartsCollectionsOnlyBesideAudio(t *testing.T) {
 	<-audio.asked
 	runtime.GC()
 	cycles, started := metric(all), metric(forced)
-	if litter(4 * least); metric(all)-cycles > 5 || metric(forced) != started || metric(limit) != allowed {
+	litter(4 * least)
+	if metric(all)-cycles > 5 || metric(forced) != started || metric(limit) != allowed {
 		t.Errorf("without audio: %d collections for %d MiB, %d of them by Run; the runtime's limit is %d %%",
 			metric(all)-cycles, 4*least>>20, metric(forced)-started, metric(limit))
 	}

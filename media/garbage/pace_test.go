@@ -22,7 +22,8 @@ func TestMetronomeBeatsBetweenCollectionsOnlyWhileTheyDelayAudio(t *testing.T) {
 		{after: calmTime, collected: true, want: busy},
 		{after: 2 * calmTime, delayed: true, want: calm},
 	} {
-		if now = now.Add(step.after); step.collected {
+		now = now.Add(step.after)
+		if step.collected {
 			load.collectedAt = now
 		}
 		if step.delayed {

@@ -15,7 +15,8 @@ func (h *Hub) Send(node string, content []byte) {
 	b := buffers.Get().(*[maxDatagram]byte)
 	defer buffers.Put(b)
 	// A node that has restarted has other keys and another port, and does not greet us if it only wants to receive.
-	if l.Want(); l.Lost() > 4*keepAliveInterval {
+	l.Want()
+	if l.Lost() > 4*keepAliveInterval {
 		l.greet()
 	}
 	l.send(b[:0], [headerLength]byte{0: 2 << 6, 1: opaque}, content)

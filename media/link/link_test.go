@@ -206,7 +206,8 @@ func TestANodeIsGreetedAgain(t *testing.T) {
 	s := n.hubs["a/1"].Speaker("p")
 	s.To([]*Link{l})
 	s.Say(make([]int16, 160), 8000, Loudness{})
-	if n.until("nothing is tried", resting); l.to.Load() != nil {
+	n.until("nothing is tried", resting)
+	if l.to.Load() != nil {
 		t.Error("it is greeted again at once")
 	}
 	n.now.Add(int64(greetPause))

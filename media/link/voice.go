@@ -65,7 +65,8 @@ func (v *Voice) Close() {
 	v.hub.mu.Lock()
 	defer v.hub.mu.Unlock()
 	left := slices.DeleteFunc(slices.Clone(v.hub.voices[v.id]), func(other *Voice) bool { return other == v })
-	if v.hub.voices[v.id] = left; len(left) == 0 {
+	v.hub.voices[v.id] = left
+	if len(left) == 0 {
 		delete(v.hub.voices, v.id)
 	}
 }

@@ -38,7 +38,8 @@ func (d *description) choose(formats []codec.Format, l Local) (*section, Media, 
 			failure = fmt.Errorf("%w: the peer offers %s", ErrNoCommonMedia, names(s.payloads))
 			continue
 		}
-		if agreed.Refused = d.otherStreams(i); l.offered && l.Sent != nil {
+		agreed.Refused = d.otherStreams(i)
+		if l.offered && l.Sent != nil {
 			agreed.Inbound = inboundOf(l.Sent, s, formats, agreed)
 		}
 		return m, agreed, nil

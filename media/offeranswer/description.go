@@ -40,7 +40,8 @@ func read(text []byte) (*description, error) {
 	at := &d.session
 	lines, known := 0, false
 	for line := range strings.FieldsFuncSeq(string(text), isLineEnd) {
-		if lines++; lines > maxLines {
+		lines++
+		if lines > maxLines {
 			return nil, fmt.Errorf("%w: more than %d lines", ErrMalformed, maxLines)
 		}
 		kind, value, _ := strings.Cut(line, "=")

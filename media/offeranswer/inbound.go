@@ -152,7 +152,8 @@ func (m Media) Continuing(before Media) Media {
 func Listed(description []byte) string {
 	var list []byte
 	for _, p := range audioPayloads(description) {
-		if list = fmt.Append(list, " ", p.number); p.number >= firstDynamic && len(p.mappings) > 0 {
+		list = fmt.Append(list, " ", p.number)
+		if p.number >= firstDynamic && len(p.mappings) > 0 {
 			list = fmt.Append(list, "=", meaning(p.mappings[0].name, p.mappings[0].clockRate))
 		}
 	}

@@ -15,7 +15,8 @@ type Complexity struct {
 
 // Observe takes Detector.Busy about once a second, and reports whether Reduced has changed.
 func (c *Complexity) Observe(busy float64) (changed bool) {
-	if c.calm++; busy >= restoreBelow {
+	c.calm++
+	if busy >= restoreBelow {
 		c.calm = 0
 	}
 	was := c.reduced

@@ -47,7 +47,8 @@ func (d *Detector) Observe(now time.Time, l engine.Load) (refuse bool, reason st
 		skipped = float64(l.Skipped-before.Skipped) / due
 		late = float64(l.Own-before.Own) / due
 	}
-	if d.skipping++; skipped <= skippedShare {
+	d.skipping++
+	if skipped <= skippedShare {
 		d.skipping = 0
 	}
 	d.strained = d.Gaps()

@@ -156,7 +156,8 @@ func (b *Buffer) Push(number uint16, timestamp uint32, payload []byte, arrival t
 	}
 	late := position+b.packet <= b.play+int64(b.filled)
 	b.delay.observe(b.clock-position, b.clock, late)
-	if b.slow++; b.delay.above(b.clock-position) < b.bound/2 {
+	b.slow++
+	if b.delay.above(b.clock-position) < b.bound/2 {
 		b.slow = 0
 	}
 	if !late {

@@ -94,7 +94,8 @@ func (c *concealer) fadeOut(pcm []int16) {
 		c.level, c.release = c.gain(), fade
 	}
 	for i := range pcm {
-		if c.release--; c.release == 0 {
+		c.release--
+		if c.release == 0 {
 			clear(pcm[i:])
 			c.active, c.silent = false, true
 			clear(c.history)
@@ -158,7 +159,8 @@ func (c *concealer) next() int {
 		v += c.jump * (overlap - c.synthesized) / overlap
 	}
 	c.synthesized++
-	if c.phase++; c.phase == c.cycle {
+	c.phase++
+	if c.phase == c.cycle {
 		c.phase = 0
 		if c.cycle == c.period && c.synthesized >= c.rate/100 {
 			c.cycle, c.phase = 2*c.period, c.period

@@ -376,7 +376,8 @@ func BenchmarkPushRead(b *testing.B) {
 				buffer.Reset()
 				i := 0
 				for b.Loop() {
-					if i++; i%lose != 0 {
+					i++
+					if i%lose != 0 {
 						buffer.Push(uint16(i), uint32(i*c.ClockRate/50), payload, time.Duration(i)*Frame)
 					}
 					buffer.Read(frame)

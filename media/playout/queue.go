@@ -83,7 +83,8 @@ func (q *queue) pop() {
 			q.packets[i].offset -= gone.length
 		}
 	}
-	if q.calm++; q.calm == calmPackets {
+	q.calm++
+	if q.calm == calmPackets {
 		q.shrink(firstPackets * int(gone.length))
 	}
 }

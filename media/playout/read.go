@@ -154,7 +154,8 @@ func (b *Buffer) direct(pcm []int16) bool {
 		return false
 	}
 	got := b.try(pcm)
-	if b.took(got); got != len(pcm) {
+	b.took(got)
+	if got != len(pcm) {
 		return false
 	}
 	b.play += int64(len(pcm))

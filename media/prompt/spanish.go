@@ -25,7 +25,8 @@ func (s spanish) number(n int) (ids []ID) {
 			ids = s.counted(many)
 		}
 		ids = append(ids, Thousand)
-		if n %= 1000; n == 0 {
+		n %= 1000
+		if n == 0 {
 			return ids
 		}
 	}

@@ -119,7 +119,8 @@ func (c *Channel) Flight() []byte {
 	}
 	select {
 	case r := <-h.result:
-		if h.done = true; r.err == nil || c.in == nil {
+		h.done = true
+		if r.err == nil || c.in == nil {
 			c.in, c.out, c.masters, c.failure = r.in, r.out, r.masters, r.err
 		}
 	default:

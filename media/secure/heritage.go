@@ -27,7 +27,8 @@ func (m *masters) open() (a handshakeResult) {
 	if a.in, a.err = newOpener(m.Profile, m.Theirs, nil); a.err == nil {
 		a.out, a.err = newSealer(m.Profile, m.Ours)
 	}
-	if a.masters = m; a.err != nil {
+	a.masters = m
+	if a.err != nil {
 		return handshakeResult{err: a.err}
 	}
 	return a

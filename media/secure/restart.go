@@ -58,7 +58,8 @@ func (s *stream) took(timestamp uint32) {
 	default:
 		s.span.first = timestamp
 	}
-	if s.mayRepeat = max(s.mayRepeat-1, 0); s.mayRestart > 0 && !s.had(timestamp) { // replays do not use the phone's chance up
+	s.mayRepeat = max(s.mayRepeat-1, 0)
+	if s.mayRestart > 0 && !s.had(timestamp) { // replays do not use the phone's chance up
 		s.mayRestart--
 	}
 }

@@ -74,7 +74,8 @@ func TestOnlyThePeerIsHeardAndOnce(t *testing.T) {
 		if _, ok := a.OpenReport(report); !ok || hears(b, stranger, 1, 2) || !hears(a, b, 2, 1) {
 			t.Errorf("%s: a report is taken: %v", suite.Name, ok)
 		}
-		if bySDES(t, a, b, suite.Name); hears(b, a, 1, 1) {
+		bySDES(t, a, b, suite.Name)
+		if hears(b, a, 1, 1) {
 			t.Errorf("%s: a re-INVITE has a packet taken again", suite.Name)
 		}
 	}
@@ -106,7 +107,8 @@ func shake(a, b *Channel, lose func(n int) bool) {
 	for n, tick := 0, 0; tick < 2000 && !((a.Ready() || a.Failure() != nil) && (b.Ready() || b.Failure() != nil) && tick > 50); tick++ {
 		for _, way := range [][2]*Channel{{a, b}, {b, a}} {
 			for record := way[0].Flight(); record != nil; record = way[0].Flight() {
-				if n++; !lose(n) {
+				n++
+				if !lose(n) {
 					way[1].ReceiveHandshake(record)
 				}
 			}
@@ -138,7 +140,8 @@ func TestHandshakeThroughLoss(t *testing.T) {
 			}
 			apply(t, next, b.profile, b.peer)
 			time.Sleep(2 * handshakeTime)
-			if next.Flight(); next.Failure() != nil || !hears(next, a, 2, 2) || !hears(a, next, 3, 1) {
+			next.Flight()
+			if next.Failure() != nil || !hears(next, a, 2, 2) || !hears(a, next, 3, 1) {
 				t.Errorf("after a take-over: %v", next.Failure())
 			}
 		})

@@ -69,7 +69,8 @@ func TestBatchesChangeNoSampleAndNoPacket(t *testing.T) {
 				number ^= 1
 			}
 			for _, to := range []widebandCall{c, twins[i]} {
-				if to.peer.seq, to.peer.ts = uint16(100+number), uint32(160*number); !lost {
+				to.peer.seq, to.peer.ts = uint16(100+number), uint32(160*number)
+				if !lost {
 					to.peer.send(to.Session, 9, payload)
 				}
 			}
@@ -79,7 +80,8 @@ func TestBatchesChangeNoSampleAndNoPacket(t *testing.T) {
 				prepared++
 			}
 			by.Read(c.Session, got)
-			if twins[i].Read(want); !slices.Equal(got, want) {
+			twins[i].Read(want)
+			if !slices.Equal(got, want) {
 				t.Fatalf("tick %d: call %d decoded other audio than its twin", n, i)
 			}
 			if n%10 == 9 || r.IntN(4) == 0 {

@@ -15,7 +15,8 @@ func (s *Session) follow(payloadType uint8, now time.Duration) bool {
 	}
 	s.followAt = now + followInterval
 	m, _ := s.agreed.Following(payloadType)
-	if s.interrupt(); s.changeFormat(m) != nil {
+	s.interrupt()
+	if s.changeFormat(m) != nil {
 		return false
 	}
 	s.packetize(m)

@@ -34,7 +34,8 @@ func (s *Session) Exclude(senders []Sender) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	from := &s.source
-	if from.excluded = senders; from.locked.IsValid() && from.excludes(from.locked, from.peer.SSRC) {
+	from.excluded = senders
+	if from.locked.IsValid() && from.excludes(from.locked, from.peer.SSRC) {
 		s.unlatch()
 	}
 }

@@ -70,7 +70,8 @@ func (f *Forwarder) Tick(now time.Duration, by *Traffic) bool {
 	warm.UseBefore(by.Trail(), f, &f.flows)
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	if f.now = now; now >= f.control {
+	f.now = now
+	if now >= f.control {
 		f.control = now + controlInterval
 		for i := range f.flows {
 			f.flows[i].supervise(now, by)
@@ -101,7 +102,8 @@ func (t *Traffic) Forwarded() int {
 // Forward passes on what has arrived for the forwarders that were started with t. Call it before each tick, and between ticks.
 func (t *Traffic) Forward(now time.Duration) {
 	gap := now - t.forwarded
-	if t.forwarded = now; t.watcher == nil {
+	t.forwarded = now
+	if t.watcher == nil {
 		return
 	}
 	defer func(ofTick bool) { t.in.Stalled = ofTick }(t.in.Stalled)

@@ -114,7 +114,8 @@ func (s *Session) peer() demux.Peer {
 	p := demux.Peer{Host: from.peer.Host, Heard: from.peer.Heard, HeardSSRC: from.peer.SSRC, Exact: from.exact,
 		Signalled: from.signalled, Source: from.locked, Previous: from.previous, RTCP: s.agreed.RemoteRTCP, SSRC: s.agreed.RemoteSSRC}
 	if s.agreed.Profile.ICE {
-		if p.Ufrag, p.SSRC = s.encryption.Ufrag(), 0; from.nowhere() {
+		p.Ufrag, p.SSRC = s.encryption.Ufrag(), 0
+		if from.nowhere() {
 			p.Signalled = netip.AddrPort{}
 		}
 	}

@@ -150,7 +150,8 @@ func TestNobodyIsHeardAsAnother(t *testing.T) {
 					}
 					for _, v := range all {
 						s := v.session
-						if by.Receive(s, tick(now)); s.decode.known && s.decode.ssrc != v.header.SSRC {
+						by.Receive(s, tick(now))
+						if s.decode.known && s.decode.ssrc != v.header.SSRC {
 							t.Fatalf("tick %d: a caller (%s) is heard with the stream of another, from %s", now, v.kind, s.Source())
 						}
 						due := size == enough || v.socket.LocalAddr().String() == v.offer.Remote.String()
@@ -185,7 +186,8 @@ func TestAnswerWithTheAddressOfAnother(t *testing.T) {
 		t.Errorf("the gateway got %d packets, want that of the first call; they clash: %v, %v", n, calls[0].Clashes(), calls[1].Clashes())
 	}
 	calls[0].Close()
-	if calls[1].Receive(tick(1)); calls[1].Clashes() {
+	calls[1].Receive(tick(1))
+	if calls[1].Clashes() {
 		t.Error("the second clashes with a call that has ended")
 	}
 }

@@ -48,7 +48,8 @@ func (s *Session) receive(now time.Duration, by *Traffic) TickInfo {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if !s.closed {
-		if s.warm(by.Trail()); s.decode.buffer != nil {
+		s.warm(by.Trail())
+		if s.decode.buffer != nil {
 			s.decode.buffer.Warm(by.Trail())
 		}
 		for _, d := range s.place.RTP(by.reader(now), by.limit()) {

@@ -94,7 +94,8 @@ func TestPeersAreFoundByTheirChecks(t *testing.T) {
 	want("the second", b, true)
 	before := first.Stats().Received
 	a.send(first, 0, make([]byte, 160))
-	if first.Receive(0); first.Stats().Received != before {
+	first.Receive(0)
+	if first.Stats().Received != before {
 		t.Error("RTP in clear is taken")
 	}
 

@@ -248,7 +248,8 @@ func TestAudioIsWithheldUntilThePeerIsHeard(t *testing.T) {
 	}{{tick(5), tick(1), 0}, {tick(5), tick(5), 1}, {tick(9), tick(5), 0}, {0, tick(5), 1}} {
 		s.Withhold(step.withheld)
 		s.last = step.heard
-		if s.Send(make([]int16, 160)); len(p.receive(p.rtp)) != step.sent {
+		s.Send(make([]int16, 160))
+		if len(p.receive(p.rtp)) != step.sent {
 			t.Errorf("step %d: want %d packets", i, step.sent)
 		}
 	}

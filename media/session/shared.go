@@ -134,7 +134,8 @@ func (l *lossMean) add(loss float64) {
 
 // frame counts a frame. When an update is due, it returns the mean and resets it.
 func (l *lossMean) frame() (mean float64, due bool) {
-	if l.frames++; l.frames < lossFrames || l.count == 0 {
+	l.frames++
+	if l.frames < lossFrames || l.count == 0 {
 		return 0, false
 	}
 	mean = l.sum / float64(l.count)

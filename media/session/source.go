@@ -151,7 +151,8 @@ func (s *source) updateTargets() {
 		}
 	}
 	if !s.sure && (s.left <= 0 || !addresses.Plausible(s.signalled.Addr(), s.peer.Host)) {
-		if s.also = (netip.AddrPort{}); s.to == s.signalled {
+		s.also = (netip.AddrPort{})
+		if s.to == s.signalled {
 			s.to = netip.AddrPortFrom(netip.IPv4Unspecified(), 0)
 		}
 	}
@@ -176,7 +177,8 @@ func (s *source) updateConsent(now time.Duration) {
 // reported records an RTCP packet, and reports whether it is from a known or possible host of the peer.
 func (s *source) reported(from netip.Addr) bool {
 	if from == s.signalled.Addr() && !s.sure {
-		if s.sure = true; !s.locked.IsValid() {
+		s.sure = true
+		if !s.locked.IsValid() {
 			s.peer.Heard = from
 		}
 		s.updateTargets()

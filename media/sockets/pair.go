@@ -72,7 +72,8 @@ func (pr *pair) keepOrAdmit(e *Endpoint, peer demux.Peer) *Endpoint {
 
 // admit makes a place. The lock of ports is held.
 func (pr *pair) admit(peer demux.Peer) *Endpoint {
-	if pr.users++; pr.users == 2 { // thousands of ports with one call each must not have large buffers
+	pr.users++
+	if pr.users == 2 { // thousands of ports with one call each must not have large buffers
 		pr.rtcp.enlarge()
 		pr.room = min(pr.rtp.enlarge()/bufferPerCall, maxRoom)
 	}

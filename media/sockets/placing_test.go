@@ -108,13 +108,15 @@ func TestCallersBehindANATTakeTurns(t *testing.T) {
 		for range 2 {
 			go func() { _, err := offer(t, ports, phone); placed <- err }()
 		}
-		if synctest.Wait(); len(placed) != 0 {
+		synctest.Wait()
+		if len(placed) != 0 {
 			t.Fatalf("one did not wait for the first to be found: %v", <-placed)
 		}
 		found := phone
 		found.Source = netip.AddrPortFrom(far, 50000)
 		first.Expect(found)
-		if synctest.Wait(); len(placed) != 1 {
+		synctest.Wait()
+		if len(placed) != 1 {
 			t.Fatalf("%d have come after the first, want 1", len(placed))
 		}
 		must(t, <-placed)

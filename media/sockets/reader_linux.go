@@ -77,7 +77,8 @@ func (r *Reader) receive(s *socket) int {
 		h.SetControllen(int(unsafe.Sizeof(timestamp{})))
 	}
 	n, _, errno := unix.RawSyscall6(unix.SYS_RECVMMSG, uintptr(s.fd), uintptr(unsafe.Pointer(&r.headers[0])), together, unix.MSG_DONTWAIT, 0, 0)
-	if r.used = int(n); errno != 0 { // nothing is there
+	r.used = int(n)
+	if errno != 0 { // nothing is there
 		r.used = 0
 	}
 	return r.used

@@ -99,7 +99,8 @@ func (b *videoBatch) sendSingly(t *train) {
 
 func (t *train) message() unix.Msghdr {
 	m := unix.Msghdr{Name: (*byte)(unsafe.Pointer(&t.name.raw)), Namelen: t.name.length, Iov: &t.parts[0]}
-	if m.SetIovlen(t.count); t.count > 1 {
+	m.SetIovlen(t.count)
+	if t.count > 1 {
 		t.control = segmentSize{unix.Cmsghdr{Level: unix.SOL_UDP, Type: unix.UDP_SEGMENT}, uint16(t.parts[0].Len)}
 		t.control.header.SetLen(unix.CmsgLen(2))
 		m.Control = (*byte)(unsafe.Pointer(&t.control))

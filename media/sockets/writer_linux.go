@@ -149,7 +149,8 @@ func (o *outgoing) done() {
 
 // Close flushes, and closes the ring.
 func (w *Writer) Close() error {
-	if w.Flush(); w == nil || w.ring == nil {
+	w.Flush()
+	if w == nil || w.ring == nil {
 		return nil
 	}
 	ring := w.ring

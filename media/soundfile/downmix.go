@@ -31,7 +31,8 @@ func (d *downmix) mono(piece []float32) []float32 {
 	}
 	// Channels that have nothing in common give equal energies, and ordinary stereo a larger sum.
 	const audible = 100 * 100
-	if d.frames += len(out); difference > 2*sum && difference > audible*float64(len(out)) {
+	d.frames += len(out)
+	if difference > 2*sum && difference > audible*float64(len(out)) {
 		d.opposite += len(out)
 	}
 	return out

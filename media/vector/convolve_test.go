@@ -14,7 +14,8 @@ func TestConvolveHasSameBitsAsPlain(t *testing.T) {
 		in, out := noise[int16](r, n*inStep+len(taps), 12+r.IntN(5)), noise[int16](r, n+8, 16)
 		want := slices.Clone(out)
 		Convolve(out[:n], outStep, in, inStep, taps)
-		if convolve(want[:n], outStep, in, inStep, taps); !slices.Equal(out, want) {
+		convolve(want[:n], outStep, in, inStep, taps)
+		if !slices.Equal(out, want) {
 			t.Errorf("%d samples, %d taps, steps of %d and %d", n, len(taps), outStep, inStep)
 		}
 	}

@@ -28,11 +28,13 @@ func TestSameBitsAsPlain(t *testing.T) {
 		}
 		out, want := slices.Clone(pcm), slices.Clone(pcm)
 		Narrow(out[:n], wide)
-		if narrow(want, wide[:n]); !slices.Equal(out, want) {
+		narrow(want, wide[:n])
+		if !slices.Equal(out, want) {
 			t.Errorf("Narrow of %d samples", n)
 		}
 		Subtract(out[:n], pcm, wide)
-		if subtract(want[:n], pcm, wide); !slices.Equal(out, want) {
+		subtract(want[:n], pcm, wide)
+		if !slices.Equal(out, want) {
 			t.Errorf("Subtract of %d samples", n)
 		}
 	}

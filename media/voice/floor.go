@@ -31,7 +31,8 @@ func (f *floor) learn(level float32) {
 	if f.counted == 0 || level < f.least {
 		f.least = level
 	}
-	if f.counted++; f.counted == windowFrames {
+	f.counted++
+	if f.counted == windowFrames {
 		f.past[f.next], f.counted = f.least, 0
 		f.next, f.full = (f.next+1)%windows, min(f.full+1, windows)
 	}

@@ -133,7 +133,8 @@ func TestSpeech(t *testing.T) {
 				if list[i].Sound {
 					found++
 				}
-				if begun++; begun > 3 && !list[i].Voice {
+				begun++
+				if begun > 3 && !list[i].Voice {
 					cut++
 				}
 			}

@@ -17,7 +17,8 @@ func TestLengthOfATrail(t *testing.T) {
 		trail.End()
 	}
 	for _, steps := range []int{0, 3, 1000, maxSteps + 5, 40} {
-		if tick(steps); len(trail.steps) != min(steps, maxSteps) {
+		tick(steps)
+		if len(trail.steps) != min(steps, maxSteps) {
 			t.Errorf("after a tick of %d steps it has %d", steps, len(trail.steps))
 		}
 	}

@@ -135,7 +135,8 @@ func (s *session) forward(dialled string) error {
 // finish ends the call with the result of saving a change.
 func (s *session) finish(err error, change string, confirmation ...prompt.ID) {
 	c := s.call
-	if c.Audio.Stop(); err != nil {
+	c.Audio.Stop()
+	if err != nil {
 		c.Step("forwarding", call.Failed, err.Error())
 		c.Log().Error("saving a user's forwarding failed", "user", s.user.Username, "error", err)
 		c.Release(store.CauseError, prompt.ServiceError)

@@ -97,7 +97,8 @@ func (s *State) Sort(g store.Group, members []store.SIPUser) {
 	}
 	idleSince := map[string]time.Time{}
 	for _, u := range members {
-		if idleSince[u.Username] = s.calls.ended(partyOf(g, u)); len(s.board.Of(partyOf(g, u))) > 0 {
+		idleSince[u.Username] = s.calls.ended(partyOf(g, u))
+		if len(s.board.Of(partyOf(g, u))) > 0 {
 			idleSince[u.Username] = s.clock.Now()
 		}
 	}

@@ -169,7 +169,8 @@ func (n *node) plays(want []int16) {
 		c.Fatalf("%s has the messages %+v", n.name, messages)
 	}
 	got, err := n.Audio(c.Context(), messages[0].Audio)
-	if c.must(err); !slices.Equal(got, decode(encode(want))) {
+	c.must(err)
+	if !slices.Equal(got, decode(encode(want))) {
 		c.Errorf("%s plays %d samples, which are not the %d that were said", n.name, len(got), len(want))
 	}
 }

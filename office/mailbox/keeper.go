@@ -81,7 +81,8 @@ func (k *keeper) changed(key officestate.Key) {
 		k.obsolete[old.ID] = true
 	}
 	delete(k.obsolete, ref.ID)
-	if k.refs[key] = ref; ref.ID == "" {
+	k.refs[key] = ref
+	if ref.ID == "" {
 		delete(k.refs, key)
 	} else if ref.Size > 0 {
 		k.wanted = append(k.wanted, key)

@@ -69,7 +69,8 @@ func TestRecordingContinuesAtAnotherNode(t *testing.T) {
 		n.plays(slices.Concat(words, rest))
 	}
 	c.must(c.nodes["a2"].Delete(bob, "m"))
-	if c.settle(); len(c.holders()) > 0 {
+	c.settle()
+	if len(c.holders()) > 0 {
 		t.Errorf("audio is left at %v", c.holders())
 	}
 }
@@ -93,7 +94,8 @@ func TestAbandonedDraftIsDeliveredOnce(t *testing.T) {
 	a, b := c.nodes["a1"], c.nodes["b1"]
 	a.dies(a.record("m", words))
 	c.clock.Advance(MaxMessage)
-	if b.deliverAbandoned(t.Context()); len(b.Messages(bob)) > 0 {
+	b.deliverAbandoned(t.Context())
+	if len(b.Messages(bob)) > 0 {
 		t.Fatal("a message was delivered whose caller may still speak")
 	}
 	c.clock.Advance(abandonedAfter)
@@ -125,7 +127,8 @@ func TestDeletionReachesANodeThatWasUnavailable(t *testing.T) {
 		c.cut.Clear()
 		c.settle()
 		c.clock.Advance(orphanLifetime) // b1 has never seen the record of the first greeting
-		if c.settle(); len(c.holders()) > 0 || len(a.Messages(bob)) > 0 || len(b.Messages(bob)) > 0 {
+		c.settle()
+		if len(c.holders()) > 0 || len(a.Messages(bob)) > 0 || len(b.Messages(bob)) > 0 {
 			t.Errorf("%s: audio at %v, and the messages %v", name, c.holders(), b.Messages(bob))
 		}
 	}
@@ -162,7 +165,8 @@ func TestTapeEndsWithSilenceOrItsLength(t *testing.T) {
 		over bool
 	}{{sound(0, MaxSilence-time.Second), false}, {words, false}, {sound(0, MaxSilence-time.Second), false}, {sound(0, time.Second), true},
 		{words, false}, {sound(440, time.Minute), true}} {
-		if speak(tape, step.said); tape.Over() != step.over {
+		speak(tape, step.said)
+		if tape.Over() != step.over {
 			t.Errorf("step %d: over is %v", i, !step.over)
 		}
 	}
@@ -220,7 +224,8 @@ func TestPIN(t *testing.T) {
 	if !n.IsPIN(bob, "4711") || n.IsPIN(bob, "4712") || n.HasPIN(Box{"other", "bob"}) || !strings.HasPrefix(stored, "$2a$") {
 		t.Errorf("stored as %q", stored)
 	}
-	if c.must(n.RemovePIN(bob)); n.HasPIN(bob) {
+	c.must(n.RemovePIN(bob))
+	if n.HasPIN(bob) {
 		t.Error("the PIN is still there")
 	}
 }

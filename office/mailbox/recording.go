@@ -131,7 +131,8 @@ func (r *Recording) Abandon() {
 // Deliver ends the recording, and puts the message into its mailbox. It returns when the audio is on the disk and, if any other
 // node is reachable, at a second one. A message without speech is dropped with ErrNoSpeech.
 func (r *Recording) Deliver() (Message, error) {
-	if r.Abandon(); r.err == nil {
+	r.Abandon()
+	if r.err == nil {
 		r.err = r.save(true)
 	}
 	if r.err != nil { // the part that was stored is delivered later, as an abandoned draft

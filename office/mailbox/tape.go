@@ -50,7 +50,8 @@ func (t *Tape) Push(said, _ []int16) {
 	said = said[:min(len(said), cap(t.audio)-end)]
 	t.audio = t.audio[:end+len(said)]
 	_, _ = t.law.Encode(t.audio[end:], said) // it fails only if the destination is shorter
-	if t.silent += len(said); isSpeech(said) {
+	t.silent += len(said)
+	if isSpeech(said) {
 		t.silent = 0
 	}
 }

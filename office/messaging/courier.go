@@ -110,7 +110,8 @@ func (c *courier) deliver(ctx context.Context, r recipient) {
 	s := c.service
 	lookup, cancel := s.config.Node.StoreContext(directory.Local(ctx))
 	user, customer := s.config.Directory.User(lookup, r.name)
-	if cancel(); customer != r.Customer || user.Key() != r.Owner {
+	cancel()
+	if customer != r.Customer || user.Key() != r.Owner {
 		return
 	}
 	messages, logger := s.inboxes.waiting(customer, user), s.config.Node.Logger

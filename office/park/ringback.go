@@ -85,7 +85,8 @@ func (p *parked) ClaimAfterFailover(bridge store.RoomID) bool {
 // ringEnded lets the call wait for another park time.
 func (p *parked) ringEnded(why string) {
 	c := p.call
-	if p.ring = nil; !c.Active() {
+	p.ring = nil
+	if !c.Active() {
 		return
 	}
 	p.state.RingsAt = c.Now().Add(p.app.settings(c).ParkTime)

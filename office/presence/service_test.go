@@ -148,7 +148,8 @@ func TestPresenceFollowsRegistrations(t *testing.T) {
 		w.pass(50 * time.Second)
 		b2.register("desk", time.Minute)
 	}
-	if w.want("available"); a1.writes != 1 {
+	w.want("available")
+	if a1.writes != 1 {
 		t.Errorf("a registration and its refreshes cost %d writes", a1.writes)
 	}
 	w.pass(settleTime)
@@ -160,7 +161,8 @@ func TestPresenceFollowsRegistrations(t *testing.T) {
 	b2.register("desk", 0)
 	w.want("available", "b1 available")
 	changed := ann
-	if changed.HA1MD5 = "other"; a1.Of(acme, changed).Status != Offline || a1.Of("other", ann).Status != Offline {
+	changed.HA1MD5 = "other"
+	if a1.Of(acme, changed).Status != Offline || a1.Of("other", ann).Status != Offline {
 		t.Error("the registration counts with another password, or for another customer")
 	}
 	a1.register("mobile", 0)
@@ -237,7 +239,8 @@ func TestPublicationsOfSeveralPhones(t *testing.T) {
 	publish := func(at int, etag string, status Status, lasts time.Duration) (next string) {
 		t.Helper()
 		res := w.nodes[at].Publications.apply(user, etag, Presence{Status: status}, lasts)
-		if w.pass(time.Second); res.Status != 200 {
+		w.pass(time.Second)
+		if res.Status != 200 {
 			t.Fatalf("publishing %q gives %+v", status, res)
 		}
 		return res.Headers[0].Value

@@ -59,7 +59,8 @@ func (w *waiting) offerTo(p *proposal) {
 	in.OfferTo(o.agents)
 	in.ClaimBy(c.Row.ID, func() bool { return c.InTurn(func() error { return w.answered(o, in.Room.ID) }) == nil })
 	w.offer, o.began = o, c.Now()
-	if w.offers++; w.offers <= tracedOffers {
+	w.offers++
+	if w.offers <= tracedOffers {
 		c.Step("offer", "begun", namesOf(o.agents))
 		c.Flush()
 	}

@@ -51,7 +51,8 @@ func (l *Lists) All(customer store.CustomerID, user store.SIPUser) map[string]st
 func (l *Lists) Edit(customer store.CustomerID, user store.SIPUser, changes map[string]string) error {
 	result, order := l.All(customer, user), slices.Sorted(maps.Keys(changes))
 	for _, digits := range order {
-		if result[digits] = changes[digits]; changes[digits] == "" {
+		result[digits] = changes[digits]
+		if changes[digits] == "" {
 			delete(result, digits)
 		} else if err := store.ValidateSpeedDial(digits, changes[digits]); err != nil {
 			return err

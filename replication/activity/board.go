@@ -227,7 +227,8 @@ func (b *Board) apply(node store.Place, page feed.Page[Dialog], c *changes) {
 	for _, d := range page.Items {
 		delete(s.stale, d.Call)
 		delete(s.inherited, d.Call)
-		if d.Node = node; d.Party == (Party{}) {
+		d.Node = node
+		if d.Party == (Party{}) {
 			b.drop(s, d.Call, c)
 		} else {
 			b.put(s, d, c)
@@ -250,7 +251,8 @@ func (b *Board) Expire() {
 					continue
 				}
 				delete(s.inherited, id)
-				if b.drop(s, id, c); node == b.place {
+				b.drop(s, id, c)
+				if node == b.place {
 					b.own.Delete(id)
 				}
 			}
@@ -294,7 +296,8 @@ func (b *Board) put(s *source, d Dialog, c *changes) {
 	if log := b.relays[d.Node.Site]; log != nil && s.dialogs[d.Call] != d {
 		log.Touch(report{d.Node, d.Call})
 	}
-	if s.dialogs[d.Call] = d; b.calls[d.Call] == d {
+	s.dialogs[d.Call] = d
+	if b.calls[d.Call] == d {
 		return
 	}
 	b.hide(d.Call, c)
@@ -312,7 +315,8 @@ func (b *Board) drop(s *source, id store.CallID, c *changes) {
 	if log := b.relays[d.Node.Site]; log != nil && had {
 		log.Delete(report{d.Node, id})
 	}
-	if delete(s.dialogs, id); !had || b.calls[id].Node != d.Node {
+	delete(s.dialogs, id)
+	if !had || b.calls[id].Node != d.Node {
 		return
 	}
 	b.hide(id, c)

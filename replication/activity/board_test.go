@@ -26,7 +26,8 @@ func (f *follower) catchUp() {
 	cancel()
 	for more := true; more; {
 		page := f.from.Changes(cancelled, f.after)
-		if f.after, more = page.Next, page.More; !f.to.Learn(f.from.place, page) {
+		f.after, more = page.Next, page.More
+		if !f.to.Learn(f.from.place, page) {
 			f.after, more = feed.Cursor{}, true
 		}
 	}

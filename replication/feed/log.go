@@ -88,7 +88,8 @@ func (l *Log[K]) append(key K, deleted bool) {
 	defer l.mu.Unlock()
 	l.end++
 	l.entries = append(l.entries, entry[K]{key, l.end, deleted})
-	if l.live[key] = l.end; deleted {
+	l.live[key] = l.end
+	if deleted {
 		delete(l.live, key)
 	}
 	if len(l.entries) > 2*len(l.live)+minCompaction {
@@ -149,7 +150,8 @@ func (l *Log[K]) page(after Cursor, limit int) (_ Page[K], changed <-chan struct
 		if p.More = len(p.Items) == limit; p.More {
 			return p, nil
 		}
-		if p.Next.Position = e.position; l.live[e.key] == e.position || e.deleted && e.position > p.Next.Began {
+		p.Next.Position = e.position
+		if l.live[e.key] == e.position || e.deleted && e.position > p.Next.Began {
 			p.Items = append(p.Items, e.key)
 		}
 	}

@@ -20,12 +20,14 @@ func TestReadersConverge(t *testing.T) {
 		copied, after, restarts := map[int]int{}, Cursor{}, 0
 		poll := func() (more bool) {
 			page := log.Next(cancelled, after, 100)
-			if after = page.Next; page.Restart {
+			after = page.Next
+			if page.Restart {
 				clear(copied)
 				restarts++
 			}
 			for _, key := range page.Items {
-				if delete(copied, key); table[key] != 0 {
+				delete(copied, key)
+				if table[key] != 0 {
 					copied[key] = table[key]
 				}
 			}

@@ -126,7 +126,8 @@ func (d *database) reconcile(ctx context.Context) error {
 			records = append(records, Record{OfficeRecord: row, Reach: Durable})
 			versions[row.OfficeKey], after = row.Version, row.OfficeKey
 		}
-		if d.state.Learn(records); len(rows) < recordsPerQuery {
+		d.state.Learn(records)
+		if len(rows) < recordsPerQuery {
 			break
 		}
 	}

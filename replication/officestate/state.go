@@ -343,7 +343,8 @@ func (s *State) expire() {
 		gone = append(gone, r)
 		s.account(r.budget(), -r.size())
 		s.log.Forget(k)
-		if delete(s.shelves[sh][k.Owner], k.ID); len(s.shelves[sh][k.Owner]) == 0 {
+		delete(s.shelves[sh][k.Owner], k.ID)
+		if len(s.shelves[sh][k.Owner]) == 0 {
 			delete(s.shelves[sh], k.Owner)
 		}
 		if len(s.shelves[sh]) == 0 {

@@ -133,7 +133,8 @@ func TestExpiryTellsWatchersAndFreesMemory(t *testing.T) {
 	expect(t, notes(s), bobs, "later")
 	clock.Advance(time.Hour)
 	expect(t, notes(s), bobs, "")
-	if s.expire(); told != 3 || s.allBytes != 0 || len(s.shelves)+len(s.bytes) > 0 {
+	s.expire()
+	if told != 3 || s.allBytes != 0 || len(s.shelves)+len(s.bytes) > 0 {
 		t.Errorf("the watcher was told %d times, and %d bytes are left", told, s.allBytes)
 	}
 }

@@ -75,7 +75,8 @@ func (d *dialogs) plan() map[dialogFeed]bool {
 			feeds[dialogFeed{relay, site}] = true
 		}
 		for _, node := range nodes {
-			if d.covered[node] = before[node]; direct || before[node].IsZero() {
+			d.covered[node] = before[node]
+			if direct || before[node].IsZero() {
 				d.covered[node] = now
 			}
 			if direct || now.Sub(d.covered[node]) > relayTimeout {
@@ -104,7 +105,8 @@ func (d *dialogs) follow(ctx context.Context, f dialogFeed) {
 	}
 	for after := (feed.Cursor{}); ctx.Err() == nil; {
 		page, applied, err := read(ctx, f, after)
-		switch pace(ctx, d.Config, after, page, err); {
+		pace(ctx, d.Config, after, page, err)
+		switch {
 		case applied:
 			after = page.Next
 		case err == nil:

@@ -43,7 +43,8 @@ func chooseLinks(self certs.Identity, byAge []certs.Identity, healthOf map[certs
 	}
 	for _, site := range firstOrAll(others, func(site string) bool { return usable(sites[site][0]) }) {
 		for _, node := range sites[site] {
-			if links = append(links, node); healthOf[node] != failing {
+			links = append(links, node)
+			if healthOf[node] != failing {
 				break
 			}
 		}

@@ -81,7 +81,8 @@ func (r *records) plan() map[certs.Identity]bool {
 	maps.DeleteFunc(r.readers, func(_ certs.Identity, polled time.Time) bool { return r.Clock.Since(polled) > linkLifetime })
 	nodes, remote := map[certs.Identity]bool{}, map[health]bool{}
 	for _, node := range slices.AppendSeq(slices.Clone(r.chosen), maps.Keys(r.readers)) {
-		if nodes[node] = true; node.Site != r.View.Self().Site {
+		nodes[node] = true
+		if node.Site != r.View.Self().Site {
 			remote[r.health[node]] = true
 		}
 	}

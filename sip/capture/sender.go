@@ -93,7 +93,8 @@ func (s *Sender) feed(ctx context.Context, conn net.Conn) error {
 		case p := <-s.queue:
 			if _, err := conn.Write(s.encode(p)); err != nil {
 				s.dropped.Add(1)
-				if failures++; failures > maxFailures {
+				failures++
+				if failures > maxFailures {
 					return fmt.Errorf("%d consecutive sends failed: %w", failures, err)
 				}
 				continue

@@ -109,7 +109,8 @@ func mediaOf(body []byte) string {
 		if kind, is := strings.CutPrefix(line, "m="); is {
 			fields := strings.Fields(kind)
 			if audio = len(fields) > 3 && fields[0] == "audio" && types == nil; audio {
-				if types = fields[3:]; fields[1] == "0" {
+				types = fields[3:]
+				if fields[1] == "0" {
 					return "no audio"
 				}
 			}

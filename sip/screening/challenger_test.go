@@ -231,10 +231,12 @@ func TestPicksTheCredentialsOfItsRealm(t *testing.T) {
 	}
 	tel := newClient(t, c.Challenges(source, false)[0], "alice", password).answer("tel:+4420;phone-context=x").String()
 	r := invite(tel)
-	if r.URI = "tel:+4421"; verify(t, c, r, newUsers()).Outcome != Malformed {
+	r.URI = "tel:+4421"
+	if verify(t, c, r, newUsers()).Outcome != Malformed {
 		t.Error("a tel number was swapped")
 	}
-	if r.URI = "tel:+4420"; verify(t, c, r, newUsers()).Outcome != Accepted {
+	r.URI = "tel:+4420"
+	if verify(t, c, r, newUsers()).Outcome != Accepted {
 		t.Error("a tel number was not taken")
 	}
 }

@@ -207,7 +207,8 @@ func TestStrainedCodeSpace(t *testing.T) {
 	if !g.Judge(caller("493"), true).Accepted {
 		t.Error("a right code does not count")
 	}
-	if g.Judge(caller("494"), false); !g.Judge(caller("494"), true).Accepted {
+	g.Judge(caller("494"), false)
+	if !g.Judge(caller("494"), true).Accepted {
 		t.Error("nobody may mistype once")
 	}
 	clock.Advance(10 * time.Minute)
@@ -295,7 +296,8 @@ func TestNodesCountTogether(t *testing.T) {
 		if err := json.Unmarshal(text, &told); err != nil {
 			t.Fatal(err)
 		}
-		if to.ApplyUpdates(told); err != nil {
+		to.ApplyUpdates(told)
+		if err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -313,7 +315,8 @@ func TestNodesCountTogether(t *testing.T) {
 	default:
 		t.Error("no signal")
 	}
-	if a.Judge(caller("492"), true); len(a.HasUpdates()) > 0 {
+	a.Judge(caller("492"), true)
+	if len(a.HasUpdates()) > 0 {
 		t.Error("a right code alone is news")
 	}
 	begins, its := newGuard(t, DefaultGuardConfig())

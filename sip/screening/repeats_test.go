@@ -26,7 +26,8 @@ func TestARepeatedCodeCountsOnceAtAllNodes(t *testing.T) {
 		t.Error("the code is refused after the room has got it back")
 	}
 	clock.Advance(repeatTime)
-	if a.JudgeCode(office, "weekly", "123456", false); a.Stats().Wrong != 2 {
+	a.JudgeCode(office, "weekly", "123456", false)
+	if a.Stats().Wrong != 2 {
 		t.Error("it is remembered for ever")
 	}
 }

@@ -78,7 +78,8 @@ func parts(body []byte, boundary string) []*message {
 			if start >= 0 {
 				add(bytes.TrimSuffix(bytes.TrimSuffix(body[start:at], []byte("\n")), []byte("\r")))
 			}
-			if start = next; mark == "--" {
+			start = next
+			if mark == "--" {
 				return list
 			}
 		}

@@ -23,7 +23,8 @@ func TestCancelSaysThatAnotherPhoneHasAnswered(t *testing.T) {
 				p.respond(invite, 180, "")
 				wait(t, rings, "the ringing")
 			}
-			if cancel(cause); !ringsFirst {
+			cancel(cause)
+			if !ringsFirst {
 				p.respond(invite, 180, "")
 			}
 			m := p.following("CANCEL")

@@ -138,7 +138,8 @@ func (cl *clientLayer) start(req *sip.Request, f flow, again func(*sip.Response)
 	cl.mu.Unlock()
 	c, isStream := f.(*tcpConn)
 	if err := t.Init(); err != nil {
-		if t.Terminate(); isStream { // a server may refuse the connection even before the first request
+		t.Terminate()
+		if isStream { // a server may refuse the connection even before the first request
 			err = cmp.Or(c.server.refused(), err)
 		}
 		return nil, fmt.Errorf("%w: %w", ErrTransport, err)

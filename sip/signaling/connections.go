@@ -88,7 +88,8 @@ func (c *connections) remove(t *tcpConn) {
 	}
 	c.unlist(t)
 	source := t.remoteAddr.Addr()
-	if c.bySource[source]--; c.bySource[source] <= 0 {
+	c.bySource[source]--
+	if c.bySource[source] <= 0 {
 		delete(c.bySource, source)
 	}
 }

@@ -60,7 +60,8 @@ func (uac *dialogClient) exchangeBody(ctx context.Context, method string, header
 			return nil, err
 		}
 		res, err := d.endpoint.clients.exchange(ctx, req, f)
-		if uac.noteAnswer(f, err); err == nil && uac.responded != nil {
+		uac.noteAnswer(f, err)
+		if err == nil && uac.responded != nil {
 			uac.responded()
 		}
 		if err != nil || !uac.authenticates(res, &answered) {

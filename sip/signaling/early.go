@@ -128,7 +128,8 @@ func (uas *dialogServer) onPRACK(t *serverTx) {
 	answers := d.early.awaitsAnswer()
 	d.early.unpracked, d.early.heard = nil, true
 	var answer []byte
-	if t.sdp, _ = sessionDescription(t.message); answers {
+	t.sdp, _ = sessionDescription(t.message)
+	if answers {
 		if t.sdp == nil || uas.remoteAnswer(t.sdp) != nil {
 			t.reject(200, "")
 			d.finish(End{By: ByLocal, Cause: CauseNoAnswer}, true)

@@ -94,7 +94,8 @@ func (all *earlyDialogs) provisional(res *message) (isNew bool) {
 		b.end()
 	case b.ended, b.updated, len(sdp) == 0, bytes.Equal(sdp, b.sdp):
 	default:
-		if b.sdp = sdp; b.handler != nil {
+		b.sdp = sdp
+		if b.handler != nil {
 			b.handler.EarlyAnswer(b.tag, sdp)
 		}
 	}

@@ -101,7 +101,8 @@ func (c *forkedCall) callee(tag string) *peer {
 // answered checks the SDP that Dial returns.
 func (c *forkedCall) answered(port string) {
 	c.t.Helper()
-	if wait(c.t, c.done, "the answer"); c.err != nil || portIn(c.answer) != port {
+	wait(c.t, c.done, "the answer")
+	if c.err != nil || portIn(c.answer) != port {
 		c.t.Fatalf("Dial returns port %q and %v, want %s", portIn(c.answer), c.err, port)
 	}
 }
@@ -154,7 +155,8 @@ func TestAnswerWithoutSDPDoesNotGetThatOfAnotherCallee(t *testing.T) {
 	c.progress("one", 183, sdpAt(5001))
 	c.from("two", 200, "")
 	c.respond(c.expectRequest("BYE"), 200, "")
-	if wait(t, c.done, "the end"); c.err == nil {
+	wait(t, c.done, "the end")
+	if c.err == nil {
 		t.Errorf("the call is established with port %s", portIn(c.answer))
 	}
 }
@@ -260,7 +262,8 @@ func TestUpdateInAnEarlyDialog(t *testing.T) {
 	if st := c.dialog.State(); portIn(st.LocalSDP) != "4002" || st.RemoteCSeq != uint32(one.cseq) {
 		t.Errorf("the dialog has CSeq %d and %s", st.RemoteCSeq, st.LocalSDP)
 	}
-	if one.bye(); len(c.handler.infos) > 0 {
+	one.bye()
+	if len(c.handler.infos) > 0 {
 		t.Error("DTMF from before the answer is passed on")
 	}
 }
@@ -274,7 +277,8 @@ func TestSecondAnswerIsReported(t *testing.T) {
 	c.answered("5001")
 	c.from("two", 200, sdpAt(5002))
 	bye := c.expectRequest("BYE")
-	if c.respond(bye, 200, ""); toTag(bye) != "two" || cseqOf(bye) <= cseqOf(prack) {
+	c.respond(bye, 200, "")
+	if toTag(bye) != "two" || cseqOf(bye) <= cseqOf(prack) {
 		t.Errorf("BYE to %s with CSeq %s after %s", bye.get("to"), bye.get("cseq"), prack.get("cseq"))
 	}
 	c.handlerGot("declined 5002")

@@ -107,7 +107,8 @@ func (h *heldFlows) allow(f flow, now time.Time) bool {
 	if held == nil || !now.Before(held.until) {
 		return false
 	}
-	if held.fill(phoneRate, now); held.tokens < 1 {
+	held.fill(phoneRate, now)
+	if held.tokens < 1 {
 		return false
 	}
 	held.tokens--

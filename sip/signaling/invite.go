@@ -107,7 +107,8 @@ func (in *Invite) settle(as error) (*serverTx, error) {
 	if in.closed != nil {
 		return nil, in.closed
 	}
-	if in.closed = as; in.expiry != nil {
+	in.closed = as
+	if in.expiry != nil {
 		in.expiry.Stop()
 	}
 	if in.early == nil {
@@ -276,7 +277,8 @@ func (in *Invite) success(d *Dialog, r *request, sdp []byte) *sip.Response {
 	timer, headers := answerSessionTimer(r.message, e.config, e.config.Clock.Now())
 	headers = append([]Header{{"Contact", d.state.LocalContact}, allowHeader, servesHeader}, headers...)
 	d.mu.Lock()
-	if d.timer = timer; d.uac.asserted == nil {
+	d.timer = timer
+	if d.uac.asserted == nil {
 		d.uac.asserted = in.asserted
 	}
 	headers = append(headers, d.uac.asserted...)

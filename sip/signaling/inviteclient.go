@@ -60,7 +60,8 @@ func (cl *clientLayer) invite(ctx context.Context, req *sip.Request, f flow, hoo
 			if hooks.serve != nil {
 				hooks.serve(t.final.Load)
 			}
-			if proceeding = true; ctx.Err() != nil {
+			proceeding = true
+			if ctx.Err() != nil {
 				cancel()
 			}
 		case <-hooks.requests:
@@ -75,7 +76,8 @@ func (cl *clientLayer) invite(ctx context.Context, req *sip.Request, f flow, hoo
 				return nil, context.Cause(ctx)
 			}
 		case <-hooks.over:
-			if t.path.stale.Store(true); proceeding {
+			t.path.stale.Store(true)
+			if proceeding {
 				cancel()
 			}
 			cl.tasks.spawn(func() { cl.drain(t, f, nil, hooks.orphaned) })

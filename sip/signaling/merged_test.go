@@ -71,7 +71,8 @@ func TestInviteByAnotherPath(t *testing.T) {
 	t.Run("after a refusal", func(t *testing.T) {
 		h, calls := newAnswering(), 0
 		e := serve(t, Config{}, handlerFunc(func(ctx context.Context, in *Invite) {
-			if calls++; calls == 1 {
+			calls++
+			if calls == 1 {
 				_ = in.Reject(Rejection{Status: 503})
 				return
 			}

@@ -67,7 +67,8 @@ func (s *EventServer) Notify(ctx context.Context, d *EventDialog, n Notification
 		method: "NOTIFY", callID: d.CallID, cseq: n.CSeq, from: d.LocalURI + ";tag=" + d.LocalTag, to: d.RemoteURI,
 		contact: e.transport.eventContact(d, f), headers: []Header{{"Event", d.Event}, state}, body: body,
 	}
-	if o.uri, o.routes = route(target, d.Target, d.Routes); d.RemoteTag != "" {
+	o.uri, o.routes = route(target, d.Target, d.Routes)
+	if d.RemoteTag != "" {
 		o.to += ";tag=" + d.RemoteTag
 	}
 	req := o.encode(e.transport, f)

@@ -169,7 +169,8 @@ func (e *Endpoint) Send(ctx context.Context, method string, r DialRequest, body 
 			if err != nil {
 				return err
 			}
-			if d.uac.responded = responded; method == "MESSAGE" { // RFC 3428 section 4
+			d.uac.responded = responded
+			if method == "MESSAGE" { // RFC 3428 section 4
 				d.state.LocalContact = ""
 			}
 			res, err := d.uac.exchangeBody(ctx, method, r.Headers, nil, Header{body.ContentType(), string(body.Data)})

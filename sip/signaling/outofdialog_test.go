@@ -51,7 +51,8 @@ func TestBodyOfARequestOutsideADialog(t *testing.T) {
 	} {
 		p := newPeer(t, address0(e, "udp"))
 		p.ask("MESSAGE", c.body, "Content-Type: Text/Plain; charset=UTF-8; x=y", "Content-Encoding: "+c.encoding)
-		if p.expect("MESSAGE", c.status); c.status != 202 {
+		p.expect("MESSAGE", c.status)
+		if c.status != 202 {
 			continue
 		}
 		if b := wait(t, h.bodies, "the request"); b.ContentType() != "text/plain;charset=UTF-8" || string(b.Data) != "hello" {

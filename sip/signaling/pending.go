@@ -154,7 +154,8 @@ func (e *Endpoint) byeEarly(ctx context.Context, st DialogState, f flow) {
 	d.state = st
 	d.state.LocalCSeq += cseqLeap
 	err := parseURI(st.RemoteTarget, &d.target)
-	if d.target.Headers = nil; err == nil {
+	d.target.Headers = nil
+	if err == nil {
 		err = d.uac.bye(ctx, NodeLost.header())
 	}
 	if err != nil {

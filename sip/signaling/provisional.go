@@ -24,7 +24,8 @@ func (e *early) take(status int) bool {
 	if status == e.status {
 		return false
 	}
-	if e.unreported = true; status != 0 {
+	e.unreported = true
+	if status != 0 {
 		e.status = status
 	}
 	return true

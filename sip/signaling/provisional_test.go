@@ -143,7 +143,8 @@ func TestRequestOfARingingCalleeIsRefused(t *testing.T) {
 	bob.ask("REFER", "", "Refer-To: <sip:carol@example.com>")
 	bob.expect("REFER", 403)
 	c.from("bob", 200, testAnswer)
-	if wait(t, c.done, "the answer"); c.err != nil {
+	wait(t, c.done, "the answer")
+	if c.err != nil {
 		t.Error(c.err)
 	}
 }

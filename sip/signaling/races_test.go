@@ -110,7 +110,8 @@ func TestRacesOfRFC5407(t *testing.T) {
 		"3.1.1 a copy of the INVITE after the 200": {run: func(r *race) {
 			r.send(r.invite)
 			r.confirm("")
-			if r.continues(); len(r.handler.dialogs)+len(r.handler.failed) > 0 {
+			r.continues()
+			if len(r.handler.dialogs)+len(r.handler.failed) > 0 {
 				r.t.Error("the copy is a second call")
 			}
 		}},
@@ -139,11 +140,13 @@ func TestRacesOfRFC5407(t *testing.T) {
 		}},
 		"3.1.5 re-INVITE before the ACK that has the answer": {lateOffer: true, run: func(r *race) {
 			r.ask("INVITE", testOffer)
-			if r.expect("INVITE", 100); len(r.handler.offers) > 0 {
+			r.expect("INVITE", 100)
+			if len(r.handler.offers) > 0 {
 				r.t.Error("a second offer is read before the first has its answer")
 			}
 			r.confirm(testAnswer)
-			if r.gets("INVITE", 200); <-r.handler.acks != testAnswer {
+			r.gets("INVITE", 200)
+			if <-r.handler.acks != testAnswer {
 				r.t.Error("the answer in the ACK is lost")
 			}
 		}},
@@ -169,7 +172,8 @@ func TestRacesOfRFC5407(t *testing.T) {
 			bye := r.hangsUp()
 			r.ack(testAnswer)
 			r.respond(bye, 200, "")
-			if r.isOver(); len(r.handler.answers) > 0 {
+			r.isOver()
+			if len(r.handler.answers) > 0 {
 				r.t.Error("the ACK starts media in an ended call")
 			}
 		}},
@@ -180,7 +184,8 @@ func TestRacesOfRFC5407(t *testing.T) {
 			ours, done := r.reinvites()
 			r.ask("UPDATE", "")
 			r.gets("UPDATE", 200)
-			if r.respond(ours, 200, testOffer); wait(r.t, done, "the answer") != nil {
+			r.respond(ours, 200, testOffer)
+			if wait(r.t, done, "the answer") != nil {
 				r.t.Error("the re-INVITE fails")
 			}
 		}},

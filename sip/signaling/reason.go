@@ -72,7 +72,8 @@ func (r Reason) header() []Header {
 // rejection returns the final response for a call that is hung up before its answer. A response may carry only a Q.850 reason
 // (RFC 6432).
 func (r Reason) rejection() (status int, headers []Header) {
-	if status = r.Cause; r.Protocol != "SIP" {
+	status = r.Cause
+	if r.Protocol != "SIP" {
 		status, headers = r.Status, r.header()
 	}
 	if status < 300 || status > 699 {

@@ -43,7 +43,8 @@ func (uac *dialogClient) setReferral(id string, status int, ends bool) (latest i
 	uac.dialog.mu.Lock()
 	defer uac.dialog.mu.Unlock()
 	latest, subscribed = uac.referrals[id]
-	if latest = cmp.Or(status, latest); ends {
+	latest = cmp.Or(status, latest)
+	if ends {
 		delete(uac.referrals, id)
 	} else if subscribed {
 		uac.referrals[id] = latest

@@ -44,7 +44,8 @@ func TestReferSubscriptionIsRefreshedAndEnded(t *testing.T) {
 			t.Errorf("it lasts %s s", ok.get("expires"))
 		}
 		m := p.following("NOTIFY")
-		if p.respond(m, 200, ""); m.get("subscription-state") != c.state || !strings.HasPrefix(string(m.body), "SIP/2.0 180") {
+		p.respond(m, 200, "")
+		if m.get("subscription-state") != c.state || !strings.HasPrefix(string(m.body), "SIP/2.0 180") {
 			t.Errorf("NOTIFY with %v and %q", m.fields, m.body)
 		}
 	}
@@ -61,7 +62,8 @@ func TestByeOfAnInboundCallIsAuthenticated(t *testing.T) {
 	go func() { done <- d.Hangup(context.Background(), Reason{}) }()
 	p.respond(p.following("BYE"), 401, "", `WWW-Authenticate: Digest realm="trunk", nonce="1"`)
 	again := p.following("BYE")
-	if p.respond(again, 200, ""); !strings.Contains(again.get("authorization"), `username="bob"`) || wait(t, done, "the BYE") != nil {
+	p.respond(again, 200, "")
+	if !strings.Contains(again.get("authorization"), `username="bob"`) || wait(t, done, "the BYE") != nil {
 		t.Errorf("the second BYE has %v", again.fields)
 	}
 }

@@ -92,7 +92,8 @@ func readRegister(t *serverTx) (*Register, *refusal) {
 		return nil, badRequest("Too Many Contacts Or Proxies")
 	}
 	if slices.Contains(contacts, "*") {
-		if r.All = true; len(contacts) > 1 || t.get("expires") != "0" {
+		r.All = true
+		if len(contacts) > 1 || t.get("expires") != "0" {
 			return nil, badRequest("Contact * Needs Expires 0")
 		}
 		return r, nil

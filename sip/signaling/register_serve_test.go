@@ -31,7 +31,8 @@ func TestRetransmittedRegisterNeedsNoTransaction(t *testing.T) {
 	for i := range responses {
 		p.send(request)
 		text, err := p.wire.read()
-		if responses[i] = bytes.Clone(text); err != nil {
+		responses[i] = bytes.Clone(text)
+		if err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -51,7 +52,8 @@ func TestRefusedPhonesReturnAtDifferentTimes(t *testing.T) {
 	for range 20 {
 		p.register(false)
 		seconds, _ := strconv.Atoi(p.expect("REGISTER", 503).get("retry-after"))
-		if pauses[seconds] = true; seconds < 60 || seconds > 180 {
+		pauses[seconds] = true
+		if seconds < 60 || seconds > 180 {
 			t.Errorf("Retry-After is %d", seconds)
 		}
 	}
@@ -83,7 +85,8 @@ func TestResponseCacheIsBounded(t *testing.T) {
 	}
 	now = now.Add(2 * grantedTime)
 	expired := c.find(9, now)
-	if c.add(0, text, now); expired != nil || len(c.index) != 1 {
+	c.add(0, text, now)
+	if expired != nil || len(c.index) != 1 {
 		t.Errorf("it has %d responses after their time", len(c.index))
 	}
 }

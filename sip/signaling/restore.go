@@ -76,7 +76,8 @@ func (e *Endpoint) restore(ctx context.Context, st DialogState, h DialogHandler)
 		}
 		d.flow.(*udpFlow).source.nat = st.BehindNAT
 	}
-	if d.state.LocalContact = e.transport.contact("", d.flow); st.Focus {
+	d.state.LocalContact = e.transport.contact("", d.flow)
+	if st.Focus {
 		d.state.LocalContact = e.transport.focusContact("", st.LocalTag, d.flow)
 	}
 	if st.Initiator {

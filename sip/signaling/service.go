@@ -31,7 +31,8 @@ func ListenService(e *Endpoint, a netip.Addr) error {
 	if all.sockets == nil {
 		all.sockets, all.arrived = map[netip.Addr]*udpSocket{}, map[netip.Addr]time.Time{}
 	}
-	if all.arrived[a] = tr.config.Clock.Now(); all.sockets[a] != nil {
+	all.arrived[a] = tr.config.Clock.Now()
+	if all.sockets[a] != nil {
 		return nil
 	}
 	at := netip.AddrPortFrom(a, own.local().Port())

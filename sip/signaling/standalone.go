@@ -104,7 +104,8 @@ func (r *Registration) Renew(ctx context.Context) (time.Duration, error) {
 		res, err := r.send(ctx, r.expires)
 		if err == nil {
 			granted, f, now := r.granted(res), res.flow, r.endpoint.config.Clock.Now()
-			if r.flow.Store(&f); f.network() != "UDP" { // calls come by this connection, however long it is idle
+			r.flow.Store(&f)
+			if f.network() != "UDP" { // calls come by this connection, however long it is idle
 				r.endpoint.transport.held.hold(nameOf(f), now.Add(granted), now)
 			}
 			return granted, nil
@@ -148,7 +149,8 @@ func (r *Registration) send(ctx context.Context, expires time.Duration) (res *me
 			return err
 		})
 	}
-	if r.accepted = err == nil; err != nil {
+	r.accepted = err == nil
+	if err != nil {
 		return res, fmt.Errorf("register at %q: %w", r.request.Target, err)
 	}
 	return res, nil

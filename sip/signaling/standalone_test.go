@@ -87,7 +87,8 @@ func TestRegistrationObeysMinExpires(t *testing.T) {
 	done := start(renew)
 	p.respond(asks("600"), 423, "", "Min-Expires: 3600")
 	p.respond(asks("3600"), 200, "")
-	if succeeds(t, done); holds != time.Hour {
+	succeeds(t, done)
+	if holds != time.Hour {
 		t.Errorf("it holds for %v", holds)
 	}
 	for _, useless := range []string{"Min-Expires: 3600", "Min-Expires: soon"} {

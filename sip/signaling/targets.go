@@ -117,7 +117,8 @@ func (f *failover) tryOne(ctx context.Context, c candidate, last bool, send atte
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
 	silence := f.config.Clock.AfterFunc(silentT1s*f.config.T1, func() {
-		if f.failed(c); !last {
+		f.failed(c)
+		if !last {
 			cancel(ErrTimeout)
 		}
 	})

@@ -113,7 +113,8 @@ func TestOneRequestTriesFewSilentServers(t *testing.T) {
 		defer c.failover.mu.Unlock()
 		return len(c.failover.failedAt) == maxSilent
 	})
-	if giveUp(); !errors.Is(wait(t, done, "the end"), context.Canceled) {
+	giveUp()
+	if !errors.Is(wait(t, done, "the end"), context.Canceled) {
 		t.Error("the last server has not had the rest of the time")
 	}
 	done = start(c.requests(t.Context())["INVITE"])
@@ -140,7 +141,8 @@ func TestCallStaysWithTheServerThatResponds(t *testing.T) {
 	c.clock.Advance(time.Minute)
 	second.respond(invite, 200, testAnswer, "Contact: <sip:1@carrier.test>")
 	second.following("ACK")
-	if succeeds(t, done); tried != 2 {
+	succeeds(t, done)
+	if tried != 2 {
 		t.Errorf("%d servers were tried", tried)
 	}
 	done = start(func() error { return d.Hangup(t.Context(), Reason{}) })
@@ -160,7 +162,8 @@ func TestRegistrationStaysWithItsServer(t *testing.T) {
 	done = start(renew)
 	c.ignores(1, "REGISTER")
 	last := c.responds(0, "REGISTER", 200)
-	if succeeds(t, done); last.get("call-id") != first.get("call-id") {
+	succeeds(t, done)
+	if last.get("call-id") != first.get("call-id") {
 		t.Error("the Call-ID has changed")
 	}
 }

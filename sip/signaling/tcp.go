@@ -111,7 +111,8 @@ func (c *tcpConn) serve(receive func([]byte, flow) bool, broken func([]byte, err
 			}
 			return
 		}
-		if c.server.accept(); !receive(raw, c) {
+		c.server.accept()
+		if !receive(raw, c) {
 			return
 		}
 		c.messagesSoFar++

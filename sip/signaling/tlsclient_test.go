@@ -220,7 +220,8 @@ func TestOutboundProxy(t *testing.T) {
 		if method == "REGISTER" && (m.get("to") != "<sip:c1234@domain.invalid>" || !strings.HasPrefix(m.get("contact"), "<sip:c1234@")) {
 			t.Errorf("%+v", m.fields)
 		}
-		if p.respond(m, 600, ""); method == "INVITE" {
+		p.respond(m, 600, "")
+		if method == "INVITE" {
 			p.expectRequest("ACK")
 		}
 		if err := wait(t, result, "the result"); !errors.As(err, new(*StatusError)) {

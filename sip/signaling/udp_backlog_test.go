@@ -22,7 +22,8 @@ func TestCallsOvertakeWaitingRegisters(t *testing.T) {
 	}
 	var served []string
 	err = s.serve(func(text []byte, _ flow) {
-		if served = append(served, string(text)); string(text) == "REGISTER 3" {
+		served = append(served, string(text))
+		if string(text) == "REGISTER 3" {
 			s.conn.Close()
 		}
 	})

@@ -52,7 +52,8 @@ func queryNAPTR(ctx context.Context, r *net.Resolver, domain string) []dns.RR {
 		if answer != nil && answer.Truncated {
 			answer, err = exchange(ctx, r, "tcp", server, query)
 		}
-		if cancel(); err == nil && (answer.Rcode == dns.RcodeSuccess || answer.Rcode == dns.RcodeNameError) {
+		cancel()
+		if err == nil && (answer.Rcode == dns.RcodeSuccess || answer.Rcode == dns.RcodeNameError) {
 			return answer.Answer
 		}
 	}

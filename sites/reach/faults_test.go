@@ -288,13 +288,16 @@ func TestNewCallersComeBackFirst(t *testing.T) {
 
 func TestASiteWithoutNodesIsNotEstablished(t *testing.T) {
 	s := simulate(t, "b1")
-	if s.run(interval + s.machine.config.Calm/2); s.machine.Established(s.now, "B") || s.machine.Established(s.now, "C") {
+	s.run(interval + s.machine.config.Calm/2)
+	if s.machine.Established(s.now, "B") || s.machine.Established(s.now, "C") {
 		t.Error("a site that has just started, or has never been seen")
 	}
-	if s.run(time.Minute); !s.machine.Established(s.now, "B") {
+	s.run(time.Minute)
+	if !s.machine.Established(s.now, "B") {
 		t.Error("a site that has answered for a minute is not")
 	}
-	if s.machine.Step(s.now, Watching{Site: "B"}); s.machine.Established(s.now, "B") {
+	s.machine.Step(s.now, Watching{Site: "B"})
+	if s.machine.Established(s.now, "B") {
 		t.Error("a site whose nodes have stopped")
 	}
 }

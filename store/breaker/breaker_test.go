@@ -109,7 +109,8 @@ func TestFlapping(t *testing.T) {
 		}
 	}
 	now = now.Add(2 * time.Minute)
-	if s.failed(now); s.next.Sub(now) != time.Second {
+	s.failed(now)
+	if s.next.Sub(now) != time.Second {
 		t.Errorf("after a stable time: probe after %v", s.next.Sub(now))
 	}
 }
@@ -157,13 +158,15 @@ func TestAStallOfTheNodeIsNoOutage(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) {
 			pings := 0
 			b := New(DefaultConfig(), func(ctx context.Context) error {
-				if pings++; pings > 1 {
+				pings++
+				if pings > 1 {
 					return second
 				}
 				time.Sleep(5 * time.Second)
 				return ctx.Err()
 			}, clockwork.NewRealClock(), hclog.NewNullLogger())
-			if b.Check(t.Context()); b.Open() != (second != nil) {
+			b.Check(t.Context())
+			if b.Open() != (second != nil) {
 				t.Errorf("open: %v; the second ping: %v", b.Open(), second)
 			}
 		})

@@ -32,7 +32,8 @@ func (s *state) timedOut(began, now time.Time, account store.AccountID) bool {
 	if q.timeouts == 0 || began.Sub(q.to) > long {
 		*q = silence{from: began, account: account}
 	}
-	if q.to, q.timeouts = now, q.timeouts+1; q.account != account {
+	q.to, q.timeouts = now, q.timeouts+1
+	if q.account != account {
 		q.account = ""
 	}
 	return q.timeouts > 1 && q.account == "" && now.Sub(q.from) >= long

@@ -93,7 +93,8 @@ func (s *batchFixture) records(rng *rand.Rand) (b store.Batch) {
 		b.Beats = append(b.Beats, store.NodeRun{Place: s.run.Place, Incarnation: 1, HeartbeatAt: t0.Add(time.Duration(rng.IntN(100)) * time.Second)})
 		if rng.IntN(3) == 0 {
 			x := record(s.stays[i], 1+rng.IntN(20))
-			if x.IngressTerm = 1; rng.IntN(4) == 0 {
+			x.IngressTerm = 1
+			if rng.IntN(4) == 0 {
 				x.IngressTerm = 0 // of the node that had the call before
 			}
 			b.Ends = append(b.Ends, x)

@@ -138,7 +138,8 @@ func testCallSearch(f *fixture) {
 				slices.Reverse(want)
 			}
 			got, next, err := f.s.SearchCalls(ctx, w.scope, w.filter, store.Page{Newest: newest})
-			if f.equal(got, err, want); next != "" {
+			f.equal(got, err, want)
+			if next != "" {
 				f.Errorf("%+v: there is a next page behind %s", w.filter, next)
 			}
 			got = pagesOfSearch(f, w.scope, w.filter, store.Page{Newest: newest, Limit: 1})
@@ -155,7 +156,8 @@ func pagesOfSearch(f *fixture, sc store.Scope, filter store.CallFilter, p store.
 	for {
 		found, next, err := f.s.SearchCalls(f.Context(), sc, filter, p)
 		f.must(err)
-		if all = append(all, found...); next == "" {
+		all = append(all, found...)
+		if next == "" {
 			return all
 		}
 		p.After = next

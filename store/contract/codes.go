@@ -129,7 +129,8 @@ func testManyRooms(f *fixture) {
 			codes[r.HostCode], codes[r.GuestCode] = true, true
 			page.After = string(r.ID)
 		}
-		if total += len(rooms); len(rooms) < batch {
+		total += len(rooms)
+		if len(rooms) < batch {
 			break
 		}
 	}

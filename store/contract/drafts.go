@@ -85,7 +85,8 @@ func testDraftStartsAgain(f *fixture) {
 	r := f.createRoom(f.room("room", "", ""))
 	f.must(f.overtaken(func(ctx context.Context, d store.Draft) error {
 		read, err := d.Room(ctx, everything, r.ID)
-		if read.Name = "renamed"; err == nil {
+		read.Name = "renamed"
+		if err == nil {
 			_, err = d.UpdateRoom(ctx, everything, read)
 		}
 		return err

@@ -211,7 +211,8 @@ func testCreditParts(f *fixture) {
 		{"n1", 2, false},
 	} {
 		given, err := f.s.TakeCreditPart(ctx, store.Place{Site: "a", Node: step.node}, step.parts)
-		if f.equal(given, err, step.given); f.Failed() {
+		f.equal(given, err, step.given)
+		if f.Failed() {
 			f.Fatalf("%+v", step)
 		}
 	}

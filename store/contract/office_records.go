@@ -19,7 +19,8 @@ var officeRecordTests = []test{
 		expect := func(after store.OfficeKey, limit int, want ...store.OfficeRecord) {
 			f.Helper()
 			got, err := f.s.ListOfficeRecords(f.Context(), after, limit)
-			if f.must(err); !slices.Equal(got, want) {
+			f.must(err)
+			if !slices.Equal(got, want) {
 				f.Errorf("got %v, want %v", got, want)
 			}
 		}

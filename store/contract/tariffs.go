@@ -228,7 +228,8 @@ func testFindRates(f *fixture) {
 		for last := (store.Rate{TariffID: f.tariff.ID, Service: store.ServiceOutgoing}); ; last = got[len(got)-1] {
 			page, err := f.s.FindRates(ctx, filter, last, 3)
 			f.must(err)
-			if got = append(got, page...); len(page) < 3 {
+			got = append(got, page...)
+			if len(page) < 3 {
 				break
 			}
 		}

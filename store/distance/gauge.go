@@ -76,7 +76,8 @@ func (g *Gauge) measure(ctx context.Context) time.Duration {
 	}
 	took := g.clock.Since(began)
 	g.roundTrip.Store(int64(took))
-	if g.slow++; took <= near {
+	g.slow++
+	if took <= near {
 		g.slow = 0
 	} else if g.slow == 1 {
 		g.slowSince = began

@@ -61,7 +61,8 @@ func (r *retention) resolveInDoubt(ctx context.Context) error {
 	resolved := map[*inDoubtEntry]bool{}
 	for _, p := range asked {
 		posted := !slices.Contains(missing, p.entry)
-		if resolved[p] = posted || now.After(p.until); posted {
+		resolved[p] = posted || now.After(p.until)
+		if posted {
 			found = append(found, p.records...)
 		}
 	}

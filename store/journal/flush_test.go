@@ -31,13 +31,15 @@ func TestFlush(t *testing.T) {
 	w.must(w.journal.SetParticipantRole(ctx, store.NewParticipantID(), store.RoleModerator, false))
 	for calls := 1; calls <= 3; calls++ {
 		call()
-		if w.journal.Flush(ctx); w.xdrs() != calls || ctx.Err() != nil {
+		w.journal.Flush(ctx)
+		if w.xdrs() != calls || ctx.Err() != nil {
 			t.Fatalf("%d records after %d calls; %v", w.xdrs(), calls, ctx.Err())
 		}
 	}
 	w.gate.set(true)
 	call()
-	if w.journal.Flush(ctx); w.xdrs() != 3 || ctx.Err() != nil {
+	w.journal.Flush(ctx)
+	if w.xdrs() != 3 || ctx.Err() != nil {
 		t.Errorf("%d records were delivered despite the outage; %v", w.xdrs(), ctx.Err())
 	}
 	w.gate.set(false)

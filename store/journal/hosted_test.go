@@ -22,7 +22,8 @@ func TestAPromotionIsNoticedWithoutTheWALFunctions(t *testing.T) {
 		t.Fatal(err)
 	}
 	r, ctx := newRetentiveAt(t, server, dsn), t.Context()
-	if r.business(); r.Store.Fence().Identifies() {
+	r.business()
+	if r.Store.Fence().Identifies() {
 		t.Fatal("the server reports its timeline")
 	}
 	checkpoints, other := r.Store.Checkpoints(), store.JournalID{Node: "other", ID: "j"}

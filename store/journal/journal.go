@@ -195,7 +195,8 @@ func (j *Journal) open(e wal.Entry) (r record) {
 	}
 	if err != nil {
 		r.Key, r.body = fmt.Sprint("unreadable/", e.Seq), unreadable{err}
-		if r.Body = e.Body; r.At.IsZero() {
+		r.Body = e.Body
+		if r.At.IsZero() {
 			r.At = j.clock.Now()
 		}
 	}

@@ -251,7 +251,8 @@ func (r *retention) handOver(records ...record) (err error) {
 			texts[i] = rec.text
 			continue
 		}
-		if rec.Key = replayedKey + strings.TrimPrefix(rec.Key, replayedKey); err == nil {
+		rec.Key = replayedKey + strings.TrimPrefix(rec.Key, replayedKey)
+		if err == nil {
 			texts[i], err = encode(rec.Key, rec.At, rec.body)
 		}
 	}

@@ -221,7 +221,8 @@ func TestReplaysMayBeRepeatedAndInterrupted(t *testing.T) {
 		}
 		r.stop()
 		r.must(goBack())
-		if r.open(); round == 1 {
+		r.open()
+		if round == 1 {
 			r.journal.retention.config.Store = &flaky{Checkpoints: r.Store.Checkpoints()}
 		}
 		r.run()
@@ -255,7 +256,8 @@ func TestARestartIsNoRewind(t *testing.T) {
 	r.open()
 	r.run()
 	r.business()
-	if r.whole(0); len(r.rewinds()) != 0 || r.rewound.Load() != 0 {
+	r.whole(0)
+	if len(r.rewinds()) != 0 || r.rewound.Load() != 0 {
 		t.Errorf("%+v", r.rewinds())
 	}
 }
@@ -273,12 +275,14 @@ func TestARenameIsNoRewindAndHidesNone(t *testing.T) {
 		r.whole(0)
 	}
 	r.business()
-	if restartAs("second", func() error { return nil }); len(r.rewinds()) != 0 {
+	restartAs("second", func() error { return nil })
+	if len(r.rewinds()) != 0 {
 		t.Fatalf("after a rename: %+v", r.rewinds())
 	}
 	goBack := r.dump()
 	r.business()
-	if restartAs("third", goBack); len(r.rewinds()) != 1 {
+	restartAs("third", goBack)
+	if len(r.rewinds()) != 1 {
 		t.Errorf("after a rename and a restore: %+v", r.rewinds())
 	}
 }
@@ -421,7 +425,8 @@ func TestAnotherDatabaseGetsNoOldRecords(t *testing.T) {
 	r.topUps, r.stays = 0, 0
 	r.retain(other)
 	r.business()
-	if r.whole(0); len(r.rewinds()) != 0 {
+	r.whole(0)
+	if len(r.rewinds()) != 0 {
 		t.Errorf("%+v", r.rewinds())
 	}
 }

@@ -165,7 +165,8 @@ func (r *retention) checkpoint(ctx context.Context) error {
 	text, err := encode("", now, &checkpointed{to})
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if r.position = to; err == nil {
+	r.position = to
+	if err == nil {
 		r.log.Append(text)
 	}
 	return err

@@ -54,7 +54,8 @@ func (c Copies) Receive(lines []byte) error {
 	}
 	texts := r.textsOf(records)
 	r.mu.Lock()
-	if r.log.Append(texts...); !isClosed(r.current) {
+	r.log.Append(texts...)
+	if !isClosed(r.current) {
 		r.stale = r.log.Last() // the replay under way takes them along
 	}
 	r.mu.Unlock()

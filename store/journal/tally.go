@@ -28,7 +28,8 @@ func (t tally) drop(key string) {
 	if w == nil {
 		return
 	}
-	if w.gone++; len(w.barriers) > 0 && w.barriers[0].records == w.gone {
+	w.gone++
+	if len(w.barriers) > 0 && w.barriers[0].records == w.gone {
 		close(w.barriers[0].passed)
 		w.barriers = w.barriers[1:]
 	}

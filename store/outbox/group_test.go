@@ -20,7 +20,8 @@ func TestWritesShareTheirWaitForTheDisk(t *testing.T) {
 		o.Put(Write{Done: func() { note("done") }, Do: func(ctx context.Context) error {
 			note("write")
 			return Commit(ctx, func() error {
-				if note("sync"); i == 1 && failing {
+				note("sync")
+				if i == 1 && failing {
 					failing = false
 					return errors.New("I/O error")
 				}

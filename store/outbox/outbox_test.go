@@ -35,7 +35,8 @@ func TestWritesInOrderThroughFailures(t *testing.T) {
 		for i := range 5 {
 			failures := i
 			o.Put(Write{What: fmt.Sprint(i), Do: func(context.Context) error {
-				if failures--; failures >= 0 {
+				failures--
+				if failures >= 0 {
 					return errors.New("the database is away")
 				}
 				written = append(written, i)

@@ -103,10 +103,12 @@ func TestAnAnnouncedChangeHoldsAtOnce(t *testing.T) {
 			edits[0].ID = ""
 		}
 		own := w.source.OwnEdits()
-		if w.source.Learn(edits); blocked() == was || w.source.OwnEditsSince(own) != nil {
+		w.source.Learn(edits)
+		if blocked() == was || w.source.OwnEditsSince(own) != nil {
 			t.Errorf("after %+v: blocked is %v; to be announced again: %v", edits, blocked(), w.source.OwnEditsSince(own))
 		}
-		if w.must(r.Refresh(ctx)); blocked() == was {
+		w.must(r.Refresh(ctx))
+		if blocked() == was {
 			t.Error("the old row is back after the refresh")
 		}
 	}

@@ -48,14 +48,16 @@ func TestLoginsFollowChanges(t *testing.T) {
 		w.must(follow(ctx))
 		expect(what+" after a removal", store.SIPUser{}, 0)
 		w.user.Name = what
-		if w.must(w.source.PutSIPUser(ctx, w.user)); !l.Outdated("ann") || l.Outdated("bob") {
+		w.must(w.source.PutSIPUser(ctx, w.user))
+		if !l.Outdated("ann") || l.Outdated("bob") {
 			t.Error("this node's change must outdate its user, and no other")
 		}
 		w.must(w.source.CreateCallRule(ctx, w.rule))
 		w.must(follow(ctx))
 		expect(what+" after an addition", w.user, 1)
 	}
-	if w.must(r.Refresh(ctx)); len(l.recentUsers) != 0 || l.recentRules != nil {
+	w.must(r.Refresh(ctx))
+	if len(l.recentUsers) != 0 || l.recentRules != nil {
 		t.Error("a refresh leaves recent changes behind")
 	}
 	w.must(r.Close())

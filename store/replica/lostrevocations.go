@@ -41,7 +41,8 @@ func lackedChange(ctx context.Context, copied Reads, g revision.Grant) (change s
 		a, err := copied.Account(ctx, store.Scope{}, store.AccountID(g.Key))
 		return "the block or removal of account", err == nil && g.Revoked && !a.Blocked
 	}
-	if change = "the new password of user"; g.Revoked {
+	change = "the new password of user"
+	if g.Revoked {
 		change = "the removal or renaming of user"
 	}
 	u, err := copied.SIPUser(ctx, g.Realm, g.Name)

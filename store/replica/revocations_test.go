@@ -163,7 +163,8 @@ func TestRevocationsWithoutRevisionsOutlastAFailover(t *testing.T) {
 			w.source.Revisions("n").Record(func() func(context.Context, revision.Revision) {
 				return func(_ context.Context, rev revision.Revision) { delayed = append(delayed, rev) }
 			})
-			if revoke(w); c.restarts {
+			revoke(w)
+			if c.restarts {
 				w.must(r.Close())
 				r = w.open()
 			}
@@ -178,7 +179,8 @@ func TestRevocationsWithoutRevisionsOutlastAFailover(t *testing.T) {
 			r.Restart()
 			w.refusals(r)
 			w.must(r.Close())
-			if r = w.open(); c.then != nil {
+			r = w.open()
+			if c.then != nil {
 				c.then(w, r)
 			}
 			if got := w.refusals(r); got != c.want {

@@ -137,7 +137,8 @@ func readTime(text string, zone *time.Location) (time.Time, error) {
 		if hours < 1 || hours > 12 {
 			return date, fmt.Errorf("%q is not a time of day; write it like 14:30 or 2:30 pm", rest)
 		}
-		if hours %= 12; half[0] == 'p' {
+		hours %= 12
+		if half[0] == 'p' {
 			hours += 12
 		}
 	}

@@ -160,7 +160,8 @@ func (d Dates) day(kinds string, match []string) (time.Time, error) {
 	for i, kind := range kinds {
 		switch part := match[i+1]; kind {
 		case 'y':
-			if year = atoi(part); len(part) == 2 {
+			year = atoi(part)
+			if len(part) == 2 {
 				year += 2000
 			}
 		case 'm':
@@ -203,7 +204,8 @@ func withClock(day time.Time, text string) (Date, error) {
 		return Date{}, errors.New("this is not a time of day; write it like 14:30")
 	}
 	if half != "" {
-		if hour %= 12; half == "pm" {
+		hour %= 12
+		if half == "pm" {
 			hour += 12
 		}
 	}

@@ -44,7 +44,8 @@ func likelySeparators(text string) []rune {
 				lines[separator]++
 			}
 		}
-		if seen++; seen == headLines {
+		seen++
+		if seen == headLines {
 			break
 		}
 	}

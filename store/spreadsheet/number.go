@@ -130,7 +130,8 @@ func bare(text string) (digits, currency string, negative bool) {
 	if currency = strings.ToUpper(parts[1] + parts[3]); currency != "" && !IsCurrency(currency) {
 		return "", "", false
 	}
-	if digits = parts[2]; !negative {
+	digits = parts[2]
+	if !negative {
 		digits, negative = unsigned(digits)
 	}
 	return digits, currency, negative
@@ -181,7 +182,8 @@ func allDigits(text string) bool {
 func (n Number) Amount() (a money.Amount, rounded bool, err error) {
 	scaled := new(big.Int).Mul(n.Value.Num(), big.NewInt(int64(money.Unit)))
 	whole, rest := scaled.QuoRem(scaled, n.Value.Denom(), new(big.Int))
-	if rounded = rest.Sign() != 0; rest.Lsh(rest, 1).CmpAbs(n.Value.Denom()) >= 0 {
+	rounded = rest.Sign() != 0
+	if rest.Lsh(rest, 1).CmpAbs(n.Value.Denom()) >= 0 {
 		whole.Add(whole, big.NewInt(int64(n.Value.Sign())))
 	}
 	if !whole.IsInt64() {

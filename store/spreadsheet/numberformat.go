@@ -84,7 +84,8 @@ func (f numberFormat) show(stored string, since1904 bool) (text string, numeric 
 	case f.percent:
 		return asTyped(v*100) + "%", false
 	}
-	if text = stored; len(stored) > 15 || strings.ContainsAny(stored, "eE") || v == math.Trunc(v) && strings.Contains(stored, ".") {
+	text = stored
+	if len(stored) > 15 || strings.ContainsAny(stored, "eE") || v == math.Trunc(v) && strings.Contains(stored, ".") {
 		text = asTyped(v)
 	}
 	if v >= 0 && v == math.Trunc(v) {

@@ -30,7 +30,8 @@ func NewWorkbook() (w *Workbook, err error) {
 
 // Add adds a row. The first has the names of the columns.
 func (w *Workbook) Add(row []string) error {
-	if w.n++; w.n == 1 {
+	w.n++
+	if w.n == 1 {
 		if err := w.dress(len(row)); err != nil {
 			return fmt.Errorf("begin the sheet: %w", err)
 		}

@@ -112,7 +112,8 @@ func (b *book) relations(part string) (byID, byType map[string]string, err error
 		if !s.is("Relationship") {
 			return nil
 		}
-		if n++; n > maxParts {
+		n++
+		if n > maxParts {
 			return overLimit("the workbook has more than %d parts; copy the table to a new one", maxParts)
 		}
 		target, absolute := strings.CutPrefix(s.attr("Target"), "/")

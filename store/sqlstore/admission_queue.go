@@ -88,7 +88,8 @@ func (q *admissionQueue) next(sender *applicant) (batch []*applicant) {
 func (q *admissionQueue) send(ctx context.Context, batch []*applicant, decide decider) {
 	applicants, accounts := map[*admission]*applicant{}, map[store.AccountID]bool{}
 	var admissions []*admission
-	if q.underWay++; q.busy == nil {
+	q.underWay++
+	if q.busy == nil {
 		q.busy = map[store.AccountID]bool{}
 	}
 	for _, a := range batch {

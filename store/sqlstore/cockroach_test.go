@@ -43,7 +43,8 @@ func (l *statementLog) option(o *options) { o.tracer = l }
 func (l *statementLog) note(text string, err error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if l.texts = append(l.texts, text); err != nil {
+	l.texts = append(l.texts, text)
+	if err != nil {
 		l.errors = append(l.errors, err.Error())
 	}
 }
@@ -96,7 +97,8 @@ func TestContentionOnTheModelWithFaults(t *testing.T) {
 	if _, err := proxy.Break(postgres.Fault{Conflict: 0.1, Doubt: 0.005}); err != nil {
 		t.Fatal(err)
 	}
-	if load.Run(t); log.count("40001") == 0 {
+	load.Run(t)
+	if log.count("40001") == 0 {
 		t.Error("no commit had a conflict")
 	}
 }
@@ -172,7 +174,8 @@ func TestRestartAtTheSavepoint(t *testing.T) {
 	}
 	begun, trips := log.count("BEGIN"), proxy.RoundTrips()
 	err = w.s.transact(t.Context(), "test", func(q tx) error {
-		if runs++; runs == 2 {
+		runs++
+		if runs == 2 {
 			mend()
 		}
 		q.later.exec("UPDATE account SET credit_limit = credit_limit + $1", money.Unit)

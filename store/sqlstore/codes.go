@@ -31,7 +31,8 @@ func (s *Store) RoomByCode(ctx context.Context, codeSpace, code string) (store.C
 func scanMatch(r scanner) (m store.CodeMatch, err error) {
 	var host bool
 	m.Room, err = scanRoom(r, &host)
-	if m.Role = m.Room.GuestRole; host {
+	m.Role = m.Room.GuestRole
+	if host {
 		m.Role = store.RoleModerator
 	}
 	return m, err

@@ -152,7 +152,8 @@ func (c *Copier) All(ctx context.Context, now time.Time) error {
 				return err
 			}
 			count := func() {
-				if copied++; time.Since(told) >= c.progressEvery {
+				copied++
+				if time.Since(told) >= c.progressEvery {
 					told = time.Now()
 					c.from.logger.Info("copying the database to this node's replica", "table", p.table, "number", i+1, "of", len(parts), "rows", copied)
 				}

@@ -32,7 +32,8 @@ func (c census) count(ctx context.Context, source querier) (int64, error) {
 // with adds the notes that were found in a snapshot of the source. When it is time it compares the count with the
 // snapshot's, and returns ErrTooMany if some were missed.
 func (c census) with(ctx context.Context, source querier, found []note, now time.Time) (census, error) {
-	if c.notes += int64(len(found)); !c.due(now) {
+	c.notes += int64(len(found))
+	if !c.due(now) {
 		return c, nil
 	}
 	there, err := c.count(ctx, source)

@@ -145,7 +145,8 @@ func (d *draft) evaluate(ctx context.Context, do func(*draft) error) (refused, e
 		for _, t := range d.tables {
 			t.reset()
 		}
-		if refused = do(d); d.size > maxDraft {
+		refused = do(d)
+		if d.size > maxDraft {
 			return nil, errDraftSize
 		}
 		if len(d.memo.missed) == 0 && !slices.ContainsFunc(d.tables, anyTable.incomplete) {

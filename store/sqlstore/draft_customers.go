@@ -135,7 +135,8 @@ func (p *customerDraft) BlockCustomer(ctx context.Context, id store.CustomerID, 
 		return store.Customer{}, failed(store.ErrNotFound, "block customer %s", id)
 	}
 	c := old
-	if c.BlockedBy = ""; by != "" {
+	c.BlockedBy = ""
+	if by != "" {
 		c.BlockedBy = old.BlockedBy.Stronger(by)
 	}
 	p.customers.put(c)

@@ -80,7 +80,8 @@ func (p *referenceDraft) followUser(ctx context.Context, customer store.Customer
 		if !found {
 			continue
 		}
-		if after.SpeedDials[digits] = to; to == "" {
+		after.SpeedDials[digits] = to
+		if to == "" {
 			delete(after.SpeedDials, digits)
 		}
 		p.offices.put(after)

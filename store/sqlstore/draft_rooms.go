@@ -62,7 +62,8 @@ func (p *roomDraft) named(sc store.Scope, name string) (found []store.Room) {
 		}
 		found = slices.DeleteFunc(found, func(r store.Room) bool { return !sc.Covers(r.CustomerID, r.AccountID) })
 	}
-	if add(name); len(found) == 0 {
+	add(name)
+	if len(found) == 0 {
 		for _, spelling := range store.Spellings(name) {
 			add(spelling)
 		}

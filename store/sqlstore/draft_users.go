@@ -128,7 +128,8 @@ func (p *userDraft) owned(u store.SIPUser) store.OwnedUser {
 
 // claimExtension sets the owner of a user's extension, unless another user or a group of that customer has it.
 func (p *userDraft) claimExtension(old store.SIPUser, u *store.SIPUser) error {
-	if u.ExtensionOwner = ""; u.Extension == "" {
+	u.ExtensionOwner = ""
+	if u.Extension == "" {
 		return nil
 	}
 	account, found := p.d.accounts.get(keyOf(u.AccountID))

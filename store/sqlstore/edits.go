@@ -36,7 +36,8 @@ func (l *editLog) add(all edits) {
 	}
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if l.count++; l.kinds == nil {
+	l.count++
+	if l.kinds == nil {
 		l.kinds, l.names = map[entity]uint64{}, map[edit]uint64{}
 	}
 	for _, e := range all {

@@ -80,7 +80,8 @@ func (f *Fence) Learn(g store.Generation) {
 
 func (f *Fence) learn(g store.Generation) {
 	if g.Number > f.newest[g.Database] {
-		if f.newest[g.Database] = g.Number; g.Database == f.database {
+		f.newest[g.Database] = g.Number
+		if g.Database == f.database {
 			f.epoch.Add(1)
 		}
 		// A statement that was sent to a dead primary would otherwise wait for its whole timeout.
@@ -96,7 +97,8 @@ func (f *Fence) learn(g store.Generation) {
 func (f *Fence) track(c *pgconn.PgConn, id identity) {
 	maps.DeleteFunc(f.open, func(s socket, _ store.Generation) bool { return control(s, func(uintptr) {}) != nil })
 	s, ok := socketOf(c)
-	if delete(f.open, s); ok && id.generation.Number != 0 && !id.replaced {
+	delete(f.open, s)
+	if ok && id.generation.Number != 0 && !id.replaced {
 		f.open[s] = id.generation
 	}
 }
@@ -228,7 +230,8 @@ func (f *Fence) admit(ctx context.Context, c *pgconn.PgConn) error {
 		f.leave(address)
 		return store.ErrSuperseded
 	}
-	if f.track(c, id); g.Database != 0 {
+	f.track(c, id)
+	if g.Database != 0 {
 		f.database = g.Database
 		f.learn(g)
 	}

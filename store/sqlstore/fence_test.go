@@ -82,7 +82,8 @@ func TestAFormerPrimaryIsRefused(t *testing.T) {
 	succeed(t, err)
 	succeed(t, operator.Adopt(t.Context()), operator.Close(), addCustomer(t, cutOff))
 	witness.Fence().Learn(cutOff.Fence().Generation())
-	if succeed(t, addCustomer(t, witness)); onServer(t, dsn, customers) != 2 {
+	succeed(t, addCustomer(t, witness))
+	if onServer(t, dsn, customers) != 2 {
 		t.Error("the adopted server is not used")
 	}
 }
@@ -97,7 +98,8 @@ func TestAFormerPrimaryIsNoProblemWhileTheNewOneIsInUse(t *testing.T) {
 	succeed(t, addCustomer(t, s))
 	current.Stall() // so that the former primary has the last word
 	s.Fence().Survey(t.Context())
-	if current.Heal(); s.Fence().Refusal() != nil {
+	current.Heal()
+	if s.Fence().Refusal() != nil {
 		t.Errorf("after a survey: %v", s.Fence().Refusal())
 	}
 }
@@ -140,7 +142,8 @@ func TestAPromotionBesideARunningPrimaryIsFound(t *testing.T) {
 	s := startNode(t, postgres.Hosts(postgres.NewProxy(t, dsn), postgres.NewProxy(t, replica.Same(dsn))), store.Generation{})
 	succeed(t, s.Ping(t.Context()), replica.CatchUp(), replica.Promote())
 	s.Fence().Survey(t.Context())
-	if succeed(t, addCustomer(t, s)); onServer(t, replica.Same(dsn), "SELECT COUNT(*) FROM customer") != 1 {
+	succeed(t, addCustomer(t, s))
+	if onServer(t, replica.Same(dsn), "SELECT COUNT(*) FROM customer") != 1 {
 		t.Error("the node stays at the old primary")
 	}
 }

@@ -95,7 +95,8 @@ func (h *hosts) surveyOnce(ctx context.Context, run string) error {
 	}
 	defer h.surveying.Release(1)
 	if !known() {
-		if h.survey(ctx); ctx.Err() != nil {
+		h.survey(ctx)
+		if ctx.Err() != nil {
 			return ctx.Err()
 		}
 		h.surveyed.Store(&run)

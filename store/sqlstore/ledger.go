@@ -102,7 +102,8 @@ func (s *Store) postOnce(ctx context.Context, r runner, e store.LedgerEntry, eve
 		write.require("(SELECT removed_at FROM account WHERE id = $1) = 0", e.AccountID)
 	}
 	readEntry(write)
-	if err = r.run(ctx, write); posted.Balance == e.Balance {
+	err = r.run(ctx, write)
+	if posted.Balance == e.Balance {
 		stale = nil
 	}
 	return posted, stale, err

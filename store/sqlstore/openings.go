@@ -68,7 +68,8 @@ func (o openings) write(p *pipeline, b store.Batch, receipt *store.Receipt) erro
 		if _, told := o.reported[end.ID]; !known && !told {
 			return fmt.Errorf("conference %s: %w", end.ID, store.ErrNotFound)
 		}
-		if ends[end.ID] = end; known {
+		ends[end.ID] = end
+		if known {
 			rooms = append(rooms, room)
 		}
 	}

@@ -60,7 +60,8 @@ func leaves(all map[string]int, node string, parts int) bool {
 		if other == node {
 			continue
 		}
-		if nodes++; has != 0 && has < parts {
+		nodes++
+		if has != 0 && has < parts {
 			return false
 		}
 	}

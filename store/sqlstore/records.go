@@ -123,7 +123,8 @@ func listByTime[T any](ctx context.Context, s *Store, what string, scan func(sca
 // placeOf is the time by which a row stands in such a list.
 func placeOf(ctx context.Context, s *Store, what, table, by string, sc store.Scope, id string) (int64, error) {
 	var w where
-	if w.and("id = ?", id); table == "xdr" {
+	w.and("id = ?", id)
+	if table == "xdr" {
 		w.accountScope(sc, ofAccount)
 	} else {
 		w.scope(sc, "customer_id")

@@ -179,7 +179,8 @@ func TestNodesReplayTogether(t *testing.T) {
 		a.Name = "again"
 		for _, a.Balance = range []money.Amount{0, 0, 300} {
 			a.ID = store.NewAccountID()
-			if r.must(r.s.CreateAccount(audited, a, "test")); a.Balance == 0 {
+			r.must(r.s.CreateAccount(audited, a, "test"))
+			if a.Balance == 0 {
 				r.must(r.s.DeleteAccount(audited, a.ID, t0))
 			}
 		}

@@ -49,7 +49,8 @@ func TestSQLStates(t *testing.T) {
 	} {
 		runs := 0
 		err := s.transact(t.Context(), "test", func(q tx) error {
-			if runs++; runs > 2 {
+			runs++
+			if runs > 2 {
 				return nil
 			}
 			_, err := q.ExecContext(t.Context(), fmt.Sprintf("DO $$BEGIN RAISE EXCEPTION 'on purpose' USING ERRCODE = '%s'; END$$", code))
@@ -72,7 +73,8 @@ func TestRaceWithARollbackIsTriedAgain(t *testing.T) {
 	s := openMigrated(t, onPostgreSQL.Copy(t))
 	runs := 0
 	err := s.transact(t.Context(), "test", func(q tx) error {
-		if runs++; runs > 1 {
+		runs++
+		if runs > 1 {
 			return nil
 		}
 		_, err := q.ExecContext(t.Context(), `DO $$BEGIN RAISE EXCEPTION

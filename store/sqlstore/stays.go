@@ -171,7 +171,8 @@ func (b *stayBook) raise(r store.RaisedReservation) {
 		return
 	}
 	b.money.reserve(row.AccountID, r.Total-row.reserved)
-	if row.reserved, row.changed = r.Total, true; r.Conferencing != nil {
+	row.reserved, row.changed = r.Total, true
+	if r.Conferencing != nil {
 		row.ReservedConferencing = *r.Conferencing
 	}
 }

@@ -217,7 +217,8 @@ func (m manyRows) matchingTuples(columns []string, tuples [][]any) iter.Seq2[str
 		for part := range slices.Chunk(tuples, keysAtOnce) {
 			var args []any
 			parameter := func(value any) string {
-				if args = append(args, value); m.unnumbered {
+				args = append(args, value)
+				if m.unnumbered {
 					return "?"
 				}
 				return fmt.Sprint("$", len(args))

@@ -69,7 +69,8 @@ const prohibitive = 999_999_999 * money.Unit
 func rateRow(r store.Rate) []any {
 	terms := termsOf(r.Price, time.Time{})
 	terms.Name, terms.Search = r.Name, searchableRateName(r.Name)
-	if terms.State = r.State; r.State != store.RatePriced {
+	terms.State = r.State
+	if r.State != store.RatePriced {
 		r.PerMinute = prohibitive
 	}
 	return []any{r.TariffID, r.Service, r.Prefix, micros(r.From), r.PerMinute, seconds(r.First), seconds(r.Next), terms.text()}
@@ -160,7 +161,8 @@ func (t tx) watchRateList(ctx context.Context, list []store.Rate, written [][]an
 	rows := c.of(revised("tariff_rate"))
 	for _, row := range written {
 		address := rows.addressOf(clean(row))
-		if rows.after[address] = row; len(c.fields) <= maxFieldRows {
+		rows.after[address] = row
+		if len(c.fields) <= maxFieldRows {
 			c.fields[address] = revision.Fields{revision.Whole}
 		}
 	}

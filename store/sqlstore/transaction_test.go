@@ -332,7 +332,8 @@ func TestRetries(t *testing.T) {
 	ctx, cancel := context.WithCancel(t.Context())
 	tries := 0
 	err := s.retry(ctx, "test", func() (class, error) {
-		if tries++; tries == 5 {
+		tries++
+		if tries == 5 {
 			cancel()
 		}
 		return raceLost, broken

@@ -105,7 +105,8 @@ func (p *Phone) HearsSaid(ctx context.Context, said tone.Sound) error {
 			from := max(p.found.middle, searched-said.Duration()-searchStep)
 			searched = newest.Duration()
 			at, likeness := tone.Find(newest.Between(from, searched), said)
-			if best = max(best, likeness); likeness >= tone.Alike {
+			best = max(best, likeness)
+			if likeness >= tone.Alike {
 				p.found.middle = from + at + said.Duration()/2
 				return nil
 			}

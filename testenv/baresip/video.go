@@ -93,7 +93,8 @@ func (p *Phone) Sees(ctx context.Context, want Colour) error {
 		if err != nil {
 			return fmt.Errorf("waiting for colour %s, after %q: %w", want, last, err)
 		}
-		if last, frames = seen, frames+1; seen != want {
+		last, frames = seen, frames+1
+		if seen != want {
 			frames = 0
 		}
 	}
@@ -105,7 +106,8 @@ func (p *Phone) SeesNothing(ctx context.Context, d time.Duration) error {
 	for ctx.Err() == nil {
 		quiet, cancel := context.WithTimeout(ctx, d)
 		_, err := p.Picture(quiet)
-		if cancel(); errors.Is(err, context.DeadlineExceeded) && ctx.Err() == nil {
+		cancel()
+		if errors.Is(err, context.DeadlineExceeded) && ctx.Err() == nil {
 			return nil
 		} else if err != nil && ctx.Err() == nil {
 			return err

@@ -93,7 +93,8 @@ func (f *Firefox) call(method string, params object, result any) {
 		Error  string
 		Result any
 	}{Result: result}
-	if check(json.Unmarshal(text, &response)); response.Error != "" {
+	check(json.Unmarshal(text, &response))
+	if response.Error != "" {
 		f.t.Fatalf("Firefox, %s: %s", method, text)
 	}
 }

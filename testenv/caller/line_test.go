@@ -61,7 +61,8 @@ func TestLineAnswersAndTransfers(t *testing.T) {
 	p.write(p.sip, "INVITE", 1, "second", "<sip:ann@conclave>", "", p.describe(sendRecv))
 	early := p.expectStatus(180).To().Value()
 	call, err := line.Ringing(soon(t))
-	if p.must(err); call.ID() != "second" || call.Peer() != "bob" {
+	p.must(err)
+	if call.ID() != "second" || call.Peer() != "bob" {
 		t.Fatalf("call %s of %s rings", call.ID(), call.Peer())
 	}
 	answered := during(func() error { return call.Answer(soon(t)) })

@@ -38,7 +38,8 @@ func (p *Phone) Register(ctx context.Context, a Account) (*Line, error) {
 	}
 	l := &Line{phone: p, account: a, ringing: make(chan *Call, maxRinging)}
 	wanted, abandon := context.WithCancel(p.running)
-	if l.abandon = abandon; a.Flows > 0 {
+	l.abandon = abandon
+	if a.Flows > 0 {
 		l.instance = uuid.New().URN()
 	}
 	for range max(1, a.Flows) {

@@ -156,7 +156,8 @@ func (s *streams) read(c *stream, conn net.Conn) error {
 		}
 		if len(text) == 0 {
 			// Two CRLFs that arrive together are the server's ping; one is its pong.
-			if blanks++; in.Buffered() == 0 {
+			blanks++
+			if in.Buffered() == 0 {
 				if blanks > 1 {
 					s.send(c.to, "\r\n")
 				}

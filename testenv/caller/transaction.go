@@ -51,7 +51,8 @@ func (p *Phone) request(ctx context.Context, to netip.AddrPort, r *sip.Request) 
 			}
 			p.send(to, text)
 			again.Reset(interval)
-			if interval *= 2; !invite {
+			interval *= 2
+			if !invite {
 				interval = min(interval, t2)
 			}
 		case res := <-responses:

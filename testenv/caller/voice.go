@@ -142,7 +142,8 @@ func (v *Voice) key(b []byte, event uint8) []byte {
 	b = v.header(b, payload, v.began)
 	b = append(b, byte(strings.IndexByte(allKeys, v.keys[0])), flags)
 	b = binary.BigEndian.AppendUint16(b, uint16(steps*samples))
-	if v.step++; v.step == keyPackets {
+	v.step++
+	if v.step == keyPackets {
 		v.step, v.keys, v.pause = 0, v.keys[1:], keyPause
 	}
 	return b

@@ -126,7 +126,8 @@ func (d *Database) pause(on bool) error {
 	if err != nil || replica.paused == on {
 		return err
 	}
-	if replica.paused = on; on {
+	replica.paused = on
+	if on {
 		return errors.Join(replica.postgres.CatchUp(), replica.postgres.Pause())
 	}
 	return errors.Join(replica.postgres.Resume(), replica.postgres.CatchUp())

@@ -194,7 +194,8 @@ func (p *Process) pause(on bool, s syscall.Signal) error {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if p.willRestart() {
-		if p.paused = on; !on {
+		p.paused = on
+		if !on {
 			p.scheduleRestart()
 		}
 		return nil

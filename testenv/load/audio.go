@@ -200,7 +200,8 @@ func (a *audio) fill(slot, first int, list []ipv4.Message, late time.Duration) (
 		if filled == len(list) {
 			break
 		}
-		if next++; s.skips() {
+		next++
+		if s.skips() {
 			continue
 		}
 		m := &list[filled]

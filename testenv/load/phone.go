@@ -64,7 +64,8 @@ func (p *phone) dial(s *seat) {
 	c := &call{seat: s, id: fmt.Sprintf("load-%d-%d", s.n, time.Now().UnixNano()), tag: strconv.Itoa(s.n), to: "<" + p.uri() + ">"}
 	p.calls[c.id], p.seats[s.n] = c, c
 	p.count.Begun++
-	if c.rtp.ours = p.options.Local; !p.options.OnePort {
+	c.rtp.ours = p.options.Local
+	if !p.options.OnePort {
 		c.rtp.ours = addressOf(p.count.Begun)
 	}
 	sdp := c.offer(c.rtp.ours.String(), p.audio.port())

@@ -67,7 +67,8 @@ func (s *Server) ServeDNS(w dns.ResponseWriter, query *dns.Msg) {
 	answer.Authoritative = true
 	for _, rr := range s.records {
 		if strings.EqualFold(rr.Header().Name, q.Name) {
-			if answer.Rcode = dns.RcodeSuccess; rr.Header().Rrtype == q.Qtype {
+			answer.Rcode = dns.RcodeSuccess
+			if rr.Header().Rrtype == q.Qtype {
 				answer.Answer = append(answer.Answer, dns.Copy(rr))
 			}
 		}

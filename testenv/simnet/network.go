@@ -89,7 +89,8 @@ func (n *Network) carry(from, to netip.Addr, port uint16, size int) (delay time.
 		return 0, false
 	}
 	flow := Flow{from, port, SiteOf(from) != SiteOf(to)}
-	if n.bytes[flow] += size; flow.WAN {
+	n.bytes[flow] += size
+	if flow.WAN {
 		return WANDelay, true
 	}
 	return LANDelay, true

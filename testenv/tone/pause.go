@@ -16,7 +16,8 @@ func Pause(s Sound, frequency float64) time.Duration {
 	slices.Sort(usual)
 	longest, now := 0, 0
 	for _, l := range levels {
-		if now++; l.Tones[0] > usual[len(usual)/2]-20 {
+		now++
+		if l.Tones[0] > usual[len(usual)/2]-20 {
 			now = 0
 		}
 		longest = max(longest, now)

@@ -35,7 +35,8 @@ func untagged(t reflect.Type, owner string, seen map[reflect.Type]bool) (fields 
 	if seen[t] || encodesItself(t) {
 		return nil
 	}
-	if seen[t] = true; t.Name() != "" {
+	seen[t] = true
+	if t.Name() != "" {
 		owner = t.PkgPath() + "." + t.Name()
 	}
 	switch t.Kind() {

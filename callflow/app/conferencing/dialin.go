@@ -129,7 +129,8 @@ func (d *dialIn) choose(chosen []dialogue.Language, digit string) {
 		c.Step("language", call.OK, c.Target.Chosen)
 	}
 	d.Stop()
-	if d.Start(); digit != "" && d.Running() {
+	d.Start()
+	if digit != "" && d.Running() {
 		d.Do(d.code.Digit(c.Now(), digit[0]))
 	}
 }

@@ -78,7 +78,8 @@ func (p *part) Handle(e call.Event) bool {
 	case member.Joined:
 		p.checkAvailability()
 	case call.Tick:
-		if p.checkAvailability(); !e.Now.Before(p.retryAt) {
+		p.checkAvailability()
+		if !e.Now.Before(p.retryAt) {
 			p.retryAt = time.Time{}
 		}
 	case call.Closing:
@@ -104,7 +105,8 @@ func (p *part) request(body string) {
 	}
 	r := envelope.Video
 	p.listens = true
-	if p.checkAvailability(); r.Serial == 0 {
+	p.checkAvailability()
+	if r.Serial == 0 {
 		p.changed.Store(true)
 	}
 	if r.Offer != "" && r.Serial != p.serial && p.available && p.call.Active() && p.offers.AllowN(p.call.Now(), 1) {
@@ -168,7 +170,8 @@ func (p *part) send() {
 			if p.sendingIn != dialog {
 				return
 			}
-			if p.sendingIn = nil; err != nil {
+			p.sendingIn = nil
+			if err != nil {
 				p.retryAt = c.Now().Add(retryInterval)
 				p.changed.Store(true)
 			} else if p.serial == u.Serial {

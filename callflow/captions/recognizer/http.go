@@ -39,12 +39,14 @@ type httpServer struct {
 
 func newHTTPServer(address *url.URL, key string) *httpServer {
 	bare, s := *address, &httpServer{fields: address.Query(), header: http.Header{}}
-	if bare.RawQuery = ""; key != "" {
+	bare.RawQuery = ""
+	if key != "" {
 		s.header.Set("Authorization", "Bearer "+key)
 	}
 	if version := s.fields.Get(azureVersion); version != "" {
 		s.fields.Del(azureVersion)
-		if bare.RawQuery = (url.Values{azureVersion: {version}}).Encode(); key != "" {
+		bare.RawQuery = (url.Values{azureVersion: {version}}).Encode()
+		if key != "" {
 			s.header.Set("Api-Key", key)
 		}
 	}
@@ -156,7 +158,8 @@ func (s *httpServer) form(pcm []int16, r Request, verbose bool) (body *bytes.Buf
 		fields.Set("response_format", "verbose_json")
 	}
 	language, _, _ := strings.Cut(r.Language, "-") // ISO 639-1 has no regions
-	if fields.Set("language", strings.ToLower(language)); len(r.Hints) > 0 {
+	fields.Set("language", strings.ToLower(language))
+	if len(r.Hints) > 0 {
 		fields.Set("prompt", strings.Join(r.Hints, ", "))
 	}
 	maps.Copy(fields, s.fields)

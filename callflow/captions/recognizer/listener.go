@@ -118,10 +118,12 @@ func (l *Listener) collectUtterance(ctx context.Context, f frame) {
 	idle := time.NewTimer(idleTimeout) // real time, like the tick
 	defer idle.Stop()
 	for more := true; more && !f.end; f, more = l.nextFrame(ctx, idle.C) {
-		if idle.Reset(idleTimeout); !queued {
+		idle.Reset(idleTimeout)
+		if !queued {
 			continue
 		}
-		if j.sink.Continues(); !j.append(f.pcm[:]) {
+		j.sink.Continues()
+		if !j.append(f.pcm[:]) {
 			return
 		}
 	}

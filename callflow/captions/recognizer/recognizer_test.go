@@ -160,7 +160,8 @@ func TestFallbackGetsTheWholeUtterance(t *testing.T) {
 			if text := sp.isUnderstood(t, 1); fallback.SentAt(text).IsZero() {
 				t.Errorf("%q is not the fallback's", text)
 			}
-			if sp.isUnderstood(t, 2); primary.Heard(2) {
+			sp.isUnderstood(t, 2)
+			if primary.Heard(2) {
 				t.Error("the next utterance has waited for the failed recognizer again")
 			}
 		})
@@ -173,7 +174,8 @@ func TestOneSpeakersFailureSparesTheOthers(t *testing.T) {
 	primary.Set(stt.Fails)
 	listen(t, s, Request{Customer: "a"}).isUnderstood(t, 1)
 	primary.Set(stt.Works)
-	if listen(t, s, Request{Customer: "b"}).isUnderstood(t, 2); fallback.Heard(2) {
+	listen(t, s, Request{Customer: "b"}).isUnderstood(t, 2)
+	if fallback.Heard(2) {
 		t.Error("another speaker was moved to the fallback")
 	}
 }
@@ -193,11 +195,13 @@ func TestFailuresAreReported(t *testing.T) {
 		t.Errorf("%q, %+v", s.Problem(), s.Stats())
 	}
 	server.Set(stt.Works)
-	if sp.isUnderstood(t, 1); s.Problem() != "" || !s.Working() {
+	sp.isUnderstood(t, 1)
+	if s.Problem() != "" || !s.Working() {
 		t.Errorf("after a success: %q", s.Problem())
 	}
 
-	if server.Close(); !strings.Contains(s.Probe(t.Context()), "connection refused") {
+	server.Close()
+	if !strings.Contains(s.Probe(t.Context()), "connection refused") {
 		t.Errorf("after its end: %q", s.Problem())
 	}
 
@@ -266,7 +270,8 @@ func TestSegmenter(t *testing.T) {
 	}
 	lengths = nil
 	push(sine(1, 21*time.Second))
-	if s.push(nil); len(lengths) != 2 || lengths[0] != maxFrames {
+	s.push(nil)
+	if len(lengths) != 2 || lengths[0] != maxFrames {
 		t.Errorf("speech without a pause: %v", lengths)
 	}
 }

@@ -59,7 +59,8 @@ func (s *segmenter) push(pcm []int16) {
 		}
 	}
 	s.emit(f)
-	if s.length++; !activity.Voice || s.length >= longFrames && !activity.Sound || s.length >= maxFrames {
+	s.length++
+	if !activity.Voice || s.length >= longFrames && !activity.Sound || s.length >= maxFrames {
 		s.end()
 	}
 }

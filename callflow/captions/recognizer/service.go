@@ -240,7 +240,8 @@ func (p *progress) add(h hypothesis) {
 		return
 	}
 	p.report(Result{h.text, h.final, h.confidence, p.audio.timeAt(p.recognized), p.audio.timeAt(p.audio.position)})
-	if p.interim = h; h.final {
+	p.interim = h
+	if h.final {
 		p.recognized, p.interim = p.audio.position, hypothesis{}
 		p.finals++
 	}

@@ -182,7 +182,8 @@ func TestOnlyTheNamedNodeIsCalled(t *testing.T) {
 		t.Errorf("a customer's call to that address by TLS: %v", err)
 	}
 	_, err = a.call(t, "", b.addr)
-	if must(t, err); <-b.callers != "" {
+	must(t, err)
+	if <-b.callers != "" {
 		t.Error("a plain call counts as a node's")
 	}
 }

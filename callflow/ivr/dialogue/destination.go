@@ -34,7 +34,8 @@ func (d *Destination) Begin(now time.Time) []Effect { return d.ask(now) }
 
 // ask plays the question, after the given words.
 func (d *Destination) ask(now time.Time, words ...prompt.ID) []Effect {
-	if words = append(words, d.Question...); d.Question == nil {
+	words = append(words, d.Question...)
+	if d.Question == nil {
 		words = append(words, prompt.EnterNumber)
 	}
 	d.asked++

@@ -144,7 +144,8 @@ func TestSuspectNode(t *testing.T) {
 func TestCallerIsTold(t *testing.T) {
 	j := begin(t, true)
 	for attempt := 1; attempt < 5; attempt++ {
-		if j.later(pause).located(near).failed(Transient); j.step.Slow != (attempt == 2) {
+		j.later(pause).located(near).failed(Transient)
+		if j.step.Slow != (attempt == 2) {
 			t.Errorf("after attempt %d: told is %t", attempt, j.step.Slow)
 		}
 	}
@@ -157,7 +158,8 @@ func TestReturnsInARow(t *testing.T) {
 	lost := func(node store.Place, after time.Duration, want int) {
 		t.Helper()
 		now = now.Add(after)
-		if j.Lost(node, now); j.setback.times != want || j.setback.from != node {
+		j.Lost(node, now)
+		if j.setback.times != want || j.setback.from != node {
 			t.Errorf("%+v, want %d times %v", j.setback, want, node)
 		}
 	}

@@ -94,7 +94,8 @@ func (st *stream) Hear(frame []int16, now time.Duration, missed int) {
 	if st.speaker == nil {
 		return
 	}
-	if st.speaker.Miss(missed); frame == nil {
+	st.speaker.Miss(missed)
+	if frame == nil {
 		st.speaker.Pause()
 	} else {
 		st.speaker.Say(frame, 50*len(frame), link.Loudness{})
@@ -107,7 +108,8 @@ func (st *stream) offerUntilDone(ctx context.Context) {
 	for first := true; ; first = false {
 		here := st.service.Host.PlayEarlyMedia(st.room.ID, st.call, st.local)
 		if st.speaker != nil {
-			if st.learn(here.Others...); first && len(st.nodes) == 0 && !here.Listens {
+			st.learn(here.Others...)
+			if first && len(st.nodes) == 0 && !here.Listens {
 				st.locate(ctx)
 			}
 			st.offerToOthers(ctx)
@@ -158,7 +160,8 @@ func (st *stream) offer(ctx context.Context, node store.Place) error {
 		return err
 	}
 	st.learn(audience.Others...)
-	if delete(st.lines, node); audience.Listens {
+	delete(st.lines, node)
+	if audience.Listens {
 		line, err := st.service.Links.Link(node.Site + "/" + node.Node)
 		if err != nil {
 			return err

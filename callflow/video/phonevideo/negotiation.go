@@ -81,7 +81,8 @@ func (n *negotiation) Offer(audio offeranswer.Local) (none offeranswer.VideoSect
 	if n.line == nil || !n.openStream() {
 		return none
 	}
-	if n.offered = n.line.WithOneCodec(n.preferred); n.firstOffer {
+	n.offered = n.line.WithOneCodec(n.preferred)
+	if n.firstOffer {
 		n.offered.Formats, n.offered.Profile = n.line.Formats, offeranswer.Profile{Keying: audio.Profile.Keying}
 	}
 	return n.stream.Describe(n.offered, nil)
@@ -100,7 +101,8 @@ func (n *negotiation) Answered(answer []byte, audio offeranswer.Local) {
 		return
 	}
 	line := *n.line
-	if line.Profile = v.Profile; n.firstOffer {
+	line.Profile = v.Profile
+	if n.firstOffer {
 		line = v.VideoLine
 	}
 	n.line, n.firstOffer = &line, false
@@ -125,7 +127,8 @@ func (n *negotiation) Answer(offer []byte, audio offeranswer.Local) (none offera
 		line.Direction = n.line.Direction
 	}
 	n.line, n.firstOffer = &line, false
-	if v.VideoLine = v.WithOneCodec(n.preferred); !n.openStream() || !n.apply(v, v.Formats) {
+	v.VideoLine = v.WithOneCodec(n.preferred)
+	if !n.openStream() || !n.apply(v, v.Formats) {
 		return none
 	}
 	return n.stream.Describe(v.VideoLine, &v.Keys)

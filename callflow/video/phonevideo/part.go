@@ -88,10 +88,12 @@ func (p *part) connect(s state) {
 	if s.failure != nil && p.traced == nil {
 		c.Step("video", call.Failed, s.failure.Error())
 	}
-	if p.traced = s.failure; s.peer == p.connected {
+	p.traced = s.failure
+	if s.peer == p.connected {
 		return
 	}
-	if p.connected = s.peer; s.peer == nil {
+	p.connected = s.peer
+	if s.peer == nil {
 		c.Step("video", call.OK, "ended")
 	} else {
 		c.Step("video", call.OK, fmt.Sprintf("%s, %s", s.agreed.Formats[0].Codec, s.agreed.Profile))
@@ -116,7 +118,8 @@ func (p *part) reinvite() {
 		defer cancel()
 		err := c.Leg.RenegotiateVideo(ctx)
 		c.Do(func() {
-			if p.reinviting = false; err != nil {
+			p.reinviting = false
+			if err != nil {
 				p.refused()
 				c.Step("video", call.Failed, "re-INVITE: "+call.Readable(err.Error()))
 			}
@@ -134,7 +137,8 @@ func (p *part) requestKeyFrame() {
 	c.Node.Tasks.Notify(func(ctx context.Context) {
 		err := c.Leg.Dialog().Inform(ctx, leg.MediaControlType, []byte(fastUpdate))
 		c.Do(func() {
-			if p.informing = false; err != nil {
+			p.informing = false
+			if err != nil {
 				c.Log().Debug("key frame request failed", "error", err)
 			}
 		})

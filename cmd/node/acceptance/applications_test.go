@@ -105,7 +105,8 @@ func TestMistakesOfApplications(t *testing.T) {
 		closedByNode(t, ctx, c.phone)
 		heard, err := c.phone.Heard()
 		must(t, err)
-		if w.heard(c.phone, c.hears == 0, prompt.ServiceError); c.hears != 0 && !has(heard, c.hears) {
+		w.heard(c.phone, c.hears == 0, prompt.ServiceError)
+		if c.hears != 0 && !has(heard, c.hears) {
 			t.Errorf("after %q the caller has not heard the fallback", c.error)
 		}
 		if _, steps := trace(t, ctx, n, c.number); !traceContains(steps, c.error) {
@@ -175,7 +176,8 @@ func TestProgramMakesAConference(t *testing.T) {
 		number := "493011" + string(rune('0'+i))
 		routeToApp(t, ctx, n, "conf1234", number, "--url", p.ws("/"+part))
 		phones = append(phones, phone(t, i, baresip.Options{}))
-		if must(t, phones[i].Call(ctx, number, n.SIP())); i == 0 {
+		must(t, phones[i].Call(ctx, number, n.SIP()))
+		if i == 0 {
 			must(t, phones[0].Hears(ctx, tone.Caller(5), 500*time.Millisecond))
 		}
 	}

@@ -55,7 +55,8 @@ func transcriptWith(t *testing.T, ctx context.Context, n *node.Node, format stri
 	t.Helper()
 	return await(t, ctx, fmt.Sprintf("one transcript has %q", texts), func() (string, bool) {
 		var list []v1.Transcript
-		if must(t, n.Read(ctx, &list, "transcripts", "list")); len(list) != 1 {
+		must(t, n.Read(ctx, &list, "transcripts", "list"))
+		if len(list) != 1 {
 			return fmt.Sprint(list), false
 		}
 		file := command(t, ctx, n, "transcripts", "download", list[0].ID, "--format", format)

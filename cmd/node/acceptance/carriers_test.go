@@ -91,7 +91,8 @@ func TestPriceLists(t *testing.T) {
 		must(t, os.WriteFile(file, []byte(list), 0o600))
 		command(t, ctx, n, "tariffs", "add", name, "--currency", "EUR")
 		out, err := n.Command(ctx, "tariffs", "import", name, file, "--dry-run")
-		if must(t, err); !strings.Contains(out, "rates would be set") || strings.Contains(command(t, ctx, n, "tariffs", "rates", name), "outgoing") {
+		must(t, err)
+		if !strings.Contains(out, "rates would be set") || strings.Contains(command(t, ctx, n, "tariffs", "rates", name), "outgoing") {
 			t.Errorf("a dry run: %s", out)
 		}
 		if _, err := n.Command(ctx, "tariffs", "import", name, file); (err != nil) != (name == "Cheap") {

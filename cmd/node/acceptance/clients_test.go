@@ -73,7 +73,8 @@ func (c ivrClient) await(kind string) ivrMessage {
 		var m ivrMessage
 		text, _, err := c.conn.Read()
 		must(c.T, err)
-		if must(c.T, json.Unmarshal(text, &m)); m.Type == kind {
+		must(c.T, json.Unmarshal(text, &m))
+		if m.Type == kind {
 			return m
 		} else if m.Type == "jambonz:error" {
 			c.Errorf("the client gets %s", text)

@@ -43,7 +43,8 @@ func TestSoftphonesRingAndLearnTheConnectedParty(t *testing.T) {
 	}
 	ringsFor := func(p *baresip.Phone, user string) {
 		incoming, err := p.Await(ctx, baresip.Incoming)
-		if must(t, err); !strings.HasPrefix(incoming.Peer, "sip:"+user+"@") {
+		must(t, err)
+		if !strings.HasPrefix(incoming.Peer, "sip:"+user+"@") {
 			t.Errorf("%s shows %s, want %s", p.Name(), incoming.Peer, user)
 		}
 	}

@@ -80,7 +80,8 @@ func followWith(t *testing.T, ctx context.Context, query url.Values, cut func() 
 				} else if err != nil {
 					break
 				}
-				if query.Set("cursor", e.Cursor); r.note(e) && cut() {
+				query.Set("cursor", e.Cursor)
+				if r.note(e) && cut() {
 					break
 				}
 			}
@@ -122,7 +123,8 @@ func (r *reader) until(kind string, n int) []event {
 		left := n
 		for i, e := range r.got {
 			if string(e.Type) == kind {
-				if left--; left == 0 {
+				left--
+				if left == 0 {
 					return r.got[: i+1 : i+1], true
 				}
 			}
@@ -297,7 +299,8 @@ func TestReadersAreNotifiedOfFailedNodes(t *testing.T) {
 		await(t, ctx, "the notice", func() (int, bool) { return failures(), failures() >= least })
 		command(t, ctx, at, "accounts", "top-up", "acme-1", "1")
 		changes++
-		if r.until("balance.changed", changes); failures() > most {
+		r.until("balance.changed", changes)
+		if failures() > most {
 			t.Fatalf("%d notices, want at most %d", failures(), most)
 		}
 	}

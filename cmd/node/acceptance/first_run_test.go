@@ -40,7 +40,8 @@ func TestFirstRunChecklist(t *testing.T) {
 
 	allSay("The setup is not finished.", `warning +setup +Call rule: All incoming calls are refused`)
 	var alarms []v1.Alarm
-	if must(t, n.Read(ctx, &alarms, "cluster", "alarms")); len(alarms) > 0 {
+	must(t, n.Read(ctx, &alarms, "cluster", "alarms"))
+	if len(alarms) > 0 {
 		t.Errorf("monitoring sees %+v", alarms)
 	}
 	b := browser.Start(t)
@@ -78,7 +79,8 @@ func TestFirstRunChecklist(t *testing.T) {
 	b.Holds("document.title == 'Cluster – Nord Telecom' && document.querySelector('header img').naturalWidth > 0")
 	command(t, ctx, n, "branding", "set", "--logo", "")
 	var left v1.Branding
-	if must(t, n.Read(ctx, &left, "branding", "show")); left != (v1.Branding{Name: "Nord Telecom", Colour: "#1d4ed8"}) {
+	must(t, n.Read(ctx, &left, "branding", "show"))
+	if left != (v1.Branding{Name: "Nord Telecom", Colour: "#1d4ed8"}) {
 		t.Errorf("%+v", left)
 	}
 }

@@ -47,7 +47,8 @@ func awaitCharges(t *testing.T, ctx context.Context, n *node.Node, account strin
 	slices.Sort(want)
 	await(t, ctx, fmt.Sprint("the charges of ", account, " are ", want), func() (got []string, ok bool) {
 		for x, err := range client.List[v1.XDR](ctx, apiOf(t, n), "/xdrs", map[string][]string{"account": {account}}) {
-			if must(t, err); x.Amount != 0 {
+			must(t, err)
+			if x.Amount != 0 {
 				got = append(got, fmt.Sprint(x.Service, " ", x.Amount))
 			}
 		}

@@ -195,7 +195,8 @@ func (d lineDesk) deflectsAGroupAndRejects(account string) {
 	go dial()
 	bobs = d.rings(d.bob)
 	d.do(d.line("bob", "ringing").ID, "end", "", "")
-	if d.ends(bobs); <-result == nil {
+	d.ends(bobs)
+	if <-result == nil {
 		d.Error("the rejected call is answered")
 	}
 	noCalls(d.T, d.ctx, d.api)
@@ -302,7 +303,8 @@ func TestBaresipIsCommandedByTheCLI(t *testing.T) {
 	must(t, err)
 	hearEachOther(t, ctx, outside, 0, cat, 2)
 	var parked v1.Commanded
-	if must(t, n.Read(ctx, &parked, "calls", "park", lineOf("cat").OtherCallID, "--slot", "7")); parked.Slot != 7 {
+	must(t, n.Read(ctx, &parked, "calls", "park", lineOf("cat").OtherCallID, "--slot", "7"))
+	if parked.Slot != 7 {
 		t.Errorf("calls park: %+v", parked)
 	}
 	must(t, bob.Call(ctx, "*707", n.SIP()))

@@ -95,7 +95,8 @@ func TestLobbyWithPhones(t *testing.T) {
 	for i := range 3 {
 		guests = append(guests, phone(t, i, baresip.Options{}))
 		dialIn(t, ctx, n, guests[i], "445566#")
-		if words.hears(ctx, guests[i], prompt.InLobby); i == 0 {
+		words.hears(ctx, guests[i], prompt.InLobby)
+		if i == 0 {
 			words.hears(ctx, host, prompt.GuestInLobby)
 		}
 	}

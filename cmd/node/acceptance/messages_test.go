@@ -81,7 +81,8 @@ func TestMessagesBetweenColleagues(t *testing.T) {
 	send := func(status int, body string, headers ...string) {
 		t.Helper()
 		res, err := ann.Send(ctx, "MESSAGE", "bob", body, headers...)
-		if must(t, err); res.StatusCode != status {
+		must(t, err)
+		if res.StatusCode != status {
 			t.Errorf("%.40q with %q gets %d, want %d", body, headers, res.StatusCode, status)
 		}
 	}

@@ -120,7 +120,8 @@ func longPauses(calls []*caller.Call) string {
 	for _, c := range calls {
 		for _, p := range c.Timeline().Pauses {
 			d, second := p.To.Sub(p.From).Round(time.Millisecond), p.To.UTC().Format(time.TimeOnly)
-			if longest = max(longest, d); d > 60*time.Millisecond {
+			longest = max(longest, d)
+			if d > 60*time.Millisecond {
 				over[second] = max(over[second], d)
 			}
 		}

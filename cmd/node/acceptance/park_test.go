@@ -107,7 +107,8 @@ func (r reception) charged(n *node.Node, calls int) {
 			if x.Amount == 0 {
 				continue
 			}
-			if paid++; x.Called != receptionNumber || x.Amount.String() != "0.20" {
+			paid++
+			if x.Called != receptionNumber || x.Amount.String() != "0.20" {
 				return records, false
 			}
 		}

@@ -104,7 +104,8 @@ func TestOfficeIsSetUpInThePortal(t *testing.T) {
 			a.inspect("user-form")
 		}
 		a.Click("dialog", "Add user")
-		if a.Shows("not shown again"); i == 0 {
+		a.Shows("not shown again")
+		if i == 0 {
 			a.inspect("phone-settings")
 		}
 		phones = append(phones, a.configurePhone(i+1))

@@ -29,7 +29,8 @@ func publish(t *testing.T, ctx context.Context, line *caller.Line, status int, b
 	t.Helper()
 	headers = append([]string{"Event: presence", "Content-Type: application/pidf+xml"}, headers...)
 	res, err := line.Send(ctx, "PUBLISH", "bob", body, headers...)
-	if must(t, err); res.StatusCode != status {
+	must(t, err)
+	if res.StatusCode != status {
 		t.Fatalf("PUBLISH of %.40q with %q gets %d, want %d", body, headers, res.StatusCode, status)
 	}
 	if status != 200 {
@@ -70,7 +71,8 @@ func (l *presenceLog) gets(status string) {
 		defer l.mu.Unlock()
 		for _, e := range l.got {
 			var p events.Presence
-			if must(l.T, json.Unmarshal(e.Data, &p)); p.Username == "bob" && p.Extension == "102" && p.AccountID != "" {
+			must(l.T, json.Unmarshal(e.Data, &p))
+			if p.Username == "bob" && p.Extension == "102" && p.AccountID != "" {
 				got = append(got, strings.TrimSpace(p.Status+" "+p.Note))
 			}
 		}
@@ -179,7 +181,8 @@ func TestPresenceAndMessagesOutliveTheirNode(t *testing.T) {
 	}
 
 	res, err := bob.Send(ctx, "REGISTER", "bob", "", "Expires: 10")
-	if must(t, err); res.StatusCode != 200 {
+	must(t, err)
+	if res.StatusCode != 200 {
 		t.Fatal(res)
 	}
 	log.gets("offline")

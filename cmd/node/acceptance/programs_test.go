@@ -105,7 +105,8 @@ func (p *customerApp) converse(conn *socket.Conn, path string) {
 		if err != nil || json.Unmarshal(text, &m) != nil {
 			return
 		}
-		if m.Hook = cmp.Or(m.Hook, m.Type); m.Type == "session:new" {
+		m.Hook = cmp.Or(m.Hook, m.Type)
+		if m.Type == "session:new" {
 			m.Hook = path
 		}
 		p.mu.Lock()

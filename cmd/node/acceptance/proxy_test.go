@@ -45,7 +45,8 @@ func (c webClient) send(method, path, body string, header http.Header) (status i
 	r, err := http.NewRequestWithContext(c.ctx, method, c.server+path, strings.NewReader(body))
 	must(c.t, err)
 	r.Header = header
-	if r.Header.Set("Content-Type", "application/json"); c.token != "" {
+	r.Header.Set("Content-Type", "application/json")
+	if c.token != "" {
 		r.Header.Set("Authorization", "Bearer "+c.token)
 	}
 	transport := &http.Transport{DialContext: c.dialer().DialContext, TLSClientConfig: &tls.Config{InsecureSkipVerify: true},

@@ -28,7 +28,8 @@ func attached(t *testing.T, email *mail.Message) tone.Sound {
 	must(t, err)
 	for parts := multipart.NewReader(email.Body, about["boundary"]); ; {
 		part, err := parts.NextPart()
-		if must(t, err); part.FileName() == "" {
+		must(t, err)
+		if part.FileName() == "" {
 			continue
 		}
 		wav, err := io.ReadAll(base64.NewDecoder(base64.StdEncoding, part))

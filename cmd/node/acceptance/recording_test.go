@@ -148,7 +148,8 @@ func TestRecording(t *testing.T) {
 			t.Errorf("a track lasts %v, the mix %v", s.Duration(), mix.Duration())
 		}
 	}
-	if slices.Sort(alone); !slices.Equal(alone, []int{1, 2}) {
+	slices.Sort(alone)
+	if !slices.Equal(alone, []int{1, 2}) {
 		t.Errorf("own tracks have the callers %v", alone)
 	}
 
@@ -263,7 +264,8 @@ func recordingGoesOn(t *testing.T, atHome bool) {
 	}
 	for i, before := range r.Segments[:segments-1] {
 		gap := r.Segments[i+1].StartedAt.Sub(before.StartedAt.Add(time.Duration(before.LengthSeconds * float64(time.Second))))
-		if t.Logf("measured: the recording has a gap of %v", gap); gap > time.Second {
+		t.Logf("measured: the recording has a gap of %v", gap)
+		if gap > time.Second {
 			t.Errorf("%v of the conference are in no segment: %+v", gap, r.Segments)
 		}
 	}

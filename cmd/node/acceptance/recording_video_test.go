@@ -39,7 +39,8 @@ func recordedColours(t *testing.T, ctx context.Context, n *node.Node, segment, f
 		count := map[browser.Colour]int{}
 		for rgb := range slices.Chunk(pixels, 3) {
 			colour := browser.Colour(fmt.Sprintf("%d%d%d", rgb[0]>>7, rgb[1]>>7, rgb[2]>>7))
-			if count[colour]++; count[colour] == frames {
+			count[colour]++
+			if count[colour] == frames {
 				colours = append(colours, colour)
 			}
 		}

@@ -86,7 +86,8 @@ type sdk struct {
 func (s sdk) start(t *testing.T, file string) sdk {
 	ctx, cancel := context.WithTimeout(s.ctx, 90*time.Second)
 	t.Cleanup(cancel)
-	if s.T, s.ctx, s.scheme = t, ctx, "http"; strings.Contains(file, "ws-app") || strings.HasPrefix(file, "two-stage") {
+	s.T, s.ctx, s.scheme = t, ctx, "http"
+	if strings.Contains(file, "ws-app") || strings.HasPrefix(file, "two-stage") {
 		s.scheme = "ws"
 	}
 	await(t, ctx, "the example before has gone", func() (string, bool) { return "", listens("127.0.0.1:3000") != nil })
@@ -215,7 +216,8 @@ func (s sdk) twoStageDialer() {
 	bob, ann := s.called("49891234567"), s.call(0, "/")
 	must(s.T, ann.SendDigits(s.ctx, "49891234567#"))
 	talk(s.T, s.ctx, ann, 0, bob, 1)
-	if s.kill(ann); !s.killing { // the example stops its timer when its socket closes
+	s.kill(ann)
+	if !s.killing { // the example stops its timer when its socket closes
 		must(s.T, bob.Mute(s.ctx, true))
 		s.hears(ann, "Your call will end in 10 seconds.")
 	} else {
@@ -276,7 +278,8 @@ func (s sdk) commandsByREST() {
 	must(s.T, bob.Mute(s.ctx, true))
 	for _, path := range []string{"mute", "start-recording"} {
 		res, err := http.Post("http://127.0.0.1:3000/api/"+path, "application/json", strings.NewReader(`{"status":"mute","callSid":"`+calls[0].ID+`"}`))
-		if must(s.T, err); res.Body.Close() != nil || res.StatusCode != http.StatusOK {
+		must(s.T, err)
+		if res.Body.Close() != nil || res.StatusCode != http.StatusOK {
 			s.Fatalf("%s: %s", path, res.Status)
 		}
 	}

@@ -34,7 +34,8 @@ func TestHooksOfACallWithoutAnApplicationAreSigned(t *testing.T) {
 		body, _ := io.ReadAll(r.Body)
 		at, got, _ := strings.Cut(strings.TrimPrefix(r.Header.Get("Jambonz-Signature"), "t="), ",v1=")
 		mac := hmac.New(sha256.New, []byte(oldest.Secret))
-		if fmt.Fprintf(mac, "%s.%s", at, body); got != fmt.Sprintf("%x", mac.Sum(nil)) {
+		fmt.Fprintf(mac, "%s.%s", at, body)
+		if got != fmt.Sprintf("%x", mac.Sum(nil)) {
 			t.Errorf("%s has the signature %q: %s", r.URL.Path, got, body)
 		}
 		if strings.Contains(string(body), `"call_status":"completed"`) {

@@ -49,7 +49,8 @@ func TestBaresipTransfers(t *testing.T) {
 	hearEachOther(t, ctx, caller, 0, bob, 1)
 	must(t, bob.Transfer(ctx, "sip:cat@"+n.SIP()))
 	incoming, err := cat.Await(ctx, baresip.Incoming)
-	if must(t, err); !strings.Contains(incoming.Peer, caller.Name()) || !strings.Contains(cat.Log(), "Referred-By: <sip:bob@conclave>") {
+	must(t, err)
+	if !strings.Contains(incoming.Peer, caller.Name()) || !strings.Contains(cat.Log(), "Referred-By: <sip:bob@conclave>") {
 		t.Errorf("the call is from %s:\n%s", incoming.Peer, cat.Log())
 	}
 	must(t, cat.Accept(ctx))
@@ -57,7 +58,8 @@ func TestBaresipTransfers(t *testing.T) {
 
 	must(t, cat.Transfer(ctx, "sip:+49301234567@"+n.SIP()))
 	failed, err := cat.Await(ctx, baresip.TransferFailed)
-	if must(t, err); !strings.HasPrefix(failed.Param, "486") {
+	must(t, err)
+	if !strings.HasPrefix(failed.Param, "486") {
 		t.Errorf("the transfer has failed with %q", failed.Param)
 	}
 	// baresip hangs up after a failure. It is called back, unless the machine has delayed its BYE by a second.
@@ -83,7 +85,8 @@ func TestLinphoneTransfers(t *testing.T) {
 			hasPhones(t, ctx, n, "bob", 1)
 			must(t, bob.Answer(ctx, func() error { return caller.Dial(ctx, receptionNumber, n.SIP()) }))
 			must(t, caller.Hears(ctx, tone.Caller(1), time.Second))
-			switch must(t, bob.Hold(ctx)); kind {
+			must(t, bob.Hold(ctx))
+			switch kind {
 			case "blind":
 				must(t, bob.Transfer(ctx, "sip:cat@127.0.0.1"))
 			case "attended":

@@ -98,7 +98,8 @@ func portalShowsVideo(t *testing.T, ctx context.Context, n *node.Node) {
 	a.Type("[name=maxVideoParticipants]", "7")
 	a.Evaluate("document.querySelector('[name=video]').click()")
 	a.confirm("Save")
-	if must(t, n.Read(ctx, &account, "accounts", "show", "acme-1")); account.Video || account.MaxVideo != 7 {
+	must(t, n.Read(ctx, &account, "accounts", "show", "acme-1"))
+	if account.Video || account.MaxVideo != 7 {
 		t.Errorf("after the edit in the portal: %+v", account)
 	}
 }

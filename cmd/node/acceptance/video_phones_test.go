@@ -104,11 +104,13 @@ func TestVideoCallBetweenUsers(t *testing.T) {
 	ann := register("ann", a, 0, baresip.Options{Camera: baresip.Red, VideoCodecs: bothCodecs})
 	audio := register("audio", b, 1, baresip.Options{})
 	hears := func() { must(t, ann.Hears(ctx, tone.Caller(1), 300*time.Millisecond)) }
-	if talk(audio, b, ann, hears); strings.Contains(ann.Log(), "m=video") {
+	talk(audio, b, ann, hears)
+	if strings.Contains(ann.Log(), "m=video") {
 		t.Error("an audio call has offered video")
 	}
 	talk(ann, a, audio, func() { must(t, ann.Hears(ctx, tone.Caller(1), 3*time.Second)) })
-	if c.balanced(); strings.Contains(command(t, ctx, a, "xdrs", "list"), "video") {
+	c.balanced()
+	if strings.Contains(command(t, ctx, a, "xdrs", "list"), "video") {
 		t.Error("video is charged although the callee has none")
 	}
 	for user, o := range map[string]baresip.Options{

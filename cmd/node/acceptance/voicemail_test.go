@@ -173,7 +173,8 @@ func TestMessageOutlivesItsNode(t *testing.T) {
 	loadWords(t).hears(ctx, ann, prompt.MailSaved)
 	messageLamp(t, ctx, bob, "1/0")
 	var messages []v1.VoiceMessage
-	if must(t, b1.Read(ctx, &messages, "voicemail", "list", "bob")); len(messages) != 1 || messages[0].LengthSeconds < 5 {
+	must(t, b1.Read(ctx, &messages, "voicemail", "list", "bob"))
+	if len(messages) != 1 || messages[0].LengthSeconds < 5 {
 		t.Fatalf("%+v", messages)
 	}
 

@@ -88,7 +88,8 @@ func New(c Config) (*System, error) {
 		if err != nil {
 			return nil, fmt.Errorf("--service-address %s: %w", c.Address, err)
 		}
-		if keeping.Network = network; c.Hook != "" {
+		keeping.Network = network
+		if c.Hook != "" {
 			if s.hook, err = serviceaddress.NewHook(c.Hook, network.Name(), c.Clock, logger); err != nil {
 				return nil, fmt.Errorf("--service-hook: %w", err)
 			}

@@ -45,7 +45,8 @@ func printApplication(t task, v v1.Application) error {
 	if t.json {
 		return t.one(v)
 	}
-	if v.Warnings = nil; v.Script != "" {
+	v.Warnings = nil
+	if v.Script != "" {
 		v.Script = fmt.Sprintf("%d lines; conclave applications show --script prints them", strings.Count(v.Script, "\n"))
 	}
 	return t.one(v)
@@ -157,7 +158,8 @@ func addApplication(c *connection) *cobra.Command {
 			if in.ApplicationEdit, err = flags.edit(t); err != nil {
 				return err
 			}
-			if in.Name = t.args[0]; in.URL == nil && in.Script == nil {
+			in.Name = t.args[0]
+			if in.URL == nil && in.Script == nil {
 				return errors.New("give --url, --script or --example")
 			}
 			return sendApplication(t, http.MethodPost, "/applications", in)
@@ -175,7 +177,8 @@ func editApplication(c *connection) *cobra.Command {
 		Args: cobra.ExactArgs(1), Long: "Changes only the properties whose flags are given. Active calls are not affected.",
 		RunE: c.run(func(t task) error {
 			edit, err := flags.edit(t)
-			if edit.NewSecret = renew; err != nil {
+			edit.NewSecret = renew
+			if err != nil {
 				return err
 			}
 			return sendApplication(t, http.MethodPatch, client.Path("applications", t.args[0]), edit)

@@ -157,7 +157,8 @@ func userCalls(c *connection, one resource[v1.SIPUser]) *cobra.Command {
 					if err == nil && (call.From != user.Username && call.To != user.Username || call.SIPStatus == http.StatusUnauthorized) {
 						continue
 					}
-					if n++; !yield(call, err) || n == limit {
+					n++
+					if !yield(call, err) || n == limit {
 						return
 					}
 				}

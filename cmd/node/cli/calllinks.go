@@ -29,7 +29,8 @@ func makeCallLink(c *connection) *cobra.Command {
 			if err := client.Send(t, t.node, http.MethodPost, client.Path("customers", t.args[0], "call-links"), in, &link); err != nil {
 				return err
 			}
-			if link.URL = cmp.Or(link.URL, strings.TrimSuffix(c.api, "/")+link.Path); t.json {
+			link.URL = cmp.Or(link.URL, strings.TrimSuffix(c.api, "/")+link.Path)
+			if t.json {
 				return t.one(link)
 			}
 			t.done("%s", plain(link.URL))

@@ -152,7 +152,8 @@ func limited[T any](t task, path string, q query, limit int) iter.Seq2[T, error]
 			if !yield(item, err) {
 				return
 			}
-			if n++; n == limit {
+			n++
+			if n == limit {
 				return
 			}
 		}

@@ -47,7 +47,8 @@ func arrow(m v1.SIPMessage, parties int) string {
 		return string(line)
 	}
 	for i := low + 1; i < high; i++ {
-		if line[i] = '─'; i%rung == 0 {
+		line[i] = '─'
+		if i%rung == 0 {
 			line[i] = '┼'
 		}
 	}

@@ -131,7 +131,8 @@ ignored.`,
 				if err != nil {
 					return err
 				}
-				if reports = append(reports, r); !r.Complete() && (named || slices.Contains(begun, lang)) {
+				reports = append(reports, r)
+				if !r.Complete() && (named || slices.Contains(begun, lang)) {
 					incomplete++
 				}
 			}

@@ -148,7 +148,8 @@ func downloadRecording(c *connection) *cobra.Command {
 					continue
 				}
 				name := filepath.Join(dir, fmt.Sprintf("%s-%03d", r.ID, s.Number))
-				if times[s.Number]++; times[s.Number] > 1 {
+				times[s.Number]++
+				if times[s.Number] > 1 {
 					name += fmt.Sprintf("_%d", times[s.Number])
 				}
 				whose := []string{""}

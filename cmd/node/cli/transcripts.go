@@ -55,7 +55,8 @@ func listTranscripts(c *connection) *cobra.Command {
 	cmd := &cobra.Command{Use: "list", Short: "List transcripts", Args: cobra.NoArgs,
 		RunE: c.run(func(t task) error {
 			q := newQuery()
-			if q.add("search", search); room != "" {
+			q.add("search", search)
+			if room != "" {
 				id, err := t.room(room)
 				if err != nil {
 					return err

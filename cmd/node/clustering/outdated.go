@@ -106,7 +106,8 @@ func (c *Cluster) watchOutdated(ctx context.Context) error {
 			if !membership.Outdated(m) {
 				continue
 			}
-			if outdated[m.ID()] = m.Incarnation; known[m.ID()] == m.Incarnation {
+			outdated[m.ID()] = m.Incarnation
+			if known[m.ID()] == m.Incarnation {
 				continue
 			}
 			c.logger.Error("outdated node excluded from the cluster", "node", m.ID(), "error", membership.CheckLevel(m))

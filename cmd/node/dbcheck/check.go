@@ -116,7 +116,8 @@ func (r *run) try(ctx context.Context, name string, n int, do func(contract.T, [
 		defer s.Close()
 		if r.server == "" {
 			about, err := s.Server(ctx)
-			if r.server = about.Version; err != nil {
+			r.server = about.Version
+			if err != nil {
 				return err
 			}
 		}

@@ -57,7 +57,8 @@ Times without any audio: one, of 2.5s at 12:00:05.0.
 		t.Errorf("%s\nwant\n%s", b.String(), want)
 	}
 	b.Reset()
-	if summarize(&b, lab.CallReport{Ended: "BYE"}); b.String() != "The call has ended: BYE.\nIt heard no tone.\nTimes without any audio: none.\n" {
+	summarize(&b, lab.CallReport{Ended: "BYE"})
+	if b.String() != "The call has ended: BYE.\nIt heard no tone.\nTimes without any audio: none.\n" {
 		t.Error(b.String())
 	}
 }

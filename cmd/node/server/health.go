@@ -36,7 +36,8 @@ func (v *livenessProbe) poll() (stuck bool) {
 	default:
 		moved = !v.asked // else it still has not answered
 	}
-	if v.misses++; moved {
+	v.misses++
+	if moved {
 		v.misses = 0
 	}
 	if !v.asked {

@@ -29,7 +29,8 @@ func (n *Node) status() v1.NodeStatus {
 	n.symptoms.Observe(n.storeSample)
 	n.symptoms.Describe(&s)
 	s.Recordings, s.RecognizerProblem = n.recordings.Status(), n.stt.Recognizer.Problem()
-	if s.Carriers, s.Time = carrierHealth(n.carrierTracker.Problems()), n.clock.Now().UTC(); n.cluster != nil {
+	s.Carriers, s.Time = carrierHealth(n.carrierTracker.Problems()), n.clock.Now().UTC()
+	if n.cluster != nil {
 		n.moving.Describe(&s)
 	}
 	return s

@@ -56,7 +56,8 @@ func (c *cluster) call(from, to, oldest *node) {
 				c.write(oldest, "presence.announcement", d.Name, map[string]string{"Status": step, "Site": n.place.Site})
 				oldest.emit()
 			}
-			if n.emit(); step == "available" {
+			n.emit()
+			if step == "available" {
 				n.board.Remove(d.Call)
 				n.Custody().Release(d.Call)
 			} else {

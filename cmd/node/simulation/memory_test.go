@@ -54,7 +54,8 @@ func expectHeap(t *testing.T, item string, most uint64, add func()) {
 	runtime.ReadMemStats(&after)
 	runtime.KeepAlive(add)
 	each := (after.HeapAlloc - before.HeapAlloc) / items
-	if t.Logf("a %s takes %d bytes", item, each); each > most {
+	t.Logf("a %s takes %d bytes", item, each)
+	if each > most {
 		t.Errorf("docs/operator/sizing.md plans with %d", most)
 	}
 }

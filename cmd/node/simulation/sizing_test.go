@@ -52,11 +52,13 @@ func TestSizing(t *testing.T) {
 				busy[nodes] = c.busyHour()
 				for _, claim := range claims {
 					got := busy[nodes][claim.name]
-					if t.Logf("%-25s idle %7.0f, busy %7.0f", claim.name, idle[claim.name], got); got > claim.most {
+					t.Logf("%-25s idle %7.0f, busy %7.0f", claim.name, idle[claim.name], got)
+					if got > claim.most {
 						t.Errorf("%s: docs/operator/sizing.md plans with %v", claim.name, claim.most)
 					}
 				}
-				if c.loseNode(); nodes > nodesPerSite {
+				c.loseNode()
+				if nodes > nodesPerSite {
 					c.cutSite()
 				}
 			})

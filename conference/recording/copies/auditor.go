@@ -88,7 +88,8 @@ func (a *Auditor) auditDisk(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
-		if a.auditedAt = now; restored == 0 && len(removed) < maxRemovals {
+		a.auditedAt = now
+		if restored == 0 && len(removed) < maxRemovals {
 			return nil
 		}
 		a.fullAt = time.Time{}

@@ -59,11 +59,13 @@ func TestRemovalReachesAnUnfinishedTransfer(t *testing.T) {
 	c := newCluster(t, nil, "a1", "b1")
 	r, b1 := c.node("a1").record(), c.node("b1")
 	c.onChunk = func(*Chunk) error { return errors.New("cut") }
-	if c.after(0); len(b1.disk.transfers()) != 1 {
+	c.after(0)
+	if len(b1.disk.transfers()) != 1 {
 		t.Fatal("no transfer has begun")
 	}
 	c.remove(r)
-	if c.after(quickAuditEvery); len(b1.disk.transfers()) != 0 {
+	c.after(quickAuditEvery)
+	if len(b1.disk.transfers()) != 0 {
 		t.Error("a part of the removed recording is left")
 	}
 }

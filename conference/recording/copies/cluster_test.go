@@ -176,7 +176,8 @@ func (n *node) plays(r recorded) {
 		f, err := NewLibrary(n.disk).Open(c.Context(), r.ref(), store.FormatWAV, track)
 		c.must(err)
 		got, err := io.ReadAll(f)
-		if c.must(errors.Join(err, f.Close())); !slices.Equal(got, want) {
+		c.must(errors.Join(err, f.Close()))
+		if !slices.Equal(got, want) {
 			c.Errorf("track %q has %d bytes that differ from the %d recorded ones", track, len(got), len(want))
 		}
 	}

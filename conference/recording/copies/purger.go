@@ -80,7 +80,8 @@ func (p *purger) purge(ctx context.Context, s Store, removed []store.RecordingID
 			return err
 		}
 		if refusal != nil {
-			if p.refused[id], p.lastError = config.Clock.Now(), refusal.Error(); !known {
+			p.refused[id], p.lastError = config.Clock.Now(), refusal.Error()
+			if !known {
 				config.Logger.Warn("deleting a removed recording from the bucket failed; retrying", "recording", id, "error", refusal)
 			}
 			continue

@@ -80,7 +80,8 @@ func TestHeldRecordingStopsNoOtherDeletion(t *testing.T) {
 		t.Errorf("under the hold: %d objects, %+v", len(bucket.objects), u)
 	}
 	bucket.held = ""
-	if c.after(purgeRetry); len(bucket.objects) != 0 || a1.auditor.Undeleted() != (Undeleted{}) {
+	c.after(purgeRetry)
+	if len(bucket.objects) != 0 || a1.auditor.Undeleted() != (Undeleted{}) {
 		t.Errorf("after the hold: %d objects, %+v", len(bucket.objects), a1.auditor.Undeleted())
 	}
 }

@@ -257,7 +257,8 @@ func (r *Replicator) count() {
 		if s.singleSince.IsZero() {
 			s.singleSince = now
 		}
-		if stats.Single++; stats.SingleSince.IsZero() || s.singleSince.Before(stats.SingleSince) {
+		stats.Single++
+		if stats.SingleSince.IsZero() || s.singleSince.Before(stats.SingleSince) {
 			stats.SingleSince = s.singleSince
 		}
 	})

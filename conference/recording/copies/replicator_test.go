@@ -150,7 +150,8 @@ func TestTransferResumesAfterACutAndRestarts(t *testing.T) {
 	c.node("a1").start()
 	c.node("b1").start()
 	c.after(0)
-	if c.heldBy(r, "a1 b1"); sent != len(r.mix) {
+	c.heldBy(r, "a1 b1")
+	if sent != len(r.mix) {
 		t.Errorf("%d bytes were sent for a file of %d", sent, len(r.mix))
 	}
 }

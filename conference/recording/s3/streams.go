@@ -49,7 +49,8 @@ func (o *object) Seek(offset int64, whence int) (int64, error) {
 
 func (o *object) Close() error {
 	body := o.body
-	if o.body = nil; body == nil {
+	o.body = nil
+	if body == nil {
 		return nil
 	}
 	return body.Close()

@@ -29,7 +29,8 @@ func (l *Limiter[Owner]) Allow(owner Owner, now time.Time) bool {
 	if debt > time.Duration(l.burst)*l.interval {
 		return false
 	}
-	if l.full[owner] = now.Add(debt); len(l.full) > 2*l.swept {
+	l.full[owner] = now.Add(debt)
+	if len(l.full) > 2*l.swept {
 		maps.DeleteFunc(l.full, func(_ Owner, full time.Time) bool { return !full.After(now) })
 		l.swept = len(l.full)
 	}

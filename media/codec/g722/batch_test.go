@@ -21,7 +21,8 @@ func harsh[T any](r *rand.Rand, n int, extremes []T, random func(shift int) T) (
 		pattern := make([]T, 1+r.IntN(1<<r.IntN(10)))
 		extreme, shift := r.IntN(2) == 0, r.IntN(16)
 		for i := range pattern {
-			if pattern[i] = random(shift); extreme {
+			pattern[i] = random(shift)
+			if extreme {
 				pattern[i] = extremes[r.IntN(len(extremes))]
 			}
 		}
@@ -162,7 +163,8 @@ func TestOutdatedResultsAreDiscarded(t *testing.T) {
 
 	b.run(s)
 	s.alone(t, FrameOctets)
-	if b.decoders.Store(0, s.decoder); s.decoder.Prepared(frame) || b.encoders.Store(0, s.encoder, dst) {
+	b.decoders.Store(0, s.decoder)
+	if s.decoder.Prepared(frame) || b.encoders.Store(0, s.encoder, dst) {
 		t.Error("stored into a stream that was used after Load")
 	}
 
@@ -170,7 +172,8 @@ func TestOutdatedResultsAreDiscarded(t *testing.T) {
 	s.alone(t, FrameOctets) // the same payload again: a guess counts once
 
 	b.run(s)
-	if s.encoder.CopyState(s.plainEncoder); b.encoders.Store(0, s.encoder, dst) {
+	s.encoder.CopyState(s.plainEncoder)
+	if b.encoders.Store(0, s.encoder, dst) {
 		t.Error("stored into an encoder whose state was replaced")
 	}
 	b.decoders.Store(0, s.decoder)

@@ -61,10 +61,12 @@ func TestCodesOfTheFirstSubBlock(t *testing.T) {
 		}
 		c := code{vectors: [stages]uint8{200, uint8(wide), uint8(wide)}}
 		before := c
-		if c.narrow(); c.vectors[1] > 127 || c.vectors[0] != 200 {
+		c.narrow()
+		if c.vectors[1] > 127 || c.vectors[0] != 200 {
 			t.Errorf("%d is narrowed to %d", wide, c.vectors[1])
 		}
-		if c.widen(); c != before {
+		c.widen()
+		if c != before {
 			t.Errorf("%d comes back as %d", wide, c.vectors[1])
 		}
 	}

@@ -68,7 +68,8 @@ func (e *Estimator) Rate() int { return e.rate }
 func (e *Estimator) Sent(size int, now time.Duration) uint16 {
 	e.history[e.next%historySize] = sentPacket{now, size}
 	e.probe.owed -= size
-	if e.unreported++; e.unreported == 1 {
+	e.unreported++
+	if e.unreported == 1 {
 		e.waitsSince = now
 	}
 	e.next++

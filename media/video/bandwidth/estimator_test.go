@@ -55,7 +55,8 @@ func (p *path) run(d time.Duration) (mean int, queued float64) {
 			}
 			p.estimator.Update(desired, p.now)
 		}
-		if mean += p.estimator.Rate() / steps; p.freeAt-p.now > 150*time.Millisecond {
+		mean += p.estimator.Rate() / steps
+		if p.freeAt-p.now > 150*time.Millisecond {
 			queued += 1 / float64(steps)
 		}
 	}
@@ -82,7 +83,8 @@ func TestEstimateFollowsTheCapacity(t *testing.T) {
 
 func TestEstimateRisesWithinSeconds(t *testing.T) {
 	p := path{capacity: 10_000_000, buffer: time.Second, estimator: NewEstimator(), random: rand.New(rand.NewPCG(1, 2))}
-	if p.run(3 * time.Second); p.estimator.Rate() != desired {
+	p.run(3 * time.Second)
+	if p.estimator.Rate() != desired {
 		t.Errorf("estimate %d", p.estimator.Rate())
 	}
 }

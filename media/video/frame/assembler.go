@@ -76,7 +76,8 @@ func (a *Assembler) Pop(now time.Duration) []Frame {
 			}
 			a.lose()
 		}
-		if a.next = p.Sequence + 1; len(p.Payload) > 0 {
+		a.next = p.Sequence + 1
+		if len(p.Payload) > 0 {
 			a.add(p)
 		}
 		taken++

@@ -51,7 +51,8 @@ func (b *builder) finish() (Frame, error) {
 		describe = describeH264
 	}
 	err := describe(&f)
-	if b.open = false; err != errNoPicture || len(b.data) > maxPreamble {
+	b.open = false
+	if err != errNoPicture || len(b.data) > maxPreamble {
 		*b = *newBuilder(b.codec)
 	}
 	if f.Key && (f.Width <= 0 || f.Height <= 0) {

@@ -127,7 +127,8 @@ func (w *Writer) Flush() error {
 	if err == nil && w.cluster.SimpleBlock[0].Keyframe && w.clusterStart() >= w.nextCue {
 		err = w.addCue()
 	}
-	if w.size, w.cluster.SimpleBlock = w.size+int64(n), nil; err != nil {
+	w.size, w.cluster.SimpleBlock = w.size+int64(n), nil
+	if err != nil {
 		return err
 	}
 	_, err = w.writeAt(&struct{ Info webm.Info }{w.info()}, w.segmentAt)

@@ -80,7 +80,8 @@ func TestLatch(t *testing.T) {
 	if l.plausible(outside, origin) {
 		t.Error("another port is learned although the audio shows no NAT")
 	}
-	if origin.NAT = true; !l.plausible(outside, origin) || l.plausible(at("203.0.113.1:1000"), origin) {
+	origin.NAT = true
+	if !l.plausible(outside, origin) || l.plausible(at("203.0.113.1:1000"), origin) {
 		t.Error("behind a NAT, exactly the audio's host must be plausible")
 	}
 	if !l.acceptOther(neighbour) || !l.acceptMedia(outside, 1, now) {

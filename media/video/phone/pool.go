@@ -47,7 +47,8 @@ func (p *Pool) release(customer string) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.free++
-	if p.used[customer]--; p.used[customer] == 0 {
+	p.used[customer]--
+	if p.used[customer] == 0 {
 		delete(p.used, customer)
 	}
 }

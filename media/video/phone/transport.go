@@ -76,7 +76,8 @@ func (t *transport) open(c *component, b, scratch []byte, from netip.AddrPort) [
 	ssrc, isMedia := senderOf(b)
 	if !isMedia {
 		if c.acceptOther(from) {
-			if t.aliveAt = now; demux.IsDTLS(b) {
+			t.aliveAt = now
+			if demux.IsDTLS(b) {
 				c.channel.ReceiveHandshake(b)
 			}
 		}

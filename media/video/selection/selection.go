@@ -151,7 +151,8 @@ func ladder(c *Candidate, r Receiver, first bool) (layers []int) {
 		if l.Codec != codec {
 			continue
 		}
-		if layers = append(layers, i); c.Limit != Unlimited || l.Height*4/3 >= height {
+		layers = append(layers, i)
+		if c.Limit != Unlimited || l.Height*4/3 >= height {
 			break
 		}
 	}
@@ -168,7 +169,8 @@ func (choice *Choice) cost(c *Candidate, steps int) (bitrate int) {
 
 func (choice *Choice) settle(c *Candidate) {
 	for i, layer := range choice.ladder[:choice.steps] {
-		if choice.Wanted = layer; i == 0 || c.Layers[layer].Live {
+		choice.Wanted = layer
+		if i == 0 || c.Layers[layer].Live {
 			choice.Layer = layer
 		}
 	}

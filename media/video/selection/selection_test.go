@@ -90,7 +90,8 @@ func TestGovernorBacksOff(t *testing.T) {
 	overloads := 0
 	for now := time.Duration(0); now < 12*time.Minute; now += time.Second {
 		overloaded := g.Limit() == Unlimited && now < 10*time.Minute
-		if g.Observe(overloaded, now); overloaded {
+		g.Observe(overloaded, now)
+		if overloaded {
 			overloads++
 		}
 		if g.Limit() > SmallLayers {

@@ -32,7 +32,8 @@ func TestMemberWhoChangesRoomsIsCutOffAtOnce(t *testing.T) {
 		w.sendRoster(node)
 		w.run(2 * tickInterval) // the packets on the link, and on their way to b
 		clear(b.decoded)
-		if w.run(200 * tickInterval); len(b.decoded) > 0 {
+		w.run(200 * tickInterval)
+		if len(b.decoded) > 0 {
 			t.Errorf("only %s knows, and the main room sees %v", node, b.decoded)
 		}
 	}

@@ -81,7 +81,8 @@ func (d *downlink) plan(o offer) {
 	receiver := selection.Receiver{View: d.view, Participant: m.ID, Codecs: d.codecs, Bandwidth: d.bandwidth()}
 	receiver.Tiles = min(receiver.Tiles, len(d.slots))
 	plan := selection.Select(o.candidates, receiver)
-	if d.wants = m.Sees && receiver.Tiles > 0 && len(plan.Choices) > 0; !m.Sees || !d.peer.enabled() {
+	d.wants = m.Sees && receiver.Tiles > 0 && len(plan.Choices) > 0
+	if !m.Sees || !d.peer.enabled() {
 		d.stop()
 		return
 	}
@@ -106,7 +107,8 @@ func (d *downlink) plan(o offer) {
 			continue
 		}
 		t := o.tracks[choice.Candidate]
-		if t.want(choice.Wanted); d.tiles[i].Slot == selection.Paused {
+		t.want(choice.Wanted)
+		if d.tiles[i].Slot == selection.Paused {
 			at := d.vacate(targets)
 			d.tiles[i].Slot, targets[at] = at, t.layers[choice.Layer]
 		}

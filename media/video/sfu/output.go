@@ -54,7 +54,8 @@ func (o *output) link(current, target *layer) {
 	if target != nil && target != o.current && target != o.target {
 		target.outputs = append(slices.Clip(target.outputs), o)
 	}
-	if o.current, o.target = current, target; target != current {
+	o.current, o.target = current, target
+	if target != current {
 		target.needsKeyFrame = true
 	}
 }

@@ -133,7 +133,8 @@ func (r *Router) NewPeer(c PeerConfig) *Peer {
 func (p *Peer) lock() *Room {
 	for {
 		r := p.room.Load()
-		if r.lock(); p.room.Load() == r {
+		r.lock()
+		if p.room.Load() == r {
 			return r
 		}
 		r.mu.Unlock()
@@ -162,7 +163,8 @@ func (p *Peer) SetView(v selection.View) { p.change(func() { p.down.view = v }) 
 // Suspend stops video in both directions at once. An empty reason resumes it.
 func (p *Peer) Suspend(reason Notice) {
 	p.change(func() {
-		if p.suspended = reason; reason != "" && p.member != nil {
+		p.suspended = reason
+		if reason != "" && p.member != nil {
 			p.member.removeTracks()
 			p.down.stop()
 		}
@@ -196,7 +198,8 @@ func (p *Peer) Stats() Stats {
 // Close ends the peer. When it returns, the transport is not used any more.
 func (p *Peer) Close() {
 	p.change(func() {
-		if p.leave(); !p.closed {
+		p.leave()
+		if !p.closed {
 			p.closed = true
 			p.room.Load().router.load.Peers.Add(-1)
 		}
@@ -227,7 +230,8 @@ func (p *Peer) leave() {
 func (p *Peer) setStatus(s Status) {
 	old := p.status
 	same := slices.Equal(s.Tiles, old.Tiles) && s.Send == old.Send && s.Speaker == old.Speaker && s.Notice == old.Notice
-	if p.status = s; !same && p.config.Changed != nil {
+	p.status = s
+	if !same && p.config.Changed != nil {
 		p.config.Changed()
 	}
 }

@@ -87,7 +87,8 @@ func (r *Room) statusOf(m *member, limit selection.Limit) Status {
 	sends, refused := false, false
 	for kind, t := range m.tracks {
 		publishes := m.Visible && p.up.publishes(video.Kind(kind), r.now)
-		if sends = sends || publishes; t != nil {
+		sends = sends || publishes
+		if t != nil {
 			s.Send[kind] = t.demand()
 		} else if publishes && p.started {
 			refused = true

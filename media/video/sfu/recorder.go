@@ -47,7 +47,8 @@ func (r *Room) SetRecorder(recorder Recorder) {
 	for _, t := range r.tracks {
 		r.recording.end(t)
 	}
-	if r.recording = nil; recorder != nil {
+	r.recording = nil
+	if recorder != nil {
 		r.recording = &recording{recorder, map[*track]*recordedOutput{}}
 	}
 	r.replan()

@@ -132,7 +132,8 @@ func (r *Room) SetMembers(members []Member, recorder string) {
 			r.members, r.byKey[m.key] = append(r.members, m), m
 			r.router.index(m.key, r, true)
 		}
-		if r.update(m, next); m.Sees {
+		r.update(m, next)
+		if m.Sees {
 			r.admit(m.Node)
 		}
 	}
@@ -171,7 +172,8 @@ func (r *Room) update(m *member, next Member) {
 		if p.member != m {
 			p.leave()
 		}
-		if p.member = m; !next.Sees {
+		p.member = m
+		if !next.Sees {
 			p.down.stop()
 		}
 	}
@@ -226,7 +228,8 @@ func (r *Room) observe(voices []selection.Voice) {
 	for _, v := range voices {
 		if i := r.indexOf(v.Participant); i >= 0 {
 			group := r.members[i].Group
-			if byGroup[group] = append(byGroup[group], v); r.speakers[group] == nil {
+			byGroup[group] = append(byGroup[group], v)
+			if r.speakers[group] == nil {
 				r.speakers[group] = new(selection.Speakers)
 			}
 		}

@@ -67,7 +67,8 @@ func (r *route) limit(now time.Duration) selection.Limit {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	congested := now-r.heardAt <= outageTime && r.monitor.Congested()
-	if r.governor.Observe(congested, now); congested {
+	r.governor.Observe(congested, now)
+	if congested {
 		r.monitor.Restart()
 	}
 	return r.governor.Limit()

@@ -111,7 +111,8 @@ func (r *Router) index(key memberKey, room *Room, has bool) {
 	if has {
 		rooms = append(rooms, room)
 	}
-	if r.roomsOf[key] = rooms; len(rooms) == 0 {
+	r.roomsOf[key] = rooms
+	if len(rooms) == 0 {
 		delete(r.roomsOf, key)
 	}
 }

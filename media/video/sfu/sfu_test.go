@@ -30,7 +30,8 @@ func TestLayersFollowTheViewsAndTheSpeaker(t *testing.T) {
 	w.shows("c0", "", "a1")
 
 	for node, room := range w.rooms {
-		if room.Close(); len(room.router.rooms)+len(room.router.roomsOf) > 0 || room.router.load.Sources.Load() != 0 {
+		room.Close()
+		if len(room.router.rooms)+len(room.router.roomsOf) > 0 || room.router.load.Sources.Load() != 0 {
 			t.Errorf("%s has not forgotten the room", node)
 		}
 	}
@@ -44,7 +45,8 @@ func TestLayerCrossesALinkOnceAndOnlyWhileWatched(t *testing.T) {
 		t.Helper()
 		sent := &w.rooms["x"].router.load.LinkPacketsOut
 		sent.Store(0)
-		if w.run(100 * tickInterval); sent.Load() != want {
+		w.run(100 * tickInterval)
+		if sent.Load() != want {
 			t.Errorf("%d packets for 100 frames, want %d", sent.Load(), want)
 		}
 	}
@@ -63,7 +65,8 @@ func TestEachHopRepairsItsLoss(t *testing.T) {
 	w.loss, w.linkLoss = 0.05, 0.05
 	w.shows("", "a0")
 	a.keyFrames, b.decoded["a0"] = 0, 0
-	if w.run(3000 * tickInterval); b.decoded["a0"] < 2980 || a.keyFrames > 0 || a.Peer.Stats().Lost < 100 {
+	w.run(3000 * tickInterval)
+	if b.decoded["a0"] < 2980 || a.keyFrames > 0 || a.Peer.Stats().Lost < 100 {
 		t.Errorf("%d of 3000 frames, with %d key frames; %+v", b.decoded["a0"], a.keyFrames, a.Peer.Stats())
 	}
 }
@@ -109,7 +112,8 @@ func TestEachSideOfAPartitionKeepsItsVideo(t *testing.T) {
 	w.join("c", "y").withCamera()
 	w.shows("b0 c0", "a0 c0", "a0 b0")
 	w.linkLoss = 1
-	if w.shows("b0", "a0", ""); len(a.Peer.Status().Tiles) != 1 {
+	w.shows("b0", "a0", "")
+	if len(a.Peer.Status().Tiles) != 1 {
 		t.Errorf("tiles: %v", a.Peer.Status().Tiles)
 	}
 	w.linkLoss = 0
@@ -135,7 +139,8 @@ func TestNodesAgreeOnTheRoomsLimit(t *testing.T) {
 		room.config.MaxSources = 1
 	}
 	a, b := w.join("a", "x").withCamera(), w.join("b", "y").withCamera()
-	if w.shows("", "a0"); b.Peer.Status().Notice != RoomLimit {
+	w.shows("", "a0")
+	if b.Peer.Status().Notice != RoomLimit {
 		t.Errorf("status: %+v", b.Peer.Status())
 	}
 	a.Peer.Publish(video.Camera, nil)
@@ -173,7 +178,8 @@ func TestRecordingBeginsWithItsOwnLayer(t *testing.T) {
 	w.join("b", "y").Peer.SetView(selection.View{})
 	w.run(3 * time.Second)
 	a.Peer.Close()
-	if w.run(time.Second); !slices.Equal(slices.Compact(*log), pictureLog{"a1", "end"}) {
+	w.run(time.Second)
+	if !slices.Equal(slices.Compact(*log), pictureLog{"a1", "end"}) {
 		t.Errorf("recorded: %q", *log)
 	}
 }
@@ -210,7 +216,8 @@ func TestTransportFeedbackAgreesWithPion(t *testing.T) {
 	arrivals, now, sequence := map[uint16]time.Duration{}, time.Second, uint16(65000)
 	for round := range 100 {
 		for range 50 {
-			if sequence++; random.IntN(4) >= round%3 {
+			sequence++
+			if random.IntN(4) >= round%3 {
 				now += time.Duration(random.IntN(1+round)) * time.Millisecond
 				arrivals[sequence] = now
 				recorder.Record(2, sequence, now.Microseconds())
@@ -246,7 +253,8 @@ func FuzzEndpoint(f *testing.F) {
 		hostile.Peer.ReceiveRTCP(b)
 		hostile.Peer.ReceiveRTP(b, 0)
 		clear(other.decoded)
-		if w.run(10 * tickInterval); other.decoded["a0"] != 10 {
+		w.run(10 * tickInterval)
+		if other.decoded["a0"] != 10 {
 			t.Errorf("decoded: %v", other.decoded)
 		}
 	})

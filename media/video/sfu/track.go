@@ -72,7 +72,8 @@ func (r *Room) setTrack(m *member, kind video.Kind, layers []video.Layer) *track
 		for i := range layers {
 			t.layers = append(t.layers, &layer{track: t, index: i, meter: meter{since: r.now}})
 		}
-		if m.tracks[kind], r.tracks = t, append(r.tracks, t); t.local() {
+		m.tracks[kind], r.tracks = t, append(r.tracks, t)
+		if t.local() {
 			r.router.load.Sources.Add(1)
 		}
 		r.replan()

@@ -105,7 +105,8 @@ func (u *uplink) deliver(codec video.Codec, repair bool, now time.Duration) {
 		p.Sequence, p.Payload = int64(binary.BigEndian.Uint16(in.Payload)), in.Payload[2:]
 	}
 	p.Payload, p.KeyFrame = video.Normalize(codec, p.Payload)
-	if u.peer.countActive(now); repair {
+	u.peer.countActive(now)
+	if repair {
 		l.forward(p)
 	} else if lost := l.receive(in.SSRC, p); lost > 0 {
 		u.peer.stats.Lost += uint64(lost)

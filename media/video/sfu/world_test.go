@@ -54,7 +54,8 @@ func (w *world) Write(b []byte) (int, error) {
 }
 
 func (w *world) carry(loss float64, b []byte, deliver func([]byte)) {
-	if b = bytes.Clone(b); w.random.Float64() >= loss {
+	b = bytes.Clone(b)
+	if w.random.Float64() >= loss {
 		w.inFlight = append(w.inFlight, func() { deliver(b) })
 	}
 }
@@ -186,7 +187,8 @@ func (e *endpoint) tick() {
 }
 
 func (w *world) must(err error) {
-	if w.Helper(); err != nil {
+	w.Helper()
+	if err != nil {
 		w.Fatal(err)
 	}
 }
@@ -226,11 +228,13 @@ func (e *endpoint) obey(b []byte) {
 
 func (e *endpoint) decode(b []byte) {
 	var p rtp.Packet
-	if e.world.must(p.Unmarshal(b)); p.PayloadType == repairType {
+	e.world.must(p.Unmarshal(b))
+	if p.PayloadType == repairType {
 		p.SequenceNumber, p.Payload = binary.BigEndian.Uint16(p.Payload), p.Payload[2:]
 	}
 	d := &e.decoders[p.SSRC%10]
-	if d.waiting[p.SequenceNumber], d.highest = p, max(d.highest, p.SequenceNumber); p.Payload[1] == 0 {
+	d.waiting[p.SequenceNumber], d.highest = p, max(d.highest, p.SequenceNumber)
+	if p.Payload[1] == 0 {
 		d.last = max(d.last, p.SequenceNumber-1)
 	}
 	for p, has := d.waiting[d.last+1]; has; p, has = d.waiting[d.last+1] {

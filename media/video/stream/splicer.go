@@ -32,7 +32,8 @@ func (s *Splicer) Rewrite(p video.Packet, now time.Duration) (video.Packet, bool
 	p.Sequence += s.sequenceShift
 	p.Timestamp += s.timestampShift
 	if p.Sequence > s.highest {
-		if s.highest = p.Sequence; p.Timestamp != s.timestamp {
+		s.highest = p.Sequence
+		if p.Timestamp != s.timestamp {
 			s.timestamp, s.at = p.Timestamp, now
 		}
 	}

@@ -182,7 +182,8 @@ func (n *negotiation) answer(at netip.AddrPort, secrets offeranswer.Secrets) str
 func (s *mediaStream) writeFormats(line func(string, ...any)) {
 	numbers := ""
 	for _, f := range s.formats {
-		if numbers += fmt.Sprint(" ", f.PayloadType); f.RTX != 0 {
+		numbers += fmt.Sprint(" ", f.PayloadType)
+		if f.RTX != 0 {
 			numbers += fmt.Sprint(" ", f.RTX)
 		}
 	}

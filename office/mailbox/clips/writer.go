@@ -71,10 +71,12 @@ func (w *Writer) send(ctx context.Context, audio []byte, last bool) error {
 		piece := Piece{ID: w.ID, Offset: w.sent, Data: audio[w.sent:end], Last: last && end == len(audio)}
 		ctx, cancel := context.WithTimeout(ctx, writeTimeout)
 		err := w.store.Peers.Write(ctx, w.standby, piece)
-		if cancel(); err != nil {
+		cancel()
+		if err != nil {
 			return err
 		}
-		if w.sent = end; end == len(audio) {
+		w.sent = end
+		if end == len(audio) {
 			return nil
 		}
 	}

@@ -97,7 +97,8 @@ func (m *Menu) enter(s state, effects ...Effect) []Effect {
 }
 
 func (m *Menu) startTimeout() {
-	if m.deadline = m.now.Add(inputTimeout); m.state.wait > 0 {
+	m.deadline = m.now.Add(inputTimeout)
+	if m.state.wait > 0 {
 		m.deadline = m.now.Add(m.state.wait)
 	}
 }
@@ -110,7 +111,8 @@ func say(prompts ...prompt.ID) Effect { return Effect{Kind: Say, Prompts: prompt
 
 // Digit takes a digit of the caller.
 func (m *Menu) Digit(now time.Time, digit byte) []Effect {
-	if m.now = now; m.state.digit == nil {
+	m.now = now
+	if m.state.digit == nil {
 		return nil
 	}
 	return m.state.digit(digit)
@@ -132,7 +134,8 @@ func (m *Menu) Deadline() time.Time { return m.deadline }
 
 // Tick passes the time.
 func (m *Menu) Tick(now time.Time) []Effect {
-	if m.now = now; m.deadline.IsZero() || now.Before(m.deadline) {
+	m.now = now
+	if m.deadline.IsZero() || now.Before(m.deadline) {
 		return nil
 	}
 	return m.state.timeout()

@@ -51,7 +51,8 @@ func (w *world) remove(id string) {
 
 func (w *world) do(effects []Effect) {
 	for _, e := range effects {
-		if w.playing = e.Kind == Say || e.Kind == SayCounts || e.Kind == PlayGreeting || e.Kind == PlayMessage; e.Kind == Stop {
+		w.playing = e.Kind == Say || e.Kind == SayCounts || e.Kind == PlayGreeting || e.Kind == PlayMessage
+		if e.Kind == Stop {
 			continue
 		}
 		line := fmt.Sprint(e.Kind, " ", e.Message, e.PIN, e.Cause, " ", strings.TrimSuffix(fmt.Sprint(e.Prompts), "[]"))
@@ -63,7 +64,8 @@ func (w *world) do(effects []Effect) {
 				w.do(w.menu.Answer(false))
 			}
 		case MarkHeard, Delete:
-			if w.remove(e.Message); e.Kind == MarkHeard {
+			w.remove(e.Message)
+			if e.Kind == MarkHeard {
 				w.heard = slices.Sorted(slices.Values(append(w.heard, e.Message)))
 			}
 			w.do(w.menu.Answer(true))

@@ -201,7 +201,8 @@ func (b *Broadcast) send(ctx context.Context, to store.Place, lines []byte) erro
 	for offset := 0; offset < len(lines); offset += pieceSize {
 		ctx, cancel := context.WithTimeout(ctx, rpcTimeout)
 		err := b.transport.Share(ctx, to, Piece{offset, len(lines), lines[offset:min(offset+pieceSize, len(lines))]})
-		if cancel(); err != nil {
+		cancel()
+		if err != nil {
 			b.logger.Debug("copying changes to a node failed; retrying", "node", to.Node, "error", err)
 			return err
 		}

@@ -85,7 +85,8 @@ func (n *network) call(ctx context.Context, to store.Place, request any, do func
 	}
 	text, _ := json.Marshal(request)
 	n.with(func() {
-		if err = errors.New("unreachable, or too large"); !p.down && len(text) <= maxRPC {
+		err = errors.New("unreachable, or too large")
+		if !p.down && len(text) <= maxRPC {
 			err = do(p)
 		}
 	})

@@ -48,7 +48,8 @@ func (o *openStays) settle(ctx context.Context, config VaultConfig, log *retaine
 	if len(o.stays) == 0 || now.Sub(o.asked) < askInterval {
 		return nil
 	}
-	if o.asked = now; !o.abandoned {
+	o.asked = now
+	if !o.abandoned {
 		if o.abandoned, err = config.Checkpoints.Abandoned(ctx, o.last.journal(), o.last.Until); err != nil || !o.abandoned {
 			return err
 		}

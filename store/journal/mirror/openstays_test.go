@@ -69,12 +69,14 @@ func TestOpenStaysAreSettledWhenTheirJournalIsAbandoned(t *testing.T) {
 		b.talk(20)
 		b.crash()
 
-		if far.tend(t, 2*afterSilence); len(far.lasted) > 0 {
+		far.tend(t, 2*afterSilence)
+		if len(far.lasted) > 0 {
 			t.Fatalf("%d stays of a node that is only silent were settled", len(far.lasted))
 		}
 		far.abandoned = true
 		for range 2 {
-			if far.tend(t, time.Minute); !maps.Equal(far.lasted, want) {
+			far.tend(t, time.Minute)
+			if !maps.Equal(far.lasted, want) {
 				t.Errorf("%d stays were settled, want %d; the long one after %v", len(far.lasted), len(want), far.lasted["long"])
 			}
 			clear(far.lasted) // the database goes back, and loses the verdict too
@@ -118,7 +120,8 @@ func TestAnOpenStayLastsOnlyUntilAGap(t *testing.T) {
 		b.talk(2 * int(retryStandby/time.Second))
 		b.crash()
 		far.abandoned = true
-		if far.tend(t, time.Minute); far.lasted["1"] != 20*time.Second {
+		far.tend(t, time.Minute)
+		if far.lasted["1"] != 20*time.Second {
 			t.Errorf("settled: %v", far.lasted)
 		}
 	})

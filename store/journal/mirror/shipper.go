@@ -94,7 +94,8 @@ func (s *Shipper) Open(stay store.OpenStay) {
 func (s *Shipper) Forget(id store.ParticipantID) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if delete(s.changed, id); len(s.changed) < maxWaiting {
+	delete(s.changed, id)
+	if len(s.changed) < maxWaiting {
 		s.changed[id] = &change{moved: true}
 	}
 }
@@ -191,7 +192,8 @@ func (s *Shipper) next() shipment {
 			next.more = true
 			break
 		}
-		if next.changes[id] = c; c.moved {
+		next.changes[id] = c
+		if c.moved {
 			next.Moved = append(next.Moved, id)
 			continue
 		}

@@ -121,14 +121,16 @@ func (v *Vault) Take(c Charges) error {
 	v.mu.Lock()
 	s, err := v.source(c.Journal)
 	due := len(c.Records)+len(c.Open)+len(c.Moved) > 0 || now.Sub(s.synced) > idleSync
-	if s.heard = now; due {
+	s.heard = now
+	if due {
 		s.synced = now
 	}
 	v.mu.Unlock()
 	if err != nil {
 		return err
 	}
-	if s.log.Append(line); due {
+	s.log.Append(line)
+	if due {
 		return s.log.Sync(now)
 	}
 	return nil

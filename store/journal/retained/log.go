@@ -58,7 +58,8 @@ func (l *Log) Append(entries ...[]byte) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	for _, e := range entries {
-		if l.last++; len(l.buffer) == 0 {
+		l.last++
+		if len(l.buffer) == 0 {
 			l.buffered = l.last
 		}
 		if len(l.buffer)+len(e) <= bufferBytes {

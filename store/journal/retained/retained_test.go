@@ -38,7 +38,8 @@ func expect(t *testing.T, l *Log, after, upTo uint64, want ...uint64) {
 	t.Helper()
 	var got []uint64
 	must(t, l.Read(after, upTo, func(e Entry) bool {
-		if got = append(got, e.Position); string(e.Text) != fmt.Sprint("entry ", e.Position) {
+		got = append(got, e.Position)
+		if string(e.Text) != fmt.Sprint("entry ", e.Position) {
 			t.Errorf("%d is %q", e.Position, e.Text)
 		}
 		return true
@@ -78,7 +79,8 @@ func TestDamageLeavesAGap(t *testing.T) {
 	}
 	l, err := Open(dir)
 	must(t, err)
-	if expect(t, l, 0, 100, 4, 5); l.Last() != 5 {
+	expect(t, l, 0, 100, 4, 5)
+	if l.Last() != 5 {
 		t.Errorf("the last is %d", l.Last())
 	}
 }
@@ -90,7 +92,8 @@ func TestPruningByAgeAndSize(t *testing.T) {
 	must(t, l.Prune(t0, l.Usage().Bytes-1))
 	expect(t, l, 0, 100, 5, 6, 7, 8)
 	must(t, l.Prune(t0, -1))
-	if expect(t, l, 0, 100, 7, 8); !l.Usage().Since.Equal(t0.Add(6 * time.Hour)) {
+	expect(t, l, 0, 100, 7, 8)
+	if !l.Usage().Since.Equal(t0.Add(6 * time.Hour)) {
 		t.Errorf("%+v", l.Usage())
 	}
 }
@@ -98,7 +101,8 @@ func TestPruningByAgeAndSize(t *testing.T) {
 func TestAFailedWriteLosesOnlyItsEntries(t *testing.T) {
 	l, dir := hours(t, 1)
 	must(t, os.Rename(dir, dir+".away"))
-	if l.Append([]byte("entry 3")); l.Sync(t0) == nil {
+	l.Append([]byte("entry 3"))
+	if l.Sync(t0) == nil {
 		t.Error("no error without a folder")
 	}
 	must(t, os.Rename(dir+".away", dir))

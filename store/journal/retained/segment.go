@@ -49,7 +49,8 @@ func segmentsIn(dir string) (segments []segment, err error) {
 		s := segment{compressed: strings.HasSuffix(f.Name(), compressedSuffix)}
 		var created int64
 		_, _ = fmt.Sscanf(f.Name(), "%d-%d", &s.first, &created) // another file fails the comparison below
-		if s.created = time.Unix(created, 0); filepath.Base(s.path(dir)) != f.Name() {
+		s.created = time.Unix(created, 0)
+		if filepath.Base(s.path(dir)) != f.Name() {
 			continue
 		}
 		info, err := f.Info()

@@ -189,7 +189,8 @@ func (o *videoOptions) measureServer(ctx context.Context, out io.Writer, s video
 		return err
 	}
 	l := o.videoLine(s.name, without, with, waits)
-	if o.row(out, l); l.Delivered < 100-o.bad && !o.busy {
+	o.row(out, l)
+	if l.Delivered < 100-o.bad && !o.busy {
 		return fmt.Errorf("only %.1f %% of the pictures arrived: %s or the tool is overloaded; use fewer --rooms", l.Delivered, s.name)
 	}
 	return nil

@@ -13,7 +13,8 @@ import (
 func runVideo[T any](t *testing.T, args string) (lines []T) {
 	t.Helper()
 	out, err := runCommand(t, strings.Fields("video --json "+args)...)
-	if t.Log(out); err != nil {
+	t.Log(out)
+	if err != nil {
 		t.Fatal(err)
 	}
 	for text := range strings.Lines(out) {

@@ -92,7 +92,8 @@ func (v *viewer) show(t *tile, arrived time.Time) {
 }
 
 func (v *viewer) tick() {
-	if v.ticks++; v.ticks%feedbackTicks == 0 && v.arrivals.PacketsHeld() > 0 {
+	v.ticks++
+	if v.ticks%feedbackTicks == 0 && v.arrivals.PacketsHeld() > 0 {
 		for _, feedback := range v.arrivals.BuildFeedbackPacket() {
 			v.conn.SendRTCP(feedback)
 			v.counts.add(func(t *Tally) { t.Feedback++ })

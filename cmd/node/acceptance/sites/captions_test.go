@@ -36,7 +36,8 @@ func TestCaptionsThroughACut(t *testing.T) {
 	}
 	spokenAt := func(at string) int {
 		var list []v1.Transcript
-		if w.must(json.Unmarshal([]byte(w.do("alpha-1", "transcripts", "list", "--output", "json")), &list)); len(list) != 1 {
+		w.must(json.Unmarshal([]byte(w.do("alpha-1", "transcripts", "list", "--output", "json")), &list))
+		if len(list) != 1 {
 			return 0
 		}
 		return strings.Count(w.do("alpha-1", "transcripts", "download", list[0].ID), "spoken at "+at)

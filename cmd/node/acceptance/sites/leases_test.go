@@ -84,7 +84,8 @@ func TestASmallBalanceAtThreeSites(t *testing.T) {
 	}
 	lease("gamma-1")
 	gamma := w.process("gamma-1")
-	if gamma.Kill(); w.leased("gamma-1", "lab") == 0 {
+	gamma.Kill()
+	if w.leased("gamma-1", "lab") == 0 {
 		t.Error("gamma had no lease")
 	}
 	w.must(gamma.Restart(w.ctx))

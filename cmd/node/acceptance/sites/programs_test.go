@@ -43,7 +43,8 @@ func (w *world) events(at string) (next func() string) {
 		for {
 			var m events.Message
 			text, _, err := conn.Read()
-			if w.must(err, json.Unmarshal(text, &m)); m.Type != events.TypeCursor {
+			w.must(err, json.Unmarshal(text, &m))
+			if m.Type != events.TypeCursor {
 				return strings.TrimSpace(m.Site + " " + string(m.Type))
 			}
 		}

@@ -248,7 +248,8 @@ func (t *trial) checkBills() {
 	for _, s := range t.calls {
 		near, remote := s.ended.Sub(s.answered), s.remote.Over().Sub(s.remote.Answered())
 		want[keyOf(s.number, "incoming", "alpha")] += near
-		if t.stays++; s.shape == inRoom {
+		t.stays++
+		if s.shape == inRoom {
 			want[keyOf(s.number, "conferencing", "alpha")] += near
 			want[keyOf(s.number, "incoming", "beta")] += remote
 			want[keyOf(s.number, "conferencing", "beta")] += remote

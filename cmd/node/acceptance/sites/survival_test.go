@@ -68,7 +68,8 @@ func stall(d time.Duration) func(*trial) {
 
 func cutFor(d time.Duration, from, to string, bothWays bool) func(*trial) {
 	return func(t *trial) {
-		if t.cutOneWay(from, to, ""); bothWays {
+		t.cutOneWay(from, to, "")
+		if bothWays {
 			t.cutOneWay(to, from, "")
 		}
 		t.pass(d)

@@ -122,7 +122,8 @@ func limitCallTime(w *world) {
 	w.command("accounts", "edit", f.account, "--max-call-time", "10s")
 	began := time.Now()
 	near, far := f.user().calls(outsider.name, outsider)
-	if w.ended(near, far); time.Since(began) < 10*time.Second {
+	w.ended(near, far)
+	if time.Since(began) < 10*time.Second {
 		w.Errorf("the call has ended after %v", time.Since(began))
 	}
 	f.hasCause("time-limit")

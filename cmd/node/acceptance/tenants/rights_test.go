@@ -61,7 +61,8 @@ func (w *world) drain(texts <-chan string) (all string) {
 	for {
 		select {
 		case text, open := <-texts:
-			if all += text; !open {
+			all += text
+			if !open {
 				return all
 			}
 		case <-w.ctx.Done():

@@ -80,7 +80,8 @@ func (w *world) ask(token, request, body string, args ...any) (status int, respo
 	method, path, _ := strings.Cut(request, " ")
 	r, err := http.NewRequestWithContext(w.ctx, method, w.node.API()+"/api/v1"+path, strings.NewReader(fmt.Sprintf(body, args...)))
 	w.must(err)
-	if r.Header.Set("Content-Type", "application/json"); token != "" {
+	r.Header.Set("Content-Type", "application/json")
+	if token != "" {
 		r.Header.Set("Authorization", "Bearer "+token)
 	}
 	res, err := http.DefaultClient.Do(r)
