@@ -61,7 +61,7 @@ func (f *fixture) operations() map[string]operation {
 	return all
 }
 
-// bodies are requests that would be carried out.
+// bodies returns valid request bodies.
 func bodies(d tenantData) map[string]string {
 	all := map[string]string{
 		"add-customer":          `{"name":"three"}`,
@@ -169,7 +169,7 @@ func bodies(d tenantData) map[string]string {
 	return all
 }
 
-// queries are those that operations cannot do without.
+// queries returns the required query parameters of operations.
 func queries(d tenantData) map[string]string {
 	all := map[string]string{"add-prompt": "?name=welcome&customer=" + string(d.customer.ID)}
 	for _, k := range spreadsheetKinds(new(server)) {
@@ -187,7 +187,7 @@ func fillIn(path string, d tenantData) string {
 		"{application}", string(d.application.ID), "{queue}", "support", "{group}", "sales", "{name}", "standup", "{person}", string(d.person.ID), "{username}", "bob", "{message}", "m1", "{rule}", "nothing", "{route}", "nothing", "{carrier}", "another", "{number}", "498912345678", "{token}", "nothing", "{session}", "nothing", "{node}", "n1", "{site}", "there").Replace(path)
 }
 
-// Whatever an operation is, what belongs to another customer is not found by it.
+// No operation finds another customer's objects.
 func TestForeignObjectsAreNotFound(t *testing.T) {
 	f := newFixture(t, false)
 	ofTenants := 0
@@ -219,7 +219,7 @@ func TestForeignObjectsAreNotFound(t *testing.T) {
 	}
 }
 
-// No list shows what is another's, whatever it is asked for.
+// No list shows another customer's objects, whatever its filters.
 func TestListsShowNothingOfAnother(t *testing.T) {
 	f := newFixture(t, false)
 	secrets := []string{string(f.one.customer.ID), string(f.one.account.ID), string(f.one.room.ID), f.one.room.GuestCode, "18001", "call of one", string(f.one.conference.ID), string(f.one.recording.ID), string(f.one.webhook.ID), f.one.webhook.URL,

@@ -275,7 +275,7 @@ func accountEdit(ctx context.Context, d *draft, b v1.AccountLimits) (e store.Acc
 	return e, callsEdit(d.country, &e, *b.Calls)
 }
 
-// callsEdit reads the limits of calls to the outside.
+// callsEdit parses the limits of outbound calls.
 func callsEdit(country telephone.Country, e *store.AccountEdit, b v1.AccountCallsEdit) (err error) {
 	e.CallsPrice, e.CallsAtOnce, e.CallsADay = b.PerMinute, b.AtOnce, b.ADay
 	if b.From != nil {
@@ -295,7 +295,7 @@ func callsEdit(country telephone.Country, e *store.AccountEdit, b v1.AccountCall
 	return err
 }
 
-// amountOrNone reads an amount that may be given, and that may be none: empty text.
+// amountOrNone parses an optional amount. Empty text means none.
 func amountOrNone(name string, text *string) (**money.Amount, error) {
 	var amount *money.Amount
 	switch {

@@ -11,11 +11,11 @@ import (
 )
 
 const (
-	// nearlyFull is the share of a site's seats in use from which on it needs more, in percent.
+	// nearlyFull is the percentage of seats in use at which a site needs more.
 	nearlyFull = 90
-	// longWaiting is how many records may wait for a database that answers.
+	// longWaiting is the tolerated journal backlog while the database is available.
 	longWaiting = 10_000
-	// oldCopy is the age of a node's copy of the database from which on calls could be decided wrongly.
+	// oldCopy is the age at which a local replica could cause wrong decisions about calls.
 	oldCopy = 5 * time.Minute
 )
 

@@ -20,11 +20,10 @@ import (
 
 const (
 	maxBody  = 256 << 10 // octets; the largest, a product of 1,000 services, has some 100,000
-	maxDepth = 32        // objects and arrays in one another; the deepest body has 3
+	maxDepth = 32        // nesting levels; the deepest body has 3
 )
 
-// receive reads the body of a request that was admitted, and lets it through if it is
-// JSON that says one thing only (RFC 8259). Its handler finds it in UTF-8, without a
+// receive reads the body of an admitted request, and passes it on if it is unambiguous JSON (RFC 8259). The handler gets UTF-8 without a
 // byte-order mark.
 func (s *server) receive(ctx huma.Context, next func(huma.Context)) {
 	if ctx.Operation().RequestBody == nil {
@@ -37,7 +36,7 @@ func (s *server) receive(ctx huma.Context, next func(huma.Context)) {
 	}
 	r, _ := humachi.Unwrap(ctx)
 	text, p := readBody(r)
-	if p != nil { // the limit of time still holds for what is left of the body
+	if p != nil { // the timeout still applies to the rest of the body
 		s.refuse(ctx, p)
 		return
 	}
@@ -70,8 +69,7 @@ func readBody(r *http.Request) ([]byte, *huma.ErrorModel) {
 	return text, nil
 }
 
-// checkType refuses what says that it is not JSON. A character set says nothing here:
-// JSON is UTF-8.
+// checkType refuses content types that rule out JSON. It ignores the charset, because JSON is UTF-8.
 func checkType(h http.Header) *huma.ErrorModel {
 	if coding := h.Get("Content-Encoding"); coding != "" && !strings.EqualFold(coding, "identity") {
 		return problem.New(http.StatusUnsupportedMediaType, "Content-Encoding %q is not supported; send the body uncompressed",

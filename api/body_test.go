@@ -18,7 +18,7 @@ import (
 	"github.com/conclave-voice/conclave/store"
 )
 
-// maxAnswer is more than any error has.
+// maxAnswer exceeds the size of any error response.
 const maxAnswer = 8 << 10
 
 // An error names what is wrong, and does not grow with the request.
@@ -71,7 +71,7 @@ func TestBadBodies(t *testing.T) {
 	}
 }
 
-// Programs say in many ways that they send JSON, and curl says that it is a form.
+// Clients label JSON in many ways, and curl labels it as a form.
 func TestContentTypes(t *testing.T) {
 	f := newFixture(t, false)
 	for kind, want := range map[string]int{
@@ -105,7 +105,7 @@ func TestBadURLs(t *testing.T) {
 	}
 }
 
-// watchedStore notes until when the token of a request may be looked for.
+// watchedStore records the deadline of a token lookup.
 type watchedStore struct {
 	Store
 	until time.Time
@@ -116,7 +116,7 @@ func (s *watchedStore) TokenByHash(ctx context.Context, _ string) (store.APIToke
 	return store.APIToken{}, store.ErrNotFound
 }
 
-// watchedConnection notes until when it may be read.
+// watchedConnection records its read deadline.
 type watchedConnection struct {
 	http.ResponseWriter
 	until []time.Time
@@ -147,7 +147,7 @@ func TestTimeLimitsBeforeLogin(t *testing.T) {
 	}
 }
 
-// Whatever a body says, the answer is short, and the fault is the caller's.
+// No body causes a long response or a server error.
 func FuzzBodies(f *testing.F) {
 	api := newFixture(f, false)
 	type operation struct{ method, path, body string }
@@ -177,7 +177,7 @@ func FuzzBodies(f *testing.F) {
 	})
 }
 
-// The largest body that the description of the API allows is taken.
+// The largest body that the OpenAPI document allows is accepted.
 func TestLargeProduct(t *testing.T) {
 	f := newFixture(t, false)
 	var services []string

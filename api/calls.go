@@ -37,7 +37,7 @@ func registerCalls(s *server) {
 		summary: "Show a call and its trace", access: auth.Reader, errors: []int{http.StatusNotFound}}, h.getCall)
 }
 
-// Window is a span of time of a list.
+// Window is a list's time range.
 type Window struct {
 	From time.Time `query:"from" doc:"Start of the period, inclusive" example:"2026-03-01T00:00:00Z"`
 	To   time.Time `query:"to" doc:"End of the period, exclusive" example:"2026-04-01T00:00:00Z"`

@@ -18,7 +18,7 @@ import (
 var (
 	// errUnavailable means that a query has failed because the database does not respond.
 	errUnavailable = errors.New("the database does not answer")
-	// errLost is errUnavailable, too: it was asked, and may have done what it was asked for.
+	// errLost wraps errUnavailable. The query was sent, and may have taken effect.
 	errLost = fmt.Errorf("%w any more", errUnavailable)
 )
 
@@ -29,8 +29,7 @@ const (
 	pingTimeout = 2 * time.Second
 )
 
-// Database knows whether the database answers, so that nobody waits for one that does not. Make one with
-// NewDatabase; call Run.
+// Database tracks the database's availability, so that requests fail fast in an outage. Create one with NewDatabase, and call Run.
 type Database struct {
 	// ConfirmEdit returns an error if a replay could undo an edit. It may be nil; set it before the first request.
 	ConfirmEdit func(context.Context) error
@@ -42,7 +41,7 @@ type Database struct {
 	logins  *quota.Turns[string] // by the hash of the token
 
 	mu sync.Mutex
-	// available ends, by lost, when the database stops answering. When it is back, there is another.
+	// available is cancelled by lost when the database fails, and replaced when it recovers.
 	available context.Context
 	lost      context.CancelFunc
 }
@@ -94,7 +93,7 @@ func (t tokensInTurn) TokenByHash(ctx context.Context, hash string) (store.APITo
 	return t.Store.TokenByHash(ctx, hash)
 }
 
-// Run looks after the database until ctx is done.
+// Run monitors the database until ctx is done.
 func (d *Database) Run(ctx context.Context) error {
 	tick := d.clock.NewTicker(pingEvery)
 	defer tick.Stop()
@@ -108,13 +107,13 @@ func (d *Database) Run(ctx context.Context) error {
 	}
 }
 
-// answers asks the database for a sign of life, and notes whether there was one.
+// answers pings the database, and records the result.
 func (d *Database) answers(ctx context.Context) bool {
 	within, cancel := context.WithTimeout(ctx, pingTimeout)
 	defer cancel()
 	err := d.ping(within)
 	if ctx.Err() != nil {
-		return true // who asked has gone: that says nothing of the database
+		return true // a cancelled request says nothing about the database
 	}
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -127,7 +126,7 @@ func (d *Database) answers(ctx context.Context) bool {
 	return err == nil
 }
 
-// while is ctx until the database stops answering; then its cause is errUnavailable. Call stop.
+// while derives a context that is cancelled with errUnavailable when the database fails. The caller must call stop.
 func (d *Database) while(ctx context.Context) (_ context.Context, stop func()) {
 	d.mu.Lock()
 	there := d.available
@@ -159,13 +158,13 @@ func queryDatabase[T any](ctx context.Context, d *Database, query func(context.C
 	return answer, d.explain(ctx, err)
 }
 
-// query is ask for a function without a result.
+// query is queryDatabase for a function without a result.
 func (d *Database) query(ctx context.Context, do func(context.Context) error) error {
 	_, err := queryDatabase(ctx, d, func(ctx context.Context) (none, error) { return none{}, do(ctx) })
 	return err
 }
 
-// explain is errLost instead of an error that has come about because the database does not answer.
+// explain replaces an error caused by a database outage with errLost.
 func (d *Database) explain(ctx context.Context, err error) error {
 	if err == nil {
 		return nil

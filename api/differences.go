@@ -164,7 +164,7 @@ func redacted(f store.FieldChange) store.FieldChange {
 	if f.Secret || secret(f.Name) {
 		return store.FieldChange{Name: f.Name, Secret: true}
 	}
-	return store.FieldChange{Name: f.Name, Old: entered(f.Old), New: entered(f.New)}
+	return store.FieldChange{Name: f.Name, Old: auditValue(f.Old), New: auditValue(f.New)}
 }
 
 // isUnaudited reports whether a field says nothing about a user's change.
@@ -200,7 +200,7 @@ func differences(was, is map[string]string, key ...string) (list []store.FieldCh
 }
 
 // auditValue returns a value as the trail records it. An application's URL is reduced to its host, because the rest may be secret.
-func entered(value string) string {
+func auditValue(value string) string {
 	if u, err := url.Parse(value); err == nil && u.Host != "" && slices.Contains([]string{"http", "https", "ws", "wss"}, u.Scheme) {
 		return problem.Truncate(u.Host, maxValue)
 	}

@@ -45,7 +45,7 @@
 // # Audit trail and logs
 //
 // Each request that changes something or is rejected gets an entry in the audit trail ([store.Trail]). For a change in the store,
-// the entry is part of the same transaction; other entries are written to the journal before the response (order.go).
+// the entry is part of the same transaction; other entries are written to the journal before the response (auditedrequest.go).
 // refusals.go rate-limits the entries of rejected requests.
 //
 // Each request other than GET is also logged at level info as "audit", with its operation, path, caller and status. GET requests are

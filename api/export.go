@@ -97,7 +97,7 @@ func (h exporter) export(ctx context.Context, usage Usage, how Export, list list
 		}
 		if err != nil && ctx.Err() == nil {
 			h.logger.Error("export failed", "who", auth.CallerOf(ctx).Name, "after", page.After, "error", err)
-			panic(http.ErrAbortHandler) // the connection is cut, so that nobody takes the export for whole
+			panic(http.ErrAbortHandler) // abort, so that the export cannot pass for complete
 		}
 	}}, nil
 }
@@ -111,7 +111,7 @@ type recordWriter struct {
 	view func(store.XDR) v1.XDR
 }
 
-// begin starts the answer. A continued export has no second head line.
+// begin starts the response. A continued export does not repeat the header row.
 func begin(hc huma.Context, how Export, what form) recordWriter {
 	hc.SetHeader("Cache-Control", "no-store")
 	if how.Format == "jsonl" {

@@ -265,7 +265,7 @@ func (f *fixture) stay(d *tenantData, place store.Place) store.Participant {
 	return p
 }
 
-// participant is one of a tenant's, of whom the store does not know.
+// participant returns a tenant's participant that is not in the store.
 func (f *fixture) participant(d *tenantData, place store.Place) store.Participant {
 	return store.Participant{ID: store.NewParticipantID(), ConferenceID: d.conference.ID, RoomID: d.room.ID, CustomerID: d.customer.ID,
 		AccountID: d.account.ID, CallID: d.call.ID, Role: store.RoleSpeaker, Caller: "alice", Called: d.number.Number, Ingress: place, Focus: place,
@@ -307,7 +307,7 @@ func (f *fixture) ask(token, method, path, body string) (int, string) {
 	return res.StatusCode, string(text)
 }
 
-// inviting calls everybody but those whose number is none.
+// inviting accepts calls to all but invalid numbers.
 type inviting struct{}
 
 func (inviting) Invite(_ context.Context, in outbound.Invitation) (store.CallID, error) {

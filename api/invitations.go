@@ -107,7 +107,7 @@ func (h invitationResource) mayMailFor(ctx context.Context, id store.RoomID) err
 	return err
 }
 
-// invitationTo writes one.
+// invitationTo builds the invitation to a room.
 func (h invitationResource) invitationTo(ctx context.Context, id store.RoomID, in InvitationFor) (view v1.Invitation, err error) {
 	room, err := h.store.Room(ctx, auth.CallerOf(ctx).Scope, id)
 	if err != nil {

@@ -8,13 +8,13 @@ import (
 	"github.com/conclave-voice/conclave/api/internal/problem"
 )
 
-// label is a place in an answer for the name of what has an id.
+// label is a response field for the name that belongs to an id.
 type label struct {
 	id   string
 	name *string
 }
 
-// named fills in the names that each of some things has places for.
+// named fills in the labels of each item.
 func named[V any](ctx context.Context, db lookups, things []V, places func(*V) []label) error {
 	var all []label
 	var ids []string
@@ -37,7 +37,7 @@ func named[V any](ctx context.Context, db lookups, things []V, places func(*V) [
 	return err
 }
 
-// answerNamed is the answer of one thing with its names.
+// answerNamed returns the response for one item, with its labels filled in.
 func answerNamed[V any](ctx context.Context, db lookups, v V, places func(*V) []label) (*reply[V], error) {
 	things := []V{v}
 	if err := named(ctx, db, things, places); err != nil {

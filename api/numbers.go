@@ -310,8 +310,8 @@ func addNumber(ctx context.Context, d *draft, in *struct{ Body v1.NewAccessNumbe
 	return answerNamed(ctx, d, numberView(n), numberLabels)
 }
 
-// checkNumberIsFree refuses a number that is listed already, in whatever form: calls go to one of them. but is the one
-// that may have it.
+// checkNumberIsFree refuses a number that is already listed in any format, because calls would reach only one entry. It ignores the entry
+// but.
 func checkNumberIsFree(ctx context.Context, db lookups, country telephone.Country, number string, but store.AccessNumberID) error {
 	for form := range country.Read(number).Forms() {
 		n, err := db.AccessNumberByNumber(ctx, form)
@@ -325,7 +325,7 @@ func checkNumberIsFree(ctx context.Context, db lookups, country telephone.Countr
 	return nil
 }
 
-// tidyLanguages are languages as people write them.
+// tidyLanguages normalizes languages as people type them.
 func tidyLanguages(typed []string) []string {
 	for i, tag := range typed {
 		typed[i] = store.Language(tag)

@@ -21,7 +21,7 @@ const (
 	metaExport    = "export"
 )
 
-// endpoint is an operation as the files of the resources write it.
+// endpoint is a resource's declaration of an operation.
 type endpoint struct {
 	method, path string // below /api/v1
 	id           string // operationId
@@ -31,11 +31,11 @@ type endpoint struct {
 	access       auth.Access
 	status       int   // of success; 0: 200, or 204 without a body
 	errors       []int // besides those that every operation has
-	streaming    bool  // no limit of time
+	streaming    bool  // no timeout
 	file         int   // size limit in bytes of a file body, see uploaded; 0: the body is JSON
 	export       bool  // it reads a whole table, in the customer's turn
 	audited      bool  // in the audit trail, although it changes nothing
-	// asks: the handler asks the database by ask, and knows what to do if that does not answer.
+	// asks is set if the handler uses queryDatabase, and handles an outage itself.
 	asks bool
 }
 
@@ -55,8 +55,8 @@ func (e endpoint) edits() bool {
 // prefix is where version 1 lives.
 const prefix = "/api/v1"
 
-// register adds an operation. It is the only way in, so that none is without access
-// control, limits, documentation of its errors, and one treatment of what it returns.
+// register adds an operation. All operations use it, so that each has access control, limits, documented errors and uniform result
+// handling.
 func register[I, O any](s *server, e endpoint, handle func(context.Context, *I) (*O, error)) {
 	// This is compiled once for each of some hundred operations, so all that needs no types is in other functions.
 	run := runner(s, e)
@@ -112,7 +112,7 @@ func runner(s *server, e endpoint) func(ctx context.Context, in any, handle boun
 	}
 }
 
-// answer carries an operation out. Nobody waits for a database that does not answer.
+// answer runs an operation, and fails fast if the database is unavailable.
 func answer(ctx context.Context, s *server, e endpoint, handle boundHandler) (out any, err error) {
 	if e.needsDatabase() {
 		if confirm := s.Database.ConfirmEdit; confirm != nil && e.edits() && s.Database.query(ctx, confirm) != nil {
@@ -128,7 +128,7 @@ func answer(ctx context.Context, s *server, e endpoint, handle boundHandler) (ou
 	return out, err
 }
 
-// commonErrors are those that follow from what an operation is.
+// commonErrors returns the statuses that an operation's properties imply.
 func commonErrors(e endpoint) []int {
 	list := []int{http.StatusUnauthorized, http.StatusForbidden, http.StatusUnprocessableEntity,
 		http.StatusInternalServerError, http.StatusServiceUnavailable, http.StatusGatewayTimeout}
@@ -146,14 +146,14 @@ func join(doc, needs string) string {
 	return doc + " " + needs
 }
 
-// reply is an answer with a body.
+// reply is a response with a body.
 type reply[T any] struct{ Body T }
 
-// empty is an answer without one.
+// empty is a response without a body.
 type empty struct{}
 
 // none is a request without parameters.
 type none struct{}
 
-// now is the time as it is kept.
+// now returns the time in UTC, as it is stored.
 func (s *server) now() time.Time { return s.Clock.Now().UTC() }

@@ -15,7 +15,7 @@ import (
 	"github.com/conclave-voice/conclave/store"
 )
 
-// running are conferences in progress, and a node that does not tell of its own.
+// running fakes active conferences, and a node that does not respond.
 type running []conference.Running
 
 func (r running) Running(context.Context, conference.Query) ([]conference.Running, []peers.Silence) {

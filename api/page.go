@@ -41,17 +41,17 @@ func (p SearchPaging) page() store.Page {
 	return store.Page{After: p.After, Limit: p.Limit, Search: p.search()}
 }
 
-// Recent lets a list begin with its end.
+// Recent lists the newest items first.
 type Recent struct {
 	Newest bool `query:"newest" doc:"Sort newest first"`
 }
 
-// Called narrows a list to what has a name.
+// Called filters a list by name.
 type Called struct {
 	Name string `query:"name" maxLength:"255" doc:"Only objects with this name or, failing that, a similar name, such as with other whitespace"`
 }
 
-// cut is the page of participants that a node has told of, who are sorted by id.
+// cut returns one page of the participants that a node has reported, which are sorted by id.
 func (p Paging) cut(list []store.Participant) []store.Participant {
 	first := slices.IndexFunc(list, func(one store.Participant) bool { return string(one.ID) > p.After })
 	if first < 0 {
@@ -60,7 +60,7 @@ func (p Paging) cut(list []store.Participant) []store.Participant {
 	return list[first:min(len(list), first+p.Limit)]
 }
 
-// pageOf makes the answer of a list. A full page has a next one, which may be empty.
+// pageOf builds a list response. A full page has a next one, which may be empty.
 func pageOf[S, V any](p store.Page, rows []S, id func(S) string, view func(S) V) *reply[v1.Page[V]] {
 	out := &reply[v1.Page[V]]{Body: v1.Page[V]{Items: make([]V, len(rows))}}
 	for i, r := range rows {
@@ -75,7 +75,7 @@ func pageOf[S, V any](p store.Page, rows []S, id func(S) string, view func(S) V)
 // maxPage is the page size with which handlers scan a list.
 const maxPage = 1000
 
-// whole makes the answer of a list that is always told whole.
+// whole builds the response of an unpaginated list.
 func whole[S, V any](rows []S, view func(S) V) *reply[v1.Page[V]] {
 	return pageOf(store.Page{Limit: len(rows) + 1}, rows, func(S) string { return "" }, view)
 }

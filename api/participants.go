@@ -164,10 +164,10 @@ func (h participantResource) present(ctx context.Context, id store.ParticipantID
 	p, err := queryDatabase(ctx, h.database, func(ctx context.Context) (store.Participant, error) {
 		return h.store.Participant(ctx, auth.CallerOf(ctx).Scope, id)
 	})
-	// The store does not know where those are who pay for their call alone, or for nothing.
-	if away := errors.Is(err, errUnavailable); away || errors.Is(err, store.ErrNotFound) || err == nil && p.LeftAt.IsZero() &&
+	// The store does not know the conference of participants who pay only for their call, or nothing.
+	if unavailable := errors.Is(err, errUnavailable); unavailable || errors.Is(err, store.ErrNotFound) || err == nil && p.LeftAt.IsZero() &&
 		p.Rate.Service != store.ServiceConferencing {
-		if found, missing := h.active.findRunning(ctx, conference.Query{Participant: id}); missing == nil || away {
+		if found, missing := h.active.findRunning(ctx, conference.Query{Participant: id}); missing == nil || unavailable {
 			p, err = store.Participant{ID: id, ConferenceID: found.Row.ID, CustomerID: found.Row.CustomerID, Focus: found.Row.Focus}, missing
 		}
 	}

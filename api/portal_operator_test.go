@@ -26,7 +26,7 @@ func (f *fixture) portal(t *testing.T, token string) *browser.Browser {
 	return b
 }
 
-// An operator makes what a customer needs, changes and removes it, and brings a spreadsheet.
+// An operator creates, edits and removes a customer's objects, and imports a spreadsheet.
 func TestOperatorKeepsTheCatalogue(t *testing.T) {
 	f := newFixture(t, false)
 	b := f.portal(t, "operator")
@@ -69,7 +69,7 @@ func TestOperatorKeepsTheCatalogue(t *testing.T) {
 	b.Shows("Zeta")
 }
 
-// A customer hears a file as callers would, before they do.
+// A customer previews a file as callers will hear it.
 func TestCustomerRecordsPrompts(t *testing.T) {
 	f := newFixture(t, false)
 	b := f.portal(t, "customer")

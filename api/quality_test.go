@@ -12,8 +12,7 @@ import (
 	"github.com/conclave-voice/conclave/store"
 )
 
-// Participants are shown with how their media is, both ways; one of whom nothing is
-// known, without.
+// Participants show their media quality in both directions, if it is known.
 func TestParticipantsShowTheirMedia(t *testing.T) {
 	f := newFixture(t, false)
 	in := f.one.participant.ID

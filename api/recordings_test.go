@@ -49,7 +49,7 @@ func TestRecordings(t *testing.T) {
 		status      int
 	}{
 		{"reader", path, http.StatusOK},
-		{"reader", audio, http.StatusForbidden}, // what was said is not for who sees only that it was
+		{"reader", audio, http.StatusForbidden}, // a read-only token gets metadata, but no audio
 		{"other", audio, http.StatusNotFound},
 		{"customer", audio + "?participant=nobody", http.StatusNotFound},
 		{"customer", audio + "?participant=../../x", http.StatusNotFound},

@@ -60,8 +60,7 @@ func TestLedger(t *testing.T) {
 	}
 }
 
-// Each column has what its head says, also of a price with everything, and those of earlier
-// versions are where they were.
+// Each column matches its header, even with all price fields set, and older columns keep their positions.
 func TestExportedPrice(t *testing.T) {
 	x := v1.XDR{Currency: "EUR", Rate: v1.Rate{PerMinute: 30_000, FirstSeconds: 60, NextSeconds: 6, Connect: 100_000, FreeSeconds: 30, GraceSeconds: 5,
 		Least: 120_000, Most: 5_000_000, Zone: "Europe/Berlin", Periods: []v1.Period{{When: "mon-fri 20:00-08:00", PerMinute: 20_000}, {When: "sat,sun", PerMinute: 10_000}}}}
@@ -81,7 +80,7 @@ func TestExportedPrice(t *testing.T) {
 	}
 }
 
-// A text that a spreadsheet would run stays text; what programs read stays as it is.
+// Text that a spreadsheet would run as a formula is escaped; machine-readable output is unchanged.
 func TestExportedFormulas(t *testing.T) {
 	f := newFixture(t, false)
 	p := f.participant(&f.one, f.one.conference.Focus)

@@ -9,7 +9,7 @@ import (
 	"github.com/conclave-voice/conclave/store"
 )
 
-// Refused requests cost who sends them nothing, and so are not to fill the audit trail.
+// Refused requests are free to send, so they must not fill the audit trail.
 const (
 	refusalTime          = time.Hour
 	maxRefusals          = 60  // entries of a token in that time
@@ -17,7 +17,7 @@ const (
 	maxAuthors           = 500 // tokens and networks that are remembered
 )
 
-// refusals count the entries of those who were refused.
+// refusals counts the audit entries of refused requests.
 type refusals struct {
 	mu sync.Mutex
 	of map[string]*refusal
@@ -62,7 +62,7 @@ func (r *refusals) may(by store.Author, now time.Time) (omitted int, ok bool) {
 	return omitted, true
 }
 
-// network is that of an address: whoever has one of IPv6 has 2^64 of them.
+// network returns an address's network, because an IPv6 client has 2^64 addresses.
 func network(address string) string {
 	a, err := netip.ParseAddr(address)
 	if err != nil || a.Is4() {

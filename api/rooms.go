@@ -75,7 +75,7 @@ type InRoom struct {
 
 func (in InRoom) id() store.RoomID { return store.RoomID(in.Room) }
 
-// roomView shows a room without the codes that make their callers moderators to who may not change it.
+// roomView hides moderator codes from callers who may not edit the room.
 func roomView(now time.Time, c auth.Caller) func(store.Room) v1.Room {
 	return func(r store.Room) v1.Room {
 		view := wholeRoom(r)
@@ -96,7 +96,7 @@ func wholeRoom(r store.Room) v1.Room {
 	return view
 }
 
-// changeRoom sets what is given.
+// changeRoom applies the settings that are present.
 func changeRoom(d *draft, r *store.Room, settings v1.RoomSettings) error {
 	if err := changeSchedule(&r.Schedule, settings.Schedule, d.now()); err != nil {
 		return err
@@ -257,9 +257,8 @@ func (h roomResource) removeRoom(ctx context.Context, in *InRoom) (*empty, error
 	return &empty{}, h.store.DeleteRoom(ctx, auth.CallerOf(ctx).Scope, in.id())
 }
 
-// mayLeadTo checks that a code space is one whose numbers lead to rooms of a customer,
-// or finds the only one there is. Else a customer could take codes of numbers that are
-// another's, and learn by trying which are taken.
+// mayLeadTo checks that a code space's numbers lead to the customer's rooms, or selects the only such space. Otherwise a customer could
+// take codes on another's numbers, and probe which are in use.
 func mayLeadTo(ctx context.Context, d *draft, space *string, customer store.CustomerID) error {
 	known, err := d.CodeSpaces(ctx, customer, *space)
 	if err != nil {

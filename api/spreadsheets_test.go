@@ -62,7 +62,7 @@ func (f *fixture) wants(got, want string) {
 	}
 }
 
-// Everything that a spreadsheet may have is made by it, and comes back from an export without a change.
+// An import sets every supported field, and an export returns them unchanged.
 func TestSpreadsheetsGoInAndOut(t *testing.T) {
 	f := newFixture(t, false)
 	f.wants(f.imported("operator", "customers", "Our customers\n\nName;Notes\nAcme;x\nMüller & Söhne;\n=1+2;\n"), "4 Acme new\n5 Müller & Söhne new\n6 =1+2 new")

@@ -244,7 +244,7 @@ func (h tariffResource) listRates(ctx context.Context, in *struct {
 	return pageOf(p, rows, cursorOf, view), err
 }
 
-// cursorOf says where a rate is in the list of its tariff: service, prefix, and µs since 1970.
+// cursorOf returns a rate's position in its tariff: service, prefix, and µs since 1970.
 func cursorOf(r store.Rate) string {
 	from := ""
 	if !r.From.IsZero() {
@@ -253,7 +253,7 @@ func cursorOf(r store.Rate) string {
 	return fmt.Sprintf("%s/%s/%s", r.Service, r.Prefix, from)
 }
 
-// rateAt is a rate whose cursor is this; none comes before the first.
+// rateAt decodes a cursor into a rate. The empty cursor precedes the first rate.
 func rateAt(t store.TariffID, cursor string) (store.Rate, error) {
 	r := store.Rate{TariffID: t}
 	if cursor == "" {
@@ -336,7 +336,7 @@ func (h tariffResource) deleteRate(ctx context.Context, in *struct {
 	return nil, h.store.DeleteRate(ctx, r)
 }
 
-// rateOf finds which rate is meant. One that has begun cannot be: it was charged by.
+// rateOf resolves a rate's key. It refuses a rate that has begun, because charges are based on it.
 func (h tariffResource) rateOf(ctx context.Context, tariff string, key v1.RateKey) (store.Tariff, store.Rate, error) {
 	t, err := lookUpTariff(ctx, h.store, tariff)
 	if err != nil {
@@ -377,7 +377,7 @@ func rateOf(country telephone.Country, now time.Time, t store.Tariff, key v1.Rat
 // next is when a rate begins that is to begin at once: now, or always if it is the first of its
 // service and prefix.
 func (h tariffResource) next(ctx context.Context, r store.Rate) (from time.Time, err error) {
-	r.From = time.UnixMicro(-1) // before those that have always been
+	r.From = time.UnixMicro(-1) // before the rates without a start time
 	later, err := h.store.RatesAfter(ctx, r, 1)
 	if len(later) > 0 && later[0].Service == r.Service && later[0].Prefix == r.Prefix {
 		from = h.now()

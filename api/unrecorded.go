@@ -62,7 +62,7 @@ func (h activeConferences) withUnrecordedCallers(ctx context.Context, rows []sto
 	more, err := h.membersOf(ctx, c, func(id store.ParticipantID) bool {
 		return !listed[id] && string(id) > page.After && (!full || id < rows[len(rows)-1].ID)
 	})
-	more = slices.DeleteFunc(more, func(p store.Participant) bool { return p.CallID == "" }) // a program, which never has a row
+	more = slices.DeleteFunc(more, func(p store.Participant) bool { return p.CallID == "" }) // an application, which never has a row
 	return merged(append(rows, more...), page, func(p store.Participant) store.ParticipantID { return p.ID }), err
 }
 

@@ -19,9 +19,8 @@ import (
 	"github.com/conclave-voice/conclave/testenv/postgres"
 )
 
-// BenchmarkStays authorizes stays, with 16 callers at a time, and then settles them, as a node
-// does: by its journal, until the database has everything. They are of many accounts, or all of
-// one, whose row each of them changes.
+// BenchmarkStays authorizes stays, 16 at a time, and settles them through the journal until the database has everything. The stays belong
+// to many accounts, or contend for the row of one.
 func BenchmarkStays(b *testing.B) {
 	for name, dsn := range map[string]func(testing.TB) string{
 		"SQLite":     func(t testing.TB) string { return "sqlite://" + t.TempDir() + "/x.db" }, // on a disk
@@ -37,7 +36,7 @@ func benchmarkStays(b *testing.B, db *sqlstore.Store, accounts int) {
 	worlds := make([]*world, accounts)
 	for i := range worlds {
 		worlds[i] = newWorld(b, db, byMinute, 1_000_000*money.Unit, 0)
-		worlds[i].stop() // the node below is there for all
+		worlds[i].stop() // all share the node below
 	}
 	node, journal, stop := benchmarkNode(b, db)
 	defer stop()
@@ -66,7 +65,7 @@ func benchmarkStays(b *testing.B, db *sqlstore.Store, accounts int) {
 	}
 }
 
-// atOnce does something b.N times, 16 of them at once.
+// atOnce calls do b.N times, 16 at a time.
 func atOnce(b *testing.B, do func(i int) error) {
 	b.Helper()
 	next := make(chan int)

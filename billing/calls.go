@@ -17,9 +17,8 @@ import (
 	"github.com/conclave-voice/conclave/internal/fault"
 )
 
-// A call to the outside is a stay, too: first of the call alone, and then of the called person in a
-// conference, with the call as its voice call. So both are paid from one reservation, and last as long as
-// both charges together fit the balance.
+// An outbound call is a stay too: first of the call alone, then of the called party in a conference, with the call as its voice call. So
+// one reservation pays for both, and they last as long as the balance covers both charges.
 
 // Refusals of outbound calls. Others are ErrBlocked, store.ErrInsufficientFunds, store.ErrCallsAtOnce, store.ErrCallsADay and
 // store.ErrAccountFull.
@@ -152,7 +151,7 @@ func (s *Service) unblockedRate(ctx context.Context, account store.Account, numb
 	return rate, nil
 }
 
-// checkPrice compares the account's limit with the dearest minute, and with the first one and its fees.
+// checkPrice compares the account's limit with the most expensive minute, and with the first one and its fees.
 func (s *Service) checkPrice(account store.Account, p store.Price) error {
 	p.PerMinute, p.Periods, p.Grace = maxPerMinute(p), nil, 0
 	_, first, err := rating.Charge(p, s.clock.Now(), time.Minute)
@@ -291,7 +290,7 @@ func (s *Stay) Exit(ctx context.Context) {
 	s.become(ctx, p)
 }
 
-// carried notes what the carrier charges us for a record of a call to the outside.
+// carried adds the carrier's cost to the record of an outbound call.
 func carried(x *store.XDR, by store.Carriage, began time.Time) {
 	x.Carrier = by.Carrier
 	if by.Currency == "" {
@@ -302,13 +301,13 @@ func carried(x *store.XDR, by store.Carriage, began time.Time) {
 	}
 }
 
-// alarms are the limits of which customers were told, and when: by account and limit.
+// alarms records when customers were last notified of a limit, by account and limit.
 type alarms struct {
 	mu   sync.Mutex
 	told map[[2]string]time.Time
 }
 
-// alarmPause is between two alarms about the same: somebody who tries many numbers causes one.
+// alarmPause is the minimum time between equal alarms, so that trying many numbers causes only one.
 const alarmPause = time.Hour
 
 // due reports whether an alarm is due.

@@ -14,7 +14,7 @@ import (
 
 const person, shown = "4989123456", "498955500"
 
-// callWorld is one whose account may call, at 0.05 a minute.
+// callWorld returns a world whose account may call, at 0.05 a minute.
 func callWorld(t *testing.T, balance money.Amount) *world {
 	w := newWorld(t, openSQLite(t), byMinute, balance, 0)
 	w.allowCalls()
@@ -33,14 +33,14 @@ func (w *world) limit(e store.AccountEdit) {
 	w.must(err)
 }
 
-// called is whom the room calls.
+// called returns a dial-out participant.
 func (w *world) called(number string) store.Participant {
 	p := w.participant()
 	p.ConferenceID, p.Opened, p.Caller, p.Called, p.JoinedAt = "", nil, number, shown, w.clock.Now().Add(45*time.Second)
 	return p
 }
 
-// call has somebody answer after ten seconds.
+// call starts a call that is answered after ten seconds.
 func (w *world) call() *Stay {
 	w.t.Helper()
 	stay, err := w.service.AuthorizeCall(w.t.Context(), w.called(person), w.room.Name, false)
@@ -157,7 +157,7 @@ func TestCallsThatAreNotAllowed(t *testing.T) {
 	}
 	refused("43123456", ErrNotCallable)
 	w.limit(store.AccountEdit{CallsTo: &[]string{}})
-	refused(person, ErrNotCallable) // nothing is said, and the node has no country
+	refused(person, ErrNotCallable) // no allowed destinations, and the node has no country
 	w.limit(store.AccountEdit{CallsTo: &[]string{store.AnyNumber}, CallsPrice: new(money.MustParse("0.04"))})
 	refused(person, ErrTooExpensive)
 	w.limit(store.AccountEdit{CallsPrice: new(money.Unit), CallsADay: new(money.MustParse("0.04"))})

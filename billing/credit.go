@@ -31,14 +31,14 @@ const leastAutoCredit = 20 * money.Unit
 // cannot grant the same money again. The parts of a site's nodes never exceed the whole ([Parts]), so the ledger passes the credit
 // limit by at most the offline credit of each site. Credit is safe for concurrent use.
 type Credit struct {
-	limit  money.Amount // at the site, of accounts that have no sum of their own
+	limit  money.Amount // default offline credit at the site
 	copied func() time.Time
 	clock  clockwork.Clock
 	spend  *recentSpend
 
 	mu       sync.Mutex
 	parts    int       // this node has 1/parts of the site's credit; 0: none
-	swept    time.Time // the copy of the last sweep
+	swept    time.Time // the replica's time at the last sweep
 	promises map[store.ParticipantID]*promise
 	owed     map[store.AccountID]owed
 }
@@ -46,14 +46,14 @@ type Credit struct {
 // owed totals the promises to an account's stays.
 type owed struct {
 	sum    money.Amount
-	credit money.Amount // what the account may use at the site; 0 if that is not known
+	credit money.Amount // the account's credit at the site; 0 if unknown
 }
 
 // promise is a stay's credit beyond its reservation in the store.
 type promise struct {
 	account     store.AccountID
 	amount      money.Amount
-	known       money.Amount // what the store has reserved for the stay
+	known       money.Amount // reserved in the store
 	deliveredAt time.Time    // to the store; zero: not yet
 }
 
@@ -92,7 +92,7 @@ func (c *Credit) Within() bool {
 	return true
 }
 
-// part is this node's of a sum, rounded down. The lock is held.
+// part returns this node's share of sum, rounded down. The lock is held.
 func (c *Credit) part(sum money.Amount) money.Amount {
 	if c.parts == 0 {
 		return 0
@@ -100,8 +100,8 @@ func (c *Credit) part(sum money.Amount) money.Amount {
 	return sum / money.Amount(c.parts)
 }
 
-// grant promises a stay total in all, of which the store has reserved known, if the
-// account may have so much. account is as it is in the copy, or was in the store.
+// grant raises a stay's promise to total, of which the store has reserved known, if the account can cover it. account comes from the
+// replica, or from an earlier query.
 func (c *Credit) grant(account store.Account, id store.ParticipantID, total, known money.Amount) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -161,7 +161,7 @@ func (c *Credit) left(account store.Account) money.Amount {
 	return min(c.part(c.siteCredit(account)), account.Funds()-account.Leased) - c.owed[account.ID].sum
 }
 
-// set replaces what a stay has. The lock is held.
+// set replaces a stay's promise. The lock is held.
 func (c *Credit) set(id store.ParticipantID, p promise) {
 	if old := c.promises[id]; old != nil {
 		delete(c.promises, id)
@@ -173,7 +173,7 @@ func (c *Credit) set(id store.ParticipantID, p promise) {
 	}
 }
 
-// add changes what an account's stays have been promised. The lock is held.
+// add adjusts the total promised to an account's stays. The lock is held.
 func (c *Credit) add(account store.AccountID, amount money.Amount) {
 	o := c.owed[account]
 	if o.sum += amount; o.sum == 0 {
@@ -183,7 +183,7 @@ func (c *Credit) add(account store.AccountID, amount money.Amount) {
 	c.owed[account] = o
 }
 
-// sweep forgets what the copy knows of. The lock is held.
+// sweep drops the promises that the replica reflects. The lock is held.
 func (c *Credit) sweep() {
 	copied := c.copied()
 	if copied.Equal(c.swept) {
@@ -197,17 +197,17 @@ func (c *Credit) sweep() {
 	}
 }
 
-// reserved: the store has reserved for the stay what it needs, or will never.
+// reserved records that the store has made the stay's reservation, or never will.
 func (c *Credit) reserved(id store.ParticipantID) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if p := c.promises[id]; p != nil {
-		c.spend.told(p.account, id, c.clock.Now())
+		c.spend.delivered(p.account, id, c.clock.Now())
 	}
 	c.set(id, promise{})
 }
 
-// ended: the stay has cost so much.
+// ended records the stay's final cost.
 func (c *Credit) ended(id store.ParticipantID, cost money.Amount) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -215,7 +215,7 @@ func (c *Credit) ended(id store.ParticipantID, cost money.Amount) {
 		end := *p
 		end.amount = min(p.amount, max(cost-p.known, 0))
 		if end.amount == 0 { // the promise is dropped, so Delivered will not find it
-			c.spend.told(p.account, id, c.clock.Now())
+			c.spend.delivered(p.account, id, c.clock.Now())
 		}
 		c.set(id, end)
 	}
@@ -227,7 +227,7 @@ func (c *Credit) Delivered(id store.ParticipantID) {
 	defer c.mu.Unlock()
 	if p := c.promises[id]; p != nil {
 		p.deliveredAt = c.clock.Now()
-		c.spend.told(p.account, id, p.deliveredAt)
+		c.spend.delivered(p.account, id, p.deliveredAt)
 	}
 }
 

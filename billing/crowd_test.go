@@ -18,9 +18,8 @@ import (
 	"github.com/conclave-voice/conclave/testenv/postgres"
 )
 
-// Callers of several nodes stay on the money of one account, which does not do
-// for all; nodes die under them, again and again. Never is more promised than there is; each
-// stay that began has one record; and all money adds up.
+// Callers at several nodes share an account that cannot pay for all, while nodes crash repeatedly. Reservations never exceed the funds,
+// each stay has one record, and the ledger balances.
 func TestCrowdOnOneAccount(t *testing.T) {
 	testenv.Long(t)
 	for name, open := range map[string]func(testing.TB) string{
@@ -73,7 +72,7 @@ func TestCrowdOnOneAccount(t *testing.T) {
 	}
 }
 
-// crowd is a node in several lives, each of which ends with some of its callers still there.
+// crowd simulates several runs of a node, each of which ends with active calls.
 func (w *world) crowd(t *testing.T, node string, begun, refused *atomic.Int64) {
 	const lives, callers, stays = 5, 8, 8
 	at := began

@@ -76,7 +76,7 @@ type recentSpend struct {
 	copied func() time.Time
 
 	mu       sync.Mutex
-	swept    time.Time // the copy by which entries were dropped last
+	swept    time.Time // the replica's time at the last sweep
 	accounts map[store.AccountID][]spendEntry
 }
 
@@ -150,8 +150,8 @@ func (r *recentSpend) giveBack(p store.Participant, amount money.Amount) {
 	}
 }
 
-// told notes that the journal has delivered a stay's promise or record.
-func (r *recentSpend) told(account store.AccountID, stay store.ParticipantID, now time.Time) {
+// delivered notes that the journal has delivered a stay's promise or record.
+func (r *recentSpend) delivered(account store.AccountID, stay store.ParticipantID, now time.Time) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	for i, e := range r.accounts[account] {

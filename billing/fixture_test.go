@@ -31,7 +31,7 @@ type tester interface {
 
 var errUnavailable = errors.New("the database is away")
 
-// flaky is a real store whose answers can be lost on the way.
+// flaky is a real store whose responses can be lost.
 type flaky struct {
 	*sqlstore.Store
 	budget      time.Duration // timeout of the journal's queries
@@ -112,7 +112,7 @@ func openDB(t testing.TB, dsn string) *sqlstore.Store {
 	return sqltest.Open(t, dsn)
 }
 
-// newWorld adds one to the database. Names are made of ids: many fit into one.
+// newWorld adds a world to the database. Names derive from ids, so worlds can share a database.
 func newWorld(t tester, db *sqlstore.Store, rate store.Rate, balance, credit money.Amount) *world {
 	t.Helper()
 	w := &world{t: t, db: db, flaky: &flaky{Store: db}, clock: clockwork.NewFakeClockAt(began)}

@@ -11,8 +11,7 @@ import (
 	"github.com/conclave-voice/conclave/store/money"
 )
 
-// A node that does not come back: its stays are settled by others, and their money
-// is free again. When it comes back after all, what it knew corrects the record, once.
+// Other nodes settle the stays of a lost node, which frees their money. If it returns after all, it corrects each record once.
 func TestLostNode(t *testing.T) {
 	i := newIsland(t, openSQLite(t), t.TempDir(), 10*money.Unit, money.Unit)
 	stay, err := i.join()
@@ -76,8 +75,7 @@ func TestLostNode(t *testing.T) {
 	}
 }
 
-// Somebody takes a node for lost that only could not reach the database. Its callers talk on as
-// long as there is money, and pay for all of it.
+// A node that only lacked the database is declared lost. Its calls continue while there is money, and are charged in full.
 func TestNodeWasNotLost(t *testing.T) {
 	w := newWorld(t, openSQLite(t), byMinute, money.MustParse("0.30"), 0)
 	s, err := w.join()

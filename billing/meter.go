@@ -22,12 +22,12 @@ type Meter struct {
 	start    time.Time
 	reserved money.Amount
 	covered  time.Duration // how long reserved lasts
-	ask      time.Duration // how much more is asked for next
-	asked    money.Amount  // what was asked for last, in all
-	usedUp   bool          // the store said last: not even one interval more
-	failures int           // in a row: the store cannot say
+	ask      time.Duration // size of the next extension
+	asked    money.Amount  // total of the last request
+	usedUp   bool          // the store last refused even one more interval
+	failures int           // consecutive failed requests
 	notUntil time.Time     // earliest time of the next request
-	warned   int           // warnings told
+	warned   int           // warnings given
 	ended    bool
 	unsure   bool          // reserved is a lower bound until the store is queried
 	resumed  time.Duration // how long the stay had lasted then
@@ -75,7 +75,7 @@ func (m *Meter) Limited(most time.Duration) { m.most = most }
 
 func (m *Meter) set(reserved money.Amount) {
 	m.reserved = reserved
-	// Without an answer it is 0; where the money does not do, it is the grace time.
+	// It is 0 after an error, and the grace time if the money is insufficient.
 	m.covered, _, _ = m.tab.covered(reserved)
 }
 
@@ -135,7 +135,7 @@ func (m *Meter) end() time.Duration {
 	return max(end, m.resumed)
 }
 
-// paid is how long the money lets it last.
+// paid returns the duration that the money covers.
 func (m *Meter) paid() time.Duration {
 	switch {
 	case m.unsure && m.failures > 0:

@@ -99,7 +99,7 @@ func (p *Parts) Rebalance(ctx context.Context) error {
 	if p.out.Load() {
 		return p.giveUp(ctx, counted)
 	}
-	if !counted { // a new node, or one that was given up for lost
+	if !counted { // a new node, or one that was declared lost
 		if _, err := p.store.TakeCreditPart(ctx, p.at, 0); err != nil {
 			return err
 		}
@@ -137,7 +137,7 @@ func (p *Parts) giveUp(ctx context.Context, counted bool) error {
 	return p.store.DropCreditPart(ctx, p.at.Node)
 }
 
-// use has the credit go by a part, once that is on the disk.
+// use saves the number of parts to disk, then applies it to the credit.
 func (p *Parts) use(parts int) error {
 	if err := durable.WriteJSON(p.file, savedPart{p.at, parts}); err != nil {
 		return fmt.Errorf("save the node's share of the offline credit: %w", err)

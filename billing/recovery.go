@@ -177,7 +177,7 @@ func settleDead(ctx context.Context, s RunStore, d store.DeadStay, names map[sto
 		if err != nil && !errors.Is(err, store.ErrNotFound) {
 			return false, fmt.Errorf("its conference: %w", err)
 		}
-		// Without its conference a stay is settled all the same: it is money.
+		// A stay must be charged even if its conference is missing.
 		name, names[id] = c.RoomName, c.RoomName
 	}
 	return s.SettleStay(ctx, ProvisionalRecord(d, name, now, logger))

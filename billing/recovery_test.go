@@ -17,7 +17,7 @@ import (
 	"github.com/conclave-voice/conclave/testenv/postgres"
 )
 
-// dies is a store that fails after so many settlements, as if the node had died.
+// dies is a store that fails after a number of settlements, as if the node had crashed.
 type dies struct {
 	RunStore
 	after int
@@ -38,8 +38,7 @@ func (d *dies) CloseConferencesOfDeadRuns(ctx context.Context, node string, inca
 	return d.RunStore.CloseConferencesOfDeadRuns(ctx, node, incarnation)
 }
 
-// Stays of a node that died are settled at its last heartbeat; a recovery
-// that dies on the way is taken up by the next; another does nothing.
+// A dead node's stays are settled at its last heartbeat. The next recovery completes an interrupted one; a further one does nothing.
 func TestRecovery(t *testing.T) {
 	w := newWorld(t, openSQLite(t), byMinute, 10*money.Unit, 0)
 	ctx := t.Context()
@@ -70,7 +69,7 @@ func TestRecovery(t *testing.T) {
 	for _, x := range w.xdrs() {
 		want, amount := began.Add(90*time.Second), money.Amount(60_000)
 		if x.ID == late.Participant.ID {
-			amount = 0 // for nobody knows that it was there at all
+			amount = 0 // there is no evidence that it took place
 		}
 		if !x.EndedAt.Equal(want) || x.Amount != amount || x.Cause != store.CauseNodeFailure || x.RoomName != "board" {
 			t.Errorf("%+v", x)
@@ -114,12 +113,12 @@ func TestRecoveryWithoutItsConference(t *testing.T) {
 	w.balanced(1)
 }
 
-// machine is stays that come and go while the store and the node fail.
+// machine starts and ends stays while the store and the node fail.
 type machine struct {
 	*world
 	open    []*Stay
 	begun   int
-	entries money.Amount // made by people
+	entries money.Amount // manual entries
 }
 
 // For any order of stays, outages, lost responses and crashes: each stay has one record, the balance is the sum of the entries and within
@@ -166,7 +165,7 @@ func (m *machine) begin(*rapid.T) {
 	}
 }
 
-// pass lets time go by, from one thing to do to the next.
+// pass advances the time, from one deadline to the next.
 func (m *machine) pass(t *rapid.T) {
 	m.until(t, time.Duration(rapid.IntRange(1, 900).Draw(t, "seconds"))*time.Second)
 }
@@ -183,8 +182,7 @@ func (m *machine) until(t *rapid.T, d time.Duration) {
 		m.tick()
 	}
 	if !m.flaky.unavailable.Load() {
-		// Waiting takes time, in which shares may run out; and no heartbeat is to
-		// tell of a time when a stay that had ended was not settled.
+		// Shares may run out during the wait, and no heartbeat may cover a time at which an ended stay was unsettled.
 		for m.settled(); ; m.settled() {
 			m.tick()
 			if m.service.Unsettled() == 0 {

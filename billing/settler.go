@@ -23,13 +23,12 @@ type SettleStore interface {
 }
 
 const (
-	// settleAtOnce is how many settlements are under way together: enough that one
-	// slow account does not keep the others waiting, few enough to leave the
-	// database's connections to the calls that begin.
+	// settleAtOnce is the number of concurrent settlements: enough that a slow account does not block others, few enough to leave database
+	// connections for call setup.
 	settleAtOnce = 4
 	settleTime   = 10 * time.Second // for one attempt
-	lastTime     = 5 * time.Second  // for all that is left when the node stops
-	putTime      = 30 * time.Second // for room
+	lastTime     = 5 * time.Second  // for the remaining records at shutdown
+	putTime      = 30 * time.Second // for space in the queue
 	pauseFirst   = 50 * time.Millisecond
 	pauseMost    = 5 * time.Second
 )
@@ -50,8 +49,8 @@ type Settler struct {
 	store    SettleStore
 	clock    clockwork.Clock
 	logger   hclog.Logger
-	incoming chan *job     // pointers: as many large values would fill megabytes that are hardly ever used
-	places   chan struct{} // one taken by each record, until it is in the store
+	incoming chan *job     // pointers, because values would waste megabytes
+	places   chan struct{} // semaphore: each record holds a slot until it is stored
 	stopped  chan struct{} // closed when Run has ended
 
 	settled, repeated, failed, givenUp, left atomic.Uint64
@@ -93,7 +92,7 @@ func (s *Settler) put(j *job) {
 	defer timer.Stop()
 	select {
 	case s.places <- struct{}{}:
-		s.incoming <- j // as much room as places: never waits
+		s.incoming <- j // same capacity as places, so it never blocks
 	case <-timer.Chan():
 		s.leave(j.xdr, "the settlement queue is full")
 	case <-s.stopped:
@@ -101,12 +100,12 @@ func (s *Settler) put(j *job) {
 	}
 	select {
 	case <-s.stopped:
-		s.abandon() // nobody takes it any more
+		s.abandon() // there is no receiver any more
 	default:
 	}
 }
 
-// abandon leaves to recovery what nobody has taken.
+// abandon leaves the unreceived records to recovery.
 func (s *Settler) abandon() {
 	for {
 		select {
@@ -154,14 +153,14 @@ type settling struct {
 	results  chan result
 	known    map[store.ParticipantID]bool // waiting or under way
 	ready    []job                        // first in, first out
-	pausing  []job                        // refused by themselves; few
+	pausing  []job                        // refused individually; few
 	underWay int
-	failures int       // in a row, of whatever record
+	failures int       // consecutive, of any record
 	notUntil time.Time // no attempt before
-	stopping bool      // and nothing left: end
+	stopping bool      // exit once nothing is left
 }
 
-// job is a record to be settled, and how that went so far.
+// job is a record to settle, with its retry state.
 type job struct {
 	xdr      store.XDR
 	refused  *store.Participant // the stay, if there is no record
@@ -216,8 +215,7 @@ func (r *settling) add(j job) {
 	r.ready = append(r.ready, j)
 }
 
-// launch begins what may begin, and returns when there is more to begin; zero if
-// only an event can tell.
+// launch starts the attempts that are due, and returns the time of the next one; zero if that depends on an event.
 func (r *settling) launch() (wake time.Time) {
 	now := r.settler.clock.Now()
 	if now.Before(r.notUntil) {
@@ -246,7 +244,7 @@ func (r *settling) launch() (wake time.Time) {
 	return wake
 }
 
-// attempt asks the store once. results has room for every attempt under way.
+// attempt queries the store once. results has capacity for all attempts in flight.
 func (r *settling) attempt(j job) {
 	ctx, cancel := context.WithTimeout(r.ctx, settleTime)
 	defer cancel()
@@ -282,7 +280,7 @@ func (r *settling) finish(a result) {
 	<-s.places
 }
 
-// again lets a record wait that could not be settled now, and all others a little.
+// again schedules the retry of a failed record, and briefly delays all others.
 func (r *settling) again(a result) {
 	now := r.settler.clock.Now()
 	r.settler.failed.Add(1)
@@ -295,14 +293,13 @@ func (r *settling) again(a result) {
 		"waiting", len(r.settler.places), "error", a.err)
 }
 
-// pause is the time before the next attempt after n failures: doubling, and spread so
-// that nodes do not come back all at once.
+// pause returns the exponential backoff after n failures, with jitter so that nodes do not retry together.
 func pause(n int) time.Duration {
 	d := pacing.Backoff(pauseFirst, pauseMost, n)
 	return d/2 + rand.N(d/2)
 }
 
-// hurry ends the pauses: the node stops.
+// hurry cancels the backoffs at shutdown.
 func (r *settling) hurry() {
 	r.notUntil = time.Time{}
 	for i := range r.pausing {

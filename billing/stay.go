@@ -12,8 +12,8 @@ import (
 	"github.com/conclave-voice/conclave/internal/fault"
 )
 
-// extendTime bounds one attempt to reserve more. Tick takes no longer, and the pause
-// after a failure grows, so that a store that hangs does not keep a call from its keys.
+// extendTime bounds one attempt to reserve more. Tick takes no longer, and failures back off, so that a hanging store does not block a
+// call's DTMF handling.
 const extendTime = 2 * time.Second
 
 // Stay is a billed session that has been authorized and is active. One goroutine uses it, and ends it once, by Settle, Void or Withdraw.
@@ -23,12 +23,12 @@ type Stay struct {
 	RoomName    string
 	service     *Service
 	meter       *Meter
-	known       money.Amount // what the store has reserved, for sure
-	refusal     error        // the store's, if it said last that there is no more
+	known       money.Amount // confirmed by the store
+	refusal     error        // set if the store refused the last extension
 	siteAnswer  *siteAnswer  // the last one, in an outage
 	scores      *scores      // for the record; nil until the stay ends
-	offline     bool         // it has gone on beyond what the store has reserved
-	closed      bool         // somebody has settled it who thought that this node was lost
+	offline     bool         // it has exceeded its reservation in the store
+	closed      bool         // settled elsewhere, because this node was declared lost
 	lack        error        // why the last extension was refused; nil: it was not
 	half        bool         // it is one of two calls that end together
 	unpaid      bool         // the store knows nothing of it: see Service.Unpaid
@@ -175,7 +175,7 @@ func (s *Stay) extended(total money.Amount) {
 	}
 }
 
-// failed: the store could not be asked. Then the credit decides, where there is one.
+// failed handles an unavailable store: the offline credit decides, if there is one.
 func (s *Stay) failed(ctx context.Context, a Action, now time.Time) {
 	if s.service.journal == nil {
 		s.lack = ErrOutage
@@ -237,7 +237,7 @@ func (s *Stay) currentAccount(ctx context.Context) store.Account {
 	return account
 }
 
-// countOffline counts a stay once that lives by the offline allowance.
+// countOffline counts, once, a stay that uses the offline allowance.
 func (s *Stay) countOffline(now time.Time) {
 	if now.Sub(s.meter.start) > s.meter.Covered() && now.Before(s.meter.Limit()) {
 		s.goneOffline()
@@ -262,8 +262,7 @@ func (s *Stay) Settle(at time.Time, cause store.ReleaseCause, quality json.RawMe
 	return s.end(x)
 }
 
-// recorded is a time of this node's clock as the record has it, which goes by the clock of the
-// node where the stay began.
+// recorded converts local time to the record's time, which follows the clock of the node where the stay began.
 func (s *Stay) recorded(at time.Time) time.Time {
 	return s.Participant.JoinedAt.Add(at.Sub(s.meter.start))
 }

@@ -123,7 +123,7 @@ func (p *pair) loseInCallBackRoom(c *call.Call, withheld bool) {
 	}))
 }
 
-// So it is with a room's participant whose call is lost, also at a node that has taken the call over.
+// The same holds for a room's participant whose call is lost, also after a failover.
 func TestRoomCallsBackAssertedNumbersOnly(t *testing.T) {
 	t.Parallel()
 	for _, asserted := range []bool{true, false} {

@@ -38,7 +38,7 @@ func (p *party) ServeInvite(ctx context.Context, in *signaling.Invite) {
 	}
 }
 
-// nobodysDialog is one that nothing happens in but its end.
+// nobodysDialog is a dialog whose only event is its end.
 type nobodysDialog struct{ signaling.DialogHandler }
 
 func (nobodysDialog) Ended(signaling.End) {}

@@ -22,7 +22,7 @@
 //
 // # Files
 //
-//	config.go        what an Engine depends on
+//	config.go        the dependencies of an Engine
 //	engine.go        assembles the core, and runs it
 //	applications.go  registers applications, and picks the one for a call
 //	admission.go     call rules and the called number

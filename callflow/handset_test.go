@@ -120,14 +120,14 @@ func (h *handset) call(ctx context.Context, n int, node string) {
 	h.must(h.RemoteAnswer(answer))
 }
 
-// press sends keys as tones, in place of what it says.
+// press sends in-band DTMF in place of the handset's tone.
 func (h *handset) press(keys string) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	h.keys = append(h.keys, tone.Keys(8000, keys, -10, 120*time.Millisecond, 120*time.Millisecond).Samples...)
 }
 
-// sendKeys sends keys by SIP INFO. A busy machine tears holes into tones, and one key becomes two.
+// sendKeys sends DTMF by SIP INFO, because gaps on a busy machine would split an in-band digit in two.
 func (h *handset) sendKeys(keys string) {
 	h.Helper()
 	for _, digit := range []byte(keys) {
@@ -159,7 +159,7 @@ func (h *handset) format(name string) codec.Format {
 	return codec.Format{}
 }
 
-// offer is one of a codec and a direction, without telephone events.
+// offer returns an SDP offer for a codec and a direction, without telephone events.
 func (h *handset) offer(name string, d offeranswer.Direction) ([]byte, error) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
@@ -208,7 +208,7 @@ func (h *handset) Info(string, []byte) int { return 415 }
 
 func (h *handset) Ended(end signaling.End) { h.ended <- end }
 
-// Tick hears and says one frame, at 8 kHz.
+// Tick receives and sends one frame, at 8 kHz.
 func (h *handset) Tick(now time.Duration, by *session.Traffic) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
@@ -235,14 +235,14 @@ func (h *handset) Tick(now time.Duration, by *session.Traffic) {
 	by.Send(h.media, frame[:n])
 }
 
-// tone is the next of what it says.
+// tone returns the next n samples to send.
 func (h *handset) tone(n int) []int16 {
 	at := h.at
 	h.at = (h.at + n) % len(h.voice)
 	return h.voice[at : at+n]
 }
 
-// hears waits until the newest second has a tone, or has it not.
+// hears waits until a tone is present in the last second, or absent.
 func (h *handset) hears(frequency float64, is bool) {
 	h.Helper()
 	h.eventually(fmt.Sprintf("a handset hears %.0f Hz: %v", frequency, is), func() bool {
@@ -261,7 +261,7 @@ func (h *handset) hearsAnew(frequency float64) {
 	})
 }
 
-// hearsWords waits until it has heard half a second of sound since it had heard so much.
+// hearsWords waits for half a second of sound after the offset since.
 func (h *handset) hearsWords(since time.Duration) {
 	h.Helper()
 	h.eventually("a handset hears words", func() bool {

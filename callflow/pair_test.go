@@ -36,8 +36,7 @@ import (
 	"github.com/conclave-voice/conclave/testenv/tone"
 )
 
-// pair is two nodes that share a store. Everything is real but what the nodes use
-// between them besides SIP and RTP, which is a call of the other's methods.
+// pair is two nodes that share a store. Everything is real except inter-node traffic other than SIP and RTP, which is direct method calls.
 type pair struct {
 	strangers atomic.Bool               // the nodes have not known each other's last runs
 	lastHeard atomic.Pointer[time.Time] // of the node that calls are taken from; nil: now
@@ -51,29 +50,29 @@ type pair struct {
 	proofs   *proofs
 	nodes    map[string]*testNode
 	site     *keeping
-	fails    chan error   // what asking for a seat fails with, one after the other
+	fails    chan error   // errors for successive seat requests
 	untold   chan error   // errors for participant state updates
-	unsent   chan error   // and giving a command
+	unsent   chan error   // likewise for commands
 	quiet    string       // when set: the only node for which that fails
 	seated   atomic.Int64 // how often a seat was asked for
 	told     atomic.Int64
 	policy   billing.Policy
-	old      bool           // the nodes are as the release before, and relay what their callers say
+	old      bool           // the nodes relay audio, like the previous release
 	deaf     atomic.Bool    // media queries get no response
 	stands   chan bool      // if set, signals a state update, for which the INVITE's answer waits
 	held     func()         // when set: before the call to the seat that was reserved
 	joined   func()         // when set: after the focus has answered that call, and before the ingress learns of it
 	silent   netip.AddrPort // when set: where calls between nodes go, and nobody answers
-	parted   atomic.Bool    // a and b have lost each other, but for RTP
+	parted   atomic.Bool    // a and b are partitioned, except for RTP
 	homeless atomic.Bool    // no conference can be located
 	lost     atomic.Value   // the name of a node that nobody reaches, but by SIP and RTP
-	hushed   atomic.Bool    // what the conference at b decides reaches no other node
+	hushed   atomic.Bool    // roster updates from b reach no other node
 	unled    atomic.Bool    // no node knows a leader of the site
 	full     atomic.Bool    // b refuses callers
 	healed   atomic.Bool    // callers of local conferences may come home
 	mute     atomic.Bool    // the response to a reroute request is lost
-	phone    address        // where calls to the outside go
-	second   address        // where those to secondNumber do
+	phone    address        // target of outbound calls
+	second   address        // target of calls to secondNumber
 	spare    address        // the carrier that is tried after second; empty: none
 	dead     address        // destination of node a's calls; empty: the phone
 }
@@ -149,7 +148,7 @@ func (p *pair) Shown(context.Context, store.Room, store.Account) (string, error)
 	return testNumber, nil
 }
 
-// proofs signs with the plain text: what is proven is tested where it is signed.
+// proofs makes plain-text tokens; signing is tested in its own package.
 type proofs struct {
 	mu    sync.Mutex
 	known map[string]focus.Handover
@@ -426,8 +425,7 @@ func (p *pair) eventually(what string, is func() bool) {
 	}
 }
 
-// entered waits until so many callers of a node are in a conference. They may have a seat a little
-// before, and who hangs up then does not pay.
+// entered waits until n callers of a node are in a conference. They may have a seat slightly earlier, and do not pay if they hang up then.
 func (p *pair) entered(node string, n int) {
 	p.Helper()
 	p.eventually("they are in", func() bool { return p.nodes[node].engine.Staying() == n })
@@ -440,7 +438,7 @@ func (p *pair) xdrs() []store.XDR {
 	return list
 }
 
-// nothingLeft wants every port, seat and dialog given back.
+// nothingLeft checks that every port, seat and dialog is released.
 func (p *pair) nothingLeft() {
 	p.Helper()
 	for name, n := range p.nodes {
@@ -450,7 +448,7 @@ func (p *pair) nothingLeft() {
 	}
 }
 
-// in is how many are in the conferences of a node, wherever they are mixed.
+// in counts the participants of a node's conferences, wherever they are mixed.
 func (p *pair) in(node string) (n int) {
 	for _, c := range p.nodes[node].host.Conferences() {
 		n += c.Seats()

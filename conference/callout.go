@@ -34,11 +34,11 @@ type CallOut struct {
 }
 
 const (
-	// firstDigitTime is how long a moderator has for the first digit, with the words before it, and
-	// nextDigitTime for each other one. Later, keys mean again what they do.
+	// firstDigitTime is a moderator's timeout for the first digit, including the prompt, and nextDigitTime for each further one.
+	// Afterwards keys have their usual meaning.
 	firstDigitTime = 15 * time.Second
 	nextDigitTime  = 10 * time.Second
-	// maxDialled is longer than any number with what is dialled before it.
+	// maxDialled is longer than any number with its prefix.
 	maxDialled = 24
 )
 
@@ -46,7 +46,7 @@ const (
 type dialling struct {
 	digits   []byte
 	until    time.Time
-	breakout bool // it is no telephone number, but a plan for breakout rooms
+	breakout bool // a plan for breakout rooms, not a phone number
 }
 
 // takes reports whether the next digit belongs to a dialled number.
@@ -64,7 +64,7 @@ func (c *Caller) dial(now time.Time, digit byte) {
 		c.say(prompt.ToneBeep)
 	case digit != '#':
 		if len(d.digits) == 0 {
-			c.port.Stop() // the words
+			c.port.Stop() // the prompt
 		}
 		d.digits = append(d.digits[:min(len(d.digits), maxDialled)], digit)
 	default:
@@ -76,11 +76,11 @@ func (c *Caller) dial(now time.Time, digit byte) {
 	}
 }
 
-// callInviteesDelay is how long after its beginning a conference has those called whom the room names: until then
-// callers come who were in one that this takes the place of, and that one has had them called.
+// callInviteesDelay is the time from a conference's start until it dials the room's list. Meanwhile callers may rejoin from a previous
+// conference, which has dialled it already.
 const callInviteesDelay = 5 * time.Second
 
-// callInvitees has people called who are to be in each conference of the room. The lock is held.
+// callInvitees dials the room's list of invitees. The lock is held.
 func (c *Conference) callInvitees(r *roster.Roster, now time.Time) {
 	if c.policy.Dial != DialList || c.inviteesCalled || len(c.room.Calls) == 0 || c.host.config.CallOut == nil {
 		return

@@ -28,7 +28,7 @@ const (
 	Hold          Verb = "hold"           // On: the participant's phone has put the call on hold
 	RaiseHand     Verb = "hand"           // On
 	Leave         Verb = "leave"          // by an in-call key
-	Whisper       Verb = "talk-aside"     // whisper. Participant, To: the only listener, empty for all; On: private
+	Whisper       Verb = "talk-aside"     // Participant, To: the only listener, empty for all; On: private
 	PassKey       Verb = "pass-key"       // Digit, for the other party of a bridge
 	Represent     Verb = "represent"      // Party, as which the other party of a bridge is to know the participant
 	SetLobby      Verb = "lobby"          // On
@@ -121,7 +121,7 @@ func (c *Conference) decisionOn(k Command) (decision, error) {
 	return k.decide, nil
 }
 
-// decide asks for everything but a recording.
+// decide applies any command but a recording to the roster.
 func (k Command) decide(r *roster.Roster, now time.Time) ([]roster.Event, error) {
 	switch k.Verb {
 	case Mute:

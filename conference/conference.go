@@ -17,7 +17,7 @@ import (
 	"github.com/conclave-voice/conclave/store/outbox"
 )
 
-// errClosing: the conference ended between finding it and taking a seat.
+// errClosing means that the conference ended between the lookup and the seat's reservation.
 var errClosing = errors.New("the conference is closing")
 
 // Conference is a running conference of which this node is the focus: it decides who participates, and who hears whom.
@@ -25,21 +25,21 @@ type Conference struct {
 	host   *Host
 	room   *Spec
 	policy Policy
-	alone  bool // hosted on this node's own word: see Admission
+	alone  bool // this node issued the epoch itself; see Admission
 	row    store.Conference
-	view   *view // what the branch knows of it
+	view   *view // the branch's view of it
 	chat   textlog.Log
 
-	opened  chan struct{} // closed when the store knows of it, or openErr is set
+	opened  chan struct{} // closed when it is stored, or openErr is set
 	openErr error
 	over    chan struct{} // closed when it has finished
-	closed  chan struct{} // closed when the store knows of its end
+	closed  chan struct{} // closed when its end is stored
 
 	mu             sync.Mutex
 	branch         *Branch // the callers whom this node mixes
 	origin         origin  // the branch to reuse, until the first local caller attaches
 	roster         *roster.Roster
-	seats          map[store.ParticipantID]*Seat // reserved, and in
+	seats          map[store.ParticipantID]*Seat // reserved or occupied
 	successorSeats map[store.ParticipantID]*Seat // reserved for participants who have a seat
 	followers      map[store.Place]*follower
 	segment        *recording.Segment // of the running recording, or nil
@@ -47,14 +47,14 @@ type Conference struct {
 	keyed          int64              // of the last PassedKey
 	finished       bool
 	failed         atomic.Bool // something has panicked in it
-	why            string      // it ends, if that is known before its last caller has gone
+	why            string      // the end reason, if known before the last caller has gone
 	moved          bool        // it continues another conference
 	next           *Spec       // where a bridge's remaining party goes, or nil
 	transfer       *transfer   // of a bridge; nil if it has had none
 	abandoned      bool        // see Seat.LeaveAtShutdown
 	watched        bool        // it has been asked for its active speakers
 	homeward       bool        // it is merging into its room's main conference
-	inviteesCalled bool        // whom the room calls has been called
+	inviteesCalled bool        // the room's list has been dialled
 	parting        Parting     // of the party that has ended a bridge
 	displaced      displacement
 	last           lastCaller
@@ -122,7 +122,7 @@ func (c *Conference) open(ctx context.Context) {
 	}
 }
 
-// awaitOpen waits for who opens the conference.
+// awaitOpen waits for the goroutine that opens the conference.
 func (c *Conference) awaitOpen(ctx context.Context) error {
 	select {
 	case <-c.opened:
@@ -158,7 +158,7 @@ func (c *Conference) seat(a Admission) (*Seat, error) {
 	if a.State == nil && !a.Traits.Program && c.transfer.awaitsTransferee(c.roster) { // the target would talk to the transferor
 		return nil, ErrGone
 	}
-	if a.State == nil || a.Newcomer { // who returns had its place
+	if a.State == nil || a.Newcomer { // a rejoining participant already had a seat
 		if err := c.roster.Admits(a.Role); err != nil {
 			return nil, err
 		}
@@ -183,15 +183,15 @@ func (c *Conference) seat(a Admission) (*Seat, error) {
 	return s, nil
 }
 
-// mixing is the branch, as of now.
+// mixing returns the current branch.
 func (c *Conference) mixing() *Branch {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return c.branch
 }
 
-// attach takes a participant's audio in. With the first one here, all come along who are still in the conference before.
-// The lock is held.
+// attach adds a participant's audio. The first local one brings along all callers that are still in the previous conference. The lock is
+// held.
 func (c *Conference) attach(s *Seat, port *mixer.Port, name mixer.Sound) {
 	o := c.origin
 	c.origin = (origin{})
@@ -208,7 +208,7 @@ func (c *Conference) attach(s *Seat, port *mixer.Port, name mixer.Sound) {
 	c.branch.attach(s.Caller, port, name)
 }
 
-// adopt has a branch follow the conference whose callers come from another one. The lock is held.
+// adopt makes a branch with callers from another conference follow this one. The lock is held.
 func (c *Conference) adopt(b *Branch) {
 	old := c.branch
 	b.switchTo(c.view)
@@ -220,9 +220,8 @@ func (c *Conference) adopt(b *Branch) {
 	old.drop()
 }
 
-// succeed lets a participant who returns have its seat: the one that it had before, if
-// that is still there, is left without a sound, for nobody has come or gone. The lock is
-// held.
+// succeed seats a rejoining participant. Its previous seat, if any, is released without an announcement, because nobody has joined or
+// left. The lock is held.
 func (c *Conference) succeed(s *Seat) (before *Seat) {
 	if c.successorSeats[s.id] != s {
 		return nil
@@ -293,7 +292,7 @@ func (c *Conference) finish(reason string) {
 	c.writeEnd(at, reason)
 }
 
-// writeEnd has the store know of the end, and then the host.
+// writeEnd stores the conference's end, and then notifies the Host.
 func (c *Conference) writeEnd(at time.Time, reason string) {
 	c.reportEvents([]roster.Event{{Kind: roster.Ended, At: at, Cause: store.ReleaseCause(reason)}})
 	c.host.outbox.Put(outbox.Write{
@@ -338,7 +337,7 @@ func (c *Conference) reportEvents(events []roster.Event) {
 	}
 }
 
-// finalLeaveEvents has those leave who are in at the end. The history has the end alone.
+// finalLeaveEvents returns leave events for the members present at the end. The history has only the end event.
 func (c *Conference) finalLeaveEvents(end roster.Event) (left []roster.Event) {
 	for _, m := range c.roster.Members() {
 		left = append(left, roster.Event{Kind: roster.Left, At: end.At, Participant: m.ID, Cause: end.Cause})
@@ -346,7 +345,7 @@ func (c *Conference) finalLeaveEvents(end roster.Event) (left []roster.Event) {
 	return left
 }
 
-// recordRole keeps the participant's row true.
+// recordRole updates the role in the participant's row.
 func (c *Conference) recordRole(id store.ParticipantID) {
 	m := c.roster.Member(id)
 	if m == nil {
@@ -390,10 +389,10 @@ func (c *Conference) settle(events []roster.Event) (gone []*Seat) {
 	return gone
 }
 
-// decision is one of the roster.
+// decision is an operation on the roster.
 type decision = func(r *roster.Roster, now time.Time) ([]roster.Event, error)
 
-// command runs a decision and carries out what follows. One that panics ends the conference.
+// command runs a decision and applies its effects. A panic ends the conference.
 func (c *Conference) command(decide decision) (err error) {
 	<-c.opened // there is no roster before
 	if c.openErr != nil {

@@ -25,12 +25,12 @@ import (
 	"github.com/conclave-voice/conclave/store"
 )
 
-// builtIn are the prompts that the program has. They are read once: no test changes them.
+// builtIn returns the built-in prompts. They are loaded once, because no test changes them.
 var builtIn = sync.OnceValues(func() (*prompt.Library, error) { return prompt.Load() })
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 
-// memory keeps what a host records.
+// memory is a Host's in-memory store.
 type memory struct {
 	mu     sync.Mutex
 	opened []store.Conference
@@ -104,7 +104,7 @@ func (m *memory) PutSegment(_ context.Context, s store.RecordingSegment) error {
 	return nil
 }
 
-// hall is a host with everything around it, and a clock that the test moves.
+// hall is a Host with its dependencies and a fake clock.
 type hall struct {
 	t      *testing.T
 	host   *Host
@@ -152,8 +152,7 @@ func newHall(t *testing.T, change func(*Config, *Spec)) *hall {
 	return h
 }
 
-// supersede has the room given to another node, and lets the time pass in which callers may
-// follow it there.
+// supersede reassigns the room to another node, and advances the clock by the time that callers have to follow.
 func (h *hall) supersede(kind store.ConferenceKind, epoch uint64) {
 	h.host.Supersede(h.room.ID, kind, epoch)
 	h.clock.Advance(leaveTime)
@@ -171,7 +170,7 @@ func (h *hall) admit(role store.Role) (guest, error) {
 	g := guest{id: store.ParticipantID(fmt.Sprint("p", h.next))}
 	var err error
 	g.seat, err = h.host.Admit(h.t.Context(), Admission{Room: h.room, Role: role, Participant: g.id, Kind: store.KindMain, Epoch: h.epoch})
-	if errors.Is(err, ErrEpochOver) { // as the locator does for who asks anew
+	if errors.Is(err, ErrEpochOver) { // as the locator does on a retry
 		h.epoch++
 		return h.admit(role)
 	}
@@ -234,7 +233,7 @@ func TestKeys(t *testing.T) {
 	if m := h.member(g); m.Muted || !m.HandRaised {
 		t.Errorf("*6 *3: %+v", m)
 	}
-	g.press("*5*7##") // not a guest's to press
+	g.press("*5*7##") // not allowed for guests
 	if c := g.seat.Conference(); c.roster.AllMuted() || c.roster.Locked() || c.roster.Ended() {
 		t.Error("a guest did what only a moderator may")
 	}
@@ -297,7 +296,7 @@ func TestNothingIsLeft(t *testing.T) {
 	before := 0
 	for i := range 101 {
 		if i == 1 {
-			before = runtime.NumGoroutine() // what the host and its parts need is there now
+			before = runtime.NumGoroutine() // the Host and its parts are running now
 		}
 		a, b := h.join(store.RoleSpeaker), h.join(store.RoleModerator)
 		for h.engine.Load().Ticks == 0 {
@@ -323,7 +322,7 @@ func TestNothingIsLeft(t *testing.T) {
 	if n := h.ports.InUse(); n != 0 {
 		t.Errorf("%d port pairs in use", n)
 	}
-	// One that has told that it is done may not be gone yet.
+	// A goroutine that has signalled completion may not have exited yet.
 	for deadline := time.Now().Add(10 * time.Second); runtime.NumGoroutine() > before; runtime.Gosched() {
 		if time.Now().After(deadline) {
 			stacks := make([]byte, 1<<20)
@@ -347,9 +346,8 @@ func TestRoomIsUsedAgain(t *testing.T) {
 	}
 }
 
-// Somebody has a seat and does not arrive, as when the way from the caller's node is cut. The room
-// does not wait for them when all others have gone, and who arrives after all is sent to the next
-// conference.
+// A caller reserves a seat and does not arrive, as in a partition. The conference ends when all others have gone, and a late caller is
+// sent to the next one.
 func TestRoomDoesNotWaitForJoiningCallers(t *testing.T) {
 	h := newHall(t, nil)
 	first, second := h.join(store.RoleSpeaker), h.join(store.RoleSpeaker)
@@ -424,7 +422,7 @@ func TestHistory(t *testing.T) {
 	}
 }
 
-// A node that stops lets everybody go, and the ends are written.
+// A node that stops releases all callers, and stores the ends.
 func TestShutdown(t *testing.T) {
 	h := newHall(t, nil)
 	g := h.join(store.RoleSpeaker)

@@ -13,7 +13,7 @@
 //	host.go, conference.go, seat.go   Host, Conference and Seat
 //	policy.go                         the differences between the kinds of conference
 //	branch.go, caller.go              audio and DTMF of this node's callers
-//	far.go                            remote participants, and the media links that carry their audio
+//	remote.go                         remote participants, and the media links that carry their audio
 //	video.go                          who sees whom
 //	elsewhere.go                      this node's callers in conferences with another focus
 //	succession.go                     a branch that follows its callers through a move or failover

@@ -34,7 +34,7 @@ func (h *Host) ExpectEarlyMedia(from store.Place, room store.RoomID, call store.
 	if hub == nil {
 		return Audience{}, nil
 	}
-	line, err := hub.Link(lineTo(from))
+	line, err := hub.Link(linkName(from))
 	if err != nil {
 		return Audience{}, fmt.Errorf("open a media link for early media: %w", err)
 	}

@@ -24,7 +24,7 @@ func (n Update) place() place {
 	return place{roomUse{n.Conference.RoomID, n.Conference.Kind, n.Alone}, n.Conference.Focus, n.Conference.Epoch}
 }
 
-// following is a branch with what it knows of such a conference.
+// following is a branch with its view of a conference whose focus is another node.
 type following struct {
 	branch *Branch
 	view   *view
@@ -74,7 +74,7 @@ func (b *Branch) mixers(v *view) (list []store.Place) {
 	return list
 }
 
-// followedFrom are the nodes that mix callers of the conference.
+// followedFrom returns the nodes that mix callers of the conference.
 func (c *Conference) followedFrom() []store.Place {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -84,9 +84,9 @@ func (c *Conference) followedFrom() []store.Place {
 // wakeTime is how long a phone may take to play audio from a new node.
 const wakeTime = 300 * time.Millisecond
 
-// Attend adds a caller of this node to a conference whose focus is another node. give sends the caller's commands to the focus;
-// if give does not wait for the response, report a failure with Caller.Refused. The only error is ErrNodeFull. Attach the audio
-// with Caller.Sit, and release the caller with Caller.Detach.
+// Attend adds a caller of this node to a conference whose focus is another node. sendCommand sends the caller's commands to the focus; if
+// it does not wait for the response, report a failure with Caller.Refused. The only error is ErrNodeFull. Attach the audio with
+// Caller.Attach, and release the caller with Caller.Detach.
 func (h *Host) Attend(a Admission, focus store.Place, sendCommand func(Command) error) (*Caller, error) {
 	h.config.Prompts.Want(string(a.Room.CustomerID)) // the focus has loaded them only for its own callers
 	h.mu.Lock()
@@ -198,14 +198,14 @@ func (h *Host) ApplyUpdate(from store.Place, n Update) error {
 	return f.branch.applyUpdate(f.view, n, events)
 }
 
-// applyUpdate is Hear for one conference.
+// applyUpdate is Host.ApplyUpdate for one conference.
 func (b *Branch) applyUpdate(v *view, n Update, events []roster.Event) error {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	after := n.First - 1 // the number of the last event before
 	switch {
 	case n.Whole && after <= v.heard && v.heard > 0:
-		return nil // it is known
+		return nil // already applied
 	case n.Whole:
 		v.roster, v.heard, events = roster.Replay(events), after, nil
 	case v.heard == 0 || after > v.heard:
@@ -223,7 +223,7 @@ func (b *Branch) applyUpdate(v *view, n Update, events []roster.Event) error {
 	return nil
 }
 
-// tidy has branches forget the conferences that are over.
+// tidy removes ended conferences from the branches.
 func (h *Host) tidy() {
 	now := h.config.Clock.Now()
 	h.mu.Lock()

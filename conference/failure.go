@@ -5,7 +5,7 @@ import (
 	"github.com/conclave-voice/conclave/store"
 )
 
-// contain has a panic in what f does with the conference end no other.
+// contain runs f, so that a panic ends only this conference.
 func (c *Conference) contain(f func()) error {
 	return contain.Do("conference", c.host.config.Logger, func() error { f(); return nil })
 }
@@ -20,12 +20,12 @@ func (c *Conference) fail() {
 	c.releaseAll(store.CauseError, string(store.CauseError))
 }
 
-// abandon lets everybody go without asking the roster.
+// abandon releases all callers, bypassing the roster.
 func (c *Conference) abandon() {
 	c.releaseSeats(c.clear())
 }
 
-// clear takes all who are in out of the mixer.
+// clear removes all participants from the mixer.
 func (c *Conference) clear() (gone []*Seat) {
 	c.mu.Lock()
 	defer c.mu.Unlock()

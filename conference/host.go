@@ -61,8 +61,8 @@ type Config struct {
 	OnEvents func(store.Conference, []roster.Event)
 	// Closed is called for each conference whose end has been stored. It may be nil.
 	Closed func(store.Conference)
-	// Voices are the media links to other nodes with callers of the same conference. Tell sends such a node a roster update (see
-	// Host.Hear). Both are nil on a node without a cluster.
+	// Voices are the media links to other nodes with callers of the same conference. Notify sends such a node a roster update (see
+	// Host.ApplyUpdate). Both are nil on a node without a cluster.
 	Voices *link.Hub
 	Notify func(ctx context.Context, node store.Place, n Update) error
 	// Video forwards video. It may be nil.
@@ -88,8 +88,8 @@ type Host struct {
 	outbox     *outbox.Outbox
 	backlog    backlog
 	recordings sync.WaitGroup // segments that are being written
-	notifying  tasks          // other nodes
-	recents    sync.Map       // *Branch by store.RecordingID: which has the last seconds of a recording
+	notifying  tasks          // roster updates to other nodes
+	recents    sync.Map       // by store.RecordingID: the *Branch that buffers its last seconds
 	open       context.Context
 	shut       context.CancelFunc
 
@@ -98,7 +98,7 @@ type Host struct {
 	following map[place]*following
 	over      map[roomUse]uint64 // epochs that have ended here
 	lost      lostBridges
-	seats     int                     // of those whom this node mixes
+	seats     int                     // of participants that this node mixes
 	accounts  map[store.AccountID]int // seats by account
 }
 
@@ -135,7 +135,7 @@ func (h *Host) renewMusic(customer string) {
 	}
 }
 
-// housekeeping is how often scheduled ends are looked at.
+// housekeeping is the interval at which scheduled ends are checked.
 const housekeeping = time.Second
 
 // Run writes conference events to the store and ends conferences that are due, until ctx is done. Then it ends all conferences
@@ -199,7 +199,7 @@ type Admission struct {
 	Newcomer bool `json:"Newcomer,omitempty"`
 	// Ingress is the node that has the call of a bridge's party.
 	Ingress store.Place `json:"Ingress,omitzero"`
-	// Transfer is the roster.State.Transfer that such a party had in the previous conference.
+	// Transfer is the roster.ParticipantState.Transfer that such a party had in the previous conference.
 	Transfer *Attempt `json:"Transfer,omitempty"`
 	// Displaced is how long ago a partition took the participant out of the main conference, or 0.
 	Displaced time.Duration `json:"Displaced,omitempty"`
@@ -229,7 +229,7 @@ func (h *Host) Admit(ctx context.Context, a Admission) (*Seat, error) {
 			a.Room, a.Kind, a.Epoch, a.Alone = *c.room, c.row.Kind, c.row.Epoch, c.alone
 		}
 	}
-	if a.State != nil { // who comes back from a lost conference does not wait for words
+	if a.State != nil { // a rejoining participant does not wait for prompts
 		h.config.Prompts.Want(string(a.Room.CustomerID))
 	} else if err := h.config.Prompts.Fetch(ctx, string(a.Room.CustomerID), PromptsOf(&a.Room)...); err != nil {
 		h.config.Logger.Warn("loading the customer's prompts failed", "error", err)
@@ -275,7 +275,7 @@ func (h *Host) reserve(a Admission) (c *Conference, created bool, err error) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	if a.Run != 0 && a.Run != uint64(h.config.Incarnation) {
-		return nil, false, ErrEpochOver // with the run that it was given to
+		return nil, false, ErrEpochOver // it ended with the run that it was assigned to
 	}
 	if a.Mixer == (store.Place{}) && a.From == nil && h.isFull() {
 		return nil, false, ErrNodeFull

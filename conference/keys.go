@@ -22,7 +22,7 @@ func (c *Caller) Key(digit byte) {
 // submit sends the conference a command from the participant.
 func (c *Caller) submit(k Command) error { return c.sendCommand(c.by(k)) }
 
-// by is a command as that of the participant, about itself if it is about nobody else.
+// by makes the participant the sender of a command, and its default target.
 func (c *Caller) by(k Command) Command {
 	k.By = By{Participant: c.id}
 	if k.Participant == "" {
@@ -77,7 +77,7 @@ func (c *Caller) press(digit byte) *Command {
 	want := c.act(now, action)
 	if want != nil {
 		*want = c.by(*want)
-		if action == store.ActionMuteSelf { // others may be at another node: this one does not wait for the conference
+		if action == store.ActionMuteSelf { // does not wait for the focus, which may be another node
 			c.mutes = want.On
 			c.port.SetMode(b.modeOf(c))
 		}
@@ -85,7 +85,7 @@ func (c *Caller) press(digit byte) *Command {
 	return want
 }
 
-// member is the caller as the roster has it or, until this node has heard that it is in, as it has come. The lock is held.
+// member returns the caller's roster entry, or its initial state until the roster update arrives. The lock is held.
 func (c *Caller) member() *roster.Member {
 	if m := c.view.roster.Member(c.id); m != nil {
 		return m
@@ -194,7 +194,7 @@ func (a announcer) keys(keys map[string]store.Action, listed func(store.KeyActio
 	return list
 }
 
-// keysOf are the keys that do one action, in a constant order.
+// keysOf returns the keys of an action, in a stable order.
 func keysOf(keys map[string]store.Action, action store.Action) []string {
 	var list []string
 	for key, a := range keys {

@@ -79,7 +79,7 @@ func (c *Conference) CanReturn(within time.Duration, healing bool) bool {
 	if d.unheard == (store.Place{}) || hub == nil {
 		return true
 	}
-	line, err := hub.Link(lineTo(d.unheard))
+	line, err := hub.Link(linkName(d.unheard))
 	return err == nil && line.Probe()
 }
 

@@ -97,14 +97,14 @@ func (c *Caller) Peer() (node store.Place, down time.Duration, present bool) {
 		}
 	}
 	for _, l := range b.lines {
-		if present && l.Node() == lineTo(node) {
+		if present && l.Node() == linkName(node) {
 			down = l.Down()
 		}
 	}
 	return node, down, present
 }
 
-// parties returns those of a bridge. The lock is held.
+// parties returns the parties of a bridge. The lock is held.
 func (c *Conference) parties() (both roster.Parties) {
 	if !c.policy.TwoParty || c.roster.Len() != len(both) {
 		return both
@@ -140,7 +140,7 @@ type PassedKey struct {
 	Digit  byte                `json:"Digit"`
 }
 
-// maxPassed is how many keys may wait to be told to one node. Further ones are dropped.
+// maxPassed bounds the DTMF digits queued for one node. Further ones are dropped.
 const maxPassed = 32
 
 // passKey sends a DTMF digit to the other party, at any node, because that may be an IVR. The lock is held.
@@ -188,5 +188,5 @@ func PressAt(port *mixer.Port, key byte) {
 	}
 }
 
-// keyTime is how long a key is heard that is passed on as a tone, and keyLevel how loud each half of it is, in dBm0.
+// keyTime is the duration of an in-band DTMF digit, and keyLevel the level of each of its two tones, in dBm0.
 const keyTime, keyLevel = 100 * time.Millisecond, -10

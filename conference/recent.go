@@ -14,21 +14,21 @@ import (
 // lost, the next one begins its segment with them. If the next focus has had no callers, one of the others writes these seconds
 // as a segment of their own.
 
-// recent are the last seconds of a recording that another node writes.
+// recent buffers the last seconds of a recording that another node writes.
 type recent struct {
 	*recording.Recent
 	of store.RecordingID
-	by store.Place // who writes it
+	by store.Place // the writing node
 }
 
 const (
-	// signOfLife is how old the last one of a node may be that is alive.
+	// signOfLife is the longest silence of a node that counts as alive.
 	signOfLife = 500 * time.Millisecond
 	// unwritten is how much of a segment is lost with its node, because it has not written it yet.
 	unwritten = 250 * time.Millisecond
 )
 
-// remember begins and ends to keep the last seconds, as the conference's focus says. The lock is held.
+// remember starts or stops buffering the last seconds, as the focus directs. The lock is held.
 func (b *Branch) remember() {
 	v, h := b.last(), b.host
 	if v.focus == h.config.Place && len(b.views) > 1 {
@@ -61,8 +61,7 @@ func (b *Branch) remember() {
 	h.recents.Store(rec.ID, b)
 }
 
-// witness is the node that writes what the next focus has not heard; zero if that has heard it all. Every node finds
-// the same one.
+// witness returns the node that writes the audio that the next focus lacks, or zero if it lacks none. Every node picks the same one.
 func (v *view) witness(next store.Place) (first store.Place) {
 	for _, m := range v.roster.Members() {
 		if m.Node == next {
@@ -73,8 +72,7 @@ func (v *view) witness(next store.Place) (first store.Place) {
 	return first
 }
 
-// writeRecent writes what was said since the focus was lost. The segment has the number of the one that it completes. The
-// lock is held.
+// writeRecent writes the audio since the focus was lost. The segment has the number of the one that it completes. The lock is held.
 func (b *Branch) writeRecent(rec roster.Recording) {
 	said, missing := b.takeRecent(rec.ID)
 	if said == nil {
@@ -92,7 +90,7 @@ func (b *Branch) writeRecent(rec roster.Recording) {
 	s.Stop(store.RecordingMoved)
 }
 
-// forgetRecent is when nobody will ask for it any more. The lock is held.
+// forgetRecent drops the buffer once it is no longer needed. The lock is held.
 func (b *Branch) forgetRecent() {
 	if b.recent == nil {
 		return
@@ -102,7 +100,7 @@ func (b *Branch) forgetRecent() {
 	b.recent = nil
 }
 
-// track says whose voice a port has, for whatever is being recorded. The lock is held.
+// track assigns a port to a participant in any active recording. The lock is held.
 func (b *Branch) track(p *mixer.Port, id store.ParticipantID) {
 	switch {
 	case b.segment != nil:
@@ -131,7 +129,7 @@ func (b *Branch) takeRecent(id store.RecordingID) (*recording.Recent, time.Durat
 		return nil, 0
 	}
 	b.forgetRecent()
-	line, err := b.host.config.Voices.Link(lineTo(r.by))
+	line, err := b.host.config.Voices.Link(linkName(r.by))
 	if err != nil || line.Lost() < signOfLife {
 		return nil, 0 // that node is alive, and writes
 	}

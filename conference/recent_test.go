@@ -44,7 +44,7 @@ func TestRecordingHasNoGap(t *testing.T) {
 			if len(segments) != 1 || segments[0].Number != 2 {
 				t.Fatalf("%+v", segments)
 			}
-			// The ticks are of real time.
+			// The ticks run in real time.
 			if before := began.Sub(segments[0].StartedAt); before < signOfLife || before > 20*time.Second {
 				t.Errorf("it begins %v before the node goes on with it", before)
 			}

@@ -29,8 +29,7 @@ type RecordingOptions struct {
 	Tracks *bool                 `json:"Tracks,omitempty"`
 }
 
-// newRecordingAs is a recording with options; else it is as the room's settings say. The errors are ErrNoRecorder
-// and recording.ErrNoOpus.
+// newRecordingAs returns a recording whose options override the room's settings. The errors are ErrNoRecorder and recording.ErrNoOpus.
 func (c *Conference) newRecordingAs(o RecordingOptions) (roster.Recording, error) {
 	rec := c.newRecording()
 	if o.Format != "" {
@@ -45,7 +44,7 @@ func (c *Conference) newRecordingAs(o RecordingOptions) (roster.Recording, error
 	return rec, c.host.config.Recorder.Check(rec.Format)
 }
 
-// newRecording is one as the room's settings say.
+// newRecording returns a recording with the room's settings.
 func (c *Conference) newRecording() roster.Recording {
 	s := c.room.Recording
 	rec := roster.Recording{ID: store.NewRecordingID(), Conference: c.row.ID, Format: s.Format, Tracks: s.Tracks, Silent: s.Silent}
@@ -61,7 +60,7 @@ var (
 	defaultKeysWithoutRecord = withoutRecord(defaultKeys)
 )
 
-// keysOfRoom are its keys: without that for recording where moderators cannot use it.
+// keysOfRoom returns a room's keys, without the recording key if moderators cannot use it.
 func keysOfRoom(r Spec) map[string]store.Action {
 	onDemand := r.Recording.Mode == store.RecordOnDemand
 	switch {
@@ -81,7 +80,7 @@ func withoutRecord(keys map[string]store.Action) map[string]store.Action {
 	return keys
 }
 
-// carryRecording carries out what an event means for the recording. The lock is held.
+// carryRecording applies an event to the recording. The lock is held.
 func (c *Conference) carryRecording(e roster.Event) {
 	switch e.Kind {
 	case roster.RecordingStarted, roster.RecordingResumed:
@@ -103,8 +102,7 @@ func recordingRow(room *Spec, rec roster.Recording) store.Recording {
 		StartedAt: time.UnixMicro(rec.Since).UTC(), StartedBy: rec.By}
 }
 
-// beginSegment writes from now on into a new segment; one that is being written ends. The
-// lock is held.
+// beginSegment starts a new segment, and ends the current one. The lock is held.
 func (c *Conference) beginSegment(rec roster.Recording) {
 	h, row := c.host, recordingRow(c.room, rec)
 	h.putRecording(row)
@@ -124,7 +122,7 @@ func (c *Conference) beginSegment(rec roster.Recording) {
 	}
 }
 
-// stopSegment ends the one that is being written, if there is one. The lock is held.
+// stopSegment ends the current segment, if any. The lock is held.
 func (c *Conference) stopSegment(why store.RecordingEnd) {
 	if c.segment == nil {
 		return
@@ -160,7 +158,7 @@ func (c *Conference) segmentEnded(rec roster.Recording, s store.RecordingSegment
 	c.host.putSegment(s)
 	switch s.Reason {
 	case store.RecordingDiskFull, store.RecordingTooSlow, store.RecordingFailed:
-		_ = c.command(func(r *roster.Roster, now time.Time) ([]roster.Event, error) { // ended: nobody is left to tell
+		_ = c.command(func(r *roster.Roster, now time.Time) ([]roster.Event, error) { // ended: nobody is left to notify
 			return r.RecordingLost(now, rec.ID, rec.Segment, s.Reason), nil
 		})
 	}
@@ -176,14 +174,13 @@ func (h *Host) putSegment(s store.RecordingSegment) {
 		Do: func(ctx context.Context) error { return h.config.Store.PutSegment(ctx, s) }})
 }
 
-// recordingsTime is how long a host that stops waits for files to be finished: what has
-// become of them is written by it.
+// recordingsTime is how long a stopping Host waits for files to be finished, so that it can store their outcome.
 const recordingsTime = 5 * time.Second
 
-// awaitRecordings waits until no segment is being written, or for too long.
+// awaitRecordings waits until no segment is being written, or times out.
 func (h *Host) awaitRecordings() {
 	done := make(chan struct{})
-	go func() { // ends with the last segment; with the program, if the disk hangs
+	go func() { // ends with the last segment, or with the process if the disk hangs
 		h.recordings.Wait()
 		close(done)
 	}()
@@ -196,8 +193,7 @@ func (h *Host) awaitRecordings() {
 	}
 }
 
-// soundRecording lets the participants hear that a recording begins or ends. The lock is
-// held.
+// soundRecording announces the start or end of a recording. The lock is held.
 func (b *Branch) soundRecording(e roster.Event) {
 	if e.Recording.Silent {
 		return

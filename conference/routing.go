@@ -59,8 +59,8 @@ func (r *routing) channel(language string) mixer.Bus {
 	return mixer.Channel(i)
 }
 
-// addLine notes that a node needs a room's voices. line is nil for this node.
-func (r *routing) addLine(room roster.GroupID, line *link.Link) {
+// addLink records that a node needs a room's audio. line is nil for this node.
+func (r *routing) addLink(room roster.GroupID, line *link.Link) {
 	if room == 0 || line == nil || slices.Contains(r.lines[room], line) {
 		return
 	}

@@ -9,7 +9,7 @@ import (
 	"github.com/conclave-voice/conclave/store"
 )
 
-// Query is a query for running conferences. An empty field matches all.
+// Query selects running conferences. An empty field matches all.
 type Query struct {
 	Scope       store.Scope         `json:"Scope,omitzero"`
 	Room        store.RoomID        `json:"Room,omitempty"`
@@ -41,7 +41,7 @@ type Running struct {
 	// Events are a snapshot of the roster (roster.Summary), and Speakers are the active speakers. Lists omit both.
 	Events   []store.ConferenceEvent `json:"Events,omitempty"`
 	Speakers []Speaker               `json:"Speakers,omitempty"`
-	// Chat answers Question.ChatAfter.
+	// Chat answers Query.ChatAfter.
 	Chat *textlog.Batch `json:"Chat,omitempty"`
 }
 

@@ -103,7 +103,7 @@ func (b *Branch) switchTo(to *view) {
 func (b *Branch) pruneViews(now time.Time) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	b.keepLines()
+	b.maintainLinks()
 	first := 0
 	for first < len(b.views)-1 && now.Sub(b.views[first].over) >= oldViewLifetime {
 		first++

@@ -19,7 +19,7 @@ func (t *tasks) begin(f func()) bool {
 	return !t.closed
 }
 
-// end waits for all. None begins any more.
+// end waits for all tasks, and prevents new ones.
 func (t *tasks) end() {
 	t.mu.Lock()
 	t.closed = true

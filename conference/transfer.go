@@ -9,9 +9,9 @@ import (
 	"github.com/conclave-voice/conclave/store"
 )
 
-// The focus of a bridge runs its transfers, because the transferor may hang up at any time. The transferor learns of a success by
-// its release with store.CauseLeft, and of a failure by roster.Standing.Failure. While the target rings, both parties know the
-// attempt, and bring it along to the next focus. That one calls the target again.
+// The focus of a bridge runs its transfers, because the transferor may hang up at any time. The transferor learns of a success by its
+// release with store.CauseLeft, and of a failure by roster.ParticipantState.Failure. While the target rings, both parties know the
+// attempt, and bring it to the next focus, which calls the target again.
 
 const (
 	// ringTimeout ends a transfer whose call has reported no outcome, because its node was lost.

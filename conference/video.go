@@ -87,7 +87,7 @@ func (b *Branch) otherNode(at store.Place) string {
 	if at == b.host.config.Place || at == (store.Place{}) {
 		return ""
 	}
-	return lineTo(at)
+	return linkName(at)
 }
 
 // voices returns the participants who are speaking to everybody in their room.

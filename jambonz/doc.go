@@ -10,7 +10,7 @@
 //	office.go        commands that act for a SIP user's phone: answer, deflect, transfer, park
 //	originate.go     calls that verbs and the API make; responses.go reports their progress
 //	controller.go    the call-control state of one call
-//	line.go          what verbs do to the call; conference.go has those about conferences
+//	controlledcall.go the operations of verbs on the call; conference.go has those about conferences
 //	sip.go           SIP messages that verbs send, and REFERs for a referHook; overlays.go plays the tracks of dub
 //	adhoc.go         turns a call into an ad-hoc conference
 //	queues.go        places in queues; absentee.go calls back those who have hung up

@@ -16,19 +16,19 @@ import (
 	"github.com/conclave-voice/conclave/store"
 )
 
-// site is a site's registry without Raft around it, and what its nodes know.
+// site is a site's registry without Raft, and its nodes' view of the cluster.
 type site struct {
 	name      string
 	state     *registry.State
 	index     uint64
 	nodes     []Node
-	down      error // the registry cannot be asked
+	down      error // the registry is unavailable
 	epochs    map[store.RoomID]uint64
 	others    map[string]*site
 	cut       map[string]bool // sites that do not answer
 	verdict   map[string]bool // sites that count as unreachable
 	returning map[string]bool // of these, those that have new callers again
-	mu        sync.Mutex      // a locator asks several nodes at once
+	mu        sync.Mutex      // a locator queries several nodes at once
 	registry  sync.Mutex
 	asked     int
 	mixing    []store.Place // nodes that have callers of every room
@@ -79,7 +79,7 @@ func (s *site) WhereIs(ctx context.Context, node store.Place, room store.Room, o
 	s.mu.Lock()
 	s.asked++
 	cut := s.cut[node.Site]
-	s.mu.Unlock() // the other may ask back
+	s.mu.Unlock() // the other site may query this one
 	if cut {
 		return Assignment{}, errors.New("cut")
 	}
@@ -131,7 +131,7 @@ func (s *site) known() []Node {
 	return all
 }
 
-// cluster is the locator of a node of the site.
+// cluster returns the locator of one of the site's nodes.
 func (s *site) cluster(node string) *Cluster {
 	return NewCluster(Config{Self: store.Place{Site: s.name, Node: node}, Incarnation: 1000, Registry: s, Peers: s, Epochs: s,
 		Established: func(string) bool { return true },
@@ -139,7 +139,7 @@ func (s *site) cluster(node string) *Cluster {
 		Mixers: func(store.RoomID) []store.Place { return s.mixers() }, Learn: s.learn, Clock: s.clock, Logger: hclog.NewNullLogger()})
 }
 
-// two are sites that know each other.
+// two returns two sites that know each other.
 func two() (a, b *site) {
 	clock := clockwork.NewFakeClock()
 	a, b = newSite("a", clock, "a1", "a2", "a3"), newSite("b", clock, "b1", "b2")
@@ -152,7 +152,7 @@ func (s *site) drain(on bool, standby string, floor uint64) {
 	s.apply(registry.Order{Kind: registry.DrainSite, Name: s.name, Own: true, On: on, Standby: standby, Floor: floor})
 }
 
-// learn takes what the others know of drains.
+// learn copies the other sites' drain state.
 func (s *site) learn(context.Context) {
 	for _, o := range s.others {
 		var orders []registry.Order
@@ -193,8 +193,7 @@ func TestOneFocusForAll(t *testing.T) {
 	}
 }
 
-// The home site is cut off: one local conference for the site; after the heal
-// new callers go home.
+// While the home site is partitioned, the site has one local conference. Afterwards new callers go to the home site.
 func TestLocalConference(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		_, b := two()
@@ -209,7 +208,7 @@ func TestLocalConference(t *testing.T) {
 		if again := locate(t, b2, r, Assignment{}); again != local {
 			t.Errorf("another local conference: %+v and %+v", again, local)
 		}
-		// It was two nodes that were asked; after that it is remembered.
+		// Two nodes were queried; then the result is cached.
 		asked := b.queryCount()
 		locate(t, b1, r, Assignment{})
 		if b.queryCount() != asked {
@@ -220,7 +219,7 @@ func TestLocalConference(t *testing.T) {
 		if got := locate(t, b1, r, Assignment{}); got != home {
 			t.Errorf("after the heal: %+v, want %+v", got, home)
 		}
-		// The verdict alone is enough not to ask.
+		// The verdict alone prevents the query.
 		b.verdict["a"] = true
 		asked = b.queryCount()
 		if got := locate(t, b2, r, Assignment{}); got != local || b.queryCount() != asked {
@@ -310,8 +309,7 @@ func TestLocalThoughHomeAnswers(t *testing.T) {
 	}
 }
 
-// Two nodes of a site lose each other. The conference that one of them has goes to a
-// third, with all who are in it, once.
+// Two nodes of a site are partitioned. The conference of one moves to a third node, once, with all its participants.
 func TestConferenceMovesToWhereBothReach(t *testing.T) {
 	clock := clockwork.NewFakeClock()
 	s := newSite("a", clock, "a1", "a2", "a3", "a4")
@@ -343,7 +341,7 @@ func TestConferenceMovesToWhereBothReach(t *testing.T) {
 	}
 }
 
-// Without a quorum each node hosts for itself, and callers talk.
+// Without a quorum each node is its own focus, and callers can talk.
 func TestNoQuorum(t *testing.T) {
 	a, b := two()
 	a.down = errors.New("no quorum")
@@ -358,8 +356,7 @@ func TestNoQuorum(t *testing.T) {
 	if got := locate(t, b.cluster("b1"), room("r", "a"), Assignment{}); got.Kind != store.KindLocal || got.Focus.Site != "b" {
 		t.Errorf("%+v", got)
 	}
-	// When the quorum is back, an epoch that was given without it changes nothing: neither
-	// at home, nor in another site that has been without one too.
+	// When the quorum is back, an epoch issued without it changes nothing, at the home site or at another site that also had none.
 	a.down = nil
 	main := locate(t, a.cluster("a1"), room("r", "a"), Assignment{})
 	if after := locate(t, a.cluster("a2"), room("r", "a"), got); after != main || after.Kind != store.KindMain {
@@ -435,7 +432,7 @@ func TestALostConferenceGoesToItsCallers(t *testing.T) {
 	}
 }
 
-// A node that drains is given nothing; one that only gossip thinks so of, neither.
+// A draining node gets no rooms, even if only gossip reports the drain.
 func TestDrainingNodesAreLeftOut(t *testing.T) {
 	a, _ := two()
 	a.nodes[0].Draining = true

@@ -27,9 +27,8 @@
 //
 // # When a site drains
 //
-// A standby site (Deputy in the code) becomes the home of its rooms. The standby's epochs begin above the drained site's,
-// so the highest epoch still wins. All sites learn which site is the standby. A site that does not know yet queries the
-// drained site, which forwards the request. So each room has one main conference. When the drain ends, the standby's
-// epochs are the new floor, and the rooms move back. Callers who came in through the drained site stay connected
-// through it. Only a reachable site can be drained, because only that site knows its epochs.
+// A standby site becomes the home of its rooms. The standby's epochs begin above the drained site's, so the highest epoch still wins. All
+// sites learn which site is the standby. A site that does not know yet queries the drained site, which forwards the request. So each room
+// has one main conference. When the drain ends, the standby's epochs are the new floor, and the rooms move back. Callers who came in
+// through the drained site stay connected through it. Only a reachable site can be drained, because only that site knows its epochs.
 package sites

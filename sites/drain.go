@@ -15,7 +15,7 @@ import (
 // ErrNotHome means that the queried site is neither the room's home nor its standby site.
 var ErrNotHome = errors.New("the room's conferences do not run in this site")
 
-// maxStandbyChain is how many sites may stand in for one another in a row.
+// maxStandbyChain bounds a chain of standby sites.
 const maxStandbyChain = 16
 
 // Home returns the site that currently hosts the main conferences of rooms whose home is site: site itself or, while it drains, its
@@ -30,7 +30,7 @@ func (c *Cluster) Home(site string) string {
 			}
 			home = drain.Standby
 		}
-		home = site // they name one another
+		home = site // a cycle
 	})
 	return home
 }
@@ -39,14 +39,14 @@ func (c *Cluster) Home(site string) string {
 // lookup. Any other site returns ErrNotHome.
 func (c *Cluster) WhereIs(ctx context.Context, room store.Room, over uint64, mixers ...store.Place) (Assignment, error) {
 	self := c.config.Self.Site
-	if room.HomeSite == "" { // a room without a home is hosted where it is asked for
+	if room.HomeSite == "" { // a room without a home runs at the queried site
 		room.HomeSite = self
 	}
 	if c.standIn(room) == self {
 		return c.here(ctx, room.ID, store.KindLocal, over, mixers...)
 	}
 	home := c.Home(room.HomeSite)
-	if home != self && room.HomeSite != self { // perhaps the one who asks knows more
+	if home != self && room.HomeSite != self { // the querying node may have newer state
 		c.config.Learn(ctx)
 		home = c.Home(room.HomeSite)
 	}

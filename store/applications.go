@@ -9,7 +9,7 @@ import (
 	"time"
 )
 
-// Applications keeps the programs of customers that answer calls.
+// Applications stores customers' call control applications.
 type Applications interface {
 	// PutApplication adds an application, or replaces the one with its id. ErrConflict: its name is taken. If it serves its account's
 	// phones, it takes that role from any other.
@@ -25,21 +25,21 @@ type Applications interface {
 	DeleteApplication(ctx context.Context, s Scope, id ApplicationID) error
 }
 
-// Program is an application of a customer. It says, by verbs, what is to happen in a call.
+// Program is a customer application, which controls calls with verbs.
 type Program struct {
 	ID         ApplicationID
 	CustomerID CustomerID
 	AccountID  AccountID // pays for its calls
 	Name       string    // unique per customer; normalized by CleanName
-	// URL, FallbackURL and Script are asked in this order: the next one when one fails. Each may be empty.
+	// URL, FallbackURL and Script are tried in this order until one succeeds. Each may be empty.
 	URL, FallbackURL, Script string
 	StatusURL                string            // receives call status and application errors; optional
-	Variables                map[string]string // that the program is given with each call
+	Variables                map[string]string // passed to the application with each call
 	Secret                   string            // signs the requests
-	Phones                   bool              // it takes what the account's SIP users dial, if that is nothing else
+	Phones                   bool              // handles otherwise unmatched calls of the account's SIP users
 	Trusted                  []string          // networks and names of SIP hosts that it may call, as in Forwarding
-	ReferNumbers             bool              // sip:refer may name telephone numbers
-	Carriers                 []string          // names of those that a target may choose as its trunk
+	ReferNumbers             bool              // sip:refer may name phone numbers
+	Carriers                 []string          // those that a target may name as its trunk
 	Dialect                  Dialect
 	HomeSite                 string // of its conferences
 	CreatedAt                time.Time

@@ -8,7 +8,7 @@ import (
 	"github.com/conclave-voice/conclave/store/money"
 )
 
-// Batch is many records of a node's journal at once, each as the method that is named beside it takes it.
+// Batch holds many journal records. Each field's comment names the equivalent method.
 type Batch struct {
 	// Opened are as for OpenConference, but one that has lost to another is recorded as superseded, and not refused.
 	Opened  []Conference
@@ -50,13 +50,13 @@ func (l LockedAccounts) Error() string {
 	return fmt.Sprint("another transaction keeps accounts locked: ", []AccountID(l))
 }
 
-// Unwrap says that nothing is wrong with the records.
+// Unwrap returns ErrUnreached, because the records are not at fault.
 func (LockedAccounts) Unwrap() error { return ErrUnreached }
 
-// PromisedStay is a stay that began, or was extended, on a node's word.
+// PromisedStay is a stay that a node began or extended without querying the store.
 type PromisedStay struct {
 	Participant Participant
-	Total       money.Amount // all that is reserved for it
+	Total       money.Amount // its whole reservation
 	Taken       bool         // as for TakeStay
 }
 

@@ -4,9 +4,8 @@ import "time"
 
 // CallFilter selects calls; zero fields select all.
 type CallFilter struct {
-	// Number are the forms that the number of the caller or the called one may end in, such as 4989123456
-	// and 089123456, all with the same end. If no call has a number that ends so, those are found that have
-	// it elsewhere in it.
+	// Number lists suffixes of the caller or called number, such as 4989123456 and 089123456, which all end alike. If no call matches a
+	// suffix, they match anywhere in the number.
 	Number []string
 	// ByOperator lets Number match withheld numbers, even in one customer's scope.
 	ByOperator bool
@@ -21,5 +20,5 @@ type CallFilter struct {
 	From, To time.Time // StartedAt in [From, To)
 }
 
-// StatusRange are SIP statuses from First to Last; the zero value: any.
+// StatusRange is the SIP statuses from First to Last. The zero value matches any.
 type StatusRange struct{ First, Last int }

@@ -60,7 +60,7 @@ type Participant struct {
 	ConferenceID ConferenceID  `json:"ConferenceID"`
 	RoomID       RoomID        `json:"RoomID"`
 	CustomerID   CustomerID    `json:"CustomerID"`
-	AccountID    AccountID     `json:"AccountID"` // who pays
+	AccountID    AccountID     `json:"AccountID"` // the payer
 	CallID       CallID        `json:"CallID"`
 	Role         Role          `json:"Role"`
 	Owner        bool          `json:"Owner"`
@@ -69,7 +69,7 @@ type Participant struct {
 	// Concealed is set if only operators may read Caller, because it is withheld.
 	Concealed   bool          `json:"Concealed,omitzero"`
 	Ingress     Place         `json:"Ingress"`     // where the caller's SIP dialog lives
-	IngressTerm uint64        `json:"IngressTerm"` // how often the call has been taken over by another node
+	IngressTerm uint64        `json:"IngressTerm"` // number of failovers of the call
 	Focus       Place         `json:"Focus"`       // where the stay is mixed
 	Incarnation int64         `json:"Incarnation"` // of the ingress node's run
 	Epoch       uint64        `json:"Epoch"`
@@ -97,7 +97,7 @@ type Participant struct {
 	Places int `json:"-"`
 }
 
-// StillWaits is the Participant.Waited of one who does not pay Rate yet.
+// StillWaits is the Participant.Waited of a participant who does not pay Rate yet.
 const StillWaits = -time.Second
 
 // In assigns the stay to a conference. Older nodes send only its ID.
@@ -108,8 +108,7 @@ func (p *Participant) In(c Conference) {
 	}
 }
 
-// Leg is the voice call that a participant is in the conference by, where the account pays
-// for it apart. It ends with the stay. The zero value: there is nothing to pay.
+// Leg is a participant's voice call, if it is charged separately. It ends with the stay. The zero value means no charge.
 type Leg struct {
 	ID    ParticipantID `json:"ID"`    // of its xDR
 	Since time.Time     `json:"Since"` // when it was answered
@@ -123,7 +122,7 @@ type Carriage struct {
 	Currency string `json:"Currency"`
 }
 
-// IsZero says that there is nothing to pay.
+// IsZero reports whether there is nothing to pay.
 func (l Leg) IsZero() bool { return l.ID == "" }
 
 // ReleaseCause is why a call or stay ended.
@@ -131,12 +130,12 @@ type ReleaseCause string
 
 const (
 	CauseHangup        ReleaseCause = "hangup"        // the caller hung up
-	CauseLeft          ReleaseCause = "left"          // the caller pressed the key to leave
+	CauseLeft          ReleaseCause = "left"          // the caller left by DTMF
 	CauseEjected       ReleaseCause = "ejected"       // by a moderator or the API
 	CauseEnded         ReleaseCause = "ended"         // the conference was ended, or its last moderator left
 	CauseFunds         ReleaseCause = "no-funds"      // the money was used up
 	CauseBlocked       ReleaseCause = "blocked"       // the account was blocked
-	CauseTimeLimit     ReleaseCause = "time-limit"    // the call has reached its account's longest call
+	CauseTimeLimit     ReleaseCause = "time-limit"    // the account's maximum call time was reached
 	CauseOutage        ReleaseCause = "outage"        // the funds could not be confirmed
 	CauseLost          ReleaseCause = "lost"          // the caller could no longer be reached
 	CausePeerLost      ReleaseCause = "peer-lost"     // the other party of a two-party call was lost
@@ -154,8 +153,8 @@ const (
 	CauseBusy          ReleaseCause = "busy"           // the callee is busy
 	CauseNoAnswer      ReleaseCause = "no-answer"      // or cannot be reached now
 	CauseDeclined      ReleaseCause = "declined"       // the called person does not want to talk
-	CauseNoNumber      ReleaseCause = "no-such-number" // nobody can be called by it
-	CauseProgram       ReleaseCause = "program"        // a program has ended the call
+	CauseNoNumber      ReleaseCause = "no-such-number" // the number is unassigned
+	CauseProgram       ReleaseCause = "program"        // an application ended the call
 	CauseProgramFailed ReleaseCause = "program-failed" // its application timed out or failed
 	CauseReferred      ReleaseCause = "referred"       // a peer has made the call in our place, after a REFER
 )
@@ -181,7 +180,7 @@ type Call struct {
 	// From and To are numbers or user names.
 	From       string       `json:"From"`
 	To         string       `json:"To"`
-	Withheld   bool         `json:"Withheld,omitzero"` // other callers are not told From, or To of an outgoing call; not kept
+	Withheld   bool         `json:"Withheld,omitzero"` // hides From, or To of an outgoing call, from other callers; not stored
 	Source     string       `json:"Source"`            // address and port
 	Transport  string       `json:"Transport"`
 	Node       Place        `json:"Node"`
@@ -239,7 +238,7 @@ type XDR struct {
 	Called       string
 	Concealed    bool `json:",omitzero"` // as in Participant: Called of an outgoing call, and otherwise Caller
 	Ingress      Place
-	IngressTerm  uint64 // of the participant, to tell the last node that had its call; not kept
+	IngressTerm  uint64 // identifies the last node that had the call; not stored
 	Focus        Place
 	Epoch        uint64
 	StartedAt    time.Time
@@ -251,21 +250,19 @@ type XDR struct {
 	Amount       money.Amount
 	Currency     string
 	Cause        ReleaseCause
-	Inbound      Score           // of what was heard of the caller
-	Outbound     Score           // of what the caller heard
-	Quality      json.RawMessage `json:",omitempty"` // an object: what the media said of the stay; nil if nothing
+	Inbound      Score           // of the audio from the caller
+	Outbound     Score           // of the audio to the caller
+	Quality      json.RawMessage `json:",omitempty"` // media statistics as an object, or nil
 	RecordedAt   time.Time
-	// Carrier is the name of the one that a call to the outside went by, and Cost what it charges us.
+	// Carrier names the carrier of an outbound call, and Cost is its charge to us.
 	Carrier      string       `json:",omitempty"`
 	Cost         money.Amount `json:",omitempty"`
 	CostCurrency string       `json:",omitempty"` // empty: the cost is not known
-	// Provisional: the node that had the call was gone or out of reach, and another has made
-	// the record, by what was known. Should the node tell its own after all, that is the
-	// Correction.
+	// Provisional is set if another node made the record from partial data, because the call's node was dead or unreachable. If that node
+	// delivers its own record later, it becomes the Correction.
 	Provisional bool
 	Correction  Correction
-	// Leg is that of the voice call, to be settled with the stay's. In what is read it is a
-	// record like all others, and this is nil.
+	// Leg is the voice call's record, settled together with the stay's. Reads return it as a separate record, and leave Leg nil.
 	Leg *XDR `json:",omitempty"`
 }
 
@@ -298,8 +295,8 @@ func (x XDR) Total() (sum money.Amount) {
 	return sum
 }
 
-// Correction is how a stay was in truth whose record was provisional. The difference is a
-// ledger entry of its own. The zero value: there is none.
+// Correction holds the true values of a stay with a provisional record. The difference is a separate ledger entry. The zero value means
+// none.
 type Correction struct {
 	At       time.Time
 	EndedAt  time.Time
@@ -309,7 +306,7 @@ type Correction struct {
 	Cause    ReleaseCause
 }
 
-// Score is how good one direction of a stay's media was. The zero value: that is not known.
+// Score is the media quality of one direction of a stay. The zero value means unknown.
 type Score struct {
 	MOS      int // mean opinion score by the E-model (ITU-T G.107), the mean of the stay, in hundredths: 100 to 450
 	WorstMOS int // of its worst interval of some 5 s
@@ -336,7 +333,7 @@ const (
 	BookAdjustments Book = "adjustments" // against adjustments
 )
 
-// Book is the book against entries of a kind.
+// Book returns the contra account for entries of this kind.
 func (k EntryKind) Book() Book {
 	switch k {
 	case EntryUsage, EntryCorrection:
@@ -374,7 +371,7 @@ type XDRFilter struct {
 type UsageSum struct {
 	At       time.Time // start of the quarter hour; zero: any time
 	RoomID   RoomID    // empty: any room, or none
-	RoomName string    // one that it had then
+	RoomName string    // the room's name at the time
 	Currency string
 	Stays    int64         // without those of extra services
 	Duration time.Duration // of these stays

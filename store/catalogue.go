@@ -66,25 +66,23 @@ func (a Account) ExtraLimit(s Service) (participants int, off bool) {
 	return 0, false
 }
 
-// CallLimits bound the calls to the outside that an account may have made, so that a stolen code or
-// password costs little.
+// CallLimits bound an account's outbound calls, so that a stolen code or password costs little.
 type CallLimits struct {
-	// To is how numbers begin that may be called, with the code of their country; none: those of the
-	// node's country; AnyNumber: all.
+	// To lists the allowed prefixes, with country code. Empty allows the node's country, and AnyNumber all numbers.
 	To []string `json:"To"`
-	// Price is the highest of a minute, and of the first one with its fees.
+	// Price is the maximum price of a minute, and of the first one with its fees.
 	Price money.Amount `json:"Price"`
-	// AtOnce is how many there may be at a time, and ADay what those of a day (UTC) may cost together.
+	// AtOnce limits concurrent calls, and ADay their total cost per day (UTC).
 	AtOnce int          `json:"AtOnce"`
 	ADay   money.Amount `json:"ADay"`
-	// From is the number that is shown: one that belongs to the account. Empty: the access number.
+	// From is the caller ID, which must belong to the account. Empty selects the access number.
 	From string `json:"From"`
 }
 
-// AnyNumber in CallLimits.To has all numbers called.
+// AnyNumber in CallLimits.To allows all numbers.
 const AnyNumber = "*"
 
-// SafeCallLimits are those of an account of which nothing is said.
+// SafeCallLimits returns an account's default limits.
 func SafeCallLimits() CallLimits {
 	return CallLimits{Price: money.Unit / 2, AtOnce: 5, ADay: 20 * money.Unit}
 }
@@ -109,29 +107,29 @@ const ApplicationProgram Application = "program"
 
 // Forwarding is where the calls to an account's number go.
 type Forwarding struct {
-	AccountID AccountID `json:"AccountID"` // who pays, as for calls that come in
+	AccountID AccountID `json:"AccountID"` // the payer, as for inbound calls
 	Contact   string    `json:"Contact"`   // a SIP URI, or the tel URI of ForwardingTo
 	// Trusted are the networks, addresses and names that the contact may redirect calls to; "*.example.com"
 	// is all names below one.
 	Trusted []string `json:"Trusted"`
-	// Elsewhere: redirected to a number, the account calls that, and pays for it. Else such a call is refused.
+	// Elsewhere allows redirects to a phone number, at the account's expense. Otherwise they are refused.
 	Elsewhere bool `json:"Elsewhere"`
-	// Hops is how often the call may still be passed on (Max-Forwards), of one that is being forwarded; not kept.
+	// Hops is the remaining Max-Forwards of the call being forwarded; not stored.
 	Hops int `json:"Hops,omitzero"`
-	// Caller is the identity of the call that is being forwarded, or nil; not kept.
+	// Caller is the identity of the call being forwarded, or nil; not stored.
 	Caller *CallerIdentity `json:"Caller,omitzero"`
-	// AudioCodec is the one that this caller uses, by its name in SDP; not kept.
+	// AudioCodec is the SDP name of that caller's codec; not stored.
 	AudioCodec string `json:"AudioCodec,omitempty"`
-	// VideoCodecs are those that this caller has offered, by their names in SDP; not kept.
+	// VideoCodecs are the SDP names of the codecs that the caller offered; not stored.
 	VideoCodecs []string `json:"VideoCodecs,omitempty"`
 }
 
-// ForwardingTo returns a forwarding to the digits of a telephone number.
+// ForwardingTo returns a forwarding to the digits of a phone number.
 func ForwardingTo(payer AccountID, number string) Forwarding {
 	return Forwarding{AccountID: payer, Contact: "tel:+" + number}
 }
 
-// Number returns the digits of the telephone number that calls are forwarded to, or "" if they go to a SIP URI.
+// Number returns the digits of the target phone number, or "" if the target is a SIP URI.
 func (f Forwarding) Number() string {
 	if number, is := strings.CutPrefix(f.Contact, "tel:+"); is {
 		return number
@@ -153,10 +151,9 @@ type AccessNumber struct {
 	// CustomerID, when set, keeps the number for the rooms of one customer.
 	CustomerID CustomerID `json:"CustomerID"`
 	Language   string     `json:"Language"` // BCP 47, selects the prompts: "en"
-	// Languages are offered to the caller, by the keys 1, 2 and so on; fewer than two: there is no choice.
+	// Languages are offered by DTMF digits 1, 2 and so on, if there are at least two.
 	Languages []string `json:"Languages,omitempty"`
-	// EarlyMedia has callers hear the prompts, and key in the code, before the call is
-	// answered, which it is when they go into the room.
+	// EarlyMedia runs the IVR before the answer. The call is answered when the caller joins the room.
 	EarlyMedia    bool          `json:"EarlyMedia,omitzero"`
 	Forwarding    Forwarding    `json:"Forwarding,omitzero"`    // of ApplicationForward
 	ApplicationID ApplicationID `json:"ApplicationID,omitzero"` // of ApplicationProgram
@@ -262,7 +259,7 @@ type APIToken struct {
 	ExpiresAt  time.Time // zero: never
 	// PersonID is the signed-in person, if the token is a session.
 	PersonID PersonID
-	Device   string // that the session is at, as its browser calls itself, and its address
+	Device   string // the session's user agent and address
 }
 
 // Page bounds a listing. Listings are ordered by id, hence by creation time.
@@ -272,8 +269,7 @@ type Page struct {
 	// Newest lists from the end: After is then the first id of the page before. Conferences,
 	// calls and ledger entries can be listed so.
 	Newest bool `json:"Newest,omitzero"`
-	// Removed lists what has been removed, and not what is there. Customers, accounts and tariffs can
-	// be listed so.
+	// Removed lists only removed objects. It applies to customers, accounts and tariffs.
 	Removed bool `json:"Removed,omitzero"`
 	// Search narrows the lists of named objects, conferences, recordings and transcripts. It is not sent to other nodes.
 	Search Search `json:"-"`

@@ -17,11 +17,11 @@ var (
 	// ErrInsufficientFunds: balance plus credit limit, less what is reserved,
 	// does not cover the amount.
 	ErrInsufficientFunds = errors.New("insufficient funds")
-	// ErrCallsAtOnce: the account has as many calls to the outside as it may.
+	// ErrCallsAtOnce: the account has reached its limit of concurrent outbound calls.
 	ErrCallsAtOnce = errors.New("the account has reached its limit of concurrent outbound calls")
-	// ErrCallsADay: its calls to the outside may not cost more today.
+	// ErrCallsADay: the account has reached its daily spending limit for outbound calls.
 	ErrCallsADay = errors.New("the account has reached its daily spending limit for outbound calls")
-	// ErrAccountFull: as many as the account may have are in its conferences.
+	// ErrAccountFull: the account has reached its participant limit.
 	ErrAccountFull = errors.New("the account has reached its participant limit")
 	// ErrClosed: the participant, reservation or conference has already ended.
 	ErrClosed = errors.New("already ended")
@@ -33,16 +33,14 @@ var (
 	// ErrRandomOnly: a customer hit upon too many codes of others, and gets random ones for some
 	// time; the text says until when.
 	ErrRandomOnly = errors.New("only random access codes")
-	// ErrInvalid: a value that may not be kept. The text names the field, the
-	// value and the fix. Trying again does not help.
+	// ErrInvalid: a value cannot be stored. The text names the field, the value and the fix. Retrying does not help.
 	ErrInvalid = errors.New("invalid")
-	// ErrSchema: the database has no tables, or older ones than this program
-	// needs; Migrate makes them.
+	// ErrSchema: the database schema is missing, or too old for this release; Migrate fixes that.
 	ErrSchema = errors.New("the database schema is missing or too old")
 	// ErrUnreached means that the store, or its part with the requested data, is unreachable or rejects all requests. The query is not at
 	// fault.
 	ErrUnreached = errors.New("the database is unreachable")
-	// ErrNotAsked: the store was not even asked, and so has done nothing.
+	// ErrNotAsked: the query was not sent, and so had no effect.
 	ErrNotAsked = errors.New("the query was not sent to the database")
 )
 

@@ -17,7 +17,7 @@ type Leases interface {
 	// lease's, or if a later run of its node has begun. It returns the leases as they are then. No two requests may
 	// be about the same lease.
 	RenewLeases(ctx context.Context, requests []LeaseRequest) ([]Lease, error)
-	// LeaseHolders are those who have leases of the accounts.
+	// LeaseHolders returns the holders of the accounts' leases.
 	LeaseHolders(ctx context.Context, accounts []AccountID) (map[AccountID][]LeaseHolder, error)
 	// DropLeasesOfDeadRuns ends the leases of a node's runs other than incarnation.
 	DropLeasesOfDeadRuns(ctx context.Context, node string, incarnation int64) error
@@ -55,7 +55,7 @@ func (a Allowance) Min(b Allowance) Allowance { return a.Beyond(a.Beyond(b)) }
 // Covers reports whether a has at least as much of everything as b.
 func (a Allowance) Covers(b Allowance) bool { return b.Beyond(a).IsZero() }
 
-// IsZero reports whether it is nothing at all.
+// IsZero reports whether all parts are zero.
 func (a Allowance) IsZero() bool { return a == Allowance{} }
 
 // LeaseHolder is one run of a node.

@@ -7,7 +7,7 @@ import (
 	"github.com/conclave-voice/conclave/store/money"
 )
 
-// Nodes keeps the lives of nodes, from which stays are closed after a crash.
+// Nodes stores the runs of nodes, which are needed to close stays after a crash.
 type Nodes interface {
 	// StartRun records a new run of a node, with StartedAt as its first heartbeat.
 	StartRun(ctx context.Context, r NodeRun) error

@@ -9,7 +9,7 @@ import (
 	"golang.org/x/text/unicode/norm"
 )
 
-// People keeps who signs in to the portal, and their sessions: API tokens that end and name their person.
+// People stores the portal's users and their sessions, which are expiring API tokens that name a person.
 type People interface {
 	// CreatePerson adds a person. ErrConflict: another person of the customer, or for an operator another operator, has the
 	// e-mail address.
@@ -19,14 +19,14 @@ type People interface {
 	PersonByEmail(ctx context.Context, s Scope, email string) (Person, error)
 	// PeopleByEmail lists the people of all customers with an address: an operator first, then the oldest, MaxNamesakes at most.
 	PeopleByEmail(ctx context.Context, email string) ([]Person, error)
-	// PersonByLink finds a person by the hash of the secret in its link. Its end is the caller's to check.
+	// PersonByLink finds a person by the hash of the secret in its link. The caller must check the expiry.
 	PersonByLink(ctx context.Context, hash string) (Person, error)
-	// PersonByIdentity finds who signs in by an OpenID Connect provider.
+	// PersonByIdentity finds a person by OpenID Connect identity.
 	PersonByIdentity(ctx context.Context, id Identity) (Person, error)
 	ListPeople(ctx context.Context, s Scope, p Page) ([]Person, error)
-	// EditPerson changes a person, in one transaction. change gets it as it is, maybe several times; its error ends the
-	// edit. With another role, customer, password or identity all sessions of the person end, but for the one that is to be
-	// kept. With another role, customer or e-mail address its link ends. ErrConflict: as for CreatePerson, or somebody has the identity.
+	// EditPerson changes a person in one transaction. change gets the current value, maybe several times; its error aborts the edit. A new
+	// role, customer, password or identity ends all the person's sessions except keep. A new role, customer or e-mail address revokes its
+	// link. ErrConflict: as for CreatePerson, or the identity is taken.
 	EditPerson(ctx context.Context, s Scope, id PersonID, change func(*Person) error, keep TokenID) (Person, error)
 	// DeletePerson removes a person, and ends its sessions.
 	DeletePerson(ctx context.Context, s Scope, id PersonID) error
@@ -35,9 +35,9 @@ type People interface {
 	// was read. It deletes the person's sessions that have ended by its CreatedAt, and the oldest if there are more than
 	// MaxSessions.
 	BeginSession(ctx context.Context, by Person, t APIToken) error
-	// RenewSession lets a session end later.
+	// RenewSession extends a session.
 	RenewSession(ctx context.Context, id TokenID, until time.Time) error
-	// ListSessions returns those of a person, also such as have ended.
+	// ListSessions returns a person's sessions, including expired ones.
 	ListSessions(ctx context.Context, id PersonID) ([]APIToken, error)
 	EndSession(ctx context.Context, id PersonID, session TokenID) error
 }
@@ -65,8 +65,8 @@ type Person struct {
 
 	// Authenticator is the secret for one-time codes; empty: sign-in needs none.
 	Authenticator string
-	LastCode      int64    // when the last code that was used was made, in the authenticator's steps of time
-	RecoveryCodes []string // hashes of codes that stand for the authenticator, once each
+	LastCode      int64    // TOTP time step of the last used code
+	RecoveryCodes []string // hashes of single-use codes that replace the authenticator
 
 	Identity Identity // at an OpenID Connect provider, by which the person signs in; unique; the zero value: none
 }

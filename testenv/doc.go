@@ -12,7 +12,7 @@
 //	freeradius a RADIUS server
 //	nginx      a reverse proxy, with the example of deploy/nginx
 //	node       the real executable, built once, started with ports of its own
-//	released   the programs of earlier releases, built from the history
+//	released   the binaries of earlier releases, built from the history
 //	sipp       SIPp: callers by script, refusals, late offer, CANCEL, load
 //	baresip    a softphone that talks, sends DTMF, holds, and records
 //	linphone   another softphone
@@ -34,7 +34,7 @@
 //	lab        several sites on one machine, made of all these
 //	wiretest   golden files of the JSON between nodes
 //	summary    the list of slow, skipped and failed tests that ends scripts/test
-//	invariants whether a cluster has kept its promises
+//	invariants checks the invariants of a cluster
 //
 // Nothing that lab consists of takes a *testing.T, because conclave lab gives it to users.
 //

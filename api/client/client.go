@@ -18,7 +18,7 @@ import (
 	"github.com/conclave-voice/conclave/api/v1"
 )
 
-// Client asks one node. It is safe for concurrent use.
+// Client sends API requests to one node. It is safe for concurrent use.
 type Client struct {
 	base  *url.URL
 	token string
@@ -42,7 +42,7 @@ func New(address, token string) (*Client, error) {
 	}}}, nil
 }
 
-// Error is an answer that is not a success.
+// Error is an unsuccessful response.
 type Error struct {
 	Status int
 	Detail string
@@ -56,18 +56,17 @@ func IsNotFound(err error) bool {
 	return errors.As(err, &e) && e.Status == http.StatusNotFound
 }
 
-// answerTime is how long an answer other than a stream may take.
+// answerTime is the timeout of all responses but streams.
 const answerTime = time.Minute
 
-// Get reads one thing. The path is below /api/v1; its parts are escaped with Path.
+// Get reads one resource. The path is below /api/v1; escape its parts with Path.
 func Get[T any](ctx context.Context, c *Client, path string, query url.Values) (T, error) {
 	var out T
 	err := c.exchange(ctx, http.MethodGet, path, query, nil, &out)
 	return out, err
 }
 
-// Send changes something, and reads the answer into out if that is not nil. A body of
-// nil sends none.
+// Send sends a change, and decodes the response into out unless that is nil. body may be nil.
 func Send(ctx context.Context, c *Client, method, path string, body, out any) error {
 	return c.exchange(ctx, method, path, nil, body, out)
 }
@@ -98,7 +97,7 @@ func List[T any](ctx context.Context, c *Client, path string, query url.Values) 
 	}
 }
 
-// Stream copies an answer, as it comes, to w. An answer that breaks off is an error.
+// Stream copies a response to w as it arrives. A truncated response is an error.
 func (c *Client) Stream(ctx context.Context, path string, query url.Values, w io.Writer) error {
 	res, err := c.do(ctx, http.MethodGet, path, query, nil)
 	if err != nil {
@@ -111,7 +110,7 @@ func (c *Client) Stream(ctx context.Context, path string, query url.Values, w io
 	return nil
 }
 
-// Upload sends a file, and reads the answer into out.
+// Upload sends a file, and decodes the response into out.
 func (c *Client) Upload(ctx context.Context, path string, query url.Values, file io.Reader, out any) error {
 	res, err := c.do(ctx, http.MethodPost, path, query, file)
 	if err != nil {
@@ -144,7 +143,7 @@ func (c *Client) exchange(ctx context.Context, method, path string, query url.Va
 	return nil
 }
 
-// do sends a request; an answer that is not a success becomes an Error.
+// do sends a request, and turns an unsuccessful response into an Error.
 func (c *Client) do(ctx context.Context, method, path string, query url.Values, body any) (*http.Response, error) {
 	target := strings.TrimSuffix(c.base.String(), "/") + "/api/v1" + path
 	if len(query) > 0 {

@@ -9,8 +9,7 @@ import (
 	"strings"
 )
 
-// Trust has the client take a node by HTTPS as config says, such as one whose certificate was signed by
-// an authority of one's own (RootCAs).
+// Trust sets the client's TLS configuration, for example to trust a private CA (RootCAs).
 func (c *Client) Trust(config *tls.Config) {
 	transport := http.DefaultTransport.(*http.Transport).Clone()
 	transport.TLSClientConfig = config

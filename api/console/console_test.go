@@ -48,8 +48,7 @@ func TestPagesAreCached(t *testing.T) {
 	}
 }
 
-// The first page is small enough for a slow line: all that it loads before it asks the API has less than 100 kB, also where
-// nothing is compressed.
+// The first page suits a slow link: it loads less than 100 kB, uncompressed, before its first API request.
 func TestFirstPageIsSmall(t *testing.T) {
 	first := get(t, "/console/").Body.String()
 	size := len(first)

@@ -72,7 +72,7 @@ func (i Invitation) addZone(calendar *ics.Calendar) error {
 	return nil
 }
 
-// offset is one from UTC, such as +0530.
+// offset formats a UTC offset, such as +0530.
 func offset(seconds int) string {
 	sign := '+'
 	if seconds < 0 {

@@ -15,25 +15,25 @@ import (
 	"sync"
 )
 
-// policy lets a page load what is served here, ask the API of the same node, play what that sends, and nothing
-// else (Content Security Policy Level 3). The style stands in the page itself, and is named by its hash.
+// policy allows a page only this site's files, the same node's API, and media from it (Content Security Policy Level 3). The inline style
+// is allowed by its hash.
 const policy = "default-src 'none'; script-src 'self'; style-src 'sha256-%s'; img-src 'self'; media-src 'self' blob:; " +
 	"connect-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'"
 
 const (
 	firstPage = "index.html"
-	// fresh has browsers ask each time, for another version of the program has other pages; lasting never again.
+	// fresh makes browsers revalidate, because pages change between releases; lasting never does.
 	fresh, lasting = "no-cache", "public, max-age=31536000, immutable"
 )
 
-// Site is some files as they are sent.
+// Site is a set of files, ready to serve.
 type Site struct {
 	// Leads reports whether another name also serves the first page. It may be nil.
 	Leads func(name string) bool
 
 	prefix  string
 	pages   map[string]page // by name
-	version string          // of all files; they lie in a folder of this name, too, from which browsers keep them
+	version string          // of all files; also the name of a cacheable folder with them
 	policy  string
 }
 
@@ -49,7 +49,7 @@ type File struct {
 	Text []byte
 }
 
-// MustLoad makes a site of the folder web, to be served under a prefix. The files are part of the program, and a test has loaded them.
+// MustLoad builds a site from the folder web, to be served under prefix. The files are embedded, and a test has loaded them.
 func MustLoad(files fs.FS, prefix string, generated ...File) *Site {
 	s, err := load(files, prefix, generated...)
 	if err != nil {
@@ -58,8 +58,7 @@ func MustLoad(files fs.FS, prefix string, generated ...File) *Site {
 	return s
 }
 
-// load reads the files. The first page gets the style, which nothing can be shown without, and the version into
-// the addresses of what it loads.
+// load reads the files. It inlines the essential style into the first page, and adds the version to its asset URLs.
 func load(files fs.FS, prefix string, generated ...File) (*Site, error) {
 	s := &Site{prefix: prefix, pages: map[string]page{}}
 	all, texts := sha256.New(), map[string][]byte{}
@@ -104,7 +103,7 @@ func (s *Site) Connecting(urls []string) *Site {
 func compress(text []byte) []byte {
 	var small bytes.Buffer
 	w, _ := gzip.NewWriterLevel(&small, gzip.BestCompression) // fails only for an unknown level
-	_, _ = w.Write(text)                                      // a buffer takes all
+	_, _ = w.Write(text)                                      // writing to a buffer cannot fail
 	_ = w.Close()
 	return small.Bytes()
 }

@@ -20,7 +20,7 @@ type Rename struct {
 	Name string `json:"name" minLength:"1" maxLength:"255" doc:"New name"`
 }
 
-// NewCustomer asks for a customer.
+// NewCustomer is the request to create a customer.
 type NewCustomer struct {
 	Name string `json:"name" minLength:"1" maxLength:"255" doc:"Unique" example:"Acme"`
 }
@@ -56,7 +56,7 @@ type Account struct {
 	RemovedAt       time.Time     `json:"removedAt,omitzero" doc:"Absent unless it is removed"`
 }
 
-// AccountCalls are the limits of the calls to the outside that an account may have made.
+// AccountCalls are an account's limits on outbound calls.
 type AccountCalls struct {
 	To        []string     `json:"to" nullable:"false" doc:"Prefixes that may be called, with the country code. * allows all; an empty list allows the node's country"`
 	PerMinute money.Amount `json:"perMinute" doc:"Maximum price of a minute, also of the first one with its fees" example:"0.50"`
@@ -65,7 +65,7 @@ type AccountCalls struct {
 	From      string       `json:"from,omitempty" doc:"Caller ID. Absent: an access number of the room"`
 }
 
-// AccountCallsEdit changes what is given and leaves the rest.
+// AccountCallsEdit changes only the fields that are set.
 type AccountCallsEdit struct {
 	To        *[]string     `json:"to,omitempty" maxItems:"300" doc:"Prefixes that may be called, with the country code. * allows all; an empty list allows the node's country" example:"[\"+49\",\"+43\"]"`
 	PerMinute *money.Amount `json:"perMinute,omitempty" pattern:"^[0-9]{1,12}(\\.[0-9]{1,6})?$" patternDescription:"a decimal such as 0.50" doc:"Maximum price of a minute, also of the first one with its fees" example:"0.50"`
@@ -74,7 +74,7 @@ type AccountCallsEdit struct {
 	From      *string       `json:"from,omitempty" maxLength:"64" doc:"Caller ID, which must belong to the account. Empty: an access number of the room" example:"+49 89 123456"`
 }
 
-// NewAccount asks for an account.
+// NewAccount is the request to create an account.
 type NewAccount struct {
 	CustomerID      string       `json:"customerId" minLength:"1" maxLength:"255" doc:"The account's customer: id or name"`
 	Name            string       `json:"name" minLength:"1" maxLength:"255" doc:"Unique display name" example:"conf1234"`
@@ -86,7 +86,7 @@ type NewAccount struct {
 	Blocked         bool         `json:"blocked,omitempty"`
 }
 
-// AccountLimits changes what is given and leaves the rest.
+// AccountLimits changes only the fields that are set.
 type AccountLimits struct {
 	Name            *string       `json:"name,omitempty" minLength:"1" maxLength:"255" doc:"New name"`
 	TariffID        *string       `json:"tariffId,omitempty" maxLength:"255" doc:"Id or name. Active stays keep their prices"`

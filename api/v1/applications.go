@@ -27,7 +27,7 @@ type Application struct {
 	Warnings     []string `json:"warnings,omitempty" doc:"What would fail in a call. Returned only when the application is saved"`
 }
 
-// ApplicationEdit changes what it has fields for.
+// ApplicationEdit changes only the fields that are set.
 type ApplicationEdit struct {
 	URL          *string           `json:"url,omitempty" maxLength:"2000" doc:"The application's URL: https:// or wss://. Write client: if it connects to a node, and sends take-calls" example:"wss://example.com/calls"`
 	FallbackURL  *string           `json:"fallbackUrl,omitempty" maxLength:"2000" doc:"Used when the URL fails"`
@@ -45,7 +45,7 @@ type ApplicationEdit struct {
 	ReplaceVariables bool `json:"replaceVariables,omitempty" doc:"Removes the variables that are omitted"`
 }
 
-// NewApplication asks for an application.
+// NewApplication is the request to create an application.
 type NewApplication struct {
 	Name    string `json:"name" minLength:"1" maxLength:"255"`
 	Account string `json:"account" minLength:"1" maxLength:"255" doc:"Id or name"`

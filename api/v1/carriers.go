@@ -43,7 +43,7 @@ type CarrierSIP struct {
 	TLSCA          string   `json:"tlsCa,omitempty" maxLength:"65536" doc:"PEM certificates of the only CAs that may sign its certificate. Default: the node's CAs"`
 }
 
-// CarrierState is how a carrier is, as the node sees it that is asked.
+// CarrierState is a carrier's health, as the queried node sees it.
 type CarrierState struct {
 	Calls      int       `json:"calls" doc:"Active calls from this node"`
 	RestsSince time.Time `json:"restsSince,omitzero" doc:"When it was marked down. It is tried last until it responds again. Absent while it is up"`
@@ -65,7 +65,7 @@ type CarrierProblem struct {
 	Detail  string    `json:"detail" doc:"The last error"`
 }
 
-// PutCarrier sets what a carrier is.
+// PutCarrier is the request to set a carrier.
 type PutCarrier struct {
 	Address   string   `json:"address" minLength:"1" maxLength:"255" doc:"SIP address: HOST or HOST:PORT" example:"sip.example.net"`
 	Transport string   `json:"transport,omitempty" enum:"udp,tcp,tls,dns" default:"udp" doc:"dns leaves the choice to the NAPTR and SRV records of the address"`
@@ -82,7 +82,7 @@ type PutCarrier struct {
 	SIP *CarrierSIP `json:"sip,omitempty" doc:"Replaces all these settings. If omitted, they are unchanged"`
 }
 
-// CarrierEdit changes what is given and leaves the rest.
+// CarrierEdit changes only the fields that are set.
 type CarrierEdit struct {
 	Name *string `json:"name,omitempty" minLength:"1" maxLength:"255"`
 	Off  *bool   `json:"off,omitempty" doc:"Disabled: it gets no calls"`
@@ -99,7 +99,7 @@ type Route struct {
 	Zone     string `json:"zone,omitempty"`
 }
 
-// NewRoute asks for a route.
+// NewRoute is the request to create a route.
 type NewRoute struct {
 	Carrier  string `json:"carrier" minLength:"1" maxLength:"255" doc:"Id or name"`
 	Prefix   string `json:"prefix,omitempty" maxLength:"64" doc:"Number prefix with the country code; the longest match wins. Default: all numbers" example:"+49"`
@@ -109,7 +109,7 @@ type NewRoute struct {
 	Zone     string `json:"zone,omitempty" maxLength:"64" doc:"Time zone of when. Default: UTC" example:"Europe/Berlin"`
 }
 
-// Way is a carrier by which a call would go.
+// Way is a route: a carrier that a call would use.
 type Way struct {
 	Carrier   string        `json:"carrier"`
 	RouteID   string        `json:"routeId"`
@@ -139,7 +139,7 @@ type CarrierUsage struct {
 	Margin          *money.Amount `json:"margin,omitempty" doc:"Charged minus cost. Absent if the currencies differ"`
 }
 
-// NewTestCall asks for a test call.
+// NewTestCall is the request to create a test call.
 type NewTestCall struct {
 	Number  string `json:"number" minLength:"1" maxLength:"64" example:"+49 89 123456"`
 	From    string `json:"from,omitempty" maxLength:"64" doc:"Caller ID. Default: none"`

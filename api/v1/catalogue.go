@@ -34,7 +34,7 @@ type Forwarding struct {
 	Elsewhere bool     `json:"elsewhere,omitempty" doc:"Follows redirects to telephone numbers, at the account's cost. Otherwise such calls are rejected"`
 }
 
-// NewAccessNumber asks for an access number.
+// NewAccessNumber is the request to create an access number.
 type NewAccessNumber struct {
 	Number        string      `json:"number" minLength:"1" maxLength:"64" doc:"In any common notation with the country code, or the digits that the carrier sends" example:"+1 866 555 2637"`
 	CodeSpace     string      `json:"codeSpace,omitempty" maxLength:"255" doc:"Empty: the number itself"`
@@ -49,7 +49,7 @@ type NewAccessNumber struct {
 	ApplicationID string      `json:"applicationId,omitempty" maxLength:"255" doc:"Routes its calls to this customer application: id or name"`
 }
 
-// AccessNumberEdit changes what is given and leaves the rest.
+// AccessNumberEdit changes only the fields that are set.
 type AccessNumberEdit struct {
 	Number        *string     `json:"number,omitempty" minLength:"1" maxLength:"64" doc:"In any common notation with the country code, or the digits that the carrier sends" example:"+1 866 555 2637"`
 	CodeSpace     *string     `json:"codeSpace,omitempty" minLength:"1" maxLength:"255"`
@@ -75,7 +75,7 @@ type CallRule struct {
 	Action    string `json:"action" enum:"trust,digest,refuse"`
 }
 
-// NewCallRule asks for a rule.
+// NewCallRule is the request to create a rule.
 type NewCallRule struct {
 	Position  int    `json:"position" minimum:"-1000000000" maximum:"1000000000" doc:"Unique. The first rule whose fields all match decides"`
 	Source    string `json:"source,omitempty" maxLength:"64" doc:"Network in CIDR form; empty: any" example:"192.0.2.0/24"`
@@ -84,7 +84,7 @@ type NewCallRule struct {
 	Action    string `json:"action" enum:"trust,digest,refuse" doc:"trust: by source address; digest: by username and password"`
 }
 
-// CallRuleEdit changes what is given and leaves the rest.
+// CallRuleEdit changes only the fields that are set.
 type CallRuleEdit struct {
 	Position  *int    `json:"position,omitempty" minimum:"-1000000000" maximum:"1000000000"`
 	Source    *string `json:"source,omitempty" maxLength:"64" doc:"Network in CIDR form; empty: any" example:"192.0.2.0/24"`
@@ -120,7 +120,7 @@ type Phone struct {
 	Until     time.Time `json:"until" doc:"When the registration expires"`
 }
 
-// SIPUserEdit changes what is given and leaves the rest.
+// SIPUserEdit changes only the fields that are set.
 type SIPUserEdit struct {
 	Username *string `json:"username,omitempty" minLength:"1" maxLength:"128" pattern:"^[A-Za-z0-9._~!$&'()*+,;=-]+$" patternDescription:"characters that need no escaping in a SIP URI" doc:"New username. Requires the password, because both are stored in one digest hash"`
 	Account  *string `json:"account,omitempty" minLength:"1" maxLength:"255" doc:"Id or name"`
@@ -142,7 +142,7 @@ type PutSIPUser struct {
 	SIPUserOffice
 }
 
-// Token lets a program use the API.
+// Token authenticates an API client.
 type Token struct {
 	ID            string    `json:"id"`
 	Name          string    `json:"name"`
@@ -158,7 +158,7 @@ type Token struct {
 	ExpiresAt     time.Time `json:"expiresAt,omitzero"`
 }
 
-// NewToken asks for a token.
+// NewToken is the request to create a token.
 type NewToken struct {
 	Name       string    `json:"name" minLength:"1" maxLength:"100" pattern:"^[\\p{L}\\p{N}][\\p{L}\\p{N} ._@-]*$" patternDescription:"letters, digits, spaces and . _ @ -" doc:"Identifies its user in histories, ledgers and logs" example:"billing-export"`
 	Role       string    `json:"role" enum:"operator,reseller,customer,readonly,account" doc:"operator: full access; reseller: manages a set of customers; customer: full access to one customer; readonly: read access to one customer; account: the calls, conferences and usage of one account"`
@@ -169,7 +169,7 @@ type NewToken struct {
 	ExpiresAt  time.Time `json:"expiresAt,omitzero" doc:"Absent: never"`
 }
 
-// TokenEdit changes what is given and leaves the rest.
+// TokenEdit changes only the fields that are set.
 type TokenEdit struct {
 	Name      *string    `json:"name,omitempty" minLength:"1" maxLength:"100" pattern:"^[\\p{L}\\p{N}][\\p{L}\\p{N} ._@-]*$" patternDescription:"letters, digits, spaces and . _ @ -" doc:"New name"`
 	ExpiresAt *time.Time `json:"expiresAt,omitempty" doc:"Expiry time, in the future"`

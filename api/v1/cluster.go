@@ -5,7 +5,7 @@ import (
 	"time"
 )
 
-// Node is a node of the cluster, as the node that is asked knows it.
+// Node is a node of the cluster, as the queried node sees it.
 type Node struct {
 	Site         string    `json:"site"`
 	Node         string    `json:"node"`
@@ -22,7 +22,7 @@ type Node struct {
 	Capacity     int       `json:"capacity,omitempty" doc:"Maximum number of participants. Absent: no limit"`
 }
 
-// Site is a site, as the node that is asked thinks of it.
+// Site is a site, as the queried node sees it.
 type Site struct {
 	Site    string    `json:"site"`
 	Own     bool      `json:"own,omitempty" doc:"The site of the node that serves the request"`
@@ -32,11 +32,11 @@ type Site struct {
 	Why     string    `json:"why,omitempty"`
 	Nodes   int       `json:"nodes" doc:"Number of known nodes"`
 	Alive   int       `json:"alive" doc:"According to gossip"`
-	// Drain is there while the site drains.
+	// Drain is set while the site drains.
 	Drain *SiteDrain `json:"drain,omitempty" doc:"Present while the site drains"`
 }
 
-// NodeStatus is how a node is, by its own word.
+// NodeStatus is a node's self-reported status.
 type NodeStatus struct {
 	Ready          string    `json:"ready,omitempty" doc:"ready, or the reason why it rejects calls, as in /readyz"`
 	ReadySince     time.Time `json:"readySince,omitzero" doc:"When ready last changed"`
@@ -233,7 +233,7 @@ type SiteDraining struct {
 	Within   int    `json:"withinSeconds,omitempty" minimum:"0" maximum:"604800" doc:"Seconds after which the remaining calls are ended; 0 is no deadline"`
 }
 
-// Verdict is an operator's word on a site.
+// Verdict is an operator's ruling on a site's state.
 type Verdict struct {
 	Mode string `json:"mode" enum:"auto,up,down" doc:"auto: decided by probes"`
 }
@@ -248,7 +248,7 @@ type KeysRotated struct {
 	Nodes int `json:"nodes"`
 }
 
-// Trust is whom the nodes of a cluster trust.
+// Trust describes the certificates that a cluster's nodes trust.
 type Trust struct {
 	Cluster   string       `json:"cluster"`
 	KeysSince time.Time    `json:"keysSince,omitzero" doc:"When the shared keys were created"`
@@ -256,7 +256,7 @@ type Trust struct {
 	Lists     string       `json:"lists,omitempty" doc:"The revocation lists (RFC 5280) in PEM, one per CA"`
 }
 
-// Revocation is of all certificates that a node had until then, or of a single one.
+// Revocation revokes one certificate, or all that a node had until then.
 type Revocation struct {
 	Site   string    `json:"site,omitempty"`
 	Node   string    `json:"node,omitempty"`

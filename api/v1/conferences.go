@@ -57,12 +57,12 @@ type BreakoutEdit struct {
 	Seconds *int `json:"seconds,omitempty" minimum:"0" maximum:"86400" doc:"Close them after this time. 0: never. Absent: no change"`
 }
 
-// Source is where an answer comes from, if not from the database.
+// Source is the origin of a response that is not from the database.
 type Source struct {
 	FromNodes *FromNodes `json:"fromNodes,omitempty" doc:"Present if the database is unavailable and the data comes from the nodes"`
 }
 
-// Told is nil for an answer from the database.
+// Told returns FromNodes, which is nil for a response from the database.
 func (s Source) Told() *FromNodes { return s.FromNodes }
 
 // FromNodes describes the reliability of a response that comes from the nodes instead of the database.
@@ -136,14 +136,14 @@ type Participant struct {
 	Source
 }
 
-// ConferenceEdit changes what is given and leaves the rest.
+// ConferenceEdit changes only the fields that are set.
 type ConferenceEdit struct {
 	Locked   *bool `json:"locked,omitempty" doc:"Only moderators may join"`
 	Lobby    *bool `json:"lobby,omitempty" doc:"true: new guests wait until they are admitted. false: also admits all who wait"`
 	AllMuted *bool `json:"allMuted,omitempty" doc:"Applies to everyone but moderators, including those who join later"`
 }
 
-// ParticipantEdit changes what is given and leaves the rest.
+// ParticipantEdit changes only the fields that are set.
 type ParticipantEdit struct {
 	Admit *bool   `json:"admit,omitempty" doc:"For a guest in the lobby. true: let it in. false: turn it away, which ends its call"`
 	Muted *bool   `json:"muted,omitempty" doc:"true: mute as a moderator. false: lift that mute; a self-muted participant is asked to unmute"`

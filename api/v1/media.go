@@ -1,7 +1,6 @@
 package v1
 
-// ParticipantMedia is how the media of a participant is now. Lately means the last
-// interval of some 5 s.
+// ParticipantMedia is a participant's current media quality. Lately means the last interval of about 5 s.
 type ParticipantMedia struct {
 	Codec       string          `json:"codec,omitempty" example:"PCMA"`
 	Way         string          `json:"way,omitempty" enum:"direct,relay" doc:"Media path of a caller who is mixed on another node than the ingress: bypassing the ingress, or relayed through it"`
@@ -22,7 +21,7 @@ type MediaVideo struct {
 	BandwidthKbps    int    `json:"bandwidthKbps" doc:"Latest estimate of the bandwidth toward the participant"`
 }
 
-// MediaDirection is how one direction is.
+// MediaDirection is the media quality of one direction.
 type MediaDirection struct {
 	RatedSeconds float64        `json:"ratedSeconds" doc:"Duration of the audio that the means cover, without time on hold"`
 	Loss         float64        `json:"loss" minimum:"0" maximum:"1" doc:"Recent fraction of packets that were lost or late"`

@@ -2,13 +2,13 @@ package v1
 
 import "time"
 
-// Overview is how the cluster is.
+// Overview summarizes the cluster's state.
 type Overview struct {
 	Sites  []SiteDetail `json:"sites" nullable:"false" doc:"With each node's view of the other sites"`
 	Alarms []Alarm      `json:"alarms" nullable:"false" doc:"Active alarms, most severe first"`
 }
 
-// Alarm is something that an operator should look after.
+// Alarm is a problem that needs an operator's attention.
 type Alarm struct {
 	Severe bool      `json:"severe" doc:"Callers are affected, or soon will be"`
 	What   string    `json:"what" example:"Node m2 of site munich does not answer."`
@@ -29,11 +29,11 @@ type TimeSpan struct {
 	To   time.Time `json:"to"`
 }
 
-// LoadHistory is how much there was to do, in steps of a minute.
+// LoadHistory is the past load, by minute.
 type LoadHistory struct {
 	From  time.Time  `json:"from" doc:"Time of the first step"`
 	Sites []SiteLoad `json:"sites" nullable:"false"`
-	// Silent nodes have not told of themselves.
+	// Silent lists the nodes that did not respond.
 	Silent []SilentNode `json:"silent,omitempty" nullable:"false" doc:"Nodes whose load is missing"`
 }
 
@@ -46,7 +46,7 @@ type SiteLoad struct {
 	Audio        []int  `json:"audio" nullable:"false" doc:"Audio CPU load of the busiest node, in percent"`
 }
 
-// LoadPoint is how much a node had to do in a minute.
+// LoadPoint is a node's load in one minute.
 type LoadPoint struct {
 	Minute       int64 `json:"m"` // since 1970
 	Calls        int   `json:"c"`
@@ -63,14 +63,14 @@ type DrainPreview struct {
 	Silent []SilentNode `json:"silent,omitempty" nullable:"false" doc:"Nodes that did not report their conferences"`
 }
 
-// DrainMove is how much another node gets.
+// DrainMove is the load that a drain moves to another node.
 type DrainMove struct {
 	To           Place `json:"to"`
 	Conferences  int   `json:"conferences"`
 	Participants int   `json:"participants"`
 }
 
-// DrainStay is a conference that stays.
+// DrainStay is a conference that a drain does not move.
 type DrainStay struct {
 	Room         string `json:"room"`
 	Participants int    `json:"participants"`

@@ -29,7 +29,7 @@ type PersonLink struct {
 	Mailed bool      `json:"mailed"`
 }
 
-// UseLink shows the link that a person has got: what comes behind its last slash.
+// UseLink presents a person's link: the part after its last slash.
 type UseLink struct {
 	Secret string `json:"secret" minLength:"1" maxLength:"100"`
 }
@@ -45,7 +45,7 @@ type Provider struct {
 	Name string `json:"name,omitempty" doc:"Display name. Absent if no provider is configured"`
 }
 
-// GoToProvider asks where one signs in at the provider.
+// GoToProvider requests the provider's sign-in page.
 type GoToProvider struct {
 	Link string `json:"link,omitempty" maxLength:"100" doc:"Secret of a link, whose owner is then connected to the provider. Omit it if already connected"`
 }
@@ -55,7 +55,7 @@ type ProvePassword struct {
 	Password string `json:"password" maxLength:"500" doc:"Your current password"`
 }
 
-// ProviderPage is where one signs in at the provider.
+// ProviderPage is the provider's sign-in page.
 type ProviderPage struct {
 	URL string `json:"url" doc:"Valid for the requesting browser, for 10 minutes"`
 }
@@ -67,7 +67,7 @@ type ProviderAnswer struct {
 	Error string `json:"error,omitempty" maxLength:"500"`
 }
 
-// LinkedPerson is whose link it is.
+// LinkedPerson is the owner of a link.
 type LinkedPerson struct {
 	Name  string `json:"name"`
 	Email string `json:"email"`
@@ -78,13 +78,13 @@ type ForgottenPassword struct {
 	Email string `json:"email" minLength:"1" maxLength:"500"`
 }
 
-// ChangePassword changes one's own.
+// ChangePassword changes the caller's own password.
 type ChangePassword struct {
 	Old string `json:"old" maxLength:"500"`
 	New string `json:"new" minLength:"1" maxLength:"500"`
 }
 
-// OwnSession is one of the places where a person has signed in.
+// OwnSession is one of the caller's sessions.
 type OwnSession struct {
 	ID        string    `json:"id"`
 	Device    string    `json:"device" doc:"User-Agent and IP address"`
@@ -100,19 +100,19 @@ type AuthenticatorSecret struct {
 	QR     []string `json:"qr" doc:"The URL as a QR code: rows of 1 (black) and 0"`
 }
 
-// SetAuthenticator has a person sign in with codes, too, or without them.
+// SetAuthenticator turns a person's TOTP codes on or off.
 type SetAuthenticator struct {
 	Password string `json:"password" maxLength:"500" doc:"Your current password"`
 	Secret   string `json:"secret,omitempty" maxLength:"100" doc:"If omitted, two-factor authentication is turned off"`
 	Code     string `json:"code,omitempty" maxLength:"30" doc:"The code that the authenticator shows"`
 }
 
-// RecoveryCodes stand for the authenticator, once each. They are told once.
+// RecoveryCodes are single-use substitutes for the authenticator. They are shown only once.
 type RecoveryCodes struct {
 	Codes []string `json:"codes" nullable:"false"`
 }
 
-// NewPerson asks for a person.
+// NewPerson is the request to create a person.
 type NewPerson struct {
 	Email      string `json:"email" minLength:"3" maxLength:"500" doc:"The e-mail address for signing in" example:"ann@example.com"`
 	Name       string `json:"name,omitempty" maxLength:"255" doc:"Display name. Default: the name given with the e-mail address, or else the address" example:"Ann Lee"`

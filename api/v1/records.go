@@ -48,7 +48,7 @@ type SIPParty struct {
 	Address string `json:"address,omitempty" doc:"A customer sees only the address of its own caller"`
 }
 
-// SIPMessage is one of them.
+// SIPMessage is one message of a Ladder.
 type SIPMessage struct {
 	At     time.Time `json:"at"`
 	From   int       `json:"from" doc:"Index into parties"`
@@ -136,7 +136,7 @@ type Outcome struct {
 	Cause           string       `json:"cause"`
 }
 
-// Score is how good one direction of a stay's media was.
+// Score is the media quality of one direction of a stay.
 type Score struct {
 	MOS      float64 `json:"mos" minimum:"1" maximum:"5" example:"4.38" doc:"Mean of the stay, by the E-model (ITU-T G.107, G.107.1)"`
 	WorstMOS float64 `json:"worstMos" minimum:"1" maximum:"5" example:"3.94" doc:"MOS of its worst interval of about 5 s"`

@@ -2,7 +2,7 @@ package v1
 
 import "time"
 
-// Room is the lasting record that access codes lead to.
+// Room is the stored record that an access code selects.
 type Room struct {
 	ID               string            `json:"id"`
 	CustomerID       string            `json:"customerId"`
@@ -48,7 +48,7 @@ type RoomRecording struct {
 	RetentionDays int    `json:"retentionDays" doc:"Days that recordings are kept after their end; 0 is the node's default"`
 }
 
-// RoomSchedule says when a room's conferences take place. Callers are let go at the end of each.
+// RoomSchedule defines when a room's conferences take place. Callers are released at the end of each.
 type RoomSchedule struct {
 	Start          string       `json:"start" doc:"Start of the first conference, in the schedule's time zone" example:"2026-03-02T10:00"`
 	Zone           string       `json:"zone" example:"Europe/Berlin"`
@@ -67,7 +67,7 @@ type Occurrence struct {
 	End   time.Time `json:"end"`
 }
 
-// RoomScheduleEdit changes what is given. Dates and times are read as people write them.
+// RoomScheduleEdit changes only the fields that are set. Dates and times are read as people write them.
 type RoomScheduleEdit struct {
 	Start          *string   `json:"start,omitempty" maxLength:"100" doc:"Date and time of the first conference. Empty removes the schedule" example:"2 March 2026, 10:00"`
 	Zone           *string   `json:"zone,omitempty" maxLength:"64" doc:"Required for a new schedule" example:"Europe/Berlin"`
@@ -79,7 +79,7 @@ type RoomScheduleEdit struct {
 	WarningSeconds *int      `json:"warningSeconds,omitempty" minimum:"0" maximum:"604800" doc:"New schedule: 300, or 0 if the conference lasts ten minutes or less"`
 }
 
-// RoomRecordingEdit changes what is given.
+// RoomRecordingEdit changes only the fields that are set.
 type RoomRecordingEdit struct {
 	Mode          *string `json:"mode,omitempty" enum:"off,on-demand,always" doc:"New room: on-demand"`
 	Format        *string `json:"format,omitempty" enum:"wav,ogg" doc:"New room: wav"`
@@ -116,7 +116,7 @@ type RoomSettings struct {
 	AfterCut         *string            `json:"afterCut,omitempty" enum:"drain,bridge" doc:"After a network partition heals, the cut-off site's callers stay separate (drain) or rejoin the others (bridge). New room: drain"`
 }
 
-// NewRoom asks for a room.
+// NewRoom is the request to create a room.
 type NewRoom struct {
 	Account    string `json:"account" minLength:"1" maxLength:"255" doc:"The account that pays: id or name"`
 	Name       string `json:"name" minLength:"1" maxLength:"255"`
@@ -125,7 +125,7 @@ type NewRoom struct {
 	RoomSettings
 }
 
-// RoomEdit changes what is given and leaves the rest.
+// RoomEdit changes only the fields that are set.
 type RoomEdit struct {
 	Version *int64  `json:"version,omitempty" minimum:"1" doc:"The version last read; or send it as If-Match"`
 	Name    *string `json:"name,omitempty" minLength:"1" maxLength:"255"`

@@ -20,7 +20,7 @@ type TariffWaiting struct {
 	Waiting string `json:"waiting" enum:"free,charged" doc:"What guests pay for conferencing while they wait for the moderator"`
 }
 
-// NewTariff asks for a tariff.
+// NewTariff is the request to create a tariff.
 type NewTariff struct {
 	Name     string `json:"name" minLength:"1" maxLength:"255" doc:"Unique"`
 	Currency string `json:"currency" pattern:"^[A-Z]{3}$" patternDescription:"three upper-case letters (ISO 4217)" example:"USD"`
@@ -81,8 +81,7 @@ type Period struct {
 	PerMinute money.Amount `json:"perMinute" pattern:"^[0-9]{1,12}(\\.[0-9]{1,6})?$" patternDescription:"a decimal such as 0.01" example:"0.01"`
 }
 
-// Product has tariffs for services, which count before the tariff of the accounts that have
-// the product.
+// Product has tariffs for services, which override the tariff of the accounts with that product.
 type Product struct {
 	ID       string           `json:"id"`
 	Name     string           `json:"name"`
@@ -99,7 +98,7 @@ type ProductService struct {
 	TariffName string `json:"tariffName,omitempty" readOnly:"true"`
 }
 
-// PutProduct sets what a product is.
+// PutProduct is the request to set a product.
 type PutProduct struct {
 	Currency string           `json:"currency" pattern:"^[A-Z]{3}$" patternDescription:"three upper-case letters (ISO 4217)" doc:"Currency of all its tariffs and accounts; it cannot be changed" example:"USD"`
 	Services []ProductService `json:"services" maxItems:"1000" nullable:"false"`

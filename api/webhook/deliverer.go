@@ -26,24 +26,23 @@ type Store interface {
 const (
 	// pollInterval is how often a node looks for events.
 	pollInterval = 2 * time.Second
-	// atOnce requests are under way at a node, and atOnceEach of a customer to one destination, so that one
-	// that is slow does not hold up the others.
+	// atOnce limits a node's concurrent requests, and atOnceEach those of a customer to one destination, so that a slow one does not block
+	// others.
 	atOnce, atOnceEach = 64, 4
 	// No events are claimed for a customer with customerShare requests under way. One claim adds at most one for each
 	// of its webhooks, so a customer stays below a third of atOnce.
 	customerShare = 12
-	// storeTime bounds each thing asked of the store.
+	// storeTime is the timeout of each query.
 	storeTime = 10 * time.Second
-	// lease is how long nobody else sends a claimed event: longer than sending it takes, and
-	// saying so.
+	// lease is how long a claim on an event lasts: longer than sending it and recording the result.
 	lease = requestTime + 2*storeTime + 10*time.Second
-	// keep is how long one can see what became of an event.
+	// keep is the retention of an event's outcome.
 	keep        = 30 * 24 * time.Hour
 	forgetEvery = time.Hour
 )
 
-// pauses are between the attempts to deliver an event, as Standard Webhooks recommends them,
-// and longer by up to a tenth. After the last it is given up, some three days after the first.
+// pauses are the retry delays that Standard Webhooks recommends; up to a tenth is added. After the last, about three days in, the event is
+// abandoned.
 var pauses = []time.Duration{5 * time.Second, 5 * time.Minute, 30 * time.Minute, 2 * time.Hour, 5 * time.Hour, 10 * time.Hour,
 	14 * time.Hour, 20 * time.Hour, 24 * time.Hour}
 
@@ -59,7 +58,7 @@ type Deliverer struct {
 
 	mu    sync.Mutex
 	busy  map[store.Lane]int // requests under way
-	ended chan struct{}      // one of them has ended since we looked, or there are new events
+	ended chan struct{}      // a request has ended since the last poll, or there are new events
 
 	delivered, failed, givenUp atomic.Int64
 }
@@ -161,7 +160,7 @@ func (d *Deliverer) end(lane store.Lane) {
 	d.look()
 }
 
-// look has Run look for events now.
+// look makes Run poll for events now.
 func (d *Deliverer) look() {
 	select {
 	case d.ended <- struct{}{}:

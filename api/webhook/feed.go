@@ -69,7 +69,7 @@ func (f *Feed) feed(ctx context.Context) error {
 		}
 		f.webhooks, f.full = list, map[store.WebhookID]bool{}
 		if len(list) > 0 {
-			f.Hub.Subscribe(events.Wish{})
+			f.Hub.Subscribe(events.Subscription{})
 		}
 	}
 	for len(f.webhooks) > 0 && f.Leads() {

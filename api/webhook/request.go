@@ -16,13 +16,13 @@ import (
 )
 
 const (
-	// requestTime is for the whole of a request and its answer.
+	// requestTime bounds a request together with its response.
 	requestTime = 15 * time.Second
 	// maxAnswer bounds how much of a response is read and discarded. Only its status matters.
 	maxAnswer = 4 << 10
 )
 
-// errGone: the receiver wants no more of it.
+// errGone means that the receiver wants no more deliveries.
 var errGone = errors.New("the receiver answered 410 Gone")
 
 // payload is the body of a request.
@@ -33,8 +33,7 @@ type payload struct {
 	Data      json.RawMessage `json:"data"`
 }
 
-// newClient makes a client that goes where it may, and nowhere else: by no proxy, and not where
-// an answer sends it.
+// newClient returns a client restricted to the allowed addresses. It uses no proxy and follows no redirects.
 func newClient(r Reach) *http.Client {
 	return &http.Client{
 		Timeout:       requestTime,

@@ -44,7 +44,7 @@ type fixture struct {
 	store   watched
 	clock   *clockwork.FakeClock
 	log     *strings.Builder // read it when no deliverer runs
-	logger  hclog.Logger     // of all deliverers: it lets one at a time write
+	logger  hclog.Logger     // shared by all deliverers; it serializes writes
 	account store.Account
 }
 
@@ -74,7 +74,7 @@ func (f *fixture) must(err error) {
 func (f *fixture) run(r Reach) (d *Deliverer, stop func()) {
 	ctx, cancel := context.WithCancel(f.Context())
 	d = New(f.store, r, f.clock, f.logger)
-	d.client.Timeout = time.Hour // whoever does not answer in a test is meant not to
+	d.client.Timeout = time.Hour // in tests, a missing response is deliberate
 	done := make(chan error, 1)
 	go func() { done <- d.Run(ctx) }()
 	stop = sync.OnceFunc(func() {
@@ -87,7 +87,7 @@ func (f *fixture) run(r Reach) (d *Deliverer, stop func()) {
 	return d, stop
 }
 
-// receiver is a customer's, with a webhook that leads to it.
+// receiver is a customer's server, with a webhook that leads to it.
 type receiver struct {
 	*httptest.Server
 	webhook store.Webhook
@@ -125,7 +125,7 @@ func (f *fixture) test(r *receiver, n int) {
 	}
 }
 
-// event is the only one of a receiver, as the store has it.
+// event returns a receiver's only event from the store.
 func (f *fixture) event(r *receiver) store.Event {
 	f.Helper()
 	events, err := f.store.ListEvents(f.Context(), store.Scope{}, r.webhook.ID, store.Page{})
@@ -219,8 +219,7 @@ func TestReceiverDownThenUp(t *testing.T) {
 	}
 }
 
-// An event that nobody takes is given up after days, and that is said aloud; one whose
-// receiver is gone, at once.
+// An undeliverable event is abandoned after days, which is reported; after 410 Gone it is abandoned at once.
 func TestGivenUp(t *testing.T) {
 	for status, attempts := range map[int]int{http.StatusInternalServerError: 10, http.StatusGone: 1} {
 		f := newFixture(t, sqltest.SQLite(t))

@@ -17,11 +17,11 @@ import (
 // account is one with a tariff, an access number and a room of its own.
 type account struct {
 	store.Account
-	prices []validPrice // one after the other; none: it may not use its number
-	voice  price        // of the calls by which its callers come
+	prices []validPrice // consecutive; empty: it may not use its number
+	voice  price        // of inbound calls
 	number store.AccessNumber
 	room   store.Room
-	added  money.Amount // by people, during the day
+	added  money.Amount // manual entries during the day
 	barred atomic.Bool  // it is blocked
 
 	mu         sync.Mutex
@@ -63,13 +63,13 @@ func (d *day) newAccount(name string, balance money.Amount) *account {
 	return a
 }
 
-// costs has stays that begin from then on cost so much; the zero time: always.
+// costs sets the price of stays that begin at from or later; the zero time means always.
 func (d *day) costs(a *account, from time.Time, p price) {
 	d.must(d.db.PutRate(context.Background(), store.Rate{TariffID: a.TariffID, Service: store.ServiceConferencing, From: from, Price: p.stored()}))
 	a.prices = append(a.prices, validPrice{p, from})
 }
 
-// callsCost has it pay for the calls that come in, too.
+// callsCost sets the account's price for inbound calls.
 func (d *day) callsCost(a *account, p price) {
 	d.must(d.db.PutRate(context.Background(), store.Rate{TariffID: a.TariffID, Service: store.ServiceIncoming, Price: p.stored()}))
 	a.voice = p

@@ -17,9 +17,9 @@ type caller struct {
 	account *account
 	node    *node // where the call arrives
 	dials   time.Time
-	rings   time.Duration // and keys in the code, in a call that is charged itself
+	rings   time.Duration // time to enter the code, in a call that is charged itself
 	talks   time.Duration
-	unheard time.Duration // until another node has the call, should this one be gone
+	unheard time.Duration // failover delay
 
 	run     *run // owns the call; nil: ended
 	parting *parting
@@ -33,7 +33,7 @@ type caller struct {
 // late is how long a node may take at most to release a caller, while the database is slow.
 const late = 30 * time.Second
 
-// live is the whole call.
+// live simulates the whole call.
 func (c *caller) live() {
 	time.Sleep(time.Until(c.dials))
 	c.ending = noStay
@@ -57,19 +57,19 @@ func (c *caller) live() {
 		case <-time.After(min(c.stay.Deadline().Sub(c.run.clock.Now()), c.left())):
 			c.tick()
 		case <-c.run.dead:
-			c.bereave()
+			c.nodeCrashed()
 		case <-c.run.stopping:
-			c.give()
+			c.handOver()
 		case <-c.parting.begins:
 			c.part()
 		}
 	}
 }
 
-// at has the call at a run from now on.
+// at assigns the call to a run.
 func (c *caller) at(r *run) { c.run, c.parting = r, r.parting.Load() }
 
-// join asks for a stay, as callflow does: again, if the conference was over.
+// join requests a stay and, like callflow, retries if the conference has ended.
 func (c *caller) join(r *run, answered time.Time) {
 	var stay *billing.Stay
 	err := store.ErrClosed
@@ -169,7 +169,7 @@ func (c *caller) leave(how ending, cause store.ReleaseCause) {
 	}
 }
 
-// over: the call is nobody's any more.
+// over records that no node owns the call any more.
 func (c *caller) over(how ending, lasted time.Duration) {
 	c.note("the stay is %s after %v", how, lasted)
 	c.run.site.release(c.call)

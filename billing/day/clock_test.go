@@ -14,7 +14,7 @@ import (
 // monotonic readings. Times that were stored or sent lack those, so their differences include the steps.
 type wallClock struct {
 	clockwork.Clock
-	ahead atomic.Int64 // of the right time
+	ahead atomic.Int64 // offset from the true time
 }
 
 func newWallClock() *wallClock { return &wallClock{Clock: clockwork.NewRealClock()} }

@@ -241,5 +241,5 @@ func (d *day) story(c *caller) string {
 	for _, n := range d.nodes {
 		events = append(events, n.between(c.dials, c.events[len(c.events)-1].at)...)
 	}
-	return tell(events)
+	return formatEvents(events)
 }

@@ -9,7 +9,7 @@
 //	accounts_test.go  which callers pay, and which are refused
 //	node_test.go      a node: the real billing, journal, local replica and recovery
 //	site_test.go      the state that a site's nodes share: calls and conferences
-//	line_test.go      a node's connection to the database
+//	dblink_test.go    a node's connection to the database
 //	clock_test.go     a node's clock, which can be set
 //	history_test.go   the output of a failed test
 //

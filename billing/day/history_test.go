@@ -26,7 +26,7 @@ func (h *history) note(format string, args ...any) {
 	h.events = append(h.events, event{time.Now(), fmt.Sprintf(format, args...)})
 }
 
-// between are the events of a time, and of a little before and after.
+// between returns the events of a period, with a small margin.
 func (h *history) between(from, to time.Time) (found []event) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
@@ -38,8 +38,8 @@ func (h *history) between(from, to time.Time) (found []event) {
 	return found
 }
 
-// tell puts events of several histories in order, one on a line.
-func tell(events []event) string {
+// formatEvents formats the events of several histories in order, one per line.
+func formatEvents(events []event) string {
 	var text strings.Builder
 	slices.SortStableFunc(events, func(a, b event) int { return cmp.Compare(a.at.UnixNano(), b.at.UnixNano()) })
 	for _, e := range events {

@@ -57,7 +57,7 @@ func (p price) cost(began time.Time, lasted time.Duration) money.Amount {
 	return cost
 }
 
-// stored is how the store has it.
+// stored converts p to a store.Price.
 func (p price) stored() store.Price {
 	seconds := func(n int) time.Duration { return time.Duration(n) * time.Second }
 	s := store.Price{PerMinute: p.minute, First: seconds(p.first), Next: seconds(p.next), Free: seconds(p.free), Grace: seconds(p.grace),

@@ -9,13 +9,13 @@ import (
 
 // How a call gets from one node of a site to another (callflow/call/failover.go).
 
-// parting is a time in which a node is cut off from its site, which takes its calls for orphans.
+// parting is a partition of a node from its site, which treats the node's calls as orphaned.
 type parting struct{ begins, ends chan struct{} }
 
 func newParting() *parting { return &parting{make(chan struct{}), make(chan struct{})} }
 
-// bereave: the node has died. Without another at its site the call has ended with it.
-func (c *caller) bereave() {
+// nodeCrashed handles the crash of the call's node. The call ends unless the site has another node.
+func (c *caller) nodeCrashed() {
 	from := c.run
 	time.Sleep(c.unheard)
 	if to := from.site.other(from.node); to != nil {
@@ -35,8 +35,8 @@ func (c *caller) die(how ending) {
 	}
 }
 
-// give: the node stops, and has another one take the call, or ends it.
-func (c *caller) give() {
+// handOver hands the call over when its node stops, or ends it.
+func (c *caller) handOver() {
 	if to := c.run.site.other(c.run.node); to != nil {
 		c.move(to)
 		return
@@ -44,7 +44,7 @@ func (c *caller) give() {
 	c.leave(hungUp, store.CauseShutdown)
 }
 
-// part: another node takes the call over, and this one does not know it until it is back.
+// part fails the call over, which the old node learns only after the partition.
 func (c *caller) part() {
 	from, stay, p := c.run, c.stay, c.parting
 	to := from.site.other(from.node)

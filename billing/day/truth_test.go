@@ -16,7 +16,7 @@ type truth struct {
 	began  time.Time // when that was
 	ending ending
 	lasted time.Duration
-	slack  time.Duration // so much less may be charged
+	slack  time.Duration // tolerated undercharge
 	last   *node         // with which the stay ended
 
 	leg    store.ParticipantID // the record of the voice call, if that is charged

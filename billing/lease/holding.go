@@ -10,18 +10,18 @@ import (
 )
 
 const (
-	// idleTime after its last use a lease is given back.
+	// idleTime is how long after its last use a lease is returned.
 	idleTime = 30 * time.Second
 	// validTime is how long a lease is used without a renewal. It is shorter than the silence after which an operator
 	// can drop the leases of a node.
 	validTime = time.Minute
-	// renewEvery so often a lease in use follows the account's funds. It is also the window in which demand is measured.
+	// renewEvery is the interval at which an active lease adapts to the account's funds, and the window in which demand is measured.
 	renewEvery = 5 * time.Second
 	// retryTime is the pause after a renewal that failed or was cut short, and between those that give something back.
 	retryTime = time.Second
-	// recallPause is how long a node does without a lease that it was asked to give back.
+	// recallPause is how long a node does without a lease after a recall.
 	recallPause = 10 * time.Second
-	// burst is how many stays a lease is to have ready whatever the demand was.
+	// burst is the minimum number of stays that a lease should cover.
 	burst = 32
 )
 
@@ -36,9 +36,9 @@ func limitsOf(a store.Account) limits { return limits{a.MaxParticipants, a.Calls
 // holding is this node's lease of one account. Its owner passes in the time and the database's responses.
 type holding struct {
 	free     store.Allowance // may be promised
-	promised store.Allowance // to stays that the database has not reserved it for
+	promised store.Allowance // to stays, and not yet reserved in the database
 	promises map[store.ParticipantID][]promise
-	held     store.Allowance // the most that the database may have as the lease
+	held     store.Allowance // upper bound of the lease in the database
 	limits   limits
 
 	largest        store.Allowance // need of one stay
@@ -47,12 +47,12 @@ type holding struct {
 
 	revision  int64     // of the last request; answers to others are ignored
 	asked     time.Time // when that was made
-	confirmed time.Time // when the last request was made that has been answered
+	confirmed time.Time // send time of the last answered request
 	short     bool      // the last request failed, or got less than it asked for
 	paused    time.Time // nothing is leased until then
 }
 
-// promise is a part of the lease by which a stay has total in all.
+// promise is the part of a lease that raises a stay's reservation to total.
 type promise struct {
 	total money.Amount
 	part  store.Allowance
@@ -83,7 +83,7 @@ func (h *holding) active(now time.Time) bool {
 	return now.Sub(h.used) < idleTime && !now.Before(h.paused)
 }
 
-// take promises a stay its need, by which it has total, if so much is free.
+// take promises need to a stay, raising it to total, if enough is free.
 func (h *holding) take(now time.Time, stay store.ParticipantID, total money.Amount, need store.Allowance) bool {
 	h.age(now)
 	if !h.free.Covers(need) {
@@ -115,7 +115,7 @@ func (h *holding) end(stay store.ParticipantID, over func(total money.Amount) bo
 	}
 }
 
-// target is how much is to be free.
+// target returns the desired free allowance.
 func (h *holding) target(now time.Time) store.Allowance {
 	if !h.active(now) {
 		return store.Allowance{}
@@ -136,7 +136,7 @@ func (h *holding) due(now time.Time) bool {
 	return since >= renewEvery || !h.free.Times(2).Covers(h.target(now))
 }
 
-// request makes the next request, but for account and holder.
+// request builds the next request, without account and holder.
 func (h *holding) request(now time.Time, revision int64) store.LeaseRequest {
 	h.age(now)
 	target := h.target(now)

@@ -39,13 +39,13 @@ type Config struct {
 }
 
 const (
-	// renewalsAtOnce requests are under way together, so that an account's first caller does not wait for that of another.
+	// renewalsAtOnce is the number of concurrent requests, so that an account's first caller does not wait for another account.
 	renewalsAtOnce = 4
-	// mostAccounts are in one request.
-	mostAccounts = 1000
-	renewalTime  = 10 * time.Second
-	lookEvery    = 250 * time.Millisecond
-	// lastTime is for giving the leases back when the node stops.
+	// maxAccounts bounds the accounts in one request.
+	maxAccounts = 1000
+	renewalTime = 10 * time.Second
+	lookEvery   = 250 * time.Millisecond
+	// lastTime bounds the return of the leases at shutdown.
 	lastTime = 2 * time.Second
 )
 
@@ -88,7 +88,7 @@ func (k *Keeper) Wanted() bool { return k.config.Wanted() }
 // Take reserves need from the account's lease, which brings the stay's reservation to total. It waits for the lease if there is
 // none yet. If it returns true, Reserved or Withdraw must follow; if false, the database must decide.
 func (k *Keeper) Take(ctx context.Context, a store.Account, stay store.ParticipantID, total money.Amount, need store.Allowance) bool {
-	// By the node's copy of the account, a lease could not have so much.
+	// According to the local replica, no lease could be that large.
 	most := store.Allowance{Money: a.Funds(), Seats: int64(a.MaxParticipants), Calls: int64(a.Calls.AtOnce), Spend: a.Calls.ADay}
 	if !k.Wanted() || a.Funds() < total || !most.Covers(need.Times(4)) {
 		return false
@@ -141,7 +141,7 @@ func (k *Keeper) try(a store.Account, stay store.ParticipantID, total money.Amou
 	return false, e.renewed
 }
 
-// entry finds or makes that of an account. The lock is held.
+// entry finds or creates an account's entry. The lock is held.
 func (k *Keeper) entry(id store.AccountID) *entry {
 	if k.accounts[id] == nil {
 		k.accounts[id] = &entry{}
@@ -149,7 +149,7 @@ func (k *Keeper) entry(id store.AccountID) *entry {
 	return k.accounts[id]
 }
 
-// hurry has Run look at an account. The lock is held.
+// hurry makes Run check an account now. The lock is held.
 func (k *Keeper) hurry(id store.AccountID) {
 	k.urgent[id] = true
 	select {
@@ -201,7 +201,7 @@ func (k *Keeper) Run(ctx context.Context) error {
 		select {
 		case <-k.wake:
 		case <-tick.Chan():
-			k.look()
+			k.scan()
 		case <-ended:
 			underWay--
 		case <-ctx.Done():
@@ -221,8 +221,8 @@ func (k *Keeper) Run(ctx context.Context) error {
 	}
 }
 
-// look finds the leases that are due, and forgets those that are over.
-func (k *Keeper) look() {
+// scan finds the leases that are due, and forgets those that have ended.
+func (k *Keeper) scan() {
 	wanted := k.Wanted()
 	k.mu.Lock()
 	defer k.mu.Unlock()
@@ -241,13 +241,13 @@ func (k *Keeper) look() {
 	}
 }
 
-// requests makes those that are due.
+// requests builds the requests that are due.
 func (k *Keeper) requests() (requests []store.LeaseRequest) {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	now := k.config.Clock.Now()
 	for id := range k.urgent {
-		if len(requests) == mostAccounts {
+		if len(requests) == maxAccounts {
 			break
 		}
 		delete(k.urgent, id)
@@ -278,7 +278,7 @@ func (k *Keeper) renew(ctx context.Context, requests []store.LeaseRequest) {
 	k.answered(requests, leases)
 }
 
-// answered takes in the store's answers, and wakes those who wait. A request without one has failed.
+// answered applies the store's responses and wakes the waiters. A request without a response has failed.
 func (k *Keeper) answered(requests []store.LeaseRequest, leases []store.Lease) {
 	answers := map[store.AccountID]*store.Lease{}
 	for i, l := range leases {

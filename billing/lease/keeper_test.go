@@ -78,7 +78,7 @@ func TestAnIdleLeaseGoesBack(t *testing.T) {
 	}
 	w.deliver(n, 1)
 	w.renew(n)
-	n.look()
+	n.scan()
 	if w.read().Leased != 0 || len(n.accounts)+len(n.stays) != 0 {
 		t.Errorf("%s are leased; %d accounts and %d stays are remembered", w.read().Leased, len(n.accounts), len(n.stays))
 	}
@@ -98,7 +98,7 @@ func TestALeaseShrinksWithTheFunds(t *testing.T) {
 	}
 }
 
-// A node that was frozen for long may have been given up for lost, and its leases dropped.
+// A node that stalled for long may have been declared lost, and its leases dropped.
 func TestAnOldLeaseIsNotUsed(t *testing.T) {
 	w := newWorld(t, sqltest.SQLite(t), 1000*money.Unit, 0, store.CallLimits{})
 	n := w.nodes[0]
@@ -154,7 +154,7 @@ func TestRecallAfterARefund(t *testing.T) {
 	}
 }
 
-// Leases go back at once when a node of the release before appears.
+// Leases are returned at once when a node of the previous release appears.
 func TestUnwantedLeasesGoBack(t *testing.T) {
 	w := newWorld(t, sqltest.SQLite(t), 1000*money.Unit, 0, store.CallLimits{})
 	n := w.nodes[0]

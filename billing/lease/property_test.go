@@ -13,7 +13,7 @@ import (
 	"github.com/conclave-voice/conclave/store/sqlstore/sqltest"
 )
 
-// model knows what all nodes have promised, which none of them does.
+// model tracks the promises of all nodes, which no single node knows.
 type model struct {
 	*world
 	running []*running
@@ -98,7 +98,7 @@ func (m *model) failOver(t *rapid.T) {
 
 func (m *model) request(t *rapid.T) {
 	n := m.node(t)
-	n.look()
+	n.scan()
 	if requests := n.requests(); len(requests) > 0 {
 		m.sent = append(m.sent, &renewal{from: n.Keeper, requests: requests})
 	}

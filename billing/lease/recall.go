@@ -10,8 +10,8 @@ import (
 	"golang.org/x/sync/errgroup"
 )
 
-// mostRecalls bounds how often leases are recalled for one stay. A second recall gets those that were granted during the first.
-const mostRecalls = 3
+// maxRecalls bounds how often leases are recalled for one stay. A second recall gets those that were granted during the first.
+const maxRecalls = 3
 
 // ErrHeld accompanies a refusal for lack of funds if a lease could not be recalled. The account may have the money.
 var ErrHeld = errors.New("a node that does not answer holds a part of the funds")
@@ -26,7 +26,7 @@ func (k *Keeper) ReserveWithRecall(ctx context.Context, account store.AccountID,
 		}
 		// The callers of a burst share a recall, so none of them may cancel it.
 		missed := 0
-		if recalls < mostRecalls {
+		if recalls < maxRecalls {
 			n, _, _ := k.recalling.Do(string(account), func() (any, error) {
 				return k.recall(context.WithoutCancel(ctx), account, short.Holders), nil
 			})

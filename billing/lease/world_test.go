@@ -36,7 +36,7 @@ type world struct {
 
 type node struct {
 	*Keeper
-	silent  bool          // it answers no recall: dead, frozen or cut off
+	silent  bool          // ignores recalls: dead, stalled or partitioned
 	journal []store.Batch // undelivered
 }
 
@@ -121,7 +121,7 @@ func (w *world) atStore(n *node, p store.Participant, amount money.Amount) bool 
 
 // renew carries out the renewals that are due.
 func (w *world) renew(n *node) {
-	n.look()
+	n.scan()
 	if requests := n.requests(); len(requests) > 0 {
 		n.Keeper.renew(w.ctx, requests)
 	}

@@ -17,7 +17,7 @@ import (
 	"github.com/conclave-voice/conclave/store"
 )
 
-// replied are the datagrams of a request, and of a server's signed answer to it.
+// replied returns the datagrams of a request and of its signed response.
 func replied(t testing.TB, code wire.Code, fill func(attributes)) (request, answer []byte) {
 	t.Helper()
 	p := wire.New(wire.CodeAccessRequest, []byte(secret))

@@ -35,7 +35,7 @@ func TestFormats(t *testing.T) {
 	}
 }
 
-// A caller can give itself a long name, and a room has one; the record is sent all the same.
+// Long caller and room names do not prevent a record from being sent.
 func TestLongValuesAreCut(t *testing.T) {
 	s := stay("a")
 	s.User, s.Stay.RoomName, s.Stay.Caller = strings.Repeat("u", 300), strings.Repeat("ü", 300), strings.Repeat("1", 1000)

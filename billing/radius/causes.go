@@ -7,7 +7,7 @@ import (
 	"github.com/conclave-voice/conclave/store"
 )
 
-// cause is how RADIUS and Q.850 call a reason for the end of a stay.
+// cause is a release cause in RADIUS and Q.850 terms.
 type cause struct {
 	terminate rfc2866.AcctTerminateCause
 	q850      byte // h323-disconnect-cause; 16 is normal clearing

@@ -20,8 +20,7 @@ const (
 	// window is how many records are in memory, some 1 kB each; the others stay on the disk
 	// until there is room.
 	window = 4096
-	// stopTimeout is how long records that are under way may take when the node ends, so that
-	// the server need not get them again.
+	// stopTimeout bounds the wait for in-flight records at shutdown, which avoids sending them again.
 	stopTimeout = 2 * time.Second
 )
 
@@ -33,7 +32,7 @@ type delivery struct {
 	clock  clockwork.Clock
 	logger hclog.Logger
 	fresh  chan struct{} // there are new records
-	back   chan struct{} // a server is there again
+	back   chan struct{} // a server has recovered
 
 	queue *queue // used by run alone, as is last
 	last  uint64 // number of the last record that was read
@@ -69,7 +68,7 @@ func (d *delivery) put(r record, essential bool) error {
 	return nil
 }
 
-// signal says that something has happened, once if it was not seen yet.
+// signal notifies c, unless a notification is pending.
 func signal(c chan struct{}) {
 	select {
 	case c <- struct{}{}:
@@ -112,7 +111,7 @@ func (d *delivery) run(ctx, listening context.Context) {
 	}
 }
 
-// finish waits for what is under way.
+// finish waits for the requests in flight.
 func (d *delivery) finish(outcomes <-chan outcome, stop func()) {
 	timeout := d.clock.After(stopTimeout)
 	for d.queue.underWay > 0 {
@@ -150,7 +149,7 @@ func (d *delivery) fill() {
 	}
 }
 
-// dispatch sends what may be sent, and returns when there may be more.
+// dispatch sends the records that are ready, and returns the time of the next dispatch.
 func (d *delivery) dispatch(ctx context.Context, outcomes chan<- outcome) time.Time {
 	for {
 		l, wake := d.queue.next(d.clock.Now())

@@ -18,7 +18,7 @@ import (
 	"github.com/conclave-voice/conclave/store/journal/wal"
 )
 
-// deaf is the socket of a server that says nothing by itself.
+// deaf returns the socket of a server that never responds by itself.
 func deaf(t *testing.T) *net.UDPConn {
 	t.Helper()
 	conn, err := net.ListenUDP("udp4", &net.UDPAddr{IP: net.IPv4(127, 0, 0, 1)})
@@ -39,7 +39,7 @@ func received(t *testing.T, conn *net.UDPConn) []byte {
 	return b[:n]
 }
 
-// RFC 5080 section 2.2.1: what is sent again is the same, so that the server sees that it is.
+// A retransmission is identical, so that the server detects it (RFC 5080 section 2.2.1).
 func TestRequestIsSentAgainUnchanged(t *testing.T) {
 	conn, clock := deaf(t), clockwork.NewFakeClock()
 	c := Config{Authentication: servers(conn.LocalAddr().String()), Identifier: "conclave"}

@@ -24,7 +24,7 @@ type port struct {
 	waiting [identifiers]chan []byte // by identifier; nil where no request is under way
 }
 
-// identifier is one of a port's, for whoever has it.
+// identifier is a packet identifier on one port.
 type identifier struct {
 	port  *port
 	value byte
@@ -49,7 +49,7 @@ func open(local netip.Addr, server netip.AddrPort) (*port, error) {
 	return &port{conn: conn, server: server}, nil
 }
 
-// run hands answers to those who wait for them, until ctx is done.
+// run passes responses to their waiters until ctx is done.
 func (p *port) run(ctx context.Context) error {
 	defer context.AfterFunc(ctx, func() { _ = p.conn.SetReadDeadline(time.Unix(1, 0)) })()
 	buf := make([]byte, wire.MaxPacketLength)
@@ -58,7 +58,7 @@ func (p *port) run(ctx context.Context) error {
 		switch {
 		case ctx.Err() != nil:
 			return nil
-		case err != nil: // of the socket itself: what the network says does not reach it
+		case err != nil: // a local error: network errors do not reach this socket
 			return fmt.Errorf("wait for responses from %v: %w", p.server, err)
 		case n < headerBytes || from.Port() != p.server.Port() || from.Addr().Unmap() != p.server.Addr():
 			continue
@@ -66,7 +66,7 @@ func (p *port) run(ctx context.Context) error {
 		p.mu.Lock()
 		select {
 		case p.waiting[buf[1]] <- append([]byte(nil), buf[:n]...):
-		default: // nobody waits, or somebody floods us with answers
+		default: // no waiter, or a flood of responses
 		}
 		p.mu.Unlock()
 	}

@@ -12,8 +12,7 @@ const (
 	secondsOfWeek = 7 * secondsOfDay
 )
 
-// clock is the clock on the wall in a time zone. It keeps how far it is ahead of UTC until
-// it is next set forward or back.
+// clock is the wall clock of a time zone. It caches the UTC offset until the next transition.
 type clock struct {
 	zone     *time.Location
 	from, to int64 // in seconds since 1970
@@ -36,7 +35,7 @@ func (c *clock) read(at int64) (day time.Weekday, second int, runs int64) {
 func (c *clock) set(at int64) {
 	t := time.Unix(at, 0).In(c.zone)
 	_, ahead := t.Zone()
-	c.ahead, c.from, c.to = int64(ahead), math.MinInt64, math.MaxInt64/2 // half: what is left is a difference
+	c.ahead, c.from, c.to = int64(ahead), math.MinInt64, math.MaxInt64/2 // halved, so that differences do not overflow
 	from, to := week.Bounds(t)
 	if !from.IsZero() {
 		c.from = from.Unix()

@@ -80,7 +80,7 @@ func TestBothCallsOfACallbackFitTheFunds(t *testing.T) {
 	}
 }
 
-// Whatever legs there are, together they fit until the end, and a second later not.
+// Any set of legs fits the funds until the end, but not a second longer.
 func TestMaxEndIsTheLastSecondThatFits(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		legs := make([]Leg, rapid.IntRange(1, 4).Draw(t, "legs"))

@@ -91,7 +91,7 @@ func drawPrice(t *rapid.T) store.Price {
 	return p
 }
 
-// drawStart is often some hours before clocks are set.
+// drawStart often returns a time some hours before a zone transition.
 func drawStart(t *rapid.T) time.Time {
 	set := rapid.SampledFrom([]time.Time{began,
 		time.Date(2026, 3, 29, 1, 0, 0, 0, time.UTC), time.Date(2026, 10, 25, 1, 0, 0, 0, time.UTC), // Berlin
@@ -144,7 +144,7 @@ func TestLastDayOfALeapYear(t *testing.T) {
 	}
 }
 
-// full is a price that says everything.
+// full returns a price with all fields set.
 func full() store.Price {
 	p := store.Price{PerMinute: 30_000, First: time.Minute, Next: time.Second, Connect: 100_000, Free: time.Minute, Grace: 5 * time.Second,
 		Least: 120_000, Most: 100 * money.Unit, Zone: "Europe/Berlin"}

@@ -34,12 +34,12 @@
 //
 // # Files
 //
-//	app.go, event.go         what applications implement, and what they are told
-//	node.go                  what the calls of a node share; table.go lists them, tasks.go owns their goroutines
+//	app.go, event.go         the interface of call handlers, and their events
+//	node.go                  state shared by the calls of a node; table.go lists them, tasks.go owns their goroutines
 //	base.go, trace.go        the leg and the trace, also for calls from other nodes
 //	call.go, party.go        a call, and the identity of its remote party
 //	answer.go, release.go    its beginning and its end; ending.go chooses the final status and the Q.850 cause
-//	progress.go              what an endpoint is told of the other party: its ringing, and its identity
+//	progress.go              notifies an endpoint of the other party: its ringing, and its identity
 //	legevents.go             turns the leg's callbacks into events; video.go finds the part for its video
 //	audio.go, charge.go      prompts; money. overlay.go has background sounds, and extras.go the money for extra services
 //	blocks.go, timelimit.go  end the calls of blocked accounts, and those that last too long

@@ -9,7 +9,7 @@ import (
 // MaxListed calls fit the answer of a node.
 const MaxListed = 1000
 
-// Status is how far a call has come.
+// Status is a call's progress.
 type Status string
 
 const (

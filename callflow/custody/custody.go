@@ -29,11 +29,11 @@ type Group interface {
 type Calls interface {
 	// TakeOver continues a call that this node now owns, from its last checkpoint. It returns when the endpoint has answered, or will not.
 	TakeOver(ctx context.Context, call store.CallID, state []byte)
-	// Lost: another node has taken the call over. over is set if that one has ended it, too.
+	// Lost reports that another node has taken the call over. over is set if that node has also ended it.
 	Lost(call store.CallID, over bool)
 	// Keeps reports whether a call can continue here although another node tries to take it over or, if over is set, has given it up.
 	Keeps(call store.CallID, over bool) bool
-	// Reclaimed: such a call is this node's again.
+	// Reclaimed reports that such a call is this node's again.
 	Reclaimed(call store.CallID)
 }
 
@@ -52,8 +52,7 @@ type Config struct {
 	Serves func(netip.Addr) bool
 	// Tentative reports whether all nodes let a call be taken back.
 	Tentative func() bool
-	// Ask has another node take a call that this node has (Custody.Take), and returns
-	// when that has it.
+	// Ask hands a call of this node over to another (Custody.Take), and returns when that node has it.
 	Ask    func(ctx context.Context, node string, call store.CallID, from registry.Instance) error
 	Clock  clockwork.Clock
 	Logger hclog.Logger
@@ -64,10 +63,10 @@ const (
 	groupTime = 5 * time.Second
 	// retryTime is the pause before a request to the group that failed is made again.
 	retryTime = time.Second
-	// scanInterval is how often the group's state is looked at, at least; scanPause, at most.
+	// scanInterval and scanPause are the longest and the shortest time between scans of the group's state.
 	scanInterval = time.Second
 	scanPause    = 50 * time.Millisecond
-	// takeAtOnce is how many calls are asked for at the same time.
+	// takeAtOnce limits concurrent takeovers.
 	takeAtOnce = 16
 	// paceTime is how long a takeover counts toward that limit, so that endpoints that do not answer delay no others.
 	paceTime = 30 * time.Millisecond
@@ -75,16 +74,16 @@ const (
 	confirmLeap = 1 << 20
 )
 
-// Custody is a node's part. Make one with New; call Run. Its methods are safe for
-// concurrent use, and wait for nothing unless they say so.
+// Custody is a node's part in call-state replication. Create one with New, and call Run. Its methods are safe for concurrent use, and do
+// not block unless documented.
 type Custody struct {
 	config  Config
 	orphans map[string]orphan // by call; only Run uses them
 
 	mu     sync.Mutex
 	calls  map[store.CallID]*entry
-	taking map[store.CallID]bool // by this node, just now
-	// unanswered are the calls that this node has asked for in vain, with their owners. The group may still grant them.
+	taking map[store.CallID]bool // takeovers in progress at this node
+	// unanswered are the calls whose takeover requests got no response, with their owners. The group may still grant them.
 	unanswered map[store.CallID]registry.Instance
 	losses     map[store.CallID]loss
 	stopped    bool
@@ -98,8 +97,8 @@ type entry struct {
 	ended   bool   // to be dropped when nothing is left to be put
 	working bool
 	pause   time.Time         // no worker before
-	from    registry.Instance // whose it was, until the group's state here shows that it is ours
-	known   bool              // the group's state here has shown that it is ours
+	from    registry.Instance // previous owner, until the local Raft state shows this node
+	known   bool              // the local Raft state has shown this node as owner
 	changed chan struct{}     // see notify
 
 	taken     uint64    // the version that it was taken over with
@@ -109,15 +108,15 @@ type entry struct {
 	busy      bool      // it is being offered or reclaimed
 }
 
-// New makes a custody.
+// New returns a Custody.
 func New(c Config) *Custody {
 	return &Custody{config: c, calls: map[store.CallID]*entry{}, taking: map[store.CallID]bool{},
 		unanswered: map[store.CallID]registry.Instance{},
 		losses:     map[store.CallID]loss{}}
 }
 
-// Keep keeps the state of a call of this node, in place of what was kept before. Of
-// states that come faster than the group takes them, the latest is kept.
+// Keep replicates a call's checkpoint, replacing the previous one. If checkpoints come faster than the group commits them, the latest
+// wins.
 func (c *Custody) Keep(call store.CallID, state []byte) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -143,7 +142,7 @@ func (c *Custody) Release(call store.CallID) {
 	}
 }
 
-// forget: the call is no longer this node's.
+// forget drops a call that this node no longer owns.
 func (c *Custody) forget(call store.CallID) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -164,7 +163,7 @@ func (e *entry) notify() {
 	e.changed = make(chan struct{})
 }
 
-// Own is how many calls of this node are kept.
+// Own returns the number of this node's replicated calls.
 func (c *Custody) Own() int {
 	c.mu.Lock()
 	defer c.mu.Unlock()

@@ -85,7 +85,7 @@ func (f Peers) PassOn(ctx context.Context, r signaling.StrayRequest) bool {
 	return found.Load()
 }
 
-// ActiveCalls returns a test for calls that a node of the site has, or is about to take over (billing.GoingOn).
+// ActiveCalls returns a test for calls that a node of the site has, or is about to take over (billing.LiveCalls).
 func (f Peers) ActiveCalls(ctx context.Context) (func(store.CallID) bool, error) {
 	ctx, cancel := context.WithTimeout(ctx, syncTimeout)
 	defer cancel()

@@ -15,7 +15,7 @@ const (
 	confirmTime = 2 * time.Second
 )
 
-// Ownership is the group's answer to whose a call of this node is.
+// Ownership is the group's view of who owns one of this node's calls.
 type Ownership uint8
 
 const (
@@ -39,7 +39,7 @@ func (c *Custody) ownership(e *entry, d registry.Dialog, exists bool) Ownership 
 	return Moved
 }
 
-// Owner asks the group whose a call of this node is, and waits for the answer.
+// Owner queries the group for a call's ownership, and waits for the result.
 func (c *Custody) Owner(ctx context.Context, call store.CallID) Ownership {
 	o, _ := c.owner(ctx, call)
 	return o
@@ -169,7 +169,7 @@ func (c *Custody) settle(found findings, calls Calls) (reclaim []registry.Dialog
 	return reclaim
 }
 
-// reclaim takes a call back from its tentative owner. The next look sees the outcome.
+// reclaim takes a call back from its tentative owner. The next scan sees the outcome.
 func (c *Custody) reclaim(ctx context.Context, d registry.Dialog) {
 	call := store.CallID(d.Call)
 	defer c.update(call, func(e *entry) { e.busy = false })

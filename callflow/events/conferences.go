@@ -10,7 +10,7 @@ import (
 	"github.com/conclave-voice/conclave/store"
 )
 
-// Decided emits a conference's roster events. It is conference.Config.Happened.
+// Decided emits a conference's roster events. It is conference.Config.OnEvents.
 func (h *Hub) Decided(row store.Conference, decided []roster.Event) {
 	for _, e := range decided {
 		data := conferenceOf(row, e.Participant)

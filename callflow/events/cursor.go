@@ -12,8 +12,8 @@ import (
 	"github.com/conclave-voice/conclave/store"
 )
 
-// Cursor is how far a reader has come. As text it is the time at which the reader began, and SITE:ERA:NUMBER for each site
-// that it has a place in, with commas in between.
+// Cursor is a reader's position. Its text is comma-separated: the reader's start time, then SITE:ERA:NUMBER for each site in which it has
+// a position.
 type Cursor struct {
 	since  time.Time
 	places map[string]Place
@@ -22,7 +22,7 @@ type Cursor struct {
 // maxSites bounds a cursor.
 const maxSites = 64
 
-// ParseCursor reads one. The empty text is the cursor of who begins now. The error is store.ErrInvalid.
+// ParseCursor parses a cursor. Empty text means from now on. The error is store.ErrInvalid.
 func ParseCursor(text string, now time.Time) (Cursor, error) {
 	c := Cursor{since: now.Truncate(time.Microsecond), places: map[string]Place{}}
 	if text == "" {
@@ -53,7 +53,7 @@ func ParseCursor(text string, now time.Time) (Cursor, error) {
 
 func (c Cursor) String() string { return c.without("") }
 
-// without is the text, but for one site.
+// without formats the cursor, omitting one site.
 func (c Cursor) without(but string) string {
 	text := strconv.FormatInt(c.since.UnixMicro(), 10)
 	for _, site := range slices.Sorted(maps.Keys(c.places)) {

@@ -57,14 +57,14 @@ type Call struct {
 	Seconds       int                 `json:"seconds,omitempty" doc:"From the answer to the end"`
 }
 
-// Mistake is one of a program.
+// Mistake is an error of a customer application.
 type Mistake struct {
 	CallID        store.CallID        `json:"callId"`
 	ApplicationID store.ApplicationID `json:"applicationId,omitempty"`
 	Error         string              `json:"error"`
 }
 
-// Conference is something that has happened in a conference.
+// Conference is the data of a conference event.
 type Conference struct {
 	ConferenceID  store.ConferenceID  `json:"conferenceId"`
 	RoomID        store.RoomID        `json:"roomId"`

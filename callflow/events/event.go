@@ -13,15 +13,15 @@ import (
 
 // Types of a reader's control messages.
 const (
-	TypeReady  store.EventType = "stream.ready"  // all that happens from now on will be told
-	TypeCursor store.EventType = "stream.cursor" // nothing that it wants has happened
+	TypeReady  store.EventType = "stream.ready"  // all later events will be delivered
+	TypeCursor store.EventType = "stream.cursor" // no matching event has occurred
 	TypeLost   store.EventType = "stream.lost"   // its data is a Lost
 )
 
 // noCustomer marks a loss of events that only operators read.
 const noCustomer store.CustomerID = "none"
 
-// About is whom an event concerns.
+// About identifies the subjects of an event.
 type About struct {
 	Customer store.CustomerID `json:"Customer,omitempty"` // empty: only for operators
 	Account  store.AccountID  `json:"Account,omitempty"`
@@ -31,7 +31,7 @@ type About struct {
 	To   string `json:"To,omitempty"`
 }
 
-// Event is something that has happened.
+// Event is an entry of the event stream.
 type Event struct {
 	ID   store.EventID   `json:"ID"`
 	Type store.EventType `json:"Type"`
@@ -73,7 +73,7 @@ func ofSpeaker(t store.EventType) bool {
 	return t == store.EventSpeakerStarted || t == store.EventSpeakerStopped
 }
 
-// Types are those that words name: a type, or its first word for all that begin so. The error is store.ErrInvalid.
+// Types resolves words to event types. A word is a type, or the first part of several. The error is store.ErrInvalid.
 func Types(words []string) (types []store.EventType, err error) {
 	for _, word := range words {
 		word = strings.TrimSuffix(strings.ToLower(strings.TrimSpace(word)), ".*")

@@ -63,7 +63,7 @@ func TestASiteWithoutReadersWritesOnceASecond(t *testing.T) {
 			}
 		})
 		node.Emit(store.EventCallStarted, About{}, "waits")
-		node.Subscribe(Wish{})
+		node.Subscribe(Subscription{})
 		time.Sleep(2 * batchPause)
 		if n := node.Stats().Published; n != 2001 {
 			t.Errorf("%d events are published when a reader has come", n)
@@ -75,7 +75,7 @@ func TestASiteKeepsFewerEventsUntilItsFirstReader(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		node := newWorld(t).start("a1", 0)
 		node.emit(nil, keepUnread+5)
-		node.Subscribe(Wish{})
+		node.Subscribe(Subscription{})
 		node.emit(nil, 100)
 		if page, _ := node.Own(Place{}); page.Next != 6 {
 			t.Errorf("the oldest event has the number %d", page.Next)

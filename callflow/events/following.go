@@ -46,14 +46,14 @@ func (h *Hub) renewSubscriptions() {
 	}
 }
 
-func (h *Hub) readersSubscription() (w Wish, any bool) {
+func (h *Hub) readersSubscription() (w Subscription, any bool) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	for r := range h.readers {
 		w.Speakers = append(w.Speakers, r.subscription().Speakers...)
 	}
 	slices.Sort(w.Speakers)
-	return Wish{slices.Compact(w.Speakers)}, len(h.readers) > 0
+	return Subscription{slices.Compact(w.Speakers)}, len(h.readers) > 0
 }
 
 // followSites begins to follow those that are not followed yet.

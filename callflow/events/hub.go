@@ -29,7 +29,7 @@ type Cluster interface {
 	Nodes(site string) []store.Place
 	// Fetch and Subscribe call the Hub method of the same name at another node.
 	Fetch(ctx context.Context, node store.Place, ask PageRequest) (Page, error)
-	Subscribe(ctx context.Context, node store.Place, w Wish) error
+	Subscribe(ctx context.Context, node store.Place, w Subscription) error
 	// Leads reports whether this node is the site's Raft leader.
 	Leads() bool
 	// Self is this run of the node.
@@ -158,12 +158,12 @@ func (h *Hub) next() <-chan struct{} {
 }
 
 // Subscription announces that readers want events.
-type Wish struct {
+type Subscription struct {
 	Speakers []store.CustomerID `json:"Speakers,omitempty"` // customers whose speaker events are wanted too; "": all
 }
 
 // Subscribe makes this node publish its events without delay, and produce the optional ones.
-func (h *Hub) Subscribe(w Wish) {
+func (h *Hub) Subscribe(w Subscription) {
 	h.noteReader()
 	h.mu.Lock()
 	defer h.mu.Unlock()
@@ -187,7 +187,7 @@ func (h *Hub) SpeakersWanted() func(store.CustomerID) bool {
 }
 
 // subscribeEverywhere subscribes at all reachable nodes, and waits for them.
-func (h *Hub) subscribeEverywhere(w Wish) {
+func (h *Hub) subscribeEverywhere(w Subscription) {
 	h.Subscribe(w)
 	if h.cluster == nil {
 		return

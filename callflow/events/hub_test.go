@@ -143,7 +143,7 @@ func (n network) Fetch(ctx context.Context, node store.Place, ask PageRequest) (
 	return page, err
 }
 
-func (n network) Subscribe(_ context.Context, node store.Place, w Wish) error {
+func (n network) Subscribe(_ context.Context, node store.Place, w Subscription) error {
 	m, err := n.reach(node)
 	if err == nil {
 		m.Subscribe(w)
@@ -197,7 +197,7 @@ func (c *customer) read(at *member, most int) {
 
 const plenty = 1 << 30
 
-// emit has a node tell so many events, and adds them to a list.
+// emit makes a node emit n events, and appends them to list.
 func (m *member) emit(list []string, n int) []string {
 	for range n {
 		list = append(list, fmt.Sprint(m.place.Site, len(list)))
@@ -207,7 +207,7 @@ func (m *member) emit(list []string, n int) []string {
 	return list
 }
 
-// Nodes are replaced, sites are cut off, and the reader is, at any place. It has each event once, in the order of its site.
+// Despite replaced nodes, partitions and disconnects at any point, the reader gets each event once, in its site's order.
 func TestReaderGoesOnAtAnyNode(t *testing.T) {
 	seeds := uint64(20)
 	if !testenv.LongRun() {
@@ -228,7 +228,7 @@ func TestReaderGoesOnAtAnyNode(t *testing.T) {
 					if names[i][1] != '1' { // one of each site remembers
 						nodes[i].stop()
 						nodes[i] = w.start(names[i], 0)
-						nodes[i].Subscribe(Wish{})
+						nodes[i].Subscribe(Subscription{})
 					}
 				case 1:
 					w.setCut(dice.IntN(2) == 0)

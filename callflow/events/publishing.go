@@ -23,7 +23,7 @@ const (
 	lastTime = 2 * time.Second
 )
 
-// outbox has the events of this node that are not in the order of the site yet.
+// outbox holds this node's events that the site has not sequenced yet.
 type outbox struct {
 	more               chan struct{} // of size 1
 	published, dropped atomic.Uint64

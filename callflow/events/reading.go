@@ -130,11 +130,11 @@ func (h *Hub) dismiss(r *reader) {
 	h.tasks.Done()
 }
 
-func (r *reader) subscription() Wish {
+func (r *reader) subscription() Subscription {
 	if slices.ContainsFunc(r.filter.Types, ofSpeaker) {
-		return Wish{Speakers: append(r.filter.Customers.IDs(), r.filter.Customer)}
+		return Subscription{Speakers: append(r.filter.Customers.IDs(), r.filter.Customer)}
 	}
-	return Wish{}
+	return Subscription{}
 }
 
 // logs returns the logs of all sites.

@@ -29,7 +29,7 @@ func Serve(s *rpc.Server, hub *Hub) {
 	rpc.Handle(s, methodFetchEvents, func(ctx context.Context, _ certs.Identity, query PageRequest) (Page, error) {
 		return hub.Fetch(ctx, query), nil
 	})
-	rpc.Handle(s, methodSubscribe, func(_ context.Context, _ certs.Identity, w Wish) (struct{}, error) {
+	rpc.Handle(s, methodSubscribe, func(_ context.Context, _ certs.Identity, w Subscription) (struct{}, error) {
 		hub.Subscribe(w)
 		return struct{}{}, nil
 	})
@@ -105,7 +105,7 @@ func (s Stream) Fetch(ctx context.Context, node store.Place, query PageRequest) 
 }
 
 // Subscribe tells a node which optional events this node's readers want.
-func (s Stream) Subscribe(ctx context.Context, node store.Place, w Wish) error {
-	_, err := rpc.Ask[Wish, struct{}](ctx, s.Client, s.Topology.Identity(node), methodSubscribe, w)
+func (s Stream) Subscribe(ctx context.Context, node store.Place, w Subscription) error {
+	_, err := rpc.Ask[Subscription, struct{}](ctx, s.Client, s.Topology.Identity(node), methodSubscribe, w)
 	return err
 }

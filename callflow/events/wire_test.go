@@ -49,7 +49,7 @@ func TestJSONBetweenNodesIsFrozen(t *testing.T) {
 	wiretest.Frozen(t, "failure", []*Event{
 		event(typeStopMarker, NodeRun{Node: "west-1", Incarnation: 7}), event(TypeLost, Lost{Site: "west", Until: at, Cause: causeNodeFailure}),
 	})
-	wiretest.Frozen(t, "wish", Wish{Speakers: []store.CustomerID{"customer"}})
+	wiretest.Frozen(t, "wish", Subscription{Speakers: []store.CustomerID{"customer"}})
 }
 
 func TestEventDataFormat(t *testing.T) {

@@ -26,7 +26,7 @@ type Processors struct {
 	budget budget
 }
 
-// NewProcessors is for a process that may use so many.
+// NewProcessors is for a process that may use count CPUs.
 func NewProcessors(count int) *Processors { return &Processors{count: count} }
 
 // Busy reports whether the process has used its share of the processors lately, or goroutines are waiting for one. The latter also

@@ -5,7 +5,7 @@
 //	incoming.go     answers a call
 //	outgoing.go     originates a call
 //	early.go        its early dialogs, and the choice of one; earlyaudio.go receives that one's audio
-//	kept.go         saves a leg; takeover.go resumes it at another node after a failover
+//	state.go        saves a leg; takeover.go resumes it at another node after a failover
 //	sealed.go       encrypts the SRTP keys and the digest credentials in the saved state
 //	replace.go      continues a leg in a new dialog: of a browser that has reconnected, or of a PBX
 //	internal.go     a leg to another leg of the same node

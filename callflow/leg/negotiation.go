@@ -86,7 +86,7 @@ func (n *negotiation) await() error {
 	return n.leg.media.Apply(offeranswer.Unanswered(formats, local), n.leg.config.Media.Now())
 }
 
-// begin is before the first offer.
+// begin is called before the first offer.
 func (n *negotiation) begin(p Peer) {
 	l := n.leg
 	n.mu.Lock()
@@ -267,7 +267,7 @@ func (n *negotiation) current() (offeranswer.Local, []codec.Format) {
 	return n.local, n.offered()
 }
 
-// Info takes a digit, a browser's wish or a request for a key frame that came by SIP INFO.
+// Info handles a SIP INFO with a digit, a browser's request or a key frame request.
 func (l *Leg) Info(contentType string, body []byte) int {
 	if app, takes := l.app.(PageInfoHandler); takes && contentType == pageInfoType {
 		l.Do(func() { app.Wished(string(body)) })

@@ -15,7 +15,7 @@ import (
 // A leg's SRTP keys and its carrier's password are part of its state, which gets to the disks of the site. So they are sealed by a
 // secret of the cluster.
 
-// sealedValue remembers how a value was sealed last. The state is looked at each second, and must not look new each time.
+// sealedValue caches a value's last ciphertext, because the state is compared each second and must not appear changed.
 type sealedValue struct{ plain, secret, sealed []byte }
 
 // seal returns nil if there is no value, or no other node.

@@ -9,36 +9,33 @@ import (
 )
 
 const (
-	// maxWaiting is how many things may wait for the application. When that many do, whoever has
-	// another waits: SIP retransmits.
+	// maxWaiting bounds the application's queue. Senders block when it is full; SIP retransmits.
 	maxWaiting = 16
-	// housekeeping is how often the application is called at least.
+	// housekeeping is the longest interval between calls to the application.
 	housekeeping = time.Second
-	// together is a grid that those calls keep to. To wake a thread costs more than a leg's housekeeping, so one waking serves many.
+	// together aligns those calls to a grid. Waking a thread costs more than a leg's housekeeping, so one wake-up serves many.
 	together = 100 * time.Millisecond
-	// stallThreshold without a look at the clock says that the node stood still.
+	// stallThreshold is the gap between clock readings that indicates a stall of the node.
 	stallThreshold = 3 * housekeeping
 )
 
-// turns run the goroutine of a leg. It has one only while there is something to handle, because callers
-// listen in a conference most of the time, and the stack of a waiting goroutine would be a third of what a
-// caller costs. Whoever has something for the application puts it where it is found, and calls Wake. A
-// timer wakes the leg when something is due.
+// turns runs a leg's goroutine, which exists only while there is work: callers mostly listen, and an idle goroutine's stack would be a
+// third of a caller's memory. Producers queue work for the application and call Wake. A timer wakes the leg at its deadlines.
 //
 // There is one goroutine at a time. The lock hands the state that it owns to the next one.
 type turns struct {
 	leg     *Leg
 	waiting chan func()
-	open    context.Context // done when nothing is taken any more
+	open    context.Context // done when no more work is accepted
 	shut    context.CancelFunc
 
 	mu        sync.Mutex
-	begun     bool            // things are handled; before that they wait
-	busy      bool            // a goroutine is at it, and looks again before it ends
+	begun     bool            // until then, work is only queued
+	busy      bool            // a goroutine runs, and checks for work before it exits
 	again     bool            // it was woken meanwhile
-	rang      bool            // the clock has to be looked at
-	alarm     clockwork.Timer // nil before the first rest
-	idleSince instant         // when there was nothing to do last
+	rang      bool            // deadlines must be checked
+	alarm     clockwork.Timer // nil until first idle
+	idleSince instant         // when it last became idle
 	tickIn    time.Duration   // from then to the next regular tick; 0: it is not set yet
 	after     func()          // called at the end
 }
@@ -54,8 +51,7 @@ func (t *turns) init(l *Leg) {
 	t.open, t.shut = context.WithCancel(context.Background())
 }
 
-// Begin handles what happens to the leg from now on, until the application is over: first of all first,
-// and after as the last. It does not wait.
+// Begin starts handling the leg's events until the application ends. It runs first before them, and after at the end. It does not block.
 func (t *turns) Begin(first, after func()) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -63,7 +59,7 @@ func (t *turns) Begin(first, after func()) {
 	go t.attend(first)
 }
 
-// Do has something done in turn. It waits while too much is waiting, and drops it when the leg is closed.
+// Do runs f on the leg's turn. It blocks while the queue is full, and drops f if the leg is closed.
 func (t *turns) Do(f func()) {
 	select {
 	case t.waiting <- f:
@@ -72,7 +68,7 @@ func (t *turns) Do(f func()) {
 	}
 }
 
-// Closed is closed when nothing is done in turn any more.
+// Closed is closed when the leg runs no more turns.
 func (t *turns) Closed() <-chan struct{} { return t.open.Done() }
 
 // Wake makes the leg poll the application for work. It does not block.
@@ -82,7 +78,7 @@ func (t *turns) Wake() {
 	}
 }
 
-// ring is the alarm, which has a goroutine of its own.
+// ring is the timer's callback, on its own goroutine.
 func (t *turns) ring() {
 	if t.markPending(true) {
 		t.attend(nil)
@@ -106,8 +102,8 @@ func (t *turns) markPending(rang bool) bool {
 	return false
 }
 
-// attend is the goroutine. It begins with what is given, if that is not nil. A leg whose application is
-// over stays busy, so that none is started any more.
+// attend is the leg's goroutine. It runs handle first, unless that is nil. A leg whose application has ended stays busy, so that no
+// further goroutine starts.
 func (t *turns) attend(handle func()) {
 	resting := false
 	if t.leg.contain(func() { resting = t.serve(handle) }) != nil {
@@ -119,12 +115,12 @@ func (t *turns) attend(handle func()) {
 	}
 }
 
-// serve does what there is to do, until the application is over, or the leg rests.
+// serve handles work until the application ends or the leg is idle.
 func (t *turns) serve(handle func()) (resting bool) {
 	if since, frozen := t.wasStalled(); frozen && handle == nil {
 		t.leg.app.Thawed(since)
 	}
-	for !resting && !t.leg.app.Over() { // a leg that rests is no more this goroutine's
+	for !resting && !t.leg.app.Over() { // this goroutine no longer owns an idle leg
 		if handle == nil {
 			handle = t.next()
 		}
@@ -169,7 +165,7 @@ func (t *turns) next() (handle func()) {
 	return nil
 }
 
-// rest sets the alarm and lets the goroutine end; it is false if there is something to do after all.
+// rest sets the timer and lets the goroutine exit. It returns false if work has arrived.
 func (t *turns) rest() bool {
 	due := t.leg.app.Due()
 	t.mu.Lock()

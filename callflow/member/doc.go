@@ -20,15 +20,15 @@
 // # Files
 //
 //	service.go, quality.go       the members of a node, and RPCs about them
-//	member.go, events.go         what applications use
+//	member.go, events.go         the interface for call handlers
 //	part.go                      reacts to the events of the call
 //	leave.go                     leaving, and refusals
 //	peer.go                      the call to the second party of a bridge
-//	identity.go, message.go      what its parties are shown of each other; their instant messages
+//	identity.go, message.go      the identities shown to its parties; their instant messages
 //	locate.go, router.go         find and enter a conference; package journey decides the next step
 //	move.go                      moves to another focus; suspects.go remembers unreachable nodes
 //	audio.go, video.go           the conference that the caller hears and sees
-//	seat.go                      what all seats offer, and the local one
+//	seat.go                      the seat interface, and the local seat
 //	focusleg.go                  the call to a focus, for mixedseat.go and relayedseat.go
 //	rpcqueue.go, commands.go     ordered RPCs to a focus; commands that are retried
 //	focuswatch.go, monitor.go    detect the loss of a focus

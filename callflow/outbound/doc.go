@@ -8,7 +8,7 @@
 // Another node may end up making the call: the one at which a phone has registered, an edge, or a node of a site whose carriers
 // are reachable. So the application is not passed as a value. Each node derives it from the invitation ([Config].Prepare).
 //
-//	originate.go, invitation.go   the steps above, and what is asked for; refusal.go maps their errors
+//	originate.go, invitation.go   the steps above, and the request; refusal.go maps their errors
 //	facts.go                      the catalogue as the dial plan sees it
 //	attempt.go                    one call until its answer, and the ringing of a carrier
 //	endpoint.go, inside.go        the ringing of a URI or a registered phone; of one of our own numbers
@@ -21,7 +21,7 @@
 //	remote.go, deflect.go         commands to a phone that rings: answer, and send the call elsewhere
 //	forwarding.go                 applies a user's forwarding, do not disturb and mailbox
 //	progress.go                   passes provisional responses on to the caller, from any node
-//	steered.go                    the carrier and the credentials that a customer application chooses
+//	appstate.go                   the carrier and the credentials that a customer application chooses
 //	reroute.go                    hands a call to an edge or to another site
 //	watch.go                      ends a call that two nodes share when one of them is lost
 //	callout.go, connect.go        calls that a conference asks for; click to call

@@ -103,7 +103,7 @@ type seatCommand struct {
 	Command     conference.Command  `json:"Command"`
 }
 
-// rosterUpdate is a conference.News. A full snapshot may be large.
+// rosterUpdate is a conference.Update. A full snapshot may be large.
 type rosterUpdate struct {
 	conference.Update
 	Names map[store.ParticipantID][]byte `json:"Names,omitempty"`

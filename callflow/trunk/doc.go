@@ -4,8 +4,8 @@
 //	request.go  the requests and the media profile that a carrier's settings ask for
 //	redirect.go follows a carrier's 3xx, by its policy
 //	inbound.go  the dialled number of a call to a registered Contact
-//	book.go     the route table: the carriers for a number, and the caller ID to present
-//	desk.go     carrier health: limits, failures, registration
+//	routetable.go the route table: the carriers for a number, and the caller ID to present
+//	health.go   carrier health: limits, failures, registration
 //	address.go  recognizes the addresses and certificates of carriers
 //
 // A carrier that does not respond at all times out after [SilentTime]. Package routing decides the order of the carriers,

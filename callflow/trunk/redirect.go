@@ -146,11 +146,11 @@ var portability = regexp.MustCompile(`^(npdi(=yes)?|rn=\+?[0-9]+)$`)
 // checkPrices returns an error unless the carrier has a route to other, and a call to it costs neither the payer nor us more than
 // one to the dialled number.
 func (b *RouteTable) checkPrices(ctx context.Context, payer store.Account, carrier store.Carrier, dialled, other string) error {
-	ways, err := b.ways(ctx, other)
+	routes, err := b.ways(ctx, other)
 	if err != nil {
 		return err
 	}
-	if !slices.ContainsFunc(ways, func(w routing.Route) bool { return w.Carrier.ID == carrier.ID }) {
+	if !slices.ContainsFunc(routes, func(w routing.Route) bool { return w.Carrier.ID == carrier.ID }) {
 		return errors.New("no route leads to it through this carrier")
 	}
 	accounts := []store.Account{payer}

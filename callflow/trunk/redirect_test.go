@@ -144,10 +144,10 @@ func TestContactsOfRedirectsAreTriedInOrder(t *testing.T) {
 
 // A carrier that refuses SRTP is not offered plain RTP, and the next carrier is offered its own profile.
 func TestNoFallbackToPlainRTP(t *testing.T) {
-	ways, phone := carriers("a", "b"), &redirector{responses: []error{&signaling.StatusError{Status: 488}}}
-	ways[0].Carrier.Transport = store.TransportTLS
+	routes, phone := carriers("a", "b"), &redirector{responses: []error{&signaling.StatusError{Status: 488}}}
+	routes[0].Carrier.Transport = store.TransportTLS
 	d := NewCarrierHealth(nil, nil, func() (int, int) { return 0, 1 }, clockwork.NewFakeClock(), hclog.NewNullLogger())
-	tries, _ := d.Dial(t.Context(), phone, ways, Call{To: "1"}, time.Minute)
+	tries, _ := d.Dial(t.Context(), phone, routes, Call{To: "1"}, time.Minute)
 	if tried(tries) != "ab" || !slices.Equal(phone.keyings, []offeranswer.Keying{offeranswer.SDES, offeranswer.Plain}) ||
 		!strings.Contains(tries[0].Reason, "SRTP") {
 		t.Errorf("%+v, offered %q", tries, phone.keyings)

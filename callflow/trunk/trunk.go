@@ -50,7 +50,7 @@ const (
 	Failed   Outcome = "failed" // the carrier is at fault
 )
 
-// Try is a call by one carrier.
+// Try is a call attempt through one carrier.
 type Try struct {
 	Carrier string
 	Outcome Outcome
@@ -69,16 +69,15 @@ var (
 	ErrRung = errors.New("no answer before the ring timeout")
 )
 
-// Dial calls by the carriers in their order, and lets it ring for so long in all. It returns what has
-// become of each attempt. The outcome of the last is that of the call; without a way there is none. A call that
-// is answered counts as one of the carrier until done is called.
-func (d *CarrierHealth) Dial(ctx context.Context, phone Leg, ways []routing.Route, c Call, ring time.Duration) (tries []Try, done func()) {
+// Dial tries the carriers in order, within one overall ring timeout, and returns the attempts. The last one's outcome is the call's;
+// without routes there is none. An answered call counts toward its carrier's calls until done is called.
+func (d *CarrierHealth) Dial(ctx context.Context, phone Leg, routes []routing.Route, c Call, ring time.Duration) (tries []Try, done func()) {
 	clock := d.clock
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
 	rung := clock.AfterFunc(ring, func() { cancel(ErrRung) })
 	defer rung.Stop()
-	for _, w := range d.order(ways) {
+	for _, w := range d.order(routes) {
 		if err := d.take(w.Carrier); err != nil {
 			tries = append(tries, Try{Carrier: w.Carrier.Name, Outcome: Failed, Reason: err.Error(), Began: clock.Now(), Ended: clock.Now()})
 			continue
@@ -131,11 +130,11 @@ func try(ctx context.Context, phone Leg, carrier store.Carrier, c Call, clock cl
 	return t
 }
 
-// defaultCodecs are offered to a carrier that names none. With all that a node has, an INVITE is too large
-// for a datagram, and some carriers lose what comes in parts.
+// defaultCodecs are offered to a carrier that names none. With all codecs an INVITE exceeds one datagram, and some carriers drop
+// fragments.
 var defaultCodecs = []string{"PCMA", "PCMU", "G722", "G729"}
 
-// OutcomeOf reads what a leg's Dial has returned.
+// OutcomeOf classifies the result of a leg's Dial.
 func OutcomeOf(err error) (o Outcome, status int, reason string) {
 	var refused *signaling.StatusError
 	switch {

@@ -17,7 +17,7 @@ const (
 	eachOther             // neither hears the other
 )
 
-// lapse is a time in which a caller did not hear what it should.
+// lapse is a period in which a caller missed audio that it should have heard.
 type lapse struct {
 	span
 	lack   lack
@@ -25,29 +25,28 @@ type lapse struct {
 	whom   *call  // nil: anybody
 	after  string // kind of the fault that excuses it for a time; empty: none
 	budget time.Duration
-	lasted time.Duration // less what nobody could have heard
+	lasted time.Duration // without the time in which nobody could have heard
 }
 
 func (l lapse) tooLong() bool { return l.lasted > l.budget }
 
 const (
-	// entering is for how long a voice that is new to a conference may not be heard yet.
+	// entering is how long a new participant may be inaudible.
 	entering = 2 * time.Second
-	// moving is how long callers may be on their way from one conference to the next, and
-	// still belong together.
+	// moving is how long callers may be between two conferences, and still count as together.
 	moving = 30 * time.Second
 )
 
 // heard is the result of comparing callers' actual and expected audio.
 type heard struct {
 	lapses       []lapse
-	forgiven     []lapse       // when nothing was promised
+	forgiven     []lapse       // while no guarantee applied
 	calls, pairs int           // that were looked at
-	there        time.Duration // of all pairs, by what callers know themselves
+	there        time.Duration // of all pairs, by the callers' own records
 	missed       []string      // rooms whose callers were there, and were hardly compared
 }
 
-// listen looks for all times in which somebody did not hear what it should, long and short.
+// listen finds all lapses, long and short.
 func (w *world) listen() (h heard) {
 	rooms := map[string][]*call{}
 	for _, c := range w.calls {
@@ -117,8 +116,7 @@ func (w *world) silences(c *call) (lapses []lapse) {
 	return lapses
 }
 
-// deaf makes lapses of the times in which one caller did not hear another. Those in which one
-// of them had no audio at all are told of already.
+// deaf returns the lapses in which one caller did not hear another. Periods in which either had no audio at all are already reported.
 func (w *world) deaf(who, whom *call, missed spans) (lapses []lapse) {
 	for _, m := range missed.without(who.unrecoverable) {
 		if who.silenced.within(m) > 0 || whom != nil && whom.silenced.within(m) > 0 {
@@ -138,7 +136,7 @@ func (w *world) judge(l lapse) lapse {
 	at := w.around(l.who, l.from)
 	if l.whom != nil {
 		at = at.and(w.around(l.whom, l.from))
-		// A fault of the focus is no excuse, but for a newcomer: the focus must tell that it is in.
+		// A fault of the focus is an excuse only for a newcomer, whom the focus must announce.
 		if home := w.home[l.who.room]; !l.from.After(later(l.who.joined.from, l.whom.joined.from).Add(entering)) {
 			at = at.and(scope{[]string{home}, w.nodes[home]})
 		}
@@ -158,8 +156,8 @@ func (c *call) in(t tenure, when span) bool {
 	})
 }
 
-// around is where a call is: at the node that it called or has last moved to, as it does under overload. When the first has had a
-// fault, it is at any of its site, which may have taken it over.
+// around returns the nodes that may have a call: the one that it called or last moved to, as under overload. After a fault of the first,
+// it may have failed over to any node of the site.
 func (w *world) around(c *call, t time.Time) scope {
 	at := scope{[]string{c.Site, c.site}, []string{c.Node}}
 	if n, _ := slices.BinarySearchFunc(c.Moves, t, time.Time.Compare); n > 0 && n <= len(c.MovedTo) {
@@ -179,9 +177,8 @@ func (w *world) around(c *call, t time.Time) scope {
 	return at
 }
 
-// inAtOnce is when two callers were in their room, as they know it themselves, and long enough for
-// the first to hear the other, who had not muted itself, nor talked to another one in private. Pauses are left out,
-// and so is the time from a split on, if it parts them.
+// inAtOnce returns the periods in which who should hear whom: by their own records both had been in the room long enough, and whom was
+// neither muted nor whispering to another. It excludes pauses, and the time after a split that separates them.
 func inAtOnce(who, whom *call) spans {
 	both := cross(who.joined, whom.joined)
 	both.from = both.from.Add(entering)
@@ -191,8 +188,8 @@ func inAtOnce(who, whom *call) spans {
 	return newSpans([]span{both}, 0).without(whom.paused.absent).without(who.paused.deaf).without(splitting(who))
 }
 
-// sameConference are the times in which two callers were in one conference, or on their way
-// to the next. Where it is not known in which they were, their room must have had a single one.
+// sameConference returns the periods in which two callers were in one conference, or moving to the next. If their conference is unknown,
+// the room must have had only one.
 func (w *world) sameConference(a, b *call) spans {
 	for _, c := range []*call{a, b} {
 		if len(c.seats) == 0 && !c.met {
@@ -209,7 +206,7 @@ func (w *world) sameConference(a, b *call) spans {
 			switch {
 			case s.conference == t.conference:
 				one = append(one, both)
-			case s.local != t.local && a.site != b.site: // a cut parts them, however short it is
+			case s.local != t.local && a.site != b.site: // even a short partition separates them
 				two = append(two, both)
 			case both.length() > settling: // a caller who is moved a little later is still in transit
 				two = append(two, both)
@@ -219,8 +216,7 @@ func (w *world) sameConference(a, b *call) spans {
 	return newSpans(one, moving).without(newSpans(two, 0))
 }
 
-// single are the times in which a room had one conference, or was on its way to the next:
-// always, if it never had a local one.
+// single returns the periods in which a room had one conference, or was moving to the next. Without local conferences that is always.
 func (w *world) single(room string) spans {
 	if known, found := w.singles[room]; found {
 		return known

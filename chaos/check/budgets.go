@@ -8,14 +8,13 @@ import (
 
 // Budgets are the longest durations that are not violations. Zero or missing values are taken from [Defaults].
 type Budgets struct {
-	// Calm is how long a caller may not hear what it should while nothing is broken.
+	// Calm is the longest allowed audio gap while nothing is broken.
 	Calm time.Duration `json:"calm"`
-	// After is the same for faults, by their kind: from when it begins, and from when it is
-	// mended. Kinds that have no more than Calm excuse nothing, and those that are not in it
-	// have the longest of all. Where half of a site's nodes are gone, it is that of a cut.
+	// After is the same for each kind of fault, from its start and from its repair. Kinds with no more than Calm excuse nothing, and
+	// unlisted ones get the longest budget. The loss of half a site's nodes gets that of a cut.
 	After map[string]time.Duration `json:"after"`
-	// Partly is the same, at the least, for cuts that are harder to tell, because they let some
-	// packets pass: one way, or some of them. It is the worst for a site to be found out.
+	// Partly is the minimum budget for one-way or partial cuts, which are harder to detect. It is the worst-case time to detect a lost
+	// site.
 	Partly time.Duration `json:"partly"`
 	// Enter is how long after its INVITE a caller hears its room, while nothing is broken.
 	Enter time.Duration `json:"enter"`
@@ -23,17 +22,16 @@ type Budgets struct {
 	Unsure time.Duration `json:"unsure"`
 	// Return is how long a node that starts may take until it has its calls again.
 	Return time.Duration `json:"return"`
-	// Trust is how long after a link is mended a site may still go without another. With each
-	// fall within ten minutes it doubles, up to MostTrust.
+	// Trust is the hold-down: how long after a link's repair a site may still avoid another. It doubles with each failure within ten
+	// minutes, up to MostTrust.
 	Trust     time.Duration `json:"trust"`
 	MostTrust time.Duration `json:"mostTrust"`
-	// Together is how long after a cut its callers may be apart, in a room that wants them together.
+	// Together is how long after a cut callers may stay apart, in a room whose policy merges them.
 	Together time.Duration `json:"together"`
-	// Record is how far the record of a stay may be from what its caller knows; Heartbeat,
-	// how much further when the node that had the call has died.
+	// Record is how far a stay's record may differ from the caller's own times. Heartbeat is added if the call's node has died.
 	Record    time.Duration `json:"record"`
 	Heartbeat time.Duration `json:"heartbeat"`
-	// Unnoticed is how long a caller may count as there of whom nothing comes any more.
+	// Unnoticed is how long a caller who sends nothing may still count as present.
 	Unnoticed time.Duration `json:"unnoticed"`
 	// Stored is how long after the last call of a load all its usage records are in the database.
 	Stored time.Duration `json:"stored"`
@@ -46,7 +44,7 @@ type Budgets struct {
 	Credit int64 `json:"credit"`
 	// Crowd is how many may speak in a conference before only some of them are heard.
 	Crowd int `json:"crowd"`
-	// Lost are sites whose callers may lose their calls: all that could save them is broken.
+	// Lost are sites whose callers may lose their calls, because every means of failover is broken.
 	Lost []string `json:"lost,omitempty"`
 }
 
@@ -69,7 +67,7 @@ func Defaults() Budgets {
 	}
 }
 
-// orDefaults fills in what is not told.
+// orDefaults fills in the unset budgets.
 func (b Budgets) orDefaults() Budgets {
 	d := Defaults()
 	maps.Copy(d.After, b.After)
@@ -84,7 +82,7 @@ func (b Budgets) orDefaults() Budgets {
 	return b
 }
 
-// after is the budget of a kind of fault. A kind that nobody knows may do anything.
+// after returns the budget of a kind of fault. An unknown kind gets the longest.
 func (b Budgets) after(kind string) time.Duration {
 	if d, told := b.After[kind]; told {
 		return max(d, b.Calm)

@@ -11,19 +11,19 @@ import (
 
 // Verdict is the result of a check.
 type Verdict struct {
-	Name    string      `json:"name"`    // one word, that stays
-	Says    string      `json:"says"`    // the promise
-	Checked int         `json:"checked"` // how many things were looked at; 0 proves nothing
-	Of      string      `json:"of"`      // what these things are
+	Name    string      `json:"name"`    // one word; stable
+	Says    string      `json:"says"`    // the guarantee
+	Checked int         `json:"checked"` // how many items were checked; 0 proves nothing
+	Of      string      `json:"of"`      // the kind of these items
 	Broken  []Violation `json:"broken,omitempty"`
 }
 
-// Violation is a promise that was broken: what happened, to whom, and when.
+// Violation describes a broken guarantee, with its calls and time.
 type Violation struct {
 	At    time.Time `json:"at"`
 	Until time.Time `json:"until"` // At, if it was a moment
 	What  string    `json:"what"`
-	Calls []int     `json:"calls,omitempty"` // history.Call.ID, the one that it was worst for first
+	Calls []int     `json:"calls,omitempty"` // history.Call.ID, the worst affected first
 	Room  string    `json:"room,omitempty"`  // its name
 	Node  string    `json:"node,omitempty"`
 	// Episode is its place in history.Users.Episodes, from 1 on.
@@ -121,8 +121,7 @@ func Kept(verdicts []Verdict) bool {
 	return !slices.ContainsFunc(verdicts, func(v Verdict) bool { return len(v.Broken) > 0 })
 }
 
-// crashes are about programs that end where nobody ended them. They are started again, so
-// that callers may notice little.
+// crashes checks for processes that exited by themselves. They are restarted, so callers may notice little.
 func (w *world) crashes() Verdict {
 	v := Verdict{Name: Crashes, Says: "No node crashes or has a data race", Of: "nodes"}
 	for _, s := range w.Sites {
@@ -136,7 +135,7 @@ func (w *world) crashes() Verdict {
 	return v
 }
 
-// leftover is about what is found when all is over.
+// leftover checks for remnants after the run.
 func (w *world) leftover() Verdict {
 	v := Verdict{Name: Leftover, Says: "After the end nothing is left: no call, seat, port, reservation or record under way",
 		Checked: max(w.Looked, len(w.Left)), Of: "rules and figures"}
@@ -146,10 +145,10 @@ func (w *world) leftover() Verdict {
 	return v
 }
 
-// clock is how times are written: those of one run are of one day.
+// clock formats a time without its date, because a run is within one day.
 func clock(t time.Time) string { return t.Format("15:04:05.0") }
 
-// took is how durations are written.
+// took formats a duration.
 func took(d time.Duration) string {
 	if d < time.Minute {
 		return fmt.Sprintf("%.1f s", d.Seconds())
@@ -157,7 +156,7 @@ func took(d time.Duration) string {
 	return fmt.Sprintf("%d:%02d min", int(d.Minutes()), int(d.Seconds())%60)
 }
 
-// name is how a call is named in words.
+// name describes a call for messages.
 func (c *call) name() string {
 	return fmt.Sprintf("call %d (%s at %s%s)", c.ID, cmp.Or(c.From, "no number"), cmp.Or(c.Node, c.Site), via(c.Endpoint))
 }
@@ -177,7 +176,7 @@ func several(n int, what string) string {
 	return fmt.Sprintf("%d %ss", n, what)
 }
 
-// promised says by what a time was bound, and why.
+// promised describes a budget and its reason.
 func promised(kind string, d time.Duration) string {
 	if kind == "" {
 		return took(d) + " are promised, for nothing was broken there"

@@ -9,29 +9,29 @@ import (
 	"github.com/conclave-voice/conclave/chaos/history"
 )
 
-// Figure is a promise of a time, and what came of it.
+// Figure is a time budget with its measured results.
 type Figure struct {
 	Says     string        `json:"says"`
-	Break    bool          `json:"break"`           // it is about what callers did not hear
+	Break    bool          `json:"break"`           // it is about audio gaps
 	After    string        `json:"after,omitempty"` // kind of fault; empty: none
 	Promised time.Duration `json:"promised"`        // 0: no budget
 	Worst    time.Duration `json:"worst"`
-	Seen     int           `json:"seen"` // how many times there were
-	Late     int           `json:"late"` // how many of them broke the promise
+	Seen     int           `json:"seen"` // the number of measurements
+	Late     int           `json:"late"` // how many exceeded the budget
 	At       time.Time     `json:"at"`   // of the worst
 	Calls    []int         `json:"calls,omitempty"`
 }
 
-// Helpless is the figure for which nothing is promised.
+// Helpless names the figure that has no budget.
 const Helpless = "No audio while no failover was possible"
 
-// Break is a time in which a caller did not hear what it should.
+// Break is a gap in the audio that a caller should have heard.
 type Break struct {
 	Call   int // history.Call.ID
 	From   time.Time
 	To     time.Time
 	Silent bool // no audio came at all
-	Late   bool // it was longer than promised
+	Late   bool // it exceeded its budget
 }
 
 // Seen measures a run against its budgets: one figure for each kind of fault that occurred, and one for joining. It also returns each
@@ -77,7 +77,7 @@ func Seen(run history.Run, b Budgets) (figures []Figure, breaks []Break) {
 	return figures, h.breaks()
 }
 
-// breaks are the lapses of each call, those of one sort that overlap as one.
+// breaks returns each call's lapses, merging overlapping ones of the same kind.
 func (h heard) breaks() (all []Break) {
 	sorts := map[Break][]span{}
 	for _, l := range slices.Concat(h.lapses, h.forgiven) {

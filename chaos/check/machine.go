@@ -8,13 +8,13 @@ import (
 const (
 	// maxMachineStall is the longest stall of an overloaded machine. Longer gaps have another cause.
 	maxMachineStall = 400 * time.Millisecond
-	// recovers is how long after it a machine may still be heard badly: what came meanwhile is
-	// late, or lost, and who listens needs a while to be sure again.
+	// recovers is how long audio may stay bad after a stall of the machine: packets are late or lost, and listeners need time to detect
+	// signatures again.
 	recovers = 250 * time.Millisecond
 )
 
-// busy are the times in which nothing is known of what callers heard, because the machine of
-// the run had no time: as who drives the run has noted, and as all callers show at once.
+// busy returns the stalls of the test machine, during which audio cannot be judged. The runner notes some; others show at all callers at
+// once.
 func (w *world) busy() spans {
 	var all []span
 	for _, s := range w.Stood {
@@ -26,8 +26,8 @@ func (w *world) busy() spans {
 	return newSpans(all, 0)
 }
 
-// allSilent are moments at which most callers had no audio for an instant, though different
-// nodes host their conferences: these have nothing in common but the machine.
+// allSilent returns the moments at which most callers briefly had no audio, although their conferences have different foci, and so share
+// only the machine.
 func (w *world) allSilent() (moments []time.Time) {
 	type change struct {
 		at     time.Time

@@ -9,7 +9,7 @@ import (
 )
 
 const (
-	// pressing is how long two keys or a re-INVITE take, with the way of the last word before them.
+	// pressing is how long two digits or a re-INVITE take, plus the delay of the audio before them.
 	pressing = time.Second
 	// mutePromptTime is the length of the mute or unmute announcement, which may mask other callers.
 	mutePromptTime = 3 * time.Second

@@ -5,7 +5,7 @@ import (
 	"time"
 )
 
-// span is a time, of which both ends are known.
+// span is a time interval with both ends known.
 type span struct{ from, to time.Time }
 
 func (s span) length() time.Duration { return s.to.Sub(s.from) }
@@ -30,7 +30,7 @@ func newSpans(all []span, hole time.Duration) spans {
 	return joined
 }
 
-// or are the times that are in s or in other.
+// or returns the union.
 func (s spans) or(other spans) spans {
 	if len(s) == 0 || len(other) == 0 {
 		return append(s, other...)
@@ -38,7 +38,7 @@ func (s spans) or(other spans) spans {
 	return newSpans(slices.Concat(s, other), 0)
 }
 
-// both are the times that are in s and in other.
+// both returns the intersection.
 func (s spans) both(other spans) (common spans) {
 	for i, j := 0, 0; i < len(s) && j < len(other); {
 		if c := cross(s[i], other[j]); c.to.After(c.from) {
@@ -53,7 +53,7 @@ func (s spans) both(other spans) (common spans) {
 	return common
 }
 
-// without are the times of s that are not in other.
+// without returns s minus other.
 func (s spans) without(other spans) (rest spans) {
 	j := 0
 	for _, one := range s {
@@ -80,14 +80,14 @@ func (s spans) total() (d time.Duration) {
 	return d
 }
 
-// within is how much of a time is in s.
+// within returns how much of t is in s.
 func (s spans) within(t span) time.Duration { return s.both(spans{t}).total() }
 
 func (s spans) has(t time.Time) bool {
 	return slices.ContainsFunc(s, func(one span) bool { return !t.Before(one.from) && t.Before(one.to) })
 }
 
-// cross is the time that is in both; it ends before it begins when there is none.
+// cross returns the intersection. An empty one ends before it begins.
 func cross(a, b span) span { return span{later(a.from, b.from), earlier(a.to, b.to)} }
 
 func later(a, b time.Time) time.Time {

@@ -23,7 +23,7 @@ const (
 )
 
 var (
-	// crashing faults end a node's process without a word. A read-only disk is repaired by one.
+	// crashing faults end a node's process abruptly. A read-only disk is repaired by one.
 	crashing = []string{"kill", "power-cut"}
 	stopping = []string{"stop", "upgrade"}
 )

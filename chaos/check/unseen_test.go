@@ -7,7 +7,7 @@ import (
 	"github.com/conclave-voice/conclave/chaos/history"
 )
 
-// A run of which something was not seen has not shown that all is well.
+// A run with missing observations does not pass.
 func TestNothingSeenIsNoSuccess(t *testing.T) {
 	for _, c := range []struct {
 		name string

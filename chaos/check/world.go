@@ -9,7 +9,7 @@ import (
 	"github.com/conclave-voice/conclave/testenv/endpoint"
 )
 
-// world is the history, arranged so that checks find what they look for.
+// world is the history, indexed for the checks.
 type world struct {
 	history.Run
 	budgets     Budgets
@@ -17,11 +17,11 @@ type world struct {
 	siteOf      map[string]string   // of each node
 	faults      []fault
 	unavailable map[string]spans // when a node did nothing at all
-	stalls      spans            // when the machine had no time
+	stalls      spans            // of the test machine
 	roomOf      map[string]string
 	home        map[string]string        // of rooms
 	grace       map[string]time.Duration // of rooms that need a moderator
-	bridges     map[string]bool          // rooms whose callers are to be together again after a cut
+	bridges     map[string]bool          // rooms that merge their conferences after a cut
 	calls       []*call
 	byID        map[int]*call
 	inRoom      map[string][]*call
@@ -51,7 +51,7 @@ type call struct {
 	seats  []seat
 	paused pauses
 
-	unrecoverable spans // when nothing was promised to it
+	unrecoverable spans // when no guarantee applied to it
 	silenced      spans // when it had no audio for too long
 }
 
@@ -87,7 +87,7 @@ func newWorld(run history.Run, b Budgets) *world {
 	return w
 }
 
-// until is when something ended, or else the run.
+// until returns t, or the end of the run if t is zero or later.
 func (w *world) until(t time.Time) time.Time {
 	if t.IsZero() || t.After(w.Ended) && !w.Ended.IsZero() {
 		return w.Ended
@@ -129,7 +129,7 @@ func (w *world) addTenures() {
 	for _, t := range w.Tenures {
 		t.Room = w.room(t.Room)
 		known := tenure{Tenure: t, span: span{t.From, w.until(t.To)}}
-		for _, f := range w.faults { // what died with its node may be written down much later
+		for _, f := range w.faults { // the end of a conference on a dead node may be recorded much later
 			if f.Kind != "freeze" && slices.Contains(silencing, f.Kind) && slices.Contains(f.nodes, t.Node) && f.from.After(t.From) {
 				known.to = earlier(known.to, f.from)
 			}
@@ -145,7 +145,7 @@ func (w *world) addTenures() {
 	for _, t := range w.tenures {
 		w.hosted[t.Room] = append(w.hosted[t.Room], t)
 		if t.Kind == "main" && w.home[t.Room] == "" {
-			w.home[t.Room] = t.Site // the first one is where it belongs
+			w.home[t.Room] = t.Site // the first one runs at the home site
 		}
 	}
 }
@@ -161,7 +161,7 @@ func (w *world) addCalls() {
 			known.joined = span{c.Joined, w.until(c.Ended)}
 		}
 		if w.justGone(c.Node, c.Muted) {
-			known.Muted = time.Time{} // its keys reached nobody
+			known.Muted = time.Time{} // its digits were lost
 		}
 		if c.SIPCallID != "" {
 			known.stays = stays[c.SIPCallID]
@@ -192,8 +192,7 @@ func (w *world) addCalls() {
 	}
 }
 
-// sit puts the call's seats in order. One in a conference whose node has died may have no end
-// of its own: it is over with the conference, and when the caller has the next one.
+// sit sorts the call's seats. A seat at a dead node may lack an end: it ends with the conference, or when the caller gets the next seat.
 func (c *call) sit(w *world) {
 	for _, stay := range c.stays {
 		for _, s := range stay.Seats {

@@ -16,7 +16,7 @@ import (
 	"github.com/conclave-voice/conclave/testenv/caller"
 )
 
-// Caller is one call and who makes it.
+// Caller is one simulated caller and its call.
 type Caller struct {
 	crowd *Crowd
 	seat  Seat
@@ -29,24 +29,24 @@ type Caller struct {
 	joined       chan struct{} // closed when it is in
 	ended        chan struct{} // closed by over
 	over         func()
-	keys         atomic.Pointer[string] // that it is to press
+	keys         atomic.Pointer[string] // digits to send
 	hearsChannel atomic.Bool
 
 	mu      sync.Mutex
 	call    *caller.Call // once answered
-	record  history.Call // without what follows
+	record  history.Call // without the following fields
 	hearing spans
 	quiet   []history.Span
 	heard   time.Time // when the latest packet came, or when the call was answered
 	looked  time.Time // when that was seen
-	pressed time.Time // when its access code had been keyed
+	pressed time.Time // when its access code had been sent
 	gaveUp  bool
 	forGood bool // its *6 is no pause
 	holds   bool
 	resumed time.Time // when it last came back from hold
 }
 
-// ID is that of the call in the history.
+// ID returns the call's id in the history.
 func (c *Caller) ID() int { return c.id }
 
 // Ended is closed when the call has ended, whoever ended it, or when the crowd is closed.
@@ -59,7 +59,7 @@ func (c *Caller) HangUp() {
 	call := c.call
 	c.mu.Unlock()
 	if call == nil {
-		return // Call has failed, and says so
+		return // Call has failed, and returns the error
 	}
 	c.crowd.hangUp(call)
 	<-call.Done()
@@ -144,14 +144,14 @@ func (c *Caller) TakePlace(p history.Placed) {
 // Press sends DTMF digits, which must be valid.
 func (c *Caller) Press(keys string) { c.keys.Store(&keys) }
 
-// Number is that from which it calls.
+// Number returns the calling number.
 func (c *Caller) Number() string {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return c.record.From
 }
 
-// keyed notes that the access code has been keyed, or later *6.
+// keyed notes that the access code, or later *6, has been sent.
 func (c *Caller) keyed(at time.Time) {
 	c.mu.Lock()
 	defer c.mu.Unlock()

@@ -19,13 +19,13 @@ import (
 	"github.com/conclave-voice/conclave/testenv/endpoint"
 )
 
-// Seat is where a caller is, whom it calls, and as what.
+// Seat is a caller's location, destination and role.
 type Seat struct {
 	Site, Node string
 	Endpoint   endpoint.Kind
 	Target     netip.AddrPort // the node's SIP address for that kind
-	Number     string         // that is dialled
-	Code       string         // the access code; a # is keyed after it. Empty: nothing is keyed
+	Number     string         // to dial
+	Code       string         // the access code, sent with a final #. Empty: no digits
 	// Room identifies the room across its codes, and names it in the history; empty: this is its only code.
 	Room string
 	Role history.Role // granted by the code
@@ -33,7 +33,7 @@ type Seat struct {
 	Video bool
 }
 
-// Options say where callers live.
+// Options configures the callers' phones.
 type Options struct {
 	// Phone returns the options for the phone of all callers of a kind at a location. They must have Listen.
 	Phone func(ctx context.Context, location string, kind endpoint.Kind) (caller.Options, error)
@@ -56,7 +56,7 @@ type Crowd struct {
 	phones     map[phoneKey]*caller.Phone
 	rooms      map[string]*room
 	callers    []*Caller
-	left       []leaver // those whose signature is still theirs, in the order in which they left
+	left       []leaver // former callers that still hold a signature, in order of leaving
 	signatures *signature.Registry
 
 	handsets   int // members that groups have had
@@ -90,8 +90,7 @@ func New(o Options) (*Crowd, error) {
 	return c, nil
 }
 
-// Close pulls all plugs: there is no BYE, and calls that went on have no end in the
-// history.
+// Close drops all calls without a BYE. Calls in progress have no end in the history.
 func (c *Crowd) Close() error {
 	c.mu.Lock()
 	if !c.closed.IsZero() {
@@ -111,9 +110,8 @@ func (c *Crowd) Close() error {
 	return err
 }
 
-// Call dials, keys the access code, and returns when the caller hears its room, or is
-// taken to be in where there is nobody to hear. It hangs up when ctx ends before that. The
-// history has the call in any case.
+// Call dials, sends the access code, and returns when the caller hears its room, or is assumed to have joined a silent one. It hangs up if
+// ctx ends first. The history records the call in any case.
 func (c *Crowd) Call(ctx context.Context, s Seat) (*Caller, error) {
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
@@ -236,7 +234,7 @@ func (c *Crowd) Calls() []history.Call {
 	return calls
 }
 
-// whose says whose the tones of strangers in a room are.
+// whose identifies the owners of unexpected tones in a room.
 func (c *Crowd) whose(strange, present signature.Set, room string) []int {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -270,8 +268,7 @@ func (c *Crowd) gone(who *Caller, at time.Time) {
 	c.left = append(c.left, leaver{who, at})
 }
 
-// forget lets the signatures of those who left before a moment be given to others. The lock
-// is held.
+// forget releases the signatures of callers who left before a time. The lock is held.
 func (c *Crowd) forget(before time.Time) {
 	for len(c.left) > 0 && c.left[0].at.Before(before) {
 		who := c.left[0]

@@ -11,14 +11,14 @@
 //	pause.go     its mutes and holds
 //	room.go      the callers of each room
 //	group.go     calls that others control: only their audio
-//	line.go      the audio of a call, both ways
+//	audio.go     the audio of a call, both ways
 //	speaker.go   the audio sent
 //	listener.go  the audio received, and the signatures in it
 //	camera.go    video: packets that name their sender
 //	socket.go    the RTP sockets
 //	playout.go   a model of a phone's jitter buffer
 //	hearing.go   turns detections into time spans
-//	wheel.go     the two goroutines that serve all lines
+//	wheel.go     the two goroutines that serve the audio of all calls
 //
 // testenv/caller handles the dialogs. It is a strict user agent whose calls may fail over to other nodes.
 //

@@ -65,7 +65,7 @@ func TestPlayout(t *testing.T) {
 	}
 }
 
-// Somebody who hears nobody is in after a while: sooner where there is nobody to hear.
+// A caller who hears nobody counts as joined after a while, and sooner in a room without speakers.
 func TestAlone(t *testing.T) {
 	crowd, callers := seated(t)
 	crowd.options.MediaTimeout = time.Hour
@@ -85,7 +85,7 @@ func TestAlone(t *testing.T) {
 	}
 }
 
-// mix is the nth packet of what is heard of callers.
+// mix returns the nth frame of the speakers' mix.
 func mix(n int, speakers ...*Caller) []byte {
 	var sum [160]int
 	for _, s := range speakers {
@@ -101,14 +101,13 @@ func mix(n int, speakers ...*Caller) []byte {
 	return packet
 }
 
-// packet is the nth of what is heard of callers.
+// packet returns the nth packet of the speakers' mix.
 func packet(n int, speakers ...*Caller) []byte {
 	header := []byte{0x80, 0, 0, 0, 0, byte(160 * n >> 16), byte(160 * n >> 8), byte(160 * n), 1, 2, 3, 4}
 	return append(header, mix(n, speakers...)...)
 }
 
-// Before a caller is in its room it hears words, which may sound like somebody for a moment:
-// nobody is heard, and it is not in.
+// A prompt may briefly resemble a signature. That counts neither as hearing a caller nor as joining.
 func TestSpeechMatchesNoCaller(t *testing.T) {
 	crowd, callers := seated(t)
 	l, listener := &callAudio{caller: callers[0], last: at(0)}, newListener(crowd)

@@ -20,12 +20,12 @@ type socket struct {
 	batches *ipv4.PacketConn
 	four    bool // it is one of IPv4
 
-	// Where packets go, as the kernel wants it.
+	// The destination, in the kernel's format.
 	to     unix.RawSockaddrInet6 // or RawSockaddrInet4
 	toSize uint32
 }
 
-// takeOver has a socket belong to so many wheels, and to the runtime no more.
+// takeOver moves a socket from the Go runtime to a number of wheels.
 func takeOver(conn *net.UDPConn, wheels int32) (*socket, error) {
 	s := &socket{four: conn.LocalAddr().(*net.UDPAddr).IP.To4() != nil}
 	s.users.Store(wheels)
@@ -48,19 +48,19 @@ func takeOver(conn *net.UDPConn, wheels int32) (*socket, error) {
 	return s, nil
 }
 
-// letGo is called by each wheel when it is done with the socket.
-func (s *socket) letGo() {
+// release is called by each wheel when it is done with the socket.
+func (s *socket) release() {
 	if s.users.Add(-1) == 0 {
 		_ = unix.Close(int(s.descriptor)) // there is nothing to be written any more
 	}
 }
 
-// read reads packets that are there, some of a batch.
+// read reads up to a batch of waiting packets.
 func (s *socket) read(batch []ipv4.Message) (int, error) {
 	return s.batches.ReadBatch(batch, unix.MSG_DONTWAIT)
 }
 
-// aim says where packets go from now on.
+// aim sets the destination.
 func (s *socket) aim(to netip.AddrPort) {
 	port := binary.NativeEndian.Uint16(binary.BigEndian.AppendUint16(nil, to.Port()))
 	if s.four {
@@ -72,13 +72,13 @@ func (s *socket) aim(to netip.AddrPort) {
 	s.toSize = unix.SizeofSockaddrInet6
 }
 
-// send sends a packet, or loses it, as networks do.
+// send sends a packet, and ignores errors.
 func (s *socket) send(packet []byte) {
 	_, _, _ = unix.RawSyscall6(unix.SYS_SENDTO, uintptr(s.descriptor), uintptr(unsafe.Pointer(unsafe.SliceData(packet))), uintptr(len(packet)),
 		unix.MSG_DONTWAIT|unix.MSG_NOSIGNAL, uintptr(unsafe.Pointer(&s.to)), uintptr(s.toSize))
 }
 
-// taken is a connection whose place a descriptor has taken, as package ipv4 wants it.
+// taken wraps a descriptor as the connection that package ipv4 needs.
 type taken struct {
 	*net.UDPConn
 	by descriptor

@@ -31,7 +31,7 @@ func TestWhatIsSaidArrives(t *testing.T) {
 				t.Fatal(err)
 			}
 			audio.aim(ends[1].LocalAddr().(*net.UDPAddr).AddrPort())
-			audio.letGo()
+			audio.release()
 			var lines [2*sendBatch + 1]callAudio
 			for n := range lines {
 				lines[n] = callAudio{audio: audio, packet: fmt.Append(nil, n)}
@@ -39,7 +39,7 @@ func TestWhatIsSaidArrives(t *testing.T) {
 			}
 			s.flush()
 			runtime.KeepAlive(&lines) // the kernel reads the packets at the flush
-			audio.letGo()
+			audio.release()
 			_ = ends[1].SetReadDeadline(time.Now().Add(10 * time.Second))
 			for n, b := 0, make([]byte, 16); n < len(lines); n++ {
 				size, err := ends[1].Read(b)

@@ -29,7 +29,7 @@ func (w *wheel) add(l *callAudio) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	if w.over {
-		l.audio.letGo()
+		l.audio.release()
 		return
 	}
 	w.parts[w.next] = append(w.parts[w.next], l)
@@ -75,7 +75,7 @@ func (w *wheel) turn(part int) {
 		return
 	}
 	for _, l := range over {
-		l.audio.letGo()
+		l.audio.release()
 	}
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -88,7 +88,7 @@ func (w *wheel) stop() {
 	w.over = true
 	for _, lines := range w.parts {
 		for _, l := range lines {
-			l.audio.letGo()
+			l.audio.release()
 		}
 	}
 }

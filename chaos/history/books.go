@@ -46,7 +46,7 @@ type Room struct {
 	Grace time.Duration `json:"grace,omitempty"`
 	// Recorded: all its conferences are.
 	Recorded bool `json:"recorded,omitempty"`
-	// Bridge: callers of sites that had lost each other are to be together again.
+	// Bridge is set if the conferences of partitioned sites merge afterwards.
 	Bridge bool `json:"bridge,omitempty"`
 }
 
@@ -79,8 +79,8 @@ type Record struct {
 	Lasted  time.Duration `json:"lasted,omitempty"`
 	Cause   string        `json:"cause"`
 	Amount  int64         `json:"amount"`  // after any correction
-	Charged int64         `json:"charged"` // what the ledger took for it
-	Entries int           `json:"entries"` // of the ledger in which it did so, but for a correction
+	Charged int64         `json:"charged"` // debited in the ledger
+	Entries int           `json:"entries"` // its ledger entries, except a correction
 }
 
 // Account is an account's money, in millionths of the currency's unit.
@@ -90,7 +90,7 @@ type Account struct {
 	Ledger   int64  `json:"ledger"` // the sum of its entries
 	Credit   int64  `json:"credit"` // how far the balance may go below 0
 	Reserved int64  `json:"reserved"`
-	Promised int64  `json:"promised"` // the sum of what its open stays have reserved
+	Promised int64  `json:"promised"` // reserved by its open stays
 }
 
 // RoomOf is the name of the room that a code leads to, or else the code itself.

@@ -6,7 +6,7 @@ import "time"
 type Run struct {
 	Scenario string    `json:"scenario"`
 	Text     string    `json:"text,omitempty"` // of the scenario: with the seed it can be run again
-	Seed     uint64    `json:"seed,omitempty"` // of what was random
+	Seed     uint64    `json:"seed,omitempty"` // of all random choices
 	Began    time.Time `json:"began"`
 	Started  time.Time `json:"started,omitzero"` // from when the scenario's times count
 	Ended    time.Time `json:"ended"`
@@ -25,13 +25,11 @@ type Run struct {
 	ServiceAddresses bool `json:"serviceAddresses,omitempty"`
 	// Standby has the standby site of each site that has one.
 	Standby map[string]string `json:"standby,omitempty"`
-	// OnlyHeard: the system is another conference server, of which nothing is known but what
-	// callers heard.
+	// OnlyHeard is set for another conference server, of which only the callers' audio is known.
 	OnlyHeard bool `json:"onlyHeard,omitempty"`
-	// Looked is how many things were looked at for Left; with 0 an empty Left proves nothing.
+	// Looked counts the items checked for Left; with 0 an empty Left proves nothing.
 	Looked int `json:"looked,omitempty"`
-	// Stood are times in which the machine that listens had no time itself: of what callers
-	// heard then, nothing is known.
+	// Stood are the stalls of the test machine, during which the callers' audio is unknown.
 	Stood []Span `json:"stood,omitempty"`
 	// Load is nil if the scenario has none.
 	Load *Load `json:"load,omitempty"`
@@ -50,11 +48,11 @@ type Site struct {
 	Nodes []string `json:"nodes"`
 }
 
-// Fault is one thing that was broken, and for how long.
+// Fault is one injected fault, with its duration.
 type Fault struct {
 	ID   int       `json:"id"`   // from 1 on, in the order of the scenario
 	Kind string    `json:"kind"` // of the fault menu, such as "cut" or "kill"
-	On   []string  `json:"on"`   // the sites, links (a→b) or nodes that it was done to
+	On   []string  `json:"on"`   // the affected sites, links (a→b) or nodes
 	Text string    `json:"text"` // in words, as the scenario has it
 	From time.Time `json:"from"`
 	To   time.Time `json:"to"` // zero: it lasted until the end
@@ -78,13 +76,13 @@ type Call struct {
 	SIPCallID string    `json:"sipCallID"`
 	Site      string    `json:"site"` // where the caller is: a site, or "public"
 	Node      string    `json:"node"` // that it called
-	Room      string    `json:"room"` // the access code that it keyed
+	Room      string    `json:"room"` // the access code that it sent
 	Role      Role      `json:"role"`
 	Dialed    time.Time `json:"dialed"`
 	Answered  time.Time `json:"answered"`       // zero: never
 	Joined    time.Time `json:"joined"`         // when it had entered its code and heard the room; zero: never
 	Muted     time.Time `json:"muted,omitzero"` // when it muted itself permanently by *6; zero: never
-	// Private is whom alone it has heard, and been heard by, from a time on.
+	// Private is its whisper partner, and the start of the whisper.
 	Private Private   `json:"private,omitzero"`
 	Pauses  []Pause   `json:"pauses,omitempty"`
 	Placed  Placed    `json:"placed,omitzero"`
@@ -111,12 +109,12 @@ type Call struct {
 // Pause is a time for which a caller had muted itself by *6, or held its call.
 type Pause struct {
 	Hold bool `json:"hold,omitempty"`
-	// From and To are when it began to press the keys, or to tell the node. To is zero if it never came back.
+	// From and To are when it began to send the digits or the re-INVITE. To is zero if it never came back.
 	From time.Time `json:"from"`
 	To   time.Time `json:"to,omitzero"`
 }
 
-// Private is a talk of two callers alone, until they hang up.
+// Private is a whisper between two callers, until they hang up.
 type Private struct {
 	With int       `json:"with"` // Call.ID; 0: there is none
 	From time.Time `json:"from"`
@@ -129,7 +127,7 @@ type Span struct {
 	To   time.Time `json:"to"`
 }
 
-// Tenure is a node's time as the focus of a room, as nodes and the database tell it.
+// Tenure is a node's time as the focus of a room, as the nodes and the database report it.
 type Tenure struct {
 	ID    string    `json:"id,omitempty"` // of the conference, as the database has it
 	Room  string    `json:"room"`         // its access code
@@ -144,7 +142,7 @@ type Tenure struct {
 
 // Locate is one focus lookup at a site with its response, for the linearizability check.
 type Locate struct {
-	Client int       `json:"client"` // one client asks one thing at a time
+	Client int       `json:"client"` // a client makes one query at a time
 	Site   string    `json:"site"`
 	Room   string    `json:"room"`
 	Asked  time.Time `json:"asked"`
@@ -165,12 +163,11 @@ type LogLine struct {
 	Node string    `json:"node"`
 	File string    `json:"file"` // with the line's number behind a colon
 	Text string    `json:"text"`
-	// Crash: the program says that it dies, or is wrong: a panic, or a data race.
+	// Crash is set for a panic or a data race.
 	Crash bool `json:"crash,omitempty"`
 }
 
-// Remnant is something that should not be there any more, or is wrong: a rule, and what
-// breaks it.
+// Remnant is a leftover or an inconsistency: a rule, and its violation.
 type Remnant struct {
 	Where string `json:"where"` // "database", or a node
 	Rule  string `json:"rule"`

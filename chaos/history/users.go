@@ -42,7 +42,7 @@ func (e Episode) MayHaveLeftMessage() bool {
 		slices.ContainsFunc(e.Legs, func(l Leg) bool { return slices.ContainsFunc(l.Hears, greeting) }))
 }
 
-// Step is an act, from its first packet or key until all phones are in the state that follows.
+// Step is an action, from its first packet or digit until all phones are in the next state.
 type Step struct {
 	model.Step
 	From time.Time `json:"from"`

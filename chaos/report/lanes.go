@@ -16,8 +16,7 @@ const (
 	seen = 150 * time.Millisecond
 )
 
-// lane is one call as a line: thin until it is in its room, thick while it is; what it did
-// not hear is taken out of it.
+// lane draws a call as a line: thin until it joins, then thick, with breaks for missed audio.
 func (a *renderer) lane(label string, c *caller, high float64) {
 	r := row{Label: label}
 	ended := a.until(c.Ended)
@@ -77,12 +76,11 @@ type change struct {
 const (
 	inRoom  = iota
 	without // in a break
-	tooLate // in one that is longer than promised
+	tooLate // in a break that exceeds its budget
 	sorts
 )
 
-// together are many calls as areas: how many were in their room, and how many of them did not
-// hear what they should.
+// together draws many calls as areas: how many were in their room, and how many of them missed audio.
 func (a *renderer) together(label string, calls []*caller) {
 	var changes []change
 	during := func(sort int, from, to time.Time) {

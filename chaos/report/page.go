@@ -18,7 +18,7 @@ type page struct {
 	Run      history.Run
 	Kept     bool
 	Headline string
-	Unproven int // promises for which there was nothing to look at
+	Unproven int // guarantees with nothing to check
 	Summary  string
 	Facts    []fact
 	Timeline drawing
@@ -35,7 +35,7 @@ type page struct {
 // fact is a number of the run.
 type fact struct{ Value, Says string }
 
-// verdict is a check's, with a word for what came of it.
+// verdict is a check's verdict, with a word for its outcome.
 type verdict struct {
 	check.Verdict
 	State string // kept, broken or unproven
@@ -47,7 +47,7 @@ type violation struct {
 	check.Violation
 	Number int
 	Mark   int               // the number of the mark in the timeline under which it is
-	Log    []history.LogLine // what nodes wrote around it
+	Log    []history.LogLine // the nodes' log lines around it
 	More   int               // lines that are not in Log
 	Shown  []int             // its calls that the page has
 }
@@ -114,8 +114,7 @@ func newPage(run history.Run, verdicts []check.Verdict, b check.Budgets) page {
 	return p
 }
 
-// times are those that are drawn: from the first call or fault to the last, and not the time
-// that it took to start and to end everything.
+// times returns the time axis: from the first call or fault to the last, without setup and teardown.
 func (a *renderer) times() scale {
 	var all []time.Time
 	for _, c := range a.Calls {
@@ -140,7 +139,7 @@ func (a *renderer) times() scale {
 	return newScale(from.Add(-margin), to.Add(margin))
 }
 
-// until is when something ended, or else the run.
+// until returns t, or the end of the run if t is zero.
 func (a *renderer) until(t time.Time) time.Time {
 	if t.IsZero() {
 		return a.Ended
@@ -225,7 +224,7 @@ func bars(figures []check.Figure) (all []figure) {
 // maxNamed is how many calls of a violation are linked to.
 const maxNamed = 12
 
-// link has violations lead to their calls.
+// link links violations to their calls.
 func (a *renderer) link(rooms []roomView) {
 	shown := map[int]bool{}
 	for _, r := range rooms {
@@ -242,8 +241,7 @@ func (a *renderer) link(rooms []roomView) {
 	}
 }
 
-// logAround are the lines that the nodes of a violation wrote at its time; if there are none
-// of them, those of all.
+// logAround returns the log lines of a violation's nodes at its time, or else those of all nodes.
 func (a *renderer) logAround(v check.Violation) (lines []history.LogLine, more int) {
 	nodes := map[string]bool{v.Node: v.Node != ""}
 	for _, c := range a.Calls {
@@ -268,7 +266,7 @@ func (a *renderer) logAround(v check.Violation) (lines []history.LogLine, more i
 	return plain(shown), len(lines) - len(shown)
 }
 
-// plain is lines without what stands beside them anyway: their time, and the directory.
+// plain strips the time and the directory from log lines, because the page shows them anyway.
 func plain(lines []history.LogLine) (all []history.LogLine) {
 	for _, l := range lines {
 		if first, rest, found := strings.Cut(l.Text, " "); found {

@@ -35,7 +35,7 @@ func HTML(w io.Writer, run history.Run, verdicts []check.Verdict, b check.Budget
 	return nil
 }
 
-// Result is the report for programs. The history in it can be judged again.
+// Result is the machine-readable report. Its history can be judged again.
 type Result struct {
 	Kept     bool            `json:"kept"`
 	Totals   check.Totals    `json:"totals"` // times in nanoseconds
@@ -45,7 +45,7 @@ type Result struct {
 	Run      history.Run     `json:"run"`
 }
 
-// JSON writes the report of a run for programs: a [Result].
+// JSON writes a run's report as a [Result].
 func JSON(w io.Writer, run history.Run, verdicts []check.Verdict, b check.Budgets) error {
 	figures, _ := check.Seen(run, b)
 	to := json.NewEncoder(w)

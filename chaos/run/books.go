@@ -11,7 +11,7 @@ import (
 	"github.com/conclave-voice/conclave/chaos/history"
 )
 
-// readBooks adds to the history what the database says, and what the nodes have logged.
+// readBooks adds the database's records and the nodes' logs to the history.
 func (r *runner) readBooks(ctx context.Context) (err error) {
 	ctx, cancel := context.WithTimeout(ctx, time.Minute)
 	defer cancel()

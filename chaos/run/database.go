@@ -66,7 +66,7 @@ func (w *databaseWatch) goesBack() bool {
 	return slices.ContainsFunc(w.Faults, func(f scenario.Step) bool { return f.Kind.GoesBack() })
 }
 
-// end adds what was seen to the history.
+// end adds the observations to the history.
 func (w *databaseWatch) end() {
 	if w == nil {
 		return

@@ -2,7 +2,7 @@
 // repairs everything, hangs up the callers, waits until the system is idle, and returns the observations.
 //
 //	run.go       the sequence of a run
-//	furnish.go   provisions the account, the access number and the rooms
+//	provision.go provisions the account, the access number and the rooms
 //	callers.go   the callers, and their replacements
 //	users.go     plays the plans of users, office and load; loadrooms.go: the rooms of a load
 //	offline.go   stays on offline credit during the load

@@ -8,9 +8,8 @@ import (
 	"github.com/conclave-voice/conclave/chaos/system"
 )
 
-// The system may be another SIP conference server, so that the same scenarios can be compared.
-// Nothing is known of it but what callers hear: it has rooms already, each is taken to be one
-// conference all the time, and what concerns records and ownership is not looked at.
+// The system may be another SIP conference server, for comparison. Only its callers' audio is known: its rooms exist already, each counts
+// as one conference throughout, and records and ownership are not checked.
 
 // borrow maps the scenario's rooms to the server's existing ones.
 func (r *runner) borrow(have []system.Room) error {

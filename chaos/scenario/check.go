@@ -12,7 +12,7 @@ import (
 	"github.com/conclave-voice/conclave/chaos/history"
 )
 
-// problem is something that cannot be, and the part of the scenario that it is in.
+// problem is a validation error, with its place in the scenario.
 type problem struct {
 	part string
 	err  error
@@ -29,7 +29,7 @@ func (s Scenario) Validate() error {
 
 var siteName, roomName = regexp.MustCompile(`^[a-z0-9]{1,12}$`), regexp.MustCompile(`^[a-z]{1,20}$`)
 
-// Bounds of what makes sense on one machine.
+// Sensible limits for one machine.
 const (
 	maxNodes = 40
 	maxRooms = 2000

@@ -15,7 +15,7 @@ type Fault struct {
 	// On lists the targets. For a link these are its two ends, or one place that loses all its links. Nodes are given by name, by site, or
 	// by their role in a room, such as "focus of red": see [PartOf].
 	On      []string
-	OneWay  bool           // of a link: only what goes from the first place to the second
+	OneWay  bool           // of a link: only from the first place to the second
 	Only    string         // of a link: this class of packets, as the lab names them; empty: all
 	Every   time.Duration  // of Flap: a cut and the calm after it
 	Does    wan.Impairment // of Impair
@@ -24,13 +24,13 @@ type Fault struct {
 	To       float64       // of Starve: the share of the time that a node has left to run in, 0 to 1
 	Ahead    time.Duration // for Clock: the offset; negative: behind
 	Drift    float64       // of Clock: seconds that it gains in each
-	Slow     time.Duration // of Disk and Trouble: by so much each answer comes later
+	Slow     time.Duration // of Disk and Trouble: added latency
 	Full     bool          // of Disk: there is no room left
 	ReadOnly bool          // of Disk: what is written fails
 	Failing  bool          // for Disk: fsync fails; for Names: each query fails
-	Silent   bool          // of Names: nobody answers
+	Silent   bool          // of Names: queries get no answer
 	Refuse   bool          // of Trouble: connections break, and new ones are refused
-	Conflict float64       // of Trouble: the share of transactions that others were faster than
+	Conflict float64       // of Trouble: the share of transactions with a serialization failure
 	Doubt    float64       // of Trouble: the share of commits that are done and never answered
 
 	After    time.Duration // of Promote: from the primary's death to the promotion
@@ -38,13 +38,13 @@ type Fault struct {
 	Dump     bool          // of Restore: by pg_restore
 }
 
-// The parts that a node has in a room. They are looked up when the fault begins.
+// A node's roles in a room. They are resolved when the fault begins.
 const (
 	Focus     = "focus"     // it hosts the room's conference
 	Neighbour = "neighbour" // it does not, and is of the same site
 )
 
-// PartOf reads a target such as "focus of red"; the part of one that is no such is empty.
+// PartOf parses a target such as "focus of red". part is empty for other targets.
 func PartOf(target string) (part, room string) {
 	part, room, found := strings.Cut(target, " of ")
 	if !found {
@@ -68,8 +68,7 @@ func (f Fault) String() string {
 	return text
 }
 
-// ParseFault reads a fault, such as "cut a b, only rtp". Whether there are such places and
-// nodes is for [Scenario.Validate].
+// ParseFault parses a fault, such as "cut a b, only rtp". [Scenario.Validate] checks that its places and nodes exist.
 func ParseFault(text string) (Fault, error) {
 	phrases := strings.Split(text, ",")
 	words := strings.Fields(phrases[0])

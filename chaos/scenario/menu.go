@@ -39,25 +39,25 @@ type Target int
 // The targets.
 const (
 	Links   Target = iota // between two places: sites, or the database
-	Nodes                 // by their names, by that of their site, or by what they do
+	Nodes                 // by name, site or role
 	Whole                 // a site, or a node
 	Cluster               // all of it; nothing is named
 	Pair                  // two nodes of a site
-	Some                  // sites or nodes for which it is so; none: for all
+	Some                  // the affected sites or nodes; none: all
 )
 
 // Entry is one kind of the menu.
 type Entry struct {
 	Kind  Kind
 	Takes Target
-	Lasts bool   // it is mended when its time is over; else it is over by itself
-	Write string // how it is written
+	Lasts bool   // it is repaired after its duration; otherwise it ends by itself
+	Write string // its syntax
 	Says  string
 	knows []option
-	must  bool // something must be said of it behind a comma
+	must  bool // it requires an option
 }
 
-// Menu are the kinds of faults.
+// Menu returns the kinds of faults.
 func Menu() []Entry { return slices.Clone(menu) }
 
 var menu = []Entry{

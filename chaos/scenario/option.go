@@ -11,7 +11,7 @@ import (
 	"github.com/conclave-voice/conclave/testenv/wan"
 )
 
-// option is something that can be said of a fault behind a comma.
+// option is a parameter of a fault, written after a comma.
 type option struct {
 	read  func(f *Fault, phrase string) (is bool, err error)
 	write func(f Fault) string // empty: omitted
@@ -37,7 +37,7 @@ func valued[T comparable](word string, field func(*Fault) *T, read func(string) 
 	}
 }
 
-// timed has a time.
+// timed is an option with a duration.
 func timed(word string, field func(*Fault) *time.Duration) option {
 	return valued(word, field, func(s string) (time.Duration, error) {
 		d, err := time.ParseDuration(s)
@@ -53,7 +53,7 @@ func shared(word string, field func(*Fault) *float64) option {
 	return valued(word, field, wan.ParseShare, wan.ShareText)
 }
 
-// flag is there or not.
+// flag is an option without a value.
 func flag(words string, field func(*Fault) *bool) option {
 	return option{
 		func(f *Fault, phrase string) (bool, error) {
@@ -90,7 +90,7 @@ var (
 	snapshot = flag("snapshot", func(f *Fault) *bool { return &f.Snapshot })
 	dump     = flag("dump", func(f *Fault) *bool { return &f.Dump })
 
-	// does is all that can be said of a link.
+	// does covers all impairments of a link.
 	does = option{
 		func(f *Fault, phrase string) (bool, error) {
 			err := f.Does.Set(phrase)

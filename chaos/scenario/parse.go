@@ -15,7 +15,7 @@ import (
 	"github.com/conclave-voice/conclave/testenv/wan"
 )
 
-// Extension is that of a scenario's file.
+// Extension is the file extension of scenarios.
 const Extension = ".yaml"
 
 // Load reads the scenario of a file.
@@ -29,10 +29,10 @@ func Parse(path string, text []byte) (Scenario, error) {
 	return s, err
 }
 
-// readScenario reads the whole, fills in what is not said, and checks it.
+// readScenario reads a scenario, fills in defaults, and validates it.
 func readScenario(r *document.Reader, n *yaml.Node, s *Scenario) {
 	s.Pace, s.Expect = defaultPace, Expect{Rest: defaultRest}
-	lines := map[string]*yaml.Node{} // where each part is, for what is checked afterwards
+	lines := map[string]*yaml.Node{} // each part's position, for validation errors
 	mark := func(part string, read func(*yaml.Node)) func(*yaml.Node) {
 		return func(n *yaml.Node) { lines[part] = n; read(n) }
 	}
@@ -57,7 +57,7 @@ func readScenario(r *document.Reader, n *yaml.Node, s *Scenario) {
 		"service-addresses": document.Scalar(r, &s.ServiceAddresses, strconv.ParseBool),
 	})
 	if r.Failed() {
-		return // what follows from them would only confuse
+		return // follow-up errors would only confuse
 	}
 	slices.SortStableFunc(s.Faults, func(a, b Step) int { return int(a.At - b.At) })
 	for _, p := range s.problems() {
@@ -115,7 +115,7 @@ func readStay(r *document.Reader, n *yaml.Node, room *Room) {
 	}
 }
 
-// faults reads the timeline: each item is a pair of when and what.
+// readFaults reads the timeline: each item has a time and a fault.
 func readFaults(r *document.Reader, n *yaml.Node, to *[]Step, lines map[string]*yaml.Node) {
 	r.List(n, func(item *yaml.Node) {
 		r.Pairs(item, "- at 10s for 20s: cut a b", func(when, what *yaml.Node) {

@@ -15,7 +15,7 @@ import (
 	"github.com/conclave-voice/conclave/testenv/wan"
 )
 
-// Breaker breaks a system and mends it.
+// Breaker injects faults into a system, and repairs them.
 type Breaker struct {
 	system System
 	places []string // that have links
@@ -43,7 +43,7 @@ type activeLink struct {
 type host struct {
 	sync.Mutex
 	name         string
-	down, frozen int // faults that have it so
+	down, frozen int // counts of active faults
 	drained      int
 	newDisk      bool // when it starts again
 }
@@ -96,7 +96,7 @@ func (b *Breaker) Break(ctx context.Context, f scenario.Fault) (Mend, error) {
 	return b.harm(ctx, b.byNode(f))
 }
 
-// harm breaks machines. A disk that has turned read-only is mended by a start of its node.
+// harm injects machine faults. Restarting the node repairs a read-only disk.
 func (b *Breaker) harm(ctx context.Context, f scenario.Fault) (Mend, error) {
 	mend, err := b.system.Harm(ctx, f)
 	if !f.ReadOnly {
@@ -109,8 +109,7 @@ func (b *Breaker) harm(ctx context.Context, f scenario.Fault) (Mend, error) {
 	}, err
 }
 
-// Out is whether a node is not to be called: it is down, frozen or taken out of use, as
-// carriers find out by asking it.
+// Out reports whether a node should get no calls: it is down, frozen or out of service, as a carrier's probes would show.
 func (b *Breaker) Out(node string) bool {
 	h := b.hosts[node]
 	if !h.TryLock() {
@@ -163,7 +162,7 @@ func (l *linkFaults) set(ctx context.Context, b *Breaker) error {
 	return errors.Join(errs...)
 }
 
-// nodes are those that a fault names, by themselves or by their site.
+// nodes returns the nodes that a fault names, directly or by site.
 func (b *Breaker) nodes(on []string) (all []*host) {
 	for _, site := range b.system.Sites() {
 		for _, n := range site.Nodes {
@@ -175,7 +174,7 @@ func (b *Breaker) nodes(on []string) (all []*host) {
 	return all
 }
 
-// byNode has a fault name its nodes by themselves.
+// byNode expands a fault's sites to their nodes.
 func (b *Breaker) byNode(f scenario.Fault) scenario.Fault {
 	hosts := b.nodes(f.On)
 	f.On = nil
@@ -185,7 +184,7 @@ func (b *Breaker) byNode(f scenario.Fault) scenario.Fault {
 	return f
 }
 
-// each does something to hosts at once, each under its lock.
+// each calls do for all hosts concurrently, each under its lock.
 func each(hosts []*host, do func(*host) error) error {
 	var group errgroup.Group
 	for _, h := range hosts {

@@ -15,9 +15,8 @@ import (
 // table is the nftables table for cuts. Deleting it at a host heals them all.
 const table = "inet conclave_chaos"
 
-// firewall is the script for nft(8) that has a node of a site drop what is cut: what comes
-// from other sites and, since nothing is installed at the database, what goes there. SSH
-// passes, so that what is cut can be mended.
+// firewall returns the nft(8) script that applies cuts at a site's node. It drops packets from other sites and, because nothing is
+// installed at the database, packets to it. SSH passes, so that cuts can be healed.
 func (i *Inventory) firewall(site string, cuts []wan.State) (string, error) {
 	var in, out strings.Builder
 	for _, s := range cuts {
@@ -31,7 +30,7 @@ func (i *Inventory) firewall(site string, cuts []wan.State) (string, error) {
 			drop(&out, "daddr", i.networks(s.To), s)
 		}
 	}
-	script := fmt.Sprintf("table %s\ndelete table %s\n", table, table) // the first line is for one that is not there
+	script := fmt.Sprintf("table %s\ndelete table %s\n", table, table) // the first line creates a missing table, so that the deletion succeeds
 	if in.Len()+out.Len() == 0 {
 		return script, nil
 	}
@@ -40,7 +39,7 @@ func (i *Inventory) firewall(site string, cuts []wan.State) (string, error) {
 		script, table, ssh, &in, ssh, &out), nil
 }
 
-// networks are those of a place.
+// networks returns a place's networks.
 func (i *Inventory) networks(place string) (all []string) {
 	if place == scenario.Database {
 		return []string{i.Database.String()}

@@ -13,14 +13,14 @@ import (
 	"github.com/conclave-voice/conclave/chaos/document"
 )
 
-// Inventory says where a cluster is that runs already, and how to reach its hosts.
+// Inventory describes a running cluster, and how to reach its hosts.
 type Inventory struct {
 	Store string // the URL of the database, as this machine reaches it
 	Token string // an operator's, for the API
 	// Observer is the network namespace from which this machine reaches the database and the
 	// nodes; empty: its own.
 	Observer string
-	Database netip.Addr // where the nodes reach the database; what is cut
+	Database netip.Addr // the database's address for the nodes, to which cuts apply
 	Sites    []InventorySite
 	// Rooms are there if this is another conference server, which has no Store.
 	Rooms []Room
@@ -40,7 +40,7 @@ type InventorySite struct {
 // InventoryNode is a node of an inventory.
 type InventoryNode struct {
 	Name  string
-	Reach []string // the command behind which a shell runs at its host, such as ssh root@host
+	Reach []string // the command prefix for a shell at its host, such as ssh root@host
 	SIP   netip.AddrPort
 	API   string // its URL
 }

@@ -24,11 +24,11 @@ import (
 
 // LabOptions configure a scenario's lab.
 type LabOptions struct {
-	Scenario scenario.Scenario // its sites, its WAN, and what has to be there to be broken
-	Seed     uint64            // of what the WAN loses
+	Scenario scenario.Scenario // its sites, its WAN, and the parts that its faults need
+	Seed     uint64            // of the WAN's packet loss
 	Dir      string            // for data and logs; it is made, and kept
 	Program  string            // that the nodes run
-	Flags    []string          // of theirs besides those that a lab needs
+	Flags    []string          // additional node flags
 	Log      hclog.Logger
 }
 
@@ -42,21 +42,21 @@ type Lab struct {
 // diskSize is that of a node's own disk, in octets: more than a run needs.
 const diskSize = 256 << 20
 
-// again is that of the unit file in deploy/debian.
-const again = time.Second
+// restartDelay matches the unit file in deploy/debian.
+const restartDelay = time.Second
 
 // StartLab starts the nodes and waits until they are ready. The lab must be closed; when
 // StartLab fails, nothing is left but its directory.
 func StartLab(ctx context.Context, o LabOptions) (*Lab, error) {
 	spec := lab.Spec{Database: o.Scenario.Servers.PrimaryAt(), Replica: o.Scenario.Servers.Replica,
-		WAN: o.Scenario.WAN, Seed: o.Seed, Dir: o.Dir, RestartDelay: again, Log: o.Log,
+		WAN: o.Scenario.WAN, Seed: o.Seed, Dir: o.Dir, RestartDelay: restartDelay, Log: o.Log,
 		Public: o.Scenario.HasPublic(), ServiceAddresses: o.Scenario.ServiceAddresses, StandbySites: o.Scenario.StandbySites,
 		TLS: slices.ContainsFunc(o.Scenario.Accesses(), func(a scenario.Access) bool { return a.Via == endpoint.TLS })}
 	for _, s := range o.Scenario.Sites {
 		spec.Sites = append(spec.Sites, lab.SiteSpec{Name: s.Name, Nodes: s.Nodes})
 	}
 	spec.Sites = append(spec.Sites, lab.SiteSpec{Name: scenario.Database}) // it has links even if no server is there
-	for _, f := range o.Scenario.Faults {                                  // what has to be there to be broken
+	for _, f := range o.Scenario.Faults {                                  // set up the parts that the faults need
 		switch f.Kind {
 		case scenario.Disk, scenario.PowerCut:
 			spec.DiskSize = diskSize
@@ -186,7 +186,7 @@ func (s *Lab) Get(ctx context.Context, node, path string) ([]byte, error) {
 	return p.Get(ctx, path)
 }
 
-// Do runs the program where the callers of the node's site live.
+// Do runs a CLI command in the callers' namespace of the node's site.
 func (s *Lab) Do(ctx context.Context, node string, args ...string) (string, error) {
 	return s.operator.Do(ctx, s.lab, node, args...)
 }
@@ -225,7 +225,7 @@ func (s *Lab) Logs(_ context.Context, since time.Time) (all []history.LogLine, e
 	return all, nil
 }
 
-// Rooms are none: a run makes its own.
+// Rooms returns nil, because a run creates its own.
 func (*Lab) Rooms() []Room { return nil }
 
 // exitedNode returns the error of a node that has refused to start, as one of an older release does with a flag that it lacks.

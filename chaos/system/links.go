@@ -27,7 +27,7 @@ func states(places []string, calm wan.Impairment, active []scenario.Fault) (all 
 	return all
 }
 
-// hits is whether a fault of links is done to a direction.
+// hits reports whether a link fault affects a direction.
 func hits(f scenario.Fault, l wan.Link) bool {
 	switch {
 	case len(f.On) == 1: // it loses all its links

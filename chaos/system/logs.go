@@ -12,11 +12,10 @@ import (
 	"github.com/conclave-voice/conclave/chaos/history"
 )
 
-// mostLines is how many lines of a node are kept; a run that has more is bad enough. Of those that
-// say that the program died as many are kept besides.
-const mostLines = 2000
+// maxLines bounds the log lines kept for a node. As many crash lines are kept in addition.
+const maxLines = 2000
 
-// fatal are words that a program writes when it dies, on lines without a time.
+// fatal are the markers of a crash, on lines without a timestamp.
 var fatal = []string{"panic:", "fatal error:", "WARNING: DATA RACE"}
 
 func readLogFile(node, path string, since time.Time) ([]history.LogLine, error) {
@@ -32,14 +31,14 @@ func readLogFile(node, path string, since time.Time) ([]history.LogLine, error) 
 func readLog(node, file string, in io.Reader, since time.Time) (found []history.LogLine, err error) {
 	lines := bufio.NewReader(in)
 	at := since // of lines without a time: that of the last with one
-	for number := 1; len(found) < 2*mostLines; number++ {
+	for number := 1; len(found) < 2*maxLines; number++ {
 		line, err := lines.ReadBytes('\n')
 		if len(line) > 0 {
 			when, bad, crash := readLine(line)
 			if !when.IsZero() {
 				at = when
 			}
-			if bad && (crash || len(found) < mostLines) && !at.Before(since) {
+			if bad && (crash || len(found) < maxLines) && !at.Before(since) {
 				found = append(found, history.LogLine{At: at, Node: node, File: fmt.Sprintf("%s:%d", file, number), Text: string(bytes.TrimSpace(line)), Crash: crash})
 			}
 		}

@@ -34,9 +34,9 @@ goroutine 7 [running]:
 
 // A node that has warned of too much to be kept has died all the same.
 func TestCrashAfterManyWarnings(t *testing.T) {
-	log := strings.Repeat("2026-03-01T12:00:02.000Z [WARN]  node: the database is slow\n", mostLines+10) + "panic: no seat\n"
+	log := strings.Repeat("2026-03-01T12:00:02.000Z [WARN]  node: the database is slow\n", maxLines+10) + "panic: no seat\n"
 	found, err := readLog("a-1", "a-1.log", strings.NewReader(log), time.Time{})
-	if err != nil || len(found) != mostLines+1 || !found[mostLines].Crash {
+	if err != nil || len(found) != maxLines+1 || !found[maxLines].Crash {
 		t.Errorf("%d lines, %v", len(found), err)
 	}
 }

@@ -13,8 +13,7 @@ import (
 	postgres "github.com/conclave-voice/conclave/testenv/postgres/server"
 )
 
-// Harm does what is wrong with a machine of the lab, with what is between two of them, or
-// with the database.
+// Harm injects a fault into a lab's machine, the link between two, or the database.
 func (s *Lab) Harm(ctx context.Context, f scenario.Fault) (Mend, error) {
 	if f.Kind.OfServers() {
 		return s.harmServers(ctx, f)
@@ -61,7 +60,7 @@ func breakDisk(d *disk.Disk, f scenario.Fault) error {
 	return errors.Join(errs...)
 }
 
-// mendDisk leaves one that is read-only so: the node's next start mends it.
+// mendDisk leaves a read-only disk as it is: the node's next start repairs it.
 func mendDisk(d *disk.Disk, f scenario.Fault) error {
 	d.Slow(0)
 	d.FailSyncs(false)
@@ -108,7 +107,7 @@ func (s *Lab) forget(on []string) error {
 	return errors.Join(errs...)
 }
 
-// part has two nodes lose each other, or the second no longer hear the first.
+// part partitions two nodes, or only the direction from the first to the second.
 func (s *Lab) part(ctx context.Context, f scenario.Fault) (Mend, error) {
 	ways := [][2]string{{f.On[0], f.On[1]}}
 	if !f.OneWay {

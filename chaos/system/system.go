@@ -13,33 +13,31 @@ import (
 	"github.com/conclave-voice/conclave/testenv/wan"
 )
 
-// System is a cluster that runs. Its methods may be called at the same time, but for two
-// that change the same node.
+// System is a running cluster. Its methods may be called concurrently, except two that change the same node.
 type System interface {
 	// Sites are in order, with their nodes.
 	Sites() []Site
-	// Link has one direction between two places do to packets what a state says.
+	// Link sets the state of one direction between two places.
 	Link(ctx context.Context, s wan.State) error
 
 	// Kill ends a node as a crash does, and returns when it is dead.
 	Kill(ctx context.Context, node string) error
-	// Stop ends a node in good order, and returns when it has ended.
+	// Stop shuts a node down gracefully, and returns when it has ended.
 	Stop(ctx context.Context, node string) error
 	// Start starts a node that has ended, with its data or, with a new disk, without. It may
 	// not be ready when Start returns.
 	Start(ctx context.Context, node string, newDisk bool) error
 	// Freeze pauses or resumes a node.
 	Freeze(ctx context.Context, node string, on bool) error
-	// Harm does what a system can have wrong with its machines and its database; nodes are
-	// named by themselves. Where it has no such fault, that is an error.
+	// Harm injects a machine or database fault, whose nodes are named individually. It returns an error if the system does not support the
+	// fault.
 	Harm(ctx context.Context, f scenario.Fault) (Mend, error)
 
-	// Get reads a page of a node, such as /metrics. No cut is in its way.
+	// Get reads a page of a node, such as /metrics. Cuts do not affect it.
 	Get(ctx context.Context, node, path string) ([]byte, error)
-	// Status returns that of a GET with an API token. No cut is in its way either.
+	// Status returns the status of a GET with an API token. Cuts do not affect it.
 	Status(ctx context.Context, node, path, token string) (int, error)
-	// Do runs a command of the program, such as "nodes", "list", by a node's API as the
-	// operator, and returns what it printed.
+	// Do runs a CLI command, such as "nodes", "list", as the operator through a node's API, and returns its output.
 	Do(ctx context.Context, node string, args ...string) (string, error)
 	// Feed is Do with a standard input.
 	Feed(ctx context.Context, node, input string, args ...string) (string, error)
@@ -53,12 +51,12 @@ type System interface {
 	Store() *sql.DB
 	// StrayWrites names the tables that have changed at a running old primary since it was superseded.
 	StrayWrites(ctx context.Context) ([]string, error)
-	// Rooms are those that such a server has; of Conclave, each run makes its own.
+	// Rooms returns the rooms of another conference server. With Conclave, each run creates its own.
 	Rooms() []Room
 	// Logs are the warnings and errors that nodes have written since a time.
 	Logs(ctx context.Context, since time.Time) ([]history.LogLine, error)
 
-	// Close ends what this program has started, and mends what it has broken elsewhere.
+	// Close stops the processes that the system has started, and repairs its faults elsewhere.
 	Close() error
 }
 
@@ -68,9 +66,9 @@ type Site struct {
 	Nodes []Node
 }
 
-// Room is one of another conference server.
+// Room is a room of another conference server.
 type Room struct {
-	Number string // that is called
+	Number string // to dial
 	Code   string // then entered, followed by #; empty: none
 	Node   string // where it is mixed
 }

@@ -19,7 +19,7 @@ func (w *walker) faults(lasts time.Duration) (all []scenario.Step) {
 	return all
 }
 
-// step is the next fault. Half of them are short, because a cure may be worse than those.
+// step returns the next fault. Half are short, because the recovery may do more harm than those.
 func (w *walker) step(at time.Duration) scenario.Step {
 	s := scenario.Step{At: at, For: one(w, w.between(time.Second, 5*time.Second), w.between(3*time.Second, 30*time.Second))}
 	site := w.siteOf(one(w, scenario.Scenario{Sites: w.sites}.Nodes()...))
@@ -99,7 +99,7 @@ func (w *walker) breakNodes(s *scenario.Step, site scenario.Site, node string) {
 	}
 }
 
-// ofLinks is done to links between sites or to the database, or to all nodes' keys.
+// ofLinks returns a fault of links between sites or to the database, or a key rotation.
 func (w *walker) ofLinks() scenario.Fault {
 	f := scenario.Fault{Kind: one(w, scenario.Cut, scenario.Cut, scenario.Cut, scenario.Impair, scenario.Impair, scenario.Flap,
 		scenario.Trouble, scenario.RotateKeys, scenario.Forget)}

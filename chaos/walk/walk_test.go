@@ -52,7 +52,7 @@ func TestRandomIsRepeatable(t *testing.T) {
 	}
 }
 
-// Of many faults the two are found that fail together, in their order and with their times.
+// Shrinking finds the two of many faults that fail together, and keeps their order and times.
 func TestShrinkFindsWhatFails(t *testing.T) {
 	s := Random(7, Size{Lasts: 10 * time.Minute, Nodes: []int{3, 3}})
 	two := []int{3, len(s.Faults) - 2}

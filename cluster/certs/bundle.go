@@ -21,7 +21,7 @@ import (
 type Bundle struct {
 	dir      string
 	identity Identity
-	changing sync.Mutex // now, one at a time
+	changing sync.Mutex // serializes changes of now
 	now      atomic.Pointer[content]
 }
 
@@ -61,8 +61,8 @@ func (b *Bundle) Reload() error {
 	return b.takeOver(c)
 }
 
-// takeOver puts what was read into force, except for a revocation list or shared keys that are older
-// than those in force: they have been copied along with a new certificate.
+// takeOver activates c, except for a revocation list or shared keys that are older than the current ones: they were copied along with a
+// new certificate.
 func (b *Bundle) takeOver(c *content) error {
 	before := b.now.Load()
 	inForce, _ := before.revoked.signedBy(c.authorities)
@@ -156,7 +156,7 @@ func readPrivate(path string) ([]byte, error) {
 	return os.ReadFile(path)
 }
 
-// readSecrets reads keys, one a line, and when they were made, if that is said.
+// readSecrets reads keys, one per line, and their creation time if the file has it.
 func readSecrets(path string) (keys [][]byte, since time.Time, err error) {
 	text, err := readPrivate(path)
 	if err != nil {

@@ -9,7 +9,7 @@ import (
 	"strings"
 )
 
-// scheme is that of the URI that names a node.
+// scheme is the URI scheme of node identities.
 const scheme = "conclave"
 
 // Identity names a node.
@@ -37,7 +37,7 @@ func (i Identity) Validate() error {
 	return nil
 }
 
-// errNoIdentity: a certificate that is no node's.
+// errNoIdentity means that a certificate names no node.
 var errNoIdentity = errors.New("the certificate names no node: it needs one URI conclave://CLUSTER/SITE/NODE")
 
 // identityOf reads the identity in a certificate.
@@ -59,7 +59,7 @@ func fromURI(u *url.URL) Identity {
 	return Identity{Cluster: u.Host, Site: site, Node: node}
 }
 
-// parseIdentity reads what String has written.
+// parseIdentity is the inverse of String.
 func parseIdentity(text string) (Identity, error) {
 	u, err := url.Parse(text)
 	if err != nil {

@@ -35,8 +35,8 @@ type list struct {
 	nodes []revokedNode
 }
 
-// revokedNode stands for all certificates of a node that are valid from Until or earlier. The
-// authority keeps no record of those that it has made, so it cannot name their serial numbers.
+// revokedNode covers all certificates of a node that are valid from Until or earlier. The CA keeps no record of issued certificates, so it
+// cannot list their serial numbers.
 type revokedNode struct {
 	Node  string    `asn1:"utf8"` // the URI in the certificates
 	Until time.Time `asn1:"generalized"`
@@ -48,7 +48,7 @@ var nodesExtension = asn1.ObjectIdentifier{2, 25, 1129271894, 1}
 
 const listType = "X509 CRL"
 
-// read takes over a list from its encoding.
+// read decodes a list from DER.
 func (l *list) read(der []byte) (err error) {
 	if l.RevocationList, err = x509.ParseRevocationList(der); err != nil {
 		return fmt.Errorf("a revocation list: %w", err)
@@ -67,7 +67,7 @@ func (l *list) read(der []byte) (err error) {
 	return nil
 }
 
-// parseLists reads lists in PEM, whoever has signed them.
+// parseLists parses lists in PEM, without checking their signatures.
 func parseLists(text []byte) (lists Lists, err error) {
 	for block, rest := pem.Decode(text); block != nil; block, rest = pem.Decode(rest) {
 		var l list
@@ -95,8 +95,7 @@ func (l Lists) signedBy(authorities []*x509.Certificate) (believed Lists, err er
 	return believed, errors.Join(refused...)
 }
 
-// readLists reads a file of lists; one that is not there has none. Lists of authorities that are
-// believed no longer are left out.
+// readLists reads a file of lists; a missing file has none. It omits lists of CAs that are no longer trusted.
 func readLists(path string, authorities []*x509.Certificate) (Lists, error) {
 	text, err := os.ReadFile(path)
 	if errors.Is(err, os.ErrNotExist) {
@@ -159,7 +158,7 @@ func (l Lists) Revocations() []Revocation {
 	return all
 }
 
-// check returns [ErrRevoked] if one of the certificates is.
+// check returns [ErrRevoked] if one of the certificates is revoked.
 func (l Lists) check(shown ...*x509.Certificate) error {
 	for _, c := range shown {
 		for _, list := range l {
@@ -173,7 +172,7 @@ func (l Lists) check(shown ...*x509.Certificate) error {
 
 func (l list) check(c *x509.Certificate) error {
 	if !bytes.Equal(c.RawIssuer, l.RawIssuer) || len(c.AuthorityKeyId) > 0 && !bytes.Equal(c.AuthorityKeyId, l.AuthorityKeyId) {
-		return nil // of another authority
+		return nil // issued by another CA
 	}
 	for _, r := range l.RevokedCertificateEntries {
 		if r.SerialNumber.Cmp(c.SerialNumber) == 0 {
@@ -186,7 +185,7 @@ func (l list) check(c *x509.Certificate) error {
 	}
 	id, err := identityOf(c)
 	if err != nil {
-		return nil // an authority between
+		return nil // an intermediate CA
 	}
 	for _, n := range l.nodes {
 		if n.Node == id.String() && !c.NotBefore.After(n.Until) {
@@ -248,7 +247,7 @@ func Revoke(authority string, known []byte, r Revocation) (Lists, error) {
 	return lists, replaceFile(filepath.Join(authority, revokedFile), lists.PEM())
 }
 
-// lastList is the newest of an authority: that in its directory, or one that nodes have.
+// lastList returns a CA's newest list, from its directory or from the nodes.
 func lastList(authority string, known []byte, ca *x509.Certificate) (last list, err error) {
 	last.RevocationList = &x509.RevocationList{}
 	kept, err := readLists(filepath.Join(authority, revokedFile), []*x509.Certificate{ca})
@@ -259,7 +258,7 @@ func lastList(authority string, known []byte, ca *x509.Certificate) (last list, 
 	if err != nil {
 		return last, err
 	}
-	theirs, _ = theirs.signedBy([]*x509.Certificate{ca}) // the rest is of other authorities
+	theirs, _ = theirs.signedBy([]*x509.Certificate{ca}) // the rest belong to other CAs
 	if newest, _ := kept.Join(theirs); len(newest) > 0 {
 		last = newest[0]
 	}

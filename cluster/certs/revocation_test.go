@@ -34,16 +34,15 @@ func letsIn(t *testing.T, server, client *Bundle) bool {
 	return err == nil
 }
 
-// A node whose certificates are revoked is let in by none that knows it, and lets in nobody to whom
-// that matters. The others are let in, and so is the machine when it is set up anew. A new start
-// changes nothing.
+// Nodes that know of a revocation refuse the revoked node, as client and as server. Other nodes are accepted, and so is the machine once
+// it is set up again. A restart changes nothing.
 func TestARevokedNodeIsRefused(t *testing.T) {
 	c := newCluster(t, "one")
 	a, b, stolen := c.node("west", "a"), c.node("west", "b"), c.node("west", "stolen")
 	if !letsIn(t, a, stolen) || !letsIn(t, stolen, a) {
 		t.Fatal("before, it is refused")
 	}
-	c.now = c.now.Add(-time.Minute) // a new certificate is good from the second after
+	c.now = c.now.Add(-time.Minute) // a new certificate is valid from the next second
 	lists := c.revoke("west", "stolen")
 	if !c.learn(a, lists) || c.learn(a, lists) {
 		t.Error("news are told once")
@@ -108,7 +107,7 @@ func TestOneCertificateIsRevoked(t *testing.T) {
 	}
 }
 
-// The newest list counts, however an older one comes, and whatever the clocks say.
+// The newest list wins, regardless of clocks and of how an older one arrives.
 func TestAnOlderListReplacesNoNewerOne(t *testing.T) {
 	c := newCluster(t, "one")
 	a, b, d := c.node("west", "a"), c.node("west", "b"), c.node("west", "d")
@@ -144,8 +143,7 @@ func TestAnOlderListReplacesNoNewerOne(t *testing.T) {
 	}
 }
 
-// Only authorities that a node believes can revoke, each its own certificates. While one replaces
-// another, both can.
+// Only trusted CAs can revoke, each its own certificates. While one replaces another, both can.
 func TestWhoCanRevoke(t *testing.T) {
 	old, next := newCluster(t, "one"), newCluster(t, "one")
 	a, b := old.node("west", "a"), old.node("west", "b")

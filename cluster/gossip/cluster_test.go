@@ -29,7 +29,7 @@ var (
 // runs makes each start of a node a newer run.
 var runs atomic.Uint64
 
-// testLog keeps what is logged.
+// testLog captures log output.
 type testLog struct {
 	mu   sync.Mutex
 	text strings.Builder
@@ -51,13 +51,13 @@ func (l *testLog) logger() hclog.Logger {
 	return hclog.New(&hclog.LoggerOptions{Output: l, Level: hclog.Info})
 }
 
-// host is 127.0.0.n: each node has one, so that cuts can tell them apart.
+// host returns 127.0.0.n. Each node has its own, so that partitions can distinguish them.
 func host(n byte) netip.Addr { return netip.AddrFrom4([4]byte{127, 0, 0, n}) }
 
 // config is a node "site" + number on a host of its own, in fast pools.
 func config(site string, n byte, network *cuts) Config {
 	timing := LocalTiming()
-	timing.Suspicion, timing.RejoinInterval = 10, 300*time.Millisecond // patient with a busy machine
+	timing.Suspicion, timing.RejoinInterval = 10, 300*time.Millisecond // tolerates a busy machine
 	bind := netip.AddrPortFrom(host(n), 0)
 	return Config{Cluster: "test", Site: site, Node: fmt.Sprint(site, n), Incarnation: runs.Add(1),
 		Keys:  [][]byte{firstKey},
@@ -118,7 +118,7 @@ func awaitDead(t *testing.T, g *Gossip, id string) {
 	await(t, g, id+" dead", func() bool { m := find(g, id); return m.Node != "" && !m.Alive })
 }
 
-// awaitLog waits for a line; the log signals nothing, so it looks again and again.
+// awaitLog polls the log for a line.
 func awaitLog(t *testing.T, l *testLog, part string) {
 	t.Helper()
 	for deadline := time.Now().Add(time.Minute); !l.has(part); time.Sleep(10 * time.Millisecond) {

@@ -170,7 +170,7 @@ func (c Config) member() Member {
 		Addresses: c.Addresses, Raft: c.Raft, Version: c.Version, Level: Level, Alive: true, Since: time.Now()}
 }
 
-// largest is the longest that the metadata can become.
+// largest returns the largest possible metadata.
 func (c Config) largest() metadata {
 	m := metadata{Member: c.member()}
 	m.Load = Load{Participants: 1<<32 - 1, Capacity: 1<<32 - 1}

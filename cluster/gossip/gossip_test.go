@@ -62,8 +62,8 @@ func TestOneAddressIsEnoughToJoin(t *testing.T) {
 	}
 }
 
-// Nodes know when each other's runs began by their own clocks, after a restart that of the run
-// before too: its calls are taken over when the new one is there already.
+// Nodes know each other's start times by their own clocks. After a restart they also know that of the previous run, whose calls fail over
+// when the new run is already up.
 func TestWhenOthersBegan(t *testing.T) {
 	network := newCuts()
 	a1 := start(t, config("a", 1, network))
@@ -125,8 +125,7 @@ func TestLeavingIsNotFailing(t *testing.T) {
 	await(t, a1, "a2 back", func() bool { m := find(a1, "a/a2"); return m.Alive && !m.Left })
 }
 
-// After a cut in which each side holds the other for dead, they find each other
-// again by themselves, which memberlist alone never does.
+// After a partition in which each side considers the other dead, they rejoin automatically, which memberlist alone never does.
 func TestACutHeals(t *testing.T) {
 	network := newCuts()
 	a1 := start(t, config("a", 1, network))
@@ -154,8 +153,7 @@ func TestACutHeals(t *testing.T) {
 	awaitAlive(t, a2, "b/b3")
 }
 
-// A node that crashed is back at another address, and its older run is not let in
-// again.
+// A crashed node returns at another address, and its older run is refused.
 func TestACrashedNodeComesBackElsewhere(t *testing.T) {
 	network := newCuts()
 	log := &testLog{}
@@ -166,7 +164,7 @@ func TestACrashedNodeComesBackElsewhere(t *testing.T) {
 	old.Local.Seeds = []string{localSeed(a1)}
 	a2 := start(t, old)
 	awaitAlive(t, a1, "a/a2")
-	if err := a2.Close(); err != nil { // without a good-bye
+	if err := a2.Close(); err != nil { // without leaving
 		t.Fatal(err)
 	}
 	again := old
@@ -190,7 +188,7 @@ func TestACrashedNodeComesBackElsewhere(t *testing.T) {
 	}
 }
 
-// A node finds its cluster by what it learnt in an earlier run, without seeds.
+// A node without seeds finds its cluster by the addresses learned in an earlier run.
 func TestLearntAddressesSurviveARestart(t *testing.T) {
 	network := newCuts()
 	a1 := start(t, config("a", 1, network))

@@ -8,19 +8,18 @@ import (
 	"google.golang.org/protobuf/encoding/protowire"
 )
 
-// metadataVersion changes only when older nodes can no longer make sense of the
-// encoding. Fields may be added without: a field that is not known is skipped, one
-// that is missing is zero.
+// metadataVersion changes only when older nodes can no longer decode the metadata. New fields need no change: unknown fields are skipped,
+// and missing ones are zero.
 const metadataVersion = 1
 
 // maxRaft is the longest announcement to the Raft group, in bytes.
 const maxRaft = 160
 
-// metadata is a member as it is sent: without Alive and Since. memberlist takes 512
-// bytes and panics over more, which [Config.Validate] excludes; it is 150 to 350.
+// metadata is a member's wire form, without Alive and Since: 150 to 350 bytes. memberlist panics above 512, which [Config.Validate] rules
+// out.
 type metadata struct{ Member }
 
-// Field numbers of the encoding: never used again for anything else.
+// Field numbers of the encoding. Never reuse one.
 const (
 	fieldSite protowire.Number = iota + 1
 	fieldNode
@@ -87,8 +86,7 @@ func (e *encoder) address(field protowire.Number, v netip.AddrPort) {
 	}
 }
 
-// decode reads what encode made, here or in another version of the program. Nothing of
-// the result points into b.
+// decode parses the output of encode, of any release. The result does not alias b.
 func decode(b []byte) (metadata, error) {
 	if len(b) == 0 {
 		return metadata{}, errors.New("no metadata")

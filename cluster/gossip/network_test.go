@@ -23,7 +23,7 @@ type cuts struct {
 
 func newCuts() *cuts { return &cuts{cut: map[[2]netip.Addr]bool{}} }
 
-// set cuts the ways from the first hosts to the second, and back, or heals them.
+// set cuts or heals the paths between two sets of hosts, in both directions.
 func (c *cuts) set(cut bool, from, to []netip.Addr) {
 	c.mu.Lock()
 	defer c.mu.Unlock()

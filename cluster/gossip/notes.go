@@ -10,13 +10,12 @@ import (
 )
 
 const (
-	maxNotes = 256 // waiting to be logged; when there are as many, new ones are lost, and counted
-	// repeatAfter is when a warning that keeps coming is logged again.
+	maxNotes = 256 // queued log entries; further ones are dropped and counted
+	// repeatAfter is the interval at which a recurring warning is logged.
 	repeatAfter = 30 * time.Second
 )
 
-// notes carry what is to be logged out of memberlist's callbacks and from under its
-// lock, so that a slow log never slows gossip.
+// notes queues log entries from memberlist's callbacks and from under its lock, so that a slow log never slows gossip.
 type notes struct {
 	queue  chan note
 	lost   atomic.Uint64
@@ -119,8 +118,7 @@ var advice = []struct{ part, text string }{
 	{"error accepting", "failed to accept gossip connections: check the open file limit"},
 }
 
-// memberlistLog makes notes of what memberlist logs. Its own wording is for those who
-// look closely; where we know what to do, a warning says so.
+// memberlistLog turns memberlist's log lines into notes. Their own wording is for debugging; where the fix is known, a warning names it.
 type memberlistLog struct{ notes *notes }
 
 // Write takes one line, "[LEVEL] memberlist: text from=address".

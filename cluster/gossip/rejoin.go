@@ -12,16 +12,14 @@ import (
 )
 
 const (
-	// joinsAtOnce is how many addresses are tried in one round. One that answers is
-	// enough: it brings all that it knows.
+	// joinsAtOnce is the number of addresses tried per round. One response is enough, because it lists all members that the peer knows.
 	joinsAtOnce = 4
-	// leastRejoin is the least time between two rounds, whatever is learnt.
+	// leastRejoin is the minimum time between two rounds, even if addresses are learned.
 	leastRejoin = 250 * time.Millisecond
 )
 
-// rejoin looks for members at the addresses where none is known to be alive, for ever:
-// memberlist itself never joins the dead again, so that a cut after which each side
-// holds the other for dead would not heal.
+// rejoin keeps trying the addresses at which no member is known to be alive. memberlist never rejoins dead members, so a partition in
+// which each side considers the other dead would not heal.
 func (p *pool) rejoin(ctx context.Context) {
 	for {
 		if !p.self.get().Left {
@@ -72,7 +70,7 @@ func (p *pool) joinMissing(ctx context.Context) {
 // logJoinFailure warns if no other node was ever found, which suggests a wrong configuration. Otherwise a node is simply down.
 func (p *pool) logJoinFailure(addr netip.AddrPort, err error) {
 	if first := errors.Unwrap(err); first != nil {
-		err = first // memberlist's list of errors has one, and takes four lines for it
+		err = first // memberlist's multi-error takes four lines for one error
 	}
 	if len(p.members.list()) == 0 {
 		p.notes.warn("gossip join failed: check that a node runs at the address, that this is its "+p.kind.String()+
@@ -83,7 +81,7 @@ func (p *pool) logJoinFailure(addr netip.AddrPort, err error) {
 		"error", err.Error())
 }
 
-// missing are the addresses, seeds and learnt, at which no member is known to be alive.
+// missing returns the seeds and learned addresses at which no member is known to be alive.
 func (p *pool) missing(seeds []netip.AddrPort, alive map[netip.AddrPort]bool) []netip.AddrPort {
 	var list []netip.AddrPort
 	done := map[netip.AddrPort]bool{p.addr: true}

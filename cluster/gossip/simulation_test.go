@@ -94,7 +94,7 @@ func TestADeadNodeIsKnownWithinASecond(t *testing.T) {
 	}
 }
 
-// waitDead waits until all hold the node for dead.
+// waitDead waits until all nodes consider the node dead.
 func waitDead(nodes []*Gossip, id string) {
 	for _, g := range nodes {
 		for find(g, id).Alive {
@@ -103,8 +103,7 @@ func waitDead(nodes []*Gossip, id string) {
 	}
 }
 
-// A site of living nodes loses none to gossip's haste, nor does a wide pool over a
-// bad link.
+// No live node is declared dead, within a site or in a wide pool over a bad link.
 func TestTheLivingStayAlive(t *testing.T) {
 	testenv.Long(t)
 	for _, test := range []struct {
@@ -165,7 +164,7 @@ func TestLoadUpdatesAreRateLimited(t *testing.T) {
 	})
 }
 
-// The wide pool sees the loss of a site in the end: it only confirms what probes find.
+// The wide pool eventually detects the loss of a site; it only confirms the probes.
 func TestADeadSiteIsKnownToGossip(t *testing.T) {
 	simulate(t, func(t *testing.T) {
 		nodes := newMemory(40*time.Millisecond).cluster(t, "ab", 3)
@@ -213,8 +212,7 @@ func TestACrashedNodeIsSoonBackElsewhere(t *testing.T) {
 	})
 }
 
-// Two sites that were cut off for as long as it takes memberlist to forget the dead
-// find each other again by themselves, soon.
+// Two sites rejoin soon after a partition so long that memberlist has forgotten the dead members.
 func TestALongCutHeals(t *testing.T) {
 	testenv.Long(t)
 	simulate(t, func(t *testing.T) {

@@ -8,10 +8,10 @@ import (
 	"github.com/conclave-voice/conclave/cluster/gossip/watch"
 )
 
-// The dead are remembered for operators, and so that no older run of a node is let in.
+// Dead members are remembered for operators, and to refuse older runs of a node.
 const (
 	keepDead = 24 * time.Hour
-	maxDead  = 1024 // of one pool; beyond, the one longest dead is forgotten
+	maxDead  = 1024 // per pool; then the longest dead is evicted
 )
 
 // table is one pool's view of the other nodes.
@@ -24,7 +24,7 @@ type table struct {
 type entry struct {
 	Member
 	at   netip.AddrPort // in this pool
-	runs [2]run         // the present one, and the one before
+	runs [2]run         // current and previous
 }
 
 func newTable(changed *watch.Set) *table {
@@ -72,7 +72,7 @@ func (t *table) forget(id string) (m Member, forgotten bool) {
 	return e.Member, true
 }
 
-// forgetBeyond holds the bounds. t.mu is held.
+// forgetBeyond enforces the bounds. t.mu is held.
 func (t *table) forgetBeyond(now time.Time) {
 	dead, oldest := 0, ""
 	for id, e := range t.members {
@@ -92,7 +92,7 @@ func (t *table) forgetBeyond(now time.Time) {
 	}
 }
 
-// incarnation is the newest run known of a node, 0 if none.
+// incarnation returns a node's newest known run, or 0.
 func (t *table) incarnation(id string) uint64 {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -117,7 +117,7 @@ func (t *table) addressOf(id string) netip.AddrPort {
 	return t.members[id].at
 }
 
-// addresses are where living members are in this pool.
+// addresses returns the addresses of this pool's live members.
 func (t *table) addresses() map[netip.AddrPort]bool {
 	t.mu.Lock()
 	defer t.mu.Unlock()

@@ -14,7 +14,7 @@ import (
 type run struct {
 	incarnation uint64
 	began       time.Time     // by this node's clock
-	roundTrip   time.Duration // of the ping that told
+	roundTrip   time.Duration // of the ping that measured it
 	measured    time.Time
 	heard       time.Time // when it last answered a ping
 }
@@ -61,11 +61,10 @@ func (p *pool) NotifyPingComplete(n *memberlist.Node, roundTrip time.Duration, p
 	p.members.measure(n.Name, run{binary.BigEndian.Uint64(payload), now.Add(-lasted - roundTrip/2), roundTrip, now, now})
 }
 
-// measureAgain is how long the quickest answer counts. Then the clocks may have drifted further
-// apart than a slower answer is wrong.
+// measureAgain is how long the fastest response stays valid. After that, clock drift may exceed the error of a slower response.
 const measureAgain = time.Minute
 
-// measure takes in what a ping of a member has told.
+// measure records the result of a ping.
 func (t *table) measure(id string, r run) {
 	t.mu.Lock()
 	defer t.mu.Unlock()

@@ -22,7 +22,7 @@ func newAddressBook(live func() []Member) *addressBook {
 	return &addressBook{live: live, known: map[raft.ServerID]raft.ServerAddress{}}
 }
 
-// ServerAddr is the address of a server.
+// ServerAddr returns the address of a server.
 func (b *addressBook) ServerAddr(id raft.ServerID) (raft.ServerAddress, error) {
 	live := b.live()
 	b.mu.Lock()

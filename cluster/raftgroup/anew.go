@@ -12,12 +12,11 @@ import (
 	"github.com/conclave-voice/conclave/cluster/registry"
 )
 
-// When the voters are gone for good without which nothing can be decided, the last node of the site
-// can begin anew with all that its registry knows. It does so when it starts, since Raft does not
-// change a configuration without a quorum. Group and disk have another id then: should one of the
-// lost nodes come back, which knows nothing of this, it neither finds its member here nor is one.
+// When the quorum is lost for good, the site's last node can re-bootstrap the group from its registry. It does so at startup, because Raft
+// cannot change a configuration without a quorum. The group and the disk get a new id, so a lost node that returns neither finds its
+// former peer here nor is a member.
 
-// keyAnew is the new id of both, from the decision until it is carried out.
+// keyAnew stores the new id of the group and the disk while a re-bootstrap is pending.
 var keyAnew = []byte("conclave.anew")
 
 // BeginAnew re-bootstraps the site's group with this node alone at its next start, unless the group has a leader before then. It is
@@ -30,7 +29,7 @@ func (g *Group) BeginAnew() error {
 	return nil
 }
 
-// cancelAnew takes that back once the group has a leader after all.
+// cancelAnew cancels a pending re-bootstrap once the group has a leader after all.
 func (g *Group) cancelAnew() {
 	if leader, _, _ := g.leadership.now(); leader == "" || !g.anew.Load() {
 		return
@@ -59,8 +58,7 @@ func (d *disk) renew(dir string) (err error) {
 	return nil
 }
 
-// beginAnew begins the new group, if that was decided. It may be interrupted at any point, and is
-// done again then.
+// beginAnew performs a pending re-bootstrap. It may be interrupted at any point, and is then repeated.
 func (g *Group) beginAnew(store *terms, transport raft.Transport) error {
 	group := g.disk.anew
 	if group == "" {
@@ -81,7 +79,7 @@ type anew struct {
 	group string
 }
 
-// Snapshot captures the registry as the new group begins with it.
+// Snapshot captures the new group's initial registry.
 func (a anew) Snapshot() (raft.FSMSnapshot, error) {
 	var next *registry.State
 	err := a.view(func(s *registry.State) { next = s.Anew(a.group) })

@@ -14,40 +14,39 @@ const (
 	retryMost  = 200 * time.Millisecond
 )
 
-// withTimeout is ctx for one request: it also ends when Timing.Patience is over or the
-// group is closed, and its cause says so.
+// withTimeout derives the context of one request. It also ends after Timing.RequestTimeout or when the group is closed, with a matching
+// cause.
 func (g *Group) withTimeout(ctx context.Context) (context.Context, context.CancelFunc) {
 	ctx, end := g.untilClosed(ctx)
 	ctx, stop := context.WithTimeoutCause(ctx, g.cfg.Timing.RequestTimeout, ErrNoQuorum)
 	return ctx, func() { stop(); end() }
 }
 
-// untilClosed is ctx, and ends when the group is closed.
+// untilClosed derives a context that also ends when the group is closed.
 func (g *Group) untilClosed(ctx context.Context) (context.Context, context.CancelFunc) {
 	ctx, cancel := context.WithCancelCause(ctx)
 	forget := context.AfterFunc(g.ctx, func() { cancel(ErrClosed) })
 	return ctx, func() { forget(); cancel(nil) }
 }
 
-// ask has the leader, wherever it is, answer a request. It tries again, with the
-// same request, until there is an answer or the patient context is done.
-func (g *Group) ask(patient context.Context, req request) ([]byte, error) {
+// ask sends a request to the leader, local or remote. It retries the same request until there is a response or ctx is done.
+func (g *Group) ask(ctx context.Context, req request) ([]byte, error) {
 	select {
 	case g.asking <- struct{}{}:
 		defer func() { <-g.asking }()
-	case <-patient.Done():
-		return nil, giveUp(patient, nil)
+	case <-ctx.Done():
+		return nil, giveUp(ctx, nil)
 	}
 	var sent error // why the outcome of an earlier attempt is not known
 	for n := 1; ; n++ {
 		leader, tenure, lost := g.leadership.now()
 		if leader == "" {
-			if !g.awaitLeader(patient, tenure, lost) {
-				return nil, giveUp(patient, sent)
+			if !g.awaitLeader(ctx, tenure, lost) {
+				return nil, giveUp(ctx, sent)
 			}
 			continue
 		}
-		a := g.attempt(patient, tenure, nodeOf(leader), leader == g.self, req)
+		a := g.attempt(ctx, tenure, nodeOf(leader), leader == g.self, req)
 		switch a.is {
 		case statusDone:
 			return a.body, nil
@@ -58,14 +57,13 @@ func (g *Group) ask(patient context.Context, req request) ([]byte, error) {
 				sent = errors.New(string(a.body))
 			}
 		}
-		if !pacing.SleepReal(patient, pacing.Backoff(retryFirst, retryMost, n)) {
-			return nil, giveUp(patient, sent)
+		if !pacing.SleepReal(ctx, pacing.Backoff(retryFirst, retryMost, n)) {
+			return nil, giveUp(ctx, sent)
 		}
 	}
 }
 
-// awaitLeader waits until that there is no leader, since lost, has changed. It is
-// false when the wait is over.
+// awaitLeader waits for the end of the leaderless period that began at lost. It returns false if it gives up.
 func (g *Group) awaitLeader(ctx, tenure context.Context, lost time.Time) bool {
 	timer := time.NewTimer(time.Until(lost.Add(g.cfg.Timing.RequestTimeout)))
 	defer timer.Stop()
@@ -81,7 +79,7 @@ func (g *Group) awaitLeader(ctx, tenure context.Context, lost time.Time) bool {
 
 // giveUp returns the error for an unanswered request, which shows whether it may still take effect.
 func giveUp(ctx context.Context, sent error) error {
-	err := ErrNoQuorum // unless it was the caller or Close who ended it
+	err := ErrNoQuorum // unless the caller or Close ended it
 	if ctx.Err() != nil {
 		err = context.Cause(ctx)
 	}
@@ -91,7 +89,7 @@ func giveUp(ctx context.Context, sent error) error {
 	return fmt.Errorf("RPC to the Raft leader: %w", err)
 }
 
-// attempt asks once. It ends early when the leader changes.
+// attempt sends the request once. It ends early when the leader changes.
 func (g *Group) attempt(ctx, tenure context.Context, node string, here bool, req request) answer {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()

@@ -73,7 +73,7 @@ func (d *disk) load(dir string, logger hclog.Logger) error {
 	if d.group, err = d.get(keyGroup); err != nil {
 		return err
 	}
-	// Snapshots of another log are none of ours.
+	// Snapshots of another log must not be used.
 	d.snapshots, err = raft.NewFileSnapshotStoreWithLogger(filepath.Join(dir, d.id), keptSnapshots, logger)
 	if err != nil {
 		return fmt.Errorf("opening the snapshots: %w", err)
@@ -81,8 +81,7 @@ func (d *disk) load(dir string, logger hclog.Logger) error {
 	return d.complete()
 }
 
-// complete refuses a log whose beginning is neither there nor in a snapshot. Raft
-// would stop the program when it comes to the gap.
+// complete refuses a log whose beginning is missing and in no snapshot. Raft would crash the process at the gap.
 func (d *disk) complete() error {
 	first, err := d.store.FirstIndex()
 	if err != nil {
@@ -99,7 +98,7 @@ func (d *disk) complete() error {
 		"rejoins with an empty one", first)
 }
 
-// join writes down which group the disk belongs to.
+// join records the group to which the disk belongs.
 func (d *disk) join(group string) error {
 	if err := d.store.Set(keyGroup, []byte(group)); err != nil {
 		return fmt.Errorf("writing the group's id: %w", err)
@@ -121,7 +120,7 @@ func (d *disk) get(key []byte) (string, error) {
 
 func (d *disk) close() error { return d.store.Close() }
 
-// randomID is long enough never to be drawn twice.
+// randomID returns an id that is long enough to be unique.
 func randomID() string {
 	b := make([]byte, 8)
 	rand.Read(b) // never fails

@@ -6,9 +6,8 @@
 // the same id, and the registry applies it once. [Group.View] reads the node's local state, which may be stale; after
 // [Group.Sync] it is current.
 //
-// If the site has no quorum, methods return [ErrNoQuorum] within the timeout Timing.Patience, or at once if that is
-// already known. Callers then decide without the group. If an error also matches [ErrUnknownOutcome], the request may
-// still be applied.
+// If the site has no quorum, methods return [ErrNoQuorum] within Timing.RequestTimeout, or at once if that is already known. Callers then
+// decide without the group. If an error also matches [ErrUnknownOutcome], the request may still be applied.
 //
 // # Members
 //

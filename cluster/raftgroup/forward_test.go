@@ -12,7 +12,7 @@ import (
 	"github.com/conclave-voice/conclave/cluster/registry"
 )
 
-// gate holds back what a node forwards until it is opened.
+// gate blocks a node's forwarded requests until it is opened.
 type gate struct {
 	raftgroup.Forwarder
 	reached chan struct{} // closed when the first request is held
@@ -34,7 +34,7 @@ func (g *gate) Forward(ctx context.Context, node string, request []byte) ([]byte
 	}
 }
 
-// counter counts what is forwarded.
+// counter counts forwarded requests.
 type counter struct {
 	raftgroup.Forwarder
 	count *atomic.Int64
@@ -45,8 +45,7 @@ func (c counter) Forward(ctx context.Context, node string, request []byte) ([]by
 	return c.Forwarder.Forward(ctx, node, request)
 }
 
-// loser loses the answer to the first command that is forwarded, once it was carried
-// out, and lets something happen before it is sent again.
+// loser drops the response to the first forwarded command after it was applied, and runs a hook before the retry.
 type loser struct {
 	raftgroup.Forwarder
 	meanwhile func()
@@ -64,8 +63,8 @@ func (l *loser) Forward(ctx context.Context, node string, request []byte) ([]byt
 	return answer, err
 }
 
-// A request whose answer is lost is sent again and carried out once. Carried
-// out again, it would bring back what was released in the meantime.
+// A request whose response is lost is retried, and applied once. Applying it again would restore an assignment that was released
+// meanwhile.
 func TestRepeatedRequestIsCarriedOutOnce(t *testing.T) {
 	t.Parallel()
 	s := idleSite(t, "n1", "n2")

@@ -26,10 +26,10 @@ type call struct {
 	epoch uint64            // assign: to be replaced; release: to be ended
 }
 
-// reply is how it ended.
+// reply is the outcome of a call.
 type reply struct {
 	is    ending
-	found registry.Assignment // after assign and read: what is in force, zero if nothing
+	found registry.Assignment // after assign and read: the current assignment, or zero
 }
 
 type ending string
@@ -37,14 +37,13 @@ type ending string
 const (
 	answered ending = "answered"
 	refused  ending = "refused" // the candidate's run is not there
-	open     ending = "open"    // no answer: carried out at any time since, or never
+	open     ending = "open"    // no response: applied at any later time, or never
 )
 
-// roomState is a room as the model of linearizability has it: what is in force, and
-// which runs of nodes there are.
+// roomState is a room in the linearizability model: its current assignment, and the runs of nodes.
 type roomState struct {
 	focus   registry.Instance
-	epoch   uint64 // 0 when nothing is in force, or when it is not known
+	epoch   uint64 // 0: unassigned or unknown
 	unknown bool   // the assignment's answer was lost: its epoch is some number above highest
 	highest uint64 // epoch that anyone has seen
 	runs    [maxRuns]registry.Instance
@@ -66,7 +65,7 @@ func (s roomState) held() bool {
 	return (s.epoch != 0 || s.unknown) && s.current(s.focus.Node) == s.focus.Incarnation
 }
 
-// see checks an assignment that somebody saw against the one in force.
+// see checks an observed assignment against the current one.
 func (s roomState) see(a registry.Assignment) (bool, roomState) {
 	if s.unknown && a.Focus == s.focus && a.Epoch > s.highest {
 		s.unknown, s.epoch, s.highest = false, a.Epoch, a.Epoch
@@ -162,8 +161,7 @@ func (h *history) addUntil(client int, began, ended int64, c call, r reply) {
 	h.ops = append(h.ops, porcupine.Operation{ClientId: client, Input: c, Output: r, Call: began, Return: ended})
 }
 
-// addError records a call that ended with an error. An error that does not leave the
-// outcome open means that nothing was done, which the history then proves or refutes.
+// addError records a failed call. Unless its outcome is unknown, it must have had no effect, which the history then proves or refutes.
 func (h *history) addError(t testing.TB, client int, began int64, c call, err error) {
 	switch {
 	case c.op == "read":
@@ -178,15 +176,14 @@ func (h *history) addError(t testing.TB, client int, began int64, c call, err er
 	}
 }
 
-// check looks for an order of the operations in which each has the answer that it got.
-// Runs are the runs of nodes that were there from the beginning.
+// check looks for a linearization of the operations. runs are the initial runs of nodes.
 func (h *history) check(runs ...registry.Instance) porcupine.CheckResult {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	return porcupine.CheckOperationsTimeout(roomModel(runs), h.ops, testTimeout)
 }
 
-// String is the history as one can read it.
+// String formats the history.
 func (h *history) String() string {
 	h.mu.Lock()
 	defer h.mu.Unlock()

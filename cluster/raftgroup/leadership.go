@@ -10,7 +10,7 @@ import (
 
 // leadership tracks Raft's leader and, on the leader, the servers that do not answer heartbeats.
 type leadership struct {
-	suspectFor time.Duration // for how long a leader that was lost counts as not answering
+	suspectFor time.Duration // how long a lost leader counts as unresponsive
 	mu         sync.Mutex
 	leader     raft.ServerID
 	lost       time.Time       // when there was last a leader; set while there is none
@@ -49,8 +49,8 @@ func (l *leadership) observe(event any) {
 	}
 }
 
-// agree takes over what Raft says now, for what it said before it was observed. Raft
-// is asked under the lock, so that an observation made since is not undone.
+// agree adopts Raft's current state, to cover changes from before the observer started. It queries Raft under the lock, so that a later
+// observation is not undone.
 func (l *leadership) agree(r interface {
 	State() raft.RaftState
 	LeaderWithID() (raft.ServerAddress, raft.ServerID)
@@ -58,8 +58,7 @@ func (l *leadership) agree(r interface {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	_, leader := r.LeaderWithID()
-	// A last heartbeat may cross the hand-over of the lead. Raft then names the old leader for
-	// as long as this server stays a candidate.
+	// A last heartbeat may cross the leadership transfer. Raft then names the old leader while this server stays a candidate.
 	if r.State() == raft.Candidate {
 		leader = ""
 	}
@@ -78,17 +77,16 @@ func (l *leadership) replace(leader raft.ServerID) {
 	l.tenure, l.end = context.WithCancel(context.Background())
 }
 
-// now is the leader, empty if there is none, and a context that ends when that
-// changes. Lost is since when there is none.
+// now returns the leader, and a context that ends when the leader changes. If there is none, leader is empty and lost is the time of the
+// loss.
 func (l *leadership) now() (leader raft.ServerID, tenure context.Context, lost time.Time) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	return l.leader, l.tenure, l.lost
 }
 
-// unanswered are the servers that do not answer this leader's heartbeats. The leader
-// before is one of them at first, since its silence made the election: to send it a
-// heartbeat and wait in vain would only delay what is known.
+// unanswered returns the servers that do not answer this leader's heartbeats. At first it includes the previous leader, whose silence
+// caused the election, to save waiting for a heartbeat to time out.
 func (l *leadership) unanswered() map[raft.ServerID]bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -102,7 +100,7 @@ func (l *leadership) unanswered() map[raft.ServerID]bool {
 	return failing
 }
 
-// unansweredFor are the servers that have not answered this leader's heartbeats for d.
+// unansweredFor returns the servers that have not answered this leader's heartbeats for d.
 func (l *leadership) unansweredFor(d time.Duration) map[raft.ServerID]bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()

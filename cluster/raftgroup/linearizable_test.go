@@ -58,8 +58,7 @@ func (s *site) deposed(n *node) {
 	s.eventually(n.name+" leads no more", func() bool { return !n.running().Status().Leading })
 }
 
-// Whatever is cut and whoever restarts, each room has one focus at a time,
-// each epoch has one, and reads are never stale.
+// Under any partitions and restarts, each room has one focus at a time, each epoch has one, and reads are never stale.
 func TestHistoryUnderFaultsIsLinearizable(t *testing.T) {
 	t.Parallel()
 	seed := uint64(time.Now().UnixNano())
@@ -127,7 +126,7 @@ func (u *users) stop() {
 	u.working.Wait()
 }
 
-// getAnswers waits until the users have had so many more answers.
+// getAnswers waits until the users have had count more responses.
 func (u *users) getAnswers(count int) {
 	u.site.t.Helper()
 	answers := func() int {
@@ -139,7 +138,7 @@ func (u *users) getAnswers(count int) {
 	u.site.eventually(fmt.Sprintf("users have %d answers", enough), func() bool { return answers() >= enough })
 }
 
-// work is one user. It knows of each room the epoch that it saw last.
+// work runs one user, which remembers the last epoch that it saw of each room.
 func (u *users) work(ctx context.Context, client int, random *rand.Rand) {
 	seen := map[string]uint64{}
 	for ctx.Err() == nil {
@@ -189,7 +188,7 @@ func (u *users) applyChange(ctx context.Context, at *node, c call) (found regist
 	return found, err
 }
 
-// rest keeps users who get no answers from taking the processor from those who might.
+// rest keeps users without responses from starving the others of CPU time.
 func rest(ctx context.Context) {
 	timer := time.NewTimer(retryAfter)
 	defer timer.Stop()

@@ -44,10 +44,9 @@ func newMachine(logger hclog.Logger) *machine {
 	return &machine{logger: logger, state: registry.New(), change: make(chan struct{})}
 }
 
-// Apply carries out one entry of the log.
+// Apply applies one log entry.
 //
-// An entry that this version cannot read was written by a later one. To leave it
-// out would make this node's registry differ from the others', so the state machine stops
+// An unreadable entry was written by a later version. Skipping it would make this node's registry diverge, so the state machine stops
 // until the node is upgraded.
 func (m *machine) Apply(entry *raft.Log) any {
 	m.bytes.Add(uint64(len(entry.Data)))
@@ -102,7 +101,7 @@ func (m *machine) Snapshot() (raft.FSMSnapshot, error) {
 	return snapshot{m.state.Clone()}, nil
 }
 
-// Restore starts again from a snapshot.
+// Restore replaces the registry with a snapshot.
 func (m *machine) Restore(r io.ReadCloser) error {
 	defer r.Close()
 	state, err := registry.Restore(r)
@@ -135,7 +134,7 @@ func (m *machine) view(read func(*registry.State)) error {
 	return nil
 }
 
-// next is closed at the next change.
+// next returns a channel that is closed at the next change.
 func (m *machine) next() <-chan struct{} {
 	m.mu.RLock()
 	defer m.mu.RUnlock()
@@ -172,5 +171,5 @@ func (s snapshot) Persist(sink raft.SnapshotSink) error {
 	return sink.Close()
 }
 
-// Release has nothing to give back.
+// Release does nothing.
 func (s snapshot) Release() {}

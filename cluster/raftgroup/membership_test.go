@@ -123,8 +123,8 @@ func TestDecide(t *testing.T) {
 	}
 }
 
-// Whatever the group, deciding comes to an end, never costs a majority that was there,
-// never touches the leader's own vote, and ends with as many voters as are right.
+// For any group, the decisions terminate, never lose an existing majority, never touch the leader's vote, and end with the right number of
+// voters.
 func TestDecideSettles(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		words := []string{"A"}
@@ -181,7 +181,7 @@ func (v *view) apply(c change) {
 	}
 }
 
-// Only the first seed founds, and only when all seeds are there and none has a past.
+// Only the first seed bootstraps, and only when all seeds are up and none has been in a group.
 func TestMayFound(t *testing.T) {
 	member := func(node string, fresh bool) Member { return Member{Node: node, Disk: "1", Fresh: fresh} }
 	a, b, old := member("a", true), member("b", true), member("c", false)

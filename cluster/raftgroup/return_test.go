@@ -98,8 +98,8 @@ func TestDeadVotersAreReplaced(t *testing.T) {
 	s.same()
 }
 
-// A seed that lost its disk finds the group that it founded, and does not
-// found another, even when gossip still says that the other node has never been in one.
+// A seed that lost its disk rejoins its group and bootstraps no other, even if gossip still says that the other node has never been in
+// one.
 func TestFounderWithoutItsDiskFoundsNothing(t *testing.T) {
 	t.Parallel()
 	s := idleSite(t, "n1", "n2")
@@ -203,15 +203,14 @@ func TestNodesLeave(t *testing.T) {
 		s.voting(1)
 		s.assign(left, "room", left)
 	}
-	// They are welcome again, with the disks that they had.
+	// They may rejoin with their old disks.
 	s.startAll()
 	s.voters("n1", "n2", "n3")
 	s.up()
 }
 
-// An operator removes a node that will not come back: the others need its vote no more. It comes
-// back all the same, with its disk: it hears of everything, and has neither a vote nor rooms, until
-// an order takes it into use again.
+// An operator removes a dead node, so its vote is no longer needed. It returns anyway, with its disk: it receives the log, but has no vote
+// and no rooms until an admin command returns it to service.
 func TestDeadNodeIsRemoved(t *testing.T) {
 	t.Parallel()
 	s := siteOfThree(t)
@@ -403,7 +402,7 @@ func TestNodeOfAnotherGroupIsLeftOut(t *testing.T) {
 		return status.Leading && status.Group != ""
 	})
 	s.rejoin("n3")
-	s.start("n4") // is taken in after n3 was looked at
+	s.start("n4") // is admitted after n3 was considered
 	s.eventually("n4 is a member", func() bool {
 		status := s.node("n1").running().Status()
 		return slices.Contains(append(status.Voters, status.Spares...), "n4")

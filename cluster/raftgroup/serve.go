@@ -75,8 +75,7 @@ func (g *Group) apply(ctx context.Context, command []byte) answer {
 	}
 }
 
-// outcomeOf waits for a future. ErrLeadershipLost and most other errors leave open
-// what becomes of the entry.
+// outcomeOf waits for a future. After ErrLeadershipLost and most other errors, the entry's outcome is unknown.
 func outcomeOf(future raft.ApplyFuture) answer {
 	err := future.Error()
 	if err == nil {

@@ -25,8 +25,7 @@ func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 // testTimeout bounds the wait for an expected event. No test measures time against it, so a slow machine only makes the test slow.
 const testTimeout = 2 * time.Minute
 
-// site is the nodes of a test: real groups, sockets and files. Gossip is played by
-// the test: see gossips.
+// site holds the nodes of a test, with real groups, sockets and files. Gossip is simulated: see gossips.
 type site struct {
 	t       testing.TB
 	dir     string // removed after the nodes have ended
@@ -159,7 +158,7 @@ func (s *site) nameOf(addr net.Addr) string {
 	return addr.String()
 }
 
-// crash ends a node without a word to the others.
+// crash stops a node without notifying the others.
 func (s *site) crash(name string) {
 	s.t.Helper()
 	s.mu.Lock()
@@ -237,7 +236,7 @@ func (s *site) setDirections(name string, from, to bool) {
 	}
 }
 
-// eventually waits until what is said holds.
+// eventually waits until the condition holds.
 func (s *site) eventually(what string, holds func() bool) {
 	s.t.Helper()
 	ctx, cancel := context.WithTimeout(s.t.Context(), testTimeout)
@@ -256,7 +255,7 @@ func (s *site) eventually(what string, holds func() bool) {
 	}
 }
 
-// leader waits until the running nodes agree on a leader, and is that node.
+// leader waits until the running nodes agree on a leader, and returns it.
 func (s *site) leader() *node {
 	s.t.Helper()
 	var leader string
@@ -290,8 +289,7 @@ func (s *site) voters(names ...string) {
 	})
 }
 
-// voting waits until there are so many voters, as all running nodes see it, and is
-// their names.
+// voting waits until all running nodes see count voters, and returns their names.
 func (s *site) voting(count int) []string {
 	s.t.Helper()
 	var voters []string
@@ -332,7 +330,7 @@ func registered(n *node, name string) (known registry.Node, ok bool) {
 	return known, ok
 }
 
-// others are the running nodes but for these.
+// others returns the running nodes except the given ones.
 func (s *site) others(but ...*node) []*node {
 	var others []*node
 	for _, n := range s.running() {
@@ -365,7 +363,7 @@ func (s *site) replace(n *node, room string, candidate *node, epoch uint64) regi
 	return a
 }
 
-// settled asks until the answer is not one that time heals, and is that answer.
+// settled retries ask until its result is not a transient error, and returns it.
 func (s *site) settled(what string, ask func() error) (err error) {
 	s.t.Helper()
 	s.eventually(what, func() bool {
@@ -388,7 +386,7 @@ func (s *site) has(n *node, room string, want registry.Assignment) {
 	}
 }
 
-// transient are errors that time heals: elections, and gossip not yet through.
+// transient reports whether an error is due to an election or to gossip delay.
 func transient(err error) bool {
 	return errors.Is(err, raftgroup.ErrNoQuorum) || errors.Is(err, registry.Unknown)
 }

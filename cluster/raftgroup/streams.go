@@ -16,7 +16,7 @@ import (
 	"github.com/conclave-voice/conclave/internal/pacing"
 )
 
-// protocol is the ALPN name of a connection to a Raft server, with its id behind it.
+// protocol is the ALPN prefix of a connection to a Raft server; the server's id follows.
 const protocol = "conclave-raft/"
 
 const (
@@ -55,7 +55,7 @@ func newStreams(cfg Config, self raft.ServerID) *streams {
 	s.server.NextProtos = []string{wanted}
 	choose := cfg.ServerTLS.GetConfigForClient
 	s.server.GetConfigForClient = func(hello *tls.ClientHelloInfo) (*tls.Config, error) {
-		// A client that names no protocol would be let in by crypto/tls.
+		// crypto/tls would accept a client that names no protocol.
 		if !slices.Contains(hello.SupportedProtos, wanted) {
 			return nil, fmt.Errorf("connection for %v reached Raft server %s", hello.SupportedProtos, self)
 		}
@@ -182,7 +182,7 @@ func (s *streams) keep(conn net.Conn) (net.Conn, error) {
 	return kept, nil
 }
 
-// cut closes the connections whose other ends are to be cut off.
+// cut closes the connections for which off returns true.
 func (s *streams) cut(off func(tls.ConnectionState) bool) {
 	s.mu.Lock()
 	var closing []net.Conn

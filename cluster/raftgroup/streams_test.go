@@ -7,8 +7,7 @@ import (
 	"testing"
 )
 
-// A connection reaches the Raft server that it names, or nobody: not a
-// stranger's, not one for another server, not one that names none.
+// Connections are refused if they come from an untrusted peer, name another Raft server, or name none.
 func TestOnlyPeersThatNameTheServerAreLetIn(t *testing.T) {
 	t.Parallel()
 	s := newSite(t, "n1")

@@ -32,7 +32,7 @@ func (g *Group) View(read func(*registry.State)) error { return g.machine.view(r
 // Changed returns a channel that is closed at the next change of the state that View shows.
 func (g *Group) Changed() <-chan struct{} { return g.machine.next() }
 
-// syncer gathers those who wait for the same barrier.
+// syncer batches the callers that wait for the same barrier.
 type syncer struct {
 	mu    sync.Mutex
 	round *round

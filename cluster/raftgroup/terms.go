@@ -9,11 +9,9 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// terms is the log and the votes on disk, as Raft has them. Raft ends the program, with all its
-// calls, when the disk does not take a new term; here the term is remembered, and everything
-// else waits for it: until the disk takes it, this server writes down no entry and no vote, so
-// it agrees to nothing. Should it then be started again, and know of no such term, it is as one
-// that was cut off in the meantime.
+// terms is Raft's store of the log and the votes. Raft crashes the process, with all its calls, if a new term cannot be written. So the
+// term is kept in memory, and until it is on disk this server writes no entry and no vote, and thus agrees to nothing. If it restarts
+// without that term, it is like a server that was partitioned meanwhile.
 type terms struct {
 	onDisk
 	logger hclog.Logger
@@ -27,7 +25,7 @@ type onDisk interface {
 	raft.StableStore
 }
 
-// keyTerm is Raft's name for the term, in which it has a server begin again.
+// keyTerm is Raft's key for the current term, in which a server restarts.
 var keyTerm = []byte("CurrentTerm")
 
 func (t *terms) SetUint64(key []byte, value uint64) error {

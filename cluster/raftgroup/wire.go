@@ -19,14 +19,14 @@ type status byte
 
 const (
 	statusDone      status = 1 // body: the answer
-	statusNotLeader status = 2 // certainly not carried out; ask the leader
-	statusUnknown   status = 3 // perhaps carried out; body: why
-	statusFailed    status = 4 // not carried out, and asking again will not help; body: why
+	statusNotLeader status = 2 // not applied; retry at the leader
+	statusUnknown   status = 3 // perhaps applied; body: the reason
+	statusFailed    status = 4 // not applied, and a retry will not help; body: the reason
 )
 
 const wireVersion = 1
 
-// message is a request or an answer: a version, a kind or status, a body.
+// message is a request or a response: a version, a kind or status, and a body.
 type message[T ~byte] struct {
 	is   T
 	body []byte

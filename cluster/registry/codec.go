@@ -9,7 +9,7 @@ import (
 // ErrVersion means that the data was written by a newer version of Conclave. Finish the upgrade of this node.
 var ErrVersion = errors.New("written by a newer version of Conclave")
 
-// errShort means that the bytes end too soon, or promise more than there is.
+// errShort means that the data is truncated, or that a length exceeds it.
 var errShort = errors.New("the encoding is truncated or corrupt")
 
 // encoder writes numbers as varints and strings with their length in front. Equal
@@ -136,7 +136,7 @@ func (d *decoder) dialog() Dialog {
 	return Dialog{Call: d.string(), Owner: d.instance(), Version: d.uint(), State: d.bytes()}
 }
 
-// done is the first error; bytes that are left over are one as well.
+// done returns the first error. Trailing bytes are an error too.
 func (d *decoder) done() error {
 	if d.err == nil && len(d.buf) > 0 {
 		return fmt.Errorf("%d bytes too many", len(d.buf))

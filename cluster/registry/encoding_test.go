@@ -15,7 +15,7 @@ import (
 
 var update = flag.Bool("update", false, "write testdata anew, for a new version only")
 
-// examples are one command of each kind.
+// examples returns one command of each kind.
 func examples() []registry.Command {
 	ops := []registry.Op{
 		registry.NodeUp{Instance: n1, Addresses: []string{"10.0.0.1:7000", "[2001:db8::1]:7000"}},
@@ -107,7 +107,7 @@ func TestLaterVersionsAreNotGuessed(t *testing.T) {
 	}
 }
 
-// A disk that was full or a file that was cut must not give a smaller registry.
+// A full disk or a truncated file must not yield a smaller registry.
 func TestCutSnapshotIsAnError(t *testing.T) {
 	snapshot := golden(t, "snapshot-v1", nil)
 	for n := range snapshot {

@@ -11,9 +11,8 @@ import (
 	"github.com/conclave-voice/conclave/cluster/registry"
 )
 
-// model is the registry in the fewest words: what a reader of its rules would write
-// down, without limits, bytes or bookkeeping. The registry must agree with it on
-// every sequence of commands.
+// model is a minimal reference implementation of the registry, without limits, encodings or bookkeeping. The registry must agree with it
+// on every sequence of commands.
 type model struct {
 	t       *rapid.T
 	state   *registry.State
@@ -264,7 +263,7 @@ func (m *model) restart(t *rapid.T) {
 	m.state = restored
 }
 
-// check compares all that can be asked.
+// check compares the results of all queries.
 func (m *model) check(t *rapid.T) {
 	for _, room := range []string{"r1", "r2"} {
 		got, ok := m.state.Assignment(room)

@@ -15,7 +15,7 @@ type Order struct {
 	// On begins a drain if true, and ends it if false.
 	On   bool `json:"On"`
 	Mode Mode `json:"Mode"` // of a Verdict; see also RemoveNode and ForStop
-	// The rest is of DrainSite.
+	// The remaining fields are for DrainSite.
 
 	// Own marks the site of this registry.
 	Own bool `json:"Own"`
@@ -108,8 +108,7 @@ func (o Order) apply(s *State) Result {
 
 func (o Order) again(_ *State, r Result) Result { return r }
 
-// keep notes an order. One that only takes another back is forgotten, but of a site that
-// no longer drains it is kept who said so last.
+// keep records an admin command. One that only cancels another is not stored, except for the last one that ended a site's drain.
 func (s *State) keep(o Order, same bool) Result {
 	_, known := s.orders[o.key()]
 	idle := !o.On && o.Mode == ModeAuto && o.Kind != DrainSite

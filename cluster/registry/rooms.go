@@ -55,8 +55,7 @@ func (s *State) void(a Assignment, floor uint64) bool {
 	return s.over(a.Focus) || a.Epoch < floor
 }
 
-// dropVoidRoom makes a place by forgetting the oldest assignment whose focus is
-// over. No one can write under its epoch once the room has a new one.
+// dropVoidRoom evicts the oldest assignment whose focus has ended. Nobody can write under its epoch once the room has a new one.
 func (s *State) dropVoidRoom() bool {
 	oldest := Assignment{}
 	for _, a := range s.rooms {

@@ -9,7 +9,7 @@ type RequestID struct {
 	Seq  uint64 // 1 or higher, unique in this run of the node
 }
 
-// session remembers what the requests of one run of a node came to.
+// session remembers the results of the requests of one run of a node.
 type session struct {
 	incarnation uint64
 	highest     uint64            // request number

@@ -47,7 +47,7 @@ type Dialog struct {
 // State is the registry. Create one with New or Restore. It is not safe for concurrent use.
 type State struct {
 	index       uint64 // of the last command applied
-	epoch       uint64 // the highest ever given
+	epoch       uint64 // the highest ever assigned
 	group       string
 	nodes       map[string]Node
 	rooms       map[string]Assignment

@@ -19,9 +19,8 @@ import (
 )
 
 const (
-	// pingAfter is how long a connection is silent before HTTP/2 asks whether it
-	// still is one, and pingTime how long it waits: calls that were sent into a cut
-	// must not make those after it wait for TCP.
+	// pingAfter is the idle time before an HTTP/2 ping, and pingTime is the ping's timeout. RPCs sent into a partition must not make later
+	// ones wait for TCP.
 	pingAfter = time.Second
 	pingTime  = 5 * time.Second // a busy machine is not a cut
 	dialTime  = 2 * time.Second

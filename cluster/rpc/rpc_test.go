@@ -132,7 +132,7 @@ func TestCall(t *testing.T) {
 	}
 }
 
-// Errors are at this end what they are at the other.
+// Errors keep their identity across an RPC.
 func TestErrors(t *testing.T) {
 	w := newWorld(t)
 	a, b := w.bundle("west", "a"), w.bundle("east", "b")
@@ -158,7 +158,7 @@ func TestErrors(t *testing.T) {
 	}
 }
 
-// Another node than the one that is meant is not talked to, even at its address.
+// The client refuses any node but the intended one, even at its address.
 func TestOnlyTheNodeThatIsMeant(t *testing.T) {
 	w := newWorld(t)
 	a, b, c := w.bundle("west", "a"), w.bundle("west", "b"), w.bundle("west", "c")
@@ -192,8 +192,7 @@ func TestDeadlineIsCarriedOver(t *testing.T) {
 	<-ended
 }
 
-// A node that serves too many calls of one says so; pings are answered all the same,
-// and other nodes' calls are served.
+// A node refuses a peer's excess RPCs as busy, but still serves pings and other nodes.
 func TestBusy(t *testing.T) {
 	w := newWorld(t)
 	a, b, other := w.bundle("west", "a"), w.bundle("east", "b"), w.bundle("west", "other")
@@ -211,7 +210,7 @@ func TestBusy(t *testing.T) {
 			}
 		})
 	}
-	// On a busy machine the connection may be given up. Its calls end then, and come again.
+	// On a busy machine the connection may be dropped. Its RPCs then fail, and are retried.
 	serving := 0
 	serves := func(n int) {
 		for serving != n || len(entered)+len(ended) > 0 {

@@ -22,11 +22,11 @@ import (
 )
 
 const (
-	// maxBody bounds a request and an answer, in bytes.
+	// maxBody bounds a request and a response, in bytes.
 	maxBody = 1 << 20
-	// maxCalls bounds the calls of one node that are served at once.
+	// maxCalls bounds the concurrent RPCs from one node.
 	maxCalls = 512
-	// stopTime bounds the wait for calls that are being served when the server stops.
+	// stopTime bounds the wait for running RPCs at shutdown.
 	stopTime = 5 * time.Second
 	// timeoutHeader carries the client's timeout in milliseconds.
 	timeoutHeader = "Conclave-Timeout"
@@ -107,7 +107,7 @@ func (s *Server) Run(ctx context.Context, l net.Listener, bundle *certs.Bundle) 
 		within, cancel := context.WithTimeout(context.Background(), stopTime)
 		defer cancel()
 		if err := srv.Shutdown(within); err != nil {
-			_ = srv.Close() // what is left is cut off
+			_ = srv.Close() // aborts the remaining RPCs
 		}
 		stopped <- nil
 	})
@@ -125,7 +125,7 @@ func (s *Server) Served() uint64 { return s.served.Load() }
 func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	s.served.Add(1)
 	peer, err := certs.PeerOf(*r.TLS)
-	if err != nil { // the TLS configuration lets in nobody like that
+	if err != nil { // the TLS configuration accepts no such peer
 		s.fail(w, err)
 		return
 	}
@@ -179,7 +179,7 @@ func (s *Server) serve(r *http.Request, peer certs.Identity) (any, error) {
 	return do(ctx, peer, body)
 }
 
-// fail answers with an error. HTTP has no part in it but to say that it is one.
+// fail responds with an error. The HTTP status only marks it as one.
 func (s *Server) fail(w http.ResponseWriter, err error) {
 	s.answer(w, failure{Code: s.codes.of(err), Message: err.Error()})
 }

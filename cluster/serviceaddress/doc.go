@@ -15,7 +15,7 @@
 //	keeper.go     the leases of a site, and the addresses that this node serves
 //	lease.go      takes, renews and releases one lease
 //	adopt.go      the addresses of a lost site, at its standby site
-//	interface.go  the addresses on a network interface; announce.go tells the neighbours
+//	interface.go  the addresses on a network interface; announce.go notifies the neighbours
 //	hook.go       the operator's program, for networks that ignore those announcements
 //	peers.go      asks another node whether it can take a lease
 package serviceaddress

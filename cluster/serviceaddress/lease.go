@@ -26,14 +26,14 @@ const (
 	holdTime = 5 * time.Second
 	// failureTime is how long a node refuses addresses that it has failed to serve. Each attempt interrupts their calls.
 	failureTime = 10 * time.Minute
-	// ringingTime bounds how long that then waits for a moment at which no call rings.
+	// ringingTime bounds the wait for a moment at which no call rings, before addresses are passed on.
 	ringingTime = 30 * time.Second
 
 	pollInterval   = 50 * time.Millisecond
 	idleInterval   = 500 * time.Millisecond // replaces it at a node that serves no addresses
 	requestTimeout = time.Second
 	askTimeout     = 300 * time.Millisecond
-	// announcements is with how many renewals a new address is announced, in case one is lost.
+	// announcements is the number of renewals that announce a new address, in case one is lost.
 	announcements = 5
 )
 
@@ -407,7 +407,7 @@ func (l *lease) request(ctx context.Context, do func(context.Context) error) err
 	return err
 }
 
-// check keeps an error for the operator, and reports whether there is none.
+// check records an error for the operator, and reports whether err is nil.
 func (l *lease) check(err error) bool {
 	problem := ""
 	if err != nil {

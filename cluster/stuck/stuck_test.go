@@ -38,7 +38,7 @@ func TestConn(t *testing.T) {
 	must(t, err)
 	defer there.Close()
 
-	secure := tls.Client(conn, &tls.Config{}) // it says nothing by itself
+	secure := tls.Client(conn, &tls.Config{}) // it sends nothing by itself
 	say := func() {
 		_, err := io.WriteString(conn, "hello")
 		must(t, err)

@@ -83,7 +83,7 @@ func TestInterruptedRotation(t *testing.T) {
 		t.Errorf("%v, and before %v", now, before)
 	}
 
-	// It broke off between two steps: one node writes with the new keys, all have them.
+	// The rotation stopped between two steps: all nodes have the new keys, and one uses them.
 	var nodes []certs.Identity
 	for _, r := range n.Nodes {
 		nodes = append(nodes, r.View.Self())
@@ -97,7 +97,7 @@ func TestInterruptedRotation(t *testing.T) {
 		t.Errorf("%v, and before %v", now, before)
 	}
 
-	// One says no good-bye, the other one does.
+	// Only one of them leaves gracefully.
 	a2, b1 := n.Nodes["a2"], n.Nodes["b1"]
 	a2.Stop()
 	b1.Stop()

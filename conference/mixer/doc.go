@@ -10,7 +10,7 @@
 //	convert.go  resample to the rate of the mix, the highest that any port can receive (rate.go)
 //	limiter.go  sum the speakers, announcements and comfort noise, and limit the peaks
 //	submix.go   do the same for each breakout room and language channel
-//	give.go     send each port the mix minus its own voice, at its volume
+//	send.go     send each port the mix minus its own voice, at its volume
 //	frame.go    resample once per rate, and encode once for all listeners of the same audio
 //
 // A conference is large (a "crowd") if more than twice Config.MaxSpeakers may speak. A selected speaker stays selected through the

@@ -5,7 +5,7 @@ import "github.com/conclave-voice/conclave/media/vector"
 // unity is a gain of 0 dB; gains are in 1/65536.
 const unity = 1 << 16
 
-// duck is how far the mix is turned down under a sound of one's own: 12 dB.
+// duck is the gain of the mix while a port plays its own sound: -12 dB.
 const duck = unity / 4
 
 // MaxVolume and MinVolume bound a caller's listening and speaking volume, in
@@ -15,7 +15,7 @@ const (
 	MinVolume = -4
 )
 
-// volumeOf is the gain of a step.
+// volumeOf returns the gain of a volume step.
 func volumeOf(step int) int {
 	up := [...]int{unity, 92_572, 130_762, 184_706, 260_904}
 	down := [...]int{unity, 46_396, 32_846, 23_253, 16_462}
@@ -25,20 +25,19 @@ func volumeOf(step int) int {
 	return up[min(step, MaxVolume)]
 }
 
-// ramp is a gain that goes straight from one value to another over the first samples of a
-// frame and stays there, so that it does not click.
+// ramp is a gain that changes linearly over the first samples of a frame and then stays, to avoid clicks.
 type ramp struct{ from, to, over int }
 
-// fadeTime is how long a gain takes to change: 5 ms, as a part of a second.
+// fadeTime is the duration of a gain change, as a divisor of a second: 5 ms.
 const fadeTime = 200
 
 func fade(from, to, rate int) ramp { return ramp{from, to, rate / fadeTime} }
 
-// slope is by how much the gain changes from one sample to the next, in 1/65536. It is found
-// once for a frame: a division for each sample would cost more than all else.
+// slope returns the gain change per sample, in 1/65536. It is computed once per frame, because a division per sample would dominate the
+// cost.
 func (r ramp) slope() int { return (r.to - r.from) << 16 / max(r.over, 1) }
 
-// at is the gain of a sample.
+// at returns the gain of a sample.
 func (r ramp) at(i, slope int) int {
 	if i >= r.over-1 {
 		return r.to
@@ -46,7 +45,7 @@ func (r ramp) at(i, slope int) int {
 	return r.from + slope*(i+1)>>16
 }
 
-// still says that the gain is unity throughout.
+// still reports whether the gain is unity throughout.
 func (r ramp) still() bool { return r.from == unity && r.to == unity }
 
 func (r ramp) apply(pcm []int32) {

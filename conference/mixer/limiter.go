@@ -3,10 +3,9 @@ package mixer
 import "github.com/conclave-voice/conclave/media/vector"
 
 const (
-	// ceiling is the loudest sample that is let through as it is, -1.9 dBFS. Above it the
-	// whole mix is turned down.
+	// ceiling is the limiter's threshold, -1.9 dBFS. Above it the whole mix is attenuated.
 	ceiling = 26_300
-	// recovery is by how much the gain comes back in a frame: 0.9 dB, 45 dB/s.
+	// recovery is the gain's release per frame: 0.9 dB, 45 dB/s.
 	recovery = unity * 109 / 100
 	// holdFrames is how many frames a reduced gain is held, so that a low note constantly above the ceiling is attenuated evenly.
 	holdFrames = 5
@@ -15,11 +14,10 @@ const (
 	quickest = 1000
 )
 
-// limiter turns a mix down where it would be cut off. It looks ahead within the frame: the
-// gain falls from the frame's beginning until its first sample over the ceiling, and stays
-// for the rest of the frame, so that a wave keeps its form. The zero value is ready.
+// limiter attenuates a mix that would clip. It looks ahead within the frame: the gain falls from the frame's start to its first sample
+// over the ceiling, and then stays, which preserves the waveform. The zero value is ready.
 type limiter struct {
-	lowered int // by how much the gain is below unity
+	lowered int // unity minus the gain
 	hold    int // frames before it may rise
 }
 
@@ -46,7 +44,7 @@ func (l *limiter) plan(peak int, first func(over int) int, rate int) ramp {
 	return ramp{gain, up, rate / 50}
 }
 
-// idle says that nothing is turned down.
+// idle reports whether there is no attenuation.
 func (l *limiter) idle() bool { return l.lowered == 0 }
 
 // limit is plan for one signal.
@@ -54,8 +52,7 @@ func (l *limiter) limit(pcm []int32, rate int) ramp {
 	return l.plan(vector.Peak(pcm), func(over int) int { return firstOver(pcm, over) }, rate)
 }
 
-// firstOver is the index of the first sample whose magnitude is over a limit; len(pcm) if
-// there is none.
+// firstOver returns the index of the first sample whose magnitude exceeds a limit, or len(pcm).
 func firstOver(pcm []int32, over int) int {
 	for i, v := range pcm {
 		if int(v) > over || int(-v) > over {
@@ -78,8 +75,7 @@ func (r ramp) write(out []int16, pcm []int32) {
 	}
 }
 
-// knee bends what is over the ceiling, the more the louder, so that it never reaches full
-// scale.
+// knee soft-clips a sample above the ceiling, so that it never reaches full scale.
 func knee(v int32) int16 {
 	const room = 32_767 - ceiling
 	switch {

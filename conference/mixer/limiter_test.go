@@ -39,9 +39,8 @@ func highest(pcm []int16) int {
 	return most
 }
 
-// Four loud speakers at once are turned down, not cut off: no sample comes near
-// full scale, and nothing is heard but the four. Cut off, they would be distorted by some
-// -13 dB. Each of them hears the others at the gain that all hear.
+// Four loud speakers are attenuated, not clipped: no sample nears full scale, and only their tones are heard. Clipping would cause about
+// -13 dB of distortion. Each hears the others at the common gain.
 func TestFourLoudSpeakers(t *testing.T) {
 	l := newLabOf(t, Config{})
 	frequencies := []float64{350, 650, 1150, 1850}
@@ -110,7 +109,7 @@ func TestLimiter(t *testing.T) {
 	}
 }
 
-// knee never reaches full scale, never goes back, and has no corner.
+// knee is monotonic and smooth, and never reaches full scale.
 func TestKnee(t *testing.T) {
 	last := knee(-10_000_000)
 	for v := int32(-2_000_000); v < 2_000_000; v += 7 {

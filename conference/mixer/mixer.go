@@ -29,14 +29,14 @@ type Mixer struct {
 
 	mu     sync.Mutex
 	ports  []*Port
-	at     int  // the port whose turn it is, in this tick
+	at     int  // the port being processed
 	broken bool // it mixes no more
 	tap    Tap  // nil: nobody listens
 	tick   uint64
 
 	watchers []*watcher
 	entrance entrance
-	speakers int // who may be heard, at all nodes together
+	speakers int // participants that may speak, on all nodes
 
 	forwarding *forwarding // nil: it is not allowed
 
@@ -51,9 +51,9 @@ type Mixer struct {
 
 	waiting bool             // somebody hears music
 	lull    bool             // nobody makes a sound, and nothing is played
-	scratch *session.Scratch // of this tick, as all samples
+	scratch *session.Scratch // valid for this tick, like all samples
 	trail   *warm.Trail      // of the worker
-	narrow  []int16          // one frame at any rate, for whatever is done at the time
+	narrow  []int16          // scratch space for one frame at any rate
 	wide    []int32          // likewise
 	tune    frame            // music alone
 	quiet   frame
@@ -63,10 +63,10 @@ type Mixer struct {
 type mix struct {
 	room       player  // its announcements
 	announcing bool    // room plays in this tick
-	may        []*Port // those who may be heard, this tick
-	heard      []*Port // those who are in the mix
+	may        []*Port // ports that may be heard in this tick
+	heard      []*Port // ports in the mix
 	limit      limiter
-	full       frame // what its listeners hear
+	full       frame // the output for its listeners
 }
 
 // New returns an empty mixer.
@@ -109,7 +109,7 @@ func (m *Mixer) Remove(p *Port) {
 	m.ports = without(m.ports, p)
 	m.endWhispersTo(p)
 	if len(m.ports) == 0 {
-		// Encoders may hold memory that the collector knows nothing of.
+		// Encoders may hold memory outside the Go heap.
 		for _, f := range []*frame{&m.full, &m.tune, &m.quiet} {
 			f.release()
 		}
@@ -276,18 +276,18 @@ func (m *Mixer) takeAll(now time.Duration, by *session.Traffic) (best int) {
 			into.may = append(into.may, p)
 		}
 		m.waiting = m.waiting || p.mode.Music
-		if p.remote == nil || m.tap != nil { // no caller here hears more than callers here say
+		if p.remote == nil || m.tap != nil { // only local ports limit the rate, unless there is a tap
 			best = max(best, p.rate)
 		}
 		first, second = max(first, p.rate), max(second, min(first, p.rate))
 	})
-	if m.tap == nil { // nobody hears the own voice, and wideband will do for announcements
+	if m.tap == nil { // nobody hears their own voice, and wideband suffices for announcements
 		best = min(best, max(second, 16000))
 	}
 	return best
 }
 
-// mixAll adds up those who are heard and prepares what listeners share.
+// mixAll sums the selected speakers, and prepares the listeners' shared frames.
 func (m *Mixer) mixAll(now time.Duration) {
 	rate := m.rate.now
 	sum := m.scratch.Wide(rate / 50)
@@ -319,7 +319,7 @@ func (m *Mixer) mixAll(now time.Duration) {
 	clear(m.begin(&m.quiet))
 }
 
-// begin makes room for a frame of this tick.
+// begin allocates a frame for this tick.
 func (m *Mixer) begin(f *frame) []int16 {
 	return f.begin(m.rate.now, m.scratch.Narrow(m.rate.now/50))
 }
@@ -330,7 +330,7 @@ func (m *Mixer) playMusic(now time.Duration) {
 	out := m.begin(&m.tune)
 	if !m.waiting {
 		m.music.skip(rate)
-		clear(out) // for one who begins to wait within this tick
+		clear(out) // for a port that begins to wait within this tick
 		return
 	}
 	tune := m.wide[:len(out)]

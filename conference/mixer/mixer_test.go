@@ -28,7 +28,7 @@ type lab struct {
 	by       *session.Traffic
 }
 
-// caller is the far end of a port: it says a tone and keeps what it hears.
+// caller is the remote end of a port: it sends a tone and records the received audio.
 type caller struct {
 	port    *Port
 	socket  *net.UDPConn
@@ -61,7 +61,7 @@ func newLabOf(t testing.TB, config Config) *lab {
 	return &lab{t: t, registry: codec.Standard(), ports: ports, mixer: New(config), by: by}
 }
 
-// join adds a caller with a codec that says a tone.
+// join adds a caller that sends a tone with a codec.
 func (l *lab) join(name string, freq float64, m Mode) *caller {
 	l.t.Helper()
 	c, ok := l.registry.Lookup(name, 8000)
@@ -183,7 +183,7 @@ func (l *lab) tick() {
 	l.ticks++
 }
 
-// settle lets jitter buffers fill, and forgets what was heard meanwhile.
+// settle lets jitter buffers fill, and discards the audio received meanwhile.
 func (l *lab) settle() {
 	l.t.Helper()
 	l.run(30)
@@ -192,7 +192,7 @@ func (l *lab) settle() {
 	}
 }
 
-// level is the amplitude of a frequency in what was heard.
+// level returns the amplitude of a frequency in the received audio.
 func (c *caller) level(freq float64) float64 {
 	var re, im float64
 	for i, v := range c.heard {
@@ -232,7 +232,6 @@ func TestEveryoneHearsTheOthers(t *testing.T) {
 	c.hears(t, "c", l, 400, 700)
 }
 
-// Modes.
 func TestModes(t *testing.T) {
 	l := newLab(t, nil)
 	a := l.join("PCMU", 400, talk)
@@ -294,7 +293,7 @@ func (s tone) PCM(rate int) []int16 {
 	return s.full
 }
 
-// Music for those who wait; it loops, and nobody else hears it.
+// Only waiting callers hear the music, which loops.
 func TestMusic(t *testing.T) {
 	l := newLab(t, newTone(900, time.Second))
 	waiting := l.join("PCMU", 400, Mode{Music: true})
@@ -423,7 +422,7 @@ func TestTickAllocatesNothing(t *testing.T) {
 	}
 }
 
-// listener is a Tap that keeps what it is given.
+// listener is a Tap that records its input.
 type listener struct {
 	mix    caller
 	voices map[*Port]*caller
@@ -446,7 +445,7 @@ func (l *listener) Frame(rate int, mix []int16) {
 
 func (l *listener) Lost() {}
 
-// A tap has the mix, and each voice for itself, of those alone who are heard.
+// A tap gets the mix, and the separate audio of only the ports that are heard.
 func TestTap(t *testing.T) {
 	l := newLab(t, nil)
 	a, b := l.join("PCMU", 400, talk), l.join("PCMU", 700, talk)

@@ -41,7 +41,7 @@ func withOpus(t testing.TB) *codec.Registry {
 	return r
 }
 
-// turnTicks is for how long one of four speaks: 4 s.
+// turnTicks is how long each of four callers speaks: 4 s.
 const turnTicks = 200
 
 // takingTurns returns the audio of one of four alternating speakers, starting with its own turn. Pauses are nil.
@@ -77,7 +77,7 @@ func (c *caller) say(t testing.TB, tick int, payload []byte) {
 	}
 }
 
-// arrived is the payload that the last tick has sent, or nil.
+// arrived returns the payload of the last tick, or nil.
 func (c *caller) arrived() (payload []byte) {
 	raw, _ := c.socket.SyscallConn()
 	_ = raw.Control(func(fd uintptr) {
@@ -89,7 +89,7 @@ func (c *caller) arrived() (payload []byte) {
 	return payload
 }
 
-// Of four who take turns, the three who listen are sent one encoding, and the one who speaks next to nothing. No word is lost by that.
+// Of four callers that take turns, the three listeners share one encoding, and the speaker is sent almost nothing. No speech is lost.
 func TestSilenceCostsNoEncoding(t *testing.T) {
 	l := browsers(t, withOpus(t), 4, ofBrowsers)
 	pcm, payloads := takingTurns(t, l.registry, l.callers[0].format)
@@ -119,7 +119,7 @@ func TestSilenceCostsNoEncoding(t *testing.T) {
 	}
 }
 
-// Nobody hears more than others say.
+// No caller gets more bandwidth than the others send.
 func TestOneCallerWithFullBandAmongPhones(t *testing.T) {
 	l := browsers(t, withOpus(t), 1, "")
 	l.join("PCMU", 400, talk)
@@ -177,7 +177,7 @@ func BenchmarkOpusRooms(b *testing.B) {
 // bareOpus is how long it takes to encode and decode a frame.
 func bareOpus(b *testing.B, registry *codec.Registry, f codec.Format, pcm [][]int16) time.Duration {
 	c, _ := registry.Find(f)
-	encoder, _ := c.NewEncoder(f) // the lab has made such ones
+	encoder, _ := c.NewEncoder(f) // it has worked for the lab
 	decoder, _ := c.NewDecoder(f)
 	payload, out, begun := make([]byte, 500), make([]int16, 960), threadTime()
 	for _, frame := range pcm {

@@ -23,7 +23,7 @@ type Mode struct {
 	Music  bool // hears music
 	// Into is the mix in which it is heard, and From the one that it hears, which is not Everywhere.
 	Into, From Bus
-	// Whisper means whisper: the port is left out of the mix, and only To hears it. To is nil if the listener is on another node.
+	// Whisper leaves the port out of the mix, so that only To hears it. To is nil if the listener is on another node.
 	Whisper bool
 	To      *Port
 	Private bool // hears only whispers addressed to it
@@ -70,10 +70,10 @@ type Port struct {
 	noMusic  bool
 
 	// Owned by the tick: the mixer's lock guards them.
-	quiet  bool // the far voice has ended
+	quiet  bool // the remote audio has ended
 	rate   int  // of the session, this tick
 	tones  toneFilter
-	in     []int16 // what was received
+	in     []int16 // the received audio
 	input  input
 	turn   turn
 	output output
@@ -81,7 +81,7 @@ type Port struct {
 	// Rarely used fields come last, for the CPU cache.
 	name   string // for wires
 	notify func() // called when events are queued; may be nil
-	// forgotten: the far voice is not to be let in any more; the entrance's lock guards it.
+	// forgotten keeps a remote port from being added again. The entrance's lock guards it.
 	forgotten bool
 	events    []Event // at most maxEvents; under mu
 	dropped   uint64  // likewise
@@ -94,7 +94,7 @@ type input struct {
 	detector *voice.Detector
 	rate     int        // of detector
 	auto     voice.Gain // brings it to the loudness of others
-	aim      int        // the gain that it is to have
+	aim      int        // the target gain
 	gain     int        // current gain; 0: not in the mix
 	up       converter  // from its rate to the mix's
 	own      []int32    // as it went into the mix
@@ -113,8 +113,8 @@ type output struct {
 	// whispers is the audio whispered to the port, if whisperTick is this tick.
 	whispers    []int32
 	whisperTick uint64
-	near        converter // of beside
-	since       int       // ticks since what it heard was another frame than others', up to steady
+	near        converter // for whispers
+	since       int       // ticks since its output differed from the shared frame, up to maxPauseWait
 }
 
 // NewPort returns a port for a session, which neither speaks nor hears. notify, unless nil, is called when Next has an event. It

@@ -9,7 +9,7 @@ import (
 	"github.com/conclave-voice/conclave/media/codec/g711"
 )
 
-// fullband is the µ-law at 48 kHz: a codec as wide as any, without loss or memory.
+// fullband returns µ-law at 48 kHz: a stateless codec that loses no bandwidth.
 func fullband() codec.Codec {
 	law := g711.MuLaw()
 	return codec.Codec{
@@ -31,8 +31,7 @@ func click(pcm []int16) int {
 	return most
 }
 
-// The rate of a mix rises with wideband callers, and falls with the
-// last, without a click, neither for those who have been there nor while somebody speaks.
+// The mix rate rises with wideband callers and falls when the last one leaves, without a click for the others, even during speech.
 func TestRateChangesWithoutClick(t *testing.T) {
 	l := newLab(t, nil)
 	l.registry = codec.NewRegistry(append(codec.Standard().Codecs(), fullband())...)

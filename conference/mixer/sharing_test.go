@@ -35,7 +35,7 @@ func countedG722(frames *atomic.Int64) codec.Codec {
 	return c
 }
 
-// Listeners with a codec that has memory are sent one encoding.
+// Listeners with a stateful codec share one encoding.
 func TestOneEncodingForAllListeners(t *testing.T) {
 	var frames atomic.Int64
 	l := newLab(t, nil)
@@ -46,7 +46,7 @@ func TestOneEncodingForAllListeners(t *testing.T) {
 		listeners = append(listeners, l.join("G722", 0, Mode{Hears: true}))
 	}
 	l.settle()
-	spoken := frames.Load() // those of the far ends count, too
+	spoken := frames.Load() // includes the frames of the remote ends
 	l.run(50)
 	if n := frames.Load() - spoken - 20*50; n != 50 {
 		t.Errorf("%d frames were encoded in 50 ticks", n)

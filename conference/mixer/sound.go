@@ -9,7 +9,7 @@ type Sound interface {
 	PCM(rate int) []int16
 }
 
-// prepare has the first call made outside of the tick.
+// prepare makes the first, slow call of PCM outside the tick.
 func prepare(rate int, sounds []Sound) {
 	for _, s := range sounds {
 		if _, pause := s.(Pause); !pause && rate > 0 {

@@ -8,7 +8,7 @@ import (
 	"github.com/conclave-voice/conclave/testenv"
 )
 
-// audience are ports without a session, for choosing among.
+// audience holds ports without a session, for testing speaker selection.
 type audience []*Port
 
 func newAudience(n int) audience {
@@ -19,7 +19,7 @@ func newAudience(n int) audience {
 	return c
 }
 
-// tick lets those who are named make a sound of a level.
+// tick runs the selection with the given ports at the given levels.
 func (c audience) tick(n int, levels map[int]float32) {
 	for i, p := range c {
 		p.turn.level, p.turn.sound = 0, false
@@ -36,7 +36,7 @@ func (c audience) run(ticks, n int, levels map[int]float32) {
 	}
 }
 
-// heard are those with a place.
+// heard returns the selected ports.
 func (c audience) heard() (list []int) {
 	for i, p := range c {
 		if p.turn.placed {
@@ -87,8 +87,7 @@ func TestPauses(t *testing.T) {
 	c.want(t, "another one speaks within 0.1 s of a pause", 0, 1, 2, 3)
 }
 
-// Where there is no crowd, all are heard, even in silence; when it becomes one, the
-// loudest few are, soon.
+// In a small conference all are mixed, even when silent. Soon after it becomes large, only the loudest are.
 func TestFewAreAlwaysHeard(t *testing.T) {
 	c := newAudience(9)
 	all := map[int]float32{0: -20, 1: -20, 2: -20, 3: -20, 4: -26, 5: -26, 6: -26, 7: -26}
@@ -99,7 +98,7 @@ func TestFewAreAlwaysHeard(t *testing.T) {
 	c.want(t, "a ninth comes", 0, 1, 2, 3)
 }
 
-// rms is the level of what was heard, in dBFS.
+// rms returns the level of the received audio, in dBFS.
 func (c *caller) rms() float64 {
 	sum := 0.0
 	for _, v := range c.heard {
@@ -169,7 +168,7 @@ func TestAutomaticGain(t *testing.T) {
 	}
 }
 
-// Of callers whom nobody hears, nothing is decoded; of those who speak, all is.
+// Callers that nobody hears are not decoded; speakers always are.
 func TestMutedCallersAreNotDecoded(t *testing.T) {
 	l := newLab(t, nil)
 	muted, speaker := l.join("G722", 400, Mode{Hears: true}), l.join("PCMU", 700, talk)

@@ -28,7 +28,7 @@ type ArchiveStore interface {
 }
 
 const (
-	// sweepEvery is how often it is looked for recordings to be removed.
+	// sweepEvery is the interval of the search for recordings to remove.
 	sweepEvery = time.Minute
 	// lostAfter is how long after its last segment a recording ends if no node continues it. That leaves nodes that could not reach the
 	// database time to report their segments.
@@ -40,7 +40,7 @@ const (
 // download. Create one with NewArchive, and call Run.
 type Archive struct {
 	root        *os.Root
-	shelf       ArchiveStore
+	db          ArchiveStore
 	node        string
 	incarnation int64
 	retention   time.Duration // default for rooms that set none; 0: forever
@@ -50,12 +50,12 @@ type Archive struct {
 }
 
 // NewArchive opens the directory c.Dir, which this node's Recorder writes to.
-func NewArchive(c Config, shelf ArchiveStore, retention time.Duration) (*Archive, error) {
+func NewArchive(c Config, db ArchiveStore, retention time.Duration) (*Archive, error) {
 	root, err := openRoot(c.Dir)
 	if err != nil {
 		return nil, err
 	}
-	return &Archive{root: root, shelf: shelf, node: c.Place.Node, incarnation: c.Incarnation, retention: retention,
+	return &Archive{root: root, db: db, node: c.Place.Node, incarnation: c.Incarnation, retention: retention,
 		finished: c.Finished, clock: c.Clock, logger: c.Logger}, nil
 }
 
@@ -87,7 +87,7 @@ func (a *Archive) recoverAll(ctx context.Context) {
 			return fs.SkipDir
 		}
 		if err != nil || d.Name() != noteName {
-			return ctx.Err() // a folder that cannot be read does not keep others from it
+			return ctx.Err() // an unreadable folder does not stop the others
 		}
 		if err := a.recover(ctx, path.Dir(name)); err != nil {
 			a.logger.Error("recovering a recording of an earlier run failed", "folder", path.Dir(name), "error", err)
@@ -118,10 +118,10 @@ func (a *Archive) recover(ctx context.Context, folder string) error {
 	if a.finished != nil {
 		a.finished(folder)
 	}
-	if err := a.shelf.PutRecording(ctx, c.Recording); err != nil {
+	if err := a.db.PutRecording(ctx, c.Recording); err != nil {
 		return err
 	}
-	return a.shelf.PutSegment(ctx, c.Segment)
+	return a.db.PutSegment(ctx, c.Segment)
 }
 
 // Sweep stores the ends of segments that earlier runs left open, ends recordings that no node continues, and deletes expired and
@@ -133,15 +133,15 @@ func (a *Archive) Sweep(ctx context.Context) error {
 	if err := a.closeOpen(ctx); err != nil {
 		return err
 	}
-	if _, err := a.shelf.EndLostRecordings(ctx, now.Add(-lostAfter)); err != nil {
+	if _, err := a.db.EndLostRecordings(ctx, now.Add(-lostAfter)); err != nil {
 		return err
 	}
-	if n, err := a.shelf.ExpireRecordings(ctx, now, a.retention); err != nil {
+	if n, err := a.db.ExpireRecordings(ctx, now, a.retention); err != nil {
 		return err
 	} else if n > 0 {
 		a.logger.Info("recordings expired", "recordings", n)
 	}
-	removed, err := a.shelf.RemovedSegments(ctx, a.node)
+	removed, err := a.db.RemovedSegments(ctx, a.node)
 	if err != nil {
 		return err
 	}
@@ -154,7 +154,7 @@ func (a *Archive) Sweep(ctx context.Context) error {
 
 // closeOpen reports the segments that the store lists as open, and that an earlier run has ended or was writing.
 func (a *Archive) closeOpen(ctx context.Context) error {
-	open, err := a.shelf.OpenSegments(ctx, a.node)
+	open, err := a.db.OpenSegments(ctx, a.node)
 	if err != nil {
 		return err
 	}
@@ -174,7 +174,7 @@ func (a *Archive) closeOpen(ctx context.Context) error {
 		default:
 			s = c.Segment
 		}
-		errs = append(errs, a.shelf.PutSegment(ctx, s))
+		errs = append(errs, a.db.PutSegment(ctx, s))
 	}
 	return errors.Join(errs...)
 }
@@ -186,7 +186,7 @@ func (a *Archive) remove(ctx context.Context, s store.RecordingSegment) error {
 	}
 	_ = a.root.Remove(path.Dir(s.Path)) // the conference's, if it is empty
 	a.logger.Info("deleted a recording segment", "recording", s.RecordingID, "segment", s.Number)
-	return a.shelf.ForgetSegment(ctx, s.ID)
+	return a.db.ForgetSegment(ctx, s.ID)
 }
 
 // Open opens a file of a segment: the mix, or a participant's track. It returns store.ErrNotFound if the file is missing.

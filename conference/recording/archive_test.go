@@ -17,7 +17,7 @@ import (
 	"github.com/conclave-voice/conclave/store/sqlstore/sqltest"
 )
 
-// mixerPort has a short name for what tracks are by.
+// mixerPort is an alias for the key of tracks.
 type mixerPort = mixer.Port
 
 // library is an archive over a store.
@@ -73,7 +73,7 @@ func (l *library) kept(id store.RecordingID) (store.Recording, []store.Recording
 	return r, segments
 }
 
-// Recordings go when their time is over, files and rows; those that stay can be read.
+// The files and rows of expired recordings are deleted; the others stay readable.
 func TestRetention(t *testing.T) {
 	l := newLibrary(t, newStudio(t, nil), 30*24*time.Hour)
 	record := func(days int) (*take, store.Recording) {
@@ -87,7 +87,7 @@ func TestRetention(t *testing.T) {
 	long, longRow := record(365)
 	sweep := func() {
 		t.Helper()
-		for range 2 { // what has been done may be done again
+		for range 2 { // it is idempotent
 			if err := l.archive.Sweep(t.Context()); err != nil {
 				t.Fatal(err)
 			}
@@ -260,8 +260,7 @@ func TestTornWAV(t *testing.T) {
 	}
 }
 
-// A segment that the store holds for open, though an earlier run has ended it or its files
-// are gone, is closed.
+// A segment that is open in the store is closed if an earlier run has ended it or its files are gone.
 func TestOpenSegmentsOfEarlierRuns(t *testing.T) {
 	l := newLibrary(t, newStudio(t, nil), 0)
 	ended, gone, torn := l.begin(store.FormatWAV, false), l.begin(store.FormatWAV, false), l.begin(store.FormatWAV, false)

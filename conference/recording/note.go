@@ -11,7 +11,7 @@ import (
 // noteSize is the preallocated size of segment.json in bytes, so that overwriting it at the segment's end needs no space.
 const noteSize = 16 << 10
 
-// maxDetail bounds the error in it.
+// maxDetail bounds the error text in segment.json.
 const maxDetail = 1000
 
 // gap is where audio is missing, in seconds from the segment's beginning.
@@ -20,7 +20,7 @@ type gap struct {
 	Length float64 `json:"Length"`
 }
 
-// contents are those of segment.json. Segment.Tracks is not in it: the files are.
+// contents is the data of segment.json. It omits Segment.Tracks, which follows from the files.
 type contents struct {
 	Recording store.Recording        `json:"Recording"`
 	Segment   store.RecordingSegment `json:"Segment"`
@@ -28,7 +28,7 @@ type contents struct {
 	Video     bool                   `json:"Video,omitempty"` // the finished segment has video files
 }
 
-// note is the segment.json that is being kept.
+// note is an open segment.json.
 type note struct {
 	file handle
 	contents
@@ -61,7 +61,7 @@ func (n *note) write() error {
 	return err
 }
 
-// encode is the text, filled up with spaces.
+// encode returns the JSON, padded with spaces.
 func (c contents) encode() ([]byte, error) {
 	c.Segment.Tracks = nil
 	c.Segment.Detail = c.Segment.Detail[:min(len(c.Segment.Detail), maxDetail)]

@@ -36,7 +36,7 @@ type quietDecoder struct{}
 
 func (quietDecoder) Decode(pcm []int16, _ []byte) (int, error) { clear(pcm[:320]); return 320, nil }
 
-// RFC 3533: a page is found if it is whole, to the bit.
+// RFC 3533: only an intact page is found.
 func TestPages(t *testing.T) {
 	page := append([]byte("OggS\x00\x02"), make([]byte, 8)...)
 	page = append(page, 1, 2, 3, 4, 0, 0, 0, 0, 0, 0, 0, 0, 1, 3, 'a', 'b', 'c')
@@ -59,8 +59,8 @@ func TestPages(t *testing.T) {
 	}
 }
 
-// An Ogg file is as long as what was recorded, whatever the packets' sizes, and other
-// programs take it; so is one whose writer has died, but for its last second.
+// An Ogg file has the recorded length for any packet sizes, and other programs accept it. If its writer has died, only the last second is
+// lost.
 func TestOgg(t *testing.T) {
 	for _, octets := range []int{6, 100, 255} {
 		s := newStudio(t, func(c *Config) { c.Codecs = fakeOpus(octets) })
@@ -87,7 +87,7 @@ func TestOgg(t *testing.T) {
 	}
 }
 
-// checkPages reads a stream as RFC 3533 and RFC 7845 say that it is.
+// checkPages validates a stream against RFC 3533 and RFC 7845.
 func checkPages(t *testing.T, content []byte, length time.Duration) {
 	t.Helper()
 	var last []byte
@@ -118,7 +118,7 @@ func checkPages(t *testing.T, content []byte, length time.Duration) {
 	}
 }
 
-// torn cuts a file anywhere, as a crash does, and has it repaired.
+// torn truncates a file anywhere, as a crash does, and repairs it.
 func torn(t *testing.T, file string, content []byte, length time.Duration) {
 	t.Helper()
 	for _, cut := range []int{1, 50, len(content) / 2} {

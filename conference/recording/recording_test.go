@@ -31,7 +31,7 @@ func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 
 var t0 = time.Date(2026, 1, 2, 15, 0, 0, 0, time.UTC)
 
-// studio is a recorder with a folder and a clock that the test moves. The test is the tick.
+// studio is a recorder with a folder and a fake clock. The test drives the ticks.
 type studio struct {
 	t        *testing.T
 	config   Config
@@ -183,7 +183,7 @@ func probe(t *testing.T, file string) (format, codec string, rate int, d time.Du
 	return f[2], f[0], rate, time.Duration(seconds * float64(time.Second)).Round(time.Millisecond)
 }
 
-// samples are those of a file, as sox reads it.
+// samples decodes a file with sox.
 func samples(t *testing.T, file string) []int16 {
 	t.Helper()
 	raw := tool(t, "sox", file, "-t", "raw", "-e", "signed", "-b", "16", "-L", "-")
@@ -265,7 +265,7 @@ func TestMixAndTracks(t *testing.T) {
 	}
 }
 
-// A mix that changes its rate stays in the file's.
+// The file keeps its sample rate when that of the mix changes.
 func TestRateChanges(t *testing.T) {
 	s := newStudio(t, nil)
 	p := port(t)
@@ -297,7 +297,7 @@ func TestStopOfTheNode(t *testing.T) {
 	}
 }
 
-// A segment is long before a WAV file has all that fits into it.
+// A segment counts as long before it reaches WAV's size limit.
 func TestLong(t *testing.T) {
 	s := newStudio(t, nil)
 	k := s.begin(store.FormatWAV, false)

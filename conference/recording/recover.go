@@ -17,8 +17,7 @@ import (
 	"github.com/conclave-voice/conclave/store"
 )
 
-// recoverSegment finishes the segment in a folder whose node has died, and returns what it has
-// become. One that has ended as it should is left as it is.
+// recoverSegment finishes a segment whose node has died, and returns its metadata. A segment that ended normally is left unchanged.
 func recoverSegment(root *os.Root, folder string) (contents, error) {
 	fail := func(err error) (contents, error) {
 		return contents{}, fmt.Errorf("recover the recording in %s: %w", folder, err)
@@ -58,7 +57,7 @@ func readNote(root *os.Root, folder string) (c contents, err error) {
 	return c, nil
 }
 
-// writeNote writes over the one that there is, which has the same size.
+// writeNote overwrites segment.json, whose size stays the same.
 func writeNote(root *os.Root, folder string, c contents) (err error) {
 	f, err := root.OpenFile(path.Join(folder, noteName), os.O_WRONLY, 0)
 	if err != nil {
@@ -68,7 +67,7 @@ func writeNote(root *os.Root, folder string, c contents) (err error) {
 	return errors.Join(n.write(), f.Sync(), f.Close())
 }
 
-// tracksIn are the participants who have a file in a folder.
+// tracksIn returns the participants that have a file in a folder.
 func tracksIn(root *os.Root, folder string) ([]store.ParticipantID, error) {
 	entries, err := fs.ReadDir(root.FS(), folder)
 	if err != nil {
@@ -84,13 +83,13 @@ func tracksIn(root *os.Root, folder string) ([]store.ParticipantID, error) {
 	return ids, nil
 }
 
-// audioName is the name of an audio file without its format.
+// audioName returns the name of an audio file without its extension.
 func audioName(file string) (name string, ok bool) {
 	format := strings.TrimPrefix(path.Ext(file), ".")
 	return strings.TrimSuffix(file, "."+format), format == string(store.FormatWAV) || format == string(store.FormatOgg)
 }
 
-// repairAll makes the files of a folder whole, and says in c what there is.
+// repairAll repairs the files of a folder, and describes them in c.
 func repairAll(root *os.Root, folder string, c *contents) error {
 	entries, err := fs.ReadDir(root.FS(), folder)
 	if err != nil {
@@ -169,7 +168,7 @@ func repairWAV(f *os.File, size int64) (int64, time.Duration, error) {
 	return wavHead + audio, time.Duration(audio/2) * time.Second / time.Duration(bytesPerSecond/2), f.Truncate(wavHead + audio)
 }
 
-// repairOgg cuts off what is behind the last whole page, and marks that as the last.
+// repairOgg truncates the file after the last complete page, and marks that as the last.
 func repairOgg(f *os.File) (int64, time.Duration, error) {
 	var at, lastAt int64
 	var last []byte

@@ -14,8 +14,7 @@ import (
 	"github.com/conclave-voice/conclave/store"
 )
 
-// wakeEvery is after how many frames the writer is woken: 200 ms, so that a write is worth
-// its while.
+// wakeEvery is the number of frames between wake-ups of the writer: 200 ms, to batch writes.
 const wakeEvery = 10
 
 // Segment is one continuous part of a recording. It is a mixer.Tap. Its other methods are safe for concurrent use.
@@ -29,8 +28,8 @@ type Segment struct {
 	row      store.RecordingSegment
 	video    *videofiles.Recorder
 
-	ticks atomic.Uint64 // that there were
-	lost  atomic.Uint64 // of them, those just now of which nothing fitted
+	ticks atomic.Uint64 // so far
+	lost  atomic.Uint64 // the latest ticks that did not fit into the ring
 	full  bool          // owned by the tick: a voice of this tick did not fit
 
 	mu     sync.Mutex
@@ -74,7 +73,7 @@ func (s *Segment) Frame(rate int, mix []int16) {
 		s.video.Wake()
 		select {
 		case s.wake <- struct{}{}:
-		default: // it has not looked since the last time, and will
+		default: // a wake-up is already pending
 		}
 	}
 }
@@ -169,7 +168,7 @@ func (s *Segment) end(why store.RecordingEnd, tracks []store.ParticipantID, err 
 	})
 }
 
-// now is the row of the segment as it ends.
+// now returns the segment's final row.
 func (s *Segment) now(why store.RecordingEnd, err error) store.RecordingSegment {
 	row := s.row
 	row.EndedAt, row.Reason, row.Length = s.recorder.config.Clock.Now().UTC(), why, s.length()

@@ -12,20 +12,20 @@ const wavHead = 44
 type wav struct {
 	file    handle
 	samples int    // of a frame
-	end     int64  // of what has been written
+	end     int64  // offset after the written data
 	buffer  []byte // to be written at end
 }
 
 func createWAV(f handle, rate int) (*wav, error) {
 	h := make([]byte, 0, wavHead)
 	h = append(h, "RIFF\x00\x00\x00\x00WAVEfmt "...)
-	h = binary.LittleEndian.AppendUint32(h, 16) // octets of what follows
+	h = binary.LittleEndian.AppendUint32(h, 16) // size of the chunk
 	h = binary.LittleEndian.AppendUint16(h, 1)  // PCM
 	h = binary.LittleEndian.AppendUint16(h, 1)  // channel
 	h = binary.LittleEndian.AppendUint32(h, uint32(rate))
-	h = binary.LittleEndian.AppendUint32(h, uint32(2*rate)) // octets in a second
-	h = binary.LittleEndian.AppendUint16(h, 2)              // octets of a sample of all channels
-	h = binary.LittleEndian.AppendUint16(h, 16)             // bits of a sample
+	h = binary.LittleEndian.AppendUint32(h, uint32(2*rate)) // bytes per second
+	h = binary.LittleEndian.AppendUint16(h, 2)              // block alignment
+	h = binary.LittleEndian.AppendUint16(h, 16)             // bits per sample
 	h = append(h, "data\x00\x00\x00\x00"...)
 	setWAVLength(h, 0)
 	if _, err := f.WriteAt(h, 0); err != nil {
@@ -34,7 +34,7 @@ func createWAV(f handle, rate int) (*wav, error) {
 	return &wav{file: f, samples: rate / 50, end: wavHead}, nil
 }
 
-// setWAVLength writes the octets of audio into a header.
+// setWAVLength writes the audio's size in bytes into a header.
 func setWAVLength(h []byte, audio int64) {
 	binary.LittleEndian.PutUint32(h[4:], uint32(min(audio+wavHead-8, math.MaxUint32)))
 	binary.LittleEndian.PutUint32(h[40:], uint32(min(audio, math.MaxUint32-wavHead)))
@@ -47,7 +47,7 @@ func (w *wav) write(pcm []int16) error {
 	return nil
 }
 
-// silence makes the file longer; most file systems keep no zeros that were not written.
+// silence extends the file, which most file systems store as a hole.
 func (w *wav) silence(frames uint64) error {
 	if err := w.append(); err != nil {
 		return err
@@ -70,8 +70,7 @@ func (w *wav) flush() error {
 	return w.head()
 }
 
-// append writes the audio. Of what was written in part, as on a full disk, whole samples
-// count.
+// append writes the audio. After a partial write, as on a full disk, only whole samples count.
 func (w *wav) append() error {
 	n, err := w.file.WriteAt(w.buffer, w.end)
 	w.end += int64(n &^ 1)

@@ -15,17 +15,15 @@ const (
 	noteName = "segment.json"
 	// maxTracks bounds the open files of a segment. Further speakers are only in the mix.
 	maxTracks = 256
-	// flushEvery is how much is written at once at most, in ticks: 1 s.
+	// flushEvery bounds one write, in ticks: 1 s.
 	flushEvery = 50
-	// syncEvery is how often the mix is brought to the disk itself, and its free space
-	// looked at, in ticks: 5 s.
+	// syncEvery is the interval for syncing the mix and checking free disk space, in ticks: 5 s.
 	syncEvery = 250
-	// maxGaps is of how many gaps the place is written down.
+	// maxGaps bounds the gaps whose position is recorded.
 	maxGaps = 64
 )
 
-// writer takes what is in a segment's ring and writes its files. It belongs to the
-// segment's goroutine.
+// writer drains a segment's ring into its files. The segment's goroutine owns it.
 type writer struct {
 	segment *Segment
 	disk    disk
@@ -43,7 +41,7 @@ func newWriter(s *Segment) *writer {
 	return &writer{segment: s, disk: s.recorder.disk, tracks: map[store.ParticipantID]*track{}, byPort: map[*mixer.Port]*track{}}
 }
 
-// run writes until the segment is stopped, and then what is left.
+// run writes until the segment is stopped, and then drains the ring.
 func (w *writer) run() error {
 	s := w.segment
 	if err := w.checkSpace(); err != nil {
@@ -57,7 +55,7 @@ func (w *writer) run() error {
 		select {
 		case <-s.wake:
 		case <-s.stopped:
-			stopping = true // what was put before Stop is in the ring by now
+			stopping = true // all frames from before Stop are in the ring by now
 		}
 		if err := w.drain(); err != nil {
 			return err
@@ -66,7 +64,7 @@ func (w *writer) run() error {
 	return nil
 }
 
-// drain writes all that there is.
+// drain writes all queued frames.
 func (w *writer) drain() error {
 	for {
 		h, pcm, ok := w.segment.ring.take(w.pcm[:])
@@ -76,7 +74,7 @@ func (w *writer) drain() error {
 		if err := w.write(h, pcm); err != nil {
 			return err
 		}
-		if w.mix.at-w.flushed >= flushEvery { // there is much: it was slow
+		if w.mix.at-w.flushed >= flushEvery { // a backlog: the writer was slow
 			if err := w.flush(); err != nil {
 				return err
 			}
@@ -95,7 +93,7 @@ func (w *writer) drain() error {
 	return w.checkSpace()
 }
 
-// flush makes the files whole.
+// flush brings the files into a valid state.
 func (w *writer) flush() error {
 	for t := range w.all() {
 		if err := t.file.flush(); err != nil {
@@ -130,7 +128,7 @@ func (w *writer) write(h head, pcm []int16) error {
 	return t.put(h.tick, h.rate, pcm)
 }
 
-// gap notes that there is nothing of the mix before a tick.
+// gap records missing audio in the mix before a tick.
 func (w *writer) gap(before uint64) {
 	missing := before - w.mix.at
 	if missing == 0 {
@@ -197,7 +195,7 @@ func (w *writer) open(name string, rate int) (*track, error) {
 	return &track{file: a, rate: rate}, nil
 }
 
-// all are the mix and the tracks.
+// all iterates over the mix and the tracks.
 func (w *writer) all() func(yield func(*track) bool) {
 	return func(yield func(*track) bool) {
 		if w.mix != nil && !yield(w.mix) {
@@ -236,8 +234,7 @@ func (w *writer) checkSpace() error {
 	return checkSpace(w.disk, "recordings", w.segment.recorder.config.MinFree)
 }
 
-// finish makes the files whole, whatever has happened to them, and writes down how the
-// segment ended.
+// finish completes the files, even after an error, and records how the segment ended.
 func (w *writer) finish(why store.RecordingEnd, err error) {
 	s := w.segment
 	var errs []error

@@ -87,7 +87,7 @@ func (r *Roster) JoinAs(now time.Time, id store.ParticipantID, role store.Role, 
 	return s.events, nil
 }
 
-// moderatorIn follows from there being a moderator, maybe again.
+// moderatorIn applies the effects of a moderator's arrival or return.
 func (s *step) moderatorIn() {
 	if !s.r.open {
 		s.emit(Event{Kind: Opened})
@@ -161,7 +161,7 @@ func Lost(cause store.ReleaseCause) bool {
 	return false
 }
 
-// moderatorOut follows from one moderator less.
+// moderatorOut applies the effects of losing a moderator.
 func (s *step) moderatorOut(wasOwner, wasLost bool) {
 	r := s.r
 	if wasOwner {
@@ -210,8 +210,7 @@ func (s *step) end(cause store.ReleaseCause) {
 	s.emit(Event{Kind: Ended, Cause: cause})
 }
 
-// returnTime is how long a moderator has to come back from a lost conference after the first who
-// did, before it counts as lost.
+// returnTime is how long after the first participant a moderator may rejoin from a lost conference, before it counts as lost.
 const returnTime = 10 * time.Second
 
 // Tick advances the time. It ends the conference if a scheduled end is due. It also schedules an end if guests have rejoined
@@ -361,7 +360,7 @@ func (r *Roster) mayModerate(by By) error {
 	return nil
 }
 
-// moderate does what only moderators and the API may do.
+// moderate runs an operation that is restricted to moderators and the API.
 func (r *Roster) moderate(now time.Time, by By, do func(*step) error) ([]Event, error) {
 	if err := r.mayModerate(by); err != nil {
 		return nil, err

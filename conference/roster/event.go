@@ -13,7 +13,7 @@ type Kind string
 const (
 	Started        Kind = "started"       // Settings; always the first
 	Joined         Kind = "joined"        // Role, Owner, Caller, MutedByModerator, InLobby, Traits
-	Returned       Kind = "returned"      // Caller, Standing: rejoined from the conference that this one replaces
+	Returned       Kind = "returned"      // Caller, State: rejoined from the conference that this one replaces
 	Restored       Kind = "restored"      // Standing: conference state taken over from there
 	Left           Kind = "left"          // Cause
 	RoleChanged    Kind = "role"          // Role

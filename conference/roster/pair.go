@@ -14,8 +14,7 @@ import (
 // peerTime is how long a bridge waits for a lost party. It outlasts a partition of 30 s, and the failover of a call.
 const peerTime = 45 * time.Second
 
-// pair notes since when one of two is alone. While the other is still being called, or another one in its place,
-// it is not.
+// pair records since when a party of a bridge is alone. It is not alone while the other party, or its replacement, is being called.
 func (r *Roster) pair(e Event) {
 	r.leftBehind = len(r.members) == 1 && (r.leftBehind || e.Kind == Left && e.Cause == store.CauseLeft)
 	switch {

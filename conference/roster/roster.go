@@ -83,8 +83,8 @@ type Roster struct {
 	endCause    store.ReleaseCause
 	closesAt    time.Time // by the schedule; zero: never
 	warned      bool      // of that
-	rescheduled bool      // the schedule is another one than the conference began with
-	parted      time.Time // when the first came back from a lost conference, before a moderator did
+	rescheduled bool      // the schedule has changed since the start
+	parted      time.Time // when the first participant rejoined from a lost conference, before any moderator
 	alone       time.Time // since when a connected party has been alone, or zero
 	peerLost    bool      // the other one was lost, and may rejoin
 	leftBehind  bool      // the transferor of its only party has gone

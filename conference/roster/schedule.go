@@ -9,7 +9,7 @@ import (
 
 // A room with a schedule releases its callers at the end of each conference, after a warning.
 
-// aheadTime is how far the clock of the node may be ahead that has let the first caller in.
+// aheadTime is the tolerated clock lead of the node that admitted the first caller.
 const aheadTime = time.Minute
 
 // closing returns when the schedule ends a conference that is running at now, or zero for never.
@@ -32,7 +32,7 @@ func (r *Roster) Reschedule(now time.Time, to schedule.Schedule, by By) ([]Event
 	})
 }
 
-// keepTime ends the conference in time, after a warning.
+// keepTime ends the conference on schedule, after a warning.
 func (s *step) keepTime() {
 	r := s.r
 	switch warning := r.settings.Schedule.Warning; {

@@ -32,7 +32,7 @@ func TestAPanicIsAnErrorThatIsLoggedAndCounted(t *testing.T) {
 	}
 }
 
-// counted is how many panics there were.
+// counted returns the number of panics.
 func counted(t *testing.T) (n float64) {
 	t.Helper()
 	r := prometheus.NewRegistry()

@@ -14,9 +14,7 @@ import (
 	"github.com/jonboulle/clockwork"
 )
 
-// wrongClock is a clock that somebody has set wrong, or that runs at the wrong speed. As
-// with a real one, only the time of day is wrong: times that were read before and after
-// are as far apart as they are, and timers end when they should.
+// wrongClock is a clock with an offset or a drift. As with a real one, only the wall time is wrong: durations and timers are unaffected.
 type wrongClock struct {
 	clockwork.Clock
 	path  string
@@ -30,7 +28,7 @@ type wrong struct {
 	file  fs.FileInfo // nil if there was none
 }
 
-// Now is the wrong time, by the file as it is now.
+// Now returns the skewed time, according to the file's current content.
 func (c *wrongClock) Now() time.Time {
 	w, err := c.wrong()
 	if err != nil {
@@ -64,7 +62,7 @@ func (c *wrongClock) wrong() (*wrong, error) {
 	return w, err
 }
 
-// Since and Until are by the wrong time.
+// Since and Until use the skewed time.
 func (c *wrongClock) Since(t time.Time) time.Duration { return c.Now().Sub(t) }
 
 func (c *wrongClock) Until(t time.Time) time.Duration { return t.Sub(c.Now()) }
@@ -72,7 +70,7 @@ func (c *wrongClock) Until(t time.Time) time.Duration { return t.Sub(c.Now()) }
 // read reads a file such as "-3s 0.01".
 func read(path string) (*wrong, error) {
 	text, err := os.ReadFile(path)
-	if errors.Is(err, fs.ErrNotExist) { // set right just now
+	if errors.Is(err, fs.ErrNotExist) { // the skew has just been removed
 		return &wrong{}, nil
 	}
 	if err != nil {
@@ -89,12 +87,10 @@ func read(path string) (*wrong, error) {
 	return w, nil
 }
 
-// set changes a time as it is read from a clock that was set: the wall time is another, and
-// the monotonic reading beside it, by which times are compared, the same. The package time
-// has no way to do so, since nobody else needs one.
+// set shifts the wall time of t, but not its monotonic reading, by which times are compared. Package time has no way to do so.
 func set(t time.Time, by time.Duration) time.Time {
 	wrong := t.Add(by)
-	type reading struct { // as time.Time begins
+	type reading struct { // the first fields of time.Time
 		wall uint64
 		ext  int64
 	}

@@ -5,17 +5,15 @@ type Fault string
 
 // The bugs that can be injected, and their effects.
 const (
-	// EpochUnchecked: whoever writes last has a room's main conference in the store, even
-	// by an older epoch.
+	// EpochUnchecked: the last writer gets a room's main conference in the store, even with an older epoch.
 	EpochUnchecked Fault = "epoch-unchecked"
-	// EpochReopened: a conference whose epoch is over is opened again for who comes late.
+	// EpochReopened: a conference whose epoch has ended is reopened for a late caller.
 	EpochReopened Fault = "epoch-reopened"
-	// StaleOwner: who hosts a room is answered from this node's copy of the site's log,
-	// without asking the leader.
+	// StaleOwner: a focus lookup is answered from this node's replica of the site's log, without the leader.
 	StaleOwner Fault = "stale-owner"
-	// TrustedAtOnce: a site that was cut off is used again with its first answer.
+	// TrustedAtOnce: a partitioned site is used again after its first response.
 	TrustedAtOnce Fault = "trusted-at-once"
-	// NeverTrusted: a site that was cut off is never used again.
+	// NeverTrusted: a partitioned site is never used again.
 	NeverTrusted Fault = "never-trusted"
 	// FocusUnwatched: callers stay with a node that is lost.
 	FocusUnwatched Fault = "focus-unwatched"
@@ -23,11 +21,11 @@ const (
 	AddressTakenEarly Fault = "address-taken-early"
 	// JournalUnsynced: the journal says that a record is on the disk before it is.
 	JournalUnsynced Fault = "journal-unsynced"
-	// ChargedTwice: what is taken from an account is taken from its balance twice.
+	// ChargedTwice: a charge is deducted from the balance twice.
 	ChargedTwice Fault = "charged-twice"
 	// OutageBilled: a call that has not survived its node's failure is charged until another node gives it up.
 	OutageBilled Fault = "outage-billed"
-	// ReservationKept: money that was reserved for a stay is not given back at its end.
+	// ReservationKept: a stay's reservation is not released at its end.
 	ReservationKept Fault = "reservation-kept"
 	// BlockIgnored: a blocked prefix is called at the rate of a shorter one.
 	BlockIgnored Fault = "block-ignored"
@@ -49,7 +47,7 @@ const (
 	VideoUnbilled Fault = "video-unbilled"
 	// TranscriptionUnbilled: speech is recognized without a stay, so it is not charged.
 	TranscriptionUnbilled Fault = "transcription-unbilled"
-	// ReferUnchecked: sip:refer has numbers called whatever the operator allows, and whatever the account has.
+	// ReferUnchecked: sip:refer calls numbers regardless of the operator's restrictions and the account's funds.
 	ReferUnchecked Fault = "refer-unchecked"
 	// ClaimBelieved: a number that a caller only claims is called back.
 	ClaimBelieved Fault = "claim-believed"
@@ -61,7 +59,7 @@ const (
 	CallbackTaken Fault = "callback-taken"
 	// ForeignNumberShown: a call shows a number of another customer.
 	ForeignNumberShown Fault = "foreign-number-shown"
-	// EarlyMediaFree: a program gets the caller's audio and keys without answering the call.
+	// EarlyMediaFree: an application gets the caller's audio and DTMF without answering the call.
 	EarlyMediaFree Fault = "early-media-free"
 	// SIPCallsUnchecked: calls to SIP users are made for any account, and have no record.
 	SIPCallsUnchecked Fault = "sip-calls-unchecked"
@@ -113,11 +111,11 @@ const (
 	ConnectFeeIgnored Fault = "connect-fee-ignored"
 	// ParkedVideoCharged: a party pays for video while it gets no picture.
 	ParkedVideoCharged Fault = "parked-video-charged"
-	// MuteLate: who may not speak is heard for some two seconds after a move.
+	// MuteLate: a muted participant is heard for about two seconds after a move.
 	MuteLate Fault = "mute-late"
-	// EchoHeard: who speaks hears itself.
+	// EchoHeard: a speaker hears itself.
 	EchoHeard Fault = "echo-heard"
-	// WhisperHeard: what is said to one participant alone is heard by all.
+	// WhisperHeard: all participants hear a whisper.
 	WhisperHeard Fault = "aside-heard"
 	// PrivateTranscribed: the recognizer gets the speech of a participant who is muted, waits, is on hold or whispers.
 	PrivateTranscribed Fault = "private-transcribed"
@@ -149,7 +147,7 @@ const (
 	SecretsAudited Fault = "secrets-audited"
 	// CopyKept: a node that was off keeps its copy of a recording that was removed meanwhile.
 	CopyKept Fault = "copy-kept"
-	// WrongRoom: a caller gets into any conference that the node hosts already.
+	// WrongRoom: a caller joins any conference of which the node is already the focus.
 	WrongRoom Fault = "wrong-room"
 	// CallersMixedUp: at a shared port, packets from an unknown address are given to the latest call.
 	CallersMixedUp Fault = "callers-mixed-up"
@@ -157,7 +155,7 @@ const (
 	EventsShared Fault = "events-shared"
 	// EventsCrowdedOut: one customer's events push those of the others out of the retained stream.
 	EventsCrowdedOut Fault = "events-crowded-out"
-	// CommandRepeated: a request that comes again with its key is carried out again.
+	// CommandRepeated: a request that is retried with its idempotency key is executed again.
 	CommandRepeated Fault = "command-repeated"
 	// PortLeaked: the RTP ports of a call that has ended stay taken.
 	PortLeaked Fault = "port-leaked"
@@ -165,7 +163,7 @@ const (
 	PanicEscapes Fault = "panic-escapes"
 )
 
-// Mistakes with proxies, repeated access codes, price lists and edits.
+// Injected bugs in proxies, repeated access codes, price lists and edits.
 const (
 	// ForwardedLocal: a request that a proxy on this machine has forwarded needs no token on an open API.
 	ForwardedLocal Fault = "forwarded-local"

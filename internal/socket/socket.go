@@ -20,17 +20,17 @@ import (
 
 const (
 	pingEvery = 20 * time.Second
-	// deadAfter so long without a frame, the peer has gone.
+	// deadAfter is the time without a frame after which the peer counts as dead.
 	deadAfter = 50 * time.Second
-	// writeTime is how long a peer may take nothing.
+	// writeTime is the write timeout.
 	writeTime = 30 * time.Second
 	closeTime = time.Second
 )
 
-// ErrClosed: the peer has closed the socket on purpose.
+// ErrClosed means that the peer has closed the socket deliberately.
 var ErrClosed = errors.New("the application has closed the WebSocket")
 
-// Options are those of an accepted socket.
+// Options configure an accepted socket.
 type Options struct {
 	Protocol  string // the subprotocol that is selected if the client offers it
 	PingEvery time.Duration
@@ -44,7 +44,7 @@ type Conn struct {
 	conn   net.Conn
 	side   ws.State
 	frames wsutil.Reader
-	most   int // bytes of a message that is read
+	most   int // size limit of a received message, in bytes
 	timing Options
 	pinger *time.Timer
 	closed sync.Once
@@ -54,7 +54,7 @@ type Conn struct {
 // Dialer makes connections, and may refuse addresses.
 type Dialer func(ctx context.Context, network, address string) (net.Conn, error)
 
-// Dial opens a WebSocket whose messages have most bytes at most. A name and password in the URL are sent as by HTTP.
+// Dial opens a WebSocket; most is the size limit of its messages, in bytes. Credentials in the URL are sent as in HTTP.
 func Dial(ctx context.Context, dial Dialer, address *url.URL, protocol string, header http.Header, most int) (*Conn, error) {
 	if header = header.Clone(); header == nil {
 		header = http.Header{}
@@ -76,7 +76,7 @@ func Dial(ctx context.Context, dial Dialer, address *url.URL, protocol string, h
 	return newConn(conn, early, ws.StateClientSide, most, defaults()), nil
 }
 
-// Accept takes a request for a WebSocket. After an error the request has been answered.
+// Accept upgrades a request to a WebSocket. After an error the request has been answered.
 func Accept(w http.ResponseWriter, r *http.Request, most int) (*Conn, error) {
 	return AcceptWith(w, r, most, defaults())
 }
@@ -162,7 +162,7 @@ func (c *Conn) control(head ws.Header, r io.Reader) error {
 	return ErrClosed
 }
 
-// WriteText sends messages, in one go.
+// WriteText sends messages in one write.
 func (c *Conn) WriteText(messages ...[]byte) error { return c.send(ws.OpText, messages...) }
 
 // WriteBinary sends a message.
@@ -181,7 +181,7 @@ func (c *Conn) send(op ws.OpCode, payloads ...[]byte) error {
 	_ = c.conn.SetWriteDeadline(time.Now().Add(writeTime)) // Write reports a closed connection
 	_, err := c.conn.Write(wire)
 	if err != nil {
-		c.conn.Close() // half a frame may have gone
+		c.conn.Close() // half a frame may have been sent
 	}
 	return err
 }
@@ -202,7 +202,7 @@ func (c *Conn) framed(wire *bytes.Buffer, op ws.OpCode, payloads ...[]byte) []by
 	return wire.Bytes()
 }
 
-// Close ends the socket for good.
+// Close closes the socket with a normal closure.
 func (c *Conn) Close() { c.close(ws.StatusNormalClosure, "") }
 
 // Abandon closes the connection, and signals to the peer that another one replaces it.
@@ -217,6 +217,6 @@ func (c *Conn) close(code ws.StatusCode, why string) {
 		defer c.sends.Unlock()
 		c.pinger.Stop()
 		_ = c.conn.SetWriteDeadline(time.Now().Add(closeTime))
-		_, _ = c.conn.Write(c.framed(new(bytes.Buffer), ws.OpClose, ws.NewCloseFrameBody(code, why))) // it may have gone
+		_, _ = c.conn.Write(c.framed(new(bytes.Buffer), ws.OpClose, ws.NewCloseFrameBody(code, why))) // the peer may have gone
 	})
 }

@@ -12,8 +12,8 @@ import (
 	"github.com/conclave-voice/conclave/store"
 )
 
-// RoomOf is a room that a program makes for calls of an account. Rooms of the same name and home site are one room. Without a
-// name it is a new one.
+// RoomOf returns a room that an application creates for an account's calls. The same name and home site give the same room; no name gives
+// a new one.
 func RoomOf(customer store.CustomerID, account store.AccountID, name, site string) conference.Spec {
 	r := conference.Spec{AppControlled: true, Room: store.Room{
 		ID: store.NewRoomID(), CustomerID: customer, AccountID: account, Name: name, HomeSite: site,
@@ -33,7 +33,7 @@ type AdHoc struct {
 	Prompts roster.Prompts  `json:"Prompts,omitzero"`
 }
 
-// PairOf is a new room in which a call talks to one other.
+// PairOf returns a new two-party room for a call.
 func PairOf(c callinfo.Call, with string) conference.Spec {
 	r := RoomOf(c.Customer, c.Account, "", c.Node.Site)
 	r.Name, r.TwoParty, r.MaxParticipants = c.From+" to "+with, true, 2
@@ -52,7 +52,7 @@ func (b *Board) both(ctx context.Context, k Command, other store.CallID) (first,
 	return first, second, err
 }
 
-// Bridge has two calls talk to one another. Each leaves what it is doing.
+// Bridge connects two calls, interrupting their current activity.
 func (b *Board) Bridge(ctx context.Context, k Command, other store.CallID) error {
 	first, second, err := b.both(ctx, k, other)
 	if err != nil {
@@ -74,7 +74,7 @@ func (b *Board) Bridge(ctx context.Context, k Command, other store.CallID) error
 	return err
 }
 
-// Join has a call come into the conference of another. If that talks to one other, they become a conference.
+// Join adds a call to another's conference. A two-party bridge becomes a conference.
 func (b *Board) Join(ctx context.Context, k Command, other store.CallID) error {
 	if _, _, err := b.both(ctx, k, other); err != nil {
 		return err

@@ -39,7 +39,7 @@ func (b *Board) queryQueues(ctx context.Context, account store.AccountID, name s
 // GlanceTime is how old a Glance may be.
 const GlanceTime = 200 * time.Millisecond
 
-// glances are the last looks at queues, so that a long one is not sorted for each of its agents and callers.
+// glances caches recent views of queues, so that a long one is not sorted for each of its agents and callers.
 type glances struct {
 	mu   sync.Mutex
 	last map[[2]string]glance

@@ -20,7 +20,7 @@ import (
 	"github.com/conclave-voice/conclave/store"
 )
 
-// Speech makes a sound file of a text. The zero value makes none.
+// Speech synthesizes sound files from text. The zero value is disabled.
 type Speech struct {
 	command []string
 	server  *url.URL
@@ -55,7 +55,7 @@ var (
 	errNoSpeech = errors.New("text-to-speech is not configured; the operator must name a command or server in the setting speech")
 )
 
-// Say is a text as it is spoken. Of SSML, the words are.
+// Say synthesizes a text. Of SSML, only the words are spoken.
 func (l *Library) Say(ctx context.Context, customer store.CustomerID, text, language, voice string) (prompt.Recording, error) {
 	if !word.MatchString(language) || !word.MatchString(voice) {
 		return prompt.Recording{}, fmt.Errorf(

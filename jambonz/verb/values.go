@@ -29,7 +29,7 @@ func (s *Seconds) UnmarshalJSON(text []byte) error {
 	return nil
 }
 
-// Duration is the same as one.
+// Duration converts s to a time.Duration.
 func (s Seconds) Duration() time.Duration { return time.Duration(float64(s) * float64(time.Second)) }
 
 // Offset is a position in a sound file. jambonz documents seconds and counts samples, so both are read: no sound is longer than
@@ -99,7 +99,7 @@ func (l *Loop) UnmarshalJSON(text []byte) error {
 	return nil
 }
 
-// Times is how often.
+// Times returns the number of plays.
 func (l Loop) Times() int { return max(int(l), 1) }
 
 // Texts are written as one string, or as an array of them.
@@ -126,8 +126,8 @@ type Auth struct {
 	Password string `json:"password,omitempty"`
 }
 
-// Hook is where a program is asked or told something: a URL, or a path of its own. It is written as that, or as an object. The
-// zero value is none.
+// Hook is the target of a request or notification to an application: a URL, or a relative path. It is written as a string or as an object.
+// The zero value means none.
 type Hook struct {
 	URL    string `json:"url"`
 	Method string `json:"method,omitempty"` // GET; empty: POST

@@ -93,7 +93,7 @@ type Play struct {
 
 func (p *Play) check() error { return needs("1 to 20 URLs in url", len(p.URL) > 0 && len(p.URL) <= 20) }
 
-// Gather asks for keys. See SpeechGather for speech.
+// Gather collects DTMF digits. See SpeechGather for speech.
 type Gather struct {
 	ActionHook  Hook     `json:"actionHook"`
 	Input       []string `json:"input"`
@@ -143,7 +143,7 @@ type Pause struct {
 	Length Seconds `json:"length"`
 }
 
-// DTMF presses keys.
+// DTMF sends DTMF digits.
 type DTMF struct {
 	Keys string `json:"dtmf"`
 }
@@ -170,7 +170,7 @@ type Dial struct {
 	Streams
 }
 
-// Streams are audio that goes to a program beside another verb.
+// Streams send audio to an application while another verb runs.
 type Streams struct {
 	Listen *Listen `json:"listen"`
 	Stream *Listen `json:"stream"`
@@ -191,7 +191,7 @@ func (d *Dial) check() error {
 		checkDubs(d.Dubs), within("stream", d.Wanted()))
 }
 
-// Conference brings the caller into one that has a name among those of the account.
+// Conference joins the caller to a named conference of the account.
 type Conference struct {
 	Name         string          `json:"name"`
 	Beep         bool            `json:"beep"`
@@ -284,7 +284,7 @@ func (l *Listen) check() error {
 	return errors.Join(needs("a url", l.URL != "" && len(l.URL) <= maxURL), named(cmp.Or(l.Name, "-")))
 }
 
-// Verb is the same as one, to be sent to another node.
+// Verb encodes l as a Verb, to send it to another node.
 func (l Listen) Verb() (v Verb, err error) {
 	text, err := json.Marshal(struct {
 		Verb string `json:"verb"`
@@ -341,7 +341,7 @@ type Refer struct {
 
 func (r *Refer) check() error { return needs("a referTo", r.To != "" && len(r.To) <= maxURL) }
 
-// Config sets what holds for the rest of the call.
+// Config changes settings for the rest of the call.
 type Config struct {
 	Voice  *Voice  `json:"synthesizer"`
 	Notify *bool   `json:"notifyEvents"`
@@ -377,7 +377,7 @@ type Tag struct {
 	Data json.RawMessage `json:"data"`
 }
 
-// MaxTag bounds it, in bytes: other nodes keep it with the call.
+// MaxTag bounds a tag in bytes, because it is replicated with the call.
 const MaxTag = 1000
 
 func (t *Tag) check() error {

@@ -42,7 +42,7 @@ func (p Parameters) Get(name string) (value string, ok bool) {
 	return "", false
 }
 
-// Int is Get for a number that is not negative; otherwise it is if it is absent, or none.
+// Int is Get for a non-negative number. It returns otherwise if the parameter is absent or invalid.
 func (p Parameters) Int(name string, otherwise int) int {
 	text, _ := p.Get(name)
 	if n, err := strconv.Atoi(text); err == nil && n >= 0 {
@@ -51,7 +51,7 @@ func (p Parameters) Int(name string, otherwise int) int {
 	return otherwise
 }
 
-// with are the parameters with one of them set, which comes last.
+// with returns the parameters with one set, and placed last.
 func (p Parameters) with(name, value string) Parameters {
 	var items []string
 	for item := range strings.SplitSeq(string(p), ";") {
@@ -80,8 +80,8 @@ func (f *Format) agreeSilence(annex string, theirs Parameters) {
 	}
 }
 
-// agreeRate: Opus is encoded and decoded at any of its rates, whatever the other end
-// does; no higher one is mixed for it than it can play (RFC 7587 section 6.1).
+// agreeRate picks a mixing rate no higher than the peer can play (RFC 7587 section 6.1). Opus works at any of its rates, whichever the
+// peer uses.
 func (f *Format) agreeRate(theirs Parameters) {
 	most := theirs.Int("maxplaybackrate", 48000)
 	for _, rate := range []int{8000, 16000, 48000} {

@@ -82,7 +82,7 @@ func sweep(n int) []int16 {
 	return pcm
 }
 
-// octets reads golden data. A wrong digit in it makes the codec fail its trial.
+// octets parses golden data. A wrong digit makes the codec fail its self-test.
 func octets(text string) []byte {
 	b, err := hex.DecodeString(text)
 	if err != nil {

@@ -8,8 +8,7 @@ import (
 	"github.com/conclave-voice/conclave/media/codec/codectest"
 )
 
-// pair are two streams of audio, of which the second is also what the first becomes: a
-// mix without and with one of two voices.
+// pair returns a mix without and with one of two voices.
 func pair(t *testing.T) (without, with []int16) {
 	without = codectest.Speech(t, "flite", "The quick brown fox jumps over the lazy dog, twice.", "16000")
 	with = codectest.Speech(t, "espeak-ng", "She sells sea shells by the sea shore, and more.", "16000")
@@ -21,9 +20,8 @@ func pair(t *testing.T) (without, with []int16) {
 	return without[:n], with[:n]
 }
 
-// wrong is the error in dBFS in the 60 ms after a decoder is given the payloads of another
-// encoder, which has had the same audio for some frames, against one that was given those
-// all along: the mean of changes at many places.
+// wrong returns the mean error, in dBFS, in the 60 ms after a decoder switches to an encoder that has had the same audio for some frames.
+// The reference decoder follows that encoder throughout.
 func wrong(t *testing.T, c Codec, without, with []int16, same int) float64 {
 	const after = 3
 	encode := func(pcm []int16, e Encoder) []byte {
@@ -63,9 +61,8 @@ func wrong(t *testing.T, c Codec, without, with []int16, same int) float64 {
 	return 10*math.Log10(sum/float64(places*after*320)+1e-9) - 90.3
 }
 
-// A listener is sent another encoder's G.722 unheard when both have had the same
-// audio for 0.1 s: what is wrong then is as soft as the codec's own noise. Changed at once
-// it would be 15 dB louder.
+// A switch between G.722 encoders is inaudible once both have had the same audio for 0.1 s: the error is as low as the codec's noise. An
+// immediate switch is 15 dB louder.
 func TestChangeOfEncoders(t *testing.T) {
 	without, with := pair(t)
 	atOnce, later := wrong(t, G722(), without, with, 0), wrong(t, G722(), without, with, 5)

@@ -4,9 +4,9 @@
 //
 //	peer.go       the known properties of a call's peer
 //	table.go      packets from an address that a call has signalled or learned
-//	stranger.go   packets from other addresses
+//	unknown.go    packets from other addresses
 //	secure.go     ICE checks and DTLS handshakes
-//	fit.go        whether another call can be told apart from those at a port
+//	fit.go        whether another call can be distinguished from those at a port
 //
 // A call is unlatched until its first packets arrive, because a NAT or a gateway may send them from an address other than that in the SDP.
 // The table only finds the call that a packet may belong to. Package session decides whether that call accepts it.

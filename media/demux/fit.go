@@ -5,7 +5,7 @@ import (
 	"slices"
 )
 
-// Fit is how well a call can be told from those at a port. Less is better.
+// Fit is how well a call can be distinguished from the others at a port. Less is better.
 type Fit int
 
 const (
@@ -15,9 +15,9 @@ const (
 	Likely
 	// Hinders: the same, but it or another call is hidden, and may not be found before the other one is.
 	Hinders
-	// Doubtful: only if it sends from the very port in its SDP, for another call from its host is sought.
+	// Doubtful: only if it sends from the exact port in its SDP, because another call from its host is unlatched.
 	Doubtful
-	// NotYet: it is hidden, and so is a call that is sought.
+	// NotYet: it is hidden, and so is an unlatched call.
 	NotYet
 	// Never: another call has its address.
 	Never

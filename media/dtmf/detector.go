@@ -13,13 +13,12 @@ const (
 	maxHarmonic    = 0.3   // -5 dB: the second harmonic of either against it; voices have strong ones
 	maxDeviation   = 0.025 // of the frequency: between the 1.5 % that must be taken and the 3.5 % that must not
 	maxChange      = 4.0   // 6 dB from one block to the next
-	suspectBlocks  = 2     // blocks of one key that make a suspicion
-	acceptedBlocks = 3     // blocks of one key that make a digit
+	suspectBlocks  = 2     // blocks of one digit that make it a candidate
+	acceptedBlocks = 3     // blocks that confirm a digit
 	pauseBlocks    = 3     // blocks without it that end it: 40 ms pause has three; a break of 10 ms spoils two
 )
 
-// Detector finds keys in 8 kHz audio. A digit is reported some 30 to 40 ms after
-// its tone began, once, however long the tone is.
+// Detector finds DTMF digits in 8 kHz audio. It reports each once, 30 to 40 ms after its tone began.
 type Detector struct {
 	low, high     [4]resonator
 	lowHarmonics  [4]resonator
@@ -36,7 +35,7 @@ type Detector struct {
 	tail    bool    // the block is the first without a tone that had been suspected
 }
 
-// finding is a block that holds the two frequencies of a key.
+// finding is a block that holds the two frequencies of a digit.
 type finding struct {
 	digit     Digit // 0: none
 	row, col  int
@@ -106,7 +105,7 @@ func (d *Detector) step() Digit {
 	return f.digit
 }
 
-// find looks for a key in the block.
+// find looks for a digit in the block.
 func (d *Detector) find() finding {
 	total := 0.0
 	for _, x := range d.block {

@@ -21,8 +21,8 @@ type Filter struct {
 	frame     int // samples of 20 ms
 	held      []int16
 	blankHeld [blocksPerFrame]bool
-	silent    bool // the last block that was given was blank
-	blanked   bool // some block of the last frame that was given was
+	silent    bool // the last output block was blanked
+	blanked   bool // some block of the last output frame was blanked
 }
 
 // NewFilter makes a filter for frames of 20 ms at a rate from 8000 to 48000 Hz
@@ -35,9 +35,8 @@ func NewFilter(rate int) (*Filter, error) {
 	return &Filter{detector: NewDetector(), down: down, frame: rate / 50, held: make([]int16, rate/50)}, nil
 }
 
-// Process takes the next frame and puts the one before in its place, its tones
-// blanked. The first frame that is given is silence. ok says that a digit was
-// recognized. A frame of another length than 20 ms is left alone.
+// Process replaces a frame with the previous one, whose tones are blanked; the first output is silence. ok reports whether a digit was
+// recognized. A frame that is not 20 ms long is left alone.
 func (f *Filter) Process(pcm []int16) (digit Digit, ok bool) {
 	if len(pcm) != f.frame {
 		return 0, false
@@ -56,7 +55,7 @@ func (f *Filter) Process(pcm []int16) (digit Digit, ok bool) {
 	for i := range pcm {
 		pcm[i], f.held[i] = f.held[i], pcm[i]
 	}
-	f.give(pcm, f.blankHeld, blank[0])
+	f.applyBlanks(pcm, f.blankHeld, blank[0])
 	f.blankHeld = blank
 	return digit, ok
 }
@@ -64,8 +63,7 @@ func (f *Filter) Process(pcm []int16) (digit Digit, ok bool) {
 // Blanked reports whether any part of the last frame from Process was blanked.
 func (f *Filter) Blanked() bool { return f.blanked }
 
-// blankBefore blanks what led to a suspicion at block i: the block with which it
-// began, and the one before that, in whose later part the tone may have started.
+// blankBefore blanks the start of a tone suspected at block i: its first block, and the previous one, in which it may have begun.
 func (f *Filter) blankBefore(blank *[blocksPerFrame]bool, i int) {
 	for back := 1; back <= suspectBlocks; back++ {
 		if i-back >= 0 {
@@ -76,10 +74,9 @@ func (f *Filter) blankBefore(blank *[blocksPerFrame]bool, i int) {
 	}
 }
 
-// give blanks the blocks that are marked, in a frame about to be heard. The first
-// 2 ms of the first and the last 2 ms of the last blank block hold no tone yet or
-// any more, or it would fill the block enough to be found; they carry the fades.
-func (f *Filter) give(pcm []int16, blank [blocksPerFrame]bool, next bool) {
+// applyBlanks blanks the marked blocks of the output frame. The fades are in the first 2 ms of the first blank block and the last 2 ms of
+// the last. These hold no tone, or it would fill the block enough to be detected.
+func (f *Filter) applyBlanks(pcm []int16, blank [blocksPerFrame]bool, next bool) {
 	size := len(pcm) / blocksPerFrame
 	fade := size / 5
 	f.blanked = false

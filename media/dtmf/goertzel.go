@@ -36,10 +36,8 @@ func (r resonator) measure(block *[blockSize]float64) phasor {
 	return phasor{re: s1 - s2*r.cos, im: s2 * r.sin}
 }
 
-// deviation is how far, in Hz, the tone that left before in one block and after
-// in the next one lies from the resonator's frequency: what its phase advanced
-// beside what it should have. It is unambiguous within 50 Hz, half of what a
-// block can resolve.
+// deviation returns a tone's distance in Hz from the resonator's frequency, from its phase advance between two blocks. It is unambiguous
+// within 50 Hz, half a block's resolution.
 func (r resonator) deviation(before, after phasor) float64 {
 	advance := math.Atan2(after.im, after.re) - math.Atan2(before.im, before.re) - r.turn
 	return math.Remainder(advance, 2*math.Pi) / (2 * math.Pi) * sampleRate / blockSize

@@ -23,7 +23,7 @@ const (
 	maxInfoDuration = 60 * time.Second
 )
 
-// ParseInfo reads the body of a SIP INFO that carries one key:
+// ParseInfo reads the body of a SIP INFO that carries one digit:
 //
 //	application/dtmf-relay   Signal=5 and Duration=160, a line each, in ms
 //	application/dtmf         5

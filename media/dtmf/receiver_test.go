@@ -31,7 +31,7 @@ type numbered struct {
 // press.
 type senderQuirk func(packets []sent, first uint32) []sent
 
-// keep is the sender that bends nothing.
+// keep is the sender without quirks.
 func keep(packets []sent, _ uint32) []sent { return packets }
 
 // every changes packet after packet.
@@ -52,7 +52,7 @@ func (p *sent) end() bool          { return p.payload[1]&0x80 != 0 }
 func (p *sent) duration() uint16   { return binary.BigEndian.Uint16(p.payload[2:]) }
 func (p *sent) lasts(units uint16) { binary.BigEndian.PutUint16(p.payload[2:], units) }
 
-// senders are those of public reports, and the like of them.
+// senders have publicly reported quirks, and similar ones.
 var senders = map[string]senderQuirk{
 	"RFC 4733": keep,
 	"a new timestamp with each packet": every(func(i int, p *sent, _ uint32) {
@@ -86,7 +86,7 @@ var senders = map[string]senderQuirk{
 func sameTimestamp(_ int, p *sent, first uint32) { p.timestamp = first }
 func noMarker(_ int, p *sent, _ uint32)          { p.marker = false }
 
-// keys has a sender press keys, each for so many frames, with so many of audio after it.
+// keys sends digits, each for some frames and followed by a pause with audio.
 func (l *callerStream) keys(digits string, by senderQuirk, frames, pause func() int) {
 	first := l.clock
 	for _, d := range digits {
@@ -129,7 +129,7 @@ func TestEachPressCountsOnce(t *testing.T) {
 	}
 }
 
-// Also where the network loses up to two packets in a row, doubles some, and has some overtake others.
+// The network loses up to two packets in a row, and duplicates and reorders some.
 func TestEachPressCountsOnceWhateverTheNetworkDoes(t *testing.T) {
 	names := slices.Sorted(func(yield func(string) bool) {
 		for name := range senders {
@@ -154,7 +154,7 @@ func TestEachPressCountsOnceWhateverTheNetworkDoes(t *testing.T) {
 	})
 }
 
-// disturb has a network do to the packets what networks do.
+// disturb loses, duplicates and reorders packets.
 func (l *callerStream) disturb(random *rand.Rand) {
 	type late struct {
 		numbered

@@ -9,7 +9,7 @@ type sent struct {
 	payload   [4]byte
 }
 
-// packetsOf makes the packets of one key.
+// packetsOf returns the packets of one digit.
 func packetsOf(t testing.TB, d Digit, timestamp, duration uint32) []sent {
 	t.Helper()
 	s, err := NewSender(d, timestamp, duration, 160, -10)

@@ -6,7 +6,7 @@ import (
 	"time"
 )
 
-// The frequencies of ITU-T Q.23, in Hz. A key is one of each.
+// The frequencies of ITU-T Q.23, in Hz. A digit has one of each group.
 var (
 	lowTones  = [4]float64{697, 770, 852, 941}
 	highTones = [4]float64{1209, 1336, 1477, 1633}
@@ -27,8 +27,8 @@ const overload = 3.14
 // amplitude is the peak value of a sine of a power in dBm0, in 16-bit PCM.
 func amplitude(level float64) float64 { return 32768 * math.Pow(10, (level-overload)/20) }
 
-// Generate makes the tone of a key: PCM at rate Hz, lasting dur, each of its two
-// frequencies with level dBm0. Together they fill the scale at about -3.
+// Generate returns a digit's tone as PCM at rate Hz, with each of its two frequencies at level dBm0. Together they reach full scale at
+// about -3.
 func Generate(d Digit, rate int, dur time.Duration, level float64) ([]int16, error) {
 	low, high, ok := d.tones()
 	if !ok {
@@ -47,7 +47,7 @@ func Generate(d Digit, rate int, dur time.Duration, level float64) ([]int16, err
 	return pcm, nil
 }
 
-// tones are the key's two frequencies.
+// tones returns the digit's two frequencies.
 func (d Digit) tones() (low, high float64, ok bool) {
 	for i, row := range keypad {
 		for j, key := range row {

@@ -14,21 +14,19 @@ import (
 	"github.com/conclave-voice/conclave/media/sockets"
 )
 
-// FrameTime is the tick: what every caller's packets hold by default.
+// FrameTime is the tick interval, and the default packet time.
 const FrameTime = 20 * time.Millisecond
 
 // lateAfter is how much later than its time a tick may begin before it counts as
 // late. A receiver's jitter buffer hides less than a frame.
 const lateAfter = 5 * time.Millisecond
 
-// heavyTick is how much processor time a worker's ticks take on average from which on its audio has a
-// part in it when they are late: a tenth of a processor. Below that, others have had the processors.
+// heavyTick is the mean CPU time per tick, a tenth of a processor, from which late ticks are blamed on the worker's own audio. Below it,
+// other work has had the processors.
 const heavyTick = FrameTime / 10
 
-// Ticker is called once in every FrameTime, by one goroutine at a time. It must
-// not block. now is the time since the engine was made; what is
-// sent by the worker's traffic has left when all its tickers have been called. One
-// that panics is ticked no more.
+// Ticker is called once per FrameTime, by one goroutine at a time, and must not block. now is the time since New. The worker's traffic is
+// flushed after all its tickers have run. A ticker that panics is not called again.
 type Ticker interface {
 	Tick(now time.Duration, by *session.Traffic)
 }
@@ -59,11 +57,11 @@ type worker struct {
 
 	mu      sync.Mutex
 	tickers []Ticker
-	at      int           // the one that is ticked
+	at      int           // index of the running ticker
 	wake    chan struct{} // holds one: the list is no longer empty
 }
 
-// Option is about an engine that is made.
+// Option configures a new engine.
 type Option func(*Engine)
 
 // Sending sets the workers' send method. By default, every datagram is sent at once.
@@ -84,7 +82,7 @@ func New(n int, options ...Option) *Engine {
 	return e
 }
 
-// Now is the time that tickers are told.
+// Now returns the time that tickers are given.
 func (e *Engine) Now() time.Duration { return time.Since(e.start) }
 
 // Active reports whether there was a tick within the last second.
@@ -203,7 +201,7 @@ func (w *worker) tickAll(now time.Duration, by *session.Traffic) {
 			w.drop(w.at)
 		}
 	}
-	by.Flush() // before Remove can return: then nothing of a ticker is under way
+	by.Flush() // before Remove can return, so that a removed ticker has no packet pending
 }
 
 // tickRest ticks those whose turn has not come yet. The lock is held.
@@ -218,8 +216,8 @@ type Load struct {
 	Ticks   uint64        // over all workers
 	Late    uint64        // ticks that began more than 5 ms late
 	Skipped uint64        // ticks left out after a stall
-	Own     uint64        // of the late ones and those left out, how many were for much audio, not for others who had the processors
-	Worst   time.Duration // the latest beginning so far
+	Own     uint64        // late or skipped ticks caused by audio load, not by CPU contention
+	Worst   time.Duration // the greatest lateness so far
 	Busy    time.Duration // time spent inside ticks and on forwarding, over all workers
 	Tickers int
 	Workers int
@@ -268,7 +266,7 @@ func (w *worker) remove(t Ticker) bool {
 	return false
 }
 
-// drop takes a ticker out; the last one has its place. The lock is held.
+// drop removes a ticker, and moves the last one to its place. The lock is held.
 func (w *worker) drop(i int) {
 	last := len(w.tickers) - 1
 	w.tickers[i] = w.tickers[last]

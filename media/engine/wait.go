@@ -14,7 +14,7 @@ const (
 	lateWakeUp = 2 * time.Millisecond
 	// lead is how early it wakes from then on.
 	lead = 8 * time.Millisecond
-	// earlyWakeTime is for how long.
+	// earlyWakeTime is how long it keeps waking early.
 	earlyWakeTime = 10 * time.Second
 	// spare is how many extra processors there are, so that a worker finds an idle one during a burst of other work.
 	spare = 10

@@ -7,19 +7,19 @@ import (
 	"github.com/conclave-voice/conclave/media/resample"
 )
 
-// coding is how a voice is coded, as an RTP payload type.
+// coding is a stream's codec, as an RTP payload type.
 type coding uint8
 
 const (
-	narrow coding = 0  // PCMU: for voices of 8 kHz
+	narrow coding = 0  // PCMU: for 8 kHz streams
 	wide   coding = 9  // G.722: for all others, between sites
 	plain  coding = 96 // 16 kHz, 16 bits, big endian: inside a site, where bandwidth is cheaper than time
 )
 
-// wideband is the sample rate of voices that are not narrow.
+// wideband is the sample rate of all streams that are not narrowband.
 const wideband = 16000
 
-// codingFor is the coding for a voice of a rate, to a node of the same site or of another.
+// codingFor picks the coding for a sample rate, within a site or between sites.
 func codingFor(rate int, sameSite bool) coding {
 	switch {
 	case rate == 8000:
@@ -61,7 +61,7 @@ func (c coding) codec() codec.Codec {
 	}
 }
 
-// linear is PCM as it is.
+// linear is uncompressed PCM.
 type linear struct{}
 
 func (linear) Encode(dst []byte, pcm []int16) (int, error) {
@@ -86,7 +86,7 @@ func (linear) Decode(pcm []int16, payload []byte) (int, error) {
 
 func (linear) Samples(octets int) int { return octets / 2 }
 
-// converter brings voices of other rates to wideband.
+// converter resamples other rates to wideband.
 type converter struct {
 	from   int
 	stream *resample.Resampler

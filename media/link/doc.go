@@ -6,8 +6,8 @@
 //	speaker.go   the outgoing stream of a local caller
 //	voice.go     the incoming stream of a remote caller
 //	rating.go    its quality
-//	line.go      the link to one node
-//	keep.go      link monitoring, and relaying through a third node if a link fails
+//	link.go      the link to one node
+//	keepalive.go link monitoring, and relaying through a third node if a link fails
 //	seal.go      datagram encryption
 //	datagram.go  other content than audio
 //	coding.go    audio encoding

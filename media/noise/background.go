@@ -2,8 +2,8 @@ package noise
 
 import "math/rand/v2"
 
-// Background is the noise under a mix. To make it would cost a room of four as much as to mix it. So one second is made once, and
-// each frame is a piece of that at random, which has no period to be heard. Copies of a Background share that second.
+// Background is the noise under a mix. Generating it would cost as much as mixing a room of four, so each frame is a random piece of one
+// precomputed second, which avoids an audible period. Copies of a Background share that second.
 type Background struct {
 	second []int16
 	random rand.PCG

@@ -14,13 +14,11 @@ const (
 	offeredEvent = 101
 )
 
-// Numbers are the dynamic payload types that either end of a dialog has named, a line for
-// each with what it stands for: "97 ilbc/8000". That must not change within the dialog (RFC
-// 3264 section 8.3.2), so our later offers keep to it.
+// Numbers lists the dynamic payload types that either end of a dialog has used, one per line: "97 ilbc/8000". Our later offers reuse them,
+// because they must not change within the dialog (RFC 3264 section 8.3.2).
 type Numbers string
 
-// NumbersIn finds them in an offer or answer. Of a type that is mapped twice the first mapping
-// counts.
+// NumbersIn returns the dynamic payload types of an offer or answer. If a type is mapped twice, the first mapping counts.
 func NumbersIn(description []byte) (n Numbers) {
 	for _, p := range audioPayloads(description) {
 		if p.number >= firstDynamic && len(p.mappings) > 0 {
@@ -30,7 +28,7 @@ func NumbersIn(description []byte) (n Numbers) {
 	return n
 }
 
-// audioPayloads returns those of a description's usable streams, as far as they can be read.
+// audioPayloads returns the readable payload types of a description's usable streams.
 func audioPayloads(description []byte) (all []payload) {
 	d, err := read(description)
 	if err != nil {
@@ -49,7 +47,7 @@ func meaning(name string, clock int) string {
 	return fmt.Sprintf("%s/%d", strings.ToLower(name), clock)
 }
 
-// And adds those that a later description has named.
+// And adds the payload types of a later description.
 func (n Numbers) And(later Numbers) Numbers {
 	for line := range strings.Lines(string(later)) {
 		if number, _, _ := strings.Cut(line, " "); !n.has(number) {
@@ -61,7 +59,7 @@ func (n Numbers) And(later Numbers) Numbers {
 
 func (n Numbers) has(number string) bool { return strings.Contains("\n"+string(n), "\n"+number+" ") }
 
-// of is the number that stands for something already, or 0.
+// of returns the number already assigned to a format, or 0.
 func (n Numbers) of(what string) (number int) {
 	for line := range strings.Lines(string(n)) {
 		if text, is, _ := strings.Cut(line, " "); strings.TrimSpace(is) == what {

@@ -96,7 +96,7 @@ func mediaLines(description string) (list [][]string) {
 	return list
 }
 
-// Whatever arrives, an error or an agreement that holds together.
+// Any input gives an error or a consistent agreement.
 func FuzzAnswer(f *testing.F) {
 	f.Add([]byte(offer("m=audio 4000 RTP/AVP 8 0 101", "a=rtpmap:101 telephone-event/8000", "a=ptime:20.0", "a=rtcp:9 IN IP4 1.2.3.4")))
 	f.Add([]byte(offer("m=audio 4000/2 RTP/AVPF 9", "a=rtpmap:9 G722/8000/1", "a=fmtp:9 x", "a=sendonly")))

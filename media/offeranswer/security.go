@@ -11,8 +11,8 @@ import (
 type Keying string
 
 const (
-	Plain Keying = ""     // there are none: it is RTP
-	SDES  Keying = "SDES" // they stand in the descriptions (RFC 4568)
+	Plain Keying = ""     // unencrypted RTP
+	SDES  Keying = "SDES" // keys in the SDP (RFC 4568)
 	DTLS  Keying = "DTLS" // by a handshake at the ports of RTP (RFC 5763)
 )
 
@@ -23,12 +23,12 @@ type Profile struct {
 	Suite     string `json:"Suite,omitempty"`     // of SDES; empty: a first offer has several
 	Tag       int    `json:"Tag,omitempty"`       // of that suite's line
 	Client    bool   `json:"Client,omitempty"`    // we begin the handshake of DTLS
-	ICE       bool   `json:"ICE,omitempty"`       // the peer finds the way by checks, and we answer them (RFC 8445 section 2.5)
+	ICE       bool   `json:"ICE,omitempty"`       // the peer sends connectivity checks, and we answer (RFC 8445 section 2.5)
 	Mid       string `json:"Mid,omitempty"`       // the stream's name (RFC 5888)
 	Bundle    bool   `json:"Bundle,omitempty"`    // it is in a group of its own, as browsers want it (RFC 9143)
 }
 
-// String says it to people.
+// String returns a readable description.
 func (p Profile) String() string {
 	switch {
 	case p.Keying == Plain:
@@ -42,12 +42,12 @@ func (p Profile) String() string {
 // OptionalSDES offers keys with RTP/AVP, which the answer may leave out (RFC 8643).
 var OptionalSDES = Profile{Keying: SDES, Transport: "RTP/AVP"}
 
-// transport is the word of the m= line.
+// transport returns the protocol of the m= line.
 func (p Profile) transport() string {
 	return cmp.Or(p.Transport, map[Keying]string{Plain: "RTP/AVP", SDES: "RTP/SAVP", DTLS: "UDP/TLS/RTP/SAVP"}[p.Keying])
 }
 
-// Credentials are those of one end of ICE.
+// Credentials are one end's ICE credentials.
 type Credentials struct{ Ufrag, Password string }
 
 // Keys are the peer's signalled parameters of an encrypted stream.
@@ -58,16 +58,16 @@ type Keys struct {
 	ICE         Credentials
 }
 
-// String hides them from logs.
+// String hides the keys from logs.
 func (Keys) String() string { return "***" }
 
-// Secrets are our own. They are asked for only when a stream is encrypted.
+// Secrets provides our keys and credentials. It is used only for encrypted streams.
 type Secrets interface {
 	// Master is key and salt for a suite of SDES, the same each time.
 	Master(suite string) []byte
-	// Fingerprint is that of our certificate for DTLS.
+	// Fingerprint returns the fingerprint of our DTLS certificate.
 	Fingerprint() string
-	// ICE are ours for a peer that has these, which are zero in an offer of ours. They change when the peer's do: that is a restart.
+	// ICE returns our credentials. peer is zero in our own offer. Ours change when the peer's do, which is an ICE restart.
 	ICE(peer Credentials) Credentials
 }
 
@@ -77,7 +77,7 @@ type Suite struct {
 	Key, Salt int // octets
 }
 
-// Suites are those that are taken (RFC 4568, RFC 6188, RFC 7714).
+// Suites are the supported ciphers (RFC 4568, RFC 6188, RFC 7714).
 var Suites = []Suite{
 	{"AES_CM_128_HMAC_SHA1_80", 16, 14}, {"AEAD_AES_128_GCM", 16, 12}, {"AES_CM_128_HMAC_SHA1_32", 16, 14},
 	{"AEAD_AES_256_GCM", 32, 12}, {"AES_256_CM_HMAC_SHA1_80", 32, 14}, {"AES_256_CM_HMAC_SHA1_32", 32, 14},
@@ -86,7 +86,7 @@ var Suites = []Suite{
 // offeredSuites is how many of them an offer has. All would not fit a datagram.
 const offeredSuites = 2
 
-// SuiteNamed finds one.
+// SuiteNamed finds a suite by its name.
 func SuiteNamed(name string) (Suite, bool) {
 	for _, s := range Suites {
 		if strings.EqualFold(s.Name, name) {
@@ -151,7 +151,7 @@ func (d *description) isDTLSClient(m *section, before bool) bool {
 	return strings.EqualFold(setup, "passive") || strings.EqualFold(setup, "actpass") && before
 }
 
-// credentials are those of a peer that makes checks. Without rtcp-mux it would make them for a second port too, so it is not asked to.
+// credentials returns the peer's ICE credentials. ICE is not used without rtcp-mux, because the peer would check a second port too.
 func (d *description) credentials(m *section) (c Credentials) {
 	_, lite := d.attribute(m, "ice-lite")
 	_, mux := d.attribute(m, "rtcp-mux")
@@ -163,7 +163,7 @@ func (d *description) credentials(m *section) (c Credentials) {
 	return c
 }
 
-// maxMid bounds a name that we repeat.
+// maxMid bounds the mid, which we echo.
 const maxMid = 64
 
 // mid returns the stream's a=mid, or "".
@@ -227,7 +227,7 @@ func (p Profile) writeStream(line func(string, ...any), l Local, peer *Keys) {
 	}
 }
 
-// setup is our part in the handshake (RFC 8842 section 5).
+// setup returns our DTLS role (RFC 8842 section 5).
 func (p Profile) setup(offer bool) string {
 	switch {
 	case offer:
@@ -238,7 +238,7 @@ func (p Profile) setup(offer bool) string {
 	return "passive"
 }
 
-// WithoutSecrets is a description of ours as it may be written to a disk.
+// WithoutSecrets strips the secrets from our description, so that it may be written to disk.
 func WithoutSecrets(ours []byte) (rest []byte) {
 	for line := range strings.Lines(string(ours)) {
 		if !strings.HasPrefix(line, "a=crypto:") && !strings.HasPrefix(line, "a=ice-pwd:") {

@@ -13,14 +13,13 @@ import (
 // defaultPacketTime applies if the SDP names none.
 const defaultPacketTime = 20 * time.Millisecond
 
-// extendedReports is the attribute that asks for them, and voipMetrics the one sort of
-// block that we ask for.
+// extendedReports is the attribute that requests RTCP XR, and voipMetrics the only block that we request.
 const extendedReports, voipMetrics = "rtcp-xr", "voip-metrics"
 
 // stream is a parsed media section.
 type stream struct {
 	remote, remoteRTCP netip.AddrPort
-	direction          Direction // as the peer says it
+	direction          Direction // from the peer's point of view
 	heldByAddress      bool      // c=0.0.0.0, hold as in RFC 2543
 	packetTime         time.Duration
 	maxPacketTime      time.Duration
@@ -56,7 +55,7 @@ func (d *description) stream(m *section, l Local) (s stream, err error) {
 	if err != nil {
 		return s, err
 	}
-	if s.profile.ICE { // its checks will tell
+	if s.profile.ICE { // ICE checks will give the address
 		addr, known = netip.IPv4Unspecified(), false
 	}
 	first, _, _ := strings.Cut(m.word(1), "/") // PORT/COUNT has further pairs of ports above
@@ -70,7 +69,7 @@ func (d *description) stream(m *section, l Local) (s stream, err error) {
 	s.direction = d.direction(m)
 	s.packetTime = d.milliseconds(m, "ptime")
 	s.maxPacketTime = d.milliseconds(m, "maxptime")
-	wanted, _ := d.attribute(m, extendedReports) // what else it may ask for is not sent
+	wanted, _ := d.attribute(m, extendedReports) // other requested blocks are not sent
 	s.metrics = slices.Contains(strings.Fields(wanted), voipMetrics)
 	_, s.mux = d.attribute(m, "rtcp-mux")
 	s.ssrc = m.ssrc()
@@ -78,8 +77,8 @@ func (d *description) stream(m *section, l Local) (s stream, err error) {
 	return s, err
 }
 
-// address finds the c= line that counts (RFC 8866 section 5.7). That of a host by its name is
-// not known: a resolver could hold up the call, and audio goes where the peer's comes from.
+// address finds the effective c= line (RFC 8866 section 5.7). A host name counts as unknown, because a lookup could delay the call; audio
+// then goes to the source of the peer's.
 func (d *description) address(m *section) (addr netip.Addr, known bool, err error) {
 	c := m.connection
 	if c == nil {
@@ -107,9 +106,8 @@ func isHostName(s string) bool {
 	return !strings.Contains(s, ":") && strings.ContainsFunc(last, unicode.IsLetter)
 }
 
-// rtcpAddress reads a=rtcp (RFC 3605), else takes the port above (RFC 3550
-// section 11). A peer that names another host for RTCP is not believed: reports
-// would be a way to make us send to third parties.
+// rtcpAddress reads a=rtcp (RFC 3605), or else takes the next port (RFC 3550 section 11). Another host there is ignored, so that a peer
+// cannot direct our reports at third parties.
 func (d *description) rtcpAddress(m *section, rtp netip.AddrPort) netip.AddrPort {
 	port := rtp.Port() + 1
 	v, _ := d.attribute(m, "rtcp")

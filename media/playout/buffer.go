@@ -10,19 +10,18 @@ import (
 // Frame is the duration of one Read.
 const Frame = 20 * time.Millisecond
 
-// MaxDelay is the most that packets are held back for others, where a Config says no less.
+// MaxDelay is the greatest buffering delay, unless a Config sets a lower one.
 const MaxDelay = 200 * time.Millisecond
 
 const (
 	longest      = 120 * time.Millisecond // the most audio that a packet may hold
-	maxPtime     = 60 * time.Millisecond  // the most that peers are asked for (a=maxptime); some send more
-	longestShift = 10 * time.Millisecond  // the most that is put in or taken out at once
+	maxPtime     = 60 * time.Millisecond  // our a=maxptime; some peers send more
+	longestShift = 10 * time.Millisecond  // the most audio inserted or removed at once
 
 	// maxJump is a transit so far from the base that it is not jitter: the
 	// timestamps have jumped.
 	maxJump = time.Second
-	// giveUp is how many packets in a row may come too late before the timeline
-	// is laid anew: the path, or the sender's clock, is another one.
+	// giveUp is how many consecutive packets may be late before the timeline restarts, because the path or the sender's clock has changed.
 	giveUp = 5
 	// lasting is how many packets in a row must be slow to show that the path has become longer.
 	lasting = 10
@@ -34,11 +33,11 @@ type Config struct {
 	ClockRate  int           // Hz of the RTP timestamp, 8000
 	SampleRate int           // Hz of the PCM, 8000
 	BitRate    int           // bit/s of the payloads at most, 64000; more than that is heard with gaps
-	MinDelay   time.Duration // the least that is aimed at, 20 ms
+	MinDelay   time.Duration // the lowest target, 20 ms
 	MaxDelay   time.Duration // the most, MaxDelay, which is also the bound
 }
 
-// normal fills in defaults and mends what cannot be meant.
+// normal fills in defaults and corrects invalid values.
 func (c Config) normal() Config {
 	if c.ClockRate < 100 {
 		c.ClockRate = 8000
@@ -87,20 +86,20 @@ type Buffer struct {
 	end         int64   // position after the last sample that was received and played
 	ahead       []int16 // decoded and not yet played, from play on
 	filled      int     // samples in ahead
-	synthesized int     // of those, how many from the first on the codec has made up
+	synthesized int     // how many of them, from the start, the codec has synthesized
 	played      int64   // sequence number of the last packet that was decoded
 	damaged     bool    // a packet after it could not be decoded
 	packet      int64   // samples of the last packet that was decoded
-	starved     int64   // samples made up since the queue ran dry, while play stood still
+	starved     int64   // samples concealed since the queue ran dry, while play did not advance
 	silent      bool    // the last frame was silence
-	pausing     bool    // nothing is to come after what waits
+	pausing     bool    // no audio will follow the queued packets
 	dtx         dtx
 
 	resuming bool // nothing has been played since Suspend
 
 	late  int  // packets in a row that came too late
 	slow  int  // packets in a row that came half the bound or more after the base
-	odd   bool // the last packet was far off
+	odd   bool // the last packet's timestamp jumped
 	wait  int  // frames before the delay may be shifted again
 	tried int  // frames for which a shift was wanted and found no good place
 	loud  float64
@@ -108,8 +107,7 @@ type Buffer struct {
 	delay estimator // the last, see Warm
 }
 
-// New makes a buffer. It allocates later on only while the network asks for more delay, or
-// the sender for longer packets, than ever before.
+// New returns a buffer. It later allocates only when the delay or the packet length reaches a new maximum.
 func New(config Config) *Buffer {
 	c := config.normal()
 	b := &Buffer{
@@ -127,7 +125,7 @@ func New(config Config) *Buffer {
 	return b
 }
 
-// Warm notes what Push and Read need in the processor's cache.
+// Warm records the memory that Push and Read need in the CPU cache.
 func (b *Buffer) Warm(t *warm.Trail) {
 	warm.UseBefore(t, b, &b.delay.weight[8]) // few packets are later than that
 	warm.UseSlice(t, b.queue.packets)
@@ -186,8 +184,7 @@ func (b *Buffer) enqueue(extended, position int64, payload []byte) {
 	if evicted == 0 {
 		return
 	}
-	// The delay is more than the queue can hold. Go on with what it does hold,
-	// or each packet would be given up before its time came.
+	// The delay exceeds the queue's capacity. Skip to its first packet, or every packet would be evicted before it is due.
 	b.stats.Discarded += evicted
 	if skipped := b.queue.front().position - b.play; skipped > int64(b.filled) {
 		b.cut(skipped)
@@ -198,14 +195,12 @@ func (b *Buffer) enqueue(extended, position int64, payload []byte) {
 // such as a telephone event (RFC 4733), so that it does not count as lost.
 func (b *Buffer) Skip(number uint16) { b.count(number) }
 
-// Pause takes the sequence number of a packet by which the sender says that it sends no
-// audio until it is heard again (RFC 3389): then nothing is missing when nothing comes.
+// Pause records the sequence number of a comfort noise packet (RFC 3389), so that the following gap does not count as loss.
 func (b *Buffer) Pause(number uint16) {
 	_, b.pausing = b.count(number)
 }
 
-// Pass takes note of a packet of audio that is not played here but passed on, for Stats
-// and Report.
+// Pass counts an audio packet that is forwarded instead of played, for Stats and Report.
 func (b *Buffer) Pass(number uint16, timestamp uint32, arrival time.Duration) {
 	if _, ok := b.count(number); ok {
 		b.jitter.observe(timestamp, arrival, b.config.ClockRate)
@@ -239,7 +234,7 @@ func (b *Buffer) count(number uint16) (extended int64, ok bool) {
 	return extended, true
 }
 
-// renew forgets the timeline.
+// renew resets the timeline.
 func (b *Buffer) renew() {
 	b.queue.clear()
 	b.delay.rebase()
@@ -266,7 +261,7 @@ func (b *Buffer) position(timestamp uint32) int64 {
 	return position / int64(b.config.ClockRate)
 }
 
-// start lays the timeline so that the packet is played after the target delay.
+// start sets the timeline so that the packet plays after the target delay.
 func (b *Buffer) start(extended, position int64) {
 	b.started = true
 	b.play = position - b.delay.required
@@ -284,8 +279,7 @@ func (b *Buffer) restart(extended, position int64) {
 	b.start(extended, position)
 }
 
-// plausible finds timestamps that have jumped. The first packet is not believed;
-// the second one begins the timeline anew.
+// plausible detects timestamp jumps. The first such packet is rejected; the second restarts the timeline.
 func (b *Buffer) plausible(extended, position int64) bool {
 	off := b.delay.above(b.clock - position)
 	if off < b.maxJumpSamples && off > -b.maxJumpSamples {

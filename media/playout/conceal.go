@@ -6,14 +6,13 @@ import "slices"
 const (
 	shortestPitch = 200 // 5 ms
 	longestPitch  = 66  // 15 ms
-	matchedOver   = 50  // 20 ms: what the pitch is found on
+	matchedOver   = 50  // 20 ms: the window of the pitch search
 )
 
-// concealer makes audio for what is missing out of what was played last. It
-// repeats the last pitch period, after 10 ms the last two, and fades.
+// concealer fills gaps from the latest audio. It repeats the last pitch period, after 10 ms the last two, and fades.
 type concealer struct {
 	rate    int
-	history []int16 // what was played last, 36 ms; while active, oldest first
+	history []int16 // the last 36 ms played; while active, oldest first
 	oldest  int     // index in history
 
 	silent      bool // nothing was played, or it has faded out
@@ -31,7 +30,7 @@ func newConcealer(rate int) concealer {
 	return concealer{rate: rate, history: make([]int16, 36*rate/1000), silent: true}
 }
 
-// record takes what was received and played.
+// record adds played audio to the history.
 func (c *concealer) record(pcm []int16) {
 	c.silent = false
 	pcm = pcm[max(0, len(pcm)-len(c.history)):]

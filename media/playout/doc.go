@@ -13,7 +13,7 @@
 // If the sender's clock drifts, the base moves, and the delay follows.
 //
 // Missing audio comes from the codec, if it can: from a copy in the next packet (FEC), or by its own concealment
-// (mend.go). Otherwise the last pitch periods are repeated and fade out within 60 ms, as in Appendix I of ITU-T G.711
+// (repair.go). Otherwise the last pitch periods are repeated and fade out within 60 ms, as in Appendix I of ITU-T G.711
 // (conceal.go). If timestamps jump and sequence numbers do not, nothing was lost: the sender was silent.
 //
 // Everything is bounded, and nothing allocates after New. Push and Read are for one goroutine at a time. Call Read

@@ -118,7 +118,7 @@ func TestCleanStreamOfAnyPacketTime(t *testing.T) {
 	}
 }
 
-// Packets that are longer than peers are asked for are heard, of every codec that has them.
+// Packets longer than our a=maxptime are played, in every codec that allows them.
 func TestLongPackets(t *testing.T) {
 	all(t, func(c codec.Codec, b *Buffer, _ []byte, frame []int16) {
 		if c.Name == "opus" || c.Name == "speex" { // whose packets hold no more
@@ -148,7 +148,7 @@ func TestLongPackets(t *testing.T) {
 	})
 }
 
-// Order and copies do not matter.
+// Reordering and duplicates do not matter.
 func TestReorderedAndDoubled(t *testing.T) {
 	signal := counting(16000)
 	packets := stream(signal, 160, func(i int) time.Duration { return time.Duration(i%3) * 21 * time.Millisecond })
@@ -339,7 +339,7 @@ func TestNothingIsPlayedTwice(t *testing.T) {
 	})
 }
 
-// RFC 3550 section 6.4.1: what a report says.
+// The report's fields follow RFC 3550 section 6.4.1.
 func TestReport(t *testing.T) {
 	b := newBuffer()
 	for i, p := range stream(counting(16000), 160, onTime) {

@@ -8,22 +8,20 @@ const (
 	maxPayload = 1024 // octets of the largest packet that is taken
 	heldTime   = 300  // ms of payload that there may be room for, at the stream's bit rate
 
-	firstPackets = 3   // for which there is room at first
-	calmPackets  = 500 // some 10 s for which half of the room was enough: then the other half is given back
+	firstPackets = 3   // the initial capacity
+	calmPackets  = 500 // after some 10 s at most half full, the capacity is halved
 )
 
-// packet is one that waits. Its payload lies in the queue's bytes.
+// packet is a queued packet. Its payload is in the queue's bytes.
 type packet struct {
 	sequence       int64 // extended
 	position       int64 // of its first sample on the sender's clock
 	offset, length int32
 }
 
-// queue keeps packets in the order of their sequence numbers. It copies payloads
-// into memory of its own; there are no holes in that, they are closed when a
-// packet leaves, which moves a few hundred bytes. Its memory grows to what the
-// network asks for, a few times at most and never beyond the bounds, and shrinks when
-// that is over: on a good path two or three packets wait.
+// queue orders packets by sequence number. It copies payloads into one buffer, which it compacts when a packet leaves, moving a few
+// hundred bytes. The buffer grows on demand, a few times at most and within bounds, and shrinks again: on a good path it holds two or
+// three packets.
 type queue struct {
 	packets []packet
 	bytes   []byte

@@ -5,8 +5,8 @@ type Status uint8
 
 const (
 	Silence   Status = iota // the sender is silent, has not begun, or is gone for more than 60 ms
-	Voice                   // what was sent, or a copy of it that another packet held
-	Concealed               // at least a part of it stands in for what is missing
+	Voice                   // received audio, or audio recovered by FEC
+	Concealed               // at least partly concealment
 )
 
 // Read plays the next 20 ms: SampleRate/50 samples. A shorter pcm is filled with zeros, and playout does not advance.
@@ -98,8 +98,7 @@ func (b *Buffer) cut(n int64) {
 	}
 }
 
-// assemble fills a frame from what there is, piece by piece: packets need not
-// begin or end where frames do.
+// assemble fills a frame piece by piece, because packets need not align with frames.
 func (b *Buffer) assemble(pcm []int16) Status {
 	status := Silence
 	for len(pcm) > 0 {
@@ -146,8 +145,7 @@ func (b *Buffer) piece(pcm []int16) (int, Status) {
 	return n, Silence
 }
 
-// direct decodes a packet to where it is played, if it is the one for just that time, as on a
-// good path nearly all are: then nothing has to be kept, or copied.
+// direct decodes a packet straight into pcm if it is due exactly now, as nearly all are on a good path. That saves a copy.
 func (b *Buffer) direct(pcm []int16) bool {
 	front := b.queue.front()
 	if b.filled > 0 || front == nil || front.position != b.play || b.sizer == nil || b.sizer.Samples(int(front.length)) != len(pcm) {
@@ -163,7 +161,7 @@ func (b *Buffer) direct(pcm []int16) bool {
 	return true
 }
 
-// heard takes note of a packet's samples that are played now, and leads to them from a gap.
+// heard records the samples that are played now, and fades them in after a gap.
 func (b *Buffer) heard(pcm []int16) {
 	b.end, b.resuming = b.play, false
 	b.conceal.join(pcm)
@@ -225,7 +223,7 @@ func (b *Buffer) try(into []int16) int {
 	return got
 }
 
-// took takes the first packet out of the queue, of which so many samples were had.
+// took dequeues the first packet, which gave got samples.
 func (b *Buffer) took(got int) {
 	if b.damaged = got == 0; b.damaged {
 		b.stats.Malformed++
@@ -248,7 +246,7 @@ func (b *Buffer) enlarge() bool {
 	return true
 }
 
-// room is where a payload of so many octets is decoded to.
+// room returns the buffer for decoding a payload of that size.
 func (b *Buffer) room(octets int) []int16 {
 	if b.sizer != nil {
 		most := samples(longest, b.config.SampleRate)

@@ -5,8 +5,8 @@ import "github.com/conclave-voice/conclave/media/quality"
 // Limits of RFC 3550 appendix A.1.
 const (
 	maxDropout = 3000 // packets that may be lost in a row before it is another stream
-	judged     = 32   // packets after which it is said of one whether it was heard: no delay waits for it longer
-	window     = 128  // packets that one may come late (MAX_MISORDER is 100); they are remembered, to know doubles
+	judged     = 32   // packets after which one counts as played or missed; no delay is longer
+	window     = 128  // reordering and duplicate window, in packets (MAX_MISORDER is 100)
 )
 
 // arrival classifies a packet by its sequence number.
@@ -16,7 +16,7 @@ const (
 	fresh     arrival = iota
 	duplicate         // it came before
 	stray             // far from all others: not counted, unless the next one follows it
-	restart           // the second in a row that is far from the others: the sender began anew
+	restart           // the second stray in a row: the sender has restarted
 )
 
 // sequence follows the sequence numbers of one stream.
@@ -72,7 +72,7 @@ func (s *sequence) begin(number uint16) {
 	s.mark(s.highest)
 }
 
-// forget makes ready for another stream.
+// forget resets the state for another stream.
 func (s *sequence) forget() {
 	s.judge(judged)
 	*s = sequence{losses: s.losses, before: s.lost()}

@@ -13,7 +13,7 @@ type Stats struct {
 	Lost      uint64 // not come yet, or never
 	Late      uint64 // came, but too late to be played
 	Duplicate uint64
-	Discarded uint64 // given up: the queue was full, the delay was cut, or they did not fit the stream
+	Discarded uint64 // dropped: the queue was full, the delay was cut, or they did not fit the stream
 	Malformed uint64 // empty, longer than 120 ms, or refused by the decoder
 
 	// Frames of 20 ms that were read, by their Status.
@@ -21,14 +21,14 @@ type Stats struct {
 	// Frames that Advance let pass.
 	Passed uint64
 
-	// Audio of lost packets that was had from copies in the packets after them (FEC).
+	// Audio of lost packets that FEC recovered.
 	Recovered time.Duration
 
-	// Audio that was put in and taken out to change the delay, outside of silence.
+	// Audio inserted and removed to change the delay, outside silence.
 	Stretched, Shortened time.Duration
 
 	Delay  time.Duration // between a packet's earliest arrival and its play
-	Target time.Duration // what Delay is led to
+	Target time.Duration // the target of Delay
 	Jitter time.Duration // RFC 3550 section 6.4.1
 	Packet time.Duration // how much audio the last packet that was played had
 }
@@ -53,8 +53,7 @@ func (b *Buffer) Stats() Stats {
 	return s
 }
 
-// Losses is the pattern of the packets that were not heard, over all streams. It is some
-// packets behind, for those that may still come.
+// Losses returns the pattern of unplayed packets, over all streams. It lags by some packets, which may still arrive.
 func (b *Buffer) Losses() quality.Losses { return b.numbers.losses }
 
 // Report returns the fields of a report block and begins the next interval. Call it once per report sent.

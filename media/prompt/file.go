@@ -11,8 +11,7 @@ import (
 	"github.com/conclave-voice/conclave/media/soundfile"
 )
 
-// soundExtensions are the endings taken for sound files. Those that cannot be
-// read are here so that they are refused and not silently passed over.
+// soundExtensions identify sound files. Unsupported formats are listed so that they are refused, not silently ignored.
 var soundExtensions = []string{
 	".wav", ".wave", ".au", ".snd", ".mp3", ".ogg", ".opus", ".flac", ".m4a", ".aac",
 	".wma", ".aif", ".aiff", ".gsm", ".raw", ".pcm", ".al", ".alaw", ".ul", ".ulaw", ".g729",

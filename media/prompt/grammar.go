@@ -6,11 +6,11 @@ import (
 	"time"
 )
 
-// grammar is how a language puts prompts together.
+// grammar composes the prompts of a language.
 type grammar interface {
-	// number is n as one counts, 0 to MaxNumber.
+	// number speaks n, 0 to MaxNumber.
 	number(n int) []ID
-	// counted is n before what is counted: "veintiún participantes".
+	// counted speaks n before a noun: "veintiún participantes".
 	counted(n int) []ID
 	// date is a day with all that stands before the time of the day. BeginsOn precedes it.
 	date(day time.Time, year bool) []ID
@@ -18,11 +18,10 @@ type grammar interface {
 	clock(at time.Time) []ID
 }
 
-// grammars are those of the languages that the program has texts of, beside English.
+// grammars has the languages with built-in texts, other than English.
 var grammars = map[string]grammar{"de": german{}, "es": spanish{}}
 
-// put has a language's grammar put prompts together, if there is a recording of each in that language. Else it
-// is done the English way, with what there is.
+// put composes prompts with a language's grammar, if that language has a recording of each. Otherwise it uses the English grammar.
 func (l *Library) put(lang string, together func(grammar) []ID) []ID {
 	tags := fallbacks(lang)
 	base, _, _ := strings.Cut(strings.ToLower(lang), "-")

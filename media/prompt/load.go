@@ -47,7 +47,7 @@ func load(builtIn fs.FS, overrides ...fs.FS) (*Library, error) {
 	return all, nil
 }
 
-// loader gathers what becomes a Library.
+// loader builds a Library.
 type loader struct {
 	languages map[string]map[ID]recording
 	music     recording

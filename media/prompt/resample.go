@@ -13,7 +13,7 @@ type edge int
 
 const (
 	once edge = iota // silence: the clip is played once
-	loop             // the clip itself: it is played round and round
+	loop             // the clip itself: it loops
 )
 
 // The low-pass filter between 8 and 16 kHz: a sinc cut by a Kaiser window. With

@@ -7,14 +7,13 @@ import (
 	"slices"
 )
 
-// The folders of an operator's tree whose sub-folders hold what is spoken for one
-// access number or one customer alone, each laid out like the tree itself.
+// The folders of an operator's tree with a sub-folder of prompts for each access number or customer, laid out like the tree itself.
 const (
 	numbersDir   = "numbers"
 	customersDir = "customers"
 )
 
-// scopes are the libraries of those that have prompts of their own.
+// scopes are the libraries of access numbers or customers with their own prompts.
 type scopes map[string]*Library
 
 // For returns the library for an access number and a customer ID; either may be empty. The customer's prompts override the number's, which
@@ -27,7 +26,7 @@ func (l *Library) For(number, customer string) *Library {
 	return &Library{uploads: l.uploadCache.of(customer), base: view}
 }
 
-// recorded is For without what customers have uploaded.
+// recorded is For without customers' uploads.
 func (l *Library) recorded(number, customer string) *Library {
 	view := l
 	if own := l.numbers[number]; own != nil {
@@ -43,9 +42,8 @@ func (l *Library) recorded(number, customer string) *Library {
 	return &Library{languages: own.languages, music: own.music, base: view}
 }
 
-// Owners are the access numbers and the ids of customers that have prompts of their own,
-// as the folders say. A folder of none that there is, such as one with a plus sign before
-// the number, is never heard.
+// Owners returns the access numbers and customer ids that have a folder of prompts. A folder that matches none, such as a number with a
+// plus sign, is never played.
 func (l *Library) Owners() (numbers, customers []string) {
 	return slices.Sorted(maps.Keys(l.numbers)), slices.Sorted(maps.Keys(l.customers))
 }
@@ -85,7 +83,7 @@ func (l *loader) addScopes(tree fs.FS, dir string, into map[string]*loader) (pro
 	return problems
 }
 
-// over makes the libraries that are looked into before base.
+// over builds the libraries that override base.
 func over(base *Library, loaders map[string]*loader) scopes {
 	s := scopes{}
 	for name, l := range loaders {

@@ -21,8 +21,8 @@ const toneLevel = -20.0
 // fade is the time in which a note begins and ends, so that it does not click.
 const fade = 8 * time.Millisecond
 
-// tones synthesizes the tones at both rates. Their frequencies keep clear of the
-// eight of DTMF (697-941 and 1209-1633 Hz), lest a caller's device hears a key.
+// tones synthesizes the tones at both rates. They avoid the DTMF frequencies (697-941 and 1209-1633 Hz), so that no device detects a
+// digit.
 func tones() map[ID]recording {
 	const low, high = 523.25, 1046.5 // an octave, C5 and C6
 	made := make(map[ID]recording)

@@ -8,7 +8,7 @@ import (
 	"time"
 )
 
-// shop has what customers have uploaded: a second of sound for each.
+// shop fakes customers' uploads, with a second of sound for each.
 type shop struct {
 	list  []Upload
 	err   error
@@ -80,7 +80,7 @@ func TestWantedUploads(t *testing.T) {
 	})
 }
 
-// The shelf has a bound, and what was heard last stays on it.
+// The cache is bounded, and keeps the most recently played uploads.
 func TestUploadCacheEvicts(t *testing.T) {
 	l := few(t)
 	l.Serve(&shop{})

@@ -10,8 +10,7 @@ type Path struct {
 	Codec Codec
 	// Loss is the share of packets that were not heard, 0 to 1: lost, or too late.
 	Loss float64
-	// BurstRatio is how long losses in a row are, as a multiple of what they would be if
-	// each packet were lost by chance: 1 to 8. Less than 1 counts as 1.
+	// BurstRatio is the length of loss bursts relative to random loss, 1 to 8. Less than 1 counts as 1.
 	BurstRatio float64
 	// Delay is the mouth-to-ear delay. The model covers up to 500 ms; beyond that its curve flattens.
 	Delay time.Duration
@@ -20,7 +19,7 @@ type Path struct {
 // Rating is the E-model's result for a path.
 type Rating struct {
 	R            float64 // 0 to 100; a wideband rating is divided by 1.29, as G.107.1 Annex A does
-	MOS          float64 // in conversation, 1 to 4.5: with what delay does to it
+	MOS          float64 // conversational, 1 to 4.5: includes delay
 	ListeningMOS float64 // to a listener only
 }
 
@@ -51,7 +50,7 @@ func MOS(r float64) float64 {
 // maxBurstRatio is the most that G.107 Table 3 permits.
 const maxBurstRatio = 8
 
-// equipment is Ie,eff, what codec and loss cost (G.107 section 7.5; G.107.1 section 7.5).
+// equipment is Ie,eff, the impairment by codec and loss (G.107 section 7.5; G.107.1 section 7.5).
 func (p Path) equipment() float64 {
 	percent := 100 * min(max(p.Loss, 0), 1)
 	if percent == 0 {
@@ -61,8 +60,7 @@ func (p Path) equipment() float64 {
 	return p.Codec.Ie + (95-p.Codec.Ie)*percent/(percent/burst+p.Codec.Bpl)
 }
 
-// pureDelay is Idd: what it costs that the other answers late, though there is no echo
-// (G.107 section 7.4, with the default sensitivity).
+// pureDelay is Idd, the impairment by delay without echo (G.107 section 7.4, with the default sensitivity).
 func pureDelay(d time.Duration) float64 {
 	ms := float64(d) / float64(time.Millisecond)
 	if ms <= 100 {

@@ -2,8 +2,7 @@ package quality
 
 import "time"
 
-// Meter keeps how one direction of a call was, interval by interval. The zero value is
-// ready.
+// Meter tracks the quality of one direction of a call, by interval. The zero value is ready.
 type Meter struct {
 	figures Figures
 	sum     float64 // of the MOS of each interval, times its length in seconds
@@ -17,8 +16,7 @@ type Sample struct {
 	Length time.Duration // of the audio that was sent in the interval
 }
 
-// Add rates an interval. One without audio, as while a call is held, says nothing, and is
-// not counted.
+// Add rates an interval. It ignores one without audio, as during hold.
 func (m *Meter) Add(s Sample) {
 	if s.Length <= 0 {
 		return
@@ -37,16 +35,16 @@ func (m *Meter) Add(s Sample) {
 // Figures are a Meter's results for one direction.
 type Figures struct {
 	Rated      time.Duration // the audio rated; if 0, all other fields are 0 too
-	Loss       float64       // lately: share of packets that were not heard, 0 to 1
-	BurstRatio float64       // lately
-	Jitter     time.Duration // lately
-	Delay      time.Duration // lately: one way, mouth to ear, as far as this node can tell
-	R          float64       // lately
-	MOS        float64       // lately
+	Loss       float64       // last interval: share of packets not played, 0 to 1
+	BurstRatio float64       // last interval
+	Jitter     time.Duration // last interval
+	Delay      time.Duration // last interval: estimated one-way delay, mouth to ear
+	R          float64       // last interval
+	MOS        float64       // last interval
 	MeanLoss   float64       // of all intervals
 	MeanMOS    float64       // of all intervals, by their length
 	WorstMOS   float64       // of the worst interval
 }
 
-// Figures are those of the last interval, and of all.
+// Figures returns the figures of the last interval and of the whole call.
 func (m *Meter) Figures() Figures { return m.figures }

@@ -82,10 +82,10 @@ func (r *Resampler) Process(dst, src []int16) int {
 	return written
 }
 
-// Reset forgets the past, for another stream.
+// Reset clears the history, for another stream.
 func (r *Resampler) Reset() { clear(r.work) }
 
-// run filters the n samples of work that follow the past.
+// run filters the n samples of work that follow the history.
 func (f *filter) run(dst, work []int16, n int) int {
 	count := n / f.down * f.up
 	for first := range f.up { // output samples that are f.up apart have the same phase

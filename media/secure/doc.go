@@ -4,7 +4,7 @@
 //	srtp.go      encrypts and decrypts RTP and RTCP (RFC 3711, RFC 7714)
 //	restart.go   accepts a phone that restarts its sequence numbers after a hold
 //	dtls.go      DTLS-SRTP key agreement (RFC 5764)
-//	heritage.go  exports the keys for failover to another node
+//	export.go    exports the keys for failover to another node
 //	ice.go       answers a browser's connectivity checks (RFC 8445, ICE lite)
 //
 // It has no socket. Package session gives it the datagrams of each tick, and sends what it returns. Only a handshake

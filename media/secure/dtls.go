@@ -30,15 +30,15 @@ import (
 const (
 	// handshakeTime bounds a handshake, and how long its last flight is repeated on request.
 	handshakeTime = 30 * time.Second
-	// flightTime is when a flight is first sent again. The second of RFC 6347 would be heard.
+	// flightTime is the first retransmission timeout. The 1 s of RFC 6347 would be audible.
 	flightTime = 250 * time.Millisecond
-	// maxFlight is how many datagrams wait in each direction. More are lost, and come again.
+	// maxFlight bounds the queued datagrams in each direction. More are dropped, and retransmitted.
 	maxFlight = 32
-	// maxRecord keeps datagrams below the size that every path takes.
+	// maxRecord keeps datagrams below any path MTU.
 	maxRecord = 1000
 )
 
-// certificate is that of the process. Peers know it by its fingerprint alone, so neither name nor dates count.
+// certificate is shared by the process. Peers check only its fingerprint, so name and dates do not matter.
 var certificate = sync.OnceValue(func() tls.Certificate {
 	c, err := selfsign.GenerateSelfSigned()
 	if err != nil {
@@ -49,17 +49,17 @@ var certificate = sync.OnceValue(func() tls.Certificate {
 
 var hashes = map[string]func() hash.Hash{"sha-256": sha256.New, "sha-384": sha512.New384, "sha-512": sha512.New}
 
-// fingerprint is that of a certificate, as SDP has it (RFC 8122 section 5).
+// fingerprint returns a certificate's fingerprint in SDP format (RFC 8122 section 5).
 func fingerprint(name string, der []byte) string {
 	h := hashes[name]()
 	h.Write(der)
 	return name + " " + strings.ReplaceAll(fmt.Sprintf("% X", h.Sum(nil)), " ", ":")
 }
 
-// Fingerprint is that of our certificate.
+// Fingerprint returns our certificate's fingerprint.
 func (*Channel) Fingerprint() string { return fingerprint("sha-256", certificate().Certificate[0]) }
 
-// handshake is one that is under way. To pion it is the socket.
+// handshake is a DTLS handshake in progress. It acts as pion's socket.
 type handshake struct {
 	in, out chan []byte
 	result  chan handshakeResult
@@ -99,7 +99,7 @@ func (c *Channel) endHandshake() {
 	}
 }
 
-// ReceiveHandshake takes a datagram of the handshake. It is false if none is under way.
+// ReceiveHandshake takes a DTLS datagram. It returns false if no handshake is in progress.
 func (c *Channel) ReceiveHandshake(record []byte) bool {
 	if c.handshake == nil {
 		return false
@@ -136,7 +136,7 @@ func (c *Channel) Flight() []byte {
 	return nil
 }
 
-// run shakes hands, and then stays: the peer may have missed our last flight.
+// run performs the handshake, and then lingers, because the peer may have missed our last flight.
 func (h *handshake) run(p offeranswer.Profile, peer string) error {
 	conn, err := h.open(p, peer)
 	if err != nil {
@@ -184,7 +184,7 @@ func (h *handshake) open(p offeranswer.Profile, peer string) (*dtls.Conn, error)
 	return dtls.ServerWithOptions(h, h.LocalAddr(), server...)
 }
 
-// keysOf are those of SRTP that a handshake has led to (RFC 5764 section 4.2).
+// keysOf extracts the SRTP keys from a handshake (RFC 5764 section 4.2).
 func keysOf(conn *dtls.Conn, client bool) (a handshakeResult, err error) {
 	profile, chosen := conn.SelectedSRTPProtectionProfile()
 	state, done := conn.ConnectionState()
@@ -209,7 +209,7 @@ func (h *handshake) ReadFrom(b []byte) (int, net.Addr, error) {
 	}
 }
 
-// WriteTo drops the goodbye of a handshake that is over: a browser would end its media with it.
+// WriteTo drops the closing alert of a finished handshake, which would end a browser's media.
 func (h *handshake) WriteTo(b []byte, _ net.Addr) (int, error) {
 	if h.over.Err() == nil {
 		select {

@@ -53,7 +53,7 @@ func TestNoAudioIsSentWithoutConsent(t *testing.T) {
 	}
 }
 
-// One who names a new address again and again is not believed for longer by that.
+// Changing the address repeatedly does not extend the timeout.
 func TestConsentTimeoutCoversTheWholeCall(t *testing.T) {
 	s := source{peer: Peer{Host: signals}, left: timeout}
 	sent := 0
@@ -88,8 +88,7 @@ func TestReportsAreASignOfLife(t *testing.T) {
 	}
 }
 
-// The first RTP of a stranger does not take over the audio of a caller, who may be slower, and behind a
-// NAT.
+// An unknown source that sends first does not capture the audio of a slower caller behind a NAT.
 func TestCallerReplacesAWronglyLatchedSource(t *testing.T) {
 	for _, c := range []struct {
 		name string
@@ -121,7 +120,7 @@ func TestCallerReplacesAWronglyLatchedSource(t *testing.T) {
 	}
 }
 
-// Strangers who send all the time do not keep a caller behind a NAT from being found.
+// Constant traffic from unknown sources does not prevent latching to a caller behind a NAT.
 func TestCallerIsFoundAmongUnknownSources(t *testing.T) {
 	s := source{peer: Peer{Host: signals}}
 	s.arm(netip.MustParseAddrPort("10.0.0.5:4000"), 0)

@@ -29,9 +29,9 @@
 // both addresses get our packets, with the same numbers: if both copies arrive, one is played. The address in the SDP
 // is left out if it is private and the peer's packets come from a public address.
 //
-// An SDP may name a host that knows nothing of the call. So a host gets packets indefinitely only if the call is
-// signalled from there, or if it has sent RTP or RTCP at least once: phones may send nothing for as long as their users
-// are silent. Other hosts get packets only until the timeout [Peer].Patience.
+// An SDP may name a host that knows nothing of the call. So a host gets packets indefinitely only if the call is signalled from there, or
+// if it has sent RTP or RTCP at least once: phones may send nothing for as long as their users are silent. Other hosts get packets only
+// for [Peer].ConsentTimeout.
 //
 // # More than one sender
 //
@@ -39,7 +39,7 @@
 //	relay.go    passes RTP on to another session, undecoded, when another node mixes
 //	shared.go   encodes once for many sessions
 //	press.go    sends DTMF to the peer
-//	later.go    paces packets whose ptime is not a multiple of a tick
+//	pacing.go   paces packets whose ptime is not a multiple of a tick
 //
 // # Quality
 //

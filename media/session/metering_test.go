@@ -89,7 +89,7 @@ func (l *link) run(d time.Duration) {
 		l.now += FrameTime
 		l.carry()
 		for _, s := range l.ends {
-			s.reports.look = 0 // at every tick: the kernel's word of when reports came is not of the bubble's time
+			s.reports.look = 0 // at every tick, because kernel timestamps are not in the bubble's time
 			s.Receive(l.now)
 			s.Read(heard[:s.Rate()/50])
 			s.Send(voice[:s.Rate()/50])
@@ -97,7 +97,7 @@ func (l *link) run(d time.Duration) {
 	}
 }
 
-// carry takes what was sent, and delivers what is due.
+// carry queues the sent datagrams, and delivers those that are due.
 func (l *link) carry() {
 	for from, near := range l.near {
 		for _, d := range near.RTP(l.in, maxDrain) {
@@ -224,7 +224,7 @@ func TestExtendedReports(t *testing.T) {
 	})
 }
 
-// RFC 3611 section 4.4: one who only receives knows the round trip too.
+// RFC 3611 section 4.4: a receive-only end learns the round-trip time too.
 func TestRoundTripOfAReceiver(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		l := newLink(t, "PCMU", [2]bool{true, true}, [2]offeranswer.Direction{offeranswer.SendOnly, offeranswer.RecvOnly})
@@ -250,7 +250,7 @@ func TestShortCallIsRated(t *testing.T) {
 	})
 }
 
-// The VoIP metrics block as it is on the wire, and what is not told.
+// The wire format of the VoIP metrics block, and its unavailable values.
 func TestPeerMetrics(t *testing.T) {
 	b := &rtcp.VoIPMetricsReportBlock{SSRC: 1, LossRate: 64, DiscardRate: 32, EndSystemDelay: 80, SignalLevel: 0xec, NoiseLevel: 0xb9,
 		RFactor: 88, MOSLQ: 42, MOSCQ: 41, JBNominal: 60}
@@ -269,8 +269,7 @@ func TestPeerMetrics(t *testing.T) {
 	}
 }
 
-// A report of the peer counts once, an older one not at all, nor one on what was not
-// sent.
+// A peer's report counts once. Older reports, and those on unsent packets, are ignored.
 func TestReportsCountOnce(t *testing.T) {
 	s, _ := open(t)
 	p := newPeer(t)

@@ -65,18 +65,17 @@ func (s *Session) receive(now time.Duration, by *Traffic) TickInfo {
 	return TickInfo{Rate: s.decode.rate, InBand: s.agreed.DTMF == 0, Pauses: s.encode.pauses, Digits: s.digits.held > 0, Held: s.held}
 }
 
-// warm notes what a tick needs of the session.
+// warm records the session's memory that a tick needs.
 func (s *Session) warm(t *warm.Trail) {
 	warm.UseBefore(t, s, &s.source.peer)
 	warm.UseBefore(t, &s.agreed, &s.agreed.Remote)
 }
 
-// controlTime is how often a session looks for the peer's reports, of which there are some
-// in ten seconds: looking costs as much as taking a packet. When they came is the kernel's
-// word. [Session.ExpectReports] sets another time.
+// controlTime is how often a session polls for RTCP. Reports are seconds apart, and a poll costs as much as reading a packet. Arrival
+// times come from the kernel. [Session.ExpectReports] sets another interval.
 const controlTime = time.Second
 
-// control takes the peer's reports, rates what arrives, and sends our report when it is due.
+// control reads the peer's reports, rates the inbound audio, and sends our report when it is due.
 func (s *Session) control(now time.Duration, by *Traffic) {
 	if s.encrypted() {
 		s.sendFlight()
@@ -127,7 +126,7 @@ func (s *Session) accept(packet *rtp.Packet, b []byte, from netip.AddrPort, now 
 		s.newest = newest{h.PayloadType, uint16(len(packet.Payload))}
 	}
 	if !s.agreed.Direction.Receives() {
-		return false // the caller is on hold; what it sends all the same is not played
+		return false // the caller is on hold, so its audio is not played
 	}
 	if !s.decode.known || h.SSRC != s.decode.ssrc {
 		// A transfer behind the peer, or its restart: another stream altogether.

@@ -11,9 +11,8 @@ import (
 	"github.com/conclave-voice/conclave/media/sockets"
 )
 
-// Relay passes RTP between two sessions that agreed on the same codec, without
-// decoding it: for a caller whose conference is mixed at another node. It is ticked in
-// place of what reads and sends the sessions' audio.
+// Relay forwards RTP between two sessions with the same codec, without decoding, for a caller whose conference is mixed at another node.
+// It is ticked instead of the sessions' usual reader and sender.
 //
 // Each side sees one continuous stream, with the session's own SSRC, sequence numbers and timestamps, whichever mixer or relay feeds it.
 // Gaps and reordering pass through to the other side's jitter buffer. Each side has its own RTCP.
@@ -27,11 +26,11 @@ type end struct {
 	*Session
 	// taken holds the telephone events consumed before the relay began. Their remaining packets must not become digits at the other side.
 	taken dtmf.Receiver
-	// pressed are the latest keys that were passed on, the oldest first.
+	// pressed are the latest forwarded digits, oldest first.
 	pressed []Press
 }
 
-// Press is a key that a caller has pressed, and when its first packet came.
+// Press is a caller's DTMF digit, with the arrival time of its first packet.
 type Press struct {
 	Digit dtmf.Digit
 	At    time.Duration
@@ -51,21 +50,20 @@ func endOf(s *Session) end {
 	return end{Session: s, taken: s.events}
 }
 
-// Pressed are the latest keys of the first session that were passed on to the second. If that was
-// dead already, nobody has heard them.
+// Pressed returns the latest digits forwarded from the first session to the second. They were lost if that was already dead.
 func (r *Relay) Pressed() []Press {
 	r.a.mu.Lock()
 	defer r.a.mu.Unlock()
 	return slices.Clone(r.a.pressed)
 }
 
-// Tick passes on what has arrived. It holds one session's lock at a time.
+// Tick forwards the received packets. It holds one session's lock at a time.
 func (r *Relay) Tick(now time.Duration, by *Traffic) {
 	passOn(&r.a, r.b.Session, now, by, r.passed)
 	passOn(&r.b, r.a.Session, now, by, r.passed)
 }
 
-// passOn passes on what has arrived at from; if to is nil, nobody hears it.
+// passOn forwards the packets received at from, or drops them if to is nil.
 func passOn(from *end, to *Session, now time.Duration, by *Traffic, count *atomic.Uint64) {
 	passed := uint64(0)
 	for _, d := range from.arrived(now, by) {
@@ -89,7 +87,7 @@ type relayed struct {
 	rtp.Header
 	event bool   // a telephone event (RFC 4733), not audio
 	noise bool   // comfort noise (RFC 3389)
-	codec string // of the session that it came to
+	codec string // of the receiving session
 }
 
 // arrived returns the datagrams since the last tick.
@@ -102,7 +100,7 @@ func (s *end) arrived(now time.Duration, by *Traffic) []sockets.Datagram {
 	return s.place.RTP(by.reader(now), by.limit())
 }
 
-// read takes a datagram in. The payload is empty if it is not to be passed on.
+// read parses a datagram. The payload is empty if it must not be forwarded.
 func (s *end) read(d sockets.Datagram, now time.Duration, by *Traffic) (h relayed, payload []byte) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -142,7 +140,7 @@ func (s *Session) described(packet *rtp.Packet) relayed {
 	return relayed{Header: packet.Header, codec: s.agreed.Format.Name, event: event, noise: !event && isNoise(&s.agreed, packet.PayloadType)}
 }
 
-// splice is how a relayed stream is laid into ours.
+// splice maps a relayed stream's numbering to ours.
 type splice struct {
 	known     bool
 	sequence  uint16 // ours minus theirs
@@ -185,7 +183,7 @@ func (s *Session) relay(h relayed, payload []byte, now time.Duration, by *Traffi
 	defer s.mu.Unlock()
 	e := &s.encode
 	if s.closed || s.decode.rate == 0 || !s.sending() || h.codec != s.agreed.Format.Name || h.event && s.agreed.DTMF == 0 || len(payload) > maxPayload {
-		e.splice.known = false // what is not sent must not look lost
+		e.splice.known = false // unsent packets must not look lost
 		return
 	}
 	e.lay(&h)
@@ -216,7 +214,7 @@ func (s *Session) relay(h relayed, payload []byte, now time.Duration, by *Traffi
 	e.pack.drop()
 }
 
-// lay lays a packet that is relayed into our stream, behind what was sent before.
+// lay renumbers a relayed packet to continue our stream.
 func (e *encoding) lay(h *relayed) {
 	if !e.splice.known || e.splice.ssrc != h.SSRC {
 		e.splice = splice{known: true, ssrc: h.SSRC,

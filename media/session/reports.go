@@ -28,10 +28,10 @@ type reports struct {
 	peerSR  uint32        // middle 32 bits of the NTP time of the peer's last sender report
 	peerAt  time.Duration // when it came
 	arrived arrivals      // of what we sent
-	heard   time.Duration // when the last of the peer's came
+	heard   time.Duration // arrival of the peer's last report
 
 	extended bool          // the peer has sent extended reports
-	receiver uint32        // SSRC of who sent the last receiver reference time (RFC 3611 section 4.4)
+	receiver uint32        // SSRC of the last receiver reference time (RFC 3611 section 4.4)
 	peerRR   uint32        // as peerSR, of that time
 	peerRRAt time.Duration // when it came
 }
@@ -51,7 +51,7 @@ func jittered(d time.Duration) time.Duration {
 	return d/2 + rand.N(d)
 }
 
-// report sends a compound SR or RR with SDES, and XR for who takes it, when it is due. It writes them into buffer.
+// report sends a compound SR or RR with SDES when it is due, and XR if the peer accepts that. It builds them in buffer.
 func (s *Session) report(now time.Duration, buffer []byte) {
 	if s.decode.rate == 0 || now < s.reports.next {
 		return
@@ -104,7 +104,7 @@ func (s *Session) sendBye() {
 	s.sendCompound(appendBye(appendDescription(appendReport(nil, ssrc, nil, nil), ssrc), ssrc))
 }
 
-// sendCompound sends to where RTP goes, or may have to go.
+// sendCompound sends to each current RTP destination.
 func (s *Session) sendCompound(b []byte) {
 	if !s.reportable() {
 		return
@@ -127,7 +127,7 @@ func (s *Session) sendCompound(b []byte) {
 	}
 }
 
-// rtcpBeside is the port for RTCP of a peer that takes RTP at another.
+// rtcpBeside returns the RTCP address for a peer's RTP address.
 func (s *Session) rtcpBeside(rtp netip.AddrPort) netip.AddrPort {
 	if rtp == s.agreed.Remote {
 		return s.agreed.RemoteRTCP
@@ -136,8 +136,8 @@ func (s *Session) rtcpBeside(rtp netip.AddrPort) netip.AddrPort {
 	return netip.AddrPortFrom(rtp.Addr(), rtp.Port()+1)
 }
 
-// takeRTCP reads the peer's reports. Only the host that RTP comes from is heard.
-// They came at the time arrival, which is now on the engine's clock.
+// takeRTCP reads the peer's reports, only from the host that sends its RTP. arrival is their wall-clock time, and now the same on the
+// engine's clock.
 func (s *Session) takeRTCP(b []byte, from netip.AddrPort, now time.Duration, arrival time.Time) {
 	if s.encrypted() {
 		var ok bool
@@ -170,7 +170,7 @@ func (s *Session) takeRTCP(b []byte, from netip.AddrPort, now time.Duration, arr
 	}
 }
 
-// takeReception reads what the peer got of our stream.
+// takeReception reads the peer's reception report on our stream.
 func (s *Session) takeReception(list []rtcp.ReceptionReport, arrival time.Time) {
 	s.settle()
 	ours := slices.IndexFunc(list, func(r rtcp.ReceptionReport) bool { return r.SSRC == s.encode.header.SSRC })
@@ -193,8 +193,7 @@ func (s *Session) takeReception(list []rtcp.ReceptionReport, arrival time.Time) 
 	s.rateOutbound(r)
 }
 
-// tripped finds the round trip time, of a report of ours that the peer had for a while
-// (section 6.4.1: A - LSR - DLSR, in units of 1/65536 s).
+// tripped computes the round-trip time (section 6.4.1: A - LSR - DLSR, in units of 1/65536 s).
 func (s *Session) tripped(sent, held uint32, arrival time.Time) {
 	trip := uint32(ntp(arrival)>>16) - sent - held
 	if rtt := time.Duration(trip) * time.Second / 65536; rtt < 10*time.Second {

@@ -1,8 +1,7 @@
 package session
 
-// Scratch is room for audio that a room's tick needs and its next does not. The rooms of a
-// worker use it one after the other, so that it stays in the processor's cache: with many
-// rooms, what each had for itself would have left it by the next tick.
+// Scratch is temporary audio memory for one room's tick. A worker's rooms use it in turn, so it stays in the CPU cache, as buffers of many
+// rooms would not.
 type Scratch struct {
 	narrow slab[int16]
 	wide   slab[int32]
@@ -14,7 +13,7 @@ func (t *Traffic) Scratch() *Scratch {
 	return &t.scratch
 }
 
-// Narrow takes n samples, which hold anything.
+// Narrow returns n uninitialized samples.
 func (s *Scratch) Narrow(n int) []int16 { return s.narrow.take(n) }
 
 // Wide is Narrow for sums.
@@ -28,7 +27,7 @@ type slab[T any] struct {
 
 func (s *slab[T]) take(n int) []T {
 	if s.used+n > len(s.all) {
-		s.all, s.used = make([]T, 2*len(s.all)+n), 0 // what was taken of the old one stays as it is
+		s.all, s.used = make([]T, 2*len(s.all)+n), 0 // slices of the old buffer stay valid
 	}
 	s.used += n
 	return s.all[s.used-n : s.used : s.used]

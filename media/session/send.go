@@ -44,7 +44,7 @@ func (s *Session) send(pcm []int16, by *Traffic) {
 	}
 }
 
-// encoded sends what the encoder has put into the room for it.
+// encoded sends the payload that the encoder has written to the output buffer.
 func (s *Session) encoded(n int, err error, by *Traffic) {
 	if err != nil {
 		s.stats.SendErrors++
@@ -53,7 +53,7 @@ func (s *Session) encoded(n int, err error, by *Traffic) {
 	s.transmit(n, by)
 }
 
-// catchUp lets the media clock run on over ticks that were left out.
+// catchUp advances the media clock over skipped ticks.
 func (s *Session) catchUp(by *Traffic) {
 	if by.missed > 0 {
 		s.encode.header.Timestamp += uint32(by.missed * s.agreed.Format.ClockRate / 50)
@@ -86,8 +86,7 @@ func (e *encoding) pause(step uint32) {
 	e.shared, e.marker, e.splice.known = nil, true, false
 }
 
-// transmit sends the payload of n octets that is in the room for it, as the next of our stream. 0
-// octets are an error of the codec, or the silence that it marks: its time passes.
+// transmit sends the n octets in the output buffer as our next packet. 0 means a codec error or DTX: only the clock advances.
 func (s *Session) transmit(n int, by *Traffic) {
 	e := &s.encode
 	if n == 0 {
@@ -102,8 +101,7 @@ func (s *Session) transmit(n int, by *Traffic) {
 	e.header.Timestamp += e.step
 }
 
-// putAfter sends the payload of n octets that is in the room for it, with the header as it is,
-// after a time that is less than a tick.
+// putAfter sends the n octets in the output buffer with the current header, after a wait of less than a tick.
 func (s *Session) putAfter(wait time.Duration, n int, by *Traffic) {
 	b := by.out[:headerLength+n]
 	if _, err := s.encode.header.MarshalTo(b); err != nil {
@@ -120,7 +118,7 @@ func (s *Session) putAfter(wait time.Duration, n int, by *Traffic) {
 	s.sendOff(b, by)
 }
 
-// sendOff sends a datagram to where the peer is, or to both places where it may be.
+// sendOff sends a datagram to the peer's address, or to both candidates.
 func (s *Session) sendOff(b []byte, by *Traffic) {
 	octets := len(b) - headerLength
 	if s.encrypted() {
@@ -142,7 +140,7 @@ func (s *Session) sendOff(b []byte, by *Traffic) {
 	}
 }
 
-// settle corrects what was counted by what was not sent.
+// settle subtracts unsent packets from the counters.
 func (s *Session) settle() {
 	n, octets := s.place.Unsent()
 	s.stats.Sent -= uint64(n)

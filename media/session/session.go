@@ -47,12 +47,12 @@ type Session struct {
 	outgoingDigits outgoingDigits
 	reports        reports
 	stats          Counts
-	encryption     *encryption   // nil if never encrypted
-	delayed        *later        // nil until first needed
-	last           time.Duration // when the last packet was taken, or the format agreed
-	withheld       time.Duration // see Withhold
-	rating         time.Duration // when inbound audio is rated next
-	followAt       time.Duration // from when the peer's codec may be followed again; 0 if it never was
+	encryption     *encryption    // nil if never encrypted
+	delayed        *delayedPacket // nil until first needed
+	last           time.Duration  // when the last packet was taken, or the format agreed
+	withheld       time.Duration  // see Withhold
+	rating         time.Duration  // when inbound audio is rated next
+	followAt       time.Duration  // from when the peer's codec may be followed again; 0 if it never was
 
 	source   source
 	agreed   offeranswer.Media

@@ -360,7 +360,7 @@ func descriptors(t *testing.T) int {
 	return len(list)
 }
 
-// A port that somebody else holds is passed over.
+// A port that another process holds is skipped.
 func TestForeignPortIsPassedOver(t *testing.T) {
 	first := testports.Ports(t, 4)
 	other, err := net.ListenUDP("udp4", &net.UDPAddr{IP: net.IPv4(127, 0, 0, 1), Port: first + 1})

@@ -15,9 +15,9 @@ import (
 type Traffic struct {
 	in      *sockets.Reader
 	now     time.Duration         // of the last tick
-	packet  rtp.Packet            // the one that is being read
-	out     [sockets.MaxSent]byte // the one that is being written, see room
-	plain   [sockets.MaxSent]byte // the one that was decrypted last
+	packet  rtp.Packet            // being read
+	out     [sockets.MaxSent]byte // the datagram being written, see room
+	plain   [sockets.MaxSent]byte // the last decrypted datagram
 	report  [maxReport]byte       // the RTCP packet that is being written
 	writer  *sockets.Writer
 	encodes *encodeBatch // both nil if the CPU cannot run batches
@@ -25,7 +25,7 @@ type Traffic struct {
 	watcher *sockets.Watcher // nil until a call is forwarded
 	scratch Scratch
 	trail   warm.Trail
-	missed  int // ticks that were left out before this one
+	missed  int // ticks skipped before this one
 
 	forwarded, stalled time.Duration // when Forward last ran, and when it last ran after a stall
 }
@@ -40,9 +40,8 @@ func NewTraffic(m sockets.Method) *Traffic {
 	return t
 }
 
-// stall is how long a node must have stood still for what arrived meanwhile to be too old: it is
-// not played, and not passed on, for who said it may have hung up, or have been moved to another
-// node. Keys that were pressed count all the same.
+// stall is the length of a node's stall after which queued audio is neither played nor forwarded, because its speaker may have hung up or
+// moved to another node. DTMF digits still count.
 const stall = time.Second
 
 // Missed sets the number of ticks skipped before this one, usually 0. The timestamps advance past them, so that peers do not delay all
@@ -94,11 +93,10 @@ func (t *Traffic) SendShared(s *Session, sh *Shared) bool {
 // Trail is the memory that the worker's ticks use.
 func (t *Traffic) Trail() *warm.Trail { return &t.trail }
 
-// room is where the payload of the next datagram goes. Sessions share it, so that it is in the
-// processor's cache.
+// room returns the buffer for the next payload. Sessions share it, so it stays in the CPU cache.
 func (t *Traffic) room() []byte { return t.out[headerLength : headerLength+maxPayload] }
 
-// reader is that of a tick.
+// reader returns the tick's reader.
 func (t *Traffic) reader(now time.Duration) *sockets.Reader {
 	if now != t.now {
 		t.now = now
@@ -115,7 +113,7 @@ func (t *Traffic) limit() int {
 	return maxDrain
 }
 
-// Flush sends what waits, and ends the tick.
+// Flush sends the queued datagrams, and ends the tick.
 func (t *Traffic) Flush() {
 	t.encodes.run(t)
 	t.writer.Flush()

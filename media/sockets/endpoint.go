@@ -9,11 +9,11 @@ import (
 	"github.com/conclave-voice/conclave/media/warm"
 )
 
-// Endpoint is one call's place at a pair of ports. It is safe for concurrent use, until it is closed.
+// Endpoint is one call's slot at a port pair. It is safe for concurrent use until it is closed.
 type Endpoint struct {
 	pair *pair
-	// The call until it is closed, and each of its datagrams that waits in a Writer. They keep the sockets open: else a descriptor
-	// could be another's by the time that a datagram is sent.
+	// A reference count: the call until it is closed, and each of its datagrams queued in a Writer. It keeps the sockets open, or a
+	// descriptor could be reused before a datagram is sent.
 	users atomic.Int32
 
 	// Under the lock of the pair.
@@ -32,7 +32,7 @@ func (e *Endpoint) Expect(peer demux.Peer) {
 	e.pair.ports.changed.broadcast()
 }
 
-// Fit is how well a peer would be told from the others here.
+// Fit returns how well a peer could be distinguished from the others at this port.
 func (e *Endpoint) Fit(peer demux.Peer) demux.Fit {
 	fit, _ := e.pair.fit(e, peer)
 	return fit
@@ -48,7 +48,7 @@ func (e *Endpoint) Clashes() bool {
 // Multiplex prepares for RTCP at the port of RTP.
 func (e *Endpoint) Multiplex() { e.pair.rtp.noteArrival() }
 
-// RTP takes up to so many packets that have come. They are valid until the reader is used again.
+// RTP returns up to most received packets. They are valid until the reader is used again.
 func (e *Endpoint) RTP(r *Reader, most int) []Datagram {
 	e.pair.mu.Lock()
 	defer e.pair.mu.Unlock()

@@ -16,14 +16,14 @@ import (
 // Links carries the media links, on an RTCP socket that calls also use. Link datagrams look like RTP, which no caller sends there, so the
 // two cannot be confused.
 //
-// Voices must be read when no call ticks, too. So this socket alone is read as its datagrams come, by who reads the voices.
+// Media links must be read even when no call ticks. So their reader reads this one socket as its datagrams arrive.
 type Links struct {
 	conn  *net.UDPConn // the socket, as the Go poller knows it
 	pair  *pair
 	leave func()
 }
 
-// OpenLinks opens them at the node's first address. Close them.
+// OpenLinks opens the media links' socket at the node's first address. The caller must close it.
 func (p *Ports) OpenLinks() (*Links, error) {
 	p.mu.Lock()
 	defer p.mu.Unlock()

@@ -43,7 +43,7 @@ func Fastest() Method {
 		for range trials {
 			begun := time.Now()
 			for range together {
-				_ = w.Send(e, packet, s.local) // what fails does not arrive
+				_ = w.Send(e, packet, s.local) // a failed send shows as a missing datagram
 			}
 			w.Flush()
 			if took := time.Since(begun); r.receive(s) > 0 && took < least {

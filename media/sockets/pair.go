@@ -13,12 +13,11 @@ import (
 )
 
 const (
-	// maxRoom is for how many calls a pair has room while there are others. With more, a packet is no cheaper, and workers wait
-	// for one another.
+	// maxRoom limits the calls per pair while other pairs are available. With more, packets get no cheaper, and workers contend.
 	maxRoom = 256
 	// bufferPerCall is how much of a socket's buffer a call needs: for four packets, which the kernel may count as 2 KiB each.
 	bufferPerCall = 8 << 10
-	// unknownStreamTime is for how long at least a stream that is no call's is remembered.
+	// unknownStreamTime is the minimum time for which a stream without a call is remembered.
 	unknownStreamTime = 10 * time.Second
 )
 
@@ -30,7 +29,7 @@ type pair struct {
 	linked    atomic.Bool // Links reads rtcp, and no call does
 
 	// Under the lock of ports.
-	users int  // endpoints, until what they have sent has left
+	users int  // endpoints, until their datagrams are sent
 	held  bool // it stays open without them
 
 	mu    sync.Mutex // also guards the inboxes of the calls
@@ -62,7 +61,7 @@ func (pr *pair) fit(e *Endpoint, peer demux.Peer) (fit demux.Fit, others int) {
 	return pr.table.Fit(&e.call, peer), pr.table.Len() - 1
 }
 
-// keepOrAdmit is the place of a call at this pair. The lock of ports is held.
+// keepOrAdmit returns a call's existing or new endpoint at this pair. The lock of ports is held.
 func (pr *pair) keepOrAdmit(e *Endpoint, peer demux.Peer) *Endpoint {
 	if e.pair == pr && pr.update(e, peer) {
 		return e
@@ -70,7 +69,7 @@ func (pr *pair) keepOrAdmit(e *Endpoint, peer demux.Peer) *Endpoint {
 	return pr.admit(peer)
 }
 
-// admit makes a place. The lock of ports is held.
+// admit creates an endpoint. The lock of ports is held.
 func (pr *pair) admit(peer demux.Peer) *Endpoint {
 	pr.users++
 	if pr.users == 2 { // thousands of ports with one call each must not have large buffers
@@ -86,7 +85,7 @@ func (pr *pair) admit(peer demux.Peer) *Endpoint {
 	}
 	pr.mu.Lock()
 	defer pr.mu.Unlock()
-	pr.drain(pr.rtp, pr.ports.reader) // what has come until now is not the newcomer's
+	pr.drain(pr.rtp, pr.ports.reader) // earlier packets are not the new call's
 	pr.table.Add(&e.call, peer)
 	return e
 }
@@ -101,7 +100,7 @@ func (pr *pair) update(e *Endpoint, peer demux.Peer) bool {
 	return !e.withdrawn
 }
 
-// withdraw has a call get no more packets.
+// withdraw stops delivery to a call.
 func (pr *pair) withdraw(e *Endpoint) {
 	pr.mu.Lock()
 	defer pr.mu.Unlock()
@@ -128,7 +127,7 @@ func (pr *pair) warm(t *warm.Trail) {
 	}
 }
 
-// drain takes what has arrived at one of the sockets to the inboxes. The lock is held.
+// drain moves a socket's received datagrams to the inboxes. The lock is held.
 func (pr *pair) drain(s *socket, r *Reader) {
 	limit := drainAtLeast + drainPerCall*pr.table.Len()
 	if r.Stalled || pr.table.Len() == 0 {
@@ -187,7 +186,7 @@ func (pr *pair) deliverReport(b []byte, from netip.AddrPort, arrival time.Time) 
 // does not multiplex may use the others for audio.
 func IsRTCP(b []byte) bool { return len(b) >= 8 && b[0]>>6 == 2 && b[1] >= 200 && b[1] <= 207 }
 
-// age has the table forget strangers who have gone. The lock is held.
+// age expires idle unknown streams. The lock is held.
 func (pr *pair) age() {
 	if time.Since(pr.aged) >= unknownStreamTime {
 		pr.aged = time.Now()

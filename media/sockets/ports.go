@@ -14,7 +14,7 @@ import (
 	"github.com/conclave-voice/conclave/media/addresses"
 )
 
-// ErrNoPort says that a call can be told from the others at no port of the range.
+// ErrNoPort means that no port of the range could distinguish a call from its other calls.
 var ErrNoPort = errors.New("no free RTP port")
 
 // Ports is a range of UDP ports in pairs: RTP on an even one and RTCP on the next (RFC 3550 section 11). It is safe for
@@ -52,11 +52,11 @@ func NewPorts(addr netip.Addr, from, to uint16, other ...netip.Addr) (*Ports, er
 		quarantine: map[netip.AddrPort]time.Time{}}, nil
 }
 
-// few is up to how many pairs a range is held as a whole.
+// few is the largest range, in pairs, that Hold keeps open.
 const few = 32
 
-// Hold keeps the ports of a small range open until Close, also without calls. The next caller will get one of them, so the node
-// must know who sends there already: after a crash, all who were in a call.
+// Hold keeps the ports of a small range open until Close, even without calls. The next caller will get one of them, so the node must know
+// the existing senders: after a crash, all former callers.
 func (p *Ports) Hold() {
 	if p.size > few {
 		return
@@ -85,7 +85,7 @@ func (p *Ports) Contains(a netip.AddrPort) bool {
 	return (slices.Contains(p.addrs, a.Addr()) || p.Service.Has(a.Addr())) && int(a.Port()) >= p.first && int(a.Port()) < p.first+2*p.size
 }
 
-// Calls is how many calls have a place.
+// Calls returns the number of calls with an endpoint.
 func (p *Ports) Calls() int { return int(p.calls.Load()) }
 
 // InUse is how many pairs have calls.
@@ -98,7 +98,7 @@ func (p *Ports) InUse() (n int) {
 	return n
 }
 
-// Unclaimed counts the packets that were of no call, or could have been of several.
+// Unclaimed counts the packets that matched no call, or several.
 func (p *Ports) Unclaimed() uint64 { return p.unclaimed.Load() }
 
 // Reaches reports whether this node can send RTP to a peer.
@@ -117,11 +117,10 @@ func (p *Ports) Facing(peer netip.Addr) (own netip.Addr, ok bool) {
 	return p.addrs[0], false
 }
 
-// openPair opens one more. Which one is random, so that a stranger cannot guess it. A port that another program holds is
-// passed over. The lock is held.
+// openPair opens a random pair, so that an attacker cannot guess it. It skips ports of other processes. The lock is held.
 func (p *Ports) openPair(own netip.Addr) (*pair, error) {
 	start, now := rand.IntN(p.size), time.Now()
-	for i := range 2 * p.size { // the second time round, those that rest will do
+	for i := range 2 * p.size { // the second pass accepts quarantined pairs
 		at := netip.AddrPortFrom(own, uint16(p.first+2*((start+i)%p.size)))
 		if p.taken[at] || i < p.size && now.Before(p.quarantine[at]) {
 			continue

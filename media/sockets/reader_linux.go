@@ -20,7 +20,7 @@ const (
 
 // Reader receives datagrams for any endpoints. One goroutine uses it.
 type Reader struct {
-	// Stalled has sockets emptied however much they hold: the node has stood still.
+	// Stalled makes reads drain sockets completely, after a stall of the node.
 	Stalled bool
 	// Trail records which endpoints are read. NewReader creates it.
 	Trail *warm.Trail
@@ -63,13 +63,13 @@ func NewReader() *Reader {
 	return r
 }
 
-// rounds orders those of all readers.
+// rounds numbers the rounds of all readers.
 var rounds atomic.Uint64
 
-// NextRound has what has arrived until now be found. Within a round, a socket is emptied once.
+// NextRound makes newly arrived datagrams visible. A socket is drained once per round.
 func (r *Reader) NextRound() { r.round = rounds.Add(1) }
 
-// receive takes a batch of what has arrived at a socket, and returns how many datagrams it has.
+// receive reads a batch from a socket, and returns the number of datagrams.
 func (r *Reader) receive(s *socket) int {
 	for i := range r.used {
 		h := &r.headers[i].header
@@ -84,7 +84,7 @@ func (r *Reader) receive(s *socket) int {
 	return r.used
 }
 
-// datagram is one of the last batch, and who sent it.
+// datagram returns one datagram of the last batch, and its source.
 func (r *Reader) datagram(i int) ([]byte, netip.AddrPort) {
 	return r.data[i][:r.headers[i].length], r.from[i].addrPort()
 }

@@ -32,7 +32,7 @@ func openSocket(addr netip.AddrPort) (*socket, error) {
 	if err != nil {
 		return nil, fmt.Errorf("open a UDP socket: %w", err)
 	}
-	// Marking is a courtesy to the network, not a condition of the call.
+	// DSCP marking is best effort.
 	if family == unix.AF_INET {
 		_ = unix.SetsockoptInt(fd, unix.IPPROTO_IP, unix.IP_TOS, expeditedForwarding)
 		// Our packets fit any path, so they are never fragmented. Then the kernel need not number them (RFC 6864 section 4.1).
@@ -71,7 +71,7 @@ func (s *socket) enlarge() int {
 
 // noteArrival has the kernel note when each datagram arrives.
 func (s *socket) noteArrival() {
-	_ = unix.SetsockoptInt(s.fd, unix.SOL_SOCKET, unix.SO_TIMESTAMPNS, 1) // without it a time is as coarse as the look at the socket
+	_ = unix.SetsockoptInt(s.fd, unix.SOL_SOCKET, unix.SO_TIMESTAMPNS, 1) // without it, times are only as precise as the polling
 }
 
 func sockaddr(a netip.AddrPort) unix.Sockaddr {
@@ -96,7 +96,7 @@ func (s *socket) send(b []byte, to netip.AddrPort) error {
 	return nil
 }
 
-// address is one as the kernel has it.
+// address is a socket address in the kernel's format.
 type address struct {
 	raw    unix.RawSockaddrInet6 // or that of IPv4
 	length uint32

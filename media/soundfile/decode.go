@@ -16,17 +16,17 @@ import (
 type Sound struct {
 	Rate    int       // in Hz
 	Samples []float32 // in units of 16-bit PCM: full scale is 32768
-	// Wanted is how much the file says that it has, if there is less: it is cut short.
+	// Wanted is the length that the header declares, if the file is truncated.
 	Wanted time.Duration
 }
 
-// The sampling rates that are taken: what lies outside is no sound that anybody saves.
+// The accepted sample rates. No real sound file has others.
 const (
 	lowestRate  = 4000
 	highestRate = 384_000
 )
 
-// maxChannels are taken; more are in no file of speech or music.
+// maxChannels is enough for any file of speech or music.
 const maxChannels = 32
 
 // Duration is how long the sound is.
@@ -114,7 +114,7 @@ func (f *File) decode(rate int, loop, firstAlone bool) (s Sound, opposed bool, e
 	return Sound{Rate: rate, Samples: r.finish(), Wanted: f.wanted}, mix.opposed(), nil
 }
 
-// TooLongError says that a file has more sound than is taken.
+// TooLongError means that a file's sound exceeds the length limit.
 type TooLongError struct{ Longest, Length time.Duration }
 
 func (e *TooLongError) Error() string {
@@ -152,7 +152,7 @@ func open(name string, content []byte) (*File, error) {
 	return nil, errors.New("is not a sound file, judging by its content: save it as WAV or MP3")
 }
 
-// others are kinds of files that people take for ones that can be read.
+// others are unsupported formats that users often try.
 var others = []struct {
 	at         int
 	mark, kind string
@@ -174,7 +174,7 @@ func withoutTag(content []byte) []byte {
 	return content
 }
 
-// checkFormat refuses what no program writes.
+// checkFormat refuses implausible rates and channel counts.
 func checkFormat(rate, channels int) error {
 	switch {
 	case channels < 1 || channels > maxChannels:

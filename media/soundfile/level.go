@@ -5,7 +5,7 @@ import (
 	"slices"
 )
 
-// Levels in dBFS that the program's own sounds have, so that they stand next to one another without a jump.
+// The levels of the built-in sounds in dBFS, chosen so that they match in loudness.
 const (
 	Speech = -18.0 // RMS without its pauses
 	Music  = -24.0
@@ -15,7 +15,7 @@ const (
 	full = 1 << 15
 	// highestPeak leaves room for what mu-law adds: no sample is over -3 dBFS.
 	highestPeak = full * 0.68
-	// maxGain, in dB: what needs more is noise.
+	// maxGain is in dB. A sound that needs more is noise.
 	maxGain = 40.0
 )
 

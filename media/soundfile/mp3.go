@@ -23,10 +23,10 @@ func (h header) layer3() bool { return h>>17&3 == 1 }
 func (h header) mpeg1() bool  { return h>>19&3 == 3 }
 func (h header) mpeg25() bool { return h>>19&3 == 0 }
 
-// lostAtBegin is how much that is no frame may stand before the first one.
+// lostAtBegin bounds the junk before the first frame.
 const lostAtBegin = 8 << 10
 
-// firstFrame is where the first MPEG frame of which the next one is the like begins; -1: there is none.
+// firstFrame returns the offset of the first MPEG frame that a matching one follows, or -1.
 func firstFrame(content []byte) int {
 	for at := 0; at+4 <= min(len(content), lostAtBegin); at++ {
 		h := header(binary.BigEndian.Uint32(content[at:]))
@@ -110,7 +110,7 @@ func decodeMP3(content []byte, samples int, take func([]float32)) (err error) {
 			err = damaged(p)
 		}
 	}()
-	d, err := mp3.NewDecoder(struct{ io.Reader }{bytes.NewReader(content)}) // one that cannot seek is not read twice
+	d, err := mp3.NewDecoder(struct{ io.Reader }{bytes.NewReader(content)}) // without Seek, the decoder does not read the file twice
 	if err != nil {
 		return damaged(err)
 	}

@@ -22,7 +22,7 @@ const (
 // otherTags are further formats that telephony and dictation software writes.
 var otherTags = map[uint16]string{0x02: "ADPCM", 0x11: "ADPCM", 0x31: "GSM 6.10", 0x40: "G.721", 0x64: "G.726", 0x85: "G.729", 0x22: "TrueSpeech"}
 
-// ofPipe is the least length of data that nobody has counted.
+// ofPipe is the smallest data length that means "unknown".
 const ofPipe = 0x7FFF_0000
 
 // openWAV reads a RIFF WAVE file. Chunks other than "fmt " and "data" are
@@ -86,7 +86,7 @@ func openWAVData(format, rest []byte, length uint64) (*File, error) {
 
 func waveEncoding(tag uint16, bits int) (encoding, error) {
 	switch {
-	case tag == wavePCM && bits == 8: // the only one without a sign
+	case tag == wavePCM && bits == 8: // the only unsigned format
 		return encoding{1, func(b []byte) float32 { return float32(int(b[0])-128) * 256 }}, nil
 	case tag == wavePCM && bits == 16:
 		return pcm16(binary.LittleEndian), nil

@@ -230,7 +230,7 @@ func multishotReceive(setup uint32) func(testing.TB, *wires) func() int {
 			return n
 		}
 		return func() (n int) {
-			for part := take(); part > 0; part = take() { // one call does not do all that waits
+			for part := take(); part > 0; part = take() { // one call does not take all pending datagrams
 				n += part
 				if n >= len(ws.fds) {
 					break

@@ -114,7 +114,7 @@ func (r *Ring) enter(flags uintptr) (n int, err error) {
 	case got < uintptr(queued):
 		err = fmt.Errorf("submit to an io_uring: it accepted %d of %d", got, queued)
 	}
-	if err != nil { // take back what is left, or the next call would send it
+	if err != nil { // withdraw the remaining entries, or the next call would send them
 		atomic.StoreUint32(r.sqTail, atomic.LoadUint32(r.sqHead))
 	}
 	return int(got), err

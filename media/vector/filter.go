@@ -36,8 +36,8 @@ func Product(x, y []float32) float32 {
 
 // HighPass is a Butterworth filter of the second order. It has no state.
 //
-// In such a filter each sample waits for the one before it. So this one knows how much each sample of a block gets of what went
-// before, and only a block waits for the one before it.
+// In a recursive filter each sample depends on the previous one. This one precomputes the weights of earlier values for each sample of a
+// block, so that only blocks depend on one another.
 type HighPass struct {
 	bend    [block][block]float32  // of the second difference of the input, at each place in the block
 	earlier [Memory][block]float32 // of the samples that came out before the block

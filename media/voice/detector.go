@@ -14,14 +14,13 @@ const (
 
 // Activity is the detector's result for one frame.
 type Activity struct {
-	Sound bool // it is clearly more than the line's noise
-	// Voice: there has been sound for 60 ms, no click or rest of a key, and there was
-	// until half a second ago.
+	Sound bool // clearly above the noise
+	// Voice is set after 60 ms of sound, which rules out clicks and DTMF remnants, until half a second after the last sound.
 	Voice bool
 	Level float32 // dBFS, without what is below 200 Hz
 }
 
-// Detector listens to one line. It does not allocate.
+// Detector detects voice activity in one stream. It does not allocate.
 type Detector struct {
 	analysis analysis
 	floor    floor
@@ -53,12 +52,12 @@ func (d *Detector) Process(pcm []int16) Activity {
 	return Activity{Sound: sound, Voice: d.isVoice(sound), Level: level}
 }
 
-// Silence takes 20 ms in which the line sent nothing. Nothing is learned of its noise.
+// Silence takes 20 ms without packets, which leave the noise estimate unchanged.
 func (d *Detector) Silence() Activity {
 	return Activity{Voice: d.isVoice(false), Level: Least}
 }
 
-// Noise is the level of the line's noise as it is known so far, in dBFS, -73 to -23.
+// Noise returns the estimated noise level in dBFS, -73 to -23.
 func (d *Detector) Noise() float32 { return d.floor.level + bias }
 
 // isVoice reports whether there is voice activity.

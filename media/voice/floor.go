@@ -1,17 +1,17 @@
 package voice
 
 const (
-	windows      = 4   // of which the noise is the least level
+	windows      = 4   // the noise is the minimum level over these
 	windowFrames = 16  // that count; four windows are 1.3 s
 	enough       = 8   // frames of the first window that give a first idea of the noise
-	unknown      = -60 // dBFS: what is assumed before
-	quietest     = -75 // dBFS: no line is taken to be quieter
-	loudest      = -25 // dBFS: nor to have more noise, for then nobody could be heard over it
+	unknown      = -60 // dBFS: the initial assumption
+	quietest     = -75 // dBFS: the lowest noise estimate
+	loudest      = -25 // dBFS: the highest; no speech is audible over more
 	bias         = 2   // dB by which the least level of a noise is below its mean
 	digital      = -80 // dBFS: lower levels come from a muted phone, not from line noise
 )
 
-// floor follows the noise of a line by the least of its latest levels.
+// floor tracks a stream's noise as the minimum of its recent levels.
 type floor struct {
 	past    [windows]float32
 	full    int // windows of past that hold something

@@ -7,7 +7,7 @@ const (
 	most      = 15   // dB of gain
 	leastGain = -6   // dB
 	within    = 3    // dB off the target that are left alone
-	noiseMost = -50  // dBFS: no line's noise is brought above this
+	noiseMost = -50  // dBFS: noise is never amplified above this
 	margin    = 16   // dB under the speech level that still count as speech (ITU-T P.56: 15.9)
 	overNoise = 6    // dB above the noise that count as speech
 	memory    = 75   // frames, 1.5 s of speech, that the speech level is the mean of
@@ -53,7 +53,7 @@ func (g *Gain) hear(level float32) {
 	g.level = levelOf(g.power)
 }
 
-// move brings the gain a step nearer to what it should be.
+// move steps the gain towards its target.
 func (g *Gain) move(noise float32) {
 	if g.frames < first {
 		return

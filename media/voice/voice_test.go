@@ -148,7 +148,7 @@ func TestSpeech(t *testing.T) {
 	}
 }
 
-// The noise of a line is none, after half a second; and no hum of the mains is.
+// After half a second, neither line noise nor mains hum counts as voice.
 func TestNoise(t *testing.T) {
 	for _, level := range []float64{-75, -65, -60, -55, -50, -45, -40, -35, -30} {
 		for name, pcm := range map[string][]int16{"white": white(8000*20, level), "red": red(8000*20, level)} {

@@ -6,7 +6,7 @@ import (
 	"weak"
 )
 
-// A trail is as long as the last tick was, up to its bound. Going it again allocates nothing.
+// A trail is as long as the last tick's, up to its bound. Repeating it allocates nothing.
 func TestLengthOfATrail(t *testing.T) {
 	var trail Trail
 	var thing [100]byte

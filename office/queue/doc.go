@@ -14,6 +14,6 @@
 //	waiting.go       a waiting call
 //	offer.go         rings agents for it
 //	overflow.go      sends it to the fallback after the longest wait
-//	menu.go          tells it its position, and offers a callback
+//	menu.go          announces its position, and offers a callback
 //	callback.go      rings agents for a caller who has hung up
 package queue

@@ -17,7 +17,7 @@ import (
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 
-// chunks reads a packet of HEPv3.
+// chunks parses a HEPv3 packet.
 func chunks(t *testing.T, b []byte) map[uint16][]byte {
 	t.Helper()
 	if len(b) < 6 || string(b[:4]) != "HEP3" || int(binary.BigEndian.Uint16(b[4:])) != len(b) {

@@ -15,13 +15,11 @@ import (
 )
 
 const (
-	// maxWaiting packets wait for the socket. When that many do, further ones are dropped
-	// and counted: signaling never waits for its copy.
+	// maxWaiting bounds the queued packets. Further ones are dropped and counted, so that signaling never blocks.
 	maxWaiting = 4096
-	// retry is when the server's name is looked up again that was not found, or whose
-	// address takes nothing.
+	// retry is the delay before the server's name is resolved again, after the lookup or sending has failed.
 	retry = 10 * time.Second
-	// lookupTime bounds that.
+	// lookupTime is the timeout of the DNS lookup.
 	lookupTime = 5 * time.Second
 )
 
@@ -45,7 +43,7 @@ type Sender struct {
 // New makes a sender. It sends nothing before Run.
 func New(c Config) *Sender { return &Sender{config: c, queue: make(chan packet, maxWaiting)} }
 
-// Message takes a copy of a SIP message that came, or is about to leave. It does not wait.
+// Message queues a copy of a SIP message that was received or is about to be sent. It does not block.
 func (s *Sender) Message(network string, from, to netip.AddrPort, raw []byte) {
 	p := packet{at: s.config.Clock.Now(), tcp: network != "UDP", from: from, to: to, raw: redacted(raw)}
 	select {
@@ -55,11 +53,11 @@ func (s *Sender) Message(network string, from, to netip.AddrPort, raw []byte) {
 	}
 }
 
-// Sent is how many messages have left for the server, and Dropped how many never will.
+// Sent returns the number of messages sent to the server, and Dropped the number discarded.
 func (s *Sender) Sent() uint64    { return s.sent.Load() }
 func (s *Sender) Dropped() uint64 { return s.dropped.Load() }
 
-// Run sends until ctx is done. A server that cannot be found is looked for again.
+// Run sends until ctx is done. It retries a failed lookup of the server.
 func (s *Sender) Run(ctx context.Context) error {
 	for ctx.Err() == nil {
 		conn, err := s.dial(ctx)
@@ -105,7 +103,7 @@ func (s *Sender) feed(ctx context.Context, conn net.Conn) error {
 	}
 }
 
-// flush sends what is left: the last BYEs.
+// flush sends the rest of the queue: the last BYEs.
 func (s *Sender) flush(conn net.Conn) {
 	for {
 		select {
@@ -120,11 +118,10 @@ func (s *Sender) flush(conn net.Conn) {
 	}
 }
 
-// maxFailures in a row are taken for a bad moment: each datagram to a port that is closed
-// has the next one fail.
+// maxFailures is the number of consecutive failures that count as transient: each datagram to a closed port makes the next one fail.
 const maxFailures = 100
 
-// discard drops what comes for a while.
+// discard drops packets for d.
 func (s *Sender) discard(ctx context.Context, d time.Duration) {
 	timer := s.config.Clock.NewTimer(d)
 	defer timer.Stop()
@@ -140,7 +137,7 @@ func (s *Sender) discard(ctx context.Context, d time.Duration) {
 	}
 }
 
-// secrets finds keys of SRTP, passwords of ICE, and what lets a browser into a room.
+// secrets matches SRTP keys, ICE passwords, and a browser's credentials for a room.
 var secrets = regexp.MustCompile(`(?im)^(?:a=crypto:.*?inline:|a=ice-pwd:|Conclave-(?:Link|Code|Seat):)([^\r\n]*)`)
 
 // redacted returns a copy of a message without its secrets, and without DTMF digits in INFO, which may be an access code.

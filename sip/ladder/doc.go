@@ -2,7 +2,7 @@
 // receiver, the method or status, and a short summary of the SDP. It never keeps a body, a URI or credentials.
 //
 //	summary.go   summarizes a message
-//	book.go      finds a message's call by its Call-ID
+//	tracker.go   finds a message's call by its Call-ID
 //	log.go       the bounded list of one call's messages
 //	part.go      stores messages as a step of the call's trace
 //

@@ -7,18 +7,18 @@ import (
 )
 
 const (
-	// maxFirst messages of a call are kept, and maxLast of those behind them: how it began and how it ended.
+	// A log keeps the first maxFirst and the last maxLast messages of a call.
 	maxFirst, maxLast = 100, 40
-	// maxPeers a call may have; the messages of further ones count as the last one's.
+	// maxPeers bounds a call's peers; messages of further ones are attributed to the last.
 	maxPeers = 16
-	// copies of a message are looked for among so many before it.
+	// copiesWithin is the number of earlier messages searched to detect a retransmission.
 	copiesWithin = 8
 )
 
 // Kinds of peers.
 const (
 	Caller  = "caller"
-	Phone   = "telephone" // that was called
+	Phone   = "telephone" // a called phone
 	Carrier = "carrier"
 	Node    = "node"
 )
@@ -27,23 +27,23 @@ const (
 type Peer struct {
 	Kind    string `json:"k"`
 	Name    string `json:"n,omitempty"`
-	Address string `json:"a,omitempty"` // from where it sends, or where it is sent to
+	Address string `json:"a,omitempty"` // its source or destination address
 }
 
 // Message is a summary of a SIP message.
 type Message struct {
 	Micros int64  `json:"t"`           // since 1970
-	Peer   int    `json:"p"`           // among those of the part
+	Peer   int    `json:"p"`           // index into the part's peers
 	Sent   bool   `json:"s,omitempty"` // by this node
 	Method string `json:"m"`           // of a response: of the request that it answers
 	Status int    `json:"c,omitempty"` // 0 for a request
 	Reason string `json:"r,omitempty"`
 	CSeq   uint32 `json:"q"`
 	Media  string `json:"d,omitempty"`
-	Copies int    `json:"x,omitempty"` // how often it was sent again
+	Copies int    `json:"x,omitempty"` // number of retransmissions
 }
 
-// At is when it came, or left.
+// At returns when the message was received or sent.
 func (m Message) At() time.Time { return time.UnixMicro(m.Micros).UTC() }
 
 // Log has the messages of one call that have not been taken yet. The methods of a nil one do nothing.
@@ -51,7 +51,7 @@ type Log struct {
 	tracker *Tracker
 	dialogs []*dialog
 
-	// Guarded by the book's lock.
+	// Guarded by the Tracker's lock.
 	peers   []Peer
 	first   []Message
 	last    []Message
@@ -59,7 +59,7 @@ type Log struct {
 	omitted int
 }
 
-// Follow has messages with a Call-ID belong to the call, until Close.
+// Follow assigns the messages with a Call-ID to the call, until Close.
 func (l *Log) Follow(callID string, p Peer) {
 	if l == nil {
 		return
@@ -75,7 +75,7 @@ func (l *Log) follow(callID string, p Peer) {
 	l.tracker.dialogs[callID] = d
 }
 
-// meet is the place of a peer.
+// meet returns the index of a peer.
 func (l *Log) meet(p Peer) int {
 	if len(l.peers) < maxPeers {
 		l.peers = append(l.peers, p)
@@ -83,7 +83,7 @@ func (l *Log) meet(p Peer) int {
 	return len(l.peers) - 1
 }
 
-// add takes a message. The lock is held.
+// add records a message. The lock is held.
 func (l *Log) add(at time.Time, sent bool, peer int, address netip.AddrPort, s summary) {
 	if l.peers[peer].Address == "" {
 		l.peers[peer].Address = address.String()

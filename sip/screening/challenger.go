@@ -15,7 +15,7 @@ import (
 	"github.com/conclave-voice/conclave/store"
 )
 
-// Users is where passwords, hashed, are looked up.
+// Users looks up password hashes.
 type Users interface {
 	// SIPUser returns store.ErrNotFound for a name that it does not know.
 	SIPUser(ctx context.Context, realm, username string) (store.SIPUser, error)
@@ -28,8 +28,7 @@ type ChallengerConfig struct {
 	// NonceLife is how long a nonce may be used: at least 1 s. Longer saves round
 	// trips; it does not weaken anything, since each count is good only once.
 	NonceLife time.Duration
-	// MaxNonces is how many nonces in use are remembered, some 100 bytes each. Past
-	// it the callers longest there are challenged once more.
+	// MaxNonces bounds the remembered nonces in use, about 100 bytes each. Beyond it, the callers with the oldest are challenged again.
 	MaxNonces int
 	// Algorithms are offered in this order: "SHA-256", "MD5" or both. RFC 8760 wants both, the stronger first. But a phone without SHA-256
 	// may fail when it is offered (baresip 1.0), or read only the first challenge (SIPp 3.6).
@@ -104,13 +103,12 @@ func (o Outcome) String() string {
 	return [...]string{"missing", "accepted", "stale", "wrong", "malformed"}[o]
 }
 
-// Verdict is the answer of Verify.
+// Verdict is the result of Verify.
 type Verdict struct {
 	Outcome Outcome
 	User    store.SIPUser // if Accepted, else zero
-	// Username is whom the caller claims to be, if Accepted or Wrong, or if the password was
-	// right and the count used before: for the guard and the trace. It is the caller's text, at
-	// most maxName bytes.
+	// Username is the claimed name, for the guard and the trace. It is set if Accepted or Wrong, or if the password was right but the
+	// count reused. It is the caller's text, at most maxName bytes.
 	Username string
 }
 
@@ -118,7 +116,7 @@ type Verdict struct {
 type Request struct {
 	Authorization []string // values of the Authorization or Proxy-Authorization headers
 	Method        string
-	URI           string // the Request-URI as it stands in the message
+	URI           string // the Request-URI, verbatim
 	Source        netip.Addr
 }
 
@@ -131,7 +129,7 @@ func (c *Challenger) Verify(ctx context.Context, r Request, users Users) (Verdic
 		return Verdict{Outcome: outcome}, nil
 	}
 	if !slices.Contains(c.config.Algorithms, given.algorithm.name) {
-		return Verdict{Outcome: Missing}, nil // by one that was not offered
+		return Verdict{Outcome: Missing}, nil // the algorithm was not offered
 	}
 	if !sameUser(given.URI, r.URI) {
 		return Verdict{Outcome: Malformed}, nil

@@ -345,8 +345,7 @@ func TestChallengerConfigErrors(t *testing.T) {
 	}
 }
 
-// Whatever stands in the header, the answer is one of the outcomes and never
-// Accepted.
+// Any header yields a valid outcome, and never Accepted.
 func FuzzVerify(f *testing.F) {
 	c, _ := newChallenger(f, 10)
 	users := newUsers()

@@ -14,7 +14,7 @@ import (
 )
 
 const (
-	maxHeader = 4096 // bytes of one header value that are looked at
+	maxHeader = 4096 // bytes of one header value that are parsed
 	maxName   = 128  // bytes of a user name
 	maxHeads  = 8    // credentials in one request: one for each proxy on the way
 )
@@ -26,8 +26,7 @@ type algorithm struct {
 	ha1     func(store.SIPUser) string
 }
 
-// algorithms are those offered, the best first (RFC 8760 section 2.3). They are
-// constants in all but syntax.
+// algorithms are the offered algorithms, the best first (RFC 8760 section 2.3). They are never modified.
 var algorithms = [...]algorithm{
 	{"SHA-256", 2 * sha256.Size, func(u store.SIPUser) string { return u.HA1SHA256 }},
 	{"MD5", 2 * md5.Size, func(u store.SIPUser) string { return u.HA1MD5 }},
@@ -39,7 +38,7 @@ func HA1(username, realm, password string) (md5Hex, sha256Hex string) {
 	return algorithms[1].hash(username, realm, password), algorithms[0].hash(username, realm, password)
 }
 
-// hash is the hex hash of parts with colons between them.
+// hash returns the hex hash of parts joined by colons.
 func (a algorithm) hash(parts ...string) string {
 	text, digits := appendJoined(make([]byte, 0, 256), ':', parts), make([]byte, 0, 2*sha256.Size)
 	if a.name == "MD5" {
@@ -60,7 +59,7 @@ func appendJoined(b []byte, separator byte, parts []string) []byte {
 	return b
 }
 
-// credentials are such as can be checked.
+// credentials are digest credentials that can be verified.
 type credentials struct {
 	digest.Credentials
 	algorithm algorithm
@@ -76,9 +75,8 @@ func (a algorithm) response(ha1, method string, c *credentials) string {
 	return a.hash(strings.ToLower(ha1), c.Nonce, count, c.Cnonce, "auth", a.hash(method, c.URI))
 }
 
-// parseCredentials finds the credentials for realm among the header values. Without
-// any it returns nil and Missing; with some that cannot be checked, nil and Malformed.
-// Those for other realms are for others on the call's way.
+// parseCredentials finds the credentials for realm among the header values. It returns nil and Missing if there are none, or nil and
+// Malformed if they cannot be verified. Those of other realms are meant for other hops.
 func parseCredentials(values []string, realm string) (*credentials, Outcome) {
 	outcome := Missing
 	for _, value := range values[:min(len(values), maxHeads)] {

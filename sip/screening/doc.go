@@ -26,8 +26,8 @@
 // code is still accepted. An account whose password is attacked from many networks is treated likewise, so that an
 // attacker cannot lock its owner out.
 //
-// Nodes share failures ([Guard.News], [Guard.Hear]), and a starting node copies the counters of the others
-// ([Guard.Standings], [Guard.Learn]).
+// Nodes share failures ([Guard.TakeUpdates], [Guard.ApplyUpdates]), and a starting node copies the counters of the others
+// ([Guard.KeyStates], [Guard.Learn]).
 //
 // # Nonces
 //

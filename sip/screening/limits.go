@@ -24,7 +24,7 @@ const kindRepeat Kind = 128
 // out all who share the key.
 func (k Kind) locks() bool { return k == KindCaller || k == KindNetwork }
 
-// Limit is how much a key may fail, and what follows.
+// Limit sets a key's allowed failures, and the penalty for more.
 type Limit struct {
 	// Free failures have no consequence.
 	Free int
@@ -34,12 +34,11 @@ type Limit struct {
 	// First is how long the first failure past Free locks out, or strains. Each further one
 	// doubles it, up to Most.
 	First, Most time.Duration
-	// Rights is how many right guesses make up for a wrong one. Where many callers are counted
-	// together, some always mistype.
+	// Rights is the number of right guesses that cancel a wrong one. Where many callers are counted together, some always mistype.
 	Rights int
 }
 
-// lockout is how long the count'th failure locks out.
+// lockout returns the lockout time after count failures.
 func (l Limit) lockout(count int) time.Duration {
 	if count <= l.Free {
 		return 0
@@ -47,8 +46,8 @@ func (l Limit) lockout(count int) time.Duration {
 	return pacing.Backoff(l.First, l.Most, count-l.Free)
 }
 
-// ceiling is the count from which on the lockout grows no more. More is not counted,
-// so that a key has not to pay for ever for one long night.
+// ceiling returns the count at which the lockout stops growing. Further failures are not counted, so that a key recovers from a long
+// attack.
 func (l Limit) ceiling() int {
 	count := l.Free + 1
 	for l.lockout(count) < l.Most {

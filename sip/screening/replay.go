@@ -2,11 +2,10 @@ package screening
 
 import "sync"
 
-// windowSize is how far behind the highest count of a nonce a request may come:
-// requests sent at once may overtake one another.
+// windowSize is how far a request may lag behind the highest count of its nonce, because concurrent requests may be reordered.
 const windowSize = 64
 
-// uncounted is the count of credentials without qop. Like any other it is good once, so their nonce is.
+// uncounted is the count of credentials without qop. Like any count it is valid once, so their nonce is too.
 const uncounted = 0
 
 // counts remembers which counts (nc) of each nonce were used. It keeps at most

@@ -8,7 +8,7 @@ import (
 	"github.com/conclave-voice/conclave/testenv/wiretest"
 )
 
-// A Guesser is part of a call's replicated state; Count and Standing travel by RPC. All nodes must derive the same keys.
+// A Guesser is part of a call's replicated state; Count and KeyState travel by RPC. All nodes must derive the same keys.
 func TestJSONBetweenNodesIsFrozen(t *testing.T) {
 	from := netip.MustParseAddr("192.0.2.1")
 	login := Login("example.com", "ann", from, false)

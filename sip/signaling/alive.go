@@ -22,8 +22,8 @@ func (d *Dialog) Alive(ctx context.Context) error {
 	return nil
 }
 
-// Overtaken asks the peer by OPTIONS whether somebody else has gone on with the dialog. A restored
-// dialog leaps ahead in CSeq, and the peer then answers the lower ones with 500 (RFC 3261 section 12.2.2).
+// Overtaken sends OPTIONS, and reports whether another node has taken over the dialog. A restored dialog jumps ahead in CSeq, and the peer
+// then answers lower ones with 500 (RFC 3261 section 12.2.2).
 func (d *Dialog) Overtaken(ctx context.Context) bool {
 	before := d.State().LocalCSeq
 	res, err := d.uac.exchange(ctx, "OPTIONS", []Header{acceptHeader}, nil)
@@ -51,7 +51,7 @@ func (s DialogState) Probe(ctx context.Context, from *Endpoint) (status int, err
 	return res.status, nil
 }
 
-// probing is the handler of such a dialog.
+// probing is the handler of Probe's dialog.
 type probing struct{}
 
 var errProbing = &StatusError{Status: 491}

@@ -37,16 +37,15 @@ type Config struct {
 	// SessionExpires is the session interval we ask for (RFC 4028), by default 30
 	// minutes; negative: we never ask, but honour what the peer asks.
 	SessionExpires time.Duration
-	// MinSE is the shortest session interval we take, by default and at least 90 s.
+	// MinSE is the shortest session interval we accept, by default and at least 90 s.
 	MinSE  time.Duration
 	Limits Limits
 	// Elsewhere passes a request for an unknown dialog to the other nodes of the site, and reports whether one has that dialog (see
 	// Strays.Serve). It may be nil.
 	Elsewhere func(context.Context, StrayRequest) (found bool)
-	// Shun has scanners get no answer.
+	// Shun leaves scanners unanswered.
 	Shun bool
-	// Mirror, if set, is given each message as it came, and as it is about to leave. It must
-	// neither wait nor change it.
+	// Mirror, if set, gets each message as received, or just before it is sent. It must neither block nor modify the message.
 	Mirror func(network string, from, to netip.AddrPort, raw []byte)
 	// Observe, if set, receives the same messages, with their direction and peer.
 	Observe func(sent bool, peer netip.AddrPort, raw []byte)
@@ -77,9 +76,8 @@ func (c *Config) sent(f flow, raw []byte) {
 	}
 }
 
-// Limits bound what strangers can make the endpoint do. A zero field gets its
-// default. Rates are in messages per second. Of transactions, pending INVITEs and connections, carriers
-// and nodes may have a quarter more.
+// Limits bound the load from untrusted sources. A zero field gets its default. Rates are in messages per second. Carriers and nodes may
+// exceed the limits of transactions, pending INVITEs and connections by a quarter.
 type Limits struct {
 	SourceRate, SourceBurst   float64 // of one address; 200 and 1,000
 	NetworkRate, NetworkBurst float64 // of one /24 (IPv6: /64); 1,000 and 5,000
@@ -90,15 +88,14 @@ type Limits struct {
 	MaxDialogs int
 	// MaxPending INVITEs without a final response; more: 503; 1,000.
 	MaxPending int
-	// MaxTransactions of servers; more: 503 without a transaction; 50,000. Each
-	// request by UDP is kept 32 s, but for those of strangers, see serverTx.once.
+	// MaxTransactions bounds server transactions; more: a stateless 503; 50,000. Each UDP request is kept for 32 s, except from untrusted
+	// sources; see serverTx.once.
 	MaxTransactions int
-	// MaxConnections by TCP, of all and of one address; more are closed at once;
-	// 16,384 and 1,024.
+	// MaxConnections bounds TCP connections, in total and per address; more are closed at once; 16,384 and 1,024.
 	MaxConnections, MaxConnectionsPerSource int
 	// MaxWebSockets among them; more: 503; 4,096.
 	MaxWebSockets int
-	// IdleTimeout closes a TCP connection on which nothing came and that no dialog or registration needs; 10 minutes.
+	// IdleTimeout closes an idle TCP connection that no dialog or registration needs; 10 minutes.
 	IdleTimeout time.Duration
 	// MessageTimeout is how long one message may take on a TCP connection, the
 	// first included, and how long a write may block; 10 s.

@@ -22,7 +22,7 @@ type connections struct {
 	all      map[*tcpConn]struct{}
 	byPeer   map[peerKey]*tcpConn // the latest: two calls may dial a peer at once
 	bySource map[netip.Addr]int
-	web      int // of them are WebSockets
+	web      int // number of WebSockets
 }
 
 // peerKey keeps connections with a node apart from others to the same address, which customers can have made. Likewise, a
@@ -56,7 +56,7 @@ func (c *connections) webSockets() int {
 	return c.web
 }
 
-// add takes a connection in, of a stranger or not; false if there are too many.
+// add registers a connection, trusted or not. It returns false if there are too many.
 func (c *connections) add(t *tcpConn, stranger bool) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -226,8 +226,8 @@ func (tr *transport) connect(ctx context.Context, h hop, peer netip.AddrPort) (*
 	return tr.adopt(c, h.network, false)
 }
 
-// dialFrom is the address that we listen on and that reaches a peer, so that it sees calls come from
-// where we are known to be; nil leaves the choice to the kernel.
+// dialFrom returns the listening address that reaches a peer, so that calls come from our known address. nil leaves the choice to the
+// kernel.
 func (tr *transport) dialFrom(peer netip.Addr) net.Addr {
 	for _, l := range tr.listeners {
 		if own := unmap(l.Addr().(*net.TCPAddr).AddrPort()).Addr(); !own.IsUnspecified() && addresses.Reaches(own, peer) {
@@ -237,7 +237,7 @@ func (tr *transport) dialFrom(peer netip.Addr) net.Addr {
 	return nil
 }
 
-// receiveTCP takes a message; false ends the connection.
+// receiveTCP handles a message. It returns false to close the connection.
 func (tr *transport) receiveTCP(raw []byte, f flow) bool {
 	if t, is := f.(*tcpConn); is && t.node.revoked() {
 		return false
@@ -250,7 +250,7 @@ func (tr *transport) receiveTCP(raw []byte, f flow) bool {
 	return true
 }
 
-// brokenTCP answers a message whose end cannot be known.
+// brokenTCP answers a message that cannot be framed.
 func (e *Endpoint) brokenTCP(raw []byte, f flow, why error) {
 	defer e.tasks.recovered("broken message")
 	m, _ := scan(raw)

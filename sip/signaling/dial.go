@@ -18,7 +18,7 @@ import (
 // proxy, a session interval that is too short, and one more of each kind.
 const maxAttempts = 6
 
-// DialRequest is a call to make.
+// DialRequest describes an outbound call.
 type DialRequest struct {
 	// Target is a SIP URI. ;transport=tcp chooses TCP, sips: or ;transport=tls TLS. For a host name without a port and a transport,
 	// the NAPTR and SRV records choose.
@@ -38,11 +38,9 @@ type DialRequest struct {
 	To   Party // the zero value means Target
 	// FromAddress, if set, is a name-addr that replaces From.
 	FromAddress string
-	// Headers are added to the INVITE; those that a dialog depends on are not theirs
-	// to set.
+	// Headers are added to the INVITE. They cannot set header fields that the dialog depends on.
 	Headers []Header
-	// CallID, if set, is the leg's; it must be unlike that of any other call. A header
-	// that proves something about this call names it.
+	// CallID, if set, is the leg's Call-ID, and must be unique. A header with a token for this call refers to it.
 	CallID      string
 	Offer       []byte // nil: the callee offers, and DialogHandler.Offer answers
 	Credentials *Credentials
@@ -111,7 +109,7 @@ func (r DialRequest) lookUp(ctx context.Context) (target sip.Uri, _ []candidate,
 	return target, candidates, err
 }
 
-// firstHop is the first route, the proxy, or else the target.
+// firstHop returns the first route, the proxy, or else the target.
 func (r DialRequest) firstHop(next sip.Uri) (hop, error) {
 	if len(r.Route) > 0 {
 		first, err := parseAddress(r.Route[0])
@@ -236,7 +234,7 @@ func partyAddr(p Party) string {
 	return quote(p.Display) + " <" + clean(uri) + ">"
 }
 
-// escapeUser makes the user part of a URI of any text (RFC 3261 section 25.1). Escapes that it has stay.
+// escapeUser escapes text for the user part of a URI (RFC 3261 section 25.1). Existing escapes stay.
 func escapeUser(text string) string {
 	var b strings.Builder
 	for i, c := range []byte(text) {
@@ -308,7 +306,7 @@ func (l *leg) progress(early *earlyDialogs, m *message) {
 	}
 }
 
-// discard ends a dialog that never was.
+// discard ends a dialog that was never established.
 func (l *leg) discard() {
 	l.dialog.finish(End{By: ByLocal, Cause: CauseAbandoned}, false)
 	l.dialog.worker.close()
@@ -399,9 +397,8 @@ func (d *Dialog) initAsClient(res *message) error {
 	return nil
 }
 
-// again: a further 2xx. A copy of the first gets the ACK again; one with another
-// tag comes from another branch of a fork, and is acknowledged and hung up (RFC
-// 3261 section 13.2.2.4).
+// again handles a further 2xx. A retransmission gets the ACK again; one with another tag comes from another branch of a fork, and is
+// acknowledged and hung up (RFC 3261 section 13.2.2.4).
 func (l *leg) again(res *message) {
 	to, err := parseAddress(res.get("to"))
 	if err != nil {
@@ -413,7 +410,7 @@ func (l *leg) again(res *message) {
 	cseq := d.uac.lastACK.cseq
 	d.mu.Unlock()
 	if first == "" {
-		return // the first one is being handled at this moment; copies follow
+		return // the first one is still being handled; retransmissions follow
 	}
 	if to.param("tag") == first {
 		d.uac.acknowledgeAgain(res)
@@ -427,7 +424,7 @@ func (l *leg) again(res *message) {
 	})
 }
 
-// decline acknowledges an answer that nobody wants, and hangs up.
+// decline acknowledges an unwanted 2xx, and hangs up.
 func (l *leg) decline(res *message, cseq uint32) {
 	other := l.sibling(l.dialog.handler, res.flow)
 	if other.initAsClient(res) == nil && other.uac.acknowledge(cseq, nil) == nil {

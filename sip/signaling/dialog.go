@@ -33,9 +33,9 @@ type DialogHandler interface {
 	// RemoteAnswer takes the answer to LocalOffer, or to an offer that we repeated
 	// to refresh the session. An error ends the dialog.
 	RemoteAnswer(sdp []byte) error
-	// Info takes an INFO and returns its status.
+	// Info handles an INFO and returns its status.
 	Info(contentType string, body []byte) (status int)
-	// Ended is called exactly once, as the last.
+	// Ended is called exactly once, after all other calls.
 	Ended(End)
 }
 
@@ -53,14 +53,14 @@ type DialogState struct {
 	RemoteTarget   string         `json:"RemoteTarget"`          // URI
 	RouteSet       []string       `json:"RouteSet,omitzero"`     // Route values in the order of sending
 	LocalContact   string         `json:"LocalContact,omitzero"` // Contact value; Restore makes its own
-	Focus          bool           `json:"Focus,omitzero"`        // it says isfocus
+	Focus          bool           `json:"Focus,omitzero"`        // the Contact has isfocus
 	Initiator      bool           `json:"Initiator,omitzero"`    // we sent the INVITE
-	Registered     bool           `json:"Registered,omitzero"`   // the peer was called by the flow that it has registered by
+	Registered     bool           `json:"Registered,omitzero"`   // the peer was called over its registration's flow
 	Network        string         `json:"Network"`               // as in Via
 	Local          netip.AddrPort `json:"Local"`
 	Peer           netip.AddrPort `json:"Peer"`
 	BehindNAT      bool           `json:"BehindNAT,omitzero"`   // so the address in the peer's Contact is of no use
-	PeerUpdates    bool           `json:"PeerUpdates,omitzero"` // the peer takes UPDATE
+	PeerUpdates    bool           `json:"PeerUpdates,omitzero"` // the peer supports UPDATE
 	SessionExpires time.Duration  `json:"SessionExpires"`       // 0: no session timer
 	WeRefresh      bool           `json:"WeRefresh"`
 	Refreshed      time.Time      `json:"Refreshed"` // last refresh of the session
@@ -81,16 +81,16 @@ type Dialog struct {
 	uac      dialogClient
 	offers   offerLock
 	early    *early     // nil: the dialog began with its answer
-	apart    bool       // it is no call, but a subscription
+	apart    bool       // a subscription, not a call
 	refers   sync.Mutex // held until a REFER is answered, so that its NOTIFYs come later
 
 	settled chan struct{} // closed: the ACK is here, or will not come
 	over    chan struct{} // closed: the end is decided
 
-	mu          sync.Mutex // guards what follows, and the fields of worker and uac
+	mu          sync.Mutex // guards the fields below, and those of worker and uac
 	state       DialogState
 	target      sip.Uri
-	flow        flow // that the peer's last request came by, or our INVITE went by
+	flow        flow // of the peer's last request, or of our INVITE
 	timer       sessionTimer
 	localSDP    []byte
 	ackSDP      []byte
@@ -107,8 +107,7 @@ type Dialog struct {
 // Done returns a channel that is closed when the dialog's end is decided. Its handler may learn of that later.
 func (d *Dialog) Done() <-chan struct{} { return d.over }
 
-// event is something that a dialog has to deal with: a request (tx is nil for an ACK),
-// or a call of the handler.
+// event is a dialog's unit of work: a request (tx is nil for an ACK), or a call of the handler.
 type event struct {
 	request *request
 	tx      *serverTx
@@ -142,14 +141,14 @@ func (d *Dialog) initAsServer(r *request, localTag, contact string) {
 	}
 }
 
-// sourceTarget stands in for a Contact that is not there.
+// sourceTarget substitutes for a missing Contact.
 func sourceTarget(f flow) *address {
 	a := &address{spec: "sip:" + f.remote().String() + transportParam(f)}
 	_ = parseURI(a.spec, &a.uri)
 	return a
 }
 
-// setTarget is target refresh. A target that cannot be read is not taken.
+// setTarget performs a target refresh. It ignores a malformed target.
 func (d *Dialog) setTarget(a *address) {
 	if a == nil || !isSIP(a.uri.Scheme) {
 		return
@@ -175,20 +174,20 @@ func cloned(list []string) []string {
 // ID names the dialog uniquely in this endpoint.
 func (d *Dialog) ID() string { return d.State().LocalTag }
 
-// CallID is the Call-ID of the leg.
+// CallID returns the leg's Call-ID.
 func (d *Dialog) CallID() string { return d.State().CallID }
 
-// Flow is the one that was used last.
+// Flow returns the most recently used flow.
 func (d *Dialog) Flow() Flow {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	return nameOf(d.flow)
 }
 
-// RemoteTarget is the URI that requests are sent to.
+// RemoteTarget returns the URI that requests are sent to.
 func (d *Dialog) RemoteTarget() string { return d.State().RemoteTarget }
 
-// State is a copy of the state.
+// State returns a copy of the state.
 func (d *Dialog) State() DialogState {
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -207,8 +206,7 @@ func (d *Dialog) State() DialogState {
 	return s
 }
 
-// finish decides how the dialog ends; only the first call counts. With bye, a BYE
-// is sent. True: this was the first call.
+// finish decides how the dialog ends, and sends a BYE if bye is set. Only the first call has an effect, and returns true.
 func (d *Dialog) finish(end End, bye bool, reason ...Header) bool {
 	d.mu.Lock()
 	if d.finished {
@@ -238,8 +236,7 @@ func (d *Dialog) establish(ackSDP []byte) bool {
 	return true
 }
 
-// abandon has the dialog ended as soon as the ACK allows a BYE (RFC 3261 section
-// 15). False: the ACK is here already.
+// abandon ends the dialog as soon as the ACK allows a BYE (RFC 3261 section 15). It returns false if the ACK has already arrived.
 func (d *Dialog) abandon() bool {
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -255,7 +252,7 @@ func (d *Dialog) afterACK() (*Dialog, []byte, error) {
 		return nil, nil, &EndedError{d.end}
 	}
 	answer := d.ackSDP
-	d.ackSDP = nil // nobody asks again
+	d.ackSDP = nil // no longer needed
 	return d, answer, nil
 }
 

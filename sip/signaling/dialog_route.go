@@ -65,13 +65,12 @@ func (uac *dialogClient) reachBy(network string) (hop, error) {
 	return h, err
 }
 
-// maxUnheard is how many requests of a dialog may go to hosts from which nothing has ever come: an
-// UPDATE, which some peers do not answer, a re-INVITE, and one more.
+// maxUnheard bounds a dialog's requests to hosts that have never sent anything: an UPDATE, which some peers do not answer, a re-INVITE,
+// and one more.
 const maxUnheard = 3
 
-// destination is the address that the first route, or else the Contact, leads to. If that is of no use,
-// or nobody answers there, the peer is reached where its last request came from: who names others must
-// not have them called again and again.
+// destination resolves the first route, or else the Contact. If that is unusable or unresponsive, it returns the source of the peer's last
+// request, so that a peer cannot direct repeated requests at third parties.
 func (uac *dialogClient) destination(ctx context.Context) (next hop, peer netip.AddrPort, err error) {
 	d := uac.dialog
 	d.mu.Lock()
@@ -110,7 +109,7 @@ func (uac *dialogClient) destination(ctx context.Context) (next hop, peer netip.
 	return h, peers[0], nil
 }
 
-// hopBy is the hop that is an address.
+// hopBy returns the hop for an address.
 func hopBy(network string, peer netip.AddrPort) hop {
 	return hop{network: network, host: peer.Addr().String(), port: int(peer.Port())}
 }
@@ -124,7 +123,7 @@ func (uac *dialogClient) isUnreachable(host netip.Addr) bool {
 	return isUnroutable(host, from, nat) || uac.unheard >= maxUnheard && host != from && host != uac.answers
 }
 
-// noteAnswer takes note of whether a request was answered where it went.
+// noteAnswer records whether a request's destination has responded.
 func (uac *dialogClient) noteAnswer(f flow, err error) {
 	d := uac.dialog
 	d.mu.Lock()
@@ -141,7 +140,7 @@ func (uac *dialogClient) noteAnswer(f flow, err error) {
 	}
 }
 
-// nextHop is where the first route leads, or else the remote target.
+// nextHop returns the hop of the first route, or else of the remote target.
 func (uac *dialogClient) nextHop() (hop, error) {
 	d := uac.dialog
 	d.mu.Lock()
@@ -156,9 +155,8 @@ func (uac *dialogClient) nextHop() (hop, error) {
 	return hopOf(&first.uri)
 }
 
-// route is the Request-URI and the Route values for a route set. A first route
-// without lr is a strict router, which wants itself in the Request-URI and the
-// target last (RFC 3261 section 12.2.1.1).
+// route returns the Request-URI and the Route values for a route set. A first route without lr is a strict router: it goes into the
+// Request-URI, and the target goes last (RFC 3261 section 12.2.1.1).
 func route(target sip.Uri, targetText string, routes []string) (sip.Uri, []string) {
 	if len(routes) == 0 {
 		return target, nil

@@ -37,11 +37,10 @@ type sentACK struct {
 	flow  flow
 }
 
-// maxGlare is how often a request that met the peer's own is tried again.
+// maxGlare bounds the retries of a request after glare.
 const maxGlare = 8
 
-// exchange sends a request that is no INVITE and waits for its final response.
-// It answers challenges.
+// exchange sends a non-INVITE request and waits for its final response. It answers challenges.
 func (uac *dialogClient) exchange(ctx context.Context, method string, headers []Header, sdp []byte) (*message, error) {
 	return uac.exchangeBody(ctx, method, headers, sdp, Header{})
 }
@@ -72,7 +71,7 @@ func (uac *dialogClient) exchangeBody(ctx context.Context, method string, header
 
 // Authenticator is a DialogHandler that may have credentials for a peer that has called us.
 type Authenticator interface {
-	// Credentials returns those for the challenger, or nil. user is that of the URI which the peer has called.
+	// Credentials returns the credentials for the challenger, or nil. user is the user part of the URI that the peer has called.
 	Credentials(challenger netip.AddrPort, user string) *Credentials
 }
 
@@ -115,7 +114,7 @@ func (d *Dialog) Reinvite(ctx context.Context, offer []byte) (answer []byte, err
 	return answer, err
 }
 
-// glareDelay: who owns the Call-ID waits longer (RFC 3261 section 14.1).
+// glareDelay returns the retry delay, which is longer for the owner of the Call-ID (RFC 3261 section 14.1).
 func (uac *dialogClient) glareDelay() time.Duration {
 	d := uac.dialog
 	d.mu.Lock()
@@ -206,7 +205,7 @@ func (uac *dialogClient) lost(err error) {
 	uac.dialog.finish(end, true)
 }
 
-// reinvited takes the 2xx to our re-INVITE.
+// reinvited handles the 2xx to our re-INVITE.
 func (uac *dialogClient) reinvited(res *message, req *sip.Request, offer []byte) ([]byte, error) {
 	d := uac.dialog
 	uac.refreshed(res)
@@ -237,10 +236,10 @@ func (uac *dialogClient) refreshed(res *message) {
 	}
 	d.timer = d.timer.renewed(res, d.endpoint.config.Clock.Now())
 	d.mu.Unlock()
-	d.worker.wake() // the times have changed
+	d.worker.wake() // the deadlines have changed
 }
 
-// acknowledge sends the ACK of a 2xx and keeps it for further copies of the 2xx.
+// acknowledge sends the ACK of a 2xx, and keeps it for retransmissions of the 2xx.
 func (uac *dialogClient) acknowledge(cseq uint32, sdp []byte) error {
 	d := uac.dialog
 	ctx, cancel := context.WithTimeout(context.Background(), d.endpoint.config.Limits.MessageTimeout)
@@ -261,7 +260,7 @@ func (uac *dialogClient) acknowledge(cseq uint32, sdp []byte) error {
 	return f.send(ack.bytes)
 }
 
-// acknowledgeAgain answers a copy of a 2xx: our ACK was lost.
+// acknowledgeAgain answers a retransmitted 2xx, whose ACK was lost.
 func (uac *dialogClient) acknowledgeAgain(res *message) {
 	d := uac.dialog
 	d.mu.Lock()
@@ -281,7 +280,7 @@ func (uac *dialogClient) bye(ctx context.Context, headers []Header) error {
 	if err != nil {
 		return err
 	}
-	// 481 and 408 are as good: the peer knows of no dialog.
+	// 481 and 408 count as success: the peer has no dialog.
 	if res.status >= 300 && res.status != 481 && res.status != 408 {
 		return statusError(res)
 	}

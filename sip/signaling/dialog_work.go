@@ -18,8 +18,7 @@ type dialogWorker struct {
 	arrived chan struct{} // tells Dial of a queued event; nil in an inbound call
 }
 
-// serve begins to look after the dialog. The endpoint waits for it until it has ended; it
-// is false when the endpoint has stopped.
+// serve starts serving the dialog, whose end the endpoint then waits for. It returns false if the endpoint has stopped.
 func (w *dialogWorker) serve() bool {
 	d := w.dialog
 	if !d.endpoint.tasks.callGroup.add() {
@@ -32,7 +31,7 @@ func (w *dialogWorker) serve() bool {
 	return true
 }
 
-// enqueue hands over an event. It never waits.
+// enqueue queues an event. It never blocks.
 func (w *dialogWorker) enqueue(ev event) error {
 	d := w.dialog
 	d.mu.Lock()
@@ -49,7 +48,7 @@ func (w *dialogWorker) enqueue(ev event) error {
 	return nil
 }
 
-// announce has Dial look at the queue.
+// announce signals Dial to check the queue.
 func (w *dialogWorker) announce() {
 	select {
 	case w.arrived <- struct{}{}:
@@ -74,8 +73,7 @@ func (w *dialogWorker) extract(match func(event) bool) (found []event) {
 	return found
 }
 
-// wake has the dialog looked at: its end is decided, or the times have changed, or one has
-// come.
+// wake runs the worker after the dialog's end is decided, or a deadline has changed or passed.
 func (w *dialogWorker) wake() {
 	d := w.dialog
 	d.mu.Lock()
@@ -83,7 +81,7 @@ func (w *dialogWorker) wake() {
 	w.start()
 }
 
-// start makes the goroutine, unless it is there. The lock is held.
+// start starts the goroutine, unless it is running. The lock is held.
 func (w *dialogWorker) start() {
 	if !w.serving || w.working {
 		return
@@ -139,7 +137,7 @@ func (w *dialogWorker) next() (event, duty) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	if d.finished {
-		return event{}, end // and working stays: none is started any more
+		return event{}, end // working stays set, so no goroutine starts again
 	}
 	if len(w.queue) > 0 {
 		ev := w.queue[0]
@@ -183,7 +181,7 @@ func (w *dialogWorker) due() (first time.Time) {
 	return first
 }
 
-// tick does what is due.
+// tick handles the expired timers.
 func (w *dialogWorker) tick() {
 	d := w.dialog
 	now := d.endpoint.config.Clock.Now()
@@ -220,7 +218,7 @@ func (w *dialogWorker) close() {
 	established, end := d.established && !d.tentative, d.end
 	d.mu.Unlock()
 	select {
-	case <-d.settled: // the ACK was here
+	case <-d.settled: // the ACK has arrived
 	default:
 		defer close(d.settled)
 	}

@@ -8,8 +8,7 @@ import (
 	"github.com/pion/stun/v4"
 )
 
-// receive sorts one message. It runs on the goroutine of the socket, in order of
-// arrival, and never waits.
+// receive dispatches one message. It runs on the socket's goroutine, in order of arrival, and never blocks.
 func (e *Endpoint) receive(raw []byte, f flow) {
 	defer e.tasks.recovered("message")
 	if isKeepAlive(raw) {
@@ -47,7 +46,7 @@ func (e *Endpoint) receive(raw []byte, f flow) {
 	e.onRequest(r)
 }
 
-// isKeepAlive: line breaks, or the zeros that some phones send.
+// isKeepAlive reports whether raw has only line breaks, or the zeros that some phones send.
 func isKeepAlive(raw []byte) bool {
 	for _, b := range raw {
 		if b != '\r' && b != '\n' && b != 0 {
@@ -79,7 +78,7 @@ func (e *Endpoint) onRequest(r *request) {
 	}
 	key := serverKey(r, r.method)
 	if t := e.servers.find(key); t != nil {
-		_ = t.Receive(t.Origin()) // a copy: the state machine sends its last response again
+		_ = t.Receive(t.Origin()) // a retransmission: the state machine repeats its last response
 		return
 	}
 	if e.shuns(r) {
@@ -118,7 +117,7 @@ func (e *Endpoint) onRequest(r *request) {
 	}
 }
 
-// onACK: of a refusal it belongs to the transaction, of a 2xx to the dialog.
+// onACK passes the ACK of a rejection to the transaction, and that of a 2xx to the dialog.
 func (e *Endpoint) onACK(r *request) {
 	if t := e.servers.find(serverKey(r, "INVITE")); t != nil && t.answered() >= 300 {
 		e.absorbACK(t)

@@ -10,10 +10,9 @@ import (
 	"time"
 )
 
-// A call can be heard before it is answered, and paid for: a 183 with a session description
-// begins its dialog. Where the caller knows 100rel it is repeated until the PRACK (RFC 3262),
-// and the 200 waits for that. A call without an offer rings without media: our offer is in the 200. If
-// it requires 100rel, that offer is in the 183 instead, and the answer in the PRACK (section 5).
+// Early media plays before a call is answered and charged: a 183 with SDP begins its dialog. If the caller supports 100rel, the 183 is
+// retransmitted until the PRACK (RFC 3262), and the 200 waits for that. A call without an offer rings without media, and our offer is in
+// the 200. If it requires 100rel, that offer is in the 183 instead, and the answer in the PRACK (section 5).
 
 // servesHeader is Supported in responses. Of our requests, only the first INVITE names 100rel (earlydialogs.go).
 var servesHeader = Header{"Supported", supported + ", 100rel"}
@@ -26,7 +25,7 @@ type early struct {
 	unreported bool       // that has not been sent yet
 	unpracked  *unpracked // nil: there is none
 	heard      bool       // the caller has acknowledged the 183
-	answering  bool       // the 200 goes as soon as it may
+	answering  bool       // the 200 is sent as soon as allowed
 	answered   bool
 	acked      chan struct{} // closed by the ACK of the 200
 	promised   atomic.Bool   // Answer has been called; any goroutine may read it
@@ -84,7 +83,7 @@ func (in *Invite) beginEarly(sdp []byte, h DialogHandler) (*Dialog, error) {
 	return d, nil
 }
 
-// progress sends the 183, and takes the way that the INVITE came last.
+// progress sends the 183, and adopts the flow on which the INVITE last arrived.
 func (uas *dialogServer) progress() {
 	d := uas.dialog
 	in := d.early.invite
@@ -100,8 +99,7 @@ func (uas *dialogServer) progress() {
 	uas.provisional(183, d.early.number != 0, true)
 }
 
-// retransmitReliable sends a reliable response again, with twice the pause each time, until the PRACK (RFC 3262
-// section 3).
+// retransmitReliable retransmits a reliable response at doubling intervals, until the PRACK (RFC 3262 section 3).
 func (uas *dialogServer) retransmitReliable(now time.Time) {
 	d := uas.dialog
 	u := d.early.unpracked
@@ -109,14 +107,14 @@ func (uas *dialogServer) retransmitReliable(now time.Time) {
 	case !now.Before(u.deadline):
 		d.finish(End{By: ByLocal, Cause: CauseNoACK}, true)
 	case !now.Before(u.next):
-		_ = u.send() // an error now may be none the next time
+		_ = u.send() // the next attempt may succeed
 		u.interval *= 2
 		u.next = now.Add(u.interval)
 	}
 }
 
-// onPRACK: RFC 3262 section 3. One that fits has to be accepted, whatever is in it; if that is
-// an offer which cannot be answered, it is the call that is refused.
+// onPRACK handles a PRACK (RFC 3262 section 3). A matching one must be accepted regardless of its body; if that is an unacceptable offer,
+// the call is rejected instead.
 func (uas *dialogServer) onPRACK(t *serverTx) {
 	d := uas.dialog
 	words := strings.Fields(t.get("rack"))
@@ -153,8 +151,8 @@ func (uas *dialogServer) onPRACK(t *serverTx) {
 	uas.answerEarly()
 }
 
-// Answer answers a call that Progress began. It does not wait: the 200 goes once the caller has
-// acknowledged the 183, and if the ACK fails to come the dialog ends.
+// Answer answers a call that Progress began. It does not block: the 200 is sent once the caller has acknowledged the 183, and the dialog
+// ends if no ACK arrives.
 func (d *Dialog) Answer() error {
 	d.earlyState().promised.Store(true)
 	err := d.worker.enqueue(event{call: func() {
@@ -225,7 +223,7 @@ func (uas *dialogServer) answerEarly() {
 	d.early.answered = true
 	in, sdp := d.early.invite, d.localSDP
 	if d.early.number != 0 {
-		sdp = nil // it has been said, reliably
+		sdp = nil // already sent reliably
 	}
 	way, err := in.settle(errAnswered)
 	if err != nil {
@@ -245,7 +243,7 @@ func (d *Dialog) refuseInvite(status int, phrase string, extra ...Header) bool {
 	return early != nil && !errors.Is(early.invite.refuse(status, phrase, extra...), errAnswered)
 }
 
-// refusalOf is the final response for a dialog that ends by itself before the answer.
+// refusalOf returns the final status for a dialog that ends by itself before the answer.
 func refusalOf(end End) int {
 	switch {
 	case end.By == ByPeer:
@@ -253,5 +251,5 @@ func refusalOf(end End) int {
 	case end.Cause == CauseNoAnswer:
 		return 488
 	}
-	return 503 // another node may have more luck
+	return 503 // another node may succeed
 }

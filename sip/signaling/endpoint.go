@@ -18,22 +18,20 @@ import (
 const (
 	// farewellTime bounds how long Run waits for the answers to its last BYEs.
 	farewellTime = 2 * time.Second
-	// overloadPause is the Retry-After of a refusal for lack of room.
+	// overloadPause is the Retry-After of a refusal for overload.
 	overloadPause = 10 * time.Second
 	// drainPause is the Retry-After of a node that takes no new calls.
 	drainPause = 60 * time.Second
 )
 
-// Handler takes new calls.
+// Handler handles inbound calls.
 type Handler interface {
-	// ServeInvite handles one INVITE, on a goroutine of its own. ctx ends with a
-	// CANCEL, when the endpoint stops, and with the return. A return without a final
-	// response sends 500, and so does a panic. A dialog outlives the return, and does
-	// better without what came with the INVITE.
+	// ServeInvite handles one INVITE, on its own goroutine. ctx ends on CANCEL, when the endpoint stops, and on return. A return without a
+	// final response sends 500, and so does a panic. A dialog outlives the return, and should not retain the INVITE's data.
 	ServeInvite(ctx context.Context, in *Invite)
 }
 
-// Address is an address that is listened on.
+// Address is a listening address.
 type Address struct {
 	Network string // "udp", "tcp" or "tls"
 	Addr    netip.AddrPort
@@ -99,7 +97,7 @@ func Listen(c Config, h Handler) (*Endpoint, error) {
 	return e, nil
 }
 
-// Addrs are the bound addresses, in the order of Config.Listen by network.
+// Addrs returns the bound addresses, in the order of Config.Listen by network.
 func (e *Endpoint) Addrs() []Address { return e.transport.addrs() }
 
 // Drain sets whether new calls are refused with 503. Existing dialogs continue.

@@ -12,11 +12,10 @@ import (
 	"github.com/conclave-voice/conclave/cluster/stuck"
 )
 
-// A request by TCP is sent once (RFC 3261 section 17.1.1.2). If a firewall no longer knows the
-// connection, nobody hears it, and its dialog would be given up after half a minute. So the same
-// request goes by another connection then; should the peer have heard it after all, it is a copy.
+// A request over TCP is sent once (RFC 3261 section 17.1.1.2). If a firewall has lost the connection's state, it never arrives, and its
+// dialog would time out after half a minute. So it is resent over another connection; a peer that did receive it sees a retransmission.
 
-// requestPath is the connection that a request went by last.
+// requestPath is the connection on which a request was last sent.
 type requestPath struct {
 	flow // the first
 	last atomic.Pointer[tcpConn]
@@ -37,7 +36,7 @@ func (w *requestPath) WriteMsg(m sip.Message) error {
 // watchConn monitors the connection of a TCP request until there is a response. It checks at once, because after a partition the
 // connection may be stuck on an earlier request, in TCP's retransmission backoff.
 func (cl *clientLayer) watchConn(t *clientTx, w *requestPath, c *tcpConn) {
-	tick := time.NewTicker(stuck.After) // it is the kernel that keeps time here
+	tick := time.NewTicker(stuck.After) // real time, like the kernel's
 	defer tick.Stop()
 	for !t.heard.Load() {
 		if err := c.server.refused(); err != nil {
@@ -56,17 +55,17 @@ func (cl *clientLayer) watchConn(t *clientTx, w *requestPath, c *tcpConn) {
 	}
 }
 
-// resend sends a request by another connection if there is one, and returns the one that it went by last.
+// resend sends a request over another connection if there is one, and returns the last connection used.
 func (cl *clientLayer) resend(t *clientTx, w *requestPath, c *tcpConn) *tcpConn {
 	next, err := cl.reconnect(t.Origin(), c)
 	if err != nil {
-		return c // the link is cut: the connection may live when that is mended
+		return c // a partition, which the connection may survive
 	}
-	if !c.forgotten.Swap(true) { // it is read all the same: perhaps it was slow only
+	if !c.forgotten.Swap(true) { // it is still read, in case it was only slow
 		cl.logger.Info("SIP connection is dead, possibly dropped by a firewall; switched to another connection", "peer", c.remoteAddr)
 	}
 	w.last.Store(next)
-	_ = next.WriteMsg(t.Origin()) // what fails now is found out in the next turn
+	_ = next.WriteMsg(t.Origin()) // the next round detects a failure
 	return next
 }
 
@@ -108,7 +107,7 @@ func (cl *clientLayer) reconnect(req *sip.Request, instead *tcpConn) (*tcpConn, 
 	return nil, errors.New("the request's target does not resolve to the peer of the dead connection")
 }
 
-// another finds or makes a connection to a peer that is not instead.
+// another finds or opens a connection to a peer, other than instead.
 func (cl *clientLayer) another(ctx context.Context, to hop, peer netip.AddrPort, instead *tcpConn) (*tcpConn, error) {
 	if c := cl.transport.connections.toHop(to, peer); c != nil && c != instead {
 		return c, nil

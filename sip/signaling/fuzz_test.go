@@ -11,7 +11,7 @@ import (
 	"github.com/conclave-voice/conclave/testenv/torture"
 )
 
-// sink is a flow whose messages go nowhere; it keeps the last one.
+// sink is a flow that discards all messages but the last.
 type sink struct{ last []byte }
 
 func (s *sink) network() string        { return "UDP" }
@@ -83,7 +83,7 @@ func answerHeaders(m *message, e *Endpoint) []Header {
 	return headers
 }
 
-// FuzzBody looks for SDP in bodies: what is found is a piece of them, as it came.
+// FuzzBody checks that SDP found in a body is an unchanged part of it.
 func FuzzBody(f *testing.F) {
 	f.Add("multipart/mixed;boundary=b", []byte("x\r\n--b\r\nContent-Type: application/sdp\r\n\r\nv=0\r\n--b--"))
 	f.Add(`multipart/mixed; boundary="o"`, []byte("--o\nc:multipart/mixed;boundary=i\n\n--i\n\n--i\nc:application/sdp\n\nv=0"))

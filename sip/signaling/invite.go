@@ -15,11 +15,10 @@ import (
 	"github.com/jonboulle/clockwork"
 )
 
-// ErrCancelled: the caller sent CANCEL before the final response.
+// ErrCancelled means that the caller sent CANCEL before the final response.
 var ErrCancelled = errors.New("the caller has cancelled the INVITE")
 
-// Invite is a new call that came, checked, and not yet answered. Its methods may
-// be called from any goroutine.
+// Invite is a validated inbound call that is not yet answered. Its methods may be called from any goroutine.
 type Invite struct {
 	Origin
 	endpoint *Endpoint
@@ -28,7 +27,7 @@ type Invite struct {
 	cancel   context.CancelCauseFunc
 
 	mu         sync.Mutex
-	responseTx *serverTx // by which the responses go: tx, or that of a later copy
+	responseTx *serverTx // tx, or that of a later copy of the INVITE
 	closed     error     // set once no final response can be sent, with the reason
 	early      *Dialog   // that Progress has begun
 	focus      bool      // see LeadsToConference
@@ -70,7 +69,7 @@ func (in *Invite) serve() {
 func (in *Invite) close() {
 	in.cancel(nil)
 	if in.begun() != nil {
-		return // the dialog sees to it
+		return // the dialog handles it
 	}
 	status := 500
 	if in.endpoint.tasks.calls.Err() != nil {
@@ -93,7 +92,7 @@ func (in *Invite) cancelled(reason string) {
 	}
 }
 
-// begun is the dialog that there is before the answer, or nil.
+// begun returns the early dialog, or nil.
 func (in *Invite) begun() *Dialog {
 	in.mu.Lock()
 	defer in.mu.Unlock()
@@ -129,28 +128,27 @@ func (in *Invite) refuse(status int, reason string, extra ...Header) error {
 	return way.respond(in.endpoint.response(way.message, status, reason, in.localTag, extra...))
 }
 
-// CallID is the caller's Call-ID.
+// CallID returns the caller's Call-ID.
 func (in *Invite) CallID() string { return in.tx.callID }
 
 // From returns the caller's unverified From address.
 func (in *Invite) From() Party { return in.tx.from.party() }
 
-// To is whom the caller meant.
+// To returns the party in the To header.
 func (in *Invite) To() Party { return in.tx.to.party() }
 
-// RequestURI is where the call was sent: what was dialled. Display is empty.
+// RequestURI returns the dialled destination. Display is empty.
 func (in *Invite) RequestURI() Party {
 	return Party{User: uriUser(&in.tx.target), Host: in.tx.target.Host}
 }
 
-// Local is the address that the INVITE came to.
+// Local returns the address at which the INVITE arrived.
 func (in *Invite) Local() netip.AddrPort { return in.tx.flow.local() }
 
 // Offer returns the caller's session description, or nil if the caller wants our offer.
 func (in *Invite) Offer() []byte { return in.tx.sdp }
 
-// MaxForwards is how many hops are left for a call made on behalf of this one; 70
-// if the caller gave none.
+// MaxForwards returns the hops left for a call made on behalf of this one; 70 if the caller gave none.
 func (in *Invite) MaxForwards() int {
 	if n, err := strconv.Atoi(in.tx.get("max-forwards")); err == nil {
 		return n
@@ -158,11 +156,11 @@ func (in *Invite) MaxForwards() int {
 	return 70
 }
 
-// Header is all values of a header field, one for each line, whatever the case or
-// form of its name; Authorization and Proxy-Authorization among them.
+// Header returns all values of a header field, one per line, for any case or form of its name. That includes Authorization and
+// Proxy-Authorization.
 func (in *Invite) Header(name string) []string { return in.tx.all(fieldKey(name)) }
 
-// Headers returns all header fields. Names that begin with X- or P- are as they came, and the others are long and in lower case.
+// Headers returns all header fields. Names that begin with X- or P- are verbatim; the others are in long form and lower case.
 func (in *Invite) Headers() (all []Header) {
 	for _, f := range in.tx.fields {
 		all = append(all, Header{cmp.Or(in.tx.spelled[f.key], f.key), f.value})
@@ -170,7 +168,7 @@ func (in *Invite) Headers() (all []Header) {
 	return all
 }
 
-// Ringing sends 180, but to a caller who takes only reliable ones: it can do without.
+// Ringing sends 180, unless the caller requires reliable provisional responses.
 func (in *Invite) Ringing(extra ...Header) error {
 	in.mu.Lock()
 	defer in.mu.Unlock()
@@ -210,7 +208,7 @@ func (r Rejection) headers() []Header {
 	return extra
 }
 
-// contact is our Contact: the address that the call came to, and what was dialled.
+// contact returns our Contact: the dialled user, at the address where the call arrived.
 func (in *Invite) contact(f flow) string {
 	user := in.tx.target.User
 	if strings.ContainsAny(user, "<>\" ") {
@@ -271,7 +269,7 @@ func (in *Invite) answer(sdp []byte, h DialogHandler) (*Dialog, error) {
 	return d, nil
 }
 
-// success makes the 200, which is sent again from now on until its ACK.
+// success builds the 200, which is then retransmitted until its ACK.
 func (in *Invite) success(d *Dialog, r *request, sdp []byte) *sip.Response {
 	e := in.endpoint
 	timer, headers := answerSessionTimer(r.message, e.config, e.config.Clock.Now())

@@ -7,11 +7,11 @@ import (
 	"github.com/emiago/sipgo/sip"
 )
 
-// inviteHooks are told of what comes besides the final response.
+// inviteHooks receive the events other than the final response.
 type inviteHooks struct {
 	progress func(*message)  // 100 to 199
-	again    func(*message)  // further 2xx: copies, or those of other branches
-	over     <-chan struct{} // closed: the dialog has ended, and the response is for nobody
+	again    func(*message)  // further 2xx: retransmitted or forked
+	over     <-chan struct{} // closed: the dialog has ended, and nobody awaits the response
 	late     func(*message)  // gets a 2xx after invite has returned; nil: invite waits
 	orphaned func(*message)  // a 2xx after over; may be nil
 

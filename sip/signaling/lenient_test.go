@@ -14,7 +14,7 @@ const invite = "INVITE sip:18665552637@192.0.2.1 SIP/2.0\r\n" +
 	"CSeq: 1 INVITE\r\n" +
 	"Contact: <sip:192.0.2.2>\r\n"
 
-// readInvite is an INVITE that must pass the checks.
+// readInvite parses an INVITE that must pass the checks.
 func readInvite(t *testing.T, raw string) *request {
 	t.Helper()
 	m, bad := scan([]byte(raw))
@@ -31,7 +31,7 @@ func readInvite(t *testing.T, raw string) *request {
 	return r
 }
 
-// Messages that are not written as RFC 3261 wants it, and leave no doubt.
+// Messages that violate RFC 3261, but are unambiguous.
 func TestOddHeadersAreReadAsMeant(t *testing.T) {
 	whole := invite + "Content-Type: application/sdp\r\n\r\n" + testOffer
 	for name, raw := range map[string]string{
@@ -59,7 +59,7 @@ func TestOddHeadersAreReadAsMeant(t *testing.T) {
 	}
 }
 
-// Names of callers need no quotes to be understood, and get them where we write them.
+// Display names are accepted without quotes, and sent with them.
 func TestNamesWithoutQuotes(t *testing.T) {
 	for _, c := range []struct{ value, display, user, written string }{
 		{`Müller <sip:a@192.0.2.2>`, "Müller", "a", `"Müller" <sip:a@192.0.2.2>`},
@@ -127,7 +127,7 @@ func TestMultipartBodies(t *testing.T) {
 	}
 }
 
-// nest puts a multipart, whose boundary is b, into so many others.
+// nest wraps a multipart, whose boundary is b, in levels others.
 func nest(levels int, inner string) string {
 	inner = strings.ReplaceAll(inner, "--b", fmt.Sprint("--b", levels))
 	for i := levels - 1; i >= 0; i-- {

@@ -21,7 +21,7 @@ type limiter struct {
 	young, old map[netip.Prefix]*bucket
 }
 
-// rate is tokens per second, and how many can be saved up.
+// rate is a token bucket's refill rate and size.
 type rate struct{ perSecond, burst float64 }
 
 type bucket struct {
@@ -44,7 +44,7 @@ func (b *tokenBucket) fill(r rate, now time.Time) {
 // phoneRate is that of one flow that has registered or subscribed. A phone with 300 lamps sends 900 messages when it starts.
 var phoneRate = rate{perSecond: 100, burst: 1000}
 
-// phoneLimits are the rates of all such flows of an address or a network together.
+// phoneLimits returns the combined rates of the phones' flows of an address or a network.
 func phoneLimits(l Limits) Limits {
 	l.SourceRate, l.SourceBurst, l.NetworkRate, l.NetworkBurst = 10_000, 200_000, 20_000, 400_000
 	return l
@@ -78,7 +78,7 @@ func (l *limiter) allow(a netip.Addr, now time.Time) bool {
 	return true
 }
 
-// refund returns the tokens of a phone's first two REGISTERs, so that a large office does not register at the rate of a stranger.
+// refund returns the tokens of a phone's first two REGISTERs, so that a large office is not held to the rate of an untrusted source.
 func (l *limiter) refund(a netip.Addr, now time.Time) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -86,7 +86,7 @@ func (l *limiter) refund(a netip.Addr, now time.Time) {
 	own.tokens, all.tokens = min(own.tokens+2, l.source.burst), min(all.tokens+2, l.network.burst)
 }
 
-// bucketsOf returns those of an address and of its network. The lock is held.
+// bucketsOf returns the buckets of an address and of its network. The lock is held.
 func (l *limiter) bucketsOf(a netip.Addr, now time.Time) (own, all *bucket) {
 	networkBits := 24
 	if a.Is6() {
@@ -101,8 +101,7 @@ func (l *limiter) trusts(a netip.Addr) bool {
 	return slices.ContainsFunc(*l.trusted.Load(), func(p netip.Prefix) bool { return p.Contains(a) })
 }
 
-// room is how many there may be of something. A quarter more is kept for carriers and nodes, so that
-// strangers cannot take it from them.
+// room returns the effective limit. Carriers and nodes get a quarter more, which untrusted sources cannot exhaust.
 func room(limit int, stranger bool) int {
 	if stranger {
 		return limit
@@ -126,7 +125,7 @@ func (l *limiter) bucket(p netip.Prefix, r rate, now time.Time) *bucket {
 	return b
 }
 
-// buckets is how many there are.
+// buckets returns the number of buckets.
 func (l *limiter) buckets() int {
 	l.mu.Lock()
 	defer l.mu.Unlock()

@@ -13,8 +13,8 @@ const maxMessage = 65535
 // field is one header field, unfolded. The key is the long name in lower case.
 type field struct{ key, value string }
 
-// message is a SIP message split into its parts. Values are as they came, so that
-// responses can repeat them byte by byte (RFC 3261 section 8.2.6.2).
+// message is a SIP message split into its parts. Values are verbatim, so that responses can repeat them exactly (RFC 3261 section
+// 8.2.6.2).
 type message struct {
 	flow flow
 
@@ -23,10 +23,9 @@ type message struct {
 	reason               string
 	fields               []field
 	body                 []byte
-	spelled              map[string]string // the names of X- and P- fields as they came, by key
+	spelled              map[string]string // the original names of X- and P- fields, by key
 }
 
-// isRequest: a message without a method is a response.
 func (m *message) isRequest() bool { return m.method != "" }
 
 // compactNames are the short forms of header field names.
@@ -54,7 +53,7 @@ func fieldKey(name string) string {
 	return key
 }
 
-// all are the values of a header field, one for each line.
+// all returns the values of a header field, one per line.
 func (m *message) all(key string) []string {
 	var values []string
 	for _, f := range m.fields {
@@ -65,7 +64,7 @@ func (m *message) all(key string) []string {
 	return values
 }
 
-// get is the first value of a header field, or "".
+// get returns the first value of a header field, or "".
 func (m *message) get(key string) string {
 	for _, f := range m.fields {
 		if f.key == key {
@@ -88,7 +87,7 @@ func (m *message) has(key string) bool {
 	return slices.ContainsFunc(m.fields, func(f field) bool { return f.key == key })
 }
 
-// list are the values of a header field that is a comma-separated list.
+// list returns the values of a comma-separated header field.
 func (m *message) list(key string) []string {
 	var values []string
 	for _, f := range m.fields {
@@ -106,8 +105,7 @@ func (m *message) hasToken(key, token string) bool {
 	return slices.ContainsFunc(m.list(key), func(v string) bool { return strings.EqualFold(v, token) })
 }
 
-// scan splits a message. It is nil when the bytes are no SIP message at all. With
-// a refusal, the message has the fields that could be read.
+// scan splits a message. It returns nil if raw is not SIP at all. With a refusal, the message has the fields that could be read.
 func scan(raw []byte) (*message, *refusal) {
 	lines, body, complete := cutHead(make([]string, 0, 32), bytes.TrimLeft(raw, "\r\n"))
 	if len(lines) == 0 {
@@ -125,10 +123,9 @@ func scan(raw []byte) (*message, *refusal) {
 	return m, bad
 }
 
-// cutHead splits a message, or a part of a body, at its first empty line; where that is missing
-// there is no body. Lines end in CRLF; those of some peers end in LF alone. Any other CR is a
-// blank: none may begin a line where a value is repeated. It is not complete if it ends within
-// a line. The lines are appended to head.
+// cutHead splits a message or body part at its first empty line; without one there is no body. Lines end in CRLF or, from some peers, LF.
+// Any other CR becomes a space, so that an echoed value cannot start a line. complete is false if raw ends within a line. The lines are
+// appended to head.
 func cutHead(head []string, raw []byte) (_ []string, body []byte, complete bool) {
 	for complete = true; complete && len(raw) > 0; {
 		var line []byte
@@ -162,8 +159,7 @@ func scanStartLine(line string) (*message, *refusal) {
 	return m, nil
 }
 
-// scanFields reads header fields. A line that is none is passed over, as RFC 3261 section
-// 8.2.2 wants it; if it was meant to be a field that is needed, that is missed later.
+// scanFields parses header fields. It skips malformed lines (RFC 3261 section 8.2.2); a missing required field is detected later.
 func (m *message) scanFields(lines []string) {
 	m.fields = make([]field, 0, len(lines))
 	for i := 0; i < len(lines); {
@@ -228,7 +224,7 @@ func cutValue(s string, sep byte) (first, rest string, found bool) {
 	return strings.TrimSpace(s), "", false
 }
 
-// isToken: RFC 3261 section 25.1.
+// isToken reports whether s is a token (RFC 3261 section 25.1).
 func isToken(s string) bool {
 	for i := 0; i < len(s); i++ {
 		c := s[i]

@@ -72,7 +72,7 @@ func TestContactThatLeadsNowhere(t *testing.T) {
 	}
 }
 
-// A server that sends from one port and listens on another, without rport, hears our answers.
+// A server that sends from one port and listens on another, without rport, receives our responses.
 func TestAnswersGoToThePortOfTheVia(t *testing.T) {
 	h := newAnswering()
 	e := serve(t, Config{}, h)
@@ -89,7 +89,7 @@ func TestAnswersGoToThePortOfTheVia(t *testing.T) {
 	p.expect("BYE", 200)
 }
 
-// A peer whose Contact names an address that is of no use from here is called back where it called from.
+// A peer with an unreachable Contact gets requests at its source address.
 func TestCallBackThroughNAT(t *testing.T) {
 	for name, contact := range map[string]string{
 		"an address of another family": "sip:alice@[2001:db8::5]:5060",
@@ -162,7 +162,7 @@ func TestOthersAreNotCalledWithoutEnd(t *testing.T) {
 				t.Errorf("where nobody answers another request goes: %s", got)
 			}
 			d.uac.noteAnswer(there, nil)
-			for range 2 * maxUnheard { // a break of the network
+			for range 2 * maxUnheard { // a network outage
 				d.uac.noteAnswer(there, ErrTimeout)
 			}
 			if got := goes(); got != other.wire.addr() {
@@ -172,14 +172,14 @@ func TestOthersAreNotCalledWithoutEnd(t *testing.T) {
 	}
 }
 
-// A connection on which nothing comes is closed, but not one that a dialog needs.
+// An idle connection is closed, unless a dialog needs it.
 func TestIdleConnectionOfADialogStaysOpen(t *testing.T) {
 	h := newAnswering()
 	e := serve(t, Config{Limits: Limits{IdleTimeout: 2 * time.Second}}, h)
 	p := newTCPPeer(t, e)
 	p.call()
 	d := wait(t, h.dialogs, "the dialog")
-	// Another one that says something, and is closed for its silence: the call's is as old by then.
+	// A second connection sends something, and is then closed as idle. By then the call's has been idle as long.
 	idle, err := net.Dial("tcp", address0(e, "tcp").String())
 	if err != nil {
 		t.Fatal(err)

@@ -48,7 +48,7 @@ func TestNegotiateInTurn(t *testing.T) {
 	}
 	p.expectRequest("ACK")
 	p.ask("INVITE", testOffer)
-	p.expect("INVITE", 491) // ours is not done with
+	p.expect("INVITE", 491) // ours is still pending
 	p.ack("")
 	close(read)
 	if err := wait(t, done, "the end of the negotiation"); err != nil {

@@ -2,16 +2,16 @@ package signaling
 
 import "net/netip"
 
-// Origin says where a request from outside a call has come from, and what it shows for itself.
+// Origin gives the source and the credentials of an out-of-dialog request.
 type Origin struct{ tx *serverTx }
 
-// Source is the address that it came from.
+// Source returns the request's source address.
 func (o Origin) Source() netip.AddrPort { return o.tx.flow.remote() }
 
-// Transport is "UDP", "TCP", "TLS", "WS" or "WSS".
+// Transport returns "UDP", "TCP", "TLS", "WS" or "WSS".
 func (o Origin) Transport() string { return o.tx.flow.network() }
 
-// Flow is the way back.
+// Flow returns the flow on which the request arrived.
 func (o Origin) Flow() Flow { return nameOf(o.tx.flow) }
 
 // Node names the node of the cluster that has sent the request over TLS. It is empty for all other requests.
@@ -25,8 +25,8 @@ func certified(f flow) bool {
 	return is && t.certified.Load()
 }
 
-// URI is the Request-URI as it came: digest is computed over it.
+// URI returns the Request-URI verbatim, because the digest covers it.
 func (o Origin) URI() string { return o.tx.uri }
 
-// Authorization are the credentials that came.
+// Authorization returns the request's credentials.
 func (o Origin) Authorization() []string { return o.tx.all("authorization") }

@@ -45,7 +45,7 @@ func (uas *dialogServer) report() {
 	uas.provisional(early.status, reliable, early.number == 0) // SDP that was sent reliably is not repeated (RFC 6337 section 3.1.1)
 }
 
-// provisional sends a response by the way that the INVITE came last.
+// provisional sends a response over the flow on which the INVITE last arrived.
 func (uas *dialogServer) provisional(status int, reliable, withSDP bool) {
 	d := uas.dialog
 	in, e := d.early.invite, d.endpoint

@@ -9,7 +9,7 @@ import (
 const (
 	// refreshTime bounds one request that refreshes the session.
 	refreshTime = 32 * time.Second
-	// refreshPause is between a refresh that has failed and the next.
+	// refreshPause is the delay before a failed refresh is retried.
 	refreshPause = 10 * time.Second
 )
 
@@ -29,7 +29,7 @@ func (uac *dialogClient) refresh() {
 	d.worker.wake()
 }
 
-// sessionHeaders returns those of a re-INVITE or an UPDATE.
+// sessionHeaders returns the header fields of a re-INVITE or an UPDATE.
 func (uac *dialogClient) sessionHeaders() []Header {
 	d := uac.dialog
 	d.mu.Lock()
@@ -50,7 +50,7 @@ func (uac *dialogClient) raiseInterval(res *message) bool {
 	return raised
 }
 
-// refreshByUpdate is true when there is nothing left to do: the session is refreshed, or over.
+// refreshByUpdate sends an UPDATE, and reports whether the session is refreshed or has ended.
 func (uac *dialogClient) refreshByUpdate() bool {
 	d := uac.dialog
 	d.mu.Lock()
@@ -77,13 +77,13 @@ func (uac *dialogClient) refreshByUpdate() bool {
 		err = statusError(res)
 	}
 	d.mu.Lock()
-	d.state.PeerUpdates = false // until it says so again
+	d.state.PeerUpdates = false // until the peer allows it again
 	d.mu.Unlock()
 	uac.notRefreshed("UPDATE", err)
 	return false
 }
 
-// refreshByReinvite is likewise.
+// refreshByReinvite is like refreshByUpdate, with a re-INVITE.
 func (uac *dialogClient) refreshByReinvite() bool {
 	d := uac.dialog
 	ctx, cancel := context.WithTimeout(d.endpoint.tasks.calls, refreshTime)

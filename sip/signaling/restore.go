@@ -32,8 +32,8 @@ const (
 // Restore continues another endpoint's dialog. It sends nothing: the peer learns the new Contact from a Reinvite, and its requests to the
 // old one are lost until then. h receives all further events.
 //
-// It fails if the dialog is here, if the endpoint has as many as it may, or if there is
-// no way to the peer; ErrTransport where that is a TCP connection that cannot be made.
+// It fails if the dialog is already here, the endpoint is at its dialog limit, or the peer is unreachable. A failed TCP connection gives
+// ErrTransport.
 func (e *Endpoint) Restore(ctx context.Context, st DialogState, h DialogHandler) (*Dialog, error) {
 	d, err := e.restore(ctx, st, h)
 	if err != nil {
@@ -64,7 +64,7 @@ func (e *Endpoint) restore(ctx context.Context, st DialogState, h DialogHandler)
 	d.state.LocalCSeq += cseqLeap
 	d.localSDP = slices.Clone(st.LocalSDP)
 	d.target = target
-	d.uac.auth = newDigestClient(st.Credentials) // without nonces: their counts may have gone on, so the peer challenges again
+	d.uac.auth = newDigestClient(st.Credentials) // without nonces, whose counts may have advanced; the peer challenges again
 	var err error
 	d.timer = sessionTimer{interval: st.SessionExpires, weRefresh: st.WeRefresh, started: e.config.Clock.Now()}
 	if d.flow, err = e.flowFor(ctx, d); err != nil {
@@ -95,7 +95,7 @@ func (e *Endpoint) restore(ctx context.Context, st DialogState, h DialogHandler)
 	return d, nil
 }
 
-// flowFor is a flow of ours to the peer of a dialog that came by another endpoint's.
+// flowFor returns a flow to the peer of a dialog restored from another endpoint.
 func (e *Endpoint) flowFor(ctx context.Context, d *Dialog) (flow, error) {
 	if d.state.Network == Internal {
 		return e.transport.internal, nil
@@ -136,7 +136,7 @@ type NextHop struct {
 	TLSName string `json:"TLSName,omitempty"`
 }
 
-// NextHop returns the dialog's, unless only the node that has the peer's NAT binding or connection can reach that.
+// NextHop returns the dialog's next hop, unless only the node with the peer's NAT binding or connection can reach it.
 func (s DialogState) NextHop() (_ NextHop, found bool) {
 	if s.BehindNAT || s.Registered || s.Network == Internal || isWebSocket(s.Network) || !s.Peer.IsValid() {
 		return NextHop{}, false
@@ -192,10 +192,10 @@ func (d *Dialog) Reassert(ctx context.Context, floor uint32, offer func() ([]byt
 // ErrOvertaken is Reassert's result in the case of Overtaken.
 var ErrOvertaken = errors.New("the peer has seen a higher CSeq")
 
-// WithholdBye makes the dialog end without a BYE if doubt then reports that another endpoint may have it.
-func (d *Dialog) WithholdBye(doubt func() bool) { d.uac.withholdBye.Store(&doubt) }
+// WithholdBye makes the dialog end without a BYE if maybeTaken then reports that another endpoint may have it.
+func (d *Dialog) WithholdBye(maybeTaken func() bool) { d.uac.withholdBye.Store(&maybeTaken) }
 
-// Disconnect closes the dialog's WebSocket, if it has one: a page learns by that that it is to come back.
+// Disconnect closes the dialog's WebSocket, if it has one, which makes the browser reconnect.
 func (d *Dialog) Disconnect() {
 	d.mu.Lock()
 	defer d.mu.Unlock()

@@ -18,10 +18,9 @@ import (
 )
 
 const (
-	// maxDatagram is the size above which a request goes by TCP, if the peer takes
-	// it (RFC 3261 section 18.1.1); in bytes.
+	// maxDatagram is the size in bytes above which a request uses TCP, if the peer accepts that (RFC 3261 section 18.1.1).
 	maxDatagram = 1300
-	// tcpProbe is how long the peer has to take it.
+	// tcpProbe is the timeout of that connection attempt.
 	tcpProbe = time.Second
 )
 
@@ -56,7 +55,7 @@ func hopOf(u *sip.Uri) (hop, error) {
 	return h, nil
 }
 
-// destination is the host of a URI, or its maddr parameter, which overrules that (RFC 3261 section 19.1.1).
+// destination returns a URI's maddr parameter, or else its host (RFC 3261 section 19.1.1).
 func destination(u *sip.Uri) string {
 	host := u.Host
 	for _, p := range u.UriParams {
@@ -69,7 +68,7 @@ func destination(u *sip.Uri) string {
 
 func isSIP(scheme string) bool { return scheme == "sip" || scheme == "sips" }
 
-// usualPort is the hop's, or else that of its transport.
+// usualPort returns the hop's port, or its transport's default.
 func (h hop) usualPort() uint16 {
 	if h.port == 0 && h.network == "TLS" {
 		return uint16(sip.DefaultTlsPort)
@@ -84,7 +83,7 @@ func portOrDefault(port int) int {
 	return port
 }
 
-// flowTo is a flow to an address of a hop. near is one whose local address is to be kept.
+// flowTo returns a flow to an address of a hop. It keeps the local address of near.
 func (tr *transport) flowTo(ctx context.Context, h hop, peer netip.AddrPort, near flow) (flow, error) {
 	if h.network == "UDP" && len(tr.sockets) == 0 {
 		h.network = "TCP"
@@ -98,7 +97,7 @@ func (tr *transport) flowTo(ctx context.Context, h hop, peer netip.AddrPort, nea
 	return tr.datagramsFrom(tr.config.Service.Facing(peer.Addr()), peer)
 }
 
-// datagramsTo is a flow by UDP from the node's own address.
+// datagramsTo returns a UDP flow from the node's own address.
 func (tr *transport) datagramsTo(peer netip.AddrPort) (flow, error) {
 	fits := slices.IndexFunc(tr.sockets, func(s *udpSocket) bool { return supportsFamily(s.bound.Addr(), peer.Addr()) })
 	if fits < 0 {
@@ -122,8 +121,8 @@ func (tr *transport) supportsFamily(peer netip.Addr) bool {
 	return slices.ContainsFunc(tr.addrs(), func(a Address) bool { return supportsFamily(a.Addr.Addr(), peer) })
 }
 
-// contactAddr is where a flow's peer can send requests to us: the local address, or what a NAT in front
-// of us makes of it, and for TCP the port that we listen on.
+// contactAddr returns the address at which a flow's peer reaches us: the local one or its NAT mapping, and for TCP with the listening
+// port.
 func (tr *transport) contactAddr(f flow) netip.AddrPort {
 	a := f.local()
 	port, kind, node := a.Port(), f.network(), nodeOf(f) != ""
@@ -153,7 +152,7 @@ func (tr *transport) contact(user string, f flow) string {
 	return b.String() + transportParam(f) + ">"
 }
 
-// transportParam is how a URI names the transport of a flow. There is no wss (RFC 7118 section 5.2).
+// transportParam returns the URI parameter for a flow's transport. There is no wss (RFC 7118 section 5.2).
 func transportParam(f flow) string {
 	if isInternal(f) {
 		return ";transport=internal" // no node can route that, so it never sends a request of the dialog to the network
@@ -169,7 +168,7 @@ func (tr *transport) focusContact(user, tag string, f flow) string {
 
 const isFocus = ";isfocus"
 
-// outgoing is a request of ours before it has a way.
+// outgoing is a request of ours before its flow is chosen.
 type outgoing struct {
 	method           string
 	uri              sip.Uri
@@ -180,15 +179,15 @@ type outgoing struct {
 	maxForwards      int    // 0: 70
 	headers          []Header
 	sdp              []byte
-	body             Header // of another kind: its type and text
+	body             Header // type and text of a non-SDP body
 	near             flow   // see flowTo
-	fixed            flow   // this one and no other, if alive
+	fixed            flow   // the only flow to use, if alive
 	hop              hop
 	peer             netip.AddrPort
 	auth             *digestClient
 }
 
-// encode makes a message of it. Each has a branch of its own.
+// encode builds the message, each time with a new branch.
 func (o *outgoing) encode(tr *transport, f flow) *sip.Request {
 	req := sip.NewRequest(sip.RequestMethod(o.method), o.uri)
 	req.SetTransport(f.network())
@@ -224,8 +223,8 @@ func (o *outgoing) encode(tr *transport, f flow) *sip.Request {
 	return req
 }
 
-// prepare chooses the flow and makes the message. A request that is too large for
-// a datagram goes by TCP when the peer takes it, else by UDP in fragments.
+// prepare chooses the flow and builds the message. A request that is too large for a datagram uses TCP if the peer accepts that, or else
+// fragmented UDP.
 func (o *outgoing) prepare(ctx context.Context, tr *transport) (*sip.Request, flow, error) {
 	body := o.sdp
 	if o.body.Name != "" {
@@ -250,7 +249,7 @@ func (o *outgoing) prepare(ctx context.Context, tr *transport) (*sip.Request, fl
 	return req, f, nil
 }
 
-// cancelOf is the CANCEL of an INVITE of ours (RFC 3261 section 9.1).
+// cancelOf builds the CANCEL for our INVITE (RFC 3261 section 9.1).
 func cancelOf(invite *sip.Request) *sip.Request {
 	req := sip.NewRequest(sip.CANCEL, invite.Recipient)
 	req.SetTransport(invite.Transport())

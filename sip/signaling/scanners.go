@@ -12,19 +12,19 @@ import (
 // datagram's source can be forged, so peers with a call or a registration are still served.
 
 const (
-	// An address is shunned for shunTime when it has been refused so often within refusalTime, and never let in.
+	// An address is ignored for shunTime after maxRefusals refusals within refusalTime, if it was never accepted.
 	maxRefusals = 100
 	refusalTime = time.Minute
 	shunTime    = 10 * time.Minute
 )
 
-// scanner finds the names that well-known ones give themselves.
+// scanner matches the names of well-known SIP scanners.
 var scanner = regexp.MustCompile(`(?i)friendly-scanner|sipvicious|sipcli|sip-scan|sundayddr|pplsip|VaxSIPUserAgent`)
 
-// record is how an address has fared of late.
+// record holds the recent outcomes of an address's requests.
 type record struct {
 	refusals       int
-	since, shunned time.Time // the first of them; until when
+	since, shunned time.Time // the first refusal; the end of the ban
 }
 
 // shuns reports whether a request is to be ignored.
@@ -38,7 +38,7 @@ func (e *Endpoint) shuns(r *request) bool {
 	return shunned
 }
 
-// noteResponse notes the answer to a stranger.
+// noteResponse records the response to an untrusted source.
 func (e *Endpoint) noteResponse(t *serverTx, status int, stale bool) {
 	if !e.config.Shun || !t.stranger {
 		return
@@ -68,7 +68,7 @@ func isStale(headers []Header) bool {
 	return slices.ContainsFunc(headers, func(h Header) bool { return h.Name == "WWW-Authenticate" && strings.Contains(h.Value, "stale=true") })
 }
 
-// recordOf has that of an address looked at, or changed.
+// recordOf calls use with the record of an address, to read or change it.
 func (l *limiter) recordOf(a netip.Addr, now time.Time, use func(*record)) {
 	a = a.Unmap().WithZone("")
 	l.mu.Lock()

@@ -7,11 +7,11 @@ import (
 )
 
 const (
-	// minimumMinSE is the least that RFC 4028 section 4 lets anyone ask for.
+	// minimumMinSE is the lowest Min-SE that RFC 4028 section 4 allows.
 	minimumMinSE = 90 * time.Second
 	// defaultMinSE applies if Min-SE is missing.
 	defaultMinSE = minimumMinSE
-	// maxSessionExpires bounds what a peer can say, in seconds.
+	// maxSessionExpires bounds a peer's session interval, in seconds.
 	maxSessionExpires = 7 * 24 * 3600
 )
 
@@ -21,11 +21,11 @@ type sessionTimer struct {
 	weRefresh bool      // we are the refresher
 	started   time.Time // of the last refresh
 	asked     bool      // a refresh of ours is under way
-	again     time.Time // when to try once more, after one that has failed; else zero
+	again     time.Time // when to retry a failed refresh, or zero
 }
 
-// refreshAt is when we send a refresh: at half time (RFC 4028 section 7.2), and again until
-// one is answered. Zero: never.
+// refreshAt returns when to send a refresh: at half the interval (RFC 4028 section 7.2), and again until one is answered. Zero means
+// never.
 func (t *sessionTimer) refreshAt() time.Time {
 	if t.interval == 0 || !t.weRefresh || t.asked {
 		return time.Time{}
@@ -36,7 +36,7 @@ func (t *sessionTimer) refreshAt() time.Time {
 	return t.started.Add(t.interval / 2)
 }
 
-// expiresAt is when a BYE is due: a little early (RFC 4028 section 10).
+// expiresAt returns when a BYE is due: slightly before expiry (RFC 4028 section 10).
 func (t *sessionTimer) expiresAt() time.Time {
 	if t.interval == 0 {
 		return time.Time{}
@@ -44,8 +44,7 @@ func (t *sessionTimer) expiresAt() time.Time {
 	return t.started.Add(t.interval - min(32*time.Second, t.interval/3))
 }
 
-// sessionExpires reads Session-Expires as it stands there. Zero: there is none, or
-// it cannot be read.
+// sessionExpires parses Session-Expires without adjusting it. It returns zero if that is missing or malformed.
 func sessionExpires(m *message) (interval time.Duration, refresher string) {
 	number, rest, _ := strings.Cut(m.get("session-expires"), ";")
 	params, _ := parseParams(rest)
@@ -93,8 +92,8 @@ func checkSessionInterval(m *message, least time.Duration) *refusal {
 	return &refusal{status: 422, extra: []Header{secondsHeader("Min-SE", least, "")}}
 }
 
-// answerSessionTimer decides for a request, as its server (RFC 4028 section 9,
-// table 2). The peer refreshes where it can: it is the one behind a NAT.
+// answerSessionTimer negotiates the timer as the UAS (RFC 4028 section 9, table 2). The peer refreshes if it can, because it is the side
+// behind a NAT.
 func answerSessionTimer(m *message, c Config, now time.Time) (sessionTimer, []Header) {
 	interval, refresher := sessionExpires(m)
 	if interval > 0 {
@@ -121,8 +120,7 @@ func answerSessionTimer(m *message, c Config, now time.Time) (sessionTimer, []He
 	return t, headers
 }
 
-// askSessionTimer are the header fields of a request of ours. current is that of
-// the dialog; the zero value for the first INVITE.
+// askSessionTimer returns the timer's header fields for our request. current is the dialog's timer, or zero for the first INVITE.
 func askSessionTimer(c Config, current sessionTimer, least time.Duration) []Header {
 	headers := []Header{}
 	switch {

@@ -56,7 +56,7 @@ func probe(ctx context.Context, e *Endpoint, request DialRequest, fails func(sta
 	return nil
 }
 
-// standalone is a dialog that has no call, to send requests to one server by.
+// standalone returns a dialog without a call, for sending requests to one server.
 func (e *Endpoint) standalone(ctx context.Context, r DialRequest, target sip.Uri, to candidate) (*Dialog, error) {
 	l := &leg{endpoint: e, request: r, target: target, hop: to.hop, peer: to.peer}
 	f, err := l.open(ctx)
@@ -68,7 +68,7 @@ func (e *Endpoint) standalone(ctx context.Context, r DialRequest, target sip.Uri
 	return l.dialog, nil
 }
 
-// registerTime is for how long a registration is asked for, unless the registrar demands more.
+// registerTime is the requested lifetime of a registration, unless the registrar demands more.
 const registerTime = 10 * time.Minute
 
 // Registration is our registration at a remote registrar (RFC 3261 section 10). Its requests share one Call-ID, so that the registrar
@@ -79,7 +79,7 @@ type Registration struct {
 	flow     atomic.Pointer[flow] // of the last accepted REGISTER
 
 	mu       sync.Mutex
-	expires  time.Duration // that is asked for
+	expires  time.Duration // as requested
 	dialog   *Dialog       // of the last request; nil before the first
 	accepted bool          // the last request has succeeded
 }
@@ -96,7 +96,7 @@ func (r *Registration) Disconnected() bool {
 	return f != nil && !(*f).alive()
 }
 
-// Renew registers, or does so again, and returns how long that holds.
+// Renew creates or refreshes the registration, and returns its lifetime.
 func (r *Registration) Renew(ctx context.Context) (time.Duration, error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -121,7 +121,7 @@ func (r *Registration) Renew(ctx context.Context) (time.Duration, error) {
 	}
 }
 
-// End takes the registration back.
+// End unregisters.
 func (r *Registration) End(ctx context.Context) error {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -178,7 +178,7 @@ func (r *Registration) turnTo(ctx context.Context, registrar sip.Uri, to candida
 	return nil
 }
 
-// granted is how long a registration holds: by the Contact that is ours, or else by Expires.
+// granted returns a registration's lifetime, from our Contact or else from Expires.
 func (r *Registration) granted(res *message) time.Duration {
 	ours, err := parseAddress(r.dialog.state.LocalContact)
 	seconds := res.get("expires")

@@ -20,7 +20,7 @@ type Header struct {
 type StatusError struct {
 	Status   int
 	Reason   string
-	Contacts []string // of a 3xx: the Contact values as they came
+	Contacts []string // of a 3xx: the Contact values, verbatim
 	// Diverted is the reason in the Diversion header of a 3xx (RFC 5806), such as user-busy.
 	Diverted string
 	Warning  string // value of the Warning header field; see Warning
@@ -41,7 +41,7 @@ func RefusesMedia(err error) bool {
 	return is && (refused.Status == 488 || refused.Status == 606)
 }
 
-// refusal is a request that was answered before anything else saw it.
+// refusal is the rejection of a request before any further processing.
 type refusal struct {
 	status int
 	reason string
@@ -53,7 +53,7 @@ func badRequest(reason string) *refusal {
 	return &refusal{status: 400, reason: reason, extra: []Header{Warning(WarnOther, reason)}}
 }
 
-// retryAfter is a header field in whole seconds, at least one.
+// retryAfter returns a Retry-After header in whole seconds, at least one.
 func retryAfter(d time.Duration) Header {
 	return Header{"Retry-After", strconv.Itoa(max(1, int((d+time.Second-1)/time.Second)))}
 }
@@ -83,8 +83,7 @@ func reasonPhrase(status int) string {
 	return "Unknown"
 }
 
-// clean makes text fit for a header field's value: nothing that a caller passes
-// can begin a line of its own.
+// clean sanitizes a header field's value, so that it cannot start a new line.
 func clean(s string) string { return cleaner.Replace(s) }
 
 var cleaner = strings.NewReplacer("\r", " ", "\n", " ", "\x00", " ")

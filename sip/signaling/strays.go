@@ -39,7 +39,7 @@ type Strays struct {
 	waiting  atomic.Int32
 }
 
-// receive does not wait.
+// receive does not block.
 func (s *Strays) receive(t *serverTx) {
 	e := s.endpoint
 	if e.config.Elsewhere == nil || isInternal(t.flow) || nodeOf(t.flow) != "" {

@@ -17,8 +17,8 @@ import (
 	"github.com/emiago/sipgo/sip"
 )
 
-// tcpConn is a TCP connection, accepted or made, with or without TLS and WebSocket. Reads have two time limits: one
-// between messages, and a shorter one inside a message.
+// tcpConn is an inbound or outbound TCP connection, with or without TLS and WebSocket. Reads have two timeouts: one between messages, and
+// a shorter one within a message.
 type tcpConn struct {
 	accepted              bool // the peer has opened it
 	conn                  net.Conn
@@ -30,7 +30,7 @@ type tcpConn struct {
 	idle, message         time.Duration
 	writing               sync.Mutex
 	closed                atomic.Bool
-	forgotten             atomic.Bool        // by a firewall, as it seems: nothing new is sent by it
+	forgotten             atomic.Bool        // a firewall seems to have lost its state; nothing new is sent on it
 	messagesSoFar         int                // owned by the reader
 	sent                  func(flow, []byte) // called for each message; may be nil
 	needed                func() bool        // whether it stays open while idle; nil: no
@@ -53,7 +53,7 @@ func (c *tcpConn) LocalAddr() net.Addr    { return c.conn.LocalAddr() }
 func (c *tcpConn) Ref(int) int            { return 1 }
 func (c *tcpConn) TryClose() (int, error) { return 1, nil }
 
-// Close does not wait for a peer that reads nothing, as TLS does to say goodbye.
+// Close does not block on a peer that has stopped reading, as TLS's close_notify would.
 func (c *tcpConn) Close() error {
 	c.closed.Store(true)
 	return bare(c.conn).Close()
@@ -166,7 +166,7 @@ func (c *tcpConn) firstWait() time.Duration {
 	return c.idle
 }
 
-// await returns when there is something to read, or nothing has come in time and nobody needs the connection.
+// await returns when there is data, or after the timeout if the connection is not needed.
 func (c *tcpConn) await(r *bufio.Reader, limit time.Time) error {
 	for ; ; limit = time.Now().Add(c.idle) {
 		if err := c.conn.SetReadDeadline(limit); err != nil {
@@ -178,13 +178,13 @@ func (c *tcpConn) await(r *bufio.Reader, limit time.Time) error {
 	}
 }
 
-// keepAlive takes line breaks before a message; two of them are a ping.
+// keepAlive consumes line breaks before a message; two are a ping.
 func (c *tcpConn) keepAlive(r *bufio.Reader) error {
 	for breaks, limit := 0, time.Now().Add(c.firstWait()); ; {
 		if err := c.await(r, limit); err != nil {
 			return err
 		}
-		b, _ := r.ReadByte() // there is one
+		b, _ := r.ReadByte() // a byte is buffered
 		if b != '\r' && b != '\n' {
 			return r.UnreadByte()
 		}
@@ -200,7 +200,7 @@ func (c *tcpConn) keepAlive(r *bufio.Reader) error {
 	}
 }
 
-// contentLength finds the one thing that framing needs.
+// contentLength parses only Content-Length, for framing.
 func contentLength(head []byte) (int, bool) {
 	for line := range strings.Lines(string(head)) {
 		name, value, ok := strings.Cut(line, ":")

@@ -27,7 +27,7 @@ type TLS struct {
 	Trust func(ctx context.Context, name string) (ServerTrust, error)
 }
 
-// serving is for connections that come. Telephones show certificates that they have signed themselves, so none is a reason to refuse.
+// serving returns the configuration for inbound connections. Phones present self-signed certificates, so no certificate is refused.
 func (t *TLS) serving() *tls.Config {
 	c := t.Server.Clone()
 	c.GetConfigForClient = func(*tls.ClientHelloInfo) (*tls.Config, error) {
@@ -58,7 +58,7 @@ func (t *TLS) certifies(chain []*x509.Certificate) bool {
 	return err == nil
 }
 
-// greet does the handshake of a connection that has come, if it has one. If that fails, it closes the connection and is false.
+// greet performs an inbound connection's TLS handshake, if any. On failure it closes the connection and returns false.
 func (tr *transport) greet(t *tcpConn) bool {
 	c, is := t.conn.(*tls.Conn)
 	if !is || c.ConnectionState().HandshakeComplete {
@@ -76,7 +76,7 @@ func (tr *transport) greet(t *tcpConn) bool {
 	return true
 }
 
-// bare is the TCP connection under one that may be encrypted.
+// bare returns the underlying TCP connection.
 func bare(c net.Conn) net.Conn {
 	if t, is := c.(*tls.Conn); is {
 		return t.NetConn()

@@ -116,7 +116,7 @@ func testTortureOver(t *testing.T, network string, m torture.Message) {
 	next.bye()
 }
 
-// answeredAt is an address of this machine alone with the port that a message wants to be answered at.
+// answeredAt returns a loopback address with the port at which a message expects its response.
 func answeredAt(raw []byte) string {
 	host := netip.AddrFrom4([4]byte{127, byte(1 + rand.IntN(250)), byte(rand.IntN(250)), byte(1 + rand.IntN(250))})
 	return sourceOf(raw, netip.AddrPortFrom(host, 0)).answers.String()
@@ -141,8 +141,8 @@ func firstFinal(p *peer) int {
 	}
 }
 
-// overTCP is the outcome where the end of the message cannot be known: it is
-// refused if its length is missing or wrong, and cut off if the rest never comes.
+// overTCP returns the outcome for a message that cannot be framed: a refusal if its length is missing or wrong, and a disconnect if the
+// rest never arrives.
 func overTCP(name string, want int) int {
 	switch name {
 	case "clerr", "baddn", torture.ShortBody:

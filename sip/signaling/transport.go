@@ -90,7 +90,7 @@ func (tr *transport) serve(stop <-chan struct{}) <-chan error {
 	return failed
 }
 
-// receiveUDP takes a datagram. Strangers are counted before anything is read.
+// receiveUDP handles a datagram. Untrusted sources are counted before any parsing.
 func (tr *transport) receiveUDP(raw []byte, f flow) {
 	if !tr.allow(f) {
 		tr.stats.dropped("rate")

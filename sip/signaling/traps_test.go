@@ -1,7 +1,6 @@
 package signaling
 
-// One test for each thing that sipgo v1.7.2 gets wrong and that this package puts
-// right. The numbers are those of our notes on it; those of transport, 7, 9 and 11, are in
+// One test for each bug of sipgo v1.7.2 that this package works around, numbered as in our notes. The transport bugs, 7, 9 and 11, are in
 // traps_transport_test.go.
 
 import (
@@ -344,7 +343,7 @@ func TestTrap10TargetRefreshAndCSeq(t *testing.T) {
 		t.Errorf("remote target is %s, want %s", got, want)
 	}
 
-	// Requests of several goroutines have numbers of their own.
+	// Concurrent requests get distinct numbers.
 	const n = 20
 	var wg sync.WaitGroup
 	for range n {

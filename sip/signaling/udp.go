@@ -14,10 +14,10 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// receiveBuffer of the kernel holds bursts, such as all calls of a lost gateway.
+// receiveBuffer is the size of the kernel's buffer, which holds bursts such as all calls of a lost gateway.
 const receiveBuffer = 4 << 20
 
-// udpSocket is a bound UDP socket. It keeps nothing about its peers.
+// udpSocket is a bound UDP socket. It has no per-peer state.
 type udpSocket struct {
 	conn     *net.UDPConn
 	raw      syscall.RawConn
@@ -66,7 +66,7 @@ func (s *udpSocket) prepare(bound netip.Addr) (err error) {
 	return err
 }
 
-// serve reads until the socket is closed. The bytes are the receiver's.
+// serve reads until the socket is closed. receive owns the bytes.
 func (s *udpSocket) serve(receive func([]byte, flow)) error {
 	buf := make([]byte, maxMessage)
 	oob := make([]byte, 128)
@@ -86,7 +86,7 @@ func (s *udpSocket) serve(receive func([]byte, flow)) error {
 		}
 		s.read.Add(1)
 		if call.errno != 0 {
-			if !isTransient(call.errno) { // as the ICMP error of an earlier datagram is
+			if !isTransient(call.errno) { // the ICMP error of an earlier datagram is transient
 				return call.errno
 			}
 			continue
@@ -105,7 +105,7 @@ func isTransient(err error) bool {
 		errors.Is(err, syscall.ENOMEM) || errors.Is(err, syscall.EHOSTUNREACH) || errors.Is(err, syscall.ENETUNREACH)
 }
 
-// arrivedAt is the local address that a datagram came to.
+// arrivedAt returns a datagram's destination address.
 func arrivedAt(oob []byte) netip.Addr {
 	messages, err := unix.ParseSocketControlMessage(oob)
 	if err != nil {
@@ -144,7 +144,7 @@ func (f *udpFlow) Close() error           { return nil }
 // WriteMsg sends a message of any size up to 64k; IP cuts it into fragments.
 func (f *udpFlow) WriteMsg(m sip.Message) error { return f.send(encode(m)) }
 
-// send leaves from the address that the peer knows, also on a host with several.
+// send uses the source address that the peer knows, also on a multihomed host.
 func (f *udpFlow) send(b []byte) error {
 	if answers := f.source.answers; answers.IsValid() && answers != f.to {
 		f = &udpFlow{socket: f.socket, from: f.from, to: answers}

@@ -15,13 +15,12 @@ const (
 const (
 	// warnAgent is the warn-agent: a pseudonym, which the grammar allows in place of an address.
 	warnAgent = "conclave"
-	// maxWarning is how many characters of a text are sent: a datagram is small, and some of
-	// it may be the peer's own.
+	// maxWarning bounds a warning's characters, because datagrams are small and the text may quote the peer.
 	maxWarning = 200
 )
 
-// Warning says in words, to the people who look after the peer, why something is refused. The
-// text is made safe, whatever is in it. It must be about nothing but the peer's own request.
+// Warning returns a header that explains a refusal to the peer's operators. The text is sanitized. It must concern only the peer's own
+// request.
 func Warning(code int, text string) Header {
 	plain := []rune(strings.Map(func(r rune) rune {
 		if unicode.IsControl(r) {
@@ -32,8 +31,8 @@ func Warning(code int, text string) Header {
 	return Header{"Warning", fmt.Sprintf("%d %s %s", code, warnAgent, quote(string(plain[:min(len(plain), maxWarning)])))}
 }
 
-// Explainer is a DialogHandler that can say more about why it refuses an offer than 488.
+// Explainer is a DialogHandler that can refuse an offer with more detail than a bare 488.
 type Explainer interface {
-	// Explain makes a refusal for the peer of an error that Offer has returned.
+	// Explain converts an error of Offer into a refusal for the peer.
 	Explain(err error) *StatusError
 }

@@ -15,7 +15,7 @@ import (
 	"github.com/conclave-voice/conclave/internal/fault"
 )
 
-// SIP over WebSocket (RFC 7118), as browsers speak it. Each WebSocket message is one of SIP.
+// SIP over WebSocket (RFC 7118), for browsers. Each WebSocket message is one SIP message.
 
 const subprotocol = "sip"
 
@@ -79,7 +79,7 @@ func (c *tcpConn) nextFrame(r *bufio.Reader) ([]byte, error) {
 		switch {
 		case len(raw) > maxMessage:
 			return raw, errTooLarge
-		case err == nil && bytes.Equal(raw, []byte("\r\n\r\n")): // scripts cannot send a ping of WebSocket
+		case err == nil && bytes.Equal(raw, []byte("\r\n\r\n")): // scripts cannot send WebSocket pings
 			err = c.send([]byte("\r\n"))
 		default:
 			return raw, err
@@ -90,7 +90,7 @@ func (c *tcpConn) nextFrame(r *bufio.Reader) ([]byte, error) {
 	}
 }
 
-// control answers a ping, or the peer's goodbye.
+// control answers a ping or a close frame.
 func (c *tcpConn) control(h ws.Header, payload io.Reader) error {
 	var answer bytes.Buffer
 	err := wsutil.ControlHandler{Src: payload, Dst: &answer, State: ws.StateServerSide, DisableSrcCiphering: true}.Handle(h)

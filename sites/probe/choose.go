@@ -9,11 +9,11 @@ import (
 )
 
 const (
-	calmTargets    = 2 // pinged of a site that answers
-	suspectTargets = 5 // pinged of a site of which fewer answer
-	evidence       = 2 // of them kept for the failures that they have shown
-	lateness       = 4 // times the time-out, an answer is waited for
-	pingsPerNode   = 7 // under way at once: with DefaultConfig, all whose answers may come yet
+	calmTargets    = 2 // nodes pinged at a responsive site
+	suspectTargets = 5 // nodes pinged if fewer respond
+	evidence       = 2 // of those, kept because of their failures
+	lateness       = 4 // how long a response is awaited, in timeouts
+	pingsPerNode   = 7 // in flight; with DefaultConfig, all that may still be answered
 	queriesPerSite = 3 // to other sites about one
 )
 
@@ -57,7 +57,7 @@ const (
 	rankGivenUp
 )
 
-// ranks are those of the nodes that are pinged already.
+// ranks returns the ranks of the nodes that are already being pinged.
 func ranks(st reach.Status, maxFailures int) map[string]int {
 	nodes := slices.Clone(st.Nodes)
 	slices.SortStableFunc(nodes, func(a, b reach.NodeStatus) int { return cmp.Compare(b.Failures, a.Failures) })

@@ -18,7 +18,7 @@ import (
 
 // The tests run in a synctest bubble, and wait on its clock.
 
-// A dead site is known within 3 s, and found again by itself.
+// A dead site is detected within 3 s, and its return automatically.
 func TestADeadSiteIsKnownAndFoundAgain(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		n := newNetwork(t, "a1", "b1", "b2")
@@ -35,8 +35,7 @@ func TestADeadSiteIsKnownAndFoundAgain(t *testing.T) {
 	})
 }
 
-// Machines or paths that are slow all at once, by up to two seconds, are not down; and when
-// they die of it, that is known as soon as ever.
+// Machines or paths that all slow down by up to two seconds are not down. If they then fail, detection is as fast as usual.
 func TestASlowSiteIsNotDown(t *testing.T) {
 	for _, slow := range []time.Duration{500 * time.Millisecond, 900 * time.Millisecond} { // one way
 		synctest.Test(t, func(t *testing.T) {
@@ -90,7 +89,7 @@ func TestACutBetweenTwoOfThreeSites(t *testing.T) {
 	}
 }
 
-// One node that answers is the site, however large, whichever it is.
+// Any one responding node keeps a site of any size up.
 func TestTheLastNodeThatAnswersIsFound(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		nodes := []string{"b0", "b1", "b2", "b3", "b4", "b5", "b6", "b7", "b8", "b9"}
@@ -139,7 +138,7 @@ func TestASiteThatLeavesIsForgotten(t *testing.T) {
 	})
 }
 
-// The operator's word holds whatever the probes find.
+// The operator's override wins over the probes.
 func TestTheOperatorForcesAVerdict(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		n := newNetwork(t, "a1", "b1", "b2")
@@ -174,7 +173,7 @@ func TestPingsOfADeafNodeAreBounded(t *testing.T) {
 		n.cut[[2]string{"a", "b"}] = true
 		stop := n.run("a")
 		time.Sleep(time.Minute)
-		stop() // waits for what is under way
+		stop() // waits for probes in flight
 		n.mu.Lock()
 		defer n.mu.Unlock()
 		if n.most > pingsPerNode || n.pings["b1"]+n.pings["b2"] != 0 {
@@ -214,10 +213,10 @@ func TestWhomToPing(t *testing.T) {
 	answers := func(n string) reach.NodeStatus { return reach.NodeStatus{Node: n, Answered: time.Unix(1, 0)} }
 	fails := func(n string, times int) reach.NodeStatus { return reach.NodeStatus{Node: n, Failures: times} }
 	for name, test := range map[string]struct {
-		known     string // the living in capitals
+		known     string // live nodes in capitals
 		own       reach.Verdict
 		nodes     []reach.NodeStatus
-		want      string // come first, in any order; the rest is chance
+		want      string // come first, in any order; the rest is random
 		wantCount int
 	}{
 		"at first two":                     {"ABCDEF", reach.Unknown, nil, "", 2},
@@ -233,7 +232,7 @@ func TestWhomToPing(t *testing.T) {
 		for _, n := range test.known {
 			targets = append(targets, Target{Site: "b", Node: string(n), Alive: unicode.IsUpper(n)})
 		}
-		for range 20 { // whatever chance does
+		for range 20 { // for any random choice
 			var got []string
 			for _, target := range choose(targets, reach.Status{Own: test.own, Nodes: test.nodes}, 4) {
 				got = append(got, target.Node)

@@ -31,8 +31,7 @@ func TestRules(t *testing.T) {
 			now = now.Add(time.Duration(rapid.IntRange(0, 1500).Draw(t, "ms")) * time.Millisecond)
 			step(anything(t, nodes, now))
 		}
-		// Whatever happened, a site that answers is trusted in the end, one that does not
-		// is Down.
+		// After any history, a responsive site is eventually trusted, and an unresponsive one is Down.
 		step(Forced{"B", Auto})
 		last := rapid.Bool().Draw(t, "answers in the end")
 		for range int((c.MaxHold + 10*time.Second) / interval) {
@@ -73,7 +72,7 @@ func probe(node string, now time.Time, answered bool) Probed {
 	return Probed{Site: "B", Node: node, Sent: now.Add(-750 * time.Millisecond), Failure: "no answer"}
 }
 
-// rules are the ones that always hold.
+// rules checks the invariants.
 type rules struct {
 	t        *rapid.T
 	config   Config

@@ -20,8 +20,7 @@ func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 
 var errUnavailable = errors.New("away")
 
-// One caller waits for a ping; those behind it do not wait, and nobody does for
-// the probes.
+// Only one caller waits for a ping, and none waits for probes.
 func TestOneCallerWaits(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var unavailable atomic.Bool
@@ -94,7 +93,7 @@ func TestAnswersAreNoFailures(t *testing.T) {
 	}
 }
 
-// A store that answers the probes and nothing else is asked less and less often.
+// A store that answers only probes is queried less and less often.
 func TestFlapping(t *testing.T) {
 	c := Config{Probe: time.Second, ProbeMost: 8 * time.Second, Stable: time.Minute}
 	s := state{config: c}
@@ -152,7 +151,7 @@ func TestSlowQueries(t *testing.T) {
 	})
 }
 
-// A node that was frozen during a ping blames the store only if a second one fails too.
+// A node that stalled during a ping blames the store only if a second one fails too.
 func TestAStallOfTheNodeIsNoOutage(t *testing.T) {
 	for _, second := range []error{nil, errUnavailable} {
 		synctest.Test(t, func(t *testing.T) {

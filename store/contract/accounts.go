@@ -74,7 +74,7 @@ func testAccounts(f *fixture) {
 	f.is(f.s.SetAccountLimits(ctx, everything, "nobody", 0, 0, false), store.ErrNotFound)
 }
 
-// testAlike wants one account for all spellings of a name, and that kept clean.
+// testAlike checks that all spellings of a name select one account, and that the stored name is normalized.
 func testAlike(f *fixture) {
 	ctx := f.Context()
 	a := store.Account{ID: store.NewAccountID(), CustomerID: f.customer.ID, Name: "Büro 1", Currency: "USD", TariffID: f.tariff.ID, CreatedAt: t0}
@@ -119,7 +119,7 @@ func testParallelEntries(f *fixture) {
 	parallel(32, func(i int) {
 		e := store.LedgerEntry{ID: store.NewEntryID(), AccountID: f.account.ID, At: t0, Kind: store.EntryTopUp, Amount: 1, Author: "ann"}
 		if i%2 == 1 {
-			e.ID = same // posted by many, kept once
+			e.ID = same // posted by many, stored once
 		}
 		posted, err := f.s.PostEntry(f.Context(), e)
 		if err != nil {
@@ -164,8 +164,7 @@ func testMoneyRange(f *fixture) {
 	f.consistent(f.account.ID)
 }
 
-// testAccountEdits: what is not given stays as others have set it, and an edit that is refused
-// changes nothing.
+// testAccountEdits checks that omitted fields keep their values, and that a refused edit changes nothing.
 func testAccountEdits(f *fixture) {
 	ctx, id := f.Context(), f.account.ID
 	limit, few, blocked := 5*money.Unit, 7, true

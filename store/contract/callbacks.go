@@ -31,7 +31,7 @@ func testCallbacks(f *fixture) {
 	f.is(f.s.PutCallbackPhone(ctx, store.CallbackPhone{Number: "+49", CustomerID: f.customer.ID, AccountID: f.account.ID}), store.ErrInvalid)
 }
 
-// Customers list the same number without meeting, and one of them may be granted it.
+// Customers list the same number independently, and one of them may be granted it.
 func testUngrantedCallbacks(f *fixture) {
 	ctx := f.Context()
 	stranger, _, theirs := f.tenant("two", 0)

@@ -110,7 +110,7 @@ func testCallSearch(f *fixture) {
 		{everything, store.CallFilter{Number: []string{"4989123456", "089123456"}}, []int{0, 1, 2}},
 		{everything, store.CallFilter{Number: []string{"18665552637"}}, []int{0, 1}},
 		{everything, store.CallFilter{Number: []string{"5552637"}}, []int{0, 1, 3}},
-		{everything, store.CallFilter{Number: []string{"498912345"}}, []int{0, 2}}, // none ends so
+		{everything, store.CallFilter{Number: []string{"498912345"}}, []int{0, 2}}, // no suffix matches
 		{everything, store.CallFilter{Number: []string{"30"}}, []int{3}},
 		{everything, store.CallFilter{Number: []string{"reception_1"}}, []int{2}},
 		{everything, store.CallFilter{Number: []string{"%"}}, []int{0, 1, 2, 3}}, // any character

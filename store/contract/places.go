@@ -9,7 +9,7 @@ import (
 	"github.com/conclave-voice/conclave/store/money"
 )
 
-// Callers who come at once, at whatever site, do not get more places than their account has.
+// Concurrent callers at any sites cannot exceed their account's participant limit.
 func testPlaces(f *fixture) {
 	ctx := f.Context()
 	c := f.open("a")
@@ -59,7 +59,7 @@ func testPlaces(f *fixture) {
 	f.is(f.s.BeginCall(ctx, other, money.Unit, limits), store.ErrAccountFull)
 	_, err := f.s.SettleStay(ctx, record(called, 0))
 	f.must(err)
-	// A node that is silent, or has stopped, keeps nobody out.
+	// The seats of a silent or stopped node do not count.
 	run := store.NodeRun{Place: c.Focus, Incarnation: c.Incarnation, StartedAt: time.Now().UTC()}
 	f.must(f.s.StartRun(ctx, run))
 	f.must(f.s.BeginStay(ctx, newcomer(1), 0))

@@ -58,7 +58,7 @@ func testRecordings(f *fixture) {
 	}{
 		{store.RecordingFilter{}, []store.Recording{r, plain}},
 		{store.RecordingFilter{RoomID: other.RoomID}, []store.Recording{plain}},
-		{store.RecordingFilter{ConferenceID: other.ID}, []store.Recording{r}}, // it went on there
+		{store.RecordingFilter{ConferenceID: other.ID}, []store.Recording{r}}, // it continued there
 		{store.RecordingFilter{ConferenceID: c.ID}, []store.Recording{r}},
 	} {
 		got, err := f.s.ListRecordings(ctx, f.own, list.filter, store.Page{})

@@ -64,13 +64,13 @@ func testReservations(f *fixture) {
 	f.must(f.s.BeginStay(ctx, p, 110*money.Unit)) // to the last of the credit
 	f.must(f.s.BeginStay(ctx, p, 5*money.Unit))   // a repetition: nothing changes
 	f.is(f.s.BeginStay(ctx, f.participant(c), 1), store.ErrInsufficientFunds)
-	f.must(f.s.BeginStay(ctx, f.participant(c), 0)) // nothing always fits
+	f.must(f.s.BeginStay(ctx, f.participant(c), 0)) // zero always fits
 	in, err := f.s.ListParticipants(ctx, f.own, c.ID, false, store.Page{})
 	f.equal(len(in), err, 2)
 	if a := f.read(f.account.ID); a.Reserved != 110*money.Unit || a.Balance != 100*money.Unit {
 		f.Errorf("%+v", a)
 	}
-	// Nothing always fits, even when there is less than nothing.
+	// Zero always fits, even with negative funds.
 	f.must(f.s.SetAccountLimits(ctx, f.own, f.account.ID, 0, 0, false))
 	f.must(f.s.BeginStay(ctx, f.participant(c), 0))
 	f.consistent(f.account.ID)
@@ -92,8 +92,7 @@ func testReservations(f *fixture) {
 	f.consistent(f.account.ID)
 }
 
-// Somebody joins a conference whose node seemed lost: so it is not; unless another has taken its
-// place meanwhile.
+// A join reopens a conference whose node seemed lost, unless another conference has replaced it.
 func testLostConferenceGoesOn(f *fixture) {
 	ctx := f.Context()
 	c := f.open("a")
@@ -109,7 +108,7 @@ func testLostConferenceGoesOn(f *fixture) {
 	f.is(f.s.BeginStay(ctx, f.participant(c), money.Unit), store.ErrStaleEpoch)
 }
 
-// The node does not know whether a stay has begun, or will when it has heard no more of it.
+// The node does not know whether a stay has begun, or will begin after the request has timed out.
 func testRefuseStay(f *fixture) {
 	ctx := f.Context()
 	c := f.open("a")
@@ -224,7 +223,7 @@ func testTakeStay(f *fixture) {
 		return p
 	}
 	second, third := at("second", 1), at("third", 2)
-	for _, p := range []store.Participant{second, third, second, third} { // one is late, or told again
+	for _, p := range []store.Participant{second, third, second, third} { // late and repeated deliveries
 		f.must(f.s.TakeStay(ctx, p, 3*money.Unit))
 	}
 	got, err := f.s.Participant(ctx, f.own, first.ID)
@@ -259,7 +258,7 @@ func testTakeStay(f *fixture) {
 	f.consistent(f.account.ID)
 }
 
-// calledOut is somebody whom the account's room calls.
+// calledOut returns a dial-out participant.
 func (f *fixture) calledOut(c store.Conference) store.Participant {
 	p := f.participant(c)
 	p.ConferenceID, p.CalledOut, p.Rate.Service = "", true, store.ServiceOutgoing

@@ -45,10 +45,10 @@ func NewGauge(p Probe, clock clockwork.Clock, logger hclog.Logger) *Gauge {
 // Distant reports whether calls should not wait for the database. An outage does not change it.
 func (g *Gauge) Distant() bool { return g.distant.Load() }
 
-// RoundTrip is how long the last probe took that was answered.
+// RoundTrip returns the duration of the last successful probe.
 func (g *Gauge) RoundTrip() time.Duration { return time.Duration(g.roundTrip.Load()) }
 
-// Calibrate probes until it is clear how far the database is, or a probe fails. It is for before Run.
+// Calibrate probes until the distance is known, or a probe fails. Call it before Run.
 func (g *Gauge) Calibrate(ctx context.Context) {
 	for g.measure(ctx) == suspectEvery {
 		g.clock.Sleep(suspectEvery)

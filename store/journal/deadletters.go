@@ -10,18 +10,18 @@ import (
 	"time"
 )
 
-// deadLetter is a record that the store will not take.
+// deadLetter is a record that the store refuses permanently.
 type deadLetter struct {
 	Dead   time.Time `json:"dead"`
 	Reason string    `json:"reason"`
-	// Why and By are there when an operator has discarded it.
+	// Why and By are set once an operator has discarded it.
 	Why    string          `json:"why,omitempty"`
 	By     string          `json:"by,omitempty"`
 	Record json.RawMessage `json:"record,omitempty"`
 	Bytes  []byte          `json:"bytes,omitempty"` // of a record that is no JSON
 }
 
-// deadLetters is the file that they are kept in, one JSON object on a line.
+// deadLetters is the dead-letter file, with one JSON object per line.
 type deadLetters struct {
 	path    string
 	records map[[sha256.Size]byte]bool // those that it has, once count has read it
@@ -71,8 +71,7 @@ func appendLine(path string, letter deadLetter) error {
 	return f.Sync()
 }
 
-// replace writes the file anew, with these. The old one is there until the new one is on
-// the disk.
+// replace rewrites the file. The old one remains until the new one is on disk.
 func (d deadLetters) replace(letters []deadLetter) error {
 	f, err := os.OpenFile(d.path+".new", os.O_CREATE|os.O_TRUNC|os.O_WRONLY, 0o600)
 	if err != nil {
@@ -94,7 +93,6 @@ func (d deadLetters) replace(letters []deadLetter) error {
 	return os.Rename(f.Name(), d.path)
 }
 
-// count is how many there are.
 func (d deadLetters) count() (n int, err error) {
 	err = read(d.path, func(l deadLetter) error { d.index(l); n++; return nil })
 	return n, err

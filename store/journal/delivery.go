@@ -14,16 +14,15 @@ import (
 )
 
 const (
-	// atOnce is how many records, or batches of them, are under way together: enough that
-	// one slow row does not keep the others, few enough to leave connections to the calls
-	// that begin.
+	// atOnce is the number of records or batches in flight: enough that a slow row does not block others, few enough to leave connections
+	// for call setup.
 	atOnce = 4
 	// window is how many records are in memory. While so many wait, the others stay
 	// on disk.
 	window      = 2 * maxBatch
 	attemptTime = 10 * time.Second // for one attempt
-	batchTime   = 30 * time.Second // for one of many records: other nodes deliver too, and wait for each other
-	lastTime    = 5 * time.Second  // for what is left when the node stops
+	batchTime   = 30 * time.Second // for a batch, which may wait for those of other nodes
+	lastTime    = 5 * time.Second  // for the remaining records at shutdown
 	lookEvery   = time.Second
 	warnEvery   = time.Minute
 	readAtOnce  = 256 // records, from the log
@@ -67,8 +66,8 @@ type delivery struct {
 	schedule *schedule
 	results  chan result
 	read     uint64    // the last record that was taken from the log
-	looked   time.Time // for the oldest
-	warned   time.Time // of a failure
+	looked   time.Time // last search for the oldest record
+	warned   time.Time // last warning about a failure
 }
 
 // result is the outcome of an attempt.
@@ -86,7 +85,7 @@ func (d *delivery) loop(done <-chan struct{}, deadline <-chan time.Time) {
 		unread := d.fill()
 		d.schedule.urgent = d.endFlushes()
 		wake := d.launch()
-		d.look()
+		d.updateOldest()
 		if deadline != nil && d.schedule.held == 0 {
 			return
 		}
@@ -130,7 +129,7 @@ func (d *delivery) fill() error {
 	return nil
 }
 
-// launch begins what may begin, and returns when there may be more. Records that the store has lost come first.
+// launch starts the attempts that are due, and returns the time of the next one. Records that the store has lost come first.
 func (d *delivery) launch() (wake time.Time) {
 	if !d.journal.retention.isCurrent() {
 		return time.Time{}
@@ -140,7 +139,7 @@ func (d *delivery) launch() (wake time.Time) {
 		if len(work) == 0 {
 			return wake
 		}
-		go d.attempt(slices.Clone(work)) // it is of the schedule, which moves on
+		go d.attempt(slices.Clone(work)) // the schedule reuses the slice
 	}
 }
 
@@ -291,7 +290,7 @@ func (d *delivery) makeDeadLetter(r record, reason error) bool {
 	return true
 }
 
-// notify lets those know who want to.
+// notify reports a record's outcome to its observers.
 func (j *Journal) notify(r record, err error) {
 	switch b := r.body.(type) {
 	case *conferenceOpened:
@@ -322,8 +321,8 @@ func (j *Journal) notify(r record, err error) {
 	}
 }
 
-// look notes how old the oldest record is, not at every step: it takes a while.
-func (d *delivery) look() {
+// updateOldest updates the age of the oldest record. That is slow, so it skips some steps.
+func (d *delivery) updateOldest() {
 	now := d.journal.clock.Now()
 	if d.schedule.held > 0 && now.Sub(d.looked) < lookEvery && !now.Before(d.looked) {
 		return

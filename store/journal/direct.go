@@ -12,10 +12,10 @@ import (
 // journal's records.
 type Direct struct{ j *Journal }
 
-// Direct returns the journal's.
+// Direct returns the journal's direct writer.
 func (j *Journal) Direct() Direct { return Direct{j} }
 
-// PostEntry is the store's. The entry and its audit entry are on this node's disk and on the reachable nodes when it returns.
+// PostEntry wraps the store's method. When it returns, the entry and its audit entry are on this node's disk and on the reachable nodes.
 func (d Direct) PostEntry(ctx context.Context, e store.LedgerEntry) (store.LedgerEntry, error) {
 	var audit store.TrailEntry
 	if clerk := store.AuditorOf(ctx); clerk != nil {
@@ -49,7 +49,7 @@ func (d Direct) PostEntry(ctx context.Context, e store.LedgerEntry) (store.Ledge
 	return posted, nil
 }
 
-// SettleStay is the store's.
+// SettleStay wraps the store's method.
 func (d Direct) SettleStay(ctx context.Context, x store.XDR) (settled bool, err error) {
 	err = d.j.retaining(roomKey(x.RoomID), &staySettled{x}, func(ctx context.Context) error {
 		settled, err = d.j.store.SettleStay(ctx, x)

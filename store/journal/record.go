@@ -36,7 +36,7 @@ type (
 	stayRecorded     struct {
 		Participant store.Participant
 		Total       money.Amount
-		Known       money.Amount // what the store has reserved of it
+		Known       money.Amount // the part reserved in the store
 	}
 	stayTaken struct {
 		Participant store.Participant
@@ -314,7 +314,7 @@ func kindOf(b body) string {
 	return ""
 }
 
-// record is one in the log.
+// record is an entry of the log.
 type record struct {
 	Kind string          `json:"kind"`
 	Key  string          `json:"key"` // records of one key are delivered in order
@@ -333,7 +333,7 @@ func encode(key string, at time.Time, b body) ([]byte, error) {
 	}{record{Kind: kindOf(b), Key: key, At: at}, b})
 }
 
-// decode reads a record. One that cannot be read has what could be read of it.
+// decode parses a record. After an error, r holds the readable part.
 func decode(text []byte) (r record, err error) {
 	// encode writes the body last. Cutting it off spares it a second parse.
 	head, rest, _ := bytes.Cut(text, []byte(`,"body":`))
@@ -354,7 +354,7 @@ func decode(text []byte) (r record, err error) {
 	return r, nil
 }
 
-// normalize undoes what JSON does to objects that are not there.
+// normalize restores absent objects after a JSON round trip.
 func (r *record) normalize() {
 	none := func(m *json.RawMessage) {
 		if string(*m) == "null" {

@@ -28,8 +28,7 @@ func TestUnreadableRecordsAreDeadLetters(t *testing.T) {
 	}
 }
 
-// Whatever is in a record, reading it does not crash, and what is read is written
-// as it was.
+// Decoding never panics, and decoded records survive a round trip.
 func FuzzRecord(f *testing.F) {
 	for kind := range kinds {
 		f.Add(fmt.Appendf(nil, `{"kind":%q,"key":"k","at":"2026-01-02T15:04:05Z","body":{}}`, kind))

@@ -17,14 +17,13 @@ var errBehind = errors.New("the room's earlier records have not reached the data
 // has in its journal.
 var errAhead = errors.New("the conference has not reached the database yet")
 
-// direct asks the store itself, once it knows what came before. If it cannot be asked,
-// the error is none that store.Answered takes for an answer.
+// direct queries the store once the preceding records are delivered. If the store is unavailable, store.Answered is false for the error.
 func (j *Journal) direct(ctx context.Context, key string, ask func(context.Context) error) error {
 	return j.behind(ctx, j.ahead, key, ask)
 }
 
-// report returns when a record is on the disk or, where that takes no more, when the store itself
-// has it, behind all that waits of the same key. "On the disk" below means either.
+// report returns when a record is on disk or, if the log refuses it, in the store, after all pending records of its key. "On the disk"
+// below means either.
 func (j *Journal) report(ctx context.Context, essential bool, key string, b body) error {
 	appendErr := j.append(ctx, essential, record{Key: key, body: b})
 	if appendErr == nil || errors.Is(appendErr, store.ErrInvalid) {
@@ -192,9 +191,8 @@ func (j *Journal) AppendCallSteps(ctx context.Context, steps []store.CallStep) e
 	return j.report(ctx, false, callKey(steps[0].CallID), &callSteps{steps})
 }
 
-// BeginStay asks the store. An error that is no answer (store.Answered) says that it could
-// not be asked: then the stay may or may not have begun. So it is where neither the store
-// nor p.Opened knows the conference of another node.
+// BeginStay queries the store. If store.Answered is false for the error, the stay may or may not have begun. Such an error also results if
+// neither the store nor p.Opened knows another node's conference.
 func (j *Journal) BeginStay(ctx context.Context, p store.Participant, amount money.Amount) error {
 	err := j.begin(ctx, p, amount, p.Opened == nil, func(ctx context.Context) error { return j.store.BeginStay(ctx, p, amount) })
 	if errors.Is(err, store.ErrNotFound) && j.keyOf(string(p.ConferenceID), "") == "" {
@@ -203,7 +201,7 @@ func (j *Journal) BeginStay(ctx context.Context, p store.Participant, amount mon
 	return err
 }
 
-// BeginCall asks the store, as BeginStay does.
+// BeginCall queries the store, as BeginStay does.
 func (j *Journal) BeginCall(ctx context.Context, p store.Participant, amount money.Amount, limits store.CallLimits) error {
 	return j.begin(ctx, p, amount, false, func(ctx context.Context) error { return j.store.BeginCall(ctx, p, amount, limits) })
 }
@@ -226,19 +224,19 @@ func (j *Journal) begin(ctx context.Context, p store.Participant, amount money.A
 	return err
 }
 
-// NotifyCallLimit asks the store: an event that comes late is of no use.
+// NotifyCallLimit writes directly to the store, because a late event is useless.
 func (j *Journal) NotifyCallLimit(ctx context.Context, customer store.CustomerID, l store.CallLimit, at time.Time) error {
 	return j.guard.Do(ctx, func(ctx context.Context) error { return j.store.NotifyCallLimit(ctx, customer, l, at) })
 }
 
-// ExtendReservation asks the store, as BeginStay does, and again if the stay was still in the journal.
+// ExtendReservation queries the store, as BeginStay does, and retries if the stay was still in the journal.
 func (j *Journal) ExtendReservation(ctx context.Context, id store.ParticipantID, total money.Amount) error {
 	return j.extend(ctx, &reservationRaised{ID: id, Total: total}, func(ctx context.Context) error {
 		return j.store.ExtendReservation(ctx, id, total)
 	})
 }
 
-// ExtendCalledStay asks the store, as ExtendReservation does.
+// ExtendCalledStay queries the store, as ExtendReservation does.
 func (j *Journal) ExtendCalledStay(ctx context.Context, id store.ParticipantID, total, conferencing money.Amount) error {
 	return j.extend(ctx, &reservationRaised{id, total, &conferencing}, func(ctx context.Context) error {
 		return j.store.ExtendCalledStay(ctx, id, total, conferencing)
@@ -308,7 +306,7 @@ func (j *Journal) SettleStay(ctx context.Context, x store.XDR) (settled bool, er
 	return settled, nil
 }
 
-// XDR asks the store.
+// XDR queries the store.
 func (j *Journal) XDR(ctx context.Context, sc store.Scope, id store.ParticipantID) (x store.XDR, err error) {
 	err = j.direct(ctx, j.keyOf(string(id), "participant/"+string(id)), func(ctx context.Context) error {
 		x, err = j.store.XDR(ctx, sc, id)
@@ -317,7 +315,7 @@ func (j *Journal) XDR(ctx context.Context, sc store.Scope, id store.ParticipantI
 	return x, err
 }
 
-// RefuseStay returns when it is on the disk that the stay is refused.
+// RefuseStay returns when the refusal is on the disk.
 func (j *Journal) RefuseStay(ctx context.Context, p store.Participant) error {
 	if err := p.Validate(); err != nil {
 		return fmt.Errorf("refuse a stay: %w", err)

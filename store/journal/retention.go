@@ -30,7 +30,7 @@ type Checkpoints interface {
 	RecordRewind(ctx context.Context, w store.Rewind) error
 }
 
-// Retention has a journal keep what it has delivered, and deliver it again to a store that has lost it.
+// Retention makes a journal retain delivered records, and replay them to a store that has lost them.
 type Retention struct {
 	Store Checkpoints
 	Node  string
@@ -271,24 +271,24 @@ func (r *retention) caughtUp() <-chan struct{} {
 
 func (r *retention) isCurrent() bool { return r == nil || isClosed(r.caughtUp()) }
 
-// suspect has the checkpoint resumed if err says that it must be, and returns err.
+// suspect schedules a resume of the checkpoint if err requires one, and returns err.
 func (r *retention) suspect(err error) error {
 	if errors.Is(err, store.ErrCheckpoint) {
 		r.mu.Lock()
 		defer r.mu.Unlock()
-		r.doubt()
+		r.requestResume()
 	}
 	return err
 }
 
-// doubt has the checkpoint resumed. The lock is held.
-func (r *retention) doubt() {
+// requestResume schedules a resume of the checkpoint. The lock is held.
+func (r *retention) requestResume() {
 	if isClosed(r.current) {
 		r.current = make(chan struct{})
 	}
 	select {
 	case r.wake <- struct{}{}:
-	default: // run has not looked since the last time, and will
+	default: // a wake-up is already pending
 	}
 }
 
@@ -300,7 +300,7 @@ func (r *retention) verify(ctx context.Context) error {
 	r.mu.Lock()
 	position, current := r.position, isClosed(r.current)
 	if !current {
-		r.doubt()
+		r.requestResume()
 	}
 	r.mu.Unlock()
 	if !current {
@@ -354,9 +354,9 @@ func (r *retention) begin() (retain func(...record)) {
 		r.mu.Lock()
 		defer r.mu.Unlock()
 		r.log.Append(texts...)
-		if r.resumes != resumes { // the write may have gone to the server before
+		if r.resumes != resumes { // the write may have gone to the previous server
 			r.stale = r.log.Last()
-			r.doubt()
+			r.requestResume()
 		}
 	}
 }
@@ -417,7 +417,7 @@ func (r *retention) warn(err error) {
 	}
 }
 
-// RetentionStats tell of the records that are kept after their delivery.
+// RetentionStats describes the records retained after delivery.
 type RetentionStats struct {
 	retained.Usage
 	Replaying bool   // the store has lost commits, and does not have this journal's again yet

@@ -24,9 +24,8 @@ const (
 	gatherMost = 512
 )
 
-// schedule decides which records are delivered when: in order within a key, the keys side
-// by side, and one at a time while the store does not answer. Where many wait, those that
-// may be delivered together are, in one batch at a time. It is pure.
+// schedule decides when records are delivered: in order within a key, keys concurrently, and one at a time while the store is unavailable.
+// A backlog is batched where possible, with one batch in flight. It is pure.
 type schedule struct {
 	atOnce     int
 	gatherTime time.Duration
@@ -34,14 +33,14 @@ type schedule struct {
 	ready      []*lane // with a record to deliver now, first come, first served
 	paused     []*lane
 	underWay   int       // attempts
-	batch      bool      // one of them is of several records
-	room       int       // how many records a batch holds at most: fewer when one was not taken in time
+	batch      bool      // a batch is in flight
+	room       int       // maximum batch size; shrinks after a timeout
 	held       int       // records in all lanes
-	urgent     bool      // somebody waits for records, so none gather
-	gathering  time.Time // until when records wait that may be in a batch
+	urgent     bool      // there is a waiter, so skip the batching delay
+	gathering  time.Time // end of the batching delay
 
-	failures  int       // in a row, of whatever record
-	notUntil  time.Time // the store is left alone so long
+	failures  int       // consecutive, of any record
+	notUntil  time.Time // end of the backoff
 	successes uint64
 }
 
@@ -49,12 +48,12 @@ type schedule struct {
 type lane struct {
 	records  []record
 	notUntil time.Time
-	taken    int    // so many of the first are under way
-	alone    int    // so many of the first are delivered one by one: the store refused their batch
+	taken    int    // leading records in flight
+	alone    int    // leading records to deliver singly, after a refused batch
 	strikes  int    // how often the first record failed while others succeeded
 	waits    int    // how often the first record was postponed
-	slow     int    // how often of these there was no answer in time
-	seen     uint64 // successes of all when it was last tried
+	slow     int    // timeouts among these
+	seen     uint64 // total successes at its last attempt
 }
 
 // joining is how many of the first records may go into a batch.
@@ -160,8 +159,8 @@ func (s *schedule) gather() (work []record) {
 	return work
 }
 
-// single takes the first record of a lane. Beside a batch none is taken that could be in
-// one: what changes the same account would only get in its way.
+// single takes the first record of a lane. While a batch is in flight it skips batchable records, which could contend for the same
+// account.
 func (s *schedule) single(besideBatch bool) []record {
 	for i, l := range s.ready {
 		if besideBatch && l.joining() > 0 {
@@ -207,13 +206,13 @@ func (s *schedule) over(key string, answered bool) {
 // isTaken reports whether the first record of a key is under way.
 func (s *schedule) isTaken(key string) bool { return s.lanes[key].taken > 0 }
 
-// refused: the store answered that a record of a batch cannot be taken.
+// refused handles a batch of which the store has refused a record.
 func (s *schedule) refused(batch []record) {
 	s.split(batch)
 	s.failures, s.notUntil = 0, time.Time{}
 }
 
-// unanswered: a batch was not taken. It may have been too much for the time.
+// unanswered handles a batch without a response. It may have been too large for the timeout.
 func (s *schedule) unanswered(batch []record, now time.Time) {
 	s.split(batch)
 	s.fail(now)
@@ -233,7 +232,7 @@ func (s *schedule) setAside(work []record, blocked func(record) bool, now time.T
 	}
 }
 
-// fits: a batch was taken. The next may be larger again.
+// fits raises the maximum batch size after a success.
 func (s *schedule) fits() { s.room = min(2*s.room, maxBatch) }
 
 // expects reports whether a record up to a sequence number is held that is not being retried.
@@ -262,7 +261,7 @@ func (s *schedule) split(batch []record) {
 	s.room = max(len(batch)/2, splitMost)
 }
 
-// fail leaves the store alone for a while.
+// fail starts a backoff.
 func (s *schedule) fail(now time.Time) {
 	s.failures++
 	s.notUntil = now.Add(pacing.Backoff(pauseFirst, pauseMost, s.failures))
@@ -282,8 +281,7 @@ func (s *schedule) stubborn(key string, answered bool) bool {
 	return l.strikes-l.slow >= maxStrikes
 }
 
-// failed: the first record of a key was not taken, and is to be tried again: later than
-// others, if it is its own fault.
+// failed schedules the retry of a key's first record, with a longer delay if the record is at fault.
 func (s *schedule) failed(key string, now time.Time) {
 	l := s.lanes[key]
 	l.taken = 0
@@ -330,7 +328,7 @@ func (s *schedule) hurry() {
 	}
 }
 
-// oldest is when the oldest record was made that is held; zero if there is none.
+// oldest returns the creation time of the oldest held record, or zero.
 func (s *schedule) oldest() (at time.Time) {
 	for _, l := range s.lanes {
 		if first := l.records[0].At; at.IsZero() || first.Before(at) {

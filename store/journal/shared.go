@@ -27,7 +27,7 @@ func (j *Journal) copyCharge(b body) {
 // Copies is a journal's side of the copies that nodes keep for one another (package mirror). It needs Retention.
 type Copies struct{ r *retention }
 
-// Copies returns the journal's.
+// Copies returns the journal's interface for mirroring.
 func (j *Journal) Copies() Copies { return Copies{j.retention} }
 
 // Receive retains what another node has given to Retention.Share, and returns when it is on the disk.
@@ -78,7 +78,7 @@ type State struct {
 	Rewound bool
 }
 
-// State returns the journal's.
+// State returns the journal's relation to its database.
 func (c Copies) State() State {
 	r, oldest := c.r, c.r.journal.oldest.Load()
 	r.mu.Lock()

@@ -216,7 +216,7 @@ func (w *world) run() {
 	}
 }
 
-// until lets time pass until something is so.
+// until advances the time until ok returns true.
 func (w *world) until(ok func() bool) {
 	w.Helper()
 	timeout := time.After(time.Minute)

@@ -12,12 +12,12 @@ import (
 
 const (
 	attemptTime = 10 * time.Second // for one attempt
-	lastTime    = 5 * time.Second  // for all that is left when the program stops
+	lastTime    = 5 * time.Second  // for the remaining writes at shutdown
 	retryFirst  = 50 * time.Millisecond
 	retryMost   = 5 * time.Second
 )
 
-// Write is one thing to be written.
+// Write is a queued write.
 type Write struct {
 	What string // for the log: "end of conference 0190…"
 	Do   func(ctx context.Context) error

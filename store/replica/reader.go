@@ -52,7 +52,7 @@ type Guard interface {
 	Do(ctx context.Context, ask func(context.Context) error) error
 }
 
-// Reader reads from the copy or the store, as the package documentation says. It is safe for concurrent use.
+// Reader reads from the replica or the store, as the package documentation describes. It is safe for concurrent use.
 type Reader struct {
 	store   Reads
 	replica *Replica
@@ -64,22 +64,22 @@ type Reader struct {
 // NewReader reads from a store, and a replica of it.
 func NewReader(s Reads, r *Replica, g Guard) *Reader { return &Reader{store: s, replica: r, guard: g} }
 
-// Preferring has the copy read first while prefers reports true. It returns r, and is for before r is used.
+// Preferring makes r read the replica first while prefers reports true, and returns r. Call it before using r.
 func (r *Reader) Preferring(prefers func() bool) *Reader {
 	r.prefers = prefers
 	return r
 }
 
-// Copied is how many answers came from the copy because the store did not answer.
+// Copied counts the reads that the replica served because the store was unavailable.
 func (r *Reader) Copied() uint64 { return r.copied.Load() }
 
-// source says when the copy's answer to a lookup holds.
+// source defines when the replica's result for a lookup is valid.
 type source[T any] struct {
 	tables []string
 	// id returns the found row's id, so that only its edits matter; nil: edits of all rows do.
 	id func(T) string
-	// expected: the row is there as a rule, so one that the copy lacks may be new and is worth a round trip. Other
-	// lookups find nothing in ordinary calls.
+	// expected is set if the row usually exists, so a miss in the replica may be a new row and is worth a round trip. Other lookups find
+	// nothing in ordinary calls.
 	expected bool
 }
 
@@ -98,7 +98,7 @@ var (
 	sounds       = source[[]byte]{expected: true}
 )
 
-// readCopy asks the copy, and reports whether its answer holds.
+// readCopy queries the replica, and reports whether the result is valid.
 func readCopy[T any](ctx context.Context, r *Replica, from source[T], ask func(context.Context, Reads) (T, error)) (found T, ok bool, err error) {
 	edits, current := r.current()
 	if !current {
@@ -282,7 +282,7 @@ func (r *Reader) CallbackPhone(ctx context.Context, sc store.Scope, number strin
 	})
 }
 
-// CallSpending of the copy is as old as its balances.
+// CallSpending from the replica is as old as its balances.
 func (r *Reader) CallSpending(ctx context.Context, id store.AccountID) (money.Amount, error) {
 	return read(ctx, r, source[money.Amount]{expected: true}, func(ctx context.Context, s Reads) (money.Amount, error) {
 		return s.CallSpending(ctx, id)

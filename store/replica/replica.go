@@ -18,32 +18,30 @@ import (
 )
 
 var (
-	// ErrNoCopy: there has never been a copy on this node.
+	// ErrNoCopy means that this node has never had a replica.
 	ErrNoCopy = errors.New("there is no local replica yet")
-	// ErrTooOld: the copy is older than is allowed.
+	// ErrTooOld means that the replica exceeds its maximum age.
 	ErrTooOld = errors.New("the local replica is too old")
 )
 
-// Config is how a copy is kept.
+// Config configures a replica.
 type Config struct {
 	Path string // of the file; its folder is made if need be
 	// Changes, Balances and All are the refresh intervals for changed rows, changed balances and everything.
 	Changes, Balances, All time.Duration
 	// Overlap is the tolerated commit delay and clock skew. A change beyond it may wait for the next full refresh.
 	Overlap time.Duration
-	// Keep is how long changes stay noted in the store. A copy that was not refreshed
-	// for half of it is made anew.
+	// Keep is the retention of the store's change log. A replica not refreshed for half of it is rebuilt.
 	Keep time.Duration
 	// MaxAge is the age up to which the replica is used; 0: no limit.
 	MaxAge time.Duration
-	// Timeout bounds one reading of everything or of balances; QuickTimeout, a look at
-	// what has changed; Silence, how long each of them waits for the next row.
+	// Timeout bounds a read of everything or of the balances, QuickTimeout a poll for changes, and Silence the wait for each row.
 	Timeout, QuickTimeout, Silence time.Duration
-	// Confirm returns an error if the store may lack changes that the copy has, so that it must not replace them. It may be nil.
+	// Confirm returns an error if the store may lack changes that the replica has, and so must not overwrite them. It may be nil.
 	Confirm func(context.Context) error
 }
 
-// DefaultConfig keeps a copy at a path: a second behind, and good for a day.
+// DefaultConfig configures a replica at path that lags by a second and is valid for a day.
 func DefaultConfig(path string) Config {
 	return Config{Path: path, Changes: time.Second, Balances: 30 * time.Second, All: time.Hour, Overlap: 2 * time.Minute,
 		Keep: 24 * time.Hour, MaxAge: 24 * time.Hour, Timeout: 10 * time.Minute, QuickTimeout: 5 * time.Second, Silence: 10 * time.Second}
@@ -67,15 +65,15 @@ func (c Config) Validate() error {
 	return nil
 }
 
-// Replica is the copy of a store on this node. Make one with Open; call Run.
+// Replica is this node's local replica of a store. Create one with Open, and call Run.
 type Replica struct {
 	config      Config
 	source      *sqlstore.Store
 	copy        *sqlstore.Store
 	cache       atomic.Pointer[cache] // of copy
-	copier      *sqlstore.Copier      // Run's, once it runs
-	whole       bool                  // likewise: everything was read since Open. Nothing is known of what an earlier run did, or of which store
-	ahead       bool                  // likewise: the copy may have changes that the store has lost
+	copier      *sqlstore.Copier      // owned by Run, once it runs
+	whole       bool                  // likewise: fully refreshed since Open; an earlier run's work and store are unknown
+	ahead       bool                  // likewise: the replica may have changes that the store has lost
 	logins      *Logins
 	revocations *revocations
 	clock       clockwork.Clock
@@ -85,14 +83,14 @@ type Replica struct {
 
 	mu    sync.Mutex
 	stats Stats
-	edits uint64 // of the store, which the copy has
+	edits uint64 // the store's edits that the replica has
 }
 
-// Stats tell how the copy is.
+// Stats describes the replica's state.
 type Stats struct {
 	sqlstore.CopyTimes
-	Refreshed uint64 // refreshes that went well
-	Failed    uint64 // and that did not
+	Refreshed uint64 // successful refreshes
+	Failed    uint64 // failed refreshes
 	Followed  uint64 // changes
 	Failing   bool   // the last refresh failed
 }
@@ -160,7 +158,7 @@ func (r *Replica) Stats() Stats {
 	return r.stats
 }
 
-// Age is how old the copy is; false if there is none.
+// Age returns the replica's age, or false if there is no replica.
 func (r *Replica) Age() (time.Duration, bool) {
 	t := r.Stats().Changes
 	if t.IsZero() {
@@ -169,7 +167,7 @@ func (r *Replica) Age() (time.Duration, bool) {
 	return max(r.clock.Now().Sub(t), 0), true
 }
 
-// CopiedAt is when the balances of the copy were read, or a little before that.
+// CopiedAt returns when the replica's balances were read, or slightly earlier.
 func (r *Replica) CopiedAt() time.Time { return r.Stats().Balances }
 
 // Usable returns ErrNoCopy or ErrTooOld unless the replica may serve calls.
@@ -184,18 +182,18 @@ func (r *Replica) Usable() error {
 	return nil
 }
 
-// currentAge is up to which age a copy is used although the store could be asked. It is far above the usual age, so
-// that a refresh of everything does not send calls to a distant store.
+// currentAge is the age up to which the replica is used although the store is available. It is far above the usual age, so that a full
+// refresh does not send calls to a distant store.
 const currentAge = time.Minute
 
-// current reports whether the copy follows the store, and how many of the store's edits it has.
+// current reports whether the replica follows the store, and how many of the store's edits it has.
 func (r *Replica) current() (edits uint64, ok bool) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	return r.edits, r.stats.Refreshed > 0 && r.clock.Since(r.stats.Changes) < currentAge
 }
 
-// Run refreshes the copy until ctx is done.
+// Run refreshes the replica until ctx is done.
 func (r *Replica) Run(ctx context.Context) error {
 	var catchingUp sync.WaitGroup
 	defer catchingUp.Wait()
@@ -216,26 +214,26 @@ func (r *Replica) Run(ctx context.Context) error {
 	}
 }
 
-// Hold is for a store that has lost changes. It keeps the copy as it is until Restart.
+// Hold suspends refreshes until Restart, because the store has lost changes.
 func (r *Replica) Hold() {
 	r.held.Store(true)
 	r.revocations.rewound()
 }
 
-// Restart has everything read anew, from a store that has lost changes.
+// Restart forces a full refresh from a store that has lost changes.
 func (r *Replica) Restart() {
 	r.restarted.Store(true)
 	r.held.Store(false)
 }
 
-// Refresh brings the copy up to date now. It is for before Run, and not beside it.
+// Refresh updates the replica now. Call it before Run, not concurrently.
 func (r *Replica) Refresh(ctx context.Context) error {
 	err := r.refresh(ctx)
 	r.count(err)
 	return err
 }
 
-// refresh does what is due, and drops the revocations that the copy has then.
+// refresh runs the updates that are due, and drops the revocations that the replica then has.
 func (r *Replica) refresh(ctx context.Context) error {
 	err := r.follow(ctx)
 	if err == nil {
@@ -255,7 +253,7 @@ func (r *Replica) follow(ctx context.Context) error {
 	}
 	n, err := r.changes(ctx, have.Changes, now, r.config.QuickTimeout)
 	if errors.Is(err, context.DeadlineExceeded) && ctx.Err() == nil {
-		// A price list may have changed a million rates. A store that says nothing is given up soon.
+		// A price list may have changed a million rates. A silent store still times out soon.
 		n, err = r.changes(ctx, have.Changes, now, r.config.Timeout)
 	}
 	if errors.Is(err, sqlstore.ErrTooMany) {
@@ -286,7 +284,7 @@ func (r *Replica) follow(ctx context.Context) error {
 	return nil
 }
 
-// changes copies what has changed, within a time.
+// changes runs an incremental refresh within timeout.
 func (r *Replica) changes(ctx context.Context, since, now time.Time, timeout time.Duration) (int, error) {
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
@@ -303,7 +301,7 @@ func due(last, now time.Time, every time.Duration) bool {
 	return last.IsZero() || now.Sub(last) >= every || now.Before(last)
 }
 
-// all reads everything, and lets the store forget old notes.
+// all runs a full refresh, and prunes the store's change log.
 func (r *Replica) all(ctx context.Context, now time.Time) error {
 	slow, cancel := context.WithTimeout(ctx, r.config.Timeout)
 	defer cancel()
@@ -337,7 +335,7 @@ func (r *Replica) confirm(ctx context.Context) error {
 	return r.config.Confirm(ctx)
 }
 
-// forget lets the store forget notes from before t, a few at a time.
+// forget deletes change log entries before t, in small batches.
 func (r *Replica) forget(ctx context.Context, t time.Time) error {
 	for {
 		quick, cancel := context.WithTimeout(ctx, r.config.QuickTimeout)

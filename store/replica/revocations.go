@@ -76,7 +76,7 @@ func (v *revocations) rewound() {
 	v.observed.moveTo(v.lost)
 }
 
-// forget drops the recent ones that a copy of some time has, and the others when they expire.
+// forget drops the recent revocations that a replica as of copied has, and the others when they expire.
 func (v *revocations) forget(copied time.Time) {
 	v.mu.Lock()
 	defer v.mu.Unlock()

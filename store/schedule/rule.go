@@ -10,7 +10,7 @@ import (
 	"github.com/teambition/rrule-go"
 )
 
-// words are rules for which people need no grammar.
+// words are shorthands for common rules.
 var words = map[string]string{
 	"DAILY": "FREQ=DAILY", "WEEKLY": "FREQ=WEEKLY", "MONTHLY": "FREQ=MONTHLY", "YEARLY": "FREQ=YEARLY",
 	"WEEKDAYS": "FREQ=WEEKLY;BYDAY=MO,TU,WE,TH,FR",

@@ -10,7 +10,7 @@ import (
 
 // Typed dates are parsed in English, German and Spanish. Ambiguous ones, such as 3/4/2026, are refused.
 
-// forms are the ways to write a date, each with the parts that it has in order.
+// forms are the date formats, each with its parts in order.
 var forms = []struct {
 	pattern *regexp.Regexp
 	parts   string // y, m (a number), n (a name) and d; ? is a day or a month
@@ -31,7 +31,7 @@ var (
 	days   = []string{"sun son dom", "mon lun", "tue die mar", "wed mit mié mie", "thu don jue", "fri fre vie", "sat sam sáb sab"}
 )
 
-// named finds the month or weekday that a name begins as; -1: none.
+// named finds a month or weekday by prefix; -1 if there is none.
 func named(names []string, name string) int {
 	runes := []rune(name)
 	if len(runes) < 3 {
@@ -45,7 +45,7 @@ func named(names []string, name string) int {
 	return -1
 }
 
-// readDate reads a date as people type it, and returns what stands besides it.
+// readDate parses a date as people type it, and returns the remaining text.
 func readDate(text string) (date time.Time, rest string, err error) {
 	text = strings.ToLower(strings.Join(strings.Fields(text), " "))
 	for _, form := range forms {
@@ -113,7 +113,7 @@ func withoutWeekday(date time.Time, rest string) (string, error) {
 	return strings.Trim(others, " ,"), nil
 }
 
-// readTime reads a date and a time of day as people type them: what the clock of the zone shows then.
+// readTime parses a date and a time of day as people type them, as local time in zone.
 func readTime(text string, zone *time.Location) (time.Time, error) {
 	for _, layout := range []string{time.RFC3339, "2006-01-02T15:04Z07:00"} {
 		if at, err := time.Parse(layout, strings.ToUpper(strings.TrimSpace(text))); err == nil {

@@ -32,7 +32,7 @@ const western = "windows-1252"
 // oldText decodes text in a legacy code page, which the file does not declare.
 func oldText(file []byte, encoding string) (string, error) {
 	if encoding == "" {
-		line, word := strange(file)
+		line, word := firstInvalidWord(file)
 		guess, _ := oldText(word, western)
 		return "", fmt.Errorf("line %d is not in Unicode: if this is %q, say that the encoding is %s; "+
 			"or save the file as xlsx or as CSV in UTF-8", line, guess, western)
@@ -48,8 +48,8 @@ func oldText(file []byte, encoding string) (string, error) {
 	return string(text), nil
 }
 
-// strange finds the first word that is not in UTF-8.
-func strange(file []byte) (line int, word []byte) {
+// firstInvalidWord finds the first word that is not valid UTF-8.
+func firstInvalidWord(file []byte) (line int, word []byte) {
 	at := 0
 	for at < len(file) {
 		char, size := utf8.DecodeRune(file[at:])

@@ -72,7 +72,7 @@ func (s *Store) AccountByName(ctx context.Context, sc store.Scope, name string) 
 	return found, err
 }
 
-// spelled finds what has one of these names.
+// spelled matches rows with one of these names.
 func spelled(spellings []string) (w where) {
 	for _, s := range spellings {
 		w.args = append(w.args, s)

@@ -27,7 +27,7 @@ func (s *Store) create(ctx context.Context, what, unique string, made any, table
 	return s.createFor(ctx, what, unique, made, "", table, columns, args...)
 }
 
-// createFor is create for what belongs to a customer, if it names one.
+// createFor is create for a row that may belong to a customer.
 func (s *Store) createFor(ctx context.Context, what, unique string, made any, c store.CustomerID, table entity, columns string, args ...any) error {
 	id := fmt.Sprint(args[0])
 	return s.transact(ctx, what, func(q tx) error {
@@ -46,7 +46,7 @@ func (s *Store) createFor(ctx context.Context, what, unique string, made any, c 
 	})
 }
 
-// taken says in our words what is taken, where a unique column refused the row.
+// taken translates a unique violation into an error that names the value.
 func (s *Store) taken(err error, unique string) error {
 	if s.dialect.classify(err) == uniqueViolation {
 		return errTaken(unique)
@@ -105,8 +105,8 @@ func (s *Store) DeleteAccessNumber(ctx context.Context, id store.AccessNumberID)
 	return s.draftOne(ctx, "remove access number", func(d *draft) error { return d.deleteAccessNumber(ctx, id) })
 }
 
-// Numbers that a customer ($1) may use: its own, those of nobody, and those that enter its rooms. One
-// that enters another's room is that customer's alone, whatever else is said of it.
+// Numbers that a customer ($1) may use: its own, unowned ones, and those that lead to its rooms. A number that leads to another customer's
+// room always belongs to that customer.
 const (
 	ownNumber    = "customer_id = $1 AND (room_id IS NULL OR " + entersOwn + ")"
 	commonNumber = "customer_id IS NULL AND room_id IS NULL"

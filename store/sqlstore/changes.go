@@ -12,7 +12,7 @@ import (
 	"github.com/conclave-voice/conclave/store/revision"
 )
 
-// entity is a kind of thing whose changes copies follow: the name of its table.
+// entity names a table whose changes replicas follow.
 type entity string
 
 const (
@@ -54,7 +54,7 @@ func changed[ID ~string](ctx context.Context, q querier, e entity, name ID, deta
 	return err
 }
 
-// noted is changed for what a statement has done, if it went well and did something.
+// noted calls changed if a statement has succeeded and affected rows.
 func noted[ID ~string](ctx context.Context, q querier, e entity, name ID, n int64, err error, details ...string) error {
 	if err != nil || n == 0 {
 		return err
@@ -62,8 +62,7 @@ func noted[ID ~string](ctx context.Context, q querier, e entity, name ID, n int6
 	return changed(ctx, q, e, name, details...)
 }
 
-// forgetAtOnce is how many notes one transaction removes: few enough that it does not
-// stand in the way of those who make new ones.
+// forgetAtOnce bounds the change log entries that one transaction deletes, so that it does not block writers.
 const forgetAtOnce = 1000
 
 // ForgetChanges deletes some change log entries from before t, and returns how many; repeat it until none is left. Replicas older than t

@@ -10,10 +10,9 @@ import (
 	"github.com/conclave-voice/conclave/store/revision"
 )
 
-// Copier keeps in one store a copy of what calls are decided by in another: customers,
-// tariffs, accounts, users, rooms with their codes, applications, numbers, rules, tokens, carriers and callback phones. Whatever
-// is copied at once is of one instant of the source, and is seen in the copy at once, so
-// that no code ever leads to a room that the copy lacks. Use it from one goroutine.
+// Copier replicates the data for call setup from one store to another: customers, tariffs, accounts, users, rooms with their codes,
+// applications, numbers, rules, tokens, carriers and callback phones. Each refresh reads one snapshot and applies it atomically, so no
+// code ever leads to a room that the replica lacks. Use it from one goroutine.
 //
 // # How changes are found
 //
@@ -22,7 +21,7 @@ import (
 // Unnoted changes, manual or by an older release, are found only by All, which must therefore be repeated. Balances are not noted, because
 // every stay changes them; Balances finds them by stays and ledgers.
 type Copier struct {
-	// Confirm, unless it is nil, is asked when the connection of a reading is open. Its error keeps the copy as it is.
+	// Confirm, if set, is called once a read's connection is open. An error leaves the replica unchanged.
 	Confirm func(context.Context) error
 
 	from, to *Store
@@ -30,7 +29,7 @@ type Copier struct {
 	silence  time.Duration
 	// progressEvery is the interval of progress logs during a full copy.
 	progressEvery time.Duration
-	applied       map[string]int64 // notes that the copy has, with their times
+	applied       map[string]int64 // applied change log entries, with their times
 	paying        []string         // accounts that had open stays when their balances were copied
 	followed      []note           // by the last call of Changes
 	grants        []revision.Grant
@@ -38,7 +37,7 @@ type Copier struct {
 	edits         uint64
 }
 
-// Edits is how many of the source's ([Store.Edits]) the copy has.
+// Edits returns how many of the source's edits ([Store.Edits]) the replica has.
 func (c *Copier) Edits() uint64 { return c.edits }
 
 // NewCopier returns a copier to a migrated SQLite store with no other writer. silence is the idle timeout of reads from the source.
@@ -46,17 +45,17 @@ func NewCopier(from, to *Store, overlap, silence time.Duration) *Copier {
 	return &Copier{from: from, to: to, overlap: overlap, silence: silence, progressEvery: progressEvery, applied: map[string]int64{}}
 }
 
-// ErrTooMany: so much has changed that All is the better way, or changes were missed.
+// ErrTooMany means that All is needed, because too much has changed or changes were missed.
 var ErrTooMany = errors.New("too many changes for an incremental refresh")
 
-// mostChanges are followed one by one.
-const mostChanges = 2000
+// maxChanges bounds an incremental refresh.
+const maxChanges = 2000
 
 // copiedAtOnce is how many parameters a statement of a copier has at most.
 const copiedAtOnce = 500
 
-// part is a table of the copy. A change of the entity replaces the rows that have the changed
-// name in the first column of the key, and, if the change has details, these in the others.
+// part is a table of the replica. A change of the entity replaces the rows whose first key column has the changed name, and whose other
+// key columns match the change's details, if any.
 type part struct {
 	entity  entity
 	table   string
@@ -91,7 +90,7 @@ var parts = []part{
 
 // The keys of the table copy_state.
 const (
-	stateChanges  = "changes"  // the copy has all changes that were noted until then
+	stateChanges  = "changes"  // the replica has all changes logged until then
 	stateAll      = "all"      // the last time everything was copied
 	stateBalances = "balances" // balances are as they were then
 )
@@ -99,7 +98,7 @@ const (
 // CopyTimes has the replica's refresh times, by the local clock. Zero means never.
 type CopyTimes struct{ Changes, All, Balances time.Time }
 
-// Times reads of when the copy is.
+// Times returns the replica's refresh times.
 func (c *Copier) Times(ctx context.Context) (t CopyTimes, err error) {
 	states := map[string]*time.Time{stateChanges: &t.Changes, stateAll: &t.All, stateBalances: &t.Balances}
 	list, err := all(ctx, c.to, "age of the replica", func(r scanner) (s struct {
@@ -117,7 +116,7 @@ func (c *Copier) Times(ctx context.Context) (t CopyTimes, err error) {
 	return t, err
 }
 
-// All copies everything anew. now is the time.
+// All runs a full refresh.
 func (c *Copier) All(ctx context.Context, now time.Time) error {
 	noted := map[string]int64{}
 	var paying []string
@@ -215,8 +214,8 @@ func stamp(ctx context.Context, to querier, now time.Time, what ...string) error
 	return nil
 }
 
-// transfer runs do between one snapshot of the source and one transaction of the copy.
-// do reads with the context that it is given: it ends when the source is silent for long.
+// transfer runs do with a snapshot of the source and a transaction of the replica. do must read with the given context, which ends when
+// the source is silent for long.
 func (c *Copier) transfer(ctx context.Context, what string, past bool, do func(ctx context.Context, from, to querier) error) error {
 	ctx, heard, stop := unlessSilent(ctx, c.silence)
 	defer stop()

@@ -24,7 +24,7 @@ func (c *Copier) Changes(ctx context.Context, since, now time.Time) (changes int
 		if found, err = c.unapplied(ctx, source, since); err != nil {
 			return err
 		}
-		if len(found) > mostChanges {
+		if len(found) > maxChanges {
 			return ErrTooMany
 		}
 		if counted, err = c.census.with(ctx, source, found, now); err != nil {
@@ -67,11 +67,11 @@ func (c *Copier) Changes(ctx context.Context, since, now time.Time) (changes int
 	return len(found), nil
 }
 
-// unapplied returns the notes that the replica lacks; more than mostChanges may not be all. After an import the overlap has thousands of
+// unapplied returns the notes that the replica lacks; more than maxChanges may not be all. After an import the overlap has thousands of
 // known notes. They are not reread if a count shows that only the latest notes are new.
 func (c *Copier) unapplied(ctx context.Context, source querier, since time.Time) ([]note, error) {
 	read := func(from time.Time) ([]note, error) {
-		list, err := notes(ctx, source, from, mostChanges+1+len(c.applied))
+		list, err := notes(ctx, source, from, maxChanges+1+len(c.applied))
 		return slices.DeleteFunc(list, func(n note) bool { _, known := c.applied[n.id]; return known }), err
 	}
 	const worthCounting = 200
@@ -117,7 +117,7 @@ const (
 // quiet reports whether a follower read shows no unapplied change. That is usual, and saves a cross-region query every second. Changes are
 // then read from the authoritative source.
 func (c *Copier) quiet(ctx context.Context, since time.Time) (bool, error) {
-	list, err := notesOf(ctx, c.from.read, nearby, since, mostChanges+1+len(c.applied))
+	list, err := notesOf(ctx, c.from.read, nearby, since, maxChanges+1+len(c.applied))
 	for _, n := range list {
 		if _, known := c.applied[n.id]; !known {
 			return false, err

@@ -19,7 +19,7 @@ import (
 
 const overlap = 2 * time.Minute
 
-// copying is a store, its copy, and what is in it to be changed.
+// copying is a store, its replica, and the objects to change.
 type copying struct {
 	*world
 	t       testing.TB
@@ -44,7 +44,7 @@ func (c *copying) must(err error) {
 	}
 }
 
-// follow brings the copy up to date as its owner does.
+// follow refreshes the replica as its owner does.
 func (c *copying) follow() int {
 	c.t.Helper()
 	times, err := c.copier.Times(c.t.Context())
@@ -54,7 +54,7 @@ func (c *copying) follow() int {
 	return n
 }
 
-// balances brings the balances up to date as the copy's owner does.
+// balances refreshes the balances as the replica's owner does.
 func (c *copying) balances() {
 	c.t.Helper()
 	times, err := c.copier.Times(c.t.Context())
@@ -67,7 +67,7 @@ func (c *copying) rate(prefix string, perMinute int) store.Rate {
 		Price: store.Price{PerMinute: money.Amount(perMinute), First: time.Minute, Next: time.Minute}}
 }
 
-// dump is all that is copied, in one text for each table.
+// dump returns the replicated data, as one text per table.
 func dump(t testing.TB, s *Store) map[string]string {
 	t.Helper()
 	tables := map[string]string{}
@@ -209,7 +209,7 @@ func (c *copying) change(rng *rand.Rand) string {
 	return fmt.Sprint("change of kind ", kind)
 }
 
-// After whatever changes, a copy that follows them is the same as the store.
+// After any changes, a replica that follows them equals the store.
 func TestCopyFollowsEveryChange(t *testing.T) {
 	onEach(t, func(t *testing.T, dsn string) {
 		seed := rand.Uint64()
@@ -245,8 +245,8 @@ func TestCopyFollowsEveryChange(t *testing.T) {
 	})
 }
 
-// When one rate is changed, the copy reads no other: it does not learn of what nobody noted. A
-// node of the version before notes the tariff only, and then all of its rates are read.
+// When one rate changes, the replica reads no other, so it misses unlogged changes. A node of the previous release logs only the tariff,
+// and then all its rates are read.
 func TestCopyReadsTheRateThatChanged(t *testing.T) {
 	onEach(t, func(t *testing.T, dsn string) {
 		c, ctx := newCopying(t, dsn), t.Context()
@@ -274,8 +274,8 @@ func TestCopyReadsTheRateThatChanged(t *testing.T) {
 	})
 }
 
-// A transaction that commits late, or on a node whose clock is behind, is found; one
-// that is later than the overlap, and what is not noted at all, when everything is read.
+// A transaction that commits late, or on a node whose clock is behind, is found. Changes later than the overlap, and unlogged ones, are
+// found by a full refresh.
 func TestCopyFindsLateChanges(t *testing.T) {
 	onEach(t, func(t *testing.T, dsn string) {
 		c := newCopying(t, dsn)
@@ -315,7 +315,7 @@ func TestCopyFindsLateChanges(t *testing.T) {
 		}
 		c.must(c.s.transact(ctx, "many changes", func(q tx) error {
 			var notes [][]any
-			for i := range mostChanges + 1 {
+			for i := range maxChanges + 1 {
 				notes = append(notes, []any{micros(time.Now()), fmt.Sprint("many ", i), accounts, c.account.ID})
 			}
 			return insertAll(ctx, q, "change", "at, id, entity, name", "", notes)

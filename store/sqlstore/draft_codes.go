@@ -86,10 +86,8 @@ func (c *codeDraft) assign(old, r store.Room) {
 	}
 }
 
-// codeTries is how many random codes are tried before the space counts as full:
-// with half of it taken, all of them fail once in a million million times; with 90
-// in a hundred, once in 70. A space that full is a bad one anyway, because who
-// guesses finds a room.
+// codeTries is how many random codes are tried before the space counts as full. All fail once in 10^12 times if it is half full, and once
+// in 70 at 90%. A space that full makes rooms easy to guess anyway.
 const codeTries = 40
 
 // random returns a free code other than except.

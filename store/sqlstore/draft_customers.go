@@ -144,7 +144,7 @@ func (p *customerDraft) BlockCustomer(ctx context.Context, id store.CustomerID, 
 	return c, nil
 }
 
-// needCustomer is [there] for a draft.
+// needCustomer is [requireExisting] for a draft.
 func (p *customerDraft) needCustomer(id store.CustomerID) error {
 	if id == "" {
 		return nil

@@ -55,7 +55,7 @@ func newFence(o options) *Fence {
 		inUse: map[string]bool{}, open: map[socket]store.Generation{}}
 }
 
-// Fence returns the store's.
+// Fence returns the store's fence.
 func (s *Store) Fence() *Fence { return s.fence }
 
 // Generation is the newest that is known of this store's database.
@@ -113,7 +113,7 @@ func (f *Fence) Refusal() error {
 	return f.refusal
 }
 
-// Identifies reports whether the server has told what a former primary is recognized by.
+// Identifies reports whether the server provides the identity needed to recognize a former primary.
 func (f *Fence) Identifies() bool { return f != nil && f.identifies.Load() }
 
 // Pooled reports whether a pooler may switch servers behind the store's open connections.

@@ -18,8 +18,7 @@ type guess struct {
 	at    time.Time
 }
 
-// ChooseCodes counts in a transaction that is kept though the answer is no. It is by itself, and not
-// part of writing the room, which leaves nothing behind when it fails.
+// ChooseCodes counts guesses in a separate transaction that commits even on refusal, because a failed write of the room is rolled back.
 func (s *Store) ChooseCodes(ctx context.Context, sc store.Scope, r store.Room, at time.Time) error {
 	if sc.CustomerID == "" {
 		return nil

@@ -15,9 +15,8 @@ import (
 	"golang.org/x/sync/semaphore"
 )
 
-// hosts connects to one of the hosts that a URL names: to the first, until no connection comes about
-// there, then to the next, and so on. pgx tries all of them, too, but each time from the first
-// on. One that swallows packets would use up the caller's time for ever.
+// hosts connects to one of a URL's hosts, and moves to the next when connecting fails. pgx tries them all too, but always from the first,
+// so a host that drops packets would use up every caller's timeout.
 type hosts struct {
 	from []driver.Connector // each tries all hosts, and begins with another
 	at   atomic.Uint32      // the one that is used now

@@ -40,13 +40,13 @@ func TestHostsThatTakeNoWrites(t *testing.T) {
 	if _, err := s.write.ExecContext(t.Context(), `ALTER DATABASE "`+name+`" SET default_transaction_read_only = on`); err != nil {
 		t.Fatal(err)
 	}
-	s.write.SetMaxIdleConns(0) // what is connected is from before
+	s.write.SetMaxIdleConns(0) // drop the earlier connections
 	if err := s.Ping(t.Context()); !errors.Is(err, store.ErrReadOnly) {
 		t.Errorf("connected to hosts that take no writes: %v", err)
 	}
 }
 
-// openAtTwo opens a store that has two ways to its database.
+// openAtTwo opens a store with two paths to its database.
 func openAtTwo(t *testing.T) (first, second *postgres.Proxy, s *Store) {
 	t.Helper()
 	dsn := onPostgreSQL.Copy(t)

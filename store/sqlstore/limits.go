@@ -41,7 +41,7 @@ func (u usage) heard(node, incarnation string) string {
 func (u usage) stays() string  { return u.heard("participant.ingress_node", "participant.incarnation") }
 func (u usage) leases() string { return u.heard("lease.node", "lease.incarnation") }
 
-// seats counts those who are in the account's conferences, or are being called into one.
+// seats counts the participants in the account's conferences, including pending dial-outs.
 func (u usage) seats(leases string) string {
 	return `((SELECT COUNT(*) FROM participant WHERE account_id = account.id AND left_at = 0
 		AND (service = 'conferencing' OR called_out = 1 AND EXISTS (SELECT 1 FROM room WHERE room.id = participant.room_id))` +
@@ -93,7 +93,7 @@ func leased(column, leases string) string {
 	return sumOf(column, "lease WHERE account_id = account.id AND "+leases)
 }
 
-// sumOf is cast, for PostgreSQL adds integers up to a NUMERIC.
+// sumOf casts, because PostgreSQL sums integers to a NUMERIC.
 func sumOf(column, from string) string {
 	return "(SELECT CAST(COALESCE(SUM(" + column + "), 0) AS BIGINT) FROM " + from + ")"
 }

@@ -69,8 +69,7 @@ func (s *Store) migrate(ctx context.Context, progressEvery time.Duration) error 
 // progressEvery is the interval of progress logs for long operations.
 const progressEvery = 5 * time.Second
 
-// logMigrationProgress logs which step is under way: a large table takes minutes, and who starts a
-// node would think that it hangs.
+// logMigrationProgress logs the current step, because a large table takes minutes and the node would seem to hang.
 func (s *Store) logMigrationProgress(ctx context.Context, every time.Duration) {
 	tick := time.NewTicker(every)
 	defer tick.Stop()

@@ -139,7 +139,7 @@ func (s *Store) EditPerson(ctx context.Context, sc store.Scope, id store.PersonI
 		if err := moveEmail(ctx, q, old, p); err != nil {
 			return s.taken(err, emailTaken)
 		}
-		// Whoever has the link was given it for the person as it was.
+		// The link was issued for the person's former attributes.
 		another := p.Role != old.Role || p.CustomerID != old.CustomerID || p.Email != old.Email
 		if another && p.Link == old.Link && !fault.Planted(fault.LinkOutlives) {
 			p.Link = ""
@@ -233,7 +233,7 @@ func (s *Store) BeginSession(ctx context.Context, by store.Person, t store.APITo
 			return err
 		}
 		if !sameRights(p, by) {
-			return store.ErrVersion // the session would outlive what ended the others
+			return store.ErrVersion // the session would escape the revocation of the others
 		}
 		if n, err := insert(ctx, q, "api_token", tokenColumns, "ON CONFLICT (id) DO NOTHING", tokenValues(t)...); err != nil || n == 0 {
 			return err

@@ -20,9 +20,8 @@ import (
 // postgreSQL is the name of the dialect, which CockroachDB speaks too.
 const postgreSQL = "PostgreSQL"
 
-// connectTime bounds a connection that is being made, unless the DSN has a connect_timeout.
-// TCP asks ever more seldom during an outage, and those who wait for it find out only long
-// after the end; a new attempt finds out at once.
+// connectTime is the connect timeout, unless the DSN has a connect_timeout. TCP backs off during an outage and notices its end late; a new
+// attempt notices at once.
 const connectTime = 3 * time.Second
 
 // abandoned is the server's timeout for idle transactions. Without it, a vanished client's locks last until TCP notices, for hours. It
@@ -36,10 +35,10 @@ func limitTransactions(ctx context.Context, c *pgconn.PgConn) error {
 	if classifyPostgreSQL(err) == connectionLost {
 		return err
 	}
-	return nil // a server that does not know it does without
+	return nil // the server does not support the setting
 }
 
-// openPostgreSQL connects to PostgreSQL, or to what speaks its protocol.
+// openPostgreSQL connects to PostgreSQL or a compatible server.
 func (s *Store) openPostgreSQL(ctx context.Context, dsn string, o options) error {
 	config, err := pgx.ParseConfig(dsn)
 	if err != nil {
@@ -69,7 +68,7 @@ func (s *Store) openPostgreSQL(ctx context.Context, dsn string, o options) error
 	db := sql.OpenDB(s.spares)
 	db.SetMaxOpenConns(o.connections)
 	db.SetMaxIdleConns(o.connections)
-	db.SetConnMaxLifetime(30 * time.Minute) // so that they spread again over what is behind a balancer
+	db.SetConnMaxLifetime(30 * time.Minute) // rebalances connections behind a load balancer
 	s.write, s.read = db, db
 	s.dialect = dialect{name: postgreSQL, classify: classifyPostgreSQL,
 		unprepared: mode, pipelines: true, postgres: &s.fence.postgres, manyRows: manyRows{parameters: 30_000}, // of 65,535

@@ -31,14 +31,13 @@ func termsOf(p store.Price, begins time.Time) terms {
 		Periods: p.Periods, Zone: p.Zone}
 }
 
-// to brings them into a price.
+// to copies the terms into p.
 func (t terms) to(p *store.Price) {
 	p.Connect, p.Free, p.Grace = t.Connect, time.Duration(t.Free)*time.Second, time.Duration(t.Grace)*time.Second
 	p.Least, p.Most, p.Periods, p.Zone = t.Least, t.Most, t.Periods, t.Zone
 }
 
-// priceOf are the values of the columns per_minute, first_s, next_s and terms. begins is the
-// zero time where a column of its own says it.
+// priceOf returns the values of the columns per_minute, first_s, next_s and terms. begins is zero if it has its own column.
 func priceOf(p store.Price, begins time.Time) []any {
 	return []any{p.PerMinute, seconds(p.First), seconds(p.Next), termsOf(p, begins).text()}
 }
@@ -55,12 +54,12 @@ func (t terms) text() string {
 	return string(text)
 }
 
-// priceTo is where the same columns are read to.
+// priceTo returns the scan targets for the same columns.
 func priceTo(p *store.Price, begins *time.Time) []any {
 	return []any{&p.PerMinute, span{&p.First, time.Second}, span{&p.Next, time.Second}, termsTo{price: p, begins: begins}}
 }
 
-// termsTo reads kept terms.
+// termsTo scans stored terms.
 type termsTo struct {
 	price  *store.Price
 	begins *time.Time  // nil: stored in its own column
@@ -88,14 +87,14 @@ func (r termsTo) Scan(v any) error {
 	return nil
 }
 
-// storedLeg is a voice call as it is kept with its stay.
+// storedLeg is a voice call as stored with its stay.
 type storedLeg struct {
 	ID    store.ParticipantID `json:"id"`
 	Since int64               `json:"since"` // µs since 1970
 	storedRate
 }
 
-// storedRate is a rate that something was begun by.
+// storedRate is the rate in force at the start of a stay or call.
 type storedRate struct {
 	Service   store.Service  `json:"service"`
 	Tariff    store.TariffID `json:"tariff"`
@@ -149,7 +148,7 @@ func carriageOf(c store.Carriage) string {
 	return string(text)
 }
 
-// carriageTo is where the same column is read to.
+// carriageTo scans the column carriage.
 type carriageTo struct{ carriage *store.Carriage }
 
 func (r carriageTo) Scan(v any) error {
@@ -169,7 +168,7 @@ func (r carriageTo) Scan(v any) error {
 	return k.to(&r.carriage.Rate)
 }
 
-// legTo is where the same column is read to.
+// legTo scans the column leg.
 type legTo struct{ leg *store.Leg }
 
 func (r legTo) Scan(v any) error {

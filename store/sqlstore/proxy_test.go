@@ -33,7 +33,7 @@ const (
 	after          // COMMIT succeeds, and its answer does not reach the store
 )
 
-// newCutter returns the DSN of the way through it.
+// newCutter returns a proxy, and the DSN that leads through it.
 func newCutter(t testing.TB, dsn string) (*cutter, string) {
 	t.Helper()
 	u, err := url.Parse(dsn)

@@ -31,7 +31,7 @@ func (s *Store) PutRecording(ctx context.Context, r store.Recording) error {
 	})
 }
 
-// existingRecording are the conditions of a recording that has not been removed.
+// existingRecording selects a recording that has not been removed.
 func existingRecording(sc store.Scope, id store.RecordingID) *where {
 	return new(where).and("id = ?", id).and("removed_at = ?", 0).accountScope(sc, ofConferenceOwner)
 }

@@ -48,8 +48,7 @@ func TestMigrationKeepsRecords(t *testing.T) {
 	})
 }
 
-// fetched fetches new records as programs do: it gets each of those of before once, and then one
-// that is made now.
+// fetched reads the feed like an API client: it expects each existing record once, and then a new one.
 func fetched(t *testing.T, s *Store, records int) {
 	t.Helper()
 	w := newWorld(t, s)

@@ -227,8 +227,7 @@ func TestRegionsThatAreNotThere(t *testing.T) {
 	}
 }
 
-// Nothing is said of localities to a database that has none, and changes are looked
-// for where they are true.
+// A database without regions gets no locality statements, and changes are read from current data.
 func TestOtherDatabasesHaveNoRegions(t *testing.T) {
 	onEach(t, func(t *testing.T, dsn string) {
 		s := openMigrated(t, dsn)
@@ -287,7 +286,7 @@ func TestTheNearestReplicaIsAsked(t *testing.T) {
 	}
 }
 
-// TestCockroachDB runs on the program that COCKROACH_BINARY names.
+// TestCockroachDB runs on the binary that COCKROACH_BINARY names.
 func TestCockroachDB(t *testing.T) {
 	server := cockroach.Start(t)
 	t.Run("store", func(t *testing.T) {

@@ -203,8 +203,8 @@ func (b *stayBook) settle(x store.XDR, charges []store.LedgerEntry, copied bool)
 	if row == nil {
 		return false, store.ErrNotFound
 	}
-	// An xDR of another stay would charge somebody else, or show one customer's call to another. Its conference is
-	// not compared: the move to another may not have been told yet.
+	// An xDR of another stay would charge the wrong account, or show one customer's call to another. Its conference is not compared,
+	// because a move may not have been delivered yet.
 	fits := x.RoomID == row.RoomID && x.CustomerID == row.CustomerID && x.AccountID == row.AccountID && x.Currency == row.Currency
 	if fits && !row.open() && row.ConferenceID == "" {
 		row.seatedIn = x.ConferenceID

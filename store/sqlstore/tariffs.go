@@ -102,7 +102,7 @@ func (s *Store) PutRate(ctx context.Context, r store.Rate) error {
 	})
 }
 
-// notedSingly is how many rates that were put at once copies follow one by one. Of more they read the range of their prefixes.
+// notedSingly is the largest write of rates that replicas follow one by one. Beyond it they read the range of prefixes.
 const notedSingly = 50
 
 func (s *Store) PutRates(ctx context.Context, list []store.Rate) error {
@@ -290,8 +290,7 @@ type beside struct {
 
 func (b beside) Scan(dest ...any) error { return b.scanner.Scan(append(dest, b.to)...) }
 
-// startsOf is the condition that a column prefix has the first digits of a number, or none;
-// args are those of the conditions before, then its own.
+// startsOf returns the condition that the column prefix is empty or a prefix of number. It appends its arguments to args.
 func startsOf(number string, args ...any) (condition string, all []any) {
 	before := len(args)
 	args = append(args, "")

@@ -54,7 +54,7 @@ func trailRow(e store.TrailEntry) ([]any, error) {
 		e.Operation, e.Object.Kind, e.Object.ID, findable(e.Object.Name), fields, e.Refused, e.Omitted}, err
 }
 
-// findable is a name as it is looked for: names of before may be kept in other spellings.
+// findable normalizes a name for searching, because older names may be stored in other spellings.
 func findable(name string) string {
 	if clean, err := store.CleanName(name); err == nil {
 		return clean
@@ -69,7 +69,7 @@ func auditChange(ctx context.Context, q tx, before, after any) error {
 	return err
 }
 
-// queueAudit is enter for a pipeline. It returns the entry, or nil if there is none.
+// queueAudit is auditChange for a pipeline. It returns the entry, or nil if there is none.
 func queueAudit(ctx context.Context, p *pipeline, before, after any) (*store.TrailEntry, error) {
 	auditor := store.AuditorOf(ctx)
 	if auditor == nil {
@@ -125,7 +125,7 @@ func (s *Store) ListTrail(ctx context.Context, sc store.Scope, f store.TrailFilt
 	return all(ctx, s, what, scanTrailEntry, fmt.Sprintf("SELECT %s FROM trail_entry%s ORDER BY at%s, id%s LIMIT $%d", trailColumns, w.text(), order, order, len(args)), args...)
 }
 
-// byNameOrID limits to what has a name or, if it is one, an id.
+// byNameOrID filters by name, or by id if asked is one.
 func byNameOrID(w *where, name, id, asked string) {
 	switch {
 	case asked == "":

@@ -38,7 +38,7 @@ func (m *Template) Copy(t testing.TB) (dsn string) {
 	return "sqlite://" + path
 }
 
-// memory is where files are kept in memory, and needed how much has to be free there.
+// memory is a RAM-backed directory, and needed the free space that it must have.
 const memory, needed = "/dev/shm", 1 << 30
 
 // Folder returns a folder that is removed when the test ends. It is in memory if there is enough, because tests need not wait for fsync.

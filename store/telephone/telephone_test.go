@@ -17,7 +17,7 @@ func in(t testing.TB, region string) Country {
 	return c
 }
 
-// The key of what SIP messages say, by the country that the node is in.
+// Numbers from SIP messages are normalized by the node's country.
 func TestKeys(t *testing.T) {
 	for _, c := range []struct{ country, user, key, shown string }{
 		{"", "18665552637", "18665552637", "18665552637"},

@@ -146,7 +146,7 @@ func parseTime(text string) (int, error) {
 	return t.Hour()*60 + t.Minute(), err
 }
 
-// String writes what Parse reads.
+// String formats s in the syntax of Parse.
 func (s Span) String() string {
 	var parts []string
 	if s.Days != All {
@@ -180,7 +180,7 @@ func (d Days) String() string {
 // MarshalText writes String.
 func (s Span) MarshalText() ([]byte, error) { return []byte(s.String()), nil }
 
-// UnmarshalText reads what Parse reads.
+// UnmarshalText accepts the syntax of Parse.
 func (s *Span) UnmarshalText(text []byte) (err error) {
 	*s, err = Parse(string(text))
 	return err

@@ -38,24 +38,23 @@ type Options struct {
 	Local  string           // its address; default 127.0.0.1
 	In     *netns.Namespace // that has the address; nil: the test's own
 	TCP    bool             // SIP over TCP and not UDP
-	TLS    bool             // or over TLS; it believes any certificate
+	TLS    bool             // or over TLS; it accepts any certificate
 	Codecs []Codec          // offered, best first; default PCMU, PCMA
 
 	// Encryption is the requested media encryption; default none. With ICE it runs connectivity checks, and multiplexes RTCP with RTP.
 	Encryption Encryption
 	ICE        bool
 
-	Certificate        string // a file with one that it shows by TLS, and its key
+	Certificate        string // a file with its TLS certificate and key
 	Username, Password string // for digest challenges
 	Registrar          string // HOST:PORT to register with, for Name; default none
 	SecondRegistrar    string // to which it keeps a flow too, by RFC 5626
 
-	// Tone is the frequency in Hz of the sine that it says, at -20 dBFS; 0 is
-	// silence. Speaks is said in its place, again and again: at 16,000 Hz if G722
-	// is the first codec, at 48,000 Hz if it is Opus, else at 8,000 Hz.
+	// Tone is the frequency in Hz of the sine that it sends, at -20 dBFS; 0 is silence. Speaks is looped instead: at 16,000 Hz if G722 is
+	// the first codec, at 48,000 Hz if it is Opus, else at 8,000 Hz.
 	Tone   float64
 	Speaks tone.Sound
-	// TalkTime is for how long it has something to say; default 3 min.
+	// TalkTime is the length of its audio; default 3 min.
 	TalkTime time.Duration
 
 	// Camera makes it a video phone that sends a picture of this colour. VideoCodecs are its codecs; default VP8.
@@ -65,7 +64,7 @@ type Options struct {
 	// Colleague is a user at the Registrar. The phone then publishes its presence, watches that user's, and sends messages to it.
 	Colleague string
 
-	InfoDigits  bool // keys go as SIP INFO and not as RFC 4733 events
+	InfoDigits  bool // send digits as SIP INFO, not as RFC 4733 events
 	MessageLamp bool // subscribes to message-summary, and reports MessageWaiting
 	Answers     bool // takes every call at once
 	EarlyMedia  bool // responds to every call with 183, and listens without speaking or answering
@@ -90,7 +89,7 @@ func (o Options) withDefaults() Options {
 	return o
 }
 
-// rate is the sampling rate of what is said and recorded.
+// rate returns the sample rate of sent and recorded audio.
 func (o Options) rate() int {
 	switch o.Codecs[0] {
 	case G722:
@@ -101,7 +100,7 @@ func (o Options) rate() int {
 	return 8000
 }
 
-// voice returns all that it has to say.
+// voice returns all the audio to send.
 func (o Options) voice(t testing.TB) tone.Sound {
 	t.Helper()
 	once := o.Speaks

@@ -21,8 +21,8 @@ import (
 	"github.com/conclave-voice/conclave/testenv/tools"
 )
 
-// Phone is a running baresip. Its methods may be called by one goroutine at a
-// time, [Phone.Events] and what listens to recordings by any number.
+// Phone is a running baresip. One goroutine at a time may call its methods; [Phone.Events] and those that read recordings are safe for
+// concurrent use.
 type Phone struct {
 	options    Options
 	ports      ports
@@ -99,7 +99,7 @@ func (p *Phone) Address() string {
 	return net.JoinHostPort(p.options.Local, strconv.Itoa(p.ports.sip))
 }
 
-// Log is all that it has written so far, with the SIP that it has sent and got.
+// Log returns its output so far, including the SIP trace.
 func (p *Phone) Log() string {
 	content, err := os.ReadFile(p.process.Log())
 	if err != nil {
@@ -172,7 +172,7 @@ func (p *Phone) Events() []Event {
 // keyTime is a fast typist's interval between digits. baresip holds each digit until the next one or the release.
 const keyTime = 120 * time.Millisecond
 
-// SendDigits keys digits (0-9, *, #), one after the other.
+// SendDigits sends DTMF digits (0-9, *, #) in order.
 func (p *Phone) SendDigits(ctx context.Context, digits string) error {
 	for _, digit := range digits {
 		for _, code := range []string{string(digit), keyRelease} {
@@ -190,7 +190,7 @@ func (p *Phone) SendDigits(ctx context.Context, digits string) error {
 // keyRelease is the key code by which baresip knows that a key was let go.
 const keyRelease = "\x04"
 
-// pace waits, not for something to happen, but as a person does.
+// pace sleeps, to imitate a person's speed.
 func pace(ctx context.Context, d time.Duration) error {
 	timer := time.NewTimer(d)
 	defer timer.Stop()

@@ -85,9 +85,8 @@ func (p *Phone) HearsNone(ctx context.Context, d time.Duration, frequencies ...f
 	})
 }
 
-// HearsSaid waits until what was said, such as a prompt, is in the newest
-// recording, by the measure of [tone.Find]. It begins in the middle of what it found
-// before, so that several calls check an order, whatever silence is cut off between.
+// HearsSaid waits until [tone.Find] finds a sound, such as a prompt, in the newest recording. It searches from the middle of the previous
+// match, so successive calls check an order, however much silence is cut between the sounds.
 func (p *Phone) HearsSaid(ctx context.Context, said tone.Sound) error {
 	var searched time.Duration // of the newest recording
 	best := 0.0
@@ -137,7 +136,7 @@ func (p *Phone) HasHeard(said tone.Sound) (bool, error) {
 // freshness is how old the end of a recording may be for "the last d" to be now.
 const freshness = time.Second
 
-// listen waits until check is content with the last d heard.
+// listen waits until check accepts the last d of audio.
 func (p *Phone) listen(ctx context.Context, d time.Duration, check func(tone.Sound) error) error {
 	return p.process.Poll(ctx, func() error {
 		newest, err := p.newest()

@@ -14,7 +14,7 @@ import (
 	"github.com/conclave-voice/conclave/testenv/tone"
 )
 
-// Speaking starts a browser whose microphone is a tone (Hz), and which every page may use. It believes any certificate.
+// Speaking starts a browser whose microphone is a tone (Hz) that every page may use. It accepts any certificate.
 func Speaking(t testing.TB, frequency float64) *Browser {
 	t.Helper()
 	return SpeakingIn(t, nil, frequency)
@@ -33,7 +33,7 @@ func SpeakingIn(t testing.TB, in *netns.Namespace, frequency float64) *Browser {
 		}
 	}
 	voice := filepath.Join(t.TempDir(), "voice.wav")
-	if err := tone.Sine(48000, frequency, -20, 10*time.Second).WriteWAV(voice); err != nil { // it is played again and again
+	if err := tone.Sine(48000, frequency, -20, 10*time.Second).WriteWAV(voice); err != nil { // it loops
 		t.Fatal(err)
 	}
 	return start(t, chromedp.Flag("use-fake-device-for-media-stream", true), chromedp.Flag("use-fake-ui-for-media-stream", true),
@@ -74,7 +74,7 @@ const ear = `{
 	};
 }`
 
-// Listen has the page that is open listened to, before it calls.
+// Listen taps the open page's audio. Use it before the page calls.
 func (b *Browser) Listen() { b.t.Helper(); b.Evaluate(ear + "; 0") }
 
 // TimeTo has the page measure the time from submitting its form to playing a tone (Hz). The element #timed shows the result.
@@ -92,7 +92,7 @@ func (b *Browser) Hears(frequency float64) {
 	b.Holds(fmt.Sprintf("steadily(%v, true)", frequency))
 }
 
-// HearsNone waits until it has not for as long.
+// HearsNone waits until the page has not played a tone (Hz) for half a second.
 func (b *Browser) HearsNone(frequency float64) {
 	b.t.Helper()
 	b.Holds(fmt.Sprintf("steadily(%v, false)", frequency))

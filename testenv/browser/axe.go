@@ -18,8 +18,7 @@ import (
 	"github.com/conclave-voice/conclave/testenv/tools"
 )
 
-// axeVersion is that of axe-core, which finds what keeps people from using a page: by keyboard, with a screen reader, with weak
-// eyes. Tests fetch it, for its licence (MPL-2.0) is another than ours.
+// axeVersion pins axe-core, the accessibility checker. Tests fetch it, because its licence (MPL-2.0) differs from ours.
 const axeVersion = "axe-core@4.14.1"
 
 // Axe fetches axe-core from the npm registry.
@@ -79,7 +78,7 @@ func (b *Browser) AccessibilityViolations(axe string) []string {
 	return list
 }
 
-// As has the page shown on a screen that is so many pixels wide, in the colours of a scheme: light or dark.
+// As sets the screen width in pixels, and the colour scheme: light or dark.
 func (b *Browser) As(width int64, scheme string) {
 	b.t.Helper()
 	colours := emulation.SetEmulatedMediaParams{Features: []*emulation.MediaFeature{{Name: "prefers-color-scheme", Value: scheme}}}
@@ -87,7 +86,7 @@ func (b *Browser) As(width int64, scheme string) {
 		_, err := cdp.Call(ctx, t, emulation.SetEmulatedMedia, colours)
 		return err
 	}))
-	b.Holds("!document.getAnimations().some(a => a instanceof CSSTransition)") // colours are on their way for a moment
+	b.Holds("!document.getAnimations().some(a => a instanceof CSSTransition)") // colour transitions take a moment
 }
 
 // AsPrinted applies the page's print styles, until As is called.

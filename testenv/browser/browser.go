@@ -15,7 +15,7 @@ import (
 	"github.com/conclave-voice/conclave/testenv/tools"
 )
 
-// Browser is one with one page.
+// Browser is a browser with one page.
 type Browser struct {
 	t   testing.TB
 	ctx context.Context
@@ -145,7 +145,7 @@ func (b *Browser) Picture() []byte {
 	return png
 }
 
-// Holds waits until a script's value, or what that promises, is true.
+// Holds waits until a script's value, or its promise's, is true.
 func (b *Browser) Holds(script string) {
 	b.t.Helper()
 	for began := time.Now(); ; {

@@ -16,12 +16,11 @@ import (
 // Dial is a call to be made.
 type Dial struct {
 	To     netip.AddrPort // of the node's SIP, on the phone's transport
-	Number string         // that is dialled
+	Number string         // to dial
 	From   string         // the calling number; empty: "caller"
 	Keys   string         // pressed once answered, such as an access code and #
 	Tone   int            // sent tone in Hz; 0: silence
-	// Apart has somebody else speak and listen for the caller: see [Call.Media]. Keys and
-	// Tone are not used then, and the Timeline has events alone.
+	// Apart leaves the audio to other code: see [Call.Media]. Keys and Tone are then unused, and the Timeline has only events.
 	Apart bool
 	// VideoPort makes the call offer VP8 at a port that somebody else serves; 0: no video.
 	VideoPort int
@@ -50,7 +49,7 @@ type Call struct {
 	incoming  *incoming // nil if the phone has dialled
 	transfer  chan int  // gets the final status of a transfer; nil before the first
 	version   int       // of our session description
-	direction string    // that our last one had
+	direction string    // of our last description
 	held      bool
 	hadVideo  bool         // so our descriptions keep its m= line
 	inviting  bool         // a re-INVITE of ours is under way
@@ -171,7 +170,7 @@ func (c *Call) Timeline() Timeline {
 	return c.ear.timeline(now)
 }
 
-// Press presses keys, after those that are still being sent.
+// Press queues DTMF digits.
 func (c *Call) Press(keys string) error {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -192,8 +191,7 @@ func (c *Call) Mute(on bool) {
 	c.voice.Mute(on)
 }
 
-// finish ends the call for us, without a word to the node. Only the first reason
-// counts.
+// finish ends the call locally, without notifying the node. Only the first reason counts.
 func (c *Call) finish(reason string) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -216,8 +214,8 @@ func (c *Call) wanted() bool {
 	return !c.answered.IsZero() && !c.held && c.over.IsZero() && c.remote.wantsAudio()
 }
 
-// Media is for who speaks and listens in place of the phone: the socket, which the phone
-// closes when the call ends, and which has the kernel note when packets arrive.
+// Media returns the RTP socket, for code that handles the audio instead of the phone. It has kernel arrival timestamps, and the phone
+// closes it when the call ends.
 func (c *Call) Media() *net.UDPConn { return c.media }
 
 // Wants returns the audio's destination, the payload type of telephone events, and whether the node wants audio now.

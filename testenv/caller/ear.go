@@ -14,8 +14,7 @@ const (
 	samples    = 160                   // of a frame
 	window     = 50 * time.Millisecond // in which a tone is heard or not
 	windowSize = 400                   // in samples
-	// gapFrom is the time without a packet from which on it is a gap. It lets the
-	// jitter of a busy machine pass.
+	// gapFrom is the shortest time without packets that counts as a gap. It tolerates the jitter of a busy machine.
 	gapFrom    = 100 * time.Millisecond
 	maxEntries = 20_000
 )
@@ -41,7 +40,6 @@ type ear struct {
 
 func newEar(tones []int) *ear { return &ear{tones: tones, open: map[int]int{}} }
 
-// take takes a packet.
 func (e *ear) take(at time.Time, from netip.AddrPort, ssrc uint32, audio []int16) {
 	if from != e.source.From || ssrc != e.source.SSRC {
 		e.source = Source{at, from, ssrc}
@@ -107,12 +105,12 @@ func (e *ear) timeline(now time.Time) Timeline {
 	return t
 }
 
-// event writes down what happened.
+// event adds an event to the timeline.
 func (e *ear) event(at time.Time, what string) {
 	add(&e.heard.Events, Event{at, what}, &e.heard.Dropped)
 }
 
-// add appends an entry. When there are too many, the older half goes, and it says so.
+// add appends an entry. If there are too many, it drops the older half and returns true.
 func add[T any](list *[]T, entry T, dropped *int) (moved bool) {
 	if len(*list) >= maxEntries {
 		*dropped += maxEntries / 2

@@ -20,7 +20,7 @@ const (
 	inactive = "inactive"
 )
 
-// describe is our session description. version grows with each that differs.
+// describe returns our session description. version grows with each change.
 func describe(local netip.AddrPort, version int, direction string, codec pcap.Codec, event uint8) string {
 	return fmt.Sprintf("v=0\r\no=- 1 %d IN IP4 %[2]s\r\ns=-\r\nc=IN IP4 %[2]s\r\nt=0 0\r\n"+
 		"m=audio %d RTP/AVP %[6]d %[4]d\r\na=rtpmap:%[6]d %[7]s/8000\r\n"+
@@ -38,7 +38,7 @@ type remote struct {
 	event     uint8  // payload type of telephone events
 }
 
-// understand reads the other side's description. One without the codec is refused.
+// understand parses the remote description, and refuses one without the codec.
 func understand(body []byte, codec pcap.Codec) (remote, error) {
 	r := remote{direction: sendRecv, event: pcap.EventType}
 	var d sdp.SessionDescription

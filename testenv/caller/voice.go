@@ -11,22 +11,21 @@ import (
 	"github.com/conclave-voice/conclave/testenv/tone"
 )
 
-// A key is sent as so many packets of one telephone event, the last three with the end
-// bit as RFC 4733 section 2.5.1.4 wants, and so many frames of pause.
+// The number of packets of a digit's telephone event, and of frames of pause after it. The last three packets have the end bit (RFC 4733
+// section 2.5.1.4).
 const (
 	keyPackets = 7
 	keyEnds    = 3
 	keyPause   = 3
-	keyDelay   = 10 // frames after the answer before the first key
+	keyDelay   = 10 // frames from the answer to the first digit
 	allKeys    = "0123456789*#ABCD"
 )
 
 // level is that of the tone in dBFS: loud enough to be heard in a mix of many.
 const level = -26
 
-// Voice makes the packets that a caller sends, one for each 20 ms: a sound that is played
-// again and again, and keys as telephone events (RFC 4733). It has no clock, no socket and
-// no lock.
+// Voice generates a caller's packets, one per 20 ms: a looped sound, and digits as telephone events (RFC 4733). It has no clock, socket or
+// lock.
 type Voice struct {
 	sequence  uint16
 	timestamp uint32
@@ -37,9 +36,9 @@ type Voice struct {
 	at        int    // in sound
 
 	keys  string
-	pause int    // frames before the next key
-	step  int    // of the key that is being sent
-	began uint32 // timestamp of the key that is being sent
+	pause int    // frames before the next digit
+	step  int    // of the current digit
+	began uint32 // timestamp of the current digit
 }
 
 // NewVoice returns a voice that loops a µ-law sound.
@@ -96,7 +95,7 @@ func (v *Voice) Pressing() bool { return v.keys != "" }
 // Mute has silence sent instead of the sound, or the sound again.
 func (v *Voice) Mute(on bool) { v.silent = on }
 
-// Next appends the next packet to b. event is the payload type of keys.
+// Next appends the next packet to b. event is the payload type of telephone events.
 func (v *Voice) Next(b []byte, event uint8) []byte {
 	v.sequence++
 	v.timestamp += samples
@@ -128,7 +127,7 @@ func (v *Voice) header(b []byte, payload uint8, timestamp uint32) []byte {
 	return binary.BigEndian.AppendUint32(b, v.ssrc)
 }
 
-// key appends a packet of the first of keys (RFC 4733 section 2.3).
+// key appends a packet of the first queued digit (RFC 4733 section 2.3).
 func (v *Voice) key(b []byte, event uint8) []byte {
 	payload, flags := event, byte(10) // the volume, -10 dBm0
 	if v.step == 0 {

@@ -9,7 +9,7 @@ import (
 	"syscall"
 )
 
-// Disk is one process's.
+// Disk is the private disk of one process.
 type Disk struct {
 	image string
 	dir   string
@@ -63,13 +63,11 @@ func (d *Disk) Format() error {
 	return nil
 }
 
-// mount has a shell mount the disk and become the program. After an error ext4 turns
-// read-only, as most systems have it.
+// mount is a shell script that mounts the disk and execs the program. After an error ext4 turns read-only, as on most systems.
 const mount = `mount -o loop,errors=remount-ro "$0" "$1" && shift && exec "$@"`
 
-// Start starts a command so that it has the disk, by a function such as the command's own
-// Start. Its process id is that of the program. ended is to be closed when the process has
-// ended, and not before: a thread that is its parent is kept until then.
+// Start starts a command with the disk mounted, using a function such as the command's own Start. The process id is the program's. Close
+// ended only after the process has exited, because its parent thread lives until then.
 func (d *Disk) Start(cmd *exec.Cmd, start func(*exec.Cmd) error, ended <-chan struct{}) error {
 	if cmd.Err != nil {
 		return cmd.Err

@@ -131,7 +131,7 @@ func TestADiskGoesWrong(t *testing.T) {
 	startWriter(t, d).does("cat first second third >/dev/null")
 }
 
-// Without power, what was not on the disk yet is gone, and nothing else.
+// A power cut loses unsynced data, and nothing else.
 func TestPowerIsCut(t *testing.T) {
 	d := newDisk(t)
 	w := startWriter(t, d)

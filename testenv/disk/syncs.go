@@ -13,16 +13,14 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// syncs answers the fsyncs of processes: the kernel asks before it does each (seccomp's
-// user notification, man 2 seccomp_unotify).
+// syncs intercepts the fsyncs of processes by seccomp user notification (man 2 seccomp_unotify).
 type syncs struct {
 	slow atomic.Int64 // nanoseconds
 	fail atomic.Bool
 }
 
-// start starts a process whose fsyncs are asked about. It inherits that from the thread
-// that starts it, which cannot be rid of it again: so that thread has no other work, and
-// ends when the process has, which the kernel would kill if its parent thread were gone.
+// start starts a process whose fsyncs are intercepted. It inherits the filter from the starting thread, which cannot remove it, and so
+// does no other work. That thread outlives the process, which the kernel would otherwise kill.
 func (s *syncs) start(start func() error, ended <-chan struct{}) error {
 	started := make(chan error, 1)
 	go func() {
@@ -51,7 +49,7 @@ func (s *syncs) start(start func() error, ended <-chan struct{}) error {
 	return <-started
 }
 
-// askForSyncs has the kernel ask about the fsyncs of this thread, and of what it starts.
+// askForSyncs installs the fsync filter for this thread and its children.
 func askForSyncs() (*os.File, error) {
 	const load, equal, end = unix.BPF_LD | unix.BPF_W | unix.BPF_ABS, unix.BPF_JMP | unix.BPF_JEQ | unix.BPF_K, unix.BPF_RET | unix.BPF_K
 	filter := []unix.SockFilter{
@@ -87,7 +85,7 @@ type reply struct {
 	flags uint32
 }
 
-// answer answers until the file is closed.
+// answer handles notifications until the file is closed.
 func (s *syncs) answer(questions *os.File, ended <-chan struct{}) {
 	raw, err := questions.SyscallConn()
 	if err != nil {
@@ -102,7 +100,7 @@ func (s *syncs) answer(questions *os.File, ended <-chan struct{}) {
 				return false // to receive would wait, and no Close would wake it
 			}
 			_, _, errno := unix.Syscall(unix.SYS_IOCTL, fd, unix.SECCOMP_IOCTL_NOTIF_RECV, uintptr(unsafe.Pointer(&q)))
-			asked = errno == 0 // or who asked is dead
+			asked = errno == 0 // otherwise the process has died
 			return true
 		})
 		if err != nil {
@@ -115,7 +113,7 @@ func (s *syncs) answer(questions *os.File, ended <-chan struct{}) {
 	}
 }
 
-// wait takes the time of a slow disk.
+// wait simulates the latency of a slow disk.
 func (s *syncs) wait(ended <-chan struct{}) {
 	slow := time.Duration(s.slow.Load())
 	if slow == 0 {
@@ -135,7 +133,7 @@ func (s *syncs) reply(raw syscall.RawConn, id uint64) {
 	if s.fail.Load() {
 		r = reply{id: id, errno: -int32(unix.EIO)}
 	}
-	_ = raw.Control(func(fd uintptr) { // who asked may be dead
+	_ = raw.Control(func(fd uintptr) { // the process may have died
 		_, _, _ = unix.Syscall(unix.SYS_IOCTL, fd, unix.SECCOMP_IOCTL_NOTIF_SEND, uintptr(unsafe.Pointer(&r)))
 	})
 }

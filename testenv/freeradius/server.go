@@ -102,7 +102,7 @@ func (r Record) Get(name string) string {
 	return ""
 }
 
-// Records are those that the server has taken since its first start, in their order.
+// Records returns the records received since the server's first start, in order.
 func (s *Server) Records(t testing.TB) []Record {
 	t.Helper()
 	content, err := os.ReadFile(filepath.Join(s.dir, "detail"))

@@ -42,7 +42,7 @@ func do(t *testing.T, db *sql.DB, statement string) {
 	}
 }
 
-// Each rule finds what breaks it, and names it; where nothing is wrong it finds nothing.
+// Each rule finds and names its violations, and finds none in correct data.
 func TestRulesFindWhatIsWrong(t *testing.T) {
 	db := open(t)
 	all := append(Always(), AtRest()...)

@@ -29,7 +29,7 @@ func ReadMetrics(text []byte) (Metrics, error) {
 	return m, lines.Err()
 }
 
-// idle are the figures that are 0 at a node without calls whose store is there.
+// idle lists the metrics that are 0 at a node with no calls and an available store.
 var idle = []struct{ name, says string }{
 	{"conclave_calls", "calls"},
 	{"conclave_dialogs", "SIP dialogs"},
@@ -42,8 +42,7 @@ var idle = []struct{ name, says string }{
 	{"conclave_journal_dead_letters", "records that the store has refused"},
 }
 
-// CheckIdle returns what a node still holds though all calls have ended. A figure that
-// the node does not tell breaks the rule too.
+// CheckIdle returns the resources that a node still holds after all calls have ended. A missing metric is a violation too.
 func CheckIdle(m Metrics) (broken []string) {
 	for _, i := range idle {
 		if value, told := m[i.name]; !told || value != 0 {

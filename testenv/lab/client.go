@@ -53,10 +53,10 @@ func (c *Client) Status(ctx context.Context) (s Status, err error) {
 // Cut cuts a link: all of it or one class, both directions or one.
 func (c *Client) Cut(ctx context.Context, l LinkChange) error { return c.post(ctx, "/cut", l, nil) }
 
-// Heal takes a cut back; without a class those of single classes too.
+// Heal removes a cut. Without a class it also removes the cuts of single classes.
 func (c *Client) Heal(ctx context.Context, l LinkChange) error { return c.post(ctx, "/heal", l, nil) }
 
-// Impair sets what a link does to packets.
+// Impair sets a link's impairment.
 func (c *Client) Impair(ctx context.Context, l LinkChange) error {
 	return c.post(ctx, "/impair", l, nil)
 }
@@ -64,12 +64,12 @@ func (c *Client) Impair(ctx context.Context, l LinkChange) error {
 // Clear makes a link perfect again.
 func (c *Client) Clear(ctx context.Context, l LinkChange) error { return c.post(ctx, "/clear", l, nil) }
 
-// Node does something to a node.
+// Node applies an action to a node.
 func (c *Client) Node(ctx context.Context, node string, a Action) error {
 	return c.post(ctx, "/nodes", nodeChange{node, a}, nil)
 }
 
-// Database does something to the database's servers, and returns their state after it.
+// Database applies an action to the database's servers, and returns their new state.
 func (c *Client) Database(ctx context.Context, a DatabaseAction) (s DatabaseStatus, err error) {
 	err = c.post(ctx, "/database", a, &s)
 	return s, err
@@ -93,7 +93,7 @@ func (c *Client) Calls(ctx context.Context) (calls []CallStatus, err error) {
 	return calls, err
 }
 
-// HangUp has a call end, whose Call then returns.
+// HangUp ends a call, so that its Call returns.
 func (c *Client) HangUp(ctx context.Context, id string) error {
 	return c.post(ctx, "/calls/end", callChange{id}, nil)
 }

@@ -18,9 +18,8 @@ type Operator struct {
 	standby bool   // Spec.StandbySites
 }
 
-// Cluster completes a spec that has a database: the nodes of all its sites are one
-// cluster of the program at a path, made from nothing by its commands. flags are added
-// to the command line of each node.
+// Cluster completes a spec that has a database, so that all its nodes run the given binary and form one cluster, set up through the CLI.
+// flags are added to each node's command line.
 func Cluster(spec Spec, program string, flags ...string) (Spec, *Operator) {
 	o := &Operator{program: program, dir: filepath.Join(spec.Dir, "cluster"), names: spec.Names, standby: spec.StandbySites}
 	spec.Prepare = o.prepare
@@ -30,8 +29,7 @@ func Cluster(spec Spec, program string, flags ...string) (Spec, *Operator) {
 	return spec, o
 }
 
-// arguments are a node's. Each site's nodes are its founders, and all look for the
-// first.
+// arguments returns a node's arguments. Each site's nodes are its founders, and the first node is the seed of all.
 func (o *Operator) arguments(p Plan, n Node) []string {
 	var founders []string
 	nodes := p.Nodes()
@@ -101,8 +99,7 @@ func (o *Operator) prepare(ctx context.Context, l *Lab) error {
 // Token returns the operator's API token, valid at any node.
 func (o *Operator) Token() string { return o.token }
 
-// Do runs a command of the program, such as "rooms", "list", by a node's API, from where
-// the callers of its site live, and returns what it printed.
+// Do runs a CLI command, such as "rooms", "list", through a node's API from the callers' namespace of its site, and returns the output.
 func (o *Operator) Do(ctx context.Context, l *Lab, node string, args ...string) (string, error) {
 	return o.Feed(ctx, l, node, "", args...)
 }
@@ -117,8 +114,7 @@ func (o *Operator) Feed(ctx context.Context, l *Lab, node, input string, args ..
 	return l.Run(ctx, p.Site, Command{Path: o.program, Args: args, Input: input, Env: env})
 }
 
-// Open makes what callers need, by a node that is ready: an account, an access number,
-// and a rule that trusts all callers of the lab.
+// Open creates, through a ready node, an account, an access number, and a rule that trusts all callers of the lab.
 func (o *Operator) Open(ctx context.Context, l *Lab, node, number string) error {
 	for _, args := range [][]string{
 		{"customers", "add", "Lab"},
@@ -142,9 +138,8 @@ func (o *Operator) make(ctx context.Context, l *Lab, node string, args ...string
 	})
 }
 
-// AddRoom makes a room whose home is a site, after Open. It has no sound of entry and
-// exit, which would disturb those who listen for tones. Flags are those of "conclave rooms
-// add".
+// AddRoom creates a room with a home site, after Open. It has no entry and exit sounds, which would disturb tone detection. flags are
+// those of "conclave rooms add".
 func (o *Operator) AddRoom(ctx context.Context, l *Lab, node, home, code string, flags ...string) error {
 	return o.make(ctx, l, node, append([]string{"rooms", "add", "Room " + code, "--account", "lab", "--guest-code", code, "--home-site", home,
 		"--entry-sound", "none", "--exit-sound", "none", "--announce-count=false"}, flags...)...)

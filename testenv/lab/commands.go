@@ -14,7 +14,7 @@ import (
 	"github.com/conclave-voice/conclave/testenv/wan"
 )
 
-// none is for commands that need or give nothing.
+// none is an empty request or response.
 type none struct{}
 
 // handle reads a request, runs a command, and writes its result. An error becomes the body of a 400.
@@ -33,7 +33,7 @@ func handle[In, Out any](command func(context.Context, In) (Out, error)) http.Ha
 			return
 		}
 		w.Header().Set("Content-Type", "application/json")
-		_ = json.NewEncoder(w).Encode(out) // whoever has gone needs no answer
+		_ = json.NewEncoder(w).Encode(out) // the client may have gone
 	}
 }
 
@@ -44,7 +44,7 @@ func (s *server) status(ctx context.Context, _ none) (Status, error) {
 	}
 	nodes := s.lab.Nodes()
 	st.Nodes = make([]NodeStatus, len(nodes))
-	var group errgroup.Group // one that hangs keeps only itself
+	var group errgroup.Group // a hung node does not delay the others
 	for i, n := range nodes {
 		group.Go(func() (err error) {
 			st.Nodes[i], err = s.nodeStatus(ctx, n)
@@ -54,7 +54,7 @@ func (s *server) status(ctx context.Context, _ none) (Status, error) {
 	return st, group.Wait()
 }
 
-// nodeStatus is how a node is, asked for a second at most.
+// nodeStatus queries a node, for a second at most.
 func (s *server) nodeStatus(ctx context.Context, n Node) (NodeStatus, error) {
 	p, err := s.lab.Node(n.Name)
 	if err != nil {
@@ -81,13 +81,13 @@ func (s *server) link(do func(*wan.Router, wan.Link, LinkChange) error) func(con
 	}
 }
 
-// nodeChange is something done to a node.
+// nodeChange requests an action on a node.
 type nodeChange struct {
 	Node   string `json:"node"`
 	Action Action `json:"action"`
 }
 
-// Action is something that can be done to a node.
+// Action is an operation on a node.
 type Action string
 
 // The actions of [Client.Node].

@@ -21,12 +21,12 @@ const stateFile = "lab.json"
 // State lets another process find a running lab.
 type State struct {
 	ID     string `json:"id"`
-	PID    int    `json:"pid"` // of the program that has it
+	PID    int    `json:"pid"` // of the process that runs the lab
 	Socket string `json:"socket"`
 	Plan   Plan   `json:"plan"`
 }
 
-// Status is how a lab is now.
+// Status is a lab's current state.
 type Status struct {
 	State
 	Nodes      []NodeStatus   `json:"nodes"`
@@ -37,7 +37,7 @@ type Status struct {
 	Database   DatabaseStatus `json:"database,omitzero"`
 }
 
-// NodeStatus is how a node is now.
+// NodeStatus is a node's current state.
 type NodeStatus struct {
 	Node
 	State string `json:"state"` // running, paused or ended
@@ -65,7 +65,7 @@ func Serve(ctx context.Context, l *Lab) error {
 	return c.Run(ctx)
 }
 
-// Control is a lab that other programs find.
+// Control is a lab's control socket for other processes.
 type Control struct {
 	*server
 	listener net.Listener
@@ -100,7 +100,7 @@ func (c *Control) Run(ctx context.Context) error {
 	return c.run(ctx, c.listener)
 }
 
-// writeJSON replaces a file as a whole.
+// writeJSON replaces a file atomically.
 func writeJSON(path string, v any) error {
 	text, err := json.MarshalIndent(v, "", "  ")
 	if err != nil {
@@ -140,7 +140,7 @@ func (s *server) run(ctx context.Context, listener net.Listener) error {
 	bounded, cancel := context.WithTimeout(context.Background(), 5*time.Second)
 	defer cancel()
 	if web.Shutdown(bounded) != nil {
-		web.Close() // whoever still waits has had its time
+		web.Close() // drops the remaining requests
 	}
 	<-served
 	return ctx.Err()

@@ -33,9 +33,8 @@ type Spec struct {
 	Replica string
 	// Cockroach, unless it is nil, has the database behave as that model of CockroachDB.
 	Cockroach *postgres.Cockroach
-	// Store is the URL of a database that is there already; the site Database is then
-	// where the nodes reach it, over the WAN, by a connection of this program. Empty:
-	// PostgreSQL is started at that site.
+	// Store is the URL of an existing database, which this process proxies at the site Database, so that nodes reach it over the WAN. If
+	// it is empty, PostgreSQL is started at that site.
 	Store string
 	Dir   string // for data and logs; it is made, and kept
 	// DiskSize is the size in bytes of each node's own disk, for fault injection: see [Process.Disk]. 0: their data is in Dir.
@@ -59,8 +58,8 @@ type Spec struct {
 	// Command says how to run the node at a place. It is called for each node before
 	// any of them runs.
 	Command func(p Plan, n Node) Command
-	// Prepare, if not nil, is called when the network and the database are there, and no
-	// node runs yet: to make the tables, say.
+	// Prepare, if not nil, is called when the network and the database are up, before any node starts. It may create the tables, for
+	// example.
 	Prepare func(ctx context.Context, l *Lab) error
 	// Faults maps node names to injected bugs, as named in package fault. The key "" applies to all other nodes. The binary must support
 	// them: see [Process.SetClock].
@@ -68,7 +67,7 @@ type Spec struct {
 	Log    hclog.Logger
 }
 
-// Lab is a lab that runs.
+// Lab is a running lab.
 type Lab struct {
 	Plan
 	spec     Spec
@@ -179,7 +178,7 @@ func (l *Lab) start(ctx context.Context) (err error) {
 	return nil
 }
 
-// command is how a node is run at its place.
+// command returns a node's command.
 func (l *Lab) command(n Node) Command {
 	c := l.spec.Command(l.Plan, n).withDefaults(n)
 	fault, own := l.spec.Faults[n.Name]
@@ -339,8 +338,7 @@ func (l *Lab) Callers(site string) (*netns.Namespace, error) {
 	return l.network.callers[site], nil
 }
 
-// Run runs a program to its end where the callers of a site live, and returns what it
-// wrote. It is killed when ctx ends.
+// Run runs a program to its end in a site's callers' namespace, and returns its output. It is killed when ctx ends.
 func (l *Lab) Run(ctx context.Context, site string, c Command) (string, error) {
 	namespace, err := l.Callers(site)
 	if err != nil {

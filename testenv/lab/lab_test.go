@@ -235,8 +235,7 @@ func TestDatabaseOverTheWAN(t *testing.T) {
 	must(t, ask())
 }
 
-// Nodes reach a database that is there already where the lab has it, and over
-// the WAN like one of its own.
+// Nodes reach an existing database over the WAN, like one that the lab has started.
 func TestDatabaseThatIsThere(t *testing.T) {
 	tools.NeedNamespaces(t)
 	store := postgres.Start(t)

@@ -56,8 +56,7 @@ func (p *Process) serveNames(hosts map[string]netip.Addr) error {
 // resolver is the file that takes the place of /etc/resolv.conf.
 func (p *Process) resolver() string { return p.Dir + ".resolv.conf" }
 
-// useNameServer has a command ask the process's own name server: it becomes the program once the
-// file is in its place, for itself alone.
+// useNameServer wraps a command so that it uses the process's own name server, through a private resolv.conf.
 func (p *Process) useNameServer(cmd *exec.Cmd) {
 	const script = `mount --bind "$0" /etc/resolv.conf && exec "$@"`
 	cmd.Args = append([]string{"sh", "-c", script, p.resolver(), cmd.Path}, cmd.Args[1:]...)

@@ -111,8 +111,7 @@ func (n *network) addHost(ctx context.Context, s Site, name string, a netip.Addr
 // ownerFile has, in the directory of a lab, the id of its namespaces' owner.
 const ownerFile = "lab.owner"
 
-// Sweep removes what a lab that has ended, however it did, has left outside its directory. It
-// waits for its database, which ends by itself.
+// Sweep removes a dead lab's remains outside its directory. It waits for the lab's database, which exits by itself.
 func Sweep(ctx context.Context, dir string) error {
 	id, err := os.ReadFile(filepath.Join(dir, ownerFile))
 	if errors.Is(err, fs.ErrNotExist) {

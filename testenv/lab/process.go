@@ -44,7 +44,7 @@ func (c Command) withDefaults(n Node) Command {
 // started again.
 type Process struct {
 	Node
-	Log string // the path of the file with what it has written since its first start
+	Log string // the path of its output since the first start
 	// Disk holds its data, for fault injection. It is nil if the lab's DiskSize is 0, and the machine's disk is used.
 	Disk *disk.Disk
 	// Names is its name server, which can be made to fail; nil: the lab has no names.
@@ -54,14 +54,14 @@ type Process struct {
 	command      Command
 	log          hclog.Logger
 	client       *http.Client
-	restartDelay time.Duration // see Spec.Again
+	restartDelay time.Duration // see Spec.RestartDelay
 
 	mu     sync.Mutex
 	cmd    *exec.Cmd
 	ended  chan struct{} // closed when cmd has ended; nil before the first start
 	code   int           // its exit code, to be read after ended is closed; -1: a signal
 	paused bool
-	wanted bool // to run: it was started, and nobody has ended it since
+	wanted bool // it was started, and not stopped since
 	// starving limits its CPU time; nil: no limit.
 	starving *starving
 }
@@ -82,7 +82,7 @@ func (p *Process) Start() error {
 	return p.start()
 }
 
-// start wants mu.
+// start requires mu.
 func (p *Process) start() error {
 	if err := os.MkdirAll(p.Dir, 0o755); err != nil {
 		return fmt.Errorf("start %s: %w", p.Name, err)
@@ -129,7 +129,7 @@ func (p *Process) hasEnded(cmd *exec.Cmd, err error, ended chan struct{}) {
 	p.scheduleRestart()
 }
 
-// running wants mu.
+// running requires mu.
 func (p *Process) running() bool {
 	if p.ended == nil {
 		return false
@@ -223,8 +223,7 @@ func (p *Process) Kill() {
 	}
 }
 
-// CutPower ends the process as a machine ends whose power is cut: what it had written and
-// not synced is lost, as it is not after Kill. It needs a Disk.
+// CutPower simulates a power failure: unlike Kill, it loses unsynced writes. It needs a Disk.
 func (p *Process) CutPower() error {
 	if p.Disk == nil {
 		return fmt.Errorf("cut the power of %s: it has no disk of its own: give the lab a DiskSize", p.Name)
@@ -236,7 +235,7 @@ func (p *Process) CutPower() error {
 	return p.Disk.Lose()
 }
 
-// stackDumpTime is how long a node that does not stop has to write down where it stands.
+// stackDumpTime is how long a node that does not stop gets to dump its goroutines.
 const stackDumpTime = 5 * time.Second
 
 // Stop asks the node to end (SIGTERM), and waits for it. When ctx ends first it is made to
@@ -284,11 +283,11 @@ func (p *Process) Restart(ctx context.Context) error {
 	return p.WaitReady(ctx)
 }
 
-// readyEvery is how often a node is asked whether it is ready.
+// readyEvery is the interval of readiness polls.
 const readyEvery = 50 * time.Millisecond
 
-// WaitReady waits until /readyz answers 200, asked from the node's own namespace, so
-// that no cut is in the way. It fails at once when the node has ended for good.
+// WaitReady waits until /readyz answers 200. It polls from the node's own namespace, which cuts do not affect, and fails at once if the
+// node has exited for good.
 func (p *Process) WaitReady(ctx context.Context) error {
 	ticker := time.NewTicker(readyEvery)
 	defer ticker.Stop()

@@ -37,7 +37,7 @@ func (p *Phone) HearsNone(ctx context.Context, frequency float64, d time.Duratio
 // freshness is how old the end of a recording may be for "the last d" to be now.
 const freshness = time.Second
 
-// listen waits until check is content with the last d heard.
+// listen waits until check accepts the last d of audio.
 func (p *Phone) listen(ctx context.Context, d time.Duration, check func(tone.Sound) error) error {
 	return p.process.Poll(ctx, func() error {
 		info, err := os.Stat(p.recording())

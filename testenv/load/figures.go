@@ -32,7 +32,7 @@ type Figures struct {
 	Events        int64 // published since its start
 }
 
-// Figures reads them now.
+// Figures reads the node's current figures.
 func (t *Target) Figures(ctx context.Context) (f Figures, err error) {
 	body, err := t.request(ctx, http.MethodGet, t.api+"/metrics", nil)
 	if err != nil {
@@ -74,7 +74,7 @@ func (t *Target) Figures(ctx context.Context) (f Figures, err error) {
 	return f, nil
 }
 
-// sum is that of all series of a counter or gauge.
+// sum adds up all series of a counter or gauge.
 func sum(family *dto.MetricFamily) (total float64) {
 	for _, m := range family.GetMetric() {
 		total += m.GetCounter().GetValue() + m.GetGauge().GetValue() + m.GetUntyped().GetValue()

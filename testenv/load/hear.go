@@ -17,8 +17,7 @@ import (
 	"github.com/conclave-voice/conclave/testenv/tone"
 )
 
-// Judge decodes what listeners heard who have left, and judges it together with what else
-// was found, such as recordings.
+// Judge decodes the audio of listeners who have left, and judges it together with other findings, such as those of recordings.
 func (c *Crowd) Judge(ctx context.Context, l judge.Limits, more ...judge.Findings) (judge.Verdict, error) {
 	c.audio.mu.Lock()
 	ended := c.audio.ended
@@ -43,7 +42,7 @@ func (c *Crowd) Judge(ctx context.Context, l judge.Limits, more ...judge.Finding
 // keptWorst is how many of the worst listeners are kept.
 const keptWorst = 20
 
-// keep writes what the worst listeners heard, as sound and as they got it.
+// keep saves the worst listeners' audio, decoded and as received.
 func (c *Crowd) keep(ctx context.Context, v judge.Verdict, ended []*spool) error {
 	if c.options.Keep == "" {
 		return nil

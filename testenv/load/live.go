@@ -16,7 +16,7 @@ type Live struct {
 	Stacks int64 // of goroutines
 }
 
-// Live has the node's garbage collected and reads what is left.
+// Live runs the node's garbage collector, and reads its live memory.
 func (t *Target) Live(ctx context.Context) (l Live, err error) {
 	body, err := t.request(ctx, http.MethodGet, t.pprof+"heap?gc=1&debug=1", nil)
 	if err != nil {

@@ -17,20 +17,19 @@ type Options struct {
 	Local    netip.Addr     // ours, on loopback
 	SRTP     bool           // all callers demand it
 	OnePort  bool           // all callers send from one address and port, as some gateways do
-	Number   string         // what is dialled
+	Number   string         // to dial
 	Codes    []string       // an access code for each room, without the pound key
 	Callers  int
 	RoomSize int
 	Speakers int            // of each room, the first; 0: all
-	Others   Line           // what the rest sends
+	Others   Line           // the audio of the other callers
 	Codecs   []codecs.Codec // by turns; none: PCMU
 	Chosen   int            // speakers that the node mixes in rooms of more than twice as many; 0: all
 	Listen   int            // how many callers are listened to
-	Dir      string         // for what they hear; "": the system's for temporary files
-	Keep     string         // a directory for what the worst listeners heard; "": it is not kept
+	Dir      string         // for their audio; "": the temporary directory
+	Keep     string         // a directory for the worst listeners' audio; "": discard it
 	Rate     float64        // calls begun in a second
-	// Settle is how long after the answer a caller surely hears its room and is heard: the
-	// keys and the announcements are over.
+	// Settle is the time from the answer until the digits and announcements are over, and a caller surely hears and is heard.
 	Settle time.Duration
 	Hold   time.Duration // measured, once all are in: Run
 	Stay   time.Duration // how long callers stay on average: Churn
@@ -41,7 +40,7 @@ type Options struct {
 	Done   func() // called when it ends; may be nil
 }
 
-// Chosen is how many "conclave dev" lets be heard at once in large rooms.
+// Chosen is how many speakers "conclave dev" mixes in large rooms.
 const Chosen = 4
 
 // Line is the audio that a non-speaking caller sends.

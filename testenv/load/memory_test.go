@@ -60,7 +60,7 @@ func TestCallerIsSmall(t *testing.T) {
 // eventSize is the documented memory of a retained event. The event log has a fixed bound and outlives calls, so it does not count.
 const eventSize = 500
 
-// looks is how often the node is asked, with a pause of 100 ms.
+// looks is how many times the node is polled, 100 ms apart.
 const looks = 20
 
 // least returns the node's minimum memory use over several samples, which excludes transient use, as for packet bursts.

@@ -11,8 +11,7 @@ import (
 	"time"
 )
 
-// phone has the signalling of all callers: no more of RFC 3261 than a caller over UDP
-// needs that dials, is answered, and hangs up or is hung up on.
+// phone does the signalling of all callers: the minimum of RFC 3261 for making and ending calls over UDP.
 type phone struct {
 	options    Options
 	conn       *net.UDPConn
@@ -25,7 +24,7 @@ type phone struct {
 	count Calls
 }
 
-// Calls counts what became of calls.
+// Calls counts calls by outcome.
 type Calls struct {
 	Begun, Answered int
 	Failed          int      // refused, hung up by the node, or without a response
@@ -34,7 +33,7 @@ type Calls struct {
 	Problems        []string // the first few failures, in words
 }
 
-// maxProblems is how many are told in words.
+// maxProblems is how many failures are described.
 const maxProblems = 5
 
 func openPhone(o Options, audio *audio, attendance *attendance) (*phone, error) {
@@ -112,7 +111,7 @@ func (p *phone) pending() (n int) {
 // maxTries is how often a request is sent before its call has failed.
 const maxTries = 10
 
-// repeat sends the requests again that have had no response.
+// repeat retransmits unanswered requests.
 func (p *phone) repeat(now time.Time) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -220,7 +219,7 @@ func (p *phone) final(c *call, code int, text, first string) {
 	p.audio.add(c.seat, c.rtp, sealed, c.answered)
 }
 
-// asked answers a request of the node: it hangs up, or asks whether we are there.
+// asked answers a request of the node: a BYE or a liveness check.
 func (p *phone) asked(c *call, text, first string) {
 	if strings.HasPrefix(first, "ACK") {
 		return

@@ -63,8 +63,7 @@ func (s *seat) sound(others Line) tone.Sound {
 	return tone.Silence(codecs.Rate, time.Second)
 }
 
-// chooseListeners spreads those who are listened to over the rooms, and over the places
-// in them.
+// chooseListeners spreads the monitored callers over the rooms and their places.
 func chooseListeners(seats []*seat, o Options) {
 	for i := range min(o.Listen, len(seats)) {
 		first, last := i*len(seats)/o.Listen, (i+1)*len(seats)/o.Listen

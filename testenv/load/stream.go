@@ -10,8 +10,7 @@ import (
 	"github.com/conclave-voice/conclave/testenv/pcap"
 )
 
-// Keys are sent as telephone events: so many packets each, and so many frames of
-// nothing between them.
+// The number of packets of a digit's telephone event, and of frames of pause after it.
 const (
 	keyPackets = 5
 	keyPause   = 3
@@ -85,7 +84,7 @@ func (s *stream) next(b []byte) int {
 	return 12 + copy(b[12:], s.seat.frames[s.frames%len(s.seat.frames)])
 }
 
-// event writes the ith packet of a key (RFC 4733 section 2.3).
+// event writes the ith packet of a digit (RFC 4733 section 2.3).
 func (s *stream) event(b []byte, key byte, i int) int {
 	step := s.seat.codec.Step()
 	b[1] = eventType
@@ -136,15 +135,14 @@ func (s *stream) take(b []byte, at time.Duration) {
 	}
 }
 
-// onTheWay is for how long packets are not missed that time says must have come, while
-// sequence numbers do not.
-const onTheWay = 300 * time.Millisecond
+// inFlightTime is how long an overdue packet counts as in flight, unless sequence numbers show its loss.
+const inFlightTime = 300 * time.Millisecond
 
-// cut adds what was measured to w, and begins the next window.
+// cut adds the measurements to w, and begins the next window.
 func (s *stream) cut(w *Window, now time.Time) {
 	expected := uint64(max(0, s.last-s.counted))
 	// A silent node sends no sequence numbers that would reveal the loss. Packets that still arrive later have been counted as lost.
-	if due := now.Sub(s.since) - onTheWay; due > 0 && !s.seat.alone {
+	if due := now.Sub(s.since) - inFlightTime; due > 0 && !s.seat.alone {
 		expected = max(expected, uint64(due/frame))
 	}
 	s.counted += int64(expected)

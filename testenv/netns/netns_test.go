@@ -205,7 +205,7 @@ func exists(path string) bool {
 	return err == nil
 }
 
-// Two programs that start sweep the same: who comes second finds less.
+// Two processes sweep the same namespaces, and the second finds some gone.
 func TestSweptMeanwhile(t *testing.T) {
 	tools.NeedNamespaces(t)
 	if found, err := pids(t.Context(), "conclave-gone"); len(found) > 0 || err != nil {

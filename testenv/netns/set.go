@@ -46,7 +46,7 @@ func Check() error {
 	return nil
 }
 
-// New claims an id that no other owner has, after it has deleted what dead owners left.
+// New deletes the remains of dead owners, and claims an unused id.
 func New(ctx context.Context) (*Set, error) {
 	if err := Check(); err != nil {
 		return nil, err
@@ -93,7 +93,7 @@ func (s *Set) Claim() *os.File { return s.lock }
 // Sweep remove it. It is short, and for root alone.
 func (s *Set) Path(name string) string { return filepath.Join(claims, s.id+"."+name) }
 
-// removeFiles removes those of an owner, its claim last.
+// removeFiles removes an owner's files, its claim last.
 func removeFiles(id string) error {
 	files, err := filepath.Glob(filepath.Join(claims, id+".*"))
 	errs := []error{err}
@@ -136,8 +136,7 @@ func (s *Set) Close() error {
 	return errors.Join(errs...)
 }
 
-// Sweep deletes the namespaces of owners that are dead, with the processes in them, but for
-// those whose claim somebody still has.
+// Sweep deletes the namespaces of dead owners, with their processes, unless the claim is still held.
 func Sweep(ctx context.Context) error {
 	found, err := owned()
 	errs := []error{err}
@@ -149,8 +148,8 @@ func Sweep(ctx context.Context) error {
 	return errors.Join(errs...)
 }
 
-// SweepOwner does so for one owner that is known to be dead. It waits for whoever still has
-// the claim: a program that the owner has given it to, or another one that sweeps.
+// SweepOwner is Sweep for one owner that is known to be dead. It waits while the claim is held, by a process that inherited it or by
+// another sweeper.
 func SweepOwner(ctx context.Context, id string) error {
 	ticker := time.NewTicker(50 * time.Millisecond)
 	defer ticker.Stop()
@@ -190,7 +189,7 @@ func owned() (map[string][]string, error) {
 func sweep(ctx context.Context, id string, names []string) error {
 	lock, err := claim(id, 0)
 	switch {
-	case errors.Is(err, os.ErrNotExist): // it has been swept by halves
+	case errors.Is(err, os.ErrNotExist): // it was partly swept
 	case err != nil:
 		return err
 	default:

@@ -23,7 +23,7 @@ var builds sync.Map // of variant to func() (string, error)
 type variant struct {
 	pkg    string
 	race   bool
-	faults bool // can be planted into it
+	faults bool // with injectable bugs
 }
 
 // build returns the path of the program, built at the first call.

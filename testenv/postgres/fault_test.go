@@ -40,7 +40,7 @@ func newBroken(t *testing.T) broken {
 	return b
 }
 
-// wrong has something go wrong until the test, or mend, ends it.
+// wrong injects a fault until mend is called or the test ends.
 func (b broken) wrong(f server.Fault) (mend func()) {
 	b.Helper()
 	mend, err := b.Break(f)
@@ -50,7 +50,7 @@ func (b broken) wrong(f server.Fault) (mend func()) {
 	return mend
 }
 
-// put writes a row in a transaction; what happens before its commit.
+// put writes a row in a transaction, and calls before ahead of the commit.
 func (b broken) put(id string, before func()) error {
 	tx, err := b.through.BeginTx(b.Context(), nil)
 	if err != nil {
@@ -77,7 +77,7 @@ func lostRace(err error) bool {
 	return errors.As(err, &refused) && refused.Code == "40001"
 }
 
-// Statements and commits lose races that nobody has run.
+// Statements and commits get injected serialization failures.
 func TestConflicts(t *testing.T) {
 	b := newBroken(t)
 	mend := b.wrong(server.Fault{Conflict: 1})

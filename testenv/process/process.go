@@ -79,7 +79,7 @@ func Start(t testing.TB, c Command) *Process {
 // PID is the process id.
 func (p *Process) PID() int { return p.command.Process.Pid }
 
-// Log is the path of the file with what the program wrote.
+// Log returns the path of the program's output.
 func (p *Process) Log() string { return p.log }
 
 // Done is closed when the process has ended.

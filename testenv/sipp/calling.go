@@ -44,7 +44,7 @@ func (c Caller) scenario(captures map[*pcap.Stream]string) string {
 	return s.String()
 }
 
-// visit watches a conference from outside.
+// visit subscribes to a conference outside a call.
 func (c Caller) visit(s *scenario) {
 	subscribe := func(headers ...string) {
 		s.sequence++
@@ -144,9 +144,8 @@ func (c Caller) cancel(s *scenario) {
 		"From: "+s.local, "To: <"+c.uri()+">", "Call-ID: [call_id]",
 		fmt.Sprintf("CSeq: %d CANCEL", s.sequence), maxForwards)
 
-	// The 200 to the CANCEL and the 487 to the INVITE come in either order, or a
-	// 200 to the INVITE instead. SIPp takes the two 200s for the same but for the
-	// look at their CSeq; a message that is optional and does not jump is passed.
+	// The 200 to the CANCEL and the 487 to the INVITE come in either order, or a 200 to the INVITE instead. Only the CSeq distinguishes
+	// the two 200s for SIPp; an optional message without a jump is skipped.
 	c.provisional(s)
 	s.receive("response", "481", `optional="true"`)
 	s.line(`<recv response="200" rrs="true" optional="true" next="%s" test="invited"><action>`+

@@ -17,7 +17,7 @@ type Side string
 const (
 	Nobody Side = ""
 	Here   Side = "here"  // SIPp
-	There  Side = "there" // what it talks with
+	There  Side = "there" // its peer
 )
 
 // Dialog is one call as SIPp's trace has it.
@@ -92,8 +92,7 @@ func (r Result) EndedBy(side Side) int {
 	return n
 }
 
-// Result reads what happened until now. The counts are a second old while SIPp
-// runs.
+// Result reads the results so far. The counts are a second old while SIPp runs.
 func (r *Running) Result() Result {
 	result := Result{Messages: r.path(messagesFile), Errors: r.read(errorsFile), Dialogs: dialogs(r.read(traceFile))}
 	result.addStatistics(r.read(statsFile))

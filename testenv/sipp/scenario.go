@@ -236,7 +236,7 @@ func (s *scenario) closing(end End) {
 	s.finish()
 }
 
-// finish writes what a call that is over goes to.
+// finish writes the label to which an ended call jumps.
 func (s *scenario) finish() {
 	s.label(labelEnd)
 	s.line(`</scenario>`)

@@ -69,8 +69,7 @@ type End int
 const (
 	// HangUp sends a BYE.
 	HangUp End = iota
-	// AwaitBye waits for the other side's BYE for Caller.Patience, then hangs up:
-	// the result says who did.
+	// AwaitBye waits up to Caller.Timeout for the other side's BYE, then hangs up. The result shows which side ended the call.
 	AwaitBye
 )
 

@@ -5,11 +5,10 @@ import (
 	"time"
 )
 
-// Alike is the likeness from which on [Find] has found what was said, and not
-// another sentence of the same voice.
+// Alike is the similarity from which [Find] has found the sound, and not another sentence of the same voice.
 const Alike = 0.78
 
-// The picture by which sounds are compared.
+// Parameters of the spectrogram ("picture") by which sounds are compared.
 const (
 	pictureStep   = 20 * time.Millisecond
 	pictureWindow = 40 * time.Millisecond
@@ -109,7 +108,7 @@ func picture(s Sound) [][]float64 {
 	size, step := samples(s.Rate, pictureWindow), samples(s.Rate, pictureStep)
 	var frames [][]float64
 	window := hann(size)
-	for first := 0; step > 0 && first+size <= len(s.Samples); first += step { // nothing at all has no rate
+	for first := 0; step > 0 && first+size <= len(s.Samples); first += step { // an empty sound has no rate
 		frame, shaped := make([]float64, 0, bands), window.shape(s.Samples[first:first+size])
 		for b := range bands {
 			frame = append(frame, max(pictureFloor, goertzel(shaped, s.Rate, bandFirst+bandStep*float64(b))))
@@ -119,7 +118,7 @@ func picture(s Sound) [][]float64 {
 	return frames
 }
 
-// centred takes from each band its mean, and brings the whole to the length 1.
+// centred subtracts each band's mean, and normalizes the result to length 1.
 func centred(frames [][]float64) []float64 {
 	all := make([]float64, 0, len(frames)*bands)
 	for _, frame := range frames {

@@ -15,7 +15,7 @@ const (
 	lost            // by chance
 	waits           // it would have to wait for the rate longer than Buffer
 	tooLarge        // for MaxPacket
-	overflow        // too many packets are under way
+	overflow        // too many packets are in flight
 )
 
 // outcome is the decision about one packet.
@@ -43,10 +43,10 @@ type classState struct {
 	pipe   pipe        // used with own
 }
 
-// pipe is the line that packets follow one another on.
+// pipe serializes the packets of a link.
 type pipe struct {
 	busy time.Time // until then earlier packets are being sent
-	last time.Time // when the last of them arrives that keeps its order
+	last time.Time // arrival of the last in-order packet
 }
 
 func newDirection(seed uint64, from, to string, classes []string) *direction {
@@ -96,7 +96,7 @@ func (d *direction) decide(now time.Time, class, size int) outcome {
 	return f
 }
 
-// send puts a packet on the line, and says when its last bit has left.
+// send queues a packet, and returns the time at which its last bit leaves.
 func (p *pipe) send(now time.Time, i Impairment, size int) (sent time.Time, ok bool) {
 	if i.Rate == 0 {
 		return now, true

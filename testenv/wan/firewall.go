@@ -6,14 +6,14 @@ import (
 	"net/netip"
 )
 
-// mostConnections is how many connections a firewall knows at most. Further ones do not pass.
-const mostConnections = 65536
+// maxConnections bounds a firewall's connection table. Further connections are blocked.
+const maxConnections = 65536
 
 // firewall is a stateful TCP filter between two sites. It passes only connections opened since its creation. So a new one silently kills
 // all existing connections, like a restart or a failover without state.
 type firewall map[connection]struct{}
 
-// connection is one of TCP, from the end that began it.
+// connection is a TCP connection, from its initiator.
 type connection struct{ from, to netip.AddrPort }
 
 // Flags of TCP (RFC 9293 section 3.1).
@@ -28,7 +28,7 @@ func (f firewall) passes(h header, packet []byte) bool {
 		return true
 	}
 	c := connection{netip.AddrPortFrom(h.from, h.source), netip.AddrPortFrom(h.to, h.target)}
-	if flags := tcpFlags(packet); flags&synFlag != 0 && flags&ackFlag == 0 && len(f) < mostConnections {
+	if flags := tcpFlags(packet); flags&synFlag != 0 && flags&ackFlag == 0 && len(f) < maxConnections {
 		f[c] = struct{}{}
 	}
 	_, begun := f[c]
@@ -45,8 +45,8 @@ func tcpFlags(packet []byte) byte {
 	return 0
 }
 
-// Forget has a firewall between two sites forget the TCP connections that it knows: nothing of
-// them passes any more, in both directions. Those that begin afterwards pass.
+// Forget drops the TCP connection state of a firewall between two sites. Existing connections are blocked in both directions; new ones
+// pass.
 func (r *Router) Forget(one, other string) error {
 	r.mu.Lock()
 	defer r.mu.Unlock()

@@ -5,7 +5,7 @@ import (
 	"time"
 )
 
-// delivery is a packet under way.
+// delivery is a packet in flight.
 type delivery struct {
 	at     time.Time
 	number uint64 // in the order of arrival at the router, for equal times
@@ -29,7 +29,7 @@ func (q *deliveries) Push(x any) { *q = append(*q, x.(delivery)) }
 func (q *deliveries) Pop() any {
 	last := len(*q) - 1
 	d := (*q)[last]
-	(*q)[last] = delivery{} // the packet is not held by the spare room
+	(*q)[last] = delivery{} // so that the spare capacity does not retain the packet
 	*q = (*q)[:last]
 	return d
 }

@@ -200,6 +200,7 @@ func (r *Router) Announce(a netip.Addr, site string) {
 	}
 }
 
+// endOf needs mu.
 func (r *Router) endOf(a netip.Addr) *end {
 	if e := r.announced[a]; e != nil {
 		return e

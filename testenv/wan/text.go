@@ -9,7 +9,7 @@ import (
 	"time"
 )
 
-// The words for the fields of an [Impairment], in the order in which they are said.
+// The keywords for the fields of an [Impairment], in output order.
 const (
 	sayDelay     = "delay"
 	sayJitter    = "jitter"

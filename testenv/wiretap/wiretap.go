@@ -10,12 +10,12 @@ import (
 	"github.com/conclave-voice/conclave/testenv/tools"
 )
 
-// Tap counts since it was started.
+// Tap counts UDP packets since its start.
 type Tap struct {
 	byPort [1 << 16]atomic.Uint64
 }
 
-// Start starts one; it ends with the test.
+// Start starts a tap, which ends with the test.
 func Start(t testing.TB) *Tap {
 	t.Helper()
 	tap := &Tap{}

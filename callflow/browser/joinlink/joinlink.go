@@ -14,9 +14,9 @@ import (
 )
 
 var (
-	// ErrExpired: the link was good.
+	// ErrExpired means that the link was valid once.
 	ErrExpired = errors.New("the link has expired")
-	// ErrInvalid: it never was, or has been taken back.
+	// ErrInvalid means that the link never was valid, or has been revoked.
 	ErrInvalid = errors.New("the link is incomplete, or has been revoked")
 )
 
@@ -35,7 +35,7 @@ func (l Link) Role(room store.Room) store.Role {
 	return room.GuestRole
 }
 
-// Keys are the secrets that links are signed by, the one to sign with first.
+// Keys returns the secrets that verify links. The first one signs.
 type Keys func() [][]byte
 
 type claims struct {

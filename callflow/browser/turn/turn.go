@@ -11,7 +11,7 @@ import (
 // lasts is the lifetime of a credential. A server may ask for it again throughout the call.
 const lasts = 24 * time.Hour
 
-// Servers are those of a node's settings.
+// Servers are the node's configured TURN servers.
 type Servers struct {
 	URLs   []string
 	Secret []byte
@@ -24,7 +24,7 @@ type Access struct {
 	Credential string   `json:"credential"`
 }
 
-// For is the access of one caller; nil if there are no servers.
+// For returns one caller's credentials, or nil if there are no servers.
 func (s *Servers) For(caller string, now time.Time) *Access {
 	if s == nil {
 		return nil

@@ -64,7 +64,7 @@ func TestOrder(t *testing.T) {
 	}
 }
 
-// Routes that are as good get calls as often as their weights say.
+// Routes of equal rank get calls in proportion to their weights.
 func TestWeights(t *testing.T) {
 	same := table(store.Route{CarrierID: "a", Weight: 3}, store.Route{CarrierID: "b", Weight: 1})
 	same.Price = func(store.Carrier) (store.Rate, string) { return store.Rate{}, "" }
@@ -82,8 +82,7 @@ func TestWeights(t *testing.T) {
 	}
 }
 
-// Whatever the routes are: every way fits, no carrier comes twice, none that could take the call is
-// left out, and no way is better than the one before it.
+// For any table, every route matches, each eligible carrier appears exactly once, and the best routes come first.
 func TestRoutesOfAnyTable(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		digits := rapid.StringMatching(`[1-3]{0,3}`)

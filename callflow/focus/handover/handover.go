@@ -17,12 +17,12 @@ import (
 )
 
 const (
-	// Lifetime of a proof: the INVITE follows at once.
+	// Lifetime is that of a token. The INVITE follows at once.
 	Lifetime = 30 * time.Second
-	// Skew is by how much the clocks of two nodes may differ. A node whose clock is wrong by a
-	// minute should refuse nobody; what keeps others out is that a proof is taken once.
+	// Skew is the tolerated clock offset between nodes. A clock that is wrong by a minute should refuse no calls; security rests on tokens
+	// being single-use.
 	Skew = 90 * time.Second
-	// maxHeader bounds what is looked at, in bytes; a proof has some 500.
+	// maxHeader bounds the parsed header, in bytes; a token has about 500.
 	maxHeader = 2048
 )
 
@@ -41,7 +41,7 @@ var (
 // Keys returns all accepted cluster keys, with the signing key first.
 type Keys func() [][]byte
 
-// Handovers makes and checks proofs at one node. It is safe for concurrent use.
+// Handovers signs and verifies a node's inter-node INVITE tokens. It is safe for concurrent use.
 type Handovers struct {
 	self  store.Place
 	keys  Keys
@@ -64,7 +64,7 @@ type claims struct {
 	SIP string `json:"sip"`
 }
 
-// Sign makes the proof for an INVITE with this Call-ID.
+// Sign returns the token for an INVITE with this Call-ID.
 func (h *Handovers) Sign(of focus.Handover, sipCallID string) (string, error) {
 	now := h.clock.Now()
 	token := jwt.NewWithClaims(jwt.SigningMethodHS256, claims{
@@ -83,8 +83,7 @@ func (h *Handovers) Sign(of focus.Handover, sipCallID string) (string, error) {
 	return signed, nil
 }
 
-// Verify checks the proof in an INVITE with this Call-ID, and takes it: it is not taken
-// again.
+// Verify checks and consumes the token of an INVITE with this Call-ID, so that it cannot be replayed.
 func (h *Handovers) Verify(header, sipCallID string) (focus.Handover, error) {
 	var c claims
 	if len(header) > maxHeader {
@@ -121,7 +120,7 @@ func (h *Handovers) key(t *jwt.Token) (any, error) {
 	return nil, ErrUnknownKey
 }
 
-// reason is ours for an error of the parser.
+// reason translates a parser error.
 func reason(err error) error {
 	switch {
 	case errors.Is(err, ErrUnknownKey):
@@ -134,7 +133,7 @@ func reason(err error) error {
 	return ErrMalformed
 }
 
-// keyID names a key without telling it.
+// keyID identifies a key without revealing it.
 func keyID(key []byte) string {
 	sum := sha256.Sum256(append([]byte("conclave handover key id\x00"), key...))
 	return hex.EncodeToString(sum[:4])

@@ -120,7 +120,7 @@ func flip(s string, i int) string {
 	return s[:i] + string(c) + s[i+1:]
 }
 
-// Whatever single character is changed, the proof is refused.
+// Changing any single character invalidates the token.
 func TestAnyChangeIsRefused(t *testing.T) {
 	from, to, _ := pair(keys(newKey), keys(newKey))
 	proof := sign(t, from, handed)
@@ -134,7 +134,7 @@ func TestAnyChangeIsRefused(t *testing.T) {
 	}
 }
 
-// The memory is bounded: what does not fit is refused, until earlier ones are over.
+// Memory is bounded: excess tokens are refused until earlier ones expire.
 func TestMemoryIsBounded(t *testing.T) {
 	u, now := newUsed(), time.Unix(0, 0)
 	for i := range maxUsed {

@@ -7,7 +7,7 @@ import (
 	"github.com/conclave-voice/conclave/store"
 )
 
-// Destination is the conversation that collects a number to call.
+// Destination is the IVR that collects a number to call.
 type Destination struct {
 	// Question asks for the number. The default is prompt.EnterNumber.
 	Question []prompt.ID
@@ -21,11 +21,11 @@ type Destination struct {
 }
 
 const (
-	// destinations is how often it is asked.
+	// destinations is the number of attempts.
 	destinations = 3
-	// firstKeyTime is how long the first digit may take, once it is asked, and nextKeyTime each other one.
+	// firstKeyTime is the first-digit timeout after the prompt, and nextKeyTime the inter-digit timeout.
 	firstKeyTime, nextKeyTime = 15 * time.Second, 10 * time.Second
-	// maxNumberLength is longer than any number with what is dialled before it.
+	// maxNumberLength exceeds any number with its dialling prefixes.
 	maxNumberLength = 24
 )
 
@@ -62,7 +62,7 @@ func (d *Destination) Played(now time.Time) []Effect {
 	return nil
 }
 
-// Digit: a key was pressed. # ends the number, and * begins it anew.
+// Digit handles a DTMF digit. # ends the number, and * restarts it.
 func (d *Destination) Digit(now time.Time, digit byte) []Effect {
 	if d.over {
 		return nil

@@ -7,7 +7,7 @@ import (
 	"github.com/conclave-voice/conclave/store"
 )
 
-// Config are the limits of the conversation.
+// Config holds the IVR's limits.
 type Config struct {
 	Tries         int           // wrong codes or silences before it is over
 	FirstDigit    time.Duration // silence after the prompt that counts as a try
@@ -30,20 +30,20 @@ func DefaultConfig() Config {
 type Kind uint8
 
 const (
-	Play       Kind = iota // say Prompts, then call Played
-	StopSounds             // stop saying them; no Played
+	Play       Kind = iota // play Prompts, then call Played
+	StopSounds             // stop playing; do not call Played
 	Lookup                 // find Code, then call Found or NotFound
 	RecordName             // after Prompts and a tone, record for at most Limit; then call Named
 	StopRecord             // end the recording; Named follows
-	Join                   // the caller goes in
-	Release                // say Prompts and hang up with Cause
+	Join                   // the caller joins
+	Release                // play Prompts and hang up with Cause
 	Dial                   // call the number Code, and Join, or call Refused
 	Introduce              // announce the inviter, play Prompts, then call Played
 	Offer                  // offer Languages, then call Played
 	Speak                  // continue in the language of Languages, if any, with Code as the first digit
 )
 
-// Effect is one thing to do.
+// Effect is an action that the IVR requests.
 type Effect struct {
 	Kind      Kind
 	Prompts   []prompt.ID
@@ -59,7 +59,7 @@ const namePrompt = 15 * time.Second
 type state uint8
 
 const (
-	asking state = iota // a prompt is being said, no digit yet
+	asking state = iota // a prompt is playing, no digit yet
 	silent              // the prompt is over, no digit yet
 	entering
 	lookingUp
@@ -67,7 +67,7 @@ const (
 	over
 )
 
-// Dialogue is one caller's conversation.
+// Dialogue is one caller's IVR session.
 type Dialogue struct {
 	config   Config
 	state    state
@@ -75,13 +75,13 @@ type Dialogue struct {
 	failed   int  // tries used up
 	anyDigit bool // the caller has pressed something, ever
 	deadline time.Time
-	end      time.Time // of the whole
+	end      time.Time // overall deadline
 }
 
-// New makes a conversation; Begin starts it.
+// New returns a Dialogue; Begin starts it.
 func New(c Config) *Dialogue { return &Dialogue{config: c} }
 
-// Begin says the welcome and asks for the code.
+// Begin plays the welcome and asks for the code.
 func (d *Dialogue) Begin(now time.Time) []Effect {
 	d.end = now.Add(d.config.Overall)
 	d.deadline = d.end
@@ -104,7 +104,7 @@ func (d *Dialogue) Deadline() time.Time { return d.deadline }
 // Over reports whether the dialogue has ended.
 func (d *Dialogue) Over() bool { return d.state == over }
 
-// Played: the prompts have been said to the end.
+// Played handles the end of the prompts.
 func (d *Dialogue) Played(now time.Time) []Effect {
 	if d.state == asking {
 		d.state = silent
@@ -113,7 +113,7 @@ func (d *Dialogue) Played(now time.Time) []Effect {
 	return nil
 }
 
-// Digit: the caller pressed '0' to '9', '*' or '#'. Others are ignored.
+// Digit handles '0' to '9', '*' and '#', and ignores other digits.
 func (d *Dialogue) Digit(now time.Time, digit byte) []Effect {
 	if digit != '*' && digit != '#' && (digit < '0' || digit > '9') {
 		return nil
@@ -129,7 +129,7 @@ func (d *Dialogue) Digit(now time.Time, digit byte) []Effect {
 			return []Effect{{Kind: StopRecord}}
 		}
 	}
-	return nil // looking up: what is pressed now belongs to nothing
+	return nil // digits are ignored during the lookup
 }
 
 // enter takes one digit of the code.
@@ -161,7 +161,7 @@ func (d *Dialogue) lookup() []Effect {
 	return []Effect{{Kind: Lookup, Code: string(d.code)}}
 }
 
-// Found: the code leads to a room. wantsName is whether it announces by name.
+// Found handles a valid code. wantsName is set if its room announces callers by name.
 func (d *Dialogue) Found(now time.Time, wantsName bool) []Effect {
 	if d.state != lookingUp {
 		return nil
@@ -177,7 +177,7 @@ func (d *Dialogue) Found(now time.Time, wantsName bool) []Effect {
 	return []Effect{{Kind: RecordName, Prompts: []prompt.ID{prompt.SayName, prompt.ToneBeep}, Limit: d.config.NameTime}}
 }
 
-// Named: the recording of the name has ended.
+// Named handles the end of the name recording.
 func (d *Dialogue) Named() []Effect {
 	if d.state != naming {
 		return nil
@@ -186,7 +186,7 @@ func (d *Dialogue) Named() []Effect {
 	return []Effect{{Kind: Join}}
 }
 
-// NotFound: the code leads nowhere.
+// NotFound handles an unknown code.
 func (d *Dialogue) NotFound(now time.Time) []Effect {
 	if d.state != lookingUp {
 		return nil
@@ -222,7 +222,7 @@ func (d *Dialogue) fail(now time.Time, again ...prompt.ID) []Effect {
 	return d.ask(again...)
 }
 
-// release ends the conversation without a room.
+// release ends the IVR without a room.
 func (d *Dialogue) release() []Effect {
 	d.state, d.deadline, d.code = over, time.Time{}, nil
 	if !d.anyDigit {
@@ -231,7 +231,7 @@ func (d *Dialogue) release() []Effect {
 	return []Effect{{Kind: StopSounds}, {Kind: Release, Prompts: []prompt.ID{prompt.TooManyTries}, Cause: store.CauseBadCode}}
 }
 
-// waitUntil sets the deadline, within the whole.
+// waitUntil sets the deadline, capped by the overall one.
 func (d *Dialogue) waitUntil(t time.Time) {
 	if t.After(d.end) {
 		t = d.end

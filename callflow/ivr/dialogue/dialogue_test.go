@@ -109,8 +109,7 @@ func describe(e Effect) string {
 	}
 }
 
-// Whatever a caller does, the conversation ends within its time, after no more
-// lookups than tries, and once.
+// For any input, the IVR ends exactly once, in time, and after no more lookups than tries.
 func TestAlwaysEnds(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		c := DefaultConfig()

@@ -2,15 +2,14 @@ package dialogue
 
 import "time"
 
-// Languages is the conversation in which a caller chooses the language of what follows. Each is offered in
-// itself: "For English, press 1. Für Deutsch drücken Sie 2."
+// Languages is the IVR's language menu. Each option is spoken in its own language: "For English, press 1. Für Deutsch drücken Sie 2."
 type Languages struct {
 	offered  []Language
 	deadline time.Time
 	over     bool
 }
 
-// Language is one that a caller can choose.
+// Language is an option of the menu.
 type Language struct {
 	Key byte
 	Tag string // BCP 47
@@ -25,7 +24,7 @@ const (
 // NewLanguages offers languages; Begin starts it.
 func NewLanguages(offered []Language) *Languages { return &Languages{offered: offered} }
 
-// Begin offers them.
+// Begin plays the menu.
 func (l *Languages) Begin(now time.Time) []Effect {
 	l.deadline = now.Add(maxOfferTime)
 	return []Effect{{Kind: Offer, Languages: l.offered}}
@@ -34,7 +33,7 @@ func (l *Languages) Begin(now time.Time) []Effect {
 // Deadline is when Tick has something to do; zero for never.
 func (l *Languages) Deadline() time.Time { return l.deadline }
 
-// Played: all have been offered.
+// Played handles the end of the menu.
 func (l *Languages) Played(now time.Time) []Effect {
 	if !l.over {
 		l.deadline = now.Add(choiceTime)
@@ -42,7 +41,7 @@ func (l *Languages) Played(now time.Time) []Effect {
 	return nil
 }
 
-// Digit: a key was pressed. One that chooses no language begins an access code.
+// Digit handles a DTMF digit. One that selects no language begins an access code.
 func (l *Languages) Digit(_ time.Time, digit byte) []Effect {
 	if l.over {
 		return nil

@@ -5,7 +5,7 @@ import "time"
 // Silent is the IVR for a callee who joins on answer, without a prompt.
 type Silent struct{}
 
-// Begin lets it in.
+// Begin admits the caller.
 func (Silent) Begin(time.Time) []Effect { return []Effect{{Kind: Join}} }
 
 // Played, Digit, Named and Tick do not matter, and there is no Deadline.

@@ -17,8 +17,8 @@ const (
 	returnTime = 45 * time.Second
 	// pause is between two attempts.
 	pause = 200 * time.Millisecond
-	// partitionTime is how long a node of this site stays silent and live until it is this node that has lost
-	// it: one that has died is known to be dead by then.
+	// partitionTime is how long a live node of this site must be silent to count as partitioned from this one. A dead node is known to be
+	// dead by then.
 	partitionTime = 500 * time.Millisecond
 )
 
@@ -32,11 +32,11 @@ type Kind uint8
 
 const (
 	Locate Kind = iota // ask where the room's conference runs, if not at Where: Located
-	Ping               // ask the node of Where for a sign of life: Signed
-	Around             // ask for a way around the node of Where, which lives and is not heard: Found
+	Ping               // ping the node of Where: Pinged
+	Around             // find a path around the live but unreachable node of Where: Found
 	Enter              // take the caller to Where: Failed, if it does not get in
 	Wait               // until Due: Next
-	Refuse             // the caller cannot come in
+	Refuse             // the caller cannot join
 	Leave              // another node has the caller
 )
 
@@ -49,7 +49,7 @@ type Step struct {
 	Kind  Kind
 	Where sites.Assignment
 	Err   error // why the caller is refused
-	// Slow: it takes a moment, which the caller should be told.
+	// Slow is set if the caller should be told of a delay.
 	Slow bool
 }
 
@@ -58,12 +58,12 @@ type Failure uint8
 
 const (
 	Transient Failure = iota // a retry may succeed
-	Ended                    // the conference had ended there by then, which says nothing against the next one
+	Ended                    // that conference had ended; the next one may work
 	Final                    // the caller is not let in
 	Taken                    // another node has taken the call over
 )
 
-// Journey is one caller's way from conference to conference.
+// Journey is one caller's join state machine.
 type Journey struct {
 	Here store.Place
 
@@ -72,23 +72,23 @@ type Journey struct {
 	began   time.Time
 	due     time.Time
 	tries   int
-	over    sites.Assignment // that was found to be so
+	over    sites.Assignment // the last one found to have ended
 	where   sites.Assignment
 	around  bool // there is no way around the node that is asked
 }
 
-// Begin is when a caller wants in, or has lost its conference. An attempt is due at once.
+// Begin starts a join, or a rejoin after a lost conference. An attempt is due at once.
 func (j *Journey) Begin(now time.Time, returns bool) {
 	j.returns, j.began, j.due, j.tries, j.over = returns, now, now, 0, sites.Assignment{}
 }
 
-// Due is when the next attempt is.
+// Due returns the time of the next attempt.
 func (j *Journey) Due() time.Time { return j.due }
 
 // Over returns the last assignment whose conference was found to have ended, or zero.
 func (j *Journey) Over() sites.Assignment { return j.over }
 
-// Took is how long the caller has been on its way.
+// Took returns the time since Begin.
 func (j *Journey) Took(now time.Time) time.Duration { return now.Sub(j.began) }
 
 // Next is the first step of an attempt, if one is due.
@@ -99,7 +99,7 @@ func (j *Journey) Next(now time.Time) Step {
 	return Step{Kind: Locate, Where: j.over}
 }
 
-// Located takes where the conference runs. doubted: other callers did not get to its node of late.
+// Located handles the result of Locate. suspected is set if other callers have recently failed to reach that node.
 func (j *Journey) Located(now time.Time, where sites.Assignment, suspected bool, err error) Step {
 	j.where, j.around = where, false
 	if err != nil {
@@ -128,7 +128,7 @@ func (j *Journey) Pinged(now time.Time, responds, lives bool) Step {
 	return j.Failed(now, Transient, errStillSilent)
 }
 
-// Found takes the way around a node; an error: there is none.
+// Found handles the result of Around. An error means that there is no path.
 func (j *Journey) Found(now time.Time, around sites.Assignment, err error) Step {
 	unheard := j.setback.times > maxReturns
 	switch {
@@ -144,7 +144,7 @@ func (j *Journey) Found(now time.Time, around sites.Assignment, err error) Step 
 	return j.Failed(now, Transient, errStillSilent)
 }
 
-// Failed takes why an attempt has come to nothing.
+// Failed handles a failed attempt.
 func (j *Journey) Failed(now time.Time, f Failure, err error) Step {
 	if f == Ended {
 		j.over = j.where

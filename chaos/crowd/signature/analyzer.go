@@ -7,8 +7,7 @@ import (
 	"github.com/conclave-voice/conclave/testenv/pcap"
 )
 
-// Analyzer finds the tones in what listeners hear. One does for all of them, one after
-// the other. It does not allocate.
+// Analyzer finds the tones in listeners' audio. One serves all listeners in turn. It does not allocate.
 type Analyzer struct {
 	linear  [256]float32          // of µ-law, -1 to 1
 	shape   [2 * window]float32   // twice the same
@@ -60,7 +59,7 @@ const (
 	softFloor = 1.0 / 30
 )
 
-// Tones are those that are in what was heard.
+// Tones returns the tones that are present.
 func (c *Spectrum) Tones() Set { return c.tones(1) }
 
 // TonesOfChannel is Tones for a listener of a language channel.
@@ -108,8 +107,7 @@ func (a *Analyzer) fold(e *Ear) {
 	}
 }
 
-// transform is Fourier's, of radix 4 with decimation in frequency. The places of what
-// comes out have the digits of their numbers, to base 4, reversed.
+// transform is a radix-4 FFT with decimation in frequency. Its output is in base-4 digit-reversed order.
 func (a *Analyzer) transform() {
 	z, turns := &a.work, a.turns
 	for size := len(z); size > 1; size /= 4 {

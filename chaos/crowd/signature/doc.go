@@ -9,8 +9,8 @@
 //	pair.go      a signature, and its sound
 //	tones.go     the grid, and sets of tones
 //	ear.go       a listener's latest audio; analyzer.go: the tones in it
-//	strangers.go tells unexpected signatures from speech and clicks
-//	book.go      assigns signatures, and finds the owners of unexpected ones
+//	strangers.go distinguishes unexpected signatures from speech and clicks
+//	registry.go  assigns signatures, and finds the owners of unexpected ones
 //
 // A signature survives a conference's audio processing. Gain control and the limiter change all tones of a speaker, or
 // of the mix, alike. A lost packet is concealed by the previous period, which is identical. The tones avoid the low

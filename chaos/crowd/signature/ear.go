@@ -2,10 +2,10 @@ package signature
 
 import "time"
 
-// Kept is how much an ear keeps.
+// Kept is the length of an ear's audio buffer.
 const Kept = window * time.Second / Rate
 
-// window is the number of samples that are looked at at once: two periods.
+// window is the analysis window in samples: two periods.
 const window = 2 * Period
 
 // Ear buffers a listener's last 128 ms by timestamp. A lost packet leaves the audio of two periods earlier, which is identical.
@@ -19,7 +19,7 @@ type Ear struct {
 func (e *Ear) Take(timestamp uint32, payload []byte) {
 	end := timestamp + uint32(len(payload))
 	if ahead := int32(end - e.until); ahead > window || ahead < -window {
-		e.Restart() // the sender counts anew
+		e.Restart() // the sender's timestamps have restarted
 	}
 	if e.taken == 0 || int32(end-e.until) > 0 {
 		e.until = end
@@ -30,7 +30,7 @@ func (e *Ear) Take(timestamp uint32, payload []byte) {
 	e.taken = min(e.taken+len(payload), window)
 }
 
-// Restart forgets what was heard.
+// Restart discards the buffered audio.
 func (e *Ear) Restart() { e.taken = 0 }
 
 // Full reports whether there is enough audio for an [Analyzer].

@@ -35,8 +35,7 @@ func conference(random *rand.Rand, voices []voice, frame int) []byte {
 	return out
 }
 
-// Of 30 who might speak exactly those are heard who do, at every moment, also when every
-// twentieth packet is lost.
+// Of 30 callers, exactly the speakers are detected at every moment, even with 5 % packet loss.
 func TestWhoIsInAMix(t *testing.T) {
 	random := rand.New(rand.NewPCG(7, 7))
 	for _, speaking := range []int{0, 1, 2, 5, 12, 30} {
@@ -107,7 +106,7 @@ func TestAnalyzerMeasures(t *testing.T) {
 	}
 }
 
-// members are rooms of callers with signatures, in a book.
+// members returns a registry with the signatures of rooms of callers.
 func members(rooms, size int) (*Registry, [][]int) {
 	book, list := NewRegistry(3), make([][]int, rooms)
 	for r := range list {

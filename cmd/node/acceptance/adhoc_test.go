@@ -270,7 +270,7 @@ func TestAdHocConferenceIsBilledWithoutTheDatabase(t *testing.T) {
 	n := node.Start(t, node.Options{Command: []string{"run"}, Flags: []string{"--store", proxy.DSN(), "--node", "m1", "--country", "DE"},
 		Token: regexp.MustCompile(`cv_\w+`).FindString(string(out))})
 	must(t, n.WaitReady(ctx))
-	furnish(t, ctx, n)
+	provisionNode(t, ctx, n)
 	o := newAdHocOffice(t, ctx, n)
 	o.run("accounts", "edit", "bob", "--ad-hoc-conferences=false")
 	changed := time.Now()

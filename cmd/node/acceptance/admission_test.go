@@ -84,7 +84,7 @@ func TestSharedDatabaseAndItsOutage(t *testing.T) {
 		return n
 	}
 	n := start("m1", proxy.DSN())
-	furnish(t, ctx, n)
+	provisionNode(t, ctx, n)
 	command(t, ctx, n, "accounts", "edit", "acme-1", "--offline-credit", "0")
 	changed := time.Now()
 	admitsLocally(t, ctx, n, 1)

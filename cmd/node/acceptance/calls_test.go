@@ -24,7 +24,7 @@ const (
 	boardHost  = "876543#"
 )
 
-// within bounds a whole test, but for building the program.
+// within bounds a whole test, except for building the binary.
 func within(t *testing.T, d time.Duration) context.Context {
 	t.Helper()
 	node.Program(t)
@@ -57,7 +57,7 @@ func phone(t *testing.T, n int, o baresip.Options) *baresip.Phone {
 	return baresip.Start(t, o)
 }
 
-// dialIn calls and keys in a code.
+// dialIn calls and enters a code.
 func dialIn(t *testing.T, ctx context.Context, n *node.Node, p *baresip.Phone, code string) {
 	t.Helper()
 	must(t, p.Call(ctx, number, n.SIP()))
@@ -70,8 +70,8 @@ func joined(t *testing.T, ctx context.Context, n *node.Node, want float64) {
 	must(t, n.AwaitMetric(ctx, "conclave_participants", nil, func(v float64) bool { return v == want }))
 }
 
-// entered waits until so many callers of a node are in conferences. They may have a seat a little before,
-// and who hangs up then does not pay.
+// entered waits until so many callers of a node are in conferences. They may have a seat a little earlier, but pay nothing if they hang up
+// then.
 func entered(t *testing.T, ctx context.Context, n *node.Node, want float64) {
 	t.Helper()
 	must(t, n.AwaitMetric(ctx, "conclave_calls_in_conferences", nil, func(v float64) bool { return v == want }))
@@ -146,7 +146,7 @@ func TestFiveCallers(t *testing.T) {
 	}
 }
 
-// Guests hear music, and not each other, until the host is in.
+// Guests hear music, and not each other, until the moderator joins.
 func TestModeratedRoom(t *testing.T) {
 	t.Parallel()
 	ctx := within(t, 120*time.Second)
@@ -168,7 +168,7 @@ func TestModeratedRoom(t *testing.T) {
 	hearsExactly(t, ctx, host, 3, 0, 1)
 }
 
-// A guest mutes itself; the host mutes all, and ends the conference.
+// A guest mutes itself; the moderator mutes all, and ends the conference.
 func TestKeys(t *testing.T) {
 	t.Parallel()
 	ctx := within(t, 120*time.Second)
@@ -195,7 +195,7 @@ func TestKeys(t *testing.T) {
 	}
 }
 
-// Hold takes a caller out of what others hear, and back.
+// Hold removes a caller from the mix, and resuming restores it.
 func TestHold(t *testing.T) {
 	t.Parallel()
 	ctx := within(t, 120*time.Second)
@@ -233,7 +233,7 @@ func TestCodeInEveryWay(t *testing.T) {
 	}
 }
 
-// Three wrong codes, and silence, end with words and a BYE.
+// Three wrong codes, and silence, end with an announcement and a BYE.
 func TestWrongCodes(t *testing.T) {
 	t.Parallel()
 	ctx := within(t, 150*time.Second)

@@ -89,7 +89,7 @@ func startClusterOf(t *testing.T, ctx context.Context, o node.Options, sites ...
 	for _, n := range c.nodes {
 		must(t, n.WaitReady(ctx))
 	}
-	furnish(t, ctx, c.nodes[sites[0][0]])
+	provisionNode(t, ctx, c.nodes[sites[0][0]])
 	for _, site := range sites {
 		if len(site) >= 3 {
 			c.awaitVoters(site...)
@@ -106,7 +106,7 @@ func (c *cluster) awaitVoters(site ...string) {
 	}
 }
 
-// call lets a phone call a node and key the room's code.
+// call has a phone call a node and enter the room's code.
 func (c *cluster) call(n int, at string) *baresip.Phone {
 	c.Helper()
 	p := phone(c.T, n, baresip.Options{})
@@ -169,8 +169,7 @@ func TestOneRoomForAllSites(t *testing.T) {
 	}
 }
 
-// The node of the conference is killed. Its callers, who came in by other
-// nodes, are told, and are back with each other, as they were; each has one record.
+// The focus is killed. Callers at other nodes hear an announcement, and are reconnected with their state. Each has one usage record.
 func TestFocusIsKilled(t *testing.T) {
 	t.Parallel()
 	node.Several(t) // to build it takes none of the test's time
@@ -220,8 +219,7 @@ func TestFocusIsKilled(t *testing.T) {
 	}
 }
 
-// unheard wants phones to hear a tone without a longer pause while something happens, but for what the machine makes: it has
-// no time now and then.
+// unheard checks that phones hear a tone with no gap above longest during an action, except for stalls of the machine.
 func (c *cluster) unheard(phones []*baresip.Phone, frequency float64, longest time.Duration, nodes []string, happens func()) {
 	c.Helper()
 	var pids []int

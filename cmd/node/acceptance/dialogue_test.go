@@ -13,7 +13,7 @@ import (
 	"github.com/conclave-voice/conclave/testenv/tone"
 )
 
-// A caller who keys nothing is asked three times, told why, and released.
+// A caller who enters nothing is prompted three times, told why, and released.
 func TestSilentCaller(t *testing.T) {
 	testenv.Long(t)
 	t.Parallel()
@@ -90,8 +90,7 @@ func asTones(s *pcap.Stream, keys string) {
 	s.Sound(tone.Keys(8000, keys, -13, 100*time.Millisecond, 100*time.Millisecond))
 }
 
-// asBoth keys by events, and sends the tone in the audio until the first of them, as
-// gateways do that take a moment to recognize it.
+// asBoth sends digits as telephone events, preceded by the in-band tone, like gateways that take a moment to detect it.
 func asBoth(s *pcap.Stream, keys string) {
 	for _, key := range keys {
 		s.Sound(tone.Keys(8000, string(key), -13, 60*time.Millisecond, 0))
@@ -105,7 +104,7 @@ func spoken(s tone.Sound) time.Duration {
 	return time.Duration(share * float64(s.Duration()))
 }
 
-// leakedKeys is for how long both tones of some key are heard, if only at -45 dBFS.
+// leakedKeys returns how long both tones of any digit are heard, even at -45 dBFS.
 func leakedKeys(s tone.Sound) (d time.Duration) {
 	const window, rows = 20 * time.Millisecond, 4
 	for _, l := range tone.Levels(s.Samples, s.Rate, window, 697, 770, 852, 941, 1209, 1336, 1477, 1633) {

@@ -23,7 +23,7 @@ func traceContains(steps []store.CallStep, words string) bool {
 	return slices.ContainsFunc(steps, func(s store.CallStep) bool { return strings.Contains(s.Detail, words) })
 }
 
-// Telephones that demand SRTP in each way are in one room, through one port of the node. They key in the code, and hold their calls.
+// Phones that require each kind of SRTP share a room, through one port of the node. They enter the code, and hold their calls.
 func TestEncryptedCalls(t *testing.T) {
 	t.Parallel()
 	ctx := within(t, 3*time.Minute)
@@ -41,7 +41,7 @@ func TestEncryptedCalls(t *testing.T) {
 	for i, way := range ways {
 		phones = append(phones, phone(t, i, way.Options))
 		must(t, phones[i].Call(ctx, number, way.at))
-		must(t, phones[i].HearsNone(ctx, 200*time.Millisecond)) // it hears something: keys before the handshake are lost
+		must(t, phones[i].HearsNone(ctx, 200*time.Millisecond)) // wait for audio, because digits before the handshake are lost
 		must(t, phones[i].SendDigits(ctx, guestCode))
 	}
 	joined(t, ctx, n, 3)

@@ -35,7 +35,7 @@ func TestFailoverBehindPgBouncer(t *testing.T) {
 	n := node.Start(t, node.Options{Command: []string{"run"}, Flags: []string{"--store", pooled, "--node", "m1"},
 		Token: regexp.MustCompile(`cv_\w+`).FindString(string(out))})
 	must(t, n.WaitReady(ctx))
-	furnish(t, ctx, n)
+	provisionNode(t, ctx, n)
 	phone := crowd(t)
 	enter := func(present float64) *caller.Call {
 		c, err := phone.Call(ctx, caller.Dial{To: netip.MustParseAddrPort(n.SIP()), Number: operatorNumber, From: "4930123456", Keys: operatorCode + "#"})

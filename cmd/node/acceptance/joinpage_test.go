@@ -85,7 +85,7 @@ func TestJoinPageIsForEverybody(t *testing.T) {
 	b.Shows("You have left.")
 }
 
-// A browser that finds no way for UDP talks through a TURN server, by TCP. Its page and its SIP come by HTTPS.
+// A browser whose UDP is blocked talks through a TURN server, by TCP. Its page and its SIP use HTTPS.
 func TestBrowserBehindAFirewall(t *testing.T) {
 	t.Parallel()
 	tools.Need(t, tools.Coturn)

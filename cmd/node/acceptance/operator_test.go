@@ -13,9 +13,9 @@ const (
 	operatorCode   = "1234567" // of guests; the room's home is the site of the node
 )
 
-// furnish makes what callers need at a node of `conclave run`, with the program's commands: an
-// account, an access number, a rule that trusts this machine, and a room.
-func furnish(t *testing.T, ctx context.Context, n *node.Node) {
+// provisionNode sets up a node of `conclave run` through the CLI: an account, an access number, a rule that trusts this machine, and a
+// room.
+func provisionNode(t *testing.T, ctx context.Context, n *node.Node) {
 	t.Helper()
 	for _, args := range [][]string{
 		{"customers", "add", "Acme"},

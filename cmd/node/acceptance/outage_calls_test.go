@@ -30,7 +30,7 @@ func TestCallsOutWithoutTheDatabase(t *testing.T) {
 	n := node.Start(t, node.Options{Command: []string{"run"}, Flags: []string{"--store", proxy.DSN(), "--node", "m1", "--country", "DE"},
 		Token: regexp.MustCompile(`cv_\w+`).FindString(string(out))})
 	must(t, n.WaitReady(ctx))
-	furnish(t, ctx, n)
+	provisionNode(t, ctx, n)
 	first := baresip.Start(t, baresip.Options{Name: "+49891234567", Tone: tone.Caller(1), Answers: true})
 	second := baresip.Start(t, baresip.Options{Name: "+49401234567", Tone: tone.Caller(2), Answers: true})
 	for _, args := range [][]string{

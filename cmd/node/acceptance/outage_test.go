@@ -31,7 +31,7 @@ func TestKill9WithoutTheStore(t *testing.T) {
 	n := node.Start(t, node.Options{Command: []string{"run"}, Flags: []string{"--store", proxy.DSN(), "--node", "m1", "--heartbeat", "500ms"},
 		Token: regexp.MustCompile(`cv_\w+`).FindString(string(out))})
 	must(t, n.WaitReady(ctx))
-	furnish(t, ctx, n)
+	provisionNode(t, ctx, n)
 	enter := func(i int) *baresip.Phone {
 		t.Helper()
 		p := phone(t, i, baresip.Options{})

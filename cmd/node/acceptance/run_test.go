@@ -25,7 +25,7 @@ func TestFromNothingOnPostgreSQL(t *testing.T) {
 	n := node.Start(t, node.Options{Command: []string{"run"}, Flags: []string{"--store", dsn, "--site", "munich", "--node", "m1"},
 		Token: regexp.MustCompile(`cv_\w+`).FindString(string(out))})
 	must(t, n.WaitReady(ctx))
-	furnish(t, ctx, n)
+	provisionNode(t, ctx, n)
 	a, b := phone(t, 0, baresip.Options{}), phone(t, 1, baresip.Options{})
 	for _, p := range []*baresip.Phone{a, b} {
 		must(t, p.Call(ctx, operatorNumber, n.SIP()))

@@ -30,7 +30,7 @@ func (p *customerApp) neverReceived(hook, name, value string) {
 	p.Helper()
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if i := slices.IndexFunc(p.heard, func(m told) bool { return m.Hook == hook && fmt.Sprint(m.Data[name]) == value }); i >= 0 {
+	if i := slices.IndexFunc(p.heard, func(m hookMessage) bool { return m.Hook == hook && fmt.Sprint(m.Data[name]) == value }); i >= 0 {
 		p.Errorf("the program was told %v", p.heard[i])
 	}
 }

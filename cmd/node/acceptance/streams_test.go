@@ -24,7 +24,7 @@ import (
 	"github.com/conclave-voice/conclave/testenv/tools"
 )
 
-// stream is a program's end of an audio stream.
+// stream is an application's end of an audio stream.
 type stream struct {
 	*testing.T
 	*socket.Conn
@@ -89,7 +89,7 @@ func (s stream) sings(nth, rate int, d time.Duration) {
 	must(s.T, s.WriteBinary(frames))
 }
 
-// A program hears its caller and is heard, in one format and then in the other.
+// An application hears its caller and is heard, in both formats.
 func TestAudioOfACallToAnApplication(t *testing.T) {
 	t.Parallel()
 	ctx := within(t, 2*time.Minute)
@@ -128,7 +128,7 @@ func TestAudioOfACallToAnApplication(t *testing.T) {
 	s.says(`"event":"stop"`)
 }
 
-// A program comes into a room: callers are told, it hears each speaker by itself, it is heard, and a moderator mutes it.
+// An application joins a room: it is announced, hears each speaker separately, is heard, and is muted by a moderator.
 func TestProgramIsAParticipant(t *testing.T) {
 	t.Parallel()
 	ctx := within(t, 2*time.Minute)
@@ -170,7 +170,7 @@ func TestProgramIsAParticipant(t *testing.T) {
 	}
 }
 
-// The example that writes down what a conference says, with a real recognizer.
+// The example that transcribes a conference, with a real recognizer.
 func TestMinutesOfAConference(t *testing.T) {
 	testenv.Long(t)
 	tools.Need(t, tools.Flite, tools.Pocketsphinx)

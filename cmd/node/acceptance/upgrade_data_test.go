@@ -121,7 +121,7 @@ func meet(t *testing.T, ctx context.Context, n *node.Node) {
 // useNode leaves a room, an account, a recorded conference and, if the release has them, users with a voice mail.
 func useNode(t *testing.T, ctx context.Context, n *node.Node, commit string) storedData {
 	t.Helper()
-	furnish(t, ctx, n)
+	provisionNode(t, ctx, n)
 	command(t, ctx, n, "tariffs", "set-rate", "Standard", "0.03", "--first", "600", "--next", "600")
 	command(t, ctx, n, "rooms", "edit", "Weekly", "--record", "always", "--record-format", "wav")
 	meet(t, ctx, n)

@@ -164,7 +164,7 @@ func TestUpgradeIsRefusedBesideAnOutdatedNode(t *testing.T) {
 	ctx, dsn := within(t, 5*time.Minute), postgres.Start(t)
 	in := install(t, ctx, old, dsn, dsn, "a1", "a2")
 	in.start(old, "a1", "a2")
-	furnish(t, ctx, in.nodes["a1"])
+	provisionNode(t, ctx, in.nodes["a1"])
 	first, second := in.call(0, "a1"), in.call(1, "a1")
 	talk(t, ctx, first, 0, second, 1)
 	must(t, in.nodes["a2"].Stop(ctx))
@@ -229,7 +229,7 @@ func TestUpgradeExcludesAnOutdatedNodeThatReturns(t *testing.T) {
 	ctx, dsn := within(t, 5*time.Minute), postgres.Start(t)
 	in := install(t, ctx, old, dsn, dsn, "a1", "a2", "a3")
 	in.start(old, "a1", "a2", "a3")
-	furnish(t, ctx, in.nodes["a1"])
+	provisionNode(t, ctx, in.nodes["a1"])
 	in.awaitVoters("a1", "a2", "a3")
 	for _, n := range in.nodes {
 		n.Kill9()

@@ -81,7 +81,7 @@ func (w words) heard(p *baresip.Phone, want bool, ids ...prompt.ID) {
 	}
 }
 
-// silent is a phone that says nothing, so that what it hears is not about itself.
+// silent returns a phone that sends silence, so that its own audio cannot affect what it hears.
 func silent(t *testing.T, name string) *baresip.Phone {
 	t.Helper()
 	return baresip.Start(t, baresip.Options{Name: name})
@@ -95,8 +95,7 @@ func closedByNode(t *testing.T, ctx context.Context, p *baresip.Phone) {
 	}
 }
 
-// await looks, at what is there only a moment after the fact, until it is as wanted,
-// and returns it.
+// await polls read until it reports true, and returns its value.
 func await[T any](t *testing.T, ctx context.Context, what string, read func() (T, bool)) T {
 	t.Helper()
 	for {

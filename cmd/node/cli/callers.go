@@ -251,7 +251,7 @@ func (f *callingFlags) given(t task) (callsOut *bool, name, number *string) {
 	return given(t, "calls-out", &f.callsOut), given(t, "name", &f.name), given(t, "number", &f.number)
 }
 
-// password reads a line, unseen where a person types it.
+// password reads a line, without echo at a terminal.
 func password(in io.Reader, prompt io.Writer) (string, error) {
 	return readSecret(in, prompt, "password")
 }

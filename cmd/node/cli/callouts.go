@@ -15,7 +15,7 @@ import (
 )
 
 const (
-	// callPoll is how often it is asked what has become of calls.
+	// callPoll is the interval at which calls' outcomes are polled.
 	callPoll = 500 * time.Millisecond
 	// traceTime is how long a call's trace may take to get into the database.
 	traceTime = 10 * time.Second

@@ -16,7 +16,7 @@ import (
 	"github.com/conclave-voice/conclave/api/v1"
 )
 
-// resource is a kind of thing that is shown, renamed and removed as the others are.
+// resource is a kind of object with the common show, rename and remove commands.
 type resource[T any] struct {
 	group string // of commands, and its path in the API: customers
 	one   string // customer
@@ -126,7 +126,7 @@ func (k resource[T]) send(t task, method string, out any, more ...string) error 
 	return client.Send(t, t.node, method, path, nil, out)
 }
 
-// pages asks for a list in as few pages as there can be, of what is there or of what has been removed.
+// pages returns the query that lists existing or removed objects with the largest page size.
 func pages(removed bool) url.Values {
 	q := longPages()
 	if removed {
@@ -150,7 +150,7 @@ func addYes(cmd *cobra.Command, yes *bool) {
 	cmd.Flags().BoolVar(yes, "yes", false, "do not ask for confirmation (asked only on a terminal)")
 }
 
-// confirm asks a person who sits at a terminal. Scripts are not asked.
+// confirm asks for confirmation at a terminal, but not in scripts.
 func (t task) confirm(yes bool, question string) error {
 	in, ok := t.cmd.InOrStdin().(*os.File)
 	if yes || !ok || !term.IsTerminal(int(in.Fd())) {

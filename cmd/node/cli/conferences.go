@@ -80,7 +80,7 @@ func printState(t task, state v1.ConferenceState) error {
 	if t.json {
 		return t.encode(state)
 	}
-	state.Source = v1.Source{} // said once, below
+	state.Source = v1.Source{} // printed once, below
 	if err := t.one(state); err != nil {
 		return err
 	}
@@ -104,7 +104,7 @@ func mutedBy(m v1.Member) string {
 	return ""
 }
 
-// each is a list that is there already.
+// each iterates over a slice.
 func each[T any](items []T) func(func(T, error) bool) {
 	return func(yield func(T, error) bool) {
 		for _, item := range items {

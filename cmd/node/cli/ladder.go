@@ -85,7 +85,7 @@ func notes(m v1.SIPMessage) string {
 	return text
 }
 
-// short cuts what is longer than it may be.
+// short truncates text that is too long.
 func short(text string, most int) string {
 	if utf8.RuneCountInString(text) <= most {
 		return text

@@ -11,7 +11,7 @@ import (
 	"github.com/conclave-voice/conclave/api/v1"
 )
 
-// Alarms is `conclave cluster alarms`, which asks a node that runs.
+// Alarms is `conclave cluster alarms`, which queries a running node.
 func Alarms() *cobra.Command {
 	c, acknowledge := &connection{}, false
 	cmd := &cobra.Command{Use: "alarms", Short: "List the cluster's alarms, with their start times and fixes", Args: cobra.NoArgs,

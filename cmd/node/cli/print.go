@@ -17,14 +17,14 @@ type printer struct {
 	json bool
 }
 
-// done says that something was done; programs that read JSON learn it from the exit status.
+// done prints a success message. With JSON output, the exit status alone reports success.
 func (p printer) done(format string, args ...any) {
 	if !p.json {
 		fmt.Fprintf(p.w, format+"\n", args...)
 	}
 }
 
-// one prints one thing.
+// one prints one object.
 func (p printer) one(v any) error {
 	if p.json {
 		return p.encode(v)
@@ -41,8 +41,8 @@ func (p printer) encode(v any) error {
 	return e.Encode(v)
 }
 
-// fields prints a struct's fields, one in each line, as JSON names them; those of a struct within after its
-// name. Lists are left to whoever knows how to lay them out, but for those of texts.
+// fields prints a struct's fields by their JSON names, one per line, with nested fields prefixed by their struct's name. It skips lists,
+// except those of strings.
 func fields(w io.Writer, of string, v reflect.Value) {
 	for i := range v.NumField() {
 		f := v.Type().Field(i)
@@ -110,7 +110,7 @@ func cellText(cell any) string {
 	return "-"
 }
 
-// clock is an instant as people read it, in UTC.
+// clock formats a time in UTC.
 func clock(t time.Time) string {
 	if t.IsZero() {
 		return "-"

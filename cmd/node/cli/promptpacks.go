@@ -87,7 +87,7 @@ func progress(w io.Writer, lang string) func(n, of int) {
 	}
 }
 
-// languages reads them as people write them: de_DE, and ES.
+// languages normalizes tags such as de_DE and ES.
 func languages(args []string) (tags []string, err error) {
 	for _, arg := range args {
 		tag := strings.ToLower(strings.ReplaceAll(strings.TrimSpace(arg), "_", "-"))

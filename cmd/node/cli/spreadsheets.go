@@ -16,8 +16,8 @@ import (
 	"github.com/conclave-voice/conclave/api/v1"
 )
 
-// spreadsheets are the commands by which things of a kind, as the API calls it, go to a spreadsheet and come
-// back. what are these things, and example is the beginning of a file.
+// spreadsheets returns the export and import commands for a kind of object, named as in the API. what names the objects, and example is
+// the beginning of a file.
 func spreadsheets(c *connection, group, kind, what, example string) []*cobra.Command {
 	return []*cobra.Command{exportSheet(c, group, kind, what), importSheet(c, group, kind, what, example)}
 }

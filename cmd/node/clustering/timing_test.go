@@ -33,7 +33,7 @@ func TestDefaultTiming(t *testing.T) {
 	}
 }
 
-// At both ends of what is allowed, all parts have times that they can work with.
+// At both limits of the allowed range, every component gets usable timeouts.
 func TestTimingWithinItsBounds(t *testing.T) {
 	quick, slow := Timing{minNode, minSite, minSite}, Timing{maxNode, maxSite, maxHold}
 	for _, timing := range []Timing{quick, slow} {
@@ -56,8 +56,7 @@ func TestTimingWithinItsBounds(t *testing.T) {
 	}
 }
 
-// A site that falls silent counts as lost within the time that is said, and when it answers again it is
-// trusted after the other.
+// A silent site counts as lost within the stated timeout, and is trusted again after the hold-down.
 func TestTimingOfASite(t *testing.T) {
 	for _, timing := range []Timing{DefaultTiming(), {Node: time.Second, Site: 10 * time.Second, Hold: time.Minute}, {Node: time.Second, Site: 2 * time.Second, Hold: 3 * time.Second}} {
 		every, config := timing.probes()

@@ -53,8 +53,7 @@ func demoGroups() []store.Group {
 	return []store.Group{{Name: "sales", Extension: "600", GroupSettings: ring}, {Name: "support", Extension: "601", GroupSettings: queue}}
 }
 
-// seed puts the demo data in, in one transaction, at the first start only: what
-// was changed or removed since stays so.
+// seed inserts the demo data in one transaction, at the first start only, so later changes and removals persist.
 func seed(ctx context.Context, s store.Store, realm string, now time.Time) error {
 	_, err := s.Once(ctx, "demo data", func(ctx context.Context, tx store.Store) error {
 		account, err := seedAccount(ctx, tx, now)
@@ -84,8 +83,7 @@ func seed(ctx context.Context, s store.Store, realm string, now time.Time) error
 	return nil
 }
 
-// seedCarrier puts in a carrier that is this node itself: calls to the outside can be tried on one
-// machine, and end in the demo rooms.
+// seedCarrier adds this node as its own carrier, so outbound calls can be tried on one machine. They end in the demo rooms.
 func seedCarrier(ctx context.Context, s store.Store, sip netip.AddrPort) error {
 	if sip.Addr().IsUnspecified() {
 		sip = netip.AddrPortFrom(netip.AddrFrom4([4]byte{127, 0, 0, 1}), sip.Port())

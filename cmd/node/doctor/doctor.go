@@ -17,16 +17,16 @@ type Level string
 
 const (
 	OK      Level = "ok"
-	Warning Level = "warning" // the node runs, and something will be worse than it could be
+	Warning Level = "warning" // the node runs, but is degraded
 	Error   Level = "error"   // callers, or other nodes, will not be served
 )
 
-// Finding is one thing that was looked at.
+// Finding is the result of one check.
 type Finding struct {
 	Check string `json:"check"` // such as "clock"
 	Level Level  `json:"level"`
 	Found string `json:"found"`
-	Fix   string `json:"fix,omitempty"` // what to do; empty if it is well
+	Fix   string `json:"fix,omitempty"` // the remedy; empty if the check passed
 }
 
 // examination holds the node under check, and the findings so far.
@@ -80,7 +80,7 @@ func Errors(findings []Finding) (n int) {
 	return n
 }
 
-// Print writes the findings for people, or as a JSON list.
+// Print writes the findings as text, or as a JSON list.
 func Print(w io.Writer, findings []Finding, asJSON bool) error {
 	if asJSON {
 		e := json.NewEncoder(w)

@@ -22,14 +22,14 @@ import (
 	"github.com/conclave-voice/conclave/testenv/selfsigned"
 )
 
-// config is that of a node on free ports of this machine.
+// config returns a node's configuration with free ports.
 func config(t *testing.T) server.Config {
 	c, port := server.RunConfig(), loopback.Ports(t, 12)
 	c.DataDir, c.SIP, c.Web.HTTP, c.Media.RTP = t.TempDir(), loopback.Address(port), loopback.Address(port+1), fmt.Sprintf("%d-%d", port+2, port+11)
 	return c
 }
 
-// expect wants a finding of a check and level that says all parts.
+// expect requires a finding of a check and level that contains all parts.
 func expect(t *testing.T, findings []Finding, check string, level Level, parts ...string) {
 	t.Helper()
 next:
@@ -46,8 +46,7 @@ next:
 	t.Errorf("no %s of %s that says %q among:\n%+v", level, check, parts, findings)
 }
 
-// A machine on which a node can run has no errors; what is in the way is named, with
-// the fix.
+// A machine that can run a node has no errors. Each obstacle is named, with its fix.
 func TestAlone(t *testing.T) {
 	c := config(t)
 	findings := Examine(t.Context(), c)
@@ -102,7 +101,7 @@ func TestAlone(t *testing.T) {
 	expect(t, Examine(t.Context(), c), "configuration", Error, "--sip is missing")
 }
 
-// others are a cluster with a node that answers at the address, until the test ends.
+// others starts a cluster whose node answers at the address until the test ends.
 func others(t *testing.T) (dir, address string) {
 	authority, other := filepath.Join(t.TempDir(), "authority"), filepath.Join(t.TempDir(), "b1")
 	dir = filepath.Join(t.TempDir(), "a1")
@@ -139,7 +138,7 @@ func others(t *testing.T) (dir, address string) {
 	return dir, loopback.Address(first)
 }
 
-// The database and another node are asked, by the means that a node has.
+// The doctor queries the database and another node as a node would.
 func TestOfACluster(t *testing.T) {
 	c := config(t)
 	c.Storage.Store = postgres.Start(t)

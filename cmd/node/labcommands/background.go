@@ -49,7 +49,7 @@ func detach(cmd *cobra.Command, d *directory) error {
 		return fmt.Errorf("relay the lab's output: %w", err)
 	}
 	if _, err := d.client(); err == nil {
-		return nil // it runs, and is no business of ours any more
+		return nil // it runs on its own from here
 	}
 	if child.Wait() != nil {
 		return errors.New("the lab failed to start")
@@ -57,8 +57,7 @@ func detach(cmd *cobra.Command, d *directory) error {
 	return cmd.Context().Err()
 }
 
-// logTo has this program write to a file from now on; whoever started it sees its output
-// end.
+// logTo redirects this process's output to a file. Its parent sees the output end.
 func logTo(path string) error {
 	f, err := os.OpenFile(path, os.O_CREATE|os.O_WRONLY|os.O_APPEND, 0o600)
 	if err != nil {

@@ -33,7 +33,7 @@ func (d *directory) flag() string {
 	return " --dir " + d.path
 }
 
-// absolute makes the path one that programs elsewhere understand.
+// absolute makes the path absolute, for other processes.
 func (d *directory) absolute() (err error) {
 	if d.path, err = filepath.Abs(d.path); err != nil {
 		return fmt.Errorf("--dir: %w", err)
@@ -56,7 +56,7 @@ type liveness int
 
 const (
 	absent liveness = iota
-	dead            // it has ended, and has left things
+	dead            // it has ended without cleaning up
 	alive
 )
 
@@ -146,7 +146,7 @@ type room struct {
 	Code string `json:"code"`
 }
 
-// write keeps it for root alone: there is a token in it.
+// write makes the file readable by root only, because it contains a token.
 func (d *directory) write(f provisioned) error {
 	text, err := json.MarshalIndent(f, "", "  ")
 	if err == nil {

@@ -36,7 +36,7 @@ func TestDirectoryIsOneLabs(t *testing.T) {
 	if info, err := os.Stat(d.file(provisionedFile)); err != nil || info.Mode().Perm() != 0o600 {
 		t.Errorf("the token's file: %v, %v", info, err)
 	}
-	lock.Close() // as when its program dies
+	lock.Close() // as when its process dies
 	_, err = d.client()
 	refused(err, "has died")
 	if lock, err = d.claim(t.Context()); err != nil {

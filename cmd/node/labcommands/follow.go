@@ -11,7 +11,7 @@ import (
 )
 
 const (
-	// lookEvery is how often it is looked what a caller hears.
+	// lookEvery is the interval at which a caller's audio is polled.
 	lookEvery = 200 * time.Millisecond
 	// byeTime is more than a caller waits for the answer to its BYE.
 	byeTime = 10 * time.Second
@@ -63,5 +63,5 @@ func follow(ctx context.Context, c *lab.Client, r lab.CallRequest, out io.Writer
 	}
 }
 
-// clock is an instant as people read it, in UTC.
+// clock formats a time in UTC.
 func clock(t time.Time) string { return t.UTC().Format("15:04:05.0") }

@@ -50,16 +50,16 @@ func (f *impairmentFlags) flags(cmd *cobra.Command) {
 	flags.DurationVar(&f.down, "down", 0, "`TIME` that a flapping link stays down; 0: it does not flap")
 	flags.BoolVar(&f.perfect, "perfect", false, "remove all impairments")
 	for _, name := range []string{"loss", "duplicate", "reorder", "rate"} {
-		flags.Lookup(name).DefValue = "" // what is not given stays, and is not 0
+		flags.Lookup(name).DefValue = "" // an omitted flag keeps the current value, not 0
 	}
 }
 
-// given is whether anything is to be set.
+// given reports whether any impairment flag is set.
 func (f *impairmentFlags) given(cmd *cobra.Command) bool {
 	return slices.ContainsFunc(slices.Collect(maps.Keys(f.set)), cmd.Flags().Changed)
 }
 
-// apply sets what flags were given for.
+// apply sets the fields whose flags were given.
 func (f *impairmentFlags) apply(cmd *cobra.Command, i *wan.Impairment) {
 	for name, set := range f.set {
 		if cmd.Flags().Changed(name) {
@@ -92,7 +92,7 @@ func (r *bitRate) Set(s string) error {
 	return err
 }
 
-// stateText is how a direction is, in words.
+// stateText describes the state of a direction.
 func stateText(s wan.State) string {
 	words := []string{}
 	if s.Cut {

@@ -11,7 +11,7 @@ import (
 	"github.com/conclave-voice/conclave/testenv/lab"
 )
 
-// view is a lab as it is at one moment.
+// view is a snapshot of a lab.
 type view struct {
 	lab.Status
 	Seen []siteView `json:"seen"` // from each site's API
@@ -61,7 +61,7 @@ hear. The sites may disagree: that is the point.`,
 	return cmd
 }
 
-// look asks the lab, and the API of each site.
+// look queries the lab, and the API of each site.
 func look(ctx context.Context, c *lab.Client, has provisioned, dir string) (view, error) {
 	status, err := c.Status(ctx)
 	if err != nil {

@@ -122,7 +122,7 @@ func (f *upFlags) checkReplica(specs []lab.SiteSpec) error {
 	return nil
 }
 
-// live is the life of a lab whose directory has been claimed. Ctrl-C is a good end of it.
+// live runs a lab whose directory has been claimed. Ctrl-C ends it without an error.
 func (f *upFlags) live(cmd *cobra.Command, d *directory, specs []lab.SiteSpec) error {
 	p := &progress{out: cmd.OutOrStdout(), began: time.Now()}
 	l, has, err := f.start(cmd, d, specs, p)
@@ -153,7 +153,7 @@ func (f *upFlags) live(cmd *cobra.Command, d *directory, specs []lab.SiteSpec) e
 // startTime is far more than a lab needs to start, on a slow machine too.
 const startTime = 5 * time.Minute
 
-// start starts the lab and furnishes it. When it fails nothing is left but the directory.
+// start starts and provisions the lab. On failure only the directory remains.
 func (f *upFlags) start(cmd *cobra.Command, d *directory, specs []lab.SiteSpec, p *progress) (*lab.Lab, provisioned, error) {
 	has := provisioned{Number: number}
 	ctx, cancel := context.WithTimeoutCause(cmd.Context(), startTime, fmt.Errorf("timeout: the lab was not ready within %v: see the "+

@@ -10,7 +10,7 @@ import (
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 
-// A lab of any shape that makes sense, and a reason for any that does not.
+// Valid lab layouts are accepted, and invalid ones are refused with a reason.
 func TestSites(t *testing.T) {
 	for _, test := range []struct{ sites, nodes, want string }{
 		{"3", "3", "[{a 3} {b 3} {c 3}]"},
@@ -60,7 +60,7 @@ func TestWrongUse(t *testing.T) {
 	} {
 		cmd := Command()
 		cmd.SilenceUsage, cmd.SilenceErrors = true, true
-		cmd.PersistentPreRunE = nil // whoever tests need not be root
+		cmd.PersistentPreRunE = nil // the test need not run as root
 		cmd.SetArgs(append(strings.Fields(line), "--dir", t.TempDir()))
 		if err := cmd.Execute(); err == nil || !strings.Contains(err.Error(), why) {
 			t.Errorf("conclave lab %s: %v, want %q", line, err, why)

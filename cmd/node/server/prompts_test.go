@@ -14,7 +14,7 @@ import (
 	"github.com/conclave-voice/conclave/store/sqlstore/sqltest"
 )
 
-// Folders for numbers and customers that there are none of are told.
+// Folders of unknown numbers and customers are reported.
 func TestPromptNotes(t *testing.T) {
 	s, dir := sqltest.SQLite(t), t.TempDir()
 	acme := store.Customer{ID: store.NewCustomerID(), Name: "Acme", CreatedAt: time.Now()}

@@ -17,10 +17,10 @@ import (
 	"github.com/conclave-voice/conclave/store/sqlstore"
 )
 
-// Exposure is something that strangers could read or use, although the node works.
+// Exposure is a security weakness of a working configuration.
 type Exposure struct{ What, Fix string }
 
-// Exposures are those of a configuration that can be read.
+// Exposures lists the weaknesses of a readable configuration.
 func (c Config) Exposures() (list []Exposure) {
 	add := func(fix, what string, args ...any) { list = append(list, Exposure{fmt.Sprintf(what, args...), fix}) }
 	if at, open := c.publicHTTP(); open {
@@ -74,7 +74,7 @@ func (c Config) publicHTTP() (netip.AddrPort, bool) {
 // secretFile is a file with a secret, and the key that names it.
 type secretFile struct{ key, name string }
 
-// secretFiles are those that the configuration names. Its own is one if the database's password is in it.
+// secretFiles returns the secret files that the configuration names, and its own file if that has the database's password.
 func (c Config) secretFiles(dsn string) (list []secretFile) {
 	for _, f := range []secretFile{{"--store-file", c.Storage.StoreFile}, {"--radius-secret-file", c.Billing.RadiusSecretFile},
 		{"--hep-key-file", c.Observers.HEPKeyFile}, {"--tls-key", c.Web.TLSKey}, {"--mail-password-file", c.Integrations.MailPasswordFile},
@@ -106,7 +106,7 @@ func (c Config) secretFiles(dsn string) (list []secretFile) {
 func readers(name string) string {
 	info, err := os.Stat(name)
 	if err != nil {
-		return "" // whoever needs it says so
+		return "" // the file's user reports the error
 	}
 	mode := info.Mode().Perm()
 	if mode&0o007 != 0 {

@@ -55,7 +55,7 @@ func (n *Node) dial(ctx context.Context, r signaling.DialRequest, h signaling.Di
 	return n.sip.Dial(ctx, r, h)
 }
 
-// carrierSignaling asks carriers, once the ports are bound.
+// carrierSignaling sends requests to carriers, once the ports are bound.
 type carrierSignaling struct{ n *Node }
 
 func (s carrierSignaling) ProbeVia(ctx context.Context, r signaling.DialRequest) error {

@@ -24,7 +24,7 @@ type lab struct {
 	*testing.T
 	node  *Node
 	clock *clockwork.FakeClock
-	more  int // parts that wait for the clock besides those of every node
+	more  int // extra components that wait on the clock
 }
 
 func startLab(t *testing.T, change func(ctx context.Context, s store.Store)) *lab {
@@ -86,7 +86,7 @@ func (l *lab) run() {
 	})
 }
 
-// eventually waits for what other goroutines bring about.
+// eventually waits until a condition holds.
 func (l *lab) eventually(what string, is func() bool) {
 	l.Helper()
 	deadline := time.After(30 * time.Second)
@@ -102,7 +102,7 @@ func (l *lab) eventually(what string, is func() bool) {
 	}
 }
 
-// join lets a caller in by SIPp and waits until it is.
+// join calls with SIPp, and waits until the caller has joined.
 func (l *lab) join() *sipp.Running {
 	l.Helper()
 	before := len(l.stays())
@@ -112,7 +112,7 @@ func (l *lab) join() *sipp.Running {
 	return call
 }
 
-// stays are those that are open.
+// stays returns the open stays.
 func (l *lab) stays() []store.Participant {
 	list, err := l.node.storage.Store.ListParticipants(l.Context(), store.Scope{}, "", false, store.Page{})
 	if err != nil {

@@ -27,7 +27,7 @@ type ownAddresses struct {
 	known atomic.Pointer[map[netip.Addr]bool]
 }
 
-// poll asks the system for them.
+// poll reads the addresses from the system.
 func (o *ownAddresses) poll() error {
 	list, err := net.InterfaceAddrs()
 	if err != nil {
@@ -45,9 +45,8 @@ func (o *ownAddresses) poll() error {
 
 func (o *ownAddresses) has(a netip.Addr) bool { return (*o.known.Load())[a.Unmap().WithZone("")] }
 
-// followTrust keeps the SIP endpoint's rates off those who may send as fast as they have
-// calls, until ctx is done: the nodes of the cluster, who come and go, the networks
-// that the call-handling rules trust by address, and the carriers that calls go to.
+// followTrust keeps the exemptions from SIP rate limits up to date until ctx is done: the cluster's nodes, the networks that call rules
+// trust by address, and the outbound carriers.
 func (n *Node) followTrust(ctx context.Context) error {
 	var last []netip.Prefix
 	carriers := n.carriers

@@ -55,7 +55,7 @@ func Varies(key string) bool {
 	return varies
 }
 
-// defaults are those that differ from machine to machine.
+// defaults describes the defaults that depend on the machine.
 func defaults() map[string]string {
 	return map[string]string{"node": "the host's name", "data": "`/var/lib/conclave` for root, else under the user's state directory"}
 }

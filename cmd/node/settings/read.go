@@ -58,10 +58,10 @@ func set(f *pflag.FlagSet, flag *pflag.Flag, where, value string) error {
 	return nil
 }
 
-// octal is a number that is 64 to one reader and 100 to the other.
+// octal matches an ambiguous number such as 0100, which may mean 64 or 100.
 var octal = regexp.MustCompile(`^[+-]?0[0-9_]+$`)
 
-// check refuses values that are of the key's type and yet not what was meant.
+// check refuses values that have the key's type, but are probably mistakes.
 func check(where, value string, flag *pflag.Flag) error {
 	if flag.Value.Type() == "int" && octal.MatchString(value) {
 		return fmt.Errorf("%s: %q: write it without the leading 0, which would make it an octal number", where, value)
@@ -72,7 +72,7 @@ func check(where, value string, flag *pflag.Flag) error {
 	return nil
 }
 
-// unusable says that a value is not of the key's type.
+// unusable returns the error for a value of the wrong type.
 func unusable(where, value string, flag *pflag.Flag) error {
 	kinds := map[string]string{"int": "a whole number, such as 500", "duration": "a duration with its unit, such as 5s, 2m or 1h",
 		"bool": "true or false"}
@@ -146,8 +146,7 @@ func empty(document yaml.Node) bool {
 	return len(document.Content) == 0 || document.Content[0].Tag == "!!null"
 }
 
-// readText reads a file of which YAML can be made: the parser reads UTF-16 too, where a
-// byte-order mark says that it is.
+// readText reads a file in an encoding that the YAML parser accepts, including UTF-16 with a byte-order mark.
 func readText(name string) ([]byte, error) {
 	in, err := os.Open(name)
 	if err != nil {

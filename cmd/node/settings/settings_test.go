@@ -72,7 +72,7 @@ func TestFormerNameOfAKey(t *testing.T) {
 	}
 }
 
-// Every error names the key, the value, where it is, and the fix; all are told at once.
+// Every error names the key, the value, its location and the fix. All are reported at once.
 func TestErrorsNameKeyValueAndFix(t *testing.T) {
 	_, err := read(t, "max-call: 5\nmax-calls: many\nheartbeat: 5\nsite: [a, b]\nnode: x\nnode: y\ncolour: red\n",
 		map[string]string{"CONCLAVE_MAX_PARTICIPANTS": "-"})

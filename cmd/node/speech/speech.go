@@ -99,7 +99,7 @@ func (s *System) expire(parent context.Context) {
 	}
 }
 
-// Metrics registers those of speech recognition.
+// Metrics registers the metrics of speech recognition.
 func (s *System) Metrics(gauge, counter component.Metric) {
 	stats := s.Recognizer.Stats
 	gauge("recognizer_sessions", "Utterances that are being recognized, or wait for it.", func() float64 { return float64(stats().Sessions) })

@@ -16,7 +16,7 @@ import (
 // another node may change it unannounced. Calls cannot wait for a distant one, and do without that guarantee.
 func (s *System) DecidesLocally() bool { return s.Coherence.Informed() || s.distance.Distant() }
 
-// flush delivers what calls and conferences have recorded so far.
+// flush delivers the pending records of calls and conferences.
 func (s *System) flush(ctx context.Context) {
 	if !s.Breaker.Open() {
 		s.config.FlushCalls(ctx)
@@ -31,7 +31,7 @@ func (s *System) opensAhead(c store.Conference) bool {
 	return s.DecidesLocally() && (c.Kind == store.KindLocal || floor != nil && c.Epoch > *floor)
 }
 
-// tendAdmission prepares what calls need in order not to wait for the database, until ctx is done.
+// tendAdmission prepares local admission, so that calls need not wait for the database, until ctx is done.
 func (s *System) tendAdmission(ctx context.Context, cluster *clustering.Cluster) error {
 	for raised := false; ; {
 		within, cancel := context.WithTimeout(ctx, contactTime)

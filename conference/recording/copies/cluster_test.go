@@ -90,7 +90,7 @@ func (n *node) start() {
 	n.incarnation++
 }
 
-// after lets time pass, and then each node do all that is due.
+// after advances the clock, and runs each node's due work.
 func (c *cluster) after(d time.Duration) {
 	c.Helper()
 	c.clock.Advance(d)

@@ -19,7 +19,7 @@ import (
 const (
 	passEvery  = 2 * time.Second
 	retryAfter = 15 * time.Second
-	// A pass starts at most so many segments, and none after passTime. Then newer segments get their turn.
+	// A pass starts at most passSize segments, and none after passTime. Then newer segments get their turn.
 	passSize = 100
 	passTime = time.Minute
 	// bucketPause is how long the bucket is left alone after a failure, so that copies to nodes do not each wait for it.

@@ -2,7 +2,7 @@
 //
 //	PARTICIPANT-camera.webm    VP8; H.264 is in .mkv
 //	PARTICIPANT-screen.webm
-//	videos.json                the index: whose each file is, and when its source was on
+//	videos.json                the index: each file's participant, and when its source was on
 //
 // A source has one file for each codec, however often it is turned off and on. The clock is the position in the segment's audio, so
 // pictures and sound do not drift apart.

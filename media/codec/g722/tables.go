@@ -29,7 +29,7 @@ var lowOutput4 = [8]int{0, 150, 323, 530, 786, 1121, 1612, 2557}
 // lowWeight moves the logarithm of the lower band's step (WL), by QQ4 interval.
 var lowWeight = [8]int{-60, -30, 58, 172, 334, 538, 1198, 3042}
 
-// The upper band has two intervals (QQ2, WH); highDecision parts them.
+// The upper band has two intervals (QQ2, WH); highDecision separates them.
 const highDecision = 564
 
 var (
@@ -86,7 +86,7 @@ func (q *quantizer) quantizeLow(difference, scale int) byte {
 	if difference < 0 {
 		sign, difference = 1, ^difference
 	}
-	// The intervals are searched by halves: decisions grow with the index.
+	// Binary search: decisions grow with the index.
 	from, to := 0, len(lowDecision)
 	for from < to {
 		middle := (from + to) / 2

@@ -6,16 +6,15 @@ import (
 	"github.com/conclave-voice/conclave/media/codec/native"
 )
 
-// mostLost frames in a row are made up by the library: with the third one in speech, which
-// G.723.1 has muted, FFmpeg 4 to 7 begin to filter what they filtered before, and get louder
-// and louder.
-const mostLost = 2
+// maxLost is how many consecutive frames the library conceals. From the third in speech, which G.723.1 mutes, FFmpeg 4 to 7 filter their
+// own output again, and get ever louder.
+const maxLost = 2
 
 // Decoder is for one stream. It is for one goroutine at a time.
 type Decoder struct {
 	*coder
-	lost   int  // frames since the last one of speech that was not
-	silent bool // the last one that was not lost was comfort noise, or not sent
+	lost   int  // frames lost since the last good speech frame
+	silent bool // the last good frame was comfort noise, or untransmitted
 }
 
 // NewDecoder returns a decoder, which the caller must close.
@@ -70,8 +69,8 @@ func (d *Decoder) Decode(pcm []int16, payload []byte) (int, error) {
 	return frames * frameLength, nil
 }
 
-// Conceal writes what lost frames may have held, in whole frames of 30 ms, and returns how
-// many samples that is. After two in speech it is silence.
+// Conceal writes concealment audio in whole frames of 30 ms, and returns the number of samples. After two lost speech frames it writes
+// silence.
 func (d *Decoder) Conceal(pcm []int16) (n int) {
 	if d.stream.Closed() {
 		return 0
@@ -82,11 +81,11 @@ func (d *Decoder) Conceal(pcm []int16) (n int) {
 	return n
 }
 
-// fill decodes one frame into pcm, or makes it up if it is lostFrame.
+// fill decodes one frame into pcm, or conceals it if it is lostFrame.
 func (d *Decoder) fill(pcm []int16, octets []byte) bool {
 	if &octets[0] != &lostFrame[0] {
 		d.lost, d.silent = 0, octets[0]&3 > lowRate
-	} else if d.lost++; d.lost > mostLost && !d.silent {
+	} else if d.lost++; d.lost > maxLost && !d.silent {
 		clear(pcm)
 		return true
 	}

@@ -6,7 +6,7 @@ import (
 	"github.com/conclave-voice/conclave/media/codec/native"
 )
 
-// bitRate of what is sent, in bit/s: the higher of the two.
+// bitRate is the sending rate in bit/s, the higher of the two.
 const bitRate = 6300
 
 // Encoder is for one stream. It is for one goroutine at a time.

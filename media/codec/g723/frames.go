@@ -8,13 +8,13 @@ const (
 	notSent
 )
 
-// frameOctets are how long a frame is, by its kind.
+// frameOctets is the length of each kind of frame.
 var frameOctets = [4]int{24, 20, 4, 1}
 
-// frameLength is that of 30 ms in samples.
+// frameLength is 30 ms in samples.
 const frameLength = 240
 
-// maxFrames are in a packet: 60 ms.
+// maxFrames limits a packet to 60 ms.
 const maxFrames = 2
 
 // lostFrame has a forbidden code for its first pitch lag, 127: G.723.1 has a decoder treat it
@@ -45,7 +45,7 @@ const (
 	secondLag = 35
 	firstGain = 44
 
-	mostLag   = 123     // codes above it are forbidden
+	maxLag    = 123     // codes above it are forbidden
 	gainSteps = 24      // of the fixed codebook, for each gain of the adaptive one
 	gains     = 170     // of the adaptive codebook
 	shortGain = 85      // and at 6.3 kbit/s where the lag is shorter than a subframe
@@ -64,7 +64,7 @@ func damaged(frame []byte) bool {
 		if kind == highRate && lag < shortLag {
 			gain, most = gain&0x7ff, shortGain*gainSteps
 		}
-		if lag > mostLag || gain >= most {
+		if lag > maxLag || gain >= most {
 			return true
 		}
 	}

@@ -15,8 +15,7 @@ var (
 	errDecode  = errors.New("g723: libavcodec failed to decode a frame")
 )
 
-// source is where the library is to be had: Debian 12 and 13, and what Ubuntu has between
-// them. See doc.go for why others are not taken.
+// source lists the library versions of Debian 12 and 13, and Ubuntu's between them. doc.go explains why others are refused.
 var source = native.Source{Names: []string{"libavcodec.so.61", "libavcodec.so.60", "libavcodec.so.59"}, Package: "libavcodec59 (Debian 12) or libavcodec61 (Debian 13)"}
 
 // Library is libavcodec. It is safe for concurrent use.

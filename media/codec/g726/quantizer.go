@@ -2,15 +2,14 @@ package g726
 
 import "math/bits"
 
-// quantizer holds what differs between the rates. All but width are by the
-// magnitude of a code: how far it is from zero.
+// quantizer holds the tables of one bit rate. All but width are indexed by a code's magnitude.
 type quantizer struct {
 	width    int   // bits of a code; the uppermost one is the sign
 	decision []int // where one magnitude ends and the next begins (table 1 to 4/G.726)
-	output   []int // what it decodes to
+	output   []int // the decoded value
 	weight   []int // W(I): how it moves the scale, 4 fractional bits
 	speed    []int // F(I): how strongly a code indicates a changing signal
-	leak     int   // by which shift the zeros of the predictor leak
+	leak     int   // leakage of the predictor's zeros, as a shift
 }
 
 // quantizers are those of the four rates, in kbit/s. Decisions and outputs are
@@ -79,8 +78,7 @@ func (q *quantizer) split(code int) (negative bool, magnitude int) {
 	return false, code
 }
 
-// rebuild is RECONST, ADDA and ANTILOG: how large the difference is that a
-// magnitude stands for.
+// rebuild is RECONST, ADDA and ANTILOG: it returns the difference that a magnitude encodes.
 func (q *quantizer) rebuild(magnitude, scale int) int {
 	logarithm := q.output[magnitude] + scale>>2
 	if logarithm < 0 {

@@ -37,8 +37,7 @@ func quantizeAreas(r [order]int16) (codes [order]int16) {
 	return codes
 }
 
-// areas are the decoded ratios of this frame and the one before, LARpp, between
-// which the filter goes over.
+// areas are the decoded ratios (LARpp) of this frame and the previous one, between which the filter interpolates.
 type areas struct{ last, current [order]int16 }
 
 // next decodes those of the next frame (section 5.2.8).

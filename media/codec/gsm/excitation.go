@@ -11,8 +11,7 @@ var (
 	inverses  = [8]int16{29128, 26215, 23832, 21846, 20165, 18725, 17476, 16384}
 )
 
-// encodePulses chooses every third sample of the rest and codes them (sections
-// 5.2.13 to 5.2.15).
+// encodePulses chooses every third sample of the residual and codes them (sections 5.2.13 to 5.2.15).
 func (f *subframe) encodePulses(rest *[quarter]int16) {
 	x := weigh(rest)
 	f.grid = grid(&x)
@@ -27,7 +26,7 @@ func (f *subframe) encodePulses(rest *[quarter]int16) {
 	}
 }
 
-// weigh filters the rest. Beyond the quarter it is zero.
+// weigh filters the residual, which is zero outside the subframe.
 func weigh(rest *[quarter]int16) (x [quarter]int16) {
 	const margin = len(weighting) / 2
 	var padded [quarter + 2*margin]int32
@@ -44,7 +43,7 @@ func weigh(rest *[quarter]int16) (x [quarter]int16) {
 	return x
 }
 
-// grid is with which of the first four samples the loudest row of thirds begins.
+// grid returns the offset, 0 to 3, at which every third sample has the most energy.
 func grid(x *[quarter]int16) (grid int16) {
 	most := int32(0)
 	for m := range 4 {

@@ -132,7 +132,7 @@ func FuzzDecode(f *testing.F) {
 	})
 }
 
-// FuzzEncode: no audio does, either.
+// FuzzEncode checks the same for the encoder.
 func FuzzEncode(f *testing.F) {
 	f.Add(codectest.Octets(640))
 	f.Add(bytes.Repeat([]byte{0xff, 0x7f}, 320))

@@ -2,8 +2,8 @@ package ilbc
 
 import "math"
 
-// concealer makes up the residual of frames that are lost (section 4.5.2): the last pitch
-// periods once more, with noise as far as the last frame was not periodic.
+// concealer synthesizes the residual of lost frames (section 4.5.2). It repeats the last pitch periods, with more noise the less periodic
+// the last frame was.
 type concealer struct {
 	lost    int     // samples so far, since the last good frame
 	lag     int     // that is repeated
@@ -20,7 +20,7 @@ func (c *concealer) fill(residual []float64, e *enhancer) {
 	gain, periodic := c.gain(), c.periodic()
 	lag := c.lag
 	if lag < 80 {
-		lag *= 2 // two periods, lest one is heard as a tone
+		lag *= 2 // two periods, because one would sound like a tone
 	}
 	var noise [maxSamples]float64
 	for i := range residual {
@@ -28,14 +28,14 @@ func (c *concealer) fill(residual []float64, e *enhancer) {
 		falling := gain * (1 - 0.05*float64(i/80))
 		residual[i] = falling * (periodic*repeated(&e.history, residual[:i], lag) + (1-periodic)*noise[i])
 	}
-	if energy(residual) < float64(len(residual))*30*30 { // nobody hears periods in what is this quiet
+	if energy(residual) < float64(len(residual))*30*30 { // periodicity is inaudible at this level
 		for i := range residual {
 			residual[i] = gain * noise[i]
 		}
 	}
 }
 
-// repeated is the sample that was lag samples ago: in what is made, or before it.
+// repeated returns the sample lag samples ago, from made or from the history.
 func repeated(history *[remembered]float64, made []float64, lag int) float64 {
 	if at := len(made) - lag; at >= 0 {
 		return made[at]

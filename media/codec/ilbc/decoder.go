@@ -26,8 +26,7 @@ type Decoder struct {
 // behind is how many sub-blocks the enhancer can be late.
 const behind = 2
 
-// NewDecoder starts a stream with frames of 20 or 30 ms. If the peer sends the others all
-// the same, that shows by the length of its payloads.
+// NewDecoder starts a stream with frames of 20 or 30 ms. It detects the other mode by the payload length.
 func NewDecoder(frame time.Duration) (*Decoder, error) {
 	m := modeOf(frame)
 	if m == nil {
@@ -99,7 +98,7 @@ func (d *Decoder) Conceal(pcm []int16) int {
 	return n
 }
 
-// play writes the samples whose turn it is, after as many were pushed.
+// play writes the next samples, after as many were pushed.
 func (d *Decoder) play(pcm []int16) {
 	n, delay := len(pcm), d.delay()
 	speech := d.speech[:order+n]

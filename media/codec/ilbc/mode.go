@@ -12,8 +12,7 @@ const (
 	maxBlocks    = maxSubBlocks - 1 // codewords of a frame: the short block, and all sub-blocks but the start state's two
 )
 
-// filter is 1 + a[1]·z^-1 + … + a[10]·z^-10, with a[0] = 1. It is A(z) of section 3.2,
-// which takes the spectrum out of speech; its inverse puts it back.
+// filter is 1 + a[1]·z^-1 + … + a[10]·z^-10, with a[0] = 1: the analysis filter A(z) of section 3.2. Its inverse is the synthesis filter.
 type filter [order + 1]float64
 
 // spectrum is a filter as line spectral frequencies, in radians, ascending.

@@ -13,9 +13,8 @@ import (
 	"github.com/conclave-voice/conclave/media/codec/codectest"
 )
 
-// TestFFmpegDecodesUs has others understand us: ffmpeg's decoder, which has no
-// enhancer, makes the same of our frames as our own without one, but for the rounding of
-// its fixed-point arithmetic.
+// TestFFmpegDecodesUs checks that ffmpeg, which has no enhancer, decodes our frames as we do without ours, except for its fixed-point
+// rounding.
 func TestFFmpegDecodesUs(t *testing.T) {
 	for _, program := range []string{"flite", "espeak-ng"} {
 		pcm := speech(t, program)
@@ -96,9 +95,8 @@ func TestWithWebRTC(t *testing.T) {
 
 var update = flag.Bool("update", false, "write testdata again, with WebRTC")
 
-// TestGolden has us understand others where WebRTC is not installed: half a second of
-// speech as it encoded it, in the file format of RFC 3952, and as it decodes that, without
-// and with the enhancer.
+// TestGolden checks the decoder without WebRTC installed. The files have half a second of speech that WebRTC encoded (RFC 3952 format) and
+// decoded, without and with the enhancer.
 func TestGolden(t *testing.T) {
 	for length := range frames {
 		name := filepath.Join("testdata", "webrtc"+strconv.Itoa(int(length.Milliseconds())))

@@ -62,9 +62,7 @@ func (f *frame) quantizeState(m *mode, residual []float64, sent, weighting []fil
 	f.quantizeSamples(m, from, target, weighting)
 }
 
-// quantizeSamples chooses level by level so that the error, weighted, is least: the
-// difference of what is wanted and what is chosen goes through the weighting filter,
-// and each level is chosen with the sum of what rings on from those before it.
+// quantizeSamples picks each level to minimize the weighted error, allowing for the weighting filter's ringing from earlier samples.
 func (f *frame) quantizeSamples(m *mode, from int, target []float64, weighting []filter) {
 	var wanted, chosen [order + maxState]float64 // after the filter
 	for i, x := range target {

@@ -69,7 +69,7 @@ func level(pcm []int16) float64 {
 	return 10 * math.Log10(sum/float64(len(pcm)))
 }
 
-// TestPitch: the period of a voice is found, and is that of what is decoded.
+// TestPitch checks that the pitch period is detected, and survives decoding.
 func TestPitch(t *testing.T) {
 	for _, hz := range []float64{70, 100, 133, 170, 210, 260, 320} {
 		payload := encode(t, vowel(hz))
@@ -202,8 +202,7 @@ func TestRefusals(t *testing.T) {
 	}
 }
 
-// FuzzDecode: no payload makes the decoder panic, or write more than there is room
-// for, or heard for long: a second of silence later it is silent.
+// FuzzDecode checks that no payload makes the decoder panic, overrun its buffer, or stay audible after a second of silence.
 func FuzzDecode(f *testing.F) {
 	f.Add([]byte{}, uint16(0))
 	f.Add(bytes.Repeat([]byte{0x7f}, 14), uint16(160))

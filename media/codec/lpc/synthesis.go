@@ -3,15 +3,15 @@ package lpc
 import "math"
 
 const (
-	// ramp is for how many samples the filter goes over from one frame to the next.
+	// ramp is the number of samples over which the filter is interpolated between frames.
 	ramp = 80
 	// shortestPeriod bounds what a payload can ask for.
 	shortestPeriod = 4
-	// loudest is beyond what the filter can hold of any voice.
+	// loudest exceeds any filter state that speech can cause.
 	loudest = 1e3
 )
 
-// voice is the filter and what drives it.
+// voice is the synthesis filter and its excitation.
 type voice struct {
 	now    parameters
 	memory [order + 1]float64 // of the lattice, b
@@ -77,8 +77,7 @@ func (v *voice) filter(forward float64) float64 {
 	return forward
 }
 
-// settle begins anew where a payload that no encoder made has driven the filter
-// beyond bounds, or it would be loud for long.
+// settle resets a filter that a malformed payload has driven out of bounds. Otherwise it would stay loud for long.
 func (v *voice) settle() {
 	for _, m := range v.memory {
 		if !(math.Abs(m) < loudest) {

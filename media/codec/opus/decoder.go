@@ -62,8 +62,7 @@ func (d *Decoder) length(packet []byte) (int, error) {
 	return n, nil
 }
 
-// Conceal writes what a lost packet may have held, in whole 2.5 ms, and returns how many
-// samples that is.
+// Conceal writes concealment audio in multiples of 2.5 ms, and returns the number of samples.
 func (d *Decoder) Conceal(pcm []int16) int {
 	if d.stream.Closed() {
 		return 0
@@ -73,9 +72,7 @@ func (d *Decoder) Conceal(pcm []int16) int {
 	return d.run(pcm[:n], 0, false)
 }
 
-// Recover is Conceal for when the packet after the lost one is there, in which there may be
-// a copy of it. Packets that have none are concealed. The packet itself is to be decoded
-// next.
+// Recover is Conceal with the FEC data of the packet after the lost one, if that has any. Decode that packet next.
 func (d *Decoder) Recover(pcm []int16, next []byte) int {
 	if len(next) == 0 {
 		return 0

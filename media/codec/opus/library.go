@@ -53,13 +53,13 @@ func (l *Library) Name() string { return l.native.Name() }
 // 1275 for a frame, and some 500 where one wants to be sure of the path.
 const MaxPacket = 1500
 
-// maxTime is the most audio in a packet that is taken or made, as parts of a second: 60 ms.
+// maxTime is the longest packet in either direction, as a fraction of a second: 60 ms.
 const (
 	maxTimeOver  = 3
 	maxTimeUnder = 50
 )
 
-// checkRate knows the rates of libopus, in Hz.
+// checkRate returns an error unless libopus supports the rate, in Hz.
 func checkRate(rate int) error {
 	switch rate {
 	case 8000, 12000, 16000, 24000, 48000:

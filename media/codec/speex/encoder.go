@@ -60,7 +60,7 @@ func (l *Library) NewEncoder(c EncoderConfig) (*Encoder, error) {
 	return e, nil
 }
 
-// set makes a request, whose value must be within bounds: the library does not look.
+// set makes a request. The value must be within bounds, because the library does not check it.
 func (e *Encoder) set(request, value, least, most int) error {
 	if value < least || value > most {
 		return fmt.Errorf("speex: %d is not in %d..%d", value, least, most)

@@ -5,7 +5,7 @@ package speex
 var (
 	frameBits = [16]int{5, 43, 119, 160, 220, 300, 364, 492, 79}
 	layerBits = [8]int{4, 36, 112, 192, 352}
-	// requestBits are those of a request from one codec to the other, after its code.
+	// requestBits is the length of each in-band request, after its code.
 	requestBits = [16]int{1, 1, 4, 4, 4, 4, 4, 4, 8, 8, 16, 16, 32, 32, 64, 64}
 )
 
@@ -74,7 +74,7 @@ type bits struct {
 	at     int
 }
 
-// left is how many bits there are still; negative if more were skipped than there were.
+// left returns the number of unread bits, which is negative after a skip past the end.
 func (b *bits) left() int { return 8*len(b.octets) - b.at }
 
 func (b *bits) skip(n int) { b.at += n }

@@ -25,7 +25,7 @@ type folder struct {
 	dir      string
 	texts    []prompt.Text
 	made     map[prompt.ID]spoken
-	existing map[prompt.ID]string // sound files, by what they are of
+	existing map[prompt.ID]string // sound files, by prompt
 }
 
 // open reads the folder of a language, which need not be there.
@@ -46,7 +46,7 @@ func open(prompts, lang string) (*folder, error) {
 	return f, f.readSpoken()
 }
 
-// textsOf are the program's texts of a language with those of the operator in their place.
+// textsOf returns the built-in texts of a language, with the operator's overrides.
 func textsOf(dir, lang string) ([]prompt.Text, error) {
 	base, _, _ := strings.Cut(lang, "-")
 	texts := slices.Clone(prompt.Texts(lang))
@@ -79,8 +79,7 @@ func textsOf(dir, lang string) ([]prompt.Text, error) {
 	return texts, nil
 }
 
-// readSpoken reads lines of name, hash and text. One that cannot be read is as if it were not there: then
-// nothing of that recording is known.
+// readSpoken reads lines of name, hash and text. It skips a malformed line, which leaves that recording unknown.
 func (f *folder) readSpoken() error {
 	content, err := os.ReadFile(filepath.Join(f.dir, spokenName))
 	if errors.Is(err, fs.ErrNotExist) {

@@ -19,7 +19,7 @@ type Counters struct {
 	Shedding                      atomic.Int64  // the highest selection.Limit of any customer or link
 }
 
-// Counters returns them.
+// Counters returns the router's totals.
 func (r *Router) Counters() *Counters { return &r.load.Counters }
 
 // load holds the outbound traffic and limits of a node's customers.

@@ -37,7 +37,7 @@ type Broadcast struct {
 	progress chan struct{} // closed and replaced after each attempt
 }
 
-// lane has what one node lacks.
+// lane is the backlog for one node.
 type lane struct {
 	Peer
 	queue        []item
@@ -58,7 +58,7 @@ func (l *lane) pop() {
 	l.queue = l.queue[1:]
 }
 
-// NewBroadcast returns one.
+// NewBroadcast returns a Broadcast that sends over t.
 func NewBroadcast(t Transport, logger hclog.Logger) *Broadcast {
 	return &Broadcast{transport: t, logger: logger, shareTimeout: shareTimeout, wake: make(chan struct{}, 1), progress: make(chan struct{})}
 }
@@ -109,7 +109,7 @@ func (b *Broadcast) enqueue(lines []byte) (number uint64, lanes []*lane) {
 	return b.last, slices.Collect(maps.Values(b.lanes))
 }
 
-// spread is how far some lines have come.
+// spread is the replication progress of some lines.
 type spread struct {
 	lacking  []string
 	expected bool // a node that lacks them may still answer

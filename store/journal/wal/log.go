@@ -23,7 +23,7 @@ var (
 	ErrTooLarge = errors.New("the entry is too large")
 )
 
-// Config is how a log is kept.
+// Config configures a log.
 type Config struct {
 	// Dir is the log's folder, made if need be. One process at a time may use it.
 	Dir string
@@ -57,18 +57,18 @@ type Damage struct {
 	Segment  string
 	From, To int64  // bytes of the segment
 	Torn     bool   // at the end: a crash while it was written
-	Kept     string // a copy of the bytes; empty for what is torn
+	Kept     string // a copy of the bytes; empty if Torn
 	Err      error  // why there is no copy
 }
 
-// Entry is one that waits.
+// Entry is a pending log entry.
 type Entry struct {
 	Seq  uint64
 	Body []byte
 	Err  error // ErrDamaged: it cannot be read any more, and there is no body
 }
 
-// Log is a log. It is safe for concurrent use.
+// Log is a write-ahead log. It is safe for concurrent use.
 type Log struct {
 	config Config
 	lock   *os.File
@@ -77,10 +77,10 @@ type Log struct {
 	segments []*segment // by number; the last one is written to
 	bytes    int64      // of all segments
 	marks    []uint64   // done, and not written yet
-	batch    *batch     // of those who append now
+	batch    *batch     // of the current appends
 	closed   bool
 
-	syncing sync.Mutex // held by the one who syncs; taken before mu
+	syncing sync.Mutex // held during a sync; taken before mu
 }
 
 // batch is the writes that one fsync makes durable. It never spans segments.
@@ -251,7 +251,7 @@ func (l *Log) write(essential bool, bodies [][]byte) (first uint64, b *batch, er
 	return first, l.batch, nil
 }
 
-// full says in our words that the disk is.
+// full translates a disk-full error to ErrFull.
 func full(err error) error {
 	if errors.Is(err, syscall.ENOSPC) || errors.Is(err, syscall.EDQUOT) {
 		return fmt.Errorf("%w: %w; free some disk space", ErrFull, err)
@@ -259,7 +259,7 @@ func full(err error) error {
 	return err
 }
 
-// unwrittenMarks are the frames of what is done.
+// unwrittenMarks encodes the pending done marks as frames.
 func (l *Log) unwrittenMarks() []byte {
 	if len(l.marks) == 0 {
 		return nil
@@ -294,7 +294,7 @@ func (l *Log) rotate() error {
 	return full(l.begin(s.end()))
 }
 
-// commit returns when the batch is on the disk. The first to come does it for all.
+// commit returns when the batch is on disk. The first caller syncs for all (group commit).
 func (l *Log) commit(b *batch) error {
 	l.syncing.Lock()
 	defer l.syncing.Unlock()
@@ -394,8 +394,7 @@ func (l *Log) Done(seq uint64) error {
 // meanwhile.
 const marksAtOnce = 128
 
-// writeMarks writes what is done. If that fails, it is tried again with the next entry;
-// at worst the entries are delivered again.
+// writeMarks writes the done marks. After a failure it retries with the next entry; at worst entries are delivered again.
 func (l *Log) writeMarks() {
 	buf := l.unwrittenMarks()
 	if len(buf) == 0 || l.active().write(buf) != nil {
@@ -419,12 +418,12 @@ func (l *Log) tidy(all bool) error {
 	return nil
 }
 
-// Usage is how much there is.
+// Usage is the size of a log.
 type Usage struct {
 	Waiting int   // entries
 	Bytes   int64 // of all segments
 	Max     int64
-	Free    int64 // bytes that the disk has left for us; -1: not known
+	Free    int64 // available disk space in bytes; -1: unknown
 }
 
 // Usage returns how full the log is.

@@ -32,7 +32,7 @@ func pathOf(dir string, first uint64) string {
 	return filepath.Join(dir, fmt.Sprintf("%016x%s", first, extension))
 }
 
-// create makes an empty segment, and sees to it that its name is on the disk.
+// create creates an empty segment, and syncs its directory entry.
 func create(dir string, first uint64) (*segment, error) {
 	s := &segment{path: pathOf(dir, first), first: first, size: int64(headerBytes)}
 	var err error

@@ -1,4 +1,4 @@
--- Usage records and their corrections in the order in which exports fetch new ones: see news.go.
+-- Usage records and their corrections in the order in which exports fetch new ones: see feed.go.
 
 -- Indexes of large tables are made while others write, and anew if that broke off: see
 -- 00018_lists.sql.

@@ -35,7 +35,7 @@ CREATE INDEX CONCURRENTLY call_customer_start ON call (customer_id, started_at, 
 DROP INDEX IF EXISTS call_started;
 DROP INDEX IF EXISTS call_customer;
 
--- What is new (see news.go) of one customer, account or room.
+-- What is new (see feed.go) of one customer, account or room.
 DROP INDEX IF EXISTS xdr_customer_exported;
 CREATE INDEX CONCURRENTLY xdr_customer_exported ON xdr (customer_id, export_batch, arrived_at, id);
 DROP INDEX IF EXISTS xdr_account_exported;

@@ -24,11 +24,11 @@ const Samples = Rate / 50
 type Codec struct {
 	Name        string // see Encoding
 	Parameters  string // of SDP's fmtp
-	Pauses      bool   // nothing but a packet now and then is sent for silence, either way
+	Pauses      bool   // DTX: only occasional packets in silence, both ways
 	PayloadType byte   // the static one (RFC 3551), or what we ask for
 	Clock       int    // of RTP timestamps, a second
 	Channels    int    // in SDP; 0: omitted
-	Coarse      bool   // it was made for one voice: it blurs several tones at once
+	Coarse      bool   // a speech codec, which blurs simultaneous tones
 	Octets      int    // of a frame; 0: they differ, and reach ffmpeg in Ogg
 
 	format []string // ffmpeg's input format arguments
@@ -77,8 +77,7 @@ func (c Codec) Map() string {
 	return text
 }
 
-// Loop returns the frames of one second that may be played again and again: sound must
-// have a period of a second. A codec with memory has got used to it before.
+// Loop returns one second of frames that can be looped. sound must have a period of one second. A stateful codec is warmed up first.
 func (c Codec) Loop(ctx context.Context, sound tone.Sound) ([][]byte, error) {
 	const perSecond = int(time.Second / (20 * time.Millisecond))
 	frames, err := c.Encode(ctx, tone.Join(sound, sound, sound))
@@ -131,7 +130,7 @@ func (c Codec) File(frames [][]byte) []byte {
 // linear is sound as it is here.
 var linear = []string{"-f", "s16le", "-ar", strconv.Itoa(Rate), "-ac", "1"}
 
-// ffmpeg makes sound of one form into another.
+// ffmpeg converts audio between formats.
 func ffmpeg(ctx context.Context, input []byte, from, to []string) ([]byte, error) {
 	args := append([]string{"-nostdin", "-v", "error", "-threads", "1"}, from...)
 	args = append(append(append(args, "-i", "pipe:0"), to...), "-ac", "1", "pipe:1")

@@ -32,7 +32,7 @@ func (s *shape) flags(f *pflag.FlagSet) {
 	f.Float64Var(&s.rate, "rate", 50, "new calls per second")
 }
 
-// settle is when the keys of a code, the greeting and the gain are over.
+// settle is the time for the code's digits, the greeting and gain control.
 const settle = 6 * time.Second
 
 // load is the shape for so many callers.

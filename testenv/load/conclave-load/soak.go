@@ -55,7 +55,7 @@ If anything is wrong, it prints the reasons and exits with code 1.`,
 	return c
 }
 
-// sampling is how often the node is looked at, several times for each line.
+// sampling is the interval of samples from the node, several per output line.
 const sampling = 5 * time.Second
 
 func (s *soakOptions) run(ctx context.Context, out io.Writer) error {
@@ -119,7 +119,7 @@ func (s *soakOptions) howMany(ctx context.Context, out io.Writer) (int, error) {
 	return n, nil
 }
 
-// open is where the lines are kept.
+// open opens the file for the output lines.
 func (s *soakOptions) open() (io.WriteCloser, error) {
 	if s.out == "" {
 		return nowhere{io.Discard}, nil

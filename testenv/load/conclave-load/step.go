@@ -29,8 +29,7 @@ func (o *options) hold(ctx context.Context, out io.Writer) error {
 	return err
 }
 
-// ramp measures steps until one is too many, and returns the callers of the last that was
-// not.
+// ramp raises the load until a step fails, and returns the callers of the last good step.
 func (o *options) ramp(ctx context.Context, out io.Writer) (capacity int, err error) {
 	if o.step < 1 {
 		return 0, fmt.Errorf("--step %d: write 1 or more", o.step)
@@ -149,7 +148,7 @@ func (o *options) profile(ctx context.Context, target *load.Target, name string,
 	return errors.Join(target.Profile(ctx, "heap", path("heap")), target.Profile(ctx, "goroutine", path("goroutine")))
 }
 
-// limits are those of what is heard, with as many gaps as packets may be bad.
+// limits returns the audio limits, which allow the same share of gaps as of bad packets.
 func (o *options) limits() judge.Limits {
 	l := judge.DefaultLimits()
 	l.Silent, l.Absent = max(l.Silent, o.bad/100), max(l.Absent, o.bad/100)

@@ -20,7 +20,7 @@ type Growth struct {
 	Over  time.Duration // how long that half was
 }
 
-// Fit draws the line. Of fewer than three samples it says nothing: all is zero.
+// Fit computes the line. With fewer than three samples it returns zero.
 func Fit(samples []Sample) (g Growth) {
 	if len(samples) == 0 {
 		return g

@@ -12,7 +12,7 @@ import (
 type Ear struct {
 	Who     string // for the reader
 	Kind    string // those of one kind should hear alike: the codec
-	Coarse  bool   // the codec was made for one voice: it blurs several tones at once
+	Coarse  bool   // a speech codec, which blurs simultaneous tones
 	Seat    int    // of its room, or Nobody
 	Begin   time.Time
 	Sound   tone.Sound
@@ -55,7 +55,7 @@ var frequencies = func() (list []float64) {
 	return list
 }()
 
-// Listen finds what was right and wrong in what one listener of a room heard.
+// Listen analyses the audio of one listener of a room.
 func Listen(e Ear, r Room) Findings {
 	f := Findings{Who: e.Who, Kind: e.Kind, Coarse: e.Coarse, Length: e.Sound.Duration(), Missing: e.Missing,
 		Clipped: float64(tone.Clipped(e.Sound.Samples)) / float64(max(1, len(e.Sound.Samples)))}

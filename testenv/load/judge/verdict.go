@@ -19,15 +19,13 @@ type Limits struct {
 	LongestGap time.Duration // of silence in it
 }
 
-// DefaultLimits are those of a good conference: what is beyond them a listener would
-// notice.
+// DefaultLimits returns the limits beyond which a listener would notice a fault.
 func DefaultLimits() Limits {
 	return Limits{Absent: 0.005, Foreign: 0, Level: 6, Clipped: 0.001, Silent: 0.001, LongestGap: 100 * time.Millisecond}
 }
 
-// Busy are the limits on a machine that does other things, where both what callers send
-// and what they are sent may come too late to be heard: of the tones of a room most must be
-// there, and gaps are not counted.
+// Busy relaxes the limits for a loaded machine, where packets may be late in both directions: most of a room's tones must be present, and
+// gaps do not count.
 func (l Limits) Busy() Limits {
 	l.Absent, l.Silent, l.LongestGap = 0.5, 1, time.Hour
 	return l
@@ -117,8 +115,7 @@ func (f Findings) spread(usual float64) (most float64) {
 	return most
 }
 
-// against compares with the limits. How bad something is, is how many times the limit it
-// has; one foreign tone is worse than any of that.
+// against compares the findings with the limits. Severity is the multiple of the limit; one foreign tone is worse than any of that.
 func (f Findings) against(l Limits, spread, usual float64) Fault {
 	if f.Coarse {
 		l = l.coarse()

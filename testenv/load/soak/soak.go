@@ -61,7 +61,7 @@ func Run(ctx context.Context, c Config) (r Result, err error) {
 	}
 	defer crowd.Close()
 	if err := crowd.Enter(ctx); err != nil {
-		return r, told(err, crowd)
+		return r, withCallProblems(err, crowd)
 	}
 	recorded := c.recorded()
 	for _, i := range recorded {
@@ -71,7 +71,7 @@ func Run(ctx context.Context, c Config) (r Result, err error) {
 	}
 	samples, err := c.hold(ctx, crowd, &r)
 	if err != nil {
-		return r, told(err, crowd)
+		return r, withCallProblems(err, crowd)
 	}
 	for _, i := range recorded {
 		if err := c.Target.StopRecording(ctx, c.Rooms[i]); err != nil {
@@ -79,7 +79,7 @@ func Run(ctx context.Context, c Config) (r Result, err error) {
 		}
 	}
 	if err := crowd.Leave(ctx); err != nil {
-		return r, told(err, crowd)
+		return r, withCallProblems(err, crowd)
 	}
 	if r.After, err = c.awaitIdle(ctx, r.Before); err != nil {
 		return r, err
@@ -93,7 +93,7 @@ func Run(ctx context.Context, c Config) (r Result, err error) {
 }
 
 // withCallProblems adds the callers' problems to an error.
-func told(err error, crowd *load.Crowd) error {
+func withCallProblems(err error, crowd *load.Crowd) error {
 	for _, p := range crowd.Calls().Problems {
 		err = errors.Join(err, errors.New(p))
 	}

@@ -15,12 +15,12 @@ const (
 	// badBeyond is the share of packets, lost or more than a frame late, that there may be
 	// beyond that with a handful.
 	badBeyond = 0.001
-	// minGrowthSpan is how long half of the time must be for growth to be told from chance:
-	// the collector of Go alone takes minutes to find its pace.
+	// minGrowthSpan is the shortest half of a run in which growth can be distinguished from noise. Go's collector alone takes minutes to
+	// settle.
 	minGrowthSpan = 5 * time.Minute
 )
 
-// limits are those of what is heard.
+// limits returns the audio limits.
 func (c Config) limits() judge.Limits {
 	l := judge.DefaultLimits()
 	if c.Busy {
@@ -84,7 +84,7 @@ func leftBehind(before, after load.Figures) (list []string) {
 		{"goroutines", before.Goroutines, after.Goroutines, 10},
 		{"descriptors", before.Descriptors, after.Descriptors, 8},
 	} {
-		// Without figures of before, only what must be none is known.
+		// Without a baseline, only figures that must be zero can be checked.
 		if f.after > f.before+f.more && (f.more == 0 || f.before > 0) {
 			list = append(list, fmt.Sprintf("%d %s are left after the last caller; there were %d before the first", f.after, f.what, f.before))
 		}
@@ -96,7 +96,7 @@ func leftBehind(before, after load.Figures) (list []string) {
 type Growth struct {
 	What    string
 	Unit    string
-	Allowed float64 // growth in that half that is none: callers come and go, and the collector takes its time
+	Allowed float64 // tolerated growth in that half, from churn and the collector's delay
 	judge.Growth
 }
 
@@ -114,7 +114,7 @@ func (g Growth) String() string {
 	return fmt.Sprintf("%s: %+.1f %s (±%.1f) in %v, from a mean of %.1f: %s", g.What, g.Grew, g.Unit, g.Error, g.Over.Round(time.Second), g.Mean, verdict)
 }
 
-// growths are those of all that could leak.
+// growths returns the growth of each resource that could leak.
 func growths(samples []sample) (list []Growth) {
 	for _, t := range []struct {
 		what, unit string

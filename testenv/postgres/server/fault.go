@@ -8,13 +8,13 @@ import (
 	"time"
 )
 
-// Fault is something that goes wrong with a database for those who reach it by a [Proxy].
+// Fault is a database fault for the clients of a [Proxy].
 type Fault struct {
-	From   netip.Prefix  // to whom it happens; the zero value: to all
-	Slow   time.Duration // by so much each answer comes later
+	From   netip.Prefix  // the affected clients; the zero value: all
+	Slow   time.Duration // added latency
 	Refuse bool          // connections break, and new ones are refused
-	// Conflict is the share, 0 to 1, of statements with parameters and of commits that fail
-	// as if others had been faster (SQLSTATE 40001). Their transaction is rolled back.
+	// Conflict is the share, 0 to 1, of parameterized statements and commits that get a serialization failure (SQLSTATE 40001). Their
+	// transaction is rolled back.
 	Conflict float64
 	// Doubt is the share, 0 to 1, of commits that succeed, and whose connection breaks
 	// before the answer.
@@ -54,14 +54,14 @@ func (p *Proxy) Break(f Fault) (mend func(), err error) {
 	}, nil
 }
 
-// faultFor is all that goes wrong for a client now: the worst of each.
+// faultFor combines a client's active faults, taking the worst of each field.
 func (p *Proxy) faultFor(client netip.Addr) Fault {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	return p.worst(client)
 }
 
-// worst is befalls with the lock held.
+// worst is faultFor with the lock held.
 func (p *Proxy) worst(client netip.Addr) (all Fault) {
 	for _, f := range p.faults {
 		if f.concerns(client) {

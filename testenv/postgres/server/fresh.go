@@ -42,8 +42,7 @@ func create(server, prefix, how string) (dsn string, err error) {
 	return u.String(), nil
 }
 
-// Drop drops a database that [Fresh] has made at a server, with whoever is still
-// connected.
+// Drop drops a database that [Fresh] has created, even if clients are connected.
 func Drop(server, dsn string) error {
 	u, err := url.Parse(dsn)
 	if err != nil {

@@ -16,8 +16,7 @@ import (
 	"github.com/jackc/pgx/v5/pgconn"
 )
 
-// Proxy stands between a program and a database, can cut them off from one another, and has
-// things go wrong between them: see [Fault].
+// Proxy sits between clients and a database. It can cut their connections and inject faults: see [Fault].
 type Proxy struct {
 	listener   net.Listener
 	server     atomic.Pointer[pgconn.Config]
@@ -33,9 +32,8 @@ type Proxy struct {
 	flow    chan struct{} // closed while bytes pass
 }
 
-// Forward starts a proxy at a listener to the database of a URL. Close ends it. Where the
-// URL wants the server's certificate to bear the server's name (sslmode=verify-full), a
-// client of the proxy finds another.
+// Forward starts a proxy from a listener to the database of a URL. Close ends it. With sslmode=verify-full, its clients get a host name
+// mismatch.
 func Forward(l net.Listener, dsn string) (*Proxy, error) {
 	config, err := pgconn.ParseConfig(dsn)
 	if err != nil {
@@ -53,7 +51,7 @@ func Forward(l net.Listener, dsn string) (*Proxy, error) {
 	query.Del("port")
 	// A client must notice a cut as soon as it does in production.
 	query.Del("connect_timeout")
-	if network, _ := pgconn.NetworkAddress(config.Host, config.Port); network == "unix" { // where nobody speaks TLS
+	if network, _ := pgconn.NetworkAddress(config.Host, config.Port); network == "unix" { // which has no TLS
 		query.Set("sslmode", "disable")
 	}
 	u.Host, u.RawQuery = l.Addr().String(), query.Encode()
@@ -70,7 +68,7 @@ func (p *Proxy) Close() error {
 	return err
 }
 
-// DSN is the way to the database through the proxy.
+// DSN returns the database's URL through the proxy.
 func (p *Proxy) DSN() string { return p.dsn }
 
 // Redirect sends new connections to another server, as a host name or a load balancer does after a failover. Open ones stay.
@@ -194,7 +192,7 @@ type link struct {
 	model          *Cockroach  // nil: none
 	from           netip.Addr  // the client's
 	asked          atomic.Bool // and not answered yet
-	deaf           atomic.Bool // the client is not to have the next answer
+	deaf           atomic.Bool // drop the next answer
 	once           sync.Once
 	closed         chan struct{}
 }
@@ -225,7 +223,7 @@ func (p *Proxy) end(l *link) {
 	delete(p.links, l)
 }
 
-// answer passes answers on until either side has gone.
+// answer forwards the server's answers until either side closes.
 func (p *Proxy) answer(l *link) {
 	buf := make([]byte, 64<<10)
 	answers := io.Reader(l.server)

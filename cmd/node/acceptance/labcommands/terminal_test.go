@@ -44,7 +44,7 @@ func newUser(t *testing.T) *user {
 		if _, err := os.Stat(u.dir); err != nil {
 			return
 		}
-		u.tellLogs()
+		u.printLogs()
 		last, cancel := context.WithTimeout(context.Background(), time.Minute)
 		defer cancel()
 		out, err := u.command(last, "down").CombinedOutput()
@@ -53,8 +53,8 @@ func newUser(t *testing.T) *user {
 	return u
 }
 
-// tellLogs has the last lines of each log in the test's output: they go with the lab.
-func (u *user) tellLogs() {
+// printLogs prints the last lines of each log, because the logs are deleted with the lab.
+func (u *user) printLogs() {
 	logs, _ := filepath.Glob(filepath.Join(u.dir, "*.log")) // the pattern is good
 	for _, name := range logs {
 		text, err := os.ReadFile(name)
@@ -197,8 +197,7 @@ func (t *terminal) shows(text string) {
 	}
 }
 
-// interrupted has Ctrl-C pressed, and returns all that the terminal has shown at the
-// command's end, which must be a good one.
+// interrupted sends Ctrl-C, expects a successful exit, and returns all output.
 func (t *terminal) interrupted() string {
 	t.u.Helper()
 	if err := t.cmd.Process.Signal(syscall.SIGINT); err != nil {

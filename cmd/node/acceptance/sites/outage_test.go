@@ -24,7 +24,7 @@ func TestDatabaseIsCutOff(t *testing.T) {
 	w.took("database cut: callers of both sites come in and hear the others", time.Since(cut))
 	w.hangUp(remote, second)
 
-	lost := w.call("beta-2") // its record is from what the node knew when it died
+	lost := w.call("beta-2") // its record comes from the node's last known state
 	w.hear(home, lost)
 	p := w.process("beta-2")
 	p.Kill()
@@ -44,7 +44,7 @@ func TestDatabaseIsCutOff(t *testing.T) {
 	w.over()
 }
 
-// comeAndGo has a caller at each node come, hear those who are there, and go.
+// comeAndGo has a caller at each node join, hear the others, and leave.
 func (w *world) comeAndGo(there ...participant) {
 	w.Helper()
 	for _, n := range w.Nodes() {

@@ -122,7 +122,7 @@ func TestTwoOfThreeSitesAreCut(t *testing.T) {
 	testCut(t, func(w *world) { w.cut("alpha", "beta") })
 }
 
-// testCut has three sites, of which alpha, the home, and beta lose each other.
+// testCut has three sites, and partitions alpha, the home, from beta.
 func testCut(t *testing.T, cut func(*world)) {
 	w := newWorld(t, 1, 1, 1)
 	home, remote, near, third := w.call("alpha-1"), w.call("beta-1"), w.call("beta-1"), w.call("gamma-1")
@@ -145,8 +145,7 @@ func testCut(t *testing.T, cut func(*world)) {
 	w.over()
 }
 
-// Only the audio from the home does not arrive, though its nodes answer. Callers are
-// not sent back to it for ever: they are in a local conference, and talk.
+// Only audio from the home site is lost, while RPC works. Callers are not sent back to it endlessly: they talk in a local conference.
 func TestAudioOfHomeIsCut(t *testing.T) {
 	testenv.Long(t)
 	t.Parallel()

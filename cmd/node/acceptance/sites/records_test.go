@@ -11,7 +11,7 @@ import (
 	"github.com/conclave-voice/conclave/testenv/lab"
 )
 
-// conference is one that is open.
+// conference is an open conference.
 type conference struct {
 	ID, Kind, Room string
 	Focus          struct{ Site, Node string }
@@ -98,7 +98,7 @@ func (w *world) records(n int) {
 	}
 }
 
-// metrics are a node's.
+// metrics returns a node's metrics.
 func (w *world) metrics(node string) invariants.Metrics {
 	w.Helper()
 	m, err := metricsOf(w.ctx, w.process(node))
@@ -125,7 +125,7 @@ func (w *world) leader(site string) string {
 	return ""
 }
 
-// always checks what holds at every moment.
+// always checks the invariants that hold at every moment.
 func (w *world) always() {
 	w.Helper()
 	broken, err := invariants.CheckStore(w.ctx, w.db, invariants.Always())

@@ -7,8 +7,7 @@ import (
 	"github.com/conclave-voice/conclave/testenv"
 )
 
-// A node comes back without its disk. It is taken in as another voter in place
-// of its former self, calls work by it, and what was open there has a record.
+// A node returns without its disk. It replaces its former self as a voter and takes calls, and its open stays get records.
 func TestNodeLosesItsDisk(t *testing.T) {
 	testenv.Long(t)
 	t.Parallel()
@@ -16,7 +15,7 @@ func TestNodeLosesItsDisk(t *testing.T) {
 	testReturn(w, func(node string) { w.must(w.process(node).Wipe()) })
 }
 
-// A node comes back with another address: those who knew the old one find it.
+// A node returns with another address, and nodes that knew the old one find it.
 func TestNodeHasAnotherAddress(t *testing.T) {
 	testenv.Long(t)
 	t.Parallel()
@@ -33,7 +32,7 @@ func TestNodeHasAnotherAddress(t *testing.T) {
 func testReturn(w *world, change func(node string)) {
 	w.allVote()
 	node := w.leader("alpha")
-	if node == "alpha-1" { // by which the others look for the cluster: it keeps its address
+	if node == "alpha-1" { // the seed node must keep its address
 		w.must(w.process(node).Stop(w.ctx), w.process(node).Restart(w.ctx))
 		w.until("another node leads", func() bool { node = w.leader("alpha"); return node != "" && node != "alpha-1" })
 	}

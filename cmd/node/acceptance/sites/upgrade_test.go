@@ -70,7 +70,7 @@ type traffic struct {
 	calls int             // that were in a conference
 }
 
-// upgrade takes a node out of use, waits until its calls have ended, and starts it anew.
+// upgrade drains a node, waits until its calls have ended, and restarts it.
 func (t *traffic) upgrade(ctx context.Context, node string) error {
 	p, err := t.Node(node)
 	if err != nil {
@@ -132,7 +132,7 @@ func (t *traffic) use(node string, on bool) {
 	t.out[node] = !on
 }
 
-// some is a node that is to be called.
+// some picks a node that is in service.
 func (t *traffic) some() string {
 	t.mu.Lock()
 	defer t.mu.Unlock()

@@ -70,7 +70,7 @@ func newWorld(t *testing.T, nodes ...int) *world {
 	return newWorldOf(t, node.Several(t), lab.Spec{}, nodes...)
 }
 
-// newWorldOf is newWorld with another program, and with what the spec says besides.
+// newWorldOf is newWorld with another binary and a base spec.
 func newWorldOf(t *testing.T, program string, spec lab.Spec, nodes ...int) *world {
 	t.Helper()
 	return newWorldWith(t, program, spec, nil, nodes...)
@@ -194,7 +194,7 @@ func long(short, longer time.Duration) time.Duration {
 	return longer
 }
 
-// until looks again and again until it is so.
+// until polls until a condition holds.
 func (w *world) until(what string, so func() bool) {
 	w.Helper()
 	w.untilAtMost(waitTimeout, what, so)
@@ -213,7 +213,7 @@ func (w *world) untilAtMost(waitTimeout time.Duration, what string, so func() bo
 	}
 }
 
-// pass lets a time pass that a fault lasts.
+// pass waits for the duration of a fault.
 func (w *world) pass(d time.Duration) {
 	select {
 	case <-time.After(d):
@@ -240,7 +240,7 @@ func (w *world) heal(a, b string) {
 	w.must(w.WAN().Heal(link, ""), w.WAN().Heal(link.Reverse(), ""))
 }
 
-// process is a node's.
+// process returns a node's process.
 func (w *world) process(node string) *lab.Process {
 	w.Helper()
 	p, err := w.Node(node)
@@ -248,7 +248,7 @@ func (w *world) process(node string) *lab.Process {
 	return p
 }
 
-// nodesOf are those of a site, without some.
+// nodesOf returns a site's nodes, except some.
 func (w *world) nodesOf(site string, but ...string) (list []string) {
 	w.Helper()
 	s, err := w.Site(site)
@@ -270,7 +270,7 @@ func (w *world) took(what string, d time.Duration) {
 	w.Logf("measured: %s: %v", what, d.Round(10*time.Millisecond))
 }
 
-// do has an operator's command carried out by a node.
+// do runs an operator's command through a node.
 func (w *world) do(by string, args ...string) string {
 	w.Helper()
 	out, err := w.operator.Do(w.ctx, w.Lab, by, args...)

@@ -38,7 +38,8 @@ func testNewXDRs(f *fixture) {
 	late := f.end(conf, 10)
 	got, err = f.s.NewXDRs(ctx, f.own, store.XDRFilter{}, store.Page{After: string(second.ID)})
 	f.equal(got, err, []store.XDR{late})
-	got, err = f.s.NewXDRs(ctx, f.own, store.XDRFilter{RoomID: conf.RoomID, AccountID: f.account.ID, From: second.EndedAt, To: first.EndedAt}, store.Page{})
+	got, err = f.s.NewXDRs(ctx, f.own, store.XDRFilter{RoomID: conf.RoomID, AccountID: f.account.ID, From: second.EndedAt,
+		To: first.EndedAt}, store.Page{})
 	f.equal(got, err, []store.XDR{second})
 	got, err = f.s.NewXDRs(ctx, f.own, store.XDRFilter{}, store.Page{After: string(late.ID)})
 	f.equal(got, err, []store.XDR(nil))

@@ -107,15 +107,15 @@ func pages[T any](ctx context.Context, list func(context.Context, store.Page) ([
 
 // Routes returns the routes for a number, in the order in which to try them. It reloads before it returns none, because a route may just
 // have been added at another node.
-func (b *RouteTable) Routes(ctx context.Context, number string) (ways []routing.Route, err error) {
-	if ways, err = b.ways(ctx, number); err != nil || len(ways) > 0 {
-		return ways, err
+func (b *RouteTable) Routes(ctx context.Context, number string) (routes []routing.Route, err error) {
+	if routes, err = b.ways(ctx, number); err != nil || len(routes) > 0 {
+		return routes, err
 	}
 	store.Confirm(ctx, func(ctx context.Context) bool {
-		ways, err = b.Fresh().ways(ctx, number)
-		return err == nil && len(ways) == 0
+		routes, err = b.Fresh().ways(ctx, number)
+		return err == nil && len(routes) == 0
 	})
-	return ways, err
+	return routes, err
 }
 
 func (b *RouteTable) ways(ctx context.Context, number string) ([]routing.Route, error) {

@@ -6,30 +6,30 @@ import (
 	"time"
 )
 
-// Lines that are in use are kept alive by datagrams without a voice. So both ends know when voices get lost, one way or both. Then
-// a third node, which hears both, passes them on.
+// Links in use carry keep-alives, so both ends detect audio loss in either direction. A third node that reaches both then relays the
+// audio.
 
 const (
-	// keepAliveInterval is how often a line is kept alive, and inUse for how long after it was last wanted.
+	// keepAliveInterval is the time between keep-alives, and inUse how long they continue after a link was last wanted.
 	keepAliveInterval = 250 * time.Millisecond
 	inUse             = 5 * time.Second
-	// relayTime is for how long a node passes voices on that was asked to.
+	// relayTime is how long a node relays audio after a request.
 	relayTime = 5 * time.Second
 )
 
-// keepAliveID is the participant of datagrams that keep a line alive.
+// keepAliveID is the participant ID of keep-alives.
 var keepAliveID ID
 
-// relayedKeepAlive is the participant of datagrams that pass a keep-alive on through a detour. The name of its sender follows.
+// relayedKeepAlive is the participant ID of keep-alives that a third node relays. The sender's name follows.
 var relayedKeepAlive = ID{15: 1}
 
-// relayTargets are the nodes that voices of a line are passed on to.
+// relayTargets are the nodes to which a link's audio is relayed.
 type relayTargets struct {
 	mu    sync.Mutex
 	until map[*Link]time.Duration
 }
 
-// keepAlive keeps lines alive until ctx is done.
+// keepAlive sends keep-alives until ctx is done.
 func (h *Hub) keepAlive(ctx context.Context) {
 	tick := time.NewTicker(keepAliveInterval)
 	defer tick.Stop()
@@ -67,10 +67,9 @@ func (l *Link) keepAlive(now time.Duration) {
 	l.send(nil, [headerLength]byte{0: 2 << 6, 1: byte(narrow)}, content)
 }
 
-// probing is an optional last byte of a keep-alive. It asks the receiver to keep the line alive too.
+// probing is an optional last byte of a keep-alive. It asks the receiver to send keep-alives too.
 const probing = 1
 
-// receiveKeepAlive takes a sign of life.
 func (l *Link) receiveKeepAlive(content []byte, now time.Duration) {
 	if content[0] == 1 {
 		l.good.Store(int64(now))
@@ -81,7 +80,7 @@ func (l *Link) receiveKeepAlive(content []byte, now time.Duration) {
 	}
 }
 
-// Probe tests a line that no conference uses. Call it repeatedly: it reports whether datagrams pass both ways now.
+// Probe tests a link that no conference uses. Call it repeatedly: it reports whether datagrams pass both ways now.
 func (l *Link) Probe() bool {
 	now := l.hub.config.Now()
 	l.Want()
@@ -97,21 +96,21 @@ func (h *Hub) receiveRelayedKeepAlive(node string, now time.Duration) {
 	}
 }
 
-// Want has the line kept alive for a while.
+// Want keeps the link alive for a while.
 func (l *Link) Want() {
 	now := int64(l.hub.config.Now())
-	if now-l.wanted.Load() > int64(inUse) { // it has not been kept: nothing can have come
+	if now-l.wanted.Load() > int64(inUse) { // it was idle, so nothing can have arrived
 		l.good.Store(now)
 	}
 	l.wanted.Store(now)
 }
 
-// Lost is for how long voices have got lost, one way or both.
+// Lost returns how long audio has been lost in either direction.
 func (l *Link) Lost() time.Duration {
 	return l.hub.config.Now() - time.Duration(l.good.Load())
 }
 
-// Down is Lost, except that a detour counts as a working line.
+// Down is Lost, except that a relayed link counts as working.
 func (l *Link) Down() time.Duration {
 	return min(l.Lost(), l.hub.config.Now()-time.Duration(l.relayed.Load()))
 }
@@ -126,7 +125,7 @@ func (l *Link) Detour(by *Link) {
 	})
 }
 
-// Relay has a node hear what this one hears of another.
+// Relay forwards the audio that this node receives from one node to another.
 func (h *Hub) Relay(to, of string) error {
 	there, err := h.link(to)
 	if err != nil {
@@ -145,7 +144,7 @@ func (h *Hub) Relay(to, of string) error {
 	return nil
 }
 
-// relay passes a datagram on that has come from the line's own node.
+// relay forwards a datagram that came directly from the link's node.
 func (l *Link) relay(header, content []byte, now time.Duration) {
 	l.relays.mu.Lock()
 	defer l.relays.mu.Unlock()

@@ -21,10 +21,9 @@ import (
 )
 
 const (
-	// downAfter is how many calls in a row a carrier may refuse with a fault of its own. One that does not
-	// answer at all rests at once.
+	// downAfter is the number of consecutive carrier faults that mark it down. A carrier that does not respond is marked down at once.
 	downAfter = 3
-	// probeEvery is how often a carrier that rests is asked whether it works again.
+	// probeEvery is the probe interval for a carrier that is down.
 	probeEvery = 10 * time.Second
 	// requestTimeout is how long a carrier has to answer a probe, or to take a registration.
 	requestTimeout = 5 * time.Second
@@ -80,7 +79,7 @@ func (s Share) part(limit int) int {
 	return part
 }
 
-// state is how a carrier is.
+// state is a carrier's health.
 type state struct {
 	calls     int
 	second    time.Time // in which it got these calls
@@ -116,11 +115,11 @@ func (d *CarrierHealth) of(c store.Carrier) *state {
 	return s
 }
 
-// order has carriers that rest tried last: one of them may work again.
-func (d *CarrierHealth) order(ways []routing.Route) []routing.Route {
+// order moves carriers that are down to the end. They are still tried, because one may have recovered.
+func (d *CarrierHealth) order(routes []routing.Route) []routing.Route {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	ordered := slices.Clone(ways)
+	ordered := slices.Clone(routes)
 	rank := func(w routing.Route) int {
 		if d.of(w.Carrier).downSince.IsZero() {
 			return 0
@@ -132,10 +131,10 @@ func (d *CarrierHealth) order(ways []routing.Route) []routing.Route {
 }
 
 // AllDown reports whether none of the carriers is known to work.
-func (d *CarrierHealth) AllDown(ways []routing.Route) bool {
+func (d *CarrierHealth) AllDown(routes []routing.Route) bool {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	return !slices.ContainsFunc(ways, func(w routing.Route) bool { return d.of(w.Carrier).downSince.IsZero() })
+	return !slices.ContainsFunc(routes, func(w routing.Route) bool { return d.of(w.Carrier).downSince.IsZero() })
 }
 
 // take counts a call that a carrier gets, if it may have one more.
@@ -164,7 +163,7 @@ func (d *CarrierHealth) release(c store.Carrier) {
 	d.of(c).calls--
 }
 
-// note takes what has come of a call: a carrier that fails rests.
+// note records an attempt's outcome, and marks a failing carrier down.
 func (d *CarrierHealth) note(c store.Carrier, t Try) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -197,7 +196,7 @@ func (d *CarrierHealth) Hosts() (all []netip.Prefix) {
 	return all
 }
 
-// Condition is how a carrier is, as this node sees it.
+// Condition is a carrier's health, as this node sees it.
 type Condition struct {
 	Calls      int
 	DownSince  time.Time // zero: the carrier is up
@@ -215,7 +214,7 @@ func (d *CarrierHealth) Condition(c store.Carrier) Condition {
 		Reached: s.reached != "" && s.reached == c.Address, Problem: cmp.Or(s.problem, s.failedRegistrations.reason)}
 }
 
-// Run probes carriers that rest, and registers at those that want it, until ctx is done.
+// Run probes carriers that are down, and registers with those that require it, until ctx is done.
 func (d *CarrierHealth) Run(ctx context.Context) error {
 	tick := d.clock.NewTicker(time.Second)
 	defer tick.Stop()
@@ -230,7 +229,7 @@ func (d *CarrierHealth) Run(ctx context.Context) error {
 	}
 }
 
-// poll asks each carrier that is due. They are asked at once: one that is silent does not keep the others.
+// poll contacts the carriers that are due concurrently, so that a silent one does not delay others.
 func (d *CarrierHealth) poll(ctx context.Context) {
 	k, err := d.table.read(ctx)
 	if err != nil {
@@ -268,7 +267,7 @@ func (d *CarrierHealth) unknown(carriers []store.Carrier) (list []store.Carrier)
 	return list
 }
 
-// find looks a carrier's addresses up. Where that fails, those found before hold.
+// find resolves a carrier's addresses. On failure the previous ones remain.
 func (d *CarrierHealth) find(ctx context.Context, c store.Carrier) {
 	addresses, err := reach(c).Lookup(ctx)
 	if err != nil {
@@ -350,7 +349,7 @@ func (d *CarrierHealth) noteRegistration(c store.Carrier, holds time.Duration, e
 	}
 }
 
-// unregister is at the end of the node.
+// unregister is called at shutdown.
 func (d *CarrierHealth) unregister() {
 	ctx, cancel := context.WithTimeout(context.Background(), requestTimeout)
 	defer cancel()

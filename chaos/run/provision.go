@@ -84,7 +84,8 @@ func (r *runner) provision(ctx context.Context) error {
 		}
 	}
 	for i, known := range r.AllRooms() {
-		next := room{Room: known, number: r.number, guest: strconv.Itoa(200001 + i), host: strconv.Itoa(700001 + i), couple: make(chan *crowd.Caller, 2)}
+		next := room{Room: known, number: r.number, guest: strconv.Itoa(200001 + i), host: strconv.Itoa(700001 + i),
+			couple: make(chan *crowd.Caller, 2)}
 		args := []string{"rooms", "add", r.in(known.Name), "--account", r.name, "--code-space", r.number, "--home-site", known.Home,
 			"--guest-code", next.guest, "--host-code", next.host,
 			// Callers must hear only one another.

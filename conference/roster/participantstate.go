@@ -71,7 +71,8 @@ func (r *Roster) StateOf(id store.ParticipantID) (ParticipantState, bool) {
 	st := ParticipantState{Role: m.Role, Owner: m.Owner, Muted: m.Muted, MutedByModerator: m.MutedByModerator, HandRaised: m.HandRaised,
 		Whisper: m.Whisper,
 		Traits:  m.Traits, Consent: m.Consent, InLobby: m.InLobby, Lobby: r.lobby, Placement: m.Placement, Breakout: r.breakout,
-		Locked: r.locked, AllMuted: r.allMuted, Open: r.open, EndsAt: r.endAt, Recording: r.recording, Connected: r.rules().twoParty && len(r.members) > 1}
+		Locked: r.locked, AllMuted: r.allMuted, Open: r.open, EndsAt: r.endAt, Recording: r.recording, Connected: r.rules().twoParty &&
+			len(r.members) > 1}
 	st.PeerLost, st.PeerHolds, st.Captions = r.peerLost, r.peerHolds(id), r.Captions()
 	if r.rescheduled {
 		now := r.settings.Schedule

@@ -19,8 +19,7 @@ func (b *Buffer) repair(front *packet, next int64) bool {
 	return true
 }
 
-// playSynthesized plays what mend has made up, and returns how much that was: 0 if the next sample
-// is of a packet.
+// playSynthesized plays the samples that repair has synthesized, and returns their number: 0 if the next sample is from a packet.
 func (b *Buffer) playSynthesized(pcm []int16) int {
 	n := copy(pcm, b.ahead[:b.synthesized])
 	if n == 0 {
@@ -34,7 +33,7 @@ func (b *Buffer) playSynthesized(pcm []int16) int {
 	return n
 }
 
-// use takes samples that were played out of those that are ready.
+// use removes n played samples from the decoded ones.
 func (b *Buffer) use(n int) {
 	copy(b.ahead, b.ahead[n:b.filled])
 	b.filled -= n

@@ -16,8 +16,8 @@ const number = "18665552637"
 
 func atoi(s string) (int, error) { return strconv.Atoi(strings.TrimSpace(s)) }
 
-// provision makes what callers need, and a room at each site. The rooms play no music to
-// those who are alone, so that what callers hear are the others.
+// provision creates the callers' configuration, and a room at each site. The rooms play no music to a lone caller, so callers hear only
+// one another.
 func provision(ctx context.Context, o *lab.Operator, l *lab.Lab) (rooms []room, err error) {
 	first := l.Nodes()[0].Name
 	if err := o.Open(ctx, l, first, number); err != nil {
@@ -58,7 +58,7 @@ func introduce(p *progress, d *directory, plan lab.Plan, has provisioned, delay 
 		}
 		fmt.Fprintf(t, "%s\t%s\thttp://%s\t%s\n", site.Name, strings.Join(nodes, " "), site.Nodes[0].At(lab.HTTPPort), r.Code)
 	}
-	_ = t.Flush() // who cannot be told needs nothing
+	_ = t.Flush() // a write error cannot be reported anywhere
 	here := d.flag()
 	first, last := has.Rooms[0], has.Rooms[len(has.Rooms)-1]
 	fmt.Fprintf(p.out, `

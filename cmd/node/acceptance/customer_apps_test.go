@@ -43,12 +43,12 @@ type customerApp struct {
 
 	mu      sync.Mutex
 	verbs   map[string]string
-	heard   []told
+	heard   []hookMessage
 	sockets map[string]*socket.Conn // by call
 }
 
 // hookMessage is a message to an application. If it has no hook, Hook is its type.
-type told struct {
+type hookMessage struct {
 	Hook string
 	Data map[string]any
 }
@@ -78,7 +78,7 @@ func (p *customerApp) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		}
 		return
 	}
-	m := told{Hook: r.URL.Path}
+	m := hookMessage{Hook: r.URL.Path}
 	body, _ := io.ReadAll(r.Body)
 	if err := json.Unmarshal(body, &m.Data); err != nil {
 		p.Errorf("%s was told %s", m.Hook, body)
@@ -98,7 +98,7 @@ func (p *customerApp) converse(conn *socket.Conn, path string) {
 	for {
 		text, _, err := conn.Read()
 		var m struct {
-			told
+			hookMessage
 			Type, MsgID string
 			Call        string `json:"call_sid"`
 		}
@@ -112,11 +112,11 @@ func (p *customerApp) converse(conn *socket.Conn, path string) {
 		p.mu.Lock()
 		p.sockets[m.Call] = conn
 		p.mu.Unlock()
-		conn.WriteText(fmt.Appendf(nil, `{"type":"ack","msgid":%q,"data":%s}`, m.MsgID, cmp.Or(p.take(m.told), "[]")))
+		conn.WriteText(fmt.Appendf(nil, `{"type":"ack","msgid":%q,"data":%s}`, m.MsgID, cmp.Or(p.take(m.hookMessage), "[]")))
 	}
 }
 
-func (p *customerApp) take(m told) (verbs string) {
+func (p *customerApp) take(m hookMessage) (verbs string) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.heard = append(p.heard, m)
@@ -126,10 +126,10 @@ func (p *customerApp) take(m told) (verbs string) {
 // awaitHook waits for a message to a hook with the given name and value pairs. Each message matches only once.
 func (p *customerApp) awaitHook(hook string, with ...string) (data map[string]any) {
 	p.Helper()
-	await(p.T, p.ctx, fmt.Sprint("the program is told ", hook, with), func() ([]told, bool) {
+	await(p.T, p.ctx, fmt.Sprint("the program is told ", hook, with), func() ([]hookMessage, bool) {
 		p.mu.Lock()
 		defer p.mu.Unlock()
-		i := slices.IndexFunc(p.heard, func(m told) bool {
+		i := slices.IndexFunc(p.heard, func(m hookMessage) bool {
 			for pair := range slices.Chunk(with, 2) {
 				if !strings.Contains(fmt.Sprint(m.Data[pair[0]]), pair[1]) {
 					return false

@@ -69,20 +69,20 @@ func (g *Guard) HasUpdates() <-chan struct{} { return g.updates.signal }
 func (g *Guard) TakeUpdates() []Count {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	told := make([]Count, 0, len(g.updates.counts))
+	counts := make([]Count, 0, len(g.updates.counts))
 	for _, c := range g.updates.counts {
-		told = append(told, *c)
+		counts = append(counts, *c)
 	}
 	clear(g.updates.counts)
-	return told
+	return counts
 }
 
 // ApplyUpdates adds another node's counts.
-func (g *Guard) ApplyUpdates(told []Count) {
+func (g *Guard) ApplyUpdates(counts []Count) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	now := g.clock.Now()
-	for _, c := range told[:min(len(told), maxUpdates)] {
+	for _, c := range counts[:min(len(counts), maxUpdates)] {
 		if c.Kind == kindRepeat && len(c.ID) == idLength {
 			g.repeats.add(c.ID, now)
 		}

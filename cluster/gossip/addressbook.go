@@ -15,14 +15,13 @@ import (
 )
 
 const (
-	// maxLearnt bounds the addresses of one pool; the one not seen for longest makes
-	// room.
+	// maxLearnt bounds the addresses of one pool; the least recently seen is evicted.
 	maxLearnt = 256
 	// forgetAfter is how long an address is kept that was not seen while others were.
 	// The time is relative to the newest, so that a node that was off for long still
 	// knows them all.
 	forgetAfter = 7 * 24 * time.Hour
-	// refreshAfter is how old a time may get before it is worth writing the file.
+	// refreshAfter is how stale a timestamp may get before the file is rewritten.
 	refreshAfter = time.Hour
 )
 
@@ -109,7 +108,7 @@ func (b *addressBook) forget(k kind, addr netip.AddrPort) {
 	}
 }
 
-// addresses are those of one pool, the last seen first.
+// addresses returns a pool's addresses, the most recently seen first.
 func (b *addressBook) addresses(k kind) []netip.AddrPort {
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -137,8 +136,7 @@ func (b *addressBook) sorted(k kind) []sighting {
 	return list
 }
 
-// save writes the file if there is something new: beside the old one, and then in its
-// place.
+// save replaces the file atomically, if anything has changed.
 func (b *addressBook) save() error {
 	b.saving.Lock()
 	defer b.saving.Unlock()
@@ -168,7 +166,7 @@ func replace(file string, p page) error {
 	if err != nil {
 		return err
 	}
-	defer os.Remove(f.Name()) // fails when all went well
+	defer os.Remove(f.Name()) // fails after a successful rename
 	_, err = f.Write(data)
 	err = errors.Join(err, f.Sync(), f.Close())
 	if err != nil {

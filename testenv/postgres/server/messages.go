@@ -18,7 +18,7 @@ const (
 	handshake = 0x16
 )
 
-// fails is a statement that fails as one whose transaction has lost a race.
+// fails is a statement that raises a serialization failure.
 const fails = `DO $$BEGIN RAISE EXCEPTION 'could not serialize access (on purpose)' USING ERRCODE = '40001'; END$$`
 
 // wholeTransaction begins a query whose statements are one transaction, which commits at its end.
@@ -31,7 +31,7 @@ type clientMessages struct {
 	out *bufio.Writer
 }
 
-// pass passes messages on until the client has gone, and makes those fail that are to.
+// pass forwards messages until the client closes, and injects failures.
 func (q *clientMessages) pass(p *Proxy) error {
 	for begun := false; ; {
 		first, err := q.in.Peek(1)
@@ -42,7 +42,7 @@ func (q *clientMessages) pass(p *Proxy) error {
 		switch {
 		case begun:
 			err = q.message(p)
-		case first[0] == handshake: // TLS: there is nothing to read any more
+		case first[0] == handshake: // TLS: the rest cannot be parsed
 			_, err = io.Copy(q.server, q.in)
 			return err
 		default:
@@ -60,8 +60,7 @@ func (q *clientMessages) pass(p *Proxy) error {
 	}
 }
 
-// startup passes a message without a type on. Those that ask for encryption come before the
-// one with which messages begin.
+// startup forwards an untyped message. Encryption requests precede the startup message, after which typed messages begin.
 func (q *clientMessages) startup() (begun bool, err error) {
 	head, err := q.in.Peek(8)
 	if err != nil {
@@ -71,7 +70,7 @@ func (q *clientMessages) startup() (begun bool, err error) {
 	return binary.BigEndian.Uint16(head[4:]) == 3, err // the version
 }
 
-// message passes one on, or what is asked instead.
+// message forwards one message, or its replacement.
 func (q *clientMessages) message(p *Proxy) error {
 	head, err := q.in.Peek(5)
 	if err != nil {
@@ -107,7 +106,7 @@ func (q *clientMessages) message(p *Proxy) error {
 	return err
 }
 
-// instead asks something else than the client does.
+// instead replaces the client's message.
 func (q *clientMessages) instead(size int, messages ...[]byte) error {
 	if _, err := q.in.Discard(size); err != nil {
 		return err

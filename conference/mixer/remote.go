@@ -10,10 +10,10 @@ import (
 	"github.com/conclave-voice/conclave/media/voice"
 )
 
-// Callers of other nodes. Each has a port, which speaks, and hears nothing. It is in the mixer only while there is
-// something to hear, so that a large conference costs no more than those who speak.
+// Each remote participant has a port that only speaks. It is in the mixer only while it has audio, so that a large conference costs no
+// more than its active speakers.
 
-// trailing is for how many ticks after its last sound a caller is still sent to other nodes: half a second.
+// trailing is the number of ticks after its last sound in which a caller is still sent to other nodes: half a second.
 const trailing = 25
 
 // entrance queues ports to be added, so that adding one does not wait for a tick.
@@ -52,7 +52,7 @@ func (e *entrance) forget(p *Port) {
 	e.waiting = without(e.waiting, p)
 }
 
-// addPending begins a tick with those who have begun to speak. The lock is held.
+// addPending adds the remote ports that have begun to speak, at the start of a tick. The lock is held.
 func (m *Mixer) addPending() {
 	m.entrance.mu.Lock()
 	defer m.entrance.mu.Unlock()
@@ -65,12 +65,12 @@ func (m *Mixer) addPending() {
 	m.entrance.waiting = m.entrance.waiting[:0]
 }
 
-// removeSilentRemotes ends a tick without those who have fallen silent. The lock is held.
+// removeSilentRemotes removes the remote ports that have fallen silent, at the end of a tick. The lock is held.
 func (m *Mixer) removeSilentRemotes() {
 	m.ports = slices.DeleteFunc(m.ports, func(p *Port) bool { return p.remote != nil && p.quiet })
 }
 
-// takeRemote is take for a caller of another node, which has found out how loud it is.
+// takeRemote is take for a remote participant, whose node has measured its level.
 func (p *Port) takeRemote(now time.Duration, scratch *session.Scratch) {
 	p.in = scratch.Narrow(maxFrame)
 	n, sound, heard := p.remote.Read(p.in, now)

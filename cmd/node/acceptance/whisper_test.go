@@ -10,8 +10,7 @@ import (
 	"github.com/conclave-voice/conclave/testenv/tone"
 )
 
-// Two callers of different sites talk in private. A third one hears nothing of it, not even when the node of their conference
-// is killed, until all talk to all again.
+// Two callers of different sites whisper. A third hears nothing of it until it ends, even when the focus is killed.
 func TestTalkInPrivate(t *testing.T) {
 	t.Parallel()
 	node.Several(t)
@@ -60,7 +59,7 @@ func TestTalkInPrivate(t *testing.T) {
 			t.Errorf("a third one has heard caller %d for %.1f %% of the time in which it talked in private", i, 100*share)
 		}
 	}
-	await(t, ctx, "all are back", func() (int, bool) { // who comes later finds the other gone, and is muted
+	await(t, ctx, "all are back", func() (int, bool) { // the later one finds the other gone, and is muted
 		var state struct{ Participants []struct{} }
 		must(t, c.nodes["b1"].Read(ctx, &state, "conferences", "show", c.open("b1")[0].ID))
 		return len(state.Participants), len(state.Participants) == 3

@@ -43,12 +43,12 @@ func (w working) ProbeVia(_ context.Context, r signaling.DialRequest) error {
 
 func (working) Registration(signaling.DialRequest) *signaling.Registration { return nil }
 
-// carriers are ways by carriers a, b and so on.
-func carriers(names ...string) (ways []routing.Route) {
+// carriers returns routes through the named carriers.
+func carriers(names ...string) (routes []routing.Route) {
 	for _, n := range names {
-		ways = append(ways, routing.Route{Carrier: store.Carrier{ID: store.CarrierID(n), Name: n, Address: n, Transport: "udp", Before: "+"}})
+		routes = append(routes, routing.Route{Carrier: store.Carrier{ID: store.CarrierID(n), Name: n, Address: n, Transport: "udp", Before: "+"}})
 	}
-	return ways
+	return routes
 }
 
 func tried(tries []Try) (names string) {
@@ -142,7 +142,7 @@ func TestLimitsOfACarrier(t *testing.T) {
 	}
 }
 
-// Where carriers answer from is known until they are gone, also while names cannot be looked up.
+// A carrier's addresses are remembered until it is removed, even while DNS fails.
 func TestHostsOfCarriers(t *testing.T) {
 	clock := clockwork.NewFakeClock()
 	d := NewCarrierHealth(nil, working{}, func() (int, int) { return 0, 1 }, clock, hclog.NewNullLogger())

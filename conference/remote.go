@@ -12,8 +12,8 @@ import (
 	"github.com/conclave-voice/conclave/store"
 )
 
-// How callers of this node and those of others hear one another. Each node sends what its own callers say to all that
-// have others of the conference, and expects only those who may speak.
+// Audio between local and remote callers. Each node sends its callers' audio to all nodes with callers of the conference, and accepts
+// audio only from participants that may speak.
 
 // remoteSpeaker is a participant whom another node mixes.
 type remoteSpeaker struct {
@@ -24,7 +24,7 @@ type remoteSpeaker struct {
 	into mixer.Bus
 }
 
-// connect has others heard here who may speak, and callers of this node where there are others. The lock is held.
+// connect receives the remote participants that may speak, and sends local callers to the nodes with other participants. The lock is held.
 func (b *Branch) connect() {
 	hub := b.host.config.Voices
 	if hub == nil {
@@ -49,8 +49,8 @@ func (b *Branch) connect() {
 			mode := b.mode(m.ID)
 			f, line := remoteSpeaker{at: at, to: mode.Whisper.To, part: audienceOf(mode)}, b.reach(hub, lines, at)
 			f.into, _ = b.routing.buses(mode)
-			b.routing.addLine(mode.Group, line)
-			b.routing.addLine(mode.Group, lines[v.focus]) // it reports the active speakers, and relays for a broken link
+			b.routing.addLink(mode.Group, line)
+			b.routing.addLink(mode.Group, lines[v.focus]) // it reports the active speakers, and relays for a broken link
 			speaks := mode.Speaks && b.callers[m.ID] == nil && (mode.Whisper.To == "" || b.callers[mode.Whisper.To] != nil)
 			b.expect(hub, m.ID, f, line, speaks)
 		}
@@ -99,16 +99,15 @@ func (b *Branch) selfContained() bool {
 	return true
 }
 
-// lostTime is for how long voices between two nodes may get lost before the conference's focus passes them on.
+// lostTime is how long audio between two nodes may be lost before the focus relays it.
 const lostTime = time.Second
 
-// keepLines has the ways to other nodes kept alive, and voices come by the focus that do not come by themselves. The lock is
-// held.
-func (b *Branch) keepLines() {
+// maintainLinks keeps the media links alive, and has the focus relay audio that does not arrive directly. The lock is held.
+func (b *Branch) maintainLinks() {
 	var focus *link.Link
 	for _, l := range b.lines {
 		l.Want()
-		if l.Node() == lineTo(b.last().focus) {
+		if l.Node() == linkName(b.last().focus) {
 			focus = l
 		}
 	}
@@ -124,7 +123,7 @@ func (c *Caller) Apart() time.Duration {
 	c.branch.mu.Lock()
 	defer c.branch.mu.Unlock()
 	for _, l := range c.branch.lines {
-		if l.Node() == lineTo(c.view.focus) {
+		if l.Node() == linkName(c.view.focus) {
 			return l.Lost()
 		}
 	}
@@ -139,8 +138,8 @@ func (h *Host) VoiceRating(id store.ParticipantID) quality.Figures {
 	return h.config.Voices.Rating(string(id))
 }
 
-// lineTo is how links name a node.
-func lineTo(at store.Place) string { return at.Site + "/" + at.Node }
+// linkName returns a node's name on media links.
+func linkName(at store.Place) string { return at.Site + "/" + at.Node }
 
 // reach returns the media link to a node, or nil if it is this node or has no link.
 func (b *Branch) reach(hub *link.Hub, lines map[store.Place]*link.Link, at store.Place) *link.Link {
@@ -148,7 +147,7 @@ func (b *Branch) reach(hub *link.Hub, lines map[store.Place]*link.Link, at store
 		return nil
 	}
 	if lines[at] == nil {
-		line, err := hub.Link(lineTo(at))
+		line, err := hub.Link(linkName(at))
 		if err != nil {
 			b.host.config.Logger.Error("cannot open media link to node", "node", at.Node, "error", err)
 			return nil
@@ -158,7 +157,7 @@ func (b *Branch) reach(hub *link.Hub, lines map[store.Place]*link.Link, at store
 	return lines[at]
 }
 
-// expect has a participant heard from where it is, by those by whom it is to be, or from nowhere.
+// expect routes a remote participant's audio from its node to its listeners, or stops receiving it.
 func (b *Branch) expect(hub *link.Hub, id store.ParticipantID, f remoteSpeaker, line *link.Link, speaks bool) {
 	if old, heard := b.remoteSpeakers[id]; heard && (!speaks || old.at != f.at || old.to != f.to || old.part != f.part) {
 		b.forget(id)
@@ -195,7 +194,7 @@ func (b *Branch) forget(id store.ParticipantID) {
 	delete(b.remoteSpeakers, id)
 }
 
-// sendTo has the callers of this node heard at others.
+// sendTo sends the audio of this node's callers over the links.
 func (b *Branch) sendTo(lines []*link.Link) {
 	slices.SortFunc(lines, func(x, y *link.Link) int { return cmp.Compare(x.Node(), y.Node()) })
 	if slices.Equal(lines, b.lines) {
@@ -210,12 +209,12 @@ func (b *Branch) sendTo(lines []*link.Link) {
 	}
 }
 
-// address has a caller heard at the nodes of those to whom it talks.
+// address sends a caller's audio to the nodes of its listeners.
 func (b *Branch) address(c *Caller) {
 	mode := b.mode(c.id)
 	audience := cmp.Or(string(mode.Whisper.To), audienceOf(mode))
 	if audience != c.audience {
-		c.port.SetMode(mixer.Mode{}) // so that no word for the one is heard by the others
+		c.port.SetMode(mixer.Mode{}) // so that no whisper audio reaches the others
 	}
 	switch {
 	case c.speaker == nil:
@@ -236,7 +235,7 @@ func (b *Branch) lineOf(id store.ParticipantID) *link.Link {
 	for i := len(b.views) - 1; i >= 0; i-- {
 		v := b.views[i]
 		if m := v.roster.Member(id); m != nil {
-			at := lineTo(cmp.Or(m.Node, v.focus))
+			at := linkName(cmp.Or(m.Node, v.focus))
 			if j := slices.IndexFunc(b.lines, func(l *link.Link) bool { return l.Node() == at }); j >= 0 {
 				return b.lines[j]
 			}

@@ -8,8 +8,7 @@ import (
 	"github.com/jonboulle/clockwork"
 )
 
-// maxUnclaimed INVITEs may wait for somebody to take them for a call. When that many do, the oldest is
-// forgotten: it was answered without one.
+// maxUnclaimed bounds the INVITEs that no call has claimed yet. Beyond it the oldest is dropped: it was answered without a call.
 const maxUnclaimed = 1024
 
 // Tracker holds the logs of a node's live calls. It is safe for concurrent use. A nil Tracker has none.
@@ -19,13 +18,13 @@ type Tracker struct {
 
 	mu        sync.Mutex
 	dialogs   map[string]*dialog // by Call-ID
-	unclaimed []*dialog          // the oldest first; those that were claimed since are among them
+	unclaimed []*dialog          // oldest first; includes those claimed since
 }
 
-// dialog is one of a call, and may become several if the other end forks it.
+// dialog is one dialog of a call, or several if the peer forks it.
 type dialog struct {
 	log     *Log
-	peer    int // among those of the log
+	peer    int // index into the log's peers
 	callID  string
 	invite  uint32 // CSeq of the first INVITE
 	claimed bool
@@ -38,12 +37,12 @@ func (d *dialog) over() bool {
 	return d.last.method == "" || d.last.method == "BYE" && d.last.status >= 200 || d.last.method == "ACK" && !d.up
 }
 
-// NewTracker makes a book for a node.
+// NewTracker returns a Tracker for a node.
 func NewTracker(node string, clock clockwork.Clock) *Tracker {
 	return &Tracker{node: node, clock: clock, dialogs: map[string]*dialog{}}
 }
 
-// Observe takes a message. It does not wait, and does not keep raw. It is a signaling.Config.Observe.
+// Observe records a message. It neither blocks nor retains raw. It is a signaling.Config.Observe.
 func (b *Tracker) Observe(sent bool, peer netip.AddrPort, raw []byte) {
 	id := callIDOf(raw)
 	if id == nil {
@@ -91,8 +90,7 @@ func (b *Tracker) forget(d *dialog) {
 	}
 }
 
-// Claim is the log of a call that has come in, with the messages since its INVITE. Without a Call-ID it is that
-// of a call which this node makes.
+// Claim returns the log of an inbound call, with the messages since its INVITE. Without a Call-ID it returns a log for an outbound call.
 func (b *Tracker) Claim(callID string, from Peer) *Log {
 	if b == nil {
 		return nil

@@ -56,8 +56,8 @@ func TestANewRouteIsFound(t *testing.T) {
 	c := &catalogue{}
 	b := NewRouteTable(c, clockwork.NewFakeClock())
 	for want := range 2 {
-		if ways, err := b.Routes(t.Context(), "4989"); err != nil || len(ways) != want {
-			t.Errorf("%d ways, %v; want %d", len(ways), err, want)
+		if routes, err := b.Routes(t.Context(), "4989"); err != nil || len(routes) != want {
+			t.Errorf("%d ways, %v; want %d", len(routes), err, want)
 		}
 		c.routes = []store.Route{{ID: "r", CarrierID: "a", Weight: 1}}
 	}

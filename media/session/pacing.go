@@ -13,7 +13,7 @@ import (
 var directly = &Traffic{}
 
 // delayedPacket is a packet that is due between two ticks.
-type later struct {
+type delayedPacket struct {
 	timer *time.Timer
 	data  []byte // empty: none
 }
@@ -53,7 +53,7 @@ func (e *encoding) pace(now, length time.Duration) time.Duration {
 // postpone sends a datagram after a delay of less than a tick.
 func (s *Session) postpone(b []byte, wait time.Duration) {
 	if s.delayed == nil {
-		s.delayed = &later{data: make([]byte, 0, sockets.MaxSent)}
+		s.delayed = &delayedPacket{data: make([]byte, 0, sockets.MaxSent)}
 		s.delayed.timer = time.AfterFunc(wait, s.sendLater)
 	} else {
 		s.delayed.timer.Reset(wait)

@@ -59,7 +59,8 @@ func (o *options) head(out io.Writer) {
 	}
 	fmt.Fprintf(out, "%v; %v a step; lateness in ms; CPU µs per second for each participant, and its ratio to the bare loop\n",
 		&o.shape, o.duration)
-	fmt.Fprintf(out, "%8s %6s %6s %7s %6s %7s %6s %5s %7s %6s %7s %8s %6s %6s\n", "callers", "p50", "p99", "p99.9", "max", "bad", "ticks", "CPU", "µs/p·s", "×sys", "kB/p", "wrong", "tool", "stolen")
+	fmt.Fprintf(out, "%8s %6s %6s %7s %6s %7s %6s %5s %7s %6s %7s %8s %6s %6s\n", "callers", "p50", "p99", "p99.9", "max", "bad", "ticks",
+		"CPU", "µs/p·s", "×sys", "kB/p", "wrong", "tool", "stolen")
 }
 
 func (o *options) print(out io.Writer, l stepRow) {
@@ -71,7 +72,8 @@ func (o *options) print(out io.Writer, l stepRow) {
 	if !l.Good {
 		verdict = "  too many"
 	}
-	fmt.Fprintf(out, "%8d %6.1f %6.1f %7.1f %6.1f %6.2f%% %6d %4.0f%% %7.0f %6.2f %7.0f %4d/%-4d %5.1f %5.1f%%%s\n", l.Callers, l.LateP50, l.LateP99, l.LateP999, l.LateMax,
+	fmt.Fprintf(out, "%8d %6.1f %6.1f %7.1f %6.1f %6.2f%% %6d %4.0f%% %7.0f %6.2f %7.0f %4d/%-4d %5.1f %5.1f%%%s\n", l.Callers, l.LateP50,
+		l.LateP99, l.LateP999, l.LateMax,
 		l.BadPercent, l.LateTicks+l.SkippedTicks, 100*l.CPUShare, l.CPUPerSecond, l.CPUPerSecond/l.BarePerSecond, l.Memory,
 		len(l.Heard.Faulty), l.Heard.Listeners, l.SenderP999, 100*l.StolenShare, verdict)
 	if l.Commanded.Commands > 0 {
@@ -83,7 +85,7 @@ func (o *options) print(out io.Writer, l stepRow) {
 	printFaults(out, l.Heard)
 }
 
-// worst is how many faulty listeners are told of.
+// worst is how many faulty listeners are reported.
 const worst = 5
 
 func printFaults(out io.Writer, v judge.Verdict) {

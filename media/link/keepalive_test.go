@@ -6,7 +6,7 @@ import (
 	"time"
 )
 
-// lose has what a node sends to another one get lost.
+// lose drops all datagrams from one node to another.
 func (n *nodes) lose(from, to string) {
 	n.Helper()
 	hole, err := net.ListenUDP("udp4", &net.UDPAddr{IP: net.IPv4(127, 0, 0, 1)})
@@ -18,7 +18,7 @@ func (n *nodes) lose(from, to string) {
 	n.link(from, to).to.Store(&away)
 }
 
-// Two nodes have lost each other, and a third hears both: by that one their callers hear one another, once.
+// Two nodes are partitioned, and a third reaches both. Their callers hear one another through it, without duplicates.
 func TestAudioIsRelayedByAThirdNode(t *testing.T) {
 	n := newNodes(t, "a/1", "a/2", "b/1")
 	s := n.hubs["a/1"].Speaker("p")
@@ -50,7 +50,7 @@ func TestAudioIsRelayedByAThirdNode(t *testing.T) {
 	}
 }
 
-// Both nodes know that voices get lost, also if that is so one way only.
+// Both nodes detect audio loss, even if it is one-way.
 func TestLostVoicesAreNoticed(t *testing.T) {
 	n := newNodes(t, "a/1", "b/1")
 	one, other := n.link("a/1", "b/1"), n.link("b/1", "a/1")
@@ -72,7 +72,7 @@ func TestLostVoicesAreNoticed(t *testing.T) {
 func TestProbeNeedsBothDirections(t *testing.T) {
 	n := newNodes(t, "a/1", "b/1")
 	one, other := n.link("a/1", "b/1"), n.link("b/1", "a/1")
-	n.now.Add(int64(2 * inUse)) // the other node has no use for the line
+	n.now.Add(int64(2 * inUse)) // the other node does not use the link
 	probe := func() bool {
 		n.now.Add(int64(keepAliveInterval))
 		one.keepAlive(one.hub.config.Now())
