@@ -63,10 +63,7 @@ func NewRecovery(s RunStore, drained func(context.Context) error, calls LiveCall
 
 // Again repeats the recovery, after the database has lost commits.
 func (r *Recovery) Again() {
-	select {
-	case r.again <- struct{}{}:
-	default: // it is due already
-	}
+	pacing.Wake(r.again)
 }
 
 // Done is closed when there is nothing left to recover.

@@ -191,10 +191,7 @@ func (m *Mailer) SendAs(sender Sender, message Message, to ...string) error {
 		l.release = releases[i]
 	}
 	m.waiting = append(m.waiting, emails...)
-	select {
-	case m.wake <- struct{}{}:
-	default: // a wake-up is already pending
-	}
+	pacing.Wake(m.wake)
 	return nil
 }
 

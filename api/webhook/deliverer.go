@@ -13,6 +13,7 @@ import (
 	"github.com/jonboulle/clockwork"
 
 	"github.com/conclave-voice/conclave/internal/contain"
+	"github.com/conclave-voice/conclave/internal/pacing"
 	"github.com/conclave-voice/conclave/store"
 )
 
@@ -162,10 +163,7 @@ func (d *Deliverer) end(lane store.Lane) {
 
 // look makes Run poll for events now.
 func (d *Deliverer) look() {
-	select {
-	case d.ended <- struct{}{}:
-	default:
-	}
+	pacing.Wake(d.ended)
 }
 
 // deliver sends an event, and records how it went.

@@ -7,11 +7,11 @@ import (
 
 	"github.com/hashicorp/go-hclog"
 	"github.com/jonboulle/clockwork"
+	"golang.org/x/sync/singleflight"
 
+	"github.com/conclave-voice/conclave/internal/pacing"
 	"github.com/conclave-voice/conclave/store"
 	"github.com/conclave-voice/conclave/store/money"
-
-	"golang.org/x/sync/singleflight"
 )
 
 // Store is the database that holds the leases.
@@ -152,10 +152,7 @@ func (k *Keeper) entry(id store.AccountID) *entry {
 // hurry makes Run check an account now. The lock is held.
 func (k *Keeper) hurry(id store.AccountID) {
 	k.urgent[id] = true
-	select {
-	case k.wake <- struct{}{}:
-	default: // Run has not looked since the last time, and will
-	}
+	pacing.Wake(k.wake)
 }
 
 // Reserved records that the database has reserved total for a stay. It may be called for any stay.

@@ -13,6 +13,7 @@ import (
 	"github.com/jonboulle/clockwork"
 	wire "layeh.com/radius"
 
+	"github.com/conclave-voice/conclave/internal/pacing"
 	"github.com/conclave-voice/conclave/store/journal/wal"
 )
 
@@ -70,10 +71,7 @@ func (d *delivery) put(r record, essential bool) error {
 
 // signal notifies c, unless a notification is pending.
 func signal(c chan struct{}) {
-	select {
-	case c <- struct{}{}:
-	default:
-	}
+	pacing.Wake(c)
 }
 
 // outcome is the result of sending a lane's first record.

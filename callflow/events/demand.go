@@ -25,10 +25,7 @@ func (d *demand) extend(until time.Time) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	d.until = until
-	select {
-	case d.renewed <- struct{}{}:
-	default:
-	}
+	pacing.Wake(d.renewed)
 }
 
 func (d *demand) holds(now time.Time) bool {

@@ -84,10 +84,7 @@ func (h *Hub) enqueue(t store.EventType, about About, data any) bool {
 		o.dropped.Add(1)
 		return false
 	}
-	select {
-	case o.more <- struct{}{}:
-	default:
-	}
+	pacing.Wake(o.more)
 	return true
 }
 

@@ -7,6 +7,8 @@ import (
 	"time"
 
 	"github.com/hashicorp/go-hclog"
+
+	"github.com/conclave-voice/conclave/internal/pacing"
 )
 
 const (
@@ -57,10 +59,7 @@ func (q *Queue) Admit(ctx context.Context, party func() string) bool {
 	q.stats.Delayed++
 	q.refuse(q.lanes.add(time.Now(), name, v))
 	q.mu.Unlock()
-	select {
-	case q.wake <- struct{}{}:
-	default: // Run has not looked since the last time, and will
-	}
+	pacing.Wake(q.wake)
 	select {
 	case admitted := <-v:
 		return admitted

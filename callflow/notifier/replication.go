@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/conclave-voice/conclave/callflow/registrar"
+	"github.com/conclave-voice/conclave/internal/pacing"
 	"github.com/conclave-voice/conclave/replication/officestate"
 	"github.com/conclave-voice/conclave/sip/signaling"
 	"github.com/conclave-voice/conclave/store"
@@ -49,10 +50,7 @@ func (c *changedKeys) add(key officestate.Key) {
 		c.keys = map[officestate.Key]struct{}{}
 	}
 	c.keys[key] = struct{}{}
-	select {
-	case c.wake <- struct{}{}:
-	default:
-	}
+	pacing.Wake(c.wake)
 }
 
 func (c *changedKeys) take() map[officestate.Key]struct{} {

@@ -15,6 +15,7 @@ import (
 	"github.com/hashicorp/memberlist"
 
 	"github.com/conclave-voice/conclave/cluster/gossip/watch"
+	"github.com/conclave-voice/conclave/internal/pacing"
 )
 
 // Gossip is this node's member of the cluster's gossip pools. All methods are safe for concurrent use.
@@ -274,8 +275,5 @@ func (g *Gossip) Close() error {
 
 // signal leaves one token, unless one is there.
 func signal(c chan struct{}) {
-	select {
-	case c <- struct{}{}:
-	default: // whoever takes the token sees this change too
-	}
+	pacing.Wake(c)
 }

@@ -57,7 +57,7 @@ func (g *Group) ask(ctx context.Context, req request) ([]byte, error) {
 				sent = errors.New(string(a.body))
 			}
 		}
-		if !pacing.SleepReal(ctx, pacing.Backoff(retryFirst, retryMost, n)) {
+		if !pacing.Sleep(ctx, pacing.Real, pacing.Backoff(retryFirst, retryMost, n)) {
 			return nil, giveUp(ctx, sent)
 		}
 	}

@@ -56,7 +56,7 @@ func (g *Group) Leave(ctx context.Context) error {
 		return fmt.Errorf("leaving the site's Raft group: %w", err)
 	}
 	for !g.isAlone() && !g.isForgotten(ctx) {
-		if !pacing.SleepReal(ctx, lookEvery) {
+		if !pacing.Sleep(ctx, pacing.Real, lookEvery) {
 			return fmt.Errorf("waiting to be removed from the site's Raft group: %w", context.Cause(ctx))
 		}
 	}
@@ -108,7 +108,7 @@ func (g *Group) Remove(ctx context.Context, node string) error {
 		}
 	}
 	for slices.Contains(g.Status().Voters, node) {
-		if !pacing.SleepReal(ctx, lookEvery) {
+		if !pacing.Sleep(ctx, pacing.Real, lookEvery) {
 			return fmt.Errorf("waiting for node %s to lose its vote: %w", node, context.Cause(ctx))
 		}
 	}

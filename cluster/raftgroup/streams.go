@@ -134,7 +134,7 @@ func (s *streams) listen() {
 		}
 		if err != nil {
 			s.logger.Warn("failed to accept a Raft connection", "error", err)
-			pacing.SleepReal(s.ctx, retryMost)
+			pacing.Sleep(s.ctx, pacing.Real, retryMost)
 			continue
 		}
 		s.slots <- struct{}{}

@@ -6,6 +6,7 @@ import (
 	"sync"
 
 	"github.com/conclave-voice/conclave/cluster/registry"
+	"github.com/conclave-voice/conclave/internal/pacing"
 )
 
 // Sync is a read barrier: it waits until View shows everything that was committed, at any node, before the call. It takes one
@@ -55,10 +56,7 @@ func (s *syncer) wait(ctx context.Context) (uint64, error) {
 	s.mu.Lock()
 	r := s.round
 	s.mu.Unlock()
-	select {
-	case s.kick <- struct{}{}:
-	default:
-	}
+	pacing.Wake(s.kick)
 	select {
 	case <-r.done:
 		return r.index, r.err

@@ -48,7 +48,7 @@ func (t *transport) replicatesTo(id raft.ServerID, at raft.ServerAddress, term u
 // resend repeats a request for as long as it fails and is wanted.
 func resend(ctx context.Context, send func() error, wanted func() bool) error {
 	err := send()
-	for n := 1; err != nil && wanted() && pacing.SleepReal(ctx, pacing.Backoff(resendInterval/50, resendInterval, n)); n++ {
+	for n := 1; err != nil && wanted() && pacing.Sleep(ctx, pacing.Real, pacing.Backoff(resendInterval/50, resendInterval, n)); n++ {
 		err = send()
 	}
 	return err

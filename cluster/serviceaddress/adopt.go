@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/conclave-voice/conclave/cluster/registry"
+	"github.com/conclave-voice/conclave/internal/pacing"
 )
 
 // The addresses of a lost site get a lease at its standby site, whose home is "SITE/NODE". They stay there until the site is back and
@@ -48,10 +49,7 @@ func (k *Keeper) Adopt(ctx context.Context, site, node string, addresses []Addre
 		return fmt.Errorf("write the lease: %w", err)
 	}
 	_ = k.config.Group.Sync(ctx) // else the lease is discovered a little later
-	select {
-	case k.adopted <- struct{}{}:
-	default:
-	}
+	pacing.Wake(k.adopted)
 	return nil
 }
 

@@ -63,10 +63,7 @@ func (h *Hook) set(a Address, here bool) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	h.pending[a] = here
-	select {
-	case h.changed <- struct{}{}:
-	default:
-	}
+	pacing.Wake(h.changed)
 }
 
 // Problem returns why the last "add" of one of the addresses has failed, or "". h may be nil.

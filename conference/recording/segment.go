@@ -10,6 +10,7 @@ import (
 	"github.com/conclave-voice/conclave/conference/mixer"
 	"github.com/conclave-voice/conclave/conference/recording/videofiles"
 	"github.com/conclave-voice/conclave/internal/contain"
+	"github.com/conclave-voice/conclave/internal/pacing"
 	"github.com/conclave-voice/conclave/media/engine"
 	"github.com/conclave-voice/conclave/store"
 )
@@ -71,10 +72,7 @@ func (s *Segment) Frame(rate int, mix []int16) {
 	s.ticks.Store(tick + 1)
 	if tick%wakeEvery == 0 {
 		s.video.Wake()
-		select {
-		case s.wake <- struct{}{}:
-		default: // a wake-up is already pending
-		}
+		pacing.Wake(s.wake)
 	}
 }
 

@@ -1,2 +1,2 @@
-// Package pacing has the pauses of loops that poll or retry: a sleep that a context ends, and exponential backoff.
+// Package pacing paces loops that poll, retry or wait for work: sleeps and ticks that a context ends, backoff, and wake-ups.
 package pacing

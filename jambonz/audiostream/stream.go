@@ -144,7 +144,7 @@ func (s *Stream) read(ctx context.Context) error {
 			return abortError{fmt.Errorf("audio stream failed: %w", err)}
 		}
 		if wait := speed.delay(size, time.Now()); wait > 0 {
-			if !pacing.SleepReal(ctx, wait) {
+			if !pacing.Sleep(ctx, pacing.Real, wait) {
 				return nil
 			}
 		}

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/conclave-voice/conclave/internal/contain"
+	"github.com/conclave-voice/conclave/internal/pacing"
 	"github.com/conclave-voice/conclave/jambonz/control"
 	"github.com/conclave-voice/conclave/store"
 )
@@ -101,10 +102,7 @@ func (c *core) sleep(ctx context.Context, d time.Duration) {
 }
 
 func signal(c chan struct{}) {
-	select {
-	case c <- struct{}{}:
-	default:
-	}
+	pacing.Wake(c)
 }
 
 func isClosed(c <-chan struct{}) bool {

@@ -10,6 +10,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"github.com/conclave-voice/conclave/internal/contain"
+	"github.com/conclave-voice/conclave/internal/pacing"
 	"github.com/conclave-voice/conclave/media/session"
 	"github.com/conclave-voice/conclave/media/sockets"
 )
@@ -248,10 +249,7 @@ func (w *worker) add(t Ticker) {
 	w.mu.Lock()
 	w.tickers = append(w.tickers, t)
 	w.mu.Unlock()
-	select {
-	case w.wake <- struct{}{}:
-	default: // already awake
-	}
+	pacing.Wake(w.wake)
 }
 
 func (w *worker) remove(t Ticker) bool {

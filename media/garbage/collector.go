@@ -59,7 +59,7 @@ func (c *Collector) Run(ctx context.Context, audio Audio) error {
 	defer c.applyLimit(len(ballast))()
 	beat := newMetronome()
 	defer beat.close()
-	for pacing.SleepReal(ctx, idleInterval) {
+	for pacing.Sleep(ctx, pacing.Real, idleInterval) {
 		if audio.Active() {
 			c.collectBesideAudio(ctx, audio, beat)
 		}
@@ -71,7 +71,7 @@ func (c *Collector) collectBesideAudio(ctx context.Context, audio Audio, beat *m
 	defer debug.SetGCPercent(debug.SetGCPercent(backstop))
 	defer beat.setPace(calm)
 	heap, load := newGauge(), congestion{delays: audio.Delayed()}
-	for audio.Active() && pacing.SleepReal(ctx, checkInterval) {
+	for audio.Active() && pacing.Sleep(ctx, pacing.Real, checkInterval) {
 		if heap.due() {
 			c.crowded.Store(beat.pace == congested)
 			beat.setPace(collecting)

@@ -7,6 +7,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/conclave-voice/conclave/internal/pacing"
 	"github.com/conclave-voice/conclave/office/mailbox/clips"
 	"github.com/conclave-voice/conclave/replication/officestate"
 	"github.com/conclave-voice/conclave/store"
@@ -87,10 +88,7 @@ func (k *keeper) changed(key officestate.Key) {
 	} else if ref.Size > 0 {
 		k.wanted = append(k.wanted, key)
 	}
-	select {
-	case k.wake <- struct{}{}:
-	default:
-	}
+	pacing.Wake(k.wake)
 }
 
 func (k *keeper) run(ctx context.Context) {

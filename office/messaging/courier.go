@@ -7,6 +7,7 @@ import (
 	"github.com/conclave-voice/conclave/callflow/directory"
 	"github.com/conclave-voice/conclave/callflow/registrar"
 	"github.com/conclave-voice/conclave/internal/contain"
+	"github.com/conclave-voice/conclave/internal/pacing"
 	"github.com/conclave-voice/conclave/replication/officestate"
 	"github.com/conclave-voice/conclave/store"
 )
@@ -55,10 +56,7 @@ func (c *courier) add(r recipient) {
 }
 
 func (c *courier) wake() {
-	select {
-	case c.work <- struct{}{}:
-	default:
-	}
+	pacing.Wake(c.work)
 }
 
 func (c *courier) run(ctx context.Context) {

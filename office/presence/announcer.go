@@ -8,6 +8,7 @@ import (
 
 	"github.com/conclave-voice/conclave/callflow/directory"
 	"github.com/conclave-voice/conclave/callflow/events"
+	"github.com/conclave-voice/conclave/internal/pacing"
 	"github.com/conclave-voice/conclave/replication/activity"
 	"github.com/conclave-voice/conclave/replication/officestate"
 	"github.com/conclave-voice/conclave/store"
@@ -67,10 +68,7 @@ func (a *announcer) add(user activity.Party) {
 }
 
 func (a *announcer) wake() {
-	select {
-	case a.work <- struct{}{}:
-	default:
-	}
+	pacing.Wake(a.work)
 }
 
 func (a *announcer) run(ctx context.Context) {

@@ -10,6 +10,7 @@ import (
 
 	"github.com/conclave-voice/conclave/callflow/call"
 	"github.com/conclave-voice/conclave/callflow/directory"
+	"github.com/conclave-voice/conclave/internal/pacing"
 	"github.com/conclave-voice/conclave/office/groups"
 	"github.com/conclave-voice/conclave/replication/activity"
 	"github.com/conclave-voice/conclave/store"
@@ -96,10 +97,7 @@ func (d *dispatcher) notice(customer store.CustomerID) {
 		return
 	}
 	d.changed[customer] = true
-	select {
-	case d.wake <- struct{}{}:
-	default:
-	}
+	pacing.Wake(d.wake)
 }
 
 // due returns the customers with a change, or all with a waiting caller.

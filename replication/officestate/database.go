@@ -7,6 +7,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/conclave-voice/conclave/internal/pacing"
 	"github.com/conclave-voice/conclave/store"
 )
 
@@ -44,10 +45,7 @@ func (d *database) queue(records []Record) {
 		}
 	}
 	if len(d.unsaved) > 0 {
-		select {
-		case d.wake <- struct{}{}:
-		default:
-		}
+		pacing.Wake(d.wake)
 	}
 }
 

@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"slices"
 	"time"
+
+	"github.com/conclave-voice/conclave/internal/pacing"
 )
 
 // Updates between nodes, so that a guesser is counted once across the cluster. They need no store, and a starting node fetches the others'
@@ -53,10 +55,7 @@ func (n *updates) of(k Key) *Count {
 
 func (n *updates) wrong(k Key, count int) {
 	n.of(k).Wrong += count
-	select {
-	case n.signal <- struct{}{}:
-	default:
-	}
+	pacing.Wake(n.signal)
 }
 
 // right counts a right guess. It is sent only with the next wrong one, because most guesses are right.

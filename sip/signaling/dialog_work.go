@@ -4,6 +4,8 @@ import (
 	"time"
 
 	"github.com/jonboulle/clockwork"
+
+	"github.com/conclave-voice/conclave/internal/pacing"
 )
 
 // dialogWorker runs a dialog's events and timers in order. It has a goroutine only while there is work; otherwise at most a
@@ -50,10 +52,7 @@ func (w *dialogWorker) enqueue(ev event) error {
 
 // announce signals Dial to check the queue.
 func (w *dialogWorker) announce() {
-	select {
-	case w.arrived <- struct{}{}:
-	default:
-	}
+	pacing.Wake(w.arrived)
 }
 
 // extract removes and returns the events that match, from a dialog that is not served yet.

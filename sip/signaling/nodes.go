@@ -11,6 +11,8 @@ import (
 	"time"
 
 	"golang.org/x/sys/unix"
+
+	"github.com/conclave-voice/conclave/internal/pacing"
 )
 
 // Nodes of a cluster call one another over mutual TLS. They use the TCP port of plain SIP, which is open between them anyway:
@@ -97,10 +99,7 @@ func (n *nodeConn) takesPong() bool {
 	if n == nil || n.accepted {
 		return false
 	}
-	select {
-	case n.pongs <- struct{}{}:
-	default:
-	}
+	pacing.Wake(n.pongs)
 	return true
 }
 

@@ -3,6 +3,8 @@ package signaling
 import (
 	"context"
 	"sync"
+
+	"github.com/conclave-voice/conclave/internal/pacing"
 )
 
 // offerLock allows one pending offer or INVITE per dialog (RFC 3261 section 14.1, RFC 3311 section 5.2).
@@ -51,8 +53,5 @@ func (l *offerLock) release() {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.holder = 0
-	select {
-	case l.free <- struct{}{}:
-	default:
-	}
+	pacing.Wake(l.free)
 }

@@ -118,10 +118,7 @@ func (b *Breaker) timedOut(began time.Time, account store.AccountID) (stalled bo
 
 // alert wakes Run to check the store.
 func (b *Breaker) alert() {
-	select {
-	case b.wake <- struct{}{}:
-	default: // a wakeup is pending
-	}
+	pacing.Wake(b.wake)
 }
 
 // Check opens the breaker if the store does not answer a ping. A timeout that is noticed late shows that this node has stalled, so

@@ -15,7 +15,7 @@ type Lagging struct {
 }
 
 func (l Lagging) wait(ctx context.Context) {
-	pacing.SleepReal(ctx, l.Lag)
+	pacing.Sleep(ctx, pacing.Real, l.Lag)
 }
 
 func (l Lagging) LedgerTotals(ctx context.Context, s store.Scope, from, to time.Time) ([]store.LedgerTotals, error) {

@@ -11,6 +11,7 @@ import (
 	"github.com/hashicorp/go-hclog"
 	"github.com/jonboulle/clockwork"
 
+	"github.com/conclave-voice/conclave/internal/pacing"
 	"github.com/conclave-voice/conclave/store"
 	"github.com/conclave-voice/conclave/store/breaker"
 	"github.com/conclave-voice/conclave/store/durable"
@@ -104,10 +105,7 @@ func (c *Coordinator) onRewind() {
 func (c *Coordinator) onReplayed() {
 	c.replaying.Store(false)
 	c.config.Replica.Restart()
-	select {
-	case c.replayed <- struct{}{}:
-	default: // a signal is pending
-	}
+	pacing.Wake(c.replayed)
 }
 
 // Probe returns an error while the database must not be used.

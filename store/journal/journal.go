@@ -13,6 +13,7 @@ import (
 	"github.com/hashicorp/go-hclog"
 	"github.com/jonboulle/clockwork"
 
+	"github.com/conclave-voice/conclave/internal/pacing"
 	"github.com/conclave-voice/conclave/store"
 	"github.com/conclave-voice/conclave/store/journal/wal"
 	"github.com/conclave-voice/conclave/store/money"
@@ -299,10 +300,7 @@ func (j *Journal) put(ctx context.Context, essential bool, records []record, tex
 
 // poke wakes Run to deliver records.
 func (j *Journal) poke() {
-	select {
-	case j.wake <- struct{}{}:
-	default: // a wakeup is pending
-	}
+	pacing.Wake(j.wake)
 }
 
 // expect counts a record of a key.

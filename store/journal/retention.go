@@ -15,6 +15,7 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/conclave-voice/conclave/internal/fault"
+	"github.com/conclave-voice/conclave/internal/pacing"
 	"github.com/conclave-voice/conclave/store"
 	"github.com/conclave-voice/conclave/store/durable"
 	"github.com/conclave-voice/conclave/store/journal/retained"
@@ -286,10 +287,7 @@ func (r *retention) requestResume() {
 	if isClosed(r.current) {
 		r.current = make(chan struct{})
 	}
-	select {
-	case r.wake <- struct{}{}:
-	default: // a wake-up is already pending
-	}
+	pacing.Wake(r.wake)
 }
 
 // verify returns an error unless the store has all retained records. No such error is an answer of the store.

@@ -75,7 +75,7 @@ func (o *Outbox) retry(ctx context.Context, w Write, err error) {
 	for n := 1; err != nil; n++ {
 		delay := pacing.Backoff(retryFirst, retryMost, n)
 		o.logger.Warn("database write failed; retrying", "what", w.What, "error", err, "again_in", delay)
-		if !pacing.SleepReal(ctx, delay) {
+		if !pacing.Sleep(ctx, pacing.Real, delay) {
 			o.last(context.WithoutCancel(ctx), w)
 			return
 		}

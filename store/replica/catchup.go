@@ -5,6 +5,7 @@ import (
 	"maps"
 	"time"
 
+	"github.com/conclave-voice/conclave/internal/pacing"
 	"github.com/conclave-voice/conclave/store"
 	"github.com/conclave-voice/conclave/store/sqlstore"
 )
@@ -30,10 +31,7 @@ func (l *Logins) CatchUp(ctx context.Context) {
 	l.mu.RLock()
 	done := l.caughtUp
 	l.mu.RUnlock()
-	select {
-	case l.wake <- struct{}{}:
-	default:
-	}
+	pacing.Wake(l.wake)
 	ctx, cancel := context.WithTimeout(ctx, maxWait)
 	defer cancel()
 	select {

@@ -117,7 +117,7 @@ func (r *Replica) open(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	if r.copy, err = sqlstore.Open(ctx, "sqlite://"+path, sqlstore.WithLogger(r.logger)); err != nil {
+	if r.copy, err = sqlstore.Open(ctx, path, sqlstore.WithLogger(r.logger)); err != nil {
 		return err
 	}
 	r.dropCache()

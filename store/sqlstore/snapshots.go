@@ -93,6 +93,6 @@ func (s *Store) awaitPast(ctx context.Context) error {
 	if err := s.answers(ctx); err != nil { // the first connection detects the kind of server
 		return err
 	}
-	pacing.SleepReal(ctx, s.ReportLag())
+	pacing.Sleep(ctx, pacing.Real, s.ReportLag())
 	return ctx.Err()
 }

@@ -159,7 +159,7 @@ func (s *Store) retry(ctx context.Context, what string, attempt func() (class, e
 		} else {
 			s.logger.Debug("database transaction failed; retrying", "what", what, "attempt", try, "error", err)
 		}
-		if !pacing.SleepReal(ctx, rand.N(2*pacing.Backoff(pauseFirst, pauseMost, try))) {
+		if !pacing.Sleep(ctx, pacing.Real, rand.N(2*pacing.Backoff(pauseFirst, pauseMost, try))) {
 			return s.wrap(what, errors.Join(ctx.Err(), err))
 		}
 	}

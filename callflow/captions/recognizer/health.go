@@ -55,10 +55,7 @@ func (e *engine) failed(now time.Time, err error) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	e.streak, e.failedAt, e.lastErr = e.streak+1, now, err
-	select {
-	case e.suspect <- struct{}{}:
-	default:
-	}
+	pacing.Wake(e.suspect)
 }
 
 // problem returns nil if the recognizer works.

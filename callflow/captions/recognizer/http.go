@@ -86,7 +86,7 @@ func (s *httpServer) recognize(ctx context.Context, audio *reader, r Request, re
 			return err
 		}
 		pause := cmp.Or(refused.retryAfter, pacing.Backoff(firstPause, firstPause<<(maxAttempts-1), attempt))
-		if refused.retryAfter == 0 && attempt >= maxAttempts || pause >= time.Until(deadline) || !pacing.SleepReal(ctx, pause) {
+		if refused.retryAfter == 0 && attempt >= maxAttempts || pause >= time.Until(deadline) || !pacing.Sleep(ctx, pacing.Real, pause) {
 			return err
 		}
 	}

@@ -5,6 +5,8 @@ import (
 	"math"
 	"sync"
 	"time"
+
+	"github.com/conclave-voice/conclave/internal/pacing"
 )
 
 // utterance is the audio between two pauses. One goroutine appends to it while another reads it.
@@ -26,10 +28,7 @@ func (u *utterance) append(pcm []int16) bool {
 	u.mu.Lock()
 	defer u.mu.Unlock()
 	u.pcm = append(u.pcm, pcm...)
-	select {
-	case u.grown <- struct{}{}:
-	default:
-	}
+	pacing.Wake(u.grown)
 	return len(u.pcm) < maxFrames*frameLength
 }
 

@@ -162,7 +162,7 @@ type exchange struct {
 func (x *exchange) run(ctx context.Context) error {
 	defer x.close()
 	defer context.AfterFunc(ctx, x.cancel)()
-	if !pacing.SleepReal(ctx, time.Until(x.warmAt)) {
+	if !pacing.Sleep(ctx, pacing.Real, time.Until(x.warmAt)) {
 		return context.Cause(ctx)
 	}
 	stream := x.stream

@@ -4,6 +4,8 @@ import (
 	"context"
 	"sync"
 	"sync/atomic"
+
+	"github.com/conclave-voice/conclave/internal/pacing"
 )
 
 // Set holds the watchers of one piece of state. Its zero value is ready to use. It is safe for concurrent use.
@@ -39,10 +41,7 @@ func (s *Set) Signal() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	for reader := range s.readers {
-		select {
-		case reader <- struct{}{}:
-		default: // one is pending, and this change is in what it will lead to
-		}
+		pacing.Wake(reader)
 	}
 }
 

@@ -98,3 +98,9 @@ func TestSeedOnlyOnce(t *testing.T) {
 		}
 	}
 }
+
+func TestDataDirectoryIsNoURL(t *testing.T) {
+	c := labConfig(t)
+	c.DataDir = filepath.Join(t.TempDir(), "node #1?")
+	newLab(t, c).run()
+}

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/conclave-voice/conclave/conference/recording"
+	"github.com/conclave-voice/conclave/internal/pacing"
 	"github.com/conclave-voice/conclave/store"
 )
 
@@ -129,10 +130,7 @@ func (d *Disk) add(folder string) error {
 	if _, known := d.segments[s.Segment]; !known {
 		d.segments[s.Segment] = s
 	}
-	select {
-	case d.added <- struct{}{}:
-	default:
-	}
+	pacing.Wake(d.added)
 	return nil
 }
 

@@ -11,6 +11,7 @@ import (
 	"github.com/hashicorp/go-hclog"
 
 	"github.com/conclave-voice/conclave/internal/contain"
+	"github.com/conclave-voice/conclave/internal/pacing"
 	"github.com/conclave-voice/conclave/media/video"
 )
 
@@ -62,10 +63,7 @@ func New(c Config) *Recorder { return &Recorder{config: c, wake: make(chan struc
 
 // Wake has the queued packets written.
 func (r *Recorder) Wake() {
-	select {
-	case r.wake <- struct{}{}:
-	default:
-	}
+	pacing.Wake(r.wake)
 }
 
 // Size returns the bytes of all video files.

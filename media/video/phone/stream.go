@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/conclave-voice/conclave/internal/contain"
+	"github.com/conclave-voice/conclave/internal/pacing"
 	"github.com/conclave-voice/conclave/media/offeranswer"
 	"github.com/conclave-voice/conclave/media/secure"
 	"github.com/conclave-voice/conclave/media/sockets"
@@ -113,10 +114,7 @@ func (s *Stream) Apply(v offeranswer.Video, ours []offeranswer.VideoFormat) erro
 	}
 	p.direct(v.VideoLine)
 	s.peer.Store(p)
-	select {
-	case s.applied <- struct{}{}:
-	default:
-	}
+	pacing.Wake(s.applied)
 	return nil
 }
 

@@ -10,6 +10,7 @@ import (
 	"github.com/jonboulle/clockwork"
 
 	"github.com/conclave-voice/conclave/internal/contain"
+	"github.com/conclave-voice/conclave/internal/pacing"
 )
 
 // tickInterval is that of NACKs, feedback and padding. Forwarding does not wait for it.
@@ -91,10 +92,7 @@ func (r *Router) add(room *Room) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.rooms = append(slices.Clip(r.rooms), room)
-	select {
-	case r.opened <- struct{}{}:
-	default:
-	}
+	pacing.Wake(r.opened)
 }
 
 func (r *Router) remove(room *Room) {

@@ -3,6 +3,7 @@ package mwi
 import (
 	"sync"
 
+	"github.com/conclave-voice/conclave/internal/pacing"
 	"github.com/conclave-voice/conclave/office/mailbox"
 )
 
@@ -26,10 +27,7 @@ func newQueue() *queue {
 }
 
 func (q *queue) signal() {
-	select {
-	case q.wake <- struct{}{}:
-	default:
-	}
+	pacing.Wake(q.wake)
 }
 
 func (q *queue) add(box mailbox.Box, j job) {

@@ -11,6 +11,7 @@ import (
 
 	"github.com/hashicorp/go-hclog"
 
+	"github.com/conclave-voice/conclave/internal/pacing"
 	"github.com/conclave-voice/conclave/store"
 )
 
@@ -151,10 +152,7 @@ func (b *Broadcast) follow(peers []Peer) {
 }
 
 func (b *Broadcast) poke() {
-	select {
-	case b.wake <- struct{}{}:
-	default: // Run has not looked since the last time, and will
-	}
+	pacing.Wake(b.wake)
 }
 
 // Run sends until ctx is done.
