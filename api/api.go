@@ -66,8 +66,6 @@ type Config struct {
 	// ProcessorShare is the part of the node's processors for one customer's uploads, and again for its exports.
 	// Its other requests get twice that. nil: no limit.
 	ProcessorShare quota.ProcessorShare
-	// Crowded is as in quota.Limits, for customers' requests.
-	Crowded func() bool
 	// Trunks is the route table, and Carriers tracks carrier health.
 	Trunks   *trunk.RouteTable
 	Carriers *trunk.CarrierHealth
@@ -159,7 +157,7 @@ func New(c Config) http.Handler {
 		writeProblem(w, problem.New(http.StatusMethodNotAllowed, "%s does not support the method %s; see %s/openapi.json",
 			problem.Excerpt(r.URL.Path), problem.Excerpt(r.Method), prefix))
 	})
-	s := &server{Config: c, logger: c.Logger, auth: newAuth(c), live: newLiveCalls(c), turns: newTurns(c.ProcessorShare, c.Crowded)}
+	s := &server{Config: c, logger: c.Logger, auth: newAuth(c), live: newLiveCalls(c), turns: newTurns(c.ProcessorShare)}
 	s.requests = quota.NewPool[store.CustomerID](customerRequests, requestsEach)
 	s.drafts = newDrafter(s)
 	s.huma = humachi.New(router, document())

@@ -26,10 +26,10 @@ type turns struct {
 	workbooks lane // while one of usage records is made
 }
 
-func newTurns(processor quota.ProcessorShare, crowded func() bool) turns {
+func newTurns(processor quota.ProcessorShare) turns {
 	return turns{
 		requests: newLane("requests", quota.Limits{
-			Running: customerRequests, RunningEach: 64, WaitingEach: requestsEach, Processor: processor.Twice(), Crowded: crowded}),
+			Running: customerRequests, RunningEach: 64, WaitingEach: requestsEach, Processor: processor.Twice()}),
 		uploads:   newLane("uploads and imports", quota.Limits{Running: 4, RunningEach: 1, WaitingEach: 64, Processor: processor}),
 		operator:  newLane("uploads and imports", quota.Limits{Running: 1, RunningEach: 1, WaitingEach: 64}),
 		exports:   newLane("exports", quota.Limits{Running: 64, RunningEach: 2, WaitingEach: 64, Processor: processor}),

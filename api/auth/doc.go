@@ -11,5 +11,5 @@
 // A SIP user signs in with its SIP password, and gets [RoleUser]. Its session is signed instead of stored, so there is no row that an
 // earlier release could take for a customer's token.
 //
-// The package registers no routes: package api does, in sessions.go and people.go. Errors for the client carry their HTTP status.
+// The package registers no routes: package api does. Errors for the client carry their HTTP status.
 package auth

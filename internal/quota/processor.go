@@ -15,8 +15,6 @@ const (
 	// spacing is how long an owner's job has to itself before another one begins beside it. So jobs run side by side
 	// when they wait, as for a distant database, and a burst of short ones does not fill all processors.
 	spacing = 2 * time.Millisecond
-	// crowdedSpacing replaces it while Limits.Crowded is true, even if the job has ended by then.
-	crowdedSpacing = 20 * time.Millisecond
 )
 
 // ProcessorShare returns the part of the node's processors that one owner may use in the long run, such as 0.1.
@@ -51,9 +49,8 @@ func (s ProcessorShare) measure() (stop func() time.Duration) {
 
 // processorAccount has an owner's debt of processor time, which its share pays off. The zero value has none.
 type processorAccount struct {
-	paid    time.Time // when the debt is paid off
-	began   time.Time // the last job
-	resumes time.Time // no job begins before it
+	paid  time.Time // when the debt is paid off
+	began time.Time // the last job
 }
 
 func (a *processorAccount) charge(cost time.Duration, now time.Time) {
@@ -65,7 +62,7 @@ func (a *processorAccount) debt(now time.Time) time.Duration { return max(a.paid
 
 // pause is how long the owner's next job has to wait, if so many of its jobs are running.
 func (a *processorAccount) pause(running int, now time.Time) time.Duration {
-	pause := max(a.debt(now)-grace, a.resumes.Sub(now), 0)
+	pause := max(a.debt(now)-grace, 0)
 	if running > 0 {
 		pause = max(pause, a.began.Add(spacing).Sub(now))
 	}

@@ -125,30 +125,23 @@ func TestOwnerBeyondItsProcessorShareWaitsAndOthersDoNot(t *testing.T) {
 }
 
 func TestJobsOfOneOwnerBeginOneAfterTheOther(t *testing.T) {
-	for crowded, want := range map[bool][]time.Duration{
-		false: {0, spacing, 2 * spacing},
-		true:  {0, spacing, spacing + crowdedSpacing}, // nothing waited when the first began
-	} {
-		synctest.Test(t, func(t *testing.T) {
-			turns := NewTurns[string](Limits{
-				Running: 3, RunningEach: 3, WaitingEach: 3, Processor: func() float64 { return 1 }, Crowded: func() bool { return crowded },
-			})
-			asked := time.Now()
-			began := make(chan time.Duration)
-			for range 3 {
-				go func() {
-					done, _ := turns.Wait(t.Context(), "a")
-					defer done()
-					began <- time.Since(asked)
-					time.Sleep(time.Second)
-				}()
+	synctest.Test(t, func(t *testing.T) {
+		turns := NewTurns[string](Limits{Running: 3, RunningEach: 3, WaitingEach: 3, Processor: func() float64 { return 1 }})
+		asked := time.Now()
+		began := make(chan time.Duration)
+		for range 3 {
+			go func() {
+				done, _ := turns.Wait(t.Context(), "a")
+				defer done()
+				began <- time.Since(asked)
+				time.Sleep(time.Second)
+			}()
+		}
+		for i, want := range []time.Duration{0, spacing, 2 * spacing} {
+			if at := <-began; at != want {
+				t.Errorf("job %d began after %v, want %v", i, at, want)
 			}
-			for i := range want {
-				if at := <-began; at != want[i] {
-					t.Errorf("crowded %t: job %d began after %v, want %v", crowded, i, at, want[i])
-				}
-			}
-			time.Sleep(time.Minute)
-		})
-	}
+		}
+		time.Sleep(time.Minute)
+	})
 }

@@ -15,9 +15,6 @@ type Limits struct {
 	// Processor bounds the processor time of one owner's jobs: beyond it, the next one waits.
 	// Unless it is nil, a job must end its turn in the goroutine that has waited for it.
 	Processor ProcessorShare
-	// Crowded reports whether the processors are briefly needed for something else. An owner's waiting jobs then begin further
-	// apart. It may be nil, and has no effect without a share.
-	Crowded func() bool
 }
 
 // Turns lets a few jobs run at a time. A free turn goes to the owner that has waited longest
@@ -117,9 +114,6 @@ func (t *Turns[Owner]) review(q *queue[Owner]) {
 		next := t.rotation[at]
 		j := next.waiting[0]
 		j.granted, next.waiting, next.account.began = true, next.waiting[1:], time.Now()
-		if t.limits.Crowded != nil && len(next.waiting) > 0 && t.limits.Crowded() {
-			next.account.resumes = next.account.began.Add(crowdedSpacing)
-		}
 		close(j.turn)
 		next.running++
 		t.running++

@@ -6,7 +6,6 @@ import (
 	"runtime"
 	"runtime/debug"
 	"runtime/metrics"
-	"sync/atomic"
 	"time"
 
 	"golang.org/x/sys/unix"
@@ -37,13 +36,8 @@ type Audio interface {
 // Collector runs the garbage collections of a node. The zero value is ready.
 type Collector struct {
 	// Limit is the memory of the node and its child processes, in bytes; 0: no limit.
-	Limit   int64
-	crowded atomic.Bool
+	Limit int64
 }
-
-// Crowded reports whether a collection runs on a node whose audio has been delayed lately. Work that can wait should then do so:
-// the collector leaves goroutines in its own run queues, and only a processor with nothing else to do takes them from there.
-func (c *Collector) Crowded() bool { return c.crowded.Load() }
 
 // Run sets the limit on garbage until ctx is done, and starts the collections while audio is active. If the environment
 // sets GOGC, it leaves both to the runtime.
@@ -73,10 +67,8 @@ func (c *Collector) collectBesideAudio(ctx context.Context, audio Audio, beat *m
 	heap, load := newGauge(), congestion{delays: audio.Delayed()}
 	for audio.Active() && pacing.Sleep(ctx, pacing.Real, checkInterval) {
 		if heap.due() {
-			c.crowded.Store(beat.pace == congested)
 			beat.setPace(collecting)
 			runtime.GC()
-			c.crowded.Store(false)
 			heap.due() // notes the end of the collection
 			load.collectedAt = time.Now()
 		}

@@ -70,7 +70,6 @@ func (n *Node) newAPI() http.Handler {
 		KeepAlive:      n.web.Connections.KeepAlive,
 		Workers:        n.integrations.Parsers,
 		ProcessorShare: n.audio.CustomerShare,
-		Crowded:        n.audio.Garbage.Crowded,
 
 		Place:     n.run.Place,
 		Realm:     n.config.Calls.Realm,
