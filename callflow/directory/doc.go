@@ -1,2 +1,2 @@
-// Package directory resolves the names in SIP URIs to SIP users and rooms. [Cache] spares the database the lookups of a burst of requests.
+// Package directory resolves the names in SIP URIs to SIP users and rooms.
 package directory

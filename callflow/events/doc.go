@@ -14,6 +14,7 @@
 //	log.go         the latest events of one site
 //	archive.go     each customer's latest events among those evicted from a log
 //	following.go   fetches the events of other sites
+//	rpc.go         serves them to other sites
 //	reading.go     one reader
 //	cursor.go      a reader's position at each site
 //

@@ -286,8 +286,8 @@ func (p *Process) Restart(ctx context.Context) error {
 // readyEvery is the interval of readiness polls.
 const readyEvery = 50 * time.Millisecond
 
-// WaitReady waits until /readyz answers 200. It polls from the node's own namespace, which cuts do not affect, and fails at once if the
-// node has exited for good.
+// WaitReady waits until the node is ready, though it may be drained. It polls from the node's own namespace, which cuts do not affect,
+// and fails at once if the node has exited for good.
 func (p *Process) WaitReady(ctx context.Context) error {
 	ticker := time.NewTicker(readyEvery)
 	defer ticker.Stop()
