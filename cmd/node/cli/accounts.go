@@ -70,11 +70,7 @@ func addAccount(c *connection) *cobra.Command {
 			if in.CustomerID, err = t.customer(in.CustomerID); err != nil {
 				return err
 			}
-			var a v1.Account
-			if err := client.Send(t, t.node, http.MethodPost, "/accounts", in, &a); err != nil {
-				return err
-			}
-			return t.one(a)
+			return sendAndPrint[v1.Account](t, http.MethodPost, "/accounts", in)
 		})}
 	f := cmd.Flags()
 	f.StringVar(&in.CustomerID, "customer", "", "`CUSTOMER` that owns the account: id or name")
@@ -106,11 +102,7 @@ func limitAccount(c *connection) *cobra.Command {
 				return err
 			}
 			edit.Video, edit.MaxVideo = given(t, "video", &video), given(t, "max-video-participants", &maxVideo)
-			var a v1.Account
-			if err := client.Send(t, t.node, http.MethodPatch, client.Path("accounts", t.args[0]), edit, &a); err != nil {
-				return err
-			}
-			return t.one(a)
+			return sendAndPrint[v1.Account](t, http.MethodPatch, client.Path("accounts", t.args[0]), edit)
 		})}
 	cmd.Flags().StringVar(&name, "name", "", "new name")
 	cmd.Flags().StringVar(&tariff, "tariff", "", "`TARIFF` that sets its prices from now on: id or name")
@@ -164,9 +156,7 @@ func ledger(c *connection) *cobra.Command {
 		Example: "  conclave accounts ledger conf1234 --newest --limit 20",
 		RunE: c.run(func(t task) error {
 			q := newQuery()
-			if newest {
-				q.add("newest", "true")
-			}
+			q.addBool("newest", newest)
 			list := limited[v1.LedgerEntry](t, client.Path("accounts", t.args[0], "entries"), q, limit)
 			return table(t.printer, list, "AT KIND AMOUNT BALANCE CURRENCY AUTHOR REASON RECORD", func(e v1.LedgerEntry) []any {
 				return []any{e.At, e.Kind, e.Amount, e.Balance, e.Currency, e.Author, e.Reason, e.XDRID}

@@ -15,11 +15,7 @@ func openConference(c *connection) *cobra.Command {
 	cmd := &cobra.Command{Use: "conference ID", Short: "Turn a call and its peer into an ad-hoc conference", Args: cobra.ExactArgs(1),
 		Example: "  conclave calls conference CALL --name \"Order 4711\" --welcome custom-hello",
 		RunE: c.run(func(t task) error {
-			var v v1.Commanded
-			if err := client.Send(t, t.node, http.MethodPost, client.Path("calls", t.args[0], "conference"), in, &v); err != nil {
-				return err
-			}
-			return t.one(v)
+			return sendAndPrint[v1.Commanded](t, http.MethodPost, client.Path("calls", t.args[0], "conference"), in)
 		})}
 	f := cmd.Flags()
 	f.StringVar(&in.Name, "name", "", "name in lists and usage records")

@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"fmt"
 	"net/http"
 	"strings"
@@ -43,9 +44,7 @@ func listAudit(c *connection) *cobra.Command {
 			for name, value := range map[string]string{"who": who, "object": object, "operation": operation, "customer": customer} {
 				q.add(name, value)
 			}
-			if newest {
-				q.add("newest", "true")
-			}
+			q.addBool("newest", newest)
 			return table(t.printer, limited[v1.TrailEntry](t, "/audit", q, limit), "AT WHO FROM NODE OPERATION OBJECT CHANGES", func(e v1.TrailEntry) []any {
 				return []any{e.At.In(in).Format("2006-01-02 15:04:05Z07:00"), e.Who, e.Address, e.Node.Node, e.Operation, objectText(e), changesText(e)}
 			})
@@ -63,11 +62,7 @@ func listAudit(c *connection) *cobra.Command {
 }
 
 func objectText(e v1.TrailEntry) string {
-	name := e.ObjectName
-	if name == "" {
-		name = e.ObjectID
-	}
-	return strings.TrimSpace(e.Kind + " " + name)
+	return strings.TrimSpace(e.Kind + " " + cmp.Or(e.ObjectName, e.ObjectID))
 }
 
 // changesText summarizes the changes in one line.
@@ -86,15 +81,8 @@ func changesText(e v1.TrailEntry) string {
 		case f.Old == "" || f.Old == f.New:
 			parts = append(parts, f.Name+": "+f.New)
 		default:
-			parts = append(parts, fmt.Sprintf("%s: %s → %s", f.Name, f.Old, orNothing(f.New)))
+			parts = append(parts, fmt.Sprintf("%s: %s → %s", f.Name, f.Old, cmp.Or(f.New, "nothing")))
 		}
 	}
 	return strings.Join(parts, "; ")
-}
-
-func orNothing(text string) string {
-	if text == "" {
-		return "nothing"
-	}
-	return text
 }

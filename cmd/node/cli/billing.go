@@ -33,11 +33,7 @@ the node with it: its journal corrects the records.
 
 Make sure that the node is gone and has not merely lost the database: its calls would still be active.`,
 		RunE: c.run(func(t task) error {
-			var v v1.SettledStays
-			if err := client.Send(t, t.node, http.MethodPost, client.Path("billing", "lost-nodes", t.args[0]), nil, &v); err != nil {
-				return err
-			}
-			return t.one(v)
+			return sendAndPrint[v1.SettledStays](t, http.MethodPost, client.Path("billing", "lost-nodes", t.args[0]), nil)
 		})}
 }
 

@@ -36,11 +36,5 @@ func (k resource[T]) block(c *connection, undo string) *cobra.Command {
 
 func (k resource[T]) unblock(c *connection, long string) *cobra.Command {
 	return &cobra.Command{Use: "unblock " + k.argument(), Short: "Lift the block of " + article(k.one), Args: cobra.ExactArgs(1), Long: long,
-		RunE: c.run(func(t task) error {
-			var v T
-			if err := k.send(t, http.MethodPost, &v, "unblock"); err != nil {
-				return err
-			}
-			return t.one(v)
-		})}
+		RunE: c.run(func(t task) error { return k.change(t, http.MethodPost, nil, "unblock") })}
 }

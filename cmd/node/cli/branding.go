@@ -29,11 +29,7 @@ func brandingPath(t task) string {
 func showBranding(c *connection) *cobra.Command {
 	return &cobra.Command{Use: "show [CUSTOMER]", Short: "Show the operator's or a customer's branding", Args: cobra.MaximumNArgs(1),
 		RunE: c.run(func(t task) error {
-			v, err := client.Get[v1.Branding](t, t.node, brandingPath(t), nil)
-			if err != nil {
-				return err
-			}
-			return t.one(v)
+			return getAndPrint[v1.Branding](t, brandingPath(t))
 		})}
 }
 

@@ -11,7 +11,6 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/conclave-voice/conclave/api/client"
 	"github.com/conclave-voice/conclave/api/v1"
 )
 
@@ -31,7 +30,7 @@ func breakoutCommand(c *connection) *cobra.Command {
 			if cmd.Flags().Changed("for") {
 				edit.Seconds = new(int(timer / time.Second))
 			}
-			return t.breakout(http.MethodPut, edit, "breakout rooms of %s: "+strconv.Itoa(edit.Rooms))
+			return t.commandConference(http.MethodPut, "/breakout", edit, "breakout rooms of %s: "+strconv.Itoa(edit.Rooms))
 		})}
 	cmd.Flags().BoolVar(&edit.Distribute, "distribute", false, "move the guests of the main room to the emptiest rooms")
 	cmd.Flags().DurationVar(&timer, "for", 0, "close the rooms after this `TIME`; 0 removes the timer")
@@ -40,19 +39,9 @@ func breakoutCommand(c *connection) *cobra.Command {
 
 func recallCommand(c *connection) *cobra.Command {
 	return &cobra.Command{Use: "recall CONFERENCE", Short: "Close the breakout rooms, and bring everybody back", Args: cobra.ExactArgs(1),
-		RunE: c.run(func(t task) error { return t.breakout(http.MethodDelete, nil, "everybody in %s is in the main room") })}
-}
-
-func (t task) breakout(method string, body any, done string) error {
-	id, err := t.conference(t.args[0])
-	if err != nil {
-		return err
-	}
-	if err := client.Send(t, t.node, method, client.Path("conferences", id, "breakout"), body, nil); err != nil {
-		return err
-	}
-	t.done(done, t.args[0])
-	return nil
+		RunE: c.run(func(t task) error {
+			return t.commandConference(http.MethodDelete, "/breakout", nil, "everybody in %s is in the main room")
+		})}
 }
 
 func moveCommand(c *connection) *cobra.Command {

@@ -29,11 +29,7 @@ page of each node calls the phones that have a PIN.`,
 					if customer != "" {
 						path += "?" + url.Values{"customer": {customer}}.Encode()
 					}
-					if err := client.Send(t, t.node, http.MethodDelete, path, nil, nil); err != nil {
-						return err
-					}
-					t.done("%s no longer gets callbacks", t.args[0])
-					return nil
+					return t.sendAndReport(http.MethodDelete, path, nil, "%s no longer gets callbacks", t.args[0])
 				})}
 			remove.Flags().StringVar(&customer, "customer", "", "`ID` of the customer, if several list the number")
 			return []*cobra.Command{list, setCallback(c), remove}
@@ -45,11 +41,7 @@ func setCallback(c *connection) *cobra.Command {
 	cmd := &cobra.Command{Use: "set NUMBER --account NAME", Short: "Add a phone to the callback list, or change it", Args: cobra.ExactArgs(1),
 		Example: "  conclave callbacks set \"+49 89 123456\" --account conf1234 --pin 4711",
 		RunE: c.run(func(t task) error {
-			var v v1.Callback
-			if err := client.Send(t, t.node, http.MethodPut, client.Path("callbacks", t.args[0]), in, &v); err != nil {
-				return err
-			}
-			return t.one(v)
+			return sendAndPrint[v1.Callback](t, http.MethodPut, client.Path("callbacks", t.args[0]), in)
 		})}
 	cmd.Flags().StringVar(&in.Account, "account", "", "account that pays: name or id")
 	cmd.Flags().StringVar(&in.To, "to", "", "`NUMBER` to connect the phone to; default: the user dials one")

@@ -49,17 +49,9 @@ func editRule(c *connection, one resource[v1.CallRule]) *cobra.Command {
 	cmd := &cobra.Command{Use: "edit RULE", Short: "Change a call-handling rule, given by its position or id", Args: cobra.ExactArgs(1),
 		Example: "  conclave rules edit 15 --source 198.51.100.0/24\n  conclave rules edit 15 --position 25",
 		RunE: c.run(func(t task) error {
-			path, err := one.path(t, t.args[0])
-			if err != nil {
-				return err
-			}
 			edit := v1.CallRuleEdit{Position: given(t, "position", &position), Source: given(t, "source", &source), Transport: given(t, "transport", &transport),
 				Called: given(t, "called", &called), Action: given(t, "action", &action)}
-			var v v1.CallRule
-			if err := client.Send(t, t.node, http.MethodPatch, path, edit, &v); err != nil {
-				return err
-			}
-			return t.one(v)
+			return one.change(t, http.MethodPatch, edit)
 		})}
 	f := cmd.Flags()
 	f.IntVar(&position, "position", 0, "rules are tried by ascending position")
@@ -77,11 +69,7 @@ func addRule(c *connection) *cobra.Command {
 		Example: "  conclave rules add trust --position 15 --source 192.0.2.0/24\n  conclave rules add refuse --position 5 --called '1900*'",
 		RunE: c.run(func(t task) error {
 			in.Action = t.args[0]
-			var v v1.CallRule
-			if err := client.Send(t, t.node, http.MethodPost, "/call-rules", in, &v); err != nil {
-				return err
-			}
-			return t.one(v)
+			return sendAndPrint[v1.CallRule](t, http.MethodPost, "/call-rules", in)
 		})}
 	f := cmd.Flags()
 	f.IntVar(&in.Position, "position", 0, "rules are tried by ascending position")
@@ -183,11 +171,7 @@ func putUser(c *connection) *cobra.Command {
 			if in.Password, err = password(t.cmd.InOrStdin(), t.cmd.ErrOrStderr()); err != nil {
 				return err
 			}
-			var v v1.SIPUser
-			if err := client.Send(t, t.node, http.MethodPut, client.Path("sip-users", t.args[0]), in, &v); err != nil {
-				return err
-			}
-			return t.one(v)
+			return sendAndPrint[v1.SIPUser](t, http.MethodPut, client.Path("sip-users", t.args[0]), in)
 		})}
 	cmd.Flags().StringVar(&in.Account, "account", "", "`ACCOUNT` that the user belongs to: id or name")
 	cmd.Flags().StringVar(&in.Realm, "realm", "", "realm of digest authentication; default: the node's")
@@ -220,11 +204,7 @@ func editUser(c *connection, one resource[v1.SIPUser]) *cobra.Command {
 				}
 				edit.Password = &text
 			}
-			var v v1.SIPUser
-			if err := client.Send(t, t.node, http.MethodPatch, path, edit, &v); err != nil {
-				return err
-			}
-			return t.one(v)
+			return sendAndPrint[v1.SIPUser](t, http.MethodPatch, path, edit)
 		})}
 	cmd.Flags().StringVar(&username, "username", "", "new username")
 	cmd.Flags().StringVar(&account, "account", "", "`ACCOUNT` that the user belongs to: id or name")

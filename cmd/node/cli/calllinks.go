@@ -58,11 +58,8 @@ func revokeCallLink(c *connection) *cobra.Command {
 	return &cobra.Command{Use: "revoke-link CUSTOMER ID", Short: "Revoke one call link", Args: cobra.ExactArgs(2),
 		Long: "conclave office links lists the ids. Active calls are not affected.",
 		RunE: c.run(func(t task) error {
-			if err := client.Send(t, t.node, http.MethodDelete, client.Path("customers", t.args[0], "call-links", t.args[1]), nil, nil); err != nil {
-				return err
-			}
-			t.done("The call link is revoked.")
-			return nil
+			return t.sendAndReport(http.MethodDelete, client.Path("customers", t.args[0], "call-links", t.args[1]), nil,
+				"The call link is revoked.")
 		})}
 }
 
@@ -70,10 +67,7 @@ func revokeCallLinks(c *connection) *cobra.Command {
 	return &cobra.Command{Use: "revoke-links CUSTOMER", Short: "Revoke all call links of a customer", Args: cobra.ExactArgs(1),
 		Long: "Active calls and the links to rooms are not affected.",
 		RunE: c.run(func(t task) error {
-			if err := client.Send(t, t.node, http.MethodDelete, client.Path("customers", t.args[0], "call-links"), nil, nil); err != nil {
-				return err
-			}
-			t.done("The call links of %s are revoked.", plain(t.args[0]))
-			return nil
+			return t.sendAndReport(http.MethodDelete, client.Path("customers", t.args[0], "call-links"), nil,
+				"The call links of %s are revoked.", plain(t.args[0]))
 		})}
 }

@@ -11,6 +11,7 @@ import (
 
 	"github.com/conclave-voice/conclave/api/client"
 	"github.com/conclave-voice/conclave/api/v1"
+	"github.com/conclave-voice/conclave/internal/pacing"
 	"github.com/conclave-voice/conclave/store"
 )
 
@@ -78,9 +79,7 @@ func (t task) watchCalls(called []v1.CalledNumber) error {
 // outcomeOf waits until a call has come to one of the wanted steps, or has ended.
 func (t task) outcomeOf(id string, wanted ...string) (in bool, outcome string, err error) {
 	asked := time.Now()
-	tick := time.NewTicker(callPoll)
-	defer tick.Stop()
-	for {
+	for range pacing.Every(t, pacing.Real, callPoll) {
 		call, err := client.Get[v1.CallTrace](t, t.node, client.Path("calls", id), nil)
 		if e, refused := errors.AsType[*client.Error](err); refused && e.Status == http.StatusServiceUnavailable {
 			return false, "", fmt.Errorf("%w; see conclave calls show %s later", errNoTrace, id)
@@ -97,12 +96,8 @@ func (t task) outcomeOf(id string, wanted ...string) (in bool, outcome string, e
 		if !call.EndedAt.IsZero() {
 			return false, call.Cause, nil
 		}
-		select {
-		case <-tick.C:
-		case <-t.Done():
-			return false, "", t.Err()
-		}
 	}
+	return false, "", t.Err()
 }
 
 func connectNumbers(c *connection) *cobra.Command {

@@ -70,11 +70,7 @@ is given. ADDRESS is its SIP HOST or HOST:PORT.`,
 			if in.SIP, err = sip.settings(t, path); err != nil {
 				return err
 			}
-			var v v1.Carrier
-			if err := client.Send(t, t.node, http.MethodPut, path, in, &v); err != nil {
-				return err
-			}
-			return t.one(v)
+			return sendAndPrint[v1.Carrier](t, http.MethodPut, path, in)
 		})}
 	f := cmd.Flags()
 	f.StringVar(&in.Transport, "transport", "udp", "udp, tcp, tls, or dns to leave it to the NAPTR and SRV records")
@@ -190,11 +186,7 @@ func addRoute(c *connection) *cobra.Command {
   conclave routes add Gateway --number +49 --priority 1 --when "mon-fri 08:00-18:00" --zone Europe/Berlin`,
 		RunE: c.run(func(t task) error {
 			in.Carrier = t.args[0]
-			var v v1.Route
-			if err := client.Send(t, t.node, http.MethodPost, "/routes", in, &v); err != nil {
-				return err
-			}
-			return t.one(v)
+			return sendAndPrint[v1.Route](t, http.MethodPost, "/routes", in)
 		})}
 	f := cmd.Flags()
 	f.StringVar(&in.Prefix, "number", "", "only for this `NUMBER` or prefix; default: all")

@@ -23,11 +23,7 @@ func customersCommand() *cobra.Command {
 			addRemoved(list, &removed)
 			add := &cobra.Command{Use: "add NAME", Short: "Add a customer", Args: cobra.ExactArgs(1),
 				RunE: c.run(func(t task) error {
-					var v v1.Customer
-					if err := client.Send(t, t.node, http.MethodPost, "/customers", v1.NewCustomer{Name: t.args[0]}, &v); err != nil {
-						return err
-					}
-					return t.one(v)
+					return sendAndPrint[v1.Customer](t, http.MethodPost, "/customers", v1.NewCustomer{Name: t.args[0]})
 				})}
 			one := resource[v1.Customer]{group: "customers", one: "customer"}
 			return append(spreadsheets(c, "customers", "customers", "customers", "  name\n  Acme"), list, one.show(c), add, one.edit(c), one.remove(c, `A customer cannot be removed while it has accounts, access numbers, people, tokens or webhooks: remove
@@ -78,11 +74,7 @@ func addNumber(c *connection) *cobra.Command {
 			if forward.Contact != "" {
 				in.Forwarding = &forward
 			}
-			var v v1.AccessNumber
-			if err := client.Send(t, t.node, http.MethodPost, "/numbers", in, &v); err != nil {
-				return err
-			}
-			return t.one(v)
+			return sendAndPrint[v1.AccessNumber](t, http.MethodPost, "/numbers", in)
 		})}
 	f := cmd.Flags()
 	f.StringVar(&in.CodeSpace, "code-space", "", "code space whose access codes it accepts; default: one of its own")
@@ -127,11 +119,7 @@ func editNumber(c *connection) *cobra.Command {
 			case len(forward.Trusted) > 0 || forward.Elsewhere:
 				return errors.New("--trust and --elsewhere need --forward and --account")
 			}
-			var v v1.AccessNumber
-			if err := client.Send(t, t.node, http.MethodPatch, client.Path("numbers", t.args[0]), edit, &v); err != nil {
-				return err
-			}
-			return t.one(v)
+			return sendAndPrint[v1.AccessNumber](t, http.MethodPatch, client.Path("numbers", t.args[0]), edit)
 		})}
 	f := cmd.Flags()
 	f.StringVar(&number, "number", "", "new number")

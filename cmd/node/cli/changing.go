@@ -49,11 +49,7 @@ func (k resource[T]) show(c *connection) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			v, err := client.Get[T](t, t.node, path, nil)
-			if err != nil {
-				return err
-			}
-			return t.one(v)
+			return getAndPrint[T](t, path)
 		})}
 }
 
@@ -62,15 +58,7 @@ func (k resource[T]) edit(c *connection) *cobra.Command {
 	var in v1.Rename
 	cmd := &cobra.Command{Use: "edit " + k.argument(), Short: "Rename " + article(k.one) + ", given by id or name", Args: cobra.ExactArgs(1),
 		RunE: c.run(func(t task) error {
-			path, err := k.path(t, t.args[0])
-			if err != nil {
-				return err
-			}
-			var v T
-			if err := client.Send(t, t.node, http.MethodPatch, path, in, &v); err != nil {
-				return err
-			}
-			return t.one(v)
+			return k.change(t, http.MethodPatch, in)
 		})}
 	cmd.Flags().StringVar(&in.Name, "name", "", "new name")
 	_ = cmd.MarkFlagRequired("name") // the flag is there
@@ -91,13 +79,7 @@ func (k resource[T]) remove(c *connection, long string) *cobra.Command {
 
 func (k resource[T]) restore(c *connection) *cobra.Command {
 	return &cobra.Command{Use: "restore " + k.argument(), Short: "Undo the removal of " + article(k.one) + ", given by id or name", Args: cobra.ExactArgs(1),
-		RunE: c.run(func(t task) error {
-			var v T
-			if err := k.send(t, http.MethodPost, &v, "restore"); err != nil {
-				return err
-			}
-			return t.one(v)
-		})}
+		RunE: c.run(func(t task) error { return k.change(t, http.MethodPost, nil, "restore") })}
 }
 
 // removePermanently makes a command whose removal cannot be undone.
@@ -116,6 +98,15 @@ func (k resource[T]) removePermanently(c *connection, long string) *cobra.Comman
 		})}
 	addYes(cmd, &yes)
 	return cmd
+}
+
+// change sends a change to the object that the first argument names, and prints the result.
+func (k resource[T]) change(t task, method string, body any, more ...string) error {
+	path, err := k.path(t, t.args[0], more...)
+	if err != nil {
+		return err
+	}
+	return sendAndPrint[T](t, method, path, body)
 }
 
 func (k resource[T]) send(t task, method string, out any, more ...string) error {

@@ -68,11 +68,7 @@ func drainNode(c *connection, use, short string, on bool) *cobra.Command {
 
 // setState sets a state of the node or site that the first argument names. done is the format of the confirmation, with that name.
 func (t task) setState(kind, state string, value any, done string) error {
-	if err := client.Send(t, t.node, http.MethodPut, client.Path(kind, t.args[0], state), value, nil); err != nil {
-		return err
-	}
-	t.done(done, t.args[0])
-	return nil
+	return t.sendAndReport(http.MethodPut, client.Path(kind, t.args[0], state), value, done, t.args[0])
 }
 
 func removeNode(c *connection) *cobra.Command {

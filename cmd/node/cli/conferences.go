@@ -32,16 +32,10 @@ func listConferences(c *connection) *cobra.Command {
 	cmd := &cobra.Command{Use: "list", Short: "List active conferences, or all", Args: cobra.NoArgs,
 		RunE: c.run(func(t task) error {
 			q := newQuery()
-			if room != "" {
-				id, err := t.room(room)
-				if err != nil {
-					return err
-				}
-				q.add("room", id)
+			if err := q.addRoom(t, room); err != nil {
+				return err
 			}
-			if ended {
-				q.add("ended", "true")
-			}
+			q.addBool("ended", ended)
 			return table(t.printer, limited[v1.Conference](t, "/conferences", q, limit), "ID ROOM KIND SITE NODE STARTED ENDED REASON",
 				func(v v1.Conference) []any {
 					return []any{v.ID, v.RoomName, v.Kind, v.Focus.Site, v.Focus.Node, v.StartedAt, v.EndedAt, v.EndReason}
@@ -183,17 +177,18 @@ func lockCommand(c *connection, lock bool) *cobra.Command {
 		RunE: c.run(func(t task) error { return t.control(v1.ConferenceEdit{Locked: &lock}, verb+"ed %s") })}
 }
 
-// control changes a conference.
-func (t task) control(edit v1.ConferenceEdit, done string) error {
+// commandConference sends a change to the conference that the first argument names. done has a %s for that name.
+func (t task) commandConference(method, subpath string, body any, done string) error {
 	id, err := t.conference(t.args[0])
 	if err != nil {
 		return err
 	}
-	if err := client.Send(t, t.node, http.MethodPatch, client.Path("conferences", id), edit, nil); err != nil {
-		return err
-	}
-	t.done(done, t.args[0])
-	return nil
+	return t.sendAndReport(method, client.Path("conferences", id)+subpath, body, done, t.args[0])
+}
+
+// control changes a conference.
+func (t task) control(edit v1.ConferenceEdit, done string) error {
+	return t.commandConference(http.MethodPatch, "", edit, done)
 }
 
 // participantEdit changes a participant.
@@ -202,11 +197,7 @@ func (t task) participantEdit(edit v1.ParticipantEdit, done string) error {
 	if err != nil {
 		return err
 	}
-	if err := client.Send(t, t.node, http.MethodPatch, client.Path("participants", id), edit, nil); err != nil {
-		return err
-	}
-	t.done(done, t.args[1])
-	return nil
+	return t.sendAndReport(http.MethodPatch, client.Path("participants", id), edit, done, t.args[1])
 }
 
 func roleCommand(c *connection) *cobra.Command {
@@ -249,25 +240,13 @@ func kick(c *connection) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			if err := client.Send(t, t.node, http.MethodDelete, client.Path("participants", id), nil, nil); err != nil {
-				return err
-			}
-			t.done("%s was removed from %s", t.args[1], t.args[0])
-			return nil
+			return t.sendAndReport(http.MethodDelete, client.Path("participants", id), nil, "%s was removed from %s", t.args[1], t.args[0])
 		})}
 }
 
 func endCommand(c *connection) *cobra.Command {
 	return &cobra.Command{Use: "end CONFERENCE", Short: "End a conference and hang up on everybody", Args: cobra.ExactArgs(1),
 		RunE: c.run(func(t task) error {
-			id, err := t.conference(t.args[0])
-			if err != nil {
-				return err
-			}
-			if err := client.Send(t, t.node, http.MethodPost, client.Path("conferences", id, "end"), nil, nil); err != nil {
-				return err
-			}
-			t.done("ended the conference of %s", t.args[0])
-			return nil
+			return t.commandConference(http.MethodPost, "/end", nil, "ended the conference of %s")
 		})}
 }

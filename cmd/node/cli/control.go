@@ -40,11 +40,7 @@ func callCommand(c *connection, use, short string, body func(args []string) any)
 			if body != nil {
 				sent = body(t.args)
 			}
-			if err := client.Send(t, t.node, http.MethodPost, client.Path("calls", t.args[0], words[0]), sent, nil); err != nil {
-				return err
-			}
-			t.done("done")
-			return nil
+			return t.sendAndReport(http.MethodPost, client.Path("calls", t.args[0], words[0]), sent, "done")
 		})}
 }
 
@@ -83,11 +79,7 @@ func makeCall(c *connection) *cobra.Command {
 		Example: "  conclave calls make \"+49 89 1234567\" --account conf1234 --application Reminder\n  conclave calls make bob --account conf1234 --join CALL",
 		RunE: c.run(func(t task) error {
 			in.To = targetOf(t.args[0])
-			var v v1.Commanded
-			if err := client.Send(t, t.node, http.MethodPost, client.Path("accounts", account, "calls"), in, &v); err != nil {
-				return err
-			}
-			return t.one(v)
+			return sendAndPrint[v1.Commanded](t, http.MethodPost, client.Path("accounts", account, "calls"), in)
 		})}
 	f := cmd.Flags()
 	f.StringVar(&account, "account", "", "account that pays: name or id")

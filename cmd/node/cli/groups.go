@@ -91,12 +91,8 @@ func (g *groupCommands) add(c *connection) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			var v v1.Group
 			in := v1.NewGroup{Name: t.args[0], Account: account, GroupSettings: settings}
-			if err := client.Send(t, t.node, http.MethodPost, "/groups", in, &v); err != nil {
-				return err
-			}
-			return t.one(v)
+			return sendAndPrint[v1.Group](t, http.MethodPost, "/groups", in)
 		})}
 	flags.addTo(cmd)
 	cmd.Flags().StringVar(&account, "account", "", "the `ACCOUNT` that pays, by id or name")
@@ -119,11 +115,7 @@ func (g *groupCommands) edit(c *connection) *cobra.Command {
 				return err
 			}
 			edit := v1.GroupEdit{Name: given(t, "name", &name), Account: given(t, "account", &account), GroupSettings: settings}
-			var v v1.Group
-			if err := client.Send(t, t.node, http.MethodPatch, path, edit, &v); err != nil {
-				return err
-			}
-			return t.one(v)
+			return sendAndPrint[v1.Group](t, http.MethodPatch, path, edit)
 		})}
 	flags.addTo(cmd)
 	cmd.Flags().StringVar(&name, "name", "", "new name")
@@ -202,11 +194,7 @@ func (g *groupCommands) remove(c *connection) *cobra.Command {
 			if err := t.confirm(yes, fmt.Sprintf("Remove the group %s? This cannot be undone.", t.args[0])); err != nil {
 				return err
 			}
-			if err := client.Send(t, t.node, http.MethodDelete, path, nil, nil); err != nil {
-				return err
-			}
-			t.done("removed the group %s", t.args[0])
-			return nil
+			return t.sendAndReport(http.MethodDelete, path, nil, "removed the group %s", t.args[0])
 		})}
 	addYes(cmd, &yes)
 	return cmd
@@ -223,10 +211,6 @@ func (g *groupCommands) login(c *connection, in bool) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			var v v1.GroupMember
-			if err := client.Send(t, t.node, http.MethodPut, path, v1.AgentLogin{LoggedIn: in}, &v); err != nil {
-				return err
-			}
-			return t.one(v)
+			return sendAndPrint[v1.GroupMember](t, http.MethodPut, path, v1.AgentLogin{LoggedIn: in})
 		})}
 }

@@ -35,11 +35,7 @@ func parkCall(c *connection) *cobra.Command {
 	var in v1.Parking
 	cmd := &cobra.Command{Use: "park ID", Short: "Park a call that talks to a SIP user", Args: cobra.ExactArgs(1),
 		RunE: c.run(func(t task) error {
-			var v v1.Commanded
-			if err := client.Send(t, t.node, http.MethodPost, client.Path("calls", t.args[0], "park"), in, &v); err != nil {
-				return err
-			}
-			return t.one(v)
+			return sendAndPrint[v1.Commanded](t, http.MethodPost, client.Path("calls", t.args[0], "park"), in)
 		})}
 	cmd.Flags().IntVar(&in.Slot, "slot", 0, "`SLOT` from 1 to 9; default: the first free one")
 	return cmd

@@ -25,19 +25,11 @@ read-only person may read that customer's data. PERSON is an e-mail address or a
 				})}
 			show := &cobra.Command{Use: "show PERSON", Short: "Show a person and their sign-in methods", Args: cobra.ExactArgs(1),
 				RunE: c.run(func(t task) error {
-					v, err := client.Get[v1.Person](t, t.node, client.Path("people", t.args[0]), nil)
-					if err != nil {
-						return err
-					}
-					return t.one(v)
+					return getAndPrint[v1.Person](t, client.Path("people", t.args[0]))
 				})}
 			remove := &cobra.Command{Use: "remove PERSON", Short: "Remove a person, and end their sessions", Args: cobra.ExactArgs(1),
 				RunE: c.run(func(t task) error {
-					if err := client.Send(t, t.node, http.MethodDelete, client.Path("people", t.args[0]), nil, nil); err != nil {
-						return err
-					}
-					t.done("removed %s", t.args[0])
-					return nil
+					return t.sendAndReport(http.MethodDelete, client.Path("people", t.args[0]), nil, "removed %s", t.args[0])
 				})}
 			choose := &cobra.Command{Use: "password PERSON", Short: "Set a person's password, and end all their sessions", Args: cobra.ExactArgs(1),
 				Long: "Prompts for the password, or reads it from standard input. Only a hash of it is stored.",
@@ -53,11 +45,7 @@ read-only person may read that customer's data. PERSON is an e-mail address or a
 }
 
 func (t task) changePerson(e v1.EditPerson) error {
-	var v v1.Person
-	if err := client.Send(t, t.node, http.MethodPatch, client.Path("people", t.args[0]), e, &v); err != nil {
-		return err
-	}
-	return t.one(v)
+	return sendAndPrint[v1.Person](t, http.MethodPatch, client.Path("people", t.args[0]), e)
 }
 
 func addPerson(c *connection) *cobra.Command {
@@ -70,11 +58,7 @@ func addPerson(c *connection) *cobra.Command {
 			if in.CustomerID, err = t.customer(in.CustomerID); err != nil {
 				return err
 			}
-			var v v1.Person
-			if err := client.Send(t, t.node, http.MethodPost, "/people", in, &v); err != nil {
-				return err
-			}
-			return t.one(v)
+			return sendAndPrint[v1.Person](t, http.MethodPost, "/people", in)
 		})}
 	f := cmd.Flags()
 	f.StringVar(&in.Name, "name", "", "display name; default: the e-mail address")

@@ -19,7 +19,7 @@ func addSIPUser(c *connection) *cobra.Command {
 		RunE: c.run(func(t task) error {
 			in.Username, in.SIPUserOffice = t.args[0], office.given(t)
 			in.CallsOut, in.Name, in.Number = calling.given(t)
-			return printPhoneSettings(t, "/sip-users", in)
+			return sendAndPrint[v1.PhoneSettings](t, http.MethodPost, "/sip-users", in)
 		})}
 	cmd.Flags().StringVar(&in.Account, "account", "", "`ACCOUNT` that the user belongs to: id or name")
 	calling.addTo(cmd)
@@ -31,13 +31,7 @@ func addSIPUser(c *connection) *cobra.Command {
 func resetSIPPassword(c *connection) *cobra.Command {
 	return &cobra.Command{Use: "reset-password USERNAME", Short: "Generate a new password for a SIP user and print it, once",
 		Args: cobra.ExactArgs(1),
-		RunE: c.run(func(t task) error { return printPhoneSettings(t, client.Path("sip-users", t.args[0], "password"), nil) })}
-}
-
-func printPhoneSettings(t task, path string, body any) error {
-	var v v1.PhoneSettings
-	if err := client.Send(t, t.node, http.MethodPost, path, body, &v); err != nil {
-		return err
-	}
-	return t.one(v)
+		RunE: c.run(func(t task) error {
+			return sendAndPrint[v1.PhoneSettings](t, http.MethodPost, client.Path("sip-users", t.args[0], "password"), nil)
+		})}
 }

@@ -34,10 +34,6 @@ func listPresence(c *connection) *cobra.Command {
 func showPresence(c *connection) *cobra.Command {
 	return &cobra.Command{Use: "show USERNAME", Short: "Show the presence of a SIP user", Args: cobra.ExactArgs(1),
 		RunE: c.run(func(t task) error {
-			v, err := client.Get[v1.Presence](t, t.node, client.Path("sip-users", t.args[0], "presence"), nil)
-			if err != nil {
-				return err
-			}
-			return t.one(v)
+			return getAndPrint[v1.Presence](t, client.Path("sip-users", t.args[0], "presence"))
 		})}
 }

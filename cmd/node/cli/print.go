@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"io"
@@ -104,10 +105,7 @@ func cellText(cell any) string {
 		}
 		return "-"
 	}
-	if text := plain(fmt.Sprint(cell)); text != "" {
-		return text
-	}
-	return "-"
+	return cmp.Or(plain(fmt.Sprint(cell)), "-")
 }
 
 // clock formats a time in UTC.

@@ -64,11 +64,7 @@ incoming, outgoing, on-net, video or transcription. With a prefix, the tariff ap
 				name, number, _ := strings.Cut(service, ":")
 				in.Services = append(in.Services, v1.ProductService{Service: name, Prefix: number, Tariff: tariff})
 			}
-			var v v1.Product
-			if err := client.Send(t, t.node, http.MethodPut, client.Path("products", t.args[0]), in, &v); err != nil {
-				return err
-			}
-			return t.one(v)
+			return sendAndPrint[v1.Product](t, http.MethodPut, client.Path("products", t.args[0]), in)
 		})}
 	cmd.Flags().StringVar(&in.Currency, "currency", "USD", "three letters (ISO 4217)")
 	return cmd

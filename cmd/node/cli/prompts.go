@@ -1,9 +1,7 @@
 package cli
 
 import (
-	"errors"
 	"fmt"
-	"io"
 	"net/http"
 	"os"
 	"path/filepath"
@@ -82,33 +80,13 @@ func playPrompt(c *connection) *cobra.Command {
 		Example: "  conclave prompts download 0190f5c2-7a4e-7c31-8f0e-2f8f3c1d9a10 - | aplay",
 		RunE: c.run(func(t task) error {
 			name := append(t.args, t.args[0]+".wav")[1]
-			if name == "-" {
-				return t.hear(t.cmd.OutOrStdout())
-			}
-			f, err := os.OpenFile(name, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o644)
-			if err != nil {
-				return err
-			}
-			if err = errors.Join(t.hear(f), f.Close()); err != nil {
-				return errors.Join(err, os.Remove(name))
-			}
-			t.done("%s", name)
-			return nil
+			return t.download(client.Path("prompts", t.args[0], "sound"), name, 0o644)
 		})}
-}
-
-// hear writes the sound of the first argument.
-func (t task) hear(w io.Writer) error {
-	return t.node.Stream(t, client.Path("prompts", t.args[0], "sound"), nil, w)
 }
 
 func removePrompt(c *connection) *cobra.Command {
 	return &cobra.Command{Use: "remove PROMPT", Short: "Remove a customer's prompt, by its id", Args: cobra.ExactArgs(1),
 		RunE: c.run(func(t task) error {
-			if err := client.Send(t, t.node, http.MethodDelete, client.Path("prompts", t.args[0]), nil, nil); err != nil {
-				return err
-			}
-			t.done("removed the prompt %s", t.args[0])
-			return nil
+			return t.sendAndReport(http.MethodDelete, client.Path("prompts", t.args[0]), nil, "removed the prompt %s", t.args[0])
 		})}
 }

@@ -31,12 +31,8 @@ func listRecordings(c *connection) *cobra.Command {
 	cmd := &cobra.Command{Use: "list", Short: "List recordings", Args: cobra.NoArgs,
 		RunE: c.run(func(t task) error {
 			q := newQuery()
-			if room != "" {
-				id, err := t.room(room)
-				if err != nil {
-					return err
-				}
-				q.add("room", id)
+			if err := q.addRoom(t, room); err != nil {
+				return err
 			}
 			if conference != "" {
 				id, err := t.conference(conference)
@@ -98,16 +94,8 @@ func startRecording(c *connection) *cobra.Command {
 		Long:    "Starts recording an active conference. The participants hear an announcement, unless the room's\nsettings turn it off.",
 		Example: "  conclave recordings start \"Demo room\" --tracks",
 		RunE: c.run(func(t task) error {
-			id, err := t.conference(t.args[0])
-			if err != nil {
-				return err
-			}
 			in.Tracks = given(t, "tracks", &tracks)
-			if err := client.Send(t, t.node, http.MethodPost, client.Path("conferences", id, "recording"), in, nil); err != nil {
-				return err
-			}
-			t.done("%s is being recorded", t.args[0])
-			return nil
+			return t.commandConference(http.MethodPost, "/recording", in, "%s is being recorded")
 		})}
 	cmd.Flags().StringVar(&in.Format, "format", "", "wav or ogg; default: the room's setting")
 	cmd.Flags().BoolVar(&tracks, "tracks", false, "also record each participant in a separate file; default: the room's setting")
@@ -117,15 +105,7 @@ func startRecording(c *connection) *cobra.Command {
 func stopRecording(c *connection) *cobra.Command {
 	return &cobra.Command{Use: "stop CONFERENCE", Short: "Stop recording a conference", Args: cobra.ExactArgs(1),
 		RunE: c.run(func(t task) error {
-			id, err := t.conference(t.args[0])
-			if err != nil {
-				return err
-			}
-			if err := client.Send(t, t.node, http.MethodDelete, client.Path("conferences", id, "recording"), nil, nil); err != nil {
-				return err
-			}
-			t.done("%s is no longer being recorded", t.args[0])
-			return nil
+			return t.commandConference(http.MethodDelete, "/recording", nil, "%s is no longer being recorded")
 		})}
 }
 
@@ -218,10 +198,6 @@ func removeRecording(c *connection) *cobra.Command {
 		Long: "Removes a recording. It disappears at once; each node that has its files deletes them\n" +
 			"within a minute, or when it is back.",
 		RunE: c.run(func(t task) error {
-			if err := client.Send(t, t.node, http.MethodDelete, client.Path("recordings", t.args[0]), nil, nil); err != nil {
-				return err
-			}
-			t.done("removed the recording %s", t.args[0])
-			return nil
+			return t.sendAndReport(http.MethodDelete, client.Path("recordings", t.args[0]), nil, "removed the recording %s", t.args[0])
 		})}
 }

@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"fmt"
 	"net/http"
 	"os"
@@ -139,9 +140,7 @@ func ShowTrust() *cobra.Command {
 			}
 			fmt.Fprintln(t.printer.w, "\nrevoked:")
 			return table(t.printer, each(trust.Revoked), "SITE NODE CERTIFICATE SINCE", func(r v1.Revocation) []any {
-				if r.Serial == "" {
-					r.Serial = "all until then"
-				}
+				r.Serial = cmp.Or(r.Serial, "all until then")
 				return []any{r.Site, r.Node, r.Serial, r.At}
 			})
 		})}

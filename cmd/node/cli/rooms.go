@@ -113,10 +113,6 @@ func removeRoom(c *connection) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			if err := client.Send(t, t.node, http.MethodDelete, client.Path("rooms", id), nil, nil); err != nil {
-				return err
-			}
-			t.done("removed the room %s", t.args[0])
-			return nil
+			return t.sendAndReport(http.MethodDelete, client.Path("rooms", id), nil, "removed the room %s", t.args[0])
 		})}
 }

@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"fmt"
 	"strings"
 	"time"
@@ -103,12 +104,14 @@ func printSite(t task, d v1.SiteDetail) error {
 		fmt.Fprintf(t.w, "verdict here   %s since %s, mode %s: %s\n", d.Verdict, clock(d.Since), d.Mode, plain(d.Why))
 	}
 	if d.Drain != nil {
-		fmt.Fprintf(t.w, "drains         %s; %d conferences and %d calls are left; calls end at %s\n", firstOf(drainInWords(d.Drain), "yes"), d.Conferences, d.Calls, clock(d.Drain.Until))
+		fmt.Fprintf(t.w, "drains         %s; %d conferences and %d calls are left; calls end at %s\n",
+			cmp.Or(drainInWords(d.Drain), "yes"), d.Conferences, d.Calls, clock(d.Drain.Until))
 	} else {
 		fmt.Fprintf(t.w, "in use         %d conferences, %d calls\n", d.Conferences, d.Calls)
 	}
 	if r := d.Raft; r != nil {
-		fmt.Fprintf(t.w, "Raft           leader %s, term %d, voters %s, spares %s; %d rooms\n", firstOf(r.Leader, "none"), r.Term, strings.Join(r.Voters, " "), firstOf(strings.Join(r.Spares, " "), "none"), r.Rooms)
+		fmt.Fprintf(t.w, "Raft           leader %s, term %d, voters %s, spares %s; %d rooms\n",
+			cmp.Or(r.Leader, "none"), r.Term, strings.Join(r.Voters, " "), cmp.Or(strings.Join(r.Spares, " "), "none"), r.Rooms)
 	}
 	if s := d.Standby(); s != nil {
 		fmt.Fprintf(t.w, "standby site   %s\n", plain(s.String()))
@@ -159,11 +162,4 @@ func printMoves(t task, nodes []v1.NodeDetail) {
 	if len(lines) > 0 {
 		fmt.Fprintf(t.w, "\n%s\n", strings.Join(lines, "\n"))
 	}
-}
-
-func firstOf(a, b string) string {
-	if a != "" {
-		return a
-	}
-	return b
 }

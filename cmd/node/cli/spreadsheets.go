@@ -2,6 +2,7 @@ package cli
 
 import (
 	"bytes"
+	"cmp"
 	"errors"
 	"fmt"
 	"io"
@@ -34,9 +35,7 @@ given. Import removes the apostrophe.`,
 			if strings.EqualFold(filepath.Ext(t.args[0]), ".xlsx") {
 				q.Set("format", "xlsx")
 			}
-			if raw {
-				q.Set("raw", "true")
-			}
+			q.addBool("raw", raw)
 			return writeNew(t.args[0], t.w, func(w io.Writer) error { return t.node.Stream(t, "/spreadsheets/"+kind, q.Values, w) })
 		})}
 	cmd.Flags().BoolVar(&raw, "raw", false, "CSV: write all texts unescaped")
@@ -84,9 +83,7 @@ that are not read are reported; an ambiguous number or date is refused.`, exampl
 			q.add("sheet", sheet)
 			q.add("encoding", encoding)
 			q.add("days", days)
-			if dryRun {
-				q.add("dryRun", "true")
-			}
+			q.addBool("dryRun", dryRun)
 			var r v1.Import
 			if err := t.node.Upload(t, "/spreadsheets/"+kind, q.Values, bytes.NewReader(file), &r); err != nil {
 				var refused *client.Error
@@ -113,10 +110,7 @@ func showImport(out printer, r v1.Import) error {
 	if r.DryRun && len(r.Lines) > 0 {
 		fmt.Fprintln(t, "LINE\tNAME\tWOULD BE\tWHAT")
 		for _, l := range r.Lines {
-			what := l.Why
-			if what == "" {
-				what = lineText(l.Fields)
-			}
+			what := cmp.Or(l.Why, lineText(l.Fields))
 			fmt.Fprintf(t, "%d\t%s\t%s\t%s\n", l.Line, cellText(l.Name), l.Outcome, cellText(what))
 		}
 	}

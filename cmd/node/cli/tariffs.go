@@ -78,11 +78,7 @@ func addTariff(c *connection) *cobra.Command {
 	cmd := &cobra.Command{Use: "add NAME", Short: "Add a tariff", Args: cobra.ExactArgs(1),
 		RunE: c.run(func(t task) error {
 			in.Name = t.args[0]
-			var v v1.Tariff
-			if err := client.Send(t, t.node, http.MethodPost, "/tariffs", in, &v); err != nil {
-				return err
-			}
-			return t.one(v)
+			return sendAndPrint[v1.Tariff](t, http.MethodPost, "/tariffs", in)
 		})}
 	cmd.Flags().StringVar(&in.Currency, "currency", "USD", "three letters (ISO 4217)")
 	cmd.Flags().StringVar(&in.Waiting, "waiting", "free", "whether guests pay while they wait for their moderator: free, or charged "+
@@ -99,11 +95,7 @@ func waiting(c *connection) *cobra.Command {
 			if in.Waiting != "free" && in.Waiting != "charged" {
 				return fmt.Errorf("%q: write free or charged", t.args[1])
 			}
-			var v v1.Tariff
-			if err := client.Send(t, t.node, http.MethodPut, client.Path("tariffs", t.args[0], "waiting"), in, &v); err != nil {
-				return err
-			}
-			return t.one(v)
+			return sendAndPrint[v1.Tariff](t, http.MethodPut, client.Path("tariffs", t.args[0], "waiting"), in)
 		})}
 }
 
@@ -131,11 +123,7 @@ func setRate(c *connection) *cobra.Command {
 			if in.From, err = instant("from", from, in.Zone); err != nil {
 				return err
 			}
-			var v v1.Rate
-			if err := client.Send(t, t.node, http.MethodPut, client.Path("tariffs", t.args[0], "rates"), in, &v); err != nil {
-				return err
-			}
-			return t.one(v)
+			return sendAndPrint[v1.Rate](t, http.MethodPut, client.Path("tariffs", t.args[0], "rates"), in)
 		})}
 	addRateKey(cmd, &in.RateKey, &from)
 	f := cmd.Flags()
@@ -164,11 +152,7 @@ func endRate(c *connection, name, state, short string) *cobra.Command {
 			if in.From, err = instant("from", from, zone); err != nil {
 				return err
 			}
-			var v v1.Rate
-			if err := client.Send(t, t.node, http.MethodPut, client.Path("tariffs", t.args[0], "rates"), in, &v); err != nil {
-				return err
-			}
-			return t.one(v)
+			return sendAndPrint[v1.Rate](t, http.MethodPut, client.Path("tariffs", t.args[0], "rates"), in)
 		})}
 	if state != v1.RateBlocked {
 		cmd.Flags().StringVar(&in.Service, "service", in.Service, "conferencing, incoming, outgoing, on-net, video or transcription")

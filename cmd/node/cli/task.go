@@ -2,8 +2,10 @@ package cli
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"net/url"
+	"os"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -18,6 +20,49 @@ type task struct {
 	args []string
 	node *client.Client
 	printer
+}
+
+// getAndPrint prints the T at a path.
+func getAndPrint[T any](t task, path string) error {
+	v, err := client.Get[T](t, t.node, path, nil)
+	if err != nil {
+		return err
+	}
+	return t.one(v)
+}
+
+// sendAndPrint sends a change, and prints the response, a T.
+func sendAndPrint[T any](t task, method, path string, body any) error {
+	var v T
+	if err := client.Send(t, t.node, method, path, body, &v); err != nil {
+		return err
+	}
+	return t.one(v)
+}
+
+// sendAndReport sends a change, and prints a message if it succeeds.
+func (t task) sendAndReport(method, path string, body any, format string, args ...any) error {
+	if err := client.Send(t, t.node, method, path, body, nil); err != nil {
+		return err
+	}
+	t.done(format, args...)
+	return nil
+}
+
+// download writes a response to a new file, or to standard output if name is "-".
+func (t task) download(path, name string, perm os.FileMode) error {
+	if name == "-" {
+		return t.node.Stream(t, path, nil, t.cmd.OutOrStdout())
+	}
+	f, err := os.OpenFile(name, os.O_WRONLY|os.O_CREATE|os.O_EXCL, perm)
+	if err != nil {
+		return err
+	}
+	if err = errors.Join(t.node.Stream(t, path, nil, f), f.Close()); err != nil {
+		return errors.Join(err, os.Remove(name))
+	}
+	t.done("%s", name)
+	return nil
 }
 
 // given returns a flag's value if it was set, and else nil, so that it is not sent.
@@ -38,6 +83,22 @@ func (q query) add(name, value string) {
 	if value != "" {
 		q.Set(name, value)
 	}
+}
+
+func (q query) addBool(name string, on bool) {
+	if on {
+		q.Set(name, "true")
+	}
+}
+
+// addRoom adds the id of a room, unless idOrName is empty.
+func (q query) addRoom(t task, idOrName string) error {
+	if idOrName == "" {
+		return nil
+	}
+	id, err := t.room(idOrName)
+	q.add("room", id)
+	return err
 }
 
 // addTime adds a flag's time, in zone unless it specifies its own.

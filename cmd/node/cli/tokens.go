@@ -61,11 +61,7 @@ func editToken(c *connection, one resource[v1.Token]) *cobra.Command {
 			if t.cmd.Flags().Changed("expires") {
 				edit.ExpiresAt = new(time.Now().Add(expires).UTC())
 			}
-			var v v1.Token
-			if err := client.Send(t, t.node, http.MethodPatch, path, edit, &v); err != nil {
-				return err
-			}
-			return t.one(v)
+			return sendAndPrint[v1.Token](t, http.MethodPatch, path, edit)
 		})}
 	cmd.Flags().StringVar(&name, "name", "", "new name")
 	cmd.Flags().StringArrayVar(&customers, "customer", nil, "a reseller's `CUSTOMER`, by id or name; repeat it to list all of them")
@@ -96,11 +92,7 @@ func addToken(c *connection) *cobra.Command {
 			if expires > 0 {
 				in.ExpiresAt = time.Now().Add(expires).UTC()
 			}
-			var v v1.TokenSecret
-			if err := client.Send(t, t.node, http.MethodPost, "/tokens", in, &v); err != nil {
-				return err
-			}
-			return t.one(v)
+			return sendAndPrint[v1.TokenSecret](t, http.MethodPost, "/tokens", in)
 		})}
 	f := cmd.Flags()
 	f.StringVar(&in.Role, "role", "operator", "operator, reseller, customer, readonly or account")
@@ -133,11 +125,7 @@ func tokenCeiling(c *connection, one resource[v1.Token]) *cobra.Command {
 			if t.cmd.Flags().Changed("calls-to") && len(to) == 0 {
 				return errors.New("--calls-to is empty: list prefixes, or leave the flag out to allow all")
 			}
-			var v v1.Token
-			if err := client.Send(t, t.node, http.MethodPatch, path, v1.TokenEdit{Ceiling: &ceiling}, &v); err != nil {
-				return err
-			}
-			return t.one(v)
+			return sendAndPrint[v1.Token](t, http.MethodPatch, path, v1.TokenEdit{Ceiling: &ceiling})
 		})}
 	f := cmd.Flags()
 	f.StringSliceVar(&to, "calls-to", nil, "prefixes within which its accounts' destinations must stay, such as 49,43")

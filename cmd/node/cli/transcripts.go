@@ -18,23 +18,13 @@ func captionsCommand(c *connection) *cobra.Command {
 			"Follow them with: conclave events --type caption",
 		Example: "  conclave conferences captions \"Demo room\" on --language de",
 		RunE: c.run(func(t task) error {
-			state := t.args[1]
-			if state != "on" && state != "off" {
-				return fmt.Errorf("cannot switch the captions to %q: give on or off", state)
+			switch t.args[1] {
+			case "on":
+				return t.commandConference(http.MethodPost, "/captions", in, "the captions of %s are on")
+			case "off":
+				return t.commandConference(http.MethodDelete, "/captions", nil, "the captions of %s are off")
 			}
-			id, err := t.conference(t.args[0])
-			if err != nil {
-				return err
-			}
-			if path := client.Path("conferences", id, "captions"); state == "on" {
-				err = client.Send(t, t.node, http.MethodPost, path, in, nil)
-			} else {
-				err = client.Send(t, t.node, http.MethodDelete, path, nil, nil)
-			}
-			if err == nil {
-				t.done("the captions of %s are %s", t.args[0], state)
-			}
-			return err
+			return fmt.Errorf("cannot switch the captions to %q: give on or off", t.args[1])
 		})}
 	cmd.Flags().StringVar(&in.Language, "language", "", "spoken `LANGUAGE`, such as en or de-CH; default: that of the room's prompts")
 	return cmd
@@ -56,12 +46,8 @@ func listTranscripts(c *connection) *cobra.Command {
 		RunE: c.run(func(t task) error {
 			q := newQuery()
 			q.add("search", search)
-			if room != "" {
-				id, err := t.room(room)
-				if err != nil {
-					return err
-				}
-				q.add("room", id)
+			if err := q.addRoom(t, room); err != nil {
+				return err
 			}
 			return table(t.printer, limited[v1.Transcript](t, "/transcripts", q, limit), "ID ROOM STARTED ENDED LANGUAGE BY",
 				func(v v1.Transcript) []any {
@@ -87,10 +73,6 @@ func downloadTranscript(c *connection) *cobra.Command {
 func removeTranscript(c *connection) *cobra.Command {
 	return &cobra.Command{Use: "remove TRANSCRIPT", Short: "Remove a transcript", Args: cobra.ExactArgs(1),
 		RunE: c.run(func(t task) error {
-			if err := client.Send(t, t.node, http.MethodDelete, client.Path("transcripts", t.args[0]), nil, nil); err != nil {
-				return err
-			}
-			t.done("removed the transcript %s", t.args[0])
-			return nil
+			return t.sendAndReport(http.MethodDelete, client.Path("transcripts", t.args[0]), nil, "removed the transcript %s", t.args[0])
 		})}
 }

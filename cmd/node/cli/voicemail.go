@@ -1,7 +1,6 @@
 package cli
 
 import (
-	"errors"
 	"fmt"
 	"net/http"
 	"os"
@@ -59,11 +58,7 @@ func listVoiceMail(c *connection) *cobra.Command {
 func showMailbox(c *connection) *cobra.Command {
 	return &cobra.Command{Use: "show USER", Short: "Show a mailbox", Args: cobra.ExactArgs(1),
 		RunE: c.run(func(t task) error {
-			v, err := client.Get[v1.Mailbox](t, t.node, t.mailboxPath(), nil)
-			if err != nil {
-				return err
-			}
-			return t.one(v)
+			return getAndPrint[v1.Mailbox](t, t.mailboxPath())
 		})}
 }
 
@@ -76,18 +71,7 @@ func downloadMessage(c *connection) *cobra.Command {
 			if t.args[1] == "greeting" {
 				path = t.mailboxPath("greeting")
 			}
-			if name == "-" {
-				return t.node.Stream(t, path, nil, t.cmd.OutOrStdout())
-			}
-			f, err := os.OpenFile(name, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600)
-			if err != nil {
-				return err
-			}
-			if err = errors.Join(t.node.Stream(t, path, nil, f), f.Close()); err != nil {
-				return errors.Join(err, os.Remove(name))
-			}
-			t.done("%s", name)
-			return nil
+			return t.download(path, name, 0o600)
 		})}
 }
 
@@ -97,12 +81,8 @@ func markMessage(c *connection) *cobra.Command {
 			if t.args[2] != "heard" && t.args[2] != "new" {
 				return fmt.Errorf("%q: write heard or new", t.args[2])
 			}
-			var v v1.VoiceMessage
 			edit := v1.VoiceMessageEdit{Heard: t.args[2] == "heard"}
-			if err := client.Send(t, t.node, http.MethodPatch, t.mailboxPath("messages", t.args[1]), edit, &v); err != nil {
-				return err
-			}
-			return t.one(v)
+			return sendAndPrint[v1.VoiceMessage](t, http.MethodPatch, t.mailboxPath("messages", t.args[1]), edit)
 		})}
 }
 
@@ -115,11 +95,7 @@ func setMailboxPIN(c *connection) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			var v v1.Mailbox
-			if err := client.Send(t, t.node, http.MethodPut, t.mailboxPath("pin"), v1.MailboxPIN{PIN: pin}, &v); err != nil {
-				return err
-			}
-			return t.one(v)
+			return sendAndPrint[v1.Mailbox](t, http.MethodPut, t.mailboxPath("pin"), v1.MailboxPIN{PIN: pin})
 		})}
 }
 
@@ -144,10 +120,7 @@ func uploadGreeting(c *connection) *cobra.Command {
 func removeFromMailbox(c *connection, use, short, part string, args int) *cobra.Command {
 	return &cobra.Command{Use: use, Short: short, Args: cobra.ExactArgs(args),
 		RunE: c.run(func(t task) error {
-			if err := client.Send(t, t.node, http.MethodDelete, t.mailboxPath(append([]string{part}, t.args[1:]...)...), nil, nil); err != nil {
-				return err
-			}
-			t.done("removed from the mailbox of %s", t.args[0])
-			return nil
+			return t.sendAndReport(http.MethodDelete, t.mailboxPath(append([]string{part}, t.args[1:]...)...), nil,
+				"removed from the mailbox of %s", t.args[0])
 		})}
 }

@@ -48,11 +48,7 @@ func addWebhook(c *connection) *cobra.Command {
 			if in.CustomerID, err = t.customer(in.CustomerID); err != nil {
 				return err
 			}
-			var v v1.WebhookSecret
-			if err := client.Send(t, t.node, http.MethodPost, "/webhooks", in, &v); err != nil {
-				return err
-			}
-			return t.one(v)
+			return sendAndPrint[v1.WebhookSecret](t, http.MethodPost, "/webhooks", in)
 		})}
 	cmd.Flags().StringVar(&in.CustomerID, "customer", "", "`CUSTOMER` whose events it receives: id or name; not needed with a "+
 		"customer's token")
@@ -70,11 +66,8 @@ no event is lost while the receiver switches over.`,
 			"leaked: it expires at once)",
 		RunE: c.run(func(t task) error {
 			seconds := int(overlap / time.Second)
-			var v v1.WebhookSecret
-			if err := client.Send(t, t.node, http.MethodPost, client.Path("webhooks", t.args[0], "secrets"), v1.NewSecret{Overlap: &seconds}, &v); err != nil {
-				return err
-			}
-			return t.one(v)
+			return sendAndPrint[v1.WebhookSecret](t, http.MethodPost, client.Path("webhooks", t.args[0], "secrets"),
+				v1.NewSecret{Overlap: &seconds})
 		})}
 	cmd.Flags().DurationVar(&overlap, "overlap", overlap, "`TIME` that the old secret stays valid, at most 720h; 0: all old secrets "+
 		"expire at once")
@@ -84,11 +77,7 @@ no event is lost while the receiver switches over.`,
 func removeWebhook(c *connection) *cobra.Command {
 	return &cobra.Command{Use: "remove ID", Short: "Remove a webhook and its pending events", Args: cobra.ExactArgs(1),
 		RunE: c.run(func(t task) error {
-			if err := client.Send(t, t.node, http.MethodDelete, client.Path("webhooks", t.args[0]), nil, nil); err != nil {
-				return err
-			}
-			t.done("removed the webhook %s", t.args[0])
-			return nil
+			return t.sendAndReport(http.MethodDelete, client.Path("webhooks", t.args[0]), nil, "removed the webhook %s", t.args[0])
 		})}
 }
 
@@ -96,11 +85,7 @@ func testWebhook(c *connection) *cobra.Command {
 	return &cobra.Command{Use: "test ID", Short: "Send a test event", Args: cobra.ExactArgs(1),
 		Long: "Sends a test event within seconds. conclave webhooks deliveries shows the outcome.",
 		RunE: c.run(func(t task) error {
-			var v v1.Delivery
-			if err := client.Send(t, t.node, http.MethodPost, client.Path("webhooks", t.args[0], "tests"), nil, &v); err != nil {
-				return err
-			}
-			return t.one(v)
+			return sendAndPrint[v1.Delivery](t, http.MethodPost, client.Path("webhooks", t.args[0], "tests"), nil)
 		})}
 }
 

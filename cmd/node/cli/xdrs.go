@@ -36,12 +36,8 @@ func (u *usageFlags) flags(cmd *cobra.Command) {
 func (u *usageFlags) query(t task) (query, error) {
 	q := newQuery()
 	q.add("account", u.account)
-	if u.room != "" {
-		id, err := t.room(u.room)
-		if err != nil {
-			return q, err
-		}
-		q.add("room", id)
+	if err := q.addRoom(t, u.room); err != nil {
+		return q, err
 	}
 	return q, u.period.add(q)
 }
@@ -79,11 +75,7 @@ func withCorrection(x v1.XDR) v1.XDR {
 func showXDR(c *connection) *cobra.Command {
 	return &cobra.Command{Use: "show ID", Short: "Show all fields of a usage record", Args: cobra.ExactArgs(1),
 		RunE: c.run(func(t task) error {
-			x, err := client.Get[v1.XDR](t, t.node, client.Path("xdrs", t.args[0]), nil)
-			if err != nil {
-				return err
-			}
-			return t.one(x)
+			return getAndPrint[v1.XDR](t, client.Path("xdrs", t.args[0]))
 		})}
 }
 
@@ -123,9 +115,7 @@ file and the column difference in the second.`,
 				return fmt.Errorf("--format %q: write csv, jsonl or xlsx", format)
 			}
 			q.add("format", format)
-			if raw {
-				q.add("raw", "true")
-			}
+			q.addBool("raw", raw)
 			switch {
 			case file == "" && (resume || news):
 				return fmt.Errorf("--resume and --new need --file: they append to that file")
