@@ -24,6 +24,7 @@ import (
 	"github.com/conclave-voice/conclave/cluster/rpc"
 	"github.com/conclave-voice/conclave/cluster/serviceaddress"
 	"github.com/conclave-voice/conclave/cmd/node/dbfailover"
+	"github.com/conclave-voice/conclave/internal/pacing"
 	"github.com/conclave-voice/conclave/sip/screening/lockouts"
 	"github.com/conclave-voice/conclave/sites"
 	"github.com/conclave-voice/conclave/sites/discovery"
@@ -132,16 +133,10 @@ func (c *Cluster) Run(ctx context.Context, load Load) error {
 }
 
 func (c *Cluster) advertiseLoad(ctx context.Context, load Load) error {
-	tick := c.clock.NewTicker(loadInterval)
-	defer tick.Stop()
-	for {
-		select {
-		case <-tick.Chan():
-			c.gossip.SetLoad(gossip.Load{Participants: uint32(load()), Capacity: uint32(c.config.Capacity)})
-		case <-ctx.Done():
-			return nil
-		}
+	for range pacing.Ticks(ctx, c.clock, loadInterval) {
+		c.gossip.SetLoad(gossip.Load{Participants: uint32(load()), Capacity: uint32(c.config.Capacity)})
 	}
+	return nil
 }
 
 // RunCustody takes over the calls of dead nodes, until ctx is done.

@@ -1,6 +1,7 @@
 package labcommands
 
 import (
+	"cmp"
 	"context"
 	"crypto/rand"
 	"errors"
@@ -102,9 +103,7 @@ func (f *callFlags) request(cmd *cobra.Command, d *directory, c *lab.Client) (la
 	if r.Endpoint == endpoint.TLS && c.State().Plan.Certificate == "" {
 		return r, errors.New("--endpoint tls needs the lab's certificate: start it without CONCLAVE_SIP_TLS and CONCLAVE_SIP_TLS_CERT")
 	}
-	if r.Number == "" {
-		r.Number = has.Number
-	}
+	r.Number = cmp.Or(r.Number, has.Number)
 	calls, err := c.Calls(cmd.Context())
 	if err != nil {
 		return r, err

@@ -9,6 +9,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/conclave-voice/conclave/internal/pacing"
 	"github.com/conclave-voice/conclave/testenv/lab"
 	"github.com/conclave-voice/conclave/testenv/postgres/server"
 )
@@ -51,9 +52,7 @@ func (d *directory) end(cmd *cobra.Command, c *lab.Client) error {
 	if err := c.Down(ctx); err != nil {
 		return err
 	}
-	ticker := time.NewTicker(50 * time.Millisecond)
-	defer ticker.Stop()
-	for {
+	for range pacing.Every(ctx, pacing.Real, 50*time.Millisecond) {
 		state, err := d.look()
 		switch {
 		case err != nil:
@@ -64,12 +63,8 @@ func (d *directory) end(cmd *cobra.Command, c *lab.Client) error {
 		case state == dead:
 			return fmt.Errorf("the lab's cleanup failed (its log: %s): try conclave lab down again", d.file(logFile))
 		}
-		select {
-		case <-ticker.C:
-		case <-ctx.Done():
-			return fmt.Errorf("wait until the lab, process %d, has ended: %w", c.State().PID, context.Cause(ctx))
-		}
 	}
+	return fmt.Errorf("wait until the lab, process %d, has ended: %w", c.State().PID, context.Cause(ctx))
 }
 
 // clean removes what a lab has left: its network, a database on a server of the user's, and

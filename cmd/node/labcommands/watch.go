@@ -11,6 +11,7 @@ import (
 
 	"golang.org/x/term"
 
+	"github.com/conclave-voice/conclave/internal/pacing"
 	"github.com/conclave-voice/conclave/testenv/lab"
 )
 
@@ -26,10 +27,8 @@ const (
 
 // watchLab draws the lab until ctx ends, or the lab does.
 func watchLab(ctx context.Context, c *lab.Client, has provisioned, dir string, out io.Writer) error {
-	ticker := time.NewTicker(watchEvery)
-	defer ticker.Stop()
 	fmt.Fprint(out, home+clearRest)
-	for {
+	for range pacing.Every(ctx, pacing.Real, watchEvery) {
 		v, err := look(ctx, c, has, dir)
 		if ctx.Err() != nil {
 			return nil
@@ -44,12 +43,8 @@ func watchLab(ctx context.Context, c *lab.Client, has provisioned, dir string, o
 		if _, err := fmt.Fprint(out, home+crop(b.String(), size(out))+clearRest); err != nil {
 			return fmt.Errorf("draw the lab: %w", err)
 		}
-		select {
-		case <-ticker.C:
-		case <-ctx.Done():
-			return nil
-		}
 	}
+	return nil
 }
 
 // area is a terminal's size.

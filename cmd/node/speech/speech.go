@@ -13,6 +13,7 @@ import (
 	"github.com/conclave-voice/conclave/callflow/events"
 	"github.com/conclave-voice/conclave/cmd/node/clustering"
 	"github.com/conclave-voice/conclave/cmd/node/component"
+	"github.com/conclave-voice/conclave/internal/pacing"
 	"github.com/conclave-voice/conclave/store"
 	"github.com/conclave-voice/conclave/store/journal"
 )
@@ -73,16 +74,10 @@ func (s *System) Run(ctx context.Context) error {
 	defer s.Captions.Close()
 	var g errgroup.Group
 	g.Go(func() error { return s.Recognizer.Run(ctx) })
-	tick := s.config.Clock.NewTicker(expiryInterval)
-	defer tick.Stop()
-	for {
-		select {
-		case <-tick.Chan():
-			s.expire(ctx)
-		case <-ctx.Done():
-			return g.Wait()
-		}
+	for range pacing.Ticks(ctx, s.config.Clock, expiryInterval) {
+		s.expire(ctx)
 	}
+	return g.Wait()
 }
 
 // expire runs at every node, even without a recognizer, because transcripts outlast that setting.
