@@ -296,7 +296,7 @@ func TestTokens(t *testing.T) {
 		t.Errorf("before its end: %d %s", status, body)
 	}
 	f.clock.Advance(time.Hour)
-	f.tokens["unknown"], f.tokens["silly"], f.tokens["hash"] = auth.NewSecret(), "' OR 1=1", HashToken(f.tokens["operator"])
+	f.tokens["unknown"], f.tokens["silly"], f.tokens["hash"] = auth.NewSecret(), "' OR 1=1", auth.HashToken(f.tokens["operator"])
 	for _, token := range []string{"short", "unknown", "silly", "hash"} {
 		if status, body := f.ask(token, http.MethodGet, "/api/v1/rooms", ""); status != http.StatusUnauthorized || strings.Contains(body, f.tokens[token]) {
 			t.Errorf("%s: %d %s", token, status, body)
@@ -309,7 +309,8 @@ func TestTokens(t *testing.T) {
 	if got, body := f.ask("new", http.MethodGet, "/api/v1/rooms/"+string(f.two.room.ID), ""); status != http.StatusCreated || got != http.StatusOK {
 		t.Errorf("the new token: %d, then %d %s", status, got, body)
 	}
-	if _, body := f.ask("operator", http.MethodGet, "/api/v1/tokens", ""); strings.Contains(body, made.Secret) || strings.Contains(body, HashToken(made.Secret)) {
+	if _, body := f.ask("operator", http.MethodGet, "/api/v1/tokens", ""); strings.Contains(body, made.Secret) ||
+		strings.Contains(body, auth.HashToken(made.Secret)) {
 		t.Error("the list tells a secret")
 	}
 	f.ask("operator", http.MethodDelete, "/api/v1/tokens/"+made.ID, "")

@@ -43,15 +43,13 @@ func auditedRequestOf(ctx huma.Context) *auditedRequest {
 	}
 	if _, rest, found := strings.Cut(op.Path, "{"); found {
 		name, _, _ := strings.Cut(rest, "}")
-		o.object = objectNamed(cmp.Or(kindsOfParameters()[name], name), problem.Truncate(ctx.Param(name), maxPathName))
+		o.object = objectNamed(cmp.Or(kindsOfParameters[name], name), problem.Truncate(ctx.Param(name), maxPathName))
 	}
 	return o
 }
 
 // kindsOfParameters maps path parameters to object kinds, where their names differ.
-func kindsOfParameters() map[string]string {
-	return map[string]string{"username": "sip-user", "rule": "call-rule"}
-}
+var kindsOfParameters = map[string]string{"username": "sip-user", "rule": "call-rule"}
 
 // objectNamed returns a reference to an object by id or name.
 func objectNamed(kind, idOrName string) store.Object {

@@ -35,17 +35,9 @@ func (h breakoutResource) openBreakout(ctx context.Context, in *struct {
 	if seconds := in.Body.Seconds; seconds != nil {
 		plan.Timer = new(time.Duration(*seconds) * time.Second)
 	}
-	return h.commandBreakout(ctx, conference.Command{Verb: conference.OpenBreakout, Conference: in.id(), Breakout: plan})
+	return h.control.execute(ctx, in.id(), conference.Command{Verb: conference.OpenBreakout, Breakout: plan})
 }
 
 func (h breakoutResource) closeBreakout(ctx context.Context, in *InConference) (*empty, error) {
-	return h.commandBreakout(ctx, conference.Command{Verb: conference.CloseBreakout, Conference: in.id()})
-}
-
-func (h breakoutResource) commandBreakout(ctx context.Context, k conference.Command) (*empty, error) {
-	c, err := h.control.running(ctx, k.Conference)
-	if err != nil {
-		return nil, err
-	}
-	return &empty{}, h.control.command(ctx, c.Focus, k)
+	return h.control.execute(ctx, in.id(), conference.Command{Verb: conference.CloseBreakout})
 }

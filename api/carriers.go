@@ -160,9 +160,7 @@ func (h carrierResource) putCarrier(ctx context.Context, in *struct {
 	b := in.Body
 	c.Address, c.Transport, c.Username, c.Codecs, c.TariffID, c.Off, c.Before = b.Address, cmp.Or(b.Transport, "udp"), b.Username, b.Codecs, "", b.Off, "+"
 	c.Registers, c.AtOnce, c.PerSecond = b.Register, b.AtOnce, b.PerSecond
-	if b.Before != nil {
-		c.Before = *b.Before
-	}
+	set(&c.Before, b.Before)
 	if b.Password != nil {
 		c.Password = *b.Password
 	} else if b.Username == "" {

@@ -101,15 +101,12 @@ func (h clusterResource) drainNode(ctx context.Context, in *struct {
 	return nil, h.cluster.Drain(ctx, in.Node, in.Body.Draining)
 }
 
-// Lives is why a node is not removed that has not been stopped.
-func Lives(node string) error { return admin.StillRunning(node) }
-
 func (h clusterResource) removeNode(ctx context.Context, in *struct {
 	Node string `path:"node" maxLength:"63" doc:"Name"`
 }) (*reply[v1.RemovedNode], error) {
 	run, err := h.losses.Silent(ctx, in.Node)
 	if slices.ContainsFunc(h.cluster.Nodes(), func(n v1.Node) bool { return n.Alive && n.Site == run.Site && n.Node == run.Node }) {
-		return nil, Lives(in.Node)
+		return nil, admin.StillRunning(in.Node)
 	}
 	if err != nil {
 		return nil, fmt.Errorf("remove node %s: %w", in.Node, err)

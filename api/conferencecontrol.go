@@ -68,3 +68,13 @@ func (h conferenceControl) command(ctx context.Context, at store.Place, k confer
 	k.By = authorOf(ctx)
 	return h.focus(at).Do(ctx, k)
 }
+
+// execute finds an active conference, and sends it the caller's command.
+func (h conferenceControl) execute(ctx context.Context, id store.ConferenceID, k conference.Command) (*empty, error) {
+	c, err := h.running(ctx, id)
+	if err != nil {
+		return nil, err
+	}
+	k.Conference = c.ID
+	return &empty{}, h.command(ctx, c.Focus, k)
+}

@@ -217,9 +217,5 @@ func (h conferenceResource) controlConference(ctx context.Context, in *struct {
 }
 
 func (h conferenceResource) endConference(ctx context.Context, in *InConference) (*empty, error) {
-	c, err := h.control.running(ctx, in.id())
-	if err != nil {
-		return nil, err
-	}
-	return &empty{}, h.control.command(ctx, c.Focus, conference.Command{Verb: conference.End, Conference: c.ID})
+	return h.control.execute(ctx, in.id(), conference.Command{Verb: conference.End})
 }

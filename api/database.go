@@ -10,6 +10,7 @@ import (
 	"github.com/jonboulle/clockwork"
 
 	"github.com/conclave-voice/conclave/api/auth"
+	"github.com/conclave-voice/conclave/internal/pacing"
 	"github.com/conclave-voice/conclave/internal/quota"
 	"github.com/conclave-voice/conclave/store"
 	"github.com/conclave-voice/conclave/store/journal"
@@ -95,16 +96,10 @@ func (t tokensInTurn) TokenByHash(ctx context.Context, hash string) (store.APITo
 
 // Run monitors the database until ctx is done.
 func (d *Database) Run(ctx context.Context) error {
-	tick := d.clock.NewTicker(pingEvery)
-	defer tick.Stop()
-	for {
-		select {
-		case <-tick.Chan():
-			d.answers(ctx)
-		case <-ctx.Done():
-			return nil
-		}
+	for range pacing.Ticks(ctx, d.clock, pingEvery) {
+		d.answers(ctx)
 	}
+	return nil
 }
 
 // answers pings the database, and records the result.

@@ -180,10 +180,8 @@ const (
 
 // differences returns the changed fields and those in key, sorted by name.
 func differences(was, is map[string]string, key ...string) (list []store.FieldChange) {
-	all := maps.Clone(was)
-	if all == nil {
-		all = map[string]string{}
-	}
+	all := map[string]string{}
+	maps.Copy(all, was)
 	maps.Copy(all, is)
 	for _, name := range slices.Sorted(maps.Keys(all)) {
 		if isUnaudited(name) || was[name] == is[name] && !slices.Contains(key, name) {

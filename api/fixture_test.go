@@ -195,7 +195,7 @@ func (f *fixture) must(err error) {
 
 func (f *fixture) token(name string, role store.TokenRole, c store.CustomerID, expires time.Time) {
 	f.tokens[name] = auth.NewSecret()
-	f.must(f.store.CreateToken(f.Context(), store.APIToken{ID: store.NewTokenID(), Name: name, Hash: HashToken(f.tokens[name]),
+	f.must(f.store.CreateToken(f.Context(), store.APIToken{ID: store.NewTokenID(), Name: name, Hash: auth.HashToken(f.tokens[name]),
 		Role: role, CustomerID: c, CreatedAt: f.clock.Now(), ExpiresAt: expires}))
 }
 

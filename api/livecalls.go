@@ -11,7 +11,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/google/uuid"
 	"github.com/jonboulle/clockwork"
 
 	"github.com/conclave-voice/conclave/api/auth"
@@ -33,14 +32,13 @@ type Switchboard interface {
 
 // Copy is the replica-aware view of the store: it reads the node's replica while the database is distant or unavailable.
 type Copy interface {
+	accountFinder
 	groupFinder
 	store.BrandReader
 	ListCallRules(ctx context.Context) ([]store.CallRule, error)
 	SIPUser(ctx context.Context, realm, username string) (store.SIPUser, error)
 	SIPUsersOf(ctx context.Context, s store.Scope, p store.Page) ([]store.SIPUser, error)
 	Room(ctx context.Context, s store.Scope, id store.RoomID) (store.Room, error)
-	Account(ctx context.Context, s store.Scope, id store.AccountID) (store.Account, error)
-	AccountByName(ctx context.Context, s store.Scope, name string) (store.Account, error)
 	Application(ctx context.Context, s store.Scope, idOrName string) (store.Program, error)
 }
 
@@ -258,12 +256,7 @@ func targetOf(to v1.Target) (verb.Target, error) {
 
 // findAccount finds an account by id or name, even while the database is unavailable.
 func (h *liveCalls) findAccount(ctx context.Context, idOrName string) (store.Account, error) {
-	if scope := auth.CallerOf(ctx).Scope; uuid.Validate(idOrName) == nil {
-		if a, err := h.replica.Account(ctx, scope, store.AccountID(idOrName)); !errors.Is(err, store.ErrNotFound) {
-			return a, err
-		}
-	}
-	return h.replica.AccountByName(ctx, auth.CallerOf(ctx).Scope, idOrName)
+	return lookUpAccount(ctx, h.replica, idOrName)
 }
 
 func (h *liveCalls) makeCall(ctx context.Context, in *struct {

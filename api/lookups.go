@@ -15,11 +15,10 @@ import (
 
 // lookups finds the objects that a request names. The store and a draft implement it.
 type lookups interface {
+	accountFinder
 	Names(ctx context.Context, ids []string) (map[string]string, error)
 	Customer(ctx context.Context, s store.Scope, id store.CustomerID) (store.Customer, error)
 	CustomersNamed(ctx context.Context, s store.Scope, name string) ([]store.Customer, error)
-	Account(ctx context.Context, s store.Scope, id store.AccountID) (store.Account, error)
-	AccountByName(ctx context.Context, s store.Scope, name string) (store.Account, error)
 	RoomsNamed(ctx context.Context, s store.Scope, name string, p store.Page) ([]store.Room, error)
 	TariffNamed(ctx context.Context, idOrName string) (store.Tariff, error)
 	ProductNamed(ctx context.Context, idOrName string) (store.Product, error)
@@ -34,8 +33,13 @@ func customerFinder(db lookups) func(context.Context, string) (store.Customer, e
 	}
 }
 
+type accountFinder interface {
+	Account(ctx context.Context, s store.Scope, id store.AccountID) (store.Account, error)
+	AccountByName(ctx context.Context, s store.Scope, name string) (store.Account, error)
+}
+
 // lookUpAccount finds an account by id or name, within the caller's scope.
-func lookUpAccount(ctx context.Context, db lookups, idOrName string) (store.Account, error) {
+func lookUpAccount(ctx context.Context, db accountFinder, idOrName string) (store.Account, error) {
 	scope := auth.CallerOf(ctx).Scope
 	if uuid.Validate(idOrName) == nil {
 		a, err := db.Account(ctx, scope, store.AccountID(idOrName))

@@ -285,9 +285,7 @@ func addNumber(ctx context.Context, d *draft, in *struct{ Body v1.NewAccessNumbe
 	if n.CustomerID, err = customerIn(ctx, d, b.CustomerID); err != nil {
 		return nil, err
 	}
-	if n.CodeSpace == "" {
-		n.CodeSpace = n.Number
-	}
+	n.CodeSpace = cmp.Or(n.CodeSpace, n.Number)
 	switch {
 	case b.Callback && (b.Forwarding != nil || b.RoomID != "" || b.EarlyMedia):
 		return nil, problem.New(http.StatusUnprocessableEntity, "callback: cannot be combined with a room, forwarding or early media")

@@ -9,7 +9,6 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"time"
 
 	"github.com/conclave-voice/conclave/api/auth"
 	"github.com/conclave-voice/conclave/api/internal/problem"
@@ -100,12 +99,8 @@ func (h offices) edit(ctx context.Context, in *struct {
 	b := in.Body
 	o, err := h.store.EditOffice(ctx, c.ID, func(o *store.Office) error {
 		set(&o.VoiceMail, b.VoiceMail)
-		if b.RingSeconds != nil {
-			o.RingTime = time.Duration(*b.RingSeconds) * time.Second
-		}
-		if b.ParkSeconds != nil {
-			o.ParkTime = time.Duration(*b.ParkSeconds) * time.Second
-		}
+		setSeconds(&o.RingTime, b.RingSeconds)
+		setSeconds(&o.ParkTime, b.ParkSeconds)
 		setSpeedDials(o, b.SpeedDials)
 		return h.setCodes(o, b.Codes)
 	})

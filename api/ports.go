@@ -64,11 +64,9 @@ type Conferences interface {
 
 // Accounts creates, reads and edits accounts. Only the Ledger changes their balances.
 type Accounts interface {
-	CreateAccount(ctx context.Context, a store.Account, author string) error
 	Account(ctx context.Context, s store.Scope, id store.AccountID) (store.Account, error)
 	AccountByName(ctx context.Context, s store.Scope, name string) (store.Account, error)
 	ListAccounts(ctx context.Context, s store.Scope, p store.Page) ([]store.Account, error)
-	EditAccount(ctx context.Context, s store.Scope, id store.AccountID, e store.AccountEdit) (store.Account, error)
 	DeleteAccount(ctx context.Context, id store.AccountID, at time.Time) error
 	RestoreAccount(ctx context.Context, id store.AccountID) (store.Account, error)
 	ListEntries(ctx context.Context, s store.Scope, id store.AccountID, p store.Page) ([]store.LedgerEntry, error)

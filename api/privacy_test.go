@@ -169,7 +169,7 @@ func TestEventReaders(t *testing.T) {
 		}
 	}
 
-	token, err := f.store.TokenByHash(t.Context(), HashToken(f.tokens["reader"]))
+	token, err := f.store.TokenByHash(t.Context(), auth.HashToken(f.tokens["reader"]))
 	f.must(err)
 	f.answers(http.StatusNoContent, "operator", http.MethodDelete, "/tokens/"+string(token.ID), "")
 	f.must(f.clock.BlockUntilContext(t.Context(), 256+2))

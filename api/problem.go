@@ -28,55 +28,50 @@ import (
 var ErrNotNow = membership.ErrNotNow
 
 // statuses maps errors to HTTP statuses. The first match wins.
-func statuses() []struct {
+var statuses = []struct {
 	err    error
 	status int
-} {
-	return []struct {
-		err    error
-		status int
-	}{
-		{store.ErrNotFound, http.StatusNotFound},
-		{store.ErrConflict, http.StatusConflict},
-		{store.ErrInUse, http.StatusConflict},
-		{store.ErrClosed, http.StatusConflict},
-		{store.ErrVersion, http.StatusPreconditionFailed},
-		{store.ErrInsufficientFunds, http.StatusPaymentRequired},
-		{billing.ErrOutage, http.StatusServiceUnavailable},
-		{store.ErrInvalid, http.StatusUnprocessableEntity},
-		{store.ErrNoFreeCode, http.StatusConflict},
-		{store.ErrRandomOnly, http.StatusTooManyRequests},
-		{billing.ErrEntry, http.StatusUnprocessableEntity},
-		{billing.ErrAlive, http.StatusConflict},
-		{roster.ErrEnded, http.StatusConflict},
-		{roster.ErrNotIn, http.StatusConflict},
-		{roster.ErrNotInLobby, http.StatusConflict},
-		{roster.ErrNoGroup, http.StatusConflict},
-		{roster.ErrNoLanguage, http.StatusConflict},
-		{roster.ErrUnsuitable, http.StatusConflict},
-		{roster.ErrForbidden, http.StatusForbidden},
-		{roster.ErrWhisperToSelf, http.StatusUnprocessableEntity},
-		{conference.ErrOldNode, http.StatusConflict},
-		{officestate.ErrFull, http.StatusConflict},
-		{conference.ErrNoSuch, http.StatusConflict},
-		{roster.ErrNoRecording, http.StatusConflict},
-		{conference.ErrNoRecorder, http.StatusConflict},
-		{recording.ErrNoOpus, http.StatusConflict},
-		{conference.ErrNoCaptions, http.StatusConflict},
-		{conference.ErrNoRecognizer, http.StatusConflict},
-		{callinfo.ErrNoCall, http.StatusNotFound},
-		{callinfo.ErrNotNow, http.StatusConflict},
-		{callinfo.ErrUnsure, http.StatusServiceUnavailable},
-		{journal.ErrNotHeld, http.StatusConflict},
-		{ErrNotNow, http.StatusConflict},
-		{radius.ErrNoAnswer, http.StatusServiceUnavailable},
-		{errUnavailable, http.StatusServiceUnavailable},
-		{mail.ErrNoServer, http.StatusConflict},
-		{mail.ErrQuota, http.StatusTooManyRequests},
-		{mail.ErrFull, http.StatusServiceUnavailable},
-		{rpc.ErrUnreachable, http.StatusServiceUnavailable},
-		{raftgroup.ErrNoQuorum, http.StatusServiceUnavailable},
-	}
+}{
+	{store.ErrNotFound, http.StatusNotFound},
+	{store.ErrConflict, http.StatusConflict},
+	{store.ErrInUse, http.StatusConflict},
+	{store.ErrClosed, http.StatusConflict},
+	{store.ErrVersion, http.StatusPreconditionFailed},
+	{store.ErrInsufficientFunds, http.StatusPaymentRequired},
+	{billing.ErrOutage, http.StatusServiceUnavailable},
+	{store.ErrInvalid, http.StatusUnprocessableEntity},
+	{store.ErrNoFreeCode, http.StatusConflict},
+	{store.ErrRandomOnly, http.StatusTooManyRequests},
+	{billing.ErrEntry, http.StatusUnprocessableEntity},
+	{billing.ErrAlive, http.StatusConflict},
+	{roster.ErrEnded, http.StatusConflict},
+	{roster.ErrNotIn, http.StatusConflict},
+	{roster.ErrNotInLobby, http.StatusConflict},
+	{roster.ErrNoGroup, http.StatusConflict},
+	{roster.ErrNoLanguage, http.StatusConflict},
+	{roster.ErrUnsuitable, http.StatusConflict},
+	{roster.ErrForbidden, http.StatusForbidden},
+	{roster.ErrWhisperToSelf, http.StatusUnprocessableEntity},
+	{conference.ErrOldNode, http.StatusConflict},
+	{officestate.ErrFull, http.StatusConflict},
+	{conference.ErrNoSuch, http.StatusConflict},
+	{roster.ErrNoRecording, http.StatusConflict},
+	{conference.ErrNoRecorder, http.StatusConflict},
+	{recording.ErrNoOpus, http.StatusConflict},
+	{conference.ErrNoCaptions, http.StatusConflict},
+	{conference.ErrNoRecognizer, http.StatusConflict},
+	{callinfo.ErrNoCall, http.StatusNotFound},
+	{callinfo.ErrNotNow, http.StatusConflict},
+	{callinfo.ErrUnsure, http.StatusServiceUnavailable},
+	{journal.ErrNotHeld, http.StatusConflict},
+	{ErrNotNow, http.StatusConflict},
+	{radius.ErrNoAnswer, http.StatusServiceUnavailable},
+	{errUnavailable, http.StatusServiceUnavailable},
+	{mail.ErrNoServer, http.StatusConflict},
+	{mail.ErrQuota, http.StatusTooManyRequests},
+	{mail.ErrFull, http.StatusServiceUnavailable},
+	{rpc.ErrUnreachable, http.StatusServiceUnavailable},
+	{raftgroup.ErrNoQuorum, http.StatusServiceUnavailable},
 }
 
 // asProblem converts a handler's error to a response. internal is true if the caller must not see the error.
@@ -84,7 +79,7 @@ func asProblem(err error) (p huma.StatusError, internal bool) {
 	if errors.As(err, &p) {
 		return p, false
 	}
-	for _, known := range statuses() {
+	for _, known := range statuses {
 		if errors.Is(err, known.err) {
 			return problem.New(known.status, "%s%s", err, fix(err)), false
 		}

@@ -33,7 +33,7 @@ func (f *fixture) withProvider(t *testing.T) {
 	slog.SetDefault(slog.New(slog.NewTextHandler(io.Discard, nil))) // the example server uses the default logger
 	server := httptest.NewUnstartedServer(nil)
 	issuer := "http://" + strings.Replace(server.Listener.Addr().String(), "127.0.0.1", "localhost", 1)
-	client := storage.WebClient("conclave", "secret", ReturnURL(f.server.URL))
+	client := storage.WebClient("conclave", "secret", auth.ReturnURL(f.server.URL))
 	server.Config.Handler = exampleop.SetupServer(issuer, storage.NewStorageWithClients(storage.NewUserStore(issuer), map[string]*storage.Client{"conclave": client}), nil, false)
 	server.Start()
 	t.Cleanup(server.Close)
@@ -41,7 +41,8 @@ func (f *fixture) withProvider(t *testing.T) {
 	f.config.PortalURL = f.server.URL
 	var nodes [2]http.Handler
 	for i := range nodes {
-		f.config.Provider = openid.New(openid.Config{Issuer: issuer, ClientID: "conclave", Secret: "secret", Name: "Example", Return: ReturnURL(f.server.URL)})
+		f.config.Provider = openid.New(openid.Config{Issuer: issuer, ClientID: "conclave", Secret: "secret", Name: "Example",
+			Return: auth.ReturnURL(f.server.URL)})
 		nodes[i] = New(f.config)
 	}
 	mux := http.NewServeMux()
@@ -202,7 +203,7 @@ func TestAnswersOfAProvider(t *testing.T) {
 
 	b.signIn(f.one.person.Email, annsPassword)
 	b.is(http.StatusForbidden, http.MethodPost, "/api/v1/session/identity", `{"password":"another one"}`)
-	session, err := f.store.TokenByHash(t.Context(), HashToken(b.cookies[0].Value))
+	session, err := f.store.TokenByHash(t.Context(), auth.HashToken(b.cookies[0].Value))
 	f.must(err)
 	_, err = f.store.EditPerson(t.Context(), store.Scope{}, f.one.person.ID, func(p *store.Person) error {
 		p.Password, p.Identity = "", store.Identity{Issuer: "https://id.example", Subject: "7"}

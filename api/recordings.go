@@ -208,18 +208,10 @@ func (h recordingResource) startRecording(ctx context.Context, in *struct {
 	InConference
 	Body v1.NewRecording
 }) (*empty, error) {
-	c, err := h.control.running(ctx, in.id())
-	if err != nil {
-		return nil, err
-	}
 	o := conference.RecordingOptions{Format: store.RecordingFormat(in.Body.Format), Tracks: in.Body.Tracks}
-	return &empty{}, h.control.command(ctx, c.Focus, conference.Command{Verb: conference.Record, Conference: c.ID, Recording: o})
+	return h.control.execute(ctx, in.id(), conference.Command{Verb: conference.Record, Recording: o})
 }
 
 func (h recordingResource) stopRecording(ctx context.Context, in *InConference) (*empty, error) {
-	c, err := h.control.running(ctx, in.id())
-	if err != nil {
-		return nil, err
-	}
-	return &empty{}, h.control.command(ctx, c.Focus, conference.Command{Verb: conference.StopRecording, Conference: c.ID})
+	return h.control.execute(ctx, in.id(), conference.Command{Verb: conference.StopRecording})
 }

@@ -89,9 +89,6 @@ func (h sessionHandlers) registerCredentials(s *server) {
 		access:  auth.Reader, errors: []int{http.StatusTooManyRequests}}, h.setAuthenticator)
 }
 
-// ReturnURL is [auth.ReturnURL].
-func ReturnURL(portal string) string { return auth.ReturnURL(portal) }
-
 func (h sessionHandlers) getSession(ctx context.Context, _ *none) (*reply[v1.Session], error) {
 	return &reply[v1.Session]{h.sessionView(ctx)}, nil
 }

@@ -208,7 +208,7 @@ func TestSocketSubscription(t *testing.T) {
 func TestSocketCredentials(t *testing.T) {
 	f := newFixture(t, false)
 	session := auth.NewSecret()
-	f.must(f.store.BeginSession(t.Context(), f.one.person, store.APIToken{ID: store.NewTokenID(), Name: "Ann", Hash: HashToken(session),
+	f.must(f.store.BeginSession(t.Context(), f.one.person, store.APIToken{ID: store.NewTokenID(), Name: "Ann", Hash: auth.HashToken(session),
 		Role: store.TokenCustomer, CustomerID: f.one.customer.ID, PersonID: f.one.person.ID, CreatedAt: f.clock.Now(),
 		ExpiresAt: f.clock.Now().Add(time.Hour)}))
 	page := func(origin string) http.Header {
@@ -227,7 +227,7 @@ func TestSocketCredentials(t *testing.T) {
 	f.must(err)
 	c := socketClient{f, browser}
 	c.expect(http.StatusOK, `"command":"list-live-calls"`)
-	token, err := f.store.TokenByHash(t.Context(), HashToken(f.tokens["reader"]))
+	token, err := f.store.TokenByHash(t.Context(), auth.HashToken(f.tokens["reader"]))
 	f.must(err)
 	f.answers(http.StatusNoContent, "operator", http.MethodDelete, "/tokens/"+string(token.ID), "")
 	c.expect(http.StatusUnauthorized, `"command":"list-live-calls"`)

@@ -193,9 +193,6 @@ func (h tokenResource) removeToken(ctx context.Context, in *struct {
 	return &empty{}, h.store.DeleteToken(ctx, store.TokenID(in.Token))
 }
 
-// HashToken is [auth.HashToken].
-func HashToken(secret string) string { return auth.HashToken(secret) }
-
 // Tokens stores API tokens.
 type Tokens interface {
 	CreateToken(ctx context.Context, t store.APIToken) error

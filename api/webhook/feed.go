@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/conclave-voice/conclave/callflow/events"
+	"github.com/conclave-voice/conclave/internal/pacing"
 	"github.com/conclave-voice/conclave/store"
 )
 
@@ -41,18 +42,12 @@ const (
 
 // Run feeds until ctx is done.
 func (f *Feed) Run(ctx context.Context) error {
-	ticker := f.Deliverer.clock.NewTicker(feedEvery)
-	defer ticker.Stop()
-	for {
+	for range pacing.Every(ctx, f.Deliverer.clock, feedEvery) {
 		if err := f.feed(ctx); err != nil {
 			f.Deliverer.logger.Debug("queueing stream events for webhooks failed", "error", err)
 		}
-		select {
-		case <-ctx.Done():
-			return nil
-		case <-ticker.Chan():
-		}
 	}
+	return nil
 }
 
 func (f *Feed) feed(ctx context.Context) error {

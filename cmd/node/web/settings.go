@@ -9,7 +9,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/conclave-voice/conclave/api"
+	"github.com/conclave-voice/conclave/api/auth"
 	"github.com/conclave-voice/conclave/api/auth/openid"
 	"github.com/conclave-voice/conclave/api/forwarded"
 	"github.com/conclave-voice/conclave/cluster/certfile"
@@ -114,7 +114,7 @@ func (c Settings) provider() (*openid.Provider, error) {
 		return nil, fmt.Errorf("--oidc-client-secret-file: %w", err)
 	}
 	return openid.New(openid.Config{Issuer: c.OIDCIssuer, ClientID: c.OIDCClientID, Secret: strings.TrimSpace(string(secret)),
-		Name: cmp.Or(c.OIDCName, u.Hostname()), Scopes: strings.Fields(c.OIDCScopes), Return: api.ReturnURL(c.PortalURL)}), nil
+		Name: cmp.Or(c.OIDCName, u.Hostname()), Scopes: strings.Fields(c.OIDCScopes), Return: auth.ReturnURL(c.PortalURL)}), nil
 }
 
 func onThisMachine(host string) bool {
