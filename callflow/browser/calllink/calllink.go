@@ -55,18 +55,9 @@ func Sign(keys joinlink.Keys, l Link) (string, error) {
 // and the target with the stored ones.
 func Verify(keys joinlink.Keys, token string, now time.Time) (Link, error) {
 	var c claims
-	var accepted jwt.VerificationKeySet
-	for _, secret := range keys() {
-		accepted.Keys = append(accepted.Keys, keyOf(secret))
-	}
-	_, err := jwt.ParseWithClaims(token, &c, func(*jwt.Token) (any, error) { return accepted, nil },
-		jwt.WithValidMethods([]string{jwt.SigningMethodHS256.Name}), jwt.WithExpirationRequired(),
-		jwt.WithTimeFunc(func() time.Time { return now }))
-	switch {
-	case errors.Is(err, jwt.ErrTokenExpired):
-		return Link{}, joinlink.ErrExpired
-	case err != nil:
-		return Link{}, joinlink.ErrInvalid
+	err := keys.Parse(token, &c, now, keyOf)
+	if err != nil {
+		return Link{}, err
 	}
 	c.Until = c.ExpiresAt.UTC()
 	return c.Link, nil

@@ -66,21 +66,30 @@ func (k Keys) Sign(room store.Room, l Link) (string, error) {
 // Verify reads the token of a link to a room.
 func (k Keys) Verify(room store.Room, token string, now time.Time) (Link, error) {
 	var c claims
-	_, err := jwt.ParseWithClaims(token, &c, func(*jwt.Token) (any, error) {
+	err := k.Parse(token, &c, now, func(secret []byte) []byte { return keyOf(secret, room, c.Host) })
+	if err != nil {
+		return Link{}, err
+	}
+	return Link{c.Host, c.Name, c.ExpiresAt.UTC()}, nil
+}
+
+// Parse reads a token into c, and then checks it with the key derived from each secret. It fails with ErrExpired or ErrInvalid.
+func (k Keys) Parse(token string, c jwt.Claims, now time.Time, derive func(secret []byte) []byte) error {
+	_, err := jwt.ParseWithClaims(token, c, func(*jwt.Token) (any, error) {
 		var keys jwt.VerificationKeySet
 		for _, secret := range k() {
-			keys.Keys = append(keys.Keys, keyOf(secret, room, c.Host))
+			keys.Keys = append(keys.Keys, derive(secret))
 		}
 		return keys, nil
 	}, jwt.WithValidMethods([]string{jwt.SigningMethodHS256.Name}), jwt.WithExpirationRequired(),
 		jwt.WithTimeFunc(func() time.Time { return now }))
 	switch {
 	case errors.Is(err, jwt.ErrTokenExpired):
-		return Link{}, ErrExpired
+		return ErrExpired
 	case err != nil:
-		return Link{}, ErrInvalid
+		return ErrInvalid
 	}
-	return Link{c.Host, c.Name, c.ExpiresAt.UTC()}, nil
+	return nil
 }
 
 func keyOf(secret []byte, room store.Room, host bool) []byte {
