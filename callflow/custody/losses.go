@@ -23,7 +23,7 @@ func ServeLosses(server *rpc.Server, bundle *certs.Bundle, count func(node strin
 // ReportLosses tells one other node of the site, and reports whether one has answered. A node of the previous release refuses.
 func (f Peers) ReportLosses(ctx context.Context, calls uint32) bool {
 	for _, node := range f.View.SitePeers() {
-		if _, err := rpc.Call[uint32, struct{}](ctx, f.Client, node, methodLosses, calls); err == nil {
+		if err := rpc.Send(ctx, f.Client, node, methodLosses, calls); err == nil {
 			return true
 		}
 	}

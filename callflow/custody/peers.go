@@ -62,8 +62,7 @@ type Peers struct {
 
 // Transfer asks a node to take over a call, and returns when it has (Config.Ask).
 func (f Peers) Transfer(ctx context.Context, node string, call store.CallID, from registry.Instance) error {
-	_, err := rpc.Call[takeRequest, struct{}](ctx, f.Client, f.View.Identity(f.View.Self().Site, node), methodTake, takeRequest{call, from})
-	return err
+	return rpc.Send(ctx, f.Client, f.View.Identity(f.View.Self().Site, node), methodTake, takeRequest{call, from})
 }
 
 // PassOn sends a SIP request to all other nodes of the site, and reports whether one has its dialog.

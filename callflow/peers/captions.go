@@ -21,6 +21,5 @@ func ServeCaptions(s *rpc.Server, pages *captions.Service) {
 
 // ShowCaptions sends captions to the meeting pages of a node.
 func (c *Client) ShowCaptions(ctx context.Context, node store.Place, deliveries []captions.Delivery) error {
-	_, err := rpc.Call[[]captions.Delivery, empty](ctx, c.rpc, c.identity(node), methodShowCaptions, deliveries)
-	return err
+	return rpc.Send(ctx, c.rpc, c.identity(node), methodShowCaptions, deliveries)
 }

@@ -63,11 +63,6 @@ func (c *Client) Reserve(ctx context.Context, node store.Place, r focus.Reservat
 	return focus.Reserved{Conference: got.Row, Expected: got.Expected, Mixed: got.Mixed}, err
 }
 
-func (c *Client) notify(ctx context.Context, node store.Place, method string, a seatRequest) error {
-	_, err := rpc.Call[seatRequest, empty](ctx, c.rpc, c.identity(node), method, a)
-	return err
-}
-
 // notifyIdempotent retries once, because a firewall may have forgotten the idle connection.
 func (c *Client) notifyIdempotent(ctx context.Context, node store.Place, method string, a seatRequest) error {
 	_, err := rpc.Ask[seatRequest, empty](ctx, c.rpc, c.identity(node), method, a)
@@ -81,7 +76,7 @@ func (c *Client) Cancel(ctx context.Context, node store.Place, p store.Participa
 
 // Key forwards a DTMF digit that came by SIP INFO.
 func (c *Client) Key(ctx context.Context, node store.Place, p store.ParticipantID, digit byte) error {
-	return c.notify(ctx, node, methodKey, seatRequest{Participant: p, Digit: digit})
+	return rpc.Send(ctx, c.rpc, c.identity(node), methodKey, seatRequest{Participant: p, Digit: digit})
 }
 
 // Hold reports that the caller's phone has put the call on hold, or has resumed it.
@@ -91,7 +86,7 @@ func (c *Client) Hold(ctx context.Context, node store.Place, p store.Participant
 
 // Say plays prompts to the caller.
 func (c *Client) Say(ctx context.Context, node store.Place, p store.ParticipantID, prompts []prompt.ID) error {
-	return c.notify(ctx, node, methodSay, seatRequest{Participant: p, Prompts: prompts})
+	return rpc.Send(ctx, c.rpc, c.identity(node), methodSay, seatRequest{Participant: p, Prompts: prompts})
 }
 
 // Transfer replaces one party of a two-party bridge by a new call.
@@ -106,8 +101,7 @@ func (c *Client) PeerReport(ctx context.Context, node store.Place, r focus.PeerR
 
 // LoseParty tells a focus that the call of a bridge's party has ended during an outage.
 func (c *Client) LoseParty(ctx context.Context, node store.Place, p conference.LostParty) error {
-	_, err := rpc.Call[conference.LostParty, empty](ctx, c.rpc, c.identity(node), methodLoseParty, p)
-	return err
+	return rpc.Send(ctx, c.rpc, c.identity(node), methodLoseParty, p)
 }
 
 // Replace asks a node to give up the transferor's other call in an attended transfer.
@@ -117,8 +111,7 @@ func (c *Client) Replace(ctx context.Context, node store.Place, r transfer.Repla
 
 // UpdateState sends a participant's state to its ingress.
 func (c *Client) UpdateState(ctx context.Context, node store.Place, p store.ParticipantID, st roster.ParticipantState) error {
-	_, err := rpc.Call[stateRequest, empty](ctx, c.rpc, c.identity(node), methodState, stateRequest{Participant: p, State: st})
-	return err
+	return rpc.Send(ctx, c.rpc, c.identity(node), methodState, stateRequest{Participant: p, State: st})
 }
 
 // Media returns the media reports of callers that a node mixes.
@@ -133,14 +126,13 @@ func (c *Client) Qualities(ctx context.Context, node store.Place, callers []stor
 
 // MediaEnded sends a participant's final media report to its ingress.
 func (c *Client) MediaEnded(ctx context.Context, node store.Place, p store.ParticipantID, r mediastats.Report) error {
-	_, err := rpc.Call[mediaEndedRequest, empty](ctx, c.rpc, c.identity(node), methodMediaEnded,
+	return rpc.Send(ctx, c.rpc, c.identity(node), methodMediaEnded,
 		mediaEndedRequest{Participant: p, Report: r})
-	return err
 }
 
 // Reroute has a node place an outbound call.
 func (c *Client) Reroute(ctx context.Context, node store.Place, r outbound.Reroute) error {
-	_, err := rpc.Call[outbound.Reroute, empty](ctx, c.rpc, c.identity(node), methodReroute, r)
+	err := rpc.Send(ctx, c.rpc, c.identity(node), methodReroute, r)
 	if errors.Is(err, rpc.ErrUnreachable) || errors.Is(err, context.DeadlineExceeded) {
 		return fmt.Errorf("%w: %w", outbound.ErrUnsure, err)
 	}
@@ -149,8 +141,7 @@ func (c *Client) Reroute(ctx context.Context, node store.Place, r outbound.Rerou
 
 // Outcome reports the result of such a call to the node that requested it.
 func (c *Client) Outcome(ctx context.Context, node store.Place, call store.CallID, e store.Ending) error {
-	_, err := rpc.Call[callResult, empty](ctx, c.rpc, c.identity(node), methodCallResult, callResult{call, e})
-	return err
+	return rpc.Send(ctx, c.rpc, c.identity(node), methodCallResult, callResult{call, e})
 }
 
 // Ping checks that a node responds.

@@ -46,8 +46,7 @@ func ServeMixing(s *rpc.Server, h Mixing, voices *link.Hub) {
 
 // PassOn has a node relay to this one the audio of a third, written SITE/NODE.
 func (c *Client) PassOn(ctx context.Context, node store.Place, of string) error {
-	_, err := rpc.Call[string, empty](ctx, c.rpc, c.identity(node), methodPassOn, of)
-	return err
+	return rpc.Send(ctx, c.rpc, c.identity(node), methodPassOn, of)
 }
 
 // Notify sends a roster update to a node that mixes callers of the conference.
@@ -63,8 +62,7 @@ func (c *Client) Notify(ctx context.Context, node store.Place, n conference.Upda
 		}
 		r.Events = nil
 	}
-	_, err := rpc.Call[rosterUpdate, empty](ctx, c.rpc, c.identity(node), methodRoster, r)
-	return err
+	return rpc.Send(ctx, c.rpc, c.identity(node), methodRoster, r)
 }
 
 // OfferEarlyMedia asks a node to expect the early media of a call that this node makes for a room.
@@ -79,6 +77,5 @@ func (c *Client) Greet(ctx context.Context, node store.Place, ours link.Terms) (
 
 // Command forwards to the focus a command of a caller whom this node mixes.
 func (c *Client) Command(ctx context.Context, node store.Place, p store.ParticipantID, k conference.Command) error {
-	_, err := rpc.Call[seatCommand, empty](ctx, c.rpc, c.identity(node), methodSeatCommand, seatCommand{p, k})
-	return err
+	return rpc.Send(ctx, c.rpc, c.identity(node), methodSeatCommand, seatCommand{p, k})
 }

@@ -28,14 +28,12 @@ func serveTwoParties(s *rpc.Server, h Hosting) {
 
 // Progress sends a callee's provisional response to the node at which its caller waits.
 func (c *Client) Progress(ctx context.Context, node store.Place, p outbound.Progress) error {
-	_, err := rpc.Call[outbound.Progress, empty](ctx, c.rpc, c.identity(node), methodProgress, p)
-	return err
+	return rpc.Send(ctx, c.rpc, c.identity(node), methodProgress, p)
 }
 
 // EarlyKey sends a caller's key to the node that rings its callee.
 func (c *Client) EarlyKey(ctx context.Context, node store.Place, key focus.EarlyKey) error {
-	_, err := rpc.Call[focus.EarlyKey, empty](ctx, c.rpc, c.identity(node), methodEarlyKey, key)
-	return err
+	return rpc.Send(ctx, c.rpc, c.identity(node), methodEarlyKey, key)
 }
 
 // Message has a node send an instant message to its caller, and returns the status of that one's endpoint.

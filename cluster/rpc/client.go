@@ -128,6 +128,12 @@ func Call[Req, Resp any](ctx context.Context, c *Client, node certs.Identity, me
 	return resp, nil
 }
 
+// Send is [Call] for a method whose response is empty.
+func Send(ctx context.Context, c *Client, node certs.Identity, method string, req any) error {
+	_, err := Call[any, struct{}](ctx, c, node, method, req)
+	return err
+}
+
 // do is one exchange.
 func (c *Client) do(ctx context.Context, node certs.Identity, path string, body []byte) ([]byte, error) {
 	ctx, stop := follow(ctx, c.bundle)

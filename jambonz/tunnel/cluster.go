@@ -68,13 +68,11 @@ func (c Cluster) serves(ctx context.Context, node store.Place, app store.Applica
 }
 
 func (c Cluster) open(ctx context.Context, node store.Place, o opening) error {
-	_, err := rpc.Call[opening, struct{}](ctx, c.Client, c.Topology.Identity(node), methodOpen, o)
-	return err
+	return rpc.Send(ctx, c.Client, c.Topology.Identity(node), methodOpen, o)
 }
 
 func (c Cluster) deliver(ctx context.Context, node store.Place, f frame) error {
-	_, err := rpc.Call[frame, struct{}](ctx, c.Client, c.Topology.Identity(node), methodFrame, f)
-	return err
+	return rpc.Send(ctx, c.Client, c.Topology.Identity(node), methodFrame, f)
 }
 
 // locate returns this node if it has a client of an application, or else the first other one that says so.
