@@ -24,6 +24,7 @@ import (
 	"github.com/conclave-voice/conclave/callflow/video/phonevideo"
 	"github.com/conclave-voice/conclave/callflow/video/videometer"
 	"github.com/conclave-voice/conclave/conference"
+	"github.com/conclave-voice/conclave/internal/pacing"
 	"github.com/conclave-voice/conclave/sip/signaling"
 	"github.com/conclave-voice/conclave/store"
 )
@@ -139,14 +140,9 @@ func (e *Engine) Run(ctx context.Context) error {
 }
 
 func (e *Engine) poll(ctx context.Context) {
-	tick := e.Node.Clock.NewTicker(mergeInterval)
-	defer tick.Stop()
-	for n := 1; ; n++ {
-		select {
-		case <-tick.Chan():
-		case <-ctx.Done():
-			return
-		}
+	n := 0
+	for range pacing.Ticks(ctx, e.Node.Clock, mergeInterval) {
+		n++
 		e.Focus.MergeLocal()
 		e.Focus.Supersede()
 		if n%int(pollInterval/mergeInterval) == 0 {

@@ -7,6 +7,7 @@ import (
 
 	"github.com/conclave-voice/conclave/callflow/focus"
 	"github.com/conclave-voice/conclave/internal/contain"
+	"github.com/conclave-voice/conclave/internal/pacing"
 	"github.com/conclave-voice/conclave/store"
 )
 
@@ -90,18 +91,11 @@ func (m *monitor) silence() time.Duration {
 
 func (m *monitor) run() {
 	node := m.service.node
-	tick := node.Clock.NewTicker(pollInterval)
-	defer tick.Stop()
-	for {
+	for range pacing.Every(m.ctx, node.Clock, pollInterval) {
 		if contain.Do("focus monitor", node.Logger, func() error { m.poll(); return nil }) != nil {
 			m.mu.Lock()
 			m.failing = true
 			m.mu.Unlock()
-		}
-		select {
-		case <-tick.Chan():
-		case <-m.ctx.Done():
-			return
 		}
 	}
 }

@@ -8,6 +8,7 @@ import (
 
 	"github.com/conclave-voice/conclave/callflow/registrar"
 	"github.com/conclave-voice/conclave/internal/contain"
+	"github.com/conclave-voice/conclave/internal/pacing"
 	"github.com/conclave-voice/conclave/store"
 )
 
@@ -17,14 +18,7 @@ const checkInterval, checksPerSecond = 10 * time.Second, 50
 // checkUsers ends the subscriptions of users who were removed, or have another password or account, until ctx is done. Those of
 // the others follow their resources.
 func (s *Service) checkUsers(ctx context.Context) {
-	tick := s.node.Clock.NewTicker(time.Second)
-	defer tick.Stop()
-	for {
-		select {
-		case <-tick.Chan():
-		case <-ctx.Done():
-			return
-		}
+	for range pacing.Ticks(ctx, s.node.Clock, time.Second) {
 		_ = contain.Do("notifier", s.node.Logger, func() error {
 			for _, c := range s.dueForCheck() {
 				if s.isRevoked(ctx, c) {

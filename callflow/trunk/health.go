@@ -16,6 +16,7 @@ import (
 
 	"github.com/conclave-voice/conclave/callflow/dialplan/routing"
 	"github.com/conclave-voice/conclave/internal/contain"
+	"github.com/conclave-voice/conclave/internal/pacing"
 	"github.com/conclave-voice/conclave/sip/signaling"
 	"github.com/conclave-voice/conclave/store"
 )
@@ -216,17 +217,11 @@ func (d *CarrierHealth) Condition(c store.Carrier) Condition {
 
 // Run probes carriers that are down, and registers with those that require it, until ctx is done.
 func (d *CarrierHealth) Run(ctx context.Context) error {
-	tick := d.clock.NewTicker(time.Second)
-	defer tick.Stop()
 	defer d.unregister()
-	for {
+	for range pacing.Every(ctx, d.clock, time.Second) {
 		_ = contain.Do("carriers", d.logger, func() error { d.poll(ctx); return nil })
-		select {
-		case <-tick.Chan():
-		case <-ctx.Done():
-			return nil
-		}
 	}
+	return nil
 }
 
 // poll contacts the carriers that are due concurrently, so that a silent one does not delay others.

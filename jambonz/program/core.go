@@ -10,7 +10,6 @@ import (
 	"time"
 
 	"github.com/conclave-voice/conclave/internal/contain"
-	"github.com/conclave-voice/conclave/internal/pacing"
 	"github.com/conclave-voice/conclave/jambonz/control"
 	"github.com/conclave-voice/conclave/store"
 )
@@ -99,10 +98,6 @@ func (c *core) sleep(ctx context.Context, d time.Duration) {
 	ctx, cancel := c.withTimeout(ctx, max(d, 1))
 	defer cancel()
 	<-ctx.Done()
-}
-
-func signal(c chan struct{}) {
-	pacing.Wake(c)
 }
 
 func isClosed(c <-chan struct{}) bool {

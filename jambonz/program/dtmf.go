@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/conclave-voice/conclave/internal/pacing"
 	"github.com/conclave-voice/conclave/jambonz/verb"
 )
 
@@ -28,7 +29,7 @@ func (iv *ivr) buffer(digit byte) {
 		}
 	}
 	iv.keys <- keyPress{digit, iv.now()}
-	signal(iv.pressed)
+	pacing.Wake(iv.pressed)
 }
 
 // typeAhead is how long before a gather a digit may have been pressed to count for it.

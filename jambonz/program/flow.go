@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/conclave-voice/conclave/internal/pacing"
 	"github.com/conclave-voice/conclave/jambonz/verb"
 )
 
@@ -42,7 +43,7 @@ var errReplaced = errors.New("a command has replaced the verb")
 
 // start starts the goroutine, or wakes it. The lock is held.
 func (f *flow) start() {
-	signal(f.more)
+	pacing.Wake(f.more)
 	if !f.runs {
 		f.runs = true
 		f.spawn(f.run)

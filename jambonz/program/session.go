@@ -1,6 +1,7 @@
 package program
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -148,9 +149,7 @@ func (s *Session) Start(app store.Program, st State, resumed bool) {
 	s.dubs.restore(st.Tracks)
 	s.transcription.setForParent(nil) // a callee with verbs of its own has left the dial
 	s.app, s.state = app, st
-	if s.state.StatusHook.URL == "" {
-		s.state.StatusHook.URL = app.StatusURL
-	}
+	s.state.StatusHook.URL = cmp.Or(s.state.StatusHook.URL, app.StatusURL)
 	s.flow.urgent = func(ctx context.Context) ([]verb.Verb, error) { return s.begin(ctx, resumed) }
 	s.flow.start()
 }

@@ -290,7 +290,7 @@ func (p *socketPeer) await(ctx context.Context, wait bool) (*link, error) {
 		case !wait:
 			return nil, errors.New("the WebSocket is not open")
 		}
-		signal(p.wanted)
+		pacing.Wake(p.wanted)
 		select {
 		case <-changed:
 		case <-ctx.Done():

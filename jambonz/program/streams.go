@@ -7,11 +7,11 @@ import (
 	"sync"
 	"time"
 
+	"github.com/conclave-voice/conclave/internal/fault"
+	"github.com/conclave-voice/conclave/internal/pacing"
 	"github.com/conclave-voice/conclave/jambonz/audiostream"
 	"github.com/conclave-voice/conclave/jambonz/verb"
 	"github.com/conclave-voice/conclave/media/prompt"
-
-	"github.com/conclave-voice/conclave/internal/fault"
 )
 
 // streams sends the call's audio to a WebSocket, for the verb listen or in the background. A call has one stream at a time.
@@ -163,12 +163,8 @@ func (c *Config) RunStream(ctx context.Context, audio *audiostream.Stream, token
 	defer stop()
 	watcher.Go(func() {
 		defer stop()
-		tick := c.Clock.NewTicker(revocationInterval)
-		defer tick.Stop()
-		for !c.Revoked(ctx, token) {
-			select {
-			case <-tick.Chan():
-			case <-ctx.Done():
+		for range pacing.Every(ctx, c.Clock, revocationInterval) {
+			if c.Revoked(ctx, token) {
 				return
 			}
 		}

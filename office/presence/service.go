@@ -9,6 +9,7 @@ import (
 
 	"github.com/conclave-voice/conclave/callflow/call"
 	"github.com/conclave-voice/conclave/callflow/registrar"
+	"github.com/conclave-voice/conclave/internal/pacing"
 	"github.com/conclave-voice/conclave/replication/activity"
 	"github.com/conclave-voice/conclave/replication/officestate"
 	"github.com/conclave-voice/conclave/store"
@@ -123,16 +124,10 @@ func (s *Service) Run(ctx context.Context) error {
 	var announcing sync.WaitGroup
 	defer announcing.Wait()
 	announcing.Go(func() { s.announcer.run(ctx) })
-	tick := s.config.Node.Clock.NewTicker(pollInterval)
-	defer tick.Stop()
-	for {
+	for range pacing.Every(ctx, s.config.Node.Clock, pollInterval) {
 		s.poll(ctx)
-		select {
-		case <-tick.Chan():
-		case <-ctx.Done():
-			return nil
-		}
 	}
+	return nil
 }
 
 func (s *Service) poll(ctx context.Context) {

@@ -4,6 +4,8 @@ import (
 	"context"
 
 	"github.com/jonboulle/clockwork"
+
+	"github.com/conclave-voice/conclave/internal/pacing"
 )
 
 // runFollowers keeps one goroutine in follow for each feed that plan returns, until ctx is done. A follower has ended before its
@@ -19,20 +21,13 @@ func runFollowers[F comparable](ctx context.Context, clock clockwork.Clock, plan
 		}
 	}
 	defer keepOnly(nil)
-	tick := clock.NewTicker(planInterval)
-	defer tick.Stop()
-	for {
+	for range pacing.Every(ctx, clock, planInterval) {
 		wanted := plan()
 		keepOnly(wanted)
 		for f := range wanted {
 			if stops[f] == nil {
 				stops[f] = start(ctx, func(ctx context.Context) { follow(ctx, f) })
 			}
-		}
-		select {
-		case <-tick.Chan():
-		case <-ctx.Done():
-			return
 		}
 	}
 }

@@ -1,6 +1,7 @@
 package handover
 
 import (
+	"maps"
 	"sync"
 	"time"
 )
@@ -37,10 +38,6 @@ func (u *used) take(id string, until, now time.Time) error {
 }
 
 func (u *used) sweep(now time.Time) {
-	for id, until := range u.until {
-		if until.Before(now) {
-			delete(u.until, id)
-		}
-	}
+	maps.DeleteFunc(u.until, func(_ string, until time.Time) bool { return until.Before(now) })
 	u.swept = now
 }

@@ -17,6 +17,7 @@ import (
 
 	"github.com/conclave-voice/conclave/callflow/focus"
 	"github.com/conclave-voice/conclave/internal/fault"
+	"github.com/conclave-voice/conclave/internal/pacing"
 	"github.com/conclave-voice/conclave/sip/signaling"
 	"github.com/conclave-voice/conclave/store"
 )
@@ -112,16 +113,10 @@ func (m *Monitor) Problems() []Problem {
 
 // Run checks all peers again and again, until ctx is done.
 func (m *Monitor) Run(ctx context.Context, sip Endpoint) error {
-	tick := m.config.Clock.NewTicker(checkEvery)
-	defer tick.Stop()
-	for {
+	for range pacing.Every(ctx, m.config.Clock, checkEvery) {
 		m.checkAll(ctx, sip)
-		select {
-		case <-tick.Chan():
-		case <-ctx.Done():
-			return nil
-		}
 	}
+	return nil
 }
 
 func (m *Monitor) checkAll(ctx context.Context, sip Endpoint) {

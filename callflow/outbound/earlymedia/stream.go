@@ -10,6 +10,7 @@ import (
 	"github.com/conclave-voice/conclave/callflow/call"
 	"github.com/conclave-voice/conclave/callflow/leg"
 	"github.com/conclave-voice/conclave/conference"
+	"github.com/conclave-voice/conclave/internal/pacing"
 	"github.com/conclave-voice/conclave/media/link"
 	"github.com/conclave-voice/conclave/sites"
 	"github.com/conclave-voice/conclave/store"
@@ -103,9 +104,8 @@ func (st *stream) Hear(frame []int16, now time.Duration, missed int) {
 }
 
 func (st *stream) offerUntilDone(ctx context.Context) {
-	tick := st.node.Clock.NewTicker(offerInterval)
-	defer tick.Stop()
-	for first := true; ; first = false {
+	first := true
+	for range pacing.Every(ctx, st.node.Clock, offerInterval) {
 		here := st.service.Host.PlayEarlyMedia(st.room.ID, st.call, st.local)
 		if st.speaker != nil {
 			st.learn(here.Others...)
@@ -114,11 +114,7 @@ func (st *stream) offerUntilDone(ctx context.Context) {
 			}
 			st.offerToOthers(ctx)
 		}
-		select {
-		case <-tick.Chan():
-		case <-ctx.Done():
-			return
-		}
+		first = false
 	}
 }
 

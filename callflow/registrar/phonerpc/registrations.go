@@ -19,6 +19,7 @@ import (
 	"github.com/conclave-voice/conclave/cluster/certs"
 	"github.com/conclave-voice/conclave/cluster/gossip"
 	"github.com/conclave-voice/conclave/cluster/rpc"
+	"github.com/conclave-voice/conclave/internal/pacing"
 	"github.com/conclave-voice/conclave/sip/signaling"
 	"github.com/conclave-voice/conclave/sites/topology"
 	"github.com/conclave-voice/conclave/store"
@@ -182,8 +183,7 @@ func (r Registrars) Edge() (store.Place, bool) {
 
 // Ring has a node call a phone that is registered there.
 func (r Registrars) Ring(ctx context.Context, node store.Place, want outbound.Ringing) error {
-	_, err := rpc.Call[outbound.Ringing, struct{}](ctx, r.Client, r.Topology.Identity(node), methodRing, want)
-	return err
+	return rpc.Send(ctx, r.Client, r.Topology.Identity(node), methodRing, want)
 }
 
 // Unring cancels such a call.
@@ -231,14 +231,8 @@ func (b BindingReplicator) Run(ctx context.Context) error {
 		defer cancel()
 		return rpc.Call[registrar.Poll, registrar.Page](attempt, b.Client, node, methodChanges, p)
 	}
-	tick := b.Clock.NewTicker(replicateInterval)
-	defer tick.Stop()
-	for {
+	for range pacing.Every(ctx, b.Clock, replicateInterval) {
 		follower.Round(b.Topology.View.SitePeers(), b.Clock.Now())
-		select {
-		case <-tick.Chan():
-		case <-ctx.Done():
-			return nil
-		}
 	}
+	return nil
 }

@@ -26,15 +26,11 @@ func newQueue() *queue {
 	return &queue{wake: make(chan struct{}, 1), jobs: map[mailbox.Box]job{}, running: map[mailbox.Box]bool{}}
 }
 
-func (q *queue) signal() {
-	pacing.Wake(q.wake)
-}
-
 func (q *queue) add(box mailbox.Box, j job) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	q.jobs[box] = job{j.readCode || q.jobs[box].readCode, j.notify || q.jobs[box].notify}
-	q.signal()
+	pacing.Wake(q.wake)
 }
 
 // take returns a job. Call done, and then take again.
@@ -45,7 +41,7 @@ func (q *queue) take() (_ mailbox.Box, _ job, found bool) {
 		if !q.running[box] {
 			delete(q.jobs, box)
 			q.running[box] = true
-			q.signal() // there may be more for another worker
+			pacing.Wake(q.wake) // there may be more for another worker
 			return box, j, true
 		}
 	}
