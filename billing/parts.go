@@ -13,6 +13,7 @@ import (
 	"github.com/hashicorp/go-hclog"
 	"github.com/jonboulle/clockwork"
 
+	"github.com/conclave-voice/conclave/internal/pacing"
 	"github.com/conclave-voice/conclave/store"
 	"github.com/conclave-voice/conclave/store/durable"
 )
@@ -70,18 +71,12 @@ func OpenParts(s PartStore, c *Credit, at store.Place, file string, clock clockw
 
 // Run calls Rebalance periodically until ctx is done.
 func (p *Parts) Run(ctx context.Context) error {
-	tick := p.clock.NewTicker(partsEvery)
-	defer tick.Stop()
-	for {
-		select {
-		case <-tick.Chan():
-			if err := p.Rebalance(ctx); err != nil && ctx.Err() == nil {
-				p.logger.Debug("offline credit refresh failed; the node's share is unchanged", "error", err)
-			}
-		case <-ctx.Done():
-			return nil
+	for range pacing.Ticks(ctx, p.clock, partsEvery) {
+		if err := p.Rebalance(ctx); err != nil && ctx.Err() == nil {
+			p.logger.Debug("offline credit refresh failed; the node's share is unchanged", "error", err)
 		}
 	}
+	return nil
 }
 
 // LeaveOut(true) leaves this node's part to the other nodes, while it takes no calls. LeaveOut(false) claims a part again.

@@ -218,16 +218,10 @@ func NewHeartbeater(s HeartbeatStore, run store.NodeRun, interval time.Duration,
 
 // Run writes heartbeats until ctx is done, and then records a clean shutdown.
 func (h *Heartbeater) Run(ctx context.Context) error {
-	ticker := h.clock.NewTicker(h.interval)
-	defer ticker.Stop()
-	for {
-		select {
-		case <-ctx.Done():
-			return h.stop()
-		case <-ticker.Chan():
-			h.beat(ctx)
-		}
+	for range pacing.Ticks(ctx, h.clock, h.interval) {
+		h.beat(ctx)
 	}
+	return h.stop()
 }
 
 // beat writes one heartbeat. One that fails is made up for by the next.

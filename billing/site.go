@@ -78,10 +78,7 @@ func (p SitePeers) Usage(ctx context.Context, account store.AccountID) (sum Call
 	defer cancel()
 	var mu sync.Mutex
 	var asked sync.WaitGroup
-	for _, node := range p.View.Peers() {
-		if node.Site != p.View.Self().Site {
-			continue
-		}
+	for _, node := range p.View.SitePeers() {
 		asked.Go(func() {
 			if usage, err := rpc.Call[store.AccountID, CallUsage](ctx, p.Client, node, methodUsage, account); err == nil {
 				mu.Lock()

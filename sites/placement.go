@@ -48,11 +48,7 @@ const full = 20
 // load is how full the node is, in steps up to full, so that a seat more or less moves no
 // room.
 func (n Node) load() int {
-	capacity := n.Capacity
-	if capacity == 0 {
-		capacity = 1000
-	}
-	return full * n.Seats / capacity
+	return full * n.Seats / cmp.Or(n.Capacity, 1000)
 }
 
 // of are the nodes of a site in the room's order (rendezvous hashing): the same at every

@@ -1,6 +1,7 @@
 package radius
 
 import (
+	"cmp"
 	"crypto/md5"
 	"errors"
 	"fmt"
@@ -90,11 +91,7 @@ var reasons = map[int]string{
 func (c *Config) accessRequest(r Request, at time.Time, secret Secret) (*wire.Packet, error) {
 	p := wire.New(wire.CodeAccessRequest, []byte(secret))
 	a := attributes{p}
-	user := r.User
-	if user == "" {
-		user = r.Caller // as RFC 2865 section 5.6 has it for Call-Check
-	}
-	a.text(rfc2865.UserName_Type, user)
+	a.text(rfc2865.UserName_Type, cmp.Or(r.User, r.Caller)) // the caller, as RFC 2865 section 5.6 has it for Call-Check
 	if err := c.password(p, r.Password); err != nil {
 		return nil, err
 	}
@@ -153,10 +150,7 @@ const nasIPv6Address wire.Type = 95
 // leg adds the attributes that identify the call and the stay. Servers group by h323-conf-id, so that is the stay's id: a call may have
 // several stays.
 func (c *Config) leg(a attributes, call store.CallID, stay store.ParticipantID, outgoing bool) {
-	id, origin := string(stay), "answer"
-	if id == "" {
-		id = string(call)
-	}
+	id, origin := cmp.Or(string(stay), string(call)), "answer"
 	if outgoing {
 		origin = "originate"
 	}

@@ -12,6 +12,7 @@ import (
 	wire "layeh.com/radius"
 	"layeh.com/radius/rfc2866"
 
+	"github.com/conclave-voice/conclave/internal/pacing"
 	"github.com/conclave-voice/conclave/store/journal/wal"
 )
 
@@ -67,7 +68,7 @@ func (c *Client) Run(ctx context.Context) error {
 	parts, listening := errgroup.WithContext(listening)
 	back := func() {
 		if c.delivery != nil {
-			signal(c.delivery.back)
+			pacing.Wake(c.delivery.back)
 		}
 	}
 	for _, s := range slices.Concat(c.authentication, c.accounting) {

@@ -65,13 +65,8 @@ func (d *delivery) put(r record, essential bool) error {
 	if _, err := d.log.Append(essential, b); err != nil {
 		return err
 	}
-	signal(d.fresh)
+	pacing.Wake(d.fresh)
 	return nil
-}
-
-// signal notifies c, unless a notification is pending.
-func signal(c chan struct{}) {
-	pacing.Wake(c)
 }
 
 // outcome is the result of sending a lane's first record.

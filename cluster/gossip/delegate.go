@@ -6,6 +6,8 @@ import (
 	"time"
 
 	"github.com/hashicorp/memberlist"
+
+	"github.com/conclave-voice/conclave/internal/pacing"
 )
 
 // The methods here are memberlist's callbacks. It holds its own lock meanwhile: they
@@ -116,7 +118,7 @@ func (p *pool) learn(m Member) {
 		p.book.learn(local, m.Addresses.LocalGossip, now)
 	}
 	p.book.learn(wide, m.Addresses.WideGossip, now)
-	signal(p.other.kick)
+	pacing.Wake(p.other.kick)
 }
 
 // NotifyLeave implements memberlist.EventDelegate: the node left or failed.
@@ -131,7 +133,7 @@ func (p *pool) NotifyLeave(n *memberlist.Node) {
 		p.book.forget(p.kind, address(n))
 		p.notes.event("node left", "pool", p.kind.String(), "node", n.Name)
 	default:
-		signal(p.kick) // it may be at another address already
+		pacing.Wake(p.kick) // it may be at another address already
 		p.notes.event("node failed: gossip probe timeout", "pool", p.kind.String(), "node", n.Name,
 			"at", address(n).String())
 	}

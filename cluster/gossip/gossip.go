@@ -195,15 +195,15 @@ func (g *Gossip) SetRaft(b []byte) error {
 	}
 	b = slices.Clone(b)
 	if g.self.change(func(m *Member) { m.Raft = b }) {
-		signal(g.local.urgent)
+		pacing.Wake(g.local.urgent)
 		g.changed.Signal()
 	}
 	return nil
 }
 
 func (g *Gossip) announce(which func(*pool) chan struct{}) {
-	signal(which(g.local))
-	signal(which(g.wide))
+	pacing.Wake(which(g.local))
+	pacing.Wake(which(g.wide))
 	g.changed.Signal()
 }
 
@@ -271,9 +271,4 @@ func (g *Gossip) Close() error {
 	errs = append(errs, g.book.save())
 	g.notes.stop()
 	return errors.Join(errs...)
-}
-
-// signal leaves one token, unless one is there.
-func signal(c chan struct{}) {
-	pacing.Wake(c)
 }

@@ -1,7 +1,9 @@
 package gossip
 
 import (
+	"bytes"
 	"fmt"
+	"slices"
 	"sync"
 
 	"github.com/hashicorp/memberlist"
@@ -29,7 +31,7 @@ func (k *keys) add(key []byte) error {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	held := k.ring.GetKeys()
-	if len(held) >= maxKeys && !contains(held, key) {
+	if len(held) >= maxKeys && !slices.ContainsFunc(held, func(k []byte) bool { return bytes.Equal(k, key) }) {
 		return fmt.Errorf("add a gossip key: %d are installed; remove the unused one first", maxKeys)
 	}
 	if err := k.ring.AddKey(append([]byte(nil), key...)); err != nil {
@@ -54,13 +56,4 @@ func (k *keys) remove(key []byte) error {
 		return fmt.Errorf("remove a gossip key: %w: use the new key on every node first", err)
 	}
 	return nil
-}
-
-func contains(keys [][]byte, key []byte) bool {
-	for _, k := range keys {
-		if string(k) == string(key) {
-			return true
-		}
-	}
-	return false
 }

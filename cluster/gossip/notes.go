@@ -2,6 +2,7 @@ package gossip
 
 import (
 	"fmt"
+	"maps"
 	"strings"
 	"sync/atomic"
 	"time"
@@ -73,11 +74,8 @@ func (n *notes) log(e note, last map[string]time.Time) {
 // repeated reports whether the note was logged recently.
 func repeated(last map[string]time.Time, e note) bool {
 	now := time.Now()
-	for key, at := range last { // few: warnings of the last half minute
-		if now.Sub(at) >= repeatAfter {
-			delete(last, key)
-		}
-	}
+	// They are few: the warnings of the last half minute.
+	maps.DeleteFunc(last, func(_ string, at time.Time) bool { return now.Sub(at) >= repeatAfter })
 	key := fmt.Sprint(e.text, e.args)
 	_, found := last[key]
 	if !found && len(last) < maxNotes {

@@ -9,6 +9,8 @@ import (
 	"strconv"
 	"sync"
 	"time"
+
+	"github.com/conclave-voice/conclave/internal/pacing"
 )
 
 const (
@@ -97,7 +99,7 @@ func (p *pool) missing(seeds []netip.AddrPort, alive map[netip.AddrPort]bool) []
 // Introduce adds another node's wide-pool address to the addresses that this node tries to join.
 func (g *Gossip) Introduce(addr netip.AddrPort) {
 	g.wide.book.learn(wide, addr, time.Now())
-	signal(g.wide.kick)
+	pacing.Wake(g.wide.kick)
 }
 
 // Missing returns a few wide-pool addresses, of seeds and former members, at which no live member is known. Each call returns

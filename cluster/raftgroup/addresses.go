@@ -43,7 +43,7 @@ func (b *addressBook) learn(servers []raft.Server) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	for id := range b.known {
-		if _, member := find(servers, id); !member {
+		if !hasServer(servers, id) {
 			delete(b.known, id)
 		}
 	}

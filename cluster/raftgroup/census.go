@@ -1,6 +1,8 @@
 package raftgroup
 
 import (
+	"maps"
+	"slices"
 	"time"
 
 	"github.com/hashicorp/raft"
@@ -51,11 +53,7 @@ func (c *census) update(now time.Time, live map[raft.ServerID]Member, servers []
 
 // mark stamps the new keys of current with now, and deletes keys that are not in current.
 func mark[K comparable](since map[K]time.Time, current map[K]bool, now time.Time) {
-	for k := range since {
-		if !current[k] {
-			delete(since, k)
-		}
-	}
+	maps.DeleteFunc(since, func(k K, _ time.Time) bool { return !current[k] })
 	for k := range current {
 		if _, ok := since[k]; !ok {
 			since[k] = now
@@ -118,10 +116,5 @@ func (c *census) rollCall(now time.Time, gone time.Duration, live map[raft.Serve
 
 // answers reports whether Raft reaches one of the node's servers.
 func answers(node string, servers []raft.Server, unanswered map[raft.ServerID]bool) bool {
-	for _, s := range servers {
-		if nodeOf(s.ID) == node && !unanswered[s.ID] {
-			return true
-		}
-	}
-	return false
+	return slices.ContainsFunc(servers, func(s raft.Server) bool { return nodeOf(s.ID) == node && !unanswered[s.ID] })
 }

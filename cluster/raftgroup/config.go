@@ -1,6 +1,7 @@
 package raftgroup
 
 import (
+	"cmp"
 	"context"
 	"crypto/tls"
 	"fmt"
@@ -99,29 +100,20 @@ type Forwarder interface {
 }
 
 func (t Timing) withDefaults() Timing {
-	set := func(d *time.Duration, value time.Duration) {
-		if *d == 0 {
-			*d = value
-		}
-	}
-	set(&t.Election, 500*time.Millisecond)
-	set(&t.RequestTimeout, 6*t.Election)
-	set(&t.Gone, 200*time.Millisecond)
-	set(&t.Stable, 5*time.Second)
-	set(&t.Dead, 10*time.Second)
-	set(&t.Found, 3*time.Second)
-	set(&t.Snapshot, 30*time.Second)
+	t.Election = cmp.Or(t.Election, 500*time.Millisecond)
+	t.RequestTimeout = cmp.Or(t.RequestTimeout, 6*t.Election)
+	t.Gone = cmp.Or(t.Gone, 200*time.Millisecond)
+	t.Stable = cmp.Or(t.Stable, 5*time.Second)
+	t.Dead = cmp.Or(t.Dead, 10*time.Second)
+	t.Found = cmp.Or(t.Found, 3*time.Second)
+	t.Snapshot = cmp.Or(t.Snapshot, 30*time.Second)
 	return t
 }
 
 func (c Config) withDefaults() Config {
 	c.Timing = c.Timing.withDefaults()
-	if c.MaxVoters == 0 {
-		c.MaxVoters = 3
-	}
-	if c.SnapshotEntries == 0 {
-		c.SnapshotEntries = 4096
-	}
+	c.MaxVoters = cmp.Or(c.MaxVoters, 3)
+	c.SnapshotEntries = cmp.Or(c.SnapshotEntries, 4096)
 	if c.Advertise == "" && c.Listener != nil {
 		c.Advertise = c.Listener.Addr().String()
 	}

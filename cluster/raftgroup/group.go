@@ -5,6 +5,7 @@ import (
 	"crypto/tls"
 	"errors"
 	"fmt"
+	"slices"
 	"sync"
 	"sync/atomic"
 
@@ -155,11 +156,6 @@ func (g *Group) start(work func()) error {
 	return nil
 }
 
-func find(servers []raft.Server, id raft.ServerID) (raft.Server, bool) {
-	for _, s := range servers {
-		if s.ID == id {
-			return s, true
-		}
-	}
-	return raft.Server{}, false
+func hasServer(servers []raft.Server, id raft.ServerID) bool {
+	return slices.ContainsFunc(servers, func(s raft.Server) bool { return s.ID == id })
 }

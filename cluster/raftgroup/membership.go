@@ -3,6 +3,7 @@ package raftgroup
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"slices"
 
 	"github.com/hashicorp/raft"
@@ -103,7 +104,7 @@ func (v view) removeReplaced() change {
 
 func (v view) addLive() change {
 	for _, m := range v.sortedLive() {
-		if _, member := find(v.servers, m.server()); member || v.hasLeft(m.server()) || v.foreign(m) {
+		if hasServer(v.servers, m.server()) || v.hasLeft(m.server()) || v.foreign(m) {
 			continue
 		}
 		if _, replaced := v.replacedBy(m.server()); replaced {
@@ -191,12 +192,7 @@ func (v view) hasLeft(id raft.ServerID) bool {
 func (v view) foreign(m Member) bool { return !m.Fresh && m.Group != v.group }
 
 func (v view) sortedLive() []Member {
-	var members []Member
-	for _, m := range v.live {
-		members = append(members, m)
-	}
-	slices.SortFunc(members, func(a, b Member) int { return cmp.Compare(a.server(), b.server()) })
-	return members
+	return slices.SortedFunc(maps.Values(v.live), func(a, b Member) int { return cmp.Compare(a.server(), b.server()) })
 }
 
 func isVoter(s raft.Server) bool { return s.Suffrage == raft.Voter }

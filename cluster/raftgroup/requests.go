@@ -32,19 +32,6 @@ func (g *Group) Assignment(ctx context.Context, room string) (registry.Assignmen
 	return a, ok, err
 }
 
-// NodeUp records that a run of a node is alive. The leader does this automatically for all live nodes.
-func (g *Group) NodeUp(ctx context.Context, up registry.NodeUp) error {
-	_, err := g.propose(ctx, up)
-	return err
-}
-
-// NodeGone records that a run of a node is over. The leader does this automatically for nodes that neither gossip nor Raft can
-// reach.
-func (g *Group) NodeGone(ctx context.Context, node registry.Instance) error {
-	_, err := g.propose(ctx, registry.NodeGone{Instance: node})
-	return err
-}
-
 // Order commits an admin command about a node or a site.
 func (g *Group) Order(ctx context.Context, o registry.Order) error {
 	_, err := g.propose(ctx, o)

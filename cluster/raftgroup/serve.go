@@ -95,7 +95,7 @@ func outcomeOf(future raft.ApplyFuture) answer {
 
 // has answers whether a server is a member, as far as this leader knows.
 func (g *Group) has(id raft.ServerID) answer {
-	if _, ok := find(g.raft.GetConfiguration().Configuration().Servers, id); ok {
+	if hasServer(g.raft.GetConfiguration().Configuration().Servers, id) {
 		return done([]byte{1})
 	}
 	return done([]byte{0})

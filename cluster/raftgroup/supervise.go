@@ -238,8 +238,7 @@ func (s *supervisor) lastIndexOf(ctx context.Context, node string) (uint64, erro
 func (s *supervisor) withoutOutsiders(live map[raft.ServerID]Member, servers []raft.Server) map[raft.ServerID]Member {
 	ours := map[raft.ServerID]Member{}
 	for id, m := range live {
-		_, member := find(servers, id)
-		if member || !(view{group: s.g.disk.group}).foreign(m) {
+		if hasServer(servers, id) || !(view{group: s.g.disk.group}).foreign(m) {
 			ours[id] = m
 			continue
 		}
@@ -256,9 +255,6 @@ func (s *supervisor) withoutOutsiders(live map[raft.ServerID]Member, servers []r
 
 // applyChange makes one membership change. The index keeps it from overtaking another.
 func (s *supervisor) applyChange(c change, index uint64) error {
-	if c.do == nothing {
-		return nil
-	}
 	r := s.g.raft
 	if c.do == handOver {
 		return s.g.handOver()

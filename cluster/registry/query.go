@@ -26,18 +26,6 @@ func (s *State) Assignment(room string) (Assignment, bool) {
 	return a, true
 }
 
-// AssignmentsOf returns the assignments of all runs of the node, including ended runs, sorted by room.
-func (s *State) AssignmentsOf(node string) []Assignment {
-	var of []Assignment
-	for _, a := range s.rooms {
-		if a.Focus.Node == node {
-			of = append(of, a)
-		}
-	}
-	slices.SortFunc(of, func(a, b Assignment) int { return cmp.Compare(a.Room, b.Room) })
-	return of
-}
-
 // Dialog returns the dialog of a call.
 func (s *State) Dialog(call string) (Dialog, bool) {
 	d, ok := s.dialogs[call]
@@ -51,11 +39,6 @@ func (s *State) Dialogs() []Dialog {
 
 // EachDialog yields all dialogs, in no order.
 func (s *State) EachDialog() iter.Seq[Dialog] { return maps.Values(s.dialogs) }
-
-// DialogsOf returns the dialogs of all runs of the node, sorted by call id.
-func (s *State) DialogsOf(node string) []Dialog {
-	return s.selectDialogs(func(d Dialog) bool { return d.Owner.Node == node })
-}
 
 // OrphanDialogs returns the dialogs whose owner's run is over, sorted by call id.
 func (s *State) OrphanDialogs() []Dialog {
@@ -81,9 +64,7 @@ func (s *State) Node(id string) (Node, bool) {
 
 // Nodes returns all known nodes, including gone ones, sorted by id.
 func (s *State) Nodes() []Node {
-	nodes := slices.Collect(maps.Values(s.nodes))
-	slices.SortFunc(nodes, func(a, b Node) int { return cmp.Compare(a.Node, b.Node) })
-	return nodes
+	return slices.SortedFunc(maps.Values(s.nodes), func(a, b Node) int { return cmp.Compare(a.Node, b.Node) })
 }
 
 // Sizes returns the registry's usage, for metrics.

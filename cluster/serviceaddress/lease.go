@@ -8,6 +8,7 @@ import (
 
 	"github.com/conclave-voice/conclave/cluster/registry"
 	"github.com/conclave-voice/conclave/internal/fault"
+	"github.com/conclave-voice/conclave/internal/pacing"
 )
 
 const (
@@ -84,18 +85,11 @@ func (l *lease) run(ctx context.Context) {
 	if len(l.config.Own) == 0 {
 		interval = idleInterval
 	}
-	tick := l.config.Clock.NewTicker(interval)
-	defer tick.Stop()
-	for {
+	for range pacing.Every(ctx, l.config.Clock, interval) {
 		l.step(ctx)
-		select {
-		case <-tick.Chan():
-		case <-ctx.Done():
-			if l.served != nil {
-				l.release(context.WithoutCancel(ctx), "")
-			}
-			return
-		}
+	}
+	if l.served != nil {
+		l.release(context.WithoutCancel(ctx), "")
 	}
 }
 

@@ -13,6 +13,7 @@ import (
 	"github.com/conclave-voice/conclave/cluster/certs"
 	"github.com/conclave-voice/conclave/cluster/dial"
 	"github.com/conclave-voice/conclave/cluster/rpc"
+	"github.com/conclave-voice/conclave/internal/pacing"
 )
 
 const (
@@ -32,17 +33,11 @@ type catchUp struct {
 }
 
 func (c *catchUp) run(ctx context.Context) error {
-	tick := c.clock.NewTicker(catchUpInterval)
-	defer tick.Stop()
-	for {
+	for range pacing.Every(ctx, c.clock, catchUpInterval) {
 		c.revocations.sync(ctx)
 		c.pollMissing(ctx)
-		select {
-		case <-tick.Chan():
-		case <-ctx.Done():
-			return nil
-		}
 	}
+	return nil
 }
 
 func (c *catchUp) pollMissing(ctx context.Context) {

@@ -15,6 +15,7 @@ import (
 	"github.com/conclave-voice/conclave/cluster/certs"
 	"github.com/conclave-voice/conclave/cluster/membership"
 	"github.com/conclave-voice/conclave/cluster/rpc"
+	"github.com/conclave-voice/conclave/internal/pacing"
 )
 
 const (
@@ -169,11 +170,9 @@ func (k *keyring) install() error {
 
 // watchFiles reloads the certificates and keys periodically and warns of expiry, until ctx is done.
 func (k *keyring) watchFiles(ctx context.Context) error {
-	tick := k.clock.NewTicker(reloadInterval)
-	defer tick.Stop()
 	var warned time.Time
 	lastError := ""
-	for {
+	for range pacing.Every(ctx, k.clock, reloadInterval) {
 		if now := k.clock.Now(); k.bundle.Expiry().Sub(now) < expiryNotice && now.Sub(warned) > warnInterval {
 			warned = now
 			k.logger.Warn("the node's certificate expires soon; replace it with one from conclave cluster add", "ends", k.bundle.Expiry())
@@ -184,12 +183,8 @@ func (k *keyring) watchFiles(ctx context.Context) error {
 			lastError = err.Error()
 			k.logger.Error("cannot load the new files in --cluster-dir; the old keys stay in use", "error", err)
 		}
-		select {
-		case <-tick.Chan():
-		case <-ctx.Done():
-			return nil
-		}
 	}
+	return nil
 }
 
 func (k *keyring) reload() error {

@@ -1,6 +1,7 @@
 package probe
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -66,12 +67,8 @@ type Prober struct {
 
 // New returns a Prober that has no verdicts yet.
 func New(c Config) (*Prober, error) {
-	if c.Interval == 0 {
-		c.Interval = 500 * time.Millisecond
-	}
-	if c.Reach == (reach.Config{}) {
-		c.Reach = reach.DefaultConfig()
-	}
+	c.Interval = cmp.Or(c.Interval, 500*time.Millisecond)
+	c.Reach = cmp.Or(c.Reach, reach.DefaultConfig())
 	if fault.Planted(fault.TrustedAtOnce) {
 		c.Reach.Hold, c.Reach.MaxHold = 1, 1
 	}

@@ -73,11 +73,7 @@ func (s *site) take(now time.Time, e Event, c Config) {
 
 func (s *site) watch(e Watching) {
 	s.size = e.Size
-	for name := range s.nodes {
-		if !slices.Contains(e.Nodes, name) {
-			delete(s.nodes, name)
-		}
-	}
+	maps.DeleteFunc(s.nodes, func(name string, _ *node) bool { return !slices.Contains(e.Nodes, name) })
 	for _, name := range e.Nodes {
 		if s.nodes[name] == nil {
 			s.nodes[name] = &node{}
