@@ -44,12 +44,8 @@ func (e AccountEdit) Validate() error {
 	}
 	var limit money.Amount
 	var participants int
-	if e.CreditLimit != nil {
-		limit = *e.CreditLimit
-	}
-	if e.MaxParticipants != nil {
-		participants = *e.MaxParticipants
-	}
+	apply(&limit, e.CreditLimit)
+	apply(&participants, e.MaxParticipants)
 	err := ValidateLimits(limit, participants)
 	if err == nil && e.MaxVideoParticipants != nil {
 		err = videoLimit(*e.MaxVideoParticipants)

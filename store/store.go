@@ -124,9 +124,7 @@ type SIPUsers interface {
 	// PutSIPUser adds or replaces a user. ErrInvalid: its Number changes, and is no access number of its customer.
 	PutSIPUser(ctx context.Context, u SIPUser) error
 	SIPUser(ctx context.Context, realm, username string) (SIPUser, error)
-	// ListSIPUsers lists by name, then by realm. Page.After is the Address of a user.
-	ListSIPUsers(ctx context.Context, p Page) ([]SIPUser, error)
-	// SIPUsersOf is ListSIPUsers within a scope.
+	// SIPUsersOf lists by name, then by realm. Page.After is the Address of a user.
 	SIPUsersOf(ctx context.Context, s Scope, p Page) ([]SIPUser, error)
 	// RenameSIPUser replaces the user named username in its realm with u. ErrConflict: the new name is taken.
 	RenameSIPUser(ctx context.Context, username string, u SIPUser) error
@@ -236,8 +234,6 @@ type Conferences interface {
 	Participant(ctx context.Context, s Scope, id ParticipantID) (Participant, error)
 	// MoveStay moves a stay to another conference. It returns ErrNotFound if the stay has ended.
 	MoveStay(ctx context.Context, m Move) error
-	// MoveParticipant is MoveStay for a conference that the store knows.
-	MoveParticipant(ctx context.Context, id ParticipantID, to ConferenceID, focus Place, epoch uint64) error
 	// ListParticipants lists the current participants and, if left is set, the former ones.
 	ListParticipants(ctx context.Context, s Scope, conference ConferenceID, left bool, p Page) ([]Participant, error)
 

@@ -218,8 +218,8 @@ func testMove(f *fixture) {
 	p := f.participant(from)
 	f.must(f.s.BeginStay(ctx, p, 0))
 	elsewhere := store.Place{Site: "b", Node: "n9"}
-	f.must(f.s.MoveParticipant(ctx, p.ID, to.ID, elsewhere, 77))
-	f.must(f.s.MoveParticipant(ctx, p.ID, to.ID, elsewhere, 77)) // a repetition
+	f.must(f.s.MoveStay(ctx, store.Move{ID: p.ID, To: to.ID, Focus: elsewhere, Epoch: 77}))
+	f.must(f.s.MoveStay(ctx, store.Move{ID: p.ID, To: to.ID, Focus: elsewhere, Epoch: 77})) // a repetition
 	p.ConferenceID, p.Focus, p.Epoch = to.ID, elsewhere, 77
 	got, err := f.s.Participant(ctx, f.own, p.ID)
 	f.equal(got, err, p)
@@ -227,5 +227,5 @@ func testMove(f *fixture) {
 	f.equal(in, err, []store.Participant{p})
 	_, err = f.s.SettleStay(ctx, record(p, 1))
 	f.must(err)
-	f.is(f.s.MoveParticipant(ctx, p.ID, from.ID, elsewhere, 78), store.ErrNotFound)
+	f.is(f.s.MoveStay(ctx, store.Move{ID: p.ID, To: from.ID, Focus: elsewhere, Epoch: 78}), store.ErrNotFound)
 }

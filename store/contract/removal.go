@@ -217,13 +217,13 @@ func testChangedCallers(f *fixture) {
 		f.must(f.s.PutSIPUser(ctx, u))
 		users = append(users, u)
 	}
-	all, err := f.s.ListSIPUsers(ctx, store.Page{})
+	all, err := f.s.SIPUsersOf(ctx, store.Scope{}, store.Page{})
 	f.equal(all, err, users)
-	all, err = f.s.ListSIPUsers(ctx, store.Page{After: users[1].Address(), Limit: 5})
+	all, err = f.s.SIPUsersOf(ctx, store.Scope{}, store.Page{After: users[1].Address(), Limit: 5})
 	f.equal(all, err, users[2:])
 	f.must(f.s.DeleteSIPUser(ctx, "r", "bob"))
 	f.is(f.s.DeleteSIPUser(ctx, "r", "bob"), store.ErrNotFound)
-	all, err = f.s.ListSIPUsers(ctx, store.Page{})
+	all, err = f.s.SIPUsersOf(ctx, store.Scope{}, store.Page{})
 	f.equal(all, err, []store.SIPUser{users[0], users[2]})
 
 	token := store.APIToken{ID: store.NewTokenID(), Name: "ops", Hash: strings.Repeat("e", 64), Role: store.TokenOperator, CreatedAt: t0}

@@ -179,16 +179,9 @@ func (c *Coordinator) Run(ctx context.Context, cluster Cluster, repair Repair) e
 
 // survey looks for a promoted replica until ctx is done. Found later, at some restart, it would lack all changes since.
 func (c *Coordinator) survey(ctx context.Context) {
-	tick := time.NewTicker(surveyInterval) // the network is real
-	defer tick.Stop()
-	for {
-		select {
-		case <-tick.C:
-			if fence := c.config.Store.Fence(); fence.Rivals() {
-				fence.Survey(ctx)
-			}
-		case <-ctx.Done():
-			return
+	for range pacing.Ticks(ctx, pacing.Real, surveyInterval) {
+		if fence := c.config.Store.Fence(); fence.Rivals() {
+			fence.Survey(ctx)
 		}
 	}
 }

@@ -3,6 +3,8 @@ package journal
 import (
 	"context"
 	"slices"
+
+	"github.com/conclave-voice/conclave/internal/pacing"
 )
 
 // flush is a wait for the records up to a sequence number.
@@ -31,7 +33,7 @@ func (j *Journal) hurry() <-chan struct{} {
 	}
 	if upTo, n := j.log.Last(), len(j.flushes); n == 0 || j.flushes[n-1].upTo < upTo {
 		j.flushes = append(j.flushes, flush{upTo, make(chan struct{})})
-		j.poke()
+		pacing.Wake(j.wake)
 	}
 	return j.flushes[len(j.flushes)-1].done
 }

@@ -1,10 +1,13 @@
 package journal
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"path/filepath"
+	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -130,9 +133,7 @@ func (p Promise) Owed() money.Amount {
 
 // Open opens the journal with the records of earlier runs. Only one process at a time may use its folder.
 func Open(c Config, s Store, g Guard, clock clockwork.Clock, logger hclog.Logger) (*Journal, error) {
-	if c.MinFree == 0 {
-		c.MinFree = 64 << 20
-	}
+	c.MinFree = cmp.Or(c.MinFree, 64<<20)
 	log, damages, err := wal.Open(c.Config)
 	if err != nil {
 		return nil, fmt.Errorf("open the journal: %w", err)
@@ -239,11 +240,7 @@ func (j *Journal) remember(r record) {
 func (j *Journal) Promises() []Promise {
 	j.mu.Lock()
 	defer j.mu.Unlock()
-	list := make([]Promise, 0, len(j.promises))
-	for _, p := range j.promises {
-		list = append(list, p)
-	}
-	return list
+	return slices.Collect(maps.Values(j.promises))
 }
 
 // Close closes the log. Run must have ended. The next run delivers the queued records.
@@ -293,14 +290,9 @@ func (j *Journal) put(ctx context.Context, essential bool, records []record, tex
 			return appendErr(err)
 		}
 		j.appendErr.Store(nil)
-		j.poke()
+		pacing.Wake(j.wake)
 		return nil
 	})
-}
-
-// poke wakes Run to deliver records.
-func (j *Journal) poke() {
-	pacing.Wake(j.wake)
 }
 
 // expect counts a record of a key.

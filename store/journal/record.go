@@ -7,6 +7,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"reflect"
 	"slices"
 	"time"
 
@@ -256,63 +257,14 @@ var kinds = map[string]func() body{
 	"checkpoint":         func() body { return new(checkpointed) },
 }
 
-func kindOf(b body) string {
-	switch b.(type) {
-	case *conferenceOpened:
-		return "conference-opened"
-	case *conferenceClosed:
-		return "conference-closed"
-	case *conferenceEvents:
-		return "conference-events"
-	case *roleChanged:
-		return "role-changed"
-	case *participantMoved:
-		return "participant-moved"
-	case *callPut:
-		return "call"
-	case *callSteps:
-		return "call-steps"
-	case *stayRecorded:
-		return "stay-recorded"
-	case *stayTaken:
-		return "stay-taken"
-	case *staySettled:
-		return "stay-settled"
-	case *stayRefused:
-		return "stay-refused"
-	case *stayDiscarded:
-		return "stay-discarded"
-	case *runStarted:
-		return "run-started"
-	case *runBeat:
-		return "run-beat"
-	case *runStopped:
-		return "run-stopped"
-	case *recordingPut:
-		return "recording"
-	case *segmentPut:
-		return "recording-segment"
-	case *lineSpoken:
-		return "transcript-line"
-	case *trailEntered:
-		return "trail-entry"
-	case *accountCreated:
-		return "account-created"
-	case *exportBatched:
-		return "export-batch"
-	case *entryPosted:
-		return "ledger-entry"
-	case *reservationRaised:
-		return "reservation-raised"
-	case *revised:
-		return "revision"
-	case *replayOrdered:
-		return "replay-order"
-	case *checkpointed:
-		return "checkpoint"
+// kindNames is the inverse of kinds.
+var kindNames = func() map[reflect.Type]string {
+	names := map[reflect.Type]string{}
+	for name, newBody := range kinds {
+		names[reflect.TypeOf(newBody())] = name
 	}
-	return ""
-}
+	return names
+}()
 
 // record is an entry of the log.
 type record struct {
@@ -330,7 +282,7 @@ func encode(key string, at time.Time, b body) ([]byte, error) {
 	return json.Marshal(struct {
 		record
 		Body body `json:"body"` // in place of the record's, which would be written and then read again
-	}{record{Kind: kindOf(b), Key: key, At: at}, b})
+	}{record{Kind: kindNames[reflect.TypeOf(b)], Key: key, At: at}, b})
 }
 
 // decode parses a record. After an error, r holds the readable part.

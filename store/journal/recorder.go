@@ -165,11 +165,6 @@ func (j *Journal) MoveStay(ctx context.Context, m store.Move) error {
 	return j.report(ctx, false, j.keyOf(string(m.ID), "participant/"+string(m.ID)), (*participantMoved)(&m))
 }
 
-// MoveParticipant is MoveStay for a conference that the store knows.
-func (j *Journal) MoveParticipant(ctx context.Context, id store.ParticipantID, to store.ConferenceID, focus store.Place, epoch uint64) error {
-	return j.MoveStay(ctx, store.Move{ID: id, To: to, Focus: focus, Epoch: epoch})
-}
-
 // PutCall returns when the call is on the disk.
 func (j *Journal) PutCall(ctx context.Context, c store.Call) error {
 	if err := c.Validate(); err != nil {

@@ -230,7 +230,7 @@ func (r *retention) resume(ctx context.Context) error {
 		r.journal.logger.Info("journal replay complete; the database has this node's records again")
 		r.config.Replayed()
 	}
-	r.journal.poke()
+	pacing.Wake(r.journal.wake)
 	return r.checkpoint(ctx)
 }
 

@@ -137,7 +137,7 @@ func readStoreFirst[T any](ctx context.Context, r *Reader, ask func(context.Cont
 		return found, errors.Join(unavailable, err)
 	}
 	found, err = ask(ctx, r.replica.cache.Load())
-	if err == nil || store.Answered(err) {
+	if store.Answered(err) {
 		r.copied.Add(1)
 		age, _ := r.replica.Age()
 		store.NoteAge(ctx, age)

@@ -58,10 +58,8 @@ func (s *Store) Account(ctx context.Context, sc store.Scope, id store.AccountID)
 }
 
 func (s *Store) AccountsEndingCalls(ctx context.Context) ([]store.AccountID, error) {
-	return all(ctx, s, "list the accounts whose calls are to end", func(r scanner) (id store.AccountID, err error) {
-		err = r.Scan(&id)
-		return id, err
-	}, "SELECT id FROM account WHERE ends_calls = 1 AND blocked = 1 AND removed_at = 0")
+	return all(ctx, s, "list the accounts whose calls are to end", scanValue[store.AccountID],
+		"SELECT id FROM account WHERE ends_calls = 1 AND blocked = 1 AND removed_at = 0")
 }
 
 func (s *Store) AccountByName(ctx context.Context, sc store.Scope, name string) (found store.Account, err error) {
@@ -70,15 +68,6 @@ func (s *Store) AccountByName(ctx context.Context, sc store.Scope, name string) 
 		return err
 	})
 	return found, err
-}
-
-// spelled matches rows with one of these names.
-func spelled(spellings []string) (w where) {
-	for _, s := range spellings {
-		w.args = append(w.args, s)
-	}
-	w.conditions = []string{"name IN (" + placeholders(len(spellings)) + ")"}
-	return w
 }
 
 func (s *Store) ListAccounts(ctx context.Context, sc store.Scope, p store.Page) ([]store.Account, error) {

@@ -199,8 +199,8 @@ func readAdmissionState(p *pipeline, batch []*admission) admissionState {
 		stays = append(stays, a.stay.ID)
 	}
 	queryAmong(p, func(r scanner) error {
-		id, err := scanID(r)
-		s.begun[store.ParticipantID(id)] = true
+		id, err := scanValue[store.ParticipantID](r)
+		s.begun[id] = true
 		return err
 	}, "SELECT id FROM participant WHERE id", stays)
 	p.queryEach(func(r scanner) error {

@@ -37,12 +37,7 @@ func (s *Store) PutApplication(ctx context.Context, p store.Program) error {
 		if err != nil {
 			return err
 		}
-		var set []string
-		for _, column := range columnNames(applicationColumns)[1:] {
-			set = append(set, column+" = excluded."+column)
-		}
-		upsert := "ON CONFLICT (id) DO UPDATE SET " + strings.Join(set, ", ")
-		if _, err := insert(ctx, q, string(applications), applicationColumns, upsert, row...); err != nil {
+		if _, err := insert(ctx, q, string(applications), applicationColumns, replaceByID(applicationColumns), row...); err != nil {
 			return s.taken(err, "the name")
 		}
 		if p.Phones {
@@ -50,16 +45,14 @@ func (s *Store) PutApplication(ctx context.Context, p store.Program) error {
 				return err
 			}
 		}
-		if err := auditChange(ctx, q, old, p); err != nil {
-			return err
-		}
-		return changed(ctx, q, applications, p.ID)
+		return auditAndNote(ctx, q, old, p, applications, p.ID)
 	})
 }
 
 // takePhones makes an application the only one for its account's phones.
 func takePhones(ctx context.Context, q tx, p store.Program) error {
-	others, err := rows(ctx, q, scanName, "UPDATE application SET phones = 0 WHERE account_id = $1 AND phones = 1 AND id <> $2 RETURNING id", p.AccountID, p.ID)
+	others, err := rows(ctx, q, scanValue[string],
+		"UPDATE application SET phones = 0 WHERE account_id = $1 AND phones = 1 AND id <> $2 RETURNING id", p.AccountID, p.ID)
 	for _, id := range others {
 		if err := changed(ctx, q, applications, id); err != nil {
 			return err
@@ -116,9 +109,6 @@ func (s *Store) DeleteApplication(ctx context.Context, sc store.Scope, id store.
 		if _, err := q.ExecContext(ctx, "DELETE FROM application WHERE id = $1", id); err != nil {
 			return err
 		}
-		if err := auditChange(ctx, q, old, nil); err != nil {
-			return err
-		}
-		return changed(ctx, q, applications, id)
+		return auditAndNote(ctx, q, old, nil, applications, id)
 	})
 }

@@ -32,7 +32,7 @@ func (s *Store) BrandOfRoom(ctx context.Context, id store.RoomID) (store.Brand, 
 }
 
 func (s *Store) Logo(ctx context.Context, id store.LogoID) ([]byte, error) {
-	text, err := find(ctx, s, "logo "+string(id), scanName, "SELECT image FROM brand_logo WHERE id = $1 LIMIT 1", id)
+	text, err := find(ctx, s, "logo "+string(id), scanValue[string], "SELECT image FROM brand_logo WHERE id = $1 LIMIT 1", id)
 	if err != nil {
 		return nil, err
 	}
@@ -67,10 +67,7 @@ func (s *Store) EditBrand(ctx context.Context, c store.CustomerID, e store.Brand
 				return err
 			}
 		}
-		if err := auditChange(ctx, q, old, b); err != nil {
-			return err
-		}
-		return changed(ctx, q, brands, c)
+		return auditAndNote(ctx, q, old, b, brands, c)
 	})
 	return b, err
 }
@@ -89,7 +86,7 @@ func copyLogos(ctx context.Context, from, to querier) error {
 		(SELECT 1 FROM brand WHERE brand.customer_id = brand_logo.customer_id AND brand.logo_id = brand_logo.id)`); err != nil {
 		return err
 	}
-	missing, err := rows(ctx, to, scanName,
+	missing, err := rows(ctx, to, scanValue[string],
 		"SELECT customer_id FROM brand WHERE logo_id <> '' AND customer_id NOT IN (SELECT customer_id FROM brand_logo)")
 	if err != nil {
 		return err

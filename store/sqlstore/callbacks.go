@@ -61,10 +61,7 @@ func (s *Store) PutCallbackPhone(ctx context.Context, p store.CallbackPhone) err
 		if err != nil {
 			return err
 		}
-		if err := auditChange(ctx, q, old, next); err != nil {
-			return err
-		}
-		return changed(ctx, q, callbacks, p.Number)
+		return auditAndNote(ctx, q, old, next, callbacks, p.Number)
 	})
 }
 
@@ -146,9 +143,6 @@ func (s *Store) DeleteCallbackPhone(ctx context.Context, sc store.Scope, number 
 		if err := deleteCallback(ctx, q, old); err != nil {
 			return err
 		}
-		if err := auditChange(ctx, q, old, nil); err != nil {
-			return err
-		}
-		return changed(ctx, q, callbacks, number)
+		return auditAndNote(ctx, q, old, nil, callbacks, number)
 	})
 }

@@ -52,10 +52,7 @@ func (s *Store) DeleteCallLink(ctx context.Context, c store.CustomerID, id store
 		if err != nil {
 			return q.gone(err)
 		}
-		if err := auditChange(ctx, q, old, nil); err != nil {
-			return err
-		}
-		return changed(ctx, q, callLinks, id)
+		return auditAndNote(ctx, q, old, nil, callLinks, id)
 	})
 }
 

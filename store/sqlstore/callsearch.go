@@ -38,8 +38,7 @@ type test struct {
 func (w *where) meet(t test) {
 	text := t.text
 	for _, arg := range t.args {
-		w.args = append(w.args, arg)
-		text = strings.Replace(text, "?", fmt.Sprint("$", len(w.args)), 1)
+		text = strings.Replace(text, "?", w.parameter(arg), 1)
 	}
 	w.is(text)
 }

@@ -47,15 +47,6 @@ func carrierValues(c store.Carrier) ([]any, error) {
 		flag(s.TLSWildcard), s.TLSCA}, err
 }
 
-// replaceCarrier makes an INSERT overwrite the row with the same id.
-func replaceCarrier() string {
-	var set []string
-	for _, column := range strings.Split(carrierColumns, ", ")[1:] {
-		set = append(set, column+" = excluded."+column)
-	}
-	return "ON CONFLICT (id) DO UPDATE SET " + strings.Join(set, ", ")
-}
-
 func (s *Store) PutCarrier(ctx context.Context, c store.Carrier) error {
 	if err := c.Validate(); err != nil {
 		return fmt.Errorf("put carrier: %w", err)
@@ -73,7 +64,7 @@ func (s *Store) PutCarrier(ctx context.Context, c store.Carrier) error {
 		if err != nil {
 			return err
 		}
-		if _, err = insert(ctx, q, "carrier", carrierColumns, replaceCarrier(), values...); err != nil {
+		if _, err = insert(ctx, q, "carrier", carrierColumns, replaceByID(carrierColumns), values...); err != nil {
 			return s.taken(err, "the name")
 		}
 		return changed(ctx, q, carriers, c.ID)

@@ -39,10 +39,7 @@ func (s *Store) createFor(ctx context.Context, what, unique string, made any, c 
 		if err != nil || n == 0 {
 			return s.taken(err, unique)
 		}
-		if err := auditChange(ctx, q, nil, made); err != nil {
-			return err
-		}
-		return changed(ctx, q, table, id)
+		return auditAndNote(ctx, q, nil, made, table, id)
 	})
 }
 
@@ -149,7 +146,7 @@ func (s *Store) CodeSpaces(ctx context.Context, c store.CustomerID, space string
 			ends = append(ends, "SELECT code_space FROM (SELECT code_space FROM access_number WHERE "+numbers+only+" ORDER BY code_space"+order+" LIMIT 1) AS one")
 		}
 	}
-	return all(ctx, s, "code spaces of customer "+string(c), scanName, strings.Join(ends, " UNION "), args...)
+	return all(ctx, s, "code spaces of customer "+string(c), scanValue[string], strings.Join(ends, " UNION "), args...)
 }
 
 func (s *Store) AccessNumber(ctx context.Context, sc store.Scope, id store.AccessNumberID) (store.AccessNumber, error) {
@@ -223,10 +220,7 @@ func (s *Store) DeleteCallRule(ctx context.Context, id store.RuleID) error {
 		if err != nil {
 			return q.gone(err)
 		}
-		if err := auditChange(ctx, q, old, nil); err != nil {
-			return err
-		}
-		return changed(ctx, q, callRules, id)
+		return auditAndNote(ctx, q, old, nil, callRules, id)
 	})
 }
 
@@ -250,10 +244,6 @@ func (s *Store) PutSIPUser(ctx context.Context, u store.SIPUser) error {
 func (s *Store) SIPUser(ctx context.Context, realm, username string) (store.SIPUser, error) {
 	return find(ctx, s, fmt.Sprintf("SIP user %q", username), scanUser,
 		"SELECT "+userColumns+" FROM sip_user WHERE realm = $1 AND username = $2", realm, username)
-}
-
-func (s *Store) ListSIPUsers(ctx context.Context, p store.Page) ([]store.SIPUser, error) {
-	return s.SIPUsersOf(ctx, store.Scope{}, p)
 }
 
 func (s *Store) SIPUsersOf(ctx context.Context, sc store.Scope, p store.Page) ([]store.SIPUser, error) {
@@ -366,10 +356,7 @@ func (s *Store) UpdateToken(ctx context.Context, t store.APIToken) error {
 		if err != nil {
 			return err
 		}
-		if err := auditChange(ctx, q, old, is); err != nil {
-			return err
-		}
-		return changed(ctx, q, apiTokens, t.ID)
+		return auditAndNote(ctx, q, old, is, apiTokens, t.ID)
 	})
 }
 
@@ -380,9 +367,6 @@ func (s *Store) DeleteToken(ctx context.Context, id store.TokenID) error {
 		if err != nil {
 			return q.gone(err)
 		}
-		if err := auditChange(ctx, q, old, nil); err != nil {
-			return err
-		}
-		return changed(ctx, q, apiTokens, id)
+		return auditAndNote(ctx, q, old, nil, apiTokens, id)
 	})
 }

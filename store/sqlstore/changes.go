@@ -54,6 +54,14 @@ func changed[ID ~string](ctx context.Context, q querier, e entity, name ID, deta
 	return err
 }
 
+// auditAndNote adds a change to the audit trail (see auditChange), and to the change log.
+func auditAndNote[ID ~string](ctx context.Context, q tx, before, after any, e entity, name ID, details ...string) error {
+	if err := auditChange(ctx, q, before, after); err != nil {
+		return err
+	}
+	return changed(ctx, q, e, name, details...)
+}
+
 // noted calls changed if a statement has succeeded and affected rows.
 func noted[ID ~string](ctx context.Context, q querier, e entity, name ID, n int64, err error, details ...string) error {
 	if err != nil || n == 0 {

@@ -80,8 +80,9 @@ func (c Checkpoints) Advance(ctx context.Context, j store.JournalID, from, to ui
 // Verify returns store.ErrCheckpoint unless a checkpoint could be advanced from a position.
 func (c Checkpoints) Verify(ctx context.Context, j store.JournalID, position uint64) error {
 	const what = "verify the journal's checkpoint"
-	_, err := find(ctx, c.s, what, scanID, "SELECT node FROM journal_checkpoint WHERE node = $1 AND journal = $2 AND reached >= $3 AND server_run = "+
-		c.serverRun(), j.Node, j.ID, int64(position))
+	_, err := find(ctx, c.s, what, scanValue[string],
+		"SELECT node FROM journal_checkpoint WHERE node = $1 AND journal = $2 AND reached >= $3 AND server_run = "+
+			c.serverRun(), j.Node, j.ID, int64(position))
 	if errors.Is(err, store.ErrNotFound) {
 		return fmt.Errorf("%s: %w", what, store.ErrCheckpoint)
 	}

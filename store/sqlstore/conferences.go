@@ -67,7 +67,7 @@ func (s *Store) RoomEpoch(ctx context.Context, room store.RoomID) (uint64, error
 }
 
 func (s *Store) HighestEpoch(ctx context.Context) (uint64, error) {
-	epoch, err := find(ctx, s, "highest epoch of all rooms", scanCount, "SELECT COALESCE(MAX(epoch), 0) FROM room_epoch")
+	epoch, err := find(ctx, s, "highest epoch of all rooms", scanValue[int64], "SELECT COALESCE(MAX(epoch), 0) FROM room_epoch")
 	return uint64(epoch), err
 }
 

@@ -138,7 +138,7 @@ func (c *Copier) All(ctx context.Context, now time.Time) error {
 		for _, n := range list {
 			noted[n.id] = n.at
 		}
-		if paying, err = rows(ctx, from, scanID, payingQuery); err != nil {
+		if paying, err = rows(ctx, from, scanValue[string], payingQuery); err != nil {
 			return err
 		}
 		compareGrants, err := c.watchGrants(ctx, to, list)

@@ -21,11 +21,11 @@ const (
 func (c *Copier) Balances(ctx context.Context, since, now time.Time) error {
 	var paying []string
 	err := c.transfer(ctx, "replicate balances", false, func(ctx context.Context, from, to querier) (err error) {
-		if paying, err = rows(ctx, from, scanID, payingQuery); err != nil {
+		if paying, err = rows(ctx, from, scanValue[string], payingQuery); err != nil {
 			return err
 		}
 		since := since.Add(-c.overlap)
-		posted, err := rows(ctx, from, scanID, postedQuery, idsFrom(since), micros(since))
+		posted, err := rows(ctx, from, scanValue[string], postedQuery, idsFrom(since), micros(since))
 		if err != nil {
 			return err
 		}
@@ -35,7 +35,7 @@ func (c *Copier) Balances(ctx context.Context, since, now time.Time) error {
 		}
 		// The previous release notes no changes of carriers, which are few.
 		for _, side := range []querier{from, to} {
-			ids, err := rows(ctx, side, scanID, "SELECT id FROM carrier")
+			ids, err := rows(ctx, side, scanValue[string], "SELECT id FROM carrier")
 			if err != nil {
 				return err
 			}
@@ -89,9 +89,4 @@ func copySpending(ctx context.Context, from, to querier) error {
 func idsFrom(t time.Time) string {
 	ms := max(t.UnixMilli(), 0)
 	return fmt.Sprintf("%08x-%04x", ms>>16, ms&0xffff)
-}
-
-func scanID(r scanner) (id string, err error) {
-	err = r.Scan(&id)
-	return id, err
 }

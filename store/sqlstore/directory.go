@@ -22,7 +22,7 @@ func (s *Store) PublishNodeAddress(ctx context.Context, cluster string, node sto
 
 // NodeAddresses returns the addresses that the nodes of a cluster have published since a time, newest first.
 func (s *Store) NodeAddresses(ctx context.Context, cluster string, since time.Time) ([]string, error) {
-	return all(ctx, s, "addresses of the nodes of cluster "+cluster, scanID,
+	return all(ctx, s, "addresses of the nodes of cluster "+cluster, scanValue[string],
 		"SELECT address FROM node_address WHERE cluster_name = $1 AND seen_at >= $2 ORDER BY seen_at DESC LIMIT $3",
 		cluster, micros(since), maxNodeAddresses)
 }

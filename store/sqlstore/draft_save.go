@@ -133,8 +133,3 @@ func (d *draft) plan() (*pipeline, error) {
 	}
 	return p, nil
 }
-
-func scanCount(r scanner) (n int64, err error) {
-	err = r.Scan(&n)
-	return n, err
-}

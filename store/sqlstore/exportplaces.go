@@ -69,7 +69,8 @@ func (s *Store) restorePlaces(ctx context.Context, n feed) error {
 	}
 	for err == nil && places > 0 {
 		err = s.transact(ctx, "restore the order of "+n.what, func(q tx) error {
-			ids, err := rows(ctx, q, scanID, "SELECT xdr.id FROM export_place JOIN xdr ON "+n.ownPlace()+" WHERE "+n.among+" LIMIT $1", batchSize)
+			ids, err := rows(ctx, q, scanValue[string],
+				"SELECT xdr.id FROM export_place JOIN xdr ON "+n.ownPlace()+" WHERE "+n.among+" LIMIT $1", batchSize)
 			if places = int64(len(ids)); err != nil || places == 0 {
 				return err
 			}

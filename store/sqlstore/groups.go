@@ -44,10 +44,7 @@ func (s *Store) PutGroup(ctx context.Context, g store.Group) error {
 		if _, err := insert(ctx, q, string(groups), groupColumns, "ON CONFLICT (id) DO UPDATE SET "+strings.Join(set, ", "), row...); err != nil {
 			return s.taken(err, "the name")
 		}
-		if err := auditChange(ctx, q, old, g); err != nil {
-			return err
-		}
-		return changed(ctx, q, groups, g.ID)
+		return auditAndNote(ctx, q, old, g, groups, g.ID)
 	})
 }
 
@@ -63,7 +60,7 @@ func extensionFree(ctx context.Context, q tx, g store.Group) error {
 	if len(users) > 0 {
 		return errExtensionTaken(g.Extension, "SIP user", users[0].Username)
 	}
-	others, err := rows(ctx, q, scanName, "SELECT name FROM call_group WHERE customer_id = $1 AND extension = $2 AND id <> $3",
+	others, err := rows(ctx, q, scanValue[string], "SELECT name FROM call_group WHERE customer_id = $1 AND extension = $2 AND id <> $3",
 		g.CustomerID, g.Extension, g.ID)
 	if len(others) > 0 {
 		return errExtensionTaken(g.Extension, "group", others[0])
@@ -103,9 +100,6 @@ func (s *Store) DeleteGroup(ctx context.Context, sc store.Scope, id store.GroupI
 		if err != nil {
 			return q.gone(err)
 		}
-		if err := auditChange(ctx, q, old, nil); err != nil {
-			return err
-		}
-		return changed(ctx, q, groups, id)
+		return auditAndNote(ctx, q, old, nil, groups, id)
 	})
 }

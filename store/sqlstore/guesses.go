@@ -100,14 +100,14 @@ func (c *codeDraft) choose(m *memo, customer store.CustomerID, r store.Room, at 
 // guessedUntil returns when the customer may choose codes again in a code space; zero: now. A private code space is never restricted.
 func guessedUntil(m *memo, c store.CustomerID, space string, at time.Time) time.Time {
 	// The time is no argument: each pass has another, and would miss the memo.
-	times := recall(m, scanCount, "SELECT at FROM code_guess WHERE customer_id = $1 ORDER BY at", c)
+	times := recall(m, scanValue[int64], "SELECT at FROM code_guess WHERE customer_id = $1 ORDER BY at", c)
 	for len(times) > 0 && times[0] <= micros(at.Add(-store.GuessTime)) {
 		times = times[1:]
 	}
 	if len(times) < store.MaxGuesses {
 		return time.Time{}
 	}
-	shared := recall(m, scanCount, `SELECT 1 FROM access_number WHERE code_space = $2
+	shared := recall(m, scanValue[int64], `SELECT 1 FROM access_number WHERE code_space = $2
 		AND (customer_id IS NULL OR customer_id <> $1) AND (room_id IS NULL OR NOT (`+entersOwn+`)) LIMIT 1`, c, space)
 	if len(shared) == 0 {
 		return time.Time{}

@@ -105,10 +105,7 @@ func readHolders(p *pipeline, accounts []store.AccountID, into map[store.Account
 
 // LeasedAccounts are those of which a run holds a lease.
 func (s *Store) LeasedAccounts(ctx context.Context, h store.LeaseHolder) ([]store.AccountID, error) {
-	return all(ctx, s, "leases of node "+h.Node, func(r scanner) (id store.AccountID, err error) {
-		err = r.Scan(&id)
-		return id, err
-	},
+	return all(ctx, s, "leases of node "+h.Node, scanValue[store.AccountID],
 		"SELECT account_id FROM lease WHERE node = $1 AND incarnation = $2 AND "+leaseHeld, h.Node, h.Incarnation)
 }
 

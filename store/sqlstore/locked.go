@@ -51,7 +51,8 @@ func (s *Store) findLocked(ctx context.Context, accounts []store.AccountID) erro
 		return nil
 	}
 	condition, args := among("id", accounts)
-	free, err := all(ctx, s, "look for locked accounts", scanID, "SELECT id FROM account WHERE "+condition+" FOR NO KEY UPDATE SKIP LOCKED", args...)
+	free, err := all(ctx, s, "look for locked accounts", scanValue[string],
+		"SELECT id FROM account WHERE "+condition+" FOR NO KEY UPDATE SKIP LOCKED", args...)
 	if err != nil {
 		return err
 	}

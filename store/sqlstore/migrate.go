@@ -16,6 +16,7 @@ import (
 
 	"github.com/pressly/goose/v3"
 
+	"github.com/conclave-voice/conclave/internal/pacing"
 	"github.com/conclave-voice/conclave/store"
 )
 
@@ -71,14 +72,7 @@ const progressEvery = 5 * time.Second
 
 // logMigrationProgress logs the current step, because a large table takes minutes and the node would seem to hang.
 func (s *Store) logMigrationProgress(ctx context.Context, every time.Duration) {
-	tick := time.NewTicker(every)
-	defer tick.Stop()
-	for {
-		select {
-		case <-ctx.Done():
-			return
-		case <-tick.C:
-		}
+	for range pacing.Ticks(ctx, pacing.Real, every) {
 		if missing, all, err := s.missing(ctx); err == nil && len(missing) > 0 {
 			s.logger.Info("migrating the database schema to this version; this may take minutes",
 				"step", missing[0], "done", all-len(missing), "of", all)
@@ -127,10 +121,8 @@ func (s *Store) missing(ctx context.Context) (names []string, all int, err error
 	}
 	var have []int64
 	err = s.query(ctx, "check the schema", func(q querier) error {
-		have, err = rows(ctx, q, func(r scanner) (version int64, err error) {
-			err = r.Scan(&version)
-			return version, err
-		}, "SELECT DISTINCT version_id FROM goose_db_version WHERE version_id IN ("+placeholders(len(versions))+")", versions...)
+		have, err = rows(ctx, q, scanValue[int64],
+			"SELECT DISTINCT version_id FROM goose_db_version WHERE version_id IN ("+placeholders(len(versions))+")", versions...)
 		return err
 	})
 	for i, f := range files {
@@ -156,9 +148,7 @@ func (l *fileLocker) Lock(ctx context.Context, _ *sql.DB) (err error) {
 	if l.file, err = os.OpenFile(l.path, os.O_CREATE|os.O_RDWR, 0o600); err != nil {
 		return err
 	}
-	tick := time.NewTicker(lockPoll)
-	defer tick.Stop()
-	for {
+	for range pacing.Every(ctx, pacing.Real, lockPoll) {
 		err := syscall.Flock(int(l.file.Fd()), syscall.LOCK_EX|syscall.LOCK_NB)
 		if err == nil {
 			return nil
@@ -167,13 +157,9 @@ func (l *fileLocker) Lock(ctx context.Context, _ *sql.DB) (err error) {
 			l.file.Close()
 			return fmt.Errorf("lock %s: %w", l.path, err)
 		}
-		select {
-		case <-tick.C:
-		case <-ctx.Done():
-			l.file.Close()
-			return fmt.Errorf("wait for another process's migration (it holds %s): %w", l.path, ctx.Err())
-		}
 	}
+	l.file.Close()
+	return fmt.Errorf("wait for another process's migration (it holds %s): %w", l.path, ctx.Err())
 }
 
 // Unlock leaves the file: were it removed, two could hold locks on different files

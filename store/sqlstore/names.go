@@ -21,7 +21,8 @@ func listNamed[T any](ctx context.Context, s *Store, what string, scan func(scan
 		return found, err
 	}
 	if p.After != "" { // the earlier pages may have had some
-		n, err := find(ctx, s, what, scanCount, "SELECT COUNT(*) FROM (SELECT 1 FROM "+table+exact.text()+" LIMIT 1) AS one", exact.args...)
+		n, err := find(ctx, s, what, scanValue[int64],
+			"SELECT COUNT(*) FROM (SELECT 1 FROM "+table+exact.text()+" LIMIT 1) AS one", exact.args...)
 		if err != nil || n > 0 {
 			return nil, err
 		}

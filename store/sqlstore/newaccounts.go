@@ -36,7 +36,7 @@ func (n *NewAccounts) Next(ctx context.Context) (found []store.NewAccount, err e
 	if err != nil || there == int64(len(n.seen)) {
 		return nil, err
 	}
-	ids, err := all(ctx, n.s, what, scanID, "SELECT id FROM account WHERE id >= $1", oldest)
+	ids, err := all(ctx, n.s, what, scanValue[string], "SELECT id FROM account WHERE id >= $1", oldest)
 	if err != nil {
 		return nil, err
 	}

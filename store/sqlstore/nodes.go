@@ -89,7 +89,8 @@ func scanRun(r scanner) (run store.NodeRun, err error) {
 
 // RunningNodes returns the nodes with a run that has neither stopped nor fallen silent.
 func (s *Store) RunningNodes(ctx context.Context) ([]string, error) {
-	return all(ctx, s, "running nodes", scanID, `SELECT DISTINCT node FROM node_run WHERE stopped_at = 0 AND heartbeat_at >= $1`,
+	return all(ctx, s, "running nodes", scanValue[string],
+		`SELECT DISTINCT node FROM node_run WHERE stopped_at = 0 AND heartbeat_at >= $1`,
 		micros(fault.Clock().Now().Add(-silentFor)))
 }
 
@@ -149,10 +150,7 @@ const runIsOver = `ended_at = 0
 	AND EXISTS (SELECT 1 FROM node_run AS later WHERE later.node = conference.node AND later.incarnation > conference.incarnation)`
 
 func (s *Store) CloseConferenceOfDeadRun(ctx context.Context, id store.ConferenceID) error {
-	return s.transact(ctx, "close conference "+string(id)+" if its run is over", func(q tx) error {
-		_, err := q.ExecContext(ctx, endWithItsRun+"WHERE id = $1 AND "+runIsOver, id)
-		return err
-	})
+	return execute(ctx, s, "close conference "+string(id)+" if its run is over", endWithItsRun+"WHERE id = $1 AND "+runIsOver, id)
 }
 
 func (s *Store) CloseCallsOfDeadRuns(ctx context.Context, node string, incarnation int64) (int, error) {

@@ -35,8 +35,6 @@ func (s *Store) ListOfficeRecords(ctx context.Context, after store.OfficeKey, li
 }
 
 func (s *Store) ForgetOfficeRecords(ctx context.Context, before time.Time) error {
-	return s.transact(ctx, "prune the office state", func(q tx) error {
-		_, err := q.ExecContext(ctx, "DELETE FROM office_record WHERE expires_at > 0 AND expires_at < $1", micros(before))
-		return err
-	})
+	return execute(ctx, s, "prune the office state",
+		"DELETE FROM office_record WHERE expires_at > 0 AND expires_at < $1", micros(before))
 }

@@ -53,10 +53,7 @@ func (s *Store) editOffice(ctx context.Context, c store.CustomerID, edit func(tx
 		if _, err := insert(ctx, q, string(offices), officeColumns, upsert, c, settings); err != nil {
 			return err
 		}
-		if err := auditChange(ctx, q, old, o); err != nil {
-			return err
-		}
-		return changed(ctx, q, offices, c)
+		return auditAndNote(ctx, q, old, o, offices, c)
 	})
 	return o, err
 }

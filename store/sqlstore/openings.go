@@ -97,8 +97,8 @@ func (o openings) write(p *pipeline, b store.Batch, receipt *store.Receipt) erro
 	}
 	p.each("id", orphans, endWithItsRun+"WHERE id IN (SELECT id FROM v) AND "+runIsOver)
 	queryAmong(p, func(r scanner) error {
-		id, err := scanID(r)
-		receipt.Superseded = append(receipt.Superseded, store.ConferenceID(id))
+		id, err := scanValue[store.ConferenceID](r)
+		receipt.Superseded = append(receipt.Superseded, id)
 		return err
 	}, "SELECT id FROM conference WHERE end_reason = 'superseded' AND id", slices.Collect(maps.Keys(own)))
 	return nil

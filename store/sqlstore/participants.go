@@ -43,10 +43,6 @@ func (s *Store) ListParticipants(ctx context.Context, sc store.Scope, conference
 	return list(ctx, s, "list participants", scanPlainParticipant, participantColumns, "participant", w, p)
 }
 
-func (s *Store) MoveParticipant(ctx context.Context, id store.ParticipantID, to store.ConferenceID, focus store.Place, epoch uint64) error {
-	return s.MoveStay(ctx, store.Move{ID: id, To: to, Focus: focus, Epoch: epoch})
-}
-
 func (s *Store) MoveStay(ctx context.Context, m store.Move) error {
 	what := "move participant " + string(m.ID)
 	var receipt store.Receipt

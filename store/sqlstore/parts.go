@@ -69,8 +69,5 @@ func leaves(all map[string]int, node string, parts int) bool {
 }
 
 func (s *Store) DropCreditPart(ctx context.Context, node string) error {
-	return s.transact(ctx, "part of the offline credit of node "+node, func(q tx) error {
-		_, err := q.ExecContext(ctx, "DELETE FROM credit_part WHERE node = $1", node)
-		return err
-	})
+	return execute(ctx, s, "part of the offline credit of node "+node, "DELETE FROM credit_part WHERE node = $1", node)
 }

@@ -185,7 +185,8 @@ func sameRights(a, b store.Person) bool {
 
 // renameSessions attributes future actions to the person's current name.
 func renameSessions(ctx context.Context, q querier, id store.PersonID, name string) error {
-	renamed, err := rows(ctx, q, scanID, "UPDATE api_token SET name = $1 WHERE person_id = $2 AND name <> $1 RETURNING id", name, id)
+	renamed, err := rows(ctx, q, scanValue[string],
+		"UPDATE api_token SET name = $1 WHERE person_id = $2 AND name <> $1 RETURNING id", name, id)
 	for _, session := range renamed {
 		if err == nil {
 			err = changed(ctx, q, apiTokens, session)
@@ -196,7 +197,7 @@ func renameSessions(ctx context.Context, q querier, id store.PersonID, name stri
 
 // endSessions deletes sessions.
 func endSessions(ctx context.Context, q querier, w where) error {
-	ended, err := rows(ctx, q, scanID, "DELETE FROM api_token"+w.text()+" RETURNING id", w.args...)
+	ended, err := rows(ctx, q, scanValue[string], "DELETE FROM api_token"+w.text()+" RETURNING id", w.args...)
 	for _, session := range ended {
 		if err == nil {
 			err = changed(ctx, q, apiTokens, session)
@@ -242,7 +243,7 @@ func (s *Store) BeginSession(ctx context.Context, by store.Person, t store.APITo
 		if err := endSessions(ctx, q, *over.and("person_id = ?", t.PersonID).and("expires_at <= ?", micros(t.CreatedAt))); err != nil {
 			return err
 		}
-		all, err := rows(ctx, q, scanID, "SELECT id FROM api_token WHERE person_id = $1 ORDER BY id DESC", t.PersonID)
+		all, err := rows(ctx, q, scanValue[string], "SELECT id FROM api_token WHERE person_id = $1 ORDER BY id DESC", t.PersonID)
 		if err != nil {
 			return err
 		}
@@ -252,10 +253,7 @@ func (s *Store) BeginSession(ctx context.Context, by store.Person, t store.APITo
 				return err
 			}
 		}
-		if err := auditChange(ctx, q, nil, t); err != nil {
-			return err
-		}
-		return changed(ctx, q, apiTokens, t.ID)
+		return auditAndNote(ctx, q, nil, t, apiTokens, t.ID)
 	})
 }
 
@@ -278,9 +276,6 @@ func (s *Store) EndSession(ctx context.Context, id store.PersonID, session store
 		if err != nil {
 			return q.gone(err)
 		}
-		if err := auditChange(ctx, q, old, nil); err != nil {
-			return err
-		}
-		return changed(ctx, q, apiTokens, session)
+		return auditAndNote(ctx, q, old, nil, apiTokens, session)
 	})
 }

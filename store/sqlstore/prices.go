@@ -44,12 +44,17 @@ func priceOf(p store.Price, begins time.Time) []any {
 
 // text is the value of the column terms.
 func (t terms) text() string {
-	text, err := json.Marshal(t)
-	if err != nil { // nothing in it can fail
-		panic(err)
+	if text := mustJSON(t); text != "{}" {
+		return text
 	}
-	if string(text) == "{}" {
-		return ""
+	return ""
+}
+
+// mustJSON encodes a value in which nothing can fail.
+func mustJSON(v any) string {
+	text, err := json.Marshal(v)
+	if err != nil {
+		panic(err)
 	}
 	return string(text)
 }
@@ -122,11 +127,7 @@ func legOf(l store.Leg) string {
 	if l.IsZero() {
 		return ""
 	}
-	text, err := json.Marshal(storedLeg{ID: l.ID, Since: micros(l.Since), storedRate: storedRateOf(l.Rate)})
-	if err != nil { // nothing in it can fail
-		panic(err)
-	}
-	return string(text)
+	return mustJSON(storedLeg{ID: l.ID, Since: micros(l.Since), storedRate: storedRateOf(l.Rate)})
 }
 
 // storedCarriage is the stored form of a carrier's price.
@@ -141,11 +142,7 @@ func carriageOf(c store.Carriage) string {
 	if c.Carrier == "" {
 		return ""
 	}
-	text, err := json.Marshal(storedCarriage{c.Carrier, c.Currency, storedRateOf(c.Rate)})
-	if err != nil { // nothing in it can fail
-		panic(err)
-	}
-	return string(text)
+	return mustJSON(storedCarriage{c.Carrier, c.Currency, storedRateOf(c.Rate)})
 }
 
 // carriageTo scans the column carriage.

@@ -89,10 +89,7 @@ func (s *Store) DeleteProduct(ctx context.Context, id store.ProductID) error {
 				return err
 			}
 		}
-		if err := auditChange(ctx, q, old, nil); err != nil {
-			return err
-		}
-		return changed(ctx, q, products, id)
+		return auditAndNote(ctx, q, old, nil, products, id)
 	})
 }
 

@@ -67,10 +67,7 @@ func (s *Store) PutPrompt(ctx context.Context, p store.Prompt, sound []byte) err
 			}
 			part++
 		}
-		if err := auditChange(ctx, q, old, p); err != nil {
-			return err
-		}
-		return changed(ctx, q, prompts, p.ID)
+		return auditAndNote(ctx, q, old, p, prompts, p.ID)
 	})
 }
 
@@ -100,7 +97,8 @@ func (s *Store) Prompt(ctx context.Context, sc store.Scope, id store.PromptID) (
 }
 
 func (s *Store) PromptSound(ctx context.Context, id store.PromptID) (sound []byte, err error) {
-	parts, err := all(ctx, s, "sound of prompt "+string(id), scanName, "SELECT sound FROM prompt_sound WHERE prompt_id = $1 ORDER BY part", id)
+	parts, err := all(ctx, s, "sound of prompt "+string(id), scanValue[string],
+		"SELECT sound FROM prompt_sound WHERE prompt_id = $1 ORDER BY part", id)
 	if err == nil && len(parts) == 0 {
 		return nil, fmt.Errorf("sound of prompt %s: %w", id, store.ErrNotFound)
 	}
@@ -123,10 +121,7 @@ func (s *Store) DeletePrompt(ctx context.Context, sc store.Scope, id store.Promp
 		if err != nil {
 			return q.gone(err)
 		}
-		if err := auditChange(ctx, q, old, nil); err != nil {
-			return err
-		}
-		return changed(ctx, q, prompts, id)
+		return auditAndNote(ctx, q, old, nil, prompts, id)
 	})
 }
 
@@ -136,7 +131,7 @@ func copySounds(ctx context.Context, from, to querier) error {
 	if _, err := to.ExecContext(ctx, "DELETE FROM prompt_sound WHERE prompt_id NOT IN (SELECT id FROM customer_prompt)"); err != nil {
 		return err
 	}
-	lacking, err := rows(ctx, to, scanName, "SELECT id FROM customer_prompt WHERE id NOT IN (SELECT prompt_id FROM prompt_sound)")
+	lacking, err := rows(ctx, to, scanValue[string], "SELECT id FROM customer_prompt WHERE id NOT IN (SELECT prompt_id FROM prompt_sound)")
 	if err != nil {
 		return err
 	}

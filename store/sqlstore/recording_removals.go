@@ -29,19 +29,11 @@ func (s *Store) putUnlessRemoved(ctx context.Context, what string, id store.Reco
 	})
 }
 
-func scanRecordingID(r scanner) (id store.RecordingID, err error) {
-	err = r.Scan(&id)
-	return id, err
-}
-
 // selectAmong returns those of ids that a query selects. The query ends before the condition on its column id.
 func selectAmong[ID ~string](ctx context.Context, s *Store, what, query string, ids []ID) (found []ID, err error) {
 	for part := range slices.Chunk(ids, idsPerQuery) {
 		condition, args := among("id", part)
-		list, err := all(ctx, s, what, func(r scanner) (id ID, err error) {
-			err = r.Scan(&id)
-			return id, err
-		}, query+" "+condition+" ORDER BY id", args...)
+		list, err := all(ctx, s, what, scanValue[ID], query+" "+condition+" ORDER BY id", args...)
 		if err != nil {
 			return nil, err
 		}
@@ -59,7 +51,7 @@ func (s *Store) RemovedRecordings(ctx context.Context, ids []store.RecordingID) 
 }
 
 func (s *Store) RecordingsRemovedSince(ctx context.Context, since time.Time, limit int) ([]store.RecordingID, error) {
-	return all(ctx, s, "recently removed recordings", scanRecordingID,
+	return all(ctx, s, "recently removed recordings", scanValue[store.RecordingID],
 		"SELECT id FROM recording_removal WHERE removed_at >= $1 ORDER BY removed_at, id LIMIT $2", micros(since), limit)
 }
 
@@ -86,13 +78,11 @@ func (s *Store) RestoreRemovals(ctx context.Context, ids []store.RecordingID, at
 }
 
 func (s *Store) UnpurgedRecordings(ctx context.Context, after store.RecordingID, limit int) ([]store.RecordingID, error) {
-	return all(ctx, s, "recordings to delete from the bucket", scanRecordingID,
+	return all(ctx, s, "recordings to delete from the bucket", scanValue[store.RecordingID],
 		"SELECT id FROM recording_removal WHERE purged = 0 AND id > $1 ORDER BY id LIMIT $2", after, limit)
 }
 
 func (s *Store) MarkRecordingPurged(ctx context.Context, id store.RecordingID) error {
-	return s.transact(ctx, "mark recording "+string(id)+" as deleted from the bucket", func(q tx) error {
-		_, err := q.ExecContext(ctx, "UPDATE recording_removal SET purged = 1 WHERE id = $1", id)
-		return err
-	})
+	return execute(ctx, s, "mark recording "+string(id)+" as deleted from the bucket",
+		"UPDATE recording_removal SET purged = 1 WHERE id = $1", id)
 }

@@ -137,13 +137,9 @@ func (s *Store) PutSegment(ctx context.Context, g store.RecordingSegment) error 
 	if err := g.Validate(); err != nil {
 		return fmt.Errorf("record a segment of a recording: %w", err)
 	}
-	tracks := ""
-	if len(g.Tracks) > 0 {
-		b, err := json.Marshal(g.Tracks)
-		if err != nil {
-			return fmt.Errorf("record a segment of a recording: %w", err)
-		}
-		tracks = string(b)
+	tracks, err := jsonOf(g.Tracks, len(g.Tracks) == 0)
+	if err != nil {
+		return fmt.Errorf("record a segment of a recording: %w", err)
 	}
 	return s.putUnlessRemoved(ctx, fmt.Sprintf("segment %d of recording %s", g.Number, g.RecordingID), g.RecordingID, func(p *pipeline) {
 		p.insert("recording_segment", segmentColumns, `ON CONFLICT (id) DO UPDATE

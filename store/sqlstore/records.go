@@ -129,10 +129,7 @@ func placeOf(ctx context.Context, s *Store, what, table, by string, sc store.Sco
 	} else {
 		w.scope(sc, "customer_id")
 	}
-	at, err := find(ctx, s, what, func(r scanner) (at int64, err error) {
-		err = r.Scan(&at)
-		return at, err
-	}, "SELECT "+by+" FROM "+table+w.text(), w.args...)
+	at, err := find(ctx, s, what, scanValue[int64], "SELECT "+by+" FROM "+table+w.text(), w.args...)
 	if errors.Is(err, store.ErrNotFound) {
 		return 0, fmt.Errorf("%w position %q: there is no such record; give the id of the last one that you have", store.ErrInvalid, id)
 	}

@@ -70,10 +70,7 @@ func (s *Store) hasRegion(ctx context.Context, region string) error {
 	if !is {
 		return fmt.Errorf("%w: region %q: the database is not CockroachDB, and has no regions; leave the region out", store.ErrInvalid, region)
 	}
-	regions, err := all(ctx, s, "regions of the database", func(r scanner) (name string, err error) {
-		err = r.Scan(&name)
-		return name, err
-	}, regionsQuery)
+	regions, err := all(ctx, s, "regions of the database", scanValue[string], regionsQuery)
 	if err != nil {
 		return err
 	}
@@ -129,14 +126,10 @@ func (s *Store) LocalizeNew(ctx context.Context) (changed int, err error) {
 
 // localities maps each table of the database to its locality.
 func (s *Store) localities(ctx context.Context) (map[string]string, error) {
-	type table struct{ name, locality string }
-	list, err := all(ctx, s, "localities of the tables", func(r scanner) (t table, err error) {
-		err = r.Scan(&t.name, &t.locality)
-		return t, err
-	}, localitiesQuery)
+	list, err := all(ctx, s, "localities of the tables", scanPair, localitiesQuery)
 	have := map[string]string{}
 	for _, t := range list {
-		have[t.name] = t.locality
+		have[t[0]] = t[1]
 	}
 	return have, err
 }

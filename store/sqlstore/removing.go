@@ -131,10 +131,7 @@ func (k kind[T]) restore(ctx context.Context, s *Store, id string, free func(tx,
 		if restored, err = k.read(ctx, q, id, false); err != nil {
 			return err
 		}
-		if err := auditChange(ctx, q, nil, restored); err != nil {
-			return err
-		}
-		return changed(ctx, q, k.table, id)
+		return auditAndNote(ctx, q, nil, restored, k.table, id)
 	})
 	return restored, err
 }
@@ -158,10 +155,7 @@ func (k kind[T]) rename(ctx context.Context, s *Store, id, name string) (renamed
 		if renamed, err = k.read(ctx, q, id, false); err != nil {
 			return err
 		}
-		if err := auditChange(ctx, q, old, renamed); err != nil {
-			return err
-		}
-		return changed(ctx, q, k.table, id)
+		return auditAndNote(ctx, q, old, renamed, k.table, id)
 	})
 	return renamed, err
 }
@@ -176,8 +170,8 @@ func validateRename(table entity, name string) error {
 
 // requireFreeName returns an error if another row has the name, in any spelling.
 func requireFreeName(ctx context.Context, q querier, table entity, id, name string) error {
-	w := spelled(store.Spellings(name))
-	w.and("id <> ?", id)
+	var w where
+	w.in("name", store.Spellings(name)).and("id <> ?", id)
 	n, err := count(ctx, q, "SELECT COUNT(*) FROM "+string(table)+w.text(), w.args...)
 	if err == nil && n > 0 {
 		err = errTaken("the name")

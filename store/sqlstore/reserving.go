@@ -120,8 +120,6 @@ func (s *Store) extend(ctx context.Context, id store.ParticipantID, total money.
 }
 
 func (s *Store) CallSpending(ctx context.Context, id store.AccountID) (money.Amount, error) {
-	return find(ctx, s, "call spending of account "+string(id), func(r scanner) (spent money.Amount, err error) {
-		err = r.Scan(&spent)
-		return spent, err
-	}, "SELECT "+totalUsage.spend("TRUE")+" FROM account WHERE id = $1", id)
+	return find(ctx, s, "call spending of account "+string(id), scanValue[money.Amount],
+		"SELECT "+totalUsage.spend("TRUE")+" FROM account WHERE id = $1", id)
 }

@@ -118,8 +118,8 @@ func (s *Store) DeleteRoom(ctx context.Context, sc store.Scope, id store.RoomID)
 		var open, numbers []string
 		read := s.newPipeline()
 		read.query(collect(&old, scanPlainRoom), "SELECT "+roomColumns+" FROM room"+w.text(), w.args...)
-		read.query(collect(&open, scanName), "SELECT id FROM conference WHERE room_id = $1 AND ended_at = 0", id)
-		read.query(collect(&numbers, scanName), "SELECT id FROM access_number WHERE room_id = $1", id)
+		read.query(collect(&open, scanValue[string]), "SELECT id FROM conference WHERE room_id = $1 AND ended_at = 0", id)
+		read.query(collect(&numbers, scanValue[string]), "SELECT id FROM access_number WHERE room_id = $1", id)
 		switch err := q.run(ctx, read); {
 		case err != nil:
 			return err
@@ -141,11 +141,6 @@ func (s *Store) DeleteRoom(ctx context.Context, sc store.Scope, id store.RoomID)
 			p.exec("DELETE FROM room_code WHERE room_id = $1", id)
 		})
 	})
-}
-
-func scanName(r scanner) (name string, err error) {
-	err = r.Scan(&name)
-	return name, err
 }
 
 func scanPair(r scanner) (pair [2]string, err error) {

@@ -228,20 +228,16 @@ type where struct {
 
 // and adds a condition with one "?" for its argument.
 func (w *where) and(condition string, arg any) *where {
-	w.args = append(w.args, arg)
-	w.conditions = append(w.conditions, strings.Replace(condition, "?", fmt.Sprint("$", len(w.args)), 1))
-	return w
+	return w.is(strings.Replace(condition, "?", w.parameter(arg), 1))
 }
 
 // in limits to rows whose column has one of the values.
 func (w *where) in(column string, values []string) *where {
 	list := make([]string, len(values))
 	for i, v := range values {
-		w.args = append(w.args, v)
-		list[i] = fmt.Sprint("$", len(w.args))
+		list[i] = w.parameter(v)
 	}
-	w.conditions = append(w.conditions, column+" IN ("+strings.Join(list, ", ")+")")
-	return w
+	return w.is(column + " IN (" + strings.Join(list, ", ") + ")")
 }
 
 // is adds a condition without an argument: a partial index is found only by what the statement says.
@@ -288,6 +284,15 @@ func placeholders(n int) string {
 // happens on a conflict.
 func insert(ctx context.Context, q querier, table, columns, suffix string, args ...any) (int64, error) {
 	return affected(q.ExecContext(ctx, "INSERT INTO "+table+" ("+columns+") VALUES ("+placeholders(len(args))+") "+suffix, args...))
+}
+
+// replaceByID is the suffix of an insert that overwrites the row with the same id, which is the first column.
+func replaceByID(columns string) string {
+	var set []string
+	for _, column := range columnNames(columns)[1:] {
+		set = append(set, column+" = excluded."+column)
+	}
+	return "ON CONFLICT (id) DO UPDATE SET " + strings.Join(set, ", ")
 }
 
 // replace writes a row over the one with its id, which is the first of the columns.
@@ -345,4 +350,18 @@ func among[ID ~string](column string, ids []ID) (condition string, args []any) {
 func count(ctx context.Context, q querier, query string, args ...any) (n int64, err error) {
 	err = queryRow(ctx, q, query, args...).Scan(&n)
 	return n, err
+}
+
+// scanValue reads a row of one column.
+func scanValue[T any](r scanner) (v T, err error) {
+	err = r.Scan(&v)
+	return v, err
+}
+
+// execute runs one statement as a transaction.
+func execute(ctx context.Context, s *Store, what, statement string, args ...any) error {
+	return s.transact(ctx, what, func(q tx) error {
+		_, err := q.ExecContext(ctx, statement, args...)
+		return err
+	})
 }

@@ -40,7 +40,7 @@ func (l *schemaLocks) set(ctx context.Context, table string, locked bool) error 
 
 // unlock unlocks a table if it is locked.
 func (l *schemaLocks) unlock(ctx context.Context, table string) error {
-	definition, err := find(ctx, l.store, "definition of table "+table, scanID, createStatementQuery(table))
+	definition, err := find(ctx, l.store, "definition of table "+table, scanValue[string], createStatementQuery(table))
 	if err != nil || !strings.Contains(definition, "schema_locked = true") {
 		return err
 	}

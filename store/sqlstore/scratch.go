@@ -40,13 +40,14 @@ func NewScratch(ctx context.Context, dsn string) (*Scratch, error) {
 	if s.own, err = s.Open(ctx); err != nil {
 		return s, fmt.Errorf("%w; connect without a pooler, and allow the role all databases", err)
 	}
-	if name, err := find(ctx, s.own, "name the scratch database", scanID, "SELECT CAST(current_database() AS TEXT)"); name != s.Name {
+	name, err := find(ctx, s.own, "name the scratch database", scanValue[string], "SELECT CAST(current_database() AS TEXT)")
+	if name != s.Name {
 		return s, errors.Join(fmt.Errorf("the URL of the scratch database leads to %q; connect without a pooler", name), err)
 	}
 	if err := s.own.Migrate(ctx); err != nil {
 		return s, err
 	}
-	s.tables, err = all(ctx, s.own, "list the tables", scanID, `SELECT CAST(table_name AS TEXT) FROM information_schema.tables
+	s.tables, err = all(ctx, s.own, "list the tables", scanValue[string], `SELECT CAST(table_name AS TEXT) FROM information_schema.tables
 		WHERE table_schema = current_schema() AND table_type = 'BASE TABLE' AND table_name NOT LIKE 'goose%' AND table_name <> 'database_identity'`)
 	return s, err
 }

@@ -78,7 +78,7 @@ func (s *Store) Probe(ctx context.Context) (blocks bool, err error) {
 	if s.dialect.name != postgreSQL {
 		return false, nil
 	}
-	version, err := find(ctx, s, "probe the database", scanID,
+	version, err := find(ctx, s, "probe the database", scanValue[string],
 		versionQuery+" WHERE (SELECT COUNT(*) FROM (SELECT 1 FROM account LIMIT 1) AS one) >= 0")
 	return strings.HasPrefix(version, "CockroachDB"), err
 }

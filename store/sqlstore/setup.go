@@ -34,7 +34,7 @@ func (s *Store) Inventory(ctx context.Context) (store.Inventory, error) {
 	if i.Rules, err = s.ListCallRules(ctx); err != nil {
 		return i, err
 	}
-	i.Skipped, err = all(ctx, s, "list the skipped setup steps", scanName, "SELECT step FROM skipped_setup_step ORDER BY step")
+	i.Skipped, err = all(ctx, s, "list the skipped setup steps", scanValue[string], "SELECT step FROM skipped_setup_step ORDER BY step")
 	return i, err
 }
 

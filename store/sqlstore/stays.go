@@ -69,8 +69,8 @@ func readStays(p *pipeline, b store.Batch, charges [][]store.LedgerEntry, unsure
 			ids = append(ids, entries[0].ID)
 		}
 		queryAmong(p, func(r scanner) error {
-			id, err := scanID(r)
-			book.posted[store.EntryID(id)] = true
+			id, err := scanValue[store.EntryID](r)
+			book.posted[id] = true
 			return err
 		}, "SELECT id FROM ledger_entry WHERE id", ids)
 	}

@@ -208,10 +208,7 @@ func (s *Store) DeleteRate(ctx context.Context, r store.Rate) error {
 		if err != nil {
 			return err
 		}
-		if err := auditChange(ctx, q, old, nil); err != nil {
-			return err
-		}
-		return changed(ctx, q, rates, r.TariffID, string(r.Service), r.Prefix)
+		return auditAndNote(ctx, q, old, nil, rates, r.TariffID, string(r.Service), r.Prefix)
 	})
 }
 

@@ -26,11 +26,6 @@ func scanTrailEntry(r scanner) (e store.TrailEntry, err error) {
 	return e, err
 }
 
-// insertTrail writes entries when the transaction commits.
-func insertTrail(_ context.Context, q tx, entries ...store.TrailEntry) error {
-	return queueTrail(q.later, entries...)
-}
-
 func queueTrail(p *pipeline, entries ...store.TrailEntry) error {
 	var all [][]any
 	for _, e := range entries {
@@ -95,7 +90,7 @@ func was[T any](ctx context.Context, q querier, scan func(scanner) (T, error), q
 }
 
 func (s *Store) PutTrailEntry(ctx context.Context, e store.TrailEntry) error {
-	return s.transact(ctx, "audit trail", func(q tx) error { return insertTrail(ctx, q, e) })
+	return s.transact(ctx, "audit trail", func(q tx) error { return queueTrail(q.later, e) })
 }
 
 func (s *Store) ListTrail(ctx context.Context, sc store.Scope, f store.TrailFilter, p store.Page) ([]store.TrailEntry, error) {

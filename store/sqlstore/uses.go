@@ -59,9 +59,10 @@ func unused[ID ~string](ctx context.Context, q tx, e entity, id ID, name, fix st
 	counts, names := make([][]int64, len(uses)), make([][]string, len(uses))
 	p := &pipeline{}
 	for i, u := range uses {
-		p.query(collect(&counts[i], scanCount), "SELECT COUNT(*) FROM "+u.from, id)
+		p.query(collect(&counts[i], scanValue[int64]), "SELECT COUNT(*) FROM "+u.from, id)
 		if u.name != "" {
-			p.query(collect(&names[i], scanName), fmt.Sprintf("SELECT %s FROM %s ORDER BY 1 LIMIT %d", u.name, u.from, namedUses), id)
+			p.query(collect(&names[i], scanValue[string]),
+				fmt.Sprintf("SELECT %s FROM %s ORDER BY 1 LIMIT %d", u.name, u.from, namedUses), id)
 		}
 	}
 	if err := q.run(ctx, p); err != nil {
@@ -109,7 +110,7 @@ func requireExisting[ID ~string](ctx context.Context, q tx, e entity, id ID) err
 	if q.later.remote {
 		query += forKeyShare
 	}
-	_, err := scanID(queryRow(ctx, q, query, id))
+	_, err := scanValue[string](queryRow(ctx, q, query, id))
 	if errors.Is(err, sql.ErrNoRows) {
 		err = errNotThere(e, id)
 	}

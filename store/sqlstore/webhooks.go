@@ -235,10 +235,10 @@ func (s *Store) ClaimEvents(ctx context.Context, now, until time.Time, busy []st
 	err = s.transact(ctx, "claim events", func(q tx) (err error) {
 		condition, args := among("id", ids)
 		n := len(args)
-		mine, err = rows(ctx, q, func(r scanner) (id store.EventID, err error) {
-			err = r.Scan(&id)
-			return id, err
-		}, fmt.Sprintf("UPDATE webhook_event SET due_at = $%d, attempts = attempts + 1 WHERE due_at <> 0 AND due_at <= $%d AND %s RETURNING id", n+1, n+2, condition),
+		mine, err = rows(ctx, q, scanValue[store.EventID],
+			fmt.Sprintf(
+				"UPDATE webhook_event SET due_at = $%d, attempts = attempts + 1 WHERE due_at <> 0 AND due_at <= $%d AND %s RETURNING id",
+				n+1, n+2, condition),
 			append(args, micros(until), micros(now))...)
 		return err
 	})

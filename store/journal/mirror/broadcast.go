@@ -106,7 +106,7 @@ func (b *Broadcast) enqueue(lines []byte) (number uint64, lanes []*lane) {
 			l.pop()
 		}
 	}
-	b.poke()
+	pacing.Wake(b.wake)
 	return b.last, slices.Collect(maps.Values(b.lanes))
 }
 
@@ -149,10 +149,6 @@ func (b *Broadcast) follow(peers []Peer) {
 		l.Peer, l.failed, lanes[p.Node] = p, false, l
 	}
 	b.lanes = lanes
-}
-
-func (b *Broadcast) poke() {
-	pacing.Wake(b.wake)
 }
 
 // Run sends until ctx is done.
@@ -217,7 +213,7 @@ func (b *Broadcast) finish(l *lane, last uint64, err error) {
 	l.busy, l.failed = false, err != nil
 	close(b.progress)
 	b.progress = make(chan struct{})
-	b.poke()
+	pacing.Wake(b.wake)
 }
 
 // Inbox puts the pieces of other nodes' broadcasts together. It is safe for concurrent use.

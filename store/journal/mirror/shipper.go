@@ -11,6 +11,7 @@ import (
 
 	"github.com/hashicorp/go-hclog"
 
+	"github.com/conclave-voice/conclave/internal/pacing"
 	"github.com/conclave-voice/conclave/store"
 	"github.com/conclave-voice/conclave/store/journal"
 )
@@ -108,21 +109,15 @@ func (s *Shipper) remove(n int, until time.Time) {
 
 // Run ships until ctx is done.
 func (s *Shipper) Run(ctx context.Context, state func() journal.State) error {
-	tick := time.NewTicker(interval)
-	defer tick.Stop()
-	for {
-		select {
-		case <-tick.C:
-			for s.ship(ctx, state(), idleInterval) {
-			}
-		case <-ctx.Done():
-			last, cancel := context.WithTimeout(context.WithoutCancel(ctx), lastTime)
-			defer cancel()
-			for s.ship(last, state(), 0) {
-			}
-			return nil
+	for range pacing.Ticks(ctx, pacing.Real, interval) {
+		for s.ship(ctx, state(), idleInterval) {
 		}
 	}
+	last, cancel := context.WithTimeout(context.WithoutCancel(ctx), lastTime)
+	defer cancel()
+	for s.ship(last, state(), 0) {
+	}
+	return nil
 }
 
 // ship sends one shipment, an empty one only after some idle time. It reports whether another is due at once.

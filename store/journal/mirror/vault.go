@@ -14,6 +14,7 @@ import (
 	"github.com/google/uuid"
 	"github.com/hashicorp/go-hclog"
 
+	"github.com/conclave-voice/conclave/internal/pacing"
 	"github.com/conclave-voice/conclave/store"
 	"github.com/conclave-voice/conclave/store/journal"
 	"github.com/conclave-voice/conclave/store/journal/retained"
@@ -138,16 +139,10 @@ func (v *Vault) Take(c Charges) error {
 
 // Run delivers and prunes until ctx is done.
 func (v *Vault) Run(ctx context.Context) error {
-	tick := time.NewTicker(interval)
-	defer tick.Stop()
-	for {
-		select {
-		case now := <-tick.C:
-			v.tend(ctx, now)
-		case <-ctx.Done():
-			return nil
-		}
+	for now := range pacing.Ticks(ctx, pacing.Real, interval) {
+		v.tend(ctx, now)
 	}
+	return nil
 }
 
 // Close closes the files. Run must have ended, and Take must not be called any more.

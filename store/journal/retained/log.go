@@ -7,6 +7,8 @@ import (
 	"slices"
 	"sync"
 	"time"
+
+	"github.com/conclave-voice/conclave/store/durable"
 )
 
 const (
@@ -108,7 +110,7 @@ func (l *Log) write(lines []byte, first uint64, now time.Time) (err error) {
 		l.mu.Lock()
 		l.segments = append(l.segments, s)
 		l.mu.Unlock()
-		if err := syncDir(l.dir); err != nil {
+		if err := durable.SyncDir(l.dir); err != nil {
 			return err
 		}
 	}

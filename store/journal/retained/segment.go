@@ -14,6 +14,8 @@ import (
 	"strconv"
 	"strings"
 	"time"
+
+	"github.com/conclave-voice/conclave/store/durable"
 )
 
 const (
@@ -155,14 +157,5 @@ func (s segment) compress(dir string) (packed segment, err error) {
 	if err := os.Rename(file.Name(), packed.path(dir)); err != nil {
 		return s, err
 	}
-	return packed, syncDir(dir)
-}
-
-func syncDir(dir string) error {
-	d, err := os.Open(dir)
-	if err != nil {
-		return err
-	}
-	defer d.Close()
-	return d.Sync()
+	return packed, durable.SyncDir(dir)
 }

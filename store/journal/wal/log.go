@@ -1,6 +1,7 @@
 package wal
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"os"
@@ -35,12 +36,8 @@ type Config struct {
 }
 
 func (c *Config) complete() error {
-	if c.SegmentBytes == 0 {
-		c.SegmentBytes = 8 << 20
-	}
-	if c.MaxBytes == 0 {
-		c.MaxBytes = 1 << 30
-	}
+	c.SegmentBytes = cmp.Or(c.SegmentBytes, 8<<20)
+	c.MaxBytes = cmp.Or(c.MaxBytes, 1<<30)
 	switch {
 	case c.Dir == "":
 		return errors.New("the log needs a directory")
@@ -261,9 +258,6 @@ func full(err error) error {
 
 // unwrittenMarks encodes the pending done marks as frames.
 func (l *Log) unwrittenMarks() []byte {
-	if len(l.marks) == 0 {
-		return nil
-	}
 	var buf []byte
 	for list := range slices.Chunk(l.marks, MaxEntry/8) {
 		buf = appendFrame(buf, marksOf(list))

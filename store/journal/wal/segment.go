@@ -12,6 +12,7 @@ import (
 	"strings"
 
 	"github.com/conclave-voice/conclave/internal/fault"
+	"github.com/conclave-voice/conclave/store/durable"
 )
 
 const extension = ".segment"
@@ -40,21 +41,12 @@ func create(dir string, first uint64) (*segment, error) {
 		return nil, err
 	}
 	if _, err = s.file.Write(header(first)); err == nil {
-		err = syncDir(dir)
+		err = durable.SyncDir(dir)
 	}
 	if err != nil {
 		return nil, errors.Join(err, s.remove())
 	}
 	return s, nil
-}
-
-func syncDir(dir string) error {
-	d, err := os.Open(dir)
-	if err != nil {
-		return err
-	}
-	defer d.Close()
-	return d.Sync()
 }
 
 func (s *segment) remove() error { return errors.Join(s.file.Close(), os.Remove(s.path)) }
