@@ -17,7 +17,7 @@ type announcer struct {
 
 // in returns an announcer for another language, or for the same if language is empty.
 func (a announcer) in(language string) announcer {
-	a.language = firstOf(language, a.language)
+	a.language = cmp.Or(language, a.language)
 	return a
 }
 

@@ -79,7 +79,7 @@ func newView(focus store.Place) *view { return &view{focus: focus, roster: roste
 
 func newBranch(h *Host, room *Spec, language string, v *view) *Branch {
 	return &Branch{host: h, room: room, policy: PolicyOf(*room), keys: keysOfRoom(*room), views: []*view{v}, uses: 1,
-		announce: announcer{library: h.config.Prompts.For("", string(room.CustomerID)), language: firstOf(room.Language, language)},
+		announce: announcer{library: h.config.Prompts.For("", string(room.CustomerID)), language: cmp.Or(room.Language, language)},
 		callers:  map[store.ParticipantID]*Caller{}, remoteSpeakers: map[store.ParticipantID]remoteSpeaker{},
 		names: map[store.ParticipantID]mixer.Sound{}}
 }

@@ -63,8 +63,9 @@ func newCaller(a Admission, b *Branch, v *view, sendCommand func(Command) error)
 	return &Caller{id: a.Participant, caller: a.Caller, role: a.Role, branch: b, view: v, sendCommand: sendCommand,
 		voice: b.announce.in(a.Chosen), priorState: a.State, unheard: a.Keys, from: a.From,
 		stateUpdates: make(chan roster.ParticipantState, 1), bridging: a.State != nil && a.State.Bridged, arrived: b.host.config.Clock.Now(),
-		callerSettings: callerSettings{keys: newKeypad(b.keys), unready: a.Keys != "", recordingAnnounced: a.State != nil && a.State.Recording.On(),
-			captionsAnnounced: a.State != nil && a.State.Captions != nil && !a.State.InLobby && a.State.Open}}
+		callerSettings: callerSettings{keys: keypad{keys: b.keys}, unready: a.Keys != "",
+			recordingAnnounced: a.State != nil && a.State.Recording.On(),
+			captionsAnnounced:  a.State != nil && a.State.Captions != nil && !a.State.InLobby && a.State.Open}}
 }
 
 // silenced reports whether the caller must not be heard, regardless of the roster.

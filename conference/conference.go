@@ -1,6 +1,7 @@
 package conference
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -76,13 +77,6 @@ func newConference(h *Host, a Admission) *Conference {
 	}
 }
 
-func firstOf(a, b string) string {
-	if a != "" {
-		return a
-	}
-	return b
-}
-
 // ID returns the conference's id. Row returns its database record.
 func (c *Conference) ID() store.ConferenceID { return c.row.ID }
 func (c *Conference) Row() store.Conference  { return c.row }
@@ -129,6 +123,16 @@ func (c *Conference) awaitOpen(ctx context.Context) error {
 		return nil
 	case <-ctx.Done():
 		return fmt.Errorf("wait for the conference to open: %w", ctx.Err())
+	}
+}
+
+// isOpen reports whether the conference has been stored and started. It does not wait.
+func (c *Conference) isOpen() bool {
+	select {
+	case <-c.opened:
+		return c.openErr == nil
+	default:
+		return false
 	}
 }
 
@@ -285,7 +289,7 @@ func (c *Conference) finish(reason string) {
 	c.finished = true
 	close(c.over)
 	c.transfer.stopRinging()
-	reason = firstOf(c.why, reason)
+	reason = cmp.Or(c.why, reason)
 	at := c.host.config.Clock.Now().UTC()
 	c.branch.drop()
 	_ = c.contain(func() { c.stopSegment(store.RecordingMoved) }) // else it has been stopped
@@ -429,12 +433,7 @@ func (c *Conference) releaseSeats(gone []*Seat) {
 
 // tick triggers a scheduled end, and starts the next segment of a long recording.
 func (c *Conference) tick() {
-	select {
-	case <-c.opened:
-	default:
-		return
-	}
-	if c.openErr != nil {
+	if !c.isOpen() {
 		return
 	}
 	if c.isLate() {
@@ -460,7 +459,7 @@ func (c *Conference) releaseAll(cause store.ReleaseCause, reason string) {
 		return
 	}
 	_ = c.command(func(r *roster.Roster, now time.Time) ([]roster.Event, error) {
-		c.why = firstOf(c.why, reason)
+		c.why = cmp.Or(c.why, reason)
 		var events []roster.Event
 		for _, m := range append([]*roster.Member(nil), r.Members()...) {
 			events = append(events, r.Leave(now, m.ID, cause, roster.By{})...)

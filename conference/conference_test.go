@@ -435,7 +435,7 @@ func TestShutdown(t *testing.T) {
 
 func TestKeypad(t *testing.T) {
 	now := time.Unix(0, 0)
-	k := newKeypad(map[string]store.Action{"1": store.ActionRaiseHand, "*6": store.ActionMuteSelf, "##": store.ActionEnd})
+	k := keypad{keys: map[string]store.Action{"1": store.ActionRaiseHand, "*6": store.ActionMuteSelf, "##": store.ActionEnd}}
 	for _, c := range []struct {
 		digits string
 		pause  time.Duration

@@ -226,16 +226,7 @@ func (b *Branch) applyUpdate(v *view, n Update, events []roster.Event) error {
 // tidy removes ended conferences from the branches.
 func (h *Host) tidy() {
 	now := h.config.Clock.Now()
-	h.mu.Lock()
-	var list []*Branch
-	for _, f := range h.following {
-		list = append(list, f.branch)
-	}
-	h.mu.Unlock()
-	for _, c := range h.Conferences() {
-		list = append(list, c.mixing())
-	}
-	for _, b := range list {
+	for _, b := range h.branches() {
 		b.pruneViews(now)
 	}
 }

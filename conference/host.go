@@ -4,6 +4,8 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
+	"slices"
 	"sync"
 	"time"
 
@@ -14,6 +16,7 @@ import (
 	"github.com/conclave-voice/conclave/conference/mixer"
 	"github.com/conclave-voice/conclave/conference/roster"
 	"github.com/conclave-voice/conclave/internal/fault"
+	"github.com/conclave-voice/conclave/internal/pacing"
 	"github.com/conclave-voice/conclave/media/engine"
 	"github.com/conclave-voice/conclave/media/link"
 	"github.com/conclave-voice/conclave/media/prompt"
@@ -117,18 +120,7 @@ func NewHost(c Config) *Host {
 
 // renewMusic switches to a customer's music where callers did not wait for it to load, as after a failover.
 func (h *Host) renewMusic(customer string) {
-	var branches []*Branch
-	h.mu.Lock()
-	for _, f := range h.following {
-		branches = append(branches, f.branch)
-	}
-	h.mu.Unlock()
-	for _, c := range h.Conferences() {
-		c.mu.Lock()
-		branches = append(branches, c.branch)
-		c.mu.Unlock()
-	}
-	for _, b := range branches {
+	for _, b := range h.branches() {
 		if string(b.room.CustomerID) == customer {
 			b.renewMusic()
 		}
@@ -145,29 +137,23 @@ func (h *Host) Run(ctx context.Context) error {
 	defer stopWriting()
 	var g errgroup.Group
 	g.Go(func() error { return h.outbox.Run(writing) })
-	tick := h.config.Clock.NewTicker(housekeeping)
-	defer tick.Stop()
-	for {
-		select {
-		case <-ctx.Done():
-			for _, c := range h.Conferences() {
-				c.releaseAll(store.CauseShutdown, string(store.CauseShutdown))
+	for range pacing.Ticks(ctx, h.config.Clock, housekeeping) {
+		for _, c := range h.Conferences() {
+			if c.contain(c.tick) != nil {
+				c.fail()
 			}
-			h.awaitRecordings()
-			h.shut()
-			h.notifying.end()
-			stopWriting()
-			return g.Wait()
-		case <-tick.Chan():
-			for _, c := range h.Conferences() {
-				if c.contain(c.tick) != nil {
-					c.fail()
-				}
-			}
-			h.tidy()
-			h.expireLostBridges()
 		}
+		h.tidy()
+		h.expireLostBridges()
 	}
+	for _, c := range h.Conferences() {
+		c.releaseAll(store.CauseShutdown, string(store.CauseShutdown))
+	}
+	h.awaitRecordings()
+	h.shut()
+	h.notifying.end()
+	stopWriting()
+	return g.Wait()
 }
 
 // Flush waits until the Store has the history so far, or ctx is done.
@@ -331,9 +317,18 @@ func (h *Host) unreserve(account store.AccountID, mixer store.Place) {
 func (h *Host) Conferences() []*Conference {
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	list := make([]*Conference, 0, len(h.rooms))
-	for _, c := range h.rooms {
-		list = append(list, c)
+	return slices.Collect(maps.Values(h.rooms))
+}
+
+// branches returns the branches that this node mixes, whichever node is their focus.
+func (h *Host) branches() (list []*Branch) {
+	h.mu.Lock()
+	for _, f := range h.following {
+		list = append(list, f.branch)
+	}
+	h.mu.Unlock()
+	for _, c := range h.Conferences() {
+		list = append(list, c.mixing())
 	}
 	return list
 }

@@ -17,10 +17,6 @@ type keypad struct {
 	last    time.Time
 }
 
-func newKeypad(keys map[string]store.Action) keypad {
-	return keypad{keys: keys}
-}
-
 // press takes a digit. known is false for a key that means nothing here, once it
 // is complete; a lone digit that begins no key means nothing silently, because
 // callers press the pound key after a code that was accepted without it.
@@ -69,7 +65,7 @@ type Press struct {
 // whole.
 func Unheard(room Spec, pressed []Press, deaf, now time.Time) string {
 	var unheard, key string
-	pad := newKeypad(keysOfRoom(room))
+	pad := keypad{keys: keysOfRoom(room)}
 	for _, p := range pressed {
 		if pad.entered != "" && p.At.Sub(pad.last) > keyPause {
 			key = ""

@@ -29,7 +29,9 @@ func (c *Conference) callOther(s *Seat) {
 	if c.policy.Dial == DialPeer && !c.inviteesCalled && c.host.config.CallOut != nil {
 		c.inviteesCalled = true
 		if s.before == nil && s.role == store.RoleModerator && !s.callsPeer {
-			c.call(*c.room, s)
+			want := PeerCall(*c.room, s.id, s.caller)
+			want.Over, want.Failed = c.over, c.GiveUp
+			c.host.config.CallOut(want)
 		}
 	}
 }
@@ -41,13 +43,6 @@ func PeerCall(room Spec, by store.ParticipantID, caller string) CallOut {
 		want.Number = "+" + number
 	}
 	return want
-}
-
-// call places that call from the focus. The lock is held.
-func (c *Conference) call(room Spec, by *Seat) {
-	want := PeerCall(room, by.id, by.caller)
-	want.Over, want.Failed = c.over, c.GiveUp
-	c.host.config.CallOut(want)
 }
 
 // GiveUp ends a bridge whose second party has not been connected.

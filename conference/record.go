@@ -1,6 +1,7 @@
 package conference
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"maps"
@@ -32,9 +33,7 @@ type RecordingOptions struct {
 // newRecordingAs returns a recording whose options override the room's settings. The errors are ErrNoRecorder and recording.ErrNoOpus.
 func (c *Conference) newRecordingAs(o RecordingOptions) (roster.Recording, error) {
 	rec := c.newRecording()
-	if o.Format != "" {
-		rec.Format = o.Format
-	}
+	rec.Format = cmp.Or(o.Format, rec.Format)
 	if o.Tracks != nil {
 		rec.Tracks = *o.Tracks
 	}
@@ -47,11 +46,8 @@ func (c *Conference) newRecordingAs(o RecordingOptions) (roster.Recording, error
 // newRecording returns a recording with the room's settings.
 func (c *Conference) newRecording() roster.Recording {
 	s := c.room.Recording
-	rec := roster.Recording{ID: store.NewRecordingID(), Conference: c.row.ID, Format: s.Format, Tracks: s.Tracks, Silent: s.Silent}
-	if rec.Format == "" {
-		rec.Format = store.FormatWAV
-	}
-	return rec
+	format := cmp.Or(s.Format, store.FormatWAV)
+	return roster.Recording{ID: store.NewRecordingID(), Conference: c.row.ID, Format: format, Tracks: s.Tracks, Silent: s.Silent}
 }
 
 // The default keys are shared by all rooms, and never changed.

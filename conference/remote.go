@@ -36,8 +36,7 @@ func (b *Branch) connect() {
 	}
 	b.routing.lines = nil
 	speakers, known := 0, map[store.ParticipantID]bool{}
-	for i := len(b.views) - 1; i >= 0; i-- { // the latest first
-		v := b.views[i]
+	for _, v := range slices.Backward(b.views) { // the latest first
 		// Not their sum: a conference whose focus has failed keeps the callers who have left since.
 		speakers = max(speakers, b.speakersIn(v))
 		for _, m := range v.roster.Members() {
@@ -232,8 +231,7 @@ func (b *Branch) address(c *Caller) {
 
 // lineOf returns the media link to the node that mixes a participant, or nil if it is this node or has no link.
 func (b *Branch) lineOf(id store.ParticipantID) *link.Link {
-	for i := len(b.views) - 1; i >= 0; i-- {
-		v := b.views[i]
+	for _, v := range slices.Backward(b.views) {
 		if m := v.roster.Member(id); m != nil {
 			at := linkName(cmp.Or(m.Node, v.focus))
 			if j := slices.IndexFunc(b.lines, func(l *link.Link) bool { return l.Node() == at }); j >= 0 {

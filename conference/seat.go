@@ -1,6 +1,7 @@
 package conference
 
 import (
+	"cmp"
 	"fmt"
 	"sync/atomic"
 	"time"
@@ -61,7 +62,7 @@ type Release struct {
 func newSeat(c *Conference, a Admission) *Seat {
 	s := &Seat{conference: c, id: a.Participant, role: a.Role, caller: a.Caller, mixer: a.Mixer, from: a.From, before: a.State,
 		traits: a.Traits, muted: a.Muted,
-		identity: a.Identity, leg: a.Leg, callsPeer: a.CallsPeer, newcomer: a.Newcomer, language: firstOf(a.Chosen, a.Language),
+		identity: a.Identity, leg: a.Leg, callsPeer: a.CallsPeer, newcomer: a.Newcomer, language: cmp.Or(a.Chosen, a.Language),
 		ingress: a.Ingress, transfer: a.Transfer, released: make(chan Release, 1)}
 	if a.Mixer == (store.Place{}) {
 		s.Caller = newCaller(a, c.branch, c.view, c.Do)

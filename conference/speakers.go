@@ -18,12 +18,7 @@ type Speaker struct {
 
 // Speakers returns the active speakers.
 func (c *Conference) Speakers() []Speaker {
-	select {
-	case <-c.opened:
-	default:
-		return nil
-	}
-	if c.openErr != nil {
+	if !c.isOpen() {
 		return nil
 	}
 	c.requestAudio()

@@ -2,6 +2,7 @@ package conference
 
 import (
 	"cmp"
+	"slices"
 
 	"github.com/conclave-voice/conclave/internal/fault"
 	"github.com/conclave-voice/conclave/media/video/selection"
@@ -48,8 +49,7 @@ func (b *Branch) settleVideo() {
 	}
 	var members []sfu.Member
 	known := map[store.ParticipantID]bool{}
-	for i := len(b.views) - 1; i >= 0; i-- {
-		v := b.views[i]
+	for _, v := range slices.Backward(b.views) {
 		for _, m := range v.roster.Members() {
 			if known[m.ID] || m.Program {
 				continue

@@ -13,6 +13,7 @@ import (
 	"github.com/hashicorp/go-hclog"
 	"github.com/jonboulle/clockwork"
 
+	"github.com/conclave-voice/conclave/internal/pacing"
 	"github.com/conclave-voice/conclave/store"
 )
 
@@ -51,7 +52,7 @@ type Archive struct {
 
 // NewArchive opens the directory c.Dir, which this node's Recorder writes to.
 func NewArchive(c Config, db ArchiveStore, retention time.Duration) (*Archive, error) {
-	root, err := openRoot(c.Dir)
+	root, err := OpenRoot(c.Dir)
 	if err != nil {
 		return nil, err
 	}
@@ -62,18 +63,12 @@ func NewArchive(c Config, db ArchiveStore, retention time.Duration) (*Archive, e
 // Run repairs the unfinished segments of earlier runs, and then calls Sweep every minute until ctx is done.
 func (a *Archive) Run(ctx context.Context) error {
 	a.recoverAll(ctx)
-	tick := a.clock.NewTicker(sweepEvery)
-	defer tick.Stop()
-	for {
+	for range pacing.Every(ctx, a.clock, sweepEvery) {
 		if err := a.Sweep(ctx); err != nil && ctx.Err() == nil {
 			a.logger.Warn("deleting expired recordings failed; retrying in a minute", "error", err)
 		}
-		select {
-		case <-tick.Chan():
-		case <-ctx.Done():
-			return a.root.Close()
-		}
 	}
+	return a.root.Close()
 }
 
 // Close closes an Archive on which Run is not called.

@@ -1,6 +1,7 @@
 package recording
 
 import (
+	"bytes"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -69,10 +70,7 @@ func (c contents) encode() ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	padded := make([]byte, max(noteSize, len(text)+1))
-	for i := range padded {
-		padded[i] = ' '
-	}
+	padded := bytes.Repeat([]byte(" "), max(noteSize, len(text)+1))
 	copy(padded, text)
 	padded[len(padded)-1] = '\n'
 	return padded, nil

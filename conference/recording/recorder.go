@@ -4,7 +4,9 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"os"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -12,6 +14,7 @@ import (
 	"github.com/hashicorp/go-hclog"
 	"github.com/jonboulle/clockwork"
 
+	"github.com/conclave-voice/conclave/internal/pacing"
 	"github.com/conclave-voice/conclave/media/codec"
 	"github.com/conclave-voice/conclave/store"
 )
@@ -61,14 +64,15 @@ type Recorder struct {
 
 // New opens the recordings directory.
 func New(c Config) (*Recorder, error) {
-	root, err := openRoot(c.Dir)
+	root, err := OpenRoot(c.Dir)
 	if err != nil {
 		return nil, err
 	}
 	return &Recorder{config: c, root: root, disk: realDisk{root}, active: map[*Segment]struct{}{}}, nil
 }
 
-func openRoot(dir string) (*os.Root, error) {
+// OpenRoot opens the recordings directory, which it creates if necessary.
+func OpenRoot(dir string) (*os.Root, error) {
 	if err := os.MkdirAll(dir, 0o700); err != nil {
 		return nil, fmt.Errorf("create the recordings directory: %w", err)
 	}
@@ -138,28 +142,18 @@ func (r *Recorder) Stats() Stats {
 // Run ends segments whose disk is too slow, until ctx is done. Then it ends all segments as RecordingEnded, and waits a limited
 // time for their files. No segment may be started afterwards.
 func (r *Recorder) Run(ctx context.Context) error {
-	tick := r.config.Clock.NewTicker(watchEvery)
-	defer tick.Stop()
-	for {
-		select {
-		case <-tick.Chan():
-			for _, s := range r.segments() {
-				s.watch()
-			}
-		case <-ctx.Done():
-			return r.close()
+	for range pacing.Ticks(ctx, r.config.Clock, watchEvery) {
+		for _, s := range r.segments() {
+			s.watch()
 		}
 	}
+	return r.close()
 }
 
 func (r *Recorder) segments() []*Segment {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	list := make([]*Segment, 0, len(r.active))
-	for s := range r.active {
-		list = append(list, s)
-	}
-	return list
+	return slices.Collect(maps.Keys(r.active))
 }
 
 // close waits for the writers. One that hangs in a write is left behind: nothing can end

@@ -2,7 +2,9 @@ package recording
 
 import (
 	"fmt"
+	"maps"
 	"path"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -143,7 +145,7 @@ func (s *Segment) run() {
 	}
 	s.video.Close()
 	_ = contain.Do("recording", log, func() error { w.finish(why, err); return nil })
-	s.end(why, w.trackIDs(), err)
+	s.end(why, slices.Sorted(maps.Keys(w.tracks)), err)
 	if finished := s.recorder.config.Finished; finished != nil && w.note != nil {
 		finished(s.row.Path)
 	}

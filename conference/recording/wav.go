@@ -1,6 +1,7 @@
 package recording
 
 import (
+	"cmp"
 	"encoding/binary"
 	"math"
 )
@@ -93,12 +94,7 @@ func (w *wav) sync() error { return w.file.Sync() }
 
 func (w *wav) close() error {
 	err := w.flush()
-	for _, e := range []error{w.file.Truncate(w.end), w.head(), w.file.Sync(), w.file.Close()} {
-		if err == nil {
-			err = e
-		}
-	}
-	return err
+	return cmp.Or(err, w.file.Truncate(w.end), w.head(), w.file.Sync(), w.file.Close())
 }
 
 func (w *wav) size() int64 { return w.end }

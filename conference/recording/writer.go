@@ -4,7 +4,6 @@ import (
 	"errors"
 	"fmt"
 	"path"
-	"slices"
 
 	"github.com/conclave-voice/conclave/conference/mixer"
 	"github.com/conclave-voice/conclave/store"
@@ -207,15 +206,6 @@ func (w *writer) all() func(yield func(*track) bool) {
 			}
 		}
 	}
-}
-
-func (w *writer) trackIDs() []store.ParticipantID {
-	var ids []store.ParticipantID
-	for id := range w.tracks {
-		ids = append(ids, id)
-	}
-	slices.Sort(ids)
-	return ids
 }
 
 // count publishes how much has been written.

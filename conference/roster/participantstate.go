@@ -75,8 +75,7 @@ func (r *Roster) StateOf(id store.ParticipantID) (ParticipantState, bool) {
 			len(r.members) > 1}
 	st.PeerLost, st.PeerHolds, st.Captions = r.peerLost, r.peerHolds(id), r.Captions()
 	if r.rescheduled {
-		now := r.settings.Schedule
-		st.Schedule = &now
+		st.Schedule = new(r.settings.Schedule)
 	}
 	return st, true
 }

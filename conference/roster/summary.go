@@ -25,8 +25,7 @@ func (r *Roster) Summary(now time.Time) []Event {
 		state.Whisper, state.Breakout = Whisper{}, Breakout{} // below, when all are in; above
 		events = append(events, Event{Kind: Returned, At: m.JoinedAt, Participant: m.ID, Caller: m.Caller, State: &state})
 		if m.Node != (store.Place{}) {
-			node := m.Node
-			events = append(events, Event{Kind: MixedAt, At: now, Participant: m.ID, Node: &node})
+			events = append(events, Event{Kind: MixedAt, At: now, Participant: m.ID, Node: new(m.Node)})
 		}
 		if m.OnHold {
 			events = append(events, Event{Kind: Held, At: now, Participant: m.ID, HeldByApplication: m.HeldByApplication})
@@ -45,8 +44,7 @@ func (r *Roster) Summary(now time.Time) []Event {
 		events = append(events, Event{Kind: EndScheduled, At: now, Until: r.endAt, Cause: r.endCause})
 	}
 	if r.recording.On() {
-		recording := r.recording
-		events = append(events, Event{Kind: RecordingStarted, At: now, Recording: &recording})
+		events = append(events, Event{Kind: RecordingStarted, At: now, Recording: new(r.recording)})
 	}
 	if c := r.Captions(); c != nil {
 		events = append(events, Event{Kind: CaptionsStarted, At: now, Captions: c})

@@ -55,12 +55,9 @@ type Disk struct {
 
 // OpenDisk opens the recordings directory. The index is empty until Scan is called.
 func OpenDisk(c Config) (*Disk, error) {
-	if err := os.MkdirAll(c.Dir, 0o700); err != nil {
-		return nil, fmt.Errorf("create the recordings directory: %w", err)
-	}
-	root, err := os.OpenRoot(c.Dir)
+	root, err := recording.OpenRoot(c.Dir)
 	if err != nil {
-		return nil, fmt.Errorf("open the recordings directory: %w", err)
+		return nil, err
 	}
 	base := path.Join(recording.CopiesDir, c.Self.Node)
 	return &Disk{config: c, root: root, held: base + "/held", incoming: base + "/incoming", removed: base + "/removed",

@@ -1,6 +1,7 @@
 package copies
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -97,10 +98,7 @@ func (r *Replicator) pass(ctx context.Context, l lane) bool {
 	})
 	// Those that have never failed go first, or failing ones could fill every pass.
 	slices.SortFunc(due, func(a, b segment) int {
-		if order := a.retryAt.Compare(b.retryAt); order != 0 {
-			return order
-		}
-		return b.endedAt.Compare(a.endedAt)
+		return cmp.Or(a.retryAt.Compare(b.retryAt), b.endedAt.Compare(a.endedAt))
 	})
 	var progress atomic.Bool
 	var workers errgroup.Group
