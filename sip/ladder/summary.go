@@ -2,6 +2,7 @@ package ladder
 
 import (
 	"bytes"
+	"cmp"
 	"strconv"
 	"strings"
 	"unicode"
@@ -126,10 +127,7 @@ func mediaOf(body []byte) string {
 		}
 	}
 	for _, t := range types {
-		name := names[t]
-		if name == "" {
-			name = staticPayloadTypes[t]
-		}
+		name := cmp.Or(names[t], staticPayloadTypes[t])
 		if name != "" && !strings.EqualFold(name, "telephone-event") && !strings.EqualFold(name, "CN") {
 			codecs = append(codecs, readable(name, 12))
 		}

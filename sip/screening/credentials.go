@@ -1,6 +1,7 @@
 package screening
 
 import (
+	"cmp"
 	"crypto/md5"
 	"crypto/sha256"
 	"encoding/binary"
@@ -176,10 +177,7 @@ func checkable(given *digest.Credentials) *credentials {
 	} else if given.QOP != "auth" || given.Nc < 1 || count == uncounted || given.Cnonce == "" {
 		return nil
 	}
-	name := given.Algorithm
-	if name == "" {
-		name = "MD5" // RFC 7616 section 3.3
-	}
+	name := cmp.Or(given.Algorithm, "MD5") // RFC 7616 section 3.3
 	for _, a := range algorithms {
 		if strings.EqualFold(a.name, name) {
 			return &credentials{Credentials: *given, algorithm: a, count: count}

@@ -12,7 +12,7 @@ func (d *Dialog) Alive(ctx context.Context) error {
 		return d.endedError()
 	default:
 	}
-	res, err := d.uac.exchange(ctx, "OPTIONS", []Header{acceptHeader}, nil)
+	res, err := d.uac.exchange(ctx, "OPTIONS", []Header{acceptHeader})
 	if err != nil {
 		return err
 	}
@@ -26,7 +26,7 @@ func (d *Dialog) Alive(ctx context.Context) error {
 // then answers lower ones with 500 (RFC 3261 section 12.2.2).
 func (d *Dialog) Overtaken(ctx context.Context) bool {
 	before := d.State().LocalCSeq
-	res, err := d.uac.exchange(ctx, "OPTIONS", []Header{acceptHeader}, nil)
+	res, err := d.uac.exchange(ctx, "OPTIONS", []Header{acceptHeader})
 	return err == nil && d.uac.outranked(res.status, before)
 }
 
@@ -44,7 +44,7 @@ func (s DialogState) Probe(ctx context.Context, from *Endpoint) (status int, err
 		return 0, err
 	}
 	defer d.Abandon()
-	res, err := d.uac.exchange(ctx, "OPTIONS", []Header{acceptHeader}, nil)
+	res, err := d.uac.exchange(ctx, "OPTIONS", []Header{acceptHeader})
 	if err != nil {
 		return 0, err
 	}

@@ -10,13 +10,12 @@ import (
 
 // Our capabilities, as listed in Allow, Accept and Supported.
 const (
-	allowed    = "INVITE, ACK, BYE, CANCEL, OPTIONS, INFO, UPDATE, PRACK, REFER, SUBSCRIBE, NOTIFY"
-	accepted   = "application/sdp, multipart/mixed"
-	supported  = "timer, replaces"
-	maxURI     = 2048 // bytes
-	maxCSeq    = 1<<31 - 1
-	sdpType    = "application/sdp"
-	multiMixed = "multipart/mixed"
+	allowed   = "INVITE, ACK, BYE, CANCEL, OPTIONS, INFO, UPDATE, PRACK, REFER, SUBSCRIBE, NOTIFY"
+	accepted  = "application/sdp, multipart/mixed"
+	supported = "timer, replaces"
+	maxURI    = 2048 // bytes
+	maxCSeq   = 1<<31 - 1
+	sdpType   = "application/sdp"
 )
 
 var (
@@ -239,15 +238,8 @@ func checkBody(r *request) *refusal {
 
 // checkAccept: an INVITE whose sender cannot read SDP (RFC 3261 section 21.4.7).
 func checkAccept(r *request) *refusal {
-	if r.method != "INVITE" || !r.has("accept") {
+	if r.method != "INVITE" || !r.has("accept") || takes(r.list("accept"), sdpType) {
 		return nil
-	}
-	for _, a := range r.list("accept") {
-		kind, _, _ := strings.Cut(a, ";")
-		switch strings.ToLower(strings.TrimSpace(kind)) {
-		case sdpType, "application/*", "*/*":
-			return nil
-		}
 	}
 	return &refusal{status: 406}
 }

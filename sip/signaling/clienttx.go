@@ -5,7 +5,9 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"net"
+	"slices"
 	"sync"
 	"sync/atomic"
 
@@ -103,10 +105,7 @@ func (cl *clientLayer) find(key string) *clientTx {
 func (cl *clientLayer) stop() {
 	cl.mu.Lock()
 	cl.stopped = true
-	all := make([]*clientTx, 0, len(cl.byKey))
-	for _, t := range cl.byKey {
-		all = append(all, t)
-	}
+	all := slices.Collect(maps.Values(cl.byKey))
 	cl.mu.Unlock()
 	for _, t := range all {
 		t.Terminate()

@@ -1,6 +1,7 @@
 package signaling
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -109,33 +110,27 @@ func (c *Config) setDefaults() {
 	if c.Clock == nil {
 		c.Clock = clockwork.NewRealClock()
 	}
-	setDefault(&c.T1, 500*time.Millisecond)
-	setDefault(&c.SessionExpires, 30*time.Minute)
+	c.T1 = cmp.Or(c.T1, 500*time.Millisecond)
+	c.SessionExpires = cmp.Or(c.SessionExpires, 30*time.Minute)
 	c.SessionExpires = max(c.SessionExpires, 0)
 	c.MinSE = max(c.MinSE, minimumMinSE)
 	if c.SessionExpires > 0 {
 		c.SessionExpires = max(c.SessionExpires, c.MinSE)
 	}
 	l := &c.Limits
-	setDefault(&l.SourceRate, 200)
-	setDefault(&l.SourceBurst, 1000)
-	setDefault(&l.NetworkRate, 1000)
-	setDefault(&l.NetworkBurst, 5000)
-	setDefault(&l.Sources, 16384)
-	setDefault(&l.MaxDialogs, 10000)
-	setDefault(&l.MaxPending, 1000)
-	setDefault(&l.MaxTransactions, 50000)
-	setDefault(&l.MaxConnections, 16384)
-	setDefault(&l.MaxConnectionsPerSource, 1024)
-	setDefault(&l.MaxWebSockets, 4096)
-	setDefault(&l.IdleTimeout, 10*time.Minute)
-	setDefault(&l.MessageTimeout, 10*time.Second)
-}
-
-func setDefault[T int | float64 | time.Duration](v *T, d T) {
-	if *v == 0 {
-		*v = d
-	}
+	l.SourceRate = cmp.Or(l.SourceRate, 200)
+	l.SourceBurst = cmp.Or(l.SourceBurst, 1000)
+	l.NetworkRate = cmp.Or(l.NetworkRate, 1000)
+	l.NetworkBurst = cmp.Or(l.NetworkBurst, 5000)
+	l.Sources = cmp.Or(l.Sources, 16384)
+	l.MaxDialogs = cmp.Or(l.MaxDialogs, 10000)
+	l.MaxPending = cmp.Or(l.MaxPending, 1000)
+	l.MaxTransactions = cmp.Or(l.MaxTransactions, 50000)
+	l.MaxConnections = cmp.Or(l.MaxConnections, 16384)
+	l.MaxConnectionsPerSource = cmp.Or(l.MaxConnectionsPerSource, 1024)
+	l.MaxWebSockets = cmp.Or(l.MaxWebSockets, 4096)
+	l.IdleTimeout = cmp.Or(l.IdleTimeout, 10*time.Minute)
+	l.MessageTimeout = cmp.Or(l.MessageTimeout, 10*time.Second)
 }
 
 func (c *Config) validate() error {

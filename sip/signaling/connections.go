@@ -214,14 +214,13 @@ func (tr *transport) connect(ctx context.Context, h hop, peer netip.AddrPort) (*
 		d = dial.SmallSegments(d)
 	}
 	c, err := d.DialContext(ctx, "tcp", peer.String())
-	if err == nil && h.node != "" {
-		return tr.connectNode(ctx, c, h.node)
-	}
-	if err == nil && h.network == "TLS" {
-		return tr.connectServer(ctx, c, h.certificateName())
-	}
-	if err != nil {
+	switch {
+	case err != nil:
 		return nil, fmt.Errorf("%w: %w", ErrTransport, err)
+	case h.node != "":
+		return tr.connectNode(ctx, c, h.node)
+	case h.network == "TLS":
+		return tr.connectServer(ctx, c, h.certificateName())
 	}
 	return tr.adopt(c, h.network, false)
 }

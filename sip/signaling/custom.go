@@ -24,7 +24,7 @@ func (d *Dialog) Send(ctx context.Context, method string, headers []Header, cont
 	if body != "" {
 		content = Header{contentType, body}
 	}
-	res, err := d.uac.exchangeBody(ctx, method, headers, nil, content)
+	res, err := d.uac.exchangeBody(ctx, method, headers, content)
 	if err != nil {
 		return 0, err
 	}

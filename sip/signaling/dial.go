@@ -9,6 +9,7 @@ import (
 	mathrand "math/rand/v2"
 	"net/netip"
 	"net/url"
+	"slices"
 	"strings"
 
 	"github.com/emiago/sipgo/sip"
@@ -382,10 +383,8 @@ func (d *Dialog) initAsClient(res *message) error {
 	}
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	d.state.RemoteTag, d.state.RouteSet, d.uac.pinned = to.param("tag"), nil, nil
-	for i := len(routes) - 1; i >= 0; i-- { // in reverse
-		d.state.RouteSet = append(d.state.RouteSet, routes[i])
-	}
+	slices.Reverse(routes)
+	d.state.RemoteTag, d.state.RouteSet, d.uac.pinned = to.param("tag"), routes, nil
 	if contacts := res.list("contact"); len(contacts) > 0 {
 		if a, err := parseAddress(contacts[0]); err == nil {
 			d.setTarget(&a)

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"maps"
 	"net/netip"
 	"slices"
 	"strings"
@@ -184,9 +185,6 @@ func (d *Dialog) Flow() Flow {
 	return nameOf(d.flow)
 }
 
-// RemoteTarget returns the URI that requests are sent to.
-func (d *Dialog) RemoteTarget() string { return d.State().RemoteTarget }
-
 // State returns a copy of the state.
 func (d *Dialog) State() DialogState {
 	d.mu.Lock()
@@ -264,9 +262,7 @@ func (d *Dialog) Hangup(ctx context.Context, why Reason) error {
 	d.awaitAnswer(ctx)
 	refused := d.refuseInvite(status, farewell.Phrase, farewell.after(headers)...)
 	if !d.finish(End{By: ByLocal, Cause: CauseHangup}, false) {
-		d.mu.Lock()
-		defer d.mu.Unlock()
-		return &EndedError{d.end}
+		return d.endedError()
 	}
 	if refused {
 		return nil
@@ -283,6 +279,14 @@ func statusError(m *message) *StatusError {
 		}
 	}
 	return e
+}
+
+// failureOf returns the error of a request, which is a StatusError if its final response is no 2xx.
+func failureOf(res *message, err error) error {
+	if err == nil && res.status >= 300 {
+		return statusError(res)
+	}
+	return err
 }
 
 // dialogTable finds dialogs by our tag, which is random and unique.
@@ -351,11 +355,7 @@ func (t *dialogTable) size() int {
 func (t *dialogTable) list() []*Dialog {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	all := make([]*Dialog, 0, len(t.byTag))
-	for _, d := range t.byTag {
-		all = append(all, d)
-	}
-	return all
+	return slices.Collect(maps.Values(t.byTag))
 }
 
 var (

@@ -3,7 +3,6 @@ package signaling
 import (
 	"context"
 	"errors"
-	"fmt"
 	"net/netip"
 	"slices"
 	"strings"
@@ -58,7 +57,10 @@ func (uac *dialogClient) keepsFlow() bool {
 
 // reachBy returns the next hop of a dialog that has used the given transport. An encrypted dialog stays encrypted.
 func (uac *dialogClient) reachBy(network string) (hop, error) {
-	h, err := uac.nextHop()
+	d := uac.dialog
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	h, err := hopAlong(d.state.RouteSet, &d.target)
 	if network == "TLS" {
 		h.network = network
 	}
@@ -138,21 +140,6 @@ func (uac *dialogClient) noteAnswer(f flow, err error) {
 	case errors.Is(err, ErrTimeout), errors.Is(err, ErrTransport), errors.Is(err, context.DeadlineExceeded):
 		uac.unheard++
 	}
-}
-
-// nextHop returns the hop of the first route, or else of the remote target.
-func (uac *dialogClient) nextHop() (hop, error) {
-	d := uac.dialog
-	d.mu.Lock()
-	defer d.mu.Unlock()
-	if len(d.state.RouteSet) == 0 {
-		return hopOf(&d.target)
-	}
-	first, err := parseAddress(d.state.RouteSet[0])
-	if err != nil {
-		return hop{}, fmt.Errorf("read the route set: %w", err)
-	}
-	return hopOf(&first.uri)
 }
 
 // route returns the Request-URI and the Route values for a route set. A first route without lr is a strict router: it goes into the

@@ -41,11 +41,11 @@ type sentACK struct {
 const maxGlare = 8
 
 // exchange sends a non-INVITE request and waits for its final response. It answers challenges.
-func (uac *dialogClient) exchange(ctx context.Context, method string, headers []Header, sdp []byte) (*message, error) {
-	return uac.exchangeBody(ctx, method, headers, sdp, Header{})
+func (uac *dialogClient) exchange(ctx context.Context, method string, headers []Header) (*message, error) {
+	return uac.exchangeBody(ctx, method, headers, Header{})
 }
 
-func (uac *dialogClient) exchangeBody(ctx context.Context, method string, headers []Header, sdp []byte, body Header) (*message, error) {
+func (uac *dialogClient) exchangeBody(ctx context.Context, method string, headers []Header, body Header) (*message, error) {
 	d := uac.dialog
 	var answered challenged
 	for {
@@ -53,7 +53,7 @@ func (uac *dialogClient) exchangeBody(ctx context.Context, method string, header
 		if err != nil {
 			return nil, err
 		}
-		o.headers, o.sdp, o.body = append(o.headers, headers...), sdp, body
+		o.headers, o.body = append(o.headers, headers...), body
 		req, f, err := o.prepare(ctx, d.endpoint.transport)
 		if err != nil {
 			return nil, err
@@ -98,11 +98,8 @@ func (d *Dialog) SendKey(ctx context.Context, key byte) error {
 
 // Inform sends an INFO.
 func (d *Dialog) Inform(ctx context.Context, contentType string, body []byte) error {
-	res, err := d.uac.exchangeBody(ctx, "INFO", nil, nil, Header{contentType, string(body)})
-	if err == nil && res.status >= 300 {
-		err = statusError(res)
-	}
-	return err
+	res, err := d.uac.exchangeBody(ctx, "INFO", nil, Header{contentType, string(body)})
+	return failureOf(res, err)
 }
 
 // Reinvite offers a new session description and returns the peer's answer. It is Negotiate for callers whose offer nothing else changes.
@@ -276,7 +273,7 @@ func (uac *dialogClient) bye(ctx context.Context, headers []Header) error {
 	if doubt := uac.withholdBye.Load(); doubt != nil && (*doubt)() {
 		return nil
 	}
-	res, err := uac.exchange(ctx, "BYE", headers, nil)
+	res, err := uac.exchange(ctx, "BYE", headers)
 	if err != nil {
 		return err
 	}

@@ -2,6 +2,7 @@ package signaling
 
 import (
 	"bytes"
+	"cmp"
 	"io"
 	"slices"
 	"strings"
@@ -179,9 +180,7 @@ func parseChallenge(text string) (_ *digest.Challenge, supported bool) {
 	if err != nil {
 		return nil, false
 	}
-	if c.Algorithm = strings.ToUpper(c.Algorithm); c.Algorithm == "" {
-		c.Algorithm = "MD5"
-	}
+	c.Algorithm = cmp.Or(strings.ToUpper(c.Algorithm), "MD5")
 	for i, qop := range c.QOP {
 		c.QOP[i] = strings.TrimSpace(qop)
 	}

@@ -210,9 +210,7 @@ func (d *Dialog) AwaitACK(ctx context.Context) error {
 
 // Confirmed reports whether the dialog's 200 has been acknowledged. Answer returns before that.
 func (d *Dialog) Confirmed() bool {
-	d.mu.Lock()
-	defer d.mu.Unlock()
-	return d.early == nil
+	return d.earlyState() == nil
 }
 
 func (uas *dialogServer) answerEarly() {
@@ -237,9 +235,7 @@ func (uas *dialogServer) answerEarly() {
 // refuseInvite sends the INVITE's final response if a dialog ends before the answer, because BYE is for answered calls (RFC 3261 section
 // 15). It returns false if the call was answered.
 func (d *Dialog) refuseInvite(status int, phrase string, extra ...Header) bool {
-	d.mu.Lock()
-	early := d.early
-	d.mu.Unlock()
+	early := d.earlyState()
 	return early != nil && !errors.Is(early.invite.refuse(status, phrase, extra...), errAnswered)
 }
 

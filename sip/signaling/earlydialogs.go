@@ -167,10 +167,8 @@ func (all *earlyDialogs) sendPRACKs(b *earlyDialog) {
 		case <-all.open.Done():
 			return
 		case rseq := <-b.pracks:
-			res, err := b.dialog.uac.exchange(all.open, "PRACK", []Header{{"RAck", fmt.Sprintf("%d %d INVITE", rseq, all.cseq)}}, nil)
-			if err == nil && res.status >= 300 {
-				err = statusError(res)
-			}
+			res, err := b.dialog.uac.exchange(all.open, "PRACK", []Header{{"RAck", fmt.Sprintf("%d %d INVITE", rseq, all.cseq)}})
+			err = failureOf(res, err)
 			if err != nil && all.open.Err() == nil {
 				e.logger.Debug("PRACK failed", "call_id", b.dialog.CallID(), "error", err)
 			}

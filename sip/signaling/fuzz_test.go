@@ -67,7 +67,7 @@ func FuzzReceive(f *testing.F) {
 			_ = out.WriteMsg(e.response(m, 200, "", "tag", answerHeaders(m, e)...))
 			d := newDialog(e, nil, out)
 			d.initAsServer(r, "tag", "<sip:x>")
-			_, _ = d.uac.nextHop()
+			_, _ = d.uac.reachBy("UDP")
 		}
 		if out.last == nil {
 			return

@@ -82,8 +82,8 @@ func TestNoURISelectsTheInternalFlow(t *testing.T) {
 	e := serve(t, Config{}, called)
 	out, in := callItself(t, e, called, newRecorder())
 	for _, d := range []*Dialog{out, in} {
-		if _, _, err := e.Dial(t.Context(), DialRequest{Target: d.RemoteTarget(), Offer: []byte(testOffer)}, newRecorder()); err == nil {
-			t.Errorf("%s can be called", d.RemoteTarget())
+		if _, _, err := e.Dial(t.Context(), DialRequest{Target: d.State().RemoteTarget, Offer: []byte(testOffer)}, newRecorder()); err == nil {
+			t.Errorf("%s can be called", d.State().RemoteTarget)
 		}
 	}
 }

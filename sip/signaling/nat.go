@@ -28,7 +28,7 @@ func sourceOf(raw []byte, from netip.AddrPort) source {
 		s.nat = addresses.Private(host) && !sameNetwork(host, from.Addr())
 	}
 	if _, symmetric := v.param("rport"); !symmetric && !s.nat {
-		s.answers = netip.AddrPortFrom(from.Addr(), uint16(portOrDefault(v.port)))
+		s.answers = netip.AddrPortFrom(from.Addr(), hop{network: "UDP", port: v.port}.usualPort())
 	}
 	return s
 }

@@ -80,10 +80,7 @@ func (s *EventServer) Notify(ctx context.Context, d *EventDialog, n Notification
 		}
 	}
 	res, err := e.clients.exchange(ctx, req, f)
-	if err == nil && res.status >= 300 {
-		err = statusError(res)
-	}
-	return err
+	return failureOf(res, err)
 }
 
 // eventFlow returns the flow of a dialog. If that was a TCP connection, a new one may be opened, but only to the same host.
@@ -97,14 +94,7 @@ func (tr *transport) eventFlow(ctx context.Context, d *EventDialog, target *sip.
 	if closed == nil || d.Flow.Network != "TCP" {
 		return f, closed
 	}
-	if len(d.Routes) > 0 {
-		first, err := parseAddress(d.Routes[0])
-		if err != nil {
-			return nil, closed
-		}
-		target = &first.uri
-	}
-	next, err := hopOf(target)
+	next, err := hopAlong(d.Routes, target)
 	if host, _ := netip.ParseAddr(next.host); err != nil || host.Unmap() != d.Flow.Remote.Addr() {
 		return nil, closed
 	}

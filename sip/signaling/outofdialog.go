@@ -173,11 +173,8 @@ func (e *Endpoint) Send(ctx context.Context, method string, r DialRequest, body 
 			if method == "MESSAGE" { // RFC 3428 section 4
 				d.state.LocalContact = ""
 			}
-			res, err := d.uac.exchangeBody(ctx, method, r.Headers, nil, Header{body.ContentType(), string(body.Data)})
-			if err == nil && res.status >= 300 {
-				return statusError(res)
-			}
-			return err
+			res, err := d.uac.exchangeBody(ctx, method, r.Headers, Header{body.ContentType(), string(body.Data)})
+			return failureOf(res, err)
 		})
 	}
 	if err != nil {

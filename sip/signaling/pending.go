@@ -6,6 +6,8 @@ import (
 	"net/netip"
 
 	"github.com/emiago/sipgo/sip"
+
+	"github.com/conclave-voice/conclave/internal/pacing"
 )
 
 // PendingInvite is an INVITE without a final response, as data. It lets another endpoint end the call if this one is lost.
@@ -128,7 +130,7 @@ func (e *Endpoint) cancelPending(ctx context.Context, p PendingInvite, f flow) e
 
 // rejectPending sends a datagram twice, because the ACK goes to the lost endpoint.
 func (e *Endpoint) rejectPending(ctx context.Context, p PendingInvite, f flow) error {
-	res := sip.NewResponse(503, reasonPhrase(503))
+	res := sip.NewResponse(503, Phrase(503))
 	for _, h := range p.Headers {
 		res.AppendHeader(sip.NewHeader(h.Name, h.Value))
 	}
@@ -137,12 +139,7 @@ func (e *Endpoint) rejectPending(ctx context.Context, p PendingInvite, f flow) e
 		return err
 	}
 	e.stats.answered("INVITE", 503)
-	pause := e.config.Clock.NewTimer(e.config.T1) // it also keeps the BYE from overtaking the response
-	defer pause.Stop()
-	select {
-	case <-pause.Chan():
-	case <-ctx.Done():
-	}
+	pacing.Sleep(ctx, e.config.Clock, e.config.T1) // it also keeps the BYE from overtaking the response
 	if f.network() == "UDP" {
 		return f.WriteMsg(res)
 	}

@@ -143,11 +143,8 @@ func (d *Dialog) Refer(ctx context.Context, to Contact, extra ...Header) (status
 	d.mu.Lock()
 	d.referred = told
 	d.mu.Unlock()
-	res, err := d.uac.exchange(ctx, "REFER", append([]Header{{"Refer-To", "<" + to.URI + ">"}}, extra...), nil)
-	if err == nil && res.status >= 300 {
-		err = statusError(res)
-	}
-	return told, err
+	res, err := d.uac.exchange(ctx, "REFER", append([]Header{{"Refer-To", "<" + to.URI + ">"}}, extra...))
+	return told, failureOf(res, err)
 }
 
 // maxUnreadStatuses bounds the unread statuses. Further ones are dropped.

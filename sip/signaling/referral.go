@@ -53,12 +53,9 @@ func (uac *dialogClient) setReferral(id string, status int, ends bool) (latest i
 }
 
 func (uac *dialogClient) notifyReferral(ctx context.Context, id string, status int, state string) error {
-	res, err := uac.exchangeBody(ctx, "NOTIFY", []Header{{"Event", "refer;id=" + id}, {"Subscription-State", state}}, nil,
-		Header{"message/sipfrag;version=2.0", fmt.Sprintf("SIP/2.0 %d %s\r\n", status, reasonPhrase(status))})
-	if err == nil && res.status >= 300 {
-		err = statusError(res)
-	}
-	return err
+	res, err := uac.exchangeBody(ctx, "NOTIFY", []Header{{"Event", "refer;id=" + id}, {"Subscription-State", state}},
+		Header{"message/sipfrag;version=2.0", fmt.Sprintf("SIP/2.0 %d %s\r\n", status, Phrase(status))})
+	return failureOf(res, err)
 }
 
 // refreshReferral answers a SUBSCRIBE to the event refer. It returns false for any other.

@@ -61,9 +61,9 @@ func (uac *dialogClient) refreshByUpdate() bool {
 	}
 	ctx, cancel := context.WithTimeout(d.endpoint.tasks.calls, refreshTime)
 	defer cancel()
-	res, err := uac.exchange(ctx, "UPDATE", uac.sessionHeaders(), nil)
+	res, err := uac.exchange(ctx, "UPDATE", uac.sessionHeaders())
 	for err == nil && uac.raiseInterval(res) && ctx.Err() == nil {
-		res, err = uac.exchange(ctx, "UPDATE", uac.sessionHeaders(), nil)
+		res, err = uac.exchange(ctx, "UPDATE", uac.sessionHeaders())
 	}
 	if err == nil {
 		switch {

@@ -1,6 +1,7 @@
 package signaling
 
 import (
+	"cmp"
 	"hash/maphash"
 	"strconv"
 
@@ -10,10 +11,7 @@ import (
 // response answers a message that may lack anything but a Via. Header fields are
 // repeated as they came; sipgo's NewResponseFromRequest would write them anew.
 func (e *Endpoint) response(m *message, status int, reason, toTag string, extra ...Header) *sip.Response {
-	if reason == "" {
-		reason = reasonPhrase(status)
-	}
-	res := sip.NewResponse(status, clean(reason))
+	res := sip.NewResponse(status, clean(cmp.Or(reason, Phrase(status))))
 	for i, value := range m.list("via") {
 		if v, err := parseVia(value); i == 0 && err == nil {
 			value = string(appendAnnotated(nil, value, v, m.flow.remote()))
@@ -58,7 +56,7 @@ func (e *Endpoint) responseText(r *request, status int, extra []Header) []byte {
 		}
 		b = append(b, "\r\n"...)
 	}
-	line("SIP/2.0 ", strconv.Itoa(status), " ", reasonPhrase(status))
+	line("SIP/2.0 ", strconv.Itoa(status), " ", Phrase(status))
 	for i, value := range r.list("via") {
 		if i == 0 {
 			b = appendAnnotated(append(b, "Via: "...), value, r.via, r.flow.remote())

@@ -1,6 +1,7 @@
 package signaling
 
 import (
+	"cmp"
 	"context"
 	"crypto/rand"
 	"errors"
@@ -55,6 +56,18 @@ func hopOf(u *sip.Uri) (hop, error) {
 	return h, nil
 }
 
+// hopAlong returns the hop of the first route, or that of the target if there is none.
+func hopAlong(routes []string, target *sip.Uri) (hop, error) {
+	if len(routes) == 0 {
+		return hopOf(target)
+	}
+	first, err := parseAddress(routes[0])
+	if err != nil {
+		return hop{}, fmt.Errorf("read the route set: %w", err)
+	}
+	return hopOf(&first.uri)
+}
+
 // destination returns a URI's maddr parameter, or else its host (RFC 3261 section 19.1.1).
 func destination(u *sip.Uri) string {
 	host := u.Host
@@ -73,14 +86,7 @@ func (h hop) usualPort() uint16 {
 	if h.port == 0 && h.network == "TLS" {
 		return uint16(sip.DefaultTlsPort)
 	}
-	return uint16(portOrDefault(h.port))
-}
-
-func portOrDefault(port int) int {
-	if port == 0 {
-		return sip.DefaultUdpPort
-	}
-	return port
+	return uint16(cmp.Or(h.port, sip.DefaultUdpPort))
 }
 
 // flowTo returns a flow to an address of a hop. It keeps the local address of near.
@@ -143,13 +149,10 @@ func (tr *transport) contactAddr(f flow) netip.AddrPort {
 }
 
 func (tr *transport) contact(user string, f flow) string {
-	var b strings.Builder
-	b.WriteString("<sip:")
 	if user != "" {
-		b.WriteString(user + "@")
+		user += "@"
 	}
-	b.WriteString(tr.contactAddr(f).String())
-	return b.String() + transportParam(f) + ">"
+	return "<sip:" + user + tr.contactAddr(f).String() + transportParam(f) + ">"
 }
 
 // transportParam returns the URI parameter for a flow's transport. There is no wss (RFC 7118 section 5.2).
@@ -200,11 +203,7 @@ func (o *outgoing) encode(tr *transport, f flow) *sip.Request {
 	for _, r := range o.routes {
 		add("Route", r)
 	}
-	hops := o.maxForwards
-	if hops == 0 {
-		hops = 70
-	}
-	add("Max-Forwards", strconv.Itoa(hops))
+	add("Max-Forwards", strconv.Itoa(cmp.Or(o.maxForwards, 70)))
 	add("From", o.from)
 	add("To", o.to)
 	add("Call-ID", o.callID)

@@ -3,6 +3,8 @@ package signaling
 import (
 	"errors"
 	"log/slog"
+	"maps"
+	"slices"
 	"strconv"
 	"strings"
 	"sync"
@@ -216,10 +218,7 @@ func (e *Endpoint) addServerTx(r *request, key string) (*serverTx, *refusal) {
 
 func (s *serverTable) terminateAll() {
 	s.mu.Lock()
-	all := make([]*transaction, 0, len(s.byKey))
-	for _, t := range s.byKey {
-		all = append(all, t)
-	}
+	all := slices.Collect(maps.Values(s.byKey))
 	s.mu.Unlock()
 	for _, t := range all {
 		t.Terminate()

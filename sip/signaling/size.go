@@ -48,15 +48,7 @@ func (o *outgoing) mayUseTCP() bool {
 	if o.fixed == nil {
 		return true
 	}
-	next := o.uri
-	if len(o.routes) > 0 {
-		first, err := parseAddress(o.routes[0])
-		if err != nil {
-			return false
-		}
-		next = first.uri
-	}
-	h, err := hopOf(&next)
+	h, err := hopAlong(o.routes, &o.uri)
 	host, _ := netip.ParseAddr(h.host)
 	return err == nil && netip.AddrPortFrom(host.Unmap(), h.usualPort()) == o.peer
 }

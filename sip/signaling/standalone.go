@@ -39,7 +39,7 @@ func probe(ctx context.Context, e *Endpoint, request DialRequest, fails func(sta
 			if err != nil {
 				return err
 			}
-			res, err := d.uac.exchange(ctx, "OPTIONS", []Header{acceptHeader}, nil)
+			res, err := d.uac.exchange(ctx, "OPTIONS", []Header{acceptHeader})
 			if err != nil {
 				return err
 			}
@@ -142,11 +142,8 @@ func (r *Registration) send(ctx context.Context, expires time.Duration) (res *me
 				return err
 			}
 			r.dialog.uac.responded = responded
-			res, err = r.dialog.uac.exchange(ctx, "REGISTER", []Header{{"Expires", strconv.Itoa(int(expires / time.Second))}}, nil)
-			if err == nil && res.status >= 300 {
-				return statusError(res)
-			}
-			return err
+			res, err = r.dialog.uac.exchange(ctx, "REGISTER", []Header{{"Expires", strconv.Itoa(int(expires / time.Second))}})
+			return failureOf(res, err)
 		})
 	}
 	r.accepted = err == nil
@@ -186,9 +183,7 @@ func (r *Registration) granted(res *message) time.Duration {
 		a, bad := parseAddress(text)
 		if errors.Join(err, bad) == nil && strings.EqualFold(a.uri.User, ours.uri.User) && a.uri.Host == ours.uri.Host &&
 			a.uri.Port == ours.uri.Port {
-			if given := a.param("expires"); given != "" {
-				seconds = given
-			}
+			seconds = cmp.Or(a.param("expires"), seconds)
 		}
 	}
 	if n, err := strconv.Atoi(seconds); err == nil && n > 0 {

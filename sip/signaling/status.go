@@ -71,9 +71,7 @@ var reasonPhrases = map[int]string{
 }
 
 // Phrase returns the usual reason phrase of a status.
-func Phrase(status int) string { return reasonPhrase(status) }
-
-func reasonPhrase(status int) string {
+func Phrase(status int) string {
 	if r, ok := reasonPhrases[status]; ok {
 		return r
 	}

@@ -133,7 +133,7 @@ func takes(accept []string, kind string) bool {
 func (s *Subscription) Notify(ctx context.Context, reason string, document []byte) (over bool) {
 	n := Notification{Lasts: s.dialog.endpoint.config.Clock.Until(s.Until), Reason: reason, ContentType: ConferenceType, Body: document}
 	state, body := n.content()
-	res, err := s.dialog.uac.exchangeBody(ctx, "NOTIFY", []Header{{"Event", s.event}, state, allowEvents}, nil, body)
+	res, err := s.dialog.uac.exchangeBody(ctx, "NOTIFY", []Header{{"Event", s.event}, state, allowEvents}, body)
 	over = reason != "" || err != nil || res.status >= 300
 	if over && s.OwnDialog {
 		s.dialog.finish(End{By: ByLocal, Cause: CauseHangup}, false)

@@ -53,7 +53,7 @@ func (all *earlyDialogs) sendTalks(b *earlyDialog, requests <-chan chan<- error)
 		case <-all.open.Done():
 			return
 		case result := <-requests:
-			res, err := b.dialog.uac.exchange(all.open, "NOTIFY", []Header{{"Event", "talk"}, {"Subscription-State", "active"}}, nil)
+			res, err := b.dialog.uac.exchange(all.open, "NOTIFY", []Header{{"Event", "talk"}, {"Subscription-State", "active"}})
 			switch {
 			case err != nil && all.open.Err() != nil: // the response to the INVITE has overtaken that to the NOTIFY
 				result <- nil

@@ -45,14 +45,11 @@ func (ts *tasks) begin(g *group, f func()) bool {
 
 // recovered keeps a panic from ending the process: one message must never end all
 // calls. The stack is logged, the message is not.
-func (ts *tasks) recovered(where string) bool {
-	r := recover()
-	if r == nil {
-		return false
+func (ts *tasks) recovered(where string) {
+	if r := recover(); r != nil {
+		ts.stats.dropped("panic")
+		_ = contain.Caught("SIP "+where, ts.logger, r)
 	}
-	ts.stats.dropped("panic")
-	_ = contain.Caught("SIP "+where, ts.logger, r)
-	return true
 }
 
 // group is a sync.WaitGroup that can be closed to new members.

@@ -339,7 +339,7 @@ func TestTrap10TargetRefreshAndCSeq(t *testing.T) {
 	old := "Contact: <sip:alice@" + p.wire.addr() + ">"
 	p.send(strings.Replace(text, old, "Contact: <sip:alice@"+moved.wire.addr()+">", 1))
 	p.expect("UPDATE", 200)
-	if got, want := d.RemoteTarget(), "sip:alice@"+moved.wire.addr(); got != want {
+	if got, want := d.State().RemoteTarget, "sip:alice@"+moved.wire.addr(); got != want {
 		t.Errorf("remote target is %s, want %s", got, want)
 	}
 
