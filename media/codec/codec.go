@@ -1,6 +1,7 @@
 package codec
 
 import (
+	"cmp"
 	"errors"
 	"time"
 )
@@ -26,10 +27,7 @@ const DefaultFrameTime = 10 * time.Millisecond
 
 // Frame returns FrameTime, or its default.
 func (f Format) Frame() time.Duration {
-	if f.FrameTime == 0 {
-		return DefaultFrameTime
-	}
-	return f.FrameTime
+	return cmp.Or(f.FrameTime, DefaultFrameTime)
 }
 
 // Encoder turns PCM into payloads of one stream.

@@ -2,6 +2,7 @@ package codec
 
 import (
 	"bytes"
+	"cmp"
 	"fmt"
 	"slices"
 )
@@ -40,7 +41,7 @@ func (c Codec) tryEncoder() (payloads [][]byte, err error) {
 	if c.Golden.PCM == nil {
 		return nil, nil
 	}
-	for packet := range slices.Chunk(c.Golden.PCM, c.Golden.packet()) {
+	for packet := range slices.Chunk(c.Golden.PCM, cmp.Or(c.Golden.Packet, len(c.Golden.PCM))) {
 		dst := make([]byte, maxGoldenPayload)
 		n, err := encoder.Encode(dst, packet)
 		if err != nil {
@@ -55,13 +56,6 @@ func (c Codec) tryEncoder() (payloads [][]byte, err error) {
 		return nil, fmt.Errorf("encode the golden audio: the payload differs from the standard's")
 	}
 	return payloads, nil
-}
-
-func (g Golden) packet() int {
-	if g.Packet == 0 {
-		return len(g.PCM)
-	}
-	return g.Packet
 }
 
 // tryDecoder decodes the golden payload, or the one just encoded where the

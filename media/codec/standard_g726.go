@@ -12,11 +12,6 @@ func G726(kbits int) Codec {
 	return adaptive(fmt.Sprintf("G726-%d", kbits), kbits, g726.LittleEndian, goldenG726[kbits])
 }
 
-// AAL2G726 is G.726 with the packing of ITU-T I.366.2. Some phones use it whichever name they have negotiated.
-func AAL2G726(kbits int) Codec {
-	return adaptive(fmt.Sprintf("AAL2-G726-%d", kbits), kbits, g726.BigEndian, goldenAAL2G726[kbits])
-}
-
 func adaptive(name string, kbits int, order g726.Order, g golden) Codec {
 	tables, err := g726.New(kbits, order)
 	return Codec{

@@ -1,8 +1,6 @@
 package link
 
 import (
-	"encoding/binary"
-
 	"github.com/conclave-voice/conclave/media/codec"
 	"github.com/conclave-voice/conclave/media/resample"
 )
@@ -55,36 +53,8 @@ func (c coding) codec() codec.Codec {
 	case wide:
 		return codec.G722()
 	}
-	return codec.Codec{
-		NewEncoder: func(codec.Format) (codec.Encoder, error) { return linear{}, nil },
-		NewDecoder: func(codec.Format) (codec.Decoder, error) { return linear{}, nil },
-	}
+	return codec.Linear()
 }
-
-// linear is uncompressed PCM.
-type linear struct{}
-
-func (linear) Encode(dst []byte, pcm []int16) (int, error) {
-	if len(dst) < 2*len(pcm) {
-		return 0, codec.ErrBuffer
-	}
-	for i, v := range pcm {
-		binary.BigEndian.PutUint16(dst[2*i:], uint16(v))
-	}
-	return 2 * len(pcm), nil
-}
-
-func (linear) Decode(pcm []int16, payload []byte) (int, error) {
-	if len(pcm) < len(payload)/2 {
-		return 0, codec.ErrBuffer
-	}
-	for i := range len(payload) / 2 {
-		pcm[i] = int16(binary.BigEndian.Uint16(payload[2*i:]))
-	}
-	return len(payload) / 2, nil
-}
-
-func (linear) Samples(octets int) int { return octets / 2 }
 
 // converter resamples other rates to wideband.
 type converter struct {

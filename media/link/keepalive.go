@@ -2,8 +2,12 @@ package link
 
 import (
 	"context"
+	"maps"
+	"slices"
 	"sync"
 	"time"
+
+	"github.com/conclave-voice/conclave/internal/pacing"
 )
 
 // Links in use carry keep-alives, so both ends detect audio loss in either direction. A third node that reaches both then relays the
@@ -31,22 +35,12 @@ type relayTargets struct {
 
 // keepAlive sends keep-alives until ctx is done.
 func (h *Hub) keepAlive(ctx context.Context) {
-	tick := time.NewTicker(keepAliveInterval)
-	defer tick.Stop()
-	for {
-		select {
-		case <-ctx.Done():
-			return
-		case <-tick.C:
-			h.mu.RLock()
-			lines := make([]*Link, 0, len(h.links))
-			for _, l := range h.links {
-				lines = append(lines, l)
-			}
-			h.mu.RUnlock()
-			for _, l := range lines {
-				l.keepAlive(h.config.Now())
-			}
+	for range pacing.Ticks(ctx, pacing.Real, keepAliveInterval) {
+		h.mu.RLock()
+		lines := slices.Collect(maps.Values(h.links))
+		h.mu.RUnlock()
+		for _, l := range lines {
+			l.keepAlive(h.config.Now())
 		}
 	}
 }

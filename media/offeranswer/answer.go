@@ -1,6 +1,7 @@
 package offeranswer
 
 import (
+	"cmp"
 	"fmt"
 	"time"
 
@@ -87,10 +88,7 @@ func event(s stream, clock int) (number uint8, otherClock int) {
 
 // packetTime returns the packet time to send: the peer's preference in whole codec frames, capped at its maximum, but at least one frame.
 func packetTime(s stream, frame time.Duration) time.Duration {
-	t := s.packetTime
-	if t == 0 {
-		t = defaultPacketTime
-	}
+	t := cmp.Or(s.packetTime, defaultPacketTime)
 	if s.maxPacketTime > 0 {
 		t = min(t, s.maxPacketTime)
 	}

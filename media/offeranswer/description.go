@@ -1,6 +1,7 @@
 package offeranswer
 
 import (
+	"cmp"
 	"fmt"
 	"strings"
 )
@@ -104,16 +105,9 @@ func (s *section) formats() []string { return s.media[min(3, len(s.media)):] }
 
 // refused returns the m= line with port 0, which rejects the stream (RFC 3264 section 6). Missing mandatory fields are filled in.
 func (s *section) refused() string {
-	kind, transport, formats := s.word(0), s.word(2), strings.Join(s.formats(), " ")
-	if kind == "" {
-		kind = "audio"
-	}
-	if transport == "" {
-		transport = "RTP/AVP"
-	}
-	if formats == "" {
-		formats = "0"
-	}
+	kind := cmp.Or(s.word(0), "audio")
+	transport := cmp.Or(s.word(2), "RTP/AVP")
+	formats := cmp.Or(strings.Join(s.formats(), " "), "0")
 	lines := "m=" + kind + " 0 " + transport + " " + formats + "\r\n"
 	if mid := s.mid(); mid != "" { // browsers reject an answer without it
 		lines += "a=mid:" + mid + "\r\n"

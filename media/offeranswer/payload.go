@@ -2,6 +2,7 @@ package offeranswer
 
 import (
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -98,12 +99,7 @@ func (p payload) noise(clockRate int) bool {
 }
 
 func (p payload) named(name string, clockRate int) bool {
-	for _, m := range p.mappings {
-		if m.clockRate == clockRate && strings.EqualFold(m.name, name) {
-			return true
-		}
-	}
-	return false
+	return slices.ContainsFunc(p.mappings, func(m mapping) bool { return m.clockRate == clockRate && strings.EqualFold(m.name, name) })
 }
 
 // names lists the offered formats for messages, truncating a long list.

@@ -2,6 +2,7 @@ package offeranswer
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/binary"
 	"encoding/hex"
 	"fmt"
@@ -85,10 +86,7 @@ func writeCodecs(line func(string, ...any), media string, formats []codec.Format
 	list := append([]codec.Format(nil), formats...)
 	clock := formats[0].ClockRate
 	if m.DTMF != 0 {
-		events := codec.Format{Name: telephoneEvent, PayloadType: int(m.DTMF), ClockRate: clock, Fmtp: "0-15"}
-		if m.DTMFClock != 0 {
-			events.ClockRate = m.DTMFClock
-		}
+		events := codec.Format{Name: telephoneEvent, PayloadType: int(m.DTMF), ClockRate: cmp.Or(m.DTMFClock, clock), Fmtp: "0-15"}
 		list = append(list, events)
 	}
 	if m.ComfortNoise != 0 {

@@ -5,6 +5,7 @@ import (
 	"io"
 	"io/fs"
 	"path"
+	"slices"
 	"strings"
 	"time"
 
@@ -18,13 +19,7 @@ var soundExtensions = []string{
 }
 
 func isSound(name string) bool {
-	ext := strings.ToLower(path.Ext(name))
-	for _, e := range soundExtensions {
-		if ext == e {
-			return true
-		}
-	}
-	return false
+	return slices.Contains(soundExtensions, strings.ToLower(path.Ext(name)))
 }
 
 // FileID returns the prompt ID of a file in a language's folder, or false if it is not a sound file.

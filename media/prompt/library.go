@@ -1,6 +1,7 @@
 package prompt
 
 import (
+	"maps"
 	"slices"
 	"strings"
 	"sync"
@@ -96,11 +97,7 @@ func (l *Library) Notes() []string { return slices.Clone(l.notes) }
 // from the shorter tags ("en"), then from [DefaultLanguage]. An id that none of
 // them has, or another rate, gives the empty clip, which plays as nothing.
 func (l *Library) Clip(lang string, id ID, rate int) Clip {
-	r, ok := l.find(fallbacks(lang), id)
-	if !ok {
-		return Clip{}
-	}
-	return r.clip(rate)
+	return l.Recording(lang, id).r.clip(rate)
 }
 
 // Has reports whether [Library.Clip] finds id in lang or its fallbacks.
@@ -142,12 +139,7 @@ func (l *Library) Missing(lang string) (missing, of int) {
 // Languages returns the tags of all languages that have a prompt, in lower case
 // and sorted.
 func (l *Library) Languages() []string {
-	tags := make([]string, 0, len(l.languages))
-	for tag := range l.languages {
-		tags = append(tags, tag)
-	}
-	slices.Sort(tags)
-	return tags
+	return slices.Sorted(maps.Keys(l.languages))
 }
 
 // Music returns the hold music, which loops without a click.

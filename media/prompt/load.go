@@ -141,9 +141,7 @@ func (l *loader) merge(tag string, added map[ID]recording) {
 		have = make(map[ID]recording, len(added))
 		l.languages[tag] = have
 	}
-	for id, r := range added {
-		have[id] = r
-	}
+	maps.Copy(have, added)
 }
 
 // checkID refuses a file that would never be played, which most often has its

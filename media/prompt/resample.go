@@ -35,8 +35,7 @@ func lowPass() []float64 {
 		if x != 0 {
 			ideal = math.Sin(2*math.Pi*cutoff/Wideband*x) / (math.Pi * x)
 		}
-		r := x / (halfTaps + 1)
-		taps[i] = ideal * bessel(beta*math.Sqrt(1-r*r)) / bessel(beta)
+		taps[i] = ideal * resample.Kaiser(x/(halfTaps+1), beta)
 		sum += taps[i]
 	}
 	for i := range taps {
@@ -55,16 +54,6 @@ func inBlocks(taps []float64) []float32 {
 		padded[i] = float32(tap)
 	}
 	return padded
-}
-
-// bessel is the modified Bessel function of the first kind and order zero.
-func bessel(x float64) float64 {
-	sum, term := 1.0, 1.0
-	for k := 1.0; term > 1e-12*sum; k++ {
-		term *= (x / 2 / k) * (x / 2 / k)
-		sum += term
-	}
-	return sum
 }
 
 // downsample turns 16 kHz into 8 kHz, without delay.

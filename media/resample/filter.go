@@ -39,7 +39,7 @@ func design(r ratio) *filter {
 		sum := 0.0
 		for i := range ideal {
 			distance := float64((i-f.taps/2+1)*r.up - phase)
-			ideal[i] = sinc(distance/float64(wide)) * window(distance/float64(reach*wide+1))
+			ideal[i] = Sinc(distance/float64(wide)) * Kaiser(distance/float64(reach*wide+1), kaiser)
 			sum += ideal[i]
 		}
 		f.phases = append(f.phases, quantized(ideal, sum))
@@ -62,19 +62,20 @@ func quantized(ideal []float64, sum float64) []int16 {
 	return taps
 }
 
-func sinc(x float64) float64 {
+// Sinc is the impulse response of an ideal low-pass filter.
+func Sinc(x float64) float64 {
 	if x == 0 {
 		return 1
 	}
 	return math.Sin(math.Pi*x) / (math.Pi * x)
 }
 
-// window is Kaiser's, from -1 to 1.
-func window(x float64) float64 {
+// Kaiser is the window of that name, from -1 to 1. A larger beta trades a wider transition for a deeper stop band.
+func Kaiser(x, beta float64) float64 {
 	if x <= -1 || x >= 1 {
 		return 0
 	}
-	return bessel(kaiser*math.Sqrt(1-x*x)) / bessel(kaiser)
+	return bessel(beta*math.Sqrt(1-x*x)) / bessel(beta)
 }
 
 // bessel is the modified Bessel function I0, by its power series.

@@ -1,6 +1,7 @@
 package session
 
 import (
+	"cmp"
 	"time"
 
 	"github.com/pion/rtcp"
@@ -84,9 +85,7 @@ func (s *Session) rateOutbound(r rtcp.ReceptionReport) {
 		return // a duplicate or older report, or one on unsent packets
 	}
 	peer := m.reportedMetrics()
-	if peer.Buffer == 0 {
-		peer.Buffer = peerBuffer
-	}
+	peer.Buffer = cmp.Or(peer.Buffer, peerBuffer)
 	m.outbound.Add(quality.Sample{
 		Path: quality.Path{Codec: m.codec, Loss: min(1, float64(r.FractionLost)/256+peer.Discarded),
 			Delay: s.stats.RoundTrip/2 + FrameTime + s.agreed.PacketTime + m.codec.LookAhead + peer.Buffer},

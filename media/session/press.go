@@ -1,6 +1,7 @@
 package session
 
 import (
+	"cmp"
 	"time"
 
 	"github.com/conclave-voice/conclave/media/dtmf"
@@ -45,10 +46,7 @@ func (s *Session) sendDigit(by *Traffic) bool {
 		if p.pause > 0 || len(p.waiting) == 0 {
 			return false
 		}
-		clock := s.agreed.DTMFClock
-		if clock == 0 {
-			clock = s.agreed.Format.ClockRate
-		}
+		clock := cmp.Or(s.agreed.DTMFClock, s.agreed.Format.ClockRate)
 		p.now, _ = dtmf.NewSender(p.waiting[0], e.header.Timestamp, uint32(clock)*uint32(digitTime/FrameTime)/50, uint32(clock)/50,
 			digitLevel) // Press has validated the digit
 		p.waiting = p.waiting[1:]

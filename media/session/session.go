@@ -27,7 +27,6 @@ const (
 	maxDrain     = 32                                               // packets read per tick, 32 times the normal rate; more wait in the inbox, or overflow it
 	maxBacklog   = 4096                                             // the same after a stall: more than an inbox holds
 	maxDigits    = 32                                               // digits waiting to be taken; more are dropped and counted
-	maxFrame     = 960                                              // samples of 20 ms at 48 kHz
 	maxPayload   = sockets.MaxSent - headerLength - secure.Overhead // octets of the largest payload that is sent: 60 ms of 64 kbit/s has 480
 	headerLength = 12
 )

@@ -27,9 +27,8 @@ func Level(s Sound, level float64) Sound {
 	gain, at := 0.0, s
 	out, allowed := make([]float32, len(s.Samples)), make([]float32, len(s.Samples)+2*limiterWindow(s))
 	for range 3 { // taking the peaks down costs some level
-		if gain += level - 20*math.Log10(loudness(at)/full); gain > maxGain {
-			gain = maxGain
-		}
+		gain += level - 20*math.Log10(loudness(at)/full)
+		gain = min(gain, maxGain)
 		limit(out, allowed, s, math.Pow(10, gain/20))
 		at.Samples = out
 	}

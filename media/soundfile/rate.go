@@ -4,6 +4,8 @@ import (
 	"math"
 	"slices"
 	"sync"
+
+	"github.com/conclave-voice/conclave/media/resample"
 )
 
 // The low-pass filter between two rates: a sinc under a Kaiser window, over lobes of it on either side.
@@ -133,7 +135,7 @@ func newFilter(up, down int) *filter {
 		sum := 0.0
 		for k := range taps {
 			x := (float64(k-f.reach+1) - float64(phase)/float64(len(f.phases))) / width
-			taps[k] = sinc(x) * kaiser(x/lobes)
+			taps[k] = resample.Sinc(x) * resample.Kaiser(x/lobes, beta)
 			sum += taps[k]
 		}
 		f.phases[phase] = make([]float32, len(taps))
@@ -166,28 +168,4 @@ func divisor(a, b int) int {
 		a, b = b, a%b
 	}
 	return a
-}
-
-func sinc(x float64) float64 {
-	if x == 0 {
-		return 1
-	}
-	return math.Sin(math.Pi*x) / (math.Pi * x)
-}
-
-func kaiser(x float64) float64 {
-	if x <= -1 || x >= 1 {
-		return 0
-	}
-	return bessel(beta*math.Sqrt(1-x*x)) / bessel(beta)
-}
-
-// bessel is the modified Bessel function of the first kind and order zero.
-func bessel(x float64) float64 {
-	sum, term := 1.0, 1.0
-	for k := 1.0; term > 1e-12*sum; k++ {
-		term *= x * x / (4 * k * k)
-		sum += term
-	}
-	return sum
 }
