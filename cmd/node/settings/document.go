@@ -29,9 +29,9 @@ store-file: /etc/conclave/store-url
 `)
 	c, l := server.RunConfig(), Log{Level: "info"}
 	section := ""
-	for _, k := range keys() {
+	for _, k := range keys(&c, &l) {
 		f := pflag.NewFlagSet("", pflag.ContinueOnError)
-		k.add(f, &c, &l)
+		k.add(f)
 		flag := f.Lookup(k.name)
 		if k.section != section {
 			section = k.section

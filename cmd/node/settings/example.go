@@ -22,7 +22,7 @@ func Example() string {
 	f := pflag.NewFlagSet("", pflag.ContinueOnError)
 	Bind(f, &c, &l)
 	section := ""
-	for _, k := range keys() {
+	for _, k := range keys(&c, &l) {
 		if k.section != section {
 			section = k.section
 			fmt.Fprintf(&b, "\n\n## %s\n", section)

@@ -17,7 +17,8 @@ func TestExampleIsTrue(t *testing.T) {
 	if c, err = read(t, all, nil); err != nil || c.Site != "local" || c.Media.RTP != "20000-29999" {
 		t.Errorf("with all keys: %+v, %v", c, err)
 	}
-	if found := len(regexp.MustCompile(`(?m)^[a-z-]+: `).FindAllString(all, -1)); found != len(keys()) {
-		t.Errorf("it has %d of %d keys", found, len(keys()))
+	want := len(keys(&c, &Log{}))
+	if found := len(regexp.MustCompile(`(?m)^[a-z-]+: `).FindAllString(all, -1)); found != want {
+		t.Errorf("it has %d of %d keys", found, want)
 	}
 }
