@@ -36,7 +36,7 @@ type RemoteOrders struct {
 }
 
 // NewRemoteOrders returns a RemoteOrders for the node that hosts the conferences of rooms.
-func NewRemoteOrders(s OrderStore, rooms Rooms, _ store.Place, clock clockwork.Clock) *RemoteOrders {
+func NewRemoteOrders(s OrderStore, rooms Rooms, clock clockwork.Clock) *RemoteOrders {
 	return &RemoteOrders{store: s, rooms: rooms, clock: clock}
 }
 

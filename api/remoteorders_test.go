@@ -22,7 +22,7 @@ func (r oneRoom) Room(store.ConferenceID) (*store.Room, error) { return &r.room,
 func TestRequestsFromOtherNodes(t *testing.T) {
 	f := newFixture(t, false)
 	f.token("old", store.TokenOperator, "", f.clock.Now().Add(-time.Second))
-	o := NewRemoteOrders(f.store, oneRoom{f.one.room}, store.Place{Site: "here", Node: "n1"}, f.clock)
+	o := NewRemoteOrders(f.store, oneRoom{f.one.room}, f.clock)
 	hear := func(ctx context.Context) error { return o.MayHear(ctx, f.one.recording.ID, f.one.segment.Path) }
 	command := func(ctx context.Context) error { return o.MayCommand(ctx, f.one.conference.ID) }
 	for _, c := range []struct {

@@ -292,7 +292,7 @@ func TestRemoteRequestsOfLimitedTokens(t *testing.T) {
 	for token, outside := range map[string]tenantData{"account": f.sibling, "reseller": f.two} {
 		ctx := rpc.WithToken(t.Context(), f.tokens[token])
 		for _, d := range []tenantData{f.one, outside} {
-			o, own := NewRemoteOrders(f.store, oneRoom{d.room}, f.config.Place, f.clock), d.account.ID == f.one.account.ID
+			o, own := NewRemoteOrders(f.store, oneRoom{d.room}, f.clock), d.account.ID == f.one.account.ID
 			command, hear := o.MayCommand(ctx, d.conference.ID), o.MayHear(ctx, d.recording.ID, d.segment.Path)
 			if own && (command != nil || hear != nil) || !own && !(errors.Is(command, conference.ErrNoSuch) && errors.Is(hear, store.ErrNotFound)) {
 				t.Errorf("%s, %s: %v, %v", token, d.account.Name, command, hear)

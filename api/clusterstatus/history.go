@@ -1,6 +1,7 @@
 package clusterstatus
 
 import (
+	"slices"
 	"sync"
 	"time"
 
@@ -39,8 +40,7 @@ func (h *History) Add(p v1.LoadPoint) {
 		return
 	}
 	if len(h.points) == int(historySpan/time.Minute) {
-		copy(h.points, h.points[1:])
-		h.points = h.points[:len(h.points)-1]
+		h.points = slices.Delete(h.points, 0, 1)
 	}
 	h.points = append(h.points, p)
 }

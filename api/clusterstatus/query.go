@@ -13,24 +13,20 @@ import (
 // ErrOlderRelease means that a node cannot encrypt calls yet.
 var ErrOlderRelease = errors.New("it runs an earlier release")
 
-// QueryRaft asks the bundle's own node for its Raft state, from another process. The certificate authenticates the
-// request, so no API token is needed.
-func QueryRaft(ctx context.Context, bundle *certs.Bundle, address string, dialer *net.Dialer) (v1.SiteRaft, error) {
-	response, err := querySelf(ctx, bundle, address, dialer)
-	return response.Raft, err
+// Self is a node's status, and its site's Raft group as it sees it.
+type Self struct {
+	Site   string
+	Status v1.NodeStatus
+	Raft   v1.SiteRaft
 }
 
-// QueryStatus is QueryRaft for the node's status.
-func QueryStatus(ctx context.Context, bundle *certs.Bundle, address string, dialer *net.Dialer) (v1.NodeStatus, error) {
-	response, err := querySelf(ctx, bundle, address, dialer)
-	return response.Status, err
-}
-
-func querySelf(ctx context.Context, bundle *certs.Bundle, address string, dialer *net.Dialer) (statusResponse, error) {
+// QuerySelf asks the bundle's own node, from another process. The certificate authenticates the request, so no API token is needed.
+func QuerySelf(ctx context.Context, bundle *certs.Bundle, address string, dialer *net.Dialer) (Self, error) {
 	client := clientAt(bundle, address, dialer)
 	defer client.Close()
 	self := bundle.Identity()
-	return rpc.Call[statusRequest, statusResponse](ctx, client, self, methodStatus, statusRequest{Site: self.Site})
+	response, err := rpc.Call[statusRequest, statusResponse](ctx, client, self, methodStatus, statusRequest{Site: self.Site})
+	return Self{Site: self.Site, Status: response.Status, Raft: response.Raft}, err
 }
 
 // QueryEncryption asks the node at an RPC address about its encryption, from outside the cluster.

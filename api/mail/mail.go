@@ -153,11 +153,6 @@ func (m *Mailer) Stats() Stats {
 	return stats
 }
 
-// Send queues an e-mail from the operator to one address.
-func (m *Mailer) Send(to, subject, text string, attachments ...Attachment) error {
-	return m.SendAs(Sender{}, Message{subject, text, attachments}, to)
-}
-
 // SendAs queues a message for each address, or for none. A refusal is ErrQuota or ErrFull.
 func (m *Mailer) SendAs(sender Sender, message Message, to ...string) error {
 	if !m.Sends() {

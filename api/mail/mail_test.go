@@ -119,3 +119,8 @@ func TestWhatIsNotTaken(t *testing.T) {
 		t.Errorf("one too many: %v", err)
 	}
 }
+
+// Send queues an e-mail from the operator to one address.
+func (m *Mailer) Send(to, subject, text string, attachments ...Attachment) error {
+	return m.SendAs(Sender{}, Message{subject, text, attachments}, to)
+}

@@ -13,7 +13,7 @@ var Rooms = Kind{Name: "rooms", singular: "room", columns: roomColumns()}
 func roomColumns() []column {
 	var codes, others []column
 	for _, f := range roomfield.All() {
-		switch c := (column{f.Column, f.Path, f.Path, formOf(f.Kind)}); {
+		switch c := (column{f.Column, f.Path, f.Path, cellForms[f.Kind]}); {
 		case f.Column == "":
 		case f.Kind == roomfield.Code:
 			codes = append(codes, c)
@@ -29,26 +29,16 @@ func roomColumns() []column {
 		[]column{idColumn})
 }
 
-func formOf(kind roomfield.Kind) cellForm {
-	switch kind {
-	case roomfield.Enum:
-		return wordCell
-	case roomfield.Code:
-		return codeCell
-	case roomfield.Bool:
-		return flagCell
-	case roomfield.Int, roomfield.Duration:
-		return countCell
-	case roomfield.List:
-		return listCell
-	case roomfield.Map:
-		return pairsCell
-	case roomfield.Time:
-		return timeCell
-	case roomfield.Date:
-		return dayCell
-	case roomfield.Dates:
-		return daysCell
-	}
-	return textCell
+var cellForms = map[roomfield.Kind]cellForm{
+	roomfield.Text:     textCell,
+	roomfield.Enum:     wordCell,
+	roomfield.Code:     codeCell,
+	roomfield.Bool:     flagCell,
+	roomfield.Int:      countCell,
+	roomfield.Duration: countCell,
+	roomfield.List:     listCell,
+	roomfield.Map:      pairsCell,
+	roomfield.Time:     timeCell,
+	roomfield.Date:     dayCell,
+	roomfield.Dates:    daysCell,
 }

@@ -1,6 +1,7 @@
 package sheets
 
 import (
+	"cmp"
 	"strings"
 
 	"github.com/conclave-voice/conclave/store"
@@ -22,12 +23,7 @@ func (r Row) Cell(heading string) string { return r.cells[heading] }
 func (r Row) Name() string { return r.cells[r.nameHeading] }
 
 // IDOrName returns the object's id if the row has one, and otherwise its name.
-func (r Row) IDOrName() string {
-	if id := r.cells["id"]; id != "" {
-		return id
-	}
-	return r.Name()
-}
+func (r Row) IDOrName() string { return cmp.Or(r.cells["id"], r.Name()) }
 
 // identity is equal for two rows that describe the same object.
 func (r Row) identity() string {

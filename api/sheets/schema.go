@@ -43,8 +43,7 @@ func (s Schema) encode(body object) ([]byte, error) {
 	var result huma.ValidateResult
 	huma.Validate(s.registry, s.body, huma.NewPathBuffer(nil, 0), huma.ModeWriteToServer, plain, &result)
 	if len(result.Errors) > 0 {
-		var detail *huma.ErrorDetail
-		if errors.As(result.Errors[0], &detail) && detail.Location != "" {
+		if detail, ok := errors.AsType[*huma.ErrorDetail](result.Errors[0]); ok && detail.Location != "" {
 			return nil, problem.New(http.StatusUnprocessableEntity, "%s: %s", detail.Location, detail.Message)
 		}
 		return nil, problem.New(http.StatusUnprocessableEntity, "%s", result.Errors[0])

@@ -1,6 +1,7 @@
 package subtitles
 
 import (
+	"cmp"
 	"fmt"
 	"strings"
 	"time"
@@ -50,11 +51,6 @@ func clock(d time.Duration) string {
 	return fmt.Sprintf("%02d:%02d:%02d", seconds/3600, seconds/60%60, seconds%60)
 }
 
-func speaker(l store.TranscriptLine) string {
-	if name := oneLine(l.Speaker); name != "" {
-		return name
-	}
-	return "Unknown"
-}
+func speaker(l store.TranscriptLine) string { return cmp.Or(oneLine(l.Speaker), "Unknown") }
 
 func oneLine(text string) string { return strings.Join(strings.Fields(text), " ") }

@@ -64,8 +64,7 @@ func (d *Deliverer) send(ctx context.Context, e store.DueEvent) error {
 	}
 	res, err := d.client.Do(req)
 	if err != nil {
-		var told *url.Error
-		if errors.As(err, &told) {
+		if told, ok := errors.AsType[*url.Error](err); ok {
 			err = told.Err // without the URL, which may have a secret of the receiver's in it
 		}
 		return err

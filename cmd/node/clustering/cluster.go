@@ -139,11 +139,6 @@ func (c *Cluster) advertiseLoad(ctx context.Context, load Load) error {
 	return nil
 }
 
-// RunCustody takes over the calls of dead nodes, until ctx is done.
-func (c *Cluster) RunCustody(ctx context.Context, calls custody.Calls) error {
-	return c.custody.Run(ctx, calls)
-}
-
 // StepAside announces that this node is stopping, so that it gets no more conferences or calls. If it is its site's last one, the
 // other sites open local conferences at once. It reports whether the site has another node to take over.
 func (c *Cluster) StepAside() bool {

@@ -8,12 +8,12 @@ import (
 	"path/filepath"
 	"slices"
 	"strconv"
-	"strings"
 
 	"github.com/conclave-voice/conclave/api/v1"
 	"github.com/conclave-voice/conclave/cluster/dial"
 	"github.com/conclave-voice/conclave/cluster/gossip"
 	"github.com/conclave-voice/conclave/cluster/raftgroup"
+	"github.com/conclave-voice/conclave/cmd/node/setting"
 	"github.com/conclave-voice/conclave/media/addresses"
 	"github.com/conclave-voice/conclave/sites/admin"
 	"github.com/conclave-voice/conclave/sites/discovery"
@@ -21,9 +21,6 @@ import (
 
 // Drain is a node's drain state.
 type Drain = admin.Drain
-
-// Directory is the shared database's list of node addresses.
-type Directory = discovery.Directory
 
 // Config has a node's cluster settings.
 type Config struct {
@@ -50,7 +47,7 @@ type Config struct {
 	// RunEnded is called for the site's nodes that have failed or stopped. It may be nil.
 	RunEnded raftgroup.RunEnded
 	// Directory finds other nodes in addition to Join. It may be nil.
-	Directory Directory
+	Directory discovery.Directory
 	// Service has the service addresses that the node serves. It may be nil.
 	Service *addresses.Service
 	// Network is nil for the machine's own.
@@ -86,7 +83,7 @@ type checkedConfig struct {
 
 // check parses the configuration. Every error names the flag, the value and the fix.
 func (c Config) check(node string) (checkedConfig, error) {
-	r := checkedConfig{Config: c, founders: list(c.Founders)}
+	r := checkedConfig{Config: c, founders: setting.List(c.Founders)}
 	var err error
 	if r.address, err = netip.ParseAddrPort(c.Address); err != nil || r.address.Addr().IsUnspecified() || r.address.Port() > 65535-Ports {
 		return r, fmt.Errorf("--cluster %q: write ADDRESS:PORT, such as 192.0.2.10:7940: "+
@@ -95,7 +92,7 @@ func (c Config) check(node string) (checkedConfig, error) {
 	if r.Network == nil {
 		r.Network = &Network{Dialer: dialerAt(r.address), Listen: net.Listen}
 	}
-	for _, seed := range list(c.Join) {
+	for _, seed := range setting.List(c.Join) {
 		host, port, err := net.SplitHostPort(seed)
 		n, errPort := strconv.ParseUint(port, 10, 16)
 		if err := errors.Join(err, errPort); err != nil {
@@ -120,7 +117,7 @@ func (c Config) check(node string) (checkedConfig, error) {
 // Places returns the first of the node's own Ports, and the addresses in Join.
 func (c Config) Places(node string) (own netip.AddrPort, others []string, err error) {
 	r, err := c.check(node)
-	return r.address, list(c.Join), err
+	return r.address, setting.List(c.Join), err
 }
 
 // at is the address of one of the node's ports.
@@ -143,13 +140,3 @@ func (c checkedConfig) listen(purpose string, port uint16) (net.Listener, error)
 func (c checkedConfig) raftDir() string { return filepath.Join(c.DataDir, "raft") }
 
 func (c checkedConfig) seedFile() string { return filepath.Join(c.DataDir, "seeds") }
-
-func list(text string) []string {
-	var items []string
-	for item := range strings.SplitSeq(text, ",") {
-		if item = strings.TrimSpace(item); item != "" {
-			items = append(items, item)
-		}
-	}
-	return items
-}

@@ -159,7 +159,9 @@ func (b builder) newTrust() *trust.Manager {
 
 func (c *Cluster) reporter() clusterstatus.Reporter {
 	return clusterstatus.Reporter{View: c.View, Group: c.group, Prober: c.prober, Status: c.config.Status, History: c.config.History,
-		Encryption: func() EncryptionReport { return EncryptionReport{SIP: c.config.SIP, Problems: c.encryption.Problems()} }}
+		Encryption: func() clusterstatus.EncryptionReport {
+			return clusterstatus.EncryptionReport{SIP: c.config.SIP, Problems: c.encryption.Problems()}
+		}}
 }
 
 // dialerAt connects from a node's cluster address.

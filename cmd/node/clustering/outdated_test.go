@@ -10,13 +10,14 @@ import (
 	"github.com/jonboulle/clockwork"
 
 	"github.com/conclave-voice/conclave/cluster/certs"
+	"github.com/conclave-voice/conclave/sites/discovery"
 	"github.com/conclave-voice/conclave/store"
 	"github.com/conclave-voice/conclave/testenv/loopback"
 )
 
 // directory has the addresses that nodes have published.
 type directory struct {
-	Directory
+	discovery.Directory
 	addresses []string
 }
 
@@ -46,7 +47,7 @@ func TestReleaseCheckFindsTheOtherNodes(t *testing.T) {
 	defer c.Close()
 	for name, test := range map[string]struct {
 		join      string
-		directory Directory
+		directory discovery.Directory
 		answered  bool
 	}{
 		"alone":            {},

@@ -98,11 +98,8 @@ func (c *Cluster) ShareGuesses(g *screening.Guard) {
 	c.lockouts.Serve(c.server)
 }
 
-// Phones is a node's side of calls to registered phones.
-type Phones = phonerpc.Phones
-
 // SharePhones shares SIP registrations with the other nodes.
-func (c *Cluster) SharePhones(phones Phones) {
+func (c *Cluster) SharePhones(phones phonerpc.Phones) {
 	c.bindings = &phonerpc.BindingReplicator{Table: phones.Bindings(), Incarnation: c.incarnation, Topology: c.Map, Client: c.client,
 		Clock: c.clock}
 	c.bindings.Serve(c.server, c.bundle)
@@ -122,11 +119,8 @@ func (c *Cluster) Office() *phonerpc.Office {
 }
 
 // Leasing lets nodes recall one another's leases.
-type Leasing = lease.Peers
-
-// Leasing returns this node's.
-func (c *Cluster) Leasing() Leasing {
-	return Leasing{View: c.View, Client: c.client, Server: c.server, Reachable: c.Reachable}
+func (c *Cluster) Leasing() lease.Peers {
+	return lease.Peers{View: c.View, Client: c.client, Server: c.server, Reachable: c.Reachable}
 }
 
 // Coherence lets nodes announce their changes and collect one another's records.

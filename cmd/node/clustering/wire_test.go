@@ -18,6 +18,7 @@ import (
 	"github.com/conclave-voice/conclave/callflow/events"
 	"github.com/conclave-voice/conclave/callflow/focus/nodetls"
 	"github.com/conclave-voice/conclave/callflow/registrar"
+	"github.com/conclave-voice/conclave/callflow/registrar/phonerpc"
 	"github.com/conclave-voice/conclave/callflow/standby"
 	"github.com/conclave-voice/conclave/cluster/certs"
 	"github.com/conclave-voice/conclave/cluster/serviceaddress"
@@ -33,7 +34,7 @@ import (
 	"github.com/conclave-voice/conclave/testenv/wiretest"
 )
 
-type noPhones struct{ Phones }
+type noPhones struct{ phonerpc.Phones }
 
 func (noPhones) Bindings() *registrar.Table { return nil }
 

@@ -12,12 +12,8 @@ func (c *Copies) Metrics(gauge, counter component.Metric, j *journal.Journal, cl
 	stats := func() journal.RetentionStats { return j.Stats().Retention }
 	counter("store_rewinds_total", "Times that the database has lost commits, by a promotion or a restore.",
 		func() float64 { return float64(stats().Rewinds) })
-	gauge("journal_replaying", "1 while records that the database has lost are delivered again.", func() float64 {
-		if stats().Replaying {
-			return 1
-		}
-		return 0
-	})
+	gauge("journal_replaying", "1 while records that the database has lost are delivered again.",
+		func() float64 { return component.Flag(stats().Replaying) })
 	counter("journal_replayed_total", "Journal records that were replayed.", func() float64 { return float64(stats().Replayed) })
 	gauge("journal_retained_bytes", "Size of the delivered records that are kept.", func() float64 { return float64(stats().Bytes) })
 	gauge("journal_retained_seconds", "How far back the delivered records reach.", func() float64 {

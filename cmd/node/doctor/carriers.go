@@ -12,11 +12,11 @@ func carriers(ctx context.Context, p *examination) {
 	if p.config.ClusterDir == "" || !p.running {
 		return
 	}
-	status, err := clustering.AskStatus(ctx, p.config.ClusterDir, p.places.Cluster)
-	if err != nil || status.Carriers == nil { // raftLeader reports a node that does not respond
+	node, err := clustering.Ask(ctx, p.config.ClusterDir, p.places.Cluster)
+	if err != nil || node.Status.Carriers == nil { // raftLeader reports a node that does not respond
 		return
 	}
-	for _, problem := range status.Carriers.Problems {
+	for _, problem := range node.Status.Carriers.Problems {
 		alarm := api.CarrierAlarm("this node", problem)
 		p.add("carriers", Warning, alarm.Do, "%s", alarm.What)
 	}

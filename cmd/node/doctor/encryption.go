@@ -6,10 +6,10 @@ import (
 	"net"
 
 	"github.com/conclave-voice/conclave/api"
+	"github.com/conclave-voice/conclave/api/clusterstatus"
 	"github.com/conclave-voice/conclave/callflow/focus"
 	"github.com/conclave-voice/conclave/callflow/focus/nodetls"
 	"github.com/conclave-voice/conclave/cluster/certs"
-	"github.com/conclave-voice/conclave/cmd/node/clustering"
 	"github.com/conclave-voice/conclave/sip/signaling"
 	"github.com/conclave-voice/conclave/store"
 )
@@ -24,9 +24,9 @@ func encryption(ctx context.Context, p *examination) {
 		return // reported by certificates
 	}
 	self := bundle.Identity()
-	report, err := clustering.AskEncryption(ctx, bundle, self, p.places.Cluster.String(), &net.Dialer{})
+	report, err := clusterstatus.QueryEncryption(ctx, bundle, self, p.places.Cluster.String(), &net.Dialer{})
 	switch {
-	case errors.Is(err, clustering.ErrOlderRelease):
+	case errors.Is(err, clusterstatus.ErrOlderRelease):
 		p.add("encryption", Warning, "restart it", "the running node does not encrypt calls to other nodes: %v", err)
 	case err != nil:
 		p.add("encryption", Warning, "see the node's log", "failed to query the running node: %v", err)
@@ -45,7 +45,7 @@ func encryption(ctx context.Context, p *examination) {
 // trySIPOverTLS does the handshake with the node at an RPC address, for a node that does not run yet.
 func (p *examination) trySIPOverTLS(ctx context.Context, bundle *certs.Bundle, node certs.Identity, address string, dialer *net.Dialer) {
 	name := focus.NodeName(store.Place{Site: node.Site, Node: node.Node})
-	report, err := clustering.AskEncryption(ctx, bundle, node, address, dialer)
+	report, err := clusterstatus.QueryEncryption(ctx, bundle, node, address, dialer)
 	if err != nil {
 		p.add("encryption", Warning, "upgrade that node", "calls to node %s may not be encrypted: %v", name, err)
 		return

@@ -41,7 +41,7 @@ const clockFix = "synchronise both clocks (NTP): calls between nodes whose clock
 
 // database checks the store's availability and latency.
 func database(ctx context.Context, p *examination) {
-	if p.config.Storage.Store == "" && p.config.Storage.StoreFile == "" {
+	if p.config.Storage.Embedded() {
 		p.add("database", OK, "", "SQLite, in the data directory")
 		return
 	}
@@ -127,7 +127,7 @@ func prompts(ctx context.Context, p *examination) {
 		return
 	}
 	notes := library.Notes()
-	if p.config.Storage.Store != "" || p.config.Storage.StoreFile != "" { // opening SQLite would make files
+	if !p.config.Storage.Embedded() { // opening SQLite would make files
 		if s, err := sqlstore.Open(ctx, p.places.Store); err == nil { // the database check reports a failure
 			defer s.Close()
 			notes = server.PromptNotes(ctx, library, s)

@@ -42,7 +42,7 @@ func checklist(ctx context.Context, p *examination) {
 }
 
 func (p *examination) inventory(ctx context.Context) (store.Inventory, error) {
-	if p.config.Storage.Store == "" && p.config.Storage.StoreFile == "" {
+	if p.config.Storage.Embedded() {
 		if _, err := os.Stat(p.places.Store); errors.Is(err, fs.ErrNotExist) { // opening it would create it
 			return store.Inventory{}, nil
 		}

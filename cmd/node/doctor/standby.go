@@ -12,11 +12,11 @@ func standbySite(ctx context.Context, p *examination) {
 	if p.config.Failover.Standby == "" || !p.running {
 		return
 	}
-	status, err := clustering.AskStatus(ctx, p.config.ClusterDir, p.places.Cluster)
+	node, err := clustering.Ask(ctx, p.config.ClusterDir, p.places.Cluster)
 	if err != nil { // raftLeader reports a node that does not respond
 		return
 	}
-	s := status.Standby()
+	s := node.Status.Standby()
 	if s == nil {
 		p.add("standby site", Warning, "restart it", "the running node has no standby site")
 		return

@@ -4,13 +4,12 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"os"
-	"strings"
 	"time"
 
 	"github.com/conclave-voice/conclave/api/brand"
 	"github.com/conclave-voice/conclave/api/mail"
 	"github.com/conclave-voice/conclave/callflow/callinfo"
+	"github.com/conclave-voice/conclave/cmd/node/setting"
 	"github.com/conclave-voice/conclave/office/mailbox"
 	"github.com/conclave-voice/conclave/store"
 )
@@ -22,14 +21,10 @@ func (s *System) openMail() error {
 	if c.PerDay < 1 || c.PerDay > 10_000_000 {
 		return fmt.Errorf("--mail-per-day %d: write 1 to 10000000", c.PerDay)
 	}
-	if s.config.MailPasswordFile != "" {
-		text, err := os.ReadFile(s.config.MailPasswordFile)
-		if err != nil {
-			return fmt.Errorf("--mail-password-file: %w", err)
-		}
-		c.Password = strings.TrimSpace(string(text))
-	}
 	var err error
+	if c.Password, err = setting.Secret(s.config.MailPasswordFile); err != nil {
+		return fmt.Errorf("--mail-password-file: %w", err)
+	}
 	if s.Mail, err = mail.New(c, s.config.Clock, s.config.Logger.Named("mail")); err != nil {
 		return fmt.Errorf("--mail-server, --mail-from: %w", err)
 	}

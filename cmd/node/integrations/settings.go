@@ -2,10 +2,9 @@ package integrations
 
 import (
 	"fmt"
-	"os"
 	"os/exec"
-	"strings"
 
+	"github.com/conclave-voice/conclave/cmd/node/setting"
 	"github.com/conclave-voice/conclave/jambonz/sounds"
 )
 
@@ -32,14 +31,11 @@ func (c Settings) Check(dev bool) (sounds.Speech, error) {
 	if _, err := exec.LookPath("espeak-ng"); c.Speech == "" && dev && err == nil {
 		c.Speech = usualSpeech
 	}
-	var key []byte
-	if c.SpeechKeyFile != "" {
-		var err error
-		if key, err = os.ReadFile(c.SpeechKeyFile); err != nil {
-			return sounds.Speech{}, fmt.Errorf("--speech-key-file: %w; name a file with the key of the speech server", err)
-		}
+	key, err := setting.Secret(c.SpeechKeyFile)
+	if err != nil {
+		return sounds.Speech{}, fmt.Errorf("--speech-key-file: %w; name a file with the key of the speech server", err)
 	}
-	speech, err := sounds.NewSpeech(c.Speech, strings.TrimSpace(string(key)))
+	speech, err := sounds.NewSpeech(c.Speech, key)
 	if err != nil {
 		return speech, fmt.Errorf("--speech: %w; name a URL, or a command such as %q", err, usualSpeech)
 	}

@@ -45,9 +45,11 @@ outside the lab is changed, and conclave lab down leaves nothing behind.`,
 	}
 	cmd.PersistentFlags().StringVar(&d.path, "dir", d.path, "`DIRECTORY` of the lab (or "+dirVariable+"); each directory is a separate lab")
 	cmd.AddCommand(upCommand(d), statusCommand(d), callCommand(d),
-		cutCommand(d), healCommand(d), linkCommand(d),
-		killCommand(d), freezeCommand(d), thawCommand(d), stopCommand(d), startCommand(d),
-		databaseCommand(d), execCommand(d), downCommand(d))
+		cutCommand(d), healCommand(d), linkCommand(d))
+	for _, c := range nodeCommands {
+		cmd.AddCommand(c.command(d))
+	}
+	cmd.AddCommand(databaseCommand(d), execCommand(d), downCommand(d))
 	return cmd
 }
 

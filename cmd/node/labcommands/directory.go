@@ -1,6 +1,7 @@
 package labcommands
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -43,10 +44,7 @@ func (d *directory) absolute() (err error) {
 
 // defaultPath is where a lab is unless --dir says otherwise.
 func defaultPath() string {
-	if path := os.Getenv(dirVariable); path != "" {
-		return path
-	}
-	return "/var/lib/conclave-lab"
+	return cmp.Or(os.Getenv(dirVariable), "/var/lib/conclave-lab")
 }
 
 func (d *directory) file(name string) string { return filepath.Join(d.path, name) }

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"math"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -22,34 +21,22 @@ type nodeCommand struct {
 	done             string
 }
 
-func killCommand(d *directory) *cobra.Command {
-	return nodeCommand{use: "kill", short: "Kill nodes, as in a crash (SIGKILL)",
+var nodeCommands = []nodeCommand{
+	{use: "kill", short: "Kill nodes, as in a crash (SIGKILL)",
 		long:   "Its calls fail over to other nodes of its site. Its data is kept: conclave lab start brings it back.",
-		action: lab.KillNode, from: []string{"running", "paused"}, done: "killed"}.command(d)
-}
-
-func freezeCommand(d *directory) *cobra.Command {
-	return nodeCommand{use: "freeze", short: "Freeze nodes, like a machine that hangs (SIGSTOP)",
+		action: lab.KillNode, from: []string{"running", "paused"}, done: "killed"},
+	{use: "freeze", short: "Freeze nodes, like a machine that hangs (SIGSTOP)",
 		long:   "It neither responds nor exits until conclave lab thaw.",
-		action: lab.PauseNode, from: []string{"running"}, done: "frozen"}.command(d)
-}
-
-func thawCommand(d *directory) *cobra.Command {
-	return nodeCommand{use: "thaw", short: "Resume frozen nodes (SIGCONT)",
+		action: lab.PauseNode, from: []string{"running"}, done: "frozen"},
+	{use: "thaw", short: "Resume frozen nodes (SIGCONT)",
 		long:   "It resumes as if no time had passed, and has to discover what has happened.",
-		action: lab.ResumeNode, from: []string{"paused"}, done: "resumed"}.command(d)
-}
-
-func stopCommand(d *directory) *cobra.Command {
-	return nodeCommand{use: "stop", short: "Stop nodes gracefully (SIGTERM), and wait until they exit",
+		action: lab.ResumeNode, from: []string{"paused"}, done: "resumed"},
+	{use: "stop", short: "Stop nodes gracefully (SIGTERM), and wait until they exit",
 		long:   "It hands its calls over to other nodes of its site. Its data is kept: conclave lab start brings it back.",
-		action: lab.StopNode, from: []string{"running"}, done: "stopped"}.command(d)
-}
-
-func startCommand(d *directory) *cobra.Command {
-	return nodeCommand{use: "start", short: "Restart killed or stopped nodes, and wait until they are ready",
+		action: lab.StopNode, from: []string{"running"}, done: "stopped"},
+	{use: "start", short: "Restart killed or stopped nodes, and wait until they are ready",
 		long:   "It keeps its data and addresses, and catches up with the others.",
-		action: lab.StartNode, from: []string{"ended"}, done: "ready"}.command(d)
+		action: lab.StartNode, from: []string{"ended"}, done: "ready"},
 }
 
 func (w nodeCommand) command(d *directory) *cobra.Command {
@@ -128,6 +115,6 @@ func findNodes(p lab.Plan, words []string) (nodes []string, err error) {
 		}
 		nodes = append(nodes, n.Name)
 	}
-	slices.SortFunc(nodes, strings.Compare)
+	slices.Sort(nodes)
 	return slices.Compact(nodes), nil
 }

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io"
 	"net/http"
+	"slices"
 	"strings"
 	"time"
 
@@ -42,16 +43,12 @@ func querySite(ctx context.Context, s lab.Status, site, token string) siteView {
 	v := siteView{Site: site, Verdicts: []v1.Site{}, Conferences: []conference{}}
 	ctx, cancel := context.WithTimeout(ctx, queryTimeout)
 	defer cancel()
-	var node lab.Node
-	for _, n := range s.Nodes {
-		if n.Site == site && n.Ready && node.Name == "" {
-			node = n.Node
-		}
-	}
-	if node.Name == "" {
+	i := slices.IndexFunc(s.Nodes, func(n lab.NodeStatus) bool { return n.Site == site && n.Ready })
+	if i < 0 {
 		v.Error = "no node is ready"
 		return v
 	}
+	node := s.Nodes[i].Node
 	v.Asked = node.Name
 	place, err := netns.Find(s.CallersNamespace(site))
 	if err == nil {

@@ -4,9 +4,9 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"sync"
 
 	"github.com/spf13/cobra"
-	"golang.org/x/sync/errgroup"
 
 	"github.com/conclave-voice/conclave/testenv/lab"
 )
@@ -68,12 +68,10 @@ func look(ctx context.Context, c *lab.Client, has provisioned, dir string) (view
 		return view{}, err
 	}
 	v := view{Status: status, has: has, dir: dir, Seen: make([]siteView, len(homes(status.Plan)))}
-	var group errgroup.Group
+	var group sync.WaitGroup
 	for i, site := range homes(status.Plan) {
-		group.Go(func() error {
-			v.Seen[i] = querySite(ctx, status, site, has.Token)
-			return nil
-		})
+		group.Go(func() { v.Seen[i] = querySite(ctx, status, site, has.Token) })
 	}
-	return v, group.Wait()
+	group.Wait()
+	return v, nil
 }

@@ -6,14 +6,13 @@ import (
 	"fmt"
 	"math"
 	"net"
-	"os"
-	"strings"
 
 	"github.com/hashicorp/go-hclog"
 	"github.com/jonboulle/clockwork"
 
 	"github.com/conclave-voice/conclave/callflow/call/tracing"
 	"github.com/conclave-voice/conclave/cmd/node/component"
+	"github.com/conclave-voice/conclave/cmd/node/setting"
 	"github.com/conclave-voice/conclave/sip/capture"
 	"github.com/conclave-voice/conclave/store"
 	"github.com/conclave-voice/conclave/version"
@@ -57,12 +56,8 @@ func (c Settings) Check() (o Checked, err error) {
 	if c.HEPAgent < 0 || c.HEPAgent > math.MaxUint32 {
 		return o, fmt.Errorf("--hep-agent %d: write a number from 0 to %d", c.HEPAgent, uint32(math.MaxUint32))
 	}
-	if c.HEPKeyFile != "" {
-		text, err := os.ReadFile(c.HEPKeyFile)
-		if err != nil {
-			return o, fmt.Errorf("--hep-key-file: %w", err)
-		}
-		o.hepKey = strings.TrimSpace(string(text))
+	if o.hepKey, err = setting.Secret(c.HEPKeyFile); err != nil {
+		return o, fmt.Errorf("--hep-key-file: %w", err)
 	}
 	return o, nil
 }

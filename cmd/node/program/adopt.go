@@ -5,10 +5,8 @@ import (
 	"errors"
 	"fmt"
 	"os"
-	"slices"
 
 	"github.com/spf13/cobra"
-	"github.com/spf13/pflag"
 
 	"github.com/conclave-voice/conclave/cmd/node/server"
 	"github.com/conclave-voice/conclave/cmd/node/settings"
@@ -17,7 +15,7 @@ import (
 
 // adoptCommand is `conclave adopt-database`.
 func adoptCommand() *cobra.Command {
-	config, log, file := server.RunConfig(), settings.Log{}, ""
+	config, file := server.RunConfig(), ""
 	cmd := &cobra.Command{
 		Use:   "adopt-database",
 		Short: "Make the nodes use a former database primary again",
@@ -38,14 +36,12 @@ or a restored dump does not need this command.`,
 			return nil
 		},
 	}
-	settings.Bind(cmd.Flags(), &config, &log)
-	cmd.Flags().VisitAll(func(f *pflag.Flag) { f.Hidden = !slices.Contains([]string{"store", "store-file"}, f.Name) })
-	cmd.Flags().StringVar(&file, "config", "", "configuration `FILE` (YAML), as for conclave run")
+	bindStore(cmd, &config, &file, "store", "store-file")
 	return cmd
 }
 
 func adopt(ctx context.Context, config server.Config) error {
-	if config.Storage.Store == "" && config.Storage.StoreFile == "" {
+	if config.Storage.Embedded() {
 		return errors.New("name the PostgreSQL server by --store, --store-file or --config")
 	}
 	dsn, err := config.DSN()

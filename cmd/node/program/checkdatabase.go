@@ -3,10 +3,8 @@ package program
 import (
 	"errors"
 	"os"
-	"slices"
 
 	"github.com/spf13/cobra"
-	"github.com/spf13/pflag"
 
 	"github.com/conclave-voice/conclave/cmd/node/dbcheck"
 	"github.com/conclave-voice/conclave/cmd/node/server"
@@ -15,7 +13,7 @@ import (
 
 // checkDatabaseCommand is `conclave check-database`.
 func checkDatabaseCommand() *cobra.Command {
-	config, log, file := server.RunConfig(), settings.Log{}, ""
+	config, file := server.RunConfig(), ""
 	cmd := &cobra.Command{
 		Use:   "check-database",
 		Short: "Test a PostgreSQL or CockroachDB server in a scratch database",
@@ -31,7 +29,7 @@ only slow.`,
 			if err := settings.Read(cmd.Flags(), file, os.LookupEnv); err != nil {
 				return err
 			}
-			if config.Storage.Store == "" && config.Storage.StoreFile == "" {
+			if config.Storage.Embedded() {
 				return errors.New("name the server by --store, --store-file or --config")
 			}
 			dsn, err := config.DSN()
@@ -41,10 +39,6 @@ only slow.`,
 			return dbcheck.New(cmd.OutOrStdout(), config.Storage.Timeout).Run(cmd.Context(), dsn)
 		},
 	}
-	settings.Bind(cmd.Flags(), &config, &log)
-	cmd.Flags().VisitAll(func(f *pflag.Flag) {
-		f.Hidden = !slices.Contains([]string{"store", "store-file", "store-timeout"}, f.Name)
-	})
-	cmd.Flags().StringVar(&file, "config", "", "configuration `FILE` (YAML), as for conclave run")
+	bindStore(cmd, &config, &file, "store", "store-file", "store-timeout")
 	return cmd
 }

@@ -125,7 +125,7 @@ func serve(cmd *cobra.Command, config server.Config, log settings.Log) error {
 
 // initCommand is `conclave init`.
 func initCommand() *cobra.Command {
-	config, log := server.RunConfig(), settings.Log{}
+	config := server.RunConfig()
 	file, name := "", "operator"
 	cmd := &cobra.Command{
 		Use:   "init",
@@ -150,18 +150,14 @@ run it again with another --token.`,
 				return err
 			}
 			database := "The database"
-			if config.Storage.Store == "" && config.Storage.StoreFile == "" { // else somebody who forgot the key learns it from the second node
+			if config.Storage.Embedded() { // else somebody who forgot the key learns it from the second node
 				database = fmt.Sprintf("The standalone database (SQLite in %s; a cluster needs --store or --store-file)", config.DataDir)
 			}
 			fmt.Fprintf(cmd.OutOrStdout(), "%s is ready. The operator's token %q, shown only once:\n\n  %s\n", database, name, secret)
 			return nil
 		},
 	}
-	settings.Bind(cmd.Flags(), &config, &log)
-	cmd.Flags().VisitAll(func(f *pflag.Flag) { // the file may have all keys, but few matter here
-		f.Hidden = !slices.Contains([]string{"data", "store", "store-file", "store-region"}, f.Name)
-	})
-	cmd.Flags().StringVar(&file, "config", "", "configuration `FILE` (YAML), as for conclave run")
+	bindStore(cmd, &config, &file, "data", "store", "store-file", "store-region")
 	cmd.Flags().StringVar(&name, "token", name, "`NAME` of the token")
 	return cmd
 }
@@ -172,7 +168,7 @@ func prepare(ctx context.Context, config server.Config, token string) (secret st
 	if err != nil {
 		return "", err
 	}
-	if config.Storage.Store == "" && config.Storage.StoreFile == "" {
+	if config.Storage.Embedded() {
 		if err := os.MkdirAll(config.DataDir, 0o700); err != nil {
 			return "", fmt.Errorf("--data %q: %w; name a writable directory", config.DataDir, err)
 		}
@@ -199,4 +195,11 @@ func prepare(ctx context.Context, config server.Config, token string) (secret st
 		}
 	}
 	return api.MakeOperatorToken(ctx, s, token, time.Now())
+}
+
+// bindStore adds the flags of a command that works on the database. The file may have all keys, but the help shows those that matter.
+func bindStore(cmd *cobra.Command, config *server.Config, file *string, shown ...string) {
+	settings.Bind(cmd.Flags(), config, &settings.Log{})
+	cmd.Flags().VisitAll(func(f *pflag.Flag) { f.Hidden = !slices.Contains(shown, f.Name) })
+	cmd.Flags().StringVar(file, "config", "", "configuration `FILE` (YAML), as for conclave run")
 }

@@ -51,7 +51,7 @@ func (n *Node) serveCluster(context.Context) error {
 		return nil
 	}
 	here := api.NewLocalFocus(n.host)
-	orders := api.NewRemoteOrders(n.storage.ForAPI(), here, n.run.Place, n.clock)
+	orders := api.NewRemoteOrders(n.storage.ForAPI(), here, n.clock)
 	n.cluster.Serve(callServices{peers.HostingOf(n.calls), n.calls}, here, orders)
 	n.cluster.ServeMixing(n.host, n.audio.Links)
 	n.cluster.ShareGuesses(n.guard)

@@ -186,7 +186,7 @@ func (c Config) check() (settings, error) {
 		return s, errors.New("--cluster, --join and --founders are for a node of a cluster: name its certificates with --cluster-dir; " +
 			"conclave cluster add makes them")
 	}
-	if c.ClusterDir != "" && c.Storage.Store == "" && c.Storage.StoreFile == "" {
+	if c.ClusterDir != "" && c.Storage.Embedded() {
 		return s, errors.New("--cluster-dir without --store: the nodes of a cluster share a database; name it, " +
 			"such as postgresql://conclave@db.example/conclave")
 	}
@@ -214,10 +214,7 @@ const defaultClusterPort = 7940
 
 // clustering returns the cluster's configuration.
 func (c Config) clustering(s settings) clustering.Config {
-	address := c.Cluster
-	if address == "" {
-		address = netip.AddrPortFrom(s.sip[0].Addr(), defaultClusterPort).String()
-	}
+	address := cmp.Or(c.Cluster, netip.AddrPortFrom(s.sip[0].Addr(), defaultClusterPort).String())
 	return clustering.Config{Dir: c.ClusterDir, DataDir: filepath.Join(c.DataDir, "cluster"), Address: address,
 		Join: c.Join, Founders: c.Founders, Standby: c.Failover.Standby,
 		Role: c.Role, SIP: s.sip[0].String(), HTTP: c.Web.HTTP, Capacity: c.Calls.MaxParticipants, Version: version.Number(), Timing: c.Timing}

@@ -4,16 +4,7 @@ import (
 	"github.com/conclave-voice/conclave/api/v1"
 	"github.com/conclave-voice/conclave/callflow/focus/nodetls"
 	"github.com/conclave-voice/conclave/cmd/node/component"
-	"github.com/conclave-voice/conclave/sip/signaling"
 )
-
-// nodeCertificates authenticate other nodes at the SIP port; nil without a cluster.
-func (n *Node) nodeCertificates() signaling.Nodes {
-	if n.cluster == nil {
-		return nil
-	}
-	return n.cluster.Encryption().Certificates
-}
 
 // unencrypted is nil if all calls to other nodes are encrypted.
 func (n *Node) unencrypted() *v1.Unencrypted {

@@ -1,6 +1,7 @@
 package server
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -17,10 +18,7 @@ import (
 // PromptsDir returns the directory of the operator's prompts. The default, which need not exist, is in the data directory, where conclave
 // prompts build writes.
 func (c Config) PromptsDir() string {
-	if c.Calls.Prompts != "" {
-		return c.Calls.Prompts
-	}
-	return filepath.Join(c.DataDir, "prompts")
+	return cmp.Or(c.Calls.Prompts, filepath.Join(c.DataDir, "prompts"))
 }
 
 // LoadPrompts reads the built-in prompts and those of the operator.

@@ -72,7 +72,7 @@ func (n *Node) addCalls(l *component.List) {
 		l.Add("test phone", n.testCallee.Run)
 	}
 	if n.cluster != nil {
-		l.Add("custody", func(ctx context.Context) error { return n.cluster.RunCustody(ctx, n.calls) })
+		l.Add("custody", func(ctx context.Context) error { return n.cluster.Custody().Run(ctx, n.calls) })
 		l.Add("TLS to other nodes", func(ctx context.Context) error { return n.cluster.Encryption().TLS.Run(ctx, n.sip) })
 	}
 	if n.observers.Capture != nil {

@@ -78,13 +78,10 @@ type secretFile struct{ key, name string }
 func (c Config) secretFiles(dsn string) (list []secretFile) {
 	for _, f := range []secretFile{{"--store-file", c.Storage.StoreFile}, {"--radius-secret-file", c.Billing.RadiusSecretFile},
 		{"--hep-key-file", c.Observers.HEPKeyFile}, {"--tls-key", c.Web.TLSKey}, {"--mail-password-file", c.Integrations.MailPasswordFile},
-		{"--turn-secret-file", c.Calls.TURNSecretFile}} {
+		{"--turn-secret-file", c.Calls.TURNSecretFile}, {"--recording-bucket-key-file", c.Recording.BucketKeyFile}} {
 		if f.name != "" {
 			list = append(list, f)
 		}
-	}
-	if c.Recording.BucketKeyFile != "" {
-		list = append(list, secretFile{"--recording-bucket-key-file", c.Recording.BucketKeyFile})
 	}
 	for _, name := range setting.List(c.SIPTLS.Key) {
 		list = append(list, secretFile{"--sip-tls-key", name})

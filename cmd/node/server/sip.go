@@ -16,10 +16,6 @@ func (n *Node) bindSIP(ctx context.Context) (err error) {
 	if n.carriers, err = n.trustedNetworks(ctx); err != nil {
 		return err
 	}
-	var mirror func(network string, from, to netip.AddrPort, raw []byte)
-	if n.observers.Capture != nil {
-		mirror = n.observers.Capture.Message
-	}
 	if n.config.Seed {
 		if err := s.tls.forDeveloper(n.config.DataDir, s.sip, n.clock.Now()); err != nil {
 			return err
@@ -35,11 +31,14 @@ func (n *Node) bindSIP(ctx context.Context) (err error) {
 	}
 	encryption := s.tls.config()
 	encryption.Trust = n.trunks.Trust
-	config := signaling.Config{Service: &n.service, Mirror: mirror, Observe: n.messages.Observe, Listen: listen, TLS: encryption,
-		Nodes: n.nodeCertificates(), Public: s.public,
+	config := signaling.Config{Service: &n.service, Observe: n.messages.Observe, Listen: listen, TLS: encryption, Public: s.public,
 		UserAgent: "Conclave", Shun: n.config.Role == "edge", Limits: signaling.Limits{Trusted: append(n.peers(), n.carriers...)},
 		Logger: n.logger.Named("sip"), Clock: clockwork.NewRealClock()}
+	if n.observers.Capture != nil {
+		config.Mirror = n.observers.Capture.Message
+	}
 	if n.cluster != nil {
+		config.Nodes = n.cluster.Encryption().Certificates
 		config.Elsewhere = n.moving.Elsewhere
 	}
 	if n.sip, err = signaling.Listen(config, n.calls); err != nil {

@@ -16,6 +16,7 @@ import (
 	"github.com/conclave-voice/conclave/api/httpserver"
 	"github.com/conclave-voice/conclave/cluster/certfile"
 	"github.com/conclave-voice/conclave/cmd/node/setting"
+	"github.com/conclave-voice/conclave/internal/pacing"
 )
 
 // startExtension is how long systemd waits after each report of a slow start. It equals TimeoutStartSec of the
@@ -67,15 +68,8 @@ func (s startup) during(ctx context.Context, status string, step func() error) e
 }
 
 func (s startup) extendTimeout(ctx context.Context, status string) {
-	tick := time.NewTicker(reportEvery) // systemd goes by real time
-	defer tick.Stop()
-	for {
+	for range pacing.Every(ctx, pacing.Real, reportEvery) { // systemd goes by real time
 		notifySystemd(s.logger, fmt.Sprintf("STATUS=%s\nEXTEND_TIMEOUT_USEC=%d", status, startExtension.Microseconds()))
-		select {
-		case <-tick.C:
-		case <-ctx.Done():
-			return
-		}
 	}
 }
 

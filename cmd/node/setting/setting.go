@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"net"
 	"net/netip"
+	"os"
 	"strconv"
 	"strings"
 	"syscall"
@@ -56,4 +57,13 @@ func ListenError(flag, value string, err error) error {
 		return fmt.Errorf("%s %s: the port is in use; stop what uses it or choose another with %s HOST:PORT (%w)", flag, value, flag, err)
 	}
 	return fmt.Errorf("%s %s: %w", flag, value, err)
+}
+
+// Secret reads a file with a key or a password, without the space around it. It is empty if no file is named.
+func Secret(file string) (string, error) {
+	if file == "" {
+		return "", nil
+	}
+	text, err := os.ReadFile(file)
+	return strings.TrimSpace(string(text)), err
 }

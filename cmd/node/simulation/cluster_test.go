@@ -18,6 +18,7 @@ import (
 
 	"github.com/conclave-voice/conclave/callflow/events"
 	"github.com/conclave-voice/conclave/callflow/registrar"
+	"github.com/conclave-voice/conclave/callflow/registrar/phonerpc"
 	"github.com/conclave-voice/conclave/cluster/certs"
 	"github.com/conclave-voice/conclave/cmd/node/clustering"
 	"github.com/conclave-voice/conclave/replication/activity"
@@ -45,7 +46,7 @@ type cluster struct {
 
 type node struct {
 	*clustering.Cluster
-	clustering.Phones // only Bindings is called
+	phonerpc.Phones // only Bindings is called
 
 	place     store.Place
 	host      simnet.Host
@@ -132,7 +133,7 @@ func (c *cluster) start(n *node) {
 		n.Office().Replicator(n.board, n.state).Run,
 		n.events.Run,
 		func(ctx context.Context) error { return n.Run(ctx, func() int { load++; return load }) },
-		func(ctx context.Context) error { return n.RunCustody(ctx, n) },
+		func(ctx context.Context) error { return n.Custody().Run(ctx, n) },
 	} {
 		c.running.Go(func() {
 			if err := run(c.Context()); err != nil {

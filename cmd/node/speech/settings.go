@@ -4,14 +4,13 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"os"
-	"strings"
 	"time"
 
 	"github.com/hashicorp/go-hclog"
 	"github.com/jonboulle/clockwork"
 
 	"github.com/conclave-voice/conclave/callflow/captions/recognizer"
+	"github.com/conclave-voice/conclave/cmd/node/setting"
 )
 
 // Settings are the operator's settings for speech recognition.
@@ -67,14 +66,12 @@ func (s Settings) recognizers() (c recognizer.Config, err error) {
 	return c, err
 }
 
-func parseBackend(flag, setting, keyFile string) (b recognizer.Backend, err error) {
-	var key []byte
-	if keyFile != "" {
-		if key, err = os.ReadFile(keyFile); err != nil {
-			return b, fmt.Errorf("%s-key-file: %w; name a file with the key of the server", flag, err)
-		}
+func parseBackend(flag, value, keyFile string) (b recognizer.Backend, err error) {
+	key, err := setting.Secret(keyFile)
+	if err != nil {
+		return b, fmt.Errorf("%s-key-file: %w; name a file with the key of the server", flag, err)
 	}
-	if b, err = recognizer.ParseBackend(setting, strings.TrimSpace(string(key))); err != nil {
+	if b, err = recognizer.ParseBackend(value, key); err != nil {
 		return b, fmt.Errorf("%s: %w; name a URL or a command, as in docs/customer/captions.md", flag, err)
 	}
 	return b, nil

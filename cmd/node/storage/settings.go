@@ -3,7 +3,6 @@ package storage
 import (
 	"errors"
 	"fmt"
-	"os"
 	"path/filepath"
 	"strings"
 	"time"
@@ -60,17 +59,20 @@ func (c Settings) Check() (money.Amount, error) {
 	return credit, nil
 }
 
+// Embedded reports whether no database is named, so that it is SQLite in the data directory.
+func (c Settings) Embedded() bool { return c.Store == "" && c.StoreFile == "" }
+
 // DSN is where the store is.
 func (c Settings) DSN(dataDir string) (string, error) {
 	switch {
 	case c.Store != "" && c.StoreFile != "":
 		return "", errors.New("--store and --store-file: give one of them")
 	case c.StoreFile != "":
-		text, err := os.ReadFile(c.StoreFile)
+		dsn, err := setting.Secret(c.StoreFile)
 		if err != nil {
 			return "", fmt.Errorf("--store-file: %w", err)
 		}
-		return strings.TrimSpace(string(text)), nil
+		return dsn, nil
 	case c.Store != "":
 		return c.Store, nil
 	}

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"net/netip"
 	"net/url"
-	"os"
 	"strings"
 	"time"
 
@@ -109,11 +108,11 @@ func (c Settings) provider() (*openid.Provider, error) {
 		return nil, fmt.Errorf("--oidc-issuer %q: write an address such as https://login.example.com; "+
 			"plain HTTP is allowed only for a provider on this machine", c.OIDCIssuer)
 	}
-	secret, err := os.ReadFile(c.OIDCClientSecretFile)
+	secret, err := setting.Secret(c.OIDCClientSecretFile)
 	if err != nil {
 		return nil, fmt.Errorf("--oidc-client-secret-file: %w", err)
 	}
-	return openid.New(openid.Config{Issuer: c.OIDCIssuer, ClientID: c.OIDCClientID, Secret: strings.TrimSpace(string(secret)),
+	return openid.New(openid.Config{Issuer: c.OIDCIssuer, ClientID: c.OIDCClientID, Secret: secret,
 		Name: cmp.Or(c.OIDCName, u.Hostname()), Scopes: strings.Fields(c.OIDCScopes), Return: auth.ReturnURL(c.PortalURL)}), nil
 }
 
