@@ -101,7 +101,7 @@ func New(c Config) *Engine {
 		LocalTerm: func(id store.ParticipantID) uint64 { return e.Members.Term(id) },
 	})
 	e.Members = member.New(e.Node, member.Config{
-		Catalogue: c.Catalogue, Host: c.Host, Locator: c.Locator, Focus: e.Focus, CallOut: func(want conference.CallOut) { e.Dialer.CallOut(want) },
+		Host: c.Host, Locator: c.Locator, Focus: e.Focus, CallOut: func(want conference.CallOut) { e.Dialer.CallOut(want) },
 		Foci: c.Cluster.Foci, Handovers: c.Cluster.Handovers, EncryptsTo: c.Cluster.EncryptsTo, FocusTimeout: c.Cluster.FocusTimeout,
 		MeterVideo: videometer.Attach, Caption: c.Captions.Attach, Directory: e.Directory,
 	})

@@ -9,6 +9,7 @@ import (
 
 	"github.com/conclave-voice/conclave/billing"
 	"github.com/conclave-voice/conclave/callflow/call/mediastats"
+	"github.com/conclave-voice/conclave/callflow/dialplan"
 	"github.com/conclave-voice/conclave/media/prompt"
 	"github.com/conclave-voice/conclave/store"
 )
@@ -23,6 +24,11 @@ type Payer struct {
 	Service     store.RoomID
 	ServiceName string
 	Role        store.Role
+}
+
+// PayerOf returns the payer of a call to a service of an office.
+func PayerOf(service dialplan.Handler) Payer {
+	return Payer{Customer: service.CustomerID, Account: service.Forwarding.AccountID}
 }
 
 // Charge meters and settles the call's stay. One stay can span a dial-out and several conferences.

@@ -34,7 +34,7 @@ func (p plan) member(name string) (t Target, found bool) {
 		}
 	}
 	g, found := p.Office.Group(name)
-	t = (Target{Kind: Group, Name: g.Name, Group: g})
+	t = Target{Kind: Group, Name: g.Name, Group: g}
 	if g.Kind == store.GroupQueue {
 		t.Handler = Handler{
 			Number: "queue", Application: store.ApplicationQueue, CustomerID: g.CustomerID, Feature: store.FeatureCall{Argument: string(g.ID)},

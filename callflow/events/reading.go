@@ -1,6 +1,7 @@
 package events
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -173,9 +174,7 @@ func (r *reader) catchUp() (behind bool, err error) {
 func (r *reader) seek(site string, ask PageRequest, have Page) (Page, bool) {
 	page, sure := r.hub.older(site, ask, have)
 	now := r.hub.config.Clock.Now()
-	if r.gapSince[site].IsZero() {
-		r.gapSince[site] = now
-	}
+	r.gapSince[site] = cmp.Or(r.gapSince[site], now)
 	if !sure && (site != r.hub.config.Site || now.Sub(r.gapSince[site]) < gapTimeout) {
 		return page, false
 	}

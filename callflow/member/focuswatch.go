@@ -1,6 +1,7 @@
 package member
 
 import (
+	"cmp"
 	"sync/atomic"
 	"time"
 
@@ -67,9 +68,7 @@ func (l *focusLeg) partitioned() bool {
 		h.unreachableSince = time.Time{}
 		return false
 	}
-	if h.unreachableSince.IsZero() {
-		h.unreachableSince = now
-	}
+	h.unreachableSince = cmp.Or(h.unreachableSince, now)
 	if now.Sub(h.unreachableSince) < partitionTimeout {
 		return false
 	}

@@ -90,7 +90,7 @@ func (o *outage) notePeerSilence(silence time.Duration) {
 	if o.peerSilent.IsZero() == (silence == 0) {
 		return
 	}
-	o.peerSilent = (time.Time{})
+	o.peerSilent = time.Time{}
 	if silence > 0 {
 		o.peerSilent = o.member.call.Now().Add(-silence)
 	}

@@ -104,7 +104,7 @@ func (m *Member) AwaitPeer() {
 // giveUp takes the caller out of the bridge, after the call to the second party has failed.
 func (m *Member) giveUp() {
 	failure := *m.peer.call.failed()
-	m.peer = (peerWait{})
+	m.peer = peerWait{}
 	if m.Latest().Connected {
 		return
 	}
@@ -131,7 +131,7 @@ func (m *Member) cancelPeer() {
 // the ringing stops when the bridge ends.
 func (m *Member) leavePeer() {
 	p, ringing := m.peer.call, m.peer.ringing
-	m.peer = (peerWait{})
+	m.peer = peerWait{}
 	if p == nil || !ringing {
 		return
 	}

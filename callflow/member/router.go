@@ -160,7 +160,7 @@ func (r *router) enter(where sites.Assignment) (step string, err error) {
 	a.Role, a.Muted, a.Traits, a.State = m.role, m.Options.Muted, m.Options.Traits, m.Options.Resume
 	a.CallsPeer = m.callsPeer()
 	if m.Policy().CountsTowardLimit {
-		account, err := m.service.config.Catalogue.Account(ctx, store.Scope{}, m.room.AccountID)
+		account, err := m.service.config.Directory.Account(ctx, store.Scope{}, m.room.AccountID)
 		if err != nil {
 			return "account", err
 		}

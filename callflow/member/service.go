@@ -61,7 +61,6 @@ type Foci interface {
 
 // Config is what a Service depends on. The fields from Foci on are nil outside a cluster.
 type Config struct {
-	Catalogue directory.Catalogue
 	Directory directory.Directory
 	Host      *conference.Host
 	Locator   Locator

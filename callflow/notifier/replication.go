@@ -46,9 +46,6 @@ type changedKeys struct {
 func (c *changedKeys) add(key officestate.Key) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if c.keys == nil {
-		c.keys = map[officestate.Key]struct{}{}
-	}
 	c.keys[key] = struct{}{}
 	pacing.Wake(c.wake)
 }
@@ -57,7 +54,7 @@ func (c *changedKeys) take() map[officestate.Key]struct{} {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	keys := c.keys
-	c.keys = nil
+	c.keys = map[officestate.Key]struct{}{}
 	return keys
 }
 

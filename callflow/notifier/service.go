@@ -1,6 +1,7 @@
 package notifier
 
 import (
+	"cmp"
 	"context"
 	"maps"
 	"slices"
@@ -75,13 +76,11 @@ type Service struct {
 
 // New returns a service. Register its packages, and then call Attach and Run.
 func New(c Config) *Service {
-	if c.Limits == (Limits{}) {
-		c.Limits = DefaultLimits
-	}
+	c.Limits = cmp.Or(c.Limits, DefaultLimits)
 	s := &Service{
 		config: c, node: c.Node, packages: map[string]eventPackage{}, table: newTable(), owners: map[string]bool{},
 		records:     officestate.NewTable[record](c.State, "subscription", officestate.Site),
-		changed:     changedKeys{wake: make(chan struct{}, 1)},
+		changed:     changedKeys{wake: make(chan struct{}, 1), keys: map[officestate.Key]struct{}{}},
 		senderSlots: quota.NewPool[store.CustomerID](maxSenders, maxSenders/2),
 	}
 	for _, p := range c.Polled {

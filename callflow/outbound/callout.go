@@ -47,7 +47,7 @@ func (d *Dialer) callOut(want conference.CallOut) {
 			want.Say(RefusalPrompt(err))
 		}
 		if want.Failed != nil {
-			want.Failed(store.Ending{Cause: refusalCause(err), Status: StatusOf(err)})
+			want.Failed(refusalEnding(err))
 		}
 	}
 }

@@ -113,7 +113,7 @@ func (r forkResult) followDeflection(d *Dialer) bool {
 	defer cancel()
 	if _, err := d.Invite(ctx, *next); err != nil {
 		d.node.Logger.Warn("deflection refused", "by", next.By, "reason", err)
-		next.notifyOutcome(store.Ending{Cause: refusalCause(err), Status: StatusOf(err)})
+		next.notifyOutcome(refusalEnding(err))
 	}
 	return true
 }

@@ -57,9 +57,7 @@ func (a *attempt) request(uri string) signaling.DialRequest {
 	if a.in.forked.phone != nil { // its Contact may be long, and says nothing about the call
 		uri = uriOf(a.in.forked.phone.User)
 	}
-	for _, h := range shown.SIPHeaders(uriOf, uri) {
-		r.Headers = append(r.Headers, signaling.Header(h))
-	}
+	r.Headers = append(r.Headers, call.SIPHeaders(shown.SIPHeaders(uriOf, uri))...)
 	return r
 }
 

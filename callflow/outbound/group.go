@@ -61,7 +61,7 @@ func (g groupCall) ring(permit *gate.Permit) {
 		in.id = store.NewCallID()
 	}
 	if !last.isFinal() { // one phone's failure says nothing about the group
-		last.ending = (store.Ending{Cause: store.CauseNoAnswer, Status: 480})
+		last.ending = store.Ending{Cause: store.CauseNoAnswer, Status: 480}
 		if busy {
 			last.ending = store.Ending{Cause: store.CauseBusy, Status: 486}
 		}

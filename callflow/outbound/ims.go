@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/conclave-voice/conclave/callflow/call"
 	"github.com/conclave-voice/conclave/callflow/dialplan"
 	"github.com/conclave-voice/conclave/callflow/trunk"
 	"github.com/conclave-voice/conclave/media/offeranswer"
@@ -76,8 +77,6 @@ func (a *attempt) imsRequest() signaling.DialRequest {
 		}
 		return "sip:" + url.PathEscape(name) + "@" + a.dialer.config.Directory.Realm
 	}
-	for _, h := range slices.Concat(s.Headers, shown.SIPHeaders(uriOf, r.Target)) {
-		r.Headers = append(r.Headers, signaling.Header(h))
-	}
+	r.Headers = call.SIPHeaders(slices.Concat(s.Headers, shown.SIPHeaders(uriOf, r.Target)))
 	return r
 }

@@ -6,7 +6,6 @@ import (
 	"errors"
 
 	"github.com/conclave-voice/conclave/callflow/call"
-	"github.com/conclave-voice/conclave/callflow/dialplan/identity"
 	"github.com/conclave-voice/conclave/store"
 )
 
@@ -52,11 +51,7 @@ func (p Pickup) Answer(c *call.Call, b *Branch) (call.Connected, error) {
 	d.attach(c, &in).free = free
 	err = d.config.Prepare(c, &in)
 	c.Attach(picker{dialer: d, call: c, in: &in})
-	return connectedTo(in.shown, d.config.Directory.Realm), err
-}
-
-func connectedTo(caller identity.Presentation, realm string) call.Connected {
-	return call.Connected{Name: caller.Name, Number: caller.Number, Realm: realm}
+	return call.Connected{Name: in.shown.Name, Number: in.shown.Number, Realm: d.config.Directory.Realm}, err
 }
 
 // picker is the call.Part that begins the stay of a call that has picked another one up.

@@ -3,6 +3,7 @@ package outbound
 import (
 	"errors"
 	"fmt"
+	"slices"
 
 	"github.com/conclave-voice/conclave/billing"
 	"github.com/conclave-voice/conclave/callflow/dialplan"
@@ -45,10 +46,8 @@ var refusals = []struct {
 // StatusOf returns the SIP status for an error of Invite or Check. It is 503 for a failure of the node or the database.
 func StatusOf(err error) int {
 	for _, r := range refusals {
-		for _, refusal := range r.errs {
-			if errors.Is(err, refusal) {
-				return r.status
-			}
+		if slices.ContainsFunc(r.errs, func(refusal error) bool { return errors.Is(err, refusal) }) {
+			return r.status
 		}
 	}
 	return 503
@@ -65,12 +64,13 @@ func RefusalPrompt(err error) prompt.ID {
 	return prompt.NotCallable
 }
 
-func refusalCause(err error) store.ReleaseCause {
+// refusalEnding returns the outcome of a call for an error of Invite or Check.
+func refusalEnding(err error) store.Ending {
+	e := store.Ending{Cause: store.CauseRefused, Status: StatusOf(err)}
 	if errors.Is(err, billing.ErrOutage) {
-		return store.CauseOutage
+		e.Cause = store.CauseOutage
+	} else if e.Status == 503 {
+		e.Cause = store.CauseError
 	}
-	if StatusOf(err) == 503 {
-		return store.CauseError
-	}
-	return store.CauseRefused
+	return e
 }

@@ -145,14 +145,9 @@ func (a *attempt) rerouteTo(node store.Place, why string) bool {
 		RingTime: in.Waiting.RingTime,
 	}
 	r.Room.Forward.Hops = in.hops()
-	if told, joined := in.OnOutcome, in.Joined; r.Asked {
-		d.rerouted.add(c.Row.ID, in.Waiting, func(e store.Ending) {
-			if e.Cause != "" {
-				told(e)
-			} else if joined != nil {
-				joined()
-			}
-		}, now)
+	if r.Asked {
+		asker := Invitation{OnOutcome: in.OnOutcome, Joined: in.Joined} // as they are now: the attempt clears them
+		d.rerouted.add(c.Row.ID, in.Waiting, asker.notifyOutcome, now)
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), rpcTimeout)
 	defer cancel()

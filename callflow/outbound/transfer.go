@@ -50,7 +50,7 @@ func (d *Dialer) callTarget(want conference.CallOut) {
 		_, err = d.Invite(ctx, in)
 	}
 	if err != nil {
-		t.Failed(store.Ending{Cause: refusalCause(err), Status: StatusOf(err)}, err.Error())
+		t.Failed(refusalEnding(err), err.Error())
 	}
 }
 

@@ -173,17 +173,12 @@ func expand[T any](p packed) (v T, err error) {
 }
 
 func pack(samples []int16) []byte {
-	b := make([]byte, 0, 2*len(samples))
-	for _, s := range samples {
-		b = binary.LittleEndian.AppendUint16(b, uint16(s))
-	}
+	b, _ := binary.Append([]byte{}, binary.LittleEndian, samples) // samples have a fixed size
 	return b
 }
 
 func unpack(b []byte) []int16 {
 	samples := make([]int16, len(b)/2)
-	for i := range samples {
-		samples[i] = int16(binary.LittleEndian.Uint16(b[2*i:]))
-	}
+	_, _ = binary.Decode(b, binary.LittleEndian, samples) // b is long enough
 	return samples
 }

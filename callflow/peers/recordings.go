@@ -37,11 +37,18 @@ type filePart struct {
 
 // ServeRecordings registers the method that Recordings calls.
 func ServeRecordings(s *rpc.Server, archive Archive, users Users) {
-	rpc.Handle(s, methodFile, func(ctx context.Context, _ certs.Identity, r fileRequest) (filePart, error) {
+	serveFiles(s, methodFile, users, func(_ context.Context, r fileRequest) (io.ReadSeekCloser, error) {
+		return archive.Open(r.Folder, r.Format, r.Track)
+	})
+}
+
+// serveFiles registers a method that reads parts of files for the users who may hear them.
+func serveFiles(s *rpc.Server, method string, users Users, open func(context.Context, fileRequest) (io.ReadSeekCloser, error)) {
+	rpc.Handle(s, method, func(ctx context.Context, _ certs.Identity, r fileRequest) (filePart, error) {
 		if err := users.MayHear(ctx, r.Recording, r.Folder); err != nil {
 			return filePart{}, err
 		}
-		f, err := archive.Open(r.Folder, r.Format, r.Track)
+		f, err := open(ctx, r)
 		if err != nil {
 			return filePart{}, err
 		}

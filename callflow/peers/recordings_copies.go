@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"io"
 
-	"github.com/conclave-voice/conclave/cluster/certs"
 	"github.com/conclave-voice/conclave/cluster/rpc"
 	"github.com/conclave-voice/conclave/conference/recording/copies"
 	"github.com/conclave-voice/conclave/store"
@@ -20,15 +19,8 @@ type Library interface {
 // ServeCopies lets users of other nodes read from the library. It has a method of its own, because that of ServeRecordings
 // answers by the folder, which two segments may share.
 func ServeCopies(s *rpc.Server, library Library, users Users) {
-	rpc.Handle(s, methodCopy, func(ctx context.Context, _ certs.Identity, r fileRequest) (filePart, error) {
-		if err := users.MayHear(ctx, r.Recording, r.Folder); err != nil {
-			return filePart{}, err
-		}
-		f, err := library.Open(ctx, copies.Ref{Recording: r.Recording, Segment: r.Segment}, r.Format, r.Track)
-		if err != nil {
-			return filePart{}, err
-		}
-		return readPart(f, r)
+	serveFiles(s, methodCopy, users, func(ctx context.Context, r fileRequest) (io.ReadSeekCloser, error) {
+		return library.Open(ctx, copies.Ref{Recording: r.Recording, Segment: r.Segment}, r.Format, r.Track)
 	})
 }
 

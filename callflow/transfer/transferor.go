@@ -207,5 +207,5 @@ func statusOf(e store.Ending) int {
 
 // statuses are for the causes that call.StatusOf does not know.
 var statuses = map[store.ReleaseCause]int{
-	store.CauseDeclined: 603, store.CauseRefused: 403, store.CauseCancelled: 487, store.CauseHangup: 480,
+	store.CauseRefused: 403, store.CauseCancelled: 487, store.CauseHangup: 480,
 }

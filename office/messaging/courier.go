@@ -52,10 +52,6 @@ func (c *courier) add(r recipient) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.pending[r] = true
-	c.wake()
-}
-
-func (c *courier) wake() {
 	pacing.Wake(c.work)
 }
 
@@ -99,7 +95,7 @@ func (c *courier) finish(r recipient) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	delete(c.running, r)
-	c.wake()
+	pacing.Wake(c.work)
 }
 
 // deliver sends a user's stored messages to each of its phones at this node. It does not skip those that another phone takes meanwhile,

@@ -36,7 +36,7 @@ func New(node *call.Node, dialer *outbound.Dialer, names directory.Directory) *A
 // Accept parks a call that was transferred or forwarded to a slot. A phone that dials the slot retrieves the call.
 func (a *Application) Accept(ctx context.Context, c *call.Call) (call.Acceptance, *call.Rejection) {
 	c.Row.CustomerID = c.Target.CustomerID
-	setPayer(c)
+	c.Payer = call.PayerOf(c.Target)
 	if c.Peer().Internal {
 		return a.park(ctx, c)
 	}
@@ -49,14 +49,10 @@ func (a *Application) Restore(c *call.Call, cp *call.Checkpoint) (call.App, erro
 	if err := cp.Decode(&s); err != nil || s.Parked == nil {
 		return &retriever{app: a, call: c}, err
 	}
-	setPayer(c)
+	c.Payer = call.PayerOf(c.Target)
 	hairpin.Declare(c, roster.UseWaiting)
 	a.attach(c, *s.Parked).publish()
 	return call.Music{Call: c}, nil
-}
-
-func setPayer(c *call.Call) {
-	c.Payer = call.Payer{Customer: c.Target.CustomerID, Account: c.Target.Forwarding.AccountID}
 }
 
 func slotOf(c *call.Call) activity.Party {

@@ -48,7 +48,7 @@ func (a *Application) Accept(ctx context.Context, c *call.Call) (call.Acceptance
 	if err != nil {
 		return call.Acceptance{}, c.StoreFailed("queue", err)
 	}
-	setPayer(c)
+	c.Payer = call.PayerOf(c.Target)
 	shown := identity.Present(c.Identity(), identity.Phone, identity.Payer{Customer: c.Payer.Customer})
 
 	a.admitting.Lock()
@@ -74,7 +74,7 @@ func (a *Application) Restore(c *call.Call, cp *call.Checkpoint) (call.App, erro
 	} else if s.InQueue == nil {
 		return nil, errors.New("the checkpoint of a queue's call lacks its place")
 	}
-	setPayer(c)
+	c.Payer = call.PayerOf(c.Target)
 	a.enqueue(c, *s.InQueue)
 	return call.Music{Call: c}, nil
 }
@@ -106,7 +106,3 @@ func (a *Application) queueOf(ctx context.Context, c *call.Call) (store.Group, e
 }
 
 func queueID(c *call.Call) store.GroupID { return store.GroupID(c.Target.Feature.Argument) }
-
-func setPayer(c *call.Call) {
-	c.Payer = call.Payer{Customer: c.Target.CustomerID, Account: c.Target.Forwarding.AccountID}
-}

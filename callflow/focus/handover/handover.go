@@ -69,7 +69,7 @@ func (h *Handovers) Sign(of focus.Handover, sipCallID string) (string, error) {
 	now := h.clock.Now()
 	token := jwt.NewWithClaims(jwt.SigningMethodHS256, claims{
 		RegisteredClaims: jwt.RegisteredClaims{
-			Issuer: name(of.From), Audience: jwt.ClaimStrings{name(of.To)}, Subject: string(of.Participant), ID: rand.Text(),
+			Issuer: focus.NodeName(of.From), Audience: jwt.ClaimStrings{focus.NodeName(of.To)}, Subject: string(of.Participant), ID: rand.Text(),
 			IssuedAt: jwt.NewNumericDate(now), ExpiresAt: jwt.NewNumericDate(now.Add(Lifetime)),
 		},
 		Call: of.Call, SIP: digest(sipCallID),
@@ -100,7 +100,7 @@ func (h *Handovers) Verify(header, sipCallID string) (focus.Handover, error) {
 		return focus.Handover{}, ErrMalformed
 	case c.SIP != digest(sipCallID):
 		return focus.Handover{}, ErrOtherCall
-	case len(c.Audience) != 1 || c.Audience[0] != name(h.self):
+	case len(c.Audience) != 1 || c.Audience[0] != focus.NodeName(h.self):
 		return focus.Handover{}, ErrOtherNode
 	}
 	if err := h.used.take(c.ID, c.ExpiresAt.Add(Skew), h.clock.Now()); err != nil {

@@ -1,6 +1,7 @@
 package nodetls
 
 import (
+	"cmp"
 	"context"
 	"crypto/tls"
 	"errors"
@@ -228,9 +229,7 @@ func (m *Monitor) noteFailure(p Peer, broken bool) (lasting bool) {
 		delete(m.failing, p.Place)
 		return false
 	}
-	if _, known := m.failing[p.Place]; !known {
-		m.failing[p.Place] = m.config.Clock.Now()
-	}
+	m.failing[p.Place] = cmp.Or(m.failing[p.Place], m.config.Clock.Now())
 	return m.config.Clock.Since(m.failing[p.Place]) >= brokenAfter
 }
 
@@ -239,13 +238,8 @@ func (m *Monitor) pin(p Peer) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	m.pins[name] = max(m.pins[name], p.Incarnation)
-	m.clear(p)
-}
-
-// clear forgets a peer's problem. The lock is held.
-func (m *Monitor) clear(p Peer) {
 	if _, had := m.problems[p.Place]; had {
-		m.config.Logger.Info("calls to node are encrypted now", "node", focus.NodeName(p.Place))
+		m.config.Logger.Info("calls to node are encrypted now", "node", name)
 		delete(m.problems, p.Place)
 	}
 }

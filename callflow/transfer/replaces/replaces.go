@@ -46,7 +46,7 @@ func Refuse(in *signaling.Invite) *call.Rejection {
 	r := in.RefuseReplaces()
 	rejection := reject(r.Status, "only a SIP user may take a call over")
 	if r.Warning != "" {
-		rejection.Headers = []signaling.Header{signaling.Warning(signaling.WarnOther, r.Warning)}
+		return rejection.WithWarning(r.Warning)
 	}
 	return rejection
 }

@@ -1,6 +1,7 @@
 package menu
 
 import (
+	"cmp"
 	"time"
 
 	"github.com/conclave-voice/conclave/media/prompt"
@@ -97,10 +98,7 @@ func (m *Menu) enter(s state, effects ...Effect) []Effect {
 }
 
 func (m *Menu) startTimeout() {
-	m.deadline = m.now.Add(inputTimeout)
-	if m.state.wait > 0 {
-		m.deadline = m.now.Add(m.state.wait)
-	}
+	m.deadline = m.now.Add(cmp.Or(m.state.wait, inputTimeout))
 }
 
 func (m *Menu) release(cause store.ReleaseCause, prompts ...prompt.ID) []Effect {
