@@ -34,19 +34,17 @@ func (a *Application) Control(ctx context.Context, k control.Command) (control.O
 
 // executorOf returns nil if the command's subject is not at this node.
 func (a *Application) executorOf(ctx context.Context, k control.Command) func() (control.Outcome, error) {
-	if k.Verb == control.Attend {
+	switch {
+	case k.Verb == control.Attend:
 		if conf := a.conferenceOf(k); conf != nil {
 			return func() (control.Outcome, error) { return a.listen(ctx, conf, k) }
 		}
 		return nil
-	}
-	if k.Verb == control.Reattend {
+	case k.Verb == control.Reattend:
 		return a.relisten(ctx, k)
-	}
-	if k.Verb == control.Progress {
+	case k.Verb == control.Progress:
 		return a.watches.executorOf(k)
-	}
-	if k.Call == "" {
+	case k.Call == "":
 		return nil
 	}
 	if absent := a.absentees.Get(k.Call); claims(k, absent) {

@@ -166,7 +166,7 @@ func (ctl *controller) snapshot() *interp.AppState {
 	s := ctl.state
 	s.Meets, s.Held = ctl.seat != nil, ctl.member.Options.Held
 	state, running := ctl.session.State()
-	s.Auth = (verb.Auth{})
+	s.Auth = verb.Auth{}
 	if running {
 		s.Program = &state
 	} else if ctl.started {

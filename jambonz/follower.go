@@ -179,7 +179,7 @@ func (f *follower) finish(unfinished bool) {
 	defer f.app.followers.remove(f.id, nil)
 	switch replicas := f.app.node.Replication.Custody; {
 	case replicas == nil || errors.Is(context.Cause(f.ctx), errTaken):
-	case unfinished && f.clustered():
+	case unfinished:
 		ctx, cancel := context.WithTimeout(context.Background(), giveTimeout)
 		defer cancel()
 		replicas.Give(ctx, f.id)

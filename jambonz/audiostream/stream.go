@@ -88,7 +88,7 @@ func Open(ctx context.Context, dial socket.Dialer, share Share, address *url.URL
 		s.spare <- make([]int16, 0, samples)
 	}
 	s.back = playout{rate: want.Back.Rate, deaf: want.OneWay, notify: s.send, reserve: share.reserve}
-	s.format = (&jambonz{s, about})
+	s.format = &jambonz{s, about}
 	if want.Format == "twilio" {
 		s.format = newTwilio(s, about)
 	}

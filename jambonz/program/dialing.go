@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"sync"
 	"sync/atomic"
 	"time"
 
@@ -212,13 +213,11 @@ func (dl *dialer) bridged(ctx context.Context, v *verb.Dial, seat *Seat, other c
 	}
 	defer dl.transcription.beside(ctx, dl.transcription.ofDial(verb.CallerChannel))()
 	if len(v.Capture.Caller) > 0 && v.DTMFHook.URL != "" {
+		var watcher sync.WaitGroup
+		defer watcher.Wait()
 		watching, stop := context.WithCancel(ctx)
-		watched := make(chan struct{})
-		defer func() { stop(); <-watched }()
-		go func() {
-			defer close(watched)
-			dl.ivr.capture(watching, v.Capture.Caller, v.DTMFHook)
-		}()
+		defer stop()
+		watcher.Go(func() { dl.ivr.capture(watching, v.Capture.Caller, v.DTMFHook) })
 	}
 	dl.conferences.remain(ctx, seat, until)
 }

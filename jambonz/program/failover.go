@@ -1,6 +1,7 @@
 package program
 
 import (
+	"cmp"
 	"context"
 
 	"github.com/conclave-voice/conclave/callflow/callinfo"
@@ -34,12 +35,7 @@ func (st *State) progress(update func(*Consumed)) {
 }
 
 // consumedVerb returns the zero value if no dial or conference runs.
-func (st State) consumedVerb() Consumed {
-	if st.Consumed == nil {
-		return Consumed{}
-	}
-	return *st.Consumed
-}
+func (st State) consumedVerb() Consumed { return *cmp.Or(st.Consumed, &Consumed{}) }
 
 // Background returns the part of the state that runs beside the verbs, or nil if nothing does. A call without verbs may have it too.
 func (st State) Background() *State {

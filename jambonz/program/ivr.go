@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"strconv"
+	"sync"
 	"time"
 
 	"github.com/conclave-voice/conclave/conference/mixer"
@@ -215,19 +216,16 @@ func (iv *ivr) playMusic(ctx context.Context, asks bool) {
 		return
 	}
 	ctx, cancel := iv.withTimeout(ctx, waitHookInterval)
-	played := make(chan struct{})
 	select {
 	case <-iv.pressed: // by a key that a verb has taken
 	default:
 	}
-	go func() {
-		defer close(played)
-		iv.loop(ctx, iv.line.Music())
-	}()
+	var playing sync.WaitGroup
+	playing.Go(func() { iv.loop(ctx, iv.line.Music()) })
 	select {
 	case <-iv.pressed:
 	case <-ctx.Done():
 	}
 	cancel()
-	<-played
+	playing.Wait()
 }

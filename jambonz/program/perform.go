@@ -180,10 +180,10 @@ func (s *Session) perform(ctx context.Context, v verb.Verb) ([]verb.Verb, error)
 	case *verb.Dub:
 		return nil, s.dubs.dub(*does)
 	case *verb.Config:
-		return nil, s.configure(does)
+		s.configure(does)
 	case *verb.SpeechConfig:
 		s.transcription.configure(does)
-		return nil, s.configure(&does.Config)
+		s.configure(&does.Config)
 	case *verb.Tag:
 		s.change(func(st *State) { st.Tag = does.Data })
 	case *verb.Hangup:
@@ -251,7 +251,7 @@ func (s *Session) redirect(ctx context.Context, to, status verb.Hook) ([]verb.Ve
 	return verbs, err
 }
 
-func (s *Session) configure(c *verb.Config) error {
+func (s *Session) configure(c *verb.Config) {
 	s.change(func(st *State) {
 		if c.Voice != nil {
 			st.Voice = *c.Voice
@@ -269,5 +269,4 @@ func (s *Session) configure(c *verb.Config) error {
 	if want := c.Wanted(); want != nil {
 		s.client.reportIfFailed(s.streams.setBackground(want))
 	}
-	return nil
 }

@@ -56,6 +56,15 @@ var readers = map[string]func(json.RawMessage) (control.Command, error){
 	}),
 }
 
+// readProperty returns the command of a known property. waitHook is for a hold, and may be nil.
+func readProperty(name string, value, waitHook json.RawMessage) (control.Command, error) {
+	k, err := readers[name](value)
+	if err == nil && name == "conf_hold_status" && waitHook != nil {
+		err = json.Unmarshal(waitHook, &k.Hook)
+	}
+	return k, err
+}
+
 func reads[T any](command func(T) (control.Command, error)) func(json.RawMessage) (control.Command, error) {
 	return func(text json.RawMessage) (control.Command, error) {
 		var value T
@@ -92,14 +101,10 @@ func Commands(update map[string]json.RawMessage) (list []control.Command, err er
 		if slices.Contains(redirectProperties, name) || name == "wait_hook" && update["conf_hold_status"] != nil {
 			continue
 		}
-		read := readers[name]
-		if read == nil {
+		if readers[name] == nil {
 			return nil, fmt.Errorf("%w update: unknown property %.40q; the properties are %s", store.ErrInvalid, name, known)
 		}
-		k, err := read(update[name])
-		if err == nil && name == "conf_hold_status" && update["wait_hook"] != nil {
-			err = json.Unmarshal(update["wait_hook"], &k.Hook)
-		}
+		k, err := readProperty(name, update[name], update["wait_hook"])
 		if err != nil {
 			return nil, fmt.Errorf("%w %s: %w", store.ErrInvalid, name, err)
 		}
@@ -153,11 +158,7 @@ func commandOf(m appMessage) (control.Command, error) {
 	if within[name] != nil && name != "tag" && name != "conferenceParticipantAction" {
 		m.Data = within[name]
 	}
-	k, err := readers[name](m.Data)
-	if err == nil && name == "conf_hold_status" && within["wait_hook"] != nil {
-		err = json.Unmarshal(within["wait_hook"], &k.Hook)
-	}
-	return k, err
+	return readProperty(name, m.Data, within["wait_hook"])
 }
 
 // execute runs a command from the application's WebSocket, on this call or on one that it has dialled.

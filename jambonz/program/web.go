@@ -41,10 +41,8 @@ func (w webPeer) send(ctx context.Context, m message) ([]byte, error) {
 	}
 	defer release()
 	res, err := w.client.config.Client.Do(req)
-	if urlErr := (*url.Error)(nil); errors.As(err, &urlErr) {
-		return nil, urlErr.Err // without the URL, which may have a secret in it
-	} else if err != nil {
-		return nil, err
+	if err != nil {
+		return nil, errors.Unwrap(err) // without the *url.Error, whose URL may have a secret in it
 	}
 	defer res.Body.Close()
 	answer, err := io.ReadAll(io.LimitReader(res.Body, verb.MaxBytes+1))

@@ -92,10 +92,8 @@ func (l *Library) File(ctx context.Context, customer store.CustomerID, address *
 
 func download(client *http.Client, req *http.Request) (io.ReadCloser, int64, error) {
 	res, err := client.Do(req)
-	if told := (*url.Error)(nil); errors.As(err, &told) {
-		return nil, 0, told.Err // without the URL, which may have a secret in it
-	} else if err != nil {
-		return nil, 0, err
+	if err != nil {
+		return nil, 0, errors.Unwrap(err) // without the *url.Error, whose URL may have a secret in it
 	}
 	if res.StatusCode != http.StatusOK {
 		res.Body.Close()

@@ -143,7 +143,7 @@ func (h *Hook) UnmarshalJSON(text []byte) error {
 	if json.Unmarshal(text, &whole.URL) != nil && json.Unmarshal(text, &whole) != nil {
 		return fmt.Errorf(`%.20s is not a hook; write a path such as "/next", or a URL`, text)
 	}
-	*h = (Hook{URL: whole.URL, Auth: cmp.Or(whole.BasicAuth, whole.Auth)})
+	*h = Hook{URL: whole.URL, Auth: cmp.Or(whole.BasicAuth, whole.Auth)}
 	if strings.EqualFold(whole.Method, "GET") {
 		h.Method = "GET"
 	}

@@ -2,6 +2,7 @@ package officesync
 
 import (
 	"context"
+	"sync"
 
 	"github.com/jonboulle/clockwork"
 
@@ -35,13 +36,10 @@ func runFollowers[F comparable](ctx context.Context, clock clockwork.Clock, plan
 // start runs a task in a goroutine. stop cancels it, and waits for it.
 func start(ctx context.Context, task func(context.Context)) (stop func()) {
 	ctx, cancel := context.WithCancel(ctx)
-	done := make(chan struct{})
-	go func() {
-		defer close(done)
-		task(ctx)
-	}()
+	var running sync.WaitGroup
+	running.Go(func() { task(ctx) })
 	return func() {
 		cancel()
-		<-done
+		running.Wait()
 	}
 }
