@@ -4,7 +4,6 @@ import (
 	"context"
 	"slices"
 	"sync"
-	"sync/atomic"
 	"time"
 
 	"github.com/conclave-voice/conclave/callflow/call"
@@ -18,8 +17,6 @@ import (
 const (
 	// adoptAtOnce groups are begun at the same time, and each call counts toward that for paceTime at most.
 	adoptAtOnce, paceTime = 32, 30 * time.Millisecond
-	// probeTime allows for one retransmission.
-	probeTime = 700 * time.Millisecond
 	// addressTime bounds the wait for a service address.
 	addressTime = 5 * time.Second
 	// lookInterval is how often a waiting group looks at the site's Raft state.
@@ -91,46 +88,28 @@ func (a *Adopter) adoptGroup(site string, g group) {
 	a.await(addressTime, func() bool {
 		return !slices.ContainsFunc(g.Endpoints, func(e adoptee) bool { return e.Address.IsValid() && a.config.Addresses.Holder(e.Address) == "" })
 	})
-	if a.wouldSplit(g) {
-		for _, e := range g.Endpoints {
-			a.results.add(site, result{e.Call, e.Term, false})
-		}
+	p := planTakeover(g, a.config.ProbeDialog)
+	if p.splits {
+		a.leave(site, g.Endpoints)
 		return
 	}
-	endpoints := a.adopt(g.Endpoints)
+	endpoints := a.adopt(p.first)
+	if len(p.later) > 0 && a.awaitMove(endpoints, call.RecoveryTimeout) {
+		endpoints = append(endpoints, a.adopt(p.later)...)
+	} else {
+		a.leave(site, p.later)
+	}
 	if len(g.Hairpins) > 0 && (len(g.Endpoints) == 0 || a.awaitMove(endpoints, call.RecoveryTimeout)) && !a.Alive(site) {
 		a.adopt(g.Hairpins)
 	}
 }
 
-// wouldSplit reports whether a takeover might move only some parties of a call that goes on at its own site. A fence is a sign of life
-// of that site, though another party may ignore its own. A takeover that passes fences must reach all parties.
-func (a *Adopter) wouldSplit(g group) bool {
-	if len(g.Endpoints) < 2 {
-		return false
+
+// leave records that calls stay with their site.
+func (a *Adopter) leave(site string, calls []adoptee) {
+	for _, e := range calls {
+		a.results.add(site, result{e.Call, e.Term, false})
 	}
-	ctx, cancel := context.WithTimeout(context.Background(), probeTime)
-	defer cancel()
-	var probes sync.WaitGroup
-	var splits atomic.Bool
-	for _, e := range g.Endpoints {
-		cp, err := call.ReadCheckpoint(e.State)
-		if err != nil || e.Address.IsValid() {
-			continue
-		}
-		probes.Go(func() {
-			status := 0 // without a response
-			if !cp.Dialog.BehindNAT {
-				status, _ = a.config.ProbeDialog(ctx, cp.Dialog)
-			}
-			fenced, reached := status == 500, status == 500 || status/100 == 2
-			if passes := cp.Migration.PassesFence; passes && !reached || !passes && fenced {
-				splits.Store(true)
-			}
-		})
-	}
-	probes.Wait()
-	return splits.Load()
 }
 
 // adopt adds calls to this site, and then begins their takeovers. It returns those that it has added.

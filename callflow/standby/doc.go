@@ -30,6 +30,7 @@
 //	receiver.go   keeps the replicas of other sites, and takes a lost one over; replica.go is one of them
 //	detector.go   decides that a site is lost; witnesses.go collects the evidence, and liveness.go has this node's
 //	adopter.go    takes calls over; groups.go finds those that belong together, and results.go keeps the outcomes
+//	plan.go       probes the parties of a call, so that none moves alone from a site that lives
 //	guard.go      polls those for a node's own calls; contact.go decides when contact has lapsed
 //	trunks.go     probes the trunks of a replica's calls
 package standby
