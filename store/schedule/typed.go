@@ -3,6 +3,7 @@ package schedule
 import (
 	"fmt"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -37,12 +38,7 @@ func named(names []string, name string) int {
 	if len(runes) < 3 {
 		return -1
 	}
-	for i, starts := range names {
-		if strings.Contains(" "+starts+" ", " "+string(runes[:3])+" ") {
-			return i
-		}
-	}
-	return -1
+	return slices.IndexFunc(names, func(starts string) bool { return strings.Contains(" "+starts+" ", " "+string(runes[:3])+" ") })
 }
 
 // readDate parses a date as people type it, and returns the remaining text.

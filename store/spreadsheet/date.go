@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -182,12 +183,7 @@ func (d Dates) day(kinds string, match []string) (time.Time, error) {
 }
 
 func monthNamed(name string) int {
-	for i, names := range monthNames {
-		if strings.Contains(" "+names, " "+name) {
-			return i + 1
-		}
-	}
-	return 0
+	return 1 + slices.IndexFunc(monthNames, func(names string) bool { return strings.Contains(" "+names, " "+name) })
 }
 
 // withClock adds the time of day that follows a date.

@@ -20,13 +20,7 @@ func (n Number) Known() bool { return n.dialled != "" }
 
 // Key is the same for all forms of a number.
 func (n Number) Key() string {
-	switch {
-	case n.global != "":
-		return n.global
-	case n.dialled != "":
-		return n.dialled
-	}
-	return n.raw
+	return cmp.Or(n.global, n.dialled, n.raw)
 }
 
 // String is the number to be shown: with a plus sign if it is known to be international.

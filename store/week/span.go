@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"math/bits"
+	"slices"
 	"strings"
 	"time"
 )
@@ -92,15 +93,12 @@ func wrong(text string) error {
 func parseDays(text string) (set Days, err error) {
 	for _, part := range strings.Split(text, ",") {
 		first, last, isRange := strings.Cut(part, "-")
-		a, err := parseDay(first)
-		if err != nil {
-			return 0, err
+		if !isRange {
+			last = first
 		}
-		b := a
-		if isRange {
-			if b, err = parseDay(last); err != nil {
-				return 0, err
-			}
+		a, b := slices.Index(names[:], first), slices.Index(names[:], last)
+		if a < 0 || b < 0 {
+			return 0, ErrSyntax
 		}
 		for day := a; ; day = (day + 1) % 7 {
 			set |= 1 << day
@@ -110,15 +108,6 @@ func parseDays(text string) (set Days, err error) {
 		}
 	}
 	return set, nil
-}
-
-func parseDay(text string) (int, error) {
-	for i, name := range names {
-		if text == name {
-			return i, nil
-		}
-	}
-	return 0, ErrSyntax
 }
 
 func parseTimes(text string) (from, to int, err error) {
