@@ -40,7 +40,7 @@ func BenchmarkMaxDuration(b *testing.B) {
 		b.Run(c.name, func(b *testing.B) {
 			b.ReportAllocs()
 			for b.Loop() {
-				if _, _, err := MaxDuration(c.price, began, c.funds); err != nil {
+				if _, _, err := maxDuration(c.price, began, c.funds); err != nil {
 					b.Fatal(err)
 				}
 			}

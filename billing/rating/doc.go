@@ -17,6 +17,6 @@
 // period begins right after the gap. If clocks are set back, the hour that they show twice belongs to its period both
 // times.
 //
-// The same function calculates the charge and the maximum duration, so reservation and charge agree: [MaxDuration] for
-// one call, [MaxEnd] for several that end together, such as the two legs of a callback.
+// The same function calculates the charge and the maximum duration, so reservation and charge agree: see [MaxEnd], for
+// one call or several that end together, such as the two legs of a callback.
 package rating

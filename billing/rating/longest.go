@@ -10,17 +10,6 @@ import (
 	"github.com/conclave-voice/conclave/store/money"
 )
 
-// MaxDuration returns the longest duration, in whole seconds and at most MaxStay, whose charge fits the funds. ok is false if the
-// funds do not pay for the first moment after the grace time; d is then the grace time. The only error is ErrRate.
-func MaxDuration(p store.Price, start time.Time, funds money.Amount) (d time.Duration, ok bool, err error) {
-	u, err := begin(p, start)
-	if err != nil {
-		return 0, false, err
-	}
-	seconds, ok := longest([]leg{{use: u}}, funds)
-	return time.Duration(seconds) * time.Second, ok, nil
-}
-
 // Leg is one of several calls or stays that are paid from the same funds and end together, such as the two legs of a callback.
 type Leg struct {
 	Price store.Price

@@ -18,7 +18,7 @@ func drawFunds(t *rapid.T) money.Amount {
 func TestMaxDurationIsTheLastSecondThatFits(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		p, start, funds := drawPrice(t), drawStart(t), drawFunds(t)
-		d, ok, err := MaxDuration(p, start, funds)
+		d, ok, err := maxDuration(p, start, funds)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -117,9 +117,15 @@ func TestMaxEndIsTheLastSecondThatFits(t *testing.T) {
 			t.Fatalf("%s until a second after %v, which fits %s", total, end, funds)
 		}
 		if len(legs) == 1 {
-			if d, alone, _ := MaxDuration(legs[0].Price, legs[0].Start, funds); alone != ok || !end.Equal(legs[0].Start.Add(d)) {
+			if d, alone, _ := maxDuration(legs[0].Price, legs[0].Start, funds); alone != ok || !end.Equal(legs[0].Start.Add(d)) {
 				t.Fatalf("%v, %v alone; %v, %v as legs", d, alone, end, ok)
 			}
 		}
 	})
+}
+
+// maxDuration is MaxEnd for one call.
+func maxDuration(p store.Price, start time.Time, funds money.Amount) (time.Duration, bool, error) {
+	end, ok, err := MaxEnd([]Leg{{p, start}}, funds)
+	return end.Sub(start), ok, err
 }

@@ -177,7 +177,7 @@ func TestWhatCannotBeCharged(t *testing.T) {
 	second := store.Price{First: time.Second, Next: time.Second}
 	for _, p := range []store.Price{{}, {First: time.Second}, {First: time.Second, Next: time.Second, PerMinute: -1}, {First: time.Second, Next: time.Second, Zone: "Mars"}} {
 		_, _, err := Charge(p, began, time.Minute)
-		_, _, errMax := MaxDuration(p, began, money.Unit)
+		_, _, errMax := maxDuration(p, began, money.Unit)
 		_, _, errEnd := MaxEnd([]Leg{{second, began}, {p, began}}, money.Unit)
 		for _, err := range []error{err, errMax, errEnd} {
 			if !errors.Is(err, ErrRate) || !errors.Is(err, store.ErrInvalid) {
@@ -192,7 +192,7 @@ func TestWhatCannotBeCharged(t *testing.T) {
 	if _, _, err := Charge(second, began, MaxStay); !errors.Is(err, money.ErrRange) {
 		t.Errorf("overflow: %v", err)
 	}
-	if d, ok, err := MaxDuration(second, began, 900_000_000_000*money.Unit); !ok || d != time.Minute || err != nil {
+	if d, ok, err := maxDuration(second, began, 900_000_000_000*money.Unit); !ok || d != time.Minute || err != nil {
 		t.Errorf("the longest that such a price allows: %v, %v, %v", d, ok, err)
 	}
 }

@@ -59,7 +59,6 @@ type Breaker struct {
 
 	mu           sync.Mutex
 	state        state
-	closed       chan struct{}   // closed while the breaker is closed
 	closedCtx    context.Context // ends when the breaker opens
 	cancelClosed context.CancelFunc
 	trips        uint64
@@ -67,9 +66,7 @@ type Breaker struct {
 
 // New returns a closed breaker; call Run. probe checks whether the store is usable again. c must be valid.
 func New(c Config, probe func(context.Context) error, clock clockwork.Clock, logger hclog.Logger) *Breaker {
-	b := &Breaker{Ping: probe, probe: probe, clock: clock, logger: logger, wake: make(chan struct{}, 1), state: state{config: c},
-		closed: make(chan struct{})}
-	close(b.closed)
+	b := &Breaker{Ping: probe, probe: probe, clock: clock, logger: logger, wake: make(chan struct{}, 1), state: state{config: c}}
 	b.closedCtx, b.cancelClosed = context.WithCancel(context.Background())
 	return b
 }
@@ -146,7 +143,6 @@ func (b *Breaker) failed(err error) {
 		return
 	}
 	b.trips++
-	b.closed = make(chan struct{})
 	b.logger.Error("database unavailable (query failed or timeout); continuing without it", "error", err)
 	b.cancelClosed()
 	b.alert()
@@ -164,19 +160,6 @@ func (b *Breaker) Trips() uint64 {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	return b.trips
-}
-
-// WaitClosed waits until the breaker is closed or ctx is done.
-func (b *Breaker) WaitClosed(ctx context.Context) error {
-	b.mu.Lock()
-	closed := b.closed
-	b.mu.Unlock()
-	select {
-	case <-closed:
-		return nil
-	case <-ctx.Done():
-		return ctx.Err()
-	}
 }
 
 // Run checks the store after slow queries, and probes while the breaker is open, until ctx is done.
@@ -218,7 +201,6 @@ func (b *Breaker) probed(err error) {
 		b.logger.Debug("database probe failed; still unavailable", "error", err)
 		return
 	}
-	close(b.closed)
 	b.closedCtx, b.cancelClosed = context.WithCancel(context.Background())
 	b.logger.Info("database available again")
 }

@@ -61,8 +61,11 @@ func TestOneCallerWaits(t *testing.T) {
 		}
 		unavailable.Store(false)
 		start := time.Now()
-		if err := b.WaitClosed(ctx); err != nil || time.Since(start) > time.Second {
-			t.Errorf("%v after %v", err, time.Since(start))
+		for b.Open() {
+			time.Sleep(10 * time.Millisecond)
+			if d := time.Since(start); d > time.Second {
+				t.Fatalf("open for %v", d)
+			}
 		}
 		took(nil)
 		cancel()
