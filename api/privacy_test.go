@@ -18,6 +18,7 @@ import (
 	"github.com/conclave-voice/conclave/api/v1"
 	"github.com/conclave-voice/conclave/internal/socket"
 	"github.com/conclave-voice/conclave/store"
+	"github.com/conclave-voice/conclave/store/money"
 	"github.com/conclave-voice/conclave/testenv/smtp"
 )
 
@@ -118,7 +119,9 @@ func TestMailOfCustomers(t *testing.T) {
 	invite(http.StatusOK, "customer", f.one, `"a@example.com"`)
 	invite(http.StatusTooManyRequests, "customer", f.one, `"a@example.com","b@example.com"`)
 	invite(http.StatusOK, "other", f.two, `"a@example.com"`)
-	f.must(f.store.SetAccountLimits(t.Context(), store.Scope{}, f.two.account.ID, 0, 0, true))
+	limits := store.AccountEdit{CreditLimit: new(money.Amount(0)), MaxParticipants: new(0), Blocked: new(true)}
+	_, err = f.store.EditAccount(t.Context(), store.Scope{}, f.two.account.ID, limits)
+	f.must(err)
 	invite(http.StatusForbidden, "other", f.two, `"a@example.com"`)
 	f.answers(http.StatusForbidden, "other", http.MethodPost, "/people/"+f.two.person.Email+"/invitation", `{"mail":true}`)
 

@@ -59,7 +59,7 @@ func TestOfflineCreditOfASite(t *testing.T) {
 	const own = 270_000
 	first := newIsland(t, openSQLite(t), storetest.Folder(t), 150_000, money.Unit) // the replicas have the full balance
 	sum := money.Amount(own)
-	first.must(first.db.SetOfflineCredit(t.Context(), store.Scope{}, first.account.ID, &sum))
+	first.world.limit(store.AccountEdit{OfflineCredit: new(&sum)})
 	first.refresh()
 	site := []*island{first, first.neighbour("second", storetest.Folder(t)), first.neighbour("third", storetest.Folder(t))}
 	var parts []*Parts

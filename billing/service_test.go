@@ -128,11 +128,11 @@ func TestRefusals(t *testing.T) {
 	if _, err := w.service.AuthorizeStay(ctx, nobody, dialled(w.number), ""); !errors.Is(err, store.ErrNotFound) {
 		t.Errorf("no account: %v", err)
 	}
-	w.must(w.db.SetAccountLimits(ctx, store.Scope{}, w.account.ID, 10_000, 0, true))
+	w.limit(store.AccountEdit{CreditLimit: new(money.Amount(10_000)), MaxParticipants: new(0), Blocked: new(true)})
 	if _, err := w.join(); !errors.Is(err, ErrBlocked) {
 		t.Errorf("blocked: %v", err)
 	}
-	w.must(w.db.SetAccountLimits(ctx, store.Scope{}, w.account.ID, 10_000, 0, false))
+	w.limit(store.AccountEdit{CreditLimit: new(money.Amount(10_000)), MaxParticipants: new(0), Blocked: new(false)})
 	own := w.number
 	own.CustomerID = w.account.CustomerID
 	s, err := w.service.AuthorizeStay(ctx, w.participant(), dialled(own), "")
@@ -370,7 +370,7 @@ func TestTheVoiceCallIsChargedApart(t *testing.T) {
 func TestAccountFull(t *testing.T) {
 	w := newWorld(t, openSQLite(t), byMinute, 10*money.Unit, 0)
 	defer w.stop()
-	w.must(w.db.SetAccountLimits(t.Context(), store.Scope{}, w.account.ID, 0, 1, false))
+	w.limit(store.AccountEdit{CreditLimit: new(money.Amount(0)), MaxParticipants: new(1), Blocked: new(false)})
 	w.must(w.db.Heartbeat(t.Context(), w.run.Node, w.run.Incarnation, time.Now())) // a node that is silent does not count
 	stay, err := w.join()
 	w.must(err)

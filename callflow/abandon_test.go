@@ -160,7 +160,7 @@ func TestAPanicBeforeJoiningEndsTheCall(t *testing.T) {
 	}
 	p.nothingLeft()
 	p.eventually("both traces say why", func() bool {
-		calls, err := p.store.ListCalls(ctx, store.Scope{}, time.Time{}, time.Time{}, store.Page{})
+		calls, _, err := p.store.SearchCalls(ctx, store.Scope{}, store.CallFilter{}, store.Page{})
 		p.must(err)
 		return len(calls) == 2 && calls[0].Cause == store.CauseError && calls[1].Cause == store.CauseError
 	})

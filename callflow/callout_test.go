@@ -40,7 +40,7 @@ func (p *pair) invite(ctx context.Context, node string, h *handset) *handset {
 func (p *pair) comesIn(ctx context.Context) {
 	p.Helper()
 	p.eventually("the person is in", func() bool {
-		calls, err := p.store.ListCalls(ctx, store.Scope{}, time.Time{}, time.Time{}, store.Page{})
+		calls, _, err := p.store.SearchCalls(ctx, store.Scope{}, store.CallFilter{}, store.Page{})
 		p.must(err)
 		for _, c := range calls {
 			_, steps, err := p.store.Call(ctx, store.Scope{}, c.ID)

@@ -78,7 +78,7 @@ func (p *pair) oneCall() store.Call {
 	var calls []store.Call
 	p.eventually("the call's trace is whole", func() bool {
 		var err error
-		calls, err = p.store.ListCalls(p.Context(), store.Scope{}, time.Time{}, time.Time{}, store.Page{})
+		calls, _, err = p.store.SearchCalls(p.Context(), store.Scope{}, store.CallFilter{}, store.Page{})
 		p.must(err)
 		return len(calls) == 1 && !calls[0].EndedAt.IsZero()
 	})

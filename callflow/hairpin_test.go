@@ -88,7 +88,7 @@ func (p hairpins) billed(want ...string) {
 func (p hairpins) ends() (out, in store.Call) {
 	p.Helper()
 	p.eventually("both ends are recorded", func() bool {
-		calls, err := p.store.ListCalls(p.ctx, store.Scope{}, time.Time{}, time.Time{}, store.Page{})
+		calls, _, err := p.store.SearchCalls(p.ctx, store.Scope{}, store.CallFilter{}, store.Page{})
 		p.must(err)
 		for _, c := range calls {
 			if c.Transport == "internal" && c.Direction == call.Outbound {

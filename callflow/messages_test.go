@@ -32,7 +32,7 @@ func TestMessagesOfACall(t *testing.T) {
 		}
 	}()
 	p.eventually("all messages are in the trace", func() bool {
-		calls, err := p.store.ListCalls(ctx, store.Scope{}, time.Time{}, time.Time{}, store.Page{})
+		calls, _, err := p.store.SearchCalls(ctx, store.Scope{}, store.CallFilter{}, store.Page{})
 		p.must(err)
 		_, steps, err := p.store.Call(ctx, store.Scope{}, calls[0].ID)
 		p.must(err)

@@ -17,7 +17,7 @@ func TestAccountIsFullElsewhere(t *testing.T) {
 	p := newPair(t, 100*money.Unit)
 	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 	defer cancel()
-	p.must(p.store.SetAccountLimits(ctx, store.Scope{}, p.room.AccountID, 0, 1, false))
+	p.editAccount(store.AccountEdit{CreditLimit: new(money.Amount(0)), MaxParticipants: new(1), Blocked: new(false)})
 	other := p.room
 	other.ID, other.Name, other.HostCode, other.GuestCode = store.NewRoomID(), "other", "5555", "6666"
 	_, err := p.store.CreateRoom(ctx, other, 4)

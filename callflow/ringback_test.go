@@ -55,7 +55,7 @@ func TestCallbackNumbersServeTheirOwn(t *testing.T) {
 			continue
 		}
 		p.eventually("the customer sees the call", func() bool {
-			calls, err := p.store.ListCalls(ctx, store.Scope{CustomerID: c.served}, time.Time{}, time.Time{}, store.Page{})
+			calls, _, err := p.store.SearchCalls(ctx, store.Scope{CustomerID: c.served}, store.CallFilter{}, store.Page{})
 			p.must(err)
 			return slices.ContainsFunc(calls, func(seen store.Call) bool { return seen.From == "+"+c.from && seen.To == c.called })
 		})

@@ -87,7 +87,7 @@ func (p *pair) recorded(want ...string) {
 	}()
 	slices.Sort(want)
 	p.eventually("the calls have their records", func() bool {
-		calls, err := p.store.ListCalls(p.Context(), store.Scope{}, time.Time{}, time.Time{}, store.Page{})
+		calls, _, err := p.store.SearchCalls(p.Context(), store.Scope{}, store.CallFilter{}, store.Page{})
 		p.must(err)
 		got = nil
 		for _, c := range calls {

@@ -46,7 +46,7 @@ func (h *handset) callAs(ctx context.Context, from, number string, handler signa
 
 // traced reports whether the trace of a call has a step with a text.
 func (p *pair) traced(text string) bool {
-	calls, err := p.store.ListCalls(p.Context(), store.Scope{}, time.Time{}, time.Time{}, store.Page{})
+	calls, _, err := p.store.SearchCalls(p.Context(), store.Scope{}, store.CallFilter{}, store.Page{})
 	p.must(err)
 	return slices.ContainsFunc(calls, func(c store.Call) bool {
 		_, steps, err := p.store.Call(p.Context(), store.Scope{}, c.ID)

@@ -289,7 +289,7 @@ func TestPartitionOutlastsACall(t *testing.T) {
 	p.leg("a").lose()
 	<-caller.ended
 	p.eventually("the cause is peer-lost", func() bool {
-		calls, err := p.store.ListCalls(t.Context(), store.Scope{}, time.Time{}, time.Time{}, store.Page{})
+		calls, _, err := p.store.SearchCalls(t.Context(), store.Scope{}, store.CallFilter{}, store.Page{})
 		p.must(err)
 		return len(calls) == 2 && calls[0].Cause == store.CausePeerLost && calls[1].Cause == store.CausePeerLost
 	})

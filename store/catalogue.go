@@ -43,7 +43,8 @@ type Account struct {
 	// 0 is no limit.
 	MaxCallTime time.Duration `json:"MaxCallTime,omitzero"`
 	MaxInbound  int           `json:"MaxInbound,omitzero"`
-	// LowBalance is the threshold for low-balance webhooks; nil: none.
+	// LowBalance is the threshold for low-balance webhooks; nil: none. Any transaction that takes the balance below it creates one
+	// EventLowBalance for each subscribed webhook of the customer. Falling further creates no more.
 	LowBalance *money.Amount `json:"LowBalance"`
 	// OfflineCredit is the amount that it may spend at each site during a database outage; nil: the nodes' default.
 	OfflineCredit *money.Amount `json:"OfflineCredit"`

@@ -26,8 +26,6 @@ type Nodes interface {
 	// CloseConferencesOfDeadRuns ends the open conferences of such runs, each at
 	// its run's last heartbeat, with reason "node-failure", and returns how many.
 	CloseConferencesOfDeadRuns(ctx context.Context, node string, incarnation int64) (int, error)
-	// CloseConferenceOfDeadRun ends one, if a later run of its node has begun.
-	CloseConferenceOfDeadRun(ctx context.Context, id ConferenceID) error
 	// CloseCallsOfDeadRuns ends the open calls of a node that started before
 	// the current run, each at the last heartbeat of the run that it began in,
 	// with cause "node-failure", and returns how many.

@@ -297,9 +297,7 @@ type Calls interface {
 	// AppendCallSteps adds steps, all or none; those already there (same call and Seq) stay as they are.
 	AppendCallSteps(ctx context.Context, steps []CallStep) error
 	Call(ctx context.Context, s Scope, id CallID) (Call, []CallStep, error)
-	// ListCalls lists calls that started in [from, to), by start time; zero bounds are open.
-	ListCalls(ctx context.Context, s Scope, from, to time.Time, p Page) ([]Call, error)
-	// SearchCalls lists the matching calls in the same order. Each scan is bounded, so a page may be short or empty. next is the following
+	// SearchCalls lists the matching calls by start time. Each scan is bounded, so a page may be short or empty. next is the following
 	// Page.After, or empty at the end.
 	SearchCalls(ctx context.Context, s Scope, f CallFilter, p Page) (found []Call, next string, err error)
 }
@@ -322,15 +320,6 @@ type Accounts interface {
 	DeleteAccount(ctx context.Context, id AccountID, at time.Time) error
 	// RestoreAccount is as RestoreCustomer. ErrInUse: its customer is removed, too.
 	RestoreAccount(ctx context.Context, id AccountID) (Account, error)
-	// SetAccountTariff sets the account's tariff and optional product. Both must be in its currency. Running stays keep their prices.
-	SetAccountTariff(ctx context.Context, id AccountID, tariff TariffID, product ProductID) error
-	// SetAccountLimits changes credit limit, participant limit and block.
-	SetAccountLimits(ctx context.Context, s Scope, id AccountID, creditLimit money.Amount, maxParticipants int, blocked bool) error
-	// SetLowBalance sets the warning threshold; nil: none. Any transaction that takes the balance below it creates one EventLowBalance for
-	// each subscribed webhook of the customer. Falling further creates no more.
-	SetLowBalance(ctx context.Context, s Scope, id AccountID, below *money.Amount) error
-	// SetOfflineCredit sets Account.OfflineCredit; nil: the nodes' default.
-	SetOfflineCredit(ctx context.Context, s Scope, id AccountID, sum *money.Amount) error
 	// PostEntry adds a ledger entry and changes the balance, in one
 	// transaction. Balance is filled in. Posting an id again changes nothing
 	// and returns the first entry; ErrConflict if that is another account's.

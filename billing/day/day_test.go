@@ -113,7 +113,9 @@ func (d *day) prepare(stays int) {
 	d.costs(d.named("rogue"), always, price{minute: 1 * cent, night: 1 * cent, first: 6, next: 6})
 	d.newAccount("poor", 5*money.Unit)
 	d.costs(d.named("poor"), always, price{minute: 11 * cent, night: 4 * cent, first: 60, next: 1})
-	d.must(d.db.SetOfflineCredit(context.Background(), store.Scope{}, d.named("poor").ID, new(poorCredit)))
+	credit := new(poorCredit)
+	_, err := d.db.EditAccount(context.Background(), store.Scope{}, d.named("poor").ID, store.AccountEdit{OfflineCredit: &credit})
+	d.must(err)
 	d.newAccount("stranger", 10*money.Unit)
 	a, b := newSite("a"), newSite("b")
 	d.nodes = []*node{d.newNode("a1", a), d.newNode("a2", a), d.newNode("b1", b)}

@@ -111,10 +111,6 @@ func (l *dbLink) OpenConference(ctx context.Context, c store.Conference) error {
 	return l.write(ctx, func(ctx context.Context) error { return l.Store.OpenConference(ctx, c) })
 }
 
-func (l *dbLink) CloseConferenceOfDeadRun(ctx context.Context, id store.ConferenceID) error {
-	return l.write(ctx, func(ctx context.Context) error { return l.Store.CloseConferenceOfDeadRun(ctx, id) })
-}
-
 func (l *dbLink) BeginStay(ctx context.Context, p store.Participant, amount money.Amount) error {
 	return l.write(ctx, func(ctx context.Context) error { return l.Store.BeginStay(ctx, p, amount) })
 }

@@ -127,7 +127,9 @@ func (d *day) office(c chance) {
 		d.topUp(d.named("poor"), 2*money.Unit)
 		a := d.named("rogue")
 		barred := !a.barred.Load()
-		d.must(d.db.SetAccountLimits(context.Background(), store.Scope{}, a.ID, 0, 0, barred))
+		limits := store.AccountEdit{CreditLimit: new(money.Amount(0)), MaxParticipants: new(0), Blocked: new(barred)}
+		_, err := d.db.EditAccount(context.Background(), store.Scope{}, a.ID, limits)
+		d.must(err)
 		a.barred.Store(barred)
 	}
 }

@@ -119,7 +119,9 @@ func TestNewLimitsEndALease(t *testing.T) {
 	n := w.nodes[0]
 	w.warm(n)
 	w.account.MaxParticipants = 8
-	w.must(w.db.SetAccountLimits(w.ctx, store.Scope{}, w.account.ID, 0, 8, false))
+	limits := store.AccountEdit{CreditLimit: new(money.Amount(0)), MaxParticipants: new(8), Blocked: new(false)}
+	_, err := w.db.EditAccount(w.ctx, store.Scope{}, w.account.ID, limits)
+	w.must(err)
 	if stays := w.takeAll(n); stays != 0 {
 		t.Errorf("%d seats of the old limit", stays)
 	}

@@ -33,12 +33,12 @@ func testAccounts(f *fixture) {
 		entries[0].Reason != "opening balance" || entries[0].Amount != -5 || entries[0].Balance != -5 || !entries[0].At.Equal(t0) {
 		f.Errorf("%+v, %v", entries, err)
 	}
-	f.must(f.s.SetAccountLimits(ctx, f.own, a.ID, 11, 0, false))
+	f.must(f.setLimits(f.own, a.ID, 11, 0, false))
 	a.CreditLimit, a.MaxParticipants, a.Blocked = 11, 0, false
 	got, err = f.s.Account(ctx, f.own, a.ID)
 	f.equal(got, err, a)
 	for _, sum := range []*money.Amount{new(money.Amount), nil} { // 0 is a sum, too
-		f.must(f.s.SetOfflineCredit(ctx, f.own, a.ID, sum))
+		f.must(f.editAccount(f.own, a.ID, store.AccountEdit{OfflineCredit: &sum}))
 		a.OfflineCredit = sum
 		got, err = f.s.Account(ctx, f.own, a.ID)
 		f.equal(got, err, a)
@@ -47,8 +47,8 @@ func testAccounts(f *fixture) {
 	got, err = f.s.EditAccount(ctx, f.own, a.ID, store.AccountEdit{AdHocOff: &a.AdHocOff, VideoOff: new(true), MaxVideoParticipants: new(4)})
 	f.equal(got, err, a)
 	below := money.Amount(-1)
-	f.is(f.s.SetOfflineCredit(ctx, f.own, a.ID, &below), store.ErrInvalid)
-	f.is(f.s.SetOfflineCredit(ctx, store.Scope{CustomerID: "another"}, a.ID, nil), store.ErrNotFound)
+	f.is(f.editAccount(f.own, a.ID, store.AccountEdit{OfflineCredit: new(&below)}), store.ErrInvalid)
+	f.is(f.editAccount(store.Scope{CustomerID: "another"}, a.ID, store.AccountEdit{OfflineCredit: new(*money.Amount)}), store.ErrNotFound)
 	all, err := f.s.ListAccounts(ctx, everything, store.Page{After: string(f.account.ID)})
 	f.equal(all, err, []store.Account{a})
 	empty := a
@@ -71,7 +71,7 @@ func testAccounts(f *fixture) {
 	}
 	_, err = f.s.Account(ctx, everything, "nobody")
 	f.is(err, store.ErrNotFound)
-	f.is(f.s.SetAccountLimits(ctx, everything, "nobody", 0, 0, false), store.ErrNotFound)
+	f.is(f.setLimits(everything, "nobody", 0, 0, false), store.ErrNotFound)
 }
 
 // testAlike checks that all spellings of a name select one account, and that the stored name is normalized.
@@ -144,7 +144,7 @@ func testMoneyRange(f *fixture) {
 	}
 	for _, amount := range []money.Amount{math.MaxInt64, math.MinInt64} {
 		f.is(topUp(amount), store.ErrInvalid)
-		f.is(f.s.SetAccountLimits(ctx, f.own, f.account.ID, amount, 0, false), store.ErrInvalid)
+		f.is(f.setLimits(f.own, f.account.ID, amount, 0, false), store.ErrInvalid)
 		f.is(f.s.BeginStay(ctx, f.participant(f.open("a")), amount), store.ErrInvalid)
 	}
 	const most = 1_000_000_000_000 * money.Unit
@@ -152,7 +152,7 @@ func testMoneyRange(f *fixture) {
 		f.must(topUp(most))
 	}
 	f.is(topUp(most), store.ErrInvalid)
-	f.must(f.s.SetAccountLimits(ctx, f.own, f.account.ID, most, 0, false))
+	f.must(f.setLimits(f.own, f.account.ID, most, 0, false))
 	c := f.open("a")
 	for range 4 {
 		f.must(f.s.BeginStay(ctx, f.participant(c), most))

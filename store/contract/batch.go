@@ -40,8 +40,7 @@ func (f *fixture) told(b store.Batch) {
 		f.must(f.s.AppendConferenceEvents(ctx, []store.ConferenceEvent{e}))
 	}
 	for _, x := range b.Ends {
-		_, err := f.s.SettleStay(ctx, x)
-		f.must(err)
+		f.settle(x)
 	}
 	for _, e := range b.Trail {
 		f.must(f.s.PutTrailEntry(ctx, e))

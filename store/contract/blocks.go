@@ -18,8 +18,7 @@ func testCustomerBlock(f *fixture) {
 	own := f.account
 	own.ID, own.Name, own.Balance = store.NewAccountID(), "blocked on its own", 0
 	f.must(f.s.CreateAccount(ctx, own, "test"))
-	_, err := f.s.EditAccount(ctx, everything, own.ID, store.AccountEdit{Blocked: new(true), BlockedBy: store.BlockedByReseller})
-	f.must(err)
+	f.must(f.editAccount(everything, own.ID, store.AccountEdit{Blocked: new(true), BlockedBy: store.BlockedByReseller}))
 	set := func(by store.Blocker, ending int, want ...store.Blocker) {
 		f.Helper()
 		f.must(f.s.Draft(ctx, func(ctx context.Context, d store.Draft) error {

@@ -66,10 +66,10 @@ func testCallTimes(f *fixture) {
 		{time.Time{}, calls[1].StartedAt, calls[:1]},
 		{calls[1].StartedAt, calls[3].StartedAt, calls[1:3]},
 	} {
-		got, err := f.s.ListCalls(ctx, everything, w.from, w.to, store.Page{})
+		got, _, err := f.s.SearchCalls(ctx, everything, store.CallFilter{From: w.from, To: w.to}, store.Page{})
 		f.equal(got, err, w.want)
 	}
-	got, err := f.s.ListCalls(ctx, everything, time.Time{}, time.Time{}, store.Page{After: string(calls[1].ID), Limit: 2})
+	got, _, err := f.s.SearchCalls(ctx, everything, store.CallFilter{}, store.Page{After: string(calls[1].ID), Limit: 2})
 	f.equal(got, err, calls[2:4])
 }
 

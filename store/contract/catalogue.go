@@ -213,7 +213,7 @@ func testInvalid(f *fixture) {
 		"next interval":  func() error { r := rate; r.Next = 1500 * time.Millisecond; return f.s.PutRate(ctx, r) },
 		"credit limit":   func() error { a := account; a.CreditLimit = -1; return f.s.CreateAccount(ctx, a, "test") },
 		"participant limit": func() error {
-			return f.s.SetAccountLimits(ctx, everything, f.account.ID, 0, -1, false)
+			return f.setLimits(everything, f.account.ID, 0, -1, false)
 		},
 		"tariff \"one\" is in USD": func() error { a := account; a.Currency = "EUR"; return f.s.CreateAccount(ctx, a, "test") },
 		"access number":            func() error { return f.s.CreateAccessNumber(ctx, number("+1 866")) },

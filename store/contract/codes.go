@@ -72,18 +72,12 @@ func testRandomCodes(f *fixture) {
 }
 
 func testCodeRace(f *fixture) {
-	var got atomic.Int64
-	parallel(16, func(i int) {
-		switch _, err := f.s.CreateRoom(f.Context(), f.room(name("room", i), "424242", ""), 6); {
-		case err == nil:
-			got.Add(1)
-		case !errors.Is(err, store.ErrConflict):
-			f.Error(err)
-		}
+	got := f.race(16, store.ErrConflict, func(i int) error {
+		return failure(f.s.CreateRoom(f.Context(), f.room(name("room", i), "424242", ""), 6))
 	})
 	rooms, err := f.s.ListRooms(f.Context(), f.own, store.Page{})
-	if got.Load() != 1 || err != nil || len(rooms) != 1 {
-		f.Errorf("%d got the code, %d rooms, %v", got.Load(), len(rooms), err)
+	if got != 1 || err != nil || len(rooms) != 1 {
+		f.Errorf("%d got the code, %d rooms, %v", got, len(rooms), err)
 	}
 	// The same room, created by many at once, is one room.
 	r := f.room("same", "", "")

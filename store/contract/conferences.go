@@ -2,7 +2,6 @@ package contract
 
 import (
 	"errors"
-	"sync/atomic"
 	"time"
 
 	"github.com/conclave-voice/conclave/store"
@@ -78,17 +77,11 @@ func testEpochs(f *fixture) {
 func testOpenRace(f *fixture) {
 	ctx := f.Context()
 	r := f.createRoom(f.room("a", "", ""))
-	var opened atomic.Int64
-	parallel(16, func(int) {
-		switch err := f.s.OpenConference(ctx, f.conference(r, 1)); {
-		case err == nil:
-			opened.Add(1)
-		case !errors.Is(err, store.ErrConflict):
-			f.Error(err)
-		}
+	opened := f.race(16, store.ErrConflict, func(int) error {
+		return f.s.OpenConference(ctx, f.conference(r, 1))
 	})
-	if opened.Load() != 1 {
-		f.Errorf("%d opened one epoch", opened.Load())
+	if opened != 1 {
+		f.Errorf("%d opened one epoch", opened)
 	}
 	parallel(16, func(i int) {
 		if err := f.s.OpenConference(ctx, f.conference(r, uint64(2+i))); err != nil && !errors.Is(err, store.ErrStaleEpoch) {
@@ -192,8 +185,7 @@ func testParticipants(f *fixture) {
 	f.equal(got, err, p)
 	gone := f.participant(c)
 	f.must(f.s.BeginStay(ctx, gone, 0))
-	_, err = f.s.SettleStay(ctx, record(gone, 1))
-	f.must(err)
+	f.settle(record(gone, 1))
 	gone.LeftAt, gone.Cause = t0.Add(time.Minute), store.CauseHangup
 	in, err := f.s.ListParticipants(ctx, f.own, c.ID, false, store.Page{})
 	f.equal(in, err, []store.Participant{p})
@@ -225,7 +217,6 @@ func testMove(f *fixture) {
 	f.equal(got, err, p)
 	in, err := f.s.ListParticipants(ctx, f.own, to.ID, false, store.Page{})
 	f.equal(in, err, []store.Participant{p})
-	_, err = f.s.SettleStay(ctx, record(p, 1))
-	f.must(err)
+	f.settle(record(p, 1))
 	f.is(f.s.MoveStay(ctx, store.Move{ID: p.ID, To: from.ID, Focus: elsewhere, Epoch: 78}), store.ErrNotFound)
 }

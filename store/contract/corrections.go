@@ -165,8 +165,7 @@ func testBooks(f *fixture) {
 	}
 	p := f.participant(f.open("a"))
 	f.must(f.s.BeginStay(ctx, p, 0))
-	_, err := f.s.SettleStay(ctx, record(p, 100))
-	f.must(err)
+	f.settle(record(p, 100))
 	audit, err := f.s.Audit(ctx)
 	f.equal(audit, err, store.Audit{Accounts: 1, Records: 1, Books: []store.BookSum{
 		{Currency: "USD", Book: store.BookAdjustments, Sum: -money.Unit},

@@ -27,8 +27,7 @@ func testExtraLimit(f *fixture) {
 	f.must(f.s.BeginCall(ctx, first, 0, store.CallLimits{}))
 	f.must(f.s.BeginStay(ctx, p, 0)) // video takes no seat
 	f.is(f.s.BeginCall(ctx, second, 0, store.CallLimits{}), store.ErrAccountFull)
-	_, err := f.s.SettleStay(ctx, videoRecord(first, 1))
-	f.must(err)
+	f.settle(videoRecord(first, 1))
 	f.must(f.s.BeginCall(ctx, second, 0, store.CallLimits{}))
 }
 
@@ -57,8 +56,7 @@ func testExtraContinuedElsewhere(f *fixture) {
 	v.IngressTerm++
 	whole, audio := videoRecord(v, 20), record(p, 30)
 	for _, x := range []store.XDR{early, whole, whole, early, audio} {
-		_, err := f.s.SettleStay(ctx, x)
-		f.must(err)
+		f.settle(x)
 	}
 	sums, err := f.s.UsageByRoom(ctx, f.own, store.XDRFilter{})
 	f.equal(sums, err, []store.UsageSum{{RoomID: p.RoomID, RoomName: audio.RoomName, Currency: p.Currency,

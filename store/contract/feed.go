@@ -22,8 +22,7 @@ func (f *fixture) end(c store.Conference, minutes int) store.XDR {
 	p := f.participant(c)
 	f.must(f.s.BeginStay(f.Context(), p, 0))
 	x := record(p, minutes)
-	_, err := f.s.SettleStay(f.Context(), x)
-	f.must(err)
+	f.settle(x)
 	return x
 }
 
@@ -77,8 +76,7 @@ func testNewCorrections(f *fixture) {
 		f.must(f.s.BeginStay(ctx, p, 0))
 		guess := record(p, 2)
 		guess.Provisional = true
-		_, err := f.s.SettleStay(ctx, guess)
-		f.must(err)
+		f.settle(guess)
 		truths = append(truths, record(p, 30))
 	}
 	correct := func(x store.XDR) {

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"reflect"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/conclave-voice/conclave/store"
@@ -121,6 +122,34 @@ func parallel(n int, do func(i int)) {
 		wg.Go(func() { do(i) })
 	}
 	wg.Wait()
+}
+
+// race runs do n times at once, and returns how many have succeeded. The others must fail with refusal.
+func (f *fixture) race(n int, refusal error, do func(i int) error) int {
+	var won atomic.Int64
+	parallel(n, func(i int) {
+		switch err := do(i); {
+		case err == nil:
+			won.Add(1)
+		case !errors.Is(err, refusal):
+			f.Error(err)
+		}
+	})
+	return int(won.Load())
+}
+
+func (f *fixture) settle(x store.XDR) {
+	f.Helper()
+	_, err := f.s.SettleStay(f.Context(), x)
+	f.must(err)
+}
+
+func (f *fixture) editAccount(sc store.Scope, id store.AccountID, e store.AccountEdit) error {
+	return failure(f.s.EditAccount(f.Context(), sc, id, e))
+}
+
+func (f *fixture) setLimits(sc store.Scope, id store.AccountID, credit money.Amount, participants int, blocked bool) error {
+	return f.editAccount(sc, id, store.AccountEdit{CreditLimit: &credit, MaxParticipants: &participants, Blocked: &blocked})
 }
 
 // read reads an account.

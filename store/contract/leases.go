@@ -59,8 +59,7 @@ func testLeasesCount(f *fixture) {
 	ctx, c := f.Context(), f.open("a")
 	seats, limits := 4, store.CallLimits{AtOnce: 4, ADay: 40 * money.Unit}
 	edit := store.AccountEdit{MaxParticipants: &seats, CallsAtOnce: &limits.AtOnce, CallsADay: &limits.ADay}
-	_, err := f.s.EditAccount(ctx, everything, f.account.ID, edit)
-	f.must(err)
+	f.must(f.editAccount(everything, f.account.ID, edit))
 	h, all := holder("n1", 1), store.Allowance{Money: 99 * money.Unit, Seats: 9, Calls: 9, Spend: 99 * money.Unit}
 	f.equal(f.renew(h, 1, store.Allowance{}, all).Held, nil, store.Allowance{Money: 25 * money.Unit, Seats: 1, Calls: 1, Spend: 10 * money.Unit})
 	refused := func(err, reason error, available money.Amount) {

@@ -80,8 +80,7 @@ func testDeadStays(f *fixture) {
 	for _, p := range []store.Participant{after, left} {
 		f.must(f.s.BeginStay(ctx, p, 0))
 	}
-	_, err := f.s.SettleStay(ctx, record(left, 1))
-	f.must(err)
+	f.settle(record(left, 1))
 	f.beat(first, 10*time.Second)
 	dead, err := f.s.OpenStaysOfDeadRuns(ctx, "n1", first.Incarnation)
 	f.equal(dead, err, []store.DeadStay(nil))
@@ -153,10 +152,14 @@ func testDeadConferences(f *fixture) {
 	}
 	n, err = f.s.CloseConferencesOfDeadRuns(ctx, "n1", second.Incarnation)
 	f.equal(n, err, 0)
-	toldLate := f.of(first, 0)
-	for _, c := range []store.Conference{toldLate, alive} {
-		f.must(f.s.CloseConferenceOfDeadRun(ctx, c.ID))
+	reportedByStay := func(c store.Conference) store.Conference {
+		c.ID, c.RoomID = store.NewConferenceID(), f.createRoom(f.room("a", "", "")).ID
+		p := f.participant(c)
+		p.In(c)
+		f.must(f.s.RecordStay(ctx, p, 0))
+		return c
 	}
+	toldLate, alive := reportedByStay(early), reportedByStay(alive)
 	toldLate.EndedAt, toldLate.EndReason = t0.Add(10*time.Second), "node-failure"
 	for _, want := range []store.Conference{toldLate, alive} {
 		got, err := f.s.Conference(ctx, f.own, want.ID)

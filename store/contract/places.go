@@ -1,8 +1,6 @@
 package contract
 
 import (
-	"errors"
-	"sync/atomic"
 	"time"
 
 	"github.com/conclave-voice/conclave/store"
@@ -22,22 +20,15 @@ func testPlaces(f *fixture) {
 		in, err := f.s.ListParticipants(ctx, f.own, c.ID, false, store.Page{})
 		f.must(err)
 		for _, p := range in {
-			_, err := f.s.SettleStay(ctx, record(p, 0))
-			f.must(err)
+			f.settle(record(p, 0))
 		}
 	}
 	for _, amount := range []money.Amount{money.Unit, 0} {
-		var in atomic.Int64
-		parallel(16, func(int) {
-			switch err := f.s.BeginStay(ctx, newcomer(3), amount); {
-			case err == nil:
-				in.Add(1)
-			case !errors.Is(err, store.ErrAccountFull):
-				f.Error(err)
-			}
+		in := f.race(16, store.ErrAccountFull, func(int) error {
+			return f.s.BeginStay(ctx, newcomer(3), amount)
 		})
-		if in.Load() != 3 {
-			f.Errorf("%d of 16 got 3 places, for %s each", in.Load(), amount)
+		if in != 3 {
+			f.Errorf("%d of 16 got 3 places, for %s each", in, amount)
 		}
 		last := newcomer(4)
 		f.must(f.s.BeginStay(ctx, last, amount)) // the limit was raised
@@ -57,8 +48,7 @@ func testPlaces(f *fixture) {
 	other := f.calledOut(c)
 	other.Places = 1
 	f.is(f.s.BeginCall(ctx, other, money.Unit, limits), store.ErrAccountFull)
-	_, err := f.s.SettleStay(ctx, record(called, 0))
-	f.must(err)
+	f.settle(record(called, 0))
 	// The seats of a silent or stopped node do not count.
 	run := store.NodeRun{Place: c.Focus, Incarnation: c.Incarnation, StartedAt: time.Now().UTC()}
 	f.must(f.s.StartRun(ctx, run))

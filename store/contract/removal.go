@@ -116,11 +116,9 @@ func testUsed(f *fixture) {
 
 	p := store.Product{ID: store.NewProductID(), Name: "Business", Currency: "USD", Services: []store.ProductService{{Service: store.ServiceConferencing, TariffID: f.tariff.ID}}}
 	f.must(f.s.PutProduct(ctx, p))
-	_, err := f.s.EditAccount(ctx, everything, f.account.ID, store.AccountEdit{ProductID: &p.ID})
-	f.must(err)
+	f.must(f.editAccount(everything, f.account.ID, store.AccountEdit{ProductID: &p.ID}))
 	f.inUse(f.s.DeleteProduct(ctx, p.ID), "1 account (one)")
-	_, err = f.s.EditAccount(ctx, everything, f.account.ID, store.AccountEdit{ProductID: new(store.ProductID)})
-	f.must(err)
+	f.must(f.editAccount(everything, f.account.ID, store.AccountEdit{ProductID: new(store.ProductID)}))
 	f.must(f.s.DeleteProduct(ctx, p.ID))
 	f.is(f.s.DeleteProduct(ctx, p.ID), store.ErrNotFound)
 }

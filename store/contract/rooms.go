@@ -4,7 +4,6 @@ import (
 	"errors"
 	"reflect"
 	"strings"
-	"sync/atomic"
 	"time"
 
 	"github.com/conclave-voice/conclave/store"
@@ -101,23 +100,17 @@ func testRoomVersions(f *fixture) {
 
 func testRoomRace(f *fixture) {
 	r := f.createRoom(f.room("a", "", ""))
-	var won atomic.Int64
-	parallel(16, func(i int) {
+	won := f.race(16, store.ErrVersion, func(i int) error {
 		change := r
 		change.Name, change.HostCode = name("b", i), ""
 		change.HostCode = "8" + name("", 1000+i)[1:]
-		switch _, err := f.s.UpdateRoom(f.Context(), f.own, change); {
-		case err == nil:
-			won.Add(1)
-		case !errors.Is(err, store.ErrVersion):
-			f.Error(err)
-		}
+		return failure(f.s.UpdateRoom(f.Context(), f.own, change))
 	})
 	got, err := f.s.Room(f.Context(), f.own, r.ID)
 	f.must(err)
 	match, err := f.s.RoomByCode(f.Context(), "space", got.HostCode)
-	if won.Load() != 1 || got.Version != 2 || err != nil || match.Room.ID != r.ID {
-		f.Errorf("%d changes of one version; now %+v, %v", won.Load(), got, err)
+	if won != 1 || got.Version != 2 || err != nil || match.Room.ID != r.ID {
+		f.Errorf("%d changes of one version; now %+v, %v", won, got, err)
 	}
 }
 

@@ -21,8 +21,7 @@ func (f *fixture) used() (store.Conference, store.Participant) {
 	c := f.open("private")
 	p := f.participant(c)
 	f.must(f.s.BeginStay(f.Context(), p, money.Unit))
-	_, err := f.s.SettleStay(f.Context(), record(p, 1))
-	f.must(err)
+	f.settle(record(p, 1))
 	f.must(f.s.PutCall(f.Context(), store.Call{ID: p.CallID, CustomerID: f.customer.ID, StartedAt: t0}))
 	return c, p
 }
@@ -38,7 +37,7 @@ func testForeign(f *fixture) {
 		"participant":  func(s store.Scope) error { _, err := f.s.Participant(ctx, s, p.ID); return err },
 		"account":      func(s store.Scope) error { _, err := f.s.Account(ctx, s, f.account.ID); return err },
 		"account name": func(s store.Scope) error { _, err := f.s.AccountByName(ctx, s, f.account.Name); return err },
-		"limits":       func(s store.Scope) error { return f.s.SetAccountLimits(ctx, s, f.account.ID, 0, 0, false) },
+		"limits":       func(s store.Scope) error { return f.setLimits(s, f.account.ID, 0, 0, false) },
 		"ledger":       func(s store.Scope) error { _, err := f.s.ListEntries(ctx, s, f.account.ID, store.Page{}); return err },
 		"xDR":          func(s store.Scope) error { _, err := f.s.XDR(ctx, s, p.ID); return err },
 		"call":         func(s store.Scope) error { _, _, err := f.s.Call(ctx, s, p.CallID); return err },
@@ -65,12 +64,10 @@ func testForeignListings(f *fixture) {
 	c, p := f.used()
 	for name, count := range map[string]func(context.Context, store.Scope) (int, error){
 		"customers": func(ctx context.Context, s store.Scope) (int, error) {
-			all, err := f.s.ListCustomers(ctx, s, store.Page{})
-			return len(all), err
+			return count(f.s.ListCustomers(ctx, s, store.Page{}))
 		},
 		"accounts": func(ctx context.Context, s store.Scope) (int, error) {
-			all, err := f.s.ListAccounts(ctx, s, store.Page{})
-			return len(all), err
+			return count(f.s.ListAccounts(ctx, s, store.Page{}))
 		},
 	} {
 		for _, s := range []store.Scope{f.own, {CustomerID: other.ID}} {
@@ -91,7 +88,7 @@ func testForeignListings(f *fixture) {
 		f.must(err)
 		participants, err := f.s.ListParticipants(ctx, w.scope, c.ID, true, store.Page{})
 		f.must(err)
-		calls, err := f.s.ListCalls(ctx, w.scope, time.Time{}, time.Time{}, store.Page{})
+		calls, _, err := f.s.SearchCalls(ctx, w.scope, store.CallFilter{}, store.Page{})
 		f.must(err)
 		if n := len(rooms) + len(xdrs) + len(conferences) + len(participants) + len(calls); n != w.want {
 			f.Errorf("scope %q lists %d things, want %d", w.scope.CustomerID, n, w.want)

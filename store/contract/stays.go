@@ -3,7 +3,6 @@ package contract
 import (
 	"errors"
 	"math/rand/v2"
-	"sync/atomic"
 	"time"
 
 	"github.com/conclave-voice/conclave/store"
@@ -35,17 +34,11 @@ func testParallelReservations(f *fixture) {
 	r.CustomerID, r.AccountID = a.CustomerID, a.ID
 	c := f.conference(f.createRoom(r), 1)
 	f.must(f.s.OpenConference(ctx, c))
-	var fit atomic.Int64
-	parallel(64, func(int) {
-		switch err := f.s.BeginStay(ctx, f.participant(c), 100*money.Unit); {
-		case err == nil:
-			fit.Add(1)
-		case !errors.Is(err, store.ErrInsufficientFunds):
-			f.Error(err)
-		}
+	fit := f.race(64, store.ErrInsufficientFunds, func(int) error {
+		return f.s.BeginStay(ctx, f.participant(c), 100*money.Unit)
 	})
-	if got := f.read(a.ID); fit.Load() != 10 || got.Reserved != 1000*money.Unit || got.Funds() != 5*money.Unit {
-		f.Errorf("%d of 64 fit into 1005, reserved %s", fit.Load(), got.Reserved)
+	if got := f.read(a.ID); fit != 10 || got.Reserved != 1000*money.Unit || got.Funds() != 5*money.Unit {
+		f.Errorf("%d of 64 fit into 1005, reserved %s", fit, got.Reserved)
 	}
 	in, err := f.s.ListParticipants(ctx, everything, c.ID, false, store.Page{})
 	if err != nil || len(in) != 10 {
@@ -57,7 +50,7 @@ func testParallelReservations(f *fixture) {
 func testReservations(f *fixture) {
 	ctx := f.Context()
 	c := f.open("a")
-	f.must(f.s.SetAccountLimits(ctx, f.own, f.account.ID, 10*money.Unit, 0, false))
+	f.must(f.setLimits(f.own, f.account.ID, 10*money.Unit, 0, false))
 	f.is(f.s.BeginStay(ctx, f.participant(c), -1), store.ErrInvalid)
 	f.is(f.s.BeginStay(ctx, f.participant(c), 110*money.Unit+1), store.ErrInsufficientFunds)
 	p := f.participant(c)
@@ -71,15 +64,14 @@ func testReservations(f *fixture) {
 		f.Errorf("%+v", a)
 	}
 	// Zero always fits, even with negative funds.
-	f.must(f.s.SetAccountLimits(ctx, f.own, f.account.ID, 0, 0, false))
+	f.must(f.setLimits(f.own, f.account.ID, 0, 0, false))
 	f.must(f.s.BeginStay(ctx, f.participant(c), 0))
 	f.consistent(f.account.ID)
 	nobody := f.participant(c)
 	nobody.AccountID = "nobody"
 	f.is(f.s.BeginStay(ctx, nobody, 0), store.ErrNotFound)
 	// Many repetitions at once are one stay.
-	_, err = f.s.SettleStay(ctx, record(p, 1))
-	f.must(err)
+	f.settle(record(p, 1))
 	same := f.participant(c)
 	parallel(16, func(int) {
 		if err := f.s.BeginStay(ctx, same, money.Unit); err != nil {
@@ -154,8 +146,7 @@ func testExtensions(f *fixture) {
 		}
 	}
 	f.is(f.s.ExtendReservation(ctx, "nobody", money.Unit), store.ErrNotFound)
-	_, err := f.s.SettleStay(ctx, record(p, 1))
-	f.must(err)
+	f.settle(record(p, 1))
 	f.is(f.s.ExtendReservation(ctx, p.ID, 5*money.Unit), store.ErrClosed)
 	// Two stays that extend at once never get the same money.
 	stays := make([]store.Participant, 20)
@@ -163,17 +154,11 @@ func testExtensions(f *fixture) {
 		stays[i] = f.participant(c)
 		f.must(f.s.BeginStay(ctx, stays[i], money.Unit))
 	}
-	var fit atomic.Int64
-	parallel(len(stays), func(i int) {
-		switch err := f.s.ExtendReservation(ctx, stays[i].ID, 9*money.Unit); {
-		case err == nil:
-			fit.Add(1)
-		case !errors.Is(err, store.ErrInsufficientFunds):
-			f.Error(err)
-		}
+	fit := f.race(len(stays), store.ErrInsufficientFunds, func(i int) error {
+		return f.s.ExtendReservation(ctx, stays[i].ID, 9*money.Unit)
 	})
-	if fit.Load() != 9 { // 99.97, of which 20 are reserved
-		f.Errorf("%d of 20 extended by 8 within 79.97", fit.Load())
+	if fit != 9 { // 99.97, of which 20 are reserved
+		f.Errorf("%d of 20 extended by 8 within 79.97", fit)
 	}
 	f.consistent(f.account.ID)
 }
@@ -292,12 +277,11 @@ func testCallLimits(f *fixture) {
 func testDailyLimit(f *fixture) {
 	ctx, c := f.Context(), f.open("a")
 	limits := store.CallLimits{AtOnce: 5, ADay: 10 * money.Unit}
-	_, err := f.s.EditAccount(ctx, everything, f.account.ID, store.AccountEdit{CallsADay: &limits.ADay})
-	f.must(err)
+	f.must(f.editAccount(everything, f.account.ID, store.AccountEdit{CallsADay: &limits.ADay}))
 	one, two, caller := f.calledOut(c), f.calledOut(c), f.participant(c)
 	f.must(f.s.BeginCall(ctx, one, 3*money.Unit, limits))
 	f.must(f.s.BeginCall(ctx, two, 3*money.Unit, limits))
-	err = f.s.ExtendReservation(ctx, one.ID, 8*money.Unit)
+	err := f.s.ExtendReservation(ctx, one.ID, 8*money.Unit)
 	if short, is := errors.AsType[*store.Shortage](err); !is || short.Reason != store.ErrCallsADay || short.Available != 7*money.Unit {
 		f.Errorf("beyond the limit: %#v", err)
 	}
@@ -310,33 +294,21 @@ func testDailyLimit(f *fixture) {
 	f.equal(spent, err, 8*money.Unit)
 	f.must(f.s.BeginStay(ctx, caller, money.Unit))
 	f.must(f.s.ExtendReservation(ctx, caller.ID, 11*money.Unit))
-	var extended atomic.Int32
-	parallel(2, func(i int) { // each wants all that is left
+	extended := f.race(2, store.ErrCallsADay, func(i int) error { // each wants all that is left
 		id, total := []store.ParticipantID{one.ID, two.ID}[i], []money.Amount{10 * money.Unit, 8 * money.Unit}[i]
-		switch err := f.s.ExtendReservation(ctx, id, total); {
-		case err == nil:
-			extended.Add(1)
-		case !errors.Is(err, store.ErrCallsADay):
-			f.Error(err)
-		}
+		return f.s.ExtendReservation(ctx, id, total)
 	})
-	f.equal(extended.Load(), nil, int32(1))
+	f.equal(extended, nil, 1)
 	f.consistent(f.account.ID)
 }
 
 // Calls that begin side by side see each other.
 func testCallLimitsAtOnce(f *fixture) {
 	c := f.open("a")
-	var begun atomic.Int32
-	parallel(8, func(int) {
-		switch err := f.s.BeginCall(f.Context(), f.calledOut(c), money.Unit, store.CallLimits{AtOnce: 3, ADay: 100 * money.Unit}); {
-		case err == nil:
-			begun.Add(1)
-		case !errors.Is(err, store.ErrCallsAtOnce):
-			f.Error(err)
-		}
+	begun := f.race(8, store.ErrCallsAtOnce, func(int) error {
+		return f.s.BeginCall(f.Context(), f.calledOut(c), money.Unit, store.CallLimits{AtOnce: 3, ADay: 100 * money.Unit})
 	})
-	f.equal(begun.Load(), nil, int32(3))
+	f.equal(begun, nil, 3)
 	f.consistent(f.account.ID)
 }
 
@@ -433,8 +405,7 @@ func testWaiting(f *fixture) {
 		f.equal(got, err, pays)
 		x := record(p, 3)
 		x.Waited = pays.Waited
-		_, err = f.s.SettleStay(ctx, x)
-		f.must(err)
+		f.settle(x)
 		read, err := f.s.XDR(ctx, f.own, p.ID)
 		if err != nil || read.Waited != x.Waited {
 			f.Errorf("%s: the record has %v, %v", name, read.Waited, err)

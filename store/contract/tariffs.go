@@ -141,8 +141,7 @@ func testPriceIsKept(f *fixture) {
 	f.must(f.s.PutRate(ctx, r))
 	kept, err := f.s.Participant(ctx, store.Scope{}, p.ID)
 	f.equal(kept.Rate, err, p.Rate)
-	_, err = f.s.SettleStay(ctx, record(p, 3))
-	f.must(err)
+	f.settle(record(p, 3))
 	x, err := f.s.XDR(ctx, store.Scope{}, p.ID)
 	f.equal(x.Rate, err, p.Rate)
 }
@@ -168,7 +167,7 @@ func testProducts(f *fixture) {
 	listed, err := f.s.ListProducts(ctx, store.Page{})
 	f.equal(listed, err, []store.Product{p})
 
-	f.must(f.s.SetAccountTariff(ctx, f.account.ID, f.tariff.ID, p.ID))
+	f.must(f.editAccount(everything, f.account.ID, store.AccountEdit{TariffID: &f.tariff.ID, ProductID: &p.ID}))
 	account, err := f.s.Account(ctx, store.Scope{}, f.account.ID)
 	f.must(err)
 	if account.ProductID != p.ID {
@@ -194,9 +193,9 @@ func testProducts(f *fixture) {
 	f.is(f.s.PutProduct(ctx, p), store.ErrConflict)
 	p.Name, p.Currency = "euro", "EUR"
 	f.must(f.s.PutProduct(ctx, p))
-	f.is(f.s.SetAccountTariff(ctx, f.account.ID, f.tariff.ID, p.ID), store.ErrInvalid)
-	f.is(f.s.SetAccountTariff(ctx, f.account.ID, "nothing", ""), store.ErrNotFound)
-	f.is(f.s.SetAccountTariff(ctx, "nobody", f.tariff.ID, ""), store.ErrNotFound)
+	f.is(f.editAccount(everything, f.account.ID, store.AccountEdit{TariffID: &f.tariff.ID, ProductID: &p.ID}), store.ErrInvalid)
+	f.is(f.editAccount(everything, f.account.ID, store.AccountEdit{TariffID: new(store.TariffID("nothing"))}), store.ErrNotFound)
+	f.is(f.editAccount(everything, "nobody", store.AccountEdit{TariffID: &f.tariff.ID}), store.ErrNotFound)
 	p.Services = []store.ProductService{{Service: store.ServiceIncoming, TariffID: calls}}
 	f.is(f.s.PutProduct(ctx, p), store.ErrInvalid)
 }

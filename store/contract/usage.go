@@ -45,8 +45,7 @@ func testUsageWithoutRoom(f *fixture) {
 		f.must(f.s.BeginStay(f.Context(), p, 0))
 		x := record(p, minutes)
 		x.Service = service
-		_, err := f.s.SettleStay(f.Context(), x)
-		f.must(err)
+		f.settle(x)
 		return x
 	}
 	dialled := call(f.createRoom(f.room("c", "", "")).ID, store.ServiceOutgoing)

@@ -133,8 +133,7 @@ func testFindXDRs(f *fixture) {
 		p := f.participant([]store.Conference{a, b}[i%2])
 		f.must(f.s.BeginStay(ctx, p, 0))
 		all = append(all, record(p, i))
-		_, err := f.s.SettleStay(ctx, all[i])
-		f.must(err)
+		f.settle(all[i])
 	}
 	for _, w := range []struct {
 		filter store.XDRFilter

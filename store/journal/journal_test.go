@@ -70,7 +70,7 @@ func TestEverythingArrivesOnce(t *testing.T) {
 			t.Errorf("%+v, %d events, %v", c, len(events), err)
 		}
 	}
-	calls, err := w.Store.ListCalls(ctx, store.Scope{}, time.Time{}, time.Time{}, store.Page{Limit: 1000})
+	calls, _, err := w.Store.SearchCalls(ctx, store.Scope{}, store.CallFilter{}, store.Page{Limit: 1000})
 	if err != nil || len(calls) != lives*conferences || calls[0].EndedAt.IsZero() {
 		t.Errorf("%d calls, %v", len(calls), err)
 	}

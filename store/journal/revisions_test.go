@@ -58,7 +58,9 @@ func revising(t *testing.T) (a, b *retentive) {
 
 func (r *retentive) setLimits(id store.AccountID, credit money.Amount, blocked bool) {
 	r.Helper()
-	r.must(r.Store.SetAccountLimits(r.Context(), store.Scope{}, id, credit, 0, blocked))
+	limits := store.AccountEdit{CreditLimit: new(credit), MaxParticipants: new(0), Blocked: new(blocked)}
+	_, err := r.Store.EditAccount(r.Context(), store.Scope{}, id, limits)
+	r.must(err)
 }
 
 func (r *retentive) accountOf(id store.AccountID) store.Account {
@@ -124,7 +126,9 @@ func TestConflictIsOneNamedDeadLetter(t *testing.T) {
 	a.must(goBack())
 	direct, err := sqlstore.Open(t.Context(), a.dsn)
 	a.must(err)
-	a.must(errors.Join(direct.SetAccountLimits(t.Context(), store.Scope{}, a.account.ID, 20, 0, false), direct.Close()))
+	limits := store.AccountEdit{CreditLimit: new(money.Amount(20)), MaxParticipants: new(0), Blocked: new(false)}
+	_, err = direct.EditAccount(t.Context(), store.Scope{}, a.account.ID, limits)
+	a.must(errors.Join(err, direct.Close()))
 	for _, n := range []*retentive{b, a} {
 		n.open()
 		n.run()
@@ -150,7 +154,9 @@ func TestASecondRestoreAddsNoDeadLetter(t *testing.T) {
 		a.must(goBack())
 		direct, err := sqlstore.Open(t.Context(), a.dsn)
 		a.must(err)
-		a.must(errors.Join(direct.SetAccountLimits(t.Context(), store.Scope{}, a.account.ID, 20, 0, false), direct.Close()))
+		limits := store.AccountEdit{CreditLimit: new(money.Amount(20)), MaxParticipants: new(0), Blocked: new(false)}
+		_, err = direct.EditAccount(t.Context(), store.Scope{}, a.account.ID, limits)
+		a.must(errors.Join(err, direct.Close()))
 		b.open()
 		b.run()
 		b.checkpointed()

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/conclave-voice/conclave/store"
+	"github.com/conclave-voice/conclave/store/money"
 	"github.com/conclave-voice/conclave/store/sqlstore/sqltest"
 )
 
@@ -42,7 +43,9 @@ func TestADistantStoreIsNotAsked(t *testing.T) {
 	}
 	expect(0, "with one")
 
-	w.must(w.source.SetAccountLimits(ctx, store.Scope{}, w.room.AccountID, 0, 0, true))
+	limits := store.AccountEdit{CreditLimit: new(money.Amount(0)), MaxParticipants: new(0), Blocked: new(true)}
+	_, err := w.source.EditAccount(ctx, store.Scope{}, w.room.AccountID, limits)
+	w.must(err)
 	if a, err := reader.Account(ctx, store.Scope{}, w.room.AccountID); err != nil || !a.Blocked {
 		t.Errorf("the node does not read its own write: %+v, %v", a, err)
 	}
@@ -54,7 +57,7 @@ func TestADistantStoreIsNotAsked(t *testing.T) {
 
 	other := w.room
 	other.ID, other.HostCode, other.GuestCode = store.NewRoomID(), "", ""
-	_, err := w.source.CreateRoom(ctx, other, 6)
+	_, err = w.source.CreateRoom(ctx, other, 6)
 	w.must(err)
 	everything(t, w, reader)
 	expect(0, "after a write to another room")
@@ -94,7 +97,9 @@ func TestAnAnnouncedChangeHoldsAtOnce(t *testing.T) {
 	}
 	for _, whole := range []bool{false, true} {
 		was, before := blocked(), other.OwnEdits()
-		w.must(other.SetAccountLimits(ctx, store.Scope{}, w.room.AccountID, 0, 0, !was))
+		limits := store.AccountEdit{CreditLimit: new(money.Amount(0)), MaxParticipants: new(0), Blocked: new(!was)}
+		_, err := other.EditAccount(ctx, store.Scope{}, w.room.AccountID, limits)
+		w.must(err)
 		if blocked() != was {
 			t.Fatal("the store was asked")
 		}

@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"github.com/conclave-voice/conclave/store"
-	"github.com/conclave-voice/conclave/store/money"
 )
 
 const accountColumns = `id, customer_id, name, currency, tariff_id, balance, credit_limit, reserved, blocked,
@@ -83,24 +82,4 @@ func (s *Store) EditAccount(ctx context.Context, sc store.Scope, id store.Accoun
 		return err
 	})
 	return a, err
-}
-
-func (s *Store) SetAccountLimits(ctx context.Context, sc store.Scope, id store.AccountID, creditLimit money.Amount, maxParticipants int, blocked bool) error {
-	_, err := s.EditAccount(ctx, sc, id, store.AccountEdit{CreditLimit: &creditLimit, MaxParticipants: &maxParticipants, Blocked: &blocked})
-	return err
-}
-
-func (s *Store) SetLowBalance(ctx context.Context, sc store.Scope, id store.AccountID, below *money.Amount) error {
-	_, err := s.EditAccount(ctx, sc, id, store.AccountEdit{LowBalance: &below})
-	return err
-}
-
-func (s *Store) SetOfflineCredit(ctx context.Context, sc store.Scope, id store.AccountID, sum *money.Amount) error {
-	_, err := s.EditAccount(ctx, sc, id, store.AccountEdit{OfflineCredit: &sum})
-	return err
-}
-
-func (s *Store) SetAccountTariff(ctx context.Context, id store.AccountID, tariff store.TariffID, product store.ProductID) error {
-	_, err := s.EditAccount(ctx, store.Scope{}, id, store.AccountEdit{TariffID: &tariff, ProductID: &product})
-	return err
 }

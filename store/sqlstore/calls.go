@@ -2,7 +2,6 @@ package sqlstore
 
 import (
 	"context"
-	"time"
 
 	"github.com/conclave-voice/conclave/store"
 )
@@ -81,10 +80,4 @@ func (s *Store) Call(ctx context.Context, sc store.Scope, id store.CallID) (stor
 	}
 	steps, err := all(ctx, s, "steps of call "+string(id), scanStep, "SELECT "+stepColumns+" FROM call_step WHERE call_id = $1 ORDER BY seq", id)
 	return c, steps, err
-}
-
-func (s *Store) ListCalls(ctx context.Context, sc store.Scope, from, to time.Time, p store.Page) ([]store.Call, error) {
-	var w where
-	w.scope(sc, "customer_id").between("started_at", from, to)
-	return listByTime(ctx, s, "list calls", scanCall, callColumns, "call", "started_at", sc, w, p)
 }

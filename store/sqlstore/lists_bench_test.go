@@ -44,11 +44,11 @@ var lists = []struct {
 		return err
 	}},
 	{"NewestCalls", func(ctx context.Context, s *Store) error {
-		_, err := s.ListCalls(ctx, store.Scope{}, time.Now().Add(-70*time.Minute), time.Time{}, store.Page{Newest: true})
+		_, _, err := s.SearchCalls(ctx, store.Scope{}, store.CallFilter{From: time.Now().Add(-70 * time.Minute)}, store.Page{Newest: true})
 		return err
 	}},
 	{"CallsOfCustomer", func(ctx context.Context, s *Store) error {
-		_, err := s.ListCalls(ctx, seven, time.Time{}, time.Time{}, store.Page{})
+		_, _, err := s.SearchCalls(ctx, seven, store.CallFilter{}, store.Page{})
 		return err
 	}},
 	{"CallsOfNumber", search(store.Scope{}, store.CallFilter{Number: []string{populate.Number(7)}})},

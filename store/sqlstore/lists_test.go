@@ -65,11 +65,11 @@ func TestListsAreReadByTheirIndexes(t *testing.T) {
 			return err
 		},
 		"call_by_start (started_at>?)": func(ctx context.Context, s *Store) error {
-			_, err := s.ListCalls(ctx, all, arrived, time.Time{}, store.Page{Newest: true})
+			_, _, err := s.SearchCalls(ctx, all, store.CallFilter{From: arrived}, store.Page{Newest: true})
 			return err
 		},
 		"call_customer_start (customer_id=? AND started_at>?)": func(ctx context.Context, s *Store) error {
-			_, err := s.ListCalls(ctx, own, arrived, time.Time{}, page)
+			_, _, err := s.SearchCalls(ctx, own, store.CallFilter{From: arrived}, page)
 			return err
 		},
 		"call_to_end (<expr>=?)":   search(all, store.CallFilter{Number: []string{"18665552637"}}),

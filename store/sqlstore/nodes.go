@@ -142,32 +142,20 @@ const endWithItsRun = `UPDATE conference SET end_reason = 'node-failure', ended_
 		WHERE run.node = conference.node AND run.incarnation = conference.incarnation AND run.heartbeat_at > conference.started_at), started_at) `
 
 func (s *Store) CloseConferencesOfDeadRuns(ctx context.Context, node string, incarnation int64) (int, error) {
-	return s.closeOfDeadRuns(ctx, "conferences", endWithItsRun+"WHERE node = $1 AND incarnation <> $2 AND ended_at = 0", node, incarnation)
+	return executeCounting(ctx, s, "close conferences of earlier runs of node "+node,
+		endWithItsRun+"WHERE node = $1 AND incarnation <> $2 AND ended_at = 0", node, incarnation)
 }
 
 // runIsOver holds for a conference that is open although a later run of its node has begun.
 const runIsOver = `ended_at = 0
 	AND EXISTS (SELECT 1 FROM node_run AS later WHERE later.node = conference.node AND later.incarnation > conference.incarnation)`
 
-func (s *Store) CloseConferenceOfDeadRun(ctx context.Context, id store.ConferenceID) error {
-	return execute(ctx, s, "close conference "+string(id)+" if its run is over", endWithItsRun+"WHERE id = $1 AND "+runIsOver, id)
-}
-
 func (s *Store) CloseCallsOfDeadRuns(ctx context.Context, node string, incarnation int64) (int, error) {
 	// A call does not say its run: it is the last one to start before the call, an
 	// incarnation being its run's start.
-	return s.closeOfDeadRuns(ctx, "calls", `UPDATE call SET cause = 'node-failure', ended_at =
+	return executeCounting(ctx, s, "close calls of earlier runs of node "+node, `UPDATE call SET cause = 'node-failure', ended_at =
 		COALESCE((SELECT run.heartbeat_at FROM node_run AS run
 			WHERE run.node = call.node AND run.incarnation <= call.started_at AND run.heartbeat_at > call.started_at
 			ORDER BY run.incarnation DESC LIMIT 1), started_at)
 		WHERE node = $1 AND started_at < $2 AND ended_at = 0`, node, incarnation)
-}
-
-func (s *Store) closeOfDeadRuns(ctx context.Context, what, update, node string, incarnation int64) (int, error) {
-	var n int64
-	err := s.transact(ctx, "close "+what+" of earlier runs of node "+node, func(q tx) (err error) {
-		n, err = affected(q.ExecContext(ctx, update, node, incarnation))
-		return err
-	})
-	return int(n), err
 }

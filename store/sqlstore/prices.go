@@ -72,15 +72,9 @@ type termsTo struct {
 }
 
 func (r termsTo) Scan(v any) error {
-	text, ok := v.(string)
-	if !ok {
-		return fmt.Errorf("the terms of a price are stored as %T, not as text", v)
-	}
 	var t terms
-	if text != "" {
-		if err := json.Unmarshal([]byte(text), &t); err != nil {
-			return fmt.Errorf("the terms of a price: %w", err)
-		}
+	if err := (asJSON{&t}).Scan(v); err != nil {
+		return fmt.Errorf("the terms of a price: %w", err)
 	}
 	t.to(r.price)
 	if r.rate != nil {
@@ -149,16 +143,8 @@ func carriageOf(c store.Carriage) string {
 type carriageTo struct{ carriage *store.Carriage }
 
 func (r carriageTo) Scan(v any) error {
-	text, ok := v.(string)
-	if !ok {
-		return fmt.Errorf("a carrier's price is stored as %T, not as text", v)
-	}
-	*r.carriage = store.Carriage{}
-	if text == "" {
-		return nil
-	}
 	var k storedCarriage
-	if err := json.Unmarshal([]byte(text), &k); err != nil {
+	if err := (asJSON{&k}).Scan(v); err != nil {
 		return fmt.Errorf("a carrier's price: %w", err)
 	}
 	*r.carriage = store.Carriage{Carrier: k.Carrier, Currency: k.Currency}
@@ -169,18 +155,10 @@ func (r carriageTo) Scan(v any) error {
 type legTo struct{ leg *store.Leg }
 
 func (r legTo) Scan(v any) error {
-	text, ok := v.(string)
-	if !ok {
-		return fmt.Errorf("a voice call is stored as %T, not as text", v)
-	}
-	*r.leg = store.Leg{}
-	if text == "" {
-		return nil
-	}
 	var k storedLeg
-	if err := json.Unmarshal([]byte(text), &k); err != nil {
+	if err := (asJSON{&k}).Scan(v); err != nil {
 		return fmt.Errorf("the voice call of a stay: %w", err)
 	}
-	r.leg.ID = k.ID
+	*r.leg = store.Leg{ID: k.ID}
 	return errors.Join(instant{&r.leg.Since}.Scan(k.Since), k.to(&r.leg.Rate))
 }

@@ -19,9 +19,8 @@ const (
 )
 
 func scanPrompt(r scanner) (p store.Prompt, err error) {
-	var length int64
-	err = r.Scan(&p.ID, &p.CustomerID, reference[store.RoomID]{&p.RoomID}, &p.Name, &p.Language, &p.File, &length, instant{&p.CreatedAt})
-	p.Length = time.Duration(length) * time.Microsecond
+	err = r.Scan(&p.ID, &p.CustomerID, reference[store.RoomID]{&p.RoomID}, &p.Name, &p.Language, &p.File,
+		span{&p.Length, time.Microsecond}, instant{&p.CreatedAt})
 	return p, err
 }
 

@@ -2,7 +2,6 @@ package sqlstore
 
 import (
 	"context"
-	"encoding/json"
 	"fmt"
 	"time"
 
@@ -103,33 +102,25 @@ func (s *Store) ExpireRecordings(ctx context.Context, now time.Time, standard ti
 }
 
 func (s *Store) EndLostRecordings(ctx context.Context, since time.Time) (ended int, err error) {
-	err = s.transact(ctx, "end orphaned recordings", func(q tx) error {
-		// A node that lives writes its open segments.
-		n, err := affected(q.ExecContext(ctx, `UPDATE recording SET reason = $1, stopped_at = COALESCE(
+	// A node that lives writes its open segments.
+	return executeCounting(ctx, s, "end orphaned recordings",
+		`UPDATE recording SET reason = $1, stopped_at = COALESCE(
 				(SELECT MAX(CASE WHEN s.ended_at > s.started_at THEN s.ended_at ELSE s.started_at END)
 				 FROM recording_segment s WHERE s.recording_id = recording.id), started_at)
 			WHERE stopped_at = 0 AND started_at < $2 AND NOT EXISTS (
 				SELECT 1 FROM recording_segment s WHERE s.recording_id = recording.id AND (s.started_at >= $2 OR s.ended_at >= $2
 					OR s.ended_at = 0 AND EXISTS (SELECT 1 FROM node_run n
 						WHERE n.node = s.node AND n.incarnation = s.incarnation AND n.heartbeat_at >= $2)))`,
-			store.RecordingNodeFailure, micros(since)))
-		ended = int(n)
-		return err
-	})
-	return ended, err
+		store.RecordingNodeFailure, micros(since))
 }
 
 const segmentColumns = `id, recording_id, number, conference_id, site, node, incarnation, path, started_at, ended_at,
 	length_us, octets, gaps, gap_us, tracks, reason, detail`
 
 func scanSegment(r scanner) (m store.RecordingSegment, err error) {
-	var tracks string
 	err = r.Scan(&m.ID, &m.RecordingID, &m.Number, &m.ConferenceID, &m.Place.Site, &m.Place.Node, &m.Incarnation, &m.Path,
 		instant{&m.StartedAt}, instant{&m.EndedAt}, span{&m.Length, time.Microsecond}, &m.Octets, &m.Gaps, span{&m.GapTime, time.Microsecond},
-		&tracks, &m.Reason, &m.Detail)
-	if err == nil && tracks != "" {
-		err = json.Unmarshal([]byte(tracks), &m.Tracks)
-	}
+		asJSON{&m.Tracks}, &m.Reason, &m.Detail)
 	return m, err
 }
 

@@ -13,7 +13,12 @@ import (
 func (s *Store) ListXDRs(ctx context.Context, sc store.Scope, f store.XDRFilter, p store.Page) ([]store.XDR, error) {
 	var w where
 	w.narrowest(sc, f).between("ended_at", f.From, f.To)
-	list, err := listByTime(ctx, s, "list xDRs", scanXDR, xdrColumns+", "+correctionColumns, "xdr", "ended_at", sc, w, p)
+	// A page begins behind a row that the scope may see: behind another's it would tell that there is one.
+	after := func() (int64, string, error) {
+		at, err := placeOf(ctx, s, "list xDRs", "xdr", "ended_at", sc, p.After)
+		return at, p.After, err
+	}
+	list, err := listByTime(ctx, s, "list xDRs", scanXDR, xdrColumns+", "+correctionColumns, "xdr", "ended_at", w, p, after)
 	return within(list, sc, f), err
 }
 
@@ -97,9 +102,10 @@ func within(list []store.XDR, sc store.Scope, f store.XDRFilter) []store.XDR {
 	})
 }
 
-// listByTime reads one page of a table by a time, and by id where that is the same. A page begins
-// behind a row that the scope may see: behind another's it would tell that there is one.
-func listByTime[T any](ctx context.Context, s *Store, what string, scan func(scanner) (T, error), columns, table, by string, sc store.Scope, w where, p store.Page) ([]T, error) {
+// listByTime reads one page of a table by a time, and by id where that is the same. after resolves p.After to both.
+func listByTime[T any](ctx context.Context, s *Store, what string, scan func(scanner) (T, error), columns, table, by string,
+	w where, p store.Page, after func() (at int64, id string, err error),
+) ([]T, error) {
 	limit, err := p.Size()
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", what, err)
@@ -109,12 +115,11 @@ func listByTime[T any](ctx context.Context, s *Store, what string, scan func(sca
 		behind, order = "<", " DESC"
 	}
 	if p.After != "" {
-		at, err := placeOf(ctx, s, what, table, by, sc, p.After)
+		at, id, err := after()
 		if err != nil {
 			return nil, err
 		}
-		w.args = append(w.args, at, p.After)
-		w.is(fmt.Sprintf("(%s, id) %s ($%d, $%d)", by, behind, len(w.args)-1, len(w.args)))
+		w.is(fmt.Sprintf("(%s, id) %s (%s, %s)", by, behind, w.parameter(at), w.parameter(id)))
 	}
 	args := append(w.args, limit)
 	return all(ctx, s, what, scan, fmt.Sprintf("SELECT %s FROM %s%s ORDER BY %s%s, id%s LIMIT $%d", columns, table, w.text(), by, order, order, len(args)), args...)

@@ -52,13 +52,8 @@ func (s *Store) isCockroachDB(ctx context.Context) (is bool, err error) {
 	if s.dialect.name != postgreSQL {
 		return false, nil
 	}
-	err = s.query(ctx, "identify the database", func(q querier) error {
-		var version string
-		err := q.QueryRowContext(ctx, versionQuery).Scan(&version)
-		is = strings.HasPrefix(version, "CockroachDB")
-		return err
-	})
-	return is, err
+	version, err := find(ctx, s, "identify the database", scanValue[string], versionQuery)
+	return strings.HasPrefix(version, "CockroachDB"), err
 }
 
 // hasRegion returns ErrInvalid, with the fix, unless the database is CockroachDB and has the region.
@@ -159,10 +154,7 @@ func (s *Store) CheckRegion(ctx context.Context, region string) error {
 		return err
 	}
 	s.nearby.Store(true)
-	var gateway string
-	err := s.query(ctx, "query the region of the connection", func(q querier) error {
-		return q.QueryRowContext(ctx, gatewayQuery).Scan(&gateway)
-	})
+	gateway, err := find(ctx, s, "query the region of the connection", scanValue[string], gatewayQuery)
 	if err == nil && gateway != region {
 		err = fmt.Errorf("%w: region %q: the connection goes to region %q; name a nearby CockroachDB node in the database URL",
 			store.ErrInvalid, region, gateway)

@@ -159,7 +159,9 @@ func (r rewound) replay(node string, list []revision.Revision) (err error) {
 
 func (r rewound) limit(s *Store, credit money.Amount, blocked bool) {
 	r.Helper()
-	r.must(s.SetAccountLimits(r.Context(), store.Scope{}, r.account.ID, credit, 0, blocked))
+	limits := store.AccountEdit{CreditLimit: new(credit), MaxParticipants: new(0), Blocked: new(blocked)}
+	_, err := s.EditAccount(r.Context(), store.Scope{}, r.account.ID, limits)
+	r.must(err)
 }
 
 func (r rewound) hasLimits(credit money.Amount, blocked bool) {

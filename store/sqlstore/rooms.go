@@ -71,18 +71,10 @@ func (s *Store) CreateRoom(ctx context.Context, r store.Room, codeDigits int) (m
 	return made, err
 }
 
-func room(ctx context.Context, q querier, sc store.Scope, id store.RoomID) (store.Room, error) {
+func (s *Store) Room(ctx context.Context, sc store.Scope, id store.RoomID) (r store.Room, err error) {
 	var w where
 	w.and("id = ?", id).accountScope(sc, ofAccount)
-	return scanRoom(q.QueryRowContext(ctx, "SELECT "+roomColumns+" FROM room"+w.text(), w.args...))
-}
-
-func (s *Store) Room(ctx context.Context, sc store.Scope, id store.RoomID) (r store.Room, err error) {
-	err = s.query(ctx, "room "+string(id), func(q querier) error {
-		r, err = room(ctx, q, sc, id)
-		return err
-	})
-	return r, err
+	return find(ctx, s, "room "+string(id), scanPlainRoom, "SELECT "+roomColumns+" FROM room"+w.text(), w.args...)
 }
 
 func (s *Store) ListRooms(ctx context.Context, sc store.Scope, p store.Page) ([]store.Room, error) {

@@ -360,8 +360,16 @@ func scanValue[T any](r scanner) (v T, err error) {
 
 // execute runs one statement as a transaction.
 func execute(ctx context.Context, s *Store, what, statement string, args ...any) error {
-	return s.transact(ctx, what, func(q tx) error {
-		_, err := q.ExecContext(ctx, statement, args...)
+	_, err := executeCounting(ctx, s, what, statement, args...)
+	return err
+}
+
+// executeCounting is execute, and returns how many rows have changed.
+func executeCounting(ctx context.Context, s *Store, what, statement string, args ...any) (int, error) {
+	var n int64
+	err := s.transact(ctx, what, func(q tx) (err error) {
+		n, err = affected(q.ExecContext(ctx, statement, args...))
 		return err
 	})
+	return int(n), err
 }

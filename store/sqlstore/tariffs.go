@@ -289,20 +289,14 @@ func (b beside) Scan(dest ...any) error { return b.scanner.Scan(append(dest, b.t
 
 // startsOf returns the condition that the column prefix is empty or a prefix of number. It appends its arguments to args.
 func startsOf(number string, args ...any) (condition string, all []any) {
-	before := len(args)
-	args = append(args, "")
+	prefixes := []string{""}
 	for i, c := range number {
 		if c < '0' || c > '9' || i == store.MaxDigits {
 			break
 		}
-		args = append(args, number[:i+1])
+		prefixes = append(prefixes, number[:i+1])
 	}
-	condition = "prefix IN ("
-	for i := before; i < len(args); i++ {
-		if i > before {
-			condition += ", "
-		}
-		condition += fmt.Sprint("$", i+1)
-	}
-	return condition + ")", args
+	w := where{args: args}
+	w.in("prefix", prefixes)
+	return w.conditions[0], w.args
 }

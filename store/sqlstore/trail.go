@@ -3,7 +3,6 @@ package sqlstore
 import (
 	"context"
 	"database/sql"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"time"
@@ -17,12 +16,8 @@ const trailColumns = `id, at, customer_id, who, token_id, token_customer_id, add
 	operation, kind, object_id, object_name, fields, refused, omitted`
 
 func scanTrailEntry(r scanner) (e store.TrailEntry, err error) {
-	var fields string
 	err = r.Scan(&e.ID, instant{&e.At}, &e.CustomerID, &e.By.Name, &e.By.TokenID, &e.By.CustomerID, &e.By.Address, &e.Node.Site, &e.Node.Node,
-		&e.Operation, &e.Object.Kind, &e.Object.ID, &e.Object.Name, &fields, &e.Refused, &e.Omitted)
-	if err == nil && fields != "" {
-		err = json.Unmarshal([]byte(fields), &e.Fields)
-	}
+		&e.Operation, &e.Object.Kind, &e.Object.ID, &e.Object.Name, asJSON{&e.Fields}, &e.Refused, &e.Omitted)
 	return e, err
 }
 
@@ -95,29 +90,15 @@ func (s *Store) PutTrailEntry(ctx context.Context, e store.TrailEntry) error {
 
 func (s *Store) ListTrail(ctx context.Context, sc store.Scope, f store.TrailFilter, p store.Page) ([]store.TrailEntry, error) {
 	const what = "list the audit trail"
-	limit, err := p.Size()
-	if err != nil {
-		return nil, fmt.Errorf("%s: %w", what, err)
-	}
 	var w where
 	w.scope(sc, "customer_id").between("at", f.From, f.To)
 	byNameOrID(&w, "who", "token_id", f.Who)
 	byNameOrID(&w, "object_name", "object_id", f.Object)
 	named(&w, "operation", f.Operation)
-	behind, order := ">", ""
-	if p.Newest {
-		behind, order = "<", " DESC"
-	}
-	if p.After != "" {
+	return listByTime(ctx, s, what, scanTrailEntry, trailColumns, trailTable, "at", w, p, func() (int64, string, error) {
 		at, id, err := store.ParseTrailCursor(p.After)
-		if err != nil {
-			return nil, fmt.Errorf("%s: %w", what, err)
-		}
-		w.args = append(w.args, micros(at), id)
-		w.is(fmt.Sprintf("(at, id) %s ($%d, $%d)", behind, len(w.args)-1, len(w.args)))
-	}
-	args := append(w.args, limit)
-	return all(ctx, s, what, scanTrailEntry, fmt.Sprintf("SELECT %s FROM trail_entry%s ORDER BY at%s, id%s LIMIT $%d", trailColumns, w.text(), order, order, len(args)), args...)
+		return micros(at), string(id), failed(err, what)
+	})
 }
 
 // byNameOrID filters by name, or by id if asked is one.
@@ -132,10 +113,6 @@ func byNameOrID(w *where, name, id, asked string) {
 }
 
 func (s *Store) ForgetTrail(ctx context.Context, t time.Time) (forgotten int, err error) {
-	err = s.transact(ctx, fmt.Sprint("prune the audit trail before ", t.UTC()), func(q tx) error {
-		n, err := affected(q.ExecContext(ctx, "DELETE FROM trail_entry WHERE id IN (SELECT id FROM trail_entry WHERE at < $1 ORDER BY at LIMIT $2)", micros(t), forgetAtOnce))
-		forgotten = int(n)
-		return err
-	})
-	return forgotten, err
+	return executeCounting(ctx, s, fmt.Sprint("prune the audit trail before ", t.UTC()),
+		"DELETE FROM trail_entry WHERE id IN (SELECT id FROM trail_entry WHERE at < $1 ORDER BY at LIMIT $2)", micros(t), forgetAtOnce)
 }

@@ -211,13 +211,11 @@ func (s *Store) ClaimEvents(ctx context.Context, now, until time.Time, busy []st
 	w := where{conditions: []string{"due_at <> 0"}} // as the index has it
 	w.and("due_at <= ?", micros(now))
 	for _, lane := range busy {
-		w.args = append(w.args, lane.CustomerID)
-		condition := fmt.Sprintf("customer_id <> $%d", len(w.args))
+		condition := "customer_id <> " + w.parameter(lane.CustomerID)
 		if lane.Destination != "" {
-			w.args = append(w.args, lane.Destination)
-			condition = fmt.Sprintf("(%s OR destination <> $%d)", condition, len(w.args))
+			condition = fmt.Sprintf("(%s OR destination <> %s)", condition, w.parameter(lane.Destination))
 		}
-		w.conditions = append(w.conditions, condition)
+		w.is(condition)
 	}
 	due, err := all(ctx, s, "events that are due", scanDueAt(now), fmt.Sprintf(`SELECT
 			event.id, webhook_id, type, at, data, attempts, due_at, ended_at, error, url, secret, old_secrets, destination, customer_id
@@ -263,25 +261,19 @@ func (s *Store) EndAttempt(ctx context.Context, a store.Attempt) error {
 	if !a.Next.IsZero() {
 		ended = time.Time{}
 	}
-	return s.transact(ctx, "attempt to deliver event "+string(a.Event), func(q tx) error {
-		w := where{args: []any{micros(a.Next), micros(ended), a.Error}}
-		w.and("id = ?", a.Event).and("ended_at = ?", 0)
-		if a.Error != "" {
-			w.and("attempts = ?", a.Number)
-		}
-		_, err := q.ExecContext(ctx, "UPDATE webhook_event SET due_at = $1, ended_at = $2, error = $3"+w.text(), w.args...)
-		return err
-	})
+	w := where{args: []any{micros(a.Next), micros(ended), a.Error}}
+	w.and("id = ?", a.Event).and("ended_at = ?", 0)
+	if a.Error != "" {
+		w.and("attempts = ?", a.Number)
+	}
+	return execute(ctx, s, "attempt to deliver event "+string(a.Event),
+		"UPDATE webhook_event SET due_at = $1, ended_at = $2, error = $3"+w.text(), w.args...)
 }
 
 func (s *Store) ForgetEvents(ctx context.Context, t time.Time) (forgotten int, err error) {
-	err = s.transact(ctx, fmt.Sprint("prune events that ended before ", t.UTC()), func(q tx) error {
-		n, err := affected(q.ExecContext(ctx, `DELETE FROM webhook_event WHERE id IN
-			(SELECT id FROM webhook_event WHERE ended_at <> 0 AND ended_at < $1 ORDER BY ended_at LIMIT $2)`, micros(t), forgetAtOnce))
-		forgotten = int(n)
-		return err
-	})
-	return forgotten, err
+	return executeCounting(ctx, s, fmt.Sprint("prune events that ended before ", t.UTC()),
+		`DELETE FROM webhook_event WHERE id IN
+			(SELECT id FROM webhook_event WHERE ended_at <> 0 AND ended_at < $1 ORDER BY ended_at LIMIT $2)`, micros(t), forgetAtOnce)
 }
 
 func (s *Store) StreamWebhooks(ctx context.Context) ([]store.Webhook, error) {

@@ -117,7 +117,7 @@ func trace(t *testing.T, ctx context.Context, n *node.Node, from string) (call s
 	t.Helper()
 	s := openStore(t, ctx, n)
 	await(t, ctx, "the trace of the call from "+from, func() ([]store.CallStep, bool) {
-		calls, err := s.ListCalls(ctx, store.Scope{}, time.Time{}, time.Time{}, store.Page{})
+		calls, _, err := s.SearchCalls(ctx, store.Scope{}, store.CallFilter{}, store.Page{})
 		must(t, err)
 		for _, c := range calls {
 			if c.From == from {

@@ -250,7 +250,7 @@ func TestRefusalWithoutTheStoreIsExplained(t *testing.T) {
 	var steps []store.CallStep
 	c.eventually("the trace has the refusal", func() bool {
 		c.clock.Advance(100 * time.Millisecond)
-		calls, err := c.direct.ListCalls(t.Context(), store.Scope{}, time.Time{}, time.Time{}, store.Page{})
+		calls, _, err := c.direct.SearchCalls(t.Context(), store.Scope{}, store.CallFilter{}, store.Page{})
 		if err != nil || len(calls) != 1 {
 			return false
 		}
