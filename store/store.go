@@ -44,9 +44,6 @@ type Store interface {
 	// Once runs seed in one transaction unless a call with that name has succeeded before, and reports whether it ran. It is for initial
 	// data. seed may be retried, must use only tx, and must return the errors of its writes, which abort the transaction.
 	Once(ctx context.Context, name string, seed func(ctx context.Context, tx Store) error) (ran bool, err error)
-	// Together runs do in one transaction, which is rolled back if do returns an error. do may be retried. A nested tx.Together rolls back
-	// only its part, and the rest may continue. Errors that are not definite (Answered) must be returned.
-	Together(ctx context.Context, do func(ctx context.Context, tx Store) error) error
 	// Draft runs do, and saves all that it has changed through d in one transaction, or nothing if it returns an
 	// error. The round trips to the database hardly grow with the number of changes, and no lock is held while do runs.
 	// do is run several times, at first with rows missing, and only the last run counts. So it must have no other

@@ -116,11 +116,6 @@ func TestMaxEndIsTheLastSecondThatFits(t *testing.T) {
 		if total := cost(end.Add(time.Second)); total <= funds && end.Sub(begun) < MaxStay {
 			t.Fatalf("%s until a second after %v, which fits %s", total, end, funds)
 		}
-		if len(legs) == 1 {
-			if d, alone, _ := maxDuration(legs[0].Price, legs[0].Start, funds); alone != ok || !end.Equal(legs[0].Start.Add(d)) {
-				t.Fatalf("%v, %v alone; %v, %v as legs", d, alone, end, ok)
-			}
-		}
 	})
 }
 

@@ -10,7 +10,6 @@ import (
 )
 
 var generalTests = []test{
-	{"SeveralChangesTogether", testTogether},
 	{"DraftSeesItsChanges", testDraftSeesItsChanges},
 	{"DraftPassesNamesOn", testDraftPassesNamesOn},
 	{"DraftIsAllOrNothing", testDraftIsAllOrNothing},
@@ -112,33 +111,4 @@ func testCancelled(f *fixture) {
 	f.equal(len(all), err, 0)
 	_, err = f.s.Account(ctx, everything, f.account.ID)
 	f.is(err, context.Canceled)
-}
-
-func testTogether(f *fixture) {
-	ctx := f.Context()
-	c := func(name string) store.Customer {
-		return store.Customer{ID: store.NewCustomerID(), Name: name, CreatedAt: t0}
-	}
-	enough := errors.New("enough")
-	f.is(f.s.Together(ctx, func(ctx context.Context, tx store.Store) error {
-		f.must(tx.CreateCustomer(ctx, c("lost")))
-		return enough
-	}), enough)
-	f.must(f.s.Together(ctx, func(ctx context.Context, tx store.Store) error {
-		if err := tx.CreateCustomer(ctx, c("kept")); err != nil {
-			return err
-		}
-		// A refused part is rolled back, and the rest continues.
-		f.is(tx.Together(ctx, func(ctx context.Context, tx store.Store) error {
-			if err := tx.CreateCustomer(ctx, c("lost")); err != nil {
-				return err
-			}
-			return tx.CreateAccessNumber(ctx, store.AccessNumber{ID: store.NewAccessNumberID(), Number: "1", Application: store.ApplicationConference, CodeSpace: "x", RoomID: "nothing"})
-		}), store.ErrNotFound)
-		return tx.Together(ctx, func(ctx context.Context, tx store.Store) error { return tx.CreateCustomer(ctx, c("kept, too")) })
-	}))
-	all, err := f.s.ListCustomers(ctx, everything, store.Page{})
-	if err != nil || len(all) != 3 || all[1].Name != "kept" || all[2].Name != "kept, too" {
-		f.Errorf("%+v, %v", all, err)
-	}
 }

@@ -1,7 +1,6 @@
 package sqlstore
 
 import (
-	"context"
 	"errors"
 	"fmt"
 	"runtime"
@@ -99,7 +98,7 @@ func TestPingBesideLongWrites(t *testing.T) {
 			t.Fatal(err)
 		}
 		defer s.Close()
-		err = s.Together(t.Context(), func(ctx context.Context, _ store.Store) error { return errors.Join(s.Ping(ctx), s.Ping(ctx)) })
+		err = s.transact(t.Context(), "a long write", func(tx) error { return errors.Join(s.Ping(t.Context()), s.Ping(t.Context())) })
 		if err != nil {
 			t.Error(err)
 		}

@@ -29,7 +29,7 @@ type Revisions struct {
 // Revisions returns the store's, for one node.
 func (s *Store) Revisions(node string) Revisions { return Revisions{s, node} }
 
-// Record has all further changes recorded, except those within Once and Together.
+// Record has all further changes recorded, except those within Once.
 func (v Revisions) Record(r Recorder) { v.s.recorder.Store(&r) }
 
 // Missing returns those revisions that the node should replay. All that are made afterwards get higher numbers.

@@ -60,11 +60,6 @@ func (r *replayed) Once(ctx context.Context, name string, seed func(context.Cont
 	return r.Store.Once(ctx, name, seed)
 }
 
-func (r *replayed) Together(ctx context.Context, do func(context.Context, store.Store) error) error {
-	r.unrecorded.Store(true)
-	return r.Store.Together(ctx, do)
-}
-
 func replaying(t *testing.T, s *Store) *replayed {
 	into := onSQLite.Copy
 	if !testing.Short() && s.dialect.pipelines {

@@ -142,25 +142,3 @@ func (s *Store) within(q tx) *Store {
 	q.capture = nil // a row may be written before a later part watches it
 	return &Store{write: s.write, read: s.read, lookups: s.lookups, dialect: s.dialect, logger: s.logger, tx: &q}
 }
-
-// Together runs do in one transaction, or under a savepoint of the current one.
-func (s *Store) Together(ctx context.Context, do func(ctx context.Context, tx store.Store) error) error {
-	const what = "several changes"
-	if s.tx == nil {
-		return s.transact(ctx, what, func(q tx) error { return do(ctx, s.within(q)) })
-	}
-	if _, err := s.tx.ExecContext(ctx, "SAVEPOINT part"); err != nil {
-		return s.wrap(what, err)
-	}
-	end := "RELEASE SAVEPOINT part"
-	queued := len(s.tx.later.statements)
-	failed := do(ctx, s)
-	if failed != nil {
-		s.tx.later.statements = s.tx.later.statements[:queued]
-		end = "ROLLBACK TO SAVEPOINT part"
-	}
-	if _, err := s.tx.ExecContext(context.WithoutCancel(ctx), end); err != nil && (failed == nil || store.Answered(failed)) {
-		return s.wrap(what, err)
-	}
-	return failed
-}
