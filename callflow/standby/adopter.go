@@ -104,7 +104,6 @@ func (a *Adopter) adoptGroup(site string, g group) {
 	}
 }
 
-
 // leave records that calls stay with their site.
 func (a *Adopter) leave(site string, calls []adoptee) {
 	for _, e := range calls {

@@ -19,7 +19,7 @@ var all = []Fault{
 	TranscriptionUnbilled, PrivateTranscribed, CaptionOverheard,
 	DailyLimitUnchecked, ReferUnchecked, ClaimBelieved, CallbackTaken, ForeignNumberShown, EarlyMediaFree, SIPCallsUnchecked,
 	TLSUnpinned, StateUnsealed, GroupHeard, GroupSeen, GroupForgotten, InterpreterOnFloor,
-	MuteLate, EchoHeard, AsideHeard, WrongRoom, CallersMixedUp, EventsShared, CommandRepeated, PortLeaked, PanicEscapes,
+	MuteLate, EchoHeard, WhisperHeard, WrongRoom, CallersMixedUp, EventsShared, CommandRepeated, PortLeaked, PanicEscapes,
 	UnmutedUnasked, NumbersShown, LobbySkipped, WebSocketTrusted, LinkOutlives, SecretsAudited, CopyKept, EventsCrowdedOut,
 	OutageBilled, AddressTakenEarly,
 	ReferralDialled, BlockRenewed, BlockKeepsCalls, BlockedUsesServices, BlockLifted, CeilingIgnored,
