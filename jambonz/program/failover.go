@@ -8,7 +8,7 @@ import (
 	"github.com/conclave-voice/conclave/jambonz/verb"
 )
 
-// Consumed is a running dial or conference, whose hooks the next node continues.
+// Consumed is a running dial, conference or voicemail, which the next node continues.
 type Consumed struct {
 	Verb    verb.Verb      `json:"Verb,omitzero"`
 	Callee  *callinfo.Call `json:"Callee,omitempty"`  // of a dial, once it has answered
@@ -20,7 +20,7 @@ type Consumed struct {
 // consumed returns nil for a verb that needs only its action hook after a failover.
 func consumed(v verb.Verb) *Consumed {
 	switch v.Does.(type) {
-	case *verb.Dial, *verb.Conference:
+	case *verb.Dial, *verb.Conference, *verb.VoiceMail:
 		return &Consumed{Verb: v}
 	}
 	return nil
@@ -34,7 +34,7 @@ func (st *State) progress(update func(*Consumed)) {
 	}
 }
 
-// consumedVerb returns the zero value if no dial or conference runs.
+// consumedVerb returns the zero value if no such verb runs.
 func (st State) consumedVerb() Consumed { return *cmp.Or(st.Consumed, &Consumed{}) }
 
 // Background returns the part of the state that runs beside the verbs, or nil if nothing does. A call without verbs may have it too.
@@ -81,6 +81,8 @@ func (s *Session) resume(ctx context.Context, st State) ([]verb.Verb, error) {
 			s.conferences.resume(ctx, v, seat)
 		} else if v, is := running.Verb.Does.(*verb.Dial); is && running.Callee != nil {
 			s.dialer.bridged(ctx, v, seat, *running.Callee, st.Until, true)
+		} else if v, is := running.Verb.Does.(*verb.VoiceMail); is {
+			s.voiceMail.collect(ctx, v, seat, st.Until)
 		} else {
 			s.conferences.remain(ctx, seat, st.Until)
 		}

@@ -126,6 +126,26 @@ func TestVoiceMail(t *testing.T) {
 				5s mail bob@example.com RIFF
 				5s hook /recorded duration=3`,
 		},
+		"a call that moves leaves both parts": {
+			verbs: voiceMail,
+			during: func(t *testing.T, n *testNode, call *fakeLine) {
+				n.at(5)
+				call.speak(3 * time.Second)
+				call = n.failover(t, call)
+				n.at(8)
+				call.speak(2 * time.Second)
+				call.press("#")
+			},
+			want: recording + `
+				5s failover
+				5s mail bob@example.com RIFF
+				5s stream on
+				8s leave
+				8s stream off
+				8s mail bob@example.com RIFF
+				8s hook /recorded
+				8s end program`,
+		},
 		"less than a second is not mailed": {
 			verbs: voiceMail, during: speaks(time.Second/2, func(*fakeLine) {}),
 			want: recording + `

@@ -45,18 +45,25 @@ func (vm *voiceMail) record(ctx context.Context, v *verb.VoiceMail) ([]verb.Verb
 		return nil, fmt.Errorf("voicemail: recording failed: %s", seat.Cause)
 	}
 	_ = vm.line.Play(ctx, vm.line.Prompt(prompt.ToneBeep)) // remain finds out if the call has ended
+	length := vm.collect(ctx, v, seat, vm.now().Add(v.Longest.Duration()))
+	return vm.client.actionHook(ctx, v.ActionHook, object{"duration": int(length.Seconds())})
+}
+
+// collect delivers what the caller says at this node. So a call that moves leaves its message in two parts.
+func (vm *voiceMail) collect(ctx context.Context, v *verb.VoiceMail, seat *Seat, until time.Time) time.Duration {
+	me := vm.line.Call()
 	speaking, _, release := vm.streams.takeWire(ctx)
 	speaking, stop := context.WithCancel(speaking)
 	finished := vm.ivr.finishOn(speaking, v.FinishOnKey, stop)
 	message := &messageBuffer{}
 	vm.client.reportIfFailed(vm.line.Wire(message))
-	vm.conferences.remain(speaking, seat, vm.now().Add(v.Longest.Duration()))
+	vm.conferences.remain(speaking, seat, until)
 	release()
 	stop()
 	<-finished
 	said := message.take()
 	length := time.Duration(len(said)) * time.Second / prompt.Narrowband
-	if length >= time.Second && !errors.Is(context.Cause(ctx), errFailover) {
+	if length >= time.Second {
 		sending, cancel := vm.withTimeout(context.Background(), hookTimeout)
 		defer cancel()
 		var failed error
@@ -70,7 +77,7 @@ func (vm *voiceMail) record(ctx context.Context, v *verb.VoiceMail) ([]verb.Verb
 			vm.client.report(fmt.Errorf("voicemail: %w", failed))
 		}
 	}
-	return vm.client.actionHook(ctx, v.ActionHook, object{"duration": int(length.Seconds())})
+	return length
 }
 
 // messageBuffer is a mixer.Wire that collects the caller's audio.
