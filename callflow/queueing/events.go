@@ -13,7 +13,7 @@ func Report(c *call.Call, since time.Time, e events.Queue) {
 	live, kind := c.Live(), store.EventQueueEntered
 	e.CustomerID, e.AccountID, e.CallID, e.From = live.Customer, live.Account, live.ID, live.From
 	if e.Result != "" {
-		kind, e.Waited = store.EventQueueLeft, c.Now().Sub(since).Round(time.Millisecond).Seconds()
+		kind, e.Waited = store.EventQueueLeft, float64(c.Now().Sub(since).Milliseconds())/1000
 	}
 	c.Node.Tracing.Events.Emit(kind, call.About(live), e)
 }

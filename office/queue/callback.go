@@ -3,6 +3,7 @@ package queue
 import (
 	"context"
 	"net/http"
+	"slices"
 	"time"
 
 	"github.com/conclave-voice/conclave/callflow/call"
@@ -22,6 +23,19 @@ type callback struct {
 	dropped   <-chan struct{}
 	proposals chan *proposal
 	missed    map[string]time.Time // as in waiting
+}
+
+// addAbsentee gives a number one place in a queue: a caller who asks again keeps its earlier one.
+func (a *Application) addAbsentee(absent queueing.Absentee) {
+	a.admitting.Lock()
+	defer a.admitting.Unlock()
+	queue := store.Group{CustomerID: absent.Customer, ID: store.GroupID(absent.Place.Queue)}
+	same := func(d activity.Dialog) bool {
+		return d.Remote == absent.Number && queueing.PlaceOf(d).Part == queueing.Absent
+	}
+	if !slices.ContainsFunc(a.groups.Waiting(queue), same) {
+		a.keepAbsentee(absent)
+	}
 }
 
 func (a *Application) keepAbsentee(absent queueing.Absentee) {

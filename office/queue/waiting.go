@@ -126,7 +126,7 @@ func (w *waiting) conclude() {
 	case w.state.CallsBack:
 		absent := queueing.NewAbsentee(c, queueing.PlaceOf(w.entry()))
 		absent.Called = c.Party.Outside
-		w.app.keepAbsentee(absent)
+		w.app.addAbsentee(absent)
 		w.report("callback")
 	case w.state.IsClaimed():
 		w.report("answered")

@@ -26,11 +26,13 @@ func TestOfficeQueueCallsBackAfterAFailover(t *testing.T) {
 	r := newReception(t, ctx, a1, "acme-1")
 	r.forwardToGroup(a1, "acme-1", "--kind", "queue", "--members", "bob", "--callback", "--announce-position")
 	mobile, reader := outside(t, ctx, a1, "acme-1", number, 2, true), follow(t, ctx, "queue", a1)
-	first, err := r.phone().Call(ctx, caller.Dial{To: netip.MustParseAddrPort(a2.SIP()), Number: receptionNumber, From: "+" + number})
-	must(t, err)
-	r.hears(first, "music")
-	must(t, first.Press("1"))
-	r.awaitQueue(a1, "the place is kept", func(s v1.GroupStatus) bool { return len(s.Waiting) == 1 && s.Waiting[0].Callback })
+	for range 2 { // it gets one place
+		first, err := r.phone().Call(ctx, caller.Dial{To: netip.MustParseAddrPort(a2.SIP()), Number: receptionNumber, From: "+" + number})
+		must(t, err)
+		r.hears(first, "music")
+		must(t, first.Press("1"))
+		r.awaitQueue(a1, "the place is kept", func(s v1.GroupStatus) bool { return len(s.Waiting) == 1 && s.Waiting[0].Callback })
+	}
 
 	second := phone(t, 0, baresip.Options{})
 	must(t, second.Call(ctx, receptionNumber, a1.SIP()))
@@ -38,7 +40,7 @@ func TestOfficeQueueCallsBackAfterAFailover(t *testing.T) {
 	must(t, second.SendDigits(ctx, "1"))
 	words.hears(ctx, second, prompt.NotCallable)
 	must(t, second.Hears(ctx, float64(parkTones["music"]), 500*time.Millisecond))
-	r.charged(a1, 1)
+	r.charged(a1, 2)
 
 	a2.Kill9()
 	bob := r.register("bob", a1)
@@ -57,17 +59,17 @@ func TestOfficeQueueCallsBackAfterAFailover(t *testing.T) {
 	must(t, r.waitInQueue(a1).HangUp(ctx))
 
 	var results []string
-	for _, e := range reader.until("queue.left", 3) {
+	for _, e := range reader.until("queue.left", 4) {
 		var data events.Queue
 		must(t, json.Unmarshal(e.Message.Data, &data))
 		if data.Queue == "desk" && data.GroupID != "" {
 			results = append(results, data.Result)
 		}
 	}
-	if !slices.Equal(results, []string{"", "callback", "", "answered", "", "abandoned"}) {
+	if !slices.Equal(results, []string{"", "callback", "", "callback", "", "answered", "", "abandoned"}) {
 		t.Errorf("the events have the results %q", results)
 	}
-	await(t, ctx, "three calls and one callback are paid", func() (paid []string, _ bool) {
+	await(t, ctx, "four calls and one callback are paid", func() (paid []string, _ bool) {
 		var records []v1.XDR
 		must(t, a1.Read(ctx, &records, "xdrs", "list", "--account", "acme-1"))
 		for _, x := range records {
@@ -76,7 +78,7 @@ func TestOfficeQueueCallsBackAfterAFailover(t *testing.T) {
 			}
 		}
 		slices.Sort(paid)
-		return paid, slices.Equal(paid, []string{"incoming 0.20", "incoming 0.20", "incoming 0.20", "outgoing 0.05"})
+		return paid, slices.Equal(paid, []string{"incoming 0.20", "incoming 0.20", "incoming 0.20", "incoming 0.20", "outgoing 0.05"})
 	})
 	c.balanced()
 }

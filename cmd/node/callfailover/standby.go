@@ -88,7 +88,7 @@ func (s *System) standbyStatus() *v1.Standby {
 		return nil
 	}
 	is := s.standby.Guard.Status()
-	view := &v1.Standby{Site: s.config.Standby, Problem: is.Problem, LagSeconds: is.Lag.Round(time.Millisecond).Seconds(), Calls: is.Calls,
+	view := &v1.Standby{Site: s.config.Standby, Problem: is.Problem, LagSeconds: float64(is.Lag.Milliseconds()) / 1000, Calls: is.Calls,
 		RefusingTrunks: is.Refusing}
 	if is.Room != standby.Unlimited {
 		view.Room = &is.Room
