@@ -64,12 +64,18 @@ func (s *Service) Nodes() []store.Place {
 
 // Running queries the conferences of any node. It returns none if that node does not answer.
 func (s *Service) Running(ctx context.Context, node store.Place, q conference.Query) []conference.Running {
+	found, _ := s.Query(ctx, node, q)
+	return found
+}
+
+// Query is Running that also reports whether the node has answered.
+func (s *Service) Query(ctx context.Context, node store.Place, q conference.Query) (_ []conference.Running, answered bool) {
 	if node == s.node.Place {
-		return s.config.Host.Running(q)
+		return s.config.Host.Running(q), true
 	}
 	found, err := s.config.Peers.Running(ctx, node, q)
 	if err != nil {
 		s.node.Logger.Debug("querying the conferences of a node failed", "node", node.Node, "error", err)
 	}
-	return found
+	return found, err == nil
 }

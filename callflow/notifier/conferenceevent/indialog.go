@@ -92,7 +92,7 @@ func (d *inDialog) notify() {
 	}
 	d.call.Node.Tasks.Notify(func(ctx context.Context) {
 		defer d.call.Do(d.notified)
-		conf := d.pkg.read(ctx, at)
+		conf, _ := d.pkg.read(ctx, at)
 		for _, send := range senders {
 			send(ctx, conf)
 		}

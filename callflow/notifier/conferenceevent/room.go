@@ -17,9 +17,11 @@ import (
 )
 
 const (
-	// searchInterval is the time between two searches for a conference that has not begun.
+	// searchInterval is the time between two searches for a conference.
 	searchInterval = 5 * time.Second
 	queryTimeout   = 5 * time.Second
+	// failoverTime is how long the conference of a silent focus is expected at another one.
+	failoverTime = time.Minute
 )
 
 // Package is a notifier.PolledPackage whose resources are rooms.
@@ -42,21 +44,22 @@ func (p Package) Resolve(ctx context.Context, subscriber store.SIPUser, _ store.
 func (p Package) NewPoller(room, entity string) notifier.Poller {
 	documents := conferenceinfo.Encoder{Entity: entity}
 	var at location
-	var nextSearch time.Time
+	var nextSearch, seen time.Time
 	return func(ctx context.Context, usedVersions uint32, full bool) (document []byte, gone bool) {
-		begun := at != location{}
-		if !begun && !full && p.Node.Clock.Now().Before(nextSearch) {
+		clock := p.Node.Clock
+		if !full && clock.Now().Before(nextSearch) {
 			return nil, false
 		}
-		conf := p.read(ctx, at)
+		conf, answered := p.read(ctx, at)
 		if conf == nil { // it has not begun, or has ended or moved
 			found := p.search(ctx, store.RoomID(room))
-			conf, nextSearch = p.read(ctx, found), p.Node.Clock.Now().Add(searchInterval)
-			if conf == nil {
-				return nil, begun
+			if conf, _ = p.read(ctx, found); conf == nil {
+				nextSearch = clock.Now().Add(searchInterval)
+				return nil, !seen.IsZero() && (answered || clock.Since(seen) > failoverTime)
 			}
 			at = found
 		}
+		seen, nextSearch = clock.Now(), time.Time{}
 		documents.Skip(int(usedVersions))
 		return documents.Next(conf, full), false
 	}
@@ -91,20 +94,21 @@ func (p Package) search(ctx context.Context, room store.RoomID) (at location) {
 }
 
 // read returns nil if there is no such conference, or its focus does not answer.
-func (p Package) read(ctx context.Context, at location) *conferenceinfo.Conference {
+func (p Package) read(ctx context.Context, at location) (_ *conferenceinfo.Conference, answered bool) {
 	if at.conference == "" && at.viewer == "" {
-		return nil
+		return nil, false
 	}
 	ctx, cancel := context.WithTimeout(ctx, queryTimeout)
 	defer cancel()
-	found := p.Focus.Running(ctx, at.focus, conference.Query{Conference: at.conference, Participant: at.viewer})
+	found, answered := p.Focus.Query(ctx, at.focus, conference.Query{Conference: at.conference, Participant: at.viewer})
 	if len(found) != 1 {
-		return nil
+		return nil, answered
 	}
 	history, err := conference.History(found[0].Events)
 	if err != nil {
 		p.Node.Logger.Error("decoding a conference's roster failed", "node", at.focus.Node, "error", err)
-		return nil
+		return nil, answered
 	}
-	return &conferenceinfo.Conference{ID: found[0].Row.ID, Room: found[0].Row.RoomName, Roster: roster.Replay(history), Viewer: at.viewer}
+	row := found[0].Row
+	return &conferenceinfo.Conference{ID: row.ID, Room: row.RoomName, Roster: roster.Replay(history), Viewer: at.viewer}, true
 }

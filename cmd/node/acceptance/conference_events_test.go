@@ -61,3 +61,19 @@ func TestConferenceSubscriptionOutlivesItsNode(t *testing.T) {
 	must(t, second.Hangup(ctx))
 	c.awaitNotify(roster, "b2", `^terminated;reason=noresource$`)
 }
+
+func TestConferenceSubscriptionOutlivesTheFocus(t *testing.T) {
+	t.Parallel()
+	node.Several(t)
+	ctx := within(t, 2*time.Minute)
+	c := startCluster(t, ctx, []string{"a1", "a2", "a3"})
+	addUser(t, ctx, c.nodes["a1"], "ann", "acme-1")
+	c.call(0, "a1")
+	focus, others := c.focus("a1", "a1", "a2", "a3")
+	roster, err := c.watchRoom("ann", others[0])
+	must(t, err)
+	c.awaitNotify(roster, others[0], `^active.*<user-count>1<`)
+	c.nodes[focus].Kill9()
+	c.call(1, others[0])
+	c.awaitNotify(roster, others[0], `^active.*<user-count>2<`)
+}
