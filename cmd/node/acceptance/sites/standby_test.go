@@ -244,6 +244,9 @@ func TestStandbyReleasesThePeerOfACallerWhoHasHungUp(t *testing.T) {
 	tr.each(tr.calls[1:], 30*time.Second, func(ctx context.Context, s *subject) error { return s.endFar(ctx) }) // a bridge waits for 45 s
 	tr.took("its other party is released", time.Since(pair.ended))
 	tr.restartSite("alpha")
+	tr.untilAtMost(2*waitTimeout, "its site has given up waiting for the caller's connection", func() bool {
+		return tr.sumAt("alpha", "failover_calls_lost_total") == 1
+	})
 	tr.checkBills()
 	b.finish()
 }
