@@ -10,7 +10,7 @@ import (
 	"github.com/conclave-voice/conclave/store"
 )
 
-// Lists can be narrowed to what has a name, within what the caller may see.
+// Lists can be filtered by name, within the caller's scope.
 func TestListsByName(t *testing.T) {
 	f := newFixture(t, false)
 	for _, w := range []struct{ path, want string }{
@@ -30,7 +30,7 @@ func TestListsByName(t *testing.T) {
 	}
 }
 
-// The newest calls and ledger entries can be had without the others.
+// The newest calls and ledger entries can be listed first.
 func TestNewest(t *testing.T) {
 	f := newFixture(t, false)
 	late := f.one.call

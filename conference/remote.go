@@ -50,6 +50,7 @@ func (b *Branch) connect() {
 			f.into, _ = b.routing.buses(mode)
 			b.routing.addLink(mode.Group, line)
 			b.routing.addLink(mode.Group, lines[v.focus]) // it reports the active speakers, and relays for a broken link
+			// A roster may still place a local caller at another node. It would hear itself if it were received from there.
 			speaks := mode.Speaks && b.callers[m.ID] == nil && (mode.Whisper.To == "" || b.callers[mode.Whisper.To] != nil)
 			b.expect(hub, m.ID, f, line, speaks)
 		}

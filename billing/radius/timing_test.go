@@ -9,7 +9,7 @@ import (
 func TestWaitsGrow(t *testing.T) {
 	for _, test := range []struct {
 		jitter float64
-		want   []time.Duration // seconds
+		want   []time.Duration // seconds without jitter, and else milliseconds
 	}{
 		{0, []time.Duration{2, 4, 8, 16, 16}},
 		{0.1, []time.Duration{2200, 4620, 9702, 17600, 17600}},
@@ -57,8 +57,8 @@ func TestHealth(t *testing.T) {
 	h.silence(at(4), at(11), rest)
 	asked(11, 0)
 	asked(40, 0)
-	asked(41, 1) // which finds out
-	h.unknown()  // but was given up
+	asked(41, 1) // the probe
+	h.unknown()  // the probe is cancelled
 	asked(42, 1)
 	h.silence(at(42), at(49), rest)
 	asked(50, 0)

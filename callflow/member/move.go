@@ -17,6 +17,8 @@ import (
 // A conference moves in two ways. After the loss of its focus, each ingress locates the room again and rejoins. In a planned move the old
 // focus announces it (roster.ParticipantState.Leaving), and each caller gets the new seat before it leaves the old one. The old focus
 // releases callers who are late or relayed; they move as after a loss.
+//
+// A caller with two seats does not hear itself, because both share one port of one mixer: see conference/succession.go.
 
 const (
 	// overlapTime is how long a caller keeps its old seat: enough for all others to get a new one, even with a slow database.

@@ -21,6 +21,7 @@ import (
 )
 
 // Sites makes the RPCs for calls that another node makes in this one's place. All but Elsewhere are served by the Dialer's methods.
+// Within a site, the next carrier is tried in callflow/trunk/trunk.go.
 type Sites interface {
 	// Elsewhere returns one node of each other site that could make an outbound call.
 	Elsewhere() []store.Place

@@ -77,6 +77,7 @@ func (s *Service) Refer(c *call.Call, to signaling.Contact) {
 
 // authorize returns an attempt without a target if the call's endpoint may transfer at a customer's cost. That is a SIP user of the
 // customer whose password is unchanged, a SIP URI that we have called for it, or the first number of a click to call.
+// The attempt names the payer.
 func (s *Service) authorize(ctx context.Context, c *call.Call, customer store.CustomerID) (a conference.Attempt, may bool) {
 	m := member.Of(c)
 	if c.Peer().Internal { // its REFER comes from the application of a number, which may be another customer's

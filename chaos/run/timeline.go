@@ -16,13 +16,13 @@ import (
 	"github.com/conclave-voice/conclave/chaos/system"
 )
 
-// faults are those of the scenario, each in its time.
+// faults runs the scenario's faults on schedule.
 type faults struct {
 	*runner
-	ctx   context.Context // ends when all are to be mended
+	ctx   context.Context // ends when all are to be repaired
 	stop  context.CancelFunc
 	group errgroup.Group
-	// broken are closed when their steps have been carried out or given up, before they are mended.
+	// broken are closed when their steps have been applied or abandoned, before the repair.
 	broken []chan struct{}
 
 	mu     sync.Mutex
@@ -43,7 +43,7 @@ func (r *runner) startFaults(ctx context.Context) *faults {
 	return f
 }
 
-// end mends what is broken, waits until it is, and writes down what was.
+// end repairs all faults, waits for that, and records them.
 func (f *faults) end() error {
 	f.stop()
 	err := f.group.Wait()
@@ -60,13 +60,13 @@ func (f *faults) end() error {
 	return err
 }
 
-// ordered is the rule that is broken when a fault cannot be carried out.
+// ordered is the rule that is broken when a fault cannot be applied.
 const ordered = "the scenario's steps were carried out"
 
-// mendTime bounds what mends a fault, whose own context may have ended.
+// mendTime bounds the repair of a fault, whose own context may have ended.
 const mendTime = 2 * time.Minute
 
-// carryOut breaks one thing in its time, and mends it.
+// carryOut applies one fault on schedule, and repairs it.
 func (f *faults) carryOut(i int, step scenario.Step) error {
 	done := sync.OnceFunc(func() { close(f.broken[i]) })
 	defer done()
@@ -78,7 +78,7 @@ func (f *faults) carryOut(i int, step scenario.Step) error {
 	seen := history.Fault{ID: i + 1, Kind: string(step.Kind), Text: step.Fault.String()}
 	fault := step.Fault
 	on, err := f.find(f.ctx, fault.On)
-	if errors.Is(err, errNoNeighbour) { // by what was broken before, the room is at a site with one node
+	if errors.Is(err, errNoNeighbour) { // an earlier fault has moved the room to a site with one node
 		f.Say("%v: skipped: %s: %v", f.since(), step.Fault, err)
 		return nil
 	}
@@ -144,8 +144,7 @@ func (f *faults) awaitServers(step scenario.Step, before time.Duration) {
 	}
 }
 
-// fail notes that something could not be done. A node that does not stop, or an order that is
-// not obeyed, breaks a promise, but not while other things are broken.
+// fail records a failed step. A node that does not stop, or a command that fails, is a violation unless another fault is active.
 func (f *faults) fail(step scenario.Step, err error) {
 	f.Say("%v: %s: %v", f.since(), step.Fault, err)
 	ends := func(s scenario.Step) time.Duration {
@@ -195,7 +194,7 @@ func where(f scenario.Fault) []string {
 	return f.On
 }
 
-// find has nodes in the place of their parts in rooms.
+// find resolves roles, such as a room's focus, to nodes.
 func (f *faults) find(ctx context.Context, on []string) (found []string, err error) {
 	for _, target := range on {
 		part, room := scenario.PartOf(target)
@@ -219,7 +218,7 @@ func (f *faults) find(ctx context.Context, on []string) (found []string, err err
 
 var errNoNeighbour = errors.New("it is the only node of its site")
 
-// neighbour is another node of a node's site, one that is there if there is one.
+// neighbour returns another node of the same site, preferably a running one.
 func neighbour(sites []system.Site, of string, out func(string) bool) (string, error) {
 	var others []string
 	for _, s := range sites {

@@ -28,7 +28,8 @@ type Forwarding interface {
 	Watch(func(customer store.CustomerID, userKey string))
 }
 
-// Package is a notifier.Package.
+// Package is a notifier.Package. It reads this node's activity board, to which replication/officesync/dialogs.go brings the calls of other
+// nodes and sites.
 type Package struct {
 	Board      *activity.Board
 	Directory  Directory

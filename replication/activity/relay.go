@@ -26,7 +26,7 @@ type report struct {
 	call store.CallID
 }
 
-// Relay is Changes for the nodes of another site that this one follows directly.
+// Relay is Changes for the nodes of another site that this one follows directly. officesync/dialogs.go serves and polls it.
 func (b *Board) Relay(ctx context.Context, site string, after feed.Cursor) RelayPage {
 	reports := b.relayLog(site).Next(ctx, after, dialogsPerPage)
 	b.mu.RLock()

@@ -64,8 +64,8 @@ type DialRequest struct {
 
 // Dial calls and returns when the callee has answered and been acknowledged. Each
 // call has a Call-ID, tags and a Contact of its own. A final refusal is a
-// *StatusError; ErrTimeout and ErrTransport stand for no answer at all. A target
-// with several servers is tried at each until one answers other than 503.
+// *StatusError; ErrTimeout and ErrTransport stand for no response. A target
+// with several servers is tried at each until one responds with other than 503.
 //
 // When ctx ends Dial cancels, and returns the error of ctx once the callee has
 // confirmed, at most 64*T1 later, or at once if nothing has come from the callee; an

@@ -60,7 +60,7 @@ func (c *Cluster) Witnesses() *custody.Witnesses {
 	return w
 }
 
-// ShareLosses has count take the calls that other nodes end as they stop, and returns the means to report this node's.
+// ShareLosses passes to count the calls that other nodes end as they stop, and returns the reporter for this node's.
 func (c *Cluster) ShareLosses(count func(node string, calls uint32)) (report func(context.Context, uint32) bool) {
 	custody.ServeLosses(c.server, c.bundle, count)
 	return c.failover().ReportLosses
