@@ -97,8 +97,9 @@ func (w *Workers) run(ctx context.Context, j job) error {
 	}
 
 	reason, log := "the file cannot be read: its parser has crashed; save the file again, or in another format", stderr.text.String()
+	killed := !child.ProcessState.Exited() && running.Err() == nil
 	switch used := child.ProcessState.UserTime() + child.ProcessState.SystemTime(); {
-	case used >= j.time*9/10: // the kernel enforces the limit by a coarser clock
+	case used >= j.time*9/10, killed && used >= j.time/2: // the kernel enforces the limit by samples, which err on a busy machine
 		reason = fmt.Sprintf("timeout: reading the file takes longer than the limit of %v; make it smaller", j.time)
 	case running.Err() != nil:
 		reason = "timeout: this node is too busy to read the file; try again later"
