@@ -11,7 +11,7 @@ import (
 // How a branch switches to the conference that replaces its own, without an audible gap.
 //
 // The new conference reuses the branch, with its mixer and its callers' ports. So a caller who is in both conferences has one port, whose
-// own voice the mixer leaves out, and does not hear itself. Nor does that voice return from another node (Branch.connect).
+// own voice the mixer leaves out, and does not hear itself. Nor does that voice return from another node (connect in remote.go).
 
 // oldViewLifetime is how long callers known only to a replaced conference are still heard: the longest that they may take to rejoin.
 const oldViewLifetime = 15 * time.Second
