@@ -335,8 +335,12 @@ type entryRequest struct {
 	Body v1.NewEntry
 }
 
+// poster adds a ledger entry of one kind.
+type poster func(ctx context.Context, id store.EntryID, account store.AccountID, amount money.Amount,
+	reason, author string) (store.LedgerEntry, error)
+
 // post is the handler that makes entries of a kind.
-func (h accountResource) post(make func(ctx context.Context, id store.EntryID, account store.AccountID, amount money.Amount, reason, author string) (store.LedgerEntry, error)) func(context.Context, *entryRequest) (*reply[v1.LedgerEntry], error) {
+func (h accountResource) post(make poster) func(context.Context, *entryRequest) (*reply[v1.LedgerEntry], error) {
 	return func(ctx context.Context, in *entryRequest) (*reply[v1.LedgerEntry], error) {
 		a, err := h.payable(ctx, in)
 		if err != nil {

@@ -25,7 +25,7 @@ type conferences struct {
 }
 
 // await waits for an event of a seat. It returns false if the call leaves first, or ctx is done.
-func (cs *conferences) await(ctx context.Context, seat *Seat, happened <-chan struct{}) bool {
+func (seat *Seat) await(ctx context.Context, happened <-chan struct{}) bool {
 	select {
 	case <-happened:
 		return true
@@ -39,7 +39,7 @@ func (cs *conferences) await(ctx context.Context, seat *Seat, happened <-chan st
 func (cs *conferences) remain(ctx context.Context, seat *Seat, until time.Time) {
 	ctx, cancel := cs.withDeadline(ctx, until)
 	defer cancel()
-	cs.await(ctx, seat, nil)
+	seat.await(ctx, nil)
 	cs.line.Leave()
 }
 
@@ -54,7 +54,7 @@ func (cs *conferences) bridge(ctx context.Context, room conference.Spec, timeout
 	}
 	ctx, cancel := cs.withTimeout(ctx, timeout)
 	defer cancel()
-	if cs.await(ctx, seat, seat.Connected) {
+	if seat.await(ctx, seat.Connected) {
 		return seat, true
 	}
 	cs.line.Leave()
@@ -111,7 +111,7 @@ func (cs *conferences) conference(ctx context.Context, v *verb.Conference) ([]ve
 	if err != nil {
 		return nil, err
 	}
-	if cs.await(ctx, seat, seat.In) {
+	if seat.await(ctx, seat.In) {
 		me := cs.line.Call()
 		cs.notifyEvents(v, me, "start", "join")
 		cs.participate(ctx, v, seat)
@@ -127,7 +127,7 @@ func (cs *conferences) conference(ctx context.Context, v *verb.Conference) ([]ve
 func (cs *conferences) resume(ctx context.Context, v *verb.Conference, seat *Seat) {
 	me := cs.line.Call()
 	me.Room = cs.entryOf(v).Room.ID // the caller has yet to rejoin
-	if cs.await(ctx, seat, seat.In) {
+	if seat.await(ctx, seat.In) {
 		me = cs.line.Call()
 	}
 	cs.participate(ctx, v, seat)
@@ -152,7 +152,7 @@ func (cs *conferences) participate(ctx context.Context, v *verb.Conference, seat
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	done := cs.current().consumedVerb() // at an earlier node
-	if v.WaitHook.URL != "" && !done.Opened && !cs.awaitStart(ctx, v.WaitHook, seat) || !cs.await(ctx, seat, seat.Open) {
+	if v.WaitHook.URL != "" && !done.Opened && !cs.awaitStart(ctx, v.WaitHook, seat) || !seat.await(ctx, seat.Open) {
 		return
 	}
 	if v.Record != nil && !done.Opened {
@@ -165,7 +165,7 @@ func (cs *conferences) participate(ctx context.Context, v *verb.Conference, seat
 	if v.SpeakOnlyTo != "" && !done.Coaches {
 		cs.background(func() { cs.speakOnlyTo(ctx, v.SpeakOnlyTo, v.Muted) })
 	}
-	cs.await(ctx, seat, nil)
+	seat.await(ctx, nil)
 }
 
 // awaitStart runs the waitHook until the conference starts. It returns false if the hook says leave.
@@ -173,7 +173,7 @@ func (cs *conferences) awaitStart(ctx context.Context, hook verb.Hook, seat *Sea
 	waiting, begun := context.WithCancel(ctx)
 	defer begun()
 	cs.background(func() {
-		cs.await(waiting, seat, seat.Open)
+		seat.await(waiting, seat.Open)
 		begun()
 	})
 	cs.sleep(waiting, time.Second/4) // the conference may have begun, and tell so in a moment

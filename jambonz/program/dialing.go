@@ -74,7 +74,7 @@ func (dl *dialer) dial(ctx context.Context, v *verb.Dial) ([]verb.Verb, error) {
 	if err != nil {
 		return nil, err
 	}
-	if dl.conferences.await(ctx, seat, seat.In) {
+	if seat.await(ctx, seat.In) {
 		result = dl.ring(ctx, v, room, seat)
 	} else if ctx.Err() == nil {
 		result = dl.unmade(store.CauseError)

@@ -89,7 +89,7 @@ func (dl *dialer) handOver(ctx context.Context, to verb.Target, connected func()
 		return 0, err
 	}
 	result := dl.unmade(store.CauseError)
-	if dl.conferences.await(ctx, seat, seat.In) {
+	if seat.await(ctx, seat.In) {
 		result = dl.ring(ctx, &verb.Dial{Targets: []verb.Target{to}}, room, seat)
 	}
 	if result.Cause != "" {

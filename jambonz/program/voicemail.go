@@ -40,7 +40,7 @@ func (vm *voiceMail) record(ctx context.Context, v *verb.VoiceMail) ([]verb.Verb
 	if err != nil {
 		return nil, err
 	}
-	if !vm.conferences.await(ctx, seat, seat.In) {
+	if !seat.await(ctx, seat.In) {
 		vm.line.Leave()
 		return nil, fmt.Errorf("voicemail: recording failed: %s", seat.Cause)
 	}
