@@ -349,8 +349,8 @@ func testMixedLoad(f *fixture) {
 	c := f.open("a")
 	parallel(12, func(int) {
 		for range 5 {
-			p := f.participant(c)
-			err := f.s.BeginStay(ctx, p, money.Amount(rand.IntN(20))*money.Unit)
+			p, reserved := f.participant(c), money.Amount(rand.IntN(20))*money.Unit
+			err := f.s.BeginStay(ctx, p, reserved)
 			if errors.Is(err, store.ErrInsufficientFunds) {
 				_, err = f.s.PostEntry(ctx, store.LedgerEntry{ID: store.NewEntryID(), AccountID: f.account.ID, At: t0,
 					Kind: store.EntryTopUp, Amount: money.Unit, Author: "ann"})
@@ -366,7 +366,8 @@ func testMixedLoad(f *fixture) {
 				f.Error(err)
 			}
 			if rand.IntN(4) > 0 {
-				if settled, err := f.s.SettleStay(ctx, record(p, rand.IntN(100))); err != nil || !settled {
+				minutes := min(rand.IntN(100), int(reserved/record(p, 1).Amount)) // as in a real stay; more might overdraw the account
+				if settled, err := f.s.SettleStay(ctx, record(p, minutes)); err != nil || !settled {
 					f.Error(settled, err)
 				}
 			}
