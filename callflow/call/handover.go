@@ -271,6 +271,9 @@ func (h *handover) untilHangup(timeout time.Duration, offer func(context.Context
 	defer watcher.Wait()
 	defer cancel()
 	if d := c.Leg.Dialog(); d != nil {
+		if IsClosed(d.Done()) { // the leg learns of a BYE a moment after its dialog
+			return context.Canceled
+		}
 		watcher.Go(func() {
 			select {
 			case <-d.Done():
