@@ -42,7 +42,7 @@ var (
 		"api/v1.Account":                     27,
 		"api/v1.Room":                        33,
 		"api/v1.XDR":                         31,
-		"cmd/node/clustering.Cluster":        29,
+		"cmd/node/clustering.Cluster":        28,
 		"cmd/node/server.Node":               43,
 		"conference.Caller":                  31,
 		"conference.Conference":              35,

@@ -58,7 +58,6 @@ type Cluster struct {
 	encryption Encryption
 
 	// Set by Serve and the methods beside it.
-	users    Users
 	leases   *serviceaddress.Keeper
 	bindings *phonerpc.BindingReplicator // nil: no phones register
 	lockouts *lockouts.Replicator        // nil: lockouts are not shared

@@ -26,14 +26,13 @@ type Calls interface {
 	custody.Calls
 }
 
-// Serve registers the RPC methods that every node has. Call it before Run, and before the other Serve and Share methods.
+// Serve registers the RPC methods that every node has. Call it before Run.
 func (c *Cluster) Serve(calls Calls, conferences peers.Conferences, users Users) {
-	c.users = users
 	peers.Serve(c.server, calls, c.locator)
 	custody.Serve(c.server, c.bundle, c.custody, calls)
-	peers.ServeConferences(c.server, conferences, c.users)
+	peers.ServeConferences(c.server, conferences, users)
 	raftlink.Serve(c.server, c.bundle, c.group)
-	c.Admin.Serve(c.server, c.users.MayRun)
+	c.Admin.Serve(c.server, users.MayRun)
 	c.Credentials.Serve(c.server)
 	c.prober.Serve(c.server)
 	c.reporter().Serve(c.server)
@@ -66,13 +65,13 @@ func (c *Cluster) mixers(room store.RoomID) []store.Place {
 }
 
 // ServeRecordings lets users of other nodes read this node's recordings.
-func (c *Cluster) ServeRecordings(archive peers.Archive) {
-	peers.ServeRecordings(c.server, archive, c.users)
+func (c *Cluster) ServeRecordings(archive peers.Archive, users Users) {
+	peers.ServeRecordings(c.server, archive, users)
 }
 
 // ShareCalls lets other nodes list and control this node's calls.
-func (c *Cluster) ShareCalls(local control.Node) {
-	control.Serve(c.server, local, c.users.MayControl)
+func (c *Cluster) ShareCalls(local control.Node, users Users) {
+	control.Serve(c.server, local, users.MayControl)
 }
 
 // ShareClients lets calls reach the applications that have connected to other nodes.
@@ -146,7 +145,7 @@ func (c *Cluster) Copying() Copying {
 }
 
 // Serve has disk accept replicas, and library serve users of other nodes.
-func (p Copying) Serve(disk *copies.Disk, library peers.Library) {
-	peers.ServeCopies(p.cluster.server, library, p.cluster.users)
+func (p Copying) Serve(disk *copies.Disk, library peers.Library, users Users) {
+	peers.ServeCopies(p.cluster.server, library, users)
 	peers.ServeReplication(p.cluster.server, disk)
 }

@@ -65,11 +65,13 @@ func New(c Config) (*System, error) {
 	if err != nil {
 		return s, fmt.Errorf("--recordings %q: %w; name a directory that can be written", r.Dir, err)
 	}
-	if c.Cluster != nil {
-		c.Cluster.ServeRecordings(s.Archive)
-		c.Cluster.Copying().Serve(s.disk, s.Library)
-	}
 	return s, nil
+}
+
+// Serve offers the node's files to the other nodes of its cluster, and to their users.
+func (s *System) Serve(users clustering.Users) {
+	s.config.Cluster.ServeRecordings(s.Archive, users)
+	s.config.Cluster.Copying().Serve(s.disk, s.Library, users)
 }
 
 func (s *System) openCopies(r recording.Config) (err error) {
