@@ -20,6 +20,7 @@ type Identity struct {
 	peer       roster.Party
 	withheld   bool // from before a failover; see withholds
 	use        roster.Use
+	video      string
 }
 
 // Own returns the identity with which the caller appears in a bridge, and with which calls are made on its behalf.
@@ -57,6 +58,14 @@ func (i *Identity) SetUse(use roster.Use) {
 // Use returns the last value of SetUse.
 func (i *Identity) Use() roster.Use { return i.use }
 
+// SetVideo sets roster.Leg.Video.
+func (i *Identity) SetVideo(video string) {
+	if video != i.video {
+		i.video = video
+		i.announce()
+	}
+}
+
 // Confidential reports whether the call's audio and DTMF must reach the other party alone.
 func (i *Identity) Confidential() bool {
 	return i.use == roster.UseConfidential || i.peer.Leg.Use == roster.UseConfidential
@@ -64,7 +73,7 @@ func (i *Identity) Confidential() bool {
 
 func (i *Identity) leg() roster.Leg {
 	stay := i.member.call.Charge.Stay
-	leg := roster.Leg{Unbilled: stay != nil && stay.Unpaid(), Use: i.use}
+	leg := roster.Leg{Unbilled: stay != nil && stay.Unpaid(), Use: i.use, Video: i.video}
 	leg.Outage, leg.Silence = i.member.outage.report()
 	return leg
 }

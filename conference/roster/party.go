@@ -31,6 +31,10 @@ type Leg struct {
 	Outage time.Duration `json:"outage,omitempty"`
 	// Silence is the same for an endpoint whose RTP has stopped. It counts only if the call then ends in an outage.
 	Silence time.Duration `json:"silence,omitempty"`
+	// Audio is the call's session.RelayFormat. Parties with the same one get each other's packets. It is empty beside older nodes.
+	Audio string `json:"audio,omitempty"`
+	// Video describes the video that the endpoint wants, for package phonevideo. It is empty if it wants none.
+	Video string `json:"video,omitempty"`
 }
 
 // Use is what a service behind a party does with the conversation. It is empty for a person.
