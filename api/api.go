@@ -12,7 +12,6 @@ import (
 	"github.com/jonboulle/clockwork"
 
 	"github.com/conclave-voice/conclave/api/auth"
-	"github.com/conclave-voice/conclave/api/auth/openid"
 	"github.com/conclave-voice/conclave/api/brand"
 	"github.com/conclave-voice/conclave/api/controlsocket"
 	"github.com/conclave-voice/conclave/api/internal/problem"
@@ -20,7 +19,7 @@ import (
 	"github.com/conclave-voice/conclave/api/openapi"
 	"github.com/conclave-voice/conclave/api/v1"
 	"github.com/conclave-voice/conclave/api/webhook"
-	"github.com/conclave-voice/conclave/callflow/browser/joinlink"
+	"github.com/conclave-voice/conclave/callflow/browser/weblink"
 	"github.com/conclave-voice/conclave/callflow/events"
 	"github.com/conclave-voice/conclave/callflow/trunk"
 	"github.com/conclave-voice/conclave/internal/isolate"
@@ -99,7 +98,7 @@ type Config struct {
 	// Groups has the logins of agents, and the callers of queues.
 	Groups *groups.State
 	// LinkKeys sign call links, links to rooms and the sessions of SIP users.
-	LinkKeys joinlink.Keys
+	LinkKeys weblink.Keys
 	// TestCalls places test calls through carriers.
 	TestCalls TestCalls
 	// Webhooks restricts the addresses that customers' URLs may have.
@@ -119,7 +118,7 @@ type Config struct {
 	// HTTPS is true if this node serves HTTPS itself, and Proxied if it has trusted proxies.
 	HTTPS, Proxied bool
 	// Provider is the OpenID Connect provider; nil if there is none.
-	Provider *openid.Provider
+	Provider *auth.Provider
 	// Admitted is called for each authenticated request. It may be nil.
 	Admitted func(request context.Context)
 	// KeepAlive reports whether the connection of a customer's request may stay open afterwards; nil: all may.

@@ -10,8 +10,7 @@ import (
 	"github.com/conclave-voice/conclave/api/auth"
 	"github.com/conclave-voice/conclave/api/internal/problem"
 	"github.com/conclave-voice/conclave/api/v1"
-	"github.com/conclave-voice/conclave/callflow/browser/calllink"
-	"github.com/conclave-voice/conclave/callflow/browser/joinlink"
+	"github.com/conclave-voice/conclave/callflow/browser/weblink"
 	"github.com/conclave-voice/conclave/callflow/dialplan"
 	"github.com/conclave-voice/conclave/callflow/directory"
 	"github.com/conclave-voice/conclave/store"
@@ -28,7 +27,7 @@ type callLinks struct {
 	links        store.CallLinks
 	supported    func() error // by all nodes
 	directory    directory.Directory
-	keys         joinlink.Keys
+	keys         weblink.Keys
 	portalURL    string
 	now          func() time.Time
 	findCustomer func(ctx context.Context, idOrName string) (store.Customer, error)
@@ -85,14 +84,14 @@ func (h callLinks) create(ctx context.Context, in *struct {
 	if link.Until, err = linkExpiry(in.Body.Until, h.now(), defaultCallLinkLifetime); err != nil {
 		return nil, err
 	}
-	if link.Version, err = calllink.Version(ctx, h.directory, customer); err != nil {
+	if link.Version, err = weblink.CallVersion(ctx, h.directory, customer); err != nil {
 		return nil, err
 	}
 	if link.ID, err = h.record(ctx, link, in.Body); err != nil {
 		return nil, err
 	}
 	view := v1.CallLink{ID: string(link.ID), To: link.To, Until: link.Until}
-	if view.Path, err = calllink.Sign(h.keys, link); err != nil {
+	if view.Path, err = weblink.SignCall(h.keys, link); err != nil {
 		return nil, err
 	}
 	if h.portalURL != "" {
@@ -102,7 +101,7 @@ func (h callLinks) create(ctx context.Context, in *struct {
 }
 
 // record stores a link, and returns its id. Beside a node of the previous release, which would ignore the record, it has none.
-func (h callLinks) record(ctx context.Context, link calllink.Link, b v1.MakeCallLink) (store.CallLinkID, error) {
+func (h callLinks) record(ctx context.Context, link weblink.Call, b v1.MakeCallLink) (store.CallLinkID, error) {
 	l := store.CallLink{ID: store.NewCallLinkID(), CustomerID: link.Customer, To: link.To, Name: link.Name, MaxCalls: b.MaxCalls,
 		MaxPerAddress: defaultCallsPerAddress, CreatedAt: h.now(), ExpiresAt: link.Until}
 	set(&l.MaxPerAddress, b.MaxPerAddress)
@@ -146,22 +145,22 @@ func (h callLinks) revokeOne(ctx context.Context, in *struct {
 }
 
 // linkTo does not tell the targets of other customers from those that do not exist.
-func (h callLinks) linkTo(ctx context.Context, customer store.CustomerID, to string) (calllink.Link, error) {
+func (h callLinks) linkTo(ctx context.Context, customer store.CustomerID, to string) (weblink.Call, error) {
 	if user, found := h.directory.Colleague(ctx, customer, to); found {
-		return calllink.Link{Customer: customer, To: user.Username, User: true, Target: user.Key()}, nil
+		return weblink.Call{Customer: customer, To: user.Username, User: true, Target: user.Key()}, nil
 	}
 	if g, err := h.directory.Group(ctx, customer, to); !errors.Is(err, store.ErrNotFound) {
-		return calllink.Link{Customer: customer, To: g.Name, Group: true, Target: string(g.ID)}, err
+		return weblink.Call{Customer: customer, To: g.Name, Group: true, Target: string(g.ID)}, err
 	}
 	n, err := h.findNumber(ctx, to)
 	var owner store.CustomerID
 	if err == nil {
-		owner, err = calllink.Owner(ctx, h.directory, dialplan.HandlerOf(n))
+		owner, err = weblink.NumberOwner(ctx, h.directory, dialplan.HandlerOf(n))
 	}
 	if problem.Status(err) == http.StatusNotFound || errors.Is(err, store.ErrNotFound) || err == nil && owner != customer {
 		err = problem.New(http.StatusUnprocessableEntity, "to %q: write one of the customer's own access numbers, users or groups", to)
 	}
-	return calllink.Link{Customer: customer, To: n.Number, Target: string(n.ID)}, err
+	return weblink.Call{Customer: customer, To: n.Number, Target: string(n.ID)}, err
 }
 
 func (h callLinks) revoke(ctx context.Context, in *InCustomer) (*struct{}, error) {

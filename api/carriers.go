@@ -16,15 +16,14 @@ import (
 	"github.com/conclave-voice/conclave/callflow/dialplan/routing"
 	"github.com/conclave-voice/conclave/callflow/outbound"
 	"github.com/conclave-voice/conclave/callflow/trunk"
-	"github.com/conclave-voice/conclave/callflow/trunk/trial"
 	"github.com/conclave-voice/conclave/store"
 	"github.com/conclave-voice/conclave/store/telephone"
 	"github.com/conclave-voice/conclave/store/week"
 )
 
-// TestCalls makes test calls from this node; a trial.Caller.
+// TestCalls makes test calls from this node; a trunk.Tester.
 type TestCalls interface {
-	Call(ctx context.Context, ways []routing.Route, to trunk.Call) (trial.Report, error)
+	Call(ctx context.Context, ways []routing.Route, to trunk.Call) (trunk.TestReport, error)
 }
 
 type carrierResource struct {

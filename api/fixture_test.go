@@ -28,7 +28,6 @@ import (
 	"github.com/conclave-voice/conclave/callflow/outbound"
 	"github.com/conclave-voice/conclave/callflow/peers"
 	"github.com/conclave-voice/conclave/callflow/trunk"
-	"github.com/conclave-voice/conclave/callflow/trunk/trial"
 	"github.com/conclave-voice/conclave/conference"
 	"github.com/conclave-voice/conclave/conference/recording"
 	"github.com/conclave-voice/conclave/jambonz/tunnel"
@@ -331,7 +330,7 @@ func (inviting) Connect(context.Context, outbound.Connection) (store.CallID, err
 // failingCarriers are calls that no carrier takes.
 type failingCarriers struct{}
 
-func (failingCarriers) Call(_ context.Context, ways []routing.Route, _ trunk.Call) (r trial.Report, err error) {
+func (failingCarriers) Call(_ context.Context, ways []routing.Route, _ trunk.Call) (r trunk.TestReport, err error) {
 	for _, w := range ways {
 		r.Tries = append(r.Tries, trunk.Try{Carrier: w.Carrier.Name, Outcome: trunk.Failed, Status: 503})
 	}

@@ -11,16 +11,15 @@ import (
 	"github.com/conclave-voice/conclave/api/v1"
 	"github.com/conclave-voice/conclave/callflow/dialplan"
 	"github.com/conclave-voice/conclave/callflow/outbound"
-	"github.com/conclave-voice/conclave/office/forwarding"
-	"github.com/conclave-voice/conclave/office/speeddial"
+	"github.com/conclave-voice/conclave/office/usersettings"
 	"github.com/conclave-voice/conclave/replication/officestate"
 	"github.com/conclave-voice/conclave/store"
 )
 
 // userSettings has the handlers of a SIP user's forwarding and speed dials. They work without the database.
 type userSettings struct {
-	forwarding *forwarding.Settings
-	speedDials *speeddial.Lists
+	forwarding *usersettings.Forwarding
+	speedDials *usersettings.SpeedDials
 	inviter    Inviter
 	replica    Copy
 	realm      string
@@ -28,7 +27,8 @@ type userSettings struct {
 
 func registerUserSettings(s *server) {
 	h := userSettings{
-		forwarding: forwarding.New(s.OfficeState), speedDials: speeddial.New(s.OfficeState), inviter: s.Inviter, replica: s.Copy, realm: s.Realm,
+		forwarding: usersettings.NewForwarding(s.OfficeState), speedDials: usersettings.NewSpeedDials(s.OfficeState),
+		inviter: s.Inviter, replica: s.Copy, realm: s.Realm,
 	}
 	reading, writing := []int{http.StatusNotFound}, []int{http.StatusNotFound, http.StatusConflict}
 	register(s, endpoint{method: http.MethodGet, path: "/sip-users/{username}/forwarding", id: "get-forwarding", tag: "Office",
@@ -63,7 +63,7 @@ func (h userSettings) forwardingView(customer store.CustomerID, u store.SIPUser)
 
 // listedForwarding returns a function that gives a user's forwarding, or nil if it has none.
 func listedForwarding(ctx context.Context, state *officestate.State, replica Copy, realm string) func(store.SIPUser) *v1.CallForwarding {
-	h, customers := userSettings{forwarding: forwarding.New(state)}, map[store.AccountID]store.CustomerID{}
+	h, customers := userSettings{forwarding: usersettings.NewForwarding(state)}, map[store.AccountID]store.CustomerID{}
 	return func(u store.SIPUser) *v1.CallForwarding {
 		if _, known := customers[u.AccountID]; !known {
 			account, _ := replica.Account(ctx, store.Scope{}, u.AccountID) // without its customer nothing is found

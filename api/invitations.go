@@ -13,7 +13,7 @@ import (
 	"github.com/conclave-voice/conclave/api/invitation"
 	"github.com/conclave-voice/conclave/api/mail"
 	"github.com/conclave-voice/conclave/api/v1"
-	"github.com/conclave-voice/conclave/callflow/browser/joinlink"
+	"github.com/conclave-voice/conclave/callflow/browser/weblink"
 	"github.com/conclave-voice/conclave/store"
 	"github.com/conclave-voice/conclave/store/telephone"
 )
@@ -119,7 +119,7 @@ func (h invitationResource) invitationTo(ctx context.Context, id store.RoomID, i
 		i.Code = room.HostCode
 	}
 	if origin := cmp.Or(h.portalURL, in.Origin); origin != "" {
-		i.Link = origin + joinlink.PathWithCode(room.ID, i.Code)
+		i.Link = origin + weblink.JoinPathWithCode(room.ID, i.Code)
 	}
 	if i.Numbers, err = invitation.NumbersOf(ctx, h.store, h.country, room, i.Host); err != nil {
 		return view, err

@@ -10,7 +10,7 @@ import (
 	"github.com/conclave-voice/conclave/api/auth"
 	"github.com/conclave-voice/conclave/api/internal/problem"
 	"github.com/conclave-voice/conclave/api/v1"
-	"github.com/conclave-voice/conclave/callflow/browser/joinlink"
+	"github.com/conclave-voice/conclave/callflow/browser/weblink"
 	"github.com/conclave-voice/conclave/store"
 	"github.com/conclave-voice/conclave/store/schedule"
 )
@@ -20,7 +20,7 @@ const defaultLinkLifetime, maxLinkLifetime = 24 * time.Hour, 366 * 24 * time.Hou
 
 type joinLinkResource struct {
 	store     store.Rooms
-	linkKeys  joinlink.Keys
+	linkKeys  weblink.Keys
 	portalURL string
 	now       func() time.Time
 }
@@ -42,7 +42,7 @@ func (h joinLinkResource) makeJoinLink(ctx context.Context, in *struct {
 		return nil, err
 	}
 	want := cmp.Or(in.Body, &v1.MakeJoinLink{})
-	link := joinlink.Link{Host: want.Role == "host", Name: strings.TrimSpace(want.Name)}
+	link := weblink.Join{Host: want.Role == "host", Name: strings.TrimSpace(want.Name)}
 	if link.Until, err = linkExpiry(want.Until, h.now(), linkTime(room.Schedule, h.now())); err != nil {
 		return nil, err
 	}

@@ -9,8 +9,7 @@ import (
 	"testing"
 
 	"github.com/conclave-voice/conclave/api/v1"
-	"github.com/conclave-voice/conclave/office/forwarding"
-	"github.com/conclave-voice/conclave/office/speeddial"
+	"github.com/conclave-voice/conclave/office/usersettings"
 	"github.com/conclave-voice/conclave/store"
 	"github.com/conclave-voice/conclave/store/telephone"
 )
@@ -118,7 +117,7 @@ func TestOfficeFieldsOfSIPUsers(t *testing.T) {
 // The state of a user outlasts a change of its name, and does not pass to a later user of that name.
 func TestOfficeStateFollowsItsUser(t *testing.T) {
 	f := newFixture(t, false)
-	settings, customer := forwarding.New(f.config.OfficeState), f.one.customer.ID
+	settings, customer := usersettings.NewForwarding(f.config.OfficeState), f.one.customer.ID
 	stored := func(name string) store.SIPUser {
 		u, err := f.store.SIPUser(t.Context(), "conclave", name)
 		f.must(err)
@@ -147,7 +146,7 @@ func TestForwardingAndSpeedDials(t *testing.T) {
 	f.delivering()
 	const forward, dials = "PATCH /sip-users/ann/forwarding", "PATCH /sip-users/ann/speed-dials"
 	tooMany := map[string]string{}
-	for i := range speeddial.MaxEntries {
+	for i := range usersettings.MaxEntries {
 		tooMany[fmt.Sprint(100+i)] = "bob"
 	}
 	body, err := json.Marshal(v1.SpeedDials{SpeedDials: tooMany})

@@ -13,7 +13,6 @@ import (
 	"github.com/pquerna/otp/totp"
 
 	"github.com/conclave-voice/conclave/api/auth"
-	"github.com/conclave-voice/conclave/api/auth/password"
 	"github.com/conclave-voice/conclave/api/v1"
 	"github.com/conclave-voice/conclave/store"
 )
@@ -21,7 +20,7 @@ import (
 const annsPassword = "correct horse battery"
 
 var annsHash = sync.OnceValue(func() string {
-	hash, err := password.Hash(annsPassword)
+	hash, err := auth.HashPassword(annsPassword)
 	if err != nil {
 		panic(err)
 	}

@@ -15,7 +15,6 @@ import (
 	"github.com/zitadel/oidc/v3/example/server/storage"
 
 	"github.com/conclave-voice/conclave/api/auth"
-	"github.com/conclave-voice/conclave/api/auth/openid"
 	"github.com/conclave-voice/conclave/api/console"
 	"github.com/conclave-voice/conclave/api/v1"
 	"github.com/conclave-voice/conclave/store"
@@ -41,7 +40,7 @@ func (f *fixture) withProvider(t *testing.T) {
 	f.config.PortalURL = f.server.URL
 	var nodes [2]http.Handler
 	for i := range nodes {
-		f.config.Provider = openid.New(openid.Config{Issuer: issuer, ClientID: "conclave", Secret: "secret", Name: "Example",
+		f.config.Provider = auth.NewProvider(auth.ProviderConfig{Issuer: issuer, ClientID: "conclave", Secret: "secret", Name: "Example",
 			Return: auth.ReturnURL(f.server.URL)})
 		nodes[i] = New(f.config)
 	}

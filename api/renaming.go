@@ -4,8 +4,7 @@ import (
 	"context"
 	"errors"
 
-	"github.com/conclave-voice/conclave/office/forwarding"
-	"github.com/conclave-voice/conclave/office/speeddial"
+	"github.com/conclave-voice/conclave/office/usersettings"
 	"github.com/conclave-voice/conclave/replication/officestate"
 	"github.com/conclave-voice/conclave/store"
 )
@@ -32,5 +31,6 @@ func noteRenamed(ctx context.Context, d *draft, before, after store.SIPUser) {
 
 // follow rewrites the colleagues' forwardings and speed dials.
 func (r renaming) follow(state *officestate.State) error {
-	return errors.Join(forwarding.New(state).FollowUser(r.customer, r.old, r.name), speeddial.New(state).FollowUser(r.customer, r.old, r.name))
+	return errors.Join(usersettings.NewForwarding(state).FollowUser(r.customer, r.old, r.name),
+		usersettings.NewSpeedDials(state).FollowUser(r.customer, r.old, r.name))
 }

@@ -9,7 +9,6 @@ import (
 	"github.com/jonboulle/clockwork"
 
 	"github.com/conclave-voice/conclave/api/auth"
-	"github.com/conclave-voice/conclave/api/auth/openid"
 	"github.com/conclave-voice/conclave/api/v1"
 	"github.com/conclave-voice/conclave/store"
 )
@@ -19,7 +18,7 @@ type sessionHandlers struct {
 	auth     *auth.Service
 	store    auth.Store
 	database *Database
-	provider *openid.Provider
+	provider *auth.Provider
 	clock    clockwork.Clock
 }
 

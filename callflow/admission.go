@@ -12,7 +12,7 @@ import (
 	"github.com/conclave-voice/conclave/callflow/dialplan"
 	"github.com/conclave-voice/conclave/callflow/ims"
 	"github.com/conclave-voice/conclave/callflow/outbound"
-	"github.com/conclave-voice/conclave/callflow/transfer/replaces"
+	"github.com/conclave-voice/conclave/callflow/transfer"
 	"github.com/conclave-voice/conclave/sip/screening"
 	"github.com/conclave-voice/conclave/sip/signaling"
 	"github.com/conclave-voice/conclave/store"
@@ -194,7 +194,7 @@ func (e *Engine) replaced(
 ) (to dialplan.Destination, _ *call.Rejection) {
 	_, customer := e.Directory.User(ctx, cmp.Or(c.Party.User, in.From().User))
 	if customer == "" {
-		return to, replaces.Refuse(in)
+		return to, transfer.RefuseReplaces(in)
 	}
 	if c.Party.User == "" {
 		if rejection := e.authenticate(ctx, c, in, fromTrusted); rejection != nil {
@@ -202,7 +202,7 @@ func (e *Engine) replaced(
 		}
 		_, customer = e.Directory.User(ctx, c.Party.User)
 	}
-	return replaces.Resolve(c, named, e.Directory.Settings(ctx, customer))
+	return transfer.ResolveReplaces(c, named, e.Directory.Settings(ctx, customer))
 }
 
 // callerIDOf returns the number that other customers see of a request's user: its own, or else its account's, or "". A number may have

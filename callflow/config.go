@@ -10,8 +10,8 @@ import (
 	"github.com/jonboulle/clockwork"
 
 	"github.com/conclave-voice/conclave/billing"
-	"github.com/conclave-voice/conclave/callflow/browser/joinlink"
 	"github.com/conclave-voice/conclave/callflow/browser/turn"
+	"github.com/conclave-voice/conclave/callflow/browser/weblink"
 	"github.com/conclave-voice/conclave/callflow/call"
 	"github.com/conclave-voice/conclave/callflow/captions"
 	"github.com/conclave-voice/conclave/callflow/concurrency"
@@ -96,7 +96,7 @@ type Admission struct {
 	// Logins spares REGISTER the queries of the Catalogue. It may be nil.
 	Logins directory.Logins
 	// LinkKeys verify the links to rooms.
-	LinkKeys joinlink.Keys
+	LinkKeys weblink.Keys
 	// Country is used for numbers without a country code. It may be the zero value.
 	Country telephone.Country
 	// Own reports whether an address is one of this machine's. It may be nil.

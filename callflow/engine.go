@@ -20,7 +20,6 @@ import (
 	"github.com/conclave-voice/conclave/callflow/outbound/earlymedia"
 	"github.com/conclave-voice/conclave/callflow/registrar"
 	"github.com/conclave-voice/conclave/callflow/transfer"
-	"github.com/conclave-voice/conclave/callflow/transfer/replaces"
 	"github.com/conclave-voice/conclave/callflow/video/phonevideo"
 	"github.com/conclave-voice/conclave/callflow/video/videometer"
 	"github.com/conclave-voice/conclave/conference"
@@ -167,7 +166,7 @@ func (e *Engine) ServeInvite(ctx context.Context, in *signaling.Invite) {
 
 // ServeReplaces handles a new call that is to take the place of another.
 func (e *Engine) ServeReplaces(ctx context.Context, in *signaling.Invite) {
-	if !replaces.ServeOwnLeg(ctx, e.Node, in) {
+	if !transfer.ServeOwnLeg(ctx, e.Node, in) {
 		e.serveCall(ctx, in)
 	}
 }

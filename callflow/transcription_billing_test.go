@@ -9,8 +9,8 @@ import (
 	"github.com/hashicorp/go-hclog"
 	"github.com/jonboulle/clockwork"
 
+	"github.com/conclave-voice/conclave/callflow/captions"
 	"github.com/conclave-voice/conclave/callflow/captions/recognizer"
-	"github.com/conclave-voice/conclave/callflow/captions/transcriber"
 	"github.com/conclave-voice/conclave/store"
 	"github.com/conclave-voice/conclave/store/money"
 	"github.com/conclave-voice/conclave/testenv/baresip"
@@ -35,7 +35,7 @@ func TestTranscriptionStopsWhenItsMoneyRunsOut(t *testing.T) {
 
 	c, refused := p.onlyCall("a"), make(chan error, 1)
 	open := func() error {
-		_, err := transcriber.Open(c, r, transcriber.Config{
+		_, err := captions.OpenTranscriber(c, r, captions.TranscriberConfig{
 			Payer: account.ID, Begin: func() recognizer.Sink { return nil }, Refused: func(err error) { refused <- err },
 		})
 		return err

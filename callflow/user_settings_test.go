@@ -11,11 +11,10 @@ import (
 	"github.com/conclave-voice/conclave/callflow/dialplan"
 	"github.com/conclave-voice/conclave/callflow/outbound"
 	"github.com/conclave-voice/conclave/conference"
-	"github.com/conclave-voice/conclave/office/forwardcodes"
-	rules "github.com/conclave-voice/conclave/office/forwarding"
+	"github.com/conclave-voice/conclave/office/codes"
 	"github.com/conclave-voice/conclave/office/groups"
 	"github.com/conclave-voice/conclave/office/messaging"
-	"github.com/conclave-voice/conclave/office/speeddial"
+	"github.com/conclave-voice/conclave/office/usersettings"
 	"github.com/conclave-voice/conclave/replication/officestate"
 	"github.com/conclave-voice/conclave/sip/signaling"
 	"github.com/conclave-voice/conclave/store"
@@ -23,18 +22,19 @@ import (
 )
 
 type userSettings struct {
-	forwarding *rules.Settings
-	speedDials *speeddial.Lists
+	forwarding *usersettings.Forwarding
+	speedDials *usersettings.SpeedDials
 	groups     *groups.State
 }
 
 // registerUserSettings gives a node forwarding, speed dials, messages in calls, and a mailbox that can be told from a phone.
-func (n *testNode) registerUserSettings(trail forwardcodes.Trail) error {
+func (n *testNode) registerUserSettings(trail codes.Trail) error {
 	e := n.engine
 	state, err := officestate.Open(officestate.Config{Clock: e.Node.Clock, Logger: e.Node.Logger})
-	n.forwarding, n.speedDials, n.groups = rules.New(state), speeddial.New(state), groups.New(state, e.Node.Activity, e.Node.Clock)
+	n.forwarding, n.speedDials = usersettings.NewForwarding(state), usersettings.NewSpeedDials(state)
+	n.groups = groups.New(state, e.Node.Activity, e.Node.Clock)
 	e.Dialer.Forwarding, e.Dialer.SpeedDials, e.Dialer.Groups = n.forwarding, n.speedDials, n.groups
-	e.Register(store.ApplicationForwarding, forwardcodes.New(n.forwarding, e.Dialer, e.Directory, trail))
+	e.Register(store.ApplicationForwarding, codes.NewForwarding(n.forwarding, e.Dialer, e.Directory, trail))
 	e.Node.InDialog.Message = messaging.NewInCall(e.Members).Serve
 	e.Register(store.ApplicationVoiceMail, tracingMailbox{})
 	return err
@@ -60,7 +60,7 @@ func (o *office) user(name string) store.SIPUser {
 	return u
 }
 
-func (o *office) settings() *rules.Settings { return o.nodes["b"].forwarding }
+func (o *office) settings() *usersettings.Forwarding { return o.nodes["b"].forwarding }
 
 func (o *office) forwards(name string, when dialplan.ForwardCondition, to string) {
 	o.must(o.settings().Forward(o.room.CustomerID, o.user(name), when, to))
@@ -251,7 +251,8 @@ func TestForwardingCodes(t *testing.T) {
 	dial(o.cat, "*92"+personNumber, "may not call outside numbers")
 	dial(o.cat, "*92cat", "to itself")
 	s, bob := o.settings(), o.user("bob")
-	if always := s.Rule(customer, bob, dialplan.ForwardAlways); always != (rules.Rule{To: personNumber}) || !s.DoNotDisturb(customer, bob) ||
+	if always := s.Rule(customer, bob, dialplan.ForwardAlways); always != (usersettings.ForwardRule{To: personNumber}) ||
+		!s.DoNotDisturb(customer, bob) ||
 		s.Destination(customer, bob, dialplan.ForwardBusy) != "cat" || s.Destination(customer, o.user("cat"), dialplan.ForwardNoAnswer) != "" {
 		t.Errorf("the settings are not those that were dialled; always: %+v", always)
 	}

@@ -3,19 +3,19 @@ package jambonz
 import (
 	"errors"
 
+	"github.com/conclave-voice/conclave/callflow/captions"
 	"github.com/conclave-voice/conclave/callflow/captions/recognizer"
-	"github.com/conclave-voice/conclave/callflow/captions/transcriber"
 	interp "github.com/conclave-voice/conclave/jambonz/program"
 	"github.com/conclave-voice/conclave/store"
 )
 
 func (l controlledCall) Recognize(r interp.Recognition) (stop func(discard bool), err error) {
-	var session *transcriber.Session
+	var session *captions.Transcriber
 	err = l.ifAudible(func() (err error) {
 		if err := l.answer(); err != nil { // the caller's audio is not free
 			return err
 		}
-		session, err = transcriber.Open(l.call, l.app.config.Sessions.Recognizer, transcriber.Config{
+		session, err = captions.OpenTranscriber(l.call, l.app.config.Sessions.Recognizer, captions.TranscriberConfig{
 			Payer: l.call.Payer.Account, Language: r.Language, Hints: r.Hints, Begin: r.Begin,
 			Refused: func(err error) { r.Refused(l.forCustomer(err)) },
 		})

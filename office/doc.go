@@ -1,8 +1,8 @@
 // Package office has no code. Its folders are the office phone system, which cmd/node/office registers with the call core:
 //
 //	park, pickup, queue, voicemail  call handlers
-//	forwardcodes, agentcodes        handlers of feature codes
-//	forwarding, speeddial, groups   users' settings, which callflow/outbound applies
+//	codes                           handlers of feature codes
+//	usersettings, groups            users' settings, which callflow/outbound applies
 //	mailbox, messaging              stored voice mail, and SIP MESSAGE
 //	lamps, presence, colleagues     event packages for callflow/notifier
 //

@@ -4,8 +4,6 @@ import (
 	"context"
 	"net/http"
 
-	"github.com/conclave-voice/conclave/api/auth/authenticator"
-	"github.com/conclave-voice/conclave/api/auth/password"
 	"github.com/conclave-voice/conclave/api/internal/problem"
 	"github.com/conclave-voice/conclave/api/v1"
 	"github.com/conclave-voice/conclave/store"
@@ -37,10 +35,10 @@ func (s *Service) reauthenticate(ctx context.Context, password string) (store.Pe
 
 // hashNewPassword applies the password policy and returns the hash.
 func hashNewPassword(text string, p store.Person) (string, error) {
-	if err := password.Check(text, p.Email, p.Name); err != nil {
+	if err := CheckPassword(text, p.Email, p.Name); err != nil {
 		return "", problem.New(http.StatusUnprocessableEntity, "%s", err)
 	}
-	return password.Hash(text)
+	return HashPassword(text)
 }
 
 // ChangePassword changes the password of the signed-in person, and ends that person's other sessions.
@@ -66,7 +64,7 @@ func (s *Service) NewAuthenticator(ctx context.Context) (v1.AuthenticatorSecret,
 	if err != nil {
 		return v1.AuthenticatorSecret{}, err
 	}
-	secret, err := authenticator.New(p.Email)
+	secret, err := newTOTPSecret(p.Email)
 	return v1.AuthenticatorSecret{Secret: secret.Text, URL: secret.URL, QR: secret.QR}, err
 }
 
@@ -80,11 +78,11 @@ func (s *Service) SetAuthenticator(ctx context.Context, in v1.SetAuthenticator) 
 	var hashes []string
 	if in.Secret != "" {
 		var ok bool
-		if lastCode, ok = authenticator.Check(in.Secret, in.Code, 0, s.now()); !ok {
+		if lastCode, ok = checkTOTP(in.Secret, in.Code, 0, s.now()); !ok {
 			return nil, problem.New(http.StatusUnprocessableEntity,
 				"the code does not match this secret; enter the current code, and check your phone's clock")
 		}
-		recoveryCodes, hashes = authenticator.RecoveryCodes()
+		recoveryCodes, hashes = newRecoveryCodes()
 	}
 	_, err = s.cfg.Store.EditPerson(ctx, store.Scope{}, p.ID, func(p *store.Person) error {
 		p.Authenticator, p.LastCode, p.RecoveryCodes = in.Secret, lastCode, hashes

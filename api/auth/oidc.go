@@ -7,7 +7,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/conclave-voice/conclave/api/auth/openid"
 	"github.com/conclave-voice/conclave/api/internal/problem"
 	"github.com/conclave-voice/conclave/api/v1"
 	"github.com/conclave-voice/conclave/store"
@@ -99,7 +98,7 @@ func (s *Service) FinishOIDC(ctx context.Context, response v1.ProviderAnswer, fl
 	provider := s.cfg.Provider
 	secret, link, _ := strings.Cut(flow, ".")
 	switch {
-	case provider == nil || !openid.Sent(secret, response.State):
+	case provider == nil || !isOwnState(secret, response.State):
 		return "", problem.New(http.StatusForbidden, "this sign-in was started in another browser or more than 10 minutes ago; start again")
 	case response.Error == "access_denied":
 		return "", problem.New(http.StatusForbidden, "sign-in with %s was denied or cancelled", provider.Name)

@@ -7,8 +7,6 @@ import (
 	"github.com/hashicorp/go-hclog"
 	"github.com/jonboulle/clockwork"
 
-	"github.com/conclave-voice/conclave/api/auth/openid"
-	"github.com/conclave-voice/conclave/api/auth/password"
 	"github.com/conclave-voice/conclave/api/mail"
 	"github.com/conclave-voice/conclave/sip/screening"
 	"github.com/conclave-voice/conclave/store"
@@ -38,7 +36,7 @@ type Config struct {
 	// PortalURL is the portal's public address without a trailing slash; empty if it is not configured.
 	PortalURL string
 	// Provider is the OpenID Connect provider; nil if there is none.
-	Provider *openid.Provider
+	Provider *Provider
 	SIPUsers SIPUsers
 	Clock    clockwork.Clock
 	Logger   hclog.Logger
@@ -48,10 +46,10 @@ type Config struct {
 // from NewContext.
 type Service struct {
 	cfg       Config
-	passwords *password.Verifier
+	passwords *passwordVerifier
 }
 
 // New returns a Service.
-func New(c Config) *Service { return &Service{cfg: c, passwords: password.NewVerifier()} }
+func New(c Config) *Service { return &Service{cfg: c, passwords: newPasswordVerifier()} }
 
 func (s *Service) now() time.Time { return s.cfg.Clock.Now().UTC() }

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"net/http"
 
-	"github.com/conclave-voice/conclave/api/auth/authenticator"
 	"github.com/conclave-voice/conclave/api/internal/problem"
 	"github.com/conclave-voice/conclave/api/v1"
 	"github.com/conclave-voice/conclave/sip/screening"
@@ -100,8 +99,8 @@ func (s *Service) checkSecondFactor(ctx context.Context, p store.Person, code st
 // consumeCode reports whether a TOTP or recovery code is valid, and prevents its reuse.
 func (s *Service) consumeCode(ctx context.Context, p store.Person, code string) (right bool, err error) {
 	_, err = s.cfg.Store.EditPerson(ctx, store.Scope{}, p.ID, func(p *store.Person) error {
-		if p.LastCode, right = authenticator.Check(p.Authenticator, code, p.LastCode, s.now()); !right {
-			p.RecoveryCodes, right = authenticator.Recover(code, p.RecoveryCodes)
+		if p.LastCode, right = checkTOTP(p.Authenticator, code, p.LastCode, s.now()); !right {
+			p.RecoveryCodes, right = useRecoveryCode(code, p.RecoveryCodes)
 		}
 		return nil
 	}, "")

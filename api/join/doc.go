@@ -2,12 +2,12 @@
 //
 //	index.html, *.css       the page; package phone shares base.css
 //	main.js                 wires the state to the views
-//	room.js                 the link, and the room's details from package prejoin
+//	room.js                 the link, and the room's details from prejoin.go
 //	devices.js, sound.js    microphone, camera, screen and speaker
 //	meeting.js              the meeting's state, and commands to the node
 //	outbox.js               repeats commands until the node acknowledges them
 //	reload.js               carries the call across a reload
-//	line.js, loopback.js    the SIP call, and reconnecting; the client of package localrelay
+//	line.js, loopback.js    the SIP call, and reconnecting; the client of localrelay.go
 //	video*.js               sending and receiving video
 //	views/                  one file for each part of the screen
 //	toolbar.js, panels.js   where views add their buttons, shortcuts and side panels
@@ -18,5 +18,5 @@
 // To add a panel, give it an element with data-panel in index.html and an icon, write a view like views/keypad.js, and list that in main.js.
 // brand.js of package console applies the branding.
 //
-// The server side is under callflow. Text from other participants is only ever inserted as text, never as markup.
+// The server side of the call is under callflow. Text from other participants is only ever inserted as text, never as markup.
 package join

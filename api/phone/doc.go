@@ -4,7 +4,7 @@
 //	web/index.html, phone.css   the page
 //	web/main.js                 chooses between the next two
 //	web/user.js                 the page of a SIP user: signing in, dialling, voice mail
-//	web/visitor.js              the page of a call link (package calllink)
+//	web/visitor.js              the page of a call link (package weblink)
 //	web/callview.js             the current call, its keypad and its sounds (ringer.js)
 //	web/colleagues.js           the list of colleagues, and their presence
 //	web/phone.js                registration, and one call at a time

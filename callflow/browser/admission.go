@@ -10,8 +10,8 @@ import (
 
 	"github.com/google/uuid"
 
-	"github.com/conclave-voice/conclave/callflow/browser/joinlink"
 	"github.com/conclave-voice/conclave/callflow/browser/turn"
+	"github.com/conclave-voice/conclave/callflow/browser/weblink"
 	"github.com/conclave-voice/conclave/callflow/call"
 	"github.com/conclave-voice/conclave/callflow/captions"
 	"github.com/conclave-voice/conclave/callflow/concurrency"
@@ -21,7 +21,7 @@ import (
 	"github.com/conclave-voice/conclave/callflow/focus"
 	"github.com/conclave-voice/conclave/callflow/ivr/accesscode"
 	"github.com/conclave-voice/conclave/callflow/outbound"
-	"github.com/conclave-voice/conclave/internal/quota/ratelimit"
+	"github.com/conclave-voice/conclave/internal/quota"
 	"github.com/conclave-voice/conclave/media/video/webrtc"
 	"github.com/conclave-voice/conclave/sip/signaling"
 	"github.com/conclave-voice/conclave/store"
@@ -46,7 +46,7 @@ type Config struct {
 	Codes     accesscode.Checker
 	Directory directory.Directory
 	// LinkKeys verify call links and the links to rooms.
-	LinkKeys joinlink.Keys
+	LinkKeys weblink.Keys
 	// TURN are the servers for browsers that cannot send UDP, or nil.
 	TURN  *turn.Servers
 	Focus *focus.Service
@@ -67,15 +67,15 @@ type Service struct {
 	config   Config
 	meetings meetings
 
-	commandRate, chatRate *ratelimit.Limiter[store.CallID]
+	commandRate, chatRate *quota.RateLimiter[store.CallID]
 }
 
 // New returns the service of a node.
 func New(node *call.Node, c Config) *Service {
 	return &Service{
 		node: node, config: c,
-		commandRate: ratelimit.New[store.CallID](commandInterval, commandBurst),
-		chatRate:    ratelimit.New[store.CallID](chatInterval, chatBurst),
+		commandRate: quota.NewRateLimiter[store.CallID](commandInterval, commandBurst),
+		chatRate:    quota.NewRateLimiter[store.CallID](chatInterval, chatBurst),
 	}
 }
 
@@ -113,13 +113,13 @@ func (s *Service) Admit(ctx context.Context, c *call.Call, in *signaling.Invite)
 		if rejection := s.checkCode(c, room, header(in, codeHeader), refusedWrongCode, wrongCode); rejection != nil {
 			return rejection
 		}
-	case joinlink.IsCode(token):
+	case weblink.IsCode(token):
 		if rejection := s.checkCode(c, room, token, refusedLinkInvalid, wrongCodeInLink); rejection != nil {
 			return rejection
 		}
 	default:
 		grant, err := s.config.LinkKeys.Verify(room, token, c.Now())
-		if errors.Is(err, joinlink.ErrExpired) {
+		if errors.Is(err, weblink.ErrExpired) {
 			return refusal(403, refusedLinkExpired, "link", err.Error(), "This link has expired. Ask for a new one.")
 		} else if err != nil {
 			return refusal(403, refusedLinkInvalid, "link", err.Error(), "This link is incomplete, or has been revoked. Ask for a new one.")

@@ -15,6 +15,6 @@
 //	reconnect.go              a new INVITE that continues the call
 //	unload.go                 holds the seat during a reload, and frees that of a closed tab
 //
-// The visitor of a call link (package calllink) is admitted here (visitor.go), and is then an ordinary outside caller. sockets.go
+// The visitor of a call link (package weblink) is admitted here (visitor.go), and is then an ordinary outside caller. sockets.go
 // finds its page after a failover.
 package browser

@@ -7,8 +7,7 @@ import (
 	"net/netip"
 
 	"github.com/conclave-voice/conclave/billing"
-	"github.com/conclave-voice/conclave/callflow/browser/calllink"
-	"github.com/conclave-voice/conclave/callflow/browser/joinlink"
+	"github.com/conclave-voice/conclave/callflow/browser/weblink"
 	"github.com/conclave-voice/conclave/callflow/call"
 	"github.com/conclave-voice/conclave/callflow/concurrency"
 	"github.com/conclave-voice/conclave/callflow/dialplan"
@@ -26,7 +25,7 @@ func IsVisitor(in *signaling.Invite) bool {
 // AdmitVisitor checks a call link, and sets the call's number to its target, whatever the Request-URI is. The visitor is an outside
 // caller whom nobody vouches for, so it can neither transfer the call nor be called back.
 func (s *Service) AdmitVisitor(ctx context.Context, c *call.Call, in *signaling.Invite) *call.Rejection {
-	link, err := calllink.Verify(s.config.LinkKeys, header(in, callLinkHeader), c.Now())
+	link, err := weblink.VerifyCall(s.config.LinkKeys, header(in, callLinkHeader), c.Now())
 	var record store.CallLink
 	if err == nil {
 		store.Confirm(ctx, func(ctx context.Context) (refused bool) {
@@ -34,13 +33,13 @@ func (s *Service) AdmitVisitor(ctx context.Context, c *call.Call, in *signaling.
 				link.To = cmp.Or(record.To, link.To)
 				c.Target, err = s.targetOf(ctx, link)
 			}
-			return errors.Is(err, joinlink.ErrInvalid)
+			return errors.Is(err, weblink.ErrInvalid)
 		})
 	}
 	switch {
-	case errors.Is(err, joinlink.ErrExpired):
+	case errors.Is(err, weblink.ErrExpired):
 		return refusal(403, refusedLinkExpired, "link", err.Error(), "This link has expired.")
-	case errors.Is(err, joinlink.ErrInvalid):
+	case errors.Is(err, weblink.ErrInvalid):
 		return refusal(403, refusedLinkInvalid, "link", err.Error(), "This link is incomplete, or has been revoked.")
 	case err != nil:
 		return c.StoreFailed("link", err)
@@ -55,14 +54,14 @@ func (s *Service) AdmitVisitor(ctx context.Context, c *call.Call, in *signaling.
 	return nil
 }
 
-// recordOf returns the zero value for a link that has none, and joinlink.ErrInvalid if it has been revoked.
-func (s *Service) recordOf(ctx context.Context, link calllink.Link) (store.CallLink, error) {
+// recordOf returns the zero value for a link that has none, and weblink.ErrInvalid if it has been revoked.
+func (s *Service) recordOf(ctx context.Context, link weblink.Call) (store.CallLink, error) {
 	if link.ID == "" {
 		return store.CallLink{}, nil
 	}
 	record, err := s.config.Directory.CallLink(ctx, link.ID)
 	if errors.Is(err, store.ErrNotFound) {
-		err = joinlink.ErrInvalid
+		err = weblink.ErrInvalid
 	}
 	return record, err
 }
@@ -76,14 +75,14 @@ func limitsOf(l store.CallLink, from netip.Addr) []concurrency.Limit {
 	}
 }
 
-// targetOf returns joinlink.ErrInvalid if the link is revoked, or its target is no longer the customer's.
-func (s *Service) targetOf(ctx context.Context, link calllink.Link) (n dialplan.Handler, err error) {
-	version, err := calllink.Version(ctx, s.config.Directory, link.Customer)
+// targetOf returns weblink.ErrInvalid if the link is revoked, or its target is no longer the customer's.
+func (s *Service) targetOf(ctx context.Context, link weblink.Call) (n dialplan.Handler, err error) {
+	version, err := weblink.CallVersion(ctx, s.config.Directory, link.Customer)
 	if err != nil {
 		return n, err
 	}
 	if version != link.Version {
-		return n, joinlink.ErrInvalid
+		return n, weblink.ErrInvalid
 	}
 	find := s.numberOf
 	if link.User {
@@ -94,21 +93,21 @@ func (s *Service) targetOf(ctx context.Context, link calllink.Link) (n dialplan.
 	n, id, err := find(ctx, link)
 	var owner store.CustomerID
 	if err == nil {
-		owner, err = calllink.Owner(ctx, s.config.Directory, n)
+		owner, err = weblink.NumberOwner(ctx, s.config.Directory, n)
 	}
 	gone := errors.Is(err, store.ErrNotFound) || errors.Is(err, billing.ErrUnknownNumber)
 	if gone || err == nil && (id != link.Target || owner != link.Customer) {
-		return dialplan.Handler{}, joinlink.ErrInvalid
+		return dialplan.Handler{}, weblink.ErrInvalid
 	}
 	return n, err
 }
 
-func (s *Service) numberOf(ctx context.Context, link calllink.Link) (_ dialplan.Handler, id string, _ error) {
+func (s *Service) numberOf(ctx context.Context, link weblink.Call) (_ dialplan.Handler, id string, _ error) {
 	n, err := s.node.Billing.AuthorizeNumber(ctx, s.node.Country.Read(link.To))
 	return dialplan.HandlerOf(n), string(n.ID), err
 }
 
-func (s *Service) userOf(ctx context.Context, link calllink.Link) (n dialplan.Handler, id string, _ error) {
+func (s *Service) userOf(ctx context.Context, link weblink.Call) (n dialplan.Handler, id string, _ error) {
 	names := s.config.Directory
 	user, err := names.SIPUser(ctx, names.Realm, link.To)
 	if err != nil {
@@ -119,7 +118,7 @@ func (s *Service) userOf(ctx context.Context, link calllink.Link) (n dialplan.Ha
 }
 
 // groupOf forwards to the group's id, for its name may have spaces.
-func (s *Service) groupOf(ctx context.Context, link calllink.Link) (_ dialplan.Handler, id string, _ error) {
+func (s *Service) groupOf(ctx context.Context, link weblink.Call) (_ dialplan.Handler, id string, _ error) {
 	names := s.config.Directory
 	g, err := names.Group(ctx, link.Customer, link.Target)
 	return forwarded(link.To, g.CustomerID, g.AccountID, names.AddressOf(link.Target)), string(g.ID), err

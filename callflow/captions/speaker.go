@@ -6,7 +6,6 @@ import (
 
 	"github.com/conclave-voice/conclave/callflow/call"
 	"github.com/conclave-voice/conclave/callflow/captions/recognizer"
-	"github.com/conclave-voice/conclave/callflow/captions/transcriber"
 	"github.com/conclave-voice/conclave/callflow/member"
 	"github.com/conclave-voice/conclave/conference"
 	"github.com/conclave-voice/conclave/conference/roster"
@@ -23,7 +22,7 @@ type speaker struct {
 	call    *call.Call
 	member  *member.Member
 
-	session *transcriber.Session // nil until the participant can be heard
+	session *Transcriber         // nil until the participant can be heard
 	run     store.TranscriptID   // of the session
 	seat    atomic.Pointer[seat] // the listener's goroutine reads it
 	refusal string
@@ -85,7 +84,7 @@ func (p *speaker) follow() {
 func (p *speaker) open(captions *roster.Captions) {
 	room := p.member.Room()
 	src := &source{service: p.service, room: room, captions: captions, participant: p.member.Participant(), name: p.call.PublicName()}
-	session, err := transcriber.Open(p.call, p.service.config.Recognizer, transcriber.Config{
+	session, err := OpenTranscriber(p.call, p.service.config.Recognizer, TranscriberConfig{
 		Payer: room.AccountID, Language: captions.Language, Refused: p.refused,
 		Begin: func() recognizer.Sink { return src.begin(p.seat.Load()) },
 	})

@@ -8,4 +8,5 @@
 //	service.go       the RPCs about a caller; reservations.go has those about its seat
 //	participant.go   the call from the ingress
 //	conferences.go   conferences that move away, and queries for rosters at any node
+//	evacuator.go     moves conferences off a node that drains or stops
 package focus

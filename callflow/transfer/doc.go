@@ -1,4 +1,4 @@
-// Package transfer handles REFER for the calls of all applications.
+// Package transfer handles REFER, and INVITE with Replaces (RFC 3891), for the calls of all applications.
 //
 // The policy of the caller's conference decides what a received REFER does. In a two-party call, one party (the transferor) has the
 // other (the transferee) connected to a target, as in RFC 5589. In a room, a moderator adds or removes a participant, as in RFC 4579.
@@ -25,4 +25,6 @@
 //	moderator.go      a moderator's REFER
 //	offered.go        a REFER that a customer application handles
 //	referral.go       a REFER that we send
+//	ownleg.go         an INVITE with Replaces by which a PBX moves its own leg to a new dialog
+//	lampkey.go        one by which a phone picks up or retrieves a call
 package transfer

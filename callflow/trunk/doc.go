@@ -7,6 +7,7 @@
 //	routetable.go the route table: the carriers for a number, and the caller ID to present
 //	health.go   carrier health: limits, failures, registration
 //	address.go  recognizes the addresses and certificates of carriers
+//	testcall.go lets an operator check that a carrier accepts calls, and that audio flows both ways
 //
 // A carrier that does not respond at all times out after [SilentTime]. Package routing decides the order of the carriers,
 // and when to try the next one.

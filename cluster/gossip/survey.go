@@ -13,14 +13,14 @@ import (
 
 	"github.com/hashicorp/memberlist"
 
-	"github.com/conclave-voice/conclave/cluster/dial"
+	"github.com/conclave-voice/conclave/internal/tcp"
 )
 
 // Survey reads the members of a cluster without joining it: the other nodes learn nothing of this one, and no file is written.
 type Survey struct {
 	Cluster string
 	Keys    [][]byte
-	Dialer  dial.Dialer
+	Dialer  tcp.Dialer
 }
 
 // KnownAddresses returns the wide-pool addresses that a node would try to join: its seeds, and those in its seed file.
@@ -87,7 +87,7 @@ func (s Survey) AskAll(ctx context.Context, addresses []string, grace time.Durat
 // observer is the transport and the delegates of a memberlist that has no members, and only makes one exchange of state.
 type observer struct {
 	ctx     context.Context
-	dialer  dial.Dialer
+	dialer  tcp.Dialer
 	address string
 	members []Member
 }

@@ -11,8 +11,8 @@ import (
 
 	"github.com/hashicorp/go-hclog"
 
-	"github.com/conclave-voice/conclave/cluster/dial"
 	"github.com/conclave-voice/conclave/cluster/registry"
+	"github.com/conclave-voice/conclave/internal/tcp"
 )
 
 // Config configures a Group. Fields without a default must be set.
@@ -38,7 +38,7 @@ type Config struct {
 
 	// Dialer connects to other nodes; by default a plain one. With a LocalAddr it
 	// keeps Raft on one of the node's addresses.
-	Dialer dial.Dialer
+	Dialer tcp.Dialer
 
 	// Seeds are the ids of the nodes that bootstrap the group together, the same list on each; see the package comment. A node that
 	// joins a running site has none.

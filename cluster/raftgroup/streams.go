@@ -12,8 +12,8 @@ import (
 	"github.com/hashicorp/go-hclog"
 	"github.com/hashicorp/raft"
 
-	"github.com/conclave-voice/conclave/cluster/dial"
 	"github.com/conclave-voice/conclave/internal/pacing"
+	"github.com/conclave-voice/conclave/internal/tcp"
 )
 
 // protocol is the ALPN prefix of a connection to a Raft server; the server's id follows.
@@ -30,7 +30,7 @@ type streams struct {
 	listener net.Listener
 	server   *tls.Config
 	client   *tls.Config
-	dialer   dial.Dialer
+	dialer   tcp.Dialer
 	logger   hclog.Logger
 
 	accepted chan net.Conn
@@ -80,7 +80,7 @@ func (s *streams) Dial(address raft.ServerAddress, timeout time.Duration) (net.C
 	config.NextProtos = []string{protocol + string(id)}
 	ctx, cancel := context.WithTimeout(s.ctx, timeout)
 	defer cancel()
-	conn, err := dial.TLS(ctx, s.dialer, hostPort, config)
+	conn, err := tcp.DialTLS(ctx, s.dialer, hostPort, config)
 	if err != nil {
 		return nil, fmt.Errorf("connecting to Raft server %s: %w", address, err)
 	}

@@ -15,7 +15,7 @@ import (
 	"time"
 
 	"github.com/conclave-voice/conclave/cluster/certs"
-	"github.com/conclave-voice/conclave/cluster/dial"
+	"github.com/conclave-voice/conclave/internal/tcp"
 )
 
 const (
@@ -40,7 +40,7 @@ type Client struct {
 }
 
 // NewClient returns a client with the identity of bundle. dialer may have a local address.
-func NewClient(bundle *certs.Bundle, addresses Addresses, codes Codes, dialer dial.Dialer) *Client {
+func NewClient(bundle *certs.Bundle, addresses Addresses, codes Codes, dialer tcp.Dialer) *Client {
 	c := &Client{self: bundle.Identity(), bundle: bundle, addresses: addresses, codes: codes}
 	protocols := new(http.Protocols)
 	protocols.SetHTTP2(true)
@@ -62,7 +62,7 @@ func (c *Client) Close() { c.transport.CloseIdleConnections() }
 func host(node certs.Identity) string { return node.Node + "." + node.Site }
 
 // dial connects to the node that a URL's host names.
-func (c *Client) dial(ctx context.Context, hostPort string, dialer dial.Dialer) (net.Conn, error) {
+func (c *Client) dial(ctx context.Context, hostPort string, dialer tcp.Dialer) (net.Conn, error) {
 	name, _, err := net.SplitHostPort(hostPort)
 	if err != nil {
 		return nil, err
@@ -77,11 +77,11 @@ func (c *Client) dial(ctx context.Context, hostPort string, dialer dial.Dialer) 
 	config.NextProtos = []string{"h2"}
 	config.ServerName = name
 	if site != c.self.Site {
-		dialer = dial.SmallSegments(dialer)
+		dialer = tcp.SmallSegments(dialer)
 	}
 	ctx, cancel := context.WithTimeout(ctx, dialTime)
 	defer cancel()
-	return dial.TLS(ctx, dialer, addr, config)
+	return tcp.DialTLS(ctx, dialer, addr, config)
 }
 
 // Ping checks that a node responds. It retries as Ask does.

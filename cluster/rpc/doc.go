@@ -6,7 +6,7 @@
 //
 // An error crosses the wire as a code and a message. [Codes] lists the errors that have codes, so errors.Is gives the
 // same result at both ends. Only [Ask] retries a call, because only the caller knows whether that is safe. A connection
-// whose firewall state is lost is detected within a second (package stuck).
+// whose firewall state is lost is detected within a second (tcp.IsStuck).
 //
 // A revoked node (package certs) gets only one response: that it is revoked, with the revocation lists. Every request
 // is checked, so its existing connections are of no use to it.

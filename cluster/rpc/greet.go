@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"github.com/conclave-voice/conclave/cluster/certs"
-	"github.com/conclave-voice/conclave/cluster/dial"
+	"github.com/conclave-voice/conclave/internal/tcp"
 )
 
 // Greeting holds the identity, certificate expiry and clock that a node reveals to a connecting peer.
@@ -24,11 +24,11 @@ type Greeting struct {
 }
 
 // Greet connects to whichever node of the cluster is at HOST:PORT, without knowing its identity in advance.
-func Greet(ctx context.Context, bundle *certs.Bundle, address string, dialer dial.Dialer) (Greeting, error) {
+func Greet(ctx context.Context, bundle *certs.Bundle, address string, dialer tcp.Dialer) (Greeting, error) {
 	var g Greeting
 	config := bundle.ClientTLS(bundle.AnyNode())
 	config.NextProtos = []string{"h2"}
-	conn, err := dial.TLS(ctx, dialer, address, config)
+	conn, err := tcp.DialTLS(ctx, dialer, address, config)
 	if err != nil {
 		return g, fmt.Errorf("%w: %w", ErrUnreachable, err)
 	}

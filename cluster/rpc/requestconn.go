@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/conclave-voice/conclave/cluster/certs"
-	"github.com/conclave-voice/conclave/cluster/stuck"
+	"github.com/conclave-voice/conclave/internal/tcp"
 )
 
 // requestConn is the connection that a request goes by. Should it be stuck it is closed, and all that
@@ -28,7 +28,7 @@ func follow(ctx context.Context, bundle *certs.Bundle) (_ context.Context, stop 
 	l := &requestConn{}
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	l.timer = time.AfterFunc(stuck.After, l.check)
+	l.timer = time.AfterFunc(tcp.StuckAfter, l.check)
 	return httptrace.WithClientTrace(ctx, &httptrace.ClientTrace{GotConn: func(got httptrace.GotConnInfo) {
 		l.mu.Lock()
 		defer l.mu.Unlock()
@@ -44,10 +44,10 @@ func (l *requestConn) check() {
 	defer l.mu.Unlock()
 	switch {
 	case l.over:
-	case l.conn != nil && stuck.Conn(l.conn):
+	case l.conn != nil && tcp.IsStuck(l.conn):
 		l.conn.Close()
 	default:
-		l.timer.Reset(stuck.After)
+		l.timer.Reset(tcp.StuckAfter)
 	}
 }
 

@@ -11,9 +11,9 @@ import (
 	"github.com/jonboulle/clockwork"
 
 	"github.com/conclave-voice/conclave/cluster/certs"
-	"github.com/conclave-voice/conclave/cluster/dial"
 	"github.com/conclave-voice/conclave/cluster/rpc"
 	"github.com/conclave-voice/conclave/internal/pacing"
+	"github.com/conclave-voice/conclave/internal/tcp"
 )
 
 const (
@@ -27,7 +27,7 @@ type catchUp struct {
 	keyring     *keyring
 	revocations *revocations
 	missing     func(context.Context) []netip.AddrPort
-	dialer      dial.Dialer
+	dialer      tcp.Dialer
 	clock       clockwork.Clock
 	logger      hclog.Logger
 }

@@ -11,9 +11,9 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"github.com/conclave-voice/conclave/cluster/certs"
-	"github.com/conclave-voice/conclave/cluster/dial"
 	"github.com/conclave-voice/conclave/cluster/membership"
 	"github.com/conclave-voice/conclave/cluster/rpc"
+	"github.com/conclave-voice/conclave/internal/tcp"
 )
 
 // GossipKeys is the key ring of gossip; a gossip.Gossip.
@@ -32,7 +32,7 @@ type Config struct {
 	Gossip GossipKeys
 	// Missing lists RPC addresses at which gossip expects a node and finds none. Dialer connects to them.
 	Missing func(context.Context) []netip.AddrPort
-	Dialer  dial.Dialer
+	Dialer  tcp.Dialer
 	// Disconnect closes the long-lived connections (those of Raft) for which refused returns true.
 	Disconnect func(refused func(tls.ConnectionState) bool)
 	// ListsChanged is called after new revocation lists took effect. They may name this node.

@@ -5,4 +5,6 @@
 // wait: it runs a few jobs at a time and serves the customers in rotation. It can also bound each customer's CPU time.
 // Priorities would not do for that: Go's runtime wakes the audio threads through its other threads, so audio is late
 // whenever those saturate the CPUs.
+//
+// A [RateLimiter] limits how often each of many owners, such as SIP users, may do something.
 package quota

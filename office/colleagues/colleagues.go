@@ -13,7 +13,6 @@ import (
 	"github.com/conclave-voice/conclave/callflow/browser/turn"
 	"github.com/conclave-voice/conclave/callflow/call"
 	"github.com/conclave-voice/conclave/internal/quota"
-	"github.com/conclave-voice/conclave/internal/quota/ratelimit"
 	"github.com/conclave-voice/conclave/sip/signaling"
 	"github.com/conclave-voice/conclave/store"
 )
@@ -41,7 +40,7 @@ type Service struct {
 	node    *call.Node
 	users   Users
 	turn    *turn.Servers
-	rate    *ratelimit.Limiter[string]
+	rate    *quota.RateLimiter[string]
 	queries *quota.Pool[store.CustomerID]
 }
 
@@ -49,7 +48,7 @@ type Service struct {
 func New(node *call.Node, users Users, relays *turn.Servers) *Service {
 	return &Service{
 		node: node, users: users, turn: relays,
-		rate: ratelimit.New[string](searchInterval, searchBurst), queries: quota.NewPool[store.CustomerID](maxQueries, maxQueriesEach),
+		rate: quota.NewRateLimiter[string](searchInterval, searchBurst), queries: quota.NewPool[store.CustomerID](maxQueries, maxQueriesEach),
 	}
 }
 

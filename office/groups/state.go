@@ -7,7 +7,7 @@ import (
 
 	"github.com/jonboulle/clockwork"
 
-	"github.com/conclave-voice/conclave/office/forwarding"
+	"github.com/conclave-voice/conclave/office/usersettings"
 	"github.com/conclave-voice/conclave/replication/activity"
 	"github.com/conclave-voice/conclave/replication/officestate"
 	"github.com/conclave-voice/conclave/store"
@@ -27,7 +27,7 @@ const (
 // State is a node's view of all groups. Any goroutine may use it.
 type State struct {
 	logins   officestate.Table[bool] // by user and queue
-	settings *forwarding.Settings
+	settings *usersettings.Forwarding
 	board    *activity.Board
 	clock    clockwork.Clock
 	calls    *lastCalls
@@ -36,7 +36,7 @@ type State struct {
 // New returns the view, and begins to follow the board.
 func New(state *officestate.State, board *activity.Board, clock clockwork.Clock) *State {
 	return &State{
-		logins: officestate.NewTable[bool](state, "queue-login", officestate.Durable), settings: forwarding.New(state), board: board,
+		logins: officestate.NewTable[bool](state, "queue-login", officestate.Durable), settings: usersettings.NewForwarding(state), board: board,
 		clock: clock, calls: newLastCalls(board, clock),
 	}
 }

@@ -10,7 +10,7 @@ import (
 	"github.com/jonboulle/clockwork"
 
 	"github.com/conclave-voice/conclave/callflow/notifier"
-	"github.com/conclave-voice/conclave/office/forwarding"
+	"github.com/conclave-voice/conclave/office/usersettings"
 	"github.com/conclave-voice/conclave/replication/activity"
 	"github.com/conclave-voice/conclave/replication/officestate"
 	"github.com/conclave-voice/conclave/store"
@@ -133,7 +133,7 @@ func TestLampOfDoNotDisturb(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	settings, ann := forwarding.New(state), store.SIPUser{ID: "id of ann", Username: "ann"}
+	settings, ann := usersettings.NewForwarding(state), store.SIPUser{ID: "id of ann", Username: "ann"}
 	p := Package{Directory: office{}, Forwarding: settings}
 	name, _ := p.Resolve(t.Context(), ann, "acme", "*78")
 	for on, want := range map[bool]string{true: confirmed, false: terminated} {

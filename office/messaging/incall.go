@@ -7,7 +7,6 @@ import (
 	"github.com/conclave-voice/conclave/callflow/member"
 	"github.com/conclave-voice/conclave/conference/roster"
 	"github.com/conclave-voice/conclave/internal/quota"
-	"github.com/conclave-voice/conclave/internal/quota/ratelimit"
 	"github.com/conclave-voice/conclave/sip/signaling"
 	"github.com/conclave-voice/conclave/store"
 )
@@ -15,13 +14,14 @@ import (
 // InCall passes a MESSAGE in the dialog of a two-party call on to the other party. The dialog authenticates it, and it is never stored.
 type InCall struct {
 	members *member.Service
-	rate    *ratelimit.Limiter[store.CallID]
+	rate    *quota.RateLimiter[store.CallID]
 	pending *quota.Pool[store.CustomerID]
 }
 
 // NewInCall returns that of a node. Any goroutine may use it.
 func NewInCall(members *member.Service) *InCall {
-	return &InCall{members, ratelimit.New[store.CallID](sendInterval, sendBurst), quota.NewPool[store.CustomerID](maxPending, maxPendingEach)}
+	return &InCall{members, quota.NewRateLimiter[store.CallID](sendInterval, sendBurst),
+		quota.NewPool[store.CustomerID](maxPending, maxPendingEach)}
 }
 
 // Serve returns false for a call without another party.

@@ -10,7 +10,6 @@ import (
 	"github.com/conclave-voice/conclave/callflow/call"
 	"github.com/conclave-voice/conclave/callflow/registrar"
 	"github.com/conclave-voice/conclave/internal/quota"
-	"github.com/conclave-voice/conclave/internal/quota/ratelimit"
 	"github.com/conclave-voice/conclave/replication/officestate"
 	"github.com/conclave-voice/conclave/sip/signaling"
 	"github.com/conclave-voice/conclave/store"
@@ -58,14 +57,14 @@ type Service struct {
 	config            Config
 	inboxes           *inboxes
 	courier           *courier
-	rate              *ratelimit.Limiter[string]
+	rate              *quota.RateLimiter[string]
 	pending, branches *quota.Pool[store.CustomerID]
 }
 
 // New returns the service of a node. Call Run.
 func New(c Config) *Service {
 	s := &Service{
-		config: c, inboxes: newInboxes(c.State), rate: ratelimit.New[string](sendInterval, sendBurst),
+		config: c, inboxes: newInboxes(c.State), rate: quota.NewRateLimiter[string](sendInterval, sendBurst),
 		pending:  quota.NewPool[store.CustomerID](maxPending, maxPendingEach),
 		branches: quota.NewPool[store.CustomerID](maxBranches, maxBranchesEach),
 	}

@@ -10,7 +10,7 @@ import (
 	"github.com/conclave-voice/conclave/callflow/member"
 	"github.com/conclave-voice/conclave/callflow/outbound"
 	"github.com/conclave-voice/conclave/callflow/outbound/gate"
-	"github.com/conclave-voice/conclave/callflow/transfer/replaces"
+	"github.com/conclave-voice/conclave/callflow/transfer"
 	"github.com/conclave-voice/conclave/media/prompt"
 	"github.com/conclave-voice/conclave/replication/activity"
 	"github.com/conclave-voice/conclave/store"
@@ -97,7 +97,7 @@ func (r *retriever) claim(ctx context.Context) (call.Connected, *call.Rejection)
 // candidates returns the calls in the slot: those of this site first, and then the oldest. There are several only after a partition.
 func (r *retriever) candidates() []activity.Dialog {
 	var near, remote []activity.Dialog
-	for _, d := range replaces.Narrow(r.call, r.app.node.Activity.Of(slotOf(r.call))) {
+	for _, d := range transfer.NarrowToReplaced(r.call, r.app.node.Activity.Of(slotOf(r.call))) {
 		if d.Node.Site == r.app.node.Place.Site {
 			near = append(near, d)
 		} else {

@@ -8,7 +8,7 @@ import (
 	"github.com/conclave-voice/conclave/callflow/call"
 	"github.com/conclave-voice/conclave/callflow/directory"
 	"github.com/conclave-voice/conclave/callflow/outbound"
-	"github.com/conclave-voice/conclave/callflow/transfer/replaces"
+	"github.com/conclave-voice/conclave/callflow/transfer"
 	"github.com/conclave-voice/conclave/replication/activity"
 	"github.com/conclave-voice/conclave/store"
 )
@@ -38,9 +38,9 @@ func (a *Application) Accept(ctx context.Context, c *call.Call) (call.Acceptance
 	if rejection != nil {
 		return call.Acceptance{}, rejection
 	}
-	ringing := replaces.Narrow(c, a.node.Activity.OfCustomer(c.Target.CustomerID))
+	ringing := transfer.NarrowToReplaced(c, a.node.Activity.OfCustomer(c.Target.CustomerID))
 	ringing = slices.DeleteFunc(ringing, func(d activity.Dialog) bool { return !d.Ringing() || !s.user(d.Name) })
-	if len(ringing) == 0 && !replaces.Named(c) {
+	if len(ringing) == 0 && !transfer.NamedByReplaces(c) {
 		return call.Acceptance{}, reject(404, "no call rings there").WithWarning("No call is ringing there.")
 	}
 	return call.Acceptance{Confirm: func(ctx context.Context) (call.Connected, *call.Rejection) { return a.pick(ctx, c, ringing, s) }}, nil

@@ -13,7 +13,7 @@ import (
 	"github.com/jonboulle/clockwork"
 
 	"github.com/conclave-voice/conclave/callflow/registrar"
-	"github.com/conclave-voice/conclave/internal/quota/ratelimit"
+	"github.com/conclave-voice/conclave/internal/quota"
 	"github.com/conclave-voice/conclave/replication/officestate"
 	"github.com/conclave-voice/conclave/sip/signaling"
 	"github.com/conclave-voice/conclave/store"
@@ -43,7 +43,7 @@ type published = officestate.Entry[publication]
 type Publications struct {
 	table officestate.Table[publication]
 	clock clockwork.Clock
-	rate  *ratelimit.Limiter[string]
+	rate  *quota.RateLimiter[string]
 
 	mu sync.Mutex // makes the check of an entity tag and the write one step
 }
@@ -51,7 +51,7 @@ type Publications struct {
 func newPublications(c Config) *Publications {
 	return &Publications{
 		table: officestate.NewTable[publication](c.State, "presence.publication", officestate.Cluster), clock: c.Node.Clock,
-		rate: ratelimit.New[string](publishInterval, publishBurst),
+		rate: quota.NewRateLimiter[string](publishInterval, publishBurst),
 	}
 }
 

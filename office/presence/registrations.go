@@ -10,7 +10,7 @@ import (
 
 	"github.com/conclave-voice/conclave/callflow/directory"
 	"github.com/conclave-voice/conclave/callflow/registrar"
-	"github.com/conclave-voice/conclave/internal/quota/ratelimit"
+	"github.com/conclave-voice/conclave/internal/quota"
 	"github.com/conclave-voice/conclave/replication/activity"
 	"github.com/conclave-voice/conclave/replication/officestate"
 	"github.com/conclave-voice/conclave/store"
@@ -32,11 +32,12 @@ const (
 // promptBudget limits the records that a node writes at once. One customer may use half of it.
 type promptBudget struct {
 	all  *rate.Limiter
-	each *ratelimit.Limiter[store.CustomerID]
+	each *quota.RateLimiter[store.CustomerID]
 }
 
 func newPromptBudget() promptBudget {
-	return promptBudget{rate.NewLimiter(promptRate, promptBurst), ratelimit.New[store.CustomerID](2*time.Second/promptRate, promptBurst/2)}
+	return promptBudget{rate.NewLimiter(promptRate, promptBurst),
+		quota.NewRateLimiter[store.CustomerID](2*time.Second/promptRate, promptBurst/2)}
 }
 
 func (b promptBudget) allow(customer store.CustomerID, now time.Time) bool {

@@ -24,7 +24,7 @@ type Directory interface {
 	Colleague(ctx context.Context, c store.CustomerID, name string) (user store.SIPUser, found bool)
 }
 
-// Settings has the users' do not disturb. forwarding.Settings implements it.
+// Settings has the users' do not disturb. usersettings.Forwarding implements it.
 type Settings interface {
 	DoNotDisturb(customer store.CustomerID, user store.SIPUser) bool
 	Watch(f func(customer store.CustomerID, userKey string))

@@ -12,7 +12,7 @@ import (
 
 	"github.com/conclave-voice/conclave/callflow/call"
 	"github.com/conclave-voice/conclave/callflow/registrar"
-	"github.com/conclave-voice/conclave/office/forwarding"
+	"github.com/conclave-voice/conclave/office/usersettings"
 	"github.com/conclave-voice/conclave/replication/activity"
 	"github.com/conclave-voice/conclave/replication/feed"
 	"github.com/conclave-voice/conclave/replication/officestate"
@@ -36,7 +36,7 @@ type world struct {
 type node struct {
 	*Service
 	world    *world
-	settings *forwarding.Settings
+	settings *usersettings.Forwarding
 	writes   int // of registration records
 }
 
@@ -48,7 +48,7 @@ func newWorld(t *testing.T, names ...string) *world {
 		w.must(err)
 		t.Cleanup(func() { w.must(state.Close()) })
 		core := call.NewNode(call.Config{Place: store.Place{Site: name[:1], Node: name}, Clock: w.clock, Logger: hclog.NewNullLogger()})
-		n := &node{world: w, settings: forwarding.New(state)}
+		n := &node{world: w, settings: usersettings.NewForwarding(state)}
 		n.Service = New(Config{
 			Node: core, Directory: w, Registrar: registrar.NewService(core, "", nil), State: state, Settings: n.settings, Cluster: n,
 		})

@@ -82,7 +82,7 @@ type clientLayer struct {
 	stats     *counters
 	tasks     *tasks
 	transport *transport
-	isStuck   func(net.Conn) bool // stuck.Conn, except in tests
+	isStuck   func(net.Conn) bool // tcp.IsStuck, except in tests
 
 	mu      sync.Mutex
 	byKey   map[string]*clientTx

@@ -10,7 +10,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/conclave-voice/conclave/cluster/dial"
+	"github.com/conclave-voice/conclave/internal/tcp"
 	"github.com/conclave-voice/conclave/media/addresses"
 )
 
@@ -209,9 +209,9 @@ func (tr *transport) connect(ctx context.Context, h hop, peer netip.AddrPort) (*
 	if isWebSocket(h.network) {
 		return nil, fmt.Errorf("%w: the WebSocket from %s is closed", ErrTransport, peer)
 	}
-	var d dial.Dialer = &net.Dialer{Timeout: tr.config.Limits.MessageTimeout, LocalAddr: tr.dialFrom(peer.Addr())}
+	var d tcp.Dialer = &net.Dialer{Timeout: tr.config.Limits.MessageTimeout, LocalAddr: tr.dialFrom(peer.Addr())}
 	if h.node != "" {
-		d = dial.SmallSegments(d)
+		d = tcp.SmallSegments(d)
 	}
 	c, err := d.DialContext(ctx, "tcp", peer.String())
 	switch {

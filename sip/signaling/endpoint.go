@@ -11,7 +11,7 @@ import (
 
 	"github.com/hashicorp/go-hclog"
 
-	"github.com/conclave-voice/conclave/cluster/stuck"
+	"github.com/conclave-voice/conclave/internal/tcp"
 	"github.com/conclave-voice/conclave/sip/sipdns"
 )
 
@@ -85,7 +85,7 @@ func Listen(c Config, h Handler) (*Endpoint, error) {
 	}
 	e.clients = &clientLayer{
 		config: &e.config, logger: e.logger, stats: e.stats, tasks: e.tasks, transport: e.transport,
-		isStuck: stuck.Conn, byKey: map[string]*clientTx{},
+		isStuck: tcp.IsStuck, byKey: map[string]*clientTx{},
 	}
 	for _, l := range c.Listen {
 		if err := e.transport.bind(l); err != nil {

@@ -9,7 +9,7 @@ import (
 
 	"github.com/emiago/sipgo/sip"
 
-	"github.com/conclave-voice/conclave/cluster/stuck"
+	"github.com/conclave-voice/conclave/internal/tcp"
 )
 
 // A request over TCP is sent once (RFC 3261 section 17.1.1.2). If a firewall has lost the connection's state, it never arrives, and its
@@ -36,7 +36,7 @@ func (w *requestPath) WriteMsg(m sip.Message) error {
 // watchConn monitors the connection of a TCP request until there is a response. It checks at once, because after a partition the
 // connection may be stuck on an earlier request, in TCP's retransmission backoff.
 func (cl *clientLayer) watchConn(t *clientTx, w *requestPath, c *tcpConn) {
-	tick := time.NewTicker(stuck.After) // real time, like the kernel's
+	tick := time.NewTicker(tcp.StuckAfter) // real time, like the kernel's
 	defer tick.Stop()
 	for !t.heard.Load() {
 		if err := c.server.refused(); err != nil {

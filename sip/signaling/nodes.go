@@ -182,7 +182,7 @@ func (tr *transport) screen(t *tcpConn) (plain bool) {
 }
 
 // peek returns the first byte of a TCP connection and leaves it in the socket. A buffering wrapper would hide the socket from
-// package stuck.
+// tcp.IsStuck.
 func peek(c net.Conn, timeout time.Duration) (byte, error) {
 	raw, err := c.(*net.TCPConn).SyscallConn()
 	if err != nil {

@@ -1,4 +1,4 @@
-// Firefox ignores a node's loopback ICE candidate, so it gets that of a relay on the same machine instead (package localrelay).
+// Firefox ignores a node's loopback ICE candidate, so it gets that of a relay on the same machine instead (localrelay.go).
 
 const loopbackCandidate = / (127\.[\d.]+|::1) (\d+) typ host/;
 

@@ -1,4 +1,4 @@
-// The room in the page's address, and what the node tells about it before the call (package prejoin).
+// The room in the page's address, and what the node tells about it before the call (prejoin.go).
 
 /**
  * @typedef {object} Details

@@ -14,7 +14,7 @@ import (
 	"github.com/conclave-voice/conclave/callflow"
 	"github.com/conclave-voice/conclave/callflow/call"
 	"github.com/conclave-voice/conclave/callflow/custody"
-	"github.com/conclave-voice/conclave/callflow/focus/evacuation"
+	"github.com/conclave-voice/conclave/callflow/focus"
 	"github.com/conclave-voice/conclave/callflow/standby"
 	"github.com/conclave-voice/conclave/cluster/serviceaddress"
 	"github.com/conclave-voice/conclave/cmd/node/clustering"
@@ -171,9 +171,9 @@ func (s *System) Evacuate(ctx context.Context, each func()) error {
 	return nil
 }
 
-func (s *System) newEvacuator() *evacuation.Evacuator {
+func (s *System) newEvacuator() *focus.Evacuator {
 	c := &s.config
-	return &evacuation.Evacuator{Host: c.Host, Locator: c.Cluster.Locator(), Logger: c.Logger, Draining: c.Draining}
+	return &focus.Evacuator{Host: c.Host, Locator: c.Cluster.Locator(), Logger: c.Logger, Draining: c.Draining}
 }
 
 // StepAside is for a stopping node whose site has others, or a standby site. It moves the conferences, then the addresses, and then the

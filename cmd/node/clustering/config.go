@@ -10,10 +10,10 @@ import (
 	"strconv"
 
 	"github.com/conclave-voice/conclave/api/v1"
-	"github.com/conclave-voice/conclave/cluster/dial"
 	"github.com/conclave-voice/conclave/cluster/gossip"
 	"github.com/conclave-voice/conclave/cluster/raftgroup"
 	"github.com/conclave-voice/conclave/cmd/node/setting"
+	"github.com/conclave-voice/conclave/internal/tcp"
 	"github.com/conclave-voice/conclave/media/addresses"
 	"github.com/conclave-voice/conclave/sites/admin"
 	"github.com/conclave-voice/conclave/sites/discovery"
@@ -56,7 +56,7 @@ type Config struct {
 
 // Network carries RPC, Raft and gossip. A simulation replaces it.
 type Network struct {
-	Dialer dial.Dialer
+	Dialer tcp.Dialer
 	Listen func(network, address string) (net.Listener, error)
 	Gossip gossip.Network
 }

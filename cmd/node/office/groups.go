@@ -1,7 +1,7 @@
 package office
 
 import (
-	"github.com/conclave-voice/conclave/office/agentcodes"
+	"github.com/conclave-voice/conclave/office/codes"
 	"github.com/conclave-voice/conclave/office/groups"
 	"github.com/conclave-voice/conclave/office/queue"
 	"github.com/conclave-voice/conclave/store"
@@ -14,6 +14,6 @@ func (s *System) addGroups() {
 	core.Dialer.Groups = s.Groups
 	queues := queue.New(core.Node, core.Dialer, core.Directory, s.Groups)
 	core.Register(store.ApplicationQueue, queues)
-	core.Register(store.ApplicationAgents, agentcodes.Application{Groups: s.Groups, Directory: core.Directory})
+	core.Register(store.ApplicationAgents, codes.Agents{Groups: s.Groups, Directory: core.Directory})
 	s.background(queues.Run)
 }

@@ -10,11 +10,11 @@ import (
 	"github.com/conclave-voice/conclave/callflow/notifier"
 	"github.com/conclave-voice/conclave/callflow/registrar/phonerpc"
 	"github.com/conclave-voice/conclave/internal/contain"
-	"github.com/conclave-voice/conclave/office/forwardcodes"
-	"github.com/conclave-voice/conclave/office/forwarding"
+	"github.com/conclave-voice/conclave/office/codes"
 	"github.com/conclave-voice/conclave/office/groups"
 	"github.com/conclave-voice/conclave/office/mailbox"
 	"github.com/conclave-voice/conclave/office/presence"
+	"github.com/conclave-voice/conclave/office/usersettings"
 	"github.com/conclave-voice/conclave/office/voicemail"
 	"github.com/conclave-voice/conclave/replication/activity"
 	"github.com/conclave-voice/conclave/replication/officestate"
@@ -27,7 +27,7 @@ const stateFile = "office.db"
 
 // Config is the parts of a node that the features use.
 type Config struct {
-	Trail   forwardcodes.Trail
+	Trail   codes.Trail
 	Core    *callflow.Engine
 	Reader  *replica.Reader
 	Store   *sqlstore.Store
@@ -45,7 +45,7 @@ type System struct {
 	State    *officestate.State
 	Activity *activity.Board
 	// Forwarding has the users' call forwarding and do not disturb.
-	Forwarding *forwarding.Settings
+	Forwarding *usersettings.Forwarding
 	Presence   *presence.Service
 	// Notifier serves the event packages.
 	Notifier  *notifier.Service

@@ -8,14 +8,14 @@ import (
 	"path/filepath"
 	"strings"
 
-	"github.com/conclave-voice/conclave/callflow/browser/joinlink"
 	"github.com/conclave-voice/conclave/callflow/browser/turn"
+	"github.com/conclave-voice/conclave/callflow/browser/weblink"
 	"github.com/conclave-voice/conclave/cluster/certs"
 	"github.com/conclave-voice/conclave/cmd/node/setting"
 )
 
 // linkKeys returns the keys that sign room links: a cluster secret, or one on a single node's disk.
-func (n *Node) linkKeys() (joinlink.Keys, error) {
+func (n *Node) linkKeys() (weblink.Keys, error) {
 	if n.cluster != nil {
 		return n.cluster.SigningKeys, nil
 	}

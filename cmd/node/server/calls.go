@@ -14,7 +14,6 @@ import (
 	"github.com/conclave-voice/conclave/callflow/ivr/dialogue"
 	"github.com/conclave-voice/conclave/callflow/leg"
 	"github.com/conclave-voice/conclave/callflow/trunk"
-	"github.com/conclave-voice/conclave/callflow/trunk/trial"
 	"github.com/conclave-voice/conclave/cmd/node/office"
 	"github.com/conclave-voice/conclave/conference"
 	"github.com/conclave-voice/conclave/jambonz"
@@ -71,7 +70,7 @@ func (n *Node) openCalls(ctx context.Context) error {
 		return err
 	}
 	legs := leg.Config{Dial: n.dial, Ports: n.audio.Ports, Registry: n.audio.Codecs, Media: n.audio.Engine, Clock: n.clock, Logger: n.logger}
-	n.tests = &trial.Caller{Legs: legs, Health: n.carrierTracker, Place: n.run.Place,
+	n.tests = &trunk.Tester{Legs: legs, Health: n.carrierTracker, Place: n.run.Place,
 		Prompts: n.prompts, Traces: n.storage.Journal, Messages: n.messages, Clock: n.clock, Logger: n.logger.Named("call")}
 	if n.config.Seed {
 		return n.openTestCallee(ctx, n.prompts, legs)

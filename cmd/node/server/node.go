@@ -17,11 +17,10 @@ import (
 	"github.com/conclave-voice/conclave/api/clusterstatus"
 	"github.com/conclave-voice/conclave/callflow"
 	"github.com/conclave-voice/conclave/callflow/app/callback"
-	"github.com/conclave-voice/conclave/callflow/browser/joinlink"
+	"github.com/conclave-voice/conclave/callflow/browser/weblink"
 	"github.com/conclave-voice/conclave/callflow/intake"
 	"github.com/conclave-voice/conclave/callflow/registrar"
 	"github.com/conclave-voice/conclave/callflow/trunk"
-	"github.com/conclave-voice/conclave/callflow/trunk/trial"
 	"github.com/conclave-voice/conclave/cmd/node/audio"
 	"github.com/conclave-voice/conclave/cmd/node/callfailover"
 	"github.com/conclave-voice/conclave/cmd/node/charging"
@@ -79,12 +78,12 @@ type Node struct {
 	calls          *callflow.Engine
 	callbacks      *callback.Application
 	control        *jambonz.Application
-	tests          *trial.Caller
+	tests          *trunk.Tester
 	trunks         *trunk.RouteTable
 	carrierTracker *trunk.CarrierHealth
 	bindings       *registrar.File
 	messages       *ladder.Tracker
-	links          joinlink.Keys
+	links          weblink.Keys
 
 	sip        *signaling.Endpoint
 	testCallee *signaling.Endpoint // of conclave dev, or nil

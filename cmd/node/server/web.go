@@ -10,15 +10,13 @@ import (
 	"github.com/conclave-voice/conclave/api/callback"
 	"github.com/conclave-voice/conclave/api/console"
 	"github.com/conclave-voice/conclave/api/join"
-	"github.com/conclave-voice/conclave/api/join/localrelay"
-	"github.com/conclave-voice/conclave/api/join/prejoin"
 	"github.com/conclave-voice/conclave/api/phone"
 	"github.com/conclave-voice/conclave/store/replica"
 )
 
 // serveAPI serves the API and the web pages, and health and metrics unless they have their own address.
 func (n *Node) serveAPI(ctx context.Context) error {
-	relays := localrelay.New(n.audio.Ports.Contains)
+	relays := join.NewLocalRelays(n.audio.Ports.Contains)
 	defer relays.Close()
 	mux := http.NewServeMux()
 	mux.Handle("/api/", n.newAPI())
@@ -28,10 +26,10 @@ func (n *Node) serveAPI(ctx context.Context) error {
 		Refusal: api.RefusesCall, Logger: n.logger.Named("callback")}))
 	mux.Handle("GET /sip", n.sip)
 	mux.Handle("GET "+join.Prefix, join.Handler(n.config.Failover.StandbySockets()...))
-	mux.Handle(localrelay.Pattern, relays)
+	mux.Handle(join.LocalRelayPattern, relays)
 	local := replica.NewReader(n.storage.Store, n.storage.Replica, n.storage.Breaker).Preferring(func() bool { return true })
-	mux.Handle(prejoin.Pattern, prejoin.Handler{Catalogue: local, Guard: n.guard, LinkKeys: n.links, Country: n.checked.country, Clock: n.clock,
-		Logger: n.logger.Named("prejoin")})
+	mux.Handle(join.PrejoinPattern, join.Prejoin{Catalogue: local, Guard: n.guard, LinkKeys: n.links, Country: n.checked.country,
+		Clock: n.clock, Logger: n.logger.Named("prejoin")})
 	mux.Handle("GET "+phone.Prefix, phone.Handler(n.config.Failover.StandbySockets()...))
 	mux.Handle("GET /{$}", http.RedirectHandler(console.Prefix, http.StatusSeeOther))
 	if n.web.Monitoring == "" {

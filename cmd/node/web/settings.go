@@ -9,7 +9,6 @@ import (
 	"time"
 
 	"github.com/conclave-voice/conclave/api/auth"
-	"github.com/conclave-voice/conclave/api/auth/openid"
 	"github.com/conclave-voice/conclave/api/forwarded"
 	"github.com/conclave-voice/conclave/cluster/certfile"
 	"github.com/conclave-voice/conclave/cmd/node/devmode"
@@ -34,7 +33,7 @@ type Checked struct {
 	Settings
 	HTTPS    *certfile.Certificate // nil: plain HTTP
 	Proxies  forwarded.Proxies
-	Provider *openid.Provider // nil: there is none
+	Provider *auth.Provider // nil: there is none
 }
 
 // Check validates the settings, and reads their files.
@@ -88,7 +87,7 @@ func (c Settings) https() (*certfile.Certificate, error) {
 }
 
 // provider returns the OpenID Connect provider for sign-in, or nil. It need not be reachable yet.
-func (c Settings) provider() (*openid.Provider, error) {
+func (c Settings) provider() (*auth.Provider, error) {
 	if c.OIDCIssuer+c.OIDCClientID+c.OIDCClientSecretFile+c.OIDCName+c.OIDCScopes == "" {
 		return nil, nil
 	}
@@ -112,7 +111,7 @@ func (c Settings) provider() (*openid.Provider, error) {
 	if err != nil {
 		return nil, fmt.Errorf("--oidc-client-secret-file: %w", err)
 	}
-	return openid.New(openid.Config{Issuer: c.OIDCIssuer, ClientID: c.OIDCClientID, Secret: secret,
+	return auth.NewProvider(auth.ProviderConfig{Issuer: c.OIDCIssuer, ClientID: c.OIDCClientID, Secret: secret,
 		Name: cmp.Or(c.OIDCName, u.Hostname()), Scopes: strings.Fields(c.OIDCScopes), Return: auth.ReturnURL(c.PortalURL)}), nil
 }
 

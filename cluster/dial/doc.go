@@ -1,2 +1,0 @@
-// Package dial opens the TLS connections between nodes, over a network that a simulation can replace.
-package dial
