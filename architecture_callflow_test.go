@@ -51,7 +51,7 @@ var forbiddenCode = []struct{ pkg, code, why string }{
 	{handlers + `|^jambonz/program$|^callflow($|/(call|member|focus|transfer|notifier/conferenceevent|browser)$)`,
 		`Carriers\.Dial\(|Billing\.Authorize(Call|Free|Inside)\(|gate\.Delegated`,
 		"originate calls with outbound.Dialer.Invite, which applies the dial plan and the gate"},
-	{`^cmd/`, `\brpc\.(Handle|Call|Ask|Order)[[(]`, "cmd holds wiring and commands; a protocol belongs to the package of its subject"},
+	{`^cmd/`, `\brpc\.(Handle|Receive|Call|Ask|Order)[[(]`, "cmd holds wiring and commands; a protocol belongs to the package of its subject"},
 }
 
 // sourceFiles returns the text of a package's files by path, without its tests.

@@ -77,7 +77,7 @@ func (h *liveCalls) callIntoRoom(ctx context.Context, in *struct {
 
 // RefusesCall reports whether an error rejects the call to one number, rather than the whole request.
 func RefusesCall(err error) bool {
-	for _, refusal := range []error{outbound.ErrEmergency, outbound.ErrNoRoute, outbound.ErrNodeBusy, outbound.ErrClosed,
+	for _, refusal := range []error{dialplan.ErrEmergency, dialplan.ErrNoRoute, outbound.ErrNodeBusy, outbound.ErrClosed,
 		billing.ErrNotCallable, billing.ErrTooExpensive, billing.ErrBlocked, billing.ErrOutage,
 		store.ErrInsufficientFunds, store.ErrCallsAtOnce, store.ErrCallsADay, store.ErrAccountFull, store.ErrInvalid} {
 		if errors.Is(err, refusal) {

@@ -311,7 +311,7 @@ type inviting struct{}
 
 func (inviting) Invite(_ context.Context, in outbound.Invitation) (store.CallID, error) {
 	if in.To.String() == "112" {
-		return "", outbound.ErrEmergency
+		return "", dialplan.ErrEmergency
 	}
 	return "call", nil
 }

@@ -98,10 +98,8 @@ func (s *Settler) put(j *job) {
 	case <-s.stopped:
 		s.leave(j.xdr, "the node has stopped")
 	}
-	select {
-	case <-s.stopped:
+	if pacing.IsClosed(s.stopped) {
 		s.abandon() // there is no receiver any more
-	default:
 	}
 }
 

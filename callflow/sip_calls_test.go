@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/conclave-voice/conclave/billing"
+	"github.com/conclave-voice/conclave/callflow/dialplan"
 	"github.com/conclave-voice/conclave/callflow/outbound"
 	"github.com/conclave-voice/conclave/jambonz/control"
 	"github.com/conclave-voice/conclave/jambonz/verb"
@@ -95,7 +96,7 @@ func TestNumbersAtCarriersAreNoSIPTargets(t *testing.T) {
 			func() (control.Outcome, error) { return control.Outcome{}, nil })
 		return err
 	}
-	if err := call(carrier); !errors.Is(err, outbound.ErrNumberAtCarrier) || !errors.Is(err, store.ErrInvalid) {
+	if err := call(carrier); !errors.Is(err, dialplan.ErrNumberAtCarrier) || !errors.Is(err, store.ErrInvalid) {
 		t.Fatalf("a number at the carrier: %v", err)
 	}
 	p.must(call(pbx))

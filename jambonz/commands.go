@@ -8,6 +8,7 @@ import (
 	"github.com/conclave-voice/conclave/callflow/call"
 	"github.com/conclave-voice/conclave/callflow/callinfo"
 	"github.com/conclave-voice/conclave/conference"
+	"github.com/conclave-voice/conclave/internal/pacing"
 	"github.com/conclave-voice/conclave/jambonz/control"
 	interp "github.com/conclave-voice/conclave/jambonz/program"
 	"github.com/conclave-voice/conclave/store"
@@ -102,7 +103,7 @@ func (a *Application) execute(ctx context.Context, c *call.Call, k control.Comma
 	if err == nil {
 		o, err = ctl.session.Do(ctx, k)
 	}
-	failedOver := call.IsClosed(c.Done()) && c.Live().Status != callinfo.Ended
+	failedOver := pacing.IsClosed(c.Done()) && c.Live().Status != callinfo.Ended
 	switch o.Call = live.Known; {
 	case errors.Is(err, interp.ErrEnded) && (k.Verb != control.End || failedOver):
 		return o, callinfo.ErrNoCall

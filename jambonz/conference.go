@@ -4,9 +4,9 @@ import (
 	"slices"
 	"time"
 
-	"github.com/conclave-voice/conclave/callflow/call"
 	"github.com/conclave-voice/conclave/conference"
 	"github.com/conclave-voice/conclave/conference/roster"
+	"github.com/conclave-voice/conclave/internal/pacing"
 	interp "github.com/conclave-voice/conclave/jambonz/program"
 	"github.com/conclave-voice/conclave/store"
 )
@@ -34,7 +34,7 @@ func (ctl *controller) changed(st roster.ParticipantState) {
 	}
 	ctl.awaited = slices.DeleteFunc(ctl.awaited, func(a awaitedState) bool {
 		closeIf(a.holds(st), a.reached)
-		return call.IsClosed(a.reached) || ctl.call.Now().After(a.until)
+		return pacing.IsClosed(a.reached) || ctl.call.Now().After(a.until)
 	})
 	if ctl.state.Records && !ctl.recording && ctl.established() {
 		ctl.recording = true
@@ -124,7 +124,7 @@ func (l controlledCall) command(k conference.Command, holds func(roster.Particip
 			return interp.ErrEnded
 		}
 		timer.Stop()
-		if call.IsClosed(a.reached) {
+		if pacing.IsClosed(a.reached) {
 			return nil
 		}
 		if prepared || !c.Now().Before(a.until) {

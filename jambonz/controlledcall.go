@@ -14,6 +14,7 @@ import (
 	"github.com/conclave-voice/conclave/conference"
 	"github.com/conclave-voice/conclave/conference/mixer"
 	"github.com/conclave-voice/conclave/internal/fault"
+	"github.com/conclave-voice/conclave/internal/pacing"
 	interp "github.com/conclave-voice/conclave/jambonz/program"
 	"github.com/conclave-voice/conclave/media/prompt"
 	"github.com/conclave-voice/conclave/store"
@@ -146,7 +147,7 @@ func (l controlledCall) Play(ctx context.Context, sound mixer.Sound) error {
 	case <-ctx.Done():
 	}
 	return l.inTurn(func() error {
-		if !call.IsClosed(over) {
+		if !pacing.IsClosed(over) {
 			l.hush()
 		}
 		return nil

@@ -14,6 +14,7 @@ import (
 	"github.com/conclave-voice/conclave/callflow/transfer"
 	"github.com/conclave-voice/conclave/conference"
 	"github.com/conclave-voice/conclave/internal/fault"
+	"github.com/conclave-voice/conclave/internal/pacing"
 	"github.com/conclave-voice/conclave/jambonz/control"
 	interp "github.com/conclave-voice/conclave/jambonz/program"
 	"github.com/conclave-voice/conclave/jambonz/verb"
@@ -339,7 +340,7 @@ func (ctl *controller) note(step, detail string) {
 }
 
 func closeIf(condition bool, c chan struct{}) {
-	if condition && !call.IsClosed(c) {
+	if condition && !pacing.IsClosed(c) {
 		close(c)
 	}
 }

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"sync"
 
-	"github.com/conclave-voice/conclave/callflow/outbound"
+	"github.com/conclave-voice/conclave/callflow/dialplan"
 	"github.com/conclave-voice/conclave/conference"
 	"github.com/conclave-voice/conclave/conference/recording"
 	"github.com/conclave-voice/conclave/conference/roster"
@@ -53,7 +53,7 @@ var errorCodes = []struct {
 	{conference.ErrNoRecognizer, "no-recognizer"},
 	{conference.ErrWaiting, "waiting"},
 	{conference.ErrOldNode, "upgrading"},
-	{outbound.ErrEmergency, "emergency"},
+	{dialplan.ErrEmergency, "emergency"},
 	{store.ErrInsufficientFunds, "no-funds"},
 	{store.ErrCallsAtOnce, "limit"},
 	{store.ErrCallsADay, "limit"},

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/conclave-voice/conclave/callflow/custody"
+	"github.com/conclave-voice/conclave/internal/pacing"
 	"github.com/conclave-voice/conclave/store"
 )
 
@@ -271,7 +272,7 @@ func (h *handover) untilHangup(timeout time.Duration, offer func(context.Context
 	defer watcher.Wait()
 	defer cancel()
 	if d := c.Leg.Dialog(); d != nil {
-		if IsClosed(d.Done()) { // the leg learns of a BYE a moment after its dialog
+		if pacing.IsClosed(d.Done()) { // the leg learns of a BYE a moment after its dialog
 			return context.Canceled
 		}
 		watcher.Go(func() {

@@ -38,13 +38,3 @@ func (l *Latch) Done() <-chan struct{} {
 	}
 	return l.done
 }
-
-// IsClosed reports whether a channel is closed, without waiting.
-func IsClosed(c <-chan struct{}) bool {
-	select {
-	case <-c:
-		return true
-	default:
-		return false
-	}
-}

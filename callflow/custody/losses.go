@@ -11,12 +11,12 @@ const methodLosses = "node.lost-calls"
 
 // ServeLosses takes the number of calls that another node of the site has ended as it stopped. That node cannot report them any more.
 func ServeLosses(server *rpc.Server, bundle *certs.Bundle, count func(node string, calls uint32)) {
-	rpc.Handle(server, methodLosses, func(_ context.Context, peer certs.Identity, calls uint32) (struct{}, error) {
+	rpc.Receive(server, methodLosses, func(_ context.Context, peer certs.Identity, calls uint32) error {
 		err := bundle.SameSite()(peer)
 		if err == nil {
 			count(peer.Node, calls)
 		}
-		return struct{}{}, err
+		return err
 	})
 }
 

@@ -35,11 +35,11 @@ type takeRequest struct {
 
 // Serve lets the nodes of the bundle's site hand their calls to this one.
 func Serve(s *rpc.Server, bundle *certs.Bundle, replicas *Custody, calls Calls) {
-	rpc.Handle(s, methodTake, func(ctx context.Context, peer certs.Identity, r takeRequest) (struct{}, error) {
+	rpc.Receive(s, methodTake, func(ctx context.Context, peer certs.Identity, r takeRequest) error {
 		if err := bundle.SameSite()(peer); err != nil {
-			return struct{}{}, err
+			return err
 		}
-		return struct{}{}, replicas.Take(ctx, calls, r.Call, r.From)
+		return replicas.Take(ctx, calls, r.Call, r.From)
 	})
 }
 

@@ -29,9 +29,9 @@ func Serve(s *rpc.Server, hub *Hub) {
 	rpc.Handle(s, methodFetchEvents, func(ctx context.Context, _ certs.Identity, query PageRequest) (Page, error) {
 		return hub.Fetch(ctx, query), nil
 	})
-	rpc.Handle(s, methodSubscribe, func(_ context.Context, _ certs.Identity, w Subscription) (struct{}, error) {
+	rpc.Receive(s, methodSubscribe, func(_ context.Context, _ certs.Identity, w Subscription) error {
 		hub.Subscribe(w)
-		return struct{}{}, nil
+		return nil
 	})
 }
 

@@ -15,6 +15,7 @@ import (
 	"github.com/conclave-voice/conclave/callflow/leg"
 	"github.com/conclave-voice/conclave/callflow/outbound/gate"
 	"github.com/conclave-voice/conclave/callflow/trunk"
+	"github.com/conclave-voice/conclave/internal/pacing"
 	"github.com/conclave-voice/conclave/sip/signaling"
 	"github.com/conclave-voice/conclave/store"
 )
@@ -181,7 +182,7 @@ func (a *attempt) ring() (answered bool) {
 		c.Row.Cause = store.CauseNodeFailure
 	case c.Cancelled.IsSet():
 		c.Row.Cause = c.Cancelled.Cause()
-	case call.IsClosed(a.in.Over):
+	case pacing.IsClosed(a.in.Over):
 		c.Row.Cause = store.CauseCancelled
 		if why := a.in.cancelReason(); why.Protocol == signaling.ProtocolQ850 {
 			c.Row.Q850 = store.Q850(why.Cause)

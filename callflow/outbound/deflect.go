@@ -8,6 +8,7 @@ import (
 
 	"github.com/conclave-voice/conclave/callflow/call"
 	"github.com/conclave-voice/conclave/callflow/dialplan"
+	"github.com/conclave-voice/conclave/internal/pacing"
 	"github.com/conclave-voice/conclave/store"
 )
 
@@ -105,7 +106,7 @@ func (r forkResult) followDeflection(d *Dialer) bool {
 	if next == nil {
 		return false
 	}
-	if call.IsClosed(next.Over) {
+	if pacing.IsClosed(next.Over) {
 		next.notifyOutcome(store.Ending{Cause: store.CauseCancelled})
 		return true
 	}

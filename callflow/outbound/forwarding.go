@@ -8,11 +8,11 @@ import (
 	"strings"
 	"time"
 
-	"github.com/conclave-voice/conclave/callflow/call"
 	"github.com/conclave-voice/conclave/callflow/dialplan"
 	"github.com/conclave-voice/conclave/callflow/dialplan/identity"
 	"github.com/conclave-voice/conclave/callflow/outbound/gate"
 	"github.com/conclave-voice/conclave/conference"
+	"github.com/conclave-voice/conclave/internal/pacing"
 	"github.com/conclave-voice/conclave/store"
 )
 
@@ -97,7 +97,7 @@ func (c callee) ringTime(ctx context.Context) time.Duration {
 // divert sends a call that no phone has answered to the user's forwarding or mailbox. If it reports true, the new call reports the outcome.
 func (c callee) divert(e store.Ending, registered bool) (diverted bool) {
 	when, applies := conditionOf(e.Cause, registered)
-	if !applies || !c.mayDivert() || call.IsClosed(c.in.Over) {
+	if !applies || !c.mayDivert() || pacing.IsClosed(c.in.Over) {
 		return false
 	}
 	ctx, cancel := c.dialer.node.StoreContext(context.Background())

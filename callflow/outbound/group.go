@@ -8,11 +8,11 @@ import (
 	"strings"
 	"time"
 
-	"github.com/conclave-voice/conclave/callflow/call"
 	"github.com/conclave-voice/conclave/callflow/dialplan"
 	"github.com/conclave-voice/conclave/callflow/dialplan/identity"
 	"github.com/conclave-voice/conclave/callflow/outbound/gate"
 	"github.com/conclave-voice/conclave/conference"
+	"github.com/conclave-voice/conclave/internal/pacing"
 	"github.com/conclave-voice/conclave/store"
 )
 
@@ -51,7 +51,7 @@ func (g groupCall) ring(permit *gate.Permit) {
 	last, busy := forkResult{ending: store.Ending{Cause: store.CauseNoAnswer}}, len(turns) > 0
 	for _, phones := range turns {
 		left := d.node.Clock.Until(end)
-		if left < time.Second || call.IsClosed(in.Over) || d.node.Tasks.Closed() {
+		if left < time.Second || pacing.IsClosed(in.Over) || d.node.Tasks.Closed() {
 			break
 		}
 		if last = d.ringBranches(permit, in, phones, min(ringTime, left), func(Rung) bool { return false }); last.isFinal() {
@@ -126,7 +126,7 @@ func (g groupCall) toQueue() Invitation {
 // fallBack calls the group's fallback, under the rules of a user's forwarding. If it reports true, the new call reports the outcome.
 func (g groupCall) fallBack(e store.Ending) bool {
 	d, to := g.dialer, g.group.Fallback
-	if to == "" || g.in.Delivery != DeliverAsSet || g.in.Parallel || call.IsClosed(g.in.Over) {
+	if to == "" || g.in.Delivery != DeliverAsSet || g.in.Parallel || pacing.IsClosed(g.in.Over) {
 		return false
 	}
 	ctx, cancel := d.node.StoreContext(context.Background())

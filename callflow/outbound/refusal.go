@@ -21,13 +21,6 @@ var (
 	errNodeFull = fmt.Errorf("%w: it has reached its limit of calls", ErrNodeBusy)
 )
 
-// Refusals that package dialplan defines.
-var (
-	ErrEmergency       = dialplan.ErrEmergency
-	ErrNoRoute         = dialplan.ErrNoRoute
-	ErrNumberAtCarrier = dialplan.ErrNumberAtCarrier
-)
-
 // refusals has the SIP status of each refusal. The first match counts.
 var refusals = []struct {
 	status int
@@ -56,7 +49,7 @@ func StatusOf(err error) int {
 // RefusalPrompt returns the announcement for an error of Invite or Check.
 func RefusalPrompt(err error) prompt.ID {
 	switch {
-	case errors.Is(err, ErrEmergency):
+	case errors.Is(err, dialplan.ErrEmergency):
 		return prompt.NoEmergency
 	case StatusOf(err) == 503:
 		return prompt.CalledFailed

@@ -17,6 +17,7 @@ import (
 	"github.com/conclave-voice/conclave/callflow/outbound/gate"
 	"github.com/conclave-voice/conclave/conference"
 	"github.com/conclave-voice/conclave/conference/roster"
+	"github.com/conclave-voice/conclave/internal/pacing"
 	"github.com/conclave-voice/conclave/store"
 )
 
@@ -111,7 +112,7 @@ func (a *attempt) ringByEdge(ctx context.Context, edge store.Place) {
 	for end := c.Now().Add(a.in.Waiting.ringTime()); ctx.Err() == nil && c.Now().Before(end) && a.dialer.rerouted.has(c.Row.ID); {
 		c.Pause(edgePollInterval)
 	}
-	if call.IsClosed(a.in.Over) || c.Cancelled.IsSet() {
+	if pacing.IsClosed(a.in.Over) || c.Cancelled.IsSet() {
 		a.dialer.unringAt(edge, c.Row.ID, a.in.cancelReason())
 	}
 }
@@ -172,7 +173,7 @@ func (d *Dialer) watchRerouted(node store.Place, id store.CallID, in *Invitation
 	over := func() bool { return !d.rerouted.has(id) }
 	d.whenLost(node, call.StallGrace, over, func() { d.Outcome(id, store.Ending{Cause: store.CauseNodeFailure}) })
 	if in.Over != nil {
-		d.when(over, func() bool { return call.IsClosed(in.Over) }, func() { d.unringAt(node, id, in.cancelReason()) })
+		d.when(over, func() bool { return pacing.IsClosed(in.Over) }, func() { d.unringAt(node, id, in.cancelReason()) })
 	}
 }
 

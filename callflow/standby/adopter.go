@@ -56,11 +56,11 @@ func (a *Adopter) Attempt(id store.CallID, m call.Migration) (done func(moved bo
 }
 
 // serveAdopt does not wait. A node of a third site only learns of the takeover.
-func (a *Adopter) serveAdopt(_ context.Context, peer certs.Identity, r adoptRequest) (struct{}, error) {
+func (a *Adopter) serveAdopt(_ context.Context, peer certs.Identity, r adoptRequest) error {
 	c := a.config
 	a.takenOver(r.Site, peer.Site)
 	if peer.Site != c.self().Site {
-		return struct{}{}, nil
+		return nil
 	}
 	for home, addresses := range r.Addresses {
 		c.Node.Tasks.Go("site failover", func() { a.adoptAddresses(r.Site, home, addresses) })
@@ -68,7 +68,7 @@ func (a *Adopter) serveAdopt(_ context.Context, peer certs.Identity, r adoptRequ
 	for _, g := range r.Groups {
 		c.Node.Tasks.Go("site failover", func() { a.adoptGroup(r.Site, g) })
 	}
-	return struct{}{}, nil
+	return nil
 }
 
 func (a *Adopter) adoptAddresses(site, home string, addresses []serviceaddress.Address) {

@@ -153,7 +153,7 @@ func (r *receiver) takeOver(ctx context.Context, held *replica, m call.Migration
 func (r *receiver) deliver(ctx context.Context, request adoptRequest, nodes []string) {
 	for _, node := range nodes {
 		within, cancel := context.WithTimeout(ctx, suspicionTime)
-		_, err := rpc.Call[adoptRequest, struct{}](within, r.Client, r.View.Identity(r.self().Site, node), methodAdopt, request)
+		err := rpc.Send(within, r.Client, r.View.Identity(r.self().Site, node), methodAdopt, request)
 		cancel()
 		if err == nil {
 			return

@@ -88,7 +88,7 @@ func New(c Config) *Service {
 	}
 	rpc.Handle(c.Server, methodCopy, s.receiver.receive)
 	rpc.Handle(c.Server, methodWitness, s.receiver.testify)
-	rpc.Handle(c.Server, methodAdopt, s.Adopter.serveAdopt)
+	rpc.Receive(c.Server, methodAdopt, s.Adopter.serveAdopt)
 	rpc.Handle(c.Server, methodOffer, s.Adopter.serveOffer)
 	rpc.Handle(c.Server, methodPoll, s.servePoll)
 	rpc.Handle(c.Server, methodHosts, func(_ context.Context, _ certs.Identity, room store.RoomID) (bool, error) {

@@ -5,6 +5,7 @@ import (
 
 	"github.com/conclave-voice/conclave/callflow/call"
 	"github.com/conclave-voice/conclave/callflow/leg"
+	"github.com/conclave-voice/conclave/internal/pacing"
 	"github.com/conclave-voice/conclave/sip/signaling"
 )
 
@@ -40,7 +41,7 @@ func (o *Offered) Finish(status int) {
 }
 
 // Finished reports whether Finish has been called.
-func (o *Offered) Finished() bool { return call.IsClosed(o.finished) }
+func (o *Offered) Finished() bool { return pacing.IsClosed(o.finished) }
 
 // Flush waits until the NOTIFYs have been answered or have timed out. Finish must have been called.
 func (o *Offered) Flush() { o.sub.flush() }

@@ -126,12 +126,7 @@ func mayFound(seeds []string, self Member, live map[raft.ServerID]Member) bool {
 		}
 		there[m.Node]++
 	}
-	for _, seed := range seeds {
-		if there[seed] != 1 {
-			return false
-		}
-	}
-	return true
+	return !slices.ContainsFunc(seeds, func(seed string) bool { return there[seed] != 1 })
 }
 
 // seedsConfirm queries the other seeds directly whether they have never been in a group, because gossip may be stale.

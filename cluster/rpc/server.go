@@ -84,6 +84,13 @@ func Handle[Req, Resp any](s *Server, name string, do func(ctx context.Context, 
 	s.methods[name] = method{Signature{reflect.TypeFor[Req](), reflect.TypeFor[Resp]()}, serve}
 }
 
+// Receive is [Handle] for a method whose response is empty.
+func Receive[Req any](s *Server, name string, do func(ctx context.Context, peer certs.Identity, req Req) error) {
+	Handle(s, name, func(ctx context.Context, peer certs.Identity, req Req) (struct{}, error) {
+		return struct{}{}, do(ctx, peer, req)
+	})
+}
+
 // Run serves RPCs with the identity of bundle until ctx is done, and then gives those in flight a few seconds to finish. It closes
 // the listener.
 func (s *Server) Run(ctx context.Context, l net.Listener, bundle *certs.Bundle) error {

@@ -63,3 +63,13 @@ func Wake(loop chan<- struct{}) {
 	default:
 	}
 }
+
+// IsClosed reports whether a channel is closed, without waiting.
+func IsClosed(c <-chan struct{}) bool {
+	select {
+	case <-c:
+		return true
+	default:
+		return false
+	}
+}

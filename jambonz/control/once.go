@@ -10,6 +10,7 @@ import (
 
 	"github.com/conclave-voice/conclave/callflow/callinfo"
 	"github.com/conclave-voice/conclave/internal/fault"
+	"github.com/conclave-voice/conclave/internal/pacing"
 )
 
 // Key is an idempotency key: a repeated request runs only once. The empty key disables that.
@@ -107,10 +108,8 @@ func (m *Memory) Recall(key Key) (Outcome, error) {
 	if d == nil {
 		return Outcome{}, callinfo.ErrNoCall
 	}
-	select {
-	case <-d.over:
+	if pacing.IsClosed(d.over) {
 		return d.outcome, nil
-	default:
-		return Outcome{}, callinfo.ErrUnsure
 	}
+	return Outcome{}, callinfo.ErrUnsure
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/conclave-voice/conclave/callflow/callinfo"
 	"github.com/conclave-voice/conclave/conference"
 	"github.com/conclave-voice/conclave/conference/roster"
+	"github.com/conclave-voice/conclave/internal/pacing"
 	"github.com/conclave-voice/conclave/jambonz/control"
 	"github.com/conclave-voice/conclave/jambonz/verb"
 	"github.com/conclave-voice/conclave/store"
@@ -32,7 +33,7 @@ func (seat *Seat) await(ctx context.Context, happened <-chan struct{}) bool {
 	case <-seat.Out:
 	case <-ctx.Done():
 	}
-	return isClosed(happened) && ctx.Err() == nil
+	return pacing.IsClosed(happened) && ctx.Err() == nil
 }
 
 // remain keeps the call in its conference until it is released, or until the deadline if that is not zero.

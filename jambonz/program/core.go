@@ -99,12 +99,3 @@ func (c *core) sleep(ctx context.Context, d time.Duration) {
 	defer cancel()
 	<-ctx.Done()
 }
-
-func isClosed(c <-chan struct{}) bool {
-	select {
-	case <-c:
-		return true
-	default:
-		return false
-	}
-}

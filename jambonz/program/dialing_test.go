@@ -5,6 +5,7 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/conclave-voice/conclave/internal/pacing"
 	"github.com/conclave-voice/conclave/sip/signaling"
 	"github.com/conclave-voice/conclave/store"
 )
@@ -67,12 +68,12 @@ func TestDial(t *testing.T) {
 			verbs: both,
 			during: func(t *testing.T, n *testNode, call *fakeLine) {
 				n.at(1)
-				if isClosed(call.ringOf("bob").Over) {
+				if pacing.IsClosed(call.ringOf("bob").Over) {
 					t.Error("bob was cancelled before anybody answered")
 				}
 				call.calleeAnswers("300")
 				n.at(2)
-				if !isClosed(call.ringOf("bob").Over) {
+				if !pacing.IsClosed(call.ringOf("bob").Over) {
 					t.Error("bob still rings")
 				}
 				if !call.ringOf("bob").AnsweredElsewhere() {

@@ -44,10 +44,10 @@ func (h *Hub) Join(c Cluster, s *rpc.Server) {
 	rpc.Handle(s, methodServes, func(_ context.Context, _ certs.Identity, app store.ApplicationID) (bool, error) {
 		return h.serves(app), nil
 	})
-	rpc.Handle(s, methodOpen, func(_ context.Context, peer certs.Identity, o opening) (struct{}, error) {
-		return struct{}{}, h.open(topology.PlaceOf(peer), o)
+	rpc.Receive(s, methodOpen, func(_ context.Context, peer certs.Identity, o opening) error {
+		return h.open(topology.PlaceOf(peer), o)
 	})
-	rpc.Handle(s, methodFrame, func(_ context.Context, _ certs.Identity, f frame) (struct{}, error) { return struct{}{}, h.deliver(f) })
+	rpc.Receive(s, methodFrame, func(_ context.Context, _ certs.Identity, f frame) error { return h.deliver(f) })
 }
 
 func (c Cluster) others() (list []store.Place) {

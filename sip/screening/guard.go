@@ -3,6 +3,7 @@ package screening
 import (
 	"container/list"
 	"fmt"
+	"slices"
 	"sync"
 	"time"
 
@@ -103,21 +104,11 @@ func (g *Guard) Strained(who Guesser) bool {
 }
 
 func (g *Guard) isLocked(who Guesser, now time.Time) bool {
-	for _, k := range who.keys() {
-		if k.Kind.locks() && g.over(k, now) {
-			return true
-		}
-	}
-	return false
+	return slices.ContainsFunc(who.keys(), func(k Key) bool { return k.Kind.locks() && g.over(k, now) })
 }
 
 func (g *Guard) isStrained(who Guesser, now time.Time) bool {
-	for _, k := range who.Shared {
-		if !k.Kind.locks() && g.over(k, now) {
-			return true
-		}
-	}
-	return false
+	return slices.ContainsFunc(who.Shared, func(k Key) bool { return !k.Kind.locks() && g.over(k, now) })
 }
 
 // over reports whether a key is locked out or strained.

@@ -51,23 +51,23 @@ type Drainer struct {
 }
 
 func (d *Drainer) serve(s *rpc.Server, authorize Authorizer) {
-	rpc.Handle(s, methodDrainNode, func(ctx context.Context, _ certs.Identity, r drainNodeRequest) (struct{}, error) {
+	rpc.Receive(s, methodDrainNode, func(ctx context.Context, _ certs.Identity, r drainNodeRequest) error {
 		if err := authorize(ctx); err != nil {
-			return struct{}{}, err
+			return err
 		}
 		if site, known := d.siteOf(r.Node); !known || site != d.self.Site {
-			return struct{}{}, fmt.Errorf("node %q of site %s: %w", r.Node, d.self.Site, store.ErrNotFound)
+			return fmt.Errorf("node %q of site %s: %w", r.Node, d.self.Site, store.ErrNotFound)
 		}
-		return struct{}{}, d.Drain(ctx, r.Node, r.Draining)
+		return d.Drain(ctx, r.Node, r.Draining)
 	})
-	rpc.Handle(s, methodDrainSite, func(ctx context.Context, _ certs.Identity, r drainSiteRequest) (struct{}, error) {
+	rpc.Receive(s, methodDrainSite, func(ctx context.Context, _ certs.Identity, r drainSiteRequest) error {
 		if err := authorize(ctx); err != nil {
-			return struct{}{}, err
+			return err
 		}
 		if r.Site != d.self.Site {
-			return struct{}{}, fmt.Errorf("site %q: %w", r.Site, store.ErrNotFound)
+			return fmt.Errorf("site %q: %w", r.Site, store.ErrNotFound)
 		}
-		return struct{}{}, d.DrainSite(ctx, r.Site, r.SiteDrain)
+		return d.DrainSite(ctx, r.Site, r.SiteDrain)
 	})
 }
 

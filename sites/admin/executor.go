@@ -69,11 +69,11 @@ func (e *executor) load() {
 }
 
 func (e *executor) serve(s *rpc.Server) {
-	rpc.Handle(s, methodApply, func(ctx context.Context, peer certs.Identity, _ struct{}) (struct{}, error) {
+	rpc.Receive(s, methodApply, func(ctx context.Context, peer certs.Identity, _ struct{}) error {
 		if err := e.bundle.SameSite()(peer); err != nil {
-			return struct{}{}, err
+			return err
 		}
-		return struct{}{}, e.syncAndApply(ctx)
+		return e.syncAndApply(ctx)
 	})
 }
 
@@ -95,7 +95,7 @@ func (e *executor) applyOnSite(ctx context.Context) error {
 	var calls sync.WaitGroup
 	for _, node := range e.view.SitePeers() {
 		calls.Go(func() {
-			if _, err := rpc.Call[struct{}, struct{}](ctx, e.client, node, methodApply, struct{}{}); err != nil {
+			if err := rpc.Send(ctx, e.client, node, methodApply, struct{}{}); err != nil {
 				e.logger.Warn("node did not respond; it will apply the admin command later", "node", node.Node, "error", err)
 			}
 		})

@@ -40,15 +40,15 @@ type Overrider struct {
 }
 
 func (o *Overrider) serve(s *rpc.Server) {
-	rpc.Handle(s, methodForce, func(_ context.Context, peer certs.Identity, r forceRequest) (struct{}, error) {
+	rpc.Receive(s, methodForce, func(_ context.Context, peer certs.Identity, r forceRequest) error {
 		if err := o.bundle.SameSite()(peer); err != nil {
-			return struct{}{}, err
+			return err
 		}
 		mode, err := parseMode(r.Mode)
 		if err != nil {
-			return struct{}{}, err
+			return err
 		}
-		return struct{}{}, o.prober.Force(r.Site, mode)
+		return o.prober.Force(r.Site, mode)
 	})
 }
 
@@ -76,7 +76,7 @@ func (o *Overrider) forceOnPeers(ctx context.Context, r forceRequest) error {
 	var g errgroup.Group
 	for _, node := range o.view.SitePeers() {
 		g.Go(func() error {
-			_, err := rpc.Call[forceRequest, struct{}](ctx, o.client, node, methodForce, r)
+			err := rpc.Send(ctx, o.client, node, methodForce, r)
 			if errors.Is(err, rpc.ErrUnreachable) {
 				o.logger.Warn("node did not respond; it will apply the site override later", "node", node.Node, "error", err)
 				return nil

@@ -59,11 +59,11 @@ func (r *relay) serve(s *rpc.Server) {
 	rpc.Handle(s, methodFetchDrains, func(ctx context.Context, _ certs.Identity, q drainStateRequest) (drainState, error) {
 		return r.state(ctx, q.Sync)
 	})
-	rpc.Handle(s, methodPushDrains, func(ctx context.Context, peer certs.Identity, state drainState) (struct{}, error) {
+	rpc.Receive(s, methodPushDrains, func(ctx context.Context, peer certs.Identity, state drainState) error {
 		if err := r.commit(ctx, r.accept(peer.Site, state)); err != nil {
-			return struct{}{}, err
+			return err
 		}
-		return struct{}{}, r.executor.applyOnSite(ctx)
+		return r.executor.applyOnSite(ctx)
 	})
 }
 
@@ -100,7 +100,7 @@ func (r *relay) push(ctx context.Context) {
 	var pushes sync.WaitGroup
 	for site, nodes := range r.view.OtherSites() {
 		pushes.Go(func() {
-			if _, err := rpc.Call[drainState, struct{}](ctx, r.client, r.anyOf(nodes), methodPushDrains, state); err != nil {
+			if err := rpc.Send(ctx, r.client, r.anyOf(nodes), methodPushDrains, state); err != nil {
 				r.logger.Warn("cannot push drain state; the site will poll for it", "site", site, "error", err)
 			}
 		})

@@ -49,23 +49,23 @@ func StillRunning(node string) error {
 }
 
 func (r *Remover) serve(s *rpc.Server, authorize Authorizer) {
-	rpc.Handle(s, methodRemove, func(ctx context.Context, _ certs.Identity, node store.Place) (struct{}, error) {
+	rpc.Receive(s, methodRemove, func(ctx context.Context, _ certs.Identity, node store.Place) error {
 		if err := authorize(ctx); err != nil {
-			return struct{}{}, err
+			return err
 		}
 		if node.Site != r.self.Site {
-			return struct{}{}, fmt.Errorf("node %q of site %s: %w", node.Node, r.self.Site, store.ErrNotFound)
+			return fmt.Errorf("node %q of site %s: %w", node.Node, r.self.Site, store.ErrNotFound)
 		}
-		return struct{}{}, r.Remove(ctx, node)
+		return r.Remove(ctx, node)
 	})
-	rpc.Handle(s, methodForget, func(ctx context.Context, peer certs.Identity, node store.Place) (struct{}, error) {
+	rpc.Receive(s, methodForget, func(ctx context.Context, peer certs.Identity, node store.Place) error {
 		if peer.Site != node.Site {
 			if err := authorize(ctx); err != nil {
-				return struct{}{}, err
+				return err
 			}
 		}
 		r.forget(node)
-		return struct{}{}, nil
+		return nil
 	})
 }
 

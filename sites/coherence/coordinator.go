@@ -60,15 +60,15 @@ type Coordinator struct {
 // Join serves the other nodes. Call it before the RPC server runs.
 func (c *Coordinator) Join(cluster Cluster) {
 	c.cluster = &cluster
-	rpc.Handle(cluster.Server, methodAnnounce, func(_ context.Context, _ certs.Identity, edits []store.Edit) (struct{}, error) {
+	rpc.Receive(cluster.Server, methodAnnounce, func(_ context.Context, _ certs.Identity, edits []store.Edit) error {
 		c.Store.Learn(edits)
-		return struct{}{}, nil
+		return nil
 	})
-	rpc.Handle(cluster.Server, methodCollect, func(ctx context.Context, _ certs.Identity, _ struct{}) (struct{}, error) {
+	rpc.Receive(cluster.Server, methodCollect, func(ctx context.Context, _ certs.Identity, _ struct{}) error {
 		ctx, cancel := context.WithTimeout(ctx, collectTimeout)
 		defer cancel()
 		c.Flush(ctx)
-		return struct{}{}, nil
+		return nil
 	})
 }
 

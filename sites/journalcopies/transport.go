@@ -69,11 +69,11 @@ func (t *Transport) Ship(ctx context.Context, to store.Place, c mirror.Charges) 
 
 // Serve registers the RPC methods by which other nodes give copies to this one.
 func Serve(s *rpc.Server, inbox *mirror.Inbox, vault *mirror.Vault) {
-	rpc.Handle(s, methodShare, func(_ context.Context, from certs.Identity, p mirror.Piece) (struct{}, error) {
-		return struct{}{}, inbox.Take(from.Node, p)
+	rpc.Receive(s, methodShare, func(_ context.Context, from certs.Identity, p mirror.Piece) error {
+		return inbox.Take(from.Node, p)
 	})
-	rpc.Handle(s, methodShip, func(_ context.Context, from certs.Identity, c mirror.Charges) (struct{}, error) {
+	rpc.Receive(s, methodShip, func(_ context.Context, from certs.Identity, c mirror.Charges) error {
 		c.Node = from.Node
-		return struct{}{}, vault.Take(c)
+		return vault.Take(c)
 	})
 }

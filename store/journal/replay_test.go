@@ -12,6 +12,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/conclave-voice/conclave/internal/pacing"
 	"github.com/conclave-voice/conclave/store"
 	"github.com/conclave-voice/conclave/store/money"
 	"github.com/conclave-voice/conclave/store/sqlstore"
@@ -72,7 +73,7 @@ func (r *retentive) checkpointed() {
 		kept := r.journal.retention
 		kept.mu.Lock()
 		defer kept.mu.Unlock()
-		return isClosed(kept.current) && kept.position > last
+		return pacing.IsClosed(kept.current) && kept.position > last
 	})
 }
 

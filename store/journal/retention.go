@@ -153,7 +153,7 @@ func (r *retention) checkpoint(ctx context.Context) error {
 		return err
 	}
 	r.mu.Lock()
-	from, to, current := r.position, r.log.Last(), isClosed(r.current)
+	from, to, current := r.position, r.log.Last(), pacing.IsClosed(r.current)
 	r.mu.Unlock()
 	if !current {
 		return ErrReplaying
@@ -254,15 +254,6 @@ func (r *retention) finish(position uint64) bool {
 	return true
 }
 
-func isClosed(c <-chan struct{}) bool {
-	select {
-	case <-c:
-		return true
-	default:
-		return false
-	}
-}
-
 // caughtUp returns a channel that is closed when the store has all retained records.
 func (r *retention) caughtUp() <-chan struct{} {
 	r.mu.Lock()
@@ -270,7 +261,7 @@ func (r *retention) caughtUp() <-chan struct{} {
 	return r.current
 }
 
-func (r *retention) isCurrent() bool { return r == nil || isClosed(r.caughtUp()) }
+func (r *retention) isCurrent() bool { return r == nil || pacing.IsClosed(r.caughtUp()) }
 
 // suspect schedules a resume of the checkpoint if err requires one, and returns err.
 func (r *retention) suspect(err error) error {
@@ -284,7 +275,7 @@ func (r *retention) suspect(err error) error {
 
 // requestResume schedules a resume of the checkpoint. The lock is held.
 func (r *retention) requestResume() {
-	if isClosed(r.current) {
+	if pacing.IsClosed(r.current) {
 		r.current = make(chan struct{})
 	}
 	pacing.Wake(r.wake)
@@ -296,7 +287,7 @@ func (r *retention) verify(ctx context.Context) error {
 		return nil
 	}
 	r.mu.Lock()
-	position, current := r.position, isClosed(r.current)
+	position, current := r.position, pacing.IsClosed(r.current)
 	if !current {
 		r.requestResume()
 	}

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/conclave-voice/conclave/internal/pacing"
 	"github.com/conclave-voice/conclave/store"
 )
 
@@ -55,7 +56,7 @@ func (c Copies) Receive(lines []byte) error {
 	texts := r.textsOf(records)
 	r.mu.Lock()
 	r.log.Append(texts...)
-	if !isClosed(r.current) {
+	if !pacing.IsClosed(r.current) {
 		r.stale = r.log.Last() // the replay under way takes them along
 	}
 	r.mu.Unlock()
@@ -83,7 +84,7 @@ func (c Copies) State() State {
 	r, oldest := c.r, c.r.journal.oldest.Load()
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	s := State{ID: r.id, Database: r.origin, Current: isClosed(r.current), Resumes: r.resumes, Rewound: r.replayedLately()}
+	s := State{ID: r.id, Database: r.origin, Current: pacing.IsClosed(r.current), Resumes: r.resumes, Rewound: r.replayedLately()}
 	if oldest != 0 {
 		s.Oldest = time.UnixMicro(oldest).UTC()
 	}

@@ -1,6 +1,7 @@
 package sqlstore
 
 import (
+	"cmp"
 	"context"
 	"database/sql"
 	"database/sql/driver"
@@ -44,12 +45,8 @@ func (s *Store) openPostgreSQL(ctx context.Context, dsn string, o options) error
 	if err != nil {
 		return err // pgx leaves the password out
 	}
-	if config.RuntimeParams["application_name"] == "" {
-		config.RuntimeParams["application_name"] = "conclave"
-	}
-	if config.ConnectTimeout == 0 {
-		config.ConnectTimeout = connectTime
-	}
+	config.RuntimeParams["application_name"] = cmp.Or(config.RuntimeParams["application_name"], "conclave")
+	config.ConnectTimeout = cmp.Or(config.ConnectTimeout, connectTime)
 	if config.RuntimeParams["idle_in_transaction_session_timeout"] == "" {
 		config.AfterConnect = limitTransactions
 	}

@@ -1,6 +1,7 @@
 package week
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"math/bits"
@@ -121,9 +122,7 @@ func parseTimes(text string) (from, to int, err error) {
 	if to, err = parseTime(last); err != nil {
 		return 0, 0, ErrSyntax
 	}
-	if to == 0 {
-		to = minutesOfDay
-	}
+	to = cmp.Or(to, minutesOfDay)
 	return from, to, nil
 }
 

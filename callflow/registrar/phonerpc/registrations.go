@@ -93,22 +93,22 @@ func (r Registrars) Serve(s *rpc.Server, phones Phones) {
 		}
 		return all, nil
 	})
-	rpc.Handle(s, methodRing, func(_ context.Context, peer certs.Identity, want outbound.Ringing) (struct{}, error) {
-		return struct{}{}, phones.Ring(topology.PlaceOf(peer), want)
+	rpc.Receive(s, methodRing, func(_ context.Context, peer certs.Identity, want outbound.Ringing) error {
+		return phones.Ring(topology.PlaceOf(peer), want)
 	})
-	rpc.Handle(s, methodUnring, func(_ context.Context, _ certs.Identity, call store.CallID) (struct{}, error) {
+	rpc.Receive(s, methodUnring, func(_ context.Context, _ certs.Identity, call store.CallID) error {
 		phones.Unring(call, signaling.Reason{})
-		return struct{}{}, nil
+		return nil
 	})
-	rpc.Handle(s, methodUnringWhy, func(_ context.Context, _ certs.Identity, r unringRequest) (struct{}, error) {
+	rpc.Receive(s, methodUnringWhy, func(_ context.Context, _ certs.Identity, r unringRequest) error {
 		phones.Unring(r.Call, r.Reason)
-		return struct{}{}, nil
+		return nil
 	})
 	rpc.Handle(s, methodRung, func(_ context.Context, _ certs.Identity, result outbound.Rung) (bool, error) {
 		return phones.Rung(result), nil
 	})
-	rpc.Handle(s, methodDeflect, func(ctx context.Context, _ certs.Identity, d outbound.Deflection) (struct{}, error) {
-		return struct{}{}, phones.Deflect(ctx, d)
+	rpc.Receive(s, methodDeflect, func(ctx context.Context, _ certs.Identity, d outbound.Deflection) error {
+		return phones.Deflect(ctx, d)
 	})
 }
 

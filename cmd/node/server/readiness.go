@@ -96,12 +96,7 @@ func (n *Node) join(ctx context.Context) error {
 
 // recovered reports whether closing the last run's open state has finished or timed out.
 func (n *Node) recovered() bool {
-	select {
-	case <-n.charging.Recovery.Done():
-		return true
-	default:
-		return n.clock.Since(n.run.StartedAt) > recoveryTime
-	}
+	return pacing.IsClosed(n.charging.Recovery.Done()) || n.clock.Since(n.run.StartedAt) > recoveryTime
 }
 
 // serveReady is 200 once callers can call. With ?ignore=drain, an operator's drain does not count: Kubernetes

@@ -19,8 +19,8 @@ func Serve(server *rpc.Server, s *Store) {
 	rpc.Handle(server, methodReadClip, func(_ context.Context, _ certs.Identity, r Range) (Content, error) {
 		return s.Read(r)
 	})
-	rpc.Handle(server, methodWriteClip, func(_ context.Context, _ certs.Identity, p Piece) (struct{}, error) {
-		return struct{}{}, s.Write(p)
+	rpc.Receive(server, methodWriteClip, func(_ context.Context, _ certs.Identity, p Piece) error {
+		return s.Write(p)
 	})
 }
 

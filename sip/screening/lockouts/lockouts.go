@@ -40,9 +40,9 @@ type Replicator struct {
 
 // Serve registers the RPC methods.
 func (l Replicator) Serve(s *rpc.Server) {
-	rpc.Handle(s, methodPushFailures, func(_ context.Context, _ certs.Identity, counts []screening.Count) (struct{}, error) {
+	rpc.Receive(s, methodPushFailures, func(_ context.Context, _ certs.Identity, counts []screening.Count) error {
 		l.Guard.ApplyUpdates(counts)
-		return struct{}{}, nil
+		return nil
 	})
 	rpc.Handle(s, methodFetchLockouts, func(context.Context, certs.Identity, struct{}) ([]screening.KeyState, error) {
 		return l.Guard.KeyStates(), nil
@@ -71,7 +71,7 @@ func (l Replicator) push(ctx context.Context, counts []screening.Count) {
 	g.SetLimit(membership.FanOut)
 	for _, node := range l.View.Peers() {
 		g.Go(func() error {
-			if _, err := rpc.Call[[]screening.Count, struct{}](ctx, l.Client, node, methodPushFailures, counts); err != nil {
+			if err := rpc.Send(ctx, l.Client, node, methodPushFailures, counts); err != nil {
 				l.Logger.Debug("cannot send counts of wrong codes and passwords to a node", "error", err)
 			}
 			return nil
