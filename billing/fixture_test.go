@@ -29,7 +29,7 @@ type tester interface {
 	Context() context.Context
 }
 
-var errUnavailable = errors.New("the database is away")
+var errUnavailable = errors.New("the database is unavailable")
 
 // flaky is a real store whose responses can be lost.
 type flaky struct {

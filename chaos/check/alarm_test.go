@@ -234,7 +234,7 @@ func TestANewDiskNeedsTheDatabase(t *testing.T) {
 		deafen(&r, first, late, 104, 120)
 		for _, v := range All(r, Budgets{}) {
 			if v.Name == Calls && (len(v.Broken) == 0) != kept {
-				t.Errorf("%s while the database is away: %v", text, v.Broken)
+				t.Errorf("%s while the database is unavailable: %v", text, v.Broken)
 			}
 		}
 	}

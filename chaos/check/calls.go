@@ -206,7 +206,9 @@ func (w *world) outlastedGrace(c *call) *callFailure {
 		by, _ := w.excuse(s.from, w.around(c, s.from))
 		most := by.Sub(s.from) + max(w.grace[c.room], settling) + goodbyeTime // its moderator may still come back
 		if s.length() > most {
-			return &callFailure{s, "was not let go", nil, fmt.Sprintf("was in its conference without a moderator for %s, from %s on; %s are promised", took(s.length()), clock(s.from), took(most))}
+			return &callFailure{s, "was not let go", nil,
+				fmt.Sprintf("was in its conference without a moderator for %s, from %s on; %s are promised",
+					took(s.length()), clock(s.from), took(most))}
 		}
 	}
 	return nil

@@ -50,7 +50,8 @@ func (s *Forwarding) Forward(customer store.CustomerID, user store.SIPUser, c di
 }
 
 // Edit is Forward for several conditions, and SetDoNotDisturb unless that is nil. If one change is refused, none is made.
-func (s *Forwarding) Edit(customer store.CustomerID, user store.SIPUser, destinations map[dialplan.ForwardCondition]string, doNotDisturb *bool) error {
+func (s *Forwarding) Edit(customer store.CustomerID, user store.SIPUser, destinations map[dialplan.ForwardCondition]string,
+	doNotDisturb *bool) error {
 	var batch officestate.Batch
 	for c, to := range destinations {
 		r := ForwardRule{To: to, On: true}

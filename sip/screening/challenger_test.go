@@ -325,7 +325,7 @@ func TestOvertakenRequestIsAccepted(t *testing.T) {
 func TestStoreFailureIsAnError(t *testing.T) {
 	c, _ := newChallenger(t, 10)
 	value := newClient(t, c.Challenges(source, false)[0], "alice", password).answer(called).String()
-	away := errors.New("the database is away")
+	away := errors.New("the database is unavailable")
 	if v, err := c.Verify(t.Context(), invite(value), &userTable{err: away}); !errors.Is(err, away) || v.Outcome == Accepted {
 		t.Errorf("%v, %v", v.Outcome, err)
 	} else if strings.Contains(err.Error(), "alice") || strings.Contains(err.Error(), "response") {

@@ -37,7 +37,7 @@ func TestWritesInOrderThroughFailures(t *testing.T) {
 			o.Put(Write{What: fmt.Sprint(i), Do: func(context.Context) error {
 				failures--
 				if failures >= 0 {
-					return errors.New("the database is away")
+					return errors.New("the database is unavailable")
 				}
 				written = append(written, i)
 				return nil

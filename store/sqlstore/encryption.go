@@ -20,7 +20,9 @@ func MayBePlain(dsn string) bool {
 	if err != nil || config.TLSConfig == nil {
 		return false
 	}
-	return slices.ContainsFunc(config.Fallbacks, func(way *pgconn.FallbackConfig) bool { return way.TLSConfig == nil && !thisMachine(way.Host) })
+	return slices.ContainsFunc(config.Fallbacks, func(way *pgconn.FallbackConfig) bool {
+		return way.TLSConfig == nil && !thisMachine(way.Host)
+	})
 }
 
 // Unverified reports whether a DSN leads to another machine without TLS, or without a check of the server's certificate.

@@ -26,7 +26,8 @@ func customersCommand() *cobra.Command {
 					return sendAndPrint[v1.Customer](t, http.MethodPost, "/customers", v1.NewCustomer{Name: t.args[0]})
 				})}
 			one := resource[v1.Customer]{group: "customers", one: "customer"}
-			return append(spreadsheets(c, "customers", "customers", "customers", "  name\n  Acme"), list, one.show(c), add, one.edit(c), one.remove(c, `A customer cannot be removed while it has accounts, access numbers, people, tokens or webhooks: remove
+			return append(spreadsheets(c, "customers", "customers", "customers", "  name\n  Acme"), list, one.show(c), add, one.edit(c),
+				one.remove(c, `A customer cannot be removed while it has accounts, access numbers, people, tokens or webhooks: remove
 these first. Usage records, ledgers and history are kept, with their names.`), one.restore(c),
 				one.block(c, "conclave customers unblock %q"), one.unblock(c, "Accounts that are blocked on their own stay so."))
 		})
@@ -39,7 +40,8 @@ the same access codes.`,
 		func(c *connection) []*cobra.Command {
 			list := &cobra.Command{Use: "list", Short: "List access numbers", Args: cobra.NoArgs,
 				RunE: c.run(func(t task) error {
-					return table(t.printer, client.List[v1.AccessNumber](t, t.node, "/numbers", longPages()), "ID NUMBER CODE-SPACE ROOM CUSTOMER LANGUAGE LEADS-TO",
+					return table(t.printer, client.List[v1.AccessNumber](t, t.node, "/numbers", longPages()),
+						"ID NUMBER CODE-SPACE ROOM CUSTOMER LANGUAGE LEADS-TO",
 						func(v v1.AccessNumber) []any {
 							leadsTo := v.Application
 							if v.Forwarding != nil {
@@ -49,7 +51,10 @@ the same access codes.`,
 						})
 				})}
 			one := resource[v1.AccessNumber]{group: "numbers", one: "number"}
-			return append(spreadsheets(c, "numbers", "numbers", "access numbers", "  number,code space,customer,language\n  +49 89 1234567,acme,Acme,de"), list, one.show(c), addNumber(c), editNumber(c), one.removePermanently(c, `Active calls are not affected. The last number through which rooms are reached by their codes
+			return append(spreadsheets(c, "numbers", "numbers", "access numbers",
+				"  number,code space,customer,language\n  +49 89 1234567,acme,Acme,de"),
+				list, one.show(c), addNumber(c), editNumber(c),
+				one.removePermanently(c, `Active calls are not affected. The last number through which rooms are reached by their codes
 cannot be removed: add another one with its code space first, or remove the rooms.`))
 		})
 }
@@ -60,7 +65,9 @@ func addNumber(c *connection) *cobra.Command {
 	var in v1.NewAccessNumber
 	var forward v1.Forwarding
 	cmd := &cobra.Command{Use: "add NUMBER", Short: "Add an access number", Args: cobra.ExactArgs(1),
-		Example: "  conclave numbers add 498912345678 --code-space 18665552637\n  conclave numbers add 498912345679 --room \"Demo room\"\n  conclave numbers add 498912345670 --forward sip:100@pbx.example.com --account conf1234",
+		Example: "  conclave numbers add 498912345678 --code-space 18665552637\n" +
+			"  conclave numbers add 498912345679 --room \"Demo room\"\n" +
+			"  conclave numbers add 498912345670 --forward sip:100@pbx.example.com --account conf1234",
 		RunE: c.run(func(t task) (err error) {
 			in.Number = t.args[0]
 			if in.CustomerID, err = t.customer(in.CustomerID); err != nil {
@@ -109,8 +116,9 @@ func editNumber(c *connection) *cobra.Command {
 		Long:    "Changes only the properties whose flags are given. Active calls are not affected.",
 		Example: "  conclave numbers edit \"+49 89 12345678\" --language de\n  conclave numbers edit 498912345679 --room \"\"",
 		RunE: c.run(func(t task) error {
-			edit := v1.AccessNumberEdit{Number: given(t, "number", &number), CodeSpace: given(t, "code-space", &space), RoomID: given(t, "room", &room),
-				CustomerID: given(t, "customer", &customer), Language: given(t, "language", &language), Languages: given(t, "languages", &languages), EarlyMedia: given(t, "early-media", &early),
+			edit := v1.AccessNumberEdit{Number: given(t, "number", &number), CodeSpace: given(t, "code-space", &space),
+				RoomID: given(t, "room", &room), CustomerID: given(t, "customer", &customer), Language: given(t, "language", &language),
+				Languages: given(t, "languages", &languages), EarlyMedia: given(t, "early-media", &early),
 				ApplicationID: given(t, "application", &application), Application: given(t, "leads-to", &leadsTo),
 				ShowsWithheld: given(t, "shows-withheld", &withheld)}
 			switch {

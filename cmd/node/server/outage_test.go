@@ -55,7 +55,7 @@ func startOutageLab(t *testing.T, changes ...func(*Config)) *outageLab {
 func (c *outageLab) cut(how func()) {
 	c.Helper()
 	how()
-	c.eventually("the node knows that the store is away", func() bool {
+	c.eventually("the node knows that the store is unavailable", func() bool {
 		c.clock.Advance(100 * time.Millisecond)
 		return c.node.storage.Breaker.Open()
 	})
@@ -183,7 +183,7 @@ func TestAnHourWithoutTheStore(t *testing.T) {
 	c.pass(30)
 	c.leave(early)
 	if n := len(c.records()); n != 0 || c.node.storage.Journal.Stats().Waiting == 0 {
-		t.Errorf("%d records in a store that is away, %d in the journal", n, c.node.storage.Journal.Stats().Waiting)
+		t.Errorf("%d records in a store that is unavailable, %d in the journal", n, c.node.storage.Journal.Stats().Waiting)
 	}
 	c.heal()
 	c.eventually("/readyz says that all is well", func() bool {
