@@ -61,12 +61,10 @@ func (s *Store) AccountsEndingCalls(ctx context.Context) ([]store.AccountID, err
 		"SELECT id FROM account WHERE ends_calls = 1 AND blocked = 1 AND removed_at = 0")
 }
 
-func (s *Store) AccountByName(ctx context.Context, sc store.Scope, name string) (found store.Account, err error) {
-	err = s.draftOne(ctx, fmt.Sprintf("account %q", name), func(d *draft) (err error) {
-		found, err = d.AccountByName(ctx, sc, name)
-		return err
+func (s *Store) AccountByName(ctx context.Context, sc store.Scope, name string) (store.Account, error) {
+	return draftResult(ctx, s, fmt.Sprintf("account %q", name), func(d *draft) (store.Account, error) {
+		return d.AccountByName(ctx, sc, name)
 	})
-	return found, err
 }
 
 func (s *Store) ListAccounts(ctx context.Context, sc store.Scope, p store.Page) ([]store.Account, error) {
@@ -76,10 +74,8 @@ func (s *Store) ListAccounts(ctx context.Context, sc store.Scope, p store.Page) 
 	return list(ctx, s, "list accounts", scanAccount, accountColumns, "account", w, p)
 }
 
-func (s *Store) EditAccount(ctx context.Context, sc store.Scope, id store.AccountID, e store.AccountEdit) (a store.Account, err error) {
-	err = s.draftOne(ctx, "edit account "+string(id), func(d *draft) (err error) {
-		a, err = d.EditAccount(ctx, sc, id, e)
-		return err
+func (s *Store) EditAccount(ctx context.Context, sc store.Scope, id store.AccountID, e store.AccountEdit) (store.Account, error) {
+	return draftResult(ctx, s, "edit account "+string(id), func(d *draft) (store.Account, error) {
+		return d.EditAccount(ctx, sc, id, e)
 	})
-	return a, err
 }

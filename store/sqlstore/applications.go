@@ -51,14 +51,8 @@ func (s *Store) PutApplication(ctx context.Context, p store.Program) error {
 
 // takePhones makes an application the only one for its account's phones.
 func takePhones(ctx context.Context, q tx, p store.Program) error {
-	others, err := rows(ctx, q, scanValue[string],
+	return changeRows(ctx, q, applications,
 		"UPDATE application SET phones = 0 WHERE account_id = $1 AND phones = 1 AND id <> $2 RETURNING id", p.AccountID, p.ID)
-	for _, id := range others {
-		if err := changed(ctx, q, applications, id); err != nil {
-			return err
-		}
-	}
-	return err
 }
 
 func (s *Store) Application(ctx context.Context, sc store.Scope, idOrName string) (store.Program, error) {

@@ -46,14 +46,8 @@ func (s *Store) ListCallLinks(ctx context.Context, c store.CustomerID, now time.
 }
 
 func (s *Store) DeleteCallLink(ctx context.Context, c store.CustomerID, id store.CallLinkID) error {
-	return s.transact(ctx, "revoke call link", func(q tx) error {
-		q.watch(ctx, callLinks, "id", id)
-		old, err := scanCallLink(queryRow(ctx, q, "DELETE FROM call_link WHERE id = $1 AND customer_id = $2 RETURNING "+callLinkColumns, id, c))
-		if err != nil {
-			return q.gone(err)
-		}
-		return auditAndNote(ctx, q, old, nil, callLinks, id)
-	})
+	return deleteRow(ctx, s, "revoke call link", callLinks, id, scanCallLink,
+		"DELETE FROM call_link WHERE id = $1 AND customer_id = $2 RETURNING "+callLinkColumns, id, c)
 }
 
 // RevokeCallLinks notes no change of the links, because the version alone refuses them.

@@ -67,7 +67,8 @@ func (s *Store) PutCarrier(ctx context.Context, c store.Carrier) error {
 		if _, err = insert(ctx, q, "carrier", carrierColumns, replaceByID(carrierColumns), values...); err != nil {
 			return s.taken(err, "the name")
 		}
-		return changed(ctx, q, carriers, c.ID)
+		changed(q, carriers, c.ID)
+		return nil
 	})
 }
 
@@ -92,9 +93,7 @@ func (s *Store) DeleteCarrier(ctx context.Context, id store.CarrierID) error {
 		if err != nil {
 			return q.gone(err)
 		}
-		if err := changed(ctx, q, carriers, id); err != nil {
-			return err
-		}
+		changed(q, carriers, id)
 		return auditChange(ctx, q, old, nil)
 	})
 }
@@ -123,9 +122,7 @@ func (s *Store) CreateRoute(ctx context.Context, r store.Route) error {
 		if err != nil || n == 0 {
 			return err
 		}
-		if err := changed(ctx, q, carriers, r.CarrierID); err != nil {
-			return err
-		}
+		changed(q, carriers, r.CarrierID)
 		return auditChange(ctx, q, nil, r)
 	})
 }
@@ -141,9 +138,7 @@ func (s *Store) DeleteRoute(ctx context.Context, id store.RouteID) error {
 		if err != nil {
 			return q.gone(err)
 		}
-		if err := changed(ctx, q, carriers, old.CarrierID); err != nil {
-			return err
-		}
+		changed(q, carriers, old.CarrierID)
 		return auditChange(ctx, q, old, nil)
 	})
 }

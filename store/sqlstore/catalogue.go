@@ -64,12 +64,10 @@ func (s *Store) Customer(ctx context.Context, sc store.Scope, id store.CustomerI
 	return find(ctx, s, "customer "+string(id), scanCustomer, "SELECT "+customerColumns+" FROM customer"+w.text(), w.args...)
 }
 
-func (s *Store) CustomersNamed(ctx context.Context, sc store.Scope, name string) (found []store.Customer, err error) {
-	err = s.draftOne(ctx, fmt.Sprintf("customers called %q", name), func(d *draft) (err error) {
-		found, err = d.CustomersNamed(ctx, sc, name)
-		return err
+func (s *Store) CustomersNamed(ctx context.Context, sc store.Scope, name string) ([]store.Customer, error) {
+	return draftResult(ctx, s, fmt.Sprintf("customers called %q", name), func(d *draft) ([]store.Customer, error) {
+		return d.CustomersNamed(ctx, sc, name)
 	})
-	return found, err
 }
 
 const numberColumns = `id, number, application, code_space, room_id, customer_id, language, early_media, account_id, contact, trusted,
@@ -205,7 +203,8 @@ func (s *Store) UpdateCallRule(ctx context.Context, r store.CallRule) error {
 		if err := replace(ctx, q, callRules, ruleColumns, ruleRow(r)); err != nil {
 			return s.taken(err, "the position")
 		}
-		return changed(ctx, q, callRules, r.ID)
+		changed(q, callRules, r.ID)
+		return nil
 	})
 }
 
@@ -214,14 +213,8 @@ func (s *Store) ListCallRules(ctx context.Context) ([]store.CallRule, error) {
 }
 
 func (s *Store) DeleteCallRule(ctx context.Context, id store.RuleID) error {
-	return s.transact(ctx, "delete call rule "+string(id), func(q tx) error {
-		q.watch(ctx, callRules, "id", id)
-		old, err := scanRule(queryRow(ctx, q, "DELETE FROM call_rule WHERE id = $1 RETURNING "+ruleColumns, id))
-		if err != nil {
-			return q.gone(err)
-		}
-		return auditAndNote(ctx, q, old, nil, callRules, id)
-	})
+	return deleteRow(ctx, s, "delete call rule "+string(id), callRules, id, scanRule,
+		"DELETE FROM call_rule WHERE id = $1 RETURNING "+ruleColumns, id)
 }
 
 const userColumns = "realm, username, account_id, ha1_md5, ha1_sha256, calls_out, name, number, " +
@@ -361,12 +354,6 @@ func (s *Store) UpdateToken(ctx context.Context, t store.APIToken) error {
 }
 
 func (s *Store) DeleteToken(ctx context.Context, id store.TokenID) error {
-	return s.transact(ctx, "delete API token", func(q tx) error {
-		q.watch(ctx, apiTokens, "id", id)
-		old, err := scanToken(queryRow(ctx, q, "DELETE FROM api_token WHERE id = $1 RETURNING "+tokenColumns, id))
-		if err != nil {
-			return q.gone(err)
-		}
-		return auditAndNote(ctx, q, old, nil, apiTokens, id)
-	})
+	return deleteRow(ctx, s, "delete API token", apiTokens, id, scanToken,
+		"DELETE FROM api_token WHERE id = $1 RETURNING "+tokenColumns, id)
 }

@@ -43,15 +43,9 @@ func noteRow[ID ~string](e entity, name ID, details ...string) []any {
 
 // changed adds a creation, update or removal to the change log, in its transaction. Reservations and charges are too frequent to log;
 // replicas poll for them. details narrow the change to some rows of that name ([part]); the previous release ignores them.
-func changed[ID ~string](ctx context.Context, q querier, e entity, name ID, details ...string) error {
-	row := noteRow(e, name, details...)
-	if t, ok := q.(tx); ok {
-		t.edits.note(e, string(name))
-		t.later.insert("change", noteColumns, "", [][]any{row})
-		return nil
-	}
-	_, err := insert(ctx, q, "change", noteColumns, "", row...)
-	return err
+func changed[ID ~string](q tx, e entity, name ID, details ...string) {
+	q.edits.note(e, string(name))
+	q.later.insert("change", noteColumns, "", [][]any{noteRow(e, name, details...)})
 }
 
 // auditAndNote adds a change to the audit trail (see auditChange), and to the change log.
@@ -59,15 +53,41 @@ func auditAndNote[ID ~string](ctx context.Context, q tx, before, after any, e en
 	if err := auditChange(ctx, q, before, after); err != nil {
 		return err
 	}
-	return changed(ctx, q, e, name, details...)
+	changed(q, e, name, details...)
+	return nil
+}
+
+// changeRows runs a statement that returns the ids of the rows that it changes, and adds them to the change log.
+func changeRows(ctx context.Context, q tx, e entity, statement string, args ...any) error {
+	ids, err := rows(ctx, q, scanValue[string], statement, args...)
+	if err != nil {
+		return err
+	}
+	for _, id := range ids {
+		changed(q, e, id)
+	}
+	return nil
+}
+
+// deleteRow removes a row, and audits and logs that. The statement deletes it, and returns the columns that scan reads.
+func deleteRow[T any, ID ~string](ctx context.Context, s *Store, what string, e entity, id ID, scan func(scanner) (T, error),
+	statement string, args ...any) error {
+	return s.transact(ctx, what, func(q tx) error {
+		q.watch(ctx, e, "id", id)
+		old, err := scan(queryRow(ctx, q, statement, args...))
+		if err != nil {
+			return q.gone(err)
+		}
+		return auditAndNote(ctx, q, old, nil, e, id)
+	})
 }
 
 // noted calls changed if a statement has succeeded and affected rows.
-func noted[ID ~string](ctx context.Context, q querier, e entity, name ID, n int64, err error, details ...string) error {
-	if err != nil || n == 0 {
-		return err
+func noted[ID ~string](q tx, e entity, name ID, n int64, err error) error {
+	if err == nil && n > 0 {
+		changed(q, e, name)
 	}
-	return changed(ctx, q, e, name, details...)
+	return err
 }
 
 // forgetAtOnce bounds the change log entries that one transaction deletes, so that it does not block writers.

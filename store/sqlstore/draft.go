@@ -87,6 +87,15 @@ func (s *Store) draftOne(ctx context.Context, what string, do func(*draft) error
 	return s.drafted(ctx, what, true, do)
 }
 
+// draftResult is draftOne for an operation with a result.
+func draftResult[T any](ctx context.Context, s *Store, what string, do func(*draft) (T, error)) (result T, err error) {
+	err = s.draftOne(ctx, what, func(d *draft) (err error) {
+		result, err = do(d)
+		return err
+	})
+	return result, err
+}
+
 // maxViolations is how often a draft starts again because a constraint has refused it. The usual reason is a
 // concurrent writer, whose row the next draft reads.
 const maxViolations = 20

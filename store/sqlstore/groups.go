@@ -37,11 +37,7 @@ func (s *Store) PutGroup(ctx context.Context, g store.Group) error {
 		if err != nil {
 			return err
 		}
-		var set []string
-		for _, column := range columnNames(groupColumns)[1:] {
-			set = append(set, column+" = excluded."+column)
-		}
-		if _, err := insert(ctx, q, string(groups), groupColumns, "ON CONFLICT (id) DO UPDATE SET "+strings.Join(set, ", "), row...); err != nil {
+		if _, err := insert(ctx, q, string(groups), groupColumns, replaceByID(groupColumns), row...); err != nil {
 			return s.taken(err, "the name")
 		}
 		return auditAndNote(ctx, q, old, g, groups, g.ID)
@@ -92,14 +88,8 @@ func (s *Store) ListGroups(ctx context.Context, sc store.Scope, p store.Page) ([
 }
 
 func (s *Store) DeleteGroup(ctx context.Context, sc store.Scope, id store.GroupID) error {
-	return s.transact(ctx, "remove group", func(q tx) error {
-		q.watch(ctx, groups, "id", id)
-		var w where
-		w.and("id = ?", id).scope(sc, "customer_id")
-		old, err := scanGroup(queryRow(ctx, q, "DELETE FROM call_group"+w.text()+" RETURNING "+groupColumns, w.args...))
-		if err != nil {
-			return q.gone(err)
-		}
-		return auditAndNote(ctx, q, old, nil, groups, id)
-	})
+	var w where
+	w.and("id = ?", id).scope(sc, "customer_id")
+	return deleteRow(ctx, s, "remove group", groups, id, scanGroup,
+		"DELETE FROM call_group"+w.text()+" RETURNING "+groupColumns, w.args...)
 }

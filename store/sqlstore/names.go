@@ -60,11 +60,7 @@ func findNamed[T any](ctx context.Context, s *Store, scan func(scanner) (T, erro
 func (s *Store) TariffNamed(ctx context.Context, idOrName string) (t store.Tariff, err error) {
 	what := fmt.Sprintf("tariff %q", idOrName)
 	if s.memo == nil { // a draft asks all that follows in one round trip
-		err = s.draftOne(ctx, what, func(d *draft) (err error) {
-			t, err = d.TariffNamed(ctx, idOrName)
-			return err
-		})
-		return t, err
+		return draftResult(ctx, s, what, func(d *draft) (store.Tariff, error) { return d.TariffNamed(ctx, idOrName) })
 	}
 	t, err = findNamed(ctx, s, scanTariff, tariffColumns, "tariff", idOrName, func(t store.Tariff) string { return string(t.ID) })
 	if !errors.Is(err, store.ErrNotFound) {

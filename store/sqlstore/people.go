@@ -184,26 +184,14 @@ func sameRights(a, b store.Person) bool {
 }
 
 // renameSessions attributes future actions to the person's current name.
-func renameSessions(ctx context.Context, q querier, id store.PersonID, name string) error {
-	renamed, err := rows(ctx, q, scanValue[string],
+func renameSessions(ctx context.Context, q tx, id store.PersonID, name string) error {
+	return changeRows(ctx, q, apiTokens,
 		"UPDATE api_token SET name = $1 WHERE person_id = $2 AND name <> $1 RETURNING id", name, id)
-	for _, session := range renamed {
-		if err == nil {
-			err = changed(ctx, q, apiTokens, session)
-		}
-	}
-	return err
 }
 
 // endSessions deletes sessions.
-func endSessions(ctx context.Context, q querier, w where) error {
-	ended, err := rows(ctx, q, scanValue[string], "DELETE FROM api_token"+w.text()+" RETURNING id", w.args...)
-	for _, session := range ended {
-		if err == nil {
-			err = changed(ctx, q, apiTokens, session)
-		}
-	}
-	return err
+func endSessions(ctx context.Context, q tx, w where) error {
+	return changeRows(ctx, q, apiTokens, "DELETE FROM api_token"+w.text()+" RETURNING id", w.args...)
 }
 
 func (s *Store) DeletePerson(ctx context.Context, sc store.Scope, id store.PersonID) error {
@@ -261,7 +249,7 @@ func (s *Store) RenewSession(ctx context.Context, id store.TokenID, until time.T
 	return s.transact(ctx, "renew a session", func(q tx) error {
 		q.watch(ctx, apiTokens, "id", id)
 		n, err := affected(q.ExecContext(ctx, "UPDATE api_token SET expires_at = $1 WHERE id = $2 AND expires_at < $1 AND person_id <> ''", micros(until), id))
-		return noted(ctx, q, apiTokens, id, n, err)
+		return noted(q, apiTokens, id, n, err)
 	})
 }
 
@@ -270,12 +258,6 @@ func (s *Store) ListSessions(ctx context.Context, id store.PersonID) ([]store.AP
 }
 
 func (s *Store) EndSession(ctx context.Context, id store.PersonID, session store.TokenID) error {
-	return s.transact(ctx, "end a session", func(q tx) error {
-		q.watch(ctx, apiTokens, "id", session)
-		old, err := scanToken(queryRow(ctx, q, "DELETE FROM api_token WHERE id = $1 AND person_id = $2 AND person_id <> '' RETURNING "+tokenColumns, session, id))
-		if err != nil {
-			return q.gone(err)
-		}
-		return auditAndNote(ctx, q, old, nil, apiTokens, session)
-	})
+	return deleteRow(ctx, s, "end a session", apiTokens, session, scanToken,
+		"DELETE FROM api_token WHERE id = $1 AND person_id = $2 AND person_id <> '' RETURNING "+tokenColumns, session, id)
 }

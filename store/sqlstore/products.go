@@ -1,7 +1,6 @@
 package sqlstore
 
 import (
-	"cmp"
 	"context"
 	"database/sql"
 	"errors"
@@ -39,9 +38,10 @@ func (s *Store) PutProduct(ctx context.Context, p store.Product) error {
 		for _, v := range p.Services {
 			ids, services = append(ids, v.TariffID), append(services, []any{p.ID, v.Service, v.Prefix, v.TariffID, p.Currency})
 		}
-		if err := cmp.Or(s.tariffsFit(ctx, q, ids, p.Currency), changed(ctx, q, products, p.ID)); err != nil {
+		if err := s.tariffsFit(ctx, q, ids, p.Currency); err != nil {
 			return err
 		}
+		changed(q, products, p.ID)
 		return s.finish(ctx, q, func(w *pipeline) {
 			w.exec("DELETE FROM product_service WHERE product_id = $1", p.ID)
 			w.insert("product_service", serviceColumns, "", services)

@@ -48,9 +48,7 @@ func (s *Store) PutPrompt(ctx context.Context, p store.Prompt, sound []byte) err
 			if _, err := q.ExecContext(ctx, "DELETE FROM customer_prompt WHERE id = $1", h.ID); err != nil {
 				return err
 			}
-			if err := changed(ctx, q, prompts, h.ID); err != nil {
-				return err
-			}
+			changed(q, prompts, h.ID)
 			old = h
 		}
 		if total > store.MaxPromptLength || old == nil && len(have) >= store.MaxPrompts {

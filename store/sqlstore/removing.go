@@ -90,10 +90,7 @@ func (k kind[T]) remove(ctx context.Context, s *Store, id string, at time.Time, 
 		if err := free(q, old); err != nil {
 			return err
 		}
-		if err := auditChange(ctx, q, old, nil); err != nil {
-			return err
-		}
-		if err := changed(ctx, q, k.table, id); err != nil {
+		if err := auditAndNote(ctx, q, old, nil, k.table, id); err != nil {
 			return err
 		}
 		return s.finish(ctx, q, func(p *pipeline) {
@@ -181,12 +178,10 @@ func requireFreeName(ctx context.Context, q querier, table entity, id, name stri
 
 func free[T any](tx, T) error { return nil }
 
-func (s *Store) RenameCustomer(ctx context.Context, id store.CustomerID, name string) (c store.Customer, err error) {
-	err = s.draftOne(ctx, "rename customer", func(d *draft) (err error) {
-		c, err = d.RenameCustomer(ctx, id, name)
-		return err
+func (s *Store) RenameCustomer(ctx context.Context, id store.CustomerID, name string) (store.Customer, error) {
+	return draftResult(ctx, s, "rename customer", func(d *draft) (store.Customer, error) {
+		return d.RenameCustomer(ctx, id, name)
 	})
-	return c, err
 }
 
 func (s *Store) DeleteCustomer(ctx context.Context, id store.CustomerID, at time.Time) error {

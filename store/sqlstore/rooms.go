@@ -1,7 +1,6 @@
 package sqlstore
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"time"
@@ -63,12 +62,10 @@ func scanPlainRoom(row scanner) (store.Room, error) { return scanRoom(row) }
 
 func roomRow(r store.Room) []any { return roomFields(&r).arguments() }
 
-func (s *Store) CreateRoom(ctx context.Context, r store.Room, codeDigits int) (made store.Room, err error) {
-	err = s.draftOne(ctx, fmt.Sprintf("create room %q", r.Name), func(d *draft) (err error) {
-		made, err = d.CreateRoom(ctx, r, codeDigits)
-		return err
+func (s *Store) CreateRoom(ctx context.Context, r store.Room, codeDigits int) (store.Room, error) {
+	return draftResult(ctx, s, fmt.Sprintf("create room %q", r.Name), func(d *draft) (store.Room, error) {
+		return d.CreateRoom(ctx, r, codeDigits)
 	})
-	return made, err
 }
 
 func (s *Store) Room(ctx context.Context, sc store.Scope, id store.RoomID) (r store.Room, err error) {
@@ -91,12 +88,10 @@ func (s *Store) RoomsNamed(ctx context.Context, sc store.Scope, name string, p s
 	return listNamed(ctx, s, fmt.Sprintf("rooms called %q", name), scanPlainRoom, roomColumns, "room", w, "name", name, p)
 }
 
-func (s *Store) UpdateRoom(ctx context.Context, sc store.Scope, r store.Room) (changed store.Room, err error) {
-	err = s.draftOne(ctx, "change room "+string(r.ID), func(d *draft) (err error) {
-		changed, err = d.UpdateRoom(ctx, sc, r)
-		return err
+func (s *Store) UpdateRoom(ctx context.Context, sc store.Scope, r store.Room) (store.Room, error) {
+	return draftResult(ctx, s, "change room "+string(r.ID), func(d *draft) (store.Room, error) {
+		return d.UpdateRoom(ctx, sc, r)
 	})
-	return changed, err
 }
 
 func (s *Store) DeleteRoom(ctx context.Context, sc store.Scope, id store.RoomID) error {
@@ -121,11 +116,10 @@ func (s *Store) DeleteRoom(ctx context.Context, sc store.Scope, id store.RoomID)
 			return fmt.Errorf("%w: it has an active conference; end it first", store.ErrInUse)
 		}
 		for _, n := range numbers { // they will ask for codes
-			if err := changed(ctx, q, accessNumbers, n); err != nil {
-				return err
-			}
+			changed(q, accessNumbers, n)
 		}
-		if err := cmp.Or(changed(ctx, q, rooms, id), auditChange(ctx, q, old[0], nil)); err != nil {
+		changed(q, rooms, id)
+		if err := auditChange(ctx, q, old[0], nil); err != nil {
 			return err
 		}
 		return s.finish(ctx, q, func(p *pipeline) {

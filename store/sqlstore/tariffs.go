@@ -40,7 +40,7 @@ func (s *Store) SetFreeWaiting(ctx context.Context, id store.TariffID, free bool
 			return err
 		}
 		n, err := affected(q.ExecContext(ctx, "UPDATE tariff SET free_waiting = $1 WHERE id = $2", flag(free), id))
-		return noted(ctx, q, tariffs, id, n, err)
+		return noted(q, tariffs, id, n, err)
 	})
 	return t, err
 }
@@ -92,10 +92,7 @@ func (s *Store) PutRate(ctx context.Context, r store.Rate) error {
 		if err != nil {
 			return err
 		}
-		if err := auditChange(ctx, q, old, r); err != nil {
-			return err
-		}
-		if err := changed(ctx, q, rates, r.TariffID, string(r.Service), r.Prefix); err != nil {
+		if err := auditAndNote(ctx, q, old, r, rates, r.TariffID, string(r.Service), r.Prefix); err != nil {
 			return err
 		}
 		return s.finish(ctx, q, func(p *pipeline) { p.insert("tariff_rate", rateColumns, replaceRate, [][]any{rateRow(r)}) })
@@ -137,12 +134,11 @@ func (s *Store) PutRates(ctx context.Context, list []store.Rate) error {
 		}
 		if len(list) > notedSingly {
 			byPrefix := func(a, b store.Rate) int { return strings.Compare(a.Prefix, b.Prefix) }
-			return changed(ctx, q, rates, tariff, prefixRange{slices.MinFunc(list, byPrefix).Prefix, slices.MaxFunc(list, byPrefix).Prefix}.detail())
+			changed(q, rates, tariff, prefixRange{slices.MinFunc(list, byPrefix).Prefix, slices.MaxFunc(list, byPrefix).Prefix}.detail())
+			return nil
 		}
 		for _, r := range list {
-			if err := changed(ctx, q, rates, tariff, string(r.Service), r.Prefix); err != nil {
-				return err
-			}
+			changed(q, rates, tariff, string(r.Service), r.Prefix)
 		}
 		return nil
 	})
