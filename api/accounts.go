@@ -32,7 +32,7 @@ func newAccountResource(s *server) accountResource {
 func registerAccounts(s *server) {
 	h := newAccountResource(s)
 	register(s, endpoint{method: http.MethodGet, path: "/accounts", id: "list-accounts", tag: "Accounts",
-		summary: "List accounts", access: auth.Reader}, h.listAccounts)
+		summary: "List accounts", access: auth.Reader}, withScope(h.listAccounts))
 	register(s, endpoint{method: http.MethodPost, path: "/accounts", id: "add-account", tag: "Accounts",
 		summary: "Add an account", access: auth.Operator, status: http.StatusCreated, errors: []int{http.StatusConflict}},
 		drafted(s.drafts, addAccount))
@@ -99,15 +99,11 @@ func entryView(currency string) func(store.LedgerEntry) v1.LedgerEntry {
 	}
 }
 
-func (h accountResource) listAccounts(ctx context.Context, in *struct {
+func (h accountResource) listAccounts(ctx context.Context, scope store.Scope, in *struct {
 	Tenant
 	Gone
 	SearchPaging
 }) (*reply[v1.Page[v1.Account]], error) {
-	scope, err := in.scope(auth.CallerOf(ctx))
-	if err != nil {
-		return nil, err
-	}
 	page := in.page()
 	page.Removed = in.Removed
 	rows, err := h.store.ListAccounts(ctx, scope, page)

@@ -39,7 +39,7 @@ func registerApplications(s *server) {
 	const tag = "Applications"
 	missing := []int{http.StatusNotFound, http.StatusConflict}
 	register(s, endpoint{method: http.MethodGet, path: "/applications", id: "list-applications", tag: tag,
-		summary: "List customer applications", access: auth.Reader}, h.listApplications)
+		summary: "List customer applications", access: auth.Reader}, withScope(h.listApplications))
 	register(s, endpoint{method: http.MethodPost, path: "/applications", id: "add-application", tag: tag,
 		summary: "Add a customer application",
 		doc:     "Only this response contains its secret. An operator routes an access number to it.", access: auth.Manager,
@@ -80,14 +80,10 @@ func applicationLabels(a *v1.Application) []label {
 	return []label{{a.CustomerID, &a.CustomerName}, {a.AccountID, &a.AccountName}}
 }
 
-func (h applicationResource) listApplications(ctx context.Context, in *struct {
+func (h applicationResource) listApplications(ctx context.Context, scope store.Scope, in *struct {
 	Tenant
 	SearchPaging
 }) (*reply[v1.Page[v1.Application]], error) {
-	scope, err := in.scope(auth.CallerOf(ctx))
-	if err != nil {
-		return nil, err
-	}
 	rows, err := h.store.ListApplications(ctx, scope, in.page())
 	if err != nil {
 		return nil, err

@@ -28,7 +28,7 @@ type callbackResource struct {
 func registerCallbacks(s *server) {
 	h := callbackResource{store: s.Store, country: s.Country, now: s.now}
 	register(s, endpoint{method: http.MethodGet, path: "/callbacks", id: "list-callbacks", tag: "Calls",
-		summary: "List the phones enabled for callback", access: auth.Reader}, h.listCallbacks)
+		summary: "List the phones enabled for callback", access: auth.Reader}, withScope(h.listCallbacks))
 	register(s, endpoint{method: http.MethodPut, path: "/callbacks/{number}", id: "put-callback", tag: "Calls",
 		summary: "Enable callback for a phone",
 		doc: "A callback is triggered by a call to a callback number, or on the page /callback. A customer's own callback numbers serve " +
@@ -36,7 +36,7 @@ func registerCallbacks(s *server) {
 		access: auth.Manager, errors: []int{http.StatusConflict}}, h.putCallback)
 	register(s, endpoint{method: http.MethodDelete, path: "/callbacks/{number}", id: "remove-callback", tag: "Calls",
 		summary: "Disable callback for a phone", access: auth.Manager, status: http.StatusNoContent,
-		errors: []int{http.StatusNotFound, http.StatusConflict}}, h.removeCallback)
+		errors: []int{http.StatusNotFound, http.StatusConflict}}, withScope(h.removeCallback))
 }
 
 func callbackView(p store.CallbackPhone) v1.Callback {
@@ -49,14 +49,10 @@ type Telephone struct {
 	Number string `path:"number" maxLength:"64" doc:"In any common notation, with the country code" example:"+49 89 123456"`
 }
 
-func (h callbackResource) listCallbacks(ctx context.Context, in *struct {
+func (h callbackResource) listCallbacks(ctx context.Context, scope store.Scope, in *struct {
 	Tenant
 	SearchPaging
 }) (*reply[v1.Page[v1.Callback]], error) {
-	scope, err := in.scope(auth.CallerOf(ctx))
-	if err != nil {
-		return nil, err
-	}
 	page := in.page()
 	page.Search = in.searchNumbers(h.country)
 	rows, err := h.store.ListCallbackPhones(ctx, scope, page)
@@ -109,14 +105,10 @@ func (h callbackResource) putCallback(ctx context.Context, in *struct {
 	return &reply[v1.Callback]{callbackView(p)}, nil
 }
 
-func (h callbackResource) removeCallback(ctx context.Context, in *struct {
+func (h callbackResource) removeCallback(ctx context.Context, scope store.Scope, in *struct {
 	Telephone
 	Tenant
 }) (*struct{}, error) {
-	scope, err := in.scope(auth.CallerOf(ctx))
-	if err != nil {
-		return nil, err
-	}
 	number, err := h.country.Typed(in.Number)
 	if err != nil {
 		return nil, problem.New(http.StatusUnprocessableEntity, "number: %s", err)

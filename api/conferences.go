@@ -34,7 +34,7 @@ func registerConferences(s *server) {
 		control: newConferenceControl(s),
 	}
 	register(s, endpoint{method: http.MethodGet, path: "/conferences", id: "list-conferences", tag: "Conferences",
-		summary: "List conferences", access: auth.Reader, asks: true}, h.listConferences)
+		summary: "List conferences", access: auth.Reader, asks: true}, withScope(h.listConferences))
 	register(s, endpoint{method: http.MethodGet, path: "/conferences/{conference}", id: "get-conference", tag: "Conferences",
 		summary: "Show a conference, now or at a past instant",
 		doc:     "Shows the participants, their roles, and who could hear whom.",
@@ -64,7 +64,7 @@ func conferenceView(c store.Conference) v1.Conference {
 		StartedAt: c.StartedAt, EndedAt: c.EndedAt, EndReason: c.EndReason}
 }
 
-func (h conferenceResource) listConferences(ctx context.Context, in *struct {
+func (h conferenceResource) listConferences(ctx context.Context, scope store.Scope, in *struct {
 	Tenant
 	Recent
 	SearchPaging
@@ -72,10 +72,6 @@ func (h conferenceResource) listConferences(ctx context.Context, in *struct {
 	RoomName string `query:"roomName" maxLength:"255" doc:"Only active conferences of rooms with this name or, failing that, a similar name"`
 	Ended    bool   `query:"ended" doc:"Include ended conferences"`
 }) (*reply[v1.Page[v1.Conference]], error) {
-	scope, err := in.scope(auth.CallerOf(ctx))
-	if err != nil {
-		return nil, err
-	}
 	if in.RoomName != "" && (in.Room != "" || in.Ended) {
 		return nil, problem.New(http.StatusUnprocessableEntity,
 			"roomName finds only active conferences; omit room and ended, or give the room's id")

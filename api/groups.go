@@ -37,7 +37,7 @@ func registerCallGroups(s *server) {
 	h := callGroups{store: s.Store, inviter: s.Inviter, cluster: s.Cluster, groups: s.Groups, realm: s.Realm, country: s.Country, now: s.now}
 	errs := []int{http.StatusNotFound, http.StatusConflict}
 	register(s, endpoint{method: http.MethodGet, path: "/groups", id: "list-groups", tag: "Office",
-		summary: "List ring groups and queues", access: auth.Reader}, h.list)
+		summary: "List ring groups and queues", access: auth.Reader}, withScope(h.list))
 	register(s, endpoint{method: http.MethodPost, path: "/groups", id: "add-group", tag: "Office",
 		summary: "Add a ring group or a queue", access: auth.Manager, status: http.StatusCreated, errors: []int{http.StatusConflict}}, h.add)
 	register(s, endpoint{method: http.MethodGet, path: "/groups/{group}", id: "get-group", tag: "Office",
@@ -95,14 +95,10 @@ func groupLabels(g *v1.Group) []label {
 	return []label{{g.CustomerID, &g.CustomerName}, {g.AccountID, &g.AccountName}}
 }
 
-func (h callGroups) list(ctx context.Context, in *struct {
+func (h callGroups) list(ctx context.Context, scope store.Scope, in *struct {
 	Tenant
 	SearchPaging
 }) (*reply[v1.Page[v1.Group]], error) {
-	scope, err := in.scope(auth.CallerOf(ctx))
-	if err != nil {
-		return nil, err
-	}
 	rows, err := h.store.ListGroups(ctx, scope, in.page())
 	if err != nil {
 		return nil, err

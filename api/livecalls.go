@@ -74,7 +74,7 @@ var commandErrors = []int{http.StatusNotFound, http.StatusConflict}
 
 func (h *liveCalls) registerCommands(s *server) {
 	register(s, endpoint{method: http.MethodGet, path: "/live-calls", id: "list-live-calls", tag: controlTag, summary: "List live calls",
-		access: auth.Reader, asks: true}, h.listLiveCalls)
+		access: auth.Reader, asks: true}, withScope(h.listLiveCalls))
 	register(s, endpoint{method: http.MethodPost, path: "/accounts/{account}/calls", id: "make-call", tag: controlTag,
 		summary: "Place a call",
 		doc:     "The account pays, within its limits. The response is sent when ringing starts.", access: auth.Manager,
@@ -339,18 +339,15 @@ func (h *liveCalls) accountFilter(ctx context.Context, idOrName string) (store.A
 	return a.ID, problem.Reference(err, "account "+problem.Excerpt(idOrName))
 }
 
-func (h *liveCalls) listLiveCalls(ctx context.Context, in *struct {
+func (h *liveCalls) listLiveCalls(ctx context.Context, scope store.Scope, in *struct {
 	Tenant
 	Line
 	Paging
 	Account string `query:"account" maxLength:"255" doc:"Only calls charged to this account: id or name"`
 	User    string `query:"user" maxLength:"255" doc:"Only the calls of this SIP user's phones, including those that ring"`
 }) (*reply[v1.Live[v1.LiveCall]], error) {
-	scope, err := in.scope(auth.CallerOf(ctx))
-	if err != nil {
-		return nil, err
-	}
 	f := callinfo.Filter{Scope: scope, Numbers: h.numberForms(in.Line), After: store.CallID(in.page().After)}
+	var err error
 	if f.Account, err = h.accountFilter(ctx, in.Account); err != nil {
 		return nil, err
 	}

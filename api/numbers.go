@@ -35,7 +35,7 @@ func registerNumbers(s *server) {
 	h := newNumberResource(s)
 	register(s, endpoint{method: http.MethodGet, path: "/numbers", id: "list-numbers", tag: "Access numbers",
 		summary: "List access numbers", doc: "The list of one customer has its own numbers and the shared ones.",
-		access: auth.Reader}, h.listNumbers)
+		access: auth.Reader}, withScope(h.listNumbers))
 	register(s, endpoint{method: http.MethodPost, path: "/numbers", id: "add-number", tag: "Access numbers",
 		summary: "Add an access number", access: auth.Operator, status: http.StatusCreated, errors: []int{http.StatusConflict}},
 		drafted(s.drafts, addNumber))
@@ -143,14 +143,10 @@ func forwardingContact(country telephone.Country, contact string) (string, error
 	return store.ForwardingTo("", number).Contact, nil
 }
 
-func (h numberResource) listNumbers(ctx context.Context, in *struct {
+func (h numberResource) listNumbers(ctx context.Context, scope store.Scope, in *struct {
 	Tenant
 	SearchPaging
 }) (*reply[v1.Page[v1.AccessNumber]], error) {
-	scope, err := in.scope(auth.CallerOf(ctx))
-	if err != nil {
-		return nil, err
-	}
 	page := in.page()
 	page.Search = in.searchNumbers(h.country)
 	rows, err := h.store.ListAccessNumbers(ctx, scope, page)

@@ -1,6 +1,7 @@
 package api
 
 import (
+	"context"
 	"slices"
 
 	"github.com/conclave-voice/conclave/api/auth"
@@ -94,4 +95,20 @@ func (t Tenant) scope(c auth.Caller) (store.Scope, error) {
 		return store.Scope{CustomerID: store.CustomerID(t.Customer)}, nil
 	}
 	return store.Scope{}, store.ErrNotFound
+}
+
+// tenantRequest is a request that embeds Tenant.
+type tenantRequest interface {
+	scope(auth.Caller) (store.Scope, error)
+}
+
+// withScope gives a handler the scope that its request asks for, and refuses one that is not the caller's.
+func withScope[I tenantRequest, O any](handle func(context.Context, store.Scope, I) (*O, error)) func(context.Context, I) (*O, error) {
+	return func(ctx context.Context, in I) (*O, error) {
+		scope, err := in.scope(auth.CallerOf(ctx))
+		if err != nil {
+			return nil, err
+		}
+		return handle(ctx, scope, in)
+	}
 }

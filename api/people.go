@@ -20,7 +20,7 @@ type peopleResource struct {
 func registerPeople(s *server) {
 	h := peopleResource{store: s.Store, auth: s.auth}
 	register(s, endpoint{method: http.MethodGet, path: "/people", id: "list-people", tag: "People",
-		summary: "List portal users", access: auth.Manager}, h.listPeople)
+		summary: "List portal users", access: auth.Manager}, withScope(h.listPeople))
 	register(s, endpoint{method: http.MethodPost, path: "/people", id: "add-person", tag: "People",
 		summary: "Add a portal user", access: auth.Manager, status: http.StatusCreated, errors: []int{http.StatusConflict}}, h.addPerson)
 	register(s, endpoint{method: http.MethodGet, path: "/people/{person}", id: "get-person", tag: "People",
@@ -51,14 +51,10 @@ type OnePerson struct {
 	Person string `path:"person" maxLength:"255" doc:"Id or e-mail address" example:"ann@example.com"`
 }
 
-func (h peopleResource) listPeople(ctx context.Context, in *struct {
+func (h peopleResource) listPeople(ctx context.Context, scope store.Scope, in *struct {
 	Tenant
 	SearchPaging
 }) (*reply[v1.Page[v1.Person]], error) {
-	scope, err := in.scope(auth.CallerOf(ctx))
-	if err != nil {
-		return nil, err
-	}
 	rows, err := h.store.ListPeople(ctx, scope, in.page())
 	if err != nil {
 		return nil, err

@@ -31,7 +31,7 @@ func registerPresence(s *server) {
 		"The event presence.changed reports changes."
 	errs := []int{http.StatusNotFound, http.StatusConflict}
 	register(s, endpoint{method: http.MethodGet, path: "/presence", id: "list-presence", tag: "Office",
-		summary: "List the presence of SIP users", doc: doc, access: auth.Reader, asks: true, errors: errs}, h.list)
+		summary: "List the presence of SIP users", doc: doc, access: auth.Reader, asks: true, errors: errs}, withScope(h.list))
 	register(s, endpoint{method: http.MethodGet, path: "/sip-users/{username}/presence", id: "get-presence", tag: "Office",
 		summary: "Show the presence of a SIP user", doc: doc, access: auth.Reader, asks: true, errors: errs}, h.get)
 }
@@ -49,15 +49,11 @@ func (h presences) get(ctx context.Context, in *InUser) (*reply[v1.Presence], er
 	return &reply[v1.Presence]{h.view(customer, u)}, nil
 }
 
-func (h presences) list(ctx context.Context, in *struct {
+func (h presences) list(ctx context.Context, scope store.Scope, in *struct {
 	Tenant
 	After string `query:"after" maxLength:"300" doc:"Cursor: the next field of the previous page"`
 	Limit int    `query:"limit" minimum:"1" maximum:"1000" default:"100" doc:"Maximum number of items"`
 }) (*reply[v1.Page[v1.Presence]], error) {
-	scope, err := in.scope(auth.CallerOf(ctx))
-	if err != nil {
-		return nil, err
-	}
 	users, err := h.replica.SIPUsersOf(ctx, scope, store.Page{After: in.After, Limit: in.Limit})
 	if err != nil {
 		return nil, err

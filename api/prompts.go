@@ -42,7 +42,7 @@ type promptResource struct {
 func registerPrompts(s *server) {
 	h := promptResource{store: s.Store, workers: s.Workers, now: s.now}
 	register(s, endpoint{method: http.MethodGet, path: "/prompts", id: "list-prompts", tag: "Prompts",
-		summary: "List custom prompts", access: auth.Reader}, h.listPrompts)
+		summary: "List custom prompts", access: auth.Reader}, withScope(h.listPrompts))
 	register(s, endpoint{method: http.MethodPost, path: "/prompts", id: "add-prompt", tag: "Prompts",
 		summary: "Upload a prompt",
 		doc: fmt.Sprintf("The body is the file: WAV, .au, MP3, G.711 or G.729 of at most %d MiB, and %v of speech or %v of music. "+
@@ -81,14 +81,10 @@ func promptLabels(p *v1.Prompt) []label {
 	return []label{{p.CustomerID, &p.CustomerName}, {p.RoomID, &p.RoomName}}
 }
 
-func (h promptResource) listPrompts(ctx context.Context, in *struct {
+func (h promptResource) listPrompts(ctx context.Context, scope store.Scope, in *struct {
 	Tenant
 	SearchPaging
 }) (*reply[v1.Page[v1.Prompt]], error) {
-	scope, err := in.scope(auth.CallerOf(ctx))
-	if err != nil {
-		return nil, err
-	}
 	rows, err := h.store.ListPrompts(ctx, scope, in.page())
 	if err != nil {
 		return nil, err

@@ -35,7 +35,7 @@ func newRecordingResource(s *server) recordingResource {
 func registerRecordings(s *server) {
 	h := newRecordingResource(s)
 	register(s, endpoint{method: http.MethodGet, path: "/recordings", id: "list-recordings", tag: "Recordings",
-		summary: "List recordings", access: auth.Reader}, h.listRecordings)
+		summary: "List recordings", access: auth.Reader}, withScope(h.listRecordings))
 	register(s, endpoint{method: http.MethodGet, path: "/recordings/{recording}", id: "get-recording", tag: "Recordings",
 		summary: "Show a recording and its segments", access: auth.Reader, errors: []int{http.StatusNotFound}}, h.getRecording)
 	register(s, endpoint{method: http.MethodGet, path: "/recordings/{recording}/segments/{segment}/audio", id: "download-recording",
@@ -81,17 +81,13 @@ func segmentView(s store.RecordingSegment) v1.RecordingSegment {
 	return view
 }
 
-func (h recordingResource) listRecordings(ctx context.Context, in *struct {
+func (h recordingResource) listRecordings(ctx context.Context, scope store.Scope, in *struct {
 	Tenant
 	Recent
 	SearchPaging
 	Room       string `query:"room" maxLength:"64" doc:"Only those of this room: its id"`
 	Conference string `query:"conference" maxLength:"64" doc:"Only those of this conference: its id"`
 }) (*reply[v1.Page[v1.Recording]], error) {
-	scope, err := in.scope(auth.CallerOf(ctx))
-	if err != nil {
-		return nil, err
-	}
 	f := store.RecordingFilter{RoomID: store.RoomID(in.Room), ConferenceID: store.ConferenceID(in.Conference)}
 	page := in.page()
 	page.Newest = in.Newest

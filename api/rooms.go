@@ -37,7 +37,7 @@ func newRoomResource(s *server) roomResource {
 func registerRooms(s *server) {
 	h := newRoomResource(s)
 	register(s, endpoint{method: http.MethodGet, path: "/rooms", id: "list-rooms", tag: "Rooms",
-		summary: "List rooms", access: auth.Reader}, h.listRooms)
+		summary: "List rooms", access: auth.Reader}, withScope(h.listRooms))
 	register(s, endpoint{method: http.MethodPost, path: "/rooms", id: "add-room", tag: "Rooms",
 		summary: "Add a room", doc: "Omitted access codes are generated at random. " + guessing,
 		access: auth.Manager, status: http.StatusCreated, errors: []int{http.StatusConflict, http.StatusTooManyRequests}},
@@ -136,16 +136,13 @@ func setSeconds(value *time.Duration, given *int) {
 	}
 }
 
-func (h roomResource) listRooms(ctx context.Context, in *struct {
+func (h roomResource) listRooms(ctx context.Context, scope store.Scope, in *struct {
 	Tenant
 	Called
 	SearchPaging
 }) (*reply[v1.Page[v1.Room]], error) {
-	scope, err := in.scope(auth.CallerOf(ctx))
-	if err != nil {
-		return nil, err
-	}
 	var rows []store.Room
+	var err error
 	if in.Name == "" {
 		rows, err = h.store.ListRooms(ctx, scope, in.page())
 	} else {

@@ -27,15 +27,20 @@ type spreadsheetKind struct {
 
 func spreadsheetKinds(s *server) []spreadsheetKind {
 	return []spreadsheetKind{
-		{kind: sheets.Customers, exportAccess: auth.Operator, importAccess: auth.Operator, list: lister(newCustomerResource(s).listCustomers),
+		{kind: sheets.Customers, exportAccess: auth.Operator, importAccess: auth.Operator,
+			list: lister(newCustomerResource(s).listCustomers),
 			find: findCustomer, create: writer(addCustomer, ""), update: writer(editCustomer, "Customer")},
-		{kind: sheets.Accounts, exportAccess: auth.Operator, importAccess: auth.Operator, list: lister(newAccountResource(s).listAccounts),
+		{kind: sheets.Accounts, exportAccess: auth.Operator, importAccess: auth.Operator,
+			list: lister(withScope(newAccountResource(s).listAccounts)),
 			find: findAccount, create: writer(addAccount, ""), update: writer(limitAccount, "Account")},
-		{kind: sheets.Rooms, exportAccess: auth.Reader, importAccess: auth.Manager, list: lister(newRoomResource(s).listRooms),
+		{kind: sheets.Rooms, exportAccess: auth.Reader, importAccess: auth.Manager,
+			list: lister(withScope(newRoomResource(s).listRooms)),
 			find: findRoom, create: writer(addRoom, ""), update: writer(editRoom, "Room")},
-		{kind: sheets.Numbers, exportAccess: auth.Operator, importAccess: auth.Operator, list: lister(newNumberResource(s).listNumbers),
+		{kind: sheets.Numbers, exportAccess: auth.Operator, importAccess: auth.Operator,
+			list: lister(withScope(newNumberResource(s).listNumbers)),
 			find: findNumber, create: writer(addNumber, ""), update: writer(editNumber, "Number")},
-		{kind: sheets.SIPUsers, exportAccess: auth.Operator, importAccess: auth.Operator, list: lister(newUserResource(s).listUsers),
+		{kind: sheets.SIPUsers, exportAccess: auth.Operator, importAccess: auth.Operator,
+			list: lister(withScope(newUserResource(s).listUsers)),
 			find: findSIPUser, create: writer(putUser, "Username"), update: writer(editUser, "Username")},
 	}
 }

@@ -29,7 +29,7 @@ type tokenResource struct {
 func registerTokens(s *server) {
 	h := tokenResource{store: s.Store, cluster: s.Cluster, country: s.Country, now: s.now, drafts: s.drafts}
 	register(s, endpoint{method: http.MethodGet, path: "/tokens", id: "list-tokens", tag: "Tokens",
-		summary: "List API tokens", access: auth.Operator}, h.listTokens)
+		summary: "List API tokens", access: auth.Operator}, withScope(h.listTokens))
 	register(s, endpoint{method: http.MethodPost, path: "/tokens", id: "add-token", tag: "Tokens",
 		summary: "Add an API token", doc: "Only this response contains its secret.",
 		access: auth.Operator, status: http.StatusCreated, errors: []int{http.StatusConflict}}, h.addToken)
@@ -58,14 +58,10 @@ func customerIDs(set store.CustomerSet) *[]string {
 	return &ids
 }
 
-func (h tokenResource) listTokens(ctx context.Context, in *struct {
+func (h tokenResource) listTokens(ctx context.Context, scope store.Scope, in *struct {
 	Tenant
 	SearchPaging
 }) (*reply[v1.Page[v1.Token]], error) {
-	scope, err := in.scope(auth.CallerOf(ctx))
-	if err != nil {
-		return nil, err
-	}
 	rows, err := h.store.TokensOf(ctx, scope, in.page())
 	if err != nil {
 		return nil, err

@@ -42,7 +42,7 @@ func newUserResource(s *server) userResource {
 func registerUsers(s *server) {
 	h := newUserResource(s)
 	register(s, endpoint{method: http.MethodGet, path: "/sip-users", id: "list-sip-users", tag: "Callers",
-		summary: "List SIP users", access: auth.Reader}, h.listUsers)
+		summary: "List SIP users", access: auth.Reader}, withScope(h.listUsers))
 	register(s, endpoint{method: http.MethodGet, path: "/sip-users/{username}", id: "get-sip-user", tag: "Callers",
 		summary: "Show a SIP user", access: auth.Reader, errors: []int{http.StatusNotFound}}, h.getUser)
 	register(s, endpoint{method: http.MethodPut, path: "/sip-users/{username}", id: "put-sip-user", tag: "Callers",
@@ -101,16 +101,12 @@ func (h userResource) withPhones(ctx context.Context, users ...store.SIPUser) fu
 
 func userLabels(u *v1.SIPUser) []label { return []label{{u.AccountID, &u.AccountName}} }
 
-func (h userResource) listUsers(ctx context.Context, in *struct {
+func (h userResource) listUsers(ctx context.Context, scope store.Scope, in *struct {
 	Tenant
 	Searchable
 	After string `query:"after" maxLength:"300" doc:"Cursor: the next field of the previous page"`
 	Limit int    `query:"limit" minimum:"1" maximum:"1000" default:"100" doc:"Maximum number of items"`
 }) (*reply[v1.Page[v1.SIPUser]], error) {
-	scope, err := in.scope(auth.CallerOf(ctx))
-	if err != nil {
-		return nil, err
-	}
 	page := store.Page{After: in.After, Limit: in.Limit, Search: in.searchNumbers(h.country)}
 	rows, err := h.store.SIPUsersOf(ctx, scope, page)
 	if err != nil {

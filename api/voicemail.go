@@ -38,7 +38,7 @@ func registerMailboxes(s *server) {
 	reading, writing := []int{http.StatusNotFound}, []int{http.StatusNotFound, http.StatusConflict}
 	playing := []int{http.StatusNotFound, http.StatusRequestedRangeNotSatisfiable}
 	register(s, endpoint{method: http.MethodGet, path: "/mailboxes", id: "list-mailboxes", tag: tag,
-		summary: "List the mailboxes of SIP users", access: auth.Reader}, h.list)
+		summary: "List the mailboxes of SIP users", access: auth.Reader}, withScope(h.list))
 	register(s, endpoint{method: http.MethodGet, path: box, id: "get-mailbox", tag: tag,
 		summary: "Show a mailbox", access: auth.Reader, asks: true, errors: reading}, h.get)
 	register(s, endpoint{method: http.MethodGet, path: box + "/messages", id: "list-voice-messages", tag: tag,
@@ -115,16 +115,12 @@ func voiceMessageView(m mailbox.Message) v1.VoiceMessage {
 	}
 }
 
-func (h mailboxes) list(ctx context.Context, in *struct {
+func (h mailboxes) list(ctx context.Context, scope store.Scope, in *struct {
 	Tenant
 	Searchable
 	After string `query:"after" maxLength:"300" doc:"Cursor: the next field of the previous page"`
 	Limit int    `query:"limit" minimum:"1" maximum:"1000" default:"100" doc:"Maximum number of items"`
 }) (*reply[v1.Page[v1.Mailbox]], error) {
-	scope, err := in.scope(auth.CallerOf(ctx))
-	if err != nil {
-		return nil, err
-	}
 	page := store.Page{After: in.After, Limit: in.Limit, Search: in.search()}
 	users, err := h.store.SIPUsersOf(ctx, scope, page)
 	if err != nil {

@@ -25,7 +25,7 @@ func registerWebhooks(s *server) {
 	h := webhookResource{store: s.Store, reach: s.Webhooks, now: s.now}
 	missing := []int{http.StatusNotFound}
 	register(s, endpoint{method: http.MethodGet, path: "/webhooks", id: "list-webhooks", tag: "Webhooks",
-		summary: "List webhooks", access: auth.Reader}, h.listWebhooks)
+		summary: "List webhooks", access: auth.Reader}, withScope(h.listWebhooks))
 	register(s, endpoint{method: http.MethodPost, path: "/webhooks", id: "add-webhook", tag: "Webhooks",
 		summary: "Add a webhook", doc: "Only this response contains its secret. Requests are signed according to Standard Webhooks.",
 		access: auth.Manager, status: http.StatusCreated}, h.addWebhook)
@@ -86,14 +86,10 @@ func deliveryView(e store.Event) v1.Delivery {
 	return v
 }
 
-func (h webhookResource) listWebhooks(ctx context.Context, in *struct {
+func (h webhookResource) listWebhooks(ctx context.Context, scope store.Scope, in *struct {
 	Tenant
 	SearchPaging
 }) (*reply[v1.Page[v1.Webhook]], error) {
-	scope, err := in.scope(auth.CallerOf(ctx))
-	if err != nil {
-		return nil, err
-	}
 	if in.Search != "" && !auth.Manager.Allows(auth.CallerOf(ctx).Role) {
 		return nil, problem.New(http.StatusForbidden, "search: read-only users cannot see the addresses of webhooks, or search them")
 	}
