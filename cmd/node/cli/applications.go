@@ -27,13 +27,10 @@ func applicationsCommand() *cobra.Command {
 protocol, or a script. "conclave numbers add NUMBER --application NAME" routes a number to it.
 See docs/integrator/applications.md.`,
 		func(c *connection) []*cobra.Command {
-			list := &cobra.Command{Use: "list", Short: "List applications", Args: cobra.NoArgs,
-				RunE: c.run(func(t task) error {
-					return table(t.printer, client.List[v1.Application](t, t.node, "/applications", longPages()), "ID NAME ACCOUNT PROGRAM PHONES",
-						func(v v1.Application) []any {
-							return []any{v.ID, v.Name, v.AccountID, cmp.Or(v.URL, "script"), v.Phones}
-						})
-				})}
+			list := listCommand(c, "List applications", "/applications", longPages(), "ID NAME ACCOUNT PROGRAM PHONES",
+				func(v v1.Application) []any {
+					return []any{v.ID, v.Name, v.AccountID, cmp.Or(v.URL, "script"), v.Phones}
+				})
 			one := resource[v1.Application]{group: "applications", one: "application"}
 			return []*cobra.Command{list, showApplication(c), addApplication(c), editApplication(c), exampleScript(), checkScript(c),
 				one.removePermanently(c, "It cannot be removed while an access number leads to it. Active calls are not affected.")}

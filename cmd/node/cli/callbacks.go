@@ -17,11 +17,8 @@ back if the phone is listed here. A customer's own number serves that customer's
 number serves the phones that an operator has set, which grants them to the customer. The /callback
 page of each node calls the phones that have a PIN.`,
 		func(c *connection) []*cobra.Command {
-			list := &cobra.Command{Use: "list", Short: "List the phones that get callbacks", Args: cobra.NoArgs,
-				RunE: c.run(func(t task) error {
-					return table(t.printer, client.List[v1.Callback](t, t.node, "/callbacks", longPages()), "NUMBER ACCOUNT TO PIN GRANTED",
-						func(v v1.Callback) []any { return []any{v.Number, v.AccountID, v.To, v.PIN, v.Granted} })
-				})}
+			list := listCommand(c, "List the phones that get callbacks", "/callbacks", longPages(), "NUMBER ACCOUNT TO PIN GRANTED",
+				func(v v1.Callback) []any { return []any{v.Number, v.AccountID, v.To, v.PIN, v.Granted} })
 			customer := ""
 			remove := &cobra.Command{Use: "remove NUMBER", Short: "Remove a phone from the callback list", Args: cobra.ExactArgs(1),
 				RunE: c.run(func(t task) error {

@@ -22,13 +22,10 @@ func rulesCommand() *cobra.Command {
 		`Call-handling rules are tried in order of position; the first whose fields all match the call
 decides. If none matches, the call is refused.`,
 		func(c *connection) []*cobra.Command {
-			list := &cobra.Command{Use: "list", Short: "List call-handling rules", Args: cobra.NoArgs,
-				RunE: c.run(func(t task) error {
-					return table(t.printer, client.List[v1.CallRule](t, t.node, "/call-rules", nil), "ID POSITION SOURCE TRANSPORT CALLED ACTION",
-						func(v v1.CallRule) []any {
-							return []any{v.ID, v.Position, v.Source, v.Transport, v.Called, v.Action}
-						})
-				})}
+			list := listCommand(c, "List call-handling rules", "/call-rules", nil, "ID POSITION SOURCE TRANSPORT CALLED ACTION",
+				func(v v1.CallRule) []any {
+					return []any{v.ID, v.Position, v.Source, v.Transport, v.Called, v.Action}
+				})
 			one := resource[v1.CallRule]{group: "call-rules", one: "rule", find: ruleAt}
 			return []*cobra.Command{list, addRule(c), editRule(c, one), one.removePermanently(c, "The rule is given by its position or id.")}
 		})
@@ -84,15 +81,12 @@ func usersCommand() *cobra.Command {
 	return group("users", "Manage SIP users", "A SIP user authenticates with a name and password when a call-handling rule requires "+
 		"it. Its phones can register and be called.",
 		func(c *connection) []*cobra.Command {
-			list := &cobra.Command{Use: "list", Short: "List SIP users, and where their phones are registered", Args: cobra.NoArgs,
-				RunE: c.run(func(t task) error {
-					return table(t.printer, client.List[v1.SIPUser](t, t.node, "/sip-users", longPages()),
-						"USERNAME REALM ACCOUNT PHONES CALLS-OUT NUMBER NAME EXTENSION FORWARDING",
-						func(v v1.SIPUser) []any {
-							return []any{v.Username, v.Realm, cmp.Or(v.AccountName, v.AccountID), phonesOf(v), v.CallsOut, v.Number, v.Name, v.Extension,
-								forwardingOf(v)}
-						})
-				})}
+			list := listCommand(c, "List SIP users, and where their phones are registered", "/sip-users", longPages(),
+				"USERNAME REALM ACCOUNT PHONES CALLS-OUT NUMBER NAME EXTENSION FORWARDING",
+				func(v v1.SIPUser) []any {
+					return []any{v.Username, v.Realm, cmp.Or(v.AccountName, v.AccountID), phonesOf(v), v.CallsOut, v.Number, v.Name, v.Extension,
+						forwardingOf(v)}
+				})
 			one := resource[v1.SIPUser]{group: "sip-users", one: "SIP user", realms: true}
 			return append(spreadsheets(c, "users", "sip-users", "SIP users", "  username,account,password\n  alice,acme-1,correct horse"),
 				userForwarding(c), userSpeedDials(c), addSIPUser(c), resetSIPPassword(c),

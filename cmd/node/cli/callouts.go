@@ -32,11 +32,7 @@ func callIntoRoom(c *connection) *cobra.Command {
 and must press 1 to join, which keeps answering machines out. The room's account pays
 for the calls, within the limits that "conclave accounts edit" sets.`,
 		Example: "  conclave rooms call Sales \"+49 89 123456\" \"+43 1 234567\"",
-		RunE: c.run(func(t task) error {
-			id, err := t.room(t.args[0])
-			if err != nil {
-				return err
-			}
+		RunE: c.runOn(task.room, func(t task, id string) error {
 			var called v1.Page[v1.CalledNumber]
 			if err := client.Send(t, t.node, http.MethodPost, client.Path("rooms", id, "calls"), v1.NewCalls{Numbers: t.args[1:], Role: role}, &called); err != nil {
 				return err

@@ -18,13 +18,11 @@ func carriersCommand() *cobra.Command {
 	return group("carriers", "Manage and test carriers (SIP trunks for outbound calls)",
 		`A carrier is a SIP trunk for outbound calls. Routes choose the carrier for each call.`,
 		func(c *connection) []*cobra.Command {
-			list := &cobra.Command{Use: "list", Short: "List carriers", Args: cobra.NoArgs,
-				RunE: c.run(func(t task) error {
-					return table(t.printer, client.List[v1.Carrier](t, t.node, "/carriers", longPages()), "ID NAME ADDRESS TRANSPORT USER BEFORE CODECS OFF CALLS STATE",
-						func(v v1.Carrier) []any {
-							return []any{v.ID, v.Name, v.Address, v.Transport, v.Username, v.Before, strings.Join(v.Codecs, ","), v.Off, v.State.Calls, carrierState(v)}
-						})
-				})}
+			list := listCommand(c, "List carriers", "/carriers", longPages(), "ID NAME ADDRESS TRANSPORT USER BEFORE CODECS OFF CALLS STATE",
+				func(v v1.Carrier) []any {
+					return []any{v.ID, v.Name, v.Address, v.Transport, v.Username, v.Before, strings.Join(v.Codecs, ","), v.Off,
+						v.State.Calls, carrierState(v)}
+				})
 			one := resource[v1.Carrier]{group: "carriers", one: "carrier"}
 			return []*cobra.Command{list, one.show(c), setCarrier(c), one.edit(c),
 				one.removePermanently(c, "Also removes the routes to the carrier."),
@@ -139,13 +137,10 @@ func routesCommand() *cobra.Command {
 		`Among the routes that match a number, the one with the longest prefix is tried first. Ties are
 broken by priority, then by the carriers' prices (least-cost routing), then by weight.`,
 		func(c *connection) []*cobra.Command {
-			list := &cobra.Command{Use: "list", Short: "List routes", Args: cobra.NoArgs,
-				RunE: c.run(func(t task) error {
-					return table(t.printer, client.List[v1.Route](t, t.node, "/routes", nil), "ID PREFIX CARRIER PRIORITY WEIGHT WHEN ZONE",
-						func(v v1.Route) []any {
-							return []any{v.ID, v.Prefix, v.Carrier, v.Priority, v.Weight, v.When, v.Zone}
-						})
-				})}
+			list := listCommand(c, "List routes", "/routes", nil, "ID PREFIX CARRIER PRIORITY WEIGHT WHEN ZONE",
+				func(v v1.Route) []any {
+					return []any{v.ID, v.Prefix, v.Carrier, v.Priority, v.Weight, v.When, v.Zone}
+				})
 			one := resource[v1.Route]{group: "routes", one: "route"}
 			return []*cobra.Command{list, showRoute(c), addRoute(c), one.removePermanently(c, "")}
 		})

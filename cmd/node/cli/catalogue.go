@@ -38,18 +38,16 @@ func numbersCommand() *cobra.Command {
 		`An access number is a number that callers dial (a DID). Numbers in the same code space accept
 the same access codes.`,
 		func(c *connection) []*cobra.Command {
-			list := &cobra.Command{Use: "list", Short: "List access numbers", Args: cobra.NoArgs,
-				RunE: c.run(func(t task) error {
-					return table(t.printer, client.List[v1.AccessNumber](t, t.node, "/numbers", longPages()),
-						"ID NUMBER CODE-SPACE ROOM CUSTOMER LANGUAGE LEADS-TO",
-						func(v v1.AccessNumber) []any {
-							leadsTo := v.Application
-							if v.Forwarding != nil {
-								leadsTo = v.Forwarding.Contact
-							}
-							return []any{v.ID, v.Number, v.CodeSpace, cmp.Or(v.RoomName, v.RoomID), cmp.Or(v.CustomerName, v.CustomerID), v.Language, leadsTo}
-						})
-				})}
+			list := listCommand(c, "List access numbers", "/numbers", longPages(),
+				"ID NUMBER CODE-SPACE ROOM CUSTOMER LANGUAGE LEADS-TO",
+				func(v v1.AccessNumber) []any {
+					leadsTo := v.Application
+					if v.Forwarding != nil {
+						leadsTo = v.Forwarding.Contact
+					}
+					return []any{v.ID, v.Number, v.CodeSpace, cmp.Or(v.RoomName, v.RoomID), cmp.Or(v.CustomerName, v.CustomerID),
+						v.Language, leadsTo}
+				})
 			one := resource[v1.AccessNumber]{group: "numbers", one: "number"}
 			return append(spreadsheets(c, "numbers", "numbers", "access numbers",
 				"  number,code space,customer,language\n  +49 89 1234567,acme,Acme,de"),

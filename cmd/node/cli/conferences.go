@@ -51,11 +51,7 @@ func showConference(c *connection) *cobra.Command {
 	var at string
 	cmd := &cobra.Command{Use: "show CONFERENCE", Short: "Show the participants, and who hears whom", Args: cobra.ExactArgs(1),
 		Example: "  conclave conferences show \"Demo room\"\n  conclave conferences show 01a1fc1a-0858-7689-83a4-0260ec6d07a2 --at 2026-03-01T10:15:00Z",
-		RunE: c.run(func(t task) error {
-			id, err := t.conference(t.args[0])
-			if err != nil {
-				return err
-			}
+		RunE: c.runOn(task.conference, func(t task, id string) error {
 			q := newQuery()
 			if err := q.addTime("at", "at", at, ""); err != nil {
 				return err
@@ -111,11 +107,7 @@ func each[T any](items []T) func(func(T, error) bool) {
 
 func history(c *connection) *cobra.Command {
 	return &cobra.Command{Use: "history CONFERENCE", Short: "Show the history of a conference", Args: cobra.ExactArgs(1),
-		RunE: c.run(func(t task) error {
-			id, err := t.conference(t.args[0])
-			if err != nil {
-				return err
-			}
+		RunE: c.runOn(task.conference, func(t task, id string) error {
 			list := client.List[v1.ConferenceEvent](t, t.node, client.Path("conferences", id, "events"), nil)
 			return table(t.printer, list, "AT WHAT WHO BY DETAIL", func(e v1.ConferenceEvent) []any {
 				return []any{e.At, e.Kind, e.ParticipantID, e.By, string(e.Detail)}

@@ -109,6 +109,17 @@ func (c *connection) run(do func(task) error) func(*cobra.Command, []string) err
 	}
 }
 
+// runOn is run for a command whose first argument names an object. find returns the object's id.
+func (c *connection) runOn(find func(task, string) (string, error), do func(t task, id string) error) func(*cobra.Command, []string) error {
+	return c.run(func(t task) error {
+		id, err := find(t, t.args[0])
+		if err != nil {
+			return err
+		}
+		return do(t, id)
+	})
+}
+
 // noteNodes says that an answer is not from the database, and what is missing in it.
 func noteNodes(w io.Writer, told v1.FromNodes) {
 	if told.AsOf.IsZero() {

@@ -23,11 +23,7 @@ func inviteToRoom(c *connection) *cobra.Command {
 		Example: `  conclave rooms invitation "Monday round"
   conclave rooms invitation "Monday round" --calendar round.ics
   conclave rooms invitation "Monday round" --to ann@example.com,bob@example.com`,
-		RunE: c.run(func(t task) error {
-			id, err := t.room(t.args[0])
-			if err != nil {
-				return err
-			}
+		RunE: c.runOn(task.room, func(t task, id string) error {
 			query := url.Values{}
 			if hosts {
 				query.Set("for", "hosts")

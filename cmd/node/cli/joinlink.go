@@ -19,11 +19,7 @@ func linkToRoom(c *connection) *cobra.Command {
 			"Without the part after the #, the page asks for the access code.",
 		Example: `  conclave rooms link "Monday round"
   conclave rooms link "Monday round" --role host --name "Ann Miller" --until 2027-01-31`,
-		RunE: c.run(func(t task) error {
-			id, err := t.room(t.args[0])
-			if err != nil {
-				return err
-			}
+		RunE: c.runOn(task.room, func(t task, id string) (err error) {
 			if in.Until, err = instant("until", until, ""); err != nil {
 				return err
 			}

@@ -16,13 +16,10 @@ func peopleCommand() *cobra.Command {
 provider. An operator may do everything, a customer's manager everything for one customer, and a
 read-only person may read that customer's data. PERSON is an e-mail address or an id.`,
 		func(c *connection) []*cobra.Command {
-			list := &cobra.Command{Use: "list", Short: "List people", Args: cobra.NoArgs,
-				RunE: c.run(func(t task) error {
-					return table(t.printer, client.List[v1.Person](t, t.node, "/people", longPages()), "EMAIL NAME ROLE CUSTOMER PASSWORD PROVIDER CREATED",
-						func(v v1.Person) []any {
-							return []any{v.Email, v.Name, v.Role, v.CustomerID, v.Password, v.Provider, v.CreatedAt}
-						})
-				})}
+			list := listCommand(c, "List people", "/people", longPages(), "EMAIL NAME ROLE CUSTOMER PASSWORD PROVIDER CREATED",
+				func(v v1.Person) []any {
+					return []any{v.Email, v.Name, v.Role, v.CustomerID, v.Password, v.Provider, v.CreatedAt}
+				})
 			show := &cobra.Command{Use: "show PERSON", Short: "Show a person and their sign-in methods", Args: cobra.ExactArgs(1),
 				RunE: c.run(func(t task) error {
 					return getAndPrint[v1.Person](t, client.Path("people", t.args[0]))

@@ -16,11 +16,7 @@ func conferenceQuality(c *connection) *cobra.Command {
 the audio to the caller, according to its phone's RTCP reports. LOSS includes late packets; DELAY is
 one-way; MOS follows the E-model, from 1 to 4.5. VIDEO has the estimated bandwidth toward the
 caller, and the video packets lost so far.`,
-		RunE: c.run(func(t task) error {
-			id, err := t.conference(t.args[0])
-			if err != nil {
-				return err
-			}
+		RunE: c.runOn(task.conference, func(t task, id string) error {
 			list := client.List[v1.Participant](t, t.node, client.Path("conferences", id, "participants"), nil)
 			return table(t.printer, list,
 				"CALLER CODEC WAY IN-LOSS IN-JITTER IN-DELAY IN-MOS OUT-LOSS OUT-JITTER OUT-DELAY OUT-MOS VIDEO", qualityRow)

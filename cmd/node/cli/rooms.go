@@ -41,11 +41,7 @@ func orNone(n int) any {
 
 func showRoom(c *connection) *cobra.Command {
 	return &cobra.Command{Use: "show ROOM", Short: "Show a room, given by id or name", Args: cobra.ExactArgs(1),
-		RunE: c.run(func(t task) error {
-			id, err := t.room(t.args[0])
-			if err != nil {
-				return err
-			}
+		RunE: c.runOn(task.room, func(t task, id string) error {
 			r, err := client.Get[v1.Room](t, t.node, client.Path("rooms", id), nil)
 			if err != nil {
 				return err
@@ -88,11 +84,7 @@ func editRoom(c *connection) *cobra.Command {
 		Long: "Changes the settings whose flags are given. A running conference keeps the settings that it\nstarted with; new access codes apply at once.",
 		Example: `  conclave rooms edit "Demo room" --guest-code 445566 --max-participants 20
   conclave rooms edit Sales --key '*6=mute-self' --key '##=leave'`,
-		RunE: c.run(func(t task) error {
-			id, err := t.room(t.args[0])
-			if err != nil {
-				return err
-			}
+		RunE: c.runOn(task.room, func(t task, id string) error {
 			var r v1.Room
 			edit := v1.RoomEdit{Name: given(t, "name", &name), RoomSettings: settings.given(t)}
 			if err := client.Send(t, t.node, http.MethodPatch, client.Path("rooms", id), edit, &r); err != nil {
@@ -108,11 +100,7 @@ func editRoom(c *connection) *cobra.Command {
 func removeRoom(c *connection) *cobra.Command {
 	return &cobra.Command{Use: "remove ROOM", Short: "Remove a room, given by id or name", Args: cobra.ExactArgs(1),
 		Long: "Removes a room. Its codes are free at once; its past conferences and usage records stay.\nA room in use cannot be removed: end its conference first.",
-		RunE: c.run(func(t task) error {
-			id, err := t.room(t.args[0])
-			if err != nil {
-				return err
-			}
+		RunE: c.runOn(task.room, func(t task, id string) error {
 			return t.sendAndReport(http.MethodDelete, client.Path("rooms", id), nil, "removed the room %s", t.args[0])
 		})}
 }

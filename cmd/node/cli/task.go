@@ -22,6 +22,12 @@ type task struct {
 	printer
 }
 
+// listCommand is the command "list" without flags. It prints the Ts at a path as a table.
+func listCommand[T any](c *connection, short, path string, q url.Values, columns string, row func(T) []any) *cobra.Command {
+	return &cobra.Command{Use: "list", Short: short, Args: cobra.NoArgs,
+		RunE: c.run(func(t task) error { return table(t.printer, client.List[T](t, t.node, path, q), columns, row) })}
+}
+
 // getAndPrint prints the T at a path.
 func getAndPrint[T any](t task, path string) error {
 	v, err := client.Get[T](t, t.node, path, nil)

@@ -21,17 +21,14 @@ everything for one customer, and a read-only token may read one customer's data.
 customers with their accounts and SIP users. An account token controls the calls and conferences of one account.`,
 		func(c *connection) []*cobra.Command {
 			one := resource[v1.Token]{group: "tokens", one: "token", find: tokenNamed}
-			list := &cobra.Command{Use: "list", Short: "List API tokens", Args: cobra.NoArgs,
-				RunE: c.run(func(t task) error {
-					return table(t.printer, client.List[v1.Token](t, t.node, "/tokens", nil), "ID NAME ROLE CUSTOMER CREATED EXPIRES ACCOUNT",
-						func(v v1.Token) []any {
-							customer := cmp.Or(v.CustomerName, v.CustomerID)
-							if v.CustomerNames != nil {
-								customer = strings.Join(*v.CustomerNames, ", ")
-							}
-							return []any{v.ID, v.Name, v.Role, customer, v.CreatedAt, v.ExpiresAt, v.AccountName}
-						})
-				})}
+			list := listCommand(c, "List API tokens", "/tokens", nil, "ID NAME ROLE CUSTOMER CREATED EXPIRES ACCOUNT",
+				func(v v1.Token) []any {
+					customer := cmp.Or(v.CustomerName, v.CustomerID)
+					if v.CustomerNames != nil {
+						customer = strings.Join(*v.CustomerNames, ", ")
+					}
+					return []any{v.ID, v.Name, v.Role, customer, v.CreatedAt, v.ExpiresAt, v.AccountName}
+				})
 			return []*cobra.Command{list, addToken(c), editToken(c, one), tokenCeiling(c, one),
 				one.removePermanently(c, "Name the token by id or name. Clients that use it are refused at once, and its audio streams end.")}
 		})

@@ -24,12 +24,9 @@ conclave accounts edit ACCOUNT --low-balance AMOUNT.`,
 }
 
 func listWebhooks(c *connection) *cobra.Command {
-	return &cobra.Command{Use: "list", Short: "List webhooks", Args: cobra.NoArgs,
-		RunE: c.run(func(t task) error {
-			return table(t.printer, client.List[v1.Webhook](t, t.node, "/webhooks", nil), "ID CUSTOMER URL EVENTS CREATED", func(w v1.Webhook) []any {
-				return []any{w.ID, w.CustomerID, w.URL, eventsText(w.Events), w.CreatedAt}
-			})
-		})}
+	return listCommand(c, "List webhooks", "/webhooks", nil, "ID CUSTOMER URL EVENTS CREATED", func(w v1.Webhook) []any {
+		return []any{w.ID, w.CustomerID, w.URL, eventsText(w.Events), w.CreatedAt}
+	})
 }
 
 func eventsText(events []string) string {
