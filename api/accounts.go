@@ -37,7 +37,7 @@ func registerAccounts(s *server) {
 		summary: "Add an account", access: auth.Operator, status: http.StatusCreated, errors: []int{http.StatusConflict}},
 		drafted(s.drafts, addAccount))
 	register(s, endpoint{method: http.MethodGet, path: "/accounts/{account}", id: "get-account", tag: "Accounts",
-		summary: "Show an account", access: auth.Reader, errors: []int{http.StatusNotFound}}, h.getAccount)
+		summary: "Show an account", access: auth.Reader, errors: []int{http.StatusNotFound}}, withFound(h.account, h.getAccount))
 	register(s, endpoint{method: http.MethodPatch, path: "/accounts/{account}", id: "limit-account", tag: "Accounts",
 		summary: "Change an account's name, limits or tariff, or block it", access: auth.Operator,
 		errors: []int{http.StatusNotFound, http.StatusConflict}},
@@ -46,12 +46,13 @@ func registerAccounts(s *server) {
 		summary: "Remove an account",
 		doc: "It must have a zero balance, no active calls, and no rooms, SIP users, numbers, callbacks or tokens. " +
 			"Its ledger and xDRs stay readable, and it can be restored.",
-		access: auth.Operator, errors: []int{http.StatusNotFound, http.StatusConflict}}, h.removeAccount)
+		access: auth.Operator, errors: []int{http.StatusNotFound, http.StatusConflict}}, withFound(h.account, h.removeAccount))
 	register(s, endpoint{method: http.MethodPost, path: "/accounts/{account}/restore", id: "restore-account", tag: "Accounts",
 		summary: "Restore a removed account", access: auth.Operator, errors: []int{http.StatusNotFound, http.StatusConflict}},
 		h.restoreAccount)
 	register(s, endpoint{method: http.MethodGet, path: "/accounts/{account}/entries", id: "list-entries", tag: "Accounts",
-		summary: "List an account's ledger entries", access: auth.Reader, errors: []int{http.StatusNotFound}}, h.listEntries)
+		summary: "List an account's ledger entries", access: auth.Reader, errors: []int{http.StatusNotFound}},
+		withFound(h.account, h.listEntries))
 	register(s, endpoint{method: http.MethodPost, path: "/accounts/{account}/top-ups", id: "top-up", tag: "Accounts",
 		summary: "Top up an account", access: auth.Operator, status: http.StatusCreated,
 		errors: []int{http.StatusNotFound, http.StatusConflict}}, h.post(s.Ledger.TopUp))
@@ -67,6 +68,8 @@ func registerAccounts(s *server) {
 type Named struct {
 	Account string `path:"account" maxLength:"255" doc:"Id or name" example:"conf1234"`
 }
+
+func (in Named) idOrName() string { return in.Account }
 
 func accountView(a store.Account) v1.Account {
 	return v1.Account{ID: string(a.ID), CustomerID: string(a.CustomerID), Name: a.Name, Currency: a.Currency, TariffID: string(a.TariffID),
@@ -147,19 +150,15 @@ func addAccount(ctx context.Context, d *draft, in *struct{ Body v1.NewAccount })
 	return showAccount(ctx, d, a)
 }
 
-func (h accountResource) getAccount(ctx context.Context, in *Named) (*reply[v1.Account], error) {
-	a, err := lookUpAccount(ctx, h.store, in.Account)
-	if err != nil {
-		return nil, err
-	}
+func (h accountResource) account(ctx context.Context, idOrName string) (store.Account, error) {
+	return lookUpAccount(ctx, h.store, idOrName)
+}
+
+func (h accountResource) getAccount(ctx context.Context, a store.Account, _ *Named) (*reply[v1.Account], error) {
 	return showAccount(ctx, h.store, a)
 }
 
-func (h accountResource) removeAccount(ctx context.Context, in *Named) (*empty, error) {
-	a, err := lookUpAccount(ctx, h.store, in.Account)
-	if err != nil {
-		return nil, err
-	}
+func (h accountResource) removeAccount(ctx context.Context, a store.Account, _ *Named) (*empty, error) {
 	if !a.RemovedAt.IsZero() {
 		return nil, problem.New(http.StatusNotFound, "account %q is already removed", a.Name)
 	}
@@ -307,15 +306,11 @@ func amountOrNone(name string, text *string) (**money.Amount, error) {
 	return &amount, nil
 }
 
-func (h accountResource) listEntries(ctx context.Context, in *struct {
+func (h accountResource) listEntries(ctx context.Context, a store.Account, in *struct {
 	Named
 	Recent
 	Paging
 }) (*reply[v1.Page[v1.LedgerEntry]], error) {
-	a, err := lookUpAccount(ctx, h.store, in.Account)
-	if err != nil {
-		return nil, err
-	}
 	page := in.page()
 	page.Newest = in.Newest
 	rows, err := h.store.ListEntries(ctx, auth.CallerOf(ctx).Scope, a.ID, page)

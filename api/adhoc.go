@@ -32,7 +32,7 @@ func (h *liveCalls) registerAdHoc(s *server) {
 	register(s, open, a.open)
 	register(s, endpoint{method: http.MethodGet, path: "/ad-hoc-conferences", id: "list-ad-hoc-conferences", tag: controlTag,
 		summary: "List active ad-hoc conferences, with participants present and gone", access: auth.Reader, asks: true,
-		errors: []int{http.StatusConflict}}, a.list)
+		errors: []int{http.StatusConflict}}, withScope(a.list))
 }
 
 func (a adHocConferences) open(ctx context.Context, in *struct {

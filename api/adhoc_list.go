@@ -9,7 +9,6 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
-	"github.com/conclave-voice/conclave/api/auth"
 	"github.com/conclave-voice/conclave/api/v1"
 	"github.com/conclave-voice/conclave/conference"
 	"github.com/conclave-voice/conclave/conference/roster"
@@ -20,17 +19,14 @@ import (
 const historyReaders = 4
 
 // list gets the conferences and their present participants from the nodes, and the former participants from the database.
-func (a adHocConferences) list(ctx context.Context, in *struct {
+func (a adHocConferences) list(ctx context.Context, scope store.Scope, in *struct {
 	Tenant
 	Account string `query:"account" maxLength:"255" doc:"Only those that this account owns: id or name"`
 	After   string `query:"after" maxLength:"64" doc:"Cursor: the next field of the previous page"`
 	Limit   int    `query:"limit" minimum:"1" maximum:"50" default:"20" doc:"Maximum number of items"`
 }) (*reply[v1.Page[v1.AdHocConference]], error) {
-	scope, err := in.scope(auth.CallerOf(ctx))
-	if err != nil {
-		return nil, err
-	}
 	q := conference.Query{Scope: scope, Page: store.Page{After: in.After, Limit: in.Limit}, AdHocOf: &conference.AdHocFilter{}}
+	var err error
 	if q.AdHocOf.Owner, err = a.live.accountFilter(ctx, in.Account); err != nil {
 		return nil, err
 	}

@@ -21,7 +21,7 @@ type branding struct {
 }
 
 func registerBranding(s *server) {
-	h := branding{store: s.Store, findCustomer: customerFinder(s.Store), convertLogo: func(ctx context.Context) ([]byte, error) {
+	h := branding{store: s.Store, findCustomer: finder(s.Store, lookUpCustomer), convertLogo: func(ctx context.Context) ([]byte, error) {
 		return parse(ctx, s.Workers, brand.ConvertLogo, brand.LogoBox, uploaded(ctx))
 	}}
 	h.registerOperators(s)
@@ -58,16 +58,12 @@ func (h branding) registerCustomers(s *server) {
 		access: auth.Reader, errors: notFound}, h.ofCustomer(h.get))
 	register(s, endpoint{method: http.MethodPatch, path: path, id: "edit-customer-branding", tag: "Branding",
 		summary: "Change the name or colour on a customer's meeting pages", access: auth.Manager, errors: notFound},
-		func(ctx context.Context, in *struct {
+		withFound(h.findCustomer, func(ctx context.Context, c store.Customer, in *struct {
 			InCustomer
 			Body v1.BrandingEdit
 		}) (*reply[v1.Branding], error) {
-			c, err := h.findCustomer(ctx, in.Customer)
-			if err != nil {
-				return nil, err
-			}
 			return h.edit(ctx, c, in.Body)
-		})
+		}))
 	register(s, endpoint{method: http.MethodPost, path: path + "/logo", id: "upload-customer-logo", tag: "Branding",
 		summary: "Upload a customer's logo", doc: logoDoc, access: auth.Manager, file: brand.MaxUpload,
 		errors: []int{http.StatusNotFound, http.StatusRequestTimeout}}, h.ofCustomer(h.uploadLogo))
@@ -79,13 +75,9 @@ type brandingHandler[In any] func(context.Context, In) (*reply[v1.Branding], err
 
 // ofCustomer applies a handler to the customer in the path.
 func (h branding) ofCustomer(handle brandingHandler[store.Customer]) brandingHandler[*InCustomer] {
-	return func(ctx context.Context, in *InCustomer) (*reply[v1.Branding], error) {
-		c, err := h.findCustomer(ctx, in.Customer)
-		if err != nil {
-			return nil, err
-		}
+	return withFound(h.findCustomer, func(ctx context.Context, c store.Customer, _ *InCustomer) (*reply[v1.Branding], error) {
 		return handle(ctx, c)
-	}
+	})
 }
 
 func brandingView(customerName string, b store.Brand) v1.Branding {

@@ -38,7 +38,7 @@ func registerCallLinks(s *server) {
 	h := callLinks{
 		links: s.Store, supported: func() error { return needFraudLimits(s.Cluster) },
 		directory: directory.Directory{Catalogue: s.Store, Realm: s.Realm}, keys: s.LinkKeys, portalURL: s.PortalURL,
-		now: s.now, findCustomer: customerFinder(s.Store),
+		now: s.now, findCustomer: finder(s.Store, lookUpCustomer),
 		findNumber: func(ctx context.Context, number string) (store.AccessNumber, error) {
 			return lookUpNumber(ctx, s.Store, s.Country, number)
 		},
@@ -48,14 +48,16 @@ func registerCallLinks(s *server) {
 	register(s, endpoint{method: http.MethodPost, path: path, id: "make-call-link", tag: "Office",
 		summary: "Create a link by which visitors call a number, a user or a group from a browser",
 		doc:     "Anyone who has the link can call that target until the link expires or is revoked. The customer pays as for any inbound call.",
-		access:  auth.Manager, errors: refusals}, h.create)
+		access:  auth.Manager, errors: refusals}, withFound(h.customer, h.create))
 	register(s, endpoint{method: http.MethodDelete, path: path, id: "revoke-call-links", tag: "Office",
-		summary: "Revoke all call links of a customer", doc: "Active calls are not affected.", access: auth.Manager, errors: refusals}, h.revoke)
+		summary: "Revoke all call links of a customer", doc: "Active calls are not affected.", access: auth.Manager, errors: refusals},
+		withFound(h.customer, h.revoke))
 	register(s, endpoint{method: http.MethodGet, path: path, id: "list-call-links", tag: "Office",
 		summary: "List a customer's valid call links", doc: "Links of earlier releases are not listed.", access: auth.Reader,
-		errors: []int{http.StatusNotFound}}, h.list)
+		errors: []int{http.StatusNotFound}}, withFound(h.customer, h.list))
 	register(s, endpoint{method: http.MethodDelete, path: path + "/{link}", id: "revoke-call-link", tag: "Office",
-		summary: "Revoke one call link", doc: "Active calls are not affected.", access: auth.Manager, errors: refusals}, h.revokeOne)
+		summary: "Revoke one call link", doc: "Active calls are not affected.", access: auth.Manager, errors: refusals},
+		withFound(h.customer, h.revokeOne))
 }
 
 // customer finds the one whose links a request is about.
@@ -68,14 +70,10 @@ func (h callLinks) customer(ctx context.Context, idOrName string) (store.Custome
 	return c.ID, nil
 }
 
-func (h callLinks) create(ctx context.Context, in *struct {
+func (h callLinks) create(ctx context.Context, customer store.CustomerID, in *struct {
 	InCustomer
 	Body v1.MakeCallLink
 }) (*reply[v1.CallLink], error) {
-	customer, err := h.customer(ctx, in.Customer)
-	if err != nil {
-		return nil, err
-	}
 	link, err := h.linkTo(ctx, customer, strings.TrimSpace(in.Body.To))
 	if err != nil {
 		return nil, err
@@ -118,14 +116,10 @@ func callLinkView(l store.CallLink) v1.ListedCallLink {
 		CreatedAt: l.CreatedAt, Until: l.ExpiresAt}
 }
 
-func (h callLinks) list(ctx context.Context, in *struct {
+func (h callLinks) list(ctx context.Context, customer store.CustomerID, in *struct {
 	InCustomer
 	Paging
 }) (*reply[v1.Page[v1.ListedCallLink]], error) {
-	customer, err := h.customer(ctx, in.Customer)
-	if err != nil {
-		return nil, err
-	}
 	rows, err := h.links.ListCallLinks(ctx, customer, h.now(), in.page())
 	if err != nil {
 		return nil, err
@@ -133,14 +127,10 @@ func (h callLinks) list(ctx context.Context, in *struct {
 	return pageOf(in.page(), rows, func(l store.CallLink) string { return string(l.ID) }, callLinkView), nil
 }
 
-func (h callLinks) revokeOne(ctx context.Context, in *struct {
+func (h callLinks) revokeOne(ctx context.Context, customer store.CustomerID, in *struct {
 	InCustomer
 	Link string `path:"link" maxLength:"64" doc:"Id"`
 }) (*empty, error) {
-	customer, err := h.customer(ctx, in.Customer)
-	if err != nil {
-		return nil, err
-	}
 	return &empty{}, h.links.DeleteCallLink(ctx, customer, store.CallLinkID(in.Link))
 }
 
@@ -163,10 +153,6 @@ func (h callLinks) linkTo(ctx context.Context, customer store.CustomerID, to str
 	return weblink.Call{Customer: customer, To: n.Number, Target: string(n.ID)}, err
 }
 
-func (h callLinks) revoke(ctx context.Context, in *InCustomer) (*struct{}, error) {
-	customer, err := h.customer(ctx, in.Customer)
-	if err != nil {
-		return nil, err
-	}
+func (h callLinks) revoke(ctx context.Context, customer store.CustomerID, _ *InCustomer) (*struct{}, error) {
 	return nil, h.links.RevokeCallLinks(ctx, customer)
 }

@@ -32,17 +32,13 @@ func (h *liveCalls) registerDialOut(s *server) {
 		summary: "Connect two numbers (click to call)",
 		doc:     "Calls the first number and, once it answers, the second. When one leg ends, so does the other. The account pays for both.",
 		access:  auth.Manager, asks: true, status: http.StatusAccepted,
-		errors: []int{http.StatusPaymentRequired, http.StatusNotFound, http.StatusConflict}}, h.connectNumbers)
+		errors: []int{http.StatusPaymentRequired, http.StatusNotFound, http.StatusConflict}}, withFound(h.findAccount, h.connectNumbers))
 }
 
-func (h *liveCalls) connectNumbers(ctx context.Context, in *struct {
+func (h *liveCalls) connectNumbers(ctx context.Context, account store.Account, in *struct {
 	Named
 	Body v1.NewConnection
 }) (*reply[v1.Connecting], error) {
-	account, err := h.findAccount(ctx, in.Account)
-	if err != nil {
-		return nil, err
-	}
 	id, err := h.inviter.Connect(ctx,
 		outbound.Connection{Account: account, First: in.Body.From, Second: in.Body.To, By: authorOf(ctx).String()})
 	return &reply[v1.Connecting]{v1.Connecting{CallID: string(id)}}, asRefusal(err)

@@ -49,12 +49,13 @@ func registerCarriers(s *server) {
 		summary: "Create or replace a carrier", doc: "The carrier is created if it does not exist.",
 		access: auth.Operator, errors: []int{http.StatusNotFound, http.StatusConflict}}, h.putCarrier)
 	register(s, endpoint{method: http.MethodGet, path: "/carriers/{carrier}", id: "get-carrier", tag: "Calls to the outside",
-		summary: "Show a carrier", access: auth.Operator, errors: []int{http.StatusNotFound}}, h.getCarrier)
+		summary: "Show a carrier", access: auth.Operator, errors: []int{http.StatusNotFound}}, withFound(h.carrier, h.getCarrier))
 	register(s, endpoint{method: http.MethodPatch, path: "/carriers/{carrier}", id: "edit-carrier", tag: "Calls to the outside",
 		summary: "Rename a carrier, or switch it off or on", doc: "Its other settings are unchanged. Past calls keep the old name.",
 		access: auth.Operator, errors: []int{http.StatusNotFound, http.StatusConflict}}, h.editCarrier)
 	register(s, endpoint{method: http.MethodDelete, path: "/carriers/{carrier}", id: "remove-carrier", tag: "Calls to the outside",
-		summary: "Remove a carrier and its routes", access: auth.Operator, errors: []int{http.StatusNotFound}}, h.removeCarrier)
+		summary: "Remove a carrier and its routes", access: auth.Operator, errors: []int{http.StatusNotFound}},
+		withFound(h.carrier, h.removeCarrier))
 	register(s, endpoint{method: http.MethodGet, path: "/routes", id: "list-routes", tag: "Calls to the outside",
 		summary: "List routes", access: auth.Operator}, h.listRoutes)
 	register(s, endpoint{method: http.MethodPost, path: "/routes", id: "add-route", tag: "Calls to the outside",
@@ -101,6 +102,8 @@ type InCarrier struct {
 	Carrier string `path:"carrier" minLength:"1" maxLength:"255" doc:"Id or name" example:"Example Telecom"`
 }
 
+func (in InCarrier) idOrName() string { return in.Carrier }
+
 func (h carrierResource) listCarriers(ctx context.Context, in *struct{ SearchPaging }) (*reply[v1.Page[v1.Carrier]], error) {
 	rows, err := h.store.ListCarriers(ctx, in.page())
 	if err != nil {
@@ -112,11 +115,7 @@ func (h carrierResource) listCarriers(ctx context.Context, in *struct{ SearchPag
 
 func carrierLabels(c *v1.Carrier) []label { return []label{{c.TariffID, &c.TariffName}} }
 
-func (h carrierResource) getCarrier(ctx context.Context, in *InCarrier) (*reply[v1.Carrier], error) {
-	c, err := h.carrier(ctx, in.Carrier)
-	if err != nil {
-		return nil, err
-	}
+func (h carrierResource) getCarrier(ctx context.Context, c store.Carrier, _ *InCarrier) (*reply[v1.Carrier], error) {
 	return answerNamed(ctx, h.store, h.carrierNow(c), carrierLabels)
 }
 
@@ -184,11 +183,7 @@ func (h carrierResource) putCarrier(ctx context.Context, in *struct {
 	return answerNamed(ctx, h.store, h.carrierNow(c), carrierLabels)
 }
 
-func (h carrierResource) removeCarrier(ctx context.Context, in *InCarrier) (*empty, error) {
-	c, err := h.carrier(ctx, in.Carrier)
-	if err != nil {
-		return nil, err
-	}
+func (h carrierResource) removeCarrier(ctx context.Context, c store.Carrier, _ *InCarrier) (*empty, error) {
 	defer h.routes.Fresh()
 	return &empty{}, h.store.DeleteCarrier(ctx, c.ID)
 }

@@ -26,20 +26,21 @@ func newCustomerResource(s *server) customerResource {
 
 func registerCustomers(s *server) {
 	h := newCustomerResource(s)
+	customer := finder(s.Store, lookUpCustomer)
 	register(s, endpoint{method: http.MethodGet, path: "/customers", id: "list-customers", tag: "Customers",
 		summary: "List customers", access: auth.Reader}, h.listCustomers)
 	register(s, endpoint{method: http.MethodPost, path: "/customers", id: "add-customer", tag: "Customers",
 		summary: "Add a customer", access: auth.Operator, status: http.StatusCreated, errors: []int{http.StatusConflict}},
 		drafted(s.drafts, addCustomer))
 	register(s, endpoint{method: http.MethodGet, path: "/customers/{customer}", id: "get-customer", tag: "Customers",
-		summary: "Show a customer", access: auth.Reader, errors: []int{http.StatusNotFound}}, h.getCustomer)
+		summary: "Show a customer", access: auth.Reader, errors: []int{http.StatusNotFound}}, withFound(customer, h.getCustomer))
 	register(s, endpoint{method: http.MethodPatch, path: "/customers/{customer}", id: "edit-customer", tag: "Customers",
 		summary: "Rename a customer", access: auth.Operator, errors: []int{http.StatusNotFound, http.StatusConflict}},
 		drafted(s.drafts, editCustomer))
 	register(s, endpoint{method: http.MethodDelete, path: "/customers/{customer}", id: "remove-customer", tag: "Customers",
 		summary: "Remove a customer",
 		doc:     "It must have no accounts, numbers, portal users, tokens or webhooks. Its history stays readable, and it can be restored.",
-		access:  auth.Operator, errors: []int{http.StatusNotFound, http.StatusConflict}}, h.removeCustomer)
+		access:  auth.Operator, errors: []int{http.StatusNotFound, http.StatusConflict}}, withFound(customer, h.removeCustomer))
 	register(s, endpoint{method: http.MethodPost, path: "/customers/{customer}/restore", id: "restore-customer", tag: "Customers",
 		summary: "Restore a removed customer", access: auth.Operator, errors: []int{http.StatusNotFound, http.StatusConflict}},
 		h.restoreCustomer)
@@ -50,6 +51,8 @@ func registerCustomers(s *server) {
 type InCustomer struct {
 	Customer string `path:"customer" maxLength:"255" doc:"Id or name" example:"Acme"`
 }
+
+func (in InCustomer) idOrName() string { return in.Customer }
 
 // Gone lets a list show what has been removed.
 type Gone struct {
@@ -94,11 +97,7 @@ func addCustomer(ctx context.Context, d *draft, in *struct{ Body v1.NewCustomer 
 	return &reply[v1.Customer]{customerView(c)}, nil
 }
 
-func (h customerResource) getCustomer(ctx context.Context, in *InCustomer) (*reply[v1.Customer], error) {
-	c, err := lookUpCustomer(ctx, h.store, in.Customer)
-	if err != nil {
-		return nil, err
-	}
+func (h customerResource) getCustomer(_ context.Context, c store.Customer, _ *InCustomer) (*reply[v1.Customer], error) {
 	return &reply[v1.Customer]{customerView(c)}, nil
 }
 
@@ -120,11 +119,7 @@ func editCustomer(ctx context.Context, d *draft, in *struct {
 	return &reply[v1.Customer]{customerView(c)}, nil
 }
 
-func (h customerResource) removeCustomer(ctx context.Context, in *InCustomer) (*empty, error) {
-	c, err := lookUpCustomer(ctx, h.store, in.Customer)
-	if err != nil {
-		return nil, err
-	}
+func (h customerResource) removeCustomer(ctx context.Context, c store.Customer, _ *InCustomer) (*empty, error) {
 	if !c.RemovedAt.IsZero() {
 		return nil, problem.New(http.StatusNotFound, "customer %q is already removed", c.Name)
 	}

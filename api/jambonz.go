@@ -36,7 +36,8 @@ func (h *liveCalls) registerJambonz(s *server) {
 	register(s, making, h.makeJambonzCall)
 	register(s, at(http.MethodGet, "/Calls", "list-calls", "List live calls", auth.Reader), h.listJambonzCalls)
 	register(s, at(http.MethodGet, "/CallCount", "count-calls", "Count live calls", auth.Reader), h.countJambonzCalls)
-	register(s, at(http.MethodGet, "/Calls/{call}", "get-call", "Show a live call", auth.Reader), h.getJambonzCall)
+	register(s, at(http.MethodGet, "/Calls/{call}", "get-call", "Show a live call", auth.Reader),
+		withFound(h.findAccount, h.getJambonzCall))
 	register(s, at(http.MethodPut, "/Calls/{call}", "update-call", "Update a live call", auth.Manager), h.updateJambonzCall)
 	register(s, at(http.MethodPost, "/Calls/{call}", "command-call", "Update a live call (same as PUT)", auth.Manager), h.updateJambonzCall)
 	register(s, at(http.MethodDelete, "/Calls/{call}", "end-call", "End a call", auth.Manager),
@@ -199,11 +200,7 @@ func (h *liveCalls) countJambonzCalls(ctx context.Context, in *Named) (*reply[ma
 	return &reply[map[string]int]{counts}, err
 }
 
-func (h *liveCalls) getJambonzCall(ctx context.Context, in *OfAccount) (*reply[map[string]any], error) {
-	a, err := h.findAccount(ctx, in.Account)
-	if err != nil {
-		return nil, err
-	}
+func (h *liveCalls) getJambonzCall(ctx context.Context, a store.Account, in *OfAccount) (*reply[map[string]any], error) {
 	c, err := h.switchboard.Board().Find(ctx, callinfo.Filter{Account: a.ID, Call: store.CallID(in.Call)})
 	return &reply[map[string]any]{h.jambonzView(c)}, err
 }

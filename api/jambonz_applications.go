@@ -34,8 +34,8 @@ func registerJambonzApplications(s *server) {
 	}
 	adding := at(http.MethodPost, "", "add-application", "Add an application in the jambonz dialect", auth.Manager)
 	adding.status = http.StatusCreated
-	register(s, adding, h.add)
-	register(s, at(http.MethodGet, "", "list-applications", "List an account's applications", auth.Reader), h.list)
+	register(s, adding, withFound(h.scopeOf, h.add))
+	register(s, at(http.MethodGet, "", "list-applications", "List an account's applications", auth.Reader), withFound(h.scopeOf, h.list))
 	register(s, at(http.MethodGet, "/{application}", "get-application", "Show an application", auth.Reader), h.get)
 	register(s, at(http.MethodDelete, "/{application}", "remove-application", "Remove an application", auth.Manager), h.remove)
 }
@@ -73,11 +73,7 @@ func jambonzApplicationView(ctx context.Context, p store.Program) map[string]any
 	return view
 }
 
-func (h jambonzApplications) list(ctx context.Context, in *Named) (*reply[[]map[string]any], error) {
-	scope, err := h.scopeOf(ctx, in.Account)
-	if err != nil {
-		return nil, err
-	}
+func (h jambonzApplications) list(ctx context.Context, scope store.Scope, _ *Named) (*reply[[]map[string]any], error) {
 	rows, err := h.store.ListApplications(ctx, scope, store.Page{Limit: maxJambonzApplications})
 	list := []map[string]any{}
 	for _, p := range rows {
@@ -118,14 +114,10 @@ func (b jambonzApplication) check(account store.AccountID) error {
 	return nil
 }
 
-func (h jambonzApplications) add(ctx context.Context, in *struct {
+func (h jambonzApplications) add(ctx context.Context, scope store.Scope, in *struct {
 	Named
 	Body rawObject
 }) (*reply[map[string]any], error) {
-	scope, err := h.scopeOf(ctx, in.Account)
-	if err != nil {
-		return nil, err
-	}
 	var b jambonzApplication
 	text, _ := json.Marshal(in.Body) // it has come as JSON
 	if err := json.Unmarshal(text, &b); err != nil {

@@ -27,9 +27,25 @@ type lookups interface {
 	SIPUser(ctx context.Context, realm, username string) (store.SIPUser, error)
 }
 
-func customerFinder(db lookups) func(context.Context, string) (store.Customer, error) {
-	return func(ctx context.Context, idOrName string) (store.Customer, error) {
-		return lookUpCustomer(ctx, db, idOrName)
+// finder binds a lookup to a store.
+func finder[T any](db lookups, lookUp func(context.Context, lookups, string) (T, error)) func(context.Context, string) (T, error) {
+	return func(ctx context.Context, idOrName string) (T, error) {
+		return lookUp(ctx, db, idOrName)
+	}
+}
+
+// pathRequest is a request whose path names an object.
+type pathRequest interface{ idOrName() string }
+
+// withFound gives a handler the object that the request's path names.
+func withFound[T any, I pathRequest, O any](find func(context.Context, string) (T, error),
+	handle func(context.Context, T, I) (*O, error)) func(context.Context, I) (*O, error) {
+	return func(ctx context.Context, in I) (*O, error) {
+		object, err := find(ctx, in.idOrName())
+		if err != nil {
+			return nil, err
+		}
+		return handle(ctx, object, in)
 	}
 }
 

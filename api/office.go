@@ -19,17 +19,18 @@ import (
 
 // offices has the handlers of a customer's office settings.
 type offices struct {
-	store        store.Offices
-	findCustomer func(ctx context.Context, idOrName string) (store.Customer, error)
-	country      telephone.Country
+	store   store.Offices
+	country telephone.Country
 }
 
 func registerOffices(s *server) {
-	h := offices{store: s.Store, findCustomer: customerFinder(s.Store), country: s.Country}
+	h := offices{store: s.Store, country: s.Country}
+	customer := finder(s.Store, lookUpCustomer)
 	register(s, endpoint{method: http.MethodGet, path: "/customers/{customer}/office", id: "get-office", tag: "Office",
-		summary: "Show a customer's office settings", access: auth.Reader, errors: []int{http.StatusNotFound}}, h.get)
+		summary: "Show a customer's office settings", access: auth.Reader, errors: []int{http.StatusNotFound}}, withFound(customer, h.get))
 	register(s, endpoint{method: http.MethodPatch, path: "/customers/{customer}/office", id: "edit-office", tag: "Office",
-		summary: "Change a customer's office settings", access: auth.Manager, errors: []int{http.StatusNotFound, http.StatusConflict}}, h.edit)
+		summary: "Change a customer's office settings", access: auth.Manager, errors: []int{http.StatusNotFound, http.StatusConflict}},
+		withFound(customer, h.edit))
 }
 
 // checkNotEmergency refuses an extension that users would dial in an emergency.
@@ -74,11 +75,7 @@ func officeFields(o store.Office) map[string]string {
 	return fields
 }
 
-func (h offices) get(ctx context.Context, in *InCustomer) (*reply[v1.Office], error) {
-	c, err := h.findCustomer(ctx, in.Customer)
-	if err != nil {
-		return nil, err
-	}
+func (h offices) get(ctx context.Context, c store.Customer, _ *InCustomer) (*reply[v1.Office], error) {
 	o, err := h.store.Office(ctx, c.ID)
 	if err != nil && !errors.Is(err, store.ErrNotFound) {
 		return nil, err
@@ -87,14 +84,10 @@ func (h offices) get(ctx context.Context, in *InCustomer) (*reply[v1.Office], er
 	return &reply[v1.Office]{officeView(c.Name, o)}, nil
 }
 
-func (h offices) edit(ctx context.Context, in *struct {
+func (h offices) edit(ctx context.Context, c store.Customer, in *struct {
 	InCustomer
 	Body v1.OfficeEdit
 }) (*reply[v1.Office], error) {
-	c, err := h.findCustomer(ctx, in.Customer)
-	if err != nil {
-		return nil, err
-	}
 	setAuditObject(ctx, store.Object{Kind: "office", ID: string(c.ID), Name: c.Name}, c.ID)
 	b := in.Body
 	o, err := h.store.EditOffice(ctx, c.ID, func(o *store.Office) error {

@@ -32,12 +32,12 @@ func registerProducts(s *server) {
 			"Active stays keep their prices.",
 		access: auth.Operator, errors: []int{http.StatusNotFound, http.StatusConflict}}, h.putProduct)
 	register(s, endpoint{method: http.MethodGet, path: "/products/{product}", id: "get-product", tag: "Tariffs",
-		summary: "Show a product", access: auth.Operator, errors: []int{http.StatusNotFound}}, h.getProduct)
+		summary: "Show a product", access: auth.Operator, errors: []int{http.StatusNotFound}}, withFound(h.product, h.getProduct))
 	register(s, endpoint{method: http.MethodPatch, path: "/products/{product}", id: "edit-product", tag: "Tariffs",
 		summary: "Rename a product", access: auth.Operator, errors: []int{http.StatusNotFound, http.StatusConflict}}, h.editProduct)
 	register(s, endpoint{method: http.MethodDelete, path: "/products/{product}", id: "remove-product", tag: "Tariffs",
 		summary: "Remove a product", doc: "This fails while an account uses it.", access: auth.Operator,
-		errors: []int{http.StatusNotFound, http.StatusConflict}}, h.removeProduct)
+		errors: []int{http.StatusNotFound, http.StatusConflict}}, withFound(h.product, h.removeProduct))
 }
 
 func productView(p store.Product) v1.Product {
@@ -70,6 +70,8 @@ type InProduct struct {
 	Product string `path:"product" minLength:"1" maxLength:"255" doc:"Id or name" example:"Business"`
 }
 
+func (in InProduct) idOrName() string { return in.Product }
+
 // product finds one by id or name.
 func (h productResource) product(ctx context.Context, idOrName string) (store.Product, error) {
 	p, err := h.store.ProductNamed(ctx, idOrName)
@@ -79,11 +81,7 @@ func (h productResource) product(ctx context.Context, idOrName string) (store.Pr
 	return p, err
 }
 
-func (h productResource) getProduct(ctx context.Context, in *InProduct) (*reply[v1.Product], error) {
-	p, err := h.product(ctx, in.Product)
-	if err != nil {
-		return nil, err
-	}
+func (h productResource) getProduct(ctx context.Context, p store.Product, _ *InProduct) (*reply[v1.Product], error) {
 	return answerNamed(ctx, h.store, productView(p), productLabels)
 }
 
@@ -104,11 +102,7 @@ func (h productResource) editProduct(ctx context.Context, in *struct {
 	return answerNamed(ctx, h.store, productView(p), productLabels)
 }
 
-func (h productResource) removeProduct(ctx context.Context, in *InProduct) (*empty, error) {
-	p, err := h.product(ctx, in.Product)
-	if err != nil {
-		return nil, err
-	}
+func (h productResource) removeProduct(ctx context.Context, p store.Product, _ *InProduct) (*empty, error) {
 	return &empty{}, h.store.DeleteProduct(ctx, p.ID)
 }
 

@@ -121,12 +121,17 @@ func (h promptResource) hearPrompt(ctx context.Context, in *InPrompt) (*huma.Str
 func playable(law []byte, version string) *huma.StreamResponse {
 	pcm := make([]int16, len(law))
 	_, _ = g711.MuLaw().Decode(pcm, law) // it fails only where the destination is shorter
+	return serveWAV(pcm, prompt.Wideband, version)
+}
+
+// serveWAV answers with a sound, or the requested range of it. version is its entity tag.
+func serveWAV(pcm []int16, rate int, version string) *huma.StreamResponse {
 	return &huma.StreamResponse{Body: func(hc huma.Context) {
 		request, w := humachi.Unwrap(hc)
 		w.Header().Set("Content-Type", "audio/wav")
 		w.Header().Set("Cache-Control", "no-store")
 		w.Header().Set("ETag", `"`+version+`"`)
-		http.ServeContent(w, request, "", time.Time{}, bytes.NewReader(soundfile.WAV(pcm, prompt.Wideband, true)))
+		http.ServeContent(w, request, "", time.Time{}, bytes.NewReader(soundfile.WAV(pcm, rate, true)))
 	}}
 }
 

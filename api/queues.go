@@ -8,6 +8,7 @@ import (
 	"github.com/conclave-voice/conclave/api/v1"
 	"github.com/conclave-voice/conclave/callflow/queueing"
 	"github.com/conclave-voice/conclave/jambonz/control"
+	"github.com/conclave-voice/conclave/store"
 )
 
 func (h *liveCalls) registerQueues(s *server) {
@@ -18,7 +19,7 @@ func (h *liveCalls) registerQueues(s *server) {
 	register(s, endpoint{method: http.MethodPost, path: "/accounts/{account}/queues/{queue}/next", id: "take-next-caller", tag: "Queues",
 		summary: "Dequeue the first caller and run verbs for the call",
 		doc:     "Use dial to connect a phone as the agent, or listen to connect an application.", access: auth.Manager, asks: true,
-		errors: commandErrors}, h.takeNext)
+		errors: commandErrors}, withFound(h.findAccount, h.takeNext))
 }
 
 // maxQueued bounds the callers that are listed for each queue.
@@ -45,16 +46,12 @@ func (h *liveCalls) listQueues(ctx context.Context, in *Named) (*reply[v1.Live[v
 	return &reply[v1.Live[v1.Queue]]{list}, nil
 }
 
-func (h *liveCalls) takeNext(ctx context.Context, in *struct {
+func (h *liveCalls) takeNext(ctx context.Context, account store.Account, in *struct {
 	Named
 	Keyed
 	Queue string `path:"queue" maxLength:"100"`
 	Body  v1.Script
 }) (*reply[v1.Commanded], error) {
-	account, err := h.findAccount(ctx, in.Account)
-	if err != nil {
-		return nil, err
-	}
 	k := control.Command{Account: account.ID, Text: in.Queue}
 	if err := h.readScript(in.Body, &k.Hook, &k.Verbs); err != nil {
 		return nil, err

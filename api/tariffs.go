@@ -31,33 +31,36 @@ type tariffResource struct {
 func registerTariffs(s *server) {
 	lists := priceLists{store: s.Store, database: s.Database, workers: s.Workers, country: s.Country, now: s.now}
 	h := tariffResource{store: s.Store, database: s.Database, country: s.Country, now: s.now}
+	tariff := finder(s.Store, lookUpTariff)
 	register(s, endpoint{method: http.MethodGet, path: "/tariffs", id: "list-tariffs", tag: "Tariffs",
 		summary: "List tariffs", access: auth.Operator}, h.listTariffs)
 	register(s, endpoint{method: http.MethodPost, path: "/tariffs", id: "add-tariff", tag: "Tariffs",
 		summary: "Add a tariff", access: auth.Operator, status: http.StatusCreated, errors: []int{http.StatusConflict}}, h.addTariff)
 	register(s, endpoint{method: http.MethodPut, path: "/tariffs/{tariff}/waiting", id: "set-tariff-waiting", tag: "Tariffs",
 		summary: "Set whether guests pay while they wait for the moderator", doc: "Active stays keep the old setting.",
-		access: auth.Operator, errors: []int{http.StatusNotFound}}, h.setTariffWaiting)
+		access: auth.Operator, errors: []int{http.StatusNotFound}}, withFound(tariff, h.setTariffWaiting))
 	register(s, endpoint{method: http.MethodGet, path: "/tariffs/{tariff}", id: "get-tariff", tag: "Tariffs",
-		summary: "Show a tariff", access: auth.Operator, errors: []int{http.StatusNotFound}}, h.getTariff)
+		summary: "Show a tariff", access: auth.Operator, errors: []int{http.StatusNotFound}}, withFound(tariff, h.getTariff))
 	register(s, endpoint{method: http.MethodPatch, path: "/tariffs/{tariff}", id: "edit-tariff", tag: "Tariffs",
-		summary: "Rename a tariff", access: auth.Operator, errors: []int{http.StatusNotFound, http.StatusConflict}}, h.editTariff)
+		summary: "Rename a tariff", access: auth.Operator, errors: []int{http.StatusNotFound, http.StatusConflict}},
+		withFound(tariff, h.editTariff))
 	register(s, endpoint{method: http.MethodDelete, path: "/tariffs/{tariff}", id: "remove-tariff", tag: "Tariffs",
 		summary: "Remove a tariff",
 		doc:     "This fails while an account, product or carrier uses it. Past charges are kept, and it can be restored with its rates.",
-		access:  auth.Operator, errors: []int{http.StatusNotFound, http.StatusConflict}}, h.removeTariff)
+		access:  auth.Operator, errors: []int{http.StatusNotFound, http.StatusConflict}}, withFound(tariff, h.removeTariff))
 	register(s, endpoint{method: http.MethodPost, path: "/tariffs/{tariff}/restore", id: "restore-tariff", tag: "Tariffs",
 		summary: "Restore a removed tariff", access: auth.Operator, errors: []int{http.StatusNotFound, http.StatusConflict}}, h.restoreTariff)
 	register(s, endpoint{method: http.MethodGet, path: "/tariffs/{tariff}/rates", id: "list-rates", tag: "Tariffs",
-		summary: "List the rates of a tariff", access: auth.Operator, errors: []int{http.StatusNotFound}}, h.listRates)
+		summary: "List the rates of a tariff", access: auth.Operator, errors: []int{http.StatusNotFound}}, withFound(tariff, h.listRates))
 	register(s, endpoint{method: http.MethodPut, path: "/tariffs/{tariff}/rates", id: "put-rate", tag: "Tariffs",
 		summary: "Set a rate",
 		doc: "A rate supersedes the previous one of the same service and prefix from its start time; earlier stays keep their price. " +
 			"To replace a future rate, give the same start time again.",
-		access: auth.Operator, errors: []int{http.StatusNotFound, http.StatusConflict}}, h.putRate)
+		access: auth.Operator, errors: []int{http.StatusNotFound, http.StatusConflict}}, withFound(tariff, h.putRate))
 	register(s, endpoint{method: http.MethodPost, path: "/tariffs/{tariff}/rates", id: "put-rates", tag: "Tariffs",
 		summary: "Set many rates at once", doc: "All are set, or none. A rate without a start time begins now.",
-		access: auth.Operator, status: http.StatusNoContent, errors: []int{http.StatusNotFound, http.StatusConflict}}, h.putRates)
+		access: auth.Operator, status: http.StatusNoContent, errors: []int{http.StatusNotFound, http.StatusConflict}},
+		withFound(tariff, h.putRates))
 	register(s, endpoint{method: http.MethodPost, path: "/tariffs/{tariff}/rates/batch", id: "put-rate-batch", tag: "Tariffs",
 		summary: "Upload a rate deck",
 		doc:     "The body has one rate in JSON per line, up to 250,000. All are set, or none. A rate without a start time begins now.",
@@ -70,13 +73,16 @@ func registerTariffs(s *server) {
 		access: auth.Operator, file: rateimport.MaxFileSize, streaming: true, asks: true,
 		errors: []int{http.StatusNotFound, http.StatusConflict, http.StatusTooManyRequests}}, lists.importRates)
 	register(s, endpoint{method: http.MethodDelete, path: "/tariffs/{tariff}/rates", id: "delete-rate", tag: "Tariffs",
-		summary: "Withdraw a future rate", access: auth.Operator, errors: []int{http.StatusNotFound, http.StatusConflict}}, h.deleteRate)
+		summary: "Withdraw a future rate", access: auth.Operator, errors: []int{http.StatusNotFound, http.StatusConflict}},
+		withFound(tariff, h.deleteRate))
 }
 
 // InTariff is a tariff in a path.
 type InTariff struct {
 	Tariff string `path:"tariff" maxLength:"255" doc:"Id or name"`
 }
+
+func (in InTariff) idOrName() string { return in.Tariff }
 
 func tariffView(t store.Tariff) v1.Tariff {
 	v := v1.Tariff{ID: string(t.ID), Name: t.Name, Currency: t.Currency, Waiting: charged, RemovedAt: t.RemovedAt}
@@ -143,36 +149,25 @@ func (h tariffResource) addTariff(ctx context.Context, in *struct{ Body v1.NewTa
 	return &reply[v1.Tariff]{tariffView(t)}, nil
 }
 
-func (h tariffResource) setTariffWaiting(ctx context.Context, in *struct {
+func (h tariffResource) setTariffWaiting(ctx context.Context, t store.Tariff, in *struct {
 	InTariff
 	Body v1.TariffWaiting
 }) (*reply[v1.Tariff], error) {
-	t, err := lookUpTariff(ctx, h.store, in.Tariff)
-	if err != nil {
-		return nil, err
-	}
-	if t, err = h.store.SetFreeWaiting(ctx, t.ID, in.Body.Waiting == free); err != nil {
-		return nil, err
-	}
-	return &reply[v1.Tariff]{tariffView(t)}, nil
-}
-
-func (h tariffResource) getTariff(ctx context.Context, in *InTariff) (*reply[v1.Tariff], error) {
-	t, err := lookUpTariff(ctx, h.store, in.Tariff)
+	t, err := h.store.SetFreeWaiting(ctx, t.ID, in.Body.Waiting == free)
 	if err != nil {
 		return nil, err
 	}
 	return &reply[v1.Tariff]{tariffView(t)}, nil
 }
 
-func (h tariffResource) editTariff(ctx context.Context, in *struct {
+func (h tariffResource) getTariff(_ context.Context, t store.Tariff, _ *InTariff) (*reply[v1.Tariff], error) {
+	return &reply[v1.Tariff]{tariffView(t)}, nil
+}
+
+func (h tariffResource) editTariff(ctx context.Context, t store.Tariff, in *struct {
 	InTariff
 	Body v1.Rename
 }) (*reply[v1.Tariff], error) {
-	t, err := lookUpTariff(ctx, h.store, in.Tariff)
-	if err != nil {
-		return nil, err
-	}
 	name, err := store.CleanName(in.Body.Name)
 	if err != nil {
 		return nil, err
@@ -183,11 +178,7 @@ func (h tariffResource) editTariff(ctx context.Context, in *struct {
 	return &reply[v1.Tariff]{tariffView(t)}, nil
 }
 
-func (h tariffResource) removeTariff(ctx context.Context, in *InTariff) (*empty, error) {
-	t, err := lookUpTariff(ctx, h.store, in.Tariff)
-	if err != nil {
-		return nil, err
-	}
+func (h tariffResource) removeTariff(ctx context.Context, t store.Tariff, _ *InTariff) (*empty, error) {
 	if !t.RemovedAt.IsZero() {
 		return nil, problem.New(http.StatusNotFound, "tariff %q is already removed", t.Name)
 	}
@@ -208,17 +199,13 @@ func (h tariffResource) restoreTariff(ctx context.Context, in *InTariff) (*reply
 	return &reply[v1.Tariff]{tariffView(t)}, nil
 }
 
-func (h tariffResource) listRates(ctx context.Context, in *struct {
+func (h tariffResource) listRates(ctx context.Context, t store.Tariff, in *struct {
 	InTariff
 	Search  string `query:"search" maxLength:"100" doc:"Part of a name, or digits: the prefixes that begin with them or apply to them"`
 	Current bool   `query:"current" doc:"Only the rates that are in effect or scheduled"`
 	After   string `query:"after" maxLength:"64" doc:"Cursor: the next field of the previous page"`
 	Limit   int    `query:"limit" minimum:"1" maximum:"1000" doc:"Maximum number of rates. Default: all, or 1000 with another parameter"`
 }) (*reply[v1.Page[v1.Rate]], error) {
-	t, err := lookUpTariff(ctx, h.store, in.Tariff)
-	if err != nil {
-		return nil, err
-	}
 	now, filter := h.now(), store.RateFilter{Name: strings.TrimSpace(in.Search)}
 	if digits, err := h.country.Prefix(filter.Name); err == nil {
 		filter = store.RateFilter{Digits: digits}
@@ -273,14 +260,10 @@ func rateAt(t store.TariffID, cursor string) (store.Rate, error) {
 	return r, problem.New(http.StatusUnprocessableEntity, "after %q: pass the next field of the previous page unchanged", cursor)
 }
 
-func (h tariffResource) putRate(ctx context.Context, in *struct {
+func (h tariffResource) putRate(ctx context.Context, t store.Tariff, in *struct {
 	InTariff
 	Body v1.Rate
 }) (*reply[v1.Rate], error) {
-	t, err := lookUpTariff(ctx, h.store, in.Tariff)
-	if err != nil {
-		return nil, err
-	}
 	setAuditObject(ctx, store.Object{Kind: "tariff", ID: string(t.ID), Name: t.Name}, "")
 	r, err := wholeRate(h.country, h.now(), t, in.Body)
 	if err != nil {
@@ -297,14 +280,10 @@ func (h tariffResource) putRate(ctx context.Context, in *struct {
 	return &reply[v1.Rate]{rateView(t.Currency)(r)}, nil
 }
 
-func (h tariffResource) putRates(ctx context.Context, in *struct {
+func (h tariffResource) putRates(ctx context.Context, t store.Tariff, in *struct {
 	InTariff
 	Body v1.NewRates
 }) (*empty, error) {
-	t, err := lookUpTariff(ctx, h.store, in.Tariff)
-	if err != nil {
-		return nil, err
-	}
 	setAuditObject(ctx, store.Object{Kind: "tariff", ID: string(t.ID), Name: t.Name}, "")
 	rates, now := make([]store.Rate, len(in.Body.Rates)), h.now()
 	for i, v := range in.Body.Rates {
@@ -320,13 +299,14 @@ func (h tariffResource) putRates(ctx context.Context, in *struct {
 	return &empty{}, h.store.PutRates(ctx, rates)
 }
 
-func (h tariffResource) deleteRate(ctx context.Context, in *struct {
+func (h tariffResource) deleteRate(ctx context.Context, t store.Tariff, in *struct {
 	InTariff
 	Service string    `query:"service" enum:"conferencing,incoming,outgoing,on-net,video,transcription" default:"conferencing"`
 	Prefix  string    `query:"prefix" maxLength:"64"`
 	From    time.Time `query:"from" doc:"Its start time, as the list of rates shows it"`
 }) (*struct{}, error) {
-	_, r, err := h.rateOf(ctx, in.Tariff, v1.RateKey{Service: in.Service, Prefix: in.Prefix, From: in.From})
+	setAuditObject(ctx, store.Object{Kind: "tariff", ID: string(t.ID), Name: t.Name}, "")
+	r, err := rateOf(h.country, h.now(), t, v1.RateKey{Service: in.Service, Prefix: in.Prefix, From: in.From})
 	if err == nil && r.From.IsZero() {
 		err = problem.New(http.StatusConflict, "from: the initial rate cannot be withdrawn; give the start time of a future rate")
 	}
@@ -334,17 +314,6 @@ func (h tariffResource) deleteRate(ctx context.Context, in *struct {
 		return nil, err
 	}
 	return nil, h.store.DeleteRate(ctx, r)
-}
-
-// rateOf resolves a rate's key. It refuses a rate that has begun, because charges are based on it.
-func (h tariffResource) rateOf(ctx context.Context, tariff string, key v1.RateKey) (store.Tariff, store.Rate, error) {
-	t, err := lookUpTariff(ctx, h.store, tariff)
-	if err != nil {
-		return t, store.Rate{}, err
-	}
-	setAuditObject(ctx, store.Object{Kind: "tariff", ID: string(t.ID), Name: t.Name}, "")
-	r, err := rateOf(h.country, h.now(), t, key)
-	return t, r, err
 }
 
 // wholeRate reads a rate with its price or state.
@@ -361,6 +330,7 @@ func wholeRate(country telephone.Country, now time.Time, t store.Tariff, v v1.Ra
 	return r, r.Validate()
 }
 
+// rateOf resolves a rate's key. It refuses a rate that has begun, because charges are based on it.
 func rateOf(country telephone.Country, now time.Time, t store.Tariff, key v1.RateKey) (r store.Rate, err error) {
 	prefix, err := country.Prefix(key.Prefix)
 	if err != nil {

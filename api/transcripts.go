@@ -41,7 +41,8 @@ func registerTranscripts(s *server) {
 	register(s, endpoint{method: http.MethodDelete, path: "/conferences/{conference}/captions", id: "stop-captions", tag: tag,
 		summary: "Stop the captions of a conference", access: auth.Manager, errors: refused, asks: true}, h.stop)
 	register(s, endpoint{method: http.MethodGet, path: "/transcripts", id: "list-transcripts", tag: tag, summary: "List transcripts",
-		doc: "search covers the room's name and, unless the token is read-only, the text and its speakers.", access: auth.Reader}, h.list)
+		doc: "search covers the room's name and, unless the token is read-only, the text and its speakers.", access: auth.Reader},
+		withScope(h.list))
 	register(s, endpoint{method: http.MethodGet, path: one, id: "get-transcript", tag: tag, summary: "Show a transcript without its text",
 		access: auth.Reader, errors: notFound}, h.get)
 	register(s, endpoint{method: http.MethodGet, path: one + "/lines", id: "list-transcript-lines", tag: tag,
@@ -106,7 +107,7 @@ func (h transcripts) command(ctx context.Context, id store.ConferenceID, k confe
 	return &empty{}, h.control.command(ctx, c.Focus, k)
 }
 
-func (h transcripts) list(ctx context.Context, in *struct {
+func (h transcripts) list(ctx context.Context, scope store.Scope, in *struct {
 	Tenant
 	Recent
 	SearchPaging
@@ -114,10 +115,6 @@ func (h transcripts) list(ctx context.Context, in *struct {
 	Conference string `query:"conference" maxLength:"64" doc:"Only those of this conference: its id"`
 }) (*reply[v1.Page[v1.Transcript]], error) {
 	who := auth.CallerOf(ctx)
-	scope, err := in.scope(who)
-	if err != nil {
-		return nil, err
-	}
 	f := store.TranscriptFilter{
 		RoomID: store.RoomID(in.Room), ConferenceID: store.ConferenceID(in.Conference), SearchLines: auth.Manager.Allows(who.Role),
 	}

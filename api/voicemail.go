@@ -1,16 +1,13 @@
 package api
 
 import (
-	"bytes"
 	"context"
 	"errors"
 	"fmt"
 	"net/http"
 	"slices"
-	"time"
 
 	"github.com/danielgtaylor/huma/v2"
-	"github.com/danielgtaylor/huma/v2/adapters/humachi"
 
 	"github.com/conclave-voice/conclave/api/auth"
 	"github.com/conclave-voice/conclave/api/internal/problem"
@@ -185,13 +182,7 @@ func (h mailboxes) play(ctx context.Context, audio clips.Ref) (*huma.StreamRespo
 	if err != nil {
 		return nil, problem.New(http.StatusServiceUnavailable, "%s; try again later", err)
 	}
-	return &huma.StreamResponse{Body: func(hc huma.Context) {
-		request, w := humachi.Unwrap(hc)
-		w.Header().Set("Content-Type", "audio/wav")
-		w.Header().Set("Cache-Control", "no-store")
-		w.Header().Set("ETag", `"`+string(audio.ID)+`"`)
-		http.ServeContent(w, request, "", time.Time{}, bytes.NewReader(soundfile.WAV(pcm, clips.Rate, true)))
-	}}, nil
+	return serveWAV(pcm, clips.Rate, string(audio.ID)), nil
 }
 
 func (h mailboxes) editMessage(ctx context.Context, in *struct {
