@@ -38,12 +38,12 @@ func listAudit(c *connection) *cobra.Command {
 			if err := span.addIn(q, zone); err != nil {
 				return err
 			}
-			if customer, err = t.customer(customer); err != nil {
+			if err := q.addCustomer(t, customer); err != nil {
 				return err
 			}
-			for name, value := range map[string]string{"who": who, "object": object, "operation": operation, "customer": customer} {
-				q.add(name, value)
-			}
+			q.add("who", who)
+			q.add("object", object)
+			q.add("operation", operation)
 			q.addBool("newest", newest)
 			return table(t.printer, limited[v1.TrailEntry](t, "/audit", q, limit), "AT WHO FROM NODE OPERATION OBJECT CHANGES", func(e v1.TrailEntry) []any {
 				return []any{e.At.In(in).Format("2006-01-02 15:04:05Z07:00"), e.Who, e.Address, e.Node.Node, e.Operation, objectText(e), changesText(e)}

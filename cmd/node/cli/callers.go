@@ -121,11 +121,7 @@ func userCalls(c *connection, one resource[v1.SIPUser]) *cobra.Command {
 	var limit int
 	cmd := &cobra.Command{Use: "calls USERNAME", Short: "List the calls from and to a SIP user, the newest first", Args: cobra.ExactArgs(1),
 		Long: "A call to an access number counts as the user's if the phone gave the user's name as the caller.",
-		RunE: c.run(func(t task) error {
-			path, err := one.path(t, t.args[0])
-			if err != nil {
-				return err
-			}
+		RunE: one.run(c, func(t task, path string) error {
 			user, err := client.Get[v1.SIPUser](t, t.node, path, nil)
 			if err != nil {
 				return err
@@ -183,11 +179,7 @@ func editUser(c *connection, one resource[v1.SIPUser]) *cobra.Command {
 	cmd := &cobra.Command{Use: "edit USERNAME", Short: "Change a SIP user", Args: cobra.ExactArgs(1),
 		Long:    "Changes only the properties whose flags are given. A new username requires the password, as in users set.",
 		Example: `  conclave users edit bob --calls-out --number "+49 89 123452"`,
-		RunE: c.run(func(t task) error {
-			path, err := one.path(t, t.args[0])
-			if err != nil {
-				return err
-			}
+		RunE: one.run(c, func(t task, path string) error {
 			edit := v1.SIPUserEdit{Username: given(t, "username", &username), Account: given(t, "account", &account)}
 			edit.CallsOut, edit.Name, edit.Number = calling.given(t)
 			edit.SIPUserOffice = office.given(t)

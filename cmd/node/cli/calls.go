@@ -35,13 +35,12 @@ newest first.`,
 			if err := span.add(q); err != nil {
 				return err
 			}
-			customer, err := t.customer(customer)
-			if err != nil {
+			if err := q.addCustomer(t, customer); err != nil {
 				return err
 			}
-			for name, value := range map[string]string{"number": number, "room": room, "outcome": outcome, "customer": customer} {
-				q.add(name, value)
-			}
+			q.add("number", number)
+			q.add("room", room)
+			q.add("outcome", outcome)
 			if newest || number+room+outcome != "" && !t.cmd.Flags().Changed("newest") {
 				q.add("newest", "true")
 			}

@@ -40,17 +40,16 @@ func (k resource[T]) path(t task, name string, more ...string) (string, error) {
 	return client.Path(append([]string{k.group, id}, more...)...), nil
 }
 
+// run is connection.run for a command whose first argument names the resource.
+func (k resource[T]) run(c *connection, do func(t task, path string) error) func(*cobra.Command, []string) error {
+	return c.runOn(func(t task, name string) (string, error) { return k.path(t, name) }, do)
+}
+
 func (k resource[T]) argument() string { return strings.ToUpper(strings.ReplaceAll(k.one, " ", "-")) }
 
 func (k resource[T]) show(c *connection) *cobra.Command {
 	return &cobra.Command{Use: "show " + k.argument(), Short: "Show " + article(k.one) + ", given by id or name", Args: cobra.ExactArgs(1),
-		RunE: c.run(func(t task) error {
-			path, err := k.path(t, t.args[0])
-			if err != nil {
-				return err
-			}
-			return getAndPrint[T](t, path)
-		})}
+		RunE: k.run(c, getAndPrint[T])}
 }
 
 // edit returns a command that renames a resource.

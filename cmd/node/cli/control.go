@@ -113,14 +113,14 @@ func eventsCommand() *cobra.Command {
 		Long:    "Prints one JSON event per line until it is stopped. See docs/integrator/events.md.",
 		Example: "  conclave events --type call,queue --account conf1234",
 		RunE: c.run(func(t task) error {
-			id, err := t.customer(customer)
-			if err != nil {
+			q := newQuery()
+			if err := q.addCustomer(t, customer); err != nil {
 				return err
 			}
-			q := newQuery()
-			for name, value := range map[string]string{"customer": id, "account": account, "number": number, "cursor": cursor, "type": strings.Join(types, ",")} {
-				q.add(name, value)
-			}
+			q.add("account", account)
+			q.add("number", number)
+			q.add("cursor", cursor)
+			q.add("type", strings.Join(types, ","))
 			for message, err := range t.node.Events(t, q.Values) {
 				if err != nil && t.Err() == nil {
 					return errors.Join(err, errors.New("resume with --cursor and the cursor of the last line"))

@@ -126,12 +126,10 @@ func (g *groupCommands) edit(c *connection) *cobra.Command {
 func (g *groupCommands) list(c *connection) *cobra.Command {
 	return &cobra.Command{Use: "list", Short: "List ring groups and queues", Args: cobra.NoArgs,
 		RunE: c.run(func(t task) error {
-			id, err := t.customer(g.customer)
-			if err != nil {
+			q := query{longPages()}
+			if err := q.addCustomer(t, g.customer); err != nil {
 				return err
 			}
-			q := query{longPages()}
-			q.add("customer", id)
 			return table(t.printer, client.List[v1.Group](t, t.node, "/groups", q.Values), "NAME EXTENSION CUSTOMER KIND STRATEGY MEMBERS FALLBACK",
 				func(v v1.Group) []any {
 					return []any{v.Name, v.Extension, v.CustomerName, v.Kind, v.Strategy, strings.Join(v.Members, ","), v.Fallback}

@@ -18,12 +18,10 @@ func listPresence(c *connection) *cobra.Command {
 	cmd := &cobra.Command{Use: "list", Short: "List the presence of SIP users", Args: cobra.NoArgs,
 		Example: "  conclave presence list --customer Acme",
 		RunE: c.run(func(t task) error {
-			id, err := t.customer(customer)
-			if err != nil {
+			q := query{longPages()}
+			if err := q.addCustomer(t, customer); err != nil {
 				return err
 			}
-			q := query{longPages()}
-			q.add("customer", id)
 			return table(t.printer, client.List[v1.Presence](t, t.node, "/presence", q.Values), "USERNAME EXTENSION NAME STATUS NOTE",
 				func(v v1.Presence) []any { return []any{v.Username, v.Extension, v.Name, v.Status, v.Note} })
 		})}

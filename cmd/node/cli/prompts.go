@@ -56,15 +56,13 @@ texts lists them), or music for music on hold, or room-name. Ad-hoc conferences 
 func listPrompts(c *connection) *cobra.Command {
 	customer := ""
 	cmd := &cobra.Command{Use: "list", Short: "List customers' uploaded prompts", Args: cobra.NoArgs,
-		RunE: c.run(func(t task) (err error) {
-			q := longPages()
-			if customer, err = t.customer(customer); err != nil {
+		RunE: c.run(func(t task) error {
+			q := query{longPages()}
+			if err := q.addCustomer(t, customer); err != nil {
 				return err
 			}
-			if customer != "" {
-				q.Set("customer", customer)
-			}
-			return table(t.printer, client.List[v1.Prompt](t, t.node, "/prompts", q), "ID NAME ROOM LANGUAGE SECONDS CUSTOMER FILE UPLOADED",
+			return table(t.printer, client.List[v1.Prompt](t, t.node, "/prompts", q.Values),
+				"ID NAME ROOM LANGUAGE SECONDS CUSTOMER FILE UPLOADED",
 				func(v v1.Prompt) []any {
 					return []any{v.ID, v.Name, v.RoomName, v.Language, fmt.Sprintf("%.1f", v.LengthSeconds), v.CustomerName, v.File, v.CreatedAt}
 				})

@@ -126,12 +126,10 @@ carriers charge in another currency. UNPRICED counts the calls whose carrier had
 		Example: `  conclave billing revenue --month 2026-03
   conclave billing revenue --months 12 --by month --file year.csv`,
 		RunE: c.run(func(t task) error {
-			id, err := t.customer(customer)
-			if err != nil {
+			q := report.query()
+			if err := q.addCustomer(t, customer); err != nil {
 				return err
 			}
-			q := report.query()
-			q.add("customer", id)
 			q.add("by", by)
 			q.add("months", fmt.Sprint(months))
 			if report.file != "" {

@@ -97,6 +97,13 @@ func (q query) addBool(name string, on bool) {
 	}
 }
 
+// addCustomer adds the id of a customer, unless idOrName is empty.
+func (q query) addCustomer(t task, idOrName string) error {
+	id, err := t.customer(idOrName)
+	q.add("customer", id)
+	return err
+}
+
 // addRoom adds the id of a room, unless idOrName is empty.
 func (q query) addRoom(t task, idOrName string) error {
 	if idOrName == "" {

@@ -49,11 +49,7 @@ func editToken(c *connection, one resource[v1.Token]) *cobra.Command {
 	var expires time.Duration
 	cmd := &cobra.Command{Use: "edit TOKEN", Short: "Change the name, expiry or customers of an API token, given by id or name",
 		Args: cobra.ExactArgs(1),
-		RunE: c.run(func(t task) error {
-			path, err := one.path(t, t.args[0])
-			if err != nil {
-				return err
-			}
+		RunE: one.run(c, func(t task, path string) error {
 			edit := v1.TokenEdit{Name: given(t, "name", &name), Customers: given(t, "customer", &customers)}
 			if t.cmd.Flags().Changed("expires") {
 				edit.ExpiresAt = new(time.Now().Add(expires).UTC())
@@ -107,11 +103,7 @@ func tokenCeiling(c *connection, one resource[v1.Token]) *cobra.Command {
 	cmd := &cobra.Command{Use: "ceiling TOKEN", Short: "Set the highest limits that a reseller may give its accounts", Args: cobra.ExactArgs(1),
 		Long:    "Replaces the whole ceiling: a limit without a flag is not bounded. Existing accounts keep their limits.",
 		Example: "  conclave tokens ceiling partner --calls-to 49,43 --calls-a-day 50.00 --credit-limit 0",
-		RunE: c.run(func(t task) error {
-			path, err := one.path(t, t.args[0])
-			if err != nil {
-				return err
-			}
+		RunE: one.run(c, func(t task, path string) error {
 			ceiling := v1.Ceiling{To: to, PerMinute: given(t, "calls-price", &price), AtOnce: given(t, "calls-at-once", &atOnce),
 				ADay: given(t, "calls-a-day", &perDay), CreditLimit: given(t, "credit-limit", &credit)}
 			if seconds, err := givenSeconds(t, "max-call-time", callTime, store.LongestCallLimit); err != nil {

@@ -34,7 +34,7 @@ func (t task) mailboxPath(parts ...string) string {
 func listVoiceMail(c *connection) *cobra.Command {
 	customer := ""
 	cmd := &cobra.Command{Use: "list [USER]", Short: "List the mailboxes, or one user's messages", Args: cobra.MaximumNArgs(1),
-		RunE: c.run(func(t task) (err error) {
+		RunE: c.run(func(t task) error {
 			if len(t.args) == 1 {
 				messages := client.List[v1.VoiceMessage](t, t.node, t.mailboxPath("messages"), newQuery().Values)
 				return table(t.printer, messages, "ID RECEIVED FROM NAME SECONDS HEARD TEXT", func(v v1.VoiceMessage) []any {
@@ -42,10 +42,9 @@ func listVoiceMail(c *connection) *cobra.Command {
 				})
 			}
 			q := query{longPages()}
-			if customer, err = t.customer(customer); err != nil {
+			if err := q.addCustomer(t, customer); err != nil {
 				return err
 			}
-			q.add("customer", customer)
 			return table(t.printer, client.List[v1.Mailbox](t, t.node, "/mailboxes", q.Values), "USER EXTENSION NEW HEARD PIN GREETING",
 				func(v v1.Mailbox) []any {
 					return []any{v.Username, v.Extension, v.New, v.Heard, v.HasPIN, v.GreetingSeconds > 0}
