@@ -24,14 +24,15 @@ import (
 // all have, and for a while longer, the branch also uses the roster of the previous conference, so the move is inaudible.
 type Branch struct {
 	host     *Host
-	room     *Spec // shared; read-only
-	policy   Policy
 	announce announcer
 	keys     map[string]store.Action
 	mixer    *mixer.Mixer
 
 	mu             sync.Mutex
-	views          []*view // the current conference last, after those that its callers come from
+	room           *Spec // shared; read-only
+	policy         Policy
+	formerIDs      formerIDs // nil unless it was promoted
+	views          []*view   // the current conference last, after those that its callers come from
 	callers        map[store.ParticipantID]*Caller
 	remoteSpeakers map[store.ParticipantID]remoteSpeaker
 	lines          []*link.Link                        // media links to the other mixing nodes
@@ -126,12 +127,12 @@ func (b *Branch) chooseMusic() {
 	}
 }
 
-// renewMusic looks the music up again. Ringback plays on.
-func (b *Branch) renewMusic() {
+// renewMusic looks a customer's music up again. Ringback plays on.
+func (b *Branch) renewMusic(customer string) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	switch {
-	case b.mixer == nil:
+	case b.mixer == nil || string(b.room.CustomerID) != customer:
 	case b.playsHoldMusic:
 		b.mixer.SetMusic(b.announce.music())
 	case !b.policy.Ringback:
@@ -171,7 +172,7 @@ func (b *Branch) last() *view { return b.views[len(b.views)-1] }
 func (b *Branch) attach(c *Caller, port *mixer.Port, name mixer.Sound) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	before := b.callers[c.id]
+	before := cmp.Or(b.formerIDs.succeed(c), b.callers[c.id])
 	b.callers[c.id], c.port = c, port
 	b.endBridging(c)
 	if name != nil {
@@ -227,6 +228,7 @@ func (b *Branch) remove(c *Caller) {
 	}
 	b.mixer.Remove(c.port)
 	c.port.SetMode(mixer.Mode{})
+	c.port.SetRoute(nil)
 	c.port.Stop()
 	if c.speaker != nil {
 		c.speaker.To(nil)
@@ -243,8 +245,11 @@ func (b *Branch) follow(v *view, n branchUpdate) {
 // take is follow with the lock held.
 func (b *Branch) take(v *view, n branchUpdate) {
 	v.leaving, v.homeward, v.next, v.failure = n.leaving, n.homeward, n.next, n.failure
-	v.transfer, v.parties = n.transfer, n.parties
-	if v != b.last() {
+	v.transfer = n.transfer
+	if !v.promoted() {
+		v.parties = n.parties
+	}
+	if v != b.last() || v.promoted() {
 		n.events = slices.DeleteFunc(slices.Clone(n.events), isMove)
 	}
 	gone := v.leavers(n.events)
@@ -297,7 +302,9 @@ func (b *Branch) settle() {
 	b.version++
 	b.connect()
 	b.mixer.SetAutoGain(b.host.config.Mixing.AutoGain && !b.isConversation())
-	b.mixer.AllowForwarding(b.selfContained())
+	b.formerIDs.expire(b, 3) // the third has never known them
+	exports := setRoutes(b)
+	b.mixer.AllowForwarding(exports || b.selfContained())
 	b.remember()
 	b.trackChannels()
 	b.chooseMusic()
@@ -342,6 +349,9 @@ func (b *Branch) mode(id store.ParticipantID) roster.Mode {
 		}
 		m.Music = m.Music && !(m.Hears && len(b.views) > 1) // the others are still rejoining
 		return m
+	}
+	if former, promoted := b.formerIDs[id]; promoted {
+		return b.mode(former)
 	}
 	return roster.Mode{}
 }

@@ -28,7 +28,7 @@ type Caller struct {
 	priorState   *roster.ParticipantState     // in the previous conference; nil for a newcomer
 	unheard      string                       // DTMF digits that the previous conference missed
 	from         *Caller                      // in the previous conference; nil if not at this node
-	onDetach     func()                       // leaves a remote conference; nil if this node is the focus
+	onDetach     func()                       // releases the branch; nil if this node is the focus, unless Promote has set it
 	detachOnce   sync.Once
 
 	// Guarded by the branch's lock.

@@ -215,7 +215,7 @@ func (c *Conference) attach(s *Seat, port *mixer.Port, name mixer.Sound) {
 // adopt makes a branch with callers from another conference follow this one. The lock is held.
 func (c *Conference) adopt(b *Branch) {
 	old := c.branch
-	b.switchTo(c.view)
+	b.switchTo(c.view, c.room)
 	if c.segment != nil {
 		old.recordBy(nil)
 		b.recordBy(c.segment)

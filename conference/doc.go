@@ -23,6 +23,8 @@
 //	lobby.go, chat.go                 the lobby's announcements and keys; chat messages
 //	breakout.go, routing.go           breakout rooms and language channels: their keys and announcements; their buses and links
 //	pair.go                           two-party bridges; lostbridge.go ends those whose party has gone in an outage
+//	passthrough.go                    the packets that a bridge's parties get from each other untouched
+//	promotion.go                      a bridge that becomes a conference
 //	transfer.go                       transfers of a bridge's parties
 //	earlymedia.go                     the callee's audio in place of a bridge's ringback tone
 //	program.go                        audio streams of customer applications as participants

@@ -98,11 +98,11 @@ func (h *Host) Attend(a Admission, focus store.Place, sendCommand func(Command) 
 	f := h.following[of]
 	if f == nil {
 		f = &following{view: newView(focus)}
+		room := a.Room
 		if o := h.originOf(a); o.acquire() {
 			f.branch = o.branch
-			f.branch.switchTo(f.view)
+			f.branch.switchTo(f.view, &room)
 		} else {
-			room := a.Room
 			f.branch = newBranch(h, &room, a.Language, f.view)
 			f.branch.open()
 		}

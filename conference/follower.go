@@ -155,7 +155,7 @@ func (c *Conference) nextUpdate(f *follower) (n Update, more bool) {
 	n = Update{Conference: c.row, Alone: c.alone, First: c.seq - int64(len(f.waiting)) + 1, Events: f.waiting, Whole: f.whole,
 		Leaving: !c.leaveBy.IsZero(), Homeward: c.homeward, Next: c.next, Keys: f.keys}
 	n.Transfer, n.Parties = c.ringingTransfer(), c.parties()
-	n.Failure, n.Unwatched = c.transferFailure(), c.branch.policy.TwoParty && !c.watched
+	n.Failure, n.Unwatched = c.transferFailure(), c.policy.TwoParty && !c.watched
 	if f.whole {
 		n.First = c.seq + 1
 		n.Events = rows(c.row.ID, 1, c.roster.Summary(c.host.config.Clock.Now().UTC()))

@@ -121,9 +121,7 @@ func NewHost(c Config) *Host {
 // renewMusic switches to a customer's music where callers did not wait for it to load, as after a failover.
 func (h *Host) renewMusic(customer string) {
 	for _, b := range h.branches() {
-		if string(b.room.CustomerID) == customer {
-			b.renewMusic()
-		}
+		b.renewMusic(customer)
 	}
 }
 

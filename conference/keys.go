@@ -8,6 +8,7 @@ import (
 	"github.com/conclave-voice/conclave/conference/mixer"
 	"github.com/conclave-voice/conclave/conference/recording"
 	"github.com/conclave-voice/conclave/conference/roster"
+	"github.com/conclave-voice/conclave/media/dtmf"
 	"github.com/conclave-voice/conclave/media/prompt"
 	"github.com/conclave-voice/conclave/store"
 )
@@ -52,6 +53,9 @@ func (c *Caller) press(digit byte) *Command {
 	}
 	switch b.policy.Keys {
 	case KeysPassThrough:
+		if passed := c.port.Passed(dtmf.Digit(digit)); passed {
+			return nil
+		}
 		return new(c.by(Command{Verb: PassKey, Digit: digit}))
 	case KeysIgnored:
 		return nil

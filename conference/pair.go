@@ -127,8 +127,8 @@ func (c *Conference) represent(id store.ParticipantID, as roster.Party) error {
 	return nil
 }
 
-// PassedKey is a DTMF digit from one party of a bridge to the other. It is not a roster event, because events are stored and the
-// digit may be part of a PIN.
+// PassedKey is a DTMF digit that cannot pass from one party of a bridge to the other in the media. It is not a roster event, because events
+// are stored and the digit may be part of a PIN.
 type PassedKey struct {
 	Number int64               `json:"Number"` // sequence number, from 1
 	By     store.ParticipantID `json:"By"`
@@ -179,7 +179,8 @@ func (b *Branch) sendKey(k PassedKey) {
 // PressAt sends a DTMF digit to a port's phone. It ignores characters that are not DTMF digits.
 func PressAt(port *mixer.Port, key byte) {
 	if pcm, err := dtmf.Generate(dtmf.Digit(key), prompt.Narrowband, keyTime, keyLevel); err == nil {
-		port.Press(dtmf.Digit(key), prompt.NewRecording(pcm, prompt.Narrowband))
+		pause := make([]int16, len(pcm)*4/5) // or two equal digits would be one
+		port.Press(dtmf.Digit(key), prompt.NewRecording(append(pcm, pause...), prompt.Narrowband))
 	}
 }
 

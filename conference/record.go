@@ -112,7 +112,9 @@ func (c *Conference) beginSegment(rec roster.Recording) {
 			c.segmentEnded(rec, s)
 		}})
 	h.putSegment(c.segment.Row())
-	c.branch.recordBy(c.segment)
+	if !hasLostBranch(c) {
+		c.branch.recordBy(c.segment)
+	}
 	if before != nil {
 		before.Stop(store.RecordingFull)
 	}
@@ -123,7 +125,9 @@ func (c *Conference) stopSegment(why store.RecordingEnd) {
 	if c.segment == nil {
 		return
 	}
-	c.branch.recordBy(nil)
+	if !hasLostBranch(c) {
+		c.branch.recordBy(nil)
+	}
 	c.segment.Stop(why)
 	c.segment = nil
 }

@@ -231,7 +231,7 @@ func (s *Seat) leave(cause store.ReleaseCause) bool {
 	s.state, s.cause, s.leftAt = seatOut, cause, s.conference.host.config.Clock.Now() // with its monotonic reading, by which the stay is charged
 	s.parting = s.conference.parting
 	if s.Caller != nil {
-		s.branch.detach(s.Caller)
+		vacateBranch(s.Caller)
 	}
 	return true
 }

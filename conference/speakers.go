@@ -36,7 +36,7 @@ func (c *Conference) Speakers() []Speaker {
 func (c *Conference) requestAudio() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if !c.watched && c.branch.policy.TwoParty {
+	if !c.watched && c.policy.TwoParty {
 		c.watched = true
 		c.publish(nil)
 	}

@@ -95,9 +95,12 @@ func (b *Branch) removeFromOldViews(left roster.Event) {
 }
 
 // switchTo makes the branch follow another conference, to which its callers move.
-func (b *Branch) switchTo(to *view) {
+func (b *Branch) switchTo(to *view, room *Spec) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
+	if b.policy.TwoParty && !PolicyOf(*room).TwoParty {
+		promoteBranch(b, room)
+	}
 	b.last().over = b.host.config.Clock.Now()
 	b.views = append(b.views, to)
 }
@@ -107,6 +110,7 @@ func (b *Branch) pruneViews(now time.Time) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	b.maintainLinks()
+	b.formerIDs.expire(b, 2)
 	first := 0
 	for first < len(b.views)-1 && now.Sub(b.views[first].over) >= oldViewLifetime {
 		first++

@@ -62,6 +62,7 @@ func (c legEvents) Agreed() {
 	if f := c.renegotiated.Load(); f != nil && *f != nil {
 		(*f)()
 	}
+	c.Leg.Wake()
 }
 
 func (c legEvents) Ready() func() {

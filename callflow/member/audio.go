@@ -13,6 +13,7 @@ type audioPath struct {
 	mixed *conference.Caller
 	// lingering is the seat in that last conference. Its focus may not have answered all commands.
 	lingering seat
+	promoted  bool      // the caller is leaving a bridge for the conference that it becomes
 	video     *sfu.Peer // goes where the audio goes; nil without video
 }
 
@@ -59,7 +60,7 @@ func (a *audioPath) detach() {
 
 // restoreIfDropped is for a caller who lingers. The focus's last update may follow its BYE, and take the caller out of the mixer.
 func (a *audioPath) restoreIfDropped() {
-	if a.lingering != nil && a.mixed != nil && !a.mixed.Attached() {
+	if (a.lingering != nil || !a.member.HasJoined()) && a.mixed != nil && !a.mixed.Attached() {
 		a.restore()
 	}
 }
@@ -68,6 +69,14 @@ func (a *audioPath) restoreIfDropped() {
 func (a *audioPath) restore() {
 	a.detach()
 	a.member.call.Leg.Attach()
+}
+
+// leave is restore, except that the parties of a promoted bridge still hear each other.
+func (a *audioPath) leave() {
+	if !a.promoted {
+		a.restore()
+	}
+	a.promoted = false
 }
 
 func (a *audioPath) leaveLingering() {

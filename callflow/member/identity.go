@@ -8,6 +8,7 @@ import (
 	"github.com/conclave-voice/conclave/callflow/call"
 	"github.com/conclave-voice/conclave/conference"
 	"github.com/conclave-voice/conclave/conference/roster"
+	"github.com/conclave-voice/conclave/media/session"
 	"github.com/conclave-voice/conclave/sip/signaling"
 	"github.com/conclave-voice/conclave/store"
 )
@@ -21,6 +22,7 @@ type Identity struct {
 	withheld   bool // from before a failover; see withholds
 	use        roster.Use
 	video      string
+	audio      audioKind // as the bridge knows it
 }
 
 // Own returns the identity with which the caller appears in a bridge, and with which calls are made on its behalf.
@@ -75,7 +77,30 @@ func (i *Identity) leg() roster.Leg {
 	stay := i.member.call.Charge.Stay
 	leg := roster.Leg{Unbilled: stay != nil && stay.Unpaid(), Use: i.use, Video: i.video}
 	leg.Outage, leg.Silence = i.member.outage.report()
+	i.audio = i.currentAudio()
+	if c := i.member.call; i.audio != (audioKind{}) && c.Node.Bridges() {
+		leg.Audio, leg.Events = session.RelayFormat(c.Leg.Media().Agreed()), i.audio.events
+	}
 	return leg
+}
+
+// audioKind changes whenever roster.Leg.Audio or Events does, and is cheaper to get.
+type audioKind struct {
+	kind   session.Kind
+	events bool
+}
+
+func (i *Identity) currentAudio() (a audioKind) {
+	if media := i.member.call.Leg.Media(); media != nil {
+		a.kind, _, _ = media.Sharing()
+		a.events = !media.InBand()
+	}
+	return a
+}
+
+// outdated reports whether the bridge has yet to learn of a negotiation.
+func (i *Identity) outdated() bool {
+	return i.peer.Leg.Audio != "" && i.member.Joined() && i.member.Policy().TwoParty && i.audio != i.currentAudio()
 }
 
 // announce tells the bridge of a change. A caller who has not joined yet brings it along.

@@ -116,7 +116,7 @@ func (m *Member) reset(at time.Time, cause store.ReleaseCause) {
 	m.cancelPeer()
 	m.outage.left(cause)
 	m.dropSeat()
-	m.audio.restore()
+	m.audio.leave()
 	m.service.removeStay(m)
 	m.call.Charge.SettleConferencing(at, cause)
 	m.route, m.participantState, m.unheard = newRouter(m), roster.ParticipantState{}, unheardDTMF{}

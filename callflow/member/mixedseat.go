@@ -25,7 +25,7 @@ func newMixedSeat(l *focusLeg, a conference.Admission) (_ *mixedSeat, err error)
 		return nil, err
 	}
 	s.caller.Notify(m.call.Leg.Wake)
-	if a.From == nil { // a newcomer's audio must be in the mixer before the focus announces the caller
+	if a.From == nil || !m.HasJoined() { // a newcomer's audio must be in the mixer before the focus announces the caller
 		m.call.Leg.Detach()
 		s.caller.Attach(m.call.Leg.Port(), m.Options.Name)
 	}

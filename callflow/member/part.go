@@ -148,6 +148,9 @@ func (m part) Ready() func() {
 	if m.peer.call.failed() != nil && m.Joined() {
 		return m.giveUp
 	}
+	if m.Identity.outdated() {
+		return m.Identity.announce
+	}
 	return nil
 }
 

@@ -158,7 +158,7 @@ func (r *router) enter(where sites.Assignment) (step string, err error) {
 	}
 	a := r.admission(where)
 	a.Role, a.Muted, a.Traits, a.State = m.role, m.Options.Muted, m.Options.Traits, m.Options.Resume
-	a.CallsPeer = m.callsPeer()
+	a.CallsPeer, a.From = m.callsPeer(), m.audio.mixed
 	if m.Policy().CountsTowardLimit {
 		account, err := m.service.config.Directory.Account(ctx, store.Scope{}, m.room.AccountID)
 		if err != nil {

@@ -26,7 +26,8 @@
 // Each breakout room and language channel is a [Bus]: a mix with its own speakers, limiter and shared encoders. So the cost grows with
 // the buses, and not with their listeners.
 //
-// While two ports hear just each other and nothing needs their samples, the mixer forwards their packets instead (forward.go).
+// While two ports hear just each other and nothing needs their samples, the mixer forwards their packets instead (forward.go). The parties
+// of a two-party call get each other's packets and keys across nodes too (bridge.go).
 //
 // # Ports
 //

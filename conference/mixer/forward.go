@@ -28,7 +28,7 @@ type forwarding struct {
 }
 
 // AllowForwarding sets whether the mixer may forward packets while two ports hear just each other. It must be off while other nodes
-// need their audio. It has no effect while gain control is on.
+// need their voices. It has no effect while gain control is on.
 func (m *Mixer) AllowForwarding(on bool) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -59,14 +59,21 @@ func (m *Mixer) forward(now time.Duration, by *session.Traffic) bool {
 	possible := m.tap == nil && len(m.watchers) == 0 && !m.room.playing() && a.transparent() && b.transparent()
 	f.ticks++
 	if f.active != nil {
-		if !f.active.Tick(now, by) || !possible {
+		goesOn, digits := f.active.Tick(now, by)
+		if !goesOn || !possible {
 			f.backoff = min(f.backoff+1, maxBackoff)
 			if !possible || f.ticks >= shortLived {
 				f.backoff = 0
 			}
 			m.stopForwarding(true)
-			by.Receive(a.media, now) // after a stall, only this tick drops the backlog
-			by.Receive(b.media, now)
+		}
+		for _, p := range m.ports {
+			if p.media != nil && f.active == nil {
+				by.Receive(p.media, now) // after a stall, only this tick drops the backlog
+			}
+			if p.media != nil && digits {
+				p.takeDigits()
+			}
 		}
 		return true
 	}
@@ -77,7 +84,8 @@ func (m *Mixer) forward(now time.Duration, by *session.Traffic) bool {
 	if waited < 0 || waited < awaitPause && !m.lull || waited%retryEvery != 0 {
 		return false
 	}
-	if f.active = session.StartForwarding(a.media, b.media, now, by); f.active == nil {
+	f.active = startForwarding(a, b, now, by)
+	if f.active == nil {
 		return false
 	}
 	f.ticks, f.listened = 0, 0
@@ -89,9 +97,13 @@ func (m *Mixer) forward(now time.Duration, by *session.Traffic) bool {
 
 // transparent reports whether the port speaks and hears, and nothing needs or changes its samples. The lock is held.
 func (p *Port) transparent() bool {
+	if p.remote != nil {
+		_, hasVoice := p.remote.Heard()
+		return p.party.relayed && !hasVoice && p.mode == Mode{Speaks: true}
+	}
 	return p.media != nil && p.mode == Mode{Speaks: true, Hears: true} && p.hear == unity && p.speak == unity &&
 		!p.player.playing() && len(p.overlays) == 0 && p.wire == nil && p.speech == nil && p.capture.left == 0 &&
-		!p.tones.beside && !p.tones.watching()
+		(p.party.relayed || !p.tones.beside && !p.tones.watching())
 }
 
 // stopForwarding returns to mixing; see session.Forwarder.Stop for fill. The lock is held.
@@ -121,7 +133,8 @@ func (m *Mixer) detectSpeakers() {
 	f.listened = f.ticks
 	_ = contain.Do("detect speakers", m.config.Logger, func() error { // see stopForwarding
 		for _, p := range m.ports {
-			pcm := f.active.Listen(p.media)
+			var pcm []int16
+			pcm, p.rate = f.active.Listen(p.media)
 			for range elapsed - len(pcm)/(p.rate/50) {
 				p.detect(nil, playout.Silence)
 			}

@@ -246,6 +246,7 @@ func (m *Mixer) takeAll(now time.Duration, by *session.Traffic) (best int) {
 		switch {
 		case p.remote != nil:
 			p.takeRemote(now, m.scratch)
+			p.takeRelayed(m.ports, now, by, m.scratch)
 		case p.media == nil && p.wire != nil:
 			p.takeWire(m)
 		default:
@@ -255,6 +256,7 @@ func (m *Mixer) takeAll(now time.Duration, by *session.Traffic) (best int) {
 			}
 			line := by.Receive(p.media, now)
 			p.take(by, line, m.scratch, m.config.AutoGain)
+			p.passKeys(m.ports)
 		}
 		p.input.may = !p.redirect() && p.input.may
 		if p.speech != nil {

@@ -68,6 +68,7 @@ type Port struct {
 	speech   *speechTap    // a list; nil: its speech is not recognized
 	overlays []overlay
 	noMusic  bool
+	party    bridgeParty
 
 	// Owned by the tick: the mixer's lock guards them.
 	quiet  bool // the remote audio has ended
@@ -149,6 +150,7 @@ func (p *Port) SetMode(m Mode) {
 		p.media.Interrupt() // forwarding does not wait for a tick
 	}
 	p.mode = m
+	p.applyRoute()
 }
 
 // Play queues sounds for this caller only, and ducks the mix while they play. After the last one, an EventPlayed carries the
@@ -185,6 +187,7 @@ func (p *Port) SetVolumes(hear, speak int) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.hear, p.speak = volumeOf(hear), volumeOf(speak)
+	p.applyRoute()
 }
 
 // Capture records the caller's audio for at most d. An EventCaptured delivers it.

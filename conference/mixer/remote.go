@@ -27,6 +27,11 @@ type entrance struct {
 func (m *Mixer) Expect(hub *link.Hub, participant string, at *link.Link, mode Mode) *Port {
 	p := &Port{name: participant, hear: unity, speak: unity, mode: mode, turn: silent()}
 	p.remote = hub.Expect(participant, at, func() { m.entrance.add(p) })
+	p.remote.OnPassthrough(func(packet []byte, now time.Duration) {
+		if wasIdle := p.party.push(packet, now); wasIdle {
+			m.entrance.add(p)
+		}
+	})
 	return p
 }
 
@@ -35,6 +40,9 @@ func (m *Mixer) Forget(p *Port) {
 	p.remote.Close()
 	m.entrance.forget(p)
 	m.Remove(p)
+	if packets := p.party.packets.Load(); packets != nil {
+		packets.Close()
+	}
 }
 
 func (e *entrance) add(p *Port) {
@@ -92,7 +100,7 @@ func (p *Port) sendToNodes(sounds bool, to int, scratch *session.Scratch) {
 	if p.speaker == nil {
 		return
 	}
-	if !sounds || p.turn.quiet > trailing {
+	if !sounds || p.turn.quiet > trailing || p.party.exported {
 		p.speaker.Pause()
 		return
 	}

@@ -10,11 +10,9 @@ import (
 // take reads one received frame, through the tone filter, into in. A frame that nobody needs is not decoded.
 func (p *Port) take(by *session.Traffic, line session.TickInfo, scratch *session.Scratch, autoGain bool) {
 	if line.Digits {
-		for d, ok := p.media.Digit(); ok; d, ok = p.media.Digit() {
-			p.tones.keyed()
-			p.emit(Event{Kind: EventDigit, Digit: d})
-		}
+		p.takeDigits()
 	}
+	p.party.relayed, p.party.exported = line.Relayed, line.Relayed && p.party.route.Link != nil
 	p.input.may = p.mode.Speaks && !line.Held
 	// A caller muted in mid-word is heard for one more frame, fading out.
 	fading := p.input.gain != 0
@@ -30,7 +28,9 @@ func (p *Port) take(by *session.Traffic, line session.TickInfo, scratch *session
 		return
 	}
 	frame := p.in[:n]
-	if d, ok := p.tones.process(frame, p.rate, line.InBand); ok {
+	if line.Relayed {
+		p.tones.bypass()
+	} else if d, ok := p.tones.process(frame, p.rate, line.InBand); ok {
 		p.emit(Event{Kind: EventDigit, Digit: d, InBand: true})
 	}
 	if p.wire != nil {
@@ -46,6 +46,16 @@ func (p *Port) take(by *session.Traffic, line session.TickInfo, scratch *session
 	if p.input.may {
 		p.input.listen(frame, p.rate, status, autoGain)
 		p.input.aim = int(float32(p.input.aim) * float32(p.speak) / unity)
+	}
+}
+
+// takeDigits reports the digits that the session has found.
+func (p *Port) takeDigits() {
+	for d, ok := p.media.Digit(); ok; d, ok = p.media.Digit() {
+		if !p.party.relayed {
+			p.tones.keyed()
+		}
+		p.emit(Event{Kind: EventDigit, Digit: d, InBand: p.media.InBand()})
 	}
 }
 

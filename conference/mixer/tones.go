@@ -32,6 +32,9 @@ func (t *toneFilter) keyed() {
 // watching reports whether the audio must be checked, even if nobody hears the caller.
 func (t *toneFilter) watching() bool { return t.left > 0 }
 
+// bypass takes the place of process while tones pass.
+func (t *toneFilter) bypass() { t.filter, t.rate, t.left = nil, 0, 0 }
+
 // process blanks tones in the frame. With in-band DTMF, it returns a completed digit.
 func (t *toneFilter) process(frame []int16, rate int, inBand bool) (dtmf.Digit, bool) {
 	blanks := inBand || t.beside

@@ -33,6 +33,8 @@ type Leg struct {
 	Silence time.Duration `json:"silence,omitempty"`
 	// Audio is the call's session.RelayFormat. Parties with the same one get each other's packets. It is empty beside older nodes.
 	Audio string `json:"audio,omitempty"`
+	// Events is set if the endpoint takes telephone events.
+	Events bool `json:"events,omitempty"`
 	// Video describes the video that the endpoint wants, for package phonevideo. It is empty if it wants none.
 	Video string `json:"video,omitempty"`
 }

@@ -5,6 +5,7 @@
 //
 //	speaker.go   the outgoing stream of a local caller
 //	voice.go     the incoming stream of a remote caller
+//	passthrough.go  the packets of a two-party call, in place of such a stream
 //	rating.go    its quality
 //	link.go      the link to one node
 //	keepalive.go link monitoring, and relaying through a third node if a link fails

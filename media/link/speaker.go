@@ -22,6 +22,7 @@ type Speaker struct {
 	convert  converter
 	content  []byte
 	datagram []byte
+	passed   struct{ content, datagram []byte } // for Passthrough
 }
 
 // audience is a speaker's stream name and destinations.
@@ -43,6 +44,9 @@ func (h *Hub) Speaker(participant string) *Speaker {
 	s.To(nil)
 	return s
 }
+
+// Rename gives the stream another participant's name, from the next call of To on. Do not call both at once.
+func (s *Speaker) Rename(participant string) { s.participant = participant }
 
 // To sets the nodes that receive the audio.
 func (s *Speaker) To(lines []*Link) { s.to.Store(&audience{IDOf(s.participant), lines}) }

@@ -4,6 +4,7 @@ import (
 	"encoding/binary"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/conclave-voice/conclave/media/playout"
@@ -39,6 +40,8 @@ type Voice struct {
 	from *Link
 	wake func()
 
+	passthrough atomic.Pointer[func([]byte, time.Duration)]
+
 	mu       sync.Mutex
 	coding   coding
 	buffer   *playout.Buffer // nil while silent
@@ -73,7 +76,9 @@ func (v *Voice) Close() {
 
 // take processes a datagram whose header is known to be complete.
 func (v *Voice) take(header, content []byte, now time.Duration) {
-	if v.push(coding(header[1]&127), binary.BigEndian.Uint16(header[2:]), binary.BigEndian.Uint32(header[4:]), content, now) {
+	if receive := v.passthrough.Load(); coding(header[1]) == passthrough && receive != nil {
+		(*receive)(content, now)
+	} else if v.push(coding(header[1]&127), binary.BigEndian.Uint16(header[2:]), binary.BigEndian.Uint32(header[4:]), content, now) {
 		v.wake()
 	}
 }
@@ -99,6 +104,13 @@ func (v *Voice) push(c coding, sequence uint16, stamp uint32, content []byte, no
 	v.buffer.Push(sequence, stamp, content[1:], now)
 	v.rate(ratedPackets)
 	return begins
+}
+
+// Heard returns when the last datagram of an active voice came. It returns false if the voice is idle.
+func (v *Voice) Heard() (time.Duration, bool) {
+	v.mu.Lock()
+	defer v.mu.Unlock()
+	return v.heard, v.buffer != nil
 }
 
 // bitRate is the bit rate of the coding plain.

@@ -22,10 +22,10 @@ func (b *Buffer) Suspend(lead int) []int16 {
 		b.heard(b.ahead[:b.filled])
 		b.filled = 0
 	}
-	for b.queue.front() != nil {
-		n := b.try(last)
+	for packet := make([]int16, max(b.frame, int(b.packet))); b.queue.front() != nil; {
+		n := b.try(packet)
 		b.took(n)
-		b.heard(last[:n])
+		b.heard(packet[:n])
 	}
 	b.renew()
 

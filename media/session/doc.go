@@ -35,11 +35,23 @@
 //
 // # More than one sender
 //
-//	forward.go  passes audio between the two parties of a call, undecoded; forward_switch.go starts and stops that
+//	forward.go  passes audio between two sessions as it arrives, undecoded; forward_switch.go starts and stops that
 //	relay.go    passes RTP on to another session, undecoded, when another node mixes
 //	shared.go   encodes once for many sessions
 //	press.go    sends DTMF to the peer
 //	pacing.go   paces packets whose ptime is not a multiple of a tick
+//
+// # Two-party calls
+//
+// Each party's session has a [BridgeEnd], which lets its packets pass to the other party untouched. The listener's node decides whether to
+// forward or decode them, so a prompt needs no signalling between nodes.
+//
+//	phone ──► Session ──► BridgeEnd ══ media link ══► Remote ──┬──► Forwarder ──┬──► Session ──► phone
+//	                                                           └──► mixer ──────┘
+//
+//	bridge.go          routes and limits a party's packets; bridge_keys.go does so for its DTMF
+//	bridge_remote.go   the party at another node
+//	bridge_forward.go  a bridge's Forwarder; bridge_g711.go converts laws and packet times for it
 //
 // # Quality
 //

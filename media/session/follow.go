@@ -21,5 +21,6 @@ func (s *Session) follow(payloadType uint8, now time.Duration) bool {
 	}
 	s.packetize(m)
 	s.agreed = m
+	s.decode.bridge.negotiated()
 	return true
 }

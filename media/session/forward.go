@@ -1,6 +1,7 @@
 package session
 
 import (
+	"cmp"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -28,14 +29,15 @@ const (
 // Forwarder passes audio between two sessions as it arrives, without jitter buffer or transcoding. Each peer keeps receiving its
 // session's stream, with the same SSRC and continuous sequence numbers and timestamps.
 //
-// It handles only a regular stream of audio. Anything else interrupts it: DTMF, comfort noise, a new SSRC, a long pause, too many or too
-// large packets, a new offer. The owner then calls Stop, and mixes.
+// In a room it handles only a regular stream of audio. Anything else interrupts it: DTMF, comfort noise, a new SSRC, a long pause, too many
+// or too large packets, a change of media. The owner then calls Stop, and mixes. For a bridge, see bridge_forward.go.
 type Forwarder struct {
 	interrupted atomic.Bool
 
 	mu      sync.Mutex    // taken before the lock of either session
 	now     time.Duration // of the last tick
 	control time.Duration // when RTCP is due
+	digits  bool          // a session has got some since the last tick
 	flows   [2]flow
 }
 
@@ -43,13 +45,15 @@ type Forwarder struct {
 type flow struct {
 	watch     sockets.Watch
 	forwarder *Forwarder
-	from, to  *Session
+	from, to  *Session        // to is nil if the listener is at another node
+	bridge    *bridgeFlow     // nil in a room
 	buffer    *playout.Buffer // that of from, for prefetch
 	splice    splice
 	last      time.Duration // when the newest packet was forwarded
 	credit    time.Duration // token bucket as of last; a packet takes packetCost
 	recent    recent
-	format    forwardFormat
+
+	format, toFormat forwardFormat
 }
 
 // Interrupt ends forwarding from and to the session at once.
@@ -65,8 +69,9 @@ func (s *Session) interrupt() {
 	}
 }
 
-// Tick takes the place of both sessions' Receive, Read and Send. It reports false if the forwarder must be stopped.
-func (f *Forwarder) Tick(now time.Duration, by *Traffic) bool {
+// Tick takes the place of both sessions' Receive, Read and Send. It reports whether the forwarder may go on, and whether
+// Session.Digit has new digits.
+func (f *Forwarder) Tick(now time.Duration, by *Traffic) (ok, digits bool) {
 	warm.UseBefore(by.Trail(), f, &f.flows)
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -77,18 +82,25 @@ func (f *Forwarder) Tick(now time.Duration, by *Traffic) bool {
 			f.flows[i].supervise(now, by)
 		}
 	}
-	return !f.interrupted.Load()
+	for i := range f.flows {
+		if f.flows[i].bridge != nil {
+			f.flows[i].fill(now, by)
+		}
+	}
+	digits, f.digits = f.digits, false
+	return !f.interrupted.Load(), digits
 }
 
 func (f *flow) supervise(now time.Duration, by *Traffic) {
 	s := f.from
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.closed || now-max(f.last, by.stalled) > maxPause {
+	switch {
+	case s.closed || f.bridge == nil && now-max(f.last, by.stalled) > maxPause:
 		s.interrupt()
-		return
+	case f.bridge == nil || f.bridge.remote == nil:
+		s.control(now, by)
 	}
-	s.control(now, by)
 }
 
 // Forwarded returns the number of sessions that Forward serves.
@@ -121,13 +133,16 @@ func (t *Traffic) Forward(now time.Duration) {
 		}
 		w.Owner.(*flow).forward(now, t)
 	}
+	for _, f := range t.remotes.poll() {
+		f.forward(now, t)
+	}
 	t.writer.Flush()
 }
 
 // prefetch needs no lock: it reads only what the forwarding goroutine has written.
 func (f *flow) prefetch() {
 	warm.Fetch(&f.forwarder.mu)
-	for _, s := range [...]*Session{f.from, f.to} {
+	for _, s := range [...]*Session{f.from, cmp.Or(f.to, f.from)} {
 		warm.FetchBefore(s, &s.source.peer)
 		warm.FetchBefore(&s.agreed, &s.agreed.Remote)
 	}
@@ -142,6 +157,10 @@ func (f *flow) forward(now time.Duration, by *Traffic) {
 	if interrupted.Load() { // the packets are left to the mixer
 		return
 	}
+	if f.bridge != nil {
+		f.relayAll(now, by)
+		return
+	}
 	for _, d := range f.watch.Take(by.in, by.limit()) {
 		if f.receive(d, now, by) && !by.in.Stalled && !f.send(&by.packet, now, by) {
 			interrupted.Store(true)
@@ -149,15 +168,21 @@ func (f *flow) forward(now time.Duration, by *Traffic) {
 	}
 }
 
+// accept reads a datagram into by.packet, and reports whether it is the peer's. The source's lock is held.
+func (f *flow) accept(d sockets.Datagram, now time.Duration, by *Traffic) bool {
+	if f.from.closed {
+		return false
+	}
+	b, ok := f.from.decrypt(d, now, by)
+	return ok && f.from.accept(&by.packet, b, d.From, now)
+}
+
 // receive reads a datagram into by.packet, and reports whether it is audio to forward.
 func (f *flow) receive(d sockets.Datagram, now time.Duration, by *Traffic) bool {
 	s, p := f.from, &by.packet
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.closed {
-		return false
-	}
-	if b, ok := s.decrypt(d, now, by); !ok || !s.accept(p, b, d.From, now) {
+	if !f.accept(d, now, by) {
 		return false
 	}
 	audio := int(p.PayloadType) == s.agreed.Format.PayloadType && len(p.Payload) > 0 && len(p.Payload) <= f.recent.size

@@ -27,6 +27,8 @@ func (s *Session) forwardFormat() forwardFormat {
 	switch f.codec.Name {
 	case "G722":
 		f.lead = 22
+	case "L16":
+		f.size = f.codec.SampleRate / 25
 	case "G729":
 		f.lead = 40
 	case "opus":
@@ -66,15 +68,22 @@ func StartForwarding(a, b *Session, now time.Duration, by *Traffic) *Forwarder {
 	if other, otherOK := b.readyFormat(now, by); !ok || !otherOK || format != other {
 		return nil
 	}
+	return startFlows([2]flow{
+		{from: a, to: b, format: format, toFormat: format, recent: newRecent(format.size)},
+		{from: b, to: a, format: format, toFormat: format, recent: newRecent(format.size)},
+	}, now, by)
+}
+
+func startFlows(flows [2]flow, now time.Duration, by *Traffic) *Forwarder {
 	if by.watcher == nil {
 		var err error
 		if by.watcher, err = sockets.NewWatcher(); err != nil {
 			return nil // mixing needs no descriptor
 		}
 	}
-	f := &Forwarder{now: now}
-	for i, s := range [][2]*Session{{a, b}, {b, a}} {
-		f.flows[i] = flow{forwarder: f, from: s[0], to: s[1], last: now, credit: maxBurst, format: format, recent: newRecent(format.size)}
+	f := &Forwarder{now: now, flows: flows}
+	for i := range f.flows {
+		f.flows[i].forwarder, f.flows[i].last, f.flows[i].credit = f, now, maxBurst
 	}
 	if !f.flows[0].attach(now, by) || !f.flows[1].attach(now, by) {
 		f.Stop(false)
@@ -92,14 +101,24 @@ func (f *flow) attach(now time.Duration, by *Traffic) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.forwarder, f.watch.Owner, f.buffer = f.forwarder, f, s.decode.buffer
+	if f.bridge != nil {
+		return s.forwardFormat() == f.format && f.attachBridge(by)
+	}
 	return s.forwardable(now) && s.forwardFormat() == f.format && by.watcher.Add(&f.watch, s.place) == nil
 }
 
-// with calls do under a session's lock, unless the session has been closed or has changed its codec.
+// with calls do under a session's lock, unless the session is nil, has been closed or has changed its codec.
 func (f *flow) with(s *Session, do func(*Session)) {
+	if s == nil {
+		return
+	}
+	format := f.format
+	if s == f.to {
+		format = f.toFormat
+	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if !s.closed && s.forwardFormat() == f.format {
+	if !s.closed && s.forwardFormat() == format {
 		do(s)
 	}
 }
@@ -110,16 +129,23 @@ func (f *flow) start(now time.Duration, by *Traffic) {
 	var newest splice
 	f.with(f.from, func(s *Session) {
 		newest.ssrc = s.decode.ssrc
-		newest.sequence, newest.timestamp, _ = s.decode.buffer.Newest()
+		newest.sequence, newest.timestamp, newest.known = s.decode.buffer.Newest()
 		if pause := now - s.last; pause > maxJitter {
-			newest.timestamp += uint32(pause/FrameTime-1) * s.encode.step
+			newest.timestamp += uint32(pause/FrameTime-1) * uint32(s.agreed.Format.ClockRate/50)
 		}
 		pcm = s.decode.buffer.Suspend(f.format.lead)
 	})
+	if f.to == nil {
+		return
+	}
 	f.to.send(pcm, &Traffic{missed: by.missed}) // not in a batch: its numbers are needed now
 	f.with(f.to, func(s *Session) {
 		number, timestamp := s.encode.header.SequenceNumber-1, s.encode.header.Timestamp-s.encode.step
 		f.splice = splice{ssrc: newest.ssrc, sequence: number - newest.sequence, timestamp: timestamp - newest.timestamp, newest: number}
+		if f.bridge != nil {
+			s.encode.splice = f.splice
+			s.encode.splice.known = newest.known && !f.bridge.filling && s.agreed.PacketTime == FrameTime
+		}
 	})
 }
 
@@ -142,6 +168,9 @@ func (f *flow) detach() {
 	f.from.mu.Lock()
 	defer f.from.mu.Unlock()
 	f.from.forwarder = nil
+	if f.bridge != nil {
+		f.detachBridge()
+	}
 }
 
 // resume runs the last packets through the source's decoder and the destination's encoder, which have missed them.
@@ -164,24 +193,25 @@ func (f *flow) resume(now time.Duration, fill bool) {
 			_, _ = s.encode.pack.encoder.Encode(unsent, frame) // the next Send counts an encoder that fails
 		}
 		if pause > maxJitter {
-			s.encode.pause(uint32(pause/FrameTime) * s.encode.step)
+			s.encode.pause(uint32(pause/FrameTime) * uint32(s.agreed.Format.ClockRate/50))
 		}
 	})
-	if filler != nil {
+	if filler != nil && f.to != nil {
 		f.to.Send(filler)
 	}
 }
 
-// Listen decodes what a session's peer has sent since the last call, but no more than the last 160 ms.
-func (f *Forwarder) Listen(s *Session) (pcm []int16) {
+// Listen decodes what a session's peer has sent since the last call, but no more than recentPackets. nil stands for the Remote.
+func (f *Forwarder) Listen(s *Session) (pcm []int16, rate int) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	for i := range f.flows {
-		if flow := &f.flows[i]; flow.from == s {
-			flow.with(s, func(s *Session) { pcm = flow.recent.decode(&s.decode, flow.recent.added-flow.recent.decoded) })
+		if flow := &f.flows[i]; flow.from == s || s == nil && flow.bridge != nil && flow.bridge.remote != nil {
+			rate = flow.format.codec.SampleRate
+			flow.with(flow.from, func(s *Session) { pcm = flow.recent.decode(&s.decode, flow.recent.added-flow.recent.decoded) })
 		}
 	}
-	return pcm
+	return pcm, rate
 }
 
 // recentPackets is how many packets a stateful codec needs to converge.
@@ -205,14 +235,19 @@ func (r *recent) add(payload []byte) {
 	r.added++
 }
 
-// decode returns a frame for each of the last n payloads, as far as the ring has them.
-func (r *recent) decode(d *decoding, n int) []int16 {
+// decode returns the whole frames that end with the last n payloads, as far as the ring has them.
+func (r *recent) decode(d *decoding, n int) (pcm []int16) {
 	n, r.decoded = min(n, r.added, recentPackets), r.added
 	frame := d.rate / 50
-	pcm := make([]int16, n*frame)
+	samples := make([]int16, frame*int(codec.MaxPacketTime/FrameTime))
 	for k := range n {
 		i := (r.added - n + k) % recentPackets
-		_, _ = d.decoder.Decode(pcm[k*frame:][:frame], r.slot(i)[:r.lengths[i]]) // a bad payload leaves silence
+		got, err := d.decoder.Decode(samples, r.slot(i)[:r.lengths[i]])
+		if err != nil || got == 0 {
+			got = frame
+			clear(samples)
+		}
+		pcm = append(pcm, samples[:got]...)
 	}
-	return pcm
+	return pcm[len(pcm)%frame:]
 }

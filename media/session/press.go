@@ -40,6 +40,10 @@ func (s *Session) Press(d dtmf.Digit) bool {
 func (s *Session) sendDigit(by *Traffic) bool {
 	p, e := &s.outgoingDigits, &s.encode
 	if p.now == nil {
+		if b := s.decode.bridge; b != nil && b.player.send(s, by) {
+			p.pause = digitPause
+			return true
+		}
 		if p.pause > 0 {
 			p.pause--
 		}
@@ -56,11 +60,17 @@ func (s *Session) sendDigit(by *Traffic) bool {
 		p.now, p.pause = nil, digitPause
 		return false
 	}
+	putEvent(s, timestamp, marker, by)
+	e.pause(uint32(s.agreed.Format.ClockRate / 50))
+	return true
+}
+
+// putEvent sends the telephone event in the output buffer as a session's next packet. The lock is held.
+func putEvent(s *Session, timestamp uint32, marker bool, by *Traffic) {
+	e := &s.encode
 	audio := e.header
 	e.header.PayloadType, e.header.Timestamp, e.header.Marker = s.agreed.DTMF, timestamp, marker
 	s.putAfter(0, dtmf.PayloadSize, by)
 	e.header = audio
 	e.header.SequenceNumber++
-	e.pause(uint32(s.agreed.Format.ClockRate / 50))
-	return true
 }

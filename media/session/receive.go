@@ -34,6 +34,8 @@ type TickInfo struct {
 	Pauses bool // it is sent nothing in silence
 	Digits bool // [Session.Digit] has some
 	Held   bool // see [Session.SetHeld]
+	// Relayed is set while a BridgeEnd relays the audio, and finds the digits in it.
+	Relayed bool
 }
 
 // SetHeld notes that the peer has put the call on hold, or has resumed it. Nobody may hear a peer that holds.
@@ -52,6 +54,7 @@ func (s *Session) receive(now time.Duration, by *Traffic) TickInfo {
 		if s.decode.buffer != nil {
 			s.decode.buffer.Warm(by.Trail())
 		}
+		s.decode.bridge.setStalled(by.in.Stalled)
 		for _, d := range s.place.RTP(by.reader(now), by.limit()) {
 			if b, ok := s.decrypt(d, now, by); ok {
 				s.takeRTP(&by.packet, b, d.From, now)
@@ -62,7 +65,8 @@ func (s *Session) receive(now time.Duration, by *Traffic) TickInfo {
 		}
 		s.control(now, by)
 	}
-	return TickInfo{Rate: s.decode.rate, InBand: s.agreed.DTMF == 0, Pauses: s.encode.pauses, Digits: s.digits.held > 0, Held: s.held}
+	return TickInfo{Rate: s.decode.rate, InBand: s.agreed.DTMF == 0, Pauses: s.encode.pauses, Digits: s.digits.held > 0, Held: s.held,
+		Relayed: s.decode.bridge.relays()}
 }
 
 // warm records the session's memory that a tick needs.
@@ -128,13 +132,7 @@ func (s *Session) accept(packet *rtp.Packet, b []byte, from netip.AddrPort, now 
 	if !s.agreed.Direction.Receives() {
 		return false // the caller is on hold, so its audio is not played
 	}
-	if !s.decode.known || h.SSRC != s.decode.ssrc {
-		// A transfer behind the peer, or its restart: another stream altogether.
-		if s.decode.known {
-			s.decode.buffer.Reset()
-		}
-		s.decode.ssrc, s.decode.known = h.SSRC, true
-	}
+	s.decode.follow(h.SSRC)
 	return true
 }
 
@@ -149,11 +147,13 @@ func (s *Session) takeRTP(packet *rtp.Packet, b []byte, from netip.AddrPort, now
 func (s *Session) takeAccepted(packet *rtp.Packet, now time.Duration) {
 	switch h := &packet.Header; {
 	case s.agreed.DTMF != 0 && h.PayloadType == s.agreed.DTMF:
-		s.takeEvent(packet)
+		s.takeEvent(packet, now)
 	case isNoise(&s.agreed, h.PayloadType):
+		s.decode.bridge.takeAudio(packet, now)
 		s.decode.comfort.take(packet.Payload, s.decode.rate)
 		s.decode.buffer.Pause(h.SequenceNumber)
 	default:
+		s.decode.bridge.takeAudio(packet, now)
 		s.decode.comfort.audio()
 		s.decode.buffer.Push(h.SequenceNumber, h.Timestamp, packet.Payload, now)
 	}
@@ -164,13 +164,17 @@ func (s *Session) expected(pt uint8) bool {
 	return int(pt) == s.agreed.Format.PayloadType || (s.agreed.DTMF != 0 && pt == s.agreed.DTMF) || isNoise(&s.agreed, pt)
 }
 
-func (s *Session) takeEvent(packet *rtp.Packet) {
+// takeEvent reports whether the Forwarder of a bridge must send the event on.
+func (s *Session) takeEvent(packet *rtp.Packet, now time.Duration) bool {
 	digit, ok := s.events.Packet(packet.SequenceNumber, packet.Timestamp, packet.Marker, packet.Payload)
-	if ok && !s.digits.push(digit) {
+	if !ok {
+		digit = 0
+	} else if !s.digits.push(digit) {
 		s.stats.DigitsDropped++
 	}
 	// The event took the place of audio: its sequence numbers are not losses.
 	s.decode.buffer.Skip(packet.SequenceNumber)
+	return s.decode.bridge.takeEvent(packet, digit, now)
 }
 
 // Read fills pcm with the next frame: Rate()/50 samples. It returns how many

@@ -1,6 +1,7 @@
 package session
 
 import (
+	"encoding/binary"
 	"slices"
 	"sync/atomic"
 	"time"
@@ -193,10 +194,13 @@ func (s *Session) relay(h relayed, payload []byte, now time.Duration, by *Traffi
 	}
 	e.header.SequenceNumber, e.header.Timestamp = h.SequenceNumber+e.splice.sequence, h.Timestamp+e.splice.timestamp
 	e.header.Marker, e.header.PayloadType = h.Marker, uint8(s.agreed.Format.PayloadType)
-	wait := time.Duration(0)
+	wait, length := time.Duration(0), e.step
 	switch {
 	case h.event:
 		e.header.PayloadType = s.agreed.DTMF
+		if len(payload) >= dtmf.PayloadSize { // all its packets have the timestamp of its beginning
+			length = max(length, uint32(binary.BigEndian.Uint16(payload[2:]))*uint32(s.agreed.Format.ClockRate)/uint32(eventClock(&s.agreed)))
+		}
 	case h.noise:
 		e.header.PayloadType = noiseType(s.agreed)
 	default:
@@ -208,7 +212,7 @@ func (s *Session) relay(h relayed, payload []byte, now time.Duration, by *Traffi
 	e.header = next
 	if int16(after.SequenceNumber-next.SequenceNumber) >= 0 {
 		e.header.SequenceNumber = after.SequenceNumber + 1
-		e.header.Timestamp = after.Timestamp + uint32(s.agreed.Format.ClockRate/50)
+		e.header.Timestamp = after.Timestamp + length
 	}
 	e.marker, e.shared = true, nil
 	e.pack.drop()

@@ -71,7 +71,16 @@ type decoding struct {
 	decoder codec.Decoder // used by buffer
 	comfort comfort
 	ssrc    uint32
-	known   bool // ssrc is set
+	known   bool       // ssrc is set
+	bridge  *BridgeEnd // nil unless the peer has been one of two parties
+}
+
+// follow begins anew at another SSRC: there was a transfer behind the peer, or it has restarted.
+func (d *decoding) follow(ssrc uint32) {
+	if d.known && ssrc != d.ssrc {
+		d.buffer.Reset()
+	}
+	d.ssrc, d.known = ssrc, true
 }
 
 // encoding is the sending half.
@@ -139,9 +148,12 @@ func (s *Session) Apply(m offeranswer.Media, now time.Duration) error {
 	if s.closed {
 		return fmt.Errorf("apply a negotiation: %w", errClosed)
 	}
-	s.interrupt()
 	if same, listed := m.Following(uint8(s.agreed.Format.PayloadType)); listed && s.followAt != 0 && same.Format == s.agreed.Format {
 		m = same // a repeated answer does not undo the peer's choice
+	}
+	if was := &s.agreed; m.Format != was.Format || eventClock(&m) != eventClock(was) || m.PacketTime != was.PacketTime ||
+		m.Direction != was.Direction || m.PeerOnHold != was.PeerOnHold {
+		s.interrupt() // but not for a session refresh, which may come in the middle of a fax
 	}
 	if s.decode.rate == 0 || m.Format != s.agreed.Format {
 		if err := s.changeFormat(m); err != nil {
@@ -162,6 +174,7 @@ func (s *Session) Apply(m offeranswer.Media, now time.Duration) error {
 		s.source.arm(m.Remote, now)
 	}
 	s.agreed = m
+	s.decode.bridge.negotiated()
 	s.updateDemux()
 	if m.Mux {
 		s.place.Multiplex()
@@ -319,7 +332,7 @@ func (s *Session) Latch(source netip.AddrPort, now time.Duration) {
 	}
 }
 
-// Digit takes the next digit that came as a telephone event (RFC 4733).
+// Digit takes the next digit that came as a telephone event (RFC 4733), or as a tone in audio that a BridgeEnd relays.
 func (s *Session) Digit() (dtmf.Digit, bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()

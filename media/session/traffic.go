@@ -23,6 +23,7 @@ type Traffic struct {
 	encodes *encodeBatch // both nil if the CPU cannot run batches
 	decodes *decodeBatch
 	watcher *sockets.Watcher // nil until a call is forwarded
+	remotes remoteFlows
 	scratch Scratch
 	trail   warm.Trail
 	missed  int // ticks skipped before this one

@@ -1,0 +1,182 @@
+package session
+
+import (
+	"bytes"
+	"encoding/binary"
+	"math"
+	"time"
+
+	"github.com/pion/rtp"
+
+	"github.com/conclave-voice/conclave/media/dtmf"
+)
+
+// Alarm panels and care phones signal by the length and pace of their keys. So between two parties who use the same method, keys pass in
+// the media. Otherwise the call's owner gets only the digit, and has it made anew.
+
+const (
+	// sameKeyTime is how long after an INFO the same digit in the media is a copy of it.
+	sameKeyTime = 500 * time.Millisecond
+	// keyTimeout ends a key whose last packets are lost. Senders repeat theirs every 50 ms (RFC 4733 section 2.5.1.2).
+	keyTimeout = 250 * time.Millisecond
+	// shortestKey is the least length of a key, and of the pause after it (ITU-T Q.24).
+	shortestKey = 2 * FrameTime
+	// eventEnd is the E bit of a telephone event, and lastDigitEvent the code of the digit D.
+	eventEnd, lastDigitEvent = 0x80, 15
+)
+
+// Key is a telephone event's report on a key press.
+type Key struct {
+	begins, ended bool
+	code, volume  byte
+	length        time.Duration
+}
+
+// keyRelay is the state of the keys that a party presses.
+type keyRelay struct {
+	passing bool   // the current key passes
+	passed  []byte // digits that Passed has not been asked about; at most maxDigits
+	reports []Key  // for a listener who is mixed; likewise
+
+	forwardClock int  // the listener's eventClock while a Forwarder runs, or else 0
+	forwarded    bool // that has had the current key from its beginning
+
+	signalled   dtmf.Digit // the last one that has not passed
+	signalledAt time.Duration
+
+	detector *dtmf.Detector // nil until a party without events is relayed
+	newest   uint16         // the last packet that it has had
+}
+
+// Passed reports whether a digit that the peer has pressed has reached the other party in the media. Call it once for each digit.
+func (b *BridgeEnd) Passed(d dtmf.Digit) bool {
+	b.session.mu.Lock()
+	defer b.session.mu.Unlock()
+	k := &b.keys
+	_, later, passed := bytes.Cut(k.passed, []byte{byte(d)})
+	if passed {
+		k.passed = later
+	} else {
+		k.signalled, k.signalledAt = d, b.session.last
+	}
+	return passed
+}
+
+// begin decides whether a new key passes.
+func (k *keyRelay) begin(d dtmf.Digit, possible bool, now time.Duration) {
+	k.passing = possible && (d != k.signalled || now-k.signalledAt > sameKeyTime)
+	k.signalled = 0
+	if k.passing {
+		k.passed = append(k.passed[max(0, len(k.passed)+1-maxDigits):], byte(d))
+	}
+}
+
+// takeEvent takes a telephone event, with its digit if it is the first of a key. It reports whether a Forwarder must send it. The lock is
+// held, and b may be nil.
+func (b *BridgeEnd) takeEvent(p *rtp.Packet, first dtmf.Digit, now time.Duration) bool {
+	if b == nil || len(p.Payload) < dtmf.PayloadSize || p.Payload[0] > lastDigitEvent {
+		return false
+	}
+	s, k := b.session, &b.keys
+	clock := eventClock(&s.agreed)
+	if first != 0 {
+		k.begin(first, b.route.Events && !s.held, now)
+		k.forwarded = k.forwardClock == clock
+	}
+	if !k.passing || !b.route.Events || !b.pass(p, b.route, now) || b.route.Link != nil {
+		return false
+	}
+	if !k.forwarded && len(k.reports) < maxDigits {
+		length := time.Duration(binary.BigEndian.Uint16(p.Payload[2:])) * time.Second / time.Duration(clock)
+		k.reports = append(k.reports, Key{first != 0, p.Payload[1]&eventEnd != 0, p.Payload[0], p.Payload[1] &^ eventEnd, length})
+		s.interrupt()
+	}
+	return k.forwarded
+}
+
+// findTone detects digits in a packet of G.711. It blanks those that the other party gets by other means. The lock is held.
+func (b *BridgeEnd) findTone(p *rtp.Packet, now time.Duration) {
+	s, k, law := b.session, &b.keys, lawOf(b.session.agreed.Format)
+	late := k.detector != nil && k.newest-p.SequenceNumber < reorderWindow
+	if k.detector == nil {
+		k.detector = dtmf.NewDetector()
+	}
+	var samples [maxPayload]int16
+	pcm, inTone := samples[:min(len(p.Payload), maxPayload)], k.detector.Suspect()
+	if !late {
+		k.newest = p.SequenceNumber
+		k.passing = k.passing || !inTone
+		_, _ = law.Decode(pcm, p.Payload[:len(pcm)]) // the lengths are equal
+		if d, found := k.detector.Process(pcm); found {
+			k.begin(d, !b.route.Events && !s.held, now)
+			if !s.digits.push(d) {
+				s.stats.DigitsDropped++
+			}
+		}
+	}
+	if (inTone || k.detector.Suspect()) && (b.route.Events || !k.passing) {
+		clear(pcm)
+		_, _ = law.Encode(p.Payload, pcm) // likewise
+	}
+}
+
+// Keys takes the reports on the peer's keys that no Forwarder has sent. They are for the other party's Play.
+func (b *BridgeEnd) Keys() (reports []Key) {
+	b.session.mu.Lock()
+	defer b.session.mu.Unlock()
+	reports, b.keys.reports = b.keys.reports, nil
+	return reports
+}
+
+// Play sends the peer the other party's keys in place of mixed audio, for as long as they are pressed.
+func (b *BridgeEnd) Play(reports []Key) {
+	b.session.mu.Lock()
+	defer b.session.mu.Unlock()
+	p := &b.player
+	for _, k := range reports {
+		switch last := len(p.queue) - 1; {
+		case k.begins && len(p.queue) < maxDigits && b.session.sending():
+			p.queue, p.idle = append(p.queue, k), 0
+		case !k.begins && last >= 0 && p.queue[last].code == k.code:
+			known := &p.queue[last]
+			known.length, known.ended, p.idle = max(known.length, k.length), known.ended || k.ended, 0
+		}
+	}
+}
+
+// keyPlayer makes the telephone events of Play.
+type keyPlayer struct {
+	queue     []Key
+	timestamp uint32        // at the beginning of the first
+	played    time.Duration // of the first
+	idle      time.Duration // since the last report
+	pause     time.Duration // until the next may begin
+}
+
+// send takes the place of a frame of audio, unless it returns false. The session's lock is held.
+func (p *keyPlayer) send(s *Session, by *Traffic) bool {
+	if s.agreed.DTMF == 0 {
+		*p = keyPlayer{}
+	}
+	if p.pause > 0 || len(p.queue) == 0 {
+		p.pause = max(p.pause-FrameTime, 0)
+		return false
+	}
+	k, begins := p.queue[0], p.played == 0
+	if begins {
+		p.timestamp = s.encode.header.Timestamp
+	}
+	p.played += FrameTime
+	p.idle += FrameTime
+	duration, copies := min(p.played*time.Duration(eventClock(&s.agreed))/time.Second, math.MaxUint16), 1
+	if p.played >= max(k.length, shortestKey) && (k.ended || len(p.queue) > 1 || p.idle > keyTimeout) {
+		k.volume |= eventEnd
+		p.queue, p.played, p.pause, copies = p.queue[1:], 0, shortestKey, 3 // RFC 4733 section 2.5.1.4
+	}
+	for range copies {
+		copy(by.room(), []byte{k.code, k.volume, byte(duration >> 8), byte(duration)})
+		putEvent(s, p.timestamp, begins, by)
+	}
+	s.encode.pause(uint32(s.agreed.Format.ClockRate / 50))
+	return true
+}
