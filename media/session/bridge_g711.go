@@ -1,21 +1,22 @@
 package session
 
 import (
+	"sync"
 	"time"
 
 	"github.com/conclave-voice/conclave/media/codec"
 	"github.com/conclave-voice/conclave/media/codec/g711"
 )
 
-var muLaw, aLaw = g711.MuLaw(), g711.ALaw()
+var muLaw, aLaw = sync.OnceValue(g711.MuLaw), sync.OnceValue(g711.ALaw)
 
 // lawOf returns nil unless a format is G.711.
 func lawOf(f codec.Format) *g711.Law {
 	switch f.Name {
 	case "PCMU":
-		return muLaw
+		return muLaw()
 	case "PCMA":
-		return aLaw
+		return aLaw()
 	}
 	return nil
 }

@@ -45,8 +45,10 @@ func (b *bench) provision(kinds []endpointKind) {
 	b.ListenFor(nearTone)
 	b.ListenFor(farTone)
 	var err error
-	b.remote, err = b.Endpoint(b.ctx, b.process(b.farNode).Site, endpoint.UDP)
-	b.must(err)
+	if b.remote == nil {
+		b.remote, err = b.Endpoint(b.ctx, b.process(b.farNode).Site, endpoint.UDP)
+		b.must(err)
+	}
 	b.do("alpha-1", "tariffs", "set-rate", "Lab", "0.60", "--service", "incoming", "--first", "1", "--next", "1")
 	for _, e := range kinds {
 		room, user := e.number(inRoom), b.addUser()

@@ -8,7 +8,10 @@ import (
 	"time"
 
 	"github.com/conclave-voice/conclave/testenv"
+	"github.com/conclave-voice/conclave/testenv/endpoint"
 	"github.com/conclave-voice/conclave/testenv/lab"
+	"github.com/conclave-voice/conclave/testenv/node"
+	"github.com/conclave-voice/conclave/testenv/tools"
 )
 
 // victim is the node that takes the calls of the endpoints, and suffers the faults. Their other parties are at beta-1.
@@ -131,6 +134,33 @@ func TestSurvivalOfARollingRestart(t *testing.T) {
 	t.Run("phones that reconnect", func(t *testing.T) {
 		b.try(t, kindsWith(func(e endpointKind) bool { return e.reconnects }), restart)
 	})
+	b.finish()
+}
+
+// Both parties are behind a NAT, at two sites. After each fault their packets pass untouched again.
+func TestSurvivalOfABridge(t *testing.T) {
+	testenv.Long(t)
+	tools.Need(t, tools.Nftables)
+	b := &bench{program: node.Several(t), serviceAddresses: true, farNode: "beta-2"}
+	b.world = newWorldOf(t, b.program, lab.Spec{Public: true, ServiceAddresses: true}, 3, 3)
+	(&trial{bench: b}).awaitRest()
+	b.ListenFor(nearTone)
+	b.ListenFor(farTone)
+	var err error
+	b.remote, err = b.Endpoint(b.ctx, lab.Public, endpoint.NAT)
+	b.must(err)
+	kinds := kindsWith(func(e endpointKind) bool { return e.name == "nat" })
+	b.provision(kinds)
+	b.try(t, kinds, outage{cause: func(t *trial) {
+		for _, fault := range []func(*trial){
+			cutFor(5*time.Second, "alpha", "beta", true), cutFor(25*time.Second, "alpha", "beta", true),
+			func(t *trial) { t.process(victim).Kill() }, func(t *trial) { t.process(t.farNode).Kill() },
+		} {
+			fault(t)
+			t.awaitAudio(t.calls)
+			t.awaitPassthrough(2)
+		}
+	}, repair: func(t *trial) { t.must(t.process(victim).Restart(t.ctx), t.process(t.farNode).Restart(t.ctx)) }})
 	b.finish()
 }
 
