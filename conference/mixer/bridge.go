@@ -116,7 +116,7 @@ func (p *Port) takeRelayed(ports []*Port, now time.Duration, by *session.Traffic
 	} else {
 		p.party.relayed = active && n > 0 && (newer || status != playout.Silence)
 	}
-	p.quiet = p.quiet && !active
+	p.input.ended = p.input.ended && !active
 	other := pcm
 	if p.party.relayed {
 		p.in, other = pcm, p.in

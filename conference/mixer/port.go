@@ -71,8 +71,7 @@ type Port struct {
 	party    bridgeParty
 
 	// Owned by the tick: the mixer's lock guards them.
-	quiet  bool // the remote audio has ended
-	rate   int  // of the session, this tick
+	rate   int // of the session, this tick
 	tones  toneFilter
 	in     []int16 // the received audio
 	input  input
@@ -91,6 +90,7 @@ type Port struct {
 // input is the processing state of a port's incoming audio.
 type input struct {
 	may      bool // in is of this tick, and may be heard
+	ended    bool // a remote port has no more audio
 	activity voice.Activity
 	detector *voice.Detector
 	rate     int        // of detector

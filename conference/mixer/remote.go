@@ -66,7 +66,7 @@ func (m *Mixer) addPending() {
 	defer m.entrance.mu.Unlock()
 	for _, p := range m.entrance.waiting {
 		if !slices.Contains(m.ports, p) {
-			p.turn, p.input.gain, p.quiet = silent(), 0, false
+			p.turn, p.input.gain, p.input.ended = silent(), 0, false
 			m.ports = append(m.ports, p)
 		}
 	}
@@ -75,14 +75,14 @@ func (m *Mixer) addPending() {
 
 // removeSilentRemotes removes the remote ports that have fallen silent, at the end of a tick. The lock is held.
 func (m *Mixer) removeSilentRemotes() {
-	m.ports = slices.DeleteFunc(m.ports, func(p *Port) bool { return p.remote != nil && p.quiet })
+	m.ports = slices.DeleteFunc(m.ports, func(p *Port) bool { return p.remote != nil && p.input.ended })
 }
 
 // takeRemote is take for a remote participant, whose node has measured its level.
 func (p *Port) takeRemote(now time.Duration, scratch *session.Scratch) {
 	p.in = scratch.Narrow(maxFrame)
 	n, sound, heard := p.remote.Read(p.in, now)
-	p.rate, p.quiet = 50*n, n == 0
+	p.rate, p.input.ended = 50*n, n == 0
 	p.input.may = p.mode.Speaks && n > 0
 	p.input.activity = voice.Activity{Sound: sound, Voice: sound && heard.Voice, Level: heard.Level}
 	p.input.aim = unity

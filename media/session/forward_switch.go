@@ -133,6 +133,9 @@ func (f *flow) start(now time.Duration, by *Traffic) {
 		if pause := now - s.last; pause > maxJitter {
 			newest.timestamp += uint32(pause/FrameTime-1) * uint32(s.agreed.Format.ClockRate/50)
 		}
+		if f.bridge != nil && f.bridge.filling && (now-s.last > maxJitter || !s.decode.known) {
+			s.decode.buffer.Advance() // or it would repeat the last audio, however old
+		}
 		pcm = s.decode.buffer.Suspend(f.format.lead)
 	})
 	if f.to == nil {

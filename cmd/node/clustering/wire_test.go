@@ -105,7 +105,9 @@ func TestRPCWireFormat(t *testing.T) {
 // declaredMethods lists the values of the constants methodX in the packages that register RPC methods.
 func declaredMethods(t *testing.T) (methods []string) {
 	serving := map[string]bool{}
-	wiretest.Sources(t, "rpc.Handle(", func(dir string, _ *ast.File) { serving[dir] = true })
+	for _, registration := range []string{"rpc.Handle(", "rpc.Receive("} {
+		wiretest.Sources(t, registration, func(dir string, _ *ast.File) { serving[dir] = true })
+	}
 	wiretest.Sources(t, "method", func(dir string, file *ast.File) {
 		for node := range ast.Preorder(file) {
 			spec, is := node.(*ast.ValueSpec)
