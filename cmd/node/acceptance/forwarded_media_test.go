@@ -149,6 +149,9 @@ func TestForwardedMediaSwitchesToMixingAndBack(t *testing.T) {
 	streams := map[uint32]rtp.Packet{}
 	for _, p := range out {
 		was, known := streams[p.SSRC]
+		if len(p.Payload) == 4 && was.Timestamp-p.Timestamp < 8000 { // an event has the time of its beginning, and the audio goes on beside it
+			p.Timestamp = was.Timestamp
+		}
 		// The capture may miss some packets.
 		if known && (p.SequenceNumber-was.SequenceNumber-1 > 50 || p.Timestamp-was.Timestamp > 10*8000) {
 			t.Errorf("%+v follows %+v", p.Header, was.Header)
