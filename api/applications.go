@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"maps"
 	"net/http"
 	"strings"
@@ -14,7 +15,9 @@ import (
 	"github.com/conclave-voice/conclave/api/v1"
 	"github.com/conclave-voice/conclave/api/webhook"
 	"github.com/conclave-voice/conclave/callflow/dialplan/routing"
+	"github.com/conclave-voice/conclave/callflow/directory"
 	"github.com/conclave-voice/conclave/internal/isolate"
+	"github.com/conclave-voice/conclave/jambonz/script"
 	"github.com/conclave-voice/conclave/store"
 )
 
@@ -23,6 +26,7 @@ type applicationResource struct {
 		lookups
 		store.Applications
 	}
+	users   directory.Directory
 	workers *isolate.Workers
 	speech  bool
 	reach   webhook.Reach
@@ -31,7 +35,10 @@ type applicationResource struct {
 }
 
 func newApplicationResource(s *server) applicationResource {
-	return applicationResource{store: s.Store, workers: s.Workers, speech: s.Speech, reach: s.Webhooks, place: s.Place, now: s.now}
+	return applicationResource{
+		store: s.Store, workers: s.Workers, speech: s.Speech, reach: s.Webhooks, place: s.Place, now: s.now,
+		users: directory.Directory{Catalogue: s.Store, Realm: s.Realm},
+	}
 }
 
 func registerApplications(s *server) {
@@ -224,10 +231,21 @@ func (h applicationResource) checkScriptOf(ctx context.Context, p *store.Program
 	for _, name := range result.Unused {
 		delete(p.Variables, name)
 	}
-	for _, warning := range result.warnings(h.speech) {
+	for _, warning := range append(result.warnings(h.speech), h.unknownMailboxes(ctx, p.CustomerID, result.Mailboxes)...) {
 		warnings = append(warnings, warning.Error())
 	}
 	return warnings, nil
+}
+
+// unknownMailboxes returns warnings and not errors, because the user may be added later. Another customer's user is like none.
+func (h applicationResource) unknownMailboxes(ctx context.Context, of store.CustomerID, named []script.Mailbox) (list []script.Problem) {
+	for _, box := range named {
+		if _, found := h.users.Colleague(ctx, of, box.Name); !found {
+			list = append(list, script.Problem{Line: box.Line, Message: fmt.Sprintf(
+				"voicemail: there is no mailbox %.64q; write the name or extension of a SIP user of the customer", box.Name)})
+		}
+	}
+	return list
 }
 
 func (h applicationResource) removeApplication(ctx context.Context, in *InApplication) (*empty, error) {

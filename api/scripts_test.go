@@ -28,6 +28,28 @@ func TestScriptsAreChecked(t *testing.T) {
 	f.exchanges([]exchange{{"customer", check, `{` + speaking + `}`, 200, `{"errors":[],"warnings":[]}`}})
 }
 
+func TestSavingAScriptWarnsOfUnknownMailboxes(t *testing.T) {
+	f := newFixture(t, false)
+	f.phoneSettings("operator", "/sip-users", `{"username":"ann","account":"account one","extension":"101"}`)
+	f.phoneSettings("operator", "/sip-users", `{"username":"sam","account":"account two"}`)
+	const text = `variables: {user: ann}
+hooks:
+  /:
+    - {verb: voicemail, mailbox: nobody}
+    - {verb: voicemail, mailbox: "${user}"}
+    - {verb: voicemail, mailbox: ann}
+    - {verb: voicemail, mailbox: "101"}
+    - {verb: voicemail, mailbox: "2${digits}"}
+    - {verb: voicemail, mailbox: unreachable, if: {user: ann}}
+    - {verb: voicemail}`
+	const advice = "; write the name or extension of a SIP user of the customer"
+	f.exchanges([]exchange{{
+		"customer", "POST /applications", fmt.Sprintf(`{"name":"Box","account":"account one","variables":{"user":"sam"},"script":%q}`, text),
+		201, fmt.Sprintf(`"warnings":[%q,%q]`, `the script, line 4: voicemail: there is no mailbox "nobody"`+advice,
+			`the script, line 5: voicemail: there is no mailbox "sam"`+advice),
+	}})
+}
+
 func TestCallbackKeepsItsPINOnRequest(t *testing.T) {
 	const put = "PUT /callbacks/498912345678"
 	newFixture(t, false).exchanges([]exchange{

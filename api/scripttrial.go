@@ -19,6 +19,7 @@ type scriptResult struct {
 	Problems    []script.Problem
 	Unused      []string // variables of an earlier script that nothing uses any more
 	FirstSpeech int      // the first line that needs text-to-speech, or 0
+	Mailboxes   []script.Mailbox
 }
 
 // tryScript runs in a child process, so a script has proved to be little work before any call reads it in the node.
@@ -43,6 +44,7 @@ func (t scriptTrial) run(text []byte) (result scriptResult, _ error) {
 		}
 	}
 	result.Problems, result.FirstSpeech = append(result.Problems, read.Problems()...), read.FirstSpeech()
+	result.Mailboxes = read.Mailboxes()
 	return result, nil
 }
 

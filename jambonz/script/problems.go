@@ -15,6 +15,9 @@ import (
 // maxProblems bounds the result of Problems.
 const maxProblems = 20
 
+// maxMailboxes bounds the result of Mailboxes, because each costs queries.
+const maxMailboxes = 100
+
 // Problem is an error in a script.
 type Problem struct {
 	Line    int // from 1; 0 if it concerns no single line
@@ -122,4 +125,30 @@ func speaks(properties map[string]any) bool {
 		dub, _ := track.(map[string]any)
 		return dub["say"] != nil
 	})
+}
+
+// Mailbox is one that a voicemail verb names.
+type Mailbox struct {
+	Line int
+	Name string
+}
+
+// Mailboxes returns the first mailboxes that some call may reach, by line. It leaves out those whose name depends on the call.
+func (s *Script) Mailboxes() (list []Mailbox) {
+	trial, bare := s.trialFiller(), s.filler(nil)
+	for _, steps := range s.Hooks {
+		for _, step := range steps {
+			written, _ := step.properties["mailbox"].(string)
+			name := bare.text(written)
+			if name == "" || name != trial.text(written) {
+				continue
+			}
+			if size, _ := s.check(step, trial); size > 0 { // Problems has the error
+				list = append(list, Mailbox{step.line, name})
+			}
+		}
+	}
+	slices.SortFunc(list, func(a, b Mailbox) int { return a.Line - b.Line })
+	list = slices.Compact(list)
+	return list[:min(len(list), maxMailboxes)]
 }
