@@ -63,6 +63,9 @@ func TestQueueServesCallersInOrder(t *testing.T) {
 	if waiting := f.onBoard("a", activity.Queue(support.ID), 2); waiting[0].Remote != outsideCaller || waiting[1].Remote != "ann" {
 		t.Errorf("the callers: %+v", waiting)
 	}
+	f.findCall("a", func(c *call.Call) bool {
+		return c.Live() != nil && c.Live().Queue == "support" && c.Live().From == outsideCaller
+	})
 
 	bob := f.line("bob")
 	_, unregister := bob.expect()

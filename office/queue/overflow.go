@@ -32,6 +32,7 @@ func (w *waiting) overflow(result, why string) {
 	w.report(result)
 	queue, err := w.app.queueOf(context.Background(), c)
 	w.state.Overflow = &overflow{To: queue.Fallback, Account: queue.AccountID, Until: c.Now().Add(overflowTimeout)}
+	c.Publish()
 	if err != nil || queue.Fallback == "" {
 		w.giveUp(why)
 		return

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/conclave-voice/conclave/callflow/call"
+	"github.com/conclave-voice/conclave/callflow/callinfo"
 	"github.com/conclave-voice/conclave/callflow/events"
 	"github.com/conclave-voice/conclave/callflow/hairpin"
 	"github.com/conclave-voice/conclave/callflow/queueing"
@@ -72,6 +73,12 @@ func (w *waiting) leaveLine() {
 	w.cancelOffer()
 	w.app.dispatcher.remove(w.call.Target.CustomerID, w.call.Row.ID, w)
 	w.call.Node.Activity.Remove(w.call.Row.ID)
+}
+
+func (w *waiting) Describe(v *callinfo.Call) {
+	if w.state.Overflow == nil {
+		v.Queue = w.call.Row.To
+	}
 }
 
 func (w *waiting) Save() any { return Saved{InQueue: &w.state} }
