@@ -136,6 +136,40 @@ func TestParkAndRetrieve(t *testing.T) {
 	f.paidOneIncomingCall()
 }
 
+func TestBlockEndsAParkedCall(t *testing.T) {
+	t.Parallel()
+	for name, block := range map[string]func(*firm){
+		"at one node": func(f *firm) { f.editAccount(store.AccountEdit{Blocked: new(true), EndsCalls: true}) },
+		"the slot's leg ends first": func(f *firm) {
+			c := f.findCall("a", func(c *call.Call) bool { return c.Outgoing() && c.Live().Hairpin != "" })
+			c.Do(func() { c.Release(store.CauseBlocked) })
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			f := newFirm(t)
+			f.chargeIncoming()
+			caller, cat := f.line(""), f.line("cat")
+			caller.calls(cat)
+			cat.parks("*701")
+			caller.hearsMusic(cat.handset)
+			block(f)
+			caller.awaitBye()
+			f.paidOneIncomingCall()
+			records := f.xdrs()
+			x := records[slices.IndexFunc(records, func(x store.XDR) bool { return x.Amount != 0 })]
+			var row store.Call
+			f.eventually("the call's record is complete", func() bool {
+				row, _, _ = f.store.Call(f.ctx, store.Scope{}, x.CallID)
+				return !row.EndedAt.IsZero()
+			})
+			if x.Cause != store.CauseBlocked || row.Cause != store.CauseBlocked {
+				t.Errorf("the usage record has the cause %s, and the call's record %s", x.Cause, row.Cause)
+			}
+		})
+	}
+}
+
 // The bridge of a dial verb has only two seats, and its caller's verbs must not go on.
 func TestParkWithinADial(t *testing.T) {
 	t.Parallel()

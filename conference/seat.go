@@ -213,6 +213,9 @@ func (s *Seat) Leave(cause store.ReleaseCause) {
 		if s.state == seatOut {
 			return nil, nil // the participant may have another seat by now
 		}
+		if cause == store.CauseBlocked {
+			return s.conference.parties().LeaveBlocked(r, now, s.id), nil
+		}
 		if cause == store.CauseHangup {
 			s.recallIfTransferFailed(r, now)
 		}

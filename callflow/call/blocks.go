@@ -44,14 +44,17 @@ func endCalls(n *Node, accounts []store.AccountID, asked time.Time) {
 	for _, id := range accounts {
 		blocked[id] = true
 	}
-	for _, c := range n.Calls.all() {
-		v := c.Live()
-		switch {
-		case v == nil || v.StartedAt.After(asked) || !callinfo.Concerns(v, blocked):
-		case v.Direction == Outbound && v.Status == callinfo.Ringing:
+	var ending []*Call
+	for _, c := range n.Calls.all() { // all are marked first, because the end of one may end another
+		if v := c.Live(); v != nil && !v.StartedAt.After(asked) && callinfo.Concerns(v, blocked) {
 			c.Cancelled.byBlock.Store(true)
+			ending = append(ending, c)
+		}
+	}
+	for _, c := range ending {
+		if v := c.Live(); v.Direction == Outbound && v.Status == callinfo.Ringing {
 			c.Cancelled.Set()
-		default:
+		} else {
 			c.Do(func() { c.Release(store.CauseBlocked) })
 		}
 	}
@@ -69,4 +72,12 @@ func (c *Cancellation) Cause() store.ReleaseCause {
 		return store.CauseBlocked
 	}
 	return store.CauseProgram
+}
+
+// orBlocked returns the cause to record. A blocked call whose other leg is ended first sees that as a hangup.
+func (c *Cancellation) orBlocked(cause store.ReleaseCause) store.ReleaseCause {
+	if cause == store.CauseHangup && c.byBlock.Load() {
+		return store.CauseBlocked
+	}
+	return cause
 }

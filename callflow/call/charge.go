@@ -159,7 +159,7 @@ func (ch *Charge) Exhausted(reason error) {
 
 // Settle ends the stays, if there are any, and writes their usage records. If the call ends in an outage, they end at its beginning.
 func (ch *Charge) Settle(at time.Time, cause store.ReleaseCause) {
-	end := &Ending{Earliest(at, ch.call.Failover.stall.since), cause}
+	end := &Ending{Earliest(at, ch.call.Failover.stall.since), ch.call.Cancelled.orBlocked(cause)}
 	ch.call.broadcast(end)
 	if end.Cause != cause {
 		ch.call.Row.Cause = end.Cause

@@ -147,7 +147,7 @@ func (c legEvents) Ended(end signaling.End, at time.Time) {
 		return // our own BYE
 	}
 	c.withdrawActivity()
-	cause := store.CauseHangup
+	cause := c.Cancelled.orBlocked(store.CauseHangup)
 	if end.By != signaling.ByPeer {
 		cause = store.CauseLost
 	}

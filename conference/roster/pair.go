@@ -107,3 +107,15 @@ func (r *Roster) GiveUp(now time.Time, cause store.ReleaseCause) []Event {
 func (r *Roster) peerHolds(id store.ParticipantID) bool {
 	return r.rules().twoParty && slices.ContainsFunc(r.members, func(m *Member) bool { return m.ID != id && m.OnHold })
 }
+
+// LeaveBlocked is Leave for a call whose account is blocked. A park slot or a queue passes that cause on to the party who waits there,
+// whose node may not know of the block yet.
+func (p Parties) LeaveBlocked(r *Roster, now time.Time, id store.ParticipantID) []Event {
+	by := By{Participant: id}
+	if r.ended || !slices.ContainsFunc(p[:], func(party Party) bool { return party.Participant == id && party.Leg.Use == UseWaiting }) {
+		return r.Leave(now, id, store.CauseBlocked, by)
+	}
+	s := r.step(now, by)
+	s.end(store.CauseBlocked)
+	return s.events
+}
