@@ -102,6 +102,23 @@ func (s *Service) MayCall(ctx context.Context, account store.Account, number str
 	return s.checkOutgoing(ctx, account, number, s.priceCall)
 }
 
+// CheckFunds returns store.ErrInsufficientFunds unless an account can pay for the shortest call to a number. It is for a call that is
+// made later, so it ignores what running calls have reserved.
+func CheckFunds(ctx context.Context, s *Service, id store.AccountID, number string) error {
+	_, err := s.confirmed(ctx, id, func(ctx context.Context, account store.Account) error {
+		rate, err := s.priceInside(ctx, account, number) // a carrier's call has the same rate, if it is allowed
+		if err != nil {
+			return err
+		}
+		_, least, err := rating.Charge(rate.Price, s.clock.Now(), rate.Price.Grace+time.Second)
+		if err == nil && least > max(account.Balance+account.CreditLimit, 0) {
+			return store.ErrInsufficientFunds
+		}
+		return err
+	})
+	return err
+}
+
 func (s *Service) checkOutgoing(ctx context.Context, account store.Account, number string, price pricing) error {
 	if account.Blocked {
 		return ErrBlocked

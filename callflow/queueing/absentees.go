@@ -8,6 +8,7 @@ import (
 
 	"github.com/jonboulle/clockwork"
 
+	"github.com/conclave-voice/conclave/billing"
 	"github.com/conclave-voice/conclave/callflow/call"
 	"github.com/conclave-voice/conclave/callflow/dialplan"
 	"github.com/conclave-voice/conclave/callflow/outbound"
@@ -44,8 +45,17 @@ func CheckCallback(c *call.Call, dialer *outbound.Dialer, room conference.Spec) 
 	}
 	ctx, cancel := c.Node.StoreContext(context.Background())
 	defer cancel()
-	_, err := dialer.Check(ctx, outbound.Invitation{Room: room, Origin: dialplan.FromApplication, To: dialplan.Number(c.Row.From)})
+	_, err := CallbackTarget(ctx, c.Node, dialer, room, c.Row.From)
 	return err
+}
+
+// CallbackTarget resolves a number, if the room's account may call it and can pay for that.
+func CallbackTarget(ctx context.Context, n *call.Node, d *outbound.Dialer, room conference.Spec, number string) (dialplan.Target, error) {
+	target, err := d.Check(ctx, outbound.Invitation{Room: room, Origin: dialplan.FromApplication, To: dialplan.Number(number)})
+	if err == nil && target.IsNumber() {
+		err = billing.CheckFunds(ctx, n.Billing, room.AccountID, target.Name)
+	}
+	return target, err
 }
 
 // Absentees are those of one node. Each has a checkpoint, and fails over like a call. Any goroutine may use them.

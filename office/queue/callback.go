@@ -119,7 +119,7 @@ func (cb *callback) invite(queue store.Group, agents []store.SIPUser, over *call
 	ctx, cancel := a.node.StoreContext(context.Background())
 	defer cancel()
 	bridge := a.newBridge(queue)
-	target, err := a.dialer.Check(ctx, outbound.Invitation{Room: bridge, Origin: dialplan.FromApplication, To: dialplan.Number(cb.Number)})
+	target, err := queueing.CallbackTarget(ctx, a.node, a.dialer, bridge, cb.Number)
 	if err != nil {
 		return err
 	}
