@@ -22,6 +22,7 @@ import (
 	"github.com/conclave-voice/conclave/callflow/app/callback"
 	"github.com/conclave-voice/conclave/callflow/app/conferencing"
 	"github.com/conclave-voice/conclave/callflow/call"
+	"github.com/conclave-voice/conclave/callflow/events"
 	"github.com/conclave-voice/conclave/callflow/ivr/dialogue"
 	"github.com/conclave-voice/conclave/callflow/leg"
 	"github.com/conclave-voice/conclave/callflow/notifier"
@@ -126,11 +127,13 @@ func (p *pair) start(name string, prompts *prompt.Library) {
 	n.host = conference.NewHost(hosting)
 	n.catalogue = &faultyCatalogue{Catalogue: p.store}
 	others := from{p, place}
+	stream := events.New(events.Config{Site: place.Site, Clock: clock, Logger: logger})
+	p.run(stream.Run)
 	n.engine = New(Config{
 		Place: place, Incarnation: 1, Clock: clock, Logger: logger, MediaTimeout: mediaTimeout,
 		Catalogue: n.catalogue, Billing: bill, Locator: p, Host: n.host, Prompts: prompts,
 		Trunks: others, Carriers: trunk.NewCarrierHealth(nil, nil, func() (int, int) { return 0, 1 }, clock, logger),
-		Tracing: call.Tracing{Store: p.store, Messages: messages},
+		Tracing: call.Tracing{Store: p.store, Messages: messages, Events: stream},
 		Legs: leg.Config{
 			Registry: codec.Standard(), Ports: ports, Media: n.media,
 			Dial: func(ctx context.Context, r signaling.DialRequest, h signaling.DialogHandler) (*signaling.Dialog, []byte, error) {

@@ -35,11 +35,15 @@ func (a *Application) callAbsentee(ctx context.Context, absent *queueing.Absente
 		o.Call, err = a.originate(ctx, control.Order{
 			Account: store.Account{ID: absent.Account, CustomerID: absent.Customer},
 			To:      verb.Target{Type: "phone", Number: absent.Number}, From: absent.Called, By: k.By, Hook: k.Hook, Verbs: k.Verbs,
+
+			CallbackOf: absent.Origin,
 		})
 	} else {
+		room := *k.Room
+		room.CallbackOf = absent.Origin
 		freeAgent := control.Command{Verb: control.Leave, Call: k.From, From: absent.Place.Call, Account: absent.Account, Room: k.Room}
 		o.Call, err = a.config.Dialer.Invite(ctx, outbound.Invitation{
-			Room: *k.Room, Origin: dialplan.FromApplication, To: dialplan.Number(absent.Number), Shown: absent.Called,
+			Room: room, Origin: dialplan.FromApplication, To: dialplan.Number(absent.Number), Shown: absent.Called,
 			By: "queue " + absent.Place.Queue,
 			OnOutcome: func(store.Ending) {
 				a.node.Tasks.Notify(func(ctx context.Context) { _, _ = a.Board().Do(ctx, freeAgent) }) // the agent may have left
@@ -50,6 +54,8 @@ func (a *Application) callAbsentee(ctx context.Context, absent *queueing.Absente
 		again := *absent
 		again.Place.Call = store.NewCallID()
 		a.keepAbsentee(again)
+	} else if err != nil {
+		queueing.ReportDropped(a.node, *absent, "refused")
 	}
 	if err != nil {
 		a.node.Logger.Info("queue callback failed", "queue", absent.Place.Queue, "account", absent.Account, "reason", err)

@@ -111,7 +111,7 @@ func (a *Application) originate(ctx context.Context, o control.Order) (store.Cal
 		Room: *o.Room, Origin: dialplan.FromAPI, To: destinationOf(o.To), Shown: o.From, By: o.By, Over: wanted.Done(),
 		App: appState(&state, o.Name, o.Headers),
 	}
-	in.Room.Forward.Trusted = app.Trusted
+	in.Room.Forward.Trusted, in.Room.CallbackOf = app.Trusted, o.CallbackOf
 	if o.Inviter != "" {
 		if u, customer := a.config.Directory.User(ctx, o.Inviter); customer == o.Account.CustomerID {
 			in.Caller = store.CallerIdentity{Name: u.Name, Number: u.Username, User: u.Username, Customer: customer, Outside: u.Number}

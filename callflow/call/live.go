@@ -81,7 +81,7 @@ func (c *Call) view() *callinfo.Call {
 func (c *Call) announce(t store.EventType, v *callinfo.Call) {
 	data := events.Call{
 		CallID: v.ID, ParentID: v.Parent, CustomerID: v.Customer, AccountID: v.Account, Direction: v.Direction, From: v.From, To: v.To,
-		ConferenceID: v.Conference, ParticipantID: v.Participant, Cause: v.Cause,
+		ConferenceID: v.Conference, ParticipantID: v.Participant, Cause: v.Cause, CallbackOf: v.CallbackOf,
 	}
 	if v.Known != v.ID {
 		data.MadeAs = v.Known

@@ -98,6 +98,8 @@ type Line struct {
 	// Bridge is a two-party room that the call is not in: it rings for that room, or is a park slot whose Hairpin call is in it.
 	Bridge  store.RoomID `json:"Bridge,omitempty"`
 	Hairpin store.CallID `json:"Hairpin,omitempty"`
+	// CallbackOf is as in conference.Spec. Only the events of the call's own node need it.
+	CallbackOf store.CallID `json:"-"`
 	// Invited is the ad-hoc conference's room for which an outbound call rings.
 	Invited store.RoomID `json:"Invited,omitempty"`
 }

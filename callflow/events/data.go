@@ -35,6 +35,7 @@ func Kinds() []Kind {
 		{store.EventCaptionAdded, "A sentence was recognized. Sent only to readers that ask for this type, and are not read-only.", Caption{}},
 		{store.EventQueueEntered, "A caller has entered a queue.", Queue{}},
 		{store.EventQueueLeft, "A caller has left a queue.", Queue{}},
+		{TypeQueueDropped, "A place that was kept for a callback is gone, and the caller was not called.", Dropped{}},
 		{store.EventBalanceChanged, "A call was charged, or money was added or taken.", Balance{}},
 		{store.EventPresenceChanged, "A SIP user's status or note has changed.", Presence{}},
 	}
@@ -44,6 +45,7 @@ func Kinds() []Kind {
 type Call struct {
 	CallID        store.CallID        `json:"callId"`
 	ParentID      store.CallID        `json:"parentId,omitempty" doc:"The call whose application has dialled this one"`
+	CallbackOf    store.CallID        `json:"callbackOf,omitempty" doc:"The callId of the queue entry whose callback has made this call"`
 	MadeAs        store.CallID        `json:"madeAs,omitempty" doc:"The id returned when the call was placed, if forking has changed it"`
 	CustomerID    store.CustomerID    `json:"customerId,omitempty" doc:"Left out until the caller has named a room"`
 	AccountID     store.AccountID     `json:"accountId,omitempty"`
@@ -109,6 +111,18 @@ type Queue struct {
 	Priority   int              `json:"priority"`
 	Result     string           `json:"result,omitempty" enum:"answered,abandoned,left,timeout,callback"`
 	Waited     float64          `json:"waitedSeconds,omitempty"`
+}
+
+// TypeQueueDropped is the type of a Dropped.
+const TypeQueueDropped store.EventType = "queue.dropped"
+
+// Dropped is a callback that a queue has promised, and does not make.
+type Dropped struct {
+	CustomerID store.CustomerID `json:"customerId"`
+	AccountID  store.AccountID  `json:"accountId"`
+	CallID     store.CallID     `json:"callId" doc:"As in queue.left"`
+	From       string           `json:"from"`
+	Reason     string           `json:"reason" enum:"refused,expired,disabled,duplicate"`
 }
 
 // Balance is a change of an account's balance.

@@ -96,7 +96,9 @@ func (d *Dialer) attach(c *call.Call, in *Invitation) *attempt {
 }
 
 func (a *attempt) Save() any {
-	return Saved{&Invitation{By: a.in.By, InviterNumber: a.in.InviterNumber, Contact: a.in.Contact, Back: a.in.Back}}
+	in := &Invitation{By: a.in.By, InviterNumber: a.in.InviterNumber, Contact: a.in.Contact, Back: a.in.Back}
+	in.Room.CallbackOf = a.in.Room.CallbackOf
+	return Saved{in}
 }
 
 func (a *attempt) Handle(e call.Event) bool {

@@ -36,6 +36,7 @@ func (a *alerting) set(talk signaling.Talk) {
 
 // Describe shows the line of a call that rings, which is published before its INVITE is sent.
 func (a *attempt) Describe(v *callinfo.Call) {
+	v.CallbackOf = a.in.Room.CallbackOf
 	if !a.delivered && conference.PolicyOf(a.in.Room).TwoParty { // also between the answer and the joining
 		v.Bridge = a.in.Room.ID
 	}

@@ -27,12 +27,13 @@ type Absentee struct {
 	Account  store.AccountID  `json:"Account"`
 	Number   string           `json:"Number"`
 	Called   string           `json:"Called"`
+	Origin   store.CallID     `json:"Origin,omitempty"` // the call that has waited
 }
 
 // NewAbsentee returns one that keeps the place of a call.
 func NewAbsentee(c *call.Call, p Place) Absentee {
 	p.Call, p.Part = store.NewCallID(), Absent
-	return Absentee{Place: p, Customer: c.Payer.Customer, Account: c.Payer.Account, Number: c.Row.From, Called: c.Row.To}
+	return Absentee{Place: p, Customer: c.Payer.Customer, Account: c.Payer.Account, Number: c.Row.From, Called: c.Row.To, Origin: c.Row.ID}
 }
 
 // CheckCallback returns why the paying account may not call a caller back.
@@ -85,7 +86,7 @@ func (all *Absentees) Keep(a Absentee, entry activity.Dialog, saved any) (droppe
 	all.mu.Lock()
 	defer all.mu.Unlock()
 	all.byID[id] = kept
-	kept.expiry = clock.AfterFunc(clock.Until(a.Place.Since.Add(absenteeTimeout)), func() { all.Remove(id) })
+	kept.expiry = clock.AfterFunc(clock.Until(a.Place.Since.Add(absenteeTimeout)), func() { all.GiveUp(a, "expired") })
 	all.node.Activity.Set(entry)
 	if replicas := all.node.Replication.Custody; replicas != nil {
 		state, _ := call.EncodeCheckpoint(call.Snapshot{Call: store.Call{ID: id}}, saved) // only text and times
@@ -135,4 +136,12 @@ func (all *Absentees) Remove(id store.CallID) bool {
 		replicas.Release(id)
 	}
 	return dropped
+}
+
+// GiveUp is Remove for an absentee who is not called. reason is that of queue.dropped.
+func (all *Absentees) GiveUp(a Absentee, reason string) {
+	removed := all.Remove(a.Place.Call)
+	if removed {
+		ReportDropped(all.node, a, reason)
+	}
 }

@@ -6,6 +6,6 @@
 //
 //	place.go       the order of a queue
 //	board.go       places on the activity board
-//	events.go      queue.entered and queue.left
+//	events.go      queue.entered, queue.left and queue.dropped
 //	absentees.go   callers who have hung up, and are to be called back
 package queueing

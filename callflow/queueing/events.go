@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"github.com/conclave-voice/conclave/callflow/call"
+	"github.com/conclave-voice/conclave/callflow/callinfo"
 	"github.com/conclave-voice/conclave/callflow/events"
 	"github.com/conclave-voice/conclave/store"
 )
@@ -16,4 +17,12 @@ func Report(c *call.Call, since time.Time, e events.Queue) {
 		kind, e.Waited = store.EventQueueLeft, float64(c.Now().Sub(since).Milliseconds())/1000
 	}
 	c.Node.Tracing.Events.Emit(kind, call.About(live), e)
+}
+
+// ReportDropped emits queue.dropped.
+func ReportDropped(n *call.Node, a Absentee, reason string) {
+	about := call.About(&callinfo.Call{Customer: a.Customer, Account: a.Account, From: a.Number, To: a.Called})
+	n.Tracing.Events.Emit(events.TypeQueueDropped, about, events.Dropped{
+		CustomerID: a.Customer, AccountID: a.Account, CallID: a.Origin, From: a.Number, Reason: reason,
+	})
 }

@@ -13,6 +13,8 @@ type Spec struct {
 	AppControlled bool `json:"Made,omitzero"`
 	// Opener is the call that an ad-hoc conference was made from. Such a conference ends when one caller is left.
 	Opener store.CallID `json:"Opener,omitzero"`
+	// CallbackOf is the call that has asked a queue for the callback that this room makes.
+	CallbackOf store.CallID `json:"CallbackOf,omitzero"`
 	// Billed is set if AccountID pays for each participant's time in it.
 	Billed  bool    `json:"Billed,omitzero"`
 	Prompts Prompts `json:"Prompts,omitzero"`

@@ -107,6 +107,8 @@ type Order struct {
 	Key     Key
 	Token   string        // as in Command
 	Rings   time.Duration // ring timeout; 0: the default
+	// CallbackOf is as in conference.Spec.
+	CallbackOf store.CallID
 	// Inviter is the SIP user who is shown as the caller, if any.
 	Inviter string
 	// Name and Headers are as in outbound.AppState.

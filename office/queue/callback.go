@@ -33,7 +33,9 @@ func (a *Application) addAbsentee(absent queueing.Absentee) {
 	same := func(d activity.Dialog) bool {
 		return d.Remote == absent.Number && queueing.PlaceOf(d).Part == queueing.Absent
 	}
-	if !slices.ContainsFunc(a.groups.Waiting(queue), same) {
+	if slices.ContainsFunc(a.groups.Waiting(queue), same) {
+		queueing.ReportDropped(a.node, absent, "duplicate")
+	} else {
 		a.keepAbsentee(absent)
 	}
 }
@@ -77,7 +79,7 @@ func (cb *callback) run() {
 			return
 		case p := <-cb.proposals:
 			if !p.queue.Callback { // it has been turned off, or the queue has been removed
-				a.absentees.Remove(id)
+				a.absentees.GiveUp(cb.Absentee, "disabled")
 			} else if agents := p.choose(cb.missed, a.node.Clock.Now()); len(agents) > 0 {
 				cb.offerTo(p.queue, agents)
 			}
@@ -93,7 +95,7 @@ func (cb *callback) offerTo(queue store.Group, agents []store.SIPUser) {
 	if err := cb.invite(queue, agents, &over); err != nil {
 		a.node.Logger.Warn("queue callback failed", "queue", queue.Name, "account", queue.AccountID, "reason", err)
 		if outbound.StatusOf(err) != http.StatusServiceUnavailable {
-			a.absentees.Remove(id)
+			a.absentees.GiveUp(cb.Absentee, "refused")
 			return
 		}
 		defer a.node.Clock.AfterFunc(retryPause, over.Set).Stop()
@@ -119,6 +121,7 @@ func (cb *callback) invite(queue store.Group, agents []store.SIPUser, over *call
 	ctx, cancel := a.node.StoreContext(context.Background())
 	defer cancel()
 	bridge := a.newBridge(queue)
+	bridge.CallbackOf = cb.Origin
 	target, err := queueing.CallbackTarget(ctx, a.node, a.dialer, bridge, cb.Number)
 	if err != nil {
 		return err

@@ -133,8 +133,8 @@ func (w *waiting) conclude() {
 	case w.state.CallsBack:
 		absent := queueing.NewAbsentee(c, queueing.PlaceOf(w.entry()))
 		absent.Called = c.Party.Outside
-		w.app.addAbsentee(absent)
 		w.report("callback")
+		w.app.addAbsentee(absent)
 	case w.state.IsClaimed():
 		w.report("answered")
 	default:
