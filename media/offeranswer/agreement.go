@@ -85,6 +85,7 @@ type Media struct {
 	ComfortNoise uint8
 	Direction    Direction
 	PeerOnHold   bool // the peer does not want to hear us
+	Fax          bool // T.38 has replaced the audio, and Remote receives UDPTL
 	// Remote is where the peer receives RTP. An unspecified address with PeerOnHold is hold as
 	// in RFC 2543; without, it is not known: the peer is where its RTP comes from.
 	Remote     netip.AddrPort
@@ -100,7 +101,10 @@ type Media struct {
 
 // Refused are a dialog's rejected streams, as m= lines with port 0. Each later offer and answer repeats them before and after ours: m=
 // lines are never removed or reordered (RFC 3264 section 8).
-type Refused struct{ Before, After string }
+type Refused struct {
+	Before string `json:"Before,omitempty"`
+	After  string `json:"After,omitempty"`
+}
 
 // RefusedIn returns the rejected streams in an earlier SDP of ours, which another node needs for failover.
 func RefusedIn(ours []byte) Refused {

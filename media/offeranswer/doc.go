@@ -7,6 +7,7 @@
 //   - It accepts the first audio stream with RTP or SRTP (security.go). It rejects all other streams with port 0 (RFC
 //     3264 section 6), and keeps their places in later offers ([Refused]).
 //   - One video stream may take the place of such a rejection (video.go).
+//   - A fax stream may replace the audio (fax.go, t38.go).
 //   - It recognizes hold by a=sendonly, a=inactive or the older c=0.0.0.0 (section 8.4), and answers with the matching
 //     direction.
 //

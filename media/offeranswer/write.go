@@ -19,12 +19,7 @@ import (
 func write(l Local, transport string, formats []codec.Format, m Media, others Refused, peer *Keys) []byte {
 	var b bytes.Buffer
 	line := func(format string, values ...any) { fmt.Fprintf(&b, format+"\r\n", values...) }
-	host := family(l.Addr.Addr()) + " " + l.Addr.Addr().String()
-	line("v=0")
-	line("o=- %d %d IN %s", l.SessionID, l.Version, host)
-	line("s=Conclave")
-	line("c=IN %s", host)
-	line("t=0 0")
+	writeOrigin(line, l)
 	m.Profile.writeSession(line)
 	b.WriteString(others.Before)
 	writeCodecs(line, fmt.Sprintf("m=audio %d %s", l.Addr.Port(), transport), formats, m, l.terse)
@@ -46,6 +41,16 @@ func write(l Local, transport string, formats []codec.Format, m Media, others Re
 	line("a=%s", m.Direction)
 	b.WriteString(others.After)
 	return b.Bytes()
+}
+
+// writeOrigin writes the lines with which each of our descriptions begins.
+func writeOrigin(line func(string, ...any), l Local) {
+	host := family(l.Addr.Addr()) + " " + l.Addr.Addr().String()
+	line("v=0")
+	line("o=- %d %d IN %s", l.SessionID, l.Version, host)
+	line("s=Conclave")
+	line("c=IN %s", host)
+	line("t=0 0")
 }
 
 // splitOrigin splits a description of ours around the session's id and version.
