@@ -6,6 +6,7 @@
 //	table.go      packets from an address that a call has signalled or learned
 //	unknown.go    packets from other addresses
 //	secure.go     ICE checks and DTLS handshakes
+//	fax.go        UDPTL
 //	fit.go        whether another call can be distinguished from those at a port
 //
 // A call is unlatched until its first packets arrive, because a NAT or a gateway may send them from an address other than that in the SDP.

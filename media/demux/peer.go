@@ -19,6 +19,7 @@ type Peer struct {
 	HeardSSRC uint32         // seen when it was latched, possibly at another node
 	Ufrag     string         // identifies the call in ICE checks; Signalled is then their source
 	Exact     bool           // it sends just as its SDP says, as our nodes do
+	Fax       bool           // it sends UDPTL in place of RTP
 }
 
 // Answered reports whether the peer's SDP has arrived.

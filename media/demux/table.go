@@ -25,8 +25,9 @@ type Call[T any] struct {
 
 	Value T // for the owner's use
 
-	peer   Peer
-	joined moment
+	peer     Peer
+	joined   moment
+	faxSince moment // see ExpectFax
 }
 
 // Table has the calls at one port. Make it with NewTable.
@@ -34,6 +35,7 @@ type Table[T any] struct {
 	now       moment
 	calls     []*Call[T]
 	unlatched []*Call[T]
+	faxes     []*Call[T]               // see ExpectFax
 	holders   index[netip.AddrPort, T] // in the order in which they acquired the address
 	hosts     index[netip.Addr, T]
 	ssrcs     index[uint32, T]
@@ -109,6 +111,9 @@ func (t *Table[T]) Update(c *Call[T], p Peer) {
 		t.adopt(c, p.HeardSSRC)
 		c.heard, c.sequence = seen.last, seen.sequence
 	}
+	if p.Fax != c.peer.Fax {
+		t.ExpectFax(c, p.Fax)
+	}
 	c.peer = p
 	for _, a := range distinct(append(before, after...)...) {
 		t.route(a)
@@ -121,6 +126,7 @@ func (t *Table[T]) Remove(c *Call[T]) {
 		t.unknownStreams.orphan(&c.peer, c.joined)
 	}
 	t.Update(c, Peer{})
+	t.ExpectFax(c, false)
 	t.ssrcs.remove(c, c.ssrc)
 	t.calls, t.unlatched = without(t.calls, c), without(t.unlatched, c)
 }

@@ -9,6 +9,7 @@
 //	placing.go        chooses the port for a call
 //	pair.go           the sockets for RTP and RTCP, and their calls
 //	endpoint.go       one call's use of a port
+//	fax.go            its UDPTL
 //	links.go          the endpoint of the media links from other nodes
 //	video.go          ports that are taken out of the range for video; waiter_linux.go waits at them, videobatch_linux.go sends
 //	inbox.go          the received packets of a call

@@ -19,8 +19,8 @@ func (d *Datagram) Arrival() time.Time { return time.Unix(0, d.arrival) }
 
 // inboxes are the receive queues of a call.
 type inboxes struct {
-	watch     *Watch // notified of RTP; may be nil
-	rtp, rtcp inbox
+	watch            *Watch // notified of RTP; may be nil
+	rtp, rtcp, udptl inbox
 }
 
 // inbox stores datagrams contiguously, each after its length, sender and time, so that a caller's packet is in one piece of memory.

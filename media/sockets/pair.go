@@ -144,6 +144,9 @@ func (pr *pair) drain(s *socket, r *Reader) {
 // deliver puts a datagram into its inbox. One of unknown type is counted by the pair's call, if it has only one.
 func (pr *pair) deliver(s *socket, r *Reader, i int) {
 	b, from := r.datagram(i)
+	if s == pr.rtp && pr.deliverFax(b, from) {
+		return
+	}
 	if s == pr.rtcp || IsRTCP(b) {
 		pr.deliverReport(b, from, r.arrival(i))
 		return
@@ -161,6 +164,9 @@ func (pr *pair) deliver(s *socket, r *Reader, i int) {
 	}
 	if c == nil {
 		pr.ports.unclaimed.Add(1)
+		return
+	}
+	if c.Faxes() { // its session must not latch onto the audio that has ended
 		return
 	}
 	c.Value.rtp.put(b, from, 0)
