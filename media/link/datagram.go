@@ -2,7 +2,10 @@ package link
 
 import "sync"
 
-// A hub with Config.Deliver carries opaque datagrams in place of voices. Video uses one, at a socket of its own.
+// A hub also carries opaque datagrams. Faxes use the hub of the voices, and video one with a socket of its own.
+
+// Deliver replaces Config.Deliver.
+func (h *Hub) Deliver(to func(node string, content []byte)) { h.deliver.Store(&to) }
 
 var buffers = sync.Pool{New: func() any { return new([maxDatagram]byte) }}
 

@@ -55,6 +55,7 @@ type Hub struct {
 	sent     atomic.Uint64
 	taken    atomic.Uint64
 	rejected atomic.Uint64
+	deliver  atomic.Pointer[func(node string, content []byte)]
 
 	mu     sync.RWMutex
 	closed bool
@@ -67,6 +68,7 @@ type Hub struct {
 func NewHub(c Config) *Hub {
 	h := &Hub{config: c, links: map[string]*Link{}, from: map[netip.AddrPort]*Link{}, voices: map[ID][]*Voice{}}
 	h.open, h.shut = context.WithCancel(context.Background())
+	h.Deliver(c.Deliver)
 	return h
 }
 
@@ -138,9 +140,9 @@ func (h *Hub) take(b []byte, from netip.AddrPort) {
 	}
 	now := h.config.Now()
 	l.heard.Store(int64(now))
-	if b[1] == opaque && h.config.Deliver != nil {
+	if deliver := *h.deliver.Load(); b[1] == opaque && deliver != nil {
 		l.Want()
-		h.config.Deliver(l.node, content)
+		deliver(l.node, content)
 		return
 	}
 	id := ID(content[:len(ID{})])

@@ -5,7 +5,7 @@
 // sessions of its goroutine share. It uses a port that other sessions may share (place.go, package sockets). The Traffic
 // encodes and decodes G.722 for 16 sessions at once (batch.go).
 //
-// It follows the peer from one codec of an answer to another (follow.go).
+// It follows the peer from one codec of an answer to another (follow.go). During a fax it carries UDPTL in place of RTP (fax.go).
 //
 // # Source latching
 //

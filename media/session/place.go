@@ -111,7 +111,7 @@ func (s *Session) Clashes() bool {
 // peer describes the peer for demultiplexing.
 func (s *Session) peer() demux.Peer {
 	from := &s.source
-	p := demux.Peer{Host: from.peer.Host, Heard: from.peer.Heard, HeardSSRC: from.peer.SSRC, Exact: from.exact,
+	p := demux.Peer{Host: from.peer.Host, Heard: from.peer.Heard, HeardSSRC: from.peer.SSRC, Exact: from.exact, Fax: s.agreed.Fax,
 		Signalled: from.signalled, Source: from.locked, Previous: from.previous, RTCP: s.agreed.RemoteRTCP, SSRC: s.agreed.RemoteSSRC}
 	if s.agreed.Profile.ICE {
 		p.Ufrag, p.SSRC = s.encryption.Ufrag(), 0

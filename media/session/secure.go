@@ -134,5 +134,8 @@ func (s *Session) sendFlight() {
 
 // reportable reports whether RTCP can be sent. On a separate port it would need its own handshake (RFC 5764 section 4.1).
 func (s *Session) reportable() bool {
+	if s.agreed.Fax {
+		return false
+	}
 	return !s.encrypted() || s.encryption.Ready() && (s.agreed.Mux || s.agreed.Profile.Keying != offeranswer.DTLS)
 }
