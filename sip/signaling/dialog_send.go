@@ -129,7 +129,7 @@ func (d *Dialog) endedError() error {
 }
 
 // reinviteOnce creates an offer, sends it and processes the answer, while no other offer is pending. unheard is called if there is no
-// response at all.
+// response at all. If it is nil, the dialog also outlasts a 408, by which a proxy says the same.
 func (uac *dialogClient) reinviteOnce(
 	ctx context.Context, offer func() ([]byte, error), answered func([]byte) error, unheard func(error),
 ) error {
@@ -148,7 +148,7 @@ func (uac *dialogClient) reinviteOnce(
 	var realms challenged
 	for {
 		res, req, err := uac.sendReinvite(ctx, sdp)
-		if errors.Is(err, ErrTimeout) || errors.Is(err, ErrTransport) {
+		if unheard != nil && (errors.Is(err, ErrTimeout) || errors.Is(err, ErrTransport)) {
 			unheard(err)
 		}
 		if err != nil {
@@ -163,7 +163,7 @@ func (uac *dialogClient) reinviteOnce(
 				return err
 			}
 			return answered(answer)
-		case res.status == 481 || res.status == 408:
+		case res.status == 481 || res.status == 408 && unheard != nil:
 			d.finish(End{By: ByPeer, Cause: CauseGone, Status: res.status}, true)
 		case res.status == 487 && ctx.Err() != nil:
 			return context.Cause(ctx)
@@ -214,7 +214,7 @@ func (uac *dialogClient) reinvited(res *message, req *sip.Request, offer []byte)
 	d.localSDP = offer
 	d.mu.Unlock()
 	if len(answer) == 0 {
-		return nil, errors.New("the 2xx to our offer has no SDP answer")
+		return nil, ErrMissingAnswer
 	}
 	return answer, nil
 }

@@ -19,6 +19,14 @@ func (d *Dialog) Negotiate(ctx context.Context, offer func() ([]byte, error), an
 	return d.uac.reinvite(ctx, offer, answered, d.uac.lost)
 }
 
+// ErrMissingAnswer is an error of Negotiate and Propose.
+var ErrMissingAnswer = errors.New("the 2xx to our offer has no SDP answer")
+
+// Propose is Negotiate for a change that the call can do without. It tries once, and only a 481 ends the dialog.
+func (d *Dialog) Propose(ctx context.Context, offer func() ([]byte, error), answered func(answer []byte) error) error {
+	return d.uac.reinviteOnce(ctx, offer, answered, nil)
+}
+
 // reinvite is Negotiate, with unheard in place of the end of the dialog when there is no
 // response at all.
 func (uac *dialogClient) reinvite(
@@ -27,8 +35,7 @@ func (uac *dialogClient) reinvite(
 	d := uac.dialog
 	for range maxGlare {
 		err = uac.reinviteOnce(ctx, offer, answered, unheard)
-		var refused *StatusError
-		if !errors.As(err, &refused) || refused.Status != 491 {
+		if !IsGlare(err) {
 			return err
 		}
 		select {
@@ -47,4 +54,10 @@ func (d *Dialog) inForce() ([]byte, error) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	return d.localSDP, nil
+}
+
+// IsGlare reports whether an offer was refused because it has crossed another.
+func IsGlare(err error) bool {
+	refused, is := errors.AsType[*StatusError](err)
+	return is && refused.Status == 491
 }
