@@ -119,7 +119,7 @@ type Forwarding struct {
 	Hops int `json:"Hops,omitzero"`
 	// Caller is the identity of the call being forwarded, or nil; not stored.
 	Caller *CallerIdentity `json:"Caller,omitzero"`
-	// AudioCodec is the SDP name of that caller's codec; not stored.
+	// AudioCodec lists that caller's codecs, as offeranswer.Codecs; not stored.
 	AudioCodec string `json:"AudioCodec,omitempty"`
 	// VideoCodecs are the SDP names of the codecs that the caller offered; not stored.
 	VideoCodecs []string `json:"VideoCodecs,omitempty"`

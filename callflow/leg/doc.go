@@ -11,6 +11,8 @@
 //	internal.go     a leg to another leg of the same node
 //	negotiation.go  SDP offer and answer
 //	video.go        lets the application add video to them
+//	codecs.go       tracks and changes the codec; fax.go replaces the audio with T.38
+//	proposal.go     their re-INVITEs, which may fail without harm
 //	address.go      chooses the RTP address to announce
 //	audio.go        prompts, voice capture and DTMF
 //	transfer.go     REFER and SUBSCRIBE from the endpoint

@@ -156,7 +156,7 @@ func (e *EarlyMedia) answered(dialog signaling.DialogState, sdp []byte) error {
 	l.sdp.mu.Lock()
 	l.sdp.local = *winner.updated
 	l.sdp.mu.Unlock()
-	return l.sdp.apply(winner.agreed, sdp)
+	return l.sdp.apply(winner.agreed, sdp, "")
 }
 
 // end follows each Dial, however it has ended.

@@ -1,7 +1,5 @@
 package leg
 
-import "github.com/conclave-voice/conclave/media/codec"
-
 // An internal leg has another leg of the same node at its other end (package hairpin). Its RTP goes to the node's own address, so
 // it never leaves the machine.
 
@@ -9,10 +7,9 @@ import "github.com/conclave-voice/conclave/media/codec"
 func (n *negotiation) internal() {
 	l := n.leg
 	l.media.TrustSignalled()
-	formats := []codec.Format{codec.Linear().Format, codec.G722().Format}
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	n.peer.Node, n.peer.Internal, n.formats = true, true, formats
+	n.peer.Node, n.peer.Internal, n.formats = true, true, nil
 }
 
 // SetHeld puts an internal leg on hold or resumes it, as an endpoint does by a re-INVITE. Call it on the leg's turn.

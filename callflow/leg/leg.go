@@ -13,6 +13,7 @@ import (
 	"github.com/conclave-voice/conclave/internal/contain"
 	"github.com/conclave-voice/conclave/media/codec"
 	"github.com/conclave-voice/conclave/media/engine"
+	"github.com/conclave-voice/conclave/media/offeranswer"
 	"github.com/conclave-voice/conclave/media/session"
 	"github.com/conclave-voice/conclave/media/sockets"
 	"github.com/conclave-voice/conclave/sip/signaling"
@@ -78,8 +79,8 @@ type Peer struct {
 	Node bool
 	// Internal is set if it is another leg of this node.
 	Internal bool
-	// Codec is offered first, if it is offered at all.
-	Codec string
+	// Codecs are offered first, if they are offered at all.
+	Codecs offeranswer.Codecs
 	// Local is the address that its signaling uses over UDP. If that is a service address, its media uses it too, on this port unless
 	// that is 0.
 	Local netip.AddrPort
@@ -129,6 +130,7 @@ func New(c Config, app Application) *Leg {
 	l := &Leg{config: c, app: app}
 	l.turns.init(l)
 	l.sdp.leg, l.audio.leg, l.presence.leg, l.Early.leg = l, l, l, l
+	l.sdp.codecs.sdp, l.sdp.fax.sdp = &l.sdp, &l.sdp
 	return l
 }
 
@@ -248,6 +250,7 @@ func (l *Leg) Stop() { l.shut() }
 func (l *Leg) Close() {
 	l.Stop()
 	l.presence.probes.Wait()
+	l.sdp.fax.tick(false)
 	if l.media != nil {
 		_ = l.contain(l.media.Close)
 	}

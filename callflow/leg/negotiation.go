@@ -21,6 +21,8 @@ import (
 type negotiation struct {
 	leg     *Leg
 	service atomic.Pointer[netip.Addr] // see Leg.ServiceAddress
+	codecs  Codecs
+	fax     Fax
 
 	mu      sync.Mutex
 	formats []codec.Format    // offered and accepted; nil: all
@@ -43,22 +45,25 @@ type offerSize struct {
 	unlimited bool // see Leg.OfferAllCodecs
 }
 
-// offer builds an SDP offer that prefers the codec first. The lock is held.
-func (n *negotiation) offer(local offeranswer.Local, first string) ([]byte, error) {
+// offer builds an SDP offer that begins with some codecs. The lock is held.
+func (n *negotiation) offer(local offeranswer.Local, first offeranswer.Codecs) ([]byte, error) {
+	return n.offerFormats(local, n.codecs.ordered(first))
+}
+
+func (n *negotiation) offerFormats(local offeranswer.Local, formats []codec.Format) ([]byte, error) {
 	video := n.offerVideo(local)
-	formats := n.offered()
-	if i := slices.IndexFunc(formats, func(f codec.Format) bool { return f.Name == first }); i > 0 {
-		formats = slices.Concat(formats[i:i+1], formats[:i], formats[i+1:])
-	}
 	offer, complete, err := offeranswer.OfferWithin(formats, local, cmp.Or(n.size.room, math.MaxInt)-len(video.Text))
 	n.size.shortened, n.local.Sent = !complete, video.Into(offer)
 	return n.local.Sent, err
 }
 
-// offerSame makes an offer that leaves the audio as it is.
+// offerSame makes an offer that leaves the audio or the fax as it is.
 func (n *negotiation) offerSame() ([]byte, error) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
+	if n.fax.line != nil {
+		return n.fax.offerSame(), nil
+	}
 	local := n.again()
 	offer, err := offeranswer.OfferSame(n.leg.media.Agreed().Offered(), local, offeranswer.SendRecv)
 	n.local.Sent = n.offerVideo(local).Into(offer)
@@ -103,7 +108,7 @@ func (n *negotiation) offered() []codec.Format {
 	}
 	formats := n.leg.config.Registry.Formats() // a copy for each call would be a tenth of its memory
 	if n.peer.Node {
-		formats = append(formats, codec.Linear().Format) // it may relay an internal leg
+		formats = slices.Insert(formats, 0, codec.Linear().Format) // it is an internal leg, or may relay one
 	}
 	return formats
 }
@@ -156,7 +161,12 @@ func (n *negotiation) heed(description []byte, agreed offeranswer.Media) {
 }
 
 // Offer answers a re-INVITE or UPDATE, and puts what is agreed into force.
-func (l *Leg) Offer(offer []byte) ([]byte, error) { return l.sdp.answer(offer, 0) }
+func (l *Leg) Offer(offer []byte) ([]byte, error) {
+	if fax, found := offeranswer.ReadFax(offer); found && l.media != nil {
+		return l.sdp.fax.answer(offer, fax)
+	}
+	return l.sdp.answer(offer, 0)
+}
 
 // answer answers any offer. Only a new call has a timeout to wait for a port.
 func (n *negotiation) answer(offer []byte, timeout time.Duration) ([]byte, error) {
@@ -166,9 +176,11 @@ func (n *negotiation) answer(offer []byte, timeout time.Duration) ([]byte, error
 	n.mu.Lock()
 	local, formats := n.again(), n.offered()
 	repeats := n.listed != "" && n.listed == offeranswer.Listed(offer)
+	codecs := offeranswer.CodecsIn(offer, formats)
+	keeps := repeats || n.codecs.keeps(codecs)
 	n.mu.Unlock()
 	before := n.leg.media.Agreed()
-	if repeats { // a refresh or a hold keeps the codec in use
+	if keeps { // a refresh or a hold keeps the codec in use
 		other := func(f codec.Format) bool {
 			return f.Name != before.Format.Name || f.ClockRate != before.Format.ClockRate
 		}
@@ -195,20 +207,23 @@ func (n *negotiation) answer(offer []byte, timeout time.Duration) ([]byte, error
 	if repeats {
 		agreed = agreed.Continuing(before)
 	}
-	if err := n.apply(agreed, offer); err != nil {
+	if err := n.apply(agreed, offer, codecs); err != nil {
 		return nil, err
 	}
 	return n.sendAnswer(n.answerVideo(offer, answer)), nil
 }
 
 // apply applies the negotiated media, and notifies the application. The lock must not be held, because the application may need it to
-// drain its event queue first. A dialog has one pending offer at a time, so notifications stay in order.
-func (n *negotiation) apply(m offeranswer.Media, theirs []byte) error {
-	l := n.leg
+// drain its event queue first. A dialog has one pending offer at a time, so notifications stay in order. offered is empty unless theirs
+// is an offer of audio.
+func (n *negotiation) apply(m offeranswer.Media, theirs []byte, offered offeranswer.Codecs) error {
+	l, before := n.leg, n.codecs.inUse()
 	if err := l.media.Apply(m, l.config.Media.Now()); err != nil {
 		return err
 	}
 	n.heed(theirs, m)
+	n.codecs.applied(theirs, offered, before)
+	defer n.fax.applied(m, theirs)
 	l.app.Agreed()
 	if held, changed := n.hold(m); changed {
 		l.media.SetHeld(held) // the turn may be busy for seconds
@@ -231,7 +246,10 @@ func (l *Leg) LocalOffer() ([]byte, error) {
 	}
 	l.sdp.mu.Lock()
 	defer l.sdp.mu.Unlock()
-	return l.sdp.offer(l.sdp.again(), cmp.Or(l.media.Agreed().Format.Name, l.sdp.peer.Codec))
+	if l.sdp.fax.line != nil {
+		return l.sdp.fax.offerSame(), nil
+	}
+	return l.sdp.offer(l.sdp.again(), cmp.Or(l.sdp.codecs.inUse(), l.sdp.peer.Codecs))
 }
 
 // RemoteAnswer reads the answer to an offer of ours.
@@ -239,11 +257,15 @@ func (l *Leg) RemoteAnswer(answer []byte) error {
 	if l.media == nil {
 		return nil
 	}
+	faxes, err := l.sdp.fax.continues(answer)
+	if faxes {
+		return err
+	}
 	agreed, err := l.sdp.readAnswer(answer)
 	if err != nil {
 		return err
 	}
-	if err := l.sdp.apply(agreed, answer); err != nil {
+	if err := l.sdp.apply(agreed, answer, ""); err != nil {
 		return err
 	}
 	l.sdp.videoAnswered(answer)

@@ -81,7 +81,7 @@ func (n *negotiation) firstOffer(peer netip.Addr, codecs []string, room int) ([]
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	if n.peer.Internal {
-		formats = n.formats
+		formats = nil
 	}
 	n.formats, n.local, n.peer.Host = formats, offeranswer.Local{Secrets: n.local.Secrets, Profile: n.local.Profile}, peer
 	n.home = n.meet(netip.Addr{})
@@ -89,5 +89,5 @@ func (n *negotiation) firstOffer(peer netip.Addr, codecs []string, room int) ([]
 	if len(codecs) > 0 || n.size.unlimited {
 		n.size.room = 0
 	}
-	return n.offer(n.next(n.home), n.peer.Codec)
+	return n.offer(n.next(n.home), n.peer.Codecs)
 }

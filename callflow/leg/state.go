@@ -23,6 +23,8 @@ type State struct {
 	// Port and Source are set for a leg at a service address: our RTP port, and where its RTP comes from.
 	Port   uint16         `json:"Port,omitzero"`
 	Source netip.AddrPort `json:"Source,omitzero"`
+	// Fax is set while T.38 has replaced the audio.
+	Fax *offeranswer.FaxLine `json:"Fax,omitempty"`
 }
 
 // State returns the leg's checkpoint.
@@ -34,7 +36,8 @@ func (l *Leg) State() State {
 	dialog.LocalSDP = offeranswer.WithoutSecrets(dialog.LocalSDP)
 	dialog.LocalContact = "" // the next node uses its own
 	st := State{Dialog: dialog, Session: l.sdp.local.SessionID, Version: l.sdp.local.Version, Held: l.sdp.held, Peer: &peer,
-		OneWay: !l.sdp.twoWay && !l.sdp.peer.Internal, Profile: l.sdp.local.Profile, Codec: format.Name, Login: l.sdp.sealLogin(dialog.Credentials)}
+		OneWay: !l.sdp.twoWay && !l.sdp.peer.Internal, Profile: l.sdp.local.Profile, Codec: format.Name,
+		Login: l.sdp.sealLogin(dialog.Credentials), Fax: l.sdp.fax.line}
 	if !(signaling.Flow{Network: dialog.Network}).WebSocket() { // a browser reconnects with new keys
 		st.Keys = l.sdp.sealed()
 	}

@@ -34,7 +34,12 @@ func (t Takeover) Resume(ctx context.Context, st State, host netip.Addr) error {
 	d := l.Dialog()
 	defer context.AfterFunc(ctx, func() { d.Abandon() })()
 	l.sdp.limit(d.OfferRoom(ctx))
-	if err := d.Negotiate(ctx, l.LocalOffer, l.RemoteAnswer); err != nil {
+	err := d.Negotiate(ctx, l.LocalOffer, l.RemoteAnswer)
+	if st.Fax != nil && signaling.RefusesMedia(err) { // the fax may have ended since the checkpoint
+		l.sdp.fax.forget()
+		err = d.Negotiate(ctx, l.LocalOffer, l.RemoteAnswer)
+	}
+	if err != nil {
 		return fmt.Errorf("re-INVITE the caller: %w", err)
 	}
 	if l.media.Addr() == netip.AddrPortFrom(st.Dialog.Local.Addr(), st.Port) {
@@ -100,7 +105,7 @@ func (t Takeover) restoreDialog(ctx context.Context, st State, as func(handler) 
 // openMedia opens the session for the first attempt, and resets it for later ones.
 func (t Takeover) openMedia(st State, host netip.Addr) error {
 	l := t.leg
-	peer := Peer{Peer: session.Peer{Host: host}, Internal: st.Dialog.Network == signaling.Internal, Codec: st.Codec}
+	peer := Peer{Peer: session.Peer{Host: host}, Internal: st.Dialog.Network == signaling.Internal, Codecs: offeranswer.Codecs(st.Codec)}
 	if st.Peer != nil {
 		peer.Heard, peer.SSRC, peer.ConsentTimeout = st.Peer.Heard, st.Peer.SSRC, st.Peer.ConsentTimeout
 	}
@@ -143,7 +148,10 @@ func (n *negotiation) resume(st State, ours offeranswer.Secrets) {
 	version := max(st.Version, n.local.Version) // the endpoint may have seen an earlier attempt's
 	n.local = offeranswer.Local{SessionID: st.Session, Version: version, Refused: offeranswer.RefusedIn(st.Dialog.LocalSDP),
 		Numbers: offeranswer.NumbersIn(st.Dialog.LocalSDP), Profile: st.Profile, Secrets: ours}
-	n.held, n.twoWay = st.Held, !st.OneWay
+	n.held, n.twoWay, n.fax.line = st.Held, !st.OneWay, st.Fax
+	if st.Fax != nil {
+		n.local.Refused = st.Fax.AudioPlace()
+	}
 }
 
 // skipVersion leaves out the versions that another node may have offered.

@@ -16,6 +16,7 @@ import (
 	"github.com/conclave-voice/conclave/callflow/outbound/gate"
 	"github.com/conclave-voice/conclave/callflow/trunk"
 	"github.com/conclave-voice/conclave/internal/pacing"
+	"github.com/conclave-voice/conclave/media/offeranswer"
 	"github.com/conclave-voice/conclave/sip/signaling"
 	"github.com/conclave-voice/conclave/store"
 )
@@ -154,7 +155,7 @@ func (a *attempt) dial() {
 // ring reports whether the call was answered.
 func (a *attempt) ring() (answered bool) {
 	c := a.call
-	if err := c.Leg.Open(leg.Peer{Codec: a.in.Room.Forward.AudioCodec}); err != nil {
+	if err := c.Leg.Open(leg.Peer{Codecs: offeranswer.Codecs(a.in.Room.Forward.AudioCodec)}); err != nil {
 		c.Log().Error("outbound call failed: no RTP port is free", "error", err)
 		c.Row.Cause = store.CauseError
 		return false
