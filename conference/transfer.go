@@ -41,8 +41,9 @@ type Attempt = roster.Attempt
 type TransferCall struct {
 	Attempt
 	Transferee store.CallerIdentity
-	// Unbilled is that of the transferee's roster.Leg.
+	// Unbilled and Media are those of the transferee's roster.Leg.
 	Unbilled bool
+	Media    roster.Media
 	// Recall calls the transferor's user instead of the target.
 	Recall bool
 	// Failed is called if the callee does not join. reason is empty unless the call was refused.
@@ -160,7 +161,7 @@ func (c *Conference) callTarget(r *roster.Roster, t *transfer, recall bool) {
 	want := &TransferCall{Attempt: t.Attempt, Recall: recall}
 	for _, m := range r.Members() {
 		if s := c.seats[m.ID]; s != nil && m.ID != t.Transferor {
-			want.Transferee, want.Unbilled = s.identity, s.leg.Unbilled
+			want.Transferee, want.Unbilled, want.Media = s.identity, s.leg.Unbilled, s.leg.Media
 		}
 	}
 	t.stopRinging()

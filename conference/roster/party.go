@@ -25,8 +25,9 @@ type Party struct {
 // Leg is the state of a party's call, as far as it matters to the bridge and to the other party. Its JSON is the format between nodes.
 type Leg struct {
 	// Unbilled is set if the call has no usage record, because that of the other party covers it.
-	Unbilled bool `json:"unbilled,omitempty"`
-	Use      Use  `json:"use,omitempty"`
+	Unbilled bool  `json:"unbilled,omitempty"`
+	Use      Use   `json:"use,omitempty"`
+	Media    Media `json:"media,omitzero"`
 	// Outage is set while the party's own endpoint may be gone. It is how long that had lasted when the party said so.
 	Outage time.Duration `json:"outage,omitempty"`
 	// Silence is the same for an endpoint whose RTP has stopped. It counts only if the call then ends in an outage.
