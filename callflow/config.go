@@ -10,6 +10,7 @@ import (
 	"github.com/jonboulle/clockwork"
 
 	"github.com/conclave-voice/conclave/billing"
+	"github.com/conclave-voice/conclave/callflow/bridge"
 	"github.com/conclave-voice/conclave/callflow/browser/turn"
 	"github.com/conclave-voice/conclave/callflow/browser/weblink"
 	"github.com/conclave-voice/conclave/callflow/call"
@@ -117,7 +118,7 @@ type Cluster struct {
 	Handovers   focus.Handovers
 	Registrars  Registrars
 	Replication call.Replication
-	Links       *link.Hub // the media links, for early media
+	Links       *link.Hub // the media links, for early media and faxes
 	// StandbySockets are as in browser.Config.
 	StandbySockets []string
 	// EncryptsTo reports whether calls to a node use TLS and SRTP.
@@ -145,6 +146,7 @@ type Locator interface {
 // Foci makes the RPCs about callers and conferences.
 type Foci interface {
 	member.Foci
+	bridge.Peers
 	focus.Peers
 	outbound.Sites
 	transfer.Peers

@@ -5,6 +5,7 @@ import (
 	"context"
 	"time"
 
+	"github.com/conclave-voice/conclave/callflow/bridge"
 	"github.com/conclave-voice/conclave/callflow/browser"
 	"github.com/conclave-voice/conclave/callflow/browser/turn"
 	"github.com/conclave-voice/conclave/callflow/call"
@@ -41,6 +42,7 @@ type Engine struct {
 	Directory directory.Directory
 	Codes     accesscode.Checker
 	Members   *member.Service
+	Bridges   *bridge.Service
 	Focus     *focus.Service
 	Dialer    *outbound.Dialer
 	Transfers *transfer.Service
@@ -103,7 +105,9 @@ func New(c Config) *Engine {
 		Host: c.Host, Locator: c.Locator, Focus: e.Focus, CallOut: func(want conference.CallOut) { e.Dialer.CallOut(want) },
 		Foci: c.Cluster.Foci, Handovers: c.Cluster.Handovers, EncryptsTo: c.Cluster.EncryptsTo, FocusTimeout: c.Cluster.FocusTimeout,
 		MeterVideo: videometer.Attach, Caption: c.Captions.Attach, Directory: e.Directory,
+		Bridge: func(of *call.Call) { e.Bridges.Attach(of) },
 	})
+	e.Bridges = bridge.New(e.Node, e.Members, c.Cluster.Foci, c.Cluster.Links)
 	e.Registrar = registrar.NewService(e.Node, c.Admission.Realm, c.Cluster.Registrars)
 	e.Registrar.Bindings.IsRemoved = e.Directory.LacksLogin
 	e.hairpins = hairpin.New(c.Admission.Realm, e)

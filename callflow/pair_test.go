@@ -13,6 +13,8 @@ import (
 	"github.com/jonboulle/clockwork"
 
 	"github.com/conclave-voice/conclave/billing"
+	"github.com/conclave-voice/conclave/callflow/bridge"
+	"github.com/conclave-voice/conclave/callflow/bridge/negotiation"
 	"github.com/conclave-voice/conclave/callflow/call"
 	"github.com/conclave-voice/conclave/callflow/call/mediastats"
 	"github.com/conclave-voice/conclave/callflow/concurrency"
@@ -142,6 +144,10 @@ func (p from) EarlyKey(_ context.Context, node store.Place, key focus.EarlyKey) 
 
 func (p from) Message(ctx context.Context, node store.Place, m member.Message) (int, error) {
 	return p.at(node).Members.Message(ctx, m), nil
+}
+
+func (p from) OfferFax(ctx context.Context, node store.Place, o bridge.FaxOffer) (negotiation.Reply, error) {
+	return p.at(node).Bridges.OfferFax(ctx, o), nil
 }
 
 func (p *pair) Shown(context.Context, store.Room, store.Account) (string, error) {

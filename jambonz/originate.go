@@ -33,7 +33,7 @@ func (l controlledCall) Ring(r interp.Ring) (store.CallID, error) {
 	in.Room.Forward.Hops, in.Room.Forward.Trusted, in.Room.Language = c.Party.Hops, r.Trusted, c.Target.Language
 	err := l.inTurn(func() error {
 		l.member.AwaitPeer()
-		in.Room.Forward.AudioCodec = c.Audio.Codec()
+		in.Room.Forward.AudioCodec = l.member.Identity.Codecs()
 		in.Caller = c.Forwarded()
 		if c.Outgoing() {
 			_, in.Caller.Outside = c.Numbers()

@@ -46,14 +46,6 @@ func (a *Audio) StopRecording() { a.call.Leg.StopCapture() }
 // Tap streams the caller's audio to a wire. nil ends that.
 func (a *Audio) Tap(w mixer.Wire) { a.call.Leg.Port().SetWire(w) }
 
-// Codec returns the SDP name of the call's codec, or "" if none has been negotiated yet.
-func (a *Audio) Codec() string {
-	if media := a.call.Leg.Media(); media != nil {
-		return media.Agreed().Format.Name
-	}
-	return ""
-}
-
 // Prompts returns the recordings of prompts in the call's language.
 func (a *Audio) Prompts(ids ...prompt.ID) (sounds []mixer.Sound) {
 	library, language := a.Library(), a.Language()

@@ -39,6 +39,7 @@ func InBridge(c *call.Call, f func(*member.Member) error) error {
 func Bridge(c *call.Call) (room conference.Spec, err error) {
 	err = InBridge(c, func(m *member.Member) error {
 		room = *m.Room()
+		room.Forward.AudioCodec = string(m.Identity.Peer().Leg.Media.Codecs)
 		if m.State().PeerLost {
 			return ErrNoBridge
 		}

@@ -9,6 +9,7 @@ import (
 	"github.com/conclave-voice/conclave/callflow/callinfo"
 	"github.com/conclave-voice/conclave/callflow/member"
 	"github.com/conclave-voice/conclave/conference/roster"
+	"github.com/conclave-voice/conclave/media/offeranswer"
 	"github.com/conclave-voice/conclave/store"
 )
 
@@ -19,6 +20,7 @@ type end struct {
 	call    *call.Call
 	peer    store.CallID // empty while an outbound call rings
 
+	callerCodecs offeranswer.Codecs
 	holdsOther   bool
 	leftBridge   bool         // the party that it has met there is gone, and Ready has yet to see that
 	peerParty    roster.Party // the last one that this call has met in a bridge
@@ -47,6 +49,14 @@ func Other(c *call.Call) *call.Call {
 		return c.Node.Calls.Get(e.peer)
 	}
 	return nil
+}
+
+// CallerCodecs returns the codecs of the party for which a hairpin was made. It returns "" after a failover.
+func CallerCodecs(c *call.Call) offeranswer.Codecs {
+	if e, found := call.Find[*end](c); found {
+		return e.callerCodecs
+	}
+	return ""
 }
 
 // Declare tells the caller's bridge what the service that an inbound call has reached does with the conversation. It does nothing

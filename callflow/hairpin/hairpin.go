@@ -12,6 +12,9 @@ import (
 	"github.com/conclave-voice/conclave/callflow/call"
 	"github.com/conclave-voice/conclave/callflow/custody"
 	"github.com/conclave-voice/conclave/callflow/dialplan"
+	"github.com/conclave-voice/conclave/callflow/leg"
+	"github.com/conclave-voice/conclave/callflow/member"
+	"github.com/conclave-voice/conclave/media/offeranswer"
 	"github.com/conclave-voice/conclave/sip/screening"
 	"github.com/conclave-voice/conclave/sip/signaling"
 	"github.com/conclave-voice/conclave/store"
@@ -34,6 +37,7 @@ type invitation struct {
 	to       dialplan.Target
 	caller   store.CallerIdentity
 	hops     int
+	codecs   offeranswer.Codecs
 
 	admitted store.CallID // guarded by Service.mu
 }
@@ -53,6 +57,11 @@ func (s *Service) Dial(ctx context.Context, c *call.Call, to dialplan.Target, ca
 	c.Row.Transport = strings.ToLower(signaling.Internal)
 	e := s.attach(c)
 	in := &invitation{from: c.Row.ID, payer: c.Charge.Stay.Participant.AccountID, customer: c.Row.CustomerID, to: to, caller: caller, hops: hops}
+	in.codecs = offeranswer.Codecs(member.Of(c).Room().Forward.AudioCodec)
+	e.callerCodecs = in.codecs
+	if to.Handler.Application != store.ApplicationForward || !c.Node.Bridges() { // only a phone is likely to take the caller's codec
+		leg.CodecsOf(c.Leg).Prefer("")
+	}
 	s.mu.Lock()
 	s.ringing[r.CallID] = in
 	s.mu.Unlock()
@@ -76,7 +85,7 @@ func (s *Service) Admit(c *call.Call, invite *signaling.Invite) *call.Rejection 
 	}
 	c.Step("internal", call.OK, "from call "+string(in.from))
 	e := s.attach(c)
-	e.peer = in.from
+	e.peer, e.callerCodecs = in.from, in.codecs
 	e.hasDialog.Set()
 	s.identify(c, in)
 	c.Target, c.Row.To = in.to.Handler, in.to.Name

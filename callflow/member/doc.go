@@ -25,6 +25,7 @@
 //	leave.go                     leaving, and refusals
 //	peer.go                      the call to the second party of a bridge
 //	identity.go, message.go      the identities shown to its parties; their instant messages
+//	bridge.go                    their media, for package bridge
 //	locate.go, router.go         find and enter a conference; package journey decides the next step
 //	move.go                      moves to another focus; suspects.go remembers unreachable nodes
 //	audio.go, video.go           the conference that the caller hears and sees

@@ -81,6 +81,7 @@ func (i *Identity) leg() roster.Leg {
 	if c := i.member.call; i.audio != (audioKind{}) && c.Node.Bridges() {
 		leg.Audio, leg.Events = session.RelayFormat(c.Leg.Media().Agreed()), i.audio.events
 	}
+	leg.Media = i.reportMedia()
 	return leg
 }
 

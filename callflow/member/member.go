@@ -103,6 +103,9 @@ func (m *Member) SetRoom(room *conference.Spec, role store.Role) {
 		Customer: room.CustomerID, Account: account, Language: room.Language, Service: room.ID, ServiceName: room.Name, Role: role,
 	}
 	m.call.LogWith("room", room.ID)
+	if m.Policy().TwoParty {
+		m.service.config.Bridge(m.call)
+	}
 }
 
 // Join starts joining the room's conference. Joined follows, or a refusal as by Refuse.

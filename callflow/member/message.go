@@ -29,13 +29,11 @@ func (s *Service) SendMessage(ctx context.Context, to roster.Party, body signali
 
 // Message sends a MESSAGE in the dialog of a caller of this node.
 func (s *Service) Message(ctx context.Context, m Message) (status int) {
-	s.mu.Lock()
-	to := s.stays[m.To].member
-	s.mu.Unlock()
+	to := s.CallOf(m.To)
 	if to == nil {
 		return 480
 	}
-	dialog := to.call.Leg.Dialog()
+	dialog := to.Leg.Dialog()
 	if dialog == nil { // it is failing over
 		return 480
 	}

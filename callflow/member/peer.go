@@ -83,7 +83,7 @@ func (m *Member) callPeer(a conference.Admission) {
 	m.peer = peerWait{ringing: true, call: p, until: c.Now().Add(c.Node.RingTime)}
 	want := conference.PeerCall(a.Room, a.Participant, a.Caller)
 	want.Over, want.Q850, want.Progress = p.cancelled.Done(), c.HangupCause, call.Progress(c)
-	want.Answered = c.Answered()
+	want.Answered, want.Room.Forward.AudioCodec = c.Answered(), m.Identity.Codecs()
 	want.Failed = func(e store.Ending) {
 		p.fail(e)
 		c.Leg.Wake()

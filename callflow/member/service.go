@@ -71,6 +71,8 @@ type Config struct {
 	MeterVideo func(*call.Call)
 	// Caption does the same before each Changed with captions.
 	Caption func(*call.Call)
+	// Bridge gives a call its Bridge, unless it has one.
+	Bridge func(*call.Call)
 
 	Foci      Foci
 	Handovers focus.Handovers

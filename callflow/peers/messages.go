@@ -50,6 +50,7 @@ const (
 	methodEarlyKey    = "call.early-key"
 	methodCount       = "calls.count"
 	methodMessage     = "call.message"
+	methodOfferFax    = "call.fax"
 	methodReplace     = "call.replace"
 	methodFile        = "recording.read"
 	methodCopy        = "recording.read-copy"

@@ -27,6 +27,7 @@ type Hosting interface {
 	Dialer
 	Transfers
 	Counter
+	Bridges
 }
 
 // Counter has the calls that count toward a limit; a concurrency.Counter.
@@ -42,7 +43,8 @@ func HostingOf(e *callflow.Engine) Hosting {
 		Dialer
 		Transfers
 		Counter
-	}{e.Focus, e.Members, e.Dialer, e.Transfers, e.Limits}
+		Bridges
+	}{e.Focus, e.Members, e.Dialer, e.Transfers, e.Limits, e.Bridges}
 }
 
 // Focus serves callers whom other nodes have answered; a focus.Service.

@@ -3,6 +3,8 @@ package peers
 import (
 	"context"
 
+	"github.com/conclave-voice/conclave/callflow/bridge"
+	"github.com/conclave-voice/conclave/callflow/bridge/negotiation"
 	"github.com/conclave-voice/conclave/callflow/focus"
 	"github.com/conclave-voice/conclave/callflow/member"
 	"github.com/conclave-voice/conclave/callflow/outbound"
@@ -10,6 +12,11 @@ import (
 	"github.com/conclave-voice/conclave/cluster/rpc"
 	"github.com/conclave-voice/conclave/store"
 )
+
+// Bridges passes offers to this node's parties; a bridge.Service.
+type Bridges interface {
+	OfferFax(ctx context.Context, o bridge.FaxOffer) negotiation.Reply
+}
 
 // serveTwoParties registers the methods that go from one leg of a two-party call to the other.
 func serveTwoParties(s *rpc.Server, h Hosting) {
@@ -20,6 +27,9 @@ func serveTwoParties(s *rpc.Server, h Hosting) {
 	rpc.Handle(s, methodEarlyKey, func(_ context.Context, _ certs.Identity, key focus.EarlyKey) (empty, error) {
 		h.EarlyKey(key)
 		return empty{}, nil
+	})
+	rpc.Handle(s, methodOfferFax, func(ctx context.Context, _ certs.Identity, o bridge.FaxOffer) (negotiation.Reply, error) {
+		return h.OfferFax(ctx, o), nil
 	})
 	rpc.Handle(s, methodMessage, func(ctx context.Context, _ certs.Identity, m member.Message) (int, error) {
 		return h.Message(ctx, m), nil
@@ -39,4 +49,9 @@ func (c *Client) EarlyKey(ctx context.Context, node store.Place, key focus.Early
 // Message has a node send an instant message to its caller, and returns the status of that one's endpoint.
 func (c *Client) Message(ctx context.Context, node store.Place, m member.Message) (status int, err error) {
 	return rpc.Call[member.Message, int](ctx, c.rpc, c.identity(node), methodMessage, m)
+}
+
+// OfferFax has a node offer T.38 to its party, and returns the answer.
+func (c *Client) OfferFax(ctx context.Context, node store.Place, o bridge.FaxOffer) (negotiation.Reply, error) {
+	return rpc.Call[bridge.FaxOffer, negotiation.Reply](ctx, c.rpc, c.identity(node), methodOfferFax, o)
 }

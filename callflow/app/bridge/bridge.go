@@ -80,7 +80,7 @@ func (f *forwarder) authorize(m *member.Member) error {
 	if dialled {
 		room.Name = c.Party.User + " to +" + number
 	}
-	room.Forward.AudioCodec, room.Forward.VideoCodecs = c.Audio.Codec(), phonevideo.Codecs(c)
+	room.Forward.VideoCodecs = phonevideo.Codecs(c)
 	room.Video = len(room.Forward.VideoCodecs) > 0
 	m.SetRoom(&room, store.RoleModerator)
 	room.Forward.Hops, room.Forward.Caller = c.Party.Hops, new(c.Forwarded()) // that needs the payer
