@@ -69,7 +69,7 @@ func (c *Call) answerOffer(r *sip.Request) *sip.Response {
 	body := ""
 	switch {
 	case len(r.Body()) > 0:
-		offer, err := understand(r.Body(), c.Codec())
+		offer, err := c.understand(r.Body())
 		if err != nil {
 			c.ear.event(time.Now(), fmt.Sprintf("%s refused: %v", r.Method, err))
 			return response(r, 488, "Not Acceptable Here", c.tag)
@@ -97,7 +97,7 @@ func (c *Call) takeACK(r *sip.Request) {
 		return
 	}
 	c.offered = false
-	answer, err := understand(r.Body(), c.Codec())
+	answer, err := c.understand(r.Body())
 	if err != nil {
 		c.ear.event(time.Now(), fmt.Sprintf("ACK not understood: %v", err))
 		return
@@ -109,6 +109,7 @@ func (c *Call) takeACK(r *sip.Request) {
 func (c *Call) change(r *sip.Request, to remote) {
 	c.ear.event(time.Now(), fmt.Sprintf("%s from %s: audio goes to %v, %s", r.Method, r.Via().Host, to.media, to.direction))
 	c.remote = to
+	c.setFax(to.fax)
 }
 
 func (c *Call) remoteEvent() uint8 {

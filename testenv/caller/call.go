@@ -51,6 +51,7 @@ type Call struct {
 	version   int       // of our session description
 	direction string    // of our last description
 	held      bool
+	fax       bool         // our descriptions have T.38 in place of the audio
 	hadVideo  bool         // so our descriptions keep its m= line
 	inviting  bool         // a re-INVITE of ours is under way
 	offered   bool         // the next ACK answers our offer
@@ -211,7 +212,7 @@ func (c *Call) end(reason string) {
 
 // wanted reports whether we may send audio. mu is held.
 func (c *Call) wanted() bool {
-	return !c.answered.IsZero() && !c.held && c.over.IsZero() && c.remote.wantsAudio()
+	return !c.answered.IsZero() && !c.held && !c.fax && c.over.IsZero() && c.remote.wantsAudio()
 }
 
 // Media returns the RTP socket, for code that handles the audio instead of the phone. It has kernel arrival timestamps, and the phone

@@ -101,6 +101,7 @@ func (c *Call) describe(direction string) string {
 	}
 	local := netip.AddrPortFrom(c.phone.local.Addr(), uint16(udpPort(c.media)))
 	description := describe(local, c.version, direction, c.Codec(), c.ownEvent())
+	description = c.forFax(description)
 	if c.hadVideo = c.hadVideo || c.dial.VideoPort != 0; c.hadVideo {
 		description += describeVideo(c.dial.VideoPort)
 	}
@@ -116,7 +117,7 @@ func (c *Call) accept(invite *sip.Request, res *sip.Response) error {
 
 // confirm is accept with mu held.
 func (c *Call) confirm(invite *sip.Request, res *sip.Response) error {
-	r, err := understand(res.Body(), c.Codec())
+	r, err := c.understand(res.Body())
 	if c.remoteTag == "" {
 		c.recordRoute(res)
 	}

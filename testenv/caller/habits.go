@@ -19,6 +19,10 @@ type Habits struct {
 	Codec pcap.Codec
 	// EventType is the payload type at which the phone receives telephone events, also in its answers; 0: the node's.
 	EventType uint8
+	// NoEvents leaves telephone events out of its descriptions.
+	NoEvents bool
+	// T38 accepts a change to T.38; see Call.OfferFax.
+	T38 bool
 	// SessionRefresh is the interval of the UPDATEs that refresh the calls it has dialled (RFC 4028); 0: none.
 	SessionRefresh time.Duration
 }

@@ -35,7 +35,8 @@ type remote struct {
 	media     netip.AddrPort
 	video     netip.AddrPort
 	direction string // as it sees it
-	event     uint8  // payload type of telephone events
+	fax       bool
+	event     uint8 // payload type of telephone events
 }
 
 // understand parses the remote description, and refuses one without the codec.
