@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/conclave-voice/conclave/callflow/bridge/negotiation"
 	"github.com/conclave-voice/conclave/callflow/call"
 	"github.com/conclave-voice/conclave/media/offeranswer"
 	"github.com/conclave-voice/conclave/sip/signaling"
@@ -177,6 +178,22 @@ func TestBridgeGivesUpOnASlowAnswer(t *testing.T) {
 }
 
 // With another packet time than both parties, their codec would cost the hairpin one more lossy encoding.
+func TestBridgeTakesAByeWhileAnOfferWaits(t *testing.T) {
+	t.Parallel()
+	p := newPair(t, 100*money.Unit)
+	caller, callee := p.adapters(false, audioStream("0"), audioStream("0"))
+	offered := time.Now()
+	callee.reinvite(t38Stream)
+	within(p, caller.offers, "the offer")
+	p.must(callee.dialog.Hangup(t.Context(), signaling.Reason{}))
+	if time.Since(offered) >= negotiation.OfferTimeout {
+		t.Error("the BYE has waited for the offer's timeout, and that time is charged")
+	}
+	caller.answers <- 487
+	within(p, caller.ended, "a BYE")
+	p.nothingLeft()
+}
+
 func TestBridgeKeepsAHairpinLinearIfItCannotRelay(t *testing.T) {
 	testenv.Long(t)
 	t.Parallel()

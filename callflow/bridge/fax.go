@@ -24,6 +24,9 @@ func (p *part) AnswerFax(offer offeranswer.T38) (none offeranswer.T38, _ error) 
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), negotiation.OfferTimeout+turnTimeout)
 	defer cancel()
+	if d := p.call.Leg.Dialog(); d != nil {
+		d.InterruptOnBye(cancel) // or the wait would be charged
+	}
 	reply := p.await(ctx, func(to chan<- negotiation.Reply) {
 		p.respond = to
 		p.handle(negotiation.Offered{T38: offer}, nil)

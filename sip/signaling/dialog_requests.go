@@ -227,7 +227,7 @@ func (uas *dialogServer) remoteAnswer(sdp []byte) (err error) {
 }
 
 // onReinvite: RFC 3261 section 14.2. A CANCEL of a re-INVITE changes nothing: it is
-// answered within a moment.
+// answered within a moment, or a few seconds if the other party of a bridge must agree.
 func (uas *dialogServer) onReinvite(t *serverTx) {
 	d := uas.dialog
 	if bad := checkSessionInterval(t.message, d.endpoint.config.MinSE); bad != nil {

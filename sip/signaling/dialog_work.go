@@ -1,6 +1,7 @@
 package signaling
 
 import (
+	"slices"
 	"time"
 
 	"github.com/jonboulle/clockwork"
@@ -18,6 +19,22 @@ type dialogWorker struct {
 	working bool    // the goroutine is running
 	alarm   clockwork.Timer
 	arrived chan struct{} // tells Dial of a queued event; nil in an inbound call
+	onBye   func()        // see InterruptOnBye; may be nil
+}
+
+// InterruptOnBye is for a handler that waits. It has a BYE that is queued behind that handler call interrupt, which must not block.
+func (d *Dialog) InterruptOnBye(interrupt func()) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	d.worker.onBye = interrupt
+	d.worker.noticeBye()
+}
+
+// noticeBye is called with the lock held.
+func (w *dialogWorker) noticeBye() {
+	if w.onBye != nil && slices.ContainsFunc(w.queue, func(ev event) bool { return ev.tx != nil && ev.tx.method == "BYE" }) {
+		w.onBye()
+	}
 }
 
 // serve starts serving the dialog, whose end the endpoint then waits for. It returns false if the endpoint has stopped.
@@ -45,6 +62,7 @@ func (w *dialogWorker) enqueue(ev event) error {
 		return errQueueFull
 	}
 	w.queue = append(w.queue, ev)
+	w.noticeBye()
 	w.start()
 	w.announce()
 	return nil
