@@ -98,7 +98,7 @@ func TestOutcomeOfACallback(t *testing.T) {
 		f.editAccount(store.AccountEdit{CallsTo: &[]string{"33"}})
 		bob := f.registered("bob")
 		f.logIn(support, "bob")
-		f.awaitEvent(events.TypeQueueDropped, map[string]any{"callId": entry, "from": outsideCaller, "reason": "refused"})
+		f.awaitEvent(store.EventQueueDropped, map[string]any{"callId": entry, "from": outsideCaller, "reason": "refused"})
 		bob.hasNotRung()
 	})
 	t.Run("of an application's queue", func(t *testing.T) {

@@ -19,6 +19,7 @@ const (
 	EventRecordingStopped   EventType = "recording.stopped"
 	EventQueueEntered       EventType = "queue.entered"
 	EventQueueLeft          EventType = "queue.left"
+	EventQueueDropped       EventType = "queue.dropped"
 	EventBalanceChanged     EventType = "balance.changed"
 	EventPresenceChanged    EventType = "presence.changed"
 	// Webhooks get no speaker events, which are too frequent.
@@ -30,9 +31,12 @@ const (
 
 // StreamTypes returns the stream events that a webhook can subscribe to.
 func StreamTypes() []EventType {
-	return []EventType{EventCallStarted, EventCallAnswered, EventCallJoined, EventCallEnded, EventApplicationError, EventConferenceStarted, EventConferenceChanged,
-		EventConferenceEnded, EventParticipantJoined, EventParticipantChanged, EventParticipantLeft, EventRecordingStarted, EventRecordingStopped, EventQueueEntered,
-		EventQueueLeft, EventBalanceChanged, EventPresenceChanged}
+	return []EventType{
+		EventCallStarted, EventCallAnswered, EventCallJoined, EventCallEnded, EventApplicationError,
+		EventConferenceStarted, EventConferenceChanged, EventConferenceEnded,
+		EventParticipantJoined, EventParticipantChanged, EventParticipantLeft, EventRecordingStarted, EventRecordingStopped,
+		EventQueueEntered, EventQueueLeft, EventQueueDropped, EventBalanceChanged, EventPresenceChanged,
+	}
 }
 
 // Streamed reports whether t is one of StreamTypes.

@@ -35,7 +35,7 @@ func Kinds() []Kind {
 		{store.EventCaptionAdded, "A sentence was recognized. Sent only to readers that ask for this type, and are not read-only.", Caption{}},
 		{store.EventQueueEntered, "A caller has entered a queue.", Queue{}},
 		{store.EventQueueLeft, "A caller has left a queue.", Queue{}},
-		{TypeQueueDropped, "A place that was kept for a callback is gone, and the caller was not called.", Dropped{}},
+		{store.EventQueueDropped, "A place that was kept for a callback is gone, and the caller was not called.", Dropped{}},
 		{store.EventBalanceChanged, "A call was charged, or money was added or taken.", Balance{}},
 		{store.EventPresenceChanged, "A SIP user's status or note has changed.", Presence{}},
 	}
@@ -112,9 +112,6 @@ type Queue struct {
 	Result     string           `json:"result,omitempty" enum:"answered,abandoned,left,timeout,callback"`
 	Waited     float64          `json:"waitedSeconds,omitempty"`
 }
-
-// TypeQueueDropped is the type of a Dropped.
-const TypeQueueDropped store.EventType = "queue.dropped"
 
 // Dropped is a callback that a queue has promised, and does not make.
 type Dropped struct {

@@ -22,7 +22,7 @@ func Report(c *call.Call, since time.Time, e events.Queue) {
 // ReportDropped emits queue.dropped.
 func ReportDropped(n *call.Node, a Absentee, reason string) {
 	about := call.About(&callinfo.Call{Customer: a.Customer, Account: a.Account, From: a.Number, To: a.Called})
-	n.Tracing.Events.Emit(events.TypeQueueDropped, about, events.Dropped{
+	n.Tracing.Events.Emit(store.EventQueueDropped, about, events.Dropped{
 		CustomerID: a.Customer, AccountID: a.Account, CallID: a.Origin, From: a.Number, Reason: reason,
 	})
 }

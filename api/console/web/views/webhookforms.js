@@ -13,7 +13,7 @@ const eventTypes = {
   Calls: ['call.started', 'call.answered', 'call.joined', 'call.ended'],
   Conferences: ['conference.started', 'conference.changed', 'conference.ended', 'participant.joined', 'participant.changed',
     'participant.left', 'recording.started', 'recording.stopped'],
-  'Phone system': ['queue.entered', 'queue.left', 'presence.changed', 'application.error'],
+  'Phone system': ['queue.entered', 'queue.left', 'queue.dropped', 'presence.changed', 'application.error'],
 };
 
 /** @type {import('../editor.js').Field} */
