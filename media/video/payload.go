@@ -9,10 +9,12 @@ import "encoding/binary"
 // picture ids need not be rewritten for each of them when the source or the layer changes.
 func Normalize(c Codec, payload []byte) (_ []byte, keyFrame bool) {
 	switch {
+	case c.Opaque():
+		return payload, false
 	case len(payload) < 2:
 		return nil, false
-	case c == H264:
-		return payload, hasSPS(payload)
+	case c == H264: // without a sequence parameter set, a new receiver could not decode the IDR picture that follows
+		return payload, findNAL(payload, nalSPS) != nil
 	}
 	return normalizeVP8(payload)
 }
@@ -47,17 +49,35 @@ func normalizeVP8(b []byte) (_ []byte, keyFrame bool) {
 }
 
 // NAL unit types of H.264 (RFC 6184 section 5.2).
-const nalType, nalSPS, nalSTAPA = 0x1f, 7, 24
+const nalType, nalIDR, nalSPS, nalSTAPA, nalFUA = 0x1f, 5, 7, 24, 28
 
-// hasSPS looks for a sequence parameter set, without which a new receiver could not decode the IDR picture that follows.
-func hasSPS(b []byte) bool {
-	if b[0]&nalType != nalSTAPA {
-		return b[0]&nalType == nalSPS
+// The start bit of an FU header (RFC 6184 section 5.8), and a slice header's first_mb_in_slice of 0.
+const firstFragment, firstSlice = 0x80, 0x80
+
+// BeginsIDR reports whether a decoder of H.264 can begin with the packet, if it has the parameter sets already.
+func (p *Packet) BeginsIDR() bool {
+	if p.Codec != H264 || len(p.Payload) < 2 {
+		return false
 	}
-	for at := 1; at+2 < len(b); at += 2 + int(binary.BigEndian.Uint16(b[at:])) {
-		if b[at+2]&nalType == nalSPS {
-			return true
+	unit := findNAL(p.Payload, nalIDR)
+	return len(unit) > 1 && unit[1]&firstSlice != 0
+}
+
+// findNAL returns the payload from the header of its first NAL unit of a type, or nil.
+func findNAL(b []byte, typ byte) []byte {
+	switch b[0] & nalType {
+	case typ:
+		return b
+	case nalFUA:
+		if b[1]&(firstFragment|nalType) == firstFragment|typ {
+			return b[1:]
+		}
+	case nalSTAPA:
+		for at := 1; at+2 < len(b); at += 2 + int(binary.BigEndian.Uint16(b[at:])) {
+			if b[at+2]&nalType == typ {
+				return b[at+2:]
+			}
 		}
 	}
-	return false
+	return nil
 }

@@ -11,28 +11,6 @@ const (
 	MaxLayers = 4
 )
 
-// Codec is a video codec. The values are part of the protocol between nodes.
-type Codec uint8
-
-const (
-	VP8 Codec = iota + 1
-	H264
-)
-
-// String returns the codec's name in SDP.
-func (c Codec) String() string {
-	if c == H264 {
-		return "H264"
-	}
-	return "VP8"
-}
-
-// MarshalText writes that name.
-func (c Codec) MarshalText() ([]byte, error) { return []byte(c.String()), nil }
-
-// UnmarshalText reads such a name.
-func (c *Codec) UnmarshalText(text []byte) error { return parse(c, text, VP8, H264) }
-
 // Kind distinguishes a participant's sources. The values are part of the protocol between nodes.
 type Kind uint8
 

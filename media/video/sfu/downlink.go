@@ -65,7 +65,7 @@ func (d *downlink) init(p *Peer) {
 		d.codecs, d.numbered = append(d.codecs, f.Codec), d.numbered && f.RTX != 0
 	}
 	for _, ids := range c.Slots {
-		s := &slot{Slot: ids}
+		s := &slot{Slot: ids, output: output{hasParameterSets: c.HasParameterSets}}
 		s.write = func(packet video.Packet) { d.forward(s, packet) }
 		d.slots = append(d.slots, s)
 	}

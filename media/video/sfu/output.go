@@ -7,11 +7,14 @@ import (
 	"github.com/conclave-voice/conclave/media/video/stream"
 )
 
-// output is one unbroken stream to a receiver. It forwards its current layer until its target has a key frame.
+// output is one unbroken stream to a receiver. It forwards its current layer until its target has a key frame. An opaque
+// target is asked for one too, but forwarded at once.
 type output struct {
 	current, target *layer // either may be nil
 	splicer         stream.Splicer
 	write           func(video.Packet)
+
+	hasParameterSets bool // as in PeerConfig
 }
 
 // aim changes the target. nil stops the output at once.
@@ -64,7 +67,7 @@ func (o *output) offer(l *layer, p *video.Packet) {
 	switch {
 	case l == o.current:
 		o.send(p)
-	case p.KeyFrame:
+	case p.KeyFrame, p.Codec.Opaque(), o.hasParameterSets && p.BeginsIDR():
 		o.link(l, l)
 		o.splicer.Switch(p, l.track.room.now)
 		for sequence := p.Sequence; sequence <= l.buffer.Highest(); sequence++ { // p may be a retransmission

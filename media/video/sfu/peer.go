@@ -47,6 +47,8 @@ type PeerConfig struct {
 	InitialBandwidth int
 	// NACK is set if the endpoint retransmits on request. Otherwise a loss makes us ask for a key frame.
 	NACK bool
+	// HasParameterSets is set if the endpoint has got those of its one H.264 source by SDP.
+	HasParameterSets bool
 	// RequestKeyFrame is called beside each PLI, for an endpoint that needs another signal. It may be nil.
 	RequestKeyFrame func()
 	// Unannounced is set for a phone, which does not say whether its camera is on. Its sources exist while packets arrive.

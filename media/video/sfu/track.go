@@ -181,7 +181,7 @@ func (l *layer) forward(received video.Packet) (skipped int) {
 		r.router.load.Lost.Add(uint64(skipped))
 	}
 	l.meter.bytes += len(p.Payload)
-	l.needsKeyFrame = l.needsKeyFrame && !p.KeyFrame
+	l.needsKeyFrame = l.needsKeyFrame && !p.KeyFrame && !p.BeginsIDR() // an output that still waits asks again
 	for _, s := range l.subscribers {
 		l.relay(s.route, p)
 	}
@@ -218,6 +218,7 @@ func (l *layer) tick() {
 	}
 	if l.needsKeyFrame && (l.buffer != nil || !t.local()) && l.keyFrameTimer.due(t.room.now, keyFrameInterval) {
 		t.upstream().requestKeyFrame(l)
+		l.needsKeyFrame = !l.Codec.Opaque() // only the receiver can tell whether that has come
 	}
 }
 
