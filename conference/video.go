@@ -10,7 +10,7 @@ import (
 	"github.com/conclave-voice/conclave/store"
 )
 
-// SetVideo connects the caller's video to the conference, if its policy allows video. nil disconnects it.
+// SetVideo connects the caller's video to the conference, if that has video. nil disconnects it.
 func (c *Caller) SetVideo(p *sfu.Peer) {
 	b := c.branch
 	b.mu.Lock()
@@ -27,11 +27,21 @@ func (c *Caller) SetVideo(p *sfu.Peer) {
 
 // openVideo is called when video is first needed, so that other conferences do not pay for it. The lock is held.
 func (b *Branch) openVideo() {
-	if router := b.host.config.Video; b.video == nil && router != nil && b.policy.Video && b.uses > 0 {
-		b.video = router.NewRoom(sfu.RoomConfig{
-			Customer: string(b.room.CustomerID), MaxSources: cmp.Or(b.room.MaxVideoSenders, store.DefaultVideoSenders), Voices: b.voices,
-		})
+	router := b.host.config.Video
+	if b.video != nil || router == nil || b.uses == 0 || !b.policy.Video && !b.last().partiesHaveVideo() {
+		return
 	}
+	b.video = router.NewRoom(sfu.RoomConfig{
+		Customer: string(b.room.CustomerID), MaxSources: cmp.Or(b.room.MaxVideoSenders, store.DefaultVideoSenders), Voices: b.voices,
+	})
+	if b.segment != nil {
+		b.video.SetRecorder(videoRecorder{b.segment.Video()})
+	}
+}
+
+// partiesHaveVideo reports whether both parties of a bridge negotiate video, which may have begun as a voice call.
+func (v *view) partiesHaveVideo() bool {
+	return v.parties[0].Leg.Video != "" && v.parties[1].Leg.Video != ""
 }
 
 func (b *Branch) closeVideo() {
@@ -44,6 +54,9 @@ func (b *Branch) closeVideo() {
 // settleVideo tells the video room who may see and be seen. Like audio, it uses the latest roster that has a participant. The lock
 // is held.
 func (b *Branch) settleVideo() {
+	if !b.policy.Video {
+		b.openVideo()
+	}
 	if b.video == nil {
 		return
 	}

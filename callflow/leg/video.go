@@ -1,7 +1,9 @@
 package leg
 
 import (
+	"cmp"
 	"context"
+	"math"
 
 	"github.com/conclave-voice/conclave/media/offeranswer"
 )
@@ -9,11 +11,15 @@ import (
 // MediaControlType is that of an INFO that asks for a key frame (RFC 5168).
 const MediaControlType = "application/media_control+xml"
 
+// shortAudioOffer is about the size of an offer without its optional codecs, in bytes.
+const shortAudioOffer = 300
+
 // Video negotiates the video of a leg. Its methods are called by the goroutine that negotiates, with our end of the audio. Whatever
 // fails in them costs only the video.
 type Video interface {
 	// Offer returns the video of our next offer. It must not call the leg's negotiation, whose lock is held.
-	Offer(audio offeranswer.Local) offeranswer.VideoSection
+	// room is the bytes that it should not exceed.
+	Offer(audio offeranswer.Local, room int) offeranswer.VideoSection
 	// Answered takes the answer to that offer.
 	Answered(answer []byte, audio offeranswer.Local)
 	// Answer returns the video of our answer to an offer.
@@ -37,7 +43,7 @@ func (n *negotiation) video(create bool) Video {
 
 func (n *negotiation) offerVideo(audio offeranswer.Local) offeranswer.VideoSection {
 	if v := n.video(false); v != nil {
-		return v.Offer(audio)
+		return v.Offer(audio, cmp.Or(n.size.room, math.MaxInt)-shortAudioOffer)
 	}
 	return offeranswer.VideoSection{}
 }

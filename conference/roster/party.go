@@ -36,7 +36,7 @@ type Leg struct {
 	Audio string `json:"audio,omitempty"`
 	// Events is set if the endpoint takes telephone events.
 	Events bool `json:"events,omitempty"`
-	// Video describes the video that the endpoint wants, for package phonevideo. It is empty if it wants none.
+	// Video describes the video that the endpoint wants, for package phonevideo. It is empty in a voice call.
 	Video string `json:"video,omitempty"`
 }
 

@@ -14,30 +14,17 @@ import (
 
 // Video is negotiated after the audio, which refuses all other streams. VideoSection.Into then replaces one of those refusals.
 
-const (
-	// h264Baseline is the profile-level-id of our offers: Constrained Baseline at level 3.1, which browsers encode and decode.
-	h264Baseline = 0x42e01f
-	// h264Default applies if a format has none (RFC 6184 section 8.1).
-	h264Default = 0x42000a
-	// maxBitrate bounds what is read from a b= line.
-	maxBitrate = 100_000_000
-)
-
-// VideoFormat is a video codec with its payload type.
-type VideoFormat struct {
-	Codec        video.Codec `json:"Codec"`
-	PayloadType  uint8       `json:"PayloadType"`
-	ProfileLevel uint32      `json:"ProfileLevel"` // of H.264
-}
+// maxBitrate bounds what is read from a b= line.
+const maxBitrate = 100_000_000
 
 // VideoLine is an m= line of video, without its addresses and keys.
 type VideoLine struct {
-	Index     int           `json:"Index"`   // among the m= lines
-	Formats   []VideoFormat `json:"Formats"` // one for each codec
-	Profile   Profile       `json:"Profile"`
-	Direction Direction     `json:"Direction"` // as seen from us
-	Mux       bool          `json:"Mux"`
-	Bitrate   int           `json:"Bitrate"` // the most bit/s that its author wants to receive; 0 if it has not said
+	Index     int          `json:"Index"`   // among the m= lines
+	Formats   VideoFormats `json:"Formats"` // one for each codec
+	Profile   Profile      `json:"Profile"`
+	Direction Direction    `json:"Direction"` // as seen from us
+	Mux       bool         `json:"Mux"`
+	Bitrate   int          `json:"Bitrate"` // the most bit/s that its author wants to receive; 0 if it has not said
 	// The feedback that is understood (RFC 4585, RFC 5104). Phones also announce it with RTP/AVP.
 	NACK bool `json:"NACK"`
 	PLI  bool `json:"PLI"`
@@ -51,13 +38,18 @@ type Video struct {
 	Keys               Keys
 }
 
-// NewVideoLine returns the line for the first offer of a call. Unknown codecs are left out.
-func NewVideoLine(codecs []string) VideoLine {
-	v := VideoLine{Index: 1, PLI: true, FIR: true}
-	for _, f := range []VideoFormat{{video.VP8, 120, 0}, {video.H264, 121, h264Baseline}} {
-		if slices.Contains(codecs, f.Codec.String()) {
-			v.Formats = append(v.Formats, f)
-		}
+// NewVideoLine returns a line that adds video to our audio: in the place of video that was refused, or at the end (RFC 3264 section 8.1).
+func NewVideoLine(formats VideoFormats, audio Local) VideoLine {
+	v := VideoLine{Index: 1, Formats: formats, Profile: Profile{Keying: audio.Profile.Keying}, PLI: true, FIR: true}
+	d, err := read([]byte(audio.Refused.Before + "m=audio\n" + audio.Refused.After))
+	if err != nil {
+		return v
+	}
+	v.Index = slices.IndexFunc(d.streams, func(m section) bool { return m.word(0) == "video" })
+	if v.Index < 0 {
+		v.Index = len(d.streams)
+	} else {
+		v.Profile.Mid = d.streams[v.Index].mid()
 	}
 	return v
 }
@@ -98,11 +90,19 @@ func (d *description) video(index int, s stream) Video {
 	if s.heldByAddress {
 		v.Direction = narrow(v.Direction, RecvOnly)
 	}
-	targets := []string{"*"}
 	for _, p := range s.payloads {
-		if f, usable := p.videoFormat(); usable && !v.Has(f.Codec) {
-			v.Formats, targets = append(v.Formats, f), append(targets, fmt.Sprint(p.number))
+		if f, usable := p.videoFormat(); usable && !v.Formats.Has(f.Codec) {
+			v.Formats = append(v.Formats, f)
 		}
+	}
+	v.Formats = v.Formats.bounded()
+	// Feedback is noted for the whole line, so the formats that are preferred decide.
+	preferred, targets := v.Formats.ForRooms(), []string{"*"}
+	if len(preferred) == 0 {
+		preferred = v.Formats
+	}
+	for _, f := range preferred {
+		targets = append(targets, fmt.Sprint(f.PayloadType))
 	}
 	for _, a := range m.attributes {
 		if target, kind, _ := strings.Cut(a.value, " "); a.key == "rtcp-fb" && slices.Contains(targets, target) {
@@ -110,26 +110,6 @@ func (d *description) video(index int, s stream) Video {
 		}
 	}
 	return v
-}
-
-// videoFormat accepts H.264 only as browsers have it, because nothing is transcoded or repacketized.
-func (p payload) videoFormat() (_ VideoFormat, usable bool) {
-	switch {
-	case likeRTCP(p.number):
-	case p.named(video.VP8.String(), video.ClockRate):
-		return VideoFormat{Codec: video.VP8, PayloadType: p.number}, true
-	case p.named(video.H264.String(), video.ClockRate):
-		id, fragments := uint64(h264Default), false
-		for _, parameter := range words(strings.ReplaceAll(strings.ToLower(p.fmtp), ";", " ")) {
-			if value, is := strings.CutPrefix(parameter, "profile-level-id="); is {
-				id, _ = strconv.ParseUint(value, 16, 24)
-			}
-			fragments = fragments || parameter == "packetization-mode=1"
-		}
-		profile, level := id&^0xff, min(id&0xff, h264Baseline&0xff)
-		return VideoFormat{video.H264, p.number, uint32(profile | level)}, fragments && id>>16 == h264Baseline>>16
-	}
-	return VideoFormat{}, false
 }
 
 // readBandwidth takes a b= line. TIAS (RFC 3890) has precedence, because it leaves the headers out.
@@ -144,22 +124,10 @@ func (s *section) readBandwidth(value string) {
 	}
 }
 
-// Has reports whether the line has a codec.
-func (v VideoLine) Has(c video.Codec) bool {
-	return slices.ContainsFunc(v.Formats, func(f VideoFormat) bool { return f.Codec == c })
-}
-
-// WithOneCodec returns the line with only the preferred codec, or else with its first.
-func (v VideoLine) WithOneCodec(preferred video.Codec) VideoLine {
-	i := max(slices.IndexFunc(v.Formats, func(f VideoFormat) bool { return f.Codec == preferred }), 0)
-	v.Formats = v.Formats[i : i+1]
-	return v
-}
-
 // ReadAnswer reads the answer to our offer of this line, and reports whether the peer has accepted it.
 func (v VideoLine) ReadAnswer(answer []byte, audio Local) (Video, bool) {
 	a, found := ReadVideo(answer, audio, v.Profile.Client)
-	a.Formats = slices.DeleteFunc(a.Formats, func(f VideoFormat) bool { return !v.Has(f.Codec) })
+	a.Formats = slices.DeleteFunc(a.Formats, func(f VideoFormat) bool { return !v.Formats.Has(f.Codec) })
 	a.Direction, a.Mux, a.NACK = narrow(v.Direction, a.Direction), a.Mux && v.Mux, a.NACK && v.NACK
 	return a, found && a.Index == v.Index && a.Profile.Keying == v.Profile.Keying && len(a.Formats) > 0
 }
@@ -188,9 +156,9 @@ func (v VideoLine) Write(port uint16, ours Secrets, peer *Keys) VideoSection {
 		line("b=AS:%d", v.Bitrate/1000)
 	}
 	for _, f := range v.Formats {
-		line("a=rtpmap:%d %s/%d", f.PayloadType, f.Codec, video.ClockRate)
-		if f.Codec == video.H264 {
-			line("a=fmtp:%d profile-level-id=%06x;packetization-mode=1", f.PayloadType, f.ProfileLevel)
+		line("a=rtpmap:%d %s/%d", f.PayloadType, f.Codec.Encoding(), video.ClockRate)
+		if fmtp := f.fmtp(); fmtp != "" {
+			line("a=fmtp:%d %s", f.PayloadType, fmtp)
 		}
 	}
 	v.Profile.writeStream(line, Local{Secrets: ours}, peer)

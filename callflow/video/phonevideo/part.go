@@ -1,6 +1,7 @@
 package phonevideo
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"time"
@@ -8,7 +9,6 @@ import (
 	"github.com/conclave-voice/conclave/callflow/call"
 	"github.com/conclave-voice/conclave/callflow/leg"
 	"github.com/conclave-voice/conclave/callflow/member"
-	"github.com/conclave-voice/conclave/media/offeranswer"
 	"github.com/conclave-voice/conclave/media/video"
 	"github.com/conclave-voice/conclave/media/video/sfu"
 )
@@ -33,6 +33,7 @@ type part struct {
 	outdated   bool // the phone has yet to be told that the stream has ended, or of another codec
 	reinviting bool
 	informing  bool
+	infoWaits  bool
 	informedAt time.Time
 	saved      state
 }
@@ -44,7 +45,7 @@ func (p *part) Handle(e call.Event) bool {
 	case member.Joined, member.Changed, call.Tick:
 		p.changed.Store(true)
 	case call.Closing:
-		p.allow(false, "")
+		p.setTerms(terms{})
 	}
 	return false
 }
@@ -66,19 +67,50 @@ func (p *part) review() {
 		return
 	}
 	m.Options.Video = true
-	if p.allow(m.Policy().Video && (m.Joined() || m.Joining() && p.state().allowed), c.Payer.Customer) {
-		p.outdated = true
+	mayOffer := c.Answered() && !p.reinviting && !c.Leg.OnHold()
+	p.outdated = p.setTerms(p.currentTerms()) || p.outdated
+	if mayOffer {
+		p.outdated = p.followOff() || p.outdated
 	}
+	s := p.state()
+	p.announce(s)
 	if !c.Answered() {
 		return
 	}
-	s := p.state()
 	p.connect(s)
 	p.matchCodec(s)
 	p.saveChanges(s)
-	missing := s.allowed && s.peer == nil && s.line != nil && s.line.Direction != offeranswer.Inactive
-	if (missing || p.outdated) && !p.reinviting && !c.Leg.OnHold() {
+	if mayOffer && (s.needsOffer || p.outdated) {
 		p.reinvite()
+	}
+	if p.infoWaits {
+		p.requestKeyFrame()
+	}
+}
+
+// currentTerms keeps the last partner while a bridge has none, as in a failover or a transfer.
+func (p *part) currentTerms() terms {
+	c, m, before := p.call, member.Of(p.call), p.state().terms
+	policy, peer := m.Policy(), m.Identity.Peer()
+	t := terms{expected: policy.Video, bridged: isBridged(c), customer: c.Payer.Customer, recorded: m.State().Recording.On()}
+	if t.bridged {
+		t.proposes, t.partner, t.partnerID = mayAddVideo(c), before.partner, cmp.Or(peer.Participant, before.partnerID)
+		if peer.Participant != "" {
+			t.partner = decodeWish(peer.Leg.Video)
+		}
+	}
+	betweenUsers := t.proposes && (before.allowed || peer.User != "" || t.partner.on())
+	t.allowed = (policy.Video || betweenUsers) && (m.Joined() || m.Joining() && before.allowed)
+	return t
+}
+
+// announce tells the other party of a bridge what the phone wants. A party that withholds its identity may be a user too.
+func (p *part) announce(s state) {
+	identity := &member.Of(p.call).Identity
+	if !s.bridged {
+		identity.SetVideo("")
+	} else if s.allowed || s.proposes && identity.Peer().Withheld {
+		identity.SetVideo(s.wish().encode())
 	}
 }
 
@@ -98,13 +130,18 @@ func (p *part) connect(s state) {
 	} else {
 		c.Step("video", call.OK, fmt.Sprintf("%s, %s", s.agreed.Formats[0].Codec, s.agreed.Profile))
 	}
-	member.Of(c).SetVideo(s.peer)
+	m := member.Of(c)
+	m.Options.Audible = m.Options.Audible || s.bridged // Options.Video has no effect in a voice call
+	m.SetVideo(s.peer)
 }
 
-// matchCodec moves a phone to H.264 when it meets a source that has nothing else. It never moves back, so two phones cannot chase
-// each other.
+// matchCodec moves a phone in a room to H.264 when it meets a source that has nothing else. It never moves back, so two phones cannot
+// chase each other.
 func (p *part) matchCodec(s state) {
-	if s.peer != nil && s.preferred != video.H264 && s.agreed.Has(video.VP8) && s.line.Has(video.H264) && s.peer.SourceLacks(video.VP8) {
+	if s.peer == nil || s.bridged || s.preferred == video.H264 {
+		return
+	}
+	if s.agreed.Formats.Has(video.VP8) && s.line.Formats.Has(video.H264) && s.peer.SourceLacks(video.VP8) {
 		p.prefer(video.H264)
 		p.outdated = true
 	}
@@ -127,10 +164,12 @@ func (p *part) reinvite() {
 	})
 }
 
-// requestKeyFrame may skip a request, because the forwarder repeats it until a key frame comes.
+// requestKeyFrame may skip a request, because the forwarder repeats it until a key frame comes. For an opaque codec it does not.
 func (p *part) requestKeyFrame() {
 	c := p.call
-	if p.informing || c.Now().Sub(p.informedAt) < infoInterval || !c.Active() {
+	tooSoon := p.informing || c.Now().Sub(p.informedAt) < infoInterval
+	p.infoWaits = tooSoon && p.state().preferred.Opaque()
+	if tooSoon || !c.Active() {
 		return
 	}
 	p.informing, p.informedAt = true, c.Now()

@@ -1,6 +1,7 @@
 package phonevideo
 
 import (
+	"sync"
 	"time"
 
 	"github.com/conclave-voice/conclave/callflow/call"
@@ -19,8 +20,13 @@ type Service struct {
 	Pool func() *phone.Pool
 }
 
+// attaching keeps a call from getting two parts, when its dialog and its turn add video at the same time.
+var attaching sync.Mutex
+
 // newPart returns nil if the node has no video, or the call has its part already.
 func (s Service) newPart(c *call.Call) *part {
+	attaching.Lock()
+	defer attaching.Unlock()
 	if _, has := call.Find[*part](c); has || s.Pool == nil {
 		return nil
 	}
@@ -28,7 +34,7 @@ func (s Service) newPart(c *call.Call) *part {
 	if pool == nil {
 		return nil
 	}
-	p := &part{negotiation: negotiation{call: c, pool: pool, preferred: video.VP8}}
+	p := &part{negotiation: negotiation{call: c, pool: pool, choice: choice{preferred: video.VP8}}}
 	c.Attach(p)
 	return p
 }
@@ -39,7 +45,7 @@ func (s Service) Offered(c *call.Call) {
 	case p == nil:
 	case c.Leg.Dialog() == nil: // the call has not begun, so this goroutine owns it
 		member.Of(c).Options.Video = true
-		p.allow(callsUser(c), c.Party.Customer)
+		p.setTerms(terms{allowed: callsUser(c), bridged: callsUser(c) && c.Node.Bridges(), customer: c.Party.Customer})
 	default:
 		reviewed := make(chan struct{})
 		c.Do(func() { p.review(); close(reviewed) })
@@ -57,13 +63,46 @@ func callsUser(c *call.Call) bool {
 	return c.Party.User != "" && c.Target.ID == "" && to.Contact != "" && to.Number() == ""
 }
 
-// Codecs returns the names of the codecs that a caller has offered, or nil if its call has no video.
+func isBridged(c *call.Call) bool { return member.Of(c).Policy().TwoParty && c.Node.Bridges() }
+
+// mayAddVideo reports whether a party of a bridge is the SIP phone of one of the customer's users. Carriers, browsers and the calls of
+// applications are offered no video.
+func mayAddVideo(c *call.Call) bool {
+	m, media := member.Of(c), c.Leg.Media()
+	ownUser := c.Party.User != "" && c.Party.Customer == m.Room().CustomerID
+	return ownUser && !m.Policy().AppControlled && !c.Peer().Internal && media != nil && !media.Agreed().Profile.ICE
+}
+
+// Follow prepares a call for the video that the other party of its bridge has turned on. Call it on the call's turn.
+func (s Service) Follow(c *call.Call) {
+	if isBridged(c) && mayAddVideo(c) && decodeWish(member.Of(c).Identity.Peer().Leg.Video).on() {
+		s.newPart(c)
+	}
+}
+
+// Unshared reports whether a party of a bridge has turned video off, or the two have no format in common. Call it on the call's turn.
+func Unshared(c *call.Call) bool {
+	p, has := call.Find[*part](c)
+	if !has || member.Of(c).Identity.Peer().Leg.Video == "" {
+		return false
+	}
+	s := p.state()
+	return s.bridged && (!s.on() || s.common() == 0)
+}
+
+// Codecs returns the formats that a caller has offered, or nil if its call has no video. Beside older nodes they are bare names.
 func Codecs(c *call.Call) (names []string) {
-	if p, has := call.Find[*part](c); has {
-		if s := p.state(); s.peer != nil && s.line.Direction != offeranswer.Inactive {
-			for _, f := range s.line.Formats {
-				names = append(names, f.Codec.String())
-			}
+	p, has := call.Find[*part](c)
+	if !has {
+		return nil
+	}
+	switch s := p.state(); {
+	case s.peer == nil:
+	case s.bridged:
+		return s.wish().formats.Encode()
+	default:
+		for _, f := range s.wish().formats {
+			names = append(names, f.Codec.String())
 		}
 	}
 	return names
@@ -71,14 +110,14 @@ func Codecs(c *call.Call) (names []string) {
 
 // Offer makes an outbound call offer video with the result of Codecs. Call it before dialling.
 func (s Service) Offer(c *call.Call, codecs []string) {
-	line := offeranswer.NewVideoLine(codecs)
-	if len(line.Formats) == 0 {
+	formats := offeranswer.DecodeVideoFormats(codecs...)
+	if len(formats) == 0 {
 		return
 	}
 	if p := s.newPart(c); p != nil {
 		member.Of(c).Options.Video = true
-		p.line, p.firstOffer = &line, true
-		p.allow(true, c.Payer.Customer)
+		p.choice.calling = true
+		p.setTerms(terms{allowed: true, bridged: c.Node.Bridges(), customer: c.Payer.Customer, partner: wish{formats: formats}})
 	}
 }
 

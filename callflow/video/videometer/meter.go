@@ -9,6 +9,7 @@ import (
 	"github.com/conclave-voice/conclave/callflow/call"
 	"github.com/conclave-voice/conclave/callflow/call/mediastats"
 	"github.com/conclave-voice/conclave/callflow/member"
+	"github.com/conclave-voice/conclave/callflow/video/phonevideo"
 	"github.com/conclave-voice/conclave/internal/fault"
 	"github.com/conclave-voice/conclave/media/video/sfu"
 	"github.com/conclave-voice/conclave/store"
@@ -32,7 +33,7 @@ type meter struct {
 	suspended sfu.Notice
 	retryAt   time.Time
 	checkAt   time.Time
-	// peer is the other party of a bridge, and received the number of packets that the call had got before it.
+	// peer is the other party of a bridge, and received the number of packets that the call had got before it, or while they shared no video.
 	peer     store.ParticipantID
 	received uint64
 }
@@ -82,6 +83,10 @@ func (m *meter) tick(now time.Time) {
 			m.received = stats.PacketsOut
 		}
 		m.peer = peer
+	}
+	if phonevideo.Unshared(m.call) {
+		m.received = stats.PacketsOut
+		return
 	}
 	switch period := m.period(); {
 	case m.suspended != "":
@@ -145,7 +150,7 @@ func (m *meter) begin(since time.Time) {
 // checkSwitch stops the video if the operator has turned it off for the account. Any other error is left to begin.
 func (m *meter) checkSwitch() {
 	c := m.call
-	if m.member.Video() == nil || !m.member.Policy().Video || m.suspended != "" {
+	if policy := m.member.Policy(); m.member.Video() == nil || !policy.Video && !policy.TwoParty || m.suspended != "" {
 		return
 	}
 	m.checkAt = c.Now().Add(checkInterval)

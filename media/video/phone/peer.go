@@ -44,6 +44,7 @@ type peer struct {
 	stream *Stream
 	line   offeranswer.VideoLine
 	in     []sfu.Format
+	sprop  bool // our description has parameter sets
 	ssrc   uint32
 	firs   uint8 // the sequence number of FIR, guarded by the room's lock
 
@@ -53,11 +54,11 @@ type peer struct {
 }
 
 func newPeer(s *Stream, line offeranswer.VideoLine, ours []offeranswer.VideoFormat) *peer {
-	p := &peer{stream: s, line: line, in: formatsOf(ours, line.Formats), ssrc: rand.Uint32()}
+	p := &peer{stream: s, line: line, in: formatsOf(ours, line.Formats), sprop: hasParameterSets(ours), ssrc: rand.Uint32()}
 	p.camera.Codec = line.Formats[0].Codec
 	p.Peer = s.pool.router.NewPeer(sfu.PeerConfig{
 		Transport: &s.transport, In: p.in, Out: formatsOf(line.Formats), Slots: []sfu.Slot{{SSRC: p.ssrc}}, CNAME: s.call.CNAME,
-		InitialBandwidth: initialBandwidth, NACK: line.NACK, RequestKeyFrame: p.requestKeyFrame, Unannounced: true,
+		InitialBandwidth: initialBandwidth, NACK: line.NACK, RequestKeyFrame: p.requestKeyFrame, Unannounced: true, HasParameterSets: p.sprop,
 	})
 	return p
 }
@@ -69,8 +70,13 @@ func formatsOf(lists ...[]offeranswer.VideoFormat) (formats []sfu.Format) {
 	return formats
 }
 
+func hasParameterSets(formats []offeranswer.VideoFormat) bool {
+	return slices.ContainsFunc(formats, offeranswer.VideoFormat.HasParameterSets)
+}
+
 func (p *peer) serves(line offeranswer.VideoLine, ours []offeranswer.VideoFormat) bool {
-	return slices.Equal(p.in, formatsOf(ours, line.Formats)) && line.NACK == p.line.NACK && line.PLI == p.line.PLI && line.FIR == p.line.FIR
+	return slices.Equal(p.in, formatsOf(ours, line.Formats)) && p.sprop == hasParameterSets(ours) &&
+		line.NACK == p.line.NACK && line.PLI == p.line.PLI && line.FIR == p.line.FIR
 }
 
 // direct applies a line's direction and bitrate.

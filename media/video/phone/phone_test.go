@@ -135,7 +135,7 @@ func TestKeyFrameRequests(t *testing.T) {
 	for _, method := range []string{"PLI", "FIR", "INFO"} {
 		t.Run(method, func(t *testing.T) {
 			t.Parallel()
-			pool, c, line := startPool(t), callOf("a"), offeranswer.NewVideoLine([]string{"VP8"})
+			pool, c, line := startPool(t), callOf("a"), offeranswer.NewVideoLine(offeranswer.DecodeVideoFormats("VP8 120"), offeranswer.Local{})
 			informed, inform := context.WithCancel(t.Context())
 			defer inform()
 			c.RequestKeyFrame, line.PLI, line.FIR = inform, method == "PLI", method == "FIR"

@@ -17,6 +17,7 @@ import (
 	"github.com/conclave-voice/conclave/media/offeranswer"
 	"github.com/conclave-voice/conclave/media/secure"
 	"github.com/conclave-voice/conclave/media/sockets"
+	"github.com/conclave-voice/conclave/media/video"
 	"github.com/conclave-voice/conclave/media/video/sfu"
 )
 
@@ -124,6 +125,14 @@ func (s *Stream) Peer() *sfu.Peer {
 		return p.Peer
 	}
 	return nil
+}
+
+// Codec returns the one that the phone sends, of those that are agreed. Call it after Apply.
+func (s *Stream) Codec() video.Codec {
+	p := s.peer.Load()
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return p.camera.Codec
 }
 
 // read takes one datagram at a time. A batch reader's buffers would be most of a phone's memory.
