@@ -104,7 +104,7 @@ func New(c Config) *Engine {
 	e.Members = member.New(e.Node, member.Config{
 		Host: c.Host, Locator: c.Locator, Focus: e.Focus, CallOut: func(want conference.CallOut) { e.Dialer.CallOut(want) },
 		Foci: c.Cluster.Foci, Handovers: c.Cluster.Handovers, EncryptsTo: c.Cluster.EncryptsTo, FocusTimeout: c.Cluster.FocusTimeout,
-		MeterVideo: videometer.Attach, Caption: c.Captions.Attach, Directory: e.Directory,
+		MeterVideo: videometer.Attach, Caption: c.Captions.Attach, OfferVideo: e.video.Follow, Directory: e.Directory,
 		Bridge: func(of *call.Call) { e.Bridges.Attach(of) },
 	})
 	e.Bridges = bridge.New(e.Node, e.Members, c.Cluster.Foci, c.Cluster.Links)

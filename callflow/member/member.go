@@ -281,6 +281,9 @@ func (m *Member) changed(st roster.ParticipantState) {
 	if st.Captions != nil {
 		m.service.config.Caption(c)
 	}
+	if st.Peer.Leg.Video != "" {
+		m.service.config.OfferVideo(c)
+	}
 	c.Emit(Changed{st})
 	c.Failover.Save()
 	c.Publish()

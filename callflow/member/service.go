@@ -71,6 +71,8 @@ type Config struct {
 	MeterVideo func(*call.Call)
 	// Caption does the same before each Changed with captions.
 	Caption func(*call.Call)
+	// OfferVideo does the same before each Changed in which the other party of a bridge has video.
+	OfferVideo func(*call.Call)
 	// Bridge gives a call its Bridge, unless it has one.
 	Bridge func(*call.Call)
 
