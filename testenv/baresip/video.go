@@ -18,6 +18,7 @@ type VideoCodec string
 
 const (
 	VP8  VideoCodec = "vp8"
+	VP9  VideoCodec = "vp9"
 	H264 VideoCodec = "avcodec"
 )
 

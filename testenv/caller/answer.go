@@ -75,10 +75,10 @@ func (c *Call) answerOffer(r *sip.Request) *sip.Response {
 			return response(r, 488, "Not Acceptable Here", c.tag)
 		}
 		c.change(r, offer)
-		body = c.describe(offer.answering(c.held))
+		body = c.describe(offer.answering(c.held), true)
 	case r.Method == sip.INVITE: // our offer; its answer comes with the ACK
 		c.offered = true
-		body = c.describe(sendRecv)
+		body = c.describe(sendRecv, false)
 	}
 	c.follow(r.Contact())
 	if body != "" {

@@ -24,6 +24,8 @@ type Dial struct {
 	Apart bool
 	// VideoPort makes the call offer VP8 at a port that somebody else serves; 0: no video.
 	VideoPort int
+	// VideoFormats replace VP8. An answer has the first of them that was offered.
+	VideoFormats []VideoFormat
 	// Headers are added to the first INVITE, such as "Privacy: id".
 	Headers []string
 
@@ -50,6 +52,7 @@ type Call struct {
 	transfer  chan int  // gets the final status of a transfer; nil before the first
 	version   int       // of our session description
 	direction string    // of our last description
+	video     string    // likewise
 	held      bool
 	fax       bool         // our descriptions have T.38 in place of the audio
 	hadVideo  bool         // so our descriptions keep its m= line

@@ -89,23 +89,19 @@ func (c *Call) invite(direction string) *sip.Request {
 // addDescription makes our session description the body of a request. mu is held.
 func (c *Call) addDescription(r *sip.Request, direction string) {
 	r.AppendHeader(sip.NewHeader("Content-Type", "application/sdp"))
-	r.SetBody([]byte(c.describe(direction)))
+	r.SetBody([]byte(c.describe(direction, r.Method == sip.ACK)))
 }
 
 // describe is our session description; its version grows when it differs from the last
 // (RFC 3264 section 8). mu is held.
-func (c *Call) describe(direction string) string {
-	if direction != c.direction {
+func (c *Call) describe(direction string, answers bool) string {
+	video := c.describeVideo(answers)
+	if direction != c.direction || video != c.video {
 		c.version++
-		c.direction = direction
+		c.direction, c.video = direction, video
 	}
 	local := netip.AddrPortFrom(c.phone.local.Addr(), uint16(udpPort(c.media)))
-	description := describe(local, c.version, direction, c.Codec(), c.ownEvent())
-	description = c.forFax(description)
-	if c.hadVideo = c.hadVideo || c.dial.VideoPort != 0; c.hadVideo {
-		description += describeVideo(c.dial.VideoPort)
-	}
-	return description
+	return c.forFax(describe(local, c.version, direction, c.Codec(), c.ownEvent())) + video
 }
 
 // accept takes the 2xx to an INVITE: the dialog is as it says.

@@ -107,7 +107,7 @@ func (c *Call) pickUp(invite *sip.Request) *sip.Response {
 	res := response(invite, 200, "OK", c.tag)
 	res.AppendHeader(&sip.ContactHeader{Address: c.contact})
 	res.AppendHeader(sip.NewHeader("Content-Type", "application/sdp"))
-	res.SetBody([]byte(c.describe(c.remote.answering(false))))
+	res.SetBody([]byte(c.describe(c.remote.answering(false), true)))
 	c.answered = time.Now()
 	c.ear.event(time.Now(), fmt.Sprintf("answered, audio goes to %v, %s", c.remote.media, c.remote.direction))
 	return res

@@ -37,6 +37,9 @@ type remote struct {
 	direction string // as it sees it
 	fax       bool
 	event     uint8 // payload type of telephone events
+
+	hasVideoLine bool
+	videoFormats []VideoFormat
 }
 
 // understand parses the remote description, and refuses one without the codec.

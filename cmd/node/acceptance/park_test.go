@@ -22,6 +22,7 @@ import (
 // The tones of an outside caller, of the users and of the customer's music.
 var parkTones = map[string]int{
 	"outside": int(tone.Caller(0)), "bob": int(tone.Caller(1)), "cat": int(tone.Caller(2)), "music": int(tone.Caller(3)),
+	"ann": int(tone.Caller(4)),
 }
 
 // reception is an office whose number rings bob, and whose other user is cat.

@@ -101,7 +101,8 @@ func TestVideoCallBetweenUsers(t *testing.T) {
 			must(t, err)
 		}
 	}
-	ann := register("ann", a, 0, baresip.Options{Camera: baresip.Red, VideoCodecs: bothCodecs})
+	allCodecs := []baresip.VideoCodec{baresip.VP8, baresip.H264, baresip.VP9}
+	ann := register("ann", a, 0, baresip.Options{Camera: baresip.Red, VideoCodecs: allCodecs})
 	audio := register("audio", b, 1, baresip.Options{})
 	hears := func() { must(t, ann.Hears(ctx, tone.Caller(1), 300*time.Millisecond)) }
 	talk(audio, b, ann, hears)
@@ -114,7 +115,7 @@ func TestVideoCallBetweenUsers(t *testing.T) {
 		t.Error("video is charged although the callee has none")
 	}
 	for user, o := range map[string]baresip.Options{
-		"vp8": {Encryption: baresip.SDES}, "h264": {VideoCodecs: onlyH264},
+		"vp8": {Encryption: baresip.SDES}, "h264": {VideoCodecs: onlyH264}, "vp9": {VideoCodecs: []baresip.VideoCodec{baresip.VP9}},
 		"both": {VideoCodecs: []baresip.VideoCodec{baresip.H264, baresip.VP8}},
 	} {
 		o.Camera = baresip.Blue
