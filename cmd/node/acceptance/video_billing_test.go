@@ -117,6 +117,10 @@ func TestVideoIsNotChargedInAParkSlot(t *testing.T) {
 	bob := deskPhone(t, ctx, 1, "bob", n.SIP(), baresip.Options{Camera: baresip.Blue, Answers: true})
 	must(t, ann.Call(ctx, "bob", n.SIP()))
 	seeEachOther(t, ctx, ann, bob)
+	for range 25 { // the meter samples once a second, which is ten pictures
+		_, err := ann.Picture(ctx)
+		must(t, err)
+	}
 	must(t, bob.Transfer(ctx, "sip:*701@"+n.SIP()))
 	_, err := bob.Closed(ctx)
 	must(t, err)
