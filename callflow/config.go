@@ -127,6 +127,8 @@ type Cluster struct {
 	FocusTimeout func(site string) time.Duration
 	// Watch returns a test for whether another node has fallen silent since now, or has stopped or restarted.
 	Watch func(store.Place) func() (silent, gone bool)
+	// Silent reports whether no node of a site answers.
+	Silent call.SilentSites
 }
 
 // Applications has the customer applications.

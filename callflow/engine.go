@@ -105,7 +105,7 @@ func New(c Config) *Engine {
 		Host: c.Host, Locator: c.Locator, Focus: e.Focus, CallOut: func(want conference.CallOut) { e.Dialer.CallOut(want) },
 		Foci: c.Cluster.Foci, Handovers: c.Cluster.Handovers, EncryptsTo: c.Cluster.EncryptsTo, FocusTimeout: c.Cluster.FocusTimeout,
 		MeterVideo: videometer.Attach, Caption: c.Captions.Attach, OfferVideo: e.video.Follow, Directory: e.Directory,
-		Bridge: func(of *call.Call) { e.Bridges.Attach(of) },
+		Bridge: func(of *call.Call) { e.Bridges.Attach(of) }, Silent: c.Cluster.Silent,
 	})
 	e.Bridges = bridge.New(e.Node, e.Members, c.Cluster.Foci, c.Cluster.Links)
 	e.Registrar = registrar.NewService(e.Node, c.Admission.Realm, c.Cluster.Registrars)
@@ -114,7 +114,7 @@ func New(c Config) *Engine {
 	e.Dialer = outbound.New(e.Node, outbound.Config{
 		Directory: e.Directory, Registrar: e.Registrar, Trunks: c.Trunks, Carriers: c.Carriers, Prepare: e.prepareOutbound,
 		EarlyMedia: earlymedia.Service{Host: c.Host, Locator: c.Locator, Peers: c.Cluster.Foci, Links: c.Cluster.Links},
-		Sites:      c.Cluster.Foci, Ringers: c.Cluster.Registrars, Watch: c.Cluster.Watch, Inside: e.hairpins,
+		Sites:      c.Cluster.Foci, Ringers: c.Cluster.Registrars, Watch: c.Cluster.Watch, Silent: c.Cluster.Silent, Inside: e.hairpins,
 		Service: e.apps.service, Applications: c.Admission.Applications, Video: e.video,
 	})
 	e.Transfers = transfer.New(e.Node, e.Dialer, e.Directory, c.Cluster.Foci)

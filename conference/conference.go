@@ -162,6 +162,9 @@ func (c *Conference) seat(a Admission) (*Seat, error) {
 	if a.State == nil && !a.Traits.Program && c.transfer.awaitsTransferee(c.roster) { // the target would talk to the transferor
 		return nil, ErrGone
 	}
+	if a.Late && !c.roster.LacksParty(a.Participant) {
+		return nil, ErrGone
+	}
 	if a.State == nil || a.Newcomer { // a rejoining participant already had a seat
 		if err := c.roster.Admits(a.Role); err != nil {
 			return nil, err

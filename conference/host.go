@@ -181,6 +181,8 @@ type Admission struct {
 	// Newcomer is set if the participant comes from a local conference after a partition, and has never been in this one. The
 	// lock, the lobby and the participant limit then apply.
 	Newcomer bool `json:"Newcomer,omitempty"`
+	// Late is set for a callee who has waited for the end of a partition. Another party may have taken its place in the bridge.
+	Late bool `json:"Late,omitempty"`
 	// Ingress is the node that has the call of a bridge's party.
 	Ingress store.Place `json:"Ingress,omitzero"`
 	// Transfer is the roster.ParticipantState.Transfer that such a party had in the previous conference.

@@ -48,6 +48,8 @@ type TransferCall struct {
 	Recall bool
 	// Failed is called if the callee does not join. reason is empty unless the call was refused.
 	Failed func(ending store.Ending, reason string)
+	// OnCutOff sets Attempt.CutOff for the parties.
+	OnCutOff func()
 }
 
 // transfer is a bridge's last Attempt. The conference's lock guards it.
@@ -173,6 +175,16 @@ func (c *Conference) callTarget(r *roster.Roster, t *transfer, recall bool) {
 				return nil, nil
 			}
 			return c.failTransfer(r, now, ending, reason), nil
+		})
+	}
+	want.OnCutOff = func() {
+		_ = c.command(func(*roster.Roster, time.Time) ([]roster.Event, error) {
+			if t.redial != nil {
+				t.redial = new(*t.redial) // the parties read the old one
+				t.redial.CutOff = true
+				c.publish(nil)
+			}
+			return nil, nil
 		})
 	}
 	c.host.config.CallOut(CallOut{Room: *c.room, Over: ringing, Transfer: want})

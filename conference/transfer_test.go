@@ -73,3 +73,27 @@ func TestATargetWaitsForTheTransfereeAtANewFocus(t *testing.T) {
 		t.Errorf("the transferor is released with %s", cause)
 	}
 }
+
+func TestALateCalleeJoinsOnlyWhereAPartyIsMissing(t *testing.T) {
+	h := newHall(t, func(c *Config, room *Spec) { room.TwoParty, c.CallOut = true, func(CallOut) {} })
+	expect := func(when string, want error) {
+		t.Helper()
+		s, err := h.host.Admit(t.Context(), Admission{
+			Room: h.room, Role: store.RoleSpeaker, Participant: store.NewParticipantID(), Kind: store.KindMain, Epoch: h.epoch, Late: true,
+		})
+		if !errors.Is(err, want) {
+			t.Errorf("%s: %v, want %v", when, err, want)
+		}
+		if err == nil {
+			s.Cancel()
+		}
+	}
+	h.join(store.RoleModerator)
+	expect("the caller is alone", nil)
+	other := h.join(store.RoleSpeaker)
+	expect("another party has answered", ErrGone)
+	if err := other.seat.Transfer(Transfer{Attempt: &Attempt{ID: 1, Transferor: other.id}}); err != nil {
+		t.Fatal(err)
+	}
+	expect("that one is being replaced", nil)
+}

@@ -24,6 +24,7 @@
 //	part.go                      reacts to the events of the call
 //	leave.go                     leaving, and refusals
 //	peer.go                      the call to the second party of a bridge
+//	callee.go                    that party's wait for its caller, after its answer
 //	identity.go, message.go      the identities shown to its parties; their instant messages
 //	bridge.go                    their media, for package bridge
 //	locate.go, router.go         find and enter a conference; package journey decides the next step

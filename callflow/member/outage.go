@@ -132,6 +132,8 @@ func (o *outage) observe() {
 		o.begin(now.Add(-max(m.call.Failover.Outage(), m.route.journey.Took(now))))
 	case m.participantState.PeerLost: // after a stall, the node learns of it late
 		o.begin(now.Add(-m.call.Failover.Outage()))
+	case m.transfer != nil && m.transfer.CutOff && !m.participantState.Connected: // the transferor has left
+		o.begin(now)
 	case o.lasts():
 		o.back = now
 	case now.Sub(o.back) >= steadyTime:

@@ -181,7 +181,7 @@ func (m part) Handle(e call.Event) (consumed bool) {
 	case *call.Ending:
 		m.outage.shorten(e)
 		if !m.HasJoined() {
-			e.At = call.Earliest(e.At, m.peer.missedAt)
+			e.At = call.Earliest(e.At, m.peer.callee.missedAt)
 		}
 	case call.CanMove:
 		return m.Joined() && !m.peer.ringing

@@ -17,26 +17,15 @@ const (
 	relayInterval = 500 * time.Millisecond
 	// relayTimeout is how long the second party rings on for a transferee.
 	relayTimeout = 45 * time.Second
-	// callerTime is how long a callee who has answered waits for a caller whose focus has failed.
-	callerTime = 4 * time.Second
 )
 
 // peerWait is a caller's wait for the second party of its bridge. The caller's own node places that call and waits for it, and not
 // the focus. So the focus may move or fail while it rings.
 type peerWait struct {
-	ringing  bool
-	call     *peerCall // nil if the application has placed it
-	until    time.Time // when the caller gives that call up
-	missedAt time.Time // when a callee first found its bridge without the caller, or zero
-}
-
-// awaitsCaller reports whether a callee tries again to join a bridge that has no caller. That one may be on its way to a new focus.
-func (w *peerWait) awaitsCaller(m *Member) bool {
-	if m.HasJoined() || m.service.config.Foci == nil {
-		return false
-	}
-	w.missedAt = cmp.Or(w.missedAt, m.call.Now())
-	return m.call.Now().Sub(w.missedAt) < callerTime
+	ringing bool
+	call    *peerCall // nil if the application has placed it
+	until   time.Time // when the caller gives that call up
+	callee  calleeWait
 }
 
 // expire fails a call that has rung for as long as the node allows, however often it was forwarded.

@@ -85,6 +85,9 @@ func (r *router) attempt() {
 	m, c := r.member, r.member.call
 	reached := "locate"      // the trace step
 	defer r.endVoided(false) // after a panic
+	if !c.Now().Before(r.journey.Due()) && m.peer.callee.awaitsRepair(m) {
+		r.journey.Begin(c.Now(), false)
+	}
 	for step := r.journey.Next(c.Now()); ; {
 		switch step.Kind {
 		case journey.Locate:
@@ -102,9 +105,9 @@ func (r *router) attempt() {
 				return
 			}
 			failure := failureOf(reached, err)
-			if errors.Is(err, conference.ErrGone) && m.peer.awaitsCaller(m) {
+			if errors.Is(err, conference.ErrGone) && m.peer.callee.awaitsCaller(m) {
 				failure, r.seeksMain = journey.Transient, step.Where.Kind == store.KindLocal
-				if !r.seeksMain {
+				if !r.seeksMain && !m.peer.callee.reclaims(m) {
 					r.quorumless = m.service.findQuorumless(m.room.ID, step.Where.Focus.Site)
 				}
 			}
@@ -158,7 +161,7 @@ func (r *router) enter(where sites.Assignment) (step string, err error) {
 	}
 	a := r.admission(where)
 	a.Role, a.Muted, a.Traits, a.State = m.role, m.Options.Muted, m.Options.Traits, m.Options.Resume
-	a.CallsPeer, a.From = m.callsPeer(), m.audio.mixed
+	a.CallsPeer, a.From, a.Late = m.callsPeer(), m.audio.mixed, m.peer.callee.isLate()
 	if m.Policy().CountsTowardLimit {
 		account, err := m.service.config.Directory.Account(ctx, store.Scope{}, m.room.AccountID)
 		if err != nil {

@@ -82,6 +82,8 @@ type Config struct {
 	EncryptsTo func(store.Place) bool
 	// FocusTimeout returns how long a focus at a site may be silent before it counts as lost. The default is 1.5 s.
 	FocusTimeout func(site string) time.Duration
+	// Silent reports whether no node of a site answers.
+	Silent call.SilentSites
 }
 
 // Service is the ingress role of a node. Any goroutine may use it.

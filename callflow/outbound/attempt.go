@@ -8,6 +8,8 @@ import (
 	"sync"
 	"time"
 
+	"github.com/jonboulle/clockwork"
+
 	"github.com/conclave-voice/conclave/callflow/call"
 	"github.com/conclave-voice/conclave/callflow/dialplan"
 	"github.com/conclave-voice/conclave/callflow/dialplan/routing"
@@ -167,12 +169,17 @@ func (a *attempt) ring() (answered bool) {
 	}
 	c.Failover.Awake()
 	var watcher sync.WaitGroup
+	watching, stop := context.WithCancel(context.Background())
+	defer stop()
 	watcher.Go(func() {
-		defer cancel(nil)
-		a.watch(ctx, cancel)
+		a.watch(watching, cancel)
+		cancel(nil)
+		for range pacing.Every(watching, clockwork.NewRealClock(), call.StallInterval) { // an answer may still wait for its fork
+			c.Failover.Awake()
+		}
 	})
 	answered = a.ringTarget(ctx)
-	cancel(nil)
+	stop()
 	watcher.Wait()
 	c.Failover.Awake()
 	switch {

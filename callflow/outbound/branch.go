@@ -7,17 +7,12 @@ import (
 	"time"
 
 	"github.com/conclave-voice/conclave/billing"
-	"github.com/conclave-voice/conclave/callflow/call"
 	"github.com/conclave-voice/conclave/callflow/dialplan"
 	"github.com/conclave-voice/conclave/callflow/dialplan/identity"
 	"github.com/conclave-voice/conclave/callflow/outbound/gate"
-	"github.com/conclave-voice/conclave/internal/pacing"
 	"github.com/conclave-voice/conclave/sip/signaling"
 	"github.com/conclave-voice/conclave/store"
 )
-
-// reportPause is between two attempts to report an answer.
-const reportPause = 200 * time.Millisecond
 
 // Ring makes one call of a fork of the node from. It does not wait.
 func (d *Dialer) Ring(from store.Place, r Ringing) error {
@@ -41,13 +36,13 @@ func (d *Dialer) Ring(from store.Place, r Ringing) error {
 // branchInvitation returns the invitation of a call that reports to a fork of the node from. amend adds to each report.
 func (d *Dialer) branchInvitation(from store.Place, r Ringing, amend func(*Rung)) Invitation {
 	var hasStay, orphaned, unreached atomic.Bool
-	report := func(progress Rung) bool {
+	report := func(progress Rung, waits func() bool) bool {
 		amend(&progress)
 		progress.Call, progress.HasStay = r.Call, hasStay.Load()
 		if from == d.node.Place {
 			return d.Rung(progress)
 		}
-		wanted, err := sendReport(d, from, r, progress)
+		wanted, err := sendReport(d, from, r, progress, waits)
 		if errors.Is(err, errOrphaned) {
 			orphaned.Store(true)
 			return true
@@ -61,9 +56,9 @@ func (d *Dialer) branchInvitation(from store.Place, r Ringing, amend func(*Rung)
 		unreached.Store(err != nil)
 		return wanted && err == nil
 	}
-	refusal := func() *signaling.Reason {
+	refusal := func(waits func() bool) *signaling.Reason {
 		switch {
-		case report(Rung{Answered: true}):
+		case report(Rung{Answered: true}, waits):
 			return nil
 		case unreached.Load():
 			return new(signaling.NodeLost)
@@ -74,8 +69,8 @@ func (d *Dialer) branchInvitation(from store.Place, r Ringing, amend func(*Rung)
 		Room: r.Room, Role: r.Role, By: r.By, App: r.App, id: r.Call, shown: identity.Presentation{Number: r.Caller},
 		Parallel: r.Parallel, Waiting: waitingAt(d, from, r.Call, r.RingTime),
 		forked:    forkedCall{phone: r.Phone, refusal: refusal},
-		Joined:    func() { d.node.Tasks.Notify(func(context.Context) { report(Rung{}) }) },
-		OnOutcome: func(e store.Ending) { report(Rung{Cause: e.Cause, Status: e.Status, Q850: e.Q850}) },
+		Joined:    func() { d.node.Tasks.Notify(func(context.Context) { report(Rung{}, nil) }) },
+		OnOutcome: func(e store.Ending) { report(Rung{Cause: e.Cause, Status: e.Status, Q850: e.Q850}, nil) },
 	}
 	if r.Agent {
 		in.Delivery = DeliverToAgent
@@ -98,46 +93,6 @@ func (d *Dialer) branchInvitation(from store.Place, r Ringing, amend func(*Rung)
 	return in
 }
 
-// errOrphaned means that an answered call goes on without its fork.
-var errOrphaned = errors.New("the node of the fork is lost")
-
-// sendReport sends a report to the fork at another node. An answer is repeated for as long as that node waits for a silent one,
-// because a short partition breaks the connection. A transfer's is not: the bridge's next focus would call the target again.
-func sendReport(d *Dialer, to store.Place, r Ringing, report Rung) (wanted bool, err error) {
-	ctx, cancel := context.WithTimeout(context.Background(), call.StallGrace)
-	defer cancel()
-	send := func(timeout time.Duration) (bool, error) {
-		ctx, cancel := context.WithTimeout(ctx, timeout)
-		defer cancel()
-		return d.config.Ringers.Rung(ctx, to, report)
-	}
-	timeout := call.StallGrace
-	switch {
-	case !report.Answered:
-		return send(rpcTimeout)
-	case r.Transfer:
-		if wanted, err = send(rpcTimeout / 2); err != nil {
-			err = errOrphaned // the bridge decides instead: it takes one target
-		}
-		return wanted, err
-	case r.Waiting != "":
-		timeout = claimTimeout
-	}
-	for first := true; ; first = false {
-		// A node that has stalled refuses while its waiting caller rejoins, or is at another node.
-		wanted, err = send(timeout)
-		if node, waits := d.node.Activity.NodeOf(r.Waiting); err == nil && (wanted || !waits || first && node == to) {
-			return wanted, nil
-		}
-		if r.Waiting != "" && claimElsewhere(d, to, r) {
-			return false, errOrphaned
-		}
-		if !pacing.Sleep(ctx, d.node.Clock, reportPause) {
-			return false, err
-		}
-	}
-}
-
 // dialUntilUnring does not wait.
 func (d *Dialer) dialUntilUnring(a *attempt) {
 	wanted, cancel := context.WithCancelCause(context.Background())
@@ -157,11 +112,11 @@ func (d *Dialer) dialUntilUnring(a *attempt) {
 
 // unringIfLost cancels such a call if the node that waits for it is lost, or atOnce when that falls silent.
 func (d *Dialer) unringIfLost(node store.Place, id store.CallID, atOnce bool) {
-	grace := call.StallGrace
+	waits := forStall
 	if atOnce {
-		grace = 0
+		waits = patience{}
 	}
-	d.whenLost(node, grace, func() bool { return !d.ringing.has(id) }, func() { d.Unring(id, signaling.NodeLost) })
+	d.whenLost(node, waits, func() bool { return !d.ringing.has(id) }, func() { d.Unring(id, signaling.NodeLost) })
 }
 
 // Unring cancels a call that this node makes for another, if it still rings.

@@ -9,7 +9,7 @@ import (
 )
 
 // A caller who waits in a queue or a park slot fails over without the fork that rings for it. A phone that answers meanwhile claims
-// the caller at its new node.
+// the caller at its new node. So does one whose answer a partition has held up for longer than the fork has waited.
 
 // claimTimeout bounds one report of such an answer, because the caller may fail over while its old node is silent.
 const claimTimeout = time.Second
@@ -30,16 +30,25 @@ type Claim struct {
 // claimElsewhere reports whether the waiting call has left the fork's node, and has been granted to the call that r has rung.
 func claimElsewhere(d *Dialer, fork store.Place, r Ringing) bool {
 	node, found := d.node.Activity.NodeOf(r.Waiting)
-	if !found || node == fork {
+	return found && node != fork && claimAt(d, node, r)
+}
+
+// Reclaim is member.Claimant's.
+func (a *attempt) Reclaim() bool {
+	b := a.in.forked.branch
+	return b != nil && (claimElsewhere(a.dialer, b.Fork, b.Ringing) || claimAt(a.dialer, b.Fork, b.Ringing))
+}
+
+// claimAt reports whether a node has granted the waiting call, if there is one.
+func claimAt(d *Dialer, node store.Place, r Ringing) bool {
+	if r.Waiting == "" {
 		return false
 	}
 	claim := Claim{r.Waiting, r.Room.ID}
 	if node == d.node.Place {
 		return claim.grant(d.node)
 	}
-	ctx, cancel := context.WithTimeout(context.Background(), rpcTimeout)
-	defer cancel()
-	granted, err := d.config.Ringers.Rung(ctx, node, Rung{Call: r.Call, Answered: true, Claim: &claim})
+	granted, err := sendOnce(d, node, Rung{Call: r.Call, Answered: true, Claim: &claim}, rpcTimeout)
 	return granted && err == nil
 }
 

@@ -48,7 +48,7 @@ func TestAnAnswerFollowsItsWaitingCaller(t *testing.T) {
 			d.node.Activity.Learn(old, waiting)
 			time.AfterFunc(1500*time.Millisecond, func() { d.node.Activity.Learn(next.node, waiting) })
 			r := Ringing{Call: "agent", Room: conference.Spec{Room: store.Room{ID: c.bridge}}, Answered: true, Waiting: "waiting"}
-			if why := d.branchInvitation(old, r, func(*Rung) {}).forked.refusal(); (why == nil) != c.connected {
+			if why := d.branchInvitation(old, r, func(*Rung) {}).forked.refusal(nil); (why == nil) != c.connected {
 				t.Errorf("%+v: the answer is refused with %v", c, why)
 			}
 		})

@@ -65,6 +65,8 @@ type Config struct {
 	Ringers Ringers
 	// Watch returns a test for whether another node has fallen silent since now, or has stopped or restarted.
 	Watch func(store.Place) func() (silent, gone bool)
+	// Silent reports whether no node of a site answers.
+	Silent call.SilentSites
 	// Video is offered to the phones of a user whose caller has offered it.
 	Video phonevideo.Service
 }

@@ -112,10 +112,14 @@ func (a *attempt) ringPhone(ctx context.Context) bool {
 
 // winsFork reports an answer to the call's fork, and hangs up if the call is not wanted any more.
 func (a *attempt) winsFork() bool {
-	why := a.in.forked.refusal()
+	c := a.call
+	why := a.in.forked.refusal(func() bool { return !c.Leg.HungUp() && !c.Stopping.IsSet() && !c.Cancelled.IsSet() })
 	if why != nil {
-		a.call.Row.Cause = store.CauseCancelled
-		a.call.Leg.Disconnect(*why)
+		c.Row.Cause = store.CauseCancelled
+		if why.Protocol == signaling.ProtocolQ850 {
+			c.Row.Q850 = store.Q850(why.Cause)
+		}
+		c.Leg.Disconnect(*why)
 	}
 	return why == nil
 }

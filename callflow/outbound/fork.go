@@ -69,7 +69,15 @@ type Rung struct {
 }
 
 func (r Rung) ending() store.Ending {
-	return store.Ending{Cause: r.Cause, Status: r.Status, Q850: r.Q850}
+	return remoteEnding(store.Ending{Cause: r.Cause, Status: r.Status, Q850: r.Q850})
+}
+
+// remoteEnding makes a failure of a call that its node has cancelled because it had lost this one. The caller has not cancelled it.
+func remoteEnding(e store.Ending) store.Ending {
+	if e.Cause == store.CauseCancelled && int(e.Q850) == signaling.NodeLost.Cause {
+		return store.Ending{Cause: store.CauseNodeFailure}
+	}
+	return e
 }
 
 // answeredElsewhere keeps a phone from listing a missed call (RFC 3326 section 3.1).
@@ -238,8 +246,13 @@ func (d *Dialer) ringBranches(
 	d.forks.add(f)
 	defer d.forks.remove(f)
 	var sent sync.WaitGroup
+	waits := forPartition // a phone beyond it may have answered
+	if f.claim != nil {
+		waits = forStall // other agents get their turn, and such a phone claims the caller if that still waits
+	}
 	for _, r := range requests {
-		d.whenLost(f.nodes[r.Call], call.StallGrace, f.over.IsSet, func() { d.Rung(Rung{Call: r.Call, Cause: store.CauseNodeFailure}) })
+		whenCutOff(d, f.nodes[r.Call], in.Waiting, f.over.IsSet)
+		d.whenLost(f.nodes[r.Call], waits, f.over.IsSet, func() { d.Rung(Rung{Call: r.Call, Cause: store.CauseNodeFailure}) })
 		sent.Go(func() {
 			if err := d.ringAt(ctx, f.nodes[r.Call], r); err != nil {
 				d.node.Logger.Info("calling a phone failed", "call", r.Call, "node", f.nodes[r.Call].Node, "error", err)
@@ -366,7 +379,7 @@ func (d *Dialer) Rung(r Rung) (wanted bool) {
 		return true
 	case r.Answered && r.Picks != "":
 		lost := Rung{Call: r.Call, Picks: r.Picks, Cause: store.CauseNodeFailure}
-		d.whenLost(r.Picker, call.StallGrace, f.over.IsSet, func() { d.Rung(lost) })
+		d.whenLost(r.Picker, forPartition, f.over.IsSet, func() { d.Rung(lost) })
 		fallthrough
 	case r.Answered:
 		f.winner = r.Call

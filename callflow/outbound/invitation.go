@@ -80,6 +80,8 @@ type Waiting struct {
 	transferee bool
 	// answered is set if the caller fails over without this call. A callee who answered after that would hear nobody.
 	answered bool
+	// cutOff is called if a partition hides the callee's response. It may be nil.
+	cutOff func()
 }
 
 func (w Waiting) ringTime() time.Duration { return cmp.Or(w.RingTime, RingTimeout) }
@@ -113,7 +115,8 @@ type history struct {
 type forkedCall struct {
 	phone *registrar.Binding // that is called for the user in Invitation.Contact
 	// refusal reports the answer. It returns why the call must end, as when another phone has been first, or nil.
-	refusal func() *signaling.Reason
+	// During a partition it blocks while waits is true; that may be nil.
+	refusal func(waits func() bool) *signaling.Reason
 	// takeStay moves the stay of a fork to the call that has been answered. It may be nil, or return nil.
 	takeStay func(ctx context.Context, by store.Participant, at time.Time) *billing.Stay
 	branch   *Branch         // for a pickup; nil unless a phone is called

@@ -41,7 +41,7 @@ func (p Pickup) Answer(c *call.Call, b *Branch) (call.Connected, error) {
 	}
 	r.Call, r.Phone = c.Row.ID, nil
 	in := d.branchInvitation(b.Fork, r, func(report *Rung) { report.Picks, report.Picker = b.Ringing.Call, d.node.Place })
-	if in.forked.refusal() != nil {
+	if in.forked.refusal(nil) != nil {
 		in.OnOutcome(store.Ending{Cause: store.CauseError}) // in case it has won, and only the reply is lost
 		free()
 		return call.Connected{}, ErrAnswered

@@ -171,7 +171,8 @@ func (a *attempt) rerouteTo(node store.Place, why string) bool {
 // watchRerouted reports a call as failed if its new node is lost, and passes a cancellation on to that node.
 func (d *Dialer) watchRerouted(node store.Place, id store.CallID, in *Invitation) {
 	over := func() bool { return !d.rerouted.has(id) }
-	d.whenLost(node, call.StallGrace, over, func() { d.Outcome(id, store.Ending{Cause: store.CauseNodeFailure}) })
+	whenCutOff(d, node, in.Waiting, over)
+	d.whenLost(node, forPartition, over, func() { d.Outcome(id, store.Ending{Cause: store.CauseNodeFailure}) })
 	if in.Over != nil {
 		d.when(over, func() bool { return pacing.IsClosed(in.Over) }, func() { d.unringAt(node, id, in.cancelReason()) })
 	}
@@ -226,12 +227,13 @@ func (d *Dialer) sendOutcome(node store.Place, id store.CallID, e store.Ending) 
 	defer cancel()
 	if err := d.config.Sites.Outcome(ctx, node, id, e); err != nil {
 		d.node.Logger.Info("sending the outcome of a rerouted call failed", "call", id, "error", err)
+		repeat(d, maxRepeats, func(ctx context.Context) error { return d.config.Sites.Outcome(ctx, node, id, e) })
 	}
 }
 
 // Outcome takes the outcome of a call that another node has made for this one.
 func (d *Dialer) Outcome(id store.CallID, e store.Ending) {
 	if report := d.rerouted.take(id); report != nil {
-		report(e)
+		report(remoteEnding(e))
 	}
 }

@@ -36,6 +36,7 @@ func (d *Dialer) callTarget(want conference.CallOut) {
 	in := TransferInvitation(want.Room, t.Attempt)
 	in.Room.Forward.AudioCodec = string(t.Media.Codecs)
 	in.Over, in.OnOutcome = want.Over, func(e store.Ending) { t.Failed(e, "") }
+	in.Waiting.cutOff = t.OnCutOff
 	if t.Recall {
 		in.To, in.Delivery = dialplan.User(t.User), DeliverBack
 	}

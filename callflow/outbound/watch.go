@@ -6,6 +6,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/conclave-voice/conclave/callflow/call"
 	"github.com/conclave-voice/conclave/store"
 )
 
@@ -31,19 +32,42 @@ func (d *Dialer) when(over, due func() bool, then func()) {
 	d.watches.list = append(d.watches.list, watch{over, due, then, d.node.Clock.Now().Add(max(d.node.RingTime, RingTimeout) + JoinTimeout)})
 }
 
-// whenLost is when for another node's restart or stop, or its silence for longer than grace.
-func (d *Dialer) whenLost(node store.Place, grace time.Duration, over func() bool, then func()) {
+// patience is how long a silent node is waited for.
+type patience struct {
+	grace      time.Duration
+	partitions bool // the grace begins only after a short partition from its site
+}
+
+var (
+	forStall     = patience{grace: call.StallGrace}
+	forPartition = patience{grace: call.StallGrace, partitions: true}
+)
+
+// whenLost is when for another node's restart or stop, or a silence that outlasts p.
+func (d *Dialer) whenLost(node store.Place, p patience, over func() bool, then func()) {
 	if node == d.node.Place || d.config.Watch == nil {
 		return
 	}
 	state, heard := d.config.Watch(node), d.node.Clock.Now()
+	excused := heard
 	d.when(over, func() bool {
 		silent, gone := state()
-		if !silent {
-			heard = d.node.Clock.Now()
+		now := d.node.Clock.Now()
+		if !silent && !d.config.Silent.Has(node.Site) {
+			heard = now
 		}
-		return gone || silent && d.node.Clock.Since(heard) > grace
+		if !silent || p.partitions && d.config.Silent.Excuses(node.Site, now.Sub(heard)) {
+			excused = now
+		}
+		return gone || silent && now.Sub(excused) > p.grace
 	}, then)
+}
+
+// whenCutOff tells a caller who waits for a node once that node's site is silent.
+func whenCutOff(d *Dialer, node store.Place, w Waiting, over func() bool) {
+	if w.cutOff != nil && node.Site != d.node.Place.Site {
+		d.when(over, func() bool { return d.config.Silent.Has(node.Site) }, w.cutOff)
+	}
 }
 
 // Poll checks the calls that involve other nodes. Call it about once a second.
@@ -64,7 +88,7 @@ func (d *Dialer) Poll() {
 }
 
 // maxRepeats is how often an RPC is sent again. With their timeouts, the attempts outlast a short partition.
-const maxRepeats = 10
+const maxRepeats = 20
 
 // repeat sends an RPC that has failed again at the next poll, up to a number of times.
 func repeat(d *Dialer, times int, send func(context.Context) error) {

@@ -63,7 +63,7 @@ func TestALostFinalReportIsRepeated(t *testing.T) {
 			link := &lossyLink{loses: math.MaxInt}
 			d := New(call.NewNode(call.Config{Clock: clockwork.NewRealClock(), Logger: hclog.NewNullLogger()}), Config{Ringers: link})
 			in := d.branchInvitation(store.Place{Site: "b", Node: "b-1"}, Ringing{Call: "c"}, func(*Rung) {})
-			if why := in.forked.refusal(); why == nil || *why != signaling.NodeLost {
+			if why := in.forked.refusal(nil); why == nil || *why != signaling.NodeLost {
 				t.Errorf("an answer whose report was lost is refused with %v", why)
 			}
 			link.loses = loses
@@ -84,30 +84,58 @@ func TestALostAnswerIsRepeated(t *testing.T) {
 		link := &lossyLink{loses: int(4 * time.Second / reportPause)}
 		d := New(call.NewNode(call.Config{Clock: clockwork.NewRealClock(), Logger: hclog.NewNullLogger()}), Config{Ringers: link})
 		in := d.branchInvitation(store.Place{Site: "b", Node: "b-1"}, Ringing{Call: "c", Answered: true}, func(*Rung) {})
-		if why := in.forked.refusal(); why != nil || len(link.arrived) != 1 {
+		if why := in.forked.refusal(nil); why != nil || len(link.arrived) != 1 {
 			t.Errorf("refused with %v; %+v arrived", why, link.arrived)
 		}
 	})
 }
 
+func TestAnAnswerWaitsForAShortPartition(t *testing.T) {
+	for name, c := range map[string]struct {
+		lost, cut, offHook, took time.Duration
+		connected                bool
+	}{
+		"a partition": {lost: 30 * time.Second, cut: 30 * time.Second, offHook: time.Hour, took: 30 * time.Second, connected: true},
+		"a hang-up":   {lost: time.Hour, cut: time.Hour, offHook: 9 * time.Second, took: 9 * time.Second},
+		"a lost node": {lost: time.Hour, offHook: time.Hour, took: call.StallGrace},
+		"a lost site": {lost: time.Hour, cut: time.Hour, offHook: time.Hour, took: call.PartitionGrace + call.StallGrace},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			began := time.Now()
+			d := New(call.NewNode(call.Config{Clock: clockwork.NewRealClock(), Logger: hclog.NewNullLogger()}), Config{
+				Ringers: &lossyLink{loses: int(c.lost / reportPause)}, Silent: func(string) bool { return time.Since(began) < c.cut },
+			})
+			in := d.branchInvitation(store.Place{Site: "b", Node: "b-1"}, Ringing{Call: "c"}, func(*Rung) {})
+			why := in.forked.refusal(func() bool { return time.Since(began) < c.offHook })
+			if took := time.Since(began); (why == nil) != c.connected || (took-c.took).Abs() > reportPause {
+				t.Errorf("%s: refusal %v after %v", name, why, took)
+			}
+		})
+	}
+}
+
 func TestASilentNodeIsWaitedFor(t *testing.T) {
 	for name, c := range map[string]struct {
 		silent time.Duration
+		cut    time.Duration
 		gone   bool
 		lostAt time.Duration
 	}{
-		"a stall":   {silent: call.StallGrace},
-		"a crash":   {silent: time.Hour, lostAt: call.StallGrace + time.Second},
-		"a restart": {gone: true, lostAt: time.Second},
+		"a stall":     {silent: call.StallGrace},
+		"a crash":     {silent: time.Hour, lostAt: call.StallGrace + time.Second},
+		"a partition": {silent: 33 * time.Second, cut: 30 * time.Second},
+		"a lost site": {silent: time.Hour, cut: time.Hour, lostAt: call.PartitionGrace + call.StallGrace},
+		"a restart":   {gone: true, lostAt: time.Second},
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			began, lostAt := time.Now(), time.Duration(0)
 			d := New(call.NewNode(call.Config{Clock: clockwork.NewRealClock(), Logger: hclog.NewNullLogger()}), Config{
+				Silent: func(string) bool { return time.Since(began) < c.cut },
 				Watch: func(store.Place) func() (bool, bool) {
 					return func() (bool, bool) { return time.Since(began) <= c.silent, c.gone }
 				}})
-			d.whenLost(store.Place{Site: "b", Node: "b-1"}, call.StallGrace, func() bool { return false }, func() { lostAt = time.Since(began) })
-			for range 20 {
+			d.whenLost(store.Place{Site: "b", Node: "b-1"}, forPartition, func() bool { return false }, func() { lostAt = time.Since(began) })
+			for range 50 {
 				time.Sleep(time.Second)
 				d.Poll()
 				synctest.Wait()

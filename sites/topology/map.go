@@ -73,6 +73,11 @@ func (t Map) Watch(node store.Place) func() (silent, gone bool) {
 // Cut reports whether this node's own probes find a site unreachable.
 func (t Map) Cut(site string) bool { return t.Verdicts.Cut(site) }
 
+// Silent reports whether no node of a site answers this node's probes. It is true some seconds before Cut.
+func (t Map) Silent(site string) bool {
+	return t.Verdicts.Verdict(site) == reach.Suspect || t.Cut(site)
+}
+
 // Usable reports whether callers may be moved to a site. A site that has not been probed yet is worth a try.
 func (t Map) Usable(site string) bool {
 	v := t.Verdicts.Verdict(site)

@@ -102,6 +102,7 @@ func (n *Node) callConfig(s settings, challenger *screening.Challenger) callflow
 	c.Cluster = callflow.Cluster{
 		Foci: n.cluster.Foci(), Links: n.audio.Links, Handovers: n.cluster.Handovers(), Registrars: n.cluster.Registrars(),
 		EncryptsTo: n.cluster.Encryption().TLS.Encrypts, FocusTimeout: n.cluster.FocusTimeout, Watch: n.cluster.Watch,
+		Silent:      n.cluster.Silent,
 		Replication: n.cluster.Replication(), StandbySockets: n.config.Failover.StandbySockets(),
 	}
 	c.Legs.ClusterKeys = n.cluster.Encryption().Sealer.Secrets

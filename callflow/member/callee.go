@@ -1,0 +1,53 @@
+package member
+
+import (
+	"cmp"
+	"time"
+
+	"github.com/conclave-voice/conclave/callflow/call"
+	"github.com/conclave-voice/conclave/store"
+)
+
+// callerTime is how long a callee who has answered waits for a caller whose focus has failed, or whose site is back.
+const callerTime = 4 * time.Second
+
+// Claimant is the part of a call that may have answered for a queued or parked caller.
+type Claimant interface {
+	call.Part
+	// Reclaim reports whether that caller still waits, and its bridge has a seat for this call again.
+	Reclaim() bool
+}
+
+// calleeWait is the time from a callee's answer until it has joined its caller.
+type calleeWait struct {
+	missedAt time.Time // since when it has missed the caller, or zero. If it never joins, its stay ends then.
+	partedAt time.Time // when it last found the bridge's home site silent, or zero
+}
+
+// awaitsCaller reports whether a callee tries again to join a bridge that has no caller. That one may be on its way to a new focus.
+func (w *calleeWait) awaitsCaller(m *Member) bool {
+	if m.HasJoined() || m.service.config.Foci == nil {
+		return false
+	}
+	w.missedAt = cmp.Or(w.missedAt, m.call.Now())
+	return m.call.Now().Sub(cmp.Or(w.partedAt, w.missedAt)) < callerTime
+}
+
+// awaitsRepair reports whether a short partition keeps a callee from its bridge. Its timeouts then begin anew.
+func (w *calleeWait) awaitsRepair(m *Member) bool {
+	c := m.call
+	callee := !m.HasJoined() && m.Policy().TwoParty && m.role != store.RoleModerator && m.Options.Resume == nil && c.Answered()
+	if !callee || !m.service.config.Silent.Excuses(m.room.HomeSite, c.Now().Sub(c.AnsweredAt())) {
+		return false
+	}
+	w.missedAt, w.partedAt = c.AnsweredAt(), c.Now()
+	return true
+}
+
+func (w *calleeWait) isLate() bool { return !w.partedAt.IsZero() }
+
+// reclaims renews a claim that has expired during a partition, and reports whether it could.
+func (w *calleeWait) reclaims(m *Member) bool {
+	claimant, is := call.Find[Claimant](m.call)
+	return is && w.isLate() && claimant.Reclaim()
+}

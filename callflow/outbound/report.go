@@ -1,0 +1,68 @@
+package outbound
+
+import (
+	"context"
+	"errors"
+	"time"
+
+	"github.com/conclave-voice/conclave/callflow/call"
+	"github.com/conclave-voice/conclave/store"
+)
+
+// reportPause is between two attempts to report an answer.
+const reportPause = 200 * time.Millisecond
+
+// errOrphaned means that an answered call goes on without its fork.
+var errOrphaned = errors.New("the node of the fork is lost")
+
+// sendReport sends a report to the fork at another node. The answer of a transfer's target is not repeated, because the bridge's next
+// focus would call the target again. waits is as in forkedCall.refusal.
+func sendReport(d *Dialer, to store.Place, r Ringing, report Rung, waits func() bool) (wanted bool, err error) {
+	switch {
+	case !report.Answered:
+		return sendOnce(d, to, report, rpcTimeout)
+	case r.Transfer:
+		if wanted, err = sendOnce(d, to, report, rpcTimeout/2); err != nil {
+			err = errOrphaned // the bridge decides instead: it takes one target
+		}
+		return wanted, err
+	}
+	return sendAnswer(d, to, r, report, waits)
+}
+
+func sendOnce(d *Dialer, to store.Place, report Rung, timeout time.Duration) (wanted bool, err error) {
+	ctx, cancel := context.WithTimeout(context.Background(), timeout)
+	defer cancel()
+	return d.config.Ringers.Rung(ctx, to, report)
+}
+
+// sendAnswer repeats the report of an answer for as long as the fork waits for a silent node or site.
+func sendAnswer(d *Dialer, to store.Place, r Ringing, report Rung, waits func() bool) (wanted bool, err error) {
+	began, timeout, parted := time.Now(), call.StallGrace, false // in real time, like the timeouts of RPCs
+	if r.Waiting != "" {
+		timeout = claimTimeout
+	}
+	for first, end := true, began.Add(call.StallGrace); time.Now().Before(end); first = false {
+		wanted, err = sendOnce(d, to, report, min(timeout, time.Until(end)))
+		// The fork may have given up, or have granted a claim that has expired since. The activity board may be behind.
+		claimed := parted && err == nil && claimAt(d, to, r)
+		if claimed && !wanted {
+			return false, errOrphaned
+		}
+		// A node that has stalled refuses while its waiting caller rejoins, or is at another node.
+		if node, queued := d.node.Activity.NodeOf(r.Waiting); err == nil && (wanted || !queued || first && node == to) {
+			return wanted, nil
+		}
+		if r.Waiting != "" && claimElsewhere(d, to, r) {
+			return false, errOrphaned
+		}
+		if waits != nil && d.config.Silent.Excuses(to.Site, time.Since(began)) {
+			if !waits() {
+				break
+			}
+			parted, end = true, time.Now().Add(call.StallGrace)
+		}
+		time.Sleep(reportPause)
+	}
+	return false, err
+}
