@@ -132,11 +132,11 @@ func (c *Cluster) Main(ctx context.Context, room store.Room, over Assignment) (A
 }
 
 // MayReturn reports whether an interruption of a room's main conference may still be a short one: the probes have not given its
-// home site up, and this site has no local conference yet.
+// home site up, or it takes callers again during its hold-down, and this site has no local conference yet.
 func (c *Cluster) MayReturn(room store.Room) bool {
 	home := c.Home(room.HomeSite)
 	here, _ := c.Current(room.ID)
-	return home != c.config.Self.Site && c.config.Reachable(home) && here.Kind != store.KindLocal
+	return home != c.config.Self.Site && (c.config.Reachable(home) || c.config.Welcomes(home)) && here.Kind != store.KindLocal
 }
 
 // Healed reports whether a partition is over for a room, so that the callers of its local conference may join the main one. alone is

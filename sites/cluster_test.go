@@ -246,6 +246,11 @@ func TestCallersWaitForTheMainConferenceDuringAShortCut(t *testing.T) {
 		if b1.MayReturn(r) {
 			t.Error("callers wait for a site that is down")
 		}
+		b.returning = map[string]bool{"a": true}
+		if !b1.MayReturn(r) {
+			t.Error("callers leave a site that answers during its hold-down")
+		}
+		clear(b.returning)
 		locate(t, b1, r, Assignment{})
 		b.verdict["a"] = false
 		if b1.MayReturn(r) {
