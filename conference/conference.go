@@ -162,7 +162,7 @@ func (c *Conference) seat(a Admission) (*Seat, error) {
 	if a.State == nil && !a.Traits.Program && c.transfer.awaitsTransferee(c.roster) { // the target would talk to the transferor
 		return nil, ErrGone
 	}
-	if a.Late && !c.roster.LacksParty(a.Participant) {
+	if a.Newcomer && a.State == nil && !c.transfer.leavesPlace(c.roster, a.Participant) {
 		return nil, ErrGone
 	}
 	if a.State == nil || a.Newcomer { // a rejoining participant already had a seat

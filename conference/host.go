@@ -179,10 +179,9 @@ type Admission struct {
 	// participant still has a seat here from another call, that seat is released without an announcement when it enters.
 	State *roster.ParticipantState `json:"Standing"`
 	// Newcomer is set if the participant comes from a local conference after a partition, and has never been in this one. The
-	// lock, the lobby and the participant limit then apply.
+	// lock, the lobby and the participant limit then apply. Without State it is a callee who has waited for the repair, and whose
+	// place in the bridge another party may have taken.
 	Newcomer bool `json:"Newcomer,omitempty"`
-	// Late is set for a callee who has waited for the end of a partition. Another party may have taken its place in the bridge.
-	Late bool `json:"Late,omitempty"`
 	// Ingress is the node that has the call of a bridge's party.
 	Ingress store.Place `json:"Ingress,omitzero"`
 	// Transfer is the roster.ParticipantState.Transfer that such a party had in the previous conference.

@@ -73,6 +73,18 @@ func (t *transfer) awaitsTransferee(r *roster.Roster) bool {
 		!slices.ContainsFunc(r.Members(), func(m *roster.Member) bool { return m.ID != t.Transferor })
 }
 
+// leavesPlace reports whether a bridge needs a callee: as its second party, or instead of the transferor. t may be nil.
+func (t *transfer) leavesPlace(r *roster.Roster, callee store.ParticipantID) bool {
+	staying := 0
+	for _, m := range r.Members() {
+		replaced := t != nil && r.Transferring() && m.ID == t.Transferor
+		if m.ID != callee && !m.Program && !replaced {
+			staying++
+		}
+	}
+	return staying < 2
+}
+
 // stopRinging cancels the call to the target, unless that is answered. t may be nil.
 func (t *transfer) stopRinging() {
 	if t != nil && t.ringing != nil {

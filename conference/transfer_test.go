@@ -79,7 +79,7 @@ func TestALateCalleeJoinsOnlyWhereAPartyIsMissing(t *testing.T) {
 	expect := func(when string, want error) {
 		t.Helper()
 		s, err := h.host.Admit(t.Context(), Admission{
-			Room: h.room, Role: store.RoleSpeaker, Participant: store.NewParticipantID(), Kind: store.KindMain, Epoch: h.epoch, Late: true,
+			Room: h.room, Role: store.RoleSpeaker, Participant: store.NewParticipantID(), Kind: store.KindMain, Epoch: h.epoch, Newcomer: true,
 		})
 		if !errors.Is(err, want) {
 			t.Errorf("%s: %v, want %v", when, err, want)

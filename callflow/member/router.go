@@ -161,7 +161,7 @@ func (r *router) enter(where sites.Assignment) (step string, err error) {
 	}
 	a := r.admission(where)
 	a.Role, a.Muted, a.Traits, a.State = m.role, m.Options.Muted, m.Options.Traits, m.Options.Resume
-	a.CallsPeer, a.From, a.Late = m.callsPeer(), m.audio.mixed, m.peer.callee.isLate()
+	a.CallsPeer, a.From, a.Newcomer = m.callsPeer(), m.audio.mixed, m.peer.callee.isLate()
 	if m.Policy().CountsTowardLimit {
 		account, err := m.service.config.Directory.Account(ctx, store.Scope{}, m.room.AccountID)
 		if err != nil {

@@ -31,17 +31,6 @@ func (r *Roster) pair(e Event) {
 	}
 }
 
-// LacksParty reports whether a bridge has a place for a callee: as its second party, or instead of a transferor.
-func (r *Roster) LacksParty(callee store.ParticipantID) bool {
-	staying := 0
-	for _, m := range r.members {
-		if m.ID != callee && !m.Program && (!r.transfer.pending || m.ID != r.transfer.by) {
-			staying++
-		}
-	}
-	return staying < 2
-}
-
 // leftOnHold reports whether a party of a bridge has nobody to talk to because of the other's phone.
 func (r *Roster) leftOnHold(m *Member) bool {
 	if !r.rules().twoParty || m.OnHold || len(r.members) < 2 {
