@@ -121,7 +121,7 @@ type Forwarding struct {
 	Caller *CallerIdentity `json:"Caller,omitzero"`
 	// AudioCodec lists that caller's codecs, as offeranswer.Codecs; not stored.
 	AudioCodec string `json:"AudioCodec,omitempty"`
-	// VideoCodecs are the SDP names of the codecs that the caller offered; not stored.
+	// VideoCodecs are the formats that the caller offered, as package phonevideo writes them; not stored.
 	VideoCodecs []string `json:"VideoCodecs,omitempty"`
 }
 
