@@ -39,7 +39,19 @@ type world struct {
 
 // run starts a node, and runs the cases against it in parallel.
 func run(t *testing.T, cases map[string]func(*world), flags ...string) {
+	n := start(t, flags...)
+	for name, try := range cases {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			testenv.Pace(t)
+			try(newWorld(t, n))
+		})
+	}
+}
+
+func start(t *testing.T, flags ...string) *node.Node {
 	n := node.Start(t, node.Options{Flags: flags, RTPPorts: 500, Faulty: os.Getenv("CONCLAVE_FAULT") != ""})
+	testenv.Pace(t)
 	w := newWorld(t, n)
 	w.must(n.WaitReady(w.ctx))
 	for _, rule := range list[v1.CallRule](w, "", "/call-rules") {
@@ -47,16 +59,10 @@ func run(t *testing.T, cases map[string]func(*world), flags ...string) {
 			w.send("", "PATCH /call-rules/"+rule.ID, `{"source":"%s/32"}`, trustedHost)
 		}
 	}
-	for name, try := range cases {
-		t.Run(name, func(t *testing.T) {
-			t.Parallel()
-			try(newWorld(t, n))
-		})
-	}
+	return n
 }
 
 func newWorld(t *testing.T, n *node.Node) *world {
-	testenv.Pace(t)
 	ctx, cancel := context.WithTimeout(t.Context(), 90*time.Second)
 	t.Cleanup(cancel)
 	return &world{T: t, ctx: ctx, node: n, sip: netip.MustParseAddrPort(n.SIP())}
