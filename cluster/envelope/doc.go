@@ -9,5 +9,8 @@
 // The key is derived from the cluster's shared secret, and changes when that is rotated. Retired
 // keys stay in memory only: data in flight remains readable, and old log entries do not.
 //
-// Data that does not begin with the version byte is returned as it is. The Raft log of an early release has such data.
+// In version 2 the plaintext is compressed with Zstandard and a fixed dictionary. Each envelope is compressed by itself, so the size of
+// a checkpoint tells nothing about another call.
+//
+// Data that does not begin with a version byte is returned as it is. The Raft log of an early release has such data.
 package envelope

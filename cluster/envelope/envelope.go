@@ -17,11 +17,12 @@ import (
 )
 
 const (
-	// version begins neither JSON nor gzip, the formats of unencrypted data.
-	version      = 1
+	// The versions begin neither JSON nor gzip, the formats of unencrypted data.
+	versionPlain, versionCompressed = 1, 2
+
 	headerLength = 1 + 4
 	nonceEnd     = headerLength + chacha20poly1305.NonceSizeX
-	// Overhead is how many bytes Seal adds.
+	// Overhead is how many bytes Seal adds at most.
 	Overhead = nonceEnd + chacha20poly1305.Overhead
 	// maxKeys bounds the keys in memory, retired ones included.
 	maxKeys = 8
@@ -32,7 +33,8 @@ var ErrUnknownKey = errors.New("encrypted with an unknown key: the cluster's key
 
 // Sealer encrypts and decrypts. It is safe for concurrent use.
 type Sealer struct {
-	secrets func() [][]byte
+	secrets    func() [][]byte
+	compresses func() bool
 
 	mu   sync.Mutex
 	keys []key // the current one first; replaced, never changed
@@ -40,13 +42,18 @@ type Sealer struct {
 
 type key struct {
 	secret []byte
-	header []byte
+	id     []byte
 	aead   cipher.AEAD
 }
 
 // New makes a Sealer. secrets returns at least one, the current one first.
 func New(secrets func() [][]byte) *Sealer {
-	s := &Sealer{secrets: secrets}
+	return NewCompressing(secrets, func() bool { return false })
+}
+
+// NewCompressing makes a Sealer that compresses while all readers support that.
+func NewCompressing(secrets func() [][]byte, supported func() bool) *Sealer {
+	s := &Sealer{secrets: secrets, compresses: supported}
 	s.refresh()
 	return s
 }
@@ -55,7 +62,7 @@ func derive(secret []byte) key {
 	// Neither call can fail with these lengths.
 	material, _ := hkdf.Key(sha256.New, secret, nil, "conclave raft envelope", chacha20poly1305.KeySize+headerLength-1)
 	aead, _ := chacha20poly1305.NewX(material[:chacha20poly1305.KeySize])
-	return key{secret: secret, header: append([]byte{version}, material[chacha20poly1305.KeySize:]...), aead: aead}
+	return key{secret: secret, id: material[chacha20poly1305.KeySize:], aead: aead}
 }
 
 // refresh returns the keys of the present secrets, followed by retired ones.
@@ -93,11 +100,25 @@ func (s *Sealer) Seal(label string, data []byte) []byte {
 	if fault.Planted(fault.StateUnsealed) {
 		return data
 	}
-	k := s.refresh()[0]
+	k, version := s.refresh()[0], byte(versionPlain)
+	if s.compresses() {
+		if smaller, ok := compress(data); ok {
+			data, version = smaller, versionCompressed
+		}
+	}
 	out := make([]byte, nonceEnd, len(data)+Overhead)
-	copy(out, k.header)
+	out[0] = version
+	copy(out[1:], k.id)
 	rand.Read(out[headerLength:])
-	return k.aead.Seal(out, out[headerLength:], data, []byte(label))
+	return k.aead.Seal(out, out[headerLength:], data, authenticated(version, label))
+}
+
+// authenticated returns the cipher's additional data, so that a changed version is detected too.
+func authenticated(version byte, label string) []byte {
+	if version == versionPlain {
+		return []byte(label)
+	}
+	return append([]byte{version}, label...)
 }
 
 // Open returns the data that was given to Seal.
@@ -109,17 +130,27 @@ func (s *Sealer) Open(label string, data []byte) ([]byte, error) {
 		return nil, fmt.Errorf("envelope of %d bytes is truncated", len(data))
 	}
 	for _, k := range s.refresh() {
-		if bytes.HasPrefix(data, k.header) {
-			return k.aead.Open(nil, data[headerLength:nonceEnd], data[nonceEnd:], []byte(label))
+		if !bytes.HasPrefix(data[1:], k.id) {
+			continue
 		}
+		plain, err := k.aead.Open(nil, data[headerLength:nonceEnd], data[nonceEnd:], authenticated(data[0], label))
+		if err != nil || data[0] == versionPlain {
+			return plain, err
+		}
+		return decoder().DecodeAll(plain, nil)
 	}
 	return nil, ErrUnknownKey
 }
 
-// Current returns a cheap test of whether data is as Seal would write it now. Other data should be sealed again.
+// Current returns a cheap test of whether data has the current key, and a version that all readers support.
+// Other data should be sealed again.
 func (s *Sealer) Current() func(data []byte) bool {
-	header := s.refresh()[0].header
-	return func(data []byte) bool { return bytes.HasPrefix(data, header) }
+	id, compresses := s.refresh()[0].id, s.compresses()
+	return func(data []byte) bool {
+		return isSealed(data) && (compresses || data[0] == versionPlain) && bytes.HasPrefix(data[1:], id)
+	}
 }
 
-func isSealed(data []byte) bool { return len(data) > 0 && data[0] == version }
+func isSealed(data []byte) bool {
+	return len(data) > 0 && (data[0] == versionPlain || data[0] == versionCompressed)
+}

@@ -31,7 +31,7 @@ func (b builder) newEncryption() Encryption {
 	}
 	return Encryption{
 		Certificates: nodetls.Certificates{Bundle: b.bundle},
-		Sealer:       envelope.New(b.bundle.HandoverKeys),
+		Sealer:       envelope.NewCompressing(b.bundle.HandoverKeys, b.supports(membership.CompressedLog)),
 		TLS: nodetls.New(nodetls.Config{Peers: func() []nodetls.Peer { return sipPeers(b.View) }, Ping: b.foci.Ping, Pins: pins,
 			Save: func(pins nodetls.Pins) error { return durable.WriteJSON(file, pins) }, Clock: b.clock, Logger: b.logger.Named("sip")}),
 	}

@@ -4,7 +4,6 @@ package simulation
 
 import (
 	"crypto/rand"
-	"strings"
 	"sync"
 	"time"
 
@@ -21,7 +20,7 @@ const (
 	// stepTime is how long a call rings, and talks. Its cost here does not depend on that.
 	stepTime = 500 * time.Millisecond
 	// These give a call about the Raft bytes that TestCostOfACall measures.
-	checkpointBytes, eventBytes = 8000, 1500
+	checkpointBytes, eventBytes = 1600, 200
 
 	customer = store.CustomerID("cus_01jabcdefghjkmnpqrstvwxyz0")
 )
@@ -62,7 +61,7 @@ func (c *cluster) call(from, to, oldest *node) {
 				n.Custody().Release(d.Call)
 			} else {
 				n.board.Set(d)
-				n.Custody().Keep(d.Call, make([]byte, checkpointBytes))
+				n.Custody().Keep(d.Call, noise(checkpointBytes))
 			}
 		}
 		time.Sleep(stepTime)
@@ -79,7 +78,14 @@ func newDialog() activity.Dialog {
 }
 
 func (n *node) emit() {
-	n.events.Emit(store.EventPresenceChanged, events.About{Customer: customer}, strings.Repeat("x", eventBytes))
+	n.events.Emit(store.EventPresenceChanged, events.About{Customer: customer}, noise(eventBytes))
+}
+
+// noise does not compress.
+func noise(size int) []byte {
+	b := make([]byte, size)
+	rand.Read(b)
+	return b
 }
 
 func (n *node) table(kind string) officestate.Table[any] {
