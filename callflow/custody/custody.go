@@ -52,11 +52,16 @@ type Config struct {
 	Serves func(netip.Addr) bool
 	// Tentative reports whether all nodes let a call be taken back.
 	Tentative func() bool
+	// Gather is how long a checkpoint waits for a later one that replaces it, in real time; see DefaultGather.
+	Gather time.Duration
 	// Ask hands a call of this node over to another (Custody.Take), and returns when that node has it.
 	Ask    func(ctx context.Context, node string, call store.CallID, from registry.Instance) error
 	Clock  clockwork.Clock
 	Logger hclog.Logger
 }
+
+// DefaultGather covers the checkpoints that one event causes: an answer, for example, and the join that follows it.
+const DefaultGather = 5 * time.Millisecond
 
 const (
 	// groupTime bounds one request to the group.
@@ -182,6 +187,7 @@ func (c *Custody) work(call store.CallID, e *entry) {
 // replicate writes a call's changes to the Raft group until none is pending, or a write fails.
 func (c *Custody) replicate(call store.CallID, e *entry) {
 	for {
+		c.gather(e)
 		c.mu.Lock()
 		state, ended := e.state, e.ended
 		e.refused = false
@@ -205,6 +211,16 @@ func (c *Custody) replicate(call store.CallID, e *entry) {
 			c.mu.Unlock()
 			return
 		}
+	}
+}
+
+// gather delays a pending checkpoint. The end of a call is not delayed by itself.
+func (c *Custody) gather(e *entry) {
+	c.mu.Lock()
+	pending := e.state != nil
+	c.mu.Unlock()
+	if pending {
+		time.Sleep(c.config.Gather)
 	}
 }
 

@@ -54,7 +54,7 @@ func Open(config Config, run store.NodeRun, epochs sites.Epochs, clock clockwork
 	c.custody = custody.New(custody.Config{Self: registry.Instance{Node: c.View.Self().Node, Incarnation: c.incarnation},
 		Group: c.group, Sealer: c.encryption.Sealer, Takers: c.FailoverTargets, Ask: c.failover().Transfer,
 		Placement: callflow.PlacementOf, Serves: config.Service.Has, Tentative: c.supports(membership.TentativeFailover),
-		Clock: clock, Logger: logger.Named("custody")})
+		Gather: custody.DefaultGather, Clock: clock, Logger: logger.Named("custody")})
 	c.API = API{Collector: clusterstatus.NewCollector(c.reporter(), c.client), Admin: b.newAdmin(), bundle: bundle, view: c.View}
 	c.Credentials = b.newTrust()
 	c.liveness = standby.NewLiveness(c.View, c.gossip.LastHeard, clock)
