@@ -105,6 +105,7 @@ func NewNode(c Config) *Node {
 	n.Tasks.logger, n.Handovers.node, n.Outcomes.clock = c.Logger, n, c.Clock
 	n.Calls.calls, n.Calls.tasks, n.Calls.limit = map[store.CallID]*Call{}, &n.Tasks, c.Limits.MaxCalls
 	n.traces.node, n.traces.outbox = n, outbox.New(maxPendingTraces, c.Logger)
+	n.traces.outbox.Gather = traceGather
 	return n
 }
 

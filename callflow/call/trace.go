@@ -2,6 +2,7 @@ package call
 
 import (
 	"context"
+	"sync"
 	"sync/atomic"
 	"time"
 
@@ -23,6 +24,7 @@ const (
 // trace has the steps of a call, each with its time and outcome.
 type trace struct {
 	steps    []store.CallStep // not written yet
+	queued   *traceWrite      // the last write, or nil
 	seq      int64
 	span     *tracing.Trail // nil without OpenTelemetry
 	messages *ladder.Log    // nil if this node does not keep the SIP messages
@@ -74,8 +76,16 @@ func (t *trace) write(n *Node, row store.Call) {
 	}
 	steps := t.steps
 	t.steps = nil
-	n.Write(outbox.Write{What: "trace of call " + string(row.ID), Do: func(ctx context.Context) error {
-		if err := n.Tracing.Store.PutCall(ctx, row); err != nil {
+	// The end does not wait, because no other node would write it after a crash.
+	ends := !row.EndedAt.IsZero()
+	if !ends && t.queued.extend(row, steps) {
+		return
+	}
+	t.queued = &traceWrite{row: &row, steps: steps}
+	take := sync.OnceValues(t.queued.take) // the write may be tried again
+	n.Write(outbox.Write{What: "trace of call " + string(row.ID), Urgent: ends, Do: func(ctx context.Context) error {
+		row, steps := take()
+		if err := n.Tracing.Store.PutCall(ctx, *row); err != nil {
 			return err
 		}
 		return n.Tracing.Store.AppendCallSteps(ctx, steps)

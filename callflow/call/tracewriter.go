@@ -13,6 +13,8 @@ import (
 const (
 	// maxPendingTraces writes may wait for the database. Beyond that, call control waits too; audio does not.
 	maxPendingTraces = 4096
+	// traceGather lets milestones that follow at once, such as an answer and its join, share one write.
+	traceGather = 10 * time.Millisecond
 	// lastMessageTime is how long a finished trace waits for late SIP messages, such as the ACK of a rejection.
 	lastMessageTime = 2 * time.Second
 	// maxLateCalls may wait at once. Further calls do without their late messages.
@@ -67,4 +69,33 @@ func (w *traceWriter) writeLate(before time.Time) {
 			return w.node.Tracing.Store.AppendCallSteps(ctx, []store.CallStep{step})
 		}})
 	}
+}
+
+// traceWrite is a call's queued write. It takes later changes along until it begins.
+type traceWrite struct {
+	mu    sync.Mutex
+	row   *store.Call // nil once it has begun
+	steps []store.CallStep
+}
+
+// extend returns false if the write has begun, or is nil.
+func (w *traceWrite) extend(row store.Call, steps []store.CallStep) bool {
+	if w == nil {
+		return false
+	}
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	if w.row == nil {
+		return false
+	}
+	*w.row, w.steps = row, append(w.steps, steps...)
+	return true
+}
+
+func (w *traceWrite) take() (*store.Call, []store.CallStep) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	row, steps := w.row, w.steps
+	w.row, w.steps = nil, nil
+	return row, steps
 }

@@ -6,6 +6,8 @@ import (
 	"fmt"
 	"slices"
 	"testing"
+	"testing/synctest"
+	"time"
 
 	"github.com/hashicorp/go-hclog"
 )
@@ -39,4 +41,30 @@ func TestWritesShareTheirWaitForTheDisk(t *testing.T) {
 	}
 	stop()
 	<-stopped
+}
+
+func TestWritesGatherUnlessOneIsUrgent(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		o := New(8, hclog.NewNullLogger())
+		o.Gather = time.Second
+		go func() { _ = o.Run(t.Context()) }()
+		nothing := func(context.Context) error { return nil }
+		for i, c := range []struct {
+			then func()
+			wait time.Duration
+		}{
+			{func() { o.Put(Write{Do: nothing, Urgent: true}) }, 0},
+			{func() { o.Flush(t.Context()) }, 0},
+			{func() { o.Put(Write{Do: nothing}) }, o.Gather},
+		} {
+			synctest.Wait()
+			began, done := time.Now(), make(chan struct{})
+			o.Put(Write{Do: nothing, Done: func() { close(done) }})
+			c.then()
+			<-done
+			if waited := time.Since(began); waited != c.wait {
+				t.Errorf("case %d: the write has waited for %v, want %v", i, waited, c.wait)
+			}
+		}
+	})
 }

@@ -22,27 +22,39 @@ type Write struct {
 	What string // for the log: "end of conference 0190…"
 	Do   func(ctx context.Context) error
 	Done func() // called once the write has succeeded or was refused for good; may be nil
+	// Urgent ends the wait of Outbox.Gather.
+	Urgent bool
 }
 
 // Outbox queues writes. Make one with New; call Run.
 type Outbox struct {
+	// Gather is how long a write to an idle outbox waits for more, in real time. Set it before Run.
+	Gather time.Duration
+
 	queue  chan Write
+	urgent chan struct{} // of size 1
 	logger hclog.Logger
 }
 
 // New makes an outbox that holds capacity writes. When it is full, Put waits.
 func New(capacity int, logger hclog.Logger) *Outbox {
-	return &Outbox{queue: make(chan Write, capacity), logger: logger}
+	return &Outbox{queue: make(chan Write, capacity), urgent: make(chan struct{}, 1), logger: logger}
 }
 
 // Put queues a write, behind those before it. It waits while the outbox is full.
-func (o *Outbox) Put(w Write) { o.queue <- w }
+func (o *Outbox) Put(w Write) {
+	o.queue <- w
+	if w.Urgent {
+		pacing.Wake(o.urgent)
+	}
+}
 
 // Flush waits until the writes that are queued now are done, or ctx is.
 func (o *Outbox) Flush(ctx context.Context) {
 	done := make(chan struct{})
 	select {
 	case o.queue <- Write{What: "nothing", Do: func(context.Context) error { return nil }, Done: func() { close(done) }}:
+		pacing.Wake(o.urgent)
 	case <-ctx.Done():
 		return
 	}
@@ -60,12 +72,27 @@ func (o *Outbox) Waiting() int { return len(o.queue) }
 func (o *Outbox) Run(ctx context.Context) error {
 	for {
 		select {
+		case <-o.urgent: // that write is done, or in the queue
+		default:
+		}
+		idle := len(o.queue) == 0
+		select {
 		case w := <-o.queue:
+			if idle && o.Gather > 0 {
+				o.gather()
+			}
 			o.writeGroup(ctx, w)
 		case <-ctx.Done():
 			o.drain()
 			return nil
 		}
+	}
+}
+
+func (o *Outbox) gather() {
+	select {
+	case <-time.After(o.Gather):
+	case <-o.urgent:
 	}
 }
 
