@@ -91,6 +91,7 @@ func (s *Service) reserveFirst(ctx context.Context, p store.Participant, account
 	if _, refused := errors.AsType[*store.Shortage](err); !refused || ended == nil {
 		return left, err
 	}
+	s.journal.Hurry()
 	if !delivered(ctx, ended) {
 		return left, errChargesLate
 	}

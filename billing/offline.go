@@ -19,6 +19,8 @@ type Journal interface {
 	RefuseStay(ctx context.Context, p store.Participant) error
 	// Charges returns a channel that is closed once the account's currently queued xDRs are delivered; nil if there are none.
 	Charges(account store.AccountID) <-chan struct{}
+	// Hurry has the queued records delivered without the usual pause.
+	Hurry() (done <-chan struct{})
 }
 
 // Option configures a Service.

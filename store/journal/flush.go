@@ -17,13 +17,14 @@ type flush struct {
 // nor while the store fails or lacks records that it had.
 func (j *Journal) Flush(ctx context.Context) {
 	select {
-	case <-j.hurry():
+	case <-j.Hurry():
 	case <-ctx.Done():
 	}
 }
 
-// hurry returns a channel that is closed at the end of a flush. Flushes of the same records share one, which bounds their number.
-func (j *Journal) hurry() <-chan struct{} {
+// Hurry begins a flush, and returns a channel that is closed at its end.
+// Flushes of the same records share one, which bounds their number.
+func (j *Journal) Hurry() <-chan struct{} {
 	j.mu.Lock()
 	defer j.mu.Unlock()
 	if len(j.pending) == 0 {

@@ -329,7 +329,7 @@ func (j *Journal) flushed(ctx context.Context, waits tally, key string) error {
 	if passed == nil {
 		return nil
 	}
-	j.hurry()
+	j.Hurry()
 	select {
 	case <-passed:
 		return nil

@@ -62,6 +62,14 @@ func (c Settings) Check() (money.Amount, error) {
 // Embedded reports whether no database is named, so that it is SQLite in the data directory.
 func (c Settings) Embedded() bool { return c.Store == "" && c.StoreFile == "" }
 
+// gather is longer for the embedded database. Its transactions take this node's CPU time, and no other node waits for their rows.
+func (c Settings) gather() time.Duration {
+	if c.Embedded() {
+		return 5 * c.JournalGather
+	}
+	return c.JournalGather
+}
+
 // DSN is where the store is.
 func (c Settings) DSN(dataDir string) (string, error) {
 	switch {

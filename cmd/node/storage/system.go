@@ -174,7 +174,7 @@ func (s *System) openJournal() (err error) {
 		Checkpoints: s.Store.Checkpoints(), Clustered: clustered, Coherence: s.Coherence, Logger: logger}); err != nil {
 		return fmt.Errorf("--data %q: %w", s.config.DataDir, err)
 	}
-	s.Journal, err = journal.Open(journal.Config{Gather: s.config.JournalGather, Retention: retention,
+	s.Journal, err = journal.Open(journal.Config{Gather: s.config.gather(), Retention: retention,
 		Config:   wal.Config{Dir: filepath.Join(s.config.DataDir, JournalDir), MaxBytes: size},
 		Recorded: s.Credit.Delivered, Settled: s.Credit.Delivered, Superseded: s.config.Superseded, Deferred: s.opensAhead,
 		Reserved: s.config.Reserved,

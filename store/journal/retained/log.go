@@ -59,6 +59,11 @@ func (l *Log) open() (err error) {
 func (l *Log) Append(entries ...[]byte) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
+	size := 0
+	for _, e := range entries {
+		size += len(e) + lineOverhead
+	}
+	l.buffer = slices.Grow(l.buffer, max(0, min(size, bufferBytes-len(l.buffer))))
 	for _, e := range entries {
 		l.last++
 		if len(l.buffer) == 0 {

@@ -77,6 +77,9 @@ func checksum(position, text []byte) uint32 {
 	return crc32.Update(crc32.Checksum(position, castagnoli), castagnoli, text)
 }
 
+// lineOverhead is the most that appendLine adds to a text.
+const lineOverhead = len("18446744073709551615 ffffffff \n")
+
 func appendLine(b []byte, e Entry) []byte {
 	start := len(b)
 	b = strconv.AppendUint(b, e.Position, 10)
