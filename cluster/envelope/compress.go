@@ -2,7 +2,6 @@ package envelope
 
 import (
 	_ "embed"
-	"sync"
 
 	"github.com/klauspost/compress/zstd"
 )
@@ -20,25 +19,25 @@ const (
 	maxCompressed = 1 << 20
 )
 
-// They start no goroutines, and their options are valid.
-var (
-	encoder = sync.OnceValue(func() *zstd.Encoder {
-		e, _ := zstd.NewWriter(nil, zstd.WithEncoderDictRaw(dictionaryID, dictionary), zstd.WithEncoderLevel(zstd.SpeedFastest),
-			zstd.WithWindowSize(window), zstd.WithEncoderConcurrency(1), zstd.WithLowerEncoderMem(true), zstd.WithEncoderCRC(false))
-		return e
-	})
-	decoder = sync.OnceValue(func() *zstd.Decoder {
-		d, _ := zstd.NewReader(nil, zstd.WithDecoderDictRaw(dictionaryID, dictionary), zstd.WithDecoderMaxMemory(maxCompressed),
-			zstd.WithDecoderConcurrency(1))
-		return d
-	})
-)
+// Neither of these starts goroutines, and their options are valid.
+
+func newEncoder() *zstd.Encoder {
+	e, _ := zstd.NewWriter(nil, zstd.WithEncoderDictRaw(dictionaryID, dictionary), zstd.WithEncoderLevel(zstd.SpeedFastest),
+		zstd.WithWindowSize(window), zstd.WithEncoderConcurrency(1), zstd.WithLowerEncoderMem(true), zstd.WithEncoderCRC(false))
+	return e
+}
+
+func newDecoder() *zstd.Decoder {
+	d, _ := zstd.NewReader(nil, zstd.WithDecoderDictRaw(dictionaryID, dictionary), zstd.WithDecoderMaxMemory(maxCompressed),
+		zstd.WithDecoderConcurrency(1))
+	return d
+}
 
 // compress returns false if data is to stay as it is.
-func compress(data []byte) ([]byte, bool) {
+func (s *Sealer) compress(data []byte) ([]byte, bool) {
 	if len(data) > maxCompressed {
 		return nil, false
 	}
-	smaller := encoder().EncodeAll(data, make([]byte, 0, len(data)/3))
+	smaller := s.encoder().EncodeAll(data, make([]byte, 0, len(data)/3))
 	return smaller, len(smaller) < len(data)
 }

@@ -11,6 +11,7 @@ import (
 	"slices"
 	"sync"
 
+	"github.com/klauspost/compress/zstd"
 	"golang.org/x/crypto/chacha20poly1305"
 
 	"github.com/conclave-voice/conclave/internal/fault"
@@ -35,6 +36,8 @@ var ErrUnknownKey = errors.New("encrypted with an unknown key: the cluster's key
 type Sealer struct {
 	secrets    func() [][]byte
 	compresses func() bool
+	encoder    func() *zstd.Encoder
+	decoder    func() *zstd.Decoder
 
 	mu   sync.Mutex
 	keys []key // the current one first; replaced, never changed
@@ -53,7 +56,7 @@ func New(secrets func() [][]byte) *Sealer {
 
 // NewCompressing makes a Sealer that compresses while all readers support that.
 func NewCompressing(secrets func() [][]byte, supported func() bool) *Sealer {
-	s := &Sealer{secrets: secrets, compresses: supported}
+	s := &Sealer{secrets: secrets, compresses: supported, encoder: sync.OnceValue(newEncoder), decoder: sync.OnceValue(newDecoder)}
 	s.refresh()
 	return s
 }
@@ -102,7 +105,7 @@ func (s *Sealer) Seal(label string, data []byte) []byte {
 	}
 	k, version := s.refresh()[0], byte(versionPlain)
 	if s.compresses() {
-		if smaller, ok := compress(data); ok {
+		if smaller, ok := s.compress(data); ok {
 			data, version = smaller, versionCompressed
 		}
 	}
@@ -137,7 +140,7 @@ func (s *Sealer) Open(label string, data []byte) ([]byte, error) {
 		if err != nil || data[0] == versionPlain {
 			return plain, err
 		}
-		return decoder().DecodeAll(plain, nil)
+		return s.decoder().DecodeAll(plain, nil)
 	}
 	return nil, ErrUnknownKey
 }
