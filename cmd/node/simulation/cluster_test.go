@@ -125,7 +125,7 @@ func (c *cluster) open(site, number int) *node {
 }
 
 func (c *cluster) start(n *node) {
-	n.Serve(nil, nil, nil)
+	n.Serve(nil, nil, struct{ clustering.Users }{}) // no user sends commands
 	n.SharePhones(n)
 	n.ShareEvents(n.events)
 	load := 0 // it always changes, as at a busy node
