@@ -6,11 +6,13 @@ import (
 	"testing"
 	"time"
 
+	"github.com/conclave-voice/conclave/testenv"
 	"github.com/conclave-voice/conclave/testenv/caller"
 )
 
 // Programs rely on what the API shows of a two-party call, however the node connects its parties.
 func TestWhatProgramsSeeOfTwoPartyCalls(t *testing.T) {
+	testenv.Long(t)
 	t.Parallel()
 	kinds := map[string]func(*golden){
 		"forwarded-number": func(g *golden) {
