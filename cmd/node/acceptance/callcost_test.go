@@ -35,7 +35,7 @@ func TestCostOfACall(t *testing.T) {
 	idle, idleTime := c.costOf(nil)
 	table := "idle, per node and second:"
 	for _, name := range slices.Sorted(maps.Keys(idle)) {
-		table += fmt.Sprintf("\n  %-18s %8.1f", name, idle[name]/idleTime/float64(len(c.nodes)))
+		table += fmt.Sprintf("\n  %-22s %8.1f", name, idle[name]/idleTime/float64(len(c.nodes)))
 	}
 	for _, kind := range []struct {
 		name string
@@ -49,7 +49,7 @@ func TestCostOfACall(t *testing.T) {
 		table += "\n" + kind.name + ", per call:"
 		for _, name := range slices.Sorted(maps.Keys(cost)) {
 			each := (cost[name] - idle[name]*took/idleTime) / costCalls
-			table += fmt.Sprintf("\n  %-18s %8.1f", name, each)
+			table += fmt.Sprintf("\n  %-22s %8.1f", name, each)
 			if most, planned := plannedCosts[name]; planned && (each <= 0 || each > most*costMargin) {
 				t.Errorf("%s: %.1f %s per call; docs/operator/sizing.md plans with %v", kind.name, each, name, most)
 			}
@@ -65,7 +65,7 @@ const (
 )
 
 // plannedCosts has the figures that hardly depend on timing.
-var plannedCosts = map[string]float64{"Raft entries": 20, "Raft bytes": 60_000, "rows written": 80}
+var plannedCosts = map[string]float64{"Raft entries": 16, "Raft bytes": 12_000, "rows written": 70}
 
 func (l *lampLoad) visit(ctx context.Context, phone int, number string) error {
 	call, err := l.lines[phone].Call(ctx, number)
@@ -109,9 +109,16 @@ func (c *cluster) costCounters() map[string]float64 {
 	must(c.T, db.QueryRow(c.ctx, `SELECT xact_commit, pg_snapshot_xmax(pg_current_snapshot())::text::bigint,
 			tup_inserted + tup_updated + tup_deleted, tup_inserted, pg_current_wal_insert_lsn() - '0/0'
 		FROM pg_stat_database WHERE datname = current_database()`).Scan(&transactions, &writing, &rows, &inserted, &wal))
-	return map[string]float64{
+	counters := map[string]float64{
 		"Raft entries": sum("conclave_raft_entries_total", "a1", "b1"), "Raft bytes": sum("conclave_raft_bytes_total", "a1", "b1"),
 		"RPCs": sum("conclave_rpc_requests_total", "a1", "a2", "b1"), "events": sum("conclave_events_published_total", "a1", "a2", "b1"),
 		"transactions": transactions, "write transactions": writing, "rows written": rows, "rows inserted": inserted, "WAL bytes": wal,
 	}
+	tables, err := db.Query(c.ctx, `SELECT relname::text, n_tup_ins + n_tup_upd + n_tup_del FROM pg_stat_user_tables
+		WHERE relname IN ('call', 'call_step', 'conference', 'conference_event', 'participant', 'xdr')`)
+	must(c.T, err)
+	var table string
+	_, err = pgx.ForEachRow(tables, []any{&table, &rows}, func() error { counters["rows: "+table] = rows; return nil })
+	must(c.T, err)
+	return counters
 }

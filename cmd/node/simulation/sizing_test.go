@@ -29,9 +29,9 @@ var claims = []struct {
 }{
 	{"LAN gossip per node", 500, 1.3},
 	{"WAN gossip per node", 200, math.Inf(1)}, // it comes in bursts, up to memberlist's 15 packets a second
-	{"Raft per site", 150_000, 1.3},
-	{"Raft entries per site", 600, 1.3},
-	{"Raft log per site", 15_000, 1.3},
+	{"Raft per site", 45_000, 1.3},
+	{"Raft entries per site", 480, 1.3},
+	{"Raft log per site", 3000, 1.3},
 	{"LAN RPC per node", 16_000, 4.5},
 	{"WAN RPC per site", 18_000, 5},
 	{"WAN of the busiest site", 40_000, 10}, // it passes the records of all sites on to all others
