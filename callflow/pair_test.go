@@ -209,6 +209,10 @@ func (p *pair) Around(context.Context, store.Room, sites.Assignment, sites.Assig
 	return sites.Assignment{}, sites.ErrNoOtherNode
 }
 
+func (p *pair) Anchor(ctx context.Context, room store.Room, over sites.Assignment) (sites.Assignment, error) {
+	return p.Locate(ctx, room, over)
+}
+
 func (p *pair) Current(store.RoomID) (sites.Assignment, bool) { return sites.Assignment{}, false }
 
 func (p *pair) MayReturn(store.Room) bool    { return false }

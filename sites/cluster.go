@@ -113,6 +113,12 @@ func (c *Cluster) Locate(ctx context.Context, room store.Room, over Assignment) 
 	return c.find(ctx, room, over, lookup{usable: c.unlessSilent(c.config.Welcomes), waitWhileUsable: true})
 }
 
+// Anchor is Locate for the first party of a two-party call. It prefers this node, so that the call needs no third one.
+func (c *Cluster) Anchor(ctx context.Context, room store.Room, over Assignment) (Assignment, error) {
+	l := lookup{usable: c.unlessSilent(c.config.Welcomes), waitWhileUsable: true, prefer: []store.Place{c.config.Self}}
+	return c.find(ctx, room, over, l)
+}
+
 // Follow is Locate for a caller who is in, or has just lost, the conference of the assignment from. The callers of a local
 // conference stay together in this site, even when the home site is back. They go to the home site only if no node of this site can
 // host the conference.
@@ -172,7 +178,7 @@ func (c *Cluster) find(ctx context.Context, room store.Room, over Assignment, l 
 func (c *Cluster) main(ctx context.Context, room store.Room, over Assignment, l lookup) (Assignment, error) {
 	home := c.Home(room.HomeSite)
 	if home == c.config.Self.Site {
-		return c.here(ctx, room.ID, store.KindMain, over.of(store.KindMain))
+		return c.here(ctx, room.ID, store.KindMain, over.of(store.KindMain), l.prefer...)
 	}
 	a, err := c.askHome(ctx, home, room, over.of(store.KindMain), l)
 	if errors.Is(err, ErrNotHome) && home != room.HomeSite { // its drain is over
@@ -191,7 +197,7 @@ func (c *Cluster) local(ctx context.Context, room store.Room, over Assignment) (
 	return c.alone(over), nil
 }
 
-// here asks the site's registry. mixers are those that another site knows of.
+// here asks the site's registry. mixers are nodes with callers, besides those that Config.Mixers knows of.
 func (c *Cluster) here(ctx context.Context, room store.RoomID, kind store.ConferenceKind, over uint64, mixers ...store.Place) (Assignment, error) {
 	if fault.Planted(fault.StaleOwner) {
 		if a, known := c.Current(room); known && a.Kind == kind && a.Epoch > over {

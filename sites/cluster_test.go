@@ -193,6 +193,17 @@ func TestOneFocusForAll(t *testing.T) {
 	}
 }
 
+func TestBridgeIsAnchoredAtItsCaller(t *testing.T) {
+	for _, node := range []string{"a1", "a2", "a3"} {
+		a, b := two()
+		r := room("r", "a")
+		got, err := a.cluster(node).Anchor(t.Context(), r, Assignment{})
+		if err != nil || got.Focus.Node != node || locate(t, b.cluster("b1"), r, Assignment{}) != got {
+			t.Errorf("the bridge of a caller at %s: %+v, %v", node, got, err)
+		}
+	}
+}
+
 // While the home site is partitioned, the site has one local conference. Afterwards new callers go to the home site.
 func TestLocalConference(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {

@@ -15,6 +15,8 @@ type lookup struct {
 	// waitWhileUsable waits for a silent site for as long as it is usable. A local conference that a new caller opens stays separate from the
 	// main one, which a delay of a second must not cause.
 	waitWhileUsable bool
+	// prefer has the nodes of this site that come first for a new assignment.
+	prefer []store.Place
 }
 
 // askHome asks the room's home site, or the one that stands in for it: a few of its nodes at once, of which the first answer holds.

@@ -45,6 +45,11 @@ func (s *Single) Main(ctx context.Context, room store.Room, over Assignment) (As
 	return s.Locate(ctx, room, over)
 }
 
+// Anchor is Locate.
+func (s *Single) Anchor(ctx context.Context, room store.Room, over Assignment) (Assignment, error) {
+	return s.Locate(ctx, room, over)
+}
+
 // Around always fails, because there is no other node.
 func (s *Single) Around(context.Context, store.Room, Assignment, Assignment) (Assignment, error) {
 	return Assignment{}, ErrNoOtherNode

@@ -27,6 +27,9 @@ func (r *router) locate(over sites.Assignment) (sites.Assignment, error) {
 			return where, nil
 		}
 	}
+	if !m.HasJoined() && m.Policy().TwoParty && m.role == store.RoleModerator {
+		return locator.Anchor(ctx, m.room.Room, over)
+	}
 	if !m.HasJoined() || r.homeward {
 		return locator.Locate(ctx, m.room.Room, over)
 	}

@@ -23,6 +23,8 @@ import (
 type Locator interface {
 	// Locate returns the room's assignment for a new caller. over is an assignment that has turned out to be ended, or zero.
 	Locate(ctx context.Context, room store.Room, over sites.Assignment) (sites.Assignment, error)
+	// Anchor is Locate for the first party of a bridge. It prefers this node.
+	Anchor(ctx context.Context, room store.Room, over sites.Assignment) (sites.Assignment, error)
 	// Follow is Locate for a caller who is in the conference from, or has just lost it.
 	Follow(ctx context.Context, room store.Room, from, over sites.Assignment) (sites.Assignment, error)
 	// Main is Follow without a local conference. It fails while the main one is unreachable.

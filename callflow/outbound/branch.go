@@ -114,7 +114,7 @@ func (d *Dialer) dialUntilUnring(a *attempt) {
 func (d *Dialer) unringIfLost(node store.Place, id store.CallID, atOnce bool) {
 	waits := forStall
 	if atOnce {
-		waits = patience{}
+		waits = tolerance{}
 	}
 	d.whenLost(node, waits, func() bool { return !d.ringing.has(id) }, func() { d.Unring(id, signaling.NodeLost) })
 }

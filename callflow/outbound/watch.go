@@ -32,19 +32,19 @@ func (d *Dialer) when(over, due func() bool, then func()) {
 	d.watches.list = append(d.watches.list, watch{over, due, then, d.node.Clock.Now().Add(max(d.node.RingTime, RingTimeout) + JoinTimeout)})
 }
 
-// patience is how long a silent node is waited for.
-type patience struct {
+// tolerance is how long a silent node is waited for.
+type tolerance struct {
 	grace      time.Duration
 	partitions bool // the grace begins only after a short partition from its site
 }
 
 var (
-	forStall     = patience{grace: call.StallGrace}
-	forPartition = patience{grace: call.StallGrace, partitions: true}
+	forStall     = tolerance{grace: call.StallGrace}
+	forPartition = tolerance{grace: call.StallGrace, partitions: true}
 )
 
 // whenLost is when for another node's restart or stop, or a silence that outlasts p.
-func (d *Dialer) whenLost(node store.Place, p patience, over func() bool, then func()) {
+func (d *Dialer) whenLost(node store.Place, p tolerance, over func() bool, then func()) {
 	if node == d.node.Place || d.config.Watch == nil {
 		return
 	}

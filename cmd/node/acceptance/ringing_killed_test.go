@@ -40,7 +40,7 @@ type exchange struct {
 const registrar = "a2"
 
 func startExchange(t *testing.T, ctx context.Context) *exchange {
-	x := &exchange{cluster: startCluster(t, ctx, []string{"a1", "a2", "a3"})}
+	x := &exchange{cluster: startCluster(t, ctx, []string{"a1", "a2", "edge"})}
 	t.Cleanup(x.commands.Wait)
 	n, o := x.nodes[registrar], baresip.Options{TalkTime: 8 * time.Minute}
 	user := func(voice int, name string) *baresip.Phone {
@@ -219,8 +219,8 @@ func TestNodeIsLostInEachKindOfCall(t *testing.T) {
 	t.Log("the callers' node is killed while the callees ring")
 	x.ring("a1", x.kinds)
 	x.nodes["a1"].Kill9()
-	x.ended("a3", x.kinds, "503")
-	x.unpaid("a3", "node-failure")
+	x.ended("edge", x.kinds, "503")
+	x.unpaid("edge", "node-failure")
 	x.restart("a1")
 
 	t.Log("it is killed after the answers")
@@ -228,15 +228,15 @@ func TestNodeIsLostInEachKindOfCall(t *testing.T) {
 	x.answer()
 	x.nodes["a1"].Kill9()
 	await(t, ctx, "all calls are back in their conferences", func() (calls []v1.LiveCall, ok bool) {
-		must(t, x.nodes["a3"].Read(ctx, &calls, "calls", "live"))
+		must(t, x.nodes["edge"].Read(ctx, &calls, "calls", "live"))
 		return calls, len(slices.DeleteFunc(calls, func(c v1.LiveCall) bool { return c.ConferenceID == "" })) == 2*len(x.kinds)
 	})
 	x.talk()
-	x.hangUp("a3")
+	x.hangUp("edge")
 	x.restart("a1")
 
 	t.Log("a focus is killed while the callees ring")
-	x.ring(registrar, x.kinds)
+	x.ring("edge", x.kinds) // any other node would be the focus of its own bridges
 	open := x.open(registrar)
 	focus := open[slices.IndexFunc(open, func(c conference) bool { return c.Focus.Node != registrar })].Focus.Node
 	x.nodes[focus].Kill9()
@@ -251,7 +251,7 @@ func TestNodeIsLostInEachKindOfCall(t *testing.T) {
 	t.Log("the callers' node stops while the callees ring")
 	x.ring("a1", x.kinds)
 	must(t, x.nodes["a1"].Stop(ctx))
-	x.ended("a3", x.kinds, "503")
+	x.ended("edge", x.kinds, "503")
 	x.restart("a1")
 
 	t.Log("the node that rings the users' phones is killed")
@@ -266,31 +266,21 @@ func TestTransferTargetAnswersAsItsFocusDies(t *testing.T) {
 	testenv.Long(t)
 	t.Parallel()
 	ctx := within(t, 4*time.Minute)
-	c := startCluster(t, ctx, []string{"a1", "a2", "a3"})
-	a1 := c.nodes["a1"]
+	c := startCluster(t, ctx, []string{"edge", "a2", "a3"})
+	edge := c.nodes["edge"]
 	var phones []*baresip.Phone
 	for i, name := range []string{"ann", "bob", "cat"} {
-		addUser(t, ctx, a1, name, "acme-1")
-		phones = append(phones, deskPhone(t, ctx, i, name, a1.SIP(), baresip.Options{Answers: name == "bob"}))
+		addUser(t, ctx, edge, name, "acme-1")
+		phones = append(phones, deskPhone(t, ctx, i, name, edge.SIP(), baresip.Options{Answers: name == "bob"}))
 		for _, n := range c.nodes {
 			hasPhones(t, ctx, n, name, 1)
 		}
 	}
 	ann, bob, cat := phones[0], phones[1], phones[2]
-	focus := await(t, ctx, "a bridge is at another node than its phones", func() (string, bool) {
-		must(t, ann.Call(ctx, "bob", a1.SIP()))
-		must(t, ann.Hears(ctx, tone.Caller(1), 300*time.Millisecond))
-		if open := c.open("a1"); len(open) == 1 && open[0].Focus.Node != "a1" {
-			return open[0].Focus.Node, true
-		}
-		must(t, ann.Hangup(ctx))
-		for _, p := range []*baresip.Phone{ann, bob} {
-			_, err := p.Closed(ctx)
-			must(t, err)
-		}
-		return "a1", false
-	})
-	must(t, bob.Transfer(ctx, "sip:cat@"+a1.SIP()))
+	must(t, ann.Call(ctx, "bob", edge.SIP()))
+	must(t, ann.Hears(ctx, tone.Caller(1), 300*time.Millisecond))
+	focus := c.open("edge")[0].Focus.Node
+	must(t, bob.Transfer(ctx, "sip:cat@"+edge.SIP()))
 	rings(t, ctx, cat)
 	c.nodes[focus].Kill9()
 	must(t, cat.Accept(ctx))
