@@ -53,7 +53,7 @@ func TestKeysHaveTexts(t *testing.T) {
 	english := catalogue("en.js")
 	for _, source := range []struct{ file, pattern, prefix string }{
 		{"web/index.html", `data-(?:text|label)="([^"]+)"`, ""},
-		{"prejoin/authorize.go", `refusal = "([^"]+)"`, "refusal."},
+		{"authorize.go", `refusal = "([^"]+)"`, "refusal."},
 		{"../../callflow/browser/refusal.go", `refusalCode = "([^"]+)"`, "refusal."},
 	} {
 		text, err := os.ReadFile(source.file)
