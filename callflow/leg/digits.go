@@ -14,6 +14,9 @@ const (
 // sameDigit is how far apart one key press can arrive by two methods.
 const sameDigit = 500 * time.Millisecond
 
+// longestKey replaces it for an INFO, which is sent when the key is released.
+const longestKey = 3 * time.Second
+
 // Digits drops the second copy of a digit that a phone sends in two ways. It
 // is pure. Once a phone has used INFO, tones in its audio are copies.
 type Digits struct {
@@ -26,7 +29,11 @@ type Digits struct {
 // Take reports whether a digit is new, and not a duplicate.
 func (s *Digits) Take(d byte, how Method, now time.Time) bool {
 	s.info = s.info || how == ByInfo
-	copied := how != s.how && d == s.digit && now.Sub(s.at) < sameDigit
+	within := sameDigit
+	if how == ByInfo && s.how == ByEvent {
+		within = longestKey
+	}
+	copied := how != s.how && d == s.digit && now.Sub(s.at) < within
 	if copied || (how == ByTone && s.info) {
 		return false
 	}
