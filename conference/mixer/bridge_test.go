@@ -6,6 +6,7 @@ import (
 	"encoding/binary"
 	"fmt"
 	"net"
+	"net/netip"
 	"runtime"
 	"slices"
 	"sync"
@@ -24,7 +25,7 @@ import (
 	"github.com/conclave-voice/conclave/media/session"
 )
 
-// bridgeLab is a two-party call at one node, or at two with a real media link.
+// bridgeLab is a two-party call at one node, or at two with a media link.
 type bridgeLab struct {
 	*testing.T
 	nodes []*lab
@@ -63,15 +64,40 @@ func atOneAndTwoNodes(t *testing.T, first, second string, test func(*bridgeLab))
 	}
 }
 
+// lockstep is a link.Conn whose writes return when the other hub has handled them.
+type lockstep struct {
+	in, out chan []byte
+	done    <-chan struct{}
+}
+
+var lockstepAddress = netip.MustParseAddrPort("192.0.2.1:1")
+
+func (lockstep) Close() error { return nil }
+
+func (c lockstep) ReadFromUDPAddrPort(b []byte) (n int, _ netip.AddrPort, _ error) {
+	for n == 0 {
+		select {
+		case datagram := <-c.in:
+			n = copy(b, datagram)
+		case <-c.done:
+			return 0, lockstepAddress, net.ErrClosed
+		}
+	}
+	return n, lockstepAddress, nil
+}
+
+func (c lockstep) WriteToUDPAddrPort(b []byte, _ netip.AddrPort) (int, error) {
+	c.out <- b
+	c.out <- nil // the next read takes it
+	return len(b), nil
+}
+
 func (l *bridgeLab) connect() {
 	var running sync.WaitGroup
 	l.Cleanup(running.Wait)
+	ways := [2]chan []byte{make(chan []byte), make(chan []byte)}
 	for i := range 2 {
-		conn, err := net.ListenUDP("udp4", &net.UDPAddr{IP: net.IPv4(127, 0, 0, 1)})
-		if err != nil {
-			l.Fatal(err)
-		}
-		hub := link.NewHub(link.Config{Conn: conn, Address: conn.LocalAddr().(*net.UDPAddr).AddrPort(), Logger: hclog.NewNullLogger(),
+		hub := link.NewHub(link.Config{Conn: lockstep{ways[i], ways[1-i], l.Context().Done()}, Address: lockstepAddress, Logger: hclog.NewNullLogger(),
 			Now: func() time.Duration { return time.Duration(l.now.Load()) },
 			Greet: func(_ context.Context, _ string, ours link.Terms) (link.Terms, error) {
 				return l.hubs[1-i].AnswerGreeting("other", ours)
@@ -79,7 +105,7 @@ func (l *bridgeLab) connect() {
 		l.hubs = append(l.hubs, hub)
 		running.Go(func() { _ = hub.Run(l.Context()) })
 	}
-	l.now.Store(int64(time.Minute)) // so the links send no keep-alives, which would count as sent
+	l.now.Store(int64(time.Minute)) // so the links send no keep-alives
 	for i, c := range []*caller{l.a, l.b} {
 		hub, mixer := l.hubs[i], l.nodes[i].mixer
 		to, err := hub.Link("other")
@@ -129,9 +155,8 @@ func (l *bridgeLab) renegotiate(c *caller, change func(*offeranswer.Media)) {
 func (l *bridgeLab) tick() {
 	l.b.speak(l)
 	l.now.Store(int64(l.nodes[0].now()))
-	for i, n := range l.nodes {
+	for _, n := range l.nodes {
 		n.tick()
-		l.until(func() bool { return l.hubs == nil || l.hubs[i].Stats().Sent == l.hubs[1-i].Stats().Taken })
 	}
 	for _, c := range []*caller{l.a, l.b} {
 		for sent := c.port.Media().Stats().Sent; l.read[c] < sent; l.read[c]++ {
@@ -300,6 +325,22 @@ func TestBridgePassesTonesOnlyToAPartyWithoutEvents(t *testing.T) {
 			}
 		})
 	}
+}
+
+func TestBridgeFindsAToneOnceAcrossASwitch(t *testing.T) {
+	pcm, _ := dtmf.Generate('5', 8000, 2*time.Second, -10)
+	tone := make([]byte, len(pcm))
+	_, _ = g711.MuLaw().Encode(tone, pcm)
+	atOneAndTwoNodes(t, "PCMU", "PCMU", func(l *bridgeLab) {
+		l.renegotiate(l.a, withoutEvents)
+		for i := range len(tone) / 160 {
+			l.route(i < 20 || i > 60)
+			l.send(func(p *rtp.Packet) { p.Payload = tone[160*i:][:160] })
+		}
+		if pressed, _ := l.digits(); pressed != "5" {
+			l.Errorf("%q were pressed", pressed)
+		}
+	})
 }
 
 func TestBridgeSwitchesWithoutAGap(t *testing.T) {

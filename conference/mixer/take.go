@@ -30,7 +30,7 @@ func (p *Port) take(by *session.Traffic, line session.TickInfo, scratch *session
 	frame := p.in[:n]
 	if line.Relayed {
 		p.tones.bypass()
-	} else if d, ok := p.tones.process(frame, p.rate, line.InBand); ok {
+	} else if d, ok := p.tones.process(frame, p.rate, line.InBand); ok && !line.FindsTones {
 		p.emit(Event{Kind: EventDigit, Digit: d, InBand: true})
 	}
 	if p.wire != nil {
@@ -51,11 +51,12 @@ func (p *Port) take(by *session.Traffic, line session.TickInfo, scratch *session
 
 // takeDigits reports the digits that the session has found.
 func (p *Port) takeDigits() {
+	inBand := p.media.InBand()
 	for d, ok := p.media.Digit(); ok; d, ok = p.media.Digit() {
-		if !p.party.relayed {
+		if !inBand && !p.party.relayed {
 			p.tones.keyed()
 		}
-		p.emit(Event{Kind: EventDigit, Digit: d, InBand: p.media.InBand()})
+		p.emit(Event{Kind: EventDigit, Digit: d, InBand: inBand})
 	}
 }
 

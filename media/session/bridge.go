@@ -110,6 +110,11 @@ func (b *BridgeEnd) relays() bool { return b != nil && b.format != "" && b.forma
 // exports reports whether that party is at another node, too.
 func (b *BridgeEnd) exports() bool { return b.relays() && b.route.Link != nil }
 
+// findsTones reports whether it detects the peer's digits. It does so with any route: a second detector would find a sounding tone again.
+func (b *BridgeEnd) findsTones() bool {
+	return b != nil && b.session.agreed.DTMF == 0 && b.format == g711Format
+}
+
 func (b *BridgeEnd) setStalled(stalled bool) {
 	if b != nil {
 		b.stalled = stalled
@@ -121,13 +126,13 @@ func (b *BridgeEnd) takeAudio(p *rtp.Packet, now time.Duration) bool {
 	if b == nil {
 		return false
 	}
-	s, route := b.session, b.route
+	if b.findsTones() && !isNoise(&b.session.agreed, p.PayloadType) {
+		b.findTone(p, now)
+	}
+	route := b.route
 	switch {
 	case b.relays():
 		b.overlap = 0
-		if s.agreed.DTMF == 0 && !isNoise(&s.agreed, p.PayloadType) {
-			b.findTone(p, now)
-		}
 	case b.overlap > 0 && b.format == b.previous.Format:
 		b.overlap--
 		route = b.previous

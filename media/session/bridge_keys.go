@@ -44,7 +44,7 @@ type keyRelay struct {
 	signalled   dtmf.Digit // the last one that has not passed
 	signalledAt time.Duration
 
-	detector *dtmf.Detector // nil until a party without events is relayed
+	detector *dtmf.Detector // nil for a party with events
 	newest   uint16         // the last packet that it has had
 }
 
@@ -94,7 +94,7 @@ func (b *BridgeEnd) takeEvent(p *rtp.Packet, first dtmf.Digit, now time.Duration
 	return k.forwarded
 }
 
-// findTone detects digits in a packet of G.711. It blanks those that the other party gets by other means. The lock is held.
+// findTone detects digits in a packet of G.711. In relayed audio it blanks those that the other party gets by other means. The lock is held.
 func (b *BridgeEnd) findTone(p *rtp.Packet, now time.Duration) {
 	s, k, law := b.session, &b.keys, lawOf(b.session.agreed.Format)
 	late := k.detector != nil && k.newest-p.SequenceNumber < reorderWindow
@@ -108,13 +108,13 @@ func (b *BridgeEnd) findTone(p *rtp.Packet, now time.Duration) {
 		k.passing = k.passing || !inTone
 		_, _ = law.Decode(pcm, p.Payload[:len(pcm)]) // the lengths are equal
 		if d, found := k.detector.Process(pcm); found {
-			k.begin(d, !b.route.Events && !s.held, now)
+			k.begin(d, b.relays() && !b.route.Events && !s.held, now)
 			if !s.digits.push(d) {
 				s.stats.DigitsDropped++
 			}
 		}
 	}
-	if (inTone || k.detector.Suspect()) && (b.route.Events || !k.passing) {
+	if (b.relays() || b.overlap > 0) && (inTone || k.detector.Suspect()) && (b.route.Events || !k.passing) {
 		clear(pcm)
 		_, _ = law.Encode(p.Payload, pcm) // likewise
 	}

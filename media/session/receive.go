@@ -34,8 +34,8 @@ type TickInfo struct {
 	Pauses bool // it is sent nothing in silence
 	Digits bool // [Session.Digit] has some
 	Held   bool // see [Session.SetHeld]
-	// Relayed is set while a BridgeEnd relays the audio, and finds the digits in it.
-	Relayed bool
+	// Relayed is set while a BridgeEnd relays the audio, and FindsTones while one detects the digits in it.
+	Relayed, FindsTones bool
 }
 
 // SetHeld notes that the peer has put the call on hold, or has resumed it. Nobody may hear a peer that holds.
@@ -66,7 +66,7 @@ func (s *Session) receive(now time.Duration, by *Traffic) TickInfo {
 		s.control(now, by)
 	}
 	return TickInfo{Rate: s.decode.rate, InBand: s.agreed.DTMF == 0, Pauses: s.encode.pauses, Digits: s.digits.held > 0, Held: s.held,
-		Relayed: s.decode.bridge.relays()}
+		Relayed: s.decode.bridge.relays(), FindsTones: s.decode.bridge.findsTones()}
 }
 
 // warm records the session's memory that a tick needs.

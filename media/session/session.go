@@ -332,7 +332,7 @@ func (s *Session) Latch(source netip.AddrPort, now time.Duration) {
 	}
 }
 
-// Digit takes the next digit that came as a telephone event (RFC 4733), or as a tone in audio that a BridgeEnd relays.
+// Digit takes the next digit that came as a telephone event (RFC 4733), or as a tone that a BridgeEnd has found.
 func (s *Session) Digit() (dtmf.Digit, bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
