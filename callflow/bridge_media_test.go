@@ -65,7 +65,7 @@ func TestBridgeOutlastsRefusals(t *testing.T) {
 	t.Parallel()
 	p := newPair(t, 100*money.Unit)
 	caller, callee := p.adapters(false, audioStream("0"), audioStream("0"))
-	for _, status := range []int{488, 408, 500} {
+	for _, status := range []int{488, 408, 481, 500} {
 		gets := callee.reinvite(t38Stream)
 		caller.isOffered("m=image", status)
 		gets(488)

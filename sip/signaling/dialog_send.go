@@ -129,7 +129,7 @@ func (d *Dialog) endedError() error {
 }
 
 // reinviteOnce creates an offer, sends it and processes the answer, while no other offer is pending. unheard is called if there is no
-// response at all. If it is nil, the dialog also outlasts a 408, by which a proxy says the same.
+// response at all. If it is nil, the dialog outlasts that, a 408 and a 481; the media timeout finds a peer that is gone.
 func (uac *dialogClient) reinviteOnce(
 	ctx context.Context, offer func() ([]byte, error), answered func([]byte) error, unheard func(error),
 ) error {
@@ -163,7 +163,7 @@ func (uac *dialogClient) reinviteOnce(
 				return err
 			}
 			return answered(answer)
-		case res.status == 481 || res.status == 408 && unheard != nil:
+		case (res.status == 481 || res.status == 408) && unheard != nil:
 			d.finish(End{By: ByPeer, Cause: CauseGone, Status: res.status}, true)
 		case res.status == 487 && ctx.Err() != nil:
 			return context.Cause(ctx)

@@ -22,7 +22,7 @@ func (d *Dialog) Negotiate(ctx context.Context, offer func() ([]byte, error), an
 // ErrMissingAnswer is an error of Negotiate and Propose.
 var ErrMissingAnswer = errors.New("the 2xx to our offer has no SDP answer")
 
-// Propose is Negotiate for a change that the call can do without. It tries once, and only a 481 ends the dialog.
+// Propose is Negotiate for a change that the call can do without. It tries once, and no response ends the dialog.
 func (d *Dialog) Propose(ctx context.Context, offer func() ([]byte, error), answered func(answer []byte) error) error {
 	return d.uac.reinviteOnce(ctx, offer, answered, nil)
 }
