@@ -55,11 +55,12 @@ type Coordinator struct {
 	cluster   *Cluster      // nil on a standalone node
 	exclusive atomic.Bool   // no node outside the cluster uses the database
 	announced atomic.Uint64 // Store.OwnEdits up to which Announce has told all
+	overdue   overdue
 }
 
 // Join serves the other nodes. Call it before the RPC server runs.
 func (c *Coordinator) Join(cluster Cluster) {
-	c.cluster = &cluster
+	c.cluster, c.overdue.until = &cluster, map[certs.Identity]time.Time{}
 	rpc.Receive(cluster.Server, methodAnnounce, func(_ context.Context, _ certs.Identity, edits []store.Edit) error {
 		c.Store.Learn(edits)
 		return nil
@@ -118,7 +119,7 @@ func (c *Coordinator) announce(ctx context.Context, since uint64) (wait func()) 
 	}
 	// The rows have changed, even if the client has gone.
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), announceTimeout)
-	asked := askAll(ctx, c, methodAnnounce, edits)
+	asked := c.forAll(func(node certs.Identity) { _ = ask(ctx, c, node, methodAnnounce, edits) })
 	return func() {
 		defer cancel()
 		asked()
@@ -127,25 +128,36 @@ func (c *Coordinator) announce(ctx context.Context, since uint64) (wait func()) 
 
 // Collect waits until the database has what the calls of all reachable nodes have recorded so far.
 func (c *Coordinator) Collect(ctx context.Context) {
-	ctx, cancel := context.WithTimeout(ctx, collectTimeout)
-	defer cancel()
-	wait := askAll(ctx, c, methodCollect, struct{}{})
+	wait := c.forAll(func(node certs.Identity) {
+		asked := time.Now()
+		ctx, cancel := context.WithTimeout(ctx, c.overdue.timeout(node, asked))
+		defer cancel()
+		err := ask(ctx, c, node, methodCollect, struct{}{})
+		c.overdue.note(node, asked, time.Now(), err)
+	})
 	defer wait()
-	c.Flush(ctx)
+	own, cancel := context.WithTimeout(ctx, collectTimeout)
+	defer cancel()
+	c.Flush(own)
 }
 
-// askAll calls a method at all reachable nodes.
-func askAll[Request any](ctx context.Context, c *Coordinator, method string, request Request) (wait func()) {
+// forAll runs do for all reachable nodes at once.
+func (c *Coordinator) forAll(do func(certs.Identity)) (wait func()) {
 	var asking sync.WaitGroup
 	if c.cluster == nil || !c.supported() {
 		return asking.Wait
 	}
 	for _, node := range c.cluster.Reachable() {
-		asking.Go(func() {
-			if _, err := rpc.Ask[Request, struct{}](ctx, c.cluster.Client, node, method, request); err != nil {
-				c.Logger.Debug("answering without a node", "node", node.Node, "method", method, "error", err)
-			}
-		})
+		asking.Go(func() { do(node) })
 	}
 	return asking.Wait
+}
+
+// ask logs its error.
+func ask[Request any](ctx context.Context, c *Coordinator, node certs.Identity, method string, request Request) error {
+	_, err := rpc.Ask[Request, struct{}](ctx, c.cluster.Client, node, method, request)
+	if err != nil {
+		c.Logger.Debug("answering without a node", "node", node.Node, "method", method, "error", err)
+	}
+	return err
 }
