@@ -181,3 +181,20 @@ func TestLampsDoNotFlickerInAHandover(t *testing.T) {
 	fromB.catchUp()
 	expectNodes(t, watcher, bob)
 }
+
+func TestAStalledRelayTakesNothingBack(t *testing.T) {
+	clock := clockwork.NewFakeClock()
+	a, relay, watcher := boards(clock)
+	toRelay := &follower{from: a, to: relay}
+	toRelay.catchUp()
+	clock.Advance(2 * feed.Wait)
+	a.Set(Dialog{Party: bob, Call: "1"})
+	(&follower{from: a, to: watcher}).catchUp()
+	for _, current := range []bool{false, true} {
+		if applied := watcher.LearnRelayed("s", relay.Relay(t.Context(), "s", feed.Cursor{})); applied != current {
+			t.Errorf("the relay is current: %v; its page is applied: %v", current, applied)
+		}
+		expectNodes(t, watcher, bob, "a")
+		toRelay.catchUp()
+	}
+}

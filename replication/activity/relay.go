@@ -66,7 +66,7 @@ func (b *Board) relayLog(site string) *feed.Log[report] {
 }
 
 // LearnRelayed applies a page of another node's Relay. It returns false if the page covers a node whose earlier changes have not all
-// come this way; the relay must then be followed from the beginning.
+// come this way, or is out of date; the relay must then be followed from the beginning.
 func (b *Board) LearnRelayed(site string, page RelayPage) (applied bool) {
 	b.change(func(c *changes) {
 		for node, s := range b.nodes {
@@ -78,6 +78,11 @@ func (b *Board) LearnRelayed(site string, page RelayPage) (applied bool) {
 		for name, silence := range page.Silence {
 			node := store.Place{Site: site, Node: name}
 			if !page.Restart && (b.nodes[node] == nil || b.nodes[node].route != viaRelay) {
+				applied = false
+				continue
+			}
+			// A relay that has stalled would take back what another has reported since.
+			if s := b.nodes[node]; page.Restart && s != nil && silence > feed.Wait && b.clock.Since(s.heard) < silence {
 				applied = false
 				continue
 			}

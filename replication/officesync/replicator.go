@@ -57,7 +57,11 @@ func (r *Replicator) Run(ctx context.Context) error {
 func poll[Req, Resp any](ctx context.Context, c Config, node certs.Identity, method string, request Req) (Resp, error) {
 	ctx, cancel := context.WithTimeout(ctx, pollTimeout)
 	defer cancel()
-	return rpc.Call[Req, Resp](ctx, c.Client, node, method, request)
+	page, err := rpc.Call[Req, Resp](ctx, c.Client, node, method, request)
+	if deadline, _ := ctx.Deadline(); time.Now().After(deadline) {
+		err = context.DeadlineExceeded // it has waited in the socket while this node stalled, and is out of date
+	}
+	return page, err
 }
 
 // pace waits before the next poll. after is the cursor of the last one, and page and err are its result.
