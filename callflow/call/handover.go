@@ -149,7 +149,13 @@ func (h *handover) ready() func() {
 		return nil
 	}
 	h.round = round
-	return func() { h.tick(h.call.Now()) }
+	return func() {
+		c := h.call
+		if c.Node.Handovers.mode() == stopping && c.Now().Sub(c.AnsweredAt()) < settleTime {
+			legEvents{c}.tickParts(c.Now()) // a callee joins its caller first, because an offer holds the turn for seconds
+		}
+		h.tick(c.Now())
+	}
 }
 
 // newHolder returns the other node that has taken the call's service address, or "". Any goroutine may call it.
