@@ -149,6 +149,15 @@ func (p *Presence) Verify(answered func(known bool)) {
 	})
 }
 
+// Ping calls alive in turn if the endpoint responds to a probe. Unlike Verify, that does not put the media timeout off.
+func (p *Presence) Ping(alive func()) {
+	p.probe(probeTimeout, func(ctx context.Context) {
+		if err := p.leg.Dialog().Alive(ctx); err == nil {
+			p.leg.Do(alive)
+		}
+	})
+}
+
 func (p *Presence) probe(timeout time.Duration, ask func(context.Context)) {
 	p.probes.Go(func() {
 		ctx, cancel := context.WithTimeout(p.leg.open, timeout)

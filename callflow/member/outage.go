@@ -33,6 +33,7 @@ type outage struct {
 
 	transferAt time.Time // when the caller last began a transfer
 	peerSilent time.Time // since when the other party's endpoint has sent no RTP, or zero
+	probe      silenceProbe
 	// These are set while the other party knows of an outage or a silence on this call's own side.
 	reported, reportedSilence bool
 }
@@ -52,11 +53,12 @@ type Hairpin interface {
 	OutageBeyond() time.Time
 }
 
+// beyond returns the beginning of an outage on the way to the endpoint, or zero.
 func (o *outage) beyond() time.Time {
 	if h, is := call.Find[Hairpin](o.member.call); is {
 		return h.OutageBeyond()
 	}
-	return time.Time{}
+	return o.probe.unreachableSince(o.member.call)
 }
 
 // ownSide returns how long the endpoint may have been gone, or 0. The other party cannot see that, because the bridge works.
@@ -80,6 +82,9 @@ func (o *outage) report() (lasted, silence time.Duration) {
 
 // announce tells the other party when an outage or a silence on this call's own side has begun or ended.
 func (o *outage) announce() {
+	if o.hadPeer() {
+		o.probe.tick(o.member.call)
+	}
 	if o.reported != (o.ownSide() > 0) || o.hadPeer() && o.reportedSilence != (o.member.call.Failover.Silence() > 0) {
 		o.member.Identity.announce()
 	}
