@@ -59,7 +59,7 @@ func (d *Dialer) newAttempt(permit *gate.Permit, in Invitation) (*attempt, error
 			call.SetLogin(c, user)
 		}
 	}
-	c.Failover.NoGrace = in.Waiting.answered
+	c.Failover.NoGrace = in.Waiting.answered || in.Waiting.transferee // the next focus calls a transfer's target again
 	c.Step("invitation", call.OK, in.By)
 	if c.Charge.Stay = permit.Stay(); c.Charge.Stay == nil {
 		c.Charge.Stay = d.node.Billing.Unpaid(d.Participant(in.Room, in.id, in.Role, c.Row.From, c.Row.To))

@@ -26,7 +26,7 @@ func (d *Dialer) Ring(from store.Place, r Ringing) error {
 	}
 	a, err := d.newAttempt(gate.Delegated(target), in)
 	if err == nil {
-		a.call.Failover.NoGrace = r.Answered && from == d.node.Place
+		a.call.Failover.NoGrace = (r.Answered || r.Transfer) && from == d.node.Place
 		d.dialUntilUnring(a)
 		d.unringIfLost(from, r.Call, r.Answered)
 	}
