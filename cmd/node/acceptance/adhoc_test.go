@@ -237,6 +237,11 @@ func TestAdHocConferenceOutlivesItsEdge(t *testing.T) {
 	inConference(t, ctx, o.node, 7)
 	o.hearOneAnother(0, 2, 3)
 	o.othersHangUp()
+	await(t, ctx, "nine records", func() (records []v1.XDR, ok bool) {
+		must(t, o.node.Read(ctx, &records, "xdrs", "list"))
+		return records, len(records) == 9
+	})
+	must(t, c.nodes["edge1"].StartAgain()) // its leases stay reserved until it is back
 	o.charged(nineRecords)
 }
 

@@ -320,5 +320,6 @@ func TestSpeechOfBothPartiesOfADial(t *testing.T) {
 	must(t, bob.Hangup(ctx))
 	noCalls(t, ctx, n)
 	must(t, c.nodes["edge1"].StartAgain())
+	must(t, c.nodes["edge1"].WaitReady(ctx))
 	c.balanced()
 }
