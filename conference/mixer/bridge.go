@@ -23,7 +23,7 @@ type bridgeParty struct {
 	exported bool
 }
 
-// SetRoute makes the caller one of two parties, or no longer if the route is nil.
+// SetRoute makes the caller one of two parties. A nil route ends that.
 func (p *Port) SetRoute(r *session.Route) {
 	p.mu.Lock()
 	defer p.mu.Unlock()

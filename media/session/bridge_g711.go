@@ -40,7 +40,7 @@ const lateSamples = 8000
 func (a *g711Adapter) relay(to *Session, h relayed, payload []byte, now time.Duration, by *Traffic) {
 	if !h.event && a.from != a.to {
 		var samples [maxPayload]int16
-		n, _ := a.from.Decode(samples[:], payload) // no longer payload is relayed
+		n, _ := a.from.Decode(samples[:], payload) // a relayed payload has at most maxPayload octets
 		_, _ = a.to.Encode(payload, samples[:n])
 	}
 	if !h.event && !a.cutting && len(payload) != a.size {
