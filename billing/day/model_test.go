@@ -69,7 +69,7 @@ func (p price) stored() store.Price {
 	return s
 }
 
-// Some of the examples of docs/operator/billing.md.
+// Some of the examples of billing/rating/testdata/charges.txt.
 func TestModel(t *testing.T) {
 	all := price{minute: 3 * cent, night: 3 * cent, first: 60, next: 60, connect: 10 * cent, free: 60, grace: 5, least: 12 * cent, most: 100 * cent}
 	night := price{minute: 3 * cent, night: cent, first: 60, next: 60}

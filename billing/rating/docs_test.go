@@ -11,9 +11,14 @@ import (
 	"github.com/conclave-voice/conclave/store/week"
 )
 
-// The charges that were worked out by hand in docs/operator/billing.md, for all who read it.
+// The worked examples of docs/operator/billing.md, and the further cases that it links to.
 func TestHandComputedCharges(t *testing.T) {
-	text, err := os.ReadFile("../../docs/operator/billing.md")
+	checkCharges(t, "../../docs/operator/billing.md", 7)
+	checkCharges(t, "testdata/charges.txt", 30)
+}
+
+func checkCharges(t *testing.T, file string, least int) {
+	text, err := os.ReadFile(file)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -34,8 +39,8 @@ func TestHandComputedCharges(t *testing.T) {
 			t.Errorf("%v: billed %v, %s, %v", row, billed, amount, err)
 		}
 	}
-	if len(cases) < 30 {
-		t.Errorf("only %d cases read", len(cases))
+	if len(cases) < least {
+		t.Errorf("%s: only %d cases read", file, len(cases))
 	}
 }
 
