@@ -54,10 +54,11 @@ func (r *Replicator) Run(ctx context.Context) error {
 	return nil
 }
 
+// poll retries at once if its connection breaks, as after a firewall has lost its state: lamps have no time for the retryPause.
 func poll[Req, Resp any](ctx context.Context, c Config, node certs.Identity, method string, request Req) (Resp, error) {
 	ctx, cancel := context.WithTimeout(ctx, pollTimeout)
 	defer cancel()
-	page, err := rpc.Call[Req, Resp](ctx, c.Client, node, method, request)
+	page, err := rpc.Ask[Req, Resp](ctx, c.Client, node, method, request)
 	if deadline, _ := ctx.Deadline(); time.Now().After(deadline) {
 		err = context.DeadlineExceeded // it has waited in the socket while this node stalled, and is out of date
 	}
