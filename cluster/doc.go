@@ -2,6 +2,7 @@
 //
 //	gossip     membership and failure detection
 //	membership the live nodes as this one sees them, and their feature levels
+//	rollcall   keeps the nodes of other sites alive while only gossip fails
 //	certs      node identities, and the cluster's shared keys
 //	trust      key rotation and revocation
 //	certfile   certificates for HTTPS and SIP over TLS

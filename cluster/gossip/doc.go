@@ -25,7 +25,7 @@
 //
 // Within a site, a dead node is detected within a second. Across sites, gossip needs 5 to 15 s, and flaps if a link
 // works in one direction only. So packages sites/reach and sites/probe decide whether a site is reachable, and gossip
-// only confirms.
+// only confirms. Package rollcall keeps a node of another site alive while RPC reaches it ([Gossip.Vouch]).
 //
 // # Locks, goroutines, queues
 //

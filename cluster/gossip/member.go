@@ -59,6 +59,7 @@ type Member struct {
 	Level   uint64 // the node's protocol level; see Level
 	Primary Primary
 	Alive   bool
+	Vouched bool      // it is alive only by Gossip.Vouch
 	Left    bool      // it left gracefully; a dead node that has not left has failed, and may return
 	Since   time.Time // when this node learned the current value of Alive
 }

@@ -23,8 +23,9 @@ type table struct {
 
 type entry struct {
 	Member
-	at   netip.AddrPort // in this pool
-	runs [2]run         // current and previous
+	at      netip.AddrPort // in this pool
+	runs    [2]run         // current and previous
+	vouched bool           // see Gossip.Vouch; Alive is the pool's own verdict
 }
 
 func newTable(changed *watch.Set) *table {
@@ -37,10 +38,10 @@ func (t *table) alive(m Member, at netip.AddrPort, now time.Time) (appeared bool
 	before, known := t.members[m.ID()]
 	appeared = !known || !before.Alive || before.Incarnation != m.Incarnation
 	m.Alive, m.Since = true, before.Since
-	if appeared {
+	if !before.member().Alive || before.Incarnation != m.Incarnation {
 		m.Since = now
 	}
-	t.members[m.ID()] = entry{m, at, before.runs}
+	t.members[m.ID()] = entry{m, at, before.runs, before.vouched}
 	t.mu.Unlock()
 	t.changed.Signal()
 	return appeared
@@ -51,7 +52,10 @@ func (t *table) gone(id string, now time.Time) (m Member, known bool) {
 	t.mu.Lock()
 	e, known := t.members[id]
 	if known {
-		e.Alive, e.Since = false, now
+		e.Alive = false
+		if !e.member().Alive {
+			e.Since = now
+		}
 		t.members[id] = e
 		t.forgetBeyond(now)
 	}
@@ -65,7 +69,7 @@ func (t *table) forget(id string) (m Member, forgotten bool) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	e, known := t.members[id]
-	if !known || e.Alive {
+	if !known || e.member().Alive {
 		return Member{}, false
 	}
 	delete(t.members, id)
@@ -77,7 +81,7 @@ func (t *table) forgetBeyond(now time.Time) {
 	dead, oldest := 0, ""
 	for id, e := range t.members {
 		switch {
-		case e.Alive:
+		case e.member().Alive:
 		case now.Sub(e.Since) > keepDead:
 			delete(t.members, id)
 		default:
@@ -105,7 +109,7 @@ func (t *table) list() []Member {
 	t.forgetBeyond(time.Now())
 	list := make([]Member, 0, len(t.members))
 	for _, e := range t.members {
-		list = append(list, e.Member)
+		list = append(list, e.member())
 	}
 	return list
 }

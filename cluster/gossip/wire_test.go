@@ -19,7 +19,7 @@ func TestMetadataFormat(t *testing.T) {
 		Load: Load{Participants: 3, Capacity: 400}, Draining: true, Left: true, Raft: []byte("raft"), Version: "0.1.0", Level: 12,
 		Primary: Primary{Database: 5, Number: 6}}}
 	for f, value := range reflect.ValueOf(m.Member).Fields() {
-		if value.IsZero() && f.Name != "Alive" && f.Name != "Since" { // each node has its own of these two
+		if value.IsZero() && f.Name != "Alive" && f.Name != "Vouched" && f.Name != "Since" { // each node has its own of these
 			t.Errorf("freeze the field %s in a golden file of its own", f.Name)
 		}
 	}

@@ -109,7 +109,9 @@ const loadInterval = 500 * time.Millisecond
 
 // Run runs all parts until ctx is done.
 func (c *Cluster) Run(ctx context.Context, load Load) error {
+	roll := newRollCall(c) // before the server runs
 	g, ctx := errgroup.WithContext(ctx)
+	g.Go(func() error { return roll.Run(ctx) })
 	g.Go(func() error { return c.server.Run(ctx, c.listener, c.bundle) })
 	g.Go(func() error { return c.prober.Run(ctx) })
 	g.Go(func() error { return c.locator.Run(ctx) })

@@ -24,6 +24,7 @@ import (
 	"github.com/conclave-voice/conclave/cluster/raftgroup"
 	"github.com/conclave-voice/conclave/cluster/raftlink"
 	"github.com/conclave-voice/conclave/cluster/registry"
+	"github.com/conclave-voice/conclave/cluster/rollcall"
 	"github.com/conclave-voice/conclave/cluster/rpc"
 	"github.com/conclave-voice/conclave/cluster/trust"
 	"github.com/conclave-voice/conclave/sites"
@@ -144,6 +145,11 @@ func (b builder) newAdmin() *admin.Admin {
 	return admin.New(admin.Config{Dir: b.config.DataDir, RaftDir: b.config.raftDir(), Bundle: b.bundle, View: b.View, Gossip: b.gossip,
 		Client: b.client, Group: b.group, Prober: b.prober, RaftMembers: b.raftLink().Live, DrainChanged: b.config.Draining, Standby: b.config.Standby,
 		CanStandBy: func(site string) bool { return b.Usable(site) && b.locator.Home(site) == site }, Clock: b.clock, Logger: b.logger})
+}
+
+func newRollCall(c *Cluster) *rollcall.Caller {
+	return rollcall.New(rollcall.Config{Gossip: c.gossip, View: c.View, Client: c.client, Server: c.server,
+		Interval: c.config.Timing.wideGossip().ProbeInterval, Clock: c.clock})
 }
 
 func (b builder) newTrust() *trust.Manager {

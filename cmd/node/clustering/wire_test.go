@@ -71,6 +71,7 @@ func TestRPCWireFormat(t *testing.T) {
 	c.ShareDialogs(nil)
 	c.Scout(nil)
 	c.Witnesses()
+	newRollCall(c)
 	standby.New(standby.Config{Cluster: c.Standby()})
 	c.ShareLosses(nil)
 	c.KeepAddresses(serviceaddress.Config{})
