@@ -234,7 +234,7 @@ func (uas *dialogServer) onReinvite(t *serverTx) {
 		t.reject(bad.status, "", bad.extra...)
 		return
 	}
-	if !d.offers.tryPeer() {
+	if !d.offers.tryPeer(d.endpoint.config.Clock.Now()) {
 		t.reject(491, "")
 		return
 	}
@@ -262,7 +262,7 @@ func (uas *dialogServer) onUpdate(t *serverTx) {
 		_ = t.respond(uas.success(t, nil))
 		return
 	}
-	if d.early != nil && d.early.awaitsAnswer() || !d.offers.tryPeer() { // the first offer is ours to make
+	if d.early != nil && d.early.awaitsAnswer() || !d.offers.tryPeer(d.endpoint.config.Clock.Now()) { // the first offer is ours to make
 		t.reject(491, "")
 		return
 	}

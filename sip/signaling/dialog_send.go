@@ -140,14 +140,28 @@ func (uac *dialogClient) reinviteOnce(
 		}
 		return err
 	}
-	defer d.offers.release()
+	var withdrawn <-chan struct{}
+	defer func() {
+		if ours := d.offers.keep(withdrawn); ours {
+			d.offers.release()
+		}
+	}()
 	sdp, err := offer()
 	if err != nil {
 		return err
 	}
 	var realms challenged
 	for {
-		res, req, err := uac.sendReinvite(ctx, sdp)
+		if unheard == nil {
+			withdrawn = d.offers.yieldFrom(d.endpoint.config.Clock.Now().Add(2 * d.endpoint.config.T1))
+		}
+		res, req, err := uac.sendReinvite(ctx, sdp, withdrawn)
+		if ours := d.offers.keep(withdrawn); !ours {
+			if err == nil && res.status < 300 {
+				uac.acceptedLate(req.CSeq().SeqNo)
+			}
+			return errWithdrawn
+		}
 		if unheard != nil && (errors.Is(err, ErrTimeout) || errors.Is(err, ErrTransport)) {
 			unheard(err)
 		}
@@ -172,7 +186,7 @@ func (uac *dialogClient) reinviteOnce(
 	}
 }
 
-func (uac *dialogClient) sendReinvite(ctx context.Context, offer []byte) (*message, *sip.Request, error) {
+func (uac *dialogClient) sendReinvite(ctx context.Context, offer []byte, withdrawn <-chan struct{}) (*message, *sip.Request, error) {
 	d := uac.dialog
 	o, err := uac.outgoing(ctx, "INVITE", 0)
 	if err != nil {
@@ -184,8 +198,7 @@ func (uac *dialogClient) sendReinvite(ctx context.Context, offer []byte) (*messa
 		return nil, nil, err
 	}
 	res, err := d.endpoint.clients.invite(ctx, req, f, inviteHooks{again: uac.acknowledgeAgain, over: d.over,
-		// The call may continue at another node, and the peer would end it for a missing ACK.
-		orphaned: func(*message) { _ = uac.acknowledge(o.cseq, nil) }})
+		withdrawn: withdrawn, orphaned: func(*message) { uac.acceptedLate(o.cseq) }})
 	uac.noteAnswer(f, err)
 	if errors.Is(err, errDialogOver) {
 		err = d.endedError()

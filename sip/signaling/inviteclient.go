@@ -13,7 +13,9 @@ type inviteHooks struct {
 	again    func(*message)  // further 2xx: retransmitted or forked
 	over     <-chan struct{} // closed: the dialog has ended, and nobody awaits the response
 	late     func(*message)  // gets a 2xx after invite has returned; nil: invite waits
-	orphaned func(*message)  // a 2xx after over; may be nil
+	orphaned func(*message)  // a 2xx after over or withdrawn; may be nil
+
+	withdrawn <-chan struct{} // like over, but the dialog continues
 
 	// serve answers requests in early dialogs. It is called after each provisional response, and when requests has a value. Its
 	// argument reports whether the final response has arrived. Both may be nil.
@@ -46,6 +48,13 @@ func (cl *clientLayer) invite(ctx context.Context, req *sip.Request, f flow, hoo
 		giveUp = cl.config.Clock.After(64 * cl.config.T1)
 		cl.tasks.spawn(func() { _, _ = cl.exchange(context.Background(), cancelFor(ctx, req), f) })
 	}
+	abandon := func() {
+		t.path.stale.Store(true)
+		if proceeding {
+			cancel()
+		}
+		cl.tasks.spawn(func() { cl.drain(t, f, nil, hooks.orphaned) })
+	}
 	for {
 		select {
 		case res := <-t.Responses():
@@ -76,12 +85,11 @@ func (cl *clientLayer) invite(ctx context.Context, req *sip.Request, f flow, hoo
 				return nil, context.Cause(ctx)
 			}
 		case <-hooks.over:
-			t.path.stale.Store(true)
-			if proceeding {
-				cancel()
-			}
-			cl.tasks.spawn(func() { cl.drain(t, f, nil, hooks.orphaned) })
+			abandon()
 			return nil, errDialogOver
+		case <-hooks.withdrawn:
+			abandon()
+			return nil, errWithdrawn
 		case <-t.Done():
 			return nil, cl.unanswered(req, t)
 		case <-giveUp:

@@ -3,6 +3,8 @@ package signaling
 import (
 	"context"
 	"errors"
+
+	"github.com/conclave-voice/conclave/internal/pacing"
 )
 
 // Negotiate offers a new session description by re-INVITE. offer makes it when the
@@ -22,9 +24,28 @@ func (d *Dialog) Negotiate(ctx context.Context, offer func() ([]byte, error), an
 // ErrMissingAnswer is an error of Negotiate and Propose.
 var ErrMissingAnswer = errors.New("the 2xx to our offer has no SDP answer")
 
+var errWithdrawn = errors.New("the peer has made an offer instead of answering ours")
+
 // Propose is Negotiate for a change that the call can do without. It tries once, and no response ends the dialog.
+//
+// After 2*T1 an offer of the peer has not crossed ours, but ignores it. Ours is then withdrawn, or the peer could not hold for 64*T1.
 func (d *Dialog) Propose(ctx context.Context, offer func() ([]byte, error), answered func(answer []byte) error) error {
 	return d.uac.reinviteOnce(ctx, offer, answered, nil)
+}
+
+// acceptedLate handles the 2xx to a re-INVITE that was withdrawn, or whose dialog has ended here.
+func (uac *dialogClient) acceptedLate(cseq uint32) {
+	d := uac.dialog
+	err := uac.acknowledge(cseq, nil) // the call may continue at another node, and the peer would end it for a missing ACK
+	if err != nil || pacing.IsClosed(d.over) {
+		return
+	}
+	ctx, cancel := context.WithTimeout(d.endpoint.tasks.calls, refreshTime)
+	defer cancel()
+	err = uac.reinvite(ctx, d.inForce, d.uas.remoteAnswer, func(error) {})
+	if err != nil {
+		d.endpoint.logger.Debug("undoing a withdrawn offer failed", "call_id", d.CallID(), "error", err)
+	}
 }
 
 // reinvite is Negotiate, with unheard in place of the end of the dialog when there is no

@@ -82,3 +82,35 @@ func TestNegotiateEndsWithTheDialog(t *testing.T) {
 	p.respond(ours, 487, "")
 	p.expectRequest("ACK")
 }
+
+func TestAnIgnoredProposalYieldsToThePeersOffer(t *testing.T) {
+	h, clock := newAnswering(), clockwork.NewFakeClock()
+	e := serve(t, Config{Clock: clock}, h)
+	p := newPeer(t, address0(e, "udp"))
+	p.call()
+	d, done := wait(t, h.dialogs, "the dialog"), make(chan error, 1)
+	go func() {
+		done <- d.Propose(t.Context(), func() ([]byte, error) { return []byte(testOffer + "s=proposal\r\n"), nil }, nil)
+	}()
+	ignored := p.expectRequest("INVITE")
+	p.ask("INVITE", testOffer)
+	p.expect("INVITE", 491) // they may have crossed
+	p.ack("")
+	clock.Advance(2 * e.config.T1)
+	p.ask("INVITE", testOffer)
+	inForce := p.expect("INVITE", 200)
+	p.ack("")
+	if err := wait(t, done, "the end of the proposal"); !errors.Is(err, errWithdrawn) {
+		t.Errorf("Propose: %v", err)
+	}
+
+	p.respond(ignored, 200, testAnswer)
+	p.expectRequest("ACK")
+	undo := p.expectRequest("INVITE")
+	if string(undo.body) != string(inForce.body) {
+		t.Errorf("a late answer is followed by the offer %q", undo.body)
+	}
+	p.respond(undo, 200, testAnswer)
+	p.expectRequest("ACK")
+	p.bye()
+}
