@@ -244,8 +244,13 @@ func TestBridgeKeepsTheSamplesOfAModem(t *testing.T) {
 	}
 }
 
-func (l *bridgeLab) press(code byte, ticks int) {
+func (l *bridgeLab) press(code byte, ticks int, halfway ...func()) {
 	for i := range ticks {
+		if i == ticks/2 {
+			for _, do := range halfway {
+				do()
+			}
+		}
 		l.send(func(p *rtp.Packet) {
 			p.PayloadType, p.Marker, p.Timestamp = 101, i == 0, p.Timestamp-uint32(160*i)
 			p.Payload = binary.BigEndian.AppendUint16([]byte{code, 10 + 0x80*byte((i+1)/ticks)}, uint16(160*(i+1)))
@@ -274,6 +279,27 @@ func TestBridgeKeepsTheLengthAndPaceOfKeys(t *testing.T) {
 			}
 			if pressed, passed := l.digits(); pressed != "112" || passed != pressed {
 				l.Errorf("%q were pressed, and %q have passed", pressed, passed)
+			}
+		})
+	}
+}
+
+func TestBridgeKeepsAHeldKeyWhenMixingBegins(t *testing.T) {
+	for name, change := range map[string]func(*bridgeLab){
+		"recording": func(l *bridgeLab) { l.route(false) },
+		"prompt":    func(l *bridgeLab) { l.b.port.Play(0, Pause(200*time.Millisecond)) },
+	} {
+		atOneAndTwoNodes(t, "PCMU", "PCMU", func(l *bridgeLab) {
+			l.wantForwarded()
+			l.press(5, 100, func() { change(l) })
+			beginnings := map[uint32]bool{}
+			for _, p := range l.got {
+				if p.PayloadType == 101 {
+					beginnings[p.Timestamp] = true
+				}
+			}
+			if got := l.keys(); len(beginnings) != 1 || !slices.Equal(got, []string{"5 at 0 for 2000"}) {
+				l.Errorf("%s: the key arrives as %q, with %d timestamps", name, got, len(beginnings))
 			}
 		})
 	}

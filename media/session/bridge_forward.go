@@ -16,6 +16,7 @@ type bridgeFlow struct {
 	g711       *g711Adapter // nil for other codecs
 	eventClock int          // of the listener
 	filling    bool         // the source pauses, and the listener is sent silence or comfort noise
+	key        forwardedKey
 }
 
 // bridgeSide is the state of a party with which forwarding begins.
@@ -92,7 +93,8 @@ func (f *flow) attachBridge(by *Traffic) bool {
 
 // detachBridge undoes that. The source's lock is held.
 func (f *flow) detachBridge() {
-	f.from.decode.bridge.keys.forwardClock = 0
+	keys := &f.from.decode.bridge.keys
+	keys.forwardClock, keys.forwarded = 0, false
 	if r := f.bridge.remote; r != nil {
 		r.watch(nil, nil)
 	}
@@ -157,6 +159,11 @@ func (f *flow) relay(h relayed, payload []byte, now time.Duration, by *Traffic) 
 		g711.relay(f.to, h, payload, now, by)
 	default:
 		f.to.relay(h, payload, now, by)
+	}
+	if h.event && f.bridge.eventClock != 0 {
+		f.with(f.to, func(s *Session) {
+			f.bridge.key.note(keyOf(payload, f.bridge.eventClock, false), h.Timestamp+s.encode.splice.timestamp, now)
+		})
 	}
 }
 

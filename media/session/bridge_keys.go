@@ -32,6 +32,31 @@ type Key struct {
 	length        time.Duration
 }
 
+func keyOf(event []byte, clock int, begins bool) Key {
+	length := time.Duration(binary.BigEndian.Uint16(event[2:])) * time.Second / time.Duration(clock)
+	return Key{begins, event[1]&eventEnd != 0, event[0], event[1] &^ eventEnd, length}
+}
+
+// forwardedKey is the last key that a Forwarder has sent. If that stops while the key is held, the listener's keyPlayer continues it.
+type forwardedKey struct {
+	key       Key
+	timestamp uint32        // in the listener's stream
+	until     time.Duration // see keyTimeout
+}
+
+func (f *forwardedKey) note(k Key, timestamp uint32, now time.Duration) {
+	if timestamp == f.timestamp { // its packets may be reordered
+		k.length, k.ended = max(k.length, f.key.length), k.ended || f.key.ended
+	}
+	*f = forwardedKey{k, timestamp, now + keyTimeout}
+}
+
+func (f *forwardedKey) handOver(to *keyPlayer, now time.Duration) {
+	if !f.key.ended && now < f.until {
+		*to = keyPlayer{queue: []Key{f.key}, timestamp: f.timestamp, played: max(f.key.length, 1)} // with 0 it would begin anew
+	}
+}
+
 // keyRelay is the state of the keys that a party presses.
 type keyRelay struct {
 	passing bool   // the current key passes
@@ -87,8 +112,7 @@ func (b *BridgeEnd) takeEvent(p *rtp.Packet, first dtmf.Digit, now time.Duration
 		return false
 	}
 	if !k.forwarded && len(k.reports) < maxDigits {
-		length := time.Duration(binary.BigEndian.Uint16(p.Payload[2:])) * time.Second / time.Duration(clock)
-		k.reports = append(k.reports, Key{first != 0, p.Payload[1]&eventEnd != 0, p.Payload[0], p.Payload[1] &^ eventEnd, length})
+		k.reports = append(k.reports, keyOf(p.Payload, clock, first != 0))
 		s.interrupt()
 	}
 	return k.forwarded

@@ -191,6 +191,9 @@ func (f *flow) resume(now time.Duration, fill bool) {
 		}
 	})
 	f.with(f.to, func(s *Session) {
+		if f.bridge != nil {
+			f.bridge.key.handOver(&s.decode.bridge.player, now)
+		}
 		unsent := make([]byte, maxPayload)
 		for frame := range slices.Chunk(passed, s.decode.rate/50) {
 			_, _ = s.encode.pack.encoder.Encode(unsent, frame) // the next Send counts an encoder that fails
