@@ -58,6 +58,9 @@ func (c *Caller) press(digit byte) *Command {
 		}
 		return new(c.by(Command{Verb: PassKey, Digit: digit}))
 	case KeysIgnored:
+		if b.policy.FromCall && talksToOne(c.view.roster, c.id) {
+			return new(c.by(Command{Verb: PassKey, Digit: digit}))
+		}
 		return nil
 	}
 	now := b.host.config.Clock.Now().UTC()

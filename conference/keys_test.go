@@ -44,3 +44,19 @@ func TestKeyActionsAreComplete(t *testing.T) {
 		}
 	}
 }
+
+func TestKeysPassWhileAPromotedCallHasTwoParties(t *testing.T) {
+	h := newHall(t, func(_ *Config, r *Spec) { r.AppControlled, r.Billed = true, true })
+	first, _, third := h.join(store.RoleModerator), h.join(store.RoleSpeaker), h.join(store.RoleSpeaker)
+	c := first.seat.Conference()
+	first.press("1")
+	third.seat.Leave(store.CauseHangup)
+	first.press("23")
+	first.seat.Order(Command{Verb: Mute, On: true, Participant: first.id, By: By{Participant: first.id}})
+	first.press("4567")
+	c.branch.mu.Lock()
+	defer c.branch.mu.Unlock()
+	if c.view.keyed != 2 {
+		t.Errorf("%d keys have passed, want 2", c.view.keyed)
+	}
+}

@@ -140,7 +140,10 @@ const maxPassed = 32
 
 // passKey sends a DTMF digit to the other party, at any node, because that may be an IVR. The lock is held.
 func (c *Conference) passKey(by store.ParticipantID, digit byte) error {
-	if c.policy.Keys != KeysPassThrough {
+	if c.policy.FromCall && !talksToOne(c.roster, by) { // the sender's roster was behind
+		return nil
+	}
+	if c.policy.Keys != KeysPassThrough && !c.policy.FromCall {
 		return roster.ErrForbidden
 	}
 	c.keyed++

@@ -57,7 +57,7 @@ type KeyMode uint8
 const (
 	KeysMenu        KeyMode = iota // they select the room's key actions
 	KeysPassThrough                // they are sent to the other party
-	KeysIgnored                    // the conference ignores them; the customer application gets them
+	KeysIgnored                    // the conference ignores them; the customer application gets them. But see talksToOne
 )
 
 // ReferMode selects how a participant's REFER is handled.

@@ -1,6 +1,9 @@
 package conference
 
-import "github.com/conclave-voice/conclave/store"
+import (
+	"github.com/conclave-voice/conclave/conference/roster"
+	"github.com/conclave-voice/conclave/store"
+)
 
 // A bridge is promoted to an ad-hoc conference when a third party is to join. Its parties leave it, and join the conference as new
 // participants. To be heard throughout, they keep their branch as in a move (succession.go), and their names on the media links until all
@@ -56,6 +59,19 @@ func hasLostBranch(c *Conference) bool {
 	c.branch.mu.Lock()
 	defer c.branch.mu.Unlock()
 	return c.policy.TwoParty && !c.branch.policy.TwoParty
+}
+
+// talksToOne reports whether a participant is heard by the only other one. In a promoted bridge its keys then pass again.
+func talksToOne(r *roster.Roster, id store.ParticipantID) bool {
+	if r.Len() != 2 || r.Member(id) == nil || !r.Mode(id).Speaks {
+		return false
+	}
+	for _, m := range r.Members() {
+		if mode := r.Mode(m.ID); !mode.Hears || mode.Whisper.To != "" || audienceOf(mode) != "" {
+			return false
+		}
+	}
+	return true
 }
 
 // formerIDs has the ids in the bridge of those callers who still send under them. The branch's lock guards it.
