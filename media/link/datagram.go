@@ -9,7 +9,8 @@ func (h *Hub) Deliver(to func(node string, content []byte)) { h.deliver.Store(&t
 
 var buffers = sync.Pool{New: func() any { return new([maxDatagram]byte) }}
 
-// Send encrypts and sends a datagram. It is lost while the keys are being exchanged.
+// Send encrypts and sends a datagram. It is lost while the keys are being exchanged. While the link is down it also takes the
+// detour, so it may arrive twice, from the third node, and at other nodes that use the same detour.
 func (h *Hub) Send(node string, content []byte) {
 	l, err := h.link(node)
 	if err != nil {
@@ -23,7 +24,10 @@ func (h *Hub) Send(node string, content []byte) {
 		l.greet()
 	}
 	l.send(b[:0], [headerLength]byte{0: 2 << 6, 1: opaque}, content)
+	if by := l.detour.Load(); by != nil && l.Lost() > 3*keepAliveInterval {
+		by.send(b[:0], [headerLength]byte{0: 2 << 6, 1: opaqueDetour}, content)
+	}
 }
 
-// opaque is the payload type of such datagrams.
-const opaque = 127
+// opaque is the payload type of such datagrams, and opaqueDetour that on their way to a third node.
+const opaque, opaqueDetour = 127, 126

@@ -145,6 +145,11 @@ func (h *Hub) take(b []byte, from netip.AddrPort) {
 		deliver(l.node, content)
 		return
 	}
+	if b[1] == opaqueDetour {
+		b[1] = opaque // so it is relayed only once
+		l.relay(b[:headerLength], content, now)
+		return
+	}
 	id := ID(content[:len(ID{})])
 	if id == keepAliveID {
 		l.receiveKeepAlive(content[len(id):], now)

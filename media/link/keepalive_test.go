@@ -2,6 +2,7 @@ package link
 
 import (
 	"net"
+	"sync/atomic"
 	"testing"
 	"time"
 )
@@ -48,6 +49,25 @@ func TestAudioIsRelayedByAThirdNode(t *testing.T) {
 	if passes() {
 		t.Error("voices are passed on for ever")
 	}
+}
+
+func TestDatagramsAreRelayedByAThirdNode(t *testing.T) {
+	const datagram = "a part of a fax page"
+	n := newNodes(t, "a/1", "a/2", "b/1")
+	var arrived atomic.Bool
+	n.hubs["b/1"].Deliver(func(node string, content []byte) { arrived.Store(node == "a/2" && string(content) == datagram) })
+	there, back := n.link("a/1", "b/1"), n.link("b/1", "a/1")
+	first, second := n.link("a/1", "a/2"), n.link("b/1", "a/2")
+	n.cut.Store(true)
+	n.lose("a/1", "b/1")
+	n.lose("b/1", "a/1")
+	n.until("it arrives", func() bool {
+		n.now.Add(int64(time.Millisecond))
+		there.Detour(first)
+		back.Detour(second)
+		n.hubs["a/1"].Send("b/1", []byte(datagram))
+		return arrived.Load()
+	})
 }
 
 // Both nodes detect audio loss, even if it is one-way.
