@@ -1,14 +1,18 @@
 package callflow
 
 import (
+	"context"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
 	"github.com/conclave-voice/conclave/callflow/bridge/negotiation"
 	"github.com/conclave-voice/conclave/callflow/call"
+	"github.com/conclave-voice/conclave/callflow/custody"
 	"github.com/conclave-voice/conclave/media/offeranswer"
 	"github.com/conclave-voice/conclave/sip/signaling"
+	"github.com/conclave-voice/conclave/store"
 	"github.com/conclave-voice/conclave/store/money"
 	"github.com/conclave-voice/conclave/testenv"
 )
@@ -136,6 +140,58 @@ func TestBridgeFailsOverDuringAFax(t *testing.T) {
 		caller.isOffered("m=audio [1-9]", audioStream("0"))
 		caller.hangsUpOn(callee)
 	})
+}
+
+func TestBridgeReturnsToT38IfAPartyKeepsIt(t *testing.T) {
+	testenv.Long(t)
+	withAndWithoutHairpin(t, func(p *pair, hairpin bool) {
+		p.nodes["a"].engine.Node.MediaTimeout = 0
+		caller, callee := p.adapters(hairpin, audioStream("0"), audioStream("0"))
+		callee.beginsFax(caller)
+		caller.faxesWith(callee)
+		callee.reinvite(audioStream("0"))(200)
+		inForce := caller.theirs
+		for range 3 {
+			caller.isOffered("m=audio [1-9]", 488)
+		}
+		caller.theirs = inForce
+		callee.isOffered("m=image [1-9].*MaxBitRate:14400", t38Stream)
+		caller.faxesWith(callee)
+		caller.hangsUpOn(callee)
+	})
+}
+
+func TestADrainWaitsForAFax(t *testing.T) {
+	testenv.Long(t)
+	withAndWithoutHairpin(t, func(p *pair, hairpin bool) {
+		node := p.nodes["a"].engine.Node
+		node.MediaTimeout = 0
+		site := &refusingSite{Custody: node.Replication.Custody}
+		node.Replication.Custody = site
+		caller, callee := p.adapters(hairpin, audioStream("0"), audioStream("0"))
+		callee.beginsFax(caller)
+		caller.faxesWith(callee)
+		node.Handovers.Drain(true)
+		p.eventually("the drain has looked at each call", func() bool { return node.Handovers.Remaining().Untried == 0 })
+		if site.offered.Load() {
+			p.Fatal("a call is offered to other nodes during its fax")
+		}
+		callee.reinvite(audioStream("0"))(200)
+		caller.isOffered("m=audio [1-9]", audioStream("0"))
+		p.eventually("a call is offered after its fax", site.offered.Load)
+		caller.hangsUpOn(callee)
+	})
+}
+
+// refusingSite has no node that takes a call.
+type refusingSite struct {
+	call.Custody
+	offered atomic.Bool
+}
+
+func (s *refusingSite) Offer(context.Context, store.CallID) error {
+	s.offered.Store(true)
+	return custody.ErrNotOffered
 }
 
 // A silent fax outlasts the media timeout, and that time is charged. A dead one ends the call.

@@ -160,7 +160,7 @@ func (p *part) leg() negotiation.Leg {
 	}
 	codecs, agreed := leg.CodecsOf(l).State(), l.Media().Agreed()
 	return negotiation.Leg{
-		Codecs: codecs.Codecs, Partial: codecs.Partial, Chosen: codecs.Chosen, Fax: leg.FaxOf(l).Active(),
+		Codecs: codecs.Codecs, Partial: codecs.Partial, Chosen: codecs.Chosen, Fax: leg.FaxOf(l).Active(), T38: leg.FaxOf(l).Theirs(),
 		Established: p.call.Answered() && d.Confirmed(), Held: l.OnHold(), InBand: agreed.DTMF == 0, Browser: agreed.Profile.ICE,
 	}
 }

@@ -55,6 +55,16 @@ func (f *Fax) Active() bool {
 	return f.line != nil
 }
 
+// Theirs returns the endpoint's attributes, or the zero value if they are unknown.
+func (f *Fax) Theirs() (none offeranswer.T38) {
+	f.sdp.mu.Lock()
+	defer f.sdp.mu.Unlock()
+	if f.theirs == nil {
+		return none
+	}
+	return *f.theirs
+}
+
 // Send sends the endpoint a datagram, if the leg has T.38.
 func (f *Fax) Send(datagram []byte) {
 	if s := f.stream.Load(); s != nil {

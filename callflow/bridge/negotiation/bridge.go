@@ -31,6 +31,7 @@ type Bridge struct {
 
 	unfit     codecs // has cost a hairpin a lossy encoding of its own
 	tries     int
+	recalls   int       // see recall
 	notBefore time.Time // of the next re-INVITE
 	differs   time.Time // since when another codec would be better, or zero
 	confirmBy time.Time // see confirmTime
@@ -76,6 +77,9 @@ func (b *Bridge) Handle(now time.Time, event Event) Effect {
 		if b.offer != nil {
 			return b.ask(now)
 		}
+		if b.inviting == nil && e.Own.Fax && b.tries >= maxTries {
+			return b.recall(now)
+		}
 		if b.inviting == nil {
 			b.inviting = b.follow(now)
 			return b.inviting
@@ -98,8 +102,8 @@ func (b *Bridge) Handle(now time.Time, event Event) Effect {
 
 func (b *Bridge) observe(o Observed) {
 	was := b.seen
-	if o.Party != was.Party || o.Own.Fax != was.Own.Fax || o.Peer.NeedsG711 && !was.Peer.NeedsG711 {
-		b.tries = 0
+	if o.Party != was.Party || o.Own.Fax != was.Own.Fax || o.Own.Fax && o.Peer.Fax || o.Peer.NeedsG711 && !was.Peer.NeedsG711 {
+		b.tries, b.recalls = 0, 0
 	}
 	if o.Peer.Fax && !was.Peer.Fax {
 		b.confirmBy = time.Time{}
@@ -119,6 +123,17 @@ func (b *Bridge) ask(now time.Time) Effect {
 	b.asks++
 	o.askAt, b.confirmBy = time.Time{}, now.Add(confirmTime)
 	return Ask{b.asks, o.t38, o.until}
+}
+
+// recall asks the other party back to T.38, which the endpoint refuses to leave. Nobody waits for the reply.
+func (b *Bridge) recall(now time.Time) Effect {
+	if b.seen.Peer.Mixed || b.recalls >= maxTries || now.Before(b.confirmBy) {
+		return nil
+	}
+	b.asks++
+	b.recalls++
+	b.confirmBy = now.Add(confirmTime)
+	return Ask{b.asks, b.seen.Own.T38, now.Add(OfferTimeout)}
 }
 
 func (b *Bridge) replied(now time.Time, e Replied) Effect {

@@ -14,9 +14,10 @@ import (
 // side is a Bridge with its endpoint.
 type side struct {
 	Bridge
-	leg     Leg
-	other   *side
-	refuses bool
+	leg      Leg
+	other    *side
+	refuses  bool
+	keepsFax bool
 	// Its media as it has published it, and the other's as that has arrived.
 	told, peer roster.Media
 
@@ -109,7 +110,7 @@ func (w *world) handle(s *side, event Event, reply func(Reply)) {
 	case BeginFax:
 		w.invite(s, s.refuses, reply, func() { s.leg.Fax = true })
 	case EndFax:
-		w.invite(s, false, nil, func() { s.leg.Fax = false })
+		w.invite(s, s.keepsFax, nil, func() { s.leg.Fax = false })
 	case Switch:
 		w.invite(s, s.refuses, nil, func() { s.leg.Codecs, s.leg.Chosen = e.To.First().And(s.leg.Codecs), false })
 	}
@@ -216,6 +217,19 @@ func TestFaxOffer(t *testing.T) {
 		w.run(time.Minute)
 		if !slices.Equal(a.responses, []Outcome{c.want}) || a.leg.Fax != (c.want == Accepted) || b.leg.Fax != a.leg.Fax {
 			t.Errorf("the other party %s: %v, want %s; T.38 is %v and %v", name, a.responses, c.want, a.leg.Fax, b.leg.Fax)
+		}
+	}
+}
+
+func TestAPartyThatKeepsT38GetsTheOtherBack(t *testing.T) {
+	w := newWorld(t, Leg{Codecs: "PCMU", Fax: true}, Leg{Codecs: "PCMU", Fax: true})
+	a, b := w.sides[0], w.sides[1]
+	a.keepsFax = true
+	for round, invites := range []int{1, 1, maxTries} {
+		b.leg.Fax, b.invites, b.refuses = false, 0, invites == maxTries
+		w.run(time.Minute)
+		if b.leg.Fax == b.refuses || b.invites != invites {
+			t.Errorf("round %d: T.38 is %v after %d re-INVITEs", round, b.leg.Fax, b.invites)
 		}
 	}
 }

@@ -8,5 +8,5 @@
 //	   ── Offered ──►      ── Ask, Requested ──►      ── BeginFax ──►
 //	   ◄── Respond ──      ◄── Replied, Return ──     ◄── Finished ──
 //
-// A leg that is left alone with T.38, as after a lost reply, returns to audio.
+// A leg that is left alone with T.38, as after a lost reply, returns to audio. If its endpoint refuses, it asks the other leg back to T.38.
 package negotiation

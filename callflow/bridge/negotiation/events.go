@@ -15,7 +15,8 @@ type Leg struct {
 	Partial, Chosen bool
 
 	Fax         bool
-	Established bool // it is answered and acknowledged
+	T38         offeranswer.T38 // the endpoint's, with Fax
+	Established bool            // it is answered and acknowledged
 	Held        bool
 	InBand      bool // it has no telephone events
 	Browser     bool
