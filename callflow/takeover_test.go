@@ -30,6 +30,7 @@ type keeping struct {
 	lost   func(node string, call store.CallID) // tells a node that another one has claimed its call
 	kept   func(state []byte)                   // may be nil
 	offer  atomic.Pointer[func(context.Context) error]
+	commit atomic.Pointer[func(context.Context)] // runs in Replicated
 }
 
 type keeper struct {
@@ -81,7 +82,12 @@ func (k keeper) Offer(ctx context.Context, _ store.CallID) error {
 	return custody.ErrNotOffered
 }
 
-func (keeper) Replicated(context.Context, store.CallID) bool { return true }
+func (k keeper) Replicated(ctx context.Context, _ store.CallID) bool {
+	if commit := k.commit.Load(); commit != nil {
+		(*commit)(ctx)
+	}
+	return true
+}
 
 func (k keeper) Confirm(call store.CallID) bool {
 	return k.Owner(context.Background(), call) == custody.Mine

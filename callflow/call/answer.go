@@ -55,6 +55,7 @@ func (c *Call) Accept(ctx context.Context, in *signaling.Invite, a Acceptance) b
 		return false
 	}
 	if a.EarlyMedia || c.Target.EarlyMedia && in.Offer() != nil {
+		c.Failover.answering.delayAnswer(in)
 		if err := c.Leg.Progress(in, description); err != nil {
 			c.cancelled(err)
 			return false
@@ -67,11 +68,7 @@ func (c *Call) Accept(ctx context.Context, in *signaling.Invite, a Acceptance) b
 		c.Flush()
 		return true
 	}
-	if !c.AnswerInvite(ctx, in, description) {
-		return false
-	}
-	c.MarkAnswered(c.Leg.Agreement(), nil)
-	return true
+	return c.Failover.answering.answerAtOnce(ctx, in, description)
 }
 
 func (a Acceptance) confirm(ctx context.Context, c *Call, in *signaling.Invite) *Rejection {
@@ -106,6 +103,8 @@ func (c *Call) Answer() bool {
 	if c.Answered() {
 		return true
 	}
+	c.Failover.answering.noteInvite()
+	defer c.Failover.answering.saved.Set()
 	if err := c.Leg.PickUp(); err != nil {
 		c.Step("answer", Failed, err.Error())
 		if _, cancelled := errors.AsType[*signaling.EndedError](err); !cancelled { // else Disconnected is on its way

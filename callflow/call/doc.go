@@ -45,6 +45,7 @@
 //	blocks.go, timelimit.go  end the calls of blocked accounts, and those that last too long
 //	login.go, privacy.go     the credentials of a phone's call; what a customer may learn of a caller
 //	checkpoint.go            the saved state; failover.go replicates it, and ringing.go ends a call that was not answered
+//	commit.go                replicates an answer before the caller gets it
 //	takeover.go              resumes the call of another node; outcomes.go counts the results
 //	handover.go              moves a call to another node in a drain, a stop or an overload, or after its service address
 //	ownership.go, stall.go   a call that another node has tried to take, or has taken

@@ -82,6 +82,7 @@ type Failover struct {
 	saved     mark
 	absent    bool // as the checkpoint has it
 	ringing   ringing
+	answering answering
 	handover  handover
 	stall     stall
 	site      siteGuard
@@ -126,12 +127,14 @@ func (f *Failover) Save() {
 		c.Log().Error("encoding the call's checkpoint failed; the call cannot fail over", "error", err)
 		return
 	}
-	f.custody().Keep(c.Row.ID, data)
+	if !f.answering.covers {
+		f.custody().Keep(c.Row.ID, data)
+	}
 }
 
 func (f *Failover) encode() ([]byte, error) {
 	s := f.call.snapshot(f.call.Leg.State())
-	s.Absent = f.stall.absence()
+	s.Absent, s.Answering = f.stall.absence(), f.answering.unacknowledged()
 	f.site.saving(&s, !f.answered.Load() && f.lastAlive.IsZero())
 	f.saved, f.absent = f.mark(s.Mark()), s.Absent > 0
 	return f.call.checkpoint(s)

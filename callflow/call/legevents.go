@@ -56,6 +56,7 @@ func (c legEvents) Held(on bool) {
 	c.updateActivity()
 	c.Step("hold", OK, detail)
 	c.Emit(Held{on})
+	c.Failover.saveChanges()
 }
 
 func (c legEvents) Agreed() {

@@ -96,6 +96,7 @@ type takeover struct {
 	saved     *Snapshot
 	began     time.Time
 	attempted Latch
+	rejected  bool                   // see rejectUnanswered
 	scouted   atomic.Pointer[string] // another node that reaches the next hop
 }
 
@@ -166,7 +167,11 @@ func (t *takeover) unreached(err error) {
 		return
 	}
 	for _, stay := range s.stays() {
-		c.Charge.settled(c.Node.Billing.SettleLost(stay, saved, c.Failover.lastAlive))
+		if t.mayBeUnanswered() {
+			c.Node.Billing.SettleUnanswered(stay, c.Failover.lastAlive)
+		} else {
+			c.Charge.settled(c.Node.Billing.SettleLost(stay, saved, c.Failover.lastAlive))
+		}
 	}
 }
 
@@ -225,6 +230,7 @@ func (t *takeover) reach() error {
 			return nil
 		}
 		t.attempted.Set()
+		t.rejectUnanswered(err)
 		if hungUp(err) {
 			t.awaitReclaim()
 			break

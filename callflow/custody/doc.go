@@ -17,6 +17,7 @@
 // The states are encrypted in the Raft log (package envelope). After a key rotation, each node encrypts its calls again.
 //
 // Replication is asynchronous. A node that fails loses the changes of its last milliseconds: those that gather, and those under way.
+// [Custody.Replicated] waits for a change that must not be lost.
 //
 // peers.go has the RPCs that hand calls, and SIP requests for them, to another node. scout.go finds a node that reaches a trunk,
 // witness.go tells when a failed one was last heard, and losses.go reports the calls that a stop has ended.

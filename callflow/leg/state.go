@@ -28,11 +28,14 @@ type State struct {
 }
 
 // State returns the leg's checkpoint.
-func (l *Leg) State() State {
+func (l *Leg) State() State { return StateIn(l, l.Dialog()) }
+
+// StateIn returns a leg's checkpoint with a dialog that it may not have yet.
+func StateIn(l *Leg, d *signaling.Dialog) State {
 	peer, format := l.media.Expected(), l.media.Agreed().Format
 	l.sdp.mu.Lock()
 	defer l.sdp.mu.Unlock()
-	dialog := l.Dialog().State()
+	dialog := d.State()
 	dialog.LocalSDP = offeranswer.WithoutSecrets(dialog.LocalSDP)
 	dialog.LocalContact = "" // the next node uses its own
 	st := State{Dialog: dialog, Session: l.sdp.local.SessionID, Version: l.sdp.local.Version, Held: l.sdp.held, Peer: &peer,

@@ -28,7 +28,7 @@ func (d *Dialer) Ring(from store.Place, r Ringing) error {
 	if err == nil {
 		a.call.Failover.NoGrace = (r.Answered || r.Transfer) && from == d.node.Place
 		d.dialUntilUnring(a)
-		d.unringIfLost(from, r.Call, r.Answered)
+		d.unringIfLost(from, r.Call, r.tolerances()...)
 	}
 	return err
 }
@@ -110,13 +110,11 @@ func (d *Dialer) dialUntilUnring(a *attempt) {
 	}()
 }
 
-// unringIfLost cancels such a call if the node that waits for it is lost, or atOnce when that falls silent.
-func (d *Dialer) unringIfLost(node store.Place, id store.CallID, atOnce bool) {
-	waits := forStall
-	if atOnce {
-		waits = tolerance{}
+// unringIfLost cancels such a call if the node that waits for it is lost, or outlasts one of the tolerances.
+func (d *Dialer) unringIfLost(node store.Place, id store.CallID, tolerances ...tolerance) {
+	for _, waits := range tolerances {
+		d.whenLost(node, waits, func() bool { return !d.ringing.has(id) }, func() { d.Unring(id, signaling.NodeLost) })
 	}
-	d.whenLost(node, waits, func() bool { return !d.ringing.has(id) }, func() { d.Unring(id, signaling.NodeLost) })
 }
 
 // Unring cancels a call that this node makes for another, if it still rings.

@@ -14,6 +14,7 @@
 //	endpoint.go, inside.go        the ringing of a URI or a registered phone; of one of our own numbers
 //	ims.go                        the ringing of a call that returns to an S-CSCF
 //	fork.go, branch.go            rings all phones of a user, each from its own node
+//	ringlimit.go                  the end of a fork's ring time
 //	report.go                     a branch's reports to its fork, through stalls and partitions
 //	group.go, agent.go            rings a group's members, and calls its fallback; offers a queue's agent one call at a time
 //	winner.go, pickup.go          the one answer that counts; an inbound call that answers in a phone's place

@@ -72,6 +72,10 @@ func (r Rung) ending() store.Ending {
 	return remoteEnding(store.Ending{Cause: r.Cause, Status: r.Status, Q850: r.Q850})
 }
 
+func (r Rung) hasLostFork() bool {
+	return r.Cause == store.CauseCancelled && r.ending().Cause == store.CauseNodeFailure
+}
+
 // remoteEnding makes a failure of a call that its node has cancelled because it had lost this one. The caller has not cancelled it.
 func remoteEnding(e store.Ending) store.Ending {
 	if e.Cause == store.CauseCancelled && int(e.Q850) == signaling.NodeLost.Cause {
@@ -270,17 +274,13 @@ func (d *Dialer) ringBranches(
 // await returns the outcome of a fork: the empty cause if a phone has reached the caller. A redirect that follow accepts ends the fork,
 // and so does the end of ringTime, unless that is 0.
 func (d *Dialer) await(f *fork, in *Invitation, ringTime time.Duration, follow func(Rung) bool) store.Ending {
-	var unanswered <-chan time.Time
-	if ringTime > 0 {
-		timer := d.node.Clock.NewTimer(ringTime)
-		defer timer.Stop()
-		unanswered = timer.Chan()
-	}
+	limit := newRingLimit(d, ringTime)
+	defer limit.stop()
 	timeout := d.node.Clock.NewTimer(in.Waiting.ringTime() + JoinTimeout) // in case a node is lost
 	defer timeout.Stop()
 	ringing, winner := maps.Clone(f.nodes), store.CallID("")
 	defer d.unringAll(ringing, signaling.Reason{})
-	over, best := in.Over, store.Ending{Cause: store.CauseNoAnswer, Status: 480}
+	over, best := in.Over, unanswered
 	for len(ringing) > 0 || winner != "" {
 		select {
 		case r := <-f.reports:
@@ -290,6 +290,10 @@ func (d *Dialer) await(f *fork, in *Invitation, ringTime time.Duration, follow f
 				winner, over = r.Call, nil // its final report follows
 				f.release()
 				d.unringAll(ringing, answeredElsewhere)
+			case limit.isReached() && r.Call != winner:
+				best = unanswered
+			case in.Waiting.transferee && winner == "" && r.hasLostFork() && f.nodes[r.Call].Site == d.node.Place.Site:
+				return store.Ending{Cause: store.CauseCancelled} // no mailbox: this node has stalled, and the next focus calls the target
 			case len(r.Redirects) > 0 && winner == "":
 				if follow(r) {
 					return store.Ending{Cause: store.CauseMoved}
@@ -309,9 +313,10 @@ func (d *Dialer) await(f *fork, in *Invitation, ringTime time.Duration, follow f
 			return store.Ending{Cause: store.CauseCancelled}
 		case <-f.deflected.Done():
 			return store.Ending{Cause: store.CauseMoved}
-		case <-unanswered:
-			if d.forks.giveUp(f) {
-				return store.Ending{Cause: store.CauseNoAnswer, Status: 480}
+		case <-limit.due:
+			waits := f.claim == nil && limit.awaitsOtherSites(ringing) // a late agent claims its caller instead
+			if !waits && d.forks.giveUp(f) {
+				return unanswered
 			}
 		case <-timeout.Chan():
 			return store.Ending{Cause: store.CauseNoAnswer}

@@ -49,7 +49,8 @@ type Reroute struct {
 	App           *AppState                `json:"Steering,omitempty"`
 	Shown         *identity.Presentation   `json:"Shown,omitempty"`
 	Parallel      bool                     `json:"Parallel,omitempty"`
-	RingTime      time.Duration            `json:"RingTime,omitzero"` // as in Ringing
+	RingTime      time.Duration            `json:"RingTime,omitzero"`  // as in Ringing
+	Transfer      bool                     `json:"Transfer,omitempty"` // likewise
 }
 
 // ErrUnsure means that the other node has not answered, and may make the call anyway.
@@ -144,7 +145,7 @@ func (a *attempt) rerouteTo(node store.Place, why string) bool {
 		Call: c.Row, Steps: c.Steps(), Room: in.Room, Role: in.Role, By: in.By, Back: in.Back, App: in.App, Shown: &in.shown,
 		Inviter: spokenname.Encode(in.Inviter), InviterNumber: in.InviterNumber,
 		Stay: c.Charge.Stay.State(now), Tried: in.passed.sites, Asked: in.OnOutcome != nil, Joins: true, Parallel: in.Parallel,
-		RingTime: in.Waiting.RingTime,
+		RingTime: in.Waiting.RingTime, Transfer: in.Waiting.transferee,
 	}
 	r.Room.Forward.Hops = in.hops()
 	if r.Asked {
@@ -217,7 +218,7 @@ func (d *Dialer) Reroute(ctx context.Context, from store.Place, r Reroute) error
 	}
 	d.dialUntilUnring(a)
 	if r.Asked && conference.PolicyOf(r.Room).TwoParty { // any other callee has somewhere to go without that node
-		d.unringIfLost(from, r.Call.ID, false)
+		d.unringIfLost(from, r.Call.ID, Ringing{Transfer: r.Transfer}.tolerances()...)
 	}
 	return nil
 }

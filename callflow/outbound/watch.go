@@ -41,7 +41,20 @@ type tolerance struct {
 var (
 	forStall     = tolerance{grace: call.StallGrace}
 	forPartition = tolerance{grace: call.StallGrace, partitions: true}
+	// untilRedial ends before the next focus of a bridge calls the target of its transfer again.
+	untilRedial = tolerance{grace: time.Second, partitions: true}
 )
+
+// tolerances returns how long the phone rings on for a silent fork.
+func (r Ringing) tolerances() []tolerance {
+	switch {
+	case r.Answered:
+		return []tolerance{{}}
+	case r.Transfer:
+		return []tolerance{forStall, untilRedial}
+	}
+	return []tolerance{forStall}
+}
 
 // whenLost is when for another node's restart or stop, or a silence that outlasts p.
 func (d *Dialer) whenLost(node store.Place, p tolerance, over func() bool, then func()) {

@@ -146,3 +146,26 @@ func TestASilentNodeIsWaitedFor(t *testing.T) {
 		})
 	}
 }
+
+// The next focus calls the target 3 s after the failover. Behind a partition there is no next focus.
+func TestATransfersTargetStopsRingingBeforeItIsCalledAgain(t *testing.T) {
+	for cut, want := range map[bool]time.Duration{false: 2 * time.Second, true: call.StallGrace + time.Second} {
+		synctest.Test(t, func(t *testing.T) {
+			began, rang := time.Now(), time.Duration(0)
+			d := New(call.NewNode(call.Config{Clock: clockwork.NewRealClock(), Logger: hclog.NewNullLogger()}), Config{
+				Silent: func(string) bool { return cut },
+				Watch:  func(store.Place) func() (bool, bool) { return func() (bool, bool) { return true, false } },
+			})
+			d.ringing.cancels["c"] = func(error) { rang = time.Since(began) }
+			d.unringIfLost(store.Place{Site: "b", Node: "b-1"}, "c", Ringing{Transfer: true}.tolerances()...)
+			for range 10 {
+				time.Sleep(time.Second)
+				d.Poll()
+				synctest.Wait()
+			}
+			if rang != want {
+				t.Errorf("partition %v: it has rung for %v, want %v", cut, rang, want)
+			}
+		})
+	}
+}

@@ -227,6 +227,7 @@ func (uas *dialogServer) answerEarly() {
 	if err != nil {
 		return // the caller has given up; the end follows
 	}
+	in.announceAnswer(d, way)
 	if err := way.respond(in.success(d, way.request, sdp)); err != nil {
 		d.finish(End{By: ByLocal, Cause: CauseTransport}, false)
 	}

@@ -34,6 +34,8 @@ type Invite struct {
 
 	expiry   clockwork.Timer // of its Expires; nil if it has none
 	asserted []Header        // see Assert
+
+	beforeAnswer func(*Dialog, PendingInvite) // may be nil
 }
 
 func newInvite(e *Endpoint, t *serverTx) *Invite {
@@ -224,6 +226,17 @@ func (in *Invite) contact(f flow) string {
 // Call it before the first response.
 func (in *Invite) LeadsToConference() { in.focus = true }
 
+// BeforeAnswer sets a function that runs just before the 200 is sent, when a CANCEL can no longer prevent that. It may block briefly.
+// It runs within Accept or, after Progress, on the dialog's goroutine. Call BeforeAnswer before either.
+func (in *Invite) BeforeAnswer(f func(*Dialog, PendingInvite)) { in.beforeAnswer = f }
+
+func (in *Invite) announceAnswer(d *Dialog, way *serverTx) {
+	if in.beforeAnswer != nil {
+		defer in.endpoint.tasks.recovered("handler")
+		in.beforeAnswer(d, in.pendingOn(way))
+	}
+}
+
 // Accept answers with 200 and waits for the ACK. The 200 is sent again until then
 // (RFC 3261 section 13.3.1.4); without an ACK in 64*T1 the dialog is ended with BYE.
 //
@@ -256,6 +269,7 @@ func (in *Invite) answer(sdp []byte, h DialogHandler) (*Dialog, error) {
 	d.initAsServer(r, in.localTag, in.contact(r.flow))
 	d.localSDP = sdp
 	res := in.success(d, r, sdp)
+	in.announceAnswer(d, way)
 	e.dialogs.add(d)
 	if !d.worker.serve() {
 		e.dialogs.remove(d)

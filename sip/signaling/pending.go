@@ -48,18 +48,24 @@ func (d *Dialog) Pending() (PendingInvite, bool) {
 	if closed != nil {
 		return PendingInvite{}, false
 	}
-	p := PendingInvite{
-		CallID: way.callID, Headers: headersOf(d.endpoint.response(way.message, 503, "", in.localTag)),
-		Network: way.flow.network(), Peer: way.flow.remote(), Local: way.flow.local(), Host: way.via.host, Dialog: new(d.State()),
-	}
+	p := in.pendingOn(way)
+	p.Dialog = new(d.State())
 	p.Dialog.LocalSDP = nil // it may have keys
+	return p, true
+}
+
+func (in *Invite) pendingOn(way *serverTx) PendingInvite {
+	p := PendingInvite{
+		CallID: way.callID, Headers: headersOf(in.endpoint.response(way.message, 503, "", in.localTag)),
+		Network: way.flow.network(), Peer: way.flow.remote(), Local: way.flow.local(), Host: way.via.host,
+	}
 	if u, is := way.flow.(*udpFlow); !is {
 		// The connection will be gone, so the response needs a new one (RFC 3261 section 18.2.2).
 		p.Peer = netip.AddrPortFrom(p.Peer.Addr(), hop{network: p.Network, port: way.via.port}.usualPort())
 	} else if u.source.answers.IsValid() {
 		p.Peer = u.source.answers
 	}
-	return p, true
+	return p
 }
 
 // reportPending passes an INVITE to DialRequest.Pending. The function that it returns does so again for each provisional response

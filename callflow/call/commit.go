@@ -1,0 +1,161 @@
+package call
+
+import (
+	"context"
+	"errors"
+	"time"
+
+	"github.com/conclave-voice/conclave/callflow/custody"
+	"github.com/conclave-voice/conclave/callflow/leg"
+	"github.com/conclave-voice/conclave/sip/signaling"
+)
+
+// A caller gets its 200 only when the site has the checkpoint of the answered call, so that the call can fail over from its first moment.
+// If the node fails between the two, the caller refuses the next node's re-INVITE, and that node rejects the INVITE.
+
+const (
+	// commitTimeout bounds the delay of a response, in real time. It is well below SIP's first retransmission.
+	commitTimeout = 100 * time.Millisecond
+	// lateACK is a wait for an ACK in which the node may have stalled, and lost the call.
+	lateACK = 400 * time.Millisecond
+)
+
+func (f *Failover) hasLeader() bool {
+	leaderless := f.call.Node.Replication.Leaderless
+	return f.custody() != nil && (leaderless == nil || !leaderless())
+}
+
+// awaitCommit waits briefly until the site has the call's checkpoint. saved, unless nil, is set once that has been made.
+// Any goroutine may call it.
+func (f *Failover) awaitCommit(saved *Latch) {
+	if !f.hasLeader() {
+		return
+	}
+	ctx, cancel := context.WithTimeout(context.Background(), commitTimeout)
+	defer cancel()
+	if saved != nil {
+		select {
+		case <-saved.Done():
+		case <-ctx.Done():
+		}
+	}
+	f.custody().Replicated(ctx, f.call.Row.ID)
+}
+
+// Committed returns a channel that is closed when the site has the call's last checkpoint, or a response can wait for that no longer.
+func (f *Failover) Committed() <-chan struct{} {
+	done := make(chan struct{})
+	f.call.Node.Tasks.Go("failover", func() {
+		defer close(done)
+		f.awaitCommit(nil)
+	})
+	return done
+}
+
+// answering is an inbound call from the decision to answer it until the ACK.
+type answering struct {
+	call   *Call
+	saved  Latch                    // by Call.Answer
+	invite *signaling.PendingInvite // of a call in early media
+	covers bool                     // the checkpoint from before the 200 stands for the one that is being saved
+}
+
+func (a *answering) isReplicated(f signaling.Flow) bool {
+	return a.call.Failover.custody() != nil && !f.Internal()
+}
+
+// delayAnswer is for a call with early media. Its turn does not wait, so the changes that follow the answer share its Raft entry.
+func (a *answering) delayAnswer(in *signaling.Invite) {
+	if a.isReplicated(in.Flow()) {
+		in.BeforeAnswer(func(*signaling.Dialog, signaling.PendingInvite) { a.call.Failover.awaitCommit(&a.saved) })
+	}
+}
+
+func (a *answering) noteInvite() {
+	d := a.call.Leg.Dialog()
+	if !a.isReplicated(d.Flow()) {
+		return
+	}
+	if invite, pending := d.Pending(); pending {
+		invite.Dialog, a.invite = nil, &invite
+	}
+}
+
+// unacknowledged returns Snapshot.Answering.
+func (a *answering) unacknowledged() *signaling.PendingInvite {
+	if a.call.Leg.Dialog().Confirmed() {
+		a.invite = nil
+	}
+	return a.invite
+}
+
+// answerAtOnce answers a call without early media, and waits for the ACK. It returns false if the call is over at this node.
+func (a *answering) answerAtOnce(ctx context.Context, in *signaling.Invite, description []byte) bool {
+	c, f, began := a.call, &a.call.Failover, time.Now()
+	if a.isReplicated(in.Flow()) {
+		in.BeforeAnswer(a.commit)
+	}
+	acknowledged := c.AnswerInvite(ctx, in, description)
+	saved := f.ringing.checkpoint.isOwn()
+	if saved && time.Since(began) > lateACK && a.isTaken() {
+		c.Row.AnsweredAt = c.Now()
+		f.Lose("another node took it over before its ACK")
+		return false
+	}
+	if acknowledged {
+		a.covers = saved && in.Offer() != nil && f.site.standby() == nil // otherwise there is a codec or a standby site to add
+		c.MarkAnswered(c.Leg.Agreement(), nil)
+		a.covers = false
+	}
+	return acknowledged
+}
+
+// commit replicates the call as MarkAnswered will leave it.
+func (a *answering) commit(d *signaling.Dialog, invite signaling.PendingInvite) {
+	c, f := a.call, &a.call.Failover
+	s := c.snapshot(leg.StateIn(c.Leg, d))
+	s.Call.AnsweredAt, s.Call.SIPStatus, s.Answered, s.Answering = c.Now(), 200, 0, &invite
+	s.Steps++
+	data, err := c.checkpoint(s)
+	if err != nil {
+		return // Save logs it
+	}
+	f.ringing.checkpoint.set(c.Node, c.Row.ID, data)
+	f.reclaimable.Store(true)
+	f.awaitCommit(nil)
+}
+
+// isTaken reports whether another node has continued or ended the call.
+func (a *answering) isTaken() bool {
+	f := &a.call.Failover
+	if !f.hasLeader() {
+		return f.Superseded.IsSet()
+	}
+	ctx, cancel := context.WithTimeout(context.Background(), ownerTimeout)
+	defer cancel()
+	return f.custody().Owner(ctx, a.call.Row.ID) == custody.Moved || f.Superseded.IsSet()
+}
+
+// mayBeUnanswered reports whether the old node was last seen before its 200 was due.
+func (t *takeover) mayBeUnanswered() bool {
+	return t.saved.Answering != nil && !t.saved.Migration.pending() && t.call.Failover.lastAlive.Sub(t.call.answeredAt) <= commitTimeout
+}
+
+// rejectUnanswered ends the INVITE of a caller who refuses the re-INVITE, unless the old node returns as for a ringing call.
+// A caller who has had the 200 ignores the rejection.
+func (t *takeover) rejectUnanswered(reinviteErr error) {
+	if _, refused := errors.AsType[*signaling.StatusError](reinviteErr); !refused || t.rejected || !t.mayBeUnanswered() {
+		return
+	}
+	c := t.call
+	t.wait(t.began.Add(StallGrace), func() bool { return !c.Node.Replication.mayReturn(t.saved, 0) })
+	if t.interrupted() {
+		return
+	}
+	t.rejected = true
+	ctx, cancel := context.WithTimeout(context.Background(), terminateTimeout)
+	defer cancel()
+	if err := c.Node.Legs.Terminate(ctx, *t.saved.Answering); err != nil {
+		c.Log().Warn("failover: rejecting the caller's INVITE failed", "of", t.saved.Call.Node.Node, "error", err)
+	}
+}
