@@ -141,13 +141,15 @@ func (t *takeover) mayBeUnanswered() bool {
 	return t.saved.Answering != nil && !t.saved.Migration.pending() && t.call.Failover.lastAlive.Sub(t.call.answeredAt) <= commitTimeout
 }
 
-// rejectUnanswered ends the INVITE of a caller who refuses the re-INVITE, unless the old node returns as for a ringing call.
+// rejectUnanswered ends the INVITE of a caller who has not accepted the re-INVITE, unless the old node returns as for a ringing call.
 // A caller who has had the 200 ignores the rejection.
 func (t *takeover) rejectUnanswered(reinviteErr error) {
-	if _, refused := errors.AsType[*signaling.StatusError](reinviteErr); !refused || t.rejected || !t.mayBeUnanswered() {
+	c := t.call
+	_, refused := errors.AsType[*signaling.StatusError](reinviteErr)
+	triesOn := !refused && c.Now().Sub(t.began) < StallGrace // another route must not wait for the grace
+	if triesOn || t.rejected || !t.mayBeUnanswered() {
 		return
 	}
-	c := t.call
 	t.wait(t.began.Add(StallGrace), func() bool { return !c.Node.Replication.mayReturn(t.saved, 0) })
 	if t.interrupted() {
 		return

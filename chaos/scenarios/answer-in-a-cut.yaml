@@ -8,7 +8,7 @@ users:
     out3: outside at a-1
     out4: outside at a-1
     out5: outside at a-1
-    max: cato at b-1 with mailbox
+    max: cato at b-1, mailbox
     ann: acme at b-1
     bob: brio at b-1 via tcp
     eve: cato at b-1

@@ -15,5 +15,5 @@ users:
 lasts: 1m
 faults:
   - at 1s for 13s, 5ms after somebody joins the room of: kill a-1
-  - at 21s for 13s, 10ms after somebody joins the room of: kill a-2
-  - at 41s for 13s, 20ms after somebody joins the room of: kill a-3
+  - at 21s for 13s, 20ms after somebody joins the room of: kill a-2
+  - at 41s for 13s, 50ms after somebody joins the room of: kill a-3
