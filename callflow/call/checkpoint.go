@@ -45,8 +45,6 @@ type Snapshot struct {
 	PartyOutside  string           `json:"PartyOutside,omitempty"`
 	// Ringing is set instead of State until the call is answered.
 	Ringing *signaling.PendingInvite `json:"Ringing,omitempty"`
-	// Answering is the caller's INVITE, if the checkpoint was made before the ACK. The node may have failed before it sent the 200.
-	Answering *signaling.PendingInvite `json:"Answering,omitempty"`
 	// ServiceAddress is set if the call uses one. It then fails over to the node that takes the address.
 	ServiceAddress netip.Addr `json:"ServiceAddress,omitzero"`
 	// NoGrace is Failover.NoGrace, for a call that rings.

@@ -23,6 +23,8 @@ type State struct {
 	// Port and Source are set for a leg at a service address: our RTP port, and where its RTP comes from.
 	Port   uint16         `json:"Port,omitzero"`
 	Source netip.AddrPort `json:"Source,omitzero"`
+	// Answering is the caller's INVITE, if the checkpoint was made before the ACK. The node may have failed before it sent the 200.
+	Answering *signaling.PendingInvite `json:"Answering,omitempty"`
 	// Fax is set while T.38 has replaced the audio.
 	Fax *offeranswer.FaxLine `json:"Fax,omitempty"`
 }

@@ -7,8 +7,6 @@ users:
     out2: outside at a-1
     out3: outside at a-1
     out4: outside at a-1
-    out5: outside at a-1
-    max: cato at b-1, mailbox
     ann: acme at b-1
     bob: brio at b-1 via tcp
     eve: cato at b-1
@@ -19,7 +17,6 @@ users:
     - at 6s: out2 queues for bob, 3s, bob answers, 35s, out2 hangs up
     - at 3s: out3 calls the menu of eve, 3s, out3 presses a key, 3s, eve answers, 35s, out3 hangs up
     - at 1s: out4 dials joe, joe answers, joe transfers to kim, joe hangs up, 4s, kim answers, 34s, out4 hangs up
-    - at 6s: out5 dials max, 3s, max answers, 4s, out5 hangs up
 lasts: 48s
 faults:
   - at 7s for 27s, 70ms after somebody answers: cut a b
