@@ -7,11 +7,13 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"maps"
 	"net"
 	"net/http"
 	"net/url"
 	"strconv"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/conclave-voice/conclave/cluster/certs"
@@ -31,32 +33,37 @@ type Addresses func(node certs.Identity) (addr string, known bool)
 
 // Client makes RPCs to other nodes. Create one with NewClient. It is safe for concurrent use.
 type Client struct {
-	self      certs.Identity
-	bundle    *certs.Bundle
-	addresses Addresses
-	codes     Codes
-	http      *http.Client
-	transport *http.Transport
+	self        certs.Identity
+	bundle      *certs.Bundle
+	addresses   Addresses
+	codes       Codes
+	dialer      tcp.Dialer
+	pools       pools
+	generations sync.Map                           // by node: the last generationHeader from it
+	isSilent    func(net.Conn, time.Duration) bool // tcp.IsSilent, except in tests
 }
 
 // NewClient returns a client with the identity of bundle. dialer may have a local address.
 func NewClient(bundle *certs.Bundle, addresses Addresses, codes Codes, dialer tcp.Dialer) *Client {
-	c := &Client{self: bundle.Identity(), bundle: bundle, addresses: addresses, codes: codes}
-	protocols := new(http.Protocols)
-	protocols.SetHTTP2(true)
-	c.transport = &http.Transport{
-		Protocols: protocols, IdleConnTimeout: idleTime,
-		HTTP2: &http.HTTP2Config{SendPingTimeout: pingAfter, PingTimeout: pingTime},
-		DialTLSContext: func(ctx context.Context, _, host string) (net.Conn, error) {
-			return c.dial(ctx, host, dialer)
-		},
-	}
-	c.http = &http.Client{Transport: c.transport}
+	c := &Client{self: bundle.Identity(), bundle: bundle, addresses: addresses, codes: codes, dialer: dialer, isSilent: tcp.IsSilent}
+	c.pools.bySite, c.pools.newTransport = map[string]*pool{}, c.newTransport
 	return c
 }
 
+func (c *Client) newTransport() *http.Transport {
+	protocols := new(http.Protocols)
+	protocols.SetHTTP2(true)
+	return &http.Transport{
+		Protocols: protocols, IdleConnTimeout: idleTime,
+		HTTP2: &http.HTTP2Config{SendPingTimeout: pingAfter, PingTimeout: pingTime},
+		DialTLSContext: func(ctx context.Context, _, host string) (net.Conn, error) {
+			return c.dial(ctx, host, c.dialer)
+		},
+	}
+}
+
 // Close closes the idle connections.
-func (c *Client) Close() { c.transport.CloseIdleConnections() }
+func (c *Client) Close() { c.pools.closeIdle() }
 
 // host is the node in a URL: connections are kept by it.
 func host(node certs.Identity) string { return node.Node + "." + node.Site }
@@ -134,27 +141,52 @@ func Send(ctx context.Context, c *Client, node certs.Identity, method string, re
 	return err
 }
 
-// do is one exchange.
+// request is an encoded RPC.
+type request struct {
+	node   certs.Identity
+	path   string
+	body   []byte
+	header http.Header // may be nil
+}
+
 func (c *Client) do(ctx context.Context, node certs.Identity, path string, body []byte) ([]byte, error) {
-	ctx, stop := follow(ctx, c.bundle)
-	defer stop()
-	r, err := http.NewRequestWithContext(ctx, http.MethodPost, (&url.URL{Scheme: "https", Host: host(node), Path: path}).String(), bytes.NewReader(body))
+	q := request{node: node, path: path, body: body}
+	if node.Site != c.self.Site {
+		return c.crossWAN(ctx, q)
+	}
+	return c.exchange(ctx, c.pools.of(node.Site), q, &requestConn{})
+}
+
+// exchange sends a request once, and notes its connection in conn.
+func (c *Client) exchange(ctx context.Context, p *pool, q request, conn *requestConn) ([]byte, error) {
+	defer p.closeIfRetired()
+	ctx = conn.follow(ctx, c.bundle)
+	defer conn.stop()
+	target := url.URL{Scheme: "https", Host: host(q.node), Path: q.path}
+	r, err := http.NewRequestWithContext(ctx, http.MethodPost, target.String(), bytes.NewReader(q.body))
 	if err != nil {
 		return nil, err
 	}
 	// net/http would send it again by itself otherwise, if a connection breaks.
 	r.GetBody = nil
+	maps.Copy(r.Header, q.header)
+	if time.Now().Before(p.announceUntil) {
+		r.Header.Set(reconnectedHeader, "1")
+	}
 	if deadline, ok := ctx.Deadline(); ok {
 		r.Header.Set(timeoutHeader, strconv.FormatInt(max(time.Until(deadline).Milliseconds(), 1), 10))
 	}
 	if token := tokenToSend(ctx); token != "" {
 		r.Header.Set(tokenHeader, token)
 	}
-	resp, err := c.http.Do(r)
+	resp, err := p.transport.RoundTrip(r)
 	if err != nil {
 		return nil, unreachable(err)
 	}
 	defer resp.Body.Close()
+	if generation := resp.Header.Get(generationHeader); generation != "" {
+		c.generations.Store(q.node, generation)
+	}
 	answer, err := io.ReadAll(io.LimitReader(resp.Body, maxBody+1))
 	if err == nil && len(answer) > maxBody {
 		err = fmt.Errorf("the response has more than %d bytes", maxBody)
@@ -186,11 +218,4 @@ func (c *Client) refused(f failure) error {
 	return errors.Join(f.refusal(), err)
 }
 
-// unreachable wraps an error of the exchange, without the URL that net/http puts in
-// front.
-func unreachable(err error) error {
-	if u := (*url.Error)(nil); errors.As(err, &u) {
-		err = u.Err
-	}
-	return fmt.Errorf("%w: %w", ErrUnreachable, err)
-}
+func unreachable(err error) error { return fmt.Errorf("%w: %w", ErrUnreachable, err) }

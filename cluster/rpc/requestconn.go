@@ -18,25 +18,31 @@ import (
 type requestConn struct {
 	mu    sync.Mutex
 	conn  net.Conn // nil: none yet
+	since time.Time
 	timer *time.Timer
 	over  bool
 }
 
-// follow has the line of the request that is made with the context it returns looked at until stop
-// is called.
-func follow(ctx context.Context, bundle *certs.Bundle) (_ context.Context, stop func()) {
-	l := &requestConn{}
+// follow monitors the connection of the request that is made with the returned context, until stop is called.
+func (l *requestConn) follow(ctx context.Context, bundle *certs.Bundle) context.Context {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.timer = time.AfterFunc(tcp.StuckAfter, l.check)
 	return httptrace.WithClientTrace(ctx, &httptrace.ClientTrace{GotConn: func(got httptrace.GotConnInfo) {
 		l.mu.Lock()
 		defer l.mu.Unlock()
-		l.conn = got.Conn
+		l.conn, l.since = got.Conn, time.Now()
 		if conn, ok := got.Conn.(*tls.Conn); ok && bundle.Revoked(conn.ConnectionState().PeerCertificates) != nil {
 			conn.Close()
 		}
-	}}), l.stop
+	}})
+}
+
+// used returns the connection, or nil, and how long the request has had it.
+func (l *requestConn) used() (net.Conn, time.Duration) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return l.conn, time.Since(l.since)
 }
 
 func (l *requestConn) check() {

@@ -39,12 +39,15 @@ const (
 type Server struct {
 	// Admit may refuse a node, to which this one then appears unreachable. Set it before Run. It may be nil.
 	Admit certs.Check
+	// Reconnected is told of a site whose node has found its connections to this site dead. Set it before Run. It may be nil.
+	Reconnected func(site string)
 
-	codes   Codes
-	logger  hclog.Logger
-	methods map[string]method
-	bundle  *certs.Bundle // while it runs
-	served  atomic.Uint64
+	codes     Codes
+	logger    hclog.Logger
+	methods   map[string]method
+	bundle    *certs.Bundle // while it runs
+	served    atomic.Uint64
+	histories sync.Map // by node: *history
 
 	mu    sync.Mutex
 	calls map[certs.Identity]int // being served
@@ -133,12 +136,12 @@ func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	s.served.Add(1)
 	peer, err := certs.PeerOf(*r.TLS)
 	if err != nil { // the TLS configuration accepts no such peer
-		s.fail(w, err)
+		s.send(w, s.failed(err))
 		return
 	}
 	if err := s.bundle.Revoked(r.TLS.PeerCertificates); err != nil {
 		w.Header().Set("Connection", "close")
-		s.answer(w, failure{Code: codeRevoked, Message: err.Error(), Lists: s.bundle.Lists().PEM()})
+		s.send(w, failure{Code: codeRevoked, Message: err.Error(), Lists: s.bundle.Lists().PEM()}.response())
 		return
 	}
 	if s.Admit != nil {
@@ -147,28 +150,46 @@ func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 			return
 		}
 	}
-	if r.URL.Path == pingPath {
-		w.WriteHeader(http.StatusNoContent)
+	if s.Reconnected != nil && r.Header.Get(reconnectedHeader) != "" {
+		s.Reconnected(peer.Site)
+	}
+	id, err := strconv.ParseUint(r.Header.Get(idHeader), 16, 64)
+	if err != nil { // it will not be repeated
+		s.send(w, s.respond(r, peer, r.URL.Path))
 		return
 	}
-	if !s.enter(peer) {
-		s.fail(w, ErrBusy)
-		return
-	}
-	defer s.leave(peer)
-	answer, err := s.serve(r, peer)
-	if err != nil {
-		s.fail(w, err)
-		return
-	}
-	w.Header().Set("Content-Type", "application/json")
-	if err := json.NewEncoder(w).Encode(answer); err != nil {
-		s.logger.Debug("failed to send an RPC response", "peer", peer, "method", r.URL.Path, "error", err)
-	}
+	h := s.historyOf(peer)
+	w.Header().Set(generationHeader, h.generation())
+	path := strings.TrimPrefix(r.URL.Path, repeatPrefix)
+	s.send(w, h.once(r.Context(), id, r.Header.Get(generationHeader), func() response { return s.respond(r, peer, path) }))
 }
 
-func (s *Server) serve(r *http.Request, peer certs.Identity) (any, error) {
-	name := strings.TrimPrefix(r.URL.Path, prefix)
+// response is the encoded result of an RPC.
+type response struct {
+	status int
+	body   []byte
+}
+
+func (s *Server) respond(r *http.Request, peer certs.Identity, path string) response {
+	if path == pingPath {
+		return response{status: http.StatusNoContent}
+	}
+	if !s.enter(peer) {
+		return s.failed(ErrBusy)
+	}
+	defer s.leave(peer)
+	answer, err := s.serve(r, peer, strings.TrimPrefix(path, prefix))
+	if err != nil {
+		return s.failed(err)
+	}
+	body, err := json.Marshal(answer)
+	if err != nil {
+		return s.failed(fmt.Errorf("encoding the response: %w", err))
+	}
+	return response{http.StatusOK, body}
+}
+
+func (s *Server) serve(r *http.Request, peer certs.Identity, name string) (any, error) {
 	do := s.methods[name].serve
 	if do == nil {
 		return nil, fmt.Errorf("%s: %w", name, ErrNoMethod)
@@ -186,16 +207,25 @@ func (s *Server) serve(r *http.Request, peer certs.Identity) (any, error) {
 	return do(ctx, peer, body)
 }
 
-// fail responds with an error. The HTTP status only marks it as one.
-func (s *Server) fail(w http.ResponseWriter, err error) {
-	s.answer(w, failure{Code: s.codes.of(err), Message: err.Error()})
+func (s *Server) failed(err error) response {
+	return failure{Code: s.codes.of(err), Message: err.Error()}.response()
 }
 
-func (s *Server) answer(w http.ResponseWriter, f failure) {
+// response encodes an error. The HTTP status only marks it as one.
+func (f failure) response() response {
+	body, _ := json.Marshal(f) // strings and bytes never fail
+	return response{http.StatusUnprocessableEntity, body}
+}
+
+func (s *Server) send(w http.ResponseWriter, r response) {
+	if r.body == nil {
+		w.WriteHeader(r.status)
+		return
+	}
 	w.Header().Set("Content-Type", "application/json")
-	w.WriteHeader(http.StatusUnprocessableEntity)
-	if err := json.NewEncoder(w).Encode(f); err != nil {
-		s.logger.Debug("failed to send an RPC error", "error", err)
+	w.WriteHeader(r.status)
+	if _, err := w.Write(r.body); err != nil {
+		s.logger.Debug("failed to send an RPC response", "error", err)
 	}
 }
 

@@ -17,6 +17,7 @@ func TestErrorFormat(t *testing.T) {
 }
 
 func TestHTTPFormat(t *testing.T) {
-	names := append(slices.Sorted(maps.Keys(standard)), codeRevoked, prefix, pingPath, timeoutHeader, tokenHeader)
+	names := append(slices.Sorted(maps.Keys(standard)), codeRevoked, prefix, pingPath, timeoutHeader, tokenHeader,
+		idHeader, generationHeader, reconnectedHeader, repeatPrefix)
 	wiretest.CheckLines(t, "testdata/names.golden", names)
 }

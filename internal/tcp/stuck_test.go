@@ -46,7 +46,7 @@ func TestConn(t *testing.T) {
 	say()
 	for range 10 { // it is acknowledged, and nobody has read it
 		<-time.After(StuckAfter / 10)
-		if IsStuck(conn) || IsStuck(secure) {
+		if IsStuck(conn) || IsStuck(secure) || IsSilent(conn, StuckAfter/10) {
 			t.Fatal("stuck, though only its program is silent")
 		}
 	}
@@ -63,6 +63,9 @@ func TestConn(t *testing.T) {
 		}
 	}
 	t.Log("known after", time.Since(said))
+	if !IsSilent(secure, StuckAfter/10) {
+		t.Error("stuck, but not silent")
+	}
 	conn.Close()
 	if IsStuck(conn) {
 		t.Error("stuck, though it is closed")

@@ -23,6 +23,8 @@ type connections struct {
 	byPeer   map[peerKey]*tcpConn // the latest: two calls may dial a peer at once
 	bySource map[netip.Addr]int
 	web      int // number of WebSockets
+
+	suspicion chan struct{} // see nextSuspicion
 }
 
 // peerKey keeps connections with a node apart from others to the same address, which customers can have made. Likewise, a
@@ -41,7 +43,8 @@ func keysOf(t *tcpConn) []peerKey {
 }
 
 func newConnections(l Limits) *connections {
-	return &connections{limits: l, all: map[*tcpConn]struct{}{}, byPeer: map[peerKey]*tcpConn{}, bySource: map[netip.Addr]int{}}
+	return &connections{limits: l, all: map[*tcpConn]struct{}{}, byPeer: map[peerKey]*tcpConn{}, bySource: map[netip.Addr]int{},
+		suspicion: make(chan struct{})}
 }
 
 func (c *connections) size() int {

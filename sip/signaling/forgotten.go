@@ -15,6 +15,35 @@ import (
 // A request over TCP is sent once (RFC 3261 section 17.1.1.2). If a firewall has lost the connection's state, it never arrives, and its
 // dialog would time out after half a minute. So it is resent over another connection; a peer that did receive it sees a retransmission.
 
+// SuspectNodes avoids our connections to some nodes until each has answered a ping. Call it when other connections on the same path are
+// known to be dead, so that no request has to wait to find that out again. It does not block.
+func (e *Endpoint) SuspectNodes(match func(node string) bool) {
+	for _, c := range e.transport.connections.suspect(match) {
+		e.tasks.spawnIO(func() { _ = c.send([]byte("\r\n\r\n")) }) // a failure closes it
+	}
+}
+
+func (c *connections) suspect(match func(node string) bool) (suspects []*tcpConn) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	for t := range c.all {
+		if t.node != nil && !t.node.accepted && match(t.node.name) {
+			t.forgotten.Store(true)
+			suspects = append(suspects, t)
+		}
+	}
+	close(c.suspicion)
+	c.suspicion = make(chan struct{})
+	return suspects
+}
+
+// nextSuspicion returns a channel that the next call of suspect closes.
+func (c *connections) nextSuspicion() <-chan struct{} {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return c.suspicion
+}
+
 // requestPath is the connection on which a request was last sent.
 type requestPath struct {
 	flow // the first
@@ -39,6 +68,7 @@ func (cl *clientLayer) watchConn(t *clientTx, w *requestPath, c *tcpConn) {
 	tick := time.NewTicker(tcp.StuckAfter) // real time, like the kernel's
 	defer tick.Stop()
 	for !t.heard.Load() {
+		suspicion := cl.transport.connections.nextSuspicion()
 		if err := c.server.refused(); err != nil {
 			t.refusal.Store(&err)
 			t.Terminate()
@@ -51,6 +81,7 @@ func (cl *clientLayer) watchConn(t *clientTx, w *requestPath, c *tcpConn) {
 		case <-t.Done():
 			return
 		case <-tick.C:
+		case <-suspicion:
 		}
 	}
 }

@@ -111,3 +111,21 @@ func TestIdleConnectionsGetKeepAlives(t *testing.T) {
 		}
 	}
 }
+
+func TestSuspectConnectionIsAvoidedUntilItAnswers(t *testing.T) {
+	config := Config{Nodes: &anyNode{own: certificate(t)}}
+	e, other := serve(t, config, newAnswering()), serve(t, config, newAnswering())
+	c, err := e.transport.dialTCP(t.Context(), hop{network: "TLS", node: "peer"}, address0(other, "tcp"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	c.writing.Lock() // holds the ping back
+	for _, suspect := range []string{"another", "peer"} {
+		e.SuspectNodes(func(node string) bool { return node == suspect })
+		if c.alive() == (suspect == "peer") {
+			t.Errorf("with %s suspect, the connection to peer is in use: %t", suspect, c.alive())
+		}
+	}
+	c.writing.Unlock()
+	eventually(t, "the connection is in use again", c.alive)
+}

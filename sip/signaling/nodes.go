@@ -95,11 +95,12 @@ func (c *tcpConn) ping(ctx context.Context) error {
 }
 
 // takesPong reports whether a line break between messages answers a ping of ours, and passes it on.
-func (n *nodeConn) takesPong() bool {
-	if n == nil || n.accepted {
+func (c *tcpConn) takesPong() bool {
+	if c.node == nil || c.node.accepted {
 		return false
 	}
-	pacing.Wake(n.pongs)
+	c.forgotten.Store(false)
+	pacing.Wake(c.node.pongs)
 	return true
 }
 

@@ -188,7 +188,7 @@ func (c *tcpConn) keepAlive(r *bufio.Reader) error {
 		if b != '\r' && b != '\n' {
 			return r.UnreadByte()
 		}
-		if b == '\n' && !c.node.takesPong() {
+		if b == '\n' && !c.takesPong() {
 			breaks++
 		}
 		if breaks == 2 {

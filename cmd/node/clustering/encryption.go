@@ -1,13 +1,17 @@
 package clustering
 
 import (
+	"context"
 	"net/netip"
 	"path/filepath"
+	"strings"
 
 	"github.com/conclave-voice/conclave/api/v1"
+	"github.com/conclave-voice/conclave/callflow/focus"
 	"github.com/conclave-voice/conclave/callflow/focus/nodetls"
 	"github.com/conclave-voice/conclave/cluster/envelope"
 	"github.com/conclave-voice/conclave/cluster/membership"
+	"github.com/conclave-voice/conclave/cluster/rpc"
 	"github.com/conclave-voice/conclave/sip/signaling"
 	"github.com/conclave-voice/conclave/store"
 	"github.com/conclave-voice/conclave/store/durable"
@@ -18,6 +22,8 @@ type Encryption struct {
 	Certificates signaling.Nodes
 	TLS          *nodetls.Monitor
 	Sealer       *envelope.Sealer
+
+	client *rpc.Client
 }
 
 // Encryption is for the SIP endpoint and the call engine.
@@ -30,6 +36,7 @@ func (b builder) newEncryption() Encryption {
 		b.logger.Error("cannot read the list of nodes that must be called over TLS; it is learned again", "error", err)
 	}
 	return Encryption{
+		client:       b.client,
 		Certificates: nodetls.Certificates{Bundle: b.bundle},
 		Sealer:       envelope.NewCompressing(b.bundle.HandoverKeys, b.supports(membership.CompressedLog)),
 		TLS: nodetls.New(nodetls.Config{Peers: func() []nodetls.Peer { return sipPeers(b.View) }, Ping: b.foci.Ping, Pins: pins,
@@ -54,4 +61,14 @@ func (e Encryption) Problems() (list []v1.TLSProblem) {
 		list = append(list, v1.TLSProblem{Place: peer, Cause: string(p.Cause), Detail: p.Detail, Since: p.Since})
 	}
 	return list
+}
+
+// Run monitors the SIP connections to other nodes until ctx is done. They pass the same firewalls as those of RPC, which are never idle for
+// long, and so are the first to be found dead.
+func (e Encryption) Run(ctx context.Context, sip *signaling.Endpoint) error {
+	e.client.OnReconnect(func(site string) {
+		prefix := focus.NodeName(store.Place{Site: site})
+		sip.SuspectNodes(func(node string) bool { return strings.HasPrefix(node, prefix) })
+	})
+	return e.TLS.Run(ctx, sip)
 }

@@ -99,7 +99,7 @@ func (b builder) openNetwork() (err error) {
 	b.client = rpc.NewClient(b.bundle, b.View.RPCAddress, codes(), config.Network.Dialer)
 	b.bulk = rpc.NewClient(b.bundle, b.View.RPCAddress, codes(), config.Network.Dialer)
 	b.server = rpc.NewServer(codes(), b.logger.Named("rpc"))
-	b.server.Admit = b.View.CheckPeer
+	b.server.Admit, b.server.Reconnected = b.View.CheckPeer, b.client.Reconnect
 	return nil
 }
 

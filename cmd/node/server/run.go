@@ -73,7 +73,7 @@ func (n *Node) addCalls(l *component.List) {
 	}
 	if n.cluster != nil {
 		l.Add("custody", func(ctx context.Context) error { return n.cluster.Custody().Run(ctx, n.calls) })
-		l.Add("TLS to other nodes", func(ctx context.Context) error { return n.cluster.Encryption().TLS.Run(ctx, n.sip) })
+		l.Add("TLS to other nodes", func(ctx context.Context) error { return n.cluster.Encryption().Run(ctx, n.sip) })
 	}
 	if n.observers.Capture != nil {
 		l.Add("capture", n.observers.Capture.Run)
