@@ -276,6 +276,11 @@ func (c *Conference) expireTransfer(r *roster.Roster, now time.Time) []roster.Ev
 	if !r.Transferring() || now.Before(c.transfer.deadline) {
 		return nil
 	}
+	for _, s := range c.seats {
+		if s.state == seatReserved { // the target is on its way, and would join beside the transferor
+			return nil
+		}
+	}
 	return c.failTransfer(r, now, store.Ending{Cause: store.CauseNoAnswer, Status: 408}, "the target has not joined in time")
 }
 

@@ -22,6 +22,12 @@ type Claimant interface {
 type calleeWait struct {
 	missedAt time.Time // since when it has missed the caller, or zero. If it never joins, its stay ends then.
 	partedAt time.Time // when it last found the bridge's home site silent, or zero
+	blocked  bool      // its last INVITE to the focus, which is at another site, has not arrived
+}
+
+// isCallee reports whether a member has been answered as the second party of a bridge, and has yet to join that.
+func isCallee(m *Member) bool {
+	return !m.HasJoined() && m.Policy().TwoParty && m.role != store.RoleModerator && m.Options.Resume == nil && m.call.Answered()
 }
 
 // awaitsCaller reports whether a callee tries again to join a bridge that has no caller. That one may be on its way to a new focus.
@@ -36,8 +42,12 @@ func (w *calleeWait) awaitsCaller(m *Member) bool {
 // awaitsRepair reports whether a short partition keeps a callee from its bridge. Its timeouts then begin anew.
 func (w *calleeWait) awaitsRepair(m *Member) bool {
 	c := m.call
-	callee := !m.HasJoined() && m.Policy().TwoParty && m.role != store.RoleModerator && m.Options.Resume == nil && c.Answered()
-	if !callee || !m.service.config.Silent.Excuses(m.room.HomeSite, c.Now().Sub(c.AnsweredAt())) {
+	if !isCallee(m) {
+		return false
+	}
+	waited := c.Now().Sub(c.AnsweredAt())
+	parted := w.blocked && waited < call.PartitionGrace || m.service.config.Silent.Excuses(m.room.HomeSite, waited)
+	if !parted {
 		return false
 	}
 	w.missedAt, w.partedAt = c.AnsweredAt(), c.Now()

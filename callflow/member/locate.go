@@ -131,7 +131,7 @@ func (r *router) locateBridge(ctx context.Context, over sites.Assignment) (sites
 // another site, or else another node of this site for all participants.
 func (r *router) bypass(where sites.Assignment) (sites.Assignment, error) {
 	m := r.member
-	if r.hasPeer() && where.Focus.Site != m.call.Node.Place.Site {
+	if (r.hasPeer() || isCallee(m)) && where.Focus.Site != m.call.Node.Place.Site {
 		return sites.Assignment{}, sites.ErrNoOtherNode
 	}
 	m.call.Log().Error("this node cannot reach another node that is alive: "+

@@ -105,6 +105,7 @@ func (r *router) attempt() {
 				return
 			}
 			failure := failureOf(reached, err)
+			m.peer.callee.blocked = errors.Is(err, errUnreachable) && step.Where.Focus.Site != c.Node.Place.Site
 			if errors.Is(err, conference.ErrGone) && m.peer.callee.awaitsCaller(m) {
 				failure, r.seeksMain = journey.Transient, step.Where.Kind == store.KindLocal
 				if !r.seeksMain && !m.peer.callee.reclaims(m) {

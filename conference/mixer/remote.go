@@ -26,7 +26,13 @@ type entrance struct {
 // heard.
 func (m *Mixer) Expect(hub *link.Hub, participant string, at *link.Link, mode Mode) *Port {
 	p := &Port{name: participant, hear: unity, speak: unity, mode: mode, turn: silent()}
-	p.remote = hub.Expect(participant, at, func() { m.entrance.add(p) })
+	var assigned sync.WaitGroup // the first packet may come before Expect has returned
+	assigned.Add(1)
+	p.remote = hub.Expect(participant, at, func() {
+		assigned.Wait()
+		m.entrance.add(p)
+	})
+	assigned.Done()
 	p.remote.OnPassthrough(func(packet []byte, now time.Duration) {
 		if wasIdle := p.party.push(packet, now); wasIdle {
 			m.entrance.add(p)

@@ -34,7 +34,7 @@ type state struct {
 // Claim asks for a parked call. Its JSON is the format between nodes.
 type Claim struct {
 	Call store.CallID `json:"Call"`
-	By   store.CallID `json:"By"` // the retriever's, for the trace
+	By   store.CallID `json:"By"` // the retriever's
 }
 
 // Claimed is the outcome of a Claim. Its JSON is the format between nodes.
@@ -52,6 +52,14 @@ type parked struct {
 	call  *call.Call
 	state state
 	ring  *ringBack // nil unless the parker's phones ring
+	last  grant
+}
+
+// grant is a retriever's successful claim. The retriever asks again if the response is lost.
+type grant struct {
+	to   store.CallID
+	at   time.Time
+	room conference.Spec
 }
 
 func (a *Application) attach(c *call.Call, s state) *parked {
@@ -132,9 +140,7 @@ func (a *Application) Claim(ctx context.Context, k Claim) Claimed {
 	c.Do(func() {
 		var got Claimed
 		if ctx.Err() == nil && c.Active() {
-			if got = p.claim("call "+string(k.By), ""); got.Room != nil {
-				p.ring.stopAsAnswered()
-			}
+			got = p.claimFor(k.By)
 		}
 		outcome <- got
 	})
@@ -145,6 +151,23 @@ func (a *Application) Claim(ctx context.Context, k Claim) Claimed {
 	case <-c.Done():
 	}
 	return Claimed{}
+}
+
+// claimFor repeats a retriever's grant while there is time to join. After that, the retriever must wait for the claim to expire.
+func (p *parked) claimFor(retriever store.CallID) Claimed {
+	now := p.call.Now()
+	if p.state.IsClaimed() && p.last.to == retriever {
+		if now.Sub(p.last.at) < joinTime/2 {
+			return Claimed{Room: new(p.last.room)}
+		}
+		return Claimed{}
+	}
+	got := p.claim("call "+string(retriever), "")
+	if got.Room != nil {
+		p.last = grant{retriever, now, *got.Room}
+		p.ring.stopAsAnswered()
+	}
+	return got
 }
 
 // claim makes the bridge wait for a retriever. If expected is not empty, the retriever can join only that room.

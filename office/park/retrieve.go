@@ -67,6 +67,7 @@ type retriever struct {
 	app    *Application
 	call   *call.Call
 	joinBy time.Time // the zero time after a failover
+	parked store.CallID
 }
 
 // claim takes one of the calls in the slot.
@@ -79,7 +80,7 @@ func (r *retriever) claim(ctx context.Context) (call.Connected, *call.Rejection)
 			got := r.app.claimAt(ctx, d.Node, Claim{Call: d.Call, By: c.Row.ID})
 			if got.Room != nil {
 				c.Step("retrieve", call.OK, "call "+string(d.Call))
-				got.Room.AccountID, r.joinBy = c.Payer.Account, asked.Add(joinTime)
+				got.Room.AccountID, r.joinBy, r.parked = c.Payer.Account, asked.Add(joinTime), d.Call
 				member.Of(c).SetRoom(got.Room, got.Room.GuestRole)
 				return call.Connected{Name: d.RemoteName, Number: d.Remote, Realm: r.app.directory.Realm}, nil
 			}
@@ -92,6 +93,16 @@ func (r *retriever) claim(ctx context.Context) (call.Connected, *call.Rejection)
 			return call.Connected{}, reject(480, "the parked call cannot be reached")
 		}
 	}
+}
+
+// Reclaim implements member.Claimant.
+func (r *retriever) Reclaim() bool {
+	for _, d := range r.app.node.Activity.Of(slotOf(r.call)) {
+		if d.Call == r.parked {
+			return r.app.claimAt(context.Background(), d.Node, Claim{Call: d.Call, By: r.call.Row.ID}).Room != nil
+		}
+	}
+	return false
 }
 
 // candidates returns the calls in the slot: those of this site first, and then the oldest. There are several only after a partition.
