@@ -269,5 +269,5 @@ func (h userResource) removeUser(ctx context.Context, in *struct {
 	if err := h.store.DeleteSIPUser(ctx, realm, in.Username); err != nil || lookup != nil || realm != h.realm {
 		return &empty{}, err
 	}
-	return &empty{}, errors.Join(h.officeState.DeleteOwner(customer, u.Key()), renaming{customer, u.Username, ""}.follow(h.officeState))
+	return &empty{}, errors.Join(h.officeState.DeleteOwner("", u.Key()), renaming{customer, u.Username, ""}.follow(h.officeState))
 }

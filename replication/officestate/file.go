@@ -1,16 +1,20 @@
 package officestate
 
 import (
+	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"os"
 	"slices"
+	"sync"
 	"time"
 
 	"github.com/hashicorp/go-hclog"
 	bolt "go.etcd.io/bbolt"
 	bolterrors "go.etcd.io/bbolt/errors"
+
+	"github.com/conclave-voice/conclave/internal/scrub"
 )
 
 var bucket = []byte("records")
@@ -18,7 +22,10 @@ var bucket = []byte("records")
 var errOutdated = errors.New("the node has not run for too long")
 
 // file keeps the durable records on the node's disk. A nil file keeps nothing.
-type file struct{ db *bolt.DB }
+type file struct {
+	db    *bolt.DB
+	inUse sync.RWMutex // shared by transactions
+}
 
 // openFile returns a file with its records. Other nodes and the store have copies, so a file is set aside if it is no database, or so
 // old that it could bring deleted records back.
@@ -50,7 +57,7 @@ func openFile(path string, now time.Time, logger hclog.Logger) (*file, []Record,
 	if err != nil {
 		return nil, nil, errors.Join(fmt.Errorf("read the office state %s: %w; move the file away to start without it", path, err), db.Close())
 	}
-	return &file{db}, records, nil
+	return &file{db: db}, records, nil
 }
 
 func openBolt(path string, now time.Time) (*bolt.DB, error) {
@@ -66,6 +73,14 @@ func (f *file) touch(now time.Time) error {
 		return nil
 	}
 	return os.Chtimes(f.db.Path(), now, now)
+}
+
+// Scrub overwrites the old values of records in the file.
+func (s *State) Scrub(ctx context.Context) error {
+	if s.file == nil {
+		return nil
+	}
+	return scrub.Bolt(ctx, s.file.db.Path(), &s.file.inUse)
 }
 
 func (f *file) close() error {
@@ -104,6 +119,8 @@ func (f *file) update(records []Record, change func(b *bolt.Bucket, key []byte, 
 	if f == nil || len(records) == 0 {
 		return nil
 	}
+	f.inUse.RLock()
+	defer f.inUse.RUnlock()
 	return f.db.Batch(func(tx *bolt.Tx) error {
 		b := tx.Bucket(bucket)
 		for _, r := range records {

@@ -118,7 +118,10 @@ func Open(c Config) (*State, error) {
 	if s.file, records, err = openFile(c.File, c.Clock.Now(), c.Logger); err != nil {
 		return nil, err
 	}
-	s.apply(records)
+	for _, r := range records {
+		s.put(r)
+	}
+	s.expire() // also from the file
 	return s, nil
 }
 
@@ -202,13 +205,13 @@ func (s *State) watch(kind string, f func(Key)) {
 	s.watchers[kind] = append(s.watchers[kind], f)
 }
 
-// DeleteOwner deletes an owner's records in all tables.
+// DeleteOwner deletes an owner's records in all tables. An empty customer selects all, as for a user who may have moved.
 func (s *State) DeleteOwner(customer store.CustomerID, owner string) error {
 	var records []Record
 	s.mu.RLock()
 	for sh, owners := range s.shelves {
 		for _, r := range owners[owner] {
-			if sh.customer == customer && !r.deleted() {
+			if (customer == "" || sh.customer == customer) && !r.deleted() {
 				deletion := *r
 				deletion.Value = ""
 				records = append(records, deletion)
