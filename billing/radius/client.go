@@ -177,3 +177,11 @@ func (c *Client) Stats() (s Stats) {
 	}
 	return s
 }
+
+// Scrub removes acknowledged records from the disk.
+func (c *Client) Scrub() error {
+	if c.delivery == nil {
+		return nil
+	}
+	return c.delivery.log.Scrub()
+}

@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"io/fs"
 	"os"
+	"sync/atomic"
 	"time"
 
 	"github.com/hashicorp/go-hclog"
@@ -38,6 +39,7 @@ type File struct {
 	position uint64   // in the table's changes
 	lines    int
 	failing  bool
+	scrub    atomic.Bool
 }
 
 // Load adds the file's bindings to the table. It skips lines that it cannot read, as after a power cut.
@@ -86,9 +88,15 @@ func (f *File) Run(ctx context.Context) error {
 	return nil
 }
 
+// Scrub has Run rewrite the file without old bindings. Any goroutine may call it.
+func (f *File) Scrub() { f.scrub.Store(true) }
+
 func (f *File) save() error {
+	scrub := f.scrub.Swap(false)
 	size, last := f.Table.extent()
 	switch {
+	case scrub:
+		f.Table.Learn(nil, f.Clock.Now().UTC()) // an idle table forgets nothing by itself
 	case last == f.position && !f.failing:
 		return nil
 	case f.log != nil && f.lines <= 4*size+spareLines:

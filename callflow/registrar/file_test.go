@@ -83,3 +83,15 @@ func TestRefreshesDoNotGrowTheFile(t *testing.T) {
 	}
 	restarted(t, path, now).want(t, "desk")
 }
+
+func TestScrubRemovesOldBindingsOfAnIdleNode(t *testing.T) {
+	path := filepath.Join(t.TempDir(), "registrations.jsonl")
+	f := restarted(t, path, noon.Add(70*time.Minute))
+	f.change(t, noon, signaling.Registered{URI: "desk", Lasts: time.Hour})
+	f.change(t, noon.Add(time.Hour), signaling.Registered{URI: "home", Lasts: time.Hour})
+	f.Scrub()
+	if err := f.save(); err != nil {
+		t.Fatal(err)
+	}
+	restarted(t, path, noon).want(t, "home")
+}

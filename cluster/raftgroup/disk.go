@@ -22,8 +22,9 @@ type disk struct {
 	id        string
 	group     string
 	anew      string // see BeginAnew; empty: not requested
-	store     *raftboltdb.BoltStore
+	store     *logFile
 	snapshots *raft.FileSnapshotStore
+	trimTo    uint64 // see trim
 }
 
 const (
@@ -48,7 +49,7 @@ func openDisk(dir string, logger hclog.Logger) (*disk, error) {
 	if err != nil {
 		return nil, fmt.Errorf("opening %s: %w", path, err)
 	}
-	d := &disk{store: store}
+	d := &disk{store: &logFile{path: path, bolt: store}}
 	if err := d.load(dir, logger); err != nil {
 		return nil, errors.Join(fmt.Errorf("reading %s: %w", dir, err), store.Close())
 	}
@@ -78,7 +79,10 @@ func (d *disk) load(dir string, logger hclog.Logger) error {
 	if err != nil {
 		return fmt.Errorf("opening the snapshots: %w", err)
 	}
-	return d.complete()
+	if err := d.removeStraySnapshots(dir); err != nil {
+		logger.Warn("removing unused snapshots failed", "error", err)
+	}
+	return errors.Join(d.complete(), d.trim())
 }
 
 // complete refuses a log whose beginning is missing and in no snapshot. Raft would crash the process at the gap.
@@ -118,7 +122,7 @@ func (d *disk) get(key []byte) (string, error) {
 	return string(value), nil
 }
 
-func (d *disk) close() error { return d.store.Close() }
+func (d *disk) close() error { return d.store.bolt.Close() }
 
 // randomID returns an id that is long enough to be unique.
 func randomID() string {

@@ -252,6 +252,9 @@ func (j *Journal) Close() (err error) {
 	return errors.Join(err, j.log.Close())
 }
 
+// Scrub removes delivered records from a journal's queue on the disk. Their retained copies stay.
+func Scrub(j *Journal) error { return j.log.Scrub() }
+
 // Verify returns an error unless the store answers, and has all that was delivered to it.
 func (j *Journal) Verify(ctx context.Context) error { return j.retention.verify(ctx) }
 

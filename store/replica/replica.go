@@ -151,6 +151,9 @@ func moveAside(path, aside string) error {
 // Close closes the file. Run must have ended.
 func (r *Replica) Close() error { return r.copy.Close() }
 
+// Scrub overwrites the remains of deleted rows in the file.
+func (r *Replica) Scrub(ctx context.Context) error { return sqlstore.Scrub(ctx, r.copy) }
+
 // Stats returns the replica's status.
 func (r *Replica) Stats() Stats {
 	r.mu.Lock()

@@ -20,6 +20,9 @@ import (
 // sqliteReaders is how many connections read at the same time.
 const sqliteReaders = 4
 
+// busyTimeout is how long a connection waits for a lock, in milliseconds.
+const busyTimeout = "busy_timeout(5000)"
+
 // Page cache per connection, in KiB. Any write invalidates a reader's, and the kernel caches the file anyway.
 const (
 	writerCache = "cache_size(-512)"
@@ -34,7 +37,7 @@ func (s *Store) openSQLite(ctx context.Context, path string) error {
 		return err
 	}
 	var err error
-	if s.write, err = sqlitePool(path, 1, "journal_mode(WAL)", "synchronous(FULL)", writerCache); err != nil {
+	if s.write, err = sqlitePool(path, 1, "journal_mode(WAL)", "synchronous(FULL)", "secure_delete(1)", writerCache); err != nil {
 		return err
 	}
 	if s.read, err = sqlitePool(path, sqliteReaders, "query_only(1)", readerCache); err != nil {
@@ -73,7 +76,7 @@ func touch(path string) error {
 func sqlitePool(path string, connections int, pragmas ...string) (*sql.DB, error) {
 	// A container may have no other writable directory. SQLite keeps one for the whole process, and skips it if it has gone.
 	temporary := "temp_store_directory('" + strings.ReplaceAll(filepath.Dir(path), "'", "''") + "')"
-	options := url.Values{"_txlock": {"immediate"}, "_pragma": append([]string{"busy_timeout(5000)", "foreign_keys(1)", temporary}, pragmas...)}
+	options := url.Values{"_txlock": {"immediate"}, "_pragma": append([]string{busyTimeout, "foreign_keys(1)", temporary}, pragmas...)}
 	db, err := sql.Open("sqlite", "file:"+(&url.URL{Path: path}).EscapedPath()+"?"+options.Encode())
 	if err != nil {
 		return nil, err

@@ -116,6 +116,14 @@ func (s *System) Close() error {
 	return s.radius.Close()
 }
 
+// Scrub removes acknowledged records from that spool.
+func (s *System) Scrub() error {
+	if s.radius == nil {
+		return nil
+	}
+	return s.radius.Scrub()
+}
+
 // Metrics registers its metrics.
 func (s *System) Metrics(gauge, counter component.Metric) {
 	counter("offline_stays_total", "Stays that have used offline credit.", func() float64 { return float64(s.Service.Stats().Offline) })

@@ -92,6 +92,9 @@ func (c *Cluster) FocusTimeout(site string) time.Duration {
 // Raft is the state of the site's Raft group as this node sees it.
 func (c *Cluster) Raft() raftgroup.Status { return c.group.Status() }
 
+// Scrubber returns the function that removes ended calls and old events from a node's Raft log.
+func Scrubber(c *Cluster) func(context.Context) error { return c.group.Scrub }
+
 // RPCsServed is the number of requests from other nodes so far.
 func (c *Cluster) RPCsServed() uint64 { return c.server.Served() }
 

@@ -7,6 +7,7 @@ import (
 	"path/filepath"
 
 	"github.com/hashicorp/go-hclog"
+	"github.com/jonboulle/clockwork"
 	"golang.org/x/sync/errgroup"
 
 	"github.com/conclave-voice/conclave/billing"
@@ -36,6 +37,7 @@ type Config struct {
 	Checkpoints mirror.Checkpoints
 	Clustered   bool
 	Coherence   *coherence.Coordinator
+	Clock       clockwork.Clock
 	Logger      hclog.Logger
 }
 
@@ -103,7 +105,7 @@ func journalKey(file string) ([]byte, error) {
 func (c *Copies) Join(cluster coherence.Cluster, j journal.Copies) (err error) {
 	c.vault, err = mirror.OpenVault(mirror.VaultConfig{Dir: filepath.Join(c.config.DataDir, copiesDir), Keep: c.config.Retention.Keep,
 		MaxBytes: c.config.JournalSize / 4, Journal: j, Checkpoints: c.config.Checkpoints, Rate: billing.ProvisionalRecord,
-		Logger: c.config.Logger})
+		Clock: c.config.Clock, Logger: c.config.Logger})
 	if err != nil {
 		return err
 	}

@@ -60,6 +60,7 @@ func (n *Node) components() (l component.List) {
 	l.Add("conferences", n.host.Run)
 	l.Add("HTTP", n.serveAPI)
 	n.addCalls(&l)
+	l.Add("scrubbing", scrubbing(n).Run)
 	l.Add("report", n.report)
 	l.Add("health", n.checkHealth)
 	l.Add("trust", n.followTrust)

@@ -14,6 +14,7 @@ import (
 
 	"github.com/google/uuid"
 	"github.com/hashicorp/go-hclog"
+	"github.com/jonboulle/clockwork"
 
 	"github.com/conclave-voice/conclave/store"
 	"github.com/conclave-voice/conclave/store/journal"
@@ -51,7 +52,7 @@ func newNetwork(t *testing.T, names ...string) *network {
 		p.state, p.lasted = journal.State{ID: store.JournalID{Node: name}, Current: true}, map[store.ParticipantID]time.Duration{}
 		var err error
 		if p.vault, err = OpenVault(VaultConfig{Dir: t.TempDir(), Keep: time.Hour, MaxBytes: 1 << 30, Journal: p, Checkpoints: p,
-			Rate: p.rate, Logger: hclog.NewNullLogger()}); err != nil {
+			Rate: p.rate, Clock: clockwork.NewRealClock(), Logger: hclog.NewNullLogger()}); err != nil {
 			t.Fatal(err)
 		}
 		t.Cleanup(func() { p.vault.Close() })

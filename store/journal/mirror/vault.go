@@ -13,6 +13,7 @@ import (
 
 	"github.com/google/uuid"
 	"github.com/hashicorp/go-hclog"
+	"github.com/jonboulle/clockwork"
 
 	"github.com/conclave-voice/conclave/internal/pacing"
 	"github.com/conclave-voice/conclave/store"
@@ -57,7 +58,9 @@ type VaultConfig struct {
 	Journal     Journal
 	Checkpoints Checkpoints
 	// Rate is billing.ProvisionalRecord.
-	Rate   func(d store.DeadStay, roomName string, now time.Time, logger hclog.Logger) store.XDR
+	Rate func(d store.DeadStay, roomName string, now time.Time, logger hclog.Logger) store.XDR
+	// Clock dates the copies.
+	Clock  clockwork.Clock
 	Logger hclog.Logger
 }
 
@@ -76,6 +79,7 @@ type Vault struct {
 type source struct {
 	log           *retained.Log
 	heard, synced time.Time // guarded by the vault's lock
+	newest        time.Time // likewise: no shipment is later. Unlike heard, a restart does not renew it
 	delivered     delivery  // owned by Run
 	open          openStays // likewise
 }
@@ -104,9 +108,9 @@ func OpenVault(c VaultConfig) (*Vault, error) {
 // source returns that of a journal, which it opens if need be. The lock is held.
 func (v *Vault) source(id string) (s *source, err error) {
 	if s = v.sources[id]; s == nil {
-		s = &source{heard: time.Now()}
+		s = &source{heard: v.config.Clock.Now()}
 		if s.log, err = retained.Open(filepath.Join(v.config.Dir, id)); err == nil {
-			v.sources[id] = s
+			v.sources[id], s.newest = s, s.log.Until()
 		}
 	}
 	return s, err
@@ -118,11 +122,11 @@ func (v *Vault) Take(c Charges) error {
 	if err = errors.Join(err, uuid.Validate(c.Journal)); err != nil {
 		return fmt.Errorf("keep the charges of node %s: %w", c.Node, err)
 	}
-	now := time.Now()
+	now := v.config.Clock.Now()
 	v.mu.Lock()
 	s, err := v.source(c.Journal)
-	due := len(c.Records)+len(c.Open)+len(c.Moved) > 0 || now.Sub(s.synced) > idleSync
-	s.heard = now
+	due := len(c.Records)+len(c.Open)+len(c.Moved) > 0 || now.UTC().Sub(s.synced).Abs() > idleSync
+	s.heard, s.newest = now, now
 	if due {
 		s.synced = now
 	}
@@ -139,8 +143,8 @@ func (v *Vault) Take(c Charges) error {
 
 // Run delivers and prunes until ctx is done.
 func (v *Vault) Run(ctx context.Context) error {
-	for now := range pacing.Ticks(ctx, pacing.Real, interval) {
-		v.tend(ctx, now)
+	for range pacing.Ticks(ctx, pacing.Real, interval) {
+		v.tend(ctx, v.config.Clock.Now())
 	}
 	return nil
 }
@@ -148,7 +152,7 @@ func (v *Vault) Run(ctx context.Context) error {
 // Close closes the files. Run must have ended, and Take must not be called any more.
 func (v *Vault) Close() (err error) {
 	for _, s := range v.sources {
-		err = errors.Join(err, s.log.Sync(time.Now()), s.log.Close())
+		err = errors.Join(err, s.log.Sync(v.config.Clock.Now()), s.log.Close())
 	}
 	return err
 }
@@ -192,9 +196,10 @@ func (v *Vault) tend(ctx context.Context, now time.Time) {
 
 // prune removes old shipments, and the whole source if it has been silent for that long.
 func (v *Vault) prune(id string, s *source, now time.Time, delivered bool) error {
+	now = now.UTC() // ages go by the wall clock
 	expiry := now.Add(-v.config.Keep)
 	v.mu.Lock()
-	expired := delivered && s.heard.Before(expiry)
+	expired := delivered && s.newest.Before(expiry)
 	if expired {
 		defer v.mu.Unlock()
 		delete(v.sources, id)

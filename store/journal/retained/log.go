@@ -15,6 +15,8 @@ const (
 	// A segment is complete at this size or age. Pruning removes whole segments.
 	segmentBytes = 8 << 20
 	segmentAge   = time.Hour
+	// segmentSpan bounds the time from the first to the last entry of a segment, even if the log was idle between them.
+	segmentSpan = 2 * segmentAge
 	// bufferBytes may wait for Sync. Further entries are dropped.
 	bufferBytes = 64 << 20
 )
@@ -107,6 +109,9 @@ func (l *Log) Sync(now time.Time) error {
 }
 
 func (l *Log) write(lines []byte, first uint64, now time.Time) (err error) {
+	if now.After(l.Until()) {
+		_ = l.closeFile() // it is synced
+	}
 	if l.file == nil {
 		s := segment{first: first, created: now.Truncate(time.Second)}
 		if l.file, err = os.OpenFile(s.path(l.dir), os.O_CREATE|os.O_EXCL|os.O_WRONLY, 0o600); err != nil {
@@ -177,6 +182,16 @@ func (l *Log) Before(t time.Time) (position uint64) {
 	return position
 }
 
+// Until returns a time after which no entry was written; zero: there is none.
+func (l *Log) Until() time.Time {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if len(l.segments) == 0 {
+		return time.Time{}
+	}
+	return l.segments[len(l.segments)-1].until()
+}
+
 func (l *Log) list() []segment {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -203,7 +218,8 @@ func (l *Log) Compress() error {
 // Prune removes the oldest segments while they are from before a time, or the log is larger than maxBytes. The newest stays.
 func (l *Log) Prune(before time.Time, maxBytes int64) error {
 	segments, bytes := l.list(), l.Usage().Bytes
-	for ; len(segments) > 1 && (bytes > maxBytes || segments[1].created.Before(before)); segments = segments[1:] {
+	expired := func() bool { return segments[1].created.Before(before) || segments[0].until().Before(before) }
+	for ; len(segments) > 1 && (bytes > maxBytes || expired()); segments = segments[1:] {
 		if err := os.Remove(segments[0].path(l.dir)); err != nil && !errors.Is(err, os.ErrNotExist) {
 			return fmt.Errorf("prune the log %s: %w", l.dir, err)
 		}

@@ -110,3 +110,13 @@ func TestAFailedWriteLosesOnlyItsEntries(t *testing.T) {
 	must(t, l.Sync(t0))
 	expect(t, l, 0, 100, 1, 2, 4)
 }
+
+func TestAnIdleTimeDoesNotKeepOldEntries(t *testing.T) {
+	l, _ := hours(t, 0)
+	for i, at := range []time.Time{t0, t0.Add(48 * time.Hour)} {
+		l.Append(fmt.Append(nil, "entry ", i+1))
+		must(t, l.Sync(at))
+	}
+	must(t, l.Prune(t0.Add(3*time.Hour), 1<<20))
+	expect(t, l, 0, 100, 2)
+}

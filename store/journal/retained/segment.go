@@ -33,6 +33,8 @@ type segment struct {
 	compressed bool
 }
 
+func (s segment) until() time.Time { return s.created.Add(segmentSpan) }
+
 func (s segment) path(dir string) string {
 	suffix := plainSuffix
 	if s.compressed {

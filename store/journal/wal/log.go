@@ -200,7 +200,7 @@ func (l *Log) Begin(essential bool, bodies ...[]byte) (first uint64, commit func
 		return nil
 	}
 	var b *batch
-	if err = l.rotate(); err == nil {
+	if err = l.rotate(l.config.SegmentBytes); err == nil {
 		first, b, err = l.write(essential, bodies)
 	}
 	return first, func() error { return about(l.commit(b)) }, about(err)
@@ -265,10 +265,21 @@ func (l *Log) unwrittenMarks() []byte {
 	return buf
 }
 
-// rotate begins a new segment when the active one is full.
-func (l *Log) rotate() error {
+// Scrub begins a new segment, so that the entries so far leave the disk once all of them are done. A quiet log never fills one.
+func (l *Log) Scrub() error {
+	err := l.rotate(0)
 	l.mu.Lock()
-	due := !l.closed && l.active().size >= l.config.SegmentBytes
+	defer l.mu.Unlock()
+	if l.closed {
+		return ErrClosed
+	}
+	return errors.Join(err, l.tidy(false))
+}
+
+// rotate begins a new segment if the active one has reached a size.
+func (l *Log) rotate(size int64) error {
+	l.mu.Lock()
+	due := !l.closed && l.active().size >= size
 	l.mu.Unlock()
 	if !due {
 		return nil
@@ -277,7 +288,7 @@ func (l *Log) rotate() error {
 	defer l.syncing.Unlock()
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if l.closed || l.active().size < l.config.SegmentBytes {
+	if l.closed || l.active().size < size {
 		return nil
 	}
 	s, b := l.active(), l.batch

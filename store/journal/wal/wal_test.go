@@ -365,3 +365,26 @@ func FuzzOpen(f *testing.F) {
 		l.Close()
 	})
 }
+
+func TestScrubRemovesDoneEntriesAndKeepsTheOthers(t *testing.T) {
+	dir := t.TempDir()
+	l, _ := open(t, small(dir))
+	scrub := func() {
+		if err := l.Scrub(); err != nil {
+			t.Fatal(err)
+		}
+	}
+	l.done(t, l.put(t, "delivered"))
+	scrub()
+	scrub()
+	if size := l.Usage().Bytes; size != int64(headerBytes) {
+		t.Errorf("%d bytes are left", size)
+	}
+	l.put(t, "waiting")
+	scrub()
+	l.done(t, l.put(t, "later"))
+	scrub()
+	l.Close()
+	l, _ = open(t, small(dir))
+	expect(t, l.waiting(t), "waiting")
+}
