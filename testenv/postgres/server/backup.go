@@ -118,3 +118,13 @@ func (s *Server) Load(d Dump) error {
 	}
 	return nil
 }
+
+// SQL returns the dump of a database as text.
+func (s *Server) SQL(dsn string) ([]byte, error) {
+	file := filepath.Join(s.dir, "dump-"+rand.Text())
+	defer os.Remove(file)
+	if err := s.tool("pg_dump", "--no-sync", "--file", file, s.Same(dsn)); err != nil {
+		return nil, fmt.Errorf("dump a database: %w", err)
+	}
+	return os.ReadFile(file)
+}

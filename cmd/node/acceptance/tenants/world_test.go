@@ -1,6 +1,7 @@
 package tenants
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -87,6 +88,7 @@ func (w *world) ask(token, request, body string, args ...any) (status int, respo
 	r, err := http.NewRequestWithContext(w.ctx, method, w.node.API()+"/api/v1"+path, strings.NewReader(fmt.Sprintf(body, args...)))
 	w.must(err)
 	r.Header.Set("Content-Type", "application/json")
+	token = cmp.Or(token, w.node.Token())
 	if token != "" {
 		r.Header.Set("Authorization", "Bearer "+token)
 	}
@@ -99,7 +101,7 @@ func (w *world) ask(token, request, body string, args ...any) (status int, respo
 }
 
 // made has the fields of responses that the tests use.
-type made struct{ ID, Secret, Path string }
+type made struct{ ID, Secret, Path, State string }
 
 // send is ask for a request that must succeed.
 func (w *world) send(token, request, body string, args ...any) (m made) {
