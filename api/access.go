@@ -47,8 +47,8 @@ func (s *server) admit(ctx huma.Context, next func(huma.Context)) {
 		s.refuseUnauthenticated(ctx, err)
 		return
 	}
-	if s.Admitted != nil {
-		s.Admitted(ctx.Context())
+	if s.Connections != nil {
+		s.Connections.Authenticated(ctx.Context())
 	}
 	if !ok || !e.allows(who.Role) {
 		s.refuse(ctx, problem.New(http.StatusForbidden, "the token %q has the role %s. %s", who.Name, who.Role, e.requirement()))

@@ -161,6 +161,8 @@ func bodies(d tenantData) map[string]string {
 		"refund":                `{"amount":"1.00"}`,
 		"add-webhook":           fmt.Sprintf(`{"url":"https://example.com/","customerId":%q}`, d.customer.ID),
 	}
+	all["add-erasure"] = fmt.Sprintf(`{"number":"+49 30 7654321","customerId":%q}`, d.customer.ID)
+	all["export-personal-data"] = all["add-erasure"]
 	all["jambonz-add-application"] = `{"name":"newer","call_hook":"https://example.com/"}`
 	all["edit-customer-branding"] = all["edit-branding"]
 	for _, k := range spreadsheetKinds(new(server)) {

@@ -1,7 +1,6 @@
 package api
 
 import (
-	"context"
 	"net/http"
 	"time"
 
@@ -119,12 +118,11 @@ type Config struct {
 	HTTPS, Proxied bool
 	// Provider is the OpenID Connect provider; nil if there is none.
 	Provider *auth.Provider
-	// Admitted is called for each authenticated request. It may be nil.
-	Admitted func(request context.Context)
-	// KeepAlive reports whether the connection of a customer's request may stay open afterwards; nil: all may.
-	KeepAlive func(request context.Context, customer store.CustomerID) bool
-	Clock     clockwork.Clock
-	Logger    hclog.Logger
+	// Connections may be nil.
+	Connections  Connections
+	PersonalData PersonalData
+	Clock        clockwork.Clock
+	Logger       hclog.Logger
 }
 
 // server runs the middlewares, and gives each resource its dependencies. No handler refers to it.
@@ -165,6 +163,7 @@ func New(c Config) http.Handler {
 	router.Handle(brand.Prefix+"*", brand.Handler(c.Copy, c.Logger))
 	s.huma.UseMiddleware(s.audit, s.admit, s.share, s.receive, s.takeTurn)
 	for _, resource := range []func(*server){
+		registerErasures,
 		registerCustomers, registerAccounts, registerTariffs, registerCarriers, registerCallbacks, registerProducts, registerBilling,
 		registerNumbers, registerRules, registerUsers, registerTokens, registerPeople, registerSessions, registerRooms,
 		registerInvitations, registerJoinLinks, registerCallLinks, registerConferences, registerParticipants, registerRecordings,

@@ -34,6 +34,8 @@ func (e endpoint) dependsOnCalls() bool {
 		return true
 	case "Calls", "Conferences", "Participants", "Recordings", "Spreadsheets", "Audit trail":
 		return e.method == http.MethodGet
+	case personalDataTag:
+		return e.method == http.MethodPost
 	case "Rooms", "Customers":
 		return e.method == http.MethodDelete
 	}

@@ -53,6 +53,7 @@ var portalModules = map[string]string{
 	"views/player.js":     "get-recording download-recording remove-recording",
 	"views/prompts.js":    "list-prompts list-sentences add-prompt try-prompt hear-prompt remove-prompt",
 
+	"views/personaldata.js":  "add-erasure list-erasures get-erasure export-personal-data",
 	"views/recordedvideo.js": "list-recorded-videos download-recorded-video",
 	"views/transcripts.js":   "list-transcripts get-transcript list-transcript-lines download-transcript remove-transcript",
 

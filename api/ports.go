@@ -184,6 +184,14 @@ type Journal interface {
 	Discard(ids []string, why, by string) (int, error)
 }
 
+// Connections are those of the HTTP server.
+type Connections interface {
+	// Authenticated is called for each authenticated request.
+	Authenticated(request context.Context)
+	// KeepAlive reports whether the connection of a customer's request may stay open afterwards.
+	KeepAlive(request context.Context, customer store.CustomerID) bool
+}
+
 // Nodes reports active conferences and their participants without the database. peers.Everywhere implements it.
 type Nodes interface {
 	Running(ctx context.Context, q conference.Query) ([]conference.Running, []peers.Silence)

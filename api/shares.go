@@ -29,7 +29,7 @@ func (s *server) share(ctx huma.Context, next func(huma.Context)) {
 		next(ctx)
 		return
 	}
-	if s.KeepAlive != nil && !s.KeepAlive(ctx.Context(), customer) {
+	if s.Connections != nil && !s.Connections.KeepAlive(ctx.Context(), customer) {
 		ctx.SetHeader("Connection", "close")
 	}
 	release, err := s.requests.Take(customer, 1)

@@ -99,7 +99,16 @@ func List[T any](ctx context.Context, c *Client, path string, query url.Values) 
 
 // Stream copies a response to w as it arrives. A truncated response is an error.
 func (c *Client) Stream(ctx context.Context, path string, query url.Values, w io.Writer) error {
-	res, err := c.do(ctx, http.MethodGet, path, query, nil)
+	return c.stream(ctx, http.MethodGet, path, query, nil, w)
+}
+
+// ExportPersonalData is Stream for the ZIP file with a subject's data.
+func (c *Client) ExportPersonalData(ctx context.Context, subject v1.Subject, w io.Writer) error {
+	return c.stream(ctx, http.MethodPost, "/personal-data/export", nil, subject, w)
+}
+
+func (c *Client) stream(ctx context.Context, method, path string, query url.Values, body any, w io.Writer) error {
+	res, err := c.do(ctx, method, path, query, body)
 	if err != nil {
 		return err
 	}

@@ -16,6 +16,7 @@
 //	following.go   fetches the events of other sites
 //	rpc.go         serves them to other sites
 //	reading.go     one reader
+//	erasure.go     removes personal data from the logs
 //	cursor.go      a reader's position at each site
 //
 // Publishers never wait for a reader: a slow reader gets a stream.lost message for the events that it has missed.

@@ -53,11 +53,14 @@ const CompressedLog Feature = "a compressed Raft log"
 // RollCall has nodes ask other sites for their live nodes by RPC.
 const RollCall Feature = "roll calls"
 
+// Erasures need every node to keep their tombstones, and to report the records that it delivers late.
+const Erasures Feature = "erasure of personal data"
+
 // featureLevels has the gossip level that introduced each feature. To add one, raise gossip.Level once for the release, declare the
 // Feature here, and call Supports before using it. Delete it when MinLevel reaches its level.
 var featureLevels = map[Feature]uint64{
 	Coherence: 13, TentativeFailover: 13, ServiceAddresses: 13, FraudLimits: 13, CommandBatches: 13, JournalCopies: 13, StandbySites: 13,
-	SharedQueues: 13, RoomSubscriptions: 13, Bridges: 13, CompressedLog: 13, RollCall: 13,
+	SharedQueues: 13, RoomSubscriptions: 13, Bridges: 13, CompressedLog: 13, RollCall: 13, Erasures: 13,
 }
 
 // Supports returns an error that names a live node without the feature, if there is one.

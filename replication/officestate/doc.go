@@ -8,6 +8,7 @@
 // disk, and are saved to the database in the background, from where a cluster that has lost all its disks reads them again.
 //
 //	table.go      the typed view that features use
+//	untyped.go    the view for exports and erasures
 //	batch.go      several changes that are refused together
 //	state.go      the records in memory, and their replication
 //	expiries.go   the times at which they are removed

@@ -49,6 +49,7 @@ func (s *Store) deliver(ctx context.Context, what string, b store.Batch) error {
 		if err := stays.money.warn(ctx, s, r, write); err != nil {
 			return err
 		}
+		noteBatchIfLate(write, b, stays)
 		// Rows that other nodes write too come last, so that they are locked briefly.
 		putCalls(write, b.Calls)
 		insertSteps(write, b.Steps)

@@ -21,7 +21,8 @@
 //  3. If call setup reads a new table, add it to parts in copy.go, so that it is in the nodes' replicas. Add every new
 //     table to a list in regions.go, unless it belongs in the primary region.
 //  4. If operators change a new table, add it to revisedTables, so that its changes survive a failover.
-//  5. Test it in package storetest, which runs on every database.
+//  5. If a new text column can name a person, add it to personal_tables.go, and otherwise to the list in its test.
+//  6. Test it in package storetest, which runs on every database.
 //
 // A new SQLite file starts from baseline.sql, and gets only the later migrations. Before a release, move the baseline up:
 // CONCLAVE_UPDATE_GOLDEN=1 go test -run TestBaseline ./store/sqlstore.

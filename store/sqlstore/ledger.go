@@ -97,6 +97,7 @@ func (s *Store) postOnce(ctx context.Context, r runner, e store.LedgerEntry, eve
 		return e, nil, err
 	}
 	write.insert("change", noteColumns, "", [][]any{noteRow(accounts, e.AccountID)})
+	noteIfLate(write, e.At, e.At)
 	money.write(write)
 	if !evenIfRemoved {
 		write.require("(SELECT removed_at FROM account WHERE id = $1) = 0", e.AccountID)

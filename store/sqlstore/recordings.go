@@ -1,6 +1,7 @@
 package sqlstore
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"time"
@@ -22,6 +23,7 @@ func (s *Store) PutRecording(ctx context.Context, r store.Recording) error {
 		return fmt.Errorf("record a recording: %w", err)
 	}
 	return s.putUnlessRemoved(ctx, "recording "+string(r.ID), r.ID, func(p *pipeline) {
+		noteIfLate(p, r.StartedAt, r.StoppedAt)
 		p.insert("recording", recordingColumns, `ON CONFLICT (id) DO UPDATE
 			SET stopped_at = excluded.stopped_at, stopped_by = excluded.stopped_by, reason = excluded.reason
 			WHERE recording.stopped_at < excluded.stopped_at OR recording.reason = 'node-failure' AND excluded.stopped_at <> 0`, [][]any{{
@@ -133,6 +135,7 @@ func (s *Store) PutSegment(ctx context.Context, g store.RecordingSegment) error 
 		return fmt.Errorf("record a segment of a recording: %w", err)
 	}
 	return s.putUnlessRemoved(ctx, fmt.Sprintf("segment %d of recording %s", g.Number, g.RecordingID), g.RecordingID, func(p *pipeline) {
+		noteIfLate(p, timeOfID(g.RecordingID), cmp.Or(g.EndedAt, g.StartedAt))
 		p.insert("recording_segment", segmentColumns, `ON CONFLICT (id) DO UPDATE
 			SET ended_at = excluded.ended_at, length_us = excluded.length_us, octets = excluded.octets, gaps = excluded.gaps,
 				gap_us = excluded.gap_us, tracks = excluded.tracks, reason = excluded.reason, detail = excluded.detail

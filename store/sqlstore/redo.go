@@ -112,6 +112,7 @@ func (r *redo) conclude(p *pipeline, state, fields, problem string) {
 	for _, c := range r.trail.Changes {
 		entries = append(entries, c.After)
 	}
+	noteIfLate(p, r.header.At, r.header.At)
 	p.insert(trailTable, strings.Join(r.trail.Columns, ", "), "ON CONFLICT (id) DO NOTHING", entries)
 	p.exec("UPDATE revision SET state = $1, fields = $2, node = $3, reason = $4 WHERE id = $5", state, fields, r.mark.node, r.mark.reason, r.header.ID)
 }

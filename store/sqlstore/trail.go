@@ -85,7 +85,10 @@ func was[T any](ctx context.Context, q querier, scan func(scanner) (T, error), q
 }
 
 func (s *Store) PutTrailEntry(ctx context.Context, e store.TrailEntry) error {
-	return s.transact(ctx, "audit trail", func(q tx) error { return queueTrail(q.later, e) })
+	return s.transact(ctx, "audit trail", func(q tx) error {
+		noteIfLate(q.later, e.At, e.At)
+		return queueTrail(q.later, e)
+	})
 }
 
 func (s *Store) ListTrail(ctx context.Context, sc store.Scope, f store.TrailFilter, p store.Page) ([]store.TrailEntry, error) {

@@ -9,6 +9,7 @@ func Commands() []*cobra.Command {
 		officeCommand(),
 		groupsCommand(),
 		presenceCommand(),
+		personalDataCommand(),
 		voiceMailCommand(),
 		transcriptsCommand(),
 		roomsCommand(), conferencesCommand(), recordingsCommand(), accountsCommand(), xdrsCommand(), callsCommand(), callbacksCommand(), applicationsCommand(), queuesCommand(), eventsCommand(),

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"net/url"
 	"os"
 	"time"
@@ -57,14 +58,19 @@ func (t task) sendAndReport(method, path string, body any, format string, args .
 
 // download writes a response to a new file, or to standard output if name is "-".
 func (t task) download(path, name string, perm os.FileMode) error {
+	return t.save(name, perm, func(w io.Writer) error { return t.node.Stream(t, path, nil, w) })
+}
+
+// save is download for any source.
+func (t task) save(name string, perm os.FileMode, write func(io.Writer) error) error {
 	if name == "-" {
-		return t.node.Stream(t, path, nil, t.cmd.OutOrStdout())
+		return write(t.cmd.OutOrStdout())
 	}
 	f, err := os.OpenFile(name, os.O_WRONLY|os.O_CREATE|os.O_EXCL, perm)
 	if err != nil {
 		return err
 	}
-	if err = errors.Join(t.node.Stream(t, path, nil, f), f.Close()); err != nil {
+	if err = errors.Join(write(f), f.Close()); err != nil {
 		return errors.Join(err, os.Remove(name))
 	}
 	t.done("%s", name)

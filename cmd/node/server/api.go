@@ -66,8 +66,8 @@ func (n *Node) newAPI() http.Handler {
 		Provider: n.web.Provider,
 		LinkKeys: n.links,
 
-		Admitted:       n.web.Connections.Authenticated,
-		KeepAlive:      n.web.Connections.KeepAlive,
+		PersonalData:   n.storage.PersonalData,
+		Connections:    n.web.Connections,
 		Workers:        n.integrations.Parsers,
 		ProcessorShare: n.audio.CustomerShare,
 

@@ -150,5 +150,6 @@ func (n *Node) openOffice() (err error) {
 	if n.office, err = office.New(c); err != nil {
 		return err
 	}
+	n.storage.OpenPersonalData(n.office.State, n.integrations.Events)
 	return n.opened(n.office, nil)
 }

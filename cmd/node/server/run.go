@@ -86,6 +86,7 @@ func (n *Node) addCalls(l *component.List) {
 		l.Add("standby site", n.moving.RunStandby)
 	}
 	l.Add("office", n.office.Run)
+	l.Add("erasures", n.storage.PersonalData.Eraser.Run)
 	l.Add("carriers", n.carrierTracker.Run)
 	*l = append(*l, component.Component{Name: "calls", Run: n.calls.Run, BeforeStop: n.stepAside})
 }

@@ -5,5 +5,6 @@
 //	admission.go   decides when calls are admitted without asking the database
 //	upkeep.go      migrations, the journal's limit and the audit trail's retention
 //	views.go       the store as billing and the API see it
+//	erasure.go     export and erasure of personal data
 //	status.go      problems and metrics
 package storage

@@ -74,6 +74,8 @@ type System struct {
 	Credit    *billing.Credit
 	Shares    *billing.Parts
 
+	PersonalData api.PersonalData
+
 	config     Config
 	distance   *distance.Gauge
 	epochFloor atomic.Pointer[uint64] // the database's highest epoch after this node had started; nil: not read yet

@@ -1,0 +1,36 @@
+package v1
+
+import "time"
+
+// Subject says whose personal data is meant: a number, a user, or with neither a whole customer.
+type Subject struct {
+	Number     string `json:"number,omitempty" minLength:"1" maxLength:"128" doc:"A phone number, in any notation" example:"+49 89 123456"`
+	User       string `json:"user,omitempty" minLength:"1" maxLength:"255" doc:"A SIP user's name or a person's e-mail address"`
+	CustomerID string `json:"customerId,omitempty" minLength:"1" maxLength:"64" doc:"Alone: all its data. Otherwise: only in its data"`
+}
+
+// NewErasure requests an erasure.
+type NewErasure struct {
+	Subject
+	DryRun bool `json:"dryRun,omitempty" doc:"Only count the records"`
+}
+
+// Erasure is a request with its progress. It has neither the number nor the name.
+type Erasure struct {
+	ID          string         `json:"id"`
+	Kind        string         `json:"kind" enum:"number,user,customer"`
+	CustomerID  string         `json:"customerId,omitempty" doc:"Absent: it reaches the data of all customers"`
+	DryRun      bool           `json:"dryRun"`
+	State       string         `json:"state" enum:"running,waiting,done" doc:"waiting: for the end of calls or recordings in progress"`
+	RequestedAt time.Time      `json:"requestedAt"`
+	Until       time.Time      `json:"until" doc:"Calls that begin later are kept"`
+	Records     map[string]int `json:"records" doc:"How many of each kind were erased so far, or would be"`
+	InUse       []SubjectUse   `json:"inUse,omitempty" doc:"Configuration that still names the subject. Not in lists, nor while running"`
+}
+
+// SubjectUse is a part of the configuration that names a subject.
+type SubjectUse struct {
+	Kind       string `json:"kind" example:"callback"`
+	Name       string `json:"name,omitempty"`
+	CustomerID string `json:"customerId,omitempty"`
+}

@@ -1,0 +1,127 @@
+package personal
+
+import (
+	"crypto/sha256"
+	"encoding/binary"
+	"fmt"
+	"iter"
+	"slices"
+	"strings"
+
+	"github.com/conclave-voice/conclave/store"
+	"github.com/conclave-voice/conclave/store/telephone"
+)
+
+// Kind is the type of a subject.
+type Kind string
+
+// The kinds. A user is a SIP user, or a person of the portal.
+const (
+	Number   Kind = "number"
+	User     Kind = "user"
+	Customer Kind = "customer"
+)
+
+// Subject says whose data is meant. Its JSON is the stored format.
+type Subject struct {
+	Kind Kind `json:"kind"`
+	// Customer limits the reach to that customer's data; empty: all data.
+	Customer store.CustomerID `json:"customer,omitempty"`
+	// Home is a user's customer. In the data of others, the same name is somebody else's.
+	Home store.CustomerID `json:"home,omitempty"`
+	// SeesWithheld is set for an operator's request. Anybody else could unmask a caller by trying numbers.
+	SeesWithheld bool     `json:"seesWithheld,omitempty"`
+	Salt         Salt     `json:"salt,omitempty"`
+	Digests      []uint64 `json:"digests,omitempty"` // sorted
+}
+
+// Salt makes the digests of one installation differ from those of others.
+type Salt string
+
+// class keeps equal texts with different meanings apart.
+type class byte
+
+const numberClass, nameClass, keyClass class = '#', 'n', 'k'
+
+func (s Salt) digest(c class, text string) uint64 {
+	sum := sha256.Sum256(append(append(append(make([]byte, 0, 128), s...), byte(c)), text...))
+	return binary.BigEndian.Uint64(sum[:])
+}
+
+// Number returns the subject for a number as a person has typed it. The error is store.ErrInvalid.
+func (s Salt) Number(country telephone.Country, typed string) (Subject, error) {
+	text := userPart(strings.TrimSpace(typed))
+	if rest, abroad := strings.CutPrefix(text, "00"); abroad && country.Code() == "" {
+		text = "+" + rest
+	}
+	key, err := country.Typed(text)
+	if err != nil {
+		return Subject{}, fmt.Errorf("%w number: %w", store.ErrInvalid, err)
+	}
+	if len(key) < minDigits || len(key) > maxDigits {
+		return Subject{}, fmt.Errorf("%w number: write a whole one, of %d to %d digits; for an extension, name its user",
+			store.ErrInvalid, minDigits, maxDigits)
+	}
+	forms := slices.AppendSeq([]string{"+" + key, "00" + key, "011" + key}, country.Read("+"+key).Forms())
+	return Subject{Kind: Number, Salt: s}.with(numberClass, forms...), nil
+}
+
+// User returns the subject for a user. key is its store.SIPUser.Key or store.PersonID, and may be unknown.
+func (s Salt) User(home store.CustomerID, key string, names ...string) Subject {
+	return Subject{Kind: User, Home: home, Salt: s}.with(keyClass, key).with(nameClass, names...)
+}
+
+// AlsoNamed returns the subject with one more name.
+func (s Subject) AlsoNamed(name string) Subject { return s.with(nameClass, name) }
+
+func (s Subject) with(c class, texts ...string) Subject {
+	s.Digests = slices.Clone(s.Digests)
+	for _, text := range texts {
+		if text != "" {
+			s.Digests = append(s.Digests, s.Salt.digest(c, text))
+		}
+	}
+	slices.Sort(s.Digests)
+	return s
+}
+
+func (s Subject) has(c class, text string) bool {
+	_, found := slices.BinarySearch(s.Digests, s.Salt.digest(c, text))
+	return found
+}
+
+func (s Subject) hasAny(c class, texts iter.Seq[string]) bool {
+	for text := range texts {
+		if s.has(c, text) {
+			return true
+		}
+	}
+	return false
+}
+
+// Reaches reports whether a record may be the subject's. Its customer and its user's key may be empty.
+func (s Subject) Reaches(customer store.CustomerID, key string) bool {
+	if s.Customer != "" {
+		return customer == s.Customer
+	}
+	return s.Home == "" || customer == "" || customer == s.Home || s.HasKey(key)
+}
+
+// HasKey reports whether a user's key is the subject's.
+func (s Subject) HasKey(key string) bool { return s.Kind == User && key != "" && s.has(keyClass, key) }
+
+// Is reports whether a text has the subject's number, or is nothing but its name. Within its reach, a customer is everybody.
+func (s Subject) Is(text string) bool {
+	switch s.Kind {
+	case Number:
+		return s.hasAny(numberClass, numbersIn(text))
+	case User:
+		return s.has(nameClass, userPart(text))
+	}
+	return s.Kind == Customer
+}
+
+// Mentions is Is that also finds a name among other words.
+func (s Subject) Mentions(text string) bool {
+	return s.Is(text) || s.Kind == User && s.hasAny(nameClass, namesIn(text))
+}

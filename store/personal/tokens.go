@@ -1,0 +1,129 @@
+package personal
+
+import (
+	"iter"
+	"net/netip"
+	"regexp"
+	"strings"
+	"unicode"
+)
+
+const (
+	// A shorter number could be an extension, a port or a status.
+	minDigits = 6
+	// maxDigits are those of E.164 after an international prefix.
+	maxDigits = 18
+	// maxCodeDigits are those of a feature code that is dialled before a number.
+	maxCodeDigits = 3
+
+	separators = " -./()"
+)
+
+// userPart returns that of a URI. Any other text stays as it is.
+func userPart(text string) string {
+	switch scheme, rest, _ := strings.Cut(text, ":"); scheme {
+	case "sip", "sips", "tel":
+		text, _, _ = strings.Cut(rest, "@")
+	}
+	return text
+}
+
+var (
+	jsonEscape = regexp.MustCompile(`\\(u[[:xdigit:]]{4}|[nrt])`)
+	notations  = strings.NewReplacer("%2B", "+", "%2b", "+", "%20", " ", "%23", "#", "(0)", "", "\u00a0", " ", "\u202f", " ", "–", "-")
+)
+
+// unescaped replaces the escapes of JSON, whose letters would join the next word.
+func unescaped(text string) string {
+	if !strings.Contains(text, `\`) {
+		return text
+	}
+	return jsonEscape.ReplaceAllString(text, ",")
+}
+
+func isDigit(c byte) bool  { return c >= '0' && c <= '9' }
+func isLetter(c byte) bool { return c|0x20 >= 'a' && c|0x20 <= 'z' }
+
+// numbersIn yields the whole numbers of a text, without separators, and with their plus sign if they have one.
+func numbersIn(text string) iter.Seq[string] {
+	text = " " + notations.Replace(unescaped(text)) + "\n"
+	return func(yield func(string) bool) {
+		for start := 0; start < len(text); start++ {
+			if !isDigit(text[start]) {
+				continue
+			}
+			end := start
+			for i := start; isDigit(text[i]) || strings.IndexByte(separators, text[i]) >= 0; i++ {
+				if isDigit(text[i]) {
+					end = i + 1
+				}
+			}
+			for _, number := range readings(text[start-1], text[start:end], text[end]) {
+				if !yield(number) {
+					return
+				}
+			}
+			start = end
+		}
+	}
+}
+
+// readings returns the numbers that a run of digits and separators can be, between two characters.
+func readings(before byte, run string, after byte) []string {
+	if len(run) < minDigits {
+		return nil
+	}
+	if _, err := netip.ParseAddr(run); err == nil {
+		return nil
+	}
+	digits := strings.Map(func(r rune) rune {
+		if isDigit(byte(r)) {
+			return r
+		}
+		return -1
+	}, run)
+	switch {
+	case isLetter(before) || isLetter(after) || len(digits) > maxDigits: // a list, or a number beside an id
+		return readingsOfParts(before, run, after)
+	case before == '+':
+		return []string{"+" + digits}
+	case before == '*' || before == '#':
+		var all []string
+		for code := range min(maxCodeDigits+1, len(digits)) {
+			all = append(all, digits[code:])
+		}
+		return all
+	}
+	return []string{digits}
+}
+
+func readingsOfParts(before byte, run string, after byte) (all []string) {
+	parts := strings.FieldsFunc(run, func(r rune) bool { return r == ' ' || r == '/' })
+	if len(parts) == 1 {
+		return nil
+	}
+	for _, part := range parts[:len(parts)-1] {
+		all, before = append(all, readings(before, part, ' ')...), ' '
+	}
+	return append(all, readings(before, parts[len(parts)-1], after)...)
+}
+
+// namesIn yields the quoted strings of a text and its words. An address counts with its domain and without.
+func namesIn(text string) iter.Seq[string] {
+	endsWord := func(r rune) bool {
+		return !unicode.IsLetter(r) && !unicode.IsDigit(r) && !strings.ContainsRune("._~!$&'*+-@", r)
+	}
+	return func(yield func(string) bool) {
+		for quoted := range strings.SplitSeq(unescaped(text), `"`) {
+			if !yield(quoted) {
+				return
+			}
+			for word := range strings.FieldsFuncSeq(quoted, endsWord) {
+				user, _, isAddress := strings.Cut(word, "@")
+				if word != quoted && !yield(word) || isAddress && !yield(user) {
+					return
+				}
+			}
+		}
+	}
+}

@@ -1,0 +1,210 @@
+package sqlstore
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/conclave-voice/conclave/store"
+	"github.com/conclave-voice/conclave/store/personal"
+)
+
+// personalScan finds the rows of a subject in one table.
+type personalScan struct {
+	s *Store
+	personalTable
+	subject personal.Subject
+	until   time.Time
+	floor   any // the least value of the first column of the order; nil: all rows are read
+	limit   int // of the rows that one page reads
+}
+
+// personalRow has the values of a personalTable's expressions, and what follows from them.
+type personalRow struct {
+	position, key    []any
+	customer         store.CustomerID
+	at, began, ended time.Time
+	masked, gone     int64
+	label            string
+	party
+	values []string // of personalTable.columns
+
+	stays   []store.ParticipantID // of the subject, among the attendees
+	own     bool
+	changes map[string]string // by column
+}
+
+// party is somebody who has taken part.
+type party struct{ name, user, withheld string }
+
+func (p party) hides(s personal.Subject) bool {
+	return !s.SeesWithheld && s.Kind != personal.Customer && p.withheld != "" && (s.Is(p.withheld) || s.HasKey(p.user))
+}
+
+func (p party) is(s personal.Subject) bool { return s.HasKey(p.user) || s.Is(p.name) }
+
+func (t personalTable) keyColumns() []string { return columnNames(cmp.Or(t.key, "id")) }
+
+// personalColumn is one that an erasure may change.
+type personalColumn struct {
+	name                              string
+	isName, isText, isOwn, isDocument bool
+}
+
+func (t personalTable) columns() (columns []personalColumn) {
+	split := func(list string) []string { return strings.Fields(strings.ReplaceAll(list, ",", " ")) }
+	names, texts, own, documents := split(t.names), split(t.texts), split(t.own), split(t.documents)
+	for _, c := range slices.Compact(slices.Sorted(slices.Values(slices.Concat(names, texts, own, documents)))) {
+		columns = append(columns, personalColumn{c, slices.Contains(names, c), slices.Contains(texts, c), slices.Contains(own, c),
+			slices.Contains(documents, c)})
+	}
+	return columns
+}
+
+// page reads the rows after a position, and returns those of the subject. next is nil at the table's end.
+func (c personalScan) page(ctx context.Context, after []any) (found []personalRow, next []any, err error) {
+	if c.shared && c.subject.Kind == personal.Customer {
+		return nil, nil, nil
+	}
+	if c.attendees != nil {
+		c.limit = max(c.limit/20, 1) // each row brings many
+	}
+	columns := c.columns()
+	read, err := c.read(ctx, columns, after)
+	if err != nil || len(read) == 0 {
+		return nil, nil, err
+	}
+	if len(read) == c.limit {
+		next = read[len(read)-1].position
+	}
+	if err := c.addAttendees(ctx, read); err != nil {
+		return nil, nil, err
+	}
+	for _, row := range read {
+		c.judge(&row, columns)
+		if row.own || len(row.changes) > 0 {
+			found = append(found, row)
+		}
+	}
+	return found, next, nil
+}
+
+// read uses no condition that an index cannot serve, so that its work is bounded.
+func (c personalScan) read(ctx context.Context, columns []personalColumn, after []any) ([]personalRow, error) {
+	key := "t." + strings.Join(c.keyColumns(), ", t.")
+	order := cmp.Or(c.order, key)
+	var w where
+	if c.subject.Customer != "" && !c.shared {
+		w.and(cmp.Or(c.customer, "''")+" = ?", c.subject.Customer)
+		if c.floor == nil {
+			order = cmp.Or(c.orderInScope, order)
+		}
+	}
+	ordered := columnNames(order)
+	if after != nil { // a comparison of rows from two tables finds no index by itself
+		w.and(ordered[0]+" >= ?", after[0])
+		w.meet(test{"(" + order + ") > (?" + strings.Repeat(", ?", len(after)-1) + ")", after})
+	} else if c.floor != nil {
+		w.and(ordered[0]+" >= ?", c.floor)
+	}
+	selected := []string{order, key}
+	for _, number := range []string{c.at, cmp.Or(c.began, c.at), cmp.Or(c.ended, c.at), c.masked, c.gone} {
+		selected = append(selected, cmp.Or(number, "0"))
+	}
+	for _, text := range []string{c.customer, c.label, c.party, c.user, c.withheld} {
+		selected = append(selected, "COALESCE("+cmp.Or(text, "''")+", '')")
+	}
+	for _, column := range columns {
+		selected = append(selected, "t."+column.name)
+	}
+	keyLength := len(c.keyColumns())
+	scan := func(from scanner) (personalRow, error) {
+		r := personalRow{position: make([]any, len(ordered)), key: make([]any, keyLength), values: make([]string, len(columns))}
+		err := from.Scan(slices.Concat(pointersTo(r.position), pointersTo(r.key), []any{instant{&r.at}, instant{&r.began}, instant{&r.ended},
+			&r.masked, &r.gone, &r.customer, &r.label, &r.name, &r.user, &r.withheld}, pointersTo(r.values))...)
+		return r, err
+	}
+	return all(ctx, c.s, "search "+c.name+" for personal data", scan, fmt.Sprintf("SELECT %s FROM %s t %s%s ORDER BY %s LIMIT %d",
+		strings.Join(selected, ", "), c.name, c.joins, w.text(), order, c.limit), w.args...)
+}
+
+func pointersTo[T any](values []T) []any {
+	pointers := make([]any, len(values))
+	for i := range values {
+		pointers[i] = &values[i]
+	}
+	return pointers
+}
+
+// addAttendees sets the stays of rows. Each query selects a row's id, a stay's id, the time and the history's detail of its joining,
+// and its party.
+func (c personalScan) addAttendees(ctx context.Context, rows []personalRow) error {
+	if c.attendees == nil || c.subject.Kind == personal.Customer {
+		return nil
+	}
+	var ids []any
+	for _, row := range rows {
+		ids = append(ids, row.key[0])
+	}
+	add := func(from scanner) error {
+		var id, detail string
+		var stay store.ParticipantID
+		var at time.Time
+		var p party
+		err := from.Scan(&id, &stay, instant{&at}, &detail,
+			reference[string]{&p.name}, reference[string]{&p.user}, reference[string]{&p.withheld})
+		if err != nil {
+			return err
+		}
+		var joined struct{ Caller string }
+		_ = json.Unmarshal([]byte(detail), &joined) // it may be empty
+		row, s := &rows[slices.Index(ids, any(id))], c.subject
+		if !at.After(c.until) && s.Reaches(row.customer, p.user) && !p.hides(s) && (p.is(s) || s.Is(joined.Caller)) {
+			row.stays = append(row.stays, stay)
+		}
+		return nil
+	}
+	return c.s.readAll(ctx, "search the attendees of "+c.kind, func(p *pipeline) {
+		for _, query := range c.attendees {
+			p.query(add, fmt.Sprintf(query, placeholders(len(ids))), ids...)
+		}
+	})
+}
+
+// judge decides whether a row is the subject's own, and how an erasure changes it.
+func (c personalScan) judge(row *personalRow, columns []personalColumn) {
+	s, attended := c.subject, len(row.stays) > 0
+	if row.at.After(c.until) || row.hides(s) || !c.shared && !attended && !s.Reaches(row.customer, row.user) {
+		return
+	}
+	row.own = row.gone == 0 && (attended || row.is(s))
+	if row.masked != 0 && !row.own && !s.SeesWithheld {
+		return
+	}
+	if s.HasKey(row.user) { // the user may have been renamed since
+		s = s.AlsoNamed(row.name)
+	}
+	for i, column := range columns {
+		value := row.values[i]
+		switch {
+		case value == "" || value == store.NoUser:
+		case row.own && column.isOwn, column.isName && s.Is(value):
+			value = ""
+		case row.own && column.isDocument:
+			value = s.Scrub(personal.Anonymize(value))
+		case column.isText:
+			value = s.Scrub(value)
+		}
+		if value == row.values[i] {
+			continue
+		}
+		if row.changes == nil {
+			row.changes = map[string]string{}
+		}
+		row.changes[column.name] = value
+	}
+}
