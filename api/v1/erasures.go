@@ -1,6 +1,10 @@
 package v1
 
-import "time"
+import (
+	"encoding/json"
+	"fmt"
+	"time"
+)
 
 // Subject says whose personal data is meant: a number, a user, or with neither a whole customer.
 type Subject struct {
@@ -13,6 +17,21 @@ type Subject struct {
 type NewErasure struct {
 	Subject
 	DryRun bool `json:"dryRun,omitempty" doc:"Only count the records"`
+}
+
+// UnmarshalJSON refuses null, because a number that a program has failed to fill in must not mean the whole customer.
+func (e *NewErasure) UnmarshalJSON(text []byte) error {
+	var fields map[string]any
+	if err := json.Unmarshal(text, &fields); err != nil {
+		return err
+	}
+	for name, value := range fields {
+		if value == nil {
+			return fmt.Errorf("%.20q is null; give a value, or leave it out", name)
+		}
+	}
+	type plain NewErasure
+	return json.Unmarshal(text, (*plain)(e))
 }
 
 // Erasure is a request with its progress. It has neither the number nor the name.

@@ -21,7 +21,8 @@ func TestErasureLeavesDeadLettersTheirCharges(t *testing.T) {
 	for _, file := range files {
 		err = errors.Join(err, file.add(now.Add(time.Hour), errors.New("refused alice"), text))
 	}
-	_, failed := DeadLetterHolder(j)(personal.NewSet(personal.Tombstone{Subject: personal.Salt("s").User("c", "", "alice"), Until: now}), false)
+	alice := personal.Tombstone{Subject: personal.Salt("s").User("c", "", "alice"), Until: now}
+	_, failed := DeadLetterHolder(j)(personal.NewSet(alice), false)
 	letters, unread := j.DeadLetters(1)
 	if err := errors.Join(err, failed, unread); err != nil {
 		t.Fatal(err)

@@ -36,31 +36,38 @@ func onErasing(t *testing.T, run func(f erasing)) {
 	})
 }
 
+func (f erasing) must(errs ...error) {
+	f.Helper()
+	if err := errors.Join(errs...); err != nil {
+		f.Fatal(err)
+	}
+}
+
 func (f erasing) data() PersonalData { return PersonalData{f.s, "n1", 3} }
 
 // work runs a node that has just started.
 func (f erasing) work() {
 	f.Helper()
-	succeed(f.T, personal.NewEraser(personal.Config{Dir: f.dir, Store: f.data(), Restored: func(context.Context) error { return nil },
+	f.must(personal.NewEraser(personal.Config{Dir: f.dir, Store: f.data(), Restored: func(context.Context) error { return nil },
 		Available: func() bool { return true }, Clock: f.clock, Logger: hclog.NewNullLogger()}).Work(f.Context()))
 }
 
 func (f erasing) eve() personal.Subject {
 	s, err := personal.Salt("salt").Number(telephone.Country{}, evesNumber)
-	succeed(f.T, err)
+	f.must(err)
 	s.SeesWithheld = true
 	return s
 }
 
 func (f erasing) request(s personal.Subject, dryRun bool) personal.Erasure {
 	e := personal.NewErasure(s, store.Scope{}, dryRun, f.clock.Now())
-	succeed(f.T, f.data().Add(f.Context(), e))
+	f.must(f.data().Add(f.Context(), e))
 	return e
 }
 
 func (f erasing) reread(e personal.Erasure) personal.Erasure {
 	e, err := f.data().Erasure(f.Context(), store.Scope{}, e.ID)
-	succeed(f.T, err)
+	f.must(err)
 	return e
 }
 
@@ -93,7 +100,7 @@ func (f erasing) call(from, mark string, at time.Time) store.Batch {
 
 func (f erasing) deliver(b store.Batch) store.Batch {
 	f.Helper()
-	succeed(f.T, f.s.Deliver(f.Context(), b))
+	f.must(f.s.Deliver(f.Context(), b))
 	return b
 }
 
@@ -101,14 +108,14 @@ func (f erasing) record(b store.Batch, from, until time.Time) store.Recording {
 	c := b.Opened[0]
 	r := store.Recording{ID: store.NewRecordingID(), CustomerID: c.CustomerID, RoomID: c.RoomID, ConferenceID: c.ID, Format: store.FormatWAV,
 		StartedAt: from, StoppedAt: until}
-	succeed(f.T, f.s.PutRecording(f.Context(), r), f.s.PutSegment(f.Context(), store.RecordingSegment{ID: store.NewSegmentID(),
+	f.must(f.s.PutRecording(f.Context(), r), f.s.PutSegment(f.Context(), store.RecordingSegment{ID: store.NewSegmentID(),
 		RecordingID: r.ID, Number: 1, ConferenceID: c.ID, Place: store.Place{Node: "n1"}, Path: "p", StartedAt: from, EndedAt: until}))
 	return r
 }
 
 func (f erasing) removed(r store.Recording) bool {
 	ids, err := f.s.RemovedRecordings(f.Context(), []store.RecordingID{r.ID})
-	succeed(f.T, err)
+	f.must(err)
 	return len(ids) == 1
 }
 
@@ -116,17 +123,17 @@ func (f erasing) removed(r store.Recording) bool {
 func (f erasing) rowsWith(texts ...string) (found []string) {
 	for _, table := range append([]personalTable{{name: "erasure"}}, recordTables...) {
 		result, err := f.s.read.QueryContext(f.Context(), "SELECT * FROM "+table.name)
-		succeed(f.T, err)
+		f.must(err)
 		for result.Next() {
 			columns, err := result.Columns()
 			row := make([]any, len(columns))
-			succeed(f.T, err, result.Scan(pointersTo(row)...))
+			f.must(err, result.Scan(pointersTo(row)...))
 			line := fmt.Sprint(table.name, row)
 			if slices.ContainsFunc(texts, func(text string) bool { return strings.Contains(line, text) }) {
 				found = append(found, line)
 			}
 		}
-		succeed(f.T, result.Err())
+		f.must(result.Err())
 	}
 	slices.Sort(found)
 	return found
@@ -161,7 +168,7 @@ func TestErasureOfANumber(t *testing.T) {
 		hook := store.Webhook{ID: store.NewWebhookID(), CustomerID: customer, URL: "https://example.com/", Secret: "s", CreatedAt: t0}
 		_, err := f.s.PostEntry(ctx, store.LedgerEntry{ID: store.NewEntryID(), AccountID: f.account.ID, At: t0, Kind: store.EntryAdjustment,
 			Amount: 5, Reason: "Eve, +49 30 123456", Author: "test"})
-		succeed(f.T, err, f.s.CreateWebhook(ctx, hook),
+		f.must(err, f.s.CreateWebhook(ctx, hook),
 			f.s.PutEvents(ctx, hook.ID, []store.Event{{ID: store.NewEventID(), Type: store.EventCaptionAdded, At: t0,
 				Data: []byte(`{"caller":"+4930123456","text":"Eve"}`)}}),
 			f.s.PutCallbackPhone(ctx, store.CallbackPhone{Number: evesNumber[1:], CustomerID: customer, AccountID: f.account.ID}),
@@ -169,14 +176,14 @@ func TestErasureOfANumber(t *testing.T) {
 				Fields: []store.FieldChange{{Name: "to", New: evesNumber}}}))
 		f.clock.Advance(f.clock.Until(time.Now().Add(time.Minute))) // revisions have the system's time
 		before, err := f.s.Account(ctx, store.Scope{}, f.account.ID)
-		succeed(f.T, err)
+		f.must(err)
 		defer f.keeps("Bob", "4930999999")()
 
 		unchanged := f.keeps("Eve", evesNumber[1:])
 		dry := f.erase(f.eve(), true)
 		unchanged()
 		exported := personal.Counts{"participants": 2, "webhook-deliveries": 1}
-		succeed(f.T, f.data().Export(ctx, f.eve(), f.clock.Now(), func(kind string, _ any) error { exported[kind]++; return nil }))
+		f.must(f.data().Export(ctx, f.eve(), f.clock.Now(), func(kind string, _ any) error { exported[kind]++; return nil }))
 		e := f.erase(f.eve(), false)
 		if e.State != personal.Done || e.Counts["calls"] != 2 || !maps.Equal(e.Counts, dry.Counts) || !maps.Equal(e.Counts, exported) {
 			f.Errorf("%+v\ndry run %v\nexport %v", e, dry.Counts, exported)
@@ -208,12 +215,15 @@ func TestErasureOutlastsJournalsAndRestores(t *testing.T) {
 		if e = f.reread(e); !e.Due.IsZero() {
 			f.Fatalf("it has not ended: %+v", e)
 		}
+		f.deliver(store.Batch{Steps: []store.CallStep{{CallID: old.Calls[0].ID, Seq: 3, At: t0, Step: "sip", Detail: "Eve"}}})
+		f.work()
+		f.lacks("Eve")
 		f.deliver(old)
 		late := f.record(f.deliver(f.call(evesNumber, "Eve", t0.Add(-48*time.Hour))), t0.Add(-48*time.Hour), t0)
 		f.work()
 		f.lacks("Eve", evesNumber)
 
-		succeed(f.T, execute(f.Context(), f.s, "restore", "DELETE FROM erasure"))
+		f.must(execute(f.Context(), f.s, "restore", "DELETE FROM erasure"))
 		f.deliver(f.call(evesNumber, "Eve", t0))
 		f.work()
 		f.lacks("Eve", evesNumber)
@@ -235,7 +245,7 @@ func TestErasureWaitsForCallsAndRecordings(t *testing.T) {
 		f.lacks("Earlier")
 		proceed := func(want personal.State) {
 			f.Helper()
-			succeed(f.T, execute(f.Context(), f.s, "the records were punctual", "DELETE FROM late_delivery"))
+			f.must(execute(f.Context(), f.s, "the records were punctual", "DELETE FROM late_delivery"))
 			f.clock.Advance(2 * time.Minute)
 			f.work()
 			if e = f.reread(e); e.State != want {
@@ -246,7 +256,7 @@ func TestErasureWaitsForCallsAndRecordings(t *testing.T) {
 		r := f.record(f.deliver(whole), began.Add(30*time.Second), time.Time{})
 		proceed(personal.Waiting)
 		r.StoppedAt = f.clock.Now()
-		succeed(f.T, f.s.PutRecording(f.Context(), r))
+		f.must(f.s.PutRecording(f.Context(), r))
 		proceed(personal.Done)
 		f.lacks("Eve", evesNumber)
 		if !f.removed(r) {
@@ -262,7 +272,7 @@ func TestErasureIsTakenOverInMidPass(t *testing.T) {
 		}
 		e, other := f.request(f.eve(), false), PersonalData{f.s, "n2", 3}
 		stale := f.reread(e)
-		succeed(f.T, other.Step(f.Context(), e, f.clock.Now()), f.data().Step(f.Context(), stale, f.clock.Now()))
+		f.must(other.Step(f.Context(), e, f.clock.Now()), f.data().Step(f.Context(), stale, f.clock.Now()))
 		f.work()
 		if e = f.reread(e); e.Version != 1 || e.Counts["trace-steps"] != 3 {
 			f.Errorf("two nodes have worked: %+v", e)

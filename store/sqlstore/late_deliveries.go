@@ -54,8 +54,10 @@ func noteBatchIfLate(p *pipeline, b store.Batch, stays *stayBook) {
 	for _, c := range b.Calls {
 		l.add(c.StartedAt, c.EndedAt)
 	}
-	for _, s := range b.Steps {
-		l.add(timeOfID(s.CallID), s.At)
+	for i, s := range b.Steps {
+		if i+1 == len(b.Steps) || b.Steps[i+1].CallID != s.CallID { // a call gathers its steps
+			l.add(timeOfID(s.CallID), s.At)
+		}
 	}
 	for _, row := range stays.stays {
 		// An update leaves a stay's numbers alone. One that rings has not joined yet.

@@ -25,11 +25,11 @@ type personalScan struct {
 
 // personalRow has the values of a personalTable's expressions, and what follows from them.
 type personalRow struct {
-	position, key    []any
-	customer         store.CustomerID
-	at, began, ended time.Time
-	masked, gone     int64
-	label            string
+	position, key        []any
+	customer             store.CustomerID
+	at, began, ended     time.Time
+	masked, gone, orphan int64
+	label                string
 	party
 	values []string // of personalTable.columns
 
@@ -112,7 +112,7 @@ func (c personalScan) read(ctx context.Context, columns []personalColumn, after 
 		w.and(ordered[0]+" >= ?", c.floor)
 	}
 	selected := []string{order, key}
-	for _, number := range []string{c.at, cmp.Or(c.began, c.at), cmp.Or(c.ended, c.at), c.masked, c.gone} {
+	for _, number := range []string{c.at, cmp.Or(c.began, c.at), cmp.Or(c.ended, c.at), c.masked, c.gone, c.orphan} {
 		selected = append(selected, cmp.Or(number, "0"))
 	}
 	for _, text := range []string{c.customer, c.label, c.party, c.user, c.withheld} {
@@ -125,7 +125,7 @@ func (c personalScan) read(ctx context.Context, columns []personalColumn, after 
 	scan := func(from scanner) (personalRow, error) {
 		r := personalRow{position: make([]any, len(ordered)), key: make([]any, keyLength), values: make([]string, len(columns))}
 		err := from.Scan(slices.Concat(pointersTo(r.position), pointersTo(r.key), []any{instant{&r.at}, instant{&r.began}, instant{&r.ended},
-			&r.masked, &r.gone, &r.customer, &r.label, &r.name, &r.user, &r.withheld}, pointersTo(r.values))...)
+			&r.masked, &r.gone, &r.orphan, &r.customer, &r.label, &r.name, &r.user, &r.withheld}, pointersTo(r.values))...)
 		return r, err
 	}
 	return all(ctx, c.s, "search "+c.name+" for personal data", scan, fmt.Sprintf("SELECT %s FROM %s t %s%s ORDER BY %s LIMIT %d",
@@ -192,7 +192,7 @@ func (c personalScan) judge(row *personalRow, columns []personalColumn) {
 		value := row.values[i]
 		switch {
 		case value == "" || value == store.NoUser:
-		case row.own && column.isOwn, column.isName && s.Is(value):
+		case column.isOwn && (row.own || row.orphan != 0 && c.floor != nil), column.isName && s.Is(value):
 			value = ""
 		case row.own && column.isDocument:
 			value = s.Scrub(personal.Anonymize(value))

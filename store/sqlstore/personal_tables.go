@@ -27,6 +27,8 @@ type personalTable struct {
 	party, user string
 	// gone is not 0 if the row has been removed, and only awaits its deletion.
 	gone string
+	// orphan is not 0 if the row's party has been erased before the row arrived. Later passes erase its own columns.
+	orphan string
 	// attendees selects more parties of the rows whose ids are in %s: see personalScan.addAttendees.
 	attendees []string
 	// withheld is a number that only operators may read. With masked, they alone may read the row's texts.
@@ -66,7 +68,8 @@ var recordTables = []personalTable{
 	{kind: "trace-steps", name: "call_step", key: "call_id, seq", joins: "JOIN call c ON c.id = t.call_id",
 		order: "c.started_at, c.id, t.seq", byTime: true, customer: "c.customer_id", at: "c.started_at", ended: "c.ended_at", isCall: true,
 		party: remoteParty, user: "c.user_key", withheld: withheldParty, masked: "c.concealed + c.guest",
-		texts: "detail", own: "detail", load: loadSteps},
+		orphan: "CASE WHEN c.sip_call_id || c.source || " + remoteParty + " = '' THEN 1 ELSE 0 END",
+		texts:  "detail", own: "detail", load: loadSteps},
 	// The files of a recording have its room's name, which for two parties is made of theirs.
 	{kind: "recordings", name: "recording", joins: "LEFT JOIN conference f ON f.id = t.conference_id LEFT JOIN room r ON r.id = t.room_id",
 		customer: "t.customer_id", at: "t.started_at", began: "COALESCE(f.started_at, t.started_at)", ended: "t.stopped_at",

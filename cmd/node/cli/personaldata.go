@@ -50,7 +50,7 @@ func resolveSubject(t task, s *v1.Subject) (err error) {
 
 func exportPersonalData(c *connection) *cobra.Command {
 	var in v1.Subject
-	cmd := &cobra.Command{Use: "export FILE", Short: "Write the data to a new ZIP file, or with - to standard output", Args: cobra.ExactArgs(1),
+	cmd := &cobra.Command{Use: "export FILE", Short: "Write the data to a new ZIP file; -: standard output", Args: cobra.ExactArgs(1),
 		Example: `  conclave personal-data export caller.zip --number "+49 89 123456"`,
 		RunE: c.run(func(t task) error {
 			if err := resolveSubject(t, &in); err != nil {
