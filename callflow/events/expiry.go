@@ -1,17 +1,13 @@
 package events
 
 import (
-	"maps"
 	"slices"
 	"time"
 )
 
 // Expire forgets the events from before a time. A quiet site would keep them, and their phone numbers, until its nodes restart.
 func (h *Hub) Expire(before time.Time) {
-	h.mu.Lock()
-	logs := slices.AppendSeq([]*log{h.own}, maps.Values(h.others))
-	h.mu.Unlock()
-	for _, l := range logs {
+	for _, l := range h.logs() {
 		l.expire(before)
 	}
 }
