@@ -32,10 +32,12 @@ type Store interface {
 	Webhooks
 	Trail
 	Nodes
+	Retention() Retention
 
 	// Deliver records a batch atomically and idempotently, as if each record's own method were called, kind by kind in the order of
 	// Batch's fields. It takes two round trips for any size (three if a balance falls below its warning), and locks no row between them.
-	// It returns the error of a refused record; deliver them singly to find out which.
+	// It returns the error of a refused record; deliver them singly to find out which. It drops the steps of pruned calls, and the
+	// events and ends of pruned conferences.
 	Deliver(ctx context.Context, b Batch) error
 
 	// Migrate upgrades the schema to this release's version. Older releases can keep running on it. Several nodes may migrate at once.
@@ -427,6 +429,4 @@ type Trail interface {
 	PutTrailEntry(ctx context.Context, e TrailEntry) error
 	// ListTrail lists by At. Page.After is the Cursor of an entry.
 	ListTrail(ctx context.Context, s Scope, f TrailFilter, p Page) ([]TrailEntry, error)
-	// ForgetTrail deletes some entries from before t, and returns how many.
-	ForgetTrail(ctx context.Context, t time.Time) (int, error)
 }

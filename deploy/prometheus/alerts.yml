@@ -168,6 +168,12 @@ groups:
         annotations:
           summary: "Journal deliveries of {{ $labels.node }} keep failing although the database is reachable"
           runbook: "No record is lost. Look for lock conflicts and slow statements in the database, or for another node that is cut off from it. The node logs the errors at --log-level debug."
+      - alert: PruningIsBehind
+        expr: conclave_pruning_pass_seconds > 86400
+        labels: {severity: ticket}
+        annotations:
+          summary: "{{ $labels.node }} has not finished a pruning pass for {{ $value | humanizeDuration }}"
+          runbook: "Data is kept beyond its retention period. The first pass over a large database can take that long. Otherwise search the node's log for 'pruning failed', and check the database's load."
       - alert: OfflineCreditInUse
         expr: conclave_offline_credit_stays > 0 or increase(conclave_offline_stays_total[5m]) > 0
         labels: {severity: ticket}

@@ -13,6 +13,7 @@
 //	tape.go         takes audio from a call, and finds the speech in it
 //	recording.go    a message on its way from a draft to the mailbox
 //	keeper.go       makes this node's clips follow the records
+//	expiry.go       deletes messages after their retention period
 //	text.go         adds the recognized text to new messages
 //	email.go        sends new messages by e-mail
 package mailbox

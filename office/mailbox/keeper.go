@@ -91,6 +91,16 @@ func (k *keeper) changed(key officestate.Key) {
 	pacing.Wake(k.wake)
 }
 
+func (k *keeper) boxesWithAudio() []Box {
+	k.mu.Lock()
+	defer k.mu.Unlock()
+	boxes := map[Box]bool{}
+	for key := range k.refs {
+		boxes[Box{key.Customer, key.Owner}] = true
+	}
+	return slices.Collect(maps.Keys(boxes))
+}
+
 func (k *keeper) run(ctx context.Context) {
 	c := k.boxes.config
 	check, drafts := c.Clock.NewTicker(checkInterval), c.Clock.NewTicker(draftInterval)

@@ -186,7 +186,15 @@ func (m *Mailboxes) Delete(b Box, id string) error {
 	if _, err := m.Message(b, id); err != nil {
 		return err
 	}
-	return errors.Join(m.messages.Delete(b.key(id)), m.heard.Delete(b.key(id)), m.texts.Delete(b.key(id)))
+	var batch officestate.Batch
+	m.deleteIn(&batch, b.key(id))
+	return batch.Write()
+}
+
+func (m *Mailboxes) deleteIn(batch *officestate.Batch, message officestate.Key) {
+	m.messages.DeleteIn(batch, message)
+	m.heard.DeleteIn(batch, message)
+	m.texts.DeleteIn(batch, message)
 }
 
 // Audio returns the samples of a message or a greeting, at clips.Rate. Its error is clips.ErrUnavailable.

@@ -35,6 +35,7 @@ type Case struct {
 func Cases() (all []Case) {
 	for _, c := range slices.Concat(catalogueTests, removalTests, tariffTests, carrierTests, callbackTests, applicationTests, promptTests,
 		peopleTests, scopeTests, roomTests, codeTests, conferenceTests, callTests, correctionTests, brandTests, officeTests, accountTests,
+		retentionTests,
 		listTests, stayTests, xdrTests, feedTests, batchTests, openingTests, leaseTests, reportTests, nodeTests, recordingTests,
 		transcriptTests, webhookTests, trailTests, officeRecordTests, limitedScopeTests, blockTests, generalTests) {
 		all = append(all, Case{c.name, func(t T, s store.Store) { c.run(newFixture(t, s)) }})

@@ -223,7 +223,7 @@ func testTrailForgotten(f *fixture) {
 		before time.Time
 		want   int
 	}{{t0, 0}, {t0.Add(2 * time.Hour), 2}, {t0.Add(2 * time.Hour), 0}} {
-		n, err := f.s.ForgetTrail(f.Context(), step.before)
+		n, err := f.s.Retention().ForgetTrail(f.Context(), step.before)
 		f.equal(n, err, step.want)
 	}
 	if n := len(f.trail(everything, store.TrailFilter{}, store.Page{})); n != 1 {

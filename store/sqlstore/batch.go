@@ -1,7 +1,9 @@
 package sqlstore
 
 import (
+	"cmp"
 	"context"
+	"errors"
 	"fmt"
 
 	"github.com/conclave-voice/conclave/store"
@@ -18,6 +20,18 @@ func (s *Store) deliver(ctx context.Context, what string, b store.Batch) error {
 	if err := b.Validate(); err != nil {
 		return fmt.Errorf("%s: %w", what, err)
 	}
+	refusal := writeBatch(ctx, s, what, b)
+	if !errors.Is(refusal, store.ErrNotFound) || s.tx != nil { // the refusal has aborted a caller's transaction
+		return refusal
+	}
+	rest, changed, err := withoutPruned(ctx, s, b)
+	if !changed {
+		return cmp.Or(err, refusal)
+	}
+	return writeBatch(ctx, s, what, rest)
+}
+
+func writeBatch(ctx context.Context, s *Store, what string, b store.Batch) error {
 	if b.Empty() {
 		return nil
 	}

@@ -8,6 +8,7 @@
 // Times are BIGINT microseconds, money is BIGINT, ids are text, and Go generates them all. There are no arrays, now(),
 // generated keys or divisions. [dialect] has the few differences. The exceptions:
 //   - Only PostgreSQL is asked which server it is (fence.go, checkpoints.go).
+//   - Only servers are asked for the time, before pruning (retention.go).
 //   - SQLite has no sequence for the numbers of revisions (capture.go). It has one writer, so a [pipeline] needs no row locks there,
 //     and no SQL that fails its guards.
 //   - Only CockroachDB is asked about regions (regions.go), schema locks (schemalock.go) and its licence (licence.go). Its transactions
@@ -39,6 +40,8 @@
 //
 // A transaction that changes the configuration makes a revision of its rows (capture.go), which the journal retains, and
 // replays if the database loses it (redo.go).
+//
+// Expired rows are pruned in batches (sweeps.go, swept_tables.go), and late records of pruned rows are dropped (pruned.go).
 //
 // Transactions are serializable by default. A transaction is retried from the beginning after a serialization conflict or a broken
 // connection. If the connection breaks at COMMIT, the outcome is unknown. Retrying is right in either case, because

@@ -22,11 +22,11 @@ type openings struct {
 	known    map[store.ConferenceID]store.RoomID // to the database
 }
 
-func readConferences(p *pipeline, b store.Batch) openings {
-	o := openings{map[store.ConferenceID]store.Conference{}, map[store.ConferenceID]store.RoomID{}}
+func reportedConferences(b store.Batch) map[store.ConferenceID]store.Conference {
+	reported := map[store.ConferenceID]store.Conference{}
 	report := func(c *store.Conference) {
 		if c != nil {
-			o.reported[c.ID] = *c
+			reported[c.ID] = *c
 		}
 	}
 	for _, s := range b.Stays {
@@ -41,6 +41,11 @@ func readConferences(p *pipeline, b store.Batch) openings {
 	for _, c := range b.Opened {
 		report(&c)
 	}
+	return reported
+}
+
+func readConferences(p *pipeline, b store.Batch) openings {
+	o := openings{reportedConferences(b), map[store.ConferenceID]store.RoomID{}}
 	ids := slices.Collect(maps.Keys(o.reported))
 	for _, end := range b.Closed {
 		ids = append(ids, end.ID)
@@ -93,6 +98,7 @@ func (o openings) write(p *pipeline, b store.Batch, receipt *store.Receipt) erro
 	for _, c := range fresh {
 		if !own[c.ID] {
 			orphans = append(orphans, []any{c.ID})
+			endIfPruned(p, c)
 		}
 	}
 	p.each("id", orphans, endWithItsRun+"WHERE id IN (SELECT id FROM v) AND "+runIsOver)

@@ -65,6 +65,7 @@ var revisedTables = []*revisedTable{
 	{name: "prompt_sound", columns: soundColumns, key: "prompt_id, part", entity: prompts, owner: "prompt_id"},
 	{name: "brand", columns: brandColumns, key: "customer_id", label: "name", entity: brands},
 	{name: "brand_logo", columns: logoColumns, key: "customer_id", entity: brands},
+	{name: "retention", columns: periodColumns, key: "customer_id"},
 	{name: "webhook", columns: webhookColumns},
 	{name: "skipped_setup_step", columns: "step", key: "step"},
 	{name: transcriptTable, columns: removedTranscriptColumns},

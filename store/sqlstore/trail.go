@@ -112,7 +112,7 @@ func byNameOrID(w *where, name, id, asked string) {
 	}
 }
 
-func (s *Store) ForgetTrail(ctx context.Context, t time.Time) (forgotten int, err error) {
-	return executeCounting(ctx, s, fmt.Sprint("prune the audit trail before ", t.UTC()),
+func (r retention) ForgetTrail(ctx context.Context, t time.Time) (forgotten int, err error) {
+	return executeCounting(ctx, r.s, fmt.Sprint("prune the audit trail before ", t.UTC()),
 		"DELETE FROM trail_entry WHERE id IN (SELECT id FROM trail_entry WHERE at < $1 ORDER BY at LIMIT $2)", micros(t), forgetAtOnce)
 }

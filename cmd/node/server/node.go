@@ -158,6 +158,8 @@ func (n *Node) lockData(context.Context) error {
 func (n *Node) openStorage(ctx context.Context) (err error) {
 	c := &n.config
 	n.storage, err = storage.New(ctx, storage.Config{
+		SweepVoiceMail: func() store.Sweep { return n.office.Mailboxes.Sweep() },
+
 		Settings: c.Storage, DSN: n.checked.dsn, DataDir: c.DataDir, Credit: n.checked.offlineCredit, Clustered: c.ClusterDir != "",
 		Place: store.Place{Site: c.Site, Node: c.Node}, Clock: n.clock, Logger: n.logger,
 		BeforeMigration: n.checkListedReleases, SlowStep: n.startup().during, Superseded: n.superseded,

@@ -49,6 +49,7 @@ func (s *System) Metrics(gauge, counter component.Metric) {
 		func() float64 { return float64(s.Credit.Parts()) })
 	gauge("store_refused", "1 while the only database servers that answer are read-only or superseded.",
 		func() float64 { return component.Flag(s.Breaker.Open() && s.Store.Fence().Refusal() != nil) })
+	s.pruningMetrics(gauge, counter)
 	s.Mirror.Metrics(gauge, counter, s.Journal, s.config.Clock)
 	gauge("admission_local", "1 while calls are admitted without the database as a rule.",
 		func() float64 { return component.Flag(s.DecidesLocally()) })

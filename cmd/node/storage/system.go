@@ -26,6 +26,7 @@ import (
 	"github.com/conclave-voice/conclave/store/journal/wal"
 	"github.com/conclave-voice/conclave/store/money"
 	"github.com/conclave-voice/conclave/store/replica"
+	"github.com/conclave-voice/conclave/store/retention"
 	"github.com/conclave-voice/conclave/store/sqlstore"
 )
 
@@ -52,6 +53,8 @@ type Config struct {
 	SlowStep        func(ctx context.Context, status string, step func() error) error
 	// FlushCalls has calls and conferences give their records to the journal.
 	FlushCalls func(context.Context)
+	// SweepVoiceMail is first called when the node runs.
+	SweepVoiceMail func() store.Sweep
 	// Superseded and Reserved are as in journal.Config.
 	Superseded    func(store.Conference)
 	Reserved      func(store.ParticipantID, money.Amount)
@@ -76,6 +79,7 @@ type System struct {
 
 	config     Config
 	distance   *distance.Gauge
+	pruner     *retention.Pruner
 	epochFloor atomic.Pointer[uint64] // the database's highest epoch after this node had started; nil: not read yet
 	full       atomic.Pointer[error]
 }
@@ -86,6 +90,7 @@ func New(ctx context.Context, c Config) (*System, error) {
 	if err := s.openStore(ctx); err != nil {
 		return s, err
 	}
+	s.pruner = s.newPruner()
 	return s, s.openJournal()
 }
 
@@ -209,7 +214,7 @@ func (s *System) AddDatabase(l *component.List, cluster *clustering.Cluster) {
 	l.Add("local replica", s.Replica.Run)
 	l.Add("distance", s.distance.Run)
 	l.Add("admission", func(ctx context.Context) error { return s.tendAdmission(ctx, cluster) })
-	l.Add("audit trail", s.pruneAudit)
+	l.Add("retention", s.pruner.Run)
 }
 
 // AddJournal lists those that write to it.

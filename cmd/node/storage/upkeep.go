@@ -3,34 +3,35 @@ package storage
 import (
 	"cmp"
 	"context"
+	"strings"
 	"time"
 
+	"github.com/conclave-voice/conclave/cmd/node/component"
 	"github.com/conclave-voice/conclave/internal/pacing"
+	"github.com/conclave-voice/conclave/store"
+	"github.com/conclave-voice/conclave/store/retention"
 )
 
-const (
-	retryInterval      = time.Second
-	pruneAuditInterval = time.Hour
-	pruneAuditTimeout  = 30 * time.Second // per batch
-)
+const retryInterval = time.Second
 
-// pruneAudit deletes old audit entries in batches until ctx is done.
-func (s *System) pruneAudit(ctx context.Context) error {
-	for pacing.Sleep(ctx, s.config.Clock, pruneAuditInterval) {
-		if s.config.AuditRetention == 0 {
-			continue
-		}
-		before := s.config.Clock.Now().AddDate(0, 0, -s.config.AuditRetention)
-		for forgotten := 1; forgotten > 0; {
-			within, cancel := context.WithTimeout(ctx, pruneAuditTimeout)
-			var err error
-			if forgotten, err = s.Store.ForgetTrail(within, before); err != nil {
-				s.config.Logger.Debug("cannot delete old entries of the audit trail", "error", err)
-			}
-			cancel()
-		}
+func (s *System) newPruner() *retention.Pruner {
+	c, stored := s.config, s.Store.Retention()
+	jobs := append(retention.DatabaseJobs(stored, store.Days(c.AuditRetention)),
+		retention.Job{Kind: store.ExpireVoiceMail, Interval: time.Hour, Begin: c.SweepVoiceMail, Local: true})
+	return retention.New(retention.Config{Store: stored, Node: c.Place.Node, Jobs: jobs, Confirm: s.Failover.Confirm, Clock: c.Clock,
+		Logger: c.Logger.Named("retention")})
+}
+
+func (s *System) pruningMetrics(gauge, counter component.Metric) {
+	gauge("pruning_leader", "1 at the node that prunes the database.", func() float64 { return component.Flag(s.pruner.Stats().Leading) })
+	gauge("pruning_pass_seconds", "Age of the oldest unfinished pruning pass; 0: there is none.",
+		func() float64 { return s.pruner.Stats().LongestPass.Seconds() })
+	counter("pruning_failures_total", "Failed pruning batches, which are retried.",
+		func() float64 { return float64(s.pruner.Stats().Failures) })
+	for kind := range s.pruner.Stats().Pruned {
+		counter("pruned_"+string(kind)+"_total", "Expired "+strings.ReplaceAll(string(kind), "_", " ")+" that were deleted or anonymized.",
+			func() float64 { return float64(s.pruner.Stats().Pruned[kind]) })
 	}
-	return nil
 }
 
 // migrate brings the schema to this program's version, for a node that started without
