@@ -162,6 +162,7 @@ func bodies(d tenantData) map[string]string {
 		"add-webhook":           fmt.Sprintf(`{"url":"https://example.com/","customerId":%q}`, d.customer.ID),
 	}
 	all["jambonz-add-application"] = `{"name":"newer","call_hook":"https://example.com/"}`
+	all["edit-retention"], all["edit-customer-retention"] = `{"traceDays":30}`, `{"traceDays":7}`
 	all["edit-customer-branding"] = all["edit-branding"]
 	for _, k := range spreadsheetKinds(new(server)) {
 		all["import-"+k.kind.Name] = "name,username,number\nnew,new,4989123\n"

@@ -172,7 +172,7 @@ func New(c Config) http.Handler {
 		registerJournal, registerCodecs, registerTrail, registerSpreadsheets, registerStatements, registerRevenue, registerTranscripts,
 		registerOffices, registerUserSettings, registerControlSocket, registerMailboxes, registerCallGroups, registerAgents,
 		registerPhoneAccounts, registerScripts, registerApplications, registerApplicationClients, registerLiveCalls, registerEvents,
-		registerPresence, registerUserCalls, registerPhoneSetup, registerSetup, registerBranding,
+		registerPresence, registerUserCalls, registerPhoneSetup, registerSetup, registerBranding, registerRetention,
 	} {
 		resource(s)
 	}

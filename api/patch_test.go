@@ -32,6 +32,7 @@ func TestARefusedPatchChangesNothing(t *testing.T) {
 		{"/groups/sales", `"members":[]`, `"extension":"no digits"`},
 		{customer + "/office", `"ringSeconds":33`, `"codes":{"nothing":"*55"}`},
 		{customer + "/branding", `"name":"Acme"`, `"colour":"#gggggg"`},
+		{customer + "/retention", `"traceDays":7`, `"maxUnauthorized":5`},
 		{"/rooms/" + string(f.one.room.ID), `"name":"Renamed"`, `"guestCode":"13572468","hostCode":"13572468"`},
 		{"/accounts/" + string(f.one.account.ID), `"creditLimit":"5.00"`, `"tariffId":"none"`},
 		{"/people/" + f.one.person.Email, `"name":"Renamed"`, `"customerId":"none"`},

@@ -25,6 +25,8 @@ var portalModules = map[string]string{
 	"views/spreadsheets.js": `export-accounts import-accounts export-customers import-customers export-numbers import-numbers export-rooms
 		import-rooms export-sip-users import-sip-users`,
 
+	"views/retention.js": "get-retention edit-retention list-customer-retention get-customer-retention edit-customer-retention",
+
 	"views/cluster*": `get-cluster get-load acknowledge-alarms get-trust rotate-keys remove-node preview-drain-node drain-node
 		preview-drain-site drain-site force-site get-journal discard-records requeue-records get-setup edit-setup`,
 	"views/codecs.js":    "list-codecs",

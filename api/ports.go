@@ -29,6 +29,7 @@ type Store interface {
 	store.Reports
 	store.Brands
 	store.Setup
+	Retention() store.Retention
 	store.Rooms
 	store.Transcripts
 	Drafts

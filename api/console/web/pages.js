@@ -56,6 +56,7 @@ export const pages = Object.entries({
     { name: 'webhooks', title: 'Webhooks', icon: 'webhook', roles: all, module: () => import('./views/webhooks.js') },
     { name: 'tokens', title: 'API tokens', icon: 'token', roles: operator, module: () => import('./views/tokens.js') },
     { name: 'people', title: 'People', icon: 'people', roles: ['customer', 'operator'], module: () => import('./views/people.js') },
+    { name: 'retention', title: 'Retention', icon: 'hourglass', roles: all, module: () => import('./views/retention.js') },
     { name: 'branding', title: 'Branding', icon: 'brand', roles: ['customer', 'operator'], module: () => import('./views/branding.js') },
     { name: 'audit', title: 'Audit', icon: 'audit', roles: ['customer', 'operator'], module: () => import('./views/audit.js') },
     { name: 'account', title: 'My account', icon: 'settings', roles: all, module: () => import('./views/account.js') },

@@ -23,7 +23,8 @@ const accounts = new Listing('accounts');
 const numbers = new Listing('numbers');
 
 /** The pages that show one customer's objects at #/PAGE/of/ID. */
-const related = ['rooms', 'users', 'groups', 'applications', 'callbacks', 'people', 'webhooks', 'usage', 'statements', 'branding'];
+const related = ['rooms', 'users', 'groups', 'applications', 'callbacks', 'people', 'webhooks', 'usage', 'statements', 'branding',
+  'retention'];
 
 /** @param {string} idOrName */
 export async function load(idOrName) {

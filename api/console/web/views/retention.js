@@ -1,0 +1,91 @@
+// Retention periods: the operator's defaults and the customers with their own, or one customer's at #/retention/of/CUSTOMER.
+
+import { all, edit, get, me, path } from '../api.js';
+import { toast } from '../dialogs.js';
+import { button, h, table } from '../dom.js';
+import { editObject, integer, picker } from '../editor.js';
+import { field } from '../forms.js';
+import { facts, head, link, panel } from '../parts.js';
+
+/** @typedef {import('../editor.js').Values} Values */
+/** @typedef {import('../editor.js').Field} Field */
+/** @typedef {{own: Values, customers?: Values[]}} Data */
+
+export const every = 0;
+
+const forever = -1;
+const kinds = [['Traces', 'traceDays'], ['Histories', 'historyDays'], ['Usage records', 'usageRecordDays'],
+  ['Voice mail', 'voiceMailDays']];
+
+/** @param {string} [customer] */
+const address = customer => customer ? path('customers', customer, 'retention') : '/retention';
+
+/**
+ * @param {string} [_of]
+ * @param {string} [customer]
+ * @returns {Promise<Data>}
+ */
+export async function load(_of, customer) {
+  const owner = me.role === 'operator' ? customer : me.customerId ?? (await get('/session')).customerId;
+  const [own, customers] = await Promise.all([get(address(owner)), owner ? undefined : all('/retention/customers', Infinity)]);
+  return { own, customers };
+}
+
+/**
+ * @param {Values} retention
+ * @param {string} name
+ */
+function describe(retention, name, unit = 'day') {
+  const n = retention.effective[name];
+  return (n === forever ? 'forever' : `${n.toLocaleString()} ${unit}${n === 1 ? '' : 's'}`) + (retention[name] ? '' : ' (default)');
+}
+
+/** @param {Data} data */
+export function draw({ own, customers }) {
+  const operator = me.role === 'operator';
+  return [
+    head(operator && own.customerId ? `Retention of ${own.customerName}` : 'Retention',
+      operator && (own.customerId ? link('/retention', 'Defaults', { class: 'button' }) : button('A customer’s periods', chooseCustomer)),
+      operator && button('Edit periods', () => editPeriods(own), { class: 'main' })),
+    h('p', { class: 'soft' }, 'Calls with their traces, past conferences and voice mail are deleted after their periods. ',
+      'Usage records lose their numbers and names, and keep their amounts.', !operator && ' Your provider sets the periods.'),
+    panel(own.customerId ? 'Periods' : 'Default periods', facts(kinds.map(([label, name]) => [label, describe(own, name)]))),
+    customers && panel('Unauthorized requests',
+      facts([['Kept for', describe(own, 'unauthorizedDays')], ['At most', describe(own, 'maxUnauthorized', 'request')]])),
+    customers && panel('Customers with their own periods', table('', [
+      ['Customer', (/** @type {Values} */ c) => link(path('retention', 'of', c.customerId), c.customerName)],
+      ...kinds.map(([label, name]) => [label, (/** @type {Values} */ c) => describe(c, name)]),
+    ], customers, 'The defaults apply to all customers.')),
+  ];
+}
+
+async function chooseCustomer() {
+  const fields = [picker('Customer', 'customer', { path: '/customers' }, { required: true })];
+  const chosen = await editObject('A customer’s periods', fields, {}, values => get(address(values.customer)), 'Open');
+  if (chosen) location.hash = '#' + path('retention', 'of', chosen.customerId);
+  return false;
+}
+
+/** @type {(label: string, name: string) => Field} */
+const period = (label, name) => ({
+  draw: o => field(label, name, o[name] === forever ? 'forever' : o[name] || '',
+    { pattern: '[1-9][0-9]{0,4}|forever', title: 'A number of days, or forever', placeholder: 'default', autocomplete: 'off' }),
+  read: form => ({ [name]: form.get(name) === 'forever' ? forever : Number(form.get(name)) }),
+});
+
+/** @type {Field} */
+const warning = {
+  draw: () => h('p', null, 'Write a number of days, or “forever”. Older data is pruned right away, and that cannot be undone.'),
+  read: () => ({}),
+};
+
+/** @param {Values} own */
+async function editPeriods(own) {
+  const bound = { min: 1, placeholder: 'default' };
+  const fields = [warning, ...kinds.map(([label, name]) => period(label, name)),
+    !own.customerId && integer('Days to keep unauthorized requests', 'unauthorizedDays', bound),
+    !own.customerId && integer('Most unauthorized requests to keep', 'maxUnauthorized', bound)];
+  const title = own.customerId ? `Periods of ${own.customerName}` : 'Default periods';
+  const saved = await editObject(title, fields, own, values => edit(address(own.customerId), values));
+  if (saved) toast('Saved the periods.');
+}

@@ -1,0 +1,142 @@
+package cli
+
+import (
+	"errors"
+	"fmt"
+	"net/http"
+	"strconv"
+
+	"github.com/spf13/cobra"
+
+	"github.com/conclave-voice/conclave/api/client"
+	"github.com/conclave-voice/conclave/api/v1"
+)
+
+func retentionCommand() *cobra.Command {
+	return group("retention", "Manage how long traces, histories, usage records and voice mail are kept",
+		"The operator's defaults apply to each customer that has no period of its own.",
+		func(c *connection) []*cobra.Command {
+			return []*cobra.Command{showRetention(c), listRetention(c), setRetention(c)}
+		})
+}
+
+// retentionPath is that of the customer in the arguments, or else of the defaults.
+func retentionPath(t task) string {
+	if len(t.args) == 0 {
+		return "/retention"
+	}
+	return client.Path("customers", t.args[0], "retention")
+}
+
+func showRetention(c *connection) *cobra.Command {
+	return &cobra.Command{Use: "show [CUSTOMER]", Short: "Show the default periods, or a customer's", Args: cobra.MaximumNArgs(1),
+		RunE: c.run(func(t task) error {
+			v, err := client.Get[v1.Retention](t, t.node, retentionPath(t), nil)
+			if err != nil {
+				return err
+			}
+			return printRetention(t, v)
+		})}
+}
+
+func listRetention(c *connection) *cobra.Command {
+	return listCommand(c, "List the customers with periods of their own", "/retention/customers", nil,
+		"CUSTOMER TRACES HISTORIES USAGE-RECORDS VOICE-MAIL", func(v v1.Retention) []any {
+			w := describeRetention(v)
+			return []any{w.Customer, w.Traces, w.Histories, w.UsageRecords, w.VoiceMail}
+		})
+}
+
+func setRetention(c *connection) *cobra.Command {
+	var edit v1.RetentionPeriods
+	cmd := &cobra.Command{Use: "set [CUSTOMER]", Short: "Change the default periods, or a customer's", Args: cobra.MaximumNArgs(1),
+		Long: `Changes only what the flags name. A period is a number of days, "forever" or "default".
+Pruning of the data that is already older begins within seconds, and cannot be undone.`,
+		Example: `  conclave retention set --traces 30 --histories 90 --usage-records 180
+  conclave retention set Acme --voice-mail 60 --histories forever --traces default`,
+		RunE: c.run(func(t task) error {
+			if edit == (v1.RetentionPeriods{}) {
+				return errors.New("nothing to change: give a period, such as --traces 30")
+			}
+			var v v1.Retention
+			if err := client.Send(t, t.node, http.MethodPatch, retentionPath(t), edit, &v); err != nil {
+				return err
+			}
+			return printRetention(t, v)
+		})}
+	f := cmd.Flags()
+	f.Var(retentionFlag{&edit.Traces, true}, "traces", "`DAYS` to keep calls and their traces")
+	f.Var(retentionFlag{&edit.Histories, true}, "histories", "`DAYS` to keep past conferences, their participants and their events")
+	f.Var(retentionFlag{&edit.UsageRecords, true}, "usage-records", "`DAYS` until usage records are anonymized")
+	f.Var(retentionFlag{&edit.VoiceMail, true}, "voice-mail", "`DAYS` to keep voice mail messages, heard or not")
+	f.Var(retentionFlag{&edit.Unauthorized, false}, "unauthorized", "`DAYS` to keep inbound calls without a customer or a SIP user")
+	f.Var(retentionFlag{&edit.MaxUnauthorized, false}, "max-unauthorized", "highest `NUMBER` of unauthorized requests to keep")
+	return cmd
+}
+
+// retentionFlag refuses 0, which could mean at once, the default or for ever.
+type retentionFlag struct {
+	value   **int
+	forever bool // is allowed
+}
+
+func (retentionFlag) String() string { return "" }
+func (retentionFlag) Type() string   { return "string" }
+
+func (f retentionFlag) Set(text string) error {
+	n, err := strconv.Atoi(text)
+	switch {
+	case err == nil && n > 0:
+		*f.value = &n
+	case text == "default":
+		*f.value = new(0)
+	case !f.forever:
+		return errors.New(`write a number from 1 on, or "default"`)
+	case text == "forever":
+		*f.value = new(-1)
+	default:
+		return errors.New(`write a number of days from 1 on, "forever" or "default"`)
+	}
+	return nil
+}
+
+// retentionText has the periods in words, under the names of their flags.
+type retentionText struct {
+	Customer        string `json:"customer,omitempty"`
+	Traces          string `json:"traces"`
+	Histories       string `json:"histories"`
+	UsageRecords    string `json:"usage-records"`
+	VoiceMail       string `json:"voice-mail"`
+	Unauthorized    string `json:"unauthorized,omitempty"`
+	MaxUnauthorized string `json:"max-unauthorized,omitempty"`
+}
+
+func describeRetention(v v1.Retention) retentionText {
+	describe := func(set, effective *int, unit string) (text string) {
+		switch {
+		case set == nil || effective == nil:
+			return ""
+		case *effective < 0:
+			text = "forever"
+		case *effective == 1:
+			text = "1 " + unit
+		default:
+			text = fmt.Sprintf("%d %ss", *effective, unit)
+		}
+		if *set == 0 {
+			text += " (default)"
+		}
+		return text
+	}
+	e := v.Effective
+	return retentionText{v.CustomerName, describe(v.Traces, e.Traces, "day"), describe(v.Histories, e.Histories, "day"),
+		describe(v.UsageRecords, e.UsageRecords, "day"), describe(v.VoiceMail, e.VoiceMail, "day"),
+		describe(v.Unauthorized, e.Unauthorized, "day"), describe(v.MaxUnauthorized, e.MaxUnauthorized, "request")}
+}
+
+func printRetention(t task, v v1.Retention) error {
+	if t.json {
+		return t.one(v)
+	}
+	return t.one(describeRetention(v))
+}
