@@ -144,6 +144,17 @@ func open(dsn string) database {
 }
 
 func fill(ctx context.Context, dsn string, rooms int, records bool) error {
+	var all []string
+	for _, s := range statements {
+		if records || s.each != RecordsPerRoom {
+			all = append(all, written(s.statement, rooms, rooms*s.each))
+		}
+	}
+	return load(ctx, dsn, all)
+}
+
+// load runs statements without the indexes.
+func load(ctx context.Context, dsn string, inserts []string) error {
 	d := open(dsn)
 	db, err := sql.Open(d.driver, d.source)
 	if err != nil {
@@ -157,11 +168,7 @@ func fill(ctx context.Context, dsn string, rooms int, records bool) error {
 		return err
 	}
 	all = append(all, drop...)
-	for _, s := range statements {
-		if records || s.each != RecordsPerRoom {
-			all = append(all, written(s.statement, rooms, rooms*s.each))
-		}
-	}
+	all = append(all, inserts...)
 	all = append(append(all, create...), "ANALYZE")
 	for _, s := range all {
 		if _, err := db.ExecContext(ctx, s); err != nil {
