@@ -52,9 +52,9 @@ var (
 		"conference/roster.ParticipantState": 37,
 		"media/playout.Buffer":               38,
 		"media/session.Session":              26,
-		"store.Participant":                  29,
+		"store.Participant":                  27,
 		"store.Room":                         32,
-		"store.XDR":                          34,
+		"store.XDR":                          32,
 		"store/journal.Journal":              26,
 	}
 )

@@ -98,7 +98,7 @@ func xdrView(x store.XDR) v1.XDR {
 // xdrFor shows a record, to operators with what its carrier charges.
 func xdrFor(c auth.Caller) func(store.XDR) v1.XDR {
 	return func(x store.XDR) v1.XDR {
-		v := xdrView(x.ShownTo(c.Scope))
+		v := xdrView(c.Scope.ShownRecord(x))
 		if auth.Operator.Allows(c.Role) {
 			v.Carrier, v.CostCurrency = x.Carrier, x.CostCurrency
 			if x.CostCurrency != "" {

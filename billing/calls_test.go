@@ -72,7 +72,7 @@ func TestCalledPersonPaysForBoth(t *testing.T) {
 		leg.Carrier != "Example" || leg.Cost != money.MustParse("0.0142") || leg.CostCurrency != "USD" {
 		t.Errorf("the call: %+v, %v", leg, err)
 	}
-	if a := w.state(w.account.ID); a.Reserved != 0 || a.Balance != 10*money.Unit-x.Total() {
+	if a := w.state(w.account.ID); a.Reserved != 0 || a.Balance != 10*money.Unit-store.TotalOf(x) {
 		t.Errorf("%+v", a)
 	}
 }
@@ -87,13 +87,13 @@ func TestCalledPersonDoesNotJoin(t *testing.T) {
 	w.must(stay.Enter(t.Context(), in))
 	stay.Exit(t.Context())
 	w.clock.Advance(30 * time.Second)
-	if x := stay.Settle(w.clock.Now(), store.CauseNoInput, nil); x.Service != store.ServiceOutgoing || x.Total() != money.MustParse("0.05") || x.Leg != nil || x.Called != person {
+	if x := stay.Settle(w.clock.Now(), store.CauseNoInput, nil); x.Service != store.ServiceOutgoing || store.TotalOf(x) != money.MustParse("0.05") || x.Leg != nil || x.Called != person {
 		t.Errorf("%+v", x)
 	}
 	ringing, err := w.service.AuthorizeCall(t.Context(), w.called(person), w.room.Name, false)
 	w.must(err)
 	w.clock.Advance(5 * time.Second)
-	if x := ringing.Unanswered(w.clock.Now(), store.CauseBusy); x.Total() != 0 || x.Duration != 0 || x.Cause != store.CauseBusy {
+	if x := ringing.Unanswered(w.clock.Now(), store.CauseBusy); store.TotalOf(x) != 0 || x.Duration != 0 || x.Cause != store.CauseBusy {
 		t.Errorf("%+v", x)
 	}
 	w.settled()
@@ -116,8 +116,8 @@ func TestBothChargesFitTheBalance(t *testing.T) {
 	lasted := w.clock.Now().Sub(entered)
 	x := stay.Settle(w.clock.Now(), store.CauseFunds, nil)
 	w.settled()
-	if lasted < 3*time.Minute || lasted > 3*time.Minute+time.Second || x.Total() != money.MustParse("0.29") {
-		t.Errorf("it lasted %v, and cost %s", lasted, x.Total())
+	if lasted < 3*time.Minute || lasted > 3*time.Minute+time.Second || store.TotalOf(x) != money.MustParse("0.29") {
+		t.Errorf("it lasted %v, and cost %s", lasted, store.TotalOf(x))
 	}
 }
 
@@ -197,7 +197,7 @@ func TestTwoCallsFitTheBalance(t *testing.T) {
 	}
 	lasted, total := w.clock.Now().Sub(began), money.Amount(0)
 	for _, c := range calls {
-		total += c.Settle(w.clock.Now(), store.CauseFunds, nil).Total()
+		total += store.TotalOf(c.Settle(w.clock.Now(), store.CauseFunds, nil))
 	}
 	w.settled()
 	if lasted < 170*time.Second || lasted > 181*time.Second || total != money.MustParse("0.35") {

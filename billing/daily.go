@@ -62,7 +62,7 @@ func (s *Stay) releaseSpend(x store.XDR) {
 		return
 	}
 	unused := spendOf(s.Participant, s.meter.Reserved())
-	for _, r := range x.Records() {
+	for _, r := range store.RecordsOf(x) {
 		if r.Service == store.ServiceOutgoing {
 			unused -= r.Amount
 		}

@@ -33,7 +33,7 @@ func (i *island) talkToTheEnd(stays []*Stay) (spent money.Amount) {
 	}
 	// Settled last: the store counts spend by the day of its own clock, which is not this one.
 	for n, s := range ended {
-		for _, x := range s.Settle(ends[n], store.CauseFunds, nil).Records() {
+		for _, x := range store.RecordsOf(s.Settle(ends[n], store.CauseFunds, nil)) {
 			if x.Service == store.ServiceOutgoing {
 				spent += x.Amount
 			}

@@ -80,7 +80,7 @@ func TestRADIUSLimitsACall(t *testing.T) {
 		t.Errorf("ended %v after the warnings %v", ended, warnings)
 	}
 	x := stay.Settle(w.clock.Now(), store.CauseFunds, nil)
-	if x.Total() != 0 || x.Leg.Duration != 2*time.Minute || x.Leg.Cost == 0 {
+	if store.TotalOf(x) != 0 || x.Leg.Duration != 2*time.Minute || x.Leg.Cost == 0 {
 		t.Errorf("the stay: %+v; the call: %+v", x, x.Leg)
 	}
 	log := sessionLog(t, server, 6)

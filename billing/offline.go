@@ -143,7 +143,7 @@ func (s *Service) settle(x store.XDR) {
 		s.settler.Put(x)
 		return
 	}
-	s.credit.ended(x.ID, x.Total())
+	s.credit.ended(x.ID, store.TotalOf(x))
 	ctx, cancel := context.WithTimeout(context.Background(), journalTime)
 	defer cancel()
 	if _, err := s.journal.SettleStay(ctx, x); err != nil {

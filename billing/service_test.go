@@ -350,8 +350,8 @@ func TestTheVoiceCallIsChargedApart(t *testing.T) {
 	}
 	// 0.20 is for 4 minutes of the stay, 0.12, and 4 minutes of the call, 0.08, which began 20 s before.
 	x := s.Settle(w.clock.Now(), store.CauseFunds, []byte(`{"mos":4.3}`))
-	if want := 3*time.Minute + 40*time.Second; x.Duration != want || len(warned) != 2 || x.Total() != 200_000 {
-		t.Errorf("%v for %s, warned at %v; want %v", x.Duration, x.Total(), warned, want)
+	if want := 3*time.Minute + 40*time.Second; x.Duration != want || len(warned) != 2 || store.TotalOf(x) != 200_000 {
+		t.Errorf("%v for %s, warned at %v; want %v", x.Duration, store.TotalOf(x), warned, want)
 	}
 	w.stop()
 	w.balanced(2)

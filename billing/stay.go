@@ -251,7 +251,7 @@ func (s *Stay) Settle(at time.Time, cause store.ReleaseCause, quality json.RawMe
 		at = limit
 	}
 	x := record(s.Participant, s.RoomName, s.recorded(at), cause, s.service.logger)
-	if over := x.Total() - s.meter.Reserved(); over > 0 {
+	if over := store.TotalOf(x) - s.meter.Reserved(); over > 0 {
 		s.service.logger.Warn("stay cost more than was reserved: the database was unavailable",
 			"participant", x.ID, "account", x.AccountID, "over", over)
 	}
@@ -274,7 +274,7 @@ type scores struct{ inbound, outbound store.Score }
 
 // Move records that the stay continues in another conference.
 func (s *Stay) Move(conf store.Conference, focus store.Place, epoch uint64) {
-	s.Participant.In(conf)
+	conf.Seat(&s.Participant)
 	s.Participant.Focus, s.Participant.Epoch = focus, epoch
 }
 

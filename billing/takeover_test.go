@@ -165,7 +165,7 @@ func TestTheVoiceCallOfALostStay(t *testing.T) {
 			cancel()
 			w.must(elsewhere.Run(stopped))
 			w.balanced(2)
-			if paid := w.account.Balance - w.state(w.account.ID).Balance; paid != x.Total() || x.Leg == nil || x.Leg.Amount == 0 {
+			if paid := w.account.Balance - w.state(w.account.ID).Balance; paid != store.TotalOf(x) || x.Leg == nil || x.Leg.Amount == 0 {
 				t.Errorf("%s was paid for %+v", paid, x)
 			}
 		})

@@ -78,7 +78,7 @@ func (p hairpins) billed(want ...string) {
 	p.eventually("each call has its record", func() bool {
 		got = nil
 		for _, x := range p.xdrs() {
-			got = append(got, string(x.Service)+" "+x.Total().String())
+			got = append(got, string(x.Service)+" "+store.TotalOf(x).String())
 		}
 		return slices.Equal(slices.Sorted(slices.Values(got)), want)
 	})

@@ -59,8 +59,8 @@ func TestACallerWhoMissesTheAnswerPaysNothing(t *testing.T) {
 	h := p.handset(1, 0)
 	h.set(func() { h.gone = true })
 	h.callWithoutACK(1)
-	if x := p.onlyRecord(); x.Total() != 0 || x.Duration != 0 {
-		t.Errorf("%s for %v (%s)", x.Total(), x.Duration, x.Cause)
+	if x := p.onlyRecord(); store.TotalOf(x) != 0 || x.Duration != 0 {
+		t.Errorf("%s for %v (%s)", store.TotalOf(x), x.Duration, x.Cause)
 	}
 }
 
@@ -72,8 +72,8 @@ func TestALostDialogIsChargedUntilItsLastRTP(t *testing.T) {
 	h.callWithoutACK(9) // 8.5 s before the node gives the ACK up, which is less than the media timeout
 	h.set(func() { h.gone = true })
 	gone := time.Now()
-	if x := p.onlyRecord(); x.Total() == 0 || x.Cause != store.CauseLost || x.EndedAt.Sub(gone).Abs() > 4*time.Second {
-		t.Errorf("%s, until %v after the last RTP (%s)", x.Total(), x.EndedAt.Sub(gone), x.Cause)
+	if x := p.onlyRecord(); store.TotalOf(x) == 0 || x.Cause != store.CauseLost || x.EndedAt.Sub(gone).Abs() > 4*time.Second {
+		t.Errorf("%s, until %v after the last RTP (%s)", store.TotalOf(x), x.EndedAt.Sub(gone), x.Cause)
 	}
 }
 

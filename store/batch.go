@@ -103,7 +103,7 @@ func (b Batch) Validate() error {
 		errs = append(errs, about("conference", c.ID, c.Validate()))
 	}
 	for _, p := range b.Refused {
-		errs = append(errs, about("stay", p.ID, p.Validate()))
+		errs = append(errs, about("stay", p.ID, ValidateStay(p)))
 	}
 	for _, c := range b.Calls {
 		errs = append(errs, about("call", c.ID, c.Validate()))
@@ -112,13 +112,13 @@ func (b Batch) Validate() error {
 		errs = append(errs, about("step of call", s.CallID, s.Validate()))
 	}
 	for _, s := range b.Stays {
-		errs = append(errs, about("stay", s.Participant.ID, errors.Join(s.Participant.Validate(), ValidateReservation(s.Total))))
+		errs = append(errs, about("stay", s.Participant.ID, errors.Join(ValidateStay(s.Participant), ValidateReservation(s.Total))))
 	}
 	for _, e := range b.Events {
 		errs = append(errs, about("event of conference", e.ConferenceID, e.Validate()))
 	}
 	for _, x := range b.Ends {
-		errs = append(errs, about("xDR", x.ID, x.Validate()))
+		errs = append(errs, about("xDR", x.ID, ValidateXDR(x)))
 	}
 	for _, e := range b.Trail {
 		errs = append(errs, about("entry of the audit trail", e.ID, e.Validate()))

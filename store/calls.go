@@ -83,13 +83,7 @@ type Participant struct {
 	// seconds. It pays Rate from then on.
 	Waited time.Duration `json:"Waited,omitzero"`
 	Leg    Leg           `json:"Leg,omitzero"`
-	// CalledOut: this system has called the participant. Until it is in a conference, Rate is that of the
-	// call, and there is no conference. It is false for a SIP user whom a running call has dialled: that counts toward no limit.
-	CalledOut bool     `json:"CalledOut,omitzero"`
-	Carriage  Carriage `json:"Carriage,omitzero"` // of that call
-	// ReservedConferencing is the part of a called participant's reservation that pays for conferencing. The daily limit
-	// of calls counts the rest.
-	ReservedConferencing money.Amount `json:"ReservedConferencing,omitzero"`
+	DialOut
 	// Opened is the conference as its focus opened it, in case the store lacks it: it may still be in the focus's journal, or lost with
 	// its disk. It is nil if unknown, or when read from the store.
 	Opened *Conference `json:"Opened,omitempty"`
@@ -97,11 +91,22 @@ type Participant struct {
 	Places int `json:"-"`
 }
 
+// DialOut has the fields of a Participant who was called.
+type DialOut struct {
+	// CalledOut: this system has called the participant. Until it is in a conference, Rate is that of the
+	// call, and there is no conference. It is false for a SIP user whom a running call has dialled: that counts toward no limit.
+	CalledOut bool     `json:"CalledOut,omitzero"`
+	Carriage  Carriage `json:"Carriage,omitzero"` // of that call
+	// ReservedConferencing is the part of a called participant's reservation that pays for conferencing. The daily limit
+	// of calls counts the rest.
+	ReservedConferencing money.Amount `json:"ReservedConferencing,omitzero"`
+}
+
 // StillWaits is the Participant.Waited of a participant who does not pay Rate yet.
 const StillWaits = -time.Second
 
-// In assigns the stay to a conference. Older nodes send only its ID.
-func (p *Participant) In(c Conference) {
+// Seat assigns a stay to the conference. Older nodes send only its ID.
+func (c Conference) Seat(p *Participant) {
 	p.ConferenceID, p.Opened = c.ID, nil
 	if !c.StartedAt.IsZero() {
 		p.Opened = &c
@@ -254,10 +259,7 @@ type XDR struct {
 	Outbound     Score           // of the audio to the caller
 	Quality      json.RawMessage `json:",omitempty"` // media statistics as an object, or nil
 	RecordedAt   time.Time
-	// Carrier names the carrier of an outbound call, and Cost is its charge to us.
-	Carrier      string       `json:",omitempty"`
-	Cost         money.Amount `json:",omitempty"`
-	CostCurrency string       `json:",omitempty"` // empty: the cost is not known
+	CarrierCost
 	// Provisional is set if another node made the record from partial data, because the call's node was dead or unreachable. If that node
 	// delivers its own record later, it becomes the Correction.
 	Provisional bool
@@ -266,18 +268,26 @@ type XDR struct {
 	Leg *XDR `json:",omitempty"`
 }
 
-// ShownTo returns the record with the numbers that a reader may see.
-func (x XDR) ShownTo(reader Scope) XDR {
+// CarrierCost has the fields of an XDR that only operators may read.
+type CarrierCost struct {
+	// Carrier names the carrier of an outbound call, and Cost is its charge to us.
+	Carrier      string       `json:",omitempty"`
+	Cost         money.Amount `json:",omitempty"`
+	CostCurrency string       `json:",omitempty"` // empty: the cost is not known
+}
+
+// ShownRecord returns a record with the numbers that a reader may see.
+func (s Scope) ShownRecord(x XDR) XDR {
 	remote := &x.Caller
 	if x.Service == ServiceOutgoing {
 		remote = &x.Called
 	}
-	*remote = reader.ShownNumber(*remote, x.Concealed)
+	*remote = s.ShownNumber(*remote, x.Concealed)
 	return x
 }
 
-// Records are the stay's, and that of its voice call if there is one.
-func (x XDR) Records() []XDR {
+// RecordsOf returns a stay's record, and that of its voice call if there is one.
+func RecordsOf(x XDR) []XDR {
 	if x.Leg == nil {
 		return []XDR{x}
 	}
@@ -287,9 +297,9 @@ func (x XDR) Records() []XDR {
 	return []XDR{x, leg}
 }
 
-// Total returns the total cost.
-func (x XDR) Total() (sum money.Amount) {
-	for _, r := range x.Records() {
+// TotalOf returns the charge for a stay and its voice call.
+func TotalOf(x XDR) (sum money.Amount) {
+	for _, r := range RecordsOf(x) {
 		sum += r.Amount
 	}
 	return sum

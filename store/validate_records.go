@@ -26,13 +26,14 @@ func (c Conference) Validate() error {
 		epoch(c.Epoch))
 }
 
-func (p Participant) Validate() error {
+// ValidateStay checks a stay.
+func ValidateStay(p Participant) error {
 	if p.JoinedAt.IsZero() {
 		return invalid("joining time", p.JoinedAt, "it must be set")
 	}
 	return first(
 		identified("participant id", p.ID),
-		p.inConference(),
+		inConference(p),
 		identified("customer of the participant", p.CustomerID),
 		identified("account of the participant", p.AccountID),
 		epoch(p.Epoch),
@@ -43,7 +44,7 @@ func (p Participant) Validate() error {
 }
 
 // inConference: only the stay of a call or of an extra service may be in none.
-func (p Participant) inConference() error {
+func inConference(p Participant) error {
 	if p.ConferenceID == "" && (p.Rate.Service == ServiceOutgoing || p.Rate.Service == ServiceIncoming || p.Rate.Service.Extra()) {
 		return nil
 	}
@@ -67,9 +68,10 @@ func (c Call) Validate() error {
 	return identified("call id", c.ID)
 }
 
-func (x XDR) Validate() error {
+// ValidateXDR checks a usage record, and that of its voice call.
+func ValidateXDR(x XDR) error {
 	if x.Leg != nil {
-		if err := x.Leg.Validate(); err != nil {
+		if err := ValidateXDR(*x.Leg); err != nil {
 			return fmt.Errorf("voice call of the stay: %w", err)
 		}
 		if x.Leg.Leg != nil || x.Leg.ID == x.ID || x.Leg.AccountID != x.AccountID || x.Leg.Currency != x.Currency {

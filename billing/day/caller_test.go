@@ -114,7 +114,7 @@ func (c *caller) participant(r *run, answered time.Time) store.Participant {
 	p := store.Participant{ID: c.id, RoomID: c.account.room.ID, CustomerID: c.account.CustomerID, AccountID: c.account.ID, CallID: c.call,
 		Role: store.RoleSpeaker, Caller: c.name, Called: c.account.number.Number, Ingress: r.place, Focus: conference.Focus,
 		Incarnation: r.Incarnation, Epoch: conference.Epoch, JoinedAt: joined, Leg: store.Leg{Since: answered}}
-	p.In(conference)
+	conference.Seat(&p)
 	return p
 }
 
@@ -162,7 +162,7 @@ func (c *caller) leave(how ending, cause store.ReleaseCause) {
 	if !r.do(func() { x = c.stay.Settle(r.clock.Now().Add(-ago), cause, nil) }) {
 		return
 	}
-	c.note("%s says %v and %s", r.place.Node, x.Duration, x.Total())
+	c.note("%s says %v and %s", r.place.Node, x.Duration, store.TotalOf(x))
 	c.over(how, time.Since(c.began)-ago)
 	if how == released {
 		c.slack = late

@@ -224,10 +224,10 @@ func (ch *Charge) settle(stay *billing.Stay, at time.Time, cause store.ReleaseCa
 func (ch *Charge) settled(x store.XDR) {
 	c := ch.call
 	c.Step("settle", OK, charged(x))
-	c.Log().Info("stay ended", "participant", x.ID, "cause", x.Cause, "duration", x.Duration, "amount", x.Total())
+	c.Log().Info("stay ended", "participant", x.ID, "cause", x.Cause, "duration", x.Duration, "amount", store.TotalOf(x))
 }
 
 // charged describes a usage record for the trace.
 func charged(x store.XDR) string {
-	return x.Billed.String() + ", " + x.Total().String() + " " + x.Currency
+	return x.Billed.String() + ", " + store.TotalOf(x).String() + " " + x.Currency
 }

@@ -105,7 +105,7 @@ func (h *Hub) emitSpeakers(c *conference.Conference, before map[store.Participan
 
 // Charged emits the event of a new usage record.
 func (h *Hub) Charged(x store.XDR) {
-	if amount := x.Total(); amount != 0 {
+	if amount := store.TotalOf(x); amount != 0 {
 		h.Emit(store.EventBalanceChanged, About{Customer: x.CustomerID, Account: x.AccountID},
 			Balance{CustomerID: x.CustomerID, AccountID: x.AccountID, Amount: -amount, Currency: x.Currency, CallID: x.CallID})
 	}

@@ -191,7 +191,7 @@ func (r *router) moved(s seat, where sites.Assignment, conf store.Conference, se
 	r.seated(s, where, "move", conf.ID)
 
 	p := m.stay().Participant
-	p.In(conf)
+	conf.Seat(&p)
 	record := store.Move{ID: p.ID, To: conf.ID, Focus: where.Focus, Epoch: where.Epoch, Opened: p.Opened}
 	traces := c.Node.Tracing.Store
 	c.Node.Write(outbox.Write{What: "move of participant " + string(p.ID), Do: func(ctx context.Context) error {

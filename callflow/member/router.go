@@ -315,7 +315,7 @@ func (r *router) authorize(
 	m, c := r.member, r.member.call
 	p := c.Charge.Participant(id)
 	p.Focus, p.Epoch, p.JoinedAt, p.Leg = where.Focus, where.Epoch, c.Now(), store.Leg{Since: c.AnsweredAt()}
-	p.In(conf)
+	conf.Seat(&p)
 	if expected != nil && Waits(*expected) {
 		p.Waited = store.StillWaits
 	}

@@ -298,7 +298,7 @@ func testSupplement(f *fixture) {
 			_, err := f.s.NewCorrections(ctx, store.Scope{}, store.XDRFilter{}, store.Page{})
 			f.must(err)
 		}
-		f.equal(before-f.read(f.account.ID).Balance, nil, truth.Total())
+		f.equal(before-f.read(f.account.ID).Balance, nil, store.TotalOf(truth))
 		rest, err := f.s.XDR(ctx, store.Scope{}, store.SupplementID(p.ID))
 		f.equal(rest.StartedAt, err, copied.EndedAt)
 		f.equal(rest.Duration+rest.Correction.Duration, nil, truth.Duration-copied.Duration)

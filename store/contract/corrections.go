@@ -92,19 +92,19 @@ func testVoiceCall(f *fixture) {
 		guess.Provisional, guess.Cause = true, store.CauseNodeFailure
 		f.must(settle(guess))
 		f.must(settle(guess))
-		for _, want := range guess.Records() {
+		for _, want := range store.RecordsOf(guess) {
 			got, err := f.s.XDR(ctx, store.Scope{}, want.ID)
 			f.equal(got, err, want)
 		}
 		truth := recordWithCall(p, 30)
 		f.must(settle(truth))
 		f.must(settle(truth))
-		for _, want := range truth.Records() {
+		for _, want := range store.RecordsOf(truth) {
 			got, err := f.s.XDR(ctx, store.Scope{}, want.ID)
 			f.equal(got.Correction.Amount, err, want.Amount)
 		}
-		if a := f.read(f.account.ID); before-a.Balance != truth.Total() || a.Reserved != 0 {
-			f.Errorf("%s: charged %s of %s, reserved %s", name, before-a.Balance, truth.Total(), a.Reserved)
+		if a := f.read(f.account.ID); before-a.Balance != store.TotalOf(truth) || a.Reserved != 0 {
+			f.Errorf("%s: charged %s of %s, reserved %s", name, before-a.Balance, store.TotalOf(truth), a.Reserved)
 		}
 		f.consistent(f.account.ID)
 	}
@@ -142,8 +142,8 @@ func testCallThatLedIn(f *fixture) {
 		got, err = f.s.XDR(ctx, store.Scope{}, p.Leg.ID)
 		f.equal(got.Service, err, store.ServiceConferencing)
 		f.equal(got.Amount, err, truth.Amount)
-		if a := f.read(f.account.ID); before-a.Balance != truth.Total() || a.Reserved != 0 {
-			f.Errorf("%s: charged %s of %s, reserved %s", name, before-a.Balance, truth.Total(), a.Reserved)
+		if a := f.read(f.account.ID); before-a.Balance != store.TotalOf(truth) || a.Reserved != 0 {
+			f.Errorf("%s: charged %s of %s, reserved %s", name, before-a.Balance, store.TotalOf(truth), a.Reserved)
 		}
 		f.consistent(f.account.ID)
 	}

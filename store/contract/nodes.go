@@ -155,7 +155,7 @@ func testDeadConferences(f *fixture) {
 	reportedByStay := func(c store.Conference) store.Conference {
 		c.ID, c.RoomID = store.NewConferenceID(), f.createRoom(f.room("a", "", "")).ID
 		p := f.participant(c)
-		p.In(c)
+		c.Seat(&p)
 		f.must(f.s.RecordStay(ctx, p, 0))
 		return c
 	}

@@ -27,7 +27,7 @@ func testOpeningsCommute(f *fixture) {
 			c := f.conference(r, uint64(i+1))
 			c.StartedAt = t0.Add(time.Duration(i) * time.Hour)
 			p := f.participant(c)
-			p.In(c)
+			c.Seat(&p)
 			journals[3] = append(journals[3], func(b *store.Batch) { b.Stays = append(b.Stays, store.PromisedStay{Participant: p}) })
 			journals[i] = append(journals[i], func(b *store.Batch) { b.Opened = append(b.Opened, *p.Opened) })
 			if i < 2 {
@@ -58,7 +58,7 @@ func testStayBringsConference(f *fixture) {
 	in := func(epoch uint64) store.Participant {
 		c := f.conference(r, epoch)
 		p := f.participant(c)
-		p.In(c)
+		c.Seat(&p)
 		return p
 	}
 	first, second := in(5), in(6)

@@ -17,7 +17,7 @@ func TestWholeCallsGoInBatches(t *testing.T) {
 	for i := range calls {
 		c := w.conference(uint64(i + 1))
 		p, x := w.stay(c)
-		p.In(c)
+		c.Seat(&p)
 		w.must(w.journal.OpenConference(ctx, c))
 		w.must(w.journal.RecordStay(ctx, p, money.Unit, money.Unit))
 		w.must(w.journal.SetParticipantRole(ctx, p.ID, store.RoleModerator, true))
@@ -46,7 +46,7 @@ func TestRoleBeforeItsStay(t *testing.T) {
 	w := newWorld(t)
 	ctx, c := t.Context(), w.conference(1)
 	p, _ := w.stay(c)
-	p.In(c)
+	c.Seat(&p)
 	w.must(w.journal.SetParticipantRole(ctx, p.ID, store.RoleListenOnly, false))
 	w.must(w.journal.SetParticipantRole(ctx, p.ID, store.RoleModerator, true))
 	w.must(w.journal.PutCall(ctx, store.Call{ID: store.NewCallID(), StartedAt: t0}))

@@ -63,7 +63,7 @@ func TestALockedAccountHoldsUpOnlyItsOwnRecords(t *testing.T) {
 	calls := func() {
 		for of, c := range conferences {
 			p, x := of.stay(c)
-			p.In(c)
+			c.Seat(&p)
 			w.must(w.journal.RecordStay(ctx, p, 1, 1))
 			_, err := w.journal.SettleStay(ctx, x)
 			w.must(err)

@@ -229,7 +229,7 @@ func (j *Journal) remember(r record) {
 		j.rooms[string(b.Participant.ID)] = r.Key
 	case *staySettled:
 		if p, ok := j.promises[b.XDR.ID]; ok {
-			p.Settled, p.Cost = true, b.XDR.Total()
+			p.Settled, p.Cost = true, store.TotalOf(b.XDR)
 			j.promises[b.XDR.ID] = p
 		}
 	}

@@ -109,7 +109,7 @@ func TestStayOfAConferenceThatOnlyALostDiskKnew(t *testing.T) {
 	w := newWorld(t)
 	c := w.conference(1)
 	p, x := w.stay(c)
-	p.In(c)
+	c.Seat(&p)
 	w.must(w.journal.RecordStay(t.Context(), p, money.Unit, 0))
 	_, err := w.journal.SettleStay(t.Context(), x)
 	w.must(err)

@@ -251,7 +251,7 @@ func (j *Journal) extend(ctx context.Context, r *reservationRaised, ask func(con
 // It returns when that is on the disk. A stay that begins leaves the last
 // eighth of the log to those that have begun, and have to be settled.
 func (j *Journal) RecordStay(ctx context.Context, p store.Participant, total, known money.Amount) error {
-	if err := errors.Join(p.Validate(), store.ValidateReservation(total)); err != nil {
+	if err := errors.Join(store.ValidateStay(p), store.ValidateReservation(total)); err != nil {
 		return fmt.Errorf("record a stay: %w", err)
 	}
 	key := roomKey(p.RoomID)
@@ -266,7 +266,7 @@ func (j *Journal) RecordStay(ctx context.Context, p store.Participant, total, kn
 
 // TakeStay returns when the stay's new ingress is on the disk.
 func (j *Journal) TakeStay(ctx context.Context, p store.Participant, total money.Amount) error {
-	if err := errors.Join(p.Validate(), store.ValidateReservation(total)); err != nil {
+	if err := errors.Join(store.ValidateStay(p), store.ValidateReservation(total)); err != nil {
 		return fmt.Errorf("take a stay over: %w", err)
 	}
 	key := roomKey(p.RoomID)
@@ -277,7 +277,7 @@ func (j *Journal) TakeStay(ctx context.Context, p store.Participant, total money
 // SettleStay returns true once the record is on disk, without knowing whether it is the first. If the append fails, it writes directly to
 // the store.
 func (j *Journal) SettleStay(ctx context.Context, x store.XDR) (settled bool, err error) {
-	if err := x.Validate(); err != nil {
+	if err := store.ValidateXDR(x); err != nil {
 		return false, fmt.Errorf("settle a stay: %w", err)
 	}
 	key := j.keyOf(string(x.ID), roomKey(x.RoomID))
@@ -312,7 +312,7 @@ func (j *Journal) XDR(ctx context.Context, sc store.Scope, id store.ParticipantI
 
 // RefuseStay returns when the refusal is on the disk.
 func (j *Journal) RefuseStay(ctx context.Context, p store.Participant) error {
-	if err := p.Validate(); err != nil {
+	if err := store.ValidateStay(p); err != nil {
 		return fmt.Errorf("refuse a stay: %w", err)
 	}
 	return j.report(ctx, true, roomKey(p.RoomID), &stayRefused{p})

@@ -477,7 +477,7 @@ func TestReplayOfManyCalls(t *testing.T) {
 		for i := range calls {
 			c, call := r.conference(uint64(i+1)), store.Call{ID: store.NewCallID(), StartedAt: t0, EndedAt: t0}
 			p, x := r.stay(c)
-			p.In(c)
+			c.Seat(&p)
 			x.Amount = 1
 			r.must(errors.Join(r.journal.PutCall(ctx, call), r.journal.OpenConference(ctx, c), r.journal.RecordStay(ctx, p, 1, 1),
 				r.journal.AppendConferenceEvents(ctx, []store.ConferenceEvent{{ConferenceID: c.ID, Seq: 1, At: t0, Kind: "joined"}})))

@@ -47,7 +47,7 @@ func (s *Store) BeginCall(ctx context.Context, p store.Participant, amount money
 }
 
 func (s *Store) begins(ctx context.Context, what string, a admission) error {
-	err := errors.Join(a.stay.Validate(), store.ValidateReservation(a.amount))
+	err := errors.Join(store.ValidateStay(a.stay), store.ValidateReservation(a.amount))
 	if err == nil {
 		a.stay.LeftAt, a.stay.Cause, a.terms.places = time.Time{}, "", a.stay.Places
 		if service := a.stay.Rate.Service; service.Extra() {

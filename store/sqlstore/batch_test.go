@@ -17,7 +17,7 @@ func (w *world) backlog(calls int) (b store.Batch) {
 		c, p := w.conference, w.newStay()
 		c.ID, c.RoomID = store.NewConferenceID(), store.NewRoomID()
 		p.RoomID, p.CallID = c.RoomID, store.NewCallID()
-		p.In(c)
+		c.Seat(&p)
 		b.Opened = append(b.Opened, c)
 		b.Calls = append(b.Calls, store.Call{ID: p.CallID, StartedAt: t0})
 		b.Steps = append(b.Steps, store.CallStep{CallID: p.CallID, Seq: 1, At: t0, Step: "join"})
@@ -36,7 +36,7 @@ func TestRoundTripsOfWhatCallsDependOn(t *testing.T) {
 	ctx, p := t.Context(), w.newStay()
 	next := w.conference
 	next.ID, next.Epoch = store.NewConferenceID(), 2
-	p.In(next)
+	next.Seat(&p)
 	p.Places = 5
 	refused := func(err error) error { return yes(store.Answered(err) && err != nil, nil) }
 	lease := []store.LeaseRequest{{Account: w.account.ID, Revision: 1, More: store.Allowance{Money: money.Unit}}}

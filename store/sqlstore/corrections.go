@@ -31,7 +31,7 @@ func readRecords(p *pipeline, ends []store.XDR, m *postings) *recordBook {
 	b := &recordBook{known: map[store.ParticipantID]*recordRow{}, money: m}
 	var ids []store.ParticipantID
 	for _, x := range ends {
-		for _, r := range x.Records() {
+		for _, r := range store.RecordsOf(x) {
 			ids = append(ids, r.ID)
 		}
 	}
@@ -56,7 +56,7 @@ func (b *recordBook) add(x store.XDR, charge store.LedgerEntry) {
 // correct amends a stay's provisional records from the report of the call's node, and charges or refunds the difference. It reports
 // whether it corrected anything. With evenFinal, the records need not be provisional. leftAt is the stay's recorded end.
 func (b *recordBook) correct(x store.XDR, charges []store.LedgerEntry, leftAt time.Time, evenFinal bool) (corrected bool) {
-	records, charges := x.Records(), slices.Clone(charges)
+	records, charges := store.RecordsOf(x), slices.Clone(charges)
 	first := b.known[x.ID]
 	// A supplement moves the stay's end off the correction's, so there is only one.
 	supplements := first != nil && first.correction.Cause == store.CauseNodeFailure && first.correction.EndedAt.Equal(kept(leftAt)) &&

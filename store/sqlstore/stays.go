@@ -223,7 +223,7 @@ func (b *stayBook) settle(x store.XDR, charges []store.LedgerEntry, copied bool)
 	case x.IngressTerm < row.IngressTerm: // another node has taken the call over
 		return false, nil
 	case row.open():
-		for i, r := range x.Records() {
+		for i, r := range store.RecordsOf(x) {
 			b.records.add(r, charges[i])
 		}
 	case !fits || !supersedes || !b.records.correct(x, charges, row.LeftAt, continued):

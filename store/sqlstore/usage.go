@@ -81,8 +81,8 @@ func xdrRow(x store.XDR) []any {
 // stay is of (fits). Their ids are new: make them once, before the transaction, which may run
 // again.
 func chargesOf(x store.XDR) (charges []store.LedgerEntry) {
-	for _, r := range x.Records() {
-		r = r.ShownTo(store.Scope{CustomerID: r.CustomerID}) // the customer reads the ledger
+	for _, r := range store.RecordsOf(x) {
+		r = store.Scope{CustomerID: r.CustomerID}.ShownRecord(r) // the customer reads the ledger
 		reason := fmt.Sprintf("%s in %s", r.Caller, r.RoomName)
 		if r.Service.Extra() {
 			reason = fmt.Sprintf("%s of %s", r.Service, reason)
