@@ -206,10 +206,7 @@ func (h tariffResource) listRates(ctx context.Context, t store.Tariff, in *struc
 	After   string `query:"after" maxLength:"64" doc:"Cursor: the next field of the previous page"`
 	Limit   int    `query:"limit" minimum:"1" maximum:"1000" doc:"Maximum number of rates. Default: all, or 1000 with another parameter"`
 }) (*reply[v1.Page[v1.Rate]], error) {
-	now, filter := h.now(), store.RateFilter{Name: strings.TrimSpace(in.Search)}
-	if digits, err := h.country.Prefix(filter.Name); err == nil {
-		filter = store.RateFilter{Digits: digits}
-	}
+	now, filter := h.now(), rateSearch(h.country, in.Search)
 	if in.Current {
 		filter.CurrentAt = now
 	}
@@ -229,6 +226,15 @@ func (h tariffResource) listRates(ctx context.Context, t store.Tariff, in *struc
 	p := store.Page{Limit: cmp.Or(in.Limit, maxPage)}
 	rows, err := h.store.FindRates(ctx, filter, last, p.Limit)
 	return pageOf(p, rows, cursorOf, view), err
+}
+
+// rateSearch reads a search text as a prefix if it can, and otherwise as part of a name.
+func rateSearch(country telephone.Country, text string) store.RateFilter {
+	text = strings.TrimSpace(text)
+	if digits, err := country.Prefix(text); err == nil {
+		return store.RateFilter{Digits: digits}
+	}
+	return store.RateFilter{Name: text}
 }
 
 // cursorOf returns a rate's position in its tariff: service, prefix, and µs since 1970.
@@ -348,7 +354,7 @@ func rateOf(country telephone.Country, now time.Time, t store.Tariff, key v1.Rat
 // service and prefix.
 func (h tariffResource) next(ctx context.Context, r store.Rate) (from time.Time, err error) {
 	r.From = time.UnixMicro(-1) // before the rates without a start time
-	later, err := h.store.RatesAfter(ctx, r, 1)
+	later, err := h.store.FindRates(ctx, store.RateFilter{}, r, 1)
 	if len(later) > 0 && later[0].Service == r.Service && later[0].Prefix == r.Prefix {
 		from = h.now()
 	}

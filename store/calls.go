@@ -66,6 +66,7 @@ type Participant struct {
 	Owner        bool          `json:"Owner"`
 	Caller       string        `json:"Caller"` // the number or user that called
 	Called       string        `json:"Called"` // the access number
+	User         RecordUser    `json:"User,omitzero"`
 	// Concealed is set if only operators may read Caller, because it is withheld.
 	Concealed   bool          `json:"Concealed,omitzero"`
 	Ingress     Place         `json:"Ingress"`     // where the caller's SIP dialog lives
@@ -241,7 +242,8 @@ type XDR struct {
 	Service      Service
 	Caller       string
 	Called       string
-	Concealed    bool `json:",omitzero"` // as in Participant: Called of an outgoing call, and otherwise Caller
+	User         RecordUser `json:",omitzero"`
+	Concealed    bool       `json:",omitzero"` // as in Participant: Called of an outgoing call, and otherwise Caller
 	Ingress      Place
 	IngressTerm  uint64 // identifies the last node that had the call; not stored
 	Focus        Place
@@ -366,6 +368,8 @@ type LedgerEntry struct {
 	XDR       ParticipantID
 	Reason    string
 	Author    string
+	// Parties is PartiesOf the charged xDR. It is not stored: only ListEntries sets it.
+	Parties string `json:"-"`
 }
 
 // XDRFilter selects usage records; zero fields select all.

@@ -11,6 +11,7 @@ type Draft interface {
 	Names(ctx context.Context, ids []string) (map[string]string, error)
 	TariffNamed(ctx context.Context, idOrName string) (Tariff, error)
 	ProductNamed(ctx context.Context, idOrName string) (Product, error)
+	ListCarriers(ctx context.Context, p Page) ([]Carrier, error)
 	Application(ctx context.Context, s Scope, idOrName string) (Program, error)
 	ListConferences(ctx context.Context, s Scope, room RoomID, ended bool, p Page) ([]Conference, error)
 

@@ -17,7 +17,19 @@ type Reports interface {
 	// Revenue sums the xDRs that ended in the period, after their corrections, sorted by currency and cost currency.
 	// With byCustomer, each customer has sums of its own, which are adjacent.
 	Revenue(ctx context.Context, s Scope, from, to time.Time, byCustomer bool) ([]RevenueSum, error)
+	// CustomerCounts lists the customers that existed in the period, by id. ErrInvalid: the period is older than the history of counts.
+	CustomerCounts(ctx context.Context, s Scope, from, to time.Time, p Page) ([]CustomerCounts, error)
 }
+
+// CustomerCounts says how many SIP users and access numbers a customer had in a period. The numbers of its rooms count too.
+type CustomerCounts struct {
+	Customer       Customer
+	From           time.Time // the period's start, or that of the history if it is later
+	Users, Numbers Count
+}
+
+// Count is a number of objects at a period's start, at its end, and at its highest.
+type Count struct{ Opening, Closing, Peak int64 }
 
 // MaxReportAccounts bounds the accounts of one statement.
 const MaxReportAccounts = 1000

@@ -149,9 +149,7 @@ type Tariffs interface {
 	DeleteRate(ctx context.Context, r Rate) error
 	// ListRates returns the tariff's rates by service, prefix and time.
 	ListRates(ctx context.Context, t TariffID) ([]Rate, error)
-	// RatesAfter returns up to limit rates after last. For the first page, last has only its tariff set.
-	RatesAfter(ctx context.Context, last Rate, limit int) ([]Rate, error)
-	// FindRates is RatesAfter for the rates that match a filter.
+	// FindRates returns up to limit rates after last that match a filter. For the first page, last has only its tariff set.
 	FindRates(ctx context.Context, f RateFilter, last Rate, limit int) ([]Rate, error)
 	// RateFor finds an account's rate for a use of a service that begins at a time, in its product's tariff for the service and number, or
 	// else in its own. ErrNotFound, which may be ErrBlockedPrefix: it may not use the service with that number.

@@ -71,6 +71,9 @@ var ErrBlockedPrefix = fmt.Errorf("%w: the prefix is blocked", ErrNotFound)
 
 // RateFilter narrows a list of rates. Its zero value matches all.
 type RateFilter struct {
+	Service Service
+	// Below matches the prefixes that sort before it.
+	Below string
 	// Digits matches the prefixes that begin with them, and the shorter ones that apply to such a number.
 	Digits string
 	// Name matches the names that contain it, regardless of case, accents and punctuation.

@@ -9,7 +9,12 @@ import (
 	"github.com/conclave-voice/conclave/store/money"
 )
 
-var reportTests = []test{{"ReportsSumAPeriod", testReports}}
+var reportTests = []test{
+	{"ReportsSumAPeriod", testReports},
+	{"CountsOutlastUsersAndNumbers", testCounts},
+	{"RecordsKeepTheirUser", testRecordUsers},
+	{"TheLedgerStoresNoParties", testLedgerParties},
+}
 
 func testReports(f *fixture) {
 	ctx := f.Context()

@@ -75,7 +75,7 @@ func testRates(f *fixture) {
 	f.equal(rates, err, []store.Rate{general, generalLater, tollFree, number})
 	last, paged := store.Rate{TariffID: f.tariff.ID}, []store.Rate(nil)
 	for range 2 {
-		page, err := f.s.RatesAfter(ctx, last, 3)
+		page, err := f.s.FindRates(ctx, store.RateFilter{}, last, 3)
 		f.must(err)
 		paged = append(paged, page...)
 		last = paged[len(paged)-1]
@@ -245,7 +245,7 @@ func testRateStates(f *fixture) {
 	rates := []store.Rate{rate("49", 0, 1, ""), rate("49", 4, 0, store.RateRemoved), rate("49900", 0, 2, ""),
 		rate("49900", 1, 0, store.RateBlocked), rate("49900", 2, 0, store.RateRemoved), rate("49900", 5, 3, ""), rate("499001", 0, 4, "")}
 	f.must(f.s.PutRates(ctx, rates))
-	listed, err := f.s.RatesAfter(ctx, store.Rate{TariffID: f.tariff.ID, Service: store.ServiceOutgoing}, 10)
+	listed, err := f.s.FindRates(ctx, store.RateFilter{}, store.Rate{TariffID: f.tariff.ID, Service: store.ServiceOutgoing}, 10)
 	f.equal(listed, err, rates)
 	at := func(number string, hour time.Duration) (money.Amount, error) {
 		r, err := f.s.RateFor(ctx, f.account, store.ServiceOutgoing, number, t0.Add(hour*time.Hour))

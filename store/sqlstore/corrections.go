@@ -91,7 +91,7 @@ func (b *recordBook) amend(x store.XDR, charge store.LedgerEntry) {
 	row.correction = store.Correction{At: x.RecordedAt, EndedAt: kept(x.EndedAt), Duration: x.Duration, Billed: x.Billed, Amount: x.Amount,
 		Cause: x.Cause}
 	b.corrected = append(b.corrected, []any{x.ID, micros(x.RecordedAt), micros(x.EndedAt), seconds(x.Duration), seconds(x.Billed),
-		x.Amount, x.Cause, x.Cost, seconds(x.Waited)})
+		x.Amount, x.Cause, x.Cost, seconds(x.Waited), x.Carrier, x.CostCurrency, x.User.Key, x.User.Name})
 	charge.Kind, charge.Amount = store.EntryCorrection, row.amount-x.Amount
 	b.money.post(charge)
 	b.money.spend(x, x.Amount-row.amount)
@@ -120,8 +120,12 @@ func (b *recordBook) supplement(x store.XDR, charge store.LedgerEntry) {
 
 func (b *recordBook) write(p *pipeline) {
 	p.insert("xdr", xdrColumns, "", b.added)
-	p.expect("id, at, ended_at, duration_s, billed_s, amount, cause, cost, waited_s", b.corrected, `UPDATE xdr
+	// A provisional record from before the answer has no carrier, and may have no user.
+	const columns = "id, at, ended_at, duration_s, billed_s, amount, cause, cost, waited_s, carrier, cost_currency, user_key, user_name"
+	p.expect(columns, b.corrected, `UPDATE xdr
 		SET corrected_at = v.at, corrected_ended_at = v.ended_at, corrected_duration_s = v.duration_s, corrected_billed_s = v.billed_s,
-		corrected_amount = v.amount, corrected_cause = v.cause, cost = v.cost, waited_s = v.waited_s
+		corrected_amount = v.amount, corrected_cause = v.cause, cost = v.cost, waited_s = v.waited_s,
+		carrier = COALESCE(NULLIF(v.carrier, ''), xdr.carrier), cost_currency = COALESCE(NULLIF(v.cost_currency, ''), xdr.cost_currency),
+		user_key = COALESCE(NULLIF(xdr.user_key, ''), v.user_key), user_name = COALESCE(NULLIF(xdr.user_name, ''), v.user_name)
 		FROM v WHERE xdr.id = v.id AND xdr.id IN (SELECT id FROM v) AND corrected_at = 0`)
 }

@@ -43,6 +43,7 @@ type draft struct {
 type unchanged interface {
 	TariffNamed(ctx context.Context, idOrName string) (store.Tariff, error)
 	ProductNamed(ctx context.Context, idOrName string) (store.Product, error)
+	ListCarriers(ctx context.Context, p store.Page) ([]store.Carrier, error)
 	Application(ctx context.Context, s store.Scope, idOrName string) (store.Program, error)
 	ListConferences(ctx context.Context, s store.Scope, room store.RoomID, ended bool, p store.Page) ([]store.Conference, error)
 	CodeSpaces(ctx context.Context, c store.CustomerID, space string) ([]string, error)

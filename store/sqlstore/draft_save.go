@@ -117,6 +117,10 @@ func (d *draft) plan() (*pipeline, error) {
 	d.numbers.remove(p)
 	d.users.write(p)
 	d.users.remove(p)
+	counts := countChanges{}
+	d.numbers.count(counts)
+	d.users.count(counts)
+	counts.write(p, fault.Clock().Now())
 	d.references.groups.write(p)
 	d.references.offices.write(p)
 	d.references.links.write(p)

@@ -63,12 +63,12 @@ func (g *grown) setRate() error {
 	r := g.rate()
 	before := r
 	before.From = time.UnixMicro(-1)
-	_, err := g.s.RatesAfter(g.t.Context(), before, 1)
+	_, err := g.s.FindRates(g.t.Context(), store.RateFilter{}, before, 1)
 	return errors.Join(err, g.s.PutRate(g.t.Context(), r))
 }
 
 func (g *grown) pageOfRates() error {
-	_, err := g.s.RatesAfter(g.t.Context(), g.rate(), 100)
+	_, err := g.s.FindRates(g.t.Context(), store.RateFilter{}, g.rate(), 100)
 	return err
 }
 

@@ -31,8 +31,8 @@ func TestPopulatedStore(t *testing.T) {
 			t.Errorf("%+v, %v, %v", n, err, n.Validate())
 		}
 		x, err := s.ListXDRs(ctx, store.Scope{CustomerID: a.CustomerID}, store.XDRFilter{}, store.Page{})
-		if err != nil || len(x) != populate.RecordsPerRoom || x[0].Validate() != nil {
-			t.Errorf("%d records, %v, %v", len(x), err, x[0].Validate())
+		if err != nil || len(x) != populate.RecordsPerRoom || store.ValidateXDR(x[0]) != nil {
+			t.Errorf("%d records, %v, %v", len(x), err, store.ValidateXDR(x[0]))
 		}
 	})
 }

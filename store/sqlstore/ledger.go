@@ -135,5 +135,17 @@ func (s *Store) ListEntries(ctx context.Context, sc store.Scope, id store.Accoun
 	}
 	var w where
 	w.and("account_id = ?", id)
-	return list(ctx, s, "ledger of account "+string(id), scanEntry, entryColumns, "ledger_entry", w, p)
+	// The subquery keeps the record's other columns from hiding the entry's.
+	const withRecords = `ledger_entry LEFT JOIN (SELECT id AS record_id, service, caller, called, room_name, concealed FROM xdr) AS charged
+		ON record_id = xdr_id`
+	const columns = entryColumns + `,
+		COALESCE(service, ''), COALESCE(caller, ''), COALESCE(called, ''), COALESCE(room_name, ''), COALESCE(concealed, 0)`
+	return list(ctx, s, "ledger of account "+string(id), func(r scanner) (store.LedgerEntry, error) {
+		var x store.XDR
+		e, err := scanEntry(beside{r, []any{&x.Service, &x.Caller, &x.Called, &x.RoomName, &x.Concealed}})
+		if e.Reason == x.Service.Reason() { // that of an earlier release has the parties in it
+			e.Parties = store.PartiesOf(sc.ShownRecord(x))
+		}
+		return e, err
+	}, columns, withRecords, w, p)
 }

@@ -14,6 +14,17 @@ import (
 func (s *Store) FindRates(ctx context.Context, f store.RateFilter, last store.Rate, limit int) ([]store.Rate, error) {
 	where := "tariff_id = $1 AND (service, prefix, begins_at) > ($2, $3, $4)"
 	args := []any{last.TariffID, last.Service, last.Prefix, micros(last.From), limit}
+	if f.Service != "" {
+		args = append(args, f.Service)
+		where += fmt.Sprintf(" AND service = $%d", len(args))
+	}
+	if f.Service != "" && f.Service == last.Service { // else the scan would begin with the service's first rate
+		where += " AND prefix >= $3"
+	}
+	if f.Below != "" {
+		args = append(args, f.Below)
+		where += fmt.Sprintf(" AND prefix < $%d", len(args))
+	}
 	if f.Digits != "" {
 		var shorter string
 		shorter, args = startsOf(f.Digits, args...)

@@ -223,12 +223,17 @@ func (r *redo) write(q tx) {
 			t.remove(q.later)
 		}
 	}
+	counts := countChanges{}
 	for _, t := range r.tables {
 		t.checkAccounts(q.later)
 		t.update(q.later)
 		t.insert(q.later)
 		t.note(q)
+		for _, w := range t.writes {
+			counts.note(t.shape, w)
+		}
 	}
+	counts.write(q.later, r.header.At)
 	for _, t := range slices.Backward(r.tables) {
 		if t.referenced {
 			t.remove(q.later)

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/conclave-voice/conclave/internal/fault"
 	"github.com/conclave-voice/conclave/store"
 )
 
@@ -102,11 +103,12 @@ func (s *Store) DeleteRoom(ctx context.Context, sc store.Scope, id store.RoomID)
 		var w where
 		w.and("id = ?", id).accountScope(sc, ofAccount)
 		var old []store.Room
-		var open, numbers []string
+		var open []string
+		var numbers []store.AccessNumber
 		read := s.newPipeline()
 		read.query(collect(&old, scanPlainRoom), "SELECT "+roomColumns+" FROM room"+w.text(), w.args...)
 		read.query(collect(&open, scanValue[string]), "SELECT id FROM conference WHERE room_id = $1 AND ended_at = 0", id)
-		read.query(collect(&numbers, scanValue[string]), "SELECT id FROM access_number WHERE room_id = $1", id)
+		read.query(collect(&numbers, scanNumber), "SELECT "+numberColumns+" FROM access_number WHERE room_id = $1", id)
 		switch err := q.run(ctx, read); {
 		case err != nil:
 			return err
@@ -115,14 +117,19 @@ func (s *Store) DeleteRoom(ctx context.Context, sc store.Scope, id store.RoomID)
 		case len(open) > 0:
 			return fmt.Errorf("%w: it has an active conference; end it first", store.ErrInUse)
 		}
+		counts := countChanges{}
 		for _, n := range numbers { // they will ask for codes
-			changed(q, accessNumbers, n)
+			changed(q, accessNumbers, n.ID)
+			if n.CustomerID == "" {
+				counts.add(countOwner{room: string(id)}, 0, -1)
+			}
 		}
 		changed(q, rooms, id)
 		if err := auditChange(ctx, q, old[0], nil); err != nil {
 			return err
 		}
 		return s.finish(ctx, q, func(p *pipeline) {
+			counts.write(p, fault.Clock().Now())
 			p.exec("DELETE FROM room WHERE id = $1", id)
 			p.exec("DELETE FROM room_code WHERE room_id = $1", id)
 		})

@@ -59,6 +59,16 @@ func (t *table[T]) write(p *pipeline) {
 
 // capture adds the written rows to a revision.
 func (t *table[T]) capture(c *capture) {
+	t.eachChange(func(change revision.Change) { c.add(t.name, change) })
+}
+
+// count adds the written rows to the changes of the customers' counts.
+func (t *table[T]) count(c countChanges) {
+	shape := revised(t.name).currentShape()
+	t.eachChange(func(change revision.Change) { c.note(shape, change) })
+}
+
+func (t *table[T]) eachChange(do func(revision.Change)) {
 	image := func(row *T) revision.Row {
 		if row == nil {
 			return nil
@@ -67,7 +77,7 @@ func (t *table[T]) capture(c *capture) {
 	}
 	for _, id := range t.order {
 		if change := (revision.Change{Before: image(t.stored[id]), After: image(t.written[id])}); change.Row() != nil {
-			c.add(t.name, change)
+			do(change)
 		}
 	}
 }

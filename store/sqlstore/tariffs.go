@@ -213,12 +213,6 @@ func (s *Store) ListRates(ctx context.Context, t store.TariffID) ([]store.Rate, 
 		"SELECT "+rateColumns+" FROM tariff_rate WHERE tariff_id = $1 ORDER BY service, prefix, begins_at", t)
 }
 
-func (s *Store) RatesAfter(ctx context.Context, last store.Rate, limit int) ([]store.Rate, error) {
-	return all(ctx, s, fmt.Sprintf("rates of tariff %s", last.TariffID), scanRate, "SELECT "+rateColumns+` FROM tariff_rate
-		WHERE tariff_id = $1 AND (service, prefix, begins_at) > ($2, $3, $4) ORDER BY service, prefix, begins_at LIMIT $5`,
-		last.TariffID, last.Service, last.Prefix, micros(last.From), limit)
-}
-
 func (s *Store) RateFor(ctx context.Context, a store.Account, service store.Service, number string, at time.Time) (r store.Rate, err error) {
 	what := fmt.Sprintf("rate of account %q for %s by %q", a.Name, service, number)
 	err = s.query(ctx, what, func(q querier) error {
@@ -231,7 +225,7 @@ func (s *Store) RateFor(ctx context.Context, a store.Account, service store.Serv
 		condition, args := startsOf(number, tariff, service, micros(at))
 		latest, err := rows(ctx, q, func(row scanner) (store.Rate, error) {
 			free := false
-			r, err := scanRate(beside{row, &free})
+			r, err := scanRate(beside{row, []any{&free}})
 			r.FreeWaiting, r.Name = free, ""
 			return r, err
 		}, "SELECT "+rateColumns+`, (SELECT free_waiting FROM tariff WHERE tariff.id = r.tariff_id) FROM tariff_rate r
@@ -275,13 +269,13 @@ func firstInForce(rates []store.Rate) (store.Rate, error) {
 	return store.Rate{}, store.ErrNotFound
 }
 
-// beside reads one more column than is asked for.
+// beside reads more columns than are asked for.
 type beside struct {
 	scanner
-	to any
+	to []any
 }
 
-func (b beside) Scan(dest ...any) error { return b.scanner.Scan(append(dest, b.to)...) }
+func (b beside) Scan(dest ...any) error { return b.scanner.Scan(append(dest, b.to...)...) }
 
 // startsOf returns the condition that the column prefix is empty or a prefix of number. It appends its arguments to args.
 func startsOf(number string, args ...any) (condition string, all []any) {

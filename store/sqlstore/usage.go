@@ -3,7 +3,6 @@ package sqlstore
 import (
 	"cmp"
 	"context"
-	"fmt"
 	"time"
 
 	"github.com/conclave-voice/conclave/internal/fault"
@@ -18,7 +17,7 @@ func participantRow(p store.Participant, reserved money.Amount) []any {
 		p.Currency, int64(p.IngressTerm), p.Rate.TariffID, p.Rate.Prefix}
 	return append(append(row, priceOf(p.Rate.Price, p.Rate.From)...), legOf(p.Leg), p.Steady.Microseconds(),
 		flag(p.CalledOut), cmp.Or(p.Rate.Service, store.ServiceConferencing), carriageOf(p.Carriage), seconds(p.Waited),
-		p.ReservedConferencing, flag(p.Concealed), reserved)
+		p.ReservedConferencing, flag(p.Concealed), p.User.Key, p.User.Name, reserved)
 }
 
 func (s *Store) RecordStay(ctx context.Context, p store.Participant, total money.Amount) error {
@@ -45,7 +44,7 @@ const xdrColumns = `id, conference_id, room_id, room_name, customer_id, account_
 	amount, currency, cause, quality, recorded_at,
 	inbound_mos, inbound_mos_worst, inbound_loss, outbound_mos, outbound_mos_worst, outbound_loss,
 	rate_tariff_id, rate_access_number, rate_per_minute, rate_first_s, rate_next_s, rate_terms, provisional, arrived_at,
-	carrier, cost, cost_currency, waited_s, concealed`
+	carrier, cost, cost_currency, waited_s, concealed, user_key, user_name`
 
 // correctionColumns are read with xdrColumns, and written later.
 const correctionColumns = "corrected_at, corrected_ended_at, corrected_duration_s, corrected_billed_s, corrected_amount, corrected_cause"
@@ -62,7 +61,8 @@ func scanXDR(r scanner) (x store.XDR, err error) {
 		&x.Inbound.MOS, &x.Inbound.WorstMOS, &x.Inbound.Loss, &x.Outbound.MOS, &x.Outbound.WorstMOS, &x.Outbound.Loss,
 		&x.Rate.TariffID, &x.Rate.Prefix}, priceTo(&x.Rate.Price, &x.Rate.From)...)
 	var arrived int64
-	to = append(to, &x.Provisional, &arrived, &x.Carrier, &x.Cost, &x.CostCurrency, span{&x.Waited, time.Second}, &x.Concealed)
+	to = append(to, &x.Provisional, &arrived, &x.Carrier, &x.Cost, &x.CostCurrency, span{&x.Waited, time.Second}, &x.Concealed,
+		&x.User.Key, &x.User.Name)
 	err = r.Scan(append(to, correctionTo(&x.Correction)...)...)
 	x.Rate.Service, x.Quality = x.Service, object(quality)
 	return x, err
@@ -74,7 +74,8 @@ func xdrRow(x store.XDR) []any {
 		micros(x.StartedAt), micros(x.EndedAt), seconds(x.Duration), seconds(x.Billed), x.Amount, x.Currency, x.Cause, string(x.Quality), micros(x.RecordedAt),
 		x.Inbound.MOS, x.Inbound.WorstMOS, x.Inbound.Loss, x.Outbound.MOS, x.Outbound.WorstMOS, x.Outbound.Loss,
 		x.Rate.TariffID, x.Rate.Prefix}, priceOf(x.Rate.Price, x.Rate.From)...)
-	return append(row, flag(x.Provisional), micros(fault.Clock().Now()), x.Carrier, x.Cost, x.CostCurrency, seconds(x.Waited), flag(x.Concealed))
+	return append(row, flag(x.Provisional), micros(fault.Clock().Now()), x.Carrier, x.Cost, x.CostCurrency, seconds(x.Waited),
+		flag(x.Concealed), x.User.Key, x.User.Name)
 }
 
 // chargesOf are the ledger entries of a stay's records, which are of the account that the
@@ -82,15 +83,8 @@ func xdrRow(x store.XDR) []any {
 // again.
 func chargesOf(x store.XDR) (charges []store.LedgerEntry) {
 	for _, r := range store.RecordsOf(x) {
-		r = store.Scope{CustomerID: r.CustomerID}.ShownRecord(r) // the customer reads the ledger
-		reason := fmt.Sprintf("%s in %s", r.Caller, r.RoomName)
-		if r.Service.Extra() {
-			reason = fmt.Sprintf("%s of %s", r.Service, reason)
-		} else if r.Service != store.ServiceConferencing {
-			reason = fmt.Sprintf("%s call %s to %s", r.Service, r.Caller, r.Called)
-		}
 		charges = append(charges, store.LedgerEntry{ID: store.NewEntryID(), AccountID: r.AccountID, At: r.RecordedAt, Kind: store.EntryUsage,
-			Amount: -r.Amount, XDR: r.ID, Reason: reason, Author: "billing"})
+			Amount: -r.Amount, XDR: r.ID, Reason: r.Service.Reason(), Author: "billing"})
 	}
 	return charges
 }

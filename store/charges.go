@@ -1,0 +1,39 @@
+package store
+
+import "strings"
+
+// RecordUser is the SIP user on whose behalf a call was made or taken, as it was then. It is always a user of the paying customer. The
+// zero value means none. Its JSON is the format between nodes.
+type RecordUser struct {
+	Key  string `json:"Key"` // SIPUser.Key
+	Name string `json:"Name"`
+}
+
+// ForRecords returns the user as usage records name it.
+func (u SIPUser) ForRecords() RecordUser { return RecordUser{u.Key(), u.Username} }
+
+// Reason returns the LedgerEntry.Reason of a charge for the service. The ledger is kept for ever, so it names no party, and no room
+// either: that of a two-party call is named after its numbers.
+func (s Service) Reason() string {
+	if s.isCall() {
+		return string(s) + " call"
+	}
+	return string(s)
+}
+
+func (s Service) isCall() bool { return s != ServiceConferencing && !s.Extra() }
+
+// PartiesOf describes who has called whom, or in which room, as far as a record still says so. It continues Service.Reason.
+func PartiesOf(x XDR) string {
+	parts := [][2]string{{"of", x.Caller}, {"in", x.RoomName}}
+	if x.Service.isCall() {
+		parts = [][2]string{{"from", x.Caller}, {"to", x.Called}}
+	}
+	var words []string
+	for _, p := range parts {
+		if p[1] != "" {
+			words = append(words, p[:]...)
+		}
+	}
+	return strings.Join(words, " ")
+}
