@@ -243,7 +243,7 @@ func (s *Stay) become(ctx context.Context, p store.Participant) {
 func (s *Stay) Enter(ctx context.Context, p store.Participant) error {
 	call := s.Participant
 	p.ID, p.CalledOut, p.Currency, p.Carriage, p.IngressTerm, p.Leg = call.ID, true, call.Currency, call.Carriage, call.IngressTerm, store.Leg{}
-	p.Steady, p.Concealed = store.Steady(p.JoinedAt), call.Concealed
+	p.Steady, p.Concealed, p.User = store.Steady(p.JoinedAt), call.Concealed, call.User
 	var g granted
 	var err error
 	leg := store.Leg{ID: store.NewParticipantID(), Since: call.JoinedAt, Rate: call.Rate}
@@ -389,6 +389,6 @@ func (s *Service) AuthorizeForwarded(ctx context.Context, p store.Participant, r
 // Unpaid returns a stay that has no charge and no xDR. It is for the target leg of a forwarded call, which the caller's xDR covers,
 // and for a phone that is still ringing.
 func (s *Service) Unpaid(p store.Participant) *Stay {
-	p.Rate = store.Rate{Service: store.ServiceOutgoing, Price: free()}
+	p.Rate, p.User = store.Rate{Service: store.ServiceOutgoing, Price: free()}, store.RecordUser{}
 	return &Stay{Participant: p, service: s, unpaid: true, meter: NewMeter(s.policy, p, 0)}
 }

@@ -1,6 +1,7 @@
 package billing
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -47,6 +48,7 @@ func (s *Service) MayCallFree(ctx context.Context, id store.AccountID) error {
 func (s *Service) AnsweredHere(ctx context.Context, st StayState, by store.Participant, at time.Time) *Stay {
 	p := st.Participant
 	p.CallID, p.Ingress, p.Focus, p.Incarnation = by.CallID, by.Ingress, by.Focus, by.Incarnation
+	p.User = cmp.Or(p.User, by.User)
 	stay := &Stay{Participant: p, Account: st.Account, RoomName: st.RoomName, service: s, callGrant: st.CallGrant,
 		meter: NewMeter(s.policy, p, 0)}
 	stay.Answered(ctx, at, store.Carriage{})

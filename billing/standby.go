@@ -26,6 +26,7 @@ type standbyCopy struct {
 	reserved    money.Amount
 	waited      time.Duration
 	conference  store.ConferenceID
+	user        string
 }
 
 func (c *standbyCopy) update(s *Stay, now time.Time) {
@@ -33,7 +34,7 @@ func (c *standbyCopy) update(s *Stay, now time.Time) {
 	if standby == nil || s.unpaid {
 		return
 	}
-	if current := (standbyCopy{standby.Round(), p.IngressTerm, s.Reserved(), p.Waited, p.ConferenceID}); current != *c {
+	if current := (standbyCopy{standby.Round(), p.IngressTerm, s.Reserved(), p.Waited, p.ConferenceID, p.User.Key}); current != *c {
 		*c = current
 		standby.Open(store.OpenStay{Participant: reserving(*p, c.reserved), RoomName: s.RoomName, Reserved: c.reserved,
 			Lasted: now.Sub(s.meter.start)})

@@ -2,6 +2,7 @@ package billing
 
 import (
 	"cmp"
+	"context"
 	"time"
 
 	"github.com/hashicorp/go-hclog"
@@ -80,7 +81,7 @@ func blank(p store.Participant, roomName string, at time.Time, cause store.Relea
 		ID: p.ID, ConferenceID: p.ConferenceID, RoomID: p.RoomID, RoomName: roomName, CustomerID: p.CustomerID,
 		AccountID: p.AccountID, CallID: p.CallID, Service: service, Caller: p.Caller, Called: p.Called, Concealed: p.Concealed,
 		Ingress: p.Ingress, IngressTerm: p.IngressTerm, Focus: p.Focus, Epoch: p.Epoch, StartedAt: start, EndedAt: start.Add(lasted(p.JoinedAt, at)),
-		Rate: p.Rate, Currency: p.Currency, Cause: cause,
+		Rate: p.Rate, Currency: p.Currency, Cause: cause, User: p.User,
 	}
 }
 
@@ -91,3 +92,11 @@ func lasted(from, to time.Time) time.Duration { return max(to.Sub(from), 0).Trun
 
 // micros is t as the store keeps it, so that a record adds up when it is read back.
 func micros(t time.Time) time.Time { return t.UTC().Truncate(time.Microsecond) }
+
+// NameUser gives a running stay its user. The store learns of it at once, in case another node must make the record.
+func NameUser(ctx context.Context, s *Stay, user store.RecordUser) {
+	s.Participant.User = user
+	if err := s.service.store.TakeStay(ctx, reserving(s.Participant, s.Reserved()), s.Reserved()); err != nil {
+		s.service.logger.Warn("failed to record the user of a stay", "participant", s.Participant.ID, "error", err)
+	}
+}

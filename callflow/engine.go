@@ -107,6 +107,7 @@ func New(c Config) *Engine {
 		MeterVideo: videometer.Attach, Caption: c.Captions.Attach, OfferVideo: e.video.Follow, Directory: e.Directory,
 		Bridge: func(of *call.Call) { e.Bridges.Attach(of) }, Silent: c.Cluster.Silent,
 	})
+	e.Node.Users = e.Directory
 	e.Bridges = bridge.New(e.Node, e.Members, c.Cluster.Foci, c.Cluster.Links)
 	e.Registrar = registrar.NewService(e.Node, c.Admission.Realm, c.Cluster.Registrars)
 	e.Registrar.Bindings.IsRemoved = e.Directory.LacksLogin

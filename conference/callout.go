@@ -21,6 +21,8 @@ type CallOut struct {
 	By     store.ParticipantID
 	Caller string      // the requester's name or number
 	Name   mixer.Sound // the requester's recorded name; nil: there is none
+	// User is the SIP user on whose behalf a bridge calls its second party, if any.
+	User string
 	// Say plays the outcome to the requester. It is nil if there is no requester.
 	Say func(...prompt.ID)
 	// Failed is called if the called person does not join. Over is closed when the call is no longer needed. Both are nil if

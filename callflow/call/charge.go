@@ -50,6 +50,7 @@ func (ch *Charge) Participant(id store.ParticipantID) store.Participant {
 	return store.Participant{
 		ID: id, RoomID: c.Payer.Service, CustomerID: c.Payer.Customer, AccountID: c.Payer.Account, CallID: c.Row.ID, Role: c.Payer.Role,
 		Caller: remote, Called: local, Concealed: concealed(c), Ingress: c.Node.Place, Focus: c.Node.Place, Incarnation: c.Node.Incarnation,
+		User: ch.User(),
 	}
 }
 
@@ -67,6 +68,9 @@ func (ch *Charge) AuthorizeInbound(ctx context.Context, answerWithin time.Durati
 	p.Called, p.JoinedAt = c.Target.Number, c.Now().Add(answerWithin)
 	if c.Answered() {
 		p.JoinedAt = c.answeredAt
+	}
+	if contact := c.Target.Forwarding.Contact; contact != "" { // a callee pays, even if a colleague calls
+		p.User = cmp.Or(c.Node.Users.UserAt(ctx, p.CustomerID, contact), p.User)
 	}
 	ch.Stay, err = c.Node.Billing.AuthorizeForwarded(ctx, p, c.Payer.ServiceName)
 	return err

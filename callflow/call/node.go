@@ -94,6 +94,8 @@ type Node struct {
 	MOS       mediastats.Histogram // of finished stays
 	Handovers Handovers
 	Outcomes  Outcomes
+	// Users must be set before the first call.
+	Users Users
 
 	traces     traceWriter
 	challenges challenges

@@ -120,6 +120,9 @@ func (i *Identity) meet(p roster.Party) {
 		m.outage.notePeerSilence(p.Leg.Silence)
 	}
 	i.peer = p
+	if p.User != before.User {
+		c.Charge.TakenBy(p.User)
+	}
 	if p.Person() == before.Person() || p.Participant == "" || !i.isTold() {
 		return
 	}

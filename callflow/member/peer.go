@@ -73,6 +73,7 @@ func (m *Member) callPeer(a conference.Admission) {
 	want := conference.PeerCall(a.Room, a.Participant, a.Caller)
 	want.Over, want.Q850, want.Progress = p.cancelled.Done(), c.HangupCause, call.Progress(c)
 	want.Answered, want.Room.Forward.AudioCodec = c.Answered(), m.Identity.Codecs()
+	want.User = c.Charge.User().Name
 	want.Failed = func(e store.Ending) {
 		p.fail(e)
 		c.Leg.Wake()

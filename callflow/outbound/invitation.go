@@ -28,6 +28,8 @@ type Invitation struct {
 	// User is the SIP user that asks for the call, if any. It needs the right to call outside numbers, and its account pays in a
 	// two-party room.
 	User string `json:"-"`
+	// For is the SIP user that the usage record names if User is empty. It grants nothing; see recordUser.
+	For string `json:"-"`
 	// Caller is the party on whose behalf the call is made, if any.
 	Caller store.CallerIdentity `json:"-"`
 	// By names the originator in the trace.
@@ -128,7 +130,9 @@ type forkedCall struct {
 // beginStay begins the stay of a call that has been answered, or replaces it by that of the fork.
 func (f *forkedCall) beginStay(ctx context.Context, c *call.Call) {
 	if f.takeStay != nil {
-		if stay := f.takeStay(ctx, c.Charge.Stay.Participant, c.AnsweredAt()); stay != nil {
+		by := c.Charge.Stay.Participant
+		by.User = c.Charge.User()
+		if stay := f.takeStay(ctx, by, c.AnsweredAt()); stay != nil {
 			c.Charge.Stay = stay
 			return
 		}

@@ -37,6 +37,7 @@ func (d *Dialer) Invite(ctx context.Context, in Invitation) (store.CallID, error
 	in.id, in.Role = in.newCallID(), cmp.Or(in.Role, in.Room.GuestRole)
 	stay := d.Participant(in.Room, in.id, in.Role, in.shown.Number, target.Name)
 	stay.AccountID, stay.Concealed, stay.JoinedAt = payer.ID, in.Withheld, d.node.Clock.Now().Add(in.Waiting.ringTime())
+	stay.User = in.recordUser(ctx, d.config.Directory, target)
 	permit, err := d.Gate.Authorize(ctx, gate.Request{
 		Target: target, Stay: stay, Label: in.Room.Name, Hops: in.hops(), TwoParty: conference.PolicyOf(in.Room).TwoParty,
 		Counted: in.Origin == dialplan.FromAPI || in.Origin == dialplan.FromRoom, Covered: in.Waiting.covered,

@@ -34,7 +34,7 @@ func (s *Service) invite(c *call.Call, sub *subscription) {
 	m, to := member.Of(c), sub.to
 	in := outbound.Invitation{
 		Room: *m.Room(), Origin: dialplan.FromTransfer, To: dialplan.Any(to.URI), By: "participant " + string(m.Participant()),
-		Inviter: m.Options.Name, InviterNumber: s.dialer.InviterNumber(c.PublicName()),
+		Inviter: m.Options.Name, InviterNumber: s.dialer.InviterNumber(c.PublicName()), For: c.Party.User,
 		Joined:    func() { sub.notify(200) },
 		OnOutcome: func(e store.Ending) { sub.notify(statusOf(e)) },
 	}

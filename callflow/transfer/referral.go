@@ -1,6 +1,7 @@
 package transfer
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"net/url"
@@ -31,6 +32,7 @@ type Referral struct {
 	room    conference.Spec // whose account pays
 	callID  store.CallID
 	local   string // the number by which the peer knows us
+	user    store.RecordUser
 	dialog  *signaling.Dialog
 	// inside is set if the peer is one of our own phones or calls. It would dial the target in its own dial plan, at its own cost.
 	inside bool
@@ -40,6 +42,7 @@ type Referral struct {
 func (s *Service) NewReferral(c *call.Call, app store.Program) *Referral {
 	_, local := c.Numbers()
 	r := &Referral{service: s, app: app, room: *member.Of(c).Room(), callID: c.Row.ID, local: local, dialog: c.Leg.Dialog()}
+	r.user = c.Charge.User()
 	r.inside = c.Peer().Internal || c.Party.User != "" && c.Party.IMS == nil
 	return r
 }
@@ -119,6 +122,7 @@ func (r *Referral) authorize(to string) (permit *gate.Permit, contact signaling.
 		target.Kind = dialplan.SIPHost
 	}
 	stay := s.dialer.Participant(r.room, r.callID, store.RoleSpeaker, r.local, target.Name)
+	stay.User = cmp.Or(r.user, target.User.ForRecords())
 	permit, err = s.dialer.Gate.Authorize(ctx, gate.Request{Target: target, Stay: stay, Label: r.app.Name, Hops: 1})
 	return permit, contact, err
 }

@@ -140,9 +140,10 @@ func (r *retriever) authorize() error {
 	}
 	ctx, cancel := c.Node.StoreContext(context.Background())
 	defer cancel()
+	stay := dialer.Participant(*room, c.Row.ID, room.GuestRole, c.Party.User, c.Row.To)
+	stay.User = c.Charge.User()
 	permit, err := dialer.Gate.Authorize(ctx, gate.Request{
-		Target: dialplan.Target{Kind: dialplan.Service, Name: c.Row.To}, Label: room.Name, Hops: 1, TwoParty: true,
-		Stay: dialer.Participant(*room, c.Row.ID, room.GuestRole, c.Party.User, c.Row.To),
+		Target: dialplan.Target{Kind: dialplan.Service, Name: c.Row.To}, Label: room.Name, Hops: 1, TwoParty: true, Stay: stay,
 	})
 	if err != nil {
 		return err
