@@ -41,7 +41,7 @@ var (
 		"api.server":                         63,
 		"api/v1.Account":                     27,
 		"api/v1.Room":                        33,
-		"api/v1.XDR":                         31,
+		"api/v1.XDR":                         30,
 		"cmd/node/clustering.Cluster":        28,
 		"cmd/node/server.Node":               43,
 		"conference.Caller":                  31,
@@ -52,9 +52,9 @@ var (
 		"conference/roster.ParticipantState": 37,
 		"media/playout.Buffer":               38,
 		"media/session.Session":              26,
-		"store.Participant":                  27,
+		"store.Participant":                  28,
 		"store.Room":                         32,
-		"store.XDR":                          32,
+		"store.XDR":                          33,
 		"store/journal.Journal":              26,
 	}
 )

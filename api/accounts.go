@@ -98,7 +98,7 @@ func showAccount(ctx context.Context, db lookups, a store.Account) (*reply[v1.Ac
 func entryView(currency string) func(store.LedgerEntry) v1.LedgerEntry {
 	return func(e store.LedgerEntry) v1.LedgerEntry {
 		return v1.LedgerEntry{ID: string(e.ID), AccountID: string(e.AccountID), At: e.At, Kind: string(e.Kind), Amount: e.Amount,
-			Balance: e.Balance, Currency: currency, XDRID: string(e.XDR), Reason: e.Reason, Author: e.Author}
+			Balance: e.Balance, Currency: currency, XDRID: string(e.XDR), Reason: e.Reason, Parties: e.Parties, Author: e.Author}
 	}
 }
 
@@ -120,6 +120,9 @@ func (h accountResource) listAccounts(ctx context.Context, scope store.Scope, in
 func addAccount(ctx context.Context, d *draft, in *struct{ Body v1.NewAccount }) (*reply[v1.Account], error) {
 	b := in.Body
 	tariff, err := lookUpTariff(ctx, d, b.TariffID)
+	if err == nil {
+		err = checkTariff(ctx, d, "", tariff.ID)
+	}
 	if err != nil {
 		return nil, err
 	}
@@ -193,7 +196,9 @@ func limitAccount(ctx context.Context, d *draft, in *struct {
 		return nil, err
 	}
 	after := edit.Applied(a)
-	if err := cmp.Or(checkCallerID(ctx, d, a, edit.CallsFrom), checkCeiling(ctx, d.country, a, after)); err != nil {
+	err = cmp.Or(checkCallerID(ctx, d, a, edit.CallsFrom), checkCeiling(ctx, d.country, a, after),
+		checkTariff(ctx, d, a.TariffID, after.TariffID))
+	if err != nil {
 		return nil, err
 	}
 	if a.Blocked && !after.Blocked {

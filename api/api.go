@@ -170,6 +170,7 @@ func New(c Config) http.Handler {
 		registerInvitations, registerJoinLinks, registerCallLinks, registerConferences, registerParticipants, registerRecordings,
 		registerBreakoutRooms, registerPrompts, registerWebhooks, registerCalls, registerXDRs, registerUsage, registerCluster,
 		registerJournal, registerCodecs, registerTrail, registerSpreadsheets, registerStatements, registerRevenue, registerTranscripts,
+		registerCounts, registerPrices,
 		registerOffices, registerUserSettings, registerControlSocket, registerMailboxes, registerCallGroups, registerAgents,
 		registerPhoneAccounts, registerScripts, registerApplications, registerApplicationClients, registerLiveCalls, registerEvents,
 		registerPresence, registerUserCalls, registerPhoneSetup, registerSetup, registerBranding,

@@ -14,7 +14,7 @@ func corrected(x v1.XDR) v1.CorrectedXDR {
 			DurationSeconds: c.DurationSeconds, BilledSeconds: c.BilledSeconds, Amount: c.Amount, Cause: c.Cause}}
 }
 
-// correctionColumns are the columns of correctionRow. New ones are added at the end.
+// correctionColumns are the columns of correctionRow. New ones belong in ExtraColumns.
 func correctionColumns() []string {
 	return []string{"id", "corrected_at", "customer_id", "account_id", "currency", "difference", "old_amount", "new_amount", "old_ended_at",
 		"new_ended_at",

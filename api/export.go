@@ -25,6 +25,7 @@ type Export struct {
 	Format string `query:"format" enum:"csv,jsonl,xlsx" default:"csv" doc:"xlsx: a workbook of up to 100,000 records, with text cells only"`
 	After  string `query:"after" maxLength:"64" doc:"Resume after this id"`
 	Raw    bool   `query:"raw" doc:"CSV: do not escape text. By default, text that a spreadsheet would run as a formula gets a leading apostrophe"`
+	ExtraColumns
 }
 
 // form selects the exported content of a usage record.
@@ -38,15 +39,14 @@ func (h xdrResource) exportXDRs(ctx context.Context, in *struct {
 	Ordered
 	Export
 }) (*huma.StreamResponse, error) {
-	return h.exporter.export(ctx, in.Usage, in.Export, h.list(in.Ordered), form{csvColumns(), csvRow, func(x v1.XDR) any { return x }})
+	return h.exporter.export(ctx, in.Usage, in.Export, h.list(in.Ordered), form{csvColumns(), csvRow, in.record})
 }
 
 func (h xdrResource) exportCorrections(ctx context.Context, in *struct {
 	Usage
 	Export
 }) (*huma.StreamResponse, error) {
-	return h.exporter.export(ctx, in.Usage, in.Export, h.store.NewCorrections,
-		form{correctionColumns(), correctionRow, func(x v1.XDR) any { return corrected(x) }})
+	return h.exporter.export(ctx, in.Usage, in.Export, h.store.NewCorrections, form{correctionColumns(), correctionRow, in.correction})
 }
 
 // exporter writes usage records as CSV or XLSX.
@@ -62,6 +62,10 @@ func newExporter(s *server) exporter {
 }
 
 func (h exporter) export(ctx context.Context, usage Usage, how Export, list listing, what form) (*huma.StreamResponse, error) {
+	what, err := how.extend(what, auth.CallerOf(ctx))
+	if err != nil {
+		return nil, err
+	}
 	var scope store.Scope
 	var f store.XDRFilter
 	page := store.Page{After: how.After, Limit: maxPage}
@@ -152,7 +156,7 @@ func (w recordWriter) one(x v1.XDR) error {
 	return w.csv.Write(row)
 }
 
-// csvColumns are the columns of csvRow. New ones are added at the end.
+// csvColumns are the columns of csvRow. New ones belong in ExtraColumns.
 func csvColumns() []string {
 	return []string{"id", "conference_id", "room_id", "room_name", "customer_id", "account_id", "call_id", "service",
 		"caller", "called", "ingress_site", "ingress_node", "focus_site", "focus_node", "epoch",

@@ -53,6 +53,9 @@ var portalModules = map[string]string{
 	"views/player.js":     "get-recording download-recording remove-recording",
 	"views/prompts.js":    "list-prompts list-sentences add-prompt try-prompt hear-prompt remove-prompt",
 
+	"views/billing/counts.js":  "list-counts export-counts",
+	"views/accounts/prices.js": "list-prices",
+
 	"views/recordedvideo.js": "list-recorded-videos download-recorded-video",
 	"views/transcripts.js":   "list-transcripts get-transcript list-transcript-lines download-transcript remove-transcript",
 

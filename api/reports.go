@@ -56,6 +56,9 @@ type ReportFile struct {
 
 // send answers with a table whose first row has the names of the columns.
 func (f ReportFile) send(rows [][]string) (*huma.StreamResponse, error) {
+	if f.Format == "xlsx" && len(rows)-1 > maxRows {
+		return nil, problem.New(http.StatusUnprocessableEntity, "format xlsx: there are more than %d rows; use CSV", maxRows)
+	}
 	write, contentType := writeCSV, "text/csv; charset=utf-8; header=present"
 	if f.Format == "xlsx" {
 		write, contentType = writeWorkbook, workbookType

@@ -35,6 +35,7 @@ func (f *fixture) trade() {
 		f.must(err)
 		x.Service, x.RecordedAt, x.Amount = store.ServiceOutgoing, x.EndedAt, money.MustParse(c.amount)
 		x.Carrier, x.Cost, x.CostCurrency = "gateway", money.MustParse(c.cost), c.costCurrency
+		x.User = store.RecordUser{Key: "key", Name: "=ann"}
 		_, err = f.store.SettleStay(f.Context(), x)
 		f.must(err)
 	}
@@ -124,6 +125,12 @@ func TestBillingPages(t *testing.T) {
 
 	visit("/usage/2026-03")
 	inspect("usage", "Charges by day", "By room")
+	b.Evaluate("URL.createObjectURL = blob => { blob.text().then(text => window.exported = text); return 'javascript:' }")
+	b.Evaluate("document.querySelectorAll('[name^=with]').forEach(box => box.click())")
+	b.Click("main", "Export CSV")
+	b.Holds("window.exported?.includes('=ann,key,gateway,0.40,USD')")
+	b.Click("main", "Users and numbers")
+	inspect("counts", formulaName, "Export Excel")
 	b.Click("main", "Revenue")
 	inspect("revenue", "$1.68", "$0.40", "$1.28", "1 call without a price", "-$1.00", formulaName)
 	b.Type("[type=search]", "two")
@@ -138,7 +145,6 @@ func TestBillingPages(t *testing.T) {
 	inspect("statement", "Statement for March 2026", formulaName, "All accounts in USD", "$186.37", "Rounding", "<i>overpaid</i>")
 	b.Click("main", "Show exact amounts")
 	inspect("exact", "$186.372")
-	b.Evaluate("URL.createObjectURL = blob => { blob.text().then(text => window.exported = text); return 'javascript:' }")
 	b.Click("main", "Export CSV")
 	b.Holds("window.exported.includes('closing-balance,,0,0,USD,86.432,86.43')")
 	b.Click("main", "account branch")
@@ -155,6 +161,10 @@ func TestBillingPages(t *testing.T) {
 	b.Open(f.server.URL + "/console/#/statements/2026-04")
 	b.Shows("Statement for April 2026", "$186.37", "Preliminary")
 	b.Hides("Revenue")
+	visit("/accounts/" + string(f.one.account.ID))
+	b.Shows("outgoing call from")
+	b.Click("main", "Prices")
+	inspect("prices", "Prices of account one", "All numbers", "$0.03")
 	visit("/conferences/" + string(second.conference.ID))
 	inspect("ended", "This conference has ended", "$0.06")
 }

@@ -114,9 +114,6 @@ func (h revenue) export(ctx context.Context, in *struct {
 	if err != nil {
 		return nil, err
 	}
-	if in.Format == "xlsx" && len(list) > maxRows {
-		return nil, problem.New(http.StatusUnprocessableEntity, "format xlsx: there are more than %d rows; use CSV", maxRows)
-	}
 	rows := [][]string{{"month", "zone", "customer", "records", "duration_seconds", "currency", "revenue", "cost", "margin", "other_costs",
 		"calls_without_cost", "customer_id"}}
 	for _, r := range list {

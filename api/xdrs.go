@@ -92,7 +92,8 @@ func xdrView(x store.XDR) v1.XDR {
 		StartedAt: x.StartedAt, EndedAt: x.EndedAt, DurationSeconds: int64(x.Duration / time.Second),
 		WaitedSeconds: int64(x.Waited / time.Second), BilledSeconds: int64(x.Billed / time.Second), Rate: rateView(x.Currency)(x.Rate),
 		Amount: x.Amount, Currency: x.Currency, Cause: string(x.Cause), Quality: x.Quality, Inbound: scoreView(x.Inbound),
-		Outbound: scoreView(x.Outbound), RecordedAt: x.RecordedAt, Provisional: x.Provisional, Correction: correctionView(x.Correction)}
+		Outbound: scoreView(x.Outbound), RecordedAt: x.RecordedAt, Provisional: x.Provisional, Correction: correctionView(x.Correction),
+		RecordUser: v1.RecordUser{User: x.User.Name, UserID: x.User.Key}}
 }
 
 // xdrFor shows a record, to operators with what its carrier charges.

@@ -124,5 +124,6 @@ type LedgerEntry struct {
 	Currency  string       `json:"currency"`
 	XDRID     string       `json:"xdrId,omitempty" doc:"The xDR that was charged"`
 	Reason    string       `json:"reason,omitempty"`
+	Parties   string       `json:"parties,omitempty" doc:"Who called whom, read from the xDR for as long as that has it"`
 	Author    string       `json:"author"`
 }

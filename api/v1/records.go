@@ -72,37 +72,49 @@ type CallStep struct {
 
 // XDR is one rated usage record: one participant's stay, whose id it has.
 type XDR struct {
-	ID              string          `json:"id"`
-	ConferenceID    string          `json:"conferenceId"`
-	RoomID          string          `json:"roomId"`
-	RoomName        string          `json:"roomName"`
-	CustomerID      string          `json:"customerId"`
-	AccountID       string          `json:"accountId"`
-	CallID          string          `json:"callId"`
-	Service         string          `json:"service"`
-	Caller          string          `json:"caller"`
-	Called          string          `json:"called"`
-	Ingress         Place           `json:"ingress"`
-	Focus           Place           `json:"focus"`
-	Epoch           uint64          `json:"epoch"`
-	StartedAt       time.Time       `json:"startedAt"`
-	EndedAt         time.Time       `json:"endedAt"`
-	DurationSeconds int64           `json:"durationSeconds"`
-	WaitedSeconds   int64           `json:"waitedSeconds,omitempty" doc:"Initial part of the duration spent waiting for the moderator, free of charge"`
-	BilledSeconds   int64           `json:"billedSeconds" doc:"The rest of the duration, rounded up to started intervals"`
-	Rate            Rate            `json:"rate"`
-	Amount          money.Amount    `json:"amount" example:"0.90"`
-	Currency        string          `json:"currency"`
-	Cause           string          `json:"cause"`
-	Carrier         string          `json:"carrier,omitempty" doc:"Carrier of an outbound call. Shown to operators only, as is its cost"`
-	Cost            *money.Amount   `json:"cost,omitempty" doc:"The carrier's cost per minute. Absent if unknown"`
-	CostCurrency    string          `json:"costCurrency,omitempty"`
-	Inbound         Score           `json:"inbound,omitzero" doc:"Audio from the caller. Absent if unknown"`
-	Outbound        Score           `json:"outbound,omitzero" doc:"Audio to the caller, from the endpoint's RTCP reports. Absent without them"`
-	Quality         json.RawMessage `json:"quality,omitempty" doc:"Media quality of the stay"`
-	RecordedAt      time.Time       `json:"recordedAt"`
-	Provisional     bool            `json:"provisional,omitempty" doc:"The call's node was lost, so the record is based on other nodes' data"`
-	Correction      Correction      `json:"correction,omitzero" doc:"The actual stay, as reported by the node after its return. Absent if there is no correction"`
+	ID              string       `json:"id"`
+	ConferenceID    string       `json:"conferenceId"`
+	RoomID          string       `json:"roomId"`
+	RoomName        string       `json:"roomName"`
+	CustomerID      string       `json:"customerId"`
+	AccountID       string       `json:"accountId"`
+	CallID          string       `json:"callId"`
+	Service         string       `json:"service"`
+	Caller          string       `json:"caller"`
+	Called          string       `json:"called"`
+	Ingress         Place        `json:"ingress"`
+	Focus           Place        `json:"focus"`
+	Epoch           uint64       `json:"epoch"`
+	StartedAt       time.Time    `json:"startedAt"`
+	EndedAt         time.Time    `json:"endedAt"`
+	DurationSeconds int64        `json:"durationSeconds"`
+	WaitedSeconds   int64        `json:"waitedSeconds,omitempty" doc:"Initial part of the duration spent waiting for the moderator, free of charge"`
+	BilledSeconds   int64        `json:"billedSeconds" doc:"The rest of the duration, rounded up to started intervals"`
+	Rate            Rate         `json:"rate"`
+	Amount          money.Amount `json:"amount" example:"0.90"`
+	Currency        string       `json:"currency"`
+	Cause           string       `json:"cause"`
+	RecordUser
+	CarrierCost
+	Inbound     Score           `json:"inbound,omitzero" doc:"Audio from the caller. Absent if unknown"`
+	Outbound    Score           `json:"outbound,omitzero" doc:"Audio to the caller, from the endpoint's RTCP reports. Absent without them"`
+	Quality     json.RawMessage `json:"quality,omitempty" doc:"Media quality of the stay"`
+	RecordedAt  time.Time       `json:"recordedAt"`
+	Provisional bool            `json:"provisional,omitempty" doc:"The call's node was lost, so the record is based on other nodes' data"`
+	Correction  Correction      `json:"correction,omitzero" doc:"The actual stay, as reported by the node after its return. Absent if there is no correction"`
+}
+
+// RecordUser is the SIP user of a usage record.
+type RecordUser struct {
+	User   string `json:"user,omitempty" doc:"The paying customer's SIP user who made or took the call, by its name at the time"`
+	UserID string `json:"userId,omitempty" doc:"Identifies that user within its customer, even after a change of name"`
+}
+
+// CarrierCost is what the call of a usage record costs the operator.
+type CarrierCost struct {
+	Carrier      string        `json:"carrier,omitempty" doc:"Carrier of an outbound call. Shown to operators only, as is its cost"`
+	Cost         *money.Amount `json:"cost,omitempty" doc:"The carrier's charge for the call. Absent if unknown"`
+	CostCurrency string        `json:"costCurrency,omitempty"`
 }
 
 // Correction has the final values of a provisional usage record. The difference of the amounts is a separate ledger entry.
@@ -125,6 +137,8 @@ type CorrectedXDR struct {
 	Difference  money.Amount `json:"difference" doc:"New amount minus old amount; negative if the account was refunded" example:"-0.90"`
 	Old         Outcome      `json:"old" doc:"Values in the xDR"`
 	New         Outcome      `json:"new" doc:"Corrected values"`
+	RecordUser
+	CarrierCost
 }
 
 // Outcome is how a stay ended, and what it cost.

@@ -44,6 +44,9 @@ export const pages = Object.entries({
     { name: 'usage', title: 'Billing', icon: 'usage', roles: all, module: () => import('./views/usage.js') },
     { name: 'statements', title: 'Statements', parent: 'usage', roles: all, module: () => import('./views/billing/statements.js') },
     { name: 'revenue', title: 'Revenue', parent: 'usage', roles: operator, module: () => import('./views/billing/revenue.js') },
+    { name: 'counts', title: 'Users and numbers', parent: 'usage', roles: operator, module: () => import('./views/billing/counts.js') },
+    { name: 'prices', title: 'Prices', parent: 'accounts', roles: customer, module: () => import('./views/accounts/prices.js') },
+    { name: 'prices', title: 'Prices', parent: 'customers', roles: operator, module: () => import('./views/accounts/prices.js') },
     { name: 'spreadsheets', title: 'Spreadsheets', roles: ['customer', 'operator'], module: () => import('./views/spreadsheets.js') },
   ],
   Network: [

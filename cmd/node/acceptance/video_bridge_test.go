@@ -5,6 +5,7 @@ import (
 	"context"
 	"net"
 	"net/netip"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -132,7 +133,13 @@ func TestVideoBetweenTwoParties(t *testing.T) {
 	hasPhones(t, ctx, a1, "bob", 1)
 	charged := func() bool {
 		c.balanced()
-		return strings.Contains(command(t, ctx, a2, "xdrs", "list"), "video")
+		records := command(t, ctx, a2, "xdrs", "list")
+		for line := range strings.Lines(records) {
+			if _, user, found := strings.Cut(line, " video"); found && !slices.Contains([]string{"ann", "bob", "cat"}, strings.TrimSpace(user)) {
+				t.Errorf("a video record lacks its user: %s", line)
+			}
+		}
+		return strings.Contains(records, "video")
 	}
 
 	t.Log("a camera is refused")

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"net/http"
+	"strings"
 	"time"
 
 	"github.com/google/uuid"
@@ -26,7 +27,7 @@ its ledger, whose entries are never changed. Name an account by its id or name.`
 					"A balance is the first ledger entry of a new account. It never changes an account that exists."),
 				listAccounts(c), one.show(c), addAccount(c), limitAccount(c), one.block(c, "conclave accounts edit %q --blocked=false"),
 				one.remove(c, `An account cannot be removed while it has a balance, active calls, rooms, SIP users, numbers
-or callbacks. Its ledger and its usage records are kept, with its name.`), one.restore(c), ledger(c),
+or callbacks. Its ledger and its usage records are kept, with its name.`), one.restore(c), ledger(c), listPrices(c),
 
 				entryCommand(c, "top-up", "top-ups", "Add money", `conclave accounts top-up conf1234 50.00 --reason "invoice 2026-0017"`),
 				entryCommand(c, "refund", "refunds", "Pay money back", `conclave accounts refund conf1234 20.00 --reason "contract ended"`),
@@ -159,7 +160,7 @@ func ledger(c *connection) *cobra.Command {
 			q.addBool("newest", newest)
 			list := limited[v1.LedgerEntry](t, client.Path("accounts", t.args[0], "entries"), q, limit)
 			return table(t.printer, list, "AT KIND AMOUNT BALANCE CURRENCY AUTHOR REASON RECORD", func(e v1.LedgerEntry) []any {
-				return []any{e.At, e.Kind, e.Amount, e.Balance, e.Currency, e.Author, e.Reason, e.XDRID}
+				return []any{e.At, e.Kind, e.Amount, e.Balance, e.Currency, e.Author, strings.TrimSpace(e.Reason + " " + e.Parties), e.XDRID}
 			})
 		})}
 	cmd.Flags().BoolVar(&newest, "newest", false, "list the newest first")

@@ -20,7 +20,7 @@ var ErrLedger = errors.New("something does not add up")
 func billingCommand() *cobra.Command {
 	return group("billing", "Show statements and revenue, verify the ledgers, and settle lost nodes", "",
 		func(c *connection) []*cobra.Command {
-			return []*cobra.Command{showStatement(c), listRevenue(c), verifyLedgers(c), settleLost(c)}
+			return []*cobra.Command{showStatement(c), listRevenue(c), listCounts(c), verifyLedgers(c), settleLost(c)}
 		})
 }
 

@@ -232,3 +232,20 @@ func TestNewRecordsOfAnEarlierVersion(t *testing.T) {
 		t.Errorf("%d records of %s", n, sum)
 	}
 }
+
+func TestAContinuedExportKeepsItsColumns(t *testing.T) {
+	c := newCarrier(t)
+	c.stay("1.00", false)
+	args := []string{"--new", "--file", c.file("all.csv")}
+	c.must(c.export(append(args, "--with-user")...))
+	c.stay("2.00", false)
+	for fix, flags := range map[string][]string{"add --with-user": nil, "leave --with-cost out": {"--with-user", "--with-cost"}} {
+		if err := c.export(append(args, flags...)...); err == nil || !strings.Contains(err.Error(), fix) {
+			t.Errorf("%v: %v", flags, err)
+		}
+	}
+	c.must(c.export(append(args, "--with-user")...))
+	if records, sum := c.sums("all.csv", "amount"); records != 2 || sum != 3*money.Unit {
+		t.Errorf("%d records of %s", records, sum)
+	}
+}

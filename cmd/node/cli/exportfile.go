@@ -10,6 +10,7 @@ import (
 	"maps"
 	"math"
 	"os"
+	"slices"
 	"strings"
 	"syscall"
 )
@@ -48,6 +49,9 @@ func exportToFile(t task, e export, q query, format, name string, m mode) (err e
 	q = query{maps.Clone(q.Values)}
 	if m != whole {
 		last, err := e.truncatePartial(f, format)
+		if err == nil && last != "" && format == "csv" {
+			err = sameColumns(f, q)
+		}
 		if err != nil {
 			return fmt.Errorf("resume %s: %w", name, err)
 		}
@@ -58,6 +62,23 @@ func exportToFile(t task, e export, q query, format, name string, m mode) (err e
 	}
 	if err := f.Sync(); err != nil {
 		return fmt.Errorf("write %s: %w", name, err)
+	}
+	return nil
+}
+
+// sameColumns returns an error unless a CSV file has exactly the optional columns that a query asks for.
+func sameColumns(f io.ReaderAt, q query) error {
+	header, err := csv.NewReader(io.NewSectionReader(f, 0, math.MaxInt64)).Read()
+	if err != nil {
+		return err
+	}
+	for _, c := range []struct{ column, parameter string }{{"user", "withUser"}, {"cost", "withCost"}} {
+		switch has, asked := slices.Contains(header, c.column), q.Get(c.parameter) == "true"; {
+		case has && !asked:
+			return fmt.Errorf("it has the column %s: add --with-%[1]s", c.column)
+		case asked && !has:
+			return fmt.Errorf("it lacks the column %s: leave --with-%[1]s out, or begin another file", c.column)
+		}
 	}
 	return nil
 }

@@ -153,3 +153,30 @@ carriers charge in another currency. UNPRICED counts the calls whose carrier had
 	cmd.Flags().StringVar(&customer, "customer", "", "only this `CUSTOMER`: id or name")
 	return cmd
 }
+
+func listCounts(c *connection) *cobra.Command {
+	var report reportFlags
+	var customer string
+	cmd := &cobra.Command{Use: "counts", Short: "Show or export a month's counts of SIP users and numbers", Args: cobra.NoArgs,
+		Long: `Shows how many SIP users and access numbers each customer had at the month's start, at its end,
+and at most. Later removals do not change a past month.`,
+		Example: "  conclave billing counts --month 2026-03 --file counts.csv",
+		RunE: c.run(func(t task) error {
+			q := report.query()
+			if err := q.addCustomer(t, customer); err != nil {
+				return err
+			}
+			if report.file != "" {
+				return report.export(t, "/counts", q)
+			}
+			return table(t.printer, limited[v1.CustomerCounts](t, "/counts", q, 0),
+				"MONTH CUSTOMER USERS-OPENING USERS-CLOSING USERS-PEAK NUMBERS-OPENING NUMBERS-CLOSING NUMBERS-PEAK",
+				func(r v1.CustomerCounts) []any {
+					u, n := r.Users, r.Numbers
+					return []any{r.Month, r.CustomerName, u.Opening, u.Closing, u.Peak, n.Opening, n.Closing, n.Peak}
+				})
+		})}
+	report.flags(cmd)
+	cmd.Flags().StringVar(&customer, "customer", "", "only this `CUSTOMER`: id or name")
+	return cmd
+}

@@ -32,11 +32,7 @@ an effective date. A call that began earlier keeps its price.`,
 					q := newQuery()
 					q.add("search", search)
 					return table(t.printer, client.List[v1.Rate](t, t.node, client.Path("tariffs", t.args[0], "rates"), q.Values),
-						"SERVICE PREFIX FROM PER-MINUTE FIRST-SECONDS NEXT-SECONDS CURRENCY BESIDES NAME",
-						func(v v1.Rate) []any {
-							return []any{v.Service, v.Prefix, v.From, cmp.Or(v.State, v.PerMinute.String()), v.FirstSeconds, v.NextSeconds,
-								v.Currency, rateExtras(v), v.Name}
-						})
+						rateHeadings, rateCells)
 				})}
 			rates.Flags().StringVar(&search, "search", "", "only rates with this `TEXT` in their name, or for this prefix or number")
 			one := resource[v1.Tariff]{group: "tariffs", one: "tariff"}
@@ -45,6 +41,13 @@ Past charges are not affected.`), one.restore(c), waiting(c), rates, setRate(c),
 				endRate(c, "block", v1.RateBlocked, "Refuse outgoing calls to a prefix, even if a shorter one has a rate"),
 				endRate(c, "remove-prefix", v1.RateRemoved, "End the rate or block of a prefix, so that a shorter one applies")}
 		})
+}
+
+const rateHeadings = "SERVICE PREFIX FROM PER-MINUTE FIRST-SECONDS NEXT-SECONDS CURRENCY BESIDES NAME"
+
+func rateCells(v v1.Rate) []any {
+	price := cmp.Or(v.State, v.PerMinute.String())
+	return []any{v.Service, v.Prefix, v.From, price, v.FirstSeconds, v.NextSeconds, v.Currency, rateExtras(v), v.Name}
 }
 
 // rateExtras describes a rate's terms other than its price per minute.

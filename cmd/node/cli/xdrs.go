@@ -52,11 +52,11 @@ func listXDRs(c *connection) *cobra.Command {
 				return err
 			}
 			return table(t.printer, limited[v1.XDR](t, "/xdrs", q, limit),
-				"ID ROOM CALLER CALLED STARTED SECONDS BILLED AMOUNT CURRENCY CAUSE SERVICE",
+				"ID ROOM CALLER CALLED STARTED SECONDS BILLED AMOUNT CURRENCY CAUSE SERVICE USER",
 				func(x v1.XDR) []any {
 					x = withCorrection(x)
 					return []any{x.ID, x.RoomName, x.Caller, x.Called, x.StartedAt, x.DurationSeconds, x.BilledSeconds, x.Amount, x.Currency,
-						x.Cause, x.Service}
+						x.Cause, x.Service, x.User}
 				})
 		})}
 	usage.flags(cmd)
@@ -82,7 +82,7 @@ func showXDR(c *connection) *cobra.Command {
 func exportXDRs(c *connection) *cobra.Command {
 	var usage usageFlags
 	var format, file, corrected string
-	var resume, news, raw bool
+	var resume, news, raw, withUser, withCost bool
 	cmd := &cobra.Command{Use: "export", Short: "Export usage records as CSV, JSON lines or for a spreadsheet", Args: cobra.NoArgs,
 		Long: `Writes one record per line, to standard output or a file. An interrupted export to a file
 continues with --resume.
@@ -98,13 +98,15 @@ file and the column difference in the second.`,
 		Example: `  conclave xdrs export --from 2026-03-01 --to 2026-04-01 --file march.csv
   conclave xdrs export --from 2026-03-01 --to 2026-04-01 --file march.csv --resume
   conclave xdrs export --from 2026-03-01 --to 2026-04-01 --format xlsx --file march.xlsx
-  conclave xdrs export --new --file all.csv
+  conclave xdrs export --new --with-user --with-cost --file all.csv
   conclave xdrs export --account conf1234 --format jsonl | jq .amount`,
 		RunE: c.run(func(t task) error {
 			q, err := usage.query(t)
 			if err != nil {
 				return err
 			}
+			q.addBool("withUser", withUser)
+			q.addBool("withCost", withCost)
 			if format == "xlsx" {
 				if file == "" || resume || news {
 					return fmt.Errorf("--format xlsx writes a complete file: name it with --file, without --resume and --new")
@@ -133,6 +135,8 @@ file and the column difference in the second.`,
 	usage.flags(cmd)
 	cmd.Flags().StringVar(&format, "format", "csv", "csv, jsonl or xlsx")
 	cmd.Flags().StringVar(&file, "file", "", "`FILE` to write; it must not exist yet, unless --resume is given")
+	cmd.Flags().BoolVar(&withUser, "with-user", false, "add the columns user and user_id: the SIP user who made or took the call")
+	cmd.Flags().BoolVar(&withCost, "with-cost", false, "add the columns carrier, cost and cost_currency; only for operators")
 	cmd.Flags().BoolVar(&raw, "raw", false, "CSV: write all texts unescaped, even those that a spreadsheet would run as formulas")
 	cmd.Flags().BoolVar(&news, "new", false, "append the records that arrived since the file was written; create the file if it does "+
 		"not exist")

@@ -1,5 +1,6 @@
 import { get, me, path } from '../api.js';
 import { h, table, word } from '../dom.js';
+import { tick } from '../forms.js';
 import { query } from '../listing.js';
 import { head, panel, facts, link } from '../parts.js';
 import { bars, moneyScale } from '../plot.js';
@@ -39,7 +40,7 @@ export function draw({ at, m, filter, accounts, days, totals, rooms, name }) {
         facts([['Charged', figure(money(t.amount, t.currency))], ['Time', figure(span(t.durationSeconds))],
           ['Calls', figure(number(t.stays))], ...t.videoSeconds > 0 ? [['Video', figure(span(t.videoSeconds))]] : []]),
         plot(m, t.currency, days.filter(d => d.currency === t.currency))]),
-      h('div', { class: 'actions' }, exportButtons('/xdrs/export', filter, `Usage ${m.text}`))]),
+      h('div', { class: 'actions' }, exports(filter, `Usage ${m.text}`))]),
     rooms.length > 0 && panel('By room', table(rooms.length === topRooms ? `The ${topRooms} rooms with the highest charges` : '', [
       ['Room', u => u.roomId ? link(path('conferences', 'past', u.roomId), u.roomName) : 'Calls without a room'],
       ['Calls', u => number(u.stays), 'number'],
@@ -48,6 +49,16 @@ export function draw({ at, m, filter, accounts, days, totals, rooms, name }) {
       ['Charged', u => money(u.amount, u.currency), 'number'],
     ], rooms.map(u => ({ id: u.roomId + u.currency, ...u })), '')),
   ];
+}
+
+/** The export's optional columns, as parameters of the API. */
+const extras = { withUser: '', withCost: '' };
+
+function exports(filter, name) {
+  const option = (key, title) =>
+    tick(title, key, Boolean(extras[key]), { onchange: e => { extras[key] = e.target.checked ? 'true' : ''; } });
+  return [exportButtons('/xdrs/export', () => ({ ...filter, ...extras, ...me.role !== 'operator' && { withCost: '' } }), name),
+    option('withUser', 'With SIP users'), me.role === 'operator' && option('withCost', 'With carriers and costs')];
 }
 
 const balance = a => h('section', { class: 'card', key: a.id },

@@ -28,7 +28,7 @@ export function draw({ account: a, entries }) {
   return [
     isOperator() ? breadcrumbs(['/customers', 'Customers'], [path('customers', a.customerId), a.customerName])
       : breadcrumbs(['/accounts', 'Accounts']),
-    head(a.name, isOperator() && actions(a)),
+    head(a.name, !a.removedAt && link(path('prices', a.id), 'Prices', { class: 'button' }), isOperator() && actions(a)),
     h('section', { class: 'panel', 'aria-label': 'Balance' }, balance(a)),
     actionPanel('Settings', editable && button('Edit settings', () => editSettings(a)), settings(a)),
     actionPanel('Outbound calls', editable && button('Edit limits', () => editCallLimits(a)), callLimits(a)),

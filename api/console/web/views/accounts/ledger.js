@@ -15,7 +15,7 @@ const kinds = { usage: 'Call', 'top-up': 'Top-up', refund: 'Refund', adjustment:
 export const ledgerColumns = [
   ['Type', e => kinds[e.kind] ?? e.kind],
   ['Time', e => time(e.at)],
-  ['Reason', e => e.reason],
+  ['Reason', e => e.parties ? `${e.reason} ${e.parties}` : e.reason],
   ['By', e => e.kind === 'usage' ? '' : e.author],
   ['Amount', e => exact(e.amount, e.currency), 'number'],
   ['Balance', e => exact(e.balance, e.currency), 'number'],

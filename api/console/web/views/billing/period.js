@@ -56,7 +56,8 @@ export const monthName = (month, options = { month: 'long', year: 'numeric' }) =
 
 /** @type {(page: string, at: Address) => unknown} */
 export function tabs(page, { customer, month }) {
-  const titles = { usage: 'Usage', statements: 'Statements', ...me.role === 'operator' && { revenue: 'Revenue' } };
+  const titles = { usage: 'Usage', statements: 'Statements',
+    ...me.role === 'operator' && { revenue: 'Revenue', counts: 'Users and numbers' } };
   return h('nav', { class: 'views', 'aria-label': 'Billing' }, Object.entries(titles).map(([name, title]) =>
     link(path(name, ...customer ? ['of', customer] : [], month), title, { 'aria-current': name === page && 'page' })));
 }
@@ -81,9 +82,12 @@ export function zoneChooser() {
     ['UTC', localZone].map(zone => h('option', { value: zone, selected: zone === reportZone() }, zone))));
 }
 
-/** @type {(path: string, parameters: Record<string, string | undefined>, name: string) => unknown[]} */
+/** @typedef {Record<string, string | undefined>} Query */
+
+/** @type {(path: string, parameters: Query | (() => Query), name: string) => unknown[]} */
 export const exportButtons = (path, parameters, name) => Object.entries({ csv: 'CSV', xlsx: 'Excel' }).map(([format, title]) =>
   button(`Export ${title}`, async () => {
-    save(await (await request('GET', path + query({ ...parameters, format }))).blob(), `${name}.${format}`);
+    const chosen = typeof parameters === 'function' ? parameters() : parameters;
+    save(await (await request('GET', path + query({ ...chosen, format }))).blob(), `${name}.${format}`);
     return false;
   }));

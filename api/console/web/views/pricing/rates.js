@@ -18,6 +18,8 @@ import { editRate, removeRate } from './rateform.js';
  * @property {string} [name]
  * @property {'blocked' | 'removed'} [state]
  * @property {boolean} [scheduled]
+ * @property {boolean} [unpriced] only in an account's prices
+ * @property {boolean} [freeWaiting] likewise
  * @property {string} perMinute
  * @property {number} firstSeconds
  * @property {number} nextSeconds
@@ -48,6 +50,7 @@ export async function loadRates(tariff, history) {
  * @param {string} currency
  */
 export function price(r, currency) {
+  if (r.unpriced) return word('No rate', 'soft');
   if (r.state) return r.state === 'blocked' ? word('Blocked', 'bad') : word('Removed', 'soft');
   return exact(r.perMinute, currency);
 }
@@ -64,10 +67,22 @@ export function billing(r, currency) {
     r.most && `at most ${exact(r.most, currency)}`,
     r.freeSeconds && `first ${r.freeSeconds} s free`,
     r.graceSeconds && `free up to ${r.graceSeconds} s`,
+    r.freeWaiting && 'waiting for the moderator is free',
     ...(r.periods ?? []).map(p => `${exact(p.perMinute, currency)} ${p.when} (${r.zone ?? 'UTC'})`),
   ].filter(Boolean);
-  return r.state ? '' : h('div', { class: 'terms' }, `${r.firstSeconds}/${r.nextSeconds}`, terms.map(term => h('small', null, term)));
+  if (r.state || r.unpriced) return '';
+  return h('div', { class: 'terms' }, `${r.firstSeconds}/${r.nextSeconds}`, terms.map(term => h('small', null, term)));
 }
+
+/** @type {(currency: string) => import('../../listing.js').Column<Rate>[]} */
+export const rateColumns = currency => [
+  ['Prefix', r => prefixText(r.prefix), 'nowrap'],
+  ['Destination', r => r.name],
+  ['Service', r => services[r.service].replace(' calls', '')],
+  ['Per minute', r => price(r, currency), 'number'],
+  ['Billing', r => billing(r, currency)],
+  ['Effective', r => r.scheduled ? h('div', null, time(r.from), h('small', null, word('Scheduled', 'warn'))) : time(r.from) || 'Always'],
+];
 
 /**
  * @param {Tariff} t
@@ -84,15 +99,7 @@ function buttons(t, r) {
  * @param {boolean} history
  */
 export function drawRates(t, page, history) {
-  /** @type {import('../../listing.js').Column<Rate>[]} */
-  const columns = [
-    ['Prefix', r => prefixText(r.prefix), 'nowrap'],
-    ['Destination', r => r.name],
-    ['Service', r => services[r.service].replace(' calls', '')],
-    ['Per minute', r => price(r, t.currency), 'number'],
-    ['Billing', r => billing(r, t.currency)],
-    ['Effective', r => r.scheduled ? h('div', null, time(r.from), h('small', null, word('Scheduled', 'warn'))) : time(r.from) || 'Always'],
-  ];
+  const columns = rateColumns(t.currency);
   if (!history && !t.removedAt) columns.push(['', r => buttons(t, r)]);
   const empty = ['This tariff has no rates. Conferences and outbound calls need one. Add a rate, or ',
     link(path('tariffs', t.id, 'import'), 'import a price list'), '.'];
