@@ -50,17 +50,21 @@ func sendAnswer(d *Dialer, to store.Place, r Ringing, report Rung, waits func() 
 			return false, errOrphaned
 		}
 		// A node that has stalled refuses while its waiting caller rejoins, or is at another node.
-		if node, queued := d.node.Activity.NodeOf(r.Waiting); err == nil && (wanted || !queued || first && node == to) {
+		node, queued := d.node.Activity.NodeOf(r.Waiting)
+		if err == nil && (wanted || !queued || first && node == to) {
 			return wanted, nil
 		}
 		if r.Waiting != "" && claimElsewhere(d, to, r) {
 			return false, errOrphaned
 		}
-		if waits != nil && d.config.Silent.Excuses(to.Site, time.Since(began)) {
+		silent := d.config.Silent.Excuses(to.Site, time.Since(began))
+		// The caller may follow its place in the queue seconds later, as with a service address.
+		failsOver := queued && node != to && time.Since(began) < call.PartitionGrace
+		if waits != nil && (silent || failsOver) {
 			if !waits() {
 				break
 			}
-			parted, end = true, time.Now().Add(call.StallGrace)
+			parted, end = parted || silent, time.Now().Add(call.StallGrace)
 		}
 		time.Sleep(reportPause)
 	}
