@@ -126,6 +126,7 @@ func (b *recordBook) write(p *pipeline) {
 		SET corrected_at = v.at, corrected_ended_at = v.ended_at, corrected_duration_s = v.duration_s, corrected_billed_s = v.billed_s,
 		corrected_amount = v.amount, corrected_cause = v.cause, cost = v.cost, waited_s = v.waited_s,
 		carrier = COALESCE(NULLIF(v.carrier, ''), xdr.carrier), cost_currency = COALESCE(NULLIF(v.cost_currency, ''), xdr.cost_currency),
-		user_key = COALESCE(NULLIF(xdr.user_key, ''), v.user_key), user_name = COALESCE(NULLIF(xdr.user_name, ''), v.user_name)
+		user_key = CASE WHEN xdr.user_key = '' AND anonymized = 0 THEN v.user_key ELSE xdr.user_key END,
+		user_name = CASE WHEN xdr.user_name = '' AND anonymized = 0 THEN v.user_name ELSE xdr.user_name END
 		FROM v WHERE xdr.id = v.id AND xdr.id IN (SELECT id FROM v) AND corrected_at = 0`)
 }

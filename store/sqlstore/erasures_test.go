@@ -311,10 +311,36 @@ func TestErasureKeepsToItsReach(t *testing.T) {
 		f.lacks("Alice", "in ally")
 		unchanged()
 
-		f.erase(personal.Subject{Kind: personal.Customer, Customer: customer}, false)
+		if e := f.erase(personal.Subject{Kind: personal.Customer, Customer: customer}, false); e.State != personal.Waiting {
+			f.Errorf("it does not wait for the running conference: %+v", e)
+		}
+		f.must(f.s.CloseConference(f.Context(), f.conference.ID, f.clock.Now(), "empty"))
+		f.clock.Advance(time.Minute)
+		f.work()
 		f.lacks("Withheld", "ally")
 		if !f.removed(r) {
 			f.Error("the customer's recording is kept")
+		}
+	})
+}
+
+func TestErasureOfAUserSparesNamesakes(t *testing.T) {
+	onErasing(t, func(f erasing) {
+		const name = "conferencing"
+		taken := f.call(evesNumber, "Eve", t0)
+		p, x, user := &taken.Stays[0].Participant, &taken.Ends[0], store.RecordUser{Key: "callee-key", Name: "callee"}
+		p.Concealed, x.Concealed, p.User, x.User = true, true, user, user
+		r := f.record(f.deliver(taken), t0, t0.Add(time.Minute))
+		f.must(execute(f.Context(), f.s, "remove the room", "UPDATE recording SET room_id = 'removed', room_name = $1", name),
+			execute(f.Context(), f.s, "another customer's change",
+				"INSERT INTO revision ("+revisionColumns+") VALUES ('foreign', 1, 1, '', '', '', $1)", name))
+		defer f.keeps("ledger_entry", "foreign")()
+		s := personal.Salt("salt").User(p.CustomerID, user.Key, name)
+		s.Customer = p.CustomerID
+		f.erase(s, false)
+		f.lacks("callee")
+		if f.removed(r) {
+			f.Error("the recording of a room with the user's name is removed")
 		}
 	})
 }

@@ -41,8 +41,9 @@ type personalRow struct {
 // party is somebody who has taken part.
 type party struct{ name, user, withheld string }
 
+// hides reports whether the subject is the one who has withheld a number. The user of a usage record may be its other party.
 func (p party) hides(s personal.Subject) bool {
-	return !s.SeesWithheld && s.Kind != personal.Customer && p.withheld != "" && (s.Is(p.withheld) || s.HasKey(p.user))
+	return !s.SeesWithheld && s.Kind != personal.Customer && p.withheld != "" && (s.Is(p.withheld) || p.name == p.withheld && s.HasKey(p.user))
 }
 
 func (p party) is(s personal.Subject) bool { return s.HasKey(p.user) || s.Is(p.name) }
@@ -67,7 +68,7 @@ func (t personalTable) columns() (columns []personalColumn) {
 
 // page reads the rows after a position, and returns those of the subject. next is nil at the table's end.
 func (c personalScan) page(ctx context.Context, after []any) (found []personalRow, next []any, err error) {
-	if c.shared && c.subject.Kind == personal.Customer {
+	if c.shared && (c.subject.Kind == personal.Customer || !c.subject.SeesWithheld) { // only operators may change the rows of others
 		return nil, nil, nil
 	}
 	if c.attendees != nil {
@@ -175,13 +176,18 @@ func (c personalScan) addAttendees(ctx context.Context, rows []personalRow) erro
 	})
 }
 
+func namesOnlyAService(reason string) bool {
+	return slices.ContainsFunc(chargedServices, func(s store.Service) bool { return s.Reason() == reason })
+}
+
 // judge decides whether a row is the subject's own, and how an erasure changes it.
 func (c personalScan) judge(row *personalRow, columns []personalColumn) {
 	s, attended := c.subject, len(row.stays) > 0
 	if row.at.After(c.until) || row.hides(s) || !c.shared && !attended && !s.Reaches(row.customer, row.user) {
 		return
 	}
-	row.own = row.gone == 0 && (attended || row.is(s))
+	namesake := c.attendees != nil && s.Kind == personal.User // a removed room may have had the user's name
+	row.own = row.gone == 0 && (attended || row.is(s) && !namesake)
 	if row.masked != 0 && !row.own && !s.SeesWithheld {
 		return
 	}
@@ -191,7 +197,7 @@ func (c personalScan) judge(row *personalRow, columns []personalColumn) {
 	for i, column := range columns {
 		value := row.values[i]
 		switch {
-		case value == "" || value == store.NoUser:
+		case value == "" || value == store.NoUser || column.name == "reason" && namesOnlyAService(value):
 		case column.isOwn && (row.own || row.orphan != 0 && c.floor != nil), column.isName && s.Is(value):
 			value = ""
 		case row.own && column.isDocument:

@@ -119,6 +119,24 @@ func TestSweepRewritesReasonsOfEarlierReleases(t *testing.T) {
 	})
 }
 
+func TestSweepIsNotUndoneByACorrection(t *testing.T) {
+	onEach(t, func(t *testing.T, dsn string) {
+		ctx, w := t.Context(), newWorld(t, openMigrated(t, dsn))
+		p := w.newStay()
+		guess, truth := settlement(p), settlement(p)
+		guess.Provisional, truth.User = true, store.RecordUser{Key: "key", Name: "alice"}
+		first := w.s.Deliver(ctx, store.Batch{Stays: []store.PromisedStay{{Participant: p}}, Ends: []store.XDR{guess}})
+		_, _, swept := w.s.Retention().Sweep(store.ExpireUsageRecords)(ctx, allExpired())
+		if err := errors.Join(first, swept, w.s.Deliver(ctx, store.Batch{Ends: []store.XDR{truth}})); err != nil {
+			t.Fatal(err)
+		}
+		n, err := count(ctx, w.s.read, "SELECT COUNT(*) FROM xdr WHERE corrected_at > 0 AND user_key || user_name = ''")
+		if n != 1 {
+			t.Errorf("%d corrected records without a user: %v", n, err)
+		}
+	})
+}
+
 func TestSweepsDistrustAClockThatIsAhead(t *testing.T) {
 	e, err := openMigrated(t, onPostgreSQL.Copy(t)).Retention().Expiry(t.Context(), store.PruningLease{}, time.Now().AddDate(1, 0, 0))
 	if err != nil || time.Since(e.Now).Abs() > time.Hour {

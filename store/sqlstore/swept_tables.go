@@ -99,14 +99,21 @@ func trimConference(p *pipeline, id string, rows int) {
 	p.exec(detachStays+"id IN (SELECT id FROM participant WHERE conference_id = $1 LIMIT $2)", id, rows/2)
 }
 
+// chargedServices are those of usage records.
+var chargedServices = []store.Service{store.ServiceConferencing, store.ServiceIncoming, store.ServiceOutgoing, store.ServiceVideo,
+	store.ServiceTranscription}
+
 // expireRecords anonymizes usage records and their ledger entries. It keeps only the names of stored rooms: others may have numbers.
 func expireRecords(p *pipeline, ids []string) {
 	execFor(p, ids, "UPDATE xdr SET anonymized = 1, "+withoutParties+`,
 		room_name = COALESCE((SELECT xdr.room_name FROM room WHERE room.id = xdr.room_id), '') WHERE id %s`)
 	// Only the reasons of earlier releases say more than the service.
-	const service = "(SELECT service || CASE WHEN service = 'conferencing' OR " + isExtra +
-		" THEN '' ELSE ' call' END FROM xdr WHERE xdr.id = xdr_id)"
-	const clearReasons = "UPDATE ledger_entry SET reason = " + service + " WHERE reason <> " + service + " AND "
+	var cases string
+	for _, s := range chargedServices {
+		cases += fmt.Sprintf(" WHEN '%s' THEN '%s'", s, s.Reason())
+	}
+	plain := "(SELECT CASE service" + cases + " ELSE service END FROM xdr WHERE xdr.id = xdr_id)"
+	clearReasons := "UPDATE ledger_entry SET reason = " + plain + " WHERE reason <> " + plain + " AND "
 	execFor(p, ids, clearReasons+"kind = 'usage' AND xdr_id <> '' AND xdr_id %s")
 	// No index leads from a record to its correction, but they have the same time.
 	execFor(p, ids, clearReasons+`id IN (SELECT entry.id FROM xdr CROSS JOIN ledger_entry AS entry WHERE xdr.id %s AND corrected_at > 0
