@@ -130,6 +130,7 @@ func TestRefusedErasures(t *testing.T) {
 		{"operator", "POST /erasures", `{}`, 422, "name a number"},
 		{"operator", "POST /erasures", `{"number":"",` + one + `}`, 422, ""},
 		{"operator", "POST /erasures", `{"number":null,` + one + `}`, 422, ""},
+		{"operator", "POST /personal-data/export", `{"number":null,` + one + `}`, 422, ""},
 		{"operator", "POST /erasures", `{"user":" ",` + one + `}`, 422, ""},
 		{"operator", "POST /erasures", `{"number":"101"}`, 422, "extension"},
 		{"operator", "POST /erasures", `{"number":"4930123456","user":"bob"}`, 422, ""},

@@ -53,9 +53,9 @@ func registerPersonalExport(s *server) {
 		access: auth.Manager, streaming: true, export: true, asks: true, errors: []int{http.StatusNotFound, http.StatusConflict}}, h.export)
 }
 
-func (h personalExporter) export(ctx context.Context, in *struct{ Body v1.Subject }) (*huma.StreamResponse, error) {
+func (h personalExporter) export(ctx context.Context, in *struct{ Body v1.PersonalExport }) (*huma.StreamResponse, error) {
 	subject, err := queryDatabase(ctx, h.database, func(ctx context.Context) (resolvedSubject, error) {
-		return h.subjects.resolve(ctx, in.Body)
+		return h.subjects.resolve(ctx, in.Body.Subject)
 	})
 	if err != nil {
 		return nil, err

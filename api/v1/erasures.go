@@ -19,8 +19,18 @@ type NewErasure struct {
 	DryRun bool `json:"dryRun,omitempty" doc:"Only count the records"`
 }
 
-// UnmarshalJSON refuses null, because a number that a program has failed to fill in must not mean the whole customer.
 func (e *NewErasure) UnmarshalJSON(text []byte) error {
+	type plain NewErasure
+	return decodeWithoutNull(text, (*plain)(e))
+}
+
+// PersonalExport requests an export.
+type PersonalExport struct{ Subject }
+
+func (e *PersonalExport) UnmarshalJSON(text []byte) error { return decodeWithoutNull(text, &e.Subject) }
+
+// decodeWithoutNull refuses null, because a number that a program has failed to fill in must not mean the whole customer.
+func decodeWithoutNull(text []byte, request any) error {
 	var fields map[string]any
 	if err := json.Unmarshal(text, &fields); err != nil {
 		return err
@@ -30,8 +40,7 @@ func (e *NewErasure) UnmarshalJSON(text []byte) error {
 			return fmt.Errorf("%.20q is null; give a value, or leave it out", name)
 		}
 	}
-	type plain NewErasure
-	return json.Unmarshal(text, (*plain)(e))
+	return json.Unmarshal(text, request)
 }
 
 // Erasure is a request with its progress. It has neither the number nor the name.
