@@ -15,3 +15,5 @@ users:
 lasts: 18s
 faults:
   - at 4s for 1s: kill a-1
+expect:
+  kill: 6s
