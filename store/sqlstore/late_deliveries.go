@@ -69,7 +69,9 @@ func noteBatchIfLate(p *pipeline, b store.Batch, stays *stayBook) {
 		l.add(timeOfID(e.ConferenceID), e.At)
 	}
 	for _, x := range b.Ends {
-		l.add(x.StartedAt, x.EndedAt)
+		if len(stays.records.added)+len(stays.records.corrected) > 0 { // a repetition writes nothing
+			l.add(x.StartedAt, x.EndedAt)
+		}
 	}
 	for _, e := range b.Trail {
 		l.add(e.At, e.At)
