@@ -171,7 +171,8 @@ func FuzzBodies(f *testing.F) {
 		if res.Code >= 500 || res.Code >= 400 && res.Body.Len() > maxAnswer {
 			t.Errorf("%s %s: %d with %d octets: %.300s", op.method, op.path, res.Code, res.Body.Len(), res.Body)
 		}
-		if res.Body.Len() > 0 && res.Header().Get("Content-Type") != "audio/wav" && !json.Valid(res.Body.Bytes()) {
+		isFile := slices.Contains([]string{"audio/wav", "application/zip"}, res.Header().Get("Content-Type"))
+		if res.Body.Len() > 0 && !isFile && !json.Valid(res.Body.Bytes()) {
 			t.Errorf("%s %s: no JSON: %.300s", op.method, op.path, res.Body)
 		}
 	})
