@@ -13,7 +13,6 @@
 //	publishing.go  batches this node's events into the Raft log
 //	log.go         the latest events of one site
 //	archive.go     each customer's latest events among those evicted from a log
-//	expiry.go      forgets old events
 //	following.go   fetches the events of other sites
 //	rpc.go         serves them to other sites
 //	reading.go     one reader

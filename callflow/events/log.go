@@ -75,12 +75,7 @@ func (l *log) add(at Place, events []*Event, whole time.Time) {
 		events = events[min(next-at.Next, uint64(len(events))):]
 	}
 	l.events = append(l.events, events...)
-	l.evict(len(l.events) - l.keep)
-}
-
-// evict moves so many of the oldest events to the archive. The lock is held.
-func (l *log) evict(over int) {
-	if over > 0 {
+	if over := len(l.events) - l.keep; over > 0 {
 		l.older.add(l.first.Next, l.events[:over], l.keep)
 		l.whole, l.first.Next, l.events = l.events[over-1].At, l.first.Next+uint64(over), l.events[over:]
 	}

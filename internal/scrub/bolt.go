@@ -17,7 +17,7 @@ import (
 const pagesAtOnce = 64
 
 // Bolt overwrites the free pages of an open bbolt file with zeros. No transaction may be open while the lock is held.
-// bbolt writes whole pages, so the others have no old bytes.
+// bbolt writes whole pages, so the others have no old bytes. A crash is harmless: its next transaction may overwrite the same pages.
 func Bolt(ctx context.Context, path string, lock sync.Locker) error {
 	file, err := os.OpenFile(path, os.O_RDWR, 0)
 	if err != nil {
@@ -27,14 +27,19 @@ func Bolt(ctx context.Context, path string, lock sync.Locker) error {
 	b := boltFile{file: file, lock: lock}
 	return InSteps(ctx, func() (bool, error) {
 		more, err := b.zeroNext()
+		if !b.written {
+			return more, err
+		}
+		b.written = false
 		return more, errors.Join(err, file.Sync()) // else the next transaction would wait for these pages
 	})
 }
 
 type boltFile struct {
-	file *os.File
-	lock sync.Locker
-	next int64 // page
+	file    *os.File
+	lock    sync.Locker
+	next    int64 // page
+	written bool  // since the last sync
 }
 
 func (b *boltFile) zeroNext() (more bool, err error) {
@@ -51,6 +56,7 @@ func (b *boltFile) zeroNext() (more bool, err error) {
 		_, err := b.file.ReadAt(page, id*size)
 		if err == nil && !bytes.Equal(page, zeros) {
 			_, err = b.file.WriteAt(zeros, id*size)
+			b.written = true
 		}
 		if err != nil {
 			return false, err
@@ -77,6 +83,7 @@ type (
 const (
 	boltVersion  = 2
 	headerBytes  = 16
+	metaPages    = 2
 	freeListFlag = 0x10
 	// longFreeList as the count means that the first element is the count.
 	longFreeList = 0xffff
@@ -108,10 +115,13 @@ func (b *boltFile) freePages() (free []int64, size int64, err error) {
 	}
 	free = make([]int64, count)
 	err = binary.Read(list, binary.NativeEndian, free)
+	if err != nil || !slices.IsSorted(free) || count > 0 && (free[0] < metaPages || free[count-1] >= m.Pages) {
+		return nil, 0, errors.Join(errFormat, err)
+	}
 	for id := m.Pages; id < info.Size()/size; id++ {
 		free = append(free, id)
 	}
-	return free, size, err
+	return free, size, nil
 }
 
 func (b *boltFile) meta(offset int64) (m boltMeta, err error) {

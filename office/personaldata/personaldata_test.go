@@ -65,7 +65,7 @@ func TestErasure(t *testing.T) {
 				t.Fatal(err)
 			}
 			checks = append(checks, func() {
-				if _, kept := table.Get(key); kept == strings.Contains(erasedBy, name) {
+				if _, kept := table.Get(key); kept == slices.Contains(strings.Fields(erasedBy), name) {
 					t.Errorf("%s: %s %v is kept: %v", name, kind, key, kept)
 				}
 			})

@@ -25,34 +25,21 @@ const (
 
 // Scrub overwrites the unused bytes of a SQLite file, and empties its write-ahead log. It leaves other databases alone.
 //
-// secure_delete is not enough: it misses the copies that rows leave when they move between pages, and older releases ran without it.
-// VACUUM would stop all writes for minutes. The format is that of https://sqlite.org/fileformat2.html.
+// secure_delete clears deleted rows and free pages, but not the copies that rows leave when they move between pages. VACUUM would
+// stop all writes for minutes. Pages are written in ordinary transactions, which keeps crashes and readers safe. Their format is that
+// of https://sqlite.org/fileformat2.html.
 func Scrub(ctx context.Context, s *Store) error {
 	if s.writes == nil {
 		return nil
 	}
-	for _, step := range []func(pages, context.Context, uint32) (bool, error){pages.zeroFree, pages.zeroUnused} {
-		var n uint32
-		err := scrub.InSteps(ctx, func() (bool, error) {
-			t, err := s.write.BeginTx(ctx, nil)
-			if err != nil {
-				return false, err
-			}
-			defer t.Rollback()
-			p, err := openPages(ctx, t)
-			if err != nil {
-				return false, err
-			}
-			more, err := step(p, ctx, n)
-			if err != nil {
-				return false, err
-			}
-			n++
-			return more, t.Commit()
-		})
-		if err != nil {
-			return fmt.Errorf("overwrite the unused space of a SQLite file: %w", err)
-		}
+	next := uint32(2) // page 1 has only the schema
+	err := scrub.InSteps(ctx, func() (bool, error) {
+		more, err := zeroUnused(ctx, s.write, next)
+		next += scrubbedAtOnce
+		return more, err
+	})
+	if err != nil {
+		return fmt.Errorf("overwrite the unused space of a SQLite file: %w", err)
 	}
 	ctx, cancel := context.WithTimeout(ctx, truncateTime)
 	defer cancel()
@@ -81,83 +68,42 @@ func truncateLog(ctx context.Context, db *sql.DB) (busy bool, err error) {
 	return busy, errors.Join(err, reset)
 }
 
-// pages are those of a file, within a transaction.
-type pages struct {
-	get, put          *sql.Stmt
-	count, firstTrunk uint32
-}
-
-func openPages(ctx context.Context, t *sql.Tx) (p pages, err error) {
-	if p.get, err = t.PrepareContext(ctx, "SELECT data FROM sqlite_dbpage WHERE pgno = ?"); err != nil {
-		return p, err
-	}
-	if p.put, err = t.PrepareContext(ctx, "UPDATE sqlite_dbpage SET data = ? WHERE pgno = ?"); err != nil {
-		return p, err
-	}
-	header, err := p.read(ctx, 1)
+// zeroUnused zeroes the space between the rows in one batch of pages. It writes only those that change.
+func zeroUnused(ctx context.Context, db *sql.DB, first uint32) (more bool, err error) {
+	t, err := db.BeginTx(ctx, nil)
 	if err != nil {
-		return p, err
+		return false, err
 	}
-	p.count, p.firstTrunk = binary.BigEndian.Uint32(header[28:]), binary.BigEndian.Uint32(header[32:])
-	if autoVacuum := binary.BigEndian.Uint32(header[52:]) != 0; autoVacuum || p.count >= maxScrubbedPages {
-		return p, errors.New("it is too large, or has auto_vacuum; stop the node and run VACUUM instead")
+	defer t.Rollback()
+	var count, autoVacuum uint32
+	err = t.QueryRowContext(ctx, "SELECT * FROM pragma_page_count, pragma_auto_vacuum").Scan(&count, &autoVacuum)
+	if err != nil {
+		return false, err
 	}
-	return p, nil
+	if autoVacuum != 0 || count >= maxScrubbedPages { // other pages could look like those of a b-tree
+		return false, errors.New("it is too large, or has auto_vacuum; stop the node and run VACUUM instead")
+	}
+	last := min(first+scrubbedAtOnce-1, count)
+	for number := first; number <= last; number++ {
+		if err := scrubPage(ctx, t, number); err != nil {
+			return false, fmt.Errorf("page %d: %w", number, err)
+		}
+	}
+	return last < count, t.Commit()
 }
 
-func (p pages) read(ctx context.Context, number uint32) (page []byte, err error) {
-	err = p.get.QueryRowContext(ctx, number).Scan(&page)
-	return page, err
-}
-
-// edit writes a page only if it has changed.
-func (p pages) edit(ctx context.Context, number uint32, change func(page []byte)) error {
-	old, err := p.read(ctx, number)
+func scrubPage(ctx context.Context, t *sql.Tx, number uint32) error {
+	var old []byte
+	err := t.QueryRowContext(ctx, "SELECT data FROM sqlite_dbpage WHERE pgno = ?", number).Scan(&old)
 	if err != nil {
 		return err
 	}
 	page := slices.Clone(old)
-	change(page)
+	zeroBetweenCells(page)
 	if !bytes.Equal(page, old) {
-		_, err = p.put.ExecContext(ctx, page, number)
+		_, err = t.ExecContext(ctx, "UPDATE sqlite_dbpage SET data = ? WHERE pgno = ?", page, number)
 	}
 	return err
-}
-
-// zeroFree zeroes the pages that the nth trunk of the free list names, and the rest of that trunk.
-func (p pages) zeroFree(ctx context.Context, n uint32) (more bool, err error) {
-	trunk := p.firstTrunk
-	for ; n > 0 && trunk != 0; n-- { // the list may have changed since the last transaction
-		page, err := p.read(ctx, trunk)
-		if err != nil {
-			return false, err
-		}
-		trunk = binary.BigEndian.Uint32(page)
-	}
-	if trunk == 0 {
-		return false, nil
-	}
-	var leaves []byte
-	err = p.edit(ctx, trunk, func(page []byte) {
-		if end := 8 + 4*int(binary.BigEndian.Uint32(page[4:])); end <= len(page) {
-			leaves = page[8:end]
-			clear(page[end:])
-		}
-	})
-	for ; err == nil && len(leaves) > 0; leaves = leaves[4:] {
-		err = p.edit(ctx, binary.BigEndian.Uint32(leaves), func(page []byte) { clear(page) })
-	}
-	return true, err
-}
-
-// zeroUnused zeroes the space between the rows in the nth batch of pages. Page 1 has only the schema.
-func (p pages) zeroUnused(ctx context.Context, n uint32) (more bool, err error) {
-	first := 2 + n*scrubbedAtOnce
-	last := min(first+scrubbedAtOnce-1, p.count)
-	for number := first; err == nil && number <= last; number++ {
-		err = p.edit(ctx, number, zeroBetweenCells)
-	}
-	return last < p.count, err
 }
 
 // zeroBetweenCells clears the unallocated region and the freeblocks of a b-tree page.

@@ -19,7 +19,6 @@ func scrubbing(n *Node) scrub.Schedule {
 		s.Parts = append(s.Parts, scrub.Part{Name: name, Scrub: do})
 	}
 	expiry := func() time.Time { return n.clock.Now().UTC().Add(-n.config.Storage.JournalRetention) }
-	add("events", func(context.Context) error { n.integrations.Events.Expire(expiry()); return nil })
 	add("registrations", func(context.Context) error { n.bindings.Scrub(); return nil })
 	add("journal", func(context.Context) error { return journal.Scrub(n.storage.Journal) })
 	add("RADIUS", func(context.Context) error { return n.charging.Scrub() })
