@@ -151,8 +151,10 @@ func moveAside(path, aside string) error {
 // Close closes the file. Run must have ended.
 func (r *Replica) Close() error { return r.copy.Close() }
 
-// Scrub overwrites the remains of deleted rows in the file.
-func (r *Replica) Scrub(ctx context.Context) error { return sqlstore.Scrub(ctx, r.copy) }
+// Scrub overwrites the remains of deleted rows in the file. It also prunes the store's change log, which names removed rows.
+func (r *Replica) Scrub(ctx context.Context) error {
+	return errors.Join(r.forget(ctx, r.clock.Now().Add(-r.config.Keep)), sqlstore.Scrub(ctx, r.copy))
+}
 
 // Stats returns the replica's status.
 func (r *Replica) Stats() Stats {

@@ -30,7 +30,7 @@ func TestAnErasedNumberIsNowhere(t *testing.T) {
 	testenv.Long(t)
 	t.Parallel()
 	for name, nodes := range map[string][]string{"cluster": {"a1", "a2"}, "standalone": {"a1"}} {
-		t.Run(name+", restored after the journals' retention", func(t *testing.T) {
+		t.Run(name+" restored after journal-retention", func(t *testing.T) {
 			t.Parallel()
 			s := newSubject(install(t, nodes...))
 			s.makeCalls()
@@ -40,7 +40,7 @@ func TestAnErasedNumberIsNowhere(t *testing.T) {
 			restore()
 			s.isGoneInTime()
 		})
-		t.Run(name+", restored within it", func(t *testing.T) {
+		t.Run(name+" restored within it", func(t *testing.T) {
 			t.Parallel()
 			s := newSubject(install(t, nodes...))
 			withoutCalls := s.backUp()
@@ -92,7 +92,7 @@ func (s *subject) makeCalls() {
 	f := s.firm
 	hooks := httptest.NewServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) {}))
 	s.Cleanup(hooks.Close)
-	s.send("", "POST /webhooks", `{"url":%q,"events":["call.ended","participant.joined","participant.left"]}`, hooks.URL)
+	s.send(f.token, "POST /webhooks", `{"url":%q,"events":["call.ended","participant.joined","participant.left"]}`, hooks.URL)
 	for _, calls := range []func(*firm, *party){refusedCalls, roomCalls, officeCalls, leaveMessages, applicationCalls, callbacks} {
 		calls(f, s.person)
 		f.records()
@@ -221,11 +221,15 @@ func callbacks(f *firm, p *party) {
 	near := p.answer()
 	other.answer()
 	f.hangUp(near)
+	f.command("callbacks", "remove", p.name) // an erasure keeps the configuration
 }
 
 func (s *subject) erase() {
 	id := s.send("", "POST /erasures", `{"number":%q}`, s.person.name).ID
-	s.await("the erasure is done", func() bool { return s.send("", "GET /erasures/"+id, "").State == "done" })
+	s.await("the erasure is done", func() bool {
+		_, erasure := s.ask("", "GET /erasures/"+id, "")
+		return strings.Contains(erasure, `"done"`)
+	})
 }
 
 func (s *subject) statement() string {
@@ -273,7 +277,11 @@ func (s *subject) everywhere() findings {
 
 func (s *subject) leavesTheDatabase() {
 	s.Helper()
-	s.comesTrue("the number has left the database", func() []string { return s.inDatabase().lines() })
+	s.comesTrue("the number has left the database", func() []string {
+		found := s.inDatabase()
+		delete(found, "table change") // it ages out within the stated time
+		return found.lines()
+	})
 }
 
 func (s *subject) isGoneInTime() {

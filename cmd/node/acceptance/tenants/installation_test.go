@@ -98,7 +98,7 @@ func (in *installation) whileStopped(do func()) {
 	in.must(in.node.Restart(in.ctx))
 }
 
-// backUp backs up the database alone. restore returns when all nodes have replayed their journals.
+// backUp backs up the database alone. restore returns when a node has noticed it, which follows the replay of its journal.
 func (in *installation) backUp() (restore func()) {
 	var load func()
 	if in.database != nil {
@@ -112,7 +112,17 @@ func (in *installation) backUp() (restore func()) {
 			load = func() { in.whileStopped(func() { in.must(os.WriteFile(in.dsn, file, 0o600)) }) }
 		})
 	}
-	return func() { in.logsAfter("journal replay complete", load) }
+	noticed := func() (times int) {
+		for _, n := range in.nodes {
+			times += strings.Count(n.Log(), "the database has lost erasures")
+		}
+		return times
+	}
+	return func() {
+		before := noticed()
+		load()
+		in.await("a node notices the restore", func() bool { return noticed() > before })
+	}
 }
 
 // logsAfter waits until each node has logged a text once more than before an action.

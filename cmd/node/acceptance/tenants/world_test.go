@@ -101,7 +101,7 @@ func (w *world) ask(token, request, body string, args ...any) (status int, respo
 }
 
 // made has the fields of responses that the tests use.
-type made struct{ ID, Secret, Path, State string }
+type made struct{ ID, Secret, Path string }
 
 // send is ask for a request that must succeed.
 func (w *world) send(token, request, body string, args ...any) (m made) {
