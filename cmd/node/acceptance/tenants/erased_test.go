@@ -37,8 +37,11 @@ func TestAnErasedNumberIsNowhere(t *testing.T) {
 			restore := s.backUp()
 			s.erase()
 			s.isGoneInTime()
+			s.booksAddUp()
 			restore()
 			s.isGoneInTime()
+			s.command("cluster", "alarms", "--acknowledge") // that the journals do not reach back to the backup
+			s.booksAddUp()
 		})
 		t.Run(name+" restored within it", func(t *testing.T) {
 			t.Parallel()
@@ -51,6 +54,7 @@ func TestAnErasedNumberIsNowhere(t *testing.T) {
 			s.leavesTheDatabase()
 			withoutCalls() // the journals bring them back
 			s.isGoneInTime()
+			s.booksAddUp()
 		})
 	}
 }
@@ -289,6 +293,10 @@ func (s *subject) isGoneInTime() {
 	s.leavesTheDatabase()
 	s.pass(statedTime)
 	s.comesTrue("the number is nowhere", func() []string { return s.everywhere().lines() })
+}
+
+func (s *subject) booksAddUp() {
+	s.Helper()
 	out, err := s.node.Command(s.ctx, "billing", "verify")
 	if err != nil {
 		s.Errorf("%v\n%s", err, out)
