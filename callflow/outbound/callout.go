@@ -23,13 +23,13 @@ func (d *Dialer) callOut(want conference.CallOut) {
 	in := Invitation{
 		Room: want.Room, Origin: dialplan.FromRoom, To: dialplan.Number(want.Number), By: "the room",
 		Inviter: want.Name, InviterNumber: d.InviterNumber(want.Caller), OnOutcome: want.Failed, Over: want.Over,
-		Reason: CancelReason(want.Q850, nil), For: want.User,
+		Reason: CancelReason(want.Q850, nil), passed: history{causer: want.User},
 	}
 	if conference.PolicyOf(want.Room).TwoParty {
 		in.Waiting = Waiting{RingTime: d.node.RingTime, Progress: want.Progress, answered: want.Answered}
 		forward(&in, want.Caller)
 	} else if want.By != "" {
-		in.For = userOfParticipant(d.node, want.By)
+		in.CausedBy(userOfParticipant(d.node, want.By))
 	}
 	if want.By != "" {
 		in.By = "participant " + string(want.By)

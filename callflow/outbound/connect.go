@@ -34,7 +34,7 @@ func (d *Dialer) Connect(ctx context.Context, want Connection) (store.CallID, er
 		return "", fmt.Errorf("%w: both numbers are %s", store.ErrInvalid, first.CallerID())
 	}
 	in.Room.Name, in.Caller.Number = first.CallerID(), second.CallerID()
-	in.For = cmp.Or(first.User.Username, second.User.Username)
+	in.CausedBy(cmp.Or(first.User.Username, second.User.Username))
 	d.SetSecondParty(&in.Room, second)
 	return d.Invite(ctx, in)
 }

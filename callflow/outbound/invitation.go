@@ -28,8 +28,6 @@ type Invitation struct {
 	// User is the SIP user that asks for the call, if any. It needs the right to call outside numbers, and its account pays in a
 	// two-party room.
 	User string `json:"-"`
-	// For is the SIP user that the usage record names if User is empty. It grants nothing; see recordUser.
-	For string `json:"-"`
 	// Caller is the party on whose behalf the call is made, if any.
 	Caller store.CallerIdentity `json:"-"`
 	// By names the originator in the trace.
@@ -108,9 +106,10 @@ const (
 
 // history is where a call has been before.
 type history struct {
-	users []string        // and groups that have redirected or forwarded it
-	sites []string        // that could not make it
-	payer store.AccountID // of the group that has forwarded it last, if any
+	users  []string        // and groups that have redirected or forwarded it
+	sites  []string        // that could not make it
+	payer  store.AccountID // of the group that has forwarded it last, if any
+	causer string          // see Invitation.CausedBy
 }
 
 // forkedCall is the state of one call of a fork. It is the zero value for any other call.

@@ -9,10 +9,13 @@ import (
 	"github.com/conclave-voice/conclave/store"
 )
 
+// CausedBy names the SIP user who has caused the call, for its usage record. Unlike User, it changes no right and no payer.
+func (in *Invitation) CausedBy(user string) { in.passed.causer = user }
+
 // recordUser returns the user that a call's usage record names: the first of the paying customer's among the one who asks for the call,
 // the caller, and the callee.
 func (in *Invitation) recordUser(ctx context.Context, users directory.Directory, to dialplan.Target) store.RecordUser {
-	for _, name := range []string{in.User, in.For, in.Caller.User} {
+	for _, name := range []string{in.User, in.passed.causer, in.Caller.User} {
 		if user := users.RecordUser(ctx, in.Room.CustomerID, name); user.Key != "" {
 			return user
 		}

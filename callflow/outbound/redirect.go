@@ -20,7 +20,7 @@ const maxRedirects = 5
 
 // redirected returns the invitation for the target of a redirect by a number or a user.
 func (in Invitation) redirected(to dialplan.Destination, by, reason string) Invitation {
-	in.For = cmp.Or(in.User, in.For)
+	in.CausedBy(cmp.Or(in.User, in.passed.causer))
 	in.Origin, in.To, in.User, in.Contact, in.forked.phone = dialplan.FromRedirect, to, "", "", nil
 	in.Waiting.dialled, in.passed.payer = false, ""
 	in.Caller = identity.Diverted(in.Caller, by, cmp.Or(reason, identity.Deflection))

@@ -15,7 +15,8 @@ import (
 func TransferInvitation(bridge conference.Spec, a conference.Attempt) Invitation {
 	in := Invitation{Room: bridge, Origin: dialplan.FromTransfer, To: dialplan.Any(a.To), By: "participant " + string(a.Transferor)}
 	in.Room.AccountID, in.Room.Forward.Trusted = a.Account, a.Trusted // the payer; authorize in callflow/transfer/transfer.go chooses it
-	in.Waiting.dialled, in.Waiting.transferee, in.For = a.User != "", true, a.User
+	in.Waiting.dialled, in.Waiting.transferee = a.User != "", true
+	in.CausedBy(a.User)
 	if a.Into != "" {
 		in.To = dialplan.Admitted(a.Into, a.To)
 	}

@@ -34,10 +34,11 @@ func (s *Service) invite(c *call.Call, sub *subscription) {
 	m, to := member.Of(c), sub.to
 	in := outbound.Invitation{
 		Room: *m.Room(), Origin: dialplan.FromTransfer, To: dialplan.Any(to.URI), By: "participant " + string(m.Participant()),
-		Inviter: m.Options.Name, InviterNumber: s.dialer.InviterNumber(c.PublicName()), For: c.Party.User,
+		Inviter: m.Options.Name, InviterNumber: s.dialer.InviterNumber(c.PublicName()),
 		Joined:    func() { sub.notify(200) },
 		OnOutcome: func(e store.Ending) { sub.notify(statusOf(e)) },
 	}
+	in.CausedBy(c.Party.User)
 	s.node.Tasks.Notify(func(ctx context.Context) {
 		_, err := s.dialer.Invite(ctx, in)
 		c.Do(func() {

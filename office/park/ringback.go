@@ -49,7 +49,8 @@ func (p *parked) ringBack(now time.Time) {
 		p.state.RingsAt = now.Add(retryPause)
 		return
 	}
-	in.Caller, in.For = c.Identity(), p.state.Parker
+	in.CausedBy(p.state.Parker)
+	in.Caller = c.Identity()
 	in.Caller.Headers = nil
 	in.OnOutcome = func(e store.Ending) { c.Do(func() { p.ringEnded(string(e.Cause)) }) }
 	in.ClaimBy(c.Row.ID, func() bool { return c.InTurn(func() error { return p.answered(r, in.Room.ID) }) == nil })

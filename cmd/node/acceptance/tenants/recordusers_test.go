@@ -105,7 +105,7 @@ var recordUserCases = map[string]func(f *firm, ann, outside *party){
 		f.send(f.token, "PATCH /rooms/"+room, `{"guestRole":"moderator"}`)
 		anns := ann.dial(number)
 		f.liveCall(joined)
-		f.must(anns.Press("#100" + outside.name[1:] + "#"))
+		f.must(anns.Press("#1" + outside.name[1:] + "#"))
 		f.hangUp(outside.answer())
 		f.hangUp(anns)
 		f.hasUsers("conferencing "+ann.name, "incoming "+ann.name, "outgoing "+ann.name)
