@@ -21,13 +21,13 @@ var retentionTests = []test{
 
 func daysLater(n int) time.Time { return t0.AddDate(0, 0, n) }
 
-func (f *fixture) setPeriods(p store.Periods) {
+func setPeriods(f *fixture, p store.Periods) {
 	f.Helper()
 	f.must(failure(f.s.Retention().EditPeriods(f.Context(), p.CustomerID, func(stored *store.Periods) { *stored = p })))
 }
 
 // expiry is that of a node that has started at t0.
-func (f *fixture) expiry(now time.Time) store.Expiry {
+func expiry(f *fixture, now time.Time) store.Expiry {
 	f.Helper()
 	r := f.s.Retention()
 	lease, err := r.Lease(f.Context())
@@ -41,9 +41,9 @@ func (f *fixture) expiry(now time.Time) store.Expiry {
 }
 
 // prunes runs a pass so many days after t0, and checks its count.
-func (f *fixture) prunes(kind store.Expirable, day, want int) {
+func prunes(f *fixture, kind store.Expirable, day, want int) {
 	f.Helper()
-	e, sweep, total := f.expiry(daysLater(day)), f.s.Retention().Sweep(kind), 0
+	e, sweep, total := expiry(f, daysLater(day)), f.s.Retention().Sweep(kind), 0
 	for {
 		n, done, err := sweep(f.Context(), e)
 		f.must(err)
@@ -58,7 +58,7 @@ func (f *fixture) prunes(kind store.Expirable, day, want int) {
 }
 
 // traced records a call of one second with a step.
-func (f *fixture) traced(at time.Time, change func(*store.Call)) store.Call {
+func traced(f *fixture, at time.Time, change func(*store.Call)) store.Call {
 	f.Helper()
 	c := f.call(at)
 	c.EndedAt, c.User = at.Add(time.Second), store.NoUser
@@ -77,7 +77,7 @@ func eventOf(c store.ConferenceID, seq int64) []store.ConferenceEvent {
 	return []store.ConferenceEvent{{ConferenceID: c, Seq: seq, At: t0, Kind: "joined"}}
 }
 
-func (f *fixture) hasCalls(want ...store.Call) {
+func hasCalls(f *fixture, want ...store.Call) {
 	f.Helper()
 	got, _, err := f.s.SearchCalls(f.Context(), everything, store.CallFilter{}, store.Page{})
 	f.equal(got, err, want)
@@ -87,7 +87,7 @@ func testPeriods(f *fixture) {
 	ctx, r := f.Context(), f.s.Retention()
 	own := store.Periods{CustomerID: f.customer.ID, Traces: 1, Histories: store.Forever, UsageRecords: 3, VoiceMail: 4}
 	for _, want := range []store.Periods{{Traces: 9}, {Traces: 5, Unauthorized: 6, MaxUnauthorized: 7}, own} {
-		f.setPeriods(want)
+		setPeriods(f, want)
 		got, err := r.Periods(ctx, want.CustomerID)
 		f.equal(got, err, want)
 	}
@@ -96,74 +96,74 @@ func testPeriods(f *fixture) {
 	f.is(failure(r.EditPeriods(ctx, store.NewCustomerID(), func(*store.Periods) {})), store.ErrNotFound)
 	list, err := r.ListPeriods(ctx, store.Page{})
 	f.equal(list, err, []store.Periods{own})
-	f.setPeriods(store.Periods{CustomerID: own.CustomerID})
+	setPeriods(f, store.Periods{CustomerID: own.CustomerID})
 	list, err = r.ListPeriods(ctx, store.Page{})
 	f.equal(len(list), err, 0)
 }
 
 func testPruningLease(f *fixture) {
-	ctx, r, call := f.Context(), f.s.Retention(), f.traced(t0, nil)
+	ctx, r, call := f.Context(), f.s.Retention(), traced(f, t0, nil)
 	refuses := func(e store.Expiry) {
 		f.Helper()
 		_, _, err := r.Sweep(store.ExpireTraces)(ctx, e)
 		f.is(err, store.ErrVersion)
-		f.hasCalls(call)
+		hasCalls(f, call)
 	}
-	f.setPeriods(store.Periods{Traces: 1})
-	e := f.expiry(daysLater(2))
+	setPeriods(f, store.Periods{Traces: 1})
+	e := expiry(f, daysLater(2))
 	f.equal(f.race(4, store.ErrVersion, func(i int) error { return failure(r.Claim(ctx, e.Lease, name("node", i), e.Now)) }), nil, 1)
 	refuses(e)
-	e = f.expiry(daysLater(2))
+	e = expiry(f, daysLater(2))
 	f.equal(e.Lease.Since, nil, t0)
-	f.setPeriods(store.Periods{Traces: 10})
+	setPeriods(f, store.Periods{Traces: 10})
 	refuses(e)
 }
 
 func testTraceRetention(f *fixture) {
 	other, _, _ := f.tenant("two", 0)
 	of := func(id store.CustomerID) func(*store.Call) { return func(c *store.Call) { c.CustomerID = id } }
-	open := f.traced(t0, func(c *store.Call) { c.CustomerID, c.EndedAt = f.customer.ID, time.Time{} })
-	long := f.traced(t0, func(c *store.Call) { c.CustomerID, c.EndedAt = f.customer.ID, daysLater(5) })
-	f.traced(t0, of(f.customer.ID))
-	f.traced(t0, nil)
-	held, young := f.traced(t0, of(other.ID)), f.traced(daysLater(5), of(f.customer.ID))
-	f.prunes(store.ExpireTraces, 9999, 0)
-	f.setPeriods(store.Periods{Traces: 7})
-	f.setPeriods(store.Periods{CustomerID: other.ID, Traces: store.Forever})
-	f.prunes(store.ExpireTraces, 7, 0)
-	f.prunes(store.ExpireTraces, 8, 2)
-	f.hasCalls(open, long, held, young)
-	f.setPeriods(store.Periods{CustomerID: f.customer.ID, Traces: 1})
-	f.prunes(store.ExpireTraces, 8, 2)
-	f.prunes(store.ExpireTraces, 32, 1) // nobody has reported its end
-	f.hasCalls(held)
+	open := traced(f, t0, func(c *store.Call) { c.CustomerID, c.EndedAt = f.customer.ID, time.Time{} })
+	long := traced(f, t0, func(c *store.Call) { c.CustomerID, c.EndedAt = f.customer.ID, daysLater(5) })
+	traced(f, t0, of(f.customer.ID))
+	traced(f, t0, nil)
+	held, young := traced(f, t0, of(other.ID)), traced(f, daysLater(5), of(f.customer.ID))
+	prunes(f, store.ExpireTraces, 9999, 0)
+	setPeriods(f, store.Periods{Traces: 7})
+	setPeriods(f, store.Periods{CustomerID: other.ID, Traces: store.Forever})
+	prunes(f, store.ExpireTraces, 7, 0)
+	prunes(f, store.ExpireTraces, 8, 2)
+	hasCalls(f, open, long, held, young)
+	setPeriods(f, store.Periods{CustomerID: f.customer.ID, Traces: 1})
+	prunes(f, store.ExpireTraces, 8, 2)
+	prunes(f, store.ExpireTraces, 32, 1) // nobody has reported its end
+	hasCalls(f, held)
 }
 
 func testUnauthorizedBound(f *fixture) {
 	kept := []store.Call{
-		f.traced(daysLater(-1), nil), // before the upgrade
-		f.traced(t0, func(c *store.Call) { c.CustomerID = f.customer.ID }),
-		f.traced(t0, func(c *store.Call) { c.User = "bob" }),
-		f.traced(t0, func(c *store.Call) { c.Direction = "out" }),
-		f.traced(t0, func(c *store.Call) { c.EndedAt = time.Time{} }),
+		traced(f, daysLater(-1), nil), // before the upgrade
+		traced(f, t0, func(c *store.Call) { c.CustomerID = f.customer.ID }),
+		traced(f, t0, func(c *store.Call) { c.User = "bob" }),
+		traced(f, t0, func(c *store.Call) { c.Direction = "out" }),
+		traced(f, t0, func(c *store.Call) { c.EndedAt = time.Time{} }),
 	}
 	var flood []store.Call
 	for i := range 5 {
-		flood = append(flood, f.traced(t0.Add(time.Duration(i)*time.Second), nil))
+		flood = append(flood, traced(f, t0.Add(time.Duration(i)*time.Second), nil))
 	}
-	f.prunes(store.ExpireUnauthorized, 30, 0)
-	f.setPeriods(store.Periods{MaxUnauthorized: 2})
-	f.prunes(store.ExpireUnauthorized, 1, 3)
-	f.hasCalls(append(kept, flood[3:]...)...)
-	f.prunes(store.ExpireUnauthorized, 31, 2)
-	f.hasCalls(kept...)
-	f.setPeriods(store.Periods{Unauthorized: 30})
-	f.prunes(store.ExpireUnauthorized, 31, 1)
-	f.hasCalls(kept[1:]...)
+	prunes(f, store.ExpireUnauthorized, 30, 0)
+	setPeriods(f, store.Periods{MaxUnauthorized: 2})
+	prunes(f, store.ExpireUnauthorized, 1, 3)
+	hasCalls(f, append(kept, flood[3:]...)...)
+	prunes(f, store.ExpireUnauthorized, 31, 2)
+	hasCalls(f, kept...)
+	setPeriods(f, store.Periods{Unauthorized: 30})
+	prunes(f, store.ExpireUnauthorized, 31, 1)
+	hasCalls(f, kept[1:]...)
 }
 
 // attended records a conference of an hour with an event and an open stay.
-func (f *fixture) attended(c store.Conference) store.Participant {
+func attended(f *fixture, c store.Conference) store.Participant {
 	f.Helper()
 	p := f.participant(c)
 	p.Opened = &c
@@ -174,22 +174,22 @@ func (f *fixture) attended(c store.Conference) store.Participant {
 }
 
 // twoParties returns a conference whose room is not stored.
-func (f *fixture) twoParties() store.Conference {
+func twoParties(f *fixture) store.Conference {
 	return f.conference(f.room("alice to 1866", "", ""), 1)
 }
 
 func testHistoryRetention(f *fixture) {
 	ctx := f.Context()
-	running, unsettled := f.open("running"), f.attended(f.open("unsettled"))
-	past, pair, unanswered := f.attended(f.open("past")), f.attended(f.twoParties()), f.participant(running)
+	running, unsettled := f.open("running"), attended(f, f.open("unsettled"))
+	past, pair, unanswered := attended(f, f.open("past")), attended(f, twoParties(f)), f.participant(running)
 	f.settle(record(past, 1))
 	f.settle(record(pair, 1))
 	unanswered.ConferenceID, unanswered.CalledOut, unanswered.Rate.Service = "", true, store.ServiceOutgoing
 	f.must(f.s.RefuseStay(ctx, unanswered))
-	f.setPeriods(store.Periods{Histories: 7})
+	setPeriods(f, store.Periods{Histories: 7})
 	for day, want := range []int{0, 1, 0} {
-		f.prunes(store.ExpireHistories, 7+day, 2*want)
-		f.prunes(store.ExpireStays, 7+day, want)
+		prunes(f, store.ExpireHistories, 7+day, 2*want)
+		prunes(f, store.ExpireStays, 7+day, want)
 	}
 	for _, p := range []store.Participant{past, pair, unanswered} {
 		f.is(failure(f.s.Conference(ctx, everything, p.ConferenceID)), store.ErrNotFound)
@@ -203,7 +203,7 @@ func testHistoryRetention(f *fixture) {
 	x, err := f.s.XDR(ctx, everything, past.ID)
 	f.equal(x, err, record(past, 1))
 	f.settle(record(unsettled, 1))
-	f.prunes(store.ExpireHistories, 9999, 1)
+	prunes(f, store.ExpireHistories, 9999, 1)
 	got, err := f.s.Conference(ctx, everything, running.ID)
 	f.equal(got, err, running)
 	f.consistent(f.account.ID)
@@ -216,7 +216,7 @@ func provisional(x store.XDR) store.XDR {
 
 func testUsageRetention(f *fixture) {
 	ctx := f.Context()
-	inRoom, pair, young := f.attended(f.open("a")), f.attended(f.twoParties()), f.attended(f.open("b"))
+	inRoom, pair, young := attended(f, f.open("a")), attended(f, twoParties(f)), attended(f, f.open("b"))
 	young.Caller, young.JoinedAt = "carol", daysLater(5)
 	for _, x := range []store.XDR{record(inRoom, 1), provisional(record(pair, 2)), record(pair, 3), record(young, 1)} {
 		f.settle(x)
@@ -235,9 +235,9 @@ func testUsageRetention(f *fixture) {
 	before := sums()
 	want, err := f.s.NewXDRs(ctx, everything, store.XDRFilter{}, store.Page{})
 	f.equal(len(want), err, 3)
-	f.setPeriods(store.Periods{UsageRecords: 7})
+	setPeriods(f, store.Periods{UsageRecords: 7})
 	for day, want := range []int{0, 2, 0} {
-		f.prunes(store.ExpireUsageRecords, 7+day, want)
+		prunes(f, store.ExpireUsageRecords, 7+day, want)
 	}
 	f.settle(record(inRoom, 1)) // a replay
 	want[0].Caller, want[0].Called, want[1].Caller, want[1].Called, want[1].RoomName = "", "", "", "", ""
@@ -258,13 +258,13 @@ func testUsageRetention(f *fixture) {
 
 func testRecordsOfPrunedRows(f *fixture) {
 	ctx, c := f.Context(), f.open("a")
-	call, p := f.traced(t0, nil), f.attended(c)
+	call, p := traced(f, t0, nil), attended(f, c)
 	f.settle(provisional(record(p, 1)))
-	f.setPeriods(store.Periods{Traces: 1, Histories: 1, UsageRecords: 1})
+	setPeriods(f, store.Periods{Traces: 1, Histories: 1, UsageRecords: 1})
 	for _, kind := range []store.Expirable{store.ExpireTraces, store.ExpireHistories, store.ExpireUsageRecords} {
-		f.prunes(kind, 2, 1)
+		prunes(f, kind, 2, 1)
 	}
-	young, offline := f.traced(daysLater(2), nil), f.participant(c)
+	young, offline := traced(f, daysLater(2), nil), f.participant(c)
 	f.must(f.s.AppendCallSteps(ctx, append(stepOf(call.ID, 2), stepOf(young.ID, 2)...)))
 	_, steps, err := f.s.Call(ctx, everything, young.ID)
 	f.equal(len(steps), err, 2)
@@ -279,7 +279,7 @@ func testRecordsOfPrunedRows(f *fixture) {
 	}
 	f.must(f.s.PutCall(ctx, call))
 	for _, kind := range []store.Expirable{store.ExpireTraces, store.ExpireHistories, store.ExpireStays, store.ExpireUsageRecords} {
-		f.prunes(kind, 2, 1)
+		prunes(f, kind, 2, 1)
 	}
 	a := f.read(f.account.ID)
 	f.equal([]money.Amount{a.Balance, a.Reserved}, nil, []money.Amount{money.MustParse("99.40"), 0})
@@ -295,9 +295,9 @@ func testDeliveryRetention(f *fixture) {
 	waiting.ID = store.NewEventID()
 	f.must(f.s.PutEvents(ctx, w.ID, []store.Event{sent, waiting}))
 	f.must(f.s.EndAttempt(ctx, store.Attempt{Event: sent.ID, At: t0}))
-	f.setPeriods(store.Periods{CustomerID: f.customer.ID, Traces: 20, UsageRecords: 7})
+	setPeriods(f, store.Periods{CustomerID: f.customer.ID, Traces: 20, UsageRecords: 7})
 	for day, want := range []int{0, 1, 0} {
-		f.prunes(store.ExpireDeliveries, 7+day, want)
+		prunes(f, store.ExpireDeliveries, 7+day, want)
 	}
 	f.must(f.s.PutEvents(ctx, w.ID, []store.Event{sent})) // by a site's next leader
 	sent.Data, sent.DueAt, sent.EndedAt = []byte("{}"), time.Time{}, t0

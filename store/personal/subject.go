@@ -116,12 +116,19 @@ func (s Subject) Is(text string) bool {
 	case Number:
 		return s.hasAny(numberClass, numbersIn(text))
 	case User:
-		return s.has(nameClass, userPart(text))
+		return s.hasAny(nameClass, dialledNames(userPart(text)))
 	}
 	return s.Kind == Customer
 }
 
 // Mentions is Is that also finds a name among other words.
 func (s Subject) Mentions(text string) bool {
-	return s.Is(text) || s.Kind == User && s.hasAny(nameClass, namesIn(text))
+	if s.Kind == User {
+		for word := range namesIn(text) {
+			if s.hasAny(nameClass, dialledNames(word)) {
+				return true
+			}
+		}
+	}
+	return s.Is(text)
 }

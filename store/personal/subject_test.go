@@ -25,6 +25,7 @@ func TestNumbersInAnyNotation(t *testing.T) {
 			t.Fatal(err)
 		}
 		for _, text := range append(notations, "*72030123456", "alice to +4930123456", "4930123456 in 17", "4930123456: 486 Busy",
+			"Refund for +4930123456 (3 calls)", "+4930123456 - 5 min", "Ticket 7 +4930123456 2 calls",
 			"4930999999 4930123456", `"\u003c4930123456"`, "callback/4930123456/0199ab", "callback/4930123456/01991234-1234-7abc") {
 			if !s.Mentions(text) {
 				t.Errorf("%q is not found in %q", typed, text)
@@ -61,6 +62,10 @@ func TestScrub(t *testing.T) {
 		{user, `{"c":200,"by":"api:Ann"}`, `{"c":200,"by":"api:Ann"}`},
 		{user, `{"by":"api:Ann Lee"}`, `{"by":""}`},
 		{user, "to sip:speaker@example.com", ""},
+		{user, `{"caller":"+*99speaker"}`, `{"caller":""}`},
+		{user, "bob to *99200", ""},
+		{user, "200 to bob", ""},
+		{user, "200 OK, SIP;cause=200", "200 OK, SIP;cause=200"},
 		{user, "speakers and speaker.2", "speakers and speaker.2"},
 		{customer, `{"amount":"1.00","from":"bob"}`, `{"amount":"1.00","from":""}`},
 	} {

@@ -4,6 +4,7 @@ import (
 	"iter"
 	"net/netip"
 	"regexp"
+	"slices"
 	"strings"
 	"unicode"
 )
@@ -15,6 +16,9 @@ const (
 	maxDigits = 18
 	// maxCodeDigits are those of a feature code that is dialled before a number.
 	maxCodeDigits = 3
+
+	// wholeDigits in one piece are a number by themselves, even if another figure follows.
+	wholeDigits = 10
 
 	separators = " -./()"
 )
@@ -30,6 +34,8 @@ func userPart(text string) string {
 
 var (
 	jsonEscape = regexp.MustCompile(`\\(u[[:xdigit:]]{4}|[nrt])`)
+	// statusCode could be taken for a user's name: "200 OK", "cause=200".
+	statusCode = regexp.MustCompile(`cause=\d+|\b[1-6]\d\d [A-Z]`)
 	notations  = strings.NewReplacer("%2B", "+", "%2b", "+", "%20", " ", "%23", "#", "(0)", "", "\u00a0", " ", "\u202f", " ", "–", "-")
 )
 
@@ -58,7 +64,11 @@ func numbersIn(text string) iter.Seq[string] {
 					end = i + 1
 				}
 			}
-			for _, number := range readings(text[start-1], text[start:end], text[end]) {
+			numbers := readings(text[start-1], text[start:end], text[end])
+			if first, _, more := strings.Cut(text[start:end], " "); more && len(first) >= wholeDigits {
+				numbers = append(numbers, readings(text[start-1], first, ' ')...)
+			}
+			for _, number := range numbers {
 				if !yield(number) {
 					return
 				}
@@ -118,7 +128,7 @@ func namesIn(text string) iter.Seq[string] {
 			if !yield(quoted) {
 				return
 			}
-			for word := range strings.FieldsFuncSeq(quoted, endsWord) {
+			for word := range strings.FieldsFuncSeq(statusCode.ReplaceAllString(quoted, " _"), endsWord) {
 				user, _, isAddress := strings.Cut(word, "@")
 				if word != quoted && !yield(word) || isAddress && !yield(user) {
 					return
@@ -126,4 +136,22 @@ func namesIn(text string) iter.Seq[string] {
 			}
 		}
 	}
+}
+
+// dialledNames yields a text, and if it begins with a feature code, the names that may follow that.
+func dialledNames(text string) iter.Seq[string] {
+	names := []string{text}
+	if rest, coded := strings.CutPrefix(strings.TrimPrefix(text, "+"), "*"); coded {
+		rest = strings.TrimLeft(rest, "*#")
+		for range maxCodeDigits + 1 {
+			if len(rest) < 2 {
+				break
+			}
+			names = append(names, rest)
+			if isDigit(rest[0]) {
+				rest = rest[1:]
+			}
+		}
+	}
+	return slices.Values(names)
 }

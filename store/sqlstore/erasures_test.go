@@ -345,6 +345,28 @@ func TestErasureOfAUserSparesNamesakes(t *testing.T) {
 	})
 }
 
+func TestErasureSparesTheOperatorsBooks(t *testing.T) {
+	onErasing(t, func(f erasing) {
+		taken := f.call("4940999999", "Bob", t0)
+		f.deliver(taken)
+		customer := taken.Stays[0].Participant.CustomerID
+		f.must(execute(f.Context(), f.s, "make a manual entry",
+			"UPDATE ledger_entry SET xdr_id = '', reason = $1 WHERE xdr_id <> ''", "Penalty for fraud by +4930777777"))
+		number, err := personal.Salt("salt").Number(telephone.Country{}, "+4930777777")
+		f.must(err)
+		user := personal.Salt("salt").User(customer, "", "fraud")
+		number.Customer, user.SeesWithheld = customer, true
+
+		unchanged := f.keeps("ledger_entry")
+		f.erase(user, false)
+		f.erase(number, false)
+		unchanged()
+		number.SeesWithheld = true
+		f.erase(number, false)
+		f.lacks("4930777777")
+	})
+}
+
 func TestPunctualRecordsCostErasuresNoStatement(t *testing.T) {
 	now := time.Now()
 	for age, want := range map[time.Duration]int{0: 0, 2 * personal.LateAfter: 1} {

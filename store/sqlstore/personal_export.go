@@ -39,7 +39,7 @@ func (d PersonalData) Export(ctx context.Context, s personal.Subject, until time
 func (d PersonalData) Uses(ctx context.Context, s personal.Subject, limit int) (uses []personal.Use, err error) {
 	for _, t := range configurationTables {
 		for after, left := []any(nil), limit; left > 0; {
-			found, next, err := personalScan{s: d.s, personalTable: t, subject: s, limit: d.pageSize}.page(ctx, after)
+			found, next, err := personalScan{s: d.s, table: t, subject: s, limit: d.pageSize}.page(ctx, after)
 			if err != nil {
 				return nil, err
 			}

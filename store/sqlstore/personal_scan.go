@@ -15,8 +15,8 @@ import (
 
 // personalScan finds the rows of a subject in one table.
 type personalScan struct {
-	s *Store
-	personalTable
+	s       *Store
+	table   personalTable
 	subject personal.Subject
 	until   time.Time
 	floor   any // the least value of the first column of the order; nil: all rows are read
@@ -25,11 +25,12 @@ type personalScan struct {
 
 // personalRow has the values of a personalTable's expressions, and what follows from them.
 type personalRow struct {
-	position, key        []any
-	customer             store.CustomerID
-	at, began, ended     time.Time
-	masked, gone, orphan int64
-	label                string
+	position, key    []any
+	customer         store.CustomerID
+	at, began, ended time.Time
+	masked, prose    int64
+	gone, orphan     int64
+	label            string
 	party
 	values []string // of personalTable.columns
 
@@ -58,7 +59,7 @@ type personalColumn struct {
 
 func (t personalTable) columns() (columns []personalColumn) {
 	split := func(list string) []string { return strings.Fields(strings.ReplaceAll(list, ",", " ")) }
-	names, texts, own, documents := split(t.names), split(t.texts), split(t.own), split(t.documents)
+	names, texts, own, documents := split(t.erased.names), split(t.erased.texts), split(t.erased.own), split(t.erased.documents)
 	for _, c := range slices.Compact(slices.Sorted(slices.Values(slices.Concat(names, texts, own, documents)))) {
 		columns = append(columns, personalColumn{c, slices.Contains(names, c), slices.Contains(texts, c), slices.Contains(own, c),
 			slices.Contains(documents, c)})
@@ -68,13 +69,13 @@ func (t personalTable) columns() (columns []personalColumn) {
 
 // page reads the rows after a position, and returns those of the subject. next is nil at the table's end.
 func (c personalScan) page(ctx context.Context, after []any) (found []personalRow, next []any, err error) {
-	if c.shared && (c.subject.Kind == personal.Customer || !c.subject.SeesWithheld) { // only operators may change the rows of others
+	if c.table.shared && (c.subject.Kind == personal.Customer || !c.subject.SeesWithheld) { // only operators may change the rows of others
 		return nil, nil, nil
 	}
-	if c.attendees != nil {
+	if c.table.attendees != nil {
 		c.limit = max(c.limit/20, 1) // each row brings many
 	}
-	columns := c.columns()
+	columns := c.table.columns()
 	read, err := c.read(ctx, columns, after)
 	if err != nil || len(read) == 0 {
 		return nil, nil, err
@@ -96,13 +97,14 @@ func (c personalScan) page(ctx context.Context, after []any) (found []personalRo
 
 // read uses no condition that an index cannot serve, so that its work is bounded.
 func (c personalScan) read(ctx context.Context, columns []personalColumn, after []any) ([]personalRow, error) {
-	key := "t." + strings.Join(c.keyColumns(), ", t.")
-	order := cmp.Or(c.order, key)
+	t := c.table
+	key := "t." + strings.Join(t.keyColumns(), ", t.")
+	order := cmp.Or(t.order, key)
 	var w where
-	if c.subject.Customer != "" && !c.shared {
-		w.and(cmp.Or(c.customer, "''")+" = ?", c.subject.Customer)
+	if c.subject.Customer != "" && !t.shared {
+		w.and(cmp.Or(t.customer, "''")+" = ?", c.subject.Customer)
 		if c.floor == nil {
-			order = cmp.Or(c.orderInScope, order)
+			order = cmp.Or(t.orderInScope, order)
 		}
 	}
 	ordered := columnNames(order)
@@ -113,24 +115,25 @@ func (c personalScan) read(ctx context.Context, columns []personalColumn, after 
 		w.and(ordered[0]+" >= ?", c.floor)
 	}
 	selected := []string{order, key}
-	for _, number := range []string{c.at, cmp.Or(c.began, c.at), cmp.Or(c.ended, c.at), c.masked, c.gone, c.orphan} {
+	for _, number := range []string{t.at, cmp.Or(t.began, t.at), cmp.Or(t.ended, t.at), t.masked, t.prose, t.gone, t.orphan} {
 		selected = append(selected, cmp.Or(number, "0"))
 	}
-	for _, text := range []string{c.customer, c.label, c.party, c.user, c.withheld} {
+	for _, text := range []string{t.customer, t.label, t.party, t.user, t.withheld} {
 		selected = append(selected, "COALESCE("+cmp.Or(text, "''")+", '')")
 	}
 	for _, column := range columns {
 		selected = append(selected, "t."+column.name)
 	}
-	keyLength := len(c.keyColumns())
+	keyLength := len(t.keyColumns())
 	scan := func(from scanner) (personalRow, error) {
 		r := personalRow{position: make([]any, len(ordered)), key: make([]any, keyLength), values: make([]string, len(columns))}
 		err := from.Scan(slices.Concat(pointersTo(r.position), pointersTo(r.key), []any{instant{&r.at}, instant{&r.began}, instant{&r.ended},
-			&r.masked, &r.gone, &r.orphan, &r.customer, &r.label, &r.name, &r.user, &r.withheld}, pointersTo(r.values))...)
+			&r.masked, &r.prose, &r.gone, &r.orphan, &r.customer, &r.label, &r.name, &r.user, &r.withheld},
+			pointersTo(r.values))...)
 		return r, err
 	}
-	return all(ctx, c.s, "search "+c.name+" for personal data", scan, fmt.Sprintf("SELECT %s FROM %s t %s%s ORDER BY %s LIMIT %d",
-		strings.Join(selected, ", "), c.name, c.joins, w.text(), order, c.limit), w.args...)
+	return all(ctx, c.s, "search "+t.name+" for personal data", scan, fmt.Sprintf("SELECT %s FROM %s t %s%s ORDER BY %s LIMIT %d",
+		strings.Join(selected, ", "), t.name, t.joins, w.text(), order, c.limit), w.args...)
 }
 
 func pointersTo[T any](values []T) []any {
@@ -144,7 +147,7 @@ func pointersTo[T any](values []T) []any {
 // addAttendees sets the stays of rows. Each query selects a row's id, a stay's id, the time and the history's detail of its joining,
 // and its party.
 func (c personalScan) addAttendees(ctx context.Context, rows []personalRow) error {
-	if c.attendees == nil || c.subject.Kind == personal.Customer {
+	if c.table.attendees == nil || c.subject.Kind == personal.Customer {
 		return nil
 	}
 	var ids []any
@@ -169,8 +172,8 @@ func (c personalScan) addAttendees(ctx context.Context, rows []personalRow) erro
 		}
 		return nil
 	}
-	return c.s.readAll(ctx, "search the attendees of "+c.kind, func(p *pipeline) {
-		for _, query := range c.attendees {
+	return c.s.readAll(ctx, "search the attendees of "+c.table.kind, func(p *pipeline) {
+		for _, query := range c.table.attendees {
 			p.query(add, fmt.Sprintf(query, placeholders(len(ids))), ids...)
 		}
 	})
@@ -183,12 +186,12 @@ func namesOnlyAService(reason string) bool {
 // judge decides whether a row is the subject's own, and how an erasure changes it.
 func (c personalScan) judge(row *personalRow, columns []personalColumn) {
 	s, attended := c.subject, len(row.stays) > 0
-	if row.at.After(c.until) || row.hides(s) || !c.shared && !attended && !s.Reaches(row.customer, row.user) {
+	if row.at.After(c.until) || row.hides(s) || !c.table.shared && !attended && !s.Reaches(row.customer, row.user) {
 		return
 	}
-	namesake := c.attendees != nil && s.Kind == personal.User // a removed room may have had the user's name
+	namesake := c.table.attendees != nil && s.Kind == personal.User // a removed room may have had the user's name
 	row.own = row.gone == 0 && (attended || row.is(s) && !namesake)
-	if row.masked != 0 && !row.own && !s.SeesWithheld {
+	if !row.own && (row.masked != 0 && !s.SeesWithheld || row.prose != 0 && s.Kind == personal.User) {
 		return
 	}
 	if s.HasKey(row.user) { // the user may have been renamed since

@@ -17,7 +17,7 @@ type personalTable struct {
 	byTime       bool   // order begins with a time, and otherwise with a UUIDv7
 
 	customer string
-	// shared rows have no customer. Every erasure of a number or a user reaches them, and none counts them.
+	// shared rows have no customer. An operator's erasure of a number or a user reaches them, and none counts them.
 	shared bool
 	// at decides whether a row is older than an erasure. began and ended are the period in which it can change; by default, at.
 	at, began, ended string
@@ -31,14 +31,13 @@ type personalTable struct {
 	orphan string
 	// attendees selects more parties of the rows whose ids are in %s: see personalScan.addAttendees.
 	attendees []string
-	// withheld is a number that only operators may read. With masked, they alone may read the row's texts.
+	// withheld is a number that only operators may read. With masked, they alone may search the row's texts.
 	withheld, masked string
 
-	// The columns that are erased:
-	names     string // if they are the subject's number or name
-	texts     string // as far as they mention it
-	own       string // in its own rows
-	documents string // in its own rows, as far as they name anybody
+	// prose is not 0 if the row's texts are not about users, whose names may be any word or amount.
+	prose string
+
+	erased erasedColumns
 	// remove replaces all that for its own rows.
 	remove func(p *pipeline, key []any, now time.Time)
 
@@ -46,6 +45,14 @@ type personalTable struct {
 	load personalLoader
 	// label names a row of the configuration.
 	label string
+}
+
+// erasedColumns are lists of columns, by the condition of their erasure.
+type erasedColumns struct {
+	names     string // if they are the subject's number or name
+	texts     string // as far as they mention it
+	own       string // in its own rows
+	documents string // in its own rows, as far as they name anybody
 }
 
 const (
@@ -56,6 +63,10 @@ const (
 	callOfStay   = " LEFT JOIN call c ON c.id = p.call_id"
 	stayParty    = "COALESCE(" + remoteParty + ", p.caller)"
 	withheldStay = "CASE WHEN p.concealed = 1 OR c.concealed = 1 THEN " + stayParty + " END"
+
+	// These rows are the operator's evidence about money, which a customer may not blank.
+	manualEntry  = "CASE WHEN t.xdr_id = '' THEN 1 ELSE 0 END"
+	auditOfBooks = "CASE WHEN t.kind IN ('account', 'customer', 'tariff', 'product') THEN 1 ELSE 0 END"
 
 	// An attendee's stay overlaps the recording t.
 	attendee      = "c.user_key, " + withheldStay + " FROM recording t JOIN recording_segment g ON g.recording_id = t.id "
@@ -69,7 +80,8 @@ var recordTables = []personalTable{
 		order: "c.started_at, c.id, t.seq", byTime: true, customer: "c.customer_id", at: "c.started_at", ended: "c.ended_at", isCall: true,
 		party: remoteParty, user: "c.user_key", withheld: withheldParty, masked: "c.concealed + c.guest",
 		orphan: "CASE WHEN c.sip_call_id || c.source || " + remoteParty + " = '' THEN 1 ELSE 0 END",
-		texts:  "detail", own: "detail", load: loadSteps},
+		erased: erasedColumns{texts: "detail", own: "detail"},
+		load:   loadSteps},
 	// The files of a recording have its room's name, which for two parties is made of theirs.
 	{kind: "recordings", name: "recording", joins: "LEFT JOIN conference f ON f.id = t.conference_id LEFT JOIN room r ON r.id = t.room_id",
 		customer: "t.customer_id", at: "t.started_at", began: "COALESCE(f.started_at, t.started_at)", ended: "t.stopped_at",
@@ -82,70 +94,101 @@ var recordTables = []personalTable{
 				"JOIN conference_event e ON e.conference_id = g.conference_id AND e.kind IN ('joined', 'returned') " +
 				"LEFT JOIN participant p ON p.id = e.participant_id" + callOfStay + whileRecorded + "e.at)",
 		},
-		texts: "room_name, started_by, stopped_by, removed_by", remove: eraseRecording, load: onlyOwn(loadRecordings)},
+		erased: erasedColumns{texts: "room_name, started_by, stopped_by, removed_by"},
+		remove: eraseRecording, load: onlyOwn(loadRecordings)},
 	{kind: "transcript-lines", name: "transcript_line", key: "transcript_id, id", order: "f.id, t.id",
 		joins:    "JOIN transcript f ON f.id = t.transcript_id LEFT JOIN participant p ON p.id = t.participant_id" + callOfStay,
 		customer: "f.customer_id", at: "COALESCE(c.started_at, t.started_at)", began: "f.started_at", ended: "t.ended_at",
 		party: "COALESCE(NULLIF(" + stayParty + ", ''), t.speaker)", user: "c.user_key", withheld: withheldStay,
-		names: "speaker, said", remove: eraseLine, load: onlyOwn(loader(lineColumns, scanLine))},
+		erased: erasedColumns{names: "speaker, said"},
+		remove: eraseLine, load: onlyOwn(loader(lineColumns, scanLine))},
 	{kind: "transcripts", name: "transcript", customer: "t.customer_id", at: "t.started_at",
-		texts: "room_name, started_by", load: loader(transcriptColumns, scanTranscript)},
+		erased: erasedColumns{texts: "room_name, started_by"},
+		load:   loader(transcriptColumns, scanTranscript)},
 	{kind: "history-events", name: "conference_event", key: "conference_id, seq", order: "f.id, t.seq",
 		joins:    "JOIN conference f ON f.id = t.conference_id LEFT JOIN participant p ON p.id = t.participant_id" + callOfStay,
 		customer: "f.customer_id", at: "COALESCE(c.started_at, t.at)", began: "f.started_at", ended: "t.at",
 		party: stayParty, user: "c.user_key", withheld: withheldStay,
-		texts: "actor, detail", documents: "detail", load: loader(eventColumns, scanEvent)},
+		erased: erasedColumns{texts: "actor, detail", documents: "detail"},
+		load:   loader(eventColumns, scanEvent)},
 	{kind: "conferences", name: "conference", customer: "t.customer_id", at: "t.started_at", ended: "t.ended_at",
-		texts: "room_name", load: loader(conferenceColumns, scanConference)},
+		erased: erasedColumns{texts: "room_name"},
+		load:   loader(conferenceColumns, scanConference)},
 	{kind: "ledger-entries", name: "ledger_entry", orderInScope: "t.account_id, t.id",
 		joins:    "JOIN account a ON a.id = t.account_id AND t.reason <> '" + openingBalance + "' LEFT JOIN xdr x ON x.id = t.xdr_id",
-		customer: "a.customer_id", at: "COALESCE(x.started_at, t.at)", texts: "reason", load: loader(entryColumns, scanEntry)},
+		customer: "a.customer_id", at: "COALESCE(x.started_at, t.at)", masked: manualEntry, prose: manualEntry,
+		erased: erasedColumns{texts: "reason"},
+		load:   loader(entryColumns, scanEntry)},
 	{kind: "usage-records", name: "xdr", joins: "LEFT JOIN call c ON c.id = t.call_id", order: "t.ended_at, t.id", byTime: true,
 		customer: "t.customer_id", at: "COALESCE(c.started_at, t.started_at)", ended: "t.ended_at", party: "t.user_name", user: "t.user_key",
 		withheld: "CASE WHEN t.concealed = 0 THEN '' WHEN t.service = '" + string(store.ServiceOutgoing) + "' THEN t.called ELSE t.caller END",
-		names:    "caller, called", texts: "room_name", own: "user_key, user_name", load: loader(xdrColumns+", "+correctionColumns, scanXDR)},
+		erased:   erasedColumns{names: "caller, called", texts: "room_name", own: "user_key, user_name"},
+		load:     loader(xdrColumns+", "+correctionColumns, scanXDR)},
 	{kind: "participants", name: "participant", joins: "LEFT JOIN call c ON c.id = t.call_id",
 		customer: "t.customer_id", at: "COALESCE(c.started_at, t.joined_at)", ended: "t.left_at", party: "t.user_name", user: "t.user_key",
-		withheld: "CASE WHEN t.concealed = 1 THEN t.caller END", names: "caller, called", own: "user_key, user_name"},
+		withheld: "CASE WHEN t.concealed = 1 THEN t.caller END",
+		erased:   erasedColumns{names: "caller, called", own: "user_key, user_name"}},
 	{kind: "calls", name: "call", joins: "JOIN call c ON c.id = t.id", order: "t.started_at, t.id", byTime: true,
 		customer: "t.customer_id", at: "t.started_at", ended: "t.ended_at", isCall: true,
 		party: remoteParty, user: "t.user_key", withheld: withheldParty,
-		names: "from_user, to_user", own: "sip_call_id, source, user_key", load: loader(callColumns, scanCall)},
+		erased: erasedColumns{names: "from_user, to_user", own: "sip_call_id, source, user_key"},
+		load:   loader(callColumns, scanCall)},
 	{kind: "webhook-deliveries", name: "webhook_event", joins: "JOIN webhook w ON w.id = t.webhook_id", orderInScope: "t.webhook_id, t.id",
-		customer: "w.customer_id", at: "t.at", texts: "data, error"},
+		customer: "w.customer_id", at: "t.at",
+		erased: erasedColumns{texts: "data, error"}},
 	// Only users lose their authorship, so that a token cannot erase its own tracks.
 	{kind: "audited-requests", name: trailTable, order: "t.at, t.id", byTime: true, customer: "t.customer_id", at: "t.at",
 		party: "CASE WHEN t.kind = 'sip-user' AND t.who = t.object_name AND t.token_customer_id <> '' THEN t.who END", user: "t.token_id",
-		texts: "token_id", own: "who, address", load: loader(trailColumns, scanTrailEntry)},
+		erased: erasedColumns{texts: "token_id", own: "who, address"},
+		load:   loader(trailColumns, scanTrailEntry)},
 	{kind: "audited-changes", name: trailTable, order: "t.at, t.id", byTime: true, customer: "t.customer_id", at: "t.at",
 		party: "CASE WHEN t.kind IN ('sip-user', 'callback') THEN t.object_name END", user: "t.object_id",
-		texts: "object_id, object_name, fields", own: "object_name", documents: "fields", load: loader(trailColumns, scanTrailEntry)},
-	{kind: "revisions", name: "revision", shared: true, at: "t.at", texts: "fields, reason"},
+		masked: auditOfBooks, prose: auditOfBooks,
+		erased: erasedColumns{texts: "object_id, object_name, fields", own: "object_name", documents: "fields"},
+		load:   loader(trailColumns, scanTrailEntry)},
+	{kind: "revisions", name: "revision", shared: true, at: "t.at",
+		erased: erasedColumns{texts: "fields, reason"}},
 }
 
 // configurationTables are in use, so an erasure only names their rows.
 var configurationTables = []personalTable{
-	{kind: "customer", name: "customer", customer: "t.id", label: "t.name", names: "name, removed_name"},
-	{kind: "account", name: "account", customer: "t.customer_id", label: "t.name", names: "name, removed_name, calls_from, calls_to"},
+	{kind: "customer", name: "customer", customer: "t.id", label: "t.name",
+		erased: erasedColumns{names: "name, removed_name"}},
+	{kind: "account", name: "account", customer: "t.customer_id", label: "t.name",
+		erased: erasedColumns{names: "name, removed_name, calls_from, calls_to"}},
 	{kind: "SIP user", name: "sip_user", key: "realm, username", joins: "JOIN account a ON a.id = t.account_id",
-		customer: "a.customer_id", label: "t.username", names: "username, name, number, email"},
-	{kind: "person", name: "person", customer: "t.customer_id", label: "t.name", user: "t.id", names: "name, email, shared_email, subject"},
-	{kind: "token or session", name: "api_token", customer: "t.customer_id", label: "t.name", user: "t.person_id", names: "name, device"},
-	{kind: "access number", name: "access_number", customer: "t.customer_id", label: "t.number", texts: "number, contact"},
-	{kind: "callback", name: "callback_phone", key: "number", customer: "t.customer_id", label: "t.number", names: "number, leads_to"},
+		customer: "a.customer_id", label: "t.username",
+		erased: erasedColumns{names: "username, name, number, email"}},
+	{kind: "person", name: "person", customer: "t.customer_id", label: "t.name", user: "t.id",
+		erased: erasedColumns{names: "name, email, shared_email, subject"}},
+	{kind: "token or session", name: "api_token", customer: "t.customer_id", label: "t.name", user: "t.person_id",
+		erased: erasedColumns{names: "name, device"}},
+	{kind: "access number", name: "access_number", customer: "t.customer_id", label: "t.number",
+		erased: erasedColumns{texts: "number, contact"}},
+	{kind: "callback", name: "callback_phone", key: "number", customer: "t.customer_id", label: "t.number",
+		erased: erasedColumns{names: "number, leads_to"}},
 	{kind: "callback", name: "customer_callback_phone", key: "number, customer_id", customer: "t.customer_id", label: "t.number",
-		names: "number, leads_to"},
-	{kind: "room", name: "room", customer: "t.customer_id", label: "t.name", texts: "name, calls"},
-	{kind: "group", name: "call_group", customer: "t.customer_id", label: "t.name", texts: "name, folded_name, settings"},
-	{kind: "office settings", name: "office", key: "customer_id", customer: "t.customer_id", texts: "settings"},
-	{kind: "call link", name: "call_link", customer: "t.customer_id", label: "t.name", texts: "target, name"},
+		erased: erasedColumns{names: "number, leads_to"}},
+	{kind: "room", name: "room", customer: "t.customer_id", label: "t.name",
+		erased: erasedColumns{texts: "name, calls"}},
+	{kind: "group", name: "call_group", customer: "t.customer_id", label: "t.name",
+		erased: erasedColumns{texts: "name, folded_name, settings"}},
+	{kind: "office settings", name: "office", key: "customer_id", customer: "t.customer_id",
+		erased: erasedColumns{texts: "settings"}},
+	{kind: "call link", name: "call_link", customer: "t.customer_id", label: "t.name",
+		erased: erasedColumns{texts: "target, name"}},
 	{kind: "application", name: "application", customer: "t.customer_id", label: "t.name",
-		texts: "name, url, fallback_url, status_url, script, variables"},
-	{kind: "webhook", name: "webhook", customer: "t.customer_id", label: "t.id", texts: "url"},
-	{kind: "prompt", name: "customer_prompt", customer: "t.customer_id", label: "t.name", texts: "name, file"},
-	{kind: "branding", name: "brand", key: "customer_id", customer: "t.customer_id", label: "t.name", names: "name"},
-	{kind: "call rule", name: "call_rule", label: "t.id", names: "called"},
-	{kind: "carrier", name: "carrier", label: "t.name", names: "username, from_user, login_name, headers"},
+		erased: erasedColumns{texts: "name, url, fallback_url, status_url, script, variables"}},
+	{kind: "webhook", name: "webhook", customer: "t.customer_id", label: "t.id",
+		erased: erasedColumns{texts: "url"}},
+	{kind: "prompt", name: "customer_prompt", customer: "t.customer_id", label: "t.name",
+		erased: erasedColumns{texts: "name, file"}},
+	{kind: "branding", name: "brand", key: "customer_id", customer: "t.customer_id", label: "t.name",
+		erased: erasedColumns{names: "name"}},
+	{kind: "call rule", name: "call_rule", label: "t.id",
+		erased: erasedColumns{names: "called"}},
+	{kind: "carrier", name: "carrier", label: "t.name",
+		erased: erasedColumns{names: "username, from_user, login_name, headers"}},
 }
 
 func eraseRecording(p *pipeline, key []any, now time.Time) {

@@ -34,7 +34,7 @@ func TestPruningManyCallsDisturbsNoCaller(t *testing.T) {
 	calls, err := strconv.Atoi(cmp.Or(os.Getenv("CONCLAVE_TEST_PRUNED_CALLS"), size))
 	must(t, err)
 	t.Run("SQLite", func(t *testing.T) {
-		pruneBesideCallers(t, "sqlite", "sqlite://"+filepath.Join(t.TempDir(), "old.db"), calls)
+		pruneBesideCallers(t, "sqlite", "sqlite://"+filepath.Join(t.TempDir(), "old.db"), calls/10) // one node has fewer
 	})
 	t.Run("PostgreSQL", func(t *testing.T) { pruneBesideCallers(t, "pgx", postgres.Start(t), calls) })
 }
