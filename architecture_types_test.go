@@ -41,7 +41,7 @@ var (
 		"api.server":                         63,
 		"api/v1.Account":                     27,
 		"api/v1.Room":                        33,
-		"api/v1.XDR":                         30,
+		"api/v1.XDR":                         32, // programs set its released fields, so these cannot be grouped
 		"cmd/node/clustering.Cluster":        28,
 		"cmd/node/server.Node":               43,
 		"conference.Caller":                  31,

@@ -55,7 +55,7 @@ func (in ExtraColumns) correction(x v1.XDR) any {
 		c.RecordUser = x.RecordUser
 	}
 	if in.WithCost {
-		c.CarrierCost = x.CarrierCost
+		c.Carrier, c.Cost, c.CostCurrency = x.Carrier, x.Cost, x.CostCurrency
 	}
 	return c
 }

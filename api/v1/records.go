@@ -95,13 +95,15 @@ type XDR struct {
 	Currency        string       `json:"currency"`
 	Cause           string       `json:"cause"`
 	RecordUser
-	CarrierCost
-	Inbound     Score           `json:"inbound,omitzero" doc:"Audio from the caller. Absent if unknown"`
-	Outbound    Score           `json:"outbound,omitzero" doc:"Audio to the caller, from the endpoint's RTCP reports. Absent without them"`
-	Quality     json.RawMessage `json:"quality,omitempty" doc:"Media quality of the stay"`
-	RecordedAt  time.Time       `json:"recordedAt"`
-	Provisional bool            `json:"provisional,omitempty" doc:"The call's node was lost, so the record is based on other nodes' data"`
-	Correction  Correction      `json:"correction,omitzero" doc:"The actual stay, as reported by the node after its return. Absent if there is no correction"`
+	Carrier      string          `json:"carrier,omitempty" doc:"Carrier of an outbound call. Shown to operators only, as is its cost"`
+	Cost         *money.Amount   `json:"cost,omitempty" doc:"The carrier's charge for the call. Absent if unknown"`
+	CostCurrency string          `json:"costCurrency,omitempty"`
+	Inbound      Score           `json:"inbound,omitzero" doc:"Audio from the caller. Absent if unknown"`
+	Outbound     Score           `json:"outbound,omitzero" doc:"Audio to the caller, from the endpoint's RTCP reports. Absent without them"`
+	Quality      json.RawMessage `json:"quality,omitempty" doc:"Media quality of the stay"`
+	RecordedAt   time.Time       `json:"recordedAt"`
+	Provisional  bool            `json:"provisional,omitempty" doc:"The call's node was lost, so the record is based on other nodes' data"`
+	Correction   Correction      `json:"correction,omitzero" doc:"The actual stay, as reported by the node after its return. Absent if there is no correction"`
 }
 
 // RecordUser is the SIP user of a usage record.
@@ -110,7 +112,7 @@ type RecordUser struct {
 	UserID string `json:"userId,omitempty" doc:"Identifies that user within its customer, even after a change of name"`
 }
 
-// CarrierCost is what the call of a usage record costs the operator.
+// CarrierCost is what the call of a corrected record costs the operator.
 type CarrierCost struct {
 	Carrier      string        `json:"carrier,omitempty" doc:"Carrier of an outbound call. Shown to operators only, as is its cost"`
 	Cost         *money.Amount `json:"cost,omitempty" doc:"The carrier's charge for the call. Absent if unknown"`
