@@ -134,6 +134,11 @@ func (uac *dialogClient) reinviteOnce(
 	ctx context.Context, offer func() ([]byte, error), answered func([]byte) error, unheard func(error),
 ) error {
 	d := uac.dialog
+	if early := d.earlyState(); early != nil && early.promised.Load() { // the first INVITE must be complete (RFC 3261 section 14.1)
+		if err := d.AwaitACK(ctx); err != nil {
+			return err
+		}
+	}
 	if err := d.offers.acquire(ctx, d.over); err != nil {
 		if errors.Is(err, errDialogOver) {
 			err = d.endedError()
