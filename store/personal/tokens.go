@@ -34,8 +34,8 @@ func userPart(text string) string {
 
 var (
 	jsonEscape = regexp.MustCompile(`\\(u[[:xdigit:]]{4}|[nrt])`)
-	// statusCode could be taken for a user's name: "200 OK", "cause=200".
-	statusCode = regexp.MustCompile(`cause=\d+|\b[1-6]\d\d [A-Z]`)
+	// statusCode could be taken for a user's name: "200 OK", "cause=200", "carrier: 200".
+	statusCode = regexp.MustCompile(`cause=\d+|: [1-6]\d\d\b|\b[1-6]\d\d [A-Z]`)
 	notations  = strings.NewReplacer("%2B", "+", "%2b", "+", "%20", " ", "%23", "#", "(0)", "", "\u00a0", " ", "\u202f", " ", "–", "-")
 )
 
