@@ -30,7 +30,7 @@ type Schedule struct {
 	Logger hclog.Logger
 }
 
-// Run scrubs until ctx is done. It polls the wall clock, because timers stand still while a machine is suspended.
+// Run scrubs until ctx is done. It polls the wall clock, because timers stop while a machine is suspended.
 func (s Schedule) Run(ctx context.Context) error {
 	var round time.Time
 	var failed []Part

@@ -19,6 +19,8 @@ const (
 	scrubbedAtOnce = 128
 	// maxScrubbedPages keeps the first byte of a page number below all types of b-tree pages. Other pages begin with a page number.
 	maxScrubbedPages = 1 << 25
+	// maxLoggedPages are written before the write-ahead log must be emptied. Beside a long reader it would grow to the file's size.
+	maxLoggedPages = 2048
 	// truncateTime is how long Scrub waits for a moment in which no reader needs the write-ahead log.
 	truncateTime = time.Minute
 )
@@ -32,19 +34,26 @@ func Scrub(ctx context.Context, s *Store) error {
 	if s.writes == nil {
 		return nil
 	}
-	next := uint32(2) // page 1 has only the schema
-	err := scrub.InSteps(ctx, func() (bool, error) {
-		more, err := zeroUnused(ctx, s.write, next)
-		next += scrubbedAtOnce
-		return more, err
-	})
-	if err != nil {
-		return fmt.Errorf("overwrite the unused space of a SQLite file: %w", err)
+	for z := (zeroing{db: s.write, next: 2}); !z.done; z.written = 0 { // page 1 has only the schema
+		err := scrub.InSteps(ctx, func() (bool, error) {
+			err := z.batch(ctx)
+			return !z.done && z.written < maxLoggedPages, err
+		})
+		if err != nil {
+			return fmt.Errorf("overwrite the unused space of a SQLite file: %w", err)
+		}
+		if err := emptyLog(ctx, s.write); err != nil {
+			return err
+		}
 	}
+	return nil
+}
+
+func emptyLog(ctx context.Context, db *sql.DB) error {
 	ctx, cancel := context.WithTimeout(ctx, truncateTime)
 	defer cancel()
 	for range pacing.Every(ctx, pacing.Real, 100*time.Millisecond) {
-		busy, err := truncateLog(ctx, s.write)
+		busy, err := truncateLog(ctx, db)
 		if err != nil || !busy {
 			return err
 		}
@@ -68,31 +77,40 @@ func truncateLog(ctx context.Context, db *sql.DB) (busy bool, err error) {
 	return busy, errors.Join(err, reset)
 }
 
-// zeroUnused zeroes the space between the rows in one batch of pages. It writes only those that change.
-func zeroUnused(ctx context.Context, db *sql.DB, first uint32) (more bool, err error) {
-	t, err := db.BeginTx(ctx, nil)
+// zeroing is one pass over the pages of a file.
+type zeroing struct {
+	db      *sql.DB
+	next    uint32 // page
+	written int    // pages since the log was emptied
+	done    bool
+}
+
+// batch zeroes the space between the rows in the next pages. It writes only those that change.
+func (z *zeroing) batch(ctx context.Context) error {
+	t, err := z.db.BeginTx(ctx, nil)
 	if err != nil {
-		return false, err
+		return err
 	}
 	defer t.Rollback()
 	var count, autoVacuum uint32
 	err = t.QueryRowContext(ctx, "SELECT * FROM pragma_page_count, pragma_auto_vacuum").Scan(&count, &autoVacuum)
 	if err != nil {
-		return false, err
+		return err
 	}
 	if autoVacuum != 0 || count >= maxScrubbedPages { // other pages could look like those of a b-tree
-		return false, errors.New("it is too large, or has auto_vacuum; stop the node and run VACUUM instead")
+		return errors.New("it is too large, or has auto_vacuum; stop the node and run VACUUM instead")
 	}
-	last := min(first+scrubbedAtOnce-1, count)
-	for number := first; number <= last; number++ {
-		if err := scrubPage(ctx, t, number); err != nil {
-			return false, fmt.Errorf("page %d: %w", number, err)
+	last := min(z.next+scrubbedAtOnce-1, count)
+	for number := z.next; number <= last; number++ {
+		if err := z.page(ctx, t, number); err != nil {
+			return fmt.Errorf("page %d: %w", number, err)
 		}
 	}
-	return last < count, t.Commit()
+	z.next, z.done = last+1, last == count
+	return t.Commit()
 }
 
-func scrubPage(ctx context.Context, t *sql.Tx, number uint32) error {
+func (z *zeroing) page(ctx context.Context, t *sql.Tx, number uint32) error {
 	var old []byte
 	err := t.QueryRowContext(ctx, "SELECT data FROM sqlite_dbpage WHERE pgno = ?", number).Scan(&old)
 	if err != nil {
@@ -102,6 +120,7 @@ func scrubPage(ctx context.Context, t *sql.Tx, number uint32) error {
 	zeroBetweenCells(page)
 	if !bytes.Equal(page, old) {
 		_, err = t.ExecContext(ctx, "UPDATE sqlite_dbpage SET data = ? WHERE pgno = ?", page, number)
+		z.written++
 	}
 	return err
 }
@@ -121,6 +140,11 @@ func zeroBetweenCells(page []byte) {
 	field := func(at int) int { return int(binary.BigEndian.Uint16(page[at:])) }
 	block, cells := field(1), field(3)
 	for from, to := header+2*cells, field(5); from <= to && to <= len(page); {
+		for i := range cells {
+			if cell := field(header + 2*i); from <= cell && cell < to {
+				return // the page is damaged, and its rows may still be recovered
+			}
+		}
 		clear(page[from:to])
 		if block < to || block+4 > len(page) {
 			return

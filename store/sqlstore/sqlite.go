@@ -13,6 +13,7 @@ import (
 
 	"github.com/pressly/goose/v3"
 	"github.com/pressly/goose/v3/lock"
+	"golang.org/x/sys/unix"
 	"modernc.org/sqlite"
 	sqlitelib "modernc.org/sqlite/lib"
 )
@@ -60,6 +61,9 @@ func (s *Store) openSQLite(ctx context.Context, path string) error {
 
 // touch creates the file and its folder with owner-only permissions, which SQLite's log files inherit.
 func touch(path string) error {
+	if unix.Access(path, unix.R_OK|unix.W_OK) == nil {
+		return nil // closing a descriptor would release the locks of this process's other connections
+	}
 	if err := os.MkdirAll(filepath.Dir(path), 0o700); err != nil {
 		return fmt.Errorf("create the directory: %w", err)
 	}
