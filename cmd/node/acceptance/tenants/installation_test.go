@@ -33,7 +33,9 @@ type installation struct {
 	ahead    time.Duration
 }
 
-func install(t *testing.T, names ...string) *installation {
+func install(t *testing.T, names ...string) *installation { return installWith(t, nil, names...) }
+
+func installWith(t *testing.T, moreFlags []string, names ...string) *installation {
 	program, dir := node.Faulty(t), t.TempDir()
 	testenv.Pace(t)
 	ctx, cancel := context.WithTimeout(t.Context(), 10*time.Minute)
@@ -57,7 +59,7 @@ func install(t *testing.T, names ...string) *installation {
 	in.must(os.WriteFile(secret, []byte(password), 0o600))
 	var join []string
 	for _, name := range names {
-		flags := []string{"--webhook-private", "--radius-accounting", radius.Accounting, "--radius-secret-file", secret}
+		flags := append([]string{"--webhook-private", "--radius-accounting", radius.Accounting, "--radius-secret-file", secret}, moreFlags...)
 		if in.database != nil {
 			keys, address := filepath.Join(dir, name+"-keys"), loopback.Address(loopback.Ports(t, 4))
 			run("cluster", "add", "--dir", authority, "--out", keys, "a", name)
