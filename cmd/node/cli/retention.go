@@ -10,6 +10,7 @@ import (
 
 	"github.com/conclave-voice/conclave/api/client"
 	"github.com/conclave-voice/conclave/api/v1"
+	"github.com/conclave-voice/conclave/store"
 )
 
 func retentionCommand() *cobra.Command {
@@ -28,10 +29,30 @@ func retentionPath(t task) string {
 	return client.Path("customers", t.args[0], "retention")
 }
 
+// shownRetentionPath is retentionPath, except that a customer need not name itself.
+func shownRetentionPath(t task) (string, error) {
+	if len(t.args) > 0 {
+		return retentionPath(t), nil
+	}
+	me, err := client.Get[v1.Session](t, t.node, "/session", nil)
+	switch {
+	case me.Role == string(store.TokenReseller):
+		return "", errors.New("name one of your customers: conclave retention show CUSTOMER")
+	case me.CustomerID != "":
+		return client.Path("customers", me.CustomerID, "retention"), nil
+	}
+	return retentionPath(t), err
+}
+
 func showRetention(c *connection) *cobra.Command {
 	return &cobra.Command{Use: "show [CUSTOMER]", Short: "Show the default periods, or a customer's", Args: cobra.MaximumNArgs(1),
+		Long: "Without a name, an operator sees the defaults, and a customer its own periods.",
 		RunE: c.run(func(t task) error {
-			v, err := client.Get[v1.Retention](t, t.node, retentionPath(t), nil)
+			path, err := shownRetentionPath(t)
+			if err != nil {
+				return err
+			}
+			v, err := client.Get[v1.Retention](t, t.node, path, nil)
 			if err != nil {
 				return err
 			}
@@ -64,19 +85,22 @@ Pruning of the data that is already older begins within seconds, and cannot be u
 			}
 			return printRetention(t, v)
 		})}
+	const days, requests = int(store.MaxDays), 1_000_000 // as in v1.RetentionPeriods
 	f := cmd.Flags()
-	f.Var(retentionFlag{&edit.Traces, true}, "traces", "`DAYS` to keep calls and their traces")
-	f.Var(retentionFlag{&edit.Histories, true}, "histories", "`DAYS` to keep past conferences, their participants and their events")
-	f.Var(retentionFlag{&edit.UsageRecords, true}, "usage-records", "`DAYS` until usage records are anonymized")
-	f.Var(retentionFlag{&edit.VoiceMail, true}, "voice-mail", "`DAYS` to keep voice mail messages, heard or not")
-	f.Var(retentionFlag{&edit.Unauthorized, false}, "unauthorized", "`DAYS` to keep inbound calls without a customer or a SIP user")
-	f.Var(retentionFlag{&edit.MaxUnauthorized, false}, "max-unauthorized", "highest `NUMBER` of unauthorized requests to keep")
+	f.Var(retentionFlag{&edit.Traces, days, true}, "traces", "`DAYS` to keep calls and their traces")
+	f.Var(retentionFlag{&edit.Histories, days, true}, "histories", "`DAYS` to keep past conferences, their participants and their events")
+	f.Var(retentionFlag{&edit.UsageRecords, days, true}, "usage-records", "`DAYS` until usage records are anonymized")
+	f.Var(retentionFlag{&edit.VoiceMail, days, true}, "voice-mail", "`DAYS` to keep voice mail messages, heard or not")
+	f.Var(retentionFlag{&edit.Unauthorized, days, false}, "unauthorized", "`DAYS` to keep inbound calls without a customer or a SIP user")
+	f.Var(retentionFlag{&edit.MaxUnauthorized, requests, false}, "max-unauthorized",
+		"highest `NUMBER` of unauthorized requests to keep")
 	return cmd
 }
 
 // retentionFlag refuses 0, which could mean at once, the default or for ever.
 type retentionFlag struct {
 	value   **int
+	most    int
 	forever bool // is allowed
 }
 
@@ -86,16 +110,16 @@ func (retentionFlag) Type() string   { return "string" }
 func (f retentionFlag) Set(text string) error {
 	n, err := strconv.Atoi(text)
 	switch {
-	case err == nil && n > 0:
+	case err == nil && n > 0 && n <= f.most:
 		*f.value = &n
 	case text == "default":
 		*f.value = new(0)
 	case !f.forever:
-		return errors.New(`write a number from 1 on, or "default"`)
+		return fmt.Errorf(`write a number from 1 to %d, or "default"`, f.most)
 	case text == "forever":
 		*f.value = new(-1)
 	default:
-		return errors.New(`write a number of days from 1 on, "forever" or "default"`)
+		return fmt.Errorf(`write a number of days from 1 to %d, "forever" or "default"`, f.most)
 	}
 	return nil
 }

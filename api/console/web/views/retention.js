@@ -14,6 +14,7 @@ import { facts, head, link, panel } from '../parts.js';
 export const every = 0;
 
 const forever = -1;
+const mostDays = 36500;
 const kinds = [['Traces', 'traceDays'], ['Histories', 'historyDays'], ['Usage records', 'usageRecordDays'],
   ['Voice mail', 'voiceMailDays']];
 
@@ -83,9 +84,14 @@ const warning = {
 async function editPeriods(own) {
   const bound = { min: 1, placeholder: 'default' };
   const fields = [warning, ...kinds.map(([label, name]) => period(label, name)),
-    !own.customerId && integer('Days to keep unauthorized requests', 'unauthorizedDays', bound),
-    !own.customerId && integer('Most unauthorized requests to keep', 'maxUnauthorized', bound)];
+    !own.customerId && integer('Days to keep unauthorized requests', 'unauthorizedDays', { ...bound, max: mostDays }),
+    !own.customerId && integer('Most unauthorized requests to keep', 'maxUnauthorized', { ...bound, max: 1e6 })];
   const title = own.customerId ? `Periods of ${own.customerName}` : 'Default periods';
-  const saved = await editObject(title, fields, own, values => edit(address(own.customerId), values));
+  const saved = await editObject(title, fields, own, async values => {
+    for (const [label, name] of kinds) {
+      if (values[name] > mostDays) throw new Error(`${label}: write at most ${mostDays} days, or “forever”.`);
+    }
+    return edit(address(own.customerId), values);
+  });
   if (saved) toast('Saved the periods.');
 }
