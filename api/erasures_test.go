@@ -123,6 +123,37 @@ func TestErasureOfUsersWhoWereRemoved(t *testing.T) {
 	}
 }
 
+func TestPersonalDataUnderFormerNames(t *testing.T) {
+	f := newFixture(t, false)
+	f.delivering()
+	rename := func(from, to string) exchange {
+		return exchange{"operator", "PATCH /sip-users/" + from, `{"password":"long enough","name":"","username":"` + to + `"}`, 200, ""}
+	}
+	f.exchanges([]exchange{
+		{"operator", "PUT /sip-users/maiden", `{` + loginOfOne + `,"name":"Mia Moss"}`, 200, ""},
+		rename("maiden", "desk"), rename("desk", "married"),
+		{"operator", "PUT /sip-users/desk", `{` + loginOfOne + `}`, 200, ""},
+		rename("desk", "successor"),
+	})
+	now := f.clock.Now()
+	for _, name := range []string{"maiden", "desk", "married"} {
+		f.must(f.store.Deliver(t.Context(), store.Batch{Calls: []store.Call{{ID: store.NewCallID(), CustomerID: f.one.customer.ID,
+			Direction: "in", From: name, To: "from-" + name, StartedAt: now, EndedAt: now}}}))
+	}
+	for _, reason := range []string{"Refund of Mia Moss's call", "Mia Mossman married"} {
+		_, err := f.store.PostEntry(t.Context(), store.LedgerEntry{ID: store.NewEntryID(), AccountID: f.one.account.ID, At: now,
+			Kind: store.EntryAdjustment, Amount: 5, Reason: reason, Author: "test"})
+		f.must(err)
+	}
+	const subject = `{"user":"married"}`
+	f.exportsPersonalData("customer", subject, "from-maiden from-married", "from-desk Refund")
+	f.answers(http.StatusNoContent, "operator", http.MethodDelete, "/sip-users/married", "")
+	if e := f.erase("operator", subject); e.Records["calls"] != 2 || e.Records["ledger-entries"] != 1 {
+		t.Errorf("%+v", e)
+	}
+	f.exportsPersonalData("operator", fmt.Sprintf(`{"customerId":%q}`, f.one.customer.ID), `"desk" Mossman`, `"maiden" "married" Refund`)
+}
+
 func TestRefusedErasures(t *testing.T) {
 	f := newFixture(t, false)
 	one := `"customerId":"` + string(f.one.customer.ID) + `"`
@@ -135,15 +166,22 @@ func TestRefusedErasures(t *testing.T) {
 		{"operator", "POST /erasures", `{"number":"101"}`, 422, "extension"},
 		{"operator", "POST /erasures", `{"number":"4930123456","user":"bob"}`, 422, ""},
 		{"operator", "POST /erasures", `{"user":"nobody"}`, 404, "its customer"},
+		{"operator", "POST /erasures", `{"user":"nobody",` + one + `}`, 404, "spelling"},
+		{"customer", "POST /personal-data/export", `{"user":"nobody"}`, 404, "spelling"},
+		{"customer", "POST /erasures", `{"user":"` + f.one.room.Name + `"}`, 404, "spelling"},
+		{"customer", "POST /erasures", `{"unlisted":true,"user":"` + f.one.room.Name + `"}`, 422, "name of a room"},
+		{"operator", "POST /erasures", `{"unlisted":true,` + one + `}`, 422, "name the user"},
+		{"operator", "POST /erasures", `{"unlisted":true,"user":"nobody"}`, 422, "its customer"},
 		{"customer", "POST /erasures", `{` + one + `}`, 403, ""},
 		{"other", "POST /erasures", `{"user":"bob",` + one + `}`, 404, ""},
 		{"other", "POST /erasures", `{"user":"` + f.one.person.Email + `"}`, 404, ""},
 	})
+	const bob = `{"user":"bob","unlisted":true}`
 	for range maxRunningErasures {
-		f.answers(http.StatusCreated, "customer", http.MethodPost, "/erasures", `{"user":"bob"}`)
+		f.answers(http.StatusCreated, "customer", http.MethodPost, "/erasures", bob)
 	}
-	f.answers(http.StatusTooManyRequests, "customer", http.MethodPost, "/erasures", `{"user":"bob"}`)
-	f.answers(http.StatusCreated, "other", http.MethodPost, "/erasures", `{"user":"bob"}`)
+	f.answers(http.StatusTooManyRequests, "customer", http.MethodPost, "/erasures", bob)
+	f.answers(http.StatusCreated, "other", http.MethodPost, "/erasures", bob)
 }
 
 func TestPortalErases(t *testing.T) {

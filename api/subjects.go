@@ -20,13 +20,14 @@ import (
 // subjects finds out whose personal data a request means.
 type subjects struct {
 	store   Store
+	rows    PersonalStore
 	eraser  *personal.Eraser
 	country telephone.Country
 	realm   string
 }
 
 func newSubjects(s *server) subjects {
-	return subjects{store: s.Store, eraser: s.PersonalData.Eraser, country: s.Country, realm: s.Realm}
+	return subjects{store: s.Store, rows: s.PersonalData.Store, eraser: s.PersonalData.Eraser, country: s.Country, realm: s.Realm}
 }
 
 type resolvedSubject struct {
@@ -41,6 +42,8 @@ func (h subjects) resolve(ctx context.Context, in v1.Subject) (s resolvedSubject
 	switch {
 	case in == v1.Subject{}, in.Number != "" && in.User != "":
 		return s, problem.New(http.StatusUnprocessableEntity, "name a number, a user or a customer, but not both a number and a user")
+	case in.Unlisted && (in.User == "" || reach.CustomerID == ""):
+		return s, problem.New(http.StatusUnprocessableEntity, "unlisted: also name the user and its customer")
 	case reach.CustomerID != "":
 		customer, err = h.store.Customer(ctx, caller, reach.CustomerID)
 	case caller.CustomerID != "":
@@ -53,7 +56,7 @@ func (h subjects) resolve(ctx context.Context, in v1.Subject) (s resolvedSubject
 	case strings.Contains(in.User, "@"):
 		s, err = h.person(ctx, reach, in.User)
 	case in.User != "":
-		s, err = h.sipUser(ctx, reach, strings.TrimSpace(in.User))
+		s, err = h.sipUser(ctx, reach, strings.TrimSpace(in.User), in.Unlisted)
 	default:
 		s.Kind, s.profile = personal.Customer, customerView(customer)
 	}
@@ -61,26 +64,49 @@ func (h subjects) resolve(ctx context.Context, in v1.Subject) (s resolvedSubject
 	return s, err
 }
 
-func (h subjects) sipUser(ctx context.Context, reach store.Scope, name string) (resolvedSubject, error) {
+func (h subjects) sipUser(ctx context.Context, reach store.Scope, name string, unlisted bool) (s resolvedSubject, err error) {
 	if name == "" || name == store.Anonymous {
-		return resolvedSubject{}, problem.New(http.StatusUnprocessableEntity, "user: write the name of a SIP user")
+		return s, problem.New(http.StatusUnprocessableEntity, "user: write the name of a SIP user")
 	}
-	var account store.Account
-	u, err := h.store.SIPUser(ctx, h.realm, name)
-	if err == nil {
-		account, err = h.store.Account(ctx, reach, u.AccountID)
+	history := userHistory{h.store, h.realm, reach}
+	u, home, err := history.holder(ctx, name)
+	if err != nil {
+		return s, err
 	}
-	if !errors.Is(err, store.ErrNotFound) {
-		return resolvedSubject{h.eraser.Salt().User(account.CustomerID, u.Key(), name), userView(u)}, err
+	past, err := history.of(ctx, name, home != "")
+	switch {
+	case err != nil:
+		return s, err
+	case home != "":
+		s = resolvedSubject{h.eraser.Salt().User(home, u.Key(), name).AlsoShownAs(u.Name), userView(u)}
+	case past.customer != "":
+		s.Subject = h.eraser.Salt().User(past.customer, "", name)
+	case unlisted:
+		return h.unlistedUser(ctx, reach.CustomerID, name)
+	default:
+		return s, problem.New(http.StatusNotFound, "no SIP user has this username, and the audit trail has none that had it; "+
+			`check its spelling and case. For a user who was removed long ago, name its customer and set "unlisted"`)
 	}
-	if reach.CustomerID != "" {
-		return resolvedSubject{Subject: h.eraser.Salt().User(reach.CustomerID, "", name)}, nil
+	for _, former := range past.usernames {
+		s.Subject = s.AlsoNamed(former)
 	}
-	removal, err := h.removal(ctx, reach, store.TrailFilter{Operation: "remove-sip-user", Object: name}, "username", name)
-	if err == nil && removal.CustomerID == "" {
-		err = problem.New(http.StatusNotFound, "no SIP user has this name; for a removed or renamed one, also name its customer")
+	for shown := range past.displayNames {
+		s.Subject = s.AlsoShownAs(shown)
 	}
-	return resolvedSubject{Subject: h.eraser.Salt().User(removal.CustomerID, "", name)}, err
+	return s, nil
+}
+
+// unlistedUser takes the requester's word for a name, unless it is known to mean something else.
+func (h subjects) unlistedUser(ctx context.Context, customer store.CustomerID, name string) (resolvedSubject, error) {
+	s := h.eraser.Salt().User(customer, "", name)
+	s.Customer = customer
+	uses, err := h.rows.Uses(ctx, s, maxUses)
+	for _, use := range uses {
+		if use.Name == name && (use.Kind == "room" || use.Kind == "group") {
+			err = problem.New(http.StatusUnprocessableEntity, "user: this is the name of a %s; if a user had it too, rename that first", use.Kind)
+		}
+	}
+	return resolvedSubject{Subject: s}, err
 }
 
 func (h subjects) person(ctx context.Context, reach store.Scope, typed string) (s resolvedSubject, err error) {
@@ -91,7 +117,7 @@ func (h subjects) person(ctx context.Context, reach store.Scope, typed string) (
 	p, err := h.store.PersonByEmail(ctx, reach, email)
 	if errors.Is(err, store.ErrNotFound) {
 		var removal store.TrailEntry
-		removal, err = h.removal(ctx, reach, store.TrailFilter{Operation: "remove-person"}, "email", email)
+		removal, err = h.removal(ctx, reach, email)
 		p = store.Person{ID: store.PersonID(removal.Object.ID), Name: removal.Object.Name, CustomerID: removal.CustomerID}
 	} else {
 		s.profile = personView(p)
@@ -99,22 +125,16 @@ func (h subjects) person(ctx context.Context, reach store.Scope, typed string) (
 	if err == nil && p.ID == "" {
 		err = problem.New(http.StatusNotFound, "no person has or had this e-mail address; write a SIP user's name without its realm")
 	}
-	s.Subject = h.eraser.Salt().User(p.CustomerID, string(p.ID), email, conference.By{API: p.Name}.String())
+	s.Subject = h.eraser.Salt().User(p.CustomerID, string(p.ID), email, conference.By{API: p.Name}.String()).AlsoShownAs(p.Name)
 	return s, err
 }
 
-// removal returns the latest audit entry in which a field has lost a value, or the zero value.
-func (h subjects) removal(ctx context.Context, reach store.Scope, f store.TrailFilter, field, value string) (store.TrailEntry, error) {
-	for page := (store.Page{Newest: true, Limit: maxPage}); ; {
-		entries, err := h.store.ListTrail(ctx, reach, f, page)
-		for _, e := range entries {
-			if slices.Contains(e.Fields, store.FieldChange{Name: field, Old: value}) {
-				return e, nil
-			}
-			page.After = e.Cursor()
-		}
-		if len(entries) < page.Limit {
-			return store.TrailEntry{}, err
+// removal returns the latest audit entry of the removal of a person, or the zero value.
+func (h subjects) removal(ctx context.Context, reach store.Scope, email string) (store.TrailEntry, error) {
+	for e, err := range trailBackwards(ctx, h.store, reach, store.TrailFilter{Operation: "remove-person"}, "") {
+		if err != nil || slices.Contains(e.Fields, store.FieldChange{Name: "email", Old: email}) {
+			return e, err
 		}
 	}
+	return store.TrailEntry{}, nil
 }

@@ -11,6 +11,7 @@ type Subject struct {
 	Number     string `json:"number,omitempty" minLength:"1" maxLength:"128" doc:"A phone number, in any notation" example:"+49 89 123456"`
 	User       string `json:"user,omitempty" minLength:"1" maxLength:"255" doc:"A SIP user's name or a person's e-mail address"`
 	CustomerID string `json:"customerId,omitempty" minLength:"1" maxLength:"64" doc:"Alone: all its data. Otherwise: only in its data"`
+	Unlisted   bool   `json:"unlisted,omitempty" doc:"Accept a SIP username that neither the customer nor its audit trail has"`
 }
 
 // NewErasure requests an erasure.

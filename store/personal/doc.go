@@ -1,7 +1,7 @@
 // Package personal erases the data of a phone number, a user or a customer, and keeps it erased.
 //
 // A [Subject] recognizes its numbers and names by salted digests, so it can be stored for ever. No index finds a digest: an [Erasure]
-// reads all rows in its reach, in pages, and saves its progress with each. Package sqlstore lists the tables, and exports by the same
+// walks all rows in its reach, in pages, and saves its progress with each. Package sqlstore lists the tables, and exports by the same
 // list. Data outside the database has a [Holder].
 //
 // Three things could bring data back:
@@ -14,6 +14,8 @@
 //
 //	subject.go     whose data it is
 //	tokens.go      finds numbers and names in a text
+//	clues.go       lets the database leave out the rows that cannot have them
+//	fullnames.go   finds display names in what people have typed
 //	scrub.go       removes them from a text or a JSON document
 //	records.go     what an export finds
 //	erasure.go     the passes of one erasure

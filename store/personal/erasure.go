@@ -57,6 +57,8 @@ type Erasure struct {
 	State  State  `json:"state"`
 	Counts Counts `json:"counts"`
 	Pass   Pass   `json:"pass"`
+	// Clues are the subject's. They are stored only until it is first Done.
+	Clues Clues `json:"clues,omitempty"`
 	// Due is the time of its next step; zero: it has none.
 	Due time.Time `json:"due,omitzero"`
 	// Version lets only one node take each step.
@@ -83,7 +85,7 @@ func NewErasure(s Subject, requester store.Scope, dryRun bool, now time.Time) Er
 	now = now.UTC().Truncate(time.Microsecond)
 	id := ErasureID(uuid.Must(uuid.NewV7()).String())
 	e := Tombstone{ID: id, Subject: s, Requester: requester.CustomerID, At: now, Until: now}.start(now)
-	e.DryRun = dryRun
+	e.DryRun, e.Clues = dryRun, s.Clues
 	return e
 }
 
@@ -152,6 +154,9 @@ func (e *Erasure) EndPass(now time.Time) {
 		e.State, e.Due = Running, now
 	default:
 		e.State, e.Due = Done, now.Add(settleTime)
+	}
+	if e.State == Done {
+		e.Clues = nil
 	}
 }
 

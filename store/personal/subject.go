@@ -33,6 +33,8 @@ type Subject struct {
 	SeesWithheld bool     `json:"seesWithheld,omitempty"`
 	Salt         Salt     `json:"salt,omitempty"`
 	Digests      []uint64 `json:"digests,omitempty"` // sorted
+	// Clues speed up a search, and may be missing. A tombstone is stored without them.
+	Clues Clues `json:"-"`
 }
 
 // Salt makes the digests of one installation differ from those of others.
@@ -41,7 +43,7 @@ type Salt string
 // class keeps equal texts with different meanings apart.
 type class byte
 
-const numberClass, nameClass, keyClass class = '#', 'n', 'k'
+const numberClass, nameClass, keyClass, fullNameClass class = '#', 'n', 'k', 'f'
 
 func (s Salt) digest(c class, text string) uint64 {
 	sum := sha256.Sum256(append(append(append(make([]byte, 0, 128), s...), byte(c)), text...))
@@ -79,6 +81,7 @@ func (s Subject) with(c class, texts ...string) Subject {
 	for _, text := range texts {
 		if text != "" {
 			s.Digests = append(s.Digests, s.Salt.digest(c, text))
+			s.Clues = s.Clues.with(c, text)
 		}
 	}
 	slices.Sort(s.Digests)

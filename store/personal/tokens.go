@@ -36,7 +36,9 @@ var (
 	jsonEscape = regexp.MustCompile(`\\(u[[:xdigit:]]{4}|[nrt])`)
 	// statusCode could be taken for a user's name: "200 OK", "cause=200", "carrier: 200".
 	statusCode = regexp.MustCompile(`cause=\d+|: [1-6]\d\d\b|\b[1-6]\d\d [A-Z]`)
-	notations  = strings.NewReplacer("%2B", "+", "%2b", "+", "%20", " ", "%23", "#", "(0)", "", "\u00a0", " ", "\u202f", " ", "–", "-")
+	// innerNotations can stand between the digits of a number.
+	innerNotations = []string{"%20", " ", "(0)", "", "\u00a0", " ", "\u202f", " ", "–", "-"}
+	notations      = strings.NewReplacer(append([]string{"%2B", "+", "%2b", "+", "%23", "#"}, innerNotations...)...)
 )
 
 // unescaped replaces the escapes of JSON, whose letters would join the next word.

@@ -115,6 +115,7 @@ func (d PersonalData) Step(ctx context.Context, e personal.Erasure, now time.Tim
 		index, e.Pass.After = 0, nil
 	}
 	t := recordTables[index]
+	e.Subject.Clues = e.Clues
 	found, next, err := personalScan{d.s, t, e.Subject, e.Until, t.floor(e), d.pageSize}.page(ctx, e.Pass.After)
 	if err != nil {
 		return err
@@ -168,8 +169,14 @@ func (t personalTable) admitted(e *personal.Erasure, found []personalRow) (rows 
 			rows = append(rows, row)
 		}
 	}
-	if len(rows) > 0 && !t.shared {
-		e.Counts[t.kind] += len(rows)
+	for _, row := range rows {
+		switch {
+		case t.shared:
+		case t.remove != nil && !row.own: // it is not removed
+			e.Counts["names-in-"+t.kind]++
+		default:
+			e.Counts[t.kind]++
+		}
 	}
 	return rows
 }

@@ -377,3 +377,31 @@ func TestPunctualRecordsCostErasuresNoStatement(t *testing.T) {
 		}
 	}
 }
+
+func TestErasureOfAUserKeepsItsNamesakeRoom(t *testing.T) {
+	onErasing(t, func(f erasing) {
+		b := f.call(evesNumber, "Eve", t0)
+		b.Opened[0].RoomName, b.Ends[0].RoomName = "weekly", "weekly"
+		r := f.record(f.deliver(b), t0, t0.Add(time.Minute))
+		f.must(execute(f.Context(), f.s, "name the room", "UPDATE room SET name = 'weekly' WHERE id = $1", f.room.ID),
+			execute(f.Context(), f.s, "name the recorder", "UPDATE recording SET started_by = 'weekly'"))
+		e := f.erase(personal.Salt("salt").User(f.account.CustomerID, "", "weekly"), false)
+		if len(e.Counts) != 1 || e.Counts["names-in-recordings"] != 1 || f.removed(r) {
+			f.Errorf("%v", e.Counts)
+		}
+	})
+}
+
+func TestErasureKeepsTheOpeningBalanceThatAnExportHas(t *testing.T) {
+	onErasing(t, func(f erasing) {
+		f.deliver(f.call(evesNumber, "Eve", t0))
+		f.must(execute(f.Context(), f.s, "open the account", "UPDATE ledger_entry SET reason = $1", openingBalance))
+		defer f.keeps(openingBalance)()
+		s, exported := personal.Subject{Kind: personal.Customer, Customer: f.account.CustomerID, SeesWithheld: true}, personal.Counts{}
+		f.must(f.s.CloseConference(f.Context(), f.conference.ID, t0, "empty"),
+			f.data().Export(f.Context(), s, f.clock.Now(), func(kind string, _ any) error { exported[kind]++; return nil }))
+		if e := f.erase(s, false); e.State != personal.Done || exported["ledger-entries"] == 0 {
+			f.Errorf("%+v, exported %v", e, exported)
+		}
+	})
+}

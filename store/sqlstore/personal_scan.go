@@ -20,7 +20,7 @@ type personalScan struct {
 	subject personal.Subject
 	until   time.Time
 	floor   any // the least value of the first column of the order; nil: all rows are read
-	limit   int // of the rows that one page reads
+	limit   int // of the rows that one page brings to the node
 }
 
 // personalRow has the values of a personalTable's expressions, and what follows from them.
@@ -30,6 +30,7 @@ type personalRow struct {
 	at, began, ended time.Time
 	masked, prose    int64
 	gone, orphan     int64
+	last             int64 // see personalScan.query
 	label            string
 	party
 	values []string // of personalTable.columns
@@ -80,14 +81,18 @@ func (c personalScan) page(ctx context.Context, after []any) (found []personalRo
 	if err != nil || len(read) == 0 {
 		return nil, nil, err
 	}
-	if len(read) == c.limit {
+	if len(read) == c.limit || read[len(read)-1].last != 0 {
 		next = read[len(read)-1].position
 	}
 	if err := c.addAttendees(ctx, read); err != nil {
 		return nil, nil, err
 	}
+	rooms := map[[2]string]bool{}
 	for _, row := range read {
 		c.judge(&row, columns)
+		if err := c.spareRoom(ctx, row, columns, rooms); err != nil {
+			return nil, nil, err
+		}
 		if row.own || len(row.changes) > 0 {
 			found = append(found, row)
 		}
@@ -95,7 +100,28 @@ func (c personalScan) page(ctx context.Context, after []any) (found []personalRo
 	return found, next, nil
 }
 
-// read uses no condition that an index cannot serve, so that its work is bounded.
+// spareRoom keeps the name of a room that exists, which a user only shares. exists has the answers so far, by customer and name.
+func (c personalScan) spareRoom(ctx context.Context, row personalRow, columns []personalColumn, exists map[[2]string]bool) error {
+	const column = "room_name"
+	if _, changes := row.changes[column]; !changes || c.subject.Kind != personal.User {
+		return nil
+	}
+	room := [2]string{string(row.customer), row.values[slices.IndexFunc(columns, func(c personalColumn) bool { return c.name == column })]}
+	if _, asked := exists[room]; !asked {
+		ids, err := all(ctx, c.s, "find a room with a user's name", scanValue[string],
+			"SELECT id FROM room WHERE customer_id = $1 AND name = $2 LIMIT 1", room[0], room[1])
+		if err != nil {
+			return err
+		}
+		exists[room] = len(ids) > 0
+	}
+	if exists[room] {
+		delete(row.changes, column)
+	}
+	return nil
+}
+
+// read chooses the rows to examine by no condition that an index cannot serve, so that its work is bounded.
 func (c personalScan) read(ctx context.Context, columns []personalColumn, after []any) ([]personalRow, error) {
 	t := c.table
 	key := "t." + strings.Join(t.keyColumns(), ", t.")
@@ -108,13 +134,18 @@ func (c personalScan) read(ctx context.Context, columns []personalColumn, after 
 		}
 	}
 	ordered := columnNames(order)
+	least := c.floor
 	if after != nil { // a comparison of rows from two tables finds no index by itself
-		w.and(ordered[0]+" >= ?", after[0])
+		least = after[0]
 		w.meet(test{"(" + order + ") > (?" + strings.Repeat(", ?", len(after)-1) + ")", after})
-	} else if c.floor != nil {
-		w.and(ordered[0]+" >= ?", c.floor)
 	}
-	selected := []string{order, key}
+	if least != nil {
+		w.and(ordered[0]+" >= ?", least)
+		if order == t.order && !t.byTime { // otherwise a merge join reads t from its start for each page
+			w.and(columnNames(key)[0]+" >= ?", least)
+		}
+	}
+	selected := slices.Concat(ordered, columnNames(key))
 	for _, number := range []string{t.at, cmp.Or(t.began, t.at), cmp.Or(t.ended, t.at), t.masked, t.prose, t.gone, t.orphan} {
 		selected = append(selected, cmp.Or(number, "0"))
 	}
@@ -129,11 +160,11 @@ func (c personalScan) read(ctx context.Context, columns []personalColumn, after 
 		r := personalRow{position: make([]any, len(ordered)), key: make([]any, keyLength), values: make([]string, len(columns))}
 		err := from.Scan(slices.Concat(pointersTo(r.position), pointersTo(r.key), []any{instant{&r.at}, instant{&r.began}, instant{&r.ended},
 			&r.masked, &r.prose, &r.gone, &r.orphan, &r.customer, &r.label, &r.name, &r.user, &r.withheld},
-			pointersTo(r.values))...)
+			pointersTo(r.values), []any{&r.last})...)
 		return r, err
 	}
-	return all(ctx, c.s, "search "+t.name+" for personal data", scan, fmt.Sprintf("SELECT %s FROM %s t %s%s ORDER BY %s LIMIT %d",
-		strings.Join(selected, ", "), t.name, t.joins, w.text(), order, c.limit), w.args...)
+	query := c.query(selected, ordered, &w)
+	return all(ctx, c.s, "search "+t.name+" for personal data", scan, query, w.args...)
 }
 
 func pointersTo[T any](values []T) []any {
@@ -179,8 +210,8 @@ func (c personalScan) addAttendees(ctx context.Context, rows []personalRow) erro
 	})
 }
 
-func namesOnlyAService(reason string) bool {
-	return slices.ContainsFunc(chargedServices, func(s store.Service) bool { return s.Reason() == reason })
+func namesNobody(reason string) bool {
+	return reason == openingBalance || slices.ContainsFunc(chargedServices, func(s store.Service) bool { return s.Reason() == reason })
 }
 
 // judge decides whether a row is the subject's own, and how an erasure changes it.
@@ -191,7 +222,8 @@ func (c personalScan) judge(row *personalRow, columns []personalColumn) {
 	}
 	namesake := c.table.attendees != nil && s.Kind == personal.User // a removed room may have had the user's name
 	row.own = row.gone == 0 && (attended || row.is(s) && !namesake)
-	if !row.own && (row.masked != 0 && !s.SeesWithheld || row.prose != 0 && s.Kind == personal.User) {
+	prose := !row.own && row.prose != 0 && s.Kind == personal.User
+	if !row.own && row.masked != 0 && !s.SeesWithheld || prose && row.customer != s.Home {
 		return
 	}
 	if s.HasKey(row.user) { // the user may have been renamed since
@@ -200,7 +232,9 @@ func (c personalScan) judge(row *personalRow, columns []personalColumn) {
 	for i, column := range columns {
 		value := row.values[i]
 		switch {
-		case value == "" || value == store.NoUser || column.name == "reason" && namesOnlyAService(value):
+		case value == "" || value == store.NoUser || column.name == "reason" && namesNobody(value):
+		case prose:
+			value = s.ScrubProse(value)
 		case column.isOwn && (row.own || row.orphan != 0 && c.floor != nil), column.isName && s.Is(value):
 			value = ""
 		case row.own && column.isDocument:

@@ -14,7 +14,7 @@ type personalTable struct {
 	key          string // the columns of the primary key; empty: id
 	order        string // of an index, also after customer; empty: the key
 	orderInScope string // replaces order when all rows of one customer are read
-	byTime       bool   // order begins with a time, and otherwise with a UUIDv7
+	byTime       bool   // order begins with a time, and otherwise with the same UUIDv7 as the key
 
 	customer string
 	// shared rows have no customer. An operator's erasure of a number or a user reaches them, and none counts them.
@@ -34,7 +34,7 @@ type personalTable struct {
 	// withheld is a number that only operators may read. With masked, they alone may search the row's texts.
 	withheld, masked string
 
-	// prose is not 0 if the row's texts are not about users, whose names may be any word or amount.
+	// prose is not 0 if the row's texts have no usernames, which may be any word or amount, but at most display names.
 	prose string
 
 	erased erasedColumns
@@ -115,7 +115,7 @@ var recordTables = []personalTable{
 		erased: erasedColumns{texts: "room_name"},
 		load:   loader(conferenceColumns, scanConference)},
 	{kind: "ledger-entries", name: "ledger_entry", orderInScope: "t.account_id, t.id",
-		joins:    "JOIN account a ON a.id = t.account_id AND t.reason <> '" + openingBalance + "' LEFT JOIN xdr x ON x.id = t.xdr_id",
+		joins:    "JOIN account a ON a.id = t.account_id LEFT JOIN xdr x ON x.id = t.xdr_id",
 		customer: "a.customer_id", at: "COALESCE(x.started_at, t.at)", masked: manualEntry, prose: manualEntry,
 		erased: erasedColumns{texts: "reason"},
 		load:   loader(entryColumns, scanEntry)},

@@ -33,6 +33,7 @@ func addSubjectFlags(cmd *cobra.Command, s *v1.Subject) {
 	cmd.Flags().StringVar(&s.Number, "number", "", "phone `NUMBER`, in any notation")
 	cmd.Flags().StringVar(&s.User, "user", "", "`NAME` of a SIP user, or a person's e-mail address; also a removed one")
 	cmd.Flags().StringVar(&s.CustomerID, "customer", "", "`CUSTOMER`: id or name. Alone: all its data; otherwise only in its data")
+	cmd.Flags().BoolVar(&s.Unlisted, "unlisted", false, "accept a --user that neither the customer nor its audit trail has")
 	cmd.MarkFlagsOneRequired("number", "user", "customer")
 	cmd.MarkFlagsMutuallyExclusive("number", "user")
 }
@@ -111,8 +112,9 @@ func printErasure(p printer, e v1.Erasure) error {
 		title, verb = "dry run", "would erase"
 	}
 	p.done("%s %s: %s", title, e.ID, e.State)
+	notes := map[string]string{"recordings": " (whole, with the audio of all participants)", "names-in-recordings": " (the audio stays)"}
 	for _, kind := range slices.Sorted(maps.Keys(e.Records)) {
-		p.done("%s %s: %d", verb, kind, e.Records[kind])
+		p.done("%s %s: %d%s", verb, kind, e.Records[kind], notes[kind])
 	}
 	if e.State == "waiting" {
 		p.done("calls or recordings are in progress; they are erased when they end")

@@ -3,7 +3,7 @@
 import { get, me, path, post, request } from '../api.js';
 import { ask, toast } from '../dialogs.js';
 import { button, h, table, time, word } from '../dom.js';
-import { editObject, filled, picker, select, text } from '../editor.js';
+import { checkbox, editObject, filled, picker, select, text } from '../editor.js';
 import { Listing, query } from '../listing.js';
 import { facts, head, link, panel, save } from '../parts.js';
 import { number } from '../words.js';
@@ -43,6 +43,7 @@ const fields = wholeCustomer => [
   select('Data of', 'kind', Object.entries(kinds).filter(([kind]) => wholeCustomer || kind !== 'customer')),
   text('Number or user', 'who', { maxlength: 128, autocomplete: 'off', says: 'A phone number, a SIP username or an e-mail address.' }),
   isOperator() && picker('Customer', 'customer', { path: '/customers' }, { says: 'Also a removed one. Empty: all customers.' }),
+  checkbox('Unlisted: a SIP user who was removed long ago', 'unlisted'),
 ];
 
 /** @param {string} name */
@@ -53,10 +54,10 @@ async function findCustomer(name) {
 }
 
 /** @param {Values} values */
-async function subjectOf({ kind, who, customer }) {
+async function subjectOf({ kind, who, customer, unlisted }) {
   if (kind === 'customer' && who) throw new Error('For a whole customer, leave the number or user empty.');
   if (kind !== 'customer' && !who) throw new Error('Enter the number or the user.');
-  return filled({ [kind]: who, customerId: customer ? await findCustomer(customer) : me.customerId ?? '' });
+  return filled({ [kind]: who, unlisted, customerId: customer ? await findCustomer(customer) : me.customerId ?? '' });
 }
 
 const exportData = () => editObject('Export personal data', fields(true), {}, async values => {
@@ -92,7 +93,8 @@ const sentence = words => words[0].toUpperCase() + words.slice(1).replaceAll('-'
 
 /** @param {Erasure} e */
 function drawErasure(e) {
-  const records = Object.entries(e.records).map(([kind, n]) => [sentence(kind), number(n)]);
+  const records = Object.entries(e.records)
+    .map(([kind, n]) => [kind === 'recordings' ? 'Whole recordings' : sentence(kind), number(n)]);
   const previewed = preview?.id === e.id;
   return [
     head(title(e), link('/personal-data', 'All requests', { class: 'button' }), previewed && button('Erase', erase, { class: 'danger' })),
