@@ -11,6 +11,7 @@ import (
 
 	"github.com/conclave-voice/conclave/billing"
 	"github.com/conclave-voice/conclave/callflow/bridge"
+	"github.com/conclave-voice/conclave/callflow/browser/chatfiles"
 	"github.com/conclave-voice/conclave/callflow/browser/turn"
 	"github.com/conclave-voice/conclave/callflow/browser/weblink"
 	"github.com/conclave-voice/conclave/callflow/call"
@@ -76,6 +77,8 @@ type Config struct {
 	PhoneVideo func() *phone.Pool
 	// Captions may be nil if no conference has any.
 	Captions *captions.Service
+	// ChatFiles needs its limits, its directory and its peers. The zero value turns files off.
+	ChatFiles chatfiles.Config
 
 	Admission Admission
 	Cluster   Cluster

@@ -7,6 +7,7 @@ import (
 
 	"github.com/conclave-voice/conclave/callflow/bridge"
 	"github.com/conclave-voice/conclave/callflow/browser"
+	"github.com/conclave-voice/conclave/callflow/browser/chatfiles"
 	"github.com/conclave-voice/conclave/callflow/browser/turn"
 	"github.com/conclave-voice/conclave/callflow/call"
 	"github.com/conclave-voice/conclave/callflow/concurrency"
@@ -49,6 +50,7 @@ type Engine struct {
 	Registrar *registrar.Service
 	Limits    *concurrency.Counter
 	Sockets   browser.Sockets
+	ChatFiles *chatfiles.Service
 	// Rosters is the conference event package.
 	Rosters conferenceevent.Package
 	// TURN is as in Config.
@@ -120,12 +122,21 @@ func New(c Config) *Engine {
 	})
 	e.Transfers = transfer.New(e.Node, e.Dialer, e.Directory, c.Cluster.Foci)
 	e.Rosters = conferenceevent.Package{Node: e.Node, Focus: e.Focus, Directory: e.Directory}
+	files := c.ChatFiles
+	files.Keys, files.Running, files.Clock, files.Logger = c.Admission.LinkKeys, e.Focus.Running, c.Clock, c.Logger
+	e.ChatFiles = chatfiles.New(files)
 	e.browsers = browser.New(e.Node, browser.Config{
 		Codes: e.Codes, Directory: e.Directory, LinkKeys: c.Admission.LinkKeys, TURN: c.TURN, Focus: e.Focus, Calls: e,
 		Dialer: e.Dialer, Limits: e.Limits, Video: c.BrowserVideo, Captions: c.Captions, StandbySockets: c.Cluster.StandbySockets,
+		Files: e.ChatFiles,
 	})
 	e.restorers = []restorer{e.Members, e.Registrar, e.browsers, &e.Sockets, e.hairpins, e.Transfers, e.Limits, e.video}
 	return e
+}
+
+// RunChatFiles keeps the files of this node's meetings until ctx is done. Stop it after Run.
+func (e *Engine) RunChatFiles(ctx context.Context) error {
+	return e.ChatFiles.Run(ctx, e.browsers.Files)
 }
 
 // Run does the periodic work until ctx is done. Then it ends or hands over the remaining calls, and waits for them. No INVITE may

@@ -6,6 +6,7 @@
 //	devices.js, sound.js    microphone, camera, screen and speaker
 //	meeting.js              the meeting's state, and commands to the node
 //	outbox.js               repeats commands until the node acknowledges them
+//	transfer.js, links.js   the chat's files, as the client of files.go; its links
 //	reload.js               carries the call across a reload
 //	line.js, loopback.js    the SIP call, and reconnecting; the client of localrelay.go
 //	video*.js               sending and receiving video

@@ -10,6 +10,7 @@ import (
 
 	"github.com/google/uuid"
 
+	"github.com/conclave-voice/conclave/callflow/browser/chatfiles"
 	"github.com/conclave-voice/conclave/callflow/browser/turn"
 	"github.com/conclave-voice/conclave/callflow/browser/weblink"
 	"github.com/conclave-voice/conclave/callflow/call"
@@ -59,6 +60,7 @@ type Config struct {
 	Dialer   *outbound.Dialer
 	Limits   *concurrency.Counter
 	Captions *captions.Service
+	Files    *chatfiles.Service
 }
 
 // Service serves the browsers of a node.

@@ -31,6 +31,12 @@ var (
 	errMoved   = errors.New("the message was written for another room")
 )
 
+// chatting is the part of self about the chat.
+type chatting struct {
+	CanChat     bool  `json:"canChat,omitempty"`
+	MaxFileSize int64 `json:"maxFileSize,omitempty"` // 0: files cannot be shared
+}
+
 func (p *page) postChat(r request) error {
 	c := p.call
 	st := member.Of(c).Latest() // it is for the room in which it was written, wherever the author is when it arrives
@@ -45,6 +51,11 @@ func (p *page) postChat(r request) error {
 		return errRateLimited
 	}
 	message := textlog.Message{ID: p.messageID(r.Key), Text: r.Text, At: c.Now().UTC(), Group: int64(st.GroupID()), Broadcast: st.Broadcasts}
+	if r.File != "" {
+		if err := p.attachFile(&message, r.File); err != nil {
+			return err
+		}
+	}
 	return p.enqueue(conference.Command{Verb: conference.Chat, Messages: []textlog.Message{message}}, func(err error) {
 		p.finish(r, err)
 		if id := member.Of(c).Participant(); err == nil && id != "" {

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/conclave-voice/conclave/callflow/browser/chatfiles"
 	"github.com/conclave-voice/conclave/callflow/member"
 	"github.com/conclave-voice/conclave/conference"
 	"github.com/conclave-voice/conclave/conference/roster"
@@ -20,7 +21,7 @@ const (
 	maxPending = 32
 	// commandTimeout is how long a command is retried. It outlasts a failover.
 	commandTimeout = 10 * time.Second
-	// maxField bounds the fields of a request other than its text, in bytes.
+	// maxField bounds the fields of a request other than its text and its file, in bytes.
 	maxField = 64
 )
 
@@ -31,6 +32,9 @@ type request struct {
 	On     bool                `json:"on"`
 	Number string              `json:"number"`
 	Text   string              `json:"text"`
+
+	File string `json:"file"` // the id of a file to download, or the receipt of one to post
+	Size int64  `json:"size"` // of a file to upload
 
 	Key    string `json:"key"`    // asks for an acknowledgement; see receipts
 	Own    bool   `json:"own"`    // Do is one of wordCommands
@@ -113,6 +117,10 @@ func (p *page) execute(r request) error {
 	switch {
 	case r.Do == "chat":
 		return p.postChat(r)
+	case r.Do == "upload":
+		return p.issueTicket(r, chatfiles.Upload)
+	case r.Do == "download":
+		return p.issueTicket(r, chatfiles.Download)
 	case placementVerbs[r.Do] != "":
 		return p.place(r)
 	case !known:

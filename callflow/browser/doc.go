@@ -9,6 +9,7 @@
 //	commands.go, dialout.go   the commands, which are retried across a failover
 //	placement.go              those for breakout rooms and language channels
 //	chat.go                   chat messages, and who may read them
+//	files.go                  tickets for the files in the chat (package chatfiles)
 //	captions.go               pushes captions
 //	results.go, refusal.go    the stable codes of refused commands and INVITEs
 //	receipts.go               acknowledges commands, and executes a repeated one once

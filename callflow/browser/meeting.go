@@ -21,9 +21,10 @@ type meetings struct {
 
 // meeting lets a node query a conference once for all its pages there. Any goroutine may use it.
 type meeting struct {
-	id    store.ConferenceID
-	focus store.Place
-	pages int // guarded by meetings.mu
+	id       store.ConferenceID
+	focus    store.Place
+	customer store.CustomerID
+	pages    int // guarded by meetings.mu
 
 	chat     textlog.Log
 	fetched  atomic.Uint64 // the textlog.Cursor in the focus's log
@@ -34,22 +35,23 @@ type meeting struct {
 }
 
 type rosterQuery struct {
-	at      time.Time
-	once    sync.Once
-	roster  *roster.Roster // nil if the query has failed
-	views   rosterViews
-	hasChat bool
+	at          time.Time
+	once        sync.Once
+	roster      *roster.Roster // nil if the query has failed
+	views       rosterViews
+	hasChat     bool
+	maxFileSize int64
 }
 
 // join counts a page. leave must follow.
-func (ms *meetings) join(id store.ConferenceID, node store.Place) *meeting {
+func (ms *meetings) join(id store.ConferenceID, node store.Place, customer store.CustomerID) *meeting {
 	ms.mu.Lock()
 	defer ms.mu.Unlock()
 	if ms.byID == nil {
 		ms.byID = map[store.ConferenceID]*meeting{}
 	}
 	if ms.byID[id] == nil {
-		ms.byID[id] = &meeting{id: id, focus: node}
+		ms.byID[id] = &meeting{id: id, focus: node, customer: customer}
 	}
 	ms.byID[id].pages++
 	return ms.byID[id]
@@ -90,7 +92,7 @@ func (s *Service) poll(ctx context.Context, m *meeting, viewer store.Participant
 		if chat := found[0].Chat; chat != nil {
 			m.chat.Merge(chat.Messages...)
 			m.fetched.Store(uint64(chat.Next))
-			q.hasChat = true
+			q.hasChat, q.maxFileSize = true, s.config.Files.MaxSize()
 		}
 		if history, err := conference.History(found[0].Events); err == nil {
 			q.roster = roster.Replay(history)

@@ -55,6 +55,7 @@ type page struct {
 
 	meeting   *meeting  // nil until the caller has joined
 	chatSince time.Time // when it was let in; zero while it waits
+	files     shownFiles
 	commands  commandQueue
 	results   results
 	receipts  receipts
@@ -90,7 +91,7 @@ type self struct {
 	AllMuted  bool                `json:"allMuted,omitempty"`
 	Lobby     bool                `json:"lobby,omitempty"` // the lobby is on
 	InLobby   bool                `json:"inLobby,omitempty"`
-	CanChat   bool                `json:"canChat,omitempty"`
+	chatting
 	placement
 	captioning
 	moderation
@@ -201,7 +202,7 @@ func (p *page) Handle(e call.Event) bool {
 // follow turns to the conference that the caller has joined or moved to.
 func (p *page) follow(m *member.Member) {
 	previous := p.meeting
-	p.meeting, p.sent.chat = p.service.meetings.join(m.Conference(), m.Assignment().Focus), 0
+	p.meeting, p.sent.chat = p.service.meetings.join(m.Conference(), m.Assignment().Focus, m.Room().CustomerID), 0
 	if previous == nil {
 		return
 	}
@@ -218,7 +219,7 @@ func (p *page) update(now time.Time) {
 	sent, next, inform := p.sent, p.sent, p.informer()
 	next.self = selfOf(c, member.Of(c))
 	next.self.CanCaption = next.self.CanCaption && p.service.config.Captions.Offered()
-	next.self.CanChat = sent.self.CanChat // messages are queued while the focus is being replaced
+	next.self.chatting = sent.self.chatting // messages are queued while the focus is being replaced
 	next.self.Languages, next.self.LastModerator = sent.self.Languages, sent.self.LastModerator
 	next.self.Receiver = p.receiver
 	needsModerator := member.Of(c).Room().Moderated && member.Of(c).Policy().Keys == conference.KeysMenu
@@ -231,6 +232,8 @@ func (p *page) update(now time.Time) {
 			next.roster, next.chat = q.views.of(q.roster, viewpoint{sees, room}), chat.Next
 			next.self.Languages = strings.Join(q.roster.Languages(), ",")
 			next.self.CanChat = q.hasChat && sees != roster.SeesNobody && !chatSince.IsZero()
+			next.self.MaxFileSize = q.maxFileSize
+			p.files.add(chat.Messages)
 			next.self.LastModerator = needsModerator && next.self.Moderator && q.roster.Moderators() == 1 && len(q.roster.Members()) > 1
 		}
 		u, changed := next.since(sent, p.service.config.TURN.For(string(next.self.Call), now))

@@ -40,12 +40,14 @@ func (p *page) repeats(r request) bool {
 
 // finish reports the outcome of a request. Without a key, only a refusal is reported.
 func (p *page) finish(r request, err error) {
-	outcome := result{Do: r.Do}
 	if err != nil {
-		outcome = resultOf(r, err)
-	} else if r.Key == "" {
-		return
+		p.report(r, resultOf(r, err))
+	} else if r.Key != "" {
+		p.report(r, result{Do: r.Do})
 	}
+}
+
+func (p *page) report(r request, outcome result) {
 	outcome.Key = r.Key
 	if known := p.receipts.find(r.Key); known != nil {
 		known.result = &outcome

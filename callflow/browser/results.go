@@ -5,6 +5,7 @@ import (
 	"slices"
 	"sync"
 
+	"github.com/conclave-voice/conclave/callflow/browser/chatfiles"
 	"github.com/conclave-voice/conclave/callflow/dialplan"
 	"github.com/conclave-voice/conclave/conference"
 	"github.com/conclave-voice/conclave/conference/recording"
@@ -18,8 +19,9 @@ type result struct {
 	Key    string `json:"key,omitempty"`
 	Do     string `json:"do"`
 	Number string `json:"number,omitempty"`
-	Error  string `json:"error,omitempty"` // a stable code
-	Text   string `json:"text,omitempty"`  // in English
+	Error  string `json:"error,omitempty"`  // a stable code
+	Text   string `json:"text,omitempty"`   // in English
+	Ticket string `json:"ticket,omitempty"` // for an upload or a download
 }
 
 var (
@@ -38,6 +40,12 @@ var errorCodes = []struct {
 	{errMoved, "moved"},
 	{errRateLimited, "rate-limited"},
 	{textlog.ErrBusy, "rate-limited"},
+	{textlog.ErrFilesFull, "files-full"},
+	{chatfiles.ErrOff, "files-off"},
+	{chatfiles.ErrSize, "file-size"},
+	{chatfiles.ErrNoSpace, "file-no-space"},
+	{chatfiles.ErrNotFound, "file-gone"},
+	{chatfiles.ErrTicket, "file-failed"},
 	{roster.ErrForbidden, "forbidden"},
 	{roster.ErrNotIn, "not-found"},
 	{roster.ErrNotInLobby, "not-found"},

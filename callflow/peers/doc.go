@@ -5,6 +5,7 @@
 //	conferences.go          API commands to conferences; running.go lists them while the database is unavailable
 //	qualities.go            media quality of live calls
 //	counts.go               counts the calls that have a limit
+//	chatfiles.go            reads the files of chats
 //	recordings*.go          reads and replicates recordings
 //
 // Nodes of two releases talk during an upgrade: golden files freeze all messages.

@@ -70,7 +70,7 @@ func Codes() rpc.Codes {
 		"no-opus": recording.ErrNoOpus, "to-itself": roster.ErrWhisperToSelf, "old-node": conference.ErrOldNode,
 		"not-in-lobby": roster.ErrNotInLobby, "waiting": conference.ErrWaiting, "chat-busy": textlog.ErrBusy,
 		"no-group": roster.ErrNoGroup, "no-language": roster.ErrNoLanguage, "unsuitable": roster.ErrUnsuitable,
-		"no-captions": conference.ErrNoCaptions, "no-recognizer": conference.ErrNoRecognizer,
+		"no-captions": conference.ErrNoCaptions, "no-recognizer": conference.ErrNoRecognizer, "chat-files-full": textlog.ErrFilesFull,
 	}
 }
 

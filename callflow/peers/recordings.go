@@ -26,6 +26,7 @@ type fileRequest struct {
 	Folder    string                `json:"Folder"`
 	Format    store.RecordingFormat `json:"Format"`
 	Track     store.ParticipantID   `json:"Track,omitempty"`
+	ChatFile  string                `json:"ChatFile,omitempty"` // for methodChatFile, instead of the above
 	Offset    int64                 `json:"Offset"`
 	Length    int                   `json:"Length"` // at most maxPart; 0: only the size
 }
@@ -68,7 +69,7 @@ func readPart(f io.ReadSeekCloser, r fileRequest) (filePart, error) {
 	}
 	data := make([]byte, max(min(int64(r.Length), maxPart, size-r.Offset), 0))
 	if _, err := io.ReadFull(f, data); err != nil {
-		return filePart{}, fmt.Errorf("read a file of a recording: %w", err)
+		return filePart{}, fmt.Errorf("read a part of a file: %w", err)
 	}
 	return filePart{Size: size, Data: data}, nil
 }

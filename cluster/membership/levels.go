@@ -47,6 +47,9 @@ const RoomSubscriptions Feature = "failover of subscriptions to rooms"
 // Bridges pass media and its negotiation from one leg of a two-party call to the other.
 const Bridges Feature = "media relayed between two parties"
 
+// ChatFiles are messages of a chat that stand for files, which nodes copy from one another.
+const ChatFiles Feature = "files in the chat"
+
 // CompressedLog has nodes compress the checkpoints and events in their site's Raft log.
 const CompressedLog Feature = "a compressed Raft log"
 
@@ -60,7 +63,7 @@ const Erasures Feature = "erasure of personal data"
 // Feature here, and call Supports before using it. Delete it when MinLevel reaches its level.
 var featureLevels = map[Feature]uint64{
 	Coherence: 13, TentativeFailover: 13, ServiceAddresses: 13, FraudLimits: 13, CommandBatches: 13, JournalCopies: 13, StandbySites: 13,
-	SharedQueues: 13, RoomSubscriptions: 13, Bridges: 13, CompressedLog: 13, RollCall: 13, Erasures: 13,
+	SharedQueues: 13, RoomSubscriptions: 13, Bridges: 13, ChatFiles: 13, CompressedLog: 13, RollCall: 13, Erasures: 13,
 }
 
 // Supports returns an error that names a live node without the feature, if there is one.

@@ -30,6 +30,8 @@ type Message struct {
 	// Group is the roster.GroupID of the room that may read it, unless it is a Broadcast to all rooms.
 	Group     int64 `json:"group,omitempty"`
 	Broadcast bool  `json:"broadcast,omitempty"`
+	// FileSize is set if the message stands for a shared file, whose name is Text.
+	FileSize int64 `json:"fileSize,omitempty"`
 }
 
 // Cursor is a reader's position in one log. The zero value is the beginning.
@@ -63,9 +65,12 @@ func (l *Log) Post(now time.Time, m Message) error {
 		if e.ID == m.ID {
 			return nil
 		}
-		if now.Sub(e.At) < MinRetention {
+		if now.Sub(e.At) < MinRetention || e.IsFile() {
 			count, bytes = count+1, bytes+len(e.Text)
 		}
+	}
+	if m.IsFile() && !Fits(l.files(), m.FileSize) {
+		return ErrFilesFull
 	}
 	if count > MaxMessages || bytes > MaxBytes {
 		return ErrBusy
@@ -90,7 +95,7 @@ func (l *Log) add(m Message) {
 	l.last++
 	l.entries, l.bytes = append(l.entries, entry{m, l.last}), l.bytes+len(m.Text)
 	for len(l.entries) > MaxMessages || l.bytes > MaxBytes {
-		oldest := slices.MinFunc(l.entries, func(a, b entry) int { return a.At.Compare(b.At) })
+		oldest := slices.MinFunc(l.entries, displacedFirst)
 		l.entries = slices.DeleteFunc(l.entries, func(e entry) bool { return e.position == oldest.position })
 		l.bytes -= len(oldest.Text)
 	}

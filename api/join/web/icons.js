@@ -23,6 +23,8 @@ const paths = {
   people: `${bust}M16 4.7a3.5 3.5 0 0 1 0 6.6M18 15a6 5.5 0 0 1 3.5 5`,
   invite: `${bust}M16 10h6M19 7v6`,
   remove: `${bust}M16 10h6`,
+  attach: 'M17 7v9a5 5 0 0 1-10 0V6.5a3.5 3.5 0 0 1 7 0V16a2 2 0 0 1-4 0V8',
+  download: 'M12 4v11M7 10l5 5 5-5M5 20h14',
   chat: 'M4 4h16v13H8l-4 4zM8 9h8M8 12.5h5',
   captions: 'M3 5h18v14H3zM6.5 12h3M12.5 12h5M6.5 15.5h7M16.5 15.5h1',
   moderation: 'M12 3l8 3v6c0 4.5-3.5 7.7-8 9-4.5-1.3-8-4.5-8-9V6zM9 12l2 2 4-4',

@@ -11,6 +11,7 @@ import { breakoutView } from './views/breakout.js';
 import { captionsView } from './views/captions.js';
 import { chatView } from './views/chat.js';
 import { controlsView } from './views/controls.js';
+import { filesView } from './views/files.js';
 import { interpretationView } from './views/interpretation.js';
 import { inviteView } from './views/invite.js';
 import { keypadView } from './views/keypad.js';
@@ -34,7 +35,7 @@ const panels = new Panels(toolbar, redraw);
 // In the order of their buttons.
 const views = [
   prejoinView, statusView, controlsView, peopleView, chatView, moderationView, breakoutView, interpretationView, stageView, captionsView,
-  inviteView, keypadView, settingsView, shortcutsView, leaveView,
+  inviteView, keypadView, settingsView, shortcutsView, leaveView, filesView,
 ].map(view => view({ room, devices, meeting, toolbar, panels, redraw }));
 
 function redraw() {

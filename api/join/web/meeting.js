@@ -11,12 +11,12 @@ import { Video } from './video.js';
  * @typedef {'recording' | 'captions' | 'locked' | 'allMuted' | 'lobby'} ConferenceFlag
  * @typedef {{breakoutRoom?: number, broadcasts?: boolean, needsHelp?: boolean, language?: string, interprets?: boolean}} Placement
  * @typedef {{call?: string, room?: string, id?: string, rooms?: number, closesAt?: string, languages?: string, receiver?: string}
- *   & Placement & Partial<Record<OwnFlag | ConferenceFlag, boolean>>} Self
+ *   & {maxFileSize?: number} & Placement & Partial<Record<OwnFlag | ConferenceFlag, boolean>>} Self
  * @typedef {{id: string, name: string} & Placement
  *   & Partial<Record<'host' | 'muted' | 'silenced' | 'listener' | 'hand' | 'inLobby', boolean>>} Person
- * @typedef {{id: string, from: string, name: string, text: string, at: string}} Message
+ * @typedef {{id: string, from: string, name: string, text: string, at: string, fileSize?: number}} Message
  * @typedef {Message & {final?: boolean}} Caption a later one with the same id replaces it
- * @typedef {{do: string, key?: string, number?: string, error?: string, text?: string}} Result
+ * @typedef {{do: string, key?: string, number?: string, error?: string, text?: string, ticket?: string}} Result
  * @typedef {{self: Self, people?: Person[], count: number, speaking?: string[], chat?: Message[], results?: Result[],
  *   now?: string}} Update
  * @typedef {{left?: boolean, cause?: string, refusal?: string, words?: string}} Ending
@@ -54,6 +54,8 @@ export class Meeting {
   #line;
   /** @type {Outbox | undefined} */
   #outbox;
+  /** @type {Map<string | undefined, (result: Result) => void>} by the keys of their commands */
+  #requests = new Map();
   #name = '';
   /** @type {Map<string, Message>} by id */
   #chat = new Map();
@@ -174,6 +176,23 @@ export class Meeting {
    */
   command(verb, parameters) { this.#send({ do: verb, ...parameters }); }
 
+  /**
+   * request sends a command whose outcome only the caller learns. A refusal is an error with the code as its message.
+   * @param {Command} command
+   */
+  async request(command) {
+    if (!this.#outbox) throw new Error('offline');
+    const key = crypto.randomUUID();
+    /** @type {Result} */
+    const result = await new Promise(resolve => {
+      this.#requests.set(key, resolve);
+      this.#send({ ...command, key });
+    });
+    this.#requests.delete(key);
+    if (result.error) throw new Error(result.error);
+    return result;
+  }
+
   /** @param {Command} command */
   #send(command) {
     this.#outbox?.add(command);
@@ -185,6 +204,8 @@ export class Meeting {
    * @param {{error?: string, text?: string}} why
    */
   #fail(command, { error, text }) {
+    const settle = this.#requests.get(command.key);
+    if (settle) return settle({ do: command.do, error });
     this.#emit('failed', command);
     this.#emit('result', { do: command.do, number: command.number, error, text });
   }
@@ -193,6 +214,8 @@ export class Meeting {
   #result(result) {
     if (!result.key) return this.#emit('result', result);
     const command = this.#outbox?.take(result.key);
+    const settle = this.#requests.get(result.key);
+    if (settle) return settle(result);
     if (command && result.error) this.#fail(command, result);
     else if (command) this.#emit('done', command);
   }

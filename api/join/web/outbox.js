@@ -1,7 +1,8 @@
 // Commands that the node has not acknowledged. They are repeated until it does, and it executes each one once.
 
 /**
- * @typedef {{do: string, own?: boolean, text?: string, number?: string}} Command
+ * @typedef {{do: string, own?: boolean, text?: string, number?: string, file?: string, size?: number, room?: number, on?: boolean,
+ *   key?: string}} Command
  * @typedef {object} Entry
  * @property {Command & {key: string}} command
  * @property {string} [receiver] that it was last sent to
@@ -41,7 +42,7 @@ export class Outbox {
     const superseded = [command.do, opposites[command.do]];
     if (command.own) this.entries = this.entries.filter(({ command: old }) => !old.own || !superseded.includes(old.do));
     else if (this.entries.length >= maxEntries) return this.#fail(command, 'offline');
-    this.entries.push({ command: { ...command, key: crypto.randomUUID() } });
+    this.entries.push({ command: { key: crypto.randomUUID(), ...command } });
     this.#flush();
   }
 

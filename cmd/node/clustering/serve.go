@@ -132,7 +132,7 @@ func (c *Cluster) CallUsage() billing.SitePeers {
 	return billing.SitePeers{View: c.View, Client: c.client, Server: c.server}
 }
 
-// Copying replicates recordings between nodes.
+// Copying replicates recordings and the files of chats between nodes.
 type Copying struct {
 	peers.Replication
 	cluster *Cluster
@@ -142,6 +142,11 @@ type Copying struct {
 func (c *Cluster) Copying() Copying {
 	expectsPeers := len(c.config.seeds) > 0 || len(c.config.founders) > 1
 	return Copying{peers.Replication{Topology: c.Map, Client: c.client, Bulk: c.bulk, ExpectsPeers: expectsPeers}, c}
+}
+
+// ChatFiles lets nodes read one another's.
+func (p Copying) ChatFiles() *peers.ChatFiles {
+	return peers.NewChatFiles(p.Replication, p.cluster.server)
 }
 
 // Serve has disk accept replicas, and library serve users of other nodes.

@@ -62,6 +62,7 @@ func TestRPCWireFormat(t *testing.T) {
 	c.ServeRecordings(nil, users)
 	c.ServeCaptions(nil)
 	c.Copying().Serve(nil, nil, users)
+	c.Copying().ChatFiles().Serve(nil)
 	c.ShareGuesses(nil)
 	c.SharePhones(noPhones{})
 	c.ShareCalls(nil, users)

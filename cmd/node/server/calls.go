@@ -96,9 +96,11 @@ func (n *Node) callConfig(s settings, challenger *screening.Challenger) callflow
 		},
 		TURN: s.turn, BrowserVideo: n.audio.Video.Browsers, PhoneVideo: n.audio.Video.Phones, StoreTimeout: n.config.Storage.Timeout,
 	}
+	c.ChatFiles = n.config.Web.ChatFiles.Config(n.config.DataDir, n.config.Recording.MinFree)
 	if n.cluster == nil {
 		return c
 	}
+	c.ChatFiles.Peers = n.cluster.Copying().ChatFiles()
 	c.Cluster = callflow.Cluster{
 		Foci: n.cluster.Foci(), Links: n.audio.Links, Handovers: n.cluster.Handovers(), Registrars: n.cluster.Registrars(),
 		EncryptsTo: n.cluster.Encryption().TLS.Encrypts, FocusTimeout: n.cluster.FocusTimeout, Watch: n.cluster.Watch,

@@ -82,7 +82,7 @@ func DevConfig() Config {
 		Recognition: speech.Defaults(), Observers: observers.Settings{TracesPercent: 100},
 		Integrations: integrations.Settings{MailPerDay: mail.DefaultPerDay, EventsKept: events.DefaultKeep, WebhookPrivate: true},
 		Web: web.Settings{HTTP: "127.0.0.1:8080", OpenHTTP: true, SocketHeartbeat: controlsocket.DefaultHeartbeat,
-			SocketTimeout: controlsocket.DefaultTimeout},
+			SocketTimeout: controlsocket.DefaultTimeout, ChatFiles: web.DefaultChatFiles()},
 		Calls: CallSettings{Realm: "conclave", Digest: "MD5", MediaTimeout: 60 * time.Second, MaxRingTime: callflow.DefaultRingTime,
 			CustomerSIPUsers: 100, OfficeMemory: 1024},
 		Role: "all", Timing: clustering.DefaultTiming(), Failover: callfailover.Defaults(),

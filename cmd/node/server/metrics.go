@@ -50,6 +50,7 @@ func (n *Node) metrics() *prometheus.Registry {
 	n.recordings.Metrics(gauge, counter)
 	n.integrations.Metrics(gauge, counter)
 	n.stt.Metrics(gauge, counter)
+	gauge("chat_file_bytes", "The part of --chat-file-space that is in use.", func() float64 { return float64(n.calls.ChatFiles.Used()) })
 	n.observers.Metrics(counter)
 	n.guessMetrics(gauge, counter)
 	if n.cluster != nil {

@@ -56,6 +56,7 @@ func (n *Node) components() (l component.List) {
 	}
 	n.integrations.AddTo(&l, func() bool { return n.cluster == nil || n.cluster.Raft().Leading })
 	l.Add("speakers", func(ctx context.Context) error { return n.integrations.Events.WatchSpeakers(ctx, n.host) })
+	l.Add("chat files", n.calls.RunChatFiles)
 	l.Add("speech recognition", n.stt.Run)
 	l.Add("conferences", n.host.Run)
 	l.Add("HTTP", n.serveAPI)

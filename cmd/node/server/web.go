@@ -30,6 +30,7 @@ func (n *Node) serveAPI(ctx context.Context) error {
 	local := replica.NewReader(n.storage.Store, n.storage.Replica, n.storage.Breaker).Preferring(func() bool { return true })
 	mux.Handle(join.PrejoinPattern, join.Prejoin{Catalogue: local, Guard: n.guard, LinkKeys: n.links, Country: n.checked.country,
 		Clock: n.clock, Logger: n.logger.Named("prejoin")})
+	join.ChatFiles{Files: n.calls.ChatFiles, Connections: n.web.Connections, Logger: n.logger.Named("chat")}.AddTo(ctx, mux)
 	mux.Handle("GET "+phone.Prefix, phone.Handler(n.config.Failover.StandbySockets()...))
 	mux.Handle("GET /{$}", http.RedirectHandler(console.Prefix, http.StatusSeeOther))
 	if n.web.Monitoring == "" {

@@ -185,6 +185,10 @@ func keys(c *server.Config, l *Log) []key {
 			"`HOST[:PORT]` that phones register with, which is shown with a SIP user's new password. Empty: this node's SIP address"},
 		{sectionCalls, "customer-sip-users", &c.Calls.CustomerSIPUsers, "`NUMBER` of SIP users up to which a customer may add its own, " +
 			"at most 1000. 0: only operators and resellers add and remove SIP users, and reset their passwords"},
+		{sectionCalls, "chat-file-size", &c.Web.ChatFiles.Size, "`MEBIBYTES` that a file in a meeting's chat may have, the same on every " +
+			"node; 0: no files"},
+		{sectionCalls, "chat-file-space", &c.Web.ChatFiles.Space, "`MEBIBYTES` for those files on the disk of data; a customer may use a " +
+			"quarter. They also leave recording-min-free"},
 		{sectionCalls, "office-memory", &c.Calls.OfficeMemory, "`MEBIBYTES` for the presence, forwarding, mailboxes and subscriptions of " +
 			"all SIP users of the cluster, the same on every node; allow 4 for 1,000 users"},
 		{sectionCalls, "digest", &c.Calls.Digest, "`ALGORITHM,...` for digest authentication of SIP users, in the order offered: MD5, " +

@@ -26,6 +26,8 @@ type Settings struct {
 	OIDCIssuer, OIDCClientID, OIDCClientSecretFile, OIDCName, OIDCScopes string
 
 	SocketHeartbeat, SocketTimeout time.Duration // see controlsocket.Config
+
+	ChatFiles ChatFiles
 }
 
 // Checked are settings that Check has read.
@@ -51,6 +53,9 @@ func (c Settings) Check() (s Checked, err error) {
 	if c.SocketHeartbeat < time.Second || c.SocketTimeout < 2*c.SocketHeartbeat {
 		return s, fmt.Errorf("--socket-heartbeat %s and --socket-timeout %s: write a heartbeat of at least 1s, and a timeout of at least "+
 			"twice that", c.SocketHeartbeat, c.SocketTimeout)
+	}
+	if err := c.ChatFiles.check(); err != nil {
+		return s, err
 	}
 	for flag, value := range map[string]string{"--monitoring": c.Monitoring, "--profiling": c.Profiling} {
 		if value == "" {

@@ -2,7 +2,9 @@
 
 import { create, element, field, onSubmit, setText } from '../dom.js';
 import { formatTime, t } from '../i18n.js';
+import { splitLinks } from '../links.js';
 import { maxMessages } from '../meeting.js';
+import { fileButton } from './files.js';
 import { displayName } from './people.js';
 import { toast } from './status.js';
 
@@ -20,7 +22,8 @@ export function chatView({ meeting, panels }) {
     if (shown.has(message.id)) return;
     const own = message.from === meeting.self.id;
     const atEnd = log.scrollHeight - log.scrollTop - log.clientHeight < 40;
-    const row = render(message, displayName(meeting, { id: message.from, name: message.name }), own);
+    const bubble = message.fileSize ? fileButton(meeting, message) : textBubble(message.text);
+    const row = render(bubble, message.at, displayName(meeting, { id: message.from, name: message.name }), own);
     const later = [...log.querySelectorAll('time')].find(time => Date.parse(time.dateTime) > Date.parse(message.at));
     shown.set(message.id, log.insertBefore(row, later?.closest('.message') ?? null));
     if (shown.size > maxMessages) {
@@ -35,7 +38,7 @@ export function chatView({ meeting, panels }) {
     toast(`${message.name}: ${characters.slice(0, previewLength).join('')}${characters.length > previewLength ? '…' : ''}`);
   });
   meeting.on('failed', command => {
-    if (command.do === 'chat') input.value = [input.value.trim(), command.text].filter(Boolean).join('\n');
+    if (command.do === 'chat' && !command.file) input.value = [input.value.trim(), command.text].filter(Boolean).join('\n');
   });
   meeting.on('result', result => { // a node that acknowledges nothing does not say which message it refuses
     if (result.do === 'chat' && result.error) input.value ||= lastSent;
@@ -73,17 +76,21 @@ export function chatView({ meeting, panels }) {
   };
 }
 
+/** @param {string} text */
+function textBubble(text) {
+  const parts = splitLinks(text)
+    .map((part, i) => i % 2 ? create('a', { href: part, target: '_blank', rel: 'noopener noreferrer', dir: 'ltr' }, part) : part);
+  return create('p', { className: 'bubble', dir: 'auto' }, ...parts);
+}
+
 /**
- * @param {import('../meeting.js').Message} message
+ * @param {HTMLElement} bubble
+ * @param {string} at
  * @param {string} sender
  * @param {boolean} own
  */
-function render({ text, at }, sender, own) {
-  // split puts the addresses at the odd positions. They are ASCII only, so that a link cannot look like another.
-  const parts = text.split(/(https?:\/\/[\w.~:/?#@!$&*+,;=%-]*[\w/=#-])/)
-    .map((part, i) => i % 2 ? create('a', { href: part, target: '_blank', rel: 'noopener noreferrer' }, part) : part);
+function render(bubble, at, sender, own) {
   const time = create('time', { dateTime: at }, formatTime(at, { timeStyle: 'short' }));
   return create('div', { className: own ? 'message own' : 'message' },
-    create('p', { className: 'soft small' }, create('bdi', {}, sender), ' · ', time),
-    create('p', { className: 'bubble', dir: 'auto' }, ...parts));
+    create('p', { className: 'soft small' }, create('bdi', {}, sender), ' · ', time), bubble);
 }

@@ -1,0 +1,65 @@
+package peers
+
+import (
+	"context"
+	"io"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/conclave-voice/conclave/cluster/certs"
+	"github.com/conclave-voice/conclave/cluster/membership"
+	"github.com/conclave-voice/conclave/cluster/rpc"
+)
+
+const (
+	methodChatFile = "chat.read-file"
+	// searchTimeout bounds the search for a node that has a file.
+	searchTimeout = 5 * time.Second
+)
+
+// ChatFiles implements chatfiles.Peers.
+type ChatFiles struct {
+	client *Client
+	server *rpc.Server
+	view   *membership.View
+}
+
+// NewChatFiles uses the connections of replication.
+func NewChatFiles(r Replication, server *rpc.Server) *ChatFiles {
+	view := r.Topology.View
+	return &ChatFiles{NewClient(view.Self().Cluster, r.Bulk, r.Topology), server, view}
+}
+
+// Supported reports whether all nodes know files.
+func (f *ChatFiles) Supported() bool { return f.view.Supports(membership.ChatFiles) == nil }
+
+// Serve registers the method that Open calls. A node that knows a file's random id has read the chat, and needs no other proof.
+func (f *ChatFiles) Serve(open func(id string) (io.ReadSeekCloser, error)) {
+	rpc.Handle(f.server, methodChatFile, func(_ context.Context, _ certs.Identity, r fileRequest) (filePart, error) {
+		file, err := open(r.ChatFile)
+		if err != nil {
+			return filePart{}, err
+		}
+		return readPart(file, r)
+	})
+}
+
+// Open asks all other nodes at once. The first that has the file serves it, while ctx lasts.
+func (f *ChatFiles) Open(ctx context.Context, id string) (_ io.Reader, found bool) {
+	searching, cancel := context.WithTimeout(ctx, searchTimeout)
+	defer cancel()
+	var first atomic.Pointer[remoteFile]
+	var queries sync.WaitGroup
+	for _, node := range f.client.Others() {
+		queries.Go(func() {
+			file := &remoteFile{ctx: ctx, client: f.client, node: node, method: methodChatFile, request: fileRequest{ChatFile: id}}
+			if file.stat(searching) == nil {
+				first.CompareAndSwap(nil, file)
+				cancel()
+			}
+		})
+	}
+	queries.Wait()
+	return first.Load(), first.Load() != nil
+}
