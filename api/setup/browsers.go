@@ -1,6 +1,8 @@
 package setup
 
 import (
+	"context"
+	"fmt"
 	"net/netip"
 	"net/url"
 	"slices"
@@ -42,7 +44,7 @@ func (w Web) requirements(rules []store.CallRule) []requirement {
 	return []requirement{
 		{local || w.PortalURL != "", "portal-url", "Invitations have no link for browsers.",
 			"Set portal-url in each node's configuration to the public https address of the portal, and restart the nodes. " +
-				"HTTPS needs tls-cert and tls-key, or a proxy in trusted-proxies.", ""},
+				"HTTPS needs tls-cert and tls-key, or a proxy in trusted-proxies. Or set only domain, which gets a certificate.", ""},
 		{local || portal.Scheme == "https", "https", "Browsers allow the microphone only on HTTPS pages.",
 			"Set tls-cert and tls-key in each node's configuration, or put a proxy in front and name it in trusted-proxies. " +
 				"Change portal-url to https, and restart the nodes.", ""},
@@ -66,4 +68,25 @@ func admitsBrowsers(rules []store.CallRule, transport string, guest netip.Addr) 
 		action, _ := screening.Decide(rules, screening.Caller{Source: netip.AddrPortFrom(source, 0), Transport: transport})
 		return action != store.RuleRefuse
 	})
+}
+
+// AdmitBrowsers adds the call rule for browsers, unless a rule already decides about them. It does so once for a database, so an
+// operator can remove the rule.
+func AdmitBrowsers(ctx context.Context, s store.Store) error {
+	_, err := s.Once(ctx, "browser rule", func(ctx context.Context, tx store.Store) error {
+		rules, err := tx.ListCallRules(ctx)
+		_, deciding := screening.Decide(rules, screening.Caller{Source: netip.AddrPortFrom(anywhere, 0), Transport: "wss"})
+		if err != nil || deciding != nil || slices.ContainsFunc(rules, func(r store.CallRule) bool { return r.Transport == "wss" }) {
+			return err
+		}
+		rule := store.CallRule{ID: store.NewRuleID(), Position: 110, Transport: "wss", Action: store.RuleDigest}
+		if len(rules) > 0 {
+			rule.Position = max(rule.Position, rules[len(rules)-1].Position+10)
+		}
+		return tx.CreateCallRule(ctx, rule)
+	})
+	if err != nil {
+		return fmt.Errorf("add the call rule for browsers: %w", err)
+	}
+	return nil
 }

@@ -66,6 +66,12 @@ func (c *Certificate) read() (*tls.Certificate, error) {
 // File is the name of the certificate's file.
 func (c *Certificate) File() string { return c.cert }
 
+// Get returns the certificate as it is now.
+func (c *Certificate) Get() *tls.Certificate { return c.current.Load() }
+
+// Set replaces a certificate that has no files.
+func (c *Certificate) Set(pair *tls.Certificate) { c.current.Store(pair) }
+
 // Leaf is the certificate without its chain.
 func (c *Certificate) Leaf() *x509.Certificate { return c.current.Load().Leaf }
 

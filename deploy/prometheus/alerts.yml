@@ -244,6 +244,13 @@ groups:
         annotations:
           summary: "The local replica of {{ $labels.node }}, which it needs in a database outage, is stale"
           runbook: "journalctl -u conclave shows why the refresh fails; the disk of the data directory may be full."
+      - alert: CertificateOverdue
+        expr: conclave_https_certificate_overdue == 1
+        for: 15m
+        labels: {severity: ticket}
+        annotations:
+          summary: "The HTTPS certificate of {{ $labels.node }} is missing, or expires soon"
+          runbook: "With domain, journalctl -u conclave shows why orders fail. With tls-cert, replace the files. With self-signed, restart the node."
       - alert: RecordingsFail
         expr: increase(conclave_recording_failures_total[15m]) > 0
         labels: {severity: ticket}

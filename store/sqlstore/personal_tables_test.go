@@ -63,7 +63,7 @@ var unerasedColumns = map[string]string{
 	"call_spending": "", "export_place": "", "recording_removal": "", "late_delivery": "", "copy_state": "what", "once": "name run",
 	"database_identity": "origin server", "database_rewind": "journal", "journal_checkpoint": "journal server_run",
 	"journal_copy": "holder", "skipped_setup_step": "step", "goose_db_version": "tstamp",
-	"retention": "", "pruning": "holder last_call last_conference", "count_change": "",
+	"retention": "", "pruning": "holder last_call last_conference", "count_change": "", "acme_item": "name sealed", "acme_lease": "name",
 }
 
 const stayTerms = "ingress_site ingress_node focus_site focus_node service cause rate_tariff_id rate_access_number rate_terms"

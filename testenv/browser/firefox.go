@@ -15,6 +15,7 @@ import (
 	"github.com/gobwas/ws/wsutil"
 
 	"github.com/conclave-voice/conclave/testenv/loopback"
+	"github.com/conclave-voice/conclave/testenv/netns"
 	"github.com/conclave-voice/conclave/testenv/process"
 	"github.com/conclave-voice/conclave/testenv/tools"
 )
@@ -46,22 +47,32 @@ type object = map[string]any
 // StartFirefox starts a Firefox whose microphone is a tone (Hz). It ends with the test.
 func StartFirefox(t testing.TB, frequency float64) *Firefox {
 	t.Helper()
+	return StartFirefoxIn(t, nil, frequency)
+}
+
+// StartFirefoxIn is StartFirefox in a namespace of a lab. That has no way out, so Firefox gets no proxy there.
+func StartFirefoxIn(t testing.TB, in *netns.Namespace, frequency float64) *Firefox {
+	t.Helper()
 	firefox := tools.Tool{Program: "firefox-esr", Package: "firefox-esr"}
 	if os.Getenv("CONCLAVE_WITHOUT_FIREFOX") != "" {
 		t.Skip("there is no Firefox, as CONCLAVE_WITHOUT_FIREFOX says")
 	}
 	tools.Need(t, firefox)
 	profile, port := t.TempDir(), loopback.Ports(t, 2)
-	if err := os.WriteFile(filepath.Join(profile, "user.js"), fmt.Appendf(nil, firefoxPreferences, frequency, port+1), 0o600); err != nil {
+	preferences := fmt.Appendf(nil, firefoxPreferences, frequency, port+1)
+	if in != nil {
+		preferences = append(preferences, `user_pref("network.proxy.type", 0);`...)
+	}
+	if err := os.WriteFile(filepath.Join(profile, "user.js"), preferences, 0o600); err != nil {
 		t.Fatal(err)
 	}
-	p := process.Start(t, process.Command{Name: "firefox", Path: firefox.Program, Env: []string{"HOME=" + profile},
+	p := process.Start(t, process.Command{Name: "firefox", Path: firefox.Program, Env: []string{"HOME=" + profile}, In: in,
 		Args: []string{"--headless", "--no-remote", "--profile", profile, "--remote-debugging-port", strconv.Itoa(port), "about:blank"}})
 	ctx, cancel := context.WithTimeout(t.Context(), 2*pageTimeout)
 	defer cancel()
 	f := &Firefox{t: t}
 	if err := p.Poll(ctx, func() (err error) {
-		f.socket, _, _, err = ws.Dial(ctx, "ws://"+loopback.Address(port)+"/session")
+		f.socket, _, _, err = ws.Dialer{NetDial: in.DialContext}.Dial(ctx, "ws://"+loopback.Address(port)+"/session")
 		return err
 	}); err != nil {
 		t.Fatal(err)

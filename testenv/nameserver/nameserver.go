@@ -47,6 +47,9 @@ func Start(t testing.TB, records ...string) *Server {
 	return s
 }
 
+// Addr is its HOST:PORT.
+func (s *Server) Addr() string { return s.addr }
+
 // Ignore drops the queries for a type of record, such as "NAPTR".
 func (s *Server) Ignore(recordType string) { s.ignored.Store(dns.StringToType[recordType], true) }
 

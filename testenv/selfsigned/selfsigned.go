@@ -17,7 +17,13 @@ import (
 // Write writes a certificate for 127.0.0.1 that signed itself, and its key. It holds since a year ago.
 func Write(t testing.TB, cert, key string, until time.Time) {
 	t.Helper()
-	write(t, cert, key, &x509.Certificate{NotAfter: until, IPAddresses: []net.IP{net.IPv4(127, 0, 0, 1)},
+	WriteAt(t, cert, key, until, "127.0.0.1")
+}
+
+// WriteAt is Write for another IP address.
+func WriteAt(t testing.TB, cert, key string, until time.Time, address string) {
+	t.Helper()
+	write(t, cert, key, &x509.Certificate{NotAfter: until, IPAddresses: []net.IP{net.ParseIP(address)},
 		ExtKeyUsage: []x509.ExtKeyUsage{x509.ExtKeyUsageServerAuth}})
 }
 

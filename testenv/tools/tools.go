@@ -30,6 +30,7 @@ var (
 	Prometheus   = Tool{"prometheus", "prometheus"}
 	Aiosmtpd     = Tool{"aiosmtpd", "python3-aiosmtpd"}
 	Coturn       = Tool{"turnserver", "coturn"}
+	Pebble       = Tool{"pebble", "pebble"}
 	NPM          = Tool{"npm", "npm"}
 	Pocketsphinx = Tool{"pocketsphinx_continuous", "pocketsphinx"}
 	Janus        = Tool{"janus", "janus"}

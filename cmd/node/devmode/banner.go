@@ -1,15 +1,19 @@
 package devmode
 
 import (
+	"cmp"
 	"context"
+	_ "embed"
 	"fmt"
 	"io"
 	"net/netip"
 	"path/filepath"
-	"slices"
 	"strings"
+	"text/template"
 	"time"
 
+	"github.com/conclave-voice/conclave/callflow/browser/weblink"
+	"github.com/conclave-voice/conclave/cmd/node/demo"
 	"github.com/conclave-voice/conclave/sip/signaling"
 	"github.com/conclave-voice/conclave/store"
 )
@@ -17,63 +21,61 @@ import (
 // defaultAPI is where the commands look for a node.
 const defaultAPI = "http://127.0.0.1:8080"
 
+//go:embed banner.txt
+var bannerText string
+
 // Banner tells how to call a node and how to use its API.
 type Banner struct {
-	Number, User, Password string // of the demo data
-	SIP                    []signaling.Address
-	HTTP                   netip.AddrPort
-	HTTPS                  bool // the node has a certificate
-	Open                   bool // local processes need no token
-	PortalURL, DataDir     string
+	SIP                       []signaling.Address
+	PhoneServer               string // HOST:PORT of SIP, as callers reach it
+	HTTP                      netip.AddrPort
+	Monitoring                string // HOST:PORT; empty: HTTP
+	HTTPS                     bool   // the node has a certificate
+	SelfSignedFile            string // if it has signed that itself
+	NoCertificate             error  // why the CA has issued none yet
+	Open                      bool   // local processes need no token
+	PortalURL, DataDir, Realm string
+}
+
+// bannerData is for banner.txt.
+type bannerData struct {
+	Banner
+	API, Portal, Flags string
+	Token, TokenFile   string
+	Number, Password   string
+	Rooms              []store.Room
+	Local              netip.AddrPort // of SIP
+	TLSPort            uint16
 }
 
 // Print writes the banner. If its commands need a token, it includes one from the store.
-func (b Banner) Print(ctx context.Context, w io.Writer, s store.Store, now time.Time) error {
-	api, flags := b.api(), ""
-	if api != defaultAPI {
-		flags = " --api " + api
+func (b Banner) Print(ctx context.Context, w io.Writer, s store.Store, now time.Time) (err error) {
+	d := bannerData{Banner: b, API: b.api(), Portal: cmp.Or(strings.TrimSuffix(b.PortalURL, "/"), b.api()), Number: demo.Number,
+		TokenFile: filepath.Join(b.DataDir, tokenFile), Local: b.SIP[0].Addr}
+	if d.API != defaultAPI {
+		d.Flags = " --api " + d.API
 	}
-	access := `Token  This machine needs none. Before you put a proxy in front, set --portal-url or --trusted-proxies:
-         a proxy that adds no forwarding header would make every visitor an operator.`
-	if !b.Open || !isLoopback(api) {
-		secret, err := operatorToken(ctx, s, b.DataDir, now)
-		if err != nil {
+	for _, a := range b.SIP {
+		if strings.EqualFold(a.Network, "tls") {
+			d.TLSPort = a.Addr.Port()
+		}
+	}
+	if !b.Open || !isLoopback(d.API) {
+		if d.Token, err = operatorToken(ctx, s, b.DataDir, now); err != nil {
 			return err
 		}
-		access = fmt.Sprintf(`Token  export CONCLAVE_TOKEN=%s
-         The commands need it. In the portal, choose "Use an API token". It is kept in %s`, secret, filepath.Join(b.DataDir, tokenFile))
 	}
-	ways := "UDP or TCP"
-	if i := slices.IndexFunc(b.SIP, func(a signaling.Address) bool { return strings.EqualFold(a.Network, "tls") }); i >= 0 {
-		ways += fmt.Sprintf("; TLS at port %d", b.SIP[i].Addr.Port())
+	secrets := demo.Secrets{Store: s, Realm: b.Realm, DataDir: b.DataDir}
+	if d.Rooms, err = secrets.Rooms(ctx); err != nil {
+		return fmt.Errorf("read the demo rooms: %w", err)
 	}
-	fmt.Fprintf(w, `
-Conclave is ready.
-
-  Call   sip:%[1]s@%[2]s      (%[8]s)
-         Demo room: guest code 123456, moderator code 987654
-         Board (moderated): guest code 234567, moderator code 876543
-         End a code with the pound key. From another machine log in as %[3]s / %[4]s.
-
-  baresip   baresip -e "/uanew <sip:me@127.0.0.1>;regint=0" -e "/dial sip:%[1]s@%[2]s"
-
-  SIPp      sipp -sn uac -s %[1]s -i 127.0.0.1 -m 1 -d 10000 %[2]s     (a call of ten seconds that hears the prompts)
-
-  Phones Register as alice (101), bob (102) or carol (103), with the password %[4]s, and dial an extension.
-         Unanswered calls to bob and carol go to voice mail: *97. All codes: conclave office show Demo%[7]s
-         Or sign in as one of them in a browser: %[5]s/phone/
-
-  Join   conclave rooms link "Demo room"%[7]s     (prints a link: open it in a browser)
-  Invite conclave rooms call "Demo room" "+49 89 1234560"%[7]s     (a test phone joins, and plays music)
-
-  See    %[5]s/ in a browser: the portal, with participants and active speakers
-  API    %[5]s/api/v1/openapi.json     Try: conclave rooms list%[7]s
-  %[9]s
-  Health %[5]s/readyz, Prometheus metrics %[5]s/metrics
-  Data   %[6]s
-  Stop   Ctrl-C
-`, b.Number, b.SIP[0].Addr, b.User, b.Password, api, b.DataDir, flags, ways, access)
-	return nil
+	if d.Password, err = secrets.Password(ctx); err != nil {
+		return fmt.Errorf("read the demo users: %w", err)
+	}
+	var text strings.Builder // one write, so that no log line gets in between
+	err = template.Must(template.New("banner").Funcs(template.FuncMap{"path": weblink.JoinPathWithCode}).Parse(bannerText)).Execute(&text, d)
+	fmt.Fprint(w, text.String())
+	return err
 }
 
 // api returns the URL at which this machine reaches the node.

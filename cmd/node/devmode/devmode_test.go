@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/conclave-voice/conclave/api/auth"
+	"github.com/conclave-voice/conclave/cmd/node/demo"
 	"github.com/conclave-voice/conclave/sip/signaling"
 	"github.com/conclave-voice/conclave/store"
 	"github.com/conclave-voice/conclave/store/sqlstore/sqltest"
@@ -71,5 +72,30 @@ func TestTokenLastsUntilItsFileIsLost(t *testing.T) {
 	}
 	if _, next := show(t, b, s); !works(next) || works(first) {
 		t.Errorf("the new token works: %t, the lost one: %t", works(next), works(first))
+	}
+}
+
+func TestBannerFollowsTheDemoSecrets(t *testing.T) {
+	s, at := sqltest.SQLite(t), netip.MustParseAddrPort("127.0.0.1:8080")
+	b := Banner{HTTP: at, Open: true, DataDir: t.TempDir(), Realm: "conclave"}
+	if err := demo.Seed(t.Context(), s, b.Realm, at, time.Now()); err != nil {
+		t.Fatal(err)
+	}
+	randomized := func() string {
+		if err := (demo.Secrets{Store: s, Realm: b.Realm, DataDir: b.DataDir}).Randomize(t.Context()); err != nil {
+			t.Fatal(err)
+		}
+		text, _ := show(t, b, s)
+		return text
+	}
+	before, _ := show(t, b, s)
+	after := randomized()
+	for _, known := range []string{"#123456", "#987654", "code 234567", "code 876543", demo.Password} {
+		if !strings.Contains(before, known) || strings.Contains(after, known) {
+			t.Errorf("%s, before: %s\nafter: %s", known, before, after)
+		}
+	}
+	if again := randomized(); again != after || !strings.Contains(after, "with the password") {
+		t.Errorf("at the first start: %s\nat the second: %s", after, again)
 	}
 }

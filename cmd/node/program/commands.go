@@ -14,6 +14,7 @@ import (
 
 	"github.com/conclave-voice/conclave/api"
 	"github.com/conclave-voice/conclave/cmd/node/cli"
+	"github.com/conclave-voice/conclave/cmd/node/hostaddress"
 	"github.com/conclave-voice/conclave/cmd/node/manual"
 	"github.com/conclave-voice/conclave/cmd/node/server"
 	"github.com/conclave-voice/conclave/cmd/node/settings"
@@ -66,13 +67,18 @@ kept. Calls to the rooms from this machine need no password, and the API needs n
 With a public --portal-url or --trusted-proxies it always needs one, which is printed.
 
 The address in --sip is advertised in SIP and SDP. To take calls from other machines, name an
-address that they can reach.`,
+address that they can reach.
+
+To meet in browsers on other machines, use --domain, or in a LAN --self-signed. Both find the
+addresses, always need a token, and replace the demo's password and codes with random ones.`,
 		Example: `  conclave dev
+  conclave dev --domain meet.example.com
   conclave dev --sip 192.0.2.10:5060 --http 127.0.0.1:8081 --rtp 30000-30999 --data ./conclave-demo`,
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error { return serve(cmd, config, log) },
 	}
-	settings.Bind(cmd.Flags(), &config, &log, "data", "country", "sip", "sip-tls", "http", "tls-cert", "tls-key", "turn", "turn-secret-file",
+	settings.Bind(cmd.Flags(), &config, &log, "domain", "acme-directory", "acme-roots", "self-signed", "public", "monitoring",
+		"data", "country", "sip", "sip-tls", "http", "tls-cert", "tls-key", "turn", "turn-secret-file",
 		"rtp", "max-speakers", "auto-gain", "send-batching", "profiling", "prompts", "traces", "traces-percent", "hep", "hep-agent",
 		"hep-key-file", "trusted-proxies",
 		"portal-url", "mail-server", "mail-from", "oidc-issuer", "oidc-client-id", "oidc-client-secret-file", "oidc-name", "oidc-scopes",
@@ -115,6 +121,12 @@ func serve(cmd *cobra.Command, config server.Config, log settings.Log) error {
 	logger := hclog.New(&hclog.LoggerOptions{Name: "node", Level: level, JSONFormat: log.JSON, Output: cmd.ErrOrStderr(),
 		TimeFn: func() time.Time { return time.Now().UTC() }})
 	hclog.SetDefault(logger) // for what has none of its own
+	if err := settings.Derive(cmd.Flags(), &config, hostaddress.This(cmd.Context()).Remembering(config.DataDir)); err != nil {
+		return err
+	}
+	if config.Web.ManagesCertificate() {
+		logger.Info("addresses", "portal", config.Web.PortalURL, "sip", config.SIP, "public", config.Public)
+	}
 	node, err := server.New(cmd.Context(), config, fault.Clock(), logger)
 	if err != nil {
 		return err

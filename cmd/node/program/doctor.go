@@ -7,6 +7,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/conclave-voice/conclave/cmd/node/doctor"
+	"github.com/conclave-voice/conclave/cmd/node/hostaddress"
 	"github.com/conclave-voice/conclave/cmd/node/server"
 	"github.com/conclave-voice/conclave/cmd/node/settings"
 )
@@ -29,6 +30,9 @@ exit status is 1 if there is an error, and 0 if there are only warnings.`,
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if err := settings.Read(cmd.Flags(), config.File, os.LookupEnv); err != nil {
+				return err
+			}
+			if err := settings.Derive(cmd.Flags(), &config, hostaddress.This(cmd.Context())); err != nil {
 				return err
 			}
 			findings := doctor.Examine(cmd.Context(), config)

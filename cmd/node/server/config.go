@@ -9,6 +9,7 @@ import (
 	"path/filepath"
 	"time"
 
+	"github.com/conclave-voice/conclave/api/acmecert"
 	"github.com/conclave-voice/conclave/api/controlsocket"
 	"github.com/conclave-voice/conclave/api/mail"
 	"github.com/conclave-voice/conclave/callflow"
@@ -82,7 +83,7 @@ func DevConfig() Config {
 		Recognition: speech.Defaults(), Observers: observers.Settings{TracesPercent: 100},
 		Integrations: integrations.Settings{MailPerDay: mail.DefaultPerDay, EventsKept: events.DefaultKeep, WebhookPrivate: true},
 		Web: web.Settings{HTTP: "127.0.0.1:8080", OpenHTTP: true, SocketHeartbeat: controlsocket.DefaultHeartbeat,
-			SocketTimeout: controlsocket.DefaultTimeout, ChatFiles: web.DefaultChatFiles()},
+			SocketTimeout: controlsocket.DefaultTimeout, ChatFiles: web.DefaultChatFiles(), ACMEDirectory: acmecert.LetsEncrypt},
 		Calls: CallSettings{Realm: "conclave", Digest: "MD5", MediaTimeout: 60 * time.Second, MaxRingTime: callflow.DefaultRingTime,
 			CustomerSIPUsers: 100, OfficeMemory: 1024},
 		Role: "all", Timing: clustering.DefaultTiming(), Failover: callfailover.Defaults(),
@@ -157,7 +158,7 @@ func (c Config) check() (settings, error) {
 	if s.imsPeers, err = ims.ParsePeers(c.Calls.IMSPeers); err != nil {
 		return s, fmt.Errorf("--ims-peers: %w", err)
 	}
-	if s.web, err = c.Web.Check(); err != nil {
+	if s.web, err = c.Web.Check(c.DataDir); err != nil {
 		return s, err
 	}
 	if s.tls, err = c.sipTLS(s.web.HTTPS); err != nil {

@@ -25,6 +25,8 @@ func (n *Node) metrics() *prometheus.Registry {
 	gauge("conferences", "Conferences that this node hosts.", func() float64 { return float64(n.host.Load().Conferences) })
 	gauge("participants", "Seats taken in conferences of this node.", func() float64 { return float64(n.host.Load().Seats) })
 	gauge("draining", "1 while the node, or its site, is draining.", func() float64 { return component.Flag(n.draining.Load().On) })
+	gauge("https_certificate_overdue", "1 while the certificate of HTTPS has not been issued, or should have been renewed.",
+		func() float64 { return component.Flag(n.web.CertificateOverdue()) })
 	gauge("dialogs", "SIP dialogs.", func() float64 { return float64(n.sip.Stats().Dialogs) })
 	gauge("forwarded_calls_mixed", "Callers in conferences at other nodes whom this node mixes.",
 		func() float64 { return float64(n.calls.Members.Forwarded().Mixed) })

@@ -2,6 +2,7 @@ package server
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"net/netip"
@@ -15,6 +16,7 @@ import (
 	"github.com/jonboulle/clockwork"
 
 	"github.com/conclave-voice/conclave/api/clusterstatus"
+	"github.com/conclave-voice/conclave/api/setup"
 	"github.com/conclave-voice/conclave/callflow"
 	"github.com/conclave-voice/conclave/callflow/app/callback"
 	"github.com/conclave-voice/conclave/callflow/browser/weblink"
@@ -42,6 +44,7 @@ import (
 	"github.com/conclave-voice/conclave/sip/signaling"
 	"github.com/conclave-voice/conclave/store"
 	"github.com/conclave-voice/conclave/store/money"
+	"github.com/conclave-voice/conclave/store/sqlstore"
 )
 
 // lockFile is in the data directory.
@@ -184,9 +187,16 @@ func (n *Node) begin(ctx context.Context) error {
 		n.logger.Warn("cannot read this node's share of the offline credit; using the last known one", "error", err)
 	}
 	if n.config.Seed {
-		return demo.Seed(ctx, n.storage.Store, n.config.Calls.Realm, n.checked.sip[0], now)
+		if err := demo.Seed(ctx, n.storage.Store, n.config.Calls.Realm, n.checked.sip[0], now); err != nil {
+			return err
+		}
 	}
-	return nil
+	if !n.config.Web.ManagesCertificate() {
+		return nil
+	}
+	// Also for conclave run, which may have the data of conclave dev.
+	secrets := demo.Secrets{Store: n.storage.Store, Realm: n.config.Calls.Realm, DataDir: n.config.DataDir}
+	return errors.Join(secrets.Randomize(ctx), setup.AdmitBrowsers(ctx, n.storage.Store))
 }
 
 func (n *Node) openIntegrations(ctx context.Context) (err error) {
@@ -225,5 +235,8 @@ func (n *Node) openMedia(context.Context) (err error) {
 
 func (n *Node) openWeb(context.Context) (err error) {
 	n.web, err = web.New(n.checked.web, n.clock, n.logger)
-	return n.opened(n.web, err)
+	if err := n.opened(n.web, err); err != nil {
+		return err
+	}
+	return n.web.OpenCertificate(sqlstore.NewACME(n.storage.Store, n.run.Node), n.links, hostsOf(n.checked.sip))
 }

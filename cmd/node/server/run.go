@@ -6,7 +6,6 @@ import (
 	"net"
 
 	"github.com/conclave-voice/conclave/cmd/node/component"
-	"github.com/conclave-voice/conclave/cmd/node/demo"
 	"github.com/conclave-voice/conclave/cmd/node/devmode"
 )
 
@@ -19,16 +18,33 @@ func (n *Node) Run(ctx context.Context, out io.Writer) error {
 	n.ready.Store(true)
 	n.joined.Store(n.cluster == nil)
 	n.admit()
-	if n.config.Seed {
-		banner := devmode.Banner{Number: demo.Number, User: demo.User, Password: demo.Password, SIP: n.sip.Addrs(),
-			Open: n.config.Web.TrustsLoopback(),
-			HTTP: n.web.Addr().(*net.TCPAddr).AddrPort(), HTTPS: n.web.HTTPS != nil, PortalURL: n.config.Web.PortalURL, DataDir: n.config.DataDir}
-		if err := banner.Print(ctx, out, n.storage.Store, n.clock.Now()); err != nil {
+	components := n.components()
+	if n.config.Seed && !n.storage.Breaker.Open() {
+		if err := showBanner(ctx, n, out, &components); err != nil {
 			return err
 		}
 	}
 	n.logger.Info("ready", "site", n.run.Site, "node", n.run.Node, "sip", n.sip.Addrs()[0].Addr.String(), "http", n.web.Addr().String())
-	return n.components().Run(ctx, n.logger)
+	return components.Run(ctx, n.logger)
+}
+
+// showBanner prints the banner of conclave dev. With a domain it adds a component for that, because the links need the certificate.
+func showBanner(ctx context.Context, n *Node, out io.Writer, l *component.List) error {
+	banner := devmode.Banner{SIP: n.sip.Addrs(), PhoneServer: n.phoneServer(), HTTP: n.web.Addr().(*net.TCPAddr).AddrPort(),
+		Monitoring: n.web.Monitoring, HTTPS: n.web.HTTPS != nil, SelfSignedFile: n.web.SelfSignedFile, Open: n.web.TrustsLoopback(),
+		PortalURL: n.web.PortalURL, DataDir: n.config.DataDir, Realm: n.config.Calls.Realm}
+	if n.web.ACME == nil {
+		return banner.Print(ctx, out, n.storage.Store, n.clock.Now())
+	}
+	l.Add("banner", func(ctx context.Context) error {
+		banner.NoCertificate = n.web.ACME.Await(ctx)
+		if err := banner.Print(ctx, out, n.storage.Store, n.clock.Now()); err != nil && ctx.Err() == nil {
+			return err
+		}
+		<-ctx.Done()
+		return nil
+	})
+	return nil
 }
 
 // components are in the order of their start. They stop in reverse, so the calls go first and the database last.

@@ -24,7 +24,7 @@ type Exposure struct{ What, Fix string }
 func (c Config) Exposures() (list []Exposure) {
 	add := func(fix, what string, args ...any) { list = append(list, Exposure{fmt.Sprintf(what, args...), fix}) }
 	if at, open := c.publicHTTP(); open {
-		add("name a certificate with --tls-cert and --tls-key, or an address of a private network with --http",
+		add("set --domain, or name a certificate with --tls-cert and --tls-key, or an address of a private network with --http",
 			"the API and the portal are served at %s by plain HTTP: tokens and access codes can be read in transit", at)
 	}
 	if u, err := url.Parse(c.Recording.Bucket); err == nil && u.Scheme == "http" {
@@ -56,7 +56,7 @@ func (c Config) Exposures() (list []Exposure) {
 // publicHTTP is a public address that the API has by plain HTTP.
 func (c Config) publicHTTP() (netip.AddrPort, bool) {
 	at, err := setting.HostPort("--http", c.Web.HTTP)
-	if err != nil || c.Web.TLSCert != "" {
+	if err != nil || c.Web.TLSCert != "" || c.Web.ManagesCertificate() {
 		return at, false
 	}
 	if !at.Addr().IsUnspecified() {

@@ -56,7 +56,7 @@ func (c Config) sipTLS(https *certfile.Certificate) (s sipTLS, err error) {
 	}
 	if s.certificates == nil && s.port != 0 && !c.Seed {
 		return s, fmt.Errorf("--sip-tls %d needs a certificate: name one with --sip-tls-cert and --sip-tls-key, "+
-			"or with --tls-cert and --tls-key", c.SIPTLS.Port)
+			"or with --tls-cert and --tls-key, or set --domain", c.SIPTLS.Port)
 	}
 	if c.SIPTLS.CA != "" {
 		s.authorities, err = certfile.OpenAuthorities("--sip-tls-ca", c.SIPTLS.CA)
@@ -77,17 +77,16 @@ func (s *sipTLS) forDeveloper(dir string, sip []netip.AddrPort, now time.Time) e
 	if s.certificates != nil {
 		return nil
 	}
-	cert, key := filepath.Join(dir, "dev.crt"), filepath.Join(dir, "dev.key")
-	pair, err := certfile.Open("--sip-tls", "SIP", cert, key)
-	if err != nil || pair.Leaf().VerifyHostname(sip[0].Addr().String()) != nil ||
-		pair.Leaf().NotAfter.Sub(now) < certfile.RenewBefore(pair.Leaf()) {
-		if err := certfile.SelfSign(cert, key, sip, now); err != nil {
-			return fmt.Errorf("make a certificate for SIP: %w", err)
-		}
-		pair, err = certfile.Open("--sip-tls", "SIP", cert, key)
-	}
+	pair, err := certfile.OpenSelfSigned("SIP", filepath.Join(dir, "dev.crt"), filepath.Join(dir, "dev.key"), hostsOf(sip), now)
 	s.certificates = []*certfile.Certificate{pair}
 	return err
+}
+
+func hostsOf(list []netip.AddrPort) (hosts []string) {
+	for _, a := range list {
+		hosts = append(hosts, a.Addr().WithZone("").String())
+	}
+	return hosts
 }
 
 // config is for the SIP endpoint.

@@ -2,7 +2,6 @@ package server
 
 import (
 	"crypto/tls"
-	"net/netip"
 	"os"
 	"path/filepath"
 	"strings"
@@ -22,7 +21,7 @@ func TestCertificatesByName(t *testing.T) {
 	c.SIPTLS.Port, c.SIPTLS.Cert, c.SIPTLS.Key = 5061, first+", "+named, firstKey+","+namedKey
 	var s sipTLS
 	for _, address := range []string{"192.0.2.1", "192.0.2.2"} {
-		err := certfile.SelfSign(named, namedKey, []netip.AddrPort{netip.MustParseAddrPort(address + ":5060")}, time.Now())
+		_, err := certfile.OpenSelfSigned("SIP", named, namedKey, []string{address}, time.Now())
 		if err == nil && s.certificates == nil {
 			s, err = c.sipTLS(nil)
 		} else if err == nil {

@@ -56,6 +56,9 @@ func ListenError(flag, value string, err error) error {
 	if errors.Is(err, syscall.EADDRINUSE) {
 		return fmt.Errorf("%s %s: the port is in use; stop what uses it or choose another with %s HOST:PORT (%w)", flag, value, flag, err)
 	}
+	if errors.Is(err, syscall.EACCES) {
+		return fmt.Errorf("%s %s: %w; a port below 1024 needs root or the capability CAP_NET_BIND_SERVICE", flag, value, err)
+	}
 	return fmt.Errorf("%s %s: %w", flag, value, err)
 }
 

@@ -17,7 +17,7 @@ const exampleWidth = 96
 func Example() string {
 	var b strings.Builder
 	b.WriteString(`# Configuration of a Conclave node. Remove the # before a key to set it; other keys keep their
-# defaults, which are shown. Only sip must be set.`)
+# defaults, which are shown. Only sip or domain must be set.`)
 	c, l := server.RunConfig(), Log{Level: "info"}
 	f := pflag.NewFlagSet("", pflag.ContinueOnError)
 	Bind(f, &c, &l)

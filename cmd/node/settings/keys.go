@@ -69,7 +69,7 @@ func keys(c *server.Config, l *Log) []key {
 		{sectionNetwork, "sip-tls", &c.SIPTLS.Port,
 			"`PORT` for SIP over TLS on the hosts of sip, usually 5061. 0: none; conclave dev then uses 5061 if sip has 5060"},
 		{sectionNetwork, "sip-tls-cert", &c.SIPTLS.Cert, "`FILE,...` with PEM certificates for SIP over TLS, each with its chain. A peer " +
-			"gets the one for the name that it requests (SNI), or else the first. The node reloads them while it runs. Empty: tls-cert"},
+			"gets the one for the name that it requests (SNI), or else the first. The node reloads them while it runs. Empty: that of HTTPS"},
 		{sectionNetwork, "sip-tls-key", &c.SIPTLS.Key, "`FILE,...` with the keys of sip-tls-cert, in the same order"},
 		{sectionNetwork, "sip-tls-ca", &c.SIPTLS.CA, "`FILE` with PEM certificates of carriers, or of CAs that sign only for carriers. " +
 			"Peers that present such a certificate match call rules with the transport mtls. Empty: none"},
@@ -86,6 +86,13 @@ func keys(c *server.Config, l *Log) []key {
 		{sectionNetwork, "rtp", &c.Media.RTP, "`FROM-TO`: RTP port range on the hosts of sip. Calls share the ports: 8 are enough for " +
 			"audio, unless gateways send all calls from one port. Video needs 16, and over 64 for SIP phones"},
 		{sectionNetwork, "http", &c.Web.HTTP, "`HOST:PORT` for the API, the portal, health checks and metrics"},
+		{sectionNetwork, "domain", &c.Web.Domain, "DNS `NAME` whose port 443 leads to the nodes. They get and renew its certificate, which " +
+			"accepts the CA's terms. It changes the defaults of http, monitoring, portal-url and sip-tls, and for a single node those of " +
+			"sip, public and phone-server. Empty: none"},
+		{sectionNetwork, "acme-directory", &c.Web.ACMEDirectory, "`URL` of the ACME CA for domain"},
+		{sectionNetwork, "acme-roots", &c.Web.ACMERoots, "`FILE` with the PEM certificates that verify acme-directory. Empty: the system's CAs"},
+		{sectionNetwork, "self-signed", &c.Web.SelfSigned, "serve HTTPS with a self-signed certificate, for a LAN without a domain. It " +
+			"changes the defaults of http (port 8443), portal-url, sip and sip-tls"},
 		{sectionNetwork, "tls-cert", &c.Web.TLSCert, "`FILE` with the PEM certificate and its chain; http then serves HTTPS. The node " +
 			"reloads it while it runs. Empty: plain HTTP, which exposes tokens and access codes on the network"},
 		{sectionNetwork, "tls-key", &c.Web.TLSKey, "`FILE` with the key of tls-cert, in PEM"},

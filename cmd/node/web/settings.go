@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/conclave-voice/conclave/api/acmecert"
 	"github.com/conclave-voice/conclave/api/auth"
 	"github.com/conclave-voice/conclave/api/forwarded"
 	"github.com/conclave-voice/conclave/cluster/certfile"
@@ -17,11 +18,13 @@ import (
 
 // Settings are the operator's. Package settings has their help texts.
 type Settings struct {
-	HTTP, Monitoring, Profiling string // HOST:PORT; only the first is required
-	TLSCert, TLSKey             string // files; empty: plain HTTP
-	TrustedProxies              string
-	OpenHTTP                    bool // see TrustsLoopback
-	PortalURL                   string
+	HTTP, Monitoring, Profiling      string // HOST:PORT; only the first is required
+	TLSCert, TLSKey                  string // files
+	Domain, ACMEDirectory, ACMERoots string
+	SelfSigned                       bool
+	TrustedProxies                   string
+	OpenHTTP                         bool // see TrustsLoopback
+	PortalURL                        string
 
 	OIDCIssuer, OIDCClientID, OIDCClientSecretFile, OIDCName, OIDCScopes string
 
@@ -36,15 +39,18 @@ type Checked struct {
 	HTTPS    *certfile.Certificate // nil: plain HTTP
 	Proxies  forwarded.Proxies
 	Provider *auth.Provider // nil: there is none
+
+	SelfSignedFile string // the certificate of SelfSigned
+	domain         acmecert.Domain
 }
 
 // Check validates the settings, and reads their files.
-func (c Settings) Check() (s Checked, err error) {
+func (c Settings) Check(dataDir string) (s Checked, err error) {
 	s.Settings = c
 	if _, err = setting.HostPort("--http", c.HTTP); err != nil {
 		return s, err
 	}
-	if s.HTTPS, err = c.https(); err != nil {
+	if err = s.readCertificate(dataDir); err != nil {
 		return s, err
 	}
 	if s.Proxies, err = forwarded.ParseProxies(c.TrustedProxies); err != nil {
@@ -77,18 +83,7 @@ func (c Settings) Check() (s Checked, err error) {
 
 // TrustsLoopback reports whether local processes need no token.
 func (c Settings) TrustsLoopback() bool {
-	return c.OpenHTTP && devmode.Open(c.PortalURL, c.TrustedProxies != "")
-}
-
-// https reads the certificate; nil if there is none.
-func (c Settings) https() (*certfile.Certificate, error) {
-	switch {
-	case c.TLSCert == "" && c.TLSKey == "":
-		return nil, nil
-	case c.TLSCert == "" || c.TLSKey == "":
-		return nil, fmt.Errorf("--tls-cert %q, --tls-key %q: HTTPS needs both, a certificate and its key", c.TLSCert, c.TLSKey)
-	}
-	return certfile.Open("--tls", "HTTPS", c.TLSCert, c.TLSKey)
+	return c.OpenHTTP && !c.ManagesCertificate() && devmode.Open(c.PortalURL, c.TrustedProxies != "")
 }
 
 // provider returns the OpenID Connect provider for sign-in, or nil. It need not be reachable yet.

@@ -11,6 +11,7 @@ import (
 	"github.com/hashicorp/go-hclog"
 	"github.com/jonboulle/clockwork"
 
+	"github.com/conclave-voice/conclave/api/acmecert"
 	"github.com/conclave-voice/conclave/api/controlsocket"
 	"github.com/conclave-voice/conclave/api/httpserver"
 	"github.com/conclave-voice/conclave/cmd/node/component"
@@ -20,6 +21,7 @@ import (
 // System is a node's HTTP servers.
 type System struct {
 	Checked
+	ACME        *acmecert.Manager // nil without a domain
 	Sockets     *controlsocket.Server
 	Connections *httpserver.Connections
 
@@ -59,9 +61,7 @@ func (s *System) AddTo(l *component.List, monitor func(*http.ServeMux)) {
 		server := httpserver.Server{Handler: mux, Connections: httpserver.NewConnections(), Logger: s.logger}
 		l.Add("monitoring", func(ctx context.Context) error { return server.Run(ctx, s.monitoring) })
 	}
-	if s.HTTPS != nil {
-		l.Add("certificate", func(ctx context.Context) error { return s.HTTPS.Watch(ctx, s.clock, s.logger) })
-	}
+	s.addCertificate(l)
 }
 
 // Serve serves the API and the pages until ctx is done.
@@ -69,7 +69,7 @@ func (s *System) Serve(ctx context.Context, routes http.Handler) error {
 	defer s.Sockets.Close()
 	server := httpserver.Server{Handler: routes, Connections: s.Connections, Proxies: s.Proxies, Logger: s.logger}
 	if s.HTTPS != nil {
-		server.TLS = s.HTTPS.TLSConfig()
+		server.TLS = s.tlsConfig()
 	}
 	return server.Run(ctx, s.api)
 }
@@ -95,6 +95,9 @@ func (s *System) serveProfiles(ctx context.Context) error {
 
 // Close frees the ports of servers that have not run.
 func (s *System) Close() error {
+	if s.ACME != nil {
+		s.ACME.Close()
+	}
 	for _, l := range []net.Listener{s.api, s.monitoring, s.profiles} {
 		if l != nil {
 			l.Close()

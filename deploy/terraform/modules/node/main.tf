@@ -2,12 +2,13 @@
 # here: a lab gives it to whatever runs the node.
 
 locals {
-  https = lookup(var.settings, "tls-cert", "") != ""
+  domain = lookup(var.settings, "domain", "") != ""
+  https  = local.domain || lookup(var.settings, "tls-cert", "") != ""
 
   # The node's own addresses, unless var.settings names others. With HTTPS, the API is open to browsers, so health and
   # metrics move to a port of their own. Ports never depend on public_address, which a plan may not know yet.
   listeners = merge(
-    { sip = "${var.address}:5060", cluster = "${var.address}:7940", http = "${var.address}:8080" },
+    { sip = "${var.address}:5060", cluster = "${var.address}:7940", http = "${var.address}:${local.domain ? 443 : 8080}" },
     local.https ? { monitoring = "${var.address}:8081" } : {},
     { for key, value in var.settings : key => value if contains(["sip", "cluster", "http", "monitoring"], key) },
   )
@@ -15,7 +16,7 @@ locals {
   port      = { for key, l in local.listening : key => tonumber(l.port) }
   host      = { for key, l in local.listening : key => contains(["0.0.0.0", "[::]"], l.host) ? var.address : l.host }
   loopback  = { for key, l in local.listening : key => can(regex("^(127\\.|localhost$|\\[::1\\]$)", l.host)) }
-  sip_tls   = tonumber(lookup(var.settings, "sip-tls", "0"))
+  sip_tls   = tonumber(lookup(var.settings, "sip-tls", local.domain ? "5061" : "0"))
   rtp       = [for port in split("-", lookup(var.settings, "rtp", "20000-29999")) : tonumber(port)]
   metrics   = contains(keys(local.port), "monitoring") ? "monitoring" : "http"
 

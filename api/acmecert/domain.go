@@ -1,0 +1,69 @@
+package acmecert
+
+import (
+	"crypto/tls"
+	"crypto/x509"
+	"fmt"
+	"path/filepath"
+	"time"
+
+	"github.com/caddyserver/certmagic"
+
+	"github.com/conclave-voice/conclave/store/durable"
+)
+
+// LetsEncrypt is the directory of the default CA.
+const LetsEncrypt = certmagic.LetsEncryptProductionCA
+
+// Domain is a name with its CA.
+type Domain struct {
+	Name      string
+	Directory string         // the CA's URL
+	Roots     *x509.CertPool // that verify this URL; nil: the system's
+	DataDir   string         // for the node's own copy of the certificate
+}
+
+// item names the certificate in the database and on disk. It has the CA, so that a test CA's certificate does not outlast the test.
+func (d Domain) item() string { return "certificate of " + d.Name + " from " + d.Directory }
+
+func (d Domain) file() string { return filepath.Join(d.DataDir, "domain-certificate.json") }
+
+// Saved returns the certificate on the node's disk, or nil.
+func (d Domain) Saved() *tls.Certificate { return d.load().pair }
+
+// load treats a damaged file as missing, because the database or the CA replaces it.
+func (d Domain) load() bundle {
+	saved, _ := durable.ReadJSON[map[string]string](d.file())
+	b, _ := d.parse([]byte(saved[d.item()]))
+	return b
+}
+
+func (d Domain) save(b bundle) error {
+	return durable.WriteJSON(d.file(), map[string]string{d.item(): string(b.pem)})
+}
+
+// bundle is a certificate with its chain and key. The zero value is none.
+type bundle struct {
+	pem  []byte
+	pair *tls.Certificate
+}
+
+func (d Domain) parse(pem []byte) (bundle, error) {
+	pair, err := tls.X509KeyPair(pem, pem)
+	if err == nil {
+		err = pair.Leaf.VerifyHostname(d.Name)
+	}
+	if err != nil {
+		return bundle{}, fmt.Errorf("read the %s: %w", d.item(), err)
+	}
+	return bundle{pem, &pair}, nil
+}
+
+func (b bundle) newerThan(other bundle) bool {
+	return b.pair != nil && (other.pair == nil || b.pair.Leaf.NotBefore.After(other.pair.Leaf.NotBefore))
+}
+
+// due reports whether it is time to order a certificate.
+func (b bundle) due(now time.Time) bool {
+	return b.pair == nil || b.pair.Leaf.NotAfter.Sub(now) < b.pair.Leaf.NotAfter.Sub(b.pair.Leaf.NotBefore)/3
+}
