@@ -81,7 +81,7 @@ func load(files fs.FS, prefix string, generated ...File) (*Site, error) {
 		return nil, err
 	}
 	s.version = hex.EncodeToString(all.Sum(nil)[:6])
-	style := texts["style.css"]
+	style := withPlainColours(texts["style.css"])
 	hash := sha256.Sum256(style)
 	s.policy = fmt.Sprintf(policy, base64.StdEncoding.EncodeToString(hash[:]))
 	first := strings.Replace(string(texts[firstPage]), `<link rel="stylesheet" href="style.css">`, "<style>"+string(style)+"</style>", 1)

@@ -150,12 +150,15 @@ listen(async (work, event, element) => {
   }
 });
 
+if (!menu.togglePopover) { // Safari before 17
+  document.addEventListener('click', ({ target }) => menu.classList.toggle('open', Boolean(target.closest('[popovertarget=menu]'))));
+}
 document.addEventListener('invalid', ({ target }) => target.closest('details')?.setAttribute('open', ''), true);
 window.addEventListener('error', event => tell('The page failed: ' + event.message));
 window.addEventListener('unhandledrejection', event => tell('The page failed: ' + event.reason));
 window.addEventListener('hashchange', () => {
   if (location.hash && !location.hash.startsWith('#/')) return; // a place within the page
-  if (menu.matches(':popover-open')) menu.hidePopover();
+  menu.togglePopover?.(false);
   for (const failure of document.querySelectorAll('.toast.bad')) failure.remove(); // it was about the previous page
   setView(undefined);
   patch(main, h('div', null, h('p', { class: 'wait' }, 'Loading …')));

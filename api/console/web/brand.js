@@ -44,7 +44,10 @@ export async function fetchAppearance(query) {
  * @param {Appearance} appearance
  */
 export function paint(element, { properties }) {
-  for (const name of colours) element.style.setProperty(name, properties?.[name] ?? '');
+  for (const name of colours) {
+    const both = properties?.[name] ?? '', light = /#\w+/.exec(both)?.[0] ?? '';
+    element.style.setProperty(name, CSS.supports('color', both) ? both : light); // Safari before 17.5 lacks light-dark()
+  }
 }
 
 /**
