@@ -88,7 +88,7 @@ func (c *Caller) StateUpdates() <-chan roster.ParticipantState { return c.stateU
 func (c *Caller) publishState() {
 	st, in := c.view.roster.StateOf(c.id)
 	st.Leaving, st.Homeward, st.Next, st.Failure = c.view.leaving, c.view.homeward, c.view.next, c.view.failure
-	st.Transfer, st.Peer = c.view.transfer, c.view.parties.Other(c.id)
+	st.Bridge = roster.BridgeState{Transfer: c.view.transfer, Peer: c.view.parties.Other(c.id)}
 	if !in || st == c.lastState {
 		return
 	}

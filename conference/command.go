@@ -16,7 +16,7 @@ import (
 type Verb string
 
 const (
-	Mute          Verb = "mute"           // Participant, On
+	Mute          Verb = "mute"           // Participant, On, Soft
 	MuteAll       Verb = "mute-all"       // On
 	Lock          Verb = "lock"           // On
 	Reschedule    Verb = "reschedule"     // Schedule
@@ -27,6 +27,8 @@ const (
 	End           Verb = "end"            //
 	Hold          Verb = "hold"           // On: the participant's phone has put the call on hold
 	RaiseHand     Verb = "hand"           // On
+	LowerHands    Verb = "lower-hands"    // Participant, empty for all
+	ReportStatus  Verb = "status"         // Status
 	Leave         Verb = "leave"          // by an in-call key
 	Whisper       Verb = "talk-aside"     // Participant, To: the only listener, empty for all; On: private
 	PassKey       Verb = "pass-key"       // Digit, for the other party of a bridge
@@ -63,8 +65,11 @@ type Command struct {
 	Group       roster.Group        `json:"Group,omitempty"`
 	Language    string              `json:"Language,omitempty"`
 	Party       roster.Party        `json:"Party,omitzero"`
+	Status      Status              `json:"Status,omitzero"`
 	Commands    []Command           `json:"Commands,omitempty"`
 	By          By                  `json:"By"`
+	// Soft lets the participant undo a mute. An older focus mutes it firmly.
+	Soft bool `json:"Soft,omitempty"`
 	// Application is set if the command comes from the application that controls the call of By.Participant.
 	Application bool `json:"Application,omitempty"`
 }
@@ -111,6 +116,9 @@ func (c *Conference) decisionOn(k Command) (decision, error) {
 			return nil, c.represent(k.By.Participant, k.Party)
 		}, nil
 	}
+	if k.Verb == ReportStatus {
+		return noteStatus(c, k), nil
+	}
 	if k.Verb == Record {
 		rec, err := c.newRecordingAs(k.Recording)
 		return func(r *roster.Roster, now time.Time) ([]roster.Event, error) { return r.StartRecording(now, rec, k.By) }, err
@@ -127,6 +135,9 @@ func (k Command) decide(r *roster.Roster, now time.Time) ([]roster.Event, error)
 	case Mute:
 		if k.Application {
 			return r.SetMutedByApplication(now, k.Participant, k.On)
+		}
+		if k.On && k.Soft {
+			return r.MuteSoftly(now, k.Participant, k.By)
 		}
 		return r.SetMuted(now, k.Participant, k.On, k.By)
 	case MuteAll:
@@ -168,6 +179,8 @@ func (k Command) decide(r *roster.Roster, now time.Time) ([]roster.Event, error)
 		return r.SetHold(now, k.Participant, k.On), nil
 	case RaiseHand:
 		return r.SetHand(now, k.Participant, k.On), nil
+	case LowerHands:
+		return r.LowerHands(now, k.Participant, k.By)
 	case Whisper:
 		return r.SetWhisper(now, k.Participant, roster.Whisper{To: k.To, Private: k.On && k.To != ""}, k.By)
 	case Batch:

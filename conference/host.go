@@ -184,7 +184,7 @@ type Admission struct {
 	Newcomer bool `json:"Newcomer,omitempty"`
 	// Ingress is the node that has the call of a bridge's party.
 	Ingress store.Place `json:"Ingress,omitzero"`
-	// Transfer is the roster.ParticipantState.Transfer that such a party had in the previous conference.
+	// Transfer is the roster.BridgeState.Transfer that such a party had in the previous conference.
 	Transfer *Attempt `json:"Transfer,omitempty"`
 	// Displaced is how long ago a partition took the participant out of the main conference, or 0.
 	Displaced time.Duration `json:"Displaced,omitempty"`

@@ -41,6 +41,8 @@ type Running struct {
 	// Events are a snapshot of the roster (roster.Summary), and Speakers are the active speakers. Lists omit both.
 	Events   []store.ConferenceEvent `json:"Events,omitempty"`
 	Speakers []Speaker               `json:"Speakers,omitempty"`
+	// Statuses come with Events.
+	Statuses map[store.ParticipantID]Status `json:"Statuses,omitempty"`
 	// Chat answers Query.ChatAfter.
 	Chat *textlog.Batch `json:"Chat,omitempty"`
 }
@@ -81,6 +83,7 @@ func (c *Conference) running(q Query) (told Running, asked bool) {
 	told.Seats = len(c.seats)
 	if q.One() || q.AdHocOf != nil {
 		told.Events = rows(c.row.ID, 1, c.roster.Summary(c.host.config.Clock.Now().UTC()))
+		told.Statuses = statusesOf(c.seats)
 	}
 	c.mu.Unlock()
 	for i := range told.Events {

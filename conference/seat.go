@@ -45,6 +45,7 @@ type Seat struct {
 	onChange   atomic.Pointer[func()] // see Notify; may be nil
 
 	// Guarded by the conference's lock.
+	status  Status
 	state   seatState
 	cause   store.ReleaseCause
 	parting Parting

@@ -40,6 +40,9 @@ type request struct {
 	Own    bool   `json:"own"`    // Do is one of wordCommands
 	Dialog string `json:"dialog"` // the Call-ID of a page that unloads
 
+	Soft   bool              `json:"soft"` // the participant can undo the mute
+	Status conference.Status `json:"status"`
+
 	Room       int     `json:"room"`  // the number of a breakout room; 0: the main room
 	Rooms      int     `json:"rooms"` // how many there are to be
 	Distribute bool    `json:"distribute"`
@@ -59,6 +62,7 @@ var wordCommands = map[string]conference.Command{
 var moderatorVerbs = map[string]conference.Verb{
 	"mute":      conference.Mute,
 	"mute-all":  conference.MuteAll,
+	"lower":     conference.LowerHands,
 	"listener":  conference.SetRole,
 	"moderator": conference.SetRole,
 	"remove":    conference.Eject,
@@ -80,6 +84,8 @@ func (p *page) receive(body string) {
 	switch {
 	case r.Do == "unload":
 		p.unload(r.Dialog)
+	case r.Do == "status":
+		p.status.fromPage = r.Status
 	case isWord && m.Participant() == "": // the page sends it again when the caller has joined
 	case p.repeats(r):
 	case !mutes && !p.service.commandRate.Allow(p.call.Row.ID, p.call.Now()):
@@ -136,7 +142,7 @@ func (p *page) execute(r request) error {
 	case verb == conference.SetRole:
 		role = store.RoleSpeaker
 	}
-	return p.submit(r, conference.Command{Verb: verb, Participant: r.ID, On: r.On, Role: role})
+	return p.submit(r, conference.Command{Verb: verb, Participant: r.ID, On: r.On, Soft: r.Soft, Role: role})
 }
 
 // submit enqueues the command of a request, and reports its outcome to the page.

@@ -5,6 +5,7 @@
 // after a failover, a network change or a reload.
 //
 //	page.go, roster.go        the updates
+//	status.go                 tells the focus of a weak or lost connection
 //	meeting.go                polls the focus once for all pages of a conference
 //	commands.go, dialout.go   the commands, which are retried across a failover
 //	placement.go              those for breakout rooms and language channels

@@ -96,7 +96,7 @@ func (s *Service) poll(ctx context.Context, m *meeting, viewer store.Participant
 		}
 		if history, err := conference.History(found[0].Events); err == nil {
 			q.roster = roster.Replay(history)
-			q.views.speakers = found[0].Speakers
+			q.views.speakers, q.views.statuses = found[0].Speakers, found[0].Statuses
 		}
 	})
 	if q.roster == nil || q.roster.Member(viewer) == nil {

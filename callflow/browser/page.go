@@ -57,6 +57,7 @@ type page struct {
 	chatSince time.Time // when it was let in; zero while it waits
 	files     shownFiles
 	commands  commandQueue
+	status    statusReporter
 	results   results
 	receipts  receipts
 	receiver  string // constant; see self.Receiver
@@ -173,6 +174,7 @@ func (p *page) Handle(e call.Event) bool {
 		if !p.updating && !e.Now.Before(p.updateAt) {
 			p.update(e.Now)
 		}
+		p.status.tick(p, e.Now)
 		p.sendCommands()
 		p.hangUpIfUnloaded(reloadTimeout)
 	case call.MediaTimeout:
@@ -182,6 +184,7 @@ func (p *page) Handle(e call.Event) bool {
 	case call.Info:
 		p.receive(e.Body)
 	case member.Joined:
+		p.status.sent = nil
 		p.follow(member.Of(p.call))
 		p.followCaptions()
 	case member.Changed:

@@ -9,7 +9,8 @@ import (
 	"github.com/conclave-voice/conclave/store"
 )
 
-// maxListed participants are listed by name, in the order in which they joined, and as many guests in the lobby.
+// maxListed participants are listed by name, in the order in which they joined. So are as many raised hands, and as many
+// guests in the lobby.
 const maxListed = 200
 
 // rosterView is a conference as a page shows it.
@@ -25,10 +26,12 @@ type person struct {
 	Host     bool                `json:"host,omitempty"`
 	Muted    bool                `json:"muted,omitempty"`
 	Hand     bool                `json:"hand,omitempty"`
+	Turn     int                 `json:"turn,omitempty"`     // of its hand in its room, from 1
 	Silenced bool                `json:"silenced,omitempty"` // muted by a moderator
 	Listener bool                `json:"listener,omitempty"`
 	InLobby  bool                `json:"inLobby,omitempty"`
 	placement
+	conference.Status
 }
 
 // viewpoint is what a view depends on.
@@ -40,6 +43,7 @@ type viewpoint struct {
 // rosterViews makes each view of a roster once, for all pages that need it. Any goroutine may use it.
 type rosterViews struct {
 	speakers []conference.Speaker
+	statuses map[store.ParticipantID]conference.Status
 
 	mu    sync.Mutex
 	views map[viewpoint]rosterView
@@ -52,14 +56,15 @@ func (v *rosterViews) of(r *roster.Roster, from viewpoint) rosterView {
 		v.views = map[viewpoint]rosterView{}
 	}
 	if _, made := v.views[from]; !made && from.sees != roster.SeesNobody {
-		v.views[from] = viewOf(r, v.speakers, from)
+		v.views[from] = v.build(r, from)
 	}
 	return v.views[from]
 }
 
-// viewOf returns what a page shows of a conference. Moderators see the members of all rooms, and guests those of their own.
-func viewOf(r *roster.Roster, speakers []conference.Speaker, from viewpoint) (view rosterView) {
+// build returns what a page shows of a conference. Moderators see the members of all rooms, and guests those of their own.
+func (v *rosterViews) build(r *roster.Roster, from viewpoint) (view rosterView) {
 	var lobby []person
+	turns := turnsOf(r)
 	for _, m := range r.Members() {
 		list := &view.people
 		switch {
@@ -70,12 +75,14 @@ func viewOf(r *roster.Roster, speakers []conference.Speaker, from viewpoint) (vi
 		case m.VisibleIn(from.room):
 			view.count++
 		}
-		if len(*list) < maxListed {
-			*list = append(*list, personOf(m, from.sees))
+		if len(*list) < maxListed || turns[m.ID] > 0 {
+			p := personOf(m, from.sees)
+			p.Turn, p.Status = turns[m.ID], v.statuses[m.ID]
+			*list = append(*list, p)
 		}
 	}
 	view.people = append(view.people, lobby...)
-	for _, s := range speakers {
+	for _, s := range v.speakers {
 		mode := r.Mode(s.Participant)
 		if s.Talking && mode.Speaks && mode.Whisper.To == "" && mode.Interprets == "" && r.Member(s.Participant).VisibleIn(from.room) {
 			view.speaking = append(view.speaking, s.Participant)
@@ -83,6 +90,17 @@ func viewOf(r *roster.Roster, speakers []conference.Speaker, from viewpoint) (vi
 	}
 	slices.Sort(view.speaking)
 	return view
+}
+
+// turnsOf numbers the first maxListed raised hands of the conference, separately for each room.
+func turnsOf(r *roster.Roster) map[store.ParticipantID]int {
+	turns, raised := map[store.ParticipantID]int{}, map[roster.Group]int{}
+	queue := roster.RaisedHands(r.Members())
+	for _, m := range queue[:min(len(queue), maxListed)] {
+		raised[m.Group]++
+		turns[m.ID] = raised[m.Group]
+	}
+	return turns
 }
 
 func personOf(m *roster.Member, sees roster.Visibility) person {

@@ -247,8 +247,8 @@ func (m *Member) name() string {
 func (m *Member) changed(st roster.ParticipantState) {
 	c, had := m.call, m.participantState
 	m.participantState, m.failed, m.unheard.unconfirmed = st.Lasting(), st.Failure.ID, false
-	m.transfer = st.Transfer
-	m.Identity.meet(st.Peer)
+	m.transfer = st.Bridge.Transfer
+	m.Identity.meet(st.Bridge.Peer)
 	if m.route.unvouched && m.Joined() {
 		m.route.unvouched = false
 		if st.Muted {
@@ -281,7 +281,7 @@ func (m *Member) changed(st roster.ParticipantState) {
 	if st.Captions != nil {
 		m.service.config.Caption(c)
 	}
-	if st.Peer.Leg.Video != "" {
+	if st.Bridge.Peer.Leg.Video != "" {
 		m.service.config.OfferVideo(c)
 	}
 	c.Emit(Changed{st})

@@ -39,6 +39,8 @@ type Client struct {
 	Directory
 	// Batches reports whether all nodes know conference.Batch. If it is nil, they do.
 	Batches func() bool
+	// HandsAndStatus is the same for conference.LowerHands and conference.ReportStatus.
+	HandsAndStatus func() bool
 }
 
 var (

@@ -2,6 +2,7 @@ package peers
 
 import (
 	"context"
+	"errors"
 	"net"
 	"reflect"
 	"testing"
@@ -23,6 +24,16 @@ type commanded struct {
 func (c commanded) Do(_ context.Context, k conference.Command) error {
 	c.commands <- k
 	return nil
+}
+
+// A command without an answer would be retried, and hold up the page's other commands.
+func TestOlderNodesGetNoHandsOrStatus(t *testing.T) {
+	client := &Client{HandsAndStatus: func() bool { return false }}
+	for _, verb := range []conference.Verb{conference.LowerHands, conference.ReportStatus} {
+		if err := client.Command(t.Context(), store.Place{}, "ann", conference.Command{Verb: verb}); !errors.Is(err, conference.ErrOldNode) {
+			t.Errorf("%s: %v", verb, err)
+		}
+	}
 }
 
 func TestBatchesAreSplitForOlderNodes(t *testing.T) {

@@ -32,6 +32,9 @@ const FraudLimits Feature = "fraud limits"
 // CommandBatches lets a focus execute several conference commands as one.
 const CommandBatches Feature = "batches of conference commands"
 
+// HandsAndStatus lets a moderator lower hands, and a browser's node report its connection to the focus.
+const HandsAndStatus Feature = "lowering of hands, and the status of browsers"
+
 // JournalCopies has nodes keep one another's configuration changes, payments and charges.
 const JournalCopies Feature = "copies of journals"
 
@@ -63,7 +66,7 @@ const Erasures Feature = "erasure of personal data"
 // Feature here, and call Supports before using it. Delete it when MinLevel reaches its level.
 var featureLevels = map[Feature]uint64{
 	Coherence: 13, TentativeFailover: 13, ServiceAddresses: 13, FraudLimits: 13, CommandBatches: 13, JournalCopies: 13, StandbySites: 13,
-	SharedQueues: 13, RoomSubscriptions: 13, Bridges: 13, ChatFiles: 13, CompressedLog: 13, RollCall: 13, Erasures: 13,
+	SharedQueues: 13, RoomSubscriptions: 13, Bridges: 13, ChatFiles: 13, CompressedLog: 13, RollCall: 13, Erasures: 13, HandsAndStatus: 13,
 }
 
 // Supports returns an error that names a live node without the feature, if there is one.

@@ -275,14 +275,6 @@ func (r *Roster) HoldByApplication(now time.Time, id store.ParticipantID) []Even
 	return s.events
 }
 
-// SetHand raises or lowers a participant's hand.
-func (r *Roster) SetHand(now time.Time, id store.ParticipantID, raised bool) []Event {
-	if m := r.Member(id); m != nil {
-		return r.toggle(now, By{Participant: id}, id, m.HandRaised, raised, HandRaised, HandLowered)
-	}
-	return nil
-}
-
 // SetRole makes a participant a moderator, speaker or listener. A listener does not expect to be heard, so on promotion it is
 // muted and gets an unmute request.
 func (r *Roster) SetRole(now time.Time, id store.ParticipantID, role store.Role, by By) ([]Event, error) {
@@ -295,7 +287,7 @@ func (r *Roster) SetRole(now time.Time, id store.ParticipantID, role store.Role,
 			return nil
 		}
 		was, owned := m.Moderates(), m.Owner
-		promoted := m.Role == store.RoleListenOnly && r.hasMuteControl(m)
+		promoted := m.Role == store.RoleListenOnly && r.rules().hasMuteControl(m)
 		if promoted {
 			s.mute(m)
 		}

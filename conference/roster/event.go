@@ -18,7 +18,7 @@ const (
 	Left           Kind = "left"          // Cause
 	RoleChanged    Kind = "role"          // Role
 	OwnerChanged   Kind = "owner"         // Participant is the new owner
-	Muted          Kind = "muted"         // by the participant, unless MutedByApplication
+	Muted          Kind = "muted"         // only the participant can lift it, unless MutedByApplication
 	Unmuted        Kind = "unmuted"       //
 	ModMuted       Kind = "mod-muted"     // by a moderator or the API
 	ModUnmuted     Kind = "mod-unmuted"   //

@@ -28,7 +28,7 @@ func (r *Roster) SetMuted(now time.Time, id store.ParticipantID, muted bool, by 
 		return nil, ErrNotIn
 	}
 	if by.API == "" && by.Participant == id {
-		return r.setOwnMute(now, m, muted)
+		return r.step(now, by).setOwnMute(m, muted)
 	}
 	return r.moderate(now, by, func(s *step) error {
 		if m.MutedByModerator != muted {
@@ -37,6 +37,18 @@ func (r *Roster) SetMuted(now time.Time, id store.ParticipantID, muted bool, by 
 		if !muted {
 			s.unmuteOrRequest(m)
 		}
+		return nil
+	})
+}
+
+// MuteSoftly mutes a participant for a moderator, as if it had muted itself. So the participant can unmute, and nobody else can.
+func (r *Roster) MuteSoftly(now time.Time, id store.ParticipantID, by By) ([]Event, error) {
+	m := r.Member(id)
+	if m == nil {
+		return nil, ErrNotIn
+	}
+	return r.moderate(now, by, func(s *step) error {
+		s.mute(m)
 		return nil
 	})
 }
@@ -59,12 +71,11 @@ func (r *Roster) SetMutedByApplication(now time.Time, id store.ParticipantID, mu
 	return s.events, nil
 }
 
-func (r *Roster) setOwnMute(now time.Time, m *Member, muted bool) ([]Event, error) {
-	s := r.step(now, By{Participant: m.ID})
+func (s *step) setOwnMute(m *Member, muted bool) ([]Event, error) {
 	switch {
 	case !muted && m.MutedByModerator:
 		return nil, ErrHardMuted
-	case r.ended:
+	case s.r.ended:
 	case muted && m.UnmuteRequested:
 		s.emit(Event{Kind: UnmuteDeclined, Participant: m.ID})
 	case muted != m.Muted, m.MutedByApplication:
@@ -88,7 +99,7 @@ func (s *step) mute(m *Member) {
 func (s *step) unmuteOrRequest(m *Member) {
 	switch {
 	case !m.Muted:
-	case m.MutedByApplication || !s.r.hasMuteControl(m) || fault.Planted(fault.UnmutedUnasked):
+	case m.MutedByApplication || !s.r.rules().hasMuteControl(m) || fault.Planted(fault.UnmutedUnasked):
 		s.emit(Event{Kind: Unmuted, Participant: m.ID})
 	case m.Role != store.RoleListenOnly && !m.MutedByModerator:
 		s.emit(Event{Kind: UnmuteRequested, Participant: m.ID})
@@ -97,6 +108,6 @@ func (s *step) unmuteOrRequest(m *Member) {
 
 // hasMuteControl reports whether a member can mute and unmute itself. Without a stored room its digits go to the application
 // or to the other party, so every mute there is somebody else's.
-func (r *Roster) hasMuteControl(m *Member) bool {
-	return r.rules().keyMenu && !m.Program
+func (r rules) hasMuteControl(m *Member) bool {
+	return r.keyMenu && !m.Program
 }

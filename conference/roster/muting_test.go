@@ -23,7 +23,7 @@ func TestOnlyItsOwnerOpensAMicrophone(t *testing.T) {
 			closed = closed || r.Member(bob).Role == store.RoleListenOnly
 			var events []Event
 			before := Replay(r.Summary(t0))
-			switch rapid.IntRange(0, 5).Draw(t, "command") {
+			switch rapid.IntRange(0, 6).Draw(t, "command") {
 			case 0:
 				if _, err := r.SetMuted(t0, bob, on, By{Participant: bob}); err == nil {
 					closed = on
@@ -37,6 +37,9 @@ func TestOnlyItsOwnerOpensAMicrophone(t *testing.T) {
 			case 4:
 				events, _ = r.SetRole(t0, bob, roles.Draw(t, "role"), other)
 			case 5:
+				events, _ = r.MuteSoftly(t0, bob, other)
+				closed = true
+			case 6:
 				r = Replay(recorded(t, r.Summary(t0)))
 			}
 			for _, e := range events {
@@ -76,6 +79,13 @@ func TestUnmuteRequests(t *testing.T) {
 	r.SetMuted(t0, bob, true, desk)
 	r.SetMuted(t0, bob, false, desk)
 	check("a moderator lifts a moderator's mute", true, false)
+	join(t, r, t0, cy, store.RoleSpeaker)
+	r.MuteSoftly(t0, bob, By{Participant: cy})
+	check("a guest cannot mute him", true, false)
+	r.MuteSoftly(t0, bob, desk)
+	check("a soft mute", false, false)
+	r.SetMuted(t0, bob, false, self)
+	check("he undoes it", true, false)
 	r.SetMutedByApplication(t0, bob, true)
 	check("an application mutes", false, false)
 	r.SetMutedByApplication(t0, bob, false)

@@ -15,6 +15,7 @@ type ParticipantState struct {
 	Muted            bool       `json:"muted,omitempty"`
 	MutedByModerator bool       `json:"mutedByModerator,omitempty"`
 	HandRaised       bool       `json:"handRaised,omitempty"`
+	HandRaisedAt     int64      `json:"handRaisedAt,omitempty"` // see Member
 	InLobby          bool       `json:"inLobby,omitempty"`
 	Whisper          Whisper    `json:"aside,omitzero"`
 	Placement
@@ -49,6 +50,11 @@ type ParticipantState struct {
 	Next *Spec `json:"next,omitempty"`
 	// Failure is the outcome of the bridge's last transfer, if that has failed.
 	Failure TransferFailure `json:"transferFailure,omitzero"`
+	Bridge  BridgeState     `json:"bridge,omitzero"`
+}
+
+// BridgeState is what the focus of a bridge tells a party beside the roster.
+type BridgeState struct {
 	// Transfer is the bridge's transfer while its target rings, or nil.
 	Transfer *Attempt `json:"transfer,omitempty"`
 	// Peer is the other party of a bridge.
@@ -58,7 +64,7 @@ type ParticipantState struct {
 // Lasting returns the state without the fields that announce something, which the next conference must not get.
 func (st ParticipantState) Lasting() ParticipantState {
 	st.Leaving, st.Homeward, st.Next, st.Failure = false, false, nil, TransferFailure{}
-	st.Transfer, st.Peer = nil, Party{} // they would be stored with the event of its return
+	st.Bridge = BridgeState{} // it would be stored with the event of its return
 	return st
 }
 
@@ -69,8 +75,8 @@ func (r *Roster) StateOf(id store.ParticipantID) (ParticipantState, bool) {
 		return ParticipantState{}, false
 	}
 	st := ParticipantState{Role: m.Role, Owner: m.Owner, Muted: m.Muted, MutedByModerator: m.MutedByModerator, HandRaised: m.HandRaised,
-		Whisper: m.Whisper,
-		Traits:  m.Traits, Consent: m.Consent, InLobby: m.InLobby, Lobby: r.lobby, Placement: m.Placement, Breakout: r.breakout,
+		HandRaisedAt: m.HandRaisedAt, Whisper: m.Whisper,
+		Traits: m.Traits, Consent: m.Consent, InLobby: m.InLobby, Lobby: r.lobby, Placement: m.Placement, Breakout: r.breakout,
 		Locked: r.locked, AllMuted: r.allMuted, Open: r.open, EndsAt: r.endAt, Recording: r.recording, Connected: r.rules().twoParty &&
 			len(r.members) > 1}
 	st.PeerLost, st.PeerHolds, st.Captions = r.peerLost, r.peerHolds(id), r.Captions()

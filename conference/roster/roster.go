@@ -32,6 +32,7 @@ type Member struct {
 	OnHold            bool
 	HeldByApplication bool // with OnHold: its phone has not put the call on hold
 	HandRaised        bool
+	HandRaisedAt      int64 // in ms since 1970; 0 if an older node has dropped it
 	InLobby           bool
 	Whisper           Whisper
 	Placement
@@ -193,7 +194,7 @@ func (r *Roster) apply(e Event) {
 		r.continued = true
 		if st := e.State; st != nil {
 			r.add(&Member{ID: e.Participant, Caller: e.Caller, Role: st.Role, Owner: st.Owner,
-				Muted: st.Muted, MutedByModerator: st.MutedByModerator, HandRaised: st.HandRaised, Whisper: st.Whisper,
+				Muted: st.Muted, MutedByModerator: st.MutedByModerator, HandRaised: st.HandRaised, HandRaisedAt: st.HandRaisedAt, Whisper: st.Whisper,
 				Traits: st.Traits, Consent: st.Consent, InLobby: st.InLobby, Placement: st.Placement, JoinedAt: e.At})
 			r.noteAbsentListeners(e.At)
 			if r.parted.IsZero() && r.Moderators() == 0 {
@@ -226,6 +227,10 @@ func (r *Roster) apply(e Event) {
 				m.Whisper = *e.Whisper
 			}
 			r.noteAbsentListeners(e.At)
+		}
+	case HandRaised:
+		if m := r.Member(e.Participant); m != nil {
+			m.HandRaised, m.HandRaisedAt = true, afterAllHands(r.members, e.At)
 		}
 	case AllMuted, AllUnmuted:
 		r.allMuted = e.Kind == AllMuted
@@ -289,8 +294,8 @@ func (m *Member) apply(e Event) {
 		m.MutedByModerator, m.UnmuteRequested = e.Kind == ModMuted, false
 	case Held, Resumed:
 		m.OnHold, m.HeldByApplication = e.Kind == Held, e.HeldByApplication
-	case HandRaised, HandLowered:
-		m.HandRaised = e.Kind == HandRaised
+	case HandLowered:
+		m.HandRaised, m.HandRaisedAt = false, 0
 	case MovedToGroup:
 		m.Group, m.NeedsHelp = e.Group, false
 	case BroadcastStarted, BroadcastStopped:

@@ -100,15 +100,15 @@ func (r *Roster) noteAbsentListeners(now time.Time) {
 	}
 }
 
-// DefaultWhisperTarget returns the default whisper target for a moderator: the first participant with a raised hand, or else the last one to
-// join. It is in the moderator's room.
+// DefaultWhisperTarget returns the default whisper target for a moderator: the participant who raised a hand first, or else the last one
+// to join. It is in the moderator's room.
 func (r *Roster) DefaultWhisperTarget(moderator store.ParticipantID) (store.ParticipantID, bool) {
 	var last store.ParticipantID
 	var room Group
 	if m := r.Member(moderator); m != nil {
 		room = m.Group
 	}
-	for _, m := range r.members {
+	for _, m := range append(RaisedHands(r.members), r.members...) {
 		switch {
 		case m.ID == moderator, m.InLobby, m.Group != room:
 		case m.HandRaised:

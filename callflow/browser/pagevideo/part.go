@@ -25,6 +25,8 @@ const (
 	retryInterval = 200 * time.Millisecond
 	// Each offer costs a DTLS handshake. A page that exceeds this gets no answer, and tries again.
 	offerInterval, offerBurst = 3 * time.Second, 3
+	// maxOnPage bounds the sources that a page names as shown.
+	maxOnPage = 16
 )
 
 // request is the page's state.
@@ -116,6 +118,7 @@ func (p *part) request(body string) {
 		for kind := range video.Kinds {
 			p.conn.Peer.Publish(kind, r.Publish[kind])
 		}
+		r.View.Page = r.View.Page[:min(len(r.View.Page), maxOnPage)]
 		p.conn.Peer.SetView(r.View)
 	}
 }

@@ -114,6 +114,7 @@ func (b builder) openProber() (err error) {
 	b.Map = topology.Map{View: b.View, Verdicts: b.prober}
 	b.foci = peers.NewClient(b.View.Self().Cluster, b.client, b.Map)
 	b.foci.Batches = b.supports(membership.CommandBatches)
+	b.foci.HandsAndStatus = b.supports(membership.HandsAndStatus)
 	return nil
 }
 

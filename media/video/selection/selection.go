@@ -37,6 +37,8 @@ type View struct {
 	StageHeight int `json:"stageHeight"`
 	// Pinned ranks first, if it is set.
 	Pinned video.Source `json:"pinned"`
+	// Page, unless it is empty, has the only sources to forward. It does not change their rank.
+	Page []video.Source `json:"page"`
 }
 
 // Receiver is an endpoint that gets video.
@@ -71,7 +73,12 @@ type Plan struct {
 // Select decides for one receiver. The candidates are ordered by recent speech.
 func Select(candidates []Candidate, r Receiver) Plan {
 	p := Plan{Choices: rank(candidates, r)}
-	shown := p.Choices[:max(0, min(len(p.Choices), r.Tiles))]
+	shown := make([]*Choice, 0, 16)
+	for i, choice := range p.Choices {
+		if len(shown) < r.Tiles && (len(r.Page) == 0 || slices.Contains(r.Page, candidates[choice.Candidate].Source)) {
+			shown = append(shown, &p.Choices[i])
+		}
+	}
 	for i := range shown {
 		c := &candidates[shown[i].Candidate]
 		if shown[i].ladder = ladder(c, r, i == 0); len(shown[i].ladder) == 0 {
@@ -96,9 +103,9 @@ func Select(candidates []Candidate, r Receiver) Plan {
 	}
 	for round := range video.MaxLayers {
 		for i := range shown {
-			raise(&shown[i])
+			raise(shown[i])
 		}
-		for round == 0 && len(shown) > 0 && r.StageHeight > 0 && raise(&shown[0]) {
+		for round == 0 && len(shown) > 0 && r.StageHeight > 0 && raise(shown[0]) {
 		}
 	}
 

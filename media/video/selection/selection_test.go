@@ -33,6 +33,7 @@ func TestSelect(t *testing.T) {
 		"grid":            {func([]Candidate, *Receiver) {}, "a1 b1 c1"},
 		"small tiles":     {func(_ []Candidate, r *Receiver) { r.Height = 200 }, "a0 b0 c0"},
 		"last-N":          {func(_ []Candidate, r *Receiver) { r.Tiles = 2 }, "a1 b1 c-1"},
+		"second page":     {func(l []Candidate, r *Receiver) { r.Tiles, r.Page = 1, []video.Source{l[3].Source} }, "a-1 b-1 c1"},
 		"negative N":      {func(_ []Candidate, r *Receiver) { r.Tiles = -1 }, "a-1 b-1 c-1"},
 		"in turns":        {func(_ []Candidate, r *Receiver) { r.Bandwidth = 900 }, "a1 b1 c0"},
 		"weak":            {func(_ []Candidate, r *Receiver) { r.Bandwidth = 250 }, "a0 b0 c-1"},
