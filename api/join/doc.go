@@ -9,9 +9,11 @@
 //	transfer.js, links.js   the chat's files, as the client of files.go; its links
 //	reload.js               carries the call across a reload
 //	line.js, loopback.js    the SIP call, and reconnecting; the client of localrelay.go
+//	quality.js              rates the connection
 //	video*.js               sending and receiving video
 //	views/                  one file for each part of the screen
 //	toolbar.js, panels.js   where views add their buttons, shortcuts and side panels
+//	dropdown.js             the menus
 //	layout.js               the geometry of the tiles
 //	i18n.js, lang/          translation
 //	jssip/                  JsSIP from its npm package; its README gives the version

@@ -21,7 +21,7 @@ class Capture {
     this.#report = report;
   }
 
-  get track() { return this.stream?.getTracks()[0] ?? null; }
+  get track() { return this.stream?.getVideoTracks()[0] ?? this.stream?.getTracks()[0] ?? null; }
 
   /** open replaces the stream. If close is called while the browser asks for permission, the source stays closed. */
   async open() {
@@ -43,7 +43,7 @@ class Capture {
   /** @param {'denied' | 'missing' | 'lost'} [failure] */
   close(failure) {
     this.#request++;
-    this.track?.stop();
+    this.stream?.getTracks().forEach(track => track.stop());
     this.stream = null;
     this.opening = false;
     this.#report(failure);
@@ -51,6 +51,13 @@ class Capture {
 
   toggle() { return this.stream || this.opening ? this.close() : this.open(); }
 }
+
+/** The sound of the whole system, or of this tab, would send the conference back to itself. */
+const screenOptions = {
+  video: { frameRate: { ideal: 15 } },
+  audio: { echoCancellation: false, noiseSuppression: false, autoGainControl: false, restrictOwnAudio: true },
+  systemAudio: 'exclude', windowAudio: 'exclude', selfBrowserSurface: 'exclude',
+};
 
 /** Devices dispatches change, and problem after it has set that property. */
 export class Devices extends EventTarget {
@@ -72,7 +79,7 @@ export class Devices extends EventTarget {
     failure => this.#captureChanged(failure && `camera.${failure}`));
 
   // Cancelling the browser's picker, or its "Stop sharing", is no problem.
-  screen = new Capture(() => navigator.mediaDevices.getDisplayMedia({ video: { frameRate: { ideal: 15 } }, audio: false }),
+  screen = new Capture(() => navigator.mediaDevices.getDisplayMedia(screenOptions),
     failure => this.#captureChanged(failure === 'missing' ? 'screen.missing' : undefined));
 
   constructor() {

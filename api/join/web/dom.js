@@ -66,9 +66,10 @@ export function onSubmit(id, action) {
  * @template {{id: string}} Item
  * @param {HTMLElement} container
  * @param {() => {root: HTMLElement, update: (item: Item) => void}} createView
+ * @param {boolean} [ordered] moves the elements into the order of the items
  * @returns {(items: Item[]) => void}
  */
-export function keyedList(container, createView) {
+export function keyedList(container, createView, ordered) {
   /** @type {Map<string, ReturnType<typeof createView>>} */
   const views = new Map();
   return items => {
@@ -78,10 +79,11 @@ export function keyedList(container, createView) {
       view.root.remove();
       views.delete(id);
     }
-    for (const item of items) {
+    for (const [i, item] of items.entries()) {
       const view = views.get(item.id) ?? createView();
       view.update(item);
       if (!views.has(item.id)) container.append(view.root);
+      if (ordered && container.children[i] !== view.root) container.children[i].before(view.root);
       views.set(item.id, view);
     }
   };
@@ -91,12 +93,14 @@ export function keyedList(container, createView) {
  * confirmed asks before something that cannot be undone.
  * @param {string} question
  * @param {string} action the label of the confirming button
+ * @param {'danger' | 'main'} [look] of that button
  * @returns {Promise<boolean>}
  */
-export function confirmed(question, action) {
+export function confirmed(question, action, look = 'danger') {
   const dialog = /** @type {HTMLDialogElement} */ (element('confirm'));
   setText(element('confirm-question'), question);
   setText(element('confirm-yes'), action);
+  element('confirm-yes').className = look;
   dialog.returnValue = '';
   dialog.showModal();
   return new Promise(resolve => dialog.addEventListener('close', () => resolve(dialog.returnValue === 'yes'), { once: true }));

@@ -39,6 +39,14 @@ const paths = {
   speaker: 'M3 5h18v14H3zM16 5v14M16 12h5',
   fullscreen: 'M4 9V4h5M15 4h5v5M20 15v5h-5M9 20H4v-5',
   pin: 'M8 3h8M9 3v7l-3 5h12l-3-5V3M12 15v6',
+  shrink: 'M9 4v5H4M20 9h-5V4M15 20v-5h5M4 15h5v5',
+  previous: 'M15 5l-7 7 7 7',
+  next: 'M9 5l7 7-7 7',
+  sound: 'M4 9.5h3.5L12 5v14l-4.5-4.5H4zM15.5 9a4 4 0 0 1 0 6M18 6a8 8 0 0 1 0 12',
+  connection: 'M6 19v-4M12 19v-9M18 19V5',
+  fair: 'M6 19v-4M12 19v-9M18 19v-.1',
+  weak: 'M6 19v-4M12 19v-.1M18 19v-.1',
+  lost: 'M6 19v-.1M12 19v-.1M18 19v-.1M8.5 6l7 7M15.5 6l-7 7',
   close: 'M6 6l12 12M18 6L6 18',
 };
 

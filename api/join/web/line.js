@@ -60,6 +60,9 @@ export class Line extends EventTarget {
 
   get #sender() { return this.#attempt?.session?.connection?.getSenders()[0]; }
 
+  /** The peer connection of the audio, if the call is up. */
+  get connection() { return this.#attempt?.session?.connection; }
+
   /** The receiver of the mixed audio, if the call is up. */
   get audioReceiver() { return this.#attempt?.session?.connection?.getReceivers()[0]; }
 

@@ -10,8 +10,10 @@ import { Toolbar } from './toolbar.js';
 import { breakoutView } from './views/breakout.js';
 import { captionsView } from './views/captions.js';
 import { chatView } from './views/chat.js';
+import { connectionView } from './views/connection.js';
 import { controlsView } from './views/controls.js';
 import { filesView } from './views/files.js';
+import { handsView } from './views/hands.js';
 import { interpretationView } from './views/interpretation.js';
 import { inviteView } from './views/invite.js';
 import { keypadView } from './views/keypad.js';
@@ -35,7 +37,7 @@ const panels = new Panels(toolbar, redraw);
 // In the order of their buttons.
 const views = [
   prejoinView, statusView, controlsView, peopleView, chatView, moderationView, breakoutView, interpretationView, stageView, captionsView,
-  inviteView, keypadView, settingsView, shortcutsView, leaveView, filesView,
+  handsView, connectionView, inviteView, keypadView, settingsView, shortcutsView, leaveView, filesView,
 ].map(view => view({ room, devices, meeting, toolbar, panels, redraw }));
 
 function redraw() {

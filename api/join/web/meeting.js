@@ -2,7 +2,8 @@
 
 import { Line } from './line.js';
 import { Outbox } from './outbox.js';
-import { silence } from './sound.js';
+import { Quality } from './quality.js';
+import { mix, silence } from './sound.js';
 import { Video } from './video.js';
 
 /**
@@ -12,8 +13,8 @@ import { Video } from './video.js';
  * @typedef {{breakoutRoom?: number, broadcasts?: boolean, needsHelp?: boolean, language?: string, interprets?: boolean}} Placement
  * @typedef {{call?: string, room?: string, id?: string, rooms?: number, closesAt?: string, languages?: string, receiver?: string}
  *   & {maxFileSize?: number} & Placement & Partial<Record<OwnFlag | ConferenceFlag, boolean>>} Self
- * @typedef {{id: string, name: string} & Placement
- *   & Partial<Record<'host' | 'muted' | 'silenced' | 'listener' | 'hand' | 'inLobby', boolean>>} Person
+ * @typedef {{id: string, name: string, turn?: number} & Placement
+ *   & Partial<Record<'host' | 'muted' | 'silenced' | 'listener' | 'hand' | 'inLobby' | 'lost' | 'weak' | 'soundOnly', boolean>>} Person
  * @typedef {{id: string, from: string, name: string, text: string, at: string, fileSize?: number}} Message
  * @typedef {Message & {final?: boolean}} Caption a later one with the same id replaces it
  * @typedef {{do: string, key?: string, number?: string, error?: string, text?: string, ticket?: string}} Result
@@ -50,6 +51,11 @@ export class Meeting {
   resuming = false;
   /** @type {Video | undefined} */
   video;
+  /** @type {Quality | undefined} */
+  quality;
+  /** @type {ReturnType<typeof mix> | undefined} of the microphone and a shared tab */
+  #mix;
+  #reportedStatus = '';
   /** @type {Line | undefined} */
   #line;
   /** @type {Outbox | undefined} */
@@ -81,6 +87,12 @@ export class Meeting {
 
   /** An unmute that waits for the connection shows at once, so that the user expects it and can take it back. */
   get muted() { return Boolean(this.#devices.muted || this.self.silenced || this.self.muted && !this.delays('unmute')); }
+
+  /** While a tab's sound is shared, the user's mute only disables the microphone's track. A mute at the node silences both. */
+  get sharesSound() { return Boolean(this.#devices.screen.stream?.getAudioTracks().length); }
+
+  /** Those with a raised hand, the earliest first. */
+  get hands() { return this.people.filter(p => p.hand).sort((a, b) => (a.turn ?? Infinity) - (b.turn ?? Infinity)); }
 
   get chat() { return [...this.#restored, ...this.#chat.values()]; }
 
@@ -130,6 +142,11 @@ export class Meeting {
     const outbox = this.#outbox = new Outbox(body => line.wish(body), (command, error) => this.#fail(command, { error }), unsent);
     this.#name = wanted.name;
     listen(line, 'confirmed', () => outbox.setReceiver(undefined)); // the new dialog may be with another node
+    listen(line, 'confirmed', () => { this.#reportedStatus = ''; });
+    this.quality = new Quality(() => line.connection, () => {
+      this.#reportStatus();
+      this.#emit('change');
+    });
     this.video = new Video(line);
     this.video.addEventListener('change', () => this.#emit('change'));
     listen(line, 'audio', stream => this.#devices.play(stream));
@@ -161,7 +178,15 @@ export class Meeting {
     const { microphone } = this.#devices;
     if (!muted && !microphone.stream) await microphone.open();
     this.#devices.muted = muted || !microphone.stream;
+    if (this.#devices.muted && this.sharesSound && !this.self.asked) return;
     this.#send({ do: this.#devices.muted ? 'mute' : 'unmute', own: true });
+  }
+
+  /** unmuteSharedSound lifts a mute at the node, and keeps the microphone off. */
+  unmuteSharedSound() {
+    if (!this.muted || this.self.silenced) return;
+    this.#devices.muted = true;
+    this.#send({ do: 'unmute', own: true });
   }
 
   toggleHand() { this.#send({ do: this.self.hand ? 'lower-hand' : 'raise-hand', own: true }); }
@@ -172,7 +197,7 @@ export class Meeting {
   /**
    * @param {string} verb
    * @param {{id?: string, on?: boolean, number?: string, text?: string, language?: string, room?: number, rooms?: number,
-   *   minutes?: number, distribute?: boolean}} [parameters]
+   *   minutes?: number, distribute?: boolean, soft?: boolean, handsOver?: boolean}} [parameters]
    */
   command(verb, parameters) { this.#send({ do: verb, ...parameters }); }
 
@@ -212,6 +237,7 @@ export class Meeting {
 
   /** @param {Result} result */
   #result(result) {
+    if (result.do === 'status') return; // an older node does not know it
     if (!result.key) return this.#emit('result', result);
     const command = this.#outbox?.take(result.key);
     const settle = this.#requests.get(result.key);
@@ -234,9 +260,20 @@ export class Meeting {
     this.#sent = next;
     if (next.camera !== sent.camera) this.video?.setCamera(next.camera);
     if (next.screen !== sent.screen) this.video?.setScreen(next.screen);
-    if (next.microphone === sent.microphone) return;
-    this.#line.setMicrophone(next.microphone);
-    if (!microphone.stream) this.setMuted(true);
+    this.#reportStatus();
+    const soundChanged = next.screen !== sent.screen && (this.sharesSound || this.#mix);
+    if (next.microphone === sent.microphone && !soundChanged) return;
+    this.#mix?.close();
+    this.#mix = screen.stream && this.sharesSound ? mix(next.microphone, screen.stream) : undefined;
+    this.#line.setMicrophone(this.#mix?.stream ?? next.microphone);
+    if (soundChanged && this.sharesSound) this.unmuteSharedSound();
+    else if (!microphone.stream || soundChanged && this.#devices.muted) this.setMuted(true);
+  }
+
+  #reportStatus() {
+    const status = { weak: this.quality?.rating === 'weak', soundOnly: this.sharesSound && this.#devices.muted };
+    const body = JSON.stringify({ do: 'status', status });
+    if (body !== this.#reportedStatus && this.#line?.wish(body)) this.#reportedStatus = body;
   }
 
   /** @param {Update} update */
@@ -252,7 +289,7 @@ export class Meeting {
       this.people = this.everybody.filter(p => !self.moderator || p.breakoutRoom === room || p.broadcasts);
       this.lobby = people?.filter(p => p.inLobby) ?? [];
     }
-    if (this.#devices.muted && self.id && !self.muted) this.#line?.wish('mute');
+    if (this.#devices.muted && !this.sharesSound && self.id && !self.muted) this.#line?.wish('mute');
     for (const capture of [this.#devices.camera, this.#devices.screen]) {
       if (self.listener && (capture.stream || capture.opening)) capture.close(); // else a promotion would show the user unasked
     }
@@ -270,7 +307,9 @@ export class Meeting {
     this.resuming = false;
     this.video?.close();
     this.#outbox?.close();
-    this.#line = this.video = this.#outbox = undefined;
+    this.quality?.close();
+    this.#mix?.close();
+    this.#line = this.video = this.quality = this.#mix = this.#outbox = undefined;
     this.#chat.clear();
     this.#restored = [];
     Object.assign(this, { self: {}, people: [], everybody: [], lobby: [], count: 0, closesAt: 0, speaking: [], connected: false });

@@ -9,6 +9,7 @@ import { setIcon } from './icons.js';
  * @property {import('./icons.js').Icon} name of its icon, and its data-panel
  * @property {import('./i18n.js').Key} title
  * @property {import('./toolbar.js').Action['place']} place of its button, whose id is show-NAME
+ * @property {() => Partial<import('./toolbar.js').ActionState>} [look] of its button, in place of the icon and the title
  * @property {string} [key]
  * @property {() => boolean} [hidden]
  * @property {() => number} [badge]
@@ -35,11 +36,11 @@ export class Panels {
 
   /** @param {Panel} panel */
   add(panel) {
-    const { name, title, place, key, hidden, badge } = panel;
+    const { name, title, place, key, hidden, badge, look } = panel;
     this.#panels.set(name, panel);
     this.#toolbar.add({
       id: `show-${name}`, place, key,
-      state: () => ({ icon: name, label: t(title), expanded: this.current === name, hidden: hidden?.(), badge: badge?.() }),
+      state: () => ({ icon: name, label: t(title), expanded: this.current === name, hidden: hidden?.(), badge: badge?.(), ...look?.() }),
       run: () => this.current === name ? this.close() : this.open(name),
     });
   }

@@ -1,4 +1,4 @@
-// Web Audio: the level meter, the speaker test, and silence for a call without a microphone.
+// Web Audio: the level meter, the speaker test, silence for a call without a microphone, and mixing.
 
 import { routeToSpeaker } from './devices.js';
 
@@ -25,6 +25,17 @@ export function silence() {
     silent = output.stream;
   }
   return silent;
+}
+
+/**
+ * mix sums the audio of streams, until close is called. A disabled track adds silence.
+ * @param {MediaStream[]} streams
+ */
+export function mix(...streams) {
+  const output = audioContext().createMediaStreamDestination();
+  const sources = streams.map(stream => audioContext().createMediaStreamSource(stream));
+  for (const source of sources) source.connect(output);
+  return { stream: output.stream, close: () => sources.forEach(source => source.disconnect()) };
 }
 
 /**

@@ -1,6 +1,7 @@
 // The toolbar and its overflow menu.
 
 import { create, element, setText } from './dom.js';
+import { dropdown } from './dropdown.js';
 import { t } from './i18n.js';
 import { setIcon } from './icons.js';
 
@@ -16,13 +17,13 @@ import { setIcon } from './icons.js';
  *
  * @typedef {object} Action
  * @property {string} id of its button
- * @property {'bar' | 'wide' | 'menu' | 'end'} place wide is in the bar if there is room, and else in the menu
+ * @property {'bar' | 'wide' | 'menu' | 'end' | 'top'} place what does not fit in the bar moves to the menu, wide before bar
  * @property {string} [key] its keyboard shortcut
  * @property {() => ActionState} state
  * @property {() => unknown} run
  */
 
-const wide = matchMedia('(width >= 56rem)');
+const ruler = /** @type {CanvasRenderingContext2D} */ (create('canvas').getContext('2d'));
 
 export class Toolbar {
   /** @type {Map<Action, HTMLButtonElement>} */
@@ -33,12 +34,9 @@ export class Toolbar {
   /** @param {() => void} redraw */
   constructor(redraw) {
     this.#redraw = redraw;
-    this.#more.setAttribute('popovertarget', 'menu');
+    dropdown(this.#more, element('menu'));
     element('toolbar').append(this.#more);
-    wide.addEventListener('change', () => {
-      for (const [action, button] of this.buttons) this.#place(action, button);
-      this.draw();
-    });
+    addEventListener('resize', redraw);
   }
 
   /** @param {Action} action */
@@ -46,36 +44,52 @@ export class Toolbar {
     const button = createButton(action.id);
     if (action.key) button.ariaKeyShortcuts = action.key.toUpperCase();
     button.addEventListener('click', () => {
-      element('menu').togglePopover(false);
       action.run();
       this.#redraw();
     });
     this.buttons.set(action, button);
-    this.#place(action, button);
+    element(action.place === 'top' ? 'corner' : 'toolbar').append(button);
   }
 
   /** @param {string} id of an action */
   focus(id) { (element('menu').contains(element(id)) ? this.#more : element(id)).focus(); }
 
   draw() {
-    let badge = 0;
-    for (const [action, button] of this.buttons) {
-      const state = action.state();
-      drawButton(button, state);
-      if (element('menu').contains(button)) badge += state.badge ?? 0;
-    }
+    for (const [action, button] of this.buttons) drawButton(button, action.state());
+    const surplus = this.#surplus();
+    const inMenu = this.#at('bar', 'wide', 'menu').filter(b => surplus.includes(b) || this.#at('menu').includes(b));
+    arrange(element('menu'), inMenu);
+    arrange(element('toolbar'), [...this.#at('bar', 'wide').filter(b => !surplus.includes(b)), this.#more, ...this.#at('end')]);
+    const badge = [...this.buttons].reduce((sum, [action, b]) => sum + (inMenu.includes(b) && action.state().badge || 0), 0);
     drawButton(this.#more, { icon: 'more', label: t('toolbar.more'), badge });
   }
 
-  /**
-   * @param {Action} action
-   * @param {HTMLElement} button
-   */
-  #place({ place }, button) {
-    if (place === 'end') element('toolbar').append(button);
-    else if (place === 'bar' || place === 'wide' && wide.matches) this.#more.before(button);
-    else element('menu').append(button);
+  /** @param {Action['place'][]} places */
+  #at(...places) { return [...this.buttons].filter(([{ place }]) => places.includes(place)).map(([, button]) => button); }
+
+  /** surplus returns the buttons that do not fit in the bar. It calculates their sizes, because trying them out would take their focus. */
+  #surplus() {
+    const bar = element('toolbar'), rem = parseFloat(getComputedStyle(document.documentElement).fontSize);
+    const label = getComputedStyle(/** @type {Element} */ (this.#more.lastChild)), labelled = label.position === 'static';
+    ruler.font = `${label.fontWeight} ${label.fontSize} ${label.fontFamily}`;
+    let room = (getComputedStyle(bar).flexDirection === 'column' ? bar.clientHeight : bar.clientWidth) - rem;
+    const fixed = [this.#more, ...this.#at('end')];
+    return [...fixed, ...this.#at('bar'), ...this.#at('wide')].filter(button => {
+      if (button.hidden) return false;
+      room -= labelled ? Math.max(4 * rem, ruler.measureText(button.textContent ?? '').width + 0.75 * rem) : 3.25 * rem;
+      return room < 0 && !fixed.includes(button);
+    });
   }
+}
+
+/**
+ * arrange moves only the buttons that are out of place.
+ * @param {HTMLElement} container
+ * @param {Element[]} buttons
+ */
+function arrange(container, buttons) {
+  for (const child of [...container.children]) if (!buttons.includes(child)) child.remove();
+  buttons.forEach((button, i) => container.children[i] === button || container.insertBefore(button, container.children[i] ?? null));
 }
 
 /** @param {string} id */

@@ -7,7 +7,7 @@ import { PlayoutDelay } from './video-sync.js';
 /** @typedef {import('./video-source.js').Kind} Kind */
 /** @typedef {{id: string, kind: Kind}} SourceName */
 /** @typedef {SourceName & {stream: MediaStream | null}} Tile A remote source; it has no stream while it is paused. */
-/** @typedef {{tiles: number, height: number, stage: null | 'speaker' | SourceName, stageHeight: number}} View */
+/** @typedef {{tiles: number, height: number, stage: null | 'speaker' | SourceName, stageHeight: number, page?: SourceName[]}} View */
 /**
  * @typedef {object} Update
  * @property {boolean} available
@@ -149,11 +149,11 @@ export class Video extends EventTarget {
       source.track = this.#tracks[i];
       if (connection.update) source.send(connection.update.send[i]);
     });
-    const { tiles, height, stage, stageHeight } = this.#view;
+    const { tiles, height, stage, stageHeight, page } = this.#view;
     /** @param {number} pixels are rounded, so that resizing the window does not flood the node */
     const coarse = pixels => 60 * Math.ceil(pixels / 60);
     const view = { tiles, height: coarse(height), stageHeight: stage ? coarse(stageHeight) : 0, pinned: stage === 'speaker' ? null : stage };
-    const state = { serial: this.#serial, publish: connection.sources.map(s => s.encodings), view };
+    const state = { serial: this.#serial, publish: connection.sources.map(s => s.encodings), view: { ...view, page } };
     if (!offer && JSON.stringify(state) === this.#requested) return;
     this.#requested = JSON.stringify(state);
     this.#line.wish(JSON.stringify({ video: { ...state, offer } }));

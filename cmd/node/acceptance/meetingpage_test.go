@@ -131,7 +131,7 @@ func TestMeetingPageModeration(t *testing.T) {
 	guest.Shows("You are in.")
 	guest.Hides("Moderation")
 
-	activate(host, `[title="Mute `+name+`"]`)
+	chooseFor(host, name, "Block microphone")
 	guest.Shows("You can only listen.")
 	host.HearsNone(tone.Caller(1))
 	activate(host, `[title="Let `+name+` speak"]`)
@@ -157,7 +157,7 @@ func TestMeetingPageModeration(t *testing.T) {
 	looksWell("moderation")
 
 	host.Click("main", "People")
-	activate(host, `[title="Remove `+name+`"]`)
+	chooseFor(host, name, "Remove from the conference")
 	host.Click("dialog", "Remove")
 	guest.Shows("The moderator has removed you")
 	guest.Click("main", "Join again")

@@ -51,10 +51,10 @@ func TestVideoMeeting(t *testing.T) {
 	ben.Sees(browser.Red)
 
 	ann.Click("main", "People")
-	ann.Holds(`!document.querySelector('[aria-label^="Stop Ben"]').click()`)
+	chooseFor(ann, "Ben", "Block video and microphone")
 	ann.Sees()
 	ben.Hides("Stop video")
-	ann.Holds(`!document.querySelector('[aria-label^="Allow Ben"]').click()`)
+	chooseFor(ann, "Ben", "Allow video and microphone")
 	ben.Shows("Start video")
 }
 

@@ -1,4 +1,4 @@
-// Live captions over the stage.
+// Live captions below the tiles.
 
 import { create, element, setText } from '../dom.js';
 import { t } from '../i18n.js';

@@ -1,6 +1,6 @@
 // The user's own microphone, camera, screen and hand.
 
-import { element } from '../dom.js';
+import { element, setText } from '../dom.js';
 import { t } from '../i18n.js';
 import { toast } from './status.js';
 
@@ -40,7 +40,29 @@ export function controlsView({ meeting, devices, toolbar }) {
       toolbar.focus('mute'); // the request is about to disappear
     });
   }
+  element('unmute-sound').addEventListener('click', () => {
+    meeting.unmuteSharedSound();
+    toolbar.focus('mute');
+  });
+
+  let before = meeting.self, wasMuted = true;
+  /** announceChanges tells the user what others have done. */
+  function announceChanges() {
+    const { self, muted } = meeting;
+    if (before.id && self.id) {
+      if (muted && !wasMuted && !devices.muted && !self.silenced) toast(t('unmute.possible'));
+      if (self.moderator !== before.moderator) toast(t(self.moderator ? 'status.appointed' : 'status.dismissed'));
+    }
+    if ((!muted || self.silenced) && element('toast').textContent === t('unmute.possible')) toast('');
+    [before, wasMuted] = [self, muted];
+  }
+
   return () => {
+    const { muted, silenced } = meeting.self;
+    announceChanges();
+    element('sharing-notice').hidden = !meeting.sharesSound || !meeting.muted;
+    setText(element('sharing-text'), t(muted || silenced ? 'sound.share-muted' : 'sound.share-only'));
+    element('unmute-sound').hidden = !muted || Boolean(silenced);
     element('unmute-request').hidden = !meeting.self.asked;
     element('sound-notice').hidden = !devices.soundBlocked;
   };

@@ -1,6 +1,6 @@
 // The dial-in numbers, before and in the call, and the link for guests.
 
-import { create, element } from '../dom.js';
+import { create, element, field } from '../dom.js';
 import { t } from '../i18n.js';
 import { toast } from './status.js';
 
@@ -8,18 +8,19 @@ import { toast } from './status.js';
 export function inviteView({ room, panels }) {
   function fill() {
     for (const id of ['prejoin-dial-in', 'room-dial-in']) element(id).replaceChildren(...room.details ? dialIn(room.details) : []);
+    field('guest-link').value = `${location.origin}${location.pathname}#${room.details?.guestCode}`; // the page's own may be a moderator's
   }
 
   panels.add({
-    name: 'invite', title: 'invite.title', place: 'menu', hidden: () => !room.details?.guestCode && !room.details?.numbers.length,
+    name: 'invite', title: 'invite.title', place: 'top', hidden: () => !room.details?.guestCode && !room.details?.numbers.length,
   });
   room.addEventListener('change', fill);
   addEventListener('languagechange', fill);
+  element('guest-link').addEventListener('focus', () => field('guest-link').select());
   element('copy-link').addEventListener('click', () => {
-    const link = `${location.origin}${location.pathname}#${room.details?.guestCode}`; // the page's own address may be a moderator's
-    navigator.clipboard.writeText(link).then(() => toast(t('invite.copied')), () => toast(link));
+    navigator.clipboard.writeText(field('guest-link').value).then(() => toast(t('invite.copied')), () => element('guest-link').focus());
   });
-  return () => { element('copy-link').hidden = !room.details?.guestCode; };
+  return () => { element('link-field').hidden = element('copy-link').hidden = !room.details?.guestCode; };
 }
 
 /** @param {import('../room.js').Details} details */

@@ -17,10 +17,10 @@ export function leaveView({ meeting, toolbar }) {
   toolbar.add({ id: 'leave', place: 'end', state: () => ({ icon: 'leave', label: t('toolbar.leave') }), run: leave });
   dialog.addEventListener('close', () => {
     if (dialog.returnValue === 'leave') meeting.leave();
-    if (dialog.returnValue === 'hand-over') meeting.command('moderator', { id: successor.value });
+    if (dialog.returnValue === 'hand-over') meeting.command('moderator', { id: successor.value, handsOver: true });
     dialog.returnValue = '';
   });
-  meeting.on('done', command => command.do === 'moderator' && meeting.leave());
+  meeting.on('done', command => command.handsOver && meeting.leave());
 
   return () => {
     if (!dialog.open) return;

@@ -1,8 +1,9 @@
 // The roster and the lobby, with a moderator's buttons for each participant.
 
-import { confirmed, create, element, keyedList, setText } from '../dom.js';
+import { create, element, keyedList, setText } from '../dom.js';
 import { t } from '../i18n.js';
 import { setAvatar, setIcon } from '../icons.js';
+import { personMenu } from './personmenu.js';
 
 /**
  * @typedef {import('../meeting.js').Meeting} Meeting
@@ -11,7 +12,7 @@ import { setAvatar, setIcon } from '../icons.js';
 
 /** @param {import('../main.js').Page} page */
 export function peopleView({ meeting, panels }) {
-  panels.add({ name: 'people', title: 'people.title', place: 'wide', key: 'p', badge: () => meeting.lobby.length });
+  panels.add({ name: 'people', title: 'people.title', place: 'wide', key: 'p', badge: () => meeting.lobby.length + meeting.hands.length });
   element('lobby-view').addEventListener('click', () => panels.open('people'));
   const drawPeople = keyedList(element('people'), () => participantRow(meeting));
   const drawLobby = keyedList(element('lobby'), () => lobbyRow(meeting));
@@ -42,37 +43,49 @@ export function displayName(meeting, { id, name }) {
   return id === meeting.self.id ? t('people.you', { name: name.replace(/ \(browser\)$/, '') }) : name;
 }
 
+/**
+ * @param {Meeting} meeting
+ * @param {Person} person
+ */
+export const isSpeaking = (meeting, { id, muted, soundOnly }) => !muted && !soundOnly && meeting.speaking.includes(id);
+
+/**
+ * drawSignal shows the icon of a weak or lost connection, and returns the words for it.
+ * @param {HTMLElement} target
+ * @param {Person} person
+ */
+export function drawSignal(target, { lost, weak }) {
+  const rating = lost ? 'lost' : 'weak', words = t(`people.${rating}`);
+  target.hidden = !lost && !weak;
+  if (target.hidden) return '';
+  target.role = 'img';
+  target.dataset.rating = rating;
+  setIcon(target, rating, words);
+  return words;
+}
+
 /** @param {Meeting} meeting */
 function participantRow(meeting) {
   const avatar = create('span', { className: 'avatar', ariaHidden: 'true' });
-  const name = create('bdi'), notes = create('span', { className: 'soft small' }), hand = create('span', { className: 'hand' });
-  const mute = create('button', { className: 'icon' }), remove = create('button', { className: 'icon' });
-  const role = create('button', { className: 'icon' });
-  const root = create('li', {}, avatar, create('span', { className: 'name' }, name, notes), hand, mute, role, remove);
-  setIcon(hand, 'hand');
+  const name = create('bdi'), notes = create('span', { className: 'soft small' }), signal = create('span');
+  const mute = create('button', { className: 'icon' }), menu = personMenu(meeting);
+  const root = create('li', {}, avatar, create('span', { className: 'name' }, name, notes), signal, mute, menu.root);
 
   /** @param {Person} p */
   function update(p) {
-    const speaks = meeting.speaking.includes(p.id) && !p.muted;
+    const speaks = isSpeaking(meeting, p), trouble = drawSignal(signal, p);
     const named = { name: p.name };
     root.classList.toggle('speaks', speaks);
+    root.classList.toggle('lost', Boolean(p.lost));
     setAvatar(avatar, p.name);
     setText(name, displayName(meeting, p));
-    setText(notes, [p.host && t('people.moderator'), p.interprets && t('people.interpreter'), p.hand && t('people.hand'),
-      p.muted && t('people.muted'), speaks && t('people.speaking')].filter(Boolean).join(' · '));
-    hand.hidden = !p.hand;
+    setText(notes, [trouble, p.host && t('people.moderator'), p.interprets && t('people.interpreter'), p.hand && t('people.hand'),
+      p.muted ? t('people.muted') : p.soundOnly && t('people.sound-only'), speaks && t('people.speaking')].filter(Boolean).join(' · '));
     mute.hidden = !meeting.self.moderator || p.id === meeting.self.id && !p.silenced;
-    remove.hidden = !meeting.self.moderator || p.id === meeting.self.id;
     if (p.muted) setIcon(mute, 'microphoneOff', t(p.silenced ? 'people.allow' : 'people.ask', named));
-    else setIcon(mute, 'microphone', t('people.mute', named));
-    role.hidden = !meeting.self.moderator || Boolean(p.host) || !meeting.video?.available;
-    setIcon(role, p.listener ? 'cameraOff' : 'camera', t(p.listener ? 'people.promote' : 'people.demote', named));
-    role.onclick = () => meeting.command('listener', { id: p.id, on: !p.listener });
-    setIcon(remove, 'remove', t('people.remove', named));
-    mute.onclick = () => meeting.command('mute', { id: p.id, on: !p.muted });
-    remove.onclick = async () => {
-      if (await confirmed(t('people.remove-question', named), t('people.remove-confirm'))) meeting.command('remove', { id: p.id });
-    };
+    else setIcon(mute, p.soundOnly ? 'sound' : 'microphone', t('people.mute', named));
+    mute.onclick = () => meeting.command('mute', { id: p.id, on: !p.muted, soft: true });
+    menu.update(p);
   }
   return { root, update };
 }
@@ -107,7 +120,7 @@ function announce(before, now) {
   const changes = [
     ...now.filter(p => !old.has(p.id)).map(({ name }) => t('people.joined', { name })),
     ...before.filter(p => !present.has(p.id)).map(({ name }) => t('people.left', { name })),
-    ...now.filter(p => p.hand && !old.get(p.id)?.hand).map(({ name }) => t('people.raised', { name })),
+    ...now.filter(p => p.hand && !old.get(p.id)?.hand).map(({ name }) => t('hands.raised.one', { name })),
   ];
   if (changes.length) setText(element('announcement'), changes.slice(0, 3).join(' '));
 }

@@ -22,10 +22,18 @@ export function shortcutsView({ meeting, toolbar }) {
   addEventListener('keydown', event => {
     if (!meeting.entered || !enabled.checked || event.repeat || event.ctrlKey || event.metaKey || event.altKey) return;
     if (event.target instanceof Element && event.target.closest('input:not([type=checkbox]), textarea, select, dialog[open]')) return;
-    const action = available().find(({ key }) => key === event.key.toLowerCase());
+    const action = available().find(({ key }) => key === latinKey(event));
     if (!action) return;
     event.preventDefault();
     element(action.id).click();
   });
   return () => { enabled.checked = preference('shortcuts') !== 'off'; };
+}
+
+/**
+ * latinKey goes by a key's position in a layout of another script, such as Cyrillic.
+ * @param {KeyboardEvent} event
+ */
+function latinKey({ key, code }) {
+  return (/^[^\p{ASCII}\p{Script=Latin}]/u.test(key) ? code.replace('Key', '') : key).toLowerCase();
 }

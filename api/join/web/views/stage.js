@@ -1,9 +1,10 @@
 // Decides which tiles are shown and how large, and asks for just those videos.
 
-import { element, field, keyedList, setText } from '../dom.js';
+import { element, field, keyedList } from '../dom.js';
 import { t } from '../i18n.js';
 import { capacity, filmstrip, grid } from '../layout.js';
-import { createTile, place } from './tile.js';
+import { Pager } from './pager.js';
+import { createTile } from './tile.js';
 
 /**
  * @typedef {import('./tile.js').Source} Source
@@ -11,6 +12,7 @@ import { createTile, place } from './tile.js';
  */
 
 const maxVideos = 9;
+const turnedPhone = matchMedia('(height < 28rem) and (width >= 34rem)');
 
 /** @param {Page} page */
 export function stageView(page) {
@@ -25,7 +27,7 @@ export function stageView(page) {
     state: () => ({ icon: 'fullscreen', label: t('stage.fullscreen'), hidden: !document.fullscreenEnabled }),
     run: () => document.fullscreenElement ? document.exitFullscreen() : document.documentElement.requestFullscreen(),
   });
-  new ResizeObserver(() => stage.draw()).observe(element('stage'));
+  new ResizeObserver(() => requestAnimationFrame(page.redraw)).observe(element('stage'));
   document.addEventListener('visibilitychange', () => stage.draw());
   return () => stage.draw();
 }
@@ -38,7 +40,10 @@ class Stage {
   #dismissed = [];
   #speaker = '';
   #requested = '';
+  /** @type {boolean | undefined} the user's choice to see the large tile alone */
+  #alone;
   #page;
+  #pager;
   #drawTiles;
 
   /** @param {Page} page */
@@ -47,13 +52,21 @@ class Stage {
     this.#drawTiles = keyedList(element('stage'), () => createTile(page.meeting, id => {
       this.#pinned = this.#pinned === id ? '' : id;
       page.redraw();
+    }, () => {
+      this.#alone = !element('room').classList.contains('alone');
+      page.redraw();
     }));
-    page.meeting.on('end', () => { this.#requested = ''; });
+    this.#pager = new Pager(page.redraw);
+    page.meeting.on('end', () => {
+      this.#requested = '';
+      this.#pager.choose(0);
+    });
   }
 
   toggleLayout() {
     this.#followSpeaker = this.isGrid;
     this.#pinned = '';
+    this.#pager.choose(0);
     this.#dismissed = this.isGrid ? [] : sourcesOf(this.#page).filter(s => s.kind === 'screen').map(s => s.id);
   }
 
@@ -65,22 +78,22 @@ class Stage {
     const speaker = sources.find(s => s.id === sourceId(this.#speaker, 'camera')) ?? sources.find(s => !s.own) ?? sources[0];
     const large = chosen ?? (this.#followSpeaker ? speaker : undefined);
     this.isGrid = !large;
+    if (!large) this.#alone = undefined;
+    const alone = this.#alone ?? (turnedPhone.matches && large?.kind === 'screen');
+    element('room').classList.toggle('alone', alone);
 
-    const area = { left: 0, top: 0, width: element('stage').clientWidth, height: element('stage').clientHeight };
-    const limit = capacity(area, Boolean(large)), overflows = sources.length > limit;
-    const shown = this.#select(sources, large, speaker, overflows ? limit - 1 : limit);
-    const boxes = (large ? filmstrip : grid)(area, Math.min(sources.length, limit));
-    this.#drawTiles(shown.map((s, i) => ({ ...s, box: boxes[i], large: s === large, pinned: s.id === this.#pinned })));
-    element('others').hidden = !overflows;
-    if (overflows) {
-      const { count, people } = this.#page.meeting;
-      place(element('others'), boxes[limit - 1]);
-      setText(element('others'), t('people.more', { count: sources.length - shown.length + count - people.length }));
-    }
+    const fit = capacity(areaOf('scene'), Boolean(large)); // the stage's own size depends on the pager
+    const limit = sources.filter(isReceived).length > maxVideos ? Math.min(fit, maxVideos) : fit;
+    const onPage = this.#pager.draw(this.#rank(sources, speaker).filter(id => id !== large?.id), large ? limit - 1 : limit);
+    // In the roster's order, so that tiles do not jump.
+    const shown = [...large ? [large] : [], ...sources.filter(s => !alone && onPage.includes(s.id))];
+    const area = areaOf('stage'), boxes = (large ? filmstrip : grid)(area, shown.length);
+    this.#drawTiles(shown.map((s, i) => ({ ...s, box: boxes[i], large: s === large, pinned: s.id === this.#pinned, alone })));
 
-    const videos = overflows ? shown.filter(s => !s.own && s.stream !== undefined).length : limit - 1;
+    const page = shown.length < sources.length ? shown.filter(isReceived).map(s => ({ id: s.person.id, kind: s.kind })) : undefined;
     this.#request({
-      tiles: document.hidden || !area.width ? 0 : Math.min(videos, maxVideos),
+      page,
+      tiles: document.hidden || !area.width ? 0 : Math.min(page?.length ?? limit - 1, maxVideos),
       height: pixelHeight(boxes.at(-1)),
       stage: !large || large.own ? null : chosen ? { id: chosen.person.id, kind: chosen.kind } : 'speaker',
       stageHeight: large ? pixelHeight(boxes[0]) : 0,
@@ -101,17 +114,17 @@ class Stage {
   }
 
   /**
-   * select returns the most important sources: the large one first, and the rest in the roster's order, so that tiles do not jump.
+   * rank returns the ids of the sources, the most important first.
    * @param {Source[]} sources
-   * @param {Source | undefined} large
-   * @param {Source} speaker
-   * @param {number} count
+   * @param {Source | undefined} speaker
    */
-  #select(sources, large, speaker, count) {
-    const videos = this.#page.meeting.video?.tiles.map(v => sources.find(s => s.id === sourceId(v.id, v.kind))) ?? [];
-    const ranked = new Set([large, ...sources.filter(s => s.own), speaker, ...videos, ...sources.filter(s => s.person.hand), ...sources]);
-    const selected = [...ranked].filter(Boolean).slice(0, count);
-    return [...large ? [large] : [], ...sources.filter(s => s !== large && selected.includes(s))];
+  #rank(sources, speaker) {
+    if (!speaker) return [];
+    const { video, hands } = this.#page.meeting;
+    return [...new Set([
+      ...sources.filter(s => s.own).map(s => s.id), speaker.id, ...video?.tiles.map(v => sourceId(v.id, v.kind)) ?? [],
+      ...hands.map(p => sourceId(p.id, 'camera')), ...sources.map(s => s.id),
+    ])];
   }
 
   /** @param {Parameters<import('../video.js').Video['setView']>[0]} view */
@@ -122,6 +135,12 @@ class Stage {
     video.setView(view);
   }
 }
+
+/** @param {Source} source */
+const isReceived = ({ own, stream }) => !own && stream !== undefined;
+
+/** @param {string} id of an element */
+const areaOf = id => ({ left: 0, top: 0, width: element(id).clientWidth, height: element(id).clientHeight });
 
 /** @param {import('../layout.js').Box} [box] */
 const pixelHeight = box => Math.max(0, Math.round((box?.height ?? 0) * Math.min(devicePixelRatio, 2)));

@@ -3,7 +3,8 @@
 import { create, setStream, setText } from '../dom.js';
 import { t } from '../i18n.js';
 import { setAvatar, setIcon } from '../icons.js';
-import { displayName } from './people.js';
+import { drawHand } from './hands.js';
+import { displayName, drawSignal, isSpeaking } from './people.js';
 
 /**
  * @typedef {object} Source
@@ -13,42 +14,49 @@ import { displayName } from './people.js';
  * @property {boolean} own
  * @property {MediaStream | null} [stream] null while the video is paused, undefined if there is none
  *
- * @typedef {Source & {box: import('../layout.js').Box, large: boolean, pinned: boolean}} Tile
+ * @typedef {Source & {box: import('../layout.js').Box, large: boolean, pinned: boolean, alone: boolean}} Tile
  */
 
 /**
  * @param {import('../meeting.js').Meeting} meeting
  * @param {(id: string) => void} togglePin
+ * @param {() => void} toggleAlone
  */
-export function createTile(meeting, togglePin) {
+export function createTile(meeting, togglePin, toggleAlone) {
   const video = create('video', { autoplay: true, muted: true, defaultMuted: true, playsInline: true, ariaHidden: 'true' });
   const avatar = create('span', { className: 'avatar', ariaHidden: 'true' });
   const name = create('bdi'), muted = create('span', { role: 'img' }), hand = create('span', { className: 'hand', role: 'img' });
   const paused = create('span', { className: 'paused' }), pin = create('button', { className: 'icon pin' });
-  const root = create('div', { className: 'tile' }, avatar, video, paused, create('p', { className: 'caption' }, muted, name), hand, pin);
+  const signal = create('span'), caption = create('p', { className: 'caption' }, muted, name, signal);
+  const enlarge = create('button', { className: 'icon enlarge', onclick: toggleAlone });
+  const root = create('div', { className: 'tile' }, avatar, video, paused, caption, hand, pin, enlarge);
 
   /** @param {Tile} tile */
-  function update({ id, person, kind, own, stream, box, large, pinned }) {
+  function update({ id, person, kind, own, stream, box, large, pinned, alone }) {
     const isCamera = kind === 'camera';
     const label = isCamera ? displayName(meeting, person) : t('stage.screen', { name: displayName(meeting, person) });
     Object.assign(root.dataset, { participant: person.id, kind, name: person.name });
     root.toggleAttribute('data-self', own);
     root.classList.toggle('large', large);
-    root.classList.toggle('speaks', isCamera && !person.muted && meeting.speaking.includes(person.id));
+    root.classList.toggle('speaks', isCamera && isSpeaking(meeting, person));
+    root.classList.toggle('lost', Boolean(person.lost));
     place(root, box);
     setStream(video, stream ?? null);
     video.classList.toggle('mirrored', own && isCamera);
     setAvatar(avatar, person.name);
     avatar.hidden = Boolean(stream);
     setText(name, label);
-    setText(paused, stream === null ? t('stage.paused') : '');
+    drawSignal(signal, person);
+    setText(paused, person.lost ? t('stage.lost') : stream === null ? t('stage.paused') : '');
     setIcon(muted, 'microphoneOff', t('people.muted'));
-    muted.hidden = !isCamera || !(own ? meeting.muted : person.muted);
-    setIcon(hand, 'hand', t('people.hand'));
+    muted.hidden = !isCamera || !(own ? meeting.muted : person.muted || person.soundOnly);
+    drawHand(hand, person);
     hand.hidden = !isCamera || !person.hand;
     setIcon(pin, 'pin', t('stage.pin', { name: label }));
     pin.ariaPressed = String(pinned);
     pin.onclick = () => togglePin(id);
+    setIcon(enlarge, alone ? 'shrink' : 'fullscreen', t(alone ? 'stage.with-others' : 'stage.alone'));
+    enlarge.hidden = !large;
   }
   return { root, update };
 }
