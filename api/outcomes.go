@@ -15,7 +15,7 @@ var (
 	wanted = []store.ReleaseCause{store.CauseHangup, store.CauseLeft, store.CauseEjected, store.CauseEnded,
 		store.CauseMoved, store.CauseCancelled, store.CauseProgram, store.CauseReferred}
 	failed = []store.ReleaseCause{store.CauseError, store.CauseLost, store.CauseNodeFailure, store.CauseMediaTimeout, store.CauseShutdown,
-		store.CauseRefused, store.CauseOutage, store.CausePeerLost,
+		store.CauseRefused, store.CauseOutage, store.CausePeerLost, store.CauseNoMediaPath,
 		store.CauseLimit, store.CauseFunds, store.CauseBadCode, store.CauseNoInput, store.CauseBusy, store.CauseNoAnswer, store.CauseDeclined,
 		store.CauseNoNumber, store.CauseProgramFailed, store.CauseBlocked, store.CauseTimeLimit}
 )

@@ -68,6 +68,9 @@ func (e *Engine) admit(ctx context.Context, c *call.Call, in *signaling.Invite) 
 		return &call.Rejection{Status: 403, Step: "rule", Detail: detail}
 	}
 	c.Step("rule", call.OK, detail)
+	if in.Flow().WebSocket() {
+		browser.WatchMediaPath(c)
+	}
 	if _, replacing := in.Replaces(); browser.IsPage(in) && !replacing {
 		c.Party.Guesser = e.guesserOf(c, in, false)
 		return e.browsers.Admit(ctx, c, in)

@@ -154,6 +154,7 @@ const (
 	CauseNoInput       ReleaseCause = "no-input"      // no access code in time
 	CauseLimit         ReleaseCause = "limit"         // room, account or node full, or the room locked
 	CauseMediaTimeout  ReleaseCause = "media-timeout" // no RTP for too long
+	CauseNoMediaPath   ReleaseCause = "no-media-path" // the media of a browser never got through
 	CauseError         ReleaseCause = "error"
 	CauseClosed        ReleaseCause = "closed"         // the room has a schedule, and no conference now
 	CauseBusy          ReleaseCause = "busy"           // the callee is busy

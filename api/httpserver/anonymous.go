@@ -3,7 +3,6 @@ package httpserver
 import (
 	"container/list"
 	"context"
-	"crypto/tls"
 	"net"
 	"net/http"
 	"net/netip"
@@ -150,7 +149,7 @@ func (s *Connections) remove(c net.Conn) {
 
 // abort skips the TLS close_notify, which would wait for a peer that does not read.
 func abort(c net.Conn) {
-	if t, ok := c.(*tls.Conn); ok {
+	if t, ok := c.(interface{ NetConn() net.Conn }); ok {
 		c = t.NetConn()
 	}
 	c.Close()

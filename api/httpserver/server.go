@@ -19,6 +19,8 @@ const (
 	MaxConnections = 8192
 	// MaxHeaderBytes allows for the cookies that browsers send for other applications on the same host.
 	MaxHeaderBytes = 32 << 10
+	// headerTimeout bounds a TLS handshake, and the header of a request.
+	headerTimeout = 10 * time.Second
 	// shutdownTimeout is how long requests may take to finish when the server stops.
 	shutdownTimeout = 5 * time.Second
 )
@@ -28,6 +30,7 @@ type Server struct {
 	Handler     http.Handler
 	Connections *Connections
 	TLS         *tls.Config // nil: plain HTTP
+	TURN        TURNHandler // shares the port of HTTPS; may be nil
 	Proxies     forwarded.Proxies
 	Logger      hclog.Logger
 }
@@ -35,12 +38,15 @@ type Server struct {
 // Run serves until ctx is done, and then shuts down gracefully.
 func (s Server) Run(ctx context.Context, listener net.Listener) error {
 	srv := &http.Server{Handler: Recover(http.HandlerFunc(s.serve), s.Logger), TLSConfig: s.TLS,
-		ReadHeaderTimeout: 10 * time.Second, IdleTimeout: 2 * time.Minute, MaxHeaderBytes: MaxHeaderBytes,
+		ReadHeaderTimeout: headerTimeout, IdleTimeout: 2 * time.Minute, MaxHeaderBytes: MaxHeaderBytes,
 		// Any client can cause what net/http logs, such as failed handshakes.
 		ErrorLog: s.Logger.StandardLogger(&hclog.StandardLoggerOptions{ForceLevel: hclog.Debug})}
 	s.Connections.watch(srv, s.Proxies)
+	listener = netutil.LimitListener(listener, MaxConnections)
 	serve := srv.Serve
-	if s.TLS != nil {
+	if s.TLS != nil && s.TURN != nil {
+		listener, srv.TLSConfig = sharePort(s, listener), nil // without a configuration, Serve offers HTTP/2
+	} else if s.TLS != nil {
 		serve = func(l net.Listener) error { return srv.ServeTLS(l, "", "") }
 	}
 	stopped := make(chan error, 1)
@@ -50,7 +56,7 @@ func (s Server) Run(ctx context.Context, listener net.Listener) error {
 		stopped <- srv.Shutdown(within)
 	})
 	defer stop()
-	if err := serve(netutil.LimitListener(listener, MaxConnections)); !errors.Is(err, http.ErrServerClosed) {
+	if err := serve(listener); !errors.Is(err, http.ErrServerClosed) {
 		return err
 	}
 	return <-stopped

@@ -10,6 +10,7 @@
 //	reload.js               carries the call across a reload
 //	line.js, loopback.js    the SIP call, and reconnecting; the client of localrelay.go
 //	quality.js              rates the connection
+//	turn.js                 the TURN servers
 //	video*.js               sending and receiving video
 //	views/                  one file for each part of the screen
 //	toolbar.js, panels.js   where views add their buttons, shortcuts and side panels

@@ -32,6 +32,7 @@ var causes = map[store.ReleaseCause]cause{
 	store.CauseLimit:         {rfc2866.AcctTerminateCause_Value_ServiceUnavailable, 42}, // congestion
 	store.CauseLost:          {rfc2866.AcctTerminateCause_Value_LostCarrier, 41},        // temporary failure
 	store.CausePeerLost:      {rfc2866.AcctTerminateCause_Value_LostCarrier, 41},
+	store.CauseNoMediaPath:   {rfc2866.AcctTerminateCause_Value_LostCarrier, 102},
 	store.CauseMediaTimeout:  {rfc2866.AcctTerminateCause_Value_LostCarrier, 102}, // recovery on timer expiry
 	store.CauseShutdown:      {rfc2866.AcctTerminateCause_Value_AdminReboot, 41},
 	store.CauseNodeFailure:   {rfc2866.AcctTerminateCause_Value_NASReboot, 38}, // network out of order

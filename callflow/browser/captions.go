@@ -72,6 +72,9 @@ func (f *captionFeed) Handle(e call.Event) bool {
 }
 
 func (f *captionFeed) Ready() func() {
+	if lacksPath(f.call) {
+		return nil
+	}
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	if len(f.waiting) == 0 || f.busy || f.failed || !f.call.Active() {

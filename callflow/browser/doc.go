@@ -15,6 +15,7 @@
 //	results.go, refusal.go    the stable codes of refused commands and INVITEs
 //	receipts.go               acknowledges commands, and executes a repeated one once
 //	reconnect.go              a new INVITE that continues the call
+//	mediapath.go              ends a call whose media never gets through, without a charge
 //	unload.go                 holds the seat during a reload, and frees that of a closed tab
 //
 // The visitor of a call link (package weblink) is admitted here (visitor.go), and is then an ordinary outside caller. sockets.go

@@ -24,6 +24,8 @@ const (
 	updateType = "application/conclave-scene+json"
 	// updateInterval is short enough to show who speaks while they do.
 	updateInterval = 300 * time.Millisecond
+	// grantInterval is how often a page gets new TURN credentials, so that it can reconnect after their expiry or a key rotation.
+	grantInterval = 5 * time.Minute
 )
 
 // Saved is a page's share of its call's checkpoint. Its JSON is the format between nodes.
@@ -32,6 +34,8 @@ type Saved struct {
 	ChatSince time.Time `json:"ChatSince,omitzero"`
 	// UnloadedAfter is the time from the answer until the page unloaded, or 0. The clocks of two nodes may differ.
 	UnloadedAfter time.Duration `json:"UnloadedAfter,omitempty"`
+	// NoMediaPath is saved by pathWatch, also for the calls of other pages.
+	NoMediaPath bool `json:"NoMediaPath,omitempty"`
 }
 
 // Identity is what admission has established about a page.
@@ -72,6 +76,8 @@ type pageState struct {
 	self   self
 	roster rosterView
 	chat   textlog.Cursor // in the log of page.meeting
+
+	grantedAt time.Time // when it got its TURN credentials
 }
 
 // self is the page's own participant.
@@ -121,11 +127,11 @@ type update struct {
 	Count    int                   `json:"count"`
 	Now      time.Time             `json:"now,omitzero"` // with self.ClosesAt, because the clock of the browser may be wrong
 	Speaking []store.ParticipantID `json:"speaking,omitempty"`
-	TURN     *turn.Access          `json:"turn,omitempty"`    // in the first update
-	Standby  []string              `json:"standby,omitempty"` // likewise; see Config.StandbySockets
+	Standby  []string              `json:"standby,omitempty"` // in the first update; see Config.StandbySockets
 	Migrate  bool                  `json:"migrate,omitempty"` // the page is to reconnect at the standby site now
 	Chat     []textlog.Message     `json:"chat,omitempty"`    // repeated after a reconnect or a move
 	Results  []result              `json:"results,omitempty"`
+	turn.Grant
 }
 
 func (s *Service) attach(c *call.Call, id Identity) *page {
@@ -133,7 +139,7 @@ func (s *Service) attach(c *call.Call, id Identity) *page {
 	p.dialogReplaced, p.cancelDialog = context.WithCancel(context.Background())
 	c.Attach(p)
 	if s.config.Video != nil {
-		pagevideo.Attach(c, s.config.Video)
+		pagevideo.Attach(c, s.config.Video, func() bool { return lacksPath(c) })
 	}
 	c.Party.Role, c.Failover.Recovery = id.Role, p
 	return p
@@ -143,6 +149,9 @@ func (s *Service) attach(c *call.Call, id Identity) *page {
 func (s *Service) Restore(c *call.Call, cp *call.Checkpoint) error {
 	var saved Saved
 	err := cp.Decode(&saved)
+	if err == nil && saved.NoMediaPath && c.Now().Sub(c.AnsweredAt()) < pathTimeout { // an older call has found one since
+		WatchMediaPath(c)
+	}
 	if err == nil && saved.Browser != nil {
 		p := s.attach(c, *saved.Browser)
 		p.chatSince = saved.ChatSince
@@ -226,12 +235,16 @@ func (p *page) update(now time.Time) {
 	next.self.Languages, next.self.LastModerator = sent.self.Languages, sent.self.LastModerator
 	next.self.Receiver = p.receiver
 	needsModerator := member.Of(c).Room().Moderated && member.Of(c).Policy().Keys == conference.KeysMenu
+	user, readsChat := turn.User{Customer: c.Row.CustomerID, Caller: string(c.Row.ID)}, !lacksPath(c)
 	c.Node.Tasks.Notify(func(ctx context.Context) {
 		var chat textlog.Batch
 		if q := p.service.poll(ctx, meeting, next.self.ID); q != nil {
 			sees := q.roster.Visibility(next.self.ID)
 			room := q.roster.Member(next.self.ID).Group
 			chat = readChat(&meeting.chat, sent.chat, chatSince, sees, q.roster.Breakout().ID(room))
+			if !readsChat {
+				chat = textlog.Batch{Next: sent.chat}
+			}
 			next.roster, next.chat = q.views.of(q.roster, viewpoint{sees, room}), chat.Next
 			next.self.Languages = strings.Join(q.roster.Languages(), ",")
 			next.self.CanChat = q.hasChat && sees != roster.SeesNobody && !chatSince.IsZero()
@@ -239,7 +252,10 @@ func (p *page) update(now time.Time) {
 			p.files.add(chat.Messages)
 			next.self.LastModerator = needsModerator && next.self.Moderator && q.roster.Moderators() == 1 && len(q.roster.Members()) > 1
 		}
-		u, changed := next.since(sent, p.service.config.TURN.For(string(next.self.Call), now))
+		u, changed := next.since(sent)
+		if servers := p.service.config.TURN; servers != nil && now.Sub(sent.grantedAt) > grantInterval {
+			u.Grant, next.grantedAt, changed = servers.For(user, now), now, true
+		}
 		if sent.self.Call == "" {
 			u.Standby = p.service.config.StandbySockets
 		}
@@ -287,11 +303,8 @@ func selfOf(c *call.Call, m *member.Member) self {
 }
 
 // since returns the update for a page that has an older state.
-func (s pageState) since(old pageState, relay *turn.Access) (u update, changed bool) {
+func (s pageState) since(old pageState) (u update, changed bool) {
 	u = update{Self: s.self, Count: s.roster.count, Speaking: s.roster.speaking}
-	if old.self.Call == "" {
-		u.TURN = relay
-	}
 	if !slices.Equal(s.roster.people, old.roster.people) {
 		u.People = s.roster.people
 		return u, true

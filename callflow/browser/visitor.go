@@ -3,10 +3,12 @@ package browser
 import (
 	"cmp"
 	"context"
+	"crypto/rand"
 	"errors"
 	"net/netip"
 
 	"github.com/conclave-voice/conclave/billing"
+	"github.com/conclave-voice/conclave/callflow/browser/turn"
 	"github.com/conclave-voice/conclave/callflow/browser/weblink"
 	"github.com/conclave-voice/conclave/callflow/call"
 	"github.com/conclave-voice/conclave/callflow/concurrency"
@@ -52,6 +54,27 @@ func (s *Service) AdmitVisitor(ctx context.Context, c *call.Call, in *signaling.
 	attachVisitor(c)
 	c.Step("link", call.OK, "to "+link.To)
 	return nil
+}
+
+// VisitorTURN returns no credentials for an invalid link, and never those of the operator's servers: call links are public, and
+// those servers may relay to anywhere.
+func (s *Service) VisitorTURN(ctx context.Context, token string) turn.Grant {
+	ctx, cancel := s.node.StoreContext(ctx)
+	defer cancel()
+	now := s.node.Clock.Now()
+	link, err := weblink.VerifyCall(s.config.LinkKeys, token, now)
+	var record store.CallLink
+	if err == nil {
+		record, err = s.recordOf(ctx, link)
+	}
+	if err == nil {
+		link.To = cmp.Or(record.To, link.To)
+		_, err = s.targetOf(ctx, link)
+	}
+	if err != nil {
+		return turn.Grant{}
+	}
+	return turn.Grant{Relay: s.config.TURN.For(turn.User{Customer: link.Customer, Caller: rand.Text()}, now).Relay}
 }
 
 // recordOf returns the zero value for a link that has none, and weblink.ErrInvalid if it has been revoked.

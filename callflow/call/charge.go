@@ -163,7 +163,7 @@ func (ch *Charge) Exhausted(reason error) {
 
 // Settle ends the stays, if there are any, and writes their usage records. If the call ends in an outage, they end at its beginning.
 func (ch *Charge) Settle(at time.Time, cause store.ReleaseCause) {
-	end := &Ending{Earliest(at, ch.call.Failover.stall.since), ch.call.Cancelled.orBlocked(cause)}
+	end := &Ending{At: Earliest(at, ch.call.Failover.stall.since), Cause: ch.call.Cancelled.orBlocked(cause)}
 	ch.call.broadcast(end)
 	if end.Cause != cause {
 		ch.call.Row.Cause = end.Cause
@@ -173,6 +173,9 @@ func (ch *Charge) Settle(at time.Time, cause store.ReleaseCause) {
 		for stay := range ch.stays {
 			stay.MarkProvisional()
 		}
+	}
+	if end.Free {
+		ch.voidSecondStays(at, cause)
 	}
 	for service := range ch.extras {
 		ch.settleExtra(service, at, cause)
@@ -194,7 +197,7 @@ func (ch *Charge) Settle(at time.Time, cause store.ReleaseCause) {
 	c.Emit(Settling{stay.Participant.ID, &q, at})
 	c.Node.MOS.Add(q)
 	ch.SettleConferencing(at, cause)
-	if c.Leg.Presence().MissedAnswer() || c.Failover.stall.hides(c.answeredAt) {
+	if end.Free || c.Leg.Presence().MissedAnswer() || c.Failover.stall.hides(c.answeredAt) {
 		ch.Stay = nil
 		ch.settled(stay.Unanswered(at, cause))
 		return
@@ -207,6 +210,17 @@ func (ch *Charge) Settle(at time.Time, cause store.ReleaseCause) {
 	x := ch.settle(stay, at, cause, encoded)
 	ch.Stay = nil
 	ch.settled(x)
+}
+
+// voidSecondStays makes all stays but Stay free.
+func (ch *Charge) voidSecondStays(at time.Time, cause store.ReleaseCause) {
+	for _, e := range ch.extras {
+		e.used = time.Time{}
+	}
+	if stay := ch.Conferencing; stay != nil {
+		ch.Conferencing = nil
+		ch.settled(stay.Void(at, cause))
+	}
 }
 
 // SettleConferencing ends the stay in an ad-hoc conference, if there is one. The call's own record has the audio quality.

@@ -50,6 +50,12 @@ func (s *Service) Has(a netip.Addr) bool {
 	return found
 }
 
+// Behind returns the address that a NAT maps to a public one, or the zero value.
+func (s *Service) Behind(public netip.Addr) netip.Addr {
+	x, _ := s.find(func(x Served) bool { return x.Public.IsValid() && x.Public == public })
+	return x.Addr
+}
+
 // Facing returns the first address of a peer's family, or the zero value.
 func (s *Service) Facing(peer netip.Addr) netip.Addr {
 	x, _ := s.find(func(x Served) bool { return x.Addr.Is4() == peer.Is4() })

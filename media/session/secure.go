@@ -16,6 +16,15 @@ type encryption struct {
 	handshakeFrom netip.AddrPort // set if it differs from the SDP's address
 }
 
+func (e *encryption) keyed() bool { return e != nil && e.Ready() }
+
+// HadPath reports whether audio could ever pass in a session. With DTLS that takes a handshake, and so packets in both directions.
+func HadPath(s *Session) bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.source.hadPath || s.encryption.keyed()
+}
+
 // channel returns the encryption state, creating it on first use. The lock is held.
 func (s *Session) channel() *encryption {
 	if s.encryption == nil {

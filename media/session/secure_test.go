@@ -107,3 +107,21 @@ func TestPeersAreFoundByTheirChecks(t *testing.T) {
 	want("elsewhere", a, true)
 	want("the second, at last", b, true)
 }
+
+// A caller must not shed its charge by offering a handshake that it never makes.
+func TestPathIsRemembered(t *testing.T) {
+	s, _ := open(t)
+	c := &checker{peer: newPeer(t), Channel: secure.New(), session: s}
+	unkeyed := c.media(offeranswer.SendRecv)
+	unkeyed.Profile, unkeyed.Keys.Fingerprint = offeranswer.Profile{Keying: offeranswer.DTLS, ICE: true}, c.Fingerprint()
+	s.Secrets().Fingerprint()
+	apply(t, s, unkeyed, 0)
+	if HadPath(s) {
+		t.Error("there is a path before the handshake")
+	}
+	c.negotiate("one")
+	apply(t, s, unkeyed, 0)
+	if !HadPath(s) {
+		t.Error("a new handshake has erased the path")
+	}
+}

@@ -160,6 +160,7 @@ func (s *Session) Apply(m offeranswer.Media, now time.Duration) error {
 			return err
 		}
 	}
+	s.source.hadPath = s.source.hadPath || s.encryption.keyed() || m.Profile.Keying != offeranswer.DTLS
 	if m.Profile.Keying != offeranswer.Plain {
 		if err := s.channel().Apply(m.Profile, m.Keys); err != nil {
 			return err

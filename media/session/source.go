@@ -61,6 +61,7 @@ type source struct {
 	candidateRun  int
 
 	excluded []Sender // are never learned
+	hadPath  bool     // as of the last negotiation; see HadPath
 }
 
 // arm starts a new round after an offer/answer whose peer is at signalled.

@@ -85,6 +85,20 @@ func (p *Ports) Contains(a netip.AddrPort) bool {
 	return (slices.Contains(p.addrs, a.Addr()) || p.Service.Has(a.Addr())) && int(a.Port()) >= p.first && int(a.Port()) < p.first+2*p.size
 }
 
+// Behind returns the address in the range that a peer knows by an advertised one, which may be that of a NAT.
+func (p *Ports) Behind(advertised netip.AddrPort) (netip.AddrPort, bool) {
+	host := advertised.Addr()
+	if service := p.Service.Behind(host); service.IsValid() {
+		host = service
+	} else if slices.Contains(p.Public, host) {
+		host, _ = p.Facing(host)
+	}
+	if own := netip.AddrPortFrom(host, advertised.Port()); p.Contains(own) {
+		return own, true
+	}
+	return netip.AddrPort{}, false
+}
+
 // Calls returns the number of calls with an endpoint.
 func (p *Ports) Calls() int { return int(p.calls.Load()) }
 

@@ -53,10 +53,10 @@ func New(node *call.Node, users Users, relays *turn.Servers) *Service {
 }
 
 type document struct {
-	Self       colleague    `json:"self"`
-	Colleagues []colleague  `json:"colleagues"`
-	More       bool         `json:"more,omitempty"` // match the search
-	TURN       *turn.Access `json:"turn,omitempty"`
+	Self       colleague   `json:"self"`
+	Colleagues []colleague `json:"colleagues"`
+	More       bool        `json:"more,omitempty"` // match the search
+	turn.Grant
 }
 
 type colleague struct {
@@ -97,7 +97,7 @@ func (s *Service) Serve(ctx context.Context, r signaling.Request, from store.SIP
 		d.Colleagues = append(d.Colleagues, colleagueOf(u))
 	}
 	if !account.Blocked {
-		d.TURN = s.turn.For(from.Key(), now)
+		d.Grant = s.turn.For(turn.User{Customer: account.CustomerID, Caller: from.Key()}, now)
 	}
 	data, _ := json.Marshal(d) // cannot fail for these types
 	return signaling.Response{Status: 200, Body: signaling.Body{Type: signaling.ColleaguesType, Data: data}}

@@ -78,7 +78,7 @@ func (tr *transport) greet(t *tcpConn) bool {
 
 // bare returns the underlying TCP connection.
 func bare(c net.Conn) net.Conn {
-	if t, is := c.(*tls.Conn); is {
+	if t, is := c.(interface{ NetConn() net.Conn }); is {
 		return t.NetConn()
 	}
 	return c

@@ -3,9 +3,11 @@
 
 import { relayLoopback } from './loopback.js';
 import { Servers } from './servers.js';
+import { iceServers } from './turn.js';
 
 const pingEvery = 1500; // ms
 const deadAfter = 4000; // without anything by the socket, or without a way for audio
+const directFor = 1500; // from the answer until TURN is tried too
 const retryAfter = 300;
 const thrift = 'usedtx=1;maxplaybackrate=16000'; // wideband, and nothing in silence: a node holds several times as many
 const giveUpAfter = 60000; // the node has let the caller go by then
@@ -16,7 +18,7 @@ export class Line extends EventTarget {
   #wanted;
   #servers;
   #call; // its id, once the node has told it
-  #turn; // servers for when UDP does not get through
+  #grant; // of TURN servers, for when UDP does not get through
   #attempt; // the call that is being made, or is up
   #awaySince;
   #heard = false; // audio has had a way
@@ -25,7 +27,7 @@ export class Line extends EventTarget {
   /** wanted has room, name, microphone, and link or code; or after a reload, the fields of saved. */
   constructor(wanted) {
     super();
-    if (wanted.call) [this.#seat, this.#call, this.#turn, this.#heard] = [wanted.seat, wanted.call, wanted.turn, wanted.heard];
+    if (wanted.call) [this.#seat, this.#call, this.#grant, this.#heard] = [wanted.seat, wanted.call, wanted.grant, wanted.heard];
     this.#wanted = wanted;
     this.#servers = new Servers(wanted.servers ?? [`${location.protocol.replace('http', 'ws')}//${location.host}/sip`]);
     this.#dial();
@@ -38,7 +40,7 @@ export class Line extends EventTarget {
     return established;
   }
 
-  get saved() { return this.#call && { seat: this.#seat, call: this.#call, turn: this.#turn, heard: this.#heard, servers: this.#servers.saved }; }
+  get saved() { return this.#call && { seat: this.#seat, call: this.#call, grant: this.#grant, heard: this.#heard, servers: this.#servers.saved }; }
 
   unload() {
     this.wish(JSON.stringify({ do: 'unload', dialog: this.#attempt?.dialog }));
@@ -66,8 +68,11 @@ export class Line extends EventTarget {
   /** The receiver of the mixed audio, if the call is up. */
   get audioReceiver() { return this.#attempt?.session?.connection?.getReceivers()[0]; }
 
-  /** The TURN servers, once the node has named them. */
-  get iceServers() { return this.#turn ? [this.#turn] : []; }
+  /** The TURN servers. A first call that gets through without them spares the node the connections to its own. */
+  get iceServers() {
+    if (this.#attempt?.relays) return iceServers(this.#grant, [this.#attempt.socket.url]);
+    return iceServers(this.#grant ?? {}, []);
+  }
 
   leave() {
     const session = this.#attempt?.session;
@@ -81,7 +86,7 @@ export class Line extends EventTarget {
   #dial() {
     const socket = new JsSIP.WebSocketInterface(this.#servers.next());
     const agent = new JsSIP.UA({ sockets: [socket], uri: 'sip:browser@conclave.invalid', display_name: this.#wanted.name, register: false, session_timers: false });
-    const attempt = this.#attempt = { socket, agent, relays: Boolean(this.#turn), lastSign: performance.now() };
+    const attempt = this.#attempt = { socket, agent, relays: Boolean(this.#grant), lastSign: performance.now() };
     const current = f => e => attempt === this.#attempt && !this.#over && f(e);
     agent.on('connected', current(() => this.#invite(attempt, current)));
     agent.on('disconnected', current(() => this.#lost()));
@@ -95,13 +100,14 @@ export class Line extends EventTarget {
     const { room, link, code, microphone } = this.#wanted;
     const proof = this.#call ? `Conclave-Call: ${this.#call}` : link ? `Conclave-Link: ${link}` : `Conclave-Code: ${code}`;
     const session = attempt.session = attempt.agent.call(`sip:${room}@conclave.invalid`, {
-      mediaStream: microphone, extraHeaders: [`Conclave-Seat: ${this.#seat}`, proof], pcConfig: { iceServers: attempt.relays ? [this.#turn] : [] },
+      mediaStream: microphone, extraHeaders: [`Conclave-Seat: ${this.#seat}`, proof], pcConfig: { iceServers: this.iceServers },
     });
     session.on('sdp', e => { if (e.originator === 'local') e.sdp = e.sdp.replace('useinbandfec=1', `$&;${thrift}`); });
     session.on('icecandidate', ({ ready }) => ready()); // the node learns where we are from our checks, not from a list
     session.on('accepted', ({ response }) => {
       attempt.seeksWay = performance.now();
       attempt.dialog = response.getHeader('Call-ID');
+      setTimeout(current(() => this.#tryRelays(attempt)), directFor);
     });
     session.on('newInfo', current(({ originator, info }) => originator === 'remote' && this.#info(info)));
     session.on('confirmed', current(() => this.#tell('confirmed')));
@@ -125,6 +131,15 @@ export class Line extends EventTarget {
     }), { capture: true });
   }
 
+  /** tryRelays calls again if no check has got through. The first call cannot use TURN, whose credentials come with admission. */
+  #tryRelays(attempt) {
+    const seeks = ['new', 'checking'].includes(attempt.session.connection.iceConnectionState);
+    if (!seeks || attempt.relays || !this.#grant) return;
+    this.#drop();
+    this.#tell('away', true);
+    this.#dial();
+  }
+
   /** restart has audio look for another way within the same call: an ICE restart. If that finds none, look makes a new call. */
   #restart(attempt) {
     if (attempt.seeksWay) return;
@@ -141,7 +156,7 @@ export class Line extends EventTarget {
 
   #news(news) {
     this.#call = news.self.call;
-    this.#turn = news.turn ?? this.#turn;
+    if (news.turn || news.relay) this.#grant = { turn: news.turn, relay: news.relay };
     this.#servers.found(this.#attempt.socket.url, news.standby);
     if (!news.migrate) return this.#tell('news', news);
     this.#servers.leave();
@@ -152,17 +167,17 @@ export class Line extends EventTarget {
   #look(attempt) {
     const now = performance.now();
     if (attempt.pinged > attempt.lastSign && now - attempt.pinged > deadAfter - pingEvery) return this.#lost();
-    if (attempt.seeksWay && now - attempt.seeksWay > deadAfter * (this.#heard || this.#turn && !attempt.relays ? 1 : 3)) return this.#noWay(attempt);
+    if (attempt.seeksWay && now - attempt.seeksWay > deadAfter * (this.#heard || this.#grant && !attempt.relays ? 1 : 3)) return this.#noWay(attempt);
     if (!(attempt.pinged > attempt.lastSign)) attempt.pinged = now;
     if (attempt.socket.isConnected()) attempt.socket.send('\r\n\r\n');
   }
 
   /** noWay tries again if audio has had a way before, or a TURN server is yet to be tried. */
   #noWay(attempt) {
-    if (this.#heard || this.#turn && !attempt.relays) return this.#lost();
+    if (this.#heard || this.#grant && !attempt.relays) return this.#lost();
     this.#over = true;
     attempt.session.terminate();
-    this.#end({ cause: 'no-way' });
+    this.#end({ cause: 'no-media-path' });
   }
 
   #refused(response) {

@@ -50,11 +50,13 @@ type part struct {
 	call.NopPart
 	call   *call.Call
 	server func() *webrtc.Server
+	waits  func() bool
 	offers *rate.Limiter
 
 	conn   *webrtc.Conn // nil before the first offer
 	serial int
 	answer string
+	joined bool // the member has conn
 
 	listens   bool // the page has sent a request
 	available bool
@@ -63,9 +65,10 @@ type part struct {
 	retryAt   time.Time
 }
 
-// Attach adds video to a call from the meeting page. server returns nil while the node has no video.
-func Attach(c *call.Call, server func() *webrtc.Server) {
-	c.Attach(&part{call: c, server: server, offers: rate.NewLimiter(rate.Every(offerInterval), offerBurst)})
+// Attach adds video to a call from the meeting page. server returns nil while the node has no video. While waits returns true,
+// the page may connect, but neither sees nor is seen.
+func Attach(c *call.Call, server func() *webrtc.Server, waits func() bool) {
+	c.Attach(&part{call: c, server: server, waits: waits, offers: rate.NewLimiter(rate.Every(offerInterval), offerBurst)})
 	member.Of(c).Options.Video = true
 }
 
@@ -81,6 +84,7 @@ func (p *part) Handle(e call.Event) bool {
 		p.checkAvailability()
 	case call.Tick:
 		p.checkAvailability()
+		p.join()
 		if !e.Now.Before(p.retryAt) {
 			p.retryAt = time.Time{}
 		}
@@ -138,9 +142,16 @@ func (p *part) connect(r request) {
 	} else {
 		p.conn.Close()
 	}
-	p.conn, p.serial, p.answer = conn, r.Serial, answer
+	p.conn, p.serial, p.answer, p.joined = conn, r.Serial, answer, false
 	p.changed.Store(true)
-	member.Of(c).SetVideo(conn.Peer)
+	p.join()
+}
+
+func (p *part) join() {
+	if p.conn != nil && !p.joined && !p.waits() {
+		p.joined = true
+		member.Of(p.call).SetVideo(p.conn.Peer)
+	}
 }
 
 // notify may be called by any goroutine.

@@ -15,6 +15,7 @@ import (
 	"github.com/hashicorp/go-hclog"
 	"github.com/jonboulle/clockwork"
 
+	"github.com/conclave-voice/conclave/callflow/browser/relay"
 	"github.com/conclave-voice/conclave/callflow/events"
 	"github.com/conclave-voice/conclave/callflow/focus/nodetls"
 	"github.com/conclave-voice/conclave/callflow/registrar"
@@ -77,6 +78,7 @@ func TestRPCWireFormat(t *testing.T) {
 	c.ShareLosses(nil)
 	c.KeepAddresses(serviceaddress.Config{})
 	c.CallUsage().Serve(nil)
+	relay.Site{Server: c.server}.Serve(nil)
 	new(coherence.Coordinator).Join(c.Coherence())
 	journalcopies.Serve(c.server, nil, nil)
 	c.Office().Replicator(nil, nil)

@@ -8,6 +8,7 @@ import (
 	"path/filepath"
 	"strings"
 
+	"github.com/conclave-voice/conclave/callflow/browser/relay"
 	"github.com/conclave-voice/conclave/callflow/browser/turn"
 	"github.com/conclave-voice/conclave/callflow/browser/weblink"
 	"github.com/conclave-voice/conclave/cluster/certs"
@@ -30,15 +31,38 @@ func (n *Node) linkKeys() (weblink.Keys, error) {
 	return func() [][]byte { return [][]byte{key} }, nil
 }
 
-// turn reads the TURN servers; nil if there are none.
+// turnServers returns those that pages are told of, or nil.
+func turnServers(n *Node) *turn.Servers {
+	if n.config.Calls.TURN == "" && n.checked.web.HTTPS != nil {
+		return &turn.Servers{Keys: turn.Keys(n.links)}
+	}
+	return n.checked.turn
+}
+
+// newRelay returns the TURN server of the HTTPS port, or nil.
+func newRelay(n *Node) *relay.Server {
+	if n.calls.TURN == nil || n.calls.TURN.Keys == nil {
+		return nil
+	}
+	c := relay.Config{Keys: n.calls.TURN.Keys, Ports: n.audio.Ports, Clock: n.clock, Logger: n.logger.Named("turn")}
+	if n.cluster != nil {
+		peers := n.cluster.Coherence()
+		site := relay.Site{View: peers.View, Client: peers.Client, Server: peers.Server}
+		site.Serve(n.audio.Ports)
+		c.Elsewhere = site.Find
+	}
+	return relay.New(c)
+}
+
+// turn reads the operator's TURN servers; nil if there are none.
 func (c Config) turn() (*turn.Servers, error) {
-	if c.Calls.TURN == "" {
+	if c.Calls.TURN == "" || c.Calls.TURN == "none" {
 		return nil, nil
 	}
 	servers := &turn.Servers{URLs: setting.List(c.Calls.TURN)}
 	for _, url := range servers.URLs {
 		if !strings.HasPrefix(url, "turn:") && !strings.HasPrefix(url, "turns:") || strings.Contains(url, "//") {
-			return nil, fmt.Errorf("--turn %q: write turn:HOST:PORT, turn:HOST:PORT?transport=tcp or turns:HOST:PORT", url)
+			return nil, fmt.Errorf("--turn %q: write turn:HOST:PORT, turn:HOST:PORT?transport=tcp, turns:HOST:PORT or none", url)
 		}
 	}
 	secret, err := os.ReadFile(c.Calls.TURNSecretFile)

@@ -46,6 +46,10 @@ func (n *Node) metrics() *prometheus.Registry {
 	gauge("setup_waiting", "New calls that wait because the node is busy.", func() float64 { return float64(n.intake.Stats().Waiting) })
 	counter("setup_delayed_total", "New calls that had to wait.", func() float64 { return float64(n.intake.Stats().Delayed) })
 	counter("setup_refused_total", "New calls refused with 503 for overload.", func() float64 { return float64(n.intake.Stats().Refused) })
+	if relay := n.web.Relay; relay != nil {
+		gauge("turn_connections", "Connections that carry browsers' media by the HTTPS port.",
+			func() float64 { return float64(relay.Connections()) })
+	}
 	n.storage.Metrics(gauge, counter)
 	n.charging.Metrics(gauge, counter)
 	n.audio.Metrics(gauge, counter)

@@ -238,5 +238,6 @@ func (n *Node) openWeb(context.Context) (err error) {
 	if err := n.opened(n.web, err); err != nil {
 		return err
 	}
+	n.web.Relay = newRelay(n)
 	return n.web.OpenCertificate(sqlstore.NewACME(n.storage.Store, n.run.Node), n.links, hostsOf(n.checked.sip))
 }

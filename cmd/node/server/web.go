@@ -32,6 +32,7 @@ func (n *Node) serveAPI(ctx context.Context) error {
 		Clock: n.clock, Logger: n.logger.Named("prejoin")})
 	join.ChatFiles{Files: n.calls.ChatFiles, Connections: n.web.Connections, Logger: n.logger.Named("chat")}.AddTo(ctx, mux)
 	mux.Handle("GET "+phone.Prefix, phone.Handler(n.config.Failover.StandbySockets()...))
+	mux.Handle(phone.VisitorTURNPattern, phone.VisitorTURN(n.calls.Browsers.VisitorTURN))
 	mux.Handle("GET /{$}", http.RedirectHandler(console.Prefix, http.StatusSeeOther))
 	if n.web.Monitoring == "" {
 		n.monitor(mux)

@@ -99,7 +99,8 @@ func keys(c *server.Config, l *Log) []key {
 		{sectionNetwork, "trusted-proxies", &c.Web.TrustedProxies, "`NETWORK,...` or addresses of reverse proxies in front of http. " +
 			"Their X-Forwarded-For and X-Forwarded-Proto give a client's address and scheme. Empty: these headers are not believed"},
 		{sectionNetwork, "turn", &c.Calls.TURN,
-			"`URL,...` of TURN servers for browsers whose networks block UDP, such as turns:turn.example:443. Empty: none"},
+			"`URL,...` of TURN servers for browsers whose networks block UDP, such as turns:turn.example:443, or none. " +
+				"Empty: the node's own, on its HTTPS port"},
 		{sectionNetwork, "turn-secret-file", &c.Calls.TURNSecretFile,
 			"`FILE` with the TURN servers' shared secret: static-auth-secret in coturn"},
 		{sectionNetwork, "monitoring", &c.Web.Monitoring, "`HOST:PORT` for health checks and metrics only (/healthz, /readyz, /metrics), " +

@@ -14,6 +14,7 @@ import (
 	"github.com/conclave-voice/conclave/api/acmecert"
 	"github.com/conclave-voice/conclave/api/controlsocket"
 	"github.com/conclave-voice/conclave/api/httpserver"
+	"github.com/conclave-voice/conclave/callflow/browser/relay"
 	"github.com/conclave-voice/conclave/cmd/node/component"
 	"github.com/conclave-voice/conclave/cmd/node/setting"
 )
@@ -24,6 +25,7 @@ type System struct {
 	ACME        *acmecert.Manager // nil without a domain
 	Sockets     *controlsocket.Server
 	Connections *httpserver.Connections
+	Relay       *relay.Server // shares the HTTPS port, if it is set before Serve
 
 	api, monitoring, profiles net.Listener // the last two may be nil
 	clock                     clockwork.Clock
@@ -70,6 +72,9 @@ func (s *System) Serve(ctx context.Context, routes http.Handler) error {
 	server := httpserver.Server{Handler: routes, Connections: s.Connections, Proxies: s.Proxies, Logger: s.logger}
 	if s.HTTPS != nil {
 		server.TLS = s.tlsConfig()
+	}
+	if s.Relay != nil {
+		server.TURN = s.Relay.Serve
 	}
 	return server.Run(ctx, s.api)
 }

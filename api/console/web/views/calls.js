@@ -29,7 +29,7 @@ export const draw = (data, what, text) => {
 const outcomes = [['', 'Any'], ['failed', 'Failed'], ['in-progress', 'In progress'], ['refused', 'Refused'], ['busy', 'Busy'], ['no-answer', 'No answer'], ['bad-code', 'Wrong codes'],
   ['no-input', 'No code'], ['limit', 'Full or locked'], ['no-funds', 'No funds'], ['outage', 'Database outage'],
   ['blocked', 'Account blocked'], ['time-limit', 'Time limit'],
-  ['lost', 'Lost'], ['peer-lost', 'Other party lost'], ['media-timeout', 'No audio'],
+  ['lost', 'Lost'], ['peer-lost', 'Other party lost'], ['media-timeout', 'No audio'], ['no-media-path', 'Audio blocked'],
   ['node-failure', 'Node failed'], ['error', 'Error'], ['hangup', 'Hung up'],
   ['4xx', 'SIP 4xx'], ['5xx', 'SIP 5xx']];
 

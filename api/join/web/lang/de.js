@@ -253,7 +253,7 @@ export default {
   'refusal.unavailable': 'Der Konferenzdienst ist nicht verfügbar. Versuchen Sie es gleich noch einmal.',
 
   'ending.unreachable': 'Der Konferenzdienst ist nicht erreichbar. Prüfen Sie Ihre Verbindung.',
-  'ending.no-way': 'Ihr Netz blockiert den Ton. Wechseln Sie das Netz, oder nehmen Sie per Telefon teil.',
+  'ending.no-media-path': 'Ihr Netz blockiert den Ton. Wechseln Sie das Netz, oder nehmen Sie per Telefon teil.',
   'ending.lost': 'Die Verbindung war zu lange unterbrochen.',
   'ending.seat-expired': 'Ihr vorheriger Anruf ist beendet. Sie können erneut teilnehmen.',
   'ending.media-timeout': 'Die Tonverbindung war zu lange unterbrochen.',

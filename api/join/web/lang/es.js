@@ -253,7 +253,7 @@ export default {
   'refusal.unavailable': 'El servicio no está disponible. Inténtalo de nuevo en un momento.',
 
   'ending.unreachable': 'No se puede contactar con el servicio. Revisa tu conexión e inténtalo de nuevo.',
-  'ending.no-way': 'Tu red bloquea el audio. Prueba con otra red o únete por teléfono.',
+  'ending.no-media-path': 'Tu red bloquea el audio. Prueba con otra red o únete por teléfono.',
   'ending.lost': 'La conexión se perdió durante demasiado tiempo.',
   'ending.seat-expired': 'Tu llamada anterior ha terminado. Puedes volver a unirte.',
   'ending.media-timeout': 'La conexión de audio se perdió durante demasiado tiempo.',

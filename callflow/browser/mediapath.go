@@ -1,0 +1,70 @@
+package browser
+
+import (
+	"time"
+
+	"github.com/conclave-voice/conclave/callflow/call"
+	"github.com/conclave-voice/conclave/media/session"
+	"github.com/conclave-voice/conclave/store"
+)
+
+// A browser's call is free if its media never got through. That is no way to free calls: the node alone decides it, such a call
+// gets no video, chat or captions either, and it is short. Calls that it has caused, as to a carrier, have their own stays.
+
+// pathTimeout is how long after the answer a call may lack a media path. The pages give up earlier.
+const pathTimeout = 30 * time.Second
+
+// pathWatch is the call.Part that waits for the first media path.
+type pathWatch struct {
+	call.NopPart
+	call  *call.Call
+	found bool
+	saved bool // a checkpoint says that there is none
+}
+
+// WatchMediaPath is for each inbound call by WebSocket.
+func WatchMediaPath(c *call.Call) { c.Attach(&pathWatch{call: c}) }
+
+// lacksPath reports whether no audio can have passed yet.
+func lacksPath(c *call.Call) bool {
+	w, watched := call.Find[*pathWatch](c)
+	return watched && w.lacks()
+}
+
+func (w *pathWatch) lacks() bool {
+	if media := w.call.Leg.Media(); !w.found && media != nil {
+		w.found = session.HadPath(media)
+	}
+	return !w.found
+}
+
+func (w *pathWatch) Save() any {
+	w.saved = w.lacks()
+	if !w.saved {
+		return nil
+	}
+	return Saved{NoMediaPath: true}
+}
+
+func (w *pathWatch) Handle(e call.Event) bool {
+	c := w.call
+	if !c.Answered() {
+		return false
+	}
+	switch e := e.(type) {
+	case call.Tick:
+		if w.lacks() && e.Now.Sub(c.AnsweredAt()) > pathTimeout {
+			c.Step("media", call.Failed, "no media path: the browser's network may block UDP and TURN")
+			c.Release(store.CauseNoMediaPath)
+		} else if w.found && w.saved {
+			w.saved = false
+			c.Failover.Save()
+		}
+	case *call.Ending:
+		e.Free = w.lacks()
+		if e.Free && (e.Cause == store.CauseHangup || e.Cause == store.CauseLost || e.Cause == store.CauseMediaTimeout) {
+			e.Cause = store.CauseNoMediaPath
+		}
+	}
+	return false
+}

@@ -1,0 +1,12 @@
+// Package relay is the TURN server (RFC 8656) on a node's HTTPS port, for browsers whose networks allow nothing else.
+//
+//	browser ══ TCP or TLS ══► any node of the site ── UDP ──► a media port of the node that has the call
+//
+// The media ports take it for one more UDP peer, and SRTP stays encrypted. It is no general relay: it reaches only the media ports
+// of its site, and passes nothing but ICE checks until a port has answered one, which takes the ICE password of a running call.
+//
+//	server.go   the limits, and a pion/turn server for each connection
+//	client.go   a connection: its framing, credentials and lifetime
+//	socket.go   its UDP socket, and what may pass
+//	site.go     finds the media port behind an ICE candidate
+package relay
