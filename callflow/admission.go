@@ -73,10 +73,10 @@ func (e *Engine) admit(ctx context.Context, c *call.Call, in *signaling.Invite) 
 	}
 	if _, replacing := in.Replaces(); browser.IsPage(in) && !replacing {
 		c.Party.Guesser = e.guesserOf(c, in, false)
-		return e.browsers.Admit(ctx, c, in)
+		return e.Browsers.Admit(ctx, c, in)
 	} else if browser.IsVisitor(in) && !replacing {
 		c.Party.Guesser = e.guesserOf(c, in, false)
-		return e.browsers.AdmitVisitor(ctx, c, in)
+		return e.Browsers.AdmitVisitor(ctx, c, in)
 	}
 	fromTrusted := screening.FromTrusted(rules, caller)
 	if action == store.RuleDigest {

@@ -49,6 +49,7 @@ type Engine struct {
 	Transfers *transfer.Service
 	Registrar *registrar.Service
 	Limits    *concurrency.Counter
+	Browsers  *browser.Service
 	Sockets   browser.Sockets
 	ChatFiles *chatfiles.Service
 	// Rosters is the conference event package.
@@ -58,7 +59,6 @@ type Engine struct {
 
 	admission Admission
 	blocks    call.Blocks
-	browsers  *browser.Service
 	hairpins  *hairpin.Service
 	video     phonevideo.Service
 	restorers []restorer
@@ -125,18 +125,18 @@ func New(c Config) *Engine {
 	files := c.ChatFiles
 	files.Keys, files.Running, files.Clock, files.Logger = c.Admission.LinkKeys, e.Focus.Running, c.Clock, c.Logger
 	e.ChatFiles = chatfiles.New(files)
-	e.browsers = browser.New(e.Node, browser.Config{
+	e.Browsers = browser.New(e.Node, browser.Config{
 		Codes: e.Codes, Directory: e.Directory, LinkKeys: c.Admission.LinkKeys, TURN: c.TURN, Focus: e.Focus, Calls: e,
 		Dialer: e.Dialer, Limits: e.Limits, Video: c.BrowserVideo, Captions: c.Captions, StandbySockets: c.Cluster.StandbySockets,
 		Files: e.ChatFiles,
 	})
-	e.restorers = []restorer{e.Members, e.Registrar, e.browsers, &e.Sockets, e.hairpins, e.Transfers, e.Limits, e.video}
+	e.restorers = []restorer{e.Members, e.Registrar, e.Browsers, &e.Sockets, e.hairpins, e.Transfers, e.Limits, e.video}
 	return e
 }
 
 // RunChatFiles keeps the files of this node's meetings until ctx is done. Stop it after Run.
 func (e *Engine) RunChatFiles(ctx context.Context) error {
-	return e.ChatFiles.Run(ctx, e.browsers.Files)
+	return e.ChatFiles.Run(ctx, e.Browsers.Files)
 }
 
 // Run does the periodic work until ctx is done. Then it ends or hands over the remaining calls, and waits for them. No INVITE may
@@ -171,7 +171,7 @@ func (e *Engine) poll(ctx context.Context) {
 // ServeInvite handles a new call until it is answered or has early media.
 func (e *Engine) ServeInvite(ctx context.Context, in *signaling.Invite) {
 	switch {
-	case e.Focus.ServeInvite(ctx, in) || e.browsers.ServeReconnect(ctx, in): // these belong to running calls
+	case e.Focus.ServeInvite(ctx, in) || e.Browsers.ServeReconnect(ctx, in): // these belong to running calls
 	case in.Flow().Internal() || e.admission.Intake.Admit(ctx, func() string { return e.senderOf(ctx, in) }):
 		e.serveCall(ctx, in)
 	default:
