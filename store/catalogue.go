@@ -261,6 +261,7 @@ type APIToken struct {
 	// PersonID is the signed-in person, if the token is a session.
 	PersonID PersonID
 	Device   string // the session's user agent and address
+	UserKey  string // of an employee's session; see Employment
 }
 
 // Page bounds a listing. Listings are ordered by id, hence by creation time.

@@ -1,6 +1,10 @@
 package store
 
-import "strings"
+import (
+	"strings"
+
+	"github.com/conclave-voice/conclave/store/telephone"
+)
 
 // RecordUser is the SIP user on whose behalf a call was made or taken, as it was then. It is always a user of the paying customer. The
 // zero value means none. Its JSON is the format between nodes.
@@ -25,6 +29,9 @@ func (s Service) isCall() bool { return s != ServiceConferencing && !s.Extra() }
 
 // PartiesOf describes who has called whom, or in which room, as far as a record still says so. It continues Service.Reason.
 func PartiesOf(x XDR) string {
+	if x.Service == ServiceOutgoing {
+		x.Caller, x.Called = withPlus(x.Caller), withPlus(x.Called)
+	}
 	parts := [][2]string{{"of", x.Caller}, {"in", x.RoomName}}
 	if x.Service.isCall() {
 		parts = [][2]string{{"from", x.Caller}, {"to", x.Called}}
@@ -36,4 +43,12 @@ func PartiesOf(x XDR) string {
 		}
 	}
 	return strings.Join(words, " ")
+}
+
+// withPlus writes the key of an international number as callers' numbers are written. Any other party stays as it is.
+func withPlus(party string) string {
+	if written := (telephone.Country{}).Stored(party).String(); written == "+"+party {
+		return written
+	}
+	return party
 }

@@ -35,6 +35,7 @@ type Draft interface {
 	ChooseCodes(ctx context.Context, s Scope, r Room, at time.Time) error
 	CreateRoom(ctx context.Context, r Room, codeDigits int) (Room, error)
 	UpdateRoom(ctx context.Context, s Scope, r Room) (Room, error)
+	RoomOwners
 
 	AccessNumber(ctx context.Context, s Scope, id AccessNumberID) (AccessNumber, error)
 	AccessNumberByNumber(ctx context.Context, number string) (AccessNumber, error)

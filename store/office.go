@@ -37,6 +37,8 @@ type UserSearch struct {
 	Realm    string
 	// Text is a part of the user name, the display name or the extension. The case of ASCII letters does not matter.
 	Text string
+	// Key, unless it is empty, selects the user with this SIPUser.Key.
+	Key string
 	// Limit is as in Page.
 	Limit int
 }

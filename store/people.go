@@ -25,8 +25,8 @@ type People interface {
 	PersonByIdentity(ctx context.Context, id Identity) (Person, error)
 	ListPeople(ctx context.Context, s Scope, p Page) ([]Person, error)
 	// EditPerson changes a person in one transaction. change gets the current value, maybe several times; its error aborts the edit. A new
-	// role, customer, password or identity ends all the person's sessions except keep. A new role, customer or e-mail address revokes its
-	// link. ErrConflict: as for CreatePerson, or the identity is taken.
+	// role, customer, SIP user, password or identity ends all the person's sessions except keep. A new role, customer or e-mail address
+	// revokes its link. ErrConflict: as for CreatePerson, or the identity is taken.
 	EditPerson(ctx context.Context, s Scope, id PersonID, change func(*Person) error, keep TokenID) (Person, error)
 	// DeletePerson removes a person, and ends its sessions.
 	DeletePerson(ctx context.Context, s Scope, id PersonID) error
@@ -57,6 +57,7 @@ type Person struct {
 	CustomerID CustomerID // empty for TokenOperator
 	Password   string     // its hash; empty: no sign-in by password
 	CreatedAt  time.Time
+	Employment
 
 	// Link is the hash of the secret in a link by which the person can choose a password, once and before LinkEnds.
 	// Empty: there is none.
@@ -90,7 +91,7 @@ func (p Person) Validate() error {
 	if err == nil && (email != p.Email || name != "") {
 		err = invalid("e-mail address", p.Email, "it must be normalized by CleanEmail")
 	}
-	return first(err, identified("id of a person", p.ID), clean("name of a person", p.Name), belongs("person", p.Role, p.CustomerID), p.Identity.validate())
+	return first(err, identified("id of a person", p.ID), clean("name of a person", p.Name), p.validateRole(), p.Identity.validate())
 }
 
 // maxEmail is how long an address can be (RFC 5321, section 4.5.3.1.3).

@@ -83,6 +83,15 @@ type Room struct {
 	UpdatedAt time.Time `json:"UpdatedAt"`
 }
 
+// NoNumber is what users call the code space of rooms that no access number leads to.
+const NoNumber = "none"
+
+// NumberlessSpace returns that code space. Each customer has its own, so that wrong codes do not count against others.
+func NumberlessSpace(c CustomerID) string { return NoNumber + ":" + string(c) }
+
+// Numberless reports whether the room is in its customer's NumberlessSpace.
+func (r Room) Numberless() bool { return r.CodeSpace == NumberlessSpace(r.CustomerID) }
+
 // The default and the highest value of Room.MaxVideoSenders.
 const (
 	DefaultVideoSenders = 25

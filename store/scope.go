@@ -10,7 +10,7 @@ type Scope struct {
 	// CustomerID is the customer whose objects the scope has. In a reseller's scope it is a value that no customer has, so that code
 	// which ignores Customers finds nothing, and quotas by customer give the reseller a share of its own.
 	CustomerID CustomerID `json:"CustomerID"`
-	// AccountID narrows the scope to one account of the customer. Objects that belong to no account are then not found.
+	// AccountID narrows the scope to one account of the customer. Objects that belong to no account are then not found. See also OwnerScope.
 	AccountID AccountID `json:"AccountID,omitempty"`
 	// Customers are those of a reseller.
 	Customers CustomerSet `json:"Customers,omitempty"`
@@ -68,6 +68,9 @@ func (t APIToken) Scope() Scope {
 	if t.Role == TokenReseller {
 		return Scope{CustomerID: CustomerID("reseller:" + t.ID), Customers: t.Customers}
 	}
+	if t.Role.IsEmployee() {
+		return OwnerScope(t.CustomerID, t.PersonID)
+	}
 	return Scope{CustomerID: t.CustomerID, AccountID: t.AccountID}
 }
 
@@ -86,7 +89,7 @@ func (t APIToken) validateScope() error {
 		return t.Ceiling.Validate()
 	case !t.Ceiling.IsZero():
 		return invalid("role of a token", t.Role, "only a reseller's token has a ceiling")
-	case t.Role == TokenAccount:
+	case t.Role == TokenAccount, t.Role.IsEmployee() && t.PersonID != "":
 		return belongs("token", TokenCustomer, t.CustomerID)
 	}
 	return belongs("token", t.Role, t.CustomerID)

@@ -195,7 +195,7 @@ type Rooms interface {
 	RoomsNamed(ctx context.Context, s Scope, name string, p Page) ([]Room, error)
 	// UpdateRoom replaces the room whose Version is r.Version, codes included,
 	// and returns it with the next version; ErrVersion if it has another.
-	// CustomerID, AccountID, CodeSpace and CreatedAt are not changed. An empty code is filled
+	// CustomerID, AccountID and CreatedAt are not changed, and CodeSpace only if the room is Numberless. An empty code is filled
 	// with a random one, of 6 digits or as many as the room had.
 	UpdateRoom(ctx context.Context, s Scope, r Room) (Room, error)
 	// DeleteRoom removes the room and frees its codes and numbers; its past conferences,

@@ -34,6 +34,7 @@ type Reads interface {
 	AccountByName(ctx context.Context, s store.Scope, name string) (store.Account, error)
 	RoomByCode(ctx context.Context, codeSpace, code string) (store.CodeMatch, error)
 	Room(ctx context.Context, s store.Scope, id store.RoomID) (store.Room, error)
+	ListRooms(ctx context.Context, s store.Scope, p store.Page) ([]store.Room, error)
 	Account(ctx context.Context, s store.Scope, id store.AccountID) (store.Account, error)
 	RateFor(ctx context.Context, a store.Account, s store.Service, number string, at time.Time) (store.Rate, error)
 	CallSpending(ctx context.Context, id store.AccountID) (money.Amount, error)
@@ -205,6 +206,12 @@ func (r *Reader) RoomByCode(ctx context.Context, codeSpace, code string) (store.
 
 func (r *Reader) Room(ctx context.Context, sc store.Scope, id store.RoomID) (store.Room, error) {
 	return read(ctx, r, rooms, func(ctx context.Context, s Reads) (store.Room, error) { return s.Room(ctx, sc, id) })
+}
+
+func (r *Reader) ListRooms(ctx context.Context, sc store.Scope, p store.Page) ([]store.Room, error) {
+	return read(ctx, r, anyOf[[]store.Room]("room"), func(ctx context.Context, s Reads) ([]store.Room, error) {
+		return s.ListRooms(ctx, sc, p)
+	})
 }
 
 func (r *Reader) Account(ctx context.Context, sc store.Scope, id store.AccountID) (store.Account, error) {

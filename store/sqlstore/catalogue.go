@@ -266,13 +266,17 @@ func (s *Store) DeleteSIPUser(ctx context.Context, realm, username string) error
 	return s.draftOne(ctx, fmt.Sprintf("remove SIP user %q", username), func(d *draft) error { return d.deleteSIPUser(ctx, realm, username) })
 }
 
-const tokenColumns = "id, name, hash, role, customer_id, created_at, expires_at, person_id, device, account_id, customers, ceiling"
+const tokenColumns = "id, name, hash, role, customer_id, created_at, expires_at, person_id, device, account_id, customers, ceiling, " +
+	"employee_role, user_key"
 
 func scanToken(r scanner) (t store.APIToken, err error) {
 	var customer sql.NullString
+	var employee store.TokenRole
 	err = r.Scan(&t.ID, &t.Name, &t.Hash, &t.Role, &customer, instant{&t.CreatedAt}, instant{&t.ExpiresAt}, &t.PersonID, &t.Device,
-		&t.AccountID, &t.Customers, asJSON{&t.Ceiling})
+		&t.AccountID, &t.Customers, asJSON{&t.Ceiling}, &employee, &t.UserKey)
 	switch t.CustomerID = store.CustomerID(customer.String); {
+	case employee != "":
+		t.Role = employee
 	case t.AccountID != "":
 		t.Role = store.TokenAccount
 	case t.Customers != "":
@@ -290,16 +294,20 @@ func (s *Store) CreateToken(ctx context.Context, t store.APIToken) error {
 
 func tokenValues(t store.APIToken) []any {
 	role, customer := storedRole(t)
+	var employee store.TokenRole
+	if t.Role.IsEmployee() {
+		employee = t.Role
+	}
 	return []any{t.ID, t.Name, t.Hash, role, optional(customer), micros(t.CreatedAt), micros(t.ExpiresAt), t.PersonID, t.Device,
-		t.AccountID, t.Customers, ceilingOf(t)}
+		t.AccountID, t.Customers, ceilingOf(t), employee, t.UserKey}
 }
 
 func ceilingOf(t store.APIToken) any { return field{target: asJSON{&t.Ceiling}}.argument() }
 
-// storedRole returns a token's role and customer as the table's checks allow them, which know neither accounts nor resellers.
+// storedRole returns a token's role and customer as the table's checks allow them, which know no accounts, resellers or employees.
 func storedRole(t store.APIToken) (store.TokenRole, store.CustomerID) {
 	switch t.Role {
-	case store.TokenAccount:
+	case store.TokenAccount, store.TokenMember, store.TokenReceptionist:
 		return store.TokenReadOnly, t.CustomerID
 	case store.TokenReseller:
 		return store.TokenReadOnly, t.Customers.IDs()[0]

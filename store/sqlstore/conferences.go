@@ -77,28 +77,28 @@ func (s *Store) CloseConference(ctx context.Context, id store.ConferenceID, at t
 
 func (s *Store) Conference(ctx context.Context, sc store.Scope, id store.ConferenceID) (store.Conference, error) {
 	var w where
-	w.and("id = ?", id).accountScope(sc, ofAccount)
+	w.and("id = ?", id).roomScope(sc, "room_id", ofAccount)
 	return find(ctx, s, "conference "+string(id), scanConference, "SELECT "+conferenceColumns+" FROM conference"+w.text(), w.args...)
 }
 
 func (s *Store) ListConferences(ctx context.Context, sc store.Scope, room store.RoomID, ended bool, p store.Page) ([]store.Conference, error) {
 	var w where
-	if room == "" {
-		w.accountScope(sc, ofAccount)
-	} else { // which is of one customer: see narrowest
-		w.and("room_id = ?", room)
+	scoped := room == "" || sc.Owner() != "" // a room is of one customer: see narrowest
+	if scoped {
+		w.roomScope(sc, "room_id", ofAccount)
 	}
+	named(&w, "room_id", room)
 	if !ended {
 		w.is("ended_at = 0")
 	}
 	w.search(p.Search, sc, "conference", inRoomName)
 	found, err := list(ctx, s, "list conferences", scanConference, conferenceColumns, "conference", w, p)
-	return slices.DeleteFunc(found, func(c store.Conference) bool { return !sc.Covers(c.CustomerID, c.AccountID) }), err
+	return slices.DeleteFunc(found, func(c store.Conference) bool { return !scoped && !sc.Covers(c.CustomerID, c.AccountID) }), err
 }
 
 func (s *Store) ConferencesNamed(ctx context.Context, sc store.Scope, room string, p store.Page) ([]store.Conference, error) {
 	var w where
-	w.is("ended_at = 0").accountScope(sc, ofAccount)
+	w.is("ended_at = 0").roomScope(sc, "room_id", ofAccount)
 	w.search(p.Search, sc, "conference", inRoomName)
 	return listNamed(ctx, s, fmt.Sprintf("conferences of rooms called %q", room), scanConference, conferenceColumns, "conference", w, "room_name", room, p)
 }

@@ -73,6 +73,7 @@ var parts = []part{
 	{sipUsers, "sip_user", userColumns, []string{"username"}},
 	{rooms, "room", roomColumns, []string{"id"}},
 	{rooms, "room_code", "code_space, code, room_id, host", []string{"room_id"}},
+	{rooms, roomOwners, ownerColumns, []string{"room_id"}},
 	{applications, "application", applicationColumns, []string{"id"}},
 	{accessNumbers, "access_number", numberColumns, []string{"id"}},
 	{offices, "office", officeColumns, []string{"customer_id"}},

@@ -26,6 +26,7 @@ type draft struct {
 	*customerDraft
 	*accountDraft
 	*roomDraft
+	*ownerDraft
 	*numberDraft
 	*userDraft
 	codes    *codeDraft
@@ -71,7 +72,7 @@ func newDraft(s *Store) *draft {
 	d := &draft{store: s, memo: &memo{results: map[string]any{}}}
 	d.unchanged = &Store{dialect: s.dialect, logger: s.logger, memo: d.memo}
 	d.customerDraft, d.accountDraft, d.roomDraft = newCustomerDraft(d), newAccountDraft(d), newRoomDraft(d)
-	d.numberDraft, d.codes = newNumberDraft(d), newCodeDraft(d)
+	d.numberDraft, d.codes, d.ownerDraft = newNumberDraft(d), newCodeDraft(d), newOwnerDraft(d)
 	d.userDraft = newUserDraft(d) // it indexes the numbers and accounts
 	d.tariffs = newTable(d, tariffs, tariffColumns, scanTariff, "id", func(t store.Tariff) key { return keyOf(t.ID) })
 	d.products = newTable(d, products, productColumns, scanProduct, "id", func(p store.Product) key { return keyOf(p.ID) })

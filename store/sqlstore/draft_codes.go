@@ -79,7 +79,7 @@ func (c *codeDraft) fill(r *store.Room, digits int) (err error) {
 // assign makes the codes of a room lead to it, and frees those that it had before.
 func (c *codeDraft) assign(old, r store.Room) {
 	for _, named := range namedCodes(old) {
-		c.rows.set(key{r.CodeSpace, named.code}, nil)
+		c.rows.set(key{old.CodeSpace, named.code}, nil)
 	}
 	for _, named := range namedCodes(r) {
 		c.rows.put(roomCode{r.CodeSpace, named.code, r.ID, named.host, r.CustomerID})

@@ -27,7 +27,7 @@ func newRoomDraft(d *draft) *roomDraft {
 
 func (p *roomDraft) Room(_ context.Context, sc store.Scope, id store.RoomID) (store.Room, error) {
 	r, found := p.rooms.get(keyOf(id))
-	if !found || !visible(sc, r.CustomerID) {
+	if !found || !p.d.seesRoom(sc, r) {
 		return store.Room{}, failed(store.ErrNotFound, "room %s", id)
 	}
 	return r, nil
@@ -113,11 +113,14 @@ const randomDigits = 6
 
 func (p *roomDraft) update(ctx context.Context, sc store.Scope, r store.Room) (store.Room, error) {
 	old, found := p.rooms.get(keyOf(r.ID))
-	if !found || !visible(sc, old.CustomerID) {
+	if !found || !p.d.seesRoom(sc, old) {
 		return store.Room{}, store.ErrNotFound
 	}
 	read := r.Version
-	r.CustomerID, r.AccountID, r.CodeSpace, r.CreatedAt = old.CustomerID, old.AccountID, old.CodeSpace, old.CreatedAt
+	r.CustomerID, r.AccountID, r.CreatedAt = old.CustomerID, old.AccountID, old.CreatedAt
+	if !old.Numberless() {
+		r.CodeSpace = old.CodeSpace
+	}
 	r.UpdatedAt, r.Version = kept(r.UpdatedAt), read+1
 	digits := max(randomDigits, len(old.HostCode), len(old.GuestCode))
 	if err := r.ValidateNew(digits); err != nil {
@@ -131,7 +134,7 @@ func (p *roomDraft) update(ctx context.Context, sc store.Scope, r store.Room) (s
 			return r, err
 		}
 	}
-	if old.HostCode != r.HostCode || old.GuestCode != r.GuestCode {
+	if old.HostCode != r.HostCode || old.GuestCode != r.GuestCode || old.CodeSpace != r.CodeSpace {
 		p.d.codes.held(old)
 		if err := p.d.codes.fill(&r, digits); err != nil {
 			return r, err

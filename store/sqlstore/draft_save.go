@@ -113,6 +113,8 @@ func (d *draft) plan() (*pipeline, error) {
 	d.codes.rows.write(p)
 	d.rooms.write(p)
 	d.codes.rows.remove(p)
+	d.owners.write(p)
+	d.owners.remove(p)
 	d.numbers.write(p)
 	d.numbers.remove(p)
 	d.users.write(p)

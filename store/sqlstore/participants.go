@@ -29,13 +29,13 @@ func scanPlainParticipant(r scanner) (store.Participant, error) { return scanPar
 
 func (s *Store) Participant(ctx context.Context, sc store.Scope, id store.ParticipantID) (store.Participant, error) {
 	var w where
-	w.and("id = ?", id).accountScope(sc, ofConferenceOwner)
+	w.and("id = ?", id).roomScope(sc, "room_id", ofConferenceOwner)
 	return find(ctx, s, "participant "+string(id), scanPlainParticipant, "SELECT "+participantColumns+" FROM participant"+w.text(), w.args...)
 }
 
 func (s *Store) ListParticipants(ctx context.Context, sc store.Scope, conference store.ConferenceID, left bool, p store.Page) ([]store.Participant, error) {
 	var w where
-	w.accountScope(sc, ofConferenceOwner)
+	w.roomScope(sc, "room_id", ofConferenceOwner)
 	named(&w, "conference_id", conference)
 	if !left {
 		w.is("left_at = 0")

@@ -1,6 +1,7 @@
 package sqlstore
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -12,17 +13,32 @@ import (
 )
 
 const personColumns = "id, name, email, role, customer_id, password, created_at, link, link_ends, " +
-	"authenticator, last_code, recovery_codes, issuer, subject, shared_email"
+	"authenticator, last_code, recovery_codes, issuer, subject, shared_email, employee_role, employee_name, account_id, user_key"
 
 func scanPerson(r scanner) (p store.Person, err error) {
 	var shared string
-	err = r.Scan(&p.ID, &p.Name, &p.Email, &p.Role, reference[store.CustomerID]{&p.CustomerID}, &p.Password, instant{&p.CreatedAt},
+	var t storedTitle
+	err = r.Scan(&p.ID, &t.name, &p.Email, &t.role, reference[store.CustomerID]{&p.CustomerID}, &p.Password, instant{&p.CreatedAt},
 		&p.Link, instant{&p.LinkEnds}, &p.Authenticator, &p.LastCode, words{&p.RecoveryCodes},
-		&p.Identity.Issuer, &p.Identity.Subject, &shared)
+		&p.Identity.Issuer, &p.Identity.Subject, &shared, &t.employeeRole, &t.employeeName, &p.AccountID, &p.UserKey)
+	p.Name, p.Role = cmp.Or(t.name, t.employeeName), cmp.Or(t.employeeRole, t.role)
 	if shared != "" && p.Email == placeholderEmail(p.ID) {
 		p.Email = shared
 	}
 	return p, err
+}
+
+// storedTitle is a person's name and role in the table. 00065_employees.sql says why an employee's have columns of their own.
+type storedTitle struct {
+	name, employeeName string
+	role, employeeRole store.TokenRole
+}
+
+func titleOf(p store.Person) storedTitle {
+	if p.Role.IsEmployee() {
+		return storedTitle{role: store.TokenReadOnly, employeeRole: p.Role, employeeName: p.Name}
+	}
+	return storedTitle{role: p.Role, name: p.Name}
 }
 
 // placeholderDomain is in the unique column email of a person whose address is in shared_email.
@@ -65,10 +81,14 @@ func (s *Store) CreatePerson(ctx context.Context, p store.Person) error {
 		if err != nil {
 			return err
 		}
+		if err := requireExisting(ctx, q, accounts, p.AccountID); err != nil {
+			return err
+		}
+		t := titleOf(p)
 		n, err := insert(ctx, q, "person", personColumns, "ON CONFLICT (id) DO NOTHING",
-			p.ID, p.Name, email, p.Role, optional(p.CustomerID), p.Password, micros(p.CreatedAt),
+			p.ID, t.name, email, t.role, optional(p.CustomerID), p.Password, micros(p.CreatedAt),
 			p.Link, micros(p.LinkEnds), p.Authenticator, p.LastCode, strings.Join(p.RecoveryCodes, ","),
-			p.Identity.Issuer, p.Identity.Subject, shared)
+			p.Identity.Issuer, p.Identity.Subject, shared, t.employeeRole, t.employeeName, p.AccountID, p.UserKey)
 		if err != nil || n == 0 {
 			return s.taken(err, emailTaken)
 		}
@@ -115,7 +135,7 @@ func (s *Store) ListPeople(ctx context.Context, sc store.Scope, p store.Page) ([
 	var w where
 	w.scope(sc, "customer_id")
 	const email = "CASE WHEN email = id || '" + placeholderDomain + "' THEN shared_email ELSE email END"
-	w.search(p.Search, sc, "person", searched{texts: []string{"name", email}, owner: customers})
+	w.search(p.Search, sc, "person", searched{texts: []string{"name", "employee_name", email}, owner: customers})
 	return list(ctx, s, "list people", scanPerson, personColumns, "person", w, p)
 }
 
@@ -144,12 +164,18 @@ func (s *Store) EditPerson(ctx context.Context, sc store.Scope, id store.PersonI
 		if another && p.Link == old.Link && !fault.Planted(fault.LinkOutlives) {
 			p.Link = ""
 		}
+		if p.AccountID != old.AccountID {
+			if err := requireExisting(ctx, q, accounts, p.AccountID); err != nil {
+				return err
+			}
+		}
+		t := titleOf(p)
 		if _, err := q.ExecContext(ctx, `UPDATE person SET name = $1, role = $2, customer_id = $3, password = $4,
-			link = $5, link_ends = $6, authenticator = $7, last_code = $8, recovery_codes = $9, issuer = $10, subject = $11
-			WHERE id = $12`,
-			p.Name, p.Role, optional(p.CustomerID), p.Password,
+			link = $5, link_ends = $6, authenticator = $7, last_code = $8, recovery_codes = $9, issuer = $10, subject = $11,
+			employee_role = $12, employee_name = $13, account_id = $14, user_key = $15 WHERE id = $16`,
+			t.name, t.role, optional(p.CustomerID), p.Password,
 			p.Link, micros(p.LinkEnds), p.Authenticator, p.LastCode, strings.Join(p.RecoveryCodes, ","),
-			p.Identity.Issuer, p.Identity.Subject, id); err != nil {
+			p.Identity.Issuer, p.Identity.Subject, t.employeeRole, t.employeeName, p.AccountID, p.UserKey, id); err != nil {
 			return s.taken(err, "the identity at the provider")
 		}
 		if err := auditChange(ctx, q, old, p); err != nil {
@@ -180,7 +206,7 @@ func moveEmail(ctx context.Context, q querier, old, p store.Person) error {
 
 // sameRights reports whether the permissions and credentials, on which sessions depend, are equal.
 func sameRights(a, b store.Person) bool {
-	return a.Role == b.Role && a.CustomerID == b.CustomerID && a.Password == b.Password && a.Identity == b.Identity
+	return a.Role == b.Role && a.CustomerID == b.CustomerID && a.Password == b.Password && a.Identity == b.Identity && a.UserKey == b.UserKey
 }
 
 // renameSessions attributes future actions to the person's current name.

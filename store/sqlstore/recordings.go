@@ -34,7 +34,7 @@ func (s *Store) PutRecording(ctx context.Context, r store.Recording) error {
 
 // existingRecording selects a recording that has not been removed.
 func existingRecording(sc store.Scope, id store.RecordingID) *where {
-	return new(where).and("id = ?", id).and("removed_at = ?", 0).accountScope(sc, ofConferenceOwner)
+	return new(where).and("id = ?", id).and("removed_at = ?", 0).roomScope(sc, "room_id", ofConferenceOwner)
 }
 
 func (s *Store) Recording(ctx context.Context, sc store.Scope, id store.RecordingID) (store.Recording, []store.RecordingSegment, error) {
@@ -50,7 +50,7 @@ func (s *Store) Recording(ctx context.Context, sc store.Scope, id store.Recordin
 
 func (s *Store) ListRecordings(ctx context.Context, sc store.Scope, f store.RecordingFilter, p store.Page) ([]store.Recording, error) {
 	var w where
-	w.and("removed_at = ?", 0).accountScope(sc, ofConferenceOwner)
+	w.and("removed_at = ?", 0).roomScope(sc, "room_id", ofConferenceOwner)
 	named(&w, "room_id", f.RoomID)
 	if f.ConferenceID != "" {
 		w.and("id IN (SELECT recording_id FROM recording_segment WHERE conference_id = ?)", f.ConferenceID)

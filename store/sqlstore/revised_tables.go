@@ -47,6 +47,7 @@ var revisedTables = []*revisedTable{
 	{name: "room_code", columns: "code_space, code, room_id, host", key: "code_space, code", label: "room_id", entity: rooms, owner: "room_id",
 		referenced: true},
 	{name: "room", columns: roomColumns, label: "name", entity: rooms, referenced: true, counters: "version, updated_at"},
+	{name: roomOwners, columns: ownerColumns, key: "room_id", entity: rooms},
 	{name: "application", columns: applicationColumns, label: "name", entity: applications, referenced: true},
 	{name: "access_number", columns: numberColumns, label: "number", entity: accessNumbers, unique: "number", vacant: "id"},
 	{name: "sip_user", columns: userColumns, key: "realm, username", label: "username", entity: sipUsers, owner: "username", object: "id",

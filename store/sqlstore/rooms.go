@@ -71,20 +71,20 @@ func (s *Store) CreateRoom(ctx context.Context, r store.Room, codeDigits int) (s
 
 func (s *Store) Room(ctx context.Context, sc store.Scope, id store.RoomID) (r store.Room, err error) {
 	var w where
-	w.and("id = ?", id).accountScope(sc, ofAccount)
+	w.and("id = ?", id).roomScope(sc, "id", ofAccount)
 	return find(ctx, s, "room "+string(id), scanPlainRoom, "SELECT "+roomColumns+" FROM room"+w.text(), w.args...)
 }
 
 func (s *Store) ListRooms(ctx context.Context, sc store.Scope, p store.Page) ([]store.Room, error) {
 	var w where
-	w.accountScope(sc, ofAccount)
+	w.roomScope(sc, "id", ofAccount)
 	w.search(p.Search, sc, "room", inRoom)
 	return list(ctx, s, "list rooms", scanPlainRoom, roomColumns, "room", w, p)
 }
 
 func (s *Store) RoomsNamed(ctx context.Context, sc store.Scope, name string, p store.Page) ([]store.Room, error) {
 	var w where
-	w.accountScope(sc, ofAccount)
+	w.roomScope(sc, "id", ofAccount)
 	w.search(p.Search, sc, "room", inRoom)
 	return listNamed(ctx, s, fmt.Sprintf("rooms called %q", name), scanPlainRoom, roomColumns, "room", w, "name", name, p)
 }
@@ -99,9 +99,10 @@ func (s *Store) DeleteRoom(ctx context.Context, sc store.Scope, id store.RoomID)
 	return s.transact(ctx, "remove room "+string(id), func(q tx) error {
 		q.watch(ctx, rooms, "id", id)
 		q.watch(ctx, "room_code", "room_id", id)
+		q.watch(ctx, roomOwners, "room_id", id)
 		q.watch(ctx, accessNumbers, "room_id", id)
 		var w where
-		w.and("id = ?", id).accountScope(sc, ofAccount)
+		w.and("id = ?", id).roomScope(sc, "id", ofAccount)
 		var old []store.Room
 		var open []string
 		var numbers []store.AccessNumber
@@ -132,6 +133,7 @@ func (s *Store) DeleteRoom(ctx context.Context, sc store.Scope, id store.RoomID)
 			counts.write(p, fault.Clock().Now())
 			p.exec("DELETE FROM room WHERE id = $1", id)
 			p.exec("DELETE FROM room_code WHERE room_id = $1", id)
+			p.exec(deleteUnusedOwner, id)
 		})
 	})
 }

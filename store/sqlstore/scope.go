@@ -36,6 +36,15 @@ func (w *where) accountScope(s store.Scope, condition string) *where {
 	return w.scope(s, "customer_id")
 }
 
+// roomScope is accountScope for a table whose rows also belong to the owner of a room, which a column names.
+func (w *where) roomScope(s store.Scope, column, accountCondition string) *where {
+	if owner := s.Owner(); owner != "" {
+		w.and(column+" IN (SELECT room_id FROM room_owner WHERE person_id = ?)", owner)
+		s.AccountID = ""
+	}
+	return w.accountScope(s, accountCondition)
+}
+
 // forCustomers widens a query that compares with the scope's customer as "= $1" to all customers of a reseller.
 func forCustomers(s store.Scope, query string, args ...any) (string, []any) {
 	if s.Customers == "" {

@@ -58,7 +58,7 @@ func transcriptRow(t store.Transcript) []any {
 
 // existingTranscripts selects those of a scope that have not been removed.
 func existingTranscripts(sc store.Scope) *where {
-	return new(where).is("removed_at = 0").accountScope(sc, ofAccount)
+	return new(where).is("removed_at = 0").roomScope(sc, "room_id", ofAccount)
 }
 
 func (s *Store) Transcript(ctx context.Context, sc store.Scope, id store.TranscriptID) (store.Transcript, error) {

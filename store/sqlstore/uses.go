@@ -29,6 +29,7 @@ var usesOf = map[entity][]use{
 	},
 	accounts: {
 		{"room", "rooms", "name", "room WHERE account_id = $1"},
+		{"person", "people", "employee_name", "person WHERE account_id = $1"},
 		{"SIP user", "SIP users", "username", "sip_user WHERE account_id = $1"},
 		{"access number", "access numbers", "number", "access_number WHERE account_id = $1"},
 		{"callback", "callbacks", "number", "callback_phone WHERE account_id = $1"},
