@@ -54,6 +54,12 @@ func (s *server) admit(ctx huma.Context, next func(huma.Context)) {
 		s.refuse(ctx, problem.New(http.StatusForbidden, "the token %q has the role %s. %s", who.Name, who.Role, e.requirement()))
 		return
 	}
+	who, err = actingCaller(ctx.Context(), s.auth, e, who)
+	if err != nil {
+		s.refuseUnauthenticated(ctx, err)
+		return
+	}
+	auth.ActAs(ctx.Context(), who)
 	if refusal := checkOwnUser(ctx, who); refusal != nil {
 		s.refuse(ctx, refusal)
 		return

@@ -123,6 +123,7 @@ func bodies(d tenantData) map[string]string {
 		"connect-identity":      `{"password":"x"}`,
 		"sign-in":               fmt.Sprintf(`{"email":%q,"password":%q}`, d.person.Email, annsPassword),
 		"add-room":              fmt.Sprintf(`{"account":%q,"name":"new","codeSpace":%q}`, d.account.ID, d.number.CodeSpace),
+		"set-room-owner":        `{"person":""}`,
 		"edit-room":             `{"name":"renamed"}`,
 		"call-into-room":        `{"numbers":["+49 89 12345678"]}`,
 		"put-callback":          fmt.Sprintf(`{"account":%q}`, d.account.ID),

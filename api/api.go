@@ -154,9 +154,9 @@ func New(c Config) http.Handler {
 		writeProblem(w, problem.New(http.StatusMethodNotAllowed, "%s does not support the method %s; see %s/openapi.json",
 			problem.Excerpt(r.URL.Path), problem.Excerpt(r.Method), prefix))
 	})
-	s := &server{Config: c, logger: c.Logger, auth: newAuth(c), live: newLiveCalls(c), turns: newTurns(c.ProcessorShare)}
+	s := &server{Config: c, logger: c.Logger, auth: newAuth(c), turns: newTurns(c.ProcessorShare)}
 	s.requests = quota.NewPool[store.CustomerID](customerRequests, requestsEach)
-	s.drafts = newDrafter(s)
+	s.live, s.drafts = newLiveCalls(c, s.auth), newDrafter(s)
 	s.huma = humachi.New(router, document())
 	openapi.Serve(router, prefix+"/openapi", s.huma.OpenAPI())
 	router.Get(prefix+"/asyncapi.json", serveAsyncAPI(s.huma.OpenAPI()))

@@ -117,6 +117,7 @@ func (o *auditedRequest) auditSnapshot(v any) auditSnapshot {
 		delete(p.fields, "hasPassword")
 		delete(p.fields, "hasProvider")
 		p.fields["password"], p.fields["link.secret"] = v.Password, v.Link
+		p.fields["sipUserId"] = v.UserKey
 		p.fields["identity"] = strings.TrimSpace(v.Identity.Issuer + " " + v.Identity.Subject)
 		if n := len(v.RecoveryCodes); n > 0 {
 			p.fields["recoveryCodes"] = fmt.Sprint(n)
@@ -130,6 +131,8 @@ func (o *auditedRequest) auditSnapshot(v any) auditSnapshot {
 		return named("token", string(v.ID), v.Name, v.CustomerID, tokenView(v))
 	case store.Room:
 		return named("room", string(v.ID), v.Name, v.CustomerID, wholeRoom(v))
+	case store.Ownership:
+		return named("room", string(v.Room.ID), v.Room.Name, v.Room.CustomerID, map[string]store.PersonID{"ownerId": v.Owner})
 	case store.Webhook:
 		p := named("webhook", string(v.ID), v.Destination(), v.CustomerID, wholeWebhook(v))
 		p.fields["url"], p.fields["secret"] = v.Destination(), v.Secret // some receivers want a key in the path

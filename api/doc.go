@@ -9,6 +9,7 @@
 //  1. Add the JSON types to package v1.
 //  2. Call register (operation.go) in the resource's file, such as rooms.go, with the lowest [auth.Access] that may use it.
 //     An account token gets 403 unless scopes.go lists the operation or its path, and so does a reseller for an operator's.
+//     Members and receptionists get 403 unless employees.go lists it.
 //  3. In the handler, pass the Scope of [auth.CallerOf] to every store call, so that other customers' objects are not found.
 //     Elsewhere test it with [store.Scope.Covers]: it may be one account, or several customers.
 //  4. Set asks if the operation can do something without the database, and wrap its queries in ask (database.go).

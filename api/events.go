@@ -61,6 +61,11 @@ func (h eventResource) readEvents(ctx context.Context, in *struct {
 	if f.Types, err = events.Types(in.Types); err != nil {
 		return nil, err
 	}
+	if who.Role == store.TokenReceptionist {
+		if f.Types, err = receptionistsEvents(f.Types); err != nil {
+			return nil, err
+		}
+	}
 	if slices.Contains(f.Types, store.EventCaptionAdded) && !auth.Manager.Allows(who.Role) {
 		return nil, problem.New(http.StatusForbidden, "a read-only token may not read captions; leave the type caption out")
 	}
@@ -136,7 +141,7 @@ func tokenCheck(db store.Tokens, now func() time.Time, who auth.Caller) func(con
 		within, cancel := context.WithTimeout(ctx, auth.Timeout)
 		defer cancel()
 		now, err := auth.VerifyToken(within, db, checked, who.Secret)
-		if errors.As(err, new(huma.StatusError)) || err == nil && now.Scope != who.Scope {
+		if errors.As(err, new(huma.StatusError)) || err == nil && now.AtSwitchboard().Scope != who.Scope {
 			return errTokenGone
 		}
 		return nil

@@ -73,6 +73,9 @@ func (h invitationResource) sendInvitation(ctx context.Context, in *struct {
 	if err != nil {
 		return nil, err
 	}
+	if view.Link == "" && len(view.Numbers) == 0 {
+		return nil, problem.New(http.StatusConflict, "the invitation has neither a number nor a link; set portal-url")
+	}
 	if !h.mailer.Sends() {
 		return nil, mail.ErrNoServer
 	}
@@ -100,7 +103,7 @@ func (h invitationResource) mayMailFor(ctx context.Context, id store.RoomID) err
 	if err != nil {
 		return err
 	}
-	account, err := h.store.Account(ctx, scope, room.AccountID)
+	account, err := h.store.Account(ctx, store.Scope{CustomerID: room.CustomerID}, room.AccountID)
 	if err == nil && account.Blocked {
 		return problem.New(http.StatusForbidden, "the account %s is blocked, so no e-mail is sent for its rooms", account.Name)
 	}

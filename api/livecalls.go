@@ -38,6 +38,8 @@ type Copy interface {
 	ListCallRules(ctx context.Context) ([]store.CallRule, error)
 	SIPUser(ctx context.Context, realm, username string) (store.SIPUser, error)
 	SIPUsersOf(ctx context.Context, s store.Scope, p store.Page) ([]store.SIPUser, error)
+	SearchSIPUsers(ctx context.Context, s store.UserSearch) ([]store.SIPUser, error)
+	ListRooms(ctx context.Context, s store.Scope, p store.Page) ([]store.Room, error)
 	Room(ctx context.Context, s store.Scope, id store.RoomID) (store.Room, error)
 	Application(ctx context.Context, s store.Scope, idOrName string) (store.Program, error)
 }
@@ -52,11 +54,12 @@ type liveCalls struct {
 	country     telephone.Country
 	clock       clockwork.Clock
 	recognition func() error
+	auth        *auth.Service
 }
 
-func newLiveCalls(c Config) *liveCalls {
+func newLiveCalls(c Config, service *auth.Service) *liveCalls {
 	return &liveCalls{switchboard: c.Switchboard, inviter: c.Inviter, replica: c.Copy, reach: c.Webhooks, country: c.Country, clock: c.Clock,
-		recognition: c.checkRecognition}
+		recognition: c.checkRecognition, auth: service}
 }
 
 func registerLiveCalls(s *server) {
@@ -267,6 +270,9 @@ func (h *liveCalls) makeCall(ctx context.Context, in *struct {
 	b := in.Body
 	o, err := h.newOrder(ctx, in.Account, b.Application, b.Tag)
 	if err != nil {
+		return nil, err
+	}
+	if err := h.checkReceptionistsCall(ctx, o.Account.ID, b); err != nil {
 		return nil, err
 	}
 	o.From, o.Rings, o.StatusHook.URL, o.Key = b.From, time.Duration(b.Rings)*time.Second, b.StatusURL, in.key(ctx, o.Account.ID, b)

@@ -1,11 +1,14 @@
 package api
 
 import (
+	"cmp"
 	"context"
 	"net/http"
 
 	"github.com/conclave-voice/conclave/api/auth"
+	"github.com/conclave-voice/conclave/api/internal/problem"
 	"github.com/conclave-voice/conclave/api/v1"
+	"github.com/conclave-voice/conclave/cluster/membership"
 	"github.com/conclave-voice/conclave/store"
 )
 
@@ -14,11 +17,13 @@ type peopleResource struct {
 		lookups
 		store.People
 	}
-	auth *auth.Service
+	auth    *auth.Service
+	cluster Cluster
+	drafts  drafter
 }
 
 func registerPeople(s *server) {
-	h := peopleResource{store: s.Store, auth: s.auth}
+	h := peopleResource{store: s.Store, auth: s.auth, cluster: s.Cluster, drafts: s.drafts}
 	register(s, endpoint{method: http.MethodGet, path: "/people", id: "list-people", tag: "People",
 		summary: "List portal users", access: auth.Manager}, withScope(h.listPeople))
 	register(s, endpoint{method: http.MethodPost, path: "/people", id: "add-person", tag: "People",
@@ -33,13 +38,14 @@ func registerPeople(s *server) {
 		doc:     "The link replaces any earlier one, and can be used once.",
 		access:  auth.Manager, errors: []int{http.StatusNotFound, http.StatusConflict, http.StatusTooManyRequests}}, h.invitePerson)
 	register(s, endpoint{method: http.MethodDelete, path: "/people/{person}", id: "remove-person", tag: "People",
-		summary: "Remove a portal user", doc: "The user's sessions end at once.", access: auth.Manager, errors: []int{http.StatusNotFound}},
-		h.removePerson)
+		summary: "Remove a portal user", doc: "The user's sessions end at once. Its rooms stay with the customer, and get new access codes.",
+		access: auth.Manager, errors: []int{http.StatusNotFound}}, h.removePerson)
 }
 
 func personView(p store.Person) v1.Person {
 	v := v1.Person{ID: string(p.ID), Name: p.Name, Email: p.Email, Role: string(p.Role), CustomerID: string(p.CustomerID),
 		Password: p.Password != "", Authenticator: p.Authenticator != "", Provider: p.Identity != (store.Identity{}), CreatedAt: p.CreatedAt}
+	v.AccountID = string(p.AccountID)
 	if p.Link != "" {
 		v.LinkEndsAt = p.LinkEnds
 	}
@@ -60,28 +66,73 @@ func (h peopleResource) listPeople(ctx context.Context, scope store.Scope, in *s
 		return nil, err
 	}
 	out := pageOf(in.page(), rows, func(p store.Person) string { return string(p.ID) }, personView)
-	if scope.Customer() == "" {
-		err = named(ctx, h.store, out.Body.Items, func(p *v1.Person) []label { return []label{{p.CustomerID, &p.CustomerName}} })
+	return out, h.addNames(ctx, rows, out.Body.Items, scope.Customer() == "")
+}
+
+// addNames completes the views of people with the names of what they refer to.
+func (h peopleResource) addNames(ctx context.Context, people []store.Person, views []v1.Person, withCustomer bool) error {
+	for i := range views {
+		u, err := h.auth.LinkedUser(ctx, people[i].CustomerID, people[i].UserKey)
+		if err != nil {
+			return err
+		}
+		views[i].SIPUser = u.Username
 	}
-	return out, err
+	return named(ctx, h.store, views, func(p *v1.Person) []label {
+		if withCustomer {
+			return []label{{p.AccountID, &p.AccountName}, {p.CustomerID, &p.CustomerName}}
+		}
+		return []label{{p.AccountID, &p.AccountName}}
+	})
+}
+
+// show returns the response with a person, unless there is an error.
+func (h peopleResource) show(ctx context.Context, p store.Person, err error) (*reply[v1.Person], error) {
+	if err != nil {
+		return nil, err
+	}
+	views := []v1.Person{personView(p)}
+	err = h.addNames(ctx, []store.Person{p}, views, false)
+	return &reply[v1.Person]{views[0]}, err
+}
+
+// checkRole refuses a role that some nodes could not serve. role may be nil.
+func (h peopleResource) checkRole(role *string) error {
+	if role == nil || !store.TokenRole(*role).IsEmployee() {
+		return nil
+	}
+	if err := h.cluster.Supports(membership.Employees); err != nil {
+		return problem.New(http.StatusConflict, "%s", err)
+	}
+	return nil
 }
 
 func (h peopleResource) getPerson(ctx context.Context, in *OnePerson) (*reply[v1.Person], error) {
 	p, err := h.auth.Person(ctx, in.Person)
-	return &reply[v1.Person]{personView(p)}, err
+	return h.show(ctx, p, err)
 }
 
 func (h peopleResource) addPerson(ctx context.Context, in *struct{ Body v1.NewPerson }) (*reply[v1.Person], error) {
+	if err := h.checkRole(&in.Body.Role); err != nil {
+		return nil, err
+	}
 	p, err := h.auth.AddPerson(ctx, in.Body)
-	return &reply[v1.Person]{personView(p)}, err
+	return h.show(ctx, p, err)
 }
 
 func (h peopleResource) editPerson(ctx context.Context, in *struct {
 	OnePerson
 	Body v1.EditPerson
 }) (*reply[v1.Person], error) {
-	p, err := h.auth.EditPerson(ctx, in.Person, in.Body)
-	return &reply[v1.Person]{personView(p)}, err
+	old, err := h.auth.Person(ctx, in.Person)
+	if err := cmp.Or(err, h.checkRole(in.Body.Role)); err != nil {
+		return nil, err
+	}
+	p, err := h.auth.EditPerson(ctx, old, in.Body)
+	if err == nil && p.CustomerID != old.CustomerID {
+		err = reclaimRooms(ctx, h.drafts, p.ID)
+	}
+	return h.show(ctx, p, err)
 }
 
 func (h peopleResource) invitePerson(ctx context.Context, in *struct {
@@ -97,5 +148,11 @@ func (h peopleResource) removePerson(ctx context.Context, in *OnePerson) (*empty
 	if err != nil {
 		return nil, err
 	}
-	return &empty{}, h.store.DeletePerson(ctx, auth.CallerOf(ctx).Scope, p.ID)
+	if err := reclaimRooms(ctx, h.drafts, p.ID); err != nil { // first, so that the request can be repeated if this fails
+		return nil, err
+	}
+	if err := h.store.DeletePerson(ctx, auth.CallerOf(ctx).Scope, p.ID); err != nil {
+		return nil, err
+	}
+	return &empty{}, reclaimRooms(ctx, h.drafts, p.ID) // those that the person has created meanwhile
 }

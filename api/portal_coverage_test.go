@@ -46,6 +46,7 @@ var portalModules = map[string]string{
 	"views/billing":     "get-statement export-statement get-account-statement export-account-statement list-revenue export-revenue",
 
 	"views/room*":          "list-rooms get-room add-room edit-room remove-room get-invitation send-invitation make-join-link",
+	"views/rooms/owner.js": "get-room-owner set-room-owner",
 	"views/conferences.js": "list-conferences get-conference",
 	"views/running.js": `control-conference end-conference start-recording stop-recording control-participant eject-participant
 		call-into-room start-captions stop-captions`,

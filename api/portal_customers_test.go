@@ -139,7 +139,7 @@ func TestPortalRoutesNumbers(t *testing.T) {
 	const options = "[...document.querySelectorAll('[name=codeSpace] option')].map(o => o.value).sort().join() == "
 	b.visit("rooms/new")
 	b.Type("[name=account]", "account two\t")
-	b.Holds(options + "'shared,space two'")
+	b.Holds(options + "'none,shared,space two'")
 	b.Type("[name=name]", "second")
 	b.Type("[name=codeSpace]", "+49")
 	b.Click("main", "Create room")

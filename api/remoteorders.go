@@ -19,6 +19,7 @@ import (
 // OrderStore is the part of the store that RemoteOrders needs.
 type OrderStore interface {
 	TokenByHash(ctx context.Context, hash string) (store.APIToken, error)
+	Room(ctx context.Context, scope store.Scope, id store.RoomID) (store.Room, error)
 	Recording(ctx context.Context, scope store.Scope, id store.RecordingID) (store.Recording, []store.RecordingSegment, error)
 }
 
@@ -63,7 +64,7 @@ func (o *RemoteOrders) MayRun(ctx context.Context) error {
 // MayControl returns the scope of the calls that the user may control.
 func (o *RemoteOrders) MayControl(ctx context.Context) (store.Scope, error) {
 	who, err := o.who(ctx, auth.Manager)
-	return who.Scope, err
+	return who.AtSwitchboard().Scope, err
 }
 
 // MayCommand returns an error unless the user may control a conference of this node.
@@ -75,6 +76,11 @@ func (o *RemoteOrders) MayCommand(ctx context.Context, id store.ConferenceID) er
 	room, err := o.rooms.Room(id)
 	if err != nil {
 		return err
+	}
+	if who.Scope.Owner() != "" {
+		if _, err := o.store.Room(ctx, who.Scope, room.ID); !errors.Is(err, store.ErrNotFound) {
+			return err
+		}
 	}
 	if !who.Scope.Covers(room.CustomerID, room.AccountID) {
 		return conference.ErrNoSuch

@@ -5,6 +5,7 @@ import (
 	"context"
 	"net/http"
 	"reflect"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -35,13 +36,13 @@ func newRoomResource(s *server) roomResource {
 }
 
 func registerRooms(s *server) {
-	h := newRoomResource(s)
+	h, owners := newRoomResource(s), roomOwners{auth: s.auth, people: s.Store, drafts: s.drafts}
 	register(s, endpoint{method: http.MethodGet, path: "/rooms", id: "list-rooms", tag: "Rooms",
 		summary: "List rooms", access: auth.Reader}, withScope(h.listRooms))
 	register(s, endpoint{method: http.MethodPost, path: "/rooms", id: "add-room", tag: "Rooms",
 		summary: "Add a room", doc: "Omitted access codes are generated at random. " + guessing,
 		access: auth.Manager, status: http.StatusCreated, errors: []int{http.StatusConflict, http.StatusTooManyRequests}},
-		drafted(s.drafts, addRoom))
+		owners.addRoom)
 	register(s, endpoint{method: http.MethodGet, path: "/rooms/{room}", id: "get-room", tag: "Rooms",
 		summary: "Show a room", access: auth.Reader, errors: []int{http.StatusNotFound}}, h.getRoom)
 	register(s, endpoint{method: http.MethodPatch, path: "/rooms/{room}", id: "edit-room", tag: "Rooms",
@@ -53,6 +54,7 @@ func registerRooms(s *server) {
 	register(s, endpoint{method: http.MethodDelete, path: "/rooms/{room}", id: "remove-room", tag: "Rooms",
 		summary: "Remove a room", doc: "Its access codes are released at once; past conferences and xDRs are kept. End its conference first.",
 		access: auth.Manager, errors: []int{http.StatusNotFound, http.StatusConflict}}, h.removeRoom)
+	owners.register(s)
 	documentKeyActions(s.huma)
 }
 
@@ -97,7 +99,7 @@ func wholeRoom(r store.Room) v1.Room {
 }
 
 // changeRoom applies the settings that are present.
-func changeRoom(d *draft, r *store.Room, settings v1.RoomSettings) error {
+func changeRoom(ctx context.Context, d *draft, r *store.Room, settings v1.RoomSettings) error {
 	if err := changeSchedule(&r.Schedule, settings.Schedule, d.now()); err != nil {
 		return err
 	}
@@ -119,7 +121,11 @@ func changeRoom(d *draft, r *store.Room, settings v1.RoomSettings) error {
 			return err
 		}
 	}
+	old := *r
 	roomfield.Apply(r, settings)
+	if auth.CallerOf(ctx).Role.IsEmployee() {
+		return checkOwnersChange(old, *r)
+	}
 	return nil
 }
 
@@ -159,32 +165,37 @@ func (h roomResource) listRooms(ctx context.Context, scope store.Scope, in *stru
 }
 
 func addRoom(ctx context.Context, d *draft, in *struct{ Body v1.NewRoom }) (*reply[v1.Room], error) {
+	if in.Body.Account == "" {
+		return nil, problem.New(http.StatusUnprocessableEntity, "the account is missing, which a new room needs")
+	}
 	a, err := accountIn(ctx, d, in.Body.Account)
 	if err != nil {
 		return nil, err
 	}
-	space := in.Body.CodeSpace
-	if err := mayLeadTo(ctx, d, &space, a.CustomerID); err != nil {
-		return nil, err
-	}
-	name, err := store.CleanName(in.Body.Name)
+	r, err := createRoom(ctx, d, a.CustomerID, a.ID, in.Body)
 	if err != nil {
 		return nil, err
 	}
-	now := d.now()
-	r := roomfield.Defaults()
-	r.ID, r.CustomerID, r.AccountID, r.Name, r.CodeSpace = store.NewRoomID(), a.CustomerID, a.ID, name, space
+	return &reply[v1.Room]{roomView(d.now(), auth.CallerOf(ctx))(r)}, nil
+}
+
+func createRoom(ctx context.Context, d *draft, c store.CustomerID, payer store.AccountID, want v1.NewRoom) (r store.Room, err error) {
+	r, now := roomfield.Defaults(), d.now()
+	r.ID, r.CustomerID, r.AccountID = store.NewRoomID(), c, payer
 	r.HomeSite, r.CreatedAt, r.UpdatedAt = d.place.Site, now, now
-	if err := changeRoom(d, &r, in.Body.RoomSettings); err != nil {
-		return nil, err
+	if r.CodeSpace, err = chooseCodeSpace(ctx, d, want.CodeSpace, c); err != nil {
+		return r, err
+	}
+	if r.Name, err = store.CleanName(want.Name); err != nil {
+		return r, err
+	}
+	if err := changeRoom(ctx, d, &r, want.RoomSettings); err != nil {
+		return r, err
 	}
 	if err := d.ChooseCodes(ctx, auth.CallerOf(ctx).Scope, r, now); err != nil {
-		return nil, err
+		return r, err
 	}
-	if r, err = d.CreateRoom(ctx, r, in.Body.CodeDigits); err != nil {
-		return nil, err
-	}
-	return &reply[v1.Room]{roomView(d.now(), auth.CallerOf(ctx))(r)}, nil
+	return d.CreateRoom(ctx, r, want.CodeDigits)
 }
 
 func (h roomResource) getRoom(ctx context.Context, in *InRoom) (*reply[v1.Room], error) {
@@ -217,11 +228,14 @@ func editRoom(ctx context.Context, d *draft, in *struct {
 	before := r.Schedule
 	r.Version = cmp.Or(expected, r.Version)
 	set(&r.Name, in.Body.Name)
-	if err := changeRoom(d, &r, in.Body.RoomSettings); err != nil {
+	if err := moveRoom(ctx, d, &r, in.Body.CodeSpace); err != nil {
+		return nil, err
+	}
+	if err := changeRoom(ctx, d, &r, in.Body.RoomSettings); err != nil {
 		return nil, err
 	}
 	r.UpdatedAt = d.now()
-	if in.Body.HostCode != nil || in.Body.GuestCode != nil {
+	if in.Body.HostCode != nil || in.Body.GuestCode != nil || in.Body.CodeSpace != nil {
 		if err := d.ChooseCodes(ctx, scope, r, r.UpdatedAt); err != nil {
 			return nil, err
 		}
@@ -254,24 +268,34 @@ func (h roomResource) removeRoom(ctx context.Context, in *InRoom) (*empty, error
 	return &empty{}, h.store.DeleteRoom(ctx, auth.CallerOf(ctx).Scope, in.id())
 }
 
-// mayLeadTo checks that a code space's numbers lead to the customer's rooms, or selects the only such space. Otherwise a customer could
+// chooseCodeSpace checks that a code space's numbers lead to the customer's rooms, or selects such a space. Otherwise a customer could
 // take codes on another's numbers, and probe which are in use.
-func mayLeadTo(ctx context.Context, d *draft, space *string, customer store.CustomerID) error {
-	known, err := d.CodeSpaces(ctx, customer, *space)
-	if err != nil {
-		return err
-	}
+func chooseCodeSpace(ctx context.Context, d *draft, wanted string, customer store.CustomerID) (string, error) {
+	known, err := d.CodeSpaces(ctx, customer, wanted)
 	switch {
-	case len(known) == 0 && *space != "":
-		return problem.New(http.StatusUnprocessableEntity,
-			"codeSpace %q: none of this customer's access numbers has it; list the numbers to check", *space)
+	case err != nil:
+		return "", err
+	case len(known) == 0 && (wanted == "" || wanted == store.NoNumber):
+		return store.NumberlessSpace(customer), nil
 	case len(known) == 0:
-		return problem.New(http.StatusUnprocessableEntity, "codeSpace: this customer has no access number yet; an operator adds numbers")
-	case len(known) > 1:
-		return problem.New(http.StatusUnprocessableEntity,
+		return "", problem.New(http.StatusUnprocessableEntity,
+			"codeSpace %q: none of this customer's access numbers has it; list the numbers to check", wanted)
+	case len(known) > 1 && !auth.CallerOf(ctx).Role.IsEmployee(): // who cannot list the numbers
+		return "", problem.New(http.StatusUnprocessableEntity,
 			"codeSpace: there are several, such as %s and %s; choose the room's access numbers with codeSpace (--code-space)", known[0],
 			known[1])
 	}
-	*space = known[0]
-	return nil
+	return slices.Min(known), nil
+}
+
+// moveRoom gives a code space to a room that has none.
+func moveRoom(ctx context.Context, d *draft, r *store.Room, wanted *string) (err error) {
+	if wanted == nil || *wanted == r.CodeSpace {
+		return nil
+	}
+	if !r.Numberless() {
+		return problem.New(http.StatusUnprocessableEntity, "codeSpace: it cannot be changed once a room has one; create another room")
+	}
+	r.CodeSpace, err = chooseCodeSpace(ctx, d, *wanted, r.CustomerID)
+	return err
 }

@@ -27,7 +27,7 @@ type activeConferences struct {
 }
 
 func newActiveConferences(s *server) activeConferences {
-	return activeConferences{nodes: s.Nodes, now: s.now}
+	return activeConferences{nodes: ownersNodes{s.Nodes, s.Copy, s.Place}, now: s.now}
 }
 
 func (h activeConferences) fromNodes(silent []peers.Silence) v1.Source {

@@ -36,6 +36,8 @@ func (e endpoint) allows(role store.TokenRole) bool {
 	switch {
 	case role == auth.RoleUser:
 		return e.allowsUsers()
+	case role.IsEmployee():
+		return e.allowsEmployee(role)
 	case !e.access.Allows(role):
 		return role == store.TokenReseller && slices.Contains(resellerOperations, e.id)
 	case role == store.TokenAccount:
@@ -53,10 +55,17 @@ const (
 
 // requirement says who may use the operation, for the OpenAPI document and for errors.
 func (e endpoint) requirement() string {
+	text := e.tokenRequirement()
 	if e.allowsUsers() {
-		return e.tokenRequirement() + " " + alsoUsers
+		text += " " + alsoUsers
 	}
-	return e.tokenRequirement()
+	if slices.Contains(ownerOperations, e.id) {
+		text += " " + alsoOwners
+	}
+	if slices.Contains(switchboardOperations, e.id) {
+		text += " " + alsoReceptionists
+	}
+	return text
 }
 
 func (e endpoint) tokenRequirement() string {

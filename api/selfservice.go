@@ -27,8 +27,8 @@ func checkOwnUser(ctx huma.Context, who auth.Caller) huma.StatusError {
 		return nil
 	}
 	u, isAboutUser := ctx.URL(), ctx.Operation().Tags[0] != "Session"
-	if isAboutUser && ctx.Param("username") != who.Name || u.Query().Has("realm") {
-		return problem.New(http.StatusForbidden, "you are signed in as %s, and have no access to other users", who.Name)
+	if isAboutUser && ctx.Param("username") != who.SIPUser || u.Query().Has("realm") {
+		return problem.New(http.StatusForbidden, "you are signed in as %s, and have no access to other users", who.SIPUser)
 	}
 	return nil
 }

@@ -99,9 +99,12 @@ func (h sessionHandlers) sessionView(ctx context.Context) v1.Session {
 		PersonID: string(who.Person), AccountID: string(who.Scope.AccountID), CustomerIDs: customerIDs(who.Scope.Customers)}
 	switch {
 	case who.Person != "":
-		v.Kind = "person"
+		v.Kind, v.AccountID = "person", ""
+		if phone, err := h.auth.AsSIPUser(ctx, who); err == nil {
+			v.SIPUser = phone.SIPUser
+		}
 	case who.Role == auth.RoleUser:
-		v.Kind, v.AccountID = "sip-user", ""
+		v.Kind, v.AccountID, v.SIPUser = "sip-user", "", who.SIPUser
 	case who.Token == "":
 		v.Kind = "local"
 	}

@@ -13,12 +13,12 @@ const (
 	Operator Access = "operator" // the operator only
 )
 
-// Allows reports whether a role has the level. Package api gives a reseller some operations more, and an account only a few.
+// Allows reports whether a role has the level. Package api gives a reseller some operations more, and accounts and employees only a few.
 func (a Access) Allows(r store.TokenRole) bool {
 	switch r {
 	case store.TokenOperator:
 		return true
-	case store.TokenCustomer, store.TokenReseller, store.TokenAccount:
+	case store.TokenCustomer, store.TokenReseller, store.TokenAccount, store.TokenMember, store.TokenReceptionist:
 		return a == Reader || a == Manager
 	case store.TokenReadOnly:
 		return a == Reader

@@ -29,6 +29,10 @@ type Caller struct {
 	// Person and Session are set if the token is the session of a portal user.
 	Person  store.PersonID
 	Session store.TokenID
+	// SIPUser is the name of the SIP user as which the caller acts. It is set if, and only if, the role is RoleUser.
+	SIPUser string
+
+	userKey string // see store.Employment
 }
 
 // Administers reports whether the caller sets up accounts and SIP users within its scope: it is an operator or a reseller.

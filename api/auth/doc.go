@@ -11,5 +11,8 @@
 // A SIP user signs in with its SIP password, and gets [RoleUser]. Its session is signed instead of stored, so there is no row that an
 // earlier release could take for a customer's token.
 //
+// An employee (a member or a receptionist) has the scope of its own rooms. For single requests, [ActAs] lets it act as its SIP user, or
+// at the switchboard.
+//
 // The package registers no routes: package api does. Errors for the client carry their HTTP status.
 package auth

@@ -43,6 +43,9 @@ func (s *Service) AddPerson(ctx context.Context, in v1.NewPerson) (p store.Perso
 	if err := caller.checkGrant(p); err != nil {
 		return p, err
 	}
+	if p.Employment, err = s.employment(ctx, p, &in.Account, &in.SIPUser); err != nil {
+		return p, err
+	}
 	if in.Password != "" {
 		if p.Password, err = hashNewPassword(in.Password, p); err != nil {
 			return p, err
@@ -57,7 +60,7 @@ func (c Caller) checkGrant(p store.Person) error {
 		return nil
 	}
 	if p.Role == store.TokenOperator {
-		return problem.New(http.StatusForbidden, "only an operator can grant the operator role; choose customer or readonly")
+		return problem.New(http.StatusForbidden, "only an operator can grant the operator role; choose another")
 	}
 	if p.CustomerID == "" {
 		return problem.New(http.StatusUnprocessableEntity, "customerId: give the person's customer")
@@ -68,10 +71,10 @@ func (c Caller) checkGrant(p store.Person) error {
 	return nil
 }
 
-// EditPerson changes a portal user. A person who moves away from a customer loses all credentials.
-func (s *Service) EditPerson(ctx context.Context, idOrEmail string, in v1.EditPerson) (store.Person, error) {
+// EditPerson changes a portal user that Person has found. A person who moves away from a customer loses all credentials.
+func (s *Service) EditPerson(ctx context.Context, old store.Person, in v1.EditPerson) (store.Person, error) {
 	caller := CallerOf(ctx)
-	old, err := s.Person(ctx, idOrEmail)
+	employment, err := s.editedEmployment(ctx, old, in)
 	if err != nil {
 		return old, err
 	}
@@ -82,6 +85,10 @@ func (s *Service) EditPerson(ctx context.Context, idOrEmail string, in v1.EditPe
 		}
 	}
 	p, err := s.cfg.Store.EditPerson(ctx, caller.Scope, old.ID, func(p *store.Person) error {
+		if p.CustomerID != old.CustomerID || p.Employment != old.Employment && p.Employment != employment {
+			return problem.New(http.StatusConflict, "somebody else has just changed this person; try again")
+		}
+		p.Employment = employment
 		previous := p.CustomerID
 		if err := editProfile(p, in); err != nil {
 			return err
@@ -107,6 +114,21 @@ func (s *Service) EditPerson(ctx context.Context, idOrEmail string, in v1.EditPe
 		err = problem.Reference(err, "customer "+*in.CustomerID)
 	}
 	return p, err
+}
+
+// editedEmployment returns a person's employment after an edit. It needs queries, which the edit's transaction cannot make.
+func (s *Service) editedEmployment(ctx context.Context, old store.Person, in v1.EditPerson) (store.Employment, error) {
+	p := old
+	if err := editProfile(&p, in); err != nil {
+		return store.Employment{}, err
+	}
+	if err := CallerOf(ctx).checkGrant(p); err != nil {
+		return store.Employment{}, err
+	}
+	if p.CustomerID != old.CustomerID {
+		p.Employment = store.Employment{}
+	}
+	return s.employment(ctx, p, in.Account, in.SIPUser)
 }
 
 // editProfile applies the fields of an edit that are not credentials.

@@ -17,6 +17,8 @@ type Store interface {
 	store.People
 	TokenFinder
 	ListCustomers(ctx context.Context, s store.Scope, p store.Page) ([]store.Customer, error)
+	Account(ctx context.Context, s store.Scope, id store.AccountID) (store.Account, error)
+	AccountByName(ctx context.Context, s store.Scope, name string) (store.Account, error)
 	ListAccounts(ctx context.Context, s store.Scope, p store.Page) ([]store.Account, error)
 }
 

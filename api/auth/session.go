@@ -27,9 +27,9 @@ const (
 
 // startSession creates a session for an authenticated person, who becomes the caller. It returns the Set-Cookie header.
 func (s *Service) startSession(ctx context.Context, p store.Person) (setCookie string, err error) {
-	req, secret, now := requestOf(ctx), NewSecret(), s.now()
+	req, secret, now := requestOf(ctx), NewTokenSecret(p.Role), s.now()
 	t := store.APIToken{ID: store.NewTokenID(), Name: p.Name, Hash: HashToken(secret), Role: p.Role, CustomerID: p.CustomerID,
-		CreatedAt: now, ExpiresAt: sessionExpiry(now, now), PersonID: p.ID,
+		CreatedAt: now, ExpiresAt: sessionExpiry(now, now), PersonID: p.ID, UserKey: p.UserKey,
 		Device: strings.TrimSpace(req.userAgent + " " + req.address.String())}
 	req.caller = ownerOf(t, secret)
 	if err := s.cfg.Store.BeginSession(ctx, p, t); errors.Is(err, store.ErrVersion) || errors.Is(err, store.ErrNotFound) {

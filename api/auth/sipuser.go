@@ -35,6 +35,7 @@ const (
 type Directory interface {
 	SIPUser(ctx context.Context, realm, username string) (store.SIPUser, error)
 	Account(ctx context.Context, s store.Scope, id store.AccountID) (store.Account, error)
+	SearchSIPUsers(ctx context.Context, s store.UserSearch) ([]store.SIPUser, error)
 	ListCallRules(ctx context.Context) ([]store.CallRule, error)
 }
 
@@ -180,7 +181,7 @@ func (c SIPUsers) resume(ctx context.Context, secret string, now time.Time) (Cal
 }
 
 func (u sipUser) caller(secret string, until time.Time) Caller {
-	return Caller{Name: u.Username, Token: store.TokenID(u.Key()), Role: RoleUser, Secret: secret,
+	return Caller{Name: u.Username, Token: store.TokenID(u.Key()), Role: RoleUser, SIPUser: u.Username, Secret: secret,
 		Scope: store.Scope{CustomerID: u.customer, AccountID: u.AccountID}, Since: until.Add(-UserSessionLifetime), Until: until}
 }
 

@@ -8,6 +8,7 @@ import (
 	"errors"
 	"math/big"
 	"net/http"
+	"slices"
 	"strings"
 	"time"
 
@@ -29,14 +30,16 @@ func NewSecret() string {
 	return secretPrefix + strings.Repeat("0", secretDigits-len(digits)) + digits
 }
 
-// NewTokenSecret returns the secret of a new API token. That of an account or a reseller names the role, as in cv_account_…, so a
+// NewTokenSecret returns the secret of a new API token or session. That of a prefixed role names it, as in cv_account_…, so a
 // release that does not know the role rejects the secret as malformed, and never takes the token for a customer's.
 func NewTokenSecret(role store.TokenRole) string {
 	return prefixOf(role) + strings.TrimPrefix(NewSecret(), secretPrefix)
 }
 
+var prefixedRoles = []store.TokenRole{store.TokenAccount, store.TokenReseller, store.TokenMember, store.TokenReceptionist}
+
 func prefixOf(role store.TokenRole) string {
-	if role == store.TokenAccount || role == store.TokenReseller {
+	if slices.Contains(prefixedRoles, role) {
 		return secretPrefix + string(role) + "_"
 	}
 	return secretPrefix
@@ -68,7 +71,7 @@ type TokenFinder interface {
 func VerifyToken(ctx context.Context, tokens TokenFinder, now time.Time, secret string) (Caller, error) {
 	unknown := problem.New(http.StatusUnauthorized,
 		"the token is unknown or has expired; an operator creates tokens with: conclave tokens add")
-	if !wellFormed(secret) && !wellFormedFor(store.TokenAccount, secret) && !wellFormedFor(store.TokenReseller, secret) {
+	if !wellFormed(secret) && !slices.ContainsFunc(prefixedRoles, func(r store.TokenRole) bool { return wellFormedFor(r, secret) }) {
 		return Caller{}, unknown
 	}
 	t, err := tokens.TokenByHash(ctx, HashToken(secret))
@@ -80,7 +83,7 @@ func VerifyToken(ctx context.Context, tokens TokenFinder, now time.Time, secret 
 	case !t.ExpiresAt.IsZero() && !now.Before(t.ExpiresAt):
 		return Caller{}, unknown
 	case !wellFormedFor(t.Role, secret):
-		return Caller{}, unknown // a replica that the previous release has written lacks the token's account or customers
+		return Caller{}, unknown // a replica that the previous release has written lacks what limits the token
 	case t.Role != store.TokenOperator && t.Scope().CustomerID == "":
 		return Caller{}, unknown // its scope would cover all customers
 	}
@@ -89,7 +92,7 @@ func VerifyToken(ctx context.Context, tokens TokenFinder, now time.Time, secret 
 
 func ownerOf(t store.APIToken, secret string) Caller {
 	c := Caller{Name: t.Name, Token: t.ID, Role: t.Role, Scope: t.Scope(), Ceiling: t.Ceiling, Secret: secret,
-		Since: t.CreatedAt, Until: t.ExpiresAt}
+		Since: t.CreatedAt, Until: t.ExpiresAt, userKey: t.UserKey}
 	if t.PersonID != "" {
 		c.Token, c.Person, c.Session = store.TokenID(t.PersonID), t.PersonID, t.ID
 	}

@@ -136,6 +136,9 @@ const recordOff = "off"
 
 // View returns a room as the API shows it, including its access codes. The caller adds the schedule.
 func View(r store.Room) v1.Room {
+	if r.Numberless() {
+		r.CodeSpace = store.NoNumber
+	}
 	return v1.Room{
 		ID: string(r.ID), CustomerID: string(r.CustomerID), AccountID: string(r.AccountID), Name: r.Name, CodeSpace: r.CodeSpace,
 		Version: r.Version, CreatedAt: r.CreatedAt, UpdatedAt: r.UpdatedAt,

@@ -22,6 +22,10 @@ type step struct {
 }
 
 func steps(have store.Inventory, web Web) []step {
+	testCall, testCommand := "Dial an access number and enter a room's code, or have a room call you.", "conclave rooms call ROOM NUMBER"
+	if !have.Number {
+		testCall, testCommand = "Set up browser access, and join a room in your browser.", "conclave rooms link ROOM"
+	}
 	list := []step{
 		{"trunk", "Trunk", true, []requirement{
 			{have.Carrier, "carrier", "Outbound calls have no carrier.", "Add the SIP trunk of your carrier.",
@@ -35,7 +39,8 @@ func steps(have store.Inventory, web Web) []step {
 				"conclave rules add trust --position 10 --source NETWORK"},
 		}},
 		{"number", "Access number", true, []requirement{
-			{have.Number, "number", "Callers have no number to dial.", "Add a number that your carrier delivers to you.",
+			{have.Number, "number", "Callers have no number to dial.",
+				"Add a number that your carrier delivers to you. Meetings in browsers need none.",
 				"conclave numbers add NUMBER"},
 		}},
 		{"tariff", "Tariff", false, []requirement{
@@ -57,7 +62,7 @@ func steps(have store.Inventory, web Web) []step {
 		}},
 		{"test-call", "Test call", false, []requirement{
 			{have.Call, "call", "No call has been connected yet.",
-				"Dial an access number and enter a room's code, or have a room call you.", "conclave rooms call ROOM NUMBER"},
+				testCall, testCommand},
 		}},
 		{"browsers", "Browser access", true, web.requirements(have.Rules)},
 	}

@@ -7,9 +7,12 @@ type Person struct {
 	ID            string    `json:"id"`
 	Name          string    `json:"name"`
 	Email         string    `json:"email"`
-	Role          string    `json:"role" enum:"operator,customer,readonly"`
+	Role          string    `json:"role" enum:"operator,customer,readonly,member,receptionist"`
 	CustomerID    string    `json:"customerId,omitempty"`
 	CustomerName  string    `json:"customerName,omitempty" doc:"Only in a list of several customers' people"`
+	AccountID     string    `json:"accountId,omitempty" doc:"Pays for the rooms that a member or a receptionist creates"`
+	AccountName   string    `json:"accountName,omitempty"`
+	SIPUser       string    `json:"sipUser,omitempty" doc:"The user name of its phone"`
 	Password      bool      `json:"hasPassword" doc:"Whether the user has set a password"`
 	Authenticator bool      `json:"hasAuthenticator" doc:"Whether two-factor authentication is on"`
 	Provider      bool      `json:"hasProvider" doc:"Whether the user is connected to an OpenID Connect provider"`
@@ -116,17 +119,21 @@ type RecoveryCodes struct {
 type NewPerson struct {
 	Email      string `json:"email" minLength:"3" maxLength:"500" doc:"The e-mail address for signing in" example:"ann@example.com"`
 	Name       string `json:"name,omitempty" maxLength:"255" doc:"Display name. Default: the name given with the e-mail address, or else the address" example:"Ann Lee"`
-	Role       string `json:"role" enum:"operator,customer,readonly" doc:"operator: full access; customer: full access to one customer; readonly: read access to one customer"`
-	CustomerID string `json:"customerId,omitempty" maxLength:"64" doc:"Required for customer and readonly, unless the caller belongs to the customer; not allowed for operator"`
+	Role       string `json:"role" enum:"operator,customer,readonly,member,receptionist" doc:"operator: full access; customer: full access to one customer; readonly: read access to one customer; member: its own meetings and phone; receptionist: also the switchboard"`
+	CustomerID string `json:"customerId,omitempty" maxLength:"64" doc:"Required unless the caller belongs to the customer; not allowed for operator"`
 	Password   string `json:"password,omitempty" maxLength:"500" doc:"If omitted, the user cannot sign in with a password yet"`
+	Account    string `json:"account,omitempty" maxLength:"255" doc:"Pays for a member's rooms: id or name. Default: its SIP user's, or the only one"`
+	SIPUser    string `json:"sipUser,omitempty" maxLength:"255" doc:"The user name of a member's or a receptionist's phone"`
 }
 
 // EditPerson changes a person. Omitted fields keep their values.
 type EditPerson struct {
 	Email         *string `json:"email,omitempty" minLength:"3" maxLength:"500"`
 	Name          *string `json:"name,omitempty" maxLength:"255"`
-	Role          *string `json:"role,omitempty" enum:"operator,customer,readonly" doc:"A change of role ends the user's sessions"`
+	Role          *string `json:"role,omitempty" enum:"operator,customer,readonly,member,receptionist" doc:"A change of role ends the user's sessions"`
 	CustomerID    *string `json:"customerId,omitempty" maxLength:"64" doc:"Empty for an operator"`
+	Account       *string `json:"account,omitempty" maxLength:"255" doc:"Pays for the rooms that a member creates from now on: id or name"`
+	SIPUser       *string `json:"sipUser,omitempty" maxLength:"255" doc:"Empty: no phone. A change ends the user's sessions"`
 	Password      *string `json:"password,omitempty" minLength:"1" maxLength:"500" doc:"A change ends all the user's sessions"`
 	Authenticator *bool   `json:"hasAuthenticator,omitempty" doc:"false turns two-factor authentication off, such as after a lost phone"`
 	Provider      *bool   `json:"hasProvider,omitempty" doc:"false disconnects the OpenID Connect provider, and ends the user's sessions"`
@@ -146,10 +153,11 @@ type Session struct {
 	Name          string    `json:"name"`
 	Email         string    `json:"email,omitempty"`
 	PersonID      string    `json:"personId,omitempty"`
+	SIPUser       string    `json:"sipUser,omitempty" doc:"The user name of a signed-in SIP user, or of a person's phone"`
 	Password      bool      `json:"hasPassword,omitempty" doc:"The user has a password"`
 	Authenticator bool      `json:"hasAuthenticator,omitempty" doc:"Two-factor authentication is on"`
 	Provider      bool      `json:"hasProvider,omitempty" doc:"The user is connected to an OpenID Connect provider"`
-	Role          string    `json:"role" enum:"operator,reseller,customer,readonly,account,user"`
+	Role          string    `json:"role" enum:"operator,reseller,customer,readonly,account,user,member,receptionist"`
 	AccountID     string    `json:"accountId,omitempty" doc:"Of an account token"`
 	CustomerIDs   *[]string `json:"customerIds,omitempty" doc:"Of a reseller token"`
 	CustomerID    string    `json:"customerId,omitempty"`

@@ -9,7 +9,7 @@ type Room struct {
 	CustomerName     string            `json:"customerName,omitempty" doc:"Only in a list of several customers' rooms"`
 	AccountID        string            `json:"accountId"`
 	Name             string            `json:"name"`
-	CodeSpace        string            `json:"codeSpace"`
+	CodeSpace        string            `json:"codeSpace" doc:"none: no access number leads to the room"`
 	HostCode         string            `json:"hostCode" doc:"The moderator access code. Empty for read-only tokens"`
 	GuestCode        string            `json:"guestCode" doc:"Empty for read-only tokens, if guests are moderators"`
 	HomeSite         string            `json:"homeSite"`
@@ -118,16 +118,29 @@ type RoomSettings struct {
 
 // NewRoom is the request to create a room.
 type NewRoom struct {
-	Account    string `json:"account" minLength:"1" maxLength:"255" doc:"The account that pays: id or name"`
+	Account    string `json:"account,omitempty" maxLength:"255" doc:"The account that pays: id or name. Only members leave it out"`
 	Name       string `json:"name" minLength:"1" maxLength:"255"`
-	CodeSpace  string `json:"codeSpace,omitempty" maxLength:"255" doc:"Selects the access numbers that reach the room. Optional if there is only one code space"`
+	CodeSpace  string `json:"codeSpace,omitempty" maxLength:"255" doc:"Selects the access numbers that reach the room. none: only browsers do. Required if there are several"`
 	CodeDigits int    `json:"codeDigits,omitempty" minimum:"4" maximum:"12" default:"6" doc:"Length of random codes"`
 	RoomSettings
 }
 
 // RoomEdit changes only the fields that are set.
 type RoomEdit struct {
-	Version *int64  `json:"version,omitempty" minimum:"1" doc:"The version last read; or send it as If-Match"`
-	Name    *string `json:"name,omitempty" minLength:"1" maxLength:"255"`
+	Version   *int64  `json:"version,omitempty" minimum:"1" doc:"The version last read; or send it as If-Match"`
+	Name      *string `json:"name,omitempty" minLength:"1" maxLength:"255"`
+	CodeSpace *string `json:"codeSpace,omitempty" minLength:"1" maxLength:"255" doc:"Gives access numbers to a room that has none"`
 	RoomSettings
+}
+
+// RoomOwner is the person who owns a room. It is empty if there is none.
+type RoomOwner struct {
+	PersonID string `json:"personId,omitempty"`
+	Name     string `json:"name,omitempty"`
+	Email    string `json:"email,omitempty"`
+}
+
+// SetRoomOwner hands a room over.
+type SetRoomOwner struct {
+	Person string `json:"person" maxLength:"255" doc:"Id or e-mail address. Empty: nobody"`
 }

@@ -12,6 +12,9 @@ export const token = {
 export let me;
 export const signedIn = session => { me = session; };
 
+/** isEmployee tells whether that is a member or a receptionist, who has only its own rooms. */
+export const isEmployee = () => me.role === 'member' || me.role === 'receptionist';
+
 /** Refused is an answer of 400 or more; its message is the API's, which says the fix. */
 export class Refused extends Error {
   constructor(status, message) { super(message); this.status = status; }

@@ -22,7 +22,7 @@ let of = [];   // what of it
 let round = 0; // of showing; an answer to an earlier one comes too late
 let timer;
 
-const mine = () => pages.filter(p => p.roles.includes(who.role));
+const mine = () => pages.filter(p => p.roles.includes(who.role) || who.sipUser && p.roles.includes('user'));
 
 /** where is the page that the address names, and what of it. */
 function where() {
@@ -54,7 +54,7 @@ async function show() {
     if (known) {
       Promise.resolve(loading).catch(() => {}); // it may fail because somebody else has signed in
       await known;
-      if (who.role !== role) return show();
+      if (who.role !== role || where().page !== page) return show();
     }
     const data = await loading;
     if (turn !== round) return;

@@ -1,27 +1,32 @@
 // The pages: what the menu shows to whom, and the module of each. doc.go says what a module has to have.
 
 const customer = ['customer', 'readonly'], operator = ['operator'], all = [...customer, ...operator];
+const employee = ['member', 'receptionist'], people = [...all, ...employee];
 
 /** pages are in the order of the menu, under their groups. The first one that somebody may see is where they begin. Those without
  * an icon are not in the menu: others lead there, and parent names the menu entry that is highlighted meanwhile. */
 export const pages = Object.entries({
   '': [
     { name: 'home', title: 'Home', icon: 'home', roles: customer, module: () => import('./views/home.js') },
+    { name: 'switchboard', title: 'Switchboard', icon: 'switchboard', roles: ['receptionist'], module: () => import('./views/switchboard.js') },
+    { name: 'home', title: 'Meetings', icon: 'home', roles: employee, module: () => import('./views/meetings.js') },
     { name: 'cluster', title: 'Cluster', icon: 'cluster', roles: operator, module: () => import('./views/cluster.js') },
-    { name: 'my-voicemail', title: 'Voice mail', icon: 'voicemail', roles: ['user'], module: () => import('./views/self/voicemail.js') },
-    { name: 'my-calls', title: 'Call history', icon: 'audit', roles: ['user'], module: () => import('./views/self/calls.js') },
-    { name: 'my-forwarding', title: 'Forwarding', icon: 'settings', roles: ['user'], module: () => import('./views/self/forwarding.js') },
-    { name: 'my-phone', title: 'My phone', icon: 'call', roles: ['user'], module: () => import('./views/self/phone.js') },
     { name: 'journal', title: 'Journal', parent: 'cluster', roles: operator, module: () => import('./views/cluster/journal.js') },
     { name: 'keys', title: 'Keys', parent: 'cluster', roles: operator, module: () => import('./views/cluster/keys.js') },
     { name: 'setup', title: 'Setup', parent: 'cluster', roles: operator, module: () => import('./views/cluster/setup.js') },
   ],
   Conferencing: [
-    { name: 'rooms', title: 'Rooms', icon: 'room', roles: all, module: () => import('./views/rooms.js') },
-    { name: 'conferences', title: 'Conferences', icon: 'conference', roles: all, module: () => import('./views/conferences.js') },
-    { name: 'recordings', title: 'Recordings', icon: 'recording', roles: all, module: () => import('./views/recordings.js') },
-    { name: 'transcripts', title: 'Transcripts', icon: 'transcript', roles: all, module: () => import('./views/transcripts.js') },
+    { name: 'rooms', title: 'Rooms', icon: 'room', roles: people, module: () => import('./views/rooms.js') },
+    { name: 'conferences', title: 'Conferences', icon: 'conference', roles: people, module: () => import('./views/conferences.js') },
+    { name: 'recordings', title: 'Recordings', icon: 'recording', roles: people, module: () => import('./views/recordings.js') },
+    { name: 'transcripts', title: 'Transcripts', icon: 'transcript', roles: people, module: () => import('./views/transcripts.js') },
     { name: 'prompts', title: 'Prompts', icon: 'prompt', roles: all, module: () => import('./views/prompts.js') },
+  ],
+  Phone: [
+    { name: 'my-voicemail', title: 'Voice mail', icon: 'voicemail', roles: ['user'], module: () => import('./views/self/voicemail.js') },
+    { name: 'my-calls', title: 'Call history', icon: 'audit', roles: ['user'], module: () => import('./views/self/calls.js') },
+    { name: 'my-forwarding', title: 'Forwarding', icon: 'settings', roles: ['user'], module: () => import('./views/self/forwarding.js') },
+    { name: 'my-phone', title: 'My phone', icon: 'call', roles: ['user'], module: () => import('./views/self/phone.js') },
   ],
   'Phone system': [
     { name: 'switchboard', title: 'Switchboard', icon: 'switchboard', roles: customer, module: () => import('./views/switchboard.js') },
@@ -64,5 +69,8 @@ export const pages = Object.entries({
     { name: 'branding', title: 'Branding', icon: 'brand', roles: ['customer', 'operator'], module: () => import('./views/branding.js') },
     { name: 'audit', title: 'Audit', icon: 'audit', roles: ['customer', 'operator'], module: () => import('./views/audit.js') },
     { name: 'account', title: 'My account', icon: 'settings', roles: all, module: () => import('./views/account.js') },
+  ],
+  Settings: [
+    { name: 'account', title: 'My account', icon: 'settings', roles: employee, module: () => import('./views/account.js') },
   ],
 }).flatMap(([group, list]) => list.map(page => ({ ...page, group })));

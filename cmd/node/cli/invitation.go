@@ -37,6 +37,10 @@ func inviteToRoom(c *connection) *cobra.Command {
 				return nil
 			}
 			i, err := client.Get[v1.Invitation](t, t.node, client.Path("rooms", id, "invitation"), query)
+			if err == nil && i.Link == "" && len(i.Numbers) == 0 { // the node does not know where browsers reach it
+				query.Set("origin", strings.TrimSuffix(c.api, "/"))
+				i, err = client.Get[v1.Invitation](t, t.node, client.Path("rooms", id, "invitation"), query)
+			}
 			if err != nil {
 				return err
 			}

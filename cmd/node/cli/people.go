@@ -14,7 +14,8 @@ func peopleCommand() *cobra.Command {
 	return group("people", "Manage the people who sign in to the portal",
 		`People sign in to the portal with their e-mail address and a password, or through an OpenID Connect
 provider. An operator may do everything, a customer's manager everything for one customer, and a
-read-only person may read that customer's data. PERSON is an e-mail address or an id.`,
+read-only person may read that customer's data. A member has only its own meetings and its phone, and
+a receptionist also the switchboard. PERSON is an e-mail address or an id.`,
 		func(c *connection) []*cobra.Command {
 			list := listCommand(c, "List people", "/people", longPages(), "EMAIL NAME ROLE CUSTOMER PASSWORD PROVIDER CREATED",
 				func(v v1.Person) []any {
@@ -25,6 +26,7 @@ read-only person may read that customer's data. PERSON is an e-mail address or a
 					return getAndPrint[v1.Person](t, client.Path("people", t.args[0]))
 				})}
 			remove := &cobra.Command{Use: "remove PERSON", Short: "Remove a person, and end their sessions", Args: cobra.ExactArgs(1),
+				Long: "The person's rooms get new access codes. To keep a room's invitations valid, hand it over first: conclave rooms owner",
 				RunE: c.run(func(t task) error {
 					return t.sendAndReport(http.MethodDelete, client.Path("people", t.args[0]), nil, "removed %s", t.args[0])
 				})}
@@ -59,7 +61,9 @@ func addPerson(c *connection) *cobra.Command {
 		})}
 	f := cmd.Flags()
 	f.StringVar(&in.Name, "name", "", "display name; default: the e-mail address")
-	f.StringVar(&in.Role, "role", "customer", "operator, customer (manages one customer) or readonly (reads one customer's data)")
+	f.StringVar(&in.Role, "role", "customer", "operator, customer (manages one customer), readonly (reads its data), member or receptionist")
+	f.StringVar(&in.Account, "account", "", "`ACCOUNT` that pays for a member's rooms; default: its SIP user's, or the only one")
+	f.StringVar(&in.SIPUser, "sip-user", "", "`USERNAME` of a member's phone")
 	f.StringVar(&in.CustomerID, "customer", "", "`CUSTOMER` that the person belongs to: id or name")
 	return cmd
 }
@@ -83,10 +87,10 @@ func invitePerson(c *connection) *cobra.Command {
 }
 
 func editPerson(c *connection) *cobra.Command {
-	var email, name, role, customer string
+	var email, name, role, customer, account, user string
 	var lost, disconnect bool
 	cmd := &cobra.Command{Use: "edit PERSON", Short: "Change a person's name, e-mail address, role or customer", Args: cobra.ExactArgs(1),
-		Long:    "Changing the role or customer signs the person out.",
+		Long:    "Changing the role, customer or SIP user signs the person out.",
 		Example: "  conclave people edit ann@example.com --role readonly",
 		RunE: c.run(func(t task) (err error) {
 			if customer, err = t.customer(customer); err != nil {
@@ -94,6 +98,7 @@ func editPerson(c *connection) *cobra.Command {
 			}
 			codes, provider := !lost, !disconnect
 			return t.changePerson(v1.EditPerson{Email: given(t, "email", &email), Name: given(t, "name", &name), Role: given(t, "role", &role), CustomerID: given(t, "customer", &customer),
+				Account: given(t, "account", &account), SIPUser: given(t, "sip-user", &user),
 				Authenticator: given(t, "lost-authenticator", &codes), Provider: given(t, "disconnect", &provider)})
 		})}
 	f := cmd.Flags()
@@ -101,7 +106,9 @@ func editPerson(c *connection) *cobra.Command {
 	f.BoolVar(&lost, "lost-authenticator", false, "remove the person's authenticator, so that sign-in needs no one-time code")
 	f.BoolVar(&disconnect, "disconnect", false, "unlink the person from the OpenID Connect provider, and end their sessions")
 	f.StringVar(&name, "name", "", "display name")
-	f.StringVar(&role, "role", "", "operator, customer or readonly")
+	f.StringVar(&role, "role", "", "operator, customer, readonly, member or receptionist")
+	f.StringVar(&account, "account", "", "`ACCOUNT` that pays for the rooms that a member creates from now on")
+	f.StringVar(&user, "sip-user", "", "`USERNAME` of a member's phone; empty: none")
 	f.StringVar(&customer, "customer", "", "`CUSTOMER` that the person belongs to: id or name")
 	return cmd
 }

@@ -14,7 +14,7 @@ func roomsCommand() *cobra.Command {
 participants. A caller with the moderator code (--host-code) is a moderator; any other is a guest.`,
 		func(c *connection) []*cobra.Command {
 			return append(spreadsheets(c, "rooms", "rooms", "rooms", "  name,account,guest code,moderated\n  Sales,acme-1,445566,yes"),
-				listRooms(c), showRoom(c), addRoom(c), editRoom(c), removeRoom(c), inviteToRoom(c), linkToRoom(c), callIntoRoom(c))
+				listRooms(c), showRoom(c), addRoom(c), editRoom(c), removeRoom(c), roomOwner(c), inviteToRoom(c), linkToRoom(c), callIntoRoom(c))
 		})
 }
 
@@ -70,7 +70,7 @@ func addRoom(c *connection) *cobra.Command {
 		})}
 	f := cmd.Flags()
 	f.StringVar(&in.Account, "account", "", "`ACCOUNT` that pays: id or name")
-	f.StringVar(&in.CodeSpace, "code-space", "", "code space of the access numbers that lead to the room; optional if there is only one")
+	f.StringVar(&in.CodeSpace, "code-space", "", "code space of the access numbers that lead to the room, or none; needed if there are several")
 	f.IntVar(&in.CodeDigits, "code-digits", 6, "length of random codes, 4 to 12")
 	settings = addRoomFlags(cmd)
 	_ = cmd.MarkFlagRequired("account") // the flag is there
@@ -78,7 +78,7 @@ func addRoom(c *connection) *cobra.Command {
 }
 
 func editRoom(c *connection) *cobra.Command {
-	var name string
+	var name, space string
 	var settings roomFlags
 	cmd := &cobra.Command{Use: "edit ROOM", Short: "Change a room, given by id or name", Args: cobra.ExactArgs(1),
 		Long: "Changes the settings whose flags are given. A running conference keeps the settings that it\nstarted with; new access codes apply at once.",
@@ -86,15 +86,28 @@ func editRoom(c *connection) *cobra.Command {
   conclave rooms edit Sales --key '*6=mute-self' --key '##=leave'`,
 		RunE: c.runOn(task.room, func(t task, id string) error {
 			var r v1.Room
-			edit := v1.RoomEdit{Name: given(t, "name", &name), RoomSettings: settings.given(t)}
+			edit := v1.RoomEdit{Name: given(t, "name", &name), CodeSpace: given(t, "code-space", &space), RoomSettings: settings.given(t)}
 			if err := client.Send(t, t.node, http.MethodPatch, client.Path("rooms", id), edit, &r); err != nil {
 				return err
 			}
 			return t.showRoom(r)
 		})}
 	cmd.Flags().StringVar(&name, "name", "", "new name")
+	cmd.Flags().StringVar(&space, "code-space", "", "code space of access numbers, for a room that has none")
 	settings = addRoomFlags(cmd)
 	return cmd
+}
+
+func roomOwner(c *connection) *cobra.Command {
+	return &cobra.Command{Use: "owner ROOM [PERSON]", Short: "Show who owns a room, or hand it over", Args: cobra.RangeArgs(1, 2),
+		Long: `PERSON is an e-mail address, an id, or "" for nobody. The room's recordings and transcripts go with it.`,
+		RunE: c.runOn(task.room, func(t task, id string) error {
+			path := client.Path("rooms", id, "owner")
+			if len(t.args) == 1 {
+				return getAndPrint[v1.RoomOwner](t, path)
+			}
+			return sendAndPrint[v1.RoomOwner](t, http.MethodPut, path, v1.SetRoomOwner{Person: t.args[1]})
+		})}
 }
 
 func removeRoom(c *connection) *cobra.Command {

@@ -35,6 +35,14 @@ func (s APIStore) TokenByHash(ctx context.Context, hash string) (store.APIToken,
 	return s.copied.TokenByHash(ctx, hash)
 }
 
+// Room finds an owner's room also while the database is unavailable, so that the owner can still control its conference.
+func (s APIStore) Room(ctx context.Context, sc store.Scope, id store.RoomID) (store.Room, error) {
+	if sc.Owner() != "" {
+		return s.copied.Room(ctx, sc, id)
+	}
+	return s.Store.Room(ctx, sc, id)
+}
+
 // BeginSession refuses a password that was checked against a database that has lost its change.
 func (s APIStore) BeginSession(ctx context.Context, by store.Person, t store.APIToken) error {
 	if err := s.confirm(ctx); err != nil {

@@ -1,6 +1,6 @@
 // A conference that has ended: who was in, how well they heard, what it cost, and its recordings.
 
-import { get, all, me, path } from '../api.js';
+import { get, all, isEmployee, me, path } from '../api.js';
 import { h, table, time } from '../dom.js';
 import { query } from '../listing.js';
 import { head, panel, facts, link } from '../parts.js';
@@ -13,7 +13,7 @@ export async function load(c) {
   const to = new Date(new Date(c.endedAt).getTime() + 60000).toISOString(); // stays end a moment after their conference
   const filter = query({ conference: c.id, from: c.startedAt, to, ...c.roomId ? { room: c.roomId } : { customer: c.customerId } });
   const [people, records, usage, kept, texts] = await Promise.all([
-    all(path('conferences', c.id, 'participants') + '?left=true'), all('/xdrs' + filter, 5000), get('/usage' + filter),
+    all(path('conferences', c.id, 'participants') + '?left=true'), ...isEmployee() ? [[], { totals: [] }] : [all('/xdrs' + filter, 5000), get('/usage' + filter)],
     get('/recordings?conference=' + encodeURIComponent(c.id)), get('/transcripts' + query({ conference: c.id }))]);
   return { ...c, people, records, totals: usage.totals, recordings: kept.items, transcripts: texts.items };
 }
@@ -43,8 +43,8 @@ export function draw(c) {
       ['Who', p => [telephone(p.caller) || 'Number withheld', h('small', null, roles[p.role])]],
       ['Joined', p => time(p.joinedAt)],
       ['Duration', p => span((new Date(p.leftAt ?? c.endedAt) - new Date(p.joinedAt)) / 1000)],
-      ['Quality', p => { const x = c.records.find(x => x.id === p.id); return x && quality(x.inbound?.mos, x.outbound?.mos); }],
-      ['Charged', p => charges(c.records, p), 'number'],
-    ], c.people, 'This conference had no participants.')),
+      !isEmployee() && ['Quality', p => { const x = c.records.find(x => x.id === p.id); return x && quality(x.inbound?.mos, x.outbound?.mos); }],
+      !isEmployee() && ['Charged', p => charges(c.records, p), 'number'],
+    ].filter(Boolean), c.people, 'This conference had no participants.')),
   ];
 }

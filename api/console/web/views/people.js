@@ -2,6 +2,7 @@ import { get, post, edit, remove, path } from '../api.js';
 import { h, button, time, word } from '../dom.js';
 import { head, copy } from '../parts.js';
 import { dialog, ask, toast } from '../dialogs.js';
+import { variants } from '../choices.js';
 import { picker } from '../editor.js';
 import { Listing } from '../listing.js';
 import { customerId, customerNote, loadCustomer } from './customerfilter.js';
@@ -16,7 +17,7 @@ export async function load(what, id) {
   return { who, people, customer, name };
 }
 
-const roles = { operator: 'Operator', customer: 'Manager', readonly: 'Reader' };
+const roles = { operator: 'Operator', customer: 'Manager', readonly: 'Reader', member: 'Member', receptionist: 'Receptionist' };
 
 export const draw = ({ who, people, customer, name = 'a provider' }) => [
   head('People', button('Invite user', () => invite(who, customer), { class: 'main' })),
@@ -38,15 +39,23 @@ export const draw = ({ who, people, customer, name = 'a provider' }) => [
 
 const field = (name, title, value, attributes) => h('label', null, title, h('input', { name, value, required: true, ...attributes }));
 
-const role = (who, now) => h('label', null, 'Role', h('select', { name: 'role' },
-  [['customer', 'Manager: full access to one customer'], ['readonly', 'Reader: read access to one customer'], who.role === 'operator' && ['operator', 'Operator: full access to all customers']]
-    .filter(Boolean).map(([value, text]) => h('option', { value, selected: value === now }, text))));
+const employment = customer => [
+  picker('Meetings are paid by', 'account', { path: '/accounts', filters: { customer } }, { says: 'Its limits apply, also to dial-out. Empty: the phone’s account, or the only one.' }),
+  picker('Phone', 'sipUser', { path: '/sip-users', filters: { customer }, name: user => user.username }, { says: 'A SIP user, with its voice mail and call history. Optional.' }),
+];
+
+const role = (who, customer, person = {}) => variants('Role', 'role', [
+  ['customer', 'Full access to one customer.'], ['readonly', 'Read access to one customer.'],
+  ['member', 'Starts and schedules meetings, and sees only their own.', employment(customer)],
+  ['receptionist', 'A member who also works the switchboard.', employment(customer)],
+  who.role === 'operator' && ['operator', 'Full access to all customers.'],
+].filter(Boolean).map(([value, says, fields = []]) => ({ value, text: roles[value], says, fields }))).draw({ ...person, account: person.accountName });
 
 const belongs = customer => picker('Customer', 'customer', { path: '/customers' }, { says: 'Leave it empty for an operator.' }).draw({ customer: customer?.name });
 
 async function invite(who, customer) {
   let person;
-  const fields = [field('email', 'E-mail address', '', { type: 'email' }), field('name', 'Name'), role(who), who.role === 'operator' && belongs(customer)];
+  const fields = [field('email', 'E-mail address', '', { type: 'email' }), field('name', 'Name'), role(who, customer?.id), who.role === 'operator' && belongs(customer)];
   const done = await dialog('Invite user', fields, 'Invite', false, async given => {
     const { customer: name, ...body } = Object.fromEntries(given);
     if (who.role === 'operator' && (name || body.role !== 'operator')) body.customerId = await customerId(name.trim());
@@ -72,7 +81,7 @@ async function link(person) {
 
 async function change(person, who) {
   const done = await dialog(`Edit ${person.name}`, [field('name', 'Name', person.name), field('email', 'E-mail address', person.email, { type: 'email' }),
-    person.role !== 'operator' && person.id !== who.personId && role({}, person.role)], 'Save', false,
+    person.role !== 'operator' && person.id !== who.personId && role({}, person.customerId, person)], 'Save', false,
   given => edit(path('people', person.id), Object.fromEntries(given)));
   if (done) toast('Saved.');
 }
@@ -88,7 +97,7 @@ async function disconnect(person, name) {
 }
 
 async function drop(person) {
-  if (!await ask(`Remove ${person.name}?`, 'The user is signed out at once, and can no longer sign in.', 'Remove', true)) return false;
+  if (!await ask(`Remove ${person.name}?`, 'The user is signed out at once, and can no longer sign in. Their rooms and recordings stay, but the rooms get new codes. To keep a room’s invitations valid, hand it over first.', 'Remove', true)) return false;
   await remove(path('people', person.id));
   toast(`Removed ${person.name}.`);
 }

@@ -1,6 +1,6 @@
 // The inputs of the room form that the node describes: its Go package api/roomfield has their labels, types and defaults.
 
-import { me } from '../api.js';
+import { isEmployee, me } from '../api.js';
 import { h } from '../dom.js';
 import { field, choice, tick } from '../forms.js';
 
@@ -24,6 +24,8 @@ import { field, choice, tick } from '../forms.js';
 
 /** @typedef {Record<string, any>} Room a room, or some of its settings, as the API has it */
 
+const forManagers = ['homeSite', 'afterCut', 'recording.announce', 'recording.retentionDays'];
+
 /**
  * describe fetches the fields that the user may edit, and the in-call key actions.
  * @returns {Promise<{fields: Field[], keys: KeyAction[]}>}
@@ -33,7 +35,8 @@ export async function describe() {
   if (!answer.ok) throw new Error(`Cannot load the room form: ${answer.status} ${answer.statusText}`);
   /** @type {{fields: Field[], keys: KeyAction[]}} */
   const { fields, keys } = await answer.json();
-  return { fields: fields.filter(f => !f.operatorOnly || me.role === 'operator'), keys };
+  const mayEdit = (/** @type {Field} */ f) => f.operatorOnly ? me.role === 'operator' : !isEmployee() || !forManagers.includes(f.path);
+  return { fields: fields.filter(mayEdit), keys };
 }
 
 /**

@@ -1,32 +1,29 @@
 // The form for a room's settings: for a new one, a copy, and one that there is.
 
-import { get, edit, me, post, path } from '../api.js';
+import { get, edit, isEmployee, me, post, path } from '../api.js';
 import { h } from '../dom.js';
 import { head, link } from '../parts.js';
-import { field, lines, choice, group, fold, changed } from '../forms.js';
+import { field, lines, choice, group, fold, tick, changed } from '../forms.js';
 import { toast } from '../dialogs.js';
 import { picker } from '../editor.js';
 import { query } from '../listing.js';
 import { describe, defaults, inputs, read } from './roomfields.js';
-import { codeSpaceField, codeSpaces, followAccount } from './numbers/codespaces.js';
-
-const repeats = [['', 'Once'], ['FREQ=DAILY', 'Every day'], ['FREQ=WEEKLY;BYDAY=MO,TU,WE,TH,FR', 'Monday to Friday'], ['FREQ=WEEKLY', 'Every week'],
-  ['FREQ=WEEKLY;INTERVAL=2', 'Every two weeks'], ['FREQ=MONTHLY', 'Every month'], ['FREQ=YEARLY', 'Every year']];
+import { codeSpaceField, codeSpaces, followAccount, noNumber } from './numbers/codespaces.js';
+import { repeats, tomorrow } from './rooms/times.js';
 
 const manyAccounts = 50; // from which the account is searched for, not selected
 
 /** load reads the room that is edited or copied, if there is one. A customer's id limits the accounts that are offered. */
 export async function load(id, customer) {
-  const [room, described, { items: accounts }, numbers] = await Promise.all([id && get(path('rooms', id)), describe(),
-    get('/accounts' + query({ customer, limit: String(manyAccounts) })), get('/numbers?limit=1')]);
+  const [room, described, { items: accounts }] = await Promise.all([id && get(path('rooms', id)), describe(),
+    isEmployee() ? { items: [] } : get('/accounts' + query({ customer, limit: String(manyAccounts) }))]);
   const spaces = accounts.length > 0 ? await codeSpaces((room || accounts[0]).customerId) : [];
-  return { room: room || { name: '', ...defaults(described.fields) }, described, customer, accounts, spaces, hasNumbers: numbers.items.length > 0 };
+  return { room: room || { name: '', ...defaults(described.fields) }, described, customer, accounts, spaces };
 }
 
-export function draw({ room, described, customer, accounts, spaces, hasNumbers }, old) {
-  if (!old && (accounts.length === 0 || !hasNumbers)) return [head('New room'), h('p', { class: 'empty' },
-    accounts.length ? 'There is no number yet that people could call. ' : 'There is no account yet that could pay for a room. ',
-    me.role === 'operator' && (accounts.length ? link('/numbers/new', 'Add a number') : link('/accounts/new', 'Add an account')))];
+export function draw({ room, described, customer, accounts, spaces }, old) {
+  if (!old && accounts.length === 0 && !isEmployee()) return [head('New room'), h('p', { class: 'empty' },
+    'There is no account yet that could pay for a room. ', me.role === 'operator' && link('/accounts/new', 'Add an account'))];
   const copied = !old && room.id, s = room.schedule, keys = room.keys;
   const pressed = action => Object.entries(keys ?? {}).filter(([, a]) => a === action).map(([key]) => key).join(' ');
   const section = (name, ...layout) => inputs(described.fields, room, name, ...layout);
@@ -39,8 +36,9 @@ export function draw({ room, described, customer, accounts, spaces, hasNumbers }
         accounts.length > 1 && accounts.length < manyAccounts && !old && choice('Paid by', 'account', room.accountId ?? accounts[0].id,
           accounts.map(a => [a.id, a.name]).sort(([, a], [, b]) => a.localeCompare(b))),
         accounts.length === 1 && !old && h('input', { type: 'hidden', name: 'account', value: accounts[0].id }),
-        !old && codeSpaceField(spaces, room.codeSpace),
-        h('div', { class: 'pair' },
+        !isEmployee() && (!old || room.codeSpace === noNumber) && codeSpaceField(spaces, room.codeSpace),
+        isEmployee() && old && tick('Replace the access codes', 'newCodes', false, { says: 'All earlier invitations and links stop working.' }),
+        !isEmployee() && h('div', { class: 'pair' },
           field('Code for guests', 'guestCode', old && room.guestCode, { pattern: '[0-9]{4,12}', inputmode: 'numeric', autocomplete: 'off', says: '4 to 12 digits. Empty: a new one is chosen.' }),
           field('Code for moderators', 'hostCode', old && room.hostCode, { pattern: '[0-9]{4,12}', inputmode: 'numeric', autocomplete: 'off', says: 'Moderators can mute, remove and record.' }))),
       group('When it is open',
@@ -73,23 +71,19 @@ export function draw({ room, described, customer, accounts, spaces, hasNumbers }
         h('label', { class: 'pick' }, h('input', { type: 'radio', name: 'keys', value: 'own', checked: Boolean(keys) }), 'Custom keys'),
         h('div', { class: 'own' }, described.keys.map(k => field(k.label + (k.moderator ? ' (moderators)' : ''), 'key-' + k.action,
           keys ? pressed(k.action) : k.defaultKey, { pattern: '[0-9*# ]*', autocomplete: 'off' })))),
-      fold('Sites', section('placement')),
+      !isEmployee() && fold('Sites', section('placement')),
       h('div', { class: 'actions stay' }, h('button', { class: 'main' }, old ? 'Save' : 'Create room'), link(old ? path('rooms', room.id) : '/rooms', 'Cancel', { class: 'button' }))),
   ];
 }
-
-const tomorrow = () => {
-  const d = new Date(Date.now() + 864e5), two = n => String(n).padStart(2, '0');
-  return `${d.getFullYear()}-${two(d.getMonth() + 1)}-${two(d.getDate())}T10:00`;
-};
 
 const list = text => text.split(/[\n,;]/).map(t => t.trim()).filter(Boolean);
 
 /** settings reads the form, as the API wants it. */
 function settings(form, room, described) {
   const f = form.elements, text = name => f[name].value.trim();
+  const code = name => f[name] ? text(name) || 'random' : f.newCodes?.checked ? 'random' : undefined;
   return {
-    name: text('name'), guestCode: text('guestCode') || 'random', hostCode: text('hostCode') || 'random', ...read(described.fields, room, form),
+    name: text('name'), guestCode: code('guestCode'), hostCode: code('hostCode'), codeSpace: f.codeSpace?.value, ...read(described.fields, room, form),
     interpretation: list(text('interpretation')),
     calls: list(text('calls')), keys: keysOf(f, room, described.keys), schedule: plan(f, room.schedule),
   };
@@ -113,7 +107,7 @@ async function keep(form, room, old, described) {
     const what = changed({ interpretation: [], ...room, calls: (room.calls ?? []).map(n => '+' + n), schedule: room.schedule && { except: [], ...room.schedule } }, wanted);
     if (what) kept = await edit(path('rooms', room.id), { version: room.version, ...what });
   } else {
-    kept = await post('/rooms', { account: form.elements.account.value, codeSpace: form.elements.codeSpace?.value, ...wanted, homeSite: wanted.homeSite || undefined });
+    kept = await post('/rooms', { account: form.elements.account?.value, ...wanted, homeSite: wanted.homeSite || undefined });
   }
   toast(old ? `Saved ${kept.name}.` : `${kept.name} is ready.`);
   location.hash = path('rooms', kept.id);

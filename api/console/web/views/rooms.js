@@ -1,4 +1,4 @@
-import { get, me, remove, path } from '../api.js';
+import { get, isEmployee, me, remove, path } from '../api.js';
 import { h, button, word } from '../dom.js';
 import { head, panel, link, copy } from '../parts.js';
 import { between, telephone } from '../words.js';
@@ -9,6 +9,7 @@ import { live } from './live.js';
 import { past } from './past.js';
 import { invitationPanels, loadInvitation } from './rooms/invitation.js';
 import { joinButton } from './rooms/join.js';
+import { loadOwner, ownerPanel } from './rooms/owner.js';
 import { inWords } from './roomwords.js';
 
 const listing = new Listing('rooms');
@@ -26,8 +27,8 @@ export async function load(id, what, customer) {
   }
   const [room, running, ended] = await Promise.all([get(path('rooms', id)), get('/conferences?room=' + encodeURIComponent(id)),
     get('/conferences?ended=true&newest=true&limit=6&room=' + encodeURIComponent(id))]);
-  const invitation = me.role === 'readonly' ? undefined : await loadInvitation(id);
-  return { room, invitation, states: await Promise.all(running.items.map(c => get(path('conferences', c.id)))), ended: ended.items.filter(c => c.endedAt) };
+  const [invitation, owner] = may() ? await Promise.all([loadInvitation(id), !isEmployee() && loadOwner(id)]) : [];
+  return { room, invitation, owner, states: await Promise.all(running.items.map(c => get(path('conferences', c.id)))), ended: ended.items.filter(c => c.endedAt) };
 }
 
 /** list takes a customer's id or a search text. */
@@ -48,7 +49,7 @@ const may = () => me.role !== 'readonly';
 const opening = ({ schedule }) => !schedule ? 'At any time' : schedule.next[0] ? between(schedule.next[0]) : 'No upcoming conferences';
 
 const overview = ({ rooms, customer, on }) => [
-  head('Rooms', may() && [link('/spreadsheets/rooms', 'Spreadsheet', { class: 'button' }),
+  head('Rooms', may() && [!isEmployee() && link('/spreadsheets/rooms', 'Spreadsheet', { class: 'button' }),
     link(customer ? path('rooms', 'new', 'of', customer.id) : '/rooms/new', 'New room', { class: 'button main' })]),
   customerNote(customer, 'rooms'),
   listing.draw(rooms, [
@@ -60,17 +61,19 @@ const overview = ({ rooms, customer, on }) => [
   ].filter(Boolean), ['There are no rooms yet. A room is where people meet, by phone or in a browser. ', may() && 'Create one, and send its invitation.']),
 ];
 
-const one = ({ room, invitation, states, ended }) => [
+const one = ({ room, invitation, owner, states, ended }) => [
   head(room.name, joinButton(room, 'main'), may() && [link(path('rooms', room.id, 'edit'), 'Edit', { class: 'button' }), link(path('rooms', 'new', room.id), 'Copy', { class: 'button' }),
     button('Remove', () => drop(room), { class: 'danger' })]),
   states.length > 0 && h('div', { class: 'cards', key: 'now' }, states.map(live)),
   h('div', { class: 'columns' }, h('div', null, panel('Codes',
     h('p', { class: 'codes' }, code('Guests', room.guestCode, room.name), code('Moderators', room.hostCode, room.name)),
+    invitation?.numbers.length === 0 && h('p', { class: 'soft' }, 'This room has no phone number. People join by its link.'),
     invitation?.numbers.length > 0 && h('p', { class: 'soft' }, 'Call ', invitation.numbers.map((n, i) => [i > 0 && ', or ', h('b', { class: 'nowrap' }, n.number), n.country && ` (${n.country})`]), ' and enter the code.')),
   invitation && invitationPanels(room, invitation)), h('div', null, room.schedule && panel('Next conferences', h('ul', { class: 'rows' }, room.schedule.next.map(o => h('li', { key: o.start }, between(o))),
     room.schedule.next.length === 0 && h('li', null, 'No upcoming conferences.'))),
   panel('Settings', h('ul', { class: 'points' }, inWords(room).map(text => h('li', null, text))),
     room.calls?.length > 0 && h('p', null, 'When a conference begins, the room calls ', room.calls.map(telephone).join(', '), '.')),
+  owner && ownerPanel(room, owner),
   panel('Past conferences', past(ended), ended.length > 0 && link(path('conferences', 'past', room.id), 'View all')))),
 ];
 

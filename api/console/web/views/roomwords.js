@@ -10,7 +10,9 @@ export function inWords(r) {
   return [
     r.moderated ? 'Guests wait until a moderator joins.' : 'Conferences begin with the first caller.',
     r.moderated && r.endGraceSeconds > 0 && `They continue for ${span(r.endGraceSeconds)} after the last moderator has left.`,
+    r.lobby && 'Each guest waits in the lobby until a moderator admits them.',
     guests,
+    r.interpretation?.length > 0 && `Interpreters have channels for ${r.interpretation.join(', ')}.`,
     r.maxParticipants > 0 && `At most ${r.maxParticipants} people can be in.`,
     r.entrySound !== 'none' && `When somebody joins, the others hear ${sounds[r.entrySound]}${r.exitSound === r.entrySound ? ', and likewise when somebody leaves' : ''}.`,
     r.exitSound !== 'none' && r.exitSound !== r.entrySound && `When somebody leaves, the others hear ${sounds[r.exitSound]}.`,

@@ -1,6 +1,6 @@
 // A conference that goes on: who is in and speaks, and what can be done.
 
-import { get, post, edit, remove, all, me, path } from '../api.js';
+import { get, post, edit, remove, all, isEmployee, me, path } from '../api.js';
 import { h, table, button, word, source } from '../dom.js';
 import { head, panel, link } from '../parts.js';
 import { tick } from '../forms.js';
@@ -121,6 +121,7 @@ async function callIn(c, form) {
   if (called.problem) throw new Error(`${number}: ${called.problem}`);
   form.reset();
   toast(`Calling ${number}.`);
+  if (isEmployee()) return; // who cannot read call traces
   const why = await outcome(called.callId);
   if (why) throw new Error(`${number} did not join: ${why}.`);
 }

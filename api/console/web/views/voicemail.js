@@ -86,7 +86,7 @@ function drawMailbox(box, messages) {
   const greeting = box.greetingSeconds ? `The user’s own, ${span(box.greetingSeconds)}` : 'The default';
   const pin = box.hasPin ? 'Set. With it, the mailbox opens from any phone.' : 'None. Only the user’s own phones open the mailbox.';
   return [
-    me.role !== 'user' && backTo('/voicemail', 'Voice mail'), // a SIP user sees only its own
+    me.role !== 'user' && !me.sipUser && backTo('/voicemail', 'Voice mail'), // a SIP user sees only its own
     head(`Mailbox of ${box.name ?? user}`),
     panel('Messages', messages.length === 0 ? h('p', { class: 'empty' }, 'There are no messages.')
       : h('ul', { class: 'rows' }, messages.map(message => drawMessage(user, message)))),

@@ -10,6 +10,9 @@ import { asksForCodes } from './destinations.js';
 const mostNumbers = 5000; // of one customer, that are searched for code spaces
 const shownNumbers = 2;
 
+/** The code space of a room that only browsers reach. */
+export const noNumber = 'none';
+
 /** @typedef {[space: string, numbers: string][]} CodeSpaces */
 
 /**
@@ -34,13 +37,12 @@ function summary(numbers) {
 }
 
 /**
- * codeSpaceField is hidden if there is nothing to choose.
  * @param {CodeSpaces} spaces
  * @param {string} [value]
  */
-export const codeSpaceField = (spaces, value) => h('div', { id: 'code-space', own: true, hidden: spaces.length === 1 },
-  spaces.length > 0 ? choice('Callers dial', 'codeSpace', value, spaces)
-    : h('p', { class: 'warn' }, 'This customer has no access number for rooms yet.'));
+export const codeSpaceField = (spaces, value) => h('div', { id: 'code-space', own: true },
+  spaces.length > 0 ? choice('Callers dial', 'codeSpace', value, [...spaces, [noNumber, 'No number: browsers only']])
+    : h('p', { class: 'soft' }, 'People join in their browsers. There is no access number to dial.'));
 
 /**
  * followAccount handles a change in the room form: an account of another customer has other code spaces.

@@ -27,7 +27,7 @@ export const invitationPanels = (room, invitation) => [
     h('div', { class: 'actions' },
       button('Copy invitation', () => toClipboard(invitation.text, 'the invitation'), { class: 'main' }),
       button('Copy link', () => toClipboard(invitation.link, 'the link')),
-      button('Send by e-mail', () => send(room, invitation)),
+      button('Send by e-mail', () => send(room)),
       invitation.calendar && button('Add to calendar', () => { save(invitation.calendar, room.name + '.ics'); return false; })),
     h('p', { class: 'soft' }, 'The link works whenever the room is open. To revoke it, change the guest code.')),
   panel('Personal links', h('p', { class: 'soft' }, 'A personal link can set a name and a role. It expires, and does not reveal a code.'),
@@ -35,26 +35,30 @@ export const invitationPanels = (room, invitation) => [
 ];
 
 /**
- * send has the node send the invitation. If it has no mail server, the user's mail program opens.
+ * sendInvitation has the node send the invitation. If it has no mail server, the user's mail program opens.
  * @param {Room} room
- * @param {Invitation} invitation
+ * @param {string[]} to
+ * @param {string} [words]
  */
-async function send(room, invitation) {
+export async function sendInvitation(room, to, words) {
+  try {
+    await post(invitationPath(room.id), { to, words: words || undefined });
+    toast('The invitation is on its way.');
+  } catch (e) {
+    if (!(e instanceof Refused && e.status === 409)) throw e;
+    const invitation = await loadInvitation(room.id);
+    const body = encodeURIComponent([words, invitation.text].filter(Boolean).join('\n\n'));
+    location.href = `mailto:${to.map(encodeURIComponent)}?subject=${encodeURIComponent(invitation.subject)}&body=${body}`;
+    toast('This portal sends no e-mail. Send the invitation with your mail program.');
+  }
+}
+
+/** @param {Room} room */
+async function send(room) {
   const fields = [lines('E-mail addresses', 'to', '', { required: true, says: 'One per line, or separated by commas.' }),
     lines('Message', 'words', '')];
-  let mailto = '';
-  const done = await dialog(`Invite people to ${room.name}`, fields, 'Send', false, async (/** @type {FormData} */ form) => {
-    const to = String(form.get('to')).split(/[\n,;]/).map(address => address.trim()).filter(Boolean), words = form.get('words');
-    try {
-      await post(invitationPath(room.id), { to, words: words || undefined });
-    } catch (e) {
-      if (!(e instanceof Refused && e.status === 409)) throw e;
-      const body = encodeURIComponent([words, invitation.text].filter(Boolean).join('\n\n'));
-      mailto = `mailto:${to.map(encodeURIComponent)}?subject=${encodeURIComponent(invitation.subject)}&body=${body}`;
-    }
-  });
-  if (mailto) location.href = mailto;
-  else if (done) toast('The invitation is on its way.');
+  await dialog(`Invite people to ${room.name}`, fields, 'Send', false, (/** @type {FormData} */ form) =>
+    sendInvitation(room, String(form.get('to')).split(/[\n,;]/).map(address => address.trim()).filter(Boolean), String(form.get('words'))));
   return false;
 }
 

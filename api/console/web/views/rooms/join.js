@@ -12,14 +12,15 @@ import { button, h } from '../../dom.js';
  */
 export function joinButton(room, className) {
   const label = `Join ${room.name}`;
-  if (me.role !== 'readonly') return button('Join', () => join(room), { class: className, 'aria-label': label });
+  if (me.role !== 'readonly') return button('Join', () => join(() => room), { class: className, 'aria-label': label });
   return h('a', { href: path('join', room.id), target: '_blank', class: `button ${className ?? ''}`, 'aria-label': label }, 'Join');
 }
 
-/** @param {Room} room */
-async function join(room) {
+/** @param {() => Room | Promise<Room>} findRoom */
+export async function join(findRoom) {
   const tab = window.open(); // browsers allow this only during the click
   try {
+    const room = await findRoom();
     const name = me.kind === 'person' ? [...me.name].slice(0, 50).join('') : undefined;
     const link = await post(path('rooms', room.id, 'links'), { role: 'host', name });
     (tab ?? window).location.href = new URL(link.path, location.href).href;

@@ -1,0 +1,106 @@
+package auth
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"net/http"
+
+	"github.com/conclave-voice/conclave/api/internal/problem"
+	"github.com/conclave-voice/conclave/store"
+)
+
+// ActAs replaces the caller for the rest of a request.
+func ActAs(ctx context.Context, c Caller) { requestOf(ctx).caller = c }
+
+// AtSwitchboard returns the caller with the scope in which it controls live calls. For a receptionist that is the whole customer.
+func (c Caller) AtSwitchboard() Caller {
+	if c.Role == store.TokenReceptionist {
+		c.Scope = store.Scope{CustomerID: c.Scope.CustomerID}
+	}
+	return c
+}
+
+// AsSIPUser returns an employee with the role and the scope of its SIP user. The audit trail still names the person.
+func (s *Service) AsSIPUser(ctx context.Context, c Caller) (Caller, error) {
+	u, err := s.LinkedUser(ctx, c.Scope.CustomerID, c.userKey)
+	if err != nil {
+		return c, err
+	}
+	if u.Username == "" {
+		return c, problem.New(http.StatusForbidden, "you have no phone; ask your administrator to link a SIP user to you")
+	}
+	c.Role, c.SIPUser, c.Scope.AccountID = RoleUser, u.Username, u.AccountID
+	return c, nil
+}
+
+// LinkedUser returns the SIP user of an employment's key. It is the zero value if the customer has no such user.
+func (s *Service) LinkedUser(ctx context.Context, c store.CustomerID, key string) (store.SIPUser, error) {
+	if key == "" {
+		return store.SIPUser{}, nil
+	}
+	users := s.cfg.SIPUsers
+	found, err := users.Directory.SearchSIPUsers(ctx, store.UserSearch{Customer: c, Realm: users.Realm, Key: key, Limit: 1})
+	if err != nil || len(found) == 0 {
+		return store.SIPUser{}, err
+	}
+	return found[0], nil
+}
+
+// employment returns that of a person after a request. account and username are nil if the request leaves them out.
+func (s *Service) employment(ctx context.Context, p store.Person, account, username *string) (e store.Employment, err error) {
+	given := func(value *string) bool { return value != nil && *value != "" }
+	if !p.Role.IsEmployee() {
+		if given(account) || given(username) {
+			err = problem.New(http.StatusUnprocessableEntity, "only a member or a receptionist has an account and a SIP user; leave them out")
+		}
+		return e, err
+	}
+	if p.CustomerID == "" {
+		return e, problem.New(http.StatusUnprocessableEntity, "customerId: give the person's customer")
+	}
+	e = p.Employment
+	if username != nil {
+		e.UserKey = ""
+	}
+	if given(username) {
+		u, own, err := s.cfg.SIPUsers.find(ctx, *username, func(u sipUser) bool { return u.customer == p.CustomerID })
+		if err != nil {
+			return e, err
+		}
+		if !own {
+			return e, problem.Reference(store.ErrNotFound, fmt.Sprintf("SIP user %q", *username))
+		}
+		e = store.Employment{AccountID: cmp.Or(e.AccountID, u.AccountID), UserKey: u.Key()}
+	}
+	switch customer := (store.Scope{CustomerID: p.CustomerID}); {
+	case given(account):
+		e.AccountID, err = s.namedAccount(ctx, customer, *account)
+	case e.AccountID == "":
+		e.AccountID, err = s.onlyAccount(ctx, customer)
+	}
+	return e, err
+}
+
+func (s *Service) namedAccount(ctx context.Context, customer store.Scope, idOrName string) (store.AccountID, error) {
+	a, err := s.cfg.Store.Account(ctx, customer, store.AccountID(idOrName))
+	if errors.Is(err, store.ErrNotFound) {
+		a, err = s.cfg.Store.AccountByName(ctx, customer, idOrName)
+	}
+	if err == nil && !a.RemovedAt.IsZero() {
+		err = store.ErrNotFound
+	}
+	return a.ID, problem.Reference(err, fmt.Sprintf("account %q", idOrName))
+}
+
+func (s *Service) onlyAccount(ctx context.Context, customer store.Scope) (store.AccountID, error) {
+	accounts, err := s.cfg.Store.ListAccounts(ctx, customer, store.Page{Limit: 2})
+	if err != nil {
+		return "", err
+	}
+	if len(accounts) != 1 {
+		return "", problem.New(http.StatusUnprocessableEntity, "account: name the account that pays for this person's meetings")
+	}
+	return accounts[0].ID, nil
+}

@@ -1,0 +1,75 @@
+// The home page of a member: start a meeting, schedule one, and see those that are on or come next.
+
+import { all, get, me, path, post } from '../api.js';
+import { toast } from '../dialogs.js';
+import { button, h } from '../dom.js';
+import { editObject, integer, list, select, text } from '../editor.js';
+import { query } from '../listing.js';
+import { head, link, panel, toClipboard } from '../parts.js';
+import { between } from '../words.js';
+import { live } from './live.js';
+import { loadInvitation, sendInvitation } from './rooms/invitation.js';
+import { join, joinButton } from './rooms/join.js';
+import { repeats, tomorrow } from './rooms/times.js';
+
+/** @typedef {{id: string, name: string, schedule?: {next: {start: string, end: string}[]}}} Room */
+
+export const every = 5000;
+
+/** Guests cannot meet without their host, at the company's cost. */
+const hosted = { moderated: true, endGraceSeconds: 60 };
+
+export async function load() {
+  const [rooms, running] = await Promise.all([all('/rooms'), get('/conferences?newest=true')]);
+  return { rooms, running: running.items };
+}
+
+/** @param {{rooms: Room[], running: object[]}} data */
+export function draw({ rooms, running }) {
+  const start = (/** @type {Room} */ room) => Date.parse(room.schedule?.next[0]?.start ?? '');
+  return [
+    head('Meetings', button('Start a meeting', () => join(personalRoom), { class: 'main' }), button('Schedule', schedule)),
+    running.length > 0 && h('section', { key: 'now' }, h('h2', null, 'On now'), h('div', { class: 'cards' }, running.map(live))),
+    roomList('Upcoming', rooms.filter(start).sort((a, b) => start(a) - start(b)), 'You have not scheduled a meeting.'),
+    roomList('Open at any time', rooms.filter(room => !room.schedule), 'Start a meeting to get a room of your own, whose link stays valid.'),
+  ];
+}
+
+/** @type {(title: string, rooms: Room[], ifEmpty: string) => Node} */
+const roomList = (title, rooms, ifEmpty) =>
+  panel(title, rooms.length > 0 ? h('ul', { class: 'rows meetings' }, rooms.map(row)) : h('p', { class: 'soft' }, ifEmpty));
+
+/** @param {Room} room */
+const row = room => h('li', { key: room.id },
+  h('span', null, link(path('rooms', room.id), room.name), room.schedule && h('small', null, between(room.schedule.next[0]))),
+  h('span', { class: 'actions' },
+    button('Copy link', async () => toClipboard((await loadInvitation(room.id)).link, 'the link'),
+      { 'aria-label': `Copy link to ${room.name}` }),
+    joinButton(room)));
+
+/** @returns {Promise<Room>} the room that is named after the person, which is created at its first use */
+async function personalRoom() {
+  const name = `${[...me.name].slice(0, 50).join('')}’s room`;
+  /** @type {{items: Room[]}} */
+  const { items } = await get('/rooms' + query({ name }));
+  return items.find(room => !room.schedule) ?? post('/rooms', { name, ...hosted });
+}
+
+async function schedule() {
+  const zone = Intl.DateTimeFormat().resolvedOptions().timeZone;
+  const made = await editObject('Schedule a meeting', [
+    text('Title', 'name', { required: true, maxlength: 255 }),
+    text('Start', 'start', { type: 'datetime-local', required: true, says: zone }),
+    integer('Duration (minutes)', 'minutes', { required: true, min: 10, max: 1440, says: 'The meeting ends after this time.' }),
+    select('Repeat', 'repeat', repeats),
+    list('Invite', 'to', { says: 'E-mail addresses, one per line. You can also invite people later.' }),
+  ], { start: tomorrow(), minutes: 60 }, async ({ name, start, minutes, repeat, to }) => ({
+    to, room: await post('/rooms', { name, ...hosted, schedule: { start, zone, repeat, lengthSeconds: minutes * 60 } }),
+  }), 'Schedule');
+  if (!made) return false;
+  const failure = made.to.length > 0 && await sendInvitation(made.room, made.to).catch(error => error);
+  // A change of page removes the toasts of failures.
+  if (failure) toast(`${made.room.name} is scheduled, but nobody was invited: ${failure.message}. Open it to invite people.`, true);
+  else location.hash = path('rooms', made.room.id);
+  return Boolean(failure);
+}

@@ -1,0 +1,57 @@
+package api
+
+import (
+	"context"
+	"slices"
+
+	"github.com/conclave-voice/conclave/api/auth"
+	"github.com/conclave-voice/conclave/store"
+)
+
+// A member or a receptionist may use only the operations that are listed here, and those of its SIP user.
+var (
+	signInOperations = []string{
+		"get-session", "sign-out", "list-sessions", "end-session", "change-password", "make-authenticator", "set-authenticator",
+		"connect-identity", "disconnect-identity",
+	}
+	// ownerOperations run in a store.OwnerScope.
+	ownerOperations = []string{
+		"list-rooms", "add-room", "get-room", "edit-room", "remove-room",
+		"get-invitation", "send-invitation", "make-join-link", "call-into-room",
+		"list-conferences", "get-conference", "list-conference-events", "control-conference", "end-conference",
+		"open-breakout-rooms", "close-breakout-rooms", "start-recording", "stop-recording", "start-captions", "stop-captions",
+		"list-participants", "get-participant", "control-participant", "eject-participant",
+		"list-recordings", "get-recording", "download-recording", "remove-recording", "list-recorded-videos", "download-recorded-video",
+		"list-transcripts", "get-transcript", "list-transcript-lines", "download-transcript", "remove-transcript",
+	}
+	// switchboardOperations are for receptionists, and run in the customer's scope. receptionists.go narrows some of them.
+	switchboardOperations = []string{
+		"open-socket", "read-events", "list-live-calls", "list-presence", "get-sip-user", "list-groups", "get-group-status", "put-agent-login",
+		"make-call", "answer-call", "end-call", "hold-call", "mute-call", "park-call", "transfer-call", "deflect-call",
+	}
+)
+
+const (
+	alsoOwners        = "A member or a receptionist may use it for its own rooms."
+	alsoReceptionists = "A receptionist may use it."
+)
+
+func (e endpoint) allowsEmployee(role store.TokenRole) bool {
+	return slices.Contains(signInOperations, e.id) || slices.Contains(ownerOperations, e.id) || e.allowsUsers() ||
+		role == store.TokenReceptionist && slices.Contains(switchboardOperations, e.id)
+}
+
+// actingCaller returns a caller with the role and the scope in which it uses an operation that it is allowed.
+func actingCaller(ctx context.Context, service *auth.Service, e endpoint, who auth.Caller) (auth.Caller, error) {
+	switch {
+	case !who.Role.IsEmployee() || slices.Contains(signInOperations, e.id):
+		return who, nil
+	case who.Role == store.TokenReceptionist && slices.Contains(switchboardOperations, e.id):
+		return who.AtSwitchboard(), nil
+	case e.allowsUsers():
+		ctx, cancel := context.WithTimeout(ctx, auth.Timeout)
+		defer cancel()
+		return service.AsSIPUser(ctx, who)
+	}
+	return who, nil
+}

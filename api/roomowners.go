@@ -1,0 +1,144 @@
+package api
+
+import (
+	"cmp"
+	"context"
+	"net/http"
+	"slices"
+
+	"github.com/conclave-voice/conclave/api/auth"
+	"github.com/conclave-voice/conclave/api/internal/problem"
+	"github.com/conclave-voice/conclave/api/v1"
+	"github.com/conclave-voice/conclave/callflow/peers"
+	"github.com/conclave-voice/conclave/conference"
+	"github.com/conclave-voice/conclave/store"
+)
+
+// ownersCodeDigits keeps the many rooms of employees from filling a code space, whose codes would then be easy to guess.
+const ownersCodeDigits = 9
+
+// roomOwners has the operations that assign rooms to people.
+type roomOwners struct {
+	auth   *auth.Service
+	people store.People
+	drafts drafter
+}
+
+func (h roomOwners) register(s *server) {
+	register(s, endpoint{method: http.MethodGet, path: "/rooms/{room}/owner", id: "get-room-owner", tag: "Rooms",
+		summary: "Show who owns a room", access: auth.Manager, errors: []int{http.StatusNotFound}}, drafted(h.drafts, getRoomOwner))
+	register(s, endpoint{method: http.MethodPut, path: "/rooms/{room}/owner", id: "set-room-owner", tag: "Rooms",
+		summary: "Hand a room over", doc: "Its past conferences, recordings and transcripts go with it. Its codes and its account stay.",
+		access: auth.Manager, errors: []int{http.StatusNotFound, http.StatusConflict}}, h.set)
+}
+
+func ownerReply(p store.Person) *reply[v1.RoomOwner] {
+	return &reply[v1.RoomOwner]{v1.RoomOwner{PersonID: string(p.ID), Name: p.Name, Email: p.Email}}
+}
+
+func getRoomOwner(ctx context.Context, d *draft, in *InRoom) (*reply[v1.RoomOwner], error) {
+	r, err := d.Room(ctx, auth.CallerOf(ctx).Scope, in.id())
+	if err != nil {
+		return nil, err
+	}
+	return ownerReply(d.RoomOwner(ctx, r)), nil
+}
+
+func (h roomOwners) set(ctx context.Context, in *struct {
+	InRoom
+	Body v1.SetRoomOwner
+}) (_ *reply[v1.RoomOwner], err error) {
+	var owner store.Person
+	wanted := "person " + problem.Excerpt(in.Body.Person)
+	if in.Body.Person != "" {
+		if owner, err = h.auth.Person(ctx, in.Body.Person); err != nil {
+			return nil, problem.Reference(err, wanted)
+		}
+	}
+	return ownerReply(owner), h.drafts.run(ctx, func(ctx context.Context, d *draft) error {
+		r, err := d.Room(ctx, auth.CallerOf(ctx).Scope, in.id())
+		if err != nil {
+			return err
+		}
+		return problem.Reference(d.SetRoomOwner(ctx, r, owner.ID), wanted+" of the room's customer")
+	})
+}
+
+// addRoom creates a room for any caller. An employee's room is its own, and its account pays.
+func (h roomOwners) addRoom(ctx context.Context, in *struct{ Body v1.NewRoom }) (out *reply[v1.Room], err error) {
+	scope := auth.CallerOf(ctx).Scope
+	if scope.Owner() == "" {
+		return drafted(h.drafts, addRoom)(ctx, in)
+	}
+	if in.Body.Account != "" {
+		return nil, problem.New(http.StatusForbidden, "account: your administrator chooses who pays for your rooms; leave it out")
+	}
+	p, err := h.people.Person(ctx, store.Scope{CustomerID: scope.CustomerID}, scope.Owner())
+	if err != nil {
+		return nil, err
+	}
+	in.Body.CodeDigits = max(in.Body.CodeDigits, ownersCodeDigits)
+	err = h.drafts.run(ctx, func(ctx context.Context, d *draft) error {
+		r, err := createRoom(ctx, d, p.CustomerID, p.AccountID, in.Body)
+		if err != nil {
+			return err
+		}
+		out = &reply[v1.Room]{roomView(d.now(), auth.CallerOf(ctx))(r)}
+		return d.SetRoomOwner(ctx, r, p.ID)
+	})
+	return out, err
+}
+
+// checkOwnersChange refuses what is the company's to decide. The refusal of a chosen code would also reveal a colleague's.
+func checkOwnersChange(old, r store.Room) error {
+	var setting string
+	switch {
+	case r.HostCode != "" && r.HostCode != old.HostCode, r.GuestCode != "" && r.GuestCode != old.GuestCode:
+		return problem.New(http.StatusForbidden, "only an administrator can choose an access code; write random for a new one")
+	case r.HomeSite != old.HomeSite:
+		setting = "homeSite"
+	case r.Recording.Silent && !old.Recording.Silent:
+		setting = "recording.announce"
+	case r.Recording.Retention != old.Recording.Retention:
+		setting = "recording.retentionDays"
+	default:
+		return nil
+	}
+	return problem.New(http.StatusForbidden, "%s: only an administrator can change it; leave it out", setting)
+}
+
+// reclaimRooms gives a leaving person's rooms to the customer. New codes revoke their links and invitations, which the person still has.
+func reclaimRooms(ctx context.Context, drafts drafter, id store.PersonID) error {
+	return drafts.run(ctx, func(ctx context.Context, d *draft) error {
+		var failure error
+		for _, r := range d.ReleaseRooms(ctx, id) { // to the end, so that one pass asks for the codes of all
+			r.HostCode, r.GuestCode, r.UpdatedAt = "", "", d.now()
+			_, err := d.UpdateRoom(ctx, store.Scope{}, r)
+			failure = cmp.Or(failure, err)
+		}
+		return failure
+	})
+}
+
+// ownersNodes answers queries in an owner's scope too. A focus does not know who owns its rooms.
+type ownersNodes struct {
+	Nodes
+	replica Copy
+	place   store.Place
+}
+
+func (n ownersNodes) Running(ctx context.Context, q conference.Query) ([]conference.Running, []peers.Silence) {
+	if q.Scope.Owner() == "" {
+		return n.Nodes.Running(ctx, q)
+	}
+	owned, err := n.replica.ListRooms(ctx, q.Scope, store.Page{Limit: maxPage})
+	if err != nil {
+		return nil, []peers.Silence{{Node: n.place, Why: "cannot read your rooms"}}
+	}
+	wide := q
+	wide.Scope.AccountID, wide.Page.Limit = "", 0
+	list, silent := n.Nodes.Running(ctx, wide)
+	return q.Cut(slices.DeleteFunc(list, func(c conference.Running) bool {
+		return !slices.ContainsFunc(owned, func(r store.Room) bool { return r.ID == c.Row.RoomID })
+	})), silent
+}
