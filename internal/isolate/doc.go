@@ -12,4 +12,6 @@
 //
 // The child thus skips most of Conclave's start-up, and every test binary can be one. A parser still needs limits of
 // its own: they refuse sooner, and with a better message.
+//
+// A [Program] gives another executable, such as ffmpeg, the same treatment.
 package isolate

@@ -45,13 +45,20 @@ func limitSelf(processor time.Duration) error {
 	if err != nil {
 		return fmt.Errorf("read the size of the process: %w", err)
 	}
-	for resource, most := range map[int]uint64{
+	debug.SetMemoryLimit(Memory / 2) // collect garbage before it fragments the address space
+	return setLimits(map[int]uint64{
 		unix.RLIMIT_AS:   pages*uint64(os.Getpagesize()) + Memory*shadowFactor,
 		unix.RLIMIT_CPU:  uint64(processor / time.Second),
 		unix.RLIMIT_CORE: 0,
-	} {
+	})
+}
+
+// setLimits lowers this process's resource limits.
+func setLimits(limits map[int]uint64) error {
+	for resource, most := range limits {
 		var limit unix.Rlimit
-		if err = unix.Getrlimit(resource, &limit); err == nil {
+		err := unix.Getrlimit(resource, &limit)
+		if err == nil {
 			most = min(most, limit.Max)
 			err = unix.Setrlimit(resource, &unix.Rlimit{Cur: most, Max: most})
 		}
@@ -59,6 +66,5 @@ func limitSelf(processor time.Duration) error {
 			return fmt.Errorf("set resource limit %d: %w", resource, err)
 		}
 	}
-	debug.SetMemoryLimit(Memory / 2) // collect garbage before it fragments the address space
 	return nil
 }
