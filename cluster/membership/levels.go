@@ -32,6 +32,9 @@ const FraudLimits Feature = "fraud limits"
 // Employees are people with the role member or receptionist, whom an older node neither signs in nor serves.
 const Employees Feature = "members and receptionists"
 
+// RecordingLinks need every node to serve their page, and to accept their secrets from other nodes.
+const RecordingLinks Feature = "links to recordings"
+
 // CommandBatches lets a focus execute several conference commands as one.
 const CommandBatches Feature = "batches of conference commands"
 
@@ -71,6 +74,7 @@ var featureLevels = map[Feature]uint64{
 	Employees: 13,
 	Coherence: 13, TentativeFailover: 13, ServiceAddresses: 13, FraudLimits: 13, CommandBatches: 13, JournalCopies: 13, StandbySites: 13,
 	SharedQueues: 13, RoomSubscriptions: 13, Bridges: 13, ChatFiles: 13, CompressedLog: 13, RollCall: 13, Erasures: 13, HandsAndStatus: 13,
+	RecordingLinks: 13,
 }
 
 // Supports returns an error that names a live node without the feature, if there is one.

@@ -20,6 +20,7 @@ var unerasedColumns = map[string]string{
 	"xdr":               stayTerms + " quality corrected_cause carrier cost_currency",
 	"recording":         "format reason",
 	"recording_segment": "recording_id path tracks reason detail",
+	"recording_link":    "recording_id hash",
 	"transcript":        "language",
 	"transcript_line":   "transcript_id",
 	"webhook_event":     "webhook_id destination type",

@@ -96,6 +96,7 @@ func (s *Store) ExpireRecordings(ctx context.Context, now time.Time, standard ti
 		}
 		return s.finish(ctx, q, func(p *pipeline) {
 			p.exec(insertTombstones + unlessTombstoned)
+			pruneRecordingLinks(p, now)
 			p.exec(`DELETE FROM recording WHERE removed_at <> 0
 				AND NOT EXISTS (SELECT 1 FROM recording_segment s WHERE s.recording_id = recording.id)`)
 		})

@@ -55,6 +55,7 @@ var revisedTables = []*revisedTable{
 	{name: "call_group", columns: groupColumns, label: "name", entity: groups},
 	{name: "office", columns: officeColumns, key: "customer_id", entity: offices},
 	{name: "call_link", columns: callLinkColumns, label: "name", entity: callLinks, revocable: true},
+	{name: recordingLinkTable, columns: recordingLinkColumns, revocable: true},
 	{name: "call_rule", columns: ruleColumns, label: "position", entity: callRules},
 	{name: "carrier", columns: carrierColumns, label: "name", entity: carriers, referenced: true},
 	{name: "route", columns: routeColumns, label: "prefix", entity: carriers, owner: "carrier_id"},
