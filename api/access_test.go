@@ -131,6 +131,7 @@ func bodies(d tenantData) map[string]string {
 		"control-conference":    `{"locked":true}`,
 		"open-breakout-rooms":   `{"rooms":2}`,
 		"start-recording":       `{"format":"ogg"}`,
+		"make-recording-link":   `{}`,
 		"start-captions":        `{"language":"de"}`,
 		"control-participant":   `{"muted":true}`,
 		"drain-node":            `{"draining":true}`,

@@ -57,8 +57,8 @@ type Config struct {
 	// Codecs lists this node's codecs; see the function Codecs.
 	Codecs []v1.Codec
 	Files  Files
-	// Copies locates the copies of recordings. If it is nil, none are listed.
-	Copies Copies
+	// Recordings has their copies, films and links.
+	Recordings RecordingServices
 	// Workers parse customers' files. If it is nil, the API starts its own.
 	Workers *isolate.Workers
 	// ProcessorShare is the part of the node's processors for one customer's uploads, and again for its exports.
@@ -161,6 +161,7 @@ func New(c Config) http.Handler {
 	openapi.Serve(router, prefix+"/openapi", s.huma.OpenAPI())
 	router.Get(prefix+"/asyncapi.json", serveAsyncAPI(s.huma.OpenAPI()))
 	router.Handle(brand.Prefix+"*", brand.Handler(c.Copy, c.Logger))
+	router.Method(http.MethodGet, viewerPattern, newViewers(s))
 	s.huma.UseMiddleware(s.audit, s.admit, s.share, s.receive, s.takeTurn)
 	for _, resource := range []func(*server){
 		registerErasures,

@@ -141,6 +141,8 @@ func (o *auditedRequest) auditSnapshot(v any) auditSnapshot {
 		return named("prompt", string(v.ID), v.Name, v.CustomerID, promptView(v))
 	case store.Recording:
 		return named("recording", string(v.ID), v.RoomName, v.CustomerID, recordingView(v))
+	case store.RecordingLink:
+		return named("recording-link", string(v.ID), "", v.CustomerID, recordingLinkView(v))
 	case store.Transcript:
 		return named("transcript", string(v.ID), v.RoomName, v.CustomerID, transcriptView(v))
 	}

@@ -22,6 +22,8 @@ var (
 		"open-breakout-rooms", "close-breakout-rooms", "start-recording", "stop-recording", "start-captions", "stop-captions",
 		"list-participants", "get-participant", "control-participant", "eject-participant",
 		"list-recordings", "get-recording", "download-recording", "remove-recording", "list-recorded-videos", "download-recorded-video",
+		"get-film", "make-film", "download-film", "download-film-captions",
+		"make-recording-link", "list-recording-links", "revoke-recording-link",
 		"list-transcripts", "get-transcript", "list-transcript-lines", "download-transcript", "remove-transcript",
 	}
 	// switchboardOperations are for receptionists, and run in the customer's scope. receptionists.go narrows some of them.

@@ -60,6 +60,9 @@ var portalModules = map[string]string{
 	"views/billing/counts.js":  "list-counts export-counts",
 	"views/accounts/prices.js": "list-prices",
 
+	"views/film.js":           "get-film make-film download-film download-film-captions",
+	"views/recordinglinks.js": "make-recording-link list-recording-links revoke-recording-link",
+
 	"views/recordedvideo.js": "list-recorded-videos download-recorded-video",
 	"views/transcripts.js":   "list-transcripts get-transcript list-transcript-lines download-transcript remove-transcript",
 

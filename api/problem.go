@@ -18,6 +18,7 @@ import (
 	"github.com/conclave-voice/conclave/cluster/rpc"
 	"github.com/conclave-voice/conclave/conference"
 	"github.com/conclave-voice/conclave/conference/recording"
+	"github.com/conclave-voice/conclave/conference/recording/film"
 	"github.com/conclave-voice/conclave/conference/roster"
 	"github.com/conclave-voice/conclave/replication/officestate"
 	"github.com/conclave-voice/conclave/store"
@@ -57,6 +58,7 @@ var statuses = []struct {
 	{conference.ErrNoSuch, http.StatusConflict},
 	{roster.ErrNoRecording, http.StatusConflict},
 	{conference.ErrNoRecorder, http.StatusConflict},
+	{film.ErrNotReady, http.StatusConflict},
 	{recording.ErrNoOpus, http.StatusConflict},
 	{conference.ErrNoCaptions, http.StatusConflict},
 	{conference.ErrNoRecognizer, http.StatusConflict},

@@ -28,7 +28,7 @@ type recordingResource struct {
 
 func newRecordingResource(s *server) recordingResource {
 	return recordingResource{
-		store: s.Store, database: s.Database, files: s.Files, copies: s.Copies, now: s.now, control: newConferenceControl(s),
+		store: s.Store, database: s.Database, files: s.Files, copies: s.Recordings.Copies, now: s.now, control: newConferenceControl(s),
 	}
 }
 
@@ -56,6 +56,8 @@ func registerRecordings(s *server) {
 		summary: "Stop recording a conference", access: auth.Manager, errors: []int{http.StatusNotFound, http.StatusConflict}, asks: true},
 		h.stopRecording)
 	registerRecordedVideos(s)
+	registerFilms(s)
+	registerRecordingLinks(s)
 }
 
 // InRecording is a recording in a path.

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/danielgtaylor/huma/v2"
 	"github.com/jonboulle/clockwork"
@@ -33,6 +34,7 @@ type Rooms interface {
 type RemoteOrders struct {
 	store OrderStore
 	rooms Rooms
+	links store.RecordingLinks // may be nil
 	clock clockwork.Clock
 }
 
@@ -88,13 +90,34 @@ func (o *RemoteOrders) MayCommand(ctx context.Context, id store.ConferenceID) er
 	return nil
 }
 
+// WithLinks returns a copy whose MayHear also accepts the secret of a link to the recording.
+func (o *RemoteOrders) WithLinks(links store.RecordingLinks) *RemoteOrders {
+	wider := *o
+	wider.links = links
+	return &wider
+}
+
+// listener returns the scope of a user or a link that asks for a recording.
+func (o *RemoteOrders) listener(ctx context.Context, id store.RecordingID) (store.Scope, error) {
+	secret := rpc.TokenOf(ctx)
+	if o.links == nil || !strings.HasPrefix(secret, linkSecretPrefix) {
+		who, err := o.who(ctx, auth.Manager)
+		return who.Scope, err
+	}
+	link, err := o.links.ByHash(ctx, auth.HashToken(secret), o.clock.Now())
+	if err == nil && link.RecordingID != id {
+		err = fmt.Errorf("recording %s: %w", id, store.ErrNotFound)
+	}
+	return store.Scope{CustomerID: link.CustomerID}, err
+}
+
 // MayHear returns an error unless the user may hear a recording, and the folder belongs to one of its segments.
 func (o *RemoteOrders) MayHear(ctx context.Context, id store.RecordingID, folder string) error {
-	who, err := o.who(ctx, auth.Manager)
+	scope, err := o.listener(ctx, id)
 	if err != nil {
 		return err
 	}
-	_, segments, err := o.store.Recording(ctx, who.Scope, id)
+	_, segments, err := o.store.Recording(ctx, scope, id)
 	if err != nil {
 		return err
 	}

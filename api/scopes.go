@@ -17,7 +17,7 @@ var (
 	accountOperations = []string{
 		"get-session", "list-accounts", "list-live-calls", "list-conferences", "read-events", "open-socket", "take-calls", "release-calls",
 		"list-rooms", "get-room", "call-into-room", "list-recordings", "get-recording", "download-recording",
-		"list-recorded-videos", "download-recorded-video",
+		"list-recorded-videos", "download-recorded-video", "get-film", "make-film", "download-film", "download-film-captions",
 		"list-transcripts", "get-transcript", "list-transcript-lines", "download-transcript",
 		"list-ad-hoc-conferences", "list-xdrs", "get-xdr", "export-xdrs", "export-corrections", "get-usage",
 	}

@@ -23,6 +23,7 @@ type Archive interface {
 type fileRequest struct {
 	Recording store.RecordingID     `json:"Recording"`
 	Segment   store.SegmentID       `json:"Segment,omitempty"` // for methodCopy
+	Version   string                `json:"Version,omitempty"` // for methodFilmFile
 	Folder    string                `json:"Folder"`
 	Format    store.RecordingFormat `json:"Format"`
 	Track     store.ParticipantID   `json:"Track,omitempty"`

@@ -78,7 +78,7 @@ func (a *Archive) Close() error { return a.root.Close() }
 // knows of them.
 func (a *Archive) recoverAll(ctx context.Context) {
 	err := fs.WalkDir(a.root.FS(), ".", func(name string, d fs.DirEntry, err error) error {
-		if name == CopiesDir {
+		if name == CopiesDir || name == FilmsDir {
 			return fs.SkipDir
 		}
 		if err != nil || d.Name() != noteName {

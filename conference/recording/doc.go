@@ -9,7 +9,7 @@
 //   - If the disk has less than Config.MinFree left, the segment ends as disk-full. This leaves space for the node's journal.
 //
 // The end is reported to Spec.Ended, and the conference continues. Package copies replicates finished segments, and package
-// videofiles adds cameras and screens to them.
+// videofiles adds cameras and screens to them. Package film joins them into one file.
 //
 // # Files
 //

@@ -18,6 +18,8 @@ const (
 	MetadataFile = noteName
 	// CopiesDir is the directory of package copies, next to those of the conferences.
 	CopiesDir = "copies"
+	// FilmsDir is that of package film.
+	FilmsDir = "films"
 )
 
 // ErrUnfinished is returned for a segment that is being written, or that has not been repaired yet after a crash of its node.

@@ -21,11 +21,19 @@ const (
 // Video returns the recorder of the segment's cameras and screens. It ends with the segment.
 func (s *Segment) Video() *videofiles.Recorder { return s.video }
 
+func (r *Recorder) videoMinFree() uint64 { return max(videoReserve*r.config.MinFree, minVideoReserve) }
+
+// Spare returns the bytes that a cache may take without ending any recording's video soon. It is negative if the cache should shrink.
+func (r *Recorder) Spare() (int64, error) {
+	free, err := r.disk.free()
+	return int64(free) - int64(r.videoMinFree()+r.videoMinFree()/4), err
+}
+
 func newVideoRecorder(s *Segment) *videofiles.Recorder {
 	r := s.recorder
 	return videofiles.New(videofiles.Config{
 		Root: r.root, Folder: s.row.Path, Position: s.length, Name: s.spec.Name, Logger: r.config.Logger,
-		CheckSpace: func() error { return checkSpace(r.disk, "video", max(videoReserve*r.config.MinFree, minVideoReserve)) },
+		CheckSpace: func() error { return checkSpace(r.disk, "video", r.videoMinFree()) },
 		Failed: func(err error) {
 			r.failures.Add(1)
 			r.config.Logger.Error("video recording failed; audio is still recorded", "recording", s.row.RecordingID, "segment", s.row.Number,

@@ -17,7 +17,7 @@ depends: [adduser, libc6]
 # What keeps the time, by which calls are charged; and codecs that are libraries: see conclave codecs.
 # Public authorities, for HTTPS to webhooks and storage.
 recommends: [chrony | time-daemon, libopus0, libspeex1, ca-certificates]
-suggests: [libavcodec59 | libavcodec60 | libavcodec61, postgresql-client, awscli, curl]
+suggests: [ffmpeg, libavcodec59 | libavcodec60 | libavcodec61, postgresql-client, awscli, curl]
 
 contents:
   - {src: "${FILES}/conclave", dst: /usr/bin/conclave, file_info: {mode: 0755}, expand: true}

@@ -84,11 +84,11 @@ func TestRecordedVideoOfAPhone(t *testing.T) {
 	awaitRecordedColours(t, ctx, n, 1, 10, browser.Blue)
 }
 
-// A camera and a screen that starts later are recorded, and the portal plays them in step with the audio.
+// A camera and a screen that starts later are recorded, and without ffmpeg the portal plays them in step with the audio.
 func TestRecordedVideoPlaysInThePortal(t *testing.T) {
 	testenv.Long(t)
 	ctx := within(t, 8*time.Minute)
-	n := startRun(t, ctx)
+	n := startRun(t, ctx, "--recording-ffmpeg=")
 	addRoom(t, ctx, n, "Weekly", "123456", "987654")
 	command(t, ctx, n, "rooms", "edit", "Weekly", "--record", "always")
 	ann := filmInWeekly(t, ctx, n, "Ann <b>", browser.Red)
@@ -102,6 +102,7 @@ func TestRecordedVideoPlaysInThePortal(t *testing.T) {
 	a := signInOfficeAdmin(t, ctx, n)
 	a.Click("nav", "Recordings")
 	a.Click("main", "Play")
+	a.Shows("ffmpeg is not installed", "Download tracks")
 	a.Holds(`(async () => {
 		window.audio = document.querySelector('.pictures + audio');
 		if (!audio?.duration) return false;

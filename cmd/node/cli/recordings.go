@@ -16,12 +16,13 @@ import (
 )
 
 func recordingsCommand() *cobra.Command {
-	return group("recordings", "Record conferences; list, download and remove recordings",
+	return group("recordings", "Record conferences; list, download, share and remove recordings",
 		`A recording covers one conference. It has numbered segments: a new one begins when the conference
 moves to another node. A finished segment is copied to a second node, or uploaded to the bucket,
 and can be downloaded through any node.`,
 		func(c *connection) []*cobra.Command {
-			return []*cobra.Command{listRecordings(c), showRecording(c), startRecording(c), stopRecording(c), downloadRecording(c), removeRecording(c)}
+			return []*cobra.Command{listRecordings(c), showRecording(c), startRecording(c), stopRecording(c), downloadFilm(c),
+				downloadRecording(c), makeRecordingLink(c), listRecordingLinks(c), revokeRecordingLink(c), removeRecording(c)}
 		})
 }
 
@@ -112,7 +113,7 @@ func stopRecording(c *connection) *cobra.Command {
 func downloadRecording(c *connection) *cobra.Command {
 	var dir string
 	var tracks, video bool
-	cmd := &cobra.Command{Use: "download RECORDING", Short: "Download the files of a recording", Args: cobra.ExactArgs(1),
+	cmd := &cobra.Command{Use: "download RECORDING", Short: "Download the separate files of a recording", Args: cobra.ExactArgs(1),
 		Long: "Downloads each segment into its own file, RECORDING-NUMBER.wav or .ogg; with --tracks, also\n" +
 			"the participants' tracks. A second segment with the same number is RECORDING-NUMBER_2.\n" +
 			"With --video, also each camera and screen, and RECORDING-NUMBER-videos.json with their offsets.",
@@ -179,15 +180,19 @@ func downloadVideos(t task, name string, r v1.Recording, s v1.RecordingSegment) 
 	return downloadSegmentFile(t, name+"-videos.json", s, list, nil)
 }
 
-// downloadSegmentFile writes one file, which must not exist yet. An incomplete one is removed.
 func downloadSegmentFile(t task, name string, s v1.RecordingSegment, path string, q url.Values) error {
+	return downloadNewFile(t, name, fmt.Sprint("segment ", s.Number), path, q)
+}
+
+// downloadNewFile writes one file, which must not exist yet. An incomplete one is removed.
+func downloadNewFile(t task, name, what, path string, q url.Values) error {
 	f, err := os.OpenFile(name, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600)
 	if err != nil {
-		return fmt.Errorf("download segment %d: %w; choose another place with --dir", s.Number, err)
+		return fmt.Errorf("download %s: %w; choose another place with --dir", what, err)
 	}
 	err = t.node.Stream(t, path, q, f)
 	if err = errors.Join(err, f.Close()); err != nil {
-		return errors.Join(fmt.Errorf("download segment %d: %w", s.Number, err), os.Remove(name))
+		return errors.Join(fmt.Errorf("download %s: %w", what, err), os.Remove(name))
 	}
 	t.done("%s", name)
 	return nil

@@ -9,8 +9,10 @@ import (
 	"github.com/conclave-voice/conclave/callflow/events"
 	"github.com/conclave-voice/conclave/callflow/peers"
 	"github.com/conclave-voice/conclave/callflow/registrar/phonerpc"
+	"github.com/conclave-voice/conclave/cluster/gossip"
 	"github.com/conclave-voice/conclave/cluster/raftlink"
 	"github.com/conclave-voice/conclave/conference/recording/copies"
+	"github.com/conclave-voice/conclave/conference/recording/film"
 	"github.com/conclave-voice/conclave/jambonz/control"
 	"github.com/conclave-voice/conclave/jambonz/tunnel"
 	"github.com/conclave-voice/conclave/media/link"
@@ -149,8 +151,12 @@ func (p Copying) ChatFiles() *peers.ChatFiles {
 	return peers.NewChatFiles(p.Replication, p.cluster.server)
 }
 
-// Serve has disk accept replicas, and library serve users of other nodes.
-func (p Copying) Serve(disk *copies.Disk, library peers.Library, users Users) {
+// Stores reports whether this node may keep files of other nodes' recordings. An edge faces the internet, so it may not.
+func (p Copying) Stores() bool { return p.cluster.config.role != gossip.RoleEdge }
+
+// Serve has disk accept replicas, and library and films serve users of other nodes.
+func (p Copying) Serve(disk *copies.Disk, library peers.Library, films *film.Maker, users Users) {
+	peers.ServeFilms(p.cluster.server, films, users)
 	peers.ServeCopies(p.cluster.server, library, users)
 	peers.ServeReplication(p.cluster.server, disk)
 }

@@ -22,13 +22,14 @@ type Settings struct {
 	Retention int    // days, unless a room sets them; 0: for ever
 	MinFree   int    // MiB
 	Copies    int
-	CopyRate  int // Mbit/s
+	CopyRate  int    // Mbit/s
+	FFmpeg    string // empty: the node makes no films
 
 	Bucket, BucketRegion, BucketKeyFile string
 }
 
 // Defaults returns the default settings.
-func Defaults() Settings { return Settings{MinFree: 512, Copies: 2, CopyRate: 50} }
+func Defaults() Settings { return Settings{MinFree: 512, Copies: 2, CopyRate: 50, FFmpeg: "ffmpeg"} }
 
 // Check validates the settings.
 func (c Settings) Check() error {

@@ -11,6 +11,7 @@ import (
 	"github.com/jonboulle/clockwork"
 	"golang.org/x/time/rate"
 
+	"github.com/conclave-voice/conclave/api"
 	"github.com/conclave-voice/conclave/api/v1"
 	"github.com/conclave-voice/conclave/cmd/node/clustering"
 	"github.com/conclave-voice/conclave/cmd/node/component"
@@ -41,6 +42,8 @@ type System struct {
 	Recorder *recording.Recorder
 	Archive  *recording.Archive
 	Library  *copies.Library
+	Files    api.Files
+	Services api.RecordingServices
 
 	config     Config
 	disk       *copies.Disk
@@ -62,6 +65,9 @@ func New(c Config) (*System, error) {
 	if err == nil {
 		s.Archive, err = recording.NewArchive(r, journaled{c.Storage.Store, c.Storage.Journal}, time.Duration(c.Retention)*24*time.Hour)
 	}
+	if err == nil {
+		err = s.openFilms(r)
+	}
 	if err != nil {
 		return s, fmt.Errorf("--recordings %q: %w; name a directory that can be written", r.Dir, err)
 	}
@@ -69,9 +75,10 @@ func New(c Config) (*System, error) {
 }
 
 // Serve offers the node's files to the other nodes of its cluster, and to their users.
-func (s *System) Serve(users clustering.Users) {
+func (s *System) Serve(orders *api.RemoteOrders) {
+	users := orders.WithLinks(s.Services.Links)
 	s.config.Cluster.ServeRecordings(s.Archive, users)
-	s.config.Cluster.Copying().Serve(s.disk, s.Library, users)
+	s.config.Cluster.Copying().Serve(s.disk, s.Library, s.Services.Films.Maker, users)
 }
 
 func (s *System) openCopies(r recording.Config) (err error) {
@@ -98,6 +105,7 @@ func (s *System) AddTo(l *component.List) {
 	l.Add("files of recordings", s.Archive.Run)
 	l.Add("audit of recordings", s.auditor.Run)
 	l.Add("copies of recordings", s.replicator.Run)
+	l.Add("films of recordings", s.Services.Films.Maker.Run)
 	l.Add("recordings", s.Recorder.Run)
 }
 
@@ -149,6 +157,8 @@ func (s *System) Metrics(gauge, counter component.Metric) {
 		func() float64 { return float64(s.Recorder.Stats().Gaps) })
 	counter("recording_failures_total", "Recordings that failed: disk full, too slow, errors.",
 		func() float64 { return float64(s.Recorder.Stats().Failures) })
+	gauge("recording_films_queued", "Films of recordings that wait or are being made.",
+		func() float64 { return float64(s.Services.Films.Maker.Queued()) })
 	gauge("recording_segments", "Finished segments on this node's disk, copies included.",
 		func() float64 { return float64(s.Status().Segments) })
 	gauge("recording_segments_single_copy", "Finished segments of which this node has the only available copy.",

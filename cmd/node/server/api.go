@@ -33,8 +33,7 @@ func (n *Node) newAPI() http.Handler {
 		Hosted: n.host.Hosted,
 		Nodes:  conferences,
 		Media:  peers.NewQualities(n.run.Place, n.calls.Members, n.foci()),
-		Files:  peers.NewCopies(peers.NewRecordings(n.run.Place, n.recordings.Archive, n.foci()), n.recordings.Library),
-		Copies: n.recordings.Library,
+		Files:  n.recordings.Files, Recordings: n.recordings.Services,
 
 		Inviter:     n.calls.Dialer,
 		Phones:      n.calls.Registrar,

@@ -11,6 +11,7 @@ import (
 	"github.com/conclave-voice/conclave/api/console"
 	"github.com/conclave-voice/conclave/api/join"
 	"github.com/conclave-voice/conclave/api/phone"
+	"github.com/conclave-voice/conclave/api/watch"
 	"github.com/conclave-voice/conclave/store/replica"
 )
 
@@ -21,6 +22,7 @@ func (n *Node) serveAPI(ctx context.Context) error {
 	mux := http.NewServeMux()
 	mux.Handle("/api/", n.newAPI())
 	mux.Handle("GET "+console.Prefix, console.Handler())
+	mux.Handle("GET "+watch.Prefix, watch.Handler())
 	mux.Handle(callback.Path, callback.New(callback.Config{Phones: n.storage.Reader, Ringer: n.callbacks, Guard: n.guard,
 		Country: n.checked.country,
 		Refusal: api.RefusesCall, Logger: n.logger.Named("callback")}))

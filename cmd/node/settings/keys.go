@@ -256,6 +256,8 @@ func keys(c *server.Config, l *Log) []key {
 			"writer, at two sites if possible; the same at all nodes. 1: no copies"},
 		{sectionRecord, "recording-copy-rate", &c.Recording.CopyRate,
 			"`MEGABITS` per second that the node may use to send recordings to other nodes and the bucket"},
+		{sectionRecord, "recording-ffmpeg", &c.Recording.FFmpeg,
+			"`PROGRAM` that makes one MP4 file of a recording: ffmpeg with libx264. Empty or not installed: other nodes make them"},
 		{sectionRecord, "recording-bucket", &c.Recording.Bucket, "`URL` of an S3-compatible bucket that finished segments move to, " +
 			"https://HOST/BUCKET or https://HOST/BUCKET/PREFIX; the same at all nodes. Empty: they stay on the nodes"},
 		{sectionRecord, "recording-bucket-region", &c.Recording.BucketRegion,

@@ -5,6 +5,8 @@ import { h, button, time } from '../dom.js';
 import { save } from '../parts.js';
 import { since, span } from '../words.js';
 import { ask, toast } from '../dialogs.js';
+import { awaitFilm, filmPlayer, getFilm, saveFilm } from './film.js';
+import { share } from './recordinglinks.js';
 import { addPictures, listVideos, titleOf } from './recordedvideo.js';
 
 const audio = (recording, segment) => path('recordings', recording.id, 'segments', segment.id, 'audio');
@@ -38,6 +40,40 @@ async function download(r) {
   return false;
 }
 
+/** isPlainAudio tells whether a recording is one audio file already, to which a film would add nothing. */
+async function isPlainAudio(r) {
+  const [{ segments }, film] = await Promise.all([get(path('recordings', r.id)), getFilm(r)]);
+  return segments.length === 1 && !film.captions && listVideos(r, segments[0]).then(list => list.length === 0, () => false);
+}
+
+/** frame gives a recording's box, once, a stage and the buttons for its tracks. The new note ends an earlier wait for the film. */
+function frame(r, box) {
+  const note = h('p', { role: 'status' }), stage = box.querySelector('.stage') ?? h('div', { class: 'stage' });
+  if (stage.isConnected) box.firstChild.replaceWith(note);
+  else {
+    box.replaceChildren(note, stage, h('div', { class: 'actions' },
+      button('Play tracks', () => play(r, frame(r, box).stage)), button('Download tracks', () => download(r))));
+  }
+  return { note, stage };
+}
+
+async function playWhole(r, box) {
+  if (!r.stoppedAt || await isPlainAudio(r)) return play(r, box);
+  const { note, stage } = frame(r, box), film = await awaitFilm(r, note);
+  if (!film) return note.isConnected && play(r, stage);
+  stage.replaceChildren(await filmPlayer(r, film, source));
+  stage.firstChild.play().catch(() => {}); // browsers may want another click
+  return false;
+}
+
+async function downloadWhole(r, box) {
+  if (!r.stoppedAt || await isPlainAudio(r)) return download(r);
+  if (await awaitFilm(r, frame(r, box).note)) await saveFilm(r);
+  return false;
+}
+
+const boxOf = event => event.target.closest('li').querySelector('.player');
+
 async function drop(r) {
   if (!await ask('Remove this recording?', `Nobody can play the recording of ${r.roomName} any more. This cannot be undone.`, 'Remove', true)) return false;
   await remove(path('recordings', r.id));
@@ -48,7 +84,8 @@ async function drop(r) {
 export const recordings = (list, withRoom) => h('ul', { class: 'rows' }, list.map(r => h('li', { key: r.id, class: 'recording' },
   h('div', null, withRoom && h('strong', null, r.roomName), h('span', null, time(r.startedAt), ', ', r.stoppedAt ? since(r.startedAt, r.stoppedAt) : h('span', { class: 'on' }, 'in progress'))),
   me.role !== 'readonly' && h('div', { class: 'actions' },
-    button('Play', event => play(r, event.target.closest('li').querySelector('.player')), { class: 'main' }),
-    button('Download', () => download(r)),
+    button('Play', event => playWhole(r, boxOf(event)), { class: 'main' }),
+    button('Download', event => downloadWhole(r, boxOf(event))),
+    r.stoppedAt && button('Share', () => share(r)),
     r.stoppedAt && button('Remove', () => drop(r))),
   h('div', { class: 'player', own: true }))));
