@@ -11,6 +11,7 @@ import (
 	"github.com/conclave-voice/conclave/api/internal/problem"
 	"github.com/conclave-voice/conclave/cluster/rpc"
 	"github.com/conclave-voice/conclave/conference"
+	"github.com/conclave-voice/conclave/office/websession"
 	"github.com/conclave-voice/conclave/store"
 )
 
@@ -18,6 +19,7 @@ func newAuth(c Config) *auth.Service {
 	return auth.New(auth.Config{Store: c.Store, Query: c.Database.query, Open: c.Open, Guard: c.Guard, Mail: c.Mail,
 		PortalURL: c.PortalURL, Provider: c.Provider, Clock: c.Clock, Logger: c.Logger,
 		SIPUsers: auth.SIPUsers{Directory: c.Copy, Realm: c.Realm, Mailboxes: c.Mailboxes, Keys: c.LinkKeys,
+			SignOuts: websession.NewSignOuts(c.OfficeState),
 			OnSignIn: func(ctx context.Context, u store.SIPUser, customer store.CustomerID) {
 				setAuditObject(ctx, store.Object{Kind: "sip-user", ID: u.Address(), Name: u.Username}, customer)
 			}},

@@ -152,7 +152,7 @@ func (o *auditedRequest) auditSnapshot(v any) auditSnapshot {
 // The trail records only that a secret has changed. secretFields are secrets, and secretObjects contain only secrets. Both are in lower
 // case, because jambonz requests are parsed case-insensitively.
 var (
-	secretFields  = []string{"hostcode", "guestcode", "code", "pin", "password", "secret", "script", "keys"}
+	secretFields  = []string{"hostcode", "guestcode", "code", "pin", "password", "passwordhash", "secret", "script", "keys"}
 	secretObjects = []string{"variables", "verbs", "whisper", "dtmf", "metadata", "tag", "auth", "wsauth", "headers"}
 )
 

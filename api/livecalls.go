@@ -37,6 +37,7 @@ type Copy interface {
 	store.BrandReader
 	ListCallRules(ctx context.Context) ([]store.CallRule, error)
 	SIPUser(ctx context.Context, realm, username string) (store.SIPUser, error)
+	SIPUserByExtension(ctx context.Context, c store.CustomerID, extension string) (store.SIPUser, error)
 	SIPUsersOf(ctx context.Context, s store.Scope, p store.Page) ([]store.SIPUser, error)
 	SearchSIPUsers(ctx context.Context, s store.UserSearch) ([]store.SIPUser, error)
 	ListRooms(ctx context.Context, s store.Scope, p store.Page) ([]store.Room, error)

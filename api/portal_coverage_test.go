@@ -87,7 +87,8 @@ var withoutAPage = map[string]string{
 		jambonz-add-application jambonz-list-applications jambonz-get-application jambonz-remove-application`,
 	"a step of a program that controls calls": `connect-numbers bridge-call join-call leave-call keys-call play-call whisper-call record-call
 		redirect-call streams-call stop-call-streams stream-conference stop-conference-streams take-calls release-calls`,
-	"a feed for programs": "read-events list-conference-events export-corrections",
+	"the softphone uses it": "get-phone-credentials",
+	"a feed for programs":   "read-events list-conference-events export-corrections",
 	"a list or an overview shows the same fields": `get-number get-person get-prompt get-participant get-presence get-xdr list-nodes list-sites
 		get-site list-ad-hoc-conferences`,
 	"a page does the same by another operation":                 "put-rates put-rate-batch put-sip-user conference-call",

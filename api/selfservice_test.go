@@ -12,6 +12,7 @@ import (
 	"github.com/conclave-voice/conclave/api/auth"
 	"github.com/conclave-voice/conclave/api/internal/problem"
 	"github.com/conclave-voice/conclave/api/v1"
+	"github.com/conclave-voice/conclave/sip/screening"
 	"github.com/conclave-voice/conclave/store"
 )
 
@@ -36,7 +37,7 @@ func TestSIPUserReachesOnlyItsOwn(t *testing.T) {
 	open := []string{ // in an order in which they succeed
 		"get-session", "get-forwarding", "edit-forwarding", "list-user-calls", "get-mailbox", "list-voice-messages", "download-voice-message",
 		"edit-voice-message", "remove-voice-message", "put-mailbox-pin", "remove-mailbox-pin", "add-greeting", "download-greeting",
-		"remove-greeting", "get-phone-setup", "sign-out", "reset-sip-password",
+		"remove-greeting", "get-phone-setup", "get-phone-credentials", "sign-out", "reset-sip-password",
 	}
 	own := map[string]func() (int, string){}
 	for name, op := range f.operations() {
@@ -96,7 +97,10 @@ func TestSIPUsersSessionEnds(t *testing.T) {
 	f := newFixture(t, false)
 	b := f.signInBob()
 	for name, end := range map[string]func(){
-		"time":     func() { f.clock.Advance(auth.UserSessionLifetime) },
+		"time": func() { f.clock.Advance(auth.UserSessionLifetime) },
+		"signed out": func() {
+			(&tab{f: f, cookies: slices.Clone(b.cookies)}).is(http.StatusNoContent, http.MethodDelete, prefix+"/session", "")
+		},
 		"tampered": func() { b.cookies[0].Value = strings.Replace(b.cookies[0].Value, ".ey", ".ex", 1) },
 		"password": func() {
 			f.answers(http.StatusOK, "operator", http.MethodPatch, "/sip-users/bob", `{"password":"another one"}`)
@@ -113,7 +117,11 @@ func TestSIPUsersSessionEnds(t *testing.T) {
 		f.answers(http.StatusOK, "operator", http.MethodPut, "/sip-users/bob", bodies(f.one)["put-sip-user"])
 		b.is(http.StatusOK, http.MethodPost, prefix+"/session/sip-user", bobsLogin)
 		b.is(http.StatusOK, http.MethodGet, prefix+"/session", "")
+		phone := b.phone()
 		end()
+		if got := phone(); got != screening.Void {
+			t.Errorf("%s: the phone's ticket is %s", name, got)
+		}
 		if status, text := b.ask(http.MethodGet, prefix+"/session", ""); status != http.StatusUnauthorized {
 			t.Errorf("%s: %d %s", name, status, text)
 		}
@@ -151,6 +159,7 @@ func TestCallHistoryOfASIPUser(t *testing.T) {
 	f := newFixture(t, false)
 	f.clock.Advance(time.Since(f.clock.Now())) // the ids of users contain the real time
 	b := f.signInBob()
+	f.answers(http.StatusOK, "operator", http.MethodPatch, "/sip-users/carol", `{"name":"Carol Clark"}`)
 	start := time.Now().UTC().Truncate(time.Second)
 	for _, c := range []struct {
 		customer            store.CustomerID
@@ -180,7 +189,7 @@ func TestCallHistoryOfASIPUser(t *testing.T) {
 	want := []v1.UserCall{
 		{Direction: "incoming", StartedAt: start.Add(3 * time.Minute), Outcome: "unanswered"},
 		{Direction: "incoming", Party: "4930222", StartedAt: start.Add(2 * time.Minute), Outcome: "answered", DurationSeconds: 60},
-		{Direction: "outgoing", Party: "carol", StartedAt: start.Add(time.Minute), Outcome: "answered", DurationSeconds: 30},
+		{Direction: "outgoing", Party: "carol", PartyName: "Carol Clark", StartedAt: start.Add(time.Minute), Outcome: "answered", DurationSeconds: 30},
 	}
 	if !slices.Equal(page.Items, want) {
 		t.Errorf("%+v\nwant %+v", page.Items, want)

@@ -28,6 +28,7 @@ func registerSessions(s *server) {
 	h.registerLinks(s)
 	h.registerOIDC(s)
 	h.registerCredentials(s)
+	registerPhoneCredentials(s)
 }
 
 func (h sessionHandlers) registerSessions(s *server) {
@@ -40,7 +41,7 @@ func (h sessionHandlers) registerSessions(s *server) {
 		summary: "Sign in as a SIP user", doc: "The response sets a session cookie for the user's own mailbox, forwarding and calls.",
 		access: auth.Public, errors: []int{http.StatusTooManyRequests}}, h.signInUser)
 	register(s, endpoint{method: http.MethodDelete, path: "/session", id: "sign-out", tag: "Session",
-		summary: "Sign out", doc: "An API token is not affected.", access: auth.Reader}, h.signOut)
+		summary: "Sign out", doc: "An API token is not affected.", access: auth.Reader, asks: true}, h.signOut)
 	register(s, endpoint{method: http.MethodGet, path: "/sessions", id: "list-sessions", tag: "Session",
 		summary: "List your sessions", access: auth.Reader}, h.listSessions)
 	register(s, endpoint{method: http.MethodDelete, path: "/sessions/{session}", id: "end-session", tag: "Session",

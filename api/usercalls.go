@@ -25,13 +25,14 @@ const (
 
 // userCalls has the handler of a SIP user's call history.
 type userCalls struct {
-	store Store
-	realm string
-	now   func() time.Time
+	store   Store
+	replica Copy
+	realm   string
+	now     func() time.Time
 }
 
 func registerUserCalls(s *server) {
-	h := userCalls{store: s.Store, realm: s.Realm, now: s.now}
+	h := userCalls{store: s.Store, replica: s.Copy, realm: s.Realm, now: s.now}
 	register(s, endpoint{method: http.MethodGet, path: "/sip-users/{username}/calls", id: "list-user-calls", tag: "Calls",
 		summary: "List a SIP user's recent calls",
 		doc:     "These are the last 100 calls within 30 days that its phones have made or rung for. The newest is first.",
@@ -48,7 +49,12 @@ func (h userCalls) list(ctx context.Context, in *InUser) (*reply[v1.Page[v1.User
 	if err != nil {
 		return nil, err
 	}
-	return whole(callsOf(u, legs), userCallView), nil
+	names := partyNames{h.replica, h.realm, store.Scope{CustomerID: customer}, map[[2]string]string{}}
+	return whole(callsOf(u, legs), func(leg store.Call) v1.UserCall {
+		v := userCallView(leg)
+		v.PartyName = names.of(ctx, v)
+		return v
+	}), nil
 }
 
 // historyStart leaves out the calls of an earlier user with the same name, whose records have no key. A user's id, if it

@@ -31,7 +31,7 @@ func (e *Engine) checkDigest(ctx context.Context, r screening.Request, fromTrust
 	var err error
 	store.Confirm(ctx, func(ctx context.Context) bool {
 		verdict, err = a.Challenger.Verify(ctx, r, e.Directory)
-		return err == nil && verdict.Outcome == screening.Wrong
+		return err == nil && (verdict.Outcome == screening.Wrong || verdict.Outcome == screening.Void)
 	})
 	if err != nil {
 		return digestResult{}, err

@@ -3,6 +3,7 @@ package callflow
 import (
 	"context"
 	"errors"
+	"time"
 
 	"github.com/conclave-voice/conclave/callflow/call"
 	"github.com/conclave-voice/conclave/sip/screening"
@@ -10,17 +11,27 @@ import (
 	"github.com/conclave-voice/conclave/store"
 )
 
+// ticketRegistration bounds how long a phone can be called after the session of its ticket has ended.
+const ticketRegistration = 3 * time.Minute
+
 // TryRegister decides a REGISTER from memory. It leaves refusals to ServeRegister, because the user, password or rule may have been
 // added just now.
 func (e *Engine) TryRegister(r *signaling.Register) (_ []signaling.Registered, _ *signaling.Rejection, decided bool) {
-	if !e.Directory.HasLogins() || e.Directory.Logins.Outdated(r.User) {
+	if !e.Directory.HasLogins() || e.Directory.Logins.Outdated(r.User) || e.admission.Challenger.HasTicket(r.Authorization()) {
 		return nil, nil, false
 	}
 	return (&registerAttempt{engine: e, request: r}).decide()
 }
 
-// ServeRegister authenticates a REGISTER, and gives it to the registrar. It queries the database only if the node has no usable replica.
+// ServeRegister authenticates a REGISTER, and gives it to the registrar.
+// For a password it queries the database only if the node has no usable replica.
 func (e *Engine) ServeRegister(ctx context.Context, r *signaling.Register) ([]signaling.Registered, *signaling.Rejection) {
+	if e.admission.Challenger.HasTicket(r.Authorization()) {
+		for i, c := range r.Contacts {
+			r.Contacts[i].Lasts = min(c.Lasts, ticketRegistration)
+		}
+		return e.registerByQuery(ctx, r)
+	}
 	if !e.Directory.HasLogins() {
 		return e.registerByQuery(ctx, r)
 	}

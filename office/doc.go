@@ -5,6 +5,7 @@
 //	usersettings, groups            users' settings, which callflow/outbound applies
 //	mailbox, messaging              stored voice mail, and SIP MESSAGE
 //	lamps, presence, colleagues     event packages for callflow/notifier
+//	websession                      the softphone's sign-in by a session with the API
 //
 // Their state reaches other nodes and sites through replication/officesync.
 package office

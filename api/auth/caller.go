@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/conclave-voice/conclave/api/internal/problem"
+	"github.com/conclave-voice/conclave/office/websession"
 	"github.com/conclave-voice/conclave/store"
 )
 
@@ -48,6 +49,11 @@ func (c Caller) TokenHash() string {
 	return HashToken(c.Secret)
 }
 
+// WebSession identifies the session of a person or a SIP user.
+func (c Caller) WebSession() websession.Session {
+	return websession.Session{Hash: HashToken(c.Secret), Customer: c.Scope.CustomerID, Until: c.Until, Stored: c.Session != ""}
+}
+
 // maxUserAgent bounds the characters of a User-Agent that a session records.
 const maxUserAgent = 200
 
@@ -58,6 +64,7 @@ type request struct {
 	userAgent string
 	origin    string
 	https     bool // the browser uses HTTPS, possibly to a proxy in front of this node
+	temporary bool // a new session's cookie ends with the browser
 }
 
 type requestKey struct{}

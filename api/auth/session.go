@@ -70,10 +70,14 @@ func sessionEnded() error {
 
 // SignOut ends the caller's session, if it has one. It returns the Set-Cookie header that deletes the cookie.
 func (s *Service) SignOut(ctx context.Context) (setCookie string, err error) {
-	if caller := CallerOf(ctx); caller.Session != "" {
-		if err := s.cfg.Store.EndSession(ctx, caller.Person, caller.Session); err != nil && !errors.Is(err, store.ErrNotFound) {
-			return "", err
-		}
+	switch caller := CallerOf(ctx); {
+	case caller.Role == RoleUser:
+		err = s.cfg.SIPUsers.SignOuts.Add(string(caller.Token), caller.WebSession())
+	case caller.Session != "":
+		err = s.cfg.Query(ctx, func(ctx context.Context) error { return s.cfg.Store.EndSession(ctx, caller.Person, caller.Session) })
+	}
+	if err != nil && !errors.Is(err, store.ErrNotFound) {
+		return "", err
 	}
 	return requestOf(ctx).sessionCookie(""), nil
 }
@@ -93,6 +97,8 @@ func (r *request) sessionCookie(secret string) string {
 		Secure: r.https, HttpOnly: true, SameSite: http.SameSiteStrictMode}
 	if secret == "" {
 		c.MaxAge = -1
+	} else if r.temporary {
+		c.MaxAge = 0
 	}
 	return c.String()
 }

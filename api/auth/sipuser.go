@@ -3,6 +3,7 @@ package auth
 import (
 	"context"
 	"crypto/hmac"
+	"crypto/rand"
 	"crypto/sha256"
 	"errors"
 	"fmt"
@@ -17,6 +18,7 @@ import (
 	"github.com/conclave-voice/conclave/api/internal/problem"
 	"github.com/conclave-voice/conclave/api/v1"
 	"github.com/conclave-voice/conclave/office/mailbox"
+	"github.com/conclave-voice/conclave/office/websession"
 	"github.com/conclave-voice/conclave/sip/screening"
 	"github.com/conclave-voice/conclave/store"
 	"github.com/conclave-voice/conclave/store/telephone"
@@ -25,7 +27,7 @@ import (
 const (
 	// RoleUser is the role of a signed-in SIP user. No stored token has it, and no Access level allows it.
 	RoleUser store.TokenRole = "user"
-	// UserSessionLifetime is short, because a SIP user's session is not stored, and so cannot be revoked by itself.
+	// UserSessionLifetime is short, because a SIP user's session is not stored, and so cannot be listed.
 	UserSessionLifetime = 12 * time.Hour
 	// userPrefix begins such a session's secret. VerifyToken rejects it as malformed, in this and in all earlier releases.
 	userPrefix = secretPrefix + "user_"
@@ -44,6 +46,7 @@ type SIPUsers struct {
 	Directory Directory
 	Realm     string
 	Mailboxes *mailbox.Mailboxes
+	SignOuts  websession.SignOuts
 	// Keys returns the secrets that all nodes share. The first one signs.
 	Keys func() [][]byte
 	// OnSignIn is like Config.OnSignIn.
@@ -96,7 +99,13 @@ func (s *Service) SignInUser(ctx context.Context, in v1.SIPUserSignIn) (setCooki
 	if err := users.admit(ctx, req.address, in.Username); err != nil {
 		return "", err
 	}
-	hash, _ := screening.HA1(in.Username, users.Realm, in.Password)
+	hash := in.PasswordHash
+	if (hash == "") == (in.Password == "") {
+		return "", problem.New(http.StatusUnprocessableEntity, "send either password or passwordHash")
+	}
+	if hash == "" {
+		hash, _ = screening.HA1(in.Username, users.Realm, in.Password)
+	}
 	u, right, err := users.find(ctx, in.Username, func(u sipUser) bool { return hmac.Equal([]byte(u.HA1MD5), []byte(hash)) })
 	if err != nil {
 		return "", err
@@ -122,7 +131,7 @@ func (s *Service) SignInUser(ctx context.Context, in v1.SIPUserSignIn) (setCooki
 	if err != nil {
 		return "", err
 	}
-	req.caller = u.caller(secret, until)
+	req.caller, req.temporary = u.caller(secret, until), in.Temporary
 	return req.sessionCookie(secret), nil
 }
 
@@ -146,7 +155,7 @@ type userClaims struct {
 
 func (c SIPUsers) sign(u sipUser, until time.Time) (string, error) {
 	key := c.Keys()[0]
-	claims := userClaims{jwt.RegisteredClaims{Subject: u.Username, ExpiresAt: jwt.NewNumericDate(until)}, u.fingerprint(key)}
+	claims := userClaims{jwt.RegisteredClaims{ID: rand.Text(), Subject: u.Username, ExpiresAt: jwt.NewNumericDate(until)}, u.fingerprint(key)}
 	token, err := jwt.NewWithClaims(jwt.SigningMethodHS256, claims).SignedString(signingKey(key))
 	if err != nil {
 		return "", fmt.Errorf("sign the session of a SIP user: %w", err)
@@ -164,7 +173,7 @@ func (c SIPUsers) resume(ctx context.Context, secret string, now time.Time) (Cal
 	}
 	_, err := jwt.ParseWithClaims(strings.TrimPrefix(secret, userPrefix), &claims, func(*jwt.Token) (any, error) { return accepted, nil },
 		jwt.WithValidMethods([]string{jwt.SigningMethodHS256.Name}), jwt.WithExpirationRequired(),
-		jwt.WithTimeFunc(func() time.Time { return now }))
+		jwt.WithTimeFunc(func() time.Time { return now }), jwt.WithStrictDecoding()) // a sign-out knows only one spelling
 	if err != nil {
 		return Caller{}, sessionEnded()
 	}
@@ -174,10 +183,11 @@ func (c SIPUsers) resume(ctx context.Context, secret string, now time.Time) (Cal
 	if err != nil {
 		return Caller{}, err
 	}
-	if !unchanged {
+	caller := u.caller(secret, claims.ExpiresAt.UTC())
+	if !unchanged || c.SignOuts.Has(u.Key(), caller.WebSession()) {
 		return Caller{}, sessionEnded()
 	}
-	return u.caller(secret, claims.ExpiresAt.UTC()), nil
+	return caller, nil
 }
 
 func (u sipUser) caller(secret string, until time.Time) Caller {

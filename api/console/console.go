@@ -24,3 +24,11 @@ var Handler = sync.OnceValue(func() http.Handler {
 
 // BrandScript returns the module that applies the branding, for other pages to share.
 func BrandScript() static.File { return static.File{Name: "brand.js", Text: brandScript} }
+
+//go:embed web/phonesignin.js
+var phoneSignInScript []byte
+
+// PhoneSignInScript returns the module by which the portal and the softphone sign out together.
+func PhoneSignInScript() static.File {
+	return static.File{Name: "phonesignin.js", Text: phoneSignInScript}
+}

@@ -11,6 +11,7 @@
 //	line.js, loopback.js    the SIP call, and reconnecting; the client of localrelay.go
 //	quality.js              rates the connection
 //	turn.js                 the TURN servers
+//	socket.js, sip.js       the WebSocket, and the use of JsSIP; package phone shares these, and the devices
 //	video*.js               sending and receiving video
 //	views/                  one file for each part of the screen
 //	toolbar.js, panels.js   where views add their buttons, shortcuts and side panels

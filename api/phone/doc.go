@@ -1,13 +1,17 @@
-// Package phone is the softphone page. It is a SIP phone like any other, over WebSocket and with WebRTC audio, so it needs no session
-// with the API and works without the database. It shares JsSIP and the basic styles with package join.
+// Package phone is the softphone page. It is a SIP phone like any other, over WebSocket and with WebRTC audio, so its calls work
+// without the API and the database. It signs in with a SIP password, or with the portal's session (package websession). Its code for
+// devices and signalling is that of package join.
 //
 //	web/index.html, phone.css   the page
 //	web/main.js                 chooses between the next two
 //	web/user.js                 the page of a SIP user: signing in, dialling, voice mail
 //	web/visitor.js              the page of a call link (package weblink)
-//	web/callview.js             the current call, its keypad and its sounds (ringer.js)
+//	web/callview.js             the calls, the keypad and the sounds (ringer.js)
+//	web/headset.js              the microphone and the speaker
+//	web/records.js              history and voice messages, from the API (session.js)
 //	web/colleagues.js           the list of colleagues, and their presence
-//	web/phone.js                registration, and one call at a time
+//	web/phone.js                registration
+//	web/calls.js                the current call, and one that waits or is on hold
 //	web/call.js                 a call, by JsSIP
 //	web/client.js               SIP requests outside calls, and subscriptions, which this bundle of JsSIP lacks
 //	web/connection.js           the WebSocket that they share, and reconnecting, also to a standby site

@@ -18,6 +18,12 @@ var (
 	style []byte
 )
 
+// shared are the meeting page's files that this page uses as if they were in its own folder.
+var shared = []string{
+	"socket.js", "sip.js", "servers.js", "turn.js", "loopback.js", "devices.js", "sound.js", "preferences.js", "dom.js",
+	"icon.svg", "jssip/jssip.min.js", "jssip/LICENSE.txt",
+}
+
 // Prefix is the path of the page.
 const Prefix = "/phone/"
 
@@ -25,6 +31,9 @@ const Prefix = "/phone/"
 func Handler(standby ...string) http.Handler {
 	styles := static.File{Name: "style.css", Text: slices.Concat(join.File("base.css").Text, style)}
 	sockets, _ := json.Marshal(append([]string{}, standby...)) // cannot fail
-	return static.MustLoad(files, Prefix, styles, static.File{Name: "standby.json", Text: sockets}, console.BrandScript(),
-		join.File("icon.svg"), join.File("jssip/jssip.min.js"), join.File("jssip/LICENSE.txt")).Connecting(standby)
+	served := []static.File{styles, {Name: "standby.json", Text: sockets}, console.BrandScript(), console.PhoneSignInScript()}
+	for _, name := range shared {
+		served = append(served, join.File(name))
+	}
+	return static.MustLoad(files, Prefix, served...).Connecting(standby)
 }

@@ -10,7 +10,7 @@ import (
 )
 
 func TestEverythingThatThePageLoadsIsServed(t *testing.T) {
-	references := regexp.MustCompile(`(?:src|href)="([^"]+)"|from '([^']+)'`)
+	references := regexp.MustCompile(`(?:src|href)="([^"/][^"]*)"|from '([^']+)'`)
 	bodies := map[string]string{}
 	var load func(name string)
 	load = func(name string) {

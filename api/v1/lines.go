@@ -8,6 +8,7 @@ type CallLine struct {
 	RemoteName  string `json:"remoteName,omitempty"`
 	OtherCallID string `json:"otherCallId,omitempty" doc:"The other party's call, which is the one to hold, transfer or park"`
 	Slot        int    `json:"slot,omitempty" doc:"The park slot, in the state parked"`
+	Answerable  bool   `json:"answerable,omitempty" doc:"The phone rings, and has said that it can be answered remotely"`
 
 	HairpinCallID string `json:"hairpinCallId,omitempty" doc:"The other end of a call inside the node, as to a group or a mailbox"`
 }

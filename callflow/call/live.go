@@ -23,6 +23,17 @@ func (c *Call) Flush() {
 // MarkPublished sets the view without events, for a call whose previous node has sent them.
 func (c *Call) MarkPublished() { c.live.Store(c.view()) }
 
+// ShowAnswerable amends the view of a ringing call, whose own goroutine waits for the answer. Any goroutine may call it.
+func ShowAnswerable(c *Call) {
+	for was := c.live.Load(); was != nil && was.Status == callinfo.Ringing; was = c.live.Load() {
+		is := *was
+		is.Answerable = true
+		if c.live.CompareAndSwap(was, &is) {
+			return
+		}
+	}
+}
+
 // Publish updates the view of the call, and sends the differences to the event stream.
 func (c *Call) Publish() {
 	is := c.view()

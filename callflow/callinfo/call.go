@@ -95,6 +95,8 @@ type Line struct {
 	Remote     string `json:"Remote,omitempty"`
 	RemoteName string `json:"RemoteName,omitempty"`
 	Holds      bool   `json:"Holds,omitempty"` // the phone has put the call on hold
+	// Answerable is set while a phone rings that can be answered remotely.
+	Answerable bool `json:"Answerable,omitempty"`
 	// Bridge is a two-party room that the call is not in: it rings for that room, or is a park slot whose Hairpin call is in it.
 	Bridge  store.RoomID `json:"Bridge,omitempty"`
 	Hairpin store.CallID `json:"Hairpin,omitempty"`

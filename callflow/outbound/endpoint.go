@@ -84,7 +84,7 @@ func (a *attempt) ringPhone(ctx context.Context) bool {
 	r := a.request(phone.URI)
 	r.To, r.Flow, r.Path = signaling.Party{User: phone.User, Host: phone.Flow.Local.String()}, &phone.Flow, phone.Path
 	c.ShowCallee(&r)
-	r.Alerting = a.alerting.set
+	r.Alerting = func(talk signaling.Talk) { a.alerting.set(c, talk) }
 	if !phone.Flow.WebSocket() {
 		a.dialer.config.Video.Offer(c, a.in.Room.Forward.VideoCodecs)
 	}

@@ -27,9 +27,10 @@ type alerting struct {
 	talk  atomic.Pointer[signaling.Talk]
 }
 
-func (a *alerting) set(talk signaling.Talk) {
+func (a *alerting) set(c *call.Call, talk signaling.Talk) {
 	if talk != nil {
 		a.talk.Store(&talk)
+		call.ShowAnswerable(c)
 	}
 	a.begun.Set()
 }
@@ -45,6 +46,7 @@ func (a *attempt) Describe(v *callinfo.Call) {
 	}
 	if b := a.in.forked.branch; b != nil && v.Status == callinfo.Ringing {
 		v.User, v.Remote, v.RemoteName = b.Ringing.Phone.User, cmp.Or(a.in.shown.Number, call.Anonymous), a.in.shown.Name
+		v.Answerable = a.alerting.talk.Load() != nil
 	}
 }
 

@@ -62,6 +62,9 @@ const ChatFiles Feature = "files in the chat"
 // CompressedLog has nodes compress the checkpoints and events in their site's Raft log.
 const CompressedLog Feature = "a compressed Raft log"
 
+// PhoneTickets are SIP credentials that last as long as a session with the API.
+const PhoneTickets Feature = "signing in to the softphone by a session"
+
 // RollCall has nodes ask other sites for their live nodes by RPC.
 const RollCall Feature = "roll calls"
 
@@ -75,6 +78,7 @@ var featureLevels = map[Feature]uint64{
 	Coherence: 13, TentativeFailover: 13, ServiceAddresses: 13, FraudLimits: 13, CommandBatches: 13, JournalCopies: 13, StandbySites: 13,
 	SharedQueues: 13, RoomSubscriptions: 13, Bridges: 13, ChatFiles: 13, CompressedLog: 13, RollCall: 13, Erasures: 13, HandsAndStatus: 13,
 	RecordingLinks: 13,
+	PhoneTickets:   13,
 }
 
 // Supports returns an error that names a live node without the feature, if there is one.

@@ -53,6 +53,7 @@ var tables = []table{
 	{"speed-dial", Settings, readDestination},
 	{"last-dialled", Settings, readDestination},
 	{"do-not-disturb", Settings, nil},
+	{"sign-out", "", nil},
 	{"queue-login", Settings, nil},
 }
 

@@ -2,7 +2,6 @@ package screening
 
 import (
 	"context"
-	"crypto/hmac"
 	"errors"
 	"fmt"
 	"net/netip"
@@ -50,6 +49,8 @@ type Challenger struct {
 	counts *counts
 	clock  clockwork.Clock
 	start  time.Time // nonce times count from here, by the monotonic clock
+
+	tickets Tickets // may be nil
 }
 
 // NewChallenger makes a Challenger with a key of its own.
@@ -97,10 +98,12 @@ const (
 	Stale                    // old, used or not ours: challenge with stale=true; says nothing about the password
 	Wrong                    // no such user, or not their password: challenge, and count a failure
 	Malformed                // not digest credentials that can be checked: 400
+	// Void is a ticket that does not hold: challenge. It cannot be guessed, so it must not lock its user's other phones out.
+	Void
 )
 
 func (o Outcome) String() string {
-	return [...]string{"missing", "accepted", "stale", "wrong", "malformed"}[o]
+	return [...]string{"missing", "accepted", "stale", "wrong", "malformed", "void ticket"}[o]
 }
 
 // Verdict is the result of Verify.
@@ -138,6 +141,16 @@ func (c *Challenger) Verify(ctx context.Context, r Request, users Users) (Verdic
 	if !ok || c.clock.Since(c.start)-time.Duration(id.issued)*time.Microsecond >= c.config.NonceLife {
 		return Verdict{Outcome: Stale}, nil
 	}
+	if given.ticket != "" {
+		user, valid, err := c.ticketHolder(ctx, r.Method, given, users)
+		switch {
+		case !valid:
+			return Verdict{Outcome: Void}, err
+		case !c.counts.use(id, given.count):
+			return Verdict{Outcome: Stale}, nil
+		}
+		return Verdict{Outcome: Accepted, User: user, Username: user.Username}, nil
+	}
 	user, err := users.SIPUser(ctx, c.config.Realm, given.Username)
 	known := err == nil
 	if err != nil && !errors.Is(err, store.ErrNotFound) {
@@ -148,7 +161,7 @@ func (c *Challenger) Verify(ctx context.Context, r Request, users Users) (Verdic
 	if len(ha1) != given.algorithm.hexSize { // unknown, or a user without such a hash
 		known, ha1 = false, strings.Repeat("0", given.algorithm.hexSize)
 	}
-	right := hmac.Equal([]byte(given.algorithm.response(ha1, r.Method, given)), []byte(strings.ToLower(given.Response)))
+	right := given.proves(ha1, r.Method)
 	switch {
 	case !known || !right:
 	case !c.counts.use(id, given.count):

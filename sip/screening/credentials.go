@@ -2,6 +2,7 @@ package screening
 
 import (
 	"cmp"
+	"crypto/hmac"
 	"crypto/md5"
 	"crypto/sha256"
 	"encoding/binary"
@@ -65,6 +66,12 @@ type credentials struct {
 	digest.Credentials
 	algorithm algorithm
 	count     uint32
+	ticket    string // has been cut off the Username
+}
+
+// proves reports whether the response was made with a password's hash.
+func (c *credentials) proves(ha1, method string) bool {
+	return hmac.Equal([]byte(c.algorithm.response(ha1, method, c)), []byte(strings.ToLower(c.Response)))
 }
 
 // response computes the expected digest response (RFC 7616 section 3.4.1; without qop RFC 2617 section 3.2.2.1).
@@ -168,7 +175,11 @@ func cutParamValue(s string) (value, rest string, closed bool) {
 // checkable returns credentials that answer a challenge of ours, or nil. A server must take those without qop too (RFC 3261
 // section 22.4).
 func checkable(given *digest.Credentials) *credentials {
-	if given.Userhash || given.Username == "" || len(given.Username) > maxName {
+	user, ticket, _ := strings.Cut(given.Username, ticketMark)
+	if ticket != "" {
+		given.Username = user
+	}
+	if given.Userhash || given.Username == "" || len(given.Username) > maxName || len(ticket) > maxTicket {
 		return nil
 	}
 	count := uint32(given.Nc)
@@ -180,7 +191,7 @@ func checkable(given *digest.Credentials) *credentials {
 	name := cmp.Or(given.Algorithm, "MD5") // RFC 7616 section 3.3
 	for _, a := range algorithms {
 		if strings.EqualFold(a.name, name) {
-			return &credentials{Credentials: *given, algorithm: a, count: count}
+			return &credentials{Credentials: *given, algorithm: a, count: count, ticket: ticket}
 		}
 	}
 	return nil

@@ -1,6 +1,6 @@
 // The frame: finds the page by the fragment of the address, keeps what it shows up to date, and does what its buttons say.
 
-import { token, get, remove, signedIn, Refused } from './api.js';
+import { token, get, me, remove, signedIn, Refused } from './api.js';
 import { setTitle } from './brand.js';
 import { h, patch, listen, button } from './dom.js';
 import { icon } from './icons.js';
@@ -115,6 +115,7 @@ function mark(page) {
 function tell(text) { if (notice.textContent !== text) notice.textContent = text; }
 
 async function leave() {
+  if (me?.sipUser) (await import('./phonesignin.js')).signOutPhones(me.sipUser);
   if (!token.get()) await remove('/session');
   signIn('');
 }

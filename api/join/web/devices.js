@@ -1,6 +1,7 @@
 // The microphone, camera, screen and speaker. Only the user's own click or key press may open a capture or unmute;
-// a reload reopens what was open.
+// a reload reopens what was open. The exception is a softphone that the switchboard answers.
 
+import { element } from './dom.js';
 import { preference, remember } from './preferences.js';
 
 /** Capture is one source of a local track. */
@@ -166,4 +167,19 @@ async function openPreferred(kind, constraints) {
 /** @param {HTMLAudioElement} audio */
 export async function routeToSpeaker(audio) {
   await audio.setSinkId?.(preference('audiooutput')).catch(() => {}); // it is unplugged, so the default one plays
+}
+
+/**
+ * drawChoices leaves unchanged options alone, or an open list would close.
+ * @param {MediaDeviceKind} kind
+ * @param {MediaDeviceInfo[]} all
+ * @param {string} defaultLabel
+ */
+export function drawChoices(kind, all, defaultLabel) {
+  const named = all.filter(d => d.kind === kind && d.label && d.deviceId !== 'default');
+  const choices = [[defaultLabel, ''], ...named.map(d => [d.label, d.deviceId])];
+  const select = element(kind), signature = JSON.stringify(choices);
+  if (select.dataset.choices === signature) return;
+  select.dataset.choices = signature;
+  select.replaceChildren(...choices.map(([label, id]) => new Option(label, id, false, id === preference(kind))));
 }

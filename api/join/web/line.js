@@ -1,12 +1,14 @@
 // The call. When its audio loses its way, ICE is restarted. When that fails, or the socket does, a new call names the old one, and the
 // node gives it the same seat.
 
-import { relayLoopback } from './loopback.js';
 import { Servers } from './servers.js';
+import { causeOf, createAgent, followAudio, restartICE, sendDigit, sendTrack, warningOf } from './sip.js';
+import { Socket, ownServer } from './socket.js';
 import { iceServers } from './turn.js';
 
-const pingEvery = 1500; // ms
-const deadAfter = 4000; // without anything by the socket, or without a way for audio
+const socketTimes = { open: 4500, ping: 1500, pong: 3000 }; // ms
+const lookEvery = 1500;
+const deadAfter = 4000; // without a way for audio
 const directFor = 1500; // from the answer until TURN is tried too
 const retryAfter = 300;
 const thrift = 'usedtx=1;maxplaybackrate=16000'; // wideband, and nothing in silence: a node holds several times as many
@@ -29,7 +31,7 @@ export class Line extends EventTarget {
     super();
     if (wanted.call) [this.#seat, this.#call, this.#grant, this.#heard] = [wanted.seat, wanted.call, wanted.grant, wanted.heard];
     this.#wanted = wanted;
-    this.#servers = new Servers(wanted.servers ?? [`${location.protocol.replace('http', 'ws')}//${location.host}/sip`]);
+    this.#servers = new Servers(wanted.servers ?? [ownServer]);
     this.#dial();
   }
 
@@ -51,16 +53,11 @@ export class Line extends EventTarget {
   /** setMicrophone sends another stream, also after a reconnect. */
   setMicrophone(stream) {
     this.#wanted.microphone = stream;
-    this.#sender?.replaceTrack(stream.getAudioTracks()[0]).catch(() => {}); // the connection has closed meanwhile
+    sendTrack(this.#attempt?.session, stream.getAudioTracks()[0]);
   }
 
   /** press sends a DTMF digit. */
-  press(digit) {
-    const dtmf = this.#sender?.dtmf;
-    if (dtmf && dtmf.canInsertDTMF !== false) dtmf.insertDTMF(dtmf.toneBuffer + digit); // older Firefox lacks canInsertDTMF
-  }
-
-  get #sender() { return this.#attempt?.session?.connection?.getSenders()[0]; }
+  press(digit) { sendDigit(this.#attempt?.session, digit); }
 
   /** The peer connection of the audio, if the call is up. */
   get connection() { return this.#attempt?.session?.connection; }
@@ -84,16 +81,13 @@ export class Line extends EventTarget {
   #tell(type, detail) { this.dispatchEvent(new CustomEvent(type, { detail })); }
 
   #dial() {
-    const socket = new JsSIP.WebSocketInterface(this.#servers.next());
-    const agent = new JsSIP.UA({ sockets: [socket], uri: 'sip:browser@conclave.invalid', display_name: this.#wanted.name, register: false, session_timers: false });
-    const attempt = this.#attempt = { socket, agent, relays: Boolean(this.#grant), lastSign: performance.now() };
+    const socket = new Socket(this.#servers.next(), socketTimes);
+    const agent = createAgent(socket, { uri: 'sip:browser@conclave.invalid', display_name: this.#wanted.name });
+    const attempt = this.#attempt = { socket, agent, relays: Boolean(this.#grant) };
     const current = f => e => attempt === this.#attempt && !this.#over && f(e);
-    agent.on('connected', current(() => this.#invite(attempt, current)));
-    agent.on('disconnected', current(() => this.#lost()));
-    agent.start();
-    const take = socket.ondata;
-    socket.ondata = data => { attempt.lastSign = performance.now(); take(data); };
-    attempt.watch = setInterval(current(() => this.#look(attempt)), pingEvery);
+    socket.addEventListener('open', current(() => this.#invite(attempt, current)));
+    socket.addEventListener('close', current(() => this.#lost()));
+    attempt.watch = setInterval(current(() => this.#look(attempt)), lookEvery);
   }
 
   #invite(attempt, current) {
@@ -103,7 +97,6 @@ export class Line extends EventTarget {
       mediaStream: microphone, extraHeaders: [`Conclave-Seat: ${this.#seat}`, proof], pcConfig: { iceServers: this.iceServers },
     });
     session.on('sdp', e => { if (e.originator === 'local') e.sdp = e.sdp.replace('useinbandfec=1', `$&;${thrift}`); });
-    session.on('icecandidate', ({ ready }) => ready()); // the node learns where we are from our checks, not from a list
     session.on('accepted', ({ response }) => {
       attempt.seeksWay = performance.now();
       attempt.dialog = response.getHeader('Call-ID');
@@ -113,22 +106,17 @@ export class Line extends EventTarget {
     session.on('confirmed', current(() => this.#tell('confirmed')));
     session.on('failed', current(({ message }) => this.#refused(message)));
     session.on('ended', current(({ originator, message }) => originator === 'remote'
-      ? this.#end({ cause: /text="([^"]*)"/.exec(message.getHeader('Reason'))?.[1] }) : this.#lost()));
-    const audio = session.connection;
-    relayLoopback(audio);
-    audio.addEventListener('track', current(({ track }) => this.#tell('audio', new MediaStream([track]))));
-    audio.addEventListener('connectionstatechange', current(() => {
-      if (audio.connectionState === 'failed') this.#noWay(attempt);
-      if (audio.connectionState !== 'connected') return;
-      this.#heard = true;
-      attempt.seeksWay = this.#awaySince = undefined;
-      this.#tell('away', false);
-    }));
-    // Before JsSIP learns of a failure: that would hang up, and so give the seat away.
-    audio.addEventListener('iceconnectionstatechange', current(() => {
-      if (audio.iceConnectionState === 'failed') this.#noWay(attempt);
-      if (audio.iceConnectionState === 'disconnected') this.#restart(attempt);
-    }), { capture: true });
+      ? this.#end({ cause: causeOf(message) }) : this.#lost()));
+    followAudio(session, {
+      audio: current(stream => this.#tell('audio', stream)),
+      connected: current(() => {
+        this.#heard = true;
+        attempt.seeksWay = this.#awaySince = undefined;
+        this.#tell('away', false);
+      }),
+      interrupted: current(() => this.#restart(attempt)),
+      failed: current(() => this.#noWay(attempt)),
+    });
   }
 
   /** tryRelays calls again if no check has got through. The first call cannot use TURN, whose credentials come with admission. */
@@ -145,7 +133,7 @@ export class Line extends EventTarget {
     if (attempt.seeksWay) return;
     attempt.seeksWay = performance.now();
     this.#tell('away', true);
-    if (!attempt.session.renegotiate({ rtcOfferConstraints: { iceRestart: true } })) this.#noWay(attempt);
+    if (!restartICE(attempt.session)) this.#noWay(attempt);
   }
 
   #info({ contentType, body }) {
@@ -163,13 +151,10 @@ export class Line extends EventTarget {
     this.#lost();
   }
 
-  /** look finds a socket that is dead without a word, as after a change of the network, and audio that finds no way. */
+  /** look finds audio that finds no way. */
   #look(attempt) {
     const now = performance.now();
-    if (attempt.pinged > attempt.lastSign && now - attempt.pinged > deadAfter - pingEvery) return this.#lost();
     if (attempt.seeksWay && now - attempt.seeksWay > deadAfter * (this.#heard || this.#grant && !attempt.relays ? 1 : 3)) return this.#noWay(attempt);
-    if (!(attempt.pinged > attempt.lastSign)) attempt.pinged = now;
-    if (attempt.socket.isConnected()) attempt.socket.send('\r\n\r\n');
   }
 
   /** noWay tries again if audio has had a way before, or a TURN server is yet to be tried. */
@@ -184,7 +169,7 @@ export class Line extends EventTarget {
     const status = response?.status_code;
     if (!status || this.#call && (status >= 500 || !this.#servers.hadCall(this.#attempt.socket.url))) return this.#lost();
     this.#end({ cause: status === 481 ? 'lost' : status >= 500 ? 'busy' : 'denied', refusal: response.getHeader('Conclave-Refusal'),
-      words: /^399 \S+ "(.*)"/.exec(response.getHeader('Warning'))?.[1] });
+      words: warningOf(response) });
   }
 
   #lost() {
@@ -202,7 +187,7 @@ export class Line extends EventTarget {
     this.#attempt = undefined;
     if (!attempt) return;
     clearInterval(attempt.watch);
-    attempt.socket.disconnect();
+    attempt.socket.close();
     attempt.agent.stop();
   }
 

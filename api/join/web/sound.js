@@ -7,7 +7,7 @@ const meterInterval = 80; // ms
 
 /** @type {AudioContext | undefined} */
 let shared;
-const audioContext = () => shared ??= new AudioContext(); // not before a click, or it would be suspended
+export const audioContext = () => shared ??= new AudioContext(); // not before a click, or it would be suspended
 
 // A call that resumes after a reload needs silence before any click.
 for (const type of ['click', 'keydown']) addEventListener(type, () => shared?.resume());

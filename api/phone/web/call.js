@@ -1,14 +1,20 @@
-import { JsSIP, domain, uriOf } from './jssip.js';
+import { uriOf } from './address.js';
+import { devices, microphoneProblem, openMicrophone } from './headset.js';
+import { JsSIP, causeOf, followAudio, restartICE, sendDigit, sendTrack, warningOf } from './sip.js';
+import { playChime, silence } from './sound.js';
+import { iceServers } from './turn.js';
+import { unreachable } from './words.js';
 
 /** @import { Connection } from './connection.js' */
 
 const audioTimeout = 15000; // ms from the answer to a media path
 const recoveryTimeout = 45000; // a takeover tries for 40 s
 const searchInterval = 500;
+const holdRetry = 200;
 
 /** @type {Record<number, string>} */
 const refusals = {
-  401: 'The password was not accepted.',
+  401: 'Your sign-in was not accepted.',
   402: 'The account has no funds left.',
   403: 'That call is not allowed, or the account is blocked or at a limit. Emergency numbers cannot be called from here.',
   404: 'There is no such name or number.',
@@ -26,51 +32,14 @@ const refusals = {
 /** @type {Record<string, string>} by the text in the Reason of a BYE */
 const endings = { 'no-funds': refusals[402], 'error': 'The phone service has failed.', 'outage': 'The phone service has failed.',
   'media-timeout': 'The connection was lost.', 'peer-lost': 'The connection to the other party was lost.',
-  'blocked': 'The account was blocked.', 'time-limit': 'The call has reached its time limit.' };
+  'blocked': 'The account was blocked.', 'time-limit': 'The call has reached its time limit.',
+  'no-media-path': 'Your network blocks the audio.' };
 
 /** @param {number} status */
 const explain = status => refusals[status] ?? `The call has failed (SIP ${status}).`;
 
-/**
- * createAgent returns a JsSIP user agent. Its socket never seems to close, so that calls outlive a reconnection.
- * @param {Connection} connection
- * @param {object} settings
- */
-export function createAgent(connection, settings) {
-  const socket = {
-    via_transport: location.protocol === 'https:' ? 'WSS' : 'WS', url: `ws://${domain}`, sip_uri: `sip:${domain};transport=ws`,
-    onconnect() {},
-    /** @type {(message: string) => void} */
-    ondata() {},
-    connect() { this.onconnect(); },
-    disconnect() {},
-    /** @param {string} message */
-    send(message) {
-      connection.send(message);
-      return true;
-    },
-  };
-  // JsSIP reads only the first challenge, and knows only MD5.
-  connection.addEventListener('message', event =>
-    socket.ondata(/** @type {MessageEvent} */ (event).data.replace(/^WWW-Authenticate:.*algorithm=SHA.*\r\n/m, '')));
-  const agent = new JsSIP.UA({
-    sockets: [socket], register: false, session_timers: false, no_answer_timeout: 600, user_agent: 'Conclave softphone', ...settings,
-  });
-  agent.start();
-  return agent;
-}
-
-/** openMicrophone throws an error whose message is for the user. */
-async function openMicrophone() {
-  if (!isSecureContext) throw new Error('Browsers allow the microphone only on HTTPS pages. Open this page with https.');
-  try {
-    return await navigator.mediaDevices.getUserMedia({ audio: { echoCancellation: true, channelCount: 1 } });
-  } catch (cause) {
-    throw new Error(/** @type {Error} */ (cause).name === 'NotAllowedError'
-      ? 'This page may not use the microphone. Allow it in your browser’s address bar, and try again.'
-      : 'No microphone is available. Plug one in, or close the program that uses it, and try again.', { cause });
-  }
-}
+/** @param {any} header a JsSIP.NameAddrHeader */
+const partyOf = ({ display_name: name, uri }) => ({ name: name?.replace(/\\(.)/g, '$1') ?? '', address: uri.user ?? '' });
 
 /** Call is one call in either direction. Its event is change. */
 export class Call extends EventTarget {
@@ -82,7 +51,11 @@ export class Call extends EventTarget {
   audio;
   /** When the call was answered. */
   since = 0;
+  /** @type {import('./turn.js').Grant} */
+  grant;
   transferring = false;
+  /** As the user wants it. The node may not know yet. */
+  held = false;
   /** The media path is lost for the moment. */
   interrupted = false;
   /** What has failed last, and how the call has ended if nothing has. Both are for the user. */
@@ -90,27 +63,34 @@ export class Call extends EventTarget {
   outcome = '';
   /** @type {any} a JsSIP.RTCSession; none while an outgoing call waits for the microphone */
   #session;
-  /** @type {MediaStream | undefined} */
-  #microphone;
+  /** @type {{ source: MediaStreamTrack, copy: MediaStreamTrack } | undefined} a copy, because JsSIP disables it during a hold */
+  #sent;
+  #offersHold = false;
+  #holdTimer = 0;
   #connection;
-  #iceServers;
   #timer = 0;
   #searchTimer = 0;
 
   /**
    * @param {Connection} connection
-   * @param {RTCIceServer[]} iceServers
+   * @param {Call['grant']} grant
    */
-  constructor(connection, iceServers) {
+  constructor(connection, grant) {
     super();
     this.#connection = connection;
-    this.#iceServers = iceServers;
+    this.grant = grant;
     connection.addEventListener('open', this.#reconnected);
     connection.addEventListener('close', this.#disconnected);
+    devices.addEventListener('change', this.#followMicrophone);
   }
 
-  get muted() { return Boolean(this.#session?.isMuted().audio); }
-  get held() { return Boolean(this.#session?.isOnHold().local); }
+  get name() { return this.peer.name || this.peer.address || 'Unknown caller'; }
+  get settled() { return this.state === 'active' && !this.transferring; }
+
+  /** @param {string} name is shown unless the party has one by now */
+  suggestName(name) {
+    if (!this.peer.name && !this.since) this.#update({ peer: { ...this.peer, name } });
+  }
 
   /**
    * @param {any} agent
@@ -119,8 +99,10 @@ export class Call extends EventTarget {
    * @param {string[]} extraHeaders
    */
   async dial(agent, address, name, extraHeaders = []) {
-    this.peer = { name, address };
-    if (!await this.#openMicrophone()) return this.#end();
+    if (this.outcome || this.problem) return; // a visitor's call has ended before the socket was open
+    this.#update({ peer: { name, address } });
+    const open = await openMicrophone();
+    if (!open || this.state === 'ended') return this.#end({ problem: microphoneProblem() });
     if (!this.#connection.isOpen) return this.#disconnected();
     this.#follow(agent.call(JsSIP.URI.parse(uriOf(address)), { ...this.#media(), extraHeaders }));
     this.#followMedia();
@@ -128,17 +110,31 @@ export class Call extends EventTarget {
 
   /** @param {any} session an incoming JsSIP.RTCSession */
   ring(session) {
-    const { display_name: name, uri } = session.remote_identity;
-    this.peer = { name: name?.replace(/\\(.)/g, '$1') ?? '', address: uri.user ?? '' };
+    this.peer = partyOf(session.remote_identity);
     this.state = 'ringing';
     this.#follow(session);
+    // The switchboard answers by a NOTIFY in the early dialog, which JsSIP would refuse.
+    const receive = session.receiveRequest.bind(session);
+    session.receiveRequest = (/** @type {any} */ request) => {
+      if (request.method !== 'NOTIFY' || request.getHeader('Event') !== 'talk') return receive(request);
+      this.#answerRemotely(request);
+    };
+  }
+
+  /** @param {any} notify */
+  async #answerRemotely(notify) {
+    await this.answer();
+    if (this.state === 'ringing' || this.state === 'ended') return notify.reply(480, 'No Microphone');
+    notify.reply(200);
+    playChime(); // the microphone must not open unnoticed
   }
 
   /** answer lets the call ring on if there is no microphone, so that the user can still plug one in. */
   async answer() {
     if (this.state !== 'ringing') return;
     this.#update({ state: 'connecting', problem: '' });
-    if (!await this.#openMicrophone()) return this.#update({ state: 'ringing' });
+    const open = await openMicrophone();
+    if (!open || this.#session.isEnded()) return this.#update({ state: 'ringing', problem: microphoneProblem() });
     this.#session.answer(this.#media());
     this.#followMedia();
   }
@@ -146,75 +142,101 @@ export class Call extends EventTarget {
   /** hangUp also cancels and declines. A 603 would stop the user's other phones too. */
   hangUp() { this.#end({ problem: '', outcome: 'Call ended.' }, this.state === 'ringing' ? { status_code: 486 } : {}); }
 
-  toggleMute() {
-    if (this.muted) this.#session.unmute();
-    else this.#session?.mute();
-    this.#update();
+  /** @param {boolean} held */
+  hold(held) {
+    if (this.state !== 'active') return;
+    this.#update({ held });
+    this.#followMicrophone();
+    this.#offerHold();
   }
 
-  toggleHold() {
-    if (this.state !== 'active' || !this.#connection.isOpen) return;
-    if (this.held) this.#session.unhold();
-    else this.#session.hold();
-    this.#update();
+  /** #offerHold tells the node, as soon as that can be reached and no other offer is pending. */
+  #offerHold() {
+    clearTimeout(this.#holdTimer);
+    if (this.state !== 'active' || this.held === this.#session.isOnHold().local) return;
+    if (!this.#offersHold && this.#connection.isOpen && !this.#searchTimer) {
+      this.#offersHold = this.#session[this.held ? 'hold' : 'unhold']({}, () => { this.#offersHold = false; });
+    }
+    this.#holdTimer = setTimeout(() => this.#offerHold(), holdRetry);
   }
 
-  /** @param {string} digit is sent as a telephone event (RFC 4733), in early media too */
-  press(digit) {
-    const sender = this.#session?.connection?.getSenders()[0]?.dtmf;
-    if (sender?.canInsertDTMF) sender.insertDTMF(sender.toneBuffer + digit);
-  }
+  /** @param {string} digit */
+  press(digit) { sendDigit(this.#session, digit); }
 
-  /** @param {string} address is the target of a blind transfer. The call goes on if that fails. */
-  transfer(address) {
-    if (this.state !== 'active' || this.transferring) return;
+  /** @param {string | Call} target is an address, or for an attended transfer our call with it. The calls go on if it fails. */
+  transfer(target) {
+    if (!this.settled) return;
+    const blind = typeof target === 'string', outcome = `Transferred to ${blind ? target : target.name}.`;
     /** @param {number} status */
-    const failed = status => this.#update({ transferring: false, problem: `The transfer has failed. ${explain(status)}` });
-    const transfer = this.#session.refer(JsSIP.URI.parse(uriOf(address)));
+    const failed = status => {
+      if (!blind) target.#update({ outcome: '' });
+      this.#update({ transferring: false, problem: `The transfer has failed. ${explain(status)}` });
+    };
+    const uri = JsSIP.URI.parse(uriOf(blind ? target : target.peer.address || 'anonymous'));
+    const transfer = this.#connection.isOpen && this.#session.refer(uri, blind ? {} : { replaces: target.#asReplaced() });
+    if (!transfer) return failed(503);
     transfer.on('requestFailed', (/** @type {any} */ e) => failed(e.response?.status_code ?? 503));
     transfer.on('failed', (/** @type {any} */ e) => failed(e.status_line.status_code));
-    transfer.on('accepted', () => queueMicrotask(() => this.#end({ outcome: `Transferred to ${address}.` }))); // after our 200
+    transfer.on('accepted', () => queueMicrotask(() => this.#end({ outcome }))); // after our 200
+    if (!blind) target.outcome = outcome; // the node ends that call
     this.#update({ transferring: true, problem: '' });
   }
 
-  /** #openMicrophone reports whether the call can go on. */
-  async #openMicrophone() {
-    try {
-      this.#microphone = await openMicrophone();
-    } catch (error) {
-      this.problem = /** @type {Error} */ (error).message;
-      return false;
-    }
-    if (this.state === 'ended') this.#closeMicrophone();
-    return this.state !== 'ended';
+  /** #asReplaced returns what JsSIP reads of a session for Replaces. An incoming session itself would give it the wrong tags. */
+  #asReplaced() {
+    const { call_id, local_tag, remote_tag } = this.#session._dialog.id;
+    return { _request: { call_id }, _to_tag: remote_tag, _from_tag: local_tag };
   }
 
-  #closeMicrophone() { this.#microphone?.getTracks().forEach(track => track.stop()); }
+  /** #track returns the call's copy of the current microphone. */
+  #track() {
+    const source = devices.microphone.track ?? silence().getAudioTracks()[0];
+    if (source !== this.#sent?.source) {
+      this.#sent?.copy.stop();
+      this.#sent = { source, copy: source.clone() };
+    }
+    return this.#sent.copy;
+  }
 
-  #media() { return { mediaStream: this.#microphone, pcConfig: { iceServers: this.#iceServers } }; }
+  #followMicrophone = () => {
+    if (!this.#session?.connection) return;
+    const track = this.#track();
+    track.enabled = !devices.muted && !this.held;
+    this.#session[track.enabled ? 'unmute' : 'mute']({ audio: true }); // or JsSIP would enable it after a hold
+    sendTrack(this.#session, track);
+  };
+
+  #media() {
+    return { mediaStream: new MediaStream([this.#track()]), pcConfig: { iceServers: iceServers(this.grant, this.#connection.urls) } };
+  }
+
+  /** @param {any} message may name the other party, as after a pickup or a transfer */
+  #identify(message) {
+    const asserted = message?.hasHeader('P-Asserted-Identity') && JsSIP.NameAddrHeader.parse(message.getHeader('P-Asserted-Identity'));
+    if (asserted) this.#update({ peer: partyOf(asserted) });
+  }
 
   /** @param {any} session */
   #follow(session) {
     this.#session = session;
     this.#connection.settle();
     session.on('reinvite', () => this.#found());
+    for (const type of ['reinvite', 'update']) session.on(type, (/** @type {any} */ e) => this.#identify(e.request));
     session.on('sdp', (/** @type {any} */ e) => { // JsSIP keeps a hold only in its offers
-      if (e.originator === 'local' && this.held) e.sdp = e.sdp.replace('a=sendrecv', 'a=sendonly').replace('a=recvonly', 'a=inactive');
+      if (e.originator !== 'local' || !session.isOnHold().local) return;
+      e.sdp = e.sdp.replace('a=sendrecv', 'a=sendonly').replace('a=recvonly', 'a=inactive');
     });
-    // The node learns our address from the connectivity checks, so no candidate is worth waiting for.
-    session.on('icecandidate', (/** @type {any} */ e) => e.ready());
     session.on('progress', (/** @type {any} */ e) => e.originator === 'remote' && this.#update({ state: 'alerting' }));
     session.on('accepted', (/** @type {any} */ e) => {
-      const connected = e.response?.hasHeader('P-Asserted-Identity') &&
-        JsSIP.NameAddrHeader.parse(e.response.getHeader('P-Asserted-Identity')); // after a pickup
-      if (connected) this.peer = { name: connected.display_name ?? '', address: connected.uri.user ?? '' };
+      this.#identify(e.response);
+      this.#followMicrophone();
       this.#update({ state: 'active', since: Date.now() });
-      if (session.connection.connectionState !== 'connected') this.#awaitMedia(audioTimeout, 'Your network blocks the audio.');
+      if (session.connection.connectionState !== 'connected') this.#awaitMedia(audioTimeout, endings['no-media-path']);
     });
     session.on('failed', (/** @type {any} */ e) => this.#failed(e));
     session.on('ended', (/** @type {any} */ e) => {
-      const cause = /text="([^"]*)"/.exec(e.message?.getHeader('Reason') ?? '')?.[1] ?? '';
-      this.#end({ outcome: 'Call ended.', problem: e.cause === JsSIP.C.causes.BYE ? endings[cause] ?? '' : 'The connection was lost.' });
+      const problem = e.cause === JsSIP.C.causes.BYE ? endings[causeOf(e.message) ?? ''] ?? '' : 'The connection was lost.';
+      this.#end({ outcome: this.outcome || 'Call ended.', problem });
     });
   }
 
@@ -222,30 +244,24 @@ export class Call extends EventTarget {
   #failed({ originator, message }) {
     if (this.#session.direction === 'incoming') {
       const elsewhere = originator === 'remote' && /SIP\s*;\s*cause=200/.test(message?.getHeader('Reason') ?? '');
-      return this.#end({ outcome: elsewhere ? 'Answered on another phone.' : `Missed call from ${this.peer.name || this.peer.address}.` });
+      return this.#end({ outcome: elsewhere ? 'Answered on another phone.' : `Missed call from ${this.name}.` });
     }
-    const status = message?.status_code;
-    const warning = status && /^399 \S+ "(.*\.)"/.exec(message.getHeader('Warning') ?? '')?.[1]; // a sentence is meant for the user
-    this.#end({ problem: warning || explain(status ?? 503) });
+    const warning = warningOf(message);
+    this.#end({ problem: warning?.endsWith('.') ? warning : explain(message?.status_code ?? 503) }); // a sentence is meant for the user
   }
 
   #followMedia() {
-    const media = /** @type {RTCPeerConnection} */ (this.#session.connection);
-    media.addEventListener('track', ({ track }) => this.#update({ audio: new MediaStream([track]) }));
-    media.addEventListener('connectionstatechange', () => {
-      if (media.connectionState !== 'connected') return;
+    const connected = () => {
       clearTimeout(this.#timer);
       this.#update({ interrupted: false });
-    });
-    // JsSIP would hang up when ICE fails, though another node may be about to take the call over.
-    media.addEventListener('iceconnectionstatechange', event => {
-      if (this.state !== 'active' || !['disconnected', 'failed'].includes(media.iceConnectionState)) return;
-      event.stopImmediatePropagation();
-      if (this.interrupted) return;
+    };
+    const interrupted = () => { // another node may be about to take the call over
+      if (this.state !== 'active' || this.interrupted) return;
       this.#update({ interrupted: true });
       this.#awaitMedia(recoveryTimeout, 'The connection was lost.');
       if (this.#connection.isOpen) this.#reconnected();
-    }, { capture: true });
+    };
+    followAudio(this.#session, { audio: audio => this.#update({ audio }), connected, interrupted, failed: interrupted });
   }
 
   /**
@@ -266,9 +282,10 @@ export class Call extends EventTarget {
    */
   #search(deadline) {
     clearTimeout(this.#searchTimer);
+    this.#searchTimer = 0;
     if (this.state !== 'active' || !this.#connection.isOpen || performance.now() > deadline) return;
     const onSuccessResponse = () => {
-      if (this.interrupted && this.#searchTimer) this.#session.renegotiate({ rtcOfferConstraints: { iceRestart: true } });
+      if (this.interrupted && this.#searchTimer) restartICE(this.#session);
       this.#found();
     };
     this.#session.sendRequest('OPTIONS', { eventHandlers: { onSuccessResponse } });
@@ -283,7 +300,7 @@ export class Call extends EventTarget {
 
   /** The transaction of an unanswered call is lost with its WebSocket. */
   #disconnected = () => {
-    if (this.state !== 'active') this.#end({ problem: 'The phone service cannot be reached. Check your connection, and try again.' });
+    if (this.state !== 'active') this.#end({ problem: unreachable });
   };
 
   /** @param {Partial<Call>} changes */
@@ -299,10 +316,11 @@ export class Call extends EventTarget {
    */
   #end(changes = {}, options = {}) {
     if (this.state === 'ended') return;
+    devices.removeEventListener('change', this.#followMicrophone);
     this.#update({ ...changes, state: 'ended' });
     if (this.#session && !this.#session.isEnded()) this.#session.terminate(options);
     clearTimeout(this.#timer);
-    this.#closeMicrophone();
+    this.#sent?.copy.stop();
     this.#connection.removeEventListener('open', this.#reconnected);
     this.#connection.removeEventListener('close', this.#disconnected);
   }

@@ -1,8 +1,12 @@
-import { element, input, onSubmit, setText, showProblem } from './dom.js';
-import { dialable } from './jssip.js';
+import { dialable } from './address.js';
+import { create, element, field, onSubmit, setText } from './dom.js';
+import { connectHeadset, devices, isMuted, microphoneProblem, toggleMute } from './headset.js';
+import { showProblem } from './problem.js';
 import { play } from './ringer.js';
+import { minutes } from './words.js';
 
 /** @import { Call } from './call.js' */
+/** @import { Calls } from './calls.js' */
 
 const digits = [...'123456789*0#'];
 const states = { ringing: 'Incoming call', calling: 'Calling…', alerting: 'Ringing…', connecting: 'Connecting…', active: 'Connected', ended: '' };
@@ -24,46 +28,68 @@ function toggle(id, on, label) {
   setText(/** @type {Element} */ (element(id).lastElementChild), label);
 }
 
-/** CallView shows the current call, and plays its sounds. */
+/** @param {Calls} calls */
+function toneOf({ current, other }) {
+  if (current?.state === 'ringing') return 'ring';
+  if (other?.state === 'ringing') return 'waiting';
+  return current?.state === 'alerting' && !current.audio ? 'ringback' : undefined;
+}
+
+/** CallView shows the calls, and plays their sounds. */
 export class CallView {
-  /** @type {Call | undefined} */
+  #calls;
+  /** @type {Call | undefined} the one that is shown as the current one */
   #call;
-  #speaker = new Audio();
   #clock = 0;
   #title = '';
 
-  constructor() {
+  /**
+   * @param {Calls} calls
+   * @param {(address: string) => void} [consult] makes the second call of an attended transfer
+   */
+  constructor(calls, consult) {
+    this.#calls = calls;
     /** @type {Record<string, () => void>} */
     const actions = {
       'answer': () => this.#call?.answer(),
       'decline': () => this.#call?.hangUp(),
       'hang-up': () => this.#call?.hangUp(),
-      'mute': () => this.#call?.toggleMute(),
-      'hold': () => this.#call?.toggleHold(),
+      'mute': toggleMute,
+      'hold': () => this.#call?.hold(!this.#call.held),
+      'answer-other': () => calls.other?.answer(),
+      'decline-other': () => calls.other?.hangUp(),
+      'swap': () => calls.swap(),
+      'connect': () => calls.connect(),
       'show-keypad': () => this.#expand(element('keypad').hidden ? 'keypad' : ''),
       'show-transfer': () => this.#call?.state === 'active' && this.#expand(element('transfer').hidden ? 'transfer' : ''),
     };
     for (const [id, action] of Object.entries(actions)) element(id).addEventListener('click', action);
     element('keypad').append(...digits.map(digit =>
-      Object.assign(document.createElement('button'), { type: 'button', textContent: digit, onclick: () => this.#call?.press(digit) })));
+      create('button', { type: 'button', textContent: digit, onclick: () => this.#call?.press(digit) })));
     addEventListener('keydown', ({ key, target, repeat, ctrlKey, metaKey }) => {
       if (digits.includes(key) && !repeat && !ctrlKey && !metaKey && !(target instanceof HTMLInputElement)) this.#call?.press(key);
     });
-    onSubmit('transfer', () => this.#call?.transfer(dialable(input('transfer-to').value)));
-    addEventListener('click', () => this.#call?.state === 'ringing' && play('ring')); // it may not have been allowed before
-    addEventListener('beforeunload', event => this.#call?.state === 'active' && event.preventDefault());
+    onSubmit('transfer', ({ submitter }) => {
+      const address = dialable(field('transfer-to').value);
+      if (submitter === element('consult')) consult?.(address);
+      else if (address) this.#call?.transfer(address);
+    });
+    addEventListener('beforeunload', event => (this.#call?.state === 'active' || calls.other) && event.preventDefault());
+    calls.addEventListener('change', () => this.#draw());
+    devices.addEventListener('change', () => this.#call && this.#draw());
+    connectHeadset(calls);
   }
 
-  /** @param {Call} call */
-  show(call) {
+  /** @param {Call | undefined} call */
+  #turnTo(call) {
+    if (!this.#call) this.#title = document.title;
     this.#call = call;
-    this.#title = document.title;
-    this.#clock = setInterval(() => this.#draw(call), 1000);
-    call.addEventListener('change', () => this.#draw(call));
-    input('transfer-to').value = '';
+    clearInterval(this.#clock);
+    if (call) this.#clock = setInterval(() => this.#drawCurrent(call), 1000);
+    else document.title = this.#title;
+    field('transfer-to').value = '';
     this.#expand('');
-    this.#draw(call);
-    if (call.state === 'ringing') setText(element('said'), `Incoming call from ${element('peer').textContent}`);
+    element('call').hidden = !call;
     element('call').focus(); // not the button, which somebody who is typing would press by accident
   }
 
@@ -76,34 +102,43 @@ export class CallView {
     if (panel === 'transfer') element('transfer-to').focus();
   }
 
+  #draw() {
+    const { current, other, problem } = this.#calls, ringing = [current, other].find(call => call?.state === 'ringing');
+    if (current !== this.#call) this.#turnTo(current);
+    if (current) this.#drawCurrent(current);
+    if (!other && element('other').contains(document.activeElement)) element('call').focus();
+    element('other').hidden = !other;
+    element('consult').hidden = Boolean(other);
+    if (other) this.#drawOther(other);
+    element('sound-blocked').hidden = !devices.soundBlocked;
+    showProblem(current && microphoneProblem() || problem);
+    setText(element('said'), ringing ? `Incoming call from ${ringing.name}` : current ? stateOf(current) : '');
+    play(toneOf(this.#calls));
+  }
+
   /** @param {Call} call */
-  #draw(call) {
-    const { state, peer } = call, name = peer.name || peer.address || 'Unknown caller';
+  #drawOther(call) {
+    const waits = call.state === 'ringing';
+    setText(element('other-peer'), call.name);
+    setText(element('other-state'), waits ? 'Incoming call, waiting' : stateOf(call));
+    element('other-offer').hidden = !waits;
+    element('other-controls').hidden = waits;
+    element('swap').ariaDisabled = element('connect').ariaDisabled = String(!this.#calls.bothSettled);
+  }
+
+  /** @param {Call} call */
+  #drawCurrent(call) {
+    const { state, peer, name } = call;
     if (state !== 'ringing' && element('offer').contains(document.activeElement)) element('call').focus();
-    element('call').hidden = state === 'ended';
     element('offer').hidden = state !== 'ringing';
     element('controls').hidden = state === 'ringing';
     element('hold').ariaDisabled = element('show-transfer').ariaDisabled = String(state !== 'active');
     setText(element('peer'), name);
     setText(element('address'), peer.address === name ? '' : peer.address);
     setText(element('state'), stateOf(call));
-    const seconds = Math.floor((Date.now() - call.since) / 1000);
-    setText(element('duration'), call.since ? `${Math.floor(seconds / 60)}:${String(seconds % 60).padStart(2, '0')}` : '');
-    toggle('mute', call.muted, call.muted ? 'Unmute' : 'Mute');
+    setText(element('duration'), call.since ? minutes((Date.now() - call.since) / 1000) : '');
+    toggle('mute', isMuted(), isMuted() ? 'Unmute' : 'Mute');
     toggle('hold', call.held, call.held ? 'Resume' : 'Hold');
-    showProblem(call.problem);
-    document.title = state === 'ended' ? this.#title : `${stateOf(call)}: ${name}`;
-    this.#sound(call);
-    if (state !== 'ringing') setText(element('said'), stateOf(call));
-    if (state === 'ended') clearInterval(this.#clock);
-  }
-
-  /** @param {Call} call */
-  #sound({ state, audio }) {
-    play(state === 'ringing' ? 'ring' : state === 'alerting' && !audio ? 'ringback' : undefined);
-    const stream = state !== 'ended' && audio || null;
-    if (this.#speaker.srcObject === stream) return;
-    this.#speaker.srcObject = stream;
-    if (stream) this.#speaker.play().catch(() => {}); // the call has ended meanwhile
+    document.title = `${stateOf(call)}: ${name}`;
   }
 }

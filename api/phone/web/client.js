@@ -1,10 +1,12 @@
-import { JsSIP, uriOf } from './jssip.js';
+import { uriOf } from './address.js';
+import { JsSIP, viaTransport } from './sip.js';
 
 /** @import { Connection } from './connection.js' */
 
 /**
  * Credentials have the password until the first challenge has named the realm, and then only its hash.
- * @typedef {{ user: string, password?: string, realm?: string, ha1?: string }} Credentials
+ * Those of a session have a login, which is the user name for digests.
+ * @typedef {{ user: string, login?: string, password?: string, realm?: string, ha1?: string }} Credentials
  */
 
 /**
@@ -155,11 +157,11 @@ export class Client {
    * @param {string} uri
    */
   #authorize(method, uri) {
-    const challenge = this.#challenge, { user, realm, ha1 } = this.#credentials;
+    const challenge = this.#challenge, { user, login = user, realm, ha1 } = this.#credentials;
     if (!challenge || Date.now() - challenge.at > nonceLifetime) return [];
     const count = (++challenge.count).toString(16).padStart(8, '0'), cnonce = token();
     const response = md5([ha1, challenge.nonce, count, cnonce, 'auth', md5(`${method}:${uri}`)].join(':'));
-    return [`Authorization: Digest username="${user.replace(/["\\]/g, '\\$&')}", realm="${realm}", nonce="${challenge.nonce}", ` +
+    return [`Authorization: Digest username="${login.replace(/["\\]/g, '\\$&')}", realm="${realm}", nonce="${challenge.nonce}", ` +
       `uri="${uri}", response="${response}", algorithm=MD5, cnonce="${cnonce}", qop=auth, nc=${count}`];
   }
 
@@ -174,7 +176,7 @@ export class Client {
     if (!this.#connection.isOpen) return Promise.resolve(unreachable);
     const branch = `z9hG4bK${token()}`;
     this.#send(`${method} ${uri} SIP/2.0`, [
-      `Via: SIP/2.0/${location.protocol === 'https:' ? 'WSS' : 'WS'} ${this.#prefix}.invalid;branch=${branch}`, 'Max-Forwards: 70',
+      `Via: SIP/2.0/${viaTransport} ${this.#prefix}.invalid;branch=${branch}`, 'Max-Forwards: 70',
       `From: <${uriOf(this.#credentials.user)}>;tag=${dialog.tag}`, `To: ${dialog.to}`, `Call-ID: ${dialog.id}`,
       `CSeq: ${++dialog.cseq} ${method}`, 'User-Agent: Conclave softphone', ...headers,
     ]);

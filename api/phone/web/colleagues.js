@@ -1,4 +1,4 @@
-import { element, input, setText } from './dom.js';
+import { create, element, field, setText } from './dom.js';
 
 /** @import { Colleague, Directory, Phone } from './phone.js' */
 
@@ -25,7 +25,7 @@ export function readPresence(text) {
  * @param {string} className
  * @param {string} textContent
  */
-const span = (className, textContent = '') => Object.assign(document.createElement('span'), { className, textContent });
+const span = (className, textContent = '') => create('span', { className, textContent });
 
 /** ColleagueList shows the colleagues that match the search field. It subscribes to the presence of those only. */
 export class ColleagueList {
@@ -44,7 +44,7 @@ export class ColleagueList {
     this.#phone = phone;
     this.#handlers = handlers;
     element('people').replaceChildren();
-    input('search').value = '';
+    field('search').value = '';
     element('search').oninput = () => this.#loadAfter(searchDelay);
   }
 
@@ -65,7 +65,7 @@ export class ColleagueList {
     const query = ++this.#query;
     this.#timer = setTimeout(async () => {
       if (this.#phone.state !== 'online') return;
-      const search = input('search').value.trim(), directory = await this.#phone.directory(search);
+      const search = field('search').value.trim(), directory = await this.#phone.directory(search);
       if (query !== this.#query) return;
       this.#loadAfter(directory ? reloadInterval : retryInterval);
       if (directory) this.#show(directory, search);
@@ -97,7 +97,7 @@ export class ColleagueList {
     const face = span('face', [...shown][0].toUpperCase()), name = span('name', shown), notes = span('notes');
     face.ariaHidden = 'true';
     name.append(span('', colleague.extension ?? (colleague.name ? colleague.user : '')));
-    const button = Object.assign(document.createElement('button'), { type: 'button', onclick: () => this.#handlers.choose(colleague) });
+    const button = create('button', { type: 'button', onclick: () => this.#handlers.choose(colleague) });
     button.append(face, span('hidden', 'Call '), name, notes);
     const item = document.createElement('li');
     item.dataset.user = colleague.user;

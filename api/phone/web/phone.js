@@ -1,37 +1,48 @@
-import { Call, createAgent } from './call.js';
+import { domain, uriOf } from './address.js';
+import { Call } from './call.js';
 import { Client } from './client.js';
 import { Connection } from './connection.js';
-import { JsSIP, domain, uriOf } from './jssip.js';
+import { preference } from './preferences.js';
+import { sessionCredentials } from './session.js';
+import { JsSIP, createAgent } from './sip.js';
+import { unreachable } from './words.js';
 
+/** @import { Calls } from './calls.js' */
 /** @import { Credentials, Message } from './client.js' */
+/** @import { Grant } from './turn.js' */
 
 /**
  * Directory is the document of package colleagues.
  * @typedef {{ user: string, name?: string, extension?: string }} Colleague
- * @typedef {{ self: Colleague, colleagues: Colleague[], more?: boolean, turn?: RTCIceServer }} Directory
+ * @typedef {{ self: Colleague, colleagues: Colleague[], more?: boolean } & Grant} Directory
  */
 
 // The registration outlasts a late refresh, because browsers run the timers of a hidden page only once a minute.
 const registrationSeconds = 180;
 const refreshInterval = 55000; // ms
+const refusedInterval = 5000;
 const directoryType = 'application/conclave-colleagues+json';
+
+const signedOut = 'You have been signed out. Sign in again to make and take calls.';
+
+/** @param {Message} response */
+const offersMD5 = response => /MD5/i.test(response.headers('WWW-Authenticate').join());
 
 /** @param {Message} response */
 function explain(response) {
   if (response.status === 403) return 'Phones may not sign in from here. Ask your administrator for a call rule that admits browsers.';
-  if (response.status !== 401) return 'The phone service cannot be reached. Check your connection, and try again.';
-  if (!/MD5/i.test(response.headers('WWW-Authenticate').join())) return 'This page needs MD5 in the nodes’ setting “digest”.';
+  if (response.status !== 401) return unreachable;
+  if (!offersMD5(response)) return 'This page needs MD5 in the nodes’ setting “digest”.';
   return 'The user name or password is wrong. After several wrong attempts you have to wait some minutes.';
 }
 
-/** Phone is the phone of a SIP user. Its events are change, for its state, and call. */
+/** Phone is the phone of a SIP user. Its event is change. */
 export class Phone extends EventTarget {
-  /** @type {'connecting' | 'online' | 'closed'} */
+  /** @type {'connecting' | 'online' | 'closing' | 'closed'} closing: it has lost its access, and only finishes its calls */
   state = 'connecting';
   /** Why the phone has closed by itself. */
   problem = '';
-  /** @type {Call | undefined} the latest */
-  call;
+  #calls;
   #connection = new Connection();
   #credentials;
   #registration;
@@ -39,12 +50,16 @@ export class Phone extends EventTarget {
   #timer = 0;
   /** @type {any} a JsSIP.UA, from the first registration on */
   #agent;
-  /** @type {RTCIceServer[]} */
-  #iceServers = [];
+  /** @type {Grant} */
+  #grant = {};
 
-  /** @param {Credentials} credentials */
-  constructor(credentials) {
+  /**
+   * @param {Credentials} credentials
+   * @param {Calls} calls
+   */
+  constructor(credentials, calls) {
     super();
+    this.#calls = calls;
     this.#credentials = credentials;
     this.client = new Client(this.#connection, credentials);
     this.#registration = this.client.dialog(credentials.user);
@@ -52,21 +67,26 @@ export class Phone extends EventTarget {
     this.#connection.addEventListener('open', () => this.#register());
     this.#connection.addEventListener('close', () => {
       clearTimeout(this.#timer);
-      if (signingIn && !this.#agent) this.close('The phone service cannot be reached. Check your connection, and try again.');
-      else this.#enter('connecting');
+      if (signingIn && !this.#agent) this.close(unreachable);
+      else if (!this.#ended) this.#enter('connecting');
     });
   }
 
-  get inCall() { return this.call !== undefined && this.call.state !== 'ended'; }
+  get user() { return this.#credentials.user; }
+  get #ended() { return this.state === 'closing' || this.state === 'closed'; }
 
   /**
    * @param {string} address
    * @param {string} name
    */
-  dial(address, name = '') {
-    const call = this.call = new Call(this.#connection, this.#iceServers);
+  async dial(address, name = '') {
+    const call = new Call(this.#connection, this.#grant);
+    this.#calls.add(call);
     call.dial(this.#agent, address, name);
-    this.dispatchEvent(new Event('call'));
+    if (this.#credentials.login) this.#renew(); // so that a refused call is explained
+    if (name) return;
+    const colleague = (await this.directory(address))?.colleagues.find(c => c.extension === address || c.user === address);
+    if (colleague) call.suggestName(colleague.name || colleague.user);
   }
 
   /**
@@ -79,8 +99,25 @@ export class Phone extends EventTarget {
       [`Accept: ${directoryType}`, `Conclave-Search: ${encodeURIComponent(search)}`]);
     if (response.status !== 200 || response.header('Content-Type') !== directoryType) return undefined;
     const directory = /** @type {Directory} */ (JSON.parse(response.body));
-    this.#iceServers = directory.turn ? [directory.turn] : [];
+    this.#grant = directory;
     return directory;
+  }
+
+  /** retire closes the phone after its calls, which a session that runs out must not cut. */
+  retire(problem = signedOut) {
+    if (this.#ended) return;
+    const calls = this.#calls;
+    clearTimeout(this.#timer);
+    if (problem === signedOut) this.#sendRegister(0); // a wrong password would count once more
+    for (const call of [calls.other, calls.current]) if (call?.state === 'ringing') call.hangUp();
+    if (!calls.current) return this.close(problem);
+    this.#enter('closing');
+    const finish = () => {
+      if (calls.current) return;
+      calls.removeEventListener('change', finish);
+      queueMicrotask(() => this.close(problem)); // after the BYE
+    };
+    calls.addEventListener('change', finish);
   }
 
   /** @param {string} problem */
@@ -88,7 +125,7 @@ export class Phone extends EventTarget {
     if (this.state === 'closed') return;
     const registered = this.state === 'online';
     clearTimeout(this.#timer);
-    this.call?.hangUp();
+    this.#calls.hangUp();
     this.problem = problem;
     this.#enter('closed');
     if (registered && !problem) this.#sendRegister(0); // without waiting, because the page may be closing
@@ -102,26 +139,45 @@ export class Phone extends EventTarget {
   }
 
   async #register() {
+    if (this.#ended) return;
+    const { login } = this.#credentials;
+    if (login) this.#renew(); // without waiting: at a standby site, the page's own may not respond
     const response = await this.#sendRegister(registrationSeconds);
-    if (!this.#connection.isOpen) return;
-    if (response.status === 401 || response.status === 403) return this.close(explain(response));
+    if (!this.#connection.isOpen || this.#ended) return;
+    if (response.status === 401 && login && offersMD5(response)) { // #renew finds out whether that is final
+      this.#timer = setTimeout(() => this.#register(), refusedInterval);
+      return this.#enter('connecting');
+    }
+    if (response.status === 401 || response.status === 403) return this.retire(explain(response));
     if (response.status >= 300) return this.#connection.reconnect();
     this.#connection.confirm();
-    if (!this.inCall) this.#connection.settle();
+    if (!this.#calls.current) this.#connection.settle();
     this.#agent ??= this.#createAgent();
     this.#timer = setTimeout(() => this.#register(), refreshInterval);
     this.#enter('online');
   }
 
+  /** #renew replaces the credentials of a session. They stay as they are while the API cannot tell. */
+  async #renew() {
+    const { credentials, ended } = await sessionCredentials();
+    if (ended || credentials && credentials.user !== this.user) return this.retire();
+    const { login, ha1 } = Object.assign(this.#credentials, credentials);
+    this.#agent?.set('authorization_user', login);
+    this.#agent?.set('ha1', ha1);
+  }
+
   #createAgent() {
-    const { user, realm, ha1 } = this.#credentials;
-    const agent = createAgent(this.#connection, { uri: uriOf(user), authorization_user: user, realm, ha1, contact_uri: this.client.contact });
+    const { user, login = user, realm, ha1 } = this.#credentials, calls = this.#calls;
+    const agent = createAgent(this.#connection, { uri: uriOf(user), realm, ha1, contact_uri: this.client.contact, no_answer_timeout: 600,
+      user_agent: 'Conclave softphone', extra_headers: ['Allow-Events: talk'] });
+    agent.set('authorization_user', login);
     agent.on('newRTCSession', (/** @type {any} */ { originator, session }) => {
       if (originator !== 'remote') return;
-      if (this.inCall) return session.terminate({ status_code: 486 });
-      this.call = new Call(this.#connection, this.#iceServers);
-      this.call.ring(session);
-      this.dispatchEvent(new Event('call'));
+      if (this.#ended) return session.terminate({ status_code: 480 });
+      if (!calls.hasRoom || calls.current && preference('call-waiting') === 'off') return session.terminate({ status_code: 486 });
+      const call = new Call(this.#connection, this.#grant);
+      call.ring(session);
+      calls.add(call);
     });
     return agent;
   }

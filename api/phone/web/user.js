@@ -1,79 +1,92 @@
+import { dialable } from './address.js';
+import { Calls } from './calls.js';
 import { CallView } from './callview.js';
 import { ColleagueList, readPresence } from './colleagues.js';
-import { element, input, onSubmit, setText, showProblem } from './dom.js';
-import { dialable } from './jssip.js';
+import { element, field, onSubmit, setText } from './dom.js';
 import { Phone } from './phone.js';
-import { mayRing } from './ringer.js';
+import { forgetSignIn, onSignOut, signOutPhones, storeSignIn, storedSignIn } from './phonesignin.js';
+import { preference, remember } from './preferences.js';
+import { showProblem } from './problem.js';
+import { Records } from './records.js';
+import { mayRing, watchRinger } from './ringer.js';
+import { closeSession, sessionCredentials, sessionOwner } from './session.js';
 
 /** @import { Credentials } from './client.js' */
 
-/** The key of the credentials, without the password: in sessionStorage, or in localStorage for a user who stays signed in. */
-const storageKey = 'conclave-phone';
-
-/**
- * @template T
- * @param {() => T} access
- */
-function withStorage(access) {
-  try {
-    return access();
-  } catch {
-    return undefined; // the browser blocks it, so the user signs in each time
-  }
-}
+const historyDelay = 1000; // ms from the end of a call until the node has recorded it
 
 /** UserPage is the page of a SIP user. */
 export class UserPage {
   /** @type {Phone | undefined} */
   #phone;
-  #callView = new CallView();
+  #calls = new Calls();
+  #records = new Records((address, name) => this.#choose(address, name));
   #signedIn = false;
   #mailbox = ''; // its feature code
   #doNotDisturb = false;
 
   constructor() {
-    onSubmit('sign-in', () => this.#phone || this.#signIn({ user: input('user').value.trim(), password: input('password').value }));
-    onSubmit('dial', () => this.#dial(dialable(input('number').value)));
+    onSubmit('sign-in', () => this.#phone || this.#signIn({ user: field('user').value.trim(), password: field('password').value }));
+    onSubmit('dial', () => this.#dial(dialable(field('number').value)));
     element('mailbox').addEventListener('click', () => this.#dial(this.#mailbox, 'Voice mail'));
-    element('sign-out').addEventListener('click', () => {
-      this.#forget();
-      this.#phone?.close();
-    });
+    element('sign-out').addEventListener('click', () => this.#phone && this.#signOut(this.#phone));
+    onSignOut(user => user === this.#phone?.user && this.#phone.retire());
+    field('call-waiting').checked = preference('call-waiting') !== 'off';
+    element('call-waiting').addEventListener('change', () => remember('call-waiting', field('call-waiting').checked ? 'on' : 'off'));
+    new CallView(this.#calls, address => this.#dial(address));
+    this.#calls.addEventListener('change', () => this.#callsChanged());
     addEventListener('pagehide', () => this.#phone?.close());
     addEventListener('pageshow', ({ persisted }) => persisted && location.reload());
     addEventListener('hashchange', () => this.#prefill());
-    for (const type of ['click', 'keyup']) addEventListener(type, () => this.#draw());
+    watchRinger(() => this.#draw());
     this.#prefill();
-    const stored = withStorage(() => JSON.parse(sessionStorage.getItem(storageKey) ?? localStorage.getItem(storageKey) ?? ''));
-    if (stored) this.#signIn(stored);
+    this.#resume();
     this.#draw();
+  }
+
+  /** #resume signs in as before, or else by the portal's session. */
+  async #resume() {
+    const stored = storedSignIn();
+    if (stored) return this.#signIn(stored);
+    if (!(await sessionOwner())?.user) return;
+    const { credentials, problem } = await sessionCredentials();
+    if (this.#phone) return;
+    if (credentials) this.#signIn(credentials);
+    else if (problem) showProblem(`Sign in with your SIP password for now: ${problem}.`);
   }
 
   /** #prefill takes the number of a link, /phone/#call=NUMBER. Only the user dials it. */
   #prefill() {
     const number = new URLSearchParams(location.hash.slice(1).replaceAll('+', '%2B')).get('call');
     if (number === null) return;
-    input('number').value = number.replace(/^tel:/i, '');
+    field('number').value = number.replace(/^tel:/i, '');
     history.replaceState(null, '', location.pathname);
     element('number').focus();
   }
 
-  #forget() { withStorage(() => [sessionStorage, localStorage].forEach(storage => storage.removeItem(storageKey))); }
+  /** @param {Phone} phone */
+  async #signOut(phone) {
+    phone.close();
+    signOutPhones(phone.user);
+    await this.#records.stop();
+    const closed = await closeSession(phone.user);
+    if (!closed) showProblem('The phone is off, but this browser may still be signed in. Reload later, and sign out again.');
+  }
 
   /** @param {Credentials} credentials */
   #signIn(credentials) {
-    const phone = this.#phone = new Phone(credentials), typed = credentials.password !== undefined;
+    const phone = this.#phone = new Phone(credentials, this.#calls), typed = credentials.password !== undefined;
     const colleagues = new ColleagueList(phone, {
       choose: ({ user, name }) => this.#choose(user, name),
       identify: ({ user, name, extension }) => setText(element('title'), [name || user, extension].filter(Boolean).join(' · ')),
     });
     /** @type {(() => void)[]} */
     const subscriptions = [];
-    phone.addEventListener('call', () => this.#showCall(phone));
     phone.addEventListener('change', () => {
       colleagues.stop();
       for (const unsubscribe of subscriptions.splice(0)) unsubscribe();
       this.#doNotDisturb = false;
+      if (phone.state === 'closing' || phone.problem) forgetSignIn(phone.user);
       if (phone.state === 'closed') return this.#signedOut(phone.problem);
       if (phone.state !== 'online') return this.#draw();
       colleagues.start();
@@ -84,30 +97,32 @@ export class UserPage {
           this.#draw();
         }));
       if (this.#signedIn) return this.#draw();
-      if (typed) withStorage(() => (input('remember').checked ? localStorage : sessionStorage).setItem(storageKey, JSON.stringify(credentials)));
+      if (typed) storeSignIn(credentials, field('remember').checked);
+      this.#records.start(credentials);
       this.#signedIn = true;
-      input('password').value = '';
+      field('password').value = '';
       setText(element('title'), credentials.user);
       this.#draw();
       element('number').focus();
     });
-    input('user').value = credentials.user;
+    field('user').value = credentials.user;
     showProblem('');
     this.#draw();
   }
 
   /** @param {string} problem */
   #signedOut(problem) {
-    if (problem) this.#forget();
+    this.#records.stop();
+    this.#calls.outcome = '';
     this.#phone = undefined;
-    if (this.#signedIn) input('number').value = '';
+    if (this.#signedIn) field('number').value = '';
     this.#signedIn = false;
     element('mailbox').hidden = true;
     setText(element('title'), 'Phone');
     showProblem(problem);
     this.#draw();
-    input('password').focus();
-    input('password').select();
+    field('password').focus();
+    field('password').select();
   }
 
   /**
@@ -117,6 +132,7 @@ export class UserPage {
   #dial(address, name) {
     if (this.#phone?.state !== 'online') showProblem('The phone is not connected. Try again in a moment.');
     else if (!address) showProblem('Enter a name, an extension or a number.');
+    else if (!this.#calls.hasRoom) showProblem('End one of your calls first.');
     else this.#phone.dial(address, name);
   }
 
@@ -126,23 +142,18 @@ export class UserPage {
    * @param {string} [name]
    */
   #choose(user, name) {
-    if (!this.#phone?.inCall) return this.#dial(user, name);
+    if (!this.#calls.current) return this.#dial(user, name);
     if (element('transfer').hidden) element('show-transfer').click();
-    input('transfer-to').value = user;
+    field('transfer-to').value = user;
     element('transfer-to').focus();
   }
 
-  /** @param {Phone} phone */
-  #showCall({ call }) {
-    if (!call) return;
-    this.#callView.show(call);
-    call.addEventListener('change', () => {
-      this.#draw();
-      if (call.state !== 'ended') return;
-      input('number').focus();
-      input('number').select();
-    });
+  #callsChanged() {
     this.#draw();
+    if (this.#calls.current) return this.#records.pause();
+    setTimeout(() => this.#records.refresh(), historyDelay);
+    field('number').focus();
+    field('number').select();
   }
 
   /** @param {string} summary a document of RFC 3842 */
@@ -152,22 +163,25 @@ export class UserPage {
     element('mailbox').hidden = !this.#mailbox;
     element('mailbox').classList.toggle('waiting', fresh > 0);
     setText(element('mailbox'), fresh ? `Voice mail: ${fresh} new` : 'Voice mail');
+    this.#records.refresh();
   }
 
   #draw() {
     const phone = this.#phone, signedIn = this.#signedIn;
     element('sign-in').hidden = signedIn;
-    element('sign-out').hidden = element('colleagues').hidden = !signedIn;
-    element('dialler').hidden = !signedIn || Boolean(phone?.inCall);
+    for (const id of ['account', 'lists', 'settings']) element(id).hidden = !signedIn;
+    element('dialler').hidden = !signedIn || !this.#calls.hasRoom;
+    setText(element('dial-now'), this.#calls.current ? 'Second call' : 'Call');
     setText(element('status'), this.#status());
   }
 
   #status() {
-    const phone = this.#phone, number = input('number').value;
+    const phone = this.#phone, number = field('number').value;
     if (!phone) return number ? `Sign in to call ${number}.` : 'Sign in to make and take calls.';
+    if (phone.state === 'closing') return 'You have been signed out. You can finish your call.';
     if (phone.state !== 'online') return this.#signedIn ? 'The connection is lost. Reconnecting…' : 'Signing in…';
-    if (phone.inCall) return '';
+    if (this.#calls.current) return this.#calls.outcome;
     const state = this.#doNotDisturb ? 'Do not disturb is on: calls do not ring.' : 'Ready for calls.';
-    return [phone.call?.outcome, state, !mayRing() && 'Click on this page to let it ring.'].filter(Boolean).join(' ');
+    return [this.#calls.outcome, state, !mayRing() && 'Click on this page to let it ring.'].filter(Boolean).join(' ');
   }
 }

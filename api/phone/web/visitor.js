@@ -1,8 +1,11 @@
-import { Call, createAgent } from './call.js';
+import { uriOf } from './address.js';
+import { Call } from './call.js';
+import { Calls } from './calls.js';
 import { CallView } from './callview.js';
 import { Connection } from './connection.js';
-import { element, input, onSubmit, setText, showProblem } from './dom.js';
-import { uriOf } from './jssip.js';
+import { element, field, onSubmit, setText } from './dom.js';
+import { showProblem } from './problem.js';
+import { createAgent } from './sip.js';
 
 /**
  * claimsOf is only for showing: the node checks the link.
@@ -18,11 +21,16 @@ function claimsOf(token) {
   }
 }
 
+/**
+ * grantFor is empty after a failure, because most calls need no TURN.
+ * @param {string} token
+ */
+const grantFor = token => fetch('turn', { method: 'POST', body: token, signal: AbortSignal.timeout(3000) })
+  .then(response => response.json()).catch(() => ({}));
+
 /** VisitorPage is the page of a call link. It connects to a node only for a call. */
 export class VisitorPage {
-  #callView = new CallView();
-  /** @type {Call | undefined} */
-  #call;
+  #calls = new Calls();
 
   /** @param {string} token */
   constructor(token) {
@@ -33,10 +41,11 @@ export class VisitorPage {
     }
     document.title = `Call ${name || to}`;
     setText(element('title'), document.title);
-    element('visit').hidden = false;
-    element('hold').hidden = element('show-transfer').hidden = true;
+    new CallView(this.#calls);
+    element('visit').hidden = element('settings').hidden = false;
+    element('hold').hidden = element('show-transfer').hidden = element('waiting-choice').hidden = true;
     onSubmit('visit', () => this.#connect(token, name || to));
-    addEventListener('pagehide', () => this.#call?.hangUp());
+    addEventListener('pagehide', () => this.#calls.hangUp());
   }
 
   /**
@@ -44,13 +53,18 @@ export class VisitorPage {
    * @param {string} callee
    */
   #connect(token, callee) {
-    const connection = new Connection(), call = this.#call = new Call(connection, []);
-    const agent = createAgent(connection, { uri: uriOf('browser'), display_name: input('visitor').value.replace(/\s+/g, ' ').trim() });
+    const connection = new Connection(), call = new Call(connection, {});
+    const agent = createAgent(connection, { uri: uriOf('browser'), user_agent: 'Conclave softphone',
+      display_name: field('visitor').value.replace(/\s+/g, ' ').trim() });
     call.peer = { name: '', address: callee };
-    connection.addEventListener('open', () => call.dial(agent, callee, '', [`Conclave-Call-Link: ${token}`]), { once: true });
+    const grant = grantFor(token);
+    connection.addEventListener('open', async () => {
+      call.grant = await grant;
+      call.dial(agent, callee, '', [`Conclave-Call-Link: ${token}`]);
+    }, { once: true });
     element('visit').hidden = true;
     setText(element('status'), '');
-    this.#callView.show(call);
+    this.#calls.add(call);
     call.addEventListener('change', () => {
       if (call.state !== 'ended') return;
       setTimeout(() => connection.close(), 2000); // after the BYE or the CANCEL

@@ -298,6 +298,9 @@ func TestBaresipIsCommandedByTheCLI(t *testing.T) {
 	if out, err := n.Command(ctx, "calls", "answer", ringing.ID); err == nil || !strings.Contains(out+err.Error(), "answer at the phone") {
 		t.Errorf("calls answer: %s %v", out, err)
 	}
+	if lineOf("bob").Answerable {
+		t.Error("the switchboard would offer to answer this phone")
+	}
 	command(t, ctx, n, "calls", "deflect", ringing.ID, "cat")
 	_, err := bob.Closed(ctx)
 	must(t, err)

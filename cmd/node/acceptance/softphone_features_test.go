@@ -81,6 +81,7 @@ func TestSoftphonePageControlsCalls(t *testing.T) {
 	c, err := result()
 	must(t, err)
 	s.talksWith(c)
+	s.Evaluate("document.querySelector('#call-waiting').click()") // off
 	isRefused(t, func() (*caller.Call, error) { return carol.Call(ctx, "alice") }, 486)
 
 	t.Log("mute and hold")
@@ -140,7 +141,7 @@ func TestSoftphonePageControlsCalls(t *testing.T) {
 	s.Shows("alice · 101", "Ready for calls.")
 	s.Click("main", "Sign out")
 	hasPresence(t, ctx, n, "alice", "offline")
-	s.Holds("sessionStorage.length + localStorage.length === 0 && !document.body.innerText.includes('carol')")
+	s.Holds("!sessionStorage['conclave-phone'] && !localStorage['conclave-phone'] && !document.body.innerText.includes('carol')")
 }
 
 // The page is used with the keyboard alone, in an office with more users than it lists.

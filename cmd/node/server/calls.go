@@ -18,6 +18,7 @@ import (
 	"github.com/conclave-voice/conclave/conference"
 	"github.com/conclave-voice/conclave/jambonz"
 	"github.com/conclave-voice/conclave/jambonz/control"
+	"github.com/conclave-voice/conclave/office/websession"
 	"github.com/conclave-voice/conclave/sip/ladder"
 	"github.com/conclave-voice/conclave/sip/screening"
 	"github.com/conclave-voice/conclave/sip/signaling"
@@ -69,6 +70,8 @@ func (n *Node) openCalls(ctx context.Context) error {
 	if err := n.openOffice(); err != nil {
 		return err
 	}
+	challenger.AcceptTickets(websession.Tickets{Keys: n.links, Tokens: n.storage.Reader, Clock: n.clock,
+		SignOuts: websession.NewSignOuts(n.office.State)})
 	legs := leg.Config{Dial: n.dial, Ports: n.audio.Ports, Registry: n.audio.Codecs, Media: n.audio.Engine, Clock: n.clock, Logger: n.logger}
 	n.tests = &trunk.Tester{Legs: legs, Health: n.carrierTracker, Place: n.run.Place,
 		Prompts: n.prompts, Traces: n.storage.Journal, Messages: n.messages, Clock: n.clock, Logger: n.logger.Named("call")}

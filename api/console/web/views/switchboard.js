@@ -121,7 +121,7 @@ function actionsOf(c) {
     case 'conference': return [add, command('End conference', () => commands.endConference(c), 'danger')];
     case 'ringing':
       return [
-        own?.state === 'ringing' && command('Answer', () => commands.answer(own), 'main'),
+        own?.answerable && command('Answer', () => commands.answer(own), 'main'),
         command('Redirect', () => commands.redirect(c)), end,
       ];
     case 'parked': case 'connected': return [transfer, end];

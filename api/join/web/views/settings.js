@@ -1,8 +1,8 @@
 // The choice of devices and language. The same elements serve before the call and in its panel.
 
+import { drawChoices } from '../devices.js';
 import { element, field } from '../dom.js';
 import { catalogues, language, setLanguage, t } from '../i18n.js';
-import { preference } from '../preferences.js';
 import { playChime, watchLevel } from '../sound.js';
 
 /** @type {MediaDeviceKind[]} */
@@ -39,20 +39,6 @@ export function settingsView({ room, devices, meeting, panels }) {
     meter.hidden = !stream;
     element('test-microphone').hidden = Boolean(stream);
     element('camera-field').hidden = room.details?.video === false;
-    for (const kind of kinds) drawChoices(kind, devices.list);
+    for (const kind of kinds) drawChoices(kind, devices.list, t('device.default'));
   };
-}
-
-/**
- * drawChoices leaves unchanged options alone, or an open list would close.
- * @param {MediaDeviceKind} kind
- * @param {MediaDeviceInfo[]} all
- */
-function drawChoices(kind, all) {
-  const named = all.filter(d => d.kind === kind && d.label && d.deviceId !== 'default');
-  const choices = [[t('device.default'), ''], ...named.map(d => [d.label, d.deviceId])];
-  const select = element(kind), signature = JSON.stringify(choices);
-  if (select.dataset.choices === signature) return;
-  select.dataset.choices = signature;
-  select.replaceChildren(...choices.map(([label, id]) => new Option(label, id, false, id === preference(kind))));
 }

@@ -10,6 +10,7 @@ import { ownPath } from './user.js';
  * @typedef {object} Call
  * @property {'incoming' | 'outgoing'} direction
  * @property {string} [party]
+ * @property {string} [partyName]
  * @property {string} startedAt
  * @property {'answered' | 'unanswered' | 'in-progress'} outcome
  * @property {number} durationSeconds
@@ -21,11 +22,11 @@ export const every = 0; // each load searches the customer's calls
 export const load = async () => (await get(await ownPath('calls'))).items;
 
 /** @param {Call} call */
-function drawParty({ party }) {
+function drawParty({ party, partyName }) {
   if (!party) return 'Unknown number';
   const shown = telephone(party);
   if (/[\s:]/.test(party)) return shown; // a room or a SIP address cannot be dialled like this
-  return h('a', { href: '/phone/#call=' + encodeURIComponent(shown), target: '_blank', title: 'Call from the browser' }, shown);
+  return h('a', { href: '/phone/#call=' + encodeURIComponent(shown), target: '_blank', title: 'Call from the browser' }, partyName ?? shown);
 }
 
 /** @param {Call} call */
@@ -41,7 +42,7 @@ function drawDuration({ direction, outcome, durationSeconds }) {
 }
 
 /** @type {import('../../listing.js').Column<Call>[]} */
-const columns = [['Number or user', drawParty], ['Type', drawKind], ['Time', call => time(call.startedAt)], ['Duration', drawDuration]];
+const columns = [['Name or number', drawParty], ['Type', drawKind], ['Time', call => time(call.startedAt)], ['Duration', drawDuration]];
 
 /** @param {Call[]} calls */
 export const draw = calls => [

@@ -12,6 +12,7 @@ import { Socket } from '../../socket.js';
 const maxItems = 5000; // of a list
 const maxRecent = 8;
 const gatherTime = 150; // ms in which the events of one change arrive
+const alertTime = 700; // ms in which a phone says whether it can be answered
 // Agents' logins, a phone's hold and new users have no events.
 const callsEvery = 3000, directoryEvery = 60000; // ms
 
@@ -149,6 +150,8 @@ export class Board {
   async #loadCalls() {
     const queues = Promise.all(this.groups.filter(group => group.kind === 'queue').map(group => this.#loadQueue(group)));
     const [{ items, partial }, found] = await Promise.all([this.#list('list-live-calls'), queues]);
+    const known = new Set(this.calls?.map(call => call.id));
+    if (items.some(call => call.state === 'ringing' && !call.answerable && !known.has(call.id))) setTimeout(() => this.refresh(), alertTime);
     [this.calls, this.partial, this.queues] = [items, partial, found.flat()];
     for (const call of items) if (call.hairpinCallId && call.direction === 'in') this.#hairpins.add(call.id);
   }

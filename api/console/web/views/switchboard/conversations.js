@@ -18,6 +18,7 @@
  * @property {string} [roomName]
  * @property {string} [queue]
  * @property {number} [slot]
+ * @property {boolean} [answerable]
  * @property {boolean} [muted]
  * @property {boolean} [held]
  */
@@ -41,14 +42,23 @@ export function conversationsOf(calls, ownUser) {
   const hairpins = new Set(calls.flatMap(call => call.hairpinCallId ? [call.id, call.hairpinCallId] : []));
   return linked(calls.toSorted((a, b) => Date.parse(a.startedAt) - Date.parse(b.startedAt))).flatMap(legs => {
     const people = legs.filter(call => !hairpins.has(call.id));
-    const parties = people.filter(call => call.state !== 'ringing' || !call.user
-      || call === people.find(other => other.state === 'ringing' && other.user === call.user));
+    const parties = people.filter(call => call.state !== 'ringing' || !call.user || call === ringingPhone(people, call.user));
     if (parties.length === 0) return [];
     const own = parties.find(call => call.user === ownUser);
     const others = parties.filter(call => call !== own && call.state !== 'ringing');
     const subject = others.find(call => !call.user) ?? others[0] ?? parties[0];
     return [{ id: legs[0].id, state: stateOf(legs, parties), calls: legs, parties, subject, own }];
   });
+}
+
+/**
+ * Returns the one of a user's ringing phones that stands for all: if possible, one that the switchboard can answer.
+ * @param {Call[]} calls
+ * @param {string} user
+ */
+function ringingPhone(calls, user) {
+  const ringing = calls.filter(call => call.state === 'ringing' && call.user === user);
+  return ringing.find(call => call.answerable) ?? ringing[0];
 }
 
 /**

@@ -1,6 +1,3 @@
-/** JsSIP is loaded by a script element, and its bundle has no type declarations. */
-export const JsSIP = /** @type {any} */ (globalThis).JsSIP;
-
 /** The host of all SIP URIs. Nodes look only at the user part. */
 export const domain = location.hostname;
 

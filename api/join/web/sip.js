@@ -1,0 +1,94 @@
+// How the meeting page and the softphone use JsSIP. A session is a JsSIP.RTCSession.
+
+import { relayLoopback } from './loopback.js';
+
+/** JsSIP is loaded by a script element, and its bundle has no type declarations. */
+export const JsSIP = /** @type {any} */ (globalThis).JsSIP;
+
+export const viaTransport = location.protocol === 'https:' ? 'WSS' : 'WS';
+
+/**
+ * createAgent returns a user agent. Its transport never seems to close, so that the page decides what becomes of the calls.
+ * @param {EventTarget & { send: (message: string) => void }} transport has the message events of a Socket
+ * @param {object} settings
+ */
+export function createAgent(transport, settings) {
+  const socket = {
+    via_transport: viaTransport, url: `ws://${location.hostname}`, sip_uri: `sip:${location.hostname};transport=ws`,
+    onconnect() {},
+    /** @type {(message: string) => void} */
+    ondata() {},
+    connect() { this.onconnect(); },
+    disconnect() {},
+    /** @param {string} message */
+    send(message) {
+      transport.send(message);
+      return true;
+    },
+  };
+  // JsSIP reads only the first challenge, and knows only MD5.
+  transport.addEventListener('message', event =>
+    socket.ondata(/** @type {MessageEvent} */ (event).data.replace(/\r\nWWW-Authenticate:.*algorithm=SHA.*/, '')));
+  const agent = new JsSIP.UA({ sockets: [socket], register: false, session_timers: false, ...settings });
+  agent.start();
+  return agent;
+}
+
+/**
+ * followAudio reports the media path of a session that has just called or answered.
+ * @param {any} session
+ * @param {{ audio: (stream: MediaStream) => void, connected: () => void, interrupted: () => void, failed: () => void }} on
+ */
+export function followAudio(session, on) {
+  const media = /** @type {RTCPeerConnection} */ (session.connection);
+  relayLoopback(media);
+  // The node learns our address from the connectivity checks, so no candidate is worth waiting for.
+  session.on('icecandidate', (/** @type {any} */ e) => e.ready());
+  media.addEventListener('track', ({ track }) => on.audio(new MediaStream([track])));
+  media.addEventListener('connectionstatechange', () => {
+    if (media.connectionState === 'connected') on.connected();
+    if (media.connectionState === 'failed') on.failed();
+  });
+  media.addEventListener('iceconnectionstatechange', event => {
+    if (media.iceConnectionState === 'disconnected') on.interrupted();
+    if (media.iceConnectionState !== 'failed') return;
+    event.stopImmediatePropagation(); // JsSIP would hang up, though the call may yet recover
+    on.failed();
+  }, { capture: true });
+}
+
+/**
+ * @param {any} session
+ * @returns {boolean} false while another offer is pending
+ */
+export const restartICE = session => session.renegotiate({ rtcOfferConstraints: { iceRestart: true } });
+
+/**
+ * @param {any} session
+ * @returns {RTCRtpSender | undefined}
+ */
+const senderOf = session => session?.connection?.getSenders()[0];
+
+/**
+ * @param {any} session may be undefined
+ * @param {MediaStreamTrack} track
+ */
+export function sendTrack(session, track) {
+  senderOf(session)?.replaceTrack(track).catch(() => {}); // the connection has closed meanwhile
+}
+
+/**
+ * sendDigit sends a telephone event (RFC 4733), in early media too.
+ * @param {any} session may be undefined
+ * @param {string} digit
+ */
+export function sendDigit(session, digit) {
+  const dtmf = senderOf(session)?.dtmf;
+  if (dtmf && dtmf.canInsertDTMF !== false) dtmf.insertDTMF(dtmf.toneBuffer + digit); // older Firefox lacks canInsertDTMF
+}
+
+/** @param {any} bye */
+export const causeOf = bye => /text="([^"]*)"/.exec(bye?.getHeader('Reason') ?? '')?.[1];
+
+/** @param {any} response */
+export const warningOf = response => /^399 \S+ "(.*)"/.exec(response?.getHeader('Warning') ?? '')?.[1];

@@ -1,0 +1,53 @@
+package api
+
+import (
+	"context"
+	"net/http"
+
+	"github.com/conclave-voice/conclave/api/auth"
+	"github.com/conclave-voice/conclave/api/internal/problem"
+	"github.com/conclave-voice/conclave/api/v1"
+	"github.com/conclave-voice/conclave/callflow/browser/weblink"
+	"github.com/conclave-voice/conclave/cluster/membership"
+	"github.com/conclave-voice/conclave/office/websession"
+	"github.com/conclave-voice/conclave/sip/screening"
+)
+
+// phoneCredentials lets the softphone sign in by the browser's session.
+type phoneCredentials struct {
+	replica Copy
+	cluster Cluster
+	realm   string
+	keys    weblink.Keys
+}
+
+func registerPhoneCredentials(s *server) {
+	h := phoneCredentials{replica: s.Copy, cluster: s.Cluster, realm: s.Realm, keys: s.LinkKeys}
+	register(s, endpoint{method: http.MethodGet, path: "/session/phone", id: "get-phone-credentials", tag: "Session",
+		summary: "Get temporary SIP credentials for your own SIP user",
+		doc:     "They end with the session, and with a new SIP password.",
+		access:  auth.Reader, asks: true, errors: []int{http.StatusNotFound, http.StatusConflict}}, h.get)
+}
+
+type phoneCredentialsReply struct {
+	CacheControl string `header:"Cache-Control"`
+	Body         v1.PhoneCredentials
+}
+
+func (h phoneCredentials) get(ctx context.Context, _ *none) (*phoneCredentialsReply, error) {
+	who := auth.CallerOf(ctx)
+	if who.SIPUser == "" {
+		return nil, problem.New(http.StatusNotFound, "%s has no SIP user; sign in as one, or as a member who has one", who.Name)
+	}
+	if h.cluster.Supports(membership.PhoneTickets) != nil { // its error names a node, which is not for users
+		return nil, problem.New(http.StatusConflict, "the phone cannot use your session until all nodes are upgraded")
+	}
+	u, _, err := replicatedUser(ctx, h.replica, h.realm, who.SIPUser)
+	if err != nil {
+		return nil, err
+	}
+	ticket, password := websession.Issue(h.keys()[0], u, who.WebSession())
+	v := v1.PhoneCredentials{Username: u.Username, Login: screening.TicketLogin(u.Username, ticket), Realm: h.realm, EndsAt: who.Until}
+	v.PasswordHash, _ = screening.HA1(v.Login, h.realm, password)
+	return &phoneCredentialsReply{"no-store", v}, nil
+}
