@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"slices"
 
-	"github.com/conclave-voice/conclave/conference/mixer"
 	"github.com/conclave-voice/conclave/conference/roster"
 	"github.com/conclave-voice/conclave/media/link"
 	"github.com/conclave-voice/conclave/media/session"
@@ -56,12 +55,4 @@ func routeOf(c *Caller) (route session.Route) {
 		route.Format = peer.Leg.Audio
 	}
 	return route
-}
-
-// recordingTap keeps tones out of the recording of a call, whose parties may enter a PIN at the other end.
-func recordingTap(p Policy, to mixer.Tap) mixer.Tap {
-	if p.TwoParty || p.FromCall {
-		return mixer.WithoutTones(to)
-	}
-	return to
 }

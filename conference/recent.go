@@ -57,7 +57,7 @@ func (b *Branch) remember() {
 	for id, f := range b.remoteSpeakers {
 		b.recent.Track(f.port, id)
 	}
-	b.mixer.SetTap(recordingTap(b.policy, b.recent))
+	b.mixer.SetTap(b.recent)
 	h.recents.Store(rec.ID, b)
 }
 

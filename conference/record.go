@@ -150,7 +150,7 @@ func (b *Branch) recordBy(s *recording.Segment) {
 		s.Track(f.port, id)
 	}
 	b.trackChannels()
-	b.mixer.SetTap(recordingTap(b.policy, s))
+	b.mixer.SetTap(s)
 }
 
 // segmentEnded stores a segment's outcome. If it ended by itself, the participants are notified.

@@ -29,9 +29,10 @@ type Mixer struct {
 
 	mu     sync.Mutex
 	ports  []*Port
-	at     int  // the port being processed
-	broken bool // it mixes no more
-	tap    Tap  // nil: nobody listens
+	at     int     // the port being processed
+	broken bool    // it mixes no more
+	tap    Tap     // nil: nobody listens
+	tapped []int32 // this tick's main mix for the tap
 	tick   uint64
 
 	watchers []*watcher
@@ -93,6 +94,7 @@ func (m *Mixer) Add(p *Port) {
 	m.stopForwarding(false)
 	p.mu.Lock()
 	p.turn, p.input.gain, p.output.gain = silent(), 0, p.hear
+	p.toneless = nil
 	p.mu.Unlock()
 	m.ports = append(m.ports, p)
 	if m.broken {
@@ -387,23 +389,4 @@ func (m *Mixer) callTap(deliver func(*Mixer)) {
 		m.tap = nil
 		t.Lost()
 	}
-}
-
-func (m *Mixer) tapVoices() {
-	n := m.rate.now / 50
-	for _, p := range m.heard {
-		for i, v := range p.input.own {
-			m.narrow[i] = saturate(v)
-		}
-		m.tap.Voice(p, m.rate.now, m.narrow[:n])
-	}
-}
-
-func (m *Mixer) tapMixes() {
-	for s := range m.active {
-		if s.outlet != nil {
-			m.tap.Voice(s.outlet, m.rate.now, s.full.wide())
-		}
-	}
-	m.tap.Frame(m.rate.now, m.full.wide())
 }

@@ -79,8 +79,9 @@ type Port struct {
 	output output
 
 	// Rarely used fields come last, for the CPU cache.
-	name   string // for wires
-	notify func() // called when events are queued; may be nil
+	toneless *tonelessVoice // nil until a tap or a wire gets its voice; the tick owns it
+	name     string         // for wires
+	notify   func()         // called when events are queued; may be nil
 	// forgotten keeps a remote port from being added again. The entrance's lock guards it.
 	forgotten bool
 	events    []Event // at most maxEvents; under mu

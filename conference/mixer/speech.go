@@ -6,7 +6,7 @@ import "github.com/conclave-voice/conclave/internal/fault"
 const SpeechRate = 16000
 
 // SpeechTap receives one caller's audio for speech recognition. In a conference it gets only what the caller says openly: nothing
-// while the caller is muted, waits, is on hold or whispers.
+// while the caller is muted, waits, is on hold or whispers. It gets no DTMF tones.
 type SpeechTap interface {
 	// Speech is called in each tick, with nil if there is no audio for the tap. It must not block, call the mixer or its ports, or
 	// retain the frame.
@@ -17,6 +17,7 @@ type SpeechTap interface {
 type speechTap struct {
 	SpeechTap
 	resample converter
+	toneless tonelessStream
 	into     Bus // as of the last tick
 	next     *speechTap
 }
@@ -46,7 +47,8 @@ func (p *Port) tapSpeech(m *Mixer) {
 		moved := t.into != p.mode.Into // a gap keeps the words for different listeners apart
 		t.into = p.mode.Into
 		if open && p.rate > 0 && !moved {
-			t.Speech(t.resample.at(SpeechRate, p.in[:p.rate/50], m.tick, m.scratch))
+			t.toneless.resume(m.tick)
+			t.Speech(t.resample.at(SpeechRate, t.toneless.next(p.in[:p.rate/50]), m.tick, m.scratch))
 		} else {
 			t.Speech(nil)
 		}

@@ -48,6 +48,7 @@ type submix struct {
 	floor  int   // the gain of the main mix
 	hold   int   // ticks until that rises
 	outlet *Port // see Outlet; nil: it is not recorded
+	tapped tonelessStream
 }
 
 // AnnounceTo plays sounds over one mix. Language channels get those of Main.

@@ -1,7 +1,7 @@
 package mixer
 
 // Tap receives a mixer's audio, for example to record it. Its methods run in the tick: they must not block, call the mixer or
-// its ports, or retain their slices.
+// its ports, or change or retain their slices. It gets no DTMF tones, and each voice one frame late.
 type Tap interface {
 	// Voice receives one port's audio of this tick, at the volume and the sample rate (Hz) of the mix. It is not called for
 	// ports that are not mixed, such as silent ones in a large conference, or those that are not heard in Main. See also Mixer.Outlet.
@@ -17,4 +17,27 @@ func (m *Mixer) SetTap(t Tap) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	m.tap = t
+}
+
+// tapVoices also replaces each voice in the tap's mix by the filtered one.
+func (m *Mixer) tapVoices() {
+	m.tapped = m.scratch.Wide(m.rate.now / 50)
+	extend(m.tapped, m.full.wide())
+	for _, p := range m.heard {
+		voice := tonelessVoiceOf(m, p).frame
+		for i, v := range p.input.own {
+			m.tapped[i] += int32(voice[i]) - v
+		}
+		m.tap.Voice(p, m.rate.now, voice)
+	}
+}
+
+func (m *Mixer) tapMixes() {
+	for s := range m.active {
+		if s.outlet != nil {
+			s.tapped.resume(m.tick)
+			m.tap.Voice(s.outlet, m.rate.now, s.tapped.nextMix(s.full.wide(), hasTone(m, s.bus, nil)))
+		}
+	}
+	m.tap.Frame(m.rate.now, saturated(m.narrow, m.tapped))
 }

@@ -53,10 +53,8 @@ func (t *toneFilter) process(frame []int16, rate int, inBand bool) (dtmf.Digit, 
 	}
 	var looked [maxFrame]int16
 	copy(looked[:], frame)
-	if _, ok := t.filter.Process(looked[:len(frame)]); ok {
-		t.beside = true
-		copy(frame, looked[:])
-	}
+	// Blanking begins with the next frame. A shorter piece of the tone would escape the filters of taps and wires.
+	_, t.beside = t.filter.Process(looked[:len(frame)])
 	return 0, false
 }
 

@@ -6,7 +6,7 @@ import (
 )
 
 // Wire is a bidirectional audio stream between a port and a customer application. Its methods run in the tick: they must not
-// block, call the mixer or its ports, or retain their slices.
+// block, call the mixer or its ports, or change or retain the audio that they get. That has no DTMF tones, and is one frame late.
 type Wire interface {
 	// Form is called once. It returns the sample rates in Hz to and from the application, and whether to call Voice.
 	Form() (out, back int, voices bool)
@@ -26,6 +26,7 @@ type wiring struct {
 	said      []int16              // by the caller in this tick; nil: nothing
 	up, down  converter
 	in        converter
+	toneless  struct{ said, heard tonelessStream }
 }
 
 func newWiring(w Wire) *wiring {
@@ -96,8 +97,10 @@ func (w *wiring) push(m *Mixer, p *Port, heard []int16) {
 	}
 	said := m.silence(w.out)
 	if w.said != nil {
-		said, w.said = w.up.at(w.out, w.said, m.tick, m.scratch), nil
+		said, w.said = w.up.at(w.out, w.toneless.said.next(w.said), m.tick, m.scratch), nil
 	}
+	from := m.shared(p)
+	heard = w.toneless.heard.nextMix(heard, from != &m.quiet && from != &m.tune && hasTone(m, p.output.from, p))
 	w.Push(said, w.down.at(w.out, heard, m.tick, m.scratch))
 }
 
@@ -109,10 +112,7 @@ func (w *wiring) pushVoices(m *Mixer, p *Port) {
 		if w.voices[speaker] == nil {
 			w.voices[speaker] = &converter{}
 		}
-		voice := m.scratch.Narrow(len(speaker.input.own))
-		for i, v := range speaker.input.own {
-			voice[i] = saturate(v)
-		}
+		voice := tonelessVoiceOf(m, speaker).frame
 		w.Voice(speaker.name, w.voices[speaker].at(w.out, voice, m.tick, m.scratch))
 	}
 	for speaker, c := range w.voices {
