@@ -52,6 +52,9 @@ type DialRequest struct {
 	Early EarlyHandler
 	// Pending, if set, gets each INVITE as it is sent, and again with each early dialog. It runs on the goroutine of Dial.
 	Pending func(PendingInvite)
+	// BeforeACK, if set, delays the ACK of a callee whose early dialog Pending has not had, or only just. It runs on a goroutine of its
+	// own, and may block briefly. Dial does not wait for it.
+	BeforeACK func()
 	// Alerting, if set, is called when a callee rings, on the goroutine of Dial. Its argument is nil unless that callee can be made to answer.
 	Alerting func(Talk)
 	// Trying, if set, is called before each server of the target is tried.
@@ -146,6 +149,7 @@ type leg struct {
 	realms   challenged
 	sdp      []byte // of the callee who has answered
 
+	reported  reportedDialog
 	responded func() // see attempt
 }
 
@@ -323,7 +327,7 @@ func (l *leg) answered(ctx context.Context, res *message, cseq uint32) (*Dialog,
 		return nil, nil, err
 	}
 	answer, reply, err := l.describe(l.sdp)
-	if ackErr := d.uac.acknowledge(cseq, reply); err == nil {
+	if ackErr := l.acknowledge(res, cseq, reply); err == nil {
 		err = ackErr
 	}
 	if err == nil && ctx.Err() != nil {

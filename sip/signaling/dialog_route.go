@@ -13,6 +13,9 @@ import (
 // outgoing begins a request in the dialog (RFC 3261 section 12.2.1.1) with the
 // next CSeq, or with the one given.
 func (uac *dialogClient) outgoing(ctx context.Context, method string, cseq uint32) (*outgoing, error) {
+	if release := uac.releaseACK.Load(); release != nil {
+		(*release)()
+	}
 	d := uac.dialog
 	next, peer, err := uac.destination(ctx)
 	if err != nil {

@@ -28,6 +28,7 @@ type dialogClient struct {
 	responded func()         // called for each response to a request outside a call; may be nil
 
 	withholdBye atomic.Pointer[func() bool] // see Dialog.WithholdBye
+	releaseACK  atomic.Pointer[func()]      // see delayACK
 }
 
 // sentACK is the ACK to repeat for a retransmitted 2xx.
@@ -256,23 +257,31 @@ func (uac *dialogClient) refreshed(res *message) {
 
 // acknowledge sends the ACK of a 2xx, and keeps it for retransmissions of the 2xx.
 func (uac *dialogClient) acknowledge(cseq uint32, sdp []byte) error {
+	ack, err := uac.prepareACK(cseq, sdp)
+	if err != nil {
+		return err
+	}
+	return ack.flow.send(ack.bytes)
+}
+
+func (uac *dialogClient) prepareACK(cseq uint32, sdp []byte) (sentACK, error) {
 	d := uac.dialog
 	ctx, cancel := context.WithTimeout(context.Background(), d.endpoint.config.Limits.MessageTimeout)
 	defer cancel()
 	o, err := uac.outgoing(ctx, "ACK", cseq)
 	if err != nil {
-		return err
+		return sentACK{}, err
 	}
 	o.sdp = sdp
 	req, f, err := o.prepare(ctx, d.endpoint.transport)
 	if err != nil {
-		return err
+		return sentACK{}, err
 	}
 	ack := sentACK{cseq: cseq, bytes: encode(req), flow: f}
 	d.mu.Lock()
 	uac.lastACK = ack
 	d.mu.Unlock()
-	return f.send(ack.bytes)
+	return ack, nil
 }
 
 // acknowledgeAgain answers a retransmitted 2xx, whose ACK was lost.

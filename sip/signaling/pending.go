@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"net/netip"
+	"time"
 
 	"github.com/emiago/sipgo/sip"
 
@@ -86,9 +87,13 @@ func (l *leg) reportPending(invite *sip.Request, f flow) (progress func(*message
 			return
 		}
 		p.Dialog = new(early.State())
+		l.reported = reportedDialog{p.Dialog.RemoteTag, l.endpoint.config.Clock.Now()}
 		report(p)
 	}
 }
+
+// cancelTimeout is how long the BYE of Terminate waits for the response to its CANCEL.
+const cancelTimeout = 2 * time.Second
 
 // Terminate ends a call that was ringing at a lost endpoint: with a CANCEL if that had sent the INVITE, or else with a 503, which
 // lets a carrier try another node. An answer may have crossed the loss, unseen by this endpoint. So a BYE follows in the early
@@ -100,6 +105,15 @@ func (e *Endpoint) Terminate(ctx context.Context, p PendingInvite) error {
 	}
 	switch {
 	case err != nil:
+	case p.RequestURI != "" && p.Dialog != nil:
+		// A peer that ignores rport responds to the lost endpoint. It needs the BYE all the same.
+		brief, cancel := context.WithTimeout(ctx, cancelTimeout)
+		defer cancel()
+		err = e.cancelPending(brief, p, f)
+		reached := e.byeEarly(ctx, *p.Dialog, f)
+		if reached || err == nil {
+			return nil
+		}
 	case p.RequestURI != "":
 		err = e.cancelPending(ctx, p, f)
 	default:
@@ -152,7 +166,7 @@ func (e *Endpoint) rejectPending(ctx context.Context, p PendingInvite, f flow) e
 	return nil
 }
 
-func (e *Endpoint) byeEarly(ctx context.Context, st DialogState, f flow) {
+func (e *Endpoint) byeEarly(ctx context.Context, st DialogState, f flow) (reached bool) {
 	d := newDialog(e, nil, f)
 	d.state = st
 	d.state.LocalCSeq += cseqLeap
@@ -164,4 +178,5 @@ func (e *Endpoint) byeEarly(ctx context.Context, st DialogState, f flow) {
 	if err != nil {
 		e.logger.Debug("sending BYE in an early dialog failed", "call_id", st.CallID, "error", err)
 	}
+	return err == nil
 }

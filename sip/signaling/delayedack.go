@@ -1,0 +1,51 @@
+package signaling
+
+import (
+	"sync"
+	"time"
+)
+
+// If this endpoint is lost, another one can send a callee a BYE only if it knows that callee's tag. Until then the ACK waits, because a
+// callee who gets none hangs up by itself (RFC 3261 section 13.3.1.4).
+
+// reportTime is how long the receiver of DialRequest.Pending may take to pass an early dialog on.
+const reportTime = 100 * time.Millisecond
+
+// reportedDialog is the last early dialog that DialRequest.Pending has had.
+type reportedDialog struct {
+	tag string
+	at  time.Time
+}
+
+// acknowledge sends the ACK for the first 2xx, now or after DialRequest.BeforeACK.
+func (l *leg) acknowledge(res *message, cseq uint32, sdp []byte) error {
+	uac := &l.dialog.uac
+	if l.request.BeforeACK == nil || sdp != nil || isInternal(res.flow) ||
+		l.reported.tag == toTag(res) && l.endpoint.config.Clock.Since(l.reported.at) > reportTime {
+		return uac.acknowledge(cseq, sdp)
+	}
+	ack, err := uac.prepareACK(cseq, nil)
+	if err == nil {
+		delayACK(l.dialog, ack, l.request.BeforeACK)
+	}
+	return err
+}
+
+// delayACK sends an ACK when wait has returned, or else before the dialog's next request.
+func delayACK(d *Dialog, ack sentACK, wait func()) {
+	owe := func(cseq uint32) {
+		d.mu.Lock()
+		defer d.mu.Unlock()
+		d.state.OwedACK = cseq
+	}
+	owe(ack.cseq)
+	release := sync.OnceFunc(func() {
+		_ = ack.flow.send(ack.bytes) // the callee repeats its 2xx
+		owe(0)
+	})
+	d.uac.releaseACK.Store(&release)
+	waits := d.endpoint.tasks.spawn(func() { defer release(); wait() })
+	if !waits {
+		release()
+	}
+}
