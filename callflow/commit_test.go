@@ -2,13 +2,17 @@ package callflow
 
 import (
 	"context"
+	"encoding/json"
 	"sync"
 	"sync/atomic"
 	"testing"
 	"time"
 
+	"github.com/conclave-voice/conclave/callflow/call"
+	"github.com/conclave-voice/conclave/store"
 	"github.com/conclave-voice/conclave/store/money"
 	"github.com/conclave-voice/conclave/testenv"
+	"github.com/conclave-voice/conclave/testenv/tone"
 )
 
 // The answer waits for one checkpoint, but not for a site that never commits it, and not at all without a leader.
@@ -16,7 +20,7 @@ func TestTheAnswerWaitsBrieflyForItsCheckpoint(t *testing.T) {
 	t.Parallel()
 	p := newPair(t, 100*money.Unit)
 	var waits atomic.Int32
-	p.site.commit.Store(new(func(ctx context.Context) {
+	p.site.commit.Store(new(func(ctx context.Context, _ store.CallID) {
 		if k, ok := p.kept(); !ok || k.Call.AnsweredAt.IsZero() || k.Dialog.LocalTag == "" {
 			t.Errorf("the answer waits for the checkpoint %+v", k)
 		}
@@ -44,7 +48,12 @@ func TestAnAnswerThatWasNeverSentIsRejected(t *testing.T) {
 	defer cancel()
 	frozen := make(chan struct{})
 	freeze := sync.OnceFunc(func() { close(frozen) })
-	p.site.commit.Store(new(func(context.Context) { freeze(); <-ctx.Done() }))
+	p.site.commit.Store(new(func(_ context.Context, id store.CallID) {
+		if p.keptRow(id).Direction != call.Outbound {
+			freeze()
+			<-ctx.Done()
+		}
+	}))
 	result := caller.earlyCall(ctx, accountNumber)
 	<-callee.rang
 	p.lastHeard.Store(new(time.Now()))
@@ -56,4 +65,68 @@ func TestAnAnswerThatWasNeverSentIsRejected(t *testing.T) {
 	}
 	p.takeAll(ctx, "c")
 	p.isRefused(result, 503, 0)
+}
+
+// keptRow returns the record in a call's checkpoint, or the zero value.
+func (p *pair) keptRow(id store.CallID) store.Call {
+	cp, err := call.ReadCheckpoint(p.states()[id])
+	if err != nil {
+		return store.Call{}
+	}
+	return cp.Call
+}
+
+// The site commits only the checkpoints that a node waits for. Once the caller is answered, they suffice for both calls to fail over.
+func TestACalleeFailsOverOnceItsCallerIsAnswered(t *testing.T) {
+	testenv.Long(t)
+	for _, focus := range []string{"a", "b"} {
+		t.Run("focus "+focus, func(t *testing.T) {
+			t.Parallel()
+			p, caller, callee := forwarding(t, nil, false)
+			p.focus.Store(&store.Place{Site: "here", Node: focus})
+			ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+			defer cancel()
+			answered := caller.earlyCall(ctx, accountNumber)
+			p.ringingCheckpoints(2)
+			caller.hears(425, true)
+			var first sync.Map
+			p.site.commit.Store(new(func(_ context.Context, id store.CallID) {
+				if !p.keptRow(id).AnsweredAt.IsZero() {
+					first.LoadOrStore(id, p.states()[id])
+				}
+			}))
+			callee.lift()
+			p.must(<-answered)
+			committed := p.states()
+			for id := range committed {
+				state, found := first.Load(id)
+				if !found && p.keptRow(id).Direction != "" {
+					t.Fatalf("the caller is answered before the site has the answer of the call %q", p.keptRow(id).Direction)
+				}
+				if found {
+					committed[id] = state.([]byte)
+				}
+			}
+			p.takeThese(ctx, "c", committed)
+			for id := range committed {
+				p.nodes["a"].engine.Lost(id, false)
+			}
+			p.eventually("both calls have joined at their next node", func() bool {
+				joined := 0
+				for _, state := range p.states() {
+					var k checkpoint
+					p.must(json.Unmarshal(state, &k))
+					if k.Call.Node.Node == "c" && k.ParticipantState.Connected {
+						joined++
+					}
+				}
+				return joined == 2
+			})
+			caller.hears(tone.Caller(1), true)
+			callee.hears(tone.Caller(0), true)
+			caller.hangUp(ctx)
+			<-callee.ended
+			p.nothingLeft()
+		})
+	}
 }

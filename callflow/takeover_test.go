@@ -30,7 +30,7 @@ type keeping struct {
 	lost   func(node string, call store.CallID) // tells a node that another one has claimed its call
 	kept   func(state []byte)                   // may be nil
 	offer  atomic.Pointer[func(context.Context) error]
-	commit atomic.Pointer[func(context.Context)] // runs in Replicated
+	commit atomic.Pointer[func(context.Context, store.CallID)] // runs in Replicated
 }
 
 type keeper struct {
@@ -82,9 +82,9 @@ func (k keeper) Offer(ctx context.Context, _ store.CallID) error {
 	return custody.ErrNotOffered
 }
 
-func (k keeper) Replicated(ctx context.Context, _ store.CallID) bool {
+func (k keeper) Replicated(ctx context.Context, id store.CallID) bool {
 	if commit := k.commit.Load(); commit != nil {
-		(*commit)(ctx)
+		(*commit)(ctx, id)
 	}
 	return true
 }

@@ -99,6 +99,19 @@ func (c *Caller) Peer() (node store.Place, down time.Duration, present bool) {
 	return node, down, present
 }
 
+// SpansNodes reports whether another party of a seat's bridge has its call at another node.
+func SpansNodes(s *Seat) bool {
+	c := s.conference
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	for _, other := range c.seats {
+		if other.ingress != s.ingress {
+			return true
+		}
+	}
+	return false
+}
+
 // parties returns the parties of a bridge. The lock is held.
 func (c *Conference) parties() (both roster.Parties) {
 	if !c.policy.TwoParty || c.roster.Len() != len(both) {

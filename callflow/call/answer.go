@@ -95,6 +95,7 @@ func (c *Call) MarkAnswered(detail string, beginStay func()) {
 		beginStay()
 	}
 	c.Failover.Save()
+	c.Failover.answering.saved.Set()
 }
 
 // Answer answers a call in early media; its stay, if it has one, costs from then on. It does nothing to an answered call,

@@ -8,10 +8,12 @@ import (
 	"github.com/conclave-voice/conclave/callflow/custody"
 	"github.com/conclave-voice/conclave/callflow/leg"
 	"github.com/conclave-voice/conclave/sip/signaling"
+	"github.com/conclave-voice/conclave/store"
 )
 
 // A caller gets its 200 only when the site has the checkpoint of the answered call, so that the call can fail over from its first moment.
 // If the node fails between the two, the caller refuses the next node's re-INVITE, and that node rejects the INVITE.
+// The site must have the answer of its callee too, because the next node ends a call whose checkpoint still rings.
 
 const (
 	// commitTimeout bounds the delay of a response, in real time. It is well below SIP's first retransmission.
@@ -26,8 +28,8 @@ func (f *Failover) hasLeader() bool {
 }
 
 // awaitCommit waits briefly until the site has the call's checkpoint. saved, unless nil, is set once that has been made.
-// Any goroutine may call it.
-func (f *Failover) awaitCommit(saved *Latch) {
+// other, unless nil, then names one more call to wait for, or none. Any goroutine may call it.
+func (f *Failover) awaitCommit(saved *Latch, other func() store.CallID) {
 	if !f.hasLeader() {
 		return
 	}
@@ -40,6 +42,23 @@ func (f *Failover) awaitCommit(saved *Latch) {
 		}
 	}
 	f.custody().Replicated(ctx, f.call.Row.ID)
+	if other == nil {
+		return
+	}
+	if id := other(); id != "" {
+		f.custody().Replicated(ctx, id)
+	}
+}
+
+// AwaitCommit waits briefly until the site has the last checkpoint of a call.
+func AwaitCommit(c *Call) { c.Failover.awaitCommit(nil, nil) }
+
+// AnswerAfter makes the 200 of Call.Answer also wait for the checkpoint of a callee. callee runs on another goroutine, and returns ""
+// unless that call is at this node.
+func AnswerAfter(c *Call, callee func() store.CallID) {
+	if !c.Answered() {
+		c.Failover.answering.callee = callee
+	}
 }
 
 // Committed returns a channel that is closed when the site has the call's last checkpoint, or a response can wait for that no longer.
@@ -47,15 +66,16 @@ func (f *Failover) Committed() <-chan struct{} {
 	done := make(chan struct{})
 	f.call.Node.Tasks.Go("failover", func() {
 		defer close(done)
-		f.awaitCommit(nil)
+		f.awaitCommit(nil, nil)
 	})
 	return done
 }
 
-// answering is an inbound call from the decision to answer it until the ACK.
+// answering is a call from the decision to answer it until the ACK.
 type answering struct {
 	call   *Call
-	saved  Latch                    // by Call.Answer
+	saved  Latch                    // the answered call has a checkpoint, or will get none
+	callee func() store.CallID      // see AnswerAfter; may be nil
 	invite *signaling.PendingInvite // of a call in early media
 	covers bool                     // the checkpoint from before the 200 stands for the one that is being saved
 }
@@ -67,7 +87,7 @@ func (a *answering) isReplicated(f signaling.Flow) bool {
 // delayAnswer is for a call with early media. Its turn does not wait, so the changes that follow the answer share its Raft entry.
 func (a *answering) delayAnswer(in *signaling.Invite) {
 	if a.isReplicated(in.Flow()) {
-		in.BeforeAnswer(func(*signaling.Dialog, signaling.PendingInvite) { a.call.Failover.awaitCommit(&a.saved) })
+		in.BeforeAnswer(func(*signaling.Dialog, signaling.PendingInvite) { a.call.Failover.awaitCommit(&a.saved, a.callee) })
 	}
 }
 
@@ -122,7 +142,7 @@ func (a *answering) commit(d *signaling.Dialog, invite signaling.PendingInvite) 
 	}
 	f.ringing.checkpoint.set(c.Node, c.Row.ID, data)
 	f.reclaimable.Store(true)
-	f.awaitCommit(nil)
+	f.awaitCommit(nil, nil)
 }
 
 // isTaken reports whether another node has continued or ended the call.

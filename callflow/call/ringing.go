@@ -74,6 +74,8 @@ func (r *ringing) dials(dial ladder.Dial) ladder.Dial {
 				}
 				r.save(invite)
 			}
+			f := &r.call.Failover
+			req.BeforeACK = func() { f.awaitCommit(&f.answering.saved, nil) }
 		}
 		// Without any response, a cancelled INVITE lasts until its timeout. The callee's lamp must not blink for that long.
 		defer context.AfterFunc(ctx, func() { r.call.Node.Activity.Remove(r.call.Row.ID) })()

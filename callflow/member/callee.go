@@ -61,3 +61,9 @@ func (w *calleeWait) reclaims(m *Member) bool {
 	claimant, is := call.Find[Claimant](m.call)
 	return is && w.isLate() && claimant.Reclaim()
 }
+
+// answerAfterCallee delays a caller's 200 until a callee at the same node can fail over. Such a callee does not wait, so that its answer
+// and its join share a Raft entry. One that joins across nodes waits for its checkpoint first.
+func answerAfterCallee(m *Member, callee store.ParticipantID) {
+	call.AnswerAfter(m.call, func() store.CallID { return m.service.Origins([]store.ParticipantID{callee})[callee].Call })
+}

@@ -220,6 +220,9 @@ func (r *router) joinLocal(ctx context.Context, where sites.Assignment, a confer
 	if err := r.authorize(ctx, a.Participant, s.Conference().Row(), where, new(s.Expected())); err != nil {
 		return "authorize", err
 	}
+	if isCallee(m) && conference.SpansNodes(s) {
+		call.AwaitCommit(c)
+	}
 	if c.Leg.HungUp() {
 		r.void(store.CauseHangup)
 		return "join", errHungUp
@@ -247,6 +250,9 @@ func (r *router) joinRemote(ctx context.Context, where sites.Assignment, a confe
 	if err := r.authorize(ctx, a.Participant, got.Conference, where, got.Expected); err != nil {
 		r.cancelSeat(where.Focus, a.Participant)
 		return "authorize", err
+	}
+	if isCallee(m) { // see answerAfterCallee
+		call.AwaitCommit(c)
 	}
 	s, err := dialFocus(ctx, m, where.Focus, a, got.Mixed)
 	if err == nil && c.Leg.HungUp() {
