@@ -25,6 +25,8 @@ type State struct {
 	Source netip.AddrPort `json:"Source,omitzero"`
 	// Answering is the caller's INVITE, if the checkpoint was made before the ACK. The node may have failed before it sent the 200.
 	Answering *signaling.PendingInvite `json:"Answering,omitempty"`
+	// OwedACK is the CSeq of our INVITE, if the checkpoint was made before its ACK.
+	OwedACK uint32 `json:"OwedACK,omitzero"`
 	// Fax is set while T.38 has replaced the audio.
 	Fax *offeranswer.FaxLine `json:"Fax,omitempty"`
 }
@@ -42,7 +44,7 @@ func StateIn(l *Leg, d *signaling.Dialog) State {
 	dialog.LocalContact = "" // the next node uses its own
 	st := State{Dialog: dialog, Session: l.sdp.local.SessionID, Version: l.sdp.local.Version, Held: l.sdp.held, Peer: &peer,
 		OneWay: !l.sdp.twoWay && !l.sdp.peer.Internal, Profile: l.sdp.local.Profile, Codec: format.Name,
-		Login: l.sdp.sealLogin(dialog.Credentials), Fax: l.sdp.fax.line}
+		Login: l.sdp.sealLogin(dialog.Credentials), Fax: l.sdp.fax.line, OwedACK: signaling.OwedACK(d)}
 	if !(signaling.Flow{Network: dialog.Network}).WebSocket() { // a browser reconnects with new keys
 		st.Keys = l.sdp.sealed()
 	}

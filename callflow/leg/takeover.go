@@ -99,6 +99,9 @@ func (t Takeover) restoreDialog(ctx context.Context, st State, as func(handler) 
 	l.dialogs.restored++
 	dialog, err := l.config.Restore(ctx, st.Dialog, as(handler{l, serial}))
 	l.setDialog(dialog)
+	if err == nil && st.OwedACK != 0 {
+		return signaling.SendOwedACK(dialog, st.OwedACK)
+	}
 	return err
 }
 

@@ -29,10 +29,9 @@ type Mixer struct {
 
 	mu     sync.Mutex
 	ports  []*Port
-	at     int     // the port being processed
-	broken bool    // it mixes no more
-	tap    Tap     // nil: nobody listens
-	tapped []int32 // this tick's main mix for the tap
+	at     int  // the port being processed
+	broken bool // it mixes no more
+	tap    Tap  // nil: nobody listens
 	tick   uint64
 
 	watchers []*watcher
@@ -94,7 +93,7 @@ func (m *Mixer) Add(p *Port) {
 	m.stopForwarding(false)
 	p.mu.Lock()
 	p.turn, p.input.gain, p.output.gain = silent(), 0, p.hear
-	p.toneless = nil
+	p.input.toneless = nil
 	p.mu.Unlock()
 	m.ports = append(m.ports, p)
 	if m.broken {
@@ -316,9 +315,10 @@ func (m *Mixer) mixAll(now time.Duration) {
 	m.addBackground(&m.mix, sum, comfort)
 	m.rate.smooth(sum)
 	m.limitMix(&m.mix, sum)
-	m.callTap((*Mixer).tapVoices)
+	var toneless []int32
+	m.callTap(func(m *Mixer) { toneless = m.tapVoices() })
 	m.mixSubmixes(comfort)
-	m.callTap((*Mixer).tapMixes)
+	m.callTap(func(m *Mixer) { m.tapMixes(toneless) })
 	m.playMusic(now)
 	clear(m.begin(&m.quiet))
 }

@@ -79,9 +79,8 @@ type Port struct {
 	output output
 
 	// Rarely used fields come last, for the CPU cache.
-	toneless *tonelessVoice // nil until a tap or a wire gets its voice; the tick owns it
-	name     string         // for wires
-	notify   func()         // called when events are queued; may be nil
+	name   string // for wires
+	notify func() // called when events are queued; may be nil
 	// forgotten keeps a remote port from being added again. The entrance's lock guards it.
 	forgotten bool
 	events    []Event // at most maxEvents; under mu
@@ -103,6 +102,7 @@ type input struct {
 	peak     int        // no sample of own has a higher magnitude
 	mixed    bool       // own is of this tick, and in the mix that the port hears
 	whisper  whisper
+	toneless *tonelessVoice // nil until a tap or a wire gets the voice
 }
 
 // output is the state of a port's outgoing audio, where it differs from the shared mix.

@@ -19,25 +19,26 @@ func (m *Mixer) SetTap(t Tap) {
 	m.tap = t
 }
 
-// tapVoices also replaces each voice in the tap's mix by the filtered one.
-func (m *Mixer) tapVoices() {
-	m.tapped = m.scratch.Wide(m.rate.now / 50)
-	extend(m.tapped, m.full.wide())
+// tapVoices returns the main mix, with each voice replaced by the filtered one.
+func (m *Mixer) tapVoices() (toneless []int32) {
+	toneless = m.scratch.Wide(m.rate.now / 50)
+	extend(toneless, m.full.wide())
 	for _, p := range m.heard {
 		voice := tonelessVoiceOf(m, p).frame
 		for i, v := range p.input.own {
-			m.tapped[i] += int32(voice[i]) - v
+			toneless[i] += int32(voice[i]) - v
 		}
 		m.tap.Voice(p, m.rate.now, voice)
 	}
+	return toneless
 }
 
-func (m *Mixer) tapMixes() {
+func (m *Mixer) tapMixes(toneless []int32) {
 	for s := range m.active {
 		if s.outlet != nil {
 			s.tapped.resume(m.tick)
 			m.tap.Voice(s.outlet, m.rate.now, s.tapped.nextMix(s.full.wide(), hasTone(m, s.bus, nil)))
 		}
 	}
-	m.tap.Frame(m.rate.now, saturated(m.narrow, m.tapped))
+	m.tap.Frame(m.rate.now, saturated(m.narrow, toneless))
 }

@@ -54,10 +54,10 @@ type tonelessVoice struct {
 
 // tonelessVoiceOf filters a port that is mixed in this tick, unless that has been done.
 func tonelessVoiceOf(m *Mixer, p *Port) *tonelessVoice {
-	if into := p.input.whisper.bus; p.toneless == nil || p.toneless.into != into { // the held frame was for other listeners
-		p.toneless = &tonelessVoice{into: into}
+	if into := p.input.whisper.bus; p.input.toneless == nil || p.input.toneless.into != into { // the held frame was for other listeners
+		p.input.toneless = &tonelessVoice{into: into}
 	}
-	v := p.toneless
+	v := p.input.toneless
 	if v.last != m.tick {
 		v.resume(m.tick)
 		v.next(saturated(m.scratch.Narrow(len(p.input.own)), p.input.own))

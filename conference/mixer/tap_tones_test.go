@@ -123,7 +123,7 @@ func TestOnlyTapsAndWiresCostAFilter(t *testing.T) {
 	l := newLab(t, nil)
 	a, b := l.join("PCMU", 400, talk), l.join("PCMU", 700, talk)
 	l.settle()
-	if a.port.toneless != nil || b.port.toneless != nil {
+	if a.port.input.toneless != nil || b.port.input.toneless != nil {
 		t.Error("a voice is filtered")
 	}
 }

@@ -33,15 +33,10 @@ func (l *leg) acknowledge(res *message, cseq uint32, sdp []byte) error {
 
 // delayACK sends an ACK when wait has returned, or else before the dialog's next request.
 func delayACK(d *Dialog, ack sentACK, wait func()) {
-	owe := func(cseq uint32) {
-		d.mu.Lock()
-		defer d.mu.Unlock()
-		d.state.OwedACK = cseq
-	}
-	owe(ack.cseq)
+	d.uac.owedACK.Store(ack.cseq)
 	release := sync.OnceFunc(func() {
 		_ = ack.flow.send(ack.bytes) // the callee repeats its 2xx
-		owe(0)
+		d.uac.owedACK.Store(0)
 	})
 	d.uac.releaseACK.Store(&release)
 	waits := d.endpoint.tasks.spawn(func() { defer release(); wait() })
@@ -49,3 +44,9 @@ func delayACK(d *Dialog, ack sentACK, wait func()) {
 		release()
 	}
 }
+
+// OwedACK returns the CSeq of a dialog's INVITE while its ACK waits for DialRequest.BeforeACK, or else 0.
+func OwedACK(d *Dialog) uint32 { return d.uac.owedACK.Load() }
+
+// SendOwedACK sends that ACK in a restored dialog. A callee who still waits for it would refuse a re-INVITE.
+func SendOwedACK(d *Dialog, cseq uint32) error { return d.uac.acknowledge(cseq, nil) }

@@ -39,6 +39,9 @@ func TestTheACKOfASuddenAnswerWaits(t *testing.T) {
 				defer func() { callee.respond(callee.expectRequest("BYE"), 200, "") }()
 			case "a takeover":
 				restored, err := serve(t, Config{}, newAnswering()).Restore(t.Context(), d.State(), newRecorder())
+				if err == nil {
+					err = SendOwedACK(restored, OwedACK(d))
+				}
 				if err != nil {
 					t.Fatal(err)
 				}

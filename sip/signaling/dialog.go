@@ -71,8 +71,6 @@ type DialogState struct {
 	// TLSName is set if we have called Peer over TLS, and is the name in its certificate. All our requests then go to Peer, because
 	// the Contact and the route set usually name addresses that the certificate lacks.
 	TLSName string `json:"TLSName,omitzero"`
-	// OwedACK is the CSeq of our INVITE while its ACK waits for DialRequest.BeforeACK.
-	OwedACK uint32 `json:"OwedACK,omitzero"`
 }
 
 // Dialog is an answered call leg. Its methods may be called from any goroutine.

@@ -29,6 +29,7 @@ type dialogClient struct {
 
 	withholdBye atomic.Pointer[func() bool] // see Dialog.WithholdBye
 	releaseACK  atomic.Pointer[func()]      // see delayACK
+	owedACK     atomic.Uint32               // see OwedACK
 }
 
 // sentACK is the ACK to repeat for a retransmitted 2xx.

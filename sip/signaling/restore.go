@@ -29,8 +29,8 @@ const (
 	ArrivalLeap = 8 * FenceLeap
 )
 
-// Restore continues another endpoint's dialog. It sends only an ACK that is owed: the peer learns the new Contact from a Reinvite, and its
-// requests to the old one are lost until then. h receives all further events.
+// Restore continues another endpoint's dialog. It sends nothing: the peer learns the new Contact from a Reinvite, and its requests to the
+// old one are lost until then. h receives all further events.
 //
 // It fails if the dialog is already here, the endpoint is at its dialog limit, or the peer is unreachable. A failed TCP connection gives
 // ErrTransport.
@@ -62,7 +62,6 @@ func (e *Endpoint) restore(ctx context.Context, st DialogState, h DialogHandler)
 	d.state, d.tentative = st, tentative
 	d.state.RouteSet = slices.Clone(st.RouteSet)
 	d.state.LocalCSeq += cseqLeap
-	d.state.OwedACK = 0
 	d.localSDP = slices.Clone(st.LocalSDP)
 	d.target = target
 	d.uac.auth = newDigestClient(st.Credentials) // without nonces, whose counts may have advanced; the peer challenges again
@@ -92,9 +91,6 @@ func (e *Endpoint) restore(ctx context.Context, st DialogState, h DialogHandler)
 	if !d.worker.serve() {
 		e.dialogs.remove(d)
 		return nil, errStopped
-	}
-	if st.OwedACK != 0 {
-		_ = d.uac.acknowledge(st.OwedACK, nil) // the next request fails in the same way
 	}
 	return d, nil
 }
