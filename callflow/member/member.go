@@ -264,7 +264,7 @@ func (m *Member) changed(st roster.ParticipantState) {
 	}
 	if st.Connected && !had.Connected { // the other party has answered
 		m.peer.ringing = false
-		answerAfterCallee(m, st.Peer.Participant)
+		answerAfterCallee(m, st.Bridge.Peer.Participant)
 		if c.Answer() {
 			c.Step("connect", call.OK, "")
 			c.Flush()
