@@ -136,3 +136,23 @@ func TestChatLinksAreWhole(t *testing.T) {
 		}
 	}
 }
+
+func TestFirefoxSharesAFile(t *testing.T) {
+	testenv.Long(t)
+	ctx := within(t, 5*time.Minute)
+	f := browser.StartFirefox(t, tone.Caller(0))
+	f.Open(linkTo(t, ctx, startNode(t, ctx), "Demo room", "--name", "Ann"))
+	f.Evaluate(fileHelpers)
+	f.Click("#join")
+	f.Shows("You are in.")
+	f.Click("#show-chat")
+	f.Shows("Messages go to everybody")
+	f.Evaluate(`{
+		const chosen = new DataTransfer();
+		chosen.items.add(new File([contentOf(100000)], 'plan.txt'));
+		Object.assign(document.querySelector('#chat-files'), { files: chosen.files }).dispatchEvent(new Event('change'));
+	}`)
+	f.Holds("Boolean(document.querySelector('.file')) && !document.querySelector('#transfers li')")
+	f.Click(".file")
+	f.Holds("window.saved?.text === contentOf(100000)")
+}

@@ -82,7 +82,7 @@ addresses, always need a token, and replace the demo's password and codes with r
 		"rtp", "max-speakers", "auto-gain", "send-batching", "profiling", "prompts", "traces", "traces-percent", "hep", "hep-agent",
 		"hep-key-file", "trusted-proxies",
 		"portal-url", "mail-server", "mail-from", "oidc-issuer", "oidc-client-id", "oidc-client-secret-file", "oidc-name", "oidc-scopes",
-		"max-video-rate", "recognizer", "recognizer-key-file", "log-level", "log-json")
+		"max-video-rate", "chat-file-size", "chat-file-space", "recognizer", "recognizer-key-file", "log-level", "log-json")
 	return cmd
 }
 

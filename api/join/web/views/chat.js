@@ -15,8 +15,12 @@ export function chatView({ meeting, panels }) {
   const log = element('messages'), input = field('chat-text');
   /** @type {Map<string, HTMLElement>} by id, because the node may repeat and reorder messages */
   const shown = new Map();
-  let unread = 0, lastSent = '';
+  let unread = 0, lastSent = '', height = 0;
   panels.add({ name: 'chat', title: 'chat.title', place: 'bar', key: 'c', badge: () => unread });
+  new ResizeObserver(() => { // the list of transfers must not push the last message out of view
+    if (log.clientHeight < height) log.scrollTop += height - log.clientHeight;
+    height = log.clientHeight;
+  }).observe(log);
 
   meeting.on('message', message => {
     if (shown.has(message.id)) return;
