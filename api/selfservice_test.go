@@ -119,7 +119,7 @@ func TestSIPUsersSessionEnds(t *testing.T) {
 		b.is(http.StatusOK, http.MethodGet, prefix+"/session", "")
 		phone := b.phone()
 		end()
-		if got := phone(); got != screening.Void {
+		if got := phone(); (got == screening.Accepted) != (name == "tampered") { // that spoils only the cookie
 			t.Errorf("%s: the phone's ticket is %s", name, got)
 		}
 		if status, text := b.ask(http.MethodGet, prefix+"/session", ""); status != http.StatusUnauthorized {

@@ -107,9 +107,11 @@ export class CallView {
     if (current !== this.#call) this.#turnTo(current);
     if (current) this.#drawCurrent(current);
     if (!other && element('other').contains(document.activeElement)) element('call').focus();
+    const appears = other && element('other').hidden;
     element('other').hidden = !other;
     element('consult').hidden = Boolean(other);
     if (other) this.#drawOther(other);
+    if (appears) element('other').scrollIntoView({ block: 'nearest' });
     element('sound-blocked').hidden = !devices.soundBlocked;
     showProblem(current && microphoneProblem() || problem);
     setText(element('said'), ringing ? `Incoming call from ${ringing.name}` : current ? stateOf(current) : '');

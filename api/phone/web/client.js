@@ -52,6 +52,8 @@ const unreachable = new Message('SIP/2.0 408 Request Timeout\r\n\r\n');
 export class Client {
   /** Ours in all requests. Nodes answer by the WebSocket, whatever it says. */
   contact = `sip:${token()}@${token()}.invalid;transport=ws`;
+  /** Set when the password has been refused. Further requests would lock the user out. */
+  refused = false;
   #connection;
   #credentials;
   #prefix = token(); // of our Call-IDs, which tells them from those of JsSIP
@@ -173,7 +175,7 @@ export class Client {
    * @returns {Promise<Message>}
    */
   #exchange(method, uri, dialog, headers) {
-    if (!this.#connection.isOpen) return Promise.resolve(unreachable);
+    if (!this.#connection.isOpen || this.refused) return Promise.resolve(unreachable);
     const branch = `z9hG4bK${token()}`;
     this.#send(`${method} ${uri} SIP/2.0`, [
       `Via: SIP/2.0/${viaTransport} ${this.#prefix}.invalid;branch=${branch}`, 'Max-Forwards: 70',

@@ -108,7 +108,7 @@ export class Phone extends EventTarget {
     if (this.#ended) return;
     const calls = this.#calls;
     clearTimeout(this.#timer);
-    if (problem === signedOut) this.#sendRegister(0); // a wrong password would count once more
+    this.#sendRegister(0);
     for (const call of [calls.other, calls.current]) if (call?.state === 'ringing') call.hangUp();
     if (!calls.current) return this.close(problem);
     this.#enter('closing');
@@ -148,7 +148,8 @@ export class Phone extends EventTarget {
       this.#timer = setTimeout(() => this.#register(), refusedInterval);
       return this.#enter('connecting');
     }
-    if (response.status === 401 || response.status === 403) return this.retire(explain(response));
+    this.client.refused = response.status === 401 || response.status === 403;
+    if (this.client.refused) return this.retire(explain(response));
     if (response.status >= 300) return this.#connection.reconnect();
     this.#connection.confirm();
     if (!this.#calls.current) this.#connection.settle();

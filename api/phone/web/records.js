@@ -143,7 +143,7 @@ export class Records {
     Object.assign(this.#player, { hidden: false, src: `/api/v1${path}/audio` });
     routeToSpeaker(this.#player);
     this.#player.focus();
-    this.#player.play().then(() => heard || this.#change('PATCH', path, { heard: true }), () => {}); // its error event tells
+    this.#player.play().then(() => heard ? undefined : this.#change('PATCH', path, { heard: true }), () => {}); // its error event tells
   }
 
   /** @param {string} path */

@@ -167,7 +167,7 @@ export class UserPage {
   }
 
   #draw() {
-    const phone = this.#phone, signedIn = this.#signedIn;
+    const signedIn = this.#signedIn;
     element('sign-in').hidden = signedIn;
     for (const id of ['account', 'lists', 'settings']) element(id).hidden = !signedIn;
     element('dialler').hidden = !signedIn || !this.#calls.hasRoom;
