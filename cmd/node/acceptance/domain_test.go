@@ -73,7 +73,7 @@ func TestDomainInACluster(t *testing.T) {
 	ctx := within(t, 5*time.Minute)
 	free := func() string { return loopback.Address(loopback.Ports(t, 4)) }
 	webA, webB, seed := free(), free(), free()
-	door, _ := frontdoor.Open(t, nil, "https://"+webB, "https://"+webA)
+	door, _ := frontdoor.Open(t, nil, webB, webA)
 	ca := pebble.Start(t, pebble.Options{Name: testDomain, Address: "127.0.0.1", Port: netip.MustParseAddrPort(door).Port(),
 		Lifetime: time.Minute, Listen: "127.0.0.1"})
 	database, authority := postgres.NewProxy(t, postgres.Start(t)), filepath.Join(t.TempDir(), "authority")
