@@ -78,12 +78,14 @@ func addMachines(t *testing.T, ctx context.Context, router *netns.Namespace) (se
 	return add("server", "cloud", "10.7.0.2"), add("moderator", "people", "192.0.2.2"), add("guest", "people", "192.0.2.3")
 }
 
-// followReadme starts the README's one command on an empty machine, and has the moderator join. It returns the banner.
-func followReadme(t *testing.T, ctx context.Context, router *netns.Namespace) (banner string, ann *browser.Browser, guest *netns.Namespace) {
+// followReadme starts the README's one command on an empty machine, and has the moderator join. It returns the banner, her browser
+// and the guest's machine.
+func followReadme(t *testing.T, ctx context.Context, router *netns.Namespace) (string, *browser.Browser, *netns.Namespace) {
 	server, moderator, guest := addMachines(t, ctx, router)
 	ca := pebble.Start(t, pebble.Options{Name: testDomain, Address: serverAddress, Port: 443, Lifetime: 24 * time.Hour, Listen: "192.0.2.1"})
 	n := process.Start(t, process.Command{Name: "node", Path: node.Several(t), Args: append([]string{"dev"}, ca.Flags...), In: server,
 		Env: []string{"XDG_STATE_HOME=" + t.TempDir()}})
+	var banner string
 	must(t, n.Poll(ctx, func() error {
 		banner = n.Tail(200)
 		if !strings.Contains(banner, "Ctrl-C") {

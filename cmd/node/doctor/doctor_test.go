@@ -83,12 +83,12 @@ func TestAlone(t *testing.T) {
 	}
 	expect(t, Examine(t.Context(), c), "prompts", Error, "en/welcom.wav")
 
-	c.Web.TLSCert, c.Web.TLSKey = filepath.Join(t.TempDir(), "tls.crt"), filepath.Join(t.TempDir(), "tls.key")
+	c.Web.Certificate.TLSCert, c.Web.Certificate.TLSKey = filepath.Join(t.TempDir(), "tls.crt"), filepath.Join(t.TempDir(), "tls.key")
 	for days, level := range map[int]Level{-1: Error, 5: Warning, 300: OK} {
-		selfsigned.Write(t, c.Web.TLSCert, c.Web.TLSKey, time.Now().AddDate(0, 0, days))
+		selfsigned.Write(t, c.Web.Certificate.TLSCert, c.Web.Certificate.TLSKey, time.Now().AddDate(0, 0, days))
 		expect(t, Examine(t.Context(), c), "certificate", level, "HTTPS")
 	}
-	if err := os.Chmod(c.Web.TLSKey, 0o644); err != nil {
+	if err := os.Chmod(c.Web.Certificate.TLSKey, 0o644); err != nil {
 		t.Fatal(err)
 	}
 	expect(t, Examine(t.Context(), c), "exposure", Warning, "--tls-key", "everybody", "chmod 600")

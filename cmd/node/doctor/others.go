@@ -151,12 +151,12 @@ func exposures(_ context.Context, p *examination) {
 // certificates checks this node's certificate, and uses it to contact the other nodes.
 func certificates(ctx context.Context, p *examination) {
 	const orderFix = "the running node orders one, and logs why that fails; the CA must reach a node at port 443 of --domain"
-	switch https, domain := p.places.HTTPS, p.config.Web.DomainName(); {
+	switch https, domain := p.places.HTTPS, p.config.Web.Certificate.DomainName(); {
 	case domain != "" && https.VerifyHostname(domain) != nil:
 		p.add("certificate", Warning, orderFix, "the node has no certificate for %s yet", domain)
 	case domain != "":
 		p.expiry("the certificate for "+domain, https.NotAfter, certfile.RenewBefore(https), orderFix)
-	case p.config.Web.TLSCert != "":
+	case p.config.Web.Certificate.TLSCert != "":
 		p.expiry("the HTTPS certificate", https.NotAfter, certfile.RenewBefore(https), "replace the files of --tls-cert and --tls-key; "+
 			"the node reloads them while it runs")
 	}

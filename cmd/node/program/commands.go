@@ -124,7 +124,7 @@ func serve(cmd *cobra.Command, config server.Config, log settings.Log) error {
 	if err := settings.Derive(cmd.Flags(), &config, hostaddress.This(cmd.Context()).Remembering(config.DataDir)); err != nil {
 		return err
 	}
-	if config.Web.ManagesCertificate() {
+	if config.Web.Certificate.Managed() {
 		logger.Info("addresses", "portal", config.Web.PortalURL, "sip", config.SIP, "public", config.Public)
 	}
 	node, err := server.New(cmd.Context(), config, fault.Clock(), logger)

@@ -10,7 +10,8 @@ import (
 // provided changes a config that has all that a provider needs.
 func provided(change func(*Config)) func(*Config) {
 	return func(c *Config) {
-		c.Web.OIDCIssuer, c.Web.OIDCClientID, c.Web.OIDCClientSecretFile, c.Web.PortalURL = "https://login.example.com", "conclave", "config.go", "https://conferences.example.com"
+		c.Web.OIDC.Issuer, c.Web.OIDC.ClientID, c.Web.OIDC.ClientSecretFile, c.Web.PortalURL =
+			"https://login.example.com", "conclave", "config.go", "https://conferences.example.com"
 		change(c)
 	}
 }
@@ -34,9 +35,11 @@ func TestConfigErrorsNameFlagValueAndFix(t *testing.T) {
 		{func(c *Config) { c.Calls.CustomerSIPUsers = 1001 }, []string{"--customer-sip-users", "0 to 1000"}},
 		{func(c *Config) { c.Calls.PhoneServer = "sip:example.com" }, []string{"--phone-server", "HOST:PORT"}},
 		{func(c *Config) { c.Web.HTTP = "localhost" }, []string{"--http", "localhost", "HOST:PORT"}},
-		{func(c *Config) { c.Web.TLSCert = "tls.crt" }, []string{"--tls-cert", "--tls-key", "needs both"}},
-		{func(c *Config) { c.Web.TLSCert, c.Web.TLSKey = "/nowhere/tls.crt", "tls.key" }, []string{"--tls-cert", "/nowhere/tls.crt", "PEM"}},
-		{func(c *Config) { c.Web.TLSCert, c.Web.TLSKey = "config.go", "config.go" }, []string{"--tls-cert config.go", "PEM data"}},
+		{func(c *Config) { c.Web.Certificate.TLSCert = "tls.crt" }, []string{"--tls-cert", "--tls-key", "needs both"}},
+		{func(c *Config) { c.Web.Certificate.TLSCert, c.Web.Certificate.TLSKey = "/nowhere/tls.crt", "tls.key" },
+			[]string{"--tls-cert", "/nowhere/tls.crt", "PEM"}},
+		{func(c *Config) { c.Web.Certificate.TLSCert, c.Web.Certificate.TLSKey = "config.go", "config.go" },
+			[]string{"--tls-cert config.go", "PEM data"}},
 		{func(c *Config) { c.Media.RTP = "20000" }, []string{"--rtp", "20000", "FROM-TO"}},
 		{func(c *Config) { c.Media.RTP = "30000-20000" }, []string{"--rtp", "the lower"}},
 		{func(c *Config) { c.Media.RTP = "80-90" }, []string{"--rtp", "1024"}},
@@ -53,14 +56,16 @@ func TestConfigErrorsNameFlagValueAndFix(t *testing.T) {
 		{func(c *Config) { c.Media.SendBatching = "on" }, []string{"--send-batching", `"on"`, "write auto", "or off"}},
 		{func(c *Config) { c.Media.ForwardMedia = "both" }, []string{"--forward-media", `"both"`, "leave it out"}},
 		{func(c *Config) { c.Calls.Digest = "SHA-1" }, []string{"--digest", `"SHA-1"`, "MD5, SHA-256 or SHA-256,MD5"}},
-		{func(c *Config) { c.Web.OIDCIssuer = "https://login.example.com" }, []string{"--oidc-client-id", "missing"}},
-		{func(c *Config) { c.Web.OIDCName = "Acme" }, []string{"--oidc-issuer", "missing"}},
-		{provided(func(c *Config) { c.Web.OIDCClientSecretFile = "" }), []string{"--oidc-client-secret-file", "missing"}},
+		{func(c *Config) { c.Web.OIDC.Issuer = "https://login.example.com" }, []string{"--oidc-client-id", "missing"}},
+		{func(c *Config) { c.Web.OIDC.Name = "Acme" }, []string{"--oidc-issuer", "missing"}},
+		{provided(func(c *Config) { c.Web.OIDC.ClientSecretFile = "" }), []string{"--oidc-client-secret-file", "missing"}},
 		{func(c *Config) { c.Web.TrustedProxies = "proxy.example" }, []string{"--trusted-proxies", "proxy.example", "10.0.1.0/24"}},
 		{provided(func(c *Config) { c.Web.PortalURL = "" }), []string{"--portal-url", "missing"}},
-		{provided(func(c *Config) { c.Web.OIDCIssuer = "http://login.example.com" }), []string{"--oidc-issuer", `"http://login.example.com"`, "https"}},
-		{provided(func(c *Config) { c.Web.OIDCIssuer = "login.example.com" }), []string{"--oidc-issuer", "such as https://"}},
-		{provided(func(c *Config) { c.Web.OIDCClientSecretFile = "/nowhere/secret" }), []string{"--oidc-client-secret-file", "/nowhere/secret"}},
+		{provided(func(c *Config) { c.Web.OIDC.Issuer = "http://login.example.com" }),
+			[]string{"--oidc-issuer", `"http://login.example.com"`, "https"}},
+		{provided(func(c *Config) { c.Web.OIDC.Issuer = "login.example.com" }), []string{"--oidc-issuer", "such as https://"}},
+		{provided(func(c *Config) { c.Web.OIDC.ClientSecretFile = "/nowhere/secret" }),
+			[]string{"--oidc-client-secret-file", "/nowhere/secret"}},
 		{func(c *Config) { c.Billing.Heartbeat = 1 }, []string{"heartbeat", "100ms"}},
 	} {
 		config := DevConfig()

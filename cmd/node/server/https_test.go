@@ -24,11 +24,11 @@ func pair(t *testing.T, until time.Time) (cert, key string) {
 // The API is served by HTTPS alone, and a new certificate is taken while the node runs.
 func TestHTTPS(t *testing.T) {
 	c := labConfig(t)
-	c.Web.TLSCert, c.Web.TLSKey = pair(t, time.Now().AddDate(1, 0, 0))
+	c.Web.Certificate.TLSCert, c.Web.Certificate.TLSKey = pair(t, time.Now().AddDate(1, 0, 0))
 	l := newLab(t, c)
 	l.run()
 	ask := func(version uint16) (*x509.Certificate, error) {
-		text, err := os.ReadFile(c.Web.TLSCert)
+		text, err := os.ReadFile(c.Web.Certificate.TLSCert)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -55,7 +55,7 @@ func TestHTTPS(t *testing.T) {
 	if res, err := http.Get("http://" + c.Web.HTTP + "/api/v1/rooms"); err != nil || res.StatusCode != http.StatusBadRequest {
 		t.Errorf("plain HTTP: %v, %v", res, err)
 	}
-	selfsigned.Write(t, c.Web.TLSCert, c.Web.TLSKey, time.Now().AddDate(2, 0, 0))
+	selfsigned.Write(t, c.Web.Certificate.TLSCert, c.Web.Certificate.TLSKey, time.Now().AddDate(2, 0, 0))
 	for { // it trusts the new one alone
 		l.clock.Advance(certfile.ReloadInterval)
 		if second, err := ask(0); err == nil && !second.Equal(first) {

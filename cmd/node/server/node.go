@@ -191,7 +191,7 @@ func (n *Node) begin(ctx context.Context) error {
 			return err
 		}
 	}
-	if !n.config.Web.ManagesCertificate() {
+	if !n.config.Web.Certificate.Managed() {
 		return nil
 	}
 	// Also for conclave run, which may have the data of conclave dev.

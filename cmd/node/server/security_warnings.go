@@ -56,7 +56,7 @@ func (c Config) Exposures() (list []Exposure) {
 // publicHTTP is a public address that the API has by plain HTTP.
 func (c Config) publicHTTP() (netip.AddrPort, bool) {
 	at, err := setting.HostPort("--http", c.Web.HTTP)
-	if err != nil || c.Web.TLSCert != "" || c.Web.ManagesCertificate() {
+	if err != nil || c.Web.Certificate.TLSCert != "" || c.Web.Certificate.Managed() {
 		return at, false
 	}
 	if !at.Addr().IsUnspecified() {
@@ -77,7 +77,8 @@ type secretFile struct{ key, name string }
 // secretFiles returns the secret files that the configuration names, and its own file if that has the database's password.
 func (c Config) secretFiles(dsn string) (list []secretFile) {
 	for _, f := range []secretFile{{"--store-file", c.Storage.StoreFile}, {"--radius-secret-file", c.Billing.RadiusSecretFile},
-		{"--hep-key-file", c.Observers.HEPKeyFile}, {"--tls-key", c.Web.TLSKey}, {"--mail-password-file", c.Integrations.MailPasswordFile},
+		{"--hep-key-file", c.Observers.HEPKeyFile}, {"--tls-key", c.Web.Certificate.TLSKey},
+		{"--mail-password-file", c.Integrations.MailPasswordFile},
 		{"--turn-secret-file", c.Calls.TURNSecretFile}, {"--recording-bucket-key-file", c.Recording.BucketKeyFile}} {
 		if f.name != "" {
 			list = append(list, f)

@@ -29,7 +29,7 @@ func TestExposures(t *testing.T) {
 		{"as it comes", none, func(*Config) {}},
 		{"plain HTTP at a public address", "203.0.113.5:8080 by plain HTTP", func(c *Config) { c.Web.HTTP = "203.0.113.5:8080" }},
 		{"the same by IPv6", "[2001:db8::5]:8080 by plain HTTP", func(c *Config) { c.Web.HTTP = "[2001:db8::5]:8080" }},
-		{"HTTPS there", none, func(c *Config) { c.Web.HTTP, c.Web.TLSCert = "203.0.113.5:8080", "tls.crt" }},
+		{"HTTPS there", none, func(c *Config) { c.Web.HTTP, c.Web.Certificate.TLSCert = "203.0.113.5:8080", "tls.crt" }},
 		{"plain HTTP at a private one", none, func(c *Config) { c.Web.HTTP = "10.1.2.3:8080" }},
 		{"a node alone at a public address", none, func(c *Config) { c.SIP = "203.0.113.5:5060" }},
 		{"nodes at public addresses", none, func(c *Config) { c.SIP, c.ClusterDir = "203.0.113.5:5060", "m1" }},
@@ -55,7 +55,7 @@ func TestSecretsThatOthersMayRead(t *testing.T) {
 		"--store-file":         func(c *Config) { c.Storage.StoreFile = name },
 		"--radius-secret-file": func(c *Config) { c.Billing.RadiusSecretFile = name },
 		"--hep-key-file":       func(c *Config) { c.Observers.HEPKeyFile = name },
-		"--tls-key":            func(c *Config) { c.Web.TLSKey = name },
+		"--tls-key":            func(c *Config) { c.Web.Certificate.TLSKey = name },
 		"--config":             func(c *Config) { c.File, c.Storage.Store = name, url },
 	} {
 		for mode, open := range map[os.FileMode]bool{0o600: false, 0o640: false, 0o644: true, 0o604: true} {

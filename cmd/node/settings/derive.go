@@ -21,20 +21,20 @@ const sipPort, sipTLSPort = 5060, 5061
 
 // Derive gives the keys that are not set the defaults that follow from domain or self-signed. Call it after Read.
 func Derive(f *pflag.FlagSet, c *server.Config, m hostaddress.Machine) error {
-	if !c.Web.ManagesCertificate() {
+	if !c.Web.Certificate.Managed() {
 		return nil
 	}
-	if err := c.Web.CheckCertificateSource(); err != nil {
+	if err := c.Web.Certificate.Check(); err != nil {
 		return err
 	}
 	byDefault(f, "sip-tls", &c.SIPTLS.Port, sipTLSPort)
 	byDefault(f, "webhook-private", &c.Integrations.WebhookPrivate, false)
-	if c.Web.SelfSigned {
+	if c.Web.Certificate.SelfSigned {
 		return deriveSelfSigned(f, c, m)
 	}
 	byDefault(f, "http", &c.Web.HTTP, "0.0.0.0:443")
 	byDefault(f, "monitoring", &c.Web.Monitoring, "127.0.0.1:8081") // metrics need no token
-	byDefault(f, "portal-url", &c.Web.PortalURL, "https://"+c.Web.DomainName())
+	byDefault(f, "portal-url", &c.Web.PortalURL, "https://"+c.Web.Certificate.DomainName())
 	if c.ClusterDir != "" { // the name may lead to other nodes, or to a load balancer
 		return nil
 	}
@@ -70,7 +70,7 @@ func deriveSelfSigned(f *pflag.FlagSet, c *server.Config, m hostaddress.Machine)
 
 // deriveAddresses looks the domain up only if a key depends on the answer.
 func deriveAddresses(f *pflag.FlagSet, c *server.Config, m hostaddress.Machine) error {
-	name := c.Web.DomainName()
+	name := c.Web.Certificate.DomainName()
 	resolve := sync.OnceValues(func() ([]netip.Addr, error) { return m.Resolve(name) })
 	unknown := func(err error) error {
 		return fmt.Errorf("--domain %s: %w; point the name at this machine, or name the machine's address with --sip, "+

@@ -79,7 +79,8 @@ func TestDerivedSettings(t *testing.T) {
 func TestRestartWithoutDNS(t *testing.T) {
 	dir := t.TempDir()
 	for _, named := range []string{"192.0.2.1", ""} {
-		if got := derived("--domain meet.example.test", machine("10.0.0.2", named).Remembering(dir)); !strings.Contains(got, "public=192.0.2.1") {
+		got := derived("--domain meet.example.test", machine("10.0.0.2", named).Remembering(dir))
+		if !strings.Contains(got, "public=192.0.2.1") {
 			t.Errorf("DNS answers %q: %s", named, got)
 		}
 	}

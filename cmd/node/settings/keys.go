@@ -86,16 +86,20 @@ func keys(c *server.Config, l *Log) []key {
 		{sectionNetwork, "rtp", &c.Media.RTP, "`FROM-TO`: RTP port range on the hosts of sip. Calls share the ports: 8 are enough for " +
 			"audio, unless gateways send all calls from one port. Video needs 16, and over 64 for SIP phones"},
 		{sectionNetwork, "http", &c.Web.HTTP, "`HOST:PORT` for the API, the portal, health checks and metrics"},
-		{sectionNetwork, "domain", &c.Web.Domain, "DNS `NAME` whose port 443 leads to the nodes. They get and renew its certificate, which " +
-			"accepts the CA's terms. It changes the defaults of http, monitoring, portal-url and sip-tls, and for a single node those of " +
-			"sip, public and phone-server. Empty: none"},
-		{sectionNetwork, "acme-directory", &c.Web.ACMEDirectory, "`URL` of the ACME CA for domain"},
-		{sectionNetwork, "acme-roots", &c.Web.ACMERoots, "`FILE` with the PEM certificates that verify acme-directory. Empty: the system's CAs"},
-		{sectionNetwork, "self-signed", &c.Web.SelfSigned, "serve HTTPS with a self-signed certificate, for a LAN without a domain. It " +
-			"changes the defaults of http (port 8443), portal-url, sip and sip-tls"},
-		{sectionNetwork, "tls-cert", &c.Web.TLSCert, "`FILE` with the PEM certificate and its chain; http then serves HTTPS. The node " +
-			"reloads it while it runs. Empty: plain HTTP, which exposes tokens and access codes on the network"},
-		{sectionNetwork, "tls-key", &c.Web.TLSKey, "`FILE` with the key of tls-cert, in PEM"},
+		{sectionNetwork, "domain", &c.Web.Certificate.Domain,
+			"DNS `NAME` whose port 443 leads to the nodes. They get and renew its certificate, which " +
+				"accepts the CA's terms. It changes the defaults of http, monitoring, portal-url and sip-tls, and for a single node those of " +
+				"sip, public and phone-server. Empty: none"},
+		{sectionNetwork, "acme-directory", &c.Web.Certificate.ACMEDirectory, "`URL` of the ACME CA for domain"},
+		{sectionNetwork, "acme-roots", &c.Web.Certificate.ACMERoots,
+			"`FILE` with the PEM certificates that verify acme-directory. Empty: the system's CAs"},
+		{sectionNetwork, "self-signed", &c.Web.Certificate.SelfSigned,
+			"serve HTTPS with a self-signed certificate, for a LAN without a domain. It " +
+				"changes the defaults of http (port 8443), portal-url, sip and sip-tls"},
+		{sectionNetwork, "tls-cert", &c.Web.Certificate.TLSCert,
+			"`FILE` with the PEM certificate and its chain; http then serves HTTPS. The node " +
+				"reloads it while it runs. Empty: plain HTTP, which exposes tokens and access codes on the network"},
+		{sectionNetwork, "tls-key", &c.Web.Certificate.TLSKey, "`FILE` with the key of tls-cert, in PEM"},
 		{sectionNetwork, "trusted-proxies", &c.Web.TrustedProxies, "`NETWORK,...` or addresses of reverse proxies in front of http. " +
 			"Their X-Forwarded-For and X-Forwarded-Proto give a client's address and scheme. Empty: these headers are not believed"},
 		{sectionNetwork, "turn", &c.Calls.TURN,
@@ -292,13 +296,13 @@ func keys(c *server.Config, l *Log) []key {
 			"`NUMBER` of e-mails that one customer may send through this node in a day"},
 		{sectionPeople, "mail-plain", &c.Integrations.MailPlain,
 			"send e-mail without TLS, which exposes sign-in links on the network: for a server without TLS in your own network"},
-		{sectionPeople, "oidc-issuer", &c.Web.OIDCIssuer, "issuer `URL` of an OpenID Connect provider for sign-in, exactly as the " +
+		{sectionPeople, "oidc-issuer", &c.Web.OIDC.Issuer, "issuer `URL` of an OpenID Connect provider for sign-in, exactly as the " +
 			"provider gives it, such as https://login.example.com. The redirect URI is portal-url followed by /console/. Empty: none"},
-		{sectionPeople, "oidc-client-id", &c.Web.OIDCClientID, "the portal's client `ID` at the provider"},
-		{sectionPeople, "oidc-client-secret-file", &c.Web.OIDCClientSecretFile, "`FILE` with the portal's client secret at the provider"},
-		{sectionPeople, "oidc-name", &c.Web.OIDCName,
+		{sectionPeople, "oidc-client-id", &c.Web.OIDC.ClientID, "the portal's client `ID` at the provider"},
+		{sectionPeople, "oidc-client-secret-file", &c.Web.OIDC.ClientSecretFile, "`FILE` with the portal's client secret at the provider"},
+		{sectionPeople, "oidc-name", &c.Web.OIDC.Name,
 			"`NAME` of the provider on the button \"Sign in with NAME\"; empty: the host of the issuer"},
-		{sectionPeople, "oidc-scopes", &c.Web.OIDCScopes,
+		{sectionPeople, "oidc-scopes", &c.Web.OIDC.Scopes,
 			"`SCOPES` to request besides openid, separated by spaces; most providers need none"},
 
 		{sectionObserve, "traces", &c.Observers.Traces, "`URL` of an OpenTelemetry collector for OTLP over HTTP, such as " +

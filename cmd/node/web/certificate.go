@@ -19,20 +19,27 @@ import (
 	"github.com/conclave-voice/conclave/cmd/node/component"
 )
 
-// The certificate of HTTPS has one of three sources: the operator's files, an ACME CA, or the node itself.
+// CertificateSource says where the certificate of HTTPS comes from: the operator's files, an ACME CA, or the node itself.
+type CertificateSource struct {
+	TLSCert, TLSKey                  string
+	Domain, ACMEDirectory, ACMERoots string
+	SelfSigned                       bool
+}
 
 var dnsName = regexp.MustCompile(`^([a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?\.)+[a-z]([a-z0-9-]{0,61}[a-z0-9])?$`)
 
-// ManagesCertificate reports whether the node provides its own certificate, and so expects browsers on other machines.
-func (c Settings) ManagesCertificate() bool { return c.Domain != "" || c.SelfSigned }
+// Managed reports whether the node provides its own certificate, and so expects browsers on other machines.
+func (c CertificateSource) Managed() bool { return c.Domain != "" || c.SelfSigned }
 
 // DomainName returns Domain as certificates have it.
-func (c Settings) DomainName() string { return strings.ToLower(strings.TrimSuffix(c.Domain, ".")) }
+func (c CertificateSource) DomainName() string {
+	return strings.ToLower(strings.TrimSuffix(c.Domain, "."))
+}
 
-// CheckCertificateSource validates the settings that choose the source.
-func (c Settings) CheckCertificateSource() error {
+// Check validates the settings that choose the source.
+func (c CertificateSource) Check() error {
 	switch {
-	case c.Domain != "" && c.SelfSigned, c.ManagesCertificate() && c.TLSCert+c.TLSKey != "":
+	case c.Domain != "" && c.SelfSigned, c.Managed() && c.TLSCert+c.TLSKey != "":
 		return errors.New("--domain, --self-signed and --tls-cert each provide the certificate: set only one of them")
 	case (c.TLSCert == "") != (c.TLSKey == ""):
 		return fmt.Errorf("--tls-cert %q, --tls-key %q: HTTPS needs both, a certificate and its key", c.TLSCert, c.TLSKey)
@@ -51,26 +58,26 @@ func (c Settings) CheckCertificateSource() error {
 
 // readCertificate sets HTTPS, and writes nothing.
 func (c *Checked) readCertificate(dataDir string) (err error) {
-	if err := c.CheckCertificateSource(); err != nil {
+	if err := c.Certificate.Check(); err != nil {
 		return err
 	}
 	switch {
-	case c.TLSCert != "":
-		c.HTTPS, err = certfile.Open("--tls", "HTTPS", c.TLSCert, c.TLSKey)
-	case c.ManagesCertificate():
+	case c.Certificate.TLSCert != "":
+		c.HTTPS, err = certfile.Open("--tls", "HTTPS", c.Certificate.TLSCert, c.Certificate.TLSKey)
+	case c.Certificate.Managed():
 		c.HTTPS, err = certfile.Placeholder(time.Now())
 	}
-	if c.SelfSigned {
+	if c.Certificate.SelfSigned {
 		c.SelfSignedFile = filepath.Join(dataDir, "self-signed.crt")
 	}
-	if c.Domain == "" || err != nil {
+	if c.Certificate.Domain == "" || err != nil {
 		return err
 	}
-	c.domain = acmecert.Domain{Name: c.DomainName(), Directory: c.ACMEDirectory, DataDir: dataDir}
+	c.domain = acmecert.Domain{Name: c.Certificate.DomainName(), Directory: c.Certificate.ACMEDirectory, DataDir: dataDir}
 	if saved := c.domain.Saved(); saved != nil {
 		c.HTTPS.Set(saved)
 	}
-	c.domain.Roots, err = readACMERoots(c.ACMERoots)
+	c.domain.Roots, err = readACMERoots(c.Certificate.ACMERoots)
 	return err
 }
 
@@ -92,11 +99,11 @@ func readACMERoots(file string) (*x509.CertPool, error) {
 
 // OpenCertificate prepares the source of a certificate that the node manages. keys encrypt what goes into the database.
 func (s *System) OpenCertificate(database acmecert.Database, keys func() [][]byte, sipHosts []string) error {
-	if s.Domain != "" {
+	if s.Certificate.Domain != "" {
 		s.ACME = acmecert.New(acmecert.Config{Domain: s.domain, Database: database, Keys: keys, Use: s.HTTPS.Set,
 			Listener: s.Addr().(*net.TCPAddr).AddrPort(), Clock: s.clock, Logger: s.logger})
 	}
-	if !s.SelfSigned {
+	if !s.Certificate.SelfSigned {
 		return nil
 	}
 	hosts := append([]string{"127.0.0.1"}, sipHosts...)
@@ -116,7 +123,7 @@ func (s *System) addCertificate(l *component.List) {
 	switch {
 	case s.ACME != nil:
 		l.Add("certificate", s.ACME.Run)
-	case s.TLSCert != "":
+	case s.Certificate.TLSCert != "":
 		l.Add("certificate", func(ctx context.Context) error { return s.HTTPS.Watch(ctx, s.clock, s.logger) })
 	}
 }
@@ -135,5 +142,6 @@ func (s *System) CertificateOverdue() bool {
 		return false
 	}
 	leaf := s.HTTPS.Leaf()
-	return s.Domain != "" && leaf.VerifyHostname(s.DomainName()) != nil || s.clock.Until(leaf.NotAfter) < certfile.RenewBefore(leaf)
+	missing := s.ACME != nil && leaf.VerifyHostname(s.domain.Name) != nil
+	return missing || s.clock.Until(leaf.NotAfter) < certfile.RenewBefore(leaf)
 }

@@ -18,20 +18,20 @@ import (
 
 // Settings are the operator's. Package settings has their help texts.
 type Settings struct {
-	HTTP, Monitoring, Profiling      string // HOST:PORT; only the first is required
-	TLSCert, TLSKey                  string // files
-	Domain, ACMEDirectory, ACMERoots string
-	SelfSigned                       bool
-	TrustedProxies                   string
-	OpenHTTP                         bool // see TrustsLoopback
-	PortalURL                        string
-
-	OIDCIssuer, OIDCClientID, OIDCClientSecretFile, OIDCName, OIDCScopes string
+	HTTP, Monitoring, Profiling string // HOST:PORT; only the first is required
+	Certificate                 CertificateSource
+	TrustedProxies              string
+	OpenHTTP                    bool // see TrustsLoopback
+	PortalURL                   string
+	OIDC                        OIDC
 
 	SocketHeartbeat, SocketTimeout time.Duration // see controlsocket.Config
 
 	ChatFiles ChatFiles
 }
+
+// OIDC names the OpenID Connect provider for sign-in, if there is one.
+type OIDC struct{ Issuer, ClientID, ClientSecretFile, Name, Scopes string }
 
 // Checked are settings that Check has read.
 type Checked struct {
@@ -40,7 +40,7 @@ type Checked struct {
 	Proxies  forwarded.Proxies
 	Provider *auth.Provider // nil: there is none
 
-	SelfSignedFile string // the certificate of SelfSigned
+	SelfSignedFile string // empty unless the certificate is self-signed
 	domain         acmecert.Domain
 }
 
@@ -83,36 +83,36 @@ func (c Settings) Check(dataDir string) (s Checked, err error) {
 
 // TrustsLoopback reports whether local processes need no token.
 func (c Settings) TrustsLoopback() bool {
-	return c.OpenHTTP && !c.ManagesCertificate() && devmode.Open(c.PortalURL, c.TrustedProxies != "")
+	return c.OpenHTTP && !c.Certificate.Managed() && devmode.Open(c.PortalURL, c.TrustedProxies != "")
 }
 
 // provider returns the OpenID Connect provider for sign-in, or nil. It need not be reachable yet.
 func (c Settings) provider() (*auth.Provider, error) {
-	if c.OIDCIssuer+c.OIDCClientID+c.OIDCClientSecretFile+c.OIDCName+c.OIDCScopes == "" {
+	if c.OIDC == (OIDC{}) {
 		return nil, nil
 	}
 	for _, needed := range []struct{ flag, value, what string }{
-		{"--oidc-issuer", c.OIDCIssuer, "the provider's issuer URL"},
-		{"--oidc-client-id", c.OIDCClientID, "the portal's client ID at the provider"},
-		{"--oidc-client-secret-file", c.OIDCClientSecretFile, "a file with the portal's client secret"},
+		{"--oidc-issuer", c.OIDC.Issuer, "the provider's issuer URL"},
+		{"--oidc-client-id", c.OIDC.ClientID, "the portal's client ID at the provider"},
+		{"--oidc-client-secret-file", c.OIDC.ClientSecretFile, "a file with the portal's client secret"},
 		{"--portal-url", c.PortalURL, "the portal's public URL, which the provider redirects to"},
 	} {
 		if needed.value == "" {
 			return nil, fmt.Errorf("%s is missing for signing in by an OpenID Connect provider: name %s", needed.flag, needed.what)
 		}
 	}
-	u, err := url.Parse(c.OIDCIssuer)
+	u, err := url.Parse(c.OIDC.Issuer)
 	if err != nil || u.Host == "" || u.RawQuery+u.Fragment != "" ||
 		u.Scheme != "https" && (u.Scheme != "http" || !onThisMachine(u.Hostname())) {
 		return nil, fmt.Errorf("--oidc-issuer %q: write an address such as https://login.example.com; "+
-			"plain HTTP is allowed only for a provider on this machine", c.OIDCIssuer)
+			"plain HTTP is allowed only for a provider on this machine", c.OIDC.Issuer)
 	}
-	secret, err := setting.Secret(c.OIDCClientSecretFile)
+	secret, err := setting.Secret(c.OIDC.ClientSecretFile)
 	if err != nil {
 		return nil, fmt.Errorf("--oidc-client-secret-file: %w", err)
 	}
-	return auth.NewProvider(auth.ProviderConfig{Issuer: c.OIDCIssuer, ClientID: c.OIDCClientID, Secret: secret,
-		Name: cmp.Or(c.OIDCName, u.Hostname()), Scopes: strings.Fields(c.OIDCScopes), Return: auth.ReturnURL(c.PortalURL)}), nil
+	return auth.NewProvider(auth.ProviderConfig{Issuer: c.OIDC.Issuer, ClientID: c.OIDC.ClientID, Secret: secret,
+		Name: cmp.Or(c.OIDC.Name, u.Hostname()), Scopes: strings.Fields(c.OIDC.Scopes), Return: auth.ReturnURL(c.PortalURL)}), nil
 }
 
 func onThisMachine(host string) bool {
