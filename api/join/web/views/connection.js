@@ -8,7 +8,10 @@ export function connectionView({ meeting, panels }) {
   const rating = () => meeting.connected && meeting.quality ? meeting.quality.rating : 'lost';
   panels.add({
     name: 'connection', title: 'connection.title', place: 'top',
-    look: (now = rating()) => ({ icon: now === 'good' ? 'connection' : now, label: t(`connection.${now}`) }),
+    look() {
+      const now = rating();
+      return { icon: now === 'good' ? 'connection' : now, label: t(`connection.${now}`) };
+    },
   });
 
   return () => {
