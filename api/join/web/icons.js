@@ -45,8 +45,8 @@ const paths = {
   sound: 'M4 9.5h3.5L12 5v14l-4.5-4.5H4zM15.5 9a4 4 0 0 1 0 6M18 6a8 8 0 0 1 0 12',
   connection: 'M6 19v-4M12 19v-9M18 19V5',
   fair: 'M6 19v-4M12 19v-9M18 19v-.1',
-  weak: 'M6 19v-4M12 19v-.1M18 19v-.1',
-  lost: 'M6 19v-.1M12 19v-.1M18 19v-.1M8.5 6l7 7M15.5 6l-7 7',
+  weak: 'M5 19v-4M11 19v-8M19 5v9M19 19v-.1',
+  lost: 'M5 20v-3M12 20v-5M19 20V5M4 4l6 6M10 4l-6 6',
   close: 'M6 6l12 12M18 6L6 18',
 };
 
