@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/conclave-voice/conclave/testenv"
+	"github.com/conclave-voice/conclave/testenv/baresip"
 	"github.com/conclave-voice/conclave/testenv/browser"
 	"github.com/conclave-voice/conclave/testenv/node"
 	"github.com/conclave-voice/conclave/testenv/tone"
@@ -15,7 +16,7 @@ import (
 // chooseFor chooses from a participant's menu in the open list of people.
 func chooseFor(b *browser.Browser, name, action string) {
 	activate(b, `[title^="Options for `+name+`"]`)
-	b.Click("div[@class='dropdown' and not(@hidden)]", action)
+	b.Click(fmt.Sprintf("li[contains(., %q)]", name), action)
 }
 
 // showsHands waits for a queue of raised hands, such as "1 Ben, 2 Ann".
@@ -128,6 +129,26 @@ func TestSoundOfASharedTab(t *testing.T) {
 	ben.Click("main", "Unmute")
 	ann.Hears(voice)
 	ann.HearsNone(tab)
+}
+
+func TestPagesOfTiles(t *testing.T) {
+	testenv.Long(t)
+	ctx := within(t, 4*time.Minute)
+	n := startNode(t, ctx)
+	b := joinBy(browser.Speaking(t, tone.Caller(0)), linkTo(t, ctx, n, "Demo room", "--role", "host", "--name", "Ann"))
+	for i := range 6 {
+		dialIn(t, ctx, n, phone(t, i, baresip.Options{}), hostCode)
+	}
+	b.As(390, "light")
+	b.Shows("7 people", "1 / 2")
+	b.Holds("document.querySelectorAll('.tile').length === 6")
+	activate(b, "#page-next")
+	b.Reload()
+	b.Shows("2 / 2")
+	b.Holds("document.querySelectorAll('.tile').length === 1")
+	activate(b, ".tile .pin")
+	activate(b, ".large .enlarge")
+	b.Holds("document.querySelectorAll('.tile').length === 1 && document.querySelector('.tile').clientWidth === innerWidth")
 }
 
 func TestToolbarInOtherBrowsers(t *testing.T) {

@@ -208,6 +208,7 @@ func TestVideoAndCaptionsAfterAReload(t *testing.T) {
 	ben.Sees(browser.Red)
 	ann.Sees(browser.Blue)
 	ben.Shows("Ann (browser): "+stt.Text(0), "Ben (you): "+stt.Text(1))
+	ben.Holds("document.querySelector('#captions').offsetTop >= document.querySelector('#stage').getBoundingClientRect().bottom")
 }
 
 // The node dies between the old page and the new one. Later a second node stops while the tab shows another page.
