@@ -24,6 +24,8 @@ var (
 		"list-recordings", "get-recording", "download-recording", "remove-recording", "list-recorded-videos", "download-recorded-video",
 		"get-film", "make-film", "download-film", "download-film-captions",
 		"make-recording-link", "list-recording-links", "revoke-recording-link",
+		"get-film", "make-film", "download-film", "download-film-captions",
+		"make-recording-link", "list-recording-links", "revoke-recording-link",
 		"list-transcripts", "get-transcript", "list-transcript-lines", "download-transcript", "remove-transcript",
 	}
 	// switchboardOperations are for receptionists, and run in the customer's scope. receptionists.go narrows some of them.

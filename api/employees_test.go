@@ -141,16 +141,22 @@ func TestAMembersRooms(t *testing.T) {
 	room = f.roomBy("mia", http.StatusOK, http.MethodPatch, path, `{"guestCode":"random","lobby":true}`)
 
 	f.handOver(f.one, mia)
+	link := store.RecordingLink{ID: store.NewRecordingLinkID(), CustomerID: mia.CustomerID, RecordingID: f.one.recording.ID, Hash: "hash",
+		ExpiresAt: f.clock.Now().AddDate(0, 0, 1)}
+	f.must(f.config.Recordings.Links.Create(t.Context(), link))
+	links := "GET /recordings/" + string(link.RecordingID) + "/links"
 	f.must(f.store.CloseConference(t.Context(), f.one.conference.ID, f.clock.Now(), "ended"))
 	f.exchanges([]exchange{
 		{"mia", "DELETE /rooms/" + string(f.one.room.ID), "", 204, ""},
 		{"mia", "GET /recordings", "", 200, string(f.one.recording.ID)},
+		{"mia", links, "", 200, string(link.ID)},
 		{"customer", "GET " + path + "/owner", "", 200, mia.Email},
 		{"operator", "PUT " + path + "/owner", `{"person":"ann@two.example"}`, 422, "customer"},
 		{"customer", "PATCH /people/" + mia.Email, `{"account":"account two"}`, 422, "account"},
 		{"customer", "POST /people", `{"email":"x@one.example","role":"member"}`, 422, "account that pays"},
 		{"customer", "DELETE /people/" + mia.Email, "", 204, ""},
 		{"mia", "GET /rooms", "", 401, ""},
+		{"customer", links, "", 200, `"items":[]`},
 		{"customer", "GET /recordings", "", 200, string(f.one.recording.ID)},
 	})
 	if left := f.roomBy("customer", http.StatusOK, http.MethodGet, path, ""); left.HostCode == room.HostCode || left.GuestCode == room.GuestCode {

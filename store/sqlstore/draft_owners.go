@@ -27,6 +27,7 @@ type ownerDraft struct {
 	d        *draft
 	owners   *table[roomOwner]
 	byPerson *index[roomOwner]
+	links    *table[store.RecordingLink]
 }
 
 func newOwnerDraft(d *draft) *ownerDraft {
@@ -35,7 +36,10 @@ func newOwnerDraft(d *draft) *ownerDraft {
 		return o, err
 	}, "room_id", func(o roomOwner) key { return keyOf(o.room) })
 	t.values = func(o roomOwner) []any { return []any{o.room, o.person} }
-	return &ownerDraft{d, t, t.index("person_id", "", func(o roomOwner) key { return keyOf(o.person) })}
+	links := newTable(d, recordingLinkTable, recordingLinkColumns, scanRecordingLink, "id",
+		func(l store.RecordingLink) key { return keyOf(l.ID) })
+	links.values = recordingLinkRow
+	return &ownerDraft{d, t, t.index("person_id", "", func(o roomOwner) key { return keyOf(o.person) }), links}
 }
 
 // seesRoom reports whether a scope may change a room.
@@ -85,7 +89,8 @@ func (p *ownerDraft) SetRoomOwner(ctx context.Context, r store.Room, id store.Pe
 	return nil
 }
 
-func (p *ownerDraft) ReleaseRooms(_ context.Context, id store.PersonID) (existing []store.Room) {
+func (p *ownerDraft) ReleaseRooms(ctx context.Context, id store.PersonID) (existing []store.Room) {
+	p.revokeLinks(ctx, id)
 	for o := range p.byPerson.rows(keyOf(id)) {
 		p.owners.set(keyOf(o.room), nil)
 		p.d.notes = append(p.d.notes, note{entity: rooms, name: string(o.room)})
@@ -94,4 +99,15 @@ func (p *ownerDraft) ReleaseRooms(_ context.Context, id store.PersonID) (existin
 		}
 	}
 	return existing
+}
+
+// revokeLinks revokes those to a person's recordings, by which it could still watch them.
+func (p *ownerDraft) revokeLinks(ctx context.Context, owner store.PersonID) {
+	for _, id := range recall(p.d.memo, scanValue[string], `SELECT l.id FROM room_owner o JOIN recording r ON r.room_id = o.room_id
+		JOIN recording_link l ON l.recording_id = r.id WHERE o.person_id = $1`, owner) {
+		if link, found := p.links.get(keyOf(id)); found {
+			p.links.set(keyOf(id), nil)
+			p.d.record(ctx, link, nil, recordingLinkTable)
+		}
+	}
 }

@@ -115,6 +115,7 @@ func (d *draft) plan() (*pipeline, error) {
 	d.codes.rows.remove(p)
 	d.owners.write(p)
 	d.owners.remove(p)
+	d.links.remove(p)
 	d.numbers.write(p)
 	d.numbers.remove(p)
 	d.users.write(p)

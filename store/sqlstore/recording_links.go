@@ -26,6 +26,10 @@ func scanRecordingLink(r scanner) (l store.RecordingLink, err error) {
 	return l, err
 }
 
+func recordingLinkRow(l store.RecordingLink) []any {
+	return []any{l.ID, l.CustomerID, l.RecordingID, l.Hash, micros(l.CreatedAt), micros(l.ExpiresAt)}
+}
+
 func (r recordingLinks) Create(ctx context.Context, l store.RecordingLink) error {
 	return r.s.transact(ctx, "create a link to the recording", func(q tx) error {
 		q.watch(ctx, recordingLinkTable, "id", l.ID)
@@ -37,8 +41,7 @@ func (r recordingLinks) Create(ctx context.Context, l store.RecordingLink) error
 		if int(others) >= r.most {
 			return conflictError(fmt.Sprintf("it has %d links, which is the limit; revoke one first", r.most))
 		}
-		n, err := insert(ctx, q, recordingLinkTable, recordingLinkColumns, "ON CONFLICT (id) DO NOTHING",
-			l.ID, l.CustomerID, l.RecordingID, l.Hash, micros(l.CreatedAt), micros(l.ExpiresAt))
+		n, err := insert(ctx, q, recordingLinkTable, recordingLinkColumns, "ON CONFLICT (id) DO NOTHING", recordingLinkRow(l)...)
 		if err != nil || n == 0 {
 			return err
 		}

@@ -97,7 +97,7 @@ async function disconnect(person, name) {
 }
 
 async function drop(person) {
-  if (!await ask(`Remove ${person.name}?`, 'The user is signed out at once, and can no longer sign in. Their rooms and recordings stay, but the rooms get new codes. To keep a room’s invitations valid, hand it over first.', 'Remove', true)) return false;
+  if (!await ask(`Remove ${person.name}?`, 'The user is signed out at once, and can no longer sign in. Their rooms and recordings stay, but all their codes and links stop working. To keep a room’s invitations valid, hand it over first.', 'Remove', true)) return false;
   await remove(path('people', person.id));
   toast(`Removed ${person.name}.`);
 }

@@ -1,6 +1,6 @@
 // A customer's switchboard: calls, queues and colleagues. Its data and its commands use one WebSocket.
 
-import { get, me } from '../api.js';
+import { get, isEmployee, me } from '../api.js';
 import { button, h, time, word } from '../dom.js';
 import { icon } from '../icons.js';
 import { finder, head, panel } from '../parts.js';
@@ -35,7 +35,7 @@ const ownPhoneKey = () => 'conclave-phone-' + me.customerId;
 
 /** Returns the SIP user whose phone is on the user's desk, or ''. */
 function ownUser() {
-  const username = localStorage.getItem(ownPhoneKey()) ?? '';
+  const username = (isEmployee() ? me.sipUser : localStorage.getItem(ownPhoneKey())) ?? '';
   return board.colleagues.has(username) ? username : '';
 }
 
@@ -54,7 +54,7 @@ export function draw() {
   const queued = new Set(board.queues.flatMap(queue => queue.waiting.map(caller => caller.callId)));
   const active = conversations.filter(c => !c.calls.some(call => call.queue || queued.has(call.id)));
   return [
-    head('Switchboard', connection(), mayCommand() && phoneChoice(),
+    head('Switchboard', connection(), mayCommand() && !isEmployee() && phoneChoice(),
       ownUser() && command('New call', () => commands.newCall(ownUser()), 'main')),
     h('div', { role: 'status', class: 'warnings' }, warnings().map(text => h('p', { class: 'warn' }, text))),
     board.calls && h('div', { class: 'columns switchboard', 'data-stale': !board.socket.live },
@@ -114,7 +114,7 @@ function describe({ state, subject, parties, calls }) {
 /** @param {Conversation} c */
 function actionsOf(c) {
   const { state, subject, own, parties } = c;
-  const add = command('Add person', () => commands.addParty(c));
+  const add = (own || !isEmployee()) && command('Add person', () => commands.addParty(c));
   const transfer = command('Transfer', () => commands.transfer(subject));
   const end = command('Hang up', () => commands.end(subject), 'danger');
   switch (state) {

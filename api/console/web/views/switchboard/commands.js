@@ -1,5 +1,6 @@
 // What the switchboard's buttons do.
 
+import { isEmployee } from '../../api.js';
 import { button, h } from '../../dom.js';
 import { ask, dialog, toast } from '../../dialogs.js';
 import { field } from '../../forms.js';
@@ -65,7 +66,8 @@ export class Commands {
   /** @param {Conversation} conference */
   async endConference({ parties, subject }) {
     if (!await ask('End the conference?', `All ${parties.length} participants are hung up.`, 'End', true)) return;
-    await this.#send({ command: 'end-conference', params: { conference: subject.conferenceId } });
+    if (isEmployee()) await Promise.any(parties.map(call => this.end(call))); // it controls only the calls, and some end with the others
+    else await this.#send({ command: 'end-conference', params: { conference: subject.conferenceId } });
   }
 
   /**
