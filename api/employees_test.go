@@ -3,6 +3,7 @@ package api
 import (
 	"encoding/json"
 	"fmt"
+	"io"
 	"net/http"
 	"net/url"
 	"slices"
@@ -273,8 +274,8 @@ func TestPortalOfAMember(t *testing.T) {
 	b.Type("dialog [name=to]", "guest@example.com")
 	b.Click("dialog", "Schedule")
 	b.Shows("<b>Plans</b>", "Next conferences")
-	if link := linkIn(t, letters, 1); !strings.Contains(link, "/join/") {
-		t.Errorf("the invitation leads to %s", link)
+	if text, err := io.ReadAll(letters.Emails(t, 1)[0].Body); !strings.Contains(string(text), "/join/") {
+		t.Errorf("%v, no link in %s", err, text)
 	}
 	b.Click("main", "Edit")
 	b.Type("[name=name]", "2")
