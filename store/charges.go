@@ -29,9 +29,7 @@ func (s Service) isCall() bool { return s != ServiceConferencing && !s.Extra() }
 
 // PartiesOf describes who has called whom, or in which room, as far as a record still says so. It continues Service.Reason.
 func PartiesOf(x XDR) string {
-	if x.Service == ServiceOutgoing {
-		x.Caller, x.Called = withPlus(x.Caller), withPlus(x.Called)
-	}
+	x.Caller, x.Called = withPlus(x.Caller), withPlus(x.Called)
 	parts := [][2]string{{"of", x.Caller}, {"in", x.RoomName}}
 	if x.Service.isCall() {
 		parts = [][2]string{{"from", x.Caller}, {"to", x.Called}}

@@ -7,5 +7,8 @@ func TestLedgerWritesDialledNumbersLikeCallers(t *testing.T) {
 		if got := PartiesOf(XDR{Service: ServiceOutgoing, Called: called}); got != "to "+want {
 			t.Errorf("%s is written as %q", called, got)
 		}
+		if got := PartiesOf(XDR{Service: ServiceConferencing, Caller: called}); got != "of "+want {
+			t.Errorf("the callee %s is written as %q", called, got)
+		}
 	}
 }

@@ -57,7 +57,8 @@ type RoomOwners interface {
 	RoomOwner(ctx context.Context, r Room) Person
 	// SetRoomOwner gives a room to a person of its customer, or with an empty id to nobody. ErrConflict: the person has MaxOwnedRooms.
 	SetRoomOwner(ctx context.Context, r Room, id PersonID) error
-	// ReleaseRooms takes all rooms from a person, also removed ones, and returns those that exist.
+	// ReleaseRooms takes all rooms from a person, also removed ones, and revokes the links to their recordings.
+	// It returns the rooms that exist.
 	ReleaseRooms(ctx context.Context, id PersonID) []Room
 }
 
