@@ -118,6 +118,7 @@ func TestRecordingInABucket(t *testing.T) {
 	r := recordTwo(t, ctx, n, "Sales", one, two)
 	awaitCopies(t, ctx, n, "bucket")
 	playsTwo(t, ctx, n, r)
+	command(t, ctx, n, "recordings", "film", r.ID, "--dir", t.TempDir())
 
 	command(t, ctx, n, "recordings", "remove", r.ID)
 	await(t, ctx, "the bucket is empty", func() ([]string, bool) {

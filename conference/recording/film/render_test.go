@@ -65,7 +65,8 @@ func TestScenesAreBounded(t *testing.T) {
 			t.Fatalf("after %v: %+v", end, s)
 		}
 		for i, a := range s.tiles {
-			if !a.area.In(image.Rectangle{Max: screenCanvas}) || slices.ContainsFunc(s.tiles[:i], func(b tile) bool { return a.area.Overlaps(b.area) }) {
+			overlaps := slices.ContainsFunc(s.tiles[:i], func(b tile) bool { return a.area.Overlaps(b.area) })
+			if overlaps || !a.area.In(image.Rectangle{Max: screenCanvas}) {
 				t.Fatalf("%+v", s.tiles)
 			}
 		}
@@ -136,7 +137,8 @@ func TestFilmOfAnEventfulMeeting(t *testing.T) {
 	f.writeVideo(first+"/screen.webm", still{2000 * ms, "blue", 1280, 720})
 	f.writeIndex(first,
 		videofiles.Entry{File: "ann.webm", Name: name, Periods: []videofiles.Period{{Start: 1000 * ms, End: 3000 * ms}, {Start: 4000 * ms}}},
-		videofiles.Entry{File: "screen.webm", Source: video.Source{Kind: video.Screen}, Periods: []videofiles.Period{{Start: 2000 * ms, End: 5000 * ms}}})
+		videofiles.Entry{File: "screen.webm", Source: video.Source{Kind: video.Screen},
+			Periods: []videofiles.Period{{Start: 2000 * ms, End: 5000 * ms}}})
 	f.writeVideo(second+"/screen.webm", still{1000 * ms, "cyan", 333, 201}, still{3000 * ms, "white", 333, 201})
 	f.must(os.WriteFile(second+"/damaged.webm", []byte("no video"), 0o600))
 	f.writeIndex(second, videofiles.Entry{File: "damaged.webm", Periods: []videofiles.Period{{Start: 5000 * ms}}},
@@ -174,5 +176,18 @@ func TestFilmOfAnEventfulMeeting(t *testing.T) {
 	f.must(err)
 	if box := content[binary.BigEndian.Uint32(content):][4:8]; string(box) != "moov" {
 		t.Errorf("players must wait for the end of the file: its second box is %q", box)
+	}
+}
+
+// A full grid of H.264 cameras fits into the limits.
+func TestFilmOfManyPhones(t *testing.T) {
+	testenv.Long(t)
+	f := newFixture(t)
+	dir := f.segment(8000, 2*time.Second, 0)
+	f.must(os.WriteFile(dir+"/phone.mkv", f.ffmpeg("-f lavfi -i color=blue:1280x720:d=2 -preset ultrafast -c:v libx264 -f matroska"), 0o600))
+	f.writeIndex(dir, slices.Repeat([]videofiles.Entry{{File: "phone.mkv", Periods: []videofiles.Period{{Start: time.Second}}}}, 20)...)
+	f.await(f.record(f.customer("a"), 2*time.Second, dir), Ready)
+	if got := f.colours(f.files(1)[0], 1200, 600); got != "0 dark, 1000 blue" {
+		t.Errorf("the last tile: %s", got)
 	}
 }

@@ -35,8 +35,8 @@ export async function share(r) {
   };
   await dialog(`Share the recording of ${r.roomName}`, [
     h('p', null, 'Anyone with a link can watch and download it, without signing in.'),
-    existing,
     choice('A new link expires after', 'days', '7', lifetimes),
+    existing,
   ], 'Create link', false, create);
   if (made) {
     await showOnce('Link to the recording', `It works until ${day(made.until)}. Copy it now: it is shown only once.`,
