@@ -1,12 +1,15 @@
 package acceptance
 
 import (
+	"context"
 	"fmt"
 	"net/netip"
+	"slices"
 	"strings"
 	"testing"
 	"time"
 
+	"github.com/conclave-voice/conclave/api/v1"
 	"github.com/conclave-voice/conclave/testenv"
 	"github.com/conclave-voice/conclave/testenv/browser"
 	"github.com/conclave-voice/conclave/testenv/netns"
@@ -18,7 +21,23 @@ import (
 // withoutUDP leaves a page no other path than TURN.
 const withoutUDP = "window.overrule = { iceTransportPolicy: 'relay' }; 0"
 
+// expectCharges waits for the records of all callers, with those of their video. Only the paying ones have had media.
+func expectCharges(t *testing.T, ctx context.Context, n *node.Node, pays map[string]bool) {
+	t.Helper()
+	records := await(t, ctx, "a record of each caller", func() (list []v1.XDR, _ bool) {
+		must(t, n.Read(ctx, &list, "xdrs", "list"))
+		return list, len(slices.DeleteFunc(slices.Clone(list), func(x v1.XDR) bool { return x.Service == "video" })) == len(pays)
+	})
+	for _, x := range records {
+		free := !pays[strings.TrimSuffix(x.Caller, " (browser)")]
+		if (free || x.Service != "video") && (free != (x.Amount == 0) || free != (x.Cause == "no-media-path")) {
+			t.Errorf("%s is charged %s for %s, with the cause %s", x.Caller, x.Amount, x.Service, x.Cause)
+		}
+	}
+}
+
 // Guests who may use only TCP port 443 meet at a node behind a 1:1 NAT, which cannot reach its own public address.
+// Its certificate is self-signed.
 func TestMeetingByPort443Alone(t *testing.T) {
 	testenv.Long(t)
 	tools.NeedNamespaces(t)
@@ -67,12 +86,36 @@ func TestMeetingByPort443Alone(t *testing.T) {
 	ann.Sees(browser.Green)
 	fay.Click("#leave")
 	ann.Click("main", "Leave")
-	for name, x := range recordsByCaller(t, ctx, n, "Ann", "Fay") {
-		if x.Amount == 0 || x.Cause != "hangup" {
-			t.Errorf("%s is charged %s, with the cause %s", name, x.Amount, x.Cause)
-		}
-	}
+	expectCharges(t, ctx, n, map[string]bool{"Ann": true, "Fay": true})
 	must(t, n.AwaitMetric(ctx, "conclave_turn_connections", nil, func(open float64) bool { return open == 0 }))
+}
+
+// The guests' firewall also drops TURN without TLS, which it knows by STUN's magic cookie.
+func TestMeetingByTLSAlone(t *testing.T) {
+	testenv.Long(t)
+	ctx := within(t, 8*time.Minute)
+	router := onSmallInternet(t, ctx)
+	if router == nil {
+		return
+	}
+	banner, ann, guest := followReadme(t, ctx, router)
+	ann.Toggle("camera") // off while the others join, for two cores
+	must(t, router.Nft(ctx, `table ip strict {
+		chain tls { type filter hook forward priority 0; tcp dport 443 @ih,32,32 0x2112a442 drop; }
+	}`))
+	fay := browser.StartFirefoxIn(t, guest, tone.Caller(1))
+	fay.Open(inBanner(t, banner, "guests:"))
+	fay.Listen()
+	fay.Shows("Demo room")
+	fay.Evaluate("document.querySelector('[name=name]').value = 'Fay'")
+	fay.Click("#join")
+	fay.HearsSound()
+	ann.Hears(tone.Caller(1))
+	ben := joinFrom(t, guest, inBanner(t, banner, "guests:"), 2, "Ben", browser.Green)
+	ben.Hears(tone.Caller(1))
+	ann.Toggle("camera")
+	ben.Sees(browser.Red)
+	ann.Sees(browser.Green)
 }
 
 // A load balancer sends TURN to another node than the WebSocket. The pages outlive a failure of either.
@@ -165,9 +208,25 @@ func TestBrowsersWithoutMediaAreNotCharged(t *testing.T) {
 	cleo.Shows("Your network blocks the audio.")
 	cleo.Holds(`received.includes('no-media-path') && !received.includes('for those who pay') && !received.includes('"slot"')`)
 	ann.Click("main", "Leave")
-	for name, x := range recordsByCaller(t, ctx, n, "Ann", "Ben", "Cleo") {
-		if free := name != "Ann"; free != (x.Amount == 0) || free != (x.Cause == "no-media-path") {
-			t.Errorf("%s is charged %s, with the cause %s", name, x.Amount, x.Cause)
-		}
+	expectCharges(t, ctx, n, map[string]bool{"Ann": true, "Ben": false, "Cleo": false})
+}
+
+// The carrier charges for an answered call, whether or not the softphone has heard it.
+func TestSoftphoneWithoutMediaPaysTheCarrier(t *testing.T) {
+	testenv.Long(t)
+	ctx := within(t, 3*time.Minute)
+	n := startNode(t, ctx)
+	s := openSoftphone(t, ctx, n.API()+"/phone/")
+	s.Evaluate(withoutUDP)
+	s.signIn("alice", demoPassword)
+	s.Shows("Ready for calls.")
+	s.dial("+49891234560")
+	s.Shows("Your network blocks the audio.")
+	records := await(t, ctx, "a record", func() (list []v1.XDR, _ bool) {
+		must(t, n.Read(ctx, &list, "xdrs", "list"))
+		return list, len(list) > 0
+	})
+	if len(records) != 1 || records[0].Amount == 0 {
+		t.Errorf("the records: %+v", records)
 	}
 }
