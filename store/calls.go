@@ -92,6 +92,13 @@ type Participant struct {
 	Places int `json:"-"`
 }
 
+const (
+	// BrowserMark ends the Caller of a meeting page, which so cannot impersonate a phone number.
+	BrowserMark = " (browser)"
+	// MediaPathTimeout is how long after the answer a browser's call may lack a media path. The pages give up earlier.
+	MediaPathTimeout = 30 * time.Second
+)
+
 // DialOut has the fields of a Participant who was called.
 type DialOut struct {
 	// CalledOut: this system has called the participant. Until it is in a conference, Rate is that of the

@@ -158,5 +158,5 @@ func (s *Service) checkCode(c *call.Call, room store.Room, code string, why refu
 // displayName adds a suffix because anybody can type any name, and none may pass for a telephone number.
 func displayName(typed string) string {
 	name := []rune(call.Readable(strings.TrimSpace(typed)))
-	return cmp.Or(string(name[:min(len(name), maxNameLength)]), "Guest") + " (browser)"
+	return cmp.Or(string(name[:min(len(name), maxNameLength)]), "Guest") + store.BrowserMark
 }

@@ -1,8 +1,6 @@
 package browser
 
 import (
-	"time"
-
 	"github.com/conclave-voice/conclave/callflow/call"
 	"github.com/conclave-voice/conclave/media/session"
 	"github.com/conclave-voice/conclave/store"
@@ -10,9 +8,6 @@ import (
 
 // A browser's call is free if its media never got through. That is no way to free calls: the node alone decides it, such a call
 // gets no video, chat or captions either, and it is short. Calls that it has caused, as to a carrier, have their own stays.
-
-// pathTimeout is how long after the answer a call may lack a media path. The pages give up earlier.
-const pathTimeout = 30 * time.Second
 
 // pathWatch is the call.Part that waits for the first media path.
 type pathWatch struct {
@@ -28,10 +23,11 @@ func WatchMediaPath(c *call.Call) { c.Attach(&pathWatch{call: c}) }
 // lacksPath reports whether no audio can have passed yet.
 func lacksPath(c *call.Call) bool {
 	w, watched := call.Find[*pathWatch](c)
-	return watched && w.lacks()
+	return watched && w.Waives()
 }
 
-func (w *pathWatch) lacks() bool {
+// Waives implements call.Waiver.
+func (w *pathWatch) Waives() bool {
 	if media := w.call.Leg.Media(); !w.found && media != nil {
 		w.found = session.HadPath(media)
 	}
@@ -39,7 +35,7 @@ func (w *pathWatch) lacks() bool {
 }
 
 func (w *pathWatch) Save() any {
-	w.saved = w.lacks()
+	w.saved = w.Waives()
 	if !w.saved {
 		return nil
 	}
@@ -53,7 +49,7 @@ func (w *pathWatch) Handle(e call.Event) bool {
 	}
 	switch e := e.(type) {
 	case call.Tick:
-		if w.lacks() && e.Now.Sub(c.AnsweredAt()) > pathTimeout {
+		if w.Waives() && e.Now.Sub(c.AnsweredAt()) > store.MediaPathTimeout {
 			c.Step("media", call.Failed, "no media path: the browser's network may block UDP and TURN")
 			c.Release(store.CauseNoMediaPath)
 		} else if w.found && w.saved {
@@ -61,8 +57,7 @@ func (w *pathWatch) Handle(e call.Event) bool {
 			c.Failover.Save()
 		}
 	case *call.Ending:
-		e.Free = w.lacks()
-		if e.Free && (e.Cause == store.CauseHangup || e.Cause == store.CauseLost || e.Cause == store.CauseMediaTimeout) {
+		if w.Waives() && (e.Cause == store.CauseHangup || e.Cause == store.CauseLost || e.Cause == store.CauseMediaTimeout) {
 			e.Cause = store.CauseNoMediaPath
 		}
 	}

@@ -149,7 +149,7 @@ func (s *Service) attach(c *call.Call, id Identity) *page {
 func (s *Service) Restore(c *call.Call, cp *call.Checkpoint) error {
 	var saved Saved
 	err := cp.Decode(&saved)
-	if err == nil && saved.NoMediaPath && c.Now().Sub(c.AnsweredAt()) < pathTimeout { // an older call has found one since
+	if err == nil && saved.NoMediaPath && c.Now().Sub(c.AnsweredAt()) < store.MediaPathTimeout { // an older call has found one since
 		WatchMediaPath(c)
 	}
 	if err == nil && saved.Browser != nil {

@@ -174,7 +174,8 @@ func (ch *Charge) Settle(at time.Time, cause store.ReleaseCause) {
 			stay.MarkProvisional()
 		}
 	}
-	if end.Free {
+	free := isWaived(ch.call)
+	if free {
 		ch.voidSecondStays(at, cause)
 	}
 	for service := range ch.extras {
@@ -197,7 +198,7 @@ func (ch *Charge) Settle(at time.Time, cause store.ReleaseCause) {
 	c.Emit(Settling{stay.Participant.ID, &q, at})
 	c.Node.MOS.Add(q)
 	ch.SettleConferencing(at, cause)
-	if end.Free || c.Leg.Presence().MissedAnswer() || c.Failover.stall.hides(c.answeredAt) {
+	if free || c.Leg.Presence().MissedAnswer() || c.Failover.stall.hides(c.answeredAt) {
 		ch.Stay = nil
 		ch.settled(stay.Unanswered(at, cause))
 		return
@@ -210,6 +211,18 @@ func (ch *Charge) Settle(at time.Time, cause store.ReleaseCause) {
 	x := ch.settle(stay, at, cause, encoded)
 	ch.Stay = nil
 	ch.settled(x)
+}
+
+// Waiver is a Part that can make a call free.
+type Waiver interface {
+	Part
+	// Waives reports whether the caller has had nothing of the call so far.
+	Waives() bool
+}
+
+func isWaived(c *Call) bool {
+	w, found := Find[Waiver](c)
+	return found && w.Waives()
 }
 
 // voidSecondStays makes all stays but Stay free.

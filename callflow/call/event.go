@@ -57,7 +57,6 @@ type (
 	Ending struct {
 		At    time.Time
 		Cause store.ReleaseCause
-		Free  bool // set by a part if the caller has had nothing of the call
 	}
 	// Settling comes before the stay is settled. Parts may add to Quality, which is nil for an unanswered call.
 	Settling struct {

@@ -167,7 +167,7 @@ func (t *takeover) unreached(err error) {
 		return
 	}
 	for _, stay := range s.stays() {
-		if t.mayBeUnanswered() {
+		if t.mayBeUnanswered() || isWaived(c) {
 			c.Node.Billing.SettleUnanswered(stay, c.Failover.lastAlive)
 		} else {
 			c.Charge.settled(c.Node.Billing.SettleLost(stay, saved, c.Failover.lastAlive))
