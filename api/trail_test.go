@@ -51,7 +51,7 @@ func TestEachChangeIsAudited(t *testing.T) {
 		}
 		method, path, _ := strings.Cut(name, " ")
 		exports := strings.Contains(path, "export") || strings.HasSuffix(path, "corrections") || strings.HasSuffix(path, "audio") ||
-			strings.HasSuffix(path, "{video}") || strings.Contains(path, "{transcript}/")
+			strings.HasSuffix(path, "{video}") || strings.Contains(path, "{transcript}/") || strings.HasSuffix(path, "film/captions")
 		reads := op.OperationID == "try-prompt" || strings.Contains(queries(f.two)[op.OperationID], "dryRun") ||
 			method == http.MethodGet && !exports
 		f.clock.Advance(2 * refusalTime / maxRefusals) // audited refusals are rate-limited

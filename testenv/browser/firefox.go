@@ -169,6 +169,6 @@ func (f *Firefox) Listen() { f.t.Helper(); f.Evaluate(ear + "; 0") }
 // HearsSound waits until the page decodes audio that is not silence. Without a sound card, Firefox runs no Web Audio to find a tone with.
 func (f *Firefox) HearsSound() {
 	f.t.Helper()
-	f.Holds(`Promise.all(connections.map(c => c.getStats()))
+	f.Holds(`Promise.all(connections.filter(c => c.connectionState === 'connected').map(c => c.getStats()))
 		.then(reports => reports.flatMap(r => [...r.values()]).some(s => s.type === 'inbound-rtp' && s.audioLevel > 0.01))`)
 }
