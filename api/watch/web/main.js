@@ -68,6 +68,13 @@ video.addEventListener('error', () => { // the link has ended, or the node with 
   position = video.currentTime || position;
   setTimeout(load, pollInterval);
 });
+element('download').addEventListener('click', async () => { // a browser does not tell the page why a download fails
+  const response = await fetch(base + '/state').catch(() => undefined);
+  if (response?.ok && (await response.json()).state === 'ready') return;
+  position = video.currentTime;
+  video.pause();
+  load();
+});
 window.addEventListener('hashchange', () => location.reload());
 document.documentElement.lang = language;
 load();

@@ -95,10 +95,12 @@ func TestFilmOfABrowserIsInSyncAndShared(t *testing.T) {
 	viewer := browser.StartFirefox(t, tone.Caller(1))
 	viewer.Open(link)
 	viewer.Holds(plays)
+	ann.Open(link)
+	ann.Holds(plays)
 	a.Click("main", "Share")
 	a.Click("dialog", "Revoke")
 	a.Shows("This recording has no links.")
-	ann.Open(link)
+	ann.Evaluate("document.querySelector('#download').click()")
 	ann.Shows("was revoked")
 }
 

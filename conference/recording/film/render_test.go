@@ -51,6 +51,17 @@ moved
 	}
 }
 
+func TestLongNamesKeepTheirEnd(t *testing.T) {
+	for name, want := range map[string]string{
+		"Ann\nLee (browser)":                   "Ann Lee (browser)",
+		"Jürgen Müller-Lüdenscheidt (browser)": "Jürgen Müller-Lüden… (browser)",
+	} {
+		if got := tileName(name); got != want {
+			t.Errorf("%q, want %q", got, want)
+		}
+	}
+}
+
 func TestScenesAreBounded(t *testing.T) {
 	videos := make([]videofiles.Entry, 256)
 	videos[100].Source.Kind = video.Screen
