@@ -85,6 +85,7 @@ export class Call extends EventTarget {
   }
 
   get name() { return this.peer.name || this.peer.address || 'Unknown caller'; }
+  get incoming() { return this.#session?.direction === 'incoming'; }
   get settled() { return this.state === 'active' && !this.transferring; }
 
   /** @param {string} name is shown unless the party has one by now */
@@ -242,7 +243,7 @@ export class Call extends EventTarget {
 
   /** @param {{ originator: string, message: any }} event */
   #failed({ originator, message }) {
-    if (this.#session.direction === 'incoming') {
+    if (this.incoming) {
       const elsewhere = originator === 'remote' && /SIP\s*;\s*cause=200/.test(message?.getHeader('Reason') ?? '');
       return this.#end({ outcome: elsewhere ? 'Answered on another phone.' : `Missed call from ${this.name}.` });
     }

@@ -125,6 +125,7 @@ export class CallView {
     setText(element('other-state'), waits ? 'Incoming call, waiting' : stateOf(call));
     element('other-offer').hidden = !waits;
     element('other-controls').hidden = waits;
+    setText(element('connect'), call.incoming && this.#call?.incoming ? 'Connect the callers' : 'Complete transfer');
     element('swap').ariaDisabled = element('connect').ariaDisabled = String(!this.#calls.bothSettled);
   }
 

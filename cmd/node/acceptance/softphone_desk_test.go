@@ -28,9 +28,9 @@ func (s softphone) isUnheardBy(c *caller.Call) {
 }
 
 // connects completes an attended transfer, and then ends the call that it has made.
-func (s softphone) connects(held, target *caller.Call, name string) {
+func (s softphone) connects(button string, held, target *caller.Call, name string) {
 	s.t.Helper()
-	s.Click("main", "Complete transfer")
+	s.Click("main", button)
 	s.Shows("Transferred to "+name, "Ready for calls.")
 	must(s.t, held.AwaitTone(s.ctx, int(deskTone), 300*time.Millisecond))
 	must(s.t, held.HangUp(s.ctx))
@@ -69,7 +69,7 @@ func TestSoftphonePageHasTwoCalls(t *testing.T) {
 	s.Click("main", "Unmute")
 	s.talksWith(first)
 	s.isUnheardBy(second)
-	s.connects(second, first, "bob")
+	s.connects("Connect the callers", second, first, "bob")
 
 	t.Log("the switchboard answers")
 	result = s.isCalledBy(bob, "alice")
@@ -102,7 +102,7 @@ func TestSoftphonePageHasTwoCalls(t *testing.T) {
 	s.Holds(`document.querySelector('#peer').textContent === 'Carol <i>Clark'`)
 	second = s.isAnsweredBy(carol)
 	s.isUnheardBy(first)
-	s.connects(first, second, "Carol <i>Clark")
+	s.connects("Complete transfer", first, second, "Carol <i>Clark")
 	s.Click("main", "History")
 	s.Holds(`document.querySelector('#entries .name')?.textContent.startsWith('Carol <i>ClarkOutgoing')`)
 	s.looksWell(axe, "history")
