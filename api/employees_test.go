@@ -165,6 +165,23 @@ func TestAMembersRooms(t *testing.T) {
 	}
 }
 
+func TestAManagerListsAPersonsRooms(t *testing.T) {
+	t.Parallel()
+	f := newScopedFixture(t)
+	mia, ben := f.employ("mia", "member", ""), f.employ("ben", "member", "")
+	f.handOver(f.one, mia)
+	const list, none = "GET /rooms?owner=", `"items":[]`
+	f.exchanges([]exchange{
+		{"customer", list + mia.Email, "", 200, string(f.one.room.ID)},
+		{"operator", list + string(mia.ID), "", 200, string(f.one.room.ID)},
+		{"customer", list + ben.Email, "", 200, none},
+		{"operator", list + mia.Email + "&customer=" + string(f.two.customer.ID), "", 200, none},
+		{"other", list + string(mia.ID), "", 422, "not found"},
+		{"ben", list + mia.Email, "", 403, "administrator"},
+		{"reader", list + mia.Email, "", 403, "administrator"},
+	})
+}
+
 func TestAMembersRoomsAreLimited(t *testing.T) {
 	testenv.Long(t)
 	f := newScopedFixture(t)

@@ -45,7 +45,7 @@ var portalModules = map[string]string{
 	"views/usage.js":    "get-usage export-xdrs",
 	"views/billing":     "get-statement export-statement get-account-statement export-account-statement list-revenue export-revenue",
 
-	"views/room*":          "list-rooms get-room add-room edit-room remove-room get-invitation send-invitation make-join-link",
+	"views/room*":          "list-rooms get-person get-room add-room edit-room remove-room get-invitation send-invitation make-join-link",
 	"views/rooms/owner.js": "get-room-owner set-room-owner",
 	"views/conferences.js": "list-conferences get-conference",
 	"views/running.js": `control-conference end-conference start-recording stop-recording control-participant eject-participant
@@ -89,7 +89,7 @@ var withoutAPage = map[string]string{
 		redirect-call streams-call stop-call-streams stream-conference stop-conference-streams take-calls release-calls`,
 	"the softphone uses it": "get-phone-credentials",
 	"a feed for programs":   "read-events list-conference-events export-corrections",
-	"a list or an overview shows the same fields": `get-number get-person get-prompt get-participant get-presence get-xdr list-nodes list-sites
+	"a list or an overview shows the same fields": `get-number get-prompt get-participant get-presence get-xdr list-nodes list-sites
 		get-site list-ad-hoc-conferences`,
 	"a page does the same by another operation":                 "put-rates put-rate-batch put-sip-user conference-call",
 	"its list is signed at the machine with the cluster's CA":   "revoke-nodes",

@@ -64,6 +64,21 @@ func (h roomOwners) set(ctx context.Context, in *struct {
 	})
 }
 
+// narrowToOwner limits a scope to the rooms of a person, if one is named.
+func narrowToOwner(ctx context.Context, people *auth.Service, scope store.Scope, person string) (store.Scope, error) {
+	if person == "" {
+		return scope, nil
+	}
+	if scope.AccountID != "" || !auth.Manager.Allows(auth.CallerOf(ctx).Role) {
+		return scope, problem.New(http.StatusForbidden, "owner: only an administrator can list a person's rooms; leave it out")
+	}
+	p, err := people.Person(ctx, person)
+	if err != nil {
+		return scope, problem.Reference(err, "person "+problem.Excerpt(person))
+	}
+	return store.OwnerScope(cmp.Or(scope.Customer(), p.CustomerID), p.ID), nil
+}
+
 // addRoom creates a room for any caller. An employee's room is its own, and its account pays.
 func (h roomOwners) addRoom(ctx context.Context, in *struct{ Body v1.NewRoom }) (out *reply[v1.Room], err error) {
 	scope := auth.CallerOf(ctx).Scope

@@ -28,11 +28,12 @@ type roomResource struct {
 		lookups
 		store.Rooms
 	}
-	now func() time.Time
+	auth *auth.Service
+	now  func() time.Time
 }
 
 func newRoomResource(s *server) roomResource {
-	return roomResource{store: s.Store, now: s.now}
+	return roomResource{store: s.Store, auth: s.auth, now: s.now}
 }
 
 func registerRooms(s *server) {
@@ -146,13 +147,17 @@ func (h roomResource) listRooms(ctx context.Context, scope store.Scope, in *stru
 	Tenant
 	Called
 	SearchPaging
+	Owner string `query:"owner" maxLength:"254" doc:"Only the rooms of this person: id or e-mail address. For those who manage people"`
 }) (*reply[v1.Page[v1.Room]], error) {
+	within, err := narrowToOwner(ctx, h.auth, scope, in.Owner)
+	if err != nil {
+		return nil, err
+	}
 	var rows []store.Room
-	var err error
 	if in.Name == "" {
-		rows, err = h.store.ListRooms(ctx, scope, in.page())
+		rows, err = h.store.ListRooms(ctx, within, in.page())
 	} else {
-		rows, err = h.store.RoomsNamed(ctx, scope, in.Name, in.page())
+		rows, err = h.store.RoomsNamed(ctx, within, in.Name, in.page())
 	}
 	if err != nil {
 		return nil, err

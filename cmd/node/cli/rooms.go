@@ -19,15 +19,18 @@ participants. A caller with the moderator code (--host-code) is a moderator; any
 }
 
 func listRooms(c *connection) *cobra.Command {
-	limit := 0
+	limit, owner := 0, ""
 	cmd := &cobra.Command{Use: "list", Short: "List rooms", Args: cobra.NoArgs,
 		RunE: c.run(func(t task) error {
-			return table(t.printer, limited[v1.Room](t, "/rooms", newQuery(), limit), "ID NAME HOST GUEST MODERATED MAX SITE",
+			q := newQuery()
+			q.add("owner", owner)
+			return table(t.printer, limited[v1.Room](t, "/rooms", q, limit), "ID NAME HOST GUEST MODERATED MAX SITE",
 				func(r v1.Room) []any {
 					return []any{r.ID, r.Name, r.HostCode, r.GuestCode, r.Moderated, orNone(r.MaxParticipants), r.HomeSite}
 				})
 		})}
 	cmd.Flags().IntVar(&limit, "limit", 0, "maximum number of rooms; 0: all")
+	cmd.Flags().StringVar(&owner, "owner", "", "only the rooms of this `PERSON`: id or e-mail address")
 	return cmd
 }
 

@@ -1,6 +1,6 @@
 import { get, post, edit, remove, path } from '../api.js';
 import { h, button, time, word } from '../dom.js';
-import { head, copy } from '../parts.js';
+import { head, copy, link as pageLink } from '../parts.js';
 import { dialog, ask, toast } from '../dialogs.js';
 import { variants } from '../choices.js';
 import { picker } from '../editor.js';
@@ -29,7 +29,8 @@ export const draw = ({ who, people, customer, name = 'a provider' }) => [
     ['Role', p => roles[p.role]],
     ['Signs in with', p => [[p.hasProvider && name, p.hasPassword && (p.hasAuthenticator ? 'password and authenticator' : 'password')].filter(Boolean).join(', or ') ||
       (p.linkEndsAt ? ['invited until ', time(p.linkEndsAt)] : word('has no password yet', 'warn'))]],
-    ['', p => h('div', { class: 'actions' },
+    ['', p => h('div', { class: 'actions many' },
+      ['member', 'receptionist'].includes(p.role) && pageLink(path('rooms', 'by', p.id), 'Rooms', { class: 'button' }),
       button('Edit', () => change(p, who)), button(p.hasPassword ? 'New password' : 'Invite again', () => link(p)),
       p.hasAuthenticator && p.id !== who.personId && button('Lost authenticator', () => lost(p)),
       p.hasProvider && p.id !== who.personId && button('Disconnect ' + name, () => disconnect(p, name)),

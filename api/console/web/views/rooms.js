@@ -19,7 +19,8 @@ let form; // the module of the form, once somebody wants it
 export const every = (id, what) => id === 'new' || what === 'edit' ? 0 : listing.searching ? 30000 : 3000;
 
 export async function load(id, what, customer) {
-  if (!id || id === 'of') return list(what);
+  if (!id || id === 'of') return list(isId(what) ? { customer: what } : { search: what });
+  if (id === 'by') return { ...await list({ owner: what }), owner: await get(path('people', what)) };
   if (id === 'new' || what === 'edit') {
     form = await import('./roomform.js');
     if (what === 'of') return form.load(undefined, customer);
@@ -31,16 +32,14 @@ export async function load(id, what, customer) {
   return { room, invitation, owner, states: await Promise.all(running.items.map(c => get(path('conferences', c.id)))), ended: ended.items.filter(c => c.endedAt) };
 }
 
-/** list takes a customer's id or a search text. */
-async function list(of) {
-  const filters = isId(of) ? { customer: of } : { search: of };
-  const [rooms, customer, running] = await Promise.all([listing.load('/rooms', filters), loadCustomer('of', of),
+async function list(filters) {
+  const [rooms, customer, running] = await Promise.all([listing.load('/rooms', filters), loadCustomer('of', filters.customer),
     get('/conferences' + query({ customer: filters.customer, newest: 'true', limit: '1000' }))]);
   return { rooms, customer, on: new Set(running.items.map(c => c.roomId)) };
 }
 
 export function draw(data, id, what) {
-  if (!id || id === 'of') return overview(data);
+  if (!id || id === 'of' || id === 'by') return overview(data);
   return id === 'new' || what === 'edit' ? form.draw(data, id !== 'new') : one(data);
 }
 
@@ -48,8 +47,8 @@ const may = () => me.role !== 'readonly';
 
 const opening = ({ schedule }) => !schedule ? 'At any time' : schedule.next[0] ? between(schedule.next[0]) : 'No upcoming conferences';
 
-const overview = ({ rooms, customer, on }) => [
-  head('Rooms', may() && [!isEmployee() && link('/spreadsheets/rooms', 'Spreadsheet', { class: 'button' }),
+const overview = ({ rooms, customer, owner, on }) => [
+  head(owner ? `Rooms of ${owner.name}` : 'Rooms', may() && !owner && [!isEmployee() && link('/spreadsheets/rooms', 'Spreadsheet', { class: 'button' }),
     link(customer ? path('rooms', 'new', 'of', customer.id) : '/rooms/new', 'New room', { class: 'button main' })]),
   customerNote(customer, 'rooms'),
   listing.draw(rooms, [
@@ -58,7 +57,8 @@ const overview = ({ rooms, customer, on }) => [
     ['Guest code', r => r.guestCode && h('span', { class: 'code' }, h('b', null, r.guestCode), copy(r.guestCode, `the guest code of ${r.name}`))],
     ['Open', r => on.has(r.id) ? word('In progress', 'on') : opening(r)],
     ['', r => h('div', { class: 'actions' }, joinButton(r))],
-  ].filter(Boolean), ['There are no rooms yet. A room is where people meet, by phone or in a browser. ', may() && 'Create one, and send its invitation.']),
+  ].filter(Boolean), owner ? 'This person owns no rooms.' :
+    ['There are no rooms yet. A room is where people meet, by phone or in a browser. ', may() && 'Create one, and send its invitation.']),
 ];
 
 const one = ({ room, invitation, owner, states, ended }) => [
