@@ -54,6 +54,9 @@ func TestBannerHasWhatItsCommandsNeed(t *testing.T) {
 		if !strings.Contains(text, "conclave rooms list"+c.flags+"\n") || (secret != "") != c.token || strings.Contains(text, "a proxy") == c.token {
 			t.Errorf("%+v: %s", c, text)
 		}
+		if c.token && !strings.Contains(text, secret+" CONCLAVE_API="+strings.TrimPrefix(c.flags, " --api ")) {
+			t.Errorf("after the export, the manual's commands do not find the node: %s", text)
+		}
 	}
 }
 
