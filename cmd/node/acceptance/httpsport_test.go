@@ -195,7 +195,9 @@ func TestBrowsersWithoutMediaAreNotCharged(t *testing.T) {
 		b.Click("main", "Join")
 		return b
 	}
-	ben := join("Ben", withoutUDP)
+	ben := join("Ben", `window.notices = '';
+		new MutationObserver(([{ target }]) => { notices += target.textContent; })
+			.observe(document.querySelector('#video-notice'), { childList: true });`+withoutUDP)
 	cleo := join("Cleo", `performance.now = () => 1;
 		window.overrule = { get iceTransportPolicy() { return connections.length ? 'all' : 'relay'; } };
 		window.received = '';
@@ -205,6 +207,7 @@ func TestBrowsersWithoutMediaAreNotCharged(t *testing.T) {
 	cleo.Holds("connections[1]?.connectionState === 'connected'")
 	ann.Type("#chat-text", "for those who pay\r")
 	ben.Shows("Your network blocks the audio.")
+	ben.Holds("!notices.includes('You can still talk')")
 	cleo.Shows("Your network blocks the audio.")
 	cleo.Holds(`received.includes('no-media-path') && !received.includes('for those who pay') && !received.includes('"slot"')`)
 	ann.Click("main", "Leave")

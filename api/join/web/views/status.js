@@ -52,6 +52,7 @@ function statusText({ self, seated, connected }) {
  */
 function videoNotice({ self, video, connected }, { camera }) {
   if (self.whispers) return t('status.whispering');
-  if (connected && camera.stream && !video?.available) return t('video.unavailable');
+  if (!connected) return ''; // the notices assume that audio works
+  if (camera.stream && !video?.available) return t('video.unavailable');
   return lookUp(`video.${video?.notice}`) ?? '';
 }
