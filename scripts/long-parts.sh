@@ -10,6 +10,7 @@ release     ^cmd/node/acceptance$           ^TestRelease
 upgrade     ^cmd/node/acceptance$           ^TestUpgrade
 sdk         ^cmd/node/acceptance$           ^TestSDK
 video       ^cmd/node/acceptance$           ^TestVideo|RecordedVideo|LipSync
+browsers    ^cmd/node/acceptance$           ^Test(ChatFiles|Domain|Film|MeetingBy|Softphone)|FromOneCommand|RelayedPages|WithoutMedia
 meetings    ^cmd/node/acceptance(/sites)?$  ^Test(Video|MeetingPage|Captions|Lobby|Firefox)
 breakout    ^cmd/node/acceptance(/sites)?$  ^Test(Breakout|Interpreter)
 timing      ^cmd/node/acceptance$           MouthToEar|GapWhen|NoisyNeighbour|Thousand|LongQueue|ManyCalls|AudioSuffers|WithOnePort|LampsUnderLoad|RegistrationStorm|CostOf

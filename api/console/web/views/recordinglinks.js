@@ -5,6 +5,7 @@ import { dialog } from '../dialogs.js';
 import { button, h, table, time } from '../dom.js';
 import { choice } from '../forms.js';
 import { day } from '../words.js';
+import { getFilm } from './film.js';
 import { showOnce } from './office/secrets.js';
 
 /** @typedef {{id: string, createdAt: string, until: string, url?: string, path?: string}} Link */
@@ -28,6 +29,7 @@ async function list(links, box) {
 export async function share(r) {
   const links = path('recordings', r.id, 'links'), existing = h('div', null);
   await list(links, existing);
+  const film = await getFilm(r);
   /** @type {Link | undefined} */
   let made;
   const create = async (/** @type {FormData} */ form) => {
@@ -35,6 +37,7 @@ export async function share(r) {
   };
   await dialog(`Share the recording of ${r.roomName}`, [
     h('p', null, 'Anyone with a link can watch and download it, without signing in.'),
+    film.state === 'unavailable' && h('p', { class: 'bad' }, `No link can be created: ${film.detail}.`),
     choice('A new link expires after', 'days', '7', lifetimes),
     existing,
   ], 'Create link', false, create);
