@@ -20,7 +20,7 @@ func (n *Node) Run(ctx context.Context, out io.Writer) error {
 	n.admit()
 	components := n.components()
 	if n.config.Seed && !n.storage.Breaker.Open() {
-		if err := showBanner(ctx, n, out, &components); err != nil {
+		if err := showBanner(ctx, n, out, &components); err != nil && ctx.Err() == nil { // a stop is no failure
 			return err
 		}
 	}

@@ -135,8 +135,9 @@ func (l *lab) account() store.Account {
 // health, of whether the database answers operators, of old entries of the audit trail, of mail,
 // of the certificate, of how much there was to do, of speakers, of events for webhooks, of database symptoms, of leases,
 // of checkpoints, of the database's failover, of a distant database, four for copies of recordings, three each for the office's state
-// and notifications, two for mailboxes, and one each for presence, queues, old transcripts, registrations, erasures and scrubbing.
-const parts = 45
+// and notifications, two for mailboxes, and one each for presence, queues, old transcripts, registrations, erasures, scrubbing,
+// films and chat files.
+const parts = 47
 
 // With one more part than is counted, tests would move the clock before a call has looked at it, and fail now and then.
 func TestPartsAreCounted(t *testing.T) {
