@@ -57,7 +57,7 @@ func (h userSettings) forwardingView(customer store.CustomerID, u store.SIPUser)
 	to := func(when dialplan.ForwardCondition) string { return h.forwarding.Destination(customer, u, when) }
 	return v1.CallForwarding{
 		Always: to(dialplan.ForwardAlways), Busy: to(dialplan.ForwardBusy), NoAnswer: to(dialplan.ForwardNoAnswer), Unregistered: to(dialplan.ForwardUnregistered),
-		DoNotDisturb: h.forwarding.DoNotDisturb(customer, u),
+		Mobile: to(dialplan.ForwardMobile), DoNotDisturb: h.forwarding.DoNotDisturb(customer, u),
 	}
 }
 
@@ -97,9 +97,12 @@ func (h userSettings) editForwarding(ctx context.Context, in *struct {
 	for _, rule := range []struct {
 		when dialplan.ForwardCondition
 		to   *string
-	}{{dialplan.ForwardAlways, b.Always}, {dialplan.ForwardBusy, b.Busy}, {dialplan.ForwardNoAnswer, b.NoAnswer}, {dialplan.ForwardUnregistered, b.Unregistered}} {
+	}{
+		{dialplan.ForwardAlways, b.Always}, {dialplan.ForwardBusy, b.Busy}, {dialplan.ForwardNoAnswer, b.NoAnswer},
+		{dialplan.ForwardUnregistered, b.Unregistered}, {dialplan.ForwardMobile, b.Mobile},
+	} {
 		if rule.to != nil {
-			if checked[rule.when], err = h.checkDestination(ctx, u, strings.TrimSpace(*rule.to)); err != nil {
+			if checked[rule.when], err = h.checkDestination(ctx, u, rule.when, strings.TrimSpace(*rule.to)); err != nil {
 				return nil, err
 			}
 		}
@@ -113,7 +116,7 @@ func (h userSettings) editForwarding(ctx context.Context, in *struct {
 }
 
 // checkDestination returns a destination in its stored form, unless the user could not dial it.
-func (h userSettings) checkDestination(ctx context.Context, u store.SIPUser, to string) (string, error) {
+func (h userSettings) checkDestination(ctx context.Context, u store.SIPUser, when dialplan.ForwardCondition, to string) (string, error) {
 	if to == "" {
 		return "", nil
 	}
@@ -123,6 +126,9 @@ func (h userSettings) checkDestination(ctx context.Context, u store.SIPUser, to 
 	target, err := h.inviter.Explain(ctx, outbound.Query{Dialled: to, User: u.Username, Forwarding: true})
 	if err != nil && outbound.StatusOf(err) != http.StatusServiceUnavailable {
 		err = problem.New(http.StatusUnprocessableEntity, "%s cannot forward calls to %q: %s", u.Username, to, refusalReason(ctx, err))
+	}
+	if err == nil && when == dialplan.ForwardMobile {
+		err = outbound.CheckMobile(target)
 	}
 	return target.Dialable(to), err
 }

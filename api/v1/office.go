@@ -50,6 +50,7 @@ type CallForwarding struct {
 	Busy         string `json:"busy" doc:"Destination when the user is busy, declines the call, or has do not disturb on"`
 	NoAnswer     string `json:"noAnswer" doc:"Destination after the office's ring time"`
 	Unregistered string `json:"unregistered" doc:"Destination when no phone is registered or can be reached"`
+	Mobile       string `json:"mobile" doc:"Outside number that rings with the phones, and accepts a call with the key 1"`
 	DoNotDisturb bool   `json:"doNotDisturb"`
 }
 
@@ -59,6 +60,7 @@ type CallForwardingEdit struct {
 	Busy         *string `json:"busy,omitempty" maxLength:"128" doc:"Empty: off" example:"102"`
 	NoAnswer     *string `json:"noAnswer,omitempty" maxLength:"128" doc:"Empty: off"`
 	Unregistered *string `json:"unregistered,omitempty" maxLength:"128" doc:"Empty: off"`
+	Mobile       *string `json:"mobile,omitempty" maxLength:"128" doc:"An outside number. Empty: off" example:"+49 171 1234567"`
 	DoNotDisturb *bool   `json:"doNotDisturb,omitempty"`
 }
 

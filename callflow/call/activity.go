@@ -13,10 +13,11 @@ import (
 // consume an event.
 type userDialog struct {
 	NopPart
-	call      *Call
-	dialog    activity.Dialog
-	withdrawn bool
-	lifted    bool // see ShowLifted
+	call        *Call
+	dialog      activity.Dialog
+	withdrawn   bool
+	lifted      bool // see ShowLifted
+	unconfirmed bool // see ShowMobile
 }
 
 // SavedActivity has the state of a userDialog that the rest of a checkpoint lacks. Its JSON is the format between nodes.
@@ -45,7 +46,7 @@ func (c *Call) ShowCallee(r *signaling.DialRequest) {
 // ShowLifted publishes the answer of a phone before its fork has accepted that, which takes seconds in a partition.
 func ShowLifted(c *Call) {
 	if u, found := Find[*userDialog](c); found {
-		u.lifted = true
+		u.lifted, u.unconfirmed = true, false
 		c.updateActivity()
 	}
 }
@@ -87,7 +88,7 @@ func (c *Call) restoreActivity(cp *Checkpoint) {
 // updateActivity publishes the answer or the hold of a SIP user's call.
 func (c *Call) updateActivity() {
 	u, found := Find[*userDialog](c)
-	if !found {
+	if !found || u.unconfirmed {
 		return
 	}
 	if d := c.Leg.Dialog(); d != nil {
@@ -117,7 +118,7 @@ func (u *userDialog) identify(id signaling.DialogID) {
 }
 
 func (u *userDialog) publish() {
-	u.dialog.Answered = u.lifted || u.call.Answered()
+	u.dialog.Answered = u.lifted || u.call.Answered() && !u.unconfirmed
 	if !u.withdrawn {
 		u.call.Node.Activity.Set(u.dialog)
 	}

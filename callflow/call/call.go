@@ -63,7 +63,10 @@ func (n *Node) NewCall(row store.Call) *Call {
 }
 
 // Switch replaces the call's application. It does not start the new one.
-func (c *Call) Switch(app App) { c.app = app }
+func (c *Call) Switch(app App) (previous App) {
+	previous, c.app = c.app, app
+	return previous
+}
 
 // Attach adds a part, which gets events before all earlier ones. Any goroutine may call it.
 func (c *Call) Attach(p Part) {

@@ -52,6 +52,8 @@ type Replication struct {
 	Holder func(netip.Addr) (node string)
 	// Bridges reports whether all nodes support membership.Bridges.
 	Bridges func() bool
+	// Mobiles does the same for membership.Mobiles.
+	Mobiles func() bool
 	// Scout returns another node that reaches a server which this one does not, or "". It may be nil.
 	Scout func(context.Context, signaling.NextHop) (node string)
 	// Timeout is how long a takeover tries to reach its endpoint. 0 means RecoveryTimeout.

@@ -73,6 +73,7 @@ func (c *Call) view() *callinfo.Call {
 	if c.Charge.Conferencing != nil {
 		v.Involved[1] = c.Charge.Conferencing.Participant.AccountID
 	}
+	v.To = cmp.Or(c.Party.MobileOf, v.To)
 	if row.Withheld && c.Outgoing() {
 		v.To = Anonymous
 	} else if row.Withheld {

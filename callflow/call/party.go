@@ -29,6 +29,8 @@ type Party struct {
 	Asserted bool
 	// User is the SIP user that the caller has authenticated as, or whose phone was called, if any.
 	User string
+	// MobileOf is the SIP user whose mobile was called, if any. The party appears under that name, but has none of the user's rights.
+	MobileOf string
 	// Login is the zero value unless the call is with that user's phone.
 	Login Login
 	// Local is set for a call that the called number's own customer has passed on inside the cluster.
@@ -70,7 +72,7 @@ func (c *Call) Outgoing() bool { return c.Row.Direction == Outbound }
 // Numbers returns the number of the remote party and that of this side, whichever has called.
 func (c *Call) Numbers() (remote, local string) {
 	if c.Outgoing() {
-		return c.Row.To, c.Row.From
+		return cmp.Or(c.Party.MobileOf, c.Row.To), c.Row.From
 	}
 	return c.Row.From, c.Row.To
 }
@@ -81,7 +83,7 @@ func (c *Call) PublicName() string {
 	switch {
 	case c.Row.Withheld:
 		return Anonymous
-	case c.Outgoing() && !c.Party.ByAddress:
+	case c.Outgoing() && !c.Party.ByAddress && c.Party.MobileOf == "":
 		return c.Node.Country.Read("+" + remote).String()
 	}
 	return remote
@@ -97,6 +99,9 @@ func (c *Call) Identity() store.CallerIdentity {
 	id.Number, _ = c.Numbers()
 	if !id.Withheld {
 		id.Number = c.CallerID(c.PublicName(), c.Payer.Customer)
+	}
+	if p.MobileOf != "" {
+		id.User, id.Customer = p.MobileOf, c.Row.CustomerID
 	}
 	if c.Outgoing() {
 		return id

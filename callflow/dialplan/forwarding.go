@@ -8,4 +8,5 @@ const (
 	ForwardBusy         ForwardCondition = "busy" // also when the call is declined, or do not disturb is on
 	ForwardNoAnswer     ForwardCondition = "no-answer"
 	ForwardUnregistered ForwardCondition = "unregistered" // also when no registered phone can be reached
+	ForwardMobile       ForwardCondition = "mobile"       // while the phones ring
 )

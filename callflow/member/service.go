@@ -1,6 +1,7 @@
 package member
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"net/netip"
@@ -137,7 +138,7 @@ var noRoom conference.Spec
 
 func (s *Service) addStay(m *Member) {
 	p := m.stay().Participant
-	origin := Origin{Call: p.CallID, Caller: p.Caller, Called: p.Called, Ingress: p.Ingress}
+	origin := Origin{Call: p.CallID, Caller: cmp.Or(m.call.Party.MobileOf, p.Caller), Called: p.Called, Ingress: p.Ingress}
 	origin.JoinedAt = p.JoinedAt.UTC().Truncate(time.Microsecond) // as the database stores it
 	s.mu.Lock()
 	defer s.mu.Unlock()

@@ -35,7 +35,8 @@ type attempt struct {
 	alerting        alerting
 	status, reports int // the last provisional response that was passed on, and their number
 	delivered       bool
-	free            func() // frees the call's place at a carrier or in Dialer.SIPCalls; may be nil
+	mobile          *confirmation // nil unless a user's mobile is called
+	free            func()        // frees the call's place at a carrier or in Dialer.SIPCalls; may be nil
 }
 
 // newAttempt returns a call that has the permit's stay, and is in the node's table.
@@ -86,6 +87,9 @@ func (d *Dialer) prepare(c *call.Call, permit *gate.Permit, in *Invitation) (*at
 	c.Export(d.node.Tracing.Tracer.Call(c.Row))
 	a := d.attach(c, in)
 	a.target = permit.Target()
+	if b := in.forked.mobile; b != nil {
+		a.confirmFirst(b)
+	}
 	return a, nil
 }
 
@@ -101,10 +105,17 @@ func (d *Dialer) attach(c *call.Call, in *Invitation) *attempt {
 func (a *attempt) Save() any {
 	in := &Invitation{By: a.in.By, InviterNumber: a.in.InviterNumber, Contact: a.in.Contact, Back: a.in.Back}
 	in.Room.CallbackOf = a.in.Room.CallbackOf
-	return Saved{in}
+	saved := Saved{Invited: in}
+	if a.mobile != nil {
+		saved.Mobile = new(a.mobile.state)
+	}
+	return saved
 }
 
 func (a *attempt) Handle(e call.Event) bool {
+	if a.mobile != nil && a.mobile.intercept(e) {
+		return true
+	}
 	switch e := e.(type) {
 	case call.Progressed:
 		a.progress(e.Status)
@@ -145,6 +156,9 @@ func (a *attempt) dial() {
 	}
 	if answered {
 		c.Begin()
+		if a.mobile != nil {
+			a.mobile.await(a.in.Over)
+		}
 		return
 	}
 	c.Abort()
@@ -256,6 +270,9 @@ func (a *attempt) ringNumber(ctx context.Context) bool {
 	routes := a.chosenRoutes()
 	if config.Carriers.AllDown(routes) && (a.reroute() || c.Charge.Stay == nil) {
 		return false
+	}
+	if a.mobile != nil {
+		a.mobile.showRinging()
 	}
 	to := trunk.Call{To: c.Row.To, From: c.Row.From, Caller: a.in.shown, Hops: a.in.hops(), MayCall: a.mayFollowCarrier}
 	tries, free := config.Carriers.Dial(ctx, c.Leg, routes, to, a.in.Waiting.ringTime())

@@ -95,15 +95,8 @@ func (d *Dialer) branchInvitation(from store.Place, r Ringing, amend func(*Rung)
 
 // dialUntilUnring does not wait.
 func (d *Dialer) dialUntilUnring(a *attempt) {
-	wanted, cancel := context.WithCancelCause(context.Background())
 	id := a.call.Row.ID
-	a.in.Over, a.in.Reason = wanted.Done(), func() signaling.Reason {
-		why, _ := errors.AsType[signaling.Cancellation](context.Cause(wanted))
-		return why.Reason
-	}
-	d.ringing.mu.Lock()
-	defer d.ringing.mu.Unlock()
-	d.ringing.cancels[id] = cancel
+	d.ringing.add(id, a.in)
 	go func() {
 		defer d.Unring(id, signaling.Reason{})
 		a.dial()

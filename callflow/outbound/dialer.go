@@ -131,7 +131,10 @@ func (d *Dialer) Restore(c *call.Call, cp *call.Checkpoint) (*Invitation, error)
 	var saved Saved
 	err := cp.Decode(&saved)
 	if err == nil && saved.Invited != nil {
-		d.attach(c, saved.Invited)
+		a := d.attach(c, saved.Invited)
+		if saved.Mobile != nil {
+			a.setMobile(*saved.Mobile)
+		}
 	}
 	return saved.Invited, err
 }

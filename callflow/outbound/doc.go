@@ -22,6 +22,7 @@
 //	redirect.go                   follows the 3xx of a phone or a SIP host
 //	remote.go, deflect.go         commands to a phone that rings: answer, and send the call elsewhere
 //	forwarding.go                 applies a user's forwarding, do not disturb and mailbox
+//	mobile.go, confirmation.go    a user's mobile as a branch of its fork; the key with which it accepts
 //	progress.go                   passes provisional responses on to the caller, from any node
 //	appstate.go                   the carrier and the credentials that a customer application chooses
 //	reroute.go                    hands a call to an edge or to another site

@@ -110,10 +110,14 @@ func (a *attempt) ringPhone(ctx context.Context) bool {
 	return true
 }
 
+func (a *attempt) waitsForFork() bool {
+	return !a.call.Leg.HungUp() && !a.call.Stopping.IsSet() && !a.call.Cancelled.IsSet()
+}
+
 // winsFork reports an answer to the call's fork, and hangs up if the call is not wanted any more.
 func (a *attempt) winsFork() bool {
 	c := a.call
-	why := a.in.forked.refusal(func() bool { return !c.Leg.HungUp() && !c.Stopping.IsSet() && !c.Cancelled.IsSet() })
+	why := a.in.forked.refusal(a.waitsForFork)
 	if why != nil {
 		c.Row.Cause = store.CauseCancelled
 		if why.Protocol == signaling.ProtocolQ850 {

@@ -3,6 +3,7 @@ package outbound
 import (
 	"cmp"
 	"context"
+	"errors"
 	"maps"
 	"slices"
 	"sync"
@@ -11,6 +12,7 @@ import (
 
 	"github.com/conclave-voice/conclave/billing"
 	"github.com/conclave-voice/conclave/callflow/call"
+	"github.com/conclave-voice/conclave/callflow/dialplan"
 	"github.com/conclave-voice/conclave/callflow/dialplan/identity"
 	"github.com/conclave-voice/conclave/callflow/outbound/gate"
 	"github.com/conclave-voice/conclave/callflow/registrar"
@@ -89,14 +91,16 @@ var answeredElsewhere = signaling.Reason{Protocol: "SIP", Cause: 200, Text: "Cal
 
 // branch is one phone of a fork, and the node that calls it.
 type branch struct {
-	phone *registrar.Binding
-	node  store.Place
+	phone  *registrar.Binding
+	node   store.Place
+	mobile *mobile // if it is set, phone has only the user
 }
 
 // fork is a set of parallel calls, of which the first answer wins.
 type fork struct {
 	nodes     map[store.CallID]store.Place
 	users     map[store.CallID]string
+	mobiles   []store.CallID
 	winner    store.CallID // guarded by forks.mu
 	reports   chan Rung    // has room for all that can come
 	stayTaken atomic.Bool
@@ -150,6 +154,18 @@ type ringingCalls struct {
 	cancels map[store.CallID]context.CancelCauseFunc
 }
 
+// add makes Unring stop the ringing of an invitation.
+func (r *ringingCalls) add(id store.CallID, in *Invitation) {
+	wanted, cancel := context.WithCancelCause(context.Background())
+	in.Over, in.Reason = wanted.Done(), func() signaling.Reason {
+		why, _ := errors.AsType[signaling.Cancellation](context.Cause(wanted))
+		return why.Reason
+	}
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.cancels[id] = cancel
+}
+
 func (r *ringingCalls) has(id store.CallID) bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -168,7 +184,7 @@ func (d *Dialer) callUser(permit *gate.Permit, in Invitation) {
 		d.fork(permit, in, d.imsBranch())
 		return
 	}
-	d.fork(permit, in, d.branchesTo(phonesOf(ctx, &d.config, user)[user.Username]))
+	d.fork(permit, in, callee{d, in, user}.withMobile(d.branchesTo(phonesOf(ctx, &d.config, user)[user.Username])))
 }
 
 // phonesOf leaves out the phones of accounts whose block would end the call.
@@ -181,7 +197,7 @@ func phonesOf(ctx context.Context, c *Config, users ...store.SIPUser) map[string
 
 func (d *Dialer) branchesTo(phones []registrar.Binding) (branches []branch) {
 	for _, phone := range phones {
-		branches = append(branches, branch{&phone, d.config.Registrar.NodeOf(phone)})
+		branches = append(branches, branch{phone: &phone, node: d.config.Registrar.NodeOf(phone)})
 	}
 	return branches
 }
@@ -191,14 +207,15 @@ func (d *Dialer) fork(permit *gate.Permit, in Invitation, branches []branch) {
 	ctx, cancel := d.node.StoreContext(context.Background())
 	defer cancel()
 	redirected, called := false, callee{d, in, permit.Target().User}
-	result := d.ringBranches(permit, in, branches, called.ringTime(ctx), func(r Rung) bool {
+	silence := called.silenceOf(branches)
+	result := d.ringBranches(permit, in, branches, called.ringTime(ctx, silence), func(r Rung) bool {
 		redirected = in.forked.claim == nil && d.followPhone(in, called.user, r)
 		return redirected
 	})
 	if !result.stayTaken {
 		d.endStay(permit, cmp.Or(result.ending.Cause, store.CauseMoved))
 	}
-	if !redirected && !result.followDeflection(d) && (result.answered || !called.divert(result.ending, len(branches) > 0)) {
+	if !redirected && !result.followDeflection(d) && (result.answered || !called.divert(result.ending, silence == dialplan.ForwardNoAnswer)) {
 		in.notifyOutcome(result.ending)
 	}
 }
@@ -237,8 +254,11 @@ func (d *Dialer) ringBranches(
 		if stay := permit.Stay(); stay != nil {
 			r.Stay = new(stay.State(d.node.Clock.Now()))
 		}
-		if i > 0 {
+		if i > 0 || b.mobile != nil { // a mobile has a stay of its own
 			r.Call = store.NewCallID()
+		}
+		if b.mobile != nil {
+			f.mobiles = append(f.mobiles, r.Call)
 		}
 		if b.phone != nil {
 			f.users[r.Call] = b.phone.User
@@ -254,7 +274,11 @@ func (d *Dialer) ringBranches(
 	if f.claim != nil {
 		waits = forStall // other agents get their turn, and such a phone claims the caller if that still waits
 	}
-	for _, r := range requests {
+	for i, r := range requests {
+		if m := branches[i].mobile; m != nil {
+			m.ring(r)
+			continue
+		}
 		whenCutOff(d, f.nodes[r.Call], in.Waiting, f.over.IsSet)
 		d.whenLost(f.nodes[r.Call], waits, f.over.IsSet, func() { d.Rung(Rung{Call: r.Call, Cause: store.CauseNodeFailure}) })
 		sent.Go(func() {
@@ -292,6 +316,7 @@ func (d *Dialer) await(f *fork, in *Invitation, ringTime time.Duration, follow f
 				d.unringAll(ringing, answeredElsewhere)
 			case limit.isReached() && r.Call != winner:
 				best = unanswered
+			case r.Call != winner && r.Cause != store.CauseProgram && slices.Contains(f.mobiles, r.Call): // only phones speak for the user
 			case in.Waiting.transferee && winner == "" && r.hasLostFork() && f.nodes[r.Call].Site == d.node.Place.Site:
 				return store.Ending{Cause: store.CauseCancelled} // no mailbox: this node has stalled, and the next focus calls the target
 			case len(r.Redirects) > 0 && winner == "":
@@ -305,7 +330,7 @@ func (d *Dialer) await(f *fork, in *Invitation, ringTime time.Duration, follow f
 				if len(ringing) == 0 {
 					return r.ending()
 				}
-			case r.Cause == store.CauseBusy, r.Cause == store.CauseNoAnswer && best.Cause != store.CauseBusy:
+			case len(f.nodes)-len(f.mobiles) == 1, r.Cause == store.CauseBusy, r.Cause == store.CauseNoAnswer && best.Cause != store.CauseBusy:
 				best = r.ending()
 			}
 		case <-over:

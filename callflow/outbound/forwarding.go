@@ -82,9 +82,18 @@ func (c callee) refuse(permit *gate.Permit) bool {
 	return true
 }
 
+// silenceOf returns the condition that applies if no branch answers. A mobile stands in for missing phones, unless the user has a
+// forwarding for that case.
+func (c callee) silenceOf(branches []branch) dialplan.ForwardCondition {
+	if len(branches) == 0 || branches[0].mobile != nil && c.destination(dialplan.ForwardUnregistered) != "" {
+		return dialplan.ForwardUnregistered
+	}
+	return dialplan.ForwardNoAnswer
+}
+
 // ringTime returns after how long an unanswered call is diverted, or 0 if it is not.
-func (c callee) ringTime(ctx context.Context) time.Duration {
-	forwards := c.destination(dialplan.ForwardNoAnswer) != ""
+func (c callee) ringTime(ctx context.Context, silence dialplan.ForwardCondition) time.Duration {
+	forwards := c.destination(silence) != ""
 	if !forwards && !(c.mayDivert() && c.callerWaits()) {
 		return 0
 	}
@@ -175,6 +184,8 @@ func (c callee) explain(ctx context.Context) (notes []string) {
 	}
 	if c.settings().DoNotDisturb(c.in.Room.CustomerID, c.user) {
 		notes = append(notes, "but do not disturb is on, which counts as busy")
+	} else if c.destination(dialplan.ForwardMobile) != "" {
+		notes = append(notes, "its mobile rings too")
 	}
 	for _, when := range []dialplan.ForwardCondition{dialplan.ForwardBusy, dialplan.ForwardNoAnswer, dialplan.ForwardUnregistered} {
 		if to := c.destination(when); to != "" {

@@ -89,7 +89,7 @@ func (g groupCall) turns() (turns [][]branch, ringTime time.Duration) {
 	}
 	registered := phonesOf(ctx, &d.config, members...)
 	for _, u := range members {
-		switch phones := d.branchesTo(registered[u.Username]); {
+		switch phones := (callee{d, g.in, u}).withMobile(d.branchesTo(registered[u.Username])); {
 		case len(phones) == 0:
 		case g.group.Strategy == store.RingAll && len(turns) > 0:
 			turns[0] = append(turns[0], phones...)

@@ -120,7 +120,8 @@ type forkedCall struct {
 	refusal func(waits func() bool) *signaling.Reason
 	// takeStay moves the stay of a fork to the call that has been answered. It may be nil, or return nil.
 	takeStay func(ctx context.Context, by store.Participant, at time.Time) *billing.Stay
-	branch   *Branch         // for a pickup; nil unless a phone is called
+	branch   *Branch         // for a pickup; nil unless a phone or a mobile is called
+	mobile   *Branch         // nil unless a user's mobile is called
 	claim    func() bool     // of the invitation that begins the fork; see Invitation.ClaimBy
 	waiting  store.CallID    // likewise
 	agents   []store.SIPUser // likewise; see Invitation.OfferTo
@@ -179,6 +180,9 @@ func (in *Invitation) cancelReason() signaling.Reason {
 }
 
 func (in *Invitation) newCallID() store.CallID {
+	if b := in.forked.mobile; b != nil {
+		return b.Ringing.Call
+	}
 	if in.App != nil && in.id == "" { // a redirected call has had that id already
 		return in.App.Known
 	}
@@ -195,7 +199,8 @@ func (in *Invitation) hops() int {
 
 // Saved is an outbound call's share of its checkpoint. Its JSON is the format between nodes.
 type Saved struct {
-	Invited *Invitation `json:"Invited,omitempty"`
+	Invited *Invitation  `json:"Invited,omitempty"`
+	Mobile  *SavedMobile `json:"Mobile,omitempty"`
 }
 
 // Greeter is an application that takes outbound calls.

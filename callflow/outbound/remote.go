@@ -45,7 +45,8 @@ func (a *attempt) Describe(v *callinfo.Call) {
 		v.Invited = a.in.Room.ID
 	}
 	if b := a.in.forked.branch; b != nil && v.Status == callinfo.Ringing {
-		v.User, v.Remote, v.RemoteName = b.Ringing.Phone.User, cmp.Or(a.in.shown.Number, call.Anonymous), a.in.shown.Name
+		shown := cmp.Or(b.Ringing.Shown, &a.in.shown)
+		v.User, v.Remote, v.RemoteName = b.Ringing.Phone.User, cmp.Or(shown.Number, call.Anonymous), shown.Name
 		v.Answerable = a.alerting.talk.Load() != nil
 	}
 }

@@ -51,6 +51,7 @@ type Reroute struct {
 	Parallel      bool                     `json:"Parallel,omitempty"`
 	RingTime      time.Duration            `json:"RingTime,omitzero"`  // as in Ringing
 	Transfer      bool                     `json:"Transfer,omitempty"` // likewise
+	Mobile        *Branch                  `json:"Mobile,omitempty"`   // if the callee is a user's mobile
 }
 
 // ErrUnsure means that the other node has not answered, and may make the call anyway.
@@ -145,7 +146,7 @@ func (a *attempt) rerouteTo(node store.Place, why string) bool {
 		Call: c.Row, Steps: c.Steps(), Room: in.Room, Role: in.Role, By: in.By, Back: in.Back, App: in.App, Shown: &in.shown,
 		Inviter: spokenname.Encode(in.Inviter), InviterNumber: in.InviterNumber,
 		Stay: c.Charge.Stay.State(now), Tried: in.passed.sites, Asked: in.OnOutcome != nil, Joins: true, Parallel: in.Parallel,
-		RingTime: in.Waiting.RingTime, Transfer: in.Waiting.transferee,
+		RingTime: in.Waiting.RingTime, Transfer: in.Waiting.transferee, Mobile: in.forked.mobile,
 	}
 	r.Room.Forward.Hops = in.hops()
 	if r.Asked {
@@ -187,7 +188,7 @@ func (d *Dialer) Reroute(ctx context.Context, from store.Place, r Reroute) error
 	in := &Invitation{
 		Room: r.Room, Role: r.Role, By: r.By, Inviter: spokenname.Decode(r.Inviter), InviterNumber: r.InviterNumber, Parallel: r.Parallel,
 		Back: r.Back, App: r.App, passed: history{sites: r.Tried}, Waiting: waitingAt(d, from, r.Call.ID, r.RingTime),
-		shown: identity.Presentation{Number: r.Call.From, Asserted: r.Call.From},
+		shown: identity.Presentation{Number: r.Call.From, Asserted: r.Call.From}, forked: forkedCall{mobile: r.Mobile},
 	}
 	if r.Shown != nil {
 		in.shown = *r.Shown

@@ -12,5 +12,6 @@
 //	step.go      the verbs, and episodes as text
 //	state.go     legs, calls and bills
 //	rules.go     the effect of each verb
+//	mobile.go    a user's mobile
 //	expect.go    audio and lamps in a state
 package model

@@ -15,6 +15,8 @@ type Endpoint struct {
 	Via      string `json:"via,omitempty"`      // the kind of its network; empty: open UDP
 	// Mailbox sends a user's unanswered calls to voice mail.
 	Mailbox bool `json:"mailbox,omitempty"`
+	// Mobile is the outside party that rings with a user's phone, if any.
+	Mobile string `json:"mobile,omitempty"`
 
 	LateOffer    bool  `json:"lateOffer,omitempty"`
 	PCMA         bool  `json:"pcma,omitempty"`
@@ -35,7 +37,7 @@ func (e Endpoint) TakesCalls() bool { return e.IsUser() || e.Via == "" && !e.Bul
 func (e Endpoint) isColleague(other Endpoint) bool { return e.IsUser() && e.Customer == other.Customer }
 
 // EndpointExample has all that can be said of an endpoint.
-const EndpointExample = "acme at a-1 via nat, mailbox, late offer, pcma, session timer, events 96"
+const EndpointExample = "acme at a-1 via nat, mailbox, late offer, pcma, session timer, mobile out1, events 96"
 
 const outside = "outside"
 
@@ -52,6 +54,9 @@ func (e Endpoint) String() string {
 		if *t.is {
 			text += ", " + t.name
 		}
+	}
+	if e.Mobile != "" {
+		text += ", mobile " + e.Mobile
 	}
 	if e.EventType != 0 {
 		text += fmt.Sprint(", events ", e.EventType)
@@ -99,6 +104,10 @@ func (e *Endpoint) readTrait(phrase string) bool {
 			*t.is = true
 			return true
 		}
+	}
+	if name, is := strings.CutPrefix(phrase, "mobile "); is {
+		e.Mobile = name
+		return e.IsUser()
 	}
 	number, is := strings.CutPrefix(phrase, "events ")
 	n, err := strconv.ParseUint(number, 10, 7)

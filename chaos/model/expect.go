@@ -77,7 +77,7 @@ const (
 // BusyLamp returns the lamp of a user's calls.
 func (s State) BusyLamp(user string) Light {
 	light := Dark
-	for _, i := range s.legsOf(user) {
+	for _, i := range s.find(func(l Leg) bool { return l.Party == user || l.mobileOf == user }) {
 		own := Blinking
 		if s.Legs[i].Phase.Answered() {
 			own = Lit

@@ -11,6 +11,7 @@ type rule struct {
 var rules = map[Verb]rule{
 	Dials:     {(*State).dials, "a free user, or an outside party without a via; during a held call, a colleague or an outside one"},
 	Answers:   {(*State).answers, "a phone that rings"},
+	Accepts:   {(*State).accepts, "a mobile that has answered"},
 	Declines:  {(*State).declines, "a phone without a mailbox that rings for a plain call or a transfer"},
 	Cancels:   {(*State).cancels, "a call that it has dialled, and that still rings"},
 	LetsRing:  {(*State).letsRing, "a phone with an empty mailbox that rings for a plain call or a transfer"},
@@ -57,6 +58,7 @@ func (s *State) dials(x, y Endpoint) bool {
 // ring calls y for a call, at the price of a call from x.
 func (s *State) ring(call int, x, y Endpoint) {
 	s.Act.Rings = s.addLeg(y.Name, Ringing, call)
+	s.ringMobile(y)
 	switch {
 	case !y.IsUser():
 		s.bill(call, x, Outgoing)
@@ -78,16 +80,21 @@ func (s *State) ringing(e Endpoint) (call int, is bool) {
 
 func (s *State) answers(y, _ Endpoint) bool {
 	c, rings := s.ringing(y)
-	if rings {
-		s.Legs[s.Act.Leg].Phase = Up
+	if !rings {
+		return false
+	}
+	s.Legs[s.Act.Leg].Phase = Up
+	if s.calls[c].at == confirmation {
+		s.answer(c, confirmation, s.calls[c].owner)
+	} else {
 		s.answer(c, nobody, "")
 	}
-	return rings
+	return true
 }
 
 func (s *State) declines(y, _ Endpoint) bool {
 	c, rings := s.ringing(y)
-	if !rings || y.Mailbox || s.calls[c].at != nobody {
+	if !rings || y.Mailbox || y.Mobile != "" || s.calls[c].at != nobody {
 		return false
 	}
 	if transferor := s.find(func(l Leg) bool { return l.Call == c && l.leaving }); len(transferor) > 0 {
@@ -240,6 +247,7 @@ func (s *State) presses(x, _ Endpoint) bool {
 		return false
 	}
 	s.calls[c].at, s.Act.Leg, s.Act.Rings = menuRings, leg, s.addLeg(owner.Name, Ringing, c)
+	s.ringMobile(owner)
 	return true
 }
 

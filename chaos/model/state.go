@@ -32,6 +32,7 @@ type Leg struct {
 
 	leaving  bool // it has transferred the other party, and ends when the target answers
 	breakout bool
+	mobileOf string // the user for whom it has accepted the call
 }
 
 // service is the part of the system at the far end of a call with one party.
@@ -44,6 +45,7 @@ const (
 	menuRings
 	mailbox
 	playback
+	confirmation
 	slot
 	room
 	unknown
@@ -122,6 +124,7 @@ func (s State) Apply(step Step) (State, error) {
 	case !r.apply(&next, actor, target):
 		return s, impossible{step, r.needs}
 	}
+	next.releaseMobiles()
 	next.steps++
 	return next, nil
 }
@@ -155,13 +158,14 @@ func (s State) Idle() bool { return len(s.find(func(Leg) bool { return true })) 
 
 // Rings reports whether a leg of a call waits for an answer.
 func (s State) Rings(call int) bool {
-	return s.calls[call].at == menuRings || slices.ContainsFunc(s.legsIn(call), func(i int) bool { return !s.Legs[i].Phase.Answered() })
+	return s.calls[call].at == menuRings || s.calls[call].at == confirmation ||
+		slices.ContainsFunc(s.legsIn(call), func(i int) bool { return !s.Legs[i].Phase.Answered() })
 }
 
 // Prompts reports whether a menu or a mailbox waits for a caller, and so will hang up after a while.
 func (s State) Prompts() bool {
 	return slices.ContainsFunc(s.Legs, func(l Leg) bool {
-		return l.Phase != Ended && slices.Contains([]service{menu, mailbox, playback}, s.calls[l.Call].at)
+		return l.Phase != Ended && slices.Contains([]service{menu, mailbox, playback, confirmation}, s.calls[l.Call].at)
 	})
 }
 

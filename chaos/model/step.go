@@ -14,6 +14,7 @@ type Verb string
 const (
 	Dials     Verb = "dials"
 	Answers   Verb = "answers"
+	Accepts   Verb = "accepts" // by its key, at a mobile that has answered
 	Declines  Verb = "declines"
 	Cancels   Verb = "cancels"
 	LetsRing  Verb = "lets it ring" // until the mailbox answers
@@ -47,7 +48,7 @@ const (
 )
 
 // Verbs are those that a scenario may have.
-var Verbs = []Verb{Dials, Answers, Declines, Cancels, LetsRing, Holds, Resumes, Transfers, Connects, Parks, Retrieves, PicksUp, Queues,
+var Verbs = []Verb{Dials, Answers, Accepts, Declines, Cancels, LetsRing, Holds, Resumes, Transfers, Connects, Parks, Retrieves, PicksUp, Queues,
 	CallsMenu, Presses, Joins, Listens, HangsUp, Blocks, Unblocks, Renames, Moves, Recalls}
 
 // HasTarget reports whether a party follows the verb.

@@ -46,7 +46,9 @@ func WriteOut(s scenario.Scenario, seed uint64) scenario.Users {
 	if u.Random > 0 {
 		random := rand.New(rand.NewPCG(seed, 1))
 		u.Endpoints = randomEndpoints(s, random)
-		u.Episodes, u.Random = randomEpisodes(u.Endpoints, s.Lasts, random), 0
+		withMobile, others := addMobile(u.Endpoints, s.Lasts, random)
+		u.Episodes, u.Random = append(randomEpisodes(others, s.Lasts, random), withMobile...), 0
+		slices.SortStableFunc(u.Episodes, func(a, b model.Episode) int { return cmp.Compare(a.At, b.At) })
 	}
 	return u
 }

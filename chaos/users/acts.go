@@ -65,7 +65,7 @@ func (e *episode) act(ctx context.Context, step model.Step, next model.State) er
 	case model.Connects:
 		other, _ := e.legs[act.Other].get()
 		e.request(func(ctx context.Context) error { return c.TransferTo(ctx, other) })
-	case model.Presses:
+	case model.Presses, model.Accepts:
 		return e.press(act.Leg, "1")
 	case model.HangsUp:
 		e.clear(c)

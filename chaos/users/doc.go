@@ -7,6 +7,7 @@
 //	player.go     the timetable, and the endpoints that are in use
 //	directory.go  names and numbers
 //	provision.go  customers, accounts and services
+//	mobile.go     the users' mobiles
 //	phone.go      an endpoint, its registration and its lamps
 //	episode.go    one episode: its pauses, its steps and its end
 //	acts.go       the SIP requests and keys of each verb

@@ -75,7 +75,7 @@ func (p *Player) provision(ctx context.Context) error {
 			return err
 		}
 	}
-	return nil
+	return s.setMobiles(ctx)
 }
 
 func inParallel[T any](all []T, do func(T) error) error {
@@ -123,7 +123,9 @@ func (s setup) targets(verbs ...model.Verb) []model.Endpoint {
 }
 
 func (s setup) carriers() []model.Endpoint {
-	return slices.DeleteFunc(s.targets(model.Dials, model.Transfers), model.Endpoint.IsUser)
+	mobiles := s.mobiles()
+	called := s.targets(model.Dials, model.Transfers)
+	return append(slices.DeleteFunc(called, func(e model.Endpoint) bool { return e.IsUser() || slices.Contains(mobiles, e) }), mobiles...)
 }
 
 func (s setup) allUsers() []model.Endpoint {

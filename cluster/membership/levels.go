@@ -56,6 +56,9 @@ const RoomSubscriptions Feature = "failover of subscriptions to rooms"
 // Bridges pass media and its negotiation from one leg of a two-party call to the other.
 const Bridges Feature = "media relayed between two parties"
 
+// Mobiles ring with their users' phones. An older node would connect one without its key, and show its number.
+const Mobiles Feature = "mobiles of users"
+
 // ChatFiles are messages of a chat that stand for files, which nodes copy from one another.
 const ChatFiles Feature = "files in the chat"
 
@@ -74,7 +77,7 @@ const Erasures Feature = "erasure of personal data"
 // featureLevels has the gossip level that introduced each feature. To add one, raise gossip.Level once for the release, declare the
 // Feature here, and call Supports before using it. Delete it when MinLevel reaches its level.
 var featureLevels = map[Feature]uint64{
-	Employees: 13,
+	Employees: 13, Mobiles: 13,
 	Coherence: 13, TentativeFailover: 13, ServiceAddresses: 13, FraudLimits: 13, CommandBatches: 13, JournalCopies: 13, StandbySites: 13,
 	SharedQueues: 13, RoomSubscriptions: 13, Bridges: 13, ChatFiles: 13, CompressedLog: 13, RollCall: 13, Erasures: 13, HandsAndStatus: 13,
 	RecordingLinks: 13,

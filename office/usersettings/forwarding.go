@@ -55,7 +55,9 @@ func (s *Forwarding) Edit(customer store.CustomerID, user store.SIPUser, destina
 	var batch officestate.Batch
 	for c, to := range destinations {
 		r := ForwardRule{To: to, On: true}
-		if to == "" {
+		if to == "" && c == dialplan.ForwardMobile { // no code turns it on again
+			r = ForwardRule{}
+		} else if to == "" {
 			r = ForwardRule{To: s.Rule(customer, user, c).To}
 		} else if err := store.ValidateDestination("destination of the forwarding", to); err != nil {
 			return err

@@ -13,9 +13,9 @@ import (
 )
 
 func userForwarding(c *connection) *cobra.Command {
-	var always, busy, noAnswer, unregistered string
+	var always, busy, noAnswer, unregistered, mobile string
 	var doNotDisturb bool
-	cmd := &cobra.Command{Use: "forwarding USERNAME", Short: "Show or change a SIP user's call forwarding and do not disturb",
+	cmd := &cobra.Command{Use: "forwarding USERNAME", Short: "Show or change a SIP user's call forwarding, mobile and do not disturb",
 		Args: cobra.ExactArgs(1),
 		Long: "Changes only the settings whose flags are given. A destination is a number, an extension, a user or a group.\n" +
 			"An empty one turns its forwarding off.",
@@ -25,6 +25,7 @@ func userForwarding(c *connection) *cobra.Command {
 			edit := v1.CallForwardingEdit{
 				Always: given(t, "always", &always), Busy: given(t, "busy", &busy), NoAnswer: given(t, "no-answer", &noAnswer),
 				Unregistered: given(t, "unregistered", &unregistered), DoNotDisturb: given(t, "do-not-disturb", &doNotDisturb),
+				Mobile: given(t, "mobile", &mobile),
 			}
 			v, err := showOrEdit[v1.CallForwarding](t, client.Path("sip-users", t.args[0], "forwarding"), edit, edit != v1.CallForwardingEdit{})
 			if err != nil {
@@ -35,8 +36,8 @@ func userForwarding(c *connection) *cobra.Command {
 			}
 			to := func(destination string) string { return cmp.Or(plain(destination), "-") }
 			w := tabwriter.NewWriter(t.w, 0, 8, 2, ' ', 0)
-			fmt.Fprintf(w, "always\t%s\nbusy\t%s\nno answer\t%s\nunregistered\t%s\ndo not disturb\t%s\n",
-				to(v.Always), to(v.Busy), to(v.NoAnswer), to(v.Unregistered), onOrOff(v.DoNotDisturb))
+			fmt.Fprintf(w, "always\t%s\nbusy\t%s\nno answer\t%s\nunregistered\t%s\nmobile\t%s\ndo not disturb\t%s\n",
+				to(v.Always), to(v.Busy), to(v.NoAnswer), to(v.Unregistered), to(v.Mobile), onOrOff(v.DoNotDisturb))
 			return w.Flush()
 		})}
 	f := cmd.Flags()
@@ -44,6 +45,7 @@ func userForwarding(c *connection) *cobra.Command {
 	f.StringVar(&busy, "busy", "", "`DESTINATION` when the user is busy, declines the call, or has do not disturb on")
 	f.StringVar(&noAnswer, "no-answer", "", "`DESTINATION` after the office's ring time")
 	f.StringVar(&unregistered, "unregistered", "", "`DESTINATION` when no phone is registered or can be reached")
+	f.StringVar(&mobile, "mobile", "", "outside `NUMBER` that rings with the phones, and accepts a call with the key 1")
 	f.BoolVar(&doNotDisturb, "do-not-disturb", false, "keep the user's phones from ringing; =false turns it off")
 	return cmd
 }

@@ -20,7 +20,7 @@ import (
 func (c *Cluster) Replication() call.Replication {
 	return call.Replication{
 		Custody: c.custody, Holder: c.holder, Leaderless: func() bool { return c.Raft().Leader == "" },
-		Bridges: c.supports(membership.Bridges),
+		Bridges: c.supports(membership.Bridges), Mobiles: c.supports(membership.Mobiles),
 		Began: func(node store.Place, run int64) (time.Time, bool) {
 			return c.gossip.Began(node.Site, node.Node, uint64(run))
 		},

@@ -9,6 +9,7 @@ import { dialog, toast } from '../dialogs.js';
 
 export const conditions = [
   ['always', 'All calls'], ['busy', 'When busy or declined'], ['noAnswer', 'When not answered'], ['unregistered', 'When no phone is online'],
+  ['mobile', 'Mobile that rings too'],
 ];
 
 /** @param {string} username */

@@ -48,7 +48,7 @@ const registration = user => user.phones?.length ? word('Online', 'on') : word('
 
 /** @param {User} user */
 function forwardedTo({ forwarding: f }) {
-  return f && [...new Set([f.always, f.busy, f.noAnswer, f.unregistered].filter(Boolean))].join(', ');
+  return f && [...new Set([f.always, f.busy, f.noAnswer, f.unregistered, f.mobile].filter(Boolean))].join(', ');
 }
 
 /** @type {import('../listing.js').Column<User>[]} */

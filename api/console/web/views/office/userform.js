@@ -21,7 +21,7 @@ import { showPhoneSettings } from './secrets.js';
  * @property {string} [pickupGroup]
  * @property {'on' | 'off'} [voiceMail]
  * @property {string} [email]
- * @property {Record<'always' | 'busy' | 'noAnswer' | 'unregistered', string>} [forwarding]
+ * @property {Record<'always' | 'busy' | 'noAnswer' | 'unregistered' | 'mobile', string>} [forwarding]
  * @property {Phone[]} [phones]
  */
 

@@ -7,7 +7,7 @@ import { head, panel } from '../../parts.js';
 import { ownPath } from './user.js';
 
 /** @typedef {'always' | 'busy' | 'noAnswer' | 'unregistered'} Condition */
-/** @typedef {Partial<Record<Condition, string>> & {doNotDisturb?: boolean}} Forwarding */
+/** @typedef {Partial<Record<Condition, string>> & {mobile?: string, doNotDisturb?: boolean}} Forwarding */
 
 /** @type {[Condition, string][]} */
 const conditions = [
@@ -45,6 +45,17 @@ function drawRule(settings, [name, label]) {
 }
 
 /** @param {Forwarding} settings */
+function drawMobile(settings) {
+  const { mobile } = settings, label = 'Ring my mobile too', verb = mobile ? 'Change' : 'Set up';
+  const says = 'Answer, and press 1 to accept the call. Callers do not see this number. Each answer is charged as an outside call.';
+  const change = () => editObject(label, [text('Mobile number', 'mobile', { required: true, maxlength: 128, says })], settings, save);
+  const state = settings.always || settings.doNotDisturb ? ', once your phones ring again' : '. Press 1 to accept a call.';
+  return row('mobile', label, mobile ? [word(mobile, 'good'), state] : 'Off',
+    button(verb, change, { 'aria-label': `${verb}: ${label}` }),
+    Boolean(mobile) && button('Turn off', () => save({ mobile: '' }), { 'aria-label': `Turn off: ${label}` }));
+}
+
+/** @param {Forwarding} settings */
 export function draw(settings) {
   const on = Boolean(settings.doNotDisturb);
   return [
@@ -52,6 +63,7 @@ export function draw(settings) {
     panel('Do not disturb', h('ul', { class: 'rows' }, row('do-not-disturb', on ? word('On', 'warn') : 'Off',
       on ? 'Your phones do not ring, and you count as busy.' : 'Calls ring your phones.',
       button(on ? 'Turn off' : 'Turn on', () => save({ doNotDisturb: !on }))))),
+    panel('Mobile', h('ul', { class: 'rows' }, drawMobile(settings))),
     panel('Forward calls', h('ul', { class: 'rows' }, conditions.map(condition => drawRule(settings, condition)))),
   ];
 }
