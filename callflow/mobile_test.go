@@ -182,3 +182,25 @@ func TestMobileRingsForTwoCallersAtMost(t *testing.T) {
 	}
 	f.nothingLeft()
 }
+
+func TestMobileAndDeskAnswerAtOnce(t *testing.T) {
+	testenv.Long(t)
+	t.Parallel()
+	f := newFirm(t)
+	ann, desk, mobile := f.line("ann"), f.registered("bob"), f.mobileOf("bob")
+	answered := ann.dial("bob")
+	desk.awaitRing()
+	mobile.isAsked()
+	// The desk has won, but the mobile's key is handled before its release.
+	c := f.findCall("a", func(c *call.Call) bool { return c.Party.MobileOf != "" })
+	f.must(c.InTurn(func() error {
+		close(desk.lifted)
+		err := <-answered
+		c.Emit(call.DTMF{Digit: '1'})
+		return err
+	}))
+	mobile.awaitBye()
+	ann.talksTo(desk)
+	ann.hangsUpOn(desk)
+	f.bobPaidOnce()
+}
