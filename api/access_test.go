@@ -106,6 +106,7 @@ func bodies(d tenantData) map[string]string {
 		"edit-branding":         `{"name":"Nord Telecom"}`,
 		"upload-logo":           logoFile(40, 40),
 		"upload-customer-logo":  logoFile(40, 40),
+		"put-mailbox-listeners": `{"listeners":[]}`,
 		"put-mailbox-pin":       `{"pin":"4711"}`,
 		"edit-voice-message":    `{"heard":true}`,
 		"add-person":            fmt.Sprintf(`{"email":"bob@example.com","role":"customer","customerId":%q}`, d.customer.ID),

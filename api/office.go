@@ -13,6 +13,7 @@ import (
 	"github.com/conclave-voice/conclave/api/auth"
 	"github.com/conclave-voice/conclave/api/internal/problem"
 	"github.com/conclave-voice/conclave/api/v1"
+	"github.com/conclave-voice/conclave/cluster/membership"
 	"github.com/conclave-voice/conclave/store"
 	"github.com/conclave-voice/conclave/store/telephone"
 )
@@ -21,10 +22,11 @@ import (
 type offices struct {
 	store   store.Offices
 	country telephone.Country
+	cluster Cluster
 }
 
 func registerOffices(s *server) {
-	h := offices{store: s.Store, country: s.Country}
+	h := offices{store: s.Store, country: s.Country, cluster: s.Cluster}
 	customer := finder(s.Store, lookUpCustomer)
 	register(s, endpoint{method: http.MethodGet, path: "/customers/{customer}/office", id: "get-office", tag: "Office",
 		summary: "Show a customer's office settings", access: auth.Reader, errors: []int{http.StatusNotFound}}, withFound(customer, h.get))
@@ -50,6 +52,7 @@ func officeView(customerName string, o store.Office) v1.Office {
 		CustomerID: string(o.CustomerID), CustomerName: customerName, VoiceMail: o.VoiceMail, SpeedDials: map[string]string{},
 		RingSeconds: int(cmp.Or(o.RingTime, store.DefaultRingTime).Seconds()),
 		ParkSeconds: int(cmp.Or(o.ParkTime, store.DefaultParkTime).Seconds()),
+		Intercom:    o.Intercom,
 	}
 	maps.Copy(v.SpeedDials, o.SpeedDials)
 	for _, c := range store.FeatureCodes {
@@ -90,8 +93,12 @@ func (h offices) edit(ctx context.Context, c store.Customer, in *struct {
 }) (*reply[v1.Office], error) {
 	setAuditObject(ctx, store.Object{Kind: "office", ID: string(c.ID), Name: c.Name}, c.ID)
 	b := in.Body
+	if err := h.checkSupported(b); err != nil {
+		return nil, err
+	}
 	o, err := h.store.EditOffice(ctx, c.ID, func(o *store.Office) error {
 		set(&o.VoiceMail, b.VoiceMail)
+		set(&o.Intercom, b.Intercom)
 		setSeconds(&o.RingTime, b.RingSeconds)
 		setSeconds(&o.ParkTime, b.ParkSeconds)
 		setSpeedDials(o, b.SpeedDials)
@@ -101,6 +108,18 @@ func (h offices) edit(ctx context.Context, c store.Customer, in *struct {
 		return nil, err
 	}
 	return &reply[v1.Office]{officeView(c.Name, o)}, nil
+}
+
+// checkSupported refuses settings that a node of an earlier release could not keep.
+func (h offices) checkSupported(b v1.OfficeEdit) error {
+	recent := b.Intercom != nil && *b.Intercom
+	for name, code := range b.Codes {
+		recent = recent || store.Feature(name).IsRecent() && code != v1.CodeDefault
+	}
+	if err := h.cluster.Supports(membership.PhoneKeys); err != nil && recent {
+		return problem.New(http.StatusConflict, "%s", err)
+	}
+	return nil
 }
 
 func setSpeedDials(o *store.Office, changes map[string]string) {

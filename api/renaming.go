@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 
+	"github.com/conclave-voice/conclave/office/mailbox"
 	"github.com/conclave-voice/conclave/office/usersettings"
 	"github.com/conclave-voice/conclave/replication/officestate"
 	"github.com/conclave-voice/conclave/store"
@@ -29,8 +30,9 @@ func noteRenamed(ctx context.Context, d *draft, before, after store.SIPUser) {
 	}
 }
 
-// follow rewrites the colleagues' forwardings and speed dials.
+// follow rewrites the colleagues' forwardings, speed dials and shared mailboxes.
 func (r renaming) follow(state *officestate.State) error {
 	return errors.Join(usersettings.NewForwarding(state).FollowUser(r.customer, r.old, r.name),
+		mailbox.NewListeners(state).FollowUser(r.customer, r.old, r.name),
 		usersettings.NewSpeedDials(state).FollowUser(r.customer, r.old, r.name))
 }

@@ -82,6 +82,8 @@ type importRequest struct {
 	Sheet    string `query:"sheet" maxLength:"255" doc:"Name of the worksheet. Default: the first that has the columns"`
 	Encoding string `query:"encoding" maxLength:"64" doc:"Character encoding of a CSV file that is not Unicode" example:"windows-1252"`
 	Days     string `query:"days" enum:"day-first,month-first" doc:"Order in dates such as 03/04/2027. Default: inferred"`
+	Account  string `query:"account" maxLength:"255" doc:"Only SIP users: the account of lines that name none, as those of FreePBX and 3CX"`
+	Prefix   string `query:"prefix" maxLength:"64" doc:"Only SIP users: text before each user name"`
 }
 
 func (h sheetResource) importSheet(importer sheets.Importer) func(context.Context, *importRequest) (*reply[v1.Import], error) {
@@ -93,7 +95,9 @@ func (h sheetResource) importSheet(importer sheets.Importer) func(context.Contex
 		if in.DryRun {
 			skipAudit(ctx)
 		}
-		report, err := importer.Import(ctx, tables, spreadsheet.DayOrder(in.Days), in.DryRun)
+		own := importer
+		own.Users = sheets.UserOptions{Account: in.Account, Prefix: in.Prefix}
+		report, err := own.Import(ctx, tables, spreadsheet.DayOrder(in.Days), in.DryRun)
 		return &reply[v1.Import]{report}, err
 	}
 }

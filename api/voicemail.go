@@ -61,6 +61,7 @@ func registerMailboxes(s *server) {
 		errors: slices.Concat(writing, []int{http.StatusRequestTimeout})}, h.addGreeting)
 	register(s, endpoint{method: http.MethodDelete, path: box + "/greeting", id: "remove-greeting", tag: tag,
 		summary: "Remove a mailbox's own greeting", access: auth.Manager, asks: true, errors: writing}, h.removeGreeting)
+	registerSharedMailboxes(s, h)
 }
 
 // InVoiceMessage is a message in a path.

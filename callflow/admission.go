@@ -10,6 +10,7 @@ import (
 	"github.com/conclave-voice/conclave/callflow/browser"
 	"github.com/conclave-voice/conclave/callflow/call"
 	"github.com/conclave-voice/conclave/callflow/dialplan"
+	"github.com/conclave-voice/conclave/callflow/dialplan/identity"
 	"github.com/conclave-voice/conclave/callflow/ims"
 	"github.com/conclave-voice/conclave/callflow/outbound"
 	"github.com/conclave-voice/conclave/callflow/transfer"
@@ -169,6 +170,11 @@ func (e *Engine) resolve(ctx context.Context, c *call.Call, in *signaling.Invite
 	}
 	e.Dialer.NoteDialled(r, target)
 	c.Party.Customer = r.Customer
+	if target.Prefix.Hides {
+		c.Row.Withheld, c.Row.To = true, target.Name
+	} else if target.Kind == dialplan.SIPUser && identity.AsksForIntercom(in.Header) {
+		target.Prefix.Intercom = true
+	}
 	if target.IsBridged() {
 		return nil, e.connect(ctx, c, r, target)
 	}
@@ -253,7 +259,7 @@ func (e *Engine) connect(ctx context.Context, c *call.Call, r dialplan.Request, 
 	target.Dialled = true
 	if !target.IsNumber() { // the callee's account pays, as for any call to its phones
 		payer := cmp.Or(target.User.AccountID, target.Group.AccountID)
-		forwarding = store.Forwarding{AccountID: payer, Contact: e.Directory.AddressOf(target.AddressName())}
+		forwarding = store.Forwarding{AccountID: payer, Contact: e.Directory.AddressOf(target.AddressName()), Intercom: target.Prefix.Intercom}
 	}
 	c.Target = dialplan.Handler{Number: target.Name, Application: store.ApplicationForward, Forwarding: forwarding}
 	return e.Dialer.Gate.Check(ctx, account, target)

@@ -86,7 +86,7 @@ func TestGroupPickupTakesTheLongestRingingCall(t *testing.T) {
 	first, second, bob, cat := f.line(""), f.line(""), f.line("bob"), f.line("cat")
 	firstAnswered, secondAnswered := first.rings(bob), second.rings(cat)
 	f.line("ann").isRefused(403, "*8")
-	for user, group := range map[string]string{"ann": "sales", "bob": "sales", "cat": "sales", "dan": "support"} {
+	for user, group := range map[string]string{"ann": "sales", "bob": "Sales", "cat": "sales", "dan": "support"} {
 		f.changeUser(user, func(u *store.SIPUser) { u.PickupGroup = group })
 	}
 	f.line("dan").isRefused(404, "*8")

@@ -248,6 +248,8 @@ func TestForwardingCodes(t *testing.T) {
 	dial(o.bob, "*90cat", "busy to cat")
 	dial(o.bob, "*73", "always off")
 	dial(o.bob, "*78", "do not disturb on")
+	o.must(o.settings().SetDoNotDisturb(customer, o.user("cat"), true))
+	dial(o.cat, "*78", "do not disturb off")
 	dial(o.cat, "*92"+personNumber, "may not call outside numbers")
 	dial(o.cat, "*92cat", "to itself")
 	s, bob := o.settings(), o.user("bob")

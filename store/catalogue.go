@@ -119,6 +119,8 @@ type Forwarding struct {
 	Hops int `json:"Hops,omitzero"`
 	// Caller is the identity of the call being forwarded, or nil; not stored.
 	Caller *CallerIdentity `json:"Caller,omitzero"`
+	// Intercom is set if that caller has asked the phones of Contact to answer by themselves; not stored.
+	Intercom bool `json:"Intercom,omitzero"`
 	// AudioCodec lists that caller's codecs, as offeranswer.Codecs; not stored.
 	AudioCodec string `json:"AudioCodec,omitempty"`
 	// VideoCodecs are the formats that the caller offered, as package phonevideo writes them; not stored.
@@ -212,7 +214,7 @@ type SIPUser struct {
 	// Extension is the user's short number within the customer, or empty. The store sets ExtensionOwner to that customer.
 	Extension      string     `json:",omitzero"`
 	ExtensionOwner CustomerID `json:",omitzero"`
-	// PickupGroup names the colleagues whose calls the user can pick up by the group code. Empty is no group.
+	// PickupGroup names the colleagues whose calls the user can pick up by the group code, in any letter case. Empty is no group.
 	PickupGroup string `json:",omitzero"`
 	// VoiceMail sends unanswered calls to the user's mailbox. Its default is Office.VoiceMail.
 	VoiceMail Switch `json:",omitzero"`

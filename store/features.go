@@ -28,6 +28,8 @@ const (
 	FeatureAgentLogout            Feature = "agent-logout"
 	FeatureRedial                 Feature = "redial"
 	FeatureSpeedDial              Feature = "speed-dial"
+	FeatureHideNumber             Feature = "hide-number"
+	FeatureIntercom               Feature = "intercom"
 )
 
 // The applications behind the features. No access number leads to them directly.
@@ -75,7 +77,7 @@ var FeatureCodes = []FeatureCode{
 	{FeatureForwardNoAnswerOff, "*93", ArgumentNone, ApplicationForwarding, false, "Stop forwarding on no answer"},
 	{FeatureForwardUnregistered, "*94", ArgumentOptional, ApplicationForwarding, false, "Forward when no phone is registered"},
 	{FeatureForwardUnregisteredOff, "*95", ArgumentNone, ApplicationForwarding, false, "Stop forwarding when no phone is registered"},
-	{FeatureDoNotDisturb, "*78", ArgumentNone, ApplicationForwarding, false, "Turn do not disturb on"},
+	{FeatureDoNotDisturb, "*78", ArgumentNone, ApplicationForwarding, false, "Turn do not disturb on or off"},
 	{FeatureDoNotDisturbOff, "*79", ArgumentNone, ApplicationForwarding, false, "Turn do not disturb off"},
 	{FeatureVoiceMail, "*97", ArgumentOptional, ApplicationVoiceMail, false, "Listen to voice mail"},
 	{FeatureLeaveMessage, "*99", ArgumentRequired, ApplicationVoiceMail, true, "Leave a message without ringing"},
@@ -83,7 +85,12 @@ var FeatureCodes = []FeatureCode{
 	{FeatureAgentLogout, "*55", ArgumentOptional, ApplicationAgents, false, "Log out of queues"},
 	{FeatureRedial, "*66", ArgumentNone, "", false, "Redial"},
 	{FeatureSpeedDial, "*0", ArgumentRequired, "", false, "Speed dial"},
+	{FeatureHideNumber, "*67", ArgumentRequired, "", false, "Hide the number for one call"},
+	{FeatureIntercom, "*80", ArgumentRequired, "", false, "Call a colleague by intercom"},
 }
+
+// IsRecent reports whether the first release lacks the feature. An office may then use the digits of its default code for another.
+func (f Feature) IsRecent() bool { return f == FeatureHideNumber || f == FeatureIntercom }
 
 // Describe returns the feature's entry in FeatureCodes.
 func (f Feature) Describe() (_ FeatureCode, known bool) {

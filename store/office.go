@@ -50,6 +50,8 @@ type Office struct {
 	Codes map[Feature]string `json:",omitempty"`
 	// VoiceMail sends unanswered calls to the mailbox, for the users without a setting of their own.
 	VoiceMail bool `json:",omitzero"`
+	// Intercom lets users ask a colleague's phone to answer by itself.
+	Intercom bool `json:",omitzero"`
 	// RingTime is how long a user's phones ring before a call is forwarded or goes to the mailbox. 0 means DefaultRingTime.
 	RingTime time.Duration `json:",omitzero"`
 	// ParkTime is how long a call stays parked before it rings back. 0 means DefaultParkTime.
@@ -80,13 +82,27 @@ func (o Office) Clone() Office {
 	return o
 }
 
-// Code returns a feature's code, or "" if it is turned off. custom reports whether the customer has chosen it.
+// Code returns a feature's code, or "" if it is turned off or its default yields to another code. custom reports whether the customer
+// has chosen it.
 func (o Office) Code(f Feature) (code string, custom bool) {
 	if code, custom = o.Codes[f]; !custom {
 		c, _ := f.Describe()
-		code = c.Default
+		if !f.IsRecent() || !o.overlapsCustom(c.Default) {
+			code = c.Default
+		}
 	}
 	return code, custom
+}
+
+// overlapsCustom reports whether a text that begins with a code may also select a feature by the customer's own code.
+func (o Office) overlapsCustom(code string) bool {
+	for f, own := range o.Codes {
+		c, _ := f.Describe()
+		if strings.HasPrefix(own, code) || own != "" && c.Argument != ArgumentNone && strings.HasPrefix(code, own) {
+			return true
+		}
+	}
+	return false
 }
 
 // Match returns the feature that a dialled text selects. The longest code wins.

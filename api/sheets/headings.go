@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/conclave-voice/conclave/api/internal/problem"
@@ -11,7 +12,7 @@ import (
 )
 
 // newPlan finds the table whose headings match the kind best, and reads its rows.
-func (k Kind) newPlan(tables []spreadsheet.Table, days spreadsheet.DayOrder) (*plan, error) {
+func (k Kind) newPlan(tables []spreadsheet.Table, days spreadsheet.DayOrder, options UserOptions) (*plan, error) {
 	var best *plan
 	var table spreadsheet.Table
 	bestScore, head := 0, 0
@@ -23,7 +24,15 @@ func (k Kind) newPlan(tables []spreadsheet.Table, days spreadsheet.DayOrder) (*p
 		}
 	}
 	if best == nil {
-		return nil, fmt.Errorf("no heading row with a column %q or id found. The columns are: %s", k.columns[0].heading, k.headings())
+		key := strconv.Quote(k.columns[0].heading)
+		if slices.Contains(k.columns, idColumn) {
+			key += " or id"
+		}
+		return nil, fmt.Errorf("no heading row with a column %s found. The columns are: %s", key, k.headings())
+	}
+	best.options, best.remarks = options, remarks{}
+	if err := best.checkOptions(); err != nil {
+		return nil, err
 	}
 	if n := len(table.Rows) - head - 1; n > maxRows {
 		return nil, fmt.Errorf("the file has %d lines; the limit is %d", n, maxRows)
@@ -62,9 +71,19 @@ func (k Kind) matchHeadings(row spreadsheet.Row) (p *plan, score int) {
 		score++
 	}
 	if !hasKey {
-		return nil, 0
+		return k.matchLayouts(row)
 	}
 	return p, score
+}
+
+// matchLayouts is matchHeadings for the files of other products. They score as one column does, and so more than a title.
+func (k Kind) matchLayouts(row spreadsheet.Row) (p *plan, score int) {
+	for _, l := range k.layouts {
+		if f := l.match(row); f != nil {
+			return &plan{kind: k, columns: slices.Repeat([]int{-1}, len(k.columns)), foreign: f}, 2
+		}
+	}
+	return nil, 0
 }
 
 // matches reports whether a compact heading is that of the column.
@@ -95,8 +114,12 @@ func (p *plan) columnsOf(forms ...cellForm) (columns []int) {
 // add reads the rows below the headings.
 func (p *plan) add(t spreadsheet.Table, header int, days spreadsheet.DayOrder) {
 	head, unread := t.Rows[header], slices.Clone(t.Rows[:header])
+	used := p.columns
+	if p.foreign != nil {
+		used = p.foreign.columns()
+	}
 	for _, at := range spreadsheet.Filled(t.Rows[header:]) {
-		if !slices.Contains(p.columns, at) {
+		if !slices.Contains(used, at) {
 			p.ignored = append(p.ignored, spreadsheet.ColumnName(head, at))
 		}
 	}
@@ -105,25 +128,42 @@ func (p *plan) add(t spreadsheet.Table, header int, days spreadsheet.DayOrder) {
 		spreadsheet.DatesOf(t, days, p.columnsOf(timeCell, dayCell, daysCell)...)}
 	seen := map[string]int{}
 	for _, row := range t.Rows {
-		l := Row{number: row.Number, nameHeading: p.kind.columns[0].heading, cells: map[string]string{}, source: row}
-		for i, c := range p.kind.columns {
-			if cell := spreadsheet.Unescape(row.Cell(p.columns[i])); cell != "" {
-				l.cells[c.heading] = cell
-			}
+		cells, err := p.cellsOf(row)
+		if cells == nil {
+			continue
 		}
+		l := Row{number: row.Number, nameHeading: p.kind.columns[0].heading, cells: cells, source: row}
 		if len(l.cells) == 0 || slices.Equal(row.Cells, head.Cells) || p.isTotal(l) { // a note, or the headings of a further page
 			unread = append(unread, row)
 			continue
 		}
-		p.steps = append(p.steps, &step{Row: l, invalid: cmp.Or(t.CheckWidth(head, row), p.checkUnique(l, seen))})
+		p.options.complete(&l)
+		p.steps = append(p.steps, &step{Row: l, invalid: cmp.Or(t.CheckWidth(head, row), err, p.checkUnique(l, seen))})
 	}
 	p.warnings = append(p.warnings, spreadsheet.UnreadRows(unread)...)
+}
+
+// cellsOf returns a row's values by the kind's headings, or nil if it is left out with a remark.
+func (p *plan) cellsOf(row spreadsheet.Row) (map[string]string, error) {
+	if p.foreign != nil {
+		return p.foreignCells(row)
+	}
+	cells := map[string]string{}
+	for i, c := range p.kind.columns {
+		if cell := spreadsheet.Unescape(row.Cell(p.columns[i])); cell != "" {
+			cells[c.heading] = cell
+		}
+	}
+	return cells, nil
 }
 
 // isTotal reports whether a row holds sums. "Total" may be a name too, so the row must also leave all its reference columns empty.
 func (p *plan) isTotal(l Row) bool {
 	if !spreadsheet.IsTotal(l.IDOrName()) {
 		return false
+	}
+	if p.foreign != nil { // its names are digits
+		return true
 	}
 	references := p.columnsOf(referenceCell)
 	return len(references) > 0 && !slices.ContainsFunc(references, func(at int) bool { return l.source.Cell(at) != "" })

@@ -11,6 +11,8 @@ type Kind struct {
 	replaced []string
 	// swappable is a unique and optional field of the request, whose values the rows of one file may swap.
 	swappable string
+	// layouts are those of other products, whose files are read too.
+	layouts []layout
 	// adjust applies the kind's own rules to a row whose request is prepared. It may be nil.
 	adjust func(p *plan, s *step, current object) error
 }
@@ -72,7 +74,7 @@ var Numbers = Kind{Name: "numbers", singular: "number", replaced: []string{"forw
 }}
 
 // SIPUsers is the spreadsheet of SIP users.
-var SIPUsers = Kind{Name: "sip-users", singular: "SIP user", swappable: "extension", columns: []column{
+var SIPUsers = Kind{Name: "sip-users", singular: "SIP user", swappable: "extension", layouts: userLayouts, adjust: adjustUser, columns: []column{
 	{"username", "username", "username", textCell},
 	{"realm", "realm", "realm", textCell},
 	{"account", "accountId", "account", referenceCell},

@@ -19,7 +19,10 @@ import (
 // plan holds the changes of one import.
 type plan struct {
 	kind     Kind
-	columns  []int // for each column of the kind, its index in the file, or -1
+	columns  []int        // for each column of the kind, its index in the file, or -1
+	foreign  *foreignList // nil if the file has the kind's own headings
+	options  UserOptions
+	remarks  remarks
 	ignored  []string
 	warnings []string
 	reader   cellReader
@@ -87,7 +90,7 @@ func (im Importer) compare(ctx context.Context, p *plan) error {
 func (p *plan) references(views []object) []string {
 	ids := map[string]bool{}
 	for i, c := range p.kind.columns {
-		if c.form != referenceCell || p.columns[i] < 0 {
+		if c.form != referenceCell || p.columns[i] < 0 && p.options.Account == "" {
 			continue
 		}
 		for _, view := range views {

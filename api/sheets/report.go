@@ -48,7 +48,7 @@ func (im Importer) reason(s *step) string {
 
 // report lists the outcome of each row.
 func (im Importer) report(p *plan, dryRun bool) v1.Import {
-	r := v1.Import{DryRun: dryRun, Ignored: append([]string{}, p.ignored...), Warnings: p.warnings,
+	r := v1.Import{DryRun: dryRun, Ignored: append([]string{}, p.ignored...), Warnings: append(p.remarks.warnings(), p.warnings...),
 		Lines: make([]v1.ImportLine, len(p.steps))}
 	for i, step := range p.steps {
 		l := v1.ImportLine{Line: step.number, Name: cmp.Or(step.Name(), step.IDOrName()), Fields: step.fields}

@@ -14,6 +14,8 @@ type Row struct {
 	nameHeading string            // of the kind's first column
 	cells       map[string]string // by heading, without the empty ones
 	source      spreadsheet.Row
+	// impliedAccount is set if its account is that of the UserOptions.
+	impliedAccount bool
 }
 
 // Cell returns the text under one of the kind's headings. It is empty if the file lacks the column.

@@ -9,13 +9,14 @@ type Office struct {
 	ParkSeconds  int               `json:"parkSeconds" doc:"How long a call stays parked before it rings back"`
 	Codes        []FeatureCode     `json:"codes" doc:"All features, including those that are turned off"`
 	SpeedDials   map[string]string `json:"speedDials" doc:"The destinations that all users share, by their digits"`
+	Intercom     bool              `json:"intercom" doc:"Users may ask a colleague's phone to answer by itself"`
 }
 
 // FeatureCode is the code that a phone dials for a feature.
 type FeatureCode struct {
 	Feature  string `json:"feature" example:"park"`
 	Label    string `json:"label" example:"Park a call, or retrieve it"`
-	Code     string `json:"code" doc:"Empty: the feature is turned off" example:"*70"`
+	Code     string `json:"code" doc:"Empty: it is turned off, or its default overlaps a code of the customer" example:"*70"`
 	Default  string `json:"default" example:"*70"`
 	Custom   bool   `json:"custom" doc:"The customer has chosen the code. Only such a code takes precedence over an application for phones"`
 	Argument string `json:"argument" enum:"none,slot,required,optional" doc:"What is dialled after the code"`
@@ -34,6 +35,7 @@ type OfficeEdit struct {
 	ParkSeconds *int              `json:"parkSeconds,omitempty" minimum:"0" maximum:"3600" doc:"0: the default, 120"`
 	Codes       map[string]string `json:"codes,omitempty" maxProperties:"100" doc:"By feature: a code, off, or default"`
 	SpeedDials  map[string]string `json:"speedDials,omitempty" maxProperties:"2000" doc:"Destinations by their digits; empty removes one"`
+	Intercom    *bool             `json:"intercom,omitempty" doc:"Users may ask a colleague's phone to answer by itself"`
 }
 
 // SIPUserOffice changes a user's settings of the phone system. Fields that are absent keep their values.

@@ -9,7 +9,7 @@ type Mailbox struct {
 	Extension       string  `json:"extension,omitempty"`
 	New             int     `json:"new" doc:"Messages that have not been heard"`
 	Heard           int     `json:"heard"`
-	HasPIN          bool    `json:"hasPin" doc:"Without a PIN, only the user's own phones open the mailbox"`
+	HasPIN          bool    `json:"hasPin" doc:"Without a PIN, only the phones of the user and of its listeners open the mailbox"`
 	GreetingSeconds float64 `json:"greetingSeconds,omitempty" doc:"The length of the user's own greeting, if there is one"`
 }
 
@@ -29,6 +29,11 @@ type VoiceMessage struct {
 // VoiceMessageEdit changes a message.
 type VoiceMessageEdit struct {
 	Heard bool `json:"heard" doc:"false makes it new again, and lights the message lamp"`
+}
+
+// MailboxListeners are the colleagues with whom a mailbox is shared.
+type MailboxListeners struct {
+	Listeners []string `json:"listeners" maxItems:"100" nullable:"false" doc:"User names; in a request also extensions"`
 }
 
 // MailboxPIN sets the PIN of a mailbox.

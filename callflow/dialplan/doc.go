@@ -13,7 +13,7 @@
 //  8. a feature's default code, such as *97
 //  9. an outside number, with its carriers
 //
-// A speed dial or a redial is replaced by its destination, which then takes the same steps.
+// A speed dial or a redial is replaced by its destination, which then takes the same steps. So does the text after a [Prefix].
 //
 // The [Origin] and the form of the [Destination] leave some of these out. Money and limits are not the dial plan's concern: package
 // gate checks them.

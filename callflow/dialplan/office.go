@@ -62,6 +62,9 @@ func (p plan) feature(name string, call store.FeatureCall) (Target, error) {
 	if !known || p.Office == nil || p.Origin != FromPhone && !c.Transferable {
 		return Target{}, unknown(name)
 	}
+	if isPrefix(call.Feature) {
+		return p.prefixed(name, call)
+	}
 	if c.Application == "" {
 		return p.shortcut(name, call)
 	}

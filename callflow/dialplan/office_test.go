@@ -13,6 +13,7 @@ type acmeOffice struct{ last string }
 
 func (acmeOffice) Settings() store.Office {
 	return store.Office{
+		Intercom:   true,
 		Codes:      map[store.Feature]string{store.FeaturePark: "70", store.FeatureVoiceMail: "*98", store.FeatureGroupPickup: ""},
 		SpeedDials: map[string]string{"1": "nobody", "2": "+49 40 555 000", "3": "*01", "4": "701", "5": "112", "6": "eve"},
 	}
@@ -85,6 +86,19 @@ func TestResolveInAnOffice(t *testing.T) {
 		{origin: FromPhone, to: called("*66"), last: "+4940555000", want: "carrier 4940555000"},
 		{origin: FromPhone, to: called("*66"), last: "*66", err: ErrUnknown},
 		{origin: FromRedirect, to: Any("*01"), err: ErrUnknown},
+
+		{origin: FromPhone, to: called("*67040555000"), want: "carrier 4940555000"},
+		{origin: FromPhone, to: called("*67040555000"), barred: true, err: ErrNotGranted},
+		{origin: FromPhone, to: called("*67*66"), last: "*67102", want: "user bob"},
+		{origin: FromPhone, to: called("*66"), last: "*67*66", err: ErrUnknown},
+		{origin: FromPhone, to: called("*67*80102"), err: ErrUnknown},
+		{origin: FromPhone, to: called("*67102"), scripted: true, want: "service *67102"},
+		{origin: FromPhone, to: called("*80102"), want: "user bob"},
+		{origin: FromPhone, to: called("*80200"), err: ErrUnknown},
+		{origin: FromPhone, to: called("*80040555000"), err: ErrUnknown},
+		{origin: FromNetwork, to: called("*80102"), err: ErrUnknown},
+		{origin: FromTransfer, to: Any("*80102"), err: ErrUnknown},
+		{origin: FromRedirect, to: Any("*80102"), err: ErrUnknown},
 	} {
 		r := Request{Origin: c.origin, To: c.to, Customer: "acme", Account: "main", Office: acmeOffice{c.last}}
 		r.User = (&store.SIPUser{CallsOut: !c.barred})
@@ -114,6 +128,7 @@ func TestDialable(t *testing.T) {
 	}
 	for dialled, want := range map[string]string{
 		"040555000": "+4940555000", "030777000": "4930777000", "102": "102", "sip:bob@192.0.2.1": "bob", "*01": "bob", "sales": "Sales",
+		"*67040555000": "*67+4940555000", "*67*01": "*67bob", "*80102": "*80102",
 	} {
 		target := resolve(dialled)
 		if got := target.Dialable(dialled); got != want || resolve(got).Name != target.Name {

@@ -3,15 +3,16 @@ package dialplan
 import (
 	"cmp"
 	"fmt"
+	"strings"
 
 	"github.com/conclave-voice/conclave/store"
 )
 
-// emptyShortcut is an ErrUnknown with a text of its own.
-type emptyShortcut string
+// explainedUnknown is an ErrUnknown with a text of its own.
+type explainedUnknown string
 
-func (e emptyShortcut) Error() string { return string(e) }
-func (emptyShortcut) Unwrap() []error { return []error{ErrUnknown, store.ErrInvalid} }
+func (e explainedUnknown) Error() string { return string(e) }
+func (explainedUnknown) Unwrap() []error { return []error{ErrUnknown, store.ErrInvalid} }
 
 // shortcut resolves a speed dial or a redial as if the user had dialled its destination.
 func (p plan) shortcut(name string, call store.FeatureCall) (Target, error) {
@@ -26,7 +27,7 @@ func (p plan) shortcut(name string, call store.FeatureCall) (Target, error) {
 		to = cmp.Or(to, p.Office.Settings().SpeedDials[call.Argument])
 	}
 	if to == "" {
-		return Target{}, emptyShortcut(label + " is not set")
+		return Target{}, explainedUnknown(label + " is not set")
 	}
 	p.inShortcut = true
 	t, err := p.dialled(to, p.facts.Country().Read(to))
@@ -39,6 +40,10 @@ func (p plan) shortcut(name string, call store.FeatureCall) (Target, error) {
 
 // Dialable returns a text by which a user reaches the target again, at a node of any country. An extension stays one.
 func (t Target) Dialable(dialled string) string {
+	return t.Prefix.Code + t.withoutPrefix(strings.TrimPrefix(dialled, t.Prefix.Code))
+}
+
+func (t Target) withoutPrefix(dialled string) string {
 	switch {
 	case t.Kind == Carrier:
 		return t.CallerID()

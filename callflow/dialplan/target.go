@@ -39,6 +39,7 @@ type Target struct {
 	Foreign bool
 	// Dialled marks a call that a phone makes or transfers itself. The dial plan does not set it.
 	Dialled bool
+	Prefix  Prefix
 
 	// Shortcut and Notes add to the explanation: the speed dial or redial that was used, and the settings of a user.
 	Shortcut string

@@ -135,6 +135,9 @@ func (d *Dialer) present(ctx context.Context, in *Invitation, account store.Acco
 	}
 	in.shown = identity.Present(in.Caller, audience, payer)
 	in.shown.IMS = session
+	if (callee{d, *in, target.User}).byIntercom(ctx) {
+		in.shown.Headers = identity.WithIntercom(in.shown.Headers)
+	}
 	inside := target.Kind == dialplan.OwnNumber || target.Kind == dialplan.OwnRoom
 	if inside {
 		if owner := target.Handler.CustomerID; in.Caller.User != "" && owner != account.CustomerID { // the phone may claim any name

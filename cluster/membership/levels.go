@@ -68,6 +68,9 @@ const CompressedLog Feature = "a compressed Raft log"
 // PhoneTickets are SIP credentials that last as long as a session with the API.
 const PhoneTickets Feature = "signing in to the softphone by a session"
 
+// PhoneKeys are settings that an older node would ignore or drop.
+const PhoneKeys Feature = "intercom, shared mailboxes and the newer feature codes"
+
 // RollCall has nodes ask other sites for their live nodes by RPC.
 const RollCall Feature = "roll calls"
 
@@ -82,6 +85,7 @@ var featureLevels = map[Feature]uint64{
 	SharedQueues: 13, RoomSubscriptions: 13, Bridges: 13, ChatFiles: 13, CompressedLog: 13, RollCall: 13, Erasures: 13, HandsAndStatus: 13,
 	RecordingLinks: 13,
 	PhoneTickets:   13,
+	PhoneKeys:      13,
 }
 
 // Supports returns an error that names a live node without the feature, if there is one.

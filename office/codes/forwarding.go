@@ -40,9 +40,20 @@ func NewForwarding(settings *usersettings.Forwarding, dialer *outbound.Dialer, d
 }
 
 // Accept takes every call, because the dial plan sends only those of SIP users here.
-func (a *Forwarding) Accept(_ context.Context, c *call.Call) (call.Acceptance, *call.Rejection) {
+func (a *Forwarding) Accept(ctx context.Context, c *call.Call) (call.Acceptance, *call.Rejection) {
 	c.Row.CustomerID = c.Target.CustomerID
+	// A phone's key always dials the same code. The target is in the checkpoint, so a failover cannot switch twice.
+	if dialled := &c.Target.Feature; dialled.Feature == store.FeatureDoNotDisturb && a.hasDoNotDisturb(ctx, c) {
+		dialled.Feature = store.FeatureDoNotDisturbOff
+	}
 	return call.Acceptance{App: a.newSession(c)}, nil
+}
+
+func (a *Forwarding) hasDoNotDisturb(ctx context.Context, c *call.Call) bool {
+	ctx, cancel := c.Node.StoreContext(ctx)
+	defer cancel()
+	user, customer := a.directory.User(ctx, c.Party.User)
+	return a.settings.DoNotDisturb(customer, user)
 }
 
 // Restore begins again. A call that has made its change is releasing, and does not start.

@@ -1,11 +1,13 @@
 package lamps
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"strings"
 
 	"github.com/conclave-voice/conclave/callflow/notifier"
+	"github.com/conclave-voice/conclave/office/mailbox"
 	"github.com/conclave-voice/conclave/replication/activity"
 	"github.com/conclave-voice/conclave/store"
 )
@@ -14,6 +16,8 @@ const (
 	event = "dialog"
 	// doNotDisturb begins the name of that lamp, before the user's key. No user name has a colon.
 	doNotDisturb = "dnd:"
+	// messages begins the name of a mailbox.Lamp.
+	messages = "mailbox:"
 )
 
 // Directory finds what a customer's users dial.
@@ -34,6 +38,7 @@ type Package struct {
 	Board      *activity.Board
 	Directory  Directory
 	Forwarding Forwarding
+	Mailboxes  *mailbox.Mailboxes
 }
 
 // Serve registers the package with a notifier, and reports all changes to it.
@@ -43,12 +48,15 @@ func (p Package) Serve(n *notifier.Service) {
 	p.Forwarding.Watch(func(customer store.CustomerID, userKey string) {
 		n.Changed(event, notifier.Resource{Customer: customer, Name: doNotDisturb + userKey})
 	})
+	p.Mailboxes.WatchLamps(func(l mailbox.Lamp) {
+		n.Changed(event, notifier.Resource{Customer: l.Customer, Name: messages + l.Name()})
+	})
 }
 
 func (Package) Event() string       { return event }
 func (Package) ContentType() string { return "application/dialog-info+xml" }
 
-// Resolve takes a user name, an extension, or the customer's code of a park slot or of do not disturb.
+// Resolve takes a user name, an extension, or the customer's code of a park slot, a mailbox or do not disturb.
 func (p Package) Resolve(ctx context.Context, subscriber store.SIPUser, customer store.CustomerID, target string) (string, bool) {
 	if user, found := p.Directory.Colleague(ctx, customer, target); found {
 		return user.Username, true
@@ -58,6 +66,11 @@ func (p Package) Resolve(ctx context.Context, subscriber store.SIPUser, customer
 		return activity.Slot(code.Argument), true
 	case store.FeatureDoNotDisturb:
 		return doNotDisturb + subscriber.Key(), true
+	case store.FeatureVoiceMail:
+		if owner, found := p.Directory.Colleague(ctx, customer, cmp.Or(code.Argument, subscriber.Username)); found {
+			l, allowed := p.Mailboxes.LampOf(mailbox.Of(customer, owner), subscriber)
+			return messages + l.Name(), allowed
+		}
 	}
 	return "", false
 }
@@ -65,16 +78,24 @@ func (p Package) Resolve(ctx context.Context, subscriber store.SIPUser, customer
 // Document shows the most urgent of a party's calls, or of equally urgent ones the oldest.
 func (p Package) Document(r notifier.Resource, v notifier.View) []byte {
 	if key, is := strings.CutPrefix(r.Name, doNotDisturb); is {
-		if p.Forwarding.DoNotDisturb(r.Customer, store.SIPUser{Username: key}) { // such a user has that key
-			return render(lamp{state: confirmed}, v)
-		}
-		return render(lamp{state: terminated}, v)
+		return render(litIf(p.Forwarding.DoNotDisturb(r.Customer, store.SIPUser{Username: key})), v) // such a user has that key
+	}
+	if name, is := strings.CutPrefix(r.Name, messages); is {
+		fresh, _ := p.Mailboxes.Shown(mailbox.LampNamed(r.Customer, name))
+		return render(litIf(fresh > 0), v)
 	}
 	dialogs := p.Board.Of(activity.Party(r))
 	if len(dialogs) == 0 {
 		return render(lamp{state: terminated}, v)
 	}
 	return render(lampOf(slices.MaxFunc(dialogs, func(a, b activity.Dialog) int { return urgency(a) - urgency(b) })), v)
+}
+
+func litIf(on bool) lamp {
+	if on {
+		return lamp{state: confirmed}
+	}
+	return lamp{state: terminated}
 }
 
 // urgency puts a ringing call first, so that colleagues can pick it up while the user talks. A user who holds one call and makes

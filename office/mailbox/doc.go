@@ -10,6 +10,8 @@
 //
 //	mailboxes.go    the records
 //	pin.go          PINs
+//	listeners.go    the colleagues with whom a mailbox is shared
+//	lamp.go         the counts that each of them may see
 //	tape.go         takes audio from a call, and finds the speech in it
 //	recording.go    a message on its way from a draft to the mailbox
 //	keeper.go       makes this node's clips follow the records

@@ -87,6 +87,8 @@ type Config struct {
 
 // Mailboxes are those of all customers. Any goroutine may use them.
 type Mailboxes struct {
+	Listeners Listeners
+
 	config    Config
 	messages  officestate.Table[Message]
 	drafts    officestate.Table[draft]
@@ -101,6 +103,7 @@ type Mailboxes struct {
 // New must be called before the state learns any records, so that it sees each deletion. Call Run.
 func New(c Config) *Mailboxes {
 	m := &Mailboxes{
+		Listeners: NewListeners(c.State),
 		config:    c,
 		messages:  officestate.NewTable[Message](c.State, "mailbox.message", officestate.Durable),
 		drafts:    officestate.NewTable[draft](c.State, "mailbox.draft", officestate.Durable),

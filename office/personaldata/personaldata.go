@@ -47,6 +47,7 @@ var tables = []table{
 	{"mailbox.text", "", func(v []byte) content { return content{said: decode[string](v)} }},
 	{"mailbox.greeting", Greetings, nil},
 	{"mailbox.pin", "", nil},
+	{"mailbox.listener", Settings, readDestination},
 	{recipients, "", nil},
 	{"message", Messages, readInstantMessage},
 	{"forwarding", Settings, func(v []byte) content { return content{parties: []string{decode[struct{ To string }](v).To}} }},

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"slices"
+	"strings"
 
 	"github.com/conclave-voice/conclave/callflow/call"
 	"github.com/conclave-voice/conclave/callflow/directory"
@@ -89,7 +90,7 @@ func (a *Application) pickupGroupOf(ctx context.Context, picker string) (selecti
 		const detail = "the user has no pickup group; set one with conclave users edit --pickup-group"
 		return selection{}, reject(403, detail).WithWarning("You are in no pickup group.")
 	}
-	return selection{user: func(name string) bool { return groupOf(name) == own }}, nil
+	return selection{user: func(name string) bool { return strings.EqualFold(groupOf(name), own) }}, nil
 }
 
 // pick answers the first of some calls that nobody else has answered.

@@ -117,7 +117,7 @@ func (s *session) do(effects []menu.Effect) {
 		case menu.CheckPIN:
 			s.do(s.menu.Answer(s.checkPIN(e.PIN)))
 		case menu.SetPIN:
-			s.answer("set the PIN", s.boxes.SetPIN(box, e.PIN))
+			s.answer("set the PIN", s.setPIN(e.PIN))
 		case menu.MarkHeard:
 			s.answer("mark message "+e.Message+" as heard", s.boxes.SetHeard(box, e.Message, true))
 		case menu.Delete:
@@ -142,13 +142,23 @@ func trace(c *call.Call, action string, err error) (ok bool) {
 	switch {
 	case err == nil:
 		c.Step(step, call.OK, action)
-	case errors.Is(err, mailbox.ErrNoSpeech), errors.Is(err, mailbox.ErrFull), errors.Is(err, store.ErrNotFound):
+	case errors.Is(err, mailbox.ErrNoSpeech), errors.Is(err, mailbox.ErrFull), errors.Is(err, store.ErrNotFound), errors.Is(err, errNotOwner):
 		c.Step(step, call.Refused, action+": "+err.Error())
 	default:
 		c.Step(step, call.Failed, action)
 		c.Log().Warn("voice mail failed", "action", action, "error", err)
 	}
 	return err == nil
+}
+
+var errNotOwner = errors.New("only the mailbox's own user may give it a PIN")
+
+// setPIN keeps a listener from locking the owner out, and from making itself a key that outlasts the sharing.
+func (s *session) setPIN(pin string) error {
+	if !s.HasPIN() && s.call.Party.User != s.visit.User {
+		return errNotOwner
+	}
+	return s.boxes.SetPIN(s.visit.Box, pin)
 }
 
 // checkPIN opens the mailbox for the right PIN. During a lockout every PIN is wrong.

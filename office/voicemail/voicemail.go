@@ -60,14 +60,19 @@ func (a *Application) Accept(ctx context.Context, c *call.Call) (call.Acceptance
 	case feature.Feature == store.FeatureLeaveMessage:
 		v.Caller = new(a.callerOf(ctx, c, colleague))
 	case a.Mailboxes.HasPIN(v.Box):
-	case colleague == user.Username:
+	case colleague == user.Username, a.isListener(ctx, v.Box, colleague):
 		v.Open = true
 	default:
-		rejection := &call.Rejection{Status: 403, Step: step, Detail: "a mailbox without a PIN opens only for its own user"}
-		return call.Acceptance{}, rejection.WithWarning("That mailbox has no PIN, so only its own user can open it.")
+		rejection := &call.Rejection{Status: 403, Step: step, Detail: "a mailbox without a PIN opens only for its own user and its listeners"}
+		return call.Acceptance{}, rejection.WithWarning("That mailbox has no PIN, and is not shared with you.")
 	}
 	c.Step(step, call.OK, "mailbox of "+user.Username)
 	return call.Acceptance{App: a.newSession(c, v)}, nil
+}
+
+func (a *Application) isListener(ctx context.Context, b mailbox.Box, name string) bool {
+	user, customer := a.Directory.User(ctx, name)
+	return customer == b.Customer && a.Mailboxes.Listeners.Admit(b, user.Key())
 }
 
 // callerOf returns the caller as the mailbox's user may see it.

@@ -37,7 +37,7 @@ func showOffice(c *connection) *cobra.Command {
 }
 
 func setOffice(c *connection) *cobra.Command {
-	var voiceMail bool
+	var voiceMail, intercom bool
 	var ringTime, parkTime time.Duration
 	var codes, speedDials []string
 	cmd := &cobra.Command{Use: "set CUSTOMER", Short: "Change a customer's office settings", Args: cobra.ExactArgs(1),
@@ -46,7 +46,7 @@ func setOffice(c *connection) *cobra.Command {
   conclave office set Acme --code 'park=*60' --code redial=off --code pickup=default
   conclave office set Acme --speed-dial '1=+49 89 123450' --speed-dial 2=`,
 		RunE: c.run(func(t task) (err error) {
-			edit := v1.OfficeEdit{VoiceMail: given(t, "voice-mail", &voiceMail)}
+			edit := v1.OfficeEdit{VoiceMail: given(t, "voice-mail", &voiceMail), Intercom: given(t, "intercom", &intercom)}
 			if edit.RingSeconds, err = givenSeconds(t, "ring-time", ringTime, store.MaxRingTime); err != nil {
 				return err
 			}
@@ -67,6 +67,7 @@ func setOffice(c *connection) *cobra.Command {
 		})}
 	f := cmd.Flags()
 	f.BoolVar(&voiceMail, "voice-mail", false, "send unanswered calls to the mailbox, for users without a setting of their own; =false stops it")
+	f.BoolVar(&intercom, "intercom", false, "let users ask a colleague's phone to answer by itself; =false stops it")
 	f.DurationVar(&ringTime, "ring-time", 0, "how long phones ring before a call is forwarded or goes to the mailbox; 0: 20s")
 	f.DurationVar(&parkTime, "park-time", 0, "how long a call stays parked before it rings back; 0: 2m")
 	f.StringArrayVar(&codes, "code", nil, "`FEATURE=CODE`, FEATURE=off or FEATURE=default; may be repeated")
@@ -103,7 +104,7 @@ func printOffice(p printer, v v1.Office) error {
 		return p.encode(v)
 	}
 	w := tabwriter.NewWriter(p.w, 0, 8, 2, ' ', 0)
-	fmt.Fprintf(w, "customer\t%s\nvoice mail\t%s\n", plain(v.CustomerName), onOrOff(v.VoiceMail))
+	fmt.Fprintf(w, "customer\t%s\nvoice mail\t%s\nintercom\t%s\n", plain(v.CustomerName), onOrOff(v.VoiceMail), onOrOff(v.Intercom))
 	fmt.Fprintf(w, "ring time\t%v\npark time\t%v\n", time.Duration(v.RingSeconds)*time.Second, time.Duration(v.ParkSeconds)*time.Second)
 	fmt.Fprint(w, "\nFEATURE\tCODE\tPURPOSE\n")
 	for _, c := range v.Codes {
@@ -113,6 +114,8 @@ func printOffice(p printer, v v1.Office) error {
 		}
 		if c.Custom {
 			code += " (default " + c.Default + ")"
+		} else if c.Code == "" {
+			code += " (" + c.Default + " is in use)"
 		}
 		fmt.Fprintf(w, "%s\t%s\t%s\n", c.Feature, code, c.Label)
 	}

@@ -63,7 +63,7 @@ func writeNew(name string, standard io.Writer, write func(io.Writer) error) (err
 
 func importSheet(c *connection, group, kind, what, example string) *cobra.Command {
 	var dryRun bool
-	var sheet, encoding, days string
+	var sheet, encoding, days, account, prefix string
 	cmd := &cobra.Command{Use: "import FILE", Short: "Add and change " + what + " from a spreadsheet", Args: cobra.ExactArgs(1),
 		Long: fmt.Sprintf(`Reads a workbook (xlsx) or CSV whose first row names the columns; - is standard input. The columns are any
 subset of those of an export. For instance:
@@ -83,6 +83,8 @@ that are not read are reported; an ambiguous number or date is refused.`, exampl
 			q.add("sheet", sheet)
 			q.add("encoding", encoding)
 			q.add("days", days)
+			q.add("account", account)
+			q.add("prefix", prefix)
 			q.addBool("dryRun", dryRun)
 			var r v1.Import
 			if err := t.node.Upload(t, "/spreadsheets/"+kind, q.Values, bytes.NewReader(file), &r); err != nil {
@@ -99,6 +101,11 @@ that are not read are reported; an ambiguous number or date is refused.`, exampl
 	f.StringVar(&sheet, "sheet", "", "`NAME` of the sheet; default: the first that has the columns")
 	f.StringVar(&days, "days", "", "order of dates such as 03/04/2027: day-first or month-first; default: inferred from the other dates")
 	f.StringVar(&encoding, "encoding", "", "encoding of a file that is not Unicode, such as windows-1252")
+	if kind == "sip-users" {
+		cmd.Long += "\n\nThe lists that FreePBX and 3CX export are read too, with --account. Their extensions become the user names."
+		f.StringVar(&account, "account", "", "`ACCOUNT` of the rows that name none: id or name")
+		f.StringVar(&prefix, "prefix", "", "`TEXT` before each user name, such as acme-; names are unique among all customers")
+	}
 	return cmd
 }
 

@@ -18,9 +18,9 @@ func voiceMailCommand() *cobra.Command {
 mailbox. See docs/customer/office.md.`,
 		func(c *connection) []*cobra.Command {
 			return []*cobra.Command{
-				listVoiceMail(c), showMailbox(c), downloadMessage(c), markMessage(c), setMailboxPIN(c), uploadGreeting(c),
+				listVoiceMail(c), showMailbox(c), downloadMessage(c), markMessage(c), setMailboxPIN(c), uploadGreeting(c), shareMailbox(c),
 				removeFromMailbox(c, "remove USER MESSAGE", "Delete a message, with its audio at all nodes", "messages", 2),
-				removeFromMailbox(c, "remove-pin USER", "Remove the PIN: only the user's own phones then open the mailbox", "pin", 1),
+				removeFromMailbox(c, "remove-pin USER", "Remove the PIN: only the user and its listeners then open the mailbox", "pin", 1),
 				removeFromMailbox(c, "remove-greeting USER", "Remove the user's own greeting", "greeting", 1),
 			}
 		})
@@ -96,6 +96,21 @@ func setMailboxPIN(c *connection) *cobra.Command {
 			}
 			return sendAndPrint[v1.Mailbox](t, http.MethodPut, t.mailboxPath("pin"), v1.MailboxPIN{PIN: pin})
 		})}
+}
+
+func shareMailbox(c *connection) *cobra.Command {
+	var with []string
+	cmd := &cobra.Command{Use: "share USER", Short: "Show or set the colleagues who listen to a mailbox", Args: cobra.ExactArgs(1),
+		Long:    "The listeners' phones may have a lamp for the mailbox, and open it as its user does.",
+		Example: "  conclave voicemail share bob --with alice,103\n  conclave voicemail share bob --with ''",
+		RunE: c.run(func(t task) error {
+			if given(t, "with", &with) == nil {
+				return getAndPrint[v1.MailboxListeners](t, t.mailboxPath("listeners"))
+			}
+			return sendAndPrint[v1.MailboxListeners](t, http.MethodPut, t.mailboxPath("listeners"), v1.MailboxListeners{Listeners: with})
+		})}
+	cmd.Flags().StringSliceVar(&with, "with", nil, "all `LISTENERS`, by name or extension; empty ends the sharing")
+	return cmd
 }
 
 func uploadGreeting(c *connection) *cobra.Command {

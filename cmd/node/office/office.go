@@ -70,8 +70,8 @@ func New(c Config) (*System, error) {
 	s := &System{State: state, Activity: node.Activity, config: c}
 	s.addForwarding()
 	s.addNotifier()
-	s.addLamps()
 	s.addVoiceMail()
+	s.addLamps()
 	s.background(state.Run)
 	if c.Peers != nil {
 		s.background(c.Peers.Replicator(s.Activity, state).Run)

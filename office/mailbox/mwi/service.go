@@ -48,19 +48,13 @@ func New(c Config) *Service {
 	s := &Service{config: c, codes: codes{directory: c.Directory, clock: c.Clock}, queue: newQueue()}
 	c.Notifier.Register(s)
 	c.Registrar.Watch(s.registered)
-	c.Mailboxes.Watch(func(box mailbox.Box) {
-		s.notifySubscribers(box)
-		s.queue.add(box, job{notify: true})
-	})
+	c.Mailboxes.Watch(func(box mailbox.Box) { s.queue.add(box, job{notify: true}) })
+	c.Mailboxes.WatchLamps(s.notifySubscribers)
 	return s
 }
 
-func (s *Service) notifySubscribers(box mailbox.Box) {
-	s.config.Notifier.Changed(event, resourceOf(box))
-}
-
-func resourceOf(box mailbox.Box) notifier.Resource {
-	return notifier.Resource{Customer: box.Customer, Name: box.Owner}
+func (s *Service) notifySubscribers(l mailbox.Lamp) {
+	s.config.Notifier.Changed(event, notifier.Resource{Customer: l.Customer, Name: l.Name()})
 }
 
 func (s *Service) registered(r registrar.Registration) {
@@ -103,7 +97,7 @@ func (s *Service) do(ctx context.Context, box mailbox.Box, j job) {
 	defer cancel()
 	if j.readCode {
 		s.codes.read(ctx, box.Customer)
-		s.notifySubscribers(box)
+		s.config.Mailboxes.EachLamp(box, s.notifySubscribers)
 	}
 	if j.notify {
 		s.notify(directory.Local(ctx), box)

@@ -42,6 +42,16 @@ func hostOf(uri string) string {
 	return host
 }
 
+// sharedAccount returns what opens the mailbox that a URI names, with or without the code.
+func sharedAccount(code, uri string) string {
+	_, rest, _ := strings.Cut(uri, ":")
+	user, _, _ := strings.Cut(rest, "@")
+	if plain, _ := url.PathUnescape(user); strings.HasPrefix(plain, code) {
+		return user
+	}
+	return code + user
+}
+
 // codes caches the voice mail code of each customer, because a document must not wait for the database.
 type codes struct {
 	directory directory.Directory
@@ -71,21 +81,29 @@ func (*Service) Event() string { return event }
 
 func (*Service) ContentType() string { return contentType }
 
-// Resolve finds only the subscriber's own mailbox, by any of the names that phones use for it.
+// Resolve finds the subscriber's own mailbox or one that is shared with it, by any of the names that phones use for it.
 func (s *Service) Resolve(ctx context.Context, u store.SIPUser, customer store.CustomerID, target string) (name string, found bool) {
 	if unescaped, err := url.PathUnescape(target); err == nil && target != u.Username {
 		target = unescaped
 	}
 	target = strings.TrimPrefix(target, s.codes.read(ctx, customer))
-	return u.Key(), target == "" || target == u.Username || target == u.Extension
+	if target == "" || target == u.Username || target == u.Extension {
+		return u.Key(), true
+	}
+	owner, found := s.config.Directory.Colleague(ctx, customer, target)
+	lamp, allowed := s.config.Mailboxes.LampOf(mailbox.Of(customer, owner), u)
+	return lamp.Name(), found && allowed
 }
 
 func (s *Service) Document(r notifier.Resource, v notifier.View) []byte {
-	box := mailbox.Box{Customer: r.Customer, Owner: r.Name}
+	lamp := mailbox.LampNamed(r.Customer, r.Name)
 	code, current := s.codes.get(r.Customer)
 	if !current {
-		s.queue.add(box, job{readCode: true})
+		s.queue.add(lamp.Box, job{readCode: true})
 	}
-	fresh, heard := s.config.Mailboxes.Counts(box)
+	if lamp.Shared() && code != "" {
+		code = sharedAccount(code, v.Entity)
+	}
+	fresh, heard := s.config.Mailboxes.Shown(lamp)
 	return summary(fresh, heard, code, hostOf(v.Entity))
 }

@@ -25,6 +25,7 @@ import { chooseCustomer, emptyList, isOperator, mayChange, officeTabs, tabs } fr
  * @property {string} customerId
  * @property {string} customerName
  * @property {boolean} voiceMail
+ * @property {boolean} intercom
  * @property {number} ringSeconds
  * @property {number} parkSeconds
  * @property {Code[]} codes
@@ -52,12 +53,14 @@ export async function load(...rest) {
 async function changeSettings(office) {
   const fields = [
     tick('Unanswered calls go to voice mail', 'voiceMail', office.voiceMail, { says: 'A SIP user’s own setting takes precedence.' }),
+    tick('Allow intercom', 'intercom', office.intercom, { says: 'A user can make a colleague’s phone answer by itself.' }),
     field('Ring time in seconds', 'ringSeconds', office.ringSeconds,
       { type: 'number', min: 1, max: 45, says: 'Then a call is forwarded, or goes to voice mail.' }),
     field('Park time in seconds', 'parkSeconds', office.parkSeconds, { type: 'number', min: 1, max: 3600, says: 'Then a parked call rings back.' }),
   ];
   const save = (/** @type {FormData} */ form) => edit(address(office.customerId), {
     voiceMail: form.has('voiceMail'), ringSeconds: Number(form.get('ringSeconds')), parkSeconds: Number(form.get('parkSeconds')),
+    intercom: form.has('intercom'),
   });
   if (await dialog('Office settings', fields, 'Save', false, save)) toast('Saved.');
 }
@@ -99,6 +102,7 @@ export function draw(office) {
     tabs(officeTabs, 'office', isOperator() ? { id: customerId, name: office.customerName } : undefined),
     panel('Calls', facts([
       ['Voice mail', office.voiceMail ? 'On' : 'Off'],
+      ['Intercom', office.intercom ? 'Allowed' : 'Off'],
       ['Ring time', count(office.ringSeconds, 'second')],
       ['Park time', count(office.parkSeconds, 'second')],
     ])),
@@ -110,7 +114,7 @@ export function draw(office) {
       actions(button('Edit speed dials', () => changeSpeedDials('Shared speed dials', address(customerId))))),
     panel('Feature codes', table('', [
       ['Feature', (/** @type {Code} */ c) => c.label],
-      ['Code', (/** @type {Code} */ c) => c.code ? c.code + hints[c.argument] : 'off'],
+      ['Code', (/** @type {Code} */ c) => c.code ? c.code + hints[c.argument] : c.custom ? 'off' : `off: ${c.default} is in use`],
       ...edits ? [['', (/** @type {Code} */ c) => h('div', { class: 'actions' }, button('Change', () => changeCode(office, c)))]] : [],
     ], office.codes, '')),
   ];

@@ -3,6 +3,7 @@
 import { request } from '../api.js';
 import { h, button, table, word } from '../dom.js';
 import { head, panel, link, save } from '../parts.js';
+import { field } from '../forms.js';
 import { count } from '../words.js';
 import { toast } from '../dialogs.js';
 
@@ -23,6 +24,7 @@ export function draw(_, kind) {
     panel('Export', h('p', null, 'You can edit the file and import it again.'),
       h('div', { class: 'actions' }, button('Excel', () => fetchSheet(kind, 'xlsx'), { class: 'main' }), button('CSV', () => fetchSheet(kind, 'csv')))),
     panel('Import', h('p', null, 'You see a preview before anything changes. A line with a new name creates an object, an empty cell changes nothing, and a cell with - clears a value.'),
+      kind === 'sip-users' && userOptions(kind),
       h('label', null, 'File (xlsx or CSV)', h('input', { type: 'file', accept: '.xlsx,.csv,.txt,.tsv', onchange: ({ target }) => preview(kind, target) })),
       h('div', { class: 'player', own: true })),
   ];
@@ -33,15 +35,28 @@ async function fetchSheet(kind, format) {
   return false;
 }
 
-const send = async (kind, file, dry) => (await request('POST', `/spreadsheets/${kind}${dry ? '?dryRun=true' : ''}`, file)).json();
+/** @param {string} kind */
+function userOptions(kind) {
+  const onchange = async ({ target }) => {
+    await preview(kind, target.closest('section').querySelector('[type=file]'));
+    return false;
+  };
+  return [
+    field('Account', 'account', null, { onchange, says: 'For lines that name none, as in the lists of FreePBX and 3CX.' }),
+    field('Prefix of the user names', 'prefix', null, { onchange, says: 'Such as acme-, if another customer has the same names.' }),
+  ];
+}
+
+const send = async (kind, file, query) => (await request('POST', `/spreadsheets/${kind}?${new URLSearchParams(query)}`, file)).json();
 
 /** preview shows what the file would do. */
 async function preview(kind, input) {
   const box = input.closest('section').querySelector('[class=player]'), [file] = input.files;
   if (!file) return;
+  const options = [...input.closest('section').querySelectorAll('input[name]')].map(o => [o.name, o.value.trim()]);
   box.replaceChildren(h('p', { class: 'wait' }, 'Checking …'));
   try {
-    const would = await send(kind, file, true), lines = would.lines.filter(l => l.outcome !== 'same').sort((a, b) => (b.outcome === 'refused') - (a.outcome === 'refused') || a.line - b.line);
+    const would = await send(kind, file, [...options, ['dryRun', 'true']]), lines = would.lines.filter(l => l.outcome !== 'same').sort((a, b) => (b.outcome === 'refused') - (a.outcome === 'refused') || a.line - b.line);
     box.replaceChildren(
       h('p', { role: 'status' }, `${would.new} new, ${would.changed} changed, ${would.same} as before, ${would.refused} refused.`),
       would.ignored.length > 0 && h('p', { class: 'warn' }, `Not read: ${would.ignored.join(', ')}.`) || '',
@@ -53,7 +68,7 @@ async function preview(kind, input) {
         ['What', l => l.why ?? (l.fields ?? []).map(f => h('div', null, f.name, f.secret ? '' : [': ', f.old && [h('s', null, f.old), ' '], f.new || 'nothing']))],
       ], lines.slice(0, most), 'The file contains no changes.'),
       would.refused > 0 ? h('p', null, 'Correct the refused lines, and choose the file again.') : lines.length > 0 ? button(`Import ${count(lines.length, 'line')}`, async () => {
-        await send(kind, file);
+        await send(kind, file, options);
         box.replaceChildren();
         input.value = '';
         toast(`Imported ${count(lines.length, 'line')}.`);

@@ -33,7 +33,7 @@ import { backTo, customerOf, emptyList, mayChange, officeTabs, pageOf, tabs, tit
  */
 
 /** @typedef {{page: import('../listing.js').Page<Mailbox>, customer?: import('./office/frame.js').Customer}} List */
-/** @typedef {List | {box: Mailbox, messages: Message[]}} Data */
+/** @typedef {List | {box: Mailbox, messages: Message[], listeners?: string[]}} Data */
 
 export const every = 5000;
 
@@ -42,6 +42,8 @@ export const every = 5000;
  * @param {string[]} parts
  */
 const mailboxPath = (user, ...parts) => path('sip-users', user, 'mailbox', ...parts);
+
+const isOwn = () => me.role === 'user' || Boolean(me.sipUser); // a SIP user sees only its own mailbox
 
 const listing = new Listing('mailboxes');
 
@@ -53,11 +55,12 @@ export async function load(...rest) {
   const [user] = rest, customer = await customerOf(rest);
   if (!user || customer) return { customer, page: await listing.load('/mailboxes', { customer: customer?.id }) };
   const [box, messages] = await Promise.all([get(mailboxPath(user)), get(mailboxPath(user, 'messages'))]);
-  return { box, messages: messages.items.reverse() };
+  const shared = isOwn() ? undefined : await get(mailboxPath(user, 'listeners'));
+  return { box, messages: messages.items.reverse(), listeners: shared?.listeners };
 }
 
 /** @param {Data} data */
-export const draw = data => 'page' in data ? drawList(data) : drawMailbox(data.box, data.messages);
+export const draw = data => 'page' in data ? drawList(data) : drawMailbox(data.box, data.messages, data.listeners);
 
 /** @type {import('../listing.js').Column<Mailbox>[]} */
 const columns = [
@@ -80,13 +83,14 @@ const drawList = ({ page, customer }) => [
 /**
  * @param {Mailbox} box
  * @param {Message[]} messages
+ * @param {string[]} [listeners]
  */
-function drawMailbox(box, messages) {
+function drawMailbox(box, messages, listeners) {
   const user = box.username;
   const greeting = box.greetingSeconds ? `The user’s own, ${span(box.greetingSeconds)}` : 'The default';
-  const pin = box.hasPin ? 'Set. With it, the mailbox opens from any phone.' : 'None. Only the user’s own phones open the mailbox.';
+  const pin = box.hasPin ? 'Set. With it, the mailbox opens from any phone.' : 'None. Only the user and its listeners open it.';
   return [
-    me.role !== 'user' && !me.sipUser && backTo('/voicemail', 'Voice mail'), // a SIP user sees only its own
+    !isOwn() && backTo('/voicemail', 'Voice mail'),
     head(`Mailbox of ${box.name ?? user}`),
     panel('Messages', messages.length === 0 ? h('p', { class: 'empty' }, 'There are no messages.')
       : h('ul', { class: 'rows' }, messages.map(message => drawMessage(user, message)))),
@@ -97,6 +101,8 @@ function drawMailbox(box, messages) {
         mayChange() && Boolean(box.greetingSeconds)
           && removeButton('Remove greeting', mailboxPath(user, 'greeting'), 'Callers hear the default.'),
       ]),
+      listeners && row('listeners', 'Listeners', listeners.join(', ') || 'None. The mailbox is not shared.',
+        mayChange() && button('Share', () => share(user, listeners))),
       row('pin', 'PIN', pin, mayChange() && [
         button('Set PIN', () => setPIN(user)),
         box.hasPin && removeButton('Remove PIN', mailboxPath(user, 'pin'), 'The user’s own phones then need none.'),
@@ -159,6 +165,18 @@ const removeButton = (label, at, consequence) => button(label, async () => {
   await remove(at);
   return true;
 });
+
+/**
+ * @param {string} user
+ * @param {string[]} listeners
+ */
+async function share(user, listeners) {
+  const says = 'User names or extensions, separated by commas. Their phones may have a lamp for the mailbox, and open it.';
+  const save = (/** @type {FormData} */ form) =>
+    put(mailboxPath(user, 'listeners'), { listeners: String(form.get('listeners')).split(/[\s,]+/).filter(Boolean) });
+  const input = field('Listeners', 'listeners', listeners.join(', '), { says });
+  if (await dialog(`Share the mailbox of ${user}`, input, 'Save', false, save)) toast('Saved.');
+}
 
 /** @param {string} user */
 async function setPIN(user) {

@@ -1,0 +1,39 @@
+package dialplan
+
+import "github.com/conclave-voice/conclave/store"
+
+// Prefix is what a phone asks for by a code before the destination.
+type Prefix struct {
+	Code string // as dialled
+	// Hides withholds the caller's identity. Intercom asks a colleague's phones to answer by themselves.
+	Hides, Intercom bool
+}
+
+func isPrefix(f store.Feature) bool {
+	return f == store.FeatureHideNumber || f == store.FeatureIntercom
+}
+
+// prefixed resolves the destination after such a code as if the user had dialled it alone.
+func (p plan) prefixed(name string, call store.FeatureCall) (Target, error) {
+	next, _, _ := p.code(call.Argument)
+	if isPrefix(next.Feature) || p.User == nil || p.IMS != nil { // an IMS session keeps its own identity
+		return Target{}, unknown(name)
+	}
+	t, err := p.dialled(call.Argument, p.facts.Country().Read(call.Argument))
+	if err != nil {
+		return t, err
+	}
+	office := p.Office.Settings()
+	code, _ := office.Code(call.Feature)
+	switch {
+	case call.Feature == store.FeatureHideNumber:
+		t.Prefix, t.Notes = Prefix{Code: code, Hides: true}, append(t.Notes, "the caller's number is hidden")
+	case !office.Intercom:
+		return Target{}, explainedUnknown("the office does not allow intercom; allow it with conclave office set --intercom")
+	case t.Kind != SIPUser || t.Prefix.Hides:
+		return Target{}, explainedUnknown("intercom is only for a colleague who is shown the caller")
+	default:
+		t.Prefix, t.Notes = Prefix{Code: code, Intercom: true}, append(t.Notes, "they are asked to answer by themselves")
+	}
+	return t, nil
+}
