@@ -103,7 +103,7 @@ func (s *station) ServeInvite(ctx context.Context, in *signaling.Invite) {
 		a.shown += " via " + d.User
 	}
 	headers := map[string][]string{}
-	for _, name := range []string{"Identity", "P-Asserted-Identity", "Diversion", "History-Info", "X-Ticket", "Alert-Info"} {
+	for _, name := range []string{"Identity", "P-Asserted-Identity", "Diversion", "History-Info", "X-Ticket", "Alert-Info", "Call-Info"} {
 		headers[name] = in.Header(name)
 	}
 	a.header = func(name string) []string { return headers[name] }

@@ -9,6 +9,16 @@ type Prefix struct {
 	Hides, Intercom bool
 }
 
+func (p Prefix) describe() string {
+	switch {
+	case p.Hides:
+		return ", with the caller's number hidden"
+	case p.Intercom:
+		return ", and are asked to answer by themselves"
+	}
+	return ""
+}
+
 func isPrefix(f store.Feature) bool {
 	return f == store.FeatureHideNumber || f == store.FeatureIntercom
 }
@@ -27,13 +37,13 @@ func (p plan) prefixed(name string, call store.FeatureCall) (Target, error) {
 	code, _ := office.Code(call.Feature)
 	switch {
 	case call.Feature == store.FeatureHideNumber:
-		t.Prefix, t.Notes = Prefix{Code: code, Hides: true}, append(t.Notes, "the caller's number is hidden")
+		t.Prefix = Prefix{Code: code, Hides: true}
 	case !office.Intercom:
 		return Target{}, explainedUnknown("the office does not allow intercom; allow it with conclave office set --intercom")
 	case t.Kind != SIPUser || t.Prefix.Hides:
 		return Target{}, explainedUnknown("intercom is only for a colleague who is shown the caller")
 	default:
-		t.Prefix, t.Notes = Prefix{Code: code, Intercom: true}, append(t.Notes, "they are asked to answer by themselves")
+		t.Prefix = Prefix{Code: code, Intercom: true}
 	}
 	return t, nil
 }

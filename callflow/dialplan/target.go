@@ -72,7 +72,7 @@ func (t Target) CallerID() string {
 
 // String explains the target.
 func (t Target) String() string {
-	parts := append([]string{t.describe()}, t.Notes...)
+	parts := append([]string{t.describe() + t.Prefix.describe()}, t.Notes...)
 	if t.Shortcut != "" {
 		parts = append([]string{t.Shortcut}, parts...)
 	}

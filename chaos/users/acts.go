@@ -97,7 +97,7 @@ func (e *episode) begin(k *phone, dials bool, step model.Step) *leg {
 	if k.Bulk {
 		l.number = fmt.Sprintf("4930%07d", e.nth)
 	}
-	d := caller.Dial{Number: e.destination(step), From: l.number, User: a.User, Password: a.Password, Apart: true}
+	d := caller.Dial{Number: e.prefix(step) + e.destination(step), From: l.number, User: a.User, Password: a.Password, Apart: true}
 	e.requests.Go(func() { l.set(k.dial(ctx, d, l.isAt)) })
 	return l
 }

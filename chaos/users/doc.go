@@ -11,6 +11,7 @@
 //	phone.go      an endpoint, its registration and its lamps
 //	episode.go    one episode: its pauses, its steps and its end
 //	acts.go       the SIP requests and keys of each verb
+//	keys.go       intercom, hidden numbers and shared mailboxes
 //	leg.go        one dialog
 //	operator.go   blocks, renames, breakout rooms and prices
 //

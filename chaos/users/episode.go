@@ -117,6 +117,9 @@ func (e *episode) take(step model.Step, next model.State) bool {
 		err = e.await(ctx, next, func() error { return e.differs(next) })
 	}
 	if err == nil {
+		err = e.checkPrefix(step, next)
+	}
+	if err == nil {
 		err = e.complete(ctx, step, next)
 	}
 	if err == nil && (step.Verb == model.Moves || step.Verb == model.Recalls) && e.Partitioned(seen.From.Add(-mergeTime)) {

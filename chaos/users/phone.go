@@ -93,7 +93,7 @@ func (k *phone) open(ctx context.Context) error {
 	return err
 }
 
-// signIn registers a user, and subscribes to two colleagues, a park slot and its mailbox.
+// signIn registers a user, and subscribes to two colleagues with their mailboxes, a park slot and its own mailbox.
 func (k *phone) signIn(ctx context.Context) error {
 	p := k.player
 	if !k.IsUser() {
@@ -117,6 +117,9 @@ func (k *phone) signIn(ctx context.Context) error {
 	for n := 1; n <= min(2, len(colleagues)-1); n++ {
 		other := colleagues[(own+n)%len(colleagues)].Name
 		subscribe(history.BusyLamp, other, caller.DialogEvent, p.extension(other))
+		if p.hasKeys && p.endpoints[other].Mailbox {
+			subscribe(history.MessageLamp, other, caller.MessageEvent, p.extension(other))
+		}
 	}
 	subscribe(history.SlotLamp, slot(own%parkSlots), caller.DialogEvent, slot(own%parkSlots))
 	if k.Mailbox {

@@ -48,6 +48,7 @@ type Player struct {
 	endpoints map[string]model.Endpoint
 	phones    map[string]*phone
 	slots     map[string]chan string // the free ones of each customer, longest unused first
+	hasKeys   bool                   // see setKeys
 	began     time.Time
 	open      context.Context // ends with Close
 	close     context.CancelFunc

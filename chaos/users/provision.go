@@ -69,8 +69,9 @@ func (p *Player) provision(ctx context.Context) error {
 			return p.Import(ctx, kind, all)
 		}
 	}
+	keys := func() error { return s.setKeys(ctx) }
 	for _, stage := range []func() error{commands(s.customers()), commands(s.offices()), rows("accounts", s.accounts()),
-		rows("users", s.users()), rows("rooms", s.rooms()), commands(s.services()), commands(s.logins()), rows("numbers", s.numbers())} {
+		rows("users", s.users()), rows("rooms", s.rooms()), commands(s.services()), commands(s.logins()), rows("numbers", s.numbers()), keys} {
 		if err := stage(); err != nil {
 			return err
 		}

@@ -1,0 +1,65 @@
+package users
+
+import (
+	"context"
+	"fmt"
+	"strings"
+
+	"github.com/conclave-voice/conclave/chaos/model"
+)
+
+// These codes before a number change nothing that the model knows, since the phones answer only when they are told to.
+const hideCode, intercomCode = "*67", "*80"
+
+// setKeys allows intercom, and shares each mailbox with all colleagues, unless the build has neither.
+func (s setup) setKeys(ctx context.Context) error {
+	users := s.allUsers()
+	help, err := s.System.Feed(ctx, users[0].Node, "", "office", "set", "--help")
+	if err != nil || !strings.Contains(help, "--intercom") {
+		return err
+	}
+	s.hasKeys = true
+	var commands [][]string
+	colleagues := map[string][]string{}
+	for _, e := range users {
+		colleagues[e.Customer] = append(colleagues[e.Customer], s.extension(e.Name))
+	}
+	for customer := range colleagues {
+		commands = append(commands, []string{"office", "set", s.title(customer), "--intercom"})
+	}
+	for _, e := range users {
+		if e.Mailbox {
+			commands = append(commands, []string{"voicemail", "share", s.username(e.Name, 0), "--with", strings.Join(colleagues[e.Customer], ",")})
+		}
+	}
+	return inParallel(commands, func(args []string) error { return s.Provision(ctx, args...) })
+}
+
+// prefix is the code that a step's actor dials first, in half of the episodes.
+func (e *episode) prefix(step model.Step) string {
+	actor, target := e.endpoints[step.Actor], e.endpoints[step.Target]
+	switch {
+	case !e.hasKeys || step.Verb != model.Dials || !actor.IsUser():
+	case e.nth%4 == 2:
+		return hideCode
+	case e.nth%4 == 3 && actor.Customer == target.Customer && target.Mobile == "":
+		return intercomCode
+	}
+	return ""
+}
+
+// checkPrefix judges the INVITE of the phone that a step has made ring. No other call than one by intercom may open a microphone.
+func (e *episode) checkPrefix(step model.Step, next model.State) error {
+	if next.Act.Rings == model.None {
+		return nil
+	}
+	l := e.legs[next.Act.Rings]
+	c, _ := l.get()
+	switch prefix, asked := e.prefix(step), strings.Contains(c.Invite(), "answer-after"); {
+	case asked != (prefix == intercomCode):
+		return fmt.Errorf("the phone of %s is asked to answer by itself: %v, and should be: %v", l.phone.Name, asked, !asked)
+	case prefix == hideCode && !strings.EqualFold(c.Peer(), "anonymous"):
+		return fmt.Errorf("%s is shown the hidden number %s", l.phone.Name, c.Peer())
+	}
+	return nil
+}
