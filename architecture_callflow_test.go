@@ -27,7 +27,7 @@ var sizes = map[string]struct{ files, lines int }{
 const telephony = `^(callflow|sip|replication|office|jambonz)($|/)`
 
 // handlers matches the packages that implement call.App.
-const handlers = `^(callflow/app/.*|office/(park|pickup|queue|voicemail|codes)|jambonz)$`
+const handlers = `^(callflow/app/.*|office/(attendant|park|pickup|queue|voicemail|codes)|jambonz)$`
 
 // forbiddenImports are regular expressions for a package, and for the import paths that it must not have.
 var forbiddenImports = []struct{ pkg, imports, why string }{

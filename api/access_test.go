@@ -79,6 +79,7 @@ func bodies(d tenantData) map[string]string {
 		"add-group":             fmt.Sprintf(`{"name":"sales","account":%q}`, d.account.ID),
 		"edit-group":            `{"ringSeconds":15}`,
 		"put-agent-login":       `{"loggedIn":true}`,
+		"put-night-key":         `{"on":true}`,
 		"make-call-link":        fmt.Sprintf(`{"to":%q}`, d.number.Number),
 		"edit-office":           `{"ringSeconds":15}`,
 		"edit-token":            `{"name":"renamed"}`,

@@ -27,7 +27,7 @@ func registerAgents(s *server) {
 	h := agents{state: s.Groups, presence: s.Presence, replica: s.Copy, realm: s.Realm}
 	errs := []int{http.StatusNotFound, http.StatusConflict}
 	register(s, endpoint{method: http.MethodGet, path: "/groups/{group}/status", id: "get-group-status", tag: "Office",
-		summary: "Show the state of a group's members, and a queue's waiting callers", access: auth.Reader, asks: true, errors: errs}, h.status)
+		summary: "Show a group's members and waiting callers, or whether it is open", access: auth.Reader, asks: true, errors: errs}, h.status)
 	register(s, endpoint{method: http.MethodPut, path: "/groups/{group}/agents/{username}", id: "put-agent-login", tag: "Office",
 		summary: "Log a member of a queue in or out", access: auth.Manager, asks: true, errors: errs}, h.putLogin)
 }
@@ -53,7 +53,7 @@ func (h agents) status(ctx context.Context, in *InGroup) (*reply[v1.GroupStatus]
 	if err != nil {
 		return nil, err
 	}
-	v := v1.GroupStatus{Members: []v1.GroupMember{}, Waiting: []v1.WaitingCaller{}}
+	v := v1.GroupStatus{Members: []v1.GroupMember{}, Waiting: []v1.WaitingCaller{}, Hours: hoursStatus(h.state, g)}
 	for _, name := range g.Members {
 		if u, err := h.member(ctx, g, name); err == nil {
 			v.Members = append(v.Members, h.view(g, u))
@@ -79,7 +79,7 @@ func (h agents) putLogin(ctx context.Context, in *struct {
 	if err != nil {
 		return nil, err
 	}
-	if g.Kind != store.GroupQueue {
+	if g.Kind == store.GroupRing {
 		return nil, problem.New(http.StatusConflict, "%s is a ring group, whose members need no login; make it a queue first", g.Name)
 	}
 	u, err := h.member(ctx, g, in.Username)

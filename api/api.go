@@ -171,7 +171,7 @@ func New(c Config) http.Handler {
 		registerBreakoutRooms, registerPrompts, registerWebhooks, registerCalls, registerXDRs, registerUsage, registerCluster,
 		registerJournal, registerCodecs, registerTrail, registerSpreadsheets, registerStatements, registerRevenue, registerTranscripts,
 		registerCounts, registerPrices,
-		registerOffices, registerUserSettings, registerControlSocket, registerMailboxes, registerCallGroups, registerAgents,
+		registerOffices, registerUserSettings, registerControlSocket, registerMailboxes, registerCallGroups, registerAgents, registerNightKeys,
 		registerPhoneAccounts, registerScripts, registerApplications, registerApplicationClients, registerLiveCalls, registerEvents,
 		registerPresence, registerUserCalls, registerPhoneSetup, registerSetup, registerBranding, registerRetention,
 	} {

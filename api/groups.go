@@ -1,6 +1,7 @@
 package api
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -12,41 +13,48 @@ import (
 	"github.com/conclave-voice/conclave/api/auth"
 	"github.com/conclave-voice/conclave/api/internal/problem"
 	"github.com/conclave-voice/conclave/api/v1"
-	"github.com/conclave-voice/conclave/callflow/outbound"
 	"github.com/conclave-voice/conclave/cluster/membership"
 	"github.com/conclave-voice/conclave/office/groups"
+	"github.com/conclave-voice/conclave/replication/officestate"
 	"github.com/conclave-voice/conclave/store"
 	"github.com/conclave-voice/conclave/store/telephone"
 )
 
-// callGroups has the handlers that set ring groups and queues up. Those of their present state are in agents.go.
+// callGroups has the handlers that set groups up. Those of their present state are in agents.go.
 type callGroups struct {
 	store interface {
 		lookups
 		store.Offices
+		store.Prompts
+		Draft(context.Context, func(context.Context, store.Draft) error) error
 	}
 	inviter Inviter
 	cluster Cluster
 	groups  *groups.State
+	state   *officestate.State
 	realm   string
 	country telephone.Country
 	now     func() time.Time
 }
 
 func registerCallGroups(s *server) {
-	h := callGroups{store: s.Store, inviter: s.Inviter, cluster: s.Cluster, groups: s.Groups, realm: s.Realm, country: s.Country, now: s.now}
+	h := callGroups{
+		store: s.Store, inviter: s.Inviter, cluster: s.Cluster, groups: s.Groups, state: s.OfficeState,
+		realm: s.Realm, country: s.Country, now: s.now,
+	}
 	errs := []int{http.StatusNotFound, http.StatusConflict}
 	register(s, endpoint{method: http.MethodGet, path: "/groups", id: "list-groups", tag: "Office",
-		summary: "List ring groups and queues", access: auth.Reader}, withScope(h.list))
+		summary: "List ring groups, queues, opening hours and menus", access: auth.Reader}, withScope(h.list))
 	register(s, endpoint{method: http.MethodPost, path: "/groups", id: "add-group", tag: "Office",
-		summary: "Add a ring group or a queue", access: auth.Manager, status: http.StatusCreated, errors: []int{http.StatusConflict}}, h.add)
+		summary: "Add a group", access: auth.Manager, status: http.StatusCreated, errors: []int{http.StatusConflict}}, h.add)
 	register(s, endpoint{method: http.MethodGet, path: "/groups/{group}", id: "get-group", tag: "Office",
-		summary: "Show a ring group or a queue", access: auth.Reader, errors: errs}, h.get)
+		summary: "Show a group", access: auth.Reader, errors: errs}, h.get)
 	register(s, endpoint{method: http.MethodPatch, path: "/groups/{group}", id: "edit-group", tag: "Office",
-		summary: "Change a ring group or a queue", doc: "An agent who is no longer a member is logged out.",
+		summary: "Change a group", doc: "An agent who is no longer a member is logged out.",
 		access: auth.Manager, errors: errs}, h.edit)
 	register(s, endpoint{method: http.MethodDelete, path: "/groups/{group}", id: "remove-group", tag: "Office",
-		summary: "Remove a ring group or a queue", doc: "The calls that wait in a queue are ended.", access: auth.Manager, errors: errs}, h.remove)
+		summary: "Remove a group", doc: "The calls that wait in a queue are ended. A destination of opening hours or a menu cannot be removed.",
+		access: auth.Manager, errors: errs}, h.remove)
 }
 
 // InGroup is a group in a path.
@@ -83,7 +91,7 @@ func groupView(g store.Group) v1.Group {
 		ID: string(g.ID), CustomerID: string(g.CustomerID), AccountID: string(g.AccountID), Name: g.Name, Extension: g.Extension,
 		Kind: string(g.Kind), Strategy: string(g.Strategy), Members: append([]string{}, g.Members...), Fallback: g.Fallback,
 		RingSeconds: int(g.RingTime / time.Second), WrapUpSeconds: int(g.WrapUp / time.Second), CreatedAt: g.CreatedAt,
-		AnnouncePosition: g.AnnouncePosition, Callback: g.Callback,
+		AnnouncePosition: g.AnnouncePosition, Callback: g.Callback, Hours: hoursView(g.Hours), Menu: menuView(g.Menu),
 	}
 	if g.Kind == store.GroupQueue {
 		v.MaxWaitSeconds, v.MaxWaiting = int(g.LongestWait()/time.Second), g.MostWaiting()
@@ -159,14 +167,16 @@ func (h callGroups) edit(ctx context.Context, in *struct {
 
 // save applies and checks the given settings, and stores the group.
 func (h callGroups) save(ctx context.Context, g store.Group, name *string, b v1.GroupSettings) (_ *reply[v1.Group], err error) {
+	old := g
 	if name != nil {
 		if g.Name, err = store.CleanName(*name); err != nil {
 			return nil, err
 		}
 	}
 	setGroupSettings(&g, b)
-	if err := h.cluster.Supports(membership.SharedQueues); err != nil && (g.AnnouncePosition || g.Callback) {
-		return nil, problem.New(http.StatusConflict, "%s", err)
+	err = cmp.Or(h.checkKind(old, g), setHours(&g, b.Hours), h.setMenu(ctx, &g, b.Menu))
+	if err != nil {
+		return nil, err
 	}
 	var members []store.SIPUser
 	if b.Members != nil {
@@ -177,12 +187,10 @@ func (h callGroups) save(ctx context.Context, g store.Group, name *string, b v1.
 	if err := h.checkDialledAs(ctx, g); err != nil {
 		return nil, err
 	}
-	if b.Fallback != nil {
-		if g.Fallback, err = h.checkFallback(ctx, g, strings.TrimSpace(*b.Fallback)); err != nil {
-			return nil, err
-		}
+	if err := h.checkDestinations(ctx, &g, old); err != nil {
+		return nil, err
 	}
-	if err := h.store.PutGroup(ctx, g); err != nil {
+	if err := h.put(ctx, g, old.Name); err != nil {
 		return nil, err
 	}
 	if b.Members != nil {
@@ -191,6 +199,22 @@ func (h callGroups) save(ctx context.Context, g store.Group, name *string, b v1.
 		}
 	}
 	return answerNamed(ctx, h.store, groupView(g), groupLabels)
+}
+
+// checkKind refuses a kind that the group cannot take, and settings that an older node lacks. old has no name if the group is new.
+func (h callGroups) checkKind(old, g store.Group) (err error) {
+	switch {
+	case old.Name != "" && old.Kind != g.Kind && !(old.Kind.HasMembers() && g.Kind.HasMembers()):
+		return problem.New(http.StatusUnprocessableEntity, "kind: %s cannot become %s; add another group", old.Kind, g.Kind)
+	case !g.Kind.HasMembers():
+		err = h.cluster.Supports(membership.HoursAndMenus)
+	case g.AnnouncePosition || g.Callback:
+		err = h.cluster.Supports(membership.SharedQueues)
+	}
+	if err != nil {
+		return problem.New(http.StatusConflict, "%s", err)
+	}
+	return nil
 }
 
 // setGroupSettings applies the settings that the store checks.
@@ -209,6 +233,7 @@ func setGroupSettings(g *store.Group, b v1.GroupSettings) {
 	setSeconds(&g.RingTime, b.RingSeconds)
 	setSeconds(&g.MaxWait, b.MaxWaitSeconds)
 	setSeconds(&g.WrapUp, b.WrapUpSeconds)
+	set(&g.Fallback, b.Fallback)
 	set(&g.MaxWaiting, b.MaxWaiting)
 	set(&g.AnnouncePosition, b.AnnouncePosition)
 	set(&g.Callback, b.Callback)
@@ -257,28 +282,16 @@ func (h callGroups) checkDialledAs(ctx context.Context, g store.Group) error {
 	return checkNotEmergency(h.country, g.Extension)
 }
 
-// checkFallback returns a destination in its stored form, unless the group's account could not call it.
-func (h callGroups) checkFallback(ctx context.Context, g store.Group, to string) (string, error) {
-	if to == "" {
-		return "", nil
-	}
-	if strings.EqualFold(to, g.Name) || to == g.Extension || to == string(g.ID) {
-		return "", problem.New(http.StatusUnprocessableEntity, "fallback %q: it is the group itself; choose another destination", to)
-	}
-	target, err := h.inviter.Explain(ctx, outbound.Query{Dialled: to, Account: g.AccountID, Forwarding: true})
-	if err != nil && outbound.StatusOf(err) != http.StatusServiceUnavailable {
-		err = problem.New(http.StatusUnprocessableEntity, "fallback %q: %s", to, err)
-	}
-	return target.Dialable(to), err
-}
-
 func (h callGroups) remove(ctx context.Context, in *InGroup) (*empty, error) {
 	g, err := in.find(ctx, h.store)
+	if err == nil {
+		err = checkUnused(ctx, h.store, g.CustomerID, g.Name, func(other store.Group) bool { return other.LeadsTo(g) })
+	}
 	if err == nil {
 		err = h.store.DeleteGroup(ctx, store.Scope{CustomerID: g.CustomerID}, g.ID)
 	}
 	if err != nil {
 		return nil, err
 	}
-	return &empty{}, h.groups.KeepLogins(g, nil)
+	return &empty{}, errors.Join(h.groups.KeepLogins(g, nil), h.groups.Night.Delete(g))
 }

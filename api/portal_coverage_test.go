@@ -73,7 +73,7 @@ var portalModules = map[string]string{
 	"views/forwarding.js": "get-forwarding edit-forwarding",
 	"views/voicemail.js": `list-mailboxes get-mailbox list-voice-messages download-voice-message edit-voice-message remove-voice-message
 		download-greeting add-greeting remove-greeting put-mailbox-pin remove-mailbox-pin get-mailbox-listeners put-mailbox-listeners`,
-	"views/groups*":       "list-groups get-group add-group edit-group remove-group get-group-status put-agent-login",
+	"views/groups*":       "list-groups get-group add-group edit-group remove-group get-group-status put-agent-login put-night-key",
 	"views/queues.js":     "list-queues take-next-caller",
 	"views/callbacks.js":  "list-callbacks put-callback remove-callback",
 	"views/applications*": "list-applications get-application add-application edit-application remove-application check-script list-example-scripts",

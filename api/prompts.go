@@ -34,6 +34,7 @@ type promptResource struct {
 		lookups
 		store.Prompts
 		store.Rooms
+		store.Offices
 	}
 	workers *isolate.Workers
 	now     func() time.Time
@@ -61,8 +62,8 @@ func registerPrompts(s *server) {
 		summary: "Download a prompt as callers hear it", doc: "The response is a WAV file.", access: auth.Reader,
 		errors: []int{http.StatusNotFound, http.StatusRequestedRangeNotSatisfiable}}, h.hearPrompt)
 	register(s, endpoint{method: http.MethodDelete, path: "/prompts/{prompt}", id: "remove-prompt", tag: "Prompts",
-		summary: "Remove a prompt", doc: "Callers hear the built-in prompt again.", access: auth.Manager, errors: []int{http.StatusNotFound}},
-		h.removePrompt)
+		summary: "Remove a prompt", doc: "Callers hear the built-in prompt again. The greeting of a menu cannot be removed.",
+		access: auth.Manager, errors: []int{http.StatusNotFound, http.StatusConflict}}, h.removePrompt)
 }
 
 // InPrompt is a prompt in a path.
@@ -102,6 +103,13 @@ func (h promptResource) getPrompt(ctx context.Context, in *InPrompt) (*reply[v1.
 }
 
 func (h promptResource) removePrompt(ctx context.Context, in *InPrompt) (*empty, error) {
+	p, err := h.store.Prompt(ctx, auth.CallerOf(ctx).Scope, in.id())
+	if err == nil {
+		err = checkUnused(ctx, h.store, p.CustomerID, p.Name, func(g store.Group) bool { return greets(p, g) })
+	}
+	if err != nil {
+		return nil, err
+	}
 	return &empty{}, h.store.DeletePrompt(ctx, auth.CallerOf(ctx).Scope, in.id())
 }
 
@@ -154,7 +162,7 @@ func (h promptResource) listSentences(_ context.Context, in *struct {
 }
 
 func (h promptResource) addPrompt(ctx context.Context, in *struct {
-	Name     string `query:"name" required:"true" maxLength:"64" doc:"The prompt to replace: a built-in name (conclave prompts texts), music, or room-name. For ad-hoc conferences: custom-NAME or music-NAME" example:"welcome"`
+	Name     string `query:"name" required:"true" maxLength:"64" doc:"The prompt to replace: a built-in name (conclave prompts texts), music, or room-name. For menus and ad-hoc conferences: custom-NAME or music-NAME" example:"welcome"`
 	Language string `query:"language" maxLength:"35" doc:"Default: all languages"`
 	Room     string `query:"room" maxLength:"255" doc:"With room-name: the room, by id or name"`
 	Customer string `query:"customer" maxLength:"255" doc:"The customer, by id or name. Default: that of the token or of the room"`

@@ -10,7 +10,7 @@ import (
 	"github.com/conclave-voice/conclave/store"
 )
 
-// renaming is a SIP user's new name within a customer. The name is empty if the user has left the customer.
+// renaming is the new name of a SIP user or a group within a customer. The name is empty if the user has left the customer.
 type renaming struct {
 	customer  store.CustomerID
 	old, name string

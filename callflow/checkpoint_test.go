@@ -22,6 +22,7 @@ import (
 	"github.com/conclave-voice/conclave/callflow/transfer"
 	"github.com/conclave-voice/conclave/callflow/video/phonevideo"
 	"github.com/conclave-voice/conclave/jambonz"
+	"github.com/conclave-voice/conclave/office/attendant"
 	"github.com/conclave-voice/conclave/office/park"
 	"github.com/conclave-voice/conclave/office/queue"
 	"github.com/conclave-voice/conclave/office/voicemail"
@@ -55,6 +56,7 @@ var checkpointParts = map[string]reflect.Type{
 	"browser":      reflect.TypeFor[browser.Saved](),
 	"concurrency":  reflect.TypeFor[concurrency.Saved](),
 	"conferencing": reflect.TypeFor[conferencing.Saved](),
+	"attendant":    reflect.TypeFor[attendant.Saved](),
 	"hairpin":      reflect.TypeFor[hairpin.Saved](),
 	"member":       reflect.TypeFor[member.Saved](),
 	"outbound":     reflect.TypeFor[outbound.Saved](),

@@ -10,6 +10,7 @@ import (
 	"github.com/conclave-voice/conclave/callflow/outbound"
 	"github.com/conclave-voice/conclave/conference"
 	"github.com/conclave-voice/conclave/media/prompt"
+	"github.com/conclave-voice/conclave/office/attendant"
 	"github.com/conclave-voice/conclave/office/codes"
 	"github.com/conclave-voice/conclave/office/groups"
 	"github.com/conclave-voice/conclave/office/queue"
@@ -23,6 +24,7 @@ func (n *testNode) registerQueues() *queue.Application {
 	queues := queue.New(e.Node, e.Dialer, e.Directory, n.groups)
 	e.Register(store.ApplicationQueue, queues)
 	e.Register(store.ApplicationAgents, codes.Agents{Groups: n.groups, Directory: e.Directory})
+	e.Register(store.ApplicationMenu, attendant.Application{Directory: e.Directory})
 	return queues
 }
 

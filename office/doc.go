@@ -1,6 +1,7 @@
 // Package office has no code. Its folders are the office phone system, which cmd/node/office registers with the call core:
 //
 //	park, pickup, queue, voicemail  call handlers
+//	attendant                       the handler of menus
 //	codes                           handlers of feature codes
 //	usersettings, groups            users' settings, which callflow/outbound applies
 //	mailbox, messaging              stored voice mail, and SIP MESSAGE

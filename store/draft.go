@@ -48,4 +48,6 @@ type Draft interface {
 	SIPUser(ctx context.Context, realm, username string) (SIPUser, error)
 	PutSIPUser(ctx context.Context, u SIPUser) error
 	RenameSIPUser(ctx context.Context, username string, u SIPUser) error
+	// RenameGroup replaces a group by one with another name, and has the references to it follow. realm is that of its SIP address.
+	RenameGroup(ctx context.Context, realm string, g Group) error
 }

@@ -26,6 +26,7 @@ const (
 	FeatureLeaveMessage           Feature = "leave-message"
 	FeatureAgentLogin             Feature = "agent-login"
 	FeatureAgentLogout            Feature = "agent-logout"
+	FeatureNight                  Feature = "night"
 	FeatureRedial                 Feature = "redial"
 	FeatureSpeedDial              Feature = "speed-dial"
 	FeatureHideNumber             Feature = "hide-number"
@@ -40,6 +41,8 @@ const (
 	ApplicationVoiceMail  Application = "voice-mail"
 	ApplicationAgents     Application = "agents"
 	ApplicationQueue      Application = "queue"
+	ApplicationMenu       Application = "menu"
+	ApplicationNight      Application = "night-key"
 )
 
 // Argument is the kind of text that follows a feature's code.
@@ -83,6 +86,7 @@ var FeatureCodes = []FeatureCode{
 	{FeatureLeaveMessage, "*99", ArgumentRequired, ApplicationVoiceMail, true, "Leave a message without ringing"},
 	{FeatureAgentLogin, "*54", ArgumentOptional, ApplicationAgents, false, "Log in to queues"},
 	{FeatureAgentLogout, "*55", ArgumentOptional, ApplicationAgents, false, "Log out of queues"},
+	{FeatureNight, "*28", ArgumentRequired, ApplicationNight, false, "Turn the night key on or off"},
 	{FeatureRedial, "*66", ArgumentNone, "", false, "Redial"},
 	{FeatureSpeedDial, "*0", ArgumentRequired, "", false, "Speed dial"},
 	{FeatureHideNumber, "*67", ArgumentRequired, "", false, "Hide the number for one call"},
@@ -90,7 +94,9 @@ var FeatureCodes = []FeatureCode{
 }
 
 // IsRecent reports whether the first release lacks the feature. An office may then use the digits of its default code for another.
-func (f Feature) IsRecent() bool { return f == FeatureHideNumber || f == FeatureIntercom }
+func (f Feature) IsRecent() bool {
+	return f == FeatureHideNumber || f == FeatureIntercom || f == FeatureNight
+}
 
 // Describe returns the feature's entry in FeatureCodes.
 func (f Feature) Describe() (_ FeatureCode, known bool) {

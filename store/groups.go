@@ -8,7 +8,7 @@ import (
 	"time"
 )
 
-// Group is a ring group or a queue of a customer. The JSON of GroupSettings is the stored format.
+// Group is a ring group, a queue, opening hours or a menu of a customer. The JSON of GroupSettings is the stored format.
 type Group struct {
 	ID         GroupID
 	CustomerID CustomerID
@@ -27,8 +27,12 @@ type GroupSettings struct {
 	Members []string `json:",omitempty"`
 	// RingTime is how long the members ring, together or each.
 	RingTime time.Duration `json:",omitzero"`
-	// Fallback is dialled for a call that no member takes. Empty ends such a call.
+	// Fallback is dialled for a call that no member takes, or whose caller chooses nothing in a menu. Empty ends such a call.
 	Fallback string `json:",omitempty"`
+
+	// Hours and Menu are nil for the other kinds.
+	Hours *OpeningHours `json:",omitempty"`
+	Menu  *Menu         `json:",omitempty"`
 
 	// The following fields are for queues.
 
@@ -42,13 +46,18 @@ type GroupSettings struct {
 	Callback bool `json:",omitzero"`
 }
 
-// GroupKind distinguishes ring groups from queues.
+// GroupKind says what a group does with a call.
 type GroupKind string
 
 const (
 	GroupRing  GroupKind = "ring"  // the caller hears ringing, and all members take calls
 	GroupQueue GroupKind = "queue" // the caller waits in line for a member who has logged in
+	GroupHours GroupKind = "hours" // the time selects a destination
+	GroupMenu  GroupKind = "menu"  // the caller selects one
 )
+
+// HasMembers reports whether such a group rings phones itself.
+func (k GroupKind) HasMembers() bool { return k == GroupRing || k == GroupQueue }
 
 // Strategy selects the members who ring.
 type Strategy string
@@ -78,8 +87,6 @@ func (s GroupSettings) MostWaiting() int { return cmp.Or(s.MaxWaiting, DefaultQu
 
 func (g Group) Validate() error {
 	switch {
-	case g.Kind != GroupRing && g.Kind != GroupQueue:
-		return invalid("kind of group", g.Kind, "write ring or queue")
 	case !slices.Contains([]Strategy{RingAll, RingInOrder, RingLongestIdle}, g.Strategy):
 		return invalid("strategy", g.Strategy, "write all, order or longest-idle")
 	case len(g.Members) > MaxGroupMembers:
@@ -90,18 +97,40 @@ func (g Group) Validate() error {
 		return invalid("group name", g.Name, fmt.Sprintf("write up to %d characters, with at least one letter", MaxDisplayName))
 	case strings.ContainsAny(g.Name, "*#:;@"):
 		return invalid("group name", g.Name, "leave out * # : ; and @, which have a meaning in feature codes and SIP addresses")
-	case g.Kind == GroupRing && (g.MaxWait != 0 || g.MaxWaiting != 0 || g.WrapUp != 0):
-		return invalid("kind of group", g.Kind, "only a queue has a longest wait, a limit of waiting callers and a wrap-up time")
-	case g.Kind == GroupRing && (g.AnnouncePosition || g.Callback):
-		return invalid("kind of group", g.Kind, "only a queue announces positions and calls back")
 	}
-	if g.Fallback != "" {
-		if err := ValidateDestination("fallback", g.Fallback); err != nil {
+	for field, to := range g.Destinations() {
+		if err := ValidateDestination(field, to); err != nil {
 			return err
 		}
 	}
-	return first(identified("group id", g.ID), identified("customer of the group", g.CustomerID),
+	return first(g.validateKind(), identified("group id", g.ID), identified("customer of the group", g.CustomerID),
 		identified("account of the group", g.AccountID), clean("group name", g.Name), validateExtension(g.Extension),
 		optionalSeconds("ring time", g.RingTime, MaxRingTime), optionalSeconds("longest wait", g.MaxWait, MaxQueueWait),
 		optionalSeconds("wrap-up time", g.WrapUp, MaxWrapUp))
+}
+
+// validateKind checks the settings that only some kinds have.
+func (s GroupSettings) validateKind() error {
+	const field = "kind of group"
+	switch {
+	case !s.Kind.HasMembers() && s.Kind != GroupHours && s.Kind != GroupMenu:
+		return invalid(field, s.Kind, "write ring, queue, hours or menu")
+	case s.Kind != GroupQueue && (s.MaxWait != 0 || s.MaxWaiting != 0 || s.WrapUp != 0):
+		return invalid(field, s.Kind, "only a queue has a longest wait, a limit of waiting callers and a wrap-up time")
+	case s.Kind != GroupQueue && (s.AnnouncePosition || s.Callback):
+		return invalid(field, s.Kind, "only a queue announces positions and calls back")
+	case s.Kind != GroupHours && s.Hours != nil:
+		return invalid(field, s.Kind, "only the kind hours has opening hours")
+	case s.Kind != GroupMenu && s.Menu != nil:
+		return invalid(field, s.Kind, "only the kind menu has a greeting and choices")
+	case s.Kind.HasMembers():
+		return nil
+	case len(s.Members) > 0 || s.RingTime != 0 || s.Strategy != RingAll:
+		return invalid(field, s.Kind, "only a ring group or a queue has members, a strategy and a ring time")
+	case s.Kind == GroupMenu:
+		return cmp.Or(s.Menu, &Menu{}).validate()
+	case s.Fallback != "":
+		return invalid(FallbackField, s.Fallback, "opening hours have none; set the destination when closed")
+	}
+	return cmp.Or(s.Hours, &OpeningHours{}).validate()
 }

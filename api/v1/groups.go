@@ -2,20 +2,20 @@ package v1
 
 import "time"
 
-// Group is a ring group or a queue of a customer.
+// Group is a ring group, a queue, opening hours or a menu of a customer.
 type Group struct {
 	ID             string    `json:"id"`
 	CustomerID     string    `json:"customerId"`
 	CustomerName   string    `json:"customerName,omitempty"`
-	AccountID      string    `json:"accountId" doc:"Pays as for calls to a SIP user, and for the call to the fallback"`
+	AccountID      string    `json:"accountId" doc:"Pays as for calls to a SIP user, and for the calls that the group sends on"`
 	AccountName    string    `json:"accountName,omitempty"`
 	Name           string    `json:"name" example:"sales"`
 	Extension      string    `json:"extension,omitempty" example:"200"`
-	Kind           string    `json:"kind" enum:"ring,queue"`
+	Kind           string    `json:"kind" enum:"ring,queue,hours,menu"`
 	Strategy       string    `json:"strategy" enum:"all,order,longest-idle"`
 	Members        []string  `json:"members" doc:"User names, in the order in which they ring"`
 	RingSeconds    int       `json:"ringSeconds,omitempty" doc:"How long the members ring, together or each. Absent: the office's ring time"`
-	Fallback       string    `json:"fallback,omitempty" doc:"Destination of a call that no member takes"`
+	Fallback       string    `json:"fallback,omitempty" doc:"Destination of a call that no member takes, or without a choice in a menu"`
 	MaxWaitSeconds int       `json:"maxWaitSeconds,omitempty" doc:"Of a queue: how long a caller waits at most"`
 	MaxWaiting     int       `json:"maxWaiting,omitempty" doc:"Of a queue: how many callers may wait"`
 	WrapUpSeconds  int       `json:"wrapUpSeconds,omitempty" doc:"Of a queue: how long an agent gets no call after one has ended"`
@@ -23,12 +23,15 @@ type Group struct {
 
 	AnnouncePosition bool `json:"announcePosition,omitempty" doc:"Of a queue: callers hear their position"`
 	Callback         bool `json:"callback,omitempty" doc:"Of a queue: a caller may press 1 to keep its place and be called back"`
+
+	Hours *OpeningHours `json:"hours,omitempty"`
+	Menu  *Menu         `json:"menu,omitempty"`
 }
 
 // GroupSettings are the optional settings of a group. Those that are absent keep their values or defaults.
 type GroupSettings struct {
 	Extension      *string   `json:"extension,omitempty" maxLength:"64" doc:"Up to six digits, unique within the customer; empty removes it"`
-	Kind           *string   `json:"kind,omitempty" enum:"ring,queue" doc:"Default: ring"`
+	Kind           *string   `json:"kind,omitempty" enum:"ring,queue,hours,menu" doc:"Default: ring. Only ring and queue can be exchanged"`
 	Strategy       *string   `json:"strategy,omitempty" enum:"all,order,longest-idle" doc:"Default: all, and longest-idle for a queue"`
 	Members        *[]string `json:"members,omitempty" maxItems:"200" doc:"Names or extensions of SIP users, in order. Replaces the list"`
 	RingSeconds    *int      `json:"ringSeconds,omitempty" minimum:"0" maximum:"45" doc:"0: the office's ring time"`
@@ -39,6 +42,9 @@ type GroupSettings struct {
 
 	AnnouncePosition *bool `json:"announcePosition,omitempty" doc:"Only for a queue. Default: false"`
 	Callback         *bool `json:"callback,omitempty" doc:"Only for a queue. The group's account pays for the calls back. Default: false"`
+
+	Hours *OpeningHoursEdit `json:"hours,omitempty" doc:"Only for the kind hours"`
+	Menu  *MenuEdit         `json:"menu,omitempty" doc:"Only for the kind menu"`
 }
 
 // NewGroup asks to add a group.
@@ -59,6 +65,7 @@ type GroupEdit struct {
 type GroupStatus struct {
 	Members []GroupMember   `json:"members" doc:"In the group's order, without users that have been removed or renamed"`
 	Waiting []WaitingCaller `json:"waiting" doc:"The callers of a queue, the oldest first"`
+	Hours   *HoursStatus    `json:"hours,omitempty"`
 }
 
 // GroupMember is the state of a SIP user in a group.

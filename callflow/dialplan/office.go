@@ -22,6 +22,11 @@ func Feature(f store.Feature, argument string) Destination {
 	return Destination{form: feature, text: argument, feature: f}
 }
 
+// groupApplications answer the calls of some kinds of groups.
+var groupApplications = map[store.GroupKind]store.Application{
+	store.GroupQueue: store.ApplicationQueue, store.GroupMenu: store.ApplicationMenu,
+}
+
 // member resolves an extension, or the name of a group.
 func (p plan) member(name string) (t Target, found bool) {
 	extension := isDigits(name) && len(name) <= maxExtension
@@ -35,9 +40,9 @@ func (p plan) member(name string) (t Target, found bool) {
 	}
 	g, found := p.Office.Group(name)
 	t = Target{Kind: Group, Name: g.Name, Group: g}
-	if g.Kind == store.GroupQueue {
+	if app, answers := groupApplications[g.Kind]; answers {
 		t.Handler = Handler{
-			Number: "queue", Application: store.ApplicationQueue, CustomerID: g.CustomerID, Feature: store.FeatureCall{Argument: string(g.ID)},
+			Number: string(g.Kind), Application: app, CustomerID: g.CustomerID, Feature: store.FeatureCall{Argument: string(g.ID)},
 			Forwarding: store.Forwarding{AccountID: g.AccountID},
 		}
 	}

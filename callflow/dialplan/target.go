@@ -27,7 +27,7 @@ type Target struct {
 	// Name is the callee in records and traces: the digits of a number, a user name, a SIP URI, or "room NAME".
 	Name string
 
-	// Handler answers a call to a Service, an OwnNumber, an OwnRoom or a queue.
+	// Handler answers a call to a Service, an OwnNumber, an OwnRoom, a queue or a menu.
 	Handler Handler
 	Room    store.Room
 	User    store.SIPUser

@@ -2,6 +2,8 @@ package directory
 
 import (
 	"context"
+	"fmt"
+	"strings"
 
 	"github.com/conclave-voice/conclave/store"
 )
@@ -33,6 +35,15 @@ func (d Directory) Colleague(ctx context.Context, c store.CustomerID, name strin
 		return user, true
 	}
 	return d.Extension(ctx, c, name)
+}
+
+// Hours returns the opening hours whose name or extension follows the code of the night key, or store.ErrNotFound.
+func (d Directory) Hours(ctx context.Context, c store.CustomerID, dialled string) (store.Group, error) {
+	g, err := d.Group(ctx, c, strings.TrimSuffix(dialled, "#"))
+	if err == nil && g.Hours == nil {
+		err = fmt.Errorf("opening hours %q: %w", dialled, store.ErrNotFound)
+	}
+	return g, err
 }
 
 // Members returns a group's users in its order. It leaves out a name that no user of the customer has any more.

@@ -18,5 +18,6 @@
 //	hairpin.go    the outbound call's INVITE, and its admission
 //	end.go        the part that links the two calls, and passes hold, identities and outages on
 //	claim.go      lets another party take the hairpin's place in a bridge
+//	transfer.go   calls a destination that takes that place
 //	failover.go   brings them together again
 package hairpin

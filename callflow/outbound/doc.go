@@ -17,6 +17,7 @@
 //	ringlimit.go                  the end of a fork's ring time
 //	report.go                     a branch's reports to its fork, through stalls and partitions
 //	group.go, agent.go            rings a group's members, and calls its fallback; offers a queue's agent one call at a time
+//	hours.go                      sends a call on by opening hours
 //	winner.go, pickup.go          the one answer that counts; an inbound call that answers in a phone's place
 //	claim.go                      an answer for a queued or parked caller who has failed over
 //	redirect.go                   follows the 3xx of a phone or a SIP host

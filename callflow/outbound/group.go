@@ -19,21 +19,21 @@ import (
 // maxGroupRinging bounds all the turns of a group's members. A transfer is given up after two minutes, and the fallback needs some too.
 const maxGroupRinging = 100 * time.Second
 
-var errNobodyWaits = fmt.Errorf("%w destination: a queue takes only the caller of a two-party call", store.ErrInvalid)
+var errNobodyWaits = fmt.Errorf("%w destination: a queue or a menu takes only the caller of a two-party call", store.ErrInvalid)
 
-// groupCall is one call to a ring group or a queue.
+// groupCall is one call to a group of any kind.
 type groupCall struct {
 	dialer *Dialer
 	in     Invitation
 	group  store.Group
 }
 
-// waits reports whether the call goes to the queue's application, which later offers it to agents.
+// waits reports whether the call goes to the application of a menu, or of a queue, which later offers it to agents.
 func (g groupCall) waits() bool {
-	return g.group.Kind == store.GroupQueue && g.in.Delivery != DeliverToAgent
+	return g.group.Kind == store.GroupMenu || g.group.Kind == store.GroupQueue && g.in.Delivery != DeliverToAgent
 }
 
-// check refuses a queue to a room, and to the first party of a click to call.
+// check refuses a queue or a menu to a room, and to the first party of a click to call.
 func (g groupCall) check() error {
 	if g.waits() && (!conference.PolicyOf(g.in.Room).TwoParty || g.in.Role == store.RoleModerator) {
 		return errNobodyWaits
@@ -123,7 +123,7 @@ func (g groupCall) toQueue() Invitation {
 	return in
 }
 
-// fallBack calls the group's fallback, under the rules of a user's forwarding. If it reports true, the new call reports the outcome.
+// fallBack calls the group's fallback. If it reports true, the new call reports the outcome.
 func (g groupCall) fallBack(e store.Ending) bool {
 	d, to := g.dialer, g.group.Fallback
 	if to == "" || g.in.Delivery != DeliverAsSet || g.in.Parallel || pacing.IsClosed(g.in.Over) {
@@ -132,19 +132,26 @@ func (g groupCall) fallBack(e store.Ending) bool {
 	ctx, cancel := d.node.StoreContext(context.Background())
 	defer cancel()
 	when, _ := conditionOf(e.Cause, true)
+	_, forwarded := g.forward(ctx, to, when)
+	return forwarded
+}
+
+// forward calls a destination at the group's cost, under the rules of a user's forwarding.
+func (g groupCall) forward(ctx context.Context, to string, when dialplan.ForwardCondition) (id store.CallID, forwarded bool) {
+	d := g.dialer
 	next := g.in.redirected(dialplan.Any(to), g.group.Name, reasons[when])
 	next.By, next.passed.payer = forwardedBy(g.in.By, g.group.Name, when), g.group.AccountID
 	target, err := d.Check(ctx, next)
 	if err = cmp.Or(err, next.checkPath(target)); err == nil && target.IsFeature() && !(callee{in: g.in}).callerWaits() {
-		return false
+		return "", false
 	}
 	if err == nil {
-		_, err = d.Invite(ctx, next)
+		id, err = d.Invite(ctx, next)
 	}
 	if err != nil {
-		d.node.Logger.Warn("fallback refused", "group", g.group.Name, "to", to, "reason", err)
+		d.node.Logger.Warn("forwarding refused", "group", g.group.Name, "to", to, "reason", err)
 	}
-	return err == nil
+	return id, err == nil
 }
 
 var strategyTexts = map[store.Strategy]string{
@@ -153,6 +160,16 @@ var strategyTexts = map[store.Strategy]string{
 
 // explain describes what happens to a call.
 func (g groupCall) explain(ctx context.Context) (notes []string) {
+	if g.group.Hours != nil {
+		return []string{g.explainHours()}
+	}
+	if g.group.Menu != nil {
+		for field, to := range g.group.Destinations() {
+			notes = append(notes, "the "+field+" is "+to)
+		}
+		slices.Sort(notes)
+		return append([]string{"it is a menu"}, notes...)
+	}
 	var names []string
 	for _, u := range g.dialer.config.Directory.Members(ctx, g.group) {
 		names = append(names, g.dialer.Groups.Describe(g.group, u))

@@ -27,6 +27,9 @@ func (d *Dialer) Invite(ctx context.Context, in Invitation) (store.CallID, error
 	if id, forwarded := (callee{d, in, target.User}).forwardAlways(ctx, payer, target); forwarded {
 		return id, nil
 	}
+	if id, forwarded := (groupCall{d, in, target.Group}).followHours(ctx, payer, target); forwarded {
+		return id, nil
+	}
 	if err := d.present(ctx, &in, payer, target); err != nil {
 		return "", fmt.Errorf("call %s: %w", target.Name, err)
 	}

@@ -16,6 +16,7 @@ func TransferInvitation(bridge conference.Spec, a conference.Attempt) Invitation
 	in := Invitation{Room: bridge, Origin: dialplan.FromTransfer, To: dialplan.Any(a.To), By: "participant " + string(a.Transferor)}
 	in.Room.AccountID, in.Room.Forward.Trusted = a.Account, a.Trusted // the payer; authorize in callflow/transfer/transfer.go chooses it
 	in.Waiting.dialled, in.Waiting.transferee = a.User != "", true
+	in.Room.Forward.Hops = cmp.Or(a.Hops, in.Room.Forward.Hops)
 	in.CausedBy(a.User)
 	if a.Into != "" {
 		in.To = dialplan.Admitted(a.Into, a.To)

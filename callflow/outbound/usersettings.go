@@ -23,10 +23,12 @@ type SpeedDials interface {
 	SetLast(_ store.CustomerID, _ store.SIPUser, to string, now time.Time) error
 }
 
-// Groups has the state of the members of ring groups.
+// Groups has the state of groups and their members.
 type Groups interface {
 	// Sort puts members into the order in which they ring.
 	Sort(_ store.Group, members []store.SIPUser)
 	// Describe returns a member's name and status.
 	Describe(store.Group, store.SIPUser) string
+	// Period returns the present one of opening hours.
+	Period(store.Group) store.OpeningPeriod
 }

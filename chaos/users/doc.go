@@ -8,6 +8,7 @@
 //	directory.go  names and numbers
 //	provision.go  customers, accounts and services
 //	mobile.go     the users' mobiles
+//	hours.go      opening hours and office menus
 //	phone.go      an endpoint, its registration and its lamps
 //	episode.go    one episode: its pauses, its steps and its end
 //	acts.go       the SIP requests and keys of each verb

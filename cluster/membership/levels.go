@@ -50,6 +50,9 @@ const StandbySites Feature = "standby sites"
 // SharedQueues has the queues of applications on the activity board, and gives office queues announcements and callbacks.
 const SharedQueues Feature = "announcements and callbacks in office queues"
 
+// HoursAndMenus are kinds of groups that an older node takes for ring groups without members.
+const HoursAndMenus Feature = "opening hours and menus"
+
 // RoomSubscriptions lets a node pass a subscription to a room's conference on to another.
 const RoomSubscriptions Feature = "failover of subscriptions to rooms"
 
@@ -80,7 +83,7 @@ const Erasures Feature = "erasure of personal data"
 // featureLevels has the gossip level that introduced each feature. To add one, raise gossip.Level once for the release, declare the
 // Feature here, and call Supports before using it. Delete it when MinLevel reaches its level.
 var featureLevels = map[Feature]uint64{
-	Employees: 13, Mobiles: 13,
+	Employees: 13, Mobiles: 13, HoursAndMenus: 13,
 	Coherence: 13, TentativeFailover: 13, ServiceAddresses: 13, FraudLimits: 13, CommandBatches: 13, JournalCopies: 13, StandbySites: 13,
 	SharedQueues: 13, RoomSubscriptions: 13, Bridges: 13, ChatFiles: 13, CompressedLog: 13, RollCall: 13, Erasures: 13, HandsAndStatus: 13,
 	RecordingLinks: 13,

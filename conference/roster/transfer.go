@@ -32,6 +32,8 @@ type Attempt struct {
 	Into store.RoomID `json:"Into,omitempty"`
 	// Replaces is set instead if the target is a SIP host that is to give up a call of its own (RFC 5589 section 7.3).
 	Replaces ForeignCall `json:"Replaces,omitzero"`
+	// Hops replaces the Max-Forwards of the call to the target, unless it is 0.
+	Hops int `json:"Hops,omitzero"`
 	// CutOff is set once a partition has hidden the target, who may have declined or answered since.
 	CutOff bool `json:"CutOff,omitempty"`
 }

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strconv"
 
+	"github.com/conclave-voice/conclave/callflow/call"
 	"github.com/conclave-voice/conclave/callflow/dialplan"
 	"github.com/conclave-voice/conclave/internal/fault"
 	"github.com/conclave-voice/conclave/store"
@@ -27,28 +28,33 @@ func (s *forwardingSession) fields() map[string]string {
 	}
 }
 
-// audit enters a change as the API would.
+// audit enters the user's changes.
 func (s *forwardingSession) audit() {
-	c, after := s.call, s.fields()
+	var changes []store.FieldChange
+	after := s.fields()
+	for _, name := range slices.Sorted(maps.Keys(after)) {
+		if after[name] != s.before[name] {
+			changes = append(changes, store.FieldChange{Name: name, Old: s.before[name], New: after[name]})
+		}
+	}
+	audit(s.call, s.app.trail, "edit-forwarding", store.Object{Kind: "sip-user", ID: s.user.Address(), Name: s.user.Username}, changes...)
+}
+
+// audit enters the changes that a call has made, as an operation of the API would.
+func audit(c *call.Call, trail Trail, operation string, object store.Object, changes ...store.FieldChange) {
+	if len(changes) == 0 || fault.Planted(fault.UserChangesHidden) {
+		return
+	}
 	e := store.TrailEntry{
-		ID: store.NewTrailID(), At: c.Now().UTC(), CustomerID: c.Target.CustomerID, Node: c.Node.Place, Operation: "edit-forwarding",
-		By:     store.Author{Name: s.user.Username, CustomerID: c.Target.CustomerID},
-		Object: store.Object{Kind: "sip-user", ID: s.user.Address(), Name: s.user.Username},
+		ID: store.NewTrailID(), At: c.Now().UTC(), CustomerID: c.Target.CustomerID, Node: c.Node.Place, Operation: operation,
+		By: store.Author{Name: c.Party.User, CustomerID: c.Target.CustomerID}, Object: object, Fields: changes,
 	}
 	if source, err := netip.ParseAddrPort(c.Row.Source); err == nil {
 		e.By.Address = source.Addr().String()
 	}
-	for _, name := range slices.Sorted(maps.Keys(after)) {
-		if after[name] != s.before[name] {
-			e.Fields = append(e.Fields, store.FieldChange{Name: name, Old: s.before[name], New: after[name]})
-		}
-	}
-	if len(e.Fields) == 0 || fault.Planted(fault.UserChangesHidden) {
-		return
-	}
 	ctx, cancel := c.Node.StoreContext(context.Background())
 	defer cancel()
-	if err := s.app.trail.PutTrailEntry(ctx, e); err != nil {
-		c.Log().Error("writing an audit trail entry failed", "user", s.user.Username, "error", err)
+	if err := trail.PutTrailEntry(ctx, e); err != nil {
+		c.Log().Error("writing an audit trail entry failed", "user", c.Party.User, "error", err)
 	}
 }

@@ -2,5 +2,5 @@
 // The call is free.
 //
 // [Forwarding] sets the dialling user's call forwarding and do not disturb (package usersettings), as with *72. [Agents] logs an agent
-// in to queues and out of them (package groups), as with *54.
+// in to queues and out of them (package groups), as with *54. [Night] toggles the night key of opening hours, as with *28.
 package codes

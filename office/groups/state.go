@@ -26,6 +26,8 @@ const (
 
 // State is a node's view of all groups. Any goroutine may use it.
 type State struct {
+	Night NightKeys
+
 	logins   officestate.Table[bool] // by user and queue
 	settings *usersettings.Forwarding
 	board    *activity.Board
@@ -37,7 +39,7 @@ type State struct {
 func New(state *officestate.State, board *activity.Board, clock clockwork.Clock) *State {
 	return &State{
 		logins: officestate.NewTable[bool](state, "queue-login", officestate.Durable), settings: usersettings.NewForwarding(state), board: board,
-		clock: clock, calls: newLastCalls(board, clock),
+		clock: clock, calls: newLastCalls(board, clock), Night: NewNightKeys(state),
 	}
 }
 
@@ -103,6 +105,11 @@ func (s *State) Sort(g store.Group, members []store.SIPUser) {
 		}
 	}
 	slices.SortStableFunc(members, func(a, b store.SIPUser) int { return idleSince[a.Username].Compare(idleSince[b.Username]) })
+}
+
+// Period implements outbound.Groups.
+func (s *State) Period(g store.Group) store.OpeningPeriod {
+	return g.Hours.At(s.clock.Now(), s.Night.On(g.CustomerID, g.ID))
 }
 
 // Waiting returns the callers of a queue, the oldest first.

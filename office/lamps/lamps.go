@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/conclave-voice/conclave/callflow/notifier"
+	"github.com/conclave-voice/conclave/office/groups"
 	"github.com/conclave-voice/conclave/office/mailbox"
 	"github.com/conclave-voice/conclave/replication/activity"
 	"github.com/conclave-voice/conclave/store"
@@ -18,12 +19,15 @@ const (
 	doNotDisturb = "dnd:"
 	// messages begins the name of a mailbox.Lamp.
 	messages = "mailbox:"
+	// night begins the name of a night key's lamp, before the id of the opening hours.
+	night = "night:"
 )
 
 // Directory finds what a customer's users dial.
 type Directory interface {
 	Colleague(ctx context.Context, c store.CustomerID, name string) (user store.SIPUser, found bool)
 	Settings(ctx context.Context, c store.CustomerID) store.Office
+	Hours(ctx context.Context, c store.CustomerID, dialled string) (store.Group, error)
 }
 
 // Forwarding has the users' do not disturb.
@@ -39,12 +43,16 @@ type Package struct {
 	Directory  Directory
 	Forwarding Forwarding
 	Mailboxes  *mailbox.Mailboxes
+	Night      groups.NightKeys
 }
 
 // Serve registers the package with a notifier, and reports all changes to it.
 func (p Package) Serve(n *notifier.Service) {
 	n.Register(p)
 	p.Board.Watch(func(party activity.Party) { n.Changed(event, notifier.Resource(party)) })
+	p.Night.Watch(func(customer store.CustomerID, hours store.GroupID) {
+		n.Changed(event, notifier.Resource{Customer: customer, Name: night + string(hours)})
+	})
 	p.Forwarding.Watch(func(customer store.CustomerID, userKey string) {
 		n.Changed(event, notifier.Resource{Customer: customer, Name: doNotDisturb + userKey})
 	})
@@ -56,12 +64,15 @@ func (p Package) Serve(n *notifier.Service) {
 func (Package) Event() string       { return event }
 func (Package) ContentType() string { return "application/dialog-info+xml" }
 
-// Resolve takes a user name, an extension, or the customer's code of a park slot, a mailbox or do not disturb.
+// Resolve takes a user name, an extension, or the customer's code of a park slot, a mailbox, a night key or do not disturb.
 func (p Package) Resolve(ctx context.Context, subscriber store.SIPUser, customer store.CustomerID, target string) (string, bool) {
 	if user, found := p.Directory.Colleague(ctx, customer, target); found {
 		return user.Username, true
 	}
 	switch code, _ := p.Directory.Settings(ctx, customer).Match(target); code.Feature {
+	case store.FeatureNight:
+		hours, err := p.Directory.Hours(ctx, customer, code.Argument)
+		return night + string(hours.ID), err == nil
 	case store.FeaturePark:
 		return activity.Slot(code.Argument), true
 	case store.FeatureDoNotDisturb:
@@ -83,6 +94,9 @@ func (p Package) Document(r notifier.Resource, v notifier.View) []byte {
 	if name, is := strings.CutPrefix(r.Name, messages); is {
 		fresh, _ := p.Mailboxes.Shown(mailbox.LampNamed(r.Customer, name))
 		return render(litIf(fresh > 0), v)
+	}
+	if hours, is := strings.CutPrefix(r.Name, night); is {
+		return render(litIf(p.Night.On(r.Customer, store.GroupID(hours))), v)
 	}
 	dialogs := p.Board.Of(activity.Party(r))
 	if len(dialogs) == 0 {

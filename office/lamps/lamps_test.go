@@ -115,6 +115,10 @@ func (office) Colleague(_ context.Context, _ store.CustomerID, name string) (sto
 	return store.SIPUser{Username: "bob"}, name == "bob" || name == "102"
 }
 
+func (office) Hours(context.Context, store.CustomerID, string) (store.Group, error) {
+	return store.Group{}, store.ErrNotFound
+}
+
 func (office) Settings(context.Context, store.CustomerID) store.Office {
 	return store.Office{Codes: map[store.Feature]string{store.FeaturePark: "#5"}}
 }

@@ -24,10 +24,10 @@ type state struct {
 	Number string `json:"Number,omitempty"`
 	Name   string `json:"Name,omitempty"`
 	// Since is the caller's place in line, and Until the end of its longest wait.
-	Since         time.Time `json:"Since"`
-	Until         time.Time `json:"Until"`
-	hairpin.Claim           // of the agent who has answered
-	Overflow      *overflow `json:"Overflow,omitempty"` // nil while the caller is in line
+	Since         time.Time         `json:"Since"`
+	Until         time.Time         `json:"Until"`
+	hairpin.Claim                   // of the agent who has answered
+	Overflow      *hairpin.Transfer `json:"Overflow,omitempty"` // nil while the caller is in line
 	// Announces is set if the caller hears more than music. CallsBack is set once it has been promised a callback.
 	Announces bool `json:"Announces,omitzero"`
 	CallsBack bool `json:"CallsBack,omitzero"`

@@ -29,6 +29,7 @@ type draft struct {
 	*ownerDraft
 	*numberDraft
 	*userDraft
+	groupDraft
 	codes    *codeDraft
 	tariffs  *table[store.Tariff]
 	products *table[store.Product]
@@ -74,6 +75,7 @@ func newDraft(s *Store) *draft {
 	d.customerDraft, d.accountDraft, d.roomDraft = newCustomerDraft(d), newAccountDraft(d), newRoomDraft(d)
 	d.numberDraft, d.codes, d.ownerDraft = newNumberDraft(d), newCodeDraft(d), newOwnerDraft(d)
 	d.userDraft = newUserDraft(d) // it indexes the numbers and accounts
+	d.groupDraft = groupDraft{d}
 	d.tariffs = newTable(d, tariffs, tariffColumns, scanTariff, "id", func(t store.Tariff) key { return keyOf(t.ID) })
 	d.products = newTable(d, products, productColumns, scanProduct, "id", func(p store.Product) key { return keyOf(p.ID) })
 	d.programs = newTable(d, applications, applicationColumns, scanApplication, "id", func(p store.Program) key { return keyOf(p.ID) })

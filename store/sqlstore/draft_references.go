@@ -13,7 +13,7 @@ import (
 )
 
 // Numbers, groups, call links and speed dials name a SIP user, because nodes of the previous release read them. They belong to the user and not
-// to the name, so the transaction that renames or removes the user rewrites them.
+// to the name, so the transaction that renames or removes the user rewrites them. So does the one that renames a group.
 
 // referenceDraft is the part of a draft for rows that refer to a SIP user or to an access number.
 type referenceDraft struct {
@@ -103,7 +103,7 @@ func readdressed(n store.AccessNumber, old store.SIPUser, name string) (_ store.
 	if !found {
 		return n, false
 	}
-	n.Forwarding.Contact = "sip:" + strings.ReplaceAll(cmp.Or(to, "removed-"+string(n.ID)), "#", "%23") + "@" + old.Realm
+	n.Forwarding.Contact = "sip:" + strings.ReplaceAll(url.PathEscape(cmp.Or(to, "removed-"+string(n.ID))), "%2A", "*") + "@" + old.Realm
 	return n, true
 }
 
@@ -113,9 +113,11 @@ func regrouped(g store.Group, old, name string) (_ store.Group, found bool) {
 		g.Members[i] = name
 		g.Members = slices.DeleteFunc(g.Members, func(member string) bool { return member == "" })
 	}
-	if to, renamed := store.Renamed(g.Fallback, old, name); renamed {
-		g.Fallback, found = to, true
-	}
+	g.GroupSettings = g.MapDestinations(func(_, to string) string {
+		to, renamed := store.Renamed(to, old, name)
+		found = found || renamed
+		return to
+	})
 	return g, found
 }
 

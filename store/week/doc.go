@@ -1,3 +1,3 @@
-// Package week reads parts of the week in which a price applies, such as "mon-fri 20:00-08:00",
-// and knows their time zones.
+// Package week reads the times at which a price applies or an office is open: parts of the week, such as "mon-fri 20:00-08:00", and
+// holidays. It knows their time zones.
 package week

@@ -17,11 +17,12 @@ import (
 
 func groupsCommand() *cobra.Command {
 	g := &groupCommands{}
-	cmd := group("groups", "Manage ring groups and queues",
+	cmd := group("groups", "Manage ring groups, queues, opening hours and menus",
 		"A ring group rings its members. The callers of a queue hear music until a member who has logged in is free.\n"+
+			"Opening hours send a call on by the time, and a menu by the caller's key.\n"+
 			"A GROUP is given by its name, extension or id.",
 		func(c *connection) []*cobra.Command {
-			return []*cobra.Command{g.add(c), g.list(c), g.show(c), g.edit(c), g.remove(c), g.login(c, true), g.login(c, false)}
+			return []*cobra.Command{g.add(c), g.list(c), g.show(c), g.edit(c), g.remove(c), g.login(c, true), g.login(c, false), g.night(c)}
 		})
 	for _, sub := range cmd.Commands() {
 		if sub.Name() != "add" {
@@ -51,39 +52,44 @@ type groupFlags struct {
 	ringTime, maxWait, wrapUp           time.Duration
 	maxWaiting                          int
 	announcePosition, callback          bool
+	hours                               hoursFlags
+	menu                                menuFlags
 }
 
 func (g *groupFlags) addTo(cmd *cobra.Command) {
 	f := cmd.Flags()
 	f.StringVar(&g.extension, "extension", "", "the `DIGITS` that colleagues dial, up to six; empty removes them")
-	f.StringVar(&g.kind, "kind", "", "ring or queue; a new group is ring")
+	f.StringVar(&g.kind, "kind", "", "ring, queue, hours or menu; a new group is ring")
 	f.StringVar(&g.strategy, "strategy", "", "who rings: all, order or longest-idle; a new ring group has all, a new queue longest-idle")
 	f.StringSliceVar(&g.members, "members", nil, "all `USERS` of the group in their order, by name or extension")
 	f.DurationVar(&g.ringTime, "ring-time", 0, "how long the members ring, together or each; 0: the office's ring time")
-	f.StringVar(&g.fallback, "fallback", "", "`DESTINATION` of a call that no member takes, such as *99bob for a mailbox; empty: none")
+	f.StringVar(&g.fallback, "fallback", "", "`DESTINATION` without an answer or a choice, such as *99bob for a mailbox; empty: none")
 	f.DurationVar(&g.maxWait, "max-wait", 0, "for a queue: how long a caller waits at most; 0: 10m")
 	f.IntVar(&g.maxWaiting, "max-waiting", 0, "for a queue: how many callers may wait; 0: 100")
 	f.DurationVar(&g.wrapUp, "wrap-up", 0, "for a queue: how long an agent gets no call after one has ended")
 	f.BoolVar(&g.announcePosition, "announce-position", false, "for a queue: callers hear their position")
 	f.BoolVar(&g.callback, "callback", false, "for a queue: a caller may press 1 to keep its place and be called back; the account pays")
+	g.hours.addTo(cmd)
+	g.menu.addTo(cmd)
 }
 
 func (g *groupFlags) given(t task) (v1.GroupSettings, error) {
 	ringTime, badRingTime := givenSeconds(t, "ring-time", g.ringTime, store.MaxRingTime)
 	maxWait, badMaxWait := givenSeconds(t, "max-wait", g.maxWait, store.MaxQueueWait)
 	wrapUp, badWrapUp := givenSeconds(t, "wrap-up", g.wrapUp, store.MaxWrapUp)
+	menu, badMenu := g.menu.given(t)
 	return v1.GroupSettings{
 		Extension: given(t, "extension", &g.extension), Kind: given(t, "kind", &g.kind), Strategy: given(t, "strategy", &g.strategy),
 		Members: given(t, "members", &g.members), Fallback: given(t, "fallback", &g.fallback), MaxWaiting: given(t, "max-waiting", &g.maxWaiting),
-		RingSeconds: ringTime, MaxWaitSeconds: maxWait, WrapUpSeconds: wrapUp,
+		RingSeconds: ringTime, MaxWaitSeconds: maxWait, WrapUpSeconds: wrapUp, Hours: g.hours.given(t), Menu: menu,
 		AnnouncePosition: given(t, "announce-position", &g.announcePosition), Callback: given(t, "callback", &g.callback),
-	}, errors.Join(badRingTime, badMaxWait, badWrapUp)
+	}, errors.Join(badRingTime, badMaxWait, badWrapUp, badMenu)
 }
 
 func (g *groupCommands) add(c *connection) *cobra.Command {
 	var flags groupFlags
 	var account string
-	cmd := &cobra.Command{Use: "add NAME", Short: "Add a ring group or a queue", Args: cobra.ExactArgs(1),
+	cmd := &cobra.Command{Use: "add NAME", Short: "Add a ring group, a queue, opening hours or a menu", Args: cobra.ExactArgs(1),
 		Example: `  conclave groups add reception --account conf1234 --extension 100 --members alice,bob --fallback '*99bob'
   conclave groups add hotline --account conf1234 --kind queue --members bob,carol --wrap-up 10s`,
 		RunE: c.run(func(t task) error {
@@ -103,7 +109,7 @@ func (g *groupCommands) add(c *connection) *cobra.Command {
 func (g *groupCommands) edit(c *connection) *cobra.Command {
 	var flags groupFlags
 	var name, account string
-	cmd := &cobra.Command{Use: "edit GROUP", Short: "Change a ring group or a queue", Args: cobra.ExactArgs(1),
+	cmd := &cobra.Command{Use: "edit GROUP", Short: "Change a group", Args: cobra.ExactArgs(1),
 		Long: "Changes only the settings whose flags are given.", Example: "  conclave groups edit sales --strategy order --ring-time 10s",
 		RunE: c.run(func(t task) error {
 			settings, err := flags.given(t)
@@ -124,7 +130,7 @@ func (g *groupCommands) edit(c *connection) *cobra.Command {
 }
 
 func (g *groupCommands) list(c *connection) *cobra.Command {
-	return &cobra.Command{Use: "list", Short: "List ring groups and queues", Args: cobra.NoArgs,
+	return &cobra.Command{Use: "list", Short: "List groups", Args: cobra.NoArgs,
 		RunE: c.run(func(t task) error {
 			q := query{longPages()}
 			if err := q.addCustomer(t, g.customer); err != nil {
@@ -166,6 +172,13 @@ func printGroup(p printer, v v1.Group, status v1.GroupStatus) error {
 	if err := p.one(v); err != nil {
 		return err
 	}
+	if status.Hours != nil {
+		fmt.Fprintln(p.w)
+		return p.one(*status.Hours)
+	}
+	if v.Menu != nil {
+		return nil
+	}
 	w := tabwriter.NewWriter(p.w, 0, 8, 2, ' ', 0)
 	fmt.Fprint(w, "\nMEMBER\tSTATUS\n")
 	for _, m := range status.Members {
@@ -182,7 +195,7 @@ func printGroup(p printer, v v1.Group, status v1.GroupStatus) error {
 
 func (g *groupCommands) remove(c *connection) *cobra.Command {
 	yes := false
-	cmd := &cobra.Command{Use: "remove GROUP", Short: "Remove a ring group or a queue", Args: cobra.ExactArgs(1),
+	cmd := &cobra.Command{Use: "remove GROUP", Short: "Remove a group", Args: cobra.ExactArgs(1),
 		Long: "The calls that wait in a queue are ended.",
 		RunE: c.run(func(t task) error {
 			path, err := g.find(t)

@@ -6,7 +6,9 @@ import (
 	"fmt"
 	"io"
 	"iter"
+	"maps"
 	"reflect"
+	"slices"
 	"strings"
 	"text/tabwriter"
 	"time"
@@ -55,6 +57,11 @@ func fields(w io.Writer, of string, v reflect.Value) {
 		case !value.IsValid(), v.Field(i).IsZero() && strings.Contains(f.Tag.Get("json"), "omit"):
 		case value.Type() == reflect.TypeFor[[]string]():
 			fmt.Fprintf(w, "%s\t%s\n", name, plain(strings.Join(value.Interface().([]string), ", ")))
+		case value.Type() == reflect.TypeFor[map[string]string]():
+			entries := value.Interface().(map[string]string)
+			for _, key := range slices.Sorted(maps.Keys(entries)) {
+				fmt.Fprintf(w, "%s %s\t%s\n", name, plain(key), plain(entries[key]))
+			}
 		case value.Kind() == reflect.Slice:
 		case value.Type() == reflect.TypeFor[time.Time]():
 			fmt.Fprintf(w, "%s\t%s\n", name, clock(value.Interface().(time.Time)))

@@ -1,13 +1,14 @@
 package office
 
 import (
+	"github.com/conclave-voice/conclave/office/attendant"
 	"github.com/conclave-voice/conclave/office/codes"
 	"github.com/conclave-voice/conclave/office/groups"
 	"github.com/conclave-voice/conclave/office/queue"
 	"github.com/conclave-voice/conclave/store"
 )
 
-// addGroups lets the dialer ring groups, and registers the queues and their agents' codes.
+// addGroups lets the dialer ring groups, and registers queues, menus, and the codes of agents and night keys.
 func (s *System) addGroups() {
 	core := s.config.Core
 	s.Groups = groups.New(s.State, s.Activity, core.Node.Clock)
@@ -15,5 +16,7 @@ func (s *System) addGroups() {
 	queues := queue.New(core.Node, core.Dialer, core.Directory, s.Groups)
 	core.Register(store.ApplicationQueue, queues)
 	core.Register(store.ApplicationAgents, codes.Agents{Groups: s.Groups, Directory: core.Directory})
+	core.Register(store.ApplicationMenu, attendant.Application{Directory: core.Directory})
+	core.Register(store.ApplicationNight, codes.Night{Keys: s.Groups.Night, Directory: core.Directory, Trail: s.config.Trail})
 	s.background(queues.Run)
 }

@@ -4,5 +4,7 @@ import "github.com/conclave-voice/conclave/office/lamps"
 
 // addLamps serves the busy lamps.
 func (s *System) addLamps() {
-	lamps.Package{Board: s.Activity, Directory: s.config.Core.Directory, Forwarding: s.Forwarding, Mailboxes: s.Mailboxes}.Serve(s.Notifier)
+	lamps.Package{
+		Board: s.Activity, Directory: s.config.Core.Directory, Forwarding: s.Forwarding, Mailboxes: s.Mailboxes, Night: s.Groups.Night,
+	}.Serve(s.Notifier)
 }

@@ -69,6 +69,7 @@ func New(c Config) (*System, error) {
 	}
 	s := &System{State: state, Activity: node.Activity, config: c}
 	s.addForwarding()
+	s.addGroups()
 	s.addNotifier()
 	s.addVoiceMail()
 	s.addLamps()
@@ -80,7 +81,6 @@ func New(c Config) (*System, error) {
 	s.addMessages()
 	s.addParkAndPickup()
 	s.addSoftphone()
-	s.addGroups()
 	return s, nil
 }
 

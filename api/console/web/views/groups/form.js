@@ -6,6 +6,7 @@ import { h } from '../../dom.js';
 import { checkbox, drawFields, editObject, filled, integer, readFields, removeObject, select, text } from '../../editor.js';
 import { accountField, onlyAccount } from '../office/frame.js';
 import { MembersField } from './members.js';
+import { removeGreeting } from './menu.js';
 
 /**
  * @typedef {object} Group
@@ -15,7 +16,7 @@ import { MembersField } from './members.js';
  * @property {string} [accountName]
  * @property {string} name
  * @property {string} [extension]
- * @property {'ring' | 'queue'} kind
+ * @property {'ring' | 'queue' | 'hours' | 'menu'} kind
  * @property {'all' | 'order' | 'longest-idle'} strategy
  * @property {string[]} members
  * @property {number} [ringSeconds]
@@ -25,6 +26,8 @@ import { MembersField } from './members.js';
  * @property {number} [wrapUpSeconds]
  * @property {boolean} [announcePosition]
  * @property {boolean} [callback]
+ * @property {import('./hours.js').Hours} [hours]
+ * @property {import('./menu.js').Menu} [menu]
  */
 
 /** @typedef {import('../../editor.js').Field} Field */
@@ -44,7 +47,7 @@ const types = [
 const typeOf = group => `${group.kind} ${group.strategy}`;
 
 /** @param {Group} group */
-export const typeName = group => types.find(([type]) => type === typeOf(group))?.[1];
+export const typeName = group => types.find(([type]) => type === typeOf(group))?.[1] ?? (group.hours ? 'Opening hours' : 'Menu');
 
 const queueSettings = [
   integer('Longest wait in seconds', 'maxWaitSeconds', { max: 7200, placeholder: 600 }),
@@ -115,6 +118,8 @@ export async function editGroup(group, known) {
 /** @param {Group} group */
 export async function removeGroup(group) {
   const consequence = 'Calls to it are refused from then on.' + (group.kind === 'queue' ? ' Waiting callers are disconnected.' : '');
-  if (await removeObject(group.name, path('groups', group.id), consequence)) location.hash = '/groups';
+  if (!await removeObject(group.name, path('groups', group.id), consequence)) return false;
+  location.hash = '/groups';
+  await removeGreeting(group);
   return false;
 }

@@ -8,7 +8,7 @@ import { mayChange, userLabel } from '../office/frame.js';
 /** @typedef {import('./form.js').Group} Group */
 /** @typedef {import('./members.js').Member & {loggedIn: boolean, offline?: boolean, status: keyof typeof states}} Agent */
 /** @typedef {{callId: string, number?: string, name?: string, since: string, ringing: boolean, callback?: boolean}} Caller */
-/** @typedef {{members: Agent[], waiting: Caller[]}} Status */
+/** @typedef {{members: Agent[], waiting: Caller[], hours?: import('./hours.js').HoursStatus}} Status */
 
 const states = {
   idle: ['Idle', 'good'], busy: ['On a call', 'bad'], 'wrap-up': ['Wrap-up', 'warn'],

@@ -49,7 +49,7 @@ export const destinations = filters => [{
     return forward({ account: user.accountId, contact: `sip:${user.username}@${user.realm}` });
   },
 }, {
-  value: 'group', text: 'Ring group or queue', says: 'Calls are forwarded to the group. Its account pays.',
+  value: 'group', text: 'Ring group, queue, opening hours or menu', says: 'Calls are forwarded to the group. Its account pays.',
   fields: [picker('Group', 'group', { path: '/groups', filters }, required)],
   body: async form => forward(await groupForwarding(form)),
 }, {
@@ -100,7 +100,7 @@ async function roomID({ room, customerId }) {
 /** @param {Values} form */
 async function groupForwarding({ group: name, customerId }) {
   const group = await get(path('groups', name) + query({ customer: customerId }));
-  if (!group.members?.length) throw new Error(`${group.name} has no members. Add one first.`);
-  const { realm } = await get(path('sip-users', group.members[0])); // groups are in the realm of their members
-  return { account: group.accountId, contact: `sip:${group.extension || group.name}@${realm}` };
+  const { items: [user] } = await get('/sip-users' + query({ customer: group.customerId, search: group.members[0], limit: '1' }));
+  if (!user) throw new Error(`${group.customerName} has no SIP users. Add one first.`); // groups are in the realm of the users
+  return { account: group.accountId, contact: `sip:${group.extension || encodeURIComponent(group.name)}@${user.realm}` };
 }
