@@ -88,7 +88,7 @@ func (h blocks) blockCustomer(ctx context.Context, in *InCustomer) (*reply[v1.Bl
 	if err != nil {
 		return nil, err
 	}
-	return h.awaitEnd(ctx, c.ID, func(callinfo.Call) bool { return false }), nil
+	return h.awaitEnd(ctx, c.ID, func(c callinfo.Call) bool { return c.Emergency || c.EmergencyCallback }), nil
 }
 
 func (h blocks) unblockCustomer(ctx context.Context, in *InCustomer) (*reply[v1.Customer], error) {

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"net/http"
+	"strings"
 	"time"
 
 	"github.com/google/uuid"
@@ -16,6 +17,7 @@ import (
 	"github.com/conclave-voice/conclave/callflow/dialplan/routing"
 	"github.com/conclave-voice/conclave/callflow/outbound"
 	"github.com/conclave-voice/conclave/callflow/trunk"
+	"github.com/conclave-voice/conclave/cluster/membership"
 	"github.com/conclave-voice/conclave/store"
 	"github.com/conclave-voice/conclave/store/telephone"
 	"github.com/conclave-voice/conclave/store/week"
@@ -35,6 +37,7 @@ type carrierResource struct {
 	routes    *trunk.RouteTable
 	health    *trunk.CarrierHealth
 	inviter   Inviter
+	cluster   Cluster
 	testCalls TestCalls
 	country   telephone.Country
 }
@@ -42,6 +45,7 @@ type carrierResource struct {
 func registerCarriers(s *server) {
 	h := carrierResource{
 		store: s.Store, routes: s.Trunks, health: s.Carriers, inviter: s.Inviter, testCalls: s.TestCalls, country: s.Country,
+		cluster: s.Cluster,
 	}
 	register(s, endpoint{method: http.MethodGet, path: "/carriers", id: "list-carriers", tag: "Calls to the outside",
 		summary: "List carriers", access: auth.Operator}, h.listCarriers)
@@ -60,7 +64,7 @@ func registerCarriers(s *server) {
 		summary: "List routes", access: auth.Operator}, h.listRoutes)
 	register(s, endpoint{method: http.MethodPost, path: "/routes", id: "add-route", tag: "Calls to the outside",
 		summary: "Add a route", doc: "Matching routes are ordered by longest prefix, then priority, then carrier cost, then weight.",
-		access: auth.Operator, status: http.StatusCreated}, h.addRoute)
+		access: auth.Operator, status: http.StatusCreated, errors: []int{http.StatusConflict}}, h.addRoute)
 	register(s, endpoint{method: http.MethodDelete, path: "/routes/{route}", id: "remove-route", tag: "Calls to the outside",
 		summary: "Remove a route", access: auth.Operator, errors: []int{http.StatusNotFound}}, h.removeRoute)
 	register(s, endpoint{method: http.MethodGet, path: "/ways/{number}", id: "list-ways", tag: "Calls to the outside",
@@ -191,7 +195,7 @@ func (h carrierResource) removeCarrier(ctx context.Context, c store.Carrier, _ *
 // routeView shows a route with the name of its carrier, or its id.
 func routeView(r store.Route, carrier string) v1.Route {
 	v := v1.Route{ID: string(r.ID), Carrier: cmp.Or(carrier, string(r.CarrierID)), Prefix: r.Prefix, Priority: r.Priority, Weight: r.Weight,
-		Zone: r.Zone}
+		Zone: r.Zone, Kind: string(r.Kind), Country: string(r.Region), PIDFLO: r.PIDFLO}
 	if r.When != (week.Span{}) {
 		v.When = r.When.String()
 	}
@@ -227,8 +231,10 @@ func (h carrierResource) addRoute(ctx context.Context, in *struct{ Body v1.NewRo
 		return nil, err
 	}
 	r := store.Route{ID: store.NewRouteID(), CarrierID: c.ID, Priority: b.Priority, Weight: cmp.Or(b.Weight, 1), Zone: b.Zone}
-	if r.Prefix, err = h.country.Prefix(b.Prefix); err != nil {
-		return nil, problem.New(http.StatusUnprocessableEntity, "prefix: %s", err)
+	r.Kind, r.Region, r.PIDFLO = store.RouteKind(b.Kind), telephone.Region(strings.ToUpper(b.Country)), b.PIDFLO
+	r.Prefix, err = h.prefixOf(r.Kind, b.Prefix)
+	if err != nil {
+		return nil, err
 	}
 	if b.When != "" {
 		if r.When, err = week.Parse(b.When); err != nil {
@@ -242,6 +248,25 @@ func (h carrierResource) addRoute(ctx context.Context, in *struct{ Body v1.NewRo
 	return &reply[v1.Route]{routeView(r, c.Name)}, nil
 }
 
+// prefixOf reads the prefix of a new route. An emergency number in any other kind of route would look routed, and not be.
+func (h carrierResource) prefixOf(kind store.RouteKind, typed string) (string, error) {
+	if kind != store.RouteEmergency && h.country.LocalEmergency(typed) {
+		return "", problem.New(http.StatusUnprocessableEntity,
+			"prefix: %s is an emergency number; give the route the kind emergency, or write +%[1]s for a country code", typed)
+	}
+	if kind != store.RouteOrdinary {
+		if err := h.cluster.Supports(membership.ShortNumbers); err != nil {
+			return "", problem.New(http.StatusConflict, "%s", err)
+		}
+		return typed, nil
+	}
+	prefix, err := h.country.Prefix(typed)
+	if err != nil {
+		return "", problem.New(http.StatusUnprocessableEntity, "prefix: %s", err)
+	}
+	return prefix, nil
+}
+
 func (h carrierResource) removeRoute(ctx context.Context, in *struct {
 	Route string `path:"route" maxLength:"64"`
 }) (*empty, error) {
@@ -251,6 +276,10 @@ func (h carrierResource) removeRoute(ctx context.Context, in *struct {
 
 // routesTo are the carriers for a number that somebody has typed.
 func (h carrierResource) routesTo(ctx context.Context, typed string) (number string, ways []routing.Route, err error) {
+	if h.country.LocalEmergency(typed) {
+		return "", nil, problem.New(http.StatusUnprocessableEntity,
+			"number: %s is an emergency number, which only a phone can call; see conclave routes show %[1]s --user USER", typed)
+	}
 	if number, err = h.country.Typed(typed); err != nil {
 		return "", nil, problem.New(http.StatusUnprocessableEntity, "number: %s", err)
 	}

@@ -20,13 +20,15 @@ import (
 
 // offices has the handlers of a customer's office settings.
 type offices struct {
-	store   store.Offices
-	country telephone.Country
-	cluster Cluster
+	emergency emergencySettings
+	store     store.Offices
+	country   telephone.Country
+	cluster   Cluster
 }
 
 func registerOffices(s *server) {
 	h := offices{store: s.Store, country: s.Country, cluster: s.Cluster}
+	h.emergency = emergencySettings{store: s.Store, cluster: s.Cluster, carriers: s.Carriers, country: s.Country}
 	customer := finder(s.Store, lookUpCustomer)
 	register(s, endpoint{method: http.MethodGet, path: "/customers/{customer}/office", id: "get-office", tag: "Office",
 		summary: "Show a customer's office settings", access: auth.Reader, errors: []int{http.StatusNotFound}}, withFound(customer, h.get))
@@ -54,6 +56,7 @@ func officeView(customerName string, o store.Office) v1.Office {
 		ParkSeconds: int(cmp.Or(o.ParkTime, store.DefaultParkTime).Seconds()),
 		Intercom:    o.Intercom,
 	}
+	v.Emergency = emergencyView(o.Emergency)
 	maps.Copy(v.SpeedDials, o.SpeedDials)
 	for _, c := range store.FeatureCodes {
 		code, custom := o.Code(c.Feature)
@@ -84,7 +87,7 @@ func (h offices) get(ctx context.Context, c store.Customer, _ *InCustomer) (*rep
 		return nil, err
 	}
 	o.CustomerID = c.ID
-	return &reply[v1.Office]{officeView(c.Name, o)}, nil
+	return &reply[v1.Office]{h.emergency.withRouted(officeView(c.Name, o))}, nil
 }
 
 func (h offices) edit(ctx context.Context, c store.Customer, in *struct {
@@ -96,18 +99,22 @@ func (h offices) edit(ctx context.Context, c store.Customer, in *struct {
 	if err := h.checkSupported(b); err != nil {
 		return nil, err
 	}
+	setEmergency, err := h.emergency.prepare(ctx, c.ID, b.Emergency)
+	if err != nil {
+		return nil, err
+	}
 	o, err := h.store.EditOffice(ctx, c.ID, func(o *store.Office) error {
 		set(&o.VoiceMail, b.VoiceMail)
 		set(&o.Intercom, b.Intercom)
 		setSeconds(&o.RingTime, b.RingSeconds)
 		setSeconds(&o.ParkTime, b.ParkSeconds)
 		setSpeedDials(o, b.SpeedDials)
-		return h.setCodes(o, b.Codes)
+		return cmp.Or(setEmergency(&o.Emergency), h.setCodes(o, b.Codes))
 	})
 	if err != nil {
 		return nil, err
 	}
-	return &reply[v1.Office]{officeView(c.Name, o)}, nil
+	return &reply[v1.Office]{h.emergency.withRouted(officeView(c.Name, o))}, nil
 }
 
 // checkSupported refuses settings that a node of an earlier release could not keep.

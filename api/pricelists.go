@@ -30,7 +30,7 @@ type priceListRequest struct {
 	InTariff
 	DryRun     bool   `query:"dryRun" doc:"Only report the changes and the refused rows"`
 	Expect     string `query:"expect" maxLength:"64" doc:"The digest of a dry run. The import fails with 409 if it would make other changes"`
-	Service    string `query:"service" enum:"conferencing,incoming,outgoing,on-net,video,transcription" default:"outgoing"`
+	Service    string `query:"service" enum:"conferencing,incoming,outgoing,on-net,short,video,transcription" default:"outgoing"`
 	Replace    bool   `query:"replace" doc:"Remove the service's prefixes that the list leaves out, except blocked ones"`
 	SkipUnread bool   `query:"skipUnread" doc:"Import the list although rows are refused. Not with replace"`
 

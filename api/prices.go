@@ -32,7 +32,7 @@ func registerPrices(s *server) {
 
 func (h accountPrices) list(ctx context.Context, a store.Account, in *struct {
 	Named
-	Service string `query:"service" enum:"conferencing,incoming,outgoing,on-net,video,transcription" doc:"Only those of this service"`
+	Service string `query:"service" enum:"conferencing,incoming,outgoing,on-net,short,video,transcription" doc:"Only those of this service"`
 	Search  string `query:"search" maxLength:"100" doc:"Part of a name, or digits: the prefixes that begin with them or apply to them"`
 	Paging
 }) (*reply[v1.Page[v1.Price]], error) {

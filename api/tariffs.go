@@ -307,7 +307,7 @@ func (h tariffResource) putRates(ctx context.Context, t store.Tariff, in *struct
 
 func (h tariffResource) deleteRate(ctx context.Context, t store.Tariff, in *struct {
 	InTariff
-	Service string    `query:"service" enum:"conferencing,incoming,outgoing,on-net,video,transcription" default:"conferencing"`
+	Service string    `query:"service" enum:"conferencing,incoming,outgoing,on-net,short,video,transcription" default:"conferencing"`
 	Prefix  string    `query:"prefix" maxLength:"64"`
 	From    time.Time `query:"from" doc:"Its start time, as the list of rates shows it"`
 }) (*struct{}, error) {

@@ -20,6 +20,7 @@
 //	adhoc.go                  the time in ad-hoc conferences
 //	extra.go                  services that go on and off during a call, such as video
 //	inside.go                 calls to our own numbers and rooms
+//	short.go, emergency.go    calls to short numbers; emergency calls and their callbacks
 //	daily.go                  the daily spending limit of outbound calls
 //	free.go                   calls without carrier charges, and calls transferred by REFER
 //	ledger.go                 top-ups and corrections

@@ -11,6 +11,7 @@ import (
 	"github.com/conclave-voice/conclave/callflow/call"
 	"github.com/conclave-voice/conclave/callflow/dialplan"
 	"github.com/conclave-voice/conclave/callflow/dialplan/identity"
+	"github.com/conclave-voice/conclave/callflow/emergency"
 	"github.com/conclave-voice/conclave/callflow/ims"
 	"github.com/conclave-voice/conclave/callflow/outbound"
 	"github.com/conclave-voice/conclave/callflow/transfer"
@@ -65,8 +66,13 @@ func (e *Engine) admit(ctx context.Context, c *call.Call, in *signaling.Invite) 
 	if rule != nil {
 		detail = fmt.Sprintf("rule %d: %s", rule.Position, action)
 	}
+	var barred *call.Rejection
 	if !admits(action) {
-		return &call.Rejection{Status: 403, Step: "rule", Detail: detail}
+		barred, action = &call.Rejection{Status: 403, Step: "rule", Detail: detail}, store.RuleDigest
+		// The rules have let a registered phone in, and one for some numbers must not bar its emergency calls.
+		if !store.IsUrgent(ctx) || !e.Emergency.IsRegistered(in) || browser.IsPage(in) || browser.IsVisitor(in) {
+			return barred
+		}
 	}
 	c.Step("rule", call.OK, detail)
 	if in.Flow().WebSocket() {
@@ -96,12 +102,17 @@ func (e *Engine) admit(ctx context.Context, c *call.Call, in *signaling.Invite) 
 			return rejection
 		}
 	}
+	calledBack := isAsserted(action, fromTrusted, c.Party.User) && e.Emergency.AdmitCallback(ctx, c, in)
 	// A replica may be behind, so the database confirms a refusal.
 	store.Confirm(ctx, func(ctx context.Context) (refused bool) {
-		rejection, err = e.resolve(ctx, c, in, fromTrusted)
+		if !calledBack {
+			rejection, err = e.resolve(ctx, c, in, fromTrusted)
+		}
 		return err != nil && outbound.StatusOf(err) != 503
 	})
 	switch status := outbound.StatusOf(err); {
+	case barred != nil && c.Party.Emergency == nil:
+		return barred
 	case rejection != nil:
 		return rejection
 	case errors.Is(err, dialplan.ErrUnknown) && c.Party.User == "":
@@ -157,18 +168,26 @@ func (e *Engine) resolve(ctx context.Context, c *call.Call, in *signaling.Invite
 	}
 	r := e.requestOf(ctx, c.Party.User, to)
 	r.IMS = c.Party.IMS
-	target, err := e.Dialer.Resolve(ctx, r)
-	if errors.Is(err, dialplan.ErrUnknown) && c.Party.User == "" && e.needsPassword(ctx, in.From().User, to) {
+	target, phone, err := e.resolveFrom(ctx, in, r)
+	if errors.Is(err, dialplan.ErrUnknown) && c.Party.User == "" && e.needsPassword(ctx, in, to) {
 		if rejection := e.authenticate(ctx, c, in, fromTrusted); rejection != nil {
 			return rejection, nil
 		}
 		r = e.requestOf(ctx, c.Party.User, to)
-		target, err = e.Dialer.Resolve(ctx, r)
+		target, phone, err = e.resolveFrom(ctx, in, r)
+	}
+	if unrouted, is := errors.AsType[dialplan.NoEmergencyRoute](err); is {
+		phone.Admit(c, unrouted.Number, false)
+		return nil, nil
 	}
 	if err != nil {
 		return nil, err
 	}
 	e.Dialer.NoteDialled(r, target)
+	if target.IsEmergency() {
+		phone.Admit(c, target.Name, true)
+		return nil, nil
+	}
 	c.Party.Customer = r.Customer
 	if target.Prefix.Hides {
 		c.Row.Withheld, c.Row.To = true, target.Name
@@ -195,6 +214,17 @@ func (e *Engine) resolve(ctx context.Context, c *call.Call, in *signaling.Invite
 	}
 	c.Target = target.Handler
 	return nil, nil
+}
+
+// resolveFrom runs the dial plan for an INVITE. The phone is nil unless that is a user's. An IMS routes emergency calls itself.
+func (e *Engine) resolveFrom(ctx context.Context, in *signaling.Invite, r dialplan.Request) (dialplan.Target, *emergency.Phone, error) {
+	var phone *emergency.Phone
+	if r.User != nil && r.IMS == nil {
+		phone = e.Emergency.PhoneOf(ctx, in, *r.User, r.Customer)
+		r.Phone = phone
+	}
+	target, err := e.Dialer.Resolve(ctx, r)
+	return target, phone, err
 }
 
 // replaced returns the destination of an INVITE with Replaces, whatever its Request-URI is. Only a SIP user may send one.
@@ -239,11 +269,11 @@ func (e *Engine) requestOf(ctx context.Context, name string, to dialplan.Destina
 
 // needsPassword reports whether a destination is a SIP user, or one that the user who the caller claims to be could reach. A source
 // address does not say which user calls.
-func (e *Engine) needsPassword(ctx context.Context, claimed string, to dialplan.Destination) bool {
-	if _, customer := e.Directory.User(ctx, to.String()); customer != "" {
+func (e *Engine) needsPassword(ctx context.Context, in *signaling.Invite, to dialplan.Destination) bool {
+	if _, customer := e.Directory.User(ctx, to.String()); customer != "" || store.IsUrgent(ctx) { // its From may be anonymous
 		return true
 	}
-	_, err := e.Dialer.Resolve(ctx, e.requestOf(ctx, claimed, to))
+	_, _, err := e.resolveFrom(ctx, in, e.requestOf(ctx, in.From().User, to))
 	return !errors.Is(err, dialplan.ErrUnknown)
 }
 

@@ -16,7 +16,7 @@ import (
 // digestResult is the result of checking the credentials of a request (RFC 3261 section 22).
 type digestResult struct {
 	username  string
-	user      store.SIPUser // if accepted
+	user      store.SIPUser // if the password is right
 	accepted  bool
 	malformed bool
 	wrong     bool // the password, or the user is locked out
@@ -53,6 +53,9 @@ func (e *Engine) judgeDigest(verdict screening.Verdict, login screening.Guesser,
 			return d
 		}
 		d.wrong = true
+		if verdict.Outcome == screening.Accepted {
+			d.user = verdict.User
+		}
 		if d.ruling.Ignored {
 			d.detail = "too many wrong passwords"
 		}
@@ -76,7 +79,7 @@ func (e *Engine) authenticate(ctx context.Context, c *call.Call, in *signaling.I
 	switch {
 	case err != nil:
 		return c.StoreFailed("digest", err)
-	case d.accepted:
+	case d.accepted, d.ruling.Ignored && store.IsUrgent(ctx) && e.Emergency.PassesLockout(d.username, in) && d.user.Username != "":
 		c.Party.User, c.Party.Name, c.Party.Outside = d.username, cmp.Or(d.user.Name, c.Party.Name), d.user.Number
 		call.SetLogin(c, d.user)
 		c.Step("digest", call.OK, d.username)
@@ -104,7 +107,10 @@ func (e *Engine) Login(ctx context.Context, from signaling.Origin, method, calle
 	if err != nil {
 		return store.SIPUser{}, unavailable
 	}
-	return d.user, e.rejectionOf(d, r.Source)
+	if rejection := e.rejectionOf(d, r.Source); rejection != nil {
+		return store.SIPUser{}, rejection
+	}
+	return d.user, nil
 }
 
 func digestRequest(from signaling.Origin, method string) screening.Request {

@@ -13,6 +13,7 @@ import (
 	"github.com/conclave-voice/conclave/callflow/concurrency"
 	"github.com/conclave-voice/conclave/callflow/custody"
 	"github.com/conclave-voice/conclave/callflow/directory"
+	"github.com/conclave-voice/conclave/callflow/emergency"
 	"github.com/conclave-voice/conclave/callflow/focus"
 	"github.com/conclave-voice/conclave/callflow/hairpin"
 	"github.com/conclave-voice/conclave/callflow/ivr/accesscode"
@@ -48,6 +49,7 @@ type Engine struct {
 	Dialer    *outbound.Dialer
 	Transfers *transfer.Service
 	Registrar *registrar.Service
+	Emergency *emergency.Service
 	Limits    *concurrency.Counter
 	Browsers  *browser.Service
 	Sockets   browser.Sockets
@@ -72,6 +74,7 @@ var (
 	_ signaling.QuickRegistrar = (*Engine)(nil)
 	_ signaling.RequestHandler = (*Engine)(nil)
 	_ signaling.Replacer       = (*Engine)(nil)
+	_ signaling.Prioritizer    = (*Engine)(nil)
 	_ custody.Calls            = (*Engine)(nil)
 )
 
@@ -120,6 +123,8 @@ func New(c Config) *Engine {
 		Sites:      c.Cluster.Foci, Ringers: c.Cluster.Registrars, Watch: c.Cluster.Watch, Silent: c.Cluster.Silent, Inside: e.hairpins,
 		Service: e.apps.service, Applications: c.Admission.Applications, Video: e.video,
 	})
+	e.Emergency = emergency.New(e.Node, emergency.Config{Directory: e.Directory, Dialer: e.Dialer, Trunks: c.Trunks, Registrar: e.Registrar})
+	e.Register(emergency.Unavailable, emergency.Announcement{})
 	e.Transfers = transfer.New(e.Node, e.Dialer, e.Directory, c.Cluster.Foci)
 	e.Rosters = conferenceevent.Package{Node: e.Node, Focus: e.Focus, Directory: e.Directory}
 	files := c.ChatFiles
@@ -130,7 +135,7 @@ func New(c Config) *Engine {
 		Dialer: e.Dialer, Limits: e.Limits, Video: c.BrowserVideo, Captions: c.Captions, StandbySockets: c.Cluster.StandbySockets,
 		Files: e.ChatFiles,
 	})
-	e.restorers = []restorer{e.Members, e.Registrar, e.Browsers, &e.Sockets, e.hairpins, e.Transfers, e.Limits, e.video}
+	e.restorers = []restorer{e.Members, e.Registrar, e.Browsers, &e.Sockets, e.hairpins, e.Transfers, e.Limits, e.video, e.Emergency}
 	return e
 }
 
@@ -172,8 +177,10 @@ func (e *Engine) poll(ctx context.Context) {
 func (e *Engine) ServeInvite(ctx context.Context, in *signaling.Invite) {
 	switch {
 	case e.Focus.ServeInvite(ctx, in) || e.Browsers.ServeReconnect(ctx, in): // these belong to running calls
+	case e.Emergency.GoesFirst(in):
+		e.serveCall(ctx, in, e.enterUrgent)
 	case in.Flow().Internal() || e.admission.Intake.Admit(ctx, func() string { return e.senderOf(ctx, in) }):
-		e.serveCall(ctx, in)
+		e.serveCall(ctx, in, e.enter)
 	default:
 		// No record, and no Retry-After: a carrier would send this node nothing for that time (RFC 3261 section 21.5.4).
 		_ = in.Reject(signaling.Rejection{Status: 503, Warning: "overload"}) // fails if the caller has cancelled
@@ -183,11 +190,11 @@ func (e *Engine) ServeInvite(ctx context.Context, in *signaling.Invite) {
 // ServeReplaces handles a new call that is to take the place of another.
 func (e *Engine) ServeReplaces(ctx context.Context, in *signaling.Invite) {
 	if !transfer.ServeOwnLeg(ctx, e.Node, in) {
-		e.serveCall(ctx, in)
+		e.serveCall(ctx, in, e.enter)
 	}
 }
 
-func (e *Engine) serveCall(ctx context.Context, in *signaling.Invite) {
+func (e *Engine) serveCall(ctx context.Context, in *signaling.Invite, enter entrance) {
 	c := e.newCall(in)
 	established := false
 	defer func() {
@@ -196,7 +203,7 @@ func (e *Engine) serveCall(ctx context.Context, in *signaling.Invite) {
 		}
 	}()
 	established = c.Setup(in, func() bool {
-		acceptance, rejection := e.dispatch(ctx, c, in)
+		acceptance, rejection := e.dispatch(ctx, c, in, enter)
 		if rejection != nil {
 			c.Reject(in, browser.WithRefusalCode(in, rejection))
 			return false
@@ -212,16 +219,8 @@ func (e *Engine) serveCall(ctx context.Context, in *signaling.Invite) {
 }
 
 // dispatch decides what happens to an INVITE.
-func (e *Engine) dispatch(ctx context.Context, c *call.Call, in *signaling.Invite) (call.Acceptance, *call.Rejection) {
-	full := &call.Rejection{Status: 503, Cause: store.CauseLimit, Step: "capacity", Detail: e.Node.Refusal(), RetryAfter: call.RetryAfter}
-	if full.Detail != "" {
-		return call.Acceptance{}, full
-	}
-	if !e.Node.Calls.Add(c) {
-		full.Detail, full.RetryAfter = "the node has reached its limit of calls", 30*time.Second
-		return call.Acceptance{}, full
-	}
-	if rejection := e.admit(ctx, c, in); rejection != nil {
+func (e *Engine) dispatch(ctx context.Context, c *call.Call, in *signaling.Invite, enter entrance) (call.Acceptance, *call.Rejection) {
+	if rejection := enter(ctx, c, in); rejection != nil {
 		return call.Acceptance{}, rejection
 	}
 	if c.Target.Application == store.ApplicationProgram {

@@ -150,6 +150,12 @@ func (p from) OfferFax(ctx context.Context, node store.Place, o bridge.FaxOffer)
 	return p.at(node).Bridges.OfferFax(ctx, o), nil
 }
 
+func (*pair) ShortRoutes(context.Context, routing.Short) ([]routing.Route, error) { return nil, nil }
+
+func (*pair) NumberOf(context.Context, store.CustomerID, string) (string, bool, error) {
+	return "", false, nil
+}
+
 func (p *pair) Shown(context.Context, store.Room, store.Account) (string, error) {
 	return testNumber, nil
 }

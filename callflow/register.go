@@ -105,6 +105,9 @@ func (a *registerAttempt) SIPUser(_ context.Context, realm, name string) (user s
 }
 
 func (e *Engine) registerByQuery(ctx context.Context, r *signaling.Register) ([]signaling.Registered, *signaling.Rejection) {
+	if e.Emergency.HasRoutes() { // many phones dial nothing while they are not registered
+		ctx = store.Urgent(ctx)
+	}
 	ctx, cancel := e.Node.StoreContext(ctx)
 	defer cancel()
 	user, rejection := e.Login(ctx, r.Origin, "REGISTER", r.User)

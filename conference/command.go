@@ -94,6 +94,9 @@ func (c *Conference) Do(k Command) error {
 	if k.By.API != "" && c.Leaving() {
 		return ErrNoSuch // callers keep the state that they had when the move was announced
 	}
+	if k.By.API != "" && c.room.Forward.Emergency().IsCall() {
+		return fmt.Errorf("%w: it is an emergency call", roster.ErrForbidden)
+	}
 	if k.Verb == Chat || k.Verb == RestoreChat {
 		return c.executeChat(k)
 	}

@@ -105,7 +105,10 @@ func (c *Conference) Finished() bool {
 func (c *Conference) open(ctx context.Context) {
 	defer close(c.opened)
 	opening := func() error { return c.host.config.Store.OpenConference(ctx, c.row) }
-	if err := contain.Do("conference", c.host.config.Logger, opening); err != nil {
+	err := contain.Do("conference", c.host.config.Logger, opening)
+	if !store.Answered(err) && c.room.Forward.Emergency() != nil {
+		c.host.config.Logger.Error("recording the bridge of an emergency call failed; the call goes on", "error", err)
+	} else if err != nil {
 		c.openErr = fmt.Errorf("open conference of room %q: %w", c.room.Name, err)
 		c.host.forget(c)
 		return

@@ -91,7 +91,7 @@ func (h *Host) Attend(a Admission, focus store.Place, sendCommand func(Command) 
 	h.config.Prompts.Want(string(a.Room.CustomerID)) // the focus has loaded them only for its own callers
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	if a.From == nil && h.isFull() {
+	if h.isFullFor(a) {
 		return nil, ErrNodeFull
 	}
 	of := place{roomUse{a.Room.ID, a.Kind, a.Alone}, focus, a.Epoch}

@@ -262,7 +262,7 @@ func (h *Host) reserve(a Admission) (c *Conference, created bool, err error) {
 	if a.Run != 0 && a.Run != uint64(h.config.Incarnation) {
 		return nil, false, ErrEpochOver // it ended with the run that it was assigned to
 	}
-	if a.Mixer == (store.Place{}) && a.From == nil && h.isFull() {
+	if a.Mixer == (store.Place{}) && h.isFullFor(a) {
 		return nil, false, ErrNodeFull
 	}
 	if a.AccountLimit > 0 && h.accounts[a.Room.AccountID] >= a.AccountLimit {
@@ -294,9 +294,9 @@ func (h *Host) reserve(a Admission) (c *Conference, created bool, err error) {
 	return c, created, nil
 }
 
-// isFull reports whether this node is at its participant limit. The lock is held.
-func (h *Host) isFull() bool {
-	return h.config.MaxParticipants > 0 && h.seats >= h.config.MaxParticipants
+// isFullFor reports whether this node's participant limit refuses a caller. The lock is held.
+func (h *Host) isFullFor(a Admission) bool {
+	return a.From == nil && a.Room.Forward.Emergency() == nil && h.config.MaxParticipants > 0 && h.seats >= h.config.MaxParticipants
 }
 
 // unreserve frees a seat of an account, and of this node if it mixes the participant.

@@ -82,6 +82,9 @@ func (a *Application) execute(ctx context.Context, c *call.Call, k control.Comma
 	if owns := k.Scope.Covers(live.Customer, live.Account) && (k.Account == "" || k.Account == live.Account); !owns && k.Verb != control.End {
 		return o, notNow("another account's application controls this call; its payer may only end it")
 	}
+	if byOperator := k.By != "" && k.Scope == (store.Scope{}) && k.Account == ""; live.Emergency && !(byOperator && k.Verb == control.End) {
+		return o, notNow("it is an emergency call, which only the operator can end")
+	}
 	if o, handled, err := (officeCommand{a, c, *live, k}).execute(ctx); handled {
 		return o, err
 	}

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/conclave-voice/conclave/store/money"
+	"github.com/conclave-voice/conclave/store/telephone"
 	"github.com/conclave-voice/conclave/store/week"
 )
 
@@ -75,7 +76,23 @@ type Route struct {
 	// When is the part of the week in which it may be used, by the clock of Zone; zero: always.
 	When week.Span
 	Zone string // an IANA name; empty: UTC
+
+	Kind RouteKind
+	// Region limits an emergency route to the phones in that country, and PIDFLO has it send their locations.
+	Region telephone.Region
+	PIDFLO bool
 }
+
+// RouteKind is the kind of numbers that a route is for. No route takes those of another kind.
+type RouteKind string
+
+const (
+	RouteOrdinary RouteKind = ""
+	// RouteShort takes the short number that is its Prefix.
+	RouteShort RouteKind = "short"
+	// RouteEmergency does so too. Without a Prefix it takes the emergency numbers of its Region, or else of the nodes' country.
+	RouteEmergency RouteKind = "emergency"
+)
 
 const (
 	maxCodecs   = 32
@@ -151,5 +168,19 @@ func (r Route) Validate() error {
 	if r.When != (week.Span{}) && r.When.Validate() != nil {
 		return invalid("time of the route", r.When, "write it like mon-fri 08:00-18:00")
 	}
-	return nil
+	return r.validateKind()
+}
+
+func (r Route) validateKind() error {
+	switch {
+	case r.Kind != RouteEmergency && (r.Region != "" || r.PIDFLO):
+		return invalid("kind of the route", r.Kind, "only an emergency route has a country or sends locations")
+	case r.Kind != RouteOrdinary && (len(r.Prefix) == 1 || len(r.Prefix) > MaxExtension) || r.Kind == RouteShort && r.Prefix == "":
+		return invalid("short number", r.Prefix, fmt.Sprintf("write 2 to %d digits, as they are dialled", MaxExtension))
+	case r.Kind == RouteEmergency && r.When != (week.Span{}):
+		return invalid("time of the route", r.When, "an emergency route applies at all times")
+	case r.Region != "":
+		return knownRegion(r.Region)
+	}
+	return optionalChoice("kind of the route", r.Kind, RouteShort, RouteEmergency)
 }

@@ -25,6 +25,8 @@ type CallerIdentity struct {
 	Headers []Header `json:"Headers,omitempty"`
 	// IMS is set if an S-CSCF expects the call back.
 	IMS *IMSSession `json:"IMS,omitempty"`
+	// Emergency is set only for the second leg of an emergency call or its callback.
+	Emergency *Emergency `json:"Emergency,omitempty"`
 }
 
 // Diversion is one forwarding of a call (RFC 5806).

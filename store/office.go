@@ -56,6 +56,8 @@ type Office struct {
 	RingTime time.Duration `json:",omitzero"`
 	// ParkTime is how long a call stays parked before it rings back. 0 means DefaultParkTime.
 	ParkTime time.Duration `json:",omitzero"`
+	// Emergency has the locations of the phones, and the front desk.
+	Emergency EmergencySettings `json:",omitzero"`
 	// SpeedDials are the destinations that all users share, by their digits.
 	SpeedDials map[string]string `json:",omitempty"`
 	// CallLinkVersion is that of the valid call links. Raising it revokes them.
@@ -78,6 +80,7 @@ const (
 
 // Clone returns a copy that shares no map.
 func (o Office) Clone() Office {
+	o.Emergency.Locations = maps.Clone(o.Emergency.Locations)
 	o.Codes, o.SpeedDials = maps.Clone(o.Codes), maps.Clone(o.SpeedDials)
 	return o
 }
@@ -118,6 +121,9 @@ func (o Office) Match(dialled string) (call FeatureCall, found bool) {
 }
 
 func (o Office) Validate() error {
+	if err := o.Emergency.validate(); err != nil {
+		return err
+	}
 	if len(o.SpeedDials) > MaxSpeedDials {
 		return invalid("speed dials", len(o.SpeedDials), fmt.Sprintf("keep at most %d", MaxSpeedDials))
 	}

@@ -5,7 +5,7 @@ import "context"
 // Inventory shows which of the objects that calls need exist. Removed ones do not count.
 type Inventory struct {
 	Carrier                   bool
-	Route                     bool // to a carrier that is enabled
+	Route, EmergencyRoute     bool // to a carrier that is enabled
 	Number                    bool
 	Tariff                    bool
 	Rate                      bool // with a price

@@ -8,6 +8,7 @@ const (
 	EventCallAnswered       EventType = "call.answered"
 	EventCallJoined         EventType = "call.joined"
 	EventCallEnded          EventType = "call.ended"
+	EventCallEmergency      EventType = "call.emergency"
 	EventApplicationError   EventType = "application.error"
 	EventConferenceStarted  EventType = "conference.started"
 	EventConferenceChanged  EventType = "conference.changed"
@@ -32,7 +33,7 @@ const (
 // StreamTypes returns the stream events that a webhook can subscribe to.
 func StreamTypes() []EventType {
 	return []EventType{
-		EventCallStarted, EventCallAnswered, EventCallJoined, EventCallEnded, EventApplicationError,
+		EventCallStarted, EventCallAnswered, EventCallJoined, EventCallEnded, EventCallEmergency, EventApplicationError,
 		EventConferenceStarted, EventConferenceChanged, EventConferenceEnded,
 		EventParticipantJoined, EventParticipantChanged, EventParticipantLeft, EventRecordingStarted, EventRecordingStopped,
 		EventQueueEntered, EventQueueLeft, EventQueueDropped, EventBalanceChanged, EventPresenceChanged,

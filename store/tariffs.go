@@ -27,6 +27,7 @@ const (
 	ServiceConferencing Service = "conferencing" // one participant's stay in a conference
 	ServiceIncoming     Service = "incoming"     // an inbound voice call
 	ServiceOutgoing     Service = "outgoing"     // a call to another number
+	ServiceShort        Service = "short"        // a call to a short number; its usage record is an outgoing one
 	// ServiceOnNet prices a phone's call to a number of another customer. Its usage record is an outgoing one.
 	ServiceOnNet         Service = "on-net"
 	ServiceVideo         Service = "video"         // a period in which a participant sends or receives video

@@ -195,7 +195,7 @@ func (r Rate) validateState() error {
 	case r.State == RatePriced:
 	case r.State != RateBlocked && r.State != RateRemoved:
 		return invalid("state", r.State, "write blocked, removed or nothing")
-	case r.State == RateBlocked && r.Service != ServiceOutgoing:
+	case r.State == RateBlocked && r.Service != ServiceOutgoing && r.Service != ServiceShort:
 		return invalid("state", r.State, "only outgoing calls can be blocked")
 	case r.PerMinute|r.Connect|r.Least|r.Most != 0 || r.Free|r.Grace != 0 || len(r.Periods) > 0 || r.Zone != "":
 		return invalid("state", r.State, "such a rate has no price; give 0 a minute and no other terms")
@@ -264,10 +264,10 @@ func span(field string, d, least time.Duration) error {
 
 func (s Service) validate() error {
 	switch s {
-	case ServiceConferencing, ServiceIncoming, ServiceOutgoing, ServiceOnNet, ServiceVideo, ServiceTranscription:
+	case ServiceConferencing, ServiceIncoming, ServiceOutgoing, ServiceOnNet, ServiceShort, ServiceVideo, ServiceTranscription:
 		return nil
 	}
-	return invalid("service", s, "write conferencing, incoming, outgoing, on-net, video or transcription")
+	return invalid("service", s, "write conferencing, incoming, outgoing, on-net, short, video or transcription")
 }
 
 // digits checks a number prefix; empty matches all.

@@ -70,6 +70,9 @@ func steps(have store.Inventory, web Web) []step {
 		list = append(list, step{"phones", "Phone access", true, []requirement{
 			{slices.ContainsFunc(have.Rules, challengesPhones), "phone-rule", "There are SIP users, but no rule asks phones for a password.",
 				"Add such a rule for the phones' networks, or they cannot register.", "conclave rules add digest --position 100"},
+		}}, step{"emergency", "Emergency calls", true, []requirement{
+			{have.EmergencyRoute, "emergency-route", "There are SIP users, but their phones cannot make emergency calls.",
+				"Agree on emergency calls with a carrier, and add a route for them.", "conclave routes add CARRIER --kind emergency"},
 		}})
 	}
 	return list

@@ -97,6 +97,9 @@ type Route struct {
 	Weight   int    `json:"weight"`
 	When     string `json:"when,omitempty"`
 	Zone     string `json:"zone,omitempty"`
+	Kind     string `json:"kind,omitempty" enum:"short,emergency" doc:"Absent for ordinary numbers"`
+	Country  string `json:"country,omitempty"`
+	PIDFLO   bool   `json:"pidfLo,omitempty"`
 }
 
 // NewRoute is the request to create a route.
@@ -107,6 +110,10 @@ type NewRoute struct {
 	Weight   int    `json:"weight,omitempty" minimum:"1" maximum:"1000" default:"1" doc:"Share of the calls among equally ranked routes"`
 	When     string `json:"when,omitempty" maxLength:"64" doc:"Days and times when it may be used. Default: always" example:"mon-fri 08:00-18:00"`
 	Zone     string `json:"zone,omitempty" maxLength:"64" doc:"Time zone of when. Default: UTC" example:"Europe/Berlin"`
+
+	Kind    string `json:"kind,omitempty" enum:"short,emergency" doc:"prefix is then a whole number. An emergency route needs none"`
+	Country string `json:"country,omitempty" maxLength:"2" doc:"Limits an emergency route to the phones in this country" example:"DE"`
+	PIDFLO  bool   `json:"pidfLo,omitempty" doc:"An emergency route sends the phone's location (RFC 6442), and not only the caller ID"`
 }
 
 // Way is a route: a carrier that a call would use.

@@ -4,6 +4,7 @@ package v1
 type Office struct {
 	CustomerID   string            `json:"customerId"`
 	CustomerName string            `json:"customerName"`
+	Emergency    Emergency         `json:"emergency,omitzero" required:"false"`
 	VoiceMail    bool              `json:"voiceMail" doc:"Unanswered calls go to the mailbox, for users without a setting of their own"`
 	RingSeconds  int               `json:"ringSeconds" doc:"How long a user's phones ring before a call is forwarded or goes to the mailbox"`
 	ParkSeconds  int               `json:"parkSeconds" doc:"How long a call stays parked before it rings back"`
@@ -30,6 +31,7 @@ const (
 
 // OfficeEdit changes what is given and leaves the rest, also within its maps.
 type OfficeEdit struct {
+	Emergency   *EmergencyEdit    `json:"emergency,omitempty"`
 	VoiceMail   *bool             `json:"voiceMail,omitempty" doc:"Unanswered calls go to the mailbox, for users without a setting of their own"`
 	RingSeconds *int              `json:"ringSeconds,omitempty" minimum:"0" maximum:"45" doc:"0: the default, 20"`
 	ParkSeconds *int              `json:"parkSeconds,omitempty" minimum:"0" maximum:"3600" doc:"0: the default, 120"`

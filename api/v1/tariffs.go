@@ -29,7 +29,7 @@ type NewTariff struct {
 
 // RateKey identifies a rate in a tariff.
 type RateKey struct {
-	Service string    `json:"service,omitempty" enum:"conferencing,incoming,outgoing,on-net,video,transcription" default:"conferencing"`
+	Service string    `json:"service,omitempty" enum:"conferencing,incoming,outgoing,on-net,short,video,transcription" default:"conferencing"`
 	Prefix  string    `json:"prefix,omitempty" maxLength:"64" doc:"Number prefix; for conferencing, of the access number. The longest match wins. Empty: all numbers" example:"+1 866"`
 	From    time.Time `json:"from,omitzero" doc:"When the rate starts. Default: now; the first rate of a service and prefix has no start"`
 }
@@ -91,7 +91,7 @@ type Product struct {
 
 // ProductService is the tariff for a service within a product.
 type ProductService struct {
-	Service string `json:"service" enum:"conferencing,incoming,outgoing,on-net,video,transcription"`
+	Service string `json:"service" enum:"conferencing,incoming,outgoing,on-net,short,video,transcription"`
 	Prefix  string `json:"prefix,omitempty" maxLength:"64" doc:"Number prefix; the longest match wins" example:"+1 866"`
 	Tariff  string `json:"tariff" minLength:"1" maxLength:"255" doc:"Id or name"`
 

@@ -9,7 +9,7 @@ import (
 
 // services are in the order of the list.
 var services = []store.Service{store.ServiceConferencing, store.ServiceIncoming, store.ServiceOnNet, store.ServiceOutgoing,
-	store.ServiceTranscription, store.ServiceVideo}
+	store.ServiceShort, store.ServiceTranscription, store.ServiceVideo}
 
 // span is a range of a service's prefixes, in their order as text, that one tariff prices.
 type span struct {

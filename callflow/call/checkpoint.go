@@ -43,6 +43,7 @@ type Snapshot struct {
 	PartyName     string           `json:"PartyName,omitempty"`
 	PartyCustomer store.CustomerID `json:"PartyCustomer,omitempty"`
 	PartyOutside  string           `json:"PartyOutside,omitempty"`
+	Emergency     *store.Emergency `json:"PartyEmergency,omitempty"`
 	// Ringing is set instead of State until the call is answered.
 	Ringing *signaling.PendingInvite `json:"Ringing,omitempty"`
 	// ServiceAddress is set if the call uses one. It then fails over to the node that takes the address.
@@ -155,7 +156,7 @@ func (c *Call) snapshot(st leg.State) Snapshot {
 	s := Snapshot{
 		State: st, Call: c.Row, Steps: c.trace.seq, Target: c.Target,
 		Hops: c.Party.Hops, Asserted: c.Party.Asserted, User: c.Party.User, Login: c.Party.Login,
-		PartyName: c.Party.Name, PartyCustomer: c.Party.Customer, PartyOutside: c.Party.Outside,
+		PartyName: c.Party.Name, PartyCustomer: c.Party.Customer, PartyOutside: c.Party.Outside, Emergency: c.Party.Emergency.WithoutLocation(),
 		Run: n.Incarnation, Answered: now.Sub(c.answeredAt), ServiceAddress: c.Leg.ServiceAddress(),
 	}
 	if n.Replication.Began != nil {
@@ -210,7 +211,7 @@ func (n *Node) Restore(cp *Checkpoint) *Call {
 	c := n.Continue(cp.Call, cp.Steps)
 	c.Target, c.Party = cp.Target, Party{
 		Hops: cp.Hops, Asserted: cp.Asserted, User: cp.User, Name: cp.PartyName, Customer: cp.PartyCustomer, Outside: cp.PartyOutside,
-		Login: cp.Login,
+		Login: cp.Login, Emergency: cp.Emergency,
 	}
 	c.answeredAt, c.Failover.lastAlive = cp.Call.AnsweredAt, n.Replication.lastAlive(&cp.Snapshot, n.Clock.Now())
 	if saved := n.Replication.savedAt(&cp.Snapshot); !saved.IsZero() {

@@ -126,7 +126,7 @@ func (c legEvents) Tick() {
 	if why := c.Leg.Shunned(); why != "" {
 		c.Step("media", Failed, why)
 	}
-	c.Leg.Watch(c.Node.MediaTimeoutOf(c.Answered()))
+	c.Leg.Watch(c.Party.Emergency.Timeout(c.Node.MediaTimeoutOf(c.Answered())))
 	c.Failover.ringing.remind(now)
 	c.Failover.handover.tick(now)
 }

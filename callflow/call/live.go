@@ -69,6 +69,7 @@ func (c *Call) view() *callinfo.Call {
 	if stay := c.Charge.Stay; stay != nil && stay.Participant.AccountID != v.Account && !fault.Planted(fault.PayerNotOwner) {
 		v.Payer = stay.Participant.AccountID
 	}
+	v.Emergency, v.EmergencyCallback = c.Party.Emergency.IsCall(), c.Party.Emergency.IsCallback()
 	v.Involved[0] = c.Party.Login.Account
 	if c.Charge.Conferencing != nil {
 		v.Involved[1] = c.Charge.Conferencing.Participant.AccountID

@@ -33,6 +33,8 @@ type Party struct {
 	MobileOf string
 	// Login is the zero value unless the call is with that user's phone.
 	Login Login
+	// Emergency is set for both legs of an emergency call or its callback.
+	Emergency *store.Emergency
 	// Local is set for a call that the called number's own customer has passed on inside the cluster.
 	Local bool
 	// Role is the role that the caller's credentials grant, if any.
@@ -83,6 +85,7 @@ func (c *Call) PublicName() string {
 	switch {
 	case c.Row.Withheld:
 		return Anonymous
+	case len(remote) <= store.MaxExtension && c.Charge.Stay != nil && c.Charge.Stay.Participant.Carriage.Carrier != "": // no country code
 	case c.Outgoing() && !c.Party.ByAddress && c.Party.MobileOf == "":
 		return c.Node.Country.Read("+" + remote).String()
 	}

@@ -26,6 +26,13 @@ func (t *Table) Add(c *Call) bool {
 	return (t.limit == 0 || len(t.calls) < t.limit) && t.insert(c)
 }
 
+// AddUrgent is Add for an emergency call, to which the limit does not apply.
+func (t *Table) AddUrgent(c *Call) bool {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	return t.insert(c)
+}
+
 // adopt lists a call that fails over, regardless of the limit. If the call has just left this node, it waits until that copy is closed.
 func (t *Table) adopt(c *Call) bool {
 	t.mu.Lock()

@@ -55,10 +55,16 @@ type Interests struct {
 	// Involved are the accounts of its phone and of its ad-hoc conference, if any.
 	Involved [2]store.AccountID `json:"Involved,omitzero"`
 	Stream   string             `json:"Stream,omitempty"` // the host that gets its audio
+	// Emergency and EmergencyCallback mark the calls that outlast a block.
+	Emergency         bool `json:"Emergency,omitempty"`
+	EmergencyCallback bool `json:"EmergencyCallback,omitempty"`
 }
 
 // Concerns reports whether a call ends with the block of an account.
 func Concerns(c *Call, blocked map[store.AccountID]bool) bool {
+	if c.Emergency || c.EmergencyCallback {
+		return false
+	}
 	return blocked[c.Account] || blocked[c.Payer] || blocked[c.Involved[0]] || blocked[c.Involved[1]]
 }
 

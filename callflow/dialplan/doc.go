@@ -11,7 +11,9 @@
 //  6. a feature code that the customer has chosen
 //  7. the application that takes the calls of the account's phones
 //  8. a feature's default code, such as *97
-//  9. an outside number, with its carriers
+//  9. a short number or another outside number, with its carriers
+//
+// An emergency number of the phone's country comes before all of these, and any other that has a route after step 6.
 //
 // A speed dial or a redial is replaced by its destination, which then takes the same steps. So does the text after a [Prefix].
 //

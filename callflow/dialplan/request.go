@@ -3,6 +3,7 @@ package dialplan
 import (
 	"strings"
 
+	"github.com/conclave-voice/conclave/callflow/dialplan/routing"
 	"github.com/conclave-voice/conclave/store"
 	"github.com/conclave-voice/conclave/store/telephone"
 )
@@ -30,6 +31,10 @@ type Request struct {
 	Account  store.AccountID
 	// User is the SIP user that asks, or nil. A user needs the right to call outside numbers.
 	User *store.SIPUser
+	// Phone is set if that user's phone has dialled the destination itself. Only such a request reaches an emergency service.
+	Phone Phone
+	// ShortRoutes is Facts.Routes for short numbers. Without it they have none.
+	ShortRoutes func(routing.Short) ([]routing.Route, error)
 	// Trusted are the hosts that SIP URIs may lead to, as in store.Forwarding.
 	Trusted []string
 	// Office is the customer's phone system. Without one there are no extensions, groups or feature codes.
@@ -44,6 +49,7 @@ type Destination struct {
 	text    string
 	called  *telephone.Number
 	room    store.RoomID
+	region  telephone.Region
 	feature store.Feature
 }
 
@@ -55,6 +61,7 @@ const (
 	uri
 	dialled
 	admitted
+	emergency
 	feature
 )
 

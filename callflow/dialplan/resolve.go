@@ -58,6 +58,8 @@ func (p plan) resolve() (Target, error) {
 		return p.qualifiedUser(to.text)
 	case to.form == uri:
 		return p.uri(to.text)
+	case to.form == emergency:
+		return p.emergency(to.text, to.region)
 	case to.form == admitted:
 		return p.admitted(to.room, to.text)
 	case to.form == feature:
@@ -107,6 +109,9 @@ func (p plan) typed(text string) (Target, error) {
 
 // dialled resolves the user part of a URI that a phone or a network has sent.
 func (p plan) dialled(name string, number telephone.Number) (Target, error) {
+	if t, found := p.ownEmergency(number); found {
+		return t, nil
+	}
 	if t, err := p.ownNumber(number); !errors.Is(err, store.ErrNotFound) {
 		return t, err
 	}
@@ -125,10 +130,26 @@ func (p plan) dialled(name string, number telephone.Number) (Target, error) {
 		return t, nil
 	}
 	call, custom, isCode := p.code(name)
+	var unrouted error // the account's application may have an emergency line of its own
+	if !isCode {
+		t, err := p.anyEmergency(name, number)
+		if t.IsEmergency() {
+			return t, nil
+		}
+		unrouted = err
+	}
 	if p.Origin == FromPhone && !(isCode && custom) {
 		if app, found := p.facts.PhonesApplication(p.Account); found {
 			anything := Handler{Number: name, Application: store.ApplicationProgram, ApplicationID: app, CustomerID: p.Customer}
 			return Target{Kind: Service, Name: name, Handler: anything}, nil
+		}
+	}
+	if unrouted != nil {
+		return Target{}, unrouted
+	}
+	if !isCode {
+		if t, err := p.publicShort(number); err != nil || t.Kind != "" {
+			return t, err
 		}
 	}
 	switch {

@@ -64,7 +64,7 @@ func (t Target) AddressName() string {
 
 // CallerID returns the target as others are shown it.
 func (t Target) CallerID() string {
-	if t.IsNumber() {
+	if t.IsNumber() && t.RouteKind() == store.RouteOrdinary {
 		return "+" + t.Name
 	}
 	return t.Name
@@ -100,7 +100,10 @@ func (t Target) describe() string {
 	case SIPHost:
 		return t.Name + " is at a trusted host"
 	}
-	return "+" + t.Name + " is an outside number"
+	if t.IsEmergency() {
+		return t.Name + " is an emergency number"
+	}
+	return t.CallerID() + " is an outside number"
 }
 
 // DialInstead is the error of a referral that the node must carry out itself, by a call to the target.

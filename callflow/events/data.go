@@ -21,6 +21,7 @@ func Kinds() []Kind {
 		{store.EventCallAnswered, "The call was answered.", Call{}},
 		{store.EventCallJoined, "The call has joined a conference, or was bridged with another call.", Call{}},
 		{store.EventCallEnded, "The call has ended, answered or not.", Call{}},
+		{store.EventCallEmergency, "A SIP user has dialled an emergency number.", Emergency{}},
 		{store.EventApplicationError, "A customer application did not respond, or one of its verbs failed.", Mistake{}},
 		{store.EventConferenceStarted, "A conference has started, or continues at another node under a new id.", Conference{}},
 		{store.EventConferenceChanged, "The conference has changed: for example it was locked, or all were muted.", Conference{}},
@@ -57,6 +58,18 @@ type Call struct {
 	Cause         store.ReleaseCause  `json:"cause,omitempty" doc:"Why the call has ended" example:"hangup"`
 	Q850          int                 `json:"q850,omitempty" doc:"Q.850 cause that ended the call or its other leg" example:"16"`
 	Seconds       int                 `json:"seconds,omitempty" doc:"From the answer to the end"`
+}
+
+// Emergency is the notice of an emergency call.
+type Emergency struct {
+	CallID     store.CallID     `json:"callId"`
+	CustomerID store.CustomerID `json:"customerId"`
+	AccountID  store.AccountID  `json:"accountId"`
+	Username   string           `json:"username"`
+	From       string           `json:"from,omitempty" doc:"The number at which the user can be called back"`
+	To         string           `json:"to"`
+	Location   string           `json:"location,omitempty" doc:"Its name and address. Absent if the office has none for the phone"`
+	Refused    bool             `json:"refused,omitempty" doc:"No carrier is tried, and the caller is told to use another phone"`
 }
 
 // Mistake is an error of a customer application.

@@ -59,6 +59,7 @@ func (m part) Save() any {
 		s.Found = &SavedRoom{Room: *m.room, Role: m.role}
 		if caller := m.room.Forward.Caller; caller != nil { // a signature alone would take a quarter of the checkpoint
 			short := *caller
+			short.Emergency = caller.Emergency.WithoutLocation()
 			short.Headers, short.IMS, s.Found.Room.Forward.Caller = nil, nil, &short
 		}
 	}

@@ -69,7 +69,7 @@ func (m *Member) callsPeer() bool {
 // callPeer places the call, once the caller has its seat.
 func (m *Member) callPeer(a conference.Admission) {
 	c, p := m.call, new(peerCall)
-	m.peer = peerWait{ringing: true, call: p, until: c.Now().Add(c.Node.RingTime)}
+	m.peer = peerWait{ringing: true, call: p, until: c.Now().Add(c.Party.Emergency.Timeout(c.Node.RingTime))}
 	want := conference.PeerCall(a.Room, a.Participant, a.Caller)
 	want.Over, want.Q850, want.Progress = p.cancelled.Done(), c.HangupCause, call.Progress(c)
 	want.Answered, want.Room.Forward.AudioCodec = c.Answered(), m.Identity.Codecs()

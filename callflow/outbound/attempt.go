@@ -66,12 +66,12 @@ func (d *Dialer) newAttempt(permit *gate.Permit, in Invitation) (*attempt, error
 		c.Charge.Stay = d.node.Billing.Unpaid(d.Participant(in.Room, in.id, in.Role, c.Row.From, c.Row.To))
 	}
 	a.free = func() {}
-	if in.forked.phone != nil || in.Contact != "" && in.App != nil {
+	if in.forked.phone != nil && c.Party.Emergency == nil || in.Contact != "" && in.App != nil {
 		if a.free, err = d.SIPCalls.Take(in.Room.AccountID, 1); err != nil {
 			return nil, ErrSIPCalls
 		}
 	}
-	if !d.node.Calls.Add(c) {
+	if !a.list() {
 		a.free()
 		return nil, errNodeFull
 	}
@@ -80,7 +80,7 @@ func (d *Dialer) newAttempt(permit *gate.Permit, in Invitation) (*attempt, error
 }
 
 func (d *Dialer) prepare(c *call.Call, permit *gate.Permit, in *Invitation) (*attempt, error) {
-	in.Role = cmp.Or(in.Role, in.Room.GuestRole)
+	in.Role, c.Party.Emergency = cmp.Or(in.Role, in.Room.GuestRole), in.shown.Emergency
 	if err := d.config.Prepare(c, in); err != nil {
 		return nil, err
 	}
@@ -268,7 +268,8 @@ func (a *attempt) ringNumber(ctx context.Context) bool {
 		return false
 	}
 	routes := a.chosenRoutes()
-	if config.Carriers.AllDown(routes) && (a.reroute() || c.Charge.Stay == nil) {
+	// An emergency call tries them anyway, because it would be lost with the other site.
+	if !a.target.IsEmergency() && config.Carriers.AllDown(routes) && (a.reroute() || c.Charge.Stay == nil) {
 		return false
 	}
 	if a.mobile != nil {

@@ -1,8 +1,6 @@
 package outbound
 
 import (
-	"context"
-
 	"github.com/conclave-voice/conclave/callflow/call"
 	"github.com/conclave-voice/conclave/callflow/dialplan"
 	"github.com/conclave-voice/conclave/conference"
@@ -28,6 +26,7 @@ func (d *Dialer) callOut(want conference.CallOut) {
 	if conference.PolicyOf(want.Room).TwoParty {
 		in.Waiting = Waiting{RingTime: d.node.RingTime, Progress: want.Progress, answered: want.Answered}
 		forward(&in, want.Caller)
+		in.continueEmergency()
 	} else if want.By != "" {
 		in.CausedBy(userOfParticipant(d.node, want.By))
 	}
@@ -41,7 +40,7 @@ func (d *Dialer) callOut(want conference.CallOut) {
 			}
 		}
 	}
-	ctx, cancel := d.node.StoreContext(context.Background())
+	ctx, cancel := d.node.StoreContext(in.Caller.Emergency.Context())
 	defer cancel()
 	if _, err := d.Invite(ctx, in); err != nil {
 		d.node.Logger.Info("dial-out refused", "room", want.Room.ID, "by", in.By, "reason", err)

@@ -36,6 +36,9 @@ const (
 type Trunks interface {
 	// Routes returns the routes for a number, in the order in which to try them.
 	Routes(ctx context.Context, number string) ([]routing.Route, error)
+	ShortRoutes(context.Context, routing.Short) ([]routing.Route, error)
+	// NumberOf returns an access number of a customer, or "", and whether that is forwarded to a contact.
+	NumberOf(_ context.Context, _ store.CustomerID, contact string) (number string, forwarded bool, _ error)
 	// Shown returns the caller ID of a room's calls, or "".
 	Shown(ctx context.Context, r store.Room, a store.Account) (string, error)
 	// IsCarrier reports whether a SIP URI leads to a carrier.

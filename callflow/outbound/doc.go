@@ -12,6 +12,7 @@
 //	facts.go                      the catalogue as the dial plan sees it
 //	attempt.go                    one call until its answer, and the ringing of a carrier
 //	endpoint.go, inside.go        the ringing of a URI or a registered phone; of one of our own numbers
+//	emergency.go                  the second leg of an emergency call or its callback
 //	ims.go                        the ringing of a call that returns to an S-CSCF
 //	fork.go, branch.go            rings all phones of a user, each from its own node
 //	ringlimit.go                  the end of a fork's ring time

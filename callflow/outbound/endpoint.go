@@ -47,6 +47,9 @@ func (a *attempt) request(uri string) signaling.DialRequest {
 	shown, realm := a.in.shown, a.dialer.config.Directory.Realm
 	uriOf := func(number string) string { return "sip:" + url.PathEscape(number) + "@" + realm }
 	r := signaling.DialRequest{Target: uri, From: signaling.Party{User: shown.Number, Display: shown.Name}, MaxForwards: a.in.hops()}
+	if shown.Emergency != nil {
+		r.Emergency = &signaling.Location{}
+	}
 	if shown.Number == "" { // RFC 3323 section 4.1.1.3
 		r.From = signaling.Party{User: call.Anonymous, Host: "anonymous.invalid"}
 	}

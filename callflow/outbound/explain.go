@@ -1,6 +1,7 @@
 package outbound
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 
@@ -41,6 +42,9 @@ func (d *Dialer) Explain(ctx context.Context, q Query) (dialplan.Target, error) 
 		return dialplan.Target{}, fmt.Errorf("account %s: %w", r.Account, err)
 	}
 	r.Customer = account.CustomerID
+	if r.Origin == dialplan.FromPhone {
+		r.Phone = phoneIn(cmp.Or(d.config.Directory.Settings(ctx, r.Customer).Emergency.HomeRegion(q.User), d.node.Country.Region()))
+	}
 	target, err := d.Resolve(ctx, r)
 	if q.Forwarding && q.User != "" && target.User.Username == q.User {
 		return target, errToItself

@@ -19,6 +19,7 @@ func (d *Dialer) Resolve(ctx context.Context, r dialplan.Request) (dialplan.Targ
 	if r.Customer != "" {
 		r.Office = officeFacts{ctx, d, r.Customer}
 	}
+	r.ShortRoutes = func(s routing.Short) ([]routing.Route, error) { return d.config.Trunks.ShortRoutes(ctx, s) }
 	return dialplan.Resolve(r, facts{ctx, d})
 }
 

@@ -180,6 +180,10 @@ func (d *Dialer) callUser(permit *gate.Permit, in Invitation) {
 	if (callee{d, in, user}).refuse(permit) {
 		return
 	}
+	if in.shown.Emergency.IsCallback() { // also while the account is blocked
+		d.fork(permit, in, d.branchesTo(d.config.Registrar.Phones(store.Urgent(ctx), []store.SIPUser{user})[user.Username]))
+		return
+	}
 	if in.shown.IMS != nil {
 		d.fork(permit, in, d.imsBranch())
 		return

@@ -44,6 +44,7 @@ func (d *Dialer) Invite(ctx context.Context, in Invitation) (store.CallID, error
 	permit, err := d.Gate.Authorize(ctx, gate.Request{
 		Target: target, Stay: stay, Label: in.Room.Name, Hops: in.hops(), TwoParty: conference.PolicyOf(in.Room).TwoParty,
 		Counted: in.Origin == dialplan.FromAPI || in.Origin == dialplan.FromRoom, Covered: in.Waiting.covered,
+		Payer: payer, Callback: in.shown.Emergency.IsCallback(),
 	})
 	if err != nil {
 		return "", err
@@ -110,6 +111,9 @@ func (d *Dialer) plan(ctx context.Context, in *Invitation) (payer store.Account,
 
 // available returns why this node cannot make a call now.
 func (d *Dialer) available(in *Invitation, target dialplan.Target) error {
+	if in.emergencyTo(target) != nil {
+		return nil
+	}
 	endpoint := !target.IsNumber() && target.Kind != dialplan.OwnRoom
 	if why := d.node.Refusal(); why != "" && !(endpoint && in.Waiting.covered) { // a caller who is admitted gets through
 		return fmt.Errorf("%w: %s", ErrNodeBusy, why)
@@ -119,6 +123,10 @@ func (d *Dialer) available(in *Invitation, target dialplan.Target) error {
 
 // present decides what the callee is shown.
 func (d *Dialer) present(ctx context.Context, in *Invitation, account store.Account, target dialplan.Target) (err error) {
+	if target.IsEmergency() {
+		in.presentEmergency()
+		return nil
+	}
 	payer := identity.Payer{Customer: account.CustomerID}
 	session := returnsToIMS(in.Caller.IMS, target)
 	if session == nil { // otherwise the caller's identity stays, and a chosen number would only hide the diversions
@@ -137,7 +145,7 @@ func (d *Dialer) present(ctx context.Context, in *Invitation, account store.Acco
 		}
 	}
 	in.shown = identity.Present(in.Caller, audience, payer)
-	in.shown.IMS = session
+	in.shown.IMS, in.shown.Emergency = session, in.emergencyTo(target)
 	if (callee{d, *in, target.User}).byIntercom(ctx) {
 		in.shown.Headers = identity.WithIntercom(in.shown.Headers)
 	}

@@ -75,6 +75,9 @@ func (a *attempt) noteRedirect(err error) {
 
 // followPhone calls the first usable contact of a phone's redirect, at the cost of the phone's user. The new call reports the outcome.
 func (d *Dialer) followPhone(in Invitation, user store.SIPUser, r Rung) (following bool) {
+	if in.Caller.Emergency.IsCallback() {
+		return false
+	}
 	ctx, cancel := d.node.StoreContext(context.Background())
 	defer cancel()
 	for _, uri := range r.Redirects[:min(len(r.Redirects), maxRedirects)] {

@@ -13,12 +13,14 @@ import (
 	"github.com/conclave-voice/conclave/callflow/call"
 	"github.com/conclave-voice/conclave/callflow/dialplan"
 	"github.com/conclave-voice/conclave/callflow/dialplan/identity"
+	"github.com/conclave-voice/conclave/callflow/dialplan/routing"
 	"github.com/conclave-voice/conclave/callflow/focus/spokenname"
 	"github.com/conclave-voice/conclave/callflow/outbound/gate"
 	"github.com/conclave-voice/conclave/conference"
 	"github.com/conclave-voice/conclave/conference/roster"
 	"github.com/conclave-voice/conclave/internal/pacing"
 	"github.com/conclave-voice/conclave/store"
+	"github.com/conclave-voice/conclave/store/telephone"
 )
 
 // Sites makes the RPCs for calls that another node makes in this one's place. All but Elsewhere are served by the Dialer's methods.
@@ -51,7 +53,20 @@ type Reroute struct {
 	Parallel      bool                     `json:"Parallel,omitempty"`
 	RingTime      time.Duration            `json:"RingTime,omitzero"`  // as in Ringing
 	Transfer      bool                     `json:"Transfer,omitempty"` // likewise
+	Kind          store.RouteKind          `json:"Kind,omitempty"`     // of the number
 	Mobile        *Branch                  `json:"Mobile,omitempty"`   // if the callee is a user's mobile
+}
+
+// routes returns the call's routes at this node.
+func (r Reroute) routes(ctx context.Context, trunks Trunks, country telephone.Country) ([]routing.Route, error) {
+	if r.Kind == store.RouteOrdinary {
+		return trunks.Routes(ctx, r.Call.To)
+	}
+	short := routing.Short{Kind: r.Kind, Digits: r.Call.To, Nodes: country.Region()}
+	if e := r.Room.Forward.Emergency(); e.IsCall() {
+		ctx, short.Phone = store.Urgent(ctx), e.Region
+	}
+	return trunks.ShortRoutes(ctx, short)
 }
 
 // ErrUnsure means that the other node has not answered, and may make the call anyway.
@@ -146,7 +161,7 @@ func (a *attempt) rerouteTo(node store.Place, why string) bool {
 		Call: c.Row, Steps: c.Steps(), Room: in.Room, Role: in.Role, By: in.By, Back: in.Back, App: in.App, Shown: &in.shown,
 		Inviter: spokenname.Encode(in.Inviter), InviterNumber: in.InviterNumber,
 		Stay: c.Charge.Stay.State(now), Tried: in.passed.sites, Asked: in.OnOutcome != nil, Joins: true, Parallel: in.Parallel,
-		RingTime: in.Waiting.RingTime, Transfer: in.Waiting.transferee, Mobile: in.forked.mobile,
+		RingTime: in.Waiting.RingTime, Transfer: in.Waiting.transferee, Kind: a.target.RouteKind(), Mobile: in.forked.mobile,
 	}
 	r.Room.Forward.Hops = in.hops()
 	if r.Asked {
@@ -182,7 +197,7 @@ func (d *Dialer) watchRerouted(node store.Place, id store.CallID, in *Invitation
 
 // Reroute makes a call in place of the node from.
 func (d *Dialer) Reroute(ctx context.Context, from store.Place, r Reroute) error {
-	if why := d.node.Refusal(); why != "" {
+	if why := d.node.Refusal(); why != "" && r.Kind != store.RouteEmergency {
 		return fmt.Errorf("%w: %s", ErrNodeBusy, why)
 	}
 	in := &Invitation{
@@ -199,7 +214,7 @@ func (d *Dialer) Reroute(ctx context.Context, from store.Place, r Reroute) error
 	if r.Asked && r.Joins {
 		in.Joined = func() { d.node.Tasks.Notify(func(context.Context) { d.sendOutcome(from, r.Call.ID, store.Ending{}) }) }
 	}
-	routes, err := d.config.Trunks.Routes(ctx, r.Call.To)
+	routes, err := r.routes(ctx, d.config.Trunks, d.node.Country)
 	if err != nil {
 		return fmt.Errorf("call %s: %w", r.Call.To, err)
 	}
@@ -209,7 +224,7 @@ func (d *Dialer) Reroute(ctx context.Context, from store.Place, r Reroute) error
 		return err
 	}
 	c.MarkPublished()
-	if !d.node.Calls.Add(c) {
+	if !a.list() {
 		return errNodeFull
 	}
 	rings := in.Waiting.ringTime() // the stay begins with the answer, which is at most that far away

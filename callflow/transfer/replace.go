@@ -18,8 +18,9 @@ import (
 )
 
 var (
-	sameCall     = &Refusal{403, "Replaces names the call that is being transferred"}
-	anotherPhone = &Refusal{403, "Replaces names the call of another phone"}
+	sameCall      = &Refusal{403, "Replaces names the call that is being transferred"}
+	emergencyCall = &Refusal{403, "Replaces names an emergency call"}
+	anotherPhone  = &Refusal{403, "Replaces names the call of another phone"}
 )
 
 // Replacement asks to give up the transferor's other call in an attended transfer. Its JSON is the format between nodes.
@@ -124,6 +125,8 @@ func (s *Service) giveUp(ctx context.Context, c *call.Call, r Replacement) Repla
 	switch {
 	case !s.isSamePhone(ctx, c, r):
 		return Replaced{Refusal: anotherPhone}
+	case c.Party.Emergency.IsCall():
+		return Replaced{Refusal: emergencyCall}
 	case m.Room().ID == r.Room.ID:
 		return Replaced{Refusal: sameCall}
 	case bridged && m.State().Connected:

@@ -82,6 +82,9 @@ func (s *Service) Refer(c *call.Call, to signaling.Contact) {
 // The attempt names the payer.
 func (s *Service) authorize(ctx context.Context, c *call.Call, customer store.CustomerID) (a conference.Attempt, may bool) {
 	m := member.Of(c)
+	if c.Party.Emergency.IsCall() { // its location and its priority belong to this phone
+		return a, false
+	}
 	if c.Peer().Internal { // its REFER comes from the application of a number, which may be another customer's
 		return a, false
 	}

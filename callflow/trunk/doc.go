@@ -3,6 +3,7 @@
 //	trunk.go    tries the carriers in order
 //	request.go  the requests and the media profile that a carrier's settings ask for
 //	redirect.go follows a carrier's 3xx, by its policy
+//	emergency.go what differs for an emergency call
 //	inbound.go  the dialled number of a call to a registered Contact
 //	routetable.go the route table: the carriers for a number, and the caller ID to present
 //	health.go   carrier health: limits, failures, registration

@@ -226,7 +226,7 @@ func (d *CarrierHealth) Run(ctx context.Context) error {
 
 // poll contacts the carriers that are due concurrently, so that a silent one does not delay others.
 func (d *CarrierHealth) poll(ctx context.Context) {
-	k, err := d.table.read(ctx)
+	k, err := d.table.read(store.Urgent(ctx)) // emergency calls need the registrations
 	if err != nil {
 		return // the database is unavailable: keep the current state
 	}

@@ -122,9 +122,9 @@ func (d *CarrierHealth) redirectedUser(ctx context.Context, carrier store.Carrie
 	digits, _ := url.PathUnescape(parts[0])
 	if digits == "" || slices.Contains([]string{carrier.Before + c.To, "+" + c.To, c.To}, digits) {
 		kept := slices.DeleteFunc(parts[1:], func(p string) bool { return !portability.MatchString(p) })
-		return strings.Join(append([]string{carrier.Before + c.To}, kept...), ";"), nil
+		return strings.Join(append([]string{c.numberAt(carrier)}, kept...), ";"), nil
 	}
-	if carrier.SIP.Redirects != store.RedirectsAnyNumber || c.MayCall == nil {
+	if carrier.SIP.Redirects != store.RedirectsAnyNumber || c.MayCall == nil || c.route.Kind != store.RouteOrdinary {
 		return "", errOtherNumber
 	}
 	number, international := strings.CutPrefix(digits, "+")

@@ -33,7 +33,7 @@ func registration(c store.Carrier) signaling.DialRequest {
 // request is the INVITE for a carrier.
 func request(carrier store.Carrier, c Call) signaling.DialRequest {
 	r := reach(carrier)
-	r.Target, r.MaxForwards = uri(carrier.Before+c.To, carrier), c.Hops
+	r.Target, r.MaxForwards = uri(c.numberAt(carrier), carrier), c.Hops
 	if to := c.redirect; to != nil {
 		r.Target, r.TLSName = to.uri, to.tlsName
 	}
@@ -44,6 +44,9 @@ func request(carrier store.Carrier, c Call) signaling.DialRequest {
 	r.From, r.Headers = from(carrier, caller), identityHeaders(carrier, caller)
 	for _, h := range caller.SIPHeaders(func(number string) string { return numberURI(carrier, number, "") }, r.Target) {
 		r.Headers = append(r.Headers, signaling.Header(h))
+	}
+	if caller.Emergency.IsCall() {
+		c.markEmergency(&r, carrier)
 	}
 	if c.redirect != nil && c.redirect.foreign {
 		return r

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"math/rand/v2"
+	"slices"
 	"sync"
 	"time"
 
@@ -42,6 +43,8 @@ type known struct {
 	carriers   []store.Carrier
 	currencies map[store.TariffID]string
 	numbers    []store.AccessNumber
+
+	emergencyRoutes []store.Route // to carriers that are enabled
 }
 
 const (
@@ -90,6 +93,12 @@ func (b *RouteTable) read(ctx context.Context) (known, error) {
 			k.currencies[c.TariffID] = t.Currency
 		}
 	}
+	for _, r := range k.routes {
+		enabled := func(c store.Carrier) bool { return c.ID == r.CarrierID && !c.Off }
+		if r.Kind == store.RouteEmergency && slices.ContainsFunc(k.carriers, enabled) {
+			k.emergencyRoutes = append(k.emergencyRoutes, r)
+		}
+	}
 	b.known = k
 	return k, nil
 }
@@ -119,16 +128,28 @@ func (b *RouteTable) Routes(ctx context.Context, number string) (routes []routin
 }
 
 func (b *RouteTable) ways(ctx context.Context, number string) ([]routing.Route, error) {
+	t, err := b.candidates(ctx, store.ServiceOutgoing, number)
+	return routing.Routes(number, b.clock.Now(), t, rand.IntN), err
+}
+
+// ShortRoutes is Routes for a short number. It does not reload, because most such numbers are mistyped extensions.
+func (b *RouteTable) ShortRoutes(ctx context.Context, s routing.Short) ([]routing.Route, error) {
+	t, err := b.candidates(ctx, store.ServiceShort, s.Digits)
+	return s.Routes(b.clock.Now(), t, rand.IntN), err
+}
+
+// candidates returns all routes, with the carriers' prices for a number.
+func (b *RouteTable) candidates(ctx context.Context, service store.Service, number string) (routing.Table, error) {
 	k, err := b.read(ctx)
 	if err != nil {
-		return nil, fmt.Errorf("read routes and carriers: %w", err)
+		return routing.Table{}, fmt.Errorf("read routes and carriers: %w", err)
 	}
 	now := b.clock.Now()
 	t := routing.Table{Routes: k.routes, Carriers: k.carriers, Price: func(c store.Carrier) (store.Rate, string) {
 		if c.TariffID == "" {
 			return store.Rate{}, ""
 		}
-		rate, err := b.store.RateFor(ctx, store.Account{Name: c.Name, TariffID: c.TariffID}, store.ServiceOutgoing, number, now)
+		rate, err := b.store.RateFor(ctx, store.Account{Name: c.Name, TariffID: c.TariffID}, service, number, now)
 		if errors.Is(err, store.ErrBlockedPrefix) {
 			return store.Rate{State: store.RateBlocked}, ""
 		}
@@ -137,7 +158,7 @@ func (b *RouteTable) ways(ctx context.Context, number string) ([]routing.Route, 
 		}
 		return rate, k.currencies[c.TariffID]
 	}}
-	return routing.Routes(number, now, t, rand.IntN), nil
+	return t, nil
 }
 
 // Shown returns the caller ID for a room's calls: the account's own number, or an access number of the room. It may be empty, and is never

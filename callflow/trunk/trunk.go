@@ -35,7 +35,16 @@ type Call struct {
 	// MayCall returns the paying account if it may call a number to which a carrier redirects. If it is nil, none may be called.
 	MayCall func(ctx context.Context, number string) (store.Account, error)
 
-	redirect *redirect // that this attempt follows, if any
+	route    store.Route // of this attempt
+	redirect *redirect   // that this attempt follows, if any
+}
+
+// numberAt returns the called number in a carrier's format. A short number has no country code, and so no prefix before that.
+func (c Call) numberAt(carrier store.Carrier) string {
+	if c.route.Kind != store.RouteOrdinary {
+		return c.To
+	}
+	return carrier.Before + c.To
 }
 
 // Outcome is the result of a call attempt.
@@ -77,7 +86,12 @@ func (d *CarrierHealth) Dial(ctx context.Context, phone Leg, routes []routing.Ro
 	defer cancel(nil)
 	rung := clock.AfterFunc(ring, func() { cancel(ErrRung) })
 	defer rung.Stop()
-	for _, w := range d.order(routes) {
+	emergency := c.Caller.Emergency.IsCall()
+	for _, w := range c.withPlainRetries(d.order(routes)) {
+		c.route = w.Route
+		if emergency {
+			w.Carrier.AtOnce, w.Carrier.PerSecond = 0, 0
+		}
 		if err := d.take(w.Carrier); err != nil {
 			tries = append(tries, Try{Carrier: w.Carrier.Name, Outcome: Failed, Reason: err.Error(), Began: clock.Now(), Ended: clock.Now()})
 			continue
@@ -93,7 +107,7 @@ func (d *CarrierHealth) Dial(ctx context.Context, phone Leg, routes []routing.Ro
 			break
 		}
 		d.note(w.Carrier, t)
-		if t.Outcome != Failed {
+		if t.Outcome != Failed && !emergency {
 			break
 		}
 	}

@@ -29,6 +29,9 @@ const ServiceAddresses Feature = "service addresses"
 // FraudLimits are an account's longest call and limit of inbound calls, a reseller's ceiling, and the records of call links.
 const FraudLimits Feature = "fraud limits"
 
+// ShortNumbers are the routes of emergency numbers and other short numbers, and the locations of phones.
+const ShortNumbers Feature = "emergency calls and short numbers"
+
 // Employees are people with the role member or receptionist, whom an older node neither signs in nor serves.
 const Employees Feature = "members and receptionists"
 
@@ -83,7 +86,7 @@ const Erasures Feature = "erasure of personal data"
 // featureLevels has the gossip level that introduced each feature. To add one, raise gossip.Level once for the release, declare the
 // Feature here, and call Supports before using it. Delete it when MinLevel reaches its level.
 var featureLevels = map[Feature]uint64{
-	Employees: 13, Mobiles: 13, HoursAndMenus: 13,
+	Employees: 13, ShortNumbers: 13, Mobiles: 13, HoursAndMenus: 13,
 	Coherence: 13, TentativeFailover: 13, ServiceAddresses: 13, FraudLimits: 13, CommandBatches: 13, JournalCopies: 13, StandbySites: 13,
 	SharedQueues: 13, RoomSubscriptions: 13, Bridges: 13, ChatFiles: 13, CompressedLog: 13, RollCall: 13, Erasures: 13, HandsAndStatus: 13,
 	RecordingLinks: 13,

@@ -100,19 +100,20 @@ const (
 
 // Calling somebody into a conference: what the moderator hears, and what the called person does.
 const (
-	EnterNumber    ID = "call-out-number"  // Enter the number to call, then press pound.
-	Calling        ID = "calling"          // Calling.
-	CalledBusy     ID = "called-busy"      // The called person is busy.
-	CalledNoAnswer ID = "called-no-answer" // Nobody answers.
-	CalledDeclined ID = "called-declined"  // The called person does not want to join.
-	CalledNoNumber ID = "called-no-number" // Nobody has this number.
-	CalledFailed   ID = "called-failed"    // The call could not be made.
-	NotCallable    ID = "not-callable"     // This number cannot be called.
-	NoEmergency    ID = "no-emergency"     // Please hang up, and dial emergency numbers yourself.
-	CallLost       ID = "call-lost"        // Your call was lost.
-	Invited        ID = "invited"          // You are invited to a telephone conference.
-	InvitedBy      ID = "invited-by"       // You are invited to a telephone conference by
-	AcceptCall     ID = "accept-call"      // To join, press one. Otherwise, hang up.
+	EnterNumber     ID = "call-out-number"   // Enter the number to call, then press pound.
+	Calling         ID = "calling"           // Calling.
+	CalledBusy      ID = "called-busy"       // The called person is busy.
+	CalledNoAnswer  ID = "called-no-answer"  // Nobody answers.
+	CalledDeclined  ID = "called-declined"   // The called person does not want to join.
+	CalledNoNumber  ID = "called-no-number"  // Nobody has this number.
+	CalledFailed    ID = "called-failed"     // The call could not be made.
+	NotCallable     ID = "not-callable"      // This number cannot be called.
+	UseAnotherPhone ID = "use-another-phone" // This emergency call cannot be connected. Please use another phone.
+	NoEmergency     ID = "no-emergency"      // Please hang up, and dial emergency numbers yourself.
+	CallLost        ID = "call-lost"         // Your call was lost.
+	Invited         ID = "invited"           // You are invited to a telephone conference.
+	InvitedBy       ID = "invited-by"        // You are invited to a telephone conference by
+	AcceptCall      ID = "accept-call"       // To join, press one. Otherwise, hang up.
 )
 
 // The menu of keys: each is followed by the key, since rooms may remap them (Keys).

@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"maps"
 	"net/url"
 	"slices"
 	"time"
@@ -37,6 +38,9 @@ type Users interface {
 
 // Service answers the searches of a node's softphone pages.
 type Service struct {
+	// Settings returns those of an office. It is needed once the operator has an emergency route.
+	Settings func(context.Context, store.CustomerID) store.Office
+
 	node    *call.Node
 	users   Users
 	turn    *turn.Servers
@@ -56,6 +60,8 @@ type document struct {
 	Self       colleague   `json:"self"`
 	Colleagues []colleague `json:"colleagues"`
 	More       bool        `json:"more,omitempty"` // match the search
+	// Locations are the names among which the user chooses for emergency calls.
+	Locations []string `json:"locations,omitempty"`
 	turn.Grant
 }
 
@@ -96,7 +102,11 @@ func (s *Service) Serve(ctx context.Context, r signaling.Request, from store.SIP
 	for _, u := range users[:min(len(users), maxListed)] {
 		d.Colleagues = append(d.Colleagues, colleagueOf(u))
 	}
-	if !account.Blocked {
+	emergency := len(s.node.Carriers.EmergencyRoutes()) > 0
+	if emergency && text == "" {
+		d.Locations = slices.Sorted(maps.Keys(s.Settings(ctx, account.CustomerID).Emergency.Locations))
+	}
+	if !account.Blocked || emergency {
 		d.Grant = s.turn.For(turn.User{Customer: account.CustomerID, Caller: from.Key()}, now)
 	}
 	data, _ := json.Marshal(d) // cannot fail for these types

@@ -38,6 +38,8 @@ type message struct {
 	To       string    `json:"To,omitempty"`
 	FromName string    `json:"FromName,omitempty"`
 	Date     time.Time `json:"Date,omitzero"`
+	// Emergency marks the notice of an emergency call. No phone can set it.
+	Emergency bool `json:"Emergency,omitempty"`
 }
 
 // isDelivered reports whether this is the empty record that replaces a delivered message. That expires with the message, so it is
@@ -45,10 +47,14 @@ type message struct {
 func (m message) isDelivered() bool { return m.To == "" }
 
 func (m message) request() registrar.Request {
-	return registrar.Request{
+	r := registrar.Request{
 		Method: "MESSAGE", From: signaling.Party{User: m.From, Display: m.FromName}, CallID: m.ID, Body: m.Body,
 		Headers: []signaling.Header{{Name: "Date", Value: m.Date.UTC().Format(http.TimeFormat)}},
 	}
+	if m.Emergency {
+		r.Headers = append(r.Headers, signaling.Header{Name: "Priority", Value: "emergency"})
+	}
+	return r
 }
 
 func (m message) size() int { return recordOverhead + len(m.Body.Data)*4/3 } // in base64

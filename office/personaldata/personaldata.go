@@ -54,6 +54,7 @@ var tables = []table{
 	{"speed-dial", Settings, readDestination},
 	{"last-dialled", Settings, readDestination},
 	{"do-not-disturb", Settings, nil},
+	{"emergency-call", "", nil},
 	{"sign-out", "", nil},
 	{"queue-login", Settings, nil},
 }

@@ -52,6 +52,9 @@ func (a *address) nameAddr() string {
 
 // uriUser is the user part, or the number of a tel URI.
 func uriUser(u *sip.Uri) string {
+	if u.Scheme == "urn" {
+		return "urn:" + u.Raw()
+	}
 	if u.Scheme == "tel" {
 		number, _, _ := strings.Cut(u.Raw(), ";")
 		return number

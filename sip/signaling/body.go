@@ -44,8 +44,8 @@ func (m *message) findSDP(nesting int) []byte {
 	return nil
 }
 
-// requiresOtherPart reports whether a multipart has a part besides SDP that it marks as required (RFC 5621 section 8). One without
-// any mark is required too, but gateways that send such parts expect their calls to pass.
+// requiresOtherPart reports whether a multipart has a part besides SDP and a location that it marks as required (RFC 5621 section 8).
+// One without any mark is required too, but gateways that send such parts expect their calls to pass.
 func (m *message) requiresOtherPart(nesting int) bool {
 	kind, _, _ := strings.Cut(strings.ToLower(m.get("content-type")), ";")
 	if nesting == 0 || strings.TrimSpace(kind) != "multipart/mixed" {
@@ -53,7 +53,7 @@ func (m *message) requiresOtherPart(nesting int) bool {
 	}
 	return slices.ContainsFunc(parts(m.body, parameter(m.get("content-type"), "boundary")), func(part *message) bool {
 		required := strings.EqualFold(parameter(part.get("content-disposition"), "handling"), "required")
-		return required && part.findSDP(nesting-1) == nil || part.requiresOtherPart(nesting-1)
+		return required && part.findSDP(nesting-1) == nil && part.findLocation(0) == nil || part.requiresOtherPart(nesting-1)
 	})
 }
 

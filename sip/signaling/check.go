@@ -6,6 +6,8 @@ import (
 	"strings"
 
 	"github.com/emiago/sipgo/sip"
+
+	"github.com/conclave-voice/conclave/store/telephone"
 )
 
 // Our capabilities, as listed in Allow, Accept and Supported.
@@ -156,6 +158,10 @@ func checkTarget(r *request) *refusal {
 	}
 	switch strings.ToLower(scheme) {
 	case "sip", "tel":
+	case "urn":
+		if r.method != "INVITE" && r.method != "CANCEL" && r.method != "ACK" || !telephone.IsEmergencyURN(r.uri) {
+			return &refusal{status: 416}
+		}
 	case "sips":
 		if r.flow == nil || !nameOf(r.flow).Encrypted() {
 			return &refusal{status: 416}
@@ -226,6 +232,7 @@ func checkBody(r *request) *refusal {
 		return nil
 	}
 	sdp, ok := sessionDescription(r.message)
+	ok = ok || r.has("geolocation") && r.findLocation(maxNesting) != nil
 	if !ok || r.method != "ACK" && r.requiresOtherPart(maxNesting) {
 		if e := r.get("content-encoding"); e != "" && !strings.EqualFold(e, "identity") {
 			return &refusal{status: 415, extra: []Header{{"Accept-Encoding", "identity"}, acceptHeader}}

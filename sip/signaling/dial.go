@@ -46,6 +46,8 @@ type DialRequest struct {
 	Offer       []byte // nil: the callee offers, and DialogHandler.Offer answers
 	Credentials *Credentials
 	MaxForwards int // 0: 70
+	// Emergency is set for an emergency call or its callback, which may exceed Limits.MaxDialogs. It has the location to send, if any.
+	Emergency *Location
 	// Progress, if set, is called for provisional responses, including 100, and for an early answer.
 	Progress func(status int, sdp []byte)
 	// Early, if set, follows the media of the early dialogs. It needs an Offer.
@@ -155,7 +157,7 @@ type leg struct {
 
 func (l *leg) call(ctx context.Context, h DialogHandler) (*Dialog, []byte, error) {
 	e := l.endpoint
-	if e.dialogs.size() >= e.config.Limits.MaxDialogs {
+	if e.dialogs.size() >= e.config.Limits.MaxDialogs && l.request.Emergency == nil {
 		return nil, nil, &StatusError{Status: 503, Reason: "too many dialogs on this node"}
 	}
 	f, err := l.open(ctx)
@@ -264,6 +266,9 @@ func (l *leg) invite(ctx context.Context) (*message, uint32, error) {
 		o.hop, o.peer, o.maxForwards, o.sdp = l.hop, l.peer, l.request.MaxForwards, l.request.Offer
 		o.headers = append(append(o.headers, allowHeader, l.supported()), l.request.Headers...)
 		o.headers = append(o.headers, askSessionTimer(l.endpoint.config, sessionTimer{}, d.uac.minSE)...)
+		if at := l.request.Emergency; at != nil {
+			o.convey(*at)
+		}
 		req, f, err := o.prepare(ctx, l.endpoint.transport)
 		if err != nil {
 			return nil, 0, err

@@ -198,11 +198,12 @@ func (e *Endpoint) onInvite(t *serverTx) {
 	if e.rejoin(t) {
 		return
 	}
-	limits := e.config.Limits
+	limits, pending, dialogs := e.config.Limits, int(e.pending.Load()), e.dialogs.size()
 	switch {
 	case e.draining.Load() && !isInternal(t.flow): // a call that is still here has made it
 		t.reject(503, "", retryAfter(drainPause))
-	case e.pending.Load() >= int64(room(limits.MaxPending, t.stranger)) || e.dialogs.size() >= limits.MaxDialogs:
+	case pending >= room(limits.MaxPending, t.stranger) && !t.hasReserve(pending, limits.MaxPending),
+		dialogs >= limits.MaxDialogs && !t.hasReserve(dialogs, limits.MaxDialogs):
 		t.reject(503, "", retryAfter(overloadPause))
 	default:
 		in := newInvite(e, t)

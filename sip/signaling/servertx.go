@@ -184,9 +184,10 @@ func (e *Endpoint) isStranger(r *request) bool {
 func (e *Endpoint) addServerTx(r *request, key string) (*serverTx, *refusal) {
 	s := e.servers
 	stranger := e.isStranger(r)
+	tx := &serverTx{request: r, endpoint: e, stranger: stranger, once: stranger && r.flow.network() == "UDP"}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if len(s.byKey) >= room(s.limit, stranger) {
+	if len(s.byKey) >= room(s.limit, stranger) && !tx.hasReserve(len(s.byKey), s.limit) {
 		pause := overloadPause
 		if r.method == "REGISTER" {
 			pause = jittered(pause)
@@ -206,8 +207,7 @@ func (e *Endpoint) addServerTx(r *request, key string) (*serverTx, *refusal) {
 			delete(s.invites, same)
 		}
 	})
-	s.byKey[key] = t
-	tx := &serverTx{request: r, state: t, endpoint: e, stranger: stranger, once: stranger && r.flow.network() == "UDP"}
+	s.byKey[key], tx.state = t, t
 	if r.method == "INVITE" && !r.inDialog() {
 		same = copyKey(r)
 		tx.earlier = s.invites[same]

@@ -134,7 +134,7 @@ func readStoreFirst[T any](ctx context.Context, r *Reader, ask func(context.Cont
 	if store.Answered(unavailable) || ctx.Err() != nil {
 		return found, unavailable
 	}
-	if err := r.replica.Usable(); err != nil {
+	if err := r.replica.Usable(); err != nil && !(errors.Is(err, ErrTooOld) && store.IsUrgent(ctx)) {
 		return found, errors.Join(unavailable, err)
 	}
 	found, err = ask(ctx, r.replica.cache.Load())

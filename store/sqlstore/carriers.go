@@ -98,11 +98,16 @@ func (s *Store) DeleteCarrier(ctx context.Context, id store.CarrierID) error {
 	})
 }
 
-const routeColumns = "id, carrier_id, prefix, priority, weight, part, zone"
+const routeColumns = "id, carrier_id, prefix, priority, weight, part, zone, kind, country, pidf_lo"
+
+// shortMark begins the stored prefix of a route that has a kind. The previous release would otherwise send it ordinary calls.
+const shortMark = "#"
 
 func scanRoute(r scanner) (t store.Route, err error) {
 	var part string
-	if err = r.Scan(&t.ID, &t.CarrierID, &t.Prefix, &t.Priority, &t.Weight, &part, &t.Zone); err == nil && part != "" {
+	err = r.Scan(&t.ID, &t.CarrierID, &t.Prefix, &t.Priority, &t.Weight, &part, &t.Zone, &t.Kind, &t.Region, &t.PIDFLO)
+	t.Prefix = strings.TrimPrefix(t.Prefix, shortMark)
+	if err == nil && part != "" {
 		t.When, err = week.Parse(part)
 	}
 	return t, err
@@ -112,13 +117,17 @@ func (s *Store) CreateRoute(ctx context.Context, r store.Route) error {
 	if err := r.Validate(); err != nil {
 		return fmt.Errorf("create route: %w", err)
 	}
-	part := ""
+	part, prefix := "", r.Prefix
+	if r.Kind != store.RouteOrdinary {
+		prefix = shortMark + prefix
+	}
 	if r.When != (week.Span{}) {
 		part = r.When.String()
 	}
 	return s.transact(ctx, "create route", func(q tx) error {
 		q.watch(ctx, "route", "id", r.ID)
-		n, err := insert(ctx, q, "route", routeColumns, "ON CONFLICT (id) DO NOTHING", r.ID, r.CarrierID, r.Prefix, r.Priority, r.Weight, part, r.Zone)
+		n, err := insert(ctx, q, "route", routeColumns, "ON CONFLICT (id) DO NOTHING",
+			r.ID, r.CarrierID, prefix, r.Priority, r.Weight, part, r.Zone, string(r.Kind), string(r.Region), flag(r.PIDFLO))
 		if err != nil || n == 0 {
 			return err
 		}

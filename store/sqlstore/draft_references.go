@@ -75,6 +75,10 @@ func (p *referenceDraft) followUser(ctx context.Context, customer store.Customer
 	}
 	o, _ := p.offices.get(keyOf(customer))
 	after := o.Clone()
+	if after.Emergency.FollowUser(old.Username, name) {
+		p.offices.put(after)
+		p.d.notes = append(p.d.notes, note{entity: offices, name: string(customer)})
+	}
 	for digits, to := range o.SpeedDials {
 		to, found := store.Renamed(to, old.Username, name)
 		if !found {

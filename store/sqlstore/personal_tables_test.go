@@ -60,7 +60,8 @@ var unerasedColumns = map[string]string{
 
 	// These are about no person.
 	"tariff": "name removed_name", "rate": "service access_number", "tariff_rate": "service prefix terms", "product": "name",
-	"product_service": "service prefix", "route": "carrier_id prefix part zone", "room_code": "code_space code", "room_epoch": "",
+	"product_service": "service prefix", "route": "carrier_id prefix part zone kind country",
+	"room_code": "code_space code", "room_epoch": "",
 	"code_guess": "code_space code", "node_run": "", "node_address": "cluster_name address", "credit_part": "", "lease": "",
 	"call_spending": "", "export_place": "", "recording_removal": "", "late_delivery": "", "copy_state": "what", "once": "name run",
 	"database_identity": "origin server", "database_rewind": "journal", "journal_checkpoint": "journal server_run",

@@ -10,7 +10,8 @@ import (
 // proves nothing, because a caller can still be refused after the access code.
 const inventoryQuery = `SELECT
 	EXISTS (SELECT 1 FROM carrier),
-	EXISTS (SELECT 1 FROM route WHERE carrier_id IN (SELECT id FROM carrier WHERE off = 0)),
+	EXISTS (SELECT 1 FROM route WHERE kind = '' AND carrier_id IN (SELECT id FROM carrier WHERE off = 0)),
+	EXISTS (SELECT 1 FROM route WHERE kind = 'emergency' AND carrier_id IN (SELECT id FROM carrier WHERE off = 0)),
 	EXISTS (SELECT 1 FROM access_number),
 	EXISTS (SELECT 1 FROM tariff WHERE removed_at = 0),
 	EXISTS (SELECT 1 FROM tariff_rate WHERE per_minute <> $1 AND tariff_id IN (SELECT id FROM tariff WHERE removed_at = 0)),
@@ -22,7 +23,8 @@ const inventoryQuery = `SELECT
 	EXISTS (SELECT 1 FROM xdr WHERE duration_s > 0) OR EXISTS (SELECT 1 FROM participant WHERE left_at = 0 AND conference_id > '')`
 
 func scanInventory(r scanner) (i store.Inventory, err error) {
-	err = r.Scan(&i.Carrier, &i.Route, &i.Number, &i.Tariff, &i.Rate, &i.Customer, &i.Account, &i.Room, &i.ConferencingRate, &i.SIPUser, &i.Call)
+	err = r.Scan(&i.Carrier, &i.Route, &i.EmergencyRoute, &i.Number, &i.Tariff, &i.Rate, &i.Customer, &i.Account, &i.Room,
+		&i.ConferencingRate, &i.SIPUser, &i.Call)
 	return i, err
 }
 

@@ -1,6 +1,7 @@
 package telephone
 
 import (
+	"strconv"
 	"strings"
 
 	"github.com/nyaruka/phonenumbers"
@@ -29,11 +30,34 @@ func (c Country) Emergency(dialled string) bool {
 	return false
 }
 
-// LocalEmergency reports whether digits are exactly an emergency number of this country. If the country is unknown, those are the two
-// that every mobile phone takes for one (3GPP TS 22.101).
-func (c Country) LocalEmergency(digits string) bool {
-	if c.region == "" {
+// LocalEmergency is Region.IsEmergency for this country.
+func (c Country) LocalEmergency(digits string) bool { return c.Region().IsEmergency(digits) }
+
+// Region is the ISO 3166-1 code of a country, such as DE, or empty if that is unknown.
+type Region string
+
+// Region returns the country's.
+func (c Country) Region() Region { return Region(c.region) }
+
+// Code returns the country code, such as 49, or "" if there is no such country.
+func (r Region) Code() string {
+	if code := phonenumbers.GetCountryCodeForRegion(string(r)); code != 0 {
+		return strconv.Itoa(code)
+	}
+	return ""
+}
+
+// IsEmergency reports whether digits are exactly an emergency number of the country. If that is unknown, those are the two that every
+// mobile phone takes for one (3GPP TS 22.101).
+func (r Region) IsEmergency(digits string) bool {
+	if r == "" {
 		return digits == "112" || digits == "911"
 	}
-	return strings.Trim(digits, "0123456789") == "" && phonenumbers.IsEmergencyNumber(digits, c.region)
+	return strings.Trim(digits, "0123456789") == "" && phonenumbers.IsEmergencyNumber(digits, string(r))
+}
+
+// IsEmergencyURN reports whether a URI is urn:service:sos, or one of its services (RFC 5031).
+func IsEmergencyURN(uri string) bool {
+	service, _, _ := strings.Cut(uri, ".")
+	return strings.EqualFold(service, "urn:service:sos")
 }

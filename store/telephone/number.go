@@ -18,6 +18,9 @@ type Number struct {
 // Known reports whether it is a number rather than a name.
 func (n Number) Known() bool { return n.dialled != "" }
 
+// Dialled returns its digits, * and # as they were received, or "" for a name.
+func (n Number) Dialled() string { return n.dialled }
+
 // Key is the same for all forms of a number.
 func (n Number) Key() string {
 	return cmp.Or(n.global, n.dialled, n.raw)

@@ -3,6 +3,7 @@ package bridge
 import (
 	"context"
 
+	"github.com/conclave-voice/conclave/billing"
 	"github.com/conclave-voice/conclave/callflow/call"
 	"github.com/conclave-voice/conclave/callflow/directory"
 	"github.com/conclave-voice/conclave/callflow/member"
@@ -64,7 +65,7 @@ func (f *forwarder) Start() {
 
 func (f *forwarder) authorize(m *member.Member) error {
 	c := f.call
-	ctx, cancel := c.Node.StoreContext(context.Background())
+	ctx, cancel := c.Node.StoreContext(c.Party.Emergency.Context())
 	defer cancel()
 	account, err := f.app.catalogue.Account(ctx, store.Scope{}, c.Target.Forwarding.AccountID)
 	if err != nil {
@@ -79,17 +80,29 @@ func (f *forwarder) authorize(m *member.Member) error {
 	dialled := number != "" && c.Target.ID == "" // by a SIP user
 	if dialled {
 		room.Name = c.Party.User + " to +" + number
+		if len(number) <= store.MaxExtension {
+			room.Name = c.Party.User + " to " + number
+		}
 	}
-	room.Forward.VideoCodecs = phonevideo.Codecs(c)
+	if c.Party.Emergency == nil { // video is charged
+		room.Forward.VideoCodecs = phonevideo.Codecs(c)
+	}
 	room.Video = len(room.Forward.VideoCodecs) > 0
 	m.SetRoom(&room, store.RoleModerator)
 	room.Forward.Hops, room.Forward.Caller = c.Party.Hops, new(c.Forwarded()) // that needs the payer
+	room.Forward.Caller.Emergency = c.Party.Emergency
 	c.Row.CustomerID = account.CustomerID
-	answerWithin := c.Node.RingTime + outbound.JoinTimeout
+	answerWithin := c.Party.Emergency.Timeout(c.Node.RingTime) + outbound.JoinTimeout
 	if dialled { // the outbound call has the usage record
 		p := c.Charge.Participant(store.NewParticipantID())
 		p.JoinedAt = c.Now().Add(answerWithin)
 		c.Charge.Stay = c.Node.Billing.Unpaid(p)
+		return nil
+	}
+	if c.Party.Emergency.IsCallback() {
+		p := c.Charge.Participant(store.NewParticipantID())
+		p.JoinedAt, p.User = c.Now().Add(answerWithin), c.Node.Users.UserAt(ctx, account.CustomerID, room.Forward.Contact)
+		c.Charge.Stay = billing.EmergencyCall{Billing: c.Node.Billing, Account: account, Service: store.ServiceIncoming}.Begin(ctx, p, room.Name)
 		return nil
 	}
 	return c.Charge.AuthorizeInbound(ctx, answerWithin)

@@ -43,6 +43,8 @@ type Presentation struct {
 	Verstat    string            `json:"Verstat,omitempty"`
 	Diversions []store.Diversion `json:"Diversions,omitempty"`
 	Headers    []store.Header    `json:"Headers,omitempty"`
+	// Emergency gives the call its priority, at whichever node makes it.
+	Emergency *store.Emergency `json:"Emergency,omitempty"`
 	// IMS is set if the call returns to an S-CSCF. The session's From and headers then identify the caller.
 	IMS *store.IMSSession `json:"IMS,omitempty"`
 }

@@ -32,6 +32,12 @@ type Chance func(n int) int
 
 // Routes returns the routes for a number with its country code, in the order in which to try them.
 func Routes(number string, at time.Time, t Table, chance Chance) []Route {
+	return t.choose(func(r store.Route) bool {
+		return r.Kind == store.RouteOrdinary && strings.HasPrefix(number, r.Prefix) && open(r, at)
+	}, chance)
+}
+
+func (t Table) choose(applies func(store.Route) bool, chance Chance) []Route {
 	carriers := map[store.CarrierID]store.Carrier{}
 	for _, c := range t.Carriers {
 		if !c.Off {
@@ -41,11 +47,11 @@ func Routes(number string, at time.Time, t Table, chance Chance) []Route {
 	var fit []Route
 	for _, r := range t.Routes {
 		c, there := carriers[r.CarrierID]
-		if !there || !strings.HasPrefix(number, r.Prefix) || !open(r, at) {
+		if !there || !applies(r) {
 			continue
 		}
 		w := Route{Carrier: c, Route: r}
-		if w.Rate, w.Currency = t.Price(c); w.Rate.State != store.RateBlocked {
+		if w.Rate, w.Currency = t.Price(c); w.Rate.State != store.RateBlocked || r.Kind == store.RouteEmergency {
 			fit = append(fit, w)
 		}
 	}
@@ -69,7 +75,8 @@ func compareRoutes(a, b Route) int {
 		}
 		return 1
 	}
-	return cmp.Or(cmp.Compare(len(b.Route.Prefix), len(a.Route.Prefix)), cmp.Compare(a.Route.Priority, b.Route.Priority),
+	return cmp.Or(cmp.Compare(len(b.Route.Region), len(a.Route.Region)),
+		cmp.Compare(len(b.Route.Prefix), len(a.Route.Prefix)), cmp.Compare(a.Route.Priority, b.Route.Priority),
 		cmp.Compare(priced(a), priced(b)), cmp.Compare(a.Rate.PerMinute, b.Rate.PerMinute))
 }
 

@@ -30,6 +30,9 @@ type Request struct {
 	Counted bool
 	// Covered means that the caller's leg has a usage record, so that a free call needs none.
 	Covered bool
+	// Payer is needed only for an emergency call. Callback marks the call to the phones of its caller. Both pass every check.
+	Payer    store.Account
+	Callback bool
 }
 
 // Permit allows one call to one target.
@@ -51,10 +54,16 @@ func (g Gate) Authorize(ctx context.Context, r Request) (*Permit, error) {
 	}
 	p := &Permit{target: r.Target}
 	var err error
-	switch r.Stay.Caller = r.Target.Name; r.Target.Kind {
-	case dialplan.Carrier:
+	r.Stay.Caller = r.Target.Name
+	switch t := r.Target; {
+	case r.Callback: // the caller's leg has the usage record
+	case t.IsEmergency():
+		p.stay = billing.EmergencyCall{Billing: g.Billing, Account: r.Payer, Service: store.ServiceOutgoing}.Begin(ctx, r.Stay, r.Label)
+	case t.RouteKind() == store.RouteShort:
+		p.stay, err = billing.ShortCall{Billing: g.Billing, Number: t.Name}.Authorize(ctx, r.Stay, r.Label, r.TwoParty)
+	case t.Kind == dialplan.Carrier:
 		p.stay, err = g.Billing.AuthorizeCall(ctx, r.Stay, r.Label, r.TwoParty)
-	case dialplan.OwnNumber, dialplan.OwnRoom:
+	case t.Kind == dialplan.OwnNumber, t.Kind == dialplan.OwnRoom:
 		p.stay, err = g.Billing.AuthorizeInside(ctx, r.Stay, r.Label, r.TwoParty, pricingOf(r.Target))
 	default:
 		if r.Covered {
@@ -71,10 +80,14 @@ func (g Gate) Authorize(ctx context.Context, r Request) (*Permit, error) {
 
 // Check returns the refusals that are known before dialling. It reserves nothing, so Authorize may still refuse the call.
 func (g Gate) Check(ctx context.Context, payer store.Account, t dialplan.Target) error {
-	switch t.Kind {
-	case dialplan.Carrier:
+	switch {
+	case t.IsEmergency():
+		return nil
+	case t.RouteKind() == store.RouteShort:
+		return billing.ShortCall{Billing: g.Billing, Number: t.Name}.Check(ctx, payer)
+	case t.Kind == dialplan.Carrier:
 		return g.Billing.MayCall(ctx, payer, t.Name)
-	case dialplan.OwnNumber, dialplan.OwnRoom:
+	case t.Kind == dialplan.OwnNumber, t.Kind == dialplan.OwnRoom:
 		return g.Billing.MayCallInside(ctx, payer, t.Name, pricingOf(t))
 	}
 	return g.Billing.MayCallFree(ctx, payer.ID)

@@ -137,9 +137,9 @@ func routesCommand() *cobra.Command {
 		`Among the routes that match a number, the one with the longest prefix is tried first. Ties are
 broken by priority, then by the carriers' prices (least-cost routing), then by weight.`,
 		func(c *connection) []*cobra.Command {
-			list := listCommand(c, "List routes", "/routes", nil, "ID PREFIX CARRIER PRIORITY WEIGHT WHEN ZONE",
+			list := listCommand(c, "List routes", "/routes", nil, "ID PREFIX CARRIER PRIORITY WEIGHT WHEN ZONE KIND COUNTRY PIDF-LO",
 				func(v v1.Route) []any {
-					return []any{v.ID, v.Prefix, v.Carrier, v.Priority, v.Weight, v.When, v.Zone}
+					return []any{v.ID, v.Prefix, v.Carrier, v.Priority, v.Weight, v.When, v.Zone, v.Kind, v.Country, v.PIDFLO}
 				})
 			one := resource[v1.Route]{group: "routes", one: "route"}
 			return []*cobra.Command{list, showRoute(c), addRoute(c), one.removePermanently(c, "")}
@@ -178,13 +178,18 @@ func addRoute(c *connection) *cobra.Command {
 	var in v1.NewRoute
 	cmd := &cobra.Command{Use: "add CARRIER", Short: "Add a route to a carrier, given by id or name", Args: cobra.ExactArgs(1),
 		Example: `  conclave routes add "Example Telecom"
-  conclave routes add Gateway --number +49 --priority 1 --when "mon-fri 08:00-18:00" --zone Europe/Berlin`,
+  conclave routes add Gateway --number +49 --priority 1 --when "mon-fri 08:00-18:00" --zone Europe/Berlin
+  conclave routes add Gateway --kind emergency --pidf-lo
+  conclave routes add Gateway --kind short --number 116117`,
 		RunE: c.run(func(t task) error {
 			in.Carrier = t.args[0]
 			return sendAndPrint[v1.Route](t, http.MethodPost, "/routes", in)
 		})}
 	f := cmd.Flags()
 	f.StringVar(&in.Prefix, "number", "", "only for this `NUMBER` or prefix; default: all")
+	f.StringVar(&in.Kind, "kind", "", "short, for one short number; or emergency, by default for all emergency numbers of the country")
+	f.StringVar(&in.Country, "country", "", "limit an emergency route to the phones in this `COUNTRY`, such as DE")
+	f.BoolVar(&in.PIDFLO, "pidf-lo", false, "send the phone's location with emergency calls; default: only the caller ID")
 	f.IntVar(&in.Priority, "priority", 0, "lower priorities are tried first")
 	f.IntVar(&in.Weight, "weight", 1, "its share of the calls among otherwise equal routes")
 	f.StringVar(&in.When, "when", "", "time of the week in which it applies, such as \"mon-fri 08:00-18:00\"; default: always")

@@ -6,7 +6,7 @@ import "github.com/spf13/cobra"
 func Commands() []*cobra.Command {
 	return []*cobra.Command{
 		statusCommand(), brandingCommand(),
-		officeCommand(), retentionCommand(),
+		officeCommand(), retentionCommand(), emergencyCommand(),
 		groupsCommand(),
 		presenceCommand(),
 		personalDataCommand(),

@@ -45,7 +45,7 @@ reported. --dry-run shows sample rates as they will be stored, the largest chang
   conclave tariffs import Outgoing rates.csv --days day-first --zone Europe/Berlin`,
 		RunE: c.run(func(t task) error { return importList(t, o) })}
 	f := cmd.Flags()
-	f.StringVar(&o.Service, "service", "outgoing", "conferencing, incoming, outgoing, on-net, video or transcription")
+	f.StringVar(&o.Service, "service", "outgoing", "conferencing, incoming, outgoing, on-net, short, video or transcription")
 	f.BoolVar(&o.dryRun, "dry-run", false, "only show the changes and the unreadable rows")
 	f.BoolVar(&o.Replace, "replace", false, "remove the service's prefixes that the list leaves out, except blocked ones; all or nothing")
 	f.BoolVar(&o.skip, "skip-unread", false, "skip the rows that cannot be read")

@@ -25,7 +25,7 @@ func listPrices(c *connection) *cobra.Command {
 				return rateCells(p.Rate)
 			})
 		})}
-	cmd.Flags().StringVar(&service, "service", "", "only this `SERVICE`: conferencing, incoming, outgoing, on-net, video or transcription")
+	cmd.Flags().StringVar(&service, "service", "", "only this `SERVICE`: conferencing, incoming, outgoing, on-net, short, video or transcription")
 	cmd.Flags().StringVar(&search, "search", "", "only rates with this `TEXT` in their name, or for this prefix or number")
 	return cmd
 }

@@ -52,7 +52,7 @@ func setProduct(c *connection) *cobra.Command {
 	cmd := &cobra.Command{Use: "set PRODUCT [SERVICE[:NUMBER]=TARIFF ...]", Short: "Add a product, or change its tariffs",
 		Args: cobra.MinimumNArgs(1),
 		Long: `Sets the product, named by id or name, to exactly these tariffs. A service is conferencing,
-incoming, outgoing, on-net, video or transcription. With a prefix, the tariff applies only to numbers that begin with it.`,
+incoming, outgoing, on-net, short, video or transcription. With a prefix, the tariff applies only to numbers that begin with it.`,
 		Example: `  conclave products set Business conferencing:1866=Toll-free outgoing=Calls --currency EUR
   conclave accounts edit conf1234 --product Business`,
 		RunE: c.run(func(t task) error {

@@ -158,7 +158,7 @@ func endRate(c *connection, name, state, short string) *cobra.Command {
 			return sendAndPrint[v1.Rate](t, http.MethodPut, client.Path("tariffs", t.args[0], "rates"), in)
 		})}
 	if state != v1.RateBlocked {
-		cmd.Flags().StringVar(&in.Service, "service", in.Service, "conferencing, incoming, outgoing, on-net, video or transcription")
+		cmd.Flags().StringVar(&in.Service, "service", in.Service, "conferencing, incoming, outgoing, on-net, short, video or transcription")
 	}
 	cmd.Flags().StringVar(&from, "from", "", "`TIME` from which it applies, such as 2027-01-01; default: now")
 	cmd.Flags().StringVar(&zone, "zone", "", "time `ZONE` of --from; default: UTC")
@@ -168,7 +168,7 @@ func endRate(c *connection, name, state, short string) *cobra.Command {
 // addRateKey adds the flags that identify a rate.
 func addRateKey(cmd *cobra.Command, key *v1.RateKey, from *string) {
 	f := cmd.Flags()
-	f.StringVar(&key.Service, "service", "conferencing", "conferencing, incoming, outgoing, on-net, video or transcription")
+	f.StringVar(&key.Service, "service", "conferencing", "conferencing, incoming, outgoing, on-net, short, video or transcription")
 	f.StringVar(&key.Prefix, "number", "", "only for this `NUMBER` or prefix; for conferencing, that is the access number")
 	f.StringVar(from, "from", "", "`TIME` when the rate takes effect, such as 2027-01-01 or 2027-01-01T00:00:00+01:00; default: now")
 }

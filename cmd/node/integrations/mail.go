@@ -38,7 +38,7 @@ func (s *System) SendVoiceMail(ctx context.Context, call callinfo.Call, to strin
 	return s.EmailMessage(ctx, mailbox.Email{Customer: call.Customer, To: to, Subject: "Voice mail from " + call.From, Text: text, WAV: wav})
 }
 
-// EmailMessage sends voice mail to one of the customer's people. Other addresses would let customers send mail to anybody.
+// EmailMessage sends voice mail or a notice to one of the customer's people. Other addresses would let customers send mail to anybody.
 func (s *System) EmailMessage(ctx context.Context, e mailbox.Email) error {
 	address, _, err := store.CleanEmail(e.To)
 	if err != nil {
@@ -49,6 +49,9 @@ func (s *System) EmailMessage(ctx context.Context, e mailbox.Email) error {
 	} else if err != nil {
 		return fmt.Errorf("%w: %w", mailbox.ErrAddressUnchecked, err)
 	}
-	return s.Mail.SendAs(mail.Sender{Customer: e.Customer}, mail.Message{Subject: e.Subject, Text: e.Text,
-		Attachments: []mail.Attachment{{Name: "message.wav", Type: "audio/wav", Content: e.WAV}}}, address)
+	m := mail.Message{Subject: e.Subject, Text: e.Text}
+	if e.WAV != nil {
+		m.Attachments = []mail.Attachment{{Name: "message.wav", Type: "audio/wav", Content: e.WAV}}
+	}
+	return s.Mail.SendAs(mail.Sender{Customer: e.Customer}, m, address)
 }

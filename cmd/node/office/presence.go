@@ -2,6 +2,7 @@ package office
 
 import (
 	"github.com/conclave-voice/conclave/callflow/notifier"
+	"github.com/conclave-voice/conclave/office/frontdesk"
 	"github.com/conclave-voice/conclave/office/messaging"
 	"github.com/conclave-voice/conclave/office/presence"
 	"github.com/conclave-voice/conclave/store"
@@ -23,7 +24,7 @@ func (s *System) addPresence() {
 	s.background(s.Presence.Run)
 }
 
-// addMessages serves MESSAGE.
+// addMessages serves MESSAGE, and sends the notices of emergency calls.
 func (s *System) addMessages() {
 	core := s.config.Core
 	c := messaging.Config{Node: core.Node, Directory: core.Directory, Registrar: core.Registrar, State: s.State}
@@ -34,5 +35,8 @@ func (s *System) addMessages() {
 	messages := messaging.New(c)
 	core.Handle("MESSAGE", messages.Serve)
 	core.Node.InDialog.Message = messaging.NewInCall(core.Members).Serve
+	core.Emergency.Desk = frontdesk.New(frontdesk.Config{
+		Node: core.Node, Directory: core.Directory, Users: s.config.Reader, State: s.State, Messages: messages, Email: s.config.VoiceMail.Email,
+	})
 	s.background(messages.Run)
 }

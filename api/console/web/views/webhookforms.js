@@ -10,7 +10,7 @@ import { showSecret } from './secret.js';
 /** The types of store.EventTypes, by subject. */
 const eventTypes = {
   Accounts: ['account.low-balance', 'account.call-limit', 'balance.changed'],
-  Calls: ['call.started', 'call.answered', 'call.joined', 'call.ended'],
+  Calls: ['call.started', 'call.answered', 'call.joined', 'call.ended', 'call.emergency'],
   Conferences: ['conference.started', 'conference.changed', 'conference.ended', 'participant.joined', 'participant.changed',
     'participant.left', 'recording.started', 'recording.stopped'],
   'Phone system': ['queue.entered', 'queue.left', 'queue.dropped', 'presence.changed', 'application.error'],

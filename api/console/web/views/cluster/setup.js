@@ -33,6 +33,7 @@ const forms = {
   account: ['/accounts/new', 'Add an account'],
   room: ['/rooms/new', 'Create a room'],
   'conferencing-rate': ['/tariffs', 'Add a rate'],
+  'emergency-route': ['/carriers', 'Add an emergency route'],
   'phone-rule': ['/call-rules/new', 'Add a rule for phones'],
   call: ['/rooms', 'Open the rooms'],
   'browser-rule': ['/call-rules/new', 'Add a rule for browsers'],

@@ -11,7 +11,7 @@ import { link } from '../../parts.js';
 /** @type {Record<string, string>} */
 export const services = {
   conferencing: 'Conferencing', incoming: 'Inbound calls', outgoing: 'Outbound calls', 'on-net': 'On-net calls', video: 'Video',
-  transcription: 'Transcription',
+  short: 'Short numbers', transcription: 'Transcription',
 };
 
 export const serviceField = select('Service', 'service', Object.entries(services));

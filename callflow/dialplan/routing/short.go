@@ -1,0 +1,29 @@
+package routing
+
+import (
+	"cmp"
+	"time"
+
+	"github.com/conclave-voice/conclave/store"
+	"github.com/conclave-voice/conclave/store/telephone"
+)
+
+// Short is a number without a country code.
+type Short struct {
+	Kind   store.RouteKind
+	Digits string
+	// Phone is the country of an emergency call's phone, and Nodes that of the nodes.
+	Phone, Nodes telephone.Region
+}
+
+// Routes is the function Routes for a short number.
+func (s Short) Routes(at time.Time, t Table, chance Chance) []Route {
+	return t.choose(func(r store.Route) bool {
+		return s.Matches(r) && (r.Region == "" || r.Region == s.Phone) && open(r, at)
+	}, chance)
+}
+
+// Matches reports whether a route is for the number, wherever the phone is.
+func (s Short) Matches(r store.Route) bool {
+	return r.Kind == s.Kind && (r.Prefix == s.Digits || r.Prefix == "" && cmp.Or(r.Region, s.Nodes).IsEmergency(s.Digits))
+}

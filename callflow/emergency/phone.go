@@ -1,0 +1,100 @@
+package emergency
+
+import (
+	"cmp"
+	"context"
+	"net/url"
+
+	"github.com/conclave-voice/conclave/sip/signaling"
+	"github.com/conclave-voice/conclave/store"
+	"github.com/conclave-voice/conclave/store/telephone"
+)
+
+// choiceHeader has the percent-encoded name of the location that a softphone's user has chosen. Any other value means none of them.
+const choiceHeader = "Conclave-Location"
+
+// Phone is the dialplan.Phone of one INVITE. It reads nothing until it is asked.
+type Phone struct {
+	ctx      context.Context
+	service  *Service
+	invite   *signaling.Invite
+	user     store.SIPUser
+	customer store.CustomerID
+
+	located  bool
+	name     string // of its location, or empty
+	location store.Location
+	region   telephone.Region
+}
+
+// PhoneOf returns the phone from which a user's INVITE comes.
+func (s *Service) PhoneOf(ctx context.Context, in *signaling.Invite, user store.SIPUser, customer store.CustomerID) *Phone {
+	return &Phone{ctx: ctx, service: s, invite: in, user: user, customer: customer}
+}
+
+func (p *Phone) MayBeRouted(digits string) bool { return p.service.isRouted(digits) }
+
+func (p *Phone) Region() telephone.Region {
+	p.locate()
+	return p.region
+}
+
+func (p *Phone) locate() {
+	if p.located {
+		return
+	}
+	s, in := p.service, p.invite
+	office := s.config.Directory.Settings(p.ctx, p.customer).Emergency
+	name := office.Locate(p.user.Username, in.Source().Addr(), in.Flow().WebSocket())
+	if chosen := in.Header(choiceHeader); len(chosen) > 0 {
+		name, _ = url.PathUnescape(chosen[0]) // a malformed name is empty
+	}
+	p.located = true
+	if l, known := office.Locations[name]; known {
+		p.name, p.location, p.region = name, l, l.Address.Country
+	} else {
+		p.region = cmp.Or(office.HomeRegion(p.user.Username), s.node.Country.Region())
+	}
+}
+
+// describe returns the phone's location for people, or "".
+func (p *Phone) describe() string {
+	if p.name == "" {
+		return ""
+	}
+	return p.name + ": " + p.location.Address.String()
+}
+
+// emergency returns what the emergency service is told. The phone's own location replaces the office's.
+func (p *Phone) emergency() *store.Emergency {
+	p.locate()
+	e, own := &store.Emergency{Region: p.region, Number: p.number()}, p.invite.Location()
+	if isLocationURI(own.URI) {
+		e.LocationURI = own.URI
+	}
+	if isLocation(own.Document) {
+		e.Location = own.Document
+	} else if p.name != "" {
+		e.Location = pidfLO(p.user, p.location.Address, p.service.node.Clock.Now())
+	}
+	return e
+}
+
+// number returns the best callback number, or "". It is never another customer's. A query that fails only leaves a candidate out.
+func (p *Phone) number() string {
+	c := p.service.config
+	for _, set := range []string{p.location.Number, p.user.Number} {
+		if own := c.Dialer.OwnNumber(p.ctx, set, p.customer); own != "" {
+			return own
+		}
+	}
+	some, forwarded, _ := c.Trunks.NumberOf(p.ctx, p.customer, c.Directory.AddressOf(p.user.Username))
+	if forwarded {
+		return some
+	}
+	account, _ := c.Directory.Account(p.ctx, store.Scope{}, p.user.AccountID)
+	if shown, _ := c.Trunks.Shown(p.ctx, store.Room{CustomerID: p.customer}, account); shown != "" && shown == account.Calls.From {
+		return shown
+	}
+	return some
+}

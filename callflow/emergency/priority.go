@@ -1,0 +1,91 @@
+package emergency
+
+import (
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/conclave-voice/conclave/callflow/call"
+	"github.com/conclave-voice/conclave/callflow/dialplan/routing"
+	"github.com/conclave-voice/conclave/sip/signaling"
+	"github.com/conclave-voice/conclave/store"
+	"github.com/conclave-voice/conclave/store/telephone"
+)
+
+const (
+	// maxOfUser bounds what a stolen password can do to an emergency service from one node.
+	maxOfUser = 10
+	// Beyond maxOfCustomer at a node, a customer's calls meet the node's limits like any others.
+	maxOfCustomer = 100
+	// The rate at which the INVITEs of a registered phone, or of any other address, go first.
+	earlyInterval, earlyBurst = 200 * time.Millisecond, 50
+	// The rate at which passwords are checked despite a lockout. A proxy's flow is not that of one phone.
+	lockoutInterval, lockoutBurst = time.Minute, 10
+	// maxDialled is the length of an emergency number with a prefix or a feature code.
+	maxDialled = 8
+)
+
+// share is that of a user or a customer. Callbacks have their own, so that outside callers cannot use up that of emergency calls.
+type share struct {
+	owner    string
+	callback bool
+}
+
+// HasRoutes reports from memory whether the operator offers emergency calls.
+func (s *Service) HasRoutes() bool { return len(s.node.Carriers.EmergencyRoutes()) > 0 }
+
+func (s *Service) isRouted(digits string) bool {
+	short := routing.Short{Kind: store.RouteEmergency, Digits: digits, Nodes: s.node.Country.Region()}
+	return slices.ContainsFunc(s.node.Carriers.EmergencyRoutes(), short.Matches)
+}
+
+// MayBeUrgent reports from memory whether a call to a number may be an emergency call or a callback.
+func (s *Service) MayBeUrgent(called telephone.Number) bool {
+	if !s.HasRoutes() {
+		return false
+	}
+	for end := strings.TrimSuffix(called.Dialled(), "#"); len(end) > 1 && len(end) <= maxDialled; end = end[1:] {
+		if s.isRouted(end) {
+			return true
+		}
+	}
+	return telephone.IsEmergencyURN(called.Key()) || s.expected(called) != ""
+}
+
+// expected returns the form in which a number awaits a callback, or "".
+func (s *Service) expected(called telephone.Number) string {
+	for form := range called.Forms() {
+		if s.Desk != nil && s.Desk.Expects(form) {
+			return form
+		}
+	}
+	return ""
+}
+
+// GoesFirst reports whether an INVITE is to be admitted before overload control sees it.
+func (s *Service) GoesFirst(in *signaling.Invite) bool {
+	if !s.HasRoutes() || in.Flow().Internal() || !s.MayBeUrgent(s.node.Called(in)) {
+		return false
+	}
+	sender := in.Source().Addr().String()
+	if s.IsRegistered(in) {
+		sender += " " + in.From().User
+	}
+	return s.early.Allow(sender, s.node.Clock.Now())
+}
+
+// IsRegistered reports whether an INVITE has come by the flow of a phone of the user in its From.
+func (s *Service) IsRegistered(in *signaling.Invite) bool {
+	return s.config.Registrar.IsPhoneOf(in.From().User, in.Flow())
+}
+
+// PassesLockout reports whether the password of a user who is locked out counts for an INVITE that goes first.
+func (s *Service) PassesLockout(user string, in *signaling.Invite) bool {
+	return s.config.Registrar.IsPhoneOf(user, in.Flow()) && s.lockouts.Allow(user, s.node.Clock.Now())
+}
+
+// HasPriority reports whether an admitted call passes the node's limits.
+func HasPriority(c *call.Call) bool {
+	p, found := call.Find[*part](c)
+	return found && p.priority
+}

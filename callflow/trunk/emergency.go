@@ -1,0 +1,64 @@
+package trunk
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+
+	"github.com/conclave-voice/conclave/callflow/dialplan/routing"
+	"github.com/conclave-voice/conclave/sip/signaling"
+	"github.com/conclave-voice/conclave/store"
+)
+
+// EmergencyRoutes returns them from memory, as they were a few seconds ago. d may be nil.
+func (d *CarrierHealth) EmergencyRoutes() []store.Route {
+	if d == nil || d.latest.Load() == nil {
+		return nil
+	}
+	return d.latest.Load().emergencyRoutes
+}
+
+// NumberOf returns an access number of a customer, or "". It prefers one that is forwarded to a contact.
+func (b *RouteTable) NumberOf(ctx context.Context, customer store.CustomerID, contact string) (number string, forwarded bool, _ error) {
+	k, err := b.read(ctx)
+	if err != nil {
+		return "", false, fmt.Errorf("read access numbers: %w", err)
+	}
+	for _, n := range k.numbers {
+		switch {
+		case n.CustomerID != customer || len(n.Number) <= store.MaxExtension:
+		case n.Forwarding.Contact == contact:
+			return n.Number, true, nil
+		default:
+			number = cmp.Or(number, n.Number)
+		}
+	}
+	return number, false, nil
+}
+
+// withPlainRetries appends the routes that send a location once more, without it. A carrier or a firewall may choke on a multipart body.
+func (c Call) withPlainRetries(routes []routing.Route) []routing.Route {
+	if e := c.Caller.Emergency; e == nil || e.Location == "" && e.LocationURI == "" {
+		return routes
+	}
+	for _, r := range slices.Clone(routes) {
+		if r.Route.PIDFLO {
+			r.Route.PIDFLO = false
+			routes = append(routes, r)
+		}
+	}
+	return routes
+}
+
+// markEmergency adapts the INVITE of an emergency call. Even one without a number must not ask for privacy.
+func (c Call) markEmergency(r *signaling.DialRequest, carrier store.Carrier) {
+	r.Emergency = &signaling.Location{}
+	if e := c.Caller.Emergency; c.route.PIDFLO {
+		r.Emergency = &signaling.Location{Document: e.Location, URI: e.LocationURI}
+	}
+	if c.Caller.Number == "" {
+		r.From, r.Headers = signaling.Party{User: cmp.Or(carrier.SIP.FromUser, carrier.Username, "unknown"), Host: domain(carrier)}, nil
+	}
+	r.Headers = append(r.Headers, signaling.Header{Name: "Priority", Value: "emergency"})
+}
