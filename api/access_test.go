@@ -70,6 +70,7 @@ func bodies(d tenantData) map[string]string {
 		"edit-product":          `{"name":"business 2"}`,
 		"edit-carrier":          `{"name":"another"}`,
 		"edit-number":           `{"language":"de"}`,
+		"put-push-gateway":      `{"provider":"fcm","url":"https://push.example/"}`,
 		"edit-call-rule":        `{"position":7}`,
 		"edit-sip-user":         `{"password":"longer than that"}`,
 		"add-sip-user":          fmt.Sprintf(`{"username":"new","account":%q}`, d.account.ID),
@@ -189,7 +190,7 @@ func queries(d tenantData) map[string]string {
 func fillIn(path string, d tenantData) string {
 	return strings.NewReplacer("{customer}", string(d.customer.ID), "{account}", string(d.account.ID), "{room}", string(d.room.ID), "{conference}", string(d.conference.ID),
 		"{participant}", string(d.participant.ID), "{webhook}", string(d.webhook.ID), "{recording}", string(d.recording.ID), "{segment}", string(d.segment.ID),
-		"{transcript}", string(d.transcript.ID),
+		"{transcript}", string(d.transcript.ID), "{gateway}", "android",
 		"{video}", "ann-camera.webm", "{call}", string(d.call.ID), "{xdr}", string(d.left.ID), "{tariff}", "conferencing", "{product}", "business",
 		"{application}", string(d.application.ID), "{queue}", "support", "{group}", "sales", "{name}", "standup", "{person}", string(d.person.ID), "{username}", "bob", "{message}", "m1", "{rule}", "nothing", "{route}", "nothing", "{carrier}", "another", "{number}", "498912345678", "{token}", "nothing", "{session}", "nothing", "{node}", "n1", "{site}", "there").Replace(path)
 }

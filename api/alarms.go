@@ -39,6 +39,7 @@ func alarmsOf(list []v1.SiteDetail, others ...v1.Alarm) []v1.Alarm {
 	a.list = append(a.list, overloadAlarms(list)...)
 	a.list = append(a.list, refusedAlarms(list)...)
 	a.list = append(a.list, carrierAlarms(list)...)
+	a.list = append(a.list, pushAlarms(list)...)
 	a.list = append(a.list, clockAlarms(list)...)
 	slices.SortStableFunc(a.list, func(x, y v1.Alarm) int {
 		if x.Severe != y.Severe {

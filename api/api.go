@@ -79,8 +79,7 @@ type Config struct {
 	Sockets *controlsocket.Server
 	// Clients routes calls to the sockets that have subscribed to them.
 	Clients *tunnel.Hub
-	// Phones lists SIP registrations. It may be nil.
-	Phones Phones
+	Phones  PhoneServices
 	// PhoneServer is the address that phones register with.
 	PhoneServer string
 	// CustomerSIPUsers is the number of SIP users up to which a customer may add its own. With 0, customers cannot remove any either.
@@ -166,7 +165,7 @@ func New(c Config) http.Handler {
 	for _, resource := range []func(*server){
 		registerErasures,
 		registerCustomers, registerAccounts, registerTariffs, registerCarriers, registerCallbacks, registerProducts, registerBilling,
-		registerNumbers, registerRules, registerUsers, registerTokens, registerPeople, registerSessions, registerRooms,
+		registerNumbers, registerRules, registerPushGateways, registerUsers, registerTokens, registerPeople, registerSessions, registerRooms,
 		registerInvitations, registerJoinLinks, registerCallLinks, registerConferences, registerParticipants, registerRecordings,
 		registerBreakoutRooms, registerPrompts, registerWebhooks, registerCalls, registerXDRs, registerUsage, registerCluster,
 		registerJournal, registerCodecs, registerTrail, registerSpreadsheets, registerStatements, registerRevenue, registerTranscripts,

@@ -49,7 +49,7 @@ func auditedRequestOf(ctx huma.Context) *auditedRequest {
 }
 
 // kindsOfParameters maps path parameters to object kinds, where their names differ.
-var kindsOfParameters = map[string]string{"username": "sip-user", "rule": "call-rule"}
+var kindsOfParameters = map[string]string{"username": "sip-user", "rule": "call-rule", "gateway": "push-gateway"}
 
 // objectNamed returns a reference to an object by id or name.
 func objectNamed(kind, idOrName string) store.Object {

@@ -137,6 +137,10 @@ func (o *auditedRequest) auditSnapshot(v any) auditSnapshot {
 		p := named("webhook", string(v.ID), v.Destination(), v.CustomerID, wholeWebhook(v))
 		p.fields["url"], p.fields["secret"] = v.Destination(), v.Secret // some receivers want a key in the path
 		return p
+	case store.PushGateway:
+		p := named("push-gateway", string(v.ID), string(v.ID), "", pushGatewayView(v))
+		p.fields["secret"] = v.Secret
+		return p
 	case store.Prompt:
 		return named("prompt", string(v.ID), v.Name, v.CustomerID, promptView(v))
 	case store.Recording:

@@ -19,7 +19,8 @@ type phoneSetup struct {
 }
 
 func registerPhoneSetup(s *server) {
-	h := phoneSetup{replica: s.Copy, phones: s.Phones, realm: s.Realm, phoneServer: s.PhoneServer, customerSIPUsers: s.CustomerSIPUsers}
+	h := phoneSetup{replica: s.Copy, phones: s.Phones.Registrar, realm: s.Realm, phoneServer: s.PhoneServer,
+		customerSIPUsers: s.CustomerSIPUsers}
 	register(s, endpoint{method: http.MethodGet, path: "/sip-users/{username}/setup", id: "get-phone-setup", tag: "Office",
 		summary: "Show what a SIP user needs to set up a phone", access: auth.Reader, asks: true, errors: []int{http.StatusNotFound}},
 		h.get)

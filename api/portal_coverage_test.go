@@ -31,6 +31,7 @@ var portalModules = map[string]string{
 		preview-drain-site drain-site force-site get-journal discard-records requeue-records get-setup edit-setup`,
 	"views/codecs.js":    "list-codecs",
 	"views/calls.js":     "list-calls get-call",
+	"views/push.js":      "list-push-gateways put-push-gateway remove-push-gateway",
 	"views/callrules.js": "list-call-rules add-call-rule edit-call-rule remove-call-rule",
 	"views/carriers*": `list-carriers get-carrier put-carrier edit-carrier remove-carrier list-carrier-usage list-routes add-route
 		remove-route make-test-call explain-destination list-ways`,

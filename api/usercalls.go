@@ -71,7 +71,7 @@ func historyStart(u store.SIPUser, now time.Time) time.Time {
 
 // callsOf returns one leg for each call of a user: of those that rang several phones, the answered one. The newest leg is first.
 func callsOf(u store.SIPUser, legs []store.Call) (calls []store.Call) {
-	for _, leg := range legs {
+	for _, leg := range mergeWoken(legs) {
 		switch own := leg.User == u.Key(); {
 		case leg.Direction == call.Inbound && (own || leg.From == u.Username):
 			calls = append(calls, leg)
@@ -87,6 +87,24 @@ func callsOf(u store.SIPUser, legs []store.Call) (calls []store.Call) {
 		}
 	}
 	return calls[:min(len(calls), historyCalls)]
+}
+
+// mergeWoken puts the leg to an app that a push has woken in the place of the one that has found it asleep.
+func mergeWoken(legs []store.Call) (merged []store.Call) {
+	first := map[string]int{}
+	for _, leg := range slices.Backward(legs) {
+		if leg.Direction == call.Outbound && leg.SIPCallID != "" {
+			if i, found := first[leg.SIPCallID]; found {
+				leg.StartedAt = merged[i].StartedAt
+				merged[i] = leg
+				continue
+			}
+			first[leg.SIPCallID] = len(merged)
+		}
+		merged = append(merged, leg)
+	}
+	slices.Reverse(merged)
+	return merged
 }
 
 func userCallView(leg store.Call) v1.UserCall {

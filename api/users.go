@@ -15,6 +15,7 @@ import (
 	"github.com/conclave-voice/conclave/callflow/registrar"
 	"github.com/conclave-voice/conclave/replication/officestate"
 	"github.com/conclave-voice/conclave/sip/screening"
+	"github.com/conclave-voice/conclave/sip/signaling"
 	"github.com/conclave-voice/conclave/store"
 	"github.com/conclave-voice/conclave/store/telephone"
 )
@@ -34,7 +35,7 @@ type userResource struct {
 
 func newUserResource(s *server) userResource {
 	return userResource{
-		store: s.Store, replica: s.Copy, phones: s.Phones, customerSIPUsers: s.CustomerSIPUsers, officeState: s.OfficeState,
+		store: s.Store, replica: s.Copy, phones: s.Phones.Registrar, customerSIPUsers: s.CustomerSIPUsers, officeState: s.OfficeState,
 		realm: s.Realm, country: s.Country,
 	}
 }
@@ -74,6 +75,12 @@ func userView(u store.SIPUser) v1.SIPUser {
 		Extension: u.Extension, PickupGroup: u.PickupGroup, VoiceMail: string(u.VoiceMail), Email: u.Email}
 }
 
+// PhoneServices reach the phones of SIP users.
+type PhoneServices struct {
+	Registrar Phones // may be nil
+	Push      store.PushGateways
+}
+
 // Phones finds registered phones by user name. registrar.Service implements it.
 type Phones interface {
 	Phones(ctx context.Context, users []store.SIPUser) map[string][]registrar.Binding
@@ -91,12 +98,20 @@ func (h userResource) withPhones(ctx context.Context, users ...store.SIPUser) fu
 		v.Forwarding = forwardingOf(u)
 		for _, b := range phones[u.Username] {
 			if u.Realm == h.realm {
-				v.Phones = append(v.Phones, v1.Phone{Contact: b.URI, Agent: b.Agent, Source: b.Flow.Remote.String(),
-					Transport: strings.ToLower(b.Flow.Network), Node: placeView(b.Node), Until: b.Until.Truncate(time.Second)})
+				v.Phones = append(v.Phones, phoneView(b))
 			}
 		}
 		return v
 	}
+}
+
+func phoneView(b registrar.Binding) v1.Phone {
+	v := v1.Phone{Contact: signaling.WithoutPush(b.URI), Agent: b.Agent, Source: b.Flow.Remote.String(),
+		Transport: strings.ToLower(b.Flow.Network), Node: placeView(b.Node), Until: b.Until.Truncate(time.Second)}
+	if b.Push != nil {
+		v.Push = b.Push.Provider
+	}
+	return v
 }
 
 func userLabels(u *v1.SIPUser) []label { return []label{{u.AccountID, &u.AccountName}} }

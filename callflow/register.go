@@ -27,6 +27,7 @@ func (e *Engine) TryRegister(r *signaling.Register) (_ []signaling.Registered, _
 // For a password it queries the database only if the node has no usable replica.
 func (e *Engine) ServeRegister(ctx context.Context, r *signaling.Register) ([]signaling.Registered, *signaling.Rejection) {
 	if e.admission.Challenger.HasTicket(r.Authorization()) {
+		r.NoPush = true
 		for i, c := range r.Contacts {
 			r.Contacts[i].Lasts = min(c.Lasts, ticketRegistration)
 		}

@@ -54,7 +54,8 @@ type CarrierState struct {
 
 // CarrierHealth lists the carriers that fail at a node.
 type CarrierHealth struct {
-	Problems []CarrierProblem `json:"problems"`
+	Problems     []CarrierProblem `json:"problems"`
+	PushGateways []PushProblem    `json:"pushGateways,omitempty"`
 }
 
 // CarrierProblem is a reason why calls to or from a carrier fail.

@@ -118,6 +118,7 @@ type Phone struct {
 	Transport string    `json:"transport"`
 	Node      Place     `json:"node" doc:"The node that it registered with"`
 	Until     time.Time `json:"until" doc:"When the registration expires"`
+	Push      string    `json:"push,omitempty" doc:"The provider by which a push gateway wakes it. Its token is never shown" example:"apns"`
 }
 
 // SIPUserEdit changes only the fields that are set.

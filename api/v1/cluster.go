@@ -66,7 +66,7 @@ type NodeStatus struct {
 
 	Unencrypted       *Unencrypted     `json:"unencrypted,omitempty" doc:"Absent if all its calls to other nodes are encrypted"`
 	Recordings        RecordingStorage `json:"recordings,omitzero" doc:"Finished recording segments on its disk"`
-	Carriers          *CarrierHealth   `json:"carriers,omitempty" doc:"Absent if no carrier fails at this node"`
+	Carriers          *CarrierHealth   `json:"carriers,omitempty" doc:"Absent if no carrier or push gateway fails at this node"`
 	RecognizerProblem string           `json:"recognizerProblem,omitempty" doc:"Why speech recognition fails at this node. Absent if it does not"`
 }
 

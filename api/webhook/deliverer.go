@@ -66,7 +66,7 @@ type Deliverer struct {
 
 // New makes a Deliverer; Run runs it.
 func New(s Store, r Reach, clock clockwork.Clock, logger hclog.Logger) *Deliverer {
-	return &Deliverer{store: s, client: newClient(r), clock: clock, logger: logger,
+	return &Deliverer{store: s, client: newClient(r, 1), clock: clock, logger: logger,
 		busy: map[store.Lane]int{}, ended: make(chan struct{}, 1)}
 }
 

@@ -5,7 +5,8 @@
 // One of them claims the event, sends it and records the result. If that node fails, the claim expires and another node sends the
 // event. Delivery is therefore at least once, and receivers detect duplicates by the event's id.
 //
-// A [Feed] copies the events of calls, conferences and queues from the event stream (package events).
+// A [Feed] copies the events of calls, conferences and queues from the event stream (package events). A [Pusher] sends requests of
+// the same format to push gateways, at once and without the store.
 //
 // Customers choose the URLs. To prevent server-side request forgery, [Reach] rejects private and local addresses at connect time,
 // whatever DNS returned earlier.

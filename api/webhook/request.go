@@ -34,50 +34,58 @@ type payload struct {
 }
 
 // newClient returns a client restricted to the allowed addresses. It uses no proxy and follows no redirects.
-func newClient(r Reach) *http.Client {
+func newClient(r Reach, idlePerHost int) *http.Client {
 	return &http.Client{
 		Timeout:       requestTime,
 		CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse },
 		Transport: &http.Transport{DialContext: r.Dial, TLSHandshakeTimeout: requestTime, MaxResponseHeaderBytes: 16 << 10,
-			MaxIdleConnsPerHost: 1, MaxIdleConns: atOnce, IdleConnTimeout: 30 * time.Second},
+			MaxIdleConnsPerHost: idlePerHost, MaxIdleConns: atOnce, IdleConnTimeout: 30 * time.Second},
 	}
 }
 
-// send makes one delivery attempt, and returns nil if the receiver has accepted the event.
-func (d *Deliverer) send(ctx context.Context, e store.DueEvent) error {
-	body, err := json.Marshal(payload{e.ID, e.Type, e.At, e.Data})
+// post sends a signed request, and returns the status of its response.
+func (p payload) post(ctx context.Context, client *http.Client, address string, secrets []string, now time.Time) (int, error) {
+	body, err := json.Marshal(p)
 	if err != nil {
-		return fmt.Errorf("encode the event: %w", err)
+		return 0, fmt.Errorf("encode the event: %w", err)
 	}
-	now := d.clock.Now()
-	signed, err := signatures(e.Secrets, string(e.ID), now, body)
+	signed, err := signatures(secrets, string(p.ID), now, body)
 	if err != nil {
-		return err
+		return 0, err
 	}
-	req, err := http.NewRequestWithContext(ctx, http.MethodPost, e.URL, bytes.NewReader(body))
+	req, err := http.NewRequestWithContext(ctx, http.MethodPost, address, bytes.NewReader(body))
 	if err != nil {
-		return fmt.Errorf("build the request: %w", err)
+		return 0, fmt.Errorf("build the request: %w", err)
 	}
 	for name, value := range map[string]string{"Content-Type": "application/json", "User-Agent": "Conclave",
-		"Webhook-Id": string(e.ID), "Webhook-Timestamp": strconv.FormatInt(now.Unix(), 10), "Webhook-Signature": signed} {
+		"Webhook-Id": string(p.ID), "Webhook-Timestamp": strconv.FormatInt(now.Unix(), 10), "Webhook-Signature": signed} {
 		req.Header.Set(name, value)
 	}
-	res, err := d.client.Do(req)
+	req.Header["Idempotency-Key"] = nil // not sent; it lets net/http retry if the receiver has closed an idle connection
+	res, err := client.Do(req)
 	if err != nil {
 		if told, ok := errors.AsType[*url.Error](err); ok {
 			err = told.Err // without the URL, which may have a secret of the receiver's in it
 		}
-		return err
+		return 0, err
 	}
 	defer res.Body.Close()
 	_, _ = io.CopyN(io.Discard, res.Body, maxAnswer) // so that the connection can be used again
+	return res.StatusCode, nil
+}
+
+// send makes one delivery attempt, and returns nil if the receiver has accepted the event.
+func (d *Deliverer) send(ctx context.Context, e store.DueEvent) error {
+	status, err := payload{e.ID, e.Type, e.At, e.Data}.post(ctx, d.client, e.URL, e.Secrets, d.clock.Now())
 	switch {
-	case res.StatusCode >= 200 && res.StatusCode < 300:
+	case err != nil:
+		return err
+	case status >= 200 && status < 300:
 		return nil
-	case res.StatusCode == http.StatusGone:
+	case status == http.StatusGone:
 		return errGone
-	case res.StatusCode >= 300 && res.StatusCode < 400:
-		return fmt.Errorf("the receiver answered %d; redirects are not followed: change the webhook's URL", res.StatusCode)
+	case status >= 300 && status < 400:
+		return fmt.Errorf("the receiver answered %d; redirects are not followed: change the webhook's URL", status)
 	}
-	return fmt.Errorf("the receiver answered %d %s", res.StatusCode, http.StatusText(res.StatusCode))
+	return fmt.Errorf("the receiver answered %d %s", status, http.StatusText(status))
 }

@@ -68,6 +68,8 @@ func disclosedHeaders(in *signaling.Invite, trusted bool) (headers []store.Heade
 			continue
 		case private && (h.Name == "diversion" || h.Name == "history-info"):
 			continue
+		case h.Name == "contact":
+			h.Value = signaling.WithoutPush(h.Value)
 		case h.Name == "diversion":
 			h.Name = "Diversion"
 		case strings.HasPrefix(h.Name, "P-Asserted"):

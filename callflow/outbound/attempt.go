@@ -49,6 +49,9 @@ func (d *Dialer) newAttempt(permit *gate.Permit, in Invitation) (*attempt, error
 		ID: in.id, CustomerID: in.Room.CustomerID, Direction: call.Outbound, From: in.shown.Number, To: target.Name, Withheld: in.Withheld,
 		Node: d.node.Place, StartedAt: d.node.Clock.Now().UTC(),
 	})
+	if b := in.forked.branch; b != nil && in.forked.phone != nil {
+		c.Row.SIPCallID = b.Ringing.SIPCallID
+	}
 	a, err := d.prepare(c, permit, &in)
 	if err != nil {
 		return nil, err

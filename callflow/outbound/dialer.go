@@ -11,6 +11,7 @@ import (
 	"github.com/conclave-voice/conclave/callflow/outbound/earlymedia"
 	"github.com/conclave-voice/conclave/callflow/outbound/gate"
 	"github.com/conclave-voice/conclave/callflow/registrar"
+	"github.com/conclave-voice/conclave/callflow/registrar/push"
 	"github.com/conclave-voice/conclave/callflow/trunk"
 	"github.com/conclave-voice/conclave/callflow/video/phonevideo"
 	"github.com/conclave-voice/conclave/conference"
@@ -83,6 +84,8 @@ type Dialer struct {
 	Forwarding Forwarding
 	SpeedDials SpeedDials
 	Groups     Groups
+	// Waker wakes mobile apps. It may be nil too.
+	Waker *push.Waker
 
 	node     *call.Node
 	config   Config

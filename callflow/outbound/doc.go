@@ -16,6 +16,7 @@
 //	ims.go                        the ringing of a call that returns to an S-CSCF
 //	fork.go, branch.go            rings all phones of a user, each from its own node
 //	ringlimit.go                  the end of a fork's ring time
+//	sleepers.go                   holds the branch of a mobile app until a push has woken it
 //	report.go                     a branch's reports to its fork, through stalls and partitions
 //	group.go, agent.go            rings a group's members, and calls its fallback; offers a queue's agent one call at a time
 //	hours.go                      sends a call on by opening hours

@@ -86,6 +86,11 @@ func (a *attempt) ringPhone(ctx context.Context) bool {
 	c.Row.Transport = strings.ToLower(phone.Flow.Network)
 	r := a.request(phone.URI)
 	r.To, r.Flow, r.Path = signaling.Party{User: phone.User, Host: phone.Flow.Local.String()}, &phone.Flow, phone.Path
+	if phone.Push != nil {
+		ctx, stop = a.withWakeTimeout(ctx)
+		defer stop()
+		r.CallID = c.Row.SIPCallID
+	}
 	c.ShowCallee(&r)
 	r.Alerting = func(talk signaling.Talk) { a.alerting.set(c, talk) }
 	if !phone.Flow.WebSocket() {

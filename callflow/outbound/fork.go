@@ -51,6 +51,8 @@ type Ringing struct {
 	Answered bool `json:"Answered,omitempty"`
 	// Waiting is the Claimable call for which the phone rings, if any.
 	Waiting store.CallID `json:"Waiting,omitempty"`
+	// SIPCallID is set for a mobile app, which matches the INVITE with its push by that.
+	SIPCallID string `json:"SIPCallID,omitempty"`
 }
 
 // Rung reports the progress of such a call. Without Answered it is the final report.
@@ -111,6 +113,7 @@ type fork struct {
 	concluded call.Latch   // by the winner's final report
 	outcome   store.Ending
 	over      call.Latch // nobody waits for it any more
+	sleepers  sleepers
 
 	in         Invitation  // that the fork serves
 	deflection *Invitation // set under forks.mu, together with the winner nobody
@@ -271,32 +274,39 @@ func (d *Dialer) ringBranches(
 	}
 	f.release = d.node.KeepForked(permit.Stay())
 	defer f.release()
+	f.sleepers = sleepersOf(d, f, requests)
 	d.forks.add(f)
 	defer d.forks.remove(f)
+	f.sleepers.start()
+	defer f.sleepers.stop()
 	var sent sync.WaitGroup
-	waits := forPartition // a phone beyond it may have answered
-	if f.claim != nil {
-		waits = forStall // other agents get their turn, and such a phone claims the caller if that still waits
-	}
 	for i, r := range requests {
 		if m := branches[i].mobile; m != nil {
 			m.ring(r)
 			continue
 		}
-		whenCutOff(d, f.nodes[r.Call], in.Waiting, f.over.IsSet)
-		d.whenLost(f.nodes[r.Call], waits, f.over.IsSet, func() { d.Rung(Rung{Call: r.Call, Cause: store.CauseNodeFailure}) })
-		sent.Go(func() {
-			if err := d.ringAt(ctx, f.nodes[r.Call], r); err != nil {
-				d.node.Logger.Info("calling a phone failed", "call", r.Call, "node", f.nodes[r.Call].Node, "error", err)
-				d.Rung(Rung{Call: r.Call, Cause: store.CauseError})
-				d.unringAt(f.nodes[r.Call], r.Call, signaling.Reason{}) // perhaps only the response was lost
-			}
-		})
+		sent.Go(func() { f.ring(ctx, d, r) })
 	}
 	sent.Wait()
 	ending := d.conclude(f, d.await(f, &in, ringTime, follow))
 	answered := !d.forks.giveUp(f) // no deflection is accepted after this
 	return forkResult{ending: ending, answered: answered, stayTaken: f.stayTaken.Load(), deflection: f.deflection}
+}
+
+// ring has one call of the fork made, and watches its node.
+func (f *fork) ring(ctx context.Context, d *Dialer, r Ringing) {
+	node := f.nodes[r.Call]
+	waits := forPartition // a phone beyond it may have answered
+	if f.claim != nil {
+		waits = forStall // other agents get their turn, and such a phone claims the caller if that still waits
+	}
+	whenCutOff(d, node, f.in.Waiting, f.over.IsSet)
+	d.whenLost(node, waits, f.over.IsSet, func() { d.Rung(Rung{Call: r.Call, Cause: store.CauseNodeFailure}) })
+	if err := d.ringAt(ctx, node, r); err != nil {
+		d.node.Logger.Info("calling a phone failed", "call", r.Call, "node", node.Node, "error", err)
+		d.Rung(Rung{Call: r.Call, Cause: store.CauseError})
+		d.unringAt(node, r.Call, signaling.Reason{}) // perhaps only the response was lost
+	}
 }
 
 // await returns the outcome of a fork: the empty cause if a phone has reached the caller. A redirect that follow accepts ends the fork,
@@ -311,7 +321,12 @@ func (d *Dialer) await(f *fork, in *Invitation, ringTime time.Duration, follow f
 	over, best := in.Over, unanswered
 	for len(ringing) > 0 || winner != "" {
 		select {
+		case s := <-f.sleepers.results:
+			f.sleepers.resume(s, ringing, limit.isReached())
 		case r := <-f.reports:
+			if f.sleepers.holds(r, ringing) {
+				continue
+			}
 			delete(ringing, r.Call)
 			switch {
 			case r.Answered:

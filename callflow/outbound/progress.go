@@ -38,6 +38,7 @@ func (d *Dialer) Progress(p Progress) {
 	d.forks.mu.Lock()
 	if f := d.forks.byCall[p.Call]; f != nil {
 		waiting = f.in.Waiting
+		f.sleepers.rings(p.Call)
 	}
 	d.forks.mu.Unlock()
 	waiting.report(p.Status)

@@ -19,6 +19,8 @@ type Binding struct {
 	Instance string `json:"Instance,omitempty"`
 	RegID    int    `json:"RegID,omitempty"`
 	Agent    string `json:"Agent,omitempty"`
+	// Push is set for a mobile app that a gateway can wake. URI then lacks those parameters.
+	Push *signaling.Push `json:"Push,omitempty"`
 
 	Node store.Place    `json:"Node"` // where the phone has registered, and has its flow
 	Flow signaling.Flow `json:"Flow"`
@@ -30,19 +32,32 @@ type Binding struct {
 	CSeq    uint32    `json:"CSeq"`
 	Changed time.Time `json:"Changed"`
 	Until   time.Time `json:"Until"` // zero: it was removed
+	// Keep is when all versions with Push have expired. The binding is remembered until then, even if it is removed.
+	Keep time.Time `json:"Keep,omitzero"`
 }
 
-// key distinguishes a user's bindings. A phone with an instance id replaces its binding, even from a new address.
+// key distinguishes a user's bindings. A phone with an instance id or a token replaces its binding, even from a new address.
 func (b *Binding) key() bindingKey {
 	if b.Instance != "" {
 		return bindingKey{instance: b.Instance, regID: b.RegID}
 	}
+	if b.Push != nil {
+		return bindingKey{token: b.Push.Token}
+	}
 	return bindingKey{uri: b.URI}
 }
 
+// SamePhone reports whether two bindings of a user are those of one phone.
+func (b *Binding) SamePhone(o *Binding) bool {
+	if b.Push != nil && o.Push != nil {
+		return b.Push.Token == o.Push.Token || b.Instance != "" && b.Instance == o.Instance
+	}
+	return b.Instance == o.Instance && (b.Instance != "" || b.URI == o.URI)
+}
+
 type bindingKey struct {
-	uri, instance string
-	regID         int
+	uri, instance, token string
+	regID                int
 }
 
 // ProofOf changes with a user's password or account, and reveals neither.
@@ -56,7 +71,7 @@ func ProofOf(u store.SIPUser) string {
 func Phones(u store.SIPUser, bindings []Binding) (phones []Binding) {
 	proof := ProofOf(u)
 	for _, b := range slices.SortedFunc(slices.Values(bindings), newestFirst) {
-		same := func(o Binding) bool { return o.Instance == b.Instance && (b.Instance != "" || o.URI == b.URI) }
+		same := func(o Binding) bool { return b.SamePhone(&o) }
 		if b.Proof == proof && !slices.ContainsFunc(phones, same) {
 			phones = append(phones, b)
 		}

@@ -7,5 +7,5 @@
 // A binding is valid only with the password and account that it was created with ([Binding].Proof), so removing a user needs no
 // notification.
 //
-// Other features learn of registrations by [Service.Watch], and send requests to a phone by [Service.Send].
+// Other features learn of registrations by [Service.Watch], and send requests to a phone by [Service.Send]. Package push wakes mobile apps.
 package registrar

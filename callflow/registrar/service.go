@@ -13,7 +13,7 @@ import (
 
 // Sites gives access to the registrations at other nodes.
 type Sites interface {
-	// Elsewhere returns the bindings that users have at other sites.
+	// Elsewhere returns the bindings that users have at other sites, as Table.WithRemovedApps does.
 	Elsewhere(ctx context.Context, users []string) []Binding
 	// NodeOf returns the node that calls the phone of a binding. has is false if that only stands in for a dead node, and so does not
 	// have the binding's flow.
@@ -26,6 +26,8 @@ type Service struct {
 	Bindings Table
 	// Endpoint is for Send. It is set before the first request.
 	Endpoint *signaling.Endpoint
+	// PushProviders is for signaling.Register.AcceptPush. It is set before the first request, and may be nil.
+	PushProviders func(signaling.Push) []string
 
 	node     *call.Node
 	realm    string
@@ -42,6 +44,11 @@ func NewService(node *call.Node, realm string, sites Sites) *Service {
 func (s *Service) Register(
 	r *signaling.Register, user store.SIPUser, customer store.CustomerID,
 ) ([]signaling.Registered, *signaling.Rejection) {
+	if s.PushProviders != nil {
+		if rejection := r.AcceptPush(s.PushProviders); rejection != nil {
+			return nil, rejection
+		}
+	}
 	now := s.node.Clock.Now().UTC()
 	before := s.Bindings.Of(user.Username, now)
 	r.Agent = call.Readable(r.Agent)
@@ -77,7 +84,7 @@ func (s *Service) Phones(ctx context.Context, users []store.SIPUser) map[string]
 	var names []string
 	found := map[string][]Binding{}
 	for _, u := range users {
-		names, found[u.Username] = append(names, u.Username), s.Bindings.Of(u.Username, s.node.Clock.Now())
+		names, found[u.Username] = append(names, u.Username), s.Bindings.WithRemovedApps(u.Username, s.node.Clock.Now())
 	}
 	if s.sites != nil {
 		for _, b := range s.sites.Elsewhere(ctx, names) {
@@ -85,7 +92,7 @@ func (s *Service) Phones(ctx context.Context, users []store.SIPUser) map[string]
 		}
 	}
 	for _, u := range users {
-		found[u.Username] = Phones(u, found[u.Username])
+		found[u.Username] = Phones(u, s.Bindings.applyRemovals(found[u.Username], s.node.Clock.Now()))
 	}
 	return found
 }
@@ -94,6 +101,9 @@ func (s *Service) Phones(ctx context.Context, users []store.SIPUser) map[string]
 // connection for a call, so only for UDP must the port be the same.
 func (s *Service) IsPhoneOf(user string, from signaling.Flow) bool {
 	return slices.ContainsFunc(s.Bindings.Of(user, s.node.Clock.Now()), func(b Binding) bool {
+		if s.node.Clock.Since(b.Changed) > keepTime { // a sleeping app may have lost that address days ago
+			return false
+		}
 		return b.Flow.Remote == from.Remote || from.Network != "UDP" && b.Flow.Remote.Addr() == from.Remote.Addr()
 	})
 }

@@ -17,11 +17,13 @@ const (
 	// maxEntries of a user, with those that are over; maxAll of all users.
 	maxEntries = 4 * MaxPhones
 	maxAll     = 250_000
-	// keepTime is how long a binding is remembered after its last change: longer than any is granted. So an older version, which
-	// another node may still tell of, never comes back to life.
+	// keepTime is how long a binding is remembered after its last change: longer than any without Push is granted. So an older version,
+	// which another node may still tell of, never comes back to life.
 	keepTime = 65 * time.Minute
 	// sweepInterval limits how often a full table is searched for removed users.
 	sweepInterval = 10 * time.Second
+	// pruneInterval is how often a table with mobile apps is searched for bindings to forget.
+	pruneInterval = 5 * time.Minute
 )
 
 var (
@@ -37,12 +39,13 @@ type Table struct {
 	// table. Otherwise a customer could fill it by adding, registering and removing users.
 	IsRemoved func(user string) bool
 
-	mu    sync.Mutex
-	users map[string][]*entry // the latest change last
-	size  int
-	log   []logged // in the order of the changes here
-	last  uint64
-	swept time.Time
+	mu     sync.Mutex
+	users  map[string][]*entry // the latest change last
+	size   int
+	log    []logged // in the order of the changes here
+	last   uint64
+	swept  time.Time
+	pruned time.Time
 }
 
 type entry struct {
@@ -73,7 +76,7 @@ func (t *Table) Register(r *signaling.Register, flow signaling.Flow, u store.SIP
 	}
 	for _, c := range r.Contacts {
 		b := Binding{User: u.Username, Proof: ProofOf(u), URI: c.URI, Instance: c.Instance, RegID: c.RegID, Agent: r.Agent,
-			Node: node, Flow: flow, Path: r.Path, Domain: r.Domain, CallID: r.CallID, CSeq: r.CSeq}
+			Node: node, Flow: flow, Path: r.Path, Domain: r.Domain, CallID: r.CallID, CSeq: r.CSeq, Push: c.Push}
 		if c.Lasts > 0 {
 			b.Until = now.Add(c.Lasts)
 		}
@@ -82,7 +85,7 @@ func (t *Table) Register(r *signaling.Register, flow signaling.Flow, u store.SIP
 		} else if old != nil && old.CallID == b.CallID && old.CSeq > b.CSeq {
 			return ErrOvertaken
 		}
-		next = append(next, b)
+		next = append(append(next, t.displacedBy(&b, now)...), b)
 	}
 	for _, b := range next {
 		t.change(b, now)
@@ -101,8 +104,14 @@ func (t *Table) Register(r *signaling.Register, flow signaling.Flow, u store.SIP
 // change makes a new version, which is later than the last one also if that is of a node whose clock is ahead.
 func (t *Table) change(b Binding, now time.Time) {
 	b.Changed = now
-	if old := t.find(&b); old != nil && !now.After(old.Changed) {
+	old := t.find(&b)
+	if old != nil && !now.After(old.Changed) {
 		b.Changed = old.Changed.Add(time.Nanosecond)
+	}
+	if b.Push != nil {
+		b.Keep = now.Add(signaling.LongestPushRegistration)
+	} else if old != nil {
+		b.Keep = old.Keep
 	}
 	t.put(b, 0)
 }
@@ -171,6 +180,10 @@ func (t *Table) forget(now time.Time) {
 	for len(t.log) > 0 {
 		if first := t.log[0]; !first.obsolete() {
 			if now.Sub(first.entry.Changed) <= keepTime {
+				return
+			}
+			if first.entry.isKept(now) { // it hides the later ones from this loop
+				t.prune(now)
 				return
 			}
 			t.remove(first.entry)
@@ -260,7 +273,7 @@ func (t *Table) learn(told []Binding, source uint64, now time.Time) {
 	t.forget(now)
 	for _, b := range told {
 		old := t.find(&b)
-		if news := old == nil && t.makeRoom(now) || old != nil && b.Changed.After(old.Changed); news && now.Sub(b.Changed) <= keepTime {
+		if news := old == nil && t.makeRoom(now) || old != nil && b.Changed.After(old.Changed); news && b.isKept(now) {
 			t.put(b, source)
 		}
 	}

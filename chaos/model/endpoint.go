@@ -23,6 +23,9 @@ type Endpoint struct {
 	SessionTimer bool  `json:"sessionTimer,omitempty"`
 	EventType    uint8 `json:"eventType,omitempty"` // of telephone events; 0: the node's
 
+	// Sleeps makes a user's phone ring only after a push.
+	Sleeps bool `json:"sleeps,omitempty"`
+
 	// Bulk is a gateway for any number of silent calls at once, from the location From.
 	Bulk bool   `json:"bulk,omitempty"`
 	From string `json:"from,omitempty"`
@@ -37,7 +40,7 @@ func (e Endpoint) TakesCalls() bool { return e.IsUser() || e.Via == "" && !e.Bul
 func (e Endpoint) isColleague(other Endpoint) bool { return e.IsUser() && e.Customer == other.Customer }
 
 // EndpointExample has all that can be said of an endpoint.
-const EndpointExample = "acme at a-1 via nat, mailbox, late offer, pcma, session timer, mobile out1, events 96"
+const EndpointExample = "acme at a-1 via nat, mailbox, late offer, pcma, session timer, sleeps, mobile out1, events 96"
 
 const outside = "outside"
 
@@ -70,7 +73,8 @@ type trait struct {
 }
 
 func (e *Endpoint) traits() []trait {
-	return []trait{{"mailbox", &e.Mailbox}, {"late offer", &e.LateOffer}, {"pcma", &e.PCMA}, {"session timer", &e.SessionTimer}}
+	return []trait{{"mailbox", &e.Mailbox}, {"late offer", &e.LateOffer}, {"pcma", &e.PCMA}, {"session timer", &e.SessionTimer},
+		{"sleeps", &e.Sleeps}}
 }
 
 // ParseEndpoint reads a text like [EndpointExample].

@@ -5,6 +5,7 @@ import (
 	"database/sql"
 	"errors"
 	"fmt"
+	"net"
 	"net/netip"
 	"os"
 	"slices"
@@ -199,6 +200,15 @@ func (s *Lab) Feed(ctx context.Context, node, input string, args ...string) (str
 // Phone is in one of the lab's access networks.
 func (s *Lab) Phone(ctx context.Context, location string, kind endpoint.Kind) (caller.Options, error) {
 	return s.lab.PhoneOptions(ctx, location, kind)
+}
+
+// Listen opens a TCP port that the nodes can reach, at a site or at the public location.
+func (s *Lab) Listen(ctx context.Context, location string) (net.Listener, error) {
+	a, err := s.lab.Access(ctx, location, endpoint.UDP)
+	if err != nil {
+		return nil, err
+	}
+	return a.Namespace.ListenTCP(netip.AddrPortFrom(a.Address, 0))
 }
 
 // Callers is the site's whole network.

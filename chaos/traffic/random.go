@@ -27,6 +27,7 @@ func randomEndpoints(s scenario.Scenario, random *rand.Rand) (all []model.Endpoi
 			e.Customer = customerName(n % customers)
 			e.Name, e.Mailbox = fmt.Sprint(e.Customer, n/customers+1), random.IntN(4) == 0
 			kind = one(random, append(slices.Clone(scenario.UserKinds), "", endpoint.NAT)...)
+			e.Sleeps = n%4 == 3 && kind != endpoint.NAT // lamps behind a NAT need its short registrations after a failover
 		}
 		if s.Users.OpenOnly {
 			kind = ""

@@ -10,6 +10,7 @@
 //	mobile.go     the users' mobiles
 //	hours.go      opening hours and office menus
 //	phone.go      an endpoint, its registration and its lamps
+//	push.go       the gateways that wake sleeping phones
 //	episode.go    one episode: its pauses, its steps and its end
 //	acts.go       the SIP requests and keys of each verb
 //	keys.go       intercom, hidden numbers and shared mailboxes

@@ -35,6 +35,7 @@ type phone struct {
 	location string        // as in Options
 	password string
 	renamed  int
+	pushApp  string // empty unless it sleeps
 	device   *caller.Phone
 	line     *caller.Line
 
@@ -103,6 +104,9 @@ func (k *phone) signIn(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, signInTimeout)
 	defer cancel()
 	err := retry(ctx, func() error { return k.register(ctx) })
+	if err == nil && k.pushApp != "" {
+		err = p.push.putToSleep(ctx, k)
+	}
 	colleagues := slices.DeleteFunc(slices.Clone(p.plan.Endpoints), func(e model.Endpoint) bool { return e.Customer != k.Customer })
 	own := slices.Index(colleagues, k.Endpoint)
 	subscribe := func(kind history.LampKind, of, event, target string) {
@@ -132,7 +136,7 @@ func (k *phone) signIn(ctx context.Context) error {
 }
 
 func (k *phone) register(ctx context.Context) error {
-	a := caller.Account{User: k.player.username(k.Name, k.renamed), Password: k.password, Apart: true, Refresh: true,
+	a := caller.Account{User: k.player.username(k.Name, k.renamed), Password: k.password, Apart: true, Refresh: true, PushApp: k.pushApp,
 		Reconnect: k.kind() == endpoint.TCP || k.kind() == endpoint.TLS}
 	nodes := k.candidates()
 	for _, n := range nodes[1:] {

@@ -50,6 +50,7 @@ type Player struct {
 	slots     map[string]chan string // the free ones of each customer, longest unused first
 	hasKeys   bool                   // see setKeys
 	began     time.Time
+	push      pushGateways
 	open      context.Context // ends with Close
 	close     context.CancelFunc
 	working   sync.WaitGroup
@@ -77,6 +78,9 @@ func Open(ctx context.Context, plan traffic.Plan, o Options) (*Player, error) {
 			return nil, errors.Join(fmt.Errorf("open the phone of %s: %w", e.Name, err), p.Close())
 		}
 		p.phones[e.Name] = k
+	}
+	if err := p.push.open(ctx, p); err != nil {
+		return nil, errors.Join(fmt.Errorf("set up the push gateways: %w", err), p.Close())
 	}
 	if err := p.provision(ctx); err != nil {
 		return nil, errors.Join(fmt.Errorf("provision the users: %w", err), p.Close())
@@ -183,6 +187,7 @@ func (p *Player) Seen(ctx context.Context) *history.Users {
 func (p *Player) Close() (err error) {
 	p.close()
 	p.working.Wait()
+	err = p.push.close()
 	for _, k := range p.phones {
 		err = errors.Join(err, k.device.Close())
 	}

@@ -77,6 +77,9 @@ const PhoneTickets Feature = "signing in to the softphone by a session"
 // PhoneKeys are settings that an older node would ignore or drop.
 const PhoneKeys Feature = "intercom, shared mailboxes and the newer feature codes"
 
+// PushGateways wake mobile apps, whose tokens an older node would drop from their registrations.
+const PushGateways Feature = "push gateways"
+
 // RollCall has nodes ask other sites for their live nodes by RPC.
 const RollCall Feature = "roll calls"
 
@@ -89,6 +92,7 @@ var featureLevels = map[Feature]uint64{
 	Employees: 13, ShortNumbers: 13, Mobiles: 13, HoursAndMenus: 13,
 	Coherence: 13, TentativeFailover: 13, ServiceAddresses: 13, FraudLimits: 13, CommandBatches: 13, JournalCopies: 13, StandbySites: 13,
 	SharedQueues: 13, RoomSubscriptions: 13, Bridges: 13, ChatFiles: 13, CompressedLog: 13, RollCall: 13, Erasures: 13, HandsAndStatus: 13,
+	PushGateways:   13,
 	RecordingLinks: 13,
 	PhoneTickets:   13,
 	PhoneKeys:      13,

@@ -110,7 +110,8 @@ func TestQueue(t *testing.T) {
 }
 
 func TestSecretsAreNotCopied(t *testing.T) {
-	for _, line := range []string{"Conclave-Link: secret", "conclave-code:secret", "Conclave-Seat: secret", "a=crypto:1 AES_CM_128_HMAC_SHA1_80 inline:secret", "a=ice-pwd:secret"} {
+	for _, line := range []string{"Conclave-Link: secret", "conclave-code:secret", "Conclave-Seat: secret", "a=crypto:1 AES_CM_128_HMAC_SHA1_80 inline:secret", "a=ice-pwd:secret",
+		"Contact: <sip:a@b;PN-PRID=secret:voip&secret:remote;pn-provider=apns>", "m: <sip:a@b>;pn-tok=secret"} {
 		message := "INVITE sip:room@example.com SIP/2.0\r\n" + line + "\r\nkept\r\n"
 		if got := string(redacted([]byte(message))); strings.Contains(got, "secret") || len(got) != len(message) || !strings.HasSuffix(got, "\r\nkept\r\n") {
 			t.Errorf("%q", got)

@@ -140,10 +140,13 @@ func (s *Sender) discard(ctx context.Context, d time.Duration) {
 // secrets matches SRTP keys, ICE passwords, and a browser's credentials for a room.
 var secrets = regexp.MustCompile(`(?im)^(?:a=crypto:.*?inline:|a=ice-pwd:|Conclave-(?:Link|Code|Seat):)([^\r\n]*)`)
 
+// pushTokens matches the tokens of mobile apps, as in RFC 8599 and as older apps send them.
+var pushTokens = regexp.MustCompile(`(?i);\s*pn-(?:prid|tok)=([^;>\s]*)`)
+
 // redacted returns a copy of a message without its secrets, and without DTMF digits in INFO, which may be an access code.
 func redacted(raw []byte) []byte {
 	text := bytes.Clone(raw)
-	for _, at := range secrets.FindAllSubmatchIndex(text, -1) {
+	for _, at := range append(secrets.FindAllSubmatchIndex(text, -1), pushTokens.FindAllSubmatchIndex(text, -1)...) {
 		copy(text[at[2]:at[3]], bytes.Repeat([]byte("x"), at[3]-at[2])) // so Content-Length stays right
 	}
 	if !bytes.HasPrefix(text, []byte("INFO ")) {

@@ -89,7 +89,7 @@ func (e *Endpoint) Dial(ctx context.Context, req DialRequest, h DialogHandler) (
 		})
 	}
 	if err != nil {
-		return nil, nil, fmt.Errorf("dial %q: %w", req.Target, err)
+		return nil, nil, fmt.Errorf("dial %q: %w", WithoutPush(req.Target), err)
 	}
 	return d, answer, nil
 }

@@ -178,7 +178,7 @@ func (e *Endpoint) Send(ctx context.Context, method string, r DialRequest, body 
 		})
 	}
 	if err != nil {
-		return fmt.Errorf("send %s to %q: %w", method, r.Target, err)
+		return fmt.Errorf("send %s to %q: %w", method, WithoutPush(r.Target), err)
 	}
 	return nil
 }

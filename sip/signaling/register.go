@@ -32,6 +32,10 @@ type Register struct {
 	Agent    string   // the phone's User-Agent
 	// Answered, if the Registrar sets it, is called once the 200 has been sent. A phone may refuse requests that arrive earlier.
 	Answered func()
+	// NoPush makes AcceptPush do nothing.
+	NoPush bool
+
+	capabilities []Header
 }
 
 // Registered is one phone's binding.
@@ -40,6 +44,16 @@ type Registered struct {
 	Instance string        // identifies the phone at any address; empty: not given
 	RegID    int           // identifies one of its flows; 0: not given
 	Lasts    time.Duration // the granted expiry; 0: remove it
+	Push     *Push         // see AcceptPush
+
+	asked askedContact
+}
+
+// askedContact is a contact before any limit.
+type askedContact struct {
+	uri         string
+	lasts       time.Duration
+	wakesItself bool
 }
 
 // Registration expiry times.
@@ -114,12 +128,14 @@ func (r *Register) readContact(text string) (Registered, *refusal) {
 		return Registered{}, badRequest("Malformed Contact")
 	}
 	c := Registered{URI: strings.Clone(a.spec), Instance: strings.Clone(a.param("+sip.instance")), Lasts: longestRegistration}
+	c.asked = askedContact{c.URI, c.Lasts, slices.ContainsFunc(a.params, func(p param) bool { return p.name == "+sip.pnsreg" })}
 	if id, err := strconv.ParseUint(a.param("reg-id"), 10, 31); err == nil && c.Instance != "" {
 		c.RegID = int(id)
 	}
 	// A time that cannot be read counts as an hour (RFC 3261 section 20.19).
 	if seconds, err := strconv.ParseUint(cmp.Or(a.param("expires"), r.tx.get("expires")), 10, 32); err == nil {
-		c.Lasts = min(time.Duration(seconds)*time.Second, longestRegistration)
+		c.asked.lasts = time.Duration(seconds) * time.Second
+		c.Lasts = min(c.asked.lasts, longestRegistration)
 	}
 	if c.Lasts > 0 && c.Lasts < shortestRegistration {
 		return c, &refusal{status: 423, extra: []Header{{"Min-Expires", inSeconds(shortestRegistration)}}}
@@ -139,7 +155,7 @@ func (r *Register) outbound(c Registered) bool {
 func (r *Register) answer(all []Registered) []Header {
 	headers := make([]Header, 0, len(all)+1)
 	for _, c := range all {
-		value := "<" + c.URI + ">;expires=" + inSeconds(c.Lasts)
+		value := "<" + r.shownURI(c) + ">;expires=" + inSeconds(c.Lasts)
 		if c.Instance != "" {
 			value += ";+sip.instance=" + quote(c.Instance)
 		}
@@ -154,7 +170,7 @@ func (r *Register) answer(all []Registered) []Header {
 	if slices.ContainsFunc(r.Contacts, r.outbound) {
 		headers = append(headers, Header{"Require", "outbound"}, Header{"Flow-Timer", inSeconds(natRegistration)})
 	}
-	return append(headers, allowAllHeader)
+	return append(append(headers, r.capabilities...), allowAllHeader)
 }
 
 func inSeconds(d time.Duration) string { return strconv.Itoa(int(d.Round(time.Second) / time.Second)) }

@@ -89,7 +89,7 @@ func (s *registerServer) answer(r *Register, all []Registered, refused *Rejectio
 	}
 	now := e.config.Clock.Now()
 	for _, c := range r.Contacts {
-		if e.transport.held.hold(r.Flow(), now.Add(c.Lasts), now) && c.Lasts > 0 {
+		if e.transport.held.hold(r.Flow(), now.Add(min(c.Lasts, longestRegistration)), now) && c.Lasts > 0 {
 			e.limiter.refund(r.Source().Addr(), now)
 		}
 	}

@@ -85,6 +85,7 @@ var parts = []part{
 	{carriers, "route", routeColumns, []string{"carrier_id"}},
 	{callbacks, "callback_phone", callbackColumns, []string{"number"}},
 	{callbacks, "customer_callback_phone", callbackColumns, []string{"number"}},
+	{pushGateways, "push_gateway", pushGatewayColumns, []string{"id"}},
 	{prompts, "customer_prompt", promptColumns, []string{"id"}},
 	{brands, "brand", brandColumns, []string{"customer_id"}},
 }

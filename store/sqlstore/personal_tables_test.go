@@ -65,7 +65,7 @@ var unerasedColumns = map[string]string{
 	"code_guess": "code_space code", "node_run": "", "node_address": "cluster_name address", "credit_part": "", "lease": "",
 	"call_spending": "", "export_place": "", "recording_removal": "", "late_delivery": "", "copy_state": "what", "once": "name run",
 	"database_identity": "origin server", "database_rewind": "journal", "journal_checkpoint": "journal server_run",
-	"journal_copy": "holder", "skipped_setup_step": "step", "goose_db_version": "tstamp",
+	"journal_copy": "holder", "push_gateway": "provider app url secret", "skipped_setup_step": "step", "goose_db_version": "tstamp",
 	"retention": "", "pruning": "holder last_call last_conference", "count_change": "", "acme_item": "name sealed", "acme_lease": "name",
 }
 

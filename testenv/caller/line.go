@@ -33,6 +33,8 @@ type Account struct {
 	Reconnect bool
 	// Refresh registers a flow again before the granted time is over: at its server, or else at the next of the list that works.
 	Refresh bool
+	// PushApp is a pn-param. The line then answers 430, like a proxy that has lost its flow, until [Line.Wake] announces the call.
+	PushApp string
 }
 
 // Line is a phone's registration for one user.
@@ -46,6 +48,7 @@ type Line struct {
 
 	mu      sync.Mutex
 	account Account
+	sleep   sleep
 }
 
 // Gateway takes the calls for any number that no registered line has, as a carrier's gateway does. It does not register. The account
@@ -101,6 +104,10 @@ func (l *Line) Ringing(ctx context.Context) (*Call, error) {
 
 // ring takes a new INVITE. Only [Phone.take] calls it.
 func (l *Line) ring(r *sip.Request, from netip.AddrPort) {
+	if l.sleepsThrough(r) {
+		l.phone.send(from, response(r, 430, "Flow Failed", "").String())
+		return
+	}
 	offer, err := understand(r.Body(), l.phone.options.Codec)
 	if err != nil {
 		l.phone.send(from, response(r, 488, "Not Acceptable Here", "").String())

@@ -78,6 +78,7 @@ func (l *Line) RegisterAt(ctx context.Context, regID int, server netip.AddrPort)
 	defer l.mu.Unlock()
 	f := l.flows[regID-1]
 	f.server, f.expiry = server, granted(res, f.dialog.contact)
+	l.sleep.granted = grantsPush(res)
 	if l.phone.streams != nil {
 		f.conn = l.phone.streams.find(l.phone.firstHop(server))
 	}
@@ -117,6 +118,7 @@ func (l *Line) newRegister(regID int, server netip.AddrPort) *sip.Request {
 	r := d.newRequest(sip.REGISTER)
 	f.dialog = d
 	r.AppendHeader(sip.NewHeader("Expires", expiry))
+	l.account.askForPush(r)
 	switch {
 	case l.instance != "":
 		r.Contact().Params = sip.HeaderParams{{K: "+sip.instance", V: `"<` + l.instance + `>"`}, {K: "reg-id", V: fmt.Sprint(regID)}}

@@ -8,6 +8,7 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+	"syscall"
 	"testing"
 	"time"
 
@@ -32,6 +33,8 @@ type Options struct {
 	Registrar, Password string
 	// Colleague is a user at the Registrar. The phone then publishes its presence, and watches that user's.
 	Colleague string
+	// Push has the parameters of RFC 8599 for its Contact, such as "pn-provider=fcm;pn-prid=1".
+	Push string
 }
 
 // talkTime is the length of the audio that it sends.
@@ -103,6 +106,7 @@ func (o Options) configuration(port int) string {
 		host, _, _ := strings.Cut(o.Registrar, ":")
 		lines = append(lines, "[proxy_0]", "reg_proxy=<sip:"+o.Registrar+">", "reg_route=<sip:"+o.Registrar+";lr>", "reg_identity=sip:"+o.Name+"@"+host, "reg_sendregister=1",
 			fmt.Sprint("publish=", min(len(o.Colleague), 1)),
+			"contact_uri_parameters="+o.Push,
 			"[auth_info_0]", "username="+o.Name, "passwd="+o.Password)
 		if o.Colleague != "" {
 			lines = append(lines, "[friend_0]", "url=<sip:"+o.Colleague+"@"+host+">", "pol=accept", "subscribe=1")
@@ -112,6 +116,12 @@ func (o Options) configuration(port int) string {
 }
 
 func (p *Phone) file(name string) string { return filepath.Join(p.dir, name) }
+
+// Kill ends the phone without unregistering, as a mobile's system does.
+func (p *Phone) Kill() { p.process.Kill() }
+
+// Freeze suspends the phone, whose connections stay open.
+func (p *Phone) Freeze() error { return p.process.Signal(syscall.SIGSTOP) }
 
 // Trace returns the path of the full log, including SIP messages.
 func (p *Phone) Trace() string { return p.file("trace.log") }

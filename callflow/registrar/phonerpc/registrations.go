@@ -86,7 +86,7 @@ func (r Registrars) Serve(s *rpc.Server, phones Phones) {
 	table := phones.Bindings()
 	rpc.Handle(s, methodBindings, func(_ context.Context, _ certs.Identity, users []string) (all []registrar.Binding, err error) {
 		for _, user := range users {
-			for _, b := range table.Of(user, r.Clock.Now()) {
+			for _, b := range table.WithRemovedApps(user, r.Clock.Now()) {
 				b.Node, _ = r.NodeOf(b)
 				all = append(all, b)
 			}

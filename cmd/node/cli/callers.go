@@ -99,7 +99,11 @@ func usersCommand() *cobra.Command {
 func phonesOf(v v1.SIPUser) string {
 	var list []string
 	for _, p := range v.Phones {
-		list = append(list, fmt.Sprintf("%s %s at %s", p.Transport, p.Source, p.Node.Node))
+		text := fmt.Sprintf("%s %s at %s", p.Transport, p.Source, p.Node.Node)
+		if p.Push != "" {
+			text += " (push by " + p.Push + ")"
+		}
+		list = append(list, text)
 	}
 	return strings.Join(list, ", ")
 }

@@ -11,6 +11,7 @@ import (
 	"github.com/conclave-voice/conclave/api/mail"
 	"github.com/conclave-voice/conclave/api/webhook"
 	"github.com/conclave-voice/conclave/callflow/events"
+	"github.com/conclave-voice/conclave/callflow/registrar/push"
 	"github.com/conclave-voice/conclave/cmd/node/component"
 	"github.com/conclave-voice/conclave/cmd/node/speech"
 	"github.com/conclave-voice/conclave/cmd/node/storage"
@@ -41,9 +42,11 @@ type System struct {
 	Clients *tunnel.Hub
 	Parsers *isolate.Workers
 	Reach   webhook.Reach
+	Push    *push.Gateways
 
 	config   Config
 	webhooks *webhook.Deliverer
+	pusher   webhook.Pusher
 	outward  *http.Transport // nil before Applications
 }
 
@@ -55,6 +58,8 @@ func New(c Config) (*System, error) {
 		Reach:  webhook.Reach{Private: c.WebhookPrivate, Own: c.IsOwn},
 	}
 	s.webhooks = webhook.New(c.Storage.Store, s.Reach, c.Clock, c.Logger.Named("webhook"))
+	s.pusher = webhook.NewPusher(c.Clock)
+	s.Push = &push.Gateways{List: c.Storage.Replica.PushGateways, Post: s.pusher.Post, Clock: c.Clock, Logger: c.Logger.Named("push")}
 	return s, s.openMail()
 }
 
@@ -81,8 +86,9 @@ func (s *System) AddTo(l *component.List, leads func() bool) {
 	l.Add("events for webhooks", (&webhook.Feed{Store: s.config.Storage.Store, Hub: s.Events, Deliverer: s.webhooks, Leads: leads}).Run)
 }
 
-// Close closes the idle connections to applications.
+// Close closes the idle connections to applications and push gateways.
 func (s *System) Close() error {
+	s.pusher.Close()
 	if s.outward != nil {
 		s.outward.CloseIdleConnections()
 	}
@@ -102,6 +108,9 @@ func (s *System) Metrics(gauge, counter component.Metric) {
 		func() float64 { return float64(s.webhooks.Stats().Failed) })
 	counter("webhook_events_given_up_total", "Events given up after days of failed deliveries.",
 		func() float64 { return float64(s.webhooks.Stats().GivenUp) })
+	counter("pushes_total", "Requests to push gateways.", func() float64 { return float64(s.Push.Sent.Load()) })
+	counter("pushes_failed_total", "Requests that a push gateway has refused, or has not answered.",
+		func() float64 { return float64(s.Push.Failed.Load()) })
 	gauge("mail_waiting", "E-mails queued for the mail server.", func() float64 { return float64(s.Mail.Stats().Waiting) })
 	counter("mail_sent_total", "E-mails that the mail server has accepted.", func() float64 { return float64(s.Mail.Stats().Sent) })
 	counter("mail_refused_total", "E-mails refused by a quota or a full queue.", func() float64 { return float64(s.Mail.Stats().Refused) })

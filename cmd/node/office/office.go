@@ -9,6 +9,7 @@ import (
 	"github.com/conclave-voice/conclave/callflow"
 	"github.com/conclave-voice/conclave/callflow/notifier"
 	"github.com/conclave-voice/conclave/callflow/registrar/phonerpc"
+	"github.com/conclave-voice/conclave/callflow/registrar/push"
 	"github.com/conclave-voice/conclave/internal/contain"
 	"github.com/conclave-voice/conclave/office/codes"
 	"github.com/conclave-voice/conclave/office/groups"
@@ -36,6 +37,7 @@ type Config struct {
 	StateBytes int
 	// Peers is nil outside a cluster.
 	Peers *phonerpc.Office
+	Push  *push.Gateways
 
 	VoiceMail VoiceMailConfig
 }
@@ -79,6 +81,7 @@ func New(c Config) (*System, error) {
 	}
 	s.addPresence()
 	s.addMessages()
+	s.addPush()
 	s.addParkAndPickup()
 	s.addSoftphone()
 	return s, nil

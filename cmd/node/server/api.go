@@ -10,6 +10,7 @@ import (
 	"github.com/conclave-voice/conclave/callflow/peers"
 	"github.com/conclave-voice/conclave/cmd/node/clustering"
 	"github.com/conclave-voice/conclave/store"
+	"github.com/conclave-voice/conclave/store/sqlstore"
 	"github.com/conclave-voice/conclave/version"
 )
 
@@ -36,7 +37,7 @@ func (n *Node) newAPI() http.Handler {
 		Files:  n.recordings.Files, Recordings: n.recordings.Services,
 
 		Inviter:     n.calls.Dialer,
-		Phones:      n.calls.Registrar,
+		Phones:      api.PhoneServices{Registrar: n.calls.Registrar, Push: sqlstore.NewPushGateways(n.storage.Store, store.MaxPushGateways)},
 		Switchboard: n.control, BlockWait: api.BlockWait,
 		TestCalls: n.tests,
 		Trunks:    n.trunks,

@@ -146,7 +146,7 @@ func (n *Node) registerApplications() {
 func (n *Node) openOffice() (err error) {
 	c := office.Config{Core: n.calls, Reader: n.storage.Reader, Store: n.storage.Store, Trail: n.storage.Journal, DataDir: n.config.DataDir}
 	c.VoiceMail = office.VoiceMailConfig{MinFree: uint64(n.config.Recording.MinFree) << 20, Recognizer: n.stt.VoiceMail}
-	c.StateBytes = n.config.Calls.OfficeMemory << 20
+	c.StateBytes, c.Push = n.config.Calls.OfficeMemory<<20, n.integrations.Push
 	if n.integrations.Mail.Sends() {
 		c.VoiceMail.Email = n.integrations.EmailMessage
 	}

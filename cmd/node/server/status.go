@@ -6,6 +6,7 @@ import (
 
 	"github.com/conclave-voice/conclave/api/clusterstatus"
 	"github.com/conclave-voice/conclave/api/v1"
+	"github.com/conclave-voice/conclave/callflow/registrar/push"
 	"github.com/conclave-voice/conclave/callflow/trunk"
 	"github.com/conclave-voice/conclave/internal/pacing"
 )
@@ -29,20 +30,23 @@ func (n *Node) status() v1.NodeStatus {
 	n.symptoms.Observe(n.storeSample)
 	n.symptoms.Describe(&s)
 	s.Recordings, s.RecognizerProblem = n.recordings.Status(), n.stt.Recognizer.Problem()
-	s.Carriers, s.Time = carrierHealth(n.carrierTracker.Problems()), n.clock.Now().UTC()
+	s.Carriers, s.Time = carrierHealth(n.carrierTracker.Problems(), n.integrations.Push.Problems()), n.clock.Now().UTC()
 	if n.cluster != nil {
 		n.moving.Describe(&s)
 	}
 	return s
 }
 
-func carrierHealth(problems []trunk.Problem) *v1.CarrierHealth {
-	if len(problems) == 0 {
+func carrierHealth(problems []trunk.Problem, gateways []push.Problem) *v1.CarrierHealth {
+	if len(problems)+len(gateways) == 0 {
 		return nil
 	}
-	h := &v1.CarrierHealth{}
+	h := &v1.CarrierHealth{Problems: []v1.CarrierProblem{}}
 	for _, p := range problems {
 		h.Problems = append(h.Problems, v1.CarrierProblem{Carrier: p.Carrier, Cause: string(p.Cause), Since: p.Since.UTC(), Detail: p.Detail})
+	}
+	for _, p := range gateways {
+		h.PushGateways = append(h.PushGateways, v1.PushProblem{Gateway: string(p.Gateway), Since: p.Since, Detail: p.Detail})
 	}
 	return h
 }

@@ -82,7 +82,7 @@ function drawList({ page, customer }) {
 const phoneColumns = [
   ['Phone', phone => phone.agent ?? 'Unknown'],
   ['Address', phone => phone.source],
-  ['Transport', phone => phone.transport.toUpperCase()],
+  ['Transport', phone => phone.transport.toUpperCase() + (phone.push ? ', woken by push' : '')],
   ['Registered until', phone => time(phone.until)],
 ];
 

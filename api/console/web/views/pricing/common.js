@@ -40,7 +40,7 @@ export const tabs = (current, titles) => h('nav', { class: 'views', 'aria-label'
 
 export const priceTabs = { '/tariffs': 'Tariffs', '/products': 'Products', '/tariffs/removed': 'Removed tariffs' };
 
-export const networkTabs = { '/carriers': 'Carriers and routes', '/call-rules': 'Call rules' };
+export const networkTabs = { '/carriers': 'Carriers and routes', '/call-rules': 'Call rules', '/push-gateways': 'Push gateways' };
 
 /** @param {...unknown} buttons */
 export const actions = (...buttons) => h('div', { class: 'actions trailing' }, buttons);

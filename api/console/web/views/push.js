@@ -1,0 +1,62 @@
+// The servers that wake mobile apps: #/push-gateways.
+
+import { get, path, put } from '../api.js';
+import { toast } from '../dialogs.js';
+import { button, table } from '../dom.js';
+import { editObject, filled, removeObject, text } from '../editor.js';
+import { head } from '../parts.js';
+import { actions, networkTabs, tabs } from './pricing/common.js';
+import { showSecret } from './secret.js';
+
+/** @typedef {{name: string, provider: string, app?: string, url: string, secret?: string}} Gateway */
+
+export const every = 0;
+
+/** @returns {Promise<Gateway[]>} */
+export const load = async () => (await get('/push-gateways')).items;
+
+/** @type {import('../listing.js').Column<Gateway>[]} */
+const columns = [
+  ['Name', g => g.name],
+  ['Provider', g => g.provider],
+  ['App', g => g.app ?? 'Any'],
+  ['URL', g => g.url, 'url'],
+  ['', g => actions(button('Edit', () => change(g)), button('Remove', () => drop(g)))],
+];
+
+/** @param {Gateway[]} gateways */
+export const draw = gateways => [
+  head('Push gateways', button('New gateway', add, { class: 'main' })),
+  tabs('/push-gateways', networkTabs),
+  table('', columns, gateways, 'Without a push gateway, a mobile app rings only while it is awake. Ask the app’s publisher for one.'),
+];
+
+const nameField = text('Name', 'name', { required: true, maxlength: 64, says: 'In lower case, such as ios.' });
+
+/** @param {string} withoutSecret what happens if that field stays empty */
+const fields = withoutSecret => [
+  text('Provider', 'provider', { required: true, maxlength: 64, says: 'The app’s pn-provider, such as apns or fcm.' }),
+  text('App', 'app', { maxlength: 255, placeholder: 'Any', says: 'Its pn-param, or the beginning of that up to a dot.' }),
+  text('URL', 'url', { required: true, type: 'url', maxlength: 1024 }),
+  text('Secret', 'secret', { type: 'password', maxlength: 128, autocomplete: 'new-password', says: `Leave it empty to ${withoutSecret}.` }),
+];
+
+/** @type {(name: string, values: import('../editor.js').Values) => Promise<Gateway>} */
+const save = (name, values) => put(path('push-gateways', name), filled(values));
+
+async function add() {
+  const added = await editObject('New push gateway', [nameField, ...fields('generate one')], {}, async ({ name, ...values }) => {
+    if ((await load()).some(g => g.name === name)) throw new Error(`There is a gateway ${name} already. Choose another name.`);
+    return save(name, values);
+  }, 'Add');
+  if (added?.secret) await showSecret('Secret of the gateway', 'The gateway verifies requests with it.', added.secret);
+  else if (added) toast('Added the gateway.');
+}
+
+/** @param {Gateway} g */
+async function change(g) {
+  if (await editObject(`Edit ${g.name}`, fields('keep the present one'), g, values => save(g.name, values))) toast('Saved.');
+}
+
+/** @param {Gateway} g */
+const drop = g => removeObject(g.name, path('push-gateways', g.name), 'Its apps then ring only while they are awake.');

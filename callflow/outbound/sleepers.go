@@ -1,0 +1,192 @@
+package outbound
+
+import (
+	"context"
+	"crypto/rand"
+	"slices"
+	"time"
+
+	"github.com/conclave-voice/conclave/callflow/call"
+	"github.com/conclave-voice/conclave/callflow/registrar"
+	"github.com/conclave-voice/conclave/callflow/registrar/push"
+	"github.com/conclave-voice/conclave/sip/signaling"
+	"github.com/conclave-voice/conclave/store"
+)
+
+// A mobile app is called over its last flow like any phone, so one that is awake needs no gateway. If it does not ring, the fork's node
+// has it woken, and holds the failure of that call back. When the app has registered again, a new call takes the first one's place.
+
+const (
+	// awakeTime is how long an app may take to ring without a push.
+	awakeTime = 500 * time.Millisecond
+	// resumeTime is how long an app that wakes with its old flow may take to find the first INVITE there.
+	resumeTime = 2 * time.Second
+)
+
+// unreachableStatuses are no response at all, and those of a proxy that has lost a phone's flow.
+var unreachableStatuses = []int{0, 408, 430, 477, 500, 503, 504}
+
+// sleeper is the branch of a mobile app.
+type sleeper struct {
+	request Ringing
+	next    store.CallID // of the call after its REGISTER
+	asleep  context.Context
+	stop    context.CancelFunc // ends asleep
+	failed  call.Latch
+	woken   *registrar.Binding // the result of wake; nil if that has failed
+
+	failure  Rung
+	replaced bool
+}
+
+// sleepers are those of a fork. The zero value has none. Only wake and rings run outside the fork's goroutine.
+type sleepers struct {
+	dialer  *Dialer
+	fork    *fork
+	began   time.Time
+	byCall  map[store.CallID]*sleeper
+	results chan *sleeper // has room for all
+}
+
+// sleepersOf prepares the requests to mobile apps. Call it before the fork is shared, and stop in the end.
+func sleepersOf(d *Dialer, f *fork, requests []Ringing) (all sleepers) {
+	for i := range requests {
+		r := &requests[i]
+		if d.Waker == nil || r.Phone == nil || r.Phone.Push == nil {
+			continue
+		}
+		if all.byCall == nil {
+			all = sleepers{d, f, d.node.Clock.Now(), map[store.CallID]*sleeper{}, make(chan *sleeper, len(requests))}
+		}
+		r.SIPCallID, r.RingTime = rand.Text(), f.in.Waiting.ringTime()
+		s := &sleeper{request: *r, next: store.NewCallID()}
+		s.asleep, s.stop = context.WithCancel(context.Background())
+		all.byCall[r.Call], f.users[s.next] = s, r.Phone.User
+	}
+	return all
+}
+
+func (all *sleepers) start() {
+	for _, s := range all.byCall {
+		all.dialer.node.Tasks.Go("push", func() {
+			defer func() { all.results <- s }()
+			s.woken = all.wake(s)
+		})
+	}
+}
+
+func (all *sleepers) stop() {
+	for _, s := range all.byCall {
+		s.stop()
+	}
+}
+
+// rings notes a provisional response.
+func (all *sleepers) rings(id store.CallID) {
+	if s := all.byCall[id]; s != nil {
+		s.stop()
+	}
+}
+
+// wake returns the new binding of an app, or nil if that rings without one or cannot be woken.
+func (all *sleepers) wake(s *sleeper) *registrar.Binding {
+	d, r := all.dialer, s.request
+	if !all.staysSilent(s, awakeTime) {
+		return nil
+	}
+	all.fork.in.Waiting.report(180) // or a carrier may give up
+	shown := push.Call{SIPCallID: r.SIPCallID}
+	if r.Shown.Number != "" {
+		shown.Caller, shown.CallerName = r.Shown.Number, r.Shown.Name
+	}
+	woken, err := d.Waker.Wake(s.asleep, *r.Phone, shown, s.failed.Done())
+	if err != nil && s.asleep.Err() == nil {
+		d.node.Logger.Info("waking an app failed", "call", r.Call, "user", r.Phone.User, "error", err)
+	}
+	if err != nil || woken.Flow == r.Phone.Flow && !all.staysSilent(s, resumeTime) {
+		return nil
+	}
+	return &woken
+}
+
+// staysSilent reports whether the first call fails, or does not ring within a time.
+func (all *sleepers) staysSilent(s *sleeper, within time.Duration) bool {
+	timer := all.dialer.node.Clock.NewTimer(within)
+	defer timer.Stop()
+	select {
+	case <-timer.Chan():
+	case <-s.failed.Done():
+	case <-s.asleep.Done():
+	}
+	return s.asleep.Err() == nil
+}
+
+// holds reports whether the fork must ignore a report, because its app may yet wake or has another call.
+func (all *sleepers) holds(r Rung, ringing map[store.CallID]store.Place) bool {
+	if r.Answered {
+		all.stop()
+	}
+	s := all.byCall[r.Call]
+	if s == nil {
+		return false
+	}
+	_, wanted := ringing[r.Call]
+	lost := r.Cause == store.CauseNodeFailure || r.Cause == store.CauseShutdown ||
+		r.Cause == store.CauseError && slices.Contains(unreachableStatuses, r.Status)
+	if !wanted || s.asleep.Err() != nil || !lost && !s.failed.IsSet() {
+		s.stop()
+		return s.replaced
+	}
+	if !s.failed.IsSet() {
+		s.failure, ringing[r.Call] = r, all.dialer.node.Place // no other site can answer it now
+		s.failed.Set()
+	}
+	return true
+}
+
+// resume takes a result of wake. It calls the app, or else passes the held failure on.
+func (all *sleepers) resume(s *sleeper, ringing map[store.CallID]store.Place, timeIsUp bool) {
+	d, r, first := all.dialer, s.request, s.request.Call
+	r.Call, r.Phone, r.RingTime = s.next, s.woken, r.RingTime-d.node.Clock.Since(all.began)
+	former, wanted := ringing[first]
+	if wanted && !timeIsUp && r.RingTime > 0 && s.woken != nil && s.asleep.Err() == nil {
+		s.replaced = d.forks.replace(all.fork, first, r.Call, d.config.Registrar.NodeOf(*s.woken))
+	}
+	s.stop()
+	if !s.replaced {
+		if s.failed.IsSet() {
+			d.Rung(s.failure)
+		}
+		return
+	}
+	d.unringAt(former, first, answeredElsewhere)
+	delete(ringing, first)
+	ringing[r.Call] = all.fork.nodes[r.Call]
+	ctx, cancel := context.WithTimeout(context.Background(), rpcTimeout)
+	defer cancel()
+	all.fork.ring(ctx, d, r)
+}
+
+// replace exchanges a call of a fork, unless that is decided.
+func (all *forks) replace(f *fork, old, next store.CallID, node store.Place) bool {
+	all.mu.Lock()
+	defer all.mu.Unlock()
+	if f.winner != "" {
+		return false
+	}
+	delete(all.byCall, old)
+	delete(f.nodes, old)
+	all.byCall[next], f.nodes[next] = f, node
+	return true
+}
+
+// withWakeTimeout ends the call to an app that does not begin to ring. A sleeping one may keep its connection, and never respond.
+func (a *attempt) withWakeTimeout(ctx context.Context) (_ context.Context, stop func()) {
+	ctx, cancel := context.WithCancelCause(ctx)
+	timer := a.call.Node.Clock.AfterFunc(push.WakeTime, func() {
+		if !a.alerting.begun.IsSet() {
+			cancel(signaling.ErrTimeout)
+		}
+	})
+	return ctx, func() { timer.Stop(); cancel(nil) }
+}
