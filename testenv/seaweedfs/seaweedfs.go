@@ -65,12 +65,14 @@ func Start(t testing.TB) *Server {
 	}
 	ctx, cancel := context.WithTimeout(t.Context(), startTime)
 	defer cancel()
+	upload := func() error {
+		_, err := s.client.PutObject(ctx, bucket, "ready", strings.NewReader("ready"), 5, minio.PutObjectOptions{})
+		return err
+	}
 	for _, step := range []func() error{
 		func() error { return s.client.MakeBucket(ctx, bucket, minio.MakeBucketOptions{}) },
-		func() error { // the volume server joins last
-			_, err := s.client.PutObject(ctx, bucket, "ready", strings.NewReader("ready"), 5, minio.PutObjectOptions{})
-			return err
-		},
+		upload, // the volume server joins last
+		upload, // a new server can stall its second upload for 20 s
 		func() error { return s.client.RemoveObject(ctx, bucket, "ready", minio.RemoveObjectOptions{}) },
 	} {
 		if err := s.Process.Poll(ctx, step); err != nil {
