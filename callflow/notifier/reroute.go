@@ -85,7 +85,7 @@ func (s *Service) registrationOf(p *phone, r *record) (_ registrar.Binding, foun
 		untried := b.Changed.After(r.Rerouted) || b.Node != s.node.Place && b.Flow == p.flow
 		switch {
 		case b.Proof != r.Proof || !untried || p.flow.Encrypted() && !b.Flow.Encrypted():
-		case !p.hasRegistered(b, r.Instance) || s.config.Registrar.NodeOf(b) != b.Node:
+		case !p.hasRegistered(b, r.Instance) || s.config.Registrar.NodeOf(b) != b.Node || s.config.Registrar.IsStale(b):
 		case b.Node != s.node.Place || b.Flow != p.flow:
 			return b, true
 		case !p.disconnected:

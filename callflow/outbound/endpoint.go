@@ -81,6 +81,11 @@ func (a *attempt) ringPhone(ctx context.Context) bool {
 		}
 		defer release()
 	}
+	if a.dialer.config.Registrar.IsStale(*phone) {
+		c.Row.Cause = store.CauseError
+		c.Step("telephone", string(trunk.Failed), "the app sleeps")
+		return false
+	}
 	ctx, stop := a.withRingTimeout(ctx)
 	defer stop()
 	c.Row.Transport = strings.ToLower(phone.Flow.Network)

@@ -295,6 +295,11 @@ func (d *Dialer) ringBranches(
 
 // ring has one call of the fork made, and watches its node.
 func (f *fork) ring(ctx context.Context, d *Dialer, r Ringing) {
+	if r.SIPCallID != "" { // an app that has woken elsewhere must not wait for a dead node
+		var cancel context.CancelFunc
+		ctx, cancel = context.WithTimeout(ctx, call.StallGrace)
+		defer cancel()
+	}
 	node := f.nodes[r.Call]
 	waits := forPartition // a phone beyond it may have answered
 	if f.claim != nil {

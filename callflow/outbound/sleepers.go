@@ -162,9 +162,7 @@ func (all *sleepers) resume(s *sleeper, ringing map[store.CallID]store.Place, ti
 	d.unringAt(former, first, answeredElsewhere)
 	delete(ringing, first)
 	ringing[r.Call] = all.fork.nodes[r.Call]
-	ctx, cancel := context.WithTimeout(context.Background(), rpcTimeout)
-	defer cancel()
-	all.fork.ring(ctx, d, r)
+	all.fork.ring(context.Background(), d, r)
 }
 
 // replace exchanges a call of a fork, unless that is decided.

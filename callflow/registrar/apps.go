@@ -12,6 +12,13 @@ func (b *Binding) isKept(now time.Time) bool {
 	return now.Sub(b.Changed) <= keepTime || now.Before(b.Keep)
 }
 
+// IsStale reports whether the address of an app may be a stranger's by now, who must get none of its calls or messages.
+func (s *Service) IsStale(b Binding) bool {
+	const drift = time.Minute // between the wall clock and the connection's
+	age := s.node.Clock.Since(b.Changed)
+	return b.Push != nil && age > keepTime && (len(b.Path) > 0 || s.Endpoint.Connection(b.Flow).Age() < age-drift)
+}
+
 // prune forgets old bindings in any order. Those of removed users go as early as a desk phone's.
 func (t *Table) prune(now time.Time) {
 	if now.Sub(t.pruned).Abs() < pruneInterval {

@@ -5,6 +5,10 @@ import (
 	"testing"
 	"time"
 
+	"github.com/hashicorp/go-hclog"
+	"github.com/jonboulle/clockwork"
+
+	"github.com/conclave-voice/conclave/callflow/call"
 	"github.com/conclave-voice/conclave/sip/signaling"
 )
 
@@ -69,5 +73,29 @@ func TestAnAppSignsOutAtAnotherSite(t *testing.T) {
 	mustRegister(t, &here, now, app("back", "", day))
 	if got := lookUp(); !slices.Equal(got, []string{"back"}) {
 		t.Errorf("after signing in again: %v", got)
+	}
+}
+
+func TestTheOldAddressOfAnAppGetsNothing(t *testing.T) {
+	var ports [2]*signaling.Endpoint
+	for i := range ports {
+		e, err := signaling.Listen(signaling.Config{Listen: []signaling.ListenAddr{{Network: "udp", Addr: "127.0.0.1:0"}},
+			Clock: clockwork.NewRealClock(), Logger: hclog.NewNullLogger()}, struct{ signaling.Handler }{})
+		if err != nil {
+			t.Fatal(err)
+		}
+		ended := make(chan error, 1)
+		go func() { ended <- e.Run(t.Context()) }()
+		t.Cleanup(func() { <-ended })
+		ports[i] = e
+	}
+	s := NewService(&call.Node{Config: call.Config{Clock: clockwork.NewFakeClockAt(noon)}}, "", nil)
+	s.Endpoint = ports[0]
+	flow := signaling.Flow{Network: "UDP", Local: ports[0].Addrs()[0].Addr, Remote: ports[1].Addrs()[0].Addr}
+	for age, reached := range map[time.Duration]bool{time.Minute: true, day: false} {
+		b := Binding{User: "bob", URI: "sip:bob@" + flow.Remote.String(), Flow: flow, Push: &signaling.Push{}, Changed: noon.Add(-age)}
+		if err := s.Send(t.Context(), b, Request{Method: "MESSAGE"}); (Status(err) != Unreachable) != reached {
+			t.Errorf("after %v: %v", age, err)
+		}
 	}
 }

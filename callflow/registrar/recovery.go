@@ -141,6 +141,6 @@ func (r *flowRecovery) Reconnects() bool {
 
 func (r *flowRecovery) Disconnect() bool {
 	flow := r.current().Flow
-	r.service.Endpoint.Disconnect(flow)
+	r.service.Endpoint.Connection(flow).Close()
 	return flow.Network != "UDP"
 }

@@ -25,6 +25,9 @@ type Request struct {
 // Send sends a request over a phone's flow, and waits for the final response. Call it at the node that NodeOf names. The errors are
 // those of signaling.Endpoint.Send.
 func (s *Service) Send(ctx context.Context, phone Binding, r Request) error {
+	if s.IsStale(phone) {
+		return signaling.ErrTransport
+	}
 	domain := cmp.Or(phone.Domain, phone.Flow.Local.String())
 	r.From.Host = cmp.Or(r.From.Host, domain)
 	d := signaling.DialRequest{

@@ -101,7 +101,7 @@ func (s *Service) Phones(ctx context.Context, users []store.SIPUser) map[string]
 // connection for a call, so only for UDP must the port be the same.
 func (s *Service) IsPhoneOf(user string, from signaling.Flow) bool {
 	return slices.ContainsFunc(s.Bindings.Of(user, s.node.Clock.Now()), func(b Binding) bool {
-		if s.node.Clock.Since(b.Changed) > keepTime { // a sleeping app may have lost that address days ago
+		if s.IsStale(b) {
 			return false
 		}
 		return b.Flow.Remote == from.Remote || from.Network != "UDP" && b.Flow.Remote.Addr() == from.Remote.Addr()

@@ -52,11 +52,27 @@ func (tr *transport) find(f Flow) (flow, error) {
 	return tr.datagramsFrom(f.Local.Addr(), f.Remote)
 }
 
-// Disconnect closes the connection of a flow, if it has one.
-func (e *Endpoint) Disconnect(f Flow) {
-	if t := e.transport.connections.to(f.Network, f.Remote); t != nil {
-		t.Close()
+// Connection is that of a flow. The zero value stands for none.
+type Connection struct{ conn *tcpConn }
+
+// Connection returns the connection of a flow, if it has one.
+func (e *Endpoint) Connection(f Flow) Connection {
+	return Connection{e.transport.connections.to(f.Network, f.Remote)}
+}
+
+// Close closes it.
+func (c Connection) Close() {
+	if c.conn != nil {
+		c.conn.Close()
 	}
+}
+
+// Age is how long it has been open.
+func (c Connection) Age() time.Duration {
+	if c.conn == nil {
+		return 0
+	}
+	return time.Since(c.conn.opened)
 }
 
 // heldFlows holds the flows of registrations and subscriptions.

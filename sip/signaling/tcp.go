@@ -28,6 +28,7 @@ type tcpConn struct {
 	server                *tlsServer  // nil unless we have opened it, with TLS, to a host that is no node
 	localAddr, remoteAddr netip.AddrPort
 	idle, message         time.Duration
+	opened                time.Time
 	writing               sync.Mutex
 	closed                atomic.Bool
 	forgotten             atomic.Bool        // a firewall seems to have lost its state; nothing new is sent on it
@@ -38,7 +39,7 @@ type tcpConn struct {
 
 func newTCPConn(c net.Conn, kind string, l Limits) *tcpConn {
 	return &tcpConn{
-		conn: c, kind: kind,
+		conn: c, kind: kind, opened: time.Now(),
 		localAddr:  unmap(c.LocalAddr().(*net.TCPAddr).AddrPort()),
 		remoteAddr: unmap(c.RemoteAddr().(*net.TCPAddr).AddrPort()),
 		idle:       l.IdleTimeout, message: l.MessageTimeout,
