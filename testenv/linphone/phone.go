@@ -123,6 +123,9 @@ func (p *Phone) Kill() { p.process.Kill() }
 // Freeze suspends the phone, whose connections stay open.
 func (p *Phone) Freeze() error { return p.process.Signal(syscall.SIGSTOP) }
 
+// Thaw undoes Freeze.
+func (p *Phone) Thaw() error { return p.process.Signal(syscall.SIGCONT) }
+
 // Trace returns the path of the full log, including SIP messages.
 func (p *Phone) Trace() string { return p.file("trace.log") }
 

@@ -131,12 +131,16 @@ func TestPushWakesLinphoneAtAnotherSite(t *testing.T) {
 	app.Kill()
 	app = w.wakesAt("beta-1")
 
-	w.must(app.Freeze()) // it keeps its connection
+	w.must(app.Freeze()) // it keeps its connection, and finds the INVITE there
+	answered := w.callBob()
+	w.awaitPush()
+	w.must(app.Thaw(), answered().HangUp(w.ctx), app.Closed(w.ctx))
+
+	w.must(app.Freeze())
 	woken := w.wakesAt("alpha-2")
 	app.Kill()
 	woken.Kill()
-	shown := w.do("alpha-1", "users", "show", "bob") + w.do("alpha-1", "calls", "list")
-	w.Log(shown)
+	shown := w.do("alpha-1", "users", "list", "-o", "json")
 
 	w.cut("alpha", "beta")
 	w.cut("alpha", "db")
@@ -188,5 +192,4 @@ func TestPushThatWakesNobody(t *testing.T) {
 	w.until("the app is back", func() bool { return w.do("alpha-1", "users", "list") != before })
 	w.must(app.Answer(w.ctx, func() error { answered = w.callBob(); return nil }))
 	w.must(answered().HangUp(w.ctx))
-	w.Log(w.do("alpha-1", "calls", "list"))
 }
