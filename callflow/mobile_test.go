@@ -85,10 +85,10 @@ func TestMobileBesideOtherFeatures(t *testing.T) {
 	for name, play := range map[string]func(f *firm, mobile *firmLine, dial func(string)) *firmLine{
 		"no answer":    forwarded(dialplan.ForwardNoAnswer),
 		"unregistered": forwarded(dialplan.ForwardUnregistered),
-		"a ring group, and a key in the audio": func(f *firm, mobile *firmLine, dial func(string)) *firmLine {
+		"a ring group": func(f *firm, mobile *firmLine, dial func(string)) *firmLine {
 			f.putGroup("sales", "201", store.GroupSettings{Members: []string{"bob", "cat"}})
 			dial("201")
-			mobile.press("1")
+			mobile.sendKeys("1")
 			return mobile
 		},
 		"the desk answers": func(f *firm, mobile *firmLine, dial func(string)) *firmLine {

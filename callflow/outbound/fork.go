@@ -191,7 +191,11 @@ func (d *Dialer) callUser(permit *gate.Permit, in Invitation) {
 		d.fork(permit, in, d.imsBranch())
 		return
 	}
-	d.fork(permit, in, callee{d, in, user}.withMobile(d.branchesTo(phonesOf(ctx, &d.config, user)[user.Username])))
+	called, branches := callee{d, in, user}, d.branchesTo(phonesOf(ctx, &d.config, user)[user.Username])
+	if !called.byIntercom(ctx) {
+		branches = called.withMobile(branches)
+	}
+	d.fork(permit, in, branches)
 }
 
 // phonesOf leaves out the phones of accounts whose block would end the call.
