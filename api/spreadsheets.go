@@ -83,7 +83,7 @@ type importRequest struct {
 	Encoding string `query:"encoding" maxLength:"64" doc:"Character encoding of a CSV file that is not Unicode" example:"windows-1252"`
 	Days     string `query:"days" enum:"day-first,month-first" doc:"Order in dates such as 03/04/2027. Default: inferred"`
 	Account  string `query:"account" maxLength:"255" doc:"Only SIP users: the account of lines that name none, as those of FreePBX and 3CX"`
-	Prefix   string `query:"prefix" maxLength:"64" doc:"Only SIP users: text before each user name"`
+	Prefix   string `query:"prefix" maxLength:"64" pattern:"^[A-Za-z0-9._-]*$" doc:"Only SIP users: text before each user name"`
 }
 
 func (h sheetResource) importSheet(importer sheets.Importer) func(context.Context, *importRequest) (*reply[v1.Import], error) {

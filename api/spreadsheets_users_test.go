@@ -27,6 +27,8 @@ func TestUserListsOfOtherSystems(t *testing.T) {
 		{one, freePBX, []string{`"new":0,"changed":1,"same":1`}},
 		{two, freePBX, []string{"a user of another account has this name"}},
 		{two + "&prefix=two-", freePBX, []string{`"name":"two-201","outcome":"new"`}},
+		{one, "extension,tech,name\n-,-,Hall\n", []string{"the username is missing"}},
+		{one + "&prefix=a+b", freePBX, []string{"pattern"}},
 		{one, v18, []string{`"new":1`, `"ignored":["AuthID"]`}},
 		{one, v20, []string{`"new":1,"changed":0,"same":1`, "disabled users are left out: line 4"}},
 	} {

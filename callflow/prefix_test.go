@@ -45,7 +45,7 @@ func TestCodeHidesTheNumberForOneCallAndItsRedial(t *testing.T) {
 	o := newOffice(t)
 	for _, c := range [][3]string{
 		{"*67" + personNumber, "carrier", "Anonymous anonymous"}, {"*66", "carrier", "Anonymous anonymous"},
-		{"*67" + theirNumber, "theirs", "anonymous"}, {"*67cat", "cat", "anonymous"}, {"cat", "cat", "Bob bob"},
+		{"*67" + theirNumber, "theirs", "anonymous via +" + theirNumber}, {"*67cat", "cat", "anonymous"}, {"cat", "cat", "Bob bob"},
 	} {
 		if _, status := o.bob.dials(o.ctx, c[0]); status != 200 {
 			t.Fatalf("%s: %d", c[0], status)

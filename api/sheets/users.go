@@ -63,7 +63,7 @@ func (p *plan) foreignCells(row spreadsheet.Row) (map[string]string, error) {
 		delete(cells, "password")
 		p.remarks.add(fmt.Sprintf("passwords of fewer than %d characters are not read", minPassword), row.Number)
 	}
-	maps.DeleteFunc(cells, func(_, cell string) bool { return cell == "" })
+	maps.DeleteFunc(cells, func(_, cell string) bool { return cell == "" || cell == clearCell })
 	return cells, err
 }
 

@@ -57,15 +57,16 @@ func TestSharedMailbox(t *testing.T) {
 	command(t, ctx, n, "voicemail", "share", "bob", "--with", "ann")
 	show(caller.Lit, summary, key)
 
-	must(t, ann.Call(ctx, "*97102", n.SIP()))
-	must(t, ann.Hears(ctx, tone.Caller(1), time.Second))
+	first := deskPhone(t, ctx, 3, "ann", n.SIP(), baresip.Options{})
+	must(t, first.Call(ctx, "*97102", n.SIP()))
+	must(t, first.Hears(ctx, tone.Caller(1), time.Second))
 	show(caller.Dark, summary, key, owners)
-	must(t, ann.Hangup(ctx))
 
-	must(t, ann.Call(ctx, "*97102", n.SIP()))
-	w.hears(ctx, ann, prompt.MailNoNew)
-	must(t, ann.SendDigits(ctx, "034711#4711#"))
-	w.hears(ctx, ann, prompt.MailNotSaved)
+	second := deskPhone(t, ctx, 2, "ann", n.SIP(), baresip.Options{})
+	must(t, second.Call(ctx, "*97102", n.SIP()))
+	w.hears(ctx, second, prompt.MailNoNew)
+	must(t, second.SendDigits(ctx, "034711#4711#"))
+	w.hears(ctx, second, prompt.MailNotSaved)
 	var box v1.Mailbox
 	must(t, n.Read(ctx, &box, "voicemail", "show", "bob"))
 	if box.HasPIN {
