@@ -17,7 +17,7 @@ func day(endpoints int) scenario.Scenario {
 
 func TestASeedGivesOneValidDay(t *testing.T) {
 	verbs, kinds := map[model.Verb]int{}, map[string]bool{}
-	for seed, endpoints := range []int{scenario.FewestUsers, 30, 100} {
+	for seed, endpoints := range []int{scenario.FewestUsers, 30, 100, 60} {
 		s := day(endpoints)
 		p := Generate(s, uint64(seed))
 		if !reflect.DeepEqual(p, Generate(s, uint64(seed))) || len(p.Endpoints) != endpoints || len(p.Changes) != 8 {
