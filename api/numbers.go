@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"net/http"
+	"net/url"
 	"strings"
 
 	"github.com/conclave-voice/conclave/api/auth"
@@ -78,7 +79,8 @@ func labelGroup(ctx context.Context, replica groupFinder, realm string, n *v1.Ac
 		return nil // a telephone number, or another host
 	}
 	scope := store.Scope{CustomerID: store.CustomerID(n.CustomerID), AccountID: auth.CallerOf(ctx).Scope.AccountID}
-	found, err := replica.FindGroups(ctx, scope, contact.User)
+	name, _ := url.PathUnescape(contact.User) // no group has the empty name
+	found, err := replica.FindGroups(ctx, scope, name)
 	if errors.Is(err, store.ErrNotFound) {
 		return nil
 	} else if err != nil {

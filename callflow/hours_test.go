@@ -24,6 +24,12 @@ func TestOpeningHoursEndALoopAndPay(t *testing.T) {
 	branch := f.putGroup("branch", "201", hoursTo("main", ""))
 	f.line("ann").isRefused(480, "main")
 
+	branch.Hours.Closed = "*99bob"
+	f.must(f.store.PutGroup(f.ctx, branch))
+	leaving := f.line("")
+	f.must(<-leaving.dial(groupNumber))
+	leaving.hangUp(f.ctx)
+
 	branch.Hours.Closed, branch.AccountID = personNumber, f.bobsAccount
 	f.must(f.store.PutGroup(f.ctx, branch))
 	caller, outside := f.line("ann"), f.registered("")
@@ -46,12 +52,33 @@ func TestMenuPaysForAnOutsideNumber(t *testing.T) {
 	f.must(f.store.PutGroup(f.ctx, menu))
 	caller, outside := f.line("ann"), f.registered("")
 	f.must(<-caller.dial("menu"))
-	caller.press("71")
 	outside.answers(caller)
 	caller.hangsUpOn(outside)
 	if x := f.outsideCall(personNumber); x.AccountID != f.bobsAccount {
 		t.Errorf("the menu's account has not paid: %+v", x)
 	}
+}
+
+// A wrong key, and one whose user has no phone, leave the caller in the menu. The next leads to a submenu, and then to a ring group.
+func TestCallerChoosesAgain(t *testing.T) {
+	testenv.Long(t)
+	t.Parallel()
+	f := newFirm(t)
+	f.chargeIncoming()
+	f.putGroup("menu", "200", menuOf(map[string]string{"1": "cat", "2": "notice"}, ""))
+	f.putGroup("notice", "201", menuOf(nil, "sales"))
+	f.putGroup("sales", "202", store.GroupSettings{Members: []string{"bob"}})
+	caller, bob := f.line(""), f.registered("bob")
+	f.must(<-caller.dial(groupNumber))
+	caller.press("71")
+	f.eventually("the menu takes a key again", func() bool {
+		caller.press("2")
+		return len(bob.rang) > 0
+	})
+	caller.set(func() { caller.keys = nil }) // the rest would be sent in place of its voice
+	bob.answers(caller)
+	bob.hangsUpOn(caller)
+	f.paidOneIncomingCall()
 }
 
 func TestLoopOfAnnouncementsEnds(t *testing.T) {

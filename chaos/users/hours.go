@@ -23,8 +23,8 @@ func (s setup) setHours(ctx context.Context) error {
 	}
 	var chains [][][]string
 	for i, e := range s.targets(model.CallsMenu) {
-		if i%3 < 2 {
-			chains = append(chains, s.hoursOf(e, i%3 == 0))
+		if i%3 > 0 { // a scenario's only menu is an application
+			chains = append(chains, s.hoursOf(e, i%3 == 1))
 		}
 	}
 	return inParallel(chains, func(commands [][]string) error {

@@ -55,7 +55,7 @@ func TestHoursAndMenuAreSetUpInThePortal(t *testing.T) {
 	a.retype("key2", "nobody")
 	a.Click("dialog", "Save")
 	a.Shows("destination of key 2")
-	a.retype("key2", "bob")
+	a.retype("key2", phones[1].Name())
 	a.inspect("menu-form")
 	a.confirm("Save")
 	a.Shows("Key 1", "ann")
@@ -70,7 +70,7 @@ func TestHoursAndMenuAreSetUpInThePortal(t *testing.T) {
 	a.Click("main", "New opening hours")
 	for name, text := range map[string]string{
 		"name": "Main", "extension": "100", "zone": auckland.String(), "times": threeHours(now.Add(-time.Hour)),
-		"open": "Day menu", "closed": "103", "holiday": "bob",
+		"open": "Day menu", "closed": "103", "holiday": "102",
 	} {
 		a.retype(name, text)
 	}

@@ -26,7 +26,8 @@ const may = () => me.role !== 'readonly';
 
 const names = { music: 'Music on hold', 'room-name': 'Room name' };
 
-const heardAs = p => p.roomName ? `The name of ${p.roomName}` : names[p.name] ?? sentences.items.find(s => s.name === p.name)?.text ?? p.name;
+const heardAs = p => p.roomName ? `The name of ${p.roomName}` : names[p.name] ?? sentences.items.find(s => s.name === p.name)?.text ??
+  p.name.replace(/^custom-menu-greeting-.*/, 'The greeting of a menu');
 
 const language = tag => { try { return new Intl.DisplayNames(undefined, { type: 'language' }).of(tag); } catch { return tag; } };
 
