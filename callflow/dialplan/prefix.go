@@ -30,7 +30,7 @@ func (p plan) prefixed(name string, call store.FeatureCall) (Target, error) {
 		return Target{}, unknown(name)
 	}
 	t, err := p.dialled(call.Argument, p.facts.Country().Read(call.Argument))
-	if err != nil {
+	if err != nil || t.IsEmergency() {
 		return t, err
 	}
 	office := p.Office.Settings()

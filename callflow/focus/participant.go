@@ -157,7 +157,7 @@ func (p *participant) Tick() {
 	}
 	silence := p.Now().Sub(time.Unix(0, p.polled.Load()))
 	if !p.mixedAtIngress {
-		now, media, limit := p.Node.Legs.Media.Now(), p.Leg.Media(), p.Node.MediaTimeout
+		now, media, limit := p.Node.Legs.Media.Now(), p.Leg.Media(), p.seat.Conference().Room().Forward.Emergency().Timeout(p.Node.MediaTimeout)
 		if p.seat.Conference().Policy().TwoParty && !p.state.Connected { // an unanswered caller need send nothing
 			p.waitedAt = now
 		}

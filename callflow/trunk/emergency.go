@@ -11,12 +11,12 @@ import (
 	"github.com/conclave-voice/conclave/store"
 )
 
-// EmergencyRoutes returns them from memory, as they were a few seconds ago. d may be nil.
+// EmergencyRoutes returns those to enabled carriers from memory. They are at most a few seconds old. d may be nil.
 func (d *CarrierHealth) EmergencyRoutes() []store.Route {
-	if d == nil || d.latest.Load() == nil {
+	if d == nil || d.table == nil || d.table.emergency.Load() == nil {
 		return nil
 	}
-	return d.latest.Load().emergencyRoutes
+	return *d.table.emergency.Load()
 }
 
 // NumberOf returns an access number of a customer, or "". It prefers one that is forwarded to a contact.

@@ -8,6 +8,7 @@ import (
 	"math/rand/v2"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/jonboulle/clockwork"
@@ -31,6 +32,8 @@ type Store interface {
 type RouteTable struct {
 	store Store
 	clock clockwork.Clock
+	// emergency is outside the lock, which is held during queries.
+	emergency atomic.Pointer[[]store.Route]
 
 	mu    sync.Mutex
 	known known
@@ -43,8 +46,6 @@ type known struct {
 	carriers   []store.Carrier
 	currencies map[store.TariffID]string
 	numbers    []store.AccessNumber
-
-	emergencyRoutes []store.Route // to carriers that are enabled
 }
 
 const (
@@ -93,13 +94,15 @@ func (b *RouteTable) read(ctx context.Context) (known, error) {
 			k.currencies[c.TariffID] = t.Currency
 		}
 	}
+	var emergency []store.Route
 	for _, r := range k.routes {
 		enabled := func(c store.Carrier) bool { return c.ID == r.CarrierID && !c.Off }
 		if r.Kind == store.RouteEmergency && slices.ContainsFunc(k.carriers, enabled) {
-			k.emergencyRoutes = append(k.emergencyRoutes, r)
+			emergency = append(emergency, r)
 		}
 	}
 	b.known = k
+	b.emergency.Store(&emergency)
 	return k, nil
 }
 

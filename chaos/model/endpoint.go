@@ -15,6 +15,8 @@ type Endpoint struct {
 	Via      string `json:"via,omitempty"`      // the kind of its network; empty: open UDP
 	// Mailbox sends a user's unanswered calls to voice mail.
 	Mailbox bool `json:"mailbox,omitempty"`
+	// Emergency makes an outside party an emergency service. Calls to it are free, and pass a block.
+	Emergency bool `json:"emergency,omitempty"`
 	// Mobile is the outside party that rings with a user's phone, if any.
 	Mobile string `json:"mobile,omitempty"`
 
@@ -73,7 +75,8 @@ type trait struct {
 }
 
 func (e *Endpoint) traits() []trait {
-	return []trait{{"mailbox", &e.Mailbox}, {"late offer", &e.LateOffer}, {"pcma", &e.PCMA}, {"session timer", &e.SessionTimer},
+	return []trait{{"emergency", &e.Emergency},
+		{"mailbox", &e.Mailbox}, {"late offer", &e.LateOffer}, {"pcma", &e.PCMA}, {"session timer", &e.SessionTimer},
 		{"sleeps", &e.Sleeps}}
 }
 

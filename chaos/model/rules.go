@@ -44,6 +44,7 @@ func (s *State) dials(x, y Endpoint) bool {
 	switch {
 	case x == y || !s.isFree(y) || !y.TakesCalls() || !x.IsUser() && !y.IsUser():
 		return false
+	case s.blocked == x.Name && y.Emergency && len(s.legsOf(x.Name)) == 0:
 	case s.blocked == x.Name:
 		s.dial(x, Ended, nobody, "")
 		s.Act.Refused = forbidden
@@ -60,6 +61,7 @@ func (s *State) ring(call int, x, y Endpoint) {
 	s.Act.Rings = s.addLeg(y.Name, Ringing, call)
 	s.ringMobile(y)
 	switch {
+	case y.Emergency:
 	case !y.IsUser():
 		s.bill(call, x, Outgoing)
 	case !x.IsUser():
@@ -147,7 +149,7 @@ func (s *State) resumes(x, _ Endpoint) bool {
 // handOff marks the only leg of a user who passes its peer on, and returns its call.
 func (s *State) handOff(x Endpoint) (call int, may bool) {
 	leg, is := s.only(x.Name, Up, Held)
-	if !is || !x.IsUser() || s.renamed == x.Name || !s.talks(leg) {
+	if !is || !x.IsUser() || s.renamed == x.Name || !s.talks(leg) || s.isEmergency(leg) {
 		return None, false
 	}
 	s.Act.Leg, s.Legs[leg].leaving = leg, true
@@ -156,7 +158,7 @@ func (s *State) handOff(x Endpoint) (call int, may bool) {
 
 func (s *State) transfers(x, y Endpoint) bool {
 	c, may := s.handOff(x)
-	if !may || !s.isFree(y) || !y.TakesCalls() || y.IsUser() && !x.isColleague(y) {
+	if !may || !s.isFree(y) || y.Emergency || !y.TakesCalls() || y.IsUser() && !x.isColleague(y) {
 		return false
 	}
 	s.ring(c, x, y)
@@ -316,10 +318,17 @@ func (s *State) blocks(_, y Endpoint) bool {
 		}
 	}
 	for _, i := range slices.Concat(own, s.legsAt(room, y.Name)) {
-		s.end(s.Legs[i].Call)
+		if !s.isEmergency(i) {
+			s.end(s.Legs[i].Call)
+		}
 	}
 	s.blocked = y.Name
 	return true
+}
+
+// isEmergency reports whether a leg's call is with an emergency service.
+func (s *State) isEmergency(leg int) bool {
+	return slices.ContainsFunc(s.legsIn(s.Legs[leg].Call), func(i int) bool { return s.endpoints[s.Legs[i].Party].Emergency })
 }
 
 func (s *State) unblocks(_, y Endpoint) bool {

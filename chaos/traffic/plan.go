@@ -47,7 +47,8 @@ func WriteOut(s scenario.Scenario, seed uint64) scenario.Users {
 		random := rand.New(rand.NewPCG(seed, 1))
 		u.Endpoints = randomEndpoints(s, random)
 		withMobile, others := addMobile(u.Endpoints, s.Lasts, random)
-		u.Episodes, u.Random = append(randomEpisodes(others, s.Lasts, random), withMobile...), 0
+		emergencies, others := addEmergency(u.Endpoints, others, s.Lasts, random)
+		u.Episodes, u.Random = slices.Concat(randomEpisodes(others, s.Lasts, random), withMobile, emergencies), 0
 		slices.SortStableFunc(u.Episodes, func(a, b model.Episode) int { return cmp.Compare(a.At, b.At) })
 	}
 	return u

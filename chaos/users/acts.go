@@ -125,6 +125,8 @@ func (e *episode) destination(step model.Step) string {
 		return e.accessNumber()
 	}
 	switch {
+	case target.Emergency:
+		return e.emergencyNumber(target.Name)
 	case !target.IsUser():
 		return "+" + e.outsideNumber(target.Name)
 	case !actor.IsUser():

@@ -7,6 +7,7 @@
 //	player.go     the timetable, and the endpoints that are in use
 //	directory.go  names and numbers
 //	provision.go  customers, accounts and services
+//	emergency.go  the routes to emergency services
 //	mobile.go     the users' mobiles
 //	hours.go      opening hours and office menus
 //	phone.go      an endpoint, its registration and its lamps

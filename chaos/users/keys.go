@@ -58,6 +58,8 @@ func (e *episode) checkPrefix(step model.Step, next model.State) error {
 	switch prefix, asked := e.prefix(step), strings.Contains(c.Invite(), "answer-after"); {
 	case asked != (prefix == intercomCode):
 		return fmt.Errorf("the phone of %s is asked to answer by itself: %v, and should be: %v", l.phone.Name, asked, !asked)
+	case l.phone.Emergency:
+		return unless(strings.HasPrefix(c.Peer(), "+"), "the emergency service is shown no number")
 	case prefix == hideCode && !strings.EqualFold(c.Peer(), "anonymous"):
 		return fmt.Errorf("%s is shown the hidden number %s", l.phone.Name, c.Peer())
 	}

@@ -76,6 +76,9 @@ func (p *Player) provision(ctx context.Context) error {
 			return err
 		}
 	}
+	if err := s.setEmergencyRoutes(ctx); err != nil {
+		return err
+	}
 	if err := s.setHours(ctx); err != nil {
 		return err
 	}

@@ -12,6 +12,7 @@ import (
 	"text/template"
 
 	"github.com/conclave-voice/conclave/testenv/netns"
+	"github.com/conclave-voice/conclave/testenv/process"
 	"github.com/conclave-voice/conclave/testenv/tools"
 )
 
@@ -22,14 +23,19 @@ var transitConfiguration string
 // their route, and tracks their dialogs. Requests in a dialog may come from any host. Media goes directly between the endpoints.
 func StartTransit(t testing.TB, in *netns.Namespace, address, server netip.AddrPort) {
 	t.Helper()
+	startRelay(t, in, transitConfiguration, address, server)
+}
+
+func startRelay(t testing.TB, in *netns.Namespace, configuration string, address, server netip.AddrPort) *process.Process {
+	t.Helper()
 	tools.Need(t, tools.Kamailio)
 	var text strings.Builder
 	file := filepath.Join(t.TempDir(), "kamailio.cfg")
-	err := template.Must(template.New("").Parse(transitConfiguration)).Execute(&text, map[string]any{"Address": address, "Server": server})
+	err := template.Must(template.New("").Parse(configuration)).Execute(&text, map[string]any{"Address": address, "Server": server})
 	if err = errors.Join(err, os.WriteFile(file, []byte(text.String()), 0o600)); err != nil {
 		t.Fatalf("configuring Kamailio: %v", err)
 	}
 	ctx, cancel := context.WithTimeout(t.Context(), startTime)
 	defer cancel()
-	startProxy(t, ctx, in, file, address.String())
+	return startProxy(t, ctx, in, file, address.String())
 }

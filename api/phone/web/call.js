@@ -16,7 +16,7 @@ const holdRetry = 200;
 const refusals = {
   401: 'Your sign-in was not accepted.',
   402: 'The account has no funds left.',
-  403: 'That call is not allowed, or the account is blocked or at a limit. Emergency numbers cannot be called from here.',
+  403: 'That call is not allowed, or the account is blocked or at a limit. In an emergency, use another phone.',
   404: 'There is no such name or number.',
   408: 'Nobody answers.',
   480: 'Nobody answers, or the phone is not connected.',

@@ -2,6 +2,7 @@ import { domain, uriOf } from './address.js';
 import { Call } from './call.js';
 import { Client } from './client.js';
 import { Connection } from './connection.js';
+import { forgetEmergencies, locationHeaders, offerLocations, showNotice } from './emergency.js';
 import { preference } from './preferences.js';
 import { sessionCredentials } from './session.js';
 import { JsSIP, createAgent } from './sip.js';
@@ -14,7 +15,7 @@ import { unreachable } from './words.js';
 /**
  * Directory is the document of package colleagues.
  * @typedef {{ user: string, name?: string, extension?: string }} Colleague
- * @typedef {{ self: Colleague, colleagues: Colleague[], more?: boolean } & Grant} Directory
+ * @typedef {{ self: Colleague, colleagues: Colleague[], more?: boolean, locations?: string[] } & Grant} Directory
  */
 
 // The registration outlasts a late refresh, because browsers run the timers of a hidden page only once a minute.
@@ -82,7 +83,7 @@ export class Phone extends EventTarget {
   async dial(address, name = '') {
     const call = new Call(this.#connection, this.#grant);
     this.#calls.add(call);
-    call.dial(this.#agent, address, name);
+    call.dial(this.#agent, address, name, locationHeaders());
     if (this.#credentials.login) this.#renew(); // so that a refused call is explained
     if (name) return;
     const colleague = (await this.directory(address))?.colleagues.find(c => c.extension === address || c.user === address);
@@ -100,6 +101,7 @@ export class Phone extends EventTarget {
     if (response.status !== 200 || response.header('Content-Type') !== directoryType) return undefined;
     const directory = /** @type {Directory} */ (JSON.parse(response.body));
     this.#grant = directory;
+    if (!search) offerLocations(directory.locations);
     return directory;
   }
 
@@ -127,6 +129,7 @@ export class Phone extends EventTarget {
     clearTimeout(this.#timer);
     this.#calls.hangUp();
     this.problem = problem;
+    forgetEmergencies();
     this.#enter('closed');
     if (registered && !problem) this.#sendRegister(0); // without waiting, because the page may be closing
     this.#connection.close();
@@ -172,6 +175,7 @@ export class Phone extends EventTarget {
     const agent = createAgent(this.#connection, { uri: uriOf(user), realm, ha1, contact_uri: this.client.contact, no_answer_timeout: 600,
       user_agent: 'Conclave softphone', extra_headers: ['Allow-Events: talk'] });
     agent.set('authorization_user', login);
+    agent.on('newMessage', showNotice);
     agent.on('newRTCSession', (/** @type {any} */ { originator, session }) => {
       if (originator !== 'remote') return;
       if (this.#ended) return session.terminate({ status_code: 480 });

@@ -8,6 +8,7 @@ import { dialog, toast } from '../dialogs.js';
 import { count } from '../words.js';
 import { changeSpeedDials, speedDialTable } from './forwarding.js';
 import { callLinkTable, createCallLink, revokeCallLinks } from './office/calllinks.js';
+import { emergencyPanel } from './office/emergency.js';
 import { chooseCustomer, emptyList, isOperator, mayChange, officeTabs, tabs } from './office/frame.js';
 
 /**
@@ -29,6 +30,7 @@ import { chooseCustomer, emptyList, isOperator, mayChange, officeTabs, tabs } fr
  * @property {number} ringSeconds
  * @property {number} parkSeconds
  * @property {Code[]} codes
+ * @property {import('./office/emergency.js').Emergency} [emergency]
  * @property {Record<string, string>} speedDials
  * @property {import('./office/calllinks.js').CallLink[]} callLinks
  */
@@ -106,6 +108,7 @@ export function draw(office) {
       ['Ring time', count(office.ringSeconds, 'second')],
       ['Park time', count(office.parkSeconds, 'second')],
     ])),
+    emergencyPanel(address(customerId), office.emergency),
     edits && panel('Call links',
       h('p', { class: 'soft' }, 'With a call link, the visitors of your web site call a user, a group or a number from their browser.'),
       callLinkTable(customerId, office.callLinks),

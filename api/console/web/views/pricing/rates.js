@@ -76,7 +76,7 @@ export function billing(r, currency) {
 
 /** @type {(currency: string) => import('../../listing.js').Column<Rate>[]} */
 export const rateColumns = currency => [
-  ['Prefix', r => prefixText(r.prefix), 'nowrap'],
+  ['Prefix', r => r.service === 'short' && r.prefix || prefixText(r.prefix), 'nowrap'],
   ['Destination', r => r.name],
   ['Service', r => services[r.service].replace(' calls', '')],
   ['Per minute', r => price(r, currency), 'number'],

@@ -1,0 +1,80 @@
+// An office's front desk and locations, for emergency calls.
+
+import { edit } from '../../api.js';
+import { ask, toast } from '../../dialogs.js';
+import { button, h, table } from '../../dom.js';
+import { checkbox, editObject, filled, list, text } from '../../editor.js';
+import { facts, panel } from '../../parts.js';
+import { actions, pair } from '../pricing/common.js';
+import { mayChange } from './frame.js';
+
+/** @typedef {import('../../editor.js').Values} Location as the API has it, with its name */
+/** @typedef {{routed?: boolean, frontDesk?: string[], locations?: Record<string, Location>}} Emergency */
+
+const part = { maxlength: 100 }, needed = { ...part, required: true };
+
+const fields = [
+  text('Name', 'name', { required: true, maxlength: 64 }),
+  pair(text('Street', 'street', needed), text('House number', 'houseNumber', part)),
+  pair(text('Floor', 'floor', part), text('Room', 'room', part)),
+  pair(text('Postcode', 'postcode', part), text('City', 'city', needed)),
+  pair(text('State', 'state', part), text('Country', 'country', { required: true, pattern: '[A-Za-z]{2}', placeholder: 'Such as DE' })),
+  text('Callback number', 'number', { type: 'tel', says: 'An access number that is registered for this address. Empty: the caller’s.' }),
+  list('For phones in these networks', 'networks', { says: 'Their public addresses, such as 192.0.2.0/24.' }),
+  list('For the phones of these users', 'users', { says: 'With networks too, a phone must match both.' }),
+  checkbox('For all phones that match no location', 'default'),
+];
+
+/** @type {(separator: string, ...parts: unknown[]) => string} */
+const joined = (separator, ...parts) => parts.filter(Boolean).join(separator);
+
+/** @param {Location} l */
+const addressOf = l => joined(', ', joined(' ', l.street, l.houseNumber), l.floor && `floor ${l.floor}`, l.room && `room ${l.room}`,
+  joined(' ', l.postcode, l.city), joined(' ', l.state, l.country));
+
+/** @type {(office: string, all: Location[], old?: Location) => Promise<void>} */
+async function changeLocation(office, all, old) {
+  const save = (/** @type {Location} */ { name, ...values }) => {
+    if (all.some(l => l !== old && l.name === name)) throw new Error('Another location has this name.');
+    return edit(office, { emergency: { locations: { [name]: filled(values) }, removeLocations: old && [old.name] } });
+  };
+  if (await editObject(old ? old.name : 'New location', fields, old ?? { default: all.length === 0 }, save)) toast('Saved.');
+}
+
+/** @type {(office: string, name: string) => Promise<void>} */
+async function removeLocation(office, name) {
+  if (!await ask(`Remove ${name}?`, 'Emergency calls from there no longer carry this address.', 'Remove', true)) return;
+  await edit(office, { emergency: { removeLocations: [name] } });
+  toast(`Removed ${name}.`);
+}
+
+/** @type {(office: string, frontDesk: string[]) => Promise<void>} */
+async function changeFrontDesk(office, frontDesk) {
+  const users = list('Usernames', 'frontDesk', { says: 'They get a message, and an e-mail, about each emergency call.' });
+  if (await editObject('Front desk', [users], { frontDesk }, emergency => edit(office, { emergency }))) toast('Saved.');
+}
+
+/**
+ * @param {string} office its address in the API
+ * @param {Emergency} settings
+ */
+export function emergencyPanel(office, { routed, frontDesk = [], locations = {} } = {}) {
+  const all = Object.entries(locations).map(([name, l]) => ({ ...l, name }));
+  /** @type {import('../../listing.js').Column<Location>[]} */
+  const columns = [
+    ['Location', l => l.name],
+    ['Address', addressOf],
+    ['Callback number', l => l.number],
+    ['Phones', l => joined('; ', l.networks?.join(', '), l.users?.join(', '), l.default && 'all others') || 'Softphones that choose it'],
+    ['', l => mayChange() && h('div', { class: 'actions end' },
+      button('Change location', () => changeLocation(office, all, l)), button('Remove', () => removeLocation(office, l.name)))],
+  ];
+  return panel('Emergency calls',
+    facts([
+      ['State', routed ? 'They go to a carrier.' : 'They do not connect, so keep another phone for them. The operator can add a route.'],
+      ['Front desk', frontDesk.join(', ') || 'Nobody is notified.'],
+    ]),
+    table('', columns, all, 'Without a location, an emergency call carries no address.'),
+    mayChange() && actions(button('New location', () => changeLocation(office, all)),
+      button('Set the front desk', () => changeFrontDesk(office, frontDesk))));
+}

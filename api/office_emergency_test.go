@@ -1,0 +1,33 @@
+package api
+
+import "testing"
+
+func TestEmergencySettings(t *testing.T) {
+	f := newFixture(t, false)
+	f.inGermany()
+	const get, edit = "GET /customers/one/office", "PATCH /customers/one/office"
+	location := func(more string) string {
+		return `{"emergency":{"locations":{"Shop":{"city":"Ulm","street":"Weinhof","country":` + more + `}}}}`
+	}
+	f.exchanges([]exchange{
+		{"operator", "PUT /sip-users/ann", `{` + loginOfOne + `}`, 200, ""},
+		{"operator", "PUT /sip-users/zoe", `{` + loginOfTwo + `}`, 200, ""},
+		{"customer", edit, `{"emergency":{"frontDesk":["zoe"]}}`, 422, "one of the customer's SIP users"},
+		{"customer", edit, `{"emergency":{"frontDesk":["ann"]}}`, 200, `"frontDesk":["ann"]`},
+		{"customer", edit, location(`"XX"`), 422, "ISO 3166-1"},
+		{"customer", edit, location(`"DE","networks":["x"]`), 422, "192.0.2.0/24"},
+		{"customer", edit, location(`"DE","number":"+4930999888"`), 422, "own access numbers"},
+		{"customer", edit, location(`"de","networks":["192.0.2.7"],"users":["ann"]`), 200, `"networks":["192.0.2.7/32"]`},
+		{"operator", "PATCH /sip-users/ann", `{"username":"anna","password":"long enough"}`, 200, ""},
+		{"reader", get, "", 200, `"users":["anna"]`},
+		{"customer", edit, `{"emergency":{"removeLocations":["Shop"]}}`, 200, `"emergency":{"frontDesk":["anna"]}`},
+		{"operator", "PUT /carriers/sos", `{"address":"192.0.2.1"}`, 200, ""},
+		{"operator", "POST /routes", `{"carrier":"sos","prefix":"112"}`, 422, "the kind emergency"},
+		{"operator", "POST /routes", `{"carrier":"sos","kind":"short"}`, 422, "2 to 6 digits"},
+		{"operator", "POST /routes", `{"carrier":"sos","kind":"emergency","when":"mon-fri 08:00-18:00"}`, 422, "at all times"},
+		{"operator", "GET /setup", "", 200, `"missing":"emergency-route"`},
+		{"operator", "POST /routes", `{"carrier":"sos","kind":"emergency","prefix":"000","country":"au","pidfLo":true}`, 201, ""},
+		{"operator", "GET /routes", "", 200, `"prefix":"000","priority":0,"weight":1,"kind":"emergency","country":"AU","pidfLo":true`},
+		{"operator", "GET /setup", "", 200, `"title":"Emergency calls","state":"done"`},
+	})
+}

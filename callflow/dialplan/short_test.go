@@ -1,0 +1,56 @@
+package dialplan
+
+import (
+	"errors"
+	"testing"
+	"time"
+
+	"github.com/conclave-voice/conclave/callflow/dialplan/routing"
+	"github.com/conclave-voice/conclave/store"
+	"github.com/conclave-voice/conclave/store/telephone"
+)
+
+type phoneIn telephone.Region
+
+func (p phoneIn) Region() telephone.Region { return telephone.Region(p) }
+func (phoneIn) MayBeRouted(string) bool    { return true }
+
+func TestShortNumbers(t *testing.T) {
+	table := routing.Table{Price: func(store.Carrier) (store.Rate, string) { return store.Rate{}, "" }}
+	for id, r := range map[store.CarrierID]store.Route{
+		"default": {}, "short": {Kind: store.RouteShort, Prefix: "211"}, "any": {Kind: store.RouteEmergency},
+		"us": {Kind: store.RouteEmergency, Region: "US"}, "101": {Kind: store.RouteEmergency, Prefix: "101"},
+	} {
+		r.CarrierID, r.Weight = id, 1
+		table.Routes, table.Carriers = append(table.Routes, r), append(table.Carriers, store.Carrier{ID: id})
+	}
+	first := func(int) int { return 0 }
+	if routes := routing.Routes("211912345678", time.Time{}, table, first); len(routes) != 1 {
+		t.Errorf("an ordinary number has the routes %+v", routes)
+	}
+	for _, c := range []struct{ region, account, dialled, want string }{
+		{"DE", "", "110", "110 any"}, {"DE", "scripted", "0112", "112 any"}, {"DE", "", "+49112", "112 any"}, {"DE", "", "112#", "112 any"},
+		{"DE", "", "urn:service:sos.fire", "112 any"}, {"US", "", "urn:service:sos", "911 us"}, {"US", "scripted", "9911", "911 us"},
+		{"US", "", "112", "112 us"}, {"GB", "", "999", "announced"}, {"DE", "", "911", "announced"}, {"GB", "scripted", "999", "service"},
+		{"DE", "", "101", "user"}, {"BE", "", "101", "101 101"}, {"DE", "", "211", "211 short"}, {"DE", "", "2112", ""}, {"", "", "112", ""},
+	} {
+		r := Request{
+			Origin: FromTransfer, To: Called(c.dialled, catalogue{}.Country().Read(c.dialled)), Customer: "acme",
+			Account: store.AccountID(c.account), User: &store.SIPUser{CallsOut: c.dialled == "211"},
+			ShortRoutes: func(s routing.Short) ([]routing.Route, error) { return s.Routes(time.Time{}, table, first), nil },
+		}
+		if c.region != "" {
+			r.Origin, r.Phone = FromPhone, phoneIn(c.region)
+		}
+		target, err := Resolve(r, catalogue{})
+		got := string(target.Kind)
+		if _, is := errors.AsType[NoEmergencyRoute](err); is {
+			got = "announced"
+		} else if target.Kind == Carrier {
+			got = target.CallerID() + " " + string(target.Routes[0].Carrier.ID)
+		}
+		if got != c.want {
+			t.Errorf("%+v: %q, %v", c, got, err)
+		}
+	}
+}
