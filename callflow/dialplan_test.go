@@ -368,7 +368,7 @@ func TestPhoneIsRefused(t *testing.T) {
 		phone  *station
 		to     string
 		status int
-	}{{o.cat, personNumber, 403}, {o.bob, "112", 403}, {o.bob, "nobody", 404}, {o.bob, "+4989", 484}} {
+	}{{o.cat, personNumber, 403}, {o.bob, "999", 403}, {o.bob, "nobody", 404}, {o.bob, "+4989", 484}} {
 		if _, status := c.phone.dials(o.ctx, c.to); status != c.status {
 			t.Errorf("%s dials %s: %d, want %d", c.phone.name, c.to, status, c.status)
 		}

@@ -2,7 +2,6 @@ package callflow
 
 import (
 	"context"
-	"time"
 
 	"github.com/conclave-voice/conclave/callflow/call"
 	"github.com/conclave-voice/conclave/callflow/emergency"
@@ -15,7 +14,7 @@ type entrance func(context.Context, *call.Call, *signaling.Invite) *call.Rejecti
 
 // enter spends no work on a call for which the node has no room.
 func (e *Engine) enter(ctx context.Context, c *call.Call, in *signaling.Invite) *call.Rejection {
-	if rejection := e.list(c); rejection != nil {
+	if rejection := e.Node.Enlist(c); rejection != nil {
 		return rejection
 	}
 	return e.admit(ctx, c, in)
@@ -32,19 +31,7 @@ func (e *Engine) enterUrgent(ctx context.Context, c *call.Call, in *signaling.In
 	case !e.admission.Intake.Admit(ctx, func() string { return e.senderOf(ctx, in) }):
 		return &call.Rejection{Status: 503, Cause: store.CauseLimit, Step: "capacity", Detail: "overload"}
 	}
-	return e.list(c)
-}
-
-func (e *Engine) list(c *call.Call) *call.Rejection {
-	full := &call.Rejection{Status: 503, Cause: store.CauseLimit, Step: "capacity", Detail: e.Node.Refusal(), RetryAfter: call.RetryAfter}
-	if full.Detail != "" {
-		return full
-	}
-	if !e.Node.Calls.Add(c) {
-		full.Detail, full.RetryAfter = "the node has reached its limit of calls", 30*time.Second
-		return full
-	}
-	return nil
+	return e.Node.Enlist(c)
 }
 
 // MayBeUrgent implements signaling.Prioritizer.

@@ -48,7 +48,7 @@ func TestChecklist(t *testing.T) {
 		"a required step stays open": {store.Inventory{Skipped: []string{"tariff", "trunk", "number", "room", "browsers"}}, Web{},
 			"call-rule tariff customer call"},
 		"only outbound prices":        {outboundPrices, https, "conferencing-rate"},
-		"phones without a rule":       {office, https, "phone-rule"},
+		"phones without a rule":       {office, https, "phone-rule emergency-route"},
 		"rules behind a refusal":      {ready(refuseAll, gateway, wss), https, "call-rule browser-rule"},
 		"only the gateway is trusted": {ready(gateway), https, "browser-rule"},
 		"browsers of one network":     {ready(intranet), https, ""},

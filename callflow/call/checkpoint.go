@@ -34,7 +34,7 @@ type Snapshot struct {
 	Leaving  store.ReleaseCause `json:"Leaving,omitempty"` // set while the call is being released
 	Asserted bool               `json:"Asserted,omitempty"`
 	User     string             `json:"User,omitempty"`
-	Login    Login              `json:"UserLogin,omitzero"`
+	Standing Standing           `json:"UserLogin,omitzero"`
 	// Conferencing is as in Charge.
 	Conferencing *billing.StayState `json:"Conferencing,omitempty"`
 	// Extras are the open periods of extra services.
@@ -43,7 +43,6 @@ type Snapshot struct {
 	PartyName     string           `json:"PartyName,omitempty"`
 	PartyCustomer store.CustomerID `json:"PartyCustomer,omitempty"`
 	PartyOutside  string           `json:"PartyOutside,omitempty"`
-	Emergency     *store.Emergency `json:"PartyEmergency,omitempty"`
 	// Ringing is set instead of State until the call is answered.
 	Ringing *signaling.PendingInvite `json:"Ringing,omitempty"`
 	// ServiceAddress is set if the call uses one. It then fails over to the node that takes the address.
@@ -62,6 +61,12 @@ type Snapshot struct {
 	Answered time.Duration `json:"Answered"` // how long the call had been answered
 	// Absent is how long the endpoint may have been gone. If it is not reached after a failover, that time is not charged.
 	Absent time.Duration `json:"Absent,omitempty"`
+}
+
+// Standing is what entitles a party to stay in its call: a login that still holds, or an emergency.
+type Standing struct {
+	Login
+	Emergency *store.Emergency `json:"Emergency,omitempty"`
 }
 
 // Checkpoint is the replicated state of a call: one JSON object with the fields of the Snapshot and of every part.
@@ -155,9 +160,10 @@ func (c *Call) snapshot(st leg.State) Snapshot {
 	n, now := c.Node, c.Now()
 	s := Snapshot{
 		State: st, Call: c.Row, Steps: c.trace.seq, Target: c.Target,
-		Hops: c.Party.Hops, Asserted: c.Party.Asserted, User: c.Party.User, Login: c.Party.Login,
-		PartyName: c.Party.Name, PartyCustomer: c.Party.Customer, PartyOutside: c.Party.Outside, Emergency: c.Party.Emergency.WithoutLocation(),
-		Run: n.Incarnation, Answered: now.Sub(c.answeredAt), ServiceAddress: c.Leg.ServiceAddress(),
+		Hops: c.Party.Hops, Asserted: c.Party.Asserted, User: c.Party.User,
+		PartyName: c.Party.Name, PartyCustomer: c.Party.Customer, PartyOutside: c.Party.Outside,
+		Standing: Standing{c.Party.Login, c.Party.Emergency.WithoutLocation()},
+		Run:      n.Incarnation, Answered: now.Sub(c.answeredAt), ServiceAddress: c.Leg.ServiceAddress(),
 	}
 	if n.Replication.Began != nil {
 		began, _ := n.Replication.Began(n.Place, n.Incarnation)
@@ -211,7 +217,7 @@ func (n *Node) Restore(cp *Checkpoint) *Call {
 	c := n.Continue(cp.Call, cp.Steps)
 	c.Target, c.Party = cp.Target, Party{
 		Hops: cp.Hops, Asserted: cp.Asserted, User: cp.User, Name: cp.PartyName, Customer: cp.PartyCustomer, Outside: cp.PartyOutside,
-		Login: cp.Login, Emergency: cp.Emergency,
+		Login: cp.Standing.Login, Emergency: cp.Standing.Emergency,
 	}
 	c.answeredAt, c.Failover.lastAlive = cp.Call.AnsweredAt, n.Replication.lastAlive(&cp.Snapshot, n.Clock.Now())
 	if saved := n.Replication.savedAt(&cp.Snapshot); !saved.IsZero() {

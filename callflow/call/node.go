@@ -171,6 +171,19 @@ func (n *Node) Refusal() string {
 	return n.Limits.Refuses()
 }
 
+// Enlist adds an inbound call to the table, if the node has room for it.
+func (n *Node) Enlist(c *Call) *Rejection {
+	full := &Rejection{Status: 503, Cause: store.CauseLimit, Step: "capacity", Detail: n.Refusal(), RetryAfter: RetryAfter}
+	if full.Detail != "" {
+		return full
+	}
+	if !n.Calls.Add(c) {
+		full.Detail, full.RetryAfter = "the node has reached its limit of calls", 30*time.Second
+		return full
+	}
+	return nil
+}
+
 // MediaTimeoutOf returns the media timeout of a call, or 0. A caller need not send anything while it waits for the answer.
 func (n *Node) MediaTimeoutOf(answered bool) time.Duration {
 	if answered || n.MediaTimeout == 0 {

@@ -1,6 +1,7 @@
 package kamailio
 
 import (
+	"bytes"
 	_ "embed"
 	"encoding/base64"
 	"net/netip"
@@ -20,7 +21,8 @@ func StartEmergency(t testing.TB, in *netns.Namespace, address, service netip.Ad
 	proxy := startRelay(t, in, emergencyConfiguration, address, service)
 	return func() (document []byte) {
 		if found := regexp.MustCompile(`location over tcp: (\S+)`).FindStringSubmatch(logOf(proxy)); found != nil {
-			document, _ = base64.StdEncoding.DecodeString(found[1]) // the test judges what is left
+			part, _ := base64.StdEncoding.DecodeString(found[1]) // the test judges what is left
+			_, document, _ = bytes.Cut(part, []byte("\r\n\r\n"))
 		}
 		return document
 	}

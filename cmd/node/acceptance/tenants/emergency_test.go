@@ -55,10 +55,9 @@ func keepEmergencyCall(w *world) {
 		w.Error("the call was transferred")
 	}
 	live := f.liveCall(func(c v1.LiveCall) bool { return inbound(c) && c.From == ann.name })
-	for _, command := range [][]string{{"calls", "end", live.ID}, {"conferences", "end", live.ConferenceID}} {
-		if status, text := w.ask(f.token, "POST /"+command[0]+"/"+command[2]+"/end", ""); status < http.StatusBadRequest ||
-			!strings.Contains(text, "emergency") {
-			w.Errorf("%v: %d %s", command, status, text)
+	for _, path := range []string{"/calls/" + live.ID, "/conferences/" + live.ConferenceID} {
+		if status, text := w.ask(f.token, "POST "+path+"/end", ""); status < http.StatusBadRequest || !strings.Contains(text, "emergency") {
+			w.Errorf("ending %s: %d %s", path, status, text)
 		}
 	}
 	ordinary, _ := ann.calls(desk.name, desk)
