@@ -23,6 +23,7 @@ func StartEmergency(t testing.TB, in *netns.Namespace, address, service netip.Ad
 		if found := regexp.MustCompile(`location over tcp: (\S+)`).FindStringSubmatch(logOf(proxy)); found != nil {
 			part, _ := base64.StdEncoding.DecodeString(found[1]) // the test judges what is left
 			_, document, _ = bytes.Cut(part, []byte("\r\n\r\n"))
+			document, _, _ = bytes.Cut(document, []byte("\r\n--")) // Kamailio includes the boundary
 		}
 		return document
 	}

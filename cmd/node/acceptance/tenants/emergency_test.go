@@ -3,6 +3,8 @@ package tenants
 import (
 	"errors"
 	"net/http"
+	"os/exec"
+	"regexp"
 	"strings"
 	"testing"
 	"time"
@@ -10,6 +12,7 @@ import (
 	"github.com/conclave-voice/conclave/api/v1"
 	"github.com/conclave-voice/conclave/testenv"
 	"github.com/conclave-voice/conclave/testenv/caller"
+	"github.com/conclave-voice/conclave/testenv/node"
 )
 
 func TestEmergencyCalls(t *testing.T) {
@@ -191,7 +194,16 @@ func priceShortNumber(w *world) {
 func TestEmergencyCallAtAFullNode(t *testing.T) {
 	testenv.Long(t)
 	t.Parallel()
-	w := newWorld(t, start(t, "--max-calls", "2", "--max-participants", "2"))
+	o := node.Options{Command: []string{"run"}, DataDir: t.TempDir(), Flags: []string{"--max-calls", "2", "--max-participants", "2"}}
+	out, err := exec.CommandContext(t.Context(), node.Program(t), "init", "--data", o.DataDir).Output()
+	if err != nil {
+		t.Fatal(err)
+	}
+	o.Token = regexp.MustCompile(`cv_\w+`).FindString(string(out))
+	w := newWorld(t, node.Start(t, o))
+	w.must(w.node.WaitReady(w.ctx))
+	w.command("rules", "add", "trust", "--position", "10", "--source", trustedHost+"/32")
+	w.command("rules", "add", "digest", "--position", "20")
 	f := w.firm()
 	service, sos := w.emergencyService()
 	ann, bob := f.user(), f.user()
