@@ -29,7 +29,7 @@ func TestEmergencyCalls(t *testing.T) {
 func (w *world) emergencyService() (_ *party, number string) {
 	service, number := w.outsider(), "77"+unique()
 	w.command("routes", "add", service.carrier(), "--kind", "emergency", "--pidf-lo", "--number", number)
-	w.command("routes", "show", "+4930123456") // reads the routes
+	w.command("routes", "show", "+4930123456") // reads the routes, and the access numbers so far
 	return service, number
 }
 
@@ -75,9 +75,9 @@ func keepEmergencyCall(w *world) {
 
 func callEmergencyCallerBack(w *world) {
 	f := w.firm()
-	service, sos := w.emergencyService()
 	ann, desk, neighbour := f.user(), f.user(), w.firm().user()
 	main := f.numberOf(desk.name)
+	service, sos := w.emergencyService()
 	f.price("incoming", "0.10")
 	w.send(f.token, "PATCH /sip-users/"+ann.name+"/forwarding", `{"always":%q,"doNotDisturb":true}`, desk.name)
 	service.headers, neighbour.headers = []string{"Priority: psap-callback"}, []string{"Priority: psap-callback"}
@@ -205,9 +205,10 @@ func TestEmergencyCallAtAFullNode(t *testing.T) {
 	w.command("rules", "add", "trust", "--position", "10", "--source", trustedHost+"/32")
 	w.command("rules", "add", "digest", "--position", "20")
 	f := w.firm()
-	service, sos := w.emergencyService()
 	ann, bob := f.user(), f.user()
-	own, lookalike := f.numberOf(ann.name), "5"+sos
+	own := f.numberOf(ann.name)
+	service, sos := w.emergencyService()
+	lookalike := "5" + sos
 	w.command("numbers", "add", lookalike)
 	ann.calls(bob.name, bob)
 	service.isRefused(own, 503)
