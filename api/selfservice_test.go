@@ -178,7 +178,8 @@ func TestCallHistoryOfASIPUser(t *testing.T) {
 		{f.two.customer.ID, "in", "bob", "4930555", 6 * time.Minute, time.Second},
 	} {
 		leg := store.Call{ID: store.NewCallID(), CustomerID: c.customer, Direction: c.direction, From: c.from, To: c.to, Node: f.config.Place,
-			SIPCallID: "call", Transport: "udp", StartedAt: start.Add(c.at), EndedAt: start.Add(c.at + c.talked), Cause: store.CauseHangup}
+			Transport: "udp", StartedAt: start.Add(c.at), EndedAt: start.Add(c.at + c.talked), Cause: store.CauseHangup}
+		leg.SIPCallID = string(leg.ID)
 		if c.talked > 0 {
 			leg.AnsweredAt = leg.StartedAt
 		}
