@@ -248,11 +248,10 @@ func (h carrierResource) addRoute(ctx context.Context, in *struct{ Body v1.NewRo
 	return &reply[v1.Route]{routeView(r, c.Name)}, nil
 }
 
-// prefixOf reads the prefix of a new route. An emergency number in any other kind of route would look routed, and not be.
+// prefixOf reads the prefix of a new route. That of an ordinary route begins an international number, even if it is 911.
 func (h carrierResource) prefixOf(kind store.RouteKind, typed string) (string, error) {
-	if kind != store.RouteEmergency && h.country.LocalEmergency(typed) {
-		return "", problem.New(http.StatusUnprocessableEntity,
-			"prefix: %s is an emergency number; give the route the kind emergency, or write +%[1]s for a country code", typed)
+	if kind == store.RouteShort && h.country.LocalEmergency(typed) {
+		return "", problem.New(http.StatusUnprocessableEntity, "prefix: %s is an emergency number; give the route the kind emergency", typed)
 	}
 	if kind != store.RouteOrdinary {
 		if err := h.cluster.Supports(membership.ShortNumbers); err != nil {

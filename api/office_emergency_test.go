@@ -22,7 +22,8 @@ func TestEmergencySettings(t *testing.T) {
 		{"reader", get, "", 200, `"users":["anna"]`},
 		{"customer", edit, `{"emergency":{"removeLocations":["Shop"]}}`, 200, `"emergency":{"frontDesk":["anna"]}`},
 		{"operator", "PUT /carriers/sos", `{"address":"192.0.2.1"}`, 200, ""},
-		{"operator", "POST /routes", `{"carrier":"sos","prefix":"112"}`, 422, "the kind emergency"},
+		{"operator", "POST /routes", `{"carrier":"sos","kind":"short","prefix":"112"}`, 422, "the kind emergency"},
+		{"operator", "POST /routes", `{"carrier":"sos","prefix":"911"}`, 201, ""}, // a part of India
 		{"operator", "POST /routes", `{"carrier":"sos","kind":"short"}`, 422, "2 to 6 digits"},
 		{"operator", "POST /routes", `{"carrier":"sos","kind":"emergency","when":"mon-fri 08:00-18:00"}`, 422, "at all times"},
 		{"operator", "GET /setup", "", 200, `"missing":"emergency-route"`},
