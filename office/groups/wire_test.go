@@ -1,0 +1,13 @@
+package groups
+
+import (
+	"reflect"
+	"testing"
+
+	"github.com/conclave-voice/conclave/testenv/wiretest"
+)
+
+// Records of the office state travel between nodes.
+func TestRecordFormat(t *testing.T) {
+	wiretest.Check(t, "testdata/office.golden", map[string]reflect.Type{"night-key": reflect.TypeFor[nightKey]()})
+}
