@@ -192,7 +192,7 @@ func (e *Engine) resolve(ctx context.Context, c *call.Call, in *signaling.Invite
 	if target.Prefix.Hides {
 		c.Row.Withheld, c.Row.To = true, target.Name
 	} else if target.Kind == dialplan.SIPUser && identity.AsksForIntercom(in.Header) {
-		target.Prefix.Intercom = true
+		target.Prefix.Intercom = e.Directory.Settings(ctx, r.Customer).Intercom
 	}
 	if target.IsBridged() {
 		return nil, e.connect(ctx, c, r, target)

@@ -129,6 +129,7 @@ func (s *Service) giveUp(ctx context.Context, c *call.Call, r Replacement) Repla
 		return Replaced{Refusal: emergencyCall}
 	case m.Room().ID == r.Room.ID:
 		return Replaced{Refusal: sameCall}
+	case holdsIntercom(c): // the colleague is called again, and rings
 	case bridged && m.State().Connected:
 		return Replaced{Refusal: refusalOf(m.Transfer(conference.Transfer{Next: &r.Room}))}
 	case bridged && m.Policy().Dial == conference.DialPeer: // the call of a dial verb ends with its caller, so it is made again

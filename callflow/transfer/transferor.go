@@ -114,6 +114,8 @@ func (t *transferor) attempt() *Refusal {
 	switch {
 	case !may:
 		return notOwn
+	case holdsIntercom(t.call):
+		return openMicrophone
 	case to.Leaves:
 		return &Refusal{403, "method=BYE is for the participants of a room"}
 	case !m.Joined() || to.Replaces != nil && !m.State().Connected:

@@ -3,6 +3,7 @@ package users
 import (
 	"context"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/conclave-voice/conclave/chaos/model"
@@ -42,7 +43,7 @@ func (e *episode) prefix(step model.Step) string {
 	case !e.hasKeys || step.Verb != model.Dials || !actor.IsUser():
 	case e.nth%4 == 2:
 		return hideCode
-	case e.nth%4 == 3 && actor.Customer == target.Customer && target.Mobile == "":
+	case e.nth%4 == 3 && actor.Customer == target.Customer && target.Mobile == "" && !e.passesOn(step.Actor):
 		return intercomCode
 	}
 	return ""
@@ -64,4 +65,11 @@ func (e *episode) checkPrefix(step model.Step, next model.State) error {
 		return fmt.Errorf("%s is shown the hidden number %s", l.phone.Name, c.Peer())
 	}
 	return nil
+}
+
+// passesOn reports whether an actor transfers or parks in the episode, which the caller of an intercom call may not.
+func (e *episode) passesOn(actor string) bool {
+	return slices.ContainsFunc(e.plan.Steps, func(s model.Step) bool {
+		return s.Actor == actor && (s.Verb == model.Transfers || s.Verb == model.Parks || s.Verb == model.Connects)
+	})
 }
