@@ -24,9 +24,9 @@ type emergencySettings struct {
 		SIPUsersOf(context.Context, store.Scope, store.Page) ([]store.SIPUser, error)
 		AccessNumberByNumber(context.Context, string) (store.AccessNumber, error)
 	}
-	cluster  Cluster
-	carriers *trunk.CarrierHealth
-	country  telephone.Country
+	cluster Cluster
+	routes  *trunk.RouteTable
+	country telephone.Country
 }
 
 func emergencyView(s store.EmergencySettings) v1.Emergency {
@@ -49,8 +49,8 @@ func emergencyView(s store.EmergencySettings) v1.Emergency {
 }
 
 // withRouted adds whether emergency calls connect.
-func (h emergencySettings) withRouted(v v1.Office) v1.Office {
-	v.Emergency.Routed = len(h.carriers.EmergencyRoutes()) > 0
+func (h emergencySettings) withRouted(ctx context.Context, v v1.Office) v1.Office {
+	v.Emergency.Routed = h.routes != nil && h.routes.HasEmergencyRoute(ctx)
 	return v
 }
 

@@ -28,6 +28,7 @@ func TestEmergencySettings(t *testing.T) {
 		{"operator", "POST /routes", `{"carrier":"sos","kind":"emergency","when":"mon-fri 08:00-18:00"}`, 422, "at all times"},
 		{"operator", "GET /setup", "", 200, `"missing":"emergency-route"`},
 		{"operator", "POST /routes", `{"carrier":"sos","kind":"emergency","prefix":"000","country":"au","pidfLo":true}`, 201, ""},
+		{"reader", get, "", 200, `"routed":true`},
 		{"operator", "GET /routes", "", 200, `"prefix":"000","priority":0,"weight":1,"kind":"emergency","country":"AU","pidfLo":true`},
 		{"operator", "GET /setup", "", 200, `"title":"Emergency calls","state":"done"`},
 	})

@@ -5,6 +5,7 @@ import (
 	"context"
 	"net/url"
 
+	"github.com/conclave-voice/conclave/callflow/outbound"
 	"github.com/conclave-voice/conclave/sip/signaling"
 	"github.com/conclave-voice/conclave/store"
 	"github.com/conclave-voice/conclave/store/telephone"
@@ -68,7 +69,8 @@ func (p *Phone) describe() string {
 // emergency returns what the emergency service is told. The phone's own location replaces the office's.
 func (p *Phone) emergency() *store.Emergency {
 	p.locate()
-	e, own := &store.Emergency{Region: p.region, Number: p.number()}, p.invite.Location()
+	number := outbound.CallbackNumber(p.ctx, p.service.config.Dialer, p.customer, p.user, p.location)
+	e, own := &store.Emergency{Region: p.region, Number: number}, p.invite.Location()
 	if isLocationURI(own.URI) {
 		e.LocationURI = own.URI
 	}
@@ -78,23 +80,4 @@ func (p *Phone) emergency() *store.Emergency {
 		e.Location = pidfLO(p.user, p.location.Address, p.service.node.Clock.Now())
 	}
 	return e
-}
-
-// number returns the best callback number, or "". It is never another customer's. A query that fails only leaves a candidate out.
-func (p *Phone) number() string {
-	c := p.service.config
-	for _, set := range []string{p.location.Number, p.user.Number} {
-		if own := c.Dialer.OwnNumber(p.ctx, set, p.customer); own != "" {
-			return own
-		}
-	}
-	some, forwarded, _ := c.Trunks.NumberOf(p.ctx, p.customer, c.Directory.AddressOf(p.user.Username))
-	if forwarded {
-		return some
-	}
-	account, _ := c.Directory.Account(p.ctx, store.Scope{}, p.user.AccountID)
-	if shown, _ := c.Trunks.Shown(p.ctx, store.Room{CustomerID: p.customer}, account); shown != "" && shown == account.Calls.From {
-		return shown
-	}
-	return some
 }

@@ -42,7 +42,6 @@ type Caller struct {
 type Config struct {
 	Directory directory.Directory
 	Dialer    *outbound.Dialer
-	Trunks    outbound.Trunks
 	Registrar *registrar.Service
 }
 

@@ -1,6 +1,9 @@
 package outbound
 
 import (
+	"context"
+	"net/netip"
+
 	"github.com/conclave-voice/conclave/callflow/dialplan"
 	"github.com/conclave-voice/conclave/callflow/dialplan/identity"
 	"github.com/conclave-voice/conclave/store"
@@ -46,3 +49,36 @@ type phoneIn telephone.Region
 
 func (p phoneIn) Region() telephone.Region { return telephone.Region(p) }
 func (phoneIn) MayBeRouted(string) bool    { return true }
+
+// CallbackNumber returns the best one for an emergency call, or "". It is never another customer's. A query that fails only leaves a
+// candidate out.
+func CallbackNumber(ctx context.Context, d *Dialer, customer store.CustomerID, user store.SIPUser, at store.Location) string {
+	for _, set := range []string{at.Number, user.Number} {
+		if own := d.OwnNumber(ctx, set, customer); own != "" {
+			return own
+		}
+	}
+	some, forwarded, _ := d.config.Trunks.NumberOf(ctx, customer, d.config.Directory.AddressOf(user.Username))
+	if forwarded {
+		return some
+	}
+	account, _ := d.config.Directory.Account(ctx, store.Scope{}, user.AccountID)
+	if shown, _ := d.config.Trunks.Shown(ctx, store.Room{CustomerID: customer}, account); shown != "" && shown == account.Calls.From {
+		return shown
+	}
+	return some
+}
+
+// explainEmergency says what the service would learn of a desk phone whose network has no location.
+func explainEmergency(ctx context.Context, d *Dialer, customer store.CustomerID, user store.SIPUser) []string {
+	office := d.config.Directory.Settings(ctx, customer).Emergency
+	location, callback := "no location", "NO callback number: give the customer an access number"
+	at, located := office.Locations[office.Locate(user.Username, netip.Addr{}, false)]
+	if located {
+		location = "the location " + at.Address.String()
+	}
+	if number := CallbackNumber(ctx, d, customer, user, at); number != "" {
+		callback = "the callback number +" + number
+	}
+	return []string{"unless the phone or its network says otherwise, the call has " + location + ", and " + callback}
+}

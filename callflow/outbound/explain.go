@@ -58,6 +58,9 @@ func (d *Dialer) Explain(ctx context.Context, q Query) (dialplan.Target, error) 
 	if target.Kind == dialplan.Group {
 		target.Notes = groupCall{dialer: d, group: target.Group}.explain(ctx)
 	}
+	if target.IsEmergency() && r.User != nil {
+		target.Notes = explainEmergency(ctx, d, r.Customer, *r.User)
+	}
 	target.Dialled = r.Origin == dialplan.FromPhone
 	if err == nil {
 		err = d.Gate.Check(ctx, account, target)

@@ -5,11 +5,24 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"time"
 
 	"github.com/conclave-voice/conclave/callflow/dialplan/routing"
 	"github.com/conclave-voice/conclave/sip/signaling"
 	"github.com/conclave-voice/conclave/store"
 )
+
+// stallTime is how long an emergency call waits for more than a 100, if it has another route. Its ring time is too long to end that wait.
+const stallTime = 15 * time.Second
+
+var errStalled = fmt.Errorf("no ringing within %v: %w", stallTime, signaling.ErrTimeout)
+
+// HasEmergencyRoute reports whether an enabled carrier has one. Unlike EmergencyRoutes it may query, and so sees this node's changes.
+func (b *RouteTable) HasEmergencyRoute(ctx context.Context) bool {
+	_, _ = b.read(ctx) // if that fails, the last routes hold
+	routes := b.emergency.Load()
+	return routes != nil && len(*routes) > 0
+}
 
 // EmergencyRoutes returns those to enabled carriers from memory. They are at most a few seconds old. d may be nil.
 func (d *CarrierHealth) EmergencyRoutes() []store.Route {

@@ -37,6 +37,7 @@ type Call struct {
 
 	route    store.Route // of this attempt
 	redirect *redirect   // that this attempt follows, if any
+	hurried  bool        // this attempt has only stallTime to ring
 }
 
 // numberAt returns the called number in a carrier's format. A short number has no country code, and so no prefix before that.
@@ -70,6 +71,7 @@ type Try struct {
 	Ended   time.Time // the attempt
 
 	contacts []signaling.Contact // of a redirect
+	stalled  bool
 }
 
 var (
@@ -87,8 +89,10 @@ func (d *CarrierHealth) Dial(ctx context.Context, phone Leg, routes []routing.Ro
 	rung := clock.AfterFunc(ring, func() { cancel(ErrRung) })
 	defer rung.Stop()
 	emergency := c.Caller.Emergency.IsCall()
-	for _, w := range c.withPlainRetries(d.order(routes)) {
-		c.route = w.Route
+	routes = c.withPlainRetries(d.order(routes))
+	for i, last := 0, len(routes)-1; i < len(routes); i++ {
+		w := routes[i]
+		c.route, c.hurried = w.Route, emergency && i < last
 		if emergency {
 			w.Carrier.AtOnce, w.Carrier.PerSecond = 0, 0
 		}
@@ -110,6 +114,9 @@ func (d *CarrierHealth) Dial(ctx context.Context, phone Leg, routes []routing.Ro
 		if t.Outcome != Failed && !emergency {
 			break
 		}
+		if t.stalled { // it may only be slow, which is better than nothing
+			routes = append(routes, w)
+		}
 	}
 	return tries, func() {}
 }
@@ -121,10 +128,18 @@ func try(ctx context.Context, phone Leg, carrier store.Carrier, c Call, clock cl
 	defer cancel(nil)
 	silent := clock.AfterFunc(SilentTime, func() { cancel(errSilent) })
 	defer silent.Stop()
+	progressed := func() bool { return false }
+	if c.hurried {
+		progressed = clock.AfterFunc(stallTime, func() { cancel(errStalled) }).Stop
+		defer progressed()
+	}
 	r := request(carrier, c)
 	r.Trying = func() { silent.Reset(SilentTime) }
 	r.Progress = func(status int, _ []byte) {
 		silent.Stop()
+		if status > 100 {
+			progressed()
+		}
 		if status == 180 && t.Rang.IsZero() {
 			t.Rang = clock.Now()
 		}
@@ -140,7 +155,7 @@ func try(ctx context.Context, phone Leg, carrier store.Carrier, c Call, clock cl
 	if signaling.RefusesMedia(err) && carrier.SRTP() != store.SRTPOff {
 		t.Reason += " (SRTP was offered; for a carrier without it, set --srtp off)"
 	}
-	t.contacts = signaling.Redirects(err)
+	t.contacts, t.stalled = signaling.Redirects(err), errors.Is(err, errStalled)
 	return t
 }
 
@@ -156,6 +171,8 @@ func OutcomeOf(err error) (o Outcome, status int, reason string) {
 		return Answered, 200, ""
 	case errors.Is(err, ErrRung):
 		return NoAnswer, 0, ErrRung.Error()
+	case errors.Is(err, errStalled):
+		return Failed, 0, errStalled.Error()
 	case errors.Is(err, errSilent) || errors.Is(err, signaling.ErrTimeout):
 		return Failed, 0, errSilent.Error()
 	case !errors.As(err, &refused):

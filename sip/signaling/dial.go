@@ -73,7 +73,7 @@ type DialRequest struct {
 // with several servers is tried at each until one responds with other than 503.
 //
 // When ctx ends Dial cancels, and returns the error of ctx once the callee has
-// confirmed, at most 64*T1 later, or at once if nothing has come from the callee; an
+// confirmed, at most 64*T1 later, or at once if nothing has come from the callee or the cause is an ErrTimeout; an
 // answer that was on its way is acknowledged and hung up. With an error, h.Ended is not
 // called.
 func (e *Endpoint) Dial(ctx context.Context, req DialRequest, h DialogHandler) (d *Dialog, answer []byte, err error) {

@@ -1,6 +1,8 @@
 package signaling
 
 import (
+	"context"
+	"errors"
 	"strings"
 	"testing"
 )
@@ -24,4 +26,26 @@ func TestEmergencyInviteWithALocation(t *testing.T) {
 			t.Errorf("%s: refusal %+v, location %+v, offer %q", uri, bad, in.Location(), in.Offer())
 		}
 	}
+}
+
+func TestDialDoesNotWaitForACalleeThatHasTimedOut(t *testing.T) {
+	e := serve(t, Config{}, newAnswering())
+	p := newPeer(t, address0(e, "udp"))
+	ctx, giveUp := context.WithCancelCause(t.Context())
+	defer giveUp(nil)
+	done := make(chan error, 1)
+	go func() {
+		r := DialRequest{Target: p.uri(""), Offer: []byte(testOffer), Progress: func(int, []byte) { giveUp(ErrTimeout) }}
+		_, _, err := e.Dial(ctx, r, newRecorder())
+		done <- err
+	}()
+	invite := p.expectRequest("INVITE")
+	p.respond(invite, 100, "")
+	p.respond(p.expectRequest("CANCEL"), 200, "")
+	if err := wait(t, done, "the end"); !errors.Is(err, ErrTimeout) {
+		t.Errorf("Dial: %v", err)
+	}
+	p.respond(invite, 200, testAnswer)
+	p.expectRequest("ACK")
+	p.respond(p.expectRequest("BYE"), 200, "")
 }

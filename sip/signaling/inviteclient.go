@@ -2,6 +2,7 @@ package signaling
 
 import (
 	"context"
+	"errors"
 	"time"
 
 	"github.com/emiago/sipgo/sip"
@@ -78,6 +79,10 @@ func (cl *clientLayer) invite(ctx context.Context, req *sip.Request, f flow, hoo
 		case <-ended:
 			ended = nil // once
 			switch {
+			case proceeding && hooks.late != nil && errors.Is(context.Cause(ctx), ErrTimeout): // it would not confirm the CANCEL either
+				cancel()
+				cl.tasks.spawn(func() { cl.drain(t, f, nil, hooks.late) })
+				return nil, context.Cause(ctx)
 			case proceeding:
 				cancel()
 			case hooks.late != nil:

@@ -21,7 +21,7 @@ func TestEmergencyCalls(t *testing.T) {
 	run(t, map[string]func(*world){
 		"nothing ends one": keepEmergencyCall, "callback": callEmergencyCallerBack, "only phones": limitEmergencyCallers,
 		"no route": announceNoEmergency, "refusing carriers": retryEmergencyCall, "lockout and rules": admitRegisteredPhone,
-		"short number": priceShortNumber,
+		"short number": priceShortNumber, "explanation": explainEmergencyCall,
 	}, "--country", "DE")
 }
 
@@ -36,6 +36,19 @@ func (w *world) emergencyService() (_ *party, number string) {
 func (f *firm) locate(flags ...string) {
 	f.command(append([]string{"emergency", "set-location", f.name, "Shop", "--country", "DE", "--city", "Ulm", "--street", "Weinhof"},
 		flags...)...)
+}
+
+func explainEmergencyCall(w *world) {
+	f := w.firm()
+	_, sos := w.emergencyService()
+	ann := f.user()
+	explains := func(want string) {
+		w.await(want, func() bool { return strings.Contains(w.command("routes", "show", sos, "--user", ann.name), want) })
+	}
+	explains("no location, and NO callback number")
+	own := f.numberOf(ann.name)
+	f.locate("--default", "--number", own)
+	explains("Weinhof, Ulm, DE, and the callback number " + own)
 }
 
 func keepEmergencyCall(w *world) {
