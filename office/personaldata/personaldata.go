@@ -56,6 +56,7 @@ var tables = []table{
 	{"do-not-disturb", Settings, nil},
 	{"emergency-call", "", nil},
 	{"sign-out", "", nil},
+	{"night-key", "", nil},
 	{"queue-login", Settings, nil},
 }
 
