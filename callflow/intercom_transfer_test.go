@@ -5,9 +5,11 @@ import (
 
 	"github.com/conclave-voice/conclave/sip/signaling"
 	"github.com/conclave-voice/conclave/store"
+	"github.com/conclave-voice/conclave/testenv"
 )
 
 func TestIntercomIsNotPassedOn(t *testing.T) {
+	testenv.Long(t)
 	t.Parallel()
 	begin := func(t *testing.T, allowed bool) (f *firm, bob, cat *firmLine) {
 		t.Parallel()

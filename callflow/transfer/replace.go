@@ -100,7 +100,11 @@ func (s *Service) Replace(ctx context.Context, r Replacement) Replaced {
 		if result.Refusal == nil {
 			c.Step("transfer", call.OK, "replaced in an attended transfer by participant "+string(r.Attempt.Transferor))
 			c.RejectStatus = 487
-			c.Release(store.CauseLeft)
+			cause := store.CauseLeft
+			if holdsIntercom(c) { // otherwise the colleague would stay behind in the bridge
+				cause = store.CauseHangup
+			}
+			c.Release(cause)
 		}
 	})
 	select {
