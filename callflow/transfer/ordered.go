@@ -24,6 +24,9 @@ func (s *Service) Order(c *call.Call, to string, report func(*Refusal)) *Refusal
 	if !may {
 		return notOwn
 	}
+	if holdsIntercom(c) {
+		return openMicrophone
+	}
 	t := s.transferorOf(c)
 	if t.pending != nil || t.deferred {
 		return busy
