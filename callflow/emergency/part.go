@@ -21,6 +21,7 @@ type part struct {
 	priority   bool
 	remembered time.Time
 	failed     bool
+	onFailure  func() // may be nil
 }
 
 func (s *Service) attach(c *call.Call) *part {
@@ -77,6 +78,9 @@ func (p *part) announceFailure(cause store.ReleaseCause) bool {
 	}
 	p.failed = true
 	c.Log().Error("emergency call failed", "number", c.Row.To, "cause", cause)
+	if p.onFailure != nil {
+		p.onFailure()
+	}
 	c.Release(cause, prompt.UseAnotherPhone)
 	return true
 }

@@ -91,6 +91,10 @@ func (p *Phone) Admit(c *call.Call, number string, routed bool) {
 		c.Log().Error("emergency call refused: no route", "number", number, "fix", "conclave routes add CARRIER --kind emergency")
 		return
 	}
+	part.onFailure = func() {
+		notice.Refused = true
+		s.notify(user, notice)
+	}
 	c.Party.Emergency = e
 	c.Target.Application, c.Target.Forwarding = store.ApplicationForward, store.ForwardingTo(user.AccountID, number)
 	c.Step(step, call.OK, "")

@@ -156,7 +156,8 @@ func retryEmergencyCall(w *world) {
 	f, second := w.firm(), w.outsider()
 	first, sos := w.emergencyService()
 	w.command("routes", "add", second.carrier(), "--kind", "emergency", "--number", sos, "--priority", "1")
-	ann := f.user()
+	ann, desk := f.user(), f.user()
+	w.command("emergency", "front-desk", f.name, desk.name)
 	ann.headers = []string{"Geolocation: <https://lis.example/1>"}
 	w.during(func() error { ann.isToldToUseAnotherPhone(sos); return nil }, func() {
 		for i, carrier := range []*party{first, second, first} {
@@ -168,6 +169,10 @@ func retryEmergencyCall(w *world) {
 			w.must(c.Reject(w.ctx, 404))
 		}
 	})
+	w.await("the front desk has two notices", func() bool { return len(desk.line.Messages()) == 2 })
+	if all := desk.line.Messages(); strings.Count(all[0].Text+all[1].Text, "NOT connected") != 1 {
+		w.Error(all)
+	}
 }
 
 func admitRegisteredPhone(w *world) {
