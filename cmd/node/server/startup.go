@@ -8,6 +8,7 @@ import (
 	"net"
 	"net/http"
 	"sync"
+	"syscall"
 	"time"
 
 	"github.com/hashicorp/go-hclog"
@@ -47,6 +48,7 @@ func (s startup) during(ctx context.Context, status string, step func() error) e
 	if err != nil {
 		return setting.ListenError(s.flag, s.address, err)
 	}
+	listener = briefListener{listener.(*net.TCPListener)}
 	if s.https != nil {
 		listener = tls.NewListener(listener, s.https.TLSConfig())
 	}
@@ -65,6 +67,17 @@ func (s startup) during(ctx context.Context, status string, step func() error) e
 		}
 	})
 	return step()
+}
+
+// briefListener frees its port at Close, even while a child process between fork and exec has a copy of the socket.
+type briefListener struct{ *net.TCPListener }
+
+func (l briefListener) Close() error {
+	raw, err := l.SyscallConn()
+	if err == nil {
+		err = raw.Control(func(fd uintptr) { _ = syscall.Shutdown(int(fd), syscall.SHUT_RD) }) // at worst, the port is free later
+	}
+	return errors.Join(err, l.TCPListener.Close())
 }
 
 func (s startup) extendTimeout(ctx context.Context, status string) {

@@ -15,6 +15,7 @@ import (
 	"github.com/jonboulle/clockwork"
 
 	"github.com/conclave-voice/conclave/cmd/node/clustering"
+	"github.com/conclave-voice/conclave/testenv/loopback"
 )
 
 // While the schema migration waits, systemd's timeout is extended again and again, and the node is healthy but not ready.
@@ -89,4 +90,22 @@ func TestReadinessThatIgnoresDrains(t *testing.T) {
 			t.Errorf("%+v: %d %s", c, w.Code, w.Body)
 		}
 	}
+}
+
+func TestTheStartupsPortIsFreeDespiteACopyOfItsSocket(t *testing.T) {
+	first, err := net.ListenTCP("tcp", &net.TCPAddr{IP: net.IPv4(127, 0, 0, 1), Port: loopback.Ports(t, 1)})
+	if err != nil {
+		t.Fatal(err)
+	}
+	inherited, err := first.File()
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer inherited.Close()
+	briefListener{first}.Close()
+	second, err := net.Listen("tcp", first.Addr().String())
+	if err != nil {
+		t.Fatal(err)
+	}
+	second.Close()
 }
