@@ -35,6 +35,8 @@ func TestConsole(t *testing.T) {
 	joined(t, ctx, n, 2)
 
 	b.Open(n.API() + "/")
+	b.Shows("their phones cannot make emergency calls")
+	b.Click("li[contains(.,'Emergency calls')]", "Skip")
 	b.Shows("All is well", "People in conferences", "Demo room", "Drain")
 	picture("cluster")
 	b.Click("main", "local")
