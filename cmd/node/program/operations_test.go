@@ -48,7 +48,9 @@ func TestCommandsInExamplesExist(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	pages = append(pages, "../../../docs/tutorial.md")
+	for _, page := range []string{"README.md", "docs/tutorial.md", "deploy/kubernetes/README.md", "deploy/terraform/README.md"} {
+		pages = append(pages, "../../../"+page)
+	}
 	quoted := regexp.MustCompile(`'[^']*'`)
 	found := 0
 	for _, page := range pages {
