@@ -3,13 +3,13 @@ package member
 import (
 	"cmp"
 	"context"
-	"sync/atomic"
 
 	"github.com/conclave-voice/conclave/billing"
 	"github.com/conclave-voice/conclave/callflow/call"
 	"github.com/conclave-voice/conclave/conference"
 	"github.com/conclave-voice/conclave/conference/mixer"
 	"github.com/conclave-voice/conclave/conference/roster"
+	"github.com/conclave-voice/conclave/media/overload"
 	"github.com/conclave-voice/conclave/media/prompt"
 	"github.com/conclave-voice/conclave/sites"
 	"github.com/conclave-voice/conclave/store"
@@ -72,7 +72,7 @@ type Member struct {
 	unheard          unheardDTMF
 	stats            remoteStats
 
-	failedOverAt atomic.Int64 // Unix ns, or 0
+	shedding overload.Backoff
 }
 
 // Of returns the member of a call.

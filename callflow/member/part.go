@@ -38,6 +38,8 @@ type Saved struct {
 	Use roster.Use `json:"Use,omitempty"`
 	// CallAccount pays for the call, if that is not the room's account.
 	CallAccount store.AccountID `json:"CallAccount,omitempty"`
+	// Sheds counts the attempts to move the call off an overloaded node.
+	Sheds int `json:"Sheds,omitempty"`
 }
 
 // SavedRoom is the conference and the role of a member.
@@ -69,6 +71,7 @@ func (m part) Save() any {
 	if !m.route.displaced.IsZero() {
 		s.DisplacedAfter = m.route.displaced.Sub(m.call.AnsweredAt())
 	}
+	s.Sheds = m.shedding.Attempts()
 	m.savedMuted = s.ParticipantState.Muted
 	return s
 }
@@ -103,6 +106,7 @@ func (s *Service) Restore(c *call.Call, cp *call.Checkpoint) error {
 	}
 	m.participantState, m.route.where, m.route.localOnly = saved.ParticipantState, saved.Where, saved.Stranger
 	c.Party.Shown, m.transfer, m.Identity.withheld, m.Identity.use = saved.Shown, saved.Redial, saved.Withheld, saved.Use
+	m.shedding.Start(c.Now(), saved.Sheds)
 	if m.HasJoined() && cp.Stay != nil {
 		m.route.participant = cp.Stay.Participant.ID
 		m.outage.begin(c.Failover.LastAlive())
@@ -201,7 +205,6 @@ func (m part) Handle(e call.Event) (consumed bool) {
 			*e.Quality = m.stats.addTo(*e.Quality)
 		}
 	case call.StayResumed:
-		m.failedOverAt.Store(m.call.Now().UnixNano())
 		m.service.addStay(m.Member)
 	case call.Resumed:
 		return m.resume()

@@ -181,21 +181,18 @@ func (s *Service) Origins(callers []store.ParticipantID) map[store.ParticipantID
 	return known
 }
 
-// shedCooldown keeps a crowd that is too large for any node from wandering among them.
-const shedCooldown = 10 * time.Minute
-
 // Shed hands up to limit callers in conferences over to other nodes of the site. It does not wait, and returns how many
 // handovers it has begun.
 func (s *Service) Shed(limit int) (begun int) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	now := s.node.Clock.Now().UnixNano()
+	now := s.node.Clock.Now()
 	for _, entry := range s.stays {
 		m := entry.member
-		if begun == limit || now-m.failedOverAt.Load() < int64(shedCooldown) || !s.node.Tasks.TryAdd() {
+		if begun == limit || !m.shedding.Due(now) || !s.node.Tasks.TryAdd() {
 			continue
 		}
-		m.failedOverAt.Store(now)
+		m.shedding.Start(now, m.shedding.Attempts()+1)
 		begun++
 		go func() {
 			defer s.node.Tasks.Done()
