@@ -149,10 +149,13 @@ func (s *stall) verify() {
 	})
 }
 
-// tick looks for evidence that the call has survived.
+// tick looks for evidence that the call has survived. now is the start of the call's turn.
 func (s *stall) tick(now time.Time) {
 	if address := s.call.Leg.ServiceAddress(); address.IsValid() && !s.call.Node.Legs.Ports.Service.Has(address) {
-		s.since, s.until = Earliest(s.since, now), now
+		// The turn may have waited seconds for a focus. The address was there for as long as RTP arrived.
+		quiet, _ := s.call.Leg.Quiet()
+		s.until = s.call.Now()
+		s.since = Earliest(s.since, s.until.Add(-min(quiet, s.until.Sub(now))))
 	}
 	if s.since.IsZero() {
 		return
