@@ -354,7 +354,7 @@ func TestASettlementCreatesItsStay(t *testing.T) {
 	}
 }
 
-// It logs how long a replay takes, for BENCHMARKS.md.
+// It logs how long a replay takes.
 func TestReplayOfManyCalls(t *testing.T) {
 	testenv.Long(t)
 	for _, calls := range []int{2_000, 20_000} {

@@ -116,6 +116,22 @@ func (x *exchange) ring(node string, kinds []callKind) {
 	})
 }
 
+// ringWithFocusAt rings by way of the edge, because any other node would be the focus of its own bridges. A hash of their random ids
+// places the conferences, so it repeats the calls if none is at the node.
+func (x *exchange) ringWithFocusAt(node string) {
+	x.Helper()
+	for range 3 {
+		x.ring("edge", x.kinds)
+		if slices.ContainsFunc(x.open(registrar), func(c conference) bool { return c.Focus.Node == node }) {
+			return
+		}
+		x.answer()
+		x.hangUp(registrar)
+	}
+	x.Fatalf("%s gets no conference", node)
+}
+
+
 func (x *exchange) answer() {
 	x.Helper()
 	for _, k := range x.kinds {
@@ -236,9 +252,8 @@ func TestNodeIsLostInEachKindOfCall(t *testing.T) {
 	x.restart("a1")
 
 	t.Log("a focus is killed while the callees ring")
-	x.ring("edge", x.kinds) // any other node would be the focus of its own bridges
-	open := x.open(registrar)
-	focus := open[slices.IndexFunc(open, func(c conference) bool { return c.Focus.Node != registrar })].Focus.Node
+	const focus = "a1"
+	x.ringWithFocusAt(focus)
 	x.nodes[focus].Kill9()
 	await(t, ctx, "the conferences have moved", func() ([]conference, bool) {
 		open := x.open(registrar)
