@@ -13,5 +13,6 @@
 //	state.go     legs, calls and bills
 //	rules.go     the effect of each verb
 //	mobile.go    a user's mobile
+//	keys.go      do not disturb, the night key, and the callback that passes both
 //	expect.go    audio and lamps in a state
 package model

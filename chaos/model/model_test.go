@@ -9,6 +9,7 @@ import (
 var cast = map[string]Endpoint{
 	"ann": {Name: "ann", Customer: "acme"}, "bob": {Name: "bob", Customer: "acme"}, "cy": {Name: "cy", Customer: "acme", Mailbox: true},
 	"dan": {Name: "dan", Customer: "brio"}, "out": {Name: "out"}, "far": {Name: "far"}, "trunk": {Name: "trunk", Via: "trunk"},
+	"sos": {Name: "sos", Emergency: true},
 }
 
 func last(text string) (State, error) {
@@ -97,9 +98,31 @@ func TestImpossibleSteps(t *testing.T) {
 		"out dials ann, dan picks up ann": "a colleague",
 		"out dials ann, ann answers, ann transfers to dan":     "a free colleague",
 		"out dials ann, ann answers, ann parks, dan retrieves": "whose customer has a parked call",
+		"ann toggles do not disturb, out queues for ann":       "without do not disturb",
+		"bob dials sos, bob cancels, sos calls back ann":       "who has called it",
 	} {
 		if _, err := last(text); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%s: error %v, want %q", text, err, want)
+		}
+	}
+}
+
+func TestKeys(t *testing.T) {
+	const dnd, night, office = "ann toggles do not disturb, ", "ann toggles the night key, ", "out calls the office of ann"
+	for _, c := range []struct {
+		text, want string
+		refused    int
+	}{
+		{dnd + "bob dials ann", "", busy},
+		{dnd + office, "", busy},
+		{dnd + night + office, "", unavailable},
+		{dnd + dnd + night + "out dials ann", "out dialling; ann ringing", 0},
+		{night + night + office + ", ann answers", "out up <ann; ann up <out; ann pays incoming 3-", 0},
+		{dnd + "ann dials sos, ann cancels, sos calls back ann, ann answers, operator blocks ann", "sos up <ann; ann up <sos", 0},
+	} {
+		s, err := last(c.text)
+		if err != nil || describe(s) != c.want || s.Act.Refused != c.refused || s.Done() {
+			t.Errorf("%s: %q, refused with %d, done: %v; %v", c.text, describe(s), s.Act.Refused, s.Done(), err)
 		}
 	}
 }

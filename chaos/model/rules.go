@@ -34,9 +34,14 @@ var rules = map[Verb]rule{
 	Renames:   {(*State).renames, "a user who talks in one call, and has no message"},
 	Moves:     {(*State).moves, "an outside party in the main part of a room"},
 	Recalls:   {(*State).recalls, "a party in a breakout room"},
+
+	TogglesDND:   {(*State).togglesDND, "a free user without a mailbox"},
+	TogglesNight: {(*State).togglesNight, "a free user"},
+	CallsOffice:  {(*State).callsOffice, "a free outside party, and a free user"},
+	CallsBack:    {(*State).callsBack, "a free emergency service, and a user without a call who has called it"},
 }
 
-const forbidden = 403
+const forbidden, unavailable, busy = 403, 480, 486
 
 func (s *State) dials(x, y Endpoint) bool {
 	held, consults := s.only(x.Name, Held)
@@ -46,14 +51,22 @@ func (s *State) dials(x, y Endpoint) bool {
 		return false
 	case s.blocked == x.Name && y.Emergency && len(s.legsOf(x.Name)) == 0:
 	case s.blocked == x.Name:
-		s.dial(x, Ended, nobody, "")
-		s.Act.Refused = forbidden
+		s.refuse(x, forbidden)
 		return true
 	case !s.isFree(x) && !consults:
 		return false
+	case s.keys[key{y.Name, TogglesDND}]:
+		s.refuse(x, busy)
+		return true
 	}
 	s.ring(s.dial(x, Dialling, nobody, ""), x, y)
 	return true
+}
+
+// refuse is a call of x that fails at once.
+func (s *State) refuse(x Endpoint, status int) {
+	s.dial(x, Ended, nobody, "")
+	s.Act.Refused = status
 }
 
 // ring calls y for a call, at the price of a call from x.
@@ -62,6 +75,7 @@ func (s *State) ring(call int, x, y Endpoint) {
 	s.ringMobile(y)
 	switch {
 	case y.Emergency:
+		s.Legs[s.Act.Rings].emergencyOf = x.Name
 	case !y.IsUser():
 		s.bill(call, x, Outgoing)
 	case !x.IsUser():
@@ -326,9 +340,9 @@ func (s *State) blocks(_, y Endpoint) bool {
 	return true
 }
 
-// isEmergency reports whether a leg's call is with an emergency service.
+// isEmergency reports whether a leg's call is an emergency call or a callback.
 func (s *State) isEmergency(leg int) bool {
-	return slices.ContainsFunc(s.legsIn(s.Legs[leg].Call), func(i int) bool { return s.endpoints[s.Legs[i].Party].Emergency })
+	return slices.ContainsFunc(s.legsIn(s.Legs[leg].Call), func(i int) bool { return s.Legs[i].emergencyOf != "" })
 }
 
 func (s *State) unblocks(_, y Endpoint) bool {

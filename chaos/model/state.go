@@ -30,9 +30,10 @@ type Leg struct {
 	// Call is the same for legs that are connected, or about to be.
 	Call int
 
-	leaving  bool // it has transferred the other party, and ends when the target answers
-	breakout bool
-	mobileOf string // the user for whom it has accepted the call
+	leaving     bool // it has transferred the other party, and ends when the target answers
+	breakout    bool
+	mobileOf    string // the user for whom it has accepted the call
+	emergencyOf string // the user whose emergency call it takes, or returns
 }
 
 // service is the part of the system at the far end of a call with one party.
@@ -99,18 +100,19 @@ type State struct {
 	blocked   string
 	renamed   string
 	messages  map[string]int // the leg that has left one for a user
+	keys      map[key]bool   // that are on
 }
 
 // Begin returns the state in which all endpoints are idle.
 func Begin(endpoints map[string]Endpoint) State {
-	return State{endpoints: endpoints, messages: map[string]int{}}
+	return State{endpoints: endpoints, messages: map[string]int{}, keys: map[key]bool{}}
 }
 
 // Apply takes a step.
 func (s State) Apply(step Step) (State, error) {
 	next := s
 	next.Legs, next.Bills, next.calls = slices.Clone(s.Legs), slices.Clone(s.Bills), slices.Clone(s.calls)
-	next.messages, next.Act = maps.Clone(s.messages), Act{Leg: None, Other: None, Rings: None}
+	next.messages, next.keys, next.Act = maps.Clone(s.messages), maps.Clone(s.keys), Act{Leg: None, Other: None, Rings: None}
 	actor, isParty := s.endpoints[step.Actor]
 	target, isTarget := s.endpoints[step.Target]
 	r, known := rules[step.Verb]
@@ -123,6 +125,8 @@ func (s State) Apply(step Step) (State, error) {
 		return s, fmt.Errorf("%s: there is no endpoint %s", step, step.Target)
 	case !r.apply(&next, actor, target):
 		return s, impossible{step, r.needs}
+	case step.Verb != CallsBack && next.disturbs():
+		return s, impossible{step, "a user without do not disturb"}
 	}
 	next.releaseMobiles()
 	next.steps++
@@ -151,7 +155,9 @@ func Replay(endpoints map[string]Endpoint, steps []Step) ([]State, error) {
 }
 
 // Done reports whether all is as it was at the beginning.
-func (s State) Done() bool { return s.Idle() && s.blocked == "" && len(s.messages) == 0 }
+func (s State) Done() bool {
+	return s.Idle() && s.blocked == "" && len(s.messages) == 0 && len(s.keys) == 0
+}
 
 // Idle reports whether all calls have ended.
 func (s State) Idle() bool { return len(s.find(func(Leg) bool { return true })) == 0 }

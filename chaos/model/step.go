@@ -31,6 +31,12 @@ const (
 	Joins     Verb = "joins the room of"
 	Listens   Verb = "plays the message"
 	HangsUp   Verb = "hangs up"
+
+	TogglesDND   Verb = "toggles do not disturb"
+	TogglesNight Verb = "toggles the night key"
+	CallsOffice  Verb = "calls the office of" // opening hours that ring their owner, unless its night key is on
+	CallsBack    Verb = "calls back"          // at the number that an emergency call has shown
+
 	// Calls dials a number that answers by itself. Nothing more is known of that call.
 	Calls Verb = "calls"
 )
@@ -49,12 +55,16 @@ const (
 
 // Verbs are those that a scenario may have.
 var Verbs = []Verb{Dials, Answers, Accepts, Declines, Cancels, LetsRing, Holds, Resumes, Transfers, Connects, Parks, Retrieves, PicksUp, Queues,
-	CallsMenu, Presses, Joins, Listens, HangsUp, Blocks, Unblocks, Renames, Moves, Recalls}
+	CallsMenu, Presses, Joins, Listens, HangsUp, TogglesDND, TogglesNight, CallsOffice, CallsBack, Blocks, Unblocks, Renames, Moves, Recalls}
 
 // HasTarget reports whether a party follows the verb.
 func (v Verb) HasTarget() bool {
-	return slices.Contains([]Verb{Dials, Transfers, PicksUp, Queues, CallsMenu, Joins, Calls, Blocks, Unblocks, Renames, Moves}, v)
+	return slices.Contains([]Verb{Dials, Transfers, PicksUp, Queues, CallsMenu, Joins, Calls, CallsOffice, CallsBack,
+		Blocks, Unblocks, Renames, Moves}, v)
 }
+
+// Toggles reports whether the verb dials the code of a key.
+func (v Verb) Toggles() bool { return v == TogglesDND || v == TogglesNight }
 
 // OfOperator reports whether the verb is a command, and no act at a phone.
 func (v Verb) OfOperator() bool { return v.Configures() || v == Moves || v == Recalls }

@@ -127,7 +127,7 @@ func (s Scenario) checkUsers(wrong func(part, format string, args ...any)) {
 		case err != nil:
 			wrong(part, "%w", err)
 		case !states[len(states)-1].Done():
-			wrong(part, "an episode ends as it began: let the parties hang up, play their messages, and be unblocked")
+			wrong(part, "an episode ends as it began: let the parties hang up, play their messages, turn their keys off, and be unblocked")
 		case e.At >= s.Lasts:
 			wrong(part, "it begins after the end, at %s: let callers talk longer (lasts), or begin it sooner", Duration(s.Lasts))
 		}

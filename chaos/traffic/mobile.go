@@ -20,6 +20,7 @@ var mobileStories = []string{
 	"USER answers, 3s, USER hangs up",
 	"MOBILE hangs up, USER answers, CALLER hangs up",
 	"CALLER cancels",
+	"CALLER cancels, USER toggles do not disturb, CALLER dials USER, USER toggles do not disturb, CALLER dials USER, CALLER cancels",
 }
 
 // addMobile makes the first endpoint the mobile of the last. It returns their episodes with one caller, and the other endpoints.

@@ -106,7 +106,8 @@ func castOf(free []model.Endpoint, random *rand.Rand) (cast []string) {
 
 // takes is about how long some steps last.
 var takes = map[model.Verb]time.Duration{model.LetsRing: ringTime + 4*time.Second, model.Listens: 8 * time.Second,
-	model.Joins: 2 * time.Second, model.Moves: 4 * time.Second, model.Recalls: 4 * time.Second, model.Blocks: 2 * time.Second}
+	model.Joins: 2 * time.Second, model.Moves: 4 * time.Second, model.Recalls: 4 * time.Second, model.Blocks: 2 * time.Second,
+	model.TogglesDND: 2 * time.Second, model.TogglesNight: 2 * time.Second}
 
 // StepTimes estimates when each step begins, and when the last one ends, from the start of the episode.
 func StepTimes(e model.Episode) (times []time.Duration) {

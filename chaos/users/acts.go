@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"strings"
 	"time"
 
 	"github.com/conclave-voice/conclave/chaos/model"
@@ -18,6 +19,8 @@ const (
 	announcement = 7 * time.Second
 	// keying is how long an access code takes.
 	keying = 2 * time.Second
+	// confirmation is about the length of the prompt after a key's code.
+	confirmation = 2 * time.Second
 	// breakoutPrompt is the length of the new room's announcement.
 	breakoutPrompt = 4 * time.Second
 )
@@ -31,6 +34,8 @@ func (e *episode) waits(step model.Step) time.Duration {
 		return announcement
 	case model.Joins:
 		return keying
+	case model.TogglesDND, model.TogglesNight:
+		return confirmation
 	case model.Moves, model.Recalls:
 		return breakoutPrompt
 	}
@@ -44,7 +49,7 @@ func (e *episode) act(ctx context.Context, step model.Step, next model.State) er
 	}
 	act := next.Act
 	for i := len(e.legs); i < len(next.Legs); i++ {
-		e.legs = append(e.legs, e.begin(e.phones[next.Legs[i].Party], i == act.Leg, step))
+		e.legs = append(e.legs, e.begin(e.phones[next.Legs[i].Party], i == act.Leg, step, act))
 	}
 	own := e.legs[act.Leg]
 	c, _ := own.get()
@@ -60,13 +65,15 @@ func (e *episode) act(ctx context.Context, step model.Step, next model.State) er
 	case model.Resumes:
 		e.request(c.Resume)
 	case model.Transfers, model.Parks:
-		number := e.destination(step)
+		number := e.destination(step, act)
 		e.request(func(ctx context.Context) error { return c.Transfer(ctx, number) })
 	case model.Connects:
 		other, _ := e.legs[act.Other].get()
 		e.request(func(ctx context.Context) error { return c.TransferTo(ctx, other) })
 	case model.Presses, model.Accepts:
 		return e.press(act.Leg, "1")
+	case model.TogglesDND, model.TogglesNight:
+		return e.awaitConfirmation(ctx, own, next)
 	case model.HangsUp:
 		e.clear(c)
 		<-c.Done()
@@ -85,7 +92,7 @@ func (e *episode) request(send func(context.Context) error) {
 }
 
 // begin has a phone dial for a step, or wait for its call.
-func (e *episode) begin(k *phone, dials bool, step model.Step) *leg {
+func (e *episode) begin(k *phone, dials bool, step model.Step, act model.Act) *leg {
 	ctx, cancel := context.WithCancel(e.calls)
 	l := &leg{phone: k, dialled: dials, cancel: cancel}
 	if !dials {
@@ -97,13 +104,13 @@ func (e *episode) begin(k *phone, dials bool, step model.Step) *leg {
 	if k.Bulk {
 		l.number = fmt.Sprintf("4930%07d", e.nth)
 	}
-	d := caller.Dial{Number: e.prefix(step) + e.destination(step), From: l.number, User: a.User, Password: a.Password, Apart: true}
+	d := caller.Dial{Number: e.prefix(step) + e.destination(step, act), From: l.number, User: a.User, Password: a.Password, Apart: true}
 	e.requests.Go(func() { l.set(k.dial(ctx, d, l.isAt)) })
 	return l
 }
 
 // destination is the number that a step's actor dials, or transfers to.
-func (e *episode) destination(step model.Step) string {
+func (e *episode) destination(step model.Step, act model.Act) string {
 	actor, target := e.endpoints[step.Actor], e.endpoints[step.Target]
 	switch step.Verb {
 	case model.Calls:
@@ -114,6 +121,15 @@ func (e *episode) destination(step model.Step) string {
 		return "**" + e.extension(target.Name)
 	case model.Listens:
 		return "*97"
+	case model.TogglesDND:
+		return "*78"
+	case model.TogglesNight:
+		return "*28" + e.officeExtension(actor.Name)
+	case model.CallsOffice:
+		return e.number(officeFromOutside, target.Name)
+	case model.CallsBack:
+		emergency, _ := e.legs[act.Other].get()
+		return strings.TrimPrefix(emergency.Peer(), "+")
 	case model.Queues:
 		return e.number(queueFromOutside, target.Name)
 	case model.CallsMenu:

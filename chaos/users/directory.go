@@ -48,11 +48,12 @@ func (d directory) accessNumber() string   { return d.prefix() + "20" }
 
 // The digits of a number between the prefix and the user.
 const (
-	userFromOutside  = "101"
-	queueFromOutside = "102"
-	menuFromOutside  = "103"
-	userFromPhones   = "111"
-	roomFromPhones   = "210"
+	userFromOutside   = "101"
+	queueFromOutside  = "102"
+	menuFromOutside   = "103"
+	officeFromOutside = "104"
+	userFromPhones    = "111"
+	roomFromPhones    = "210"
 )
 
 func (d directory) number(kind, user string) string {

@@ -31,5 +31,18 @@ func (s setup) setEmergencyRoutes(ctx context.Context) error {
 		needsIt := func(story model.Episode) bool { return slices.Contains(story.Parties(), e.Name) }
 		s.plan.Episodes = slices.DeleteFunc(slices.Clone(s.plan.Episodes), needsIt)
 	}
+	return s.trustEmergencyServices(ctx)
+}
+
+// trustEmergencyServices names their addresses in rules, because only a trusted network makes callbacks.
+func (s setup) trustEmergencyServices(ctx context.Context) error {
+	for i, e := range slices.DeleteFunc(s.carriers(), func(e model.Endpoint) bool { return !e.Emergency }) {
+		address := s.phones[e.Name].device.Local().Addr()
+		position, source := fmt.Sprint(s.Serial%1e9+2+int64(i)), fmt.Sprint(address, "/", address.BitLen())
+		err := s.Provision(ctx, "rules", "add", "trust", "--position", position, "--source", source, "--called", s.trustedPattern())
+		if err != nil {
+			return err
+		}
+	}
 	return nil
 }

@@ -297,5 +297,6 @@ func (e *episode) finish(stop context.CancelFunc) {
 			e.phones[name].mailboxUnknown = true
 		}
 	}
+	e.noteUnknownKeys()
 	e.restore()
 }

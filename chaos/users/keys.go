@@ -43,7 +43,7 @@ func (e *episode) prefix(step model.Step) string {
 	case !e.hasKeys || step.Verb != model.Dials || !actor.IsUser():
 	case e.nth%4 == 2:
 		return hideCode
-	case e.nth%4 == 3 && actor.Customer == target.Customer && target.Mobile == "" && !e.passesOn(step.Actor):
+	case e.nth%4 == 3 && actor.Customer == target.Customer && target.Mobile == "" && !target.Sleeps && !e.passesOn(step.Actor):
 		return intercomCode
 	}
 	return ""

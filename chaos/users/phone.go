@@ -43,6 +43,8 @@ type phone struct {
 	pastLamps []history.Lamp
 	// mailboxUnknown is set after an episode that may have left a message behind.
 	mailboxUnknown bool
+	// unknownKeys are the verbs of those that an episode may have left on.
+	unknownKeys []model.Verb
 }
 
 type lamp struct {

@@ -127,6 +127,10 @@ func (p *Player) play(ctx context.Context, nth int, plan model.Episode) {
 	if ctx.Err() != nil || slices.ContainsFunc(plan.Steps, stale) {
 		return
 	}
+	if err := p.resetKeys(ctx, parties); err != nil {
+		p.Log.Info("an episode is left out, because a key cannot be turned off", "episode", nth, "error", err)
+		return
+	}
 	e := newEpisode(p, nth, plan)
 	p.mu.Lock()
 	p.episodes = append(p.episodes, e.seen)

@@ -82,6 +82,9 @@ func (p *Player) provision(ctx context.Context) error {
 	if err := s.setHours(ctx); err != nil {
 		return err
 	}
+	if err := s.setOffices(ctx); err != nil {
+		return err
+	}
 	return s.setMobiles(ctx)
 }
 
