@@ -93,3 +93,21 @@ func TestLoopOfAnnouncementsEnds(t *testing.T) {
 	caller.awaitBye()
 	f.paidOneIncomingCall()
 }
+
+func TestLoopThroughAQueueEnds(t *testing.T) {
+	testenv.Long(t)
+	t.Parallel()
+	for name, back := range map[string]store.GroupSettings{
+		"hours": hoursTo("support", ""), "menu": menuOf(nil, "support"), "ring group": {Fallback: "support"},
+		"queue": {Kind: store.GroupQueue, MaxWait: time.Second, Fallback: "support"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			f := newFirm(t)
+			f.chargeIncoming()
+			f.putGroup("back", "201", back)
+			f.waitsIn(f.putQueue("support", "200", store.GroupSettings{MaxWait: time.Second, Fallback: "back"})).awaitBye()
+			f.paidOneIncomingCall()
+		})
+	}
+}

@@ -17,9 +17,14 @@ func (w *waiting) overflow(result, why string) {
 	w.report(result)
 	queue, err := w.app.queueOf(context.Background(), c)
 	w.state.Overflow = hairpin.NewTransfer(queue.Fallback, queue.AccountID, c.Now())
+	w.state.Overflow.Hops = c.Party.Hops // each hairpin halves them, which ends a loop
 	c.Publish()
 	if err != nil || queue.Fallback == "" {
 		w.giveUp(why)
+		return
+	}
+	if c.Party.Hops <= 0 {
+		w.giveUp("the call was passed on too often")
 		return
 	}
 	c.Step("fallback", "begun", why+": "+queue.Fallback)
