@@ -192,7 +192,7 @@ func (d *Dialer) callUser(permit *gate.Permit, in Invitation) {
 		return
 	}
 	called, branches := callee{d, in, user}, d.branchesTo(phonesOf(ctx, &d.config, user)[user.Username])
-	if !called.byIntercom(ctx) {
+	if !in.Waiting.intercom {
 		branches = called.withMobile(branches)
 	}
 	d.fork(permit, in, branches)

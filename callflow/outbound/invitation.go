@@ -74,8 +74,9 @@ type Waiting struct {
 	// Progress takes the callee's responses from 180 to 183. It may be nil, and must not block.
 	Progress func(status int)
 
-	covered bool // as in gate.Request
-	dialled bool // as in dialplan.Target
+	covered  bool // as in gate.Request
+	dialled  bool // as in dialplan.Target
+	intercom bool // see callee.byIntercom
 	// transferee is set if the caller is answered, and so outlives this node.
 	transferee bool
 	// answered is set if the caller fails over without this call. A callee who answered after that would hear nobody.

@@ -146,7 +146,8 @@ func (d *Dialer) present(ctx context.Context, in *Invitation, account store.Acco
 	}
 	in.shown = identity.Present(in.Caller, audience, payer)
 	in.shown.IMS, in.shown.Emergency = session, in.emergencyTo(target)
-	if (callee{d, *in, target.User}).byIntercom(ctx) {
+	in.Waiting.intercom = callee{d, *in, target.User}.byIntercom(ctx)
+	if in.Waiting.intercom {
 		in.shown.Headers = identity.WithIntercom(in.shown.Headers)
 	}
 	inside := target.Kind == dialplan.OwnNumber || target.Kind == dialplan.OwnRoom

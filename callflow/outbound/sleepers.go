@@ -33,7 +33,10 @@ type sleeper struct {
 	asleep  context.Context
 	stop    context.CancelFunc // ends asleep
 	failed  call.Latch
-	woken   *registrar.Binding // the result of wake; nil if that has failed
+
+	// The results of wake.
+	woken    *registrar.Binding
+	hopeless bool
 
 	failure  Rung
 	replaced bool
@@ -70,7 +73,7 @@ func (all *sleepers) start() {
 	for _, s := range all.byCall {
 		all.dialer.node.Tasks.Go("push", func() {
 			defer func() { all.results <- s }()
-			s.woken = all.wake(s)
+			s.woken, s.hopeless = all.wake(s)
 		})
 	}
 }
@@ -88,11 +91,15 @@ func (all *sleepers) rings(id store.CallID) {
 	}
 }
 
-// wake returns the new binding of an app, or nil if that rings without one or cannot be woken.
-func (all *sleepers) wake(s *sleeper) *registrar.Binding {
+// wake returns the new binding of an app, or nil if that rings without one or cannot be woken. It is hopeless if it gets no push,
+// and has had its time to ring.
+func (all *sleepers) wake(s *sleeper) (_ *registrar.Binding, hopeless bool) {
 	d, r := all.dialer, s.request
+	if all.fork.in.Waiting.intercom { // it would open a microphone in somebody's pocket
+		return nil, all.staysSilent(s, push.ResponseTime)
+	}
 	if !all.staysSilent(s, awakeTime) {
-		return nil
+		return nil, false
 	}
 	all.fork.in.Waiting.report(180) // or a carrier may give up
 	shown := push.Call{SIPCallID: r.SIPCallID}
@@ -104,9 +111,9 @@ func (all *sleepers) wake(s *sleeper) *registrar.Binding {
 		d.node.Logger.Info("waking an app failed", "call", r.Call, "user", r.Phone.User, "error", err)
 	}
 	if err != nil || woken.Flow == r.Phone.Flow && !all.staysSilent(s, resumeTime) {
-		return nil
+		return nil, push.IsRefusal(err)
 	}
-	return &woken
+	return &woken, false
 }
 
 // staysSilent reports whether the first call fails, or does not ring within a time.
@@ -149,6 +156,10 @@ func (all *sleepers) resume(s *sleeper, ringing map[store.CallID]store.Place, ti
 	d, r, first := all.dialer, s.request, s.request.Call
 	r.Call, r.Phone, r.RingTime = s.next, s.woken, r.RingTime-d.node.Clock.Since(all.began)
 	former, wanted := ringing[first]
+	if wanted && s.hopeless && s.asleep.Err() == nil {
+		all.giveUp(s, ringing)
+		return
+	}
 	if wanted && !timeIsUp && r.RingTime > 0 && s.woken != nil && s.asleep.Err() == nil {
 		s.replaced = d.forks.replace(all.fork, first, r.Call, d.config.Registrar.NodeOf(*s.woken))
 	}
@@ -163,6 +174,20 @@ func (all *sleepers) resume(s *sleeper, ringing map[store.CallID]store.Place, ti
 	delete(ringing, first)
 	ringing[r.Call] = all.fork.nodes[r.Call]
 	all.fork.ring(context.Background(), d, r)
+}
+
+// giveUp ends the call to an app as unreachable. The failure is reported for the next call, because the first may be answered just now.
+func (all *sleepers) giveUp(s *sleeper, ringing map[store.CallID]store.Place) {
+	d, first := all.dialer, s.request.Call
+	s.stop()
+	s.replaced = d.forks.replace(all.fork, first, s.next, d.node.Place)
+	if !s.replaced {
+		return
+	}
+	d.unringAt(ringing[first], first, signaling.Reason{})
+	delete(ringing, first)
+	ringing[s.next] = d.node.Place
+	d.Rung(Rung{Call: s.next, Cause: store.CauseError, Status: 480})
 }
 
 // replace exchanges a call of a fork, unless that is decided.

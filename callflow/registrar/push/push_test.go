@@ -105,6 +105,19 @@ func TestWake(t *testing.T) {
 	}
 }
 
+func TestARefusalShortensTheWaitForASilentApp(t *testing.T) {
+	for status, want := range map[int]int{410: 0, 422: 1} {
+		synctest.Test(t, func(t *testing.T) {
+			s, began := newSite(func(context.Context, message) (int, error) { return status, nil }), time.Now()
+			_, err := NewWaker(s.Config).Wake(t.Context(), s.register(bob), Call{}, nil)
+			took, bindings := time.Since(began), s.Registrar.Bindings.Count(time.Now())
+			if !IsRefusal(err) || took != ResponseTime || bindings != want {
+				t.Errorf("%d: %v after %v, with %d bindings", status, err, took, bindings)
+			}
+		})
+	}
+}
+
 func TestACustomerHasItsShareOfWaits(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := newSite(func(context.Context, message) (int, error) { return 200, nil })

@@ -21,7 +21,9 @@ import (
 
 const (
 	// WakeTime is how long an app may take to register. It is below the usual ring time, so that a phone which is off counts as unreachable.
-	WakeTime       = 15 * time.Second
+	WakeTime = 15 * time.Second
+	// ResponseTime is how long an app that gets no push may take to ring. It allows for two lost INVITEs.
+	ResponseTime   = 3 * time.Second
 	lookupInterval = 200 * time.Millisecond
 	// maxWaits of a node, and a customer's share, which is enough for the largest ring group.
 	maxWaits, customerWaits = 4000, 500
@@ -104,17 +106,28 @@ func (w *Waker) Wake(ctx context.Context, app registrar.Binding, c Call, unreach
 			if err != nil && !errors.Is(err, context.DeadlineExceeded) { // a slow gateway may push all the same
 				hopeless = unreachable
 			}
-		case <-hopeless:
-			if errors.Is(err, errGone) {
-				w.config.Registrar.Bindings.RemoveApp(app, w.config.Clock.Now())
+			if IsRefusal(err) {
+				timeout.Reset(ResponseTime)
 			}
-			return app, err
+		case <-hopeless:
+			return app, w.giveUp(app, err)
 		case <-timeout.Chan():
-			return app, cmp.Or(err, errAsleep)
+			return app, w.giveUp(app, cmp.Or(err, errAsleep))
 		case <-ctx.Done():
 			return app, ctx.Err()
 		}
 	}
+}
+
+// IsRefusal reports whether an error of Wake says that the gateway does not push to the app.
+func IsRefusal(err error) bool { return errors.Is(err, errGone) || errors.Is(err, errRefused) }
+
+// giveUp removes an app whose token is no longer valid, and returns why.
+func (w *Waker) giveUp(app registrar.Binding, why error) error {
+	if errors.Is(why, errGone) {
+		w.config.Registrar.Bindings.RemoveApp(app, w.config.Clock.Now())
+	}
+	return why
 }
 
 func (w *Waker) add(waiting *wait) (remove func()) {

@@ -2,15 +2,18 @@ package sites
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"net/http"
 	"net/netip"
 	"os"
 	"path/filepath"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
+	"github.com/conclave-voice/conclave/callflow/registrar/push"
 	"github.com/conclave-voice/conclave/testenv"
 	"github.com/conclave-voice/conclave/testenv/caller"
 	"github.com/conclave-voice/conclave/testenv/endpoint"
@@ -30,6 +33,7 @@ type pushWorld struct {
 	*world
 	gateway *pushgateway.Gateway
 	pushes  chan pushgateway.Push
+	status  atomic.Int32 // of the gateway's responses
 	ann     *caller.Line
 }
 
@@ -43,7 +47,8 @@ func newPushWorld(t *testing.T, nodes ...int) *pushWorld {
 	listener, err := network.Namespace.ListenTCP(netip.AddrPortFrom(network.Address, 0))
 	w.must(err)
 	w.pushes = make(chan pushgateway.Push, 100)
-	w.gateway = pushgateway.Serve(listener, func(p pushgateway.Push) int { w.pushes <- p; return http.StatusAccepted })
+	w.status.Store(http.StatusAccepted)
+	w.gateway = pushgateway.Serve(listener, func(p pushgateway.Push) int { w.pushes <- p; return int(w.status.Load()) })
 	t.Cleanup(func() { w.gateway.Close() })
 	for _, provider := range []string{"apns", caller.PushProvider} {
 		_, err = w.operator.Feed(w.ctx, w.Lab, "alpha-1", w.gateway.Secret,
@@ -192,4 +197,27 @@ func TestPushThatWakesNobody(t *testing.T) {
 	w.until("the app is back", func() bool { return w.do("alpha-1", "users", "list") != before })
 	w.must(app.Answer(w.ctx, func() error { answered = w.callBob(); return nil }))
 	w.must(answered().HangUp(w.ctx))
+}
+
+func TestNobodyWaitsForAnAppThatGetsNoPush(t *testing.T) {
+	testenv.Long(t)
+	t.Parallel()
+	w := newPushWorld(t, 1)
+	w.do("alpha-1", "office", "set", "Lab", "--intercom")
+	w.register("bob", "app")
+	isUnavailable := func(number string, pushes int) {
+		t.Helper()
+		began := time.Now()
+		_, err := w.ann.Call(w.ctx, number)
+		refused, is := errors.AsType[*caller.Refused](err)
+		if took := time.Since(began); !is || refused.Status != 480 || took >= push.WakeTime || len(w.pushes) != pushes {
+			t.Fatalf("%s: %v after %v and %d pushes", number, err, took, len(w.pushes))
+		}
+	}
+	w.status.Store(http.StatusUnprocessableEntity)
+	isUnavailable("bob", 1)
+	isUnavailable("*80bob", 1)
+	w.status.Store(http.StatusGone)
+	isUnavailable("bob", 2)
+	isUnavailable("bob", 2) // its registration is gone
 }
