@@ -111,7 +111,11 @@ func (h callGroups) list(ctx context.Context, scope store.Scope, in *struct {
 	if err != nil {
 		return nil, err
 	}
-	out := pageOf(in.page(), rows, func(g store.Group) string { return string(g.ID) }, groupView)
+	out := pageOf(in.page(), rows, func(g store.Group) string { return string(g.ID) }, func(g store.Group) v1.Group {
+		v := groupView(g)
+		v.Now = hoursStatus(h.groups, g)
+		return v
+	})
 	return out, named(ctx, h.store, out.Body.Items, groupLabels)
 }
 

@@ -19,6 +19,7 @@ func TestOpeningHours(t *testing.T) {
 		{"reader", "GET /groups/main/status", "", 200, `{"period":"open","night":false,"destination":"+4989111"}`},
 		{"other", night, `{"on":true}`, 404, ""},
 		{"customer", night, `{"on":true}`, 200, `{"period":"closed","night":true,"destination":"+4989222"}`},
+		{"reader", "GET /groups", "", 200, `"now":{"period":"closed","night":true,`},
 		{"customer", edit, `{"hours":{"times":["Mon-Fri 9-5"],"holidays":["25.12."]}}`, 200, `["mon-fri 09:00-17:00"],"holidays":["Dec 25"]`},
 		{"customer", edit, `{"hours":{"times":["9-5"]}}`, 422, "write days"},
 		{"customer", edit, `{"hours":{"closed":"main"}}`, 422, "the group itself"},

@@ -26,6 +26,7 @@ type Group struct {
 
 	Hours *OpeningHours `json:"hours,omitempty"`
 	Menu  *Menu         `json:"menu,omitempty"`
+	Now   *HoursStatus  `json:"now,omitempty" doc:"Of opening hours, and only in a list"`
 }
 
 // GroupSettings are the optional settings of a group. Those that are absent keep their values or defaults.

@@ -136,11 +136,22 @@ func (g *groupCommands) list(c *connection) *cobra.Command {
 			if err := q.addCustomer(t, g.customer); err != nil {
 				return err
 			}
-			return table(t.printer, client.List[v1.Group](t, t.node, "/groups", q.Values), "NAME EXTENSION CUSTOMER KIND STRATEGY MEMBERS FALLBACK",
-				func(v v1.Group) []any {
-					return []any{v.Name, v.Extension, v.CustomerName, v.Kind, v.Strategy, strings.Join(v.Members, ","), v.Fallback}
-				})
+			return table(t.printer, client.List[v1.Group](t, t.node, "/groups", q.Values),
+				"NAME EXTENSION CUSTOMER KIND STRATEGY MEMBERS FALLBACK NOW", groupRow)
 		})}
+}
+
+func groupRow(v v1.Group) []any {
+	var strategy, now string
+	switch {
+	case store.GroupKind(v.Kind).HasMembers():
+		strategy = v.Strategy
+	case v.Now != nil && v.Now.Night:
+		now = "night"
+	case v.Now != nil:
+		now = v.Now.Period
+	}
+	return []any{v.Name, v.Extension, v.CustomerName, v.Kind, strategy, strings.Join(v.Members, ","), v.Fallback, now}
 }
 
 func (g *groupCommands) show(c *connection) *cobra.Command {
