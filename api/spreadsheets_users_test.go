@@ -31,6 +31,7 @@ func TestUserListsOfOtherSystems(t *testing.T) {
 		{one + "&prefix=a+b", freePBX, []string{"pattern"}},
 		{one, v18, []string{`"new":1`, `"ignored":["AuthID"]`}},
 		{one, v20, []string{`"new":1,"changed":0,"same":1`, "disabled users are left out: line 4"}},
+		{one, "Number,FirstName,MobileNumber\n304,Bo,\n305,Cy,+491711234567\n", []string{`"new":2`, `--mobile NUMBER): line 3"`}},
 	} {
 		_, text := f.upload("operator", c.path, c.file)
 		for _, want := range c.want {
@@ -41,6 +42,7 @@ func TestUserListsOfOtherSystems(t *testing.T) {
 	}
 	f.exchanges([]exchange{
 		{"customer", "GET /sip-users/201", "", 200, `"Desk, Front","extension":"201","pickupGroup":"sales","voiceMail":"on","email":"desk@`},
+		{"customer", "GET /sip-users/305/forwarding", "", 200, `"mobile":""`},
 		{"customer", "GET /sip-users/202", "", 200, `"voiceMail":"off"`},
 		{"customer", "GET /sip-users/302", "", 200, `"callsOut":false,"name":"Hall","extension":"302","voiceMail":"off"`},
 	})

@@ -100,9 +100,13 @@ func (f *foreignList) columns() (columns []int) {
 	return columns
 }
 
+func (f *foreignList) cell(row spreadsheet.Row, heading string) string {
+	return spreadsheet.Unescape(row.Cell(slices.Index(f.headings, heading)))
+}
+
 // read is translate with the extension, which both systems also use as the user name.
 func (f *foreignList) read(row spreadsheet.Row) (map[string]string, error) {
-	cell := func(heading string) string { return spreadsheet.Unescape(row.Cell(slices.Index(f.headings, heading))) }
+	cell := func(heading string) string { return f.cell(row, heading) }
 	cells, err := f.translate(cell)
 	if cells != nil {
 		cells["username"], cells["extension"] = cell(f.extension), cell(f.extension)

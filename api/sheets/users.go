@@ -63,6 +63,10 @@ func (p *plan) foreignCells(row spreadsheet.Row) (map[string]string, error) {
 		delete(cells, "password")
 		p.remarks.add(fmt.Sprintf("passwords of fewer than %d characters are not read", minPassword), row.Number)
 	}
+	if p.foreign.cell(row, "mobilenumber") != "" { // in 3CX the number alone makes no mobile ring
+		p.remarks.add("mobile numbers are not read, because calls to them are charged; "+
+			"to have one ring too, set it in the user's forwarding (conclave users forwarding USER --mobile NUMBER)", row.Number)
+	}
 	maps.DeleteFunc(cells, func(_, cell string) bool { return cell == "" || cell == clearCell })
 	return cells, err
 }
