@@ -13,7 +13,8 @@ export async function load(c) {
   const to = new Date(new Date(c.endedAt).getTime() + 60000).toISOString(); // stays end a moment after their conference
   const filter = query({ conference: c.id, from: c.startedAt, to, ...c.roomId ? { room: c.roomId } : { customer: c.customerId } });
   const [people, records, usage, kept, texts] = await Promise.all([
-    all(path('conferences', c.id, 'participants') + '?left=true'), ...isEmployee() ? [[], { totals: [] }] : [all('/xdrs' + filter, 5000), get('/usage' + filter)],
+    all(path('conferences', c.id, 'participants') + '?left=true'),
+    ...isEmployee() ? [[], { totals: [] }] : [all('/xdrs' + filter, 5000), get('/usage' + filter)],
     get('/recordings?conference=' + encodeURIComponent(c.id)), get('/transcripts' + query({ conference: c.id }))]);
   return { ...c, people, records, totals: usage.totals, recordings: kept.items, transcripts: texts.items };
 }

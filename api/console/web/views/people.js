@@ -41,8 +41,10 @@ export const draw = ({ who, people, customer, name = 'a provider' }) => [
 const field = (name, title, value, attributes) => h('label', null, title, h('input', { name, value, required: true, ...attributes }));
 
 const employment = customer => [
-  picker('Meetings are paid by', 'account', { path: '/accounts', filters: { customer } }, { says: 'Its limits apply, also to dial-out. Empty: the phone’s account, or the only one.' }),
-  picker('Phone', 'sipUser', { path: '/sip-users', filters: { customer }, name: user => user.username }, { says: 'A SIP user, with its voice mail and call history. Optional.' }),
+  picker('Meetings are paid by', 'account', { path: '/accounts', filters: { customer } },
+    { says: 'Its limits apply, also to dial-out. Empty: the phone’s account, or the only one.' }),
+  picker('Phone', 'sipUser', { path: '/sip-users', filters: { customer }, name: user => user.username },
+    { says: 'A SIP user, with its voice mail and call history. Optional.' }),
 ];
 
 const role = (who, customer, person = {}) => variants('Role', 'role', [
@@ -56,7 +58,10 @@ const belongs = customer => picker('Customer', 'customer', { path: '/customers' 
 
 async function invite(who, customer) {
   let person;
-  const fields = [field('email', 'E-mail address', '', { type: 'email' }), field('name', 'Name'), role(who, customer?.id), who.role === 'operator' && belongs(customer)];
+  const fields = [
+    field('email', 'E-mail address', '', { type: 'email' }), field('name', 'Name'),
+    role(who, customer?.id), who.role === 'operator' && belongs(customer),
+  ];
   const done = await dialog('Invite user', fields, 'Invite', false, async given => {
     const { customer: name, ...body } = Object.fromEntries(given);
     if (who.role === 'operator' && (name || body.role !== 'operator')) body.customerId = await customerId(name.trim());
@@ -98,7 +103,9 @@ async function disconnect(person, name) {
 }
 
 async function drop(person) {
-  if (!await ask(`Remove ${person.name}?`, 'The user is signed out at once, and can no longer sign in. Their rooms and recordings stay, but all their codes and links stop working. To keep a room’s invitations valid, hand it over first.', 'Remove', true)) return false;
+  const effects = 'The user is signed out at once, and can no longer sign in. Their rooms and recordings stay, ' +
+    'but all their codes and links stop working. To keep a room’s invitations valid, hand it over first.';
+  if (!await ask(`Remove ${person.name}?`, effects, 'Remove', true)) return false;
   await remove(path('people', person.id));
   toast(`Removed ${person.name}.`);
 }

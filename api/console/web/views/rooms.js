@@ -29,7 +29,8 @@ export async function load(id, what, customer) {
   const [room, running, ended] = await Promise.all([get(path('rooms', id)), get('/conferences?room=' + encodeURIComponent(id)),
     get('/conferences?ended=true&newest=true&limit=6&room=' + encodeURIComponent(id))]);
   const [invitation, owner] = may() ? await Promise.all([loadInvitation(id), !isEmployee() && loadOwner(id)]) : [];
-  return { room, invitation, owner, states: await Promise.all(running.items.map(c => get(path('conferences', c.id)))), ended: ended.items.filter(c => c.endedAt) };
+  const states = await Promise.all(running.items.map(c => get(path('conferences', c.id))));
+  return { room, invitation, owner, states, ended: ended.items.filter(c => c.endedAt) };
 }
 
 async function list(filters) {

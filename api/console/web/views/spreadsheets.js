@@ -56,7 +56,9 @@ async function preview(kind, input) {
   const options = [...input.closest('section').querySelectorAll('input[name]')].map(o => [o.name, o.value.trim()]);
   box.replaceChildren(h('p', { class: 'wait' }, 'Checking …'));
   try {
-    const would = await send(kind, file, [...options, ['dryRun', 'true']]), lines = would.lines.filter(l => l.outcome !== 'same').sort((a, b) => (b.outcome === 'refused') - (a.outcome === 'refused') || a.line - b.line);
+    const would = await send(kind, file, [...options, ['dryRun', 'true']]);
+    const lines = would.lines.filter(l => l.outcome !== 'same')
+      .sort((a, b) => (b.outcome === 'refused') - (a.outcome === 'refused') || a.line - b.line);
     box.replaceChildren(
       h('p', { role: 'status' }, `${would.new} new, ${would.changed} changed, ${would.same} as before, ${would.refused} refused.`),
       would.ignored.length > 0 && h('p', { class: 'warn' }, `Not read: ${would.ignored.join(', ')}.`) || '',
