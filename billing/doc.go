@@ -7,6 +7,7 @@
 //	stay.go, meter.go         an active stay: further reservations, warnings, the end
 //	tab.go, policy.go         the charges of a stay, and the size of each reservation
 //	waiting.go                guests who wait for their moderator
+//	mediapath.go              browsers whose media has not got through yet
 //	settler.go, xdr.go        settlement, and the xDR of an ended stay
 //	leasing.go                reservations from a lease, or else in the database
 //	offline.go, credit.go     stays while the database is unavailable

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"strings"
 	"sync"
 	"time"
 
@@ -184,16 +183,11 @@ func settleDead(ctx context.Context, s RunStore, d store.DeadStay, names map[sto
 // ProvisionalRecord rates the stay of a dead run until its last sign of life.
 func ProvisionalRecord(d store.DeadStay, roomName string, now time.Time, logger hclog.Logger) store.XDR {
 	x := cappedRecord(d, roomName, logger)
-	if mayLackMedia(d) {
+	if lackedMedia(d) {
 		x = zeroRecord(d.Participant, roomName, d.LastSeen, store.CauseNodeFailure)
 	}
 	x.RecordedAt, x.Provisional = micros(now), true
 	return x
-}
-
-// mayLackMedia reports whether a stay is a browser's, and too short to prove that it had a media path.
-func mayLackMedia(d store.DeadStay) bool {
-	return strings.HasSuffix(d.Participant.Caller, store.BrowserMark) && d.LastSeen.Sub(d.Participant.JoinedAt) <= store.MediaPathTimeout
 }
 
 // cappedRecord rates the stay of a dead run, up to its reservation: the node would have released the caller then, regardless of later

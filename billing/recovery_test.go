@@ -87,7 +87,8 @@ func TestRecovery(t *testing.T) {
 // open costs no more than it had reserved.
 func TestRecoveryNeverOverspends(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
-		d := store.DeadStay{Participant: store.Participant{JoinedAt: began, Waited: time.Duration(rapid.IntRange(-1, 7200).Draw(t, "waited")) * time.Second, Rate: store.Rate{Price: drawPrice(t)}},
+		free := store.FreeTime{Waited: time.Duration(rapid.IntRange(-1, 7200).Draw(t, "waited")) * time.Second}
+		d := store.DeadStay{Participant: store.Participant{JoinedAt: began, FreeTime: free, Rate: store.Rate{Price: drawPrice(t)}},
 			LastSeen: began.Add(time.Duration(rapid.Int64Range(0, int64(3*time.Hour)).Draw(t, "lived"))),
 			Reserved: money.Amount(rapid.Int64Range(0, 50_000_000).Draw(t, "reserved"))}
 		if x := cappedRecord(d, "", hclog.NewNullLogger()); x.Amount > d.Reserved || x.EndedAt.After(d.LastSeen) {

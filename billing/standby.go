@@ -24,7 +24,7 @@ func WithStandby(s Standby) Option { return func(service *Service) { service.sta
 type standbyCopy struct {
 	round, term uint64
 	reserved    money.Amount
-	waited      time.Duration
+	free        store.FreeTime
 	conference  store.ConferenceID
 	user        string
 }
@@ -34,7 +34,7 @@ func (c *standbyCopy) update(s *Stay, now time.Time) {
 	if standby == nil || s.unpaid {
 		return
 	}
-	if current := (standbyCopy{standby.Round(), p.IngressTerm, s.Reserved(), p.Waited, p.ConferenceID, p.User.Key}); current != *c {
+	if current := (standbyCopy{standby.Round(), p.IngressTerm, s.Reserved(), p.FreeTime, p.ConferenceID, p.User.Key}); current != *c {
 		*c = current
 		standby.Open(store.OpenStay{Participant: reserving(*p, c.reserved), RoomName: s.RoomName, Reserved: c.reserved,
 			Lasted: now.Sub(s.meter.start)})

@@ -80,10 +80,8 @@ type Participant struct {
 	Cause       ReleaseCause  `json:"Cause"`
 	Rate        Rate          `json:"Rate"` // as it was when the stay was authorized; later changes do not touch it
 	Currency    string        `json:"Currency"`
-	// Waited is how long the participant has waited for the moderator from JoinedAt on, at no cost, in whole
-	// seconds. It pays Rate from then on.
-	Waited time.Duration `json:"Waited,omitzero"`
-	Leg    Leg           `json:"Leg,omitzero"`
+	Leg         Leg           `json:"Leg,omitzero"`
+	FreeTime
 	DialOut
 	// Opened is the conference as its focus opened it, in case the store lacks it: it may still be in the focus's journal, or lost with
 	// its disk. It is nil if unknown, or when read from the store.
@@ -98,6 +96,15 @@ const (
 	// MediaPathTimeout is how long after the answer a browser's call may lack a media path. The pages give up earlier.
 	MediaPathTimeout = 30 * time.Second
 )
+
+// FreeTime has the fields of a Participant who may not have to pay from the start.
+type FreeTime struct {
+	// Waited is how long the participant has waited for the moderator from JoinedAt on, at no cost, in whole
+	// seconds. It pays Rate from then on.
+	Waited time.Duration `json:"Waited,omitzero"`
+	// AwaitsMedia is set until a browser's call has had a media path. A stay that ends before that is free.
+	AwaitsMedia bool `json:"AwaitsMedia,omitzero"`
+}
 
 // DialOut has the fields of a Participant who was called.
 type DialOut struct {

@@ -50,7 +50,7 @@ func (ch *Charge) Participant(id store.ParticipantID) store.Participant {
 	return store.Participant{
 		ID: id, RoomID: c.Payer.Service, CustomerID: c.Payer.Customer, AccountID: c.Payer.Account, CallID: c.Row.ID, Role: c.Payer.Role,
 		Caller: remote, Called: local, Concealed: concealed(c), Ingress: c.Node.Place, Focus: c.Node.Place, Incarnation: c.Node.Incarnation,
-		User: ch.User(),
+		User: ch.User(), FreeTime: store.FreeTime{AwaitsMedia: isWaived(c)},
 	}
 }
 
@@ -116,6 +116,7 @@ func (ch *Charge) due() (at time.Time) {
 // meter extends the reservations, and releases the call when the money for Stay or Conferencing runs out.
 func (ch *Charge) meter(now time.Time) {
 	for stay := range ch.stays {
+		ch.noteMedia(stay)
 		ch.meterStay(stay, now)
 	}
 	ch.limit.tick(ch.call, now)
@@ -223,6 +224,15 @@ type Waiver interface {
 func isWaived(c *Call) bool {
 	w, found := Find[Waiver](c)
 	return found && w.Waives()
+}
+
+// noteMedia tells billing when a stay is no longer waived.
+func (ch *Charge) noteMedia(stay *billing.Stay) {
+	if stay.Participant.AwaitsMedia && !isWaived(ch.call) {
+		ctx, cancel := ch.call.Node.StoreContext(context.Background())
+		defer cancel()
+		billing.NoteMedia(ctx, stay)
+	}
 }
 
 // voidSecondStays makes all stays but Stay free.

@@ -11,6 +11,7 @@ import (
 var nodeTests = []test{
 	{"Heartbeats", testHeartbeats},
 	{"StaysOfDeadRuns", testDeadStays},
+	{"AStayAwaitsMediaOnlyOnce", testAwaitsMedia},
 	{"TheClockOfADeadRunWasSet", testClockWasSet},
 	{"ConferencesOfDeadRuns", testDeadConferences},
 	{"CallsOfDeadRuns", testDeadCalls},
@@ -102,6 +103,19 @@ func testDeadStays(f *fixture) {
 	}
 	dead, err = f.s.OpenStaysOfDeadRuns(ctx, "n1", second.Incarnation)
 	f.equal(dead, err, []store.DeadStay(nil))
+}
+
+func testAwaitsMedia(f *fixture) {
+	ctx := f.Context()
+	heard := f.participant(f.of(f.run(0), 0))
+	awaiting := heard
+	awaiting.AwaitsMedia = true
+	f.must(f.s.BeginStay(ctx, awaiting, 0))
+	for _, step := range []struct{ reported, want store.Participant }{{awaiting, awaiting}, {heard, heard}, {awaiting, heard}} {
+		f.must(f.s.TakeStay(ctx, step.reported, 0))
+		dead, err := f.s.OpenStaysOfDeadRuns(ctx, "n1", 0)
+		f.equal(dead, err, []store.DeadStay{{Participant: step.want, LastSeen: heard.JoinedAt}})
+	}
 }
 
 // How long a stay lasted is not told by the time of day, if both its beginning and the last heartbeat

@@ -12,7 +12,7 @@ const participantColumns = `id, conference_id, room_id, customer_id, account_id,
 	ingress_site, ingress_node, focus_site, focus_node, incarnation, epoch, joined_at, left_at, cause,
 	currency, ingress_term,
 	rate_tariff_id, rate_access_number, rate_per_minute, rate_first_s, rate_next_s, rate_terms, leg, joined_steady,
-	called_out, service, carriage, waited_s, reserved_conferencing, concealed, user_key, user_name`
+	called_out, service, carriage, waited_s, reserved_conferencing, concealed, user_key, user_name, awaits_media`
 
 // scanParticipant reads the columns above, and then those that extra is for.
 func scanParticipant(r scanner, extra ...any) (p store.Participant, err error) {
@@ -20,7 +20,7 @@ func scanParticipant(r scanner, extra ...any) (p store.Participant, err error) {
 		&p.Ingress.Site, &p.Ingress.Node, &p.Focus.Site, &p.Focus.Node, &p.Incarnation, &p.Epoch, instant{&p.JoinedAt}, instant{&p.LeftAt}, &p.Cause,
 		&p.Currency, &p.IngressTerm, &p.Rate.TariffID, &p.Rate.Prefix}
 	rest := []any{legTo{&p.Leg}, span{&p.Steady, time.Microsecond}, &p.CalledOut, &p.Rate.Service, carriageTo{&p.Carriage},
-		span{&p.Waited, time.Second}, &p.ReservedConferencing, &p.Concealed, &p.User.Key, &p.User.Name}
+		span{&p.Waited, time.Second}, &p.ReservedConferencing, &p.Concealed, &p.User.Key, &p.User.Name, &p.AwaitsMedia}
 	err = r.Scan(slices.Concat(to, priceTo(&p.Rate.Price, &p.Rate.From), rest, extra)...)
 	return p, err
 }

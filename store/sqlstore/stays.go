@@ -141,6 +141,9 @@ func (b *stayBook) promise(s store.PromisedStay) {
 	if row.User.Key == "" && p.User.Key != "" { // a user has answered
 		row.User, row.changed = p.User, true
 	}
+	if row.AwaitsMedia && !p.AwaitsMedia {
+		row.AwaitsMedia, row.changed = false, true
+	}
 	if p.Waited > 0 && row.Waited < 0 { // it waited at no cost, and pays now
 		row.Waited, row.changed = p.Waited, true
 	}
@@ -185,7 +188,7 @@ func (b *stayBook) raise(r store.RaisedReservation) {
 func (b *stayBook) create(x store.XDR, conferences openings) {
 	p := store.Participant{ID: x.ID, RoomID: x.RoomID, CustomerID: x.CustomerID, AccountID: x.AccountID, CallID: x.CallID, Role: store.RoleSpeaker,
 		Caller: x.Caller, Called: x.Called, Concealed: x.Concealed, Ingress: x.Ingress, IngressTerm: x.IngressTerm, Focus: x.Focus, Epoch: x.Epoch,
-		JoinedAt: x.StartedAt, Rate: x.Rate, Currency: x.Currency, Waited: x.Waited, User: x.User}
+		JoinedAt: x.StartedAt, Rate: x.Rate, Currency: x.Currency, FreeTime: store.FreeTime{Waited: x.Waited}, User: x.User}
 	if x.Service == store.ServiceOutgoing { // the participant is the callee
 		p.Caller, p.Called = x.Called, x.Caller
 	}
@@ -241,7 +244,7 @@ func (b *stayBook) settle(x store.XDR, charges []store.LedgerEntry, copied bool)
 // rewritten are the columns of a stay that its ingress may change. Role and ownership are the focus's.
 const rewritten = `conference_id, ingress_site, ingress_node, focus_site, focus_node, incarnation, epoch, joined_at, left_at, cause,
 	ingress_term, rate_tariff_id, rate_access_number, rate_per_minute, rate_first_s, rate_next_s, rate_terms, leg, joined_steady,
-	service, carriage, waited_s, reserved_conferencing, user_key, user_name, reserved`
+	service, carriage, waited_s, reserved_conferencing, user_key, user_name, awaits_media, reserved`
 
 const stayColumns = participantColumns + ", reserved"
 

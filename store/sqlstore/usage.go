@@ -17,7 +17,7 @@ func participantRow(p store.Participant, reserved money.Amount) []any {
 		p.Currency, int64(p.IngressTerm), p.Rate.TariffID, p.Rate.Prefix}
 	return append(append(row, priceOf(p.Rate.Price, p.Rate.From)...), legOf(p.Leg), p.Steady.Microseconds(),
 		flag(p.CalledOut), cmp.Or(p.Rate.Service, store.ServiceConferencing), carriageOf(p.Carriage), seconds(p.Waited),
-		p.ReservedConferencing, flag(p.Concealed), p.User.Key, p.User.Name, reserved)
+		p.ReservedConferencing, flag(p.Concealed), p.User.Key, p.User.Name, flag(p.AwaitsMedia), reserved)
 }
 
 func (s *Store) RecordStay(ctx context.Context, p store.Participant, total money.Amount) error {
