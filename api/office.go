@@ -28,7 +28,7 @@ type offices struct {
 
 func registerOffices(s *server) {
 	h := offices{store: s.Store, country: s.Country, cluster: s.Cluster}
-	h.emergency = emergencySettings{store: s.Store, cluster: s.Cluster, routes: s.Trunks, country: s.Country}
+	h.emergency = emergencySettings{store: s.Store, cluster: s.Cluster, routes: s.Trunks, country: s.Country, realm: s.Realm, mailer: s.Mail}
 	customer := finder(s.Store, lookUpCustomer)
 	register(s, endpoint{method: http.MethodGet, path: "/customers/{customer}/office", id: "get-office", tag: "Office",
 		summary: "Show a customer's office settings", access: auth.Reader, errors: []int{http.StatusNotFound}}, withFound(customer, h.get))
@@ -87,7 +87,7 @@ func (h offices) get(ctx context.Context, c store.Customer, _ *InCustomer) (*rep
 		return nil, err
 	}
 	o.CustomerID = c.ID
-	return &reply[v1.Office]{h.emergency.withRouted(ctx, officeView(c.Name, o))}, nil
+	return &reply[v1.Office]{h.emergency.withState(ctx, officeView(c.Name, o))}, nil
 }
 
 func (h offices) edit(ctx context.Context, c store.Customer, in *struct {
@@ -114,7 +114,7 @@ func (h offices) edit(ctx context.Context, c store.Customer, in *struct {
 	if err != nil {
 		return nil, err
 	}
-	return &reply[v1.Office]{h.emergency.withRouted(ctx, officeView(c.Name, o))}, nil
+	return &reply[v1.Office]{h.emergency.withState(ctx, officeView(c.Name, o))}, nil
 }
 
 // checkSupported refuses settings that a node of an earlier release could not keep.

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"maps"
 	"net/http"
 	"net/netip"
@@ -11,6 +12,7 @@ import (
 	"strings"
 
 	"github.com/conclave-voice/conclave/api/internal/problem"
+	"github.com/conclave-voice/conclave/api/mail"
 	"github.com/conclave-voice/conclave/api/v1"
 	"github.com/conclave-voice/conclave/callflow/trunk"
 	"github.com/conclave-voice/conclave/cluster/membership"
@@ -23,7 +25,11 @@ type emergencySettings struct {
 	store interface {
 		SIPUsersOf(context.Context, store.Scope, store.Page) ([]store.SIPUser, error)
 		AccessNumberByNumber(context.Context, string) (store.AccessNumber, error)
+		SIPUser(ctx context.Context, realm, username string) (store.SIPUser, error)
+		PersonByEmail(context.Context, store.Scope, string) (store.Person, error)
 	}
+	realm   string
+	mailer  *mail.Mailer
 	cluster Cluster
 	routes  *trunk.RouteTable
 	country telephone.Country
@@ -48,10 +54,35 @@ func emergencyView(s store.EmergencySettings) v1.Emergency {
 	return v
 }
 
-// withRouted adds whether emergency calls connect.
-func (h emergencySettings) withRouted(ctx context.Context, v v1.Office) v1.Office {
+// withState adds whether emergency calls connect, and whether their notices can be mailed.
+func (h emergencySettings) withState(ctx context.Context, v v1.Office) v1.Office {
 	v.Emergency.Routed = h.routes != nil && h.routes.HasEmergencyRoute(ctx)
+	for _, name := range v.Emergency.FrontDesk {
+		if err := h.checkMailed(ctx, store.CustomerID(v.CustomerID), name); err != nil {
+			v.Emergency.Warnings = append(v.Emergency.Warnings, fmt.Sprintf("%s gets no e-mail about emergency calls: %s.", name, err))
+		}
+	}
 	return v
+}
+
+// checkMailed returns an error if a user has an e-mail address to which nothing is sent. A failed query proves nothing.
+func (h emergencySettings) checkMailed(ctx context.Context, customer store.CustomerID, name string) error {
+	user, err := h.store.SIPUser(ctx, h.realm, name)
+	if err != nil || user.Email == "" {
+		return nil
+	}
+	address, _, err := store.CleanEmail(user.Email)
+	if err != nil {
+		return err
+	}
+	_, err = h.store.PersonByEmail(ctx, store.Scope{CustomerID: customer}, address)
+	switch {
+	case errors.Is(err, store.ErrNotFound):
+		return errors.New("its address is not that of one of the customer's people; add such a person")
+	case !h.mailer.Sends():
+		return errors.New("the operator has set no mail server")
+	}
+	return nil
 }
 
 // prepare checks an edit, which may be nil, and returns the function that applies it.

@@ -155,6 +155,16 @@ func (s EmergencySettings) Locate(user string, source netip.Addr, roams bool) (f
 	return found
 }
 
+// MayLocate reports whether a user's phone has a location in some network. Without a user it reports whether every user's has.
+func (s EmergencySettings) MayLocate(user string) bool {
+	for _, l := range s.Locations {
+		if l.Default || slices.Contains(l.Users, user) || len(l.Users) == 0 && len(l.Networks) > 0 {
+			return true
+		}
+	}
+	return false
+}
+
 // HomeRegion returns the likely country of a user's phone that has no location, or "".
 func (s EmergencySettings) HomeRegion(user string) telephone.Region {
 	var regions []telephone.Region

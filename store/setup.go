@@ -16,6 +16,8 @@ type Inventory struct {
 	// Call is true while a caller is in a conference or a bridge, and once a usage record has a duration.
 	Call  bool
 	Rules []CallRule // by ascending position
+	// Unlocated is a customer's SIP user whose phones can match no location, if there is one and an emergency route.
+	Unlocated struct{ Customer, User string }
 	// Skipped are the setup steps that the operator does not need, by name.
 	Skipped []string
 }

@@ -75,6 +75,14 @@ func steps(have store.Inventory, web Web) []step {
 				"Agree on emergency calls with a carrier, and add a route for them.", "conclave routes add CARRIER --kind emergency"},
 		}})
 	}
+	if without := have.Unlocated; have.SIPUser && have.EmergencyRoute {
+		list = append(list, step{"locations", "Locations of phones", true, []requirement{
+			{without.User == "", "location",
+				fmt.Sprintf("Some phones have no location for emergency calls, such as those of %q at %q.", without.User, without.Customer),
+				"Add a location in that customer's office settings.",
+				"conclave emergency set-location CUSTOMER NAME --default --country COUNTRY --city CITY --street STREET"},
+		}})
+	}
 	return list
 }
 
@@ -99,7 +107,7 @@ func Checklist(have store.Inventory, web Web) v1.Setup {
 // CheckOptional returns store.ErrInvalid unless a step can be skipped.
 func CheckOptional(id string) error {
 	var optional []string
-	for _, s := range steps(store.Inventory{SIPUser: true}, Web{}) {
+	for _, s := range steps(store.Inventory{SIPUser: true, EmergencyRoute: true}, Web{}) {
 		if s.optional {
 			optional = append(optional, s.id)
 		}

@@ -2,6 +2,7 @@ package sqlstore
 
 import (
 	"context"
+	"slices"
 
 	"github.com/conclave-voice/conclave/store"
 )
@@ -36,8 +37,40 @@ func (s *Store) Inventory(ctx context.Context) (store.Inventory, error) {
 	if i.Rules, err = s.ListCallRules(ctx); err != nil {
 		return i, err
 	}
+	if i.EmergencyRoute {
+		i.Unlocated.Customer, i.Unlocated.User, err = findUnlocated(ctx, s)
+		if err != nil {
+			return i, err
+		}
+	}
 	i.Skipped, err = all(ctx, s, "list the skipped setup steps", scanValue[string], "SELECT step FROM skipped_setup_step ORDER BY step")
 	return i, err
+}
+
+// findUnlocated returns the names for Inventory.Unlocated. It reads the users only of offices that locate them by name, or not at all.
+func findUnlocated(ctx context.Context, s *Store) (customer, user string, err error) {
+	const what = "look for phones without a location"
+	const usersOf = "SELECT username FROM sip_user JOIN account ON account.id = sip_user.account_id WHERE account.customer_id = "
+	withUsers, err := all(ctx, s, what, scanOffice, `SELECT c.id, COALESCE(o.settings, '{}') FROM customer AS c
+		LEFT JOIN office AS o ON o.customer_id = c.id WHERE c.removed_at = 0 AND EXISTS (`+usersOf+"c.id) ORDER BY c.id")
+	if err != nil {
+		return "", "", err
+	}
+	for _, o := range withUsers {
+		if o.Emergency.MayLocate("") {
+			continue
+		}
+		users, err := all(ctx, s, what, scanValue[string], usersOf+"$1 ORDER BY username", o.CustomerID)
+		if err != nil {
+			return "", "", err
+		}
+		users = slices.DeleteFunc(users, o.Emergency.MayLocate)
+		if len(users) > 0 {
+			customer, err = find(ctx, s, what, scanValue[string], "SELECT name FROM customer WHERE id = $1", o.CustomerID)
+			return customer, users[0], err
+		}
+	}
+	return "", "", nil
 }
 
 func (s *Store) SkipSetupStep(ctx context.Context, step string, skip bool) error {

@@ -80,6 +80,9 @@ func printEmergency(p printer, v v1.Emergency) error {
 	if !v.Routed {
 		fmt.Fprintln(w, "Emergency calls do not connect: the operator has no route for them.")
 	}
+	for _, warning := range v.Warnings {
+		fmt.Fprintln(w, plain(warning))
+	}
 	fmt.Fprintf(w, "front desk: %s\n\n", plain(cmp.Or(strings.Join(v.FrontDesk, ", "), "nobody")))
 	fmt.Fprintln(w, "LOCATION\tADDRESS\tNUMBER\tNETWORKS\tUSERS\tDEFAULT")
 	for _, name := range slices.Sorted(maps.Keys(v.Locations)) {

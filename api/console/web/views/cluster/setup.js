@@ -34,6 +34,7 @@ const forms = {
   room: ['/rooms/new', 'Create a room'],
   'conferencing-rate': ['/tariffs', 'Add a rate'],
   'emergency-route': ['/carriers', 'Add an emergency route'],
+  location: ['/customers', 'Open the customers'],
   'phone-rule': ['/call-rules/new', 'Add a rule for phones'],
   call: ['/rooms', 'Open the rooms'],
   'browser-rule': ['/call-rules/new', 'Add a rule for browsers'],

@@ -9,7 +9,7 @@ import { actions, pair } from '../pricing/common.js';
 import { mayChange } from './frame.js';
 
 /** @typedef {import('../../editor.js').Values} Location as the API has it, with its name */
-/** @typedef {{routed?: boolean, frontDesk?: string[], locations?: Record<string, Location>}} Emergency */
+/** @typedef {{routed?: boolean, frontDesk?: string[], locations?: Record<string, Location>, warnings?: string[]}} Emergency */
 
 const part = { maxlength: 100 }, needed = { ...part, required: true };
 
@@ -58,7 +58,7 @@ async function changeFrontDesk(office, frontDesk) {
  * @param {string} office its address in the API
  * @param {Emergency} settings
  */
-export function emergencyPanel(office, { routed, frontDesk = [], locations = {} } = {}) {
+export function emergencyPanel(office, { routed, frontDesk = [], locations = {}, warnings = [] } = {}) {
   const all = Object.entries(locations).map(([name, l]) => ({ ...l, name }));
   /** @type {import('../../listing.js').Column<Location>[]} */
   const columns = [
@@ -74,6 +74,7 @@ export function emergencyPanel(office, { routed, frontDesk = [], locations = {} 
       ['State', routed ? 'They go to a carrier.' : 'They do not connect, so keep another phone for them. The operator can add a route.'],
       ['Front desk', frontDesk.join(', ') || 'Nobody is notified.'],
     ]),
+    warnings.length > 0 && h('p', { class: 'warn' }, warnings.join(' ')),
     table('', columns, all, 'Without a location, an emergency call carries no address.'),
     mayChange() && actions(button('New location', () => changeLocation(office, all)),
       button('Set the front desk', () => changeFrontDesk(office, frontDesk))));
