@@ -139,6 +139,9 @@ func forwardingContact(country telephone.Country, contact string) (string, error
 	switch {
 	case err != nil:
 		return "", problem.New(http.StatusUnprocessableEntity, "forwarding: contact: %s", err)
+	case country.Emergency(contact) && dialplan.MeansExtension(country, contact):
+		return "", problem.New(http.StatusUnprocessableEntity,
+			"forwarding: contact %q: write a whole telephone number or, for an extension, the SIP address of its user", contact)
 	case country.Emergency(contact):
 		return "", problem.New(http.StatusUnprocessableEntity, "forwarding: contact: %s", dialplan.ErrEmergency)
 	}

@@ -99,7 +99,7 @@ func (p plan) typed(text string) (Target, error) {
 		}
 	}
 	if country.Emergency(text) {
-		return Target{}, ErrEmergency
+		return Target{}, p.barred(text)
 	}
 	if t, err := p.ownNumber(read); !errors.Is(err, store.ErrNotFound) {
 		return t, err
@@ -154,7 +154,7 @@ func (p plan) dialled(name string, number telephone.Number) (Target, error) {
 	}
 	switch {
 	case p.facts.Country().Emergency(name):
-		return Target{}, ErrEmergency
+		return Target{}, p.barred(name)
 	case isCode:
 		return p.feature(name, call)
 	case !number.Known() || isExtension(number) || strings.ContainsAny(number.Key(), "*#"):

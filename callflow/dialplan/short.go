@@ -1,6 +1,7 @@
 package dialplan
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -32,8 +33,27 @@ func Emergency(digits string, from telephone.Region) Destination {
 	return Destination{form: emergency, text: digits, region: from}
 }
 
-// generalNumbers are tried for urn:service:sos.
-var generalNumbers = []string{"911", "112", "999", "000", "111", "110"}
+// generalNumbers returns a country's numbers for any kind of emergency, the best first.
+func generalNumbers(region telephone.Region) []string {
+	return slices.DeleteFunc([]string{"911", "112", "999", "000", "111", "110"}, func(n string) bool { return !region.IsEmergency(n) })
+}
+
+// IsUniversal reports whether digits are 112 or 911, which a mobile phone connects in every country.
+func IsUniversal(digits string) bool { return telephone.Region("").IsEmergency(digits) }
+
+// MeansExtension reports whether a number that Country.Emergency bars is more likely meant as an extension. Most from 100 to 199 are
+// an emergency number somewhere.
+func MeansExtension(country telephone.Country, text string) bool {
+	return isDigits(text) && len(text) <= maxExtension && !country.LocalEmergency(text) && !IsUniversal(text) && text != "999"
+}
+
+// barred returns the refusal of an emergency number of any country. The callers in a room may be in any.
+func (p plan) barred(text string) error {
+	if p.Origin != FromRoom && MeansExtension(p.facts.Country(), text) {
+		return explainedUnknown("the customer has no user or group with the extension " + text)
+	}
+	return ErrEmergency
+}
 
 // usualEmergency is the most digits of the numbers for which the phone's country is looked up before any extension.
 const usualEmergency = 3
@@ -67,7 +87,7 @@ func (p plan) anyEmergency(name string, number telephone.Number) (t Target, err 
 	region := p.Phone.Region()
 	meant := []string{digits}
 	if urn {
-		meant = append(slices.DeleteFunc(slices.Clone(generalNumbers), func(n string) bool { return !region.IsEmergency(n) }), "112", "911")
+		meant = append(generalNumbers(region), "112", "911")
 	}
 	// People dial for an outside line by habit, and softphones add the country code.
 	for _, prefix := range []string{"9", "0", region.Code()} {
@@ -81,11 +101,27 @@ func (p plan) anyEmergency(name string, number telephone.Number) (t Target, err 
 		if err != (NoEmergencyRoute{digits}) {
 			return t, err
 		}
-		if unrouted == nil && (region.IsEmergency(digits) || telephone.Region("").IsEmergency(digits)) {
+		if unrouted == nil && (region.IsEmergency(digits) || IsUniversal(digits)) {
 			unrouted = err
 		}
 	}
+	if IsUniversal(digits) {
+		if t, found := p.generalEmergency(region); found {
+			return t, nil
+		}
+	}
 	return Target{}, unrouted
+}
+
+// generalEmergency returns the emergency service of a phone's country. That of the nodes' country could not help a phone abroad.
+func (p plan) generalEmergency(region telephone.Region) (_ Target, found bool) {
+	for _, digits := range generalNumbers(region) {
+		t, err := p.emergency(digits, region)
+		if err == nil && cmp.Or(t.Routes[0].Route.Region, p.facts.Country().Region(), region) == region {
+			return t, true
+		}
+	}
+	return Target{}, false
 }
 
 func (p plan) emergency(digits string, from telephone.Region) (Target, error) {

@@ -20,6 +20,7 @@ func TestShortNumbers(t *testing.T) {
 	for id, r := range map[store.CarrierID]store.Route{
 		"default": {}, "short": {Kind: store.RouteShort, Prefix: "211"}, "any": {Kind: store.RouteEmergency},
 		"us": {Kind: store.RouteEmergency, Region: "US"}, "101": {Kind: store.RouteEmergency, Prefix: "101"},
+		"jp": {Kind: store.RouteEmergency, Region: "JP"},
 	} {
 		r.CarrierID, r.Weight = id, 1
 		table.Routes, table.Carriers = append(table.Routes, r), append(table.Carriers, store.Carrier{ID: id})
@@ -31,7 +32,8 @@ func TestShortNumbers(t *testing.T) {
 	for _, c := range []struct{ region, account, dialled, want string }{
 		{"DE", "", "110", "110 any"}, {"DE", "scripted", "0112", "112 any"}, {"DE", "", "+49112", "112 any"}, {"DE", "", "112#", "112 any"},
 		{"DE", "", "urn:service:sos.fire", "112 any"}, {"US", "", "urn:service:sos", "911 us"}, {"US", "scripted", "9911", "911 us"},
-		{"US", "", "112", "112 us"}, {"GB", "", "999", "announced"}, {"DE", "", "911", "announced"}, {"GB", "scripted", "999", "service"},
+		{"US", "", "112", "112 us"}, {"GB", "", "999", "announced"}, {"DE", "", "911", "112 any"}, {"GB", "scripted", "999", "service"},
+		{"GB", "", "911", "announced"}, {"DE", "", "0911", ""}, {"", "", "911", ""}, {"JP", "", "911", "110 jp"},
 		{"DE", "", "101", "user"}, {"BE", "", "101", "101 101"}, {"DE", "", "211", "211 short"}, {"DE", "", "2112", ""}, {"", "", "112", ""},
 	} {
 		r := Request{
@@ -51,6 +53,17 @@ func TestShortNumbers(t *testing.T) {
 		}
 		if got != c.want {
 			t.Errorf("%+v: %q, %v", c, got, err)
+		}
+	}
+}
+
+func TestAMissingExtensionIsNoEmergencyNumber(t *testing.T) {
+	for number, want := range map[string]error{"103": ErrUnknown, "111": ErrUnknown, "110": ErrEmergency, "911": ErrEmergency} {
+		for _, to := range []Destination{Number(number), Any(number)} {
+			_, err := Resolve(Request{Origin: FromTransfer, To: to, Customer: "acme"}, catalogue{})
+			if !errors.Is(err, want) {
+				t.Errorf("%s: %v, want %v", number, err, want)
+			}
 		}
 	}
 }

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/conclave-voice/conclave/callflow/call"
+	"github.com/conclave-voice/conclave/callflow/dialplan"
 	"github.com/conclave-voice/conclave/callflow/dialplan/routing"
 	"github.com/conclave-voice/conclave/sip/signaling"
 	"github.com/conclave-voice/conclave/store"
@@ -45,7 +46,7 @@ func (s *Service) MayBeUrgent(called telephone.Number) bool {
 		return false
 	}
 	for end := strings.TrimSuffix(called.Dialled(), "#"); len(end) > 1 && len(end) <= maxDialled; end = end[1:] {
-		if s.isRouted(end) {
+		if s.isRouted(end) || dialplan.IsUniversal(end) {
 			return true
 		}
 	}

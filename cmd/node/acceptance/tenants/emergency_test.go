@@ -209,10 +209,9 @@ func priceShortNumber(w *world) {
 	ann.isRefused("11833", 403)
 }
 
-func TestEmergencyCallAtAFullNode(t *testing.T) {
-	testenv.Long(t)
-	t.Parallel()
-	o := node.Options{Command: []string{"run"}, DataDir: t.TempDir(), Flags: []string{"--max-calls", "2", "--max-participants", "2"}}
+// newEmptyWorld starts a node without the demo's data.
+func newEmptyWorld(t *testing.T, flags ...string) *world {
+	o := node.Options{Command: []string{"run"}, DataDir: t.TempDir(), Flags: flags}
 	out, err := exec.CommandContext(t.Context(), node.Program(t), "init", "--data", o.DataDir).Output()
 	if err != nil {
 		t.Fatal(err)
@@ -222,6 +221,13 @@ func TestEmergencyCallAtAFullNode(t *testing.T) {
 	w.must(w.node.WaitReady(w.ctx))
 	w.command("rules", "add", "trust", "--position", "10", "--source", trustedHost+"/32")
 	w.command("rules", "add", "digest", "--position", "20")
+	return w
+}
+
+func TestEmergencyCallAtAFullNode(t *testing.T) {
+	testenv.Long(t)
+	t.Parallel()
+	w := newEmptyWorld(t, "--max-calls", "2", "--max-participants", "2")
 	f := w.firm()
 	ann, bob := f.user(), f.user()
 	own := f.numberOf(ann.name)
@@ -234,4 +240,35 @@ func TestEmergencyCallAtAFullNode(t *testing.T) {
 	ann.calls(sos, service)
 	service.calls(own, ann)
 	bob.isRefused(own, 503)
+}
+
+func TestEmergencyWarnings(t *testing.T) {
+	testenv.Long(t)
+	t.Parallel()
+	f := newEmptyWorld(t, "--country", "DE").firm()
+	ann, bob := f.user(), f.user()
+	says := func(request, body, want string) {
+		t.Helper()
+		if _, text := f.ask("", request, "%s", body); !strings.Contains(text, want) {
+			t.Errorf("%s lacks %q: %s", request, want, text)
+		}
+	}
+	says("PATCH /sip-users/"+ann.name+"/forwarding", `{"always":"103"}`, "no user or group with the extension 103")
+
+	f.emergencyService()
+	says("GET /setup", "", ann.name)
+	f.locate("--users", ann.name)
+	says("GET /setup", "", bob.name)
+	if out, err := f.node.Command(f.ctx, "doctor", "--data", f.node.DataDir(), "--sip", f.node.SIP()); !strings.Contains(out, bob.name) {
+		t.Error(out, err)
+	}
+	f.locate("--networks", f.host)
+	says("GET /setup", "", `"Locations of phones","state":"done"`)
+
+	f.command("users", "edit", ann.name, "--email", "ann@example.com")
+	if out := f.command("emergency", "front-desk", f.name, ann.name+","+bob.name); strings.Count(out, "the customer's people") != 1 {
+		t.Error(out)
+	}
+	f.command("people", "add", "ann@example.com", "--name", "Ann", "--role", "customer", "--customer", f.name)
+	says("GET /customers/"+f.id+"/office", "", "no mail server")
 }
