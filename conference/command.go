@@ -97,6 +97,9 @@ func (c *Conference) Do(k Command) error {
 	if k.By.API != "" && c.room.Forward.Emergency().IsCall() {
 		return fmt.Errorf("%w: it is an emergency call", roster.ErrForbidden)
 	}
+	if k.By.API != "" && c.room.Forward.Intercom && (k.Verb == Record || k.Verb == SetCaptions && k.On) {
+		return fmt.Errorf("%w: it has begun as an intercom call, which nobody else may hear", roster.ErrForbidden)
+	}
 	if k.Verb == Chat || k.Verb == RestoreChat {
 		return c.executeChat(k)
 	}

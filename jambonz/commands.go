@@ -7,6 +7,7 @@ import (
 
 	"github.com/conclave-voice/conclave/callflow/call"
 	"github.com/conclave-voice/conclave/callflow/callinfo"
+	"github.com/conclave-voice/conclave/callflow/member"
 	"github.com/conclave-voice/conclave/conference"
 	"github.com/conclave-voice/conclave/internal/pacing"
 	"github.com/conclave-voice/conclave/jambonz/control"
@@ -97,6 +98,9 @@ func (a *Application) execute(ctx context.Context, c *call.Call, k control.Comma
 	}
 	var ctl *controller
 	err = inTurn(c, func() error {
+		if member.InIntercom(member.Of(c)) && !k.SuitsIntercom() {
+			return control.ErrIntercom
+		}
 		ctl = a.controllerOf(c)
 		if k.By != "" {
 			ctl.note("command", string(k.Verb)+" by "+k.By)

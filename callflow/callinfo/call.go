@@ -58,6 +58,8 @@ type Interests struct {
 	// Emergency and EmergencyCallback mark the calls that outlast a block.
 	Emergency         bool `json:"Emergency,omitempty"`
 	EmergencyCallback bool `json:"EmergencyCallback,omitempty"`
+	// Intercom marks both parties of a call that a phone was asked to answer by itself.
+	Intercom bool `json:"Intercom,omitempty"`
 }
 
 // Concerns reports whether a call ends with the block of an account.

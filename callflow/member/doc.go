@@ -26,6 +26,7 @@
 //	peer.go                      the call to the second party of a bridge
 //	callee.go                    that party's wait for its caller, after its answer
 //	identity.go, message.go      the identities shown to its parties; their instant messages
+//	intercom.go                  whether one of them may have answered by itself
 //	bridge.go                    their media, for package bridge
 //	locate.go, router.go         find and enter a conference; package journey decides the next step
 //	move.go                      moves to another focus; suspects.go remembers unreachable nodes

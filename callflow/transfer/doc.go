@@ -21,7 +21,6 @@
 //	transferor.go     a transfer at the transferor's call
 //	ordered.go        a transfer that a command asks for
 //	replace.go        an attended transfer at the transferor's other call, on any node
-//	intercom.go       why a phone that has answered by itself is not passed on
 //	subscription.go   NOTIFYs
 //	moderator.go      a moderator's REFER
 //	offered.go        a REFER that a customer application handles

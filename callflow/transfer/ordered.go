@@ -24,7 +24,7 @@ func (s *Service) Order(c *call.Call, to string, report func(*Refusal)) *Refusal
 	if !may {
 		return notOwn
 	}
-	if holdsIntercom(c) {
+	if member.HoldsIntercom(c) {
 		return openMicrophone
 	}
 	t := s.transferorOf(c)

@@ -101,7 +101,7 @@ func (s *Service) Replace(ctx context.Context, r Replacement) Replaced {
 			c.Step("transfer", call.OK, "replaced in an attended transfer by participant "+string(r.Attempt.Transferor))
 			c.RejectStatus = 487
 			cause := store.CauseLeft
-			if holdsIntercom(c) { // otherwise the colleague would stay behind in the bridge
+			if member.HoldsIntercom(c) { // otherwise the colleague would stay behind in the bridge
 				cause = store.CauseHangup
 			}
 			c.Release(cause)
@@ -133,7 +133,7 @@ func (s *Service) giveUp(ctx context.Context, c *call.Call, r Replacement) Repla
 		return Replaced{Refusal: emergencyCall}
 	case m.Room().ID == r.Room.ID:
 		return Replaced{Refusal: sameCall}
-	case holdsIntercom(c): // the colleague is called again, and rings
+	case member.HoldsIntercom(c): // the colleague is called again, and rings
 	case bridged && m.State().Connected:
 		return Replaced{Refusal: refusalOf(m.Transfer(conference.Transfer{Next: &r.Room}))}
 	case bridged && m.Policy().Dial == conference.DialPeer: // the call of a dial verb ends with its caller, so it is made again

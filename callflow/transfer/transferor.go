@@ -13,6 +13,8 @@ import (
 	"github.com/conclave-voice/conclave/store"
 )
 
+var openMicrophone = &Refusal{403, "a colleague who was called by intercom cannot be transferred or parked"}
+
 // Saved is a transferor's share of a checkpoint. Its JSON is the format between nodes.
 type Saved struct {
 	Transfer *Pending `json:"Transfer,omitempty"`
@@ -114,7 +116,7 @@ func (t *transferor) attempt() *Refusal {
 	switch {
 	case !may:
 		return notOwn
-	case holdsIntercom(t.call):
+	case member.HoldsIntercom(t.call):
 		return openMicrophone
 	case to.Leaves:
 		return &Refusal{403, "method=BYE is for the participants of a room"}

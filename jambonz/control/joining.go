@@ -49,6 +49,9 @@ func (b *Board) both(ctx context.Context, k Command, other store.CallID) (first,
 	if err == nil && (first.Account != second.Account || first.ID == second.ID) {
 		err = fmt.Errorf("%w call %s: name another call of the same account", store.ErrInvalid, other)
 	}
+	if err == nil && (first.Intercom || second.Intercom) { // its own refusal would come after the other call has left its party
+		err = ErrIntercom
+	}
 	return first, second, err
 }
 
