@@ -31,7 +31,13 @@ func (r *router) locate(over sites.Assignment) (sites.Assignment, error) {
 		return locator.Anchor(ctx, m.room.Room, over)
 	}
 	if !m.HasJoined() || r.homeward {
-		return locator.Locate(ctx, m.room.Room, over)
+		where, err := locator.Locate(ctx, m.room.Room, over)
+		if where.Alone && isCallee(m) { // the site may have lost its quorum while the call rang
+			if placed, known := locator.Current(m.room.ID); known && placed != over && m.service.isAlive(placed.Focus) {
+				return placed, nil
+			}
+		}
+		return where, err
 	}
 	where, err := sites.Assignment{}, error(nil)
 	switch {
@@ -55,6 +61,10 @@ func (r *router) locateMain(over sites.Assignment) (sites.Assignment, error) {
 	ctx, cancel := context.WithTimeout(context.Background(), locateTimeout)
 	defer cancel()
 	return r.member.service.config.Locator.Main(ctx, r.member.room.Room, over)
+}
+
+func (s *Service) isAlive(node store.Place) bool {
+	return node == s.node.Place || s.config.Foci.Alive(node)
 }
 
 // findQuorumless returns the bridge that a node of a site has opened while that had no quorum, or the zero value. The Raft group does

@@ -30,6 +30,8 @@ type Locator interface {
 	Follow(ctx context.Context, room store.Room, from, over sites.Assignment) (sites.Assignment, error)
 	// Main is Follow without a local conference. It fails while the main one is unreachable.
 	Main(ctx context.Context, room store.Room, over sites.Assignment) (sites.Assignment, error)
+	// Current returns this node's knowledge of a room of its site, without an RPC.
+	Current(room store.RoomID) (sites.Assignment, bool)
 	// MayReturn reports whether an interruption of the main conference may still be a short one.
 	MayReturn(room store.Room) bool
 	// Around returns another place for this node's callers if the focus is alive but unreachable from here.
