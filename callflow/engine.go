@@ -179,7 +179,7 @@ func (e *Engine) ServeInvite(ctx context.Context, in *signaling.Invite) {
 	case e.Focus.ServeInvite(ctx, in) || e.Browsers.ServeReconnect(ctx, in): // these belong to running calls
 	case e.Emergency.GoesFirst(in):
 		e.serveCall(ctx, in, e.enterUrgent)
-	case in.Flow().Internal() || e.admission.Intake.Admit(ctx, func() string { return e.senderOf(ctx, in) }):
+	case in.Flow().Internal() || !in.Drained && e.admission.Intake.Admit(ctx, func() string { return e.senderOf(ctx, in) }):
 		e.serveCall(ctx, in, e.enter)
 	default:
 		// No record, and no Retry-After: a carrier would send this node nothing for that time (RFC 3261 section 21.5.4).
@@ -239,5 +239,5 @@ func (e *Engine) Calls() int { return e.Node.Calls.Len() }
 // Staying returns how many callers of this node are in conferences, here or at other nodes.
 func (e *Engine) Staying() int { return e.Members.Staying() }
 
-// ReleaseAll ends all calls with an announcement, and without failover. It does not wait.
+// ReleaseAll is call.Node.ReleaseAll.
 func (e *Engine) ReleaseAll() { e.Node.ReleaseAll() }

@@ -28,6 +28,8 @@ func (e *Engine) enterUrgent(ctx context.Context, c *call.Call, in *signaling.In
 	switch {
 	case emergency.HasPriority(c) && e.Node.Calls.AddUrgent(c):
 		return nil
+	case in.Drained:
+		return &call.Rejection{Status: 503, Cause: store.CauseLimit, Step: "capacity", Detail: "the node drains", RetryAfter: call.RetryAfter}
 	case !e.admission.Intake.Admit(ctx, func() string { return e.senderOf(ctx, in) }):
 		return &call.Rejection{Status: 503, Cause: store.CauseLimit, Step: "capacity", Detail: "overload"}
 	}

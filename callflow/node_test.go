@@ -23,6 +23,7 @@ import (
 	"github.com/conclave-voice/conclave/callflow/app/conferencing"
 	"github.com/conclave-voice/conclave/callflow/call"
 	"github.com/conclave-voice/conclave/callflow/events"
+	"github.com/conclave-voice/conclave/callflow/intake"
 	"github.com/conclave-voice/conclave/callflow/ivr/dialogue"
 	"github.com/conclave-voice/conclave/callflow/leg"
 	"github.com/conclave-voice/conclave/callflow/notifier"
@@ -58,6 +59,7 @@ type testNode struct {
 	voices *link.Hub
 
 	control   *jambonz.Application
+	routes    *trunk.RouteTable
 	catalogue *faultyCatalogue
 	lastLeg   atomic.Pointer[focusLeg]
 
@@ -126,13 +128,15 @@ func (p *pair) start(name string, prompts *prompt.Library) {
 	}
 	n.host = conference.NewHost(hosting)
 	n.catalogue = &faultyCatalogue{Catalogue: p.store}
+	n.routes = trunk.NewRouteTable(p.store, clock)
 	others := from{p, place}
 	stream := events.New(events.Config{Site: place.Site, Clock: clock, Logger: logger})
 	p.run(stream.Run)
+	waiting := intake.NewQueue(p.busy.Load, hclog.NewNullLogger()) // it does not run, so calls wait for ever
 	n.engine = New(Config{
 		Place: place, Incarnation: 1, Clock: clock, Logger: logger, MediaTimeout: mediaTimeout,
 		Catalogue: n.catalogue, Billing: bill, Locator: p, Host: n.host, Prompts: prompts,
-		Trunks: others, Carriers: trunk.NewCarrierHealth(nil, nil, func() (int, int) { return 0, 1 }, clock, logger),
+		Trunks: others, Carriers: trunk.NewCarrierHealth(n.routes, nil, func() (int, int) { return 0, 1 }, clock, logger),
 		Tracing: call.Tracing{Store: p.store, Messages: messages, Events: stream},
 		Legs: leg.Config{
 			Registry: codec.Standard(), Ports: ports, Media: n.media,
@@ -144,12 +148,13 @@ func (p *pair) start(name string, prompts *prompt.Library) {
 			},
 			Terminate: func(ctx context.Context, invite signaling.PendingInvite) error { return n.sip.Terminate(ctx, invite) },
 		},
-		Admission: Admission{Realm: "test", Challenger: challenger, Guard: guard, Applications: p.store, Refuses: func() string {
-			if name == "b" && p.full.Load() {
-				return "it is full"
-			}
-			return ""
-		}},
+		Admission: Admission{Realm: "test", Challenger: challenger, Guard: guard, Applications: p.store, Intake: waiting,
+			Refuses: func() string {
+				if name == "b" && p.full.Load() {
+					return "it is full"
+				}
+				return ""
+			}},
 		Cluster: Cluster{Foci: others, Links: n.voices, Handovers: p.proofs, Replication: call.Replication{
 			Custody: keeper{p.site, name}, Leaderless: p.unled.Load,
 			Began: func(of store.Place, _ int64) (time.Time, bool) { return p.began, of == place || !p.strangers.Load() },

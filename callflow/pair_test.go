@@ -71,6 +71,7 @@ type pair struct {
 	hushed   atomic.Bool    // roster updates from b reach no other node
 	unled    atomic.Bool    // no node knows a leader of the site
 	full     atomic.Bool    // b refuses callers
+	busy     atomic.Bool    // new calls wait in the intake queue
 	healed   atomic.Bool    // callers of local conferences may come home
 	mute     atomic.Bool    // the response to a reroute request is lost
 	phone    address        // target of outbound calls
@@ -150,7 +151,9 @@ func (p from) OfferFax(ctx context.Context, node store.Place, o bridge.FaxOffer)
 	return p.at(node).Bridges.OfferFax(ctx, o), nil
 }
 
-func (*pair) ShortRoutes(context.Context, routing.Short) ([]routing.Route, error) { return nil, nil }
+func (p *pair) ShortRoutes(ctx context.Context, s routing.Short) ([]routing.Route, error) {
+	return trunk.NewRouteTable(p.store, clockwork.NewRealClock()).ShortRoutes(ctx, s)
+}
 
 func (*pair) NumberOf(context.Context, store.CustomerID, string) (string, bool, error) {
 	return "", false, nil

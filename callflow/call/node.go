@@ -155,9 +155,13 @@ func (n *Node) Flush(ctx context.Context) {
 // Write queues a database write behind the traces. It blocks while the queue is full.
 func (n *Node) Write(w outbox.Write) { n.traces.outbox.Put(w) }
 
-// ReleaseAll ends all calls with an announcement, and without failover. It does not wait.
+// ReleaseAll ends all calls but emergency calls and their callbacks, with an announcement and without failover. It does not wait. Call it
+// repeatedly, because it skips a call whose kind is not published yet.
 func (n *Node) ReleaseAll() {
 	for _, c := range n.Calls.all() {
+		if live := c.Live(); live == nil || live.Emergency || live.EmergencyCallback {
+			continue
+		}
 		c.Failover.forbidden.Store(true)
 		c.Shutdown()
 	}

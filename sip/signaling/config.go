@@ -44,6 +44,8 @@ type Config struct {
 	// Elsewhere passes a request for an unknown dialog to the other nodes of the site, and reports whether one has that dialog (see
 	// Strays.Serve). It may be nil.
 	Elsewhere func(context.Context, StrayRequest) (found bool)
+	// SparesUrgent reports whether the calls that may be urgent reach a Prioritizer during a Drain. It may be nil, and must not block.
+	SparesUrgent func() bool
 	// Shun leaves scanners unanswered.
 	Shun bool
 	// Mirror, if set, gets each message as received, or just before it is sent. It must neither block nor modify the message.

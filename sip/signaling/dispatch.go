@@ -199,14 +199,16 @@ func (e *Endpoint) onInvite(t *serverTx) {
 		return
 	}
 	limits, pending, dialogs := e.config.Limits, int(e.pending.Load()), e.dialogs.size()
+	drained := e.draining.Load() && !isInternal(t.flow) // an internal one comes from a call that is still here
 	switch {
-	case e.draining.Load() && !isInternal(t.flow): // a call that is still here has made it
+	case drained && !t.passesDrain():
 		t.reject(503, "", retryAfter(drainPause))
 	case pending >= room(limits.MaxPending, t.stranger) && !t.hasReserve(pending, limits.MaxPending),
 		dialogs >= limits.MaxDialogs && !t.hasReserve(dialogs, limits.MaxDialogs):
 		t.reject(503, "", retryAfter(overloadPause))
 	default:
 		in := newInvite(e, t)
+		in.Drained = drained
 		if !e.tasks.spawn(in.serve) {
 			in.close()
 			t.reject(503, "", retryAfter(drainPause))

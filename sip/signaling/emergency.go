@@ -15,9 +15,17 @@ type Prioritizer interface {
 // hasReserve reports whether a request may exceed a limit. Only registered phones and trusted networks get the reserve.
 func (t *serverTx) hasReserve(used, limit int) bool {
 	e := t.endpoint
-	p, is := e.handler.(Prioritizer)
-	return is && t.method == "INVITE" && used < 2*limit && (!t.stranger || e.transport.held.holds(t.flow, e.config.Clock.Now())) &&
-		p.MayBeUrgent(uriUser(&t.target))
+	return used < 2*limit && (!t.stranger || e.transport.held.holds(t.flow, e.config.Clock.Now())) && t.mayBeUrgent()
+}
+
+func (t *serverTx) mayBeUrgent() bool {
+	p, is := t.endpoint.handler.(Prioritizer)
+	return is && t.method == "INVITE" && len(t.list("replaces")) == 0 && p.MayBeUrgent(uriUser(&t.target))
+}
+
+func (t *serverTx) passesDrain() bool {
+	spares := t.endpoint.config.SparesUrgent
+	return spares != nil && spares() && t.mayBeUrgent()
 }
 
 const locationType = "application/pidf+xml"

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"strings"
+	"sync/atomic"
 	"testing"
 )
 
@@ -48,4 +49,50 @@ func TestDialDoesNotWaitForACalleeThatHasTimedOut(t *testing.T) {
 	p.respond(invite, 200, testAnswer)
 	p.expectRequest("ACK")
 	p.respond(p.expectRequest("BYE"), 200, "")
+}
+
+// prioritizing is a Prioritizer for which all numbers are urgent, or none.
+type prioritizing struct {
+	handlerFunc
+	urgent atomic.Bool
+}
+
+func (p *prioritizing) MayBeUrgent(string) bool { return p.urgent.Load() }
+
+func TestUrgentInvitesPassALimitAndADrain(t *testing.T) {
+	limits, drained, release := carriers, make(chan bool, 16), make(chan struct{})
+	limits.MaxPending = 4
+	h := &prioritizing{handlerFunc: func(_ context.Context, in *Invite) {
+		drained <- in.Drained
+		<-release
+	}}
+	var spares atomic.Bool
+	e := serve(t, Config{Limits: limits, SparesUrgent: spares.Load}, h)
+	defer close(release)
+	const carrier, stranger = "127.0.0.9:0", "127.0.0.1:0"
+	invite := func(from string, urgent bool) *peer {
+		h.urgent.Store(urgent)
+		p := newPeerOn(t, from, address0(e, "udp"))
+		p.ask("INVITE", testOffer)
+		return p
+	}
+	e.Drain(true)
+	invite(carrier, true).expect("INVITE", 503)
+	spares.Store(true)
+	invite(carrier, false).expect("INVITE", 503)
+	invite(stranger, true)
+	if !wait(t, drained, "the call in the drain") {
+		t.Error("the handler does not learn of the drain")
+	}
+	e.Drain(false)
+	for pending := 1; pending < 2*limits.MaxPending; pending++ {
+		full := pending >= room(limits.MaxPending, false)
+		if full {
+			invite(carrier, false).expect("INVITE", 503)
+			invite(stranger, true).expect("INVITE", 503)
+		}
+		invite(carrier, full)
+		wait(t, drained, "the call")
+	}
+	invite(carrier, true).expect("INVITE", 503)
 }

@@ -21,6 +21,9 @@ var ErrCancelled = errors.New("the caller has cancelled the INVITE")
 // Invite is a validated inbound call that is not yet answered. Its methods may be called from any goroutine.
 type Invite struct {
 	Origin
+	// Drained is set if the endpoint drains, so the handler must refuse the call unless it proves urgent. See Config.SparesUrgent.
+	Drained bool
+
 	endpoint *Endpoint
 	localTag string
 	ctx      context.Context

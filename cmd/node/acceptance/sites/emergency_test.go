@@ -163,3 +163,86 @@ func TestEmergencyCallOfABlockedAccountFailsOver(t *testing.T) {
 	o.service.Use(o.at.At(lab.SIPPort))
 	o.connect(o.service, callbackNumber, o.register("ann"))
 }
+
+func (o *emergencyOffice) awaitUnready() {
+	o.until("the node takes no calls", func() bool { _, err := o.at.Get(o.ctx, "/readyz"); return err != nil })
+}
+
+func (o *emergencyOffice) refuses(from *caller.Line, number string) {
+	o.Helper()
+	_, err := from.Call(o.ctx, number)
+	if refused, is := errors.AsType[*caller.Refused](err); !is || refused.Status != 503 {
+		o.Fatalf("a call to %s: %v, want 503", number, err)
+	}
+}
+
+// callAndCallBack makes an emergency call, and then its callback.
+func (o *emergencyOffice) callAndCallBack(from *caller.Line) {
+	o.Helper()
+	began := time.Now()
+	near, _, _ := o.connect(from, "112", o.service)
+	o.took("from dialling to the answer", near.Answered().Sub(began))
+	o.must(near.HangUp(o.ctx))
+	near, _, _ = o.connect(o.service, callbackNumber, from)
+	o.must(near.HangUp(o.ctx))
+}
+
+func TestEmergencyCallWithAFullDisk(t *testing.T) {
+	testenv.Long(t)
+	t.Parallel()
+	for name, nodes := range map[string]int{"one node": 1, "three nodes": 3} {
+		t.Run(name, func(t *testing.T) {
+			callWithAFullDisk(newWorldOf(t, node.Several(t), lab.Spec{DiskSize: 512 << 20}, 1, nodes))
+		})
+	}
+}
+
+func callWithAFullDisk(w *world) {
+	o := w.emergencyOffice("beta-1")
+	ann := o.register("ann")
+	w.must(o.at.Disk.Fill())
+	o.awaitUnready()
+	o.refuses(ann, number)
+	o.callAndCallBack(ann)
+	w.must(w.Isolate("beta"))
+	w.until("the database is gone too", func() bool { return w.metrics("beta-1")["conclave_store_away"] == 1 })
+	o.callAndCallBack(ann)
+	w.must(o.at.Disk.Free(), w.Reconnect("beta"))
+}
+
+func TestEmergencyCallAtADrainingNode(t *testing.T) {
+	testenv.Long(t)
+	t.Parallel()
+	w := newWorld(t, 3)
+	o := w.emergencyOffice("alpha-1")
+	const lookalike = "55112"
+	w.do("alpha-1", "numbers", "add", lookalike)
+	ann := o.register("ann")
+	w.do("alpha-1", "nodes", "drain", "alpha-1")
+	o.awaitUnready()
+	o.refuses(o.service, lookalike)
+	o.callAndCallBack(ann)
+
+	w.do("alpha-1", "sites", "drain", "alpha", "--within", "1s")
+	w.pass(2 * time.Second)
+	_, far, talk := o.connect(ann, "911", o.service)
+	if far.Called() != "112" {
+		t.Error(far.Invite())
+	}
+	w.pass(8 * time.Second) // the deadline would end another call meanwhile, after an announcement
+	talk()
+}
+
+func TestEmergencyCallIsAnsweredAfterTheQuorumIsLost(t *testing.T) {
+	testenv.Long(t)
+	t.Parallel()
+	w := newWorld(t, 3)
+	o := w.emergencyOffice("alpha-1")
+	ann, dialled := o.register("ann"), make(chan error, 1)
+	go func() { _, err := ann.Call(w.ctx, "112"); dialled <- err }()
+	far, err := o.service.Ringing(w.ctx)
+	w.must(err)
+	w.process("alpha-2").Kill()
+	w.process("alpha-3").Kill()
+	w.must(far.Answer(w.ctx), <-dialled, far.AwaitTone(w.ctx, ann.Account().Tone, 3*time.Second))
+}
