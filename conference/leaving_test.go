@@ -54,6 +54,7 @@ func TestShortPartitionIsRemembered(t *testing.T) {
 			t.Error("a conference of new callers counts as displaced")
 		}
 		d.add(Admission{Displaced: time.Second}, began)
+		d.isShort(began, limit, true) // the hold-down of an earlier partition
 		d.isShort(began.Add(healedAfter), limit, true)
 		if got := d.isShort(began.Add(2*time.Minute), limit, false); got != want {
 			t.Errorf("a partition of %v counts as short: %v", healedAfter, got)

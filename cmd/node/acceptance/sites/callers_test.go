@@ -176,6 +176,9 @@ func (w *world) homeAgain(at string, home, remote participant) participant {
 			w.took("healed: a new caller is at home again", time.Since(healed))
 			return fresh
 		}
+		if time.Since(healed) > 3*waitTimeout {
+			w.Fatal("new callers still hear the local conference, or not the main one")
+		}
 		w.hangUp(fresh)
 		w.callers-- // its tone is free
 	}
