@@ -31,6 +31,7 @@
 //	endpoint   the kinds of phones: transports and access networks
 //	sipproxy   a stateless Record-Route proxy
 //	load       load on one node: capacity, audio quality, soak tests
+//	figure     measured values, for scripts/benchmarks
 //	lab        several sites on one machine, made of all these
 //	wiretest   golden files of the JSON between nodes
 //	summary    the list of slow, skipped and failed tests that ends scripts/test

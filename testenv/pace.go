@@ -30,7 +30,7 @@ func Pace(t testing.TB) {
 	}
 	pacing.Lock()
 	defer pacing.Unlock()
-	for end := time.Now().Add(longestPace); time.Now().Before(end) && anyPaced() && !cpuIsIdle(); {
+	for end := time.Now().Add(longestPace); time.Now().Before(end) && anyPaced() && !CPUIsIdle(idleShare, idleWindow); {
 	}
 	paced.Store(t, nil)
 	t.Cleanup(func() { paced.Delete(t) })
@@ -43,15 +43,15 @@ func anyPaced() bool {
 	return false
 }
 
-// cpuIsIdle takes idleWindow. A system that does not tell counts as idle.
-func cpuIsIdle() bool {
+// CPUIsIdle reports whether a share of all CPU time is unused during the next window. A system that does not tell counts as idle.
+func CPUIsIdle(share float64, window time.Duration) bool {
 	idleBefore, allBefore, err := cpuTimes()
 	if err != nil {
 		return true
 	}
-	time.Sleep(idleWindow)
+	time.Sleep(window)
 	idle, all, err := cpuTimes()
-	return err != nil || float64(idle-idleBefore) >= idleShare*float64(all-allBefore)
+	return err != nil || float64(idle-idleBefore) >= share*float64(all-allBefore)
 }
 
 // cpuTimes returns the sums of all CPUs since boot, in ticks; see proc_stat(5).

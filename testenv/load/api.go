@@ -130,6 +130,13 @@ func (t *Target) call(ctx context.Context, method, path string, body, out any) e
 	return nil
 }
 
+func (t *Target) credentials() http.Header {
+	if t.token == "" {
+		return http.Header{}
+	}
+	return http.Header{"Authorization": {"Bearer " + t.token}}
+}
+
 // request sends a request with a body in JSON (nil: none) and returns the answer's. A
 // status other than 2xx is an error.
 func (t *Target) request(ctx context.Context, method, url string, body any) ([]byte, error) {
@@ -145,11 +152,9 @@ func (t *Target) request(ctx context.Context, method, url string, body any) ([]b
 	if err != nil {
 		return nil, err
 	}
+	req.Header = t.credentials()
 	if body != nil {
 		req.Header.Set("Content-Type", "application/json")
-	}
-	if t.token != "" {
-		req.Header.Set("Authorization", "Bearer "+t.token)
 	}
 	res, err := t.client.Do(req)
 	if err != nil {

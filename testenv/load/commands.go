@@ -43,7 +43,8 @@ func (t *Target) Command(ctx context.Context, rates Commands, d time.Duration) (
 	if err != nil {
 		return Commanded{}, err
 	}
-	conn, early, _, err := ws.Dial(ctx, "ws"+strings.TrimPrefix(t.api, "http")+"/api/v1/events?type=conference,participant,speaker")
+	dialer := ws.Dialer{Header: ws.HandshakeHeaderHTTP(t.credentials())}
+	conn, early, _, err := dialer.Dial(ctx, "ws"+strings.TrimPrefix(t.api, "http")+"/api/v1/events?type=conference,participant,speaker")
 	if err != nil {
 		return Commanded{}, fmt.Errorf("subscribe to events: %w", err)
 	}

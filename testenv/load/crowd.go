@@ -75,7 +75,7 @@ func (c *Crowd) Cut() Window { return c.audio.cut() }
 // Enter dials all callers at the configured rate, and returns when all have joined and must hear their rooms. Refusals are no error; see
 // Calls.
 func (c *Crowd) Enter(ctx context.Context) error {
-	if err := c.atPace(ctx, c.phone.dial); err != nil {
+	if err := c.dial(ctx); err != nil {
 		return err
 	}
 	if err := c.settled(ctx); err != nil {
@@ -87,19 +87,32 @@ func (c *Crowd) Enter(ctx context.Context) error {
 	return Sleep(ctx, c.options.Settle)
 }
 
+func (c *Crowd) dial(ctx context.Context) error {
+	if c.options.Fill > 0 {
+		return c.fill(ctx)
+	}
+	return atPace(ctx, c.seats, c.options.Rate, c.phone.dial)
+}
+
 // Leave hangs up all calls and waits for the responses.
-func (c *Crowd) Leave(ctx context.Context) error {
-	if err := c.atPace(ctx, c.phone.hangUp); err != nil {
+func (c *Crowd) Leave(ctx context.Context) error { return c.hangUp(ctx, c.seats) }
+
+func (c *Crowd) hangUp(ctx context.Context, seats []*seat) error {
+	rate := c.options.Rate
+	if c.options.Fill > 0 {
+		rate = fillLeaveRate
+	}
+	if err := atPace(ctx, seats, rate, c.phone.hangUp); err != nil {
 		return err
 	}
 	return c.settled(ctx)
 }
 
-// atPace calls do for each seat, at the call rate.
-func (c *Crowd) atPace(ctx context.Context, do func(*seat)) error {
-	pace := time.NewTicker(time.Duration(float64(time.Second) / c.options.Rate))
+// atPace calls do for each seat, rate times a second.
+func atPace(ctx context.Context, seats []*seat, rate float64, do func(*seat)) error {
+	pace := time.NewTicker(time.Duration(float64(time.Second) / rate))
 	defer pace.Stop()
-	for _, s := range c.seats {
+	for _, s := range seats {
 		select {
 		case <-pace.C:
 			do(s)

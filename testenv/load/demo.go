@@ -16,7 +16,7 @@ func initialize(ctx context.Context, program, dsn, dir string) (token string, er
 	return regexp.MustCompile(`cv_\w+`).FindString(string(out)), nil
 }
 
-// addDemo gives a node of "conclave run" the account, number and call rule that the callers use at one of "conclave dev".
+// addDemo gives a node of "conclave run" the account, number and call rules that the callers use at one of "conclave dev".
 func (t *Target) addDemo(ctx context.Context) error {
 	for _, args := range [][]string{
 		{"customers", "add", "Load"},
@@ -25,6 +25,7 @@ func (t *Target) addDemo(ctx context.Context) error {
 		{"accounts", "add", "conf1234", "--customer", "Load", "--tariff", "Load"},
 		{"numbers", "add", "18665552637"},
 		{"rules", "add", "trust", "--position", "10", "--source", "127.0.0.0/8"},
+		{"rules", "add", "digest", "--position", "100"},
 	} {
 		cmd := exec.CommandContext(ctx, t.program, args...)
 		cmd.Env = append(cmd.Environ(), "CONCLAVE_API="+t.api, "CONCLAVE_TOKEN="+t.token)

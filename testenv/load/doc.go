@@ -14,16 +14,17 @@
 //	crowd.go     the callers of a run, and the goroutines that serve them
 //	seats.go     each caller's room, codec, and whether it speaks
 //	churn.go     callers come and go; flood.go short calls at a fixed rate
+//	fill.go      as many callers as the node admits, and carries
 //	phone.go     their signalling; call.go its messages
 //	audio.go     their RTP: sockets and batches; stream.go one caller's, spool.go what it hears
 //	addresses.go an address for each, at one socket; unpolled.go keeps that from the poller
 //	window.go    the measurements of one time window
 //	attendance.go, hear.go   when each caller was present, and the listeners' audio
 //	target.go    the node; api.go its API, figures.go its metrics,
-//	             recordings.go its recordings, demo.go its setup on PostgreSQL
+//	             recordings.go its recordings, demo.go its setup for `conclave run`
 //	commands.go  a customer application beside the callers
 //	bare.go      what a bare loop costs on this machine
 //	other.go     the same callers on another mixer (load/janus)
 //
-// Package load/compare runs the same loads on two builds.
+// Package load/compare runs the same loads on two builds, and load/benchmarks those of BENCHMARKS.md.
 package load

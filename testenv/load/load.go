@@ -29,6 +29,9 @@ type Options struct {
 	Dir      string         // for their audio; "": the temporary directory
 	Keep     string         // a directory for the worst listeners' audio; "": discard it
 	Rate     float64        // calls begun in a second
+	// Fill is for how long callers dial, also again after a 503, which is no failure then; 0: each dials once.
+	Fill time.Duration
+	Bad  float64 // share of bad packets from which Run reduces the callers of a full node
 	// Settle is the time from the answer until the digits and announcements are over, and a caller surely hears and is heard.
 	Settle time.Duration
 	Hold   time.Duration // measured, once all are in: Run
@@ -36,7 +39,7 @@ type Options struct {
 	Limits judge.Limits  // of what is heard: Run
 	// Joined returns the node's number of participants. If it is nil, all callers who receive audio count.
 	Joined func(ctx context.Context) (int, error)
-	Begun  func() // called when the measurement of Run begins; may be nil
+	Begun  func() // called when a measurement of Run begins; may be nil
 	Done   func() // called when it ends; may be nil
 }
 
@@ -88,6 +91,7 @@ type Report struct {
 	Calls  Calls
 	Window Window
 	Heard  judge.Verdict
+	Filled Filled
 }
 
 // Run puts the callers on the node, holds them, and hangs up.
@@ -98,11 +102,15 @@ func Run(ctx context.Context, o Options) (Report, error) {
 	}
 	defer c.Close()
 	window, err := hold(ctx, c)
+	var filled Filled
+	if err == nil && o.Fill > 0 {
+		window, filled, err = c.thin(ctx, window)
+	}
 	if err = errors.Join(err, c.Leave(ctx)); err != nil {
 		return Report{Calls: c.Calls()}, err
 	}
 	heard, err := c.Judge(ctx, c.options.Limits)
-	return Report{c.Calls(), window, heard}, errors.Join(err, c.Close())
+	return Report{c.Calls(), window, heard, filled}, errors.Join(err, c.Close())
 }
 
 // hold waits until all are in, and measures.

@@ -1,6 +1,7 @@
 package load
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"net/netip"
@@ -21,14 +22,14 @@ import (
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 
 // run puts callers on a real node with room for them.
-func run(t *testing.T, o Options) (Report, *Target) {
+func run(t *testing.T, o Options, flags ...string) (Report, *Target) {
 	ctx, cancel := context.WithTimeout(t.Context(), 5*time.Minute)
 	t.Cleanup(cancel)
 	tools.Need(t, tools.FFmpeg)
 	o.Local = netip.MustParseAddr("127.0.0.1")
 	port, rtp := uint16(loopback.Ports(t, 4)), loopback.Ports(t, 100)
 	target, err := StartTarget(ctx, TargetOptions{Program: node.Program(t), CPU: -1, SIP: netip.AddrPortFrom(o.Local, port), HTTP: netip.AddrPortFrom(o.Local, port+2),
-		RTP: fmt.Sprintf("%d-%d", rtp, rtp+99)})
+		RTP: fmt.Sprintf("%d-%d", rtp, rtp+99), Flags: flags, Production: o.Fill > 0})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -47,7 +48,7 @@ func run(t *testing.T, o Options) (Report, *Target) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if r.Calls.Answered != o.Callers || r.Calls.Failed != 0 || r.Calls.Up != 0 || r.Window.Received == 0 {
+	if r.Calls.Answered != cmp.Or(r.Filled.Admitted, o.Callers) || r.Calls.Failed != 0 || r.Calls.Up != 0 || r.Window.Received == 0 {
 		t.Errorf("%+v, %d packets received", r.Calls, r.Window.Received)
 	}
 	return r, target
@@ -95,6 +96,15 @@ func TestOneRoomOfAllCodecs(t *testing.T) {
 	}
 	r, _ := run(t, o)
 	allHear(t, r, 20)
+}
+
+// No share of bad packets is below 0, so the full node is thinned as often as it may be.
+func TestFillStopsAtTheNodesLimit(t *testing.T) {
+	testenv.Long(t)
+	r, _ := run(t, Options{Callers: 16, RoomSize: 4, Fill: 5 * time.Second, Bad: 0}, "--max-calls", "10")
+	if r.Filled.Admitted != 10 || r.Filled.Held > 10-maxThinnings || r.Calls.Begun <= 16 {
+		t.Errorf("want 10 admitted, others dialling again, and fewer held: %+v, %+v", r.Filled, r.Calls)
+	}
 }
 
 func TestDistribution(t *testing.T) {

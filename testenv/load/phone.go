@@ -188,8 +188,16 @@ func (p *phone) take(text string) {
 // final takes the final response to the INVITE, which may be repeated.
 func (p *phone) final(c *call, code int, text, first string) {
 	c.to = header(text, "To")
-	p.send(c.message("ACK", 1, p.local(), p.uri(), "", ""))
+	ack := c.message("ACK", 1, p.local(), p.uri(), "", "")
+	if code >= 300 { // it has the INVITE's branch, or the node repeats the refusal (RFC 3261 section 17.1.1.3)
+		ack = strings.Replace(ack, c.id+"ACK", c.id+"INVITE", 1)
+	}
+	p.send(ack)
 	if c.state != calling {
+		return
+	}
+	if code == 503 && p.options.Fill > 0 {
+		p.forget(c)
 		return
 	}
 	if code == 503 {

@@ -15,7 +15,7 @@ import (
 	"github.com/conclave-voice/conclave/testenv/child"
 )
 
-// Target is a node that the tool has started for itself: `conclave dev` with one processor
+// Target is a node that the tool has started for itself: `conclave dev` or `run`, with one processor
 // and a fresh store.
 type Target struct {
 	SIP     netip.AddrPort
@@ -33,13 +33,14 @@ type Target struct {
 
 // TargetOptions say how to start the node.
 type TargetOptions struct {
-	Program   string
-	CPU       int            // below 0: any
-	SIP, HTTP netip.AddrPort // on the port after that of HTTP there are profiles
-	RTP       string         // ports, "FIRST-LAST"
-	Flags     []string       // further ones
-	Store     string         // the DSN of an empty database; "": SQLite
-	Defaults  bool           // it runs as a user starts it: with its full log, and GOMAXPROCS left to the node
+	Program    string
+	CPU        int            // below 0: any
+	SIP, HTTP  netip.AddrPort // on the port after that of HTTP there are profiles
+	RTP        string         // ports, "FIRST-LAST"
+	Flags      []string       // further ones
+	Store      string         // the DSN of an empty database; "": SQLite
+	Production bool           // `conclave run`, which has admission control; Store implies it
+	Defaults   bool           // it runs as a user starts it: with its full log, and GOMAXPROCS left to the node
 }
 
 // StartTarget starts a node and waits until it is ready. Rooms are made for it with
@@ -58,10 +59,11 @@ func StartTarget(ctx context.Context, o TargetOptions) (*Target, error) {
 	}
 	args := []string{o.Program, "dev", "--data", filepath.Join(dir, "data"), "--sip", o.SIP.String(), "--http", o.HTTP.String(), "--rtp", o.RTP,
 		"--profiling", profiles}
-	if o.Store != "" {
+	production := o.Production || o.Store != ""
+	if production {
 		args[1] = "run"
 		args = append(args, "--store", o.Store)
-		if t.token, err = initialize(ctx, o.Program, o.Store, dir); err != nil {
+		if t.token, err = initialize(ctx, o.Program, o.Store, filepath.Join(dir, "data")); err != nil {
 			t.remove()
 			return nil, err
 		}
@@ -87,7 +89,7 @@ func StartTarget(ctx context.Context, o TargetOptions) (*Target, error) {
 		return nil, fmt.Errorf("%w: %s", err, said)
 	}
 	t.Start = time.Since(began)
-	if o.Store != "" {
+	if production {
 		if err := t.addDemo(ctx); err != nil {
 			t.Stop()
 			return nil, err

@@ -37,6 +37,7 @@ func (t *Target) importUsers(ctx context.Context, sheet []byte) error {
 	if err != nil {
 		return err
 	}
+	req.Header = t.credentials()
 	req.Header.Set("Content-Type", "text/csv")
 	res, err := t.client.Do(req)
 	if err != nil {

@@ -17,6 +17,14 @@ import (
 // program is the package of the real program, from the root of the module.
 const program = "./cmd/conclave"
 
+// Environment variables with which scripts/benchmarks runs tests.
+const (
+	// ProgramVariable names an executable to run instead of the ordinary build.
+	ProgramVariable = "CONCLAVE_TEST_PROGRAM"
+	// DefaultsVariable, if set, leaves out the settings that let nodes bear a busy machine.
+	DefaultsVariable = "CONCLAVE_TEST_DEFAULTS"
+)
+
 // builds are the programs that this test process has looked up or built.
 var builds sync.Map // of variant to func() (string, error)
 
@@ -28,6 +36,9 @@ type variant struct {
 
 // build returns the path of the program, built at the first call.
 func (v variant) build() (string, error) {
+	if path := os.Getenv(ProgramVariable); path != "" && v == (variant{pkg: program}) {
+		return path, nil
+	}
 	once, _ := builds.LoadOrStore(v, sync.OnceValues(v.compile))
 	return once.(func() (string, error))()
 }

@@ -114,10 +114,14 @@ func (n *Node) start() {
 	if n.cert != "" {
 		args = append(args, "--tls-cert", n.cert, "--tls-key", n.cert+".key")
 	}
+	// Nodes and callers share one machine, on which audio is late at times, and the database too.
+	env := []string{"CONCLAVE_MAX_MEDIA_LOAD=0", "CONCLAVE_LOAD_RELIEF=false", "CONCLAVE_STORE_PATIENCE=3s"}
+	if os.Getenv(DefaultsVariable) != "" {
+		env = nil
+	}
 	n.process = process.Start(n.t, process.Command{
 		Name: n.options.Name, Path: n.path, Args: append(args, n.options.Flags...), In: n.options.In,
-		// Nodes and callers share one machine, on which audio is late at times, and the database too.
-		Env: append([]string{"CONCLAVE_MAX_MEDIA_LOAD=0", "CONCLAVE_LOAD_RELIEF=false", "CONCLAVE_STORE_PATIENCE=3s"}, n.options.Env...)})
+		Env: append(env, n.options.Env...)})
 }
 
 // SIP is the HOST:PORT of SIP over UDP and TCP.

@@ -17,6 +17,7 @@ import (
 
 	"github.com/conclave-voice/conclave/testenv"
 	"github.com/conclave-voice/conclave/testenv/caller"
+	"github.com/conclave-voice/conclave/testenv/figure"
 	"github.com/conclave-voice/conclave/testenv/node"
 )
 
@@ -123,6 +124,7 @@ func (l *lampLoad) boot(t *testing.T, ctx context.Context, nodes []*node.Node) {
 		})
 	}
 	must(t, all.Wait())
+	must(t, figure.Record(figure.Set{"subscribed": time.Since(began).Seconds()}))
 	t.Logf("%d phones have registered and subscribed to %d lamps each in %.1f s", l.phones, l.lamps, time.Since(began).Seconds())
 }
 
@@ -241,8 +243,12 @@ func (l *lampLoad) report(t *testing.T) {
 			t.Fatalf("no lamp has followed the event %q", name)
 		}
 		percentile := func(p int) float64 { return all[(shown-1)*p/100].Seconds() * 1000 }
+		punctual := 100 * float64(inTime) / float64(len(all))
+		if name == "all" {
+			must(t, figure.Record(figure.Set{"p99": percentile(99), "punctual": punctual, "missed": float64(len(all) - shown)}))
+		}
 		table += fmt.Sprintf("%-16s %7d %7.1f %7.1f %7.1f %7.1f %7d  %.2f %%\n", name, len(all),
-			percentile(50), percentile(90), percentile(99), percentile(100), len(all)-shown, 100*float64(inTime)/float64(len(all)))
+			percentile(50), percentile(90), percentile(99), percentile(100), len(all)-shown, punctual)
 	}
 	t.Logf("%d calls a second for %d s:\n%s", l.callsPerSecond, l.seconds, table)
 }

@@ -14,6 +14,7 @@ import (
 
 	"github.com/conclave-voice/conclave/testenv"
 	"github.com/conclave-voice/conclave/testenv/caller"
+	"github.com/conclave-voice/conclave/testenv/figure"
 	"github.com/conclave-voice/conclave/testenv/pcap"
 	"github.com/conclave-voice/conclave/testenv/tone"
 )
@@ -146,6 +147,7 @@ func mouthToEar(t *testing.T, ctx context.Context, mouth, w *talker, where strin
 	}
 	took = took[1:] // the first tone waited for the listener to enter its code
 	slices.Sort(took)
+	must(t, figure.Record(figure.Set{where: took[len(took)/2].Seconds() * 1000}))
 	t.Logf("measured: from mouth to ear at %s: %v, at most %v", where, took[len(took)/2].Round(time.Millisecond), took[len(took)-1].Round(time.Millisecond))
 }
 
@@ -179,7 +181,9 @@ func TestGapWhenTheFocusIsLost(t *testing.T) {
 			listen()
 			c.nodes[focus].Kill9()
 			for where, w := range ears {
-				t.Logf("measured: focus %s: longest gap at %s: %v", how, where, (time.Duration(w.gap.Load()) - 20*time.Millisecond).Round(time.Millisecond))
+				gap := time.Duration(w.gap.Load()) - 20*time.Millisecond
+				t.Logf("measured: focus %s: longest gap at %s: %v", how, where, gap.Round(time.Millisecond))
+				must(t, figure.Record(figure.Set{where: gap.Seconds() * 1000}))
 				must(t, w.call.HangUp(ctx))
 			}
 			must(t, mouth.call.HangUp(ctx))

@@ -5,6 +5,8 @@ import (
 	"io"
 	"slices"
 	"text/tabwriter"
+
+	measured "github.com/conclave-voice/conclave/testenv/figure"
 )
 
 // figure is a row of the report.
@@ -35,9 +37,7 @@ type series struct {
 
 func (s series) valid() bool { return s.problem == nil && len(s.values) > 0 }
 
-func (s series) median() float64 {
-	return (s.values[(len(s.values)-1)/2] + s.values[len(s.values)/2]) / 2
-}
+func (s series) median() float64 { return measured.Median(s.values) }
 
 // exceeds reports whether s is above other by more than noise: by the tolerance, and in each of its rounds.
 func (s series) exceeds(other series) bool {

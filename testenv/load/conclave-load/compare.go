@@ -14,8 +14,8 @@ func compareCommand(o *options) *cobra.Command {
 	settings := compare.DefaultOptions()
 	c := &cobra.Command{Use: "compare OLD NEW", Short: "Run the headline loads on two executables, and print the ratios",
 		Long: `The builds take turns, with default settings, on one CPU. The command fails if NEW is worse than OLD
-in a figure: by more than 15 %, and in each round. Of the global flags, only --node-cpu, --caller-cpu
-and --rtp apply.`,
+in a figure: by more than 15 %, and in each round. Of the global flags, only --node-cpu, --caller-cpu,
+--defaults and --rtp apply.`,
 		Args: cobra.ExactArgs(2)}
 	c.Flags().IntVar(&settings.Rounds, "rounds", settings.Rounds, "number of rounds, of which the median counts")
 	c.RunE = func(cmd *cobra.Command, programs []string) error {

@@ -37,7 +37,8 @@ type options struct {
 	profiles            string
 	busy, onePort, srtp bool
 	janus, rtpengine    bool
-	autoGain            bool
+	fill                time.Duration
+	defaults, autoGain  bool
 	ports               ports
 	commands            load.Commands
 }
@@ -66,6 +67,7 @@ by ffmpeg and checked: their own room's tones and no others, level, clipping, ga
 	f.BoolVar(&o.srtp, "srtp", false, "all callers demand SRTP, with AES_CM_128_HMAC_SHA1_80")
 	f.BoolVar(&o.onePort, "one-port", false, "all callers send from one address and port, so that each needs a port of the node")
 	f.BoolVar(&o.autoGain, "auto-gain", true, "the node's setting; without it, rooms of two are forwarded like two-party calls")
+	f.BoolVar(&o.defaults, "defaults", false, "start \"conclave run\" with its default settings, which include admission control")
 	root.AddCommand(holdCommand(o), rampCommand(o), soakCommand(o), videoCommand(o))
 	root.AddCommand(registerCommand(o), compareCommand(o), burstCommand(o), floodCommand(o))
 	return root
@@ -75,6 +77,7 @@ func holdCommand(o *options) *cobra.Command {
 	c := &cobra.Command{Use: "hold", Short: "Hold a fixed number of callers, and report the results", Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error { return o.hold(cmd.Context(), cmd.OutOrStdout()) }}
 	c.Flags().IntVar(&o.first, "callers", 100, "number of callers")
+	c.Flags().DurationVar(&o.fill, "fill", 0, "dial for at most this time, also again after a 503, and hold those whom the node has admitted")
 	c.Flags().IntVar(&o.commands.ToCalls, "call-commands", 0, "mute or unmute this many calls a second through the API, and read the "+
 		"events; needs --listen 0")
 	c.Flags().IntVar(&o.commands.ToRooms, "room-commands", 0, "the same for whole conferences")

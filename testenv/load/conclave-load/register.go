@@ -125,6 +125,9 @@ func (o *registerOptions) round(ctx context.Context, out io.Writer, round int, s
 	}
 	l := registerLine{s.name, round, (after - before).Microseconds() / int64(o.phones), times.Percentile(50).Seconds() * 1000,
 		times.Percentile(99).Seconds() * 1000, s.phones.Retransmissions.Swap(0), s.phones.Failures.Swap(0)}
+	if err := l.record(); err != nil {
+		return err
+	}
 	if o.json {
 		return json.NewEncoder(out).Encode(l)
 	}

@@ -30,6 +30,7 @@ type stepRow struct {
 	SenderP999    float64        `json:"toolLateP999Ms"`
 	StolenShare   float64        `json:"stolenShare"` // of the node's processor, by the host of a virtual machine
 	Commanded     load.Commanded `json:"commanded,omitzero"`
+	Filled        load.Filled    `json:"filled,omitzero"`
 	Failed        int            `json:"callsFailed"`
 	Problems      []string       `json:"problems,omitempty"`
 }
@@ -38,7 +39,7 @@ const ticksPerSecond = 50
 
 func (o *options) line(m measured) stepRow {
 	w, calls, cpu, n := m.report.Window, m.report.Calls, m.after.CPU-m.before.CPU, float64(m.callers)
-	l := stepRow{Callers: m.callers, LateP50: ms(w.Late.Quantile(0.5)), LateP99: ms(w.Late.Quantile(0.99)),
+	l := stepRow{Callers: m.callers, Filled: m.report.Filled, LateP50: ms(w.Late.Quantile(0.5)), LateP99: ms(w.Late.Quantile(0.99)),
 		LateP999: ms(w.Late.Quantile(0.999)), LateMax: ms(w.Late.Max()),
 		LostPerMille: 1000 * float64(w.Lost) / float64(max(1, w.Expected)), BadPercent: 100 * w.Bad(),
 		LateTicks: m.after.LateTicks - m.before.LateTicks, SkippedTicks: m.after.SkippedTicks - m.before.SkippedTicks,
@@ -46,7 +47,7 @@ func (o *options) line(m measured) stepRow {
 		BarePerSecond: ticksPerSecond * float64(m.bare) / float64(time.Microsecond),
 		Memory:        float64(m.after.Memory-m.idle.Memory) / 1000 / n, Heard: m.report.Heard, SenderP999: ms(w.SenderLate.Quantile(0.999)),
 		Failed: calls.Failed, Problems: calls.Problems, Commanded: m.commanded, StolenShare: m.stolen.Seconds() / o.duration.Seconds()}
-	l.Good = calls.Failed == 0 && len(l.Heard.Faulty) == 0 && calls.Answered == m.callers && w.Received > 0 && l.BadPercent < o.bad &&
+	l.Good = calls.Failed == 0 && len(l.Heard.Faulty) == 0 && calls.Answered >= m.callers && w.Received > 0 && l.BadPercent < o.bad &&
 		(o.limit == 0 || l.LateP999 <= ms(o.limit))
 	return l
 }
@@ -76,6 +77,9 @@ func (o *options) print(out io.Writer, l stepRow) {
 		l.LateP99, l.LateP999, l.LateMax,
 		l.BadPercent, l.LateTicks+l.SkippedTicks, 100*l.CPUShare, l.CPUPerSecond, l.CPUPerSecond/l.BarePerSecond, l.Memory,
 		len(l.Heard.Faulty), l.Heard.Listeners, l.SenderP999, 100*l.StolenShare, verdict)
+	if l.Filled.Admitted > l.Callers {
+		fmt.Fprintf(out, "         the node had admitted %d callers, with %.2f %% bad packets\n", l.Filled.Admitted, 100*l.Filled.Bad)
+	}
 	if l.Commanded.Commands > 0 {
 		fmt.Fprintln(out, "        ", l.Commanded)
 	}

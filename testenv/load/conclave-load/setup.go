@@ -13,9 +13,13 @@ import (
 	"github.com/spf13/cobra"
 	"golang.org/x/sync/errgroup"
 
+	"github.com/conclave-voice/conclave/testenv/figure"
 	"github.com/conclave-voice/conclave/testenv/load"
 	"github.com/conclave-voice/conclave/testenv/postgres/server"
 )
+
+// ownStore as --store starts a PostgreSQL, on the callers' CPU.
+const ownStore = "postgres"
 
 // setup measures call setup on a node with default settings.
 type setup struct {
@@ -32,7 +36,7 @@ func (s *setup) command(use, short string, run func(context.Context, *load.Targe
 		return s.onNode(cmd.Context(), func(node *load.Target) error { return run(cmd.Context(), node, cmd.OutOrStdout()) })
 	}}
 	c.Flags().IntVar(&s.accounts, "accounts", 1, "`N` accounts that share the rooms; of several, every second has just enough seats")
-	c.Flags().StringVar(&s.store, "store", "", "`DSN` of an empty PostgreSQL database; default: SQLite")
+	c.Flags().StringVar(&s.store, "store", "", "`DSN` of an empty PostgreSQL database, or "+ownStore+" to start one; default: SQLite")
 	c.Flags().DurationVar(&s.roundTrip, "round-trip", 0, "delay of that database's answers")
 	return c
 }
@@ -63,6 +67,14 @@ func (s *setup) onNode(ctx context.Context, run func(*load.Target) error) error 
 	defer clean()
 	settings := s.target(program)
 	settings.Defaults = true
+	if s.store == ownStore {
+		database, err := server.Local(nil)
+		if err != nil {
+			return err
+		}
+		defer database.Close()
+		s.store = database.DSN()
+	}
 	var proxy *server.Proxy
 	if s.store != "" {
 		l, err := net.Listen("tcp", "127.0.0.1:0")
@@ -143,6 +155,10 @@ func (s *setup) burst(ctx context.Context, node *load.Target, out io.Writer) err
 		return err
 	}
 	fmt.Fprintf(out, "the last caller was in after %v; then %.2f %% of the audio was bad\n", took.Round(100*time.Millisecond), 100*audio.Bad())
+	figures := figure.Set{"answered": float64(crowd.Calls().Answered), "last": took.Seconds(), "bad": 100 * audio.Bad()}
+	if err := figure.Record(figures); err != nil {
+		return err
+	}
 	if err := account(ctx, node, out, 0, crowd.Calls()); err != nil || crowd.Calls().Refused == 0 {
 		return err
 	}

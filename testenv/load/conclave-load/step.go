@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -23,10 +24,14 @@ func (o *options) hold(ctx context.Context, out io.Writer) error {
 	defer clean()
 	o.head(out)
 	l, err := o.measure(ctx, program, o.first)
-	if err == nil {
-		o.print(out, l)
+	if err != nil {
+		return err
 	}
-	return err
+	o.print(out, l)
+	if l.Failed > 0 {
+		err = fmt.Errorf("%d calls failed", l.Failed)
+	}
+	return errors.Join(err, l.record())
 }
 
 // ramp raises the load until a step fails, and returns the callers of the last good step.
@@ -59,7 +64,10 @@ func (o *options) measure(ctx context.Context, program string, n int) (stepRow, 
 	if err != nil {
 		return stepRow{}, err
 	}
-	bareBefore, err := o.bare(ctx, n)
+	var bareBefore time.Duration
+	if o.fill == 0 { // else the number of callers is not known yet
+		bareBefore, err = o.bare(ctx, n)
+	}
 	if err != nil {
 		return stepRow{}, err
 	}
@@ -70,11 +78,11 @@ func (o *options) measure(ctx context.Context, program string, n int) (stepRow, 
 	if err := m.report.Window.Blame(); err != nil && !o.busy {
 		return stepRow{}, err
 	}
-	bareAfter, err := o.bare(ctx, n)
+	bareAfter, err := o.bare(ctx, m.callers)
 	if err != nil {
 		return stepRow{}, err
 	}
-	m.bare = (bareBefore + bareAfter) / 2
+	m.bare = (cmp.Or(bareBefore, bareAfter) + bareAfter) / 2
 	return o.line(m), nil
 }
 
@@ -107,7 +115,7 @@ func (o *options) measureNode(ctx context.Context, program string, l load.Option
 	}
 	var beforeErr, afterErr error
 	var beside errgroup.Group
-	l.Hold, l.Limits = o.duration, o.limits()
+	l.Hold, l.Limits, l.Fill, l.Bad = o.duration, o.limits(), o.fill, o.bad/100
 	l.Begun = func() {
 		m.before, beforeErr = target.Figures(ctx)
 		m.stolen = stolen(o.nodeCPU)
@@ -126,6 +134,9 @@ func (o *options) measureNode(ctx context.Context, program string, l load.Option
 		m.stolen = stolen(o.nodeCPU) - m.stolen
 	}
 	m.report, err = load.Run(ctx, l)
+	if o.fill > 0 {
+		m.callers = m.report.Filled.Held
+	}
 	if err = errors.Join(err, beside.Wait(), beforeErr, afterErr); err != nil {
 		for _, p := range m.report.Calls.Problems {
 			err = errors.Join(err, errors.New(p))

@@ -50,7 +50,7 @@ func (o *options) target(program string) load.TargetOptions {
 		flags = []string{"--auto-gain=false"}
 	}
 	return load.TargetOptions{Program: program, CPU: o.nodeCPU, SIP: netip.AddrPortFrom(local, o.ports.sip),
-		HTTP: netip.AddrPortFrom(local, o.ports.http), RTP: o.ports.rtp, Flags: flags}
+		HTTP: netip.AddrPortFrom(local, o.ports.http), RTP: o.ports.rtp, Flags: flags, Defaults: o.defaults, Production: o.defaults}
 }
 
 // start starts a fresh node with rooms for l, and completes l with what it takes to call

@@ -108,7 +108,9 @@ type videoServer struct {
 
 func (o *videoOptions) runNode(ctx context.Context, out io.Writer, program string) error {
 	settings := o.target(program)
-	settings.Flags = []string{"--max-video-rate", strconv.Itoa(cmp.Or(o.maxRate, unlimitedRate))}
+	if o.maxRate != 0 || !o.defaults {
+		settings.Flags = append(settings.Flags, "--max-video-rate", strconv.Itoa(cmp.Or(o.maxRate, unlimitedRate)))
+	}
 	target, err := load.StartTarget(ctx, settings)
 	if err != nil {
 		return err
@@ -193,7 +195,7 @@ func (o *videoOptions) measureServer(ctx context.Context, out io.Writer, s video
 	if l.Delivered < 100-o.bad && !o.busy {
 		return fmt.Errorf("only %.1f %% of the pictures arrived: %s or the tool is overloaded; use fewer --rooms", l.Delivered, s.name)
 	}
-	return nil
+	return l.record()
 }
 
 // startVideo waits for a second with all pictures and no bandwidth probes. If there is none, the report shows it.

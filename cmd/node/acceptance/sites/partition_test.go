@@ -36,7 +36,9 @@ func TestHomeSiteIsCutOff(t *testing.T) {
 	w.always()
 
 	w.heal("alpha", "beta")
+	healed := time.Now()
 	w.heard([]participant{home}, remote, near, other)
+	w.took("healed: the home site hears the other", time.Since(healed)-steady)
 	w.hangUp(home, remote, near, other)
 	w.over()
 }

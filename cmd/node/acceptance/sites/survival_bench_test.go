@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"slices"
 	"testing"
 	"time"
 
@@ -222,13 +223,18 @@ func (t *trial) hangUpAll(calls []*subject) {
 // reportAudioGaps logs how long the calls that fail over are silent.
 func (t *trial) reportAudioGaps(fault time.Time) {
 	t.Cleanup(func() {
+		var gaps []time.Duration
 		for _, s := range t.calls {
 			for _, span := range s.heard() {
 				if span.From.After(fault.Add(200 * time.Millisecond)) {
 					t.took(fmt.Sprintf("killed: %v is heard again", s), span.From.Sub(fault))
+					gaps = append(gaps, span.From.Sub(fault))
 					break
 				}
 			}
+		}
+		if len(gaps) > 0 {
+			t.took("killed: the last call is heard again", slices.Max(gaps))
 		}
 	})
 }

@@ -68,7 +68,7 @@ func (w *world) impairMedia(a, b string, i wan.Impairment) {
 	w.must(w.WAN().Impair(link, "rtp", i), w.WAN().Impair(link.Reverse(), "rtp", i))
 }
 
-// watch logs what a browser receives in some seconds, for the table in BENCHMARKS.md.
+// watch logs what a browser receives in some seconds.
 func (w *world) watch(what string, b *browser.Browser, c browser.Colour) {
 	w.Helper()
 	const period = 15 * time.Second

@@ -11,6 +11,7 @@ import (
 	"os"
 	"path/filepath"
 	"runtime"
+	"slices"
 	"strconv"
 	"strings"
 	"testing"
@@ -21,6 +22,7 @@ import (
 	"go.uber.org/goleak"
 
 	"github.com/conclave-voice/conclave/testenv"
+	"github.com/conclave-voice/conclave/testenv/figure"
 	"github.com/conclave-voice/conclave/testenv/lab"
 	"github.com/conclave-voice/conclave/testenv/node"
 	"github.com/conclave-voice/conclave/testenv/process"
@@ -97,6 +99,9 @@ func newWorldBy(t *testing.T, program string, spec lab.Spec, change func(lab.Nod
 	usual := spec.Command
 	spec.Command = func(p lab.Plan, n lab.Node) lab.Command {
 		c := usual(p, n)
+		if i := slices.Index(c.Args, "--max-media-load"); os.Getenv(node.DefaultsVariable) != "" {
+			c.Args = slices.Delete(c.Args, i, i+2)
+		}
 		change(n, &c)
 		return c
 	}
@@ -265,9 +270,10 @@ next:
 	return list
 }
 
-// took logs how long something has taken, for the table in BENCHMARKS.md.
+// took logs how long something has taken, and records it for scripts/benchmarks, whose tables name some of these texts.
 func (w *world) took(what string, d time.Duration) {
 	w.Logf("measured: %s: %v", what, d.Round(10*time.Millisecond))
+	w.must(figure.Record(figure.Set{what: d.Seconds()}))
 }
 
 // do runs an operator's command through a node.
