@@ -69,6 +69,8 @@ step_benchmarks() {
 	local dirs
 	dirs=$(git grep -l '^func Benchmark' -- '*_test.go' | xargs dirname | sort -u | sed 's,^,./,')
 	go test -vet=off -p 1 -run='^$' -bench=. -benchtime=1x $dirs | grep -vE '^(Benchmark|goos:|goarch:|pkg:|cpu:|PASS$)'
+	say "the loads of BENCHMARKS.md still give their figures"
+	scripts/benchmarks --smoke
 }
 
 step_simulation() {
