@@ -112,8 +112,8 @@ func (s *setup) open(ctx context.Context, node *load.Target, l load.Options, roo
 	return load.Open(ctx, l)
 }
 
-// settleTime lets the node copy its new rooms, and notice the distance of its database.
-const settleTime = 4 * time.Second
+// settleTime lets the node copy its new rooms, notice the distance of its database, and lift the rate limit for the trusted callers.
+const settleTime = 10 * time.Second
 
 func (s *setup) addRooms(ctx context.Context, node *load.Target, n, size int) ([]load.Room, error) {
 	rooms, err := node.AddAccountsRooms(ctx, n, size, s.accounts)
