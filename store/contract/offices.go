@@ -16,6 +16,7 @@ var officeTests = []test{
 	{"an extension follows its user", testExtensionFollowsUser},
 	{"a search finds only the users of one customer", testSearchOfUsers},
 	{"a draft swaps extensions", testDraftSwapsExtensions},
+	{"the inventory names a user without a location", testUnlocatedUsers},
 }
 
 func officeUser(name string, account store.AccountID, extension string) store.SIPUser {
@@ -66,6 +67,29 @@ func testOfficeSettings(f *fixture) {
 	got, err = f.s.Office(ctx, id)
 	f.equal(len(got.SpeedDials), err, 1+editors)
 }
+
+func testUnlocatedUsers(f *fixture) {
+	ctx := f.Context()
+	carrier := store.Carrier{ID: store.NewCarrierID(), Name: "gateway", Address: "192.0.2.1", Transport: "udp"}
+	f.must(f.s.PutCarrier(ctx, carrier))
+	f.must(f.s.CreateRoute(ctx, store.Route{ID: store.NewRouteID(), CarrierID: carrier.ID, Weight: 1, Kind: store.RouteEmergency}))
+	f.must(f.s.PutSIPUser(ctx, officeUser("ann", f.account.ID, "201")))
+	f.must(f.s.PutSIPUser(ctx, officeUser("bob", f.account.ID, "202")))
+	location := store.Location{Address: store.CivicAddress{Country: "DE", City: "Berlin", Street: "Ringstraße"}}
+	for _, user := range []string{"ann", "bob"} {
+		got, err := f.s.Inventory(ctx)
+		f.equal([]string{got.Unlocated.Customer, got.Unlocated.User}, err, []string{f.customer.Name, user})
+		location.Users = append(location.Users, user)
+		_, err = f.s.EditOffice(ctx, f.customer.ID, func(o *store.Office) error {
+			o.Emergency.Locations = map[string]store.Location{"office": location}
+			return nil
+		})
+		f.must(err)
+	}
+	got, err := f.s.Inventory(ctx)
+	f.equal(got.Unlocated.User, err, "")
+}
+
 
 func testExtensionsOfUsers(f *fixture) {
 	ctx := f.Context()
