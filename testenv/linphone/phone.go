@@ -48,7 +48,6 @@ type Phone struct {
 	commands   *os.File // its standard input
 	read       int      // output consumed by awaitOutput
 	recordings int
-	rate       int // of the last one
 }
 
 // Start starts a phone. It ends with the test.
@@ -202,8 +201,8 @@ func (p *Phone) recorded(ctx context.Context, begin func() error) error {
 	if err := errors.Join(p.send("record "+p.recording()), begin()); err != nil {
 		return err
 	}
-	return p.process.Poll(ctx, func() (err error) {
-		p.rate, err = p.recordingRate()
+	return p.process.Poll(ctx, func() error {
+		_, err := p.recordingRate()
 		return err
 	})
 }

@@ -72,7 +72,11 @@ func (p *Phone) heard() (tone.Sound, error) {
 		return tone.Sound{}, fmt.Errorf("reading what %s heard: %w", p.name, err)
 	}
 	content = content[min(wavHeader, len(content)):]
-	s := tone.Sound{Rate: p.rate, Samples: make([]int16, len(content)/2)}
+	rate, err := p.recordingRate() // a re-INVITE to another codec changes it within the file
+	if err != nil {
+		return tone.Sound{}, err
+	}
+	s := tone.Sound{Rate: rate, Samples: make([]int16, len(content)/2)}
 	_, err = binary.Decode(content, binary.LittleEndian, s.Samples)
 	return s, err
 }

@@ -91,7 +91,7 @@ func TestKeysForDoNotDisturbAndIntercom(t *testing.T) {
 		must(t, c.HangUp(ctx))
 	}
 
-	answers := func(l *caller.Line, byItself bool) {
+	answers := func(l *caller.Line, byItself bool) *caller.Call {
 		t.Helper()
 		c, err := l.Ringing(ctx)
 		must(t, err)
@@ -99,10 +99,13 @@ func TestKeysForDoNotDisturbAndIntercom(t *testing.T) {
 			t.Error(c.Invite())
 		}
 		must(t, c.Answer(ctx))
+		return c
 	}
 	must(t, ann.Dial(ctx, "*80102", n.SIP()))
-	answers(bob, true)
+	called := answers(bob, true)
 	must(t, ann.Hears(ctx, tone.Caller(1), 300*time.Millisecond))
-	must(t, ann.Transfer(ctx, "sip:cat@"+n.SIP()))
+	transferred := make(chan error, 1) // only the callee may pass an intercom call on
+	go func() { transferred <- called.Transfer(ctx, "cat") }()
 	answers(cat, false)
+	must(t, <-transferred)
 }

@@ -243,6 +243,7 @@ func recordingGoesOn(t *testing.T, atHome bool) {
 	near := c.call(1, at)
 	must(t, far.Hears(ctx, tone.Caller(1), time.Second))
 	command(t, ctx, c.nodes["b1"], "recordings", "start", "Weekly")
+	listensOn(t, ctx, far, 3*time.Second)
 	must(t, far.Hears(ctx, tone.Caller(1), 3*time.Second))
 
 	c.nodes[first.Focus.Node].Kill9()
