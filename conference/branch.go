@@ -263,7 +263,7 @@ func (b *Branch) take(v *view, n branchUpdate) {
 	}
 	for _, e := range n.events {
 		switch c := b.callers[e.Participant]; {
-		case e.Kind == roster.Left && c != nil && c.view == v && !c.outlasts(e):
+		case e.Kind == roster.Left && c != nil && c.view == v && !c.outlasts(e, gone[c.id].Node):
 			b.remove(c)
 		case e.Kind == roster.Ended:
 			for _, c := range maps.Clone(b.callers) {

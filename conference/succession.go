@@ -53,9 +53,11 @@ func (o origin) acquire() bool {
 }
 
 // outlasts reports whether the caller stays in the mixer despite an event that it has left. After it has rejoined a remote conference, the
-// event may be about its previous seat. If it is about this seat, the focus hangs up.
-func (c *Caller) outlasts(left roster.Event) bool {
-	return c.onDetach != nil && c.priorState != nil && roster.Lost(left.Cause)
+// event may be about its previous seat. So it is if another node mixed that: the call has failed over by a checkpoint from before its join.
+// If the event is about this seat, the focus hangs up.
+func (c *Caller) outlasts(left roster.Event, mixedAt store.Place) bool {
+	rejoined := c.priorState != nil || mixedAt != c.branch.host.config.Place
+	return c.onDetach != nil && rejoined && roster.Lost(left.Cause)
 }
 
 // outdated reports whether the conference has a caller's seat from before a partition, and does not know yet that the caller was silenced

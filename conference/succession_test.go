@@ -39,3 +39,24 @@ func TestNewcomerIsFirstInTheNextConference(t *testing.T) {
 		})
 	}
 }
+
+// A call fails over by a checkpoint from before its join. Its next node has attached it when it learns that the old seat is lost.
+func TestACallerOutlastsItsSeatAtAnotherNode(t *testing.T) {
+	hs := newHalls(t, "focus", "old", "next")
+	witness, old := hs.join("witness", "next", "focus", 1, nil), hs.join("callee", "old", "focus", 1, nil)
+	witness.knows(t, "both are in", func(r *roster.Roster) bool { return r.Len() == 2 })
+	focus, next := store.Place{Site: "a", Node: "focus"}, hs.all[store.Place{Site: "a", Node: "next"}]
+	a := Admission{Room: hs.all[focus].room, Role: store.RoleSpeaker, Participant: old.id, Kind: store.KindMain, Epoch: 1}
+	caller, err := next.host.Attend(a, focus, nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer caller.Detach()
+	old.caller.Detach()
+	caller.Attach(old.port, nil)
+	old.seat.Leave(store.CauseMoved)
+	witness.knows(t, "the old seat is gone", func(r *roster.Roster) bool { return r.Len() == 1 })
+	if !caller.Attached() {
+		t.Error("the caller is out of the mixer")
+	}
+}
