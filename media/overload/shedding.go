@@ -15,22 +15,22 @@ const (
 // The zero value is ready.
 type Shedder struct {
 	last  time.Time
-	calls int // at the last batch
 	extra int
 }
 
 // Batch is called while audio has gaps. It returns how many calls to move to other nodes now: an eighth, or none
-// if the last batch was too recent. After a batch that has moved nothing it adds some, or phones behind NATs would hold up the others.
+// if the last batch was too recent. After a batch that was not enough it adds some: the node may be starved, or phones behind NATs may
+// not have moved.
 func (s *Shedder) Batch(now time.Time, calls int) int {
 	if now.Sub(s.last) < shedInterval {
 		return 0
 	}
-	if calls >= s.calls && now.Sub(s.last) < 3*shedInterval {
-		s.extra = min(2*s.extra+1, maxExtra)
+	if now.Sub(s.last) < 3*shedInterval {
+		s.extra = min(2*s.extra+3, maxExtra)
 	} else {
 		s.extra = 0
 	}
-	s.last, s.calls = now, calls
+	s.last = now
 	return 1 + calls/8 + s.extra
 }
 
