@@ -87,7 +87,7 @@ func (h offices) get(ctx context.Context, c store.Customer, _ *InCustomer) (*rep
 		return nil, err
 	}
 	o.CustomerID = c.ID
-	return &reply[v1.Office]{h.emergency.withState(ctx, officeView(c.Name, o))}, nil
+	return &reply[v1.Office]{h.emergency.withState(ctx, officeView(c.Name, o), o)}, nil
 }
 
 func (h offices) edit(ctx context.Context, c store.Customer, in *struct {
@@ -114,7 +114,7 @@ func (h offices) edit(ctx context.Context, c store.Customer, in *struct {
 	if err != nil {
 		return nil, err
 	}
-	return &reply[v1.Office]{h.emergency.withState(ctx, officeView(c.Name, o))}, nil
+	return &reply[v1.Office]{h.emergency.withState(ctx, officeView(c.Name, o), o)}, nil
 }
 
 // checkSupported refuses settings that a node of an earlier release could not keep.

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"fmt"
 	"maps"
 	"net/http"
 	"net/netip"
@@ -52,37 +51,6 @@ func emergencyView(s store.EmergencySettings) v1.Emergency {
 		v.Locations[name] = shown
 	}
 	return v
-}
-
-// withState adds whether emergency calls connect, and whether their notices can be mailed.
-func (h emergencySettings) withState(ctx context.Context, v v1.Office) v1.Office {
-	v.Emergency.Routed = h.routes != nil && h.routes.HasEmergencyRoute(ctx)
-	for _, name := range v.Emergency.FrontDesk {
-		if err := h.checkMailed(ctx, store.CustomerID(v.CustomerID), name); err != nil {
-			v.Emergency.Warnings = append(v.Emergency.Warnings, fmt.Sprintf("%s gets no e-mail about emergency calls: %s.", name, err))
-		}
-	}
-	return v
-}
-
-// checkMailed returns an error if a user has an e-mail address to which nothing is sent. A failed query proves nothing.
-func (h emergencySettings) checkMailed(ctx context.Context, customer store.CustomerID, name string) error {
-	user, err := h.store.SIPUser(ctx, h.realm, name)
-	if err != nil || user.Email == "" {
-		return nil
-	}
-	address, _, err := store.CleanEmail(user.Email)
-	if err != nil {
-		return err
-	}
-	_, err = h.store.PersonByEmail(ctx, store.Scope{CustomerID: customer}, address)
-	switch {
-	case errors.Is(err, store.ErrNotFound):
-		return errors.New("its address is not that of one of the customer's people; add such a person")
-	case !h.mailer.Sends():
-		return errors.New("the operator has set no mail server")
-	}
-	return nil
 }
 
 // prepare checks an edit, which may be nil, and returns the function that applies it.

@@ -62,7 +62,6 @@ func (d *displacement) add(a Admission, now time.Time) {
 // probeLag is how long into a partition the probes may still report the repair of the one before.
 const probeLag = 5 * time.Second
 
-
 // isShort reports whether the partition has lasted no longer than within. healing means that it has ended, which is remembered.
 func (d *displacement) isShort(now time.Time, within time.Duration, healing bool) bool {
 	recent := !d.since.IsZero() && now.Sub(d.since) <= within

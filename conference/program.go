@@ -17,7 +17,7 @@ import (
 func (c *Conference) Attend(id store.ParticipantID, name string, before *roster.ParticipantState, by mixer.Wire) (*Seat, error) {
 	<-c.opened
 	if !c.policy.Observable {
-		return nil, fmt.Errorf("%w: this is a two-party bridge; listen to one of its calls instead", roster.ErrForbidden)
+		return nil, forbidden("this is a two-party bridge; listen to one of its calls instead")
 	}
 	a := Admission{
 		Room: *c.room, Role: store.RoleSpeaker, Participant: id, Caller: name, Kind: c.row.Kind, Epoch: c.row.Epoch, Alone: c.alone,

@@ -5,7 +5,7 @@ type Emergency struct {
 	Routed    bool                `json:"routed,omitempty" doc:"The operator has an emergency route. Otherwise no emergency call connects"`
 	FrontDesk []string            `json:"frontDesk,omitempty" doc:"The SIP users who are told of each emergency call"`
 	Locations map[string]Location `json:"locations,omitempty" doc:"By name"`
-	Warnings  []string            `json:"warnings,omitempty" doc:"Why e-mail will not reach users of the front desk"`
+	Warnings  []string            `json:"warnings,omitempty" doc:"Missing locations, callback numbers and e-mail"`
 }
 
 // EmergencyEdit changes what is given and leaves the rest.

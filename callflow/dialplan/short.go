@@ -95,6 +95,9 @@ func (p plan) anyEmergency(name string, number telephone.Number) (t Target, err 
 			meant = append(meant, rest)
 		}
 	}
+	if rest, found := strings.CutPrefix(digits, "9"); found && IsUniversal(rest) { // after a 0, it may be an area code
+		meant, digits = append(meant, rest), rest
+	}
 	var unrouted error
 	for _, digits := range meant {
 		t, err = p.emergency(digits, region)

@@ -34,6 +34,7 @@ func TestShortNumbers(t *testing.T) {
 		{"DE", "", "urn:service:sos.fire", "112 any"}, {"US", "", "urn:service:sos", "911 us"}, {"US", "scripted", "9911", "911 us"},
 		{"US", "", "112", "112 us"}, {"GB", "", "999", "announced"}, {"DE", "", "911", "112 any"}, {"GB", "scripted", "999", "service"},
 		{"GB", "", "911", "announced"}, {"DE", "", "0911", ""}, {"", "", "911", ""}, {"JP", "", "911", "110 jp"},
+		{"DE", "", "9911", "112 any"},
 		{"DE", "", "101", "user"}, {"BE", "", "101", "101 101"}, {"DE", "", "211", "211 short"}, {"DE", "", "2112", ""}, {"", "", "112", ""},
 	} {
 		r := Request{

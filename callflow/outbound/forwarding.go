@@ -180,7 +180,11 @@ func (c callee) explain(ctx context.Context) (notes []string) {
 		return nil
 	}
 	if to := c.destination(dialplan.ForwardAlways); to != "" {
-		return []string{"but all calls are forwarded to " + to}
+		_, err := c.dialer.Check(ctx, c.next(dialplan.Any(to), dialplan.ForwardAlways))
+		if err == nil {
+			return []string{"but all calls are forwarded to " + to}
+		}
+		notes = append(notes, fmt.Sprintf("its forwarding of all calls to %s is skipped: %v", to, err))
 	}
 	if c.settings().DoNotDisturb(c.in.Room.CustomerID, c.user) {
 		notes = append(notes, "but do not disturb is on, which counts as busy")

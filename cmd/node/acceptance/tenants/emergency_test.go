@@ -254,11 +254,19 @@ func TestEmergencyWarnings(t *testing.T) {
 		}
 	}
 	says("PATCH /sip-users/"+ann.name+"/forwarding", `{"always":"103"}`, "no user or group with the extension 103")
+	f.command("users", "edit", bob.name, "--extension", "203")
+	f.command("users", "forwarding", ann.name, "--always", "203")
+	f.command("users", "edit", bob.name, "--extension", "204")
+	if out := f.command("routes", "show", ann.name, "--user", bob.name); !strings.Contains(out, "to 203 is skipped") {
+		t.Error(out)
+	}
 
 	f.emergencyService()
 	says("GET /setup", "", ann.name)
 	f.locate("--users", ann.name)
 	says("GET /setup", "", bob.name)
+	says("GET /customers/"+f.id+"/office", "", "have no location: "+bob.name+".")
+	says("GET /customers/"+f.id+"/office", "", "unable to call back")
 	if out, err := f.node.Command(f.ctx, "doctor", "--data", f.node.DataDir(), "--sip", f.node.SIP()); !strings.Contains(out, bob.name) {
 		t.Error(out, err)
 	}
