@@ -90,7 +90,6 @@ func testUnlocatedUsers(f *fixture) {
 	f.equal(got.Unlocated.User, err, "")
 }
 
-
 func testExtensionsOfUsers(f *fixture) {
 	ctx := f.Context()
 	other, _, otherAccount := f.tenant("other", 0)

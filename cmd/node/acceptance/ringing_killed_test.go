@@ -131,7 +131,6 @@ func (x *exchange) ringWithFocusAt(node string) {
 	x.Fatalf("%s gets no conference", node)
 }
 
-
 func (x *exchange) answer() {
 	x.Helper()
 	for _, k := range x.kinds {
