@@ -16,6 +16,8 @@
 // authoritative, even "not found". If there is none, the replica answers, unless it is too old: an outage must not reopen a room that
 // was closed a week ago.
 //
+// An outage does not take back a user, token or group that the node has read from the database since the last refresh (newer.go).
+//
 // Revocations hold before the replica has them, and after the store has lost them (revocations.go).
 //
 // Registrations read [Logins], which has the SIP users and call rules in memory.

@@ -116,28 +116,39 @@ func readCopy[T any](ctx context.Context, r *Replica, from source[T], ask func(c
 }
 
 // read queries the store or the replica. If both are unavailable, the error covers both.
-func read[T any](ctx context.Context, r *Reader, from source[T], ask func(context.Context, Reads) (T, error)) (found T, err error) {
+func read[T any](ctx context.Context, r *Reader, from source[T], ask func(context.Context, Reads) (T, error)) (T, error) {
+	return readKept(ctx, r, from, query{}, ask)
+}
+
+// readKept is read for a row whose absence ends something. It keeps the store's answer to q for an outage, so callers must not change it.
+func readKept[T any](ctx context.Context, r *Reader, from source[T], q query, ask func(context.Context, Reads) (T, error)) (T, error) {
 	if r.prefers != nil && r.prefers() && store.ReadsReplica(ctx) {
 		if found, ok, err := readCopy(ctx, r.replica, from, ask); ok {
 			return found, err
 		}
 	}
-	return readStoreFirst(ctx, r, ask)
+	return readStoreFirst(ctx, r, q, ask)
 }
 
 // readStoreFirst uses the replica only if the store does not answer.
-func readStoreFirst[T any](ctx context.Context, r *Reader, ask func(context.Context, Reads) (T, error)) (found T, err error) {
+func readStoreFirst[T any](ctx context.Context, r *Reader, q query, ask func(context.Context, Reads) (T, error)) (found T, err error) {
+	asked := r.replica.clock.Now()
 	unavailable := r.guard.Do(ctx, func(ctx context.Context) (err error) {
 		found, err = ask(ctx, r.store)
 		return err
 	})
 	if store.Answered(unavailable) || ctx.Err() != nil {
+		r.replica.newer.keep(q, answer{found, unavailable}, asked)
 		return found, unavailable
 	}
 	if err := r.replica.Usable(); err != nil && !(errors.Is(err, ErrTooOld) && store.IsUrgent(ctx)) {
 		return found, errors.Join(unavailable, err)
 	}
-	found, err = ask(ctx, r.replica.cache.Load())
+	if a, kept := r.replica.newer.find(q); kept && !r.replica.revocations.hasObserved(a.value) {
+		found, err = a.value.(T), a.err
+	} else {
+		found, err = ask(ctx, r.replica.cache.Load())
+	}
 	if store.Answered(err) {
 		r.copied.Add(1)
 		age, _ := r.replica.Age()
@@ -154,7 +165,8 @@ func (r *Reader) ListCallRules(ctx context.Context) ([]store.CallRule, error) {
 }
 
 func (r *Reader) SIPUser(ctx context.Context, realm, username string) (store.SIPUser, error) {
-	u, err := read(ctx, r, users, func(ctx context.Context, s Reads) (store.SIPUser, error) {
+	q := query{kind: "user", keys: [3]string{realm, username}}
+	u, err := readKept(ctx, r, users, q, func(ctx context.Context, s Reads) (store.SIPUser, error) {
 		return s.SIPUser(ctx, realm, username)
 	})
 	if err == nil && !r.replica.revocations.user(&u) {
@@ -234,7 +246,8 @@ func (r *Reader) TokenByHash(ctx context.Context, hash string) (store.APIToken, 
 	if r.replica.revocations.has(revision.Token, hash) {
 		return store.APIToken{}, errRevoked
 	}
-	t, err := read(ctx, r, tokens, func(ctx context.Context, s Reads) (store.APIToken, error) {
+	q := query{kind: "token", keys: [3]string{hash}}
+	t, err := readKept(ctx, r, tokens, q, func(ctx context.Context, s Reads) (store.APIToken, error) {
 		return s.TokenByHash(ctx, hash)
 	})
 	if errors.Is(err, store.ErrNotFound) { // the database may know of a revocation whose node this one cannot reach
@@ -284,7 +297,7 @@ func (r *Reader) ListAccessNumbers(ctx context.Context, sc store.Scope, p store.
 // CallbackPhone queries even a distant store: nodes of the previous release do not log their changes to callback phones, and no
 // caller is connected while it waits.
 func (r *Reader) CallbackPhone(ctx context.Context, sc store.Scope, number string) (store.CallbackPhone, error) {
-	return readStoreFirst(ctx, r, func(ctx context.Context, s Reads) (store.CallbackPhone, error) {
+	return readStoreFirst(ctx, r, query{}, func(ctx context.Context, s Reads) (store.CallbackPhone, error) {
 		return s.CallbackPhone(ctx, sc, number)
 	})
 }

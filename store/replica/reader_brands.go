@@ -12,7 +12,7 @@ func readReplicaFirst[T any](ctx context.Context, r *Reader, from source[T], ask
 	if found, ok, err := readCopy(ctx, r.replica, from, ask); ok {
 		return found, err
 	}
-	return readStoreFirst(ctx, r, ask)
+	return readStoreFirst(ctx, r, query{}, ask)
 }
 
 func (r *Reader) Brand(ctx context.Context, c store.CustomerID) (store.Brand, error) {

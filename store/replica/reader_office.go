@@ -8,7 +8,8 @@ import (
 )
 
 func (r *Reader) SIPUserByExtension(ctx context.Context, c store.CustomerID, extension string) (store.SIPUser, error) {
-	return read(ctx, r, users, func(ctx context.Context, s Reads) (store.SIPUser, error) {
+	q := query{kind: "extension", keys: [3]string{string(c), extension}}
+	return readKept(ctx, r, users, q, func(ctx context.Context, s Reads) (store.SIPUser, error) {
 		return s.SIPUserByExtension(ctx, c, extension)
 	})
 }
@@ -30,7 +31,8 @@ func (r *Reader) Office(ctx context.Context, c store.CustomerID) (store.Office, 
 }
 
 func (r *Reader) Group(ctx context.Context, c store.CustomerID, key string) (store.Group, error) {
-	return read(ctx, r, anyOf[store.Group]("call_group"), func(ctx context.Context, s Reads) (store.Group, error) {
+	q := query{kind: "group", keys: [3]string{string(c), key}}
+	return readKept(ctx, r, anyOf[store.Group]("call_group"), q, func(ctx context.Context, s Reads) (store.Group, error) {
 		return s.Group(ctx, c, key)
 	})
 }

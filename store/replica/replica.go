@@ -76,6 +76,7 @@ type Replica struct {
 	ahead       bool                  // likewise: the replica may have changes that the store has lost
 	logins      *Logins
 	revocations *revocations
+	newer       newerAnswers
 	clock       clockwork.Clock
 	logger      hclog.Logger
 
@@ -100,7 +101,7 @@ func Open(ctx context.Context, c Config, source *sqlstore.Store, clock clockwork
 	if err := c.Validate(); err != nil {
 		return nil, err
 	}
-	r := &Replica{config: c, source: source, clock: clock, logger: logger}
+	r := &Replica{config: c, source: source, clock: clock, logger: logger, newer: newerAnswers{answers: map[query]newerAnswer{}}}
 	r.logins, r.revocations = newLogins(r), openRevocations(c.Path+".revocations", logger)
 	if err := r.open(ctx); err != nil {
 		aside := fmt.Sprintf("%s.unusable-%d", c.Path, clock.Now().Unix())
@@ -238,11 +239,14 @@ func (r *Replica) Refresh(ctx context.Context) error {
 	return err
 }
 
-// refresh runs the updates that are due, and drops the revocations that the replica then has.
+// refresh runs the updates that are due, and drops the answers and revocations that the replica then has.
 func (r *Replica) refresh(ctx context.Context) error {
 	err := r.follow(ctx)
 	if err == nil {
-		r.revocations.forget(r.Stats().Changes.Add(-2 * r.source.ReportLag())) // on CockroachDB it may have looked at the past
+		copied := r.Stats().Changes.Add(-2 * r.source.ReportLag()) // on CockroachDB it may have looked at the past
+		// An answer must not outlast its revocation.
+		r.newer.forget(copied)
+		r.revocations.forget(copied)
 	}
 	return err
 }

@@ -89,6 +89,18 @@ func (v *revocations) has(kind revision.GrantKind, key string) bool {
 	return v.lost.has(kind, key) || v.recent.has(kind, key)
 }
 
+// hasObserved reports whether the database was seen to revoke or replace a row's credentials. A refresh may see that although it began
+// before the row was read, or fails later.
+func (v *revocations) hasObserved(row any) (found bool) {
+	switch row := row.(type) {
+	case store.SIPUser:
+		_, found = v.observed.find(revision.SIPUser, row.HA1SHA256)
+	case store.APIToken:
+		_, found = v.observed.find(revision.Token, row.Hash)
+	}
+	return found
+}
+
 // user gives a user its newest digests. It reports false if the user is removed.
 func (v *revocations) user(u *store.SIPUser) bool { return v.lost.user(u) && v.recent.user(u) }
 
