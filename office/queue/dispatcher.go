@@ -160,9 +160,15 @@ func (d *dispatcher) settingsOf(ctx context.Context, customer store.CustomerID, 
 	}
 	ctx, cancel := d.node.StoreContext(ctx)
 	defer cancel()
-	switch queue, err := d.directory.Group(ctx, customer, string(id)); {
-	case errors.Is(err, store.ErrNotFound), err == nil && queue.Kind != store.GroupQueue:
-		s.closed = true
+	var queue store.Group
+	var err error
+	store.Confirm(ctx, func(ctx context.Context) bool {
+		queue, err = d.directory.Group(ctx, customer, string(id))
+		s.closed = errors.Is(err, store.ErrNotFound) || err == nil && queue.Kind != store.GroupQueue
+		return s.closed
+	})
+	switch {
+	case s.closed:
 	case err != nil:
 		d.node.Logger.Warn("reading a queue failed", "queue", id, "error", err)
 	default:
