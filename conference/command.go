@@ -127,7 +127,10 @@ func (c *Conference) decisionOn(k Command) (decision, error) {
 	}
 	if k.Verb == Record {
 		rec, err := c.newRecordingAs(k.Recording)
-		return func(r *roster.Roster, now time.Time) ([]roster.Event, error) { return r.StartRecording(now, rec, k.By) }, err
+		return func(r *roster.Roster, now time.Time) ([]roster.Event, error) {
+			rec.Name = recordingName(c)
+			return r.StartRecording(now, rec, k.By)
+		}, err
 	}
 	if k.Verb == SetCaptions {
 		return func(r *roster.Roster, now time.Time) ([]roster.Event, error) { return c.decideCaptions(r, now, k) }, nil

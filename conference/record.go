@@ -5,6 +5,8 @@ import (
 	"context"
 	"errors"
 	"maps"
+	"slices"
+	"strings"
 	"time"
 
 	"github.com/conclave-voice/conclave/conference/recording"
@@ -50,6 +52,23 @@ func (c *Conference) newRecording() roster.Recording {
 	return roster.Recording{ID: store.NewRecordingID(), Conference: c.row.ID, Format: format, Tracks: s.Tracks, Silent: s.Silent}
 }
 
+// recordingName names the present parties of a bridge, or is "" if the room's name still holds. A focus does not know of the transfers at
+// an earlier one. The lock is held.
+func recordingName(c *Conference) string {
+	if !c.policy.TwoParty || c.transfer == nil && !c.moved {
+		return ""
+	}
+	var names []string
+	for _, m := range c.roster.Members() {
+		if m.Role == store.RoleModerator { // the caller, which may have rejoined last
+			names = slices.Insert(names, 0, m.Caller)
+		} else {
+			names = append(names, m.Caller)
+		}
+	}
+	return strings.Join(names, " to ")
+}
+
 // The default keys are shared by all rooms, and never changed.
 var (
 	defaultKeys              = store.DefaultKeys()
@@ -93,9 +112,9 @@ func (c *Conference) carryRecording(e roster.Event) {
 
 // recordingRow returns a recording's row for the store.
 func recordingRow(room *Spec, rec roster.Recording) store.Recording {
-	return store.Recording{ID: rec.ID, CustomerID: room.CustomerID, RoomID: room.ID, ConferenceID: rec.Conference, RoomName: room.Name,
-		Format: rec.Format, Tracks: rec.Tracks, Announced: !rec.Silent, Retention: room.Recording.Retention,
-		StartedAt: time.UnixMicro(rec.Since).UTC(), StartedBy: rec.By}
+	return store.Recording{ID: rec.ID, CustomerID: room.CustomerID, RoomID: room.ID, ConferenceID: rec.Conference,
+		RoomName: cmp.Or(rec.Name, room.Name), Format: rec.Format, Tracks: rec.Tracks, Announced: !rec.Silent,
+		Retention: room.Recording.Retention, StartedAt: time.UnixMicro(rec.Since).UTC(), StartedBy: rec.By}
 }
 
 // beginSegment starts a new segment, and ends the current one. The lock is held.

@@ -16,6 +16,7 @@ import (
 	"github.com/conclave-voice/conclave/conference/recording"
 	"github.com/conclave-voice/conclave/conference/roster"
 	"github.com/conclave-voice/conclave/media/codec"
+	"github.com/conclave-voice/conclave/media/session"
 	"github.com/conclave-voice/conclave/store"
 )
 
@@ -327,5 +328,49 @@ func TestRecordingWhenTheNodeStops(t *testing.T) {
 	recordings, segments := h.await(1, 1)
 	if recordings[0].Reason != store.RecordingEnded || segments[0].Reason != store.RecordingEnded || segments[0].Length == 0 {
 		t.Errorf("%+v, %+v", recordings, segments)
+	}
+}
+
+func TestARecordingNamesThePresentParties(t *testing.T) {
+	for after, want := range map[string]string{"nothing": "ann to 202", "a transfer": "ann to cat", "a failover": "ann to cat"} {
+		h := newHall(t, func(c *Config, room *Spec) {
+			recordingInto(t, t.TempDir(), nil)(c, room)
+			room.TwoParty, room.Name, c.CallOut = true, "ann to 202", func(CallOut) {}
+		})
+		must := func(err error) {
+			t.Helper()
+			if err != nil {
+				t.Fatalf("after %s: %v", after, err)
+			}
+		}
+		join := func(name string, role store.Role) *Seat {
+			a := Admission{Room: h.room, Role: role, Participant: store.ParticipantID(name), Caller: name, Kind: store.KindMain, Epoch: h.epoch}
+			if after == "a failover" {
+				a.State = &roster.ParticipantState{Role: role, Open: true, Connected: true}
+			}
+			seat, err := h.host.Admit(t.Context(), a)
+			must(err)
+			media, err := session.Open(h.ports, codec.NewRegistry())
+			must(err)
+			t.Cleanup(media.Close)
+			must(seat.Enter(mixer.NewPort(media, nil), nil))
+			return seat
+		}
+		if after == "a failover" {
+			join("cat", store.RoleSpeaker)
+		}
+		c := join("ann", store.RoleModerator).Conference()
+		switch after {
+		case "nothing":
+			join("bob", store.RoleSpeaker)
+		case "a transfer":
+			must(join("bob", store.RoleSpeaker).Transfer(Transfer{Attempt: &Attempt{ID: 1, Transferor: "bob", To: "cat"}}))
+			join("cat", store.RoleSpeaker)
+		}
+		must(c.Do(Command{Verb: Record, By: By{API: "test"}}))
+		must(c.Do(Command{Verb: StopRecording, By: By{API: "test"}}))
+		if recordings, _ := h.await(1, 1); recordings[0].RoomName != want {
+			t.Errorf("after %s: %q, want %q", after, recordings[0].RoomName, want)
+		}
 	}
 }

@@ -16,6 +16,7 @@ type Recording struct {
 	Silent     bool                  `json:"silent,omitempty"` // it is not announced
 	Since      int64                 `json:"since"`            // µs since 1970
 	By         string                `json:"by,omitempty"`     // who started it
+	Name       string                `json:"name,omitempty"`   // empty: that of the room
 }
 
 // On reports whether a recording is active.

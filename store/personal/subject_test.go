@@ -65,6 +65,7 @@ func TestScrub(t *testing.T) {
 		{user, `{"caller":"+*99speaker"}`, `{"caller":""}`},
 		{user, "bob to *99200", ""},
 		{user, "200 to bob", ""},
+		{user, `{"recording":{"id":"r","name":"bob to 200"}}`, `{"recording":{"id":"r","name":""}}`},
 		{user, "Telco: 200 ", "Telco: 200 "},
 		{user, "200 OK, SIP;cause=200", "200 OK, SIP;cause=200"},
 		{user, "speakers and speaker.2", "speakers and speaker.2"},
