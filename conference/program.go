@@ -12,12 +12,20 @@ import (
 // A customer application that listens to a conference is a participant: it has a name, and can be muted and ejected. It is announced
 // like a recording. It does not keep a conference open.
 
+// CheckStreams returns roster.ErrForbidden if no audio stream may attend such a conference.
+func (p Policy) CheckStreams() error {
+	if !p.Observable {
+		return forbidden("this is a two-party bridge; listen to one of its calls instead")
+	}
+	return nil
+}
+
 // Attend adds a customer application's audio stream as a participant. before is its state in the conference that this one continues,
 // or nil. It returns the errors of Host.Admit and Seat.Enter.
 func (c *Conference) Attend(id store.ParticipantID, name string, before *roster.ParticipantState, by mixer.Wire) (*Seat, error) {
 	<-c.opened
-	if !c.policy.Observable {
-		return nil, forbidden("this is a two-party bridge; listen to one of its calls instead")
+	if err := c.policy.CheckStreams(); err != nil {
+		return nil, err
 	}
 	a := Admission{
 		Room: *c.room, Role: store.RoleSpeaker, Participant: id, Caller: name, Kind: c.row.Kind, Epoch: c.row.Epoch, Alone: c.alone,

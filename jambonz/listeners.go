@@ -131,6 +131,9 @@ func (a *Application) connect(ctx context.Context, conf *conference.Conference, 
 	if err := a.config.Sessions.Check(want.URL); err != nil {
 		return o, err
 	}
+	if err := conference.PolicyOf(*conf.Room()).CheckStreams(); err != nil { // before the receiver learns of the call
+		return o, notNow(err.Error())
+	}
 	listening, stop := context.WithCancel(context.Background())
 	added := false
 	if o.Participant, added, err = a.listeners.add(conf.ID(), want.URL, stop); !added {
