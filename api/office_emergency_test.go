@@ -20,7 +20,9 @@ func TestEmergencySettings(t *testing.T) {
 		{"customer", edit, location(`"de","networks":["192.0.2.7"],"users":["ann"]`), 200, `"networks":["192.0.2.7/32"]`},
 		{"operator", "PATCH /sip-users/ann", `{"username":"anna","password":"long enough"}`, 200, ""},
 		{"reader", get, "", 200, `"users":["anna"]`},
-		{"customer", edit, `{"emergency":{"removeLocations":["Shop"]}}`, 200, `"emergency":{"frontDesk":["anna"]}`},
+		{"customer", edit, `{"emergency":{"removeLocations":["Shop"]}}`, 200, `{"frontDesk":["anna"],"warnings":["Nobody gets e-mail`},
+		{"operator", "PUT /sip-users/bob", `{` + loginOfOne + `,"email":"bob@example.com"}`, 200, ""},
+		{"customer", edit, `{"emergency":{"frontDesk":["anna","bob"]}}`, 200, `"warnings":["bob gets no e-mail`},
 		{"operator", "PUT /carriers/sos", `{"address":"192.0.2.1"}`, 200, ""},
 		{"operator", "POST /routes", `{"carrier":"sos","kind":"short","prefix":"112"}`, 422, "the kind emergency"},
 		{"operator", "POST /routes", `{"carrier":"sos","prefix":"911"}`, 201, ""}, // a part of India
@@ -31,5 +33,9 @@ func TestEmergencySettings(t *testing.T) {
 		{"reader", get, "", 200, `"routed":true`},
 		{"operator", "GET /routes", "", 200, `"prefix":"000","priority":0,"weight":1,"kind":"emergency","country":"AU","pidfLo":true`},
 		{"operator", "GET /setup", "", 200, `"title":"Emergency calls","state":"done"`},
+		{"operator", "GET /setup", "", 200, `"missing":"callback-number","problem":"The customer \"one\"`},
+		{"operator", "PATCH /setup", `{"step":"callback-numbers","skipped":true}`, 200, `callback numbers","state":"skipped"`},
+		{"operator", "POST /numbers", `{"number":"4989777","forwarding":{"account":"account one","contact":"sip:bob@conclave"}}`, 201, ""},
+		{"operator", "GET /setup", "", 200, `"missing":"callback-number","problem":"The customer \"two\"`},
 	})
 }

@@ -19,21 +19,33 @@ func (h emergencySettings) withState(ctx context.Context, v v1.Office, o store.O
 	if v.Emergency.Routed {
 		v.Emergency.Warnings = h.missingData(ctx, o)
 	}
-	for _, name := range v.Emergency.FrontDesk {
-		if err := h.checkMailed(ctx, o.CustomerID, name); err != nil {
-			v.Emergency.Warnings = append(v.Emergency.Warnings, fmt.Sprintf("%s gets no e-mail about emergency calls: %s.", name, err))
-		}
-	}
+	v.Emergency.Warnings = append(v.Emergency.Warnings, h.unmailed(ctx, o)...)
 	return v
 }
 
-// checkMailed returns an error if a user has an e-mail address to which nothing is sent. A failed query proves nothing.
-func (h emergencySettings) checkMailed(ctx context.Context, customer store.CustomerID, name string) error {
-	user, err := h.store.SIPUser(ctx, h.realm, name)
-	if err != nil || user.Email == "" {
-		return nil
+// unmailed warns of the front desk's e-mail addresses that get nothing, or that it has none. A failed query proves nothing.
+func (h emergencySettings) unmailed(ctx context.Context, o store.Office) (warnings []string) {
+	withoutAddress := 0
+	for _, name := range o.Emergency.FrontDesk {
+		user, err := h.store.SIPUser(ctx, h.realm, name)
+		if err != nil {
+			continue
+		}
+		if user.Email == "" {
+			withoutAddress++
+		} else if err := h.checkMailed(ctx, o.CustomerID, user.Email); err != nil {
+			warnings = append(warnings, fmt.Sprintf("%s gets no e-mail about emergency calls: %s.", name, err))
+		}
 	}
-	address, _, err := store.CleanEmail(user.Email)
+	if withoutAddress > 0 && withoutAddress == len(o.Emergency.FrontDesk) {
+		return []string{"Nobody gets e-mail about emergency calls: give a user of the front desk an e-mail address."}
+	}
+	return warnings
+}
+
+// checkMailed returns an error if nothing is sent to a user's e-mail address.
+func (h emergencySettings) checkMailed(ctx context.Context, customer store.CustomerID, email string) error {
+	address, _, err := store.CleanEmail(email)
 	if err != nil {
 		return err
 	}

@@ -18,6 +18,8 @@ type Inventory struct {
 	Rules []CallRule // by ascending position
 	// Unlocated is a customer's SIP user whose phones can match no location, if there is one and an emergency route.
 	Unlocated struct{ Customer, User string }
+	// WithoutNumber is the name of a customer with SIP users but no number for callbacks, if there is one and an emergency route.
+	WithoutNumber string
 	// Skipped are the setup steps that the operator does not need, by name.
 	Skipped []string
 }

@@ -81,6 +81,10 @@ func steps(have store.Inventory, web Web) []step {
 				fmt.Sprintf("Some phones have no location for emergency calls, such as those of %q at %q.", without.User, without.Customer),
 				"Add a location in that customer's office settings.",
 				"conclave emergency set-location CUSTOMER NAME --default --country COUNTRY --city CITY --street STREET"},
+		}}, step{"callback-numbers", "Emergency callback numbers", true, []requirement{
+			{have.WithoutNumber == "", "callback-number",
+				fmt.Sprintf("The customer %q has phones but no number, so an emergency service may be unable to call back.", have.WithoutNumber),
+				"Add an access number for that customer.", "conclave numbers add NUMBER --forward sip:USER@REALM --account ACCOUNT"},
 		}})
 	}
 	return list

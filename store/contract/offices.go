@@ -17,6 +17,7 @@ var officeTests = []test{
 	{"a search finds only the users of one customer", testSearchOfUsers},
 	{"a draft swaps extensions", testDraftSwapsExtensions},
 	{"the inventory names a user without a location", testUnlocatedUsers},
+	{"the inventory names an office without a number", testOfficeWithoutNumber},
 }
 
 func officeUser(name string, account store.AccountID, extension string) store.SIPUser {
@@ -68,11 +69,41 @@ func testOfficeSettings(f *fixture) {
 	f.equal(len(got.SpeedDials), err, 1+editors)
 }
 
-func testUnlocatedUsers(f *fixture) {
+func addEmergencyRoute(f *fixture) {
 	ctx := f.Context()
 	carrier := store.Carrier{ID: store.NewCarrierID(), Name: "gateway", Address: "192.0.2.1", Transport: "udp"}
 	f.must(f.s.PutCarrier(ctx, carrier))
 	f.must(f.s.CreateRoute(ctx, store.Route{ID: store.NewRouteID(), CarrierID: carrier.ID, Weight: 1, Kind: store.RouteEmergency}))
+}
+
+func testOfficeWithoutNumber(f *fixture) {
+	ctx := f.Context()
+	addEmergencyRoute(f)
+	other, _, _ := f.tenant("other", 0)
+	got, err := f.s.Inventory(ctx)
+	f.equal(got.WithoutNumber, err, "") // nobody has phones
+	f.must(f.s.PutSIPUser(ctx, officeUser("ann", f.account.ID, "201")))
+	for _, c := range []struct {
+		digits string
+		owner  store.CustomerID
+		want   string
+	}{
+		{"4930111", "", f.customer.Name},
+		{"4930222", other.ID, f.customer.Name},
+		{"493033", f.customer.ID, f.customer.Name},
+		{"4930444", f.customer.ID, ""},
+	} {
+		n := number(c.digits)
+		n.CustomerID = c.owner
+		f.must(f.s.CreateAccessNumber(ctx, n))
+		got, err = f.s.Inventory(ctx)
+		f.equal(got.WithoutNumber, err, c.want)
+	}
+}
+
+func testUnlocatedUsers(f *fixture) {
+	ctx := f.Context()
+	addEmergencyRoute(f)
 	f.must(f.s.PutSIPUser(ctx, officeUser("ann", f.account.ID, "201")))
 	f.must(f.s.PutSIPUser(ctx, officeUser("bob", f.account.ID, "202")))
 	location := store.Location{Address: store.CivicAddress{Country: "DE", City: "Berlin", Street: "Ringstraße"}}

@@ -23,6 +23,11 @@ const inventoryQuery = `SELECT
 	EXISTS (SELECT 1 FROM sip_user),
 	EXISTS (SELECT 1 FROM xdr WHERE duration_s > 0) OR EXISTS (SELECT 1 FROM participant WHERE left_at = 0 AND conference_id > '')`
 
+// withoutNumberQuery finds Inventory.WithoutNumber. A number as short as an extension cannot be called from outside.
+const withoutNumberQuery = `SELECT COALESCE(MIN(c.name), '') FROM customer AS c WHERE c.removed_at = 0
+	AND EXISTS (SELECT 1 FROM sip_user JOIN account ON account.id = sip_user.account_id WHERE account.customer_id = c.id)
+	AND NOT EXISTS (SELECT 1 FROM access_number AS n WHERE n.customer_id = c.id AND LENGTH(n.number) > $1)`
+
 func scanInventory(r scanner) (i store.Inventory, err error) {
 	err = r.Scan(&i.Carrier, &i.Route, &i.EmergencyRoute, &i.Number, &i.Tariff, &i.Rate, &i.Customer, &i.Account, &i.Room,
 		&i.ConferencingRate, &i.SIPUser, &i.Call)
@@ -39,6 +44,10 @@ func (s *Store) Inventory(ctx context.Context) (store.Inventory, error) {
 	}
 	if i.EmergencyRoute {
 		i.Unlocated.Customer, i.Unlocated.User, err = findUnlocated(ctx, s)
+		if err != nil {
+			return i, err
+		}
+		i.WithoutNumber, err = find(ctx, s, "look for offices without a number", scanValue[string], withoutNumberQuery, store.MaxExtension)
 		if err != nil {
 			return i, err
 		}

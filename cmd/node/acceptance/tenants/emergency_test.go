@@ -267,7 +267,8 @@ func TestEmergencyWarnings(t *testing.T) {
 	says("GET /setup", "", bob.name)
 	says("GET /customers/"+f.id+"/office", "", "have no location: "+bob.name+".")
 	says("GET /customers/"+f.id+"/office", "", "unable to call back")
-	if out, err := f.node.Command(f.ctx, "doctor", "--data", f.node.DataDir(), "--sip", f.node.SIP()); !strings.Contains(out, bob.name) {
+	out, err := f.node.Command(f.ctx, "doctor", "--data", f.node.DataDir(), "--sip", f.node.SIP())
+	if !strings.Contains(out, bob.name) || !strings.Contains(out, "unable to call back") {
 		t.Error(out, err)
 	}
 	f.locate("--networks", f.host)

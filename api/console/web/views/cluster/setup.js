@@ -35,6 +35,7 @@ const forms = {
   'conferencing-rate': ['/tariffs', 'Add a rate'],
   'emergency-route': ['/carriers', 'Add an emergency route'],
   location: ['/customers', 'Open the customers'],
+  'callback-number': ['/numbers/new', 'Add a number'],
   'phone-rule': ['/call-rules/new', 'Add a rule for phones'],
   call: ['/rooms', 'Open the rooms'],
   'browser-rule': ['/call-rules/new', 'Add a rule for browsers'],
