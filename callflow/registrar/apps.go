@@ -53,7 +53,7 @@ func (t *Table) displacedBy(b *Binding, now time.Time) (removed []Binding) {
 func (t *Table) WithRemovedApps(user string, now time.Time) []Binding {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	all := t.of(user, now)
+	all := t.of(nil, user, now)
 	for _, e := range t.users[user] {
 		if e.isRemovedApp() {
 			all = append(all, e.Binding)

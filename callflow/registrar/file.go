@@ -2,7 +2,6 @@ package registrar
 
 import (
 	"bufio"
-	"bytes"
 	"context"
 	"encoding/json"
 	"errors"
@@ -25,6 +24,8 @@ const (
 	spareLines = 1000
 	// maxLine is far above a binding, whose parts come from one SIP message.
 	maxLine = 1 << 20
+	// Saving works in small steps, whose memory stays in the CPU's cache.
+	bindingsPerStep, writeBuffer = 32, 32 << 10
 )
 
 // File keeps a table's bindings across restarts. It is a log with one JSON line for each change, which is rewritten when most of
@@ -116,22 +117,24 @@ func (f *File) save() error {
 
 // write appends the changes up to now.
 func (f *File) write(to *os.File) error {
-	var page bytes.Buffer
-	encoder := json.NewEncoder(&page)
-	for _, last := f.Table.extent(); f.position < last; page.Reset() {
-		changed, next := f.Table.Since(f.position, bindingsPerPage)
+	out := bufio.NewWriterSize(to, writeBuffer)
+	encoder := json.NewEncoder(out)
+	var changed []Binding
+	for _, last := f.Table.extent(); f.position < last; {
+		var next uint64
+		changed, next = f.Table.since(changed, f.position, bindingsPerStep, nil)
 		for i := range changed {
 			if err := encoder.Encode(&changed[i]); err != nil {
 				return err
 			}
 		}
-		if _, err := to.Write(page.Bytes()); err != nil {
-			return err
-		}
 		f.position, f.lines = next, f.lines+len(changed)
-		if len(changed) < bindingsPerPage {
+		if len(changed) < bindingsPerStep {
 			f.position = max(next, last)
 		}
+	}
+	if err := out.Flush(); err != nil {
+		return err
 	}
 	return to.Sync()
 }

@@ -35,7 +35,7 @@ func (t *Table) Answer(p Poll, incarnation uint64) (page Page) {
 	if p.Incarnation != incarnation {
 		p.Position = 0
 	}
-	page.Bindings, page.Next.Position = t.since(p.Position, bindingsPerPage, p.Direct)
+	page.Bindings, page.Next.Position = t.since(nil, p.Position, bindingsPerPage, p.Direct)
 	return page
 }
 

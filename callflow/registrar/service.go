@@ -50,7 +50,7 @@ func (s *Service) Register(
 		}
 	}
 	now := s.node.Clock.Now().UTC()
-	before := s.Bindings.Of(user.Username, now)
+	before := s.Bindings.copyOf(make([]Binding, 0, 2), user.Username, now)
 	r.Agent = call.Readable(r.Agent)
 	switch err := s.Bindings.Register(r, r.Flow(), user, s.node.Place, now); {
 	case errors.Is(err, ErrOvertaken):
@@ -62,16 +62,17 @@ func (s *Service) Register(
 	if s.node.Logger.IsDebug() {
 		s.node.Logger.Debug("registered", "user", user.Username, "source", r.Source(), "transport", r.Transport())
 	}
-	after := s.Bindings.Of(user.Username, now)
+	after := s.Bindings.copyOf(make([]Binding, 0, 2), user.Username, now)
+	registration := registrationOf(user, customer, before, after)
 	r.Answered = func() {
-		registration := registrationOf(user, customer, before, after)
 		for _, watch := range s.watchers {
 			watch(registration)
 		}
 	}
 	var all []signaling.Registered
+	proof := ProofOf(user)
 	for _, b := range after {
-		if b.Proof == ProofOf(user) {
+		if b.Proof == proof {
 			all = append(all, signaling.Registered{URI: b.URI, Instance: b.Instance, RegID: b.RegID, Lasts: max(b.Until.Sub(now), time.Second)})
 		}
 	}

@@ -69,7 +69,7 @@ func (t *Table) Register(r *signaling.Register, flow signaling.Flow, u store.SIP
 	t.forget(now)
 	next := make([]Binding, 0, 1)
 	if r.All {
-		for _, b := range t.of(u.Username, now) {
+		for _, b := range t.of(nil, u.Username, now) {
 			b.Until = time.Time{}
 			next = append(next, b)
 		}
@@ -93,7 +93,7 @@ func (t *Table) Register(r *signaling.Register, flow signaling.Flow, u store.SIP
 	if len(t.users[u.Username]) <= MaxPhones {
 		return nil
 	}
-	all := t.of(u.Username, now)
+	all := t.of(nil, u.Username, now)
 	for _, b := range all[min(len(all), MaxPhones):] {
 		b.Until = time.Time{}
 		t.change(b, now)
@@ -194,16 +194,19 @@ func (t *Table) forget(now time.Time) {
 }
 
 // Of returns a user's unexpired bindings, the newest first.
-func (t *Table) Of(user string, now time.Time) []Binding {
+func (t *Table) Of(user string, now time.Time) []Binding { return t.copyOf(nil, user, now) }
+
+// copyOf is Of with the memory of an empty slice.
+func (t *Table) copyOf(buffer []Binding, user string, now time.Time) []Binding {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	return t.of(user, now)
+	return t.of(buffer, user, now)
 }
 
-func (t *Table) of(user string, now time.Time) (all []Binding) {
+func (t *Table) of(all []Binding, user string, now time.Time) []Binding {
 	for _, e := range slices.Backward(t.users[user]) {
-		if b := e.Binding; now.Before(b.Until) {
-			all = append(all, b)
+		if now.Before(e.Until) {
+			all = append(all, e.Binding)
 		}
 	}
 	slices.SortStableFunc(all, newestFirst)
@@ -236,22 +239,31 @@ func (t *Table) Until(user, proof string, now time.Time) (last time.Time) {
 
 // Since returns a limited number of changes after a cursor, and the next cursor. The first cursor is 0.
 func (t *Table) Since(place uint64, most int) (changed []Binding, next uint64) {
-	return t.since(place, most, nil)
+	return t.since(nil, place, most, nil)
 }
 
-// since leaves out what was copied from some sources.
-func (t *Table) since(place uint64, most int, except []uint64) (changed []Binding, next uint64) {
+// UsersSince is like Since, with only the user name of each binding.
+func (t *Table) UsersSince(place uint64, most int) (users []string, next uint64) {
+	return changesOf(t, nil, place, most, nil, func(e *entry) string { return e.User })
+}
+
+// since leaves out what was copied from some sources. It uses the memory of buffer.
+func (t *Table) since(buffer []Binding, place uint64, most int, except []uint64) (changed []Binding, next uint64) {
+	return changesOf(t, buffer, place, most, except, func(e *entry) Binding { return e.Binding })
+}
+
+func changesOf[T any](t *Table, buffer []T, place uint64, most int, except []uint64, view func(*entry) T) (changed []T, next uint64) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	first, _ := slices.BinarySearchFunc(t.log, place+1, func(l logged, change uint64) int { return cmp.Compare(l.change, change) })
-	changed = slices.Grow(changed, min(most, len(t.log)-first))
+	changed = slices.Grow(buffer[:0], min(most, len(t.log)-first))
 	for _, l := range t.log[first:] {
 		if len(changed) == most {
 			break
 		}
 		place = l.change
 		if !l.obsolete() && !slices.Contains(except, l.entry.source) {
-			changed = append(changed, l.entry.Binding)
+			changed = append(changed, view(l.entry))
 		}
 	}
 	return changed, place

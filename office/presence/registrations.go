@@ -184,10 +184,10 @@ func (r *registrations) checkAfter(name string, t time.Time) {
 // reconcile is the leader's periodic work.
 func (r *registrations) reconcile(ctx context.Context) {
 	for more := true; more; {
-		var changed []registrar.Binding
-		changed, r.cursor = r.config.Registrar.Bindings.Since(r.cursor, bindingsPerStep)
-		for _, b := range changed {
-			r.checkAfter(b.User, r.now())
+		var changed []string
+		changed, r.cursor = r.config.Registrar.Bindings.UsersSince(r.cursor, bindingsPerStep)
+		for _, name := range changed {
+			r.checkAfter(name, r.now())
 		}
 		more = len(changed) == bindingsPerStep
 	}

@@ -1,6 +1,7 @@
 package ladder
 
 import (
+	"bytes"
 	"net/netip"
 	"strings"
 	"sync"
@@ -44,6 +45,9 @@ func NewTracker(node string, clock clockwork.Clock) *Tracker {
 
 // Observe records a message. It neither blocks nor retains raw. It is a signaling.Config.Observe.
 func (b *Tracker) Observe(sent bool, peer netip.AddrPort, raw []byte) {
+	if bytes.HasPrefix(raw, []byte("REGISTER ")) {
+		return
+	}
 	id := callIDOf(raw)
 	if id == nil {
 		return

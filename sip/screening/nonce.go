@@ -7,6 +7,7 @@ import (
 	"encoding/base64"
 	"encoding/binary"
 	"hash"
+	mathrand "math/rand/v2"
 	"net/netip"
 	"sync"
 	"time"
@@ -45,7 +46,7 @@ func newNonceKey() *nonceKey {
 // issue makes the nonce for a caller at addr.
 func (k *nonceKey) issue(addr netip.Addr, issued time.Duration) string {
 	id := nonceID{issued: issued.Microseconds()}
-	rand.Read(id.salt[:])
+	binary.BigEndian.PutUint64(id.salt[:], mathrand.Uint64()) // it only has to differ: the signature makes the nonce unpredictable
 	var b [nonceSize]byte
 	binary.BigEndian.PutUint64(b[:8], uint64(id.issued))
 	copy(b[8:idSize], id.salt[:])

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"unsafe"
 )
 
 // maxMessage is the size of the largest message that is read, in bytes.
@@ -123,17 +124,28 @@ func scan(raw []byte) (*message, *refusal) {
 	return m, bad
 }
 
+// maxSharedHead bounds the memory that a substring of a REGISTER retains.
+const maxSharedHead = 2048
+
+func isRegister(raw []byte) bool { return bytes.HasPrefix(raw, []byte("REGISTER ")) }
+
 // cutHead splits a message or body part at its first empty line; without one there is no body. Lines end in CRLF or, from some peers, LF.
 // Any other CR becomes a space, so that an echoed value cannot start a line. complete is false if raw ends within a line. The lines are
-// appended to head.
+// appended to head. raw must not change afterwards.
 func cutHead(head []string, raw []byte) (_ []string, body []byte, complete bool) {
+	// A dialog keeps some values for hours, so each line is a copy. readRegister copies the few that it keeps.
+	shared := len(raw) <= maxSharedHead && isRegister(raw)
 	for complete = true; complete && len(raw) > 0; {
 		var line []byte
 		line, raw, complete = bytes.Cut(raw, []byte("\n"))
 		if line = bytes.TrimRight(line, "\r"); len(line) == 0 && complete {
 			return head, raw, true
 		}
-		head = append(head, strings.ReplaceAll(string(line), "\r", " "))
+		text := unsafe.String(unsafe.SliceData(line), len(line))
+		if !shared {
+			text = strings.Clone(text)
+		}
+		head = append(head, strings.ReplaceAll(text, "\r", " "))
 	}
 	return head, nil, complete
 }

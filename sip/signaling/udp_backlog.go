@@ -17,6 +17,7 @@ const (
 type registerBacklog struct {
 	seed    maphash.Seed
 	queue   []datagram
+	single  [1]datagram // the memory of the queue, except in a burst
 	waiting map[datagramKey]bool
 	bytes   int
 	reads   int // since a request was last served
@@ -39,7 +40,7 @@ func newRegisterBacklog() *registerBacklog {
 
 // receive passes a copy of a datagram to serve, now or later.
 func (b *registerBacklog) receive(text []byte, f flow, serve func([]byte, flow)) {
-	if !bytes.HasPrefix(text, []byte("REGISTER ")) {
+	if !isRegister(text) {
 		serve(bytes.Clone(text), f)
 	} else if key := (datagramKey{maphash.Bytes(b.seed, text), f.remote()}); !b.waiting[key] {
 		b.queue = append(b.queue, datagram{bytes.Clone(text), f, key})
@@ -58,7 +59,12 @@ func (b *registerBacklog) empty() bool { return len(b.queue) == 0 }
 func (b *registerBacklog) serveOldest(serve func([]byte, flow)) {
 	oldest := b.queue[0]
 	b.queue[0] = datagram{}
-	b.queue, b.bytes, b.reads = b.queue[1:], b.bytes-len(oldest.text), 0
+	if len(b.queue) == 1 {
+		b.queue = b.single[:0]
+	} else {
+		b.queue = b.queue[1:]
+	}
+	b.bytes, b.reads = b.bytes-len(oldest.text), 0
 	delete(b.waiting, oldest.key)
 	serve(oldest.text, oldest.flow)
 }

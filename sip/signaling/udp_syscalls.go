@@ -5,6 +5,7 @@ import (
 	"net"
 	"net/netip"
 	"os"
+	"sync"
 	"syscall"
 	"unsafe"
 
@@ -57,8 +58,22 @@ func (c *datagramCall) sender(zones map[uint32]string) netip.AddrPort {
 	return netip.AddrPortFrom(netip.AddrFrom16(c.peer.Addr).WithZone(zones[scope]).Unmap(), port)
 }
 
+// sendCall is a reusable datagramCall with its method value, each of which would be allocated for every message.
+type sendCall struct {
+	datagramCall
+	write func(fd uintptr) bool
+}
+
+var sendCalls = sync.Pool{New: func() any {
+	c := &sendCall{}
+	c.write = c.try
+	return c
+}}
+
 func (s *udpSocket) sendTo(to netip.AddrPort, data, control []byte) error {
-	c, addr := &datagramCall{trap: unix.SYS_SENDMSG}, to.Addr()
+	c, addr := sendCalls.Get().(*sendCall), to.Addr()
+	defer sendCalls.Put(c)
+	c.datagramCall = datagramCall{trap: unix.SYS_SENDMSG}
 	switch bound := s.bound.Addr(); {
 	case bound.Is4() && addr.Is4():
 		c.peer.Family, *c.ipv4() = unix.AF_INET, addr.As4()
@@ -70,7 +85,7 @@ func (s *udpSocket) sendTo(to netip.AddrPort, data, control []byte) error {
 	}
 	binary.BigEndian.PutUint16(c.port(), to.Port())
 	c.prepare(data, control)
-	if err := s.raw.Write(c.try); err != nil || c.errno == 0 {
+	if err := s.raw.Write(c.write); err != nil || c.errno == 0 {
 		return err
 	}
 	return &net.OpError{Op: "write", Net: "udp", Addr: net.UDPAddrFromAddrPort(to), Err: os.NewSyscallError("sendmsg", c.errno)}
