@@ -31,10 +31,12 @@ type Detector struct {
 	high, calm, skipping int // samples in a row
 	refusing, strained   bool
 	busy                 float64
+	estimate             capacity
+	fits                 int
 }
 
 // Observe takes a sample, and reports whether to refuse new callers. reason is set when refusing begins.
-func (d *Detector) Observe(now time.Time, l engine.Load) (refuse bool, reason string) {
+func (d *Detector) Observe(now time.Time, l engine.Load, calls int) (refuse bool, reason string) {
 	before, elapsed := d.last, now.Sub(d.at)
 	first := d.at.IsZero()
 	d.last, d.at = l, now
@@ -55,6 +57,8 @@ func (d *Detector) Observe(now time.Time, l engine.Load) (refuse bool, reason st
 	if d.Limit == 0 {
 		return false, ""
 	}
+	d.fits = d.estimate.observe(d.busy/d.Limit, calls)
+	full := d.fits > 0 && calls >= d.fits
 	switch {
 	case d.busy > d.Limit || late > lateShare:
 		d.high, d.calm = d.high+1, 0
@@ -68,11 +72,17 @@ func (d *Detector) Observe(now time.Time, l engine.Load) (refuse bool, reason st
 	case !d.refusing && d.high >= refuseAfter:
 		d.refusing = true
 		return true, fmt.Sprintf("audio uses %.0f %% of the CPU time, and %.0f %% of its ticks are late", 100*d.busy, 100*late)
-	case d.refusing && d.calm >= admitAfter:
+	case !d.refusing && full:
+		d.refusing, d.calm = true, 0
+		return true, fmt.Sprintf("audio uses %.0f %% of the CPU time, and %d calls will take it to its limit", 100*d.busy, calls)
+	case d.refusing && d.calm >= admitAfter && !full:
 		d.refusing = false
 	}
 	return d.refusing, ""
 }
+
+// Capacity is the estimated number of calls at which audio reaches the limit. It is 0 while the load is too low for an estimate.
+func (d *Detector) Capacity() int { return d.fits }
 
 // Busy is the share of the workers' time that audio used in the last sample.
 func (d *Detector) Busy() float64 { return d.busy }

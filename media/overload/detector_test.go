@@ -21,7 +21,7 @@ func TestAdmissionControl(t *testing.T) {
 		l.Busy += time.Duration(busy * 2 * float64(time.Second))
 		l.Late += uint64(late * 100)
 		l.Own += uint64(late * 100)
-		return s.Observe(now, l)
+		return s.Observe(now, l, 100)
 	}
 	is := func(want bool, seconds int, busy, late float64) {
 		t.Helper()
@@ -59,7 +59,7 @@ func TestAdmissionControl(t *testing.T) {
 	for range 10 {
 		now = now.Add(time.Second)
 		l.Busy += 2 * time.Second
-		if refuse, _ := never.Observe(now, l); refuse {
+		if refuse, _ := never.Observe(now, l, 100); refuse {
 			t.Fatal("refused without a limit")
 		}
 	}
@@ -75,7 +75,7 @@ func TestGaps(t *testing.T) {
 		t.Helper()
 		now = now.Add(time.Second)
 		l.Ticks, l.Late, l.Skipped = l.Ticks+100-lost, l.Late+late, l.Skipped+lost
-		s.Observe(now, l)
+		s.Observe(now, l, 100)
 		if s.Gaps() != want {
 			t.Errorf("after %d late and %d lost in a second: gaps is %v", late, lost, !want)
 		}

@@ -8,7 +8,8 @@ import (
 // Observe samples the media engine and acts on the decisions.
 func (s *System) Observe() {
 	detector, complexity := &s.detector, &s.complexity
-	refuse, reason := detector.Observe(s.config.Clock.Now(), s.Engine.Load())
+	refuse, reason := detector.Observe(s.config.Clock.Now(), s.Engine.Load(), s.config.Callers())
+	s.capacity.Store(int64(detector.Capacity()))
 	s.audioGaps.Store(detector.Gaps())
 	s.Video.Balance(detector.Strained())
 	if complexity.Observe(detector.Busy()) {
@@ -45,6 +46,13 @@ func (s *System) CustomerShare() float64 {
 
 // Overloaded reports whether new callers must be refused.
 func (s *System) Overloaded() bool { return s.overloaded.Load() }
+
+// Filled reports whether the calls admitted since the last sample will take audio to its limit. New ones then wait for the next sample.
+// An overloaded node is not filled: it refuses them without a wait.
+func (s *System) Filled() bool {
+	capacity := s.capacity.Load()
+	return capacity > 0 && !s.Overloaded() && int64(s.config.Callers()) >= capacity
+}
 
 // HasGaps reports whether callers hear the overload.
 func (s *System) HasGaps() bool { return s.audioGaps.Load() }

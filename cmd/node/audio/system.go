@@ -34,6 +34,8 @@ type Config struct {
 	Cluster *clustering.Cluster // nil for a single node
 	Clock   clockwork.Clock
 	Logger  hclog.Logger
+	// Callers counts those whose audio the node handles. A focus also mixes the callers of other nodes.
+	Callers func() int
 }
 
 // System is a node's media.
@@ -50,6 +52,7 @@ type System struct {
 	complexity            overload.Complexity
 	shedder               overload.Shedder
 	overloaded, audioGaps atomic.Bool
+	capacity              atomic.Int64 // see overload.Detector
 }
 
 // New opens the ports. Close the system also after an error.

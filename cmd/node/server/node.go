@@ -218,7 +218,8 @@ func (n *Node) openBilling(context.Context) (err error) {
 
 func (n *Node) openMedia(context.Context) (err error) {
 	n.audio, err = audio.New(audio.Config{Settings: n.config.Media, SIP: n.checked.sip, Public: n.checked.public, Service: &n.service,
-		Site: n.run.Site, Cluster: n.cluster, Clock: n.clock, Logger: n.logger})
+		Site: n.run.Site, Cluster: n.cluster, Clock: n.clock, Logger: n.logger,
+		Callers: func() int { return max(n.calls.Calls(), n.host.Load().Seats) }})
 	if err := n.opened(n.audio, err); err != nil {
 		return err
 	}
