@@ -9,7 +9,8 @@ const (
 	// costSamples is the window of the estimate. On a shared host, the same calls can cost a third less for a few seconds.
 	costSamples = 9
 	// estimateFrom is the share of the limit below which a sample says little about a full node: the fixed costs dominate it.
-	estimateFrom = 0.5
+	// An estimate lasts down to forgetBelow, so that a few cheap seconds do not end it.
+	estimateFrom, forgetBelow = 0.5, 0.35
 )
 
 // capacity estimates how many calls would take audio to its limit. The load of a new call shows only seconds after its admission.
@@ -22,7 +23,7 @@ type capacity struct {
 func (c *capacity) observe(load float64, calls int) int {
 	mean := float64(c.calls+calls) / 2
 	c.calls = calls
-	if load < estimateFrom || calls == 0 {
+	if calls == 0 || load < forgetBelow || load < estimateFrom && len(c.fits) < refuseAfter {
 		c.fits = nil
 		return 0
 	}

@@ -60,6 +60,17 @@ func TestCheapSecondsAdmitNoMoreCalls(t *testing.T) {
 	}
 }
 
+func TestABurstAfterADipEndsAtTheLimit(t *testing.T) {
+	r := newRamp()
+	r.run(9, 50, 1)
+	r.run(9, 0, 1)
+	r.run(2, 0, 0.7)
+	r.run(2, 500, 1)
+	if r.calls < 800 || r.calls > 801 {
+		t.Errorf("%d calls were admitted; want 800", r.calls)
+	}
+}
+
 func TestAStallDoesNotLimitABurst(t *testing.T) {
 	r := newRamp()
 	r.run(5, 2, 10) // few calls bear all fixed costs

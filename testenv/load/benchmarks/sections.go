@@ -40,7 +40,7 @@ const (
 )
 
 var sections = []section{
-	// More callers dial than a core carries. The rates are low, because admission control takes 2 s to notice its load.
+	// More callers dial than a core carries. The rates are low, because call setup takes CPU time too.
 	{"capacity", []load{
 		hold("g711", "--fill 30s", "--rate 100 --callers 2600"),
 		hold("janus", "--janus", "--callers 200"),
