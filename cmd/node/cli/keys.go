@@ -18,7 +18,9 @@ func RotateKey() *cobra.Command {
 		Long: `Generates new keys for gossip and for forwarded calls, and distributes them to all nodes, which
 save them in their directories. First every node accepts the new keys, then every node uses them,
 then the old ones are dropped, so no node loses contact. A node that is down, or is added later
-with older keys, gets the new ones from another node when it starts.`,
+with older keys, gets the new ones from another node when it starts.
+
+Call links, the portal sessions of SIP users, and join links except those in invitations stop working.`,
 		Args: cobra.NoArgs,
 		RunE: c.run(func(t task) error {
 			var done v1.KeysRotated
