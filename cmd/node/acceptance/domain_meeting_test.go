@@ -48,10 +48,13 @@ func onSmallInternet(t *testing.T, ctx context.Context) *netns.Namespace {
 	}
 	router, err := namespaces(t, ctx).Add(ctx, "internet")
 	must(t, err)
-	hosts := filepath.Join(t.TempDir(), "hosts")
-	must(t, os.WriteFile(hosts, []byte("127.0.0.1 localhost\n"+serverAddress+" "+testDomain+"\n"), 0o644))
+	etc := t.TempDir()
+	must(t, os.WriteFile(filepath.Join(etc, "hosts"), []byte("127.0.0.1 localhost\n"+serverAddress+" "+testDomain+"\n"), 0o644))
+	// Other names must fail at once. With a silent name server, Chromium takes over 10 s to reach a TURN server.
+	must(t, os.WriteFile(filepath.Join(etc, "resolv.conf"), []byte("nameserver 127.0.0.1\n"), 0o644))
+	const mount = `mount --bind "$0/hosts" /etc/hosts && mount --bind "$0/resolv.conf" /etc/resolv.conf && exec "$@"`
 	again := process.Start(t, process.Command{Name: "again", Path: "unshare", Env: []string{aloneMark + "=" + router.Name()}, In: router,
-		Args: []string{"--mount", "--propagation", "private", "sh", "-c", `mount --bind "$0" /etc/hosts && exec "$@"`, hosts,
+		Args: []string{"--mount", "--propagation", "private", "sh", "-c", mount, etc,
 			os.Args[0], "-test.v", "-test.run", "^" + t.Name() + "$"}, Silent: true})
 	if code, err := again.Wait(ctx); code != 0 {
 		t.Errorf("it has ended with %d: %v", code, err)
