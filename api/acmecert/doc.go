@@ -7,6 +7,8 @@
 // Each node also keeps the certificate on its disk. So it starts without the database and the CA, and gives the certificate back to a
 // database that has lost it.
 //
+// A rotation of the cluster's keys, as after a node's revocation, replaces the certificate and the account, and revokes the old certificate.
+//
 // certmagic has the account, the order and the challenge. Its own renewal loop is not used: it needs its storage at the start, and writes
 // a certificate and its key separately, so that a crash or another node can see a pair that does not match.
 package acmecert

@@ -1,10 +1,14 @@
 package acmecert
 
 import (
+	"bytes"
+	"crypto/sha256"
 	"crypto/tls"
 	"crypto/x509"
+	"encoding/pem"
 	"fmt"
 	"path/filepath"
+	"slices"
 	"time"
 
 	"github.com/caddyserver/certmagic"
@@ -42,7 +46,7 @@ func (d Domain) save(b bundle) error {
 	return durable.WriteJSON(d.file(), map[string]string{d.item(): string(b.pem)})
 }
 
-// bundle is a certificate with its chain and key. The zero value is none.
+// bundle is a certificate with its chain, its key, and the keyMark of the time of its order. The zero value is none.
 type bundle struct {
 	pem  []byte
 	pair *tls.Certificate
@@ -66,4 +70,15 @@ func (b bundle) newerThan(other bundle) bool {
 // due reports whether it is time to order a certificate.
 func (b bundle) due(now time.Time) bool {
 	return b.pair == nil || b.pair.Leaf.NotAfter.Sub(now) < b.pair.Leaf.NotAfter.Sub(b.pair.Leaf.NotBefore)/3
+}
+
+// exposed reports whether the cluster's keys have been rotated since the order. A revoked node may then have the certificate's key.
+func (b bundle) exposed(keys [][]byte) bool {
+	return b.pair != nil && !slices.ContainsFunc(keys, func(key []byte) bool { return bytes.Contains(b.pem, keyMark(key)) })
+}
+
+// keyMark is a PEM block that identifies a cluster key without revealing it.
+func keyMark(key []byte) []byte {
+	sum := sha256.Sum256(append([]byte("conclave domain certificate "), key...))
+	return pem.EncodeToMemory(&pem.Block{Type: "CONCLAVE KEY ID", Bytes: sum[:8]})
 }

@@ -41,7 +41,7 @@ func newIssuer(d Domain, s storage, listener netip.AddrPort) *issuer {
 }
 
 // order gets a certificate for a new key. That is an RSA key, because many desk phones know no others.
-func (i *issuer) order(ctx context.Context) (bundle, error) {
+func (i *issuer) order(ctx context.Context, clusterKey []byte) (bundle, error) {
 	ctx, cancel := context.WithTimeout(ctx, orderTimeout)
 	defer cancel()
 	key, err := certmagic.StandardKeyGenerator{KeyType: certmagic.RSA2048}.GenerateKey()
@@ -64,7 +64,7 @@ func (i *issuer) order(ctx context.Context) (bundle, error) {
 	if err != nil {
 		return bundle{}, err
 	}
-	return i.domain.parse(append(keyPEM, issued.Certificate...))
+	return i.domain.parse(slices.Concat(keyMark(clusterKey), keyPEM, issued.Certificate))
 }
 
 // answer returns nil for all handshakes but the CA's. Anybody can send those, so they share one query at a time.

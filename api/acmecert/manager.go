@@ -49,12 +49,14 @@ type Manager struct {
 	unsaved   bool
 	failures  int // orders in a row
 	nextOrder time.Time
+	replaced  revocations
 }
 
 // New contacts neither the database nor the CA. Close the result.
 func New(c Config) *Manager {
 	s := storage{c.Database, envelope.New(c.Keys)}
-	return &Manager{config: c, storage: s, issuer: newIssuer(c.Domain, s, c.Listener), tried: make(chan struct{}), current: c.load()}
+	return &Manager{config: c, storage: s, issuer: newIssuer(c.Domain, s, c.Listener), tried: make(chan struct{}), current: c.load(),
+		replaced: revocations{domain: c.Domain}}
 }
 
 // Close frees the manager.
@@ -103,14 +105,19 @@ func (m *Manager) endAwait(err error) {
 
 func (m *Manager) poll(ctx context.Context) error {
 	err := m.share(ctx)
-	if now := m.config.Clock.Now(); err == nil && m.current.due(now) && !now.Before(m.nextOrder) {
+	now := m.config.Clock.Now()
+	if err == nil && (m.current.due(now) || m.current.exposed(m.config.Keys())) && !now.Before(m.nextOrder) {
 		err = m.renew(ctx)
 	}
 	if m.unsaved {
 		saveErr := m.config.save(m.current)
 		m.unsaved, err = saveErr != nil, errors.Join(err, saveErr)
 	}
-	return err
+	revoked, revokeErr := m.replaced.send(ctx, now)
+	if revoked {
+		m.config.Logger.Info("the previous certificate is revoked", "domain", m.config.Name)
+	}
+	return errors.Join(err, revokeErr)
 }
 
 // share leaves the node and the database with the newer of their certificates.
@@ -131,6 +138,9 @@ func (m *Manager) share(ctx context.Context) error {
 }
 
 func (m *Manager) use(b bundle) {
+	if m.current.exposed(m.config.Keys()) {
+		m.replaced.pending = append(m.replaced.pending, m.current.pair)
+	}
 	m.current, m.unsaved = b, true
 	if !b.due(m.config.Clock.Now()) {
 		m.failures = 0
@@ -146,7 +156,7 @@ func (m *Manager) renew(ctx context.Context) error {
 		return err
 	}
 	m.config.Logger.Info("ordering a certificate", "domain", m.config.Name, "ca", m.config.Directory)
-	issued, err := m.issuer.order(ctx)
+	issued, err := m.issuer.order(ctx, m.config.Keys()[0])
 	if err != nil {
 		err = fmt.Errorf("order a certificate: %w; the CA must be reachable, and must reach a node at %s:443", err, m.config.Name)
 		return errors.Join(err, m.pause(ctx))

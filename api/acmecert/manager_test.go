@@ -67,7 +67,7 @@ func (c *cluster) certificate() (pem []byte) {
 		c.must(err)
 		pem = append(pem, text...)
 	}
-	return pem
+	return append(pem, keyMark([]byte(c.key))...)
 }
 
 func TestNewNodeGetsTheCertificate(t *testing.T) {
@@ -75,7 +75,9 @@ func TestNewNodeGetsTheCertificate(t *testing.T) {
 	pem := c.certificate()
 	first := c.node("first", pem)
 	for _, c.key = range []string{"first", "rotated"} {
-		c.must(first.poll(t.Context()))
+		if err := first.poll(t.Context()); (err != nil) != (c.key == "rotated") {
+			t.Errorf("only a rotation causes an order, but with the %s key: %v", c.key, err)
+		}
 		next := c.node("next", nil)
 		c.must(next.poll(t.Context()))
 		if !bytes.Equal(next.config.load().pem, pem) {
@@ -113,6 +115,34 @@ func TestFailedOrderPausesAllNodes(t *testing.T) {
 		c.clock.Advance(step.after)
 		err := step.node.poll(t.Context())
 		if (err != nil) != step.orders || err != nil && !strings.Contains(err.Error(), testName+":443") {
+			t.Errorf("step %d: %v", i, err)
+		}
+	}
+}
+
+func TestRotationEndsTheAccount(t *testing.T) {
+	c := newCluster(t)
+	m := c.node("a", nil)
+	c.must(m.storage.Store(t.Context(), "account", []byte("{}")))
+	before := m.storage.Exists(t.Context(), "account")
+	c.key = "rotated"
+	if after := m.storage.Exists(t.Context(), "account"); !before || after {
+		t.Errorf("it exists before the rotation: %v, and after it: %v", before, after)
+	}
+}
+
+func TestFailedRevocationIsRepeatedUntilTheExpiry(t *testing.T) {
+	c := newCluster(t)
+	m := c.node("a", c.certificate())
+	c.key = "rotated"
+	c.must(c.node("b", c.certificate()).poll(t.Context()))
+	for i, step := range []struct {
+		after   time.Duration
+		revokes bool
+	}{{0, true}, {firstPause - time.Second, false}, {time.Second, true}, {3 * 365 * 24 * time.Hour, false}} {
+		c.clock.Advance(step.after)
+		err := m.poll(t.Context())
+		if tried := err != nil && strings.Contains(err.Error(), "revoke the previous certificate"); tried != step.revokes {
 			t.Errorf("step %d: %v", i, err)
 		}
 	}

@@ -54,8 +54,12 @@ func (s storage) open(ctx context.Context, name string) (value []byte, currentKe
 	return value, s.sealer.Current()(sealed), nil
 }
 
+// Load hides items with an earlier key, so that a rotation also replaces the ACME account.
 func (s storage) Load(ctx context.Context, name string) ([]byte, error) {
-	value, _, err := s.open(ctx, name)
+	value, currentKey, err := s.open(ctx, name)
+	if err == nil && !currentKey {
+		return nil, fs.ErrNotExist
+	}
 	return value, err
 }
 

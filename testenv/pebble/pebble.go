@@ -4,6 +4,7 @@ import (
 	"context"
 	"crypto/tls"
 	"crypto/x509"
+	"encoding/json"
 	"fmt"
 	"io"
 	"net/http"
@@ -34,6 +35,8 @@ type CA struct {
 	Flags    []string // that give a node the name and this CA
 	RootFile string   // verifies the certificates that it issues
 	Roots    *x509.CertPool
+
+	management string
 }
 
 const configuration = `{"pebble": {"listenAddress": %q, "managementListenAddress": %q, "certificate": %q, "privateKey": %q,
@@ -55,7 +58,7 @@ func Start(t testing.TB, o Options) *CA {
 	selfsigned.WriteAt(t, cert, key, time.Now().AddDate(1, 0, 0), o.Listen)
 	check(os.WriteFile(config, fmt.Appendf(nil, configuration, directory, management, cert, key, o.Port, o.Lifetime.Seconds()), 0o600))
 	ca := &CA{Flags: []string{"--domain", o.Name, "--acme-directory", "https://" + directory + "/dir", "--acme-roots", cert},
-		RootFile: filepath.Join(dir, "root.crt"), Roots: x509.NewCertPool()}
+		RootFile: filepath.Join(dir, "root.crt"), Roots: x509.NewCertPool(), management: management}
 	ca.Process = process.Start(t, process.Command{Name: "pebble", Path: tools.Pebble.Program,
 		Args: []string{"-config", config, "-dnsserver", nameserver.Start(t, o.Name+". A "+o.Address).Addr()},
 		Env:  []string{"PEBBLE_VA_NOSLEEP=1", "PEBBLE_WFE_NONCEREJECT=0", "PEBBLE_AUTHZREUSE=0"}})
@@ -69,6 +72,17 @@ func Start(t testing.TB, o Options) *CA {
 	ca.Roots.AppendCertsFromPEM(root)
 	check(os.WriteFile(ca.RootFile, root, 0o600))
 	return ca
+}
+
+// Status returns "Valid" or "Revoked" for a certificate that the CA has issued.
+func (ca *CA) Status(c *x509.Certificate) (string, error) {
+	text, err := get("https://" + ca.management + "/cert-status-by-serial/" + c.SerialNumber.Text(16))
+	if err != nil {
+		return "", err
+	}
+	var answer struct{ Status string }
+	err = json.Unmarshal(text, &answer)
+	return answer.Status, err
 }
 
 func get(url string) ([]byte, error) {

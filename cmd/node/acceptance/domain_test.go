@@ -1,12 +1,16 @@
 package acceptance
 
 import (
+	"bytes"
 	"context"
 	"crypto/tls"
 	"crypto/x509"
 	"errors"
 	"net/http"
+	"net/http/httptest"
+	"net/http/httputil"
 	"net/netip"
+	"net/url"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -67,26 +71,45 @@ func inBanner(t *testing.T, banner, label string) string {
 	return found[1]
 }
 
+// domainCluster is two sites with a node each, behind one name. The CA reaches node b if that runs, and otherwise node a.
+type domainCluster struct {
+	a, b       *node.Node
+	webA, webB string
+	ca         *pebble.CA
+	database   *postgres.Proxy
+	authority  string
+	token      string
+	first      *x509.Certificate // which node a has ordered
+}
+
+func startDomainCluster(t *testing.T, ctx context.Context, lifetime time.Duration) (c domainCluster) {
+	free := func() string { return loopback.Address(loopback.Ports(t, 4)) }
+	c.webA, c.webB = free(), free()
+	door, _ := frontdoor.Open(t, nil, c.webB, c.webA)
+	c.ca = pebble.Start(t, pebble.Options{Name: testDomain, Address: "127.0.0.1", Port: netip.MustParseAddrPort(door).Port(),
+		Lifetime: lifetime, Listen: "127.0.0.1"})
+	c.database, c.authority = postgres.NewProxy(t, postgres.Start(t)), filepath.Join(t.TempDir(), "authority")
+	outputOf(t, ctx, nil, "cluster", "init", "--dir", c.authority, "--name", "test")
+	c.token = regexp.MustCompile(`cv_\w+`).FindString(outputOf(t, ctx, nil, "init", "--store", c.database.DSN()))
+	start := func(name string, more ...string) *node.Node {
+		dir := filepath.Join(t.TempDir(), name)
+		outputOf(t, ctx, nil, "cluster", "add", "--dir", c.authority, "--out", dir, name, name)
+		more = append(more, "--store", c.database.DSN(), "--cluster-dir", dir, "--founders", name, "--monitoring", free())
+		return node.Start(t, node.Options{Name: name, Command: []string{"run"}, Flags: append(more, c.ca.Flags...), TLS: true, Several: true})
+	}
+	seed := free()
+	c.a = start("a", "--http", c.webA, "--cluster", seed)
+	c.first = awaitCertificate(t, ctx, c.ca, c.webA, nil)
+	c.b = start("b", "--http", c.webB, "--cluster", free(), "--join", seed)
+	return c
+}
+
 // Node a orders both certificates, because it still has the lease. For the second, the CA reaches only node b.
 func TestDomainInACluster(t *testing.T) {
 	testenv.Long(t)
 	ctx := within(t, 5*time.Minute)
-	free := func() string { return loopback.Address(loopback.Ports(t, 4)) }
-	webA, webB, seed := free(), free(), free()
-	door, _ := frontdoor.Open(t, nil, webB, webA)
-	ca := pebble.Start(t, pebble.Options{Name: testDomain, Address: "127.0.0.1", Port: netip.MustParseAddrPort(door).Port(),
-		Lifetime: time.Minute, Listen: "127.0.0.1"})
-	database, authority := postgres.NewProxy(t, postgres.Start(t)), filepath.Join(t.TempDir(), "authority")
-	outputOf(t, ctx, nil, "cluster", "init", "--dir", authority, "--name", "test")
-	start := func(name string, more ...string) *node.Node {
-		dir := filepath.Join(t.TempDir(), name)
-		outputOf(t, ctx, nil, "cluster", "add", "--dir", authority, "--out", dir, name, name)
-		more = append(more, "--store", database.DSN(), "--cluster-dir", dir, "--founders", name, "--monitoring", free())
-		return node.Start(t, node.Options{Name: name, Command: []string{"run"}, Flags: append(more, ca.Flags...), TLS: true, Several: true})
-	}
-	a := start("a", "--http", webA, "--cluster", seed)
-	first := awaitCertificate(t, ctx, ca, webA, nil)
-	b := start("b", "--http", webB, "--cluster", free(), "--join", seed)
+	c := startDomainCluster(t, ctx, time.Minute)
+	a, b, webA, webB, ca, database, first := c.a, c.b, c.webA, c.webB, c.ca, c.database, c.first
 	if !awaitCertificate(t, ctx, ca, webB, nil).Equal(first) {
 		t.Error("the nodes have different certificates")
 	}
@@ -107,6 +130,31 @@ func TestDomainInACluster(t *testing.T) {
 	must(t, b.AwaitLog(ctx, "starting from the local replica"))
 	if !awaitCertificate(t, ctx, ca, webB, nil).Equal(renewed) {
 		t.Error("without the database and the CA, the node has another certificate")
+	}
+}
+
+func TestDomainAfterARevocation(t *testing.T) {
+	testenv.Long(t)
+	ctx := within(t, 5*time.Minute)
+	c := startDomainCluster(t, ctx, 24*time.Hour)
+	awaitCertificate(t, ctx, c.ca, c.webB, nil)
+	// The command could not resolve the domain.
+	proxy := httputil.NewSingleHostReverseProxy(&url.URL{Scheme: "https", Host: c.webA})
+	proxy.Transport = &http.Transport{TLSClientConfig: &tls.Config{ServerName: testDomain, RootCAs: c.ca.Roots}, DisableKeepAlives: true}
+	api := httptest.NewServer(proxy)
+	defer api.Close()
+
+	must(t, c.b.Stop(ctx))
+	outputOf(t, ctx, []string{"CONCLAVE_TOKEN=" + c.token}, "cluster", "revoke", "--dir", c.authority, "--api", api.URL, "b", "b")
+	next := awaitCertificate(t, ctx, c.ca, c.webA, c.first)
+	if bytes.Equal(next.RawSubjectPublicKeyInfo, c.first.RawSubjectPublicKeyInfo) {
+		t.Error("the new certificate has the key that the revoked node knows")
+	}
+	must(t, c.a.AwaitLog(ctx, "the previous certificate is revoked"))
+	for want, certificate := range map[string]*x509.Certificate{"Revoked": c.first, "Valid": next} {
+		if got, err := c.ca.Status(certificate); got != want {
+			t.Errorf("the CA says %q instead of %q: %v", got, want, err)
+		}
 	}
 }
 

@@ -20,7 +20,8 @@ save them in their directories. First every node accepts the new keys, then ever
 then the old ones are dropped, so no node loses contact. A node that is down, or is added later
 with older keys, gets the new ones from another node when it starts.
 
-Call links, the portal sessions of SIP users, and join links except those in invitations stop working.`,
+Call links, the portal sessions of SIP users, and join links except those in invitations stop working.
+With the setting "domain", the nodes get a new certificate and revoke the old one.`,
 		Args: cobra.NoArgs,
 		RunE: c.run(func(t task) error {
 			var done v1.KeysRotated

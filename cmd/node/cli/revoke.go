@@ -37,7 +37,9 @@ If the CA's machine cannot reach the API, the list stays in the CA's directory a
 it to a machine that can, and run this command there with --list. While one CA is replacing another,
 revoke with both.
 
-The node also knew the database URL and its RADIUS secrets: change them too.`,
+The node also knew the database URL and its RADIUS secrets: change them too. With the setting
+"domain", the other nodes get a new certificate and revoke the old one. Take the node's address out
+of the domain's DNS first.`,
 		Example: `  conclave cluster revoke --dir authority --api http://192.0.2.11:8080 munich m1
   conclave cluster revoke --list revoked.crl
   conclave cluster revoke --dir authority --certificate m1-old/node.crt`,

@@ -1,0 +1,50 @@
+package acmecert
+
+import (
+	"context"
+	"crypto"
+	"crypto/tls"
+	"fmt"
+	"net/http"
+	"slices"
+	"time"
+
+	"golang.org/x/crypto/acme"
+
+	"github.com/conclave-voice/conclave/internal/pacing"
+)
+
+const revocationTimeout = 20 * time.Second
+
+// revocations are the exposed certificates that a node has replaced. Each node revokes its own, so one that fails is not missed.
+type revocations struct {
+	domain   Domain
+	pending  []*tls.Certificate // one for each key rotation, until it expires
+	failures int
+	next     time.Time
+}
+
+// send revokes the pending certificates, unless it pauses after a failure.
+func (r *revocations) send(ctx context.Context, now time.Time) (revoked bool, err error) {
+	r.pending = slices.DeleteFunc(r.pending, func(c *tls.Certificate) bool { return now.After(c.Leaf.NotAfter) })
+	if len(r.pending) == 0 || now.Before(r.next) {
+		return false, nil
+	}
+	if err := r.revoke(ctx, r.pending[0]); err != nil {
+		r.failures++
+		r.next = now.Add(pacing.Backoff(firstPause, longestPause, r.failures))
+		return false, fmt.Errorf("revoke the previous certificate at %s: %w", r.domain.Directory, err)
+	}
+	r.pending, r.failures = r.pending[1:], 0
+	return true, nil
+}
+
+// revoke signs with the certificate's own key (RFC 8555 section 7.6), because its account has ended with the cluster's old keys.
+func (r *revocations) revoke(ctx context.Context, c *tls.Certificate) error {
+	ctx, cancel := context.WithTimeout(ctx, revocationTimeout)
+	defer cancel()
+	transport := &http.Transport{Proxy: http.ProxyFromEnvironment, TLSClientConfig: &tls.Config{RootCAs: r.domain.Roots}}
+	defer transport.CloseIdleConnections()
+	client := acme.Client{DirectoryURL: r.domain.Directory, HTTPClient: &http.Client{Transport: transport}}
+	return client.RevokeCert(ctx, c.PrivateKey.(crypto.Signer), c.Leaf.Raw, acme.CRLReasonKeyCompromise)
+}
