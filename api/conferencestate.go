@@ -54,7 +54,7 @@ func memberView(r *roster.Roster, m *roster.Member) v1.Member {
 	mode := r.Mode(m.ID)
 	view := v1.Member{ParticipantID: string(m.ID), Caller: m.Caller, Role: string(m.Role), Owner: m.Owner, Muted: m.Muted, InLobby: m.InLobby,
 		MutedByModerator: m.MutedByModerator, OnHold: m.OnHold, HandRaised: m.HandRaised, TalksTo: string(m.Whisper.To),
-		Private: m.Whisper.Private, JoinedAt: m.JoinedAt, UnmuteRequested: m.UnmuteRequested, Heard: mode.Speaks, Hearing: mode.Hears,
+		Private: m.Whisper.Private, JoinedAt: m.FirstJoinedAt(), UnmuteRequested: m.UnmuteRequested, Heard: mode.Speaks, Hearing: mode.Hears,
 		BreakoutRoom: int(m.Group), Broadcasting: m.Broadcasts, NeedsHelp: m.NeedsHelp, Language: m.Language, Interpreter: m.Interprets}
 	if r.Len() > matrixMembers {
 		return view

@@ -126,7 +126,7 @@ func (h activeConferences) membersOf(ctx context.Context, c conference.Running, 
 	for _, m := range roster.Replay(events).Members() {
 		if wanted(m.ID) {
 			list = append(list, store.Participant{ID: m.ID, ConferenceID: c.Row.ID, RoomID: c.Row.RoomID, CustomerID: c.Row.CustomerID,
-				AccountID: c.Row.AccountID, Role: m.Role, Owner: m.Owner, Caller: m.Caller, Focus: c.Row.Focus, JoinedAt: m.JoinedAt})
+				AccountID: c.Row.AccountID, Role: m.Role, Owner: m.Owner, Caller: m.Caller, Focus: c.Row.Focus, JoinedAt: m.FirstJoinedAt()})
 			ids = append(ids, m.ID)
 		}
 	}

@@ -8,8 +8,6 @@ import (
 	"github.com/conclave-voice/conclave/store"
 )
 
-// Hands are ordered by time rather than by a counter, because after a failover the members rejoin one by one.
-
 // SetHand raises or lowers a participant's hand.
 func (r *Roster) SetHand(now time.Time, id store.ParticipantID, raised bool) []Event {
 	if m := r.Member(id); m != nil {

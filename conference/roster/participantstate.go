@@ -15,9 +15,9 @@ type ParticipantState struct {
 	Muted            bool       `json:"muted,omitempty"`
 	MutedByModerator bool       `json:"mutedByModerator,omitempty"`
 	HandRaised       bool       `json:"handRaised,omitempty"`
-	HandRaisedAt     int64      `json:"handRaisedAt,omitempty"` // see Member
 	InLobby          bool       `json:"inLobby,omitempty"`
 	Whisper          Whisper    `json:"aside,omitzero"`
+	Order
 	Placement
 	Traits
 	Consent
@@ -75,7 +75,7 @@ func (r *Roster) StateOf(id store.ParticipantID) (ParticipantState, bool) {
 		return ParticipantState{}, false
 	}
 	st := ParticipantState{Role: m.Role, Owner: m.Owner, Muted: m.Muted, MutedByModerator: m.MutedByModerator, HandRaised: m.HandRaised,
-		HandRaisedAt: m.HandRaisedAt, Whisper: m.Whisper,
+		Order: m.Order, Whisper: m.Whisper,
 		Traits: m.Traits, Consent: m.Consent, InLobby: m.InLobby, Lobby: r.lobby, Placement: m.Placement, Breakout: r.breakout,
 		Locked: r.locked, AllMuted: r.allMuted, Open: r.open, EndsAt: r.endAt, Recording: r.recording, Connected: r.rules().twoParty &&
 			len(r.members) > 1}

@@ -32,9 +32,9 @@ type Member struct {
 	OnHold            bool
 	HeldByApplication bool // with OnHold: its phone has not put the call on hold
 	HandRaised        bool
-	HandRaisedAt      int64 // in ms since 1970; 0 if an older node has dropped it
 	InLobby           bool
 	Whisper           Whisper
+	Order
 	Placement
 	Traits
 	Consent
@@ -72,7 +72,7 @@ func SettingsOf(r Spec) Settings {
 // Roster is the state of one conference. Create one with Start or Replay.
 type Roster struct {
 	settings    Settings
-	members     []*Member // by time of joining
+	members     []*Member // by arrival
 	byID        map[store.ParticipantID]*Member
 	programs    int // among the members
 	inLobby     int // likewise
@@ -133,7 +133,11 @@ func (r *Roster) add(m *Member) {
 	if r.byID == nil {
 		r.byID = map[store.ParticipantID]*Member{}
 	}
-	r.members = append(r.members, m)
+	if r.rules().twoParty {
+		m.ArrivedAt, r.members = 0, append(r.members, m)
+	} else {
+		r.members = insertByArrival(r.members, m)
+	}
 	if r.byID[m.ID] == nil {
 		r.byID[m.ID] = m
 	}
@@ -194,7 +198,7 @@ func (r *Roster) apply(e Event) {
 		r.continued = true
 		if st := e.State; st != nil {
 			r.add(&Member{ID: e.Participant, Caller: e.Caller, Role: st.Role, Owner: st.Owner,
-				Muted: st.Muted, MutedByModerator: st.MutedByModerator, HandRaised: st.HandRaised, HandRaisedAt: st.HandRaisedAt, Whisper: st.Whisper,
+				Muted: st.Muted, MutedByModerator: st.MutedByModerator, HandRaised: st.HandRaised, Order: st.Order, Whisper: st.Whisper,
 				Traits: st.Traits, Consent: st.Consent, InLobby: st.InLobby, Placement: st.Placement, JoinedAt: e.At})
 			r.noteAbsentListeners(e.At)
 			if r.parted.IsZero() && r.Moderators() == 0 {

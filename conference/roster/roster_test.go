@@ -157,14 +157,14 @@ func TestWhisperListenerHasLeft(t *testing.T) {
 		if _, err := r.Return(at(6), bob, "", st); err != nil {
 			t.Fatal(err)
 		}
-		if hearing(r) != "cy< bob< " {
+		if hearing(r) != "bob< cy< " {
 			t.Errorf("bob is back before ann: %s", hearing(r))
 		}
 		// She has ended the talk meanwhile.
 		if _, err := r.Return(at(7), ann, "", ParticipantState{Role: store.RoleModerator}); err != nil {
 			t.Fatal(err)
 		}
-		if hearing(r) != "cy<ann, bob<cy,ann, ann<cy, " || !r.Member(bob).Muted {
+		if hearing(r) != "bob<cy,ann, cy<ann, ann<cy, " || !r.Member(bob).Muted {
 			t.Errorf("ann is back, and talks to all: %s", hearing(r))
 		}
 	}

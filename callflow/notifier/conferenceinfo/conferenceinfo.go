@@ -155,7 +155,8 @@ func describe(c Conference) *document {
 func URI(id store.ParticipantID) string { return "sip:" + string(id) + "@participant.invalid" }
 
 func userOf(r *roster.Roster, m *roster.Member) user {
-	e := endpoint{Entity: URI(m.ID), Status: "connected", When: m.JoinedAt.UTC().Format(time.RFC3339), Media: media{"1", "audio", "sendrecv"}}
+	joined := m.FirstJoinedAt().UTC().Format(time.RFC3339)
+	e := endpoint{Entity: URI(m.ID), Status: "connected", When: joined, Media: media{"1", "audio", "sendrecv"}}
 	switch mode := r.Mode(m.ID); {
 	case m.OnHold:
 		e.Status, e.Media.Status = "on-hold", "inactive"
