@@ -3,7 +3,6 @@ package api
 import (
 	"context"
 	"net/http"
-	"slices"
 	"time"
 
 	"github.com/jonboulle/clockwork"
@@ -80,7 +79,7 @@ func (h blocks) blockAccount(ctx context.Context, in *Named) (*reply[v1.Blocked]
 		return nil, err
 	}
 	blocked := map[store.AccountID]bool{a.ID: true}
-	return h.awaitEnd(ctx, a.CustomerID, func(c callinfo.Call) bool { return !callinfo.Concerns(&c, blocked) }), nil
+	return h.awaitEnd(ctx, a.CustomerID, func(c *callinfo.Call) bool { return callinfo.Involves(c, blocked) }), nil
 }
 
 func (h blocks) blockCustomer(ctx context.Context, in *InCustomer) (*reply[v1.Blocked], error) {
@@ -88,7 +87,7 @@ func (h blocks) blockCustomer(ctx context.Context, in *InCustomer) (*reply[v1.Bl
 	if err != nil {
 		return nil, err
 	}
-	return h.awaitEnd(ctx, c.ID, func(c callinfo.Call) bool { return c.Emergency || c.EmergencyCallback }), nil
+	return h.awaitEnd(ctx, c.ID, func(*callinfo.Call) bool { return true }), nil
 }
 
 func (h blocks) unblockCustomer(ctx context.Context, in *InCustomer) (*reply[v1.Customer], error) {
@@ -118,13 +117,23 @@ func (h blocks) setBlock(ctx context.Context, idOrName string, by store.Blocker)
 	return c, err
 }
 
-// awaitEnd waits for the end of a customer's calls, except those that are spared.
-func (h blocks) awaitEnd(ctx context.Context, customer store.CustomerID, spared func(callinfo.Call) bool) *reply[v1.Blocked] {
+// awaitEnd waits for the end of those of a customer's calls that are blocked.
+func (h blocks) awaitEnd(ctx context.Context, customer store.CustomerID, blocked func(*callinfo.Call) bool) *reply[v1.Blocked] {
 	clock := h.clock
 	for end := clock.Now().Add(h.blockWait); ; {
 		calls, whole := h.switchboard.Board().Live(ctx, callinfo.Filter{Scope: store.Scope{CustomerID: customer}})
-		if calls = slices.DeleteFunc(calls, spared); len(calls) == 0 || !clock.Now().Before(end) || ctx.Err() != nil {
-			return &reply[v1.Blocked]{v1.Blocked{LiveCalls: len(calls), Partial: !whole}}
+		left := v1.Blocked{Partial: !whole}
+		for i := range calls {
+			switch c := &calls[i]; {
+			case !blocked(c):
+			case callinfo.OutlastsBlocks(c):
+				left.EmergencyCalls++
+			default:
+				left.LiveCalls++
+			}
+		}
+		if left.LiveCalls == 0 || !clock.Now().Before(end) || ctx.Err() != nil {
+			return &reply[v1.Blocked]{left}
 		}
 		pacing.Sleep(ctx, clock, endingInterval)
 	}

@@ -6,6 +6,8 @@ import "github.com/conclave-voice/conclave/store/money"
 type Blocked struct {
 	LiveCalls int  `json:"liveCalls" doc:"Calls that had not ended when the response was sent. A node of an earlier release ends none"`
 	Partial   bool `json:"partial,omitempty" doc:"A node has not responded. It ends its calls when it reaches the database"`
+	// EmergencyCalls are not among LiveCalls.
+	EmergencyCalls int `json:"emergencyCalls,omitempty" doc:"Emergency calls and their callbacks, which no block ends. Each leg counts"`
 }
 
 // Ceiling bounds the limits that a reseller may give its accounts. An absent field bounds nothing.

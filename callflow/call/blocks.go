@@ -46,7 +46,7 @@ func endCalls(n *Node, accounts []store.AccountID, asked time.Time) {
 	}
 	var ending []*Call
 	for _, c := range n.Calls.all() { // all are marked first, because the end of one may end another
-		if v := c.Live(); v != nil && !v.StartedAt.After(asked) && callinfo.Concerns(v, blocked) {
+		if v := c.Live(); v != nil && !v.StartedAt.After(asked) && callinfo.Involves(v, blocked) && !callinfo.OutlastsBlocks(v) {
 			c.Cancelled.byBlock.Store(true)
 			ending = append(ending, c)
 		}

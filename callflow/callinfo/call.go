@@ -62,12 +62,12 @@ type Interests struct {
 	Intercom bool `json:"Intercom,omitempty"`
 }
 
-// Concerns reports whether a call ends with the block of an account.
-func Concerns(c *Call, blocked map[store.AccountID]bool) bool {
-	if c.Emergency || c.EmergencyCallback {
-		return false
-	}
-	return blocked[c.Account] || blocked[c.Payer] || blocked[c.Involved[0]] || blocked[c.Involved[1]]
+// OutlastsBlocks reports whether no block ends a call.
+func OutlastsBlocks(c *Call) bool { return c.Emergency || c.EmergencyCallback }
+
+// Involves reports whether a call is one of some accounts'.
+func Involves(c *Call, accounts map[store.AccountID]bool) bool {
+	return accounts[c.Account] || accounts[c.Payer] || accounts[c.Involved[0]] || accounts[c.Involved[1]]
 }
 
 // Membership is a call's place in a conference. It is the zero value outside of one.

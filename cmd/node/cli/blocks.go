@@ -29,6 +29,9 @@ func (k resource[T]) block(c *connection, undo string) *cobra.Command {
 			case v.Partial:
 				calls = "its calls have ended, except at a node that does not respond"
 			}
+			if v.EmergencyCalls > 0 {
+				calls += "; but emergency calls continue (see conclave calls live)"
+			}
 			t.done("blocked the %s %s; %s\nto lift the block: %s", k.one, plain(t.args[0]), calls, fmt.Sprintf(undo, t.args[0]))
 			return nil
 		})}

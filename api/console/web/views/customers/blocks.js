@@ -11,9 +11,10 @@ import { count } from '../../words.js';
 /** @type {(kind: Kind, object: Values) => Promise<void>} */
 async function block(kind, { id, name }) {
   if (!await ask(`Block ${name}?`, 'Its calls end now at all sites, and new ones are refused.', 'Block', true)) return;
-  const { liveCalls, partial } = await post(path(kind, id, 'block'));
+  const { liveCalls, partial, emergencyCalls } = await post(path(kind, id, 'block'));
   if (liveCalls) toast(`Blocked ${name}. Not ended yet: ${count(liveCalls, 'call')}.`, true);
   else if (partial) toast(`Blocked ${name}. A node does not respond, and may still have calls.`, true);
+  else if (emergencyCalls) toast(`Blocked ${name}. Its calls have ended, except emergency calls.`, true);
   else toast(`Blocked ${name}. Its calls have ended.`);
 }
 
