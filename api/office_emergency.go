@@ -23,6 +23,7 @@ import (
 type emergencySettings struct {
 	store interface {
 		SIPUsersOf(context.Context, store.Scope, store.Page) ([]store.SIPUser, error)
+		ListAccessNumbers(context.Context, store.Scope, store.Page) ([]store.AccessNumber, error)
 		AccessNumberByNumber(context.Context, string) (store.AccessNumber, error)
 		SIPUser(ctx context.Context, realm, username string) (store.SIPUser, error)
 		PersonByEmail(context.Context, store.Scope, string) (store.Person, error)

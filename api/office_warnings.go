@@ -64,10 +64,26 @@ func (h emergencySettings) missingData(ctx context.Context, o store.Office) (war
 	if names := h.unlocated(ctx, o); len(names) > 0 {
 		warnings = append(warnings, "These users' phones have no location: "+strings.Join(names, ", ")+".")
 	}
-	if number, _, err := h.routes.NumberOf(ctx, o.CustomerID, ""); err == nil && number == "" {
+	if h.lacksNumber(ctx, o.CustomerID) {
 		warnings = append(warnings, "The customer has no phone number, so an emergency service may be unable to call back.")
 	}
 	return warnings
+}
+
+// lacksNumber queries the store, because the route table gets a new number only after seconds. A failed query proves nothing.
+func (h emergencySettings) lacksNumber(ctx context.Context, customer store.CustomerID) bool {
+	for page := (store.Page{Limit: maxPage}); ; {
+		numbers, err := h.store.ListAccessNumbers(ctx, store.Scope{CustomerID: customer}, page)
+		for _, n := range numbers {
+			if n.CustomerID == customer && len(n.Number) > store.MaxExtension {
+				return false
+			}
+			page.After = string(n.ID)
+		}
+		if err != nil || len(numbers) < maxPage {
+			return err == nil
+		}
+	}
 }
 
 // unlocated returns the first users whom no location can match.

@@ -77,7 +77,9 @@ func keepEmergencyCall(w *world) {
 		}
 	}
 	ordinary, _ := ann.calls(desk.name, desk)
-	w.command("customers", "block", f.name)
+	if said := w.command("customers", "block", f.name); !strings.Contains(said, "emergency calls continue") {
+		w.Errorf("the block says %q", said)
+	}
 	w.ended(ordinary)
 	w.must(far.AwaitTone(w.ctx, phoneTone, 2*time.Second))
 	w.send("", "POST /calls/"+live.ID+"/end", "")
@@ -270,6 +272,10 @@ func TestEmergencyWarnings(t *testing.T) {
 	out, err := f.node.Command(f.ctx, "doctor", "--data", f.node.DataDir(), "--sip", f.node.SIP())
 	if !strings.Contains(out, bob.name) || !strings.Contains(out, "unable to call back") {
 		t.Error(out, err)
+	}
+	f.numberOf(ann.name)
+	if out := f.command("emergency", "show", f.name); strings.Contains(out, "unable to call back") {
+		t.Errorf("just after it got a number: %s", out)
 	}
 	f.locate("--networks", f.host)
 	says("GET /setup", "", `"Locations of phones","state":"done"`)
