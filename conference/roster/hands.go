@@ -36,7 +36,7 @@ func RaisedHands(members []*Member) (queue []*Member) {
 			queue = append(queue, m)
 		}
 	}
-	slices.SortStableFunc(queue, func(a, b *Member) int { return cmp.Compare(a.HandRaisedAt, b.HandRaisedAt) })
+	slices.SortStableFunc(queue, func(a, b *Member) int { return cmp.Compare(a.Order.HandRaisedAt, b.Order.HandRaisedAt) })
 	return queue
 }
 
@@ -44,7 +44,7 @@ func RaisedHands(members []*Member) (queue []*Member) {
 func afterAllHands(members []*Member, now time.Time) int64 {
 	at := now.UnixMilli()
 	for _, m := range members {
-		at = max(at, m.HandRaisedAt+1)
+		at = max(at, m.Order.HandRaisedAt+1)
 	}
 	return at
 }

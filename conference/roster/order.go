@@ -15,19 +15,21 @@ type Order struct {
 
 // FirstJoinedAt is JoinedAt, or that of the conference in which the member was before a move or a failover.
 func (m *Member) FirstJoinedAt() time.Time {
-	if m.ArrivedAt == 0 || m.ArrivedAt >= m.JoinedAt.UnixMicro() {
-		return m.JoinedAt
+	if at := m.Order.ArrivedAt; at != 0 && at < m.JoinedAt.UnixMicro() {
+		return time.UnixMicro(at).UTC()
 	}
-	return time.UnixMicro(m.ArrivedAt).UTC()
+	return m.JoinedAt
 }
 
 // insertByArrival gives a rejoining member its earlier place, and any other the last. The clock of an earlier focus may have been ahead.
 func insertByArrival(members []*Member, m *Member) []*Member {
-	if m.ArrivedAt == 0 {
-		m.ArrivedAt = m.JoinedAt.UnixMicro()
+	at := m.Order.ArrivedAt
+	if at == 0 {
+		at = m.JoinedAt.UnixMicro()
 		if len(members) > 0 {
-			m.ArrivedAt = max(m.ArrivedAt, members[len(members)-1].ArrivedAt+1)
+			at = max(at, members[len(members)-1].Order.ArrivedAt+1)
 		}
 	}
-	return slices.Insert(members, sort.Search(len(members), func(i int) bool { return members[i].ArrivedAt > m.ArrivedAt }), m)
+	m.Order.ArrivedAt = at
+	return slices.Insert(members, sort.Search(len(members), func(i int) bool { return members[i].Order.ArrivedAt > at }), m)
 }

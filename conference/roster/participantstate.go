@@ -17,7 +17,7 @@ type ParticipantState struct {
 	HandRaised       bool       `json:"handRaised,omitempty"`
 	InLobby          bool       `json:"inLobby,omitempty"`
 	Whisper          Whisper    `json:"aside,omitzero"`
-	Order
+	Order            Order      `json:"order,omitzero"`
 	Placement
 	Traits
 	Consent

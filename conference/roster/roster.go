@@ -34,7 +34,7 @@ type Member struct {
 	HandRaised        bool
 	InLobby           bool
 	Whisper           Whisper
-	Order
+	Order             Order
 	Placement
 	Traits
 	Consent
@@ -134,7 +134,7 @@ func (r *Roster) add(m *Member) {
 		r.byID = map[store.ParticipantID]*Member{}
 	}
 	if r.rules().twoParty {
-		m.ArrivedAt, r.members = 0, append(r.members, m)
+		m.Order.ArrivedAt, r.members = 0, append(r.members, m)
 	} else {
 		r.members = insertByArrival(r.members, m)
 	}
@@ -234,7 +234,7 @@ func (r *Roster) apply(e Event) {
 		}
 	case HandRaised:
 		if m := r.Member(e.Participant); m != nil {
-			m.HandRaised, m.HandRaisedAt = true, afterAllHands(r.members, e.At)
+			m.HandRaised, m.Order.HandRaisedAt = true, afterAllHands(r.members, e.At)
 		}
 	case AllMuted, AllUnmuted:
 		r.allMuted = e.Kind == AllMuted
@@ -299,7 +299,7 @@ func (m *Member) apply(e Event) {
 	case Held, Resumed:
 		m.OnHold, m.HeldByApplication = e.Kind == Held, e.HeldByApplication
 	case HandLowered:
-		m.HandRaised, m.HandRaisedAt = false, 0
+		m.HandRaised, m.Order.HandRaisedAt = false, 0
 	case MovedToGroup:
 		m.Group, m.NeedsHelp = e.Group, false
 	case BroadcastStarted, BroadcastStopped:
