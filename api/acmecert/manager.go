@@ -139,7 +139,7 @@ func (m *Manager) share(ctx context.Context) error {
 
 func (m *Manager) use(b bundle) {
 	if m.current.exposed(m.config.Keys()) {
-		m.replaced.pending = append(m.replaced.pending, m.current.pair)
+		m.replaced.add(m.current.pair, m.config.Clock.Now())
 	}
 	m.current, m.unsaved = b, true
 	if !b.due(m.config.Clock.Now()) {

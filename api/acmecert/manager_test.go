@@ -139,7 +139,7 @@ func TestFailedRevocationIsRepeatedUntilTheExpiry(t *testing.T) {
 	for i, step := range []struct {
 		after   time.Duration
 		revokes bool
-	}{{0, true}, {firstPause - time.Second, false}, {time.Second, true}, {3 * 365 * 24 * time.Hour, false}} {
+	}{{0, false}, {revocationDelay, true}, {firstPause - time.Second, false}, {time.Second, true}, {3 * 365 * 24 * time.Hour, false}} {
 		c.clock.Advance(step.after)
 		err := m.poll(t.Context())
 		if tried := err != nil && strings.Contains(err.Error(), "revoke the previous certificate"); tried != step.revokes {

@@ -14,7 +14,11 @@ import (
 	"github.com/conclave-voice/conclave/internal/pacing"
 )
 
-const revocationTimeout = 20 * time.Second
+const (
+	// revocationDelay lets the other nodes change to the new certificate first.
+	revocationDelay   = 3 * pollInterval
+	revocationTimeout = 20 * time.Second
+)
 
 // revocations are the exposed certificates that a node has replaced. Each node revokes its own, so one that fails is not missed.
 type revocations struct {
@@ -24,7 +28,11 @@ type revocations struct {
 	next     time.Time
 }
 
-// send revokes the pending certificates, unless it pauses after a failure.
+func (r *revocations) add(c *tls.Certificate, now time.Time) {
+	r.pending, r.next = append(r.pending, c), now.Add(revocationDelay)
+}
+
+// send revokes the oldest pending certificate, if it is time.
 func (r *revocations) send(ctx context.Context, now time.Time) (revoked bool, err error) {
 	r.pending = slices.DeleteFunc(r.pending, func(c *tls.Certificate) bool { return now.After(c.Leaf.NotAfter) })
 	if len(r.pending) == 0 || now.Before(r.next) {
