@@ -23,14 +23,17 @@ func (k resource[T]) block(c *connection, undo string) *cobra.Command {
 				return t.one(v)
 			}
 			calls := "its calls have ended"
+			if v.EmergencyCalls > 0 {
+				calls = "its other calls have ended"
+			}
 			switch {
 			case v.LiveCalls > 0:
 				calls = fmt.Sprintf("%d of its calls have not ended yet (see conclave calls live)", v.LiveCalls)
 			case v.Partial:
-				calls = "its calls have ended, except at a node that does not respond"
+				calls += ", except at a node that does not respond"
 			}
 			if v.EmergencyCalls > 0 {
-				calls += "; but emergency calls continue (see conclave calls live)"
+				calls = "emergency calls continue, and " + calls
 			}
 			t.done("blocked the %s %s; %s\nto lift the block: %s", k.one, plain(t.args[0]), calls, fmt.Sprintf(undo, t.args[0]))
 			return nil
