@@ -22,6 +22,7 @@ type numberResource struct {
 	store interface {
 		lookups
 		store.AccessNumbers
+		Office(context.Context, store.CustomerID) (store.Office, error)
 	}
 	replica Copy
 	realm   string
@@ -48,7 +49,7 @@ func registerNumbers(s *server) {
 		drafted(s.drafts, editNumber))
 	register(s, endpoint{method: http.MethodDelete, path: "/numbers/{number}", id: "remove-number", tag: "Access numbers",
 		summary: "Remove an access number",
-		doc: "The last number of a code space cannot be removed while it has rooms. " +
+		doc: "The last number of a code space cannot be removed while it has rooms, nor can that of an emergency location. " +
 			"Accounts no longer show it as their caller ID. Active calls are not affected.",
 		access: auth.Operator, errors: []int{http.StatusNotFound, http.StatusConflict}}, h.removeNumber)
 }
@@ -265,6 +266,16 @@ func (h numberResource) removeNumber(ctx context.Context, in *InNumber) (*empty,
 	n, err := lookUpNumber(ctx, h.store, h.country, in.Number)
 	if err != nil {
 		return nil, err
+	}
+	if n.CustomerID != "" {
+		office, err := h.store.Office(ctx, n.CustomerID)
+		if err != nil && !errors.Is(err, store.ErrNotFound) {
+			return nil, err
+		}
+		if names := locationsByNumber(office)[n.Number]; len(names) > 0 {
+			return nil, problem.New(http.StatusConflict, "it is the caller ID of emergency calls from the location %q; give that another "+
+				"number first, with conclave emergency set-location", names[0])
+		}
 	}
 	return &empty{}, h.store.DeleteAccessNumber(ctx, n.ID)
 }

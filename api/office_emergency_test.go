@@ -37,5 +37,12 @@ func TestEmergencySettings(t *testing.T) {
 		{"operator", "PATCH /setup", `{"step":"callback-numbers","skipped":true}`, 200, `callback numbers","state":"skipped"`},
 		{"operator", "POST /numbers", `{"number":"4989777","forwarding":{"account":"account one","contact":"sip:bob@conclave"}}`, 201, ""},
 		{"operator", "GET /setup", "", 200, `"missing":"callback-number","problem":"The customer \"two\"`},
+		{"operator", "POST /numbers", `{"number":"4989778","customerId":"one"}`, 201, ""},
+		{"customer", edit, location(`"DE","number":"+4989778"`), 200, ""},
+		{"operator", "DELETE /numbers/4989778", "", 409, `from the location \"Shop\"`},
+		{"operator", "PATCH /numbers/4989778", `{"customerId":"two"}`, 200, ""},
+		{"reader", get, "", 200, "4989778 is not the customer's number"},
+		{"operator", "DELETE /numbers/4989778", "", 204, ""},
+		{"reader", get, "", 200, "4989778 is not the customer's number"},
 	})
 }

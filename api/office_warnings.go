@@ -4,6 +4,8 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
+	"slices"
 	"strings"
 
 	v1 "github.com/conclave-voice/conclave/api/v1"
@@ -67,7 +69,26 @@ func (h emergencySettings) missingData(ctx context.Context, o store.Office) (war
 	if h.lacksNumber(ctx, o.CustomerID) {
 		warnings = append(warnings, "The customer has no phone number, so an emergency service may be unable to call back.")
 	}
+	locations := locationsByNumber(o)
+	for _, number := range slices.Sorted(maps.Keys(locations)) {
+		n, err := h.store.AccessNumberByNumber(ctx, number)
+		if errors.Is(err, store.ErrNotFound) || err == nil && n.CustomerID != o.CustomerID {
+			warnings = append(warnings, fmt.Sprintf("%s is not the customer's number, so emergency calls from %q show another.",
+				number, locations[number][0]))
+		}
+	}
 	return warnings
+}
+
+// locationsByNumber returns the sorted names of the locations that have each number.
+func locationsByNumber(o store.Office) map[string][]string {
+	names := map[string][]string{}
+	for _, name := range slices.Sorted(maps.Keys(o.Emergency.Locations)) {
+		if number := o.Emergency.Locations[name].Number; number != "" {
+			names[number] = append(names[number], name)
+		}
+	}
+	return names
 }
 
 // lacksNumber queries the store, because the route table gets a new number only after seconds. A failed query proves nothing.
