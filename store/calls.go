@@ -49,8 +49,8 @@ type Conference struct {
 	Incarnation int64          `json:"Incarnation"` // of the focus node's run
 	Epoch       uint64         `json:"Epoch"`
 	StartedAt   time.Time      `json:"StartedAt"`
-	EndedAt     time.Time      `json:"EndedAt"`
-	EndReason   string         `json:"EndReason"`
+	EndedAt     time.Time      `json:"EndedAt,omitzero"`
+	EndReason   string         `json:"EndReason,omitempty"`
 }
 
 // Participant is one stay of one caller in one conference. While LeftAt is zero

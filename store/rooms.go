@@ -62,7 +62,7 @@ type Room struct {
 	Music           bool              `json:"Music"`         // while alone or waiting
 	Keys            map[string]Action `json:"Keys"`          // nil: DefaultKeys
 	Language        string            `json:"Language"`      // empty: the access number's
-	Recording       RecordingSettings `json:"Recording"`
+	Recording       RecordingSettings `json:"Recording,omitzero"`
 	Captions        CaptionMode       `json:"Captions,omitzero"`
 	// Calls lists the numbers, with country code, to dial when its conference begins.
 	Calls []string `json:"Calls,omitempty"`
