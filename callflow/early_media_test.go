@@ -192,7 +192,11 @@ func TestDialVerbPlaysTheEarlyMediaOfASingleTarget(t *testing.T) {
 				caller.hasNotHeard(tone.Caller(1), 0)
 			}
 			g.respond("network", 486, nil)
-			caller.hangUp(t.Context())
+			if single { // the script ends with its only target
+				within(p, caller.ended, "a BYE")
+			} else {
+				caller.hangUp(t.Context())
+			}
 			p.nothingLeft()
 		})
 	}
