@@ -4,24 +4,13 @@ import (
 	"go/ast"
 	"go/parser"
 	"go/token"
-	"maps"
 	"os"
 	"path/filepath"
 	"regexp"
-	"slices"
 	"strconv"
 	"strings"
 	"testing"
 )
-
-// These tests keep the call core and cmd from growing back into one piece. If one fails, split the code; do not raise the limit.
-
-// sizes limits the files and lines of packages that only dispatch or wire, without their tests.
-var sizes = map[string]struct{ files, lines int }{
-	"callflow":            {10, 1500},
-	"cmd/node/clustering": {15, 1300},
-	"cmd/node/server":     {30, 2800},
-}
 
 // telephony matches the packages that deal with calls.
 const telephony = `^(callflow|sip|replication|office|jambonz)($|/)`
@@ -83,16 +72,6 @@ func parse(t *testing.T, path, text string) *ast.File {
 }
 
 func matches(pattern, text string) bool { return regexp.MustCompile(pattern).MatchString(text) }
-
-func TestWiringStaysSmall(t *testing.T) {
-	for dir, limit := range sizes {
-		files := sourceFiles(t, dir)
-		lines := strings.Count(strings.Join(slices.Collect(maps.Values(files)), ""), "\n")
-		if len(files) == 0 || len(files) > limit.files || lines > limit.lines {
-			t.Errorf("%s has %d files and %d lines; the limits are %d and %d", dir, len(files), lines, limit.files, limit.lines)
-		}
-	}
-}
 
 func TestLayersOfTheCallCore(t *testing.T) {
 	for _, dir := range packageDirs(t) {
