@@ -34,7 +34,7 @@ type Addresses struct {
 // Level is this release's protocol level. It grows when Conclave starts to use something that nodes of the previous release do not
 // understand, such as new database rows or new call state for failover. Package membership has the level of each feature, and the
 // lowest one that may run beside this release.
-const Level = 13
+const Level = 14
 
 // Load describes how busy a node is.
 type Load struct {
