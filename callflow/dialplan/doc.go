@@ -13,7 +13,8 @@
 //  8. a feature's default code, such as *97
 //  9. a short number or another outside number, with its carriers
 //
-// An emergency number of the phone's country comes before all of these, and any other that has a route after step 6.
+// An emergency number of the phone's country comes before all of these. With prefixes it comes after step 6, as do 112, 911 and any other
+// that has a route. The numbers 999 and 000 of other countries come after the short numbers.
 //
 // A speed dial or a redial is replaced by its destination, which then takes the same steps. So does the text after a [Prefix].
 //

@@ -151,6 +151,9 @@ func (p plan) dialled(name string, number telephone.Number) (Target, error) {
 		if t, err := p.publicShort(number); err != nil || t.Kind != "" {
 			return t, err
 		}
+		if t, err := p.visitorsEmergency(number); err != nil || t.Kind != "" {
+			return t, err
+		}
 	}
 	switch {
 	case p.facts.Country().Emergency(name):

@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"github.com/conclave-voice/conclave/callflow/call"
-	"github.com/conclave-voice/conclave/callflow/dialplan"
 	"github.com/conclave-voice/conclave/callflow/dialplan/routing"
 	"github.com/conclave-voice/conclave/sip/signaling"
 	"github.com/conclave-voice/conclave/store"
@@ -22,8 +21,8 @@ const (
 	earlyInterval, earlyBurst = 200 * time.Millisecond, 50
 	// The rate at which passwords are checked despite a lockout. A proxy's flow is not that of one phone.
 	lockoutInterval, lockoutBurst = time.Minute, 10
-	// maxDialled is the length of an emergency number with a prefix or a feature code.
-	maxDialled = 8
+	// maxWithCode is the length of an emergency number with its prefixes, after a feature code such as *67.
+	maxWithCode = 16
 )
 
 // share is that of a user or a customer. Callbacks have their own, so that outside callers cannot use up that of emergency calls.
@@ -45,12 +44,23 @@ func (s *Service) MayBeUrgent(called telephone.Number) bool {
 	if !s.HasRoutes() {
 		return false
 	}
-	for end := strings.TrimSuffix(called.Dialled(), "#"); len(end) > 1 && len(end) <= maxDialled; end = end[1:] {
-		if s.isRouted(end) || dialplan.IsUniversal(end) {
+	return s.endsInEmergency(called.Dialled()) || telephone.IsEmergencyURN(called.Key()) || s.expected(called) != ""
+}
+
+// endsInEmergency reports whether the dial plan may find an emergency number in digits, in whichever country the phone is.
+func (s *Service) endsInEmergency(dialled string) bool {
+	dialled = strings.TrimSuffix(dialled, "#")
+	afterCode := len(dialled) <= maxWithCode && strings.ContainsAny(dialled, "*#")
+	if !afterCode && !telephone.MayBeEmergency(dialled) {
+		return false
+	}
+	for end := dialled; len(end) > 1; end = end[1:] {
+		bare := afterCode || end == dialled
+		if s.isRouted(end) || telephone.IsUniversalEmergency(end) || bare && telephone.IsVisitorsEmergency(end) {
 			return true
 		}
 	}
-	return telephone.IsEmergencyURN(called.Key()) || s.expected(called) != ""
+	return false
 }
 
 // expected returns the form in which a number awaits a callback, or "".

@@ -88,11 +88,11 @@ func (d *CarrierHealth) Dial(ctx context.Context, phone Leg, routes []routing.Ro
 	defer cancel(nil)
 	rung := clock.AfterFunc(ring, func() { cancel(ErrRung) })
 	defer rung.Stop()
-	emergency := c.Caller.Emergency.IsCall()
+	emergency, dialled := c.Caller.Emergency.IsCall(), c.To
 	routes = c.withPlainRetries(d.order(routes))
 	for i, last := 0, len(routes)-1; i < len(routes); i++ {
 		w := routes[i]
-		c.route, c.hurried = w.Route, emergency && i < last
+		c.To, c.route, c.hurried = cmp.Or(w.Number, dialled), w.Route, emergency && i < last
 		if emergency {
 			w.Carrier.AtOnce, w.Carrier.PerSecond = 0, 0
 		}

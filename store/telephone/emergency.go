@@ -47,11 +47,10 @@ func (r Region) Code() string {
 	return ""
 }
 
-// IsEmergency reports whether digits are exactly an emergency number of the country. If that is unknown, those are the two that every
-// mobile phone takes for one (3GPP TS 22.101).
+// IsEmergency reports whether digits are exactly an emergency number of the country. If that is unknown, they are 112 and 911.
 func (r Region) IsEmergency(digits string) bool {
 	if r == "" {
-		return digits == "112" || digits == "911"
+		return IsUniversalEmergency(digits)
 	}
 	return strings.Trim(digits, "0123456789") == "" && phonenumbers.IsEmergencyNumber(digits, string(r))
 }

@@ -17,6 +17,8 @@ type Route struct {
 	// Rate is the carrier's price for the number, in Currency, which is empty if the price is unknown.
 	Rate     store.Rate
 	Currency string
+	// Number is set if the carrier knows the called emergency number by other digits.
+	Number string
 }
 
 // Table has the candidates for route selection.

@@ -18,9 +18,15 @@ type Short struct {
 
 // Routes is the function Routes for a short number.
 func (s Short) Routes(at time.Time, t Table, chance Chance) []Route {
-	return t.choose(func(r store.Route) bool {
+	routes := t.choose(func(r store.Route) bool {
 		return s.Matches(r) && (r.Region == "" || r.Region == s.Phone) && open(r, at)
 	}, chance)
+	for i, r := range routes {
+		if known := cmp.Or(r.Route.Region, s.Nodes).EmergencyAtCarrier(s.Digits); r.Route.Prefix == "" && known != s.Digits {
+			routes[i].Number = known
+		}
+	}
+	return routes
 }
 
 // Matches reports whether a route is for the number, wherever the phone is.
