@@ -52,6 +52,8 @@ type entry struct {
 	Binding
 	change uint64 // 0 once it is removed
 	source uint64 // the incarnation of the node that it was copied from, or 0
+	// formerURI is the contact that the phone had before it moved to its present one, or empty.
+	formerURI string
 }
 
 // logged is a change. It is obsolete once its entry has changed again.
@@ -74,16 +76,22 @@ func (t *Table) Register(r *signaling.Register, flow signaling.Flow, u store.SIP
 			next = append(next, b)
 		}
 	}
-	for _, c := range r.Contacts {
+	// A phone that has moved lists its new contact and removes its old one, in either order. Both may have the same key.
+	for _, c := range slices.SortedStableFunc(slices.Values(r.Contacts), removalsFirst) {
 		b := Binding{User: u.Username, Proof: ProofOf(u), URI: c.URI, Instance: c.Instance, RegID: c.RegID, Agent: r.Agent,
 			Node: node, Flow: flow, Path: r.Path, Domain: r.Domain, CallID: r.CallID, CSeq: r.CSeq, Push: c.Push}
 		if c.Lasts > 0 {
 			b.Until = now.Add(c.Lasts)
 		}
-		if old := t.find(&b); old == nil && !t.makeRoom(now) {
-			return ErrFull
-		} else if old != nil && old.CallID == b.CallID && old.CSeq > b.CSeq {
+		switch old := t.find(&b); {
+		case old == nil:
+			if !t.makeRoom(now) {
+				return ErrFull
+			}
+		case old.CallID == b.CallID && old.CSeq > b.CSeq:
 			return ErrOvertaken
+		case c.Lasts == 0 && c.URI == old.formerURI: // it removes its old contact in a request of its own
+			continue
 		}
 		next = append(append(next, t.displacedBy(&b, now)...), b)
 	}
@@ -99,6 +107,10 @@ func (t *Table) Register(r *signaling.Register, flow signaling.Flow, u store.SIP
 		t.change(b, now)
 	}
 	return nil
+}
+
+func removalsFirst(a, b signaling.Registered) int {
+	return cmp.Compare(min(a.Lasts, 1), min(b.Lasts, 1))
 }
 
 // change makes a new version, which is later than the last one also if that is of a node whose clock is ahead.
@@ -135,7 +147,10 @@ func (t *Table) put(b Binding, source uint64) {
 		all[len(all)-1] = e
 	}
 	t.last++
-	*e = entry{b, t.last, source}
+	if e.URI != b.URI {
+		e.formerURI = e.URI
+	}
+	e.Binding, e.change, e.source = b, t.last, source
 	if t.log = append(t.log, logged{t.last, e}); len(t.log) > 2*t.size {
 		t.log = slices.DeleteFunc(t.log, logged.obsolete)
 	}

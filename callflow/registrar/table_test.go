@@ -56,6 +56,51 @@ func TestBindings(t *testing.T) {
 	step("all are removed", nil)
 }
 
+func TestAPhoneThatRewritesItsContactStaysRegistered(t *testing.T) {
+	token := &signaling.Push{Provider: "fcm", Token: "abc"}
+	for kind, phone := range map[string]signaling.Registered{
+		"a URI alone": {}, "an instance": {Instance: "app"}, "a flow": {Instance: "app", RegID: 1}, "a token": {Push: token},
+		"both": {Instance: "app", Push: token},
+	} {
+		contact := func(uri string, lasts time.Duration) signaling.Registered {
+			c := phone
+			c.URI, c.Lasts = uri, lasts
+			return c
+		}
+		added, removed := contact("new", time.Hour), contact("old", 0)
+		for order, requests := range map[string][][]signaling.Registered{
+			"the new contact first": {{added, removed}}, "the removal first": {{removed, added}},
+			"the removal in a later request": {{added}, {removed}}, "the removal in an earlier request": {{removed}, {added}},
+			"a repeated request": {{added, removed}, {added, removed}},
+		} {
+			var table Table
+			expect := func(want []string, requests ...[]signaling.Registered) {
+				t.Helper()
+				for _, contacts := range requests {
+					if err := register(&table, bob, noon, contacts...); err != nil {
+						t.Fatal(err)
+					}
+				}
+				if got := uris(table.Of("bob", noon)); !slices.Equal(got, want) {
+					t.Errorf("%s, %s: the bindings are %v, want %v", kind, order, got, want)
+				}
+			}
+			expect([]string{"old"}, []signaling.Registered{contact("old", time.Hour)})
+			expect([]string{"new"}, requests...)
+			expect(nil, []signaling.Registered{contact("new", 0)})
+		}
+	}
+}
+
+func TestAnAppSignsOutFromANewAddress(t *testing.T) {
+	var table Table
+	err := errors.Join(register(&table, bob, noon, signaling.Registered{URI: "home", Instance: "app", Lasts: time.Hour}),
+		register(&table, bob, noon, signaling.Registered{URI: "train", Instance: "app"}))
+	if got := uris(table.Of("bob", noon)); err != nil || got != nil {
+		t.Errorf("the bindings are %v, want none; error: %v", got, err)
+	}
+}
+
 func TestARequestThatWasOvertaken(t *testing.T) {
 	var table Table
 	ask := func(cseq uint32, lasts time.Duration) error {
