@@ -15,21 +15,25 @@ import (
 
 // A mobile app is called over its last flow like any phone, so one that is awake needs no gateway. If it does not ring, the fork's node
 // has it woken, and holds the failure of that call back. When the app has registered again, a new call takes the first one's place.
+// An app that has just woken often changes its socket or its network, so the new call is held and replaced in the same way.
 
 const (
 	// awakeTime is how long an app may take to ring without a push.
 	awakeTime = 500 * time.Millisecond
 	// resumeTime is how long an app that wakes with its old flow may take to find the first INVITE there.
 	resumeTime = 2 * time.Second
+	// maxRecalls bounds the calls that replace the first one to an app.
+	maxRecalls = 4
 )
 
 // unreachableStatuses are no response at all, and those of a proxy that has lost a phone's flow.
 var unreachableStatuses = []int{0, 408, 430, 477, 500, 503, 504}
 
-// sleeper is the branch of a mobile app.
+// sleeper is one call to a mobile app.
 type sleeper struct {
 	request Ringing
 	next    store.CallID // of the call after its REGISTER
+	pushed  bool         // the app has been woken for an earlier call
 	asleep  context.Context
 	stop    context.CancelFunc // ends asleep
 	failed  call.Latch
@@ -47,8 +51,8 @@ type sleepers struct {
 	dialer  *Dialer
 	fork    *fork
 	began   time.Time
-	byCall  map[store.CallID]*sleeper
-	results chan *sleeper // has room for all
+	byCall  map[store.CallID]*sleeper // also of the calls that are yet to be made, so that it never changes
+	results chan *sleeper             // has room for one of each app
 }
 
 // sleepersOf prepares the requests to mobile apps. Call it before the fork is shared, and stop in the end.
@@ -62,20 +66,31 @@ func sleepersOf(d *Dialer, f *fork, requests []Ringing) (all sleepers) {
 			all = sleepers{d, f, d.node.Clock.Now(), map[store.CallID]*sleeper{}, make(chan *sleeper, len(requests))}
 		}
 		r.SIPCallID, r.RingTime = rand.Text(), f.in.Waiting.ringTime()
-		s := &sleeper{request: *r, next: store.NewCallID()}
-		s.asleep, s.stop = context.WithCancel(context.Background())
-		all.byCall[r.Call], f.users[s.next] = s, r.Phone.User
+		request := *r
+		for n := range maxRecalls {
+			s := &sleeper{request: request, next: store.NewCallID(), pushed: n > 0}
+			s.asleep, s.stop = context.WithCancel(context.Background())
+			all.byCall[request.Call], f.users[s.next] = s, r.Phone.User
+			request.Call = s.next
+		}
 	}
 	return all
 }
 
 func (all *sleepers) start() {
 	for _, s := range all.byCall {
-		all.dialer.node.Tasks.Go("push", func() {
-			defer func() { all.results <- s }()
-			s.woken, s.hopeless = all.wake(s)
-		})
+		if !s.pushed {
+			all.attend(s)
+		}
 	}
+}
+
+// attend runs wake for a call that begins. The fork passes the result to resume.
+func (all *sleepers) attend(s *sleeper) {
+	all.dialer.node.Tasks.Go("push", func() {
+		defer func() { all.results <- s }()
+		s.woken, s.hopeless = all.wake(s)
+	})
 }
 
 func (all *sleepers) stop() {
@@ -101,12 +116,7 @@ func (all *sleepers) wake(s *sleeper) (_ *registrar.Binding, hopeless bool) {
 	if !all.staysSilent(s, awakeTime) {
 		return nil, false
 	}
-	all.fork.in.Waiting.report(180) // or a carrier may give up
-	shown := push.Call{SIPCallID: r.SIPCallID}
-	if r.Shown.Number != "" {
-		shown.Caller, shown.CallerName = r.Shown.Number, r.Shown.Name
-	}
-	woken, err := d.Waker.Wake(s.asleep, *r.Phone, shown, s.failed.Done())
+	woken, err := all.nextBinding(s)
 	if err != nil && s.asleep.Err() == nil {
 		d.node.Logger.Info("waking an app failed", "call", r.Call, "user", r.Phone.User, "error", err)
 	}
@@ -116,7 +126,21 @@ func (all *sleepers) wake(s *sleeper) (_ *registrar.Binding, hopeless bool) {
 	return &woken, false
 }
 
-// staysSilent reports whether the first call fails, or does not ring within a time.
+// nextBinding waits for the app's next REGISTER. Only the first call sends a push.
+func (all *sleepers) nextBinding(s *sleeper) (registrar.Binding, error) {
+	waker, r := all.dialer.Waker, s.request
+	if s.pushed {
+		return waker.AwaitReturn(s.asleep, *r.Phone)
+	}
+	all.fork.in.Waiting.report(180) // or a carrier may give up
+	shown := push.Call{SIPCallID: r.SIPCallID}
+	if r.Shown.Number != "" {
+		shown.Caller, shown.CallerName = r.Shown.Number, r.Shown.Name
+	}
+	return waker.Wake(s.asleep, *r.Phone, shown, s.failed.Done())
+}
+
+// staysSilent reports whether the call fails, or does not ring within a time.
 func (all *sleepers) staysSilent(s *sleeper, within time.Duration) bool {
 	timer := all.dialer.node.Clock.NewTimer(within)
 	defer timer.Stop()
@@ -173,6 +197,10 @@ func (all *sleepers) resume(s *sleeper, ringing map[store.CallID]store.Place, ti
 	d.unringAt(former, first, answeredElsewhere)
 	delete(ringing, first)
 	ringing[r.Call] = all.fork.nodes[r.Call]
+	if next := all.byCall[r.Call]; next != nil {
+		next.request.Phone = s.woken
+		all.attend(next)
+	}
 	all.fork.ring(context.Background(), d, r)
 }
 

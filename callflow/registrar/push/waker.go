@@ -23,7 +23,9 @@ const (
 	// WakeTime is how long an app may take to register. It is below the usual ring time, so that a phone which is off counts as unreachable.
 	WakeTime = 15 * time.Second
 	// ResponseTime is how long an app that gets no push may take to ring. It allows for two lost INVITEs.
-	ResponseTime   = 3 * time.Second
+	ResponseTime = 3 * time.Second
+	// ReturnTime is how long an app that is awake may take to register again, after it has lost its flow.
+	ReturnTime     = 10 * time.Second
 	lookupInterval = 200 * time.Millisecond
 	// maxWaits of a node, and a customer's share, which is enough for the largest ring group.
 	maxWaits, customerWaits = 4000, 500
@@ -61,9 +63,10 @@ type Waker struct {
 }
 
 type wait struct {
-	user  store.SIPUser
-	app   registrar.Binding
-	woken chan registrar.Binding // of size 1
+	user     store.SIPUser
+	customer store.CustomerID
+	app      registrar.Binding
+	woken    chan registrar.Binding // of size 1
 }
 
 // NewWaker returns a waker. Call Run.
@@ -77,17 +80,14 @@ func NewWaker(c Config) *Waker {
 
 // Wake pushes to an app, and returns the binding of its next REGISTER. unreachable is closed once its present flow has failed.
 func (w *Waker) Wake(ctx context.Context, app registrar.Binding, c Call, unreachable <-chan struct{}) (registrar.Binding, error) {
-	user, customer := w.config.Users.User(directory.Local(ctx), app.User)
-	release, err := w.places.Take(customer, 1)
+	waiting, remove, err := w.add(ctx, app)
 	if err != nil {
-		return app, fmt.Errorf("too many apps are being woken: %w", err)
+		return app, err
 	}
-	defer release()
-	if !w.rate.Allow(customer, w.config.Clock.Now()) {
+	defer remove()
+	if !w.rate.Allow(waiting.customer, w.config.Clock.Now()) {
 		return app, errRate
 	}
-	waiting := &wait{user, app, make(chan registrar.Binding, 1)}
-	defer w.add(waiting)()
 	timeout := w.config.Clock.NewTimer(WakeTime)
 	defer timeout.Stop()
 
@@ -119,6 +119,25 @@ func (w *Waker) Wake(ctx context.Context, app registrar.Binding, c Call, unreach
 	}
 }
 
+// AwaitReturn is Wake for an app that has just been woken. It gets no second push, for which iOS would have it show a second call.
+func (w *Waker) AwaitReturn(ctx context.Context, app registrar.Binding) (registrar.Binding, error) {
+	waiting, remove, err := w.add(ctx, app)
+	if err != nil {
+		return app, err
+	}
+	defer remove()
+	timeout := w.config.Clock.NewTimer(ReturnTime)
+	defer timeout.Stop()
+	select {
+	case woken := <-waiting.woken:
+		return woken, nil
+	case <-timeout.Chan():
+		return app, errAsleep
+	case <-ctx.Done():
+		return app, ctx.Err()
+	}
+}
+
 // IsRefusal reports whether an error of Wake says that the gateway does not push to the app.
 func IsRefusal(err error) bool { return errors.Is(err, errGone) || errors.Is(err, errRefused) }
 
@@ -130,16 +149,24 @@ func (w *Waker) giveUp(app registrar.Binding, why error) error {
 	return why
 }
 
-func (w *Waker) add(waiting *wait) (remove func()) {
+// add begins to look for an app's next REGISTER.
+func (w *Waker) add(ctx context.Context, app registrar.Binding) (_ *wait, remove func(), _ error) {
+	user, customer := w.config.Users.User(directory.Local(ctx), app.User)
+	release, err := w.places.Take(customer, 1)
+	if err != nil {
+		return nil, nil, fmt.Errorf("too many apps are being woken: %w", err)
+	}
+	waiting := &wait{user, customer, app, make(chan registrar.Binding, 1)}
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	w.waits[waiting] = true
 	pacing.Wake(w.added)
-	return func() {
+	return waiting, func() {
+		defer release()
 		w.mu.Lock()
 		defer w.mu.Unlock()
 		delete(w.waits, waiting)
-	}
+	}, nil
 }
 
 // Run looks up the users of all waits together, until ctx is done.
