@@ -31,7 +31,9 @@ type Request struct {
 	Account  store.AccountID
 	// User is the SIP user that asks, or nil. A user needs the right to call outside numbers.
 	User *store.SIPUser
-	// Phone is set if that user's phone has dialled the destination itself. Only such a request reaches an emergency service.
+	// Transferor is set instead of User if a user transfers a call that it has received. It needs that right only for a short number.
+	Transferor *store.SIPUser
+	// Phone is set if User's phone has dialled the destination itself. Only such a request reaches an emergency service.
 	Phone Phone
 	// ShortRoutes is Facts.Routes for short numbers. Without it they have none.
 	ShortRoutes func(routing.Short) ([]routing.Route, error)

@@ -1,6 +1,7 @@
 package dialplan
 
 import (
+	"cmp"
 	"fmt"
 
 	"github.com/conclave-voice/conclave/callflow/dialplan/routing"
@@ -10,11 +11,12 @@ import (
 
 // publicShort resolves a short number such as 116117, if it has a route. Otherwise it returns neither a target nor an error.
 func (p plan) publicShort(number telephone.Number) (Target, error) {
-	if p.User == nil || p.IMS != nil || !isExtension(number) || !isDigits(number.Key()) || p.facts.Country().LocalEmergency(number.Key()) {
+	user := cmp.Or(p.User, p.Transferor)
+	if user == nil || p.IMS != nil || !isExtension(number) || !isDigits(number.Key()) || p.facts.Country().LocalEmergency(number.Key()) {
 		return Target{}, nil
 	}
 	t, err := p.short(routing.Short{Kind: store.RouteShort, Digits: number.Key()})
-	if t.Kind != "" && !p.User.CallsOut {
+	if t.Kind != "" && !user.CallsOut {
 		return Target{}, ErrNotGranted
 	}
 	return t, err

@@ -85,6 +85,10 @@ func (d *Dialer) plan(ctx context.Context, in *Invitation) (payer store.Account,
 			return payer, target, fmt.Errorf("%w SIP user %.64q: it is not a user of the customer", store.ErrInvalid, in.User)
 		}
 		r.User, asker = &user, user.AccountID
+	} else if in.Origin == dialplan.FromTransfer && in.passed.causer != "" {
+		if user, customer := d.config.Directory.User(ctx, in.passed.causer); customer == r.Customer {
+			r.Transferor = &user
+		}
 	}
 	if asker != "" && callerPays {
 		r.Account = asker
