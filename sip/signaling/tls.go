@@ -19,6 +19,8 @@ type TLS struct {
 
 	// Client returns our certificates for servers that ask for one.
 	Client func() []*tls.Certificate
+	// AnyUsage has the names of the servers that also get a certificate that is not meant for clients.
+	AnyUsage []string
 	// Roots returns the CAs that may sign a server's certificate, besides Authorities and those of the system.
 	Roots func() []*x509.Certificate
 	// Wildcards is ServerTrust.Wildcards for all servers.

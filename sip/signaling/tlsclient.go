@@ -28,6 +28,8 @@ type tlsServer struct {
 	chain []*x509.Certificate
 	// lacksOurs is set if it has asked for a client certificate, and we have none that it accepts.
 	lacksOurs bool
+	// withheld is set if one of ours was not presented only because it is not meant for clients.
+	withheld bool
 	// refusal is the error that ended the connection before its first message. In TLS 1.3 a server rejects the client's
 	// certificate only after the handshake.
 	refusal atomic.Pointer[error]
@@ -57,8 +59,8 @@ func (tr *transport) connectServer(ctx context.Context, c net.Conn, name string)
 			return settings.verifyServer(ctx, server)
 		},
 		GetClientCertificate: func(request *tls.CertificateRequestInfo) (*tls.Certificate, error) {
-			ours := settings.clientCertificate(request)
-			server.lacksOurs = len(ours.Certificate) == 0
+			ours, withheld := settings.clientCertificate(request, name)
+			server.lacksOurs, server.withheld = len(ours.Certificate) == 0, withheld
 			return ours, nil
 		},
 	})
@@ -77,6 +79,9 @@ func (tr *transport) connectServer(ctx context.Context, c net.Conn, name string)
 func (s *tlsServer) explain(err error) error {
 	_, notTLS := errors.AsType[tls.RecordHeaderError](err)
 	switch {
+	case s.withheld:
+		err = fmt.Errorf("%w; it asks for a client certificate, and the node's lacks the usage clientAuth; add one to sip-tls-cert, "+
+			"or if it accepts a server's certificate, name it in sip-tls-any-usage", err)
 	case s.lacksOurs:
 		err = fmt.Errorf("%w; it asks for a client certificate, and sip-tls-cert has none that it accepts", err)
 	case notTLS || len(s.chain) == 0:
@@ -108,16 +113,35 @@ func (s *tlsServer) refused() error {
 	return *s.refusal.Load()
 }
 
-// clientCertificate returns the first of our certificates that a server accepts, or an empty one. t may be nil.
-func (t *TLS) clientCertificate(request *tls.CertificateRequestInfo) *tls.Certificate {
-	if t != nil && t.Client != nil {
-		for _, c := range t.Client() {
-			if request.SupportsCertificate(c) == nil {
-				return c
-			}
+// clientCertificate returns the first of our certificates that a server accepts, or an empty one. A server that would do without any
+// fails the handshake for one that is not meant for clients, so such a certificate is withheld. t may be nil.
+func (t *TLS) clientCertificate(request *tls.CertificateRequestInfo, server string) (_ *tls.Certificate, withheld bool) {
+	if t == nil || t.Client == nil {
+		return &tls.Certificate{}, false
+	}
+	accepted := slices.DeleteFunc(slices.Clone(t.Client()), func(c *tls.Certificate) bool { return request.SupportsCertificate(c) != nil })
+	if i := slices.IndexFunc(accepted, isForClients); i >= 0 {
+		return accepted[i], false
+	}
+	if len(accepted) > 0 && slices.ContainsFunc(t.AnyUsage, func(name string) bool { return canonicalName(name) == server }) {
+		return accepted[0], false
+	}
+	return &tls.Certificate{}, len(accepted) > 0
+}
+
+// isForClients reports whether the extended key usages of a chain allow client authentication (RFC 5280 section 4.2.1.12). Verifiers
+// also apply those of the CAs.
+func isForClients(chain *tls.Certificate) bool {
+	for _, der := range chain.Certificate {
+		c, err := x509.ParseCertificate(der)
+		if err != nil || len(c.ExtKeyUsage)+len(c.UnknownExtKeyUsage) == 0 {
+			continue
+		}
+		if !slices.Contains(c.ExtKeyUsage, x509.ExtKeyUsageClientAuth) && !slices.Contains(c.ExtKeyUsage, x509.ExtKeyUsageAny) {
+			return false
 		}
 	}
-	return &tls.Certificate{}
+	return true
 }
 
 // verifyServer checks the chain and the name of a server's certificate. t may be nil.

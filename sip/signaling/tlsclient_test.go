@@ -195,6 +195,42 @@ func TestClientCertificates(t *testing.T) {
 	}
 }
 
+func TestACertificateForServersIsNotPresentedAsAClients(t *testing.T) {
+	cert, key := filepath.Join(t.TempDir(), "crt"), filepath.Join(t.TempDir(), "key")
+	selfsigned.Write(t, cert, key, time.Now().Add(time.Hour))
+	forServers, err := tls.LoadX509KeyPair(cert, key)
+	if err != nil {
+		t.Fatal(err)
+	}
+	theirs, forClients := certificateFor(t, "carrier.example"), certificateFor(t, "a.example")
+	for name, c := range map[string]struct {
+		carrier  tls.ClientAuthType
+		own      []*tls.Certificate
+		anyUsage []string
+		refusal  string
+	}{
+		"the carrier needs none":    {carrier: tls.VerifyClientCertIfGiven},
+		"a later one is a client's": {carrier: tls.RequireAndVerifyClientCert, own: []*tls.Certificate{forClients}},
+		"the carrier needs one":     {carrier: tls.RequireAnyClientCert, anyUsage: []string{"other.example"}, refusal: "sip-tls-any-usage"},
+		"the operator allows it":    {carrier: tls.RequireAnyClientCert, anyUsage: []string{"Carrier.example"}},
+	} {
+		for _, version := range []uint16{tls.VersionTLS12, tls.VersionTLS13} {
+			carrier := serve(t, Config{Listen: []ListenAddr{{"tls", "127.0.0.1:0"}}, TLS: &TLS{Server: &tls.Config{MaxVersion: version,
+				Certificates: []tls.Certificate{*theirs}, ClientAuth: c.carrier,
+				ClientCAs: poolOf([]*x509.Certificate{forServers.Leaf, forClients.Leaf})}}}, newAnswering())
+			node := serve(t, Config{TLS: &TLS{
+				Client:   func() []*tls.Certificate { return append([]*tls.Certificate{&forServers}, c.own...) },
+				Roots:    func() []*x509.Certificate { return []*x509.Certificate{theirs.Leaf} },
+				AnyUsage: c.anyUsage,
+			}}, newAnswering())
+			err := node.ProbeVia(t.Context(), DialRequest{Target: "sips:" + address0(carrier, "tls").String(), TLSName: "carrier.example"})
+			if (err == nil) != (c.refusal == "") || err != nil && !strings.Contains(err.Error(), c.refusal) {
+				t.Errorf("%s, %s: the error is %v, want %q", name, tls.VersionName(version), err, c.refusal)
+			}
+		}
+	}
+}
+
 // All requests go to the proxy, with a Route to it and the carrier in the Request-URI.
 func TestOutboundProxy(t *testing.T) {
 	e := serve(t, Config{}, newAnswering())

@@ -6,6 +6,7 @@ import (
 	"net"
 	"net/netip"
 	"path/filepath"
+	"strings"
 	"time"
 
 	"github.com/conclave-voice/conclave/cluster/certfile"
@@ -22,6 +23,7 @@ type TLSSettings struct {
 	Cert, Key string // files, separated by commas; empty: those of HTTPS
 	CA, Roots string // files with the CAs of carriers that call, and of hosts that are called
 	Wildcards bool   // those hosts may have wildcard certificates
+	AnyUsage  string // those hosts, separated by commas, that get a certificate that is not meant for clients
 }
 
 // sipTLS has their files.
@@ -31,6 +33,7 @@ type sipTLS struct {
 	authorities  *certfile.Authorities
 	roots        *certfile.Authorities
 	wildcards    bool
+	anyUsage     []string
 }
 
 // sipTLS reads the certificates. Without any, only a development node creates one later.
@@ -38,7 +41,12 @@ func (c Config) sipTLS(https *certfile.Certificate) (s sipTLS, err error) {
 	if c.SIPTLS.Port < 0 || c.SIPTLS.Port > 65535 {
 		return s, fmt.Errorf("--sip-tls %d: write a port, such as %d, or 0 for none", c.SIPTLS.Port, usualSIPTLS)
 	}
-	s.port, s.wildcards = uint16(c.SIPTLS.Port), c.SIPTLS.Wildcards
+	s.port, s.wildcards, s.anyUsage = uint16(c.SIPTLS.Port), c.SIPTLS.Wildcards, setting.List(c.SIPTLS.AnyUsage)
+	for _, host := range s.anyUsage {
+		if _, err := netip.ParseAddr(host); err != nil && strings.ContainsAny(host, ":/* ") {
+			return s, fmt.Errorf("--sip-tls-any-usage %q: write the name in the host's certificate without a port, such as sip.example.net", host)
+		}
+	}
 	certs, keys := setting.List(c.SIPTLS.Cert), setting.List(c.SIPTLS.Key)
 	if len(certs) != len(keys) {
 		return s, fmt.Errorf("--sip-tls-cert %q, --sip-tls-key %q: name a key for each certificate, in the same order",
@@ -94,7 +102,9 @@ func (s *sipTLS) config() *signaling.TLS {
 	choose := func(hello *tls.ClientHelloInfo) (*tls.Certificate, error) {
 		return certfile.Select(s.certificates, hello), nil
 	}
-	c := &signaling.TLS{Client: func() []*tls.Certificate { return certfile.Current(s.certificates) }, Wildcards: s.wildcards}
+	c := &signaling.TLS{
+		Client: func() []*tls.Certificate { return certfile.Current(s.certificates) }, AnyUsage: s.anyUsage, Wildcards: s.wildcards,
+	}
 	if s.certificates != nil {
 		c.Server = &tls.Config{MinVersion: tls.VersionTLS12, GetCertificate: choose}
 	}

@@ -77,6 +77,8 @@ func keys(c *server.Config, l *Log) []key {
 			"calls over TLS, besides the system's CAs and sip-tls-ca. Empty: none"},
 		{sectionNetwork, "sip-tls-wildcards", &c.SIPTLS.Wildcards,
 			"accept wildcard certificates from all hosts that the node calls over TLS; false: refuse them, as RFC 5922 requires"},
+		{sectionNetwork, "sip-tls-any-usage", &c.SIPTLS.AnyUsage, "`HOST,...` that the node calls over TLS, and that accept a client " +
+			"certificate without the usage clientAuth. Name each as its own certificate does. Empty: none gets such a certificate"},
 		{sectionNetwork, "ims-peers", &c.Calls.IMSPeers, "`HOSTS` of the S-CSCFs that use the cluster as an IMS application server: " +
 			"networks, addresses and names, separated by commas. Their calls must come from there, and return there. Empty: " +
 			"P-Served-User is ignored"},
@@ -223,7 +225,7 @@ func keys(c *server.Config, l *Log) []key {
 		{sectionCalls, "max-participants", &c.Calls.MaxParticipants,
 			"maximum `NUMBER` of participants in the node's conferences; further callers hear that it is full. 0: no limit"},
 		{sectionCalls, "media-timeout", &c.Calls.MediaTimeout,
-			"`TIME` without RTP and RTCP after which a call is released; a caller on hold or muted is probed first. 0: never"},
+			"`TIME` without RTP and RTCP after which a call is released, unless the endpoint confirms it by SIP. 0: never"},
 		{sectionCalls, "max-ring-time", &c.Calls.MaxRingTime,
 			"longest `TIME` that a caller may wait for the other party's answer, 30s to 15m"},
 		{sectionCalls, "speech", &c.Integrations.Speech, "text-to-speech `COMMAND` or URL for applications, such as \"espeak-ng --stdout " +
