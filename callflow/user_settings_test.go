@@ -34,10 +34,17 @@ func (n *testNode) registerUserSettings(trail codes.Trail) error {
 	n.forwarding, n.speedDials = usersettings.NewForwarding(state), usersettings.NewSpeedDials(state)
 	n.groups = groups.New(state, e.Node.Activity, e.Node.Clock)
 	e.Dialer.Forwarding, e.Dialer.SpeedDials, e.Dialer.Groups = n.forwarding, n.speedDials, n.groups
-	e.Register(store.ApplicationForwarding, codes.NewForwarding(n.forwarding, e.Dialer, e.Directory, trail))
+	e.Register(store.ApplicationForwarding, codes.NewForwarding(n.forwarding, e.Dialer, e.Directory, keyOfCat{}, trail))
 	e.Node.InDialog.Message = messaging.NewInCall(e.Members).Serve
 	e.Register(store.ApplicationVoiceMail, tracingMailbox{})
 	return err
+}
+
+// keyOfCat says that only the phone of cat has a key with a lamp.
+type keyOfCat struct{}
+
+func (keyOfCat) HasDoNotDisturb(_ *call.Call, _ store.CustomerID, u store.SIPUser) bool {
+	return u.Username == "cat"
 }
 
 // tracingMailbox answers, and traces whose mailbox is wanted and why.
@@ -247,6 +254,7 @@ func TestForwardingCodes(t *testing.T) {
 	dial(o.bob, "*72"+personNumber, "always to "+personNumber)
 	dial(o.bob, "*90cat", "busy to cat")
 	dial(o.bob, "*73", "always off")
+	dial(o.bob, "*78", "do not disturb on")
 	dial(o.bob, "*78", "do not disturb on")
 	o.must(o.settings().SetDoNotDisturb(customer, o.user("cat"), true))
 	dial(o.cat, "*78", "do not disturb off")

@@ -33,6 +33,8 @@ type Party struct {
 	MobileOf string
 	// Login is the zero value unless the call is with that user's phone.
 	Login Login
+	// Contact is that header of the INVITE of a user's phone, until a failover.
+	Contact string
 	// Emergency is set for both legs of an emergency call or its callback.
 	Emergency *store.Emergency
 	// Local is set for a call that the called number's own customer has passed on inside the cluster.

@@ -1,9 +1,11 @@
 package notifier
 
 import (
+	"net/netip"
 	"sync"
 	"time"
 
+	"github.com/conclave-voice/conclave/callflow/call"
 	"github.com/conclave-voice/conclave/callflow/registrar"
 	"github.com/conclave-voice/conclave/internal/pacing"
 	"github.com/conclave-voice/conclave/replication/officestate"
@@ -204,6 +206,17 @@ func (s *Service) Subscribes(event string, customer store.CustomerID, user store
 	for _, e := range s.records.List(customer, user.Key()) {
 		d := &e.Value.Dialog
 		if d.Package() == event && withoutParameters(d.Target) == withoutParameters(phone.URI) {
+			return true
+		}
+	}
+	return false
+}
+
+// CallerSubscribes reports whether the phone that has made a user's call subscribes to a resource, at any node of the site.
+func (s *Service) CallerSubscribes(c *call.Call, user store.SIPUser, event string, r Resource) bool {
+	source, _ := netip.ParseAddrPort(c.Row.Source)
+	for _, e := range s.records.List(r.Customer, user.Key()) {
+		if d := &e.Value.Dialog; d.Package() == event && e.Value.Resource == r.Name && d.IsWith(source, c.Party.Contact) {
 			return true
 		}
 	}

@@ -15,6 +15,7 @@ func (s *State) togglesNight(x, _ Endpoint) bool { return s.toggle(x, TogglesNig
 func (s *State) toggle(x Endpoint, verb Verb) bool {
 	if k := (key{x.Name, verb}); s.keys[k] {
 		delete(s.keys, k)
+		s.Act.TurnsOff = true
 	} else {
 		s.keys[k] = true
 	}

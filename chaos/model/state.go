@@ -86,6 +86,8 @@ type Act struct {
 	Rings      int
 	// Refused is the status with which Leg is to be refused, or 0.
 	Refused int
+	// TurnsOff is set if the step toggles a key that was on.
+	TurnsOff bool
 }
 
 // State is that of an episode's parties. Create one with [Begin]. Apply returns a new one.

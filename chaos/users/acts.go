@@ -122,6 +122,9 @@ func (e *episode) destination(step model.Step, act model.Act) string {
 	case model.Listens:
 		return "*97"
 	case model.TogglesDND:
+		if act.TurnsOff {
+			return "*79"
+		}
 		return "*78"
 	case model.TogglesNight:
 		return "*28" + e.officeExtension(actor.Name)

@@ -26,34 +26,42 @@ var switches = map[store.Feature]struct {
 	store.FeatureForwardUnregistered: {dialplan.ForwardUnregistered, true}, store.FeatureForwardUnregisteredOff: {dialplan.ForwardUnregistered, false},
 }
 
+// Keys tells which phones have a key with a lamp; a lamps.Keys.
+type Keys interface {
+	HasDoNotDisturb(c *call.Call, customer store.CustomerID, user store.SIPUser) bool
+}
+
 // Forwarding is a call.Factory.
 type Forwarding struct {
 	settings  *usersettings.Forwarding
 	dialer    *outbound.Dialer
 	directory directory.Directory
+	keys      Keys
 	trail     Trail
 }
 
 // NewForwarding returns the application.
-func NewForwarding(settings *usersettings.Forwarding, dialer *outbound.Dialer, directory directory.Directory, trail Trail) *Forwarding {
-	return &Forwarding{settings, dialer, directory, trail}
+func NewForwarding(settings *usersettings.Forwarding, dialer *outbound.Dialer, directory directory.Directory, keys Keys, trail Trail) *Forwarding {
+	return &Forwarding{settings, dialer, directory, keys, trail}
 }
 
 // Accept takes every call, because the dial plan sends only those of SIP users here.
 func (a *Forwarding) Accept(ctx context.Context, c *call.Call) (call.Acceptance, *call.Rejection) {
 	c.Row.CustomerID = c.Target.CustomerID
-	// A phone's key always dials the same code. The target is in the checkpoint, so a failover cannot switch twice.
-	if dialled := &c.Target.Feature; dialled.Feature == store.FeatureDoNotDisturb && a.hasDoNotDisturb(ctx, c) {
+	// The target is in the checkpoint, so a failover cannot switch twice.
+	if dialled := &c.Target.Feature; dialled.Feature == store.FeatureDoNotDisturb && a.togglesOff(ctx, c) {
 		dialled.Feature = store.FeatureDoNotDisturbOff
 	}
 	return call.Acceptance{App: a.newSession(c)}, nil
 }
 
-func (a *Forwarding) hasDoNotDisturb(ctx context.Context, c *call.Call) bool {
+// togglesOff reports whether the code that turns do not disturb on is to turn it off. A key with a lamp always dials that code. Any other
+// phone has a second code, and may repeat the first.
+func (a *Forwarding) togglesOff(ctx context.Context, c *call.Call) bool {
 	ctx, cancel := c.Node.StoreContext(ctx)
 	defer cancel()
 	user, customer := a.directory.User(ctx, c.Party.User)
-	return a.settings.DoNotDisturb(customer, user)
+	return a.settings.DoNotDisturb(customer, user) && a.keys.HasDoNotDisturb(c, customer, user)
 }
 
 // Restore begins again. A call that has made its change is releasing, and does not start.

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/conclave-voice/conclave/callflow/call"
 	"github.com/conclave-voice/conclave/callflow/notifier"
 	"github.com/conclave-voice/conclave/office/groups"
 	"github.com/conclave-voice/conclave/office/mailbox"
@@ -59,6 +60,14 @@ func (p Package) Serve(n *notifier.Service) {
 	p.Mailboxes.WatchLamps(func(l mailbox.Lamp) {
 		n.Changed(event, notifier.Resource{Customer: l.Customer, Name: messages + l.Name()})
 	})
+}
+
+// Keys tells which phones have a key with a lamp.
+type Keys struct{ Notifier *notifier.Service }
+
+// HasDoNotDisturb reports whether the phone that has made a user's call subscribes to the lamp of that user's do not disturb.
+func (k Keys) HasDoNotDisturb(c *call.Call, customer store.CustomerID, user store.SIPUser) bool {
+	return k.Notifier.CallerSubscribes(c, user, event, notifier.Resource{Customer: customer, Name: doNotDisturb + user.Key()})
 }
 
 func (Package) Event() string       { return event }

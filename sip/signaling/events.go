@@ -3,6 +3,7 @@ package signaling
 import (
 	"cmp"
 	"context"
+	"net/netip"
 	"net/url"
 	"slices"
 	"strings"
@@ -60,6 +61,21 @@ type EventDialog struct {
 
 // Package returns the name of the event package, in lower case.
 func (d *EventDialog) Package() string { return eventPackage(d.Event) }
+
+// IsWith reports whether the subscriber has also sent a request with this source and this value of Contact. Phones behind one proxy
+// share a source, and a phone may use several connections, so the address in Contact counts too.
+func (d *EventDialog) IsWith(source netip.AddrPort, contact string) bool {
+	direct := len(d.Routes) == 0
+	if direct && source == d.Flow.Remote {
+		return true
+	}
+	if direct && source.Addr() != d.Flow.Remote.Addr() { // private addresses repeat behind different NATs
+		return false
+	}
+	var target sip.Uri
+	a, err := parseAddress(contact)
+	return err == nil && parseURI(d.Target, &target) == nil && strings.EqualFold(a.uri.Host, target.Host) && a.uri.Port == target.Port
+}
 
 // User returns the user part of Entity, without escapes.
 func (d *EventDialog) User() string {

@@ -84,12 +84,18 @@ func TestKeysForDoNotDisturbAndIntercom(t *testing.T) {
 	command(t, ctx, n, "office", "set", "Acme", "--intercom")
 	ann, bob, cat := deskPhone(t, ctx, 4, "ann", n.SIP(), baresip.Options{}), r.register("bob", n), r.register("cat", n)
 	key := r.lamp(bob, "*78")
-	for _, want := range []caller.Lamp{caller.Lit, caller.Dark} {
-		c, err := bob.Call(ctx, "*78")
+	dials := func(phone *caller.Line, want caller.Lamp) {
+		t.Helper()
+		c, err := phone.Call(ctx, "*78")
 		must(t, err)
+		<-c.Done()
 		must(t, key.Await(ctx, want))
-		must(t, c.HangUp(ctx))
 	}
+	dials(bob, caller.Lit)
+	withoutKey := r.register("bob", n)
+	dials(withoutKey, caller.Lit)
+	must(t, withoutKey.Unregister(ctx))
+	dials(bob, caller.Dark)
 
 	answers := func(l *caller.Line, byItself bool) *caller.Call {
 		t.Helper()

@@ -70,9 +70,9 @@ func New(c Config) (*System, error) {
 		return nil, err
 	}
 	s := &System{State: state, Activity: node.Activity, config: c}
+	s.addNotifier()
 	s.addForwarding()
 	s.addGroups()
-	s.addNotifier()
 	s.addVoiceMail()
 	s.addLamps()
 	s.background(state.Run)
