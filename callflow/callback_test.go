@@ -35,10 +35,9 @@ func TestLostParticipantIsCalledBack(t *testing.T) {
 	p.called("a", "*6")
 	p.must(near.HearsNone(ctx, time.Second, tone.Caller(0)))
 
-	h.set(func() { h.gone = true })
-	<-h.ended
-	h.set(func() { h.gone = false })
+	h.dies()
 	<-h.rang
+	h.set(func() { h.gone = false })
 	<-h.talks
 	ear.hearsSaid(promptSound(t, prompt.CallLost))
 	p.confirms("a")
@@ -48,8 +47,8 @@ func TestLostParticipantIsCalledBack(t *testing.T) {
 	p.called("a", "*6")
 	p.must(near.Hears(ctx, tone.Caller(0), time.Second))
 
-	h.set(func() { h.gone = true })
-	<-h.ended
+	h.dies()
+	p.eventually("it is released", func() bool { return p.nodes["a"].engine.Members.Forwarded().Mixed+p.in("a")+p.in("b") == 1 })
 	p.must(near.Hangup(ctx))
 	p.nothingLeft()
 	if len(h.rang) != 0 {

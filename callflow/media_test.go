@@ -105,16 +105,12 @@ func TestRelayedCodecChange(t *testing.T) {
 	k.leave()
 }
 
-// A caller whose media stops is released and notified, and pays only until it was last heard.
+// A caller who dies is released, and pays only until it was last heard.
 func TestForwardedCallerFallsSilent(t *testing.T) {
 	t.Parallel()
 	k := newTalk(newPair(t, 100*money.Unit), nil, 0)
-	k.remote.set(func() { k.remote.gone = true })
-	select {
-	case <-k.remote.ended:
-	case <-k.ctx.Done():
-		t.Fatal("never released")
-	}
+	k.remote.dies()
+	k.eventually("it is released", func() bool { return len(k.xdrs()) > 0 })
 	released := time.Now()
 	if x := k.leave(); x.Cause != store.CauseMediaTimeout || released.Sub(x.EndedAt) < mediaTimeout {
 		t.Errorf("released at %v: %+v", released, x)

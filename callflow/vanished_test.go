@@ -79,6 +79,7 @@ func TestALostDialogIsChargedUntilItsLastRTP(t *testing.T) {
 
 // silentCaller returns a caller in the room whose RTP has stopped, and the checkpoint that says so.
 func (p *pair) silentCaller(ctx context.Context) (h *handset, k checkpoint) {
+	p.nodes["a"].engine.Node.MediaTimeout = time.Hour // an audit would be a sign of life
 	h = p.handset(0, 0)
 	h.call(ctx, 0, "a")
 	h.sendKeys(testCode + "#")

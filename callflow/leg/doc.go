@@ -17,7 +17,7 @@
 //	audio.go        prompts, voice capture and DTMF
 //	transfer.go     REFER and SUBSCRIBE from the endpoint
 //	digits.go       drops duplicates of DTMF that an endpoint sends by two methods
-//	presence.go     media timeout, and OPTIONS probes of a silent endpoint
+//	presence.go     media timeout, and the probes of a silent endpoint
 //	turns.go        the event loop
 //
 // # Events

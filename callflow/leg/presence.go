@@ -10,33 +10,98 @@ import (
 	"github.com/conclave-voice/conclave/sip/signaling"
 )
 
-// RTP and RTCP are signs of life. An endpoint that holds or is muted may send neither, so it is probed with an in-dialog OPTIONS.
+// RTP and RTCP are signs of life. An endpoint that holds or is muted may send neither, and need not signal its mute. So a silent one is
+// audited before it is given up, and an audit that succeeds is a sign of life too.
 
-// probeTimeout bounds a probe. It equals SIP's retransmission time (RFC 3261 section 17.1.2.2, timer F).
-const probeTimeout = 32 * time.Second
+const (
+	// probeTimeout bounds a probe. It equals SIP's retransmission time (RFC 3261 section 17.1.2.2, timer F).
+	probeTimeout = 32 * time.Second
+	// auditPause is the least time between two audits in one silence.
+	auditPause = 10 * time.Second
+)
 
-// Presence tracks whether the endpoint is alive, and probes a silent one with OPTIONS.
+// Presence tracks whether the endpoint is alive, and probes a silent one.
 type Presence struct {
 	leg              *Leg
 	probes           sync.WaitGroup
-	asked            bool      // a probe is pending
-	known            time.Time // last successful probe; zero: never probed
+	known            time.Time // last successful audit; zero: there was none
+	auditing         bool      // an audit is pending
+	silence          *silence  // nil while no audit is due
 	takeoverProbedAt time.Time // last probe for a takeover by another node
+}
+
+// silence has the audits since the last sign of life.
+type silence struct {
+	began   time.Time // when the first audit was due
+	audited time.Time // when the last one was sent
+	failure error     // of the last one that has ended
 }
 
 // Presence returns the leg's Presence, which the call's turn owns.
 func (l *Leg) Presence() *Presence { return &l.presence }
 
-// Watch calls Application.Gone once the endpoint has given no sign of life for limit. Call it about once a second.
+// Watch calls Application.Gone once the endpoint has given no sign of life for limit, and has failed an audit. Call it about once a
+// second.
 func (l *Leg) Watch(limit time.Duration) {
-	quiet, expected := l.presence.quiet()
-	switch {
-	case limit == 0 || quiet <= limit:
-	case expected:
-		l.presence.ask(limit)
-	default:
-		l.app.Gone(quiet, "no RTP for "+limit.String())
+	p, now := &l.presence, l.config.Clock.Now()
+	quiet, expected := p.quiet()
+	if limit == 0 || quiet <= auditAfter(limit, expected) {
+		p.silence = nil
+		return
 	}
+	if d := l.Dialog(); d == nil || d.Flow().WebSocket() && !expected { // a muted browser sends RTCP, so this one has lost its media path
+		if quiet > limit {
+			l.app.Gone(quiet, "no RTP for "+limit.String())
+		}
+		return
+	}
+	if p.silence == nil {
+		p.silence = &silence{began: now}
+	}
+	switch s := p.silence; {
+	case quiet > limit && s.failure != nil:
+		l.app.Gone(quiet, "no RTP for "+limit.String()+", and the endpoint does not confirm the call: "+s.failure.Error())
+	case quiet > limit && now.Sub(s.began) > auditTime(limit, expected):
+		l.app.Gone(quiet, "no RTP for "+limit.String()+", and no response from the endpoint")
+	case !p.auditing && now.Sub(s.audited) >= auditPause:
+		s.audited = now
+		p.audit(s)
+	}
+}
+
+// auditAfter returns the silence after which an endpoint is audited. One that should send RTP is audited early, so that a dead one is
+// released at about the limit.
+func auditAfter(limit time.Duration, expected bool) time.Duration {
+	if expected {
+		return limit
+	}
+	return max(limit/2, limit-probeTimeout)
+}
+
+// auditTime returns how long an endpoint may take to respond. That allows for an UPDATE, and for all retransmissions of a re-INVITE,
+// unless the operator wants lost calls to end sooner.
+func auditTime(limit time.Duration, expected bool) time.Duration {
+	const whole = probeTimeout + 3*time.Second
+	if expected {
+		return whole
+	}
+	return min(whole, limit)
+}
+
+// audit asks the endpoint to confirm the call. It does not block.
+func (p *Presence) audit(s *silence) {
+	l, dialog := p.leg, p.leg.Dialog()
+	p.auditing = true
+	p.probe(probeTimeout, func(ctx context.Context) {
+		var err error
+		_ = l.contain(func() { err = dialog.Audit(ctx) }) // a panic here must not count against the caller
+		l.Do(func() {
+			p.auditing, s.failure = false, err
+			if err == nil {
+				p.known = l.config.Clock.Now()
+			}
+		})
+	})
 }
 
 // Absence returns how long an endpoint that should send RTP has given no sign of life, or 0. It is at most limit.
@@ -67,35 +132,6 @@ func (p *Presence) quiet() (quiet time.Duration, expected bool) {
 	l := p.leg
 	quiet, expected = l.media.Quiet(l.config.Media.Now())
 	return min(quiet, l.config.Clock.Now().Sub(p.known)), expected
-}
-
-// ask probes the endpoint, unless a probe is pending.
-func (p *Presence) ask(limit time.Duration) {
-	l := p.leg
-	if p.asked {
-		return
-	}
-	p.asked = true
-	p.probes.Go(func() {
-		ctx, cancel := context.WithTimeout(l.open, probeTimeout)
-		defer cancel()
-		var err error
-		_ = l.contain(func() { err = l.Dialog().Alive(ctx) }) // a panic here must not count against the caller
-		l.Do(func() { p.answered(err, limit) })
-	})
-}
-
-// answered handles a probe's result.
-func (p *Presence) answered(err error, limit time.Duration) {
-	l := p.leg
-	p.asked = false
-	quiet, expected := p.quiet()
-	switch {
-	case err == nil:
-		p.known = l.config.Clock.Now()
-	case expected && quiet > limit: // else it was heard meanwhile
-		l.app.Gone(quiet, "no RTP, and the OPTIONS probe failed: "+err.Error())
-	}
 }
 
 const (
@@ -133,7 +169,8 @@ func (l *Leg) IfTakenOver(do func()) {
 	})
 }
 
-// Verify probes whether the endpoint still knows the call. After a definite response it calls answered in turn. It does not block.
+// Verify probes whether the endpoint has ended the call. After a definite response it calls answered in turn. It does not block.
+// The response may be a proxy's, so it is no sign of life.
 func (p *Presence) Verify(answered func(known bool)) {
 	l := p.leg
 	p.probe(probeTimeout, func(ctx context.Context) {
@@ -141,18 +178,15 @@ func (p *Presence) Verify(answered func(known bool)) {
 		if refused, is := errors.AsType[*signaling.StatusError](err); is && refused.Status == 481 {
 			l.Do(func() { answered(false) })
 		} else if err == nil {
-			l.Do(func() {
-				p.known = l.config.Clock.Now()
-				answered(true)
-			})
+			l.Do(func() { answered(true) })
 		}
 	})
 }
 
-// Ping calls alive in turn if the endpoint responds to a probe. Unlike Verify, that does not put the media timeout off.
+// Ping calls alive in turn if the endpoint responds to an empty INFO. That does not put the media timeout off.
 func (p *Presence) Ping(alive func()) {
 	p.probe(probeTimeout, func(ctx context.Context) {
-		if err := p.leg.Dialog().Alive(ctx); err == nil {
+		if err := p.leg.Dialog().Ping(ctx); err == nil {
 			p.leg.Do(alive)
 		}
 	})

@@ -13,7 +13,7 @@ type silenceProbe struct {
 	answered bool
 }
 
-// tick sends one OPTIONS in each silence.
+// tick sends one probe in each silence.
 func (p *silenceProbe) tick(c *call.Call) {
 	if c.Failover.Silence() == 0 || c.Leg.Dialog() == nil || c.Peer().Internal {
 		*p = silenceProbe{}

@@ -6,10 +6,9 @@ import (
 	"github.com/conclave-voice/conclave/internal/pacing"
 )
 
-// Alive sends an in-dialog OPTIONS, and returns nil if the peer still knows the call. A peer looks up the dialog before it refuses OPTIONS
-// (RFC 3261 section 12.2.2), so every final response but 481 and 408 counts. Those two return a *StatusError. No response returns
-// ErrTimeout, ErrTransport or the error of ctx, and a dialog that has ended here an *EndedError. Alive never ends the dialog; its caller
-// decides.
+// Alive sends an in-dialog OPTIONS, and returns nil unless the call is known to be gone; only Audit proves that it exists. The responses
+// 481 and 408 return a *StatusError. No response returns ErrTimeout, ErrTransport or the error of ctx, and a dialog that has ended here
+// an *EndedError. Alive never ends the dialog; its caller decides.
 func (d *Dialog) Alive(ctx context.Context) error {
 	if pacing.IsClosed(d.over) {
 		return d.endedError()

@@ -14,7 +14,7 @@
 //     in its own goroutine, so an INFO can overtake the ACK before it, and its table is unbounded.
 //   - Dialogs (dialog*.go). A dialog starts with an inbound call (invite.go, early.go, provisional.go), an outbound call
 //     (dial.go, earlydialogs.go), or the state from another node after a failover (restore.go). dialogServer answers the peer's requests,
-//     and dialogClient sends ours.
+//     and dialogClient sends ours. alive.go and audit.go ask whether the peer still has the call.
 //     redirect.go reads 3xx responses, refer.go and referral.go handle transfers, and subscribe.go a call's subscriptions.
 //     strays.go passes requests on to the node that has their dialog, and service.go has the sockets of service addresses.
 //     pending.go ends a call that was ringing at a lost node, and reason.go reads and writes Reason header fields.
