@@ -13,6 +13,8 @@ import (
 type CallOut struct {
 	// Progress takes the provisional responses of a bridge's second party. It may be nil.
 	Progress func(status int)
+	// Placed is called when that party's call goes to a carrier, maybe more than once. It may be nil.
+	Placed func()
 	// Answered is set if its first party has been answered already, as by a menu.
 	Answered bool
 	Room     Spec

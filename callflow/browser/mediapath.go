@@ -49,7 +49,7 @@ func (w *pathWatch) Handle(e call.Event) bool {
 	}
 	switch e := e.(type) {
 	case call.Tick:
-		if w.Waives() && e.Now.Sub(c.AnsweredAt()) > store.MediaPathTimeout {
+		if w.Waives() && e.Now.Sub(c.AnsweredAt()) > c.Party.Emergency.Timeout(store.MediaPathTimeout) {
 			c.Step("media", call.Failed, "no media path: the browser's network may block UDP and TURN")
 			c.Release(store.CauseNoMediaPath)
 		} else if w.found && w.saved {

@@ -126,6 +126,9 @@ func (c legEvents) Tick() {
 	if why := c.Leg.Shunned(); why != "" {
 		c.Step("media", Failed, why)
 	}
+	if c.Party.Emergency != nil { // only a party or the long media timeout ends it
+		c.Leg.Dialog().Persist()
+	}
 	c.Leg.Watch(c.Party.Emergency.Timeout(c.Node.MediaTimeoutOf(c.Answered())))
 	c.Failover.ringing.remind(now)
 	c.Failover.handover.tick(now)

@@ -10,6 +10,7 @@
 //	service.go       the admission of both kinds of call
 //	priority.go      which INVITEs go first, and each user's and customer's share of that
 //	phone.go         the location, country and callback number of a phone; pidf.go writes the location
-//	part.go          what happens during the call
+//	part.go          the callback window and the failure of a call
+//	notice.go        tells programs and the front desk
 //	announcement.go  tells a caller to use another phone
 package emergency

@@ -73,45 +73,31 @@ func (p *Phone) Admit(c *call.Call, number string, routed bool) {
 	c.Row.From, c.Row.To, c.Row.CustomerID, c.Row.Withheld = user.Username, number, p.customer, false
 	c.Target = dialplan.Handler{Number: number, Application: Unavailable}
 	part := s.attach(c)
+	p.invite.SetNotes(failingNotes)
 	if !part.takeShares(p.customer, user, false) { // the front desk knows by now
 		c.Step(step, call.Refused, "the user has too many emergency calls at once")
 		return
 	}
 	e := p.emergency()
-	notice := events.Emergency{
+	part.invite, part.notice = p.invite, &notice{service: s, caller: user, event: events.Emergency{
 		CallID: c.Row.ID, CustomerID: p.customer, AccountID: user.AccountID, Username: user.Username, To: number, Location: p.describe(),
 		Refused: !routed,
-	}
+	}}
 	if e.Number != "" {
-		notice.From = "+" + e.Number
+		part.notice.event.From = "+" + e.Number
 	}
-	s.notify(user, notice)
+	part.notice.send()
 	if !routed {
 		c.Step(step, call.Refused, dialplan.NoEmergencyRoute{Number: number}.Error())
 		c.Log().Error("emergency call refused: no route", "number", number, "fix", "conclave routes add CARRIER --kind emergency")
 		return
 	}
-	part.onFailure = func() {
-		notice.Refused = true
-		s.notify(user, notice)
-	}
+	p.invite.SetNotes(callingNotes)
 	c.Party.Emergency = e
+	part.caller = callerOf(c)
 	c.Target.Application, c.Target.Forwarding = store.ApplicationForward, store.ForwardingTo(user.AccountID, number)
 	c.Step(step, call.OK, "")
 	c.Log().Warn("emergency call", "number", number, "located", e.Location+e.LocationURI != "", "callable", e.Number != "")
-	part.remember()
-}
-
-// notify does not wait.
-func (s *Service) notify(caller store.SIPUser, e events.Emergency) {
-	s.background(func() {
-		s.node.Tracing.Events.Emit(store.EventCallEmergency, events.About{Customer: e.CustomerID, Account: e.AccountID, To: e.To}, e)
-		if s.Desk != nil {
-			ctx, cancel := s.node.StoreContext(store.Urgent(context.Background()))
-			defer cancel()
-			s.Desk.Notify(ctx, caller, e)
-		}
-	})
 }
 
 func (s *Service) background(f func()) {
@@ -148,7 +134,9 @@ func (s *Service) AdmitCallback(ctx context.Context, c *call.Call, in *signaling
 // Restore keeps the callback number of an emergency call that fails over.
 func (s *Service) Restore(c *call.Call, _ *call.Checkpoint) error {
 	if c.Party.Emergency.IsCall() && !c.Outgoing() {
-		s.attach(c)
+		p := s.attach(c)
+		p.caller = callerOf(c)
+		p.placed.Store(c.Answered())
 	}
 	return nil
 }

@@ -61,6 +61,13 @@ func (p *peerCall) failed() *store.Ending {
 	return p.failure
 }
 
+// PeerWatcher is a call.Part that learns when the call to the second party goes to a carrier.
+type PeerWatcher interface {
+	call.Part
+	// PeerCalled runs outside the call's turn, maybe more than once, and even after the caller has hung up. It must not block.
+	PeerCalled()
+}
+
 // callsPeer reports whether the member is to call the second party.
 func (m *Member) callsPeer() bool {
 	return m.Policy().Dial == conference.DialPeer && m.role == store.RoleModerator && m.Options.Resume == nil
@@ -74,6 +81,9 @@ func (m *Member) callPeer(a conference.Admission) {
 	want.Over, want.Q850, want.Progress = p.cancelled.Done(), c.HangupCause, call.Progress(c)
 	want.Answered, want.Room.Forward.AudioCodec = c.Answered(), m.Identity.Codecs()
 	want.User = c.Charge.User().Name
+	if w, found := call.Find[PeerWatcher](c); found {
+		want.Placed = w.PeerCalled
+	}
 	want.Failed = func(e store.Ending) {
 		p.fail(e)
 		c.Leg.Wake()

@@ -279,6 +279,7 @@ func (a *attempt) ringNumber(ctx context.Context) bool {
 		a.mobile.showRinging()
 	}
 	to := trunk.Call{To: c.Row.To, From: c.Row.From, Caller: a.in.shown, Hops: a.in.hops(), MayCall: a.mayFollowCarrier}
+	to.Placed = a.in.Waiting.placed
 	tries, free := config.Carriers.Dial(ctx, c.Leg, routes, to, a.in.Waiting.ringTime())
 	a.free = free
 	outcome := trunk.Failed

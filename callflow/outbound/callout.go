@@ -24,7 +24,7 @@ func (d *Dialer) callOut(want conference.CallOut) {
 		Reason: CancelReason(want.Q850, nil), passed: history{causer: want.User},
 	}
 	if conference.PolicyOf(want.Room).TwoParty {
-		in.Waiting = Waiting{RingTime: d.node.RingTime, Progress: want.Progress, answered: want.Answered}
+		in.Waiting = Waiting{RingTime: d.node.RingTime, Progress: want.Progress, answered: want.Answered, placed: want.Placed}
 		forward(&in, want.Caller)
 		in.continueEmergency()
 	} else if want.By != "" {

@@ -50,6 +50,9 @@ func (a *attempt) request(uri string) signaling.DialRequest {
 	if shown.Emergency != nil {
 		r.Emergency = &signaling.Location{}
 	}
+	if shown.Emergency.IsCallback() { // RFC 7090
+		r.Headers = append(r.Headers, signaling.Header{Name: "Priority", Value: "psap-callback"})
+	}
 	if shown.Number == "" { // RFC 3323 section 4.1.1.3
 		r.From = signaling.Party{User: call.Anonymous, Host: "anonymous.invalid"}
 	}

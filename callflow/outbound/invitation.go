@@ -83,6 +83,8 @@ type Waiting struct {
 	answered bool
 	// cutOff is called if a partition hides the callee's response. It may be nil.
 	cutOff func()
+	// placed is called when the call goes to a carrier, or to the node that calls one instead. It may be nil.
+	placed func()
 }
 
 func (w Waiting) ringTime() time.Duration { return cmp.Or(w.RingTime, RingTimeout) }

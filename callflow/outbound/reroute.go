@@ -171,6 +171,9 @@ func (a *attempt) rerouteTo(node store.Place, why string) bool {
 	ctx, cancel := context.WithTimeout(context.Background(), rpcTimeout)
 	defer cancel()
 	err := d.config.Sites.Reroute(ctx, node, r)
+	if placed := in.Waiting.placed; placed != nil && (err == nil || errors.Is(err, ErrUnsure)) {
+		placed()
+	}
 	if err == nil {
 		c.Failover.Disown()
 		d.watchRerouted(node, c.Row.ID, in)

@@ -34,6 +34,8 @@ type Call struct {
 	Hops   int // Max-Forwards; 0 means the default
 	// MayCall returns the paying account if it may call a number to which a carrier redirects. If it is nil, none may be called.
 	MayCall func(ctx context.Context, number string) (store.Account, error)
+	// Placed is called before each INVITE to a server of a carrier. It may be nil.
+	Placed func()
 
 	route    store.Route // of this attempt
 	redirect *redirect   // that this attempt follows, if any
@@ -134,7 +136,12 @@ func try(ctx context.Context, phone Leg, carrier store.Carrier, c Call, clock cl
 		defer progressed()
 	}
 	r := request(carrier, c)
-	r.Trying = func() { silent.Reset(SilentTime) }
+	r.Trying = func() {
+		silent.Reset(SilentTime)
+		if c.Placed != nil {
+			c.Placed()
+		}
+	}
 	r.Progress = func(status int, _ []byte) {
 		silent.Stop()
 		if status > 100 {

@@ -102,7 +102,8 @@ type Dialog struct {
 	finished    bool
 	end         End
 
-	farewell atomic.Pointer[Farewell]
+	farewell   atomic.Pointer[Farewell]
+	persistent atomic.Bool // see Persist
 }
 
 // Done returns a channel that is closed when the dialog's end is decided. Its handler may learn of that later.

@@ -46,7 +46,11 @@ func (uas *dialogServer) resend(now time.Time) {
 	d := uas.dialog
 	u := uas.unacked
 	if !now.Before(u.deadline) {
-		d.finish(End{By: ByLocal, Cause: CauseNoACK}, true)
+		if uas.outlastsACK(u) {
+			uas.acked(&request{cseq: u.cseq})
+		} else {
+			d.finish(End{By: ByLocal, Cause: CauseNoACK}, true)
+		}
 		return
 	}
 	if now.Before(u.next) {

@@ -185,7 +185,7 @@ func (uac *dialogClient) reinviteOnce(
 			}
 			return answered(answer)
 		case (res.status == 481 || res.status == 408) && unheard != nil:
-			d.finish(End{By: ByPeer, Cause: CauseGone, Status: res.status}, true)
+			d.peerGone(End{By: ByPeer, Cause: CauseGone, Status: res.status})
 		case res.status == 487 && ctx.Err() != nil:
 			return context.Cause(ctx)
 		}
@@ -219,7 +219,7 @@ func (uac *dialogClient) lost(err error) {
 	if errors.Is(err, ErrTransport) {
 		end = End{By: ByLocal, Cause: CauseTransport}
 	}
-	uac.dialog.finish(end, true)
+	uac.dialog.peerGone(end)
 }
 
 // reinvited handles the 2xx to our re-INVITE.

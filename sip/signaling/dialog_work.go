@@ -214,8 +214,12 @@ func (w *dialogWorker) tick() {
 	if due {
 		d.timer.asked = true
 	}
+	expired := !expires.IsZero() && !now.Before(expires)
+	if expired && d.persistent.Load() {
+		d.timer, expired, due = sessionTimer{}, false, false
+	}
 	d.mu.Unlock()
-	if !expires.IsZero() && !now.Before(expires) {
+	if expired {
 		d.finish(End{By: ByLocal, Cause: CauseSessionExpired}, true,
 			Reason{Protocol: "SIP", Cause: 408, Text: "Session timer expired"}.header()...)
 		return

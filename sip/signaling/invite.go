@@ -6,6 +6,7 @@ import (
 	"crypto/rand"
 	"errors"
 	"net/netip"
+	"slices"
 	"strconv"
 	"strings"
 	"sync"
@@ -37,6 +38,7 @@ type Invite struct {
 
 	expiry   clockwork.Timer // of its Expires; nil if it has none
 	asserted []Header        // see Assert
+	notes    Notes
 
 	beforeAnswer func(*Dialog, PendingInvite) // may be nil
 }
@@ -129,6 +131,9 @@ func (in *Invite) refuse(status int, reason string, extra ...Header) error {
 	way, err := in.settle(as)
 	if err != nil {
 		return err
+	}
+	if status != 487 {
+		extra = slices.Concat(in.currentNotes().Refusal, extra)
 	}
 	return way.respond(in.endpoint.response(way.message, status, reason, in.localTag, extra...))
 }

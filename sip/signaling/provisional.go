@@ -57,6 +57,7 @@ func (uas *dialogServer) provisional(status int, reliable, withSDP bool) {
 	}
 	hasMedia := in.Offer() != nil || reliable
 	headers := []Header{{"Contact", d.state.LocalContact}, allowHeader, servesHeader}
+	headers = append(headers, in.currentNotes().Progress...)
 	if reliable {
 		headers = append(headers, Header{"Require", "100rel"}, Header{"RSeq", strconv.Itoa(int(d.early.number))})
 	}

@@ -71,7 +71,7 @@ func (uac *dialogClient) refreshByUpdate() bool {
 			uac.refreshed(res)
 			return true
 		case res.status == 481 || res.status == 408:
-			d.finish(End{By: ByPeer, Cause: CauseGone, Status: res.status}, true)
+			d.peerGone(End{By: ByPeer, Cause: CauseGone, Status: res.status})
 			return true
 		}
 		err = statusError(res)

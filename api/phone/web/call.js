@@ -35,6 +35,8 @@ const endings = { 'no-funds': refusals[402], 'error': 'The phone service has fai
   'blocked': 'The account was blocked.', 'time-limit': 'The call has reached its time limit.',
   'no-media-path': 'Your network blocks the audio.' };
 
+const noEmergencyAudio = 'The emergency service cannot hear you. Keep this call open, and also call from another phone.';
+
 /** @param {number} status */
 const explain = status => refusals[status] ?? `The call has failed (SIP ${status}).`;
 
@@ -43,7 +45,7 @@ const partyOf = ({ display_name: name, uri }) => ({ name: name?.replace(/\\(.)/g
 
 /** Call is one call in either direction. Its event is change. */
 export class Call extends EventTarget {
-  /** @type {'ringing' | 'calling' | 'alerting' | 'connecting' | 'active' | 'ended'} */
+  /** @type {'ringing' | 'calling' | 'alerting' | 'refused' | 'connecting' | 'active' | 'ended'} refused: the node still announces why */
   state = 'calling';
   /** The other party. */
   peer = { name: '', address: '' };
@@ -56,6 +58,8 @@ export class Call extends EventTarget {
   transferring = false;
   /** As the user wants it. The node may not know yet. */
   held = false;
+  /** An emergency call or its callback. The page never gives it up, because the service can still act on it. */
+  emergency = false;
   /** The media path is lost for the moment. */
   interrupted = false;
   /** What has failed last, and how the call has ended if nothing has. Both are for the user. */
@@ -109,8 +113,12 @@ export class Call extends EventTarget {
     this.#followMedia();
   }
 
-  /** @param {any} session an incoming JsSIP.RTCSession */
-  ring(session) {
+  /**
+   * @param {any} session an incoming JsSIP.RTCSession
+   * @param {any} invite its request
+   */
+  ring(session, invite) {
+    this.emergency = invite.getHeader('Priority') === 'psap-callback';
     this.peer = partyOf(session.remote_identity);
     this.state = 'ringing';
     this.#follow(session);
@@ -227,7 +235,13 @@ export class Call extends EventTarget {
       if (e.originator !== 'local' || !session.isOnHold().local) return;
       e.sdp = e.sdp.replace('a=sendrecv', 'a=sendonly').replace('a=recvonly', 'a=inactive');
     });
-    session.on('progress', (/** @type {any} */ e) => e.originator === 'remote' && this.#update({ state: 'alerting' }));
+    session.on('progress', (/** @type {any} */ e) => e.originator === 'remote' && this.state !== 'refused' && this.#update({ state: 'alerting' }));
+    // That event has only the first response with SDP, but a later one may say that an emergency call has failed.
+    const receive = session._receiveInviteResponse.bind(session);
+    session._receiveInviteResponse = (/** @type {any} */ response) => {
+      if (response.status_code < 200 && response.hasHeader('Conclave-Emergency')) this.#followEmergency(response);
+      receive(response);
+    };
     session.on('accepted', (/** @type {any} */ e) => {
       this.#identify(e.response);
       this.#followMicrophone();
@@ -239,6 +253,12 @@ export class Call extends EventTarget {
       const problem = e.cause === JsSIP.C.causes.BYE ? endings[causeOf(e.message) ?? ''] ?? '' : 'The connection was lost.';
       this.#end({ outcome: this.outcome || 'Call ended.', problem });
     });
+  }
+
+  /** @param {any} response a provisional one */
+  #followEmergency(response) {
+    const problem = warningOf(response);
+    this.#update(problem ? { emergency: true, state: 'refused', problem } : { emergency: true });
   }
 
   /** @param {{ originator: string, message: any }} event */
@@ -254,7 +274,7 @@ export class Call extends EventTarget {
   #followMedia() {
     const connected = () => {
       clearTimeout(this.#timer);
-      this.#update({ interrupted: false });
+      this.#update({ interrupted: false, ...this.problem === noEmergencyAudio && { problem: '' } });
     };
     const interrupted = () => { // another node may be about to take the call over
       if (this.state !== 'active' || this.interrupted) return;
@@ -271,7 +291,7 @@ export class Call extends EventTarget {
    */
   #awaitMedia(timeout, problem) {
     clearTimeout(this.#timer);
-    this.#timer = setTimeout(() => this.#end({ problem }), timeout);
+    this.#timer = setTimeout(() => this.emergency ? this.#update({ problem: noEmergencyAudio }) : this.#end({ problem }), timeout);
   }
 
   #reconnected = () => this.#search(performance.now() + recoveryTimeout);

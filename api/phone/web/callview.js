@@ -9,7 +9,8 @@ import { minutes } from './words.js';
 /** @import { Calls } from './calls.js' */
 
 const digits = [...'123456789*0#'];
-const states = { ringing: 'Incoming call', calling: 'Calling…', alerting: 'Ringing…', connecting: 'Connecting…', active: 'Connected', ended: '' };
+const states = { ringing: 'Incoming call', calling: 'Calling…', alerting: 'Ringing…', connecting: 'Connecting…', active: 'Connected', ended: '',
+  refused: 'Not connected' };
 
 /** @param {Call} call */
 function stateOf(call) {
@@ -113,7 +114,7 @@ export class CallView {
     if (other) this.#drawOther(other);
     if (appears) element('other').scrollIntoView({ block: 'nearest' });
     element('sound-blocked').hidden = !devices.soundBlocked;
-    showProblem(current && microphoneProblem() || problem);
+    showProblem(current && current.state !== 'refused' && microphoneProblem() || problem);
     setText(element('said'), ringing ? `Incoming call from ${ringing.name}` : current ? stateOf(current) : '');
     play(toneOf(this.#calls));
   }

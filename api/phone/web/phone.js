@@ -176,12 +176,12 @@ export class Phone extends EventTarget {
       user_agent: 'Conclave softphone', extra_headers: ['Allow-Events: talk'] });
     agent.set('authorization_user', login);
     agent.on('newMessage', showNotice);
-    agent.on('newRTCSession', (/** @type {any} */ { originator, session }) => {
+    agent.on('newRTCSession', (/** @type {any} */ { originator, session, request }) => {
       if (originator !== 'remote') return;
       if (this.#ended) return session.terminate({ status_code: 480 });
       if (!calls.hasRoom || calls.current && preference('call-waiting') === 'off') return session.terminate({ status_code: 486 });
       const call = new Call(this.#connection, this.#grant);
-      call.ring(session);
+      call.ring(session, request);
       calls.add(call);
     });
     return agent;

@@ -155,6 +155,8 @@ func TestSoftphonePageMakesAndTakesCalls(t *testing.T) {
 	s.Holds(`document.querySelector('#peer').textContent === 'Bob <b>Müller'`)
 	must(t, c.HangUp(ctx))
 	s.Shows("Call ended.")
+	s.isToldToUseAnotherPhone("112", "Ringing…")
+	s.Click("main", "Hang up")
 	s.Open("about:blank")
 	hasPresence(t, ctx, n, "alice", "offline")
 }
