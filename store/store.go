@@ -405,7 +405,8 @@ type Webhooks interface {
 	TestWebhook(ctx context.Context, s Scope, id WebhookID, at time.Time) (Event, error)
 	// StreamWebhooks returns the webhooks that subscribe to stream events.
 	StreamWebhooks(ctx context.Context) ([]Webhook, error)
-	// PutEvents queues such events for a webhook, each id once. ErrInUse while its queue is full.
+	// PutEvents queues such events for a webhook, each id once. ErrInUse while its queue is full. Events that are all
+	// urgent have twice the room.
 	PutEvents(ctx context.Context, id WebhookID, events []Event) error
 	// ListEvents lists a webhook's past and pending events.
 	ListEvents(ctx context.Context, s Scope, id WebhookID, p Page) ([]Event, error)

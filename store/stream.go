@@ -40,5 +40,8 @@ func StreamTypes() []EventType {
 	}
 }
 
+// Urgent reports whether events of the type pass a full queue, and overtake others on their way to a webhook.
+func (t EventType) Urgent() bool { return t == EventCallEmergency }
+
 // Streamed reports whether t is one of StreamTypes.
 func (t EventType) Streamed() bool { return slices.Contains(StreamTypes(), t) }

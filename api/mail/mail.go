@@ -276,7 +276,7 @@ func (m *Mailer) deliver(ctx context.Context) (pause time.Duration) {
 	return pause
 }
 
-// next picks a due e-mail: sign-in mail first, and otherwise the oldest of the least recently served sender.
+// next picks a due e-mail: by priority, and then the oldest of the least recently served sender.
 func (m *Mailer) next() (best *email) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -284,9 +284,9 @@ func (m *Mailer) next() (best *email) {
 	for _, l := range m.waiting {
 		switch {
 		case l.due.After(now):
-		case best == nil, l.sender.SignIn && !best.sender.SignIn:
+		case best == nil, l.sender.priority() > best.sender.priority():
 			best = l
-		case l.sender.SignIn == best.sender.SignIn && m.lastTurn[l.sender] < m.lastTurn[best.sender]:
+		case l.sender.priority() == best.sender.priority() && m.lastTurn[l.sender] < m.lastTurn[best.sender]:
 			best = l
 		}
 	}

@@ -25,6 +25,7 @@ const (
 	operatorSlots                = 1000
 	customerSlots, slotsEach     = 3000, 500
 	signInSlots, signInSlotsEach = 1000, 100
+	alertSlots, alertSlotsEach   = 3000, 1000
 )
 
 // Sender says on whose behalf mail is sent. The zero value is the operator, who has no daily quota.
@@ -32,19 +33,36 @@ type Sender struct {
 	Customer store.CustomerID
 	// SignIn marks mail that a person needs to sign in. It goes first, and has room and a quota of its own.
 	SignIn bool
+	// Emergency marks the notice of an emergency call. It goes before all other mail, and has room of its own. It has no daily quota, so
+	// the caller must bound its rate.
+	Emergency bool
 }
+
+// priority is higher for mail that goes first.
+func (s Sender) priority() int {
+	switch {
+	case s.Emergency:
+		return 2
+	case s.SignIn:
+		return 1
+	}
+	return 0
+}
+
+func (s Sender) hasQuota() bool { return s.Customer != "" && !s.Emergency }
 
 // shares decides whether a sender may queue mail. The Mailer's lock guards it.
 type shares struct {
-	perDay                      int
-	refilled                    map[Sender]time.Time // when a sender has its whole quota again; it refills evenly over a day
-	operator, customers, signIn *quota.Pool[store.CustomerID]
+	perDay                              int
+	refilled                            map[Sender]time.Time // when a sender has its whole quota again; it refills evenly over a day
+	operator, customers, signIn, alerts *quota.Pool[store.CustomerID]
 }
 
 func newShares(perDay int) shares {
 	pool := quota.NewPool[store.CustomerID]
 	return shares{perDay: perDay, refilled: map[Sender]time.Time{},
-		operator: pool(operatorSlots, operatorSlots), customers: pool(customerSlots, slotsEach), signIn: pool(signInSlots, signInSlotsEach)}
+		operator: pool(operatorSlots, operatorSlots), customers: pool(customerSlots, slotsEach), signIn: pool(signInSlots, signInSlotsEach),
+		alerts: pool(alertSlots, alertSlotsEach)}
 }
 
 // take charges n e-mails of a size to a sender, all or none. It returns a release for each, to be called when it leaves the queue.
@@ -62,7 +80,7 @@ func (s *shares) take(sender Sender, n, size int, now time.Time) (releases []fun
 		}
 		releases = append(releases, release)
 	}
-	if sender.Customer != "" {
+	if sender.hasQuota() {
 		s.refilled[sender] = now.Add(s.debt(sender, now) + time.Duration(n)*s.interval())
 	}
 	return releases, nil
@@ -79,7 +97,7 @@ func (s *shares) check(sender Sender, now time.Time) error {
 }
 
 func (s *shares) checkQuota(sender Sender, n int, now time.Time) error {
-	if left := int((day - s.debt(sender, now)) / s.interval()); left < n && sender.Customer != "" {
+	if left := int((day - s.debt(sender, now)) / s.interval()); left < n && sender.hasQuota() {
 		return fmt.Errorf("%w: %d of %d e-mails a day are left (mail-per-day); try again later", ErrQuota, left, s.perDay)
 	}
 	return nil
@@ -97,9 +115,12 @@ func (s *shares) debt(sender Sender, now time.Time) time.Duration {
 
 func (s *shares) takeSlots(sender Sender, n int) (release func(), err error) {
 	pool, share := s.customers, slotsEach
-	if sender.SignIn {
+	switch {
+	case sender.Emergency:
+		pool, share = s.alerts, alertSlotsEach
+	case sender.SignIn:
 		pool, share = s.signIn, signInSlotsEach
-	} else if sender.Customer == "" {
+	case sender.Customer == "":
 		pool = s.operator
 	}
 	switch release, err = pool.Take(sender.Customer, n); {

@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/hashicorp/go-hclog"
 	"github.com/jonboulle/clockwork"
 
 	"github.com/conclave-voice/conclave/store"
@@ -62,5 +63,21 @@ func TestDailyQuota(t *testing.T) {
 	now = now.Add(61 * time.Minute)
 	if !takes(a, 1) || takes(a, 1) {
 		t.Error("an hour does not bring a one more")
+	}
+}
+
+func TestEmergencyMailHasNoQuotaAndGoesFirst(t *testing.T) {
+	m, err := New(Config{Server: "127.0.0.1:25", From: "a@example.com", PerDay: 1}, clockwork.NewFakeClock(), hclog.NewNullLogger())
+	if err != nil {
+		t.Fatal(err)
+	}
+	alert := Sender{Customer: "a", Emergency: true}
+	for _, sender := range []Sender{{Customer: "a"}, {Customer: "a", SignIn: true}, alert, alert} {
+		if err := m.SendAs(sender, Message{}, "ann@example.com"); err != nil {
+			t.Errorf("%+v gets %v, want its e-mail queued", sender, err)
+		}
+	}
+	if first := m.next().sender; first != alert {
+		t.Errorf("it is the turn of %+v, want %+v", first, alert)
 	}
 }

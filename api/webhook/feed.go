@@ -105,28 +105,41 @@ func (f *Feed) putArchived(ctx context.Context) error {
 
 func (f *Feed) put(ctx context.Context, page []*events.Event) error {
 	for _, w := range f.webhooks {
-		var list []store.Event
+		var urgent, others []store.Event
 		for _, e := range page {
-			if e.Customer == w.CustomerID && e.Type.Streamed() && w.Wants(e.Type) && !e.At.Before(w.CreatedAt) {
-				list = append(list, store.Event{ID: store.EventID(fmt.Sprintf("%s_%s", e.ID, w.ID[len(w.ID)-12:])), Type: e.Type, At: e.At,
-					Data: e.Data, DueAt: e.At})
+			if e.Customer != w.CustomerID || !e.Type.Streamed() || !w.Wants(e.Type) || e.At.Before(w.CreatedAt) {
+				continue
+			}
+			id := store.EventID(fmt.Sprintf("%s_%s", e.ID, w.ID[len(w.ID)-12:]))
+			if queued := (store.Event{ID: id, Type: e.Type, At: e.At, Data: e.Data, DueAt: e.At}); e.Type.Urgent() {
+				urgent = append(urgent, queued)
+			} else {
+				others = append(others, queued)
 			}
 		}
-		if len(list) == 0 {
-			continue
-		}
-		if f.full[w.ID] {
-			f.Deliverer.givenUp.Add(int64(len(list)))
-			continue
-		}
-		switch err := f.Store.PutEvents(ctx, w.ID, list); {
-		case errors.Is(err, store.ErrInUse):
-			f.full[w.ID] = true
-			f.Deliverer.givenUp.Add(int64(len(list)))
-		case err != nil && !errors.Is(err, store.ErrNotFound):
+		if err := errors.Join(f.queue(ctx, w.ID, urgent), f.queue(ctx, w.ID, others)); err != nil {
 			return err
 		}
-		f.Deliverer.look()
 	}
+	return nil
+}
+
+// queue stores events for a webhook, or gives them up if its queue is full. Either all of them are urgent, or none.
+func (f *Feed) queue(ctx context.Context, id store.WebhookID, list []store.Event) error {
+	if len(list) == 0 {
+		return nil
+	}
+	if f.full[id] && !list[0].Type.Urgent() {
+		f.Deliverer.givenUp.Add(int64(len(list)))
+		return nil
+	}
+	switch err := f.Store.PutEvents(ctx, id, list); {
+	case errors.Is(err, store.ErrInUse):
+		f.full[id] = true
+		f.Deliverer.givenUp.Add(int64(len(list)))
+	case err != nil && !errors.Is(err, store.ErrNotFound):
+		return err
+	}
+	f.Deliverer.look()
 	return nil
 }

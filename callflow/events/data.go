@@ -69,7 +69,7 @@ type Emergency struct {
 	From       string           `json:"from,omitempty" doc:"The number at which the user can be called back"`
 	To         string           `json:"to"`
 	Location   string           `json:"location,omitempty" doc:"Its name and address. Absent if the office has none for the phone"`
-	Refused    bool             `json:"refused,omitempty" doc:"There is no route or, in a second event, all carriers have failed"`
+	Refused    bool             `json:"refused,omitempty" doc:"There is no route or, in a second event, the call has failed"`
 }
 
 // Mistake is an error of a customer application.

@@ -16,6 +16,8 @@ const (
 	// maxUnpublished events wait for the site's Raft group. A customer's event is dropped when as many of that customer's
 	// wait as there is room left. So one customer fills half of it at most, and the others always find room.
 	maxUnpublished = 65_536
+	// urgentReserve is further room for urgent events.
+	urgentReserve = 4096
 	// batchPause lets events gather: each batch costs every node of the site a write to its disk.
 	batchPause = 10 * time.Millisecond
 	retryPause = 200 * time.Millisecond
@@ -40,7 +42,11 @@ func newOutbox() outbox {
 
 // put queues an event if its customer has room. The lock is held.
 func (o *outbox) put(e *Event, data any) bool {
-	if o.held[e.Customer] >= maxUnpublished-len(o.waiting) {
+	room := maxUnpublished - len(o.waiting)
+	if e.Type.Urgent() {
+		room += urgentReserve
+	}
+	if o.held[e.Customer] >= room {
 		return false
 	}
 	o.held[e.Customer]++

@@ -72,6 +72,7 @@ func TestTheQueueKeepsRoomForEachCustomer(t *testing.T) {
 	for range maxUnpublished {
 		h.Emit(store.EventApplicationError, About{Customer: "loud"}, nil)
 	}
+	h.Emit(store.EventCallEmergency, About{Customer: "loud"}, nil)
 	h.Emit(store.EventCallStarted, About{Customer: "quiet"}, nil)
 	told := map[store.CustomerID][]store.EventType{}
 	for batch := h.batch(); len(batch) > 0; batch = h.batch() {
@@ -83,7 +84,7 @@ func TestTheQueueKeepsRoomForEachCustomer(t *testing.T) {
 			}
 		}
 	}
-	if got := fmt.Sprint(told); got != "map[loud:[application.error stream.lost] quiet:[call.started]]" {
+	if got := fmt.Sprint(told); got != "map[loud:[application.error call.emergency stream.lost] quiet:[call.started]]" {
 		t.Error(got)
 	}
 }

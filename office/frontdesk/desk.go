@@ -8,6 +8,7 @@ import (
 	"github.com/conclave-voice/conclave/callflow/call"
 	"github.com/conclave-voice/conclave/callflow/directory"
 	"github.com/conclave-voice/conclave/callflow/emergency"
+	"github.com/conclave-voice/conclave/internal/quota"
 	"github.com/conclave-voice/conclave/office/colleagues"
 	"github.com/conclave-voice/conclave/office/mailbox"
 	"github.com/conclave-voice/conclave/office/messaging"
@@ -31,8 +32,9 @@ type Config struct {
 
 // Desk implements emergency.Desk.
 type Desk struct {
-	config Config
-	calls  officestate.Table[time.Time] // when a user has dialled, by the presented number
+	config  Config
+	calls   officestate.Table[time.Time] // when a user has dialled, by the presented number
+	repeats *quota.RateLimiter[repeat]
 
 	mu       sync.RWMutex
 	byNumber map[string]map[officestate.Key]bool
@@ -42,7 +44,7 @@ type Desk struct {
 func New(c Config) *Desk {
 	d := &Desk{
 		config: c, calls: officestate.NewTable[time.Time](c.State, "emergency-call", officestate.Durable),
-		byNumber: map[string]map[officestate.Key]bool{},
+		repeats: quota.NewRateLimiter[repeat](repeatInterval, repeatBurst), byNumber: map[string]map[officestate.Key]bool{},
 	}
 	d.calls.Watch(d.index)
 	for _, e := range d.calls.List("", "") {
@@ -69,8 +71,8 @@ func (d *Desk) index(k officestate.Key) {
 
 func (d *Desk) Remember(c emergency.Caller) {
 	node := d.config.Node
-	err := d.calls.Put(officestate.Key{Customer: c.Customer, Owner: c.User, ID: c.Number}, c.Dialled, node.Clock.Now().Add(CallbackTime))
-	if err != nil {
+	key := officestate.Key{Customer: c.Customer, Owner: c.User, ID: c.Number}
+	if err := d.calls.PutUrgent(key, c.Dialled, node.Clock.Now().Add(CallbackTime)); err != nil {
 		node.Logger.Error("saving an emergency caller failed; a callback will go to the number's usual target", "error", err)
 	}
 }

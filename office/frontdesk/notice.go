@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"sync"
+	"time"
 
 	"github.com/conclave-voice/conclave/callflow/events"
 	"github.com/conclave-voice/conclave/internal/contain"
@@ -12,9 +13,23 @@ import (
 	"github.com/conclave-voice/conclave/store"
 )
 
+// Notices pass all quotas of messages and e-mail. Only those about a phone that dials without end are thinned out, to one in each
+// repeatInterval. That holds back nobody else's.
+const repeatBurst, repeatInterval = 100, time.Minute
+
+// repeat identifies the notices that say the same.
+type repeat struct {
+	user    string
+	refused bool
+}
+
 // Notify sends all notices at once, so that a silent phone or database delays no other.
 func (d *Desk) Notify(ctx context.Context, caller store.SIPUser, e events.Emergency) {
 	c, text := d.config, textOf(caller, e)
+	if !d.repeats.Allow(repeat{caller.Key(), e.Refused}, c.Node.Clock.Now()) {
+		c.Node.Logger.Warn("the front desk is not told again of a user who keeps dialling an emergency number", "call", e.CallID)
+		return
+	}
 	var sending sync.WaitGroup
 	defer sending.Wait()
 	send := func(by string, f func() error) {
@@ -31,7 +46,8 @@ func (d *Desk) Notify(ctx context.Context, caller store.SIPUser, e events.Emerge
 		}
 		send("message", func() error { return c.Messages.Alert(ctx, customer, caller, to, text) })
 		if c.Email != nil && to.Email != "" {
-			mail := mailbox.Email{Customer: customer, To: to.Email, Subject: "Emergency call by " + caller.Username, Text: text + "\n"}
+			subject := "Emergency call by " + caller.Username
+			mail := mailbox.Email{Customer: customer, To: to.Email, Subject: subject, Text: text + "\n", Emergency: true}
 			send("e-mail", func() error { return c.Email(ctx, mail) })
 		}
 	}

@@ -31,6 +31,8 @@ type Email struct {
 	Customer          store.CustomerID
 	To, Subject, Text string
 	WAV               []byte
+	// Emergency marks the notice of an emergency call, which neither a quota nor a database outage holds back.
+	Emergency bool
 }
 
 // EmailConfig is what an Emailer depends on.

@@ -4,7 +4,6 @@ import (
 	"crypto/rand"
 	"fmt"
 	"net/http"
-	"slices"
 	"sync"
 	"time"
 
@@ -101,9 +100,20 @@ func (in *inboxes) used(customer store.CustomerID) int {
 	return in.bytes[customer]
 }
 
-// waiting returns a user's undelivered messages, the oldest first.
+// waiting returns a user's undelivered messages, the oldest first. The notices of emergency calls come before all others, because a
+// message that a phone cannot take holds up those after it.
 func (in *inboxes) waiting(customer store.CustomerID, user store.SIPUser) []stored {
-	return slices.DeleteFunc(in.table.List(customer, user.Key()), func(e stored) bool { return e.Value.isDelivered() })
+	var alerts, others []stored
+	for _, e := range in.table.List(customer, user.Key()) {
+		switch {
+		case e.Value.isDelivered():
+		case e.Value.Emergency:
+			alerts = append(alerts, e)
+		default:
+			others = append(others, e)
+		}
+	}
+	return append(alerts, others...)
 }
 
 // add stores a message. It returns when the message is on this node's disk.
@@ -116,8 +126,26 @@ func (in *inboxes) add(customer store.CustomerID, to store.SIPUser, m message) e
 	case in.used(customer)+m.size() > maxCustomerBytes:
 		return errCustomerFull
 	}
-	id := fmt.Sprintf("%016x-%.8s", m.Date.UnixNano(), rand.Text()) // ids sort by time
-	return in.table.Put(officestate.UserKey(customer, to, id), m, m.Date.Add(Retention))
+	return in.table.Put(newKey(customer, to, m), m, m.Date.Add(Retention))
+}
+
+// addAlert is add for the notice of an emergency call, which other messages cannot crowd out. Beyond MaxWaiting notices it replaces the
+// oldest.
+func (in *inboxes) addAlert(customer store.CustomerID, to store.SIPUser, m message) error {
+	in.adding.Lock()
+	defer in.adding.Unlock()
+	if err := in.table.PutUrgent(newKey(customer, to, m), m, m.Date.Add(Retention)); err != nil {
+		return err
+	}
+	if waiting := in.waiting(customer, to); len(waiting) > MaxWaiting && waiting[MaxWaiting].Value.Emergency {
+		return in.markDelivered(waiting[0])
+	}
+	return nil
+}
+
+// newKey returns a key for a message. The keys of a user sort by time.
+func newKey(customer store.CustomerID, to store.SIPUser, m message) officestate.Key {
+	return officestate.UserKey(customer, to, fmt.Sprintf("%016x-%.8s", m.Date.UnixNano(), rand.Text()))
 }
 
 func (in *inboxes) markDelivered(e stored) error { return in.table.Put(e.Key, message{}, e.Expires) }

@@ -92,3 +92,20 @@ func TestLimitsOfAUserAndOfACustomer(t *testing.T) {
 	}
 	must(t, in.add("other", bob, m))
 }
+
+func TestAFullInboxTakesEmergencyNoticesFirst(t *testing.T) {
+	clock := clockwork.NewFakeClockAt(time.Now())
+	state := openState(t, "", clock)
+	defer func() { must(t, state.Close()) }()
+	in := newInboxes(state)
+	for range MaxWaiting {
+		must(t, in.add("acme", bob, message{To: "bob", Date: clock.Now()}))
+	}
+	for i := range MaxWaiting + 1 {
+		clock.Advance(time.Second)
+		must(t, in.addAlert("acme", bob, message{From: fmt.Sprint(i), To: "bob", Date: clock.Now(), Emergency: true}))
+	}
+	if waiting := in.waiting("acme", bob); len(waiting) != 2*MaxWaiting || waiting[0].Value.From != "1" {
+		t.Errorf("%d messages wait, the first is %+v; want %d, and first the second notice", len(waiting), waiting[0].Value, 2*MaxWaiting)
+	}
+}

@@ -124,7 +124,7 @@ func (s *Service) recipient(ctx context.Context, customer store.CustomerID, name
 // fork sends a message to a user's phones at all sites. It returns 200 as soon as one has accepted it, while the others are still tried.
 // Otherwise it returns a final refusal only if all have given one. Under overload it tries no phone, so that the message is stored.
 func (s *Service) fork(ctx context.Context, customer store.CustomerID, to store.SIPUser, m message) (status int) {
-	release, err := s.pending.Take(customer, 1)
+	release, err := takeUnlessAlert(s.pending, customer, m)
 	if err != nil {
 		return registrar.Unreachable
 	}
@@ -148,6 +148,14 @@ func (s *Service) fork(ctx context.Context, customer store.CustomerID, to store.
 	return status
 }
 
+// takeUnlessAlert takes a message's place in a pool. The notice of an emergency call needs none.
+func takeUnlessAlert(pool *quota.Pool[store.CustomerID], customer store.CustomerID, m message) (release func(), err error) {
+	if m.Emergency {
+		return func() {}, nil
+	}
+	return pool.Take(customer, 1)
+}
+
 // startBranch sends a message to one phone in the background, unless too many do not respond or the node stops.
 func (s *Service) startBranch(ctx context.Context, customer store.CustomerID, phone registrar.Binding, m message, result chan<- int) bool {
 	tasks := &s.config.Node.Tasks
@@ -155,7 +163,7 @@ func (s *Service) startBranch(ctx context.Context, customer store.CustomerID, ph
 		return false
 	}
 	defer tasks.Done()
-	release, err := s.branches.Take(customer, 1)
+	release, err := takeUnlessAlert(s.branches, customer, m)
 	if err != nil {
 		return false
 	}

@@ -10,6 +10,7 @@ import (
 type Batch struct {
 	state   *State
 	records []Record
+	reserve int // bytes by which it may exceed the size limits
 	err     error
 }
 
@@ -23,7 +24,7 @@ func (b *Batch) Write() error {
 	if fault.Planted(fault.OfficePartial) {
 		_ = b.state.write(b.records[0])
 	}
-	if err := b.state.write(b.records...); err != nil {
+	if err := b.state.writeBeyond(b.reserve, b.records); err != nil {
 		return fmt.Errorf("save %s: %w", b.records[0].Kind, err)
 	}
 	return nil

@@ -22,6 +22,8 @@ const (
 	// MaxCustomerBytes and MaxBytes limit the memory of one customer's records and, by default, of all.
 	MaxCustomerBytes = 64 << 20
 	MaxBytes         = 1 << 30
+	// urgentReserve is the room beyond both limits that only Table.PutUrgent may use.
+	urgentReserve = 4 << 20
 	// recordOverhead estimates the memory of a record besides its texts.
 	recordOverhead = 400
 
@@ -223,9 +225,12 @@ func (s *State) DeleteOwner(customer store.CustomerID, owner string) error {
 }
 
 // write gives this node's changes their versions, and stores them. If it refuses one, it stores none.
-func (s *State) write(records ...Record) error {
+func (s *State) write(records ...Record) error { return s.writeBeyond(0, records) }
+
+// writeBeyond is write with limits that are higher by reserve bytes.
+func (s *State) writeBeyond(reserve int, records []Record) error {
 	s.mu.Lock()
-	if err := s.checkLimits(records); err != nil {
+	if err := s.checkLimits(records, reserve); err != nil {
 		s.mu.Unlock()
 		return err
 	}
@@ -240,7 +245,7 @@ func (s *State) write(records ...Record) error {
 }
 
 // checkLimits refuses changes that are too large, or that together need more memory than is left. The lock is held.
-func (s *State) checkLimits(records []Record) error {
+func (s *State) checkLimits(records []Record, reserve int) error {
 	growth, total := map[budget]int{}, 0
 	for _, r := range records {
 		n := r.size() - s.stored(r.OfficeKey).size()
@@ -253,7 +258,7 @@ func (s *State) checkLimits(records []Record) error {
 		total += n
 	}
 	for b, n := range growth {
-		if n > 0 && (s.bytes[b]+n > MaxCustomerBytes || s.allBytes+total > s.maxBytes) {
+		if n > 0 && (s.bytes[b]+n > MaxCustomerBytes+reserve || s.allBytes+total > s.maxBytes+reserve) {
 			return ErrFull
 		}
 	}

@@ -156,6 +156,7 @@ func TestLimitsHoldForEachCustomerAndPagesFitAnRPC(t *testing.T) {
 	if err := notes(s).Put(bobs, "more", never); !errors.Is(err, ErrFull) {
 		t.Errorf("got %v", err)
 	}
+	must(t, notes(s).PutUrgent(Key{"acme", "bob", "urgent"}, "more", never))
 	must(t, notes(s).Delete(Key{"acme", "bob", "1"}))
 	must(t, notes(s).Put(Key{"other", "eve", ""}, "room", never))
 	must(t, NewTable[string](s, "of the site", Site).Put(bobs, "room", never))

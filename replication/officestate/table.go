@@ -86,6 +86,13 @@ func (t Table[T]) Put(k Key, value T, expires time.Time) error {
 	return b.Write()
 }
 
+// PutUrgent is Put for a record of an emergency call. It may use a reserve beyond the size limits.
+func (t Table[T]) PutUrgent(k Key, value T, expires time.Time) error {
+	b := Batch{reserve: urgentReserve}
+	t.PutIn(&b, k, value, expires)
+	return b.Write()
+}
+
 // PutIn adds a Put to a batch.
 func (t Table[T]) PutIn(b *Batch, k Key, value T, expires time.Time) {
 	text, err := json.Marshal(value)

@@ -207,6 +207,9 @@ func (s *Store) ListEvents(ctx context.Context, sc store.Scope, id store.Webhook
 }
 
 // ClaimEvents looks first, and only writes if there is something: every node asks all the time.
+// urgentFirst orders events as store.EventType.Urgent asks.
+const urgentFirst = "CASE WHEN type = '" + string(store.EventCallEmergency) + "' THEN 0 ELSE 1 END"
+
 func (s *Store) ClaimEvents(ctx context.Context, now, until time.Time, busy []store.Lane, most int) ([]store.DueEvent, error) {
 	w := where{conditions: []string{"due_at <> 0"}} // as the index has it
 	w.and("due_at <= ?", micros(now))
@@ -219,9 +222,11 @@ func (s *Store) ClaimEvents(ctx context.Context, now, until time.Time, busy []st
 	}
 	due, err := all(ctx, s, "events that are due", scanDueAt(now), fmt.Sprintf(`SELECT
 			event.id, webhook_id, type, at, data, attempts, due_at, ended_at, error, url, secret, old_secrets, destination, customer_id
-		FROM (SELECT webhook_event.*, ROW_NUMBER() OVER (PARTITION BY customer_id, destination ORDER BY due_at, webhook_event.id) AS place
-			FROM webhook_event JOIN webhook ON webhook.id = webhook_id%s) AS event
-		JOIN webhook ON webhook.id = webhook_id WHERE place = 1 ORDER BY due_at, event.id LIMIT %d`, w.text(), most), w.args...)
+		FROM (SELECT webhook_event.*,
+				ROW_NUMBER() OVER (PARTITION BY customer_id, destination ORDER BY %[3]s, due_at, webhook_event.id) AS place
+			FROM webhook_event JOIN webhook ON webhook.id = webhook_id%[1]s) AS event
+		JOIN webhook ON webhook.id = webhook_id WHERE place = 1 ORDER BY %[3]s, due_at, event.id LIMIT %[2]d`,
+		w.text(), most, urgentFirst), w.args...)
 	if err != nil || len(due) == 0 {
 		return nil, err
 	}
@@ -294,7 +299,11 @@ func (s *Store) PutEvents(ctx context.Context, id store.WebhookID, events []stor
 		if err != nil {
 			return err
 		}
-		if waiting >= mostBehind {
+		room := mostBehind
+		if !slices.ContainsFunc(events, func(e store.Event) bool { return !e.Type.Urgent() }) {
+			room *= 2
+		}
+		if int(waiting) >= room {
 			return fmt.Errorf("%w: %d events are already queued for it", store.ErrInUse, waiting)
 		}
 		var all [][]any

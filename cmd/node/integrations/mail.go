@@ -46,12 +46,12 @@ func (s *System) EmailMessage(ctx context.Context, e mailbox.Email) error {
 	}
 	if _, err := s.config.Storage.Store.PersonByEmail(ctx, store.Scope{CustomerID: e.Customer}, address); errors.Is(err, store.ErrNotFound) {
 		return fmt.Errorf("%s is not one of the customer's people; add it with conclave people add", address)
-	} else if err != nil {
+	} else if err != nil && !e.Emergency { // that notice cannot wait for the database
 		return fmt.Errorf("%w: %w", mailbox.ErrAddressUnchecked, err)
 	}
 	m := mail.Message{Subject: e.Subject, Text: e.Text}
 	if e.WAV != nil {
 		m.Attachments = []mail.Attachment{{Name: "message.wav", Type: "audio/wav", Content: e.WAV}}
 	}
-	return s.Mail.SendAs(mail.Sender{Customer: e.Customer}, m, address)
+	return s.Mail.SendAs(mail.Sender{Customer: e.Customer, Emergency: e.Emergency}, m, address)
 }
