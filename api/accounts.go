@@ -8,7 +8,7 @@ import (
 
 	"github.com/conclave-voice/conclave/api/auth"
 	"github.com/conclave-voice/conclave/api/internal/problem"
-	"github.com/conclave-voice/conclave/api/v1"
+	v1 "github.com/conclave-voice/conclave/api/v1"
 	"github.com/conclave-voice/conclave/callflow/events"
 	"github.com/conclave-voice/conclave/store"
 	"github.com/conclave-voice/conclave/store/money"
@@ -202,13 +202,9 @@ func limitAccount(ctx context.Context, d *draft, in *struct {
 		return nil, err
 	}
 	if a.Blocked && !after.Blocked {
-		err = mayLift(ctx, a.Blocker())
-	}
-	if after.MaxCallTime != 0 && after.MaxCallTime != a.MaxCallTime || after.MaxInbound != 0 && after.MaxInbound != a.MaxInbound {
-		err = cmp.Or(err, needFraudLimits(d.cluster))
-	}
-	if err != nil {
-		return nil, err
+		if err := mayLift(ctx, a.Blocker()); err != nil {
+			return nil, err
+		}
 	}
 	if edit.CreditLimit != nil && *edit.CreditLimit < a.CreditLimit {
 		d.limited = append(d.limited, a.ID)

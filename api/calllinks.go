@@ -9,7 +9,7 @@ import (
 
 	"github.com/conclave-voice/conclave/api/auth"
 	"github.com/conclave-voice/conclave/api/internal/problem"
-	"github.com/conclave-voice/conclave/api/v1"
+	v1 "github.com/conclave-voice/conclave/api/v1"
 	"github.com/conclave-voice/conclave/callflow/browser/weblink"
 	"github.com/conclave-voice/conclave/callflow/dialplan"
 	"github.com/conclave-voice/conclave/callflow/directory"
@@ -25,7 +25,6 @@ const defaultCallsPerAddress = 3
 // callLinks has the handlers of the links by which visitors call a customer.
 type callLinks struct {
 	links        store.CallLinks
-	supported    func() error // by all nodes
 	directory    directory.Directory
 	keys         weblink.Keys
 	portalURL    string
@@ -36,8 +35,7 @@ type callLinks struct {
 
 func registerCallLinks(s *server) {
 	h := callLinks{
-		links: s.Store, supported: func() error { return needFraudLimits(s.Cluster) },
-		directory: directory.Directory{Catalogue: s.Store, Realm: s.Realm}, keys: s.LinkKeys, portalURL: s.PortalURL,
+		links: s.Store, directory: directory.Directory{Catalogue: s.Store, Realm: s.Realm}, keys: s.LinkKeys, portalURL: s.PortalURL,
 		now: s.now, findCustomer: finder(s.Store, lookUpCustomer),
 		findNumber: func(ctx context.Context, number string) (store.AccessNumber, error) {
 			return lookUpNumber(ctx, s.Store, s.Country, number)
@@ -98,17 +96,12 @@ func (h callLinks) create(ctx context.Context, customer store.CustomerID, in *st
 	return &reply[v1.CallLink]{view}, nil
 }
 
-// record stores a link, and returns its id. Beside a node of the previous release, which would ignore the record, it has none.
+// record stores a link, and returns its id.
 func (h callLinks) record(ctx context.Context, link weblink.Call, b v1.MakeCallLink) (store.CallLinkID, error) {
 	l := store.CallLink{ID: store.NewCallLinkID(), CustomerID: link.Customer, To: link.To, Name: link.Name, MaxCalls: b.MaxCalls,
 		MaxPerAddress: defaultCallsPerAddress, CreatedAt: h.now(), ExpiresAt: link.Until}
 	set(&l.MaxPerAddress, b.MaxPerAddress)
-	if err := h.supported(); err == nil {
-		return l.ID, h.links.CreateCallLink(ctx, l)
-	} else if b.MaxCalls > 0 || b.MaxPerAddress != nil && *b.MaxPerAddress > 0 {
-		return "", err
-	}
-	return "", nil
+	return l.ID, h.links.CreateCallLink(ctx, l)
 }
 
 func callLinkView(l store.CallLink) v1.ListedCallLink {

@@ -12,12 +12,11 @@ import (
 
 	"github.com/conclave-voice/conclave/api/auth"
 	"github.com/conclave-voice/conclave/api/internal/problem"
-	"github.com/conclave-voice/conclave/api/v1"
+	v1 "github.com/conclave-voice/conclave/api/v1"
 	"github.com/conclave-voice/conclave/callflow/dialplan"
 	"github.com/conclave-voice/conclave/callflow/dialplan/routing"
 	"github.com/conclave-voice/conclave/callflow/outbound"
 	"github.com/conclave-voice/conclave/callflow/trunk"
-	"github.com/conclave-voice/conclave/cluster/membership"
 	"github.com/conclave-voice/conclave/store"
 	"github.com/conclave-voice/conclave/store/telephone"
 	"github.com/conclave-voice/conclave/store/week"
@@ -37,7 +36,6 @@ type carrierResource struct {
 	routes    *trunk.RouteTable
 	health    *trunk.CarrierHealth
 	inviter   Inviter
-	cluster   Cluster
 	testCalls TestCalls
 	country   telephone.Country
 }
@@ -45,7 +43,6 @@ type carrierResource struct {
 func registerCarriers(s *server) {
 	h := carrierResource{
 		store: s.Store, routes: s.Trunks, health: s.Carriers, inviter: s.Inviter, testCalls: s.TestCalls, country: s.Country,
-		cluster: s.Cluster,
 	}
 	register(s, endpoint{method: http.MethodGet, path: "/carriers", id: "list-carriers", tag: "Calls to the outside",
 		summary: "List carriers", access: auth.Operator}, h.listCarriers)
@@ -254,9 +251,6 @@ func (h carrierResource) prefixOf(kind store.RouteKind, typed string) (string, e
 		return "", problem.New(http.StatusUnprocessableEntity, "prefix: %s is an emergency number; give the route the kind emergency", typed)
 	}
 	if kind != store.RouteOrdinary {
-		if err := h.cluster.Supports(membership.ShortNumbers); err != nil {
-			return "", problem.New(http.StatusConflict, "%s", err)
-		}
 		return typed, nil
 	}
 	prefix, err := h.country.Prefix(typed)

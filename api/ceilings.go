@@ -7,8 +7,7 @@ import (
 
 	"github.com/conclave-voice/conclave/api/auth"
 	"github.com/conclave-voice/conclave/api/internal/problem"
-	"github.com/conclave-voice/conclave/api/v1"
-	"github.com/conclave-voice/conclave/cluster/membership"
+	v1 "github.com/conclave-voice/conclave/api/v1"
 	"github.com/conclave-voice/conclave/internal/fault"
 	"github.com/conclave-voice/conclave/store"
 	"github.com/conclave-voice/conclave/store/telephone"
@@ -24,31 +23,20 @@ func ceilingView(c store.Ceiling) *v1.Ceiling {
 }
 
 // setCeiling replaces a token's ceiling, unless none is given.
-func setCeiling(cluster Cluster, country telephone.Country, t *store.APIToken, given *v1.Ceiling) error {
+func setCeiling(country telephone.Country, t *store.APIToken, given *v1.Ceiling) error {
 	if given == nil {
 		return nil
 	}
 	to, err := readPrefixes(country, "ceiling.to", given.To)
 	t.Ceiling = store.Ceiling{To: to, Price: given.PerMinute, AtOnce: given.AtOnce, ADay: given.ADay, CreditLimit: given.CreditLimit,
 		MaxCallTime: time.Duration(given.MaxCallSeconds) * time.Second}
-	if err != nil || t.Ceiling.IsZero() {
-		return err
-	}
-	return needFraudLimits(cluster)
+	return err
 }
 
 // checkCeiling refuses a change of an account that raises a limit above the caller's ceiling.
 func checkCeiling(ctx context.Context, country telephone.Country, before, after store.Account) error {
 	if limit := auth.CallerOf(ctx).Ceiling.Exceeded(before, after, country.Code()); limit != "" && !fault.Planted(fault.CeilingIgnored) {
 		return problem.New(http.StatusForbidden, "this exceeds the reseller's ceiling (%s); only an operator can raise it", limit)
-	}
-	return nil
-}
-
-// needFraudLimits refuses a limit that a node of the previous release would ignore.
-func needFraudLimits(cluster Cluster) error {
-	if err := cluster.Supports(membership.FraudLimits); err != nil {
-		return problem.New(http.StatusConflict, "%s", err)
 	}
 	return nil
 }

@@ -21,7 +21,6 @@ type draft struct {
 }
 
 type editSettings struct {
-	cluster          Cluster
 	place            store.Place
 	country          telephone.Country
 	realm            string
@@ -42,7 +41,7 @@ type drafter struct {
 
 func newDrafter(s *server) drafter {
 	settings := editSettings{
-		cluster: s.Cluster, place: s.Place, country: s.Country, realm: s.Realm, phoneServer: s.PhoneServer,
+		place: s.Place, country: s.Country, realm: s.Realm, phoneServer: s.PhoneServer,
 		customerSIPUsers: s.CustomerSIPUsers, checkRecognition: s.checkRecognition, now: s.now,
 	}
 	return drafter{store: s.Store, settings: settings, control: newConferenceControl(s), leases: s.Leases, officeState: s.OfficeState}

@@ -7,8 +7,7 @@ import (
 
 	"github.com/conclave-voice/conclave/api/auth"
 	"github.com/conclave-voice/conclave/api/internal/problem"
-	"github.com/conclave-voice/conclave/api/v1"
-	"github.com/conclave-voice/conclave/cluster/membership"
+	v1 "github.com/conclave-voice/conclave/api/v1"
 	"github.com/conclave-voice/conclave/store"
 	"github.com/conclave-voice/conclave/store/personal"
 )
@@ -38,12 +37,11 @@ type PersonalStore interface {
 type erasureResource struct {
 	PersonalData
 	subjects subjects
-	cluster  Cluster
 	now      func() time.Time
 }
 
 func registerErasures(s *server) {
-	h := erasureResource{PersonalData: s.PersonalData, subjects: newSubjects(s), cluster: s.Cluster, now: s.now}
+	h := erasureResource{PersonalData: s.PersonalData, subjects: newSubjects(s), now: s.now}
 	register(s, endpoint{method: http.MethodPost, path: "/erasures", id: "add-erasure", tag: personalDataTag,
 		summary: "Erase the data of a number, a user or a customer",
 		doc: "It runs in the background, and cannot be undone. Amounts and later calls are kept. " +
@@ -74,9 +72,6 @@ func (h erasureResource) add(ctx context.Context, in *struct{ Body v1.NewErasure
 	}
 	if subject.Kind == personal.Customer && !who.Administers() {
 		return nil, problem.New(http.StatusForbidden, "only an operator or a reseller may erase a whole customer; name a number or a user")
-	}
-	if err := h.cluster.Supports(membership.Erasures); err != nil {
-		return nil, problem.New(http.StatusConflict, "%s", err)
 	}
 	if err := h.checkLimits(ctx, who.Scope); err != nil {
 		return nil, err

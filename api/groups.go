@@ -12,8 +12,7 @@ import (
 
 	"github.com/conclave-voice/conclave/api/auth"
 	"github.com/conclave-voice/conclave/api/internal/problem"
-	"github.com/conclave-voice/conclave/api/v1"
-	"github.com/conclave-voice/conclave/cluster/membership"
+	v1 "github.com/conclave-voice/conclave/api/v1"
 	"github.com/conclave-voice/conclave/office/groups"
 	"github.com/conclave-voice/conclave/replication/officestate"
 	"github.com/conclave-voice/conclave/store"
@@ -29,7 +28,6 @@ type callGroups struct {
 		Draft(context.Context, func(context.Context, store.Draft) error) error
 	}
 	inviter Inviter
-	cluster Cluster
 	groups  *groups.State
 	state   *officestate.State
 	realm   string
@@ -39,7 +37,7 @@ type callGroups struct {
 
 func registerCallGroups(s *server) {
 	h := callGroups{
-		store: s.Store, inviter: s.Inviter, cluster: s.Cluster, groups: s.Groups, state: s.OfficeState,
+		store: s.Store, inviter: s.Inviter, groups: s.Groups, state: s.OfficeState,
 		realm: s.Realm, country: s.Country, now: s.now,
 	}
 	errs := []int{http.StatusNotFound, http.StatusConflict}
@@ -178,7 +176,7 @@ func (h callGroups) save(ctx context.Context, g store.Group, name *string, b v1.
 		}
 	}
 	setGroupSettings(&g, b)
-	err = cmp.Or(h.checkKind(old, g), setHours(&g, b.Hours), h.setMenu(ctx, &g, b.Menu))
+	err = cmp.Or(checkKind(old, g), setHours(&g, b.Hours), h.setMenu(ctx, &g, b.Menu))
 	if err != nil {
 		return nil, err
 	}
@@ -205,18 +203,10 @@ func (h callGroups) save(ctx context.Context, g store.Group, name *string, b v1.
 	return answerNamed(ctx, h.store, groupView(g), groupLabels)
 }
 
-// checkKind refuses a kind that the group cannot take, and settings that an older node lacks. old has no name if the group is new.
-func (h callGroups) checkKind(old, g store.Group) (err error) {
-	switch {
-	case old.Name != "" && old.Kind != g.Kind && !(old.Kind.HasMembers() && g.Kind.HasMembers()):
+// checkKind refuses a kind that the group cannot take. old has no name if the group is new.
+func checkKind(old, g store.Group) error {
+	if old.Name != "" && old.Kind != g.Kind && !(old.Kind.HasMembers() && g.Kind.HasMembers()) {
 		return problem.New(http.StatusUnprocessableEntity, "kind: %s cannot become %s; add another group", old.Kind, g.Kind)
-	case !g.Kind.HasMembers():
-		err = h.cluster.Supports(membership.HoursAndMenus)
-	case g.AnnouncePosition || g.Callback:
-		err = h.cluster.Supports(membership.SharedQueues)
-	}
-	if err != nil {
-		return problem.New(http.StatusConflict, "%s", err)
 	}
 	return nil
 }

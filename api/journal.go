@@ -16,7 +16,7 @@ type journalResource struct {
 
 func registerJournal(s *server) {
 	h := journalResource{journal: s.Journal, place: s.Place}
-	replayResource{s.Replay, s.Cluster}.register(s)
+	replayResource{s.Replay}.register(s)
 	const own = "Each node has its own journal; this is the one of the node that serves the request."
 	register(s, endpoint{method: http.MethodGet, path: "/journal", id: "get-journal", tag: "Journal",
 		summary: "Show the node's journal and its dead letters",

@@ -12,8 +12,7 @@ import (
 
 	"github.com/conclave-voice/conclave/api/auth"
 	"github.com/conclave-voice/conclave/api/internal/problem"
-	"github.com/conclave-voice/conclave/api/v1"
-	"github.com/conclave-voice/conclave/cluster/membership"
+	v1 "github.com/conclave-voice/conclave/api/v1"
 	"github.com/conclave-voice/conclave/store"
 	"github.com/conclave-voice/conclave/store/telephone"
 )
@@ -23,12 +22,11 @@ type offices struct {
 	emergency emergencySettings
 	store     store.Offices
 	country   telephone.Country
-	cluster   Cluster
 }
 
 func registerOffices(s *server) {
-	h := offices{store: s.Store, country: s.Country, cluster: s.Cluster}
-	h.emergency = emergencySettings{store: s.Store, cluster: s.Cluster, routes: s.Trunks, country: s.Country, realm: s.Realm, mailer: s.Mail}
+	h := offices{store: s.Store, country: s.Country}
+	h.emergency = emergencySettings{store: s.Store, routes: s.Trunks, country: s.Country, realm: s.Realm, mailer: s.Mail}
 	customer := finder(s.Store, lookUpCustomer)
 	register(s, endpoint{method: http.MethodGet, path: "/customers/{customer}/office", id: "get-office", tag: "Office",
 		summary: "Show a customer's office settings", access: auth.Reader, errors: []int{http.StatusNotFound}}, withFound(customer, h.get))
@@ -96,9 +94,6 @@ func (h offices) edit(ctx context.Context, c store.Customer, in *struct {
 }) (*reply[v1.Office], error) {
 	setAuditObject(ctx, store.Object{Kind: "office", ID: string(c.ID), Name: c.Name}, c.ID)
 	b := in.Body
-	if err := h.checkSupported(b); err != nil {
-		return nil, err
-	}
 	setEmergency, err := h.emergency.prepare(ctx, c.ID, b.Emergency)
 	if err != nil {
 		return nil, err
@@ -115,18 +110,6 @@ func (h offices) edit(ctx context.Context, c store.Customer, in *struct {
 		return nil, err
 	}
 	return &reply[v1.Office]{h.emergency.withState(ctx, officeView(c.Name, o), o)}, nil
-}
-
-// checkSupported refuses settings that a node of an earlier release could not keep.
-func (h offices) checkSupported(b v1.OfficeEdit) error {
-	recent := b.Intercom != nil && *b.Intercom
-	for name, code := range b.Codes {
-		recent = recent || store.Feature(name).IsRecent() && code != v1.CodeDefault
-	}
-	if err := h.cluster.Supports(membership.PhoneKeys); err != nil && recent {
-		return problem.New(http.StatusConflict, "%s", err)
-	}
-	return nil
 }
 
 func setSpeedDials(o *store.Office, changes map[string]string) {

@@ -12,9 +12,8 @@ import (
 
 	"github.com/conclave-voice/conclave/api/internal/problem"
 	"github.com/conclave-voice/conclave/api/mail"
-	"github.com/conclave-voice/conclave/api/v1"
+	v1 "github.com/conclave-voice/conclave/api/v1"
 	"github.com/conclave-voice/conclave/callflow/trunk"
-	"github.com/conclave-voice/conclave/cluster/membership"
 	"github.com/conclave-voice/conclave/store"
 	"github.com/conclave-voice/conclave/store/telephone"
 )
@@ -30,7 +29,6 @@ type emergencySettings struct {
 	}
 	realm   string
 	mailer  *mail.Mailer
-	cluster Cluster
 	routes  *trunk.RouteTable
 	country telephone.Country
 }
@@ -60,9 +58,6 @@ func (h emergencySettings) prepare(
 ) (apply func(*store.EmergencySettings) error, err error) {
 	if b == nil {
 		return func(*store.EmergencySettings) error { return nil }, nil
-	}
-	if err := h.cluster.Supports(membership.ShortNumbers); err != nil { // its error names a node, which is not for customers
-		return nil, problem.New(http.StatusConflict, "emergency settings need all nodes upgraded; try again after the upgrade")
 	}
 	var users []string
 	set(&users, b.FrontDesk)

@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/conclave-voice/conclave/api/auth"
-	"github.com/conclave-voice/conclave/api/v1"
+	v1 "github.com/conclave-voice/conclave/api/v1"
 	"github.com/conclave-voice/conclave/conference"
 	"github.com/conclave-voice/conclave/sites"
 	"github.com/conclave-voice/conclave/store"
@@ -44,7 +44,7 @@ func registerOverviews(s *server) {
 func (h overviewResource) getOverview(ctx context.Context, _ *empty) (*reply[v1.Overview], error) {
 	list := h.cluster.Overview(ctx)
 	lost := rewindAlarms{h.rewinds, h.now}.read(ctx, list)
-	lost = append(lost, replayResource{h.replay, h.cluster}.alarms()...)
+	lost = append(lost, replayResource{h.replay}.alarms()...)
 	return &reply[v1.Overview]{v1.Overview{Sites: list, Alarms: alarmsOf(list, lost...)}}, nil
 }
 

@@ -1,14 +1,11 @@
 package api
 
 import (
-	"cmp"
 	"context"
 	"net/http"
 
 	"github.com/conclave-voice/conclave/api/auth"
-	"github.com/conclave-voice/conclave/api/internal/problem"
-	"github.com/conclave-voice/conclave/api/v1"
-	"github.com/conclave-voice/conclave/cluster/membership"
+	v1 "github.com/conclave-voice/conclave/api/v1"
 	"github.com/conclave-voice/conclave/store"
 )
 
@@ -17,13 +14,12 @@ type peopleResource struct {
 		lookups
 		store.People
 	}
-	auth    *auth.Service
-	cluster Cluster
-	drafts  drafter
+	auth   *auth.Service
+	drafts drafter
 }
 
 func registerPeople(s *server) {
-	h := peopleResource{store: s.Store, auth: s.auth, cluster: s.Cluster, drafts: s.drafts}
+	h := peopleResource{store: s.Store, auth: s.auth, drafts: s.drafts}
 	register(s, endpoint{method: http.MethodGet, path: "/people", id: "list-people", tag: "People",
 		summary: "List portal users", access: auth.Manager}, withScope(h.listPeople))
 	register(s, endpoint{method: http.MethodPost, path: "/people", id: "add-person", tag: "People",
@@ -96,26 +92,12 @@ func (h peopleResource) show(ctx context.Context, p store.Person, err error) (*r
 	return &reply[v1.Person]{views[0]}, err
 }
 
-// checkRole refuses a role that some nodes could not serve. role may be nil.
-func (h peopleResource) checkRole(role *string) error {
-	if role == nil || !store.TokenRole(*role).IsEmployee() {
-		return nil
-	}
-	if err := h.cluster.Supports(membership.Employees); err != nil {
-		return problem.New(http.StatusConflict, "%s", err)
-	}
-	return nil
-}
-
 func (h peopleResource) getPerson(ctx context.Context, in *OnePerson) (*reply[v1.Person], error) {
 	p, err := h.auth.Person(ctx, in.Person)
 	return h.show(ctx, p, err)
 }
 
 func (h peopleResource) addPerson(ctx context.Context, in *struct{ Body v1.NewPerson }) (*reply[v1.Person], error) {
-	if err := h.checkRole(&in.Body.Role); err != nil {
-		return nil, err
-	}
 	p, err := h.auth.AddPerson(ctx, in.Body)
 	return h.show(ctx, p, err)
 }
@@ -125,7 +107,7 @@ func (h peopleResource) editPerson(ctx context.Context, in *struct {
 	Body v1.EditPerson
 }) (*reply[v1.Person], error) {
 	old, err := h.auth.Person(ctx, in.Person)
-	if err := cmp.Or(err, h.checkRole(in.Body.Role)); err != nil {
+	if err != nil {
 		return nil, err
 	}
 	p, err := h.auth.EditPerson(ctx, old, in.Body)

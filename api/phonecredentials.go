@@ -6,9 +6,8 @@ import (
 
 	"github.com/conclave-voice/conclave/api/auth"
 	"github.com/conclave-voice/conclave/api/internal/problem"
-	"github.com/conclave-voice/conclave/api/v1"
+	v1 "github.com/conclave-voice/conclave/api/v1"
 	"github.com/conclave-voice/conclave/callflow/browser/weblink"
-	"github.com/conclave-voice/conclave/cluster/membership"
 	"github.com/conclave-voice/conclave/office/websession"
 	"github.com/conclave-voice/conclave/sip/screening"
 )
@@ -16,13 +15,12 @@ import (
 // phoneCredentials lets the softphone sign in by the browser's session.
 type phoneCredentials struct {
 	replica Copy
-	cluster Cluster
 	realm   string
 	keys    weblink.Keys
 }
 
 func registerPhoneCredentials(s *server) {
-	h := phoneCredentials{replica: s.Copy, cluster: s.Cluster, realm: s.Realm, keys: s.LinkKeys}
+	h := phoneCredentials{replica: s.Copy, realm: s.Realm, keys: s.LinkKeys}
 	register(s, endpoint{method: http.MethodGet, path: "/session/phone", id: "get-phone-credentials", tag: "Session",
 		summary: "Get temporary SIP credentials for your own SIP user",
 		doc:     "They end with the session, and with a new SIP password.",
@@ -38,9 +36,6 @@ func (h phoneCredentials) get(ctx context.Context, _ *none) (*phoneCredentialsRe
 	who := auth.CallerOf(ctx)
 	if who.SIPUser == "" {
 		return nil, problem.New(http.StatusNotFound, "%s has no SIP user; sign in as one, or as a member who has one", who.Name)
-	}
-	if h.cluster.Supports(membership.PhoneTickets) != nil { // its error names a node, which is not for users
-		return nil, problem.New(http.StatusConflict, "the phone cannot use your session until all nodes are upgraded")
 	}
 	u, _, err := replicatedUser(ctx, h.replica, h.realm, who.SIPUser)
 	if err != nil {

@@ -8,20 +8,17 @@ import (
 	"slices"
 
 	"github.com/conclave-voice/conclave/api/auth"
-	"github.com/conclave-voice/conclave/api/internal/problem"
-	"github.com/conclave-voice/conclave/api/v1"
+	v1 "github.com/conclave-voice/conclave/api/v1"
 	"github.com/conclave-voice/conclave/api/webhook"
-	"github.com/conclave-voice/conclave/cluster/membership"
 	"github.com/conclave-voice/conclave/store"
 )
 
 type pushGatewayResource struct {
 	gateways store.PushGateways
-	cluster  Cluster
 }
 
 func registerPushGateways(s *server) {
-	h := pushGatewayResource{s.Phones.Push, s.Cluster}
+	h := pushGatewayResource{s.Phones.Push}
 	register(s, endpoint{method: http.MethodGet, path: "/push-gateways", id: "list-push-gateways", tag: "Callers",
 		summary: "List push gateways", access: auth.Operator}, h.list)
 	register(s, endpoint{method: http.MethodPut, path: "/push-gateways/{gateway}", id: "put-push-gateway", tag: "Callers",
@@ -47,9 +44,6 @@ func (h pushGatewayResource) put(ctx context.Context, in *struct {
 	Gateway string `path:"gateway" maxLength:"64"`
 	Body    v1.PutPushGateway
 }) (*reply[v1.PushGateway], error) {
-	if err := h.cluster.Supports(membership.PushGateways); err != nil {
-		return nil, problem.New(http.StatusConflict, "%v", err)
-	}
 	stored, err := h.gateways.List(ctx)
 	if err != nil {
 		return nil, err

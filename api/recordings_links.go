@@ -3,15 +3,13 @@ package api
 import (
 	"context"
 	"crypto/rand"
-	"fmt"
 	"net/http"
 	"time"
 
 	"github.com/conclave-voice/conclave/api/auth"
 	"github.com/conclave-voice/conclave/api/internal/problem"
-	"github.com/conclave-voice/conclave/api/v1"
+	v1 "github.com/conclave-voice/conclave/api/v1"
 	"github.com/conclave-voice/conclave/api/watch"
-	"github.com/conclave-voice/conclave/cluster/membership"
 	"github.com/conclave-voice/conclave/conference/recording/film"
 	"github.com/conclave-voice/conclave/store"
 )
@@ -26,13 +24,12 @@ const (
 type recordingLinks struct {
 	films     films
 	links     store.RecordingLinks
-	cluster   Cluster
 	portalURL string
 	now       func() time.Time
 }
 
 func registerRecordingLinks(s *server) {
-	h := recordingLinks{films: newFilms(s), links: s.Recordings.Links, cluster: s.Cluster, portalURL: s.PortalURL, now: s.now}
+	h := recordingLinks{films: newFilms(s), links: s.Recordings.Links, portalURL: s.PortalURL, now: s.now}
 	const tag, path = "Recordings", "/recordings/{recording}/links"
 	notFound := []int{http.StatusNotFound}
 	register(s, endpoint{method: http.MethodPost, path: path, id: "make-recording-link", tag: tag, status: http.StatusCreated,
@@ -61,9 +58,6 @@ func (h recordingLinks) create(ctx context.Context, in *struct {
 	until, err := linkExpiry(in.Body.Until, h.now(), defaultRecordingLinkLifetime)
 	if err != nil {
 		return nil, err
-	}
-	if err := h.cluster.Supports(membership.RecordingLinks); err != nil {
-		return nil, fmt.Errorf("%w: %w", ErrNotNow, err)
 	}
 	status, err := h.films.service.Start(ctx, source) // so that the first viewer need not wait
 	if err != nil {

@@ -6,8 +6,7 @@ import (
 	"net/http"
 
 	"github.com/conclave-voice/conclave/api/auth"
-	"github.com/conclave-voice/conclave/api/v1"
-	"github.com/conclave-voice/conclave/cluster/membership"
+	v1 "github.com/conclave-voice/conclave/api/v1"
 	"github.com/conclave-voice/conclave/store/journal"
 	"github.com/conclave-voice/conclave/store/losses"
 	"github.com/conclave-voice/conclave/store/revision"
@@ -22,8 +21,7 @@ type Replay interface {
 
 // replayResource lets an operator who restores on purpose choose the changes that come back.
 type replayResource struct {
-	replay  Replay
-	cluster Cluster
+	replay Replay
 }
 
 func (r replayResource) register(s *server) {
@@ -51,9 +49,6 @@ func (r replayResource) get(context.Context, *empty) (*reply[v1.Replay], error) 
 }
 
 func (r replayResource) hold(ctx context.Context, _ *empty) (*reply[v1.ReplayOrdered], error) {
-	if err := r.cluster.Supports(membership.JournalCopies); err != nil {
-		return nil, fmt.Errorf("%w: %w", ErrNotNow, err)
-	}
 	unreached, err := r.replay.Hold(ctx, auth.CallerOf(ctx).Name)
 	return &reply[v1.ReplayOrdered]{v1.ReplayOrdered{Unreached: unreached}}, err
 }

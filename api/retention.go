@@ -5,9 +5,7 @@ import (
 	"net/http"
 
 	"github.com/conclave-voice/conclave/api/auth"
-	"github.com/conclave-voice/conclave/api/internal/problem"
-	"github.com/conclave-voice/conclave/api/v1"
-	"github.com/conclave-voice/conclave/cluster/membership"
+	v1 "github.com/conclave-voice/conclave/api/v1"
 	"github.com/conclave-voice/conclave/store"
 )
 
@@ -17,7 +15,6 @@ type retention struct {
 		Retention() store.Retention
 		Names(ctx context.Context, ids []string) (map[string]string, error)
 	}
-	cluster Cluster
 }
 
 func registerRetention(s *server) {
@@ -26,7 +23,7 @@ func registerRetention(s *server) {
 		path    = "/customers/{customer}/retention"
 		editDoc = "Pruning of the data that is already older begins within seconds, and cannot be undone."
 	)
-	h, findCustomer, notFound := retention{s.Store, s.Cluster}, finder(s.Store, lookUpCustomer), []int{http.StatusNotFound}
+	h, findCustomer, notFound := retention{s.Store}, finder(s.Store, lookUpCustomer), []int{http.StatusNotFound}
 	register(s, endpoint{method: http.MethodGet, path: "/retention", id: "get-retention", tag: tag, access: auth.Operator,
 		summary: "Show the default retention periods", doc: "Unauthorized requests are inbound calls without a customer or a SIP user."},
 		func(ctx context.Context, _ *empty) (*reply[v1.Retention], error) {
@@ -84,9 +81,6 @@ func (h retention) get(ctx context.Context, c store.Customer, _ *InCustomer) (*r
 
 func (h retention) edit(ctx context.Context, c store.Customer, body v1.RetentionPeriods) (*reply[v1.Retention], error) {
 	setAuditObject(ctx, store.Object{Kind: "retention", ID: string(c.ID), Name: c.Name}, c.ID)
-	if err := h.cluster.Supports(membership.Erasures); err != nil { // an older node cannot deliver late records of pruned calls
-		return nil, problem.New(http.StatusConflict, "cannot set retention periods: %s", err)
-	}
 	defaults, err := h.defaultsOf(ctx, c)
 	if err != nil {
 		return nil, err

@@ -1,10 +1,8 @@
 package api
 
 import (
-	"errors"
 	"testing"
 
-	"github.com/conclave-voice/conclave/cluster/membership"
 	"github.com/conclave-voice/conclave/testenv"
 )
 
@@ -23,23 +21,6 @@ func TestRetentionPeriods(t *testing.T) {
 		{"other", "GET" + own, "", 404, ""},
 		{"operator", "GET /retention/customers", "", 200, `"customerName":"one","traceDays":0,"historyDays":-1`},
 		{"customer", "GET /audit", "", 200, `"voiceMailDays"`},
-	})
-}
-
-type withAnOlderNode struct{ Cluster }
-
-func (withAnOlderNode) Supports(membership.Feature) error { return errors.New("upgrade n2") }
-
-func TestRetentionAndErasureWaitForTheUpgrade(t *testing.T) {
-	f := newFixture(t, false)
-	f.config.Cluster = withAnOlderNode{f.config.Cluster}
-	f.handler = New(f.config)
-	f.server.Config.Handler = f.handler
-	f.exchanges([]exchange{
-		{"operator", "PATCH /retention", `{"traceDays":1}`, 409, "upgrade n2"},
-		{"operator", "PATCH /customers/one/retention", `{"traceDays":1}`, 409, "upgrade n2"},
-		{"operator", "GET /customers/one/retention", "", 200, `"effective":{"traceDays":-1`},
-		{"operator", "POST /erasures", `{"number":"+4930123456"}`, 409, "upgrade n2"},
 	})
 }
 

@@ -10,7 +10,7 @@ import (
 
 	"github.com/conclave-voice/conclave/api/auth"
 	"github.com/conclave-voice/conclave/api/internal/problem"
-	"github.com/conclave-voice/conclave/api/v1"
+	v1 "github.com/conclave-voice/conclave/api/v1"
 	"github.com/conclave-voice/conclave/store"
 	"github.com/conclave-voice/conclave/store/telephone"
 )
@@ -20,14 +20,13 @@ type tokenResource struct {
 		lookups
 		store.Tokens
 	}
-	cluster Cluster
 	country telephone.Country
 	now     func() time.Time
 	drafts  drafter
 }
 
 func registerTokens(s *server) {
-	h := tokenResource{store: s.Store, cluster: s.Cluster, country: s.Country, now: s.now, drafts: s.drafts}
+	h := tokenResource{store: s.Store, country: s.Country, now: s.now, drafts: s.drafts}
 	register(s, endpoint{method: http.MethodGet, path: "/tokens", id: "list-tokens", tag: "Tokens",
 		summary: "List API tokens", access: auth.Operator}, withScope(h.listTokens))
 	register(s, endpoint{method: http.MethodPost, path: "/tokens", id: "add-token", tag: "Tokens",
@@ -78,7 +77,7 @@ func (h tokenResource) addToken(ctx context.Context, in *struct{ Body v1.NewToke
 	secret := auth.NewTokenSecret(store.TokenRole(b.Role))
 	t := store.APIToken{ID: store.NewTokenID(), Name: b.Name, Hash: auth.HashToken(secret), Role: store.TokenRole(b.Role),
 		CustomerID: store.CustomerID(b.CustomerID), CreatedAt: h.now(), ExpiresAt: b.ExpiresAt}
-	if err := cmp.Or(h.limitToken(ctx, &t, b), setCeiling(h.cluster, h.country, &t, b.Ceiling)); err != nil {
+	if err := cmp.Or(h.limitToken(ctx, &t, b), setCeiling(h.country, &t, b.Ceiling)); err != nil {
 		return nil, err
 	}
 	if err := h.store.CreateToken(ctx, t); err != nil {
@@ -158,7 +157,7 @@ func (h tokenResource) editToken(ctx context.Context, in *struct {
 		return nil, err
 	}
 	set(&t.Name, in.Body.Name)
-	if err := setCeiling(h.cluster, h.country, &t, in.Body.Ceiling); err != nil {
+	if err := setCeiling(h.country, &t, in.Body.Ceiling); err != nil {
 		return nil, err
 	}
 	if in.Body.Customers != nil {

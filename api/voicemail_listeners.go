@@ -8,19 +8,17 @@ import (
 
 	"github.com/conclave-voice/conclave/api/auth"
 	"github.com/conclave-voice/conclave/api/internal/problem"
-	"github.com/conclave-voice/conclave/api/v1"
-	"github.com/conclave-voice/conclave/cluster/membership"
+	v1 "github.com/conclave-voice/conclave/api/v1"
 	"github.com/conclave-voice/conclave/store"
 )
 
 // sharedMailboxes has the handlers of a mailbox's listeners.
 type sharedMailboxes struct {
 	mailboxes
-	cluster Cluster
 }
 
 func registerSharedMailboxes(s *server, boxes mailboxes) {
-	h := sharedMailboxes{boxes, s.Cluster}
+	h := sharedMailboxes{boxes}
 	const tag, path = "Voice mail", "/sip-users/{username}/mailbox/listeners"
 	register(s, endpoint{method: http.MethodGet, path: path, id: "get-mailbox-listeners", tag: tag,
 		summary: "Show with whom a mailbox is shared", access: auth.Reader, asks: true, errors: []int{http.StatusNotFound}}, h.getListeners)
@@ -44,9 +42,6 @@ func (h sharedMailboxes) putListeners(ctx context.Context, in *struct {
 	box, _, err := h.find(ctx, in.Username)
 	if err != nil {
 		return nil, err
-	}
-	if err := h.cluster.Supports(membership.PhoneKeys); err != nil && len(in.Body.Listeners) > 0 {
-		return nil, problem.New(http.StatusConflict, "%s", err)
 	}
 	var users []store.SIPUser
 	for _, name := range in.Body.Listeners {

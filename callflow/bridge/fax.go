@@ -19,9 +19,6 @@ const turnTimeout = time.Second
 var errRefused = fmt.Errorf("%w: the other party has not accepted T.38", offeranswer.ErrNoCommonMedia)
 
 func (p *part) AnswerFax(offer offeranswer.T38) (none offeranswer.T38, _ error) {
-	if !p.call.Node.Bridges() {
-		return none, errRefused
-	}
 	ctx, cancel := context.WithTimeout(context.Background(), negotiation.OfferTimeout+turnTimeout)
 	defer cancel()
 	if d := p.call.Leg.Dialog(); d != nil {

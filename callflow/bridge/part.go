@@ -30,7 +30,6 @@ type part struct {
 	// Owned by the call's turn.
 	bridge  negotiation.Bridge
 	respond chan<- negotiation.Reply // to the endpoint's offer
-	enabled bool                     // all nodes have been seen to support bridges
 	faxes   bool
 	told    roster.Media
 	reports int
@@ -76,9 +75,7 @@ func (p *part) Renegotiated() {
 }
 
 func (p *part) Report() roster.Media {
-	if p.isEnabled() {
-		p.told = p.media(p.leg())
-	}
+	p.told = p.media(p.leg())
 	return p.told
 }
 
@@ -87,11 +84,6 @@ func (p *part) Codecs() string {
 		return string(p.beyond().Codecs)
 	}
 	return string(p.leg().Codecs)
-}
-
-func (p *part) isEnabled() bool {
-	p.enabled = p.enabled || p.call.Node.Bridges()
-	return p.enabled
 }
 
 func (p *part) isHairpin() bool {
@@ -118,7 +110,7 @@ func (p *part) review() {
 	if !v.hairpin || c.Outgoing() {
 		p.handle(seen, nil)
 	}
-	if m.Joined() && m.Policy().TwoParty && negotiation.Outdated(p.told, media, v.peer) && p.reports < maxReports && p.isEnabled() {
+	if m.Joined() && m.Policy().TwoParty && negotiation.Outdated(p.told, media, v.peer) && p.reports < maxReports {
 		p.reports++
 		m.Identity.MediaChanged()
 	}

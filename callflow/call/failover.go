@@ -50,10 +50,6 @@ type Replication struct {
 	Leaderless func() bool
 	// Holder returns the node that serves a service address, or "".
 	Holder func(netip.Addr) (node string)
-	// Bridges reports whether all nodes support membership.Bridges.
-	Bridges func() bool
-	// Mobiles does the same for membership.Mobiles.
-	Mobiles func() bool
 	// Scout returns another node that reaches a server which this one does not, or "". It may be nil.
 	Scout func(context.Context, signaling.NextHop) (node string)
 	// Timeout is how long a takeover tries to reach its endpoint. 0 means RecoveryTimeout.

@@ -111,10 +111,6 @@ func NewNode(c Config) *Node {
 	return n
 }
 
-// Bridges reports whether two-party calls may pass media and its negotiation from leg to leg. A call can fail over to any node, so all must
-// support that.
-func (n *Node) Bridges() bool { return n.Replication.Bridges == nil || n.Replication.Bridges() }
-
 // Run writes traces while serve runs. Then it stops all calls and, by stop, all other work that Tasks counts. It waits
 // for them, and writes the remaining traces.
 func (n *Node) Run(ctx context.Context, serve, stop func()) error {

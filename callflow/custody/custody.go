@@ -50,8 +50,6 @@ type Config struct {
 	Placement func(state []byte) Placement
 	// Serves reports whether this node has a service address.
 	Serves func(netip.Addr) bool
-	// Tentative reports whether all nodes let a call be taken back.
-	Tentative func() bool
 	// Gather is how long a checkpoint waits for a later one that replaces it, in real time; see DefaultGather.
 	Gather time.Duration
 	// Ask hands a call of this node over to another (Custody.Take), and returns when that node has it.

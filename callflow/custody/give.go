@@ -33,7 +33,7 @@ func (c *Custody) Give(ctx context.Context, call store.CallID, to ...string) boo
 
 // Offer hands a call over only if the other node reaches its endpoint before ctx ends. After an error the call stays here.
 func (c *Custody) Offer(ctx context.Context, call store.CallID) error {
-	if !c.config.Tentative() || !c.Replicated(ctx, call) {
+	if !c.Replicated(ctx, call) {
 		return ErrNotOffered
 	}
 	c.update(call, func(e *entry) { e.busy = true })

@@ -33,7 +33,7 @@ func (c *Custody) ownership(e *entry, d registry.Dialog, exists bool) Ownership 
 		return Mine
 	case !exists:
 		return Over
-	case e != nil && e.tentative == nil && d.Version <= e.version && c.config.Tentative():
+	case e != nil && e.tentative == nil && d.Version <= e.version:
 		return Contested
 	}
 	return Moved

@@ -93,22 +93,6 @@ func TestTakeoverSurvivesAStaleLog(t *testing.T) {
 	})
 }
 
-// The previous release ends a call that it cannot reach, whoever has taken it back.
-func TestNoCallIsTakenBackBesideOlderNodes(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		s, a, b := stalled(t, false)
-		s.mixed.Store(true)
-		a.thaw()
-		s.is("1", "b:x")
-		a.custody.Keep("2", []byte("y"))
-		if err := a.custody.Offer(t.Context(), "2"); !errors.Is(err, ErrNotOffered) || len(a.lost) != 1 {
-			t.Errorf("offer: %v; lost %v", err, a.lost)
-		}
-		a.stop()
-		b.stop()
-	})
-}
-
 func TestCallThatEndsWhileContestedIsDropped(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s, a, b := stalled(t, false)

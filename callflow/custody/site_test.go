@@ -27,7 +27,6 @@ type site struct {
 	changed chan struct{}
 	nodes   map[string]*node
 	secret  atomic.Int32
-	mixed   atomic.Bool  // a node of the previous release is in the cluster
 	holder  atomic.Value // the name of the node that serves the service address
 }
 
@@ -60,7 +59,7 @@ func newSite(t *testing.T, names ...string) *site {
 	for _, name := range names {
 		n := &node{site: s, self: registry.Instance{Node: name, Incarnation: 1}, has: map[store.CallID]string{}, hang: func() {}}
 		n.custody = New(Config{Self: n.self, Group: n, Clock: clockwork.NewRealClock(), Logger: hclog.NewNullLogger(), Takers: func() []string { return s.live() },
-			Sealer: envelope.New(s.secrets), Placement: placementOf, Tentative: func() bool { return !s.mixed.Load() },
+			Sealer: envelope.New(s.secrets), Placement: placementOf,
 			Serves: func(a netip.Addr) bool { return s.holder.Load() == name },
 			Ask: func(ctx context.Context, to string, call store.CallID, from registry.Instance) error {
 				if s.nodes[to].dumb {

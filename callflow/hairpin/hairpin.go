@@ -59,7 +59,7 @@ func (s *Service) Dial(ctx context.Context, c *call.Call, to dialplan.Target, ca
 	in := &invitation{from: c.Row.ID, payer: c.Charge.Stay.Participant.AccountID, customer: c.Row.CustomerID, to: to, caller: caller, hops: hops}
 	in.codecs = offeranswer.Codecs(member.Of(c).Room().Forward.AudioCodec)
 	e.callerCodecs = in.codecs
-	if to.Handler.Application != store.ApplicationForward || !c.Node.Bridges() { // only a phone is likely to take the caller's codec
+	if to.Handler.Application != store.ApplicationForward { // only a phone is likely to take the caller's codec
 		leg.CodecsOf(c.Leg).Prefer("")
 	}
 	s.mu.Lock()

@@ -78,8 +78,8 @@ func (i *Identity) leg() roster.Leg {
 	leg := roster.Leg{Unbilled: stay != nil && stay.Unpaid(), Use: i.use, Video: i.video}
 	leg.Outage, leg.Silence = i.member.outage.report()
 	i.audio = i.currentAudio()
-	if c := i.member.call; i.audio != (audioKind{}) && c.Node.Bridges() {
-		leg.Audio, leg.Events = session.RelayFormat(c.Leg.Media().Agreed()), i.audio.events
+	if i.audio != (audioKind{}) {
+		leg.Audio, leg.Events = session.RelayFormat(i.member.call.Leg.Media().Agreed()), i.audio.events
 	}
 	leg.Media = i.reportMedia()
 	return leg

@@ -320,7 +320,7 @@ func (m *Member) transferTo(next *conference.Spec) {
 		role = store.RoleModerator
 	}
 	m.Options.Muted = m.participantState.Muted || m.participantState.MutedByModerator
-	m.audio.promoted = m.audio.mixed != nil && m.call.Node.Bridges() && conference.Promote(m.audio.mixed)
+	m.audio.promoted = m.audio.mixed != nil && conference.Promote(m.audio.mixed)
 	m.stepOut(store.CauseMoved)
 	m.SetRoom(room, role)
 	m.Join()

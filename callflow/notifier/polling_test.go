@@ -67,21 +67,3 @@ func TestPolledSubscriptionsAreLimited(t *testing.T) {
 	s.phone("cat", "udp", a).watch("bob").ends(reasonRejected)
 	s.owns(fmt.Sprint("a:", maxPolled))
 }
-
-func TestPolledSubscriptionIsNotPassedToOlderNodes(t *testing.T) {
-	s := newPolledSite(t)
-	s.older.Store(true)
-	a, b := s.start("a"), s.start("b")
-	ann := s.phone("ann", "udp", a)
-	ann.register("<urn:uuid:1>")
-	k := ann.watch("bob")
-	ann.connect("udp", b)
-	ann.register("<urn:uuid:1>")
-	s.write("bob", "busy")
-	changed := s.clock.Now()
-	s.eventually("the phone has long been silent", func() bool { return s.clock.Since(changed) > 10*doubtAfter })
-	s.owns("a:1 b:0")
-	s.older.Store(false)
-	k.isServedBy(b, "udp")
-	k.shows("busy")
-}

@@ -69,9 +69,6 @@ func (s *Service) reroute(p *phone) {
 			s.adopt(sub.key, r)
 			continue
 		}
-		if sub.poller != nil && s.config.HasOlderPeers != nil && s.config.HasOlderPeers() {
-			continue // such a node would own the record without serving it
-		}
 		s.table.drop(sub)
 		r.Owner = b.Node.Node
 		s.logSaving(s.records.Put(sub.key, r, r.Expires))

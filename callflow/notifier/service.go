@@ -44,8 +44,6 @@ type Config struct {
 	HasSitePeers func() bool
 	// Polled are served besides the packages that features register.
 	Polled []PolledPackage
-	// HasOlderPeers reports whether a live node lacks the polled packages. It is nil outside a cluster.
-	HasOlderPeers func() bool
 	// Addresses are the service addresses that the node serves. It may be nil.
 	Addresses *addresses.Service
 	// Limits is DefaultLimits if it is the zero value.

@@ -36,7 +36,6 @@ type site struct {
 	clock  *clockwork.FakeClock
 	limits Limits
 	polled []PolledPackage // replaces the package "note"
-	older  atomic.Bool     // some node lacks polled packages
 	nodes  map[string]*node
 	cut    atomic.Bool // no records are replicated, and each node believes that it is alone
 
@@ -87,7 +86,7 @@ func (s *site) start(name string) *node {
 	s.must(err)
 	n.Service = New(Config{
 		Node: core, State: n.state, Registrar: registrar.NewService(core, "", n), Users: s, Login: s.login, Limits: s.limits,
-		HasSitePeers: func() bool { return len(s.nodes) > 1 }, Polled: s.polled, HasOlderPeers: s.older.Load, Addresses: &n.addresses,
+		HasSitePeers: func() bool { return len(s.nodes) > 1 }, Polled: s.polled, Addresses: &n.addresses,
 	})
 	if s.polled == nil {
 		n.Register(s)

@@ -22,9 +22,8 @@ import (
 const maxRingingMobile = 2
 
 var (
-	errNoMobile     = fmt.Errorf("%w mobile: write a whole telephone number outside this system, such as +49 171 1234567", store.ErrInvalid)
-	errMobileRings  = errors.New("it rings for other calls already")
-	errMobileTooNew = errors.New("not all nodes are upgraded")
+	errNoMobile    = fmt.Errorf("%w mobile: write a whole telephone number outside this system, such as +49 171 1234567", store.ErrInvalid)
+	errMobileRings = errors.New("it rings for other calls already")
 )
 
 // CheckMobile returns an error unless a target can be a user's mobile.
@@ -89,9 +88,6 @@ func (m *mobile) ring(r Ringing) {
 
 func (m *mobile) invite(in Invitation) error {
 	d := m.dialer
-	if supported := d.node.Replication.Mobiles; supported != nil && !supported() {
-		return errMobileTooNew
-	}
 	if call.RingingMobiles(d.node.Activity.Of(activity.Party{Customer: in.Room.CustomerID, Name: in.User})) >= maxRingingMobile {
 		return errMobileRings
 	}

@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"github.com/conclave-voice/conclave/cluster/certs"
-	"github.com/conclave-voice/conclave/cluster/membership"
 	"github.com/conclave-voice/conclave/cluster/rpc"
 )
 
@@ -22,17 +21,12 @@ const (
 type ChatFiles struct {
 	client *Client
 	server *rpc.Server
-	view   *membership.View
 }
 
 // NewChatFiles uses the connections of replication.
 func NewChatFiles(r Replication, server *rpc.Server) *ChatFiles {
-	view := r.Topology.View
-	return &ChatFiles{NewClient(view.Self().Cluster, r.Bulk, r.Topology), server, view}
+	return &ChatFiles{NewClient(r.Topology.View.Self().Cluster, r.Bulk, r.Topology), server}
 }
-
-// Supported reports whether all nodes know files.
-func (f *ChatFiles) Supported() bool { return f.view.Supports(membership.ChatFiles) == nil }
 
 // Serve registers the method that Open calls. A node that knows a file's random id has read the chat, and needs no other proof.
 func (f *ChatFiles) Serve(open func(id string) (io.ReadSeekCloser, error)) {

@@ -37,10 +37,6 @@ type Client struct {
 	cluster string
 	rpc     *rpc.Client
 	Directory
-	// Batches reports whether all nodes know conference.Batch. If it is nil, they do.
-	Batches func() bool
-	// HandsAndStatus is the same for conference.LowerHands and conference.ReportStatus.
-	HandsAndStatus func() bool
 }
 
 var (

@@ -78,18 +78,10 @@ type remote struct {
 
 var _ Commands = remote{}
 
-// Do forwards a command. Until all nodes know batches, it sends the steps of one singly, so those before a refused one stay.
+// Do forwards a command.
 func (r remote) Do(ctx context.Context, k conference.Command) error {
-	commands := []conference.Command{k}
-	if supported := r.client.Batches; k.Verb == conference.Batch && supported != nil && !supported() {
-		commands = k.Steps()
-	}
-	for _, k := range commands {
-		if _, err := rpc.Order[conference.Command, empty](ctx, r.client.rpc, r.client.identity(r.node), methodCommand, k); err != nil {
-			return err
-		}
-	}
-	return nil
+	_, err := rpc.Order[conference.Command, empty](ctx, r.client.rpc, r.client.identity(r.node), methodCommand, k)
+	return err
 }
 
 // Speakers lists the speakers of a conference.

@@ -2,7 +2,6 @@ package peers
 
 import (
 	"context"
-	"errors"
 	"net"
 	"reflect"
 	"testing"
@@ -26,17 +25,7 @@ func (c commanded) Do(_ context.Context, k conference.Command) error {
 	return nil
 }
 
-// A command without an answer would be retried, and hold up the page's other commands.
-func TestOlderNodesGetNoHandsOrStatus(t *testing.T) {
-	client := &Client{HandsAndStatus: func() bool { return false }}
-	for _, verb := range []conference.Verb{conference.LowerHands, conference.ReportStatus} {
-		if err := client.Command(t.Context(), store.Place{}, "ann", conference.Command{Verb: verb}); !errors.Is(err, conference.ErrOldNode) {
-			t.Errorf("%s: %v", verb, err)
-		}
-	}
-}
-
-func TestBatchesAreSplitForOlderNodes(t *testing.T) {
+func TestABatchReachesTheFocusAsOneCommand(t *testing.T) {
 	bundle, focus := authority(t), commanded{commands: make(chan conference.Command, 2)}
 	server := rpc.NewServer(Codes(), hclog.NewNullLogger())
 	ServeConferences(server, focus, users{})
@@ -49,20 +38,10 @@ func TestBatchesAreSplitForOlderNodes(t *testing.T) {
 	by := conference.By{API: "operator"}
 	batch := conference.AllOrNothing("c", conference.Command{Verb: conference.Lock, On: true}, conference.Command{Verb: conference.MuteAll})
 	batch.By = by
-	for upgraded, want := range map[bool][]conference.Command{
-		true:  {batch},
-		false: {{Verb: conference.Lock, Conference: "c", On: true, By: by}, {Verb: conference.MuteAll, Conference: "c", By: by}},
-	} {
-		client.Batches = func() bool { return upgraded }
-		if err := (remote{client, store.Place{Site: "a", Node: "focus"}}).Do(t.Context(), batch); err != nil {
-			t.Fatal(err)
-		}
-		var got []conference.Command
-		for len(focus.commands) > 0 {
-			got = append(got, <-focus.commands)
-		}
-		if !reflect.DeepEqual(got, want) {
-			t.Errorf("all upgraded: %t: got %+v", upgraded, got)
-		}
+	if err := (remote{client, store.Place{Site: "a", Node: "focus"}}).Do(t.Context(), batch); err != nil {
+		t.Fatal(err)
+	}
+	if got := <-focus.commands; !reflect.DeepEqual(got, batch) || len(focus.commands) > 0 {
+		t.Errorf("the focus got %+v and %d more commands, want only %+v", got, len(focus.commands), batch)
 	}
 }

@@ -77,8 +77,5 @@ func (c *Client) Greet(ctx context.Context, node store.Place, ours link.Terms) (
 
 // Command forwards to the focus a command of a caller whom this node mixes.
 func (c *Client) Command(ctx context.Context, node store.Place, p store.ParticipantID, k conference.Command) error {
-	if (k.Verb == conference.LowerHands || k.Verb == conference.ReportStatus) && c.HandsAndStatus != nil && !c.HandsAndStatus() {
-		return conference.ErrOldNode
-	}
 	return rpc.Send(ctx, c.rpc, c.identity(node), methodSeatCommand, seatCommand{p, k})
 }

@@ -13,7 +13,6 @@ import (
 	"github.com/conclave-voice/conclave/callflow/custody"
 	"github.com/conclave-voice/conclave/callflow/member"
 	"github.com/conclave-voice/conclave/cluster/gossip"
-	"github.com/conclave-voice/conclave/cluster/membership"
 	"github.com/conclave-voice/conclave/cluster/rpc"
 	"github.com/conclave-voice/conclave/internal/pacing"
 	"github.com/conclave-voice/conclave/store"
@@ -52,14 +51,10 @@ func (g *Guard) run(ctx context.Context) {
 // sitesToPoll includes the third sites while the standby site is silent, and after a start or a stall. They are witnesses, and may have
 // got calls from the standby site.
 func (g *Guard) sitesToPoll() []string {
-	supported, thirdSites, now := g.config.supported(), g.config.thirdSites(), g.config.Clock.Now()
+	thirdSites, now := g.config.thirdSites(), g.config.Clock.Now()
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	g.contact.tick(now)
-	if !supported { // so nothing is copied or taken over
-		g.contact.renew(now, now)
-		return nil
-	}
 	list := []string{g.config.Site}
 	for _, a := range g.contact.answers {
 		if len(a.Nodes) > 0 && now.Sub(a.sent) < suspicionTime && now.Sub(g.contact.resumed) > 2*pendingTime {
@@ -174,9 +169,6 @@ type Status struct {
 // Status returns the current one.
 func (g *Guard) Status() (s Status) {
 	c := g.config
-	if err := c.View.Supports(membership.StandbySites); err != nil {
-		return Status{Problem: err.Error()}
-	}
 	if len(c.nodesAt(c.Site)) == 0 {
 		return Status{Problem: "none of its nodes is running, or its name is wrong"}
 	}

@@ -106,7 +106,7 @@ func (r *receiver) watch(ctx context.Context, held *replica) {
 		if e.superseded || silence > maxAge {
 			return
 		}
-		if d.lost(e, t) && ctx.Err() == nil && r.supported() {
+		if d.lost(e, t) && ctx.Err() == nil {
 			r.takeOver(ctx, held, d.migration(held.site, state.complete, t))
 			return
 		}

@@ -54,7 +54,7 @@ func (s *sender) run(ctx context.Context) {
 
 // send sends the next batch, or repeats the last one.
 func (s *sender) send(ctx context.Context) (more bool, err error) {
-	if s.Group.Status().Leader != s.self().Node || !s.supported() || !s.choose() {
+	if s.Group.Status().Leader != s.self().Node || !s.choose() {
 		s.stream, s.unacked, s.versions = nil, nil, nil
 		return false, nil
 	}

@@ -16,7 +16,6 @@ import (
 	"github.com/conclave-voice/conclave/cluster/certs"
 	"github.com/conclave-voice/conclave/cluster/envelope"
 	"github.com/conclave-voice/conclave/cluster/gossip"
-	"github.com/conclave-voice/conclave/cluster/membership"
 	"github.com/conclave-voice/conclave/cluster/raftgroup"
 	"github.com/conclave-voice/conclave/cluster/rpc"
 	"github.com/conclave-voice/conclave/cluster/serviceaddress"
@@ -146,8 +145,6 @@ func (c *Config) room() int {
 }
 
 func (c *Cluster) self() certs.Identity { return c.View.Self() }
-
-func (c *Cluster) supported() bool { return c.View.Supports(membership.StandbySites) == nil }
 
 // nodesAt returns a site's nodes by name, the live ones first. After a partition, gossip finds a node later than an RPC does.
 func (c *Cluster) nodesAt(site string) (list []gossip.Member) {

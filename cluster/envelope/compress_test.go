@@ -18,7 +18,7 @@ func TestCompressedFormat(t *testing.T) {
 	if sum := fmt.Sprintf("%x", sha256.Sum256(dictionary)); sum != "96cc430e9fde87fc9c07e4d24ca98ae4d2880d1d6b738188551c62fd5a9b4ff3" {
 		t.Error("the dictionary has changed, so other nodes would read garbage")
 	}
-	sealed := NewCompressing(sampleSecrets, func() bool { return true }).Seal("label", []byte(sampleState))
+	sealed := NewCompressing(sampleSecrets).Seal("label", []byte(sampleState))
 	if len(sealed) > Overhead+len(sampleState)/2 {
 		t.Errorf("%d bytes have become %d", len(sampleState), len(sealed))
 	}
@@ -32,21 +32,8 @@ func TestCompressedFormat(t *testing.T) {
 	}
 }
 
-func TestCompressionEndsWhenAnOlderNodeReturns(t *testing.T) {
-	supported := true
-	s := NewCompressing(sampleSecrets, func() bool { return supported })
-	compressed := s.Seal("label", []byte(sampleState))
-	supported = false
-	if s.Current()(compressed) {
-		t.Error("a compressed state would not be sealed again")
-	}
-	if plain := s.Seal("label", []byte(sampleState)); plain[0] != versionPlain || !s.Current()(plain) {
-		t.Errorf("sealed as version %d", plain[0])
-	}
-}
-
 func TestAnyDataFitsTheOverhead(t *testing.T) {
-	s, noise := NewCompressing(sampleSecrets, func() bool { return true }), make([]byte, 5000)
+	s, noise := NewCompressing(sampleSecrets), make([]byte, 5000)
 	rand.Read(noise)
 	for _, data := range [][]byte{nil, noise, bytes.Repeat(dictionary, 9), make([]byte, maxCompressed), make([]byte, maxCompressed+1)} {
 		sealed := s.Seal("label", data)

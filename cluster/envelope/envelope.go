@@ -35,7 +35,7 @@ var ErrUnknownKey = errors.New("encrypted with an unknown key: the cluster's key
 // Sealer encrypts and decrypts. It is safe for concurrent use.
 type Sealer struct {
 	secrets    func() [][]byte
-	compresses func() bool
+	compresses bool
 	encoder    func() *zstd.Encoder
 	decoder    func() *zstd.Decoder
 
@@ -51,13 +51,15 @@ type key struct {
 
 // New makes a Sealer. secrets returns at least one, the current one first.
 func New(secrets func() [][]byte) *Sealer {
-	return NewCompressing(secrets, func() bool { return false })
+	s := &Sealer{secrets: secrets, encoder: sync.OnceValue(newEncoder), decoder: sync.OnceValue(newDecoder)}
+	s.refresh()
+	return s
 }
 
-// NewCompressing makes a Sealer that compresses while all readers support that.
-func NewCompressing(secrets func() [][]byte, supported func() bool) *Sealer {
-	s := &Sealer{secrets: secrets, compresses: supported, encoder: sync.OnceValue(newEncoder), decoder: sync.OnceValue(newDecoder)}
-	s.refresh()
+// NewCompressing makes a Sealer that compresses data before it encrypts it. Any Sealer opens the result.
+func NewCompressing(secrets func() [][]byte) *Sealer {
+	s := New(secrets)
+	s.compresses = true
 	return s
 }
 
@@ -104,7 +106,7 @@ func (s *Sealer) Seal(label string, data []byte) []byte {
 		return data
 	}
 	k, version := s.refresh()[0], byte(versionPlain)
-	if s.compresses() {
+	if s.compresses {
 		if smaller, ok := s.compress(data); ok {
 			data, version = smaller, versionCompressed
 		}
@@ -145,12 +147,11 @@ func (s *Sealer) Open(label string, data []byte) ([]byte, error) {
 	return nil, ErrUnknownKey
 }
 
-// Current returns a cheap test of whether data has the current key, and a version that all readers support.
-// Other data should be sealed again.
+// Current returns a cheap test of whether data has the current key. Other data should be sealed again.
 func (s *Sealer) Current() func(data []byte) bool {
-	id, compresses := s.refresh()[0].id, s.compresses()
+	id := s.refresh()[0].id
 	return func(data []byte) bool {
-		return isSealed(data) && (compresses || data[0] == versionPlain) && bytes.HasPrefix(data[1:], id)
+		return isSealed(data) && bytes.HasPrefix(data[1:], id)
 	}
 }
 

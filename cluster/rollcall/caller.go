@@ -63,9 +63,6 @@ func (c *Caller) Run(ctx context.Context) error {
 // targets returns the nodes to ask: those that gossip has lost though their site lists them, and at least one of each site.
 func (c *Caller) targets() (list []gossip.Member) {
 	view, listed := c.config.View, c.listed()
-	if view.Supports(membership.RollCall) != nil {
-		return nil
-	}
 	sites := map[string][]gossip.Member{}
 	for _, m := range view.Reported() {
 		_, isListed := listed[m.ID()]

@@ -45,8 +45,6 @@ type Config struct {
 	Own     []Address
 	Network Network
 	Hook    *Hook // may be nil
-	// Supported reports whether all nodes know what a lease is.
-	Supported func() bool
 	// Live returns the site's live nodes.
 	Live func() []string
 	// Accepts reports whether this node takes calls: it has started, and neither drains nor stops.

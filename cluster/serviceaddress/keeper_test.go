@@ -64,7 +64,7 @@ func (s *site) start(name string, own ...Address) *node {
 	n := &node{site: s, self: registry.Instance{Node: name, Incarnation: s.index + 1}}
 	s.apply(registry.NodeUp{Instance: n.self})
 	n.Keeper = NewKeeper(Config{
-		Self: n.self, Group: n, Own: own, Network: n, Supported: func() bool { return true }, Live: s.live, Ask: n.askPeer,
+		Self: n.self, Group: n, Own: own, Network: n, Live: s.live, Ask: n.askPeer,
 		Accepts: func() bool { return !n.is(&n.draining) }, Ringing: func(netip.Addr) bool { return n.is(&n.ringing) },
 		Listen: func(netip.Addr) error { return nil }, Serve: func([]Address) {}, Moved: func() {},
 		Clock: clockwork.NewRealClock(), Logger: hclog.NewNullLogger(),

@@ -168,7 +168,7 @@ func (l *lease) report() {
 
 // create writes the lease of this node's addresses. It is served only after its expiry, because the site may have lost its Raft log.
 func (l *lease) create(ctx context.Context) {
-	if !l.isOwn() || len(l.config.Own) == 0 || l.removed || !l.config.Supported() || l.now().Sub(l.renewed) < renewInterval {
+	if !l.isOwn() || len(l.config.Own) == 0 || l.removed || l.now().Sub(l.renewed) < renewInterval {
 		return
 	}
 	l.renewed = l.now()

@@ -32,7 +32,7 @@ type Leg struct {
 	Outage time.Duration `json:"outage,omitempty"`
 	// Silence is the same for an endpoint whose RTP has stopped. It counts only if the call then ends in an outage.
 	Silence time.Duration `json:"silence,omitempty"`
-	// Audio is the call's session.RelayFormat. Parties with the same one get each other's packets. It is empty beside older nodes.
+	// Audio is the call's session.RelayFormat. Parties with the same one get each other's packets.
 	Audio string `json:"audio,omitempty"`
 	// Events is set if the endpoint takes telephone events.
 	Events bool `json:"events,omitempty"`

@@ -21,8 +21,6 @@ type Cluster interface {
 	Others() []Node
 	// IsReplicated reports whether the site has a call's checkpoint, so that some node has the call or is about to take it over.
 	IsReplicated(call store.CallID) bool
-	// SharesQueues reports whether all nodes publish their queue places on the activity board.
-	SharesQueues() bool
 }
 
 // Here is this node.

@@ -67,7 +67,6 @@ func (n *node) Make(_ context.Context, _ Order, vacant func() (Outcome, error)) 
 type others []Node
 
 func (o others) Others() []Node                    { return o }
-func (others) SharesQueues() bool                  { return false }
 func (others) IsReplicated(call store.CallID) bool { return call == "moving" }
 
 func board(here *node, nodes ...Node) *Board {

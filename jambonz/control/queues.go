@@ -19,7 +19,7 @@ const MaxPlaces = 4000
 
 // Queues are those of an account that somebody is in, by name. If a name is given it is that one, or none.
 func (b *Board) Queues(ctx context.Context, account store.AccountID, name string) (list []queueing.Queue, whole bool) {
-	if b.cluster != nil && b.cluster.SharesQueues() {
+	if b.cluster != nil {
 		return queueing.Read(b.Activity, activity.QueuesOf(account), name)
 	}
 	return b.queryQueues(ctx, account, name)

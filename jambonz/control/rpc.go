@@ -8,7 +8,6 @@ import (
 	"github.com/conclave-voice/conclave/callflow/callinfo"
 	"github.com/conclave-voice/conclave/callflow/queueing"
 	"github.com/conclave-voice/conclave/cluster/certs"
-	"github.com/conclave-voice/conclave/cluster/membership"
 	"github.com/conclave-voice/conclave/cluster/raftgroup"
 	"github.com/conclave-voice/conclave/cluster/registry"
 	"github.com/conclave-voice/conclave/cluster/rpc"
@@ -77,9 +76,6 @@ func (c Remote) IsReplicated(call store.CallID) (replicated bool) {
 	_ = c.Group.View(func(r *registry.State) { _, replicated = r.Dialog(string(call)) })
 	return replicated
 }
-
-// SharesQueues implements Cluster.
-func (c Remote) SharesQueues() bool { return c.Topology.View.Supports(membership.SharedQueues) == nil }
 
 // remoteCalls is the Node of another node.
 type remoteCalls struct {

@@ -90,11 +90,7 @@ func (c *Coordinator) Survey(ctx context.Context) error {
 }
 
 // Informed reports whether all nodes that use the database announce their changes to this one.
-func (c *Coordinator) Informed() bool {
-	return c.exclusive.Load() && (c.cluster == nil || c.supported())
-}
-
-func (c *Coordinator) supported() bool { return c.cluster.View.Supports(membership.Coherence) == nil }
+func (c *Coordinator) Informed() bool { return c.exclusive.Load() }
 
 // Watch is called before a write. The function that it returns announces the changes that this node has made since.
 func (c *Coordinator) Watch() (announce func(context.Context)) {
@@ -144,7 +140,7 @@ func (c *Coordinator) Collect(ctx context.Context) {
 // forAll runs do for all reachable nodes at once.
 func (c *Coordinator) forAll(do func(certs.Identity)) (wait func()) {
 	var asking sync.WaitGroup
-	if c.cluster == nil || !c.supported() {
+	if c.cluster == nil {
 		return asking.Wait
 	}
 	for _, node := range c.cluster.Reachable() {

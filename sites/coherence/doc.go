@@ -4,6 +4,6 @@
 // database, until their replicas have them. Before the API reads what calls have written, such as a balance, it has the reachable
 // nodes deliver their journals. Both waits are bounded, so a stalled node delays an answer and never fails it.
 //
-// Announcements come only from the members of a node's cluster, and only if none of them runs an older release. A node that shares
-// its database with any other cannot rely on them ([Coordinator.Informed]).
+// Announcements come only from the members of a node's cluster. A node that shares its database with any other node
+// cannot rely on them ([Coordinator.Informed]).
 package coherence

@@ -7,7 +7,6 @@ import (
 	"slices"
 
 	"github.com/conclave-voice/conclave/cluster/certs"
-	"github.com/conclave-voice/conclave/cluster/membership"
 	"github.com/conclave-voice/conclave/cluster/rpc"
 	"github.com/conclave-voice/conclave/sites/coherence"
 	"github.com/conclave-voice/conclave/store"
@@ -19,16 +18,12 @@ const (
 	methodShip  = "journal.charges"
 )
 
-// Transport implements mirror.Transport. It has no peers until the node has a cluster, nor beside a node of an older release.
+// Transport implements mirror.Transport. It has no peers until the node has a cluster.
 type Transport struct{ Cluster coherence.Cluster }
-
-func (t *Transport) supported() bool {
-	return t.Cluster.View != nil && t.Cluster.View.Supports(membership.JournalCopies) == nil
-}
 
 // Peers begins with the other sites.
 func (t *Transport) Peers() (peers []mirror.Peer) {
-	if !t.supported() {
+	if t.Cluster.View == nil {
 		return nil
 	}
 	view, reachable := t.Cluster.View, t.Cluster.Reachable()

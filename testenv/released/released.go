@@ -15,9 +15,13 @@ import (
 const (
 	First  = "bc288d0"
 	Second = "9611da0"
+	Third  = "08d754c"
 	// Floor is the oldest release that may run beside this build.
-	Floor = "08d754c"
+	Floor = "5c5f0afd"
 )
+
+// All lists the releases, the oldest first. This build opens the data of each.
+var All = []string{First, Second, Third, Floor}
 
 // building lets one test build at a time, so that the others find its result.
 var building sync.Mutex

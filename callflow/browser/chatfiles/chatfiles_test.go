@@ -76,14 +76,12 @@ func TestLimits(t *testing.T) {
 
 // cluster connects services in memory.
 type cluster struct {
-	nodes    []func(string) (io.ReadSeekCloser, error)
-	outdated bool
+	nodes []func(string) (io.ReadSeekCloser, error)
 }
 
 func (c *cluster) Serve(open func(string) (io.ReadSeekCloser, error)) {
 	c.nodes = append(c.nodes, open)
 }
-func (c *cluster) Supported() bool { return !c.outdated }
 
 func (c *cluster) Open(_ context.Context, id string) (io.Reader, bool) {
 	for _, open := range c.nodes {
@@ -92,12 +90,6 @@ func (c *cluster) Open(_ context.Context, id string) (io.Reader, bool) {
 		}
 	}
 	return nil, false
-}
-
-func TestNoFilesBesideOlderNodes(t *testing.T) {
-	c := config(t)
-	c.Peers = &cluster{outdated: true}
-	expect(t, "an upload", New(c).Check(File{Size: 1}), ErrOff)
 }
 
 // A file is uploaded to a node without pages. It moves to the node with the pages, or stays if that is full.

@@ -45,8 +45,6 @@ type Peers interface {
 	Serve(open func(id string) (io.ReadSeekCloser, error))
 	// Open reads any node's copy, while ctx lasts.
 	Open(ctx context.Context, id string) (_ io.Reader, found bool)
-	// Supported reports whether all of them know files.
-	Supported() bool
 }
 
 // Config is what a Service depends on. Sizes are in bytes.
@@ -89,13 +87,8 @@ func New(c Config) *Service {
 
 func (s *Service) off() bool { return s.config.MaxSize == 0 }
 
-// MaxSize is that of a new file, or 0 while none can be shared.
-func (s *Service) MaxSize() int64 {
-	if peers := s.config.Peers; peers != nil && !peers.Supported() {
-		return 0
-	}
-	return s.config.MaxSize
-}
+// MaxSize is that of a new file, or 0 if sharing is off.
+func (s *Service) MaxSize() int64 { return s.config.MaxSize }
 
 // Used returns the bytes that count against Config.Space.
 func (s *Service) Used() int64 { return int64(s.disk.customers.Used()) * unit }

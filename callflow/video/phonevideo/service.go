@@ -45,7 +45,7 @@ func (s Service) Offered(c *call.Call) {
 	case p == nil:
 	case c.Leg.Dialog() == nil: // the call has not begun, so this goroutine owns it
 		member.Of(c).Options.Video = true
-		p.setTerms(terms{allowed: callsUser(c), bridged: callsUser(c) && c.Node.Bridges(), customer: c.Party.Customer})
+		p.setTerms(terms{allowed: callsUser(c), bridged: callsUser(c), customer: c.Party.Customer})
 	default:
 		reviewed := make(chan struct{})
 		c.Do(func() { p.review(); close(reviewed) })
@@ -63,7 +63,7 @@ func callsUser(c *call.Call) bool {
 	return c.Party.User != "" && c.Target.ID == "" && to.Contact != "" && to.Number() == ""
 }
 
-func isBridged(c *call.Call) bool { return member.Of(c).Policy().TwoParty && c.Node.Bridges() }
+func isBridged(c *call.Call) bool { return member.Of(c).Policy().TwoParty }
 
 // mayAddVideo reports whether a party of a bridge is the SIP phone of one of the customer's users. Carriers, browsers and the calls of
 // applications are offered no video.
@@ -90,7 +90,7 @@ func Unshared(c *call.Call) bool {
 	return s.bridged && (!s.on() || s.common() == 0)
 }
 
-// Codecs returns the formats that a caller has offered, or nil if its call has no video. Beside older nodes they are bare names.
+// Codecs returns the formats that a caller has offered, or nil if its call has no video. Outside a bridge they are bare names.
 func Codecs(c *call.Call) (names []string) {
 	p, has := call.Find[*part](c)
 	if !has {
@@ -117,7 +117,7 @@ func (s Service) Offer(c *call.Call, codecs []string) {
 	if p := s.newPart(c); p != nil {
 		member.Of(c).Options.Video = true
 		p.choice.calling = true
-		p.setTerms(terms{allowed: true, bridged: c.Node.Bridges(), customer: c.Payer.Customer, partner: wish{formats: formats}})
+		p.setTerms(terms{allowed: true, bridged: true, customer: c.Payer.Customer, partner: wish{formats: formats}})
 	}
 }
 

@@ -9,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/conclave-voice/conclave/api/v1"
+	v1 "github.com/conclave-voice/conclave/api/v1"
 	"github.com/conclave-voice/conclave/store/money"
 	"github.com/conclave-voice/conclave/testenv"
 	"github.com/conclave-voice/conclave/testenv/baresip"
@@ -27,7 +27,7 @@ func TestUpgradeOfASingleNodesData(t *testing.T) {
 		n := node.Start(t, o)
 		must(t, n.WaitReady(ctx))
 		before := useNode(t, ctx, n, commit)
-		if commit == released.Floor {
+		if before.hasOffice {
 			forwardToAnn(t, ctx, n)
 		}
 		must(t, n.Upgrade(ctx, current))
@@ -50,7 +50,7 @@ func TestUpgradeOfAClusterNodesData(t *testing.T) {
 		proxy.Cut()
 		must(t, n.AwaitMetric(ctx, "conclave_store_away", nil, func(v float64) bool { return v == 1 }))
 		meet(t, ctx, n)
-		if commit == released.Floor {
+		if before.hasOffice {
 			forwardToAnn(t, ctx, n)
 		}
 		n.Kill9()
@@ -68,7 +68,7 @@ func TestUpgradeOfAClusterNodesData(t *testing.T) {
 func forEachRelease(t *testing.T, test func(t *testing.T, ctx context.Context, commit, old, current string)) {
 	testenv.Long(t)
 	t.Parallel()
-	for _, commit := range []string{released.First, released.Second, released.Floor} {
+	for _, commit := range released.All {
 		t.Run(commit, func(t *testing.T) {
 			t.Parallel()
 			old, current := released.Program(t, commit), node.Several(t)
@@ -133,7 +133,7 @@ func useNode(t *testing.T, ctx context.Context, n *node.Node, commit string) sto
 		must(t, n.Read(ctx, &list, "recordings", "list"))
 		return list, len(list) == 1 && list[0].StoppedAt != ""
 	})[0].ID
-	if d.hasOffice = commit == released.Floor; d.hasOffice {
+	if d.hasOffice = commit != released.First && commit != released.Second; d.hasOffice {
 		addMailboxUsers(t, ctx, n, "acme-1")
 		ann := deskPhone(t, ctx, 2, "ann", n.SIP(), baresip.Options{})
 		leaveMessage(t, ctx, ann, n)

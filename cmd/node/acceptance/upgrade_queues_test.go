@@ -2,11 +2,9 @@ package acceptance
 
 import (
 	"slices"
-	"strings"
 	"testing"
 	"time"
 
-	"github.com/conclave-voice/conclave/api/v1"
 	"github.com/conclave-voice/conclave/testenv"
 	"github.com/conclave-voice/conclave/testenv/baresip"
 	"github.com/conclave-voice/conclave/testenv/node"
@@ -29,10 +27,6 @@ func TestUpgradeUnderQueues(t *testing.T) {
 	r := newReception(t, ctx, old, "acme-1")
 	r.forwardToGroup(old, "acme-1", "--kind", "queue", "--members", "bob")
 	must(t, upgraded.Upgrade(ctx, current))
-	err := upgraded.Read(ctx, new(v1.Group), "groups", "edit", "desk", "--callback")
-	if err == nil || !strings.Contains(err.Error(), "upgrade it first") {
-		t.Errorf("a callback beside old nodes: %v", err)
-	}
 
 	ann, ben, agent := phone(t, 0, baresip.Options{}), phone(t, 1, baresip.Options{}), phone(t, 2, baresip.Options{})
 	must(t, ann.Call(ctx, "4930111", old.SIP()))
@@ -53,5 +47,4 @@ func TestUpgradeUnderQueues(t *testing.T) {
 	}
 	must(t, agent.Call(ctx, "4930112", c.nodes["a3"].SIP()))
 	talk(t, ctx, ann, 0, agent, 2)
-	command(t, ctx, upgraded, "groups", "edit", "desk", "--callback")
 }

@@ -15,7 +15,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/conclave-voice/conclave/api/v1"
+	v1 "github.com/conclave-voice/conclave/api/v1"
 	"github.com/conclave-voice/conclave/testenv"
 	"github.com/conclave-voice/conclave/testenv/baresip"
 	"github.com/conclave-voice/conclave/testenv/loopback"
@@ -119,7 +119,7 @@ func TestUpgradeUnderCalls(t *testing.T) {
 	talk(t, ctx, first, 4, second, 5)
 	addUser(t, ctx, o.node, "watcher", "acme-1")
 
-	versions := map[string]string{"a1": "0.1.0", "a2": "0.1.0", "a3": "0.1.0"}
+	versions := map[string]string{"a1": "0.2.0", "a2": "0.2.0", "a3": "0.2.0"}
 	for _, name := range []string{"a2", "a1", "a3"} {
 		must(t, c.nodes[name].Upgrade(ctx, current))
 		versions[name] = version.Number()
@@ -135,7 +135,7 @@ func TestUpgradeUnderCalls(t *testing.T) {
 				`{"locked":false,"allMuted":false}`)
 		}
 
-		roster, err := c.watchRoom("watcher", name) // older nodes get its record, but lack its event package
+		roster, err := c.watchRoom("watcher", name)
 		must(t, err)
 		late := c.call(6, name) // a new caller at the upgraded node meets the others, whatever release they are at
 		talk(t, ctx, late, 6, first, 4)
@@ -160,7 +160,7 @@ func TestUpgradeUnderCalls(t *testing.T) {
 func TestUpgradeIsRefusedBesideAnOutdatedNode(t *testing.T) {
 	testenv.Long(t)
 	t.Parallel()
-	old, current := released.Program(t, released.Second), node.Several(t)
+	old, current := released.Program(t, released.Third), node.Several(t)
 	ctx, dsn := within(t, 5*time.Minute), postgres.Start(t)
 	in := install(t, ctx, old, dsn, dsn, "a1", "a2")
 	in.start(old, "a1", "a2")
@@ -174,7 +174,7 @@ func TestUpgradeIsRefusedBesideAnOutdatedNode(t *testing.T) {
 	if err := n.WaitReady(ctx); err == nil || n.Running() || n.Stop(ctx) == nil {
 		t.Fatalf("the new node has not ended with an error: %v", err)
 	}
-	if log := n.Log(); !strings.Contains(log, "node a1 at site a") || !strings.Contains(log, "0.1.0 (commit 08d754c)") {
+	if log := n.Log(); !strings.Contains(log, "node a1 at site a") || !strings.Contains(log, "0.2.0 (commit 5c5f0afd)") {
 		t.Errorf("it does not name the node and the version to go through:\n%s", log)
 	}
 	for _, other := range []string{"init", "doctor"} {
@@ -225,7 +225,7 @@ func filesIn(t *testing.T, dir string) map[string]string {
 func TestUpgradeExcludesAnOutdatedNodeThatReturns(t *testing.T) {
 	testenv.Long(t)
 	t.Parallel()
-	old, current := released.Program(t, released.Second), node.Several(t)
+	old, current := released.Program(t, released.Third), node.Several(t)
 	ctx, dsn := within(t, 5*time.Minute), postgres.Start(t)
 	in := install(t, ctx, old, dsn, dsn, "a1", "a2", "a3")
 	in.start(old, "a1", "a2", "a3")

@@ -6,7 +6,7 @@ import (
 	"path/filepath"
 	"strings"
 
-	"github.com/conclave-voice/conclave/api/v1"
+	v1 "github.com/conclave-voice/conclave/api/v1"
 	"github.com/conclave-voice/conclave/callflow/focus"
 	"github.com/conclave-voice/conclave/callflow/focus/nodetls"
 	"github.com/conclave-voice/conclave/cluster/envelope"
@@ -38,7 +38,7 @@ func (b builder) newEncryption() Encryption {
 	return Encryption{
 		client:       b.client,
 		Certificates: nodetls.Certificates{Bundle: b.bundle},
-		Sealer:       envelope.NewCompressing(b.bundle.HandoverKeys, b.supports(membership.CompressedLog)),
+		Sealer:       envelope.NewCompressing(b.bundle.HandoverKeys),
 		TLS: nodetls.New(nodetls.Config{Peers: func() []nodetls.Peer { return sipPeers(b.View) }, Ping: b.foci.Ping, Pins: pins,
 			Save: func(pins nodetls.Pins) error { return durable.WriteJSON(file, pins) }, Clock: b.clock, Logger: b.logger.Named("sip")}),
 	}

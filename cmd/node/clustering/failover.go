@@ -9,7 +9,6 @@ import (
 	"github.com/conclave-voice/conclave/callflow/call"
 	"github.com/conclave-voice/conclave/callflow/custody"
 	"github.com/conclave-voice/conclave/callflow/standby"
-	"github.com/conclave-voice/conclave/cluster/membership"
 	"github.com/conclave-voice/conclave/cluster/registry"
 	"github.com/conclave-voice/conclave/cluster/serviceaddress"
 	"github.com/conclave-voice/conclave/sip/signaling"
@@ -20,7 +19,6 @@ import (
 func (c *Cluster) Replication() call.Replication {
 	return call.Replication{
 		Custody: c.custody, Holder: c.holder, Leaderless: func() bool { return c.Raft().Leader == "" },
-		Bridges: c.supports(membership.Bridges), Mobiles: c.supports(membership.Mobiles),
 		Began: func(node store.Place, run int64) (time.Time, bool) {
 			return c.gossip.Began(node.Site, node.Node, uint64(run))
 		},
@@ -71,7 +69,7 @@ func (c *Cluster) ShareLosses(count func(node string, calls uint32)) (report fun
 func (c *Cluster) KeepAddresses(config serviceaddress.Config) *serviceaddress.Keeper {
 	site := serviceaddress.Peers{View: c.View, Client: c.client, Server: c.server}
 	config.Self, config.Group = registry.Instance{Node: c.View.Self().Node, Incarnation: c.incarnation}, c.group
-	config.Supported, config.Live, config.Ask = c.supports(membership.ServiceAddresses), site.Live, site.Ask
+	config.Live, config.Ask = site.Live, site.Ask
 	c.leases = serviceaddress.NewKeeper(config)
 	site.Serve(c.leases)
 	return c.leases
@@ -82,10 +80,6 @@ func (c *Cluster) holder(a netip.Addr) string {
 		return ""
 	}
 	return c.leases.Holder(a)
-}
-
-func (c *Cluster) supports(feature membership.Feature) func() bool {
-	return func() bool { return c.View.Supports(feature) == nil }
 }
 
 func (c *Cluster) failover() custody.Peers {

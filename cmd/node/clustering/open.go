@@ -54,7 +54,7 @@ func Open(config Config, run store.NodeRun, epochs sites.Epochs, clock clockwork
 	c.handovers = handover.New(run.Place, bundle.HandoverKeys, clock)
 	c.custody = custody.New(custody.Config{Self: registry.Instance{Node: c.View.Self().Node, Incarnation: c.incarnation},
 		Group: c.group, Sealer: c.encryption.Sealer, Takers: c.FailoverTargets, Ask: c.failover().Transfer,
-		Placement: callflow.PlacementOf, Serves: config.Service.Has, Tentative: c.supports(membership.TentativeFailover),
+		Placement: callflow.PlacementOf, Serves: config.Service.Has,
 		Gather: custody.DefaultGather, Clock: clock, Logger: logger.Named("custody")})
 	c.API = API{Collector: clusterstatus.NewCollector(c.reporter(), c.client), Admin: b.newAdmin(), bundle: bundle, view: c.View}
 	c.Credentials = b.newTrust()
@@ -113,8 +113,6 @@ func (b builder) openProber() (err error) {
 	}
 	b.Map = topology.Map{View: b.View, Verdicts: b.prober}
 	b.foci = peers.NewClient(b.View.Self().Cluster, b.client, b.Map)
-	b.foci.Batches = b.supports(membership.CommandBatches)
-	b.foci.HandsAndStatus = b.supports(membership.HandsAndStatus)
 	return nil
 }
 

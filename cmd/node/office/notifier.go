@@ -2,7 +2,6 @@ package office
 
 import (
 	"github.com/conclave-voice/conclave/callflow/notifier"
-	"github.com/conclave-voice/conclave/cluster/membership"
 )
 
 // addNotifier builds the service with which the features register their event packages.
@@ -14,7 +13,6 @@ func (s *System) addNotifier() {
 	}
 	if peers := s.config.Peers; peers != nil {
 		c.HasSitePeers = func() bool { return len(peers.Topology.View.SitePeers()) > 0 }
-		c.HasOlderPeers = func() bool { return peers.Topology.View.Supports(membership.RoomSubscriptions) != nil }
 	}
 	s.Notifier = notifier.New(c)
 	s.background(s.Notifier.Run)
