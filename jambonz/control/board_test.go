@@ -116,7 +116,7 @@ func TestQueueIsInOrderAcrossNodes(t *testing.T) {
 	}
 	moving := at("second", queueing.Absent, 5, 1)
 	b := board(&node{places: []queueing.Place{at("third", queueing.Waits, 5, 2), moving, at("agent", queueing.Agent, 0, 1)}}, &node{places: []queueing.Place{at("first", queueing.Waits, 1, 9), moving, at("talks", queueing.Attended, 5, 0)}})
-	list, whole := b.Queues(t.Context(), "", "")
+	list, whole := b.queryQueues(t.Context(), "", "")
 	var order []store.CallID
 	for _, p := range list[0].Callers {
 		order = append(order, p.Call)
