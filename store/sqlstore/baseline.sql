@@ -17,7 +17,7 @@ CREATE TABLE customer (
     id TEXT NOT NULL PRIMARY KEY,
     name TEXT NOT NULL UNIQUE CHECK (name <> ''),
     created_at INTEGER NOT NULL
-, removed_at INTEGER NOT NULL DEFAULT 0, removed_name TEXT NOT NULL DEFAULT '') STRICT;
+, removed_at INTEGER NOT NULL DEFAULT 0, removed_name TEXT NOT NULL DEFAULT '', blocked_by TEXT NOT NULL DEFAULT '') STRICT;
 
 CREATE TABLE tariff (
     id TEXT NOT NULL PRIMARY KEY,
@@ -48,7 +48,7 @@ CREATE TABLE account (
     reserved INTEGER NOT NULL CHECK (reserved BETWEEN 0 AND 4000000000000000000),
     blocked INTEGER NOT NULL CHECK (blocked IN (0, 1)),
     max_participants INTEGER NOT NULL CHECK (max_participants >= 0),
-    created_at INTEGER NOT NULL, product_id TEXT REFERENCES product (id), low_balance INTEGER, offline_credit INTEGER CHECK (offline_credit >= 0), calls_to TEXT NOT NULL DEFAULT '', calls_price INTEGER NOT NULL DEFAULT 500000, calls_at_once INTEGER NOT NULL DEFAULT 5, calls_a_day INTEGER NOT NULL DEFAULT 20000000, calls_from TEXT NOT NULL DEFAULT '', removed_at INTEGER NOT NULL DEFAULT 0, removed_name TEXT NOT NULL DEFAULT '', leased INTEGER NOT NULL DEFAULT 0, ad_hoc_off INTEGER NOT NULL DEFAULT 0, video_off INTEGER NOT NULL DEFAULT 0, max_video_participants INTEGER NOT NULL DEFAULT 0,
+    created_at INTEGER NOT NULL, product_id TEXT REFERENCES product (id), low_balance INTEGER, offline_credit INTEGER CHECK (offline_credit >= 0), calls_to TEXT NOT NULL DEFAULT '', calls_price INTEGER NOT NULL DEFAULT 500000, calls_at_once INTEGER NOT NULL DEFAULT 5, calls_a_day INTEGER NOT NULL DEFAULT 20000000, calls_from TEXT NOT NULL DEFAULT '', removed_at INTEGER NOT NULL DEFAULT 0, removed_name TEXT NOT NULL DEFAULT '', leased INTEGER NOT NULL DEFAULT 0, ad_hoc_off INTEGER NOT NULL DEFAULT 0, video_off INTEGER NOT NULL DEFAULT 0, max_video_participants INTEGER NOT NULL DEFAULT 0, blocked_by TEXT NOT NULL DEFAULT '', ends_calls INTEGER NOT NULL DEFAULT 0, max_call_s INTEGER NOT NULL DEFAULT 0, max_inbound INTEGER NOT NULL DEFAULT 0,
     FOREIGN KEY (tariff_id, currency) REFERENCES tariff (id, currency),
     -- What belongs to an account belongs to its customer and is paid in its currency.
     UNIQUE (id, customer_id),
@@ -98,7 +98,7 @@ CREATE TABLE api_token (
     role TEXT NOT NULL CHECK (role IN ('operator', 'customer', 'readonly')),
     customer_id TEXT REFERENCES customer (id),
     created_at INTEGER NOT NULL,
-    expires_at INTEGER NOT NULL, person_id TEXT NOT NULL DEFAULT '', device TEXT NOT NULL DEFAULT '', account_id TEXT NOT NULL DEFAULT '', customers TEXT NOT NULL DEFAULT '',
+    expires_at INTEGER NOT NULL, person_id TEXT NOT NULL DEFAULT '', device TEXT NOT NULL DEFAULT '', account_id TEXT NOT NULL DEFAULT '', customers TEXT NOT NULL DEFAULT '', ceiling TEXT NOT NULL DEFAULT '', employee_role TEXT NOT NULL DEFAULT '', user_key TEXT NOT NULL DEFAULT '',
     CHECK ((role = 'operator') = (customer_id IS NULL))
 ) STRICT;
 
@@ -157,7 +157,7 @@ CREATE TABLE access_number (
     room_id TEXT REFERENCES room (id) ON DELETE SET NULL,
     customer_id TEXT REFERENCES customer (id),
     language TEXT NOT NULL
-, early_media INTEGER NOT NULL DEFAULT 0 CHECK (early_media IN (0, 1)), account_id TEXT REFERENCES account (id), contact TEXT NOT NULL DEFAULT '', trusted TEXT NOT NULL DEFAULT '', elsewhere INTEGER NOT NULL DEFAULT 0, languages TEXT NOT NULL DEFAULT '', application_id TEXT REFERENCES application (id)) STRICT;
+, early_media INTEGER NOT NULL DEFAULT 0 CHECK (early_media IN (0, 1)), account_id TEXT REFERENCES account (id), contact TEXT NOT NULL DEFAULT '', trusted TEXT NOT NULL DEFAULT '', elsewhere INTEGER NOT NULL DEFAULT 0, languages TEXT NOT NULL DEFAULT '', application_id TEXT REFERENCES application (id), shows_withheld INTEGER NOT NULL DEFAULT 0) STRICT;
 
 CREATE INDEX access_number_room ON access_number (room_id);
 
@@ -172,7 +172,7 @@ CREATE TABLE node_run (
     site TEXT NOT NULL,
     started_at INTEGER NOT NULL,
     heartbeat_at INTEGER NOT NULL,
-    stopped_at INTEGER NOT NULL, heartbeat_steady INTEGER NOT NULL DEFAULT 0,
+    stopped_at INTEGER NOT NULL, heartbeat_steady INTEGER NOT NULL DEFAULT 0, lost_at INTEGER NOT NULL DEFAULT 0,
     PRIMARY KEY (node, incarnation)
 ) STRICT;
 
@@ -238,7 +238,7 @@ CREATE TABLE participant (
     rate_first_s INTEGER NOT NULL,
     rate_next_s INTEGER NOT NULL,
     currency TEXT NOT NULL,
-    reserved INTEGER NOT NULL CHECK (reserved >= 0), ingress_term INTEGER NOT NULL DEFAULT 0, rate_terms TEXT NOT NULL DEFAULT '', leg TEXT NOT NULL DEFAULT '', joined_steady INTEGER NOT NULL DEFAULT 0, called_out INTEGER NOT NULL DEFAULT 0, service TEXT NOT NULL DEFAULT 'conferencing', carriage TEXT NOT NULL DEFAULT '', waited_s INTEGER NOT NULL DEFAULT 0, reserved_conferencing INTEGER NOT NULL DEFAULT 0,
+    reserved INTEGER NOT NULL CHECK (reserved >= 0), ingress_term INTEGER NOT NULL DEFAULT 0, rate_terms TEXT NOT NULL DEFAULT '', leg TEXT NOT NULL DEFAULT '', joined_steady INTEGER NOT NULL DEFAULT 0, called_out INTEGER NOT NULL DEFAULT 0, service TEXT NOT NULL DEFAULT 'conferencing', carriage TEXT NOT NULL DEFAULT '', waited_s INTEGER NOT NULL DEFAULT 0, reserved_conferencing INTEGER NOT NULL DEFAULT 0, concealed INTEGER NOT NULL DEFAULT 0, user_key TEXT NOT NULL DEFAULT '', user_name TEXT NOT NULL DEFAULT '', awaits_media INTEGER NOT NULL DEFAULT 0,
     CHECK (left_at = 0 OR reserved = 0),
     FOREIGN KEY (account_id, customer_id, currency) REFERENCES account (id, customer_id, currency)
 ) STRICT;
@@ -279,7 +279,7 @@ CREATE TABLE xdr (
     cause TEXT NOT NULL,
     quality TEXT NOT NULL,
     recorded_at INTEGER NOT NULL
-, inbound_mos INTEGER NOT NULL DEFAULT 0, inbound_mos_worst INTEGER NOT NULL DEFAULT 0, inbound_loss INTEGER NOT NULL DEFAULT 0, outbound_mos INTEGER NOT NULL DEFAULT 0, outbound_mos_worst INTEGER NOT NULL DEFAULT 0, outbound_loss INTEGER NOT NULL DEFAULT 0, rate_terms TEXT NOT NULL DEFAULT '', provisional INTEGER NOT NULL DEFAULT 0 CHECK (provisional IN (0, 1)), corrected_at INTEGER NOT NULL DEFAULT 0, corrected_ended_at INTEGER NOT NULL DEFAULT 0, corrected_duration_s INTEGER NOT NULL DEFAULT 0, corrected_billed_s INTEGER NOT NULL DEFAULT 0, corrected_amount INTEGER NOT NULL DEFAULT 0, corrected_cause TEXT NOT NULL DEFAULT '', arrived_at INTEGER NOT NULL DEFAULT 0, export_batch INTEGER NOT NULL DEFAULT 0, correction_batch INTEGER NOT NULL DEFAULT 0, carrier TEXT NOT NULL DEFAULT '', cost INTEGER NOT NULL DEFAULT 0, cost_currency TEXT NOT NULL DEFAULT '', waited_s INTEGER NOT NULL DEFAULT 0) STRICT;
+, inbound_mos INTEGER NOT NULL DEFAULT 0, inbound_mos_worst INTEGER NOT NULL DEFAULT 0, inbound_loss INTEGER NOT NULL DEFAULT 0, outbound_mos INTEGER NOT NULL DEFAULT 0, outbound_mos_worst INTEGER NOT NULL DEFAULT 0, outbound_loss INTEGER NOT NULL DEFAULT 0, rate_terms TEXT NOT NULL DEFAULT '', provisional INTEGER NOT NULL DEFAULT 0 CHECK (provisional IN (0, 1)), corrected_at INTEGER NOT NULL DEFAULT 0, corrected_ended_at INTEGER NOT NULL DEFAULT 0, corrected_duration_s INTEGER NOT NULL DEFAULT 0, corrected_billed_s INTEGER NOT NULL DEFAULT 0, corrected_amount INTEGER NOT NULL DEFAULT 0, corrected_cause TEXT NOT NULL DEFAULT '', arrived_at INTEGER NOT NULL DEFAULT 0, export_batch INTEGER NOT NULL DEFAULT 0, correction_batch INTEGER NOT NULL DEFAULT 0, carrier TEXT NOT NULL DEFAULT '', cost INTEGER NOT NULL DEFAULT 0, cost_currency TEXT NOT NULL DEFAULT '', waited_s INTEGER NOT NULL DEFAULT 0, concealed INTEGER NOT NULL DEFAULT 0, user_key TEXT NOT NULL DEFAULT '', user_name TEXT NOT NULL DEFAULT '', anonymized INTEGER NOT NULL DEFAULT 0) STRICT;
 
 CREATE TABLE call (
     id TEXT NOT NULL PRIMARY KEY,
@@ -297,7 +297,7 @@ CREATE TABLE call (
     ended_at INTEGER NOT NULL,
     sip_status INTEGER NOT NULL,
     cause TEXT NOT NULL
-, q850 INTEGER NOT NULL DEFAULT 0) STRICT;
+, q850 INTEGER NOT NULL DEFAULT 0, concealed INTEGER NOT NULL DEFAULT 0, guest INTEGER NOT NULL DEFAULT 0, user_key TEXT NOT NULL DEFAULT '') STRICT;
 
 CREATE INDEX call_open ON call (node) WHERE ended_at = 0;
 
@@ -446,8 +446,6 @@ CREATE INDEX webhook_event_due ON webhook_event (due_at) WHERE due_at <> 0;
 
 CREATE INDEX webhook_event_ended ON webhook_event (ended_at) WHERE ended_at <> 0;
 
-CREATE INDEX xdr_arrived ON xdr (arrived_at, id);
-
 CREATE INDEX xdr_ended ON xdr (ended_at, id);
 
 CREATE INDEX xdr_account_ended ON xdr (account_id, ended_at, id);
@@ -567,7 +565,7 @@ CREATE TABLE route (
     weight INTEGER NOT NULL CHECK (weight > 0),
     part TEXT NOT NULL,
     zone TEXT NOT NULL
-) STRICT;
+, kind TEXT NOT NULL DEFAULT '', country TEXT NOT NULL DEFAULT '', pidf_lo INTEGER NOT NULL DEFAULT 0) STRICT;
 
 CREATE INDEX route_carrier ON route (carrier_id);
 
@@ -596,7 +594,7 @@ CREATE TABLE person (
     role TEXT NOT NULL CHECK (role IN ('operator', 'customer', 'readonly')),
     customer_id TEXT REFERENCES customer (id),
     password TEXT NOT NULL,
-    created_at INTEGER NOT NULL, link TEXT NOT NULL DEFAULT '', link_ends INTEGER NOT NULL DEFAULT 0, authenticator TEXT NOT NULL DEFAULT '', last_code INTEGER NOT NULL DEFAULT 0, recovery_codes TEXT NOT NULL DEFAULT '', issuer TEXT NOT NULL DEFAULT '', subject TEXT NOT NULL DEFAULT '', shared_email TEXT NOT NULL DEFAULT '',
+    created_at INTEGER NOT NULL, link TEXT NOT NULL DEFAULT '', link_ends INTEGER NOT NULL DEFAULT 0, authenticator TEXT NOT NULL DEFAULT '', last_code INTEGER NOT NULL DEFAULT 0, recovery_codes TEXT NOT NULL DEFAULT '', issuer TEXT NOT NULL DEFAULT '', subject TEXT NOT NULL DEFAULT '', shared_email TEXT NOT NULL DEFAULT '', employee_role TEXT NOT NULL DEFAULT '' CHECK (employee_role = '' OR name = ''), employee_name TEXT NOT NULL DEFAULT '', account_id TEXT NOT NULL DEFAULT '', user_key TEXT NOT NULL DEFAULT '',
     CHECK ((role = 'operator') = (customer_id IS NULL))
 ) STRICT;
 
@@ -853,7 +851,149 @@ CREATE TABLE transcript_line (
 
 CREATE INDEX transcript_line_conference ON transcript_line (conference_id);
 
+CREATE INDEX account_ending_calls ON account (id) WHERE ends_calls = 1;
+
+CREATE INDEX account_caller_id ON account (calls_from) WHERE calls_from <> '';
+
+CREATE TABLE call_link (
+    id TEXT NOT NULL PRIMARY KEY,
+    customer_id TEXT NOT NULL REFERENCES customer (id),
+    target TEXT NOT NULL,
+    name TEXT NOT NULL,
+    max_calls INTEGER NOT NULL,
+    max_per_address INTEGER NOT NULL,
+    created_at INTEGER NOT NULL,
+    expires_at INTEGER NOT NULL
+) STRICT;
+
+CREATE INDEX call_link_customer ON call_link (customer_id, id);
+
+CREATE INDEX call_link_expiry ON call_link (expires_at);
+
+CREATE TABLE revision (
+    id TEXT NOT NULL PRIMARY KEY,
+    number INTEGER NOT NULL,
+    at INTEGER NOT NULL,
+    state TEXT NOT NULL,
+    fields TEXT NOT NULL,
+    node TEXT NOT NULL,
+    reason TEXT NOT NULL
+) STRICT;
+
+CREATE INDEX revision_order ON revision (number);
+
+CREATE INDEX revision_time ON revision (at);
+
+CREATE TABLE journal_copy (
+    node TEXT NOT NULL,
+    holder TEXT NOT NULL,
+    copied_from INTEGER NOT NULL,
+    copied_until INTEGER NOT NULL,
+    PRIMARY KEY (node, holder, copied_from)
+) STRICT;
+
+CREATE TABLE count_change (
+    customer_id TEXT NOT NULL,
+    at INTEGER NOT NULL,
+    id TEXT NOT NULL,
+    users INTEGER NOT NULL,
+    numbers INTEGER NOT NULL,
+    PRIMARY KEY (customer_id, at, id)
+) STRICT;
+
+CREATE TABLE retention (
+    customer_id TEXT NOT NULL PRIMARY KEY,
+    traces INTEGER NOT NULL,
+    histories INTEGER NOT NULL,
+    usage_records INTEGER NOT NULL,
+    voice_mail INTEGER NOT NULL,
+    unauthorized INTEGER NOT NULL,
+    max_unauthorized INTEGER NOT NULL
+) STRICT;
+
+CREATE TABLE pruning (
+    id INTEGER NOT NULL PRIMARY KEY CHECK (id = 1),
+    holder TEXT NOT NULL,
+    term INTEGER NOT NULL,
+    since INTEGER NOT NULL,
+    last_call TEXT NOT NULL,
+    last_conference TEXT NOT NULL
+) STRICT;
+
+CREATE INDEX xdr_personal ON xdr (customer_id, recorded_at, id) WHERE anonymized = 0;
+
+CREATE INDEX participant_personal ON participant (customer_id, left_at, id)
+    WHERE left_at <> 0 AND COALESCE(conference_id, '') = '' AND caller || called || user_key || user_name <> '';
+
+CREATE INDEX webhook_event_personal ON webhook_event (webhook_id, ended_at, id) WHERE ended_at <> 0 AND data <> '{}';
+
+CREATE INDEX call_unauthorized ON call (direction, ended_at, id)
+    WHERE ended_at <> 0 AND direction <> 'out' AND customer_id || user_key IN ('', '@');
+
+CREATE TABLE erasure (
+    id TEXT NOT NULL PRIMARY KEY,
+    requester TEXT NOT NULL,
+    dry_run INTEGER NOT NULL,
+    until_at INTEGER NOT NULL,
+    due_at INTEGER NOT NULL,
+    node TEXT NOT NULL,
+    version INTEGER NOT NULL,
+    body TEXT NOT NULL
+) STRICT;
+
+CREATE INDEX erasure_requester ON erasure (requester, id);
+
+CREATE INDEX erasure_until ON erasure (dry_run, until_at);
+
+CREATE INDEX erasure_due ON erasure (due_at) WHERE due_at > 0;
+
+CREATE TABLE late_delivery (
+    id TEXT NOT NULL PRIMARY KEY,
+    began_at INTEGER NOT NULL
+) STRICT;
+
+CREATE TABLE acme_item (
+    name TEXT NOT NULL PRIMARY KEY,
+    sealed TEXT NOT NULL
+) STRICT;
+
+CREATE TABLE acme_lease (
+    name TEXT NOT NULL PRIMARY KEY,
+    node TEXT NOT NULL,
+    until_at INTEGER NOT NULL
+) STRICT;
+
+CREATE TABLE room_owner (
+    room_id TEXT NOT NULL PRIMARY KEY,
+    person_id TEXT NOT NULL
+) STRICT;
+
+CREATE INDEX room_owner_person ON room_owner (person_id, room_id);
+
+CREATE TABLE recording_link (
+    id TEXT NOT NULL PRIMARY KEY,
+    customer_id TEXT NOT NULL,
+    recording_id TEXT NOT NULL,
+    hash TEXT NOT NULL,
+    created_at INTEGER NOT NULL,
+    expires_at INTEGER NOT NULL
+) STRICT;
+
+CREATE INDEX recording_link_hash ON recording_link (hash);
+
+CREATE INDEX recording_link_recording ON recording_link (recording_id, id);
+
+CREATE INDEX recording_link_expiry ON recording_link (expires_at);
+
+CREATE TABLE push_gateway (
+    id TEXT NOT NULL PRIMARY KEY,
+    provider TEXT NOT NULL,
+    app TEXT NOT NULL,
+    url TEXT NOT NULL,
+    secret TEXT NOT NULL
+) STRICT;
+
 INSERT INTO goose_db_version (version_id, is_applied) SELECT value, 1 FROM json_each(
-'[0,1,2,3,4,5,6,7,8,9,10,11,12,13,14,15,17,18,19,20,21,22,23,24,25,26,27,28,29,30,31,32,33,34,35,36,37,38,39,40,41,42,43,44,45,46,47,48,49,50,51,52,53,54,55,56,57,58]');
+'[0,1,2,3,4,5,6,7,8,9,10,11,12,13,14,15,17,18,19,20,21,22,23,24,25,26,27,28,29,30,31,32,33,34,35,36,37,38,39,40,41,42,43,44,45,46,47,48,49,50,51,52,53,54,55,56,57,58,59,60,61,62,63,64,65,66,67,68,69]');
 
 INSERT INTO database_identity (id, origin, generation, server) SELECT 1, CAST(MIN(tstamp) AS TEXT), 0, '' FROM goose_db_version;
