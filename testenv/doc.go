@@ -26,6 +26,8 @@
 //	netns      network namespaces, and what runs inside them
 //	disk       a disk for one process, with fault injection
 //	names      a DNS server for one process, with fault injection
+//	simnet     a network in memory
+//	faketime   tests in fake time, which the speed of the machine does not affect
 //	wan        the network between sites, with fault injection
 //	caller     lightweight user agents, for large numbers of calls
 //	endpoint   the kinds of phones: transports and access networks

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"fmt"
+	"log"
 	"net/netip"
 	"strings"
 	"sync"
@@ -12,6 +13,7 @@ import (
 	"time"
 
 	"github.com/hashicorp/go-hclog"
+	"github.com/hashicorp/memberlist"
 	"go.uber.org/goleak"
 )
 
@@ -54,8 +56,13 @@ func (l *testLog) logger() hclog.Logger {
 // host returns 127.0.0.n. Each node has its own, so that partitions can distinguish them.
 func host(n byte) netip.Addr { return netip.AddrFrom4([4]byte{127, 0, 0, n}) }
 
+// listener is a network: real sockets behind cuts, or memory.
+type listener interface {
+	listen(context.Context, netip.AddrPort, *log.Logger) (memberlist.NodeAwareTransport, netip.AddrPort, error)
+}
+
 // config is a node "site" + number on a host of its own, in fast pools.
-func config(site string, n byte, network *cuts) Config {
+func config(site string, n byte, network listener) Config {
 	timing := LocalTiming()
 	timing.Suspicion, timing.RejoinInterval = 10, 300*time.Millisecond // tolerates a busy machine
 	bind := netip.AddrPortFrom(host(n), 0)

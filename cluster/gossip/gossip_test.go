@@ -8,9 +8,12 @@ import (
 	"sync/atomic"
 	"testing"
 	"time"
+
+	"github.com/conclave-voice/conclave/testenv/faketime"
 )
 
 // One address of either pool and the key suffice to join both pools, and all nodes receive a node's metadata.
+// This test uses real sockets.
 func TestOneAddressIsEnoughToJoin(t *testing.T) {
 	network := newCuts()
 	c := config("a", 1, network)
@@ -65,233 +68,251 @@ func TestOneAddressIsEnoughToJoin(t *testing.T) {
 // Nodes know each other's start times by their own clocks. After a restart they also know that of the previous run, whose calls fail over
 // when the new run is already up.
 func TestWhenOthersBegan(t *testing.T) {
-	network := newCuts()
-	a1 := start(t, config("a", 1, network))
-	c := config("a", 2, network)
-	c.Local.Seeds = []string{localSeed(a1)}
-	a2 := start(t, c)
-	first := a2.self.get()
-	known := func(run Member) func() bool {
-		return func() bool {
-			at, ok := a1.Began("a", run.Node, run.Incarnation)
-			// Both are in this process, and their clocks are the same.
-			return ok && at.Sub(run.Since).Abs() < time.Minute
+	faketime.Test(t, func(t *testing.T) {
+		network := newMemory(time.Millisecond)
+		a1 := start(t, config("a", 1, network))
+		c := config("a", 2, network)
+		c.Local.Seeds = []string{localSeed(a1)}
+		a2 := start(t, c)
+		first := a2.self.get()
+		known := func(run Member) func() bool {
+			return func() bool {
+				at, ok := a1.Began("a", run.Node, run.Incarnation)
+				// Both are in this process, and their clocks are the same.
+				return ok && at.Sub(run.Since).Abs() < time.Minute
+			}
 		}
-	}
-	await(t, a1, "when a2 began", known(first))
-	if at, ok := a2.Began("a", first.Node, first.Incarnation); !ok || !at.Equal(first.Since) {
-		t.Errorf("a2 says of itself %v, %v", at, ok)
-	}
-	if err := a2.Close(); err != nil {
-		t.Fatal(err)
-	}
-	c.Incarnation++
-	again := start(t, c)
-	await(t, a1, "when a2 began again", known(again.self.get()))
-	if !known(first)() {
-		t.Error("the run before is forgotten")
-	}
-	if _, ok := a1.Began("a", first.Node, c.Incarnation+1); ok {
-		t.Error("a run is known that there never was")
-	}
+		await(t, a1, "when a2 began", known(first))
+		if at, ok := a2.Began("a", first.Node, first.Incarnation); !ok || !at.Equal(first.Since) {
+			t.Errorf("a2 says of itself %v, %v", at, ok)
+		}
+		if err := a2.Close(); err != nil {
+			t.Fatal(err)
+		}
+		c.Incarnation++
+		again := start(t, c)
+		await(t, a1, "when a2 began again", known(again.self.get()))
+		if !known(first)() {
+			t.Error("the run before is forgotten")
+		}
+		if _, ok := a1.Began("a", first.Node, c.Incarnation+1); ok {
+			t.Error("a run is known that there never was")
+		}
+	})
 }
 
 // A node that leaves does not count as failed, and may rejoin.
 func TestLeavingIsNotFailing(t *testing.T) {
-	network := newCuts()
-	a1 := start(t, config("a", 1, network))
-	c := config("a", 2, network)
-	c.Local.Seeds = []string{localSeed(a1)}
-	a2 := start(t, c)
-	awaitAlive(t, a1, "a/a2")
-	awaitAlive(t, a2, "a/a1")
-	if err := a2.Leave(t.Context()); err != nil {
-		t.Fatal(err)
-	}
-	for range 2 { // the second time there is nothing to do
-		if err := a2.Close(); err != nil {
+	faketime.Test(t, func(t *testing.T) {
+		network := newMemory(time.Millisecond)
+		a1 := start(t, config("a", 1, network))
+		c := config("a", 2, network)
+		c.Local.Seeds = []string{localSeed(a1)}
+		a2 := start(t, c)
+		awaitAlive(t, a1, "a/a2")
+		awaitAlive(t, a2, "a/a1")
+		if err := a2.Leave(t.Context()); err != nil {
 			t.Fatal(err)
 		}
-	}
-	if a2.Leave(t.Context()) == nil {
-		t.Error("it left after it was closed")
-	}
-	await(t, a1, "a2 left", func() bool { m := find(a1, "a/a2"); return !m.Alive && m.Left })
-	if left := a1.book.addresses(local); len(left) != 0 {
-		t.Errorf("still looks for it at %v", left)
-	}
-	c.Incarnation = runs.Add(1)
-	start(t, c)
-	await(t, a1, "a2 back", func() bool { m := find(a1, "a/a2"); return m.Alive && !m.Left })
+		for range 2 { // the second time there is nothing to do
+			if err := a2.Close(); err != nil {
+				t.Fatal(err)
+			}
+		}
+		if a2.Leave(t.Context()) == nil {
+			t.Error("it left after it was closed")
+		}
+		await(t, a1, "a2 left", func() bool { m := find(a1, "a/a2"); return !m.Alive && m.Left })
+		if left := a1.book.addresses(local); len(left) != 0 {
+			t.Errorf("still looks for it at %v", left)
+		}
+		c.Incarnation = runs.Add(1)
+		start(t, c)
+		await(t, a1, "a2 back", func() bool { m := find(a1, "a/a2"); return m.Alive && !m.Left })
+	})
 }
 
 // After a partition in which each side considers the other dead, they rejoin automatically, which memberlist alone never does.
 func TestACutHeals(t *testing.T) {
-	network := newCuts()
-	a1 := start(t, config("a", 1, network))
-	c := config("a", 2, network)
-	c.Local.Seeds = []string{localSeed(a1)}
-	a2 := start(t, c)
-	c = config("b", 3, network)
-	c.Wide.Seeds = []string{wideSeed(a1)}
-	b3 := start(t, c)
-	awaitAlive(t, b3, "a/a1", "a/a2")
-	awaitAlive(t, a2, "b/b3")
-	here, there := []netip.Addr{host(1), host(2)}, []netip.Addr{host(3)}
-	network.set(true, here, there)
-	for _, g := range []*Gossip{a1, a2} {
-		awaitDead(t, g, "b/b3")
-	}
-	awaitDead(t, b3, "a/a1")
-	awaitDead(t, b3, "a/a2")
-	if !find(a1, "a/a2").Alive {
-		t.Error("a2 is dead for its own site")
-	}
-	network.set(false, here, there)
-	awaitAlive(t, b3, "a/a1", "a/a2")
-	awaitAlive(t, a1, "b/b3")
-	awaitAlive(t, a2, "b/b3")
+	faketime.Test(t, func(t *testing.T) {
+		network := newMemory(time.Millisecond)
+		a1 := start(t, config("a", 1, network))
+		c := config("a", 2, network)
+		c.Local.Seeds = []string{localSeed(a1)}
+		a2 := start(t, c)
+		c = config("b", 3, network)
+		c.Wide.Seeds = []string{wideSeed(a1)}
+		b3 := start(t, c)
+		awaitAlive(t, b3, "a/a1", "a/a2")
+		awaitAlive(t, a2, "b/b3")
+		here, there := []netip.Addr{host(1), host(2)}, []netip.Addr{host(3)}
+		network.set(true, here, there)
+		for _, g := range []*Gossip{a1, a2} {
+			awaitDead(t, g, "b/b3")
+		}
+		awaitDead(t, b3, "a/a1")
+		awaitDead(t, b3, "a/a2")
+		if !find(a1, "a/a2").Alive {
+			t.Error("a2 is dead for its own site")
+		}
+		network.set(false, here, there)
+		awaitAlive(t, b3, "a/a1", "a/a2")
+		awaitAlive(t, a1, "b/b3")
+		awaitAlive(t, a2, "b/b3")
+	})
 }
 
 // A crashed node returns at another address, and its older run is refused.
 func TestACrashedNodeComesBackElsewhere(t *testing.T) {
-	network := newCuts()
-	log := &testLog{}
-	c := config("a", 1, network)
-	c.Logger = log.logger()
-	a1 := start(t, c)
-	old := config("a", 2, network)
-	old.Local.Seeds = []string{localSeed(a1)}
-	a2 := start(t, old)
-	awaitAlive(t, a1, "a/a2")
-	if err := a2.Close(); err != nil { // without leaving
-		t.Fatal(err)
-	}
-	again := old
-	again.Incarnation = runs.Add(1)
-	again.Local.Bind = netip.AddrPortFrom(host(9), 0)
-	again.Wide.Bind = again.Local.Bind
-	back := start(t, again)
-	await(t, a1, "the new run", func() bool {
-		m := find(a1, "a/a2")
-		return m.Alive && m.Incarnation == again.Incarnation && m.Addresses.LocalGossip.Addr() == host(9)
+	faketime.Test(t, func(t *testing.T) {
+		network := newMemory(time.Millisecond)
+		log := &testLog{}
+		c := config("a", 1, network)
+		c.Logger = log.logger()
+		a1 := start(t, c)
+		old := config("a", 2, network)
+		old.Local.Seeds = []string{localSeed(a1)}
+		a2 := start(t, old)
+		awaitAlive(t, a1, "a/a2")
+		if err := a2.Close(); err != nil { // without leaving
+			t.Fatal(err)
+		}
+		again := old
+		again.Incarnation = runs.Add(1)
+		again.Local.Bind = netip.AddrPortFrom(host(9), 0)
+		again.Wide.Bind = again.Local.Bind
+		back := start(t, again)
+		await(t, a1, "the new run", func() bool {
+			m := find(a1, "a/a2")
+			return m.Alive && m.Incarnation == again.Incarnation && m.Addresses.LocalGossip.Addr() == host(9)
+		})
+		awaitAlive(t, back, "a/a1")
+		if err := back.Close(); err != nil {
+			t.Fatal(err)
+		}
+		awaitDead(t, a1, "a/a2")
+		start(t, old)
+		awaitLog(t, log, "stop the older process")
+		if find(a1, "a/a2").Alive {
+			t.Error("the older run was let in")
+		}
 	})
-	awaitAlive(t, back, "a/a1")
-	if err := back.Close(); err != nil {
-		t.Fatal(err)
-	}
-	awaitDead(t, a1, "a/a2")
-	start(t, old)
-	awaitLog(t, log, "stop the older process")
-	if find(a1, "a/a2").Alive {
-		t.Error("the older run was let in")
-	}
 }
 
 // A node without seeds finds its cluster by the addresses learned in an earlier run.
 func TestLearntAddressesSurviveARestart(t *testing.T) {
-	network := newCuts()
-	a1 := start(t, config("a", 1, network))
-	c := config("b", 2, network)
-	c.Wide.Seeds = []string{wideSeed(a1)}
-	c.SeedFile = filepath.Join(t.TempDir(), "seeds.json")
-	b2 := start(t, c)
-	awaitAlive(t, b2, "a/a1")
-	if err := b2.Close(); err != nil {
-		t.Fatal(err)
-	}
-	c.Wide.Seeds, c.Incarnation = nil, runs.Add(1)
-	awaitAlive(t, start(t, c), "a/a1")
+	faketime.Test(t, func(t *testing.T) {
+		network := newMemory(time.Millisecond)
+		a1 := start(t, config("a", 1, network))
+		c := config("b", 2, network)
+		c.Wide.Seeds = []string{wideSeed(a1)}
+		c.SeedFile = filepath.Join(t.TempDir(), "seeds.json")
+		b2 := start(t, c)
+		awaitAlive(t, b2, "a/a1")
+		if err := b2.Close(); err != nil {
+			t.Fatal(err)
+		}
+		c.Wide.Seeds, c.Incarnation = nil, runs.Add(1)
+		awaitAlive(t, start(t, c), "a/a1")
+	})
 }
 
 func TestADamagedSeedFileStopsNobody(t *testing.T) {
-	log := &testLog{}
-	c := config("a", 1, newCuts())
-	c.SeedFile = filepath.Join(t.TempDir(), "seeds.json")
-	c.Logger = log.logger()
-	if err := os.WriteFile(c.SeedFile, []byte("{"), 0o600); err != nil {
-		t.Fatal(err)
-	}
-	start(t, c)
-	if !log.has("starting with the seeds alone") {
-		t.Error("nothing was said")
-	}
+	faketime.Test(t, func(t *testing.T) {
+		log := &testLog{}
+		c := config("a", 1, newMemory(time.Millisecond))
+		c.SeedFile = filepath.Join(t.TempDir(), "seeds.json")
+		c.Logger = log.logger()
+		if err := os.WriteFile(c.SeedFile, []byte("{"), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		start(t, c)
+		if !log.has("starting with the seeds alone") {
+			t.Error("nothing was said")
+		}
+	})
 }
 
 // Gossip is encrypted, and the key can be rotated while all nodes run.
 func TestKeysAreChangedWhileRunning(t *testing.T) {
-	network := newCuts()
-	var packets, readable atomic.Int64
-	network.seen = func(b []byte) {
-		packets.Add(1)
-		if bytes.Contains(b, []byte("a/a1")) || bytes.Contains(b, []byte("a/a2")) {
-			readable.Add(1)
-		}
-	}
-	a1 := start(t, config("a", 1, network))
-	c := config("a", 2, network)
-	c.Local.Seeds = []string{localSeed(a1)}
-	a2 := start(t, c)
-	awaitAlive(t, a1, "a/a2")
-	for _, change := range []func(*Gossip) error{
-		func(g *Gossip) error { return g.AddKey(secondKey) },
-		func(g *Gossip) error { return g.UseKey(secondKey) },
-		func(g *Gossip) error { return g.RemoveKey(firstKey) },
-	} {
-		for _, g := range []*Gossip{a1, a2} {
-			if err := change(g); err != nil {
-				t.Fatal(err)
+	faketime.Test(t, func(t *testing.T) {
+		network := newMemory(time.Millisecond)
+		var packets, readable atomic.Int64
+		network.seen = func(b []byte) {
+			packets.Add(1)
+			if bytes.Contains(b, []byte("a/a1")) || bytes.Contains(b, []byte("a/a2")) {
+				readable.Add(1)
 			}
 		}
-	}
-	a2.SetLoad(Load{Participants: 1})
-	await(t, a1, "news under the new key", func() bool { return find(a1, "a/a2").Load.Participants == 1 })
-	c = config("a", 3, network)
-	c.Local.Seeds, c.Keys = []string{localSeed(a1)}, [][]byte{secondKey}
-	awaitAlive(t, start(t, c), "a/a1", "a/a2")
-	if packets.Load() == 0 || readable.Load() != 0 {
-		t.Errorf("%d of %d packets can be read", readable.Load(), packets.Load())
-	}
+		a1 := start(t, config("a", 1, network))
+		c := config("a", 2, network)
+		c.Local.Seeds = []string{localSeed(a1)}
+		a2 := start(t, c)
+		awaitAlive(t, a1, "a/a2")
+		for _, change := range []func(*Gossip) error{
+			func(g *Gossip) error { return g.AddKey(secondKey) },
+			func(g *Gossip) error { return g.UseKey(secondKey) },
+			func(g *Gossip) error { return g.RemoveKey(firstKey) },
+		} {
+			for _, g := range []*Gossip{a1, a2} {
+				if err := change(g); err != nil {
+					t.Fatal(err)
+				}
+			}
+		}
+		a2.SetLoad(Load{Participants: 1})
+		await(t, a1, "news under the new key", func() bool { return find(a1, "a/a2").Load.Participants == 1 })
+		c = config("a", 3, network)
+		c.Local.Seeds, c.Keys = []string{localSeed(a1)}, [][]byte{secondKey}
+		awaitAlive(t, start(t, c), "a/a1", "a/a2")
+		if packets.Load() == 0 || readable.Load() != 0 {
+			t.Errorf("%d of %d packets can be read", readable.Load(), packets.Load())
+		}
+	})
 }
 
 // Its keys can be fetched long before it counts as failed.
 func TestAMemberWithOtherKeysIsMissing(t *testing.T) {
-	network := newCuts()
-	a1, c := start(t, config("a", 1, network)), config("b", 2, network)
-	c.Wide.Seeds = []string{wideSeed(a1)}
-	b2 := start(t, c)
-	awaitAlive(t, b2, "a/a1")
-	if missing := b2.Missing(t.Context()); len(missing) > 0 {
-		t.Fatalf("missing: %v", missing)
-	}
-	_, err := (&memberlistLog{b2.notes}).Write([]byte("[ERR] memberlist: Decrypt packet failed: no installed keys could decrypt the message"))
-	if missing := b2.Missing(t.Context()); err != nil || len(missing) != 1 || missing[0].String() != wideSeed(a1) {
-		t.Errorf("missing: %v, %v", missing, err)
-	}
+	faketime.Test(t, func(t *testing.T) {
+		network := newMemory(time.Millisecond)
+		a1, c := start(t, config("a", 1, network)), config("b", 2, network)
+		c.Wide.Seeds = []string{wideSeed(a1)}
+		b2 := start(t, c)
+		awaitAlive(t, b2, "a/a1")
+		if missing := b2.Missing(t.Context()); len(missing) > 0 {
+			t.Fatalf("missing: %v", missing)
+		}
+		_, err := (&memberlistLog{b2.notes}).Write([]byte("[ERR] memberlist: Decrypt packet failed: no installed keys could decrypt the message"))
+		if missing := b2.Missing(t.Context()); err != nil || len(missing) != 1 || missing[0].String() != wideSeed(a1) {
+			t.Errorf("missing: %v, %v", missing, err)
+		}
+	})
 }
 
 func TestKeysThatCannotBeChangedSo(t *testing.T) {
-	g := start(t, config("a", 1, newCuts()))
-	third := bytes.Repeat([]byte{3}, 16)
-	for name, err := range map[string]error{
-		"a short key":       g.AddKey([]byte("short")),
-		"a key not held":    g.UseKey(secondKey),
-		"the key in use":    g.RemoveKey(firstKey),
-		"a key not held, 2": g.UseKey(third),
-	} {
-		if err == nil {
-			t.Errorf("%s: taken", name)
+	faketime.Test(t, func(t *testing.T) {
+		g := start(t, config("a", 1, newMemory(time.Millisecond)))
+		third := bytes.Repeat([]byte{3}, 16)
+		for name, err := range map[string]error{
+			"a short key":       g.AddKey([]byte("short")),
+			"a key not held":    g.UseKey(secondKey),
+			"the key in use":    g.RemoveKey(firstKey),
+			"a key not held, 2": g.UseKey(third),
+		} {
+			if err == nil {
+				t.Errorf("%s: taken", name)
+			}
 		}
-	}
-	if err := g.AddKey(secondKey); err != nil {
-		t.Fatal(err)
-	}
-	if g.AddKey(third) == nil {
-		t.Error("a third key was taken")
-	}
-	if err := g.RemoveKey(secondKey); err != nil {
-		t.Fatal(err)
-	}
+		if err := g.AddKey(secondKey); err != nil {
+			t.Fatal(err)
+		}
+		if g.AddKey(third) == nil {
+			t.Error("a third key was taken")
+		}
+		if err := g.RemoveKey(secondKey); err != nil {
+			t.Fatal(err)
+		}
+	})
 }
 
 // A foreign node is refused, and the log names the fix.
@@ -306,38 +327,42 @@ func TestStrangersAreRefused(t *testing.T) {
 		"a name in use":   {func(c *Config) { c.Node = "a1" }, "rename one of"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			network := newCuts()
-			log, theirs := &testLog{}, &testLog{}
-			c := config("a", 1, network)
-			c.Logger = log.logger()
-			a1 := start(t, c)
-			c = config("a", 2, network)
-			c.Local.Seeds = []string{localSeed(a1)}
-			c.Logger = theirs.logger()
-			test.spoil(&c)
-			stranger := start(t, c)
-			awaitLog(t, log, test.says)
-			awaitLog(t, theirs, "gossip join failed")
-			if len(a1.Members()) != 1 {
-				t.Errorf("a1 let it in: %+v", a1.Members())
-			}
-			if len(stranger.Members()) != 1 {
-				t.Errorf("the stranger took over members: %+v", stranger.Members())
-			}
+			faketime.Test(t, func(t *testing.T) {
+				network := newMemory(time.Millisecond)
+				log, theirs := &testLog{}, &testLog{}
+				c := config("a", 1, network)
+				c.Logger = log.logger()
+				a1 := start(t, c)
+				c = config("a", 2, network)
+				c.Local.Seeds = []string{localSeed(a1)}
+				c.Logger = theirs.logger()
+				test.spoil(&c)
+				stranger := start(t, c)
+				awaitLog(t, log, test.says)
+				awaitLog(t, theirs, "gossip join failed")
+				if len(a1.Members()) != 1 {
+					t.Errorf("a1 let it in: %+v", a1.Members())
+				}
+				if len(stranger.Members()) != 1 {
+					t.Errorf("the stranger took over members: %+v", stranger.Members())
+				}
+			})
 		})
 	}
 }
 
 func TestWatchersThatAreSlowHoldNobodyUp(t *testing.T) {
-	g := start(t, config("a", 1, newCuts()))
-	changed := g.Watch(t.Context()) // not read until the end
-	for i := range 1000 {
-		g.SetLoad(Load{Participants: uint32(i)})
-	}
-	<-changed
-	if m := find(g, "a/a1"); m.Load.Participants != 999 {
-		t.Errorf("load %d", m.Load.Participants)
-	}
+	faketime.Test(t, func(t *testing.T) {
+		g := start(t, config("a", 1, newMemory(time.Millisecond)))
+		changed := g.Watch(t.Context()) // not read until the end
+		for i := range 1000 {
+			g.SetLoad(Load{Participants: uint32(i)})
+		}
+		<-changed
+		if m := find(g, "a/a1"); m.Load.Participants != 999 {
+			t.Errorf("load %d", m.Load.Participants)
+		}
+	})
 }
 
 func TestConfigIsChecked(t *testing.T) {

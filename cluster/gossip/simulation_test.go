@@ -3,32 +3,22 @@ package gossip
 import (
 	"fmt"
 	"net/netip"
-	"runtime"
 	"slices"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"github.com/hashicorp/go-hclog"
 
 	"github.com/conclave-voice/conclave/testenv"
+	"github.com/conclave-voice/conclave/testenv/faketime"
 )
 
 // The tests here run memberlist in fake time over a network in memory, so that what
 // they measure does not depend on the machine.
 
-// simulate runs a test in fake time, and on one processor. On several, a goroutine that reads a
-// timer late runs it beside those that are due, and Go 1.26's race detector crashes: it keeps one
-// call stack for all timers of a test, without a lock.
-func simulate(t *testing.T, test func(*testing.T)) {
-	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1))
-	synctest.Test(t, test)
-}
-
 // cluster starts nodes with the default timings, all seeded with the first, and waits
 // until all know all.
 func (m *memory) cluster(t *testing.T, sites string, perSite int) []*Gossip {
-	t.Cleanup(func() { time.Sleep(time.Minute) }) // memberlist's last probes end by themselves
 	var nodes []*Gossip
 	for _, site := range sites {
 		for i := range perSite {
@@ -72,7 +62,7 @@ func converged(nodes []*Gossip) bool {
 func TestADeadNodeIsKnownWithinASecond(t *testing.T) {
 	for _, size := range []int{2, 3, 5, 10, 40} {
 		t.Run(fmt.Sprintf("%d nodes", size), func(t *testing.T) {
-			simulate(t, func(t *testing.T) {
+			faketime.Test(t, func(t *testing.T) {
 				nodes := newMemory(200*time.Microsecond).cluster(t, "a", size)
 				var times []time.Duration
 				for range min(size-1, 4) {
@@ -116,7 +106,7 @@ func TestTheLivingStayAlive(t *testing.T) {
 		{"abc", 200 * time.Millisecond, 0.05, 10 * time.Minute},
 	} {
 		t.Run(fmt.Sprintf("%s, delay %s, loss %g", test.sites, test.delay, test.loss), func(t *testing.T) {
-			simulate(t, func(t *testing.T) {
+			faketime.Test(t, func(t *testing.T) {
 				m := newMemory(test.delay)
 				var nodes []*Gossip
 				if test.sites == "a" {
@@ -143,7 +133,7 @@ func TestTheLivingStayAlive(t *testing.T) {
 
 // A constantly changing load is published at most once per interval, and its last value always.
 func TestLoadUpdatesAreRateLimited(t *testing.T) {
-	simulate(t, func(t *testing.T) {
+	faketime.Test(t, func(t *testing.T) {
 		nodes := newMemory(time.Millisecond).cluster(t, "a", 2)
 		news, last := 0, uint32(0)
 		const span = 10 * time.Second
@@ -166,7 +156,7 @@ func TestLoadUpdatesAreRateLimited(t *testing.T) {
 
 // The wide pool eventually detects the loss of a site; it only confirms the probes.
 func TestADeadSiteIsKnownToGossip(t *testing.T) {
-	simulate(t, func(t *testing.T) {
+	faketime.Test(t, func(t *testing.T) {
 		nodes := newMemory(40*time.Millisecond).cluster(t, "ab", 3)
 		died := time.Now()
 		for _, g := range nodes[:3] {
@@ -188,7 +178,7 @@ func TestADeadSiteIsKnownToGossip(t *testing.T) {
 // A node that crashed may be back at another address as soon as it is known to be
 // dead, which memberlist by itself does not allow.
 func TestACrashedNodeIsSoonBackElsewhere(t *testing.T) {
-	simulate(t, func(t *testing.T) {
+	faketime.Test(t, func(t *testing.T) {
 		m := newMemory(time.Millisecond)
 		nodes := m.cluster(t, "a", 3)
 		crashed := nodes[2].self.get()
@@ -215,7 +205,7 @@ func TestACrashedNodeIsSoonBackElsewhere(t *testing.T) {
 // Two sites rejoin soon after a partition so long that memberlist has forgotten the dead members.
 func TestALongCutHeals(t *testing.T) {
 	testenv.Long(t)
-	simulate(t, func(t *testing.T) {
+	faketime.Test(t, func(t *testing.T) {
 		m := newMemory(40 * time.Millisecond)
 		nodes := m.cluster(t, "ab", 3)
 		var here, there []netip.Addr

@@ -6,6 +6,7 @@ import (
 	"github.com/anishathalye/porcupine"
 
 	"github.com/conclave-voice/conclave/cluster/registry"
+	"github.com/conclave-voice/conclave/testenv/faketime"
 )
 
 var (
@@ -87,28 +88,30 @@ func TestCheckerFindsPlantedViolations(t *testing.T) {
 // copy, as it would if a read did not ask the quorum.
 func TestCheckerFindsReadWithoutQuorum(t *testing.T) {
 	t.Parallel()
-	s := siteOfThree(t)
-	h := newHistory()
-	runs := []registry.Instance{s.node("n1").instance(), s.node("n2").instance(), s.node("n3").instance()}
-	leader := s.leader()
-	cut, other := s.others(leader)[0], s.others(leader)[1]
+	faketime.Test(t, func(t *testing.T) {
+		s := siteOfThree(t)
+		h := newHistory()
+		runs := []registry.Instance{s.node("n1").instance(), s.node("n2").instance(), s.node("n3").instance()}
+		leader := s.leader()
+		cut, other := s.others(leader)[0], s.others(leader)[1]
 
-	began := h.now()
-	first := s.assign(leader, "room", leader)
-	h.add(0, began, call{"assign", "room", leader.instance(), 0}, reply{answered, first})
-	s.eventually("the node that will be cut off knows", func() bool { return copyOf(cut, "room") == first })
-	s.isolate(cut.name)
-	began = h.now()
-	second := s.replace(leader, "room", other, first.Epoch)
-	h.add(0, began, call{"assign", "room", other.instance(), first.Epoch}, reply{answered, second})
-	if got := h.check(runs...); got != porcupine.Ok {
-		t.Fatalf("before the stale read: %s", got)
-	}
-	began = h.now()
-	h.add(1, began, call{op: "read", room: "room"}, reply{answered, copyOf(cut, "room")})
-	if got := h.check(runs...); got != porcupine.Illegal {
-		t.Errorf("with the stale read: %s", got)
-	}
+		began := h.now()
+		first := s.assign(leader, "room", leader)
+		h.add(0, began, call{"assign", "room", leader.instance(), 0}, reply{answered, first})
+		s.eventually("the node that will be cut off knows", func() bool { return copyOf(cut, "room") == first })
+		s.isolate(cut.name)
+		began = h.now()
+		second := s.replace(leader, "room", other, first.Epoch)
+		h.add(0, began, call{"assign", "room", other.instance(), first.Epoch}, reply{answered, second})
+		if got := h.check(runs...); got != porcupine.Ok {
+			t.Fatalf("before the stale read: %s", got)
+		}
+		began = h.now()
+		h.add(1, began, call{op: "read", room: "room"}, reply{answered, copyOf(cut, "room")})
+		if got := h.check(runs...); got != porcupine.Illegal {
+			t.Errorf("with the stale read: %s", got)
+		}
+	})
 }
 
 // copyOf is the room's assignment in the node's own copy.

@@ -9,8 +9,8 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
-	"time"
 
 	"github.com/anishathalye/porcupine"
 
@@ -132,7 +132,7 @@ var errDown = errors.New("connection refused")
 
 // history holds the clients' operations, with times from one monotonic clock.
 type history struct {
-	base time.Time
+	clock atomic.Int64
 
 	mu      sync.Mutex
 	ops     []porcupine.Operation
@@ -140,9 +140,10 @@ type history struct {
 	opens   int
 }
 
-func newHistory() *history { return &history{base: time.Now()} }
+func newHistory() *history { return &history{} }
 
-func (h *history) now() int64 { return int64(time.Since(h.base)) }
+// now counts instead of reading the time. Fake time is the same for many events, and the checker would take them for concurrent.
+func (h *history) now() int64 { return h.clock.Add(1) }
 
 // add records a call that was made at began and has returned now.
 func (h *history) add(client int, began int64, c call, r reply) {

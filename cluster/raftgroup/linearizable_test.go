@@ -11,6 +11,7 @@ import (
 	"github.com/anishathalye/porcupine"
 
 	"github.com/conclave-voice/conclave/cluster/registry"
+	"github.com/conclave-voice/conclave/testenv/faketime"
 )
 
 const (
@@ -61,45 +62,47 @@ func (s *site) deposed(n *node) {
 // Under any partitions and restarts, each room has one focus at a time, each epoch has one, and reads are never stale.
 func TestHistoryUnderFaultsIsLinearizable(t *testing.T) {
 	t.Parallel()
-	seed := uint64(time.Now().UnixNano())
-	t.Logf("seed %d", seed)
-	random := rand.New(rand.NewPCG(seed, 0))
-	s := idleSite(t, "n1", "n2", "n3")
-	// Only a restart ends a run here, so that the model knows when one is over.
-	s.timing.Gone = time.Hour
-	h := newHistory()
-	var runs []registry.Instance
-	s.startAll()
-	s.voters("n1", "n2", "n3")
-	s.up()
-	for _, n := range s.running() {
-		runs = append(runs, n.instance())
-	}
-	s.started = func(began time.Time, run registry.Instance) {
-		// The registry learns of the run some time after.
-		h.addUntil(clients, int64(began.Sub(h.base)), 0, call{op: "start", run: run}, reply{is: open})
-	}
-	users := newUsers(s, h, seed)
-	for _, i := range random.Perm(len(faults)) {
-		leader := s.leader()
-		t.Log(faults[i].name)
-		faults[i].begin(s, leader)
+	faketime.Test(t, func(t *testing.T) {
+		seed := uint64(time.Now().UnixNano())
+		t.Logf("seed %d", seed)
+		random := rand.New(rand.NewPCG(seed, 0))
+		s := idleSite(t, "n1", "n2", "n3")
+		// Only a restart ends a run here, so that the model knows when one is over.
+		s.timing.Gone = time.Hour
+		h := newHistory()
+		var runs []registry.Instance
+		s.startAll()
+		s.voters("n1", "n2", "n3")
+		s.up()
+		for _, n := range s.running() {
+			runs = append(runs, n.instance())
+		}
+		s.started = func(run registry.Instance) {
+			// The registry learns of the run some time after.
+			h.addUntil(clients, h.now(), 0, call{op: "start", run: run}, reply{is: open})
+		}
+		users := newUsers(s, h, seed)
+		for _, i := range random.Perm(len(faults)) {
+			leader := s.leader()
+			t.Log(faults[i].name)
+			faults[i].begin(s, leader)
+			users.getAnswers(answersInFault)
+			faults[i].end(s, leader)
+			users.getAnswers(answersInFault)
+		}
+		for _, n := range s.running() {
+			s.crash(n.name)
+		}
+		s.startAll()
 		users.getAnswers(answersInFault)
-		faults[i].end(s, leader)
-		users.getAnswers(answersInFault)
-	}
-	for _, n := range s.running() {
-		s.crash(n.name)
-	}
-	s.startAll()
-	users.getAnswers(answersInFault)
-	users.stop()
+		users.stop()
 
-	t.Logf("%d operations were answered, %d were left open", h.answers, h.opens)
-	if result := h.check(runs...); result != porcupine.Ok {
-		t.Errorf("%s with seed %d:\n%s", result, seed, h)
-	}
-	s.same()
+		t.Logf("%d operations were answered, %d were left open", h.answers, h.opens)
+		if result := h.check(runs...); result != porcupine.Ok {
+			t.Errorf("%s with seed %d:\n%s", result, seed, h)
+		}
+		s.same()
+	})
 }
 
 // users are clients that assign, release and read rooms all the time, at any node.

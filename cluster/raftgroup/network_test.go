@@ -1,11 +1,15 @@
 package raftgroup_test
 
 import (
+	"context"
 	"errors"
 	"io"
 	"net"
+	"net/netip"
 	"sync"
-	"testing"
+	"sync/atomic"
+
+	"github.com/conclave-voice/conclave/testenv/simnet"
 )
 
 // network joins the nodes of a test. Each node is behind a front: a TCP port that
@@ -13,6 +17,9 @@ import (
 // connection comes from shows in its source address. A cut link neither loses nor
 // refuses: what is sent waits until the link is whole again, as with TCP.
 type network struct {
+	hosts *simnet.Network
+	ports atomic.Uint32 // how many have been opened
+
 	mu    sync.Mutex
 	cuts  map[link]bool
 	whole *sync.Cond // on mu: a link was cut or healed, or the network closed
@@ -23,9 +30,15 @@ type network struct {
 type link struct{ from, to string }
 
 func newNetwork() *network {
-	n := &network{cuts: map[link]bool{}}
+	n := &network{hosts: simnet.New(), cuts: map[link]bool{}}
 	n.whole = sync.NewCond(&n.mu)
 	return n
+}
+
+// listen opens a port that has not been used before.
+func (n *network) listen(host simnet.Host) net.Listener {
+	listener, _ := host.Listen("tcp", netip.AddrPortFrom(host.Addr, uint16(n.ports.Add(1))).String()) // only a bad address fails
+	return listener
 }
 
 // cut cuts one direction.
@@ -65,6 +78,7 @@ func (n *network) pass(from, to string, over func() bool) bool {
 type front struct {
 	network  *network
 	node     string
+	host     simnet.Host
 	listener net.Listener
 	target   string
 	name     func(net.Addr) string // node of a source address
@@ -75,12 +89,8 @@ type front struct {
 	over  bool
 }
 
-func (n *network) front(t testing.TB, node, target string, name func(net.Addr) string) *front {
-	listener, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	f := &front{network: n, node: node, listener: listener, target: target, name: name,
+func (n *network) front(host simnet.Host, node, target string, name func(net.Addr) string) *front {
+	f := &front{network: n, node: node, host: host, listener: n.listen(host), target: target, name: name,
 		conns: map[net.Conn]bool{}}
 	f.workers.Go(f.run)
 	return f
@@ -107,7 +117,7 @@ func (f *front) serve(in net.Conn) {
 	if !f.network.pass(from, f.node, f.isOver) {
 		return
 	}
-	out, err := net.Dial("tcp", f.target)
+	out, err := f.host.DialContext(context.Background(), "tcp", f.target)
 	if err != nil || !f.keep(out) {
 		return
 	}

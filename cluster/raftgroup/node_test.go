@@ -8,17 +8,17 @@ import (
 	"slices"
 	"strings"
 	"sync/atomic"
-	"syscall"
 
 	"github.com/conclave-voice/conclave/cluster/raftgroup"
 	"github.com/conclave-voice/conclave/cluster/registry"
+	"github.com/conclave-voice/conclave/testenv/simnet"
 )
 
 // node is one node of a site, running or not.
 type node struct {
 	site *site
 	name string
-	ip   net.IP // source address
+	host simnet.Host
 	dir  string
 
 	dials atomic.Int64 // outgoing Raft connections
@@ -58,15 +58,10 @@ func (s *site) gossips(a, b *node) bool {
 	return linked(a, b)
 }
 
-// dialer binds the node's source address, so that others can identify it.
-func (n *node) dialer() *net.Dialer {
-	return &net.Dialer{
-		LocalAddr: &net.TCPAddr{IP: n.ip},
-		Control: func(string, string, syscall.RawConn) error {
-			n.dials.Add(1)
-			return nil
-		},
-	}
+// DialContext connects from the node's host, so that others can identify it.
+func (n *node) DialContext(ctx context.Context, network, address string) (net.Conn, error) {
+	n.dials.Add(1)
+	return n.host.DialContext(ctx, network, address)
 }
 
 func (n *node) announce(m raftgroup.Member) {

@@ -22,10 +22,10 @@ import (
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 
-// testTimeout bounds the wait for an expected event. No test measures time against it, so a slow machine only makes the test slow.
+// testTimeout bounds the wait for an expected event, in fake time.
 const testTimeout = 2 * time.Minute
 
-// site holds the nodes of a test, with real groups, sockets and files. Gossip is simulated: see gossips.
+// site holds the nodes of a test, with real groups and files, on a network in memory. Gossip is simulated: see gossips.
 type site struct {
 	t       testing.TB
 	dir     string // removed after the nodes have ended
@@ -36,8 +36,8 @@ type site struct {
 	entries uint64 // SnapshotEntries
 	seeds   []string
 
-	// started is called for each new run of a node, with its earliest possible start.
-	started func(began time.Time, run registry.Instance)
+	// started is called for each new run of a node, before it starts.
+	started func(run registry.Instance)
 
 	mu          sync.Mutex
 	nodes       map[string]*node
@@ -75,6 +75,7 @@ func idleSite(t testing.TB, names ...string) *site {
 		for _, n := range s.running() {
 			s.crash(n.name)
 		}
+		s.network.hosts.Close()
 	})
 	return s
 }
@@ -106,26 +107,22 @@ func (s *site) startAll() {
 }
 
 func (s *site) tryStart(name string, alter func(*raftgroup.Config)) error {
-	listener, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		return err
-	}
 	s.mu.Lock()
 	n, ok := s.nodes[name]
 	if !ok {
-		number := byte(len(s.nodes) + 1)
-		n = &node{site: s, name: name, ip: net.IPv4(127, 0, 1, number), dir: filepath.Join(s.dir, name)}
+		n = &node{site: s, name: name, host: s.network.hosts.Host(0, len(s.nodes)+1), dir: filepath.Join(s.dir, name)}
 		s.nodes[name] = n
 	}
 	s.incarnation++
 	incarnation := s.incarnation
 	s.mu.Unlock()
-	front := s.network.front(s.t, name, listener.Addr().String(), s.nameOf)
+	listener := s.network.listen(n.host)
+	front := s.network.front(n.host, name, listener.Addr().String(), s.nameOf)
 	server, client := s.ca.configs(name)
 	cfg := raftgroup.Config{
 		Node: name, Incarnation: incarnation, Addresses: []string{"rpc " + name},
 		Dir: filepath.Join(n.dir, "raft"), Listener: listener, Advertise: front.addr(),
-		ServerTLS: server, ClientTLS: client, Dialer: n.dialer(),
+		ServerTLS: server, ClientTLS: client, Dialer: n,
 		Seeds: s.seeds, Forwarder: forwarder{n}, Live: n.live, Announce: n.announce,
 		Timing: s.timing, SnapshotEntries: s.entries, Logger: s.logger.Named(name),
 	}
@@ -133,7 +130,7 @@ func (s *site) tryStart(name string, alter func(*raftgroup.Config)) error {
 		alter(&cfg)
 	}
 	if s.started != nil {
-		s.started(time.Now(), registry.Instance{Node: name, Incarnation: incarnation})
+		s.started(registry.Instance{Node: name, Incarnation: incarnation})
 	}
 	group, err := raftgroup.Start(cfg)
 	if err != nil {
@@ -151,7 +148,7 @@ func (s *site) nameOf(addr net.Addr) string {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	for _, n := range s.nodes {
-		if n.ip.Equal(addr.(*net.TCPAddr).IP) {
+		if n.host.Addr == addr.(*net.TCPAddr).AddrPort().Addr() {
 			return n.name
 		}
 	}

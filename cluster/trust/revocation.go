@@ -5,6 +5,7 @@ import (
 	"crypto/tls"
 	"errors"
 	"math/rand/v2"
+	"slices"
 	"sync"
 	"time"
 
@@ -133,7 +134,8 @@ func (r *revocations) broadcast(ctx context.Context) (have int, failures []Failu
 }
 
 // enforce applies the lists to open Raft connections and to the members of gossip, whose certificates it checks by a ping.
-// RPC checks each request itself. A member that does not answer is pinged again the next time.
+// RPC checks each request itself. A member that does not answer is pinged again the next time. A dead member that the lists name
+// counts as revoked until it presents a newer certificate.
 func (r *revocations) enforce(ctx context.Context) {
 	lists := string(r.bundle.Lists().PEM())
 	changed := r.setEnforced(lists)
@@ -147,7 +149,13 @@ func (r *revocations) enforce(ctx context.Context) {
 	g.SetLimit(membership.FanOut)
 	for _, m := range r.view.Reported() {
 		id := r.view.Identity(m.Site, m.Node)
-		if id == r.view.Self() || !m.Alive || m.Left || !r.unverified(m) {
+		if id == r.view.Self() || m.Left || !r.unverified(m) {
+			continue
+		}
+		if !m.Alive {
+			if r.isListed(id) {
+				r.markRevoked(m)
+			}
 			continue
 		}
 		g.Go(func() error {
@@ -163,6 +171,13 @@ func (r *revocations) enforce(ctx context.Context) {
 	if changed {
 		r.changed()
 	}
+}
+
+// isListed reports whether the lists revoke any certificate of a node.
+func (r *revocations) isListed(node certs.Identity) bool {
+	return slices.ContainsFunc(r.bundle.Lists().Revocations(), func(revoked certs.Revocation) bool {
+		return revoked.Node.Site == node.Site && revoked.Node.Node == node.Node
+	})
 }
 
 func (r *revocations) setEnforced(lists string) (changed bool) {

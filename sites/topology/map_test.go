@@ -9,19 +9,20 @@ import (
 
 // The trusted source addresses change as nodes join and leave.
 func TestSIPAddressesFollowTheMembers(t *testing.T) {
-	n := clustertest.New(t)
-	n.StartSite("a", "a1")
-	first := n.Nodes["a1"]
-	if got := first.SIPAddresses(); len(got) != 1 || got[0] != first.SIPAddress.Addr() {
-		t.Errorf("alone: %v", got)
-	}
-	n.StartSite("b", "b1")
-	n.AwaitMembers()
-	for _, r := range n.Nodes {
-		if got := fmt.Sprint(r.SIPAddresses()); got != "[192.0.2.1 192.0.2.2]" {
-			t.Errorf("together: %s", got)
+	clustertest.Run(t, func(t *testing.T, n *clustertest.Network) {
+		n.StartSite("a", "a1")
+		first := n.Nodes["a1"]
+		if got := first.SIPAddresses(); len(got) != 1 || got[0] != first.SIPAddress.Addr() {
+			t.Errorf("alone: %v", got)
 		}
-	}
-	n.Nodes["b1"].Stop()
-	n.Await("who has left is forgotten", func() bool { return len(first.SIPAddresses()) == 1 })
+		n.StartSite("b", "b1")
+		n.AwaitMembers()
+		for _, r := range n.Nodes {
+			if got := fmt.Sprint(r.SIPAddresses()); got != "[192.0.2.1 192.0.2.2]" {
+				t.Errorf("together: %s", got)
+			}
+		}
+		n.Nodes["b1"].Stop()
+		n.Await("who has left is forgotten", func() bool { return len(first.SIPAddresses()) == 1 })
+	})
 }

@@ -50,8 +50,12 @@ func (l *listener) Accept() (net.Conn, error) {
 }
 
 func (l *listener) Close() error {
-	l.closing.Do(func() { close(l.closed) })
-	return nil
+	err := net.ErrClosed
+	l.closing.Do(func() {
+		close(l.closed)
+		err = nil
+	})
+	return err
 }
 
 // DialContext is that of a net.Dialer for TCP.

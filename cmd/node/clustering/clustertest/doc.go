@@ -1,3 +1,3 @@
-// Package clustertest runs a cluster of real nodes, without calls, inside a test. The packages that implement the cluster's
-// protocols test them with it, wired as in production.
+// Package clustertest runs a cluster of real nodes, without calls, inside a test and in fake time. The packages that implement the
+// cluster's protocols test them with it, wired as in production.
 package clustertest

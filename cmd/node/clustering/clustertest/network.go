@@ -5,6 +5,7 @@ import (
 	"errors"
 	"net/netip"
 	"path/filepath"
+	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -13,24 +14,20 @@ import (
 
 	"github.com/hashicorp/go-hclog"
 	"github.com/jonboulle/clockwork"
-	"go.uber.org/goleak"
 
-	"github.com/conclave-voice/conclave/api/v1"
+	v1 "github.com/conclave-voice/conclave/api/v1"
 	"github.com/conclave-voice/conclave/cluster/certs"
 	"github.com/conclave-voice/conclave/cluster/rpc"
 	"github.com/conclave-voice/conclave/cmd/node/clustering"
 	"github.com/conclave-voice/conclave/sip/screening"
 	"github.com/conclave-voice/conclave/store"
-	"github.com/conclave-voice/conclave/testenv/loopback"
+	"github.com/conclave-voice/conclave/testenv/faketime"
+	"github.com/conclave-voice/conclave/testenv/simnet"
 )
 
-// Main runs a package's tests and checks for leaked goroutines.
-func Main(m *testing.M) {
-	// A probe that is in flight when memberlist shuts down ends by itself, after up to 8 s.
-	goleak.VerifyTestMain(m, goleak.IgnoreAnyFunction("github.com/hashicorp/memberlist.(*Memberlist).probeNode"))
-}
+const clusterPort = 7940
 
-// Network is a cluster on loopback.
+// Network is a cluster on a network in memory.
 type Network struct {
 	*testing.T
 	Authority string           // the CA's directory
@@ -38,8 +35,11 @@ type Network struct {
 	// Serve, unless it is nil, adds RPC methods to each node before it starts.
 	Serve func(*Node)
 
-	join string
-	log  syncLog
+	network *simnet.Network
+	sites   map[string]int // their numbers in network
+	hosts   int
+	join    string
+	log     syncLog
 }
 
 type syncLog struct {
@@ -68,6 +68,7 @@ type Node struct {
 	Guard        *screening.Guard
 	Stop         func()
 
+	host              simnet.Host
 	founders, address string
 	drain             atomic.Pointer[clustering.Drain]
 }
@@ -92,16 +93,21 @@ type noEpochs struct{}
 
 func (noEpochs) RoomEpoch(context.Context, store.RoomID) (uint64, error) { return 0, nil }
 
-// New creates a CA. The nodes' log is printed if the test fails.
-func New(t *testing.T) *Network {
-	n := &Network{T: t, Authority: filepath.Join(t.TempDir(), "authority"), Nodes: map[string]*Node{}}
-	t.Cleanup(func() {
-		if t.Failed() {
-			t.Log(n.log.String())
-		}
+// Run runs a test in fake time, with a network that has a CA and no nodes yet. The nodes' log is printed if the test fails.
+func Run(t *testing.T, test func(*testing.T, *Network)) {
+	t.Helper()
+	faketime.Test(t, func(t *testing.T) {
+		n := &Network{T: t, Authority: filepath.Join(t.TempDir(), "authority"), Nodes: map[string]*Node{},
+			network: simnet.New(), sites: map[string]int{}}
+		t.Cleanup(func() {
+			n.network.Close()
+			if t.Failed() {
+				t.Log(n.log.String())
+			}
+		})
+		n.Must(certs.Init(n.Authority, "test", time.Now()))
+		test(t, n)
 	})
-	n.Must(certs.Init(n.Authority, "test", time.Now()))
-	return n
 }
 
 // Must ends the test on an error.
@@ -120,10 +126,15 @@ func (n *Network) Logged(text string) bool {
 // StartSite starts the founders of a site.
 func (n *Network) StartSite(site string, names ...string) {
 	n.Helper()
+	if n.sites[site] == 0 {
+		n.sites[site] = len(n.sites) + 1
+	}
 	for _, name := range names {
+		n.hosts++
+		host := n.network.Host(n.sites[site], n.hosts)
 		node := &Node{Place: store.Place{Site: site, Node: name}, Dir: filepath.Join(n.TempDir(), name), DataDir: n.TempDir(),
-			SIPAddress: netip.AddrPortFrom(netip.AddrFrom4([4]byte{192, 0, 2, byte(len(n.Nodes) + 1)}), 5060),
-			founders:   strings.Join(names, ","), address: loopback.Address(loopback.Ports(n, clustering.Ports))}
+			SIPAddress: netip.AddrPortFrom(netip.AddrFrom4([4]byte{192, 0, 2, byte(n.hosts)}), 5060),
+			founders:   strings.Join(names, ","), host: host, address: netip.AddrPortFrom(host.Addr, clusterPort).String()}
 		n.Must(certs.Add(n.Authority, node.Dir, certs.Identity{Site: site, Node: name}, time.Now()))
 		n.Start(node)
 		if n.join == "" {
@@ -136,9 +147,11 @@ func (n *Network) StartSite(site string, names ...string) {
 // Start starts or restarts a node.
 func (n *Network) Start(node *Node) {
 	n.Helper()
+	time.Sleep(time.Millisecond) // an incarnation is a start time, and must exceed the one before
 	clock := clockwork.NewRealClock()
 	config := clustering.Config{Dir: node.Dir, DataDir: node.DataDir, Address: node.address, Join: n.join, Founders: node.founders,
 		Role: "all", Timing: clustering.DefaultTiming(), SIP: node.SIPAddress.String(),
+		Network:  &clustering.Network{Dialer: node.host, Listen: node.host.Listen, Gossip: node.host.Gossip},
 		Draining: func(d clustering.Drain) { node.drain.Store(&d) }, Status: func() v1.NodeStatus { return v1.NodeStatus{} }}
 	c, err := clustering.Open(config, store.NodeRun{Place: node.Place, Incarnation: time.Now().UnixMicro()}, noEpochs{}, clock,
 		hclog.New(&hclog.LoggerOptions{Name: node.Place.Node, Level: hclog.Debug, Output: &n.log}))
@@ -162,6 +175,13 @@ func (n *Network) Start(node *Node) {
 		}
 	})
 	n.Cleanup(node.Stop)
+}
+
+// Unplug drops all traffic of these nodes, so that they neither answer nor leave.
+func (n *Network) Unplug(nodes ...*Node) {
+	n.network.Cut(func(a, _ netip.Addr) bool {
+		return slices.ContainsFunc(nodes, func(node *Node) bool { return node.host.Addr == a })
+	})
 }
 
 // Await waits for a condition, far longer than a working cluster needs.
