@@ -71,6 +71,7 @@ func (b *Bridge) Due() time.Time {
 
 // Handle takes an event, and returns what to do, or nil.
 func (b *Bridge) Handle(now time.Time, event Event) Effect {
+	defer b.confirm()
 	switch e := event.(type) {
 	case Observed:
 		b.observe(e)
@@ -109,6 +110,14 @@ func (b *Bridge) observe(o Observed) {
 		b.confirmBy = time.Time{}
 	}
 	b.seen = o
+}
+
+// confirm ends the wait for the other party's T.38 if that party already had it when an offer was settled. It publishes nothing new
+// after an offer that only changes attributes.
+func (b *Bridge) confirm() {
+	if b.seen.Peer.Fax && b.offer == nil && b.inviting == nil {
+		b.confirmBy = time.Time{}
+	}
 }
 
 func (b *Bridge) ask(now time.Time) Effect {
@@ -229,7 +238,7 @@ func (b *Bridge) wanted() (to codecs, urgent bool) {
 		return "", false
 	case peer.NeedsG711:
 		return bothLaws(), true
-	case b.fixed(own):
+	case b.fixed(own) || b.seen.InConference:
 		return "", false
 	}
 	to = within(own.Codecs, common(own.Codecs, peer.Codecs))

@@ -166,6 +166,16 @@ func TestCodecsMeet(t *testing.T) {
 	}
 }
 
+func TestInAConferenceOnlyAFaxChangesTheCodec(t *testing.T) {
+	for peer, want := range map[roster.Media]Effect{{Codecs: "PCMU"}: nil, {Codecs: "PCMU", NeedsG711: true}: Switch{"PCMU PCMA"}} {
+		var b Bridge
+		seen, now := Observed{Own: Leg{Codecs: "G722 PCMU", Established: true}, Peer: peer, InConference: true}, time.Unix(1, 0)
+		if got := cmp.Or(b.Handle(now, seen), b.Handle(now.Add(settleTime), seen)); got != want {
+			t.Errorf("%+v: %v, want %v", peer, got, want)
+		}
+	}
+}
+
 func TestHairpinTakesThePartiesCodec(t *testing.T) {
 	for beyond, want := range map[roster.Media]Effect{
 		{Codecs: "PCMA G722"}: Switch{"PCMU"}, {Codecs: "G729 PCMU"}: Switch{linear}, {Mixed: true}: Switch{linear}, {}: nil,
@@ -217,6 +227,23 @@ func TestFaxOffer(t *testing.T) {
 		w.run(time.Minute)
 		if !slices.Equal(a.responses, []Outcome{c.want}) || a.leg.Fax != (c.want == Accepted) || b.leg.Fax != a.leg.Fax {
 			t.Errorf("the other party %s: %v, want %s; T.38 is %v and %v", name, a.responses, c.want, a.leg.Fax, b.leg.Fax)
+		}
+	}
+}
+
+func TestAudioReturnsAtOnceAfterASecondOfferOfT38(t *testing.T) {
+	for _, refused := range []bool{false, true} {
+		for returning := range 2 {
+			w := newWorld(t, Leg{Codecs: "PCMU", Fax: true}, Leg{Codecs: "PCMU", Fax: true})
+			w.run(time.Second)
+			w.sides[1].refuses = refused
+			w.offerFax(w.sides[0])
+			w.run(time.Second)
+			w.sides[returning].leg.Fax = false
+			w.run(time.Second)
+			if w.sides[1-returning].leg.Fax {
+				t.Errorf("offer refused: %v; side %d has returned to audio, and the other should have followed within 1 s", refused, returning)
+			}
 		}
 	}
 }

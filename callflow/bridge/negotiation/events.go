@@ -49,6 +49,8 @@ type (
 		Own   Leg
 		Party store.ParticipantID // the other one
 		Peer  roster.Media
+		// InConference is set if others may join the two. The leg then keeps its codec, except for a fax.
+		InConference bool
 		// Beyond is set for a hairpin's outbound leg. It is the media of the party at the hairpin's other end.
 		Beyond *roster.Media
 		// Recoded is set if both ends of that hairpin are transcoded, as when the parameters of a codec differ.
