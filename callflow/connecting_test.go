@@ -83,7 +83,7 @@ func TestConnected(t *testing.T) {
 func (h *handset) getsKey(want dtmf.Digit) {
 	h.Helper()
 	h.eventually("the other telephone gets the key", func() bool {
-		d, got := h.media.Digit()
+		d, _, got := h.media.Digit()
 		if got && d != want {
 			h.Errorf("it gets %c, not %c", d, want)
 		}

@@ -5,14 +5,21 @@ import (
 	"time"
 
 	"github.com/conclave-voice/conclave/conference/mixer"
+	"github.com/conclave-voice/conclave/media/dtmf"
 )
+
+// Method is how a digit reached us.
+type Method = dtmf.Method
+
+// The methods, for handlers, which import no media package.
+const ByEvent, ByInfo, ByTone = dtmf.ByEvent, dtmf.ByInfo, dtmf.ByTone
 
 // audio is the leg's port in a mixer. It turns the port's events into calls of the application.
 type audio struct {
 	leg     *Leg
 	port    *mixer.Port
 	own     *mixer.Mixer // private mixer; nil while a conference or another node has the audio
-	keys    Digits
+	keys    dtmf.Presses
 	shunned bool // Leg.Shunned has reported a fault
 }
 
@@ -85,9 +92,15 @@ func (a *audio) heard() func() {
 // Press passes the application a DTMF digit that another node has detected.
 func (l *Leg) Press(digit byte) { l.Do(func() { l.audio.press(digit, ByInfo) }) }
 
+func (a *audio) takeInfo(info dtmf.Info) {
+	if l := a.leg; a.keys.TakeInfo(info, l.config.Clock.Now()) {
+		l.app.Pressed(byte(info.Digit), ByInfo)
+	}
+}
+
 func (a *audio) press(d byte, how Method) {
 	l := a.leg
-	if a.keys.Take(d, how, l.config.Clock.Now()) {
+	if a.keys.Take(dtmf.Digit(d), how, l.config.Clock.Now()) {
 		l.app.Pressed(d, how)
 	}
 }

@@ -16,7 +16,6 @@
 //	address.go      chooses the RTP address to announce
 //	audio.go        prompts, voice capture and DTMF
 //	transfer.go     REFER and SUBSCRIBE from the endpoint
-//	digits.go       drops duplicates of DTMF that an endpoint sends by two methods
 //	presence.go     media timeout, and the probes of a silent endpoint
 //	turns.go        the event loop
 //

@@ -151,7 +151,7 @@ func TestKeysBeforeTheAnswerAreLimited(t *testing.T) {
 		}
 		l.media.Press('#') // marks the end
 		for tick := time.Tick(session.FrameTime); len(got) < 3 && ctx.Err() == nil; <-tick {
-			if key, is := callee.media.Digit(); is {
+			if key, _, is := callee.media.Digit(); is {
 				got = append(got, byte(key))
 			}
 		}

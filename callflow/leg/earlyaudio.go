@@ -53,7 +53,7 @@ func startEarlyAudio(l *Leg, listener EarlyListener) *earlyAudio {
 func (a *earlyAudio) Tick(now time.Duration, by *session.Traffic) {
 	line := by.Receive(a.media, now)
 	for more := line.Digits; more; {
-		_, more = a.media.Digit()
+		_, _, more = a.media.Digit()
 	}
 	frame := by.Scratch().Narrow(line.Rate / 50)
 	if a.listener == nil {

@@ -299,10 +299,10 @@ func (l *Leg) Info(contentType string, body []byte) int {
 		v.MediaControl(body)
 		return 200
 	}
-	digit, _, err := dtmf.ParseInfo(contentType, body)
+	info, err := dtmf.ParseInfo(contentType, body)
 	if err != nil {
 		return 415
 	}
-	l.Press(byte(digit))
+	l.Do(func() { l.audio.takeInfo(info) })
 	return 200
 }

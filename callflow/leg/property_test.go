@@ -248,7 +248,7 @@ func (f *farEnd) exchangesKeys(legs map[string]int) {
 		_, packet := f.tick()
 		got = got || int(packet.PayloadType) == f.types[events] && packet.Payload[0] == 7
 	}
-	if digit, _ := f.leg.media.Digit(); digit != '5' || !got {
+	if digit, _, _ := f.leg.media.Digit(); digit != '5' || !got {
 		f.must(fmt.Errorf("the leg gets the key %q; the far end gets its key: %v", digit, got))
 	}
 }

@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"github.com/conclave-voice/conclave/callflow/call"
-	"github.com/conclave-voice/conclave/callflow/leg"
 	"github.com/conclave-voice/conclave/conference"
+	"github.com/conclave-voice/conclave/media/dtmf"
 )
 
 // maxUnheard digits are kept, which is more than anybody presses during a move.
@@ -53,10 +53,10 @@ func (u *unheardDTMF) lost(now time.Time, silence time.Duration, relayed []timed
 
 // digits returns the digits for the next conference of a room.
 func (u *unheardDTMF) digits(room conference.Spec, now time.Time) string {
-	var once leg.Digits // an endpoint may send a digit in two ways
+	var once dtmf.Presses // an endpoint may send a digit in two ways
 	var list []conference.Press
 	for _, p := range u.pressed {
-		if once.Take(p.Digit, p.Method, p.at) {
+		if once.Take(dtmf.Digit(p.Digit), p.Method, p.at) {
 			list = append(list, conference.Press{Digit: p.Digit, At: p.at})
 		}
 	}

@@ -52,6 +52,11 @@ func benchmark(b *testing.B, codec string, n, may, speak int) {
 // cpu-ns/participant-tick, the processor time of the thread: it does not count what others
 // do on the machine.
 func BenchmarkRooms(b *testing.B) {
+	b.Run("after an access code", func(b *testing.B) { benchmarkRooms(b, session.SearchNever) })
+	b.Run("searched for tones", func(b *testing.B) { benchmarkRooms(b, session.SearchUntilEvent) })
+}
+
+func benchmarkRooms(b *testing.B, tones session.ToneSearch) {
 	runtime.LockOSThread()
 	defer runtime.UnlockOSThread()
 	const rooms, size = 75, 4
@@ -59,7 +64,7 @@ func BenchmarkRooms(b *testing.B) {
 	for range rooms {
 		l := newLab(b, newTone(2000, time.Second))
 		for i := range size {
-			l.join("PCMU", float64(300+100*i), talk)
+			l.join("PCMU", float64(300+100*i), talk).port.Media().SearchTones(tones)
 		}
 		labs = append(labs, l)
 	}

@@ -21,13 +21,19 @@ type bridgeParty struct {
 	relayed bool
 	// exported is set if those of a local port go to another node, which then needs no voice of it. Likewise.
 	exported bool
+	// monitorable is that of session.TickInfo, for a local port. Likewise.
+	monitorable bool
 }
 
 // SetRoute makes the caller one of two parties. A nil route ends that.
 func (p *Port) SetRoute(r *session.Route) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
+	changed := (r == nil) != (p.party.route == nil)
 	p.party.route = r
+	if changed {
+		p.setToneSearch()
+	}
 	if r != nil && p.party.end == nil {
 		p.party.end = session.NewBridgeEnd(p.media)
 	}
@@ -130,6 +136,14 @@ func (p *Port) takeRelayed(ports []*Port, now time.Duration, by *session.Traffic
 		p.rate, p.input.may = 50*n, p.mode.Speaks
 		p.input.listen(pcm[:n], p.rate, status, false)
 	}
+}
+
+// takeForwarded takes the place of takeRemote and takeRelayed while a monitored Forwarder receives the port's packets.
+func (p *Port) takeForwarded(scratch *session.Scratch) {
+	p.in = scratch.Narrow(maxFrame)
+	n, status := p.party.packets.Load().Read(p.in)
+	p.rate, p.input.may = 50*n, p.mode.Speaks && n > 0
+	p.input.listen(p.in[:n], p.rate, status, false)
 }
 
 // startForwarding returns nil if two transparent ports cannot be forwarded now. Their locks are held.

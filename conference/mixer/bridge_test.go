@@ -28,13 +28,14 @@ import (
 // bridgeLab is a two-party call at one node, or at two with a media link.
 type bridgeLab struct {
 	*testing.T
-	nodes []*lab
-	hubs  []*link.Hub
-	now   atomic.Int64
-	a, b  *caller
-	links map[*caller]link.Passthrough
-	read  map[*caller]uint64
-	got   []rtp.Packet // by b
+	nodes    []*lab
+	hubs     []*link.Hub
+	now      atomic.Int64
+	a, b     *caller
+	links    map[*caller]link.Passthrough
+	read     map[*caller]uint64
+	got      []rtp.Packet // by b
+	recorded bool
 }
 
 // atOneAndTwoNodes runs a test on a bridge that has had time to begin forwarding.
@@ -130,10 +131,10 @@ func (l *bridgeLab) until(done func() bool) {
 	}
 }
 
-// route does what a branch does with the parties' descriptions. Without audio, as in a recording, only keys pass.
+// route does what a branch does with the parties' descriptions. Without audio, only keys pass.
 func (l *bridgeLab) route(audio bool) {
 	for c, other := range map[*caller]*caller{l.a: l.b, l.b: l.a} {
-		route := session.Route{Events: !other.port.Media().InBand()}
+		route := session.Route{Events: !other.port.Media().InBand(), Tones: other.port.Media().InBand(), Monitored: l.recorded}
 		if audio {
 			route.Format = session.RelayFormat(other.port.Media().Agreed())
 		}

@@ -27,7 +27,8 @@
 // the buses, and not with their listeners.
 //
 // While two ports hear just each other and nothing needs their samples, the mixer forwards their packets instead (forward.go). The parties
-// of a two-party call get each other's packets and keys across nodes too (bridge.go).
+// of a two-party call get each other's packets and keys across nodes too (bridge.go). With G.711 they also do while a tap or a wire listens,
+// because a fax does not survive a jitter buffer: the mixer then makes all steps of a tick, but sends the ports nothing.
 //
 // # Ports
 //

@@ -25,10 +25,13 @@ type forwarding struct {
 	ticks    int                // for which it has forwarded, or could have
 	listened int                // ticks at the last detectSpeakers
 	backoff  int
+	// monitored is set while the mixer decodes the forwarded audio besides, for those who listen in.
+	monitored bool
+	unmixed   int // ticks since it last did, or mixed
 }
 
-// AllowForwarding sets whether the mixer may forward packets while two ports hear just each other. It must be off while other nodes
-// need their voices. It has no effect while gain control is on.
+// AllowForwarding sets whether the mixer may forward packets while two ports hear just each other. It has no effect
+// while gain control is on.
 func (m *Mixer) AllowForwarding(on bool) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -39,6 +42,16 @@ func (m *Mixer) AllowForwarding(on bool) {
 		m.forwarding = new(forwarding)
 	}
 }
+
+// SetHeardElsewhere sets whether other nodes need the voices of the ports, also while their packets are forwarded.
+func (m *Mixer) SetHeardElsewhere(on bool) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	m.heardElsewhere = on
+}
+
+// forwards reports whether the ports get each other's packets, and not the mix. The lock is held.
+func (m *Mixer) forwards() bool { return m.forwarding != nil && m.forwarding.active != nil }
 
 // forward starts, continues or stops forwarding. It reports whether that has taken the place of this tick's mix. The lock is held.
 func (m *Mixer) forward(now time.Duration, by *session.Traffic) bool {
@@ -56,16 +69,21 @@ func (m *Mixer) forward(now time.Duration, by *session.Traffic) bool {
 	defer a.mu.Unlock()
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	possible := m.tap == nil && len(m.watchers) == 0 && !m.room.playing() && a.transparent() && b.transparent()
+	monitored := m.tap != nil || len(m.watchers) > 0 || m.heardElsewhere || a.tapped() || b.tapped()
+	possible := !m.room.playing() && a.transparent(monitored) && b.transparent(monitored)
 	f.ticks++
 	if f.active != nil {
 		goesOn, digits := f.active.Tick(now, by)
+		wasMonitored := f.monitored
 		if !goesOn || !possible {
 			f.backoff = min(f.backoff+1, maxBackoff)
 			if !possible || f.ticks >= shortLived {
 				f.backoff = 0
 			}
-			m.stopForwarding(true)
+			m.stopForwarding(!wasMonitored)
+			if wasMonitored { // a tap must not miss a tick
+				return false
+			}
 		}
 		for _, p := range m.ports {
 			if p.media != nil && f.active == nil {
@@ -75,7 +93,7 @@ func (m *Mixer) forward(now time.Duration, by *session.Traffic) bool {
 				p.takeDigits()
 			}
 		}
-		return true
+		return f.active == nil || !m.monitor(monitored)
 	}
 	if !possible {
 		f.ticks = 0
@@ -92,18 +110,51 @@ func (m *Mixer) forward(now time.Duration, by *session.Traffic) bool {
 	for _, p := range m.ports { // mixing may resume in the middle of a word
 		p.input.gain, p.turn.hushed, p.output.since = unity, 0, 0
 	}
-	return true
+	return !m.monitor(monitored)
 }
 
-// transparent reports whether the port speaks and hears, and nothing needs or changes its samples. The lock is held.
-func (p *Port) transparent() bool {
+// monitor sets whether this tick of the forwarder is mixed besides, and returns that. The lock is held.
+func (m *Mixer) monitor(on bool) bool {
+	f := m.forwarding
+	if on != f.monitored {
+		f.active.Monitor(on)
+		f.monitored = on
+	}
+	if on {
+		m.resumeVoices()
+	} else {
+		f.unmixed++
+	}
+	return on
+}
+
+// resumeVoices tells other nodes of the ticks in which they got no voices. The lock is held.
+func (m *Mixer) resumeVoices() {
+	f := m.forwarding
+	if f.unmixed == 0 {
+		return
+	}
+	for _, p := range m.ports {
+		if p.speaker != nil {
+			p.speaker.Miss(f.unmixed)
+			p.speaker.Pause()
+		}
+	}
+	f.unmixed = 0
+}
+
+// tapped reports whether an application or a recognizer gets the port's audio. The lock is held.
+func (p *Port) tapped() bool { return p.wire != nil || p.speech != nil }
+
+// transparent reports whether the port speaks and hears, and nothing changes its samples. The lock is held.
+func (p *Port) transparent(monitored bool) bool {
 	if p.remote != nil {
 		_, hasVoice := p.remote.Heard()
 		return p.party.relayed && !hasVoice && p.mode == Mode{Speaks: true}
 	}
 	return p.media != nil && p.mode == Mode{Speaks: true, Hears: true} && p.hear == unity && p.speak == unity &&
-		!p.player.playing() && len(p.overlays) == 0 && p.wire == nil && p.speech == nil && p.capture.left == 0 &&
-		(p.party.relayed || !p.tones.beside && !p.tones.watching())
+		!p.player.playing() && len(p.overlays) == 0 && (p.wire == nil || !p.wire.speaks) && p.capture.left == 0 &&
+		(!monitored || p.party.monitorable)
 }
 
 // stopForwarding returns to mixing; see session.Forwarder.Stop for fill. The lock is held.
@@ -114,19 +165,14 @@ func (m *Mixer) stopForwarding(fill bool) {
 	}
 	// A codec that panics here does so again in the tick, which then removes its port.
 	_ = contain.Do("stop forwarding", m.config.Logger, func() error { f.active.Stop(fill); return nil })
-	for _, p := range m.ports {
-		if p.speaker != nil {
-			p.speaker.Miss(f.ticks)
-			p.speaker.Pause()
-		}
-	}
-	f.active, f.ticks = nil, 0
+	m.resumeVoices()
+	f.active, f.ticks, f.monitored = nil, 0, false
 }
 
 // detectSpeakers finds the active speakers of a forwarded call. So its audio is decoded only while somebody asks. The lock is held.
 func (m *Mixer) detectSpeakers() {
 	f := m.forwarding
-	if f == nil || f.active == nil {
+	if !m.forwards() || f.monitored {
 		return
 	}
 	elapsed := min(f.ticks-f.listened, holdTicks)

@@ -38,7 +38,8 @@ type Mixer struct {
 	entrance entrance
 	speakers int // participants that may speak, on all nodes
 
-	forwarding *forwarding // nil: it is not allowed
+	forwarding     *forwarding // nil: it is not allowed
+	heardElsewhere bool        // see SetHeardElsewhere
 
 	rate rate
 
@@ -93,7 +94,8 @@ func (m *Mixer) Add(p *Port) {
 	m.stopForwarding(false)
 	p.mu.Lock()
 	p.turn, p.input.gain, p.output.gain = silent(), 0, p.hear
-	p.input.toneless = nil
+	p.input.toneless, p.solo = nil, m.config.Solo
+	p.setToneSearch()
 	p.mu.Unlock()
 	m.ports = append(m.ports, p)
 	if m.broken {
@@ -243,8 +245,13 @@ func (m *Mixer) selectSpeakers(may []*Port, all int) {
 func (m *Mixer) takeAll(now time.Duration, by *session.Traffic) (best int) {
 	m.may, m.waiting = m.may[:0], false
 	first, second := 0, 0 // of the rates of all
+	forwarded := m.forwards()
 	m.eachLocked(func(p *Port) {
 		switch {
+		case p.remote != nil && forwarded:
+			p.takeForwarded(m.scratch)
+		case forwarded:
+			p.take(by, p.media.Info(now), m.scratch, false)
 		case p.remote != nil:
 			p.takeRemote(now, m.scratch)
 			p.takeRelayed(m.ports, now, by, m.scratch)

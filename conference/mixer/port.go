@@ -83,6 +83,7 @@ type Port struct {
 	notify func() // called when events are queued; may be nil
 	// forgotten keeps a remote port from being added again. The entrance's lock guards it.
 	forgotten bool
+	solo      bool    // its mixer has Config.Solo; under mu
 	events    []Event // at most maxEvents; under mu
 	dropped   uint64  // likewise
 }

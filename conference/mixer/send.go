@@ -18,10 +18,12 @@ const (
 // sendAll sends all ports their frames. Ports with their own frame come first, because an encoder that leaves a shared one copies its
 // state as of the last tick.
 func (m *Mixer) sendAll(by *session.Traffic) {
+	forwarded := m.forwards()
 	m.eachLocked(func(p *Port) {
 		p.output.shares = nil
 		switch {
 		case p.rate == 0 || p.remote != nil: // nothing negotiated yet, or nothing to be heard
+		case forwarded && p.wire == nil:
 		case m.alone(p):
 			m.sendOwnMix(p, by)
 		default:
@@ -97,7 +99,7 @@ func (m *Mixer) sendOwnMix(p *Port, by *session.Traffic) {
 	if p.wire != nil {
 		p.wire.push(m, p, out)
 	}
-	if p.media != nil {
+	if p.media != nil && (p.wire == nil || p.wire.speaks || !m.forwards()) {
 		by.Send(p.media, out)
 	}
 }

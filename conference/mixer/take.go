@@ -2,6 +2,7 @@ package mixer
 
 import (
 	"github.com/conclave-voice/conclave/media/codec"
+	"github.com/conclave-voice/conclave/media/dtmf"
 	"github.com/conclave-voice/conclave/media/playout"
 	"github.com/conclave-voice/conclave/media/session"
 	"github.com/conclave-voice/conclave/media/voice"
@@ -13,10 +14,12 @@ func (p *Port) take(by *session.Traffic, line session.TickInfo, scratch *session
 		p.takeDigits()
 	}
 	p.party.relayed, p.party.exported = line.Relayed, line.Relayed && p.party.route.Link != nil
+	p.party.monitorable = line.Monitorable
 	p.input.may = p.mode.Speaks && !line.Held
 	// A caller muted in mid-word is heard for one more frame, fading out.
 	fading := p.input.gain != 0
-	if !p.input.may && !fading && p.capture.left == 0 && p.wire == nil && p.speech == nil && !line.InBand && !p.tones.watching() {
+	if !p.input.may && !fading && p.capture.left == 0 && p.wire == nil && p.speech == nil && !line.NeedsSearch {
+		p.tones.bypass()
 		p.rate = p.media.Skip() * 50
 		return
 	}
@@ -28,10 +31,9 @@ func (p *Port) take(by *session.Traffic, line session.TickInfo, scratch *session
 		return
 	}
 	frame := p.in[:n]
-	if line.Relayed {
-		p.tones.bypass()
-	} else if d, ok := p.tones.process(frame, p.rate, line.InBand); ok && !line.FindsTones {
-		p.emit(Event{Kind: EventDigit, Digit: d, InBand: true})
+	if d, found := p.tones.process(frame, line); found {
+		p.media.FoundTone(d)
+		p.takeDigits()
 	}
 	if p.wire != nil {
 		p.wire.said = frame
@@ -51,12 +53,8 @@ func (p *Port) take(by *session.Traffic, line session.TickInfo, scratch *session
 
 // takeDigits reports the digits that the session has found.
 func (p *Port) takeDigits() {
-	inBand := p.media.InBand()
-	for d, ok := p.media.Digit(); ok; d, ok = p.media.Digit() {
-		if !inBand && !p.party.relayed {
-			p.tones.keyed()
-		}
-		p.emit(Event{Kind: EventDigit, Digit: d, InBand: inBand})
+	for d, how, ok := p.media.Digit(); ok; d, how, ok = p.media.Digit() {
+		p.emit(Event{Kind: EventDigit, Digit: d, InBand: how == dtmf.ByTone})
 	}
 }
 

@@ -91,7 +91,7 @@ func TestNoTonesLeaveARoom(t *testing.T) {
 			l.run(2 * soon)
 			l.a.port.SetName("a")
 			if withEvents {
-				l.a.port.tones.keyed()
+				l.press(1, 3)
 			}
 			clear(room)
 			m.SetTap(tap)
@@ -111,7 +111,7 @@ func TestNoTonesLeaveARoom(t *testing.T) {
 			for name, pcm := range map[string][]int16{
 				"the caller's stream": own["said"], "its speaker stream": append(room["a"], room["0"]...), "the recognizer": own["speech"],
 			} {
-				if peak := slices.Max(pcm); peak > 100 {
+				if peak := slices.Max(append(pcm, 0)); peak > 100 { // a speaker whose first tone is blanked never gets a stream
 					l.Errorf("with events %t: %s has tones at %d", withEvents, name, peak)
 				}
 			}

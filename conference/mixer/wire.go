@@ -24,6 +24,7 @@ type wiring struct {
 	out, back int
 	voices    map[*Port]*converter // nil: they are not wanted
 	said      []int16              // by the caller in this tick; nil: nothing
+	speaks    bool                 // the application has sent audio
 	up, down  converter
 	in        converter
 	toneless  struct{ said, heard tonelessStream }
@@ -87,6 +88,7 @@ func (w *wiring) pull(m *Mixer, rate int) []int16 {
 	if !w.Pull(frame) {
 		return nil
 	}
+	w.speaks = true
 	return w.in.at(rate, frame, m.tick, m.scratch)
 }
 

@@ -18,20 +18,22 @@ const (
 	pauseBlocks    = 3     // blocks without it that end it: 40 ms pause has three; a break of 10 ms spoils two
 )
 
-// Detector finds DTMF digits in 8 kHz audio. It reports each once, 30 to 40 ms after its tone began.
-type Detector struct {
-	low, high     [4]resonator
-	lowHarmonics  [4]resonator
-	highHarmonics [4]resonator
-	floor         float64 // power of minLevel
+var (
+	lowGroup, highGroup         = resonators(1, lowTones[:]...), resonators(1, highTones[:]...)
+	lowHarmonics, highHarmonics = resonators(2, lowTones[:]...), resonators(2, highTones[:]...)
+	// minPower is the power of minLevel.
+	minPower = amplitude(minLevel) * amplitude(minLevel) / 2
+)
 
-	block  [blockSize]float64
-	filled int
+// Detector finds DTMF digits in 8 kHz audio. It reports each once, 30 to 40 ms after its tone began. The zero Detector is ready for use.
+type Detector struct {
+	blocks blocks
 
 	last    finding // of the block before
 	run     int     // consecutive blocks with last.digit
 	digit   Digit   // being held down: reported, and not yet followed by a pause
 	missing int     // blocks in a row without digit
+	lost    int     // blocks that are missing before the next one
 	tail    bool    // the block is the first without a tone that had been suspected
 }
 
@@ -43,29 +45,27 @@ type finding struct {
 }
 
 // NewDetector makes a detector for one stream.
-func NewDetector() *Detector {
-	d := &Detector{floor: amplitude(minLevel) * amplitude(minLevel) / 2}
-	for i := range 4 {
-		d.low[i], d.high[i] = newResonator(lowTones[i]), newResonator(highTones[i])
-		d.lowHarmonics[i], d.highHarmonics[i] = newResonator(2*lowTones[i]), newResonator(2*highTones[i])
-	}
-	return d
-}
+func NewDetector() *Detector { return new(Detector) }
 
 // Process analyses the next frame, 20 ms of 8 kHz audio. ok reports whether digit was recognized in it. Other lengths work too, but if a
 // frame of 50 ms or more has several digits, only the last is returned.
 func (d *Detector) Process(pcm []int16) (digit Digit, ok bool) {
-	for _, s := range pcm {
-		d.block[d.filled] = float64(s)
-		d.filled++
-		if d.filled == blockSize {
-			d.filled = 0
-			if found := d.step(); found != 0 {
-				digit, ok = found, true
-			}
+	var b block
+	for d.blocks.next(&b, &pcm) {
+		if found := d.step(&b); found != 0 {
+			digit, ok = found, true
 		}
 	}
 	return digit, ok
+}
+
+// Pause stands for a silence that the sender has left out. It ends a digit.
+func (d *Detector) Pause() { *d = Detector{} }
+
+// Lost stands for samples that the network has lost. They belong to a digit if that sounds on both sides, and otherwise to its pause.
+func (d *Detector) Lost(samples int) {
+	d.lost += max(samples/blockSize, 1)
+	d.blocks.filled = 0
 }
 
 // Suspect reports whether the last whole 10 ms belong to a tone, which may still be too short for a digit, or may have just ended.
@@ -75,9 +75,9 @@ func (d *Detector) Suspect() bool {
 }
 
 // step judges a whole block and returns the digit that it completes, or 0.
-func (d *Detector) step() Digit {
+func (d *Detector) step(b *block) Digit {
 	before := d.Suspect() && !d.tail
-	f := d.find()
+	f := find(b)
 	switch {
 	case f.digit == 0:
 		d.run = 0
@@ -86,7 +86,13 @@ func (d *Detector) step() Digit {
 	default:
 		d.run = 1
 	}
-	d.last = f
+	if d.missing > 0 || f.digit != d.digit {
+		d.missing += d.lost
+	}
+	if d.missing >= pauseBlocks {
+		d.digit = 0
+	}
+	d.last, d.lost = f, 0
 	d.tail = false
 	d.tail = before && !d.Suspect()
 
@@ -105,68 +111,69 @@ func (d *Detector) step() Digit {
 	return f.digit
 }
 
-// find looks for a digit in the block.
-func (d *Detector) find() finding {
-	total := 0.0
-	for _, x := range d.block {
-		total += x * x
-	}
-	total /= blockSize
-	if total < 2*d.floor {
+// find looks for a digit in a block. It measures the high group first, because most speech has too little power there.
+func find(b *block) finding {
+	total := b.power()
+	if total < 2*minPower {
 		return finding{}
 	}
-	var low, high [4]phasor
-	for i := range 4 {
-		low[i], high[i] = d.low[i].measure(&d.block), d.high[i].measure(&d.block)
+	col, high := strongest(highGroup, b)
+	highPower := high.power()
+	if col < 0 || (1+maxReverse)*highPower < minShare*total {
+		return finding{}
 	}
-	row, lowPower := strongest(&low)
-	col, highPower := strongest(&high)
-	if row < 0 || col < 0 || min(lowPower, highPower) < d.floor ||
+	row, low := strongest(lowGroup, b)
+	lowPower := low.power()
+	if row < 0 || min(lowPower, highPower) < minPower ||
 		highPower > maxForward*lowPower || lowPower > maxReverse*highPower ||
 		lowPower+highPower < minShare*total {
 		return finding{}
 	}
-	if d.voiced(row, col, lowPower, highPower) {
+	if voiced(b, row, col, lowPower, highPower) {
 		return finding{}
 	}
-	return finding{digit: keypad[row][col], row: row, col: col, low: low[row], high: high[col]}
+	return finding{digit: keypad[row][col], row: row, col: col, low: low, high: high}
 }
 
 // voiced reports whether either frequency has a second harmonic, which indicates speech. The low tone's harmonic is ignored where it is
 // too close to the high tone.
-func (d *Detector) voiced(row, col int, lowPower, highPower float64) bool {
-	h := d.lowHarmonics[row]
-	if math.Abs(h.frequency-d.high[col].frequency) > sampleRate/blockSize &&
-		h.measure(&d.block).power() > maxHarmonic*(lowPower+highPower) {
+func voiced(b *block, row, col int, lowPower, highPower float64) bool {
+	h := &lowHarmonics[row]
+	if math.Abs(h.frequency-highGroup[col].frequency) > sampleRate/blockSize &&
+		h.measure(b).power() > maxHarmonic*(lowPower+highPower) {
 		return true
 	}
-	return d.highHarmonics[col].measure(&d.block).power() > maxHarmonic*highPower
+	return highHarmonics[col].measure(b).power() > maxHarmonic*highPower
 }
 
-// strongest returns the clearly dominant frequency of a group, or -1.
-func strongest(group *[4]phasor) (best int, power float64) {
-	second := 0.0
-	for i, p := range group {
+// strongest returns the index of the clearly dominant frequency of a group, or -1, and its output.
+func strongest(group []resonator, b *block) (best int, output phasor) {
+	power, second := 0.0, 0.0
+	for i := range group {
+		p := group[i].measure(b)
 		switch v := p.power(); {
 		case v > power:
-			best, power, second = i, v, power
+			best, output, power, second = i, p, v, power
 		case v > second:
 			second = v
 		}
 	}
 	if power < minLead*second || power == 0 {
-		return -1, 0
+		return -1, phasor{}
 	}
-	return best, power
+	return best, output
 }
 
 // continues reports whether f is the previous block's tone: the same digit and level, and the right frequencies by their phase advance.
 func (d *Detector) continues(f finding) bool {
-	return f.digit == d.last.digit &&
-		steady(d.low[f.row], d.last.low, f.low) && steady(d.high[f.col], d.last.high, f.high)
+	if f.digit != d.last.digit {
+		return false
+	}
+	phaseIsUnknown := d.lost > 0
+	return phaseIsUnknown || steady(&lowGroup[f.row], d.last.low, f.low) && steady(&highGroup[f.col], d.last.high, f.high)
 }
 
-func steady(r resonator, before, after phasor) bool {
+func steady(r *resonator, before, after phasor) bool {
 	a, b := before.power(), after.power()
 	return a < maxChange*b && b < maxChange*a &&
 		math.Abs(r.deviation(before, after)) <= maxDeviation*r.frequency

@@ -6,8 +6,9 @@
 //     makes them;
 //   - in the body of a SIP INFO: [ParseInfo] reads it.
 //
-// Many endpoints send events and also leave the tone in the audio. So detect in-band digits only if no telephone events
-// were negotiated. A [Filter] may always run, if its digits are ignored.
+// An endpoint may use another way than it has negotiated, or several at once. [Presses] counts each press once.
+//
+// [FaxDetector] recognizes the signals of a fax, whose audio must not pass a jitter buffer or a [Filter].
 //
 // Everything here is pure: packets, frames and bodies go in, digits come out. Only [Generate], and the errors of
 // [ParseInfo], allocate memory.

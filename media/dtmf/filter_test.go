@@ -120,7 +120,7 @@ func TestNoAllocation(t *testing.T) {
 		"detector": func() { d.Process(narrow) },
 		"filter":   func() { f.Process(narrow) },
 		"wide":     func() { w.Process(wide) },
-		"receiver": func() { at += 1000; r.Packet(uint16(at), at, true, payload) },
+		"receiver": func() { at += 1000; r.Packet(header(uint16(at), at, true), payload) },
 	} {
 		if a := testing.AllocsPerRun(100, step); a != 0 {
 			t.Errorf("%s: %v allocations", name, a)
@@ -130,7 +130,8 @@ func TestNoAllocation(t *testing.T) {
 
 func BenchmarkDetector(b *testing.B) {
 	tone, _ := Generate('5', 8000, 20*time.Millisecond, -10)
-	for name, pcm := range map[string][]int16{"tone": tone, "silence": make([]int16, 160)} {
+	vowel := sweep(func(int) float64 { return 500 })[:160]
+	for name, pcm := range map[string][]int16{"tone": tone, "silence": make([]int16, 160), "vowel": vowel} {
 		b.Run(name, func(b *testing.B) {
 			d := NewDetector()
 			b.ReportAllocs()

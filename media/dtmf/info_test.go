@@ -28,7 +28,15 @@ func TestParseInfo(t *testing.T) {
 		{plain, " * \r\n", '*', defaultDuration, nil},
 		{plain, "10", '*', defaultDuration, nil},
 		{plain, "Signal=D\r\nDuration=100\r\n", 'D', 100 * time.Millisecond, nil},
+		{eventType, "\x05\x8a\x05\x00", '5', 160 * time.Millisecond, nil},
+		{eventType + ";rate=8000", "\x0a\x80\x00\x00\r\n", '*', defaultDuration, nil},
+		{eventType, "\x0d\x8a\x0d\x0a", 'B', 417250 * time.Microsecond, nil},
+		{eventType, "Signal=#\r\nDuration=100\r\n", '#', 100 * time.Millisecond, nil},
+		{eventType, "10\r\n", '*', defaultDuration, nil},
 
+		{eventType, "\x10\x8a\x05\x00", 0, 0, ErrInfo}, // a hook flash
+		{eventType, "\x05\x8a", 0, 0, ErrInfo},
+		{plain, "\x05\x8a\x05\x00", 0, 0, ErrInfo},
 		{"application/sdp", "v=0", 0, 0, ErrContentType},
 		{"", "Signal=5", 0, 0, ErrContentType},
 		{"application/dtmf-relay/x", "Signal=5", 0, 0, ErrContentType},
@@ -49,18 +57,44 @@ func TestParseInfo(t *testing.T) {
 		{plain, string(make([]byte, 2000)), 0, 0, ErrInfo},
 	}
 	for _, c := range cases {
-		digit, duration, err := ParseInfo(c.contentType, []byte(c.body))
+		info, err := ParseInfo(c.contentType, []byte(c.body))
+		digit, duration := info.Digit, info.Duration
 		if digit != c.digit || duration != c.duration || !errors.Is(err, c.err) {
 			t.Errorf("%q, %.40q: %q %v %v; want %q %v %v", c.contentType, c.body, digit, duration, err, c.digit, c.duration, c.err)
 		}
 	}
 }
 
+func TestSeveralInfosAboutOnePress(t *testing.T) {
+	const start, update, end = "\x05\x0a\x00\xa0", "\x05\x0a\x06\x40", "\x05\x8a\x07\x00"
+	for name, c := range map[string]struct {
+		first, second string
+		elapsed       time.Duration
+		want          bool
+	}{
+		"start and end":               {start, end, 2 * time.Second, true},
+		"start and update":            {start, update, 180 * time.Millisecond, true},
+		"two ends":                    {end, end, 100 * time.Millisecond, false},
+		"end and start":               {end, start, 100 * time.Millisecond, false},
+		"two presses without an end":  {update, update, 100 * time.Millisecond, false},
+		"a longer press without ends": {start, update, 400 * time.Millisecond, false},
+		"the end of another digit":    {start, "\x06\x8a\x07\x00", 100 * time.Millisecond, false},
+	} {
+		first, _ := ParseInfo(eventType, []byte(c.first))
+		second, err := ParseInfo(eventType, []byte(c.second))
+		if got := second.Continues(first, c.elapsed); got != c.want || err != nil {
+			t.Errorf("%s: one press is %v (%v), want %v", name, got, err, c.want)
+		}
+	}
+}
+
 func FuzzParseInfo(f *testing.F) {
+	f.Add(eventType, []byte("\x05\x8a\x05\x00"))
 	f.Add("application/dtmf-relay", []byte("Signal=5\r\nDuration=160\r\n"))
 	f.Add("application/dtmf", []byte("#"))
 	f.Fuzz(func(t *testing.T, contentType string, body []byte) {
-		digit, duration, err := ParseInfo(contentType, body)
+		info, err := ParseInfo(contentType, body)
+		digit, duration := info.Digit, info.Duration
 		switch {
 		case err != nil && (digit != 0 || duration != 0):
 			t.Errorf("%q, %v with the error %v", digit, duration, err)

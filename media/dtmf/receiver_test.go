@@ -8,11 +8,16 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/pion/rtp"
 	"pgregory.net/rapid"
 )
 
 // frame is 20 ms at 8 kHz.
 const frame = 160
+
+func header(sequence uint16, timestamp uint32, marker bool) *rtp.Header {
+	return &rtp.Header{SequenceNumber: sequence, Timestamp: timestamp, Marker: marker}
+}
 
 // callerStream is a caller's audio and DTMF. Audio uses up sequence numbers, but has no packets here.
 type callerStream struct {
@@ -104,7 +109,7 @@ func (l *callerStream) keys(digits string, by senderQuirk, frames, pause func() 
 func (l *callerStream) heard(r *Receiver) string {
 	var digits strings.Builder
 	for _, p := range l.packets {
-		if d, ok := r.Packet(p.sequence, p.timestamp, p.marker, p.payload[:]); ok {
+		if d, role := r.Packet(header(p.sequence, p.timestamp, p.marker), p.payload[:]); role == Begins {
 			digits.WriteString(d.String())
 		}
 	}
@@ -183,7 +188,7 @@ func (l *callerStream) disturb(random *rand.Rand) {
 // A long press has segments that follow each other (RFC 4733 section 2.5.1.3), here with the last packets of
 // one and the first of the next one lost; or durations that begin anew.
 func TestLongPressIsOneDigit(t *testing.T) {
-	const units = 3*maxDuration + 500
+	const units = 3*MaxDuration + 500
 	for _, lose := range []int{0, 1, 5, 50} {
 		l := &callerStream{t: t, clock: 0xffff0000}
 		l.keys("7", keep, always(units/frame), always(5))
@@ -238,9 +243,9 @@ func TestKnownFollowsAPress(t *testing.T) {
 	l := &callerStream{t: t}
 	l.keys("11", senders["a new timestamp with each packet"], always(20), always(5))
 	var r Receiver
-	r.Packet(l.packets[0].sequence, l.packets[0].timestamp, true, l.packets[0].payload[:])
+	r.Packet(header(l.packets[0].sequence, l.packets[0].timestamp, true), l.packets[0].payload[:])
 	for i, p := range l.packets {
-		if known := r.Known(p.sequence, p.timestamp, p.marker, p.payload[:]); known != (i < len(l.packets)/2) {
+		if known := r.Known(header(p.sequence, p.timestamp, p.marker), p.payload[:]); known != (i < len(l.packets)/2) {
 			t.Errorf("packet %d: %v", i, known)
 		}
 	}
@@ -251,13 +256,36 @@ func FuzzEvent(f *testing.F) {
 	f.Fuzz(func(t *testing.T, sequence uint16, timestamp uint32, marker bool, first, second []byte) {
 		var r Receiver
 		for i, payload := range [][]byte{first, second, first} {
-			d, ok := r.Packet(sequence+uint16(i%2), timestamp, marker, payload)
+			d, role := r.Packet(header(sequence+uint16(i%2), timestamp, marker), payload)
+			ok := role == Begins
 			if ok != d.Valid() {
 				t.Errorf("digit %q, %v", d, ok)
 			}
 		}
-		if d, ok := r.Packet(sequence, timestamp, marker, first); ok {
+		if d, role := r.Packet(header(sequence, timestamp, marker), first); role == Begins {
 			t.Errorf("%q twice", d)
 		}
 	})
+}
+
+func TestEventsUnderSeveralSSRCs(t *testing.T) {
+	var r Receiver
+	start, update, end := []byte{5, 10, 0, 160}, []byte{5, 10, 1, 64}, []byte{5, 0x8a, 1, 224}
+	for i, p := range []struct {
+		ssrc     uint32
+		sequence uint16
+		payload  []byte
+		want     Role
+	}{
+		{1, 0, start, Begins}, {1, 2, end, Continues},
+		{2, 0, start, Begins}, // a stream for each press, all with the same numbers
+		{1, 3, end, Overtaken},
+		{3, 700, update, Continues}, {3, 701, end, Continues}, // a relay has changed the SSRC
+		{4, 2, end, Begins},
+	} {
+		h := rtp.Header{SSRC: p.ssrc, SequenceNumber: p.sequence, Marker: p.sequence == 0}
+		if _, role := r.Packet(&h, p.payload); role != p.want {
+			t.Errorf("packet %d has the role %d, want %d", i, role, p.want)
+		}
+	}
 }

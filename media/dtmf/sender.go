@@ -28,8 +28,8 @@ func NewSender(d Digit, timestamp, duration, step uint32, level int) (*Sender, e
 	if !d.Valid() {
 		return nil, fmt.Errorf("dtmf: %q is not a DTMF digit, use one of %s", byte(d), digitsByCode)
 	}
-	if step == 0 || step > maxDuration || duration == 0 {
-		return nil, fmt.Errorf("dtmf: duration %d and step %d must be at least 1, the step at most %d", duration, step, maxDuration)
+	if step == 0 || step > MaxDuration || duration == 0 {
+		return nil, fmt.Errorf("dtmf: duration %d and step %d must be at least 1, the step at most %d", duration, step, MaxDuration)
 	}
 	if level > 0 || level < -63 {
 		return nil, fmt.Errorf("dtmf: level %d dBm0 is not in -63..0", level)
@@ -44,15 +44,15 @@ func (s *Sender) Next(payload []byte) (timestamp uint32, marker, ok bool) {
 	if len(payload) < PayloadSize || s.ends == endPackets {
 		return 0, false, false
 	}
-	if s.elapsed == maxDuration { // a new segment begins where this one is full
-		s.timestamp += maxDuration
-		s.remaining -= maxDuration
+	if s.elapsed == MaxDuration { // a new segment begins where this one is full
+		s.timestamp += MaxDuration
+		s.remaining -= MaxDuration
 		s.elapsed = 0
 	}
-	s.elapsed = min(s.elapsed+s.step, s.remaining, maxDuration)
+	s.elapsed = min(s.elapsed+s.step, s.remaining, MaxDuration)
 	payload[0], payload[1] = s.code, s.volume
 	if s.elapsed == s.remaining {
-		payload[1] |= 0x80
+		payload[1] |= endBit
 		s.ends++
 	}
 	binary.BigEndian.PutUint16(payload[2:], uint16(s.elapsed))

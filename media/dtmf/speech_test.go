@@ -30,6 +30,9 @@ func TestTalkOff(t *testing.T) {
 			if got := listen(speech); got != "" {
 				t.Errorf("%s at speed %v: heard %q in %d s", program, speed, got, len(speech)/sampleRate)
 			}
+			if hearsFax(speech) {
+				t.Errorf("%s at speed %v: speech is taken for a fax", program, speed)
+			}
 			filter, blanked := filterFor(t, sampleRate), 0
 			for i := 0; i+160 <= len(speech); i += 160 {
 				filter.Process(speech[i : i+160])

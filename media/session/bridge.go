@@ -28,8 +28,10 @@ func RelayFormat(m offeranswer.Media) string {
 type Route struct {
 	// Format is the other party's RelayFormat. The audio is relayed while it has the same one.
 	Format string
-	// Events is set if the other party takes telephone events.
-	Events bool
+	// Events is set if the other party takes telephone events, and Tones if it is known to take none.
+	Events, Tones bool
+	// Monitored is set if some node decodes the audio besides, as for a recording. Only G.711 is relayed then.
+	Monitored bool
 	// Link leads to the other party's node, where a Remote takes the datagrams. It is nil if that is this node. It must be comparable.
 	Link interface{ Send(datagram []byte) }
 }
@@ -46,7 +48,7 @@ const (
 type BridgeEnd struct {
 	session *Session
 	route   Route
-	format  string // the session's RelayFormat, or "" if its audio must be decoded
+	format  string // the session's RelayFormat
 	digest  uint32 // of format
 
 	stalled      bool          // the packets are a backlog
@@ -78,7 +80,7 @@ func (b *BridgeEnd) SetRoute(r Route) {
 	if b.exports() {
 		b.overlap, b.previous = overlapPackets, b.route
 	}
-	b.route = r
+	b.route, b.keys.signalled = r, nil // it may have those that had no route
 	b.session.interrupt()
 }
 
@@ -97,23 +99,27 @@ func (b *BridgeEnd) negotiated() {
 	m := &b.session.agreed
 	b.format = RelayFormat(*m)
 	b.digest = digestOf(b.format)
-	if m.DTMF == 0 && b.format != g711Format { // only the mixer could find its digits
-		b.format = ""
-	}
 }
 
 func digestOf(format string) uint32 { return crc32.ChecksumIEEE([]byte(format)) }
 
 // relays reports whether the other party can be sent the peer's audio as it is.
-func (b *BridgeEnd) relays() bool { return b != nil && b.format != "" && b.format == b.route.Format }
+func (b *BridgeEnd) relays() bool { return b != nil && b.relaysBy(&b.route) }
+
+func (b *BridgeEnd) relaysBy(r *Route) bool {
+	switch s := b.session; {
+	case b.format != r.Format:
+		return false
+	case s.decode.law == nil: // only the mixer could find its tones
+		return !r.Monitored && !s.expectsTones()
+	default:
+		// Blanking a relayed tone leaves its onset, which is too short for a recording's filter and may give a PIN away. A fax has none.
+		return !r.Monitored || !s.expectsTones() || s.tones.fax
+	}
+}
 
 // exports reports whether that party is at another node, too.
 func (b *BridgeEnd) exports() bool { return b.relays() && b.route.Link != nil }
-
-// findsTones reports whether it detects the peer's digits. It does so with any route: a second detector would find a sounding tone again.
-func (b *BridgeEnd) findsTones() bool {
-	return b != nil && b.session.agreed.DTMF == 0 && b.format == g711Format
-}
 
 func (b *BridgeEnd) setStalled(stalled bool) {
 	if b != nil {
@@ -121,19 +127,16 @@ func (b *BridgeEnd) setStalled(stalled bool) {
 	}
 }
 
-// takeAudio takes a packet of audio or comfort noise, and reports whether it may pass. It may blank a tone in it.
+// takeAudio takes a packet of audio or comfort noise, and reports whether it may pass.
 func (b *BridgeEnd) takeAudio(p *rtp.Packet, now time.Duration) bool {
 	if b == nil {
 		return false
-	}
-	if b.findsTones() && !isNoise(&b.session.agreed, p.PayloadType) {
-		b.findTone(p, now)
 	}
 	route := b.route
 	switch {
 	case b.relays():
 		b.overlap = 0
-	case b.overlap > 0 && b.format == b.previous.Format:
+	case b.overlap > 0 && b.relaysBy(&b.previous):
 		b.overlap--
 		route = b.previous
 	default:

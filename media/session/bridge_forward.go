@@ -66,6 +66,23 @@ func (b *BridgeEnd) ForwardRemote(r *Remote, now time.Duration, by *Traffic) *Fo
 	return startFlows([2]flow{here.flowTo(bridgeSide{}), inbound}, now, by)
 }
 
+// Monitor sets whether the forwarded audio also goes to the jitter buffers, from which the owner then reads it in each tick. The listeners
+// get it as before. It is for a bridge with G.711, whose decoder has no state.
+func (f *Forwarder) Monitor(on bool) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	f.monitor(on)
+}
+
+func (f *Forwarder) monitor(on bool) {
+	if f.monitored && !on {
+		for i := range f.flows {
+			f.flows[i].with(f.flows[i].from, func(s *Session) { s.decode.buffer.Suspend(0) }) // the listener has had that audio
+		}
+	}
+	f.monitored = on
+}
+
 // flowTo returns the flow to a listener. That is the zero value if it is at another node.
 func (from bridgeSide) flowTo(to bridgeSide) flow {
 	f := flow{from: from.session, to: to.session, format: from.format, toFormat: to.format}
@@ -127,6 +144,7 @@ func (f *flow) admit(d sockets.Datagram, now time.Duration, by *Traffic) (h rela
 	switch h = s.described(p); {
 	case h.event:
 		passes = s.takeEvent(p, now)
+		h.press = s.press
 	case h.noise:
 		s.takeAccepted(p, now)
 		f.bridge.filling = true
@@ -135,7 +153,12 @@ func (f *flow) admit(d sockets.Datagram, now time.Duration, by *Traffic) (h rela
 		s.takeAccepted(p, now)
 	default:
 		s.decode.comfort.audio()
-		s.decode.buffer.Pass(p.SequenceNumber, p.Timestamp, now)
+		s.findTones(p, now)
+		if f.forwarder.monitored && !by.in.Stalled {
+			s.decode.buffer.Push(p.SequenceNumber, p.Timestamp, p.Payload, now)
+		} else {
+			s.decode.buffer.Pass(p.SequenceNumber, p.Timestamp, now)
+		}
 		passes = remote != nil && !by.in.Stalled || s.decode.bridge.takeAudio(p, now)
 	}
 	f.forwarder.digits = f.forwarder.digits || remote == nil && s.digits.held > 0
@@ -146,7 +169,9 @@ func (f *flow) relay(h relayed, payload []byte, now time.Duration, by *Traffic) 
 	g711 := f.bridge.g711
 	if f.last < by.stalled && (g711 == nil || !g711.cutting) { // the dropped backlog must not look like loss on the network
 		f.with(f.to, func(s *Session) {
-			s.encode.splice.sequence, s.encode.splice.skipped = s.encode.header.SequenceNumber-h.SequenceNumber, 0
+			if splice := &s.encode.splice; splice.ssrc == h.SSRC {
+				splice.sequence, splice.skipped = s.encode.header.SequenceNumber-h.SequenceNumber, 0
+			}
 		})
 	}
 	f.last, f.bridge.filling, h.codec = now, false, f.toFormat.codec.Name
@@ -162,7 +187,7 @@ func (f *flow) relay(h relayed, payload []byte, now time.Duration, by *Traffic) 
 	}
 	if h.event && f.bridge.eventClock != 0 {
 		f.with(f.to, func(s *Session) {
-			f.bridge.key.note(keyOf(payload, f.bridge.eventClock, false), h.Timestamp+s.encode.splice.timestamp, now)
+			f.bridge.key.note(keyOf(payload, f.bridge.eventClock, false), s.encode.key.segment, now)
 		})
 	}
 }
@@ -181,7 +206,9 @@ func (f *flow) fill(now time.Duration, by *Traffic) {
 	pcm := by.Scratch().Narrow(f.format.codec.SampleRate / 50)
 	clear(pcm)
 	f.with(f.from, func(s *Session) {
-		s.decode.buffer.Advance() // there is no audio to continue
+		if !f.forwarder.monitored { // or else the mixer reads the buffer
+			s.decode.buffer.Advance() // there is no audio to continue
+		}
 		s.decode.comfort.fill(pcm, playout.Silence)
 	})
 	if missed := int((now-f.last)/FrameTime) - 1 - by.missed; missed > 0 {

@@ -31,6 +31,7 @@ type g711Adapter struct {
 	number    uint16
 	pending   []byte
 	timestamp uint32 // of pending
+	ssrc      uint32 // of the audio
 }
 
 // lateSamples is how far behind the stream a packet counts as late, and not as a jump of its clock.
@@ -42,6 +43,9 @@ func (a *g711Adapter) relay(to *Session, h relayed, payload []byte, now time.Dur
 		var samples [maxPayload]int16
 		n, _ := a.from.Decode(samples[:], payload) // a relayed payload has at most maxPayload octets
 		_, _ = a.to.Encode(payload, samples[:n])
+	}
+	if !h.event {
+		a.ssrc = h.SSRC
 	}
 	if !h.event && !a.cutting && len(payload) != a.size {
 		a.cutting, a.number, a.timestamp = true, h.SequenceNumber, h.Timestamp
@@ -65,7 +69,7 @@ func (a *g711Adapter) relay(to *Session, h relayed, payload []byte, now time.Dur
 }
 
 func (a *g711Adapter) send(to *Session, h relayed, payload []byte, now time.Duration, by *Traffic) {
-	if a.cutting {
+	if a.cutting && h.SSRC == a.ssrc { // events in a stream of their own take no number of the audio
 		h.SequenceNumber = a.number
 		a.number++
 	}

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"encoding/binary"
 	"math"
+	"slices"
 	"time"
 
 	"github.com/pion/rtp"
@@ -15,14 +16,12 @@ import (
 // the media. Otherwise the call's owner gets only the digit, and has it made anew.
 
 const (
-	// sameKeyTime is how long after an INFO the same digit in the media is a copy of it.
-	sameKeyTime = 500 * time.Millisecond
 	// keyTimeout ends a key whose last packets are lost. Senders repeat theirs every 50 ms (RFC 4733 section 2.5.1.2).
 	keyTimeout = 250 * time.Millisecond
 	// shortestKey is the least length of a key, and of the pause after it (ITU-T Q.24).
 	shortestKey = 2 * FrameTime
-	// eventEnd is the E bit of a telephone event, and lastDigitEvent the code of the digit D.
-	eventEnd, lastDigitEvent = 0x80, 15
+	// eventEnd is the E bit of a telephone event.
+	eventEnd = 0x80
 )
 
 // Key is a telephone event's report on a key press.
@@ -59,18 +58,15 @@ func (f *forwardedKey) handOver(to *keyPlayer, now time.Duration) {
 
 // keyRelay is the state of the keys that a party presses.
 type keyRelay struct {
-	passing bool   // the current key passes
+	eventPasses, tonePasses bool // the current key does, in that form
+
 	passed  []byte // digits that Passed has not been asked about; at most maxDigits
 	reports []Key  // for a listener who is mixed; likewise
 
 	forwardClock int  // the listener's eventClock while a Forwarder runs, or else 0
 	forwarded    bool // that has had the current key from its beginning
 
-	signalled   dtmf.Digit // the last one that has not passed
-	signalledAt time.Duration
-
-	detector *dtmf.Detector // nil for a party with events
-	newest   uint16         // the last packet that it has had
+	signalled []Press // the last digits that have not passed, and so are made anew; at most maxPresses
 }
 
 // Passed reports whether a digit that the peer has pressed has reached the other party in the media. Call it once for each digit.
@@ -82,33 +78,34 @@ func (b *BridgeEnd) Passed(d dtmf.Digit) bool {
 	if passed {
 		k.passed = later
 	} else {
-		k.signalled, k.signalledAt = d, b.session.last
+		k.signalled = append(k.signalled[max(0, len(k.signalled)+1-maxPresses):], Press{d, b.session.ticked})
 	}
 	return passed
 }
 
-// begin decides whether a new key passes.
-func (k *keyRelay) begin(d dtmf.Digit, possible bool, now time.Duration) {
-	k.passing = possible && (d != k.signalled || now-k.signalledAt > sameKeyTime)
-	k.signalled = 0
-	if k.passing {
-		k.passed = append(k.passed[max(0, len(k.passed)+1-maxDigits):], byte(d))
+// admit reports whether a new key may pass in the media, and notes that it does. It may not if it has come another way, and was made anew.
+func (k *keyRelay) admit(d dtmf.Digit, now time.Duration) bool {
+	if i := slices.IndexFunc(k.signalled, func(p Press) bool { return p.Digit == d && now-p.At <= dtmf.MaxSkew }); i >= 0 {
+		k.signalled = k.signalled[i+1:]
+		return false
 	}
+	k.passed = append(k.passed[max(0, len(k.passed)+1-maxDigits):], byte(d))
+	return true
 }
 
-// takeEvent takes a telephone event, with its digit if it is the first of a key. It reports whether a Forwarder must send it. The lock is
+// takeEvent takes an event of the newest key, with its digit if it is the first one. It reports whether a Forwarder must send it. The lock is
 // held, and b may be nil.
 func (b *BridgeEnd) takeEvent(p *rtp.Packet, first dtmf.Digit, now time.Duration) bool {
-	if b == nil || len(p.Payload) < dtmf.PayloadSize || p.Payload[0] > lastDigitEvent {
+	if b == nil {
 		return false
 	}
 	s, k := b.session, &b.keys
 	clock := eventClock(&s.agreed)
 	if first != 0 {
-		k.begin(first, b.route.Events && !s.held, now)
+		k.eventPasses = b.route.Events && !s.held && k.admit(first, now)
 		k.forwarded = k.forwardClock == clock
 	}
-	if !k.passing || !b.route.Events || !b.pass(p, b.route, now) || b.route.Link != nil {
+	if !k.eventPasses || !b.route.Events || !b.pass(p, b.route, now) || b.route.Link != nil {
 		return false
 	}
 	if !k.forwarded && len(k.reports) < maxDigits {
@@ -118,30 +115,25 @@ func (b *BridgeEnd) takeEvent(p *rtp.Packet, first dtmf.Digit, now time.Duration
 	return k.forwarded
 }
 
-// findTone detects digits in a packet of G.711. In relayed audio it blanks those that the other party gets by other means. The lock is held.
-func (b *BridgeEnd) findTone(p *rtp.Packet, now time.Duration) {
-	s, k, law := b.session, &b.keys, lawOf(b.session.agreed.Format)
-	late := k.detector != nil && k.newest-p.SequenceNumber < reorderWindow
-	if k.detector == nil {
-		k.detector = dtmf.NewDetector()
+// takeTone follows the search of a packet, with the digit that was found in it or 0. sounded is set if a tone had begun before.
+//
+// Tones pass only to a party that takes nothing else, and not from a peer that also sends events: those are made anew as tones.
+func (b *BridgeEnd) takeTone(found dtmf.Digit, sounded bool, now time.Duration) {
+	if b == nil {
+		return
 	}
-	var samples [maxPayload]int16
-	pcm, inTone := samples[:min(len(p.Payload), maxPayload)], k.detector.Suspect()
-	if !late {
-		k.newest = p.SequenceNumber
-		k.passing = k.passing || !inTone
-		_, _ = law.Decode(pcm, p.Payload[:len(pcm)]) // the lengths are equal
-		if d, found := k.detector.Process(pcm); found {
-			k.begin(d, b.relays() && !b.route.Events && !s.held, now)
-			if !s.digits.push(d) {
-				s.stats.DigitsDropped++
-			}
-		}
+	s, k := b.session, &b.keys
+	if !sounded {
+		k.tonePasses = s.tones.events == 0
 	}
-	if (b.relays() || b.overlap > 0) && (inTone || k.detector.Suspect()) && (b.route.Events || !k.passing) {
-		clear(pcm)
-		_, _ = law.Encode(p.Payload, pcm) // likewise
+	if found != 0 {
+		k.tonePasses = s.tones.events == 0 && b.relays() && !b.route.Events && !s.held && k.admit(found, now)
 	}
+}
+
+// blanksTone reports whether the tone that sounds must be removed from relayed audio, because the other party gets the key by other means.
+func (b *BridgeEnd) blanksTone() bool {
+	return b != nil && (b.relays() || b.overlap > 0) && (b.route.Events || !b.keys.tonePasses)
 }
 
 // Keys takes the reports on the peer's keys that no Forwarder has sent. They are for the other party's Play.

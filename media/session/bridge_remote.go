@@ -69,6 +69,7 @@ type Remote struct {
 // NewRemote returns an idle Remote, which must be closed.
 func NewRemote() *Remote {
 	s := &Session{registry: g711Codecs()}
+	s.tones.events = watchedKeys // the party's own node looks for tones
 	s.agreed = offeranswer.Media{Format: codec.PCMU().Format, DTMF: remoteEvent, ComfortNoise: offeranswer.StaticNoise}
 	_ = s.changeFormat(s.agreed) // G.711 cannot fail
 	NewBridgeEnd(s).SetRoute(Route{Events: true})
@@ -146,7 +147,7 @@ func (r *Remote) accept(p *rtp.Packet, datagram []byte, now time.Duration) bool 
 		}
 		s.last = now
 	}
-	s.decode.follow(p.SSRC)
+	s.followSSRC(&p.Header)
 	return true
 }
 

@@ -5,6 +5,8 @@
 // sessions of its goroutine share. It uses a port that other sessions may share (place.go, package sockets). The Traffic
 // encodes and decodes G.722 for 16 sessions at once (batch.go).
 //
+// It reads the peer's DTMF from telephone events (digits.go) and from the audio (tones.go).
+//
 // It follows the peer from one codec of an answer to another (follow.go). During a fax it carries UDPTL in place of RTP (fax.go).
 //
 // # Source latching
@@ -36,7 +38,7 @@
 // # More than one sender
 //
 //	forward.go  passes audio between two sessions as it arrives, undecoded; forward_switch.go starts and stops that
-//	relay.go    passes RTP on to another session, undecoded, when another node mixes
+//	relay.go    passes RTP on to another session, undecoded, when another node mixes; relay_keys.go does so for DTMF
 //	shared.go   encodes once for many sessions
 //	press.go    sends DTMF to the peer
 //	pacing.go   paces packets whose ptime is not a multiple of a tick
@@ -44,7 +46,7 @@
 // # Two-party calls
 //
 // Each party's session has a [BridgeEnd], which lets its packets pass to the other party untouched. The listener's node decides whether to
-// forward or decode them, so a prompt needs no signalling between nodes.
+// forward or decode them, so a prompt needs no signalling between nodes. For a recording it does both ([Forwarder.Monitor]).
 //
 //	phone ──► Session ──► BridgeEnd ══ media link ══► Remote ──┬──► Forwarder ──┬──► Session ──► phone
 //	                                                           └──► mixer ──────┘

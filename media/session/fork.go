@@ -51,6 +51,7 @@ func (s *Session) unlatch() {
 		s.decode.buffer.Reset()
 	}
 	s.decode.known, s.decode.comfort, s.digits, s.events = false, comfort{}, digitQueue{}, dtmf.Receiver{}
+	s.tones = tones{search: s.tones.search}
 	if !s.closed {
 		s.updateDemux()
 	}

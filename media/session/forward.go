@@ -34,11 +34,12 @@ const (
 type Forwarder struct {
 	interrupted atomic.Bool
 
-	mu      sync.Mutex    // taken before the lock of either session
-	now     time.Duration // of the last tick
-	control time.Duration // when RTCP is due
-	digits  bool          // a session has got some since the last tick
-	flows   [2]flow
+	mu        sync.Mutex    // taken before the lock of either session
+	now       time.Duration // of the last tick
+	control   time.Duration // when RTCP is due
+	digits    bool          // a session has got some since the last tick
+	monitored bool          // see Monitor
+	flows     [2]flow
 }
 
 // flow is one direction of a Forwarder.
@@ -191,6 +192,7 @@ func (f *flow) receive(d sockets.Datagram, now time.Duration, by *Traffic) bool 
 		s.takeAccepted(p, now)
 		return false
 	}
+	s.findTones(p, now)
 	s.decode.buffer.Pass(p.SequenceNumber, p.Timestamp, now)
 	return true
 }

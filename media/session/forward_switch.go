@@ -44,7 +44,10 @@ func (s *Session) forwardable(now time.Duration) bool {
 	if s.closed || s.held || s.decode.rate == 0 || !s.sending() || !s.agreed.Direction.Receives() || s.agreed.PacketTime != FrameTime {
 		return false
 	}
-	if s.agreed.DTMF == 0 || s.digits.held > 0 || s.outgoingDigits.now != nil || len(s.outgoingDigits.waiting) > 0 || s.encode.pack.pending > 0 {
+	if s.expectsTones() || now < s.tones.watchUntil { // only the mixer blanks tones, and searches all codecs
+		return false
+	}
+	if s.digits.held > 0 || s.outgoingDigits.now != nil || len(s.outgoingDigits.waiting) > 0 || s.encode.pack.pending > 0 {
 		return false
 	}
 	_, _, regular := s.decode.buffer.Newest()
@@ -158,6 +161,7 @@ func (f *Forwarder) Stop(fill bool) {
 	f.interrupted.Store(true)
 	f.mu.Lock()
 	defer f.mu.Unlock()
+	f.monitor(false)
 	for i := range f.flows {
 		f.flows[i].detach()
 	}

@@ -84,7 +84,7 @@ func TestNothingOldIsHeardAfterAStall(t *testing.T) {
 		r.now++
 		r.by.Receive(r.a, tick(r.now))
 	}
-	if digit, pressed := r.a.Digit(); !pressed || digit != '5' {
+	if digit, _, pressed := r.a.Digit(); !pressed || digit != '5' {
 		t.Errorf("pressed 5, got %q %t", digit, pressed)
 	}
 }

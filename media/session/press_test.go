@@ -40,7 +40,7 @@ func TestDigitsAreSent(t *testing.T) {
 				}
 				continue
 			}
-			if d, first := events.Packet(packet.SequenceNumber, packet.Timestamp, packet.Marker, packet.Payload); first {
+			if d, role := events.Packet(&packet.Header, packet.Payload); role == dtmf.Begins {
 				heard += d.String()
 			}
 		}

@@ -30,12 +30,28 @@ var spare = sync.Pool{New: func() any { return NewTraffic(sockets.OneByOne) }}
 // TickInfo is the session state that each tick needs, read in one call.
 type TickInfo struct {
 	Rate   int  // see [Session.Rate]
-	InBand bool // see [Session.InBand]
 	Pauses bool // it is sent nothing in silence
 	Digits bool // [Session.Digit] has some
 	Held   bool // see [Session.SetHeld]
-	// Relayed is set while a BridgeEnd relays the audio, and FindsTones while one detects the digits in it.
-	Relayed, FindsTones bool
+	// HasTones is set if the audio may have DTMF tones, which its listeners must not hear.
+	HasTones bool
+	// NeedsSearch is set if the decoded audio must be searched for them. See [Session.FoundTone].
+	NeedsSearch bool
+	// Relayed is set while a BridgeEnd relays the audio, and Monitorable if [Forwarder.Monitor] works with that.
+	Relayed, Monitorable bool
+}
+
+// Info takes the place of Receive while a monitored Forwarder receives for the session.
+func (s *Session) Info(now time.Duration) TickInfo {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.info(now)
+}
+
+func (s *Session) info(now time.Duration) TickInfo {
+	relayed, isG711 := s.decode.bridge.relays(), s.decode.law != nil
+	return TickInfo{Rate: s.decode.rate, Pauses: s.encode.pauses, Digits: s.digits.held > 0, Held: s.held,
+		HasTones: s.expectsTones(), NeedsSearch: !isG711 && s.searchesTones(now), Relayed: relayed, Monitorable: relayed && isG711}
 }
 
 // SetHeld notes that the peer has put the call on hold, or has resumed it. Nobody may hear a peer that holds.
@@ -65,8 +81,7 @@ func (s *Session) receive(now time.Duration, by *Traffic) TickInfo {
 		}
 		s.control(now, by)
 	}
-	return TickInfo{Rate: s.decode.rate, InBand: s.agreed.DTMF == 0, Pauses: s.encode.pauses, Digits: s.digits.held > 0, Held: s.held,
-		Relayed: s.decode.bridge.relays(), FindsTones: s.decode.bridge.findsTones()}
+	return s.info(now)
 }
 
 // warm records the session's memory that a tick needs.
@@ -81,6 +96,7 @@ const controlTime = time.Second
 
 // control reads the peer's reports, rates the inbound audio, and sends our report when it is due.
 func (s *Session) control(now time.Duration, by *Traffic) {
+	s.ticked = now
 	if s.encrypted() {
 		s.sendFlight()
 	}
@@ -126,13 +142,13 @@ func (s *Session) accept(packet *rtp.Packet, b []byte, from netip.AddrPort, now 
 	}
 	s.stats.Received++
 	s.last = now
-	if s.agreed.DTMF == 0 || h.PayloadType != s.agreed.DTMF {
+	if !s.isEvent(h) {
 		s.newest = newest{h.PayloadType, uint16(len(packet.Payload))}
 	}
 	if !s.agreed.Direction.Receives() {
 		return false // the caller is on hold, so its audio is not played
 	}
-	s.decode.follow(h.SSRC)
+	s.followSSRC(h)
 	return true
 }
 
@@ -146,13 +162,15 @@ func (s *Session) takeRTP(packet *rtp.Packet, b []byte, from netip.AddrPort, now
 // takeAccepted takes in a packet of the peer's stream.
 func (s *Session) takeAccepted(packet *rtp.Packet, now time.Duration) {
 	switch h := &packet.Header; {
-	case s.agreed.DTMF != 0 && h.PayloadType == s.agreed.DTMF:
+	case s.isEvent(h):
 		s.takeEvent(packet, now)
 	case isNoise(&s.agreed, h.PayloadType):
+		s.tones.pause()
 		s.decode.bridge.takeAudio(packet, now)
 		s.decode.comfort.take(packet.Payload, s.decode.rate)
 		s.decode.buffer.Pause(h.SequenceNumber)
 	default:
+		s.findTones(packet, now)
 		s.decode.bridge.takeAudio(packet, now)
 		s.decode.comfort.audio()
 		s.decode.buffer.Push(h.SequenceNumber, h.Timestamp, packet.Payload, now)
@@ -162,19 +180,6 @@ func (s *Session) takeAccepted(packet *rtp.Packet, now time.Duration) {
 // expected reports whether the payload type was negotiated.
 func (s *Session) expected(pt uint8) bool {
 	return int(pt) == s.agreed.Format.PayloadType || (s.agreed.DTMF != 0 && pt == s.agreed.DTMF) || isNoise(&s.agreed, pt)
-}
-
-// takeEvent reports whether the Forwarder of a bridge must send the event on.
-func (s *Session) takeEvent(packet *rtp.Packet, now time.Duration) bool {
-	digit, ok := s.events.Packet(packet.SequenceNumber, packet.Timestamp, packet.Marker, packet.Payload)
-	if !ok {
-		digit = 0
-	} else if !s.digits.push(digit) {
-		s.stats.DigitsDropped++
-	}
-	// The event took the place of audio: its sequence numbers are not losses.
-	s.decode.buffer.Skip(packet.SequenceNumber)
-	return s.decode.bridge.takeEvent(packet, digit, now)
 }
 
 // Read fills pcm with the next frame: Rate()/50 samples. It returns how many

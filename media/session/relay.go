@@ -1,7 +1,6 @@
 package session
 
 import (
-	"encoding/binary"
 	"slices"
 	"sync/atomic"
 	"time"
@@ -86,9 +85,10 @@ func passOn(from *end, to *Session, now time.Duration, by *Traffic, count *atomi
 // relayed is a packet on its way from one session to the other.
 type relayed struct {
 	rtp.Header
-	event bool   // a telephone event (RFC 4733), not audio
-	noise bool   // comfort noise (RFC 3389)
-	codec string // of the receiving session
+	press pressID // of an event
+	event bool    // a telephone event (RFC 4733), not audio
+	noise bool    // comfort noise (RFC 3389)
+	codec string  // of the receiving session
 }
 
 // arrived returns the datagrams since the last tick.
@@ -123,21 +123,26 @@ func (s *end) read(d sockets.Datagram, now time.Duration, by *Traffic) (h relaye
 	case !h.event:
 		s.decode.buffer.Pass(h.SequenceNumber, h.Timestamp, now)
 	default:
-		s.decode.buffer.Skip(h.SequenceNumber)
-		if s.taken.Known(h.SequenceNumber, h.Timestamp, h.Marker, packet.Payload) {
+		s.skipEvent(packet)
+		if s.taken.Known(&packet.Header, packet.Payload) {
 			return h, nil
 		}
 		// So that this end, when the relay is over, does not take it for a new one.
-		if digit, first := s.events.Packet(h.SequenceNumber, h.Timestamp, h.Marker, packet.Payload); first {
+		digit, role := s.readEvent(packet, now)
+		if !isCurrent(role) {
+			return h, nil
+		}
+		if role == dtmf.Begins {
 			s.pressed = append(s.pressed[max(0, len(s.pressed)+1-maxPresses):], Press{digit, now})
 		}
+		h.press = s.press
 	}
 	return h, packet.Payload
 }
 
 // described returns the details needed to relay a packet. The lock is held.
 func (s *Session) described(packet *rtp.Packet) relayed {
-	event := s.agreed.DTMF != 0 && packet.PayloadType == s.agreed.DTMF
+	event := s.isEvent(&packet.Header)
 	return relayed{Header: packet.Header, codec: s.agreed.Format.Name, event: event, noise: !event && isNoise(&s.agreed, packet.PayloadType)}
 }
 
@@ -187,6 +192,10 @@ func (s *Session) relay(h relayed, payload []byte, now time.Duration, by *Traffi
 		e.splice.known = false // unsent packets must not look lost
 		return
 	}
+	if h.event {
+		s.relayEvent(h, payload, now, by)
+		return
+	}
 	e.lay(&h)
 	next := e.header
 	if s.encrypted() && !e.splice.claim(h.SequenceNumber+e.splice.sequence, next.SequenceNumber) {
@@ -194,35 +203,33 @@ func (s *Session) relay(h relayed, payload []byte, now time.Duration, by *Traffi
 	}
 	e.header.SequenceNumber, e.header.Timestamp = h.SequenceNumber+e.splice.sequence, h.Timestamp+e.splice.timestamp
 	e.header.Marker, e.header.PayloadType = h.Marker, uint8(s.agreed.Format.PayloadType)
-	wait, length := time.Duration(0), e.step
-	switch {
-	case h.event:
-		e.header.PayloadType = s.agreed.DTMF
-		if len(payload) >= dtmf.PayloadSize { // all its packets have the timestamp of its beginning
-			length = max(length, uint32(binary.BigEndian.Uint16(payload[2:]))*uint32(s.agreed.Format.ClockRate)/uint32(eventClock(&s.agreed)))
-		}
-	case h.noise:
+	wait := time.Duration(0)
+	if h.noise {
 		e.header.PayloadType = noiseType(s.agreed)
-	default:
+	} else {
 		wait = e.pace(now, s.agreed.PacketTime)
 	}
 	s.putAfter(wait, copy(by.room(), payload), by)
-	// When our own stream resumes, it follows the newest packet.
-	after := e.header
+	sent := e.header
 	e.header = next
-	if int16(after.SequenceNumber-next.SequenceNumber) >= 0 {
-		e.header.SequenceNumber = after.SequenceNumber + 1
-		e.header.Timestamp = after.Timestamp + length
+	e.followRelayed(sent.SequenceNumber, sent.Timestamp+e.step, now)
+}
+
+// followRelayed has our own stream resume after a relayed packet that ends at a timestamp, if that is the newest one.
+func (e *encoding) followRelayed(number uint16, end uint32, now time.Duration) {
+	if int16(number-e.header.SequenceNumber) >= 0 {
+		e.header.SequenceNumber, e.header.Timestamp = number+1, end
+		e.relayed.at, e.relayed.next = now, number+1
 	}
 	e.marker, e.shared = true, nil
 	e.pack.drop()
 }
 
-// lay renumbers a relayed packet to continue our stream.
+// lay renumbers a relayed packet of audio to continue our stream.
 func (e *encoding) lay(h *relayed) {
 	if !e.splice.known || e.splice.ssrc != h.SSRC {
 		e.splice = splice{known: true, ssrc: h.SSRC,
 			sequence: e.header.SequenceNumber - h.SequenceNumber, timestamp: e.header.Timestamp - h.Timestamp}
-		h.Marker = h.Marker || !h.event
+		h.Marker = true
 	}
 }

@@ -147,6 +147,38 @@ func TestRelayTranslatesEvents(t *testing.T) {
 	}
 }
 
+// Events in a stream of their own keep one timestamp for each key, and take nothing from the audio between them.
+func TestRelayMergesEventsOfAnotherSSRC(t *testing.T) {
+	r := newRelayPair(t)
+	r.caller.send(r.a, 0, []byte{1})
+	for i := range 6 {
+		event := rtp.Packet{Header: rtp.Header{Version: 2, PayloadType: 101, SSRC: 99, SequenceNumber: uint16(i), Timestamp: uint32(i / 3 * 480)},
+			Payload: []byte{4, byte(i % 3 / 2 * eventEnd), 0, byte(80 * (i%3 + 1))}}
+		b, _ := event.Marshal()
+		if _, err := r.caller.rtp.WriteToUDPAddrPort(b, r.a.Addr()); err != nil {
+			t.Fatal(err)
+		}
+		r.caller.send(r.a, 0, []byte{1})
+		r.tick()
+	}
+	got := r.got(r.focus)
+	var starts []uint32
+	for i, p := range got {
+		if p.SequenceNumber != got[0].SequenceNumber+uint16(i) || p.PayloadType == 0 && p.Timestamp != got[0].Timestamp+uint32(i/2*160) {
+			t.Errorf("packet %d is %+v, which does not continue %+v", i, p.Header, got[0].Header)
+		}
+		if p.PayloadType != 0 {
+			starts = append(starts, p.Timestamp-got[0].Timestamp)
+		}
+	}
+	if want := []uint32{160, 160, 160, 640, 640, 640}; !slices.Equal(starts, want) {
+		t.Errorf("the events have the timestamps %v, want %v", starts, want)
+	}
+	if lost := r.a.Stats().Playout.Lost; lost != 0 {
+		t.Errorf("%d packets count as lost, want none", lost)
+	}
+}
+
 // The end packets of the access code's last digit do not reach the conference, and a digit that the conference consumed is not delivered
 // again afterwards.
 func TestRelayTakesEachDigitOnce(t *testing.T) {
@@ -154,7 +186,7 @@ func TestRelayTakesEachDigitOnce(t *testing.T) {
 	event := []byte{11, 0x0a, 0, 160} // the pound key
 	r.caller.send(r.a, 101, event)
 	r.a.Receive(tick(r.now))
-	if _, ok := r.a.Digit(); !ok {
+	if _, _, ok := r.a.Digit(); !ok {
 		t.Fatal("no digit here")
 	}
 	r.relay = NewRelay(r.a, r.b, new(atomic.Uint64))
@@ -172,7 +204,7 @@ func TestRelayTakesEachDigitOnce(t *testing.T) {
 	}
 	r.caller.send(r.a, 101, event)
 	r.a.Receive(tick(r.now))
-	if d, ok := r.a.Digit(); ok {
+	if d, _, ok := r.a.Digit(); ok {
 		t.Errorf("after the relay it is taken again: %v", d)
 	}
 }

@@ -11,6 +11,7 @@ import (
 	"github.com/pion/rtp"
 
 	"github.com/conclave-voice/conclave/media/codec"
+	"github.com/conclave-voice/conclave/media/codec/g711"
 	"github.com/conclave-voice/conclave/media/demux"
 	"github.com/conclave-voice/conclave/media/dtmf"
 	"github.com/conclave-voice/conclave/media/offeranswer"
@@ -40,6 +41,7 @@ type Session struct {
 	held           bool   // see SetHeld
 	clashes        bool   // see Clashes
 	newest         newest // the last packet other than a telephone event
+	tones          tones
 	decode         decoding
 	encode         encoding
 	digits         digitQueue
@@ -49,6 +51,7 @@ type Session struct {
 	encryption     *encryption    // nil if never encrypted
 	delayed        *delayedPacket // nil until first needed
 	last           time.Duration  // when the last packet was taken, or the format agreed
+	ticked         time.Duration  // the present, to within controlInterval
 	withheld       time.Duration  // see Withhold
 	rating         time.Duration  // when inbound audio is rated next
 	followAt       time.Duration  // from when the peer's codec may be followed again; 0 if it never was
@@ -56,6 +59,7 @@ type Session struct {
 	source   source
 	agreed   offeranswer.Media
 	events   dtmf.Receiver
+	press    pressID // of the newest press that events has had
 	metering metering
 	ports    *sockets.Ports
 	service  netip.Addr // see Prefer
@@ -69,18 +73,24 @@ type decoding struct {
 	rate    int // Hz of Read's frames; 0 before the first Apply
 	buffer  *playout.Buffer
 	decoder codec.Decoder // used by buffer
+	law     *g711.Law     // nil for other codecs
 	comfort comfort
-	ssrc    uint32
+	ssrc    uint32     // of the audio
 	known   bool       // ssrc is set
 	bridge  *BridgeEnd // nil unless the peer has been one of two parties
 }
 
-// follow begins anew at another SSRC: there was a transfer behind the peer, or it has restarted.
-func (d *decoding) follow(ssrc uint32) {
-	if d.known && ssrc != d.ssrc {
+// followSSRC begins anew at another SSRC: there was a transfer behind the peer, or it has restarted. Telephone events do not count, because
+// some gateways send them as a stream of their own.
+func (s *Session) followSSRC(h *rtp.Header) {
+	d := &s.decode
+	if d.known && h.SSRC != d.ssrc {
+		if s.isEvent(h) {
+			return
+		}
 		d.buffer.Reset()
 	}
-	d.ssrc, d.known = ssrc, true
+	d.ssrc, d.known = h.SSRC, true
 }
 
 // encoding is the sending half.
@@ -96,6 +106,12 @@ type encoding struct {
 	rest   int           // see pacingSamples
 	due    time.Duration // send time of the last relayed packet, if paced
 	splice splice        // for relayed packets
+
+	relayed struct { // the newest relayed packet
+		at   time.Duration
+		next uint16 // the sequence number after it
+	}
+	key relayedKey
 }
 
 // Stats covers the time since the session was opened.
@@ -214,7 +230,7 @@ func (s *Session) changeFormat(m offeranswer.Media) error {
 		return fmt.Errorf("start the %s decoder: %w", c.Name, err)
 	}
 	s.release()
-	s.decode.decoder = decoder
+	s.decode.decoder, s.decode.law = decoder, lawOf(m.Format)
 	s.decode.buffer = playout.New(playout.Config{Decoder: decoder, ClockRate: m.Format.ClockRate, SampleRate: m.Format.SampleRate})
 	s.decode.rate = m.Format.SampleRate
 	s.decode.known, s.decode.comfort = false, comfort{}
@@ -255,7 +271,7 @@ func (s *Session) Agreed() offeranswer.Media {
 	return s.agreed
 }
 
-// InBand reports whether DTMF must be detected in the audio, because telephone events were not negotiated.
+// InBand reports whether the peer takes DTMF only as tones, because telephone events were not negotiated.
 func (s *Session) InBand() bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -333,8 +349,8 @@ func (s *Session) Latch(source netip.AddrPort, now time.Duration) {
 	}
 }
 
-// Digit takes the next digit that came as a telephone event (RFC 4733), or as a tone that a BridgeEnd has found.
-func (s *Session) Digit() (dtmf.Digit, bool) {
+// Digit takes the next digit that came as a telephone event (RFC 4733), or as a tone.
+func (s *Session) Digit() (dtmf.Digit, dtmf.Method, bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return s.digits.pop()
@@ -370,29 +386,4 @@ func (s *Session) Close() {
 		s.encryption.Close()
 	}
 	s.place.Close()
-}
-
-// digitQueue is a bounded FIFO of digits: a peer that floods events loses some, and the call continues.
-type digitQueue struct {
-	ring        [maxDigits]dtmf.Digit
-	first, held uint8
-}
-
-func (q *digitQueue) push(d dtmf.Digit) bool {
-	if q.held == maxDigits {
-		return false
-	}
-	q.ring[(q.first+q.held)%maxDigits] = d
-	q.held++
-	return true
-}
-
-func (q *digitQueue) pop() (dtmf.Digit, bool) {
-	if q.held == 0 {
-		return 0, false
-	}
-	d := q.ring[q.first]
-	q.first = (q.first + 1) % maxDigits
-	q.held--
-	return d, true
 }

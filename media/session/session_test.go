@@ -273,7 +273,7 @@ func TestTelephoneEvents(t *testing.T) {
 		s.Receive(tick(event))
 	}
 	got := ""
-	for d, ok := s.Digit(); ok; d, ok = s.Digit() {
+	for d, _, ok := s.Digit(); ok; d, _, ok = s.Digit() {
 		got += d.String()
 	}
 	if got != "12#" {

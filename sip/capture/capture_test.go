@@ -74,6 +74,10 @@ func TestDigitsAreNotCopied(t *testing.T) {
 	if got := string(redacted([]byte(info))); got != strings.Replace(info, "Signal=7\r\nDuration=160", "Signal=x\r\nDuration=xxx", 1) {
 		t.Errorf("%q", got)
 	}
+	head := "INFO sip:b@192.0.2.1 SIP/2.0\r\nContent-Type: audio/telephone-event\r\n\r\n"
+	if got := string(redacted([]byte(head + "\x07\x8a\x05\x00"))); got != head+"xxxx" {
+		t.Errorf("a telephone event is copied as %q, want it masked", got)
+	}
 	invite := "INVITE sip:b@192.0.2.1 SIP/2.0\r\n\r\nm=audio 4000"
 	if got := string(redacted([]byte(invite))); got != invite {
 		t.Errorf("%q", got)

@@ -143,6 +143,9 @@ var secrets = regexp.MustCompile(`(?im)^(?:a=crypto:.*?inline:|a=ice-pwd:|Concla
 // pushTokens matches the tokens of mobile apps, as in RFC 8599 and as older apps send them.
 var pushTokens = regexp.MustCompile(`(?i);\s*pn-(?:prid|tok)=([^;>\s]*)`)
 
+// opaqueInfo matches the types of INFO whose whole body is masked: a browser's may carry chat messages, and a telephone event is binary.
+var opaqueInfo = regexp.MustCompile(`(?i)application/conclave-|audio/telephone-event`)
+
 // redacted returns a copy of a message without its secrets, and without DTMF digits in INFO, which may be an access code.
 func redacted(raw []byte) []byte {
 	text := bytes.Clone(raw)
@@ -153,9 +156,9 @@ func redacted(raw []byte) []byte {
 		return text
 	}
 	if head, body, found := bytes.Cut(text, []byte("\r\n\r\n")); found {
-		ofPage := bytes.Contains(bytes.ToLower(head), []byte("application/conclave-")) // it may carry chat messages
+		masksAll := opaqueInfo.Match(head)
 		for i, b := range body {
-			if ofPage || b >= '0' && b <= '9' || b == '*' || b == '#' {
+			if masksAll || b >= '0' && b <= '9' || b == '*' || b == '#' {
 				body[i] = 'x'
 			}
 		}
