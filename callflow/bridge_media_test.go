@@ -10,6 +10,8 @@ import (
 	"github.com/conclave-voice/conclave/callflow/bridge/negotiation"
 	"github.com/conclave-voice/conclave/callflow/call"
 	"github.com/conclave-voice/conclave/callflow/custody"
+	"github.com/conclave-voice/conclave/callflow/member"
+	"github.com/conclave-voice/conclave/conference/roster"
 	"github.com/conclave-voice/conclave/media/offeranswer"
 	"github.com/conclave-voice/conclave/sip/signaling"
 	"github.com/conclave-voice/conclave/store"
@@ -63,6 +65,30 @@ func TestBridgeMovesTheCallerToTheCalleesCodec(t *testing.T) {
 		callee.isOffered(`m=audio \d+ RTP/AVP 0 `, audioStream("0"))
 		caller.hangsUpOn(callee)
 	})
+}
+
+// One press is reported twice, as it begins and as it ends, and the next one once.
+func TestBridgeTakesTelephoneEventsByINFO(t *testing.T) {
+	t.Parallel()
+	p := newPair(t, 100*money.Unit)
+	caller, callee := p.adapters(false, audioStream("0"), audioStream("0"))
+	caller.awaitMediaPeer("the callee has joined", func(_ *member.Member, peer roster.Party) bool { return peer.Participant != "" })
+	for _, event := range []string{"\x05\x0a\x00\xa0", "\x05\x8a\x05\x00", "\x07\x8a\x05\x00"} {
+		p.must(caller.dialog.Inform(t.Context(), "audio/telephone-event", []byte(event)))
+	}
+	p.must(callee.media.SetReadDeadline(time.Now().Add(time.Minute)))
+	keys := ""
+	for b := make([]byte, 2048); len(keys) < 2; {
+		_, err := callee.media.Read(b)
+		p.must(err)
+		if begins := b[1] == 0x80|101; begins {
+			keys += string('0' + b[12])
+		}
+	}
+	if keys != "57" {
+		t.Errorf("the callee gets %q, want 57", keys)
+	}
+	caller.hangsUpOn(callee)
 }
 
 func TestBridgeOutlastsRefusals(t *testing.T) {

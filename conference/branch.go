@@ -60,9 +60,10 @@ type view struct {
 	failure   roster.TransferFailure
 	transfer  *Attempt
 	parties   roster.Parties
-	heard     int64     // the number of the last event, if another node is the focus
-	keyed     int64     // the number of the last DTMF digit passed in a bridge
-	over      time.Time // when another conference replaced it, or zero
+	partners  roster.Parties // see Conference.partners
+	heard     int64          // the number of the last event, if another node is the focus
+	keyed     int64          // the number of the last DTMF digit passed in a bridge
+	over      time.Time      // when another conference replaced it, or zero
 }
 
 // branchUpdate is a roster update as a branch receives it.
@@ -74,6 +75,7 @@ type branchUpdate struct {
 	failure  roster.TransferFailure
 	transfer *Attempt
 	parties  roster.Parties
+	partners roster.Parties
 }
 
 func newView(focus store.Place) *view { return &view{focus: focus, roster: roster.Replay(nil)} }
@@ -245,7 +247,7 @@ func (b *Branch) follow(v *view, n branchUpdate) {
 // take is follow with the lock held.
 func (b *Branch) take(v *view, n branchUpdate) {
 	v.leaving, v.homeward, v.next, v.failure = n.leaving, n.homeward, n.next, n.failure
-	v.transfer = n.transfer
+	v.transfer, v.partners = n.transfer, n.partners
 	if !v.promoted() {
 		v.parties = n.parties
 	}
@@ -304,7 +306,9 @@ func (b *Branch) settle() {
 	b.mixer.SetAutoGain(b.host.config.Mixing.AutoGain && !b.isConversation())
 	b.formerIDs.expire(b, 3) // the third has never known them
 	exports := setRoutes(b)
-	b.mixer.AllowForwarding(exports || b.selfContained())
+	heardElsewhere := !exports && !b.selfContained()
+	b.mixer.SetHeardElsewhere(heardElsewhere)
+	b.mixer.AllowForwarding(!heardElsewhere || b.policy.PairsMedia())
 	b.remember()
 	b.trackChannels()
 	b.chooseMusic()

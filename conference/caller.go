@@ -89,6 +89,9 @@ func (c *Caller) publishState() {
 	st, in := c.view.roster.StateOf(c.id)
 	st.Leaving, st.Homeward, st.Next, st.Failure = c.view.leaving, c.view.homeward, c.view.next, c.view.failure
 	st.Bridge = roster.BridgeState{Transfer: c.view.transfer, Peer: c.view.parties.Other(c.id)}
+	if c.branch.policy.FromCall {
+		st.Bridge.Partner = partnerOf(c)
+	}
 	if !in || st == c.lastState {
 		return
 	}

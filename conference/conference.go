@@ -378,7 +378,7 @@ func (c *Conference) settle(events []roster.Event) (gone []*Seat) {
 	}
 	c.branch.follow(c.view, branchUpdate{
 		events: events, leaving: !c.leaveBy.IsZero(), homeward: c.homeward, next: c.next, failure: c.transferFailure(),
-		transfer: c.ringingTransfer(), parties: c.parties(),
+		transfer: c.ringingTransfer(), parties: c.parties(), partners: c.partners(),
 	})
 	for _, e := range events {
 		c.carryRecording(e)

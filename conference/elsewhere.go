@@ -219,7 +219,7 @@ func (b *Branch) applyUpdate(v *view, n Update, events []roster.Event) error {
 		b.names[id] = prompt.NewRecording(name, prompt.Narrowband)
 	}
 	b.take(v, branchUpdate{events: events, leaving: n.Leaving, homeward: n.Homeward, next: n.Next, failure: n.Failure,
-		transfer: n.Transfer, parties: n.Parties})
+		transfer: n.Transfer, parties: n.Parties, partners: n.Partners})
 	return nil
 }
 

@@ -34,6 +34,7 @@ type Update struct {
 	Failure  roster.TransferFailure `json:"Failure,omitzero"`
 	Transfer *Attempt               `json:"Transfer,omitempty"`
 	Parties  roster.Parties         `json:"Parties,omitzero"`
+	Partners roster.Parties         `json:"Partners,omitzero"`
 	// Names are the recorded names, at 8 kHz, of the participants that the events concern.
 	Names map[store.ParticipantID][]int16 `json:"-"`
 }
@@ -154,7 +155,7 @@ func (c *Conference) nextUpdate(f *follower) (n Update, more bool) {
 	}
 	n = Update{Conference: c.row, Alone: c.alone, First: c.seq - int64(len(f.waiting)) + 1, Events: f.waiting, Whole: f.whole,
 		Leaving: !c.leaveBy.IsZero(), Homeward: c.homeward, Next: c.next, Keys: f.keys}
-	n.Transfer, n.Parties = c.ringingTransfer(), c.parties()
+	n.Transfer, n.Parties, n.Partners = c.ringingTransfer(), c.parties(), c.partners()
 	n.Failure, n.Unwatched = c.transferFailure(), c.policy.TwoParty && !c.watched
 	if f.whole {
 		n.First = c.seq + 1

@@ -58,7 +58,7 @@ func (c *Caller) press(digit byte) *Command {
 		}
 		return new(c.by(Command{Verb: PassKey, Digit: digit}))
 	case KeysIgnored:
-		if b.policy.FromCall && talksToOne(c.view.roster, c.id) {
+		if b.policy.FromCall && talksToOne(c.view.roster, c.id) && !c.port.Passed(dtmf.Digit(digit)) {
 			return new(c.by(Command{Verb: PassKey, Digit: digit}))
 		}
 		return nil

@@ -9,14 +9,18 @@ import (
 	"github.com/conclave-voice/conclave/media/session"
 )
 
-// setRoutes decides which packets the parties of a bridge get from each other untouched. It reports whether a party's audio goes to another
-// node that way. The branch's lock is held.
+// setRoutes decides which packets two parties get from each other untouched. It reports whether a party's audio goes to another node that
+// way. The branch's lock is held.
 func setRoutes(b *Branch) (exports bool) {
-	if !b.policy.TwoParty {
+	if !b.policy.PairsMedia() {
 		return false
 	}
 	for _, c := range b.callers {
-		if c.port.Media() != nil {
+		switch {
+		case c.port.Media() == nil:
+		case !b.policy.TwoParty && (partnerOf(c).Participant == "" || len(b.formerIDs) > 0): // packets must not change their name
+			c.port.SetRoute(nil)
+		default:
 			route := routeOf(c)
 			c.port.SetRoute(&route)
 			exports = exports || route.Link != nil && route.Format != ""
@@ -29,8 +33,9 @@ func routeOf(c *Caller) (route session.Route) {
 	b, here := c.branch, c.branch.host.config.Place
 	var own, peer roster.Party
 	for _, v := range slices.Backward(b.views) { // in a move, the next conference has yet to get both
-		peer = cmp.Or(peer, v.parties.Other(c.id))
-		own = cmp.Or(own, v.parties.Other(peer.Participant))
+		both := cmp.Or(v.parties, v.partners)
+		peer = cmp.Or(peer, both.Other(c.id))
+		own = cmp.Or(own, both.Other(peer.Participant))
 	}
 	v := b.last()
 	for _, m := range v.roster.Members() {
@@ -41,18 +46,47 @@ func routeOf(c *Caller) (route session.Route) {
 	if own.Leg.Audio == "" || peer.Leg.Audio == "" {
 		return route
 	}
-	focusListens := !v.unwatched && v.focus != here && v.heard > 0
+	recorded := v.roster.Recording().On()
+	focusListens := v.focus != here && (recorded || !v.unwatched && v.heard > 0)
 	if b.callers[peer.Participant] == nil {
 		line := b.lineOf(peer.Participant)
 		if line == nil || c.speaker == nil {
 			return route
 		}
-		route.Link = link.Passthrough{Speaker: c.speaker, To: line}
-		focusListens = focusListens && line.Node() != linkName(v.focus)
+		to := link.Passthrough{Speaker: c.speaker, To: line}
+		if focusListens = focusListens && line.Node() != linkName(v.focus); focusListens {
+			to.Monitor = b.lineTo(v.focus)
+		}
+		route.Link = to
 	}
-	route.Events = peer.Leg.Events
-	if !v.roster.Recording().On() && !focusListens { // only a mixer keeps tones, which may be a PIN, out of a recording
-		route.Format = peer.Leg.Audio
-	}
+	route.Format, route.Monitored = peer.Leg.Audio, recorded || focusListens
+	route.Events, route.Tones = peer.Leg.Events, !peer.Leg.Events
 	return route
+}
+
+// partners returns the participants of an ad-hoc conference while it is like a call of two, as after a third party has left. They learn
+// nothing of each other but their media. The lock is held.
+func (c *Conference) partners() (both roster.Parties) {
+	if !c.policy.FromCall || c.roster.Len() != len(both) {
+		return both
+	}
+	for i, m := range c.roster.Members() {
+		s := c.seats[m.ID]
+		if s == nil || s.leg.Audio == "" || !talksToOne(c.roster, m.ID) { // an application has no leg, and a node of 0.2.0 reports none
+			return roster.Parties{}
+		}
+		both[i] = roster.Party{Participant: m.ID, Node: s.ingress, Leg: roster.Leg{Audio: s.leg.Audio, Events: s.leg.Events, Media: s.leg.Media}}
+	}
+	return both
+}
+
+// partnerOf returns the other one of Conference.partners, and the zero value for a caller who is alone. One who has no partner among
+// several others gets a party without an id, whose media is mixed. The branch's lock is held.
+func partnerOf(c *Caller) roster.Party {
+	for _, v := range slices.Backward(c.branch.views) {
+		if v.roster.Len() > 1 { // in a move, the next conference has yet to get both
+			return cmp.Or(v.partners.Other(c.id), roster.Party{Leg: roster.Leg{Media: roster.Media{Mixed: true}}})
+		}
+	}
+	return roster.Party{}
 }

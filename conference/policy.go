@@ -51,6 +51,9 @@ type Policy struct {
 	CountsTowardLimit bool
 }
 
+// PairsMedia reports whether two participants who are alone get each other's media as in a plain call, including T.38.
+func (p Policy) PairsMedia() bool { return p.TwoParty || p.FromCall }
+
 // KeyMode selects how a participant's DTMF digits are handled.
 type KeyMode uint8
 

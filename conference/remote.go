@@ -234,12 +234,17 @@ func (b *Branch) address(c *Caller) {
 func (b *Branch) lineOf(id store.ParticipantID) *link.Link {
 	for _, v := range slices.Backward(b.views) {
 		if m := v.roster.Member(id); m != nil {
-			at := linkName(cmp.Or(m.Node, v.focus))
-			if j := slices.IndexFunc(b.lines, func(l *link.Link) bool { return l.Node() == at }); j >= 0 {
-				return b.lines[j]
-			}
-			return nil
+			return b.lineTo(cmp.Or(m.Node, v.focus))
 		}
+	}
+	return nil
+}
+
+// lineTo returns the media link to a node, or nil if it is this node or has no link.
+func (b *Branch) lineTo(node store.Place) *link.Link {
+	name := linkName(node)
+	if i := slices.IndexFunc(b.lines, func(l *link.Link) bool { return l.Node() == name }); i >= 0 {
+		return b.lines[i]
 	}
 	return nil
 }

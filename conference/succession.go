@@ -112,12 +112,13 @@ func (b *Branch) pruneViews(now time.Time) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	b.maintainLinks()
+	renaming := len(b.formerIDs)
 	b.formerIDs.expire(b, 2)
 	first := 0
 	for first < len(b.views)-1 && now.Sub(b.views[first].over) >= oldViewLifetime {
 		first++
 	}
-	changed := first > 0
+	changed := first > 0 || len(b.formerIDs) < renaming
 	for _, c := range b.callers {
 		// By now the focus has applied the caller's state. A roster that differs from it is newer.
 		if c.bridging && now.Sub(c.arrived) >= oldViewLifetime && c.view.roster.Member(c.id) != nil {

@@ -100,7 +100,7 @@ func (p *part) review() {
 	}
 	v, own := p.look(m), p.leg()
 	media := p.media(own)
-	seen := negotiation.Observed{Own: own, Party: v.route.to, Peer: v.peer}
+	seen := negotiation.Observed{Own: own, Party: v.route.to, Peer: v.peer, InConference: m.Policy().FromCall}
 	if v.hairpin {
 		other := partOf(hairpin.Other(c))
 		seen.Beyond, seen.Recoded = new(media), v.recoded && other != nil && other.view.Load().recoded
@@ -110,7 +110,7 @@ func (p *part) review() {
 	if !v.hairpin || c.Outgoing() {
 		p.handle(seen, nil)
 	}
-	if m.Joined() && m.Policy().TwoParty && negotiation.Outdated(p.told, media, v.peer) && p.reports < maxReports {
+	if m.Joined() && m.Policy().PairsMedia() && negotiation.Outdated(p.told, media, v.peer) && p.reports < maxReports {
 		p.reports++
 		m.Identity.MediaChanged()
 	}
@@ -124,11 +124,11 @@ func (p *part) review() {
 
 // look updates the view. The route outlasts a change of the focus, which datagrams do not need.
 func (p *part) look(m *member.Member) view {
-	before, party := *p.view.Load(), m.Identity.Peer()
+	before, party := *p.view.Load(), m.Identity.MediaPeer()
 	v := before
 	v.peer, v.hairpin, v.held = roster.Media{}, p.isHairpin(), m.Options.Held
 	switch {
-	case !m.Policy().TwoParty || !m.Joined() && !m.Joining():
+	case !m.Policy().PairsMedia() || !m.Joined() && !m.Joining(), party.Participant == "" && party.Leg.Media.Mixed:
 		v.route, v.peer = route{}, mixed
 	case m.Joined() && party.Participant != "":
 		v.route, v.peer = route{m.Participant(), party.Participant, party.Node}, party.Leg.Media

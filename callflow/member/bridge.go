@@ -1,6 +1,8 @@
 package member
 
 import (
+	"cmp"
+
 	"github.com/conclave-voice/conclave/callflow/call"
 	"github.com/conclave-voice/conclave/conference/roster"
 	"github.com/conclave-voice/conclave/store"
@@ -22,6 +24,10 @@ func (i *Identity) Codecs() string {
 	}
 	return ""
 }
+
+// MediaPeer returns the party with which the caller exchanges media: Peer, or the only other participant of an ad-hoc conference. The
+// latter has no identity.
+func (i *Identity) MediaPeer() roster.Party { return cmp.Or(i.peer, i.partner) }
 
 // MediaChanged tells the other party the result of Bridge.Report.
 func (i *Identity) MediaChanged() { i.announce() }

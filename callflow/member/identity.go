@@ -19,7 +19,8 @@ type Identity struct {
 	member     *Member
 	represents *roster.Party // see Represent
 	peer       roster.Party
-	withheld   bool // from before a failover; see withholds
+	partner    roster.Party // see MediaPeer
+	withheld   bool         // from before a failover; see withholds
 	use        roster.Use
 	video      string
 	audio      audioKind // as the bridge knows it
@@ -101,12 +102,12 @@ func (i *Identity) currentAudio() (a audioKind) {
 
 // outdated reports whether the bridge has yet to learn of a negotiation.
 func (i *Identity) outdated() bool {
-	return i.peer.Leg.Audio != "" && i.member.Joined() && i.member.Policy().TwoParty && i.audio != i.currentAudio()
+	return i.MediaPeer().Leg.Audio != "" && i.member.Joined() && i.member.Policy().PairsMedia() && i.audio != i.currentAudio()
 }
 
 // announce tells the bridge of a change. A caller who has not joined yet brings it along.
 func (i *Identity) announce() {
-	if m := i.member; m.Joined() && m.Policy().TwoParty {
+	if m := i.member; m.Joined() && m.Policy().PairsMedia() {
 		p := roster.PartyOf(m.Participant(), m.call.Node.Place, i.Own())
 		p.Leg = i.leg()
 		m.Do(conference.Command{Verb: conference.Represent, Party: p})

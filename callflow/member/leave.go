@@ -120,7 +120,7 @@ func (m *Member) reset(at time.Time, cause store.ReleaseCause) {
 	m.service.removeStay(m)
 	m.call.Charge.SettleConferencing(at, cause)
 	m.route, m.participantState, m.unheard = newRouter(m), roster.ParticipantState{}, unheardDTMF{}
-	m.transfer, m.Identity.peer = nil, roster.Party{}
+	m.transfer, m.Identity.peer, m.Identity.partner = nil, roster.Party{}, roster.Party{}
 	m.call.Emit(Reset{})
 }
 

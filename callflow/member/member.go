@@ -103,7 +103,7 @@ func (m *Member) SetRoom(room *conference.Spec, role store.Role) {
 		Customer: room.CustomerID, Account: account, Language: room.Language, Service: room.ID, ServiceName: room.Name, Role: role,
 	}
 	m.call.LogWith("room", room.ID)
-	if m.Policy().TwoParty {
+	if m.Policy().PairsMedia() {
 		m.service.config.Bridge(m.call)
 	}
 }
@@ -249,6 +249,7 @@ func (m *Member) changed(st roster.ParticipantState) {
 	m.participantState, m.failed, m.unheard.unconfirmed = st.Lasting(), st.Failure.ID, false
 	m.transfer = st.Bridge.Transfer
 	m.Identity.meet(st.Bridge.Peer)
+	m.Identity.partner = st.Bridge.Partner
 	if m.route.unvouched && m.Joined() {
 		m.route.unvouched = false
 		if st.Muted {

@@ -190,7 +190,7 @@ func (m part) Handle(e call.Event) (consumed bool) {
 			e.At = call.Earliest(e.At, m.peer.callee.missedAt)
 		}
 	case call.CanMove:
-		return m.Joined() && !m.peer.ringing && !m.Identity.peer.Leg.Media.Fax // a page would not survive
+		return m.Joined() && !m.peer.ringing && !m.Identity.MediaPeer().Leg.Media.Fax // a page would not survive
 	case call.Calling:
 		return m.peer.ringing
 	case call.Completed:

@@ -196,7 +196,10 @@ func (r *router) admission(where sites.Assignment) conference.Admission {
 		Kind: where.Kind, Epoch: where.Epoch, Run: where.Run, Alone: where.Alone,
 	}
 	if m.Policy().TwoParty {
-		a.Identity, a.Leg, a.Ingress = m.Identity.Own(), m.Identity.leg(), c.Node.Place
+		a.Identity = m.Identity.Own()
+	}
+	if m.Policy().PairsMedia() {
+		a.Leg, a.Ingress = m.Identity.leg(), c.Node.Place
 	}
 	if stay := m.stay(); stay != nil && (m.HasJoined() || !m.Policy().SeparateStays) {
 		a.Participant = stay.Participant.ID

@@ -59,6 +59,8 @@ type BridgeState struct {
 	Transfer *Attempt `json:"transfer,omitempty"`
 	// Peer is the other party of a bridge.
 	Peer Party `json:"peer,omitzero"`
+	// Partner is the only other participant of an ad-hoc conference, with nothing but its media. Several have just Media.Mixed.
+	Partner Party `json:"partner,omitzero"`
 }
 
 // Lasting returns the state without the fields that announce something, which the next conference must not get.

@@ -2,16 +2,19 @@ package sites
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"sync"
 	"testing"
 	"time"
 
 	"golang.org/x/sync/errgroup"
 
+	"github.com/conclave-voice/conclave/api/v1"
 	"github.com/conclave-voice/conclave/testenv"
 	"github.com/conclave-voice/conclave/testenv/caller"
 	"github.com/conclave-voice/conclave/testenv/endpoint"
@@ -28,6 +31,7 @@ type faxCall struct {
 	account      string // likewise; the caller's is "lab"
 	t38          bool
 	calleeHabits caller.Habits
+	before       func(w *world, sender string) // may be nil
 }
 
 // The nodes have too few ports for video, or for a port for each leg.
@@ -44,13 +48,19 @@ func TestFaxArrives(t *testing.T) {
 	var pages sync.WaitGroup
 	defer pages.Wait()
 	for i, c := range []faxCall{
-		{"T.38 across sites", "beta-1", "lab", true, caller.Habits{T38: true}},
-		{"T.38 between customers", "alpha-1", "other", true, caller.Habits{T38: true}},
-		{"T.38 between customers across sites", "beta-1", "other", true, caller.Habits{T38: true}},
-		{"G.711 across sites", "beta-1", "lab", false, caller.Habits{NoEvents: true}},
-		{"G.711 between customers", "alpha-1", "other", false, caller.Habits{NoEvents: true}},
+		{"T.38 across sites", "beta-1", "lab", true, caller.Habits{T38: true}, nil},
+		{"T.38 between customers", "alpha-1", "other", true, caller.Habits{T38: true}, nil},
+		{"T.38 between customers across sites", "beta-1", "other", true, caller.Habits{T38: true}, nil},
+		{"G.711 across sites", "beta-1", "lab", false, caller.Habits{NoEvents: true}, nil},
+		{"G.711 between customers", "alpha-1", "other", false, caller.Habits{NoEvents: true}, nil},
+		{"G.711 recorded", "beta-1", "lab", false, caller.Habits{NoEvents: true}, (*world).recordCall},
+		{"G.711 after a third party", "beta-1", "lab", false, caller.Habits{}, (*world).visitCall},
+		{"T.38 after a third party", "beta-1", "lab", true, caller.Habits{T38: true}, (*world).visitCall},
 	} {
 		from, to := w.connectAdapters(i, c)
+		if c.before != nil {
+			c.before(w, fmt.Sprint("sender", i))
+		}
 		pages.Go(func() {
 			t.Run(c.name, func(t *testing.T) {
 				own := *w
@@ -59,6 +69,47 @@ func TestFaxArrives(t *testing.T) {
 			})
 		})
 	}
+}
+
+// callOf returns the live call of a user at alpha-1.
+func (w *world) callOf(user string) v1.LiveCall {
+	w.Helper()
+	var calls []v1.LiveCall
+	w.must(json.Unmarshal([]byte(w.do("alpha-1", "calls", "live", "-o", "json")), &calls))
+	i := slices.IndexFunc(calls, func(c v1.LiveCall) bool { return c.User == user })
+	if i < 0 {
+		w.Fatalf("want a call of %s, got %+v", user, calls)
+	}
+	return calls[i]
+}
+
+// recordCall starts a recording. Its announcement is over before the fax machines have exchanged their capabilities.
+func (w *world) recordCall(user string) {
+	w.Helper()
+	w.do("alpha-1", "recordings", "start", w.callOf(user).ConferenceID)
+}
+
+// visitCall has a third party join a user's call, and leave it.
+func (w *world) visitCall(user string) {
+	w.Helper()
+	visitor, users := "visitor-"+user, filepath.Join(w.TempDir(), "visitor.csv")
+	w.must(os.WriteFile(users, fmt.Appendf(nil, "username,account,password\n%s,lab,%s\n", visitor, password), 0o600))
+	w.do("alpha-1", "users", "import", users)
+	line := w.adapter(visitor, "alpha-1", caller.Habits{})
+	w.do("alpha-1", "calls", "make", visitor, "--account", "lab", "--join", w.callOf(user).ID)
+	call, err := line.Ringing(w.ctx)
+	w.must(err)
+	w.must(call.Answer(w.ctx))
+	awaitParticipants := func(want int) {
+		w.until(fmt.Sprint("the conference has ", want, " participants"), func() bool {
+			var c v1.ConferenceState
+			out, err := w.operator.Do(w.ctx, w.Lab, "alpha-1", "conferences", "show", w.callOf(user).ConferenceID, "-o", "json")
+			return err == nil && json.Unmarshal([]byte(out), &c) == nil && len(c.Participants) == want
+		})
+	}
+	awaitParticipants(3)
+	w.must(call.HangUp(w.ctx))
+	awaitParticipants(2)
 }
 
 func (w *world) sendPage(from, to *caller.Call, t38 bool) {
