@@ -17,6 +17,7 @@ import (
 	"github.com/conclave-voice/conclave/callflow/dialplan/routing"
 	"github.com/conclave-voice/conclave/callflow/outbound"
 	"github.com/conclave-voice/conclave/callflow/trunk"
+	"github.com/conclave-voice/conclave/cluster/membership"
 	"github.com/conclave-voice/conclave/store"
 	"github.com/conclave-voice/conclave/store/telephone"
 	"github.com/conclave-voice/conclave/store/week"
@@ -36,6 +37,7 @@ type carrierResource struct {
 	routes    *trunk.RouteTable
 	health    *trunk.CarrierHealth
 	inviter   Inviter
+	cluster   Cluster
 	testCalls TestCalls
 	country   telephone.Country
 }
@@ -43,6 +45,7 @@ type carrierResource struct {
 func registerCarriers(s *server) {
 	h := carrierResource{
 		store: s.Store, routes: s.Trunks, health: s.Carriers, inviter: s.Inviter, testCalls: s.TestCalls, country: s.Country,
+		cluster: s.Cluster,
 	}
 	register(s, endpoint{method: http.MethodGet, path: "/carriers", id: "list-carriers", tag: "Calls to the outside",
 		summary: "List carriers", access: auth.Operator}, h.listCarriers)
@@ -192,7 +195,7 @@ func (h carrierResource) removeCarrier(ctx context.Context, c store.Carrier, _ *
 // routeView shows a route with the name of its carrier, or its id.
 func routeView(r store.Route, carrier string) v1.Route {
 	v := v1.Route{ID: string(r.ID), Carrier: cmp.Or(carrier, string(r.CarrierID)), Prefix: r.Prefix, Priority: r.Priority, Weight: r.Weight,
-		Zone: r.Zone, Kind: string(r.Kind), Country: string(r.Region), PIDFLO: r.PIDFLO}
+		Zone: r.Zone, Kind: string(r.Kind), Country: string(r.Region), PIDFLO: r.PIDFLO, LocationIDs: r.LocationIDs}
 	if r.When != (week.Span{}) {
 		v.When = r.When.String()
 	}
@@ -229,6 +232,11 @@ func (h carrierResource) addRoute(ctx context.Context, in *struct{ Body v1.NewRo
 	}
 	r := store.Route{ID: store.NewRouteID(), CarrierID: c.ID, Priority: b.Priority, Weight: cmp.Or(b.Weight, 1), Zone: b.Zone}
 	r.Kind, r.Region, r.PIDFLO = store.RouteKind(b.Kind), telephone.Region(strings.ToUpper(b.Country)), b.PIDFLO
+	if r.LocationIDs = b.LocationIDs; r.LocationIDs {
+		if err := h.cluster.Supports(membership.LocationIDs); err != nil {
+			return nil, problem.New(http.StatusConflict, "%s", err)
+		}
+	}
 	r.Prefix, err = h.prefixOf(r.Kind, b.Prefix)
 	if err != nil {
 		return nil, err

@@ -26,7 +26,7 @@ type offices struct {
 
 func registerOffices(s *server) {
 	h := offices{store: s.Store, country: s.Country}
-	h.emergency = emergencySettings{store: s.Store, routes: s.Trunks, country: s.Country, realm: s.Realm, mailer: s.Mail}
+	h.emergency = emergencySettings{store: s.Store, cluster: s.Cluster, routes: s.Trunks, country: s.Country, realm: s.Realm, mailer: s.Mail}
 	customer := finder(s.Store, lookUpCustomer)
 	register(s, endpoint{method: http.MethodGet, path: "/customers/{customer}/office", id: "get-office", tag: "Office",
 		summary: "Show a customer's office settings", access: auth.Reader, errors: []int{http.StatusNotFound}}, withFound(customer, h.get))

@@ -14,6 +14,7 @@ import (
 	"github.com/conclave-voice/conclave/api/mail"
 	v1 "github.com/conclave-voice/conclave/api/v1"
 	"github.com/conclave-voice/conclave/callflow/trunk"
+	"github.com/conclave-voice/conclave/cluster/membership"
 	"github.com/conclave-voice/conclave/store"
 	"github.com/conclave-voice/conclave/store/telephone"
 )
@@ -29,6 +30,7 @@ type emergencySettings struct {
 	}
 	realm   string
 	mailer  *mail.Mailer
+	cluster Cluster
 	routes  *trunk.RouteTable
 	country telephone.Country
 }
@@ -43,6 +45,10 @@ func emergencyView(s store.EmergencySettings) v1.Emergency {
 		shown := v1.Location{
 			Country: string(a.Country), State: a.State, City: a.City, Postcode: a.Postcode, Street: a.Street, HouseNumber: a.HouseNumber,
 			Floor: a.Floor, Room: a.Room, Number: l.Number, Users: l.Users, Default: l.Default,
+			LocationID: l.CarrierIDs.Location, EndpointID: l.CarrierIDs.Endpoint,
+		}
+		if !l.Coordinates.IsZero() {
+			shown.Coordinates = new(v1.Coordinates(l.Coordinates))
 		}
 		for _, network := range l.Networks {
 			shown.Networks = append(shown.Networks, network.String())
@@ -108,6 +114,9 @@ func (h emergencySettings) locationOf(ctx context.Context, customer store.Custom
 		Country: telephone.Region(strings.ToUpper(v.Country)), State: v.State, City: v.City, Postcode: v.Postcode, Street: v.Street,
 		HouseNumber: v.HouseNumber, Floor: v.Floor, Room: v.Room,
 	}}
+	if l.Coordinates, l.CarrierIDs, err = h.geolocationOf(v); err != nil {
+		return l, err
+	}
 	for _, text := range v.Networks {
 		address, _ := netip.ParseAddr(text)
 		network, _ := netip.ParsePrefix(text)
@@ -121,6 +130,22 @@ func (h emergencySettings) locationOf(ctx context.Context, customer store.Custom
 		l.Number, err = h.ownNumber(ctx, customer, v.Number)
 	}
 	return l, err
+}
+
+// geolocationOf returns a location's coordinates and ids, once all nodes can keep them.
+func (h emergencySettings) geolocationOf(v v1.Location) (at store.Coordinates, ids store.CarrierIDs, _ error) {
+	// Carriers' examples show a URI in the angle brackets of its header.
+	ids = store.CarrierIDs{Location: strings.Trim(v.LocationID, "<> \t"), Endpoint: strings.TrimSpace(v.EndpointID)}
+	if v.Coordinates != nil {
+		if at = store.Coordinates(*v.Coordinates); at.IsZero() {
+			return at, ids, problem.New(http.StatusUnprocessableEntity, "coordinates 0, 0: write those of the location, or leave them out")
+		}
+	}
+	used := !at.IsZero() || ids != store.CarrierIDs{}
+	if used && h.cluster.Supports(membership.LocationIDs) != nil { // its error names a node, which is not for customers
+		return at, ids, problem.New(http.StatusConflict, "coordinates and ids of locations need all nodes upgraded; try again after the upgrade")
+	}
+	return at, ids, nil
 }
 
 func (h emergencySettings) ownNumber(ctx context.Context, customer store.CustomerID, typed string) (string, error) {

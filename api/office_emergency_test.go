@@ -1,6 +1,11 @@
 package api
 
-import "testing"
+import (
+	"errors"
+	"testing"
+
+	"github.com/conclave-voice/conclave/cluster/membership"
+)
 
 func TestEmergencySettings(t *testing.T) {
 	f := newFixture(t, false)
@@ -44,5 +49,41 @@ func TestEmergencySettings(t *testing.T) {
 		{"reader", get, "", 200, "4989778 is not the customer's number"},
 		{"operator", "DELETE /numbers/4989778", "", 204, ""},
 		{"reader", get, "", 200, "4989778 is not the customer's number"},
+	})
+}
+
+type beforeLocationIDs struct{ Cluster }
+
+func (beforeLocationIDs) Supports(membership.Feature) error { return errors.New("upgrade n2") }
+
+func TestCoordinatesAndIDsOfLocations(t *testing.T) {
+	f := newFixture(t, false)
+	const edit, route = "PATCH /customers/one/office", `{"carrier":"sos","kind":"emergency","locationIds":true}`
+	const point = `"coordinates":{"latitude":48.3974,"longitude":9.9934}`
+	location := func(more string) string {
+		return `{"emergency":{"locations":{"Shop":{"city":"Ulm","street":"Weinhof","country":"DE",` + more + `}}}}`
+	}
+	f.exchanges([]exchange{
+		{"operator", "PUT /carriers/sos", `{"address":"192.0.2.1"}`, 200, ""},
+		{"operator", "POST /routes", route, 201, `"locationIds":true`},
+		{"operator", "POST /routes", `{"carrier":"sos","locationIds":true}`, 422, "only an emergency route"},
+		{"customer", edit, location(point + `,"locationId":" <https://example.com/7> ","endpointId":"E7"`), 200, ""},
+		{"reader", "GET /customers/one/office", "", 200, point + `,"locationId":"https://example.com/7","endpointId":"E7"`},
+		{"customer", edit, location(`"coordinates":{"latitude":91,"longitude":9}`), 422, "latitude"},
+		{"customer", edit, location(`"coordinates":{"latitude":48}`), 422, "longitude"},
+		{"customer", edit, location(`"coordinates":{"latitude":0,"longitude":0}`), 422, "leave them out"},
+		{"customer", edit, location(`"locationId":"7\r\nRoute:x"`), 422, "copy the carrier's id"},
+		{"customer", edit, location(`"locationId":"7","endpointId":"a@b"`), 422, "endpoint id"},
+		{"customer", edit, location(`"endpointId":"E7"`), 422, "the location id too"},
+	})
+
+	f.config.Cluster = beforeLocationIDs{f.config.Cluster}
+	f.handler = New(f.config)
+	f.server.Config.Handler = f.handler
+	f.exchanges([]exchange{
+		{"operator", "POST /routes", route, 409, "upgrade n2"},
+		{"customer", edit, location(point), 409, "after the upgrade"},
+		{"customer", edit, location(`"locationId":"7"`), 409, "after the upgrade"},
+		{"customer", edit, location(`"floor":"2"`), 200, ""},
 	})
 }

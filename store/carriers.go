@@ -81,6 +81,8 @@ type Route struct {
 	// Region limits an emergency route to the phones in that country, and PIDFLO has it send their locations.
 	Region telephone.Region
 	PIDFLO bool
+	// LocationIDs has an emergency route send a location's CarrierIDs.
+	LocationIDs bool `json:",omitzero"`
 }
 
 // RouteKind is the kind of numbers that a route is for. No route takes those of another kind.
@@ -173,7 +175,7 @@ func (r Route) Validate() error {
 
 func (r Route) validateKind() error {
 	switch {
-	case r.Kind != RouteEmergency && (r.Region != "" || r.PIDFLO):
+	case r.Kind != RouteEmergency && (r.Region != "" || r.PIDFLO || r.LocationIDs):
 		return invalid("kind of the route", r.Kind, "only an emergency route has a country or sends locations")
 	case r.Kind != RouteOrdinary && (len(r.Prefix) == 1 || len(r.Prefix) > MaxExtension) || r.Kind == RouteShort && r.Prefix == "":
 		return invalid("short number", r.Prefix, fmt.Sprintf("write 2 to %d digits, as they are dialled", MaxExtension))

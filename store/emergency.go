@@ -17,6 +17,10 @@ type Emergency struct {
 	// Location is a PIDF-LO document (RFC 4119), and LocationURI the address of one. Both may be empty.
 	Location    string `json:"Location,omitempty"`
 	LocationURI string `json:"LocationURI,omitempty"`
+	// LocatedByPhone is set if Location is the phone's own document, and not the office's.
+	LocatedByPhone bool `json:"LocatedByPhone,omitempty"`
+	// CarrierIDs are those of the office's location.
+	CarrierIDs CarrierIDs `json:"CarrierIDs,omitzero"`
 }
 
 // IsCall reports whether the call goes to an emergency service.

@@ -30,6 +30,9 @@ type EmergencySettings struct {
 // Location is a place at which an office has phones.
 type Location struct {
 	Address CivicAddress
+	// Coordinates and CarrierIDs are optional.
+	Coordinates Coordinates `json:",omitzero"`
+	CarrierIDs  CarrierIDs  `json:",omitzero"`
 	// Number is the caller ID of emergency calls from there, as in SIPUser.Number.
 	Number string `json:",omitempty"`
 	// A phone is there if it is in one of the Networks, and belongs to one of the Users. An empty list is no condition.
@@ -37,6 +40,14 @@ type Location struct {
 	Users    []string       `json:",omitempty"`
 	// Default marks the location of all other phones. Without it, one without conditions is only there for a softphone to choose.
 	Default bool `json:",omitzero"`
+}
+
+// String returns the address and the coordinates in one line.
+func (l Location) String() string {
+	if l.Coordinates.IsZero() {
+		return l.Address.String()
+	}
+	return l.Address.String() + " (" + l.Coordinates.String() + ")"
 }
 
 // CivicAddress is a street address (RFC 5139).
@@ -86,7 +97,7 @@ func (s EmergencySettings) validate() error {
 	rules, defaults := 0, 0
 	for _, name := range slices.Sorted(maps.Keys(s.Locations)) {
 		l := s.Locations[name]
-		if err := first(clean("name", name), l.Address.validate(), digits("number", l.Number)); err != nil {
+		if err := first(clean("name", name), l.validate()); err != nil {
 			return fmt.Errorf("location %.64q: %w", name, err)
 		}
 		if len(name) > maxLocationName {
@@ -107,6 +118,10 @@ func (s EmergencySettings) validate() error {
 		return invalid("default locations", defaults, "mark only one")
 	}
 	return nil
+}
+
+func (l Location) validate() error {
+	return first(l.Address.validate(), l.Coordinates.validate(), l.CarrierIDs.validate(), digits("number", l.Number))
 }
 
 func (a CivicAddress) validate() error {

@@ -101,6 +101,8 @@ type Route struct {
 	Kind     string `json:"kind,omitempty" enum:"short,emergency" doc:"Absent for ordinary numbers"`
 	Country  string `json:"country,omitempty"`
 	PIDFLO   bool   `json:"pidfLo,omitempty"`
+
+	LocationIDs bool `json:"locationIds,omitempty"`
 }
 
 // NewRoute is the request to create a route.
@@ -115,6 +117,8 @@ type NewRoute struct {
 	Kind    string `json:"kind,omitempty" enum:"short,emergency" doc:"prefix is then a whole number. An emergency route needs none"`
 	Country string `json:"country,omitempty" maxLength:"2" doc:"Limits an emergency route to the phones in this country" example:"DE"`
 	PIDFLO  bool   `json:"pidfLo,omitempty" doc:"An emergency route sends the phone's location (RFC 6442), and not only the caller ID"`
+
+	LocationIDs bool `json:"locationIds,omitempty" doc:"An emergency route sends a location's locationId and endpointId, if it has them"`
 }
 
 // Way is a route: a carrier that a call would use.

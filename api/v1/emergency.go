@@ -29,4 +29,14 @@ type Location struct {
 	Networks    []string `json:"networks,omitempty" maxItems:"100" doc:"Only for phones whose requests come from these networks"`
 	Users       []string `json:"users,omitempty" maxItems:"1000" doc:"Only for the phones of these SIP users"`
 	Default     bool     `json:"default,omitempty" doc:"Also for the phones that match no location"`
+
+	Coordinates *Coordinates `json:"coordinates,omitempty" doc:"Sent beside the address, by routes with pidfLo"`
+	LocationID  string       `json:"locationId,omitempty" maxLength:"210" doc:"The carrier's id or URI of the address, for routes with locationIds"`
+	EndpointID  string       `json:"endpointId,omitempty" maxLength:"64" doc:"The carrier's id of the callers there, if it needs one"`
+}
+
+// Coordinates are a point in degrees (WGS 84).
+type Coordinates struct {
+	Latitude  float64 `json:"latitude" minimum:"-90" maximum:"90" doc:"Negative in the south" example:"48.1374"`
+	Longitude float64 `json:"longitude" minimum:"-180" maximum:"180" doc:"Negative in the west" example:"11.5755"`
 }

@@ -9,7 +9,8 @@
 //
 //	service.go       the admission of both kinds of call
 //	priority.go      which INVITEs go first, and each user's and customer's share of that
-//	phone.go         the location, country and callback number of a phone; pidf.go writes the location
+//	phone.go         the location, country and callback number of a phone
+//	pidf.go          writes a location; ownlocation.go checks that which a phone sends
 //	part.go          the callback window and the failure of a call
 //	notice.go        tells programs and the front desk
 //	announcement.go  tells a caller to use another phone

@@ -63,21 +63,21 @@ func (p *Phone) describe() string {
 	if p.name == "" {
 		return ""
 	}
-	return p.name + ": " + p.location.Address.String()
+	return p.name + ": " + p.location.String()
 }
 
-// emergency returns what the emergency service is told. The phone's own location replaces the office's.
+// emergency returns what the emergency service is told. The phone's own location replaces the office's, if it is precise.
 func (p *Phone) emergency() *store.Emergency {
 	p.locate()
 	number := outbound.CallbackNumber(p.ctx, p.service.config.Dialer, p.customer, p.user, p.location)
-	e, own := &store.Emergency{Region: p.region, Number: number}, p.invite.Location()
+	e, own := &store.Emergency{Region: p.region, Number: number, CarrierIDs: p.location.CarrierIDs}, p.invite.Location()
 	if isLocationURI(own.URI) {
 		e.LocationURI = own.URI
 	}
-	if isLocation(own.Document) {
-		e.Location = own.Document
+	if isPrecise(own.Document) {
+		e.Location, e.LocatedByPhone = own.Document, true
 	} else if p.name != "" {
-		e.Location = pidfLO(p.user, p.location.Address, p.service.node.Clock.Now())
+		e.Location = pidfLO(p.user, p.location, p.service.node.Clock.Now())
 	}
 	return e
 }

@@ -75,7 +75,10 @@ func explainEmergency(ctx context.Context, d *Dialer, customer store.CustomerID,
 	location, callback := "no location", "NO callback number: give the customer an access number"
 	at, located := office.Locations[office.Locate(user.Username, netip.Addr{}, false)]
 	if located {
-		location = "the location " + at.Address.String()
+		location = "the location " + at.String()
+		if id := at.CarrierIDs.Location; id != "" {
+			location += " with the id " + id
+		}
 	}
 	if number := CallbackNumber(ctx, d, customer, user, at); number != "" {
 		callback = "the callback number +" + number

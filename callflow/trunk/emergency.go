@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/conclave-voice/conclave/callflow/dialplan/routing"
@@ -51,27 +52,47 @@ func (b *RouteTable) NumberOf(ctx context.Context, customer store.CustomerID, co
 }
 
 // withPlainRetries appends the routes that send a location once more, without it. A carrier or a firewall may choke on a multipart body.
+// It may also not know an id.
 func (c Call) withPlainRetries(routes []routing.Route) []routing.Route {
-	if e := c.Caller.Emergency; e == nil || e.Location == "" && e.LocationURI == "" {
+	if !c.Caller.Emergency.IsCall() {
 		return routes
 	}
 	for _, r := range slices.Clone(routes) {
-		if r.Route.PIDFLO {
-			r.Route.PIDFLO = false
+		if at, _ := locationFor(c.Caller.Emergency, r.Route); at != (signaling.Location{}) {
+			r.Route.PIDFLO, r.Route.LocationIDs = false, false
 			routes = append(routes, r)
 		}
 	}
 	return routes
 }
 
+// locationFor returns the best location that a route sends, and the carrier's id of the caller if that belongs to it. The carrier has
+// validated the address behind an id, so only the phone's own position is better.
+func locationFor(e *store.Emergency, route store.Route) (_ signaling.Location, endpoint string) {
+	ids := e.CarrierIDs
+	byID := route.LocationIDs && ids.Location != "" && !(route.PIDFLO && e.LocatedByPhone)
+	switch {
+	case byID && strings.Contains(ids.Location, ":"):
+		return signaling.Location{URI: ids.Location}, ids.Endpoint
+	case byID:
+		return signaling.Location{ID: ids.Location}, ids.Endpoint
+	case route.PIDFLO:
+		return signaling.Location{Document: e.Location, URI: e.LocationURI}, ""
+	}
+	return signaling.Location{}, ""
+}
+
 // markEmergency adapts the INVITE of an emergency call. Even one without a number must not ask for privacy.
 func (c Call) markEmergency(r *signaling.DialRequest, carrier store.Carrier) {
-	r.Emergency = &signaling.Location{}
-	if e := c.Caller.Emergency; c.route.PIDFLO {
-		r.Emergency = &signaling.Location{Document: e.Location, URI: e.LocationURI}
-	}
+	at, endpoint := locationFor(c.Caller.Emergency, c.route)
+	r.Emergency = &at
 	if c.Caller.Number == "" {
 		r.From, r.Headers = signaling.Party{User: cmp.Or(carrier.SIP.FromUser, carrier.Username, "unknown"), Host: domain(carrier)}, nil
+	}
+	if endpoint != "" { // From keeps the callback number
+		const asserted = "P-Asserted-Identity"
+		r.Headers = slices.DeleteFunc(r.Headers, func(h signaling.Header) bool { return h.Name == asserted })
+		r.Headers = append(r.Headers, signaling.Header{Name: asserted, Value: "<sip:" + endpoint + "@" + domain(carrier) + ">"})
 	}
 	r.Headers = append(r.Headers, signaling.Header{Name: "Priority", Value: "emergency"})
 }

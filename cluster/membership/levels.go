@@ -17,9 +17,15 @@ const (
 // Feature is something that a node must not use until all live nodes understand it. Its value is its name in messages.
 type Feature string
 
+// LocationIDs are the coordinates and the carrier's ids of emergency locations, and the routes that send those ids. An older node drops
+// them when it edits the office or makes the call.
+const LocationIDs Feature = "coordinates and ids of emergency locations"
+
 // featureLevels has the gossip level that introduced each feature. To add one, raise gossip.Level once for the release, declare the
 // Feature here, and call Supports before using it. Delete it when MinLevel reaches its level.
-var featureLevels = map[Feature]uint64{}
+var featureLevels = map[Feature]uint64{
+	LocationIDs: 14,
+}
 
 // Supports returns an error that names a live node without the feature, if there is one.
 func (v *View) Supports(feature Feature) error {

@@ -31,7 +31,11 @@ func (t *serverTx) passesDrain() bool {
 const locationType = "application/pidf+xml"
 
 // Location is where a caller is (RFC 6442): a PIDF-LO document, the URI of one, or both. The zero value is unknown.
-type Location struct{ Document, URI string }
+type Location struct {
+	Document, URI string
+	// ID is a carrier's own name for an address. Such carriers want it without the brackets of a URI.
+	ID string
+}
 
 // Location returns what the caller says of its own location, unchecked.
 func (in *Invite) Location() (l Location) {
@@ -75,6 +79,9 @@ func (o *outgoing) convey(l Location) {
 	}
 	if l.URI != "" {
 		values = append(values, "<"+l.URI+">")
+	}
+	if l.ID != "" {
+		values = append(values, l.ID)
 	}
 	if values != nil {
 		o.headers = append(o.headers, Header{"Geolocation", strings.Join(values, ", ")}, Header{"Geolocation-Routing", "yes"})

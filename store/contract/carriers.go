@@ -58,6 +58,11 @@ func testCarriers(f *fixture) {
 	f.is(f.s.DeleteCarrier(ctx, two.ID), store.ErrNotFound)
 	kept, err = f.s.ListRoutes(ctx)
 	f.equal(kept, err, routes[1:2])
+	f.must(f.s.DeleteRoute(ctx, routes[1].ID))
+	sos := store.Route{ID: store.NewRouteID(), CarrierID: one.ID, Weight: 1, Kind: store.RouteEmergency, Region: "US", LocationIDs: true}
+	f.must(f.s.CreateRoute(ctx, sos))
+	kept, err = f.s.ListRoutes(ctx)
+	f.equal(kept, err, []store.Route{sos})
 }
 
 func testInvalidCarriers(f *fixture) {

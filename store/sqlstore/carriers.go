@@ -98,14 +98,14 @@ func (s *Store) DeleteCarrier(ctx context.Context, id store.CarrierID) error {
 	})
 }
 
-const routeColumns = "id, carrier_id, prefix, priority, weight, part, zone, kind, country, pidf_lo"
+const routeColumns = "id, carrier_id, prefix, priority, weight, part, zone, kind, country, pidf_lo, location_ids"
 
 // shortMark begins the stored prefix of a route that has a kind. The previous release would otherwise send it ordinary calls.
 const shortMark = "#"
 
 func scanRoute(r scanner) (t store.Route, err error) {
 	var part string
-	err = r.Scan(&t.ID, &t.CarrierID, &t.Prefix, &t.Priority, &t.Weight, &part, &t.Zone, &t.Kind, &t.Region, &t.PIDFLO)
+	err = r.Scan(&t.ID, &t.CarrierID, &t.Prefix, &t.Priority, &t.Weight, &part, &t.Zone, &t.Kind, &t.Region, &t.PIDFLO, &t.LocationIDs)
 	t.Prefix = strings.TrimPrefix(t.Prefix, shortMark)
 	if err == nil && part != "" {
 		t.When, err = week.Parse(part)
@@ -127,7 +127,8 @@ func (s *Store) CreateRoute(ctx context.Context, r store.Route) error {
 	return s.transact(ctx, "create route", func(q tx) error {
 		q.watch(ctx, "route", "id", r.ID)
 		n, err := insert(ctx, q, "route", routeColumns, "ON CONFLICT (id) DO NOTHING",
-			r.ID, r.CarrierID, prefix, r.Priority, r.Weight, part, r.Zone, string(r.Kind), string(r.Region), flag(r.PIDFLO))
+			r.ID, r.CarrierID, prefix, r.Priority, r.Weight, part, r.Zone, string(r.Kind), string(r.Region), flag(r.PIDFLO),
+			flag(r.LocationIDs))
 		if err != nil || n == 0 {
 			return err
 		}

@@ -137,9 +137,10 @@ func routesCommand() *cobra.Command {
 		`Among the routes that match a number, the one with the longest prefix is tried first. Ties are
 broken by priority, then by the carriers' prices (least-cost routing), then by weight.`,
 		func(c *connection) []*cobra.Command {
-			list := listCommand(c, "List routes", "/routes", nil, "ID PREFIX CARRIER PRIORITY WEIGHT WHEN ZONE KIND COUNTRY PIDF-LO",
+			list := listCommand(c, "List routes", "/routes", nil,
+				"ID PREFIX CARRIER PRIORITY WEIGHT WHEN ZONE KIND COUNTRY PIDF-LO LOCATION-IDS",
 				func(v v1.Route) []any {
-					return []any{v.ID, v.Prefix, v.Carrier, v.Priority, v.Weight, v.When, v.Zone, v.Kind, v.Country, v.PIDFLO}
+					return []any{v.ID, v.Prefix, v.Carrier, v.Priority, v.Weight, v.When, v.Zone, v.Kind, v.Country, v.PIDFLO, v.LocationIDs}
 				})
 			one := resource[v1.Route]{group: "routes", one: "route"}
 			return []*cobra.Command{list, showRoute(c), addRoute(c), one.removePermanently(c, "")}
@@ -190,6 +191,7 @@ func addRoute(c *connection) *cobra.Command {
 	f.StringVar(&in.Kind, "kind", "", "short, for one short number; or emergency, by default for all emergency numbers of the country")
 	f.StringVar(&in.Country, "country", "", "limit an emergency route to the phones in this `COUNTRY`, such as DE")
 	f.BoolVar(&in.PIDFLO, "pidf-lo", false, "send the phone's location with emergency calls; default: only the caller ID")
+	f.BoolVar(&in.LocationIDs, "location-ids", false, "send the ids under which locations are registered with this carrier")
 	f.IntVar(&in.Priority, "priority", 0, "lower priorities are tried first")
 	f.IntVar(&in.Weight, "weight", 1, "its share of the calls among otherwise equal routes")
 	f.StringVar(&in.When, "when", "", "time of the week in which it applies, such as \"mon-fri 08:00-18:00\"; default: always")

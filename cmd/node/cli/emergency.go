@@ -5,7 +5,9 @@ import (
 	"fmt"
 	"maps"
 	"net/http"
+	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 	"text/tabwriter"
 
@@ -42,9 +44,13 @@ func emergencyCommand() *cobra.Command {
 
 func setLocation(c *connection) *cobra.Command {
 	var l v1.Location
+	var coordinates string
 	cmd := &cobra.Command{Use: "set-location CUSTOMER NAME", Short: "Add a location, or replace it", Args: cobra.ExactArgs(2),
 		Example: `  conclave emergency set-location Acme "Head office" --country DE --city München --street Marienplatz --house-number 8 --default`,
-		RunE: c.run(func(t task) error {
+		RunE: c.run(func(t task) (err error) {
+			if l.Coordinates, err = parseCoordinates(coordinates); err != nil {
+				return err
+			}
 			return editEmergency(t, v1.EmergencyEdit{Locations: map[string]v1.Location{t.args[1]: l}})
 		})}
 	f := cmd.Flags()
@@ -56,11 +62,31 @@ func setLocation(c *connection) *cobra.Command {
 	f.StringVar(&l.HouseNumber, "house-number", "", "house number")
 	f.StringVar(&l.Floor, "floor", "", "floor of the building")
 	f.StringVar(&l.Room, "room", "", "room on that floor")
+	f.StringVar(&coordinates, "coordinates", "", "`LATITUDE,LONGITUDE` in degrees, such as 48.1374,11.5755")
+	f.StringVar(&l.LocationID, "location-id", "", "the carrier's `ID` or URI of this address, for routes with --location-ids")
+	f.StringVar(&l.EndpointID, "endpoint-id", "", "the carrier's `ID` of the callers there, if it needs one")
 	f.StringVar(&l.Number, "number", "", "the customer's access `NUMBER` that emergency calls from there present")
 	f.StringSliceVar(&l.Networks, "networks", nil, "only for phones whose requests come from these `NETWORK,...`")
 	f.StringSliceVar(&l.Users, "users", nil, "only for the phones of these `USER,...`")
 	f.BoolVar(&l.Default, "default", false, "also for the phones that match no location")
 	return cmd
+}
+
+// decimalPair matches two numbers as maps copy them.
+var decimalPair = regexp.MustCompile(`^\s*([-+]?\d+\.\d+|[-+]?\d+)(?:\s*[,;]\s*|\s+)([-+]?\d+\.\d+|[-+]?\d+)\s*$`)
+
+// parseCoordinates returns nil for an empty text.
+func parseCoordinates(text string) (*v1.Coordinates, error) {
+	if text == "" {
+		return nil, nil
+	}
+	pair := decimalPair.FindStringSubmatch(text)
+	if pair == nil || !strings.Contains(text, ".") { // 48,137 is one number with a decimal comma
+		return nil, fmt.Errorf("--coordinates %q: write latitude and longitude with decimal points, such as 41.8781,-87.6298", text)
+	}
+	latitude, _ := strconv.ParseFloat(pair[1], 64) // the pattern has checked both
+	longitude, _ := strconv.ParseFloat(pair[2], 64)
+	return &v1.Coordinates{Latitude: latitude, Longitude: longitude}, nil
 }
 
 func editEmergency(t task, edit v1.EmergencyEdit) error {
@@ -84,15 +110,19 @@ func printEmergency(p printer, v v1.Emergency) error {
 		fmt.Fprintln(w, plain(warning))
 	}
 	fmt.Fprintf(w, "front desk: %s\n\n", plain(cmp.Or(strings.Join(v.FrontDesk, ", "), "nobody")))
-	fmt.Fprintln(w, "LOCATION\tADDRESS\tNUMBER\tNETWORKS\tUSERS\tDEFAULT")
+	fmt.Fprintln(w, "LOCATION\tADDRESS\tNUMBER\tNETWORKS\tUSERS\tDEFAULT\tCOORDINATES\tLOCATION-ID\tENDPOINT-ID")
 	for _, name := range slices.Sorted(maps.Keys(v.Locations)) {
 		l := v.Locations[name]
 		address := store.CivicAddress{
 			Country: telephone.Region(l.Country), State: l.State, City: l.City, Postcode: l.Postcode, Street: l.Street,
 			HouseNumber: l.HouseNumber, Floor: l.Floor, Room: l.Room,
 		}
-		fmt.Fprintf(w, "%s\t%s\t%s\t%s\t%s\t%t\n", plain(name), plain(address.String()), l.Number, strings.Join(l.Networks, ","),
-			plain(strings.Join(l.Users, ",")), l.Default)
+		coordinates := ""
+		if l.Coordinates != nil {
+			coordinates = store.Coordinates(*l.Coordinates).String()
+		}
+		fmt.Fprintf(w, "%s\t%s\t%s\t%s\t%s\t%t\t%s\t%s\t%s\n", plain(name), plain(address.String()), l.Number,
+			strings.Join(l.Networks, ","), plain(strings.Join(l.Users, ",")), l.Default, coordinates, plain(l.LocationID), plain(l.EndpointID))
 	}
 	return w.Flush()
 }

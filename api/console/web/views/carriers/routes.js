@@ -10,14 +10,15 @@ import { explainDestination, testCall } from './checks.js';
 
 /**
  * @typedef {{id: string, carrier: string, prefix: string, priority: number, weight: number, when?: string, zone?: string,
- *   kind?: string, country?: string, pidfLo?: boolean}} Route
+ *   kind?: string, country?: string, pidfLo?: boolean, locationIds?: boolean}} Route
  */
 
 /** @param {Route} r */
 function numbers(r) {
   if (!r.kind) return r.prefix ? `+${r.prefix} …` : 'All numbers';
   if (r.kind === 'short') return `Short number ${r.prefix}`;
-  return [r.prefix ? `Emergency number ${r.prefix}` : 'Emergency numbers', r.country && `in ${r.country}`, r.pidfLo && 'with locations']
+  return [r.prefix ? `Emergency number ${r.prefix}` : 'Emergency numbers', r.country && `in ${r.country}`,
+    (r.pidfLo || r.locationIds) && `with ${[r.pidfLo && 'locations', r.locationIds && 'location ids'].filter(Boolean).join(' and ')}`]
     .filter(Boolean).join(' ');
 }
 
@@ -63,6 +64,7 @@ async function addShortRoute(kind) {
       says: emergency ? 'Empty: all emergency numbers of the country.' : 'Such as 116117. Tariffs need a rate for short numbers.' }),
     emergency && text('Only for phones in', 'country', { pattern: '[A-Za-z]{2}', says: 'A country, such as DE. Empty: all phones.' }),
     emergency && checkbox('Send the phone’s location (PIDF-LO)', 'pidfLo', { says: 'Otherwise the carrier goes by the caller ID.' }),
+    emergency && checkbox('Send location ids', 'locationIds', { says: 'For a carrier with which the addresses are registered.' }),
     integer('Priority', 'priority', { max: 1000, placeholder: '0', says: 'Lower values are tried first.' }),
   ];
   const title = emergency ? 'New emergency route' : 'New short number';

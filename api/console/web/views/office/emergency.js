@@ -3,7 +3,7 @@
 import { edit } from '../../api.js';
 import { ask, toast } from '../../dialogs.js';
 import { button, h, table } from '../../dom.js';
-import { checkbox, editObject, filled, list, text } from '../../editor.js';
+import { checkbox, editObject, filled, list, section, text } from '../../editor.js';
 import { facts, panel } from '../../parts.js';
 import { actions, pair } from '../pricing/common.js';
 import { mayChange } from './frame.js';
@@ -23,7 +23,18 @@ const fields = [
   list('For phones in these networks', 'networks', { says: 'Their public addresses, such as 192.0.2.0/24.' }),
   list('For the phones of these users', 'users', { says: 'With networks too, a phone must match both.' }),
   checkbox('For all phones that match no location', 'default'),
+  text('Coordinates', 'point', { placeholder: 'Such as 48.1374, 11.5755', says: 'Latitude and longitude, as a map copies them.' }),
+  section('Registered with the carrier',
+    pair(text('Location id', 'locationId', { maxlength: 210 }), text('Endpoint id', 'endpointId', { maxlength: 64 }))),
 ];
+
+/** @param {string} point as typed; it may be empty */
+function coordinatesOf(point) {
+  if (!point) return undefined;
+  const [, latitude, longitude] = /^([-+]?\d+(?:\.\d+)?)(?:\s*[,;]\s*|\s+)([-+]?\d+(?:\.\d+)?)$/.exec(point) ?? [];
+  if (!latitude || !point.includes('.')) throw new Error('Write the coordinates with decimal points, such as 41.8781, -87.6298.');
+  return { latitude: Number(latitude), longitude: Number(longitude) };
+}
 
 /** @type {(separator: string, ...parts: unknown[]) => string} */
 const joined = (separator, ...parts) => parts.filter(Boolean).join(separator);
@@ -34,9 +45,10 @@ const addressOf = l => joined(', ', joined(' ', l.street, l.houseNumber), l.floo
 
 /** @type {(office: string, all: Location[], old?: Location) => Promise<void>} */
 async function changeLocation(office, all, old) {
-  const save = (/** @type {Location} */ { name, ...values }) => {
+  const save = (/** @type {Location} */ { name, point, ...values }) => {
     if (all.some(l => l !== old && l.name === name)) throw new Error('Another location has this name.');
-    return edit(office, { emergency: { locations: { [name]: filled(values) }, removeLocations: old && [old.name] } });
+    const location = { ...filled(values), coordinates: coordinatesOf(point) };
+    return edit(office, { emergency: { locations: { [name]: location }, removeLocations: old && [old.name] } });
   };
   if (await editObject(old ? old.name : 'New location', fields, old ?? { default: all.length === 0 }, save)) toast('Saved.');
 }
@@ -59,11 +71,12 @@ async function changeFrontDesk(office, frontDesk) {
  * @param {Emergency} settings
  */
 export function emergencyPanel(office, { routed, frontDesk = [], locations = {}, warnings = [] } = {}) {
-  const all = Object.entries(locations).map(([name, l]) => ({ ...l, name }));
+  const all = Object.entries(locations).map(([name, l]) =>
+    ({ ...l, name, point: l.coordinates && `${l.coordinates.latitude}, ${l.coordinates.longitude}` }));
   /** @type {import('../../listing.js').Column<Location>[]} */
   const columns = [
     ['Location', l => l.name],
-    ['Address', addressOf],
+    ['Address', l => joined('; ', addressOf(l), l.point, l.locationId && `id ${l.locationId}`)],
     ['Callback number', l => l.number],
     ['Phones', l => joined('; ', l.networks?.join(', '), l.users?.join(', '), l.default && 'all others') || 'Softphones that choose it'],
     ['', l => mayChange() && h('div', { class: 'actions end' },
