@@ -997,3 +997,5 @@ INSERT INTO goose_db_version (version_id, is_applied) SELECT value, 1 FROM json_
 '[0,1,2,3,4,5,6,7,8,9,10,11,12,13,14,15,17,18,19,20,21,22,23,24,25,26,27,28,29,30,31,32,33,34,35,36,37,38,39,40,41,42,43,44,45,46,47,48,49,50,51,52,53,54,55,56,57,58,59,60,61,62,63,64,65,66,67,68,69]');
 
 INSERT INTO database_identity (id, origin, generation, server) SELECT 1, CAST(MIN(tstamp) AS TEXT), 0, '' FROM goose_db_version;
+
+INSERT INTO pruning VALUES (1, '', 0, 0, '', '');

@@ -12,17 +12,17 @@ import (
 // A file that starts from the baseline has the same tables, indexes and rows as one that has had every migration.
 func TestBaselineEqualsTheMigrations(t *testing.T) {
 	t.Parallel()
-	stepwise := migratedFrom(t, "")
+	stepwise, baseline := migratedFrom(t, ""), sqliteBaseline
 	if os.Getenv("CONCLAVE_UPDATE_GOLDEN") != "" {
-		if err := os.WriteFile("baseline.sql", []byte(baselineOf(t, stepwise)), 0o644); err != nil {
+		baseline = baselineOf(t, stepwise)
+		if err := os.WriteFile("baseline.sql", []byte(baseline), 0o644); err != nil {
 			t.Fatal(err)
 		}
-		return
 	}
-	if !strings.Contains(sqliteBaseline, "CREATE TABLE") {
+	if !strings.Contains(baseline, "CREATE TABLE") {
 		t.Fatal("baseline.sql creates no table")
 	}
-	got, want := contentOf(t, migratedFrom(t, sqliteBaseline)), contentOf(t, stepwise)
+	got, want := contentOf(t, migratedFrom(t, baseline)), contentOf(t, stepwise)
 	for _, entry := range want {
 		if !slices.Contains(got, entry) {
 			t.Errorf("the baseline lacks: %s", entry)
@@ -73,7 +73,21 @@ INSERT INTO goose_db_version (version_id, is_applied) SELECT value, 1 FROM json_
 '[%s]');
 
 INSERT INTO database_identity (id, origin, generation, server) SELECT 1, CAST(MIN(tstamp) AS TEXT), 0, '' FROM goose_db_version;
-`, strings.Join(column(t, s, definitionsQuery), ";\n\n"), strings.Join(column(t, s, versionsQuery), ","))
+%s`, strings.Join(column(t, s, definitionsQuery), ";\n\n"), strings.Join(column(t, s, versionsQuery), ","), initialRows(t, s))
+}
+
+// initialRows returns statements that insert the rows which migrations have put into a new database, except those with a time in them.
+func initialRows(t *testing.T, s *Store) (statements string) {
+	t.Helper()
+	const tables = `SELECT name FROM sqlite_schema
+		WHERE type = 'table' AND name NOT IN ('sqlite_sequence', 'goose_db_version', 'database_identity') ORDER BY rowid`
+	for _, table := range column(t, s, tables) {
+		quoted := column(t, s, fmt.Sprintf(`SELECT 'quote("' || name || '")' FROM pragma_table_info('%s') ORDER BY cid`, table))
+		for _, values := range column(t, s, fmt.Sprintf("SELECT concat_ws(', ', %s) FROM %s", strings.Join(quoted, ", "), table)) {
+			statements += fmt.Sprintf("\nINSERT INTO %s VALUES (%s);\n", table, values)
+		}
+	}
+	return statements
 }
 
 func column(t *testing.T, s *Store, query string) []string {
