@@ -176,7 +176,7 @@ func (h carrierResource) putCarrier(ctx context.Context, in *struct {
 		c.TariffID = t.ID
 	}
 	if b.SIP != nil {
-		if c.SIP, err = carrierSIPOf(*b.SIP); err != nil {
+		if c.SIP, err = h.sipOf(*b.SIP); err != nil {
 			return nil, err
 		}
 	}

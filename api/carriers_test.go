@@ -61,7 +61,7 @@ func TestCarrierKeepsItsSIPSettings(t *testing.T) {
 	want := v1.CarrierSIP{
 		FromDomain: "example.net", FromUser: "pilot", IdentityHeader: "preferred", Privacy: "header", Proxy: "sbc.example.net",
 		Login: "login", Headers: []string{"X-Token: geheim"}, Redirects: "same-number", RedirectHosts: []string{"192.0.2.0/24"},
-		SRTP: "sdes", TLSName: "tls.example.net", TLSWildcard: true,
+		SRTP: "sdes", TLSName: "tls.example.net", TLSWildcard: true, ForwardedCallerID: "own",
 	}
 	text, err := json.Marshal(want)
 	f.must(err)
@@ -75,8 +75,9 @@ func TestCarrierKeepsItsSIPSettings(t *testing.T) {
 	}
 	for more, fix := range map[string]string{
 		`"username":"u"`: "use the transport tls",
-		`"sip":{"redirects":"any-number","redirectHosts":["a b"]}`: "*.example.net",
-		`"sip":{"headers":["Via: x"]}`:                             "only the node may set it",
+		`"sip":{"redirects":"any-number","redirectHosts":["a b"]}`:           "*.example.net",
+		`"sip":{"forwardedCallerId":"own-identity","identityHeader":"none"}`: "it needs an identity header",
+		`"sip":{"headers":["Via: x"]}`:                                       "only the node may set it",
 	} {
 		status, body := f.ask("operator", http.MethodPut, "/api/v1/carriers/Secure", `{"address":"sip.example.net",`+more+`}`)
 		if status != http.StatusUnprocessableEntity || !strings.Contains(body, fix) {
@@ -85,5 +86,18 @@ func TestCarrierKeepsItsSIPSettings(t *testing.T) {
 	}
 	if got := set(`"sip":{}`); !reflect.DeepEqual(got.SIP, v1.CarrierSIP{}) {
 		t.Errorf("after a reset: %+v", got.SIP)
+	}
+}
+
+func TestTheCallerIDOfForwardedCallsWaitsForTheUpgrade(t *testing.T) {
+	f := newFixture(t, false)
+	f.config.Cluster = withAnOlderNode{f.config.Cluster}
+	f.handler = New(f.config)
+	f.server.Config.Handler = f.handler
+	for value, want := range map[string]int{"original": http.StatusOK, "own": http.StatusConflict, "own-identity": http.StatusConflict} {
+		request := `{"address":"sip.example.net","sip":{"forwardedCallerId":"` + value + `"}}`
+		if status, body := f.ask("operator", http.MethodPut, "/api/v1/carriers/Strict", request); status != want {
+			t.Errorf("%s: %d %s, want %d", value, status, body, want)
+		}
 	}
 }

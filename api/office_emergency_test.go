@@ -52,9 +52,9 @@ func TestEmergencySettings(t *testing.T) {
 	})
 }
 
-type beforeLocationIDs struct{ Cluster }
+type withAnOlderNode struct{ Cluster }
 
-func (beforeLocationIDs) Supports(membership.Feature) error { return errors.New("upgrade n2") }
+func (withAnOlderNode) Supports(membership.Feature) error { return errors.New("upgrade n2") }
 
 func TestCoordinatesAndIDsOfLocations(t *testing.T) {
 	f := newFixture(t, false)
@@ -77,7 +77,7 @@ func TestCoordinatesAndIDsOfLocations(t *testing.T) {
 		{"customer", edit, location(`"endpointId":"E7"`), 422, "the location id too"},
 	})
 
-	f.config.Cluster = beforeLocationIDs{f.config.Cluster}
+	f.config.Cluster = withAnOlderNode{f.config.Cluster}
 	f.handler = New(f.config)
 	f.server.Config.Handler = f.handler
 	f.exchanges([]exchange{

@@ -152,7 +152,7 @@ func TestPortalKeepsCarrierSettings(t *testing.T) {
 		Before: new(""), Codecs: []string{"PCMU"}, Tariff: "spare", Register: true, AtOnce: 30, PerSecond: 5,
 		SIP: &v1.CarrierSIP{FromDomain: "example.net", FromUser: "trunk", IdentityHeader: "preferred", Privacy: "header", Proxy: "192.0.2.9",
 			Login: "login", Headers: []string{"X-Account: 1, 2", "X-Plan: gold"}, Redirects: "same-number", SRTP: "dtls",
-			RedirectHosts: []string{"192.0.2.0/24"}, TLSName: "sip.example.net", TLSWildcard: true,
+			RedirectHosts: []string{"192.0.2.0/24"}, TLSName: "sip.example.net", TLSWildcard: true, ForwardedCallerID: "own",
 			TLSCA: string(pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: issuer.Certificate().Raw}))}})
 	f.must(err)
 	put[v1.Carrier](f, http.StatusOK, http.MethodPut, "/api/v1/carriers/gateway", string(settings))

@@ -1,8 +1,11 @@
 package callflow
 
 import (
+	"strings"
+	"sync"
 	"testing"
 
+	"github.com/conclave-voice/conclave/callflow/dialplan"
 	"github.com/conclave-voice/conclave/sip/signaling"
 	"github.com/conclave-voice/conclave/store"
 )
@@ -48,4 +51,59 @@ func TestCallerIDOfATransferWithoutANumber(t *testing.T) {
 	_, err := cat.Refer(o.ctx, signaling.Contact{URI: o.atNode(personNumber)})
 	o.must(err)
 	o.expectShown("Eve " + evesNumber[1:] + " via " + number)
+}
+
+// A carrier that accepts only the customer's numbers gets one, by whichever way an outside caller is passed on.
+func TestPassedOnCallsCanShowTheOwnNumber(t *testing.T) {
+	t.Parallel()
+	for way, passOn := range map[string]func(o *office) (own string){
+		"a forwarded number": func(o *office) string {
+			number := o.newNumber()
+			o.forward(number, o.room.CustomerID, store.ForwardingTo(o.room.AccountID, personNumber[1:]))
+			o.eveCalls(number)
+			return number
+		},
+		"a user's forwarding": func(o *office) string {
+			o.forwards("bob", dialplan.ForwardAlways, personNumber)
+			o.eveCalls(o.numberOfBob())
+			return bobsNumber
+		},
+		"a mobile": func(o *office) string {
+			o.bob.refusal.Store(480)
+			o.forwards("bob", dialplan.ForwardMobile, personNumber)
+			number := o.numberOfBob()
+			var dialling sync.WaitGroup // the mobile never accepts with its key
+			dialling.Go(func() { o.eveCalls(number) })
+			o.eventually("the mobile answers", func() bool { return len(o.calls) > 0 })
+			o.Cleanup(dialling.Wait)
+			return bobsNumber
+		},
+		"a redirect": func(o *office) string {
+			o.bob.redirectTo(o.atNode(personNumber))
+			o.eveCalls(o.numberOfBob())
+			return bobsNumber
+		},
+		"a transfer": func(o *office) string {
+			o.eveCalls(o.numberOfBob())
+			bob := o.next(o.atBob).dialog
+			o.eventually("both talk", func() bool { return o.in("b") == 2 })
+			_, err := bob.Refer(o.ctx, signaling.Contact{URI: o.atNode(personNumber)})
+			o.must(err)
+			return bobsNumber
+		},
+	} {
+		t.Run(way, func(t *testing.T) {
+			t.Parallel()
+			o := newOffice(t)
+			o.carrierSIP.Store(&store.CarrierSIP{Forwarded: store.ForwardedOwn})
+			own := passOn(o)
+			a := o.next(o.calls)
+			asserted := strings.Join(a.header("P-Asserted-Identity"), ",")
+			if !strings.HasPrefix(a.shown, own+" via "+own) || !strings.HasPrefix(asserted, "<sip:"+own+"@") {
+				t.Errorf("the carrier sees %q and %s, want %s in both", a.shown, asserted, own)
+			}
+			o.must(a.dialog.Hangup(o.ctx, signaling.Reason{}))
+			o.nothingLeft()
+		})
+	}
 }

@@ -45,39 +45,40 @@ type pair struct {
 	began     time.Time                 // of all nodes
 	partition atomic.Pointer[partition]
 	testing.TB
-	store    *sqlstore.Store
-	asked    *asked
-	room     store.Room
-	focus    atomic.Pointer[store.Place] // where the room's conference runs
-	proofs   *proofs
-	nodes    map[string]*testNode
-	site     *keeping
-	fails    chan error   // errors for successive seat requests
-	untold   chan error   // errors for participant state updates
-	unsent   chan error   // likewise for commands
-	quiet    string       // when set: the only node for which that fails
-	seated   atomic.Int64 // how often a seat was asked for
-	told     atomic.Int64
-	policy   billing.Policy
-	old      bool           // the nodes relay audio, like the previous release
-	deaf     atomic.Bool    // media queries get no response
-	stands   chan bool      // if set, signals a state update, for which the INVITE's answer waits
-	held     func()         // when set: before the call to the seat that was reserved
-	joined   func()         // when set: after the focus has answered that call, and before the ingress learns of it
-	silent   netip.AddrPort // when set: where calls between nodes go, and nobody answers
-	parted   atomic.Bool    // a and b are partitioned, except for RTP
-	homeless atomic.Bool    // no conference can be located
-	lost     atomic.Value   // the name of a node that nobody reaches, but by SIP and RTP
-	hushed   atomic.Bool    // roster updates from b reach no other node
-	unled    atomic.Bool    // no node knows a leader of the site
-	full     atomic.Bool    // b refuses callers
-	busy     atomic.Bool    // new calls wait in the intake queue
-	healed   atomic.Bool    // callers of local conferences may come home
-	mute     atomic.Bool    // the response to a reroute request is lost
-	phone    address        // target of outbound calls
-	second   address        // target of calls to secondNumber
-	spare    address        // the carrier that is tried after second; empty: none
-	dead     address        // destination of node a's calls; empty: the phone
+	store      *sqlstore.Store
+	asked      *asked
+	room       store.Room
+	focus      atomic.Pointer[store.Place] // where the room's conference runs
+	proofs     *proofs
+	nodes      map[string]*testNode
+	site       *keeping
+	fails      chan error   // errors for successive seat requests
+	untold     chan error   // errors for participant state updates
+	unsent     chan error   // likewise for commands
+	quiet      string       // when set: the only node for which that fails
+	seated     atomic.Int64 // how often a seat was asked for
+	told       atomic.Int64
+	policy     billing.Policy
+	old        bool                             // the nodes relay audio, like the previous release
+	deaf       atomic.Bool                      // media queries get no response
+	stands     chan bool                        // if set, signals a state update, for which the INVITE's answer waits
+	held       func()                           // when set: before the call to the seat that was reserved
+	joined     func()                           // when set: after the focus has answered that call, and before the ingress learns of it
+	silent     netip.AddrPort                   // when set: where calls between nodes go, and nobody answers
+	parted     atomic.Bool                      // a and b are partitioned, except for RTP
+	homeless   atomic.Bool                      // no conference can be located
+	lost       atomic.Value                     // the name of a node that nobody reaches, but by SIP and RTP
+	hushed     atomic.Bool                      // roster updates from b reach no other node
+	unled      atomic.Bool                      // no node knows a leader of the site
+	full       atomic.Bool                      // b refuses callers
+	busy       atomic.Bool                      // new calls wait in the intake queue
+	healed     atomic.Bool                      // callers of local conferences may come home
+	mute       atomic.Bool                      // the response to a reroute request is lost
+	phone      address                          // target of outbound calls
+	second     address                          // target of calls to secondNumber
+	carrierSIP atomic.Pointer[store.CarrierSIP] // of the first carrier; nil: the defaults
+	spare      address                          // the carrier that is tried after second; empty: none
+	dead       address                          // destination of node a's calls; empty: the phone
 }
 
 // address can be set while nodes run.
@@ -100,6 +101,9 @@ func (p from) Routes(_ context.Context, number string) ([]routing.Route, error) 
 		address = p.dead.get()
 	}
 	ways := []routing.Route{{Carrier: store.Carrier{ID: "phone", Name: "phone", Address: address, Transport: "udp"}}}
+	if sip := p.carrierSIP.Load(); sip != nil {
+		ways[0].Carrier.SIP = *sip
+	}
 	if "+"+number == secondNumber && p.spare.get() != "" {
 		ways = append(ways, routing.Route{Carrier: store.Carrier{ID: "spare", Name: "spare", Address: p.spare.get(), Transport: "udp"}})
 	}

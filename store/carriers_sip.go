@@ -45,6 +45,15 @@ const (
 	PrivacyHeader    CarrierPrivacy = "header" // From has the number, and the carrier hides it
 )
 
+// ForwardedCallerID selects the caller ID of a call that a customer passes on for an outside caller, as by a forwarding or a transfer.
+type ForwardedCallerID string
+
+const (
+	ForwardedOriginal    ForwardedCallerID = "original"     // the caller's number
+	ForwardedOwn         ForwardedCallerID = "own"          // the customer's number
+	ForwardedOwnIdentity ForwardedCallerID = "own-identity" // the caller's in From, and the customer's in the identity header
+)
+
 // SRTPKeying selects whether audio to a carrier is encrypted, and how keys are exchanged.
 type SRTPKeying string
 
@@ -69,9 +78,10 @@ type CarrierSIP struct {
 	// there, or else the node's address.
 	FromDomain string
 	// FromUser replaces the caller's number in From.
-	FromUser string
-	Identity IdentityHeader // default: IdentityAsserted
-	Privacy  CarrierPrivacy // default: PrivacyAnonymous
+	FromUser  string
+	Identity  IdentityHeader    // default: IdentityAsserted
+	Privacy   CarrierPrivacy    // default: PrivacyAnonymous
+	Forwarded ForwardedCallerID // default: ForwardedOriginal
 	// Proxy is the HOST or HOST:PORT to which requests are sent instead of Carrier.Address.
 	Proxy string
 	// Login is the name in digest credentials. The default is Carrier.Username.
@@ -150,6 +160,7 @@ func (c Carrier) validateSIP() error {
 		oneLine("From user", s.FromUser), oneLine("login of the carrier", s.Login),
 		optionalChoice("identity header", s.Identity, IdentityAsserted, IdentityPreferred, IdentityNone),
 		optionalChoice("privacy", s.Privacy, PrivacyAnonymous, PrivacyHeader),
+		optionalChoice("caller ID of forwarded calls", s.Forwarded, ForwardedOriginal, ForwardedOwn, ForwardedOwnIdentity),
 		optionalChoice("redirect policy", s.Redirects, RedirectsOff, RedirectsSameNumber, RedirectsAnyNumber),
 		optionalChoice("SRTP keying", s.SRTP, SRTPBySDES, SRTPByDTLS, SRTPOff),
 		s.validateHeaders())
@@ -163,6 +174,8 @@ func (c Carrier) validateSIP() error {
 		return invalid("outbound proxy", s.Proxy, "write an IPv6 address without a zone")
 	case s.Login != "" && c.Username == "":
 		return invalid("login of the carrier", s.Login, "it needs a user name")
+	case s.Forwarded == ForwardedOwnIdentity && s.Identity == IdentityNone:
+		return invalid("caller ID of forwarded calls", s.Forwarded, "it needs an identity header; choose one, or write own")
 	case s.SRTP == SRTPBySDES && c.Transport != TransportTLS:
 		return invalid("SRTP keying", s.SRTP, "SDES sends its keys in SIP; use the transport tls, or the keying dtls")
 	case (s.TLSName != "" || s.TLSCA != "" || s.TLSWildcard) && c.Transport != TransportTLS && c.Transport != TransportDNS:

@@ -80,7 +80,7 @@ var FeatureCodes = []FeatureCode{
 	{FeatureForwardNoAnswerOff, "*93", ArgumentNone, ApplicationForwarding, false, "Stop forwarding on no answer"},
 	{FeatureForwardUnregistered, "*94", ArgumentOptional, ApplicationForwarding, false, "Forward when no phone is registered"},
 	{FeatureForwardUnregisteredOff, "*95", ArgumentNone, ApplicationForwarding, false, "Stop forwarding when no phone is registered"},
-	{FeatureDoNotDisturb, "*78", ArgumentNone, ApplicationForwarding, false, "Turn do not disturb on or off"},
+	{FeatureDoNotDisturb, "*78", ArgumentNone, ApplicationForwarding, false, "Turn do not disturb on; a key with its lamp also turns it off"},
 	{FeatureDoNotDisturbOff, "*79", ArgumentNone, ApplicationForwarding, false, "Turn do not disturb off"},
 	{FeatureVoiceMail, "*97", ArgumentOptional, ApplicationVoiceMail, false, "Listen to voice mail"},
 	{FeatureLeaveMessage, "*99", ArgumentRequired, ApplicationVoiceMail, true, "Leave a message without ringing"},

@@ -41,6 +41,8 @@ type CarrierSIP struct {
 	TLSName        string   `json:"tlsName,omitempty" maxLength:"253" doc:"Name that its certificate must have. Default: the host of proxy, or else of address"`
 	TLSWildcard    bool     `json:"tlsWildcard,omitempty" doc:"Accepts a wildcard certificate, which RFC 5922 forbids"`
 	TLSCA          string   `json:"tlsCa,omitempty" maxLength:"65536" doc:"PEM certificates of the only CAs that may sign its certificate. Default: the node's CAs"`
+
+	ForwardedCallerID string `json:"forwardedCallerId,omitempty" enum:"original,own,own-identity" doc:"Caller ID of forwarded and transferred calls: the caller's, the customer's own, or the caller's in From and the customer's in the identity header. Default: original"`
 }
 
 // CarrierState is a carrier's health, as the queried node sees it.

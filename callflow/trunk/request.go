@@ -41,6 +41,7 @@ func request(carrier store.Carrier, c Call) signaling.DialRequest {
 	if caller.Number == "" && !caller.Private && c.From != "" {
 		caller.Number, caller.Asserted = c.From, c.From
 	}
+	caller = caller.Under(carrier.SIP.Forwarded)
 	r.From, r.Headers = from(carrier, caller), identityHeaders(carrier, caller)
 	for _, h := range caller.SIPHeaders(func(number string) string { return numberURI(carrier, number, "") }, r.Target) {
 		r.Headers = append(r.Headers, signaling.Header(h))

@@ -22,6 +22,9 @@ func TestCallerInRequests(t *testing.T) {
 	const asserted = "P-Asserted-Identity: <sip:+49891@sip.example.net;user=phone>"
 	shown := identity.Presentation{Name: "Ann", Number: "49891", Asserted: "49891"}
 	withheld := identity.Presentation{Name: "Ann", Asserted: "49891", Private: true}
+	forwarded := identity.Presentation{Name: "Eve", Number: "4940", Asserted: "4940", Verstat: "TN-Validation-Passed", Forwarded: true,
+		Own: "49891", Headers: []store.Header{{Name: "Identity", Value: "signed"}}}
+	own := store.CarrierSIP{Forwarded: store.ForwardedOwn}
 	for name, c := range map[string]struct {
 		sip       store.CarrierSIP
 		registers bool
@@ -44,6 +47,16 @@ func TestCallerInRequests(t *testing.T) {
 			want: []string{" <+49891@>", asserted, "Privacy: id"}},
 		"withheld from the carrier too": {sip: store.CarrierSIP{Identity: store.IdentityNone}, call: Call{Caller: withheld, From: "49891"},
 			want: []string{"Anonymous <anonymous@anonymous.invalid>", "Privacy: id"}},
+		"forwarded with the own number": {sip: own, call: Call{Caller: forwarded}, want: []string{" <+49891@>", asserted}},
+		"forwarded with the own identity": {sip: store.CarrierSIP{Forwarded: store.ForwardedOwnIdentity}, call: Call{Caller: forwarded},
+			want: []string{"Eve <+4940@>", asserted}},
+		"a withheld caller stays anonymous": {sip: own,
+			call: Call{Caller: identity.Presentation{Asserted: "4940", Private: true, Forwarded: true, Own: "49891"}},
+			want: []string{"Anonymous <anonymous@anonymous.invalid>", asserted, "Privacy: id"}},
+		"forwarded without an own number": {sip: own,
+			call: Call{From: "4940", Caller: identity.Presentation{Number: "4940", Asserted: "4940", Forwarded: true}},
+			want: []string{"Anonymous <anonymous@anonymous.invalid>", "Privacy: id"}},
+		"a user's own call keeps its name": {sip: own, call: Call{Caller: shown}, want: []string{"Ann <+49891@>", asserted}},
 		"forwarded": {sip: store.CarrierSIP{Headers: []string{"x-account:  1, 2"}}, call: Call{Caller: identity.Presentation{
 			Number: "4940", Asserted: "4940", Verstat: "TN-Validation-Passed",
 			Diversions: []store.Diversion{{Number: "49891", Reason: identity.Unconditional}},

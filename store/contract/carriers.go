@@ -103,7 +103,7 @@ func testCarrierSIP(f *fixture) {
 		FromDomain: "example.net", FromUser: "pilot", Identity: store.IdentityPreferred, Privacy: store.PrivacyHeader,
 		Proxy: "sbc.example.net:5061", Login: "c1234@example.net", Headers: []string{"X-A: 1, 2", "P-Asserted-Identity: <tel:+49891>"},
 		Redirects: store.RedirectsSameNumber, RedirectHosts: []string{"192.0.2.0/24", "*.example.net"},
-		SRTP: store.SRTPByDTLS, TLSName: "tls.example.net", TLSWildcard: true,
+		SRTP: store.SRTPByDTLS, TLSName: "tls.example.net", TLSWildcard: true, Forwarded: store.ForwardedOwnIdentity,
 		TLSCA: string(pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: ca})),
 	}
 	for _, c := range []store.Carrier{full, byDNS, plain} {
@@ -118,6 +118,7 @@ func testInvalidCarrierSIP(f *fixture) {
 	overTLS := []store.CarrierSIP{
 		{FromDomain: "example.net:5060"}, {FromDomain: "example.net>"}, {FromUser: "a\r\nb"}, {Proxy: "sip:example.net"},
 		{Proxy: "[fe80::1%a>;x]:5060"}, {Login: "without a user name"}, {Identity: "rpid"}, {Privacy: "full"}, {SRTP: "zrtp"},
+		{Forwarded: "ours"}, {Forwarded: store.ForwardedOwnIdentity, Identity: store.IdentityNone},
 		{Redirects: "all"}, {RedirectHosts: []string{"example.net"}},
 		{Redirects: store.RedirectsAnyNumber, RedirectHosts: []string{"a,b"}},
 		{TLSName: "*.example.net"}, {TLSCA: "text"}, {TLSCA: key}, {Headers: slices.Repeat([]string{"X-A: 1"}, 17)},

@@ -17,7 +17,7 @@ const carriers entity = "carrier"
 
 const carrierColumns = "id, name, address, transport, username, password, before_number, codecs, tariff_id, off, registers, at_once, " +
 	"per_second, transport_override, from_domain, from_user, identity_header, privacy, proxy, login_name, headers, redirects, " +
-	"redirect_hosts, srtp, tls_name, tls_wildcard, tls_ca"
+	"redirect_hosts, srtp, tls_name, tls_wildcard, tls_ca, forwarded_caller_id"
 
 func scanCarrier(r scanner) (c store.Carrier, err error) {
 	var tariff sql.NullString
@@ -25,7 +25,7 @@ func scanCarrier(r scanner) (c store.Carrier, err error) {
 	s := &c.SIP
 	err = r.Scan(&c.ID, &c.Name, &c.Address, &c.Transport, &c.Username, &c.Password, &c.Before, words{&c.Codecs}, &tariff, &c.Off,
 		&c.Registers, &c.AtOnce, &c.PerSecond, &override, &s.FromDomain, &s.FromUser, &s.Identity, &s.Privacy, &s.Proxy, &s.Login,
-		asJSON{&s.Headers}, &s.Redirects, words{&s.RedirectHosts}, &s.SRTP, &s.TLSName, &s.TLSWildcard, &s.TLSCA)
+		asJSON{&s.Headers}, &s.Redirects, words{&s.RedirectHosts}, &s.SRTP, &s.TLSName, &s.TLSWildcard, &s.TLSCA, &s.Forwarded)
 	c.TariffID, c.Transport = store.TariffID(tariff.String), cmp.Or(override, c.Transport)
 	return c, err
 }
@@ -44,7 +44,7 @@ func carrierValues(c store.Carrier) ([]any, error) {
 	return []any{c.ID, c.Name, c.Address, transport, c.Username, c.Password, c.Before, strings.Join(c.Codecs, ","), optional(c.TariffID),
 		flag(c.Off), flag(c.Registers), c.AtOnce, c.PerSecond, override, s.FromDomain, s.FromUser, string(s.Identity), string(s.Privacy),
 		s.Proxy, s.Login, headers, string(s.Redirects), strings.Join(s.RedirectHosts, ","), string(s.SRTP), s.TLSName,
-		flag(s.TLSWildcard), s.TLSCA}, err
+		flag(s.TLSWildcard), s.TLSCA, string(s.Forwarded)}, err
 }
 
 func (s *Store) PutCarrier(ctx context.Context, c store.Carrier) error {

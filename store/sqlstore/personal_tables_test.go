@@ -56,7 +56,7 @@ var unerasedColumns = map[string]string{
 	"room": `code_space host_code guest_code home_site guest_role entry_sound exit_sound keys language record_mode record_format
 		schedule after_cut interpretation captions`,
 	"carrier": `name address transport password before_number codecs transport_override from_domain identity_header privacy proxy
-		redirects redirect_hosts srtp tls_name tls_ca`,
+		redirects redirect_hosts srtp tls_name tls_ca forwarded_caller_id`,
 
 	// These are about no person.
 	"tariff": "name removed_name", "rate": "service access_number", "tariff_rate": "service prefix terms", "product": "name",

@@ -43,6 +43,9 @@ type Presentation struct {
 	Verstat    string            `json:"Verstat,omitempty"`
 	Diversions []store.Diversion `json:"Diversions,omitempty"`
 	Headers    []store.Header    `json:"Headers,omitempty"`
+	// Forwarded is set if a carrier is shown the number of an outside caller. Own is then the payer's number, if it has one.
+	Forwarded bool   `json:"Forwarded,omitempty"`
+	Own       string `json:"Own,omitempty"`
 	// Emergency gives the call its priority, at whichever node makes it.
 	Emergency *store.Emergency `json:"Emergency,omitempty"`
 	// IMS is set if the call returns to an S-CSCF. The session's From and headers then identify the caller.
@@ -88,6 +91,7 @@ func toCarrier(caller store.CallerIdentity, payer Payer) Presentation {
 	forwarded := caller.Asserted && len(p.Diversions) > 0 && p.Diversions[0].Number != "" && digitsOf(caller.Number) != ""
 	if forwarded {
 		p.Asserted, p.Verstat = digitsOf(caller.Number), caller.Verstat
+		p.Forwarded, p.Own = true, payer.Default
 	}
 	if caller.Withheld {
 		return p
@@ -97,6 +101,18 @@ func toCarrier(caller store.CallerIdentity, payer Payer) Presentation {
 	}
 	if forwarded { // other headers could switch on a carrier's features at our cost
 		p.Headers = slices.DeleteFunc(slices.Clone(caller.Headers), func(h store.Header) bool { return !isForVerifier(h) })
+	}
+	return p
+}
+
+// Under returns the presentation for a carrier with a rule for forwarded calls. Each carrier of a route may have another.
+func (p Presentation) Under(rule store.ForwardedCallerID) Presentation {
+	if !p.Forwarded || cmp.Or(rule, store.ForwardedOriginal) == store.ForwardedOriginal {
+		return p
+	}
+	p.Asserted, p.Verstat, p.Headers = p.Own, "", nil // the verdict and the signature are about the caller's number
+	if !p.Private && (rule == store.ForwardedOwn || p.Own == "") {
+		p.Name, p.Number = "", p.Own
 	}
 	return p
 }

@@ -24,6 +24,8 @@ func (c *carrierSIPFlags) bind(f *pflag.FlagSet) {
 		"(P-Preferred-Identity) or none")
 	f.StringVar(&s.Privacy, "privacy", "", "how a number is withheld: anonymous (Privacy: id and an anonymous From, the default) "+
 		"or header (Privacy: id alone)")
+	f.StringVar(&s.ForwardedCallerID, "forwarded-caller-id", "", "caller ID of forwarded and transferred calls: original (the caller's, "+
+		"the default), own (the customer's) or own-identity (the caller's in From, the customer's in the identity header)")
 	f.StringVar(&s.Proxy, "proxy", "", "`HOST[:PORT]` of an outbound proxy")
 	f.StringVar(&s.Login, "login", "", "`NAME` in digest credentials; default: the user name")
 	f.StringArrayVar(&s.Headers, "header", nil, "extra `HEADER` of each INVITE, such as \"X-Account: 1234\"; may be repeated")
