@@ -57,12 +57,18 @@ func (f *Failover) reclaimed() {
 // endpoint would get audio from two nodes. Only the endpoint knows.
 func (f *Failover) watchOwner() {
 	c := f.call
-	if leaderless := c.Node.Replication.Leaderless; leaderless != nil && c.Answered() && c.Leg.HasStopped() && leaderless() {
+	if c.Answered() && c.Leg.HasStopped() && f.isCutOff() {
 		c.Leg.IfTakenOver(func() {
 			c.Node.Outcomes.departed(false)
 			f.Lose("its endpoint talks to another node")
 		})
 	}
+}
+
+// isCutOff reports whether the node knows no leader of its site, whose other nodes may then take its calls over.
+func (f *Failover) isCutOff() bool {
+	leaderless := f.call.Node.Replication.Leaderless
+	return leaderless != nil && leaderless()
 }
 
 // Lose drops a call that another node has taken over without this node's consent.

@@ -41,8 +41,8 @@ type silence struct {
 func (l *Leg) Presence() *Presence { return &l.presence }
 
 // Watch calls Application.Gone once the endpoint has given no sign of life for limit, and has failed an audit. Call it about once a
-// second.
-func (l *Leg) Watch(limit time.Duration) {
+// second. contested reports whether another node may have taken the call over.
+func (l *Leg) Watch(limit time.Duration, contested func() bool) {
 	p, now := &l.presence, l.config.Clock.Now()
 	quiet, expected := p.quiet()
 	if limit == 0 || quiet <= auditAfter(limit, expected) {
@@ -65,7 +65,7 @@ func (l *Leg) Watch(limit time.Duration) {
 		l.app.Gone(quiet, "no RTP for "+limit.String()+", and no response from the endpoint")
 	case !p.auditing && now.Sub(s.audited) >= auditPause:
 		s.audited = now
-		p.audit(s)
+		p.audit(s, contested())
 	}
 }
 
@@ -89,12 +89,12 @@ func auditTime(limit time.Duration, expected bool) time.Duration {
 }
 
 // audit asks the endpoint to confirm the call. It does not block.
-func (p *Presence) audit(s *silence) {
+func (p *Presence) audit(s *silence, contested bool) {
 	l, dialog := p.leg, p.leg.Dialog()
 	p.auditing = true
 	p.probe(probeTimeout, func(ctx context.Context) {
 		var err error
-		_ = l.contain(func() { err = dialog.Audit(ctx) }) // a panic here must not count against the caller
+		_ = l.contain(func() { err = dialog.Audit(ctx, contested) }) // a panic here must not count against the caller
 		l.Do(func() {
 			p.auditing, s.failure = false, err
 			if err == nil {

@@ -21,9 +21,10 @@ var (
 // Audit returns nil if the peer itself shows that it still has the call. It refreshes the session without a change (RFC 4028 section
 // 7.4): by UPDATE if the peer allows that, and else by re-INVITE. A re-INVITE without any response outlasts ctx, until its transaction
 // times out or the dialog ends. Audit never ends the dialog; its caller decides.
-func (d *Dialog) Audit(ctx context.Context) error {
-	if !d.Confirmed() || d.uac.mayBeTaken() {
-		// An early dialog allows no refresh. And a refresh could take a call back from the node that has it now.
+//
+// Set contested if another node may have taken the dialog over. A refresh could take it back, so Audit then sends an INFO as Ping does.
+func (d *Dialog) Audit(ctx context.Context, contested bool) error {
+	if contested || d.uac.mayBeTaken() || !d.Confirmed() { // an early dialog allows no refresh
 		status, err := d.ping(ctx)
 		if status == 500 {
 			return ErrOvertaken

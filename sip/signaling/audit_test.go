@@ -12,6 +12,7 @@ func TestAudit(t *testing.T) {
 	}
 	for name, c := range map[string]struct {
 		updates, inDoubt bool
+		contested        bool
 		exchanges        []exchange
 		proves           bool
 	}{
@@ -27,6 +28,7 @@ func TestAudit(t *testing.T) {
 		"a phone refuses the UPDATE":     {updates: true, exchanges: []exchange{{"UPDATE", 501}, {"INVITE", 200}}, proves: true},
 		"a phone ignores the UPDATE":     {updates: true, exchanges: []exchange{{"UPDATE", 0}, {"INVITE", 200}}, proves: true},
 		"a call in doubt is still here":  {updates: true, inDoubt: true, exchanges: []exchange{{"INFO", 415}}, proves: true},
+		"a contested call is still here": {contested: true, exchanges: []exchange{{"INFO", 200}}, proves: true},
 		"a call in doubt has moved":      {inDoubt: true, exchanges: []exchange{{"INFO", 500}}},
 		"a call in doubt has lost a hop": {inDoubt: true, exchanges: []exchange{{"INFO", 503}}},
 	} {
@@ -41,7 +43,7 @@ func TestAudit(t *testing.T) {
 			d.mu.Unlock()
 			d.WithholdBye(func() bool { return c.inDoubt })
 			inForce, result := string(d.State().LocalSDP), make(chan error, 1)
-			go func() { result <- d.Audit(t.Context()) }()
+			go func() { result <- d.Audit(t.Context(), c.contested) }()
 			for _, e := range c.exchanges {
 				request := p.expectRequest(e.method)
 				if tagOf(request.get("to")) != p.tag || request.get("call-id") != p.callID {
