@@ -46,10 +46,7 @@ func TestCallerIDOfATransferWithoutANumber(t *testing.T) {
 	number := o.newNumber()
 	o.forward(number, o.room.CustomerID, store.Forwarding{AccountID: o.room.AccountID, Contact: "sip:cat@test"})
 	o.eveCalls(number)
-	cat := o.next(o.calls).dialog
-	o.eventually("both talk", func() bool { return o.in("b") == 2 })
-	_, err := cat.Refer(o.ctx, signaling.Contact{URI: o.atNode(personNumber)})
-	o.must(err)
+	o.transfer(o.next(o.calls).dialog, personNumber)
 	o.expectShown("Eve " + evesNumber[1:] + " via " + number)
 }
 
@@ -85,10 +82,7 @@ func TestPassedOnCallsCanShowTheOwnNumber(t *testing.T) {
 		},
 		"a transfer": func(o *office) string {
 			o.eveCalls(o.numberOfBob())
-			bob := o.next(o.atBob).dialog
-			o.eventually("both talk", func() bool { return o.in("b") == 2 })
-			_, err := bob.Refer(o.ctx, signaling.Contact{URI: o.atNode(personNumber)})
-			o.must(err)
+			o.transfer(o.next(o.atBob).dialog, personNumber)
 			return bobsNumber
 		},
 	} {
