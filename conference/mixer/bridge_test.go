@@ -445,3 +445,13 @@ func TestBridgeLimitsAFlood(t *testing.T) {
 		}
 	})
 }
+
+// A branch forgets the participants of a previous conference long after it has moved.
+func TestBridgeGoesOnWhenAnIdlePortIsRemoved(t *testing.T) {
+	atOneAndTwoNodes(t, "PCMU", "PCMU", func(l *bridgeLab) {
+		for _, n := range l.nodes {
+			n.mixer.Remove(NewPort(nil, nil))
+		}
+		l.wantForwarded()
+	})
+}

@@ -1,6 +1,7 @@
 package mixer
 
 import (
+	"slices"
 	"sync"
 	"time"
 
@@ -107,7 +108,9 @@ func (m *Mixer) Add(p *Port) {
 func (m *Mixer) Remove(p *Port) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	m.stopForwarding(false)
+	if slices.Contains(m.ports, p) { // an idle remote port must not interrupt a fax
+		m.stopForwarding(false)
+	}
 	m.settleTalk(p, false)
 	m.ports = without(m.ports, p)
 	m.endWhispersTo(p)

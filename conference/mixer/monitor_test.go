@@ -61,6 +61,23 @@ func TestARecordedBridgeKeepsTheSamplesOfAModem(t *testing.T) {
 	})
 }
 
+// The focus has neither party's call, and gets the packets that one sends to the other's node.
+func TestAThirdNodeRecordsRelayedPackets(t *testing.T) {
+	atOneAndTwoNodes(t, "PCMU", "PCMU", func(l *bridgeLab) {
+		if len(l.nodes) == 1 {
+			return
+		}
+		tap := l.record()
+		l.nodes[1].mixer.Remove(l.b.port)
+		l.run(50)
+		tap.mix.heard, tap.mix.format = nil, l.a.format
+		l.run(50)
+		if level := tap.mix.level(l.a.freq); level < 3600 || !l.a.port.party.exported {
+			l.Errorf("the party is recorded at %.0f, want some 4000 from its packets", level)
+		}
+	})
+}
+
 // The tones of a party without events must be blanked, which only a mixer does wholly. So its audio is mixed until it is a fax.
 func TestARecordedPartyWithoutEventsPassesOnlyAFax(t *testing.T) {
 	atOneAndTwoNodes(t, "PCMU", "PCMU", func(l *bridgeLab) {
