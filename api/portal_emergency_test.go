@@ -27,7 +27,8 @@ func TestPortalSetsCoordinatesAndIDs(t *testing.T) {
 	b.submit("Add", "carrier", "sos", "locationIds", "on")
 	b.Shows("Emergency numbers with location ids")
 	f.exchanges([]exchange{
-		{"reader", "GET /customers/one/office", "", 200, `"coordinates":{"latitude":41.8781,"longitude":-87.6298},"locationId":"L7","endpointId":"E7"`},
+		{"reader", "GET /customers/one/office", "", 200,
+			`"coordinates":{"latitude":41.8781,"longitude":-87.6298},"locationId":"L7","endpointId":"E7"`},
 		{"operator", "GET /routes", "", 200, `"locationIds":true`},
 	})
 }

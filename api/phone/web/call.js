@@ -235,7 +235,9 @@ export class Call extends EventTarget {
       if (e.originator !== 'local' || !session.isOnHold().local) return;
       e.sdp = e.sdp.replace('a=sendrecv', 'a=sendonly').replace('a=recvonly', 'a=inactive');
     });
-    session.on('progress', (/** @type {any} */ e) => e.originator === 'remote' && this.state !== 'refused' && this.#update({ state: 'alerting' }));
+    session.on('progress', (/** @type {any} */ e) => {
+      if (e.originator === 'remote' && this.state !== 'refused') this.#update({ state: 'alerting' });
+    });
     // That event has only the first response with SDP, but a later one may say that an emergency call has failed.
     const receive = session._receiveInviteResponse.bind(session);
     session._receiveInviteResponse = (/** @type {any} */ response) => {

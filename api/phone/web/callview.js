@@ -9,8 +9,8 @@ import { minutes } from './words.js';
 /** @import { Calls } from './calls.js' */
 
 const digits = [...'123456789*0#'];
-const states = { ringing: 'Incoming call', calling: 'Calling…', alerting: 'Ringing…', connecting: 'Connecting…', active: 'Connected', ended: '',
-  refused: 'Not connected' };
+const states = { ringing: 'Incoming call', calling: 'Calling…', alerting: 'Ringing…', refused: 'Not connected',
+  connecting: 'Connecting…', active: 'Connected', ended: '' };
 
 /** @param {Call} call */
 function stateOf(call) {
