@@ -41,7 +41,9 @@ type Forwarding struct {
 }
 
 // NewForwarding returns the application.
-func NewForwarding(settings *usersettings.Forwarding, dialer *outbound.Dialer, directory directory.Directory, keys Keys, trail Trail) *Forwarding {
+func NewForwarding(
+	settings *usersettings.Forwarding, dialer *outbound.Dialer, directory directory.Directory, keys Keys, trail Trail,
+) *Forwarding {
 	return &Forwarding{settings, dialer, directory, keys, trail}
 }
 
