@@ -41,7 +41,7 @@ func allowedImports(folder string) (allowed []string, known bool) {
 var exceptions = map[string][]string{
 	"cmd/node/labcommands":            {"testenv"},
 	"cmd/node/chaoscommands":          {"chaos", "testenv"},
-	"cmd/node/clustering/clustertest": {"testenv/loopback"},
+	"cmd/node/clustering/clustertest": {"testenv/faketime", "testenv/simnet"},
 	"chaos/crowd":                     {"media/uring"},
 }
 
