@@ -12,6 +12,7 @@ type port struct {
 	*Table[string]
 	t        *testing.T
 	sequence uint16
+	payload  uint8 // the type of the next packets
 }
 
 func newPort(t *testing.T) *port { return &port{Table: NewTable[string](), t: t} }
@@ -36,7 +37,7 @@ func (p *port) gives(from string, ssrc uint32, want string) {
 	p.t.Helper()
 	p.sequence++
 	got := ""
-	if c := p.RTP(Packet{at(from), ssrc, p.sequence}); c != nil {
+	if c := p.RTP(Packet{at(from), ssrc, p.sequence, p.payload}); c != nil {
 		got = c.Value
 	}
 	if got != want {
@@ -91,6 +92,26 @@ func TestEarlyMediaFromTheGatewayOfAnotherCall(t *testing.T) {
 	p.gives("198.51.100.2:4002", 1, "")
 	p.Update(rings, gateway("198.51.100.2:4002"))
 	p.gives("198.51.100.2:4002", 1, "rings")
+}
+
+func TestEventsWithTheirOwnSSRCPassWhileAnotherCallRings(t *testing.T) {
+	const from, audio, keys, earlyMedia, eventType = "192.0.2.1:4000", 1, 2, 3, 101
+	p, peer := newPort(t), gateway(from)
+	peer.Events[0] = eventType
+	p.talks("talks", peer, from, audio)
+	p.add("rings", Peer{Host: peer.Host})
+	for range 2 * proof {
+		p.payload = eventType
+		p.gives(from, keys, "talks")
+	}
+	for range 2 * proof {
+		p.payload = 0
+		p.gives(from, audio, "talks")
+		p.gives(from, earlyMedia, "")
+		p.payload = eventType
+		p.gives(from, keys, "talks")
+		p.gives(from, earlyMedia, "")
+	}
 }
 
 func TestAStreamIsFollowed(t *testing.T) {

@@ -17,6 +17,7 @@ type Peer struct {
 	Previous  netip.AddrPort // the earlier source, until Source is set
 	SSRC      uint32         // from its SDP
 	HeardSSRC uint32         // seen when it was latched, possibly at another node
+	Events    [2]uint8       // payload types of its telephone events, by its SDP and by ours
 	Ufrag     string         // identifies the call in ICE checks; Signalled is then their source
 	Exact     bool           // it sends just as its SDP says, as our nodes do
 	Fax       bool           // it sends UDPTL in place of RTP

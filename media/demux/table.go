@@ -11,6 +11,7 @@ type Packet struct {
 	From     netip.AddrPort
 	SSRC     uint32
 	Sequence uint16
+	Type     uint8 // of its payload
 }
 
 // moment is a port's logical clock: the number of packets received.
@@ -87,7 +88,7 @@ func (t *Table[T]) Update(c *Call[T], p Peer) {
 		if !slices.Contains(after, a) {
 			t.holders.remove(c, a)
 			if c.heard != 0 {
-				t.unknownStreams.disown(Packet{a, c.ssrc, c.sequence})
+				t.unknownStreams.disown(Packet{From: a, SSRC: c.ssrc, Sequence: c.sequence})
 			}
 		}
 	}
@@ -178,6 +179,9 @@ func (t *Table[T]) RTP(p Packet) *Call[T] {
 		}
 	}
 	if c.heard == 0 || c.ssrc != p.SSRC {
+		if t.isEventBesideAudio(c, p) {
+			return c
+		}
 		if !t.changesTo(c, p) {
 			return nil
 		}
@@ -185,6 +189,13 @@ func (t *Table[T]) RTP(p Packet) *Call[T] {
 	}
 	c.heard, c.sequence = t.now, p.Sequence
 	return c
+}
+
+// isEventBesideAudio reports whether a packet from a call's address is a telephone event in a stream of its own. Such a stream does not
+// replace the audio, so it could never prove itself as a new SSRC does. A stream of another call would have carried audio too.
+func (t *Table[T]) isEventBesideAudio(c *Call[T], p Packet) bool {
+	isEvent := p.Type != 0 && slices.Contains(c.peer.Events[:], p.Type)
+	return c.heard != 0 && isEvent && t.unknownStreams.of(stream{p.From, p.SSRC}) == nil
 }
 
 // adopt assigns an SSRC to a call.

@@ -112,7 +112,8 @@ func (s *Session) Clashes() bool {
 func (s *Session) peer() demux.Peer {
 	from := &s.source
 	p := demux.Peer{Host: from.peer.Host, Heard: from.peer.Heard, HeardSSRC: from.peer.SSRC, Exact: from.exact, Fax: s.agreed.Fax,
-		Signalled: from.signalled, Source: from.locked, Previous: from.previous, RTCP: s.agreed.RemoteRTCP, SSRC: s.agreed.RemoteSSRC}
+		Signalled: from.signalled, Source: from.locked, Previous: from.previous, RTCP: s.agreed.RemoteRTCP, SSRC: s.agreed.RemoteSSRC,
+		Events: [2]uint8{s.agreed.DTMF, s.agreed.Offered().DTMF}}
 	if s.agreed.Profile.ICE {
 		p.Ufrag, p.SSRC = s.encryption.Ufrag(), 0
 		if from.nowhere() {

@@ -154,7 +154,9 @@ func (pr *pair) deliver(s *socket, r *Reader, i int) {
 	var c *demux.Call[inboxes]
 	switch {
 	case len(b) >= 12 && b[0]>>6 == 2:
-		c = pr.table.RTP(demux.Packet{From: from, Sequence: binary.BigEndian.Uint16(b[2:]), SSRC: binary.BigEndian.Uint32(b[8:])})
+		c = pr.table.RTP(demux.Packet{
+			From: from, Type: b[1] & 0x7f, Sequence: binary.BigEndian.Uint16(b[2:]), SSRC: binary.BigEndian.Uint32(b[8:]),
+		})
 	case demux.IsSTUN(b):
 		c = cmp.Or(pr.table.STUN(b), pr.table.Only())
 	case demux.IsDTLS(b):
