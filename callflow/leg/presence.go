@@ -16,6 +16,8 @@ import (
 const (
 	// probeTimeout bounds a probe. It equals SIP's retransmission time (RFC 3261 section 17.1.2.2, timer F).
 	probeTimeout = 32 * time.Second
+	// auditTimeout bounds an audit. It allows for an UPDATE, all retransmissions of a re-INVITE, and an INFO.
+	auditTimeout = probeTimeout + 3*time.Second
 	// auditPause is the least time between two audits in one silence.
 	auditPause = 10 * time.Second
 )
@@ -58,15 +60,24 @@ func (l *Leg) Watch(limit time.Duration, contested func() bool) {
 	if p.silence == nil {
 		p.silence = &silence{began: now}
 	}
-	switch s := p.silence; {
-	case quiet > limit && s.failure != nil:
+	s := p.silence
+	overdue := now.Sub(s.began) > auditTime(limit, expected)
+	switch {
+	case quiet > limit && s.failure != nil && (overdue || !deservesRetry(s.failure, expected)):
 		l.app.Gone(quiet, "no RTP for "+limit.String()+", and the endpoint does not confirm the call: "+s.failure.Error())
-	case quiet > limit && now.Sub(s.began) > auditTime(limit, expected):
+	case quiet > limit && overdue:
 		l.app.Gone(quiet, "no RTP for "+limit.String()+", and no response from the endpoint")
 	case !p.auditing && now.Sub(s.audited) >= auditPause:
 		s.audited = now
 		p.audit(s, contested())
 	}
+}
+
+// deservesRetry reports whether an endpoint keeps its call beyond the limit, although an audit has failed. A signalled silence is first
+// audited at the limit, and one refusal by a proxy that is busy for a moment must not end a call on hold.
+func deservesRetry(failure error, expected bool) bool {
+	refused, isRefusal := errors.AsType[*signaling.StatusError](failure)
+	return expected && isRefusal && refused.Status != 481 && refused.Status != 408
 }
 
 // auditAfter returns the silence after which an endpoint is audited. One that should send RTP is audited early, so that a dead one is
@@ -78,21 +89,19 @@ func auditAfter(limit time.Duration, expected bool) time.Duration {
 	return max(limit/2, limit-probeTimeout)
 }
 
-// auditTime returns how long an endpoint may take to respond. That allows for an UPDATE, and for all retransmissions of a re-INVITE,
-// unless the operator wants lost calls to end sooner.
+// auditTime returns how long an endpoint may take to respond: a whole audit, unless the operator wants lost calls to end sooner.
 func auditTime(limit time.Duration, expected bool) time.Duration {
-	const whole = probeTimeout + 3*time.Second
 	if expected {
-		return whole
+		return auditTimeout
 	}
-	return min(whole, limit)
+	return min(auditTimeout, limit)
 }
 
 // audit asks the endpoint to confirm the call. It does not block.
 func (p *Presence) audit(s *silence, contested bool) {
 	l, dialog := p.leg, p.leg.Dialog()
 	p.auditing = true
-	p.probe(probeTimeout, func(ctx context.Context) {
+	p.probe(auditTimeout, func(ctx context.Context) {
 		var err error
 		_ = l.contain(func() { err = dialog.Audit(ctx, contested) }) // a panic here must not count against the caller
 		l.Do(func() {

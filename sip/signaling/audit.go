@@ -19,8 +19,8 @@ var (
 )
 
 // Audit returns nil if the peer itself shows that it still has the call. It refreshes the session without a change (RFC 4028 section
-// 7.4): by UPDATE if the peer allows that, and else by re-INVITE. A re-INVITE without any response outlasts ctx, until its transaction
-// times out or the dialog ends. Audit never ends the dialog; its caller decides.
+// 7.4): by UPDATE if the peer allows that, and else by re-INVITE. If that leaves a doubt, an INFO decides. A re-INVITE without any
+// response outlasts ctx, until its transaction times out or the dialog ends. Audit never ends the dialog; its caller decides.
 //
 // Set contested if another node may have taken the dialog over. A refresh could take it back, so Audit then sends an INFO as Ping does.
 func (d *Dialog) Audit(ctx context.Context, contested bool) error {
@@ -73,7 +73,18 @@ func (uac *dialogClient) auditByReinvite(ctx context.Context) error {
 	if isRefusal && slices.Contains(peerRefusals, refused.Status) || errors.Is(err, ErrMissingAnswer) || errors.Is(err, errWithdrawn) {
 		return nil
 	}
+	// Some phones ignore re-INVITEs. Others refuse them as a proxy or a restarted phone does too, such as with 500 or 603.
+	inDoubt := errors.Is(err, ErrTimeout) || isRefusal && !slices.Contains(absentStatuses, refused.Status)
+	if inDoubt && d.acceptsInfo(ctx) {
+		return nil
+	}
 	return err
+}
+
+// acceptsInfo reports whether an empty INFO gets a 2xx. A phone may refuse the method before it looks the dialog up.
+func (d *Dialog) acceptsInfo(ctx context.Context) bool {
+	status, err := d.ping(ctx)
+	return err == nil && status < 300
 }
 
 // Ping is a weaker Audit that cannot disturb the session. It sends an INFO without a body (RFC 2976 section 2.2). Peers refuse that in

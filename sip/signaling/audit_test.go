@@ -19,10 +19,14 @@ func TestAudit(t *testing.T) {
 		"a phone accepts a re-INVITE":    {exchanges: []exchange{{"INVITE", 200}}, proves: true},
 		"a phone refuses the offer":      {exchanges: []exchange{{"INVITE", 488}}, proves: true},
 		"a phone has restarted":          {exchanges: []exchange{{"INVITE", 481}}},
-		"it takes it for a new call":     {exchanges: []exchange{{"INVITE", 486}}},
+		"it takes it for a new call":     {exchanges: []exchange{{"INVITE", 486}, {"INFO", 481}}},
+		"it also lacks INFO":             {exchanges: []exchange{{"INVITE", 486}, {"INFO", 501}}},
 		"a proxy times out":              {exchanges: []exchange{{"INVITE", 408}}},
 		"a proxy has lost the flow":      {exchanges: []exchange{{"INVITE", 477}}},
-		"another node has the call":      {exchanges: []exchange{{"INVITE", 500}}},
+		"another node has the call":      {exchanges: []exchange{{"INVITE", 500}, {"INFO", 500}}},
+		"a phone declines re-INVITEs":    {exchanges: []exchange{{"INVITE", 603}, {"INFO", 200}}, proves: true},
+		"a phone fails at re-INVITEs":    {exchanges: []exchange{{"INVITE", 500}, {"INFO", 200}}, proves: true},
+		"a phone ignores re-INVITEs":     {exchanges: []exchange{{"INVITE", 0}, {"INFO", 200}}, proves: true},
 		"a phone accepts an UPDATE":      {updates: true, exchanges: []exchange{{"UPDATE", 200}}, proves: true},
 		"no re-INVITE follows a 481":     {updates: true, exchanges: []exchange{{"UPDATE", 481}}},
 		"a phone refuses the UPDATE":     {updates: true, exchanges: []exchange{{"UPDATE", 501}, {"INVITE", 200}}, proves: true},
@@ -67,6 +71,7 @@ func TestAudit(t *testing.T) {
 				t.Error("the audit has ended the dialog")
 			default:
 			}
+			p.bye()
 		})
 	}
 }
