@@ -177,7 +177,7 @@ func (m *Mailer) SendAs(sender Sender, message Message, to ...string) error {
 	}
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	releases, err := m.shares.take(sender, len(emails), message.size()+len(html), now)
+	releases, err := m.shares.take(sender, to, message.size()+len(html), now)
 	if err != nil {
 		m.stats.Refused += len(emails)
 		return err

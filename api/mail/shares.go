@@ -33,8 +33,8 @@ type Sender struct {
 	Customer store.CustomerID
 	// SignIn marks mail that a person needs to sign in. It goes first, and has room and a quota of its own.
 	SignIn bool
-	// Emergency marks the notice of an emergency call. It goes before all other mail, and has room of its own. It has no daily quota, so
-	// the caller must bound its rate.
+	// Emergency marks the notice of an emergency call. It goes before all other mail, and has room of its own. It has alertLimits
+	// in place of a daily quota.
 	Emergency bool
 }
 
@@ -56,29 +56,37 @@ type shares struct {
 	perDay                              int
 	refilled                            map[Sender]time.Time // when a sender has its whole quota again; it refills evenly over a day
 	operator, customers, signIn, alerts *quota.Pool[store.CustomerID]
+	alertLimits                         alertLimits
 }
 
 func newShares(perDay int) shares {
 	pool := quota.NewPool[store.CustomerID]
 	return shares{perDay: perDay, refilled: map[Sender]time.Time{},
 		operator: pool(operatorSlots, operatorSlots), customers: pool(customerSlots, slotsEach), signIn: pool(signInSlots, signInSlotsEach),
-		alerts: pool(alertSlots, alertSlotsEach)}
+		alerts: pool(alertSlots, alertSlotsEach), alertLimits: newAlertLimits()}
 }
 
-// take charges n e-mails of a size to a sender, all or none. It returns a release for each, to be called when it leaves the queue.
-func (s *shares) take(sender Sender, n, size int, now time.Time) (releases []func(), err error) {
+// take charges a sender an e-mail of a size for each address, all or none. It returns a release for each, to be called when it leaves
+// the queue.
+func (s *shares) take(sender Sender, to []string, size int, now time.Time) (releases []func(), err error) {
+	n := len(to)
 	if err := s.checkQuota(sender, n, now); err != nil {
 		return nil, err
 	}
-	for range n {
+	for _, address := range to {
 		release, err := s.takeSlots(sender, 1+size/slotSize)
+		if err == nil {
+			releases = append(releases, release)
+			if sender.Emergency {
+				err = s.alertLimits.take(sender.Customer, address, now)
+			}
+		}
 		if err != nil {
 			for _, release := range releases {
 				release()
 			}
 			return nil, err
 		}
-		releases = append(releases, release)
 	}
 	if sender.hasQuota() {
 		s.refilled[sender] = now.Add(s.debt(sender, now) + time.Duration(n)*s.interval())

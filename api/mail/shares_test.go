@@ -50,7 +50,7 @@ func TestACustomerHasAShareOfTheQueue(t *testing.T) {
 func TestDailyQuota(t *testing.T) {
 	s, now := newShares(24), time.Now()
 	takes := func(sender Sender, n int) bool {
-		_, err := s.take(sender, n, 0, now)
+		_, err := s.take(sender, make([]string, n), 0, now)
 		return err == nil
 	}
 	a := Sender{Customer: "a"}

@@ -13,7 +13,7 @@ import (
 	"github.com/conclave-voice/conclave/store"
 )
 
-// Notices pass all quotas of messages and e-mail. Only those about a phone that dials without end are thinned out, to one in each
+// Notices pass the usual quotas of messages and e-mail. Those about a phone that dials without end are thinned out, to one in each
 // repeatInterval. That holds back nobody else's.
 const repeatBurst, repeatInterval = 100, time.Minute
 
