@@ -52,6 +52,22 @@ func (r Region) EmergencyAtCarrier(digits string) string {
 // internationalPrefixes are the common ones. A visitor may dial that of its own country.
 var internationalPrefixes = []string{"00", "011", "0011", "010", "810"}
 
+// callerIDCodes hide or show the caller's number for one call. People dial them by habit, and some phones add them to every number.
+var callerIDCodes = []string{"*82", "*31#", "#31#", "*31*"}
+
+// nationalCallerIDCodes are those that look like a part of the number.
+var nationalCallerIDCodes = map[Region][]string{"AU": {"1831", "1832"}, "GB": {"141", "1470"}, "JP": {"184", "186"}}
+
+// cutCallerIDCode returns the digits after one of callerIDCodes, or else all of them.
+func cutCallerIDCode(digits string) string {
+	for _, code := range callerIDCodes {
+		if rest, found := strings.CutPrefix(digits, code); found {
+			return rest
+		}
+	}
+	return digits
+}
+
 const (
 	// longestNational is the length of an emergency number after a country code and a national prefix, as in +353 0 112.
 	longestNational = 7
@@ -61,6 +77,7 @@ const (
 
 // MayBeEmergency reports whether digits have the shape of an emergency number with prefixes. It is fast, and rules out most calls.
 func MayBeEmergency(digits string) bool {
+	digits = cutCallerIDCode(digits)
 	if digits == "" || len(digits) > longestInternational || strings.Trim(digits, "0123456789") != "" {
 		return false
 	}
@@ -74,6 +91,12 @@ func MayBeEmergency(digits string) bool {
 func (r Region) BareEmergency(digits string) (bare string, found bool) {
 	if r.IsEmergency(digits) || IsUniversalEmergency(digits) {
 		return digits, true
+	}
+	if rest := cutCallerIDCode(digits); rest != digits {
+		if !r.IsEmergency(rest) { // any other form may be an extension
+			return "", false
+		}
+		return rest, true
 	}
 	for i := 1; i < len(digits)-1; i++ {
 		prefix, rest := digits[:i], digits[i:]
@@ -109,7 +132,7 @@ func (r Region) isDiallingPrefix(prefix string) bool {
 			}
 		}
 	}
-	return isCountryCode(prefix)
+	return isCountryCode(prefix) || slices.Contains(nationalCallerIDCodes[r], prefix)
 }
 
 // isSubscriber reports whether digits that are too long for an extension are a complete ordinary number in the country.
