@@ -138,3 +138,19 @@ func TestVerstat(t *testing.T) {
 		}
 	}
 }
+
+// A colleague or a group without a number forwards a user's call. The user's own number must not take its place if that is withheld.
+func TestDiversionsDoNotRevealAWithheldUser(t *testing.T) {
+	bob := store.CallerIdentity{User: "bob", Customer: "acme", Outside: "4930777001", Withheld: true}
+	caller := Diverted(Diverted(bob, "+4930777002", Busy), "hours", Unconditional)
+	payer := Payer{Customer: "acme", Default: bob.Outside}
+
+	want := []store.Diversion{{Reason: Unconditional}, {Number: "4930777002", Reason: Busy}}
+	if got := Present(caller, Carrier, payer); !reflect.DeepEqual(got.Diversions, want) || got.Asserted != bob.Outside {
+		t.Errorf("a carrier is shown %+v, want the diversions %+v, and the user's number asserted", got, want)
+	}
+	want[1].Number = "+4930777002"
+	if got := Inside(caller, "other", payer).Diversions; !reflect.DeepEqual(got, want) {
+		t.Errorf("another customer is shown the diversions %+v, want %+v", got, want)
+	}
+}

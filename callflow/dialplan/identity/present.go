@@ -81,9 +81,13 @@ func toCarrier(caller store.CallerIdentity, payer Payer) Presentation {
 		return Presentation{Number: payer.Chosen, Asserted: payer.Chosen}
 	}
 	p := Presentation{Asserted: payer.Default, Private: caller.Withheld}
+	substitute := payer.Default // a carrier knows no user names
+	if caller.Withheld && caller.User != "" {
+		substitute = "" // it may be the number that the user hides, and callees are shown diversions
+	}
 	for _, d := range caller.Diversions {
-		if d.Number != "" { // a carrier knows no user names
-			d.Number = cmp.Or(digitsOf(d.Number), payer.Default)
+		if d.Number != "" {
+			d.Number = cmp.Or(digitsOf(d.Number), substitute)
 		}
 		p.Diversions = append(p.Diversions, d)
 	}
