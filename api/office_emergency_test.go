@@ -75,6 +75,7 @@ func TestCoordinatesAndIDsOfLocations(t *testing.T) {
 		{"customer", edit, location(`"locationId":"7\r\nRoute:x"`), 422, "copy the carrier's id"},
 		{"customer", edit, location(`"locationId":"7","endpointId":"a@b"`), 422, "endpoint id"},
 		{"customer", edit, location(`"endpointId":"E7"`), 422, "the location id too"},
+		{"customer", edit, location(`"locationId":"cid:x@y"`), 422, "a part of one message"},
 	})
 
 	f.config.Cluster = withAnOlderNode{f.config.Cluster}

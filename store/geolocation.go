@@ -5,6 +5,7 @@ import (
 	"math"
 	"regexp"
 	"strconv"
+	"strings"
 )
 
 // Coordinates are a point in degrees (WGS 84). The zero value means that it is unknown: devices without a fix report that point.
@@ -49,6 +50,8 @@ func (ids CarrierIDs) validate() error {
 	switch {
 	case !locationID.MatchString(ids.Location):
 		return invalid("location id", fmt.Sprintf("%.40s", ids.Location), "copy the carrier's id or URI, without spaces and up to 200 characters")
+	case strings.HasPrefix(strings.ToLower(ids.Location), "cid:"):
+		return invalid("location id", fmt.Sprintf("%.40s", ids.Location), "a cid: URI names a part of one message; copy the carrier's id or URI")
 	case !endpointID.MatchString(ids.Endpoint):
 		return invalid("endpoint id", fmt.Sprintf("%.40s", ids.Endpoint), "copy the carrier's id, of up to 64 letters, digits and . _ ~ + -")
 	case ids.Endpoint != "" && ids.Location == "":

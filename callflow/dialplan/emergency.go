@@ -89,11 +89,21 @@ func (p plan) anyEmergency(name string, number telephone.Number) (Target, error)
 		if t, err := p.bestEmergency(digits, region); !isUnrouted(err) {
 			return t, err
 		}
+		if known && p.isRoutedShort(digits) {
+			return Target{}, nil
+		}
 	}
 	if !known {
 		return Target{}, nil
 	}
 	return p.bestEmergency(bare, region)
+}
+
+// isRoutedShort reports whether digits are a public short number with a route. After an error they count as none, so that an
+// emergency call is not lost.
+func (p plan) isRoutedShort(digits string) bool {
+	t, err := p.short(routing.Short{Kind: store.RouteShort, Digits: digits})
+	return err == nil && t.Kind != ""
 }
 
 // serviceURN resolves urn:service:sos, which names no number.

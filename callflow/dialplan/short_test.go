@@ -22,7 +22,7 @@ func TestShortNumbers(t *testing.T) {
 		"us": {Kind: store.RouteEmergency, Region: "US"}, "101": {Kind: store.RouteEmergency, Prefix: "101"},
 		"jp": {Kind: store.RouteEmergency, Region: "JP"}, "au": {Kind: store.RouteEmergency, Region: "AU"},
 		"fr": {Kind: store.RouteEmergency, Region: "FR", Prefix: "112"}, "ca": {Kind: store.RouteEmergency, Region: "CA", Prefix: "112"},
-		"all of ca": {Kind: store.RouteEmergency, Region: "CA"},
+		"all of ca": {Kind: store.RouteEmergency, Region: "CA"}, "918": {Kind: store.RouteShort, Prefix: "918"},
 	} {
 		r.CarrierID, r.Weight = id, 1
 		table.Routes, table.Carriers = append(table.Routes, r), append(table.Carriers, store.Carrier{ID: id})
@@ -44,13 +44,13 @@ func TestShortNumbers(t *testing.T) {
 		{"US", "", "9112", "911 us"}, {"US", "", "90111911", "911 us"}, {"AU", "", "112", "000 au"}, {"AU", "", "urn:service:sos", "000 au"},
 		{"US", "", "999", "911 us"}, {"DE", "", "000", "112 any"}, {"US", "scripted", "999", "service"}, {"US", "", "9999", ""},
 		{"US", "", "119", ""}, {"JP", "", "112", "110 jp"}, {"JP", "", "999#", "110 jp"}, {"NZ", "", "999", "announced"},
-		{"FR", "", "18", "112 fr"}, {"CA", "", "112", "112 ca"},
+		{"FR", "", "18", "112 fr"}, {"FR", "", "917", "112 fr"}, {"FR", "", "918", "918 918"}, {"CA", "", "112", "112 ca"},
 		{"US", "", "*82911", "911 us"}, {"DE", "scripted", "#31#110#", "110 any"}, {"DE", "", "#31#101", ""}, {"JP", "", "184119", "119 jp"},
 		{"DE", "", "101", "user"}, {"BE", "", "101", "101 101"}, {"DE", "", "211", "211 short"}, {"DE", "", "2112", ""}, {"", "", "112", ""},
 	} {
 		r := Request{
 			Origin: FromTransfer, To: Called(c.dialled, catalogue{}.Country().Read(c.dialled)), Customer: "acme",
-			Account: store.AccountID(c.account), User: &store.SIPUser{CallsOut: c.dialled == "211"},
+			Account: store.AccountID(c.account), User: &store.SIPUser{CallsOut: c.dialled == "211" || c.dialled == "918"},
 			ShortRoutes: func(s routing.Short) ([]routing.Route, error) { return s.Routes(time.Time{}, table, first), nil },
 		}
 		if c.region != "" {

@@ -114,8 +114,11 @@ func (r Region) BareEmergency(digits string) (bare string, found bool) {
 func (r Region) isDiallingPrefix(prefix string) bool {
 	code, national := r.Code(), phonenumbers.GetNddPrefixForRegion(string(r), true)
 	outsideLines := []string{"", "9", "0"}
-	if code == "1" { // North American hotels and offices also use 8
+	switch code {
+	case "1": // North American hotels and offices also use 8
 		outsideLines = append(outsideLines, "8")
+	case "64": // New Zealand's dials were numbered in reverse
+		outsideLines = append(outsideLines, "1")
 	}
 	isCountryCode := func(s string) bool { return code != "" && (s == code || s == code+national) }
 	for _, line := range outsideLines {
