@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -114,7 +115,8 @@ func TestEachKeyArrivesOnceAtTheOtherParty(t *testing.T) {
 				})
 				events, tones := l.eventsHeard(), l.tonesHeard()
 				if takesEvents && habits.Negotiates && (habits.Events || habits.Info) {
-					tones = "" // those beside another method pass untouched, as they would without us
+					// The first tone has passed by the time that the sender is known to send them besides.
+					tones = strings.TrimPrefix(tones, keys[:1])
 				}
 				if events+tones != keys {
 					l.Errorf("got %q as events and %q as tones at %v, want %q from %+v", events, tones, packetTime, keys, habits)

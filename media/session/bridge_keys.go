@@ -79,6 +79,7 @@ func (b *BridgeEnd) Passed(d dtmf.Digit) bool {
 		k.passed = later
 	} else {
 		k.signalled = append(k.signalled[max(0, len(k.signalled)+1-maxPresses):], Press{d, b.session.ticked})
+		b.session.tones.watchUntil = b.session.ticked + dtmf.MaxSkew // an INFO may follow its tone, so only the next key shows one
 	}
 	return passed
 }

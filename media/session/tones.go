@@ -90,7 +90,7 @@ func (s *Session) searchesTones(now time.Duration) bool {
 	case s.expectsTones():
 		return true
 	case now < t.watchUntil:
-		return !s.decode.bridge.relays()
+		return s.decode.law != nil || !s.decode.bridge.relays()
 	case t.search == SearchNever || s.agreed.Profile.ICE: // a browser has no tones
 		return false
 	default:
