@@ -471,6 +471,8 @@ func (l *Log) release() {
 		}
 	}
 	if l.lock != nil {
+		// A child process has a copy of the descriptor until its exec, so closing alone may leave the lock held.
+		_ = syscall.Flock(int(l.lock.Fd()), syscall.LOCK_UN)
 		l.lock.Close()
 	}
 }
