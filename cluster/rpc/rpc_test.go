@@ -15,6 +15,9 @@ import (
 	"go.uber.org/goleak"
 
 	"github.com/conclave-voice/conclave/cluster/certs"
+	"github.com/conclave-voice/conclave/internal/tcp"
+	"github.com/conclave-voice/conclave/testenv/faketime"
+	"github.com/conclave-voice/conclave/testenv/simnet"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
@@ -27,15 +30,31 @@ var codes = Codes{"full": errFull}
 type world struct {
 	*testing.T
 	authority string
+	dialer    tcp.Dialer
+	listen    func() (net.Listener, error)
 
 	mu    sync.Mutex
 	addrs map[certs.Identity]string
 }
 
 func newWorld(t *testing.T) *world {
-	w := &world{T: t, authority: filepath.Join(t.TempDir(), "authority"), addrs: map[certs.Identity]string{}}
+	w := &world{T: t, authority: filepath.Join(t.TempDir(), "authority"), addrs: map[certs.Identity]string{},
+		dialer: &net.Dialer{}, listen: func() (net.Listener, error) { return net.Listen("tcp", "127.0.0.1:0") }}
 	if err := certs.Init(w.authority, "test", time.Now()); err != nil {
 		t.Fatal(err)
+	}
+	return w
+}
+
+// newSimulatedWorld is newWorld on a network in memory, for a test in fake time.
+func newSimulatedWorld(t *testing.T) *world {
+	w, network, port := newWorld(t), simnet.New(), 0
+	t.Cleanup(network.Close)
+	host := network.Host(0, 1)
+	w.dialer = host
+	w.listen = func() (net.Listener, error) {
+		port++
+		return host.Listen("tcp", fmt.Sprint(host.Addr, ":", port))
 	}
 	return w
 }
@@ -67,7 +86,7 @@ func (w *world) set(node certs.Identity, addr string) {
 }
 
 func (w *world) client(b *certs.Bundle) *Client {
-	c := NewClient(b, w.addresses, codes, &net.Dialer{})
+	c := NewClient(b, w.addresses, codes, w.dialer)
 	w.Cleanup(c.Close)
 	return c
 }
@@ -75,7 +94,7 @@ func (w *world) client(b *certs.Bundle) *Client {
 // serve runs a server of the bundle's node until the test ends or stop is called.
 func (w *world) serve(b *certs.Bundle, s *Server) (stop func()) {
 	w.Helper()
-	l, err := net.Listen("tcp", "127.0.0.1:0")
+	l, err := w.listen()
 	if err != nil {
 		w.Fatal(err)
 	}
@@ -194,47 +213,36 @@ func TestDeadlineIsCarriedOver(t *testing.T) {
 
 // A node refuses a peer's excess RPCs as busy, but still serves pings and other nodes.
 func TestBusy(t *testing.T) {
-	w := newWorld(t)
-	a, b, other := w.bundle("west", "a"), w.bundle("east", "b"), w.bundle("west", "other")
-	entered, ended := make(chan struct{}, maxCalls), make(chan error, maxCalls)
-	w.serve(b, newServer(entered, ended))
-	c := w.client(a)
-	ctx, cancel := context.WithCancel(t.Context())
-	var calls sync.WaitGroup
-	for range maxCalls {
-		calls.Go(func() {
-			for ctx.Err() == nil { // a busy machine does not get all through at once
-				if _, err := Call[roomQuery, answer](ctx, c, b.Identity(), "wait", roomQuery{}); !errors.Is(err, ErrUnreachable) {
-					return
-				}
-			}
-		})
-	}
-	// On a busy machine the connection may be dropped. Its RPCs then fail, and are retried.
-	serving := 0
-	serves := func(n int) {
-		for serving != n || len(entered)+len(ended) > 0 {
-			select {
-			case <-entered:
-				serving++
-			case <-ended:
-				serving--
-			}
+	faketime.Test(t, func(t *testing.T) {
+		w := newSimulatedWorld(t)
+		a, b, other := w.bundle("west", "a"), w.bundle("east", "b"), w.bundle("west", "other")
+		entered, ended := make(chan struct{}, maxCalls), make(chan error, maxCalls)
+		w.serve(b, newServer(entered, ended))
+		c := w.client(a)
+		if err := c.Ping(t.Context(), b.Identity()); err != nil {
+			t.Fatal(err)
 		}
-	}
-	serves(maxCalls)
-	if _, err := Call[roomQuery, answer](t.Context(), c, b.Identity(), "where", roomQuery{"r"}); !errors.Is(err, ErrBusy) {
-		t.Error(err)
-	}
-	if err := c.Ping(t.Context(), b.Identity()); err != nil {
-		t.Error(err)
-	}
-	if _, err := Call[roomQuery, answer](t.Context(), w.client(other), b.Identity(), "where", roomQuery{"r"}); err != nil {
-		t.Error(err)
-	}
-	cancel()
-	calls.Wait()
-	serves(0)
+		ctx, cancel := context.WithCancel(t.Context())
+		var calls sync.WaitGroup
+		for range maxCalls {
+			calls.Go(func() { _, _ = Call[roomQuery, answer](ctx, c, b.Identity(), "wait", roomQuery{}) })
+			<-entered
+		}
+		if _, err := Call[roomQuery, answer](t.Context(), c, b.Identity(), "where", roomQuery{"r"}); !errors.Is(err, ErrBusy) {
+			t.Errorf("one more RPC returns %v, want ErrBusy", err)
+		}
+		if err := c.Ping(t.Context(), b.Identity()); err != nil {
+			t.Error(err)
+		}
+		if _, err := Call[roomQuery, answer](t.Context(), w.client(other), b.Identity(), "where", roomQuery{"r"}); err != nil {
+			t.Error(err)
+		}
+		cancel()
+		calls.Wait()
+		for range maxCalls {
+			<-ended
+		}
+	})
 }
 
 // A node that comes back elsewhere is found there.
