@@ -39,7 +39,7 @@ func TestLostNode(t *testing.T) {
 	if err != nil || n != 1 {
 		t.Fatalf("%d settled, %v", n, err)
 	}
-	if before || !isAbandoned(began) || isAbandoned(ended.Add(time.Hour)) {
+	if before || !isAbandoned(began) || isAbandoned(i.clock.Now()) {
 		t.Error("the standby is not told that the journal is abandoned until its node is heard again")
 	}
 	x := i.xdrs()[0]
