@@ -20,13 +20,14 @@ type accountResource struct {
 		lookups
 		Accounts
 	}
-	leases Leases
-	events *events.Hub
-	now    func() time.Time
+	leases  Leases
+	events  *events.Hub
+	country telephone.Country
+	now     func() time.Time
 }
 
 func newAccountResource(s *server) accountResource {
-	return accountResource{store: s.Store, leases: s.Leases, events: s.Events, now: s.now}
+	return accountResource{store: s.Store, leases: s.Leases, events: s.Events, country: s.Country, now: s.now}
 }
 
 func registerAccounts(s *server) {
@@ -81,6 +82,17 @@ func accountView(a store.Account) v1.Account {
 			AtOnce: a.Calls.AtOnce, ADay: a.Calls.ADay, From: a.Calls.From}}
 }
 
+// accountViewIn adds the default destinations, which depend on the node's country.
+func accountViewIn(country telephone.Country) func(store.Account) v1.Account {
+	return func(a store.Account) v1.Account {
+		view := accountView(a)
+		if len(a.Calls.To) == 0 {
+			view.Calls.Domestic = cmp.Or(string(country.Region()), v1.NoCountry)
+		}
+		return view
+	}
+}
+
 // accountLabels returns the names shown with an account. Only operators and resellers see those of its pricing.
 func accountLabels(who auth.Caller) func(*v1.Account) []label {
 	return func(a *v1.Account) []label {
@@ -91,8 +103,8 @@ func accountLabels(who auth.Caller) func(*v1.Account) []label {
 	}
 }
 
-func showAccount(ctx context.Context, db lookups, a store.Account) (*reply[v1.Account], error) {
-	return answerNamed(ctx, db, accountView(a), accountLabels(auth.CallerOf(ctx)))
+func showAccount(ctx context.Context, db lookups, country telephone.Country, a store.Account) (*reply[v1.Account], error) {
+	return answerNamed(ctx, db, accountViewIn(country)(a), accountLabels(auth.CallerOf(ctx)))
 }
 
 func entryView(currency string) func(store.LedgerEntry) v1.LedgerEntry {
@@ -113,7 +125,7 @@ func (h accountResource) listAccounts(ctx context.Context, scope store.Scope, in
 	if err != nil {
 		return nil, err
 	}
-	out := pageOf(page, rows, func(a store.Account) string { return string(a.ID) }, accountView)
+	out := pageOf(page, rows, func(a store.Account) string { return string(a.ID) }, accountViewIn(h.country))
 	return out, named(ctx, h.store, out.Body.Items, accountLabels(auth.CallerOf(ctx)))
 }
 
@@ -141,7 +153,7 @@ func addAccount(ctx context.Context, d *draft, in *struct{ Body v1.NewAccount })
 	a := store.Account{ID: store.NewAccountID(), CustomerID: customer, Name: name, Currency: tariff.Currency,
 		TariffID: tariff.ID, ProductID: product, Balance: b.OpeningBalance, CreditLimit: b.CreditLimit, Blocked: b.Blocked,
 		MaxParticipants: b.MaxParticipants, Calls: store.SafeCallLimits(), CreatedAt: d.now()}
-	if a = auth.CallerOf(ctx).Ceiling.Lowered(a, d.country.Code()); a.Blocked && blockerOf(ctx) == store.BlockedByReseller {
+	if a = auth.CallerOf(ctx).Ceiling.Lowered(a, d.country.DomesticCodes()); a.Blocked && blockerOf(ctx) == store.BlockedByReseller {
 		a.BlockedBy = store.BlockedByReseller
 	}
 	if err := checkCeiling(ctx, d.country, store.Account{}, a); err != nil {
@@ -150,7 +162,7 @@ func addAccount(ctx context.Context, d *draft, in *struct{ Body v1.NewAccount })
 	if err := d.CreateAccount(ctx, a, authorOf(ctx).String()); err != nil {
 		return nil, problem.Reference(err, "customer "+b.CustomerID)
 	}
-	return showAccount(ctx, d, a)
+	return showAccount(ctx, d, d.country, a)
 }
 
 func (h accountResource) account(ctx context.Context, idOrName string) (store.Account, error) {
@@ -158,7 +170,7 @@ func (h accountResource) account(ctx context.Context, idOrName string) (store.Ac
 }
 
 func (h accountResource) getAccount(ctx context.Context, a store.Account, _ *Named) (*reply[v1.Account], error) {
-	return showAccount(ctx, h.store, a)
+	return showAccount(ctx, h.store, h.country, a)
 }
 
 func (h accountResource) removeAccount(ctx context.Context, a store.Account, _ *Named) (*empty, error) {
@@ -180,7 +192,7 @@ func (h accountResource) restoreAccount(ctx context.Context, in *Named) (*reply[
 	if err != nil {
 		return nil, err
 	}
-	return showAccount(ctx, h.store, a)
+	return showAccount(ctx, h.store, h.country, a)
 }
 
 func limitAccount(ctx context.Context, d *draft, in *struct {
@@ -212,7 +224,7 @@ func limitAccount(ctx context.Context, d *draft, in *struct {
 	if a, err = d.EditAccount(ctx, auth.CallerOf(ctx).Scope, a.ID, edit); err != nil {
 		return nil, err
 	}
-	return showAccount(ctx, d, a)
+	return showAccount(ctx, d, d.country, a)
 }
 
 // checkCallerID lets only the operator give an account a new caller ID that is not an access number of its customer.

@@ -35,7 +35,8 @@ func setCeiling(country telephone.Country, t *store.APIToken, given *v1.Ceiling)
 
 // checkCeiling refuses a change of an account that raises a limit above the caller's ceiling.
 func checkCeiling(ctx context.Context, country telephone.Country, before, after store.Account) error {
-	if limit := auth.CallerOf(ctx).Ceiling.Exceeded(before, after, country.Code()); limit != "" && !fault.Planted(fault.CeilingIgnored) {
+	limit := auth.CallerOf(ctx).Ceiling.Exceeded(before, after, country.DomesticCodes())
+	if limit != "" && !fault.Planted(fault.CeilingIgnored) {
 		return problem.New(http.StatusForbidden, "this exceeds the reseller's ceiling (%s); only an operator can raise it", limit)
 	}
 	return nil

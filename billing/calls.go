@@ -5,8 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"maps"
-	"slices"
-	"strings"
 	"sync"
 	"time"
 
@@ -26,9 +24,6 @@ var (
 	ErrNotCallable  = errors.New("the account may not call this number")
 	ErrTooExpensive = errors.New("the price per minute to this number exceeds the account's limit")
 )
-
-// WithCountry sets the country code that an account may call if it has no list of allowed destinations.
-func WithCountry(code string) Option { return func(s *Service) { s.country = code } }
 
 // AuthorizeCall authorizes an outbound call to the number p.Caller with the caller ID p.Called, and reserves the first share.
 // p.JoinedAt is the latest time at which the call can be answered. half marks one of two legs that end together. The returned stay
@@ -181,22 +176,6 @@ func (s *Service) checkPrice(account store.Account, p store.Price) error {
 		return fmt.Errorf("%w: the first minute costs %s with its fees, and the limit is %s", ErrTooExpensive, first, limit)
 	}
 	return nil
-}
-
-// mayCall returns an error unless the account may call the number.
-func (s *Service) mayCall(a store.Account, number string) error {
-	to := a.Calls.To
-	if len(to) == 0 && s.country != "" {
-		to = []string{s.country}
-	}
-	if slices.ContainsFunc(to, func(p string) bool { return p == store.AnyNumber || strings.HasPrefix(number, p) }) {
-		return nil
-	}
-	allowed := "none"
-	if len(to) > 0 {
-		allowed = "+" + strings.Join(to, ", +")
-	}
-	return fmt.Errorf("%w: +%s; it may call %s; conclave accounts edit --calls-to allows more", ErrNotCallable, number, allowed)
 }
 
 // maxPerMinute returns the highest per-minute amount of a price.

@@ -18,6 +18,7 @@
 //	external.go               authorization by an external billing system, through RADIUS
 //	accounting.go             the accounting records for that system
 //	calls.go                  outbound calls, and the accounts' limits for them
+//	destinations.go           the numbers that an account may call
 //	adhoc.go                  the time in ad-hoc conferences
 //	extra.go                  services that go on and off during a call, such as video
 //	inside.go                 calls to our own numbers and rooms

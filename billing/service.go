@@ -57,7 +57,9 @@ type Service struct {
 	site    SiteUsage     // nil: the node is alone
 	calls   activeCalls
 	alarms  alarms
-	country string // code of the country that may be called by default; empty: none
+
+	country      telephone.Region // whose domestic numbers may be called by default; empty: none
+	destinations telephone.Classifier
 
 	external External
 	observer func(store.XDR) // may be nil

@@ -71,10 +71,12 @@ func (c Ceiling) Validate() error {
 	return first(a.Calls.Validate(), ValidateLimits(a.CreditLimit, 0), validateCallTime(c.MaxCallTime))
 }
 
-// Lowered returns a new account with its default limits brought under the ceiling. country is the code that an empty CallLimits.To
-// stands for.
-func (c Ceiling) Lowered(a Account, country string) Account {
-	if len(c.To) > 0 && !within(country, c.To) {
+// Lowered returns a new account with its default limits brought under the ceiling. domestic has the calling codes that an empty
+// CallLimits.To reaches.
+func (c Ceiling) Lowered(a Account, domestic []string) Account {
+	above := func(code string) bool { return !within(code, c.To) }
+	bounded := len(c.To) > 0 && !slices.Contains(c.To, AnyNumber)
+	if bounded && (len(domestic) == 0 || slices.ContainsFunc(domestic, above)) {
 		a.Calls.To = c.To
 	}
 	lower(&a.Calls.Price, c.Price)
@@ -91,17 +93,16 @@ func lower[T int | money.Amount](value, ceiling *T) {
 }
 
 // Exceeded names the limit that a change raises above the ceiling, or returns "". A limit that is above it already may stay or fall.
-func (c Ceiling) Exceeded(before, after Account, country string) string {
-	prefixes := func(a Account) []string {
-		if len(a.Calls.To) == 0 && country != "" {
-			return []string{country}
-		}
-		return a.Calls.To
+func (c Ceiling) Exceeded(before, after Account, domestic []string) string {
+	prefixes := after.Calls.To
+	if len(prefixes) == 0 && len(before.Calls.To) > 0 {
+		prefixes = domestic
 	}
-	isNew := func(prefix string) bool { return !within(prefix, c.To) && !within(prefix, prefixes(before)) }
+	// An empty list before the change covers no prefix, because a prefix also allows its premium-rate and foreign numbers.
+	isNew := func(prefix string) bool { return !within(prefix, c.To) && !within(prefix, before.Calls.To) }
 	longer := func(d, than time.Duration) bool { return than != 0 && (d == 0 || d > than) }
 	switch {
-	case len(c.To) > 0 && slices.ContainsFunc(prefixes(after), isNew):
+	case len(c.To) > 0 && slices.ContainsFunc(prefixes, isNew):
 		return "destinations: +" + strings.Join(c.To, ", +")
 	case raised(before.Calls.Price, after.Calls.Price, c.Price):
 		return "price per minute: " + c.Price.String()

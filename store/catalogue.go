@@ -69,7 +69,7 @@ func (a Account) ExtraLimit(s Service) (participants int, off bool) {
 
 // CallLimits bound an account's outbound calls, so that a stolen code or password costs little.
 type CallLimits struct {
-	// To lists the allowed prefixes, with country code. Empty allows the node's country, and AnyNumber all numbers.
+	// To lists the allowed prefixes, with country code. Empty allows telephone.Domestic numbers, and AnyNumber all numbers.
 	To []string `json:"To"`
 	// Price is the maximum price of a minute, and of the first one with its fees.
 	Price money.Amount `json:"Price"`
@@ -82,6 +82,9 @@ type CallLimits struct {
 
 // AnyNumber in CallLimits.To allows all numbers.
 const AnyNumber = "*"
+
+// Lists reports whether a number has one of the prefixes in To.
+func (l CallLimits) Lists(number string) bool { return within(number, l.To) }
 
 // SafeCallLimits returns an account's default limits.
 func SafeCallLimits() CallLimits {

@@ -58,16 +58,20 @@ type Account struct {
 
 // AccountCalls are an account's limits on outbound calls.
 type AccountCalls struct {
-	To        []string     `json:"to" nullable:"false" doc:"Prefixes that may be called, with the country code. * allows all; an empty list allows the node's country"`
+	To        []string     `json:"to" nullable:"false" doc:"Prefixes that may be called, with the country code. * allows all; an empty list allows domestic numbers, except premium-rate ones"`
 	PerMinute money.Amount `json:"perMinute" doc:"Maximum price of a minute, also of the first one with its fees" example:"0.50"`
 	AtOnce    int          `json:"atOnce" doc:"Maximum number of concurrent outbound calls"`
 	ADay      money.Amount `json:"aDay" doc:"Maximum cost of outbound calls per day (UTC)" example:"20.00"`
 	From      string       `json:"from,omitempty" doc:"Caller ID. Absent: an access number of the room"`
+	Domestic  string       `json:"domestic,omitempty" doc:"If to is empty: the node's country, or none if it has none and so allows no number" example:"US"`
 }
+
+// NoCountry in AccountCalls.Domestic means that the account may call no number through a carrier.
+const NoCountry = "none"
 
 // AccountCallsEdit changes only the fields that are set.
 type AccountCallsEdit struct {
-	To        *[]string     `json:"to,omitempty" maxItems:"300" doc:"Prefixes that may be called, with the country code. * allows all; an empty list allows the node's country" example:"[\"+49\",\"+43\"]"`
+	To        *[]string     `json:"to,omitempty" maxItems:"300" doc:"Prefixes that may be called, with the country code. * allows all; an empty list allows domestic numbers, except premium-rate ones" example:"[\"+49\",\"+43\"]"`
 	PerMinute *money.Amount `json:"perMinute,omitempty" pattern:"^[0-9]{1,12}(\\.[0-9]{1,6})?$" patternDescription:"a decimal such as 0.50" doc:"Maximum price of a minute, also of the first one with its fees" example:"0.50"`
 	AtOnce    *int          `json:"atOnce,omitempty" minimum:"0" maximum:"1000000000" doc:"Maximum number of concurrent outbound calls"`
 	ADay      *money.Amount `json:"aDay,omitempty" pattern:"^[0-9]{1,12}(\\.[0-9]{1,6})?$" patternDescription:"a decimal such as 20.00" doc:"Maximum cost of outbound calls per day (UTC)" example:"20.00"`

@@ -107,6 +107,12 @@ const (
 	RemovedNumberShown Fault = "removed-number-shown"
 	// LegUnrecorded: a call continues without a usage record after the one that covered it has ended.
 	LegUnrecorded Fault = "leg-unrecorded"
+	// CallingCodeDomestic: every number with the country's calling code counts as domestic.
+	CallingCodeDomestic Fault = "calling-code-domestic"
+	// TURNCallUncounted: with fresh credentials, one call can have any number of TURN connections.
+	TURNCallUncounted Fault = "turn-call-uncounted"
+	// GuestAddressShown: the readers of a chat get the address of a guest who has shared a file.
+	GuestAddressShown Fault = "guest-address-shown"
 	// ConnectFeeIgnored: the price limit disregards connect fees.
 	ConnectFeeIgnored Fault = "connect-fee-ignored"
 	// ParkedVideoCharged: a party pays for video while it gets no picture.

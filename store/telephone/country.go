@@ -16,6 +16,8 @@ type Country struct {
 	code   string         // "49"
 	trunk  string         // national prefix: "0"; may be empty
 	abroad *regexp.Regexp // international prefix: "00"
+
+	plans *phonenumbers.PhoneMetadataCollection // of all regions
 }
 
 // In returns the country with an ISO 3166-1 code such as DE, or none for "".
@@ -28,11 +30,16 @@ func In(region string) (Country, error) {
 	case code == 0:
 		return Country{}, fmt.Errorf("country %q: there is none; write its two letters (ISO 3166-1), such as DE or US", region)
 	}
-	abroad, err := dialledAbroad(region)
+	plans, err := phonenumbers.MetadataCollection()
+	if err != nil {
+		return Country{}, fmt.Errorf("read the numbering plans: %w", err)
+	}
+	abroad, err := dialledAbroad(plans, region)
 	if err != nil {
 		return Country{}, fmt.Errorf("country %q: %w", region, err)
 	}
-	c := Country{region: region, code: strconv.Itoa(code), trunk: phonenumbers.GetNddPrefixForRegion(region, true), abroad: abroad}
+	c := Country{region: region, code: strconv.Itoa(code), trunk: phonenumbers.GetNddPrefixForRegion(region, true),
+		abroad: abroad, plans: plans}
 	if c.trunk == c.code { // North America dials 1 before national numbers, which gives the international one
 		c.trunk = ""
 	}
@@ -43,12 +50,8 @@ func In(region string) (Country, error) {
 func (c Country) Code() string { return c.code }
 
 // dialledAbroad returns the pattern of a region's international prefix.
-func dialledAbroad(region string) (*regexp.Regexp, error) {
-	all, err := phonenumbers.MetadataCollection()
-	if err != nil {
-		return nil, fmt.Errorf("read the numbering plans: %w", err)
-	}
-	for _, m := range all.GetMetadata() {
+func dialledAbroad(plans *phonenumbers.PhoneMetadataCollection, region string) (*regexp.Regexp, error) {
+	for _, m := range plans.GetMetadata() {
 		if m.GetId() == region {
 			return regexp.Compile("^(?:" + m.GetInternationalPrefix() + ")")
 		}

@@ -11,5 +11,5 @@
 // they are.
 //
 // A missing plus sign changes nothing, because some carriers leave it out. Only a [Country] can tell what 089 and 0049
-// mean.
+// mean. Its [Classifier] tells domestic destinations from foreign and premium-rate ones.
 package telephone

@@ -21,6 +21,10 @@ func TestPeopleAreCalledIn(t *testing.T) {
 	ctx := within(t, 2*time.Minute)
 	n, w := startRun(t, ctx, "--country", "DE"), loadWords(t)
 	addRoom(t, ctx, n, "Demo room", "123456", "987654", "--call", "040 1234567")
+	account := command(t, ctx, n, "accounts", "show", "conf1234")
+	if !strings.Contains(account, "domestic numbers (DE)") {
+		t.Errorf("a new account does not say what it may call:\n%s", account)
+	}
 	command(t, ctx, n, "tariffs", "set-rate", "Standard", "0.05", "--service", "outgoing", "--first", "60", "--next", "60")
 	person := baresip.Start(t, baresip.Options{Name: "+49891234567", Tone: tone.Caller(1), Answers: true})
 	machine := baresip.Start(t, baresip.Options{Name: "+49401234567", Tone: tone.Caller(2), Answers: true}) // plays its greeting, and presses nothing

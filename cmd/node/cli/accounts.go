@@ -51,6 +51,21 @@ func listAccounts(c *connection) *cobra.Command {
 	return cmd
 }
 
+// withDefaultInWords replaces an empty list of destinations with its meaning.
+func withDefaultInWords(calls v1.AccountCalls) v1.AccountCalls {
+	switch {
+	case len(calls.To) > 0:
+	case calls.Domestic == "": // from a node of 0.2.0
+		calls.To = []string{"the calling code of the node's country, if it has one"}
+	case calls.Domestic == v1.NoCountry:
+		calls.To = []string{"none: set the node's country, or use accounts edit --calls-to"}
+	default:
+		calls.To = []string{"domestic numbers (" + calls.Domestic + "), except premium-rate ones"}
+	}
+	calls.Domestic = ""
+	return calls
+}
+
 // amountFlag is a decimal amount of money.
 type amountFlag struct{ *money.Amount }
 
@@ -133,7 +148,8 @@ type callFlags struct {
 
 func (l *callFlags) flags(cmd *cobra.Command) {
 	f := cmd.Flags()
-	f.StringSliceVar(&l.to, "calls-to", nil, "prefixes that its outbound calls may go to, such as 49,43; *: all; \"\": the node's country")
+	f.StringSliceVar(&l.to, "calls-to", nil,
+		`prefixes that its outbound calls may go to, such as 49,43; *: all; "": the node's country, without premium-rate numbers`)
 	addAmount(cmd, &l.price, "calls-price", "maximum price of a minute of an outbound call, also of the first one with its fees")
 	f.IntVar(&l.atOnce, "calls-at-once", 0, "maximum number of concurrent outbound calls")
 	addAmount(cmd, &l.perDay, "calls-a-day", "daily spending limit for outbound calls")

@@ -12,6 +12,8 @@ import (
 	"strings"
 	"text/tabwriter"
 	"time"
+
+	"github.com/conclave-voice/conclave/api/v1"
 )
 
 // printer prints answers.
@@ -65,6 +67,8 @@ func fields(w io.Writer, of string, v reflect.Value) {
 		case value.Kind() == reflect.Slice:
 		case value.Type() == reflect.TypeFor[time.Time]():
 			fmt.Fprintf(w, "%s\t%s\n", name, clock(value.Interface().(time.Time)))
+		case value.Type() == reflect.TypeFor[v1.AccountCalls]():
+			fields(w, name+" ", reflect.ValueOf(withDefaultInWords(value.Interface().(v1.AccountCalls))))
 		case value.Kind() == reflect.Struct:
 			fields(w, name+" ", value)
 		default:

@@ -208,7 +208,8 @@ func keys(c *server.Config, l *Log) []key {
 		{sectionCalls, "digest", &c.Calls.Digest, "`ALGORITHM,...` for digest authentication of SIP users, in the order offered: MD5, " +
 			"SHA-256 or SHA-256,MD5. Some phones fail when they are offered SHA-256, and others support only MD5: test yours first"},
 		{sectionCalls, "country", &c.Calls.Country, "two-letter `COUNTRY`, such as DE or US, of telephone numbers without a country " +
-			"code, whether callers send them or users type them; the same at all nodes. Empty: such numbers are compared digit by digit"},
+			"code, whether callers send them or users type them; the same at all nodes. Accounts may call it by default. " +
+			"Empty: such numbers are compared digit by digit"},
 		{sectionCalls, "customer-cpu", &c.Media.CustomerCPU, "`PERCENT` of CPU time for each kind of one customer's work, such as its " +
 			"imports or its queries; twice that for API requests and sounds. Above it, that work is throttled while the node has calls. " +
 			"0: no limit"},

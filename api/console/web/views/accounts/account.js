@@ -75,9 +75,17 @@ const settings = a => facts([
   ['Created', day(a.createdAt)],
 ]);
 
+/** @param {{to: string[], domestic?: string}} calls */
+function destinations({ to, domestic }) {
+  if (to.includes('*')) return 'All';
+  if (to.length) return to.map(prefix => '+' + prefix).join(', ');
+  if (domestic === 'none') return 'None: the account lists no destinations, and no country is configured';
+  return domestic ? `Domestic numbers (${domestic}), except premium-rate ones` : 'Default';
+}
+
 /** @param {Values} a */
 const callLimits = ({ calls, currency }) => facts([
-  ['Destinations', calls.to.includes('*') ? 'All' : calls.to.map((/** @type {string} */ p) => '+' + p).join(', ') || 'Domestic only'],
+  ['Destinations', destinations(calls)],
   ['Max. per minute', exact(calls.perMinute, currency)],
   ['Concurrent calls', number(calls.atOnce)],
   ['Daily spending limit', money(calls.aDay, currency)],

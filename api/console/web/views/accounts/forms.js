@@ -53,7 +53,8 @@ export async function editSettings(a) {
 /** @param {Values} a */
 export async function editCallLimits(a) {
   const fields = [
-    list('Destinations', 'to', { says: 'Prefixes with the country code, such as +49, one per line. * allows all. Empty: domestic only.' }),
+    list('Destinations', 'to', { says: 'Prefixes with the country code, such as +49, one per line. * allows all. ' +
+      'Empty: domestic numbers except premium-rate ones, or none if no country is configured.' }),
     amount(`Maximum price per minute (${a.currency})`, 'perMinute', { required: true }),
     integer('Concurrent calls', 'atOnce', { says: 'Empty: no outbound calls.' }),
     amount(`Daily spending limit (${a.currency})`, 'aDay', { required: true, says: 'A day begins at midnight UTC.' }),
