@@ -9,6 +9,7 @@ import (
 	"sync"
 
 	"github.com/conclave-voice/conclave/api/forwarded"
+	"github.com/conclave-voice/conclave/internal/quota"
 	"github.com/conclave-voice/conclave/store"
 )
 
@@ -46,7 +47,7 @@ type connectionKey struct{}
 func (s *Connections) watch(srv *http.Server, proxies forwarded.Proxies) {
 	srv.ConnContext = func(ctx context.Context, c net.Conn) context.Context {
 		peer := addressOf(c.RemoteAddr().String())
-		s.enter(c, networkOf(peer), proxies.Contains(peer))
+		s.enter(c, quota.Network(peer), proxies.Contains(peer))
 		return context.WithValue(ctx, connectionKey{}, c)
 	}
 	srv.ConnState = func(c net.Conn, state http.ConnState) {
@@ -115,7 +116,7 @@ func (s *Connections) attribute(r *http.Request) {
 	defer s.mu.Unlock()
 	if s.at[c] != nil {
 		s.remove(c)
-		s.add(c, networkOf(addressOf(r.RemoteAddr)))
+		s.add(c, quota.Network(addressOf(r.RemoteAddr)))
 	}
 }
 
@@ -159,10 +160,4 @@ func abort(c net.Conn) {
 func addressOf(hostPort string) netip.Addr {
 	at, _ := netip.ParseAddrPort(hostPort)
 	return at.Addr().Unmap().WithZone("")
-}
-
-// networkOf is the unit that connections are counted by: an IPv4 address or an IPv6 /64.
-func networkOf(a netip.Addr) netip.Prefix {
-	network, _ := a.Prefix(min(a.BitLen(), 64)) // the length fits the family
-	return network
 }

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/conclave-voice/conclave/internal/contain"
+	"github.com/conclave-voice/conclave/internal/quota"
 )
 
 // TURNHandler serves a TURN connection until that is closed or ctx is done. The connection may be evicted like any anonymous one
@@ -71,7 +72,7 @@ func (p *sharedPort) listen() {
 			continue
 		}
 		peer := addressOf(c.RemoteAddr().String())
-		p.server.Connections.enter(c, networkOf(peer), p.server.Proxies.Contains(peer))
+		p.server.Connections.enter(c, quota.Network(peer), p.server.Proxies.Contains(peer))
 		p.tasks.Go(func() {
 			var https net.Conn
 			_ = contain.Do("request", p.server.Logger, func() error { https = p.sort(c); return nil })

@@ -13,6 +13,7 @@ import (
 	"github.com/conclave-voice/conclave/callflow/call"
 	"github.com/conclave-voice/conclave/callflow/concurrency"
 	"github.com/conclave-voice/conclave/callflow/dialplan"
+	"github.com/conclave-voice/conclave/internal/quota"
 	"github.com/conclave-voice/conclave/sip/signaling"
 	"github.com/conclave-voice/conclave/store"
 )
@@ -57,7 +58,7 @@ func (s *Service) AdmitVisitor(ctx context.Context, c *call.Call, in *signaling.
 }
 
 // VisitorTURN returns no credentials for an invalid link, and never those of the operator's servers: call links are public, and
-// those servers may relay to anywhere.
+// those servers may relay to anywhere. Each request names a new caller, so the relay limits visitors by the calls that they reach.
 func (s *Service) VisitorTURN(ctx context.Context, token string) turn.Grant {
 	ctx, cancel := s.node.StoreContext(ctx)
 	defer cancel()
@@ -89,9 +90,8 @@ func (s *Service) recordOf(ctx context.Context, link weblink.Call) (store.CallLi
 	return record, err
 }
 
-// limitsOf counts an IPv6 network as one address, because one machine has all of it.
 func limitsOf(l store.CallLink, from netip.Addr) []concurrency.Limit {
-	network, _ := from.Unmap().Prefix(min(from.Unmap().BitLen(), 64))
+	network := quota.Network(from)
 	return []concurrency.Limit{
 		{Key: string(l.ID), Name: "the link's limit of calls", Most: l.MaxCalls},
 		{Key: string(l.ID) + " " + network.String(), Name: "the link's limit of calls from one address", Most: l.MaxPerAddress},

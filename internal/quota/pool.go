@@ -58,3 +58,30 @@ func (p *Pool[Owner]) Used() int {
 	defer p.mu.Unlock()
 	return p.used
 }
+
+// Claim takes units of a pool, as [Pool.Take] does.
+type Claim func() (release func(), err error)
+
+// One returns the claim of one unit.
+func (p *Pool[Owner]) One(owner Owner) Claim {
+	return func() (func(), error) { return p.Take(owner, 1) }
+}
+
+// TakeAll takes the units of all claims, or of none.
+func TakeAll(claims ...Claim) (release func(), err error) {
+	var taken []func()
+	releaseAll := func() {
+		for _, release := range taken {
+			release()
+		}
+	}
+	for _, claim := range claims {
+		release, err := claim()
+		if err != nil {
+			releaseAll()
+			return nil, err
+		}
+		taken = append(taken, release)
+	}
+	return releaseAll, nil
+}

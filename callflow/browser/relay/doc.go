@@ -5,8 +5,10 @@
 // The media ports take it for one more UDP peer, and SRTP stays encrypted. It is no general relay: it reaches only the media ports
 // of its site, and passes nothing but ICE checks until a port has answered one, which takes the ICE password of a running call.
 //
-//	server.go   the limits, and a pion/turn server for each connection
+//	server.go   a pion/turn server for each connection
+//	limits.go   how many connections a customer, a call and an address may have
 //	client.go   a connection: its framing, credentials and lifetime
 //	socket.go   its UDP socket, and what may pass
+//	checks.go   which call has answered its ICE checks
 //	site.go     finds the media port behind an ICE candidate
 package relay

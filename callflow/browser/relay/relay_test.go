@@ -28,10 +28,14 @@ import (
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 
 var (
-	check  = stun.MustBuild(stun.TransactionID, stun.BindingRequest).Raw
-	answer = stun.MustBuild(stun.TransactionID, stun.BindingSuccess).Raw
-	audio  = []byte("\x80 some audio")
+	check, answer = checkOf("call")
+	audio         = []byte("\x80 some audio")
 )
+
+func checkOf(session string) (check, answer []byte) {
+	request := stun.MustBuild(stun.TransactionID, stun.BindingRequest, stun.NewUsername(session+":page"))
+	return request.Raw, stun.MustBuild(request, stun.BindingSuccess).Raw
+}
 
 // bench is a server with one media port.
 type bench struct {
@@ -212,7 +216,7 @@ func TestCredentials(t *testing.T) {
 
 func TestConnectionLastsAsLongAsItsCall(t *testing.T) {
 	b := newBench(t)
-	b.server.callers = quota.NewPool[turn.User](maxConnections, 1)
+	b.server.limits.callers = quota.NewPool[turn.User](maxConnections, 1)
 	page := b.admitted("ann")
 	for range 2 * ringTimeout / consentTimeout {
 		b.clock.Advance(consentTimeout - time.Second)

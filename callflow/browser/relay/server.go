@@ -15,13 +15,10 @@ import (
 	"github.com/conclave-voice/conclave/callflow/browser/turn"
 	"github.com/conclave-voice/conclave/internal/quota"
 	"github.com/conclave-voice/conclave/media/sockets"
-	"github.com/conclave-voice/conclave/store"
 )
 
 const (
 	realm = "conclave"
-	// Connections that have reached a call. A browser tries TCP and TLS on each of its networks, for audio and for video.
-	maxConnections, maxPerCustomer, maxPerCaller = 2560, 2048, 32
 	// A caller may have other nodes searched for lookupBurst candidates, and then for one in each lookupInterval.
 	lookupBurst, lookupInterval = 32, time.Second
 )
@@ -38,24 +35,22 @@ type Config struct {
 
 // Server is safe for concurrent use.
 type Server struct {
-	config    Config
-	customers *quota.Pool[store.CustomerID]
-	callers   *quota.Pool[turn.User]
-	lookups   *quota.RateLimiter[turn.User]
+	config  Config
+	limits  limits
+	lookups *quota.RateLimiter[turn.User]
 }
 
 // New returns the server of a node.
 func New(c Config) *Server {
 	return &Server{
-		config:    c,
-		customers: quota.NewPool[store.CustomerID](maxConnections, maxPerCustomer),
-		callers:   quota.NewPool[turn.User](maxConnections, maxPerCaller),
-		lookups:   quota.NewRateLimiter[turn.User](lookupInterval, lookupBurst),
+		config:  c,
+		limits:  newLimits(),
+		lookups: quota.NewRateLimiter[turn.User](lookupInterval, lookupBurst),
 	}
 }
 
 // Connections returns the number of connections that have reached a call.
-func (s *Server) Connections() int { return s.customers.Used() }
+func (s *Server) Connections() int { return s.limits.customers.Used() }
 
 // Serve serves a connection until it ends or ctx is done. It calls keep once the connection counts towards the server's own limits.
 func (s *Server) Serve(ctx context.Context, conn net.Conn, keep func()) {
@@ -84,18 +79,4 @@ func (s *Server) find(ctx context.Context, by turn.User, candidate netip.AddrPor
 		return port, found
 	}
 	return s.config.Elsewhere(ctx, candidate)
-}
-
-// admit counts a connection until release is called.
-func (s *Server) admit(u turn.User) (release func(), _ error) {
-	ofCaller, err := s.callers.Take(u, 1)
-	if err != nil {
-		return nil, err
-	}
-	ofCustomer, err := s.customers.Take(u.Customer, 1)
-	if err != nil {
-		ofCaller()
-		return nil, err
-	}
-	return func() { ofCaller(); ofCustomer() }, nil
 }

@@ -21,6 +21,7 @@ const maxPaths = 8
 
 var (
 	errUnsupported = errors.New("a connection gets one UDP allocation, at any port")
+	errBadCheck    = errors.New("the ICE check is malformed, or one of too many")
 	errNoPath      = errors.New("the peer is not a media port that has answered an ICE check")
 )
 
@@ -53,8 +54,11 @@ func (a allocator) AllocatePacketConn(want pion.AllocateListenerConfig) (net.Pac
 type socket struct {
 	*net.UDPConn
 	client  *client
-	release func()        // of Server.admit; nil until a call is reached
+	release func()        // of limits.admit; nil until a call is reached
+	counted iceSession    // that the connection counts for
 	unread  chan struct{} // closed when the reader has stopped
+
+	checks recentChecks
 
 	mu    sync.Mutex
 	paths []path
@@ -78,6 +82,9 @@ func (s *socket) WriteTo(b []byte, to net.Addr) (int, error) {
 	}
 	if !known || !isCheck && c.server.config.Clock.Now().After(p.openUntil) {
 		return 0, errNoPath
+	}
+	if isCheck && !s.checks.add(b, c.server.config.Clock.Now()) {
+		return 0, errBadCheck
 	}
 	return s.WriteToUDPAddrPort(b, p.port)
 }
@@ -123,13 +130,13 @@ func (s *socket) read(b []byte) (int, netip.AddrPort, error) {
 		if err != nil {
 			return 0, from, err
 		}
-		answers := isSTUN(b[:n], stun.BindingSuccess)
+		session, answers := s.checks.answeredBy(b[:n])
 		candidate, open := s.heard(from, answers)
 		if !open {
 			continue
 		}
 		if answers {
-			err = s.reachedCall()
+			err = s.reachedCall(session)
 		}
 		return n, candidate, err
 	}
@@ -151,16 +158,23 @@ func (s *socket) heard(port netip.AddrPort, answers bool) (candidate netip.AddrP
 }
 
 // reachedCall counts the connection only now, so that credentials without a call cannot use up the limits.
-func (s *socket) reachedCall() (err error) {
-	c := s.client
+// The count follows the session that keeps the connection alive. Otherwise one call could collect the connections of many ended ones.
+func (s *socket) reachedCall(session iceSession) (err error) {
+	c, first := s.client, s.release == nil
 	c.unused.Reset(consentTimeout)
-	if s.release != nil {
+	if !first && session == s.counted {
 		return nil
 	}
-	s.release, err = c.server.admit(c.user)
+	if !first {
+		s.release()
+	}
+	s.release, err = c.server.limits.admit(c.user, addressOf(c.RemoteAddr()).Addr(), session)
 	if err != nil {
 		return fmt.Errorf("too many TURN connections: %w", err)
 	}
-	c.keep()
+	s.counted = session
+	if first {
+		c.keep()
+	}
 	return nil
 }
