@@ -15,6 +15,7 @@ import (
 	"github.com/conclave-voice/conclave/conference"
 	"github.com/conclave-voice/conclave/conference/roster"
 	"github.com/conclave-voice/conclave/conference/textlog"
+	"github.com/conclave-voice/conclave/internal/fault"
 )
 
 const (
@@ -108,8 +109,11 @@ func readChat(log *textlog.Log, after textlog.Cursor, since time.Time, sees rost
 	b.Messages = slices.DeleteFunc(b.Messages, func(m textlog.Message) bool {
 		return m.At.Before(since) || m.Group != int64(room) && !m.Broadcast
 	})
-	if sees == roster.SeesMasked {
-		for i, m := range b.Messages {
+	for i, m := range b.Messages {
+		if !fault.Planted(fault.GuestAddressShown) {
+			b.Messages[i].Guest = textlog.Guest{}
+		}
+		if sees == roster.SeesMasked {
 			b.Messages[i].Name = roster.MaskNumbers(m.Name)
 		}
 	}

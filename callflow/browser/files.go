@@ -1,15 +1,18 @@
 package browser
 
 import (
+	"net/netip"
 	"sync"
 
 	"github.com/conclave-voice/conclave/callflow/browser/chatfiles"
 	"github.com/conclave-voice/conclave/callflow/member"
 	"github.com/conclave-voice/conclave/conference"
 	"github.com/conclave-voice/conclave/conference/textlog"
+	"github.com/conclave-voice/conclave/internal/quota"
 )
 
 // shownFiles are the files that a page has been sent, in any room, and so may download. Any goroutine may use them.
+// They come from readChat, so a download ticket, which its holder can read, lacks the author's address.
 type shownFiles struct{ byID sync.Map }
 
 func (s *shownFiles) add(messages []textlog.Message) {
@@ -55,12 +58,19 @@ func (p *page) requestedFile(r request, purpose chatfiles.Purpose) (chatfiles.Fi
 		}
 		return p.meeting.file(shown), nil
 	}
-	file := p.meeting.file(textlog.Message{Text: chatfiles.CleanName(r.Text), FileSize: r.Size})
-	err := p.service.config.Files.Check(file)
-	if err == nil && !textlog.Fits(p.meeting.chat.Files(), file.Size) { // the focus decides, but only after the upload
-		err = textlog.ErrFilesFull
+	file := p.meeting.file(textlog.Message{
+		From: member.Of(p.call).Participant(), Text: chatfiles.CleanName(r.Text), At: p.call.Now().UTC(), FileSize: r.Size, Guest: p.asGuest(),
+	})
+	return file, p.service.config.Files.Check(file, p.meeting.chat.Files()...)
+}
+
+// asGuest returns the zero value for a moderator.
+func (p *page) asGuest() textlog.Guest {
+	if selfOf(p.call, member.Of(p.call)).Moderator {
+		return textlog.Guest{}
 	}
-	return file, err
+	source, _ := netip.ParseAddrPort(p.call.Row.Source) // calls without one count as one network
+	return textlog.Guest{Network: quota.Network(source.Addr()).String(), Since: p.chatSince.UTC()}
 }
 
 // attachFile makes a message stand for the file that the page has uploaded.
@@ -72,12 +82,13 @@ func (p *page) attachFile(m *textlog.Message, receipt string) error {
 	if t.Call != p.call.Row.ID {
 		return chatfiles.ErrTicket
 	}
-	m.ID, m.Text, m.FileSize = t.ID, t.Name, t.Size
+	m.ID, m.Text, m.FileSize, m.Guest = t.ID, t.Name, t.Size, p.asGuest()
 	return nil
 }
 
 func (m *meeting) file(of textlog.Message) chatfiles.File {
-	return chatfiles.File{ID: of.ID, Name: of.Text, Size: of.FileSize, Customer: m.customer, Conference: m.id}
+	return chatfiles.File{ID: of.ID, Name: of.Text, Size: of.FileSize, Customer: m.customer, Conference: m.id,
+		Room: m.room, From: of.From, Guest: of.Guest, At: of.At}
 }
 
 // Files lists the files of the meetings in which this node has pages.

@@ -24,6 +24,7 @@ type meeting struct {
 	id       store.ConferenceID
 	focus    store.Place
 	customer store.CustomerID
+	room     store.RoomID
 	pages    int // guarded by meetings.mu
 
 	chat     textlog.Log
@@ -44,14 +45,14 @@ type rosterQuery struct {
 }
 
 // join counts a page. leave must follow.
-func (ms *meetings) join(id store.ConferenceID, node store.Place, customer store.CustomerID) *meeting {
+func (ms *meetings) join(id store.ConferenceID, node store.Place, customer store.CustomerID, room store.RoomID) *meeting {
 	ms.mu.Lock()
 	defer ms.mu.Unlock()
 	if ms.byID == nil {
 		ms.byID = map[store.ConferenceID]*meeting{}
 	}
 	if ms.byID[id] == nil {
-		ms.byID[id] = &meeting{id: id, focus: node, customer: customer}
+		ms.byID[id] = &meeting{id: id, focus: node, customer: customer, room: room}
 	}
 	ms.byID[id].pages++
 	return ms.byID[id]

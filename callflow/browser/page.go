@@ -214,7 +214,7 @@ func (p *page) Handle(e call.Event) bool {
 // follow turns to the conference that the caller has joined or moved to.
 func (p *page) follow(m *member.Member) {
 	previous := p.meeting
-	p.meeting, p.sent.chat = p.service.meetings.join(m.Conference(), m.Assignment().Focus, m.Room().CustomerID), 0
+	p.meeting, p.sent.chat = p.service.meetings.join(m.Conference(), m.Assignment().Focus, m.Room().CustomerID, m.Room().ID), 0
 	if previous == nil {
 		return
 	}

@@ -32,6 +32,8 @@ type Message struct {
 	Broadcast bool  `json:"broadcast,omitempty"`
 	// FileSize is set if the message stands for a shared file, whose name is Text.
 	FileSize int64 `json:"fileSize,omitempty"`
+	// Guest is set for a guest's file. Nodes of 0.2.0 drop it, and the file then counts like a moderator's.
+	Guest Guest `json:"guest,omitzero"`
 }
 
 // Cursor is a reader's position in one log. The zero value is the beginning.
@@ -69,7 +71,7 @@ func (l *Log) Post(now time.Time, m Message) error {
 			count, bytes = count+1, bytes+len(e.Text)
 		}
 	}
-	if m.IsFile() && !Fits(l.files(), m.FileSize) {
+	if m.IsFile() && !Fits(l.files(), m) {
 		return ErrFilesFull
 	}
 	if count > MaxMessages || bytes > MaxBytes {

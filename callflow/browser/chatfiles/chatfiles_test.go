@@ -16,6 +16,7 @@ import (
 	"github.com/hashicorp/go-hclog"
 	"github.com/jonboulle/clockwork"
 
+	"github.com/conclave-voice/conclave/conference/textlog"
 	"github.com/conclave-voice/conclave/store"
 	"github.com/conclave-voice/conclave/testenv/wiretest"
 )
@@ -62,7 +63,7 @@ func TestLimits(t *testing.T) {
 
 	c.Space = 1 << 40
 	s = New(c)
-	_, err = s.disk.reserve(File{Size: conferenceUnits * unit, Conference: "full"})
+	_, err = s.disk.reserve(File{Size: textlog.MaxFileBytes, Conference: "full"})
 	expect(t, "filling a conference", err, nil)
 	expect(t, "a full conference", s.Check(File{Size: 1, Conference: "full"}), ErrNoSpace)
 	expect(t, "another conference", s.Check(File{Size: 1, Conference: "other"}), nil)
@@ -72,6 +73,33 @@ func TestLimits(t *testing.T) {
 	expect(t, "a full disk", err, ErrNoSpace)
 	c.MaxSize = 0
 	expect(t, "turned off", New(c).Check(File{Size: 1}), ErrOff)
+}
+
+func TestUnpostedUploadsFillOnlyTheGuestsShare(t *testing.T) {
+	c, clock := config(t), clockwork.NewFakeClock()
+	c.Space, c.Clock = 2<<30, clock
+	s, start := New(c), clock.Now()
+	defer s.disk.deleteUnwanted(0)
+	flood := func(from store.ParticipantID, in store.ConferenceID, since time.Time, want int) {
+		t.Helper()
+		f := File{Size: 1, Room: "weekly", Conference: in, From: from, At: clock.Now(), Guest: textlog.Guest{Network: "office", Since: since}}
+		for range want {
+			_, err := upload(s, f)
+			expect(t, string(from), err, nil)
+		}
+		_, err := upload(s, f)
+		expect(t, "one more of "+string(from), err, ErrNoSpace)
+		clock.Advance(time.Second)
+	}
+	flood("guest", "first", start, 20)
+	flood("rejoined", "first", clock.Now(), 20)
+	flood("colleague", "first", start, 10)
+	flood("rejoined again", "second", clock.Now(), 0)
+	expect(t, "an outsider", s.Check(File{Size: 1, Room: "weekly", Guest: textlog.Guest{Network: "home"}}), nil)
+	expect(t, "another room", s.Check(File{Size: 1, Room: "daily", Guest: textlog.Guest{Network: "office"}}), nil)
+	clock.Advance(keepUnwanted)
+	s.disk.deleteUnwanted(keepUnwanted)
+	flood("guest", "first", start, 20)
 }
 
 // cluster connects services in memory.

@@ -16,20 +16,18 @@ import (
 const (
 	// unit is what sizes are rounded up to, so that the space also bounds the number of open files.
 	unit = 1 << 20
-	// conferenceUnits hold a full chat. The focus enforces the chat's limits, but never sees uploads that are not posted.
-	conferenceUnits = textlog.MaxFileBytes/unit + textlog.MaxFiles
 	// keepUnwanted outlasts a failover of a meeting's pages.
 	keepUnwanted = 2 * time.Minute
 )
 
 // disk has this node's copies.
 type disk struct {
-	config      Config
-	customers   *quota.Pool[store.CustomerID]
-	conferences *quota.Pool[store.ConferenceID]
+	config    Config
+	customers *quota.Pool[store.CustomerID]
 
-	mu     sync.Mutex
-	copies map[string]*fileCopy
+	mu       sync.Mutex
+	copies   map[string]*fileCopy
+	reserved map[*File]struct{} // the copies, and the files that are arriving; at most one for each unit of space
 }
 
 type fileCopy struct {
@@ -41,17 +39,35 @@ type fileCopy struct {
 
 func newDisk(c Config) *disk {
 	units := int(c.Space / unit)
-	return &disk{config: c, copies: map[string]*fileCopy{},
-		customers:   quota.NewPool[store.CustomerID](units, units/Shares),
-		conferences: quota.NewPool[store.ConferenceID](units, conferenceUnits)}
+	return &disk{config: c, copies: map[string]*fileCopy{}, reserved: map[*File]struct{}{},
+		customers: quota.NewPool[store.CustomerID](units, units/Shares)}
 }
 
+// reserve applies the chat's limits to the files at this node, because the focus never sees an upload that is not posted. So a
+// guest who repeats a ticket, or posts nothing, fills only its own share.
 func (d *disk) reserve(f File) (release func(), err error) {
-	release, err = takeBoth(d.customers, f.Customer, d.conferences, f.Conference, int((f.Size+unit-1)/unit))
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	var others []textlog.Message
+	for other := range d.reserved {
+		if f.sharesSpaceWith(*other) {
+			others = append(others, other.message())
+		}
+	}
+	if !textlog.Fits(others, f.message()) {
+		return nil, ErrNoSpace
+	}
+	releaseUnits, err := d.customers.Take(f.Customer, int((f.Size+unit-1)/unit))
 	if err != nil {
 		return nil, ErrNoSpace
 	}
-	return release, nil
+	d.reserved[&f] = struct{}{}
+	return func() {
+		d.mu.Lock()
+		defer d.mu.Unlock()
+		delete(d.reserved, &f)
+		releaseUnits()
+	}, nil
 }
 
 // add stores a file that this node lacks.

@@ -12,6 +12,7 @@ import (
 
 	"github.com/conclave-voice/conclave/callflow/browser/weblink"
 	"github.com/conclave-voice/conclave/conference"
+	"github.com/conclave-voice/conclave/conference/textlog"
 	"github.com/conclave-voice/conclave/internal/quota"
 	"github.com/conclave-voice/conclave/store"
 )
@@ -93,13 +94,15 @@ func (s *Service) MaxSize() int64 { return s.config.MaxSize }
 // Used returns the bytes that count against Config.Space.
 func (s *Service) Used() int64 { return int64(s.disk.customers.Used()) * unit }
 
-// Check returns the refusal that an upload to this node would meet now.
-func (s *Service) Check(f File) error {
+// Check returns the refusal that an upload to this node would meet now, or its post to a chat with some files.
+func (s *Service) Check(f File, posted ...textlog.Message) error {
 	switch limit := s.MaxSize(); {
 	case limit == 0:
 		return ErrOff
 	case f.Size <= 0 || f.Size > limit:
 		return ErrSize
+	case !textlog.Fits(posted, f.message()): // the focus decides, but only after the upload
+		return textlog.ErrFilesFull
 	}
 	release, err := s.disk.reserve(f)
 	if err == nil {
@@ -122,7 +125,7 @@ func (s *Service) Begin(ctx context.Context, p Purpose, token string) (t Ticket,
 	if len(s.config.Running(ctx, t.Focus, conference.Query{Conference: t.Conference, Participant: t.Participant})) == 0 {
 		return t, nil, ErrTicket
 	}
-	end, err = takeBoth(s.transfers, t.Customer, s.callTransfers, t.Call, 1)
+	end, err = quota.TakeAll(s.transfers.One(t.Customer), s.callTransfers.One(t.Call))
 	if err != nil {
 		return t, nil, ErrBusy
 	}
@@ -149,18 +152,4 @@ func (s *Service) Open(ctx context.Context, id string) (io.Reader, error) {
 		}
 	}
 	return nil, ErrNotFound
-}
-
-// takeBoth takes n units from two pools, or from neither.
-func takeBoth[A, B comparable](first *quota.Pool[A], a A, second *quota.Pool[B], b B, n int) (release func(), err error) {
-	releaseFirst, err := first.Take(a, n)
-	if err != nil {
-		return nil, err
-	}
-	releaseSecond, err := second.Take(b, n)
-	if err != nil {
-		releaseFirst()
-		return nil, err
-	}
-	return func() { releaseFirst(); releaseSecond() }, nil
 }

@@ -8,6 +8,7 @@ import (
 
 	"github.com/golang-jwt/jwt/v5"
 
+	"github.com/conclave-voice/conclave/conference/textlog"
 	"github.com/conclave-voice/conclave/store"
 )
 
@@ -31,6 +32,22 @@ type File struct {
 	Size       int64              `json:"size"`
 	Customer   store.CustomerID   `json:"customer"`
 	Conference store.ConferenceID `json:"conference"`
+
+	// These decide whose share of the space the file takes. Nodes of 0.2.0 leave them out.
+	Room  store.RoomID        `json:"room,omitempty"`
+	From  store.ParticipantID `json:"from,omitempty"`
+	Guest textlog.Guest       `json:"guest,omitzero"`
+	At    time.Time           `json:"at,omitzero"`
+}
+
+// message returns the fields that textlog.Fits reads.
+func (f File) message() textlog.Message {
+	return textlog.Message{From: f.From, At: f.At, FileSize: f.Size, Guest: f.Guest}
+}
+
+// sharesSpaceWith goes by the room too, because copies outlast their conference, and a guest can open one conference after another.
+func (f File) sharesSpaceWith(other File) bool {
+	return f.Conference == other.Conference || f.Room != "" && f.Room == other.Room
 }
 
 // Ticket lets a participant do one thing with a file. Its JSON is a format between nodes.

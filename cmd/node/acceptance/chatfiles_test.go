@@ -79,6 +79,16 @@ func TestChatFilesFollowTheRulesOfTheChat(t *testing.T) {
 	ben.Holds("meeting.self.breakoutRoom === 1")
 	downloadsFile(ben, markup, 1000)
 	refusesRequest(ben, share("main room.txt"), "file-gone")
+
+	// Uploads that are never posted fill the guest's share, and no more.
+	ben.Evaluate(`meeting.request({ do: 'upload', size: 25 << 20 }).then(async ({ ticket }) => {
+		const request = { method: 'POST', headers: { 'Conclave-Ticket': ticket }, body: new Blob([new Uint8Array(25 << 20)]) };
+		let count = 0;
+		while ((await fetch('/join/chat/file', request)).ok) count++;
+		window.stored = count;
+	}); 0`)
+	ben.Holds("window.stored === 4")
+	share("after the flood.txt")
 	ben.Click("main", "Leave")
 	joined(t, ctx, n, 1)
 	downloadsFile(ann, markup, 1000)

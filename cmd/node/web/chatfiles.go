@@ -16,7 +16,7 @@ type ChatFiles struct{ Size, Space int }
 func DefaultChatFiles() ChatFiles { return ChatFiles{Size: 25, Space: 2048} }
 
 func (c ChatFiles) check() error {
-	if most := textlog.MaxFileBytes >> 20; c.Size < 0 || c.Size > most {
+	if most := textlog.MaxFileSize >> 20; c.Size < 0 || c.Size > most {
 		return fmt.Errorf("--chat-file-size %d: write 1 to %d, or 0 for no files", c.Size, most)
 	}
 	if least := c.Size * chatfiles.Shares; c.Space < least || c.Space > maxChatFileSpace {

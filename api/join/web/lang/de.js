@@ -287,7 +287,7 @@ export default {
   'error.too-long': 'Die Nachricht ist zu lang.',
   'error.waiting': 'Sie können chatten, sobald Sie eingelassen wurden.',
   'error.files-off': 'Hier können keine Dateien geteilt werden.',
-  'error.files-full': 'Diese Konferenz hat ihr Limit für Dateien erreicht.',
+  'error.files-full': 'Diese Konferenz hat keinen Platz für weitere Dateien von Ihnen.',
   'error.file-size': 'Die Datei ist zu groß.',
   'error.file-no-space': 'Für diese Datei ist kein Platz. Versuchen Sie es später erneut.',
   'error.file-gone': 'Die Datei ist nicht verfügbar. Bitten Sie darum, sie erneut zu teilen.',

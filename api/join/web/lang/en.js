@@ -287,7 +287,7 @@ export default {
   'error.too-long': 'The message is too long.',
   'error.waiting': 'You can chat once you are let in.',
   'error.files-off': 'Files cannot be shared here.',
-  'error.files-full': 'This conference has reached its limit for files.',
+  'error.files-full': 'This conference has no room for more of your files.',
   'error.file-size': 'The file is too large.',
   'error.file-no-space': 'There is no space for this file. Try again later.',
   'error.file-gone': 'The file is not available. Ask for it to be shared again.',

@@ -287,7 +287,7 @@ export default {
   'error.too-long': 'El mensaje es demasiado largo.',
   'error.waiting': 'Podrás chatear cuando te dejen entrar.',
   'error.files-off': 'Aquí no se pueden compartir archivos.',
-  'error.files-full': 'Esta conferencia ha alcanzado su límite de archivos.',
+  'error.files-full': 'Esta conferencia no tiene espacio para más archivos tuyos.',
   'error.file-size': 'El archivo es demasiado grande.',
   'error.file-no-space': 'No hay espacio para este archivo. Inténtalo más tarde.',
   'error.file-gone': 'El archivo no está disponible. Pide que lo compartan de nuevo.',
