@@ -40,6 +40,8 @@ var forbiddenCode = []struct{ pkg, code, why string }{
 	{handlers + `|^jambonz/program$|^callflow($|/(call|member|focus|transfer|notifier/conferenceevent|browser)$)`,
 		`Carriers\.Dial\(|Billing\.Authorize(Call|Free|Inside)\(|gate\.Delegated`,
 		"originate calls with outbound.Dialer.Invite, which applies the dial plan and the gate"},
+	{handlers + `|^jambonz/|^callflow($|/(dialplan|outbound|transfer|browser)$)`, `\.CallsOut\b|\.Role [!=]= rights\.Receptionist`,
+		"add a rule to package rights instead of testing a right here"},
 	{`^cmd/`, `\brpc\.(Handle|Receive|Call|Ask|Order)[[(]`, "cmd holds wiring and commands; a protocol belongs to the package of its subject"},
 }
 

@@ -10,6 +10,7 @@ import (
 	"github.com/conclave-voice/conclave/api/internal/problem"
 	"github.com/conclave-voice/conclave/api/v1"
 	"github.com/conclave-voice/conclave/callflow/callinfo"
+	"github.com/conclave-voice/conclave/callflow/rights"
 	"github.com/conclave-voice/conclave/conference/roster"
 	"github.com/conclave-voice/conclave/jambonz/control"
 	"github.com/conclave-voice/conclave/media/prompt"
@@ -85,11 +86,20 @@ func (h *liveCalls) joinConference(ctx context.Context, o *control.Order, call s
 	account, board := o.Account.ID, h.switchboard.Board()
 	k := asCaller(ctx, Keyed{}, control.Command{Verb: control.Open, Call: call, Account: account, To: o.To})
 	c, err := board.Find(ctx, callinfo.Filter{Scope: k.Scope, Call: call})
-	if err == nil && c.Account != account {
+	if err == nil {
+		err = h.authorizeFor(ctx, *o, rights.AddParty, c.User)
+	}
+	if err != nil {
+		return err
+	}
+	if c.Account != account {
 		if c.Customer != o.Account.CustomerID {
 			return callinfo.ErrNoCall
 		}
 		k.Account, k.AdHoc.Owner = "", account
+	}
+	if k.Actor.IsEmployee() { // its account is authorized, and so must be the one that pays
+		k.AdHoc.Owner = account
 	}
 	opened, err := board.Do(ctx, k)
 	if o.Room, o.Inviter = opened.Room, c.User; err != nil || o.Room == nil || o.Room.AccountID == account {

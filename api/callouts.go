@@ -10,6 +10,7 @@ import (
 	"github.com/conclave-voice/conclave/billing"
 	"github.com/conclave-voice/conclave/callflow/dialplan"
 	"github.com/conclave-voice/conclave/callflow/outbound"
+	"github.com/conclave-voice/conclave/callflow/rights"
 	"github.com/conclave-voice/conclave/conference"
 	"github.com/conclave-voice/conclave/store"
 )
@@ -39,8 +40,9 @@ func (h *liveCalls) connectNumbers(ctx context.Context, account store.Account, i
 	Named
 	Body v1.NewConnection
 }) (*reply[v1.Connecting], error) {
-	id, err := h.inviter.Connect(ctx,
-		outbound.Connection{Account: account, First: in.Body.From, Second: in.Body.To, By: authorOf(ctx).String()})
+	id, err := h.inviter.Connect(ctx, outbound.Connection{
+		Account: account, Actor: auth.CallerOf(ctx).Actor(), First: in.Body.From, Second: in.Body.To, By: authorOf(ctx).String(),
+	})
 	return &reply[v1.Connecting]{v1.Connecting{CallID: string(id)}}, asRefusal(err)
 }
 
@@ -57,7 +59,7 @@ func (h *liveCalls) callIntoRoom(ctx context.Context, in *struct {
 		called := v1.CalledNumber{Number: number}
 		id, err := h.inviter.Invite(ctx,
 			outbound.Invitation{Room: conference.Spec{Room: room}, Role: store.Role(in.Body.Role), To: dialplan.Number(number),
-				By: authorOf(ctx).String()})
+				Actor: auth.CallerOf(ctx).Actor(), By: authorOf(ctx).String()})
 		switch {
 		case err == nil:
 			called.CallID = string(id)
@@ -73,7 +75,7 @@ func (h *liveCalls) callIntoRoom(ctx context.Context, in *struct {
 
 // RefusesCall reports whether an error rejects the call to one number, rather than the whole request.
 func RefusesCall(err error) bool {
-	for _, refusal := range []error{dialplan.ErrEmergency, dialplan.ErrNoRoute, outbound.ErrNodeBusy, outbound.ErrClosed,
+	for _, refusal := range []error{dialplan.ErrEmergency, dialplan.ErrNoRoute, outbound.ErrNodeBusy, outbound.ErrClosed, rights.ErrRefused,
 		billing.ErrNotCallable, billing.ErrTooExpensive, billing.ErrBlocked, billing.ErrOutage,
 		store.ErrInsufficientFunds, store.ErrCallsAtOnce, store.ErrCallsADay, store.ErrAccountFull, store.ErrInvalid} {
 		if errors.Is(err, refusal) {

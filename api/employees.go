@@ -28,7 +28,7 @@ var (
 		"make-recording-link", "list-recording-links", "revoke-recording-link",
 		"list-transcripts", "get-transcript", "list-transcript-lines", "download-transcript", "remove-transcript",
 	}
-	// switchboardOperations are for receptionists, and run in the customer's scope. receptionists.go narrows some of them.
+	// switchboardOperations are for receptionists, and run in the customer's scope. Package rights decides each use.
 	switchboardOperations = []string{
 		"open-socket", "read-events", "list-live-calls", "list-presence", "get-sip-user", "list-groups", "get-group-status", "put-agent-login",
 		"make-call", "answer-call", "end-call", "hold-call", "mute-call", "park-call", "transfer-call", "deflect-call",

@@ -92,7 +92,7 @@ func TestEmployeesReachNothingOfAColleague(t *testing.T) {
 			orders := NewRemoteOrders(f.store, oneRoom{d.room}, f.clock)
 			for name, owns := range map[string]bool{"mia": false, "max": true} {
 				ctx := rpc.WithToken(t.Context(), f.tokens[name])
-				calls, _ := orders.MayControl(ctx)
+				_, calls, _ := orders.MayControl(ctx)
 				if (orders.MayCommand(ctx, d.conference.ID) == nil) != owns || (orders.MayHear(ctx, d.recording.ID, d.segment.Path) == nil) != owns ||
 					calls.Covers(d.customer.ID, d.account.ID) != (name == "mia" && role == "receptionist") {
 					t.Errorf("another node gives %s the wrong rights", name)

@@ -11,6 +11,7 @@ import (
 	"github.com/conclave-voice/conclave/api/v1"
 	"github.com/conclave-voice/conclave/callflow/dialplan"
 	"github.com/conclave-voice/conclave/callflow/outbound"
+	"github.com/conclave-voice/conclave/callflow/rights"
 	"github.com/conclave-voice/conclave/office/usersettings"
 	"github.com/conclave-voice/conclave/replication/officestate"
 	"github.com/conclave-voice/conclave/store"
@@ -138,7 +139,7 @@ func refusalReason(ctx context.Context, err error) string {
 	switch {
 	case auth.CallerOf(ctx).Role != auth.RoleUser:
 		return err.Error()
-	case errors.Is(err, dialplan.ErrNotGranted):
+	case errors.Is(err, rights.ErrCallsOut):
 		return "you may not call outside numbers; ask your administrator"
 	}
 	return "check the number, or ask your administrator"

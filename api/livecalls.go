@@ -181,7 +181,7 @@ func verbCommand(v control.Verb, name string, properties map[string]any) (contro
 func asCaller(ctx context.Context, key Keyed, k control.Command, more ...any) control.Command {
 	who := auth.CallerOf(ctx)
 	k.Key = key.key(ctx, append(more, k)...)
-	k.Scope, k.By, k.Token = who.Scope, authorOf(ctx).String(), who.TokenHash()
+	k.Actor, k.Scope, k.By, k.Token = who.Actor(), who.Scope, authorOf(ctx).String(), who.TokenHash()
 	return k
 }
 
@@ -273,7 +273,7 @@ func (h *liveCalls) makeCall(ctx context.Context, in *struct {
 	if err != nil {
 		return nil, err
 	}
-	if err := h.checkReceptionistsCall(ctx, o.Account.ID, b); err != nil {
+	if err := h.authorizeOrder(ctx, o, b); err != nil {
 		return nil, err
 	}
 	o.From, o.Rings, o.StatusHook.URL, o.Key = b.From, time.Duration(b.Rings)*time.Second, b.StatusURL, in.key(ctx, o.Account.ID, b)
@@ -303,14 +303,15 @@ func (h *liveCalls) newOrder(ctx context.Context, account, application string, t
 		return o, err
 	}
 	setAuditObject(ctx, store.Object{Kind: "account", ID: string(o.Account.ID), Name: o.Account.Name}, o.Account.CustomerID)
-	o.By, o.Token, o.Tag = authorOf(ctx).String(), auth.CallerOf(ctx).TokenHash(), tag
+	who := auth.CallerOf(ctx)
+	o.Actor, o.By, o.Token, o.Tag = who.Actor(), authorOf(ctx).String(), who.TokenHash(), tag
 	if tag != nil {
 		if _, err := verbCommand(control.Tag, "tag", map[string]any{"data": tag}); err != nil {
 			return o, err
 		}
 	}
 	if application != "" {
-		scope := store.Scope{CustomerID: o.Account.CustomerID, AccountID: auth.CallerOf(ctx).Scope.AccountID}
+		scope := store.Scope{CustomerID: o.Account.CustomerID, AccountID: who.Scope.AccountID}
 		app, err := h.replica.Application(ctx, scope, application)
 		if err != nil {
 			return o, problem.Reference(err, "application "+problem.Excerpt(application))

@@ -11,6 +11,7 @@ import (
 	"github.com/jonboulle/clockwork"
 
 	"github.com/conclave-voice/conclave/api/auth"
+	"github.com/conclave-voice/conclave/callflow/rights"
 	"github.com/conclave-voice/conclave/cluster/rpc"
 	"github.com/conclave-voice/conclave/conference"
 	"github.com/conclave-voice/conclave/conference/roster"
@@ -63,10 +64,11 @@ func (o *RemoteOrders) MayRun(ctx context.Context) error {
 	return err
 }
 
-// MayControl returns the scope of the calls that the user may control.
-func (o *RemoteOrders) MayControl(ctx context.Context) (store.Scope, error) {
+// MayControl returns the user as an actor, and the scope of the calls that it sees.
+func (o *RemoteOrders) MayControl(ctx context.Context) (rights.Actor, store.Scope, error) {
 	who, err := o.who(ctx, auth.Manager)
-	return who.AtSwitchboard().Scope, err
+	who = who.AtSwitchboard()
+	return who.Actor(), who.Scope, err
 }
 
 // MayCommand returns an error unless the user may control a conference of this node.

@@ -297,7 +297,7 @@ func TestRemoteRequestsOfLimitedTokens(t *testing.T) {
 			if own && (command != nil || hear != nil) || !own && !(errors.Is(command, conference.ErrNoSuch) && errors.Is(hear, store.ErrNotFound)) {
 				t.Errorf("%s, %s: %v, %v", token, d.account.Name, command, hear)
 			}
-			if scope, err := o.MayControl(ctx); err != nil || scope.Covers(d.customer.ID, d.account.ID) != own || o.MayRun(ctx) == nil {
+			if _, scope, err := o.MayControl(ctx); err != nil || scope.Covers(d.customer.ID, d.account.ID) != own || o.MayRun(ctx) == nil {
 				t.Errorf("%s, %s: %+v, %v", token, d.account.Name, scope, err)
 			}
 		}

@@ -14,6 +14,7 @@ import (
 	"github.com/conclave-voice/conclave/callflow/emergency"
 	"github.com/conclave-voice/conclave/callflow/ims"
 	"github.com/conclave-voice/conclave/callflow/outbound"
+	"github.com/conclave-voice/conclave/callflow/rights"
 	"github.com/conclave-voice/conclave/callflow/transfer"
 	"github.com/conclave-voice/conclave/sip/screening"
 	"github.com/conclave-voice/conclave/sip/signaling"
@@ -184,21 +185,19 @@ func (e *Engine) resolve(ctx context.Context, c *call.Call, in *signaling.Invite
 		return nil, err
 	}
 	e.Dialer.NoteDialled(r, target)
-	if target.IsEmergency() {
+	if target.Grant.Emergency {
 		phone.Admit(c, target.Name, true)
 		return nil, nil
 	}
 	c.Party.Customer = r.Customer
-	if target.Prefix.Hides {
+	if target.Grant.Withheld {
 		c.Row.Withheld, c.Row.To = true, target.Name
-	} else if target.Kind == dialplan.SIPUser && identity.AsksForIntercom(in.Header) {
-		target.Prefix.Intercom = e.Directory.Settings(ctx, r.Customer).Intercom
 	}
 	if target.IsBridged() {
 		return nil, e.connect(ctx, c, r, target)
 	}
-	if r.User != nil && !fault.Planted(fault.BlockedUsesServices) {
-		if err := e.Node.Billing.MayCallFree(ctx, r.Account); err != nil {
+	if r.Actor.User != nil && !fault.Planted(fault.BlockedUsesServices) {
+		if err := e.Node.Billing.MayCallFree(ctx, r.Account()); err != nil {
 			c.Row.From, c.Row.CustomerID = c.Party.User, r.Customer
 			return nil, err
 		}
@@ -208,7 +207,7 @@ func (e *Engine) resolve(ctx context.Context, c *call.Call, in *signaling.Invite
 		c.Row.To = target.Name
 	case target.Kind == dialplan.Service && target.Handler.CustomerID != "":
 		c.Row.From, c.Row.To = c.Party.User, target.Name
-	case target.Kind == dialplan.OwnNumber && r.User != nil && target.Handler.CustomerID != r.Customer:
+	case target.Kind == dialplan.OwnNumber && r.Actor.User != nil && target.Handler.CustomerID != r.Customer:
 		c.Party.Outside = e.callerIDOf(ctx, r)
 		call.ShowAsGuest(c, target.Handler.CustomerID)
 	}
@@ -219,9 +218,9 @@ func (e *Engine) resolve(ctx context.Context, c *call.Call, in *signaling.Invite
 // resolveFrom runs the dial plan for an INVITE. The phone is nil unless that is a user's. An IMS routes emergency calls itself.
 func (e *Engine) resolveFrom(ctx context.Context, in *signaling.Invite, r dialplan.Request) (dialplan.Target, *emergency.Phone, error) {
 	var phone *emergency.Phone
-	if r.User != nil && r.IMS == nil {
-		phone = e.Emergency.PhoneOf(ctx, in, *r.User, r.Customer)
-		r.Phone = phone
+	if r.Actor.User != nil && r.IMS == nil {
+		phone = e.Emergency.PhoneOf(ctx, in, *r.Actor.User, r.Customer)
+		r.Phone, r.Wants.Intercom = phone, identity.AsksForIntercom(in.Header)
 	}
 	target, err := e.Dialer.Resolve(ctx, r)
 	return target, phone, err
@@ -247,10 +246,10 @@ func (e *Engine) replaced(
 // callerIDOf returns the number that other customers see of a request's user: its own, or else its account's, or "". A number may have
 // gone to another customer since it was set.
 func (e *Engine) callerIDOf(ctx context.Context, r dialplan.Request) string {
-	if own := e.Dialer.OwnNumber(ctx, r.User.Number, r.Customer); own != "" {
+	if own := e.Dialer.OwnNumber(ctx, r.Actor.User.Number, r.Customer); own != "" {
 		return own
 	}
-	account, err := e.Directory.Account(ctx, store.Scope{}, r.Account)
+	account, err := e.Directory.Account(ctx, store.Scope{}, r.Account())
 	if err != nil {
 		return ""
 	}
@@ -261,10 +260,10 @@ func (e *Engine) callerIDOf(ctx context.Context, r dialplan.Request) string {
 func (e *Engine) requestOf(ctx context.Context, name string, to dialplan.Destination) dialplan.Request {
 	if name != "" {
 		if user, customer := e.Directory.User(ctx, name); customer != "" {
-			return dialplan.Request{Origin: dialplan.FromPhone, To: to, Customer: customer, Account: user.AccountID, User: &user}
+			return dialplan.Request{Origin: dialplan.FromPhone, To: to, Customer: customer, Actor: rights.OfUser(user)}
 		}
 	}
-	return dialplan.Request{Origin: dialplan.FromNetwork, To: to}
+	return dialplan.Request{Origin: dialplan.FromNetwork, To: to, Actor: rights.Actor{Role: rights.Outsider}}
 }
 
 // needsPassword reports whether a destination is a SIP user, or one that the user who the caller claims to be could reach. A source
@@ -281,15 +280,15 @@ func (e *Engine) needsPassword(ctx context.Context, in *signaling.Invite, to dia
 // calls. The second leg is authorized when it is made. The check here lets the phone show a refusal before it has heard a ringback.
 func (e *Engine) connect(ctx context.Context, c *call.Call, r dialplan.Request, target dialplan.Target) error {
 	c.Row.From, c.Row.To, c.Row.CustomerID = c.Party.User, target.Name, r.Customer // whatever its From says
-	account, err := e.Directory.Account(ctx, store.Scope{}, r.Account)
+	account, err := e.Directory.Account(ctx, store.Scope{}, r.Account())
 	if err != nil {
 		return err
 	}
-	forwarding := store.ForwardingTo(r.Account, target.Name)
+	grant := target.Grant
+	forwarding := store.ForwardingTo(grant.Payer, target.Name)
 	target.Dialled = true
-	if !target.IsNumber() { // the callee's account pays, as for any call to its phones
-		payer := cmp.Or(target.User.AccountID, target.Group.AccountID)
-		forwarding = store.Forwarding{AccountID: payer, Contact: e.Directory.AddressOf(target.AddressName()), Intercom: target.Prefix.Intercom}
+	if !target.IsNumber() {
+		forwarding = store.Forwarding{AccountID: grant.Payer, Contact: e.Directory.AddressOf(target.AddressName()), Intercom: grant.Intercom}
 	}
 	c.Target = dialplan.Handler{Number: target.Name, Application: store.ApplicationForward, Forwarding: forwarding}
 	return e.Dialer.Gate.Check(ctx, account, target)

@@ -95,10 +95,10 @@ func (c *Conference) Do(k Command) error {
 		return ErrNoSuch // callers keep the state that they had when the move was announced
 	}
 	if k.By.API != "" && c.room.Forward.Emergency().IsCall() {
-		return forbidden("it is an emergency call")
+		return Forbidden("it is an emergency call")
 	}
 	if k.By.API != "" && c.room.Forward.Intercom && (k.Verb == Record || k.Verb == SetCaptions && k.On) {
-		return forbidden("it has begun as an intercom call, which nobody else may hear")
+		return Forbidden("it has begun as an intercom call, which nobody else may hear")
 	}
 	if k.Verb == Chat || k.Verb == RestoreChat {
 		return c.executeChat(k)
@@ -200,8 +200,8 @@ func (k Command) decide(r *roster.Roster, now time.Time) ([]roster.Event, error)
 	return nil, fmt.Errorf("this node's release does not support the conference command %q", k.Verb)
 }
 
-// forbidden is a roster.ErrForbidden that holds for moderators too, so its text is only the reason.
-type forbidden string
+// Forbidden is a roster.ErrForbidden that holds for moderators too, so its text is only the reason.
+type Forbidden string
 
-func (f forbidden) Error() string { return string(f) }
-func (forbidden) Unwrap() error   { return roster.ErrForbidden }
+func (f Forbidden) Error() string { return string(f) }
+func (Forbidden) Unwrap() error   { return roster.ErrForbidden }

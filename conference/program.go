@@ -15,7 +15,7 @@ import (
 // CheckStreams returns roster.ErrForbidden if no audio stream may attend such a conference.
 func (p Policy) CheckStreams() error {
 	if !p.Observable {
-		return forbidden("this is a two-party bridge; listen to one of its calls instead")
+		return Forbidden("this is a two-party bridge; listen to one of its calls instead")
 	}
 	return nil
 }

@@ -7,7 +7,6 @@ import (
 	"fmt"
 
 	"github.com/conclave-voice/conclave/billing"
-	"github.com/conclave-voice/conclave/callflow/dialplan"
 	"github.com/conclave-voice/conclave/callflow/outbound"
 	"github.com/conclave-voice/conclave/conference"
 	"github.com/conclave-voice/conclave/jambonz/control"
@@ -75,14 +74,11 @@ func (a adHoc) checkInvitee(ctx context.Context, room conference.Spec) error {
 	if a.request.To.Type == "" {
 		return nil
 	}
-	_, err := a.app.config.Dialer.Check(ctx, outbound.Invitation{Room: room, Origin: dialplan.FromAPI, To: destinationOf(a.request.To)})
-	switch {
-	case err == nil, errors.Is(err, outbound.ErrNodeBusy): // another node may make the call
+	_, err := a.app.config.Dialer.Check(ctx, outbound.Invitation{Room: room, Actor: a.request.Actor, To: destinationOf(a.request.To)})
+	if errors.Is(err, outbound.ErrNodeBusy) { // another node may make the call
 		return nil
-	case errors.Is(err, store.ErrInvalid), errors.Is(err, store.ErrInsufficientFunds):
-		return err
 	}
-	return notNow(err.Error())
+	return outbound.CommandError(a.request.Actor, err)
 }
 
 // reuse checks a request for a conference that exists. It usually precedes one more participant.

@@ -8,6 +8,7 @@ import (
 	"github.com/conclave-voice/conclave/callflow/call"
 	"github.com/conclave-voice/conclave/callflow/callinfo"
 	"github.com/conclave-voice/conclave/callflow/member"
+	"github.com/conclave-voice/conclave/callflow/rights"
 	"github.com/conclave-voice/conclave/conference"
 	"github.com/conclave-voice/conclave/internal/pacing"
 	"github.com/conclave-voice/conclave/jambonz/control"
@@ -69,6 +70,10 @@ func mayCommand(k control.Command, c *callinfo.Call) bool {
 		return k.Room != nil && k.Room.ID == callinfo.BridgeOf(*c)
 	case control.Ask, control.AskHold, control.Referred, control.Transcribed:
 		return true
+	case control.End:
+		if k.Room != nil { // by the ad-hoc conference for which it rings
+			return k.Room.ID == c.Invited
+		}
 	case control.Enter, control.Open:
 		return false
 	}
@@ -80,12 +85,14 @@ func (a *Application) execute(ctx context.Context, c *call.Call, k control.Comma
 	if k.By == "" && !mayCommand(k, live) {
 		return o, notNow("the requesting call did not create this call")
 	}
-	if owns := k.Scope.Covers(live.Customer, live.Account) && (k.Account == "" || k.Account == live.Account); !owns && k.Verb != control.End {
-		return o, notNow("another account's application controls this call; its payer may only end it")
+	request, err := a.requestOf(ctx, k, *live)
+	if err != nil {
+		return o, err
 	}
-	if byOperator := k.By != "" && k.Scope == (store.Scope{}) && k.Account == ""; live.Emergency && !(byOperator && k.Verb == control.End) {
-		return o, notNow("it is an emergency call, which only the operator can end")
+	if err := decide(request); err != nil {
+		return o, err
 	}
+	k.Actor.Received = request.Actor.Received
 	if o, handled, err := (officeCommand{a, c, *live, k}).execute(ctx); handled {
 		return o, err
 	}
@@ -96,10 +103,14 @@ func (a *Application) execute(ctx context.Context, c *call.Call, k control.Comma
 		c.Cancelled.Set()
 		return control.Outcome{Call: live.Known}, nil
 	}
+	if request.Action == rights.Transfer { // no phone has passed the call on
+		request.Action = rights.Redirect
+	}
 	var ctl *controller
 	err = inTurn(c, func() error {
-		if member.InIntercom(member.Of(c)) && !k.SuitsIntercom() {
-			return control.ErrIntercom
+		request.Call.Intercom = member.InIntercom(member.Of(c)) // the published view may be behind
+		if err := decide(request); err != nil {
+			return err
 		}
 		ctl = a.controllerOf(c)
 		if k.By != "" {
@@ -107,6 +118,9 @@ func (a *Application) execute(ctx context.Context, c *call.Call, k control.Comma
 		}
 		return nil
 	})
+	if err == nil && (request.Action == rights.Redirect || request.Action == rights.Deflect) {
+		err = controlledCall{ctl}.checkTarget(ctx, k)
+	}
 	if err == nil {
 		o, err = ctl.session.Do(ctx, k)
 	}

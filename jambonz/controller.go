@@ -92,7 +92,7 @@ func (a *Application) controllerOf(c *call.Call) *controller {
 func (ctl *controller) load(state interp.AppState) {
 	ctl.member.Options.Audible = state.Application != "" || state.Parent != "" || state.Program != nil ||
 		state.Background != nil || state.Held
-	ctl.state, ctl.member.Options.Held = state, state.Held
+	ctl.state, ctl.member.Options.Held, ctl.call.Party.Ordered = state, state.Held, state.Ordered
 	if state.Program != nil {
 		ctl.call.Switch(verbs{controller: ctl})
 	}

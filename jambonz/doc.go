@@ -6,7 +6,7 @@
 // that application. The account pays for such a call from its answer to its end, whatever conferences it is in meanwhile.
 //
 //	application.go   inbound calls, and calls that fail over
-//	commands.go      finds the call of a command
+//	commands.go      finds the call of a command; rights.go collects the facts by which it is allowed
 //	office.go        commands that act for a SIP user's phone: answer, deflect, transfer, park
 //	originate.go     calls that verbs and the API make; responses.go reports their progress
 //	controller.go    the call-control state of one call

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/conclave-voice/conclave/callflow/call"
+	"github.com/conclave-voice/conclave/callflow/rights"
 	"github.com/conclave-voice/conclave/conference"
 	"github.com/conclave-voice/conclave/jambonz/audiostream"
 	"github.com/conclave-voice/conclave/jambonz/control"
@@ -95,6 +96,9 @@ func (a *Application) conferenceOf(k control.Command) *conference.Conference {
 
 // listen connects a stream to a conference, once for each URL. A command without verbs disconnects all.
 func (a *Application) listen(ctx context.Context, conf *conference.Conference, k control.Command) (o control.Outcome, err error) {
+	if err := decide(rights.Request{Actor: k.Actor, Action: k.Action(), Call: rights.Call{Account: conf.Row().AccountID}}); err != nil {
+		return o, err
+	}
 	if len(k.Verbs) == 0 {
 		a.listeners.stop(conf.ID())
 		return o, nil

@@ -12,6 +12,7 @@ import (
 	"github.com/conclave-voice/conclave/callflow/dialplan"
 	"github.com/conclave-voice/conclave/callflow/member"
 	"github.com/conclave-voice/conclave/callflow/outbound"
+	"github.com/conclave-voice/conclave/callflow/rights"
 	"github.com/conclave-voice/conclave/callflow/transfer"
 	"github.com/conclave-voice/conclave/conference"
 	"github.com/conclave-voice/conclave/jambonz/control"
@@ -38,13 +39,12 @@ type officeCommand struct {
 func (k officeCommand) execute(ctx context.Context) (o control.Outcome, handled bool, err error) {
 	rings := k.live.Direction == call.Outbound && k.live.Status == callinfo.Ringing
 	switch handled = true; {
-	case (k.Verb == control.Answer || k.Verb == control.Deflect) && rings && !k.mayActFor(ctx, k.live.User):
-		err = errOthersPhone
 	case k.Verb == control.Answer && rings:
 		err = outbound.AnswerPhone(ctx, k.call)
 	case k.Verb == control.Deflect && rings:
 		to := outbound.DeflectionTarget{Type: k.To.Type, Number: k.To.Number, Name: k.To.Name, SIPURI: k.To.SIPURI}
-		err = outbound.Deflector{Dialer: k.app.config.Dialer}.DeflectPhone(ctx, k.call, to, k.By+k.Text)
+		want := outbound.Deflection{To: to, By: k.By + k.Text, Actor: k.Actor}
+		err = outbound.Deflector{Dialer: k.app.config.Dialer}.DeflectPhone(ctx, k.call, want)
 	case k.Verb == control.Deflect:
 		handled, err = k.deflectCaller(ctx)
 	case k.Verb == control.Park:
@@ -72,33 +72,15 @@ func (k officeCommand) record() {
 	}
 }
 
-var errOthersPhone = notNow("the phone belongs to a SIP user of another account")
-
-// mayActFor reports whether the command's sender may use a SIP user's phone and account. A token for one account also sees the calls that
-// it makes to the users of others.
-func (k officeCommand) mayActFor(ctx context.Context, name string) bool {
-	if k.Scope.AccountID == "" || name == "" {
-		return true
-	}
-	ctx, cancel := k.app.node.StoreContext(ctx)
-	defer cancel()
-	user, _ := k.app.config.Directory.User(ctx, name)
-	return user.AccountID == k.Scope.AccountID
-}
-
-// peer returns the other party's call, or the zero value.
-func (k officeCommand) peer(ctx context.Context) (callinfo.Call, error) {
-	peers, whole := k.app.Board().Peers(ctx, store.Scope{CustomerID: k.live.Customer}, []callinfo.Call{k.live})
-	peer, found := peers[k.live.ID]
-	if !found && !whole {
-		return peer, callinfo.ErrUnsure
-	}
-	return peer, nil
+// checkPhone returns an error unless the command's sender may have the other party's phone pass the call on.
+func (k officeCommand) checkPhone(ctx context.Context, peer callinfo.Call) error {
+	return decide(rights.Request{Actor: k.Actor, Action: rights.PassOn, Call: k.app.factsOf(ctx, peer)})
 }
 
 // tellPeer sends a command to the other party's call.
 func (k officeCommand) tellPeer(ctx context.Context, peer callinfo.Call, next control.Command) (control.Outcome, error) {
 	next.Call, next.From, next.Room = peer.ID, k.live.ID, &conference.Spec{Room: store.Room{ID: k.live.Room}}
+	next.Actor = k.Actor
 	o, err := k.app.Board().Do(ctx, next)
 	if errors.Is(err, callinfo.ErrNoCall) { // to the board it would mean that the command's own call is not at this node
 		err = notNow("the other party has gone")
@@ -108,10 +90,10 @@ func (k officeCommand) tellPeer(ctx context.Context, peer callinfo.Call, next co
 
 // deflectCaller deflects the phone that rings for a caller. Without one, the command's dial verb connects the caller.
 func (k officeCommand) deflectCaller(ctx context.Context) (handled bool, err error) {
-	peer, err := k.peer(ctx)
+	peer, err := k.app.peerOf(ctx, k.live)
 	switch {
 	case err != nil:
-	case peer.User != "" && peer.Status == callinfo.Ringing && !peer.Pair && k.mayActFor(ctx, peer.User):
+	case peer.User != "" && peer.Status == callinfo.Ringing && !peer.Pair && k.checkPhone(ctx, peer) == nil:
 		_, err = k.tellPeer(ctx, peer, control.Command{Verb: control.Deflect, To: k.To, Text: k.By})
 	case k.live.Status != callinfo.Ringing:
 		err = notNow("the call has been answered; transfer it instead")
@@ -130,7 +112,7 @@ func (k officeCommand) transferInside(ctx context.Context) (handled bool, err er
 	storeCtx, cancel := k.app.node.StoreContext(ctx)
 	defer cancel()
 	target, err := k.app.config.Dialer.Resolve(storeCtx, dialplan.Request{
-		Origin: dialplan.FromTransfer, To: destinationOf(k.To), Customer: k.live.Customer, Account: k.live.Account,
+		Origin: dialplan.FromTransfer, To: destinationOf(k.To), Customer: k.live.Customer, Call: rights.Call{Account: k.live.Account},
 	})
 	if errors.Is(err, dialplan.ErrUnknown) {
 		return true, err // the dial verb would find that out only after it has released the other party
@@ -138,13 +120,13 @@ func (k officeCommand) transferInside(ctx context.Context) (handled bool, err er
 	if err != nil || target.Kind != dialplan.SIPUser && target.Kind != dialplan.Group {
 		return false, nil
 	}
-	peer, err := k.peer(ctx)
-	if err != nil || peer.User == "" || !peer.Pair || !k.mayActFor(ctx, peer.User) {
+	peer, err := k.app.peerOf(ctx, k.live)
+	if err != nil || peer.User == "" || !peer.Pair || k.checkPhone(ctx, peer) != nil {
 		return err != nil, err
 	}
 	_, err = k.tellPeer(ctx, peer, control.Command{Verb: control.Refer, Text: target.Name, On: true})
 	if err == nil && k.live.Held { // the phone that is called next could not end the hold
-		_, err = k.app.execute(ctx, k.call, control.Command{Verb: control.Hold, By: k.By})
+		_, err = k.app.execute(ctx, k.call, control.Command{Verb: control.Hold, Actor: k.Actor, By: k.By})
 	}
 	return true, err
 }
@@ -161,15 +143,15 @@ func (k officeCommand) isPlainBridge() bool {
 
 // park has the other party transfer the call to a slot.
 func (k officeCommand) park(ctx context.Context) (slot int, err error) {
-	peer, err := k.peer(ctx)
+	peer, err := k.app.peerOf(ctx, k.live)
 	if err != nil {
 		return 0, err
 	}
 	if !peer.Pair || !k.live.Pair || peer.User == "" {
 		return 0, notNow("only a call that talks to a SIP user can be parked; name the call of that user's other party")
 	}
-	if !k.mayActFor(ctx, peer.User) {
-		return 0, errOthersPhone
+	if err := k.checkPhone(ctx, peer); err != nil {
+		return 0, err
 	}
 	storeCtx, cancel := k.app.node.StoreContext(ctx)
 	defer cancel()

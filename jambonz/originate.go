@@ -10,6 +10,7 @@ import (
 	"github.com/conclave-voice/conclave/callflow/callinfo"
 	"github.com/conclave-voice/conclave/callflow/dialplan"
 	"github.com/conclave-voice/conclave/callflow/outbound"
+	"github.com/conclave-voice/conclave/callflow/rights"
 	"github.com/conclave-voice/conclave/jambonz/control"
 	interp "github.com/conclave-voice/conclave/jambonz/program"
 	"github.com/conclave-voice/conclave/jambonz/verb"
@@ -24,7 +25,7 @@ func (l controlledCall) Ring(r interp.Ring) (store.CallID, error) {
 	state.Choose(r.To)
 	in := outbound.Invitation{
 		Room: r.Room, Origin: dialplan.FromApplication, To: destinationOf(r.To), Shown: r.Shown, By: "call " + string(me.ID),
-		Over: r.Over, Reason: outbound.CancelReason(c.HangupCause, r.AnsweredElsewhere), Parallel: r.Parallel,
+		Actor: r.Actor, Over: r.Over, Reason: outbound.CancelReason(c.HangupCause, r.AnsweredElsewhere), Parallel: r.Parallel,
 		App:     appState(&state, call.Readable(r.Name), r.Headers),
 		Waiting: outbound.Waiting{RingTime: c.Node.RingTime, Progress: call.Progress(c)},
 	}
@@ -64,6 +65,22 @@ func (l controlledCall) Ring(r interp.Ring) (store.CallID, error) {
 	return state.Known, err
 }
 
+// checkTarget refuses a command whose dial verb would be refused. The verb finds that out only after it has released the other party.
+func (l controlledCall) checkTarget(ctx context.Context, k control.Command) error {
+	if err := l.CheckRoutable(); err != nil {
+		return err
+	}
+	in := outbound.Invitation{Room: control.PairOf(l.Call(), ""), Actor: k.Actor.OfVerbs(), To: destinationOf(k.To)}
+	err := l.inTurn(func() error {
+		in.Room.Forward.Trusted, in.Caller = l.program.Trusted, l.call.Forwarded()
+		return nil
+	})
+	if err != nil {
+		return err
+	}
+	return l.app.checkCall(ctx, in)
+}
+
 func destinationOf(to verb.Target) dialplan.Destination {
 	switch to.Type {
 	case "phone":
@@ -80,9 +97,36 @@ func (a *Application) Make(ctx context.Context, o control.Order, vacant func() (
 		if made, err := vacant(); err != nil || made.Call != "" {
 			return made, err
 		}
+		if err := a.checkOrderedDial(ctx, o); err != nil {
+			return control.Outcome{}, err
+		}
 		id, err := a.originate(ctx, o)
+		if errors.Is(err, rights.ErrRefused) {
+			err = outbound.CommandError(o.Actor, err)
+		}
 		return control.Outcome{Call: id}, err
 	})
+}
+
+// checkOrderedDial refuses an employee's call before its phone rings, if the dial that is to follow would be refused.
+func (a *Application) checkOrderedDial(ctx context.Context, o control.Order) error {
+	if !o.Actor.IsEmployee() || len(o.Verbs) == 0 {
+		return nil
+	}
+	dial, is := o.Verbs[0].Does.(*verb.Dial)
+	if !is {
+		return nil
+	}
+	bridge := control.PairOf(callinfo.Call{Customer: o.Account.CustomerID, Account: o.Account.ID}, "")
+	return a.checkCall(ctx, outbound.Invitation{Room: bridge, Actor: o.Actor.OfVerbs(), To: destinationOf(dial.Targets[0])})
+}
+
+// checkCall returns the error of a command whose purpose is a call that cannot be made.
+func (a *Application) checkCall(ctx context.Context, in outbound.Invitation) error {
+	ctx, cancel := a.node.StoreContext(ctx)
+	defer cancel()
+	_, err := a.config.Dialer.Check(ctx, in)
+	return outbound.CommandError(in.Actor, err)
 }
 
 func (a *Application) originate(ctx context.Context, o control.Order) (store.CallID, error) {
@@ -103,13 +147,13 @@ func (a *Application) originate(ctx context.Context, o control.Order) (store.Cal
 	if o.Room == nil {
 		o.Room = a.lobby(o.Account.CustomerID, o.Account.ID, app.Name)
 		state.Program = &interp.State{Hook: o.Hook, StatusHook: o.StatusHook, Refer: o.ReferHook, Verbs: o.Verbs, Tag: o.Tag, Voice: o.Voice}
-		state.Program.Token = o.Token
+		state.Program.Token, state.Program.Actor, state.Ordered = o.Token, o.Actor.OfVerbs(), o.Actor.IsEmployee()
 	}
 	wanted, giveUp := context.WithCancel(context.Background())
 	timeout := a.node.Clock.AfterFunc(cmp.Or(o.Rings, outbound.RingTimeout+outbound.JoinTimeout), giveUp)
 	in := outbound.Invitation{
 		Room: *o.Room, Origin: dialplan.FromAPI, To: destinationOf(o.To), Shown: o.From, By: o.By, Over: wanted.Done(),
-		App: appState(&state, o.Name, o.Headers),
+		Actor: o.Actor, App: appState(&state, o.Name, o.Headers),
 	}
 	in.Room.Forward.Trusted, in.Room.CallbackOf = app.Trusted, o.CallbackOf
 	if o.Inviter != "" {

@@ -48,6 +48,13 @@ func (s Scope) Owner() PersonID {
 	return ""
 }
 
+// OwnerPhone is the owner of a room, with its SIP user. It is the zero value for a room without an owner.
+type OwnerPhone struct {
+	Person PersonID
+	// UserKey is as in Employment. A replica has no people, so it leaves the key empty.
+	UserKey string
+}
+
 // MaxOwnedRooms bounds the rooms of one person.
 const MaxOwnedRooms = 200
 

@@ -207,6 +207,8 @@ type Rooms interface {
 	ChooseCodes(ctx context.Context, s Scope, r Room, at time.Time) error
 	// RoomByCode finds the room and role that a code leads to.
 	RoomByCode(ctx context.Context, codeSpace, code string) (CodeMatch, error)
+	// OwnerPhone returns the zero value for a room that has no owner, or does not exist.
+	OwnerPhone(ctx context.Context, id RoomID) (OwnerPhone, error)
 }
 
 // Conferences stores conferences, their participants and their history.

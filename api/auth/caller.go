@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/conclave-voice/conclave/api/internal/problem"
+	"github.com/conclave-voice/conclave/callflow/rights"
 	"github.com/conclave-voice/conclave/office/websession"
 	"github.com/conclave-voice/conclave/store"
 )
@@ -39,6 +40,14 @@ type Caller struct {
 // Administers reports whether the caller sets up accounts and SIP users within its scope: it is an operator or a reseller.
 func (c Caller) Administers() bool {
 	return c.Role == store.TokenOperator || c.Role == store.TokenReseller
+}
+
+// Actor returns the caller as package rights knows it. In the scope of its own rooms, a receptionist is a member.
+func (c Caller) Actor() rights.Actor {
+	if c.Scope.Owner() != "" {
+		return rights.Actor{Role: rights.Member, UserKey: c.userKey}
+	}
+	return rights.Actor{Role: rights.RoleOf(c.Role), Account: c.Scope.AccountID, UserKey: c.userKey}
 }
 
 // TokenHash returns the stored form of the caller's API token. It is empty for a session and for a local caller.

@@ -8,6 +8,7 @@ import (
 	"net/http"
 
 	"github.com/conclave-voice/conclave/api/internal/problem"
+	"github.com/conclave-voice/conclave/callflow/rights"
 	"github.com/conclave-voice/conclave/store"
 )
 
@@ -29,7 +30,7 @@ func (s *Service) AsSIPUser(ctx context.Context, c Caller) (Caller, error) {
 		return c, err
 	}
 	if u.Username == "" {
-		return c, problem.New(http.StatusForbidden, "you have no phone; ask your administrator to link a SIP user to you")
+		return c, problem.New(http.StatusForbidden, "%s", rights.ErrNoPhone)
 	}
 	c.Role, c.SIPUser, c.Scope.AccountID = RoleUser, u.Username, u.AccountID
 	return c, nil

@@ -9,6 +9,7 @@ import (
 	"github.com/conclave-voice/conclave/callflow/dialplan"
 	"github.com/conclave-voice/conclave/callflow/member"
 	"github.com/conclave-voice/conclave/callflow/outbound"
+	"github.com/conclave-voice/conclave/callflow/rights"
 	"github.com/conclave-voice/conclave/conference/roster"
 	"github.com/conclave-voice/conclave/store"
 )
@@ -44,6 +45,7 @@ func (p *page) dialOut(r request) error {
 	}
 	in := outbound.Invitation{
 		Room: *m.Room(), Origin: dialplan.FromRoom, To: dialplan.Number(r.Number), By: "participant " + string(m.Participant()),
+		Actor: rights.Actor{Role: rights.Moderator},
 	}
 	in.Report(func(e store.Ending) {
 		outcome := result{Do: r.Do, Number: r.Number}

@@ -47,6 +47,8 @@ type Party struct {
 	Hops int
 	// ByAddress is set if the party was called as a SIP user or URI, and not by a number, or has picked such a call up.
 	ByAddress bool
+	// Ordered is set if the party was called at its own request, to dial from a switchboard.
+	Ordered bool
 	// Shown is the number of the other party, once the endpoint has been told of one; see Connected.
 	Shown string
 	// Invite is set for an inbound call to a customer application, until a failover.
@@ -72,6 +74,9 @@ func (p *Party) CheckHops() *Rejection {
 
 // Outgoing reports whether this side has made the call.
 func (c *Call) Outgoing() bool { return c.Row.Direction == Outbound }
+
+// Received reports whether the remote party has taken the call, and has not placed it.
+func (c *Call) Received() bool { return (c.Outgoing() || c.Party.ByAddress) && !c.Party.Ordered }
 
 // Numbers returns the number of the remote party and that of this side, whichever has called.
 func (c *Call) Numbers() (remote, local string) {

@@ -103,6 +103,8 @@ type Line struct {
 	Remote     string `json:"Remote,omitempty"`
 	RemoteName string `json:"RemoteName,omitempty"`
 	Holds      bool   `json:"Holds,omitempty"` // the phone has put the call on hold
+	// Received is set if the phone has not placed the call.
+	Received bool `json:"Received,omitempty"`
 	// Answerable is set while a phone rings that can be answered remotely.
 	Answerable bool `json:"Answerable,omitempty"`
 	// Bridge is a two-party room that the call is not in: it rings for that room, or is a park slot whose Hairpin call is in it.
@@ -112,6 +114,8 @@ type Line struct {
 	CallbackOf store.CallID `json:"-"`
 	// Invited is the ad-hoc conference's room for which an outbound call rings.
 	Invited store.RoomID `json:"Invited,omitempty"`
+	// ForRoom is set for the dial-out of a stored room, until its callee has joined.
+	ForRoom bool `json:"ForRoom,omitempty"`
 }
 
 // BridgeOf returns the two-party room that a call is in or belongs to, or "".

@@ -18,6 +18,6 @@
 //
 // A speed dial or a redial is replaced by its destination, which then takes the same steps. So does the text after a [Prefix].
 //
-// The [Origin] and the form of the [Destination] leave some of these out. Money and limits are not the dial plan's concern: package
-// gate checks them.
+// The [Origin] and the form of the [Destination] leave some of these out. No target is returned before package rights has allowed it
+// and named its payer. Money and limits are not the dial plan's concern: package gate checks them.
 package dialplan

@@ -4,7 +4,7 @@ import "strings"
 
 // throughIMS makes a call to another subscriber an outside call. The S-CSCF routes it, and brings it back as that subscriber's
 // terminating call, which is when the callee's services and charges apply.
-func (p plan) throughIMS(t Target) (Target, error) {
+func (p plan) throughIMS(t Target) Target {
 	var number string
 	switch {
 	case t.Kind == OwnNumber && (p.userOf(t.Handler) != "" || p.IMS.Terminating && t.Name == p.IMS.Number):
@@ -15,13 +15,10 @@ func (p plan) throughIMS(t Target) (Target, error) {
 			number = own.Number
 		}
 	}
-	switch {
-	case number == "":
-		return t, nil
-	case p.User != nil && !p.User.CallsOut:
-		return Target{}, ErrNotGranted
+	if number == "" {
+		return t
 	}
-	return Target{Kind: Carrier, Name: number, Shortcut: t.Shortcut}, nil
+	return Target{Kind: Carrier, Name: number, Shortcut: t.Shortcut}
 }
 
 // userOf returns the name of the SIP user that an access number is forwarded to, or "".

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"testing"
 
+	"github.com/conclave-voice/conclave/callflow/rights"
 	"github.com/conclave-voice/conclave/store"
 	"github.com/conclave-voice/conclave/store/telephone"
 )
@@ -47,7 +48,7 @@ func TestCallsThatReturnToTheIMS(t *testing.T) {
 		}
 	}
 	for _, to := range []Destination{User("bob"), Number("+33123456789")} {
-		if _, err := Resolve(Request{To: to, Customer: "acme", IMS: &orig, User: &store.SIPUser{}}, subscribers{}); !errors.Is(err, ErrNotGranted) {
+		if _, err := Resolve(Request{To: to, Customer: "acme", IMS: &orig, Actor: userOf("main", false)}, subscribers{}); !errors.Is(err, rights.ErrCallsOut) {
 			t.Errorf("%s by a user without outside calls: %v", to, err)
 		}
 	}

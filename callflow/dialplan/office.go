@@ -74,7 +74,7 @@ func (p plan) feature(name string, call store.FeatureCall) (Target, error) {
 		return p.shortcut(name, call)
 	}
 	number := Handler{
-		Number: name, Application: c.Application, CustomerID: p.Customer, Feature: call, Forwarding: store.Forwarding{AccountID: p.Account},
+		Number: name, Application: c.Application, CustomerID: p.Customer, Feature: call, Forwarding: store.Forwarding{AccountID: p.Account()},
 	}
 	return Target{Kind: Service, Name: name, Handler: number}, nil
 }

@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/conclave-voice/conclave/callflow/rights"
 	"github.com/conclave-voice/conclave/store"
 )
 
@@ -76,7 +77,7 @@ func TestResolveInAnOffice(t *testing.T) {
 
 		{origin: FromPhone, to: called("*01"), want: "user bob"}, // the user's list comes first
 		{origin: FromPhone, to: called("*02"), want: "carrier 4940555000"},
-		{origin: FromPhone, to: called("*02"), barred: true, err: ErrNotGranted},
+		{origin: FromPhone, to: called("*02"), barred: true, err: rights.ErrCallsOut},
 		{origin: FromPhone, to: called("*03"), err: ErrUnknown},
 		{origin: FromPhone, to: called("*04"), want: "park 1"},
 		{origin: FromPhone, to: called("*05"), err: ErrEmergency},
@@ -88,7 +89,7 @@ func TestResolveInAnOffice(t *testing.T) {
 		{origin: FromRedirect, to: Any("*01"), err: ErrUnknown},
 
 		{origin: FromPhone, to: called("*67040555000"), want: "carrier 4940555000"},
-		{origin: FromPhone, to: called("*67040555000"), barred: true, err: ErrNotGranted},
+		{origin: FromPhone, to: called("*67040555000"), barred: true, err: rights.ErrCallsOut},
 		{origin: FromPhone, to: called("*67*66"), last: "*67102", want: "user bob"},
 		{origin: FromPhone, to: called("*66"), last: "*67*66", err: ErrUnknown},
 		{origin: FromPhone, to: called("*67*80102"), err: ErrUnknown},
@@ -100,10 +101,10 @@ func TestResolveInAnOffice(t *testing.T) {
 		{origin: FromTransfer, to: Any("*80102"), err: ErrUnknown},
 		{origin: FromRedirect, to: Any("*80102"), err: ErrUnknown},
 	} {
-		r := Request{Origin: c.origin, To: c.to, Customer: "acme", Account: "main", Office: acmeOffice{c.last}}
-		r.User = (&store.SIPUser{CallsOut: !c.barred})
+		r := Request{Origin: c.origin, To: c.to, Customer: "acme", Office: acmeOffice{c.last}}
+		r.Actor = userOf("main", !c.barred)
 		if c.scripted {
-			r.Account = "scripted"
+			r.Actor.User.AccountID = "scripted"
 		}
 		target, err := Resolve(r, catalogue{})
 		got := string(target.Kind) + " " + target.Name
@@ -119,7 +120,7 @@ func TestResolveInAnOffice(t *testing.T) {
 // The text that is stored for a redial or a forwarding leads to the same target.
 func TestDialable(t *testing.T) {
 	resolve := func(text string) Target {
-		r := Request{Origin: FromPhone, To: Any(text), Customer: "acme", Account: "main", Office: acmeOffice{}, User: &store.SIPUser{CallsOut: true}}
+		r := Request{Origin: FromPhone, To: Any(text), Customer: "acme", Office: acmeOffice{}, Actor: userOf("main", true)}
 		target, err := Resolve(r, catalogue{})
 		if err != nil {
 			t.Errorf("%s: %v", text, err)

@@ -26,24 +26,15 @@ func isPrefix(f store.Feature) bool {
 // prefixed resolves the destination after such a code as if the user had dialled it alone.
 func (p plan) prefixed(name string, call store.FeatureCall) (Target, error) {
 	next, _, _ := p.code(call.Argument)
-	if isPrefix(next.Feature) || p.User == nil || p.IMS != nil { // an IMS session keeps its own identity
+	if isPrefix(next.Feature) || p.Actor.User == nil || p.IMS != nil { // an IMS session keeps its own identity
 		return Target{}, unknown(name)
 	}
 	t, err := p.dialled(call.Argument, p.facts.Country().Read(call.Argument))
 	if err != nil || t.IsEmergency() {
 		return t, err
 	}
-	office := p.Office.Settings()
-	code, _ := office.Code(call.Feature)
-	switch {
-	case call.Feature == store.FeatureHideNumber:
-		t.Prefix = Prefix{Code: code, Hides: true}
-	case !office.Intercom:
-		return Target{}, explainedUnknown("the office does not allow intercom; allow it with conclave office set --intercom")
-	case t.Kind != SIPUser || t.Prefix.Hides:
-		return Target{}, explainedUnknown("intercom is only for a colleague who is shown the caller")
-	default:
-		t.Prefix = Prefix{Code: code, Intercom: true}
-	}
+	code, _ := p.Office.Settings().Code(call.Feature)
+	hides := call.Feature == store.FeatureHideNumber
+	t.Prefix = Prefix{Code: code, Hides: hides || t.Prefix.Hides, Intercom: !hides} // a speed dial may have had a prefix too
 	return t, nil
 }

@@ -1,14 +1,16 @@
 package dialplan
 
 import (
+	"cmp"
 	"strings"
 
 	"github.com/conclave-voice/conclave/callflow/dialplan/routing"
+	"github.com/conclave-voice/conclave/callflow/rights"
 	"github.com/conclave-voice/conclave/store"
 	"github.com/conclave-voice/conclave/store/telephone"
 )
 
-// Origin is the kind of party that asks for a call.
+// Origin is the way by which a call is asked for. It decides how the destination is read, and gives no right.
 type Origin uint8
 
 const (
@@ -28,12 +30,11 @@ type Request struct {
 	Origin   Origin
 	To       Destination
 	Customer store.CustomerID
-	Account  store.AccountID
-	// User is the SIP user that asks, or nil. A user needs the right to call outside numbers.
-	User *store.SIPUser
-	// Transferor is set instead of User if a user transfers a call that it has received. It needs that right only for a short number.
-	Transferor *store.SIPUser
-	// Phone is set if User's phone has dialled the destination itself. Only such a request reaches an emergency service.
+	// Actor, Call and Wants are as in rights.Request.
+	Actor rights.Actor
+	Call  rights.Call
+	Wants rights.Marks
+	// Phone is set if the actor's phone has dialled the destination itself. Only such a request reaches an emergency service.
 	Phone Phone
 	// ShortRoutes is Facts.Routes for short numbers. Without it they have none.
 	ShortRoutes func(routing.Short) ([]routing.Route, error)
@@ -44,6 +45,9 @@ type Request struct {
 	// IMS is set if an S-CSCF routes the request's outside calls, which then need no carrier.
 	IMS *store.IMSSession
 }
+
+// Account returns the account in whose name the call is asked for.
+func (r Request) Account() store.AccountID { return cmp.Or(r.Actor.OwnAccount(), r.Call.Account) }
 
 // Destination is what was dialled.
 type Destination struct {

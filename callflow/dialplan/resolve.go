@@ -1,11 +1,13 @@
 package dialplan
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"strings"
 
 	"github.com/conclave-voice/conclave/callflow/dialplan/routing"
+	"github.com/conclave-voice/conclave/callflow/rights"
 	"github.com/conclave-voice/conclave/store"
 	"github.com/conclave-voice/conclave/store/telephone"
 
@@ -17,7 +19,6 @@ var (
 	ErrUnknown         = errors.New("the customer has no such user, and it is no number that can be called")
 	ErrEmergency       = errors.New("emergency numbers cannot be called from here; dial them directly from a phone")
 	ErrNoRoute         = errors.New("no carrier takes calls to this number; the operator must add a route")
-	ErrNotGranted      = errors.New("the SIP user may not call outside numbers; allow it with conclave users edit --calls-out")
 	ErrUntrusted       = errors.New("its host is not one of the trusted hosts, which an operator sets")
 	ErrNumberAtCarrier = errors.New("it is a telephone number at a carrier; use a target of type phone")
 )
@@ -30,6 +31,7 @@ type Facts interface {
 	AccessNumber(telephone.Number) (store.AccessNumber, error)
 	Service(code string) (app store.Application, found bool)
 	Room(id string) (room store.Room, found bool)
+	Owner(store.Room) (rights.Owner, error)
 	// User returns an empty customer if there is no such user.
 	User(name string) (store.SIPUser, store.CustomerID)
 	PhonesApplication(store.AccountID) (app store.ApplicationID, found bool)
@@ -39,14 +41,21 @@ type Facts interface {
 	AtCarrier(Address) (bool, error)
 }
 
-// Resolve returns the target of a call. The errors are refusals, or those of the facts.
+// Resolve returns the target of a call, with its grant. The errors are refusals, also those of package rights, or those of the facts.
 func Resolve(r Request, f Facts) (Target, error) {
 	p := plan{Request: r, facts: f}
 	t, err := p.resolve()
 	if err == nil && r.IMS != nil {
-		return p.throughIMS(t)
+		t = p.throughIMS(t)
 	}
-	return t, err
+	if errors.Is(err, ErrNoRoute) { // an actor who may not call the number learns nothing of the routes
+		_, refusal := p.authorize(Target{Kind: Carrier})
+		err = cmp.Or(refusal, err)
+	}
+	if err != nil {
+		return t, err
+	}
+	return p.authorize(t)
 }
 
 func (p plan) resolve() (Target, error) {
@@ -123,8 +132,8 @@ func (p plan) dialled(name string, number telephone.Number) (Target, error) {
 	if p.Origin == FromNetwork {
 		return Target{}, unknown(name)
 	}
-	if room, found := p.facts.Room(name); found && room.AccountID == p.Account {
-		return RoomTarget(room), nil
+	if t, err := p.roomByID(name); err != nil || t.Kind != "" {
+		return t, err
 	}
 	if t, err := p.user(name); err == nil {
 		return t, nil
@@ -139,7 +148,7 @@ func (p plan) dialled(name string, number telephone.Number) (Target, error) {
 		unrouted = err
 	}
 	if p.Origin == FromPhone && !(isCode && custom) {
-		if app, found := p.facts.PhonesApplication(p.Account); found {
+		if app, found := p.facts.PhonesApplication(p.Account()); found {
 			anything := Handler{Number: name, Application: store.ApplicationProgram, ApplicationID: app, CustomerID: p.Customer}
 			return Target{Kind: Service, Name: name, Handler: anything}, nil
 		}
@@ -169,6 +178,24 @@ func (p plan) dialled(name string, number telephone.Number) (Target, error) {
 		}
 	}
 	return p.outside(number.String(), number)
+}
+
+// roomByID resolves a room's id. It returns neither a target nor an error if the room does not exist for the actor.
+func (p plan) roomByID(id string) (Target, error) {
+	room, found := p.facts.Room(id)
+	if !found {
+		return Target{}, nil
+	}
+	owner, err := p.facts.Owner(room)
+	if err != nil {
+		return Target{}, fmt.Errorf("call room %s: %w", room.ID, err)
+	}
+	t := RoomTarget(room)
+	t.owner = owner
+	if _, err := p.authorize(t); errors.Is(err, rights.ErrOthersRoom) {
+		return Target{}, nil
+	}
+	return t, nil
 }
 
 // admitted resolves a room. A call by an access number is priced like any call to that number.
@@ -259,9 +286,6 @@ func (p plan) ownNumber(n telephone.Number) (Target, error) {
 	}
 	connects := own.Application == store.ApplicationForward || own.Application == store.ApplicationProgram
 	foreign := connects && own.CustomerID != "" && p.Customer != "" && own.CustomerID != p.Customer && !fault.Planted(fault.OneLeg)
-	if foreign && p.User != nil && !p.User.CallsOut {
-		return Target{}, ErrNotGranted
-	}
 	return Target{Kind: OwnNumber, Name: own.Number, Handler: HandlerOf(own), Foreign: foreign}, nil
 }
 
@@ -277,9 +301,6 @@ func (p plan) outside(text string, read telephone.Number) (Target, error) {
 		if t, err := p.ownNumber(sent); !errors.Is(err, store.ErrNotFound) {
 			return t, err
 		}
-	}
-	if p.User != nil && !p.User.CallsOut {
-		return Target{}, ErrNotGranted
 	}
 	if p.IMS != nil {
 		return Target{Kind: Carrier, Name: number}, nil

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/conclave-voice/conclave/callflow/dialplan/routing"
+	"github.com/conclave-voice/conclave/callflow/rights"
 	"github.com/conclave-voice/conclave/sip/signaling"
 	"github.com/conclave-voice/conclave/store"
 	"github.com/conclave-voice/conclave/store/telephone"
@@ -33,6 +34,8 @@ func (catalogue) Room(id string) (store.Room, bool) {
 	return store.Room{Name: "Weekly", AccountID: store.AccountID(account)}, found
 }
 
+func (catalogue) Owner(store.Room) (rights.Owner, error) { return rights.Owner{}, nil }
+
 func (catalogue) User(name string) (store.SIPUser, store.CustomerID) {
 	return store.SIPUser{Username: name}, map[string]store.CustomerID{"bob": "acme", "101": "acme", "4940111222": "acme", "eve": "other"}[name]
 }
@@ -54,6 +57,10 @@ func (catalogue) Parse(uri string) (Address, error) {
 }
 
 func (catalogue) AtCarrier(a Address) (bool, error) { return a.Host == "carrier.example", nil }
+
+func userOf(account store.AccountID, callsOut bool) rights.Actor {
+	return rights.OfUser(store.SIPUser{AccountID: account, CallsOut: callsOut})
+}
 
 func TestResolve(t *testing.T) {
 	called := func(name string) Destination { return Called(name, catalogue{}.Country().Read(name)) }
@@ -99,10 +106,10 @@ func TestResolve(t *testing.T) {
 		{origin: FromTransfer, to: Any("tel:+49-30-777000"), want: "own-number 4930777000"},
 		{origin: FromTransfer, to: Any("sip:room-of-main@192.0.2.1"), want: "room room Weekly"},
 		{origin: FromTransfer, to: Any("sip:room-of-other@192.0.2.1"), err: ErrUnknown},
-		{origin: FromRedirect, to: Any("sip:040555000@192.0.2.1"), barred: true, err: ErrNotGranted},
+		{origin: FromRedirect, to: Any("sip:040555000@192.0.2.1"), barred: true, err: rights.ErrCallsOut},
 
 		{origin: FromPhone, to: called("040555000"), want: "carrier 4940555000"},
-		{origin: FromPhone, to: called("040555000"), barred: true, err: ErrNotGranted},
+		{origin: FromPhone, to: called("040555000"), barred: true, err: rights.ErrCallsOut},
 		{origin: FromPhone, to: called("030777000"), barred: true, want: "own-number 4930777000"},
 		{origin: FromPhone, to: called("4940111222"), want: "user 4940111222"},
 		{origin: FromPhone, to: called("*43"), want: "service *43"},
@@ -117,10 +124,13 @@ func TestResolve(t *testing.T) {
 		{origin: FromNetwork, to: called("+4940555000"), err: ErrUnknown},
 		{origin: FromNetwork, to: called("bob"), err: ErrUnknown},
 	} {
-		r := Request{Origin: c.origin, To: c.to, Customer: "acme", Account: "main", Trusted: []string{"pbx.example", "carrier.example"}}
-		r.User = (&store.SIPUser{CallsOut: !c.barred})
+		r := Request{Origin: c.origin, To: c.to, Customer: "acme", Trusted: []string{"pbx.example", "carrier.example"}}
+		r.Actor = userOf("main", !c.barred)
 		if c.account != "" {
-			r.Account = c.account
+			r.Actor.User.AccountID = c.account
+		}
+		if c.origin == FromReferral {
+			r.Actor = rights.Actor{RefersNumbers: true}
 		}
 		target, err := Resolve(r, catalogue{})
 		if got := strings.TrimSpace(string(target.Kind) + " " + target.Name); got != c.want || !errors.Is(err, c.err) {

@@ -1,7 +1,6 @@
 package dialplan
 
 import (
-	"cmp"
 	"fmt"
 
 	"github.com/conclave-voice/conclave/callflow/dialplan/routing"
@@ -11,15 +10,11 @@ import (
 
 // publicShort resolves a short number such as 116117, if it has a route. Otherwise it returns neither a target nor an error.
 func (p plan) publicShort(number telephone.Number) (Target, error) {
-	user := cmp.Or(p.User, p.Transferor)
-	if user == nil || p.IMS != nil || !isExtension(number) || !isDigits(number.Key()) || p.facts.Country().LocalEmergency(number.Key()) {
+	digits := number.Key()
+	if p.Actor.User == nil || p.IMS != nil || !isExtension(number) || !isDigits(digits) || p.facts.Country().LocalEmergency(digits) {
 		return Target{}, nil
 	}
-	t, err := p.short(routing.Short{Kind: store.RouteShort, Digits: number.Key()})
-	if t.Kind != "" && !user.CallsOut {
-		return Target{}, ErrNotGranted
-	}
-	return t, err
+	return p.short(routing.Short{Kind: store.RouteShort, Digits: digits})
 }
 
 // short returns the zero value if there is no route.

@@ -50,7 +50,7 @@ func TestShortNumbers(t *testing.T) {
 	} {
 		r := Request{
 			Origin: FromTransfer, To: Called(c.dialled, catalogue{}.Country().Read(c.dialled)), Customer: "acme",
-			Account: store.AccountID(c.account), User: &store.SIPUser{CallsOut: c.dialled == "211" || c.dialled == "918"},
+			Actor:       userOf(store.AccountID(c.account), c.dialled == "211" || c.dialled == "918"),
 			ShortRoutes: func(s routing.Short) ([]routing.Route, error) { return s.Routes(time.Time{}, table, first), nil },
 		}
 		if c.region != "" {

@@ -16,14 +16,14 @@ func (explainedUnknown) Unwrap() []error { return []error{ErrUnknown, store.ErrI
 
 // shortcut resolves a speed dial or a redial as if the user had dialled its destination.
 func (p plan) shortcut(name string, call store.FeatureCall) (Target, error) {
-	if p.inShortcut || p.User == nil {
+	if p.inShortcut || p.Actor.User == nil {
 		return Target{}, unknown(name)
 	}
 	var label, to string
 	if call.Feature == store.FeatureRedial {
-		label, to = "the last destination", p.Office.LastDialled(*p.User)
+		label, to = "the last destination", p.Office.LastDialled(*p.Actor.User)
 	} else {
-		label, to = fmt.Sprintf("speed dial %.8s", call.Argument), p.Office.SpeedDial(*p.User, call.Argument)
+		label, to = fmt.Sprintf("speed dial %.8s", call.Argument), p.Office.SpeedDial(*p.Actor.User, call.Argument)
 		to = cmp.Or(to, p.Office.Settings().SpeedDials[call.Argument])
 	}
 	if to == "" {

@@ -1,10 +1,12 @@
 package dialplan
 
 import (
+	"cmp"
 	"fmt"
 	"strings"
 
 	"github.com/conclave-voice/conclave/callflow/dialplan/routing"
+	"github.com/conclave-voice/conclave/callflow/rights"
 	"github.com/conclave-voice/conclave/store"
 )
 
@@ -40,6 +42,9 @@ type Target struct {
 	// Dialled marks a call that a phone makes or transfers itself. The dial plan does not set it.
 	Dialled bool
 	Prefix  Prefix
+	// Grant names the payer and the marks of the call.
+	Grant rights.Grant
+	owner rights.Owner // of a room that is dialled by its id
 
 	// Shortcut and Notes add to the explanation: the speed dial or redial that was used, and the settings of a user.
 	Shortcut string
@@ -48,6 +53,11 @@ type Target struct {
 
 // IsNumber reports whether the target is a telephone number, ours or not.
 func (t Target) IsNumber() bool { return t.Kind == Carrier || t.Kind == OwnNumber }
+
+// Account returns that of a SIP user, a group or a room. It is empty for any other target.
+func (t Target) Account() store.AccountID {
+	return cmp.Or(t.User.AccountID, t.Group.AccountID, t.Room.AccountID)
+}
 
 // IsBridged reports whether a phone's call to the target has a second leg.
 func (t Target) IsBridged() bool {

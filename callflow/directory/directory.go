@@ -17,6 +17,8 @@ type Catalogue interface {
 	CallLink(ctx context.Context, id store.CallLinkID) (store.CallLink, error)
 	RoomByCode(ctx context.Context, codeSpace, code string) (store.CodeMatch, error)
 	Room(ctx context.Context, s store.Scope, id store.RoomID) (store.Room, error)
+	OwnerPhone(ctx context.Context, id store.RoomID) (store.OwnerPhone, error)
+	SearchSIPUsers(ctx context.Context, s store.UserSearch) ([]store.SIPUser, error)
 	Account(ctx context.Context, s store.Scope, id store.AccountID) (store.Account, error)
 }
 
@@ -46,16 +48,11 @@ func (d Directory) User(ctx context.Context, name string) (store.SIPUser, store.
 // AddressOf returns a SIP user's address of record. A number that is forwarded to it rings the user's phones.
 func (d Directory) AddressOf(user string) string { return "sip:" + user + "@" + d.Realm }
 
-// RoomAt returns the room of a conference URI (RFC 4579), whose user part is the room's id. Only the SIP users of the
-// room's account may use it.
-func (d Directory) RoomAt(ctx context.Context, id, user string) (store.Room, bool) {
+// RoomAt returns the room of a conference URI (RFC 4579), whose user part is the room's id.
+func (d Directory) RoomAt(ctx context.Context, id string) (room store.Room, found bool) {
 	if uuid.Validate(id) != nil {
-		return store.Room{}, false
-	}
-	room, err := d.Room(ctx, store.Scope{}, store.RoomID(id))
-	if err != nil {
 		return room, false
 	}
-	u, err := d.SIPUser(ctx, d.Realm, user)
-	return room, err == nil && u.AccountID == room.AccountID
+	room, err := d.Room(ctx, store.Scope{}, store.RoomID(id))
+	return room, err == nil
 }

@@ -3,6 +3,7 @@ package outbound
 import (
 	"github.com/conclave-voice/conclave/callflow/call"
 	"github.com/conclave-voice/conclave/callflow/dialplan"
+	"github.com/conclave-voice/conclave/callflow/rights"
 	"github.com/conclave-voice/conclave/conference"
 	"github.com/conclave-voice/conclave/media/prompt"
 	"github.com/conclave-voice/conclave/store"
@@ -27,7 +28,8 @@ func (d *Dialer) callOut(want conference.CallOut) {
 		in.Waiting = Waiting{RingTime: d.node.RingTime, Progress: want.Progress, answered: want.Answered, placed: want.Placed}
 		forward(&in, want.Caller)
 		in.continueEmergency()
-	} else if want.By != "" {
+	} else {
+		in.Actor.Role = rights.Moderator
 		in.CausedBy(userOfParticipant(d.node, want.By))
 	}
 	if want.By != "" {

@@ -6,6 +6,7 @@ import (
 	"fmt"
 
 	"github.com/conclave-voice/conclave/callflow/dialplan"
+	"github.com/conclave-voice/conclave/callflow/rights"
 	"github.com/conclave-voice/conclave/conference"
 	"github.com/conclave-voice/conclave/store"
 )
@@ -13,6 +14,7 @@ import (
 // Connection asks to call two numbers or SIP users, one after the other, and to connect them. The account pays for both calls.
 type Connection struct {
 	Account store.Account
+	Actor   rights.Actor
 	// First is called first, and hears Second ring. Both are as somebody has typed them.
 	First, Second string
 	By            string // names the originator in the trace
@@ -21,12 +23,12 @@ type Connection struct {
 // Connect calls the first number. It returns as Invite does.
 func (d *Dialer) Connect(ctx context.Context, want Connection) (store.CallID, error) {
 	room := TwoPartyRoom(want.Account, "", d.node.Place.Site)
-	in := Invitation{Room: room, Role: store.RoleModerator, To: dialplan.Number(want.First), By: want.By}
+	in := Invitation{Room: room, Actor: want.Actor, Role: store.RoleModerator, To: dialplan.Number(want.First), By: want.By}
 	_, first, err := d.plan(ctx, &in)
 	if err != nil {
 		return "", fmt.Errorf("the first number: %w", err)
 	}
-	second, err := d.Check(ctx, Invitation{Room: room, To: dialplan.Number(want.Second)})
+	second, err := d.Check(ctx, Invitation{Room: room, Actor: want.Actor, To: dialplan.Number(want.Second)})
 	if err != nil {
 		return "", fmt.Errorf("the second number: %w", err)
 	}

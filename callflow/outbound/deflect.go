@@ -3,11 +3,11 @@ package outbound
 import (
 	"cmp"
 	"context"
-	"errors"
 	"fmt"
 
 	"github.com/conclave-voice/conclave/callflow/call"
 	"github.com/conclave-voice/conclave/callflow/dialplan"
+	"github.com/conclave-voice/conclave/callflow/rights"
 	"github.com/conclave-voice/conclave/internal/pacing"
 	"github.com/conclave-voice/conclave/store"
 )
@@ -15,9 +15,10 @@ import (
 // Deflection sends a call that rings a user's phone elsewhere, as a redirect by that phone would. Its JSON is the format between
 // nodes.
 type Deflection struct {
-	Call store.CallID     `json:"Call"` // to the phone
-	To   DeflectionTarget `json:"To"`
-	By   string           `json:"By"` // for the trace
+	Call  store.CallID     `json:"Call"` // to the phone
+	To    DeflectionTarget `json:"To"`
+	By    string           `json:"By"` // for the trace
+	Actor rights.Actor     `json:"Actor,omitzero"`
 }
 
 // DeflectionTarget has the field that its type names.
@@ -34,14 +35,14 @@ var errOffered = notNow("a queue or a park slot offers this call; transfer the c
 type Deflector struct{ Dialer *Dialer }
 
 // DeflectPhone deflects a call that this node makes to a phone.
-func (x Deflector) DeflectPhone(ctx context.Context, c *call.Call, to DeflectionTarget, by string) error {
+func (x Deflector) DeflectPhone(ctx context.Context, c *call.Call, want Deflection) error {
 	d := x.Dialer
 	a, err := ringingPhone(c)
 	if err != nil {
 		return err
 	}
 	b := a.in.forked.branch
-	want := Deflection{Call: b.Ringing.Call, To: to, By: by}
+	want.Call = b.Ringing.Call
 	if b.Fork == d.node.Place {
 		return x.Deflect(ctx, want)
 	}
@@ -65,13 +66,15 @@ func (x Deflector) Deflect(ctx context.Context, want Deflection) error {
 	user, _ := d.config.Directory.User(ctx, f.users[want.Call])
 	next := f.in.redirectedBy(user, want.To.destination(), "")
 	next.By = fmt.Sprintf("call %s, which %s has deflected", want.Call, want.By)
+	next.Actor = want.Actor
+	if want.Actor.IsEmployee() { // it asks in its own name, and a program in that of the phone
+		next.User = ""
+	}
 	target, err := d.Check(ctx, next)
-	switch err = cmp.Or(err, next.checkPath(target)); {
-	case errors.Is(err, store.ErrInvalid), errors.Is(err, store.ErrInsufficientFunds):
-		return err
-	case err != nil:
-		return notNow(err)
-	case !d.forks.deflect(f, &next):
+	if err = cmp.Or(err, next.checkPath(target)); err != nil {
+		return CommandError(want.Actor, err)
+	}
+	if !d.forks.deflect(f, &next) {
 		return notNow(ErrAnswered)
 	}
 	return nil

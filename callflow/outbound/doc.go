@@ -1,7 +1,7 @@
 // Package outbound originates calls. [Dialer.Invite] is the only way to do that:
 //
-//	Invitation ──► dialplan ──► identity ──► gate ──► ring ──► the call's application
-//	               the target   caller ID    a permit
+//	Invitation ──► dialplan ──► rights ──► identity ──► gate ──► ring ──► the call's application
+//	               the target   the payer  caller ID    a permit
 //
 // An [Invitation] names the callee and the room that the call is for. The account pays from the answer on.
 //
@@ -9,7 +9,7 @@
 // are reachable. So the application is not passed as a value. Each node derives it from the invitation ([Config].Prepare).
 //
 //	originate.go, invitation.go   the steps above, and the request; refusal.go maps their errors
-//	facts.go                      the catalogue as the dial plan sees it
+//	request.go, facts.go          the invitation and the catalogue as the dial plan sees them
 //	attempt.go                    one call until its answer, and the ringing of a carrier
 //	endpoint.go, inside.go        the ringing of a URI or a registered phone; of one of our own numbers
 //	emergency.go                  the second leg of an emergency call or its callback

@@ -6,6 +6,7 @@ import (
 	"fmt"
 
 	"github.com/conclave-voice/conclave/callflow/dialplan"
+	"github.com/conclave-voice/conclave/callflow/rights"
 	"github.com/conclave-voice/conclave/conference"
 	"github.com/conclave-voice/conclave/store"
 )
@@ -23,23 +24,23 @@ var errToItself = fmt.Errorf("%w destination: a user cannot forward calls to its
 
 // Explain returns the target of a call and, as Check does, its refusal.
 func (d *Dialer) Explain(ctx context.Context, q Query) (dialplan.Target, error) {
-	r := dialplan.Request{To: dialplan.Number(q.Dialled), Account: q.Account}
+	r := dialplan.Request{To: dialplan.Number(q.Dialled), Call: rights.Call{Account: q.Account}}
 	if q.User != "" {
 		user, customer := d.config.Directory.User(ctx, q.User)
 		if customer == "" {
 			return dialplan.Target{}, fmt.Errorf("SIP user %q: %w", q.User, store.ErrNotFound)
 		}
-		r.Origin, r.To, r.Account, r.User = dialplan.FromPhone, dialplan.Any(q.Dialled), user.AccountID, &user
+		r.Origin, r.To, r.Actor = dialplan.FromPhone, dialplan.Any(q.Dialled), rights.OfUser(user)
 	}
 	if q.Forwarding {
 		r.Origin, r.To = dialplan.FromRedirect, dialplan.Any(q.Dialled)
 	}
-	if r.Account == "" {
+	if r.Account() == "" {
 		return d.Resolve(ctx, r)
 	}
-	account, err := d.config.Directory.Account(ctx, store.Scope{}, r.Account)
+	account, err := d.config.Directory.Account(ctx, store.Scope{}, r.Account())
 	if err != nil {
-		return dialplan.Target{}, fmt.Errorf("account %s: %w", r.Account, err)
+		return dialplan.Target{}, fmt.Errorf("account %s: %w", r.Account(), err)
 	}
 	r.Customer = account.CustomerID
 	if r.Origin == dialplan.FromPhone {
@@ -58,8 +59,8 @@ func (d *Dialer) Explain(ctx context.Context, q Query) (dialplan.Target, error) 
 	if target.Kind == dialplan.Group {
 		target.Notes = groupCall{dialer: d, group: target.Group}.explain(ctx)
 	}
-	if target.IsEmergency() && r.User != nil {
-		target.Notes = explainEmergency(ctx, d, r.Customer, *r.User)
+	if target.IsEmergency() && r.Actor.User != nil {
+		target.Notes = explainEmergency(ctx, d, r.Customer, *r.Actor.User)
 	}
 	target.Dialled = r.Origin == dialplan.FromPhone
 	if err == nil {

@@ -4,11 +4,10 @@ import (
 	"context"
 	"errors"
 
-	"github.com/google/uuid"
-
 	"github.com/conclave-voice/conclave/billing"
 	"github.com/conclave-voice/conclave/callflow/dialplan"
 	"github.com/conclave-voice/conclave/callflow/dialplan/routing"
+	"github.com/conclave-voice/conclave/callflow/rights"
 	"github.com/conclave-voice/conclave/sip/signaling"
 	"github.com/conclave-voice/conclave/store"
 	"github.com/conclave-voice/conclave/store/telephone"
@@ -43,12 +42,10 @@ func (f facts) AccessNumber(n telephone.Number) (store.AccessNumber, error) {
 
 func (f facts) Service(code string) (store.Application, bool) { return f.config.Service(code) }
 
-func (f facts) Room(id string) (store.Room, bool) {
-	if uuid.Validate(id) != nil {
-		return store.Room{}, false
-	}
-	room, err := f.config.Directory.Room(f.ctx, store.Scope{}, store.RoomID(id))
-	return room, err == nil
+func (f facts) Room(id string) (store.Room, bool) { return f.config.Directory.RoomAt(f.ctx, id) }
+
+func (f facts) Owner(room store.Room) (rights.Owner, error) {
+	return f.config.Directory.OwnerOf(f.ctx, room)
 }
 
 func (f facts) User(name string) (store.SIPUser, store.CustomerID) {
@@ -108,10 +105,10 @@ func (f officeFacts) LastDialled(u store.SIPUser) string {
 // NoteDialled remembers the target of a phone's call for redial, unless it is a feature.
 func (d *Dialer) NoteDialled(r dialplan.Request, t dialplan.Target) {
 	to := t.Dialable(r.To.String())
-	if d.SpeedDials == nil || r.User == nil || t.IsFeature() || len(to) > store.MaxDestination {
+	if d.SpeedDials == nil || r.Actor.User == nil || t.IsFeature() || len(to) > store.MaxDestination {
 		return
 	}
-	if err := d.SpeedDials.SetLast(r.Customer, *r.User, to, d.node.Clock.Now()); err != nil {
-		d.node.Logger.Warn("saving the destination for redial failed", "user", r.User.Username, "error", err)
+	if err := d.SpeedDials.SetLast(r.Customer, *r.Actor.User, to, d.node.Clock.Now()); err != nil {
+		d.node.Logger.Warn("saving the destination for redial failed", "user", r.Actor.User.Username, "error", err)
 	}
 }

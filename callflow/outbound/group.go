@@ -140,7 +140,7 @@ func (g groupCall) fallBack(e store.Ending) bool {
 func (g groupCall) forward(ctx context.Context, to string, when dialplan.ForwardCondition) (id store.CallID, forwarded bool) {
 	d := g.dialer
 	next := g.in.redirected(dialplan.Any(to), g.group.Name, reasons[when])
-	next.By, next.passed.payer = forwardedBy(g.in.By, g.group.Name, when), g.group.AccountID
+	next.By, next.Actor.Account = forwardedBy(g.in.By, g.group.Name, when), g.group.AccountID
 	target, err := d.Check(ctx, next)
 	if err = cmp.Or(err, next.checkPath(target)); err == nil && target.IsFeature() && !(callee{in: g.in}).callerWaits() {
 		return "", false

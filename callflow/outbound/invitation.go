@@ -11,6 +11,7 @@ import (
 	"github.com/conclave-voice/conclave/callflow/dialplan"
 	"github.com/conclave-voice/conclave/callflow/dialplan/identity"
 	"github.com/conclave-voice/conclave/callflow/registrar"
+	"github.com/conclave-voice/conclave/callflow/rights"
 	"github.com/conclave-voice/conclave/conference"
 	"github.com/conclave-voice/conclave/conference/mixer"
 	"github.com/conclave-voice/conclave/conference/roster"
@@ -25,9 +26,9 @@ type Invitation struct {
 	// Origin and To are for the dial plan. Room.Forward has the trusted hosts and the hops.
 	Origin dialplan.Origin      `json:"-"`
 	To     dialplan.Destination `json:"-"`
-	// User is the SIP user that asks for the call, if any. It needs the right to call outside numbers, and its account pays in a
-	// two-party room.
-	User string `json:"-"`
+	// Actor asks for the call. User names the SIP user that it is or acts for, unless the actor has a key or no user.
+	Actor rights.Actor `json:"-"`
+	User  string       `json:"-"`
 	// Caller is the party on whose behalf the call is made, if any.
 	Caller store.CallerIdentity `json:"-"`
 	// By names the originator in the trace.
@@ -76,7 +77,9 @@ type Waiting struct {
 
 	covered  bool // as in gate.Request
 	dialled  bool // as in dialplan.Target
-	intercom bool // see callee.byIntercom
+	intercom bool // as in rights.Marks
+	// asNew is set if the call is charged as if the caller had dialled it.
+	asNew bool
 	// transferee is set if the caller is answered, and so outlives this node.
 	transferee bool
 	// answered is set if the caller fails over without this call. A callee who answered after that would hear nobody.
@@ -109,10 +112,9 @@ const (
 
 // history is where a call has been before.
 type history struct {
-	users  []string        // and groups that have redirected or forwarded it
-	sites  []string        // that could not make it
-	payer  store.AccountID // of the group that has forwarded it last, if any
-	causer string          // see Invitation.CausedBy
+	users  []string // and groups that have redirected or forwarded it
+	sites  []string // that could not make it
+	causer string   // see Invitation.CausedBy
 }
 
 // forkedCall is the state of one call of a fork. It is the zero value for any other call.

@@ -8,6 +8,7 @@ import (
 	"github.com/conclave-voice/conclave/callflow/dialplan"
 	"github.com/conclave-voice/conclave/callflow/dialplan/identity"
 	"github.com/conclave-voice/conclave/callflow/outbound/gate"
+	"github.com/conclave-voice/conclave/callflow/rights"
 	"github.com/conclave-voice/conclave/conference"
 	"github.com/conclave-voice/conclave/store"
 
@@ -73,26 +74,11 @@ func (d *Dialer) Check(ctx context.Context, in Invitation) (dialplan.Target, err
 
 // plan returns the paying account and the target of a call that this node can make.
 func (d *Dialer) plan(ctx context.Context, in *Invitation) (payer store.Account, target dialplan.Target, err error) {
-	r := dialplan.Request{Origin: in.Origin, To: in.To, Customer: in.Room.CustomerID, Account: in.Room.AccountID, Trusted: in.Room.Forward.Trusted}
-	// A room's account pays for all its participants, because one stay covers the call and the conference.
-	policy := conference.PolicyOf(in.Room)
-	callerPays := policy.TwoParty || policy.AppControlled && !fault.Planted(fault.ForwardingMischarged)
-	asker := in.passed.payer
-	r.IMS = in.Caller.IMS
-	if in.User != "" {
-		user, customer := d.config.Directory.User(ctx, in.User)
-		if customer != r.Customer {
-			return payer, target, fmt.Errorf("%w SIP user %.64q: it is not a user of the customer", store.ErrInvalid, in.User)
-		}
-		r.User, asker = &user, user.AccountID
-	} else if in.Origin == dialplan.FromTransfer && in.passed.causer != "" {
-		if user, customer := d.config.Directory.User(ctx, in.passed.causer); customer == r.Customer {
-			r.Transferor = &user
-		}
+	r, err := d.requestOf(ctx, in)
+	if err != nil {
+		return payer, target, err
 	}
-	if asker != "" && callerPays {
-		r.Account = asker
-	} else if asker != "" {
+	if asker := r.Actor.OwnAccount(); asker != "" && r.Call.Setting == rights.InRoom { // a block holds although the room pays
 		if err := d.node.Billing.MayCallFree(ctx, asker); err != nil {
 			return payer, target, err
 		}
@@ -104,10 +90,7 @@ func (d *Dialer) plan(ctx context.Context, in *Invitation) (payer store.Account,
 		return payer, target, err
 	}
 	target.Dialled = in.Waiting.dialled
-	if target.Kind == dialplan.Group && policy.TwoParty {
-		r.Account = target.Group.AccountID
-	}
-	if payer, err = d.config.Directory.Account(ctx, store.Scope{}, r.Account); err != nil {
+	if payer, err = d.config.Directory.Account(ctx, store.Scope{}, target.Grant.Payer); err != nil {
 		err = fmt.Errorf("call %s: %w", target.Name, err)
 	}
 	return payer, target, err
@@ -150,7 +133,7 @@ func (d *Dialer) present(ctx context.Context, in *Invitation, account store.Acco
 	}
 	in.shown = identity.Present(in.Caller, audience, payer)
 	in.shown.IMS, in.shown.Emergency = session, in.emergencyTo(target)
-	in.Waiting.intercom = callee{d, *in, target.User}.byIntercom(ctx)
+	in.Waiting.intercom = target.Grant.Intercom
 	if in.Waiting.intercom {
 		in.shown.Headers = identity.WithIntercom(in.shown.Headers)
 	}

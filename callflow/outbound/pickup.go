@@ -6,6 +6,8 @@ import (
 	"errors"
 
 	"github.com/conclave-voice/conclave/callflow/call"
+	"github.com/conclave-voice/conclave/callflow/rights"
+	"github.com/conclave-voice/conclave/conference"
 	"github.com/conclave-voice/conclave/store"
 )
 
@@ -35,6 +37,9 @@ func (p Pickup) Branch(id store.CallID) *Branch {
 // application and, with its answer, the stay that the branch would have got.
 func (p Pickup) Answer(c *call.Call, b *Branch) (call.Connected, error) {
 	d, r := p.Dialer, b.Ringing
+	if err := p.authorize(c.Party.User, r); err != nil {
+		return call.Connected{}, err
+	}
 	free, err := d.SIPCalls.Take(r.Room.AccountID, 1)
 	if err != nil {
 		return call.Connected{}, ErrSIPCalls
@@ -52,6 +57,21 @@ func (p Pickup) Answer(c *call.Call, b *Branch) (call.Connected, error) {
 	err = d.config.Prepare(c, &in)
 	c.Attach(picker{dialer: d, call: c, in: &in})
 	return call.Connected{Name: in.shown.Name, Number: in.shown.Number, Realm: d.config.Directory.Realm}, err
+}
+
+func (p Pickup) authorize(picker string, r Ringing) (err error) {
+	ctx, cancel := p.Dialer.node.StoreContext(context.Background())
+	defer cancel()
+	names := p.Dialer.config.Directory
+	user, _ := names.User(ctx, picker)
+	ringing := rights.Call{Account: r.Room.AccountID, Phone: r.Phone.User, RingsPhone: true}
+	if conference.PolicyOf(r.Room).ConfirmsDialOut {
+		if ringing.Owner, err = names.OwnerOf(ctx, r.Room.Room); err != nil {
+			return err
+		}
+	}
+	_, err = rights.Decide(rights.Request{Actor: rights.OfUser(user), Action: rights.PickUp, Call: ringing})
+	return err
 }
 
 // picker is the call.Part that begins the stay of a call that has picked another one up.

@@ -29,6 +29,9 @@ func (in *Invitation) recordUser(ctx context.Context, users directory.Directory,
 
 // userOfParticipant returns the SIP user whose phone is a participant at this node, or "".
 func userOfParticipant(node *call.Node, id store.ParticipantID) string {
+	if id == "" {
+		return ""
+	}
 	c := node.Calls.Find(func(c *call.Call) bool { return c.Live() != nil && c.Live().Participant == id })
 	if c == nil {
 		return ""

@@ -11,6 +11,7 @@ import (
 	"github.com/conclave-voice/conclave/callflow/dialplan"
 	"github.com/conclave-voice/conclave/callflow/dialplan/identity"
 	"github.com/conclave-voice/conclave/callflow/dialplan/routing"
+	"github.com/conclave-voice/conclave/callflow/rights"
 	"github.com/conclave-voice/conclave/sip/signaling"
 	"github.com/conclave-voice/conclave/store"
 )
@@ -22,7 +23,7 @@ const maxRedirects = 5
 func (in Invitation) redirected(to dialplan.Destination, by, reason string) Invitation {
 	in.CausedBy(cmp.Or(in.User, in.passed.causer))
 	in.Origin, in.To, in.User, in.Contact, in.forked.phone = dialplan.FromRedirect, to, "", "", nil
-	in.Waiting.dialled, in.passed.payer = false, ""
+	in.Actor, in.Waiting.dialled, in.Waiting.asNew = rights.Actor{}, false, false
 	in.Caller = identity.Diverted(in.Caller, by, cmp.Or(reason, identity.Deflection))
 	in.passed.users = append(slices.Clone(in.passed.users), by)
 	return in
@@ -127,6 +128,7 @@ func (a *attempt) followHost(visited *routing.Redirects, from string, contacts [
 func (a *attempt) callInstead(ctx context.Context, to signaling.Contact) (calling bool) {
 	c := a.call
 	next := a.in.redirected(dialplan.Any(to.User), "", "")
+	next.Actor.Role = rights.Endpoint
 	// The forwarded number is the latest diversion that a carrier knows, so the host adds none.
 	next.Caller, next.By = a.in.Caller, "call "+string(c.Row.ID)+", which was redirected"
 	id, err := a.dialer.Invite(ctx, next)
@@ -149,6 +151,9 @@ func (a *attempt) mayFollowCarrier(ctx context.Context, number string) (store.Ac
 	defer cancel()
 	next := *a.in
 	next.Origin, next.To = dialplan.FromRedirect, dialplan.Number("+"+number)
+	if stay := a.call.Charge.Stay; stay != nil { // a rerouted call has lost its actor, who need not have the room's account
+		next.Room.AccountID = stay.Participant.AccountID
+	}
 	payer, target, err := d.plan(ctx, &next)
 	switch {
 	case err != nil:

@@ -8,11 +8,13 @@ import (
 	"github.com/conclave-voice/conclave/billing"
 	"github.com/conclave-voice/conclave/callflow/dialplan"
 	"github.com/conclave-voice/conclave/callflow/outbound/gate"
+	"github.com/conclave-voice/conclave/callflow/rights"
+	"github.com/conclave-voice/conclave/conference"
 	"github.com/conclave-voice/conclave/media/prompt"
 	"github.com/conclave-voice/conclave/store"
 )
 
-// Refusals of invitations, besides those of the packages dialplan and gate.
+// Refusals of invitations, besides those of the packages dialplan, rights and gate.
 var (
 	ErrNodeBusy = errors.New("this node cannot place the call now")
 	ErrClosed   = errors.New("the room has no conference now; see its schedule")
@@ -29,7 +31,7 @@ var refusals = []struct {
 	{402, []error{store.ErrInsufficientFunds}},
 	{403, []error{
 		billing.ErrBlocked, billing.ErrNotCallable, billing.ErrTooExpensive, store.ErrCallsAtOnce, store.ErrCallsADay, store.ErrAccountFull,
-		ErrClosed, dialplan.ErrEmergency, dialplan.ErrNotGranted, dialplan.ErrUntrusted, dialplan.ErrNumberAtCarrier,
+		ErrClosed, dialplan.ErrEmergency, rights.ErrRefused, dialplan.ErrUntrusted, dialplan.ErrNumberAtCarrier,
 	}},
 	{404, []error{dialplan.ErrUnknown, dialplan.ErrNoRoute}},
 	{483, []error{gate.ErrHops}},
@@ -44,6 +46,17 @@ func StatusOf(err error) int {
 		}
 	}
 	return 503
+}
+
+// CommandError returns the error of a command for one of Check or of rights.Decide, or nil. It keeps its meaning in an RPC.
+func CommandError(by rights.Actor, err error) error {
+	switch {
+	case err == nil, errors.Is(err, store.ErrInvalid), errors.Is(err, store.ErrInsufficientFunds):
+		return err
+	case by.IsEmployee() && errors.Is(err, rights.ErrRefused) && !rights.IsOfMarks(err):
+		return conference.Forbidden(err.Error())
+	}
+	return notNow(err)
 }
 
 // RefusalPrompt returns the announcement for an error of Invite or Check.

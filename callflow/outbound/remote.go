@@ -10,6 +10,7 @@ import (
 
 	"github.com/conclave-voice/conclave/callflow/call"
 	"github.com/conclave-voice/conclave/callflow/callinfo"
+	"github.com/conclave-voice/conclave/callflow/rights"
 	"github.com/conclave-voice/conclave/conference"
 	"github.com/conclave-voice/conclave/sip/signaling"
 )
@@ -44,6 +45,7 @@ func (a *attempt) Describe(v *callinfo.Call) {
 	if !a.delivered && a.in.Room.Opener != "" {
 		v.Invited = a.in.Room.ID
 	}
+	v.ForRoom = !a.delivered && a.in.Room.ID != "" && a.in.setting() == rights.InRoom // a failover does not restore the room here
 	if b := a.in.forked.branch; b != nil && v.Status == callinfo.Ringing {
 		shown := cmp.Or(b.Ringing.Shown, &a.in.shown)
 		v.User, v.Remote, v.RemoteName = b.Ringing.Phone.User, cmp.Or(shown.Number, call.Anonymous), shown.Name

@@ -7,6 +7,7 @@ import (
 
 	"github.com/conclave-voice/conclave/callflow/dialplan"
 	"github.com/conclave-voice/conclave/callflow/dialplan/identity"
+	"github.com/conclave-voice/conclave/callflow/rights"
 	"github.com/conclave-voice/conclave/conference"
 	"github.com/conclave-voice/conclave/store"
 )
@@ -14,18 +15,18 @@ import (
 // TransferInvitation returns the invitation that calls the target of a transfer into a bridge.
 func TransferInvitation(bridge conference.Spec, a conference.Attempt) Invitation {
 	in := Invitation{Room: bridge, Origin: dialplan.FromTransfer, To: dialplan.Any(a.To), By: "participant " + string(a.Transferor)}
-	in.Room.AccountID, in.Room.Forward.Trusted = a.Account, a.Trusted // the payer; authorize in callflow/transfer/transfer.go chooses it
+	in.Room.AccountID, in.Room.Forward.Trusted = a.Account, a.Trusted
 	in.Waiting.dialled, in.Waiting.transferee = a.User != "", true
 	in.Room.Forward.Hops = cmp.Or(a.Hops, in.Room.Forward.Hops)
-	in.CausedBy(a.User)
+	in.User, in.Actor.Received = a.User, a.Called
+	if a.ByEndpoint {
+		in.Actor.Role = rights.Endpoint
+	}
 	if a.Into != "" {
 		in.To = dialplan.Admitted(a.Into, a.To)
 	}
 	if a.Replaces.URI != "" {
 		in.To = dialplan.Any(a.Replaces.URI)
-	}
-	if !a.Called {
-		in.User = a.User
 	}
 	return in
 }
@@ -43,12 +44,13 @@ func (d *Dialer) callTarget(want conference.CallOut) {
 		in.To, in.Delivery = dialplan.User(t.User), DeliverBack
 	}
 	if t.Transferee.User == t.User { // a user gains no right by calling itself
-		in.User = t.User
+		in.Actor.Received = false
 	}
 	target, err := d.Check(ctx, in)
 	if err == nil {
-		if callee := cmp.Or(target.User.AccountID, target.Group.AccountID); callee != "" && t.Unbilled {
-			in.Room.AccountID, in.Waiting.covered = callee, true // it gets the stay of a dialled call when it has joined
+		if t.Unbilled && (target.Kind == dialplan.SIPUser || target.Kind == dialplan.Group) {
+			// It gets the stay of a dialled call when it has joined.
+			in.Room.AccountID, in.Waiting.covered, in.Waiting.asNew = target.Account(), true, true
 		}
 		in.Caller = d.transferee(ctx, t, target, in.Room.CustomerID)
 		_, err = d.Invite(ctx, in)

@@ -17,7 +17,7 @@
 //
 // # Files
 //
-//	transfer.go       the service, and who may transfer
+//	transfer.go       the service, and the actor of a transfer
 //	transferor.go     a transfer at the transferor's call
 //	ordered.go        a transfer that a command asks for
 //	replace.go        an attended transfer at the transferor's other call, on any node

@@ -8,6 +8,7 @@ import (
 	"github.com/conclave-voice/conclave/callflow/dialplan"
 	"github.com/conclave-voice/conclave/callflow/member"
 	"github.com/conclave-voice/conclave/callflow/outbound"
+	"github.com/conclave-voice/conclave/callflow/rights"
 	"github.com/conclave-voice/conclave/conference"
 	"github.com/conclave-voice/conclave/conference/roster"
 	"github.com/conclave-voice/conclave/store"
@@ -38,6 +39,9 @@ func (s *Service) invite(c *call.Call, sub *subscription) {
 		Joined:    func() { sub.notify(200) },
 		OnOutcome: func(e store.Ending) { sub.notify(statusOf(e)) },
 	}
+	ctx, cancel := s.node.StoreContext(context.Background())
+	defer cancel()
+	in.Actor = rights.Actor{Role: rights.Moderator, User: s.actorOf(ctx, c, in.Room.CustomerID).User}
 	in.CausedBy(c.Party.User)
 	s.node.Tasks.Notify(func(ctx context.Context) {
 		_, err := s.dialer.Invite(ctx, in)

@@ -20,12 +20,9 @@ func (s *Service) Order(c *call.Call, to string, report func(*Refusal)) *Refusal
 	}
 	ctx, cancel := s.node.StoreContext(context.Background())
 	defer cancel()
-	a, may := s.authorize(ctx, c, m.Room().CustomerID)
-	if !may {
-		return notOwn
-	}
-	if member.HoldsIntercom(c) {
-		return openMicrophone
+	a, refusal := s.authorize(ctx, c)
+	if refusal != nil {
+		return refusal
 	}
 	t := s.transferorOf(c)
 	if t.pending != nil || t.deferred {

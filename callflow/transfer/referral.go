@@ -12,16 +12,13 @@ import (
 	"github.com/conclave-voice/conclave/callflow/member"
 	"github.com/conclave-voice/conclave/callflow/outbound"
 	"github.com/conclave-voice/conclave/callflow/outbound/gate"
+	"github.com/conclave-voice/conclave/callflow/rights"
 	"github.com/conclave-voice/conclave/callflow/trunk"
 	"github.com/conclave-voice/conclave/conference"
 	"github.com/conclave-voice/conclave/internal/fault"
 	"github.com/conclave-voice/conclave/sip/signaling"
 	"github.com/conclave-voice/conclave/store"
 )
-
-// ErrReferNumbers refuses a referral to a telephone number.
-var ErrReferNumbers = errors.New("the application may not refer calls to telephone numbers; " +
-	"use dial, or have an operator allow it with conclave applications edit --refer-numbers")
 
 // Referral is a customer application's request that the peer call somebody. A carrier charges us for that call, and we do not see it.
 // So a number needs the operator's permission, and is authorized like an outbound call. Every referral has a usage record.
@@ -100,15 +97,14 @@ func (r *Referral) authorize(to string) (permit *gate.Permit, contact signaling.
 	s := r.service
 	ctx, cancel := s.node.StoreContext(context.Background())
 	defer cancel()
-	want := dialplan.Request{Origin: dialplan.FromReferral, To: dialplan.Number(to), Customer: r.room.CustomerID, Trusted: r.app.Trusted}
+	want := dialplan.Request{
+		Origin: dialplan.FromReferral, To: dialplan.Number(to), Customer: r.room.CustomerID, Trusted: r.app.Trusted,
+		Actor: rights.Actor{RefersNumbers: r.app.ReferNumbers}, Call: rights.Call{Account: r.room.AccountID, Setting: rights.AdHoc},
+	}
 	if strings.Contains(to, ":") {
 		want.To = dialplan.URI(to)
 	}
 	target, err := s.dialer.Resolve(ctx, want)
-	unchecked := fault.Planted(fault.ReferUnchecked)
-	if (target.IsNumber() || errors.Is(err, dialplan.ErrNoRoute)) && !r.app.ReferNumbers && !unchecked {
-		err = ErrReferNumbers
-	}
 	if err == nil && r.staysInside(target) && !fault.Planted(fault.ReferralDialled) {
 		return nil, contact, dialplan.DialInstead{Target: target}
 	}
@@ -118,11 +114,11 @@ func (r *Referral) authorize(to string) (permit *gate.Permit, contact signaling.
 	if err != nil {
 		return nil, contact, err
 	}
-	if unchecked {
+	if fault.Planted(fault.ReferUnchecked) {
 		target.Kind = dialplan.SIPHost
 	}
 	stay := s.dialer.Participant(r.room, r.callID, store.RoleSpeaker, r.local, target.Name)
-	stay.User = cmp.Or(r.user, target.User.ForRecords())
+	stay.AccountID, stay.User = target.Grant.Payer, cmp.Or(r.user, target.User.ForRecords())
 	permit, err = s.dialer.Gate.Authorize(ctx, gate.Request{Target: target, Stay: stay, Label: r.app.Name, Hops: 1})
 	return permit, contact, err
 }

@@ -11,6 +11,7 @@ import (
 	"github.com/conclave-voice/conclave/callflow/focus"
 	"github.com/conclave-voice/conclave/callflow/member"
 	"github.com/conclave-voice/conclave/callflow/outbound"
+	"github.com/conclave-voice/conclave/callflow/rights"
 	"github.com/conclave-voice/conclave/conference"
 	"github.com/conclave-voice/conclave/conference/roster"
 	"github.com/conclave-voice/conclave/sip/signaling"
@@ -157,9 +158,8 @@ func (s *Service) giveUp(ctx context.Context, c *call.Call, r Replacement) Repla
 // isSamePhone reports whether a call is the transferor's own (RFC 3891 section 8). A phone is not asked for its password if a call rule
 // trusts it, so its address counts too.
 func (s *Service) isSamePhone(ctx context.Context, c *call.Call, r Replacement) bool {
-	own, may := s.authorize(ctx, c, r.Room.CustomerID)
-	if own.User != "" && r.Attempt.User != "" {
-		return own.User == r.Attempt.User
+	if c.Party.User != "" && r.Attempt.User != "" && !c.Peer().Internal {
+		return c.Party.User == r.Attempt.User
 	}
-	return may || !c.Outgoing() && c.Leg.Dialog().State().Peer == r.Peer
+	return s.actorOf(ctx, c, r.Room.CustomerID).Role != rights.Outsider || !c.Outgoing() && c.Leg.Dialog().State().Peer == r.Peer
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/conclave-voice/conclave/callflow/leg"
 	"github.com/conclave-voice/conclave/callflow/member"
 	"github.com/conclave-voice/conclave/callflow/outbound"
+	"github.com/conclave-voice/conclave/callflow/rights"
 	"github.com/conclave-voice/conclave/conference"
 	"github.com/conclave-voice/conclave/conference/roster"
 	"github.com/conclave-voice/conclave/sip/signaling"
@@ -24,7 +25,6 @@ type Refusal struct {
 }
 
 var (
-	notOwn       = &Refusal{403, "only the customer's SIP users, with their current password, and the account's own phones may transfer"}
 	notConnected = &Refusal{403, "the call has no other party"}
 	noSuchCall   = &Refusal{481, "the call that Replaces names does not exist"}
 	busy         = &Refusal{491, "another transfer of the call is pending"}
@@ -77,28 +77,38 @@ func (s *Service) Refer(c *call.Call, to signaling.Contact) {
 	}
 }
 
-// authorize returns an attempt without a target if the call's endpoint may transfer at a customer's cost. That is a SIP user of the
-// customer whose password is unchanged, a SIP URI that we have called for it, or the first number of a click to call.
-// The attempt names the payer.
-func (s *Service) authorize(ctx context.Context, c *call.Call, customer store.CustomerID) (a conference.Attempt, may bool) {
+// authorize returns an attempt that has a payer but no target, if the call's endpoint may transfer its other party.
+func (s *Service) authorize(ctx context.Context, c *call.Call) (conference.Attempt, *Refusal) {
 	m := member.Of(c)
-	if c.Party.Emergency.IsCall() { // its location and its priority belong to this phone
-		return a, false
+	room := m.Room()
+	actor := s.actorOf(ctx, c, room.CustomerID)
+	grant, err := rights.Decide(rights.Request{Actor: actor, Action: rights.PassOn, Call: rights.Call{
+		Account: room.AccountID, Setting: rights.TwoParty, Emergency: c.Party.Emergency.IsCall(), HearsIntercom: member.HoldsIntercom(c),
+	}})
+	if err != nil {
+		return conference.Attempt{}, &Refusal{403, err.Error()}
 	}
-	if c.Peer().Internal { // its REFER comes from the application of a number, which may be another customer's
-		return a, false
-	}
-	a = conference.Attempt{
-		Transferor: m.Participant(), User: c.Party.User, Called: c.Outgoing() || c.Party.ByAddress,
-		Account: m.Room().AccountID, Trusted: m.Room().Forward.Trusted,
-	}
-	if a.User != "" {
-		user, of := s.directory.User(ctx, a.User)
-		a.Account = user.AccountID
-		return a, of == customer && (c.Party.Login.Holds(user) || fault.Planted(fault.OldPasswordTransfers))
-	}
+	return conference.Attempt{
+		Transferor: m.Participant(), User: c.Party.User, ByEndpoint: actor.Role == rights.Endpoint, Called: c.Received(),
+		Account: grant.Payer, Trusted: room.Forward.Trusted,
+	}, nil
+}
+
+// actorOf returns a call's endpoint as a customer knows it. A SIP user whose password has changed since the call began is an outsider.
+func (s *Service) actorOf(ctx context.Context, c *call.Call, customer store.CustomerID) rights.Actor {
+	m := member.Of(c)
 	calledFirst := c.Outgoing() && m.Role() == store.RoleModerator && m.Policy().Dial == conference.DialPeer
-	return a, m.Room().CustomerID == customer && (c.Party.ByAddress || calledFirst)
+	switch {
+	case c.Peer().Internal: // its REFER comes from the application of a number, which may be another customer's
+	case c.Party.User != "":
+		user, of := s.directory.User(ctx, c.Party.User)
+		if of == customer && (c.Party.Login.Holds(user) || fault.Planted(fault.OldPasswordTransfers)) {
+			return rights.OfUser(user)
+		}
+	case m.Room().CustomerID == customer && (c.Party.ByAddress || calledFirst):
+		return rights.Actor{Role: rights.Endpoint}
+	}
+	return rights.Actor{Role: rights.Outsider}
 }
 
 // findCall returns the call of this node that has a dialog, or nil.

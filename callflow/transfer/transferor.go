@@ -13,8 +13,6 @@ import (
 	"github.com/conclave-voice/conclave/store"
 )
 
-var openMicrophone = &Refusal{403, "a colleague who was called by intercom cannot be transferred or parked"}
-
 // Saved is a transferor's share of a checkpoint. Its JSON is the format between nodes.
 type Saved struct {
 	Transfer *Pending `json:"Transfer,omitempty"`
@@ -111,13 +109,11 @@ func (t *transferor) attempt() *Refusal {
 	s, m, to := t.service, t.member, t.sub.to
 	ctx, cancel := s.node.StoreContext(context.Background())
 	defer cancel()
-	a, may := s.authorize(ctx, t.call, m.Room().CustomerID)
+	a, refusal := s.authorize(ctx, t.call)
 	a.ID = 1 + rand.Uint32N(math.MaxUint32)
 	switch {
-	case !may:
-		return notOwn
-	case member.HoldsIntercom(t.call):
-		return openMicrophone
+	case refusal != nil:
+		return refusal
 	case to.Leaves:
 		return &Refusal{403, "method=BYE is for the participants of a room"}
 	case !m.Joined() || to.Replaces != nil && !m.State().Connected:

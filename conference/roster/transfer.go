@@ -21,7 +21,9 @@ type Attempt struct {
 	Transferor store.ParticipantID `json:"Transferor"`
 	// User is the transferor's SIP user, if any. It is called back if it hangs up and the transfer then fails.
 	User string `json:"User,omitempty"`
-	// Called is set if we have called the transferor. Its right to call outside numbers does not apply then.
+	// ByEndpoint is set for a transferor that is neither a SIP user nor one of our own queues or menus.
+	ByEndpoint bool `json:"ByEndpoint,omitempty"`
+	// Called is set if the transferor has received the call. Its right to call outside numbers does not apply then.
 	Called bool `json:"Called,omitempty"`
 	// Account pays for the call to the target, and Trusted are the SIP hosts that it may go to.
 	Account store.AccountID `json:"Account"`

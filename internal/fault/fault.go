@@ -99,6 +99,12 @@ const (
 	PayerNotOwner Fault = "payer-not-owner"
 	// ForwardingMischarged: the account that has placed a call by the API pays for its callee's forwarding.
 	ForwardingMischarged Fault = "forwarding-mischarged"
+	// RoomIDAdmits: any phone of the account joins a person's room by its id.
+	RoomIDAdmits Fault = "room-id-admits"
+	// ReceptionistUnchecked: a receptionist answers colleagues' phones, and takes over their calls into meetings.
+	ReceptionistUnchecked Fault = "receptionist-unchecked"
+	// ActorDropped: a receptionist's dial has the rights and the account of the call that it directs.
+	ActorDropped Fault = "actor-dropped"
 	// NameInherited: a user who gets another's name gets its numbers and groups.
 	NameInherited Fault = "name-inherited"
 	// UserChangesHidden: a customer's audit trail lacks the changes to its SIP users.

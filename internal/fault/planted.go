@@ -23,7 +23,7 @@ var all = []Fault{
 	UnmutedUnasked, NumbersShown, LobbySkipped, WebSocketTrusted, LinkOutlives, SecretsAudited, CopyKept, EventsCrowdedOut,
 	OutageBilled, AddressTakenEarly,
 	ReferralDialled, BlockRenewed, BlockKeepsCalls, BlockedUsesServices, BlockLifted, CeilingIgnored,
-	CallingCodeDomestic, TURNCallUncounted, GuestAddressShown,
+	CallingCodeDomestic, TURNCallUncounted, GuestAddressShown, RoomIDAdmits, ReceptionistUnchecked, ActorDropped,
 	CallTimeUnlimited, InboundUnlimited, OneLeg, GuestNamed, WithheldShown, CarrierTraced,
 	HeldRecorded, MailboxOverheard, OldPasswordTransfers, StreamOutlives, PayerNotOwner, ForwardingMischarged,
 	NameInherited, UserChangesHidden, RemovedNumberShown, LegUnrecorded, ConnectFeeIgnored, ParkedVideoCharged}

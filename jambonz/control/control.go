@@ -7,6 +7,7 @@ import (
 
 	"github.com/conclave-voice/conclave/callflow/callinfo"
 	"github.com/conclave-voice/conclave/callflow/queueing"
+	"github.com/conclave-voice/conclave/callflow/rights"
 	"github.com/conclave-voice/conclave/conference"
 	"github.com/conclave-voice/conclave/jambonz/verb"
 	"github.com/conclave-voice/conclave/store"
@@ -65,6 +66,8 @@ type Command struct {
 	Verb  Verb         `json:"Verb"`
 	Call  store.CallID `json:"Call,omitempty"`
 	Scope store.Scope  `json:"Scope,omitzero"`
+	// Actor is the sender of the API request that has caused the command. It is the zero value for an application.
+	Actor rights.Actor `json:"Actor,omitzero"`
 	// Account must own the call. If it is empty, any account in the scope may.
 	Account store.AccountID `json:"Account,omitempty"`
 	// By is the requesting user, for the trace. Without one, From is the call whose application makes the request.
@@ -100,6 +103,7 @@ type Outcome struct {
 
 // Order is a request to place a call.
 type Order struct {
+	Actor   rights.Actor
 	Account store.Account
 	To      verb.Target
 	From    string // caller ID; empty: the account's number

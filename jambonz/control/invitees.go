@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"github.com/conclave-voice/conclave/callflow/callinfo"
+	"github.com/conclave-voice/conclave/conference"
 	"github.com/conclave-voice/conclave/store"
 )
 
@@ -26,6 +27,6 @@ func (i Invitees) Ringing(ctx context.Context, room store.RoomID) bool {
 // Cancel ends the room's calls.
 func (i Invitees) Cancel(ctx context.Context, room store.RoomID) {
 	for _, c := range i.of(ctx, room) {
-		_, _ = i.Board().Do(ctx, Command{Verb: End, Call: c.ID, By: "the end of its conference"}) // it may have ended
+		_, _ = i.Board().Do(ctx, Command{Verb: End, Call: c.ID, Room: &conference.Spec{Room: store.Room{ID: room}}}) // it may have ended
 	}
 }

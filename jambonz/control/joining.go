@@ -7,6 +7,7 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/conclave-voice/conclave/callflow/callinfo"
+	"github.com/conclave-voice/conclave/callflow/rights"
 	"github.com/conclave-voice/conclave/conference"
 	"github.com/conclave-voice/conclave/conference/roster"
 	"github.com/conclave-voice/conclave/store"
@@ -49,10 +50,15 @@ func (b *Board) both(ctx context.Context, k Command, other store.CallID) (first,
 	if err == nil && (first.Account != second.Account || first.ID == second.ID) {
 		err = fmt.Errorf("%w call %s: name another call of the same account", store.ErrInvalid, other)
 	}
-	if err == nil && (first.Intercom || second.Intercom) { // its own refusal would come after the other call has left its party
-		err = ErrIntercom
+	if err != nil {
+		return first, second, err
 	}
-	return first, second, err
+	// Each call's node decides too, but the refusal of one would come after the other call has left its party.
+	marked := rights.Call{Account: first.Account, Intercom: first.Intercom || second.Intercom, Emergency: first.Emergency || second.Emergency}
+	if _, err := rights.Decide(rights.Request{Actor: k.Actor, Action: rights.Join, Call: marked}); err != nil {
+		return first, second, fmt.Errorf("%w: %v", callinfo.ErrNotNow, err)
+	}
+	return first, second, nil
 }
 
 // Bridge connects two calls, interrupting their current activity.
@@ -82,7 +88,7 @@ func (b *Board) Join(ctx context.Context, k Command, other store.CallID) error {
 	if _, _, err := b.both(ctx, k, other); err != nil {
 		return err
 	}
-	opened, err := b.Do(ctx, Command{Verb: Open, Call: other, Scope: k.Scope, By: k.By})
+	opened, err := b.Do(ctx, Command{Verb: Open, Call: other, Scope: k.Scope, Actor: k.Actor, By: k.By})
 	if err != nil {
 		return err
 	}

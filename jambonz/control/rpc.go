@@ -7,6 +7,7 @@ import (
 
 	"github.com/conclave-voice/conclave/callflow/callinfo"
 	"github.com/conclave-voice/conclave/callflow/queueing"
+	"github.com/conclave-voice/conclave/callflow/rights"
 	"github.com/conclave-voice/conclave/cluster/certs"
 	"github.com/conclave-voice/conclave/cluster/raftgroup"
 	"github.com/conclave-voice/conclave/cluster/registry"
@@ -27,9 +28,9 @@ type placesRequest struct {
 	Queue   string          `json:"Queue"`
 }
 
-// Serve lets other nodes list and control this node's calls. scope returns the calls that the user whose token
-// came with a command may control.
-func Serve(s *rpc.Server, local Node, scope func(context.Context) (store.Scope, error)) {
+// Serve lets other nodes list and control this node's calls. sender returns the actor whose token came with a command, and the calls
+// that it sees.
+func Serve(s *rpc.Server, local Node, sender func(context.Context) (rights.Actor, store.Scope, error)) {
 	rpc.Handle(s, methodLiveCalls, func(ctx context.Context, _ certs.Identity, f callinfo.Filter) ([]callinfo.Call, error) {
 		return local.Live(ctx, f)
 	})
@@ -49,7 +50,7 @@ func Serve(s *rpc.Server, local Node, scope func(context.Context) (store.Scope, 
 				return o, callinfo.ErrNoCall
 			}
 		}
-		if k.Scope, err = scope(ctx); err != nil {
+		if k.Actor, k.Scope, err = sender(ctx); err != nil {
 			return o, fmt.Errorf("%w (%v)", callinfo.ErrUnsure, err) // the call may be on a node that can check the token
 		}
 		return local.Control(ctx, k)

@@ -36,9 +36,10 @@ type AppState struct {
 
 	// The following fields are for a call that an application makes.
 
-	Hooks DialHooks `json:"Hooks,omitzero"`
-	Trunk string    `json:"Trunk,omitempty"` // the carrier to use
-	Auth  verb.Auth `json:"Auth,omitzero"`   // for a SIP host's challenge; after the answer the dialog has them
+	Ordered bool      `json:"Ordered,omitempty"` // as in call.Party
+	Hooks   DialHooks `json:"Hooks,omitzero"`
+	Trunk   string    `json:"Trunk,omitempty"` // the carrier to use
+	Auth    verb.Auth `json:"Auth,omitzero"`   // for a SIP host's challenge; after the answer the dialog has them
 }
 
 // TrunkNotAllowed is traced as an ignored property of a target.

@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"fmt"
 
+	"github.com/conclave-voice/conclave/callflow/rights"
 	"github.com/conclave-voice/conclave/jambonz/control"
 	"github.com/conclave-voice/conclave/jambonz/verb"
 	"github.com/conclave-voice/conclave/store"
@@ -69,7 +70,7 @@ func (s *Session) Do(ctx context.Context, k control.Command) (o control.Outcome,
 	case control.Enter:
 		s.flow.replace(func(ctx context.Context) ([]verb.Verb, error) {
 			return nil, s.conferences.visit(ctx, Entry{Room: *k.Room, Role: k.Role})
-		}, nil)
+		}, nil, rights.Actor{})
 		o.Room = k.Room
 	case control.Claim:
 		return o, s.queues.claim(k)
@@ -125,7 +126,7 @@ func (s *Session) redirected(k control.Command) error {
 			return nil, nil
 		}
 		return s.redirect(ctx, k.Hook, verb.Hook{})
-	}, append([]verb.Verb{}, k.Verbs...))
+	}, append([]verb.Verb{}, k.Verbs...), k.Actor.OfVerbs())
 	return nil
 }
 
@@ -195,7 +196,7 @@ func (s *Session) open(k control.Command) (control.Outcome, error) {
 	if err == nil && !in {
 		s.flow.replace(func(ctx context.Context) ([]verb.Verb, error) {
 			return nil, s.conferences.visit(ctx, Entry{Room: room, Role: store.RoleModerator})
-		}, nil)
+		}, nil, rights.Actor{})
 	}
 	return control.Outcome{Room: &room}, err
 }

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/conclave-voice/conclave/callflow/callinfo"
+	"github.com/conclave-voice/conclave/callflow/rights"
 	"github.com/conclave-voice/conclave/conference"
 	"github.com/conclave-voice/conclave/jambonz/control"
 	"github.com/conclave-voice/conclave/jambonz/verb"
@@ -69,13 +70,17 @@ func (dl *dialer) dial(ctx context.Context, v *verb.Dial) ([]verb.Verb, error) {
 	room := control.PairOf(dl.line.Call(), v.Targets[0].String())
 	room.Music = v.Music == ""
 	result := dl.unmade(store.CauseNoAnswer)
+	actor := dl.current().Actor
+	if ctx.Err() != nil { // a command has replaced the verb, and that actor is the next verb's
+		return nil, nil
+	}
 	dl.flow.consume(v.ActionHook, result.outcome())
 	seat, err := dl.line.Enter(Entry{Room: room, Role: store.RoleModerator})
 	if err != nil {
 		return nil, err
 	}
 	if seat.await(ctx, seat.In) {
-		result = dl.ring(ctx, v, room, seat)
+		result = dl.ring(ctx, v, actor, room, seat)
 	} else if ctx.Err() == nil {
 		result = dl.unmade(store.CauseError)
 	}
@@ -89,11 +94,12 @@ func (dl *dialer) dial(ctx context.Context, v *verb.Dial) ([]verb.Verb, error) {
 }
 
 // ring calls all targets in parallel, until one is bridged with the caller.
-func (dl *dialer) ring(ctx context.Context, v *verb.Dial, room conference.Spec, seat *Seat) dialed {
+func (dl *dialer) ring(ctx context.Context, v *verb.Dial, actor rights.Actor, room conference.Spec, seat *Seat) dialed {
 	ctx, stop := dl.withTimeout(ctx, cmp.Or(v.Timeout.Duration(), defaultRingTimeout))
 	defer stop()
 	var answered atomic.Bool
 	ring := Ring{Room: room, Shown: v.CallerID, Over: ctx.Done(), AnsweredElsewhere: answered.Load, Parallel: len(v.Targets) > 1}
+	ring.Actor = actor
 	ring.Name, ring.Hooks, ring.Background = v.CallerName, hooksOf(v), dl.transcription.forCallee(dl.calleeTracks(v))
 	if v.Music != "" {
 		dl.background(func() { dl.dialMusic(ctx, v.Music) })

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/conclave-voice/conclave/callflow/rights"
 	"github.com/conclave-voice/conclave/internal/pacing"
 	"github.com/conclave-voice/conclave/jambonz/verb"
 )
@@ -87,7 +88,7 @@ func (f *flow) done(ctx context.Context, next []verb.Verb) (itself bool) {
 // drop removes the running verb from the list. The lock is held.
 func (f *flow) drop() {
 	if f.listed {
-		f.listed, f.state.Verbs = false, f.state.Verbs[1:]
+		f.listed, f.state.Verbs, f.state.Actor = false, f.state.Verbs[1:], rights.Actor{}
 	}
 }
 
@@ -102,12 +103,13 @@ func (f *flow) consume(hook verb.Hook, data object) {
 	})
 }
 
-// replace interrupts the running verb, and runs first next. verbs replace the remaining ones, unless they are nil.
-func (f *flow) replace(first step, verbs []verb.Verb) {
+// replace interrupts the running verb, and runs first next. verbs replace the remaining ones, unless they are nil. actor is as in
+// State.
+func (f *flow) replace(first step, verbs []verb.Verb, actor rights.Actor) {
 	f.change(func(st *State) {
 		f.drop()
 		if verbs != nil {
-			st.Verbs = verbs
+			st.Verbs, st.Actor = verbs, actor
 		}
 		f.urgent = first
 		if f.interrupt != nil {

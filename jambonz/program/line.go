@@ -6,6 +6,7 @@ import (
 
 	"github.com/conclave-voice/conclave/callflow/callinfo"
 	"github.com/conclave-voice/conclave/callflow/queueing"
+	"github.com/conclave-voice/conclave/callflow/rights"
 	"github.com/conclave-voice/conclave/conference"
 	"github.com/conclave-voice/conclave/conference/mixer"
 	"github.com/conclave-voice/conclave/conference/roster"
@@ -128,6 +129,7 @@ func NewSeat() *Seat {
 
 // Ring is a request for an outbound call.
 type Ring struct {
+	Actor      rights.Actor
 	Room       conference.Spec
 	To         verb.Target
 	Shown      string   // caller ID, if the account may use it

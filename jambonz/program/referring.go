@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/conclave-voice/conclave/callflow/dialplan"
+	"github.com/conclave-voice/conclave/callflow/rights"
 	"github.com/conclave-voice/conclave/jambonz/control"
 	"github.com/conclave-voice/conclave/jambonz/verb"
 	"github.com/conclave-voice/conclave/sip/signaling"
@@ -90,7 +91,7 @@ func (dl *dialer) handOver(ctx context.Context, to verb.Target, connected func()
 	}
 	result := dl.unmade(store.CauseError)
 	if seat.await(ctx, seat.In) {
-		result = dl.ring(ctx, &verb.Dial{Targets: []verb.Target{to}}, room, seat)
+		result = dl.ring(ctx, &verb.Dial{Targets: []verb.Target{to}}, rights.Actor{}, room, seat)
 	}
 	if result.Cause != "" {
 		dl.line.PassOn(result.ForCaller())

@@ -16,6 +16,7 @@ import (
 	"github.com/conclave-voice/conclave/callflow/callinfo"
 	"github.com/conclave-voice/conclave/callflow/captions/recognizer"
 	"github.com/conclave-voice/conclave/callflow/queueing"
+	"github.com/conclave-voice/conclave/callflow/rights"
 	"github.com/conclave-voice/conclave/internal/quota"
 	"github.com/conclave-voice/conclave/internal/socket"
 	"github.com/conclave-voice/conclave/jambonz/audiostream"
@@ -62,6 +63,9 @@ type State struct {
 	// Parent is the call whose application is asked. When its verbs are done, this call joins that one.
 	Parent store.CallID `json:"Parent,omitempty"`
 
+	// Actor has asked for the first of Verbs, if that is an employee's dial. All other verbs are the application's.
+	Actor rights.Actor `json:"Actor,omitzero"`
+
 	Begun    bool            `json:"Begun,omitempty"`    // the first verbs have been requested
 	Adulting bool            `json:"Adulting,omitempty"` // a former callee whose application does not know it as a call of its own yet
 	Verbs    []verb.Verb     `json:"Verbs,omitempty"`    // remaining, with the running one unless it is consumed
@@ -92,6 +96,7 @@ type Due struct {
 // Brief returns the state without its large fields. A node that resumes from it requests the application's first verbs again.
 func (st State) Brief() State {
 	st.Begun, st.Verbs, st.Stream, st.Consumed, st.Tracks, st.Transcribe = false, nil, nil, nil, nil, nil
+	st.Actor = rights.Actor{}
 	return st
 }
 

@@ -52,7 +52,7 @@ func (v *Verb) UnmarshalJSON(text []byte) error {
 	}
 	blank, is := known[v.Name]
 	if !is {
-		return fmt.Errorf("unknown verb %.40q; the verbs are %s", v.Name, strings.Join(slices.Sorted(maps.Keys(known)), ", "))
+		return fmt.Errorf("unknown verb %.40q; the verbs are %s", v.Name, strings.Join(Names(), ", "))
 	}
 	v.Does = blank()
 	return v.decode()

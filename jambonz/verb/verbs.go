@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"unicode"
@@ -20,6 +21,9 @@ var known = map[string]func() Action{
 	"config": blank[Config], "tag": blank[Tag], "callback": blank[Callback], "voicemail": blank[VoiceMail],
 	"alert": blank[Alert], "sip:request": blank[Request], "dub": blank[Dub], "transcribe": blank[Transcribe],
 }
+
+// Names returns those of all verbs, sorted.
+func Names() []string { return slices.Sorted(maps.Keys(known)) }
 
 func blank[T any, P interface {
 	*T

@@ -9,6 +9,7 @@ import (
 	"github.com/conclave-voice/conclave/callflow/call"
 	"github.com/conclave-voice/conclave/callflow/directory"
 	"github.com/conclave-voice/conclave/callflow/outbound"
+	"github.com/conclave-voice/conclave/callflow/rights"
 	"github.com/conclave-voice/conclave/callflow/transfer"
 	"github.com/conclave-voice/conclave/replication/activity"
 	"github.com/conclave-voice/conclave/store"
@@ -111,12 +112,14 @@ func (a *Application) pick(ctx context.Context, c *call.Call, ringing []activity
 		switch connected, err := a.forks.Answer(c, b); {
 		case err == nil:
 			return connected, nil
+		case errors.Is(err, rights.ErrRefused):
+			private++
 		case !errors.Is(err, outbound.ErrAnswered):
 			return connected, reject(outbound.StatusOf(err), err.Error())
 		}
 	}
 	if private > 0 && private == len(ringing) {
-		return call.Connected{}, reject(404, "the members' phones ring, but not for the group")
+		return call.Connected{}, reject(404, "the phones ring for a person's meeting, or not for the group")
 	}
 	return call.Connected{}, reject(486, outbound.ErrAnswered.Error())
 }

@@ -34,6 +34,7 @@ type Reads interface {
 	AccountByName(ctx context.Context, s store.Scope, name string) (store.Account, error)
 	RoomByCode(ctx context.Context, codeSpace, code string) (store.CodeMatch, error)
 	Room(ctx context.Context, s store.Scope, id store.RoomID) (store.Room, error)
+	OwnerPhone(ctx context.Context, id store.RoomID) (store.OwnerPhone, error)
 	ListRooms(ctx context.Context, s store.Scope, p store.Page) ([]store.Room, error)
 	Account(ctx context.Context, s store.Scope, id store.AccountID) (store.Account, error)
 	RateFor(ctx context.Context, a store.Account, s store.Service, number string, at time.Time) (store.Rate, error)
@@ -218,6 +219,16 @@ func (r *Reader) RoomByCode(ctx context.Context, codeSpace, code string) (store.
 
 func (r *Reader) Room(ctx context.Context, sc store.Scope, id store.RoomID) (store.Room, error) {
 	return read(ctx, r, rooms, func(ctx context.Context, s Reads) (store.Room, error) { return s.Room(ctx, sc, id) })
+}
+
+// OwnerPhone queries the store only for a room that has an owner, because the replica lacks that person's SIP user.
+func (r *Reader) OwnerPhone(ctx context.Context, id store.RoomID) (store.OwnerPhone, error) {
+	ask := func(ctx context.Context, s Reads) (store.OwnerPhone, error) { return s.OwnerPhone(ctx, id) }
+	owner, err := read(ctx, r, source[store.OwnerPhone]{tables: []string{"room"}, id: func(store.OwnerPhone) string { return string(id) }}, ask)
+	if err != nil || owner.Person == "" || owner.UserKey != "" {
+		return owner, err
+	}
+	return readStoreFirst(ctx, r, query{}, ask)
 }
 
 func (r *Reader) ListRooms(ctx context.Context, sc store.Scope, p store.Page) ([]store.Room, error) {

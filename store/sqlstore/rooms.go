@@ -2,6 +2,7 @@ package sqlstore
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"time"
 
@@ -73,6 +74,17 @@ func (s *Store) Room(ctx context.Context, sc store.Scope, id store.RoomID) (r st
 	var w where
 	w.and("id = ?", id).roomScope(sc, "id", ofAccount)
 	return find(ctx, s, "room "+string(id), scanPlainRoom, "SELECT "+roomColumns+" FROM room"+w.text(), w.args...)
+}
+
+func (s *Store) OwnerPhone(ctx context.Context, id store.RoomID) (store.OwnerPhone, error) {
+	owner, err := find(ctx, s, "owner of room "+string(id), func(r scanner) (o store.OwnerPhone, err error) {
+		err = r.Scan(&o.Person, &o.UserKey)
+		return o, err
+	}, "SELECT o.person_id, COALESCE(p.user_key, '') FROM room_owner o LEFT JOIN person p ON p.id = o.person_id WHERE o.room_id = $1", id)
+	if errors.Is(err, store.ErrNotFound) {
+		return store.OwnerPhone{}, nil
+	}
+	return owner, err
 }
 
 func (s *Store) ListRooms(ctx context.Context, sc store.Scope, p store.Page) ([]store.Room, error) {

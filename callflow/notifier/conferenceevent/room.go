@@ -10,6 +10,7 @@ import (
 	"github.com/conclave-voice/conclave/callflow/focus"
 	"github.com/conclave-voice/conclave/callflow/notifier"
 	"github.com/conclave-voice/conclave/callflow/notifier/conferenceinfo"
+	"github.com/conclave-voice/conclave/callflow/rights"
 	"github.com/conclave-voice/conclave/conference"
 	"github.com/conclave-voice/conclave/conference/roster"
 	"github.com/conclave-voice/conclave/sip/signaling"
@@ -34,10 +35,19 @@ type Package struct {
 func (Package) Event() string       { return signaling.ConferenceEvent }
 func (Package) ContentType() string { return signaling.ConferenceType }
 
-// Resolve finds only the rooms of the subscriber's account.
+// Resolve finds only the rooms that the subscriber may watch.
 func (p Package) Resolve(ctx context.Context, subscriber store.SIPUser, _ store.CustomerID, target string) (string, bool) {
-	room, allowed := p.Directory.RoomAt(ctx, target, subscriber.Username)
-	return string(room.ID), allowed
+	room, found := p.Directory.RoomAt(ctx, target)
+	if !found {
+		return "", false
+	}
+	owner, err := p.Directory.OwnerOf(ctx, room)
+	if err == nil {
+		_, err = rights.Decide(rights.Request{
+			Actor: rights.OfUser(subscriber), Action: rights.Watch, Target: rights.Target{Reach: rights.Room, Account: room.AccountID, Owner: owner},
+		})
+	}
+	return string(room.ID), err == nil
 }
 
 // NewPoller follows a room's conference from its beginning to its end.

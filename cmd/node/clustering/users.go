@@ -3,6 +3,7 @@ package clustering
 import (
 	"context"
 
+	"github.com/conclave-voice/conclave/callflow/rights"
 	"github.com/conclave-voice/conclave/store"
 )
 
@@ -12,8 +13,8 @@ type Users interface {
 	MayRun(ctx context.Context) error
 	// MayCommand returns an error unless the user may control a conference of this node.
 	MayCommand(ctx context.Context, id store.ConferenceID) error
-	// MayControl returns the calls that the user may control.
-	MayControl(ctx context.Context) (store.Scope, error)
+	// MayControl returns the user as an actor, and the calls that it sees.
+	MayControl(ctx context.Context) (rights.Actor, store.Scope, error)
 	// MayHear returns an error unless the user may read a recording, of which this node has a folder.
 	MayHear(ctx context.Context, id store.RecordingID, folder string) error
 }

@@ -15,6 +15,7 @@ type firm struct {
 	*world
 	name, id, tariff, account, token string
 	host                             string // of its phones
+	talks                            bool   // its phones can be answered by a command
 }
 
 func (w *world) firm() *firm {
@@ -58,7 +59,7 @@ const password = "correct horse"
 func (f *firm) register(name string) *party {
 	p := &party{world: f.world, name: name, phone: f.openPhone(f.host)}
 	var err error
-	p.line, err = p.phone.Register(f.ctx, caller.Account{Server: f.sip, User: name, Password: password, Tone: phoneTone})
+	p.line, err = p.phone.Register(f.ctx, caller.Account{Server: f.sip, User: name, Password: password, Tone: phoneTone, Talks: f.talks})
 	f.must(err)
 	return p
 }

@@ -55,7 +55,7 @@ export class Commands {
     const owner = own ?? parties.find(call => call.user) ?? subject;
     return this.#pickTarget('Add to the call', 'Add', async to => {
       // The callee's account pays for a call between colleagues, so a call's account need not be its user's.
-      const account = owner.user && state !== 'conference' ? await this.#accountOf(owner.user) : owner.accountId;
+      const account = owner.user && (isEmployee() || state !== 'conference') ? await this.#accountOf(owner.user) : owner.accountId;
       return this.#place(account, { to, join: owner.id });
     });
   }

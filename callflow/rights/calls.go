@@ -1,0 +1,83 @@
+package rights
+
+import (
+	"cmp"
+
+	"github.com/conclave-voice/conclave/internal/fault"
+)
+
+// checkCall has the rules for acting on a call.
+func (r Request) checkCall() error {
+	return cmp.Or(r.checkAccount(), r.checkMarks(), r.checkPickUp(), r.checkReceptionist())
+}
+
+// checkAccount keeps an actor of one account to that account's calls and phones. It sees further calls: those that it pays for, and
+// those that it makes to the users of other accounts.
+func (r Request) checkAccount() error {
+	a, c := r.Actor, r.Call
+	usesPhone := c.Phone != "" && (r.Action == PassOn || c.RingsPhone && (r.Action == Answer || r.Action == Deflect))
+	switch {
+	case a.Role == AccountToken && usesPhone:
+		if c.PhoneAccount != a.Account {
+			return ErrOthersPhone
+		}
+	case a.Account != "" && a.Account != c.Account && r.Action != End:
+		return ErrOthersCall
+	}
+	return nil
+}
+
+// checkMarks protects emergency calls, and phones that have answered by themselves.
+func (r Request) checkMarks() error {
+	a, c := r.Actor, r.Call
+	switch {
+	case c.Emergency && !(r.Action == End && a.Role == Operator && a.Account == ""):
+		return ErrEmergencyCall
+	case c.HearsIntercom && r.Action == PassOn:
+		return ErrOpenMicrophone
+	case c.Intercom && !r.Action.suitsIntercom():
+		return ErrIntercom
+	}
+	return nil
+}
+
+// suitsIntercom reports whether an action lets no third party hear the called phone. A new action does not, until it is listed here.
+// A Transfer is decided again, as a PassOn or a Redirect.
+func (a Action) suitsIntercom() bool {
+	return a == Answer || a == End || a == Hold || a == Play || a == Deflect || a == Transfer || a == PassOn
+}
+
+// checkPickUp keeps the invitation to a person's meeting for the colleague who is invited.
+func (r Request) checkPickUp() error {
+	if r.Action == PickUp && r.Call.Owner.Person != "" && !r.Actor.Is(r.Call.Phone) {
+		return ErrPrivate
+	}
+	return nil
+}
+
+// checkReceptionist lets a receptionist direct all calls of its customer, but hear only its own, and talk only at its own cost.
+func (r Request) checkReceptionist() error {
+	a, c := r.Actor, r.Call
+	if a.Role != Receptionist || fault.Planted(fault.ReceptionistUnchecked) {
+		return nil
+	}
+	switch r.Action {
+	case Answer, Place, AddParty:
+		switch {
+		case a.User == nil:
+			return ErrNoPhone
+		case !a.Is(c.Phone), r.Action == Answer && !c.RingsPhone:
+			return ErrNotOwnPhone
+		case r.Action != Answer && r.Payer != a.OwnAccount():
+			return ErrOthersCost
+		}
+	case Deflect, Transfer, Redirect:
+		switch moved := c.Moved; {
+		case moved.Private && !a.Is(moved.With):
+			return ErrPrivate
+		case a.Is(moved.User) && moved.Account != a.OwnAccount(): // a callee's account would go on paying for the receptionist's leg
+			return ErrOthersCost
+		}
+	}
+	return nil
+}
