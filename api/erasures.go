@@ -31,6 +31,7 @@ type PersonalStore interface {
 	Erasure(ctx context.Context, s store.Scope, id personal.ErasureID) (personal.Erasure, error)
 	ListErasures(ctx context.Context, s store.Scope, p store.Page) ([]personal.Erasure, error)
 	Uses(ctx context.Context, s personal.Subject, limit int) ([]personal.Use, error)
+	FeatureCodes(ctx context.Context, c store.CustomerID) ([]personal.Codes, error)
 	Export(ctx context.Context, s personal.Subject, until time.Time, write func(kind string, record any) error) error
 }
 
@@ -57,7 +58,7 @@ func registerErasures(s *server) {
 
 func erasureView(e personal.Erasure) v1.Erasure {
 	return v1.Erasure{ID: string(e.ID), Kind: string(e.Subject.Kind), CustomerID: string(e.Subject.Customer), DryRun: e.DryRun,
-		State: string(e.State), RequestedAt: e.At, Until: e.Until, Records: e.Counts}
+		State: string(e.State), RequestedAt: e.At, Until: e.Until, Records: e.Counts, Kept: e.Kept}
 }
 
 func subjectUseView(u personal.Use) v1.SubjectUse {

@@ -60,7 +60,10 @@ func (h subjects) resolve(ctx context.Context, in v1.Subject) (s resolvedSubject
 	default:
 		s.Kind, s.profile = personal.Customer, customerView(customer)
 	}
-	s.Customer, s.SeesWithheld = reach.CustomerID, caller.CustomerID == ""
+	s.Customer, s.ByOperator = reach.CustomerID, caller.CustomerID == ""
+	if err == nil && s.Kind != personal.Customer {
+		s.Dialling, err = h.dialling(ctx, s.Subject)
+	}
 	return s, err
 }
 
@@ -80,7 +83,7 @@ func (h subjects) sipUser(ctx context.Context, reach store.Scope, name string, u
 	case home != "":
 		s = resolvedSubject{h.eraser.Salt().User(home, u.Key(), name).AlsoShownAs(u.Name), userView(u)}
 	case past.customer != "":
-		s.Subject = h.eraser.Salt().User(past.customer, "", name)
+		s.Subject, past.usernames = h.eraser.Salt().User(past.customer, ""), append(past.usernames, name)
 	case unlisted:
 		return h.unlistedUser(ctx, reach.CustomerID, name)
 	default:
@@ -89,6 +92,11 @@ func (h subjects) sipUser(ctx context.Context, reach store.Scope, name string, u
 	}
 	for _, former := range past.usernames {
 		s.Subject = s.AlsoNamed(former)
+		if taken, err := h.leadsElsewhere(ctx, s.Home, former, u.Key()); err != nil {
+			return s, err
+		} else if taken {
+			s.Subject = s.Reassigned(former)
+		}
 	}
 	for shown := range past.displayNames {
 		s.Subject = s.AlsoShownAs(shown)
@@ -105,6 +113,13 @@ func (h subjects) unlistedUser(ctx context.Context, customer store.CustomerID, n
 		if use.Name == name && (use.Kind == "room" || use.Kind == "group") {
 			err = problem.New(http.StatusUnprocessableEntity, "user: this is the name of a %s; if a user had it too, rename that first", use.Kind)
 		}
+	}
+	if err != nil {
+		return resolvedSubject{}, err
+	}
+	taken, err := h.leadsElsewhere(ctx, customer, name, "")
+	if err == nil && taken {
+		err = problem.New(http.StatusUnprocessableEntity, "user: dialling this reaches another user or a group; write a username, not an extension")
 	}
 	return resolvedSubject{Subject: s}, err
 }

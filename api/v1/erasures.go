@@ -55,6 +55,8 @@ type Erasure struct {
 	Until       time.Time      `json:"until" doc:"Calls that begin later are kept"`
 	Records     map[string]int `json:"records" doc:"How many of each kind were erased so far, or would be"`
 	InUse       []SubjectUse   `json:"inUse,omitempty" doc:"Configuration that still names the subject. Not in lists, nor while running"`
+
+	Kept []string `json:"kept,omitempty" doc:"Kinds of records with entries of the operator, which only an operator's request erases"`
 }
 
 // SubjectUse is a part of the configuration that names a subject.

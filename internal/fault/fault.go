@@ -196,3 +196,11 @@ const (
 	// OfficePartial: a refused change of several office records keeps those that had room.
 	OfficePartial Fault = "office-partial"
 )
+
+// Injected bugs in erasures.
+const (
+	// CodeGuessed: an erasure takes any digits after a * for a feature code, and so finds 584 in *991584.
+	CodeGuessed Fault = "code-guessed"
+	// BooksErased: the erasure of a customer or a reseller changes the operator's own entries.
+	BooksErased Fault = "books-erased"
+)

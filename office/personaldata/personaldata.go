@@ -30,6 +30,7 @@ type table struct {
 
 type content struct {
 	parties []string
+	dials   string    // a stored destination
 	said    string    // by somebody who may not be the subject
 	at      time.Time // of its call; zero: that of the record
 }
@@ -47,10 +48,10 @@ var tables = []table{
 	{"mailbox.text", "", func(v []byte) content { return content{said: decode[string](v)} }},
 	{"mailbox.greeting", Greetings, nil},
 	{"mailbox.pin", "", nil},
-	{"mailbox.listener", Settings, readDestination},
+	{"mailbox.listener", Settings, func(v []byte) content { return content{parties: []string{decode[string](v)}} }},
 	{recipients, "", nil},
 	{"message", Messages, readInstantMessage},
-	{"forwarding", Settings, func(v []byte) content { return content{parties: []string{decode[struct{ To string }](v).To}} }},
+	{"forwarding", Settings, func(v []byte) content { return content{dials: decode[struct{ To string }](v).To} }},
 	{"speed-dial", Settings, readDestination},
 	{"last-dialled", Settings, readDestination},
 	{"do-not-disturb", Settings, nil},
@@ -66,7 +67,7 @@ func decode[T any](value []byte) (v T) {
 	return v
 }
 
-func readDestination(value []byte) content { return content{parties: []string{decode[string](value)}} }
+func readDestination(value []byte) content { return content{dials: decode[string](value)} }
 
 func readVoiceMessage(value []byte) content {
 	m := decode[mailbox.Message](value)
@@ -123,9 +124,9 @@ func (t table) judge(set personal.Set, r officestate.Record, ownerName string) (
 	if c.at.IsZero() {
 		c.at = time.UnixMicro(r.Version)
 	}
-	text := strings.Join(append([]string{ownerName, c.said}, c.parties...), `"`)
+	text := strings.Join(append([]string{ownerName, c.said, c.dials}, c.parties...), `"`)
 	for _, s := range set.Concerning(r.Customer, c.at, r.Owner, text) {
-		own = own || s.HasKey(r.Owner) || s.Is(ownerName) || slices.ContainsFunc(c.parties, s.Is)
+		own = own || s.HasKey(r.Owner) || s.Is(ownerName) || s.IsDestination(c.dials) || slices.ContainsFunc(c.parties, s.Is)
 		mentioned = mentioned || s.Is(c.said)
 	}
 	return own, mentioned

@@ -14,9 +14,12 @@
 //
 //	subject.go     whose data it is
 //	tokens.go      finds numbers and names in a text
+//	codes.go       finds them after feature codes
+//	fields.go      says which fields can have them
 //	clues.go       lets the database leave out the rows that cannot have them
 //	fullnames.go   finds display names in what people have typed
 //	scrub.go       removes them from a text or a JSON document
+//	audit.go       removes them from audit entries and revisions
 //	records.go     what an export finds
 //	erasure.go     the passes of one erasure
 //	tombstones.go  a node's tombstones, in memory and on its disk

@@ -57,6 +57,8 @@ type Erasure struct {
 	State  State  `json:"state"`
 	Counts Counts `json:"counts"`
 	Pass   Pass   `json:"pass"`
+	// Kept are the kinds of records in which the operator's own entries name the subject. Only an operator's request changes those.
+	Kept []string `json:"kept,omitempty"`
 	// Clues are the subject's. They are stored only until it is first Done.
 	Clues Clues `json:"clues,omitempty"`
 	// Due is the time of its next step; zero: it has none.

@@ -8,23 +8,13 @@ import (
 	"github.com/google/uuid"
 )
 
-// Fields of JSON documents, in lower case.
-var (
-	// companions say more about the party that another field of their object names.
-	companions = strings.Fields("name number user username outside extension note text speaker sipcallid source")
-	// identifying fields can name any party.
-	identifying = append(strings.Fields("caller called from to roomname contact by error detail old new"), companions...)
-	// enumerations keep their values, even if a user is called "speaker".
-	enumerations = strings.Fields("role cause kind status direction change service step outcome result language currency")
-)
-
 // Scrub returns a text without the subject. A JSON document loses the strings that mention it, and their companions, such as a
 // display name. Any other text that mentions it becomes empty.
 func (s Subject) Scrub(text string) string {
 	switch {
 	case s.Kind == Customer:
 		return Anonymize(text)
-	case !s.Mentions(text):
+	case !s.Mentions(text) || uuid.Validate(text) == nil:
 		return text
 	}
 	return scrub(text, func(_, value string) bool { return s.Mentions(value) })
@@ -35,9 +25,7 @@ func Anonymize(text string) string {
 	if uuid.Validate(text) == nil {
 		return text
 	}
-	return scrub(text, func(field, value string) bool {
-		return slices.Contains(identifying, field) && uuid.Validate(value) != nil
-	})
+	return scrub(text, func(field, _ string) bool { return slices.Contains(identifying, field) })
 }
 
 func scrub(text string, erases func(field, value string) bool) string {
@@ -66,7 +54,7 @@ type walk struct {
 func (w *walk) visit(field string, value any) bool {
 	switch v := value.(type) {
 	case string:
-		return v != "" && !slices.Contains(enumerations, field) && w.erases(field, v)
+		return isSearched(field, v) && w.erases(field, v)
 	case []any:
 		for i := range v {
 			if w.visit(field, v[i]) {
@@ -80,21 +68,28 @@ func (w *walk) visit(field string, value any) bool {
 }
 
 func (w *walk) visitObject(object map[string]any) {
-	isFieldChange := object["old"] != nil || object["new"] != nil || object["secret"] == true // its name is that of a field
+	if name, _ := object["name"].(string); object["old"] != nil || object["new"] != nil || object["secret"] == true {
+		w.visitChange(name, object)
+		return
+	}
 	named := false
 	for key, value := range object {
-		switch {
-		case isFieldChange && key == "name":
-		case strings.Contains(key, "/") && w.erases("", key): // the address of a row
-			delete(object, key)
-			w.changed = true
-		case w.visit(strings.ToLower(key), value):
-			object[key], w.changed, named = "", true, !isFieldChange
+		if field := plainField(key); w.visit(field, value) {
+			object[key], w.changed, named = "", true, named || !slices.Contains(bystanders, field)
 		}
 	}
 	for key, value := range object {
-		if _, isText := value.(string); named && isText && slices.Contains(companions, strings.ToLower(key)) {
+		if _, isText := value.(string); named && isText && slices.Contains(companions, plainField(key)) {
 			object[key] = ""
+		}
+	}
+}
+
+// visitChange visits a store.FieldChange, as of an audit entry among the dead letters.
+func (w *walk) visitChange(field string, change map[string]any) {
+	for _, key := range []string{"old", "new"} {
+		if contentOf("", field) != setting && w.visit(key, change[key]) {
+			change[key], w.changed = "", true
 		}
 	}
 }

@@ -29,10 +29,12 @@ type Subject struct {
 	Customer store.CustomerID `json:"customer,omitempty"`
 	// Home is a user's customer. In the data of others, the same name is somebody else's.
 	Home store.CustomerID `json:"home,omitempty"`
-	// SeesWithheld is set for an operator's request. Anybody else could unmask a caller by trying numbers.
-	SeesWithheld bool     `json:"seesWithheld,omitempty"`
-	Salt         Salt     `json:"salt,omitempty"`
-	Digests      []uint64 `json:"digests,omitempty"` // sorted
+	// ByOperator is set for an operator's request. Only that finds withheld numbers, because anybody else could unmask a caller by
+	// trying numbers, and only that changes the operator's own entries.
+	ByOperator bool     `json:"seesWithheld,omitempty"`
+	Salt       Salt     `json:"salt,omitempty"`
+	Digests    []uint64 `json:"digests,omitempty"` // sorted
+	Dialling   Dialling `json:"dialling,omitzero"`
 	// Clues speed up a search, and may be missing. A tombstone is stored without them.
 	Clues Clues `json:"-"`
 }
@@ -43,7 +45,7 @@ type Salt string
 // class keeps equal texts with different meanings apart.
 type class byte
 
-const numberClass, nameClass, keyClass, fullNameClass class = '#', 'n', 'k', 'f'
+const numberClass, nameClass, keyClass, fullNameClass, reassignedClass class = '#', 'n', 'k', 'f', 'r'
 
 func (s Salt) digest(c class, text string) uint64 {
 	sum := sha256.Sum256(append(append(append(make([]byte, 0, 128), s...), byte(c)), text...))
@@ -76,6 +78,9 @@ func (s Salt) User(home store.CustomerID, key string, names ...string) Subject {
 // AlsoNamed returns the subject with one more name.
 func (s Subject) AlsoNamed(name string) Subject { return s.with(nameClass, name) }
 
+// Reassigned returns the subject with the note that dialling one of its former names now reaches somebody else.
+func (s Subject) Reassigned(name string) Subject { return s.with(reassignedClass, name) }
+
 func (s Subject) with(c class, texts ...string) Subject {
 	s.Digests = slices.Clone(s.Digests)
 	for _, text := range texts {
@@ -102,6 +107,10 @@ func (s Subject) hasAny(c class, texts iter.Seq[string]) bool {
 	return false
 }
 
+func (s Subject) isDialled(c class, text string) bool {
+	return s.hasAny(c, slices.Values(s.Dialling.parties(text)))
+}
+
 // Reaches reports whether a record may be the subject's. Its customer and its user's key may be empty.
 func (s Subject) Reaches(customer store.CustomerID, key string) bool {
 	if s.Customer != "" {
@@ -117,18 +126,23 @@ func (s Subject) HasKey(key string) bool { return s.Kind == User && key != "" &&
 func (s Subject) Is(text string) bool {
 	switch s.Kind {
 	case Number:
-		return s.hasAny(numberClass, numbersIn(text))
+		return s.hasAny(numberClass, s.Dialling.numbersIn(text))
 	case User:
-		return s.hasAny(nameClass, dialledNames(userPart(text)))
+		return s.isDialled(nameClass, userPart(text))
 	}
 	return s.Kind == Customer
+}
+
+// IsDestination is Is for a text that is stored to be dialled later, such as a forwarding.
+func (s Subject) IsDestination(text string) bool {
+	return s.Is(text) && !s.isDialled(reassignedClass, userPart(text))
 }
 
 // Mentions is Is that also finds a name among other words.
 func (s Subject) Mentions(text string) bool {
 	if s.Kind == User {
 		for word := range namesIn(text) {
-			if s.hasAny(nameClass, dialledNames(word)) {
+			if s.isDialled(nameClass, word) {
 				return true
 			}
 		}

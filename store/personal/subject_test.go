@@ -2,7 +2,9 @@ package personal
 
 import (
 	"errors"
+	"strings"
 	"testing"
+	"time"
 
 	"github.com/conclave-voice/conclave/store"
 	"github.com/conclave-voice/conclave/store/telephone"
@@ -56,7 +58,8 @@ func TestScrub(t *testing.T) {
 		{number, `{"caller":"bob","n":9007199254740993,"peer":{"name":"Eve","number":"+4930123456"}}`,
 			`{"caller":"bob","n":9007199254740993,"peer":{"name":"","number":""}}`},
 		{number, `[{"name":"to","new":"030123456","old":"5"}]`, `[{"name":"to","new":"","old":"5"}]`},
-		{number, `{"callback_phone/4930123456":["*"],"room/r":["*"]}`, `{"room/r":["*"]}`},
+		{number, `{"amount":"49301234.56"}`, `{"amount":"49301234.56"}`},
+		{user, `{"name":"Eve","roomName":"bob to 200","site":"200"}`, `{"name":"Eve","roomName":"","site":"200"}`},
 		{number, `{} 4930123456`, ""},
 		{user, `{"caller":"speaker","role":"speaker"}`, `{"caller":"","role":"speaker"}`},
 		{user, `{"c":200,"by":"api:Ann"}`, `{"c":200,"by":"api:Ann"}`},
@@ -74,5 +77,42 @@ func TestScrub(t *testing.T) {
 		if got := c.subject.Scrub(c.text); got != c.want {
 			t.Errorf("%s becomes %s, want %s", c.text, got, c.want)
 		}
+	}
+}
+
+func TestFeatureCodesAreParsed(t *testing.T) {
+	number, _ := german(t, "+4930123456")
+	user := Salt("salt").User("c", "key", "584", "703", "3", "ann")
+	own := Dialling{Current: []Codes{{store.FeatureLeaveMessage: "*991", store.FeaturePickup: "#4"}},
+		Former: []Codes{{store.FeatureIntercom: "*44"}}}
+	for _, c := range []struct {
+		subject       Subject
+		dialling      Dialling
+		found, spared string
+	}{
+		{user, Dialling{}, "*99584 **584 *993 *72*99584 *67*80ann *21ann", "*991584 **1584 *703 *584 *0584 *28584 *54ann *991ann *44584"},
+		{user, own, "*991584 #4584 *44584 **584", "*9911584 #41584 *441584"},
+		{number, Dialling{}, "*724930123456 *72*67030123456 #31#030123456 *21*030123456# *82030123456", "*7214930123456 *9914930123456"},
+		{number, own, "*9914930123456 #4030123456", "#414930123456"},
+	} {
+		c.subject.Dialling = c.dialling
+		set := NewSet(Tombstone{Subject: c.subject})
+		for texts, want := range map[string]bool{c.found: true, c.spared: false} {
+			for text := range strings.FieldsSeq(texts) {
+				if c.subject.Is(text) != want || (set.Scrub("c", time.Time{}, "bob to "+text) == "") != want {
+					t.Errorf("%s is the %s under %v: %v", text, c.subject.Kind, c.dialling, !want)
+				}
+			}
+		}
+	}
+}
+
+func TestScrubRevision(t *testing.T) {
+	number, _ := german(t, "+4930123456")
+	const others = `"room/r":["name"],"sip_user/name/bob":["name"]`
+	got := `{"callback_phone/4930123456":["*"],"sip_user/name/room":["*"],` + others + `}`
+	got = Salt("salt").User("c", "", "room", "name").ScrubRevision(number.ScrubRevision(got))
+	if got != "{"+others+"}" {
+		t.Error(got)
 	}
 }

@@ -4,7 +4,6 @@ import (
 	"iter"
 	"net/netip"
 	"regexp"
-	"slices"
 	"strings"
 	"unicode"
 )
@@ -14,8 +13,6 @@ const (
 	minDigits = 6
 	// maxDigits are those of E.164 after an international prefix.
 	maxDigits = 18
-	// maxCodeDigits are those of a feature code that is dialled before a number.
-	maxCodeDigits = 3
 
 	// wholeDigits in one piece are a number by themselves, even if another figure follows.
 	wholeDigits = 10
@@ -53,7 +50,7 @@ func isDigit(c byte) bool  { return c >= '0' && c <= '9' }
 func isLetter(c byte) bool { return c|0x20 >= 'a' && c|0x20 <= 'z' }
 
 // numbersIn yields the whole numbers of a text, without separators, and with their plus sign if they have one.
-func numbersIn(text string) iter.Seq[string] {
+func (d Dialling) numbersIn(text string) iter.Seq[string] {
 	text = " " + notations.Replace(unescaped(text)) + "\n"
 	return func(yield func(string) bool) {
 		for start := 0; start < len(text); start++ {
@@ -70,6 +67,9 @@ func numbersIn(text string) iter.Seq[string] {
 			if first, _, more := strings.Cut(text[start:end], " "); more && len(first) >= wholeDigits {
 				numbers = append(numbers, readings(text[start-1], first, ' ')...)
 			}
+			if isCoded(text[start-1:]) && len(numbers) > 0 {
+				numbers = d.afterCodes(text[:start], numbers)
+			}
 			for _, number := range numbers {
 				if !yield(number) {
 					return
@@ -78,6 +78,16 @@ func numbersIn(text string) iter.Seq[string] {
 			start = end
 		}
 	}
+}
+
+// afterCodes corrects the readings of digits that follow a * or a #, because some of those digits may belong to a feature code.
+func (d Dialling) afterCodes(before string, readings []string) (numbers []string) {
+	before = before[max(0, len(before)-maxNestedCodes*(1+maxCodeKeys)):]
+	keys := strings.TrimLeft(before[len(strings.TrimRight(before, keypad)):], "0123456789")
+	for _, digits := range readings {
+		numbers = append(append(numbers, digits), d.parties(keys+digits)...)
+	}
+	return numbers
 }
 
 // readings returns the numbers that a run of digits and separators can be, between two characters.
@@ -94,17 +104,15 @@ func readings(before byte, run string, after byte) []string {
 		}
 		return -1
 	}, run)
+	most := maxDigits
+	if isCoded(string(before)) {
+		most += maxCodeKeys
+	}
 	switch {
-	case isLetter(before) || isLetter(after) || len(digits) > maxDigits: // a list, or a number beside an id
+	case isLetter(before) || isLetter(after) || len(digits) > most: // a list, or a number beside an id
 		return readingsOfParts(before, run, after)
 	case before == '+':
 		return []string{"+" + digits}
-	case before == '*' || before == '#':
-		var all []string
-		for code := range min(maxCodeDigits+1, len(digits)) {
-			all = append(all, digits[code:])
-		}
-		return all
 	}
 	return []string{digits}
 }
@@ -122,8 +130,9 @@ func readingsOfParts(before byte, run string, after byte) (all []string) {
 
 // namesIn yields the quoted strings of a text and its words. An address counts with its domain and without.
 func namesIn(text string) iter.Seq[string] {
+	text = strings.ReplaceAll(text, "%23", "#")
 	endsWord := func(r rune) bool {
-		return !unicode.IsLetter(r) && !unicode.IsDigit(r) && !strings.ContainsRune("._~!$&'*+-@", r)
+		return !unicode.IsLetter(r) && !unicode.IsDigit(r) && !strings.ContainsRune("._~!$&'*#+-@", r)
 	}
 	return func(yield func(string) bool) {
 		for quoted := range strings.SplitSeq(unescaped(text), `"`) {
@@ -131,6 +140,7 @@ func namesIn(text string) iter.Seq[string] {
 				return
 			}
 			for word := range strings.FieldsFuncSeq(statusCode.ReplaceAllString(quoted, " _"), endsWord) {
+				word = strings.TrimRight(word, "#") // it ends the dialling
 				user, _, isAddress := strings.Cut(word, "@")
 				if word != quoted && !yield(word) || isAddress && !yield(user) {
 					return
@@ -138,22 +148,4 @@ func namesIn(text string) iter.Seq[string] {
 			}
 		}
 	}
-}
-
-// dialledNames yields a text, and if it begins with a feature code, the names that may follow that.
-func dialledNames(text string) iter.Seq[string] {
-	names := []string{text}
-	if rest, coded := strings.CutPrefix(strings.TrimPrefix(text, "+"), "*"); coded {
-		rest = strings.TrimLeft(rest, "*#")
-		for range maxCodeDigits + 1 {
-			if len(rest) < 2 {
-				break
-			}
-			names = append(names, rest)
-			if isDigit(rest[0]) {
-				rest = rest[1:]
-			}
-		}
-	}
-	return slices.Values(names)
 }

@@ -44,7 +44,7 @@ func NewSet(tombstones ...Tombstone) Set {
 		}
 		key := groupKey{s.Kind, s.Salt}
 		if set.groups[key] == nil {
-			set.groups[key] = &group{anybody: Subject{Kind: s.Kind, Salt: s.Salt}}
+			set.groups[key] = &group{anybody: Subject{Kind: s.Kind, Salt: s.Salt, Dialling: Dialling{anyCode: true}}}
 		}
 		g := set.groups[key]
 		g.anybody.Digests, g.tombstones = append(g.anybody.Digests, s.Digests...), append(g.tombstones, t)

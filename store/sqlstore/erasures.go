@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/conclave-voice/conclave/internal/fault"
 	"github.com/conclave-voice/conclave/store"
 	"github.com/conclave-voice/conclave/store/personal"
 )
@@ -165,7 +166,13 @@ func (t personalTable) admitted(e *personal.Erasure, found []personalRow) (rows 
 		if t.isCall && row.own {
 			e.NoteCall(row.began, row.ended)
 		}
-		if e.Admits(row.began, row.ended) && (len(row.changes) > 0 || t.remove != nil) {
+		switch {
+		case !e.Admits(row.began, row.ended) || len(row.changes) == 0 && t.remove == nil:
+		case row.reserved != 0 && !e.Subject.ByOperator && !fault.Planted(fault.BooksErased):
+			if !slices.Contains(e.Kept, t.kind) {
+				e.Kept = append(e.Kept, t.kind)
+			}
+		default:
 			rows = append(rows, row)
 		}
 	}

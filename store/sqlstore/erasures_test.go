@@ -55,7 +55,7 @@ func (f erasing) work() {
 func (f erasing) eve() personal.Subject {
 	s, err := personal.Salt("salt").Number(telephone.Country{}, evesNumber)
 	f.must(err)
-	s.SeesWithheld = true
+	s.ByOperator = true
 	return s
 }
 
@@ -297,7 +297,7 @@ func TestErasureKeepsToItsReach(t *testing.T) {
 		c.Concealed, p.Concealed, x.Concealed = true, true, true
 		r := f.record(f.deliver(withheld), t0, t0.Add(time.Minute))
 		guess := f.eve()
-		guess.Customer, guess.SeesWithheld = customer, false
+		guess.Customer, guess.ByOperator = customer, false
 		if e := f.erase(guess, false); len(e.Counts) > 0 {
 			f.Errorf("a customer has unmasked a caller: %v", e.Counts)
 		}
@@ -355,13 +355,13 @@ func TestErasureSparesTheOperatorsBooks(t *testing.T) {
 		number, err := personal.Salt("salt").Number(telephone.Country{}, "+4930777777")
 		f.must(err)
 		user := personal.Salt("salt").User(customer, "", "fraud")
-		number.Customer, user.SeesWithheld = customer, true
+		number.Customer, user.ByOperator = customer, true
 
 		unchanged := f.keeps("ledger_entry")
 		f.erase(user, false)
 		f.erase(number, false)
 		unchanged()
-		number.SeesWithheld = true
+		number.ByOperator = true
 		f.erase(number, false)
 		f.lacks("4930777777")
 	})
@@ -397,7 +397,7 @@ func TestErasureKeepsTheOpeningBalanceThatAnExportHas(t *testing.T) {
 		f.deliver(f.call(evesNumber, "Eve", t0))
 		f.must(execute(f.Context(), f.s, "open the account", "UPDATE ledger_entry SET reason = $1", openingBalance))
 		defer f.keeps(openingBalance)()
-		s, exported := personal.Subject{Kind: personal.Customer, Customer: f.account.CustomerID, SeesWithheld: true}, personal.Counts{}
+		s, exported := personal.Subject{Kind: personal.Customer, Customer: f.account.CustomerID, ByOperator: true}, personal.Counts{}
 		f.must(f.s.CloseConference(f.Context(), f.conference.ID, t0, "empty"),
 			f.data().Export(f.Context(), s, f.clock.Now(), func(kind string, _ any) error { exported[kind]++; return nil }))
 		if e := f.erase(s, false); e.State != personal.Done || exported["ledger-entries"] == 0 {

@@ -3,6 +3,7 @@ package sqlstore
 import (
 	"context"
 	"errors"
+	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -53,6 +54,23 @@ func (d PersonalData) Uses(ctx context.Context, s personal.Subject, limit int) (
 		}
 	}
 	return uses, nil
+}
+
+// FeatureCodes returns the codes of a customer's office. Without a customer, it returns each set of codes that any office has.
+func (d PersonalData) FeatureCodes(ctx context.Context, c store.CustomerID) (distinct []personal.Codes, err error) {
+	var w where
+	w.is(`settings LIKE '%"Codes"%'`)
+	named(&w, "customer_id", c)
+	offices, err := all(ctx, d.s, "read feature codes", scanOffice, "SELECT "+officeColumns+" FROM office"+w.text(), w.args...)
+	if c == "" || len(offices) == 0 {
+		distinct = []personal.Codes{{}}
+	}
+	for _, o := range offices {
+		if !slices.ContainsFunc(distinct, func(codes personal.Codes) bool { return maps.Equal(codes, o.Codes) }) {
+			distinct = append(distinct, o.Codes)
+		}
+	}
+	return distinct, err
 }
 
 // personalLoader reads the rows that a scan has found.

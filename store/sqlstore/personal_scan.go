@@ -29,6 +29,7 @@ type personalRow struct {
 	customer         store.CustomerID
 	at, began, ended time.Time
 	masked, prose    int64
+	reserved         int64
 	gone, orphan     int64
 	last             int64 // see personalScan.query
 	label            string
@@ -45,7 +46,7 @@ type party struct{ name, user, withheld string }
 
 // hides reports whether the subject is the one who has withheld a number. The user of a usage record may be its other party.
 func (p party) hides(s personal.Subject) bool {
-	return !s.SeesWithheld && s.Kind != personal.Customer && p.withheld != "" && (s.Is(p.withheld) || p.name == p.withheld && s.HasKey(p.user))
+	return !s.ByOperator && s.Kind != personal.Customer && p.withheld != "" && (s.Is(p.withheld) || p.name == p.withheld && s.HasKey(p.user))
 }
 
 func (p party) is(s personal.Subject) bool { return s.HasKey(p.user) || s.Is(p.name) }
@@ -70,7 +71,7 @@ func (t personalTable) columns() (columns []personalColumn) {
 
 // page reads the rows after a position, and returns those of the subject. next is nil at the table's end.
 func (c personalScan) page(ctx context.Context, after []any) (found []personalRow, next []any, err error) {
-	if c.table.shared && (c.subject.Kind == personal.Customer || !c.subject.SeesWithheld) { // only operators may change the rows of others
+	if c.table.shared && (c.subject.Kind == personal.Customer || !c.subject.ByOperator) { // only operators may change the rows of others
 		return nil, nil, nil
 	}
 	if c.table.attendees != nil {
@@ -102,7 +103,10 @@ func (c personalScan) page(ctx context.Context, after []any) (found []personalRo
 
 // spareRoom keeps the name of a room that exists, which a user only shares. exists has the answers so far, by customer and name.
 func (c personalScan) spareRoom(ctx context.Context, row personalRow, columns []personalColumn, exists map[[2]string]bool) error {
-	const column = "room_name"
+	column := "room_name"
+	if c.table.name == trailTable && slices.Contains([]string{"conference", "recording", "transcript"}, row.label) {
+		column = "object_name"
+	}
 	if _, changes := row.changes[column]; !changes || c.subject.Kind != personal.User {
 		return nil
 	}
@@ -146,7 +150,7 @@ func (c personalScan) read(ctx context.Context, columns []personalColumn, after 
 		}
 	}
 	selected := slices.Concat(ordered, columnNames(key))
-	for _, number := range []string{t.at, cmp.Or(t.began, t.at), cmp.Or(t.ended, t.at), t.masked, t.prose, t.gone, t.orphan} {
+	for _, number := range []string{t.at, cmp.Or(t.began, t.at), cmp.Or(t.ended, t.at), t.masked, t.prose, t.reserved, t.gone, t.orphan} {
 		selected = append(selected, cmp.Or(number, "0"))
 	}
 	for _, text := range []string{t.customer, t.label, t.party, t.user, t.withheld} {
@@ -159,7 +163,7 @@ func (c personalScan) read(ctx context.Context, columns []personalColumn, after 
 	scan := func(from scanner) (personalRow, error) {
 		r := personalRow{position: make([]any, len(ordered)), key: make([]any, keyLength), values: make([]string, len(columns))}
 		err := from.Scan(slices.Concat(pointersTo(r.position), pointersTo(r.key), []any{instant{&r.at}, instant{&r.began}, instant{&r.ended},
-			&r.masked, &r.prose, &r.gone, &r.orphan, &r.customer, &r.label, &r.name, &r.user, &r.withheld},
+			&r.masked, &r.prose, &r.reserved, &r.gone, &r.orphan, &r.customer, &r.label, &r.name, &r.user, &r.withheld},
 			pointersTo(r.values), []any{&r.last})...)
 		return r, err
 	}
@@ -223,7 +227,7 @@ func (c personalScan) judge(row *personalRow, columns []personalColumn) {
 	namesake := c.table.attendees != nil && s.Kind == personal.User // a removed room may have had the user's name
 	row.own = row.gone == 0 && (attended || row.is(s) && !namesake)
 	prose := !row.own && row.prose != 0 && s.Kind == personal.User
-	if !row.own && row.masked != 0 && !s.SeesWithheld || prose && row.customer != s.Home {
+	if !row.own && row.masked != 0 && !s.ByOperator || prose && row.customer != s.Home {
 		return
 	}
 	if s.HasKey(row.user) { // the user may have been renamed since
@@ -233,6 +237,8 @@ func (c personalScan) judge(row *personalRow, columns []personalColumn) {
 		value := row.values[i]
 		switch {
 		case value == "" || value == store.NoUser || column.name == "reason" && namesNobody(value):
+		case c.table.scrub != nil:
+			value = c.table.scrub(s, *row, column.name, value)
 		case prose:
 			value = s.ScrubProse(value)
 		case column.isOwn && (row.own || row.orphan != 0 && c.floor != nil), column.isName && s.Is(value):

@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"github.com/conclave-voice/conclave/store"
+	"github.com/conclave-voice/conclave/store/personal"
 )
 
 // personalTable says how the rows of a subject are found in a table, and what becomes of them. Its texts are SQL, in which the table
@@ -33,17 +34,21 @@ type personalTable struct {
 	attendees []string
 	// withheld is a number that only operators may read. With masked, they alone may search the row's texts.
 	withheld, masked string
+	// reserved is not 0 in the operator's own entries, which nobody else may change.
+	reserved string
 
 	// prose is not 0 if the row's texts have no usernames, which may be any word or amount, but at most display names.
 	prose string
 
 	erased erasedColumns
+	// scrub replaces the search for any mention in the texts, if their structure says where a party can be.
+	scrub func(s personal.Subject, row personalRow, column, value string) string
 	// remove replaces all that for its own rows.
 	remove func(p *pipeline, key []any, now time.Time)
 
 	// load reads rows for an export; nil: other tables have the same data.
 	load personalLoader
-	// label names a row of the configuration.
+	// label names a row of the configuration, or the kind of an audit entry's object.
 	label string
 }
 
@@ -67,6 +72,13 @@ const (
 	// These rows are the operator's evidence about money, which a customer may not blank.
 	manualEntry  = "CASE WHEN t.xdr_id = '' THEN 1 ELSE 0 END"
 	auditOfBooks = "CASE WHEN t.kind IN ('account', 'customer', 'tariff', 'product') THEN 1 ELSE 0 END"
+	// An author without a customer is an operator or a reseller. A failed sign-in has no author.
+	operatorsAudit = auditOfBooks + " + CASE WHEN t.token_customer_id = '' AND t.who <> '' THEN 1 ELSE 0 END"
+
+	// These steps of a trace have amounts, roles, codecs and causes, but no usernames.
+	technicalStep = `CASE WHEN t.step IN ('invite', 'rule', 'language', 'schedule', 'funds', 'settle', 'open', 'answer',
+		'early-media', 'media', 'hold', 'fax', 'video', 'carrier', 'internal', 'take-over', 'move', 'reroute', 'end')
+		OR t.step IN ('number', 'authorize') AND t.outcome = 'ok' THEN 1 ELSE 0 END`
 
 	// An attendee's stay overlaps the recording t.
 	attendee      = "c.user_key, " + withheldStay + " FROM recording t JOIN recording_segment g ON g.recording_id = t.id "
@@ -78,7 +90,7 @@ const (
 var recordTables = []personalTable{
 	{kind: "trace-steps", name: "call_step", key: "call_id, seq", joins: "JOIN call c ON c.id = t.call_id",
 		order: "c.started_at, c.id, t.seq", byTime: true, customer: "c.customer_id", at: "c.started_at", ended: "c.ended_at", isCall: true,
-		party: remoteParty, user: "c.user_key", withheld: withheldParty, masked: "c.concealed + c.guest",
+		party: remoteParty, user: "c.user_key", withheld: withheldParty, masked: "c.concealed + c.guest", prose: technicalStep,
 		orphan: "CASE WHEN c.sip_call_id || c.source || " + remoteParty + " = '' THEN 1 ELSE 0 END",
 		erased: erasedColumns{texts: "detail", own: "detail"},
 		load:   loadSteps},
@@ -116,7 +128,7 @@ var recordTables = []personalTable{
 		load:   loader(conferenceColumns, scanConference)},
 	{kind: "ledger-entries", name: "ledger_entry", orderInScope: "t.account_id, t.id",
 		joins:    "JOIN account a ON a.id = t.account_id LEFT JOIN xdr x ON x.id = t.xdr_id",
-		customer: "a.customer_id", at: "COALESCE(x.started_at, t.at)", masked: manualEntry, prose: manualEntry,
+		customer: "a.customer_id", at: "COALESCE(x.started_at, t.at)", masked: manualEntry, prose: manualEntry, reserved: manualEntry,
 		erased: erasedColumns{texts: "reason"},
 		load:   loader(entryColumns, scanEntry)},
 	{kind: "usage-records", name: "xdr", joins: "LEFT JOIN call c ON c.id = t.call_id", order: "t.ended_at, t.id", byTime: true,
@@ -138,16 +150,18 @@ var recordTables = []personalTable{
 		erased: erasedColumns{texts: "data, error"}},
 	// Only users lose their authorship, so that a token cannot erase its own tracks.
 	{kind: "audited-requests", name: trailTable, order: "t.at, t.id", byTime: true, customer: "t.customer_id", at: "t.at",
-		party: "CASE WHEN t.kind = 'sip-user' AND t.who = t.object_name AND t.token_customer_id <> '' THEN t.who END", user: "t.token_id",
+		party: "CASE WHEN t.token_customer_id <> '' AND (t.token_id = '' OR t.kind = 'sip-user' AND t.who = t.object_name) THEN t.who END",
+		user:  "t.token_id", reserved: operatorsAudit,
 		erased: erasedColumns{texts: "token_id", own: "who, address"},
 		load:   loader(trailColumns, scanTrailEntry)},
 	{kind: "audited-changes", name: trailTable, order: "t.at, t.id", byTime: true, customer: "t.customer_id", at: "t.at",
-		party: "CASE WHEN t.kind IN ('sip-user', 'callback') THEN t.object_name END", user: "t.object_id",
-		masked: auditOfBooks, prose: auditOfBooks,
-		erased: erasedColumns{texts: "object_id, object_name, fields", own: "object_name", documents: "fields"},
-		load:   loader(trailColumns, scanTrailEntry)},
+		party: "CASE WHEN t.kind IN ('sip-user', 'callback') THEN t.object_name END",
+		user:  "CASE WHEN t.kind IN ('sip-user', 'person') THEN t.object_id END", label: "t.kind",
+		masked: auditOfBooks, prose: auditOfBooks, reserved: operatorsAudit,
+		erased: erasedColumns{texts: "object_id, object_name, fields"}, scrub: scrubAuditEntry,
+		load: loader(trailColumns, scanTrailEntry)},
 	{kind: "revisions", name: "revision", shared: true, at: "t.at",
-		erased: erasedColumns{texts: "fields, reason"}},
+		erased: erasedColumns{texts: "fields, reason"}, scrub: scrubRevision},
 }
 
 // configurationTables are in use, so an erasure only names their rows.
@@ -189,6 +203,21 @@ var configurationTables = []personalTable{
 		erased: erasedColumns{names: "called"}},
 	{kind: "carrier", name: "carrier", label: "t.name",
 		erased: erasedColumns{names: "username, from_user, login_name, headers"}},
+}
+
+func scrubAuditEntry(s personal.Subject, row personalRow, column, value string) string {
+	entry := personal.AuditEntry{Subject: s, Kind: row.label, Own: row.own, Prose: row.prose != 0}
+	if column == "fields" {
+		return entry.ScrubFields(value)
+	}
+	return entry.ScrubObject(value)
+}
+
+func scrubRevision(s personal.Subject, _ personalRow, column, value string) string {
+	if column == "fields" {
+		return s.ScrubRevision(value)
+	}
+	return s.Scrub(value)
 }
 
 func eraseRecording(p *pipeline, key []any, now time.Time) {
