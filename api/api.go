@@ -163,7 +163,7 @@ func New(c Config) http.Handler {
 	router.Method(http.MethodGet, viewerPattern, newViewers(s))
 	s.huma.UseMiddleware(s.audit, s.admit, s.share, s.receive, s.takeTurn)
 	for _, resource := range []func(*server){
-		registerErasures,
+		registerErasures, registerHolds,
 		registerCustomers, registerAccounts, registerTariffs, registerCarriers, registerCallbacks, registerProducts, registerBilling,
 		registerNumbers, registerRules, registerPushGateways, registerUsers, registerTokens, registerPeople, registerSessions, registerRooms,
 		registerInvitations, registerJoinLinks, registerCallLinks, registerConferences, registerParticipants, registerRecordings,

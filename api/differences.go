@@ -112,6 +112,8 @@ func (o *auditedRequest) auditSnapshot(v any) auditSnapshot {
 		return auditSnapshot{object: o.object, owner: v.CustomerID, fields: fieldsOf(brandingView("", v))}
 	case store.Periods:
 		return auditSnapshot{object: o.object, owner: v.CustomerID, fields: fieldsOf(periodsView(v))}
+	case store.Hold:
+		return named(holdKind, string(v.ID), v.Number(), "", holdView(v, ""))
 	case store.Person:
 		p := named("person", string(v.ID), v.Name, v.CustomerID, personView(v))
 		delete(p.fields, "hasPassword")

@@ -3,6 +3,7 @@ package api
 import (
 	"context"
 	"net/http"
+	"strings"
 	"time"
 
 	"github.com/conclave-voice/conclave/api/auth"
@@ -46,6 +47,7 @@ func registerErasures(s *server) {
 	register(s, endpoint{method: http.MethodPost, path: "/erasures", id: "add-erasure", tag: personalDataTag,
 		summary: "Erase the data of a number, a user or a customer",
 		doc: "It runs in the background, and cannot be undone. Amounts and later calls are kept. " +
+			"Usage records and traces that the operator still needs are deferred. " +
 			"Only an operator or a reseller may erase a whole customer.",
 		access: auth.Manager, status: http.StatusCreated,
 		errors: []int{http.StatusNotFound, http.StatusConflict, http.StatusTooManyRequests}}, h.add)
@@ -56,9 +58,26 @@ func registerErasures(s *server) {
 	registerPersonalExport(s)
 }
 
-func erasureView(e personal.Erasure) v1.Erasure {
-	return v1.Erasure{ID: string(e.ID), Kind: string(e.Subject.Kind), CustomerID: string(e.Subject.Customer), DryRun: e.DryRun,
+func erasureView(reader store.Scope, e personal.Erasure) v1.Erasure {
+	v := v1.Erasure{ID: string(e.ID), Kind: string(e.Subject.Kind), CustomerID: string(e.Subject.Customer), DryRun: e.DryRun,
 		State: string(e.State), RequestedAt: e.At, Until: e.Until, Records: e.Counts, Kept: e.Kept}
+	for _, d := range e.Deferred {
+		v.Deferred = append(v.Deferred, deferralView(reader, d))
+	}
+	return v
+}
+
+func deferralView(reader store.Scope, d personal.Deferral) v1.Deferral {
+	v := v1.Deferral{Kind: strings.ReplaceAll(string(d.Kind), "_", "-")}
+	if len(d.Holds) == 0 {
+		v.Until = d.Until
+	}
+	if reader.CustomerID == "" {
+		for _, id := range d.Holds {
+			v.Holds = append(v.Holds, string(id))
+		}
+	}
+	return v
 }
 
 func subjectUseView(u personal.Use) v1.SubjectUse {
@@ -83,7 +102,7 @@ func (h erasureResource) add(ctx context.Context, in *struct{ Body v1.NewErasure
 	}
 	setAuditObject(ctx, store.Object{Kind: "erasure", ID: string(e.ID)}, subject.Customer)
 	changedOutsideStore(ctx, nil, map[string]any{"kind": subject.Kind, "dryRun": e.DryRun})
-	return &reply[v1.Erasure]{erasureView(e)}, nil
+	return &reply[v1.Erasure]{erasureView(who.Scope, e)}, nil
 }
 
 func (h erasureResource) checkLimits(ctx context.Context, scope store.Scope) error {
@@ -110,8 +129,10 @@ func (h erasureResource) list(ctx context.Context, in *struct {
 }) (*reply[v1.Page[v1.Erasure]], error) {
 	page := in.page()
 	page.Newest = in.Newest
-	rows, err := h.Store.ListErasures(ctx, auth.CallerOf(ctx).Scope, page)
-	return pageOf(page, rows, func(e personal.Erasure) string { return string(e.ID) }, erasureView), err
+	scope := auth.CallerOf(ctx).Scope
+	rows, err := h.Store.ListErasures(ctx, scope, page)
+	view := func(e personal.Erasure) v1.Erasure { return erasureView(scope, e) }
+	return pageOf(page, rows, func(e personal.Erasure) string { return string(e.ID) }, view), err
 }
 
 func (h erasureResource) get(ctx context.Context, in *struct {
@@ -119,7 +140,7 @@ func (h erasureResource) get(ctx context.Context, in *struct {
 }) (*reply[v1.Erasure], error) {
 	scope := auth.CallerOf(ctx).Scope
 	e, err := h.Store.Erasure(ctx, scope, personal.ErasureID(in.Erasure))
-	out := &reply[v1.Erasure]{erasureView(e)}
+	out := &reply[v1.Erasure]{erasureView(scope, e)}
 	if err != nil || e.State == personal.Running || !scope.Covers(e.Subject.Customer, "") { // a reseller may have lost the customer
 		return out, err
 	}

@@ -2,6 +2,7 @@ package api
 
 import (
 	"archive/zip"
+	"context"
 	"encoding/json"
 	"fmt"
 	"io/fs"
@@ -24,7 +25,7 @@ func (f *fixture) personalData() PersonalData {
 	rows := sqlstore.NewPersonalData(f.store, "n1")
 	return PersonalData{Store: rows, Eraser: personal.NewEraser(personal.Config{Dir: f.TempDir(), Store: rows, Clock: f.clock,
 		Holders: []personal.Holder{personaldata.Holder(f.config.OfficeState)}, Available: func() bool { return true },
-		Logger: hclog.NewNullLogger()})}
+		Confirm: func(context.Context) error { return nil }, Logger: hclog.NewNullLogger()})}
 }
 
 func (f *fixture) erase(token, body string) (e v1.Erasure) {
@@ -84,6 +85,7 @@ func TestPersonalDataOfANumber(t *testing.T) {
 	f.exportsPersonalData("customer", fmt.Sprintf(`{"customerId":%q}`, f.one.customer.ID),
 		"Gossip usage-records ledger-entries conferences transcripts audited-changes", "4940777777 "+string(f.two.customer.ID))
 
+	f.answers(http.StatusOK, "operator", http.MethodPatch, "/retention", `{"protectionDays":0}`)
 	dry := f.erase("customer", `{"number":"004930123456","dryRun":true}`)
 	if dry.Records["calls"] != 2 || dry.Records["voice-mail"] != 1 || len(f.config.Mailboxes.Messages(box)) != 1 {
 		t.Errorf("%+v", dry)
@@ -152,6 +154,53 @@ func TestPersonalDataUnderFormerNames(t *testing.T) {
 		t.Errorf("%+v", e)
 	}
 	f.exportsPersonalData("operator", fmt.Sprintf(`{"customerId":%q}`, f.one.customer.ID), `"desk" Mossman`, `"maiden" "married" Refund`)
+}
+
+func TestResellerErasesNoBooks(t *testing.T) {
+	f := newScopedFixture(t)
+	f.delivering()
+	account := "/accounts/" + string(f.one.account.ID)
+	f.exchanges([]exchange{
+		{"operator", "POST " + account + "/top-ups", `{"amount":"500","reason":"invoice 17"}`, 201, ""},
+		{"operator", "PUT /sip-users/bob", `{` + loginOfOne + `,"name":"Robert"}`, 200, ""},
+		{"customer", "PATCH /sip-users/bob", `{"email":"bob@one.example","callsOut":false}`, 200, ""},
+	})
+	books := func() string { return fmt.Sprint(f.trail("operator", "who=operator")) }
+	before := books()
+	f.clock.Advance(100 * 24 * time.Hour)
+	f.erase("reseller", fmt.Sprintf(`{"customerId":%q}`, f.one.customer.ID))
+	f.clock.Advance(personal.MaxWait) // for the running conference
+	f.must(f.config.PersonalData.Eraser.Work(t.Context()))
+	if after := books(); after != before {
+		t.Errorf("the operator's entries were\n%s\nand are\n%s", before, after)
+	}
+	f.exchanges([]exchange{
+		{"operator", "GET " + account + "/entries", "", 200, "invoice 17"},
+		{"reseller", "GET /erasures", "", 200, `"kept":["ledger-entries","audited-requests","audited-changes"]`},
+		{"operator", "GET /audit?operation=edit-sip-user", "", 200, `{"name":"callsOut","old":"true","new":"false"},{"name":"email"}`},
+	})
+}
+
+func TestErasureFollowsChangesOfTheDialPlan(t *testing.T) {
+	f := newFixture(t, false)
+	f.delivering()
+	f.must(f.store.PutCall(t.Context(), store.Call{ID: store.NewCallID(), CustomerID: f.one.customer.ID, Direction: "in", From: "cat",
+		To: "*44584", StartedAt: f.clock.Now(), EndedAt: f.clock.Now()}))
+	f.exchanges([]exchange{
+		{"customer", "PATCH /customers/one/office", `{"codes":{"intercom":"*44"}}`, 200, ""},
+		{"customer", "PATCH /customers/one/office", `{"codes":{"intercom":"*45"}}`, 200, ""},
+		{"operator", "PUT /sip-users/584", `{` + loginOfOne + `}`, 200, ""},
+		{"operator", "DELETE /sip-users/584", "", 204, ""},
+		{"operator", "PUT /sip-users/heir", `{` + loginOfOne + `,"extension":"584"}`, 200, ""},
+		{"operator", "PUT /sip-users/cat", `{` + loginOfOne + `,"extension":"585"}`, 200, ""},
+		{"customer", "PATCH /sip-users/cat/speed-dials", `{"speedDials":{"1":"584","2":"*99584"}}`, 200, ""},
+		{"customer", "POST /erasures", `{"user":"585","unlisted":true}`, 422, "not an extension"},
+	})
+	f.clock.Advance(time.Hour)
+	if e := f.erase("operator", `{"user":"584"}`); e.Records["calls"] != 1 {
+		t.Errorf("the call under the former code is not found: %+v", e)
+	}
+	f.exchanges([]exchange{{"customer", "GET /sip-users/cat/speed-dials", "", 200, `{"1":"584","2":"*99584"}`}})
 }
 
 func TestRefusedErasures(t *testing.T) {

@@ -98,7 +98,12 @@ func (a *personalArchive) write(ctx context.Context) error {
 	if err := a.line("subject.json", about); err != nil {
 		return err
 	}
-	err = a.store.Export(ctx, a.subject.Subject, now, func(kind string, record any) error { return a.record(ctx, kind+".jsonl", record) })
+	err = a.store.Export(ctx, a.subject.Subject, now, func(kind string, record any) error {
+		if e, audited := record.(store.TrailEntry); audited && e.Object.Kind == holdKind { // the subject must not learn of it
+			return nil
+		}
+		return a.record(ctx, kind+".jsonl", record)
+	})
 	if err != nil {
 		return err
 	}

@@ -25,6 +25,7 @@ var portalModules = map[string]string{
 	"views/spreadsheets.js": `export-accounts import-accounts export-customers import-customers export-numbers import-numbers export-rooms
 		import-rooms export-sip-users import-sip-users`,
 
+	"views/holds.js":     "list-holds add-hold remove-hold",
 	"views/retention.js": "get-retention edit-retention list-customer-retention get-customer-retention edit-customer-retention",
 
 	"views/cluster*": `get-cluster get-load acknowledge-alarms get-trust rotate-keys remove-node preview-drain-node drain-node

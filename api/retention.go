@@ -1,6 +1,7 @@
 package api
 
 import (
+	"cmp"
 	"context"
 	"net/http"
 
@@ -15,6 +16,7 @@ type retention struct {
 		Retention() store.Retention
 		Names(ctx context.Context, ids []string) (map[string]string, error)
 	}
+	cluster Cluster
 }
 
 func registerRetention(s *server) {
@@ -23,7 +25,7 @@ func registerRetention(s *server) {
 		path    = "/customers/{customer}/retention"
 		editDoc = "Pruning of the data that is already older begins within seconds, and cannot be undone."
 	)
-	h, findCustomer, notFound := retention{s.Store}, finder(s.Store, lookUpCustomer), []int{http.StatusNotFound}
+	h, findCustomer, notFound := retention{s.Store, s.Cluster}, finder(s.Store, lookUpCustomer), []int{http.StatusNotFound}
 	register(s, endpoint{method: http.MethodGet, path: "/retention", id: "get-retention", tag: tag, access: auth.Operator,
 		summary: "Show the default retention periods", doc: "Unauthorized requests are inbound calls without a customer or a SIP user."},
 		func(ctx context.Context, _ *empty) (*reply[v1.Retention], error) {
@@ -54,6 +56,9 @@ func periodsView(p store.Periods) v1.RetentionPeriods {
 	if p.CustomerID == "" {
 		v.Unauthorized, v.MaxUnauthorized = new(int(p.Unauthorized)), &p.MaxUnauthorized
 	}
+	if p.CustomerID == "" || p.Protection != 0 {
+		v.Protection = new(max(int(p.Effective(store.Periods{}).Protection), 0))
+	}
 	return v
 }
 
@@ -81,6 +86,11 @@ func (h retention) get(ctx context.Context, c store.Customer, _ *InCustomer) (*r
 
 func (h retention) edit(ctx context.Context, c store.Customer, body v1.RetentionPeriods) (*reply[v1.Retention], error) {
 	setAuditObject(ctx, store.Object{Kind: "retention", ID: string(c.ID), Name: c.Name}, c.ID)
+	if body.Protection != nil && *body.Protection > 0 {
+		if err := requireProtection(h.cluster); err != nil {
+			return nil, err
+		}
+	}
 	defaults, err := h.defaultsOf(ctx, c)
 	if err != nil {
 		return nil, err
@@ -91,6 +101,9 @@ func (h retention) edit(ctx context.Context, c store.Customer, body v1.Retention
 			if days != nil {
 				*period = store.Days(*days)
 			}
+		}
+		if body.Protection != nil {
+			p.Protection = cmp.Or(store.Days(*body.Protection), store.NoProtection)
 		}
 		if body.MaxUnauthorized != nil {
 			p.MaxUnauthorized = *body.MaxUnauthorized

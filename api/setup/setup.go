@@ -87,6 +87,12 @@ func steps(have store.Inventory, web Web) []step {
 				"Add an access number for that customer.", "conclave numbers add NUMBER --forward sip:USER@REALM --account ACCOUNT"},
 		}})
 	}
+	if have.Unprotected {
+		list = append(list, step{"protection", "Protection period", true, []requirement{
+			{false, "protection", "Customers can erase the numbers in usage records and traces right after a call.",
+				"Once all nodes are upgraded, set how long you need them for disputes and tracebacks.", "conclave retention set --protection 90"},
+		}})
+	}
 	return list
 }
 
@@ -111,7 +117,7 @@ func Checklist(have store.Inventory, web Web) v1.Setup {
 // CheckOptional returns store.ErrInvalid unless a step can be skipped.
 func CheckOptional(id string) error {
 	var optional []string
-	for _, s := range steps(store.Inventory{SIPUser: true, EmergencyRoute: true}, Web{}) {
+	for _, s := range steps(store.Inventory{SIPUser: true, EmergencyRoute: true, Unprotected: true}, Web{}) {
 		if s.optional {
 			optional = append(optional, s.id)
 		}

@@ -56,7 +56,15 @@ type Erasure struct {
 	Records     map[string]int `json:"records" doc:"How many of each kind were erased so far, or would be"`
 	InUse       []SubjectUse   `json:"inUse,omitempty" doc:"Configuration that still names the subject. Not in lists, nor while running"`
 
-	Kept []string `json:"kept,omitempty" doc:"Kinds of records with entries of the operator, which only an operator's request erases"`
+	Deferred []Deferral `json:"deferred,omitempty" doc:"Records that are erased later, without another request, although the state is done"`
+	Kept     []string   `json:"kept,omitempty" doc:"Kinds of records with entries of the operator, which only an operator's request erases"`
+}
+
+// Deferral is a kind of records that the operator still needs.
+type Deferral struct {
+	Kind  string    `json:"kind" enum:"traces,usage-records"`
+	Until time.Time `json:"until,omitzero" doc:"The end of their protection period. Absent: until the operator releases them"`
+	Holds []string  `json:"holds,omitempty" doc:"Only for operators: the ids of the legal holds that keep them"`
 }
 
 // SubjectUse is a part of the configuration that names a subject.

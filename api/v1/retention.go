@@ -9,6 +9,9 @@ type RetentionPeriods struct {
 
 	Unauthorized    *int `json:"unauthorizedDays,omitempty" minimum:"0" maximum:"36500" doc:"Not for a customer. 0: the default"`
 	MaxUnauthorized *int `json:"maxUnauthorized,omitempty" minimum:"0" maximum:"1000000" doc:"A count. Not for a customer. 0: the default"`
+
+	// Protection is how long the erasures of customers and resellers defer usage records and traces. Only the defaults can set it.
+	Protection *int `json:"protectionDays,omitempty" minimum:"0" maximum:"36500" doc:"Until customers can erase call records. 0: at once"`
 }
 
 // Retention has the periods that are set for a customer, or the operator's defaults.

@@ -8,7 +8,7 @@ type Setup struct {
 
 // SetupStep is one thing that a new installation needs. Its state is computed for each request.
 type SetupStep struct {
-	ID       string `json:"id" enum:"trunk,call-rule,number,tariff,customer,room,test-call,browsers,phones,emergency,locations,callback-numbers"`
+	ID       string `json:"id" enum:"trunk,call-rule,number,tariff,customer,room,test-call,browsers,phones,emergency,locations,callback-numbers,protection"`
 	Title    string `json:"title" example:"Trunk"`
 	State    string `json:"state" enum:"open,done,skipped"`
 	Optional bool   `json:"optional" doc:"The step can be skipped"`

@@ -24,11 +24,15 @@ const LocationIDs Feature = "coordinates and ids of emergency locations"
 // ForwardedCallerID shows a carrier the customer's number for a forwarded call. An older node shows the caller's.
 const ForwardedCallerID Feature = "a caller ID for forwarded calls"
 
+// Protection keeps usage records and traces for the operator. An older node erases and prunes them regardless.
+const Protection Feature = "the protection period and legal holds"
+
 // featureLevels has the gossip level that introduced each feature. To add one, raise gossip.Level once for the release, declare the
 // Feature here, and call Supports before using it. Delete it when MinLevel reaches its level.
 var featureLevels = map[Feature]uint64{
 	LocationIDs:       14,
 	ForwardedCallerID: 14,
+	Protection:        14,
 }
 
 // Supports returns an error that names a live node without the feature, if there is one.

@@ -203,4 +203,8 @@ const (
 	CodeGuessed Fault = "code-guessed"
 	// BooksErased: the erasure of a customer or a reseller changes the operator's own entries.
 	BooksErased Fault = "books-erased"
+	// EvidenceErased: a customer erases usage records and traces within the protection period.
+	EvidenceErased Fault = "evidence-erased"
+	// HoldIgnored: records on legal hold are pruned and erased.
+	HoldIgnored Fault = "hold-ignored"
 )

@@ -5,6 +5,7 @@ import (
 
 	"github.com/conclave-voice/conclave/replication/officestate"
 	"github.com/conclave-voice/conclave/store"
+	"github.com/conclave-voice/conclave/store/personal"
 )
 
 // Sweep begins a pass that deletes expired messages, heard or not. Lamps and audio follow as after any deletion.
@@ -16,14 +17,14 @@ func (m *Mailboxes) Sweep() store.Sweep {
 			boxes = m.keeper.boxesWithAudio() // a list of all messages would lock the whole state
 		}
 		var batch officestate.Batch
-		n := 0
+		n, holds := 0, personal.NewHolds(e.Holds)
 		for ; n < min(len(boxes), boxesAtOnce) && pruned < MaxMessages; n++ {
 			cutoff := e.Cutoff(store.ExpireVoiceMail, boxes[n].Customer)
 			if cutoff.IsZero() {
 				continue
 			}
 			for _, message := range m.messages.List(boxes[n].Customer, boxes[n].Owner) {
-				if message.Value.At.Before(cutoff) {
+				if message.Value.At.Before(cutoff) && holds.On(boxes[n].Customer, message.Value.From.Number) == "" {
 					m.deleteIn(&batch, message.Key)
 					pruned++
 				}

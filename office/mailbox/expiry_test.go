@@ -16,6 +16,11 @@ func TestExpiredMessagesLeaveAllNodes(t *testing.T) {
 	a.leave("new", words)
 	c.settle()
 	c.clock.Advance(25 * time.Hour)
+	held := store.Expiry{Now: c.clock.Now(), Periods: map[store.CustomerID]store.Periods{"": {VoiceMail: 1}},
+		Holds: []store.Hold{{ID: "h", CustomerID: bob.Customer}}}
+	if pruned, _, err := b.Sweep()(t.Context(), held); pruned > 0 || err != nil {
+		t.Errorf("%d messages on hold are pruned: %v", pruned, err)
+	}
 	lampUpdated := false
 	a.Watch(func(box Box) { lampUpdated = box == bob })
 	for _, step := range []struct {

@@ -11,6 +11,7 @@ import (
 var retentionTests = []test{
 	{"RetentionPeriodsAreStored", testPeriods},
 	{"RetentionNeedsTheCurrentLease", testPruningLease},
+	{"RetentionSparesWhatIsOnHold", testHolds},
 	{"RetentionOfTracesIsByCustomer", testTraceRetention},
 	{"RetentionBoundsUnauthorizedRequests", testUnauthorizedBound},
 	{"RetentionOfHistoriesSparesWhatIsOpen", testHistoryRetention},
@@ -117,6 +118,32 @@ func testPruningLease(f *fixture) {
 	f.equal(e.Lease.Since, nil, t0)
 	setPeriods(f, store.Periods{Traces: 10})
 	refuses(e)
+}
+
+func testHolds(f *fixture) {
+	ctx, r := f.Context(), f.s.Retention()
+	holds := []store.Hold{{ID: store.NewHoldID(), CustomerID: f.customer.ID, Reason: "dispute", CreatedAt: t0},
+		{ID: store.NewHoldID(), Notations: []string{"+4930123456", "030123456"}, Reason: "traceback", CreatedAt: t0}}
+	ofCustomer := traced(f, t0, func(c *store.Call) { c.CustomerID = f.customer.ID })
+	toNumber := traced(f, t0, func(c *store.Call) { c.To = "*67030123456" })
+	traced(f, t0, nil)
+	setPeriods(f, store.Periods{Traces: 1, Histories: 1})
+	before := expiry(f, daysLater(2))
+	for _, h := range holds {
+		f.must(r.AddHold(ctx, h))
+	}
+	f.is(r.AddHold(ctx, store.Hold{ID: store.NewHoldID(), CustomerID: store.NewCustomerID(), Reason: "dispute"}), store.ErrNotFound)
+	list, err := r.ListHolds(ctx)
+	f.equal(list, err, holds)
+	_, _, err = r.Sweep(store.ExpireTraces)(ctx, before)
+	f.is(err, store.ErrVersion)
+	prunes(f, store.ExpireTraces, 2, 1)
+	prunes(f, store.ExpireHistories, 2, 0)
+	hasCalls(f, ofCustomer, toNumber)
+	f.must(r.RemoveHold(ctx, holds[0].ID))
+	f.is(r.RemoveHold(ctx, holds[0].ID), store.ErrNotFound)
+	prunes(f, store.ExpireTraces, 2, 1)
+	hasCalls(f, toNumber)
 }
 
 func testTraceRetention(f *fixture) {

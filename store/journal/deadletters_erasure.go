@@ -11,7 +11,7 @@ import (
 )
 
 // DeadLetterHolder erases personal data from a journal's dead and discarded letters. They can still be requeued, so no charge is
-// lost. It counts nothing, because the count could reveal a withheld number.
+// lost. It counts nothing, because the count could reveal a withheld number. Protected letters are left to a later sweep.
 func DeadLetterHolder(j *Journal) personal.Holder {
 	return func(set personal.Set, dryRun bool) (personal.Counts, error) {
 		if dryRun {
@@ -41,7 +41,7 @@ func (d deadLetters) erase(set personal.Set) error {
 			customer = store.CustomerID(found[1])
 		}
 		scrub := func(text string) string {
-			scrubbed := set.Scrub(customer, made.At, text)
+			scrubbed := set.ScrubEvidence(customer, made.At, string(l.Record), text)
 			changed = changed || scrubbed != text
 			return scrubbed
 		}

@@ -22,7 +22,18 @@ func TestErasureLeavesDeadLettersTheirCharges(t *testing.T) {
 		err = errors.Join(err, file.add(now.Add(time.Hour), errors.New("refused alice"), text))
 	}
 	alice := personal.Tombstone{Subject: personal.Salt("s").User("c", "", "alice"), Until: now}
-	_, failed := DeadLetterHolder(j)(personal.NewSet(alice), false)
+	later := now.AddDate(0, 0, 91)
+	under := func(at time.Time, holds ...store.Hold) personal.Set {
+		return personal.NewSet(alice).Under(new(personal.NewProtection(store.Expiry{Now: at, Holds: holds})))
+	}
+	for name, set := range map[string]personal.Set{"without the database": personal.NewSet(alice), "in the protection period": under(now),
+		"on hold": under(later, store.Hold{ID: "h", CustomerID: "c"})} {
+		_, failed := DeadLetterHolder(j)(set, false)
+		if letters, err := j.DeadLetters(1); errors.Join(err, failed) != nil || !strings.Contains(string(letters[0].Record), "alice") {
+			t.Errorf("erased %s: %v, %v", name, err, failed)
+		}
+	}
+	_, failed := DeadLetterHolder(j)(under(later), false)
 	letters, unread := j.DeadLetters(1)
 	if err := errors.Join(err, failed, unread); err != nil {
 		t.Fatal(err)

@@ -10,6 +10,9 @@
 //   - A journal delivers late, or replays. The store notes that in the same transaction, which causes another pass too.
 //   - The database is restored. Each node has every [Tombstone] on its disk, and starts the erasures again that the database lacks.
 //
+// Usage records and traces are also the operator's [Evidence]. A pass leaves those that the [Protection] keeps, and notes a [Deferral].
+// When its period has ended or its hold is gone, another pass follows. A tombstone needs none of that: each repetition decides anew.
+//
 // The files:
 //
 //	subject.go     whose data it is
@@ -22,6 +25,8 @@
 //	audit.go       removes them from audit entries and revisions
 //	records.go     what an export finds
 //	erasure.go     the passes of one erasure
+//	protection.go  the protection period and the legal holds
+//	deferral.go    the part of an erasure that waits for them
 //	tombstones.go  a node's tombstones, in memory and on its disk
 //	eraser.go      the component that does the work
 package personal

@@ -29,8 +29,11 @@ type Store interface {
 	Add(ctx context.Context, e Erasure) error
 	// Due reopens the erasures that late records concern, and returns some whose next step this node should take.
 	Due(ctx context.Context, now time.Time) ([]Erasure, error)
-	// Step erases one page, and saves the progress with it. It does nothing if another node has been faster.
-	Step(ctx context.Context, e Erasure, now time.Time) error
+	// Step erases one page, and saves the progress with it. It does nothing if another node has been faster, or if p is outdated.
+	Step(ctx context.Context, e Erasure, p Protection, now time.Time) error
+	Protection(ctx context.Context, now time.Time) (Protection, error)
+	// Review calls Erasure.Review for some of the erasures that need it.
+	Review(ctx context.Context, p Protection, now time.Time) (reviewed int, err error)
 	// Census and Tombstones leave out dry runs.
 	Census(ctx context.Context) (Census, error)
 	Tombstones(ctx context.Context) ([]Tombstone, error)
@@ -48,8 +51,10 @@ type Config struct {
 	Restored func(context.Context) error
 	// Available reports whether the database may be used.
 	Available func() bool
-	Clock     clockwork.Clock
-	Logger    hclog.Logger
+	// Confirm returns an error if the database's answers so far may lack changes, such as a hold before its replay.
+	Confirm func(context.Context) error
+	Clock   clockwork.Clock
+	Logger  hclog.Logger
 }
 
 // Eraser is a node's part in all erasures. Call Run. Any goroutine may call Salt and Start.
@@ -60,9 +65,10 @@ type Eraser struct {
 
 	// The following fields belong to Run.
 
-	folder    folder
-	sweeps    int // since the last change
-	nextSweep time.Time
+	folder     folder
+	protection *Protection // of the last poll; nil: it has read none
+	sweeps     int         // since the last change
+	nextSweep  time.Time
 }
 
 // NewEraser reads the node's tombstones.
@@ -126,9 +132,9 @@ func (r *Eraser) Run(ctx context.Context) error {
 // Work does all that is due. It must not run beside Run.
 func (r *Eraser) Work(ctx context.Context) error {
 	for {
-		due, restored, err := r.poll(ctx)
+		due, again, err := r.poll(ctx)
 		r.sweep()
-		if err != nil || len(due) == 0 && !restored {
+		if err != nil || len(due) == 0 && !again {
 			return err
 		}
 		for _, e := range due {
@@ -140,8 +146,9 @@ func (r *Eraser) Work(ctx context.Context) error {
 	}
 }
 
-// poll returns erasures only when their tombstones are on the disk.
-func (r *Eraser) poll(ctx context.Context) (due []Erasure, restored bool, err error) {
+// poll returns erasures only when their tombstones are on the disk, and the protection is known. With again, others may have become due.
+func (r *Eraser) poll(ctx context.Context) (due []Erasure, again bool, err error) {
+	r.protection = nil
 	if !r.config.Available() {
 		return nil, false, nil
 	}
@@ -153,9 +160,22 @@ func (r *Eraser) poll(ctx context.Context) (due []Erasure, restored bool, err er
 	}
 	census, err := r.config.Store.Census(ctx)
 	if err == nil && census != r.folder.census() {
-		restored, err = r.exchange(ctx)
+		again, err = r.exchange(ctx)
 	}
-	return due, restored, err
+	if err != nil || len(due) == 0 && census.Count == 0 {
+		return nil, again, err
+	}
+	p, err := r.config.Store.Protection(ctx, r.config.Clock.Now())
+	if err != nil {
+		return nil, false, err
+	}
+	if err := r.config.Confirm(ctx); err != nil {
+		r.config.Logger.Debug("erasures postponed", "error", err)
+		return nil, false, nil
+	}
+	r.protection = &p
+	reviewed, err := r.config.Store.Review(ctx, p, r.config.Clock.Now())
+	return due, again || reviewed > 0, err
 }
 
 // exchange gives the disk and the database the tombstones of the other.
@@ -186,7 +206,7 @@ func (r *Eraser) step(ctx context.Context, e Erasure) error {
 	began := pacing.Real.Now()
 	within, cancel := context.WithTimeout(ctx, queryTimeout)
 	defer cancel()
-	err := r.config.Store.Step(within, e, r.config.Clock.Now())
+	err := r.config.Store.Step(within, e, *r.protection, r.config.Clock.Now())
 	pacing.Sleep(ctx, pacing.Real, pacing.Real.Since(began))
 	return err
 }
@@ -198,7 +218,7 @@ func (r *Eraser) sweep() {
 	}
 	r.sweeps++
 	r.nextSweep = now.Add(pacing.Backoff(firstSweepPause, longestSweepPause, r.sweeps))
-	set := NewSet(slices.Collect(maps.Values(r.folder.known))...)
+	set := NewSet(slices.Collect(maps.Values(r.folder.known))...).Under(r.protection)
 	for _, holder := range r.config.Holders {
 		if _, err := holder(set, false); err != nil {
 			r.config.Logger.Error("erasing data on this node failed; retrying", "error", err)

@@ -57,6 +57,9 @@ type Erasure struct {
 	State  State  `json:"state"`
 	Counts Counts `json:"counts"`
 	Pass   Pass   `json:"pass"`
+	// Deferred is the evidence that a later pass erases, and Protection the version by which that was decided.
+	Deferred   []Deferral `json:"deferred,omitempty"`
+	Protection string     `json:"protection,omitempty"`
 	// Kept are the kinds of records in which the operator's own entries name the subject. Only an operator's request changes those.
 	Kept []string `json:"kept,omitempty"`
 	// Clues are the subject's. They are stored only until it is first Done.
@@ -71,6 +74,8 @@ type Erasure struct {
 type Pass struct {
 	Since   time.Time `json:"since,omitzero"` // it may skip older rows
 	Started time.Time `json:"started,omitzero"`
+	// Judged is the Protection's time at its start. It applies to all rows, so that a call and its trace stay or go together.
+	Judged time.Time `json:"judged,omitzero"`
 	// Table and After are its position, in the store's terms.
 	Table string `json:"table,omitempty"`
 	After []any  `json:"after,omitempty"`
@@ -103,8 +108,10 @@ func lower(t *time.Time, to time.Time) {
 }
 
 // BeginStep is called before each page.
-func (e *Erasure) BeginStep(now time.Time) {
+func (e *Erasure) BeginStep(p Protection, now time.Time) {
+	e.Review(p, now)
 	e.Due = now
+	lower(&e.Pass.Judged, p.Now())
 	if !e.Pass.Started.IsZero() {
 		return
 	}

@@ -54,20 +54,25 @@ func (s Salt) digest(c class, text string) uint64 {
 
 // Number returns the subject for a number as a person has typed it. The error is store.ErrInvalid.
 func (s Salt) Number(country telephone.Country, typed string) (Subject, error) {
+	forms, err := Notations(country, typed)
+	return Subject{Kind: Number, Salt: s}.with(numberClass, forms...), err
+}
+
+// Notations returns those in which records may have a typed number, beginning with the international one. The error is store.ErrInvalid.
+func Notations(country telephone.Country, typed string) ([]string, error) {
 	text := userPart(strings.TrimSpace(typed))
 	if rest, abroad := strings.CutPrefix(text, "00"); abroad && country.Code() == "" {
 		text = "+" + rest
 	}
 	key, err := country.Typed(text)
 	if err != nil {
-		return Subject{}, fmt.Errorf("%w number: %w", store.ErrInvalid, err)
+		return nil, fmt.Errorf("%w number: %w", store.ErrInvalid, err)
 	}
 	if len(key) < minDigits || len(key) > maxDigits {
-		return Subject{}, fmt.Errorf("%w number: write a whole one, of %d to %d digits; for an extension, name its user",
+		return nil, fmt.Errorf("%w number: write a whole one, of %d to %d digits; an extension is not one, so name its user or customer",
 			store.ErrInvalid, minDigits, maxDigits)
 	}
-	forms := slices.AppendSeq([]string{"+" + key, "00" + key, "011" + key}, country.Read("+"+key).Forms())
-	return Subject{Kind: Number, Salt: s}.with(numberClass, forms...), nil
+	return slices.AppendSeq([]string{"+" + key, "00" + key, "011" + key}, country.Read("+"+key).Forms()), nil
 }
 
 // User returns the subject for a user. key is its store.SIPUser.Key or store.PersonID, and may be unknown.

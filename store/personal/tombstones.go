@@ -15,9 +15,10 @@ import (
 
 // Set finds the tombstones that concern a record, at about the cost of one. It never changes.
 type Set struct {
-	until     time.Time
-	customers map[store.CustomerID][]Tombstone
-	groups    map[groupKey]*group
+	until      time.Time
+	customers  map[store.CustomerID][]Tombstone
+	groups     map[groupKey]*group
+	protection *Protection // nil: it is unknown
 }
 
 type groupKey struct {
@@ -80,6 +81,28 @@ func (set Set) Concerning(customer store.CustomerID, at time.Time, key, text str
 func (set Set) Scrub(customer store.CustomerID, at time.Time, text string) string {
 	for _, s := range set.Concerning(customer, at, "", text) {
 		text = s.Scrub(text)
+	}
+	return text
+}
+
+// Under returns the set with the protection that ScrubEvidence obeys.
+func (set Set) Under(p *Protection) Set {
+	set.protection = p
+	return set
+}
+
+// ScrubEvidence is Scrub for a text of a record that may become a usage record or a trace. Without a known protection it erases nothing.
+func (set Set) ScrubEvidence(customer store.CustomerID, at time.Time, record, text string) string {
+	p := set.protection
+	if p == nil {
+		return text
+	}
+	for _, s := range set.Concerning(customer, at, "", text) {
+		usage, _ := p.keeps(s, Evidence{store.ExpireUsageRecords, customer, record, at, at}, p.Now())
+		trace, _ := p.keeps(s, Evidence{store.ExpireTraces, customer, record, at, at}, p.Now())
+		if !usage && !trace {
+			text = s.Scrub(text)
+		}
 	}
 	return text
 }

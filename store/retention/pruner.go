@@ -76,6 +76,7 @@ type Pruner struct {
 	lease   store.PruningLease
 	seenAt  time.Time // when the lease last changed
 	periods map[store.CustomerID]store.Periods
+	holds   []store.Hold
 }
 
 type job struct {
@@ -154,8 +155,9 @@ func (p *Pruner) prepare(ctx context.Context) (*store.Expiry, error) {
 	if err != nil {
 		return nil, err
 	}
-	if !maps.Equal(expiry.Periods, p.periods) {
-		p.periods = expiry.Periods
+	sameHolds := slices.EqualFunc(expiry.Holds, p.holds, func(a, b store.Hold) bool { return a.ID == b.ID })
+	if !sameHolds || !maps.Equal(expiry.Periods, p.periods) {
+		p.periods, p.holds = expiry.Periods, expiry.Holds
 		for _, j := range p.jobs {
 			j.due = time.Time{}
 		}

@@ -64,8 +64,10 @@ func (d PersonalData) save(ctx context.Context, q tx, e personal.Erasure) error 
 	if err != nil {
 		return err
 	}
-	return one(q.ExecContext(ctx, `UPDATE erasure SET until_at = $1, due_at = $2, node = $3, body = $4, version = version + 1
-		WHERE id = $5 AND version = $6`, micros(e.Until), micros(e.Due), d.node, string(body), e.ID, e.Version-1))
+	protection, review := e.NextReview()
+	return one(q.ExecContext(ctx, `UPDATE erasure SET until_at = $1, due_at = $2, node = $3, body = $4, version = version + 1,
+		deferred_under = $5, review_at = $6 WHERE id = $7 AND version = $8`,
+		micros(e.Until), micros(e.Due), d.node, string(body), protection, micros(review), e.ID, e.Version-1))
 }
 
 // requestedBy selects all erasures for the operator, and their own for others.
@@ -109,8 +111,8 @@ func (d PersonalData) Due(ctx context.Context, now time.Time) ([]personal.Erasur
 		micros(now), d.node, micros(now.Add(-erasureTakeover)), erasuresAtOnce)
 }
 
-func (d PersonalData) Step(ctx context.Context, e personal.Erasure, now time.Time) error {
-	e.BeginStep(now)
+func (d PersonalData) Step(ctx context.Context, e personal.Erasure, p personal.Protection, now time.Time) error {
+	e.BeginStep(p, now)
 	index := slices.IndexFunc(recordTables, func(t personalTable) bool { return t.kind == e.Pass.Table })
 	if index < 0 {
 		index, e.Pass.After = 0, nil
@@ -121,7 +123,7 @@ func (d PersonalData) Step(ctx context.Context, e personal.Erasure, now time.Tim
 	if err != nil {
 		return err
 	}
-	found = t.admitted(&e, found)
+	found = t.admitted(&e, p, found)
 	switch {
 	case next != nil:
 		e.Pass.Table, e.Pass.After = t.kind, next
@@ -136,6 +138,11 @@ func (d PersonalData) Step(ctx context.Context, e personal.Erasure, now time.Tim
 			late, err := count(ctx, q, "SELECT COUNT(*) FROM late_delivery WHERE began_at <= $1", micros(e.Until))
 			if late > 0 || err != nil {
 				return err
+			}
+			if t.evidence != "" {
+				if current, err := lockProtection(ctx, q, p); !current || err != nil {
+					return err
+				}
 			}
 			t.erase(q.later, found, now)
 		}
@@ -161,7 +168,7 @@ func (t personalTable) floor(e personal.Erasure) any {
 }
 
 // admitted returns the rows that are to be changed in this pass, and counts them.
-func (t personalTable) admitted(e *personal.Erasure, found []personalRow) (rows []personalRow) {
+func (t personalTable) admitted(e *personal.Erasure, p personal.Protection, found []personalRow) (rows []personalRow) {
 	for _, row := range found {
 		if t.isCall && row.own {
 			e.NoteCall(row.began, row.ended)
@@ -172,6 +179,8 @@ func (t personalTable) admitted(e *personal.Erasure, found []personalRow) (rows 
 			if !slices.Contains(e.Kept, t.kind) {
 				e.Kept = append(e.Kept, t.kind)
 			}
+		case t.evidence != "" && e.Defers(p, personal.Evidence{Kind: t.evidence, Customer: row.customer, Parties: row.parties,
+			Began: row.began, Ended: row.ended}):
 		default:
 			rows = append(rows, row)
 		}

@@ -25,14 +25,17 @@ const evesNumber = "+4930123456"
 type erasing struct {
 	*testing.T
 	*world
-	dir   string
-	clock *clockwork.FakeClock
+	dir       string
+	clock     *clockwork.FakeClock
+	replaying error // the result of Confirm
 }
 
 func onErasing(t *testing.T, run func(f erasing)) {
 	t.Parallel()
 	onEach(t, func(t *testing.T, dsn string) {
-		run(erasing{t, newWorld(t, openMigrated(t, dsn)), t.TempDir(), clockwork.NewFakeClockAt(t0.Add(time.Hour))})
+		f := erasing{t, newWorld(t, openMigrated(t, dsn)), t.TempDir(), clockwork.NewFakeClockAt(t0.Add(time.Hour)), nil}
+		f.setPeriods(store.Periods{Protection: store.NoProtection})
+		run(f)
 	})
 }
 
@@ -49,6 +52,7 @@ func (f erasing) data() PersonalData { return PersonalData{f.s, "n1", 3} }
 func (f erasing) work() {
 	f.Helper()
 	f.must(personal.NewEraser(personal.Config{Dir: f.dir, Store: f.data(), Restored: func(context.Context) error { return nil },
+		Confirm:   func(context.Context) error { return f.replaying },
 		Available: func() bool { return true }, Clock: f.clock, Logger: hclog.NewNullLogger()}).Work(f.Context()))
 }
 
@@ -272,7 +276,7 @@ func TestErasureIsTakenOverInMidPass(t *testing.T) {
 		}
 		e, other := f.request(f.eve(), false), PersonalData{f.s, "n2", 3}
 		stale := f.reread(e)
-		f.must(other.Step(f.Context(), e, f.clock.Now()), f.data().Step(f.Context(), stale, f.clock.Now()))
+		f.must(other.Step(f.Context(), e, f.protection(), f.clock.Now()), f.data().Step(f.Context(), stale, f.protection(), f.clock.Now()))
 		f.work()
 		if e = f.reread(e); e.Version != 1 || e.Counts["trace-steps"] != 3 {
 			f.Errorf("two nodes have worked: %+v", e)

@@ -32,7 +32,7 @@ type personalRow struct {
 	reserved         int64
 	gone, orphan     int64
 	last             int64 // see personalScan.query
-	label            string
+	label, parties   string
 	party
 	values []string // of personalTable.columns
 
@@ -153,7 +153,7 @@ func (c personalScan) read(ctx context.Context, columns []personalColumn, after 
 	for _, number := range []string{t.at, cmp.Or(t.began, t.at), cmp.Or(t.ended, t.at), t.masked, t.prose, t.reserved, t.gone, t.orphan} {
 		selected = append(selected, cmp.Or(number, "0"))
 	}
-	for _, text := range []string{t.customer, t.label, t.party, t.user, t.withheld} {
+	for _, text := range []string{t.customer, t.label, t.parties, t.party, t.user, t.withheld} {
 		selected = append(selected, "COALESCE("+cmp.Or(text, "''")+", '')")
 	}
 	for _, column := range columns {
@@ -163,7 +163,7 @@ func (c personalScan) read(ctx context.Context, columns []personalColumn, after 
 	scan := func(from scanner) (personalRow, error) {
 		r := personalRow{position: make([]any, len(ordered)), key: make([]any, keyLength), values: make([]string, len(columns))}
 		err := from.Scan(slices.Concat(pointersTo(r.position), pointersTo(r.key), []any{instant{&r.at}, instant{&r.began}, instant{&r.ended},
-			&r.masked, &r.prose, &r.reserved, &r.gone, &r.orphan, &r.customer, &r.label, &r.name, &r.user, &r.withheld},
+			&r.masked, &r.prose, &r.reserved, &r.gone, &r.orphan, &r.customer, &r.label, &r.parties, &r.name, &r.user, &r.withheld},
 			pointersTo(r.values), []any{&r.last})...)
 		return r, err
 	}

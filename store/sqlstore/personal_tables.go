@@ -36,6 +36,9 @@ type personalTable struct {
 	withheld, masked string
 	// reserved is not 0 in the operator's own entries, which nobody else may change.
 	reserved string
+	// evidence is set if the protection period and holds keep its rows. parties is then a text with the numbers of a row's call.
+	evidence store.Expirable
+	parties  string
 
 	// prose is not 0 if the row's texts have no usernames, which may be any word or amount, but at most display names.
 	prose string
@@ -91,7 +94,8 @@ var recordTables = []personalTable{
 	{kind: "trace-steps", name: "call_step", key: "call_id, seq", joins: "JOIN call c ON c.id = t.call_id",
 		order: "c.started_at, c.id, t.seq", byTime: true, customer: "c.customer_id", at: "c.started_at", ended: "c.ended_at", isCall: true,
 		party: remoteParty, user: "c.user_key", withheld: withheldParty, masked: "c.concealed + c.guest", prose: technicalStep,
-		orphan: "CASE WHEN c.sip_call_id || c.source || " + remoteParty + " = '' THEN 1 ELSE 0 END",
+		orphan:   "CASE WHEN c.sip_call_id || c.source || " + remoteParty + " = '' THEN 1 ELSE 0 END",
+		evidence: store.ExpireTraces, parties: callParties,
 		erased: erasedColumns{texts: "detail", own: "detail"},
 		load:   loadSteps},
 	// The files of a recording have its room's name, which for two parties is made of theirs.
@@ -129,13 +133,15 @@ var recordTables = []personalTable{
 	{kind: "ledger-entries", name: "ledger_entry", orderInScope: "t.account_id, t.id",
 		joins:    "JOIN account a ON a.id = t.account_id LEFT JOIN xdr x ON x.id = t.xdr_id",
 		customer: "a.customer_id", at: "COALESCE(x.started_at, t.at)", masked: manualEntry, prose: manualEntry, reserved: manualEntry,
+		evidence: store.ExpireUsageRecords, parties: stayParties,
 		erased: erasedColumns{texts: "reason"},
 		load:   loader(entryColumns, scanEntry)},
 	{kind: "usage-records", name: "xdr", joins: "LEFT JOIN call c ON c.id = t.call_id", order: "t.ended_at, t.id", byTime: true,
 		customer: "t.customer_id", at: "COALESCE(c.started_at, t.started_at)", ended: "t.ended_at", party: "t.user_name", user: "t.user_key",
 		withheld: "CASE WHEN t.concealed = 0 THEN '' WHEN t.service = '" + string(store.ServiceOutgoing) + "' THEN t.called ELSE t.caller END",
-		erased:   erasedColumns{names: "caller, called", texts: "room_name", own: "user_key, user_name"},
-		load:     loader(xdrColumns+", "+correctionColumns, scanXDR)},
+		evidence: store.ExpireUsageRecords, parties: stayParties,
+		erased: erasedColumns{names: "caller, called", texts: "room_name", own: "user_key, user_name"},
+		load:   loader(xdrColumns+", "+correctionColumns, scanXDR)},
 	{kind: "participants", name: "participant", joins: "LEFT JOIN call c ON c.id = t.call_id",
 		customer: "t.customer_id", at: "COALESCE(c.started_at, t.joined_at)", ended: "t.left_at", party: "t.user_name", user: "t.user_key",
 		withheld: "CASE WHEN t.concealed = 1 THEN t.caller END",
@@ -143,6 +149,7 @@ var recordTables = []personalTable{
 	{kind: "calls", name: "call", joins: "JOIN call c ON c.id = t.id", order: "t.started_at, t.id", byTime: true,
 		customer: "t.customer_id", at: "t.started_at", ended: "t.ended_at", isCall: true,
 		party: remoteParty, user: "t.user_key", withheld: withheldParty,
+		evidence: store.ExpireTraces, parties: "t.from_user || ',' || t.to_user",
 		erased: erasedColumns{names: "from_user, to_user", own: "sip_call_id, source, user_key"},
 		load:   loader(callColumns, scanCall)},
 	{kind: "webhook-deliveries", name: "webhook_event", joins: "JOIN webhook w ON w.id = t.webhook_id", orderInScope: "t.webhook_id, t.id",

@@ -26,9 +26,10 @@ var unerasedColumns = map[string]string{
 	"webhook_event":     "webhook_id destination type",
 	"trail_entry":       "token_customer_id operation kind",
 	"revision":          "state",
-	"erasure":           "requester body",
+	"erasure":           "requester body deferred_under",
 	// The manual names these exceptions.
 	"ledger_entry": "kind xdr_id book author",
+	"legal_hold":   "notations reason",
 	"change":       "entity name detail", // replicas need it, for a day
 	// Package personaldata erases the office state, of which this is a copy.
 	"office_record": "kind owner value",

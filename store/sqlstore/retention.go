@@ -25,12 +25,12 @@ func (s *Store) Retention() store.Retention {
 }
 
 const (
-	periodColumns = "customer_id, traces, histories, usage_records, voice_mail, unauthorized, max_unauthorized"
+	periodColumns = "customer_id, traces, histories, usage_records, voice_mail, unauthorized, max_unauthorized, protection"
 	periodQuery   = "SELECT " + periodColumns + " FROM retention"
 )
 
 func scanPeriods(r scanner) (p store.Periods, err error) {
-	err = r.Scan(&p.CustomerID, &p.Traces, &p.Histories, &p.UsageRecords, &p.VoiceMail, &p.Unauthorized, &p.MaxUnauthorized)
+	err = r.Scan(&p.CustomerID, &p.Traces, &p.Histories, &p.UsageRecords, &p.VoiceMail, &p.Unauthorized, &p.MaxUnauthorized, &p.Protection)
 	return p, err
 }
 
@@ -49,18 +49,25 @@ func (r retention) ListPeriods(ctx context.Context, p store.Page) ([]store.Perio
 		AND (traces <> 0 OR histories <> 0 OR usage_records <> 0 OR voice_mail <> 0) ORDER BY customer_id LIMIT $2`, p.After, limit)
 }
 
-func (r retention) EditPeriods(ctx context.Context, c store.CustomerID, edit func(*store.Periods)) (p store.Periods, err error) {
+// edit changes periods or holds, and outdates the lease. The customer must exist unless it is empty.
+func (r retention) edit(ctx context.Context, what string, c store.CustomerID, change func(tx) error) error {
 	// The lease's row serializes edits. A serializable transaction from afar would keep losing to the batches, which write that row.
-	err = r.s.transactAt(ctx, readCommitted, "set retention periods", func(q tx) error {
+	return r.s.transactAt(ctx, readCommitted, what, func(q tx) error {
 		if _, err := q.ExecContext(ctx, "UPDATE pruning SET term = term + 1"); err != nil {
 			return err
 		}
-		q.watch(ctx, "retention", "customer_id", c)
 		if c != "" {
 			if _, err := scanValue[string](queryRow(ctx, q, "SELECT id FROM customer WHERE id = $1", c)); err != nil {
 				return err
 			}
 		}
+		return change(q)
+	})
+}
+
+func (r retention) EditPeriods(ctx context.Context, c store.CustomerID, edit func(*store.Periods)) (p store.Periods, err error) {
+	err = r.edit(ctx, "set retention periods", c, func(q tx) error {
+		q.watch(ctx, "retention", "customer_id", c)
 		stored, err := rows(ctx, q, scanPeriods, periodQuery+" WHERE customer_id = $1", c)
 		if err != nil {
 			return err
@@ -73,8 +80,8 @@ func (r retention) EditPeriods(ctx context.Context, c store.CustomerID, edit fun
 		}
 		const upsert = `ON CONFLICT (customer_id) DO UPDATE SET traces = excluded.traces, histories = excluded.histories,
 			usage_records = excluded.usage_records, voice_mail = excluded.voice_mail, unauthorized = excluded.unauthorized,
-			max_unauthorized = excluded.max_unauthorized`
-		row := []any{c, p.Traces, p.Histories, p.UsageRecords, p.VoiceMail, p.Unauthorized, p.MaxUnauthorized}
+			max_unauthorized = excluded.max_unauthorized, protection = excluded.protection`
+		row := []any{c, p.Traces, p.Histories, p.UsageRecords, p.VoiceMail, p.Unauthorized, p.MaxUnauthorized, p.Protection}
 		if _, err := insert(ctx, q, "retention", periodColumns, upsert, row...); err != nil {
 			return err
 		}
@@ -114,20 +121,27 @@ func (r retention) write(ctx context.Context, what string, l store.PruningLease,
 
 func (r retention) Expiry(ctx context.Context, l store.PruningLease, now time.Time) (store.Expiry, error) {
 	var list []store.Periods
+	var holds []store.Hold
 	server := now
 	err := r.s.readAll(ctx, "read all retention periods", func(p *pipeline) {
-		list = nil
+		list, holds = nil, nil
 		p.query(collect(&list, scanPeriods), periodQuery)
+		p.query(collect(&holds, scanHold), holdQuery)
 		if p.remote {
 			p.query(func(r scanner) error { return r.Scan(instant{&server}) }, "SELECT CAST(EXTRACT(EPOCH FROM now()) AS BIGINT) * 1000000")
 		}
 	})
-	e := store.Expiry{Now: now, Periods: map[store.CustomerID]store.Periods{}, Lease: l}
+	e := store.Expiry{Now: now, Periods: periodsByCustomer(list), Holds: holds, Lease: l}
 	if server.Before(now) {
 		e.Now = server
 	}
-	for _, p := range list {
-		e.Periods[p.CustomerID] = p
-	}
 	return e, err
+}
+
+func periodsByCustomer(list []store.Periods) map[store.CustomerID]store.Periods {
+	periods := map[store.CustomerID]store.Periods{}
+	for _, p := range list {
+		periods[p.CustomerID] = p
+	}
+	return periods
 }

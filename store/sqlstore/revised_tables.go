@@ -68,6 +68,7 @@ var revisedTables = []*revisedTable{
 	{name: "brand", columns: brandColumns, key: "customer_id", label: "name", entity: brands},
 	{name: "brand_logo", columns: logoColumns, key: "customer_id", entity: brands},
 	{name: "retention", columns: periodColumns, key: "customer_id"},
+	{name: holdTable, columns: holdColumns},
 	{name: "push_gateway", columns: pushGatewayColumns, entity: pushGateways},
 	{name: "webhook", columns: webhookColumns},
 	{name: "skipped_setup_step", columns: "step", key: "step"},

@@ -42,6 +42,11 @@ func (s *Store) Inventory(ctx context.Context) (store.Inventory, error) {
 	if i.Rules, err = s.ListCallRules(ctx); err != nil {
 		return i, err
 	}
+	periods, err := s.Retention().Periods(ctx, "")
+	if err != nil {
+		return i, err
+	}
+	i.Unprotected = periods.Protection == store.NoProtection
 	if i.EmergencyRoute {
 		i.Unlocated.Customer, i.Unlocated.User, err = findUnlocated(ctx, s)
 		if err != nil {

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/conclave-voice/conclave/store"
+	"github.com/conclave-voice/conclave/store/personal"
 )
 
 // A sweep walks an index that orders each owner's rows by age, and jumps to the next owner at the first row that is too young. So it
@@ -36,9 +37,10 @@ type candidate struct {
 	customer store.CustomerID
 	ended    int64
 	rows     int
+	parties  string
 }
 
-// minPageRows are read at least. Pages grow while their rows are pruned.
+// minPageRows are read at least. Pages grow while their rows are pruned or on hold.
 const minPageRows = 16
 
 func (r retention) Sweep(kind store.Expirable) store.Sweep {
@@ -56,11 +58,12 @@ func (w *sweep) next(ctx context.Context, e store.Expiry) (pruned int, done bool
 			return 0, false, err
 		}
 	}
-	page, err := w.read(ctx)
+	holds := personal.NewHolds(e.Holds)
+	page, err := w.read(ctx, holds)
 	if err != nil {
 		return 0, false, err
 	}
-	ids, at, rest := w.choose(page, e)
+	ids, held, at, rest := w.choose(page, e, holds)
 	switch {
 	case len(ids) > 0:
 		err = w.write(ctx, w.what(), e.Lease, func(p *pipeline) { w.table.prune(p, ids) })
@@ -73,31 +76,40 @@ func (w *sweep) next(ctx context.Context, e store.Expiry) (pruned int, done bool
 	done = len(rest) == 0 && len(page) < w.pageRows
 	w.at, w.pageRows = at, minPageRows+len(ids)
 	if len(rest) == 0 {
-		w.pageRows += len(ids)
+		w.pageRows += len(ids) + min(2*held, w.batchRows)
 	}
 	return len(ids), done, nil
 }
 
-// choose returns the expired rows that fit into a batch, the position after them, and the rest of the page.
-func (w *sweep) choose(page []candidate, e store.Expiry) (ids []string, at position, rest []candidate) {
+// choose returns the expired rows that fit into a batch, the count of those with a number on hold, the position after them, and the rest
+// of the page.
+func (w *sweep) choose(page []candidate, e store.Expiry, holds personal.Holds) (ids []string, held int, at position, rest []candidate) {
 	at, room := w.at, w.batchRows
 	for i, c := range page {
 		cutoff := max(micros(e.Cutoff(w.kind, c.customer)), w.surplus)
-		if c.ended != 0 && c.ended < cutoff {
-			if c.rows > room {
-				return ids, at, page[i:]
-			}
+		switch {
+		case holds.On(c.customer, "") != "":
+			cutoff = 0
+		case c.ended == 0 || c.ended >= cutoff:
+		case c.ended >= w.surplus && holds.On("", c.parties) != "": // anybody can send requests with that number, so their bound stays
+			held++
+		case c.rows > room:
+			return ids, held, at, page[i:]
+		default:
 			ids, room = append(ids, c.id), room-c.rows
 		}
 		at = c.position
 		at.ownerDone = c.time >= cutoff
 	}
-	return ids, at, nil
+	return ids, held, at, nil
 }
 
 // read has no condition on the owner or the age, for which a planner might choose an index with the rows of all owners.
-func (w *sweep) read(ctx context.Context) ([]candidate, error) {
+func (w *sweep) read(ctx context.Context, holds personal.Holds) ([]candidate, error) {
 	t := w.table
+	if !holds.HasNumbers() {
+		t.parties = "''"
+	}
 	order, args := t.owner+", "+t.time+", id", []any{w.at.owner, w.at.time, w.at.id}
 	if t.byID {
 		order, args = t.owner+", id", []any{w.at.owner, w.at.id}
@@ -106,10 +118,10 @@ func (w *sweep) read(ctx context.Context) ([]candidate, error) {
 	if w.at.ownerDone {
 		after, args = t.owner+" > $1", args[:1]
 	}
-	query := fmt.Sprintf("SELECT %s, %s, id, %s, %s, %s FROM %s WHERE %s AND %s ORDER BY %s LIMIT $%d",
-		t.owner, t.time, t.customer, t.ended, t.rows, t.name, t.among, after, order, len(args)+1)
+	query := fmt.Sprintf("SELECT %s, %s, id, %s, %s, %s, %s FROM %s WHERE %s AND %s ORDER BY %s LIMIT $%d",
+		t.owner, t.time, t.customer, t.ended, t.rows, t.parties, t.name, t.among, after, order, len(args)+1)
 	return all(ctx, w.s, w.what(), func(r scanner) (c candidate, err error) {
-		err = r.Scan(&c.owner, &c.time, &c.id, &c.customer, &c.ended, &c.rows)
+		err = r.Scan(&c.owner, &c.time, &c.id, &c.customer, &c.ended, &c.rows, &c.parties)
 		return c, err
 	}, query, append(args, w.pageRows)...)
 }

@@ -18,6 +18,7 @@ type sweptTable struct {
 	customer string
 	ended    string // when the row's period begins; 0: it is in use
 	rows     string // the cost of pruning it, in deleted rows
+	parties  string // a text with its numbers, for holds
 
 	prune func(p *pipeline, ids []string)
 	// trim prunes some of the rows that depend on one, if they are too many for a batch.
@@ -29,7 +30,9 @@ type sweptTable struct {
 const abandonedAfter = 30 * 24 * time.Hour
 
 const (
-	callRows = "3 + COALESCE((SELECT MAX(seq) FROM call_step WHERE call_id = call.id), 0)"
+	callRows    = "3 + COALESCE((SELECT MAX(seq) FROM call_step WHERE call_id = call.id), 0)"
+	callParties = "from_user || ',' || to_user"
+	stayParties = "caller || ',' || called"
 	// unsettledStays is an aggregate, so that no planner searches the open stays of all conferences.
 	unsettledStays = "(SELECT COUNT(CASE WHEN left_at = 0 THEN 1 END) FROM participant WHERE conference_id = conference.id)"
 	// withoutParties anonymizes a stay or a usage record.
@@ -41,24 +44,27 @@ const (
 var sweptTables = map[store.Expirable]sweptTable{
 	store.ExpireUnauthorized: {name: "call", owner: "direction", time: "ended_at",
 		among:    "ended_at <> 0 AND direction <> 'out' AND customer_id || user_key IN ('', '@')",
-		customer: "customer_id", ended: "ended_at", rows: callRows, prune: deleteCalls, trim: trimCall},
+		customer: "customer_id", ended: "ended_at", rows: callRows, parties: callParties, prune: deleteCalls, trim: trimCall},
 	store.ExpireTraces: {name: "call", owner: "customer_id", time: "started_at", among: "TRUE", customer: "customer_id",
 		ended: fmt.Sprintf("CASE WHEN ended_at = 0 THEN started_at + %d ELSE ended_at END", abandonedAfter.Microseconds()),
-		rows:  callRows, prune: deleteCalls, trim: trimCall},
+		rows:  callRows, parties: callParties, prune: deleteCalls, trim: trimCall},
 	store.ExpireHistories: {name: "conference", owner: "customer_id", time: "started_at", among: "TRUE", byID: true,
 		customer: "customer_id", ended: "CASE WHEN " + unsettledStays + " = 0 THEN ended_at ELSE 0 END",
 		rows: `3 + COALESCE((SELECT MAX(seq) FROM conference_event WHERE conference_id = conference.id), 0)
 			+ 2 * (SELECT COUNT(*) FROM participant WHERE conference_id = conference.id)`,
+		parties: "room_name || ',' || COALESCE((SELECT string_agg(" + stayParties + `, ',') FROM participant
+			WHERE conference_id = conference.id), '')`,
 		prune: deleteConferences, trim: trimConference},
 	store.ExpireStays: {name: "participant", owner: "customer_id", time: "left_at",
 		among:    "left_at <> 0 AND COALESCE(conference_id, '') = '' AND caller || called || user_key || user_name <> ''",
-		customer: "customer_id", ended: "left_at", rows: "4",
+		customer: "customer_id", ended: "left_at", rows: "4", parties: stayParties,
 		prune: func(p *pipeline, ids []string) { execFor(p, ids, detachStays+"id %s") }},
 	store.ExpireUsageRecords: {name: "xdr", owner: "customer_id", time: "recorded_at", among: "anonymized = 0", customer: "customer_id",
-		ended: "CASE WHEN corrected_ended_at > ended_at THEN corrected_ended_at ELSE ended_at END", rows: "8", prune: expireRecords},
+		ended: "CASE WHEN corrected_ended_at > ended_at THEN corrected_ended_at ELSE ended_at END", rows: "8",
+		parties: stayParties, prune: expireRecords},
 	// The row stays, because it keeps a site's next leader from sending the event again.
 	store.ExpireDeliveries: {name: "webhook_event", owner: "webhook_id", time: "ended_at", among: "ended_at <> 0 AND data <> '{}'",
-		customer: "(SELECT customer_id FROM webhook WHERE webhook.id = webhook_id)", ended: "ended_at", rows: "4",
+		customer: "(SELECT customer_id FROM webhook WHERE webhook.id = webhook_id)", ended: "ended_at", rows: "4", parties: "data",
 		prune: func(p *pipeline, ids []string) { execFor(p, ids, "UPDATE webhook_event SET data = '{}' WHERE id %s") }},
 }
 

@@ -117,5 +117,6 @@ func byNameOrID(w *where, name, id, asked string) {
 
 func (r retention) ForgetTrail(ctx context.Context, t time.Time) (forgotten int, err error) {
 	return executeCounting(ctx, r.s, fmt.Sprint("prune the audit trail before ", t.UTC()),
-		"DELETE FROM trail_entry WHERE id IN (SELECT id FROM trail_entry WHERE at < $1 ORDER BY at LIMIT $2)", micros(t), forgetAtOnce)
+		`DELETE FROM trail_entry WHERE id IN (SELECT id FROM trail_entry WHERE at < $1
+			AND customer_id NOT IN (SELECT customer_id FROM legal_hold WHERE customer_id <> '') ORDER BY at LIMIT $2)`, micros(t), forgetAtOnce)
 }

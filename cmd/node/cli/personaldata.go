@@ -8,6 +8,7 @@ import (
 	"maps"
 	"net/http"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -21,8 +22,10 @@ func personalDataCommand() *cobra.Command {
 	return group("personal-data", "Export and erase the data of a number, a user or a customer",
 		"An erasure removes numbers, names, recordings and messages. Amounts and later calls are kept.",
 		func(c *connection) []*cobra.Command {
-			list := listCommand(c, "List erasures", "/erasures", longPages(), "ID REQUESTED KIND DRY-RUN STATE",
-				func(e v1.Erasure) []any { return []any{e.ID, e.RequestedAt, e.Kind, e.DryRun, e.State} })
+			list := listCommand(c, "List erasures", "/erasures", longPages(), "ID REQUESTED KIND DRY-RUN STATE DEFERRED",
+				func(e v1.Erasure) []any {
+					return []any{e.ID, e.RequestedAt, e.Kind, e.DryRun, e.State, len(e.Deferred) > 0}
+				})
 			show := &cobra.Command{Use: "show ERASURE", Short: "Show an erasure", Args: cobra.ExactArgs(1),
 				RunE: c.run(func(t task) error { return showErasure(t, t.args[0], false) })}
 			return []*cobra.Command{exportPersonalData(c), erasePersonalData(c), list, show}
@@ -116,13 +119,29 @@ func printErasure(p printer, e v1.Erasure) error {
 	for _, kind := range slices.Sorted(maps.Keys(e.Records)) {
 		p.done("%s %s: %d%s", verb, kind, e.Records[kind], notes[kind])
 	}
+	for _, d := range e.Deferred {
+		p.done("deferred %s: %s", d.Kind, describeDeferral(d))
+	}
+	for _, kind := range e.Kept {
+		p.done("kept %s of the operator: only an operator's request erases them", kind)
+	}
 	if e.State == "waiting" {
 		p.done("calls or recordings are in progress; they are erased when they end")
-	} else if e.State == "done" && len(e.Records) == 0 {
+	} else if e.State == "done" && len(e.Records)+len(e.Deferred)+len(e.Kept) == 0 {
 		p.done("no records were found")
 	}
 	for _, u := range e.InUse {
 		p.done("still in the configuration: %s %s", u.Kind, plain(cmp.Or(u.Name, u.CustomerID)))
 	}
 	return nil
+}
+
+func describeDeferral(d v1.Deferral) string {
+	switch {
+	case len(d.Holds) > 0:
+		return "until these holds are removed: " + strings.Join(d.Holds, ", ")
+	case d.Until.IsZero():
+		return "until the operator releases them"
+	}
+	return "until " + d.Until.UTC().Format(time.RFC3339) + ", when the protection period ends"
 }

@@ -94,6 +94,14 @@ Pruning of the data that is already older begins within seconds, and cannot be u
 	f.Var(retentionFlag{&edit.Unauthorized, days, false}, "unauthorized", "`DAYS` to keep inbound calls without a customer or a SIP user")
 	f.Var(retentionFlag{&edit.MaxUnauthorized, requests, false}, "max-unauthorized",
 		"highest `NUMBER` of unauthorized requests to keep")
+	f.Func("protection", "`DAYS` in which customers cannot erase usage records and traces, or none", func(text string) error {
+		n, err := strconv.Atoi(text)
+		if text != "none" && (err != nil || n < 0 || n > days) {
+			return fmt.Errorf(`write a number of days up to %d, or "none"`, days)
+		}
+		edit.Protection = &n
+		return nil
+	})
 	return cmd
 }
 
@@ -133,6 +141,7 @@ type retentionText struct {
 	VoiceMail       string `json:"voice-mail"`
 	Unauthorized    string `json:"unauthorized,omitempty"`
 	MaxUnauthorized string `json:"max-unauthorized,omitempty"`
+	Protection      string `json:"protection,omitempty"`
 }
 
 func describeRetention(v v1.Retention) retentionText {
@@ -140,6 +149,8 @@ func describeRetention(v v1.Retention) retentionText {
 		switch {
 		case set == nil || effective == nil:
 			return ""
+		case *effective == 0:
+			return "none"
 		case *effective < 0:
 			text = "forever"
 		case *effective == 1:
@@ -155,7 +166,8 @@ func describeRetention(v v1.Retention) retentionText {
 	e := v.Effective
 	return retentionText{v.CustomerName, describe(v.Traces, e.Traces, "day"), describe(v.Histories, e.Histories, "day"),
 		describe(v.UsageRecords, e.UsageRecords, "day"), describe(v.VoiceMail, e.VoiceMail, "day"),
-		describe(v.Unauthorized, e.Unauthorized, "day"), describe(v.MaxUnauthorized, e.MaxUnauthorized, "request")}
+		describe(v.Unauthorized, e.Unauthorized, "day"), describe(v.MaxUnauthorized, e.MaxUnauthorized, "request"),
+		describe(e.Protection, e.Protection, "day")}
 }
 
 func printRetention(t task, v v1.Retention) error {

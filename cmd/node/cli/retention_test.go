@@ -18,6 +18,8 @@ func TestRetentionCommand(t *testing.T) {
 		{"reseller", "c1", "show", "name one of your customers"},
 		{"operator", "", "set --traces 36500", "/v1/retention"},
 		{"operator", "", "set --traces 36501", `1 to 36500, "forever"`},
+		{"operator", "", "set --protection none", "/v1/retention"},
+		{"operator", "", "set --protection forever", `up to 36500, or "none"`},
 		{"operator", "", "set --max-unauthorized 1000001", "1 to 1000000"},
 	} {
 		node := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {

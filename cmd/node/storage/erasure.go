@@ -21,7 +21,7 @@ func (s *System) OpenPersonalData(office *officestate.State, hub *events.Hub) {
 	s.PersonalData = api.PersonalData{Store: rows, Eraser: personal.NewEraser(personal.Config{
 		Dir: filepath.Join(s.config.DataDir, ErasuresDir), Store: rows,
 		Holders:  []personal.Holder{personaldata.Holder(office), hub.Erase, journal.DeadLetterHolder(s.Journal)},
-		Restored: office.Reconcile, Available: func() bool { return !s.Breaker.Open() },
+		Restored: office.Reconcile, Available: func() bool { return !s.Breaker.Open() }, Confirm: s.Failover.Confirm,
 		Clock: s.config.Clock, Logger: s.config.Logger.Named("erasure"),
 	})}
 }

@@ -18,7 +18,11 @@ import { isOperator } from './office/frame.js';
  * @property {string} requestedAt
  * @property {Record<string, number>} records
  * @property {{kind: string, name?: string}[]} [inUse]
+ * @property {Deferral[]} [deferred]
+ * @property {string[]} [kept]
  */
+
+/** @typedef {{kind: string, until?: string, holds?: string[]}} Deferral */
 
 /** @typedef {import('../editor.js').Values} Values */
 
@@ -86,7 +90,14 @@ async function erase() {
 const title = e => e.dryRun ? 'Dry run' : 'Erasure';
 
 /** @param {Erasure} e */
-const state = e => ({ running: 'Running', waiting: word('Waiting for calls to end', 'warn'), done: 'Done' })[e.state];
+const state = e => ({ running: 'Running', waiting: word('Waiting for calls to end', 'warn'),
+  done: e.deferred ? 'Done, with deferred records' : 'Done' })[e.state];
+
+/** @param {Deferral} d */
+function deferredUntil(d) {
+  if (d.holds) return link('/retention', 'Until their legal holds are removed');
+  return d.until ? h('span', null, 'Until ', time(d.until)) : 'Until your provider releases them';
+}
 
 /** @param {string} words */
 const sentence = words => words[0].toUpperCase() + words.slice(1).replaceAll('-', ' ');
@@ -100,6 +111,11 @@ function drawErasure(e) {
     head(title(e), link('/personal-data', 'All requests', { class: 'button' }), previewed && button('Erase', erase, { class: 'danger' })),
     panel('Request', facts([['Data of', previewed ? preview?.name : kinds[e.kind]], ['When', time(e.requestedAt)], ['State', state(e)]])),
     panel(e.dryRun ? 'Would be erased' : 'Erased', records.length > 0 ? facts(records) : h('p', { class: 'empty' }, 'No records.')),
+    e.deferred && panel('Deferred',
+      h('p', null, 'These records are kept for disputes and tracebacks. An erasure removes them afterwards, without another request.'),
+      facts(e.deferred.map(d => [sentence(d.kind), deferredUntil(d)]))),
+    e.kept && panel('The provider’s own entries', h('p', null, 'Only the provider can erase these.'),
+      h('ul', null, e.kept.map(kind => h('li', null, sentence(kind))))),
     e.inUse && panel('Still in the configuration', h('p', null, 'An erasure leaves these. Change or remove them first.'),
       h('ul', null, e.inUse.map(use => h('li', null, sentence(use.kind), ' ', use.name)))),
   ];

@@ -6,10 +6,11 @@ import { button, h, table } from '../dom.js';
 import { editObject, integer, picker } from '../editor.js';
 import { field } from '../forms.js';
 import { facts, head, link, panel } from '../parts.js';
+import { addHold, drawHolds, loadHolds } from './holds.js';
 
 /** @typedef {import('../editor.js').Values} Values */
 /** @typedef {import('../editor.js').Field} Field */
-/** @typedef {{own: Values, customers?: Values[]}} Data */
+/** @typedef {{own: Values, customers?: Values[], holds?: import('./holds.js').Hold[]}} Data */
 
 export const every = 0;
 
@@ -28,8 +29,9 @@ const address = customer => customer ? path('customers', customer, 'retention') 
  */
 export async function load(_of, customer) {
   const owner = me.role === 'operator' ? customer : me.customerId ?? (await get('/session')).customerId;
-  const [own, customers] = await Promise.all([get(address(owner)), owner ? undefined : all('/retention/customers', Infinity)]);
-  return { own, customers };
+  if (owner) return { own: await get(address(owner)) };
+  const [own, customers, holds] = await Promise.all([get(address()), all('/retention/customers', Infinity), loadHolds()]);
+  return { own, customers, holds };
 }
 
 /**
@@ -41,16 +43,24 @@ function describe(retention, name, unit = 'day') {
   return (n === forever ? 'forever' : `${n.toLocaleString()} ${unit}${n === 1 ? '' : 's'}`) + (retention[name] ? '' : ' (default)');
 }
 
+/** @param {number} days */
+const describeProtection = days => days
+  ? `A customer’s erasure reaches usage records and traces ${days} day${days === 1 ? '' : 's'} after the call, unless they expire earlier.`
+  : 'None: a customer’s erasure reaches usage records and traces at once.';
+
 /** @param {Data} data */
-export function draw({ own, customers }) {
+export function draw({ own, customers, holds }) {
   const operator = me.role === 'operator';
   return [
     head(operator && own.customerId ? `Retention of ${own.customerName}` : 'Retention',
       operator && (own.customerId ? link('/retention', 'Defaults', { class: 'button' }) : button('A customer’s periods', chooseCustomer)),
+      holds && button('New hold', addHold),
       operator && button('Edit periods', () => editPeriods(own), { class: 'main' })),
     h('p', { class: 'soft' }, 'Calls with their traces, past conferences and voice mail are deleted after their periods. ',
       'Usage records lose their numbers and names, and keep their amounts.', !operator && ' Your provider sets the periods.'),
     panel(own.customerId ? 'Periods' : 'Default periods', facts(kinds.map(([label, name]) => [label, describe(own, name)]))),
+    panel('Protection period', h('p', null, describeProtection(own.effective.protectionDays))),
+    holds && drawHolds(holds),
     customers && panel('Unauthorized requests',
       facts([['Kept for', describe(own, 'unauthorizedDays')], ['At most', describe(own, 'maxUnauthorized', 'request')]])),
     customers && panel('Customers with their own periods', table('', [
@@ -84,6 +94,7 @@ const warning = {
 async function editPeriods(own) {
   const bound = { min: 1, placeholder: 'default' };
   const fields = [warning, ...kinds.map(([label, name]) => period(label, name)),
+    !own.customerId && integer('Days of protection from customers’ erasures', 'protectionDays', { max: mostDays, placeholder: 'none' }),
     !own.customerId && integer('Days to keep unauthorized requests', 'unauthorizedDays', { ...bound, max: mostDays }),
     !own.customerId && integer('Most unauthorized requests to keep', 'maxUnauthorized', { ...bound, max: 1e6 })];
   const title = own.customerId ? `Periods of ${own.customerName}` : 'Default periods';

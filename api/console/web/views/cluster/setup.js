@@ -39,6 +39,7 @@ const forms = {
   'phone-rule': ['/call-rules/new', 'Add a rule for phones'],
   call: ['/rooms', 'Open the rooms'],
   'browser-rule': ['/call-rules/new', 'Add a rule for browsers'],
+  protection: ['/retention', 'Set the period'],
 };
 
 export const every = 5000;
