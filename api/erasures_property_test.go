@@ -222,7 +222,8 @@ func (w *namesakes) names(row, party string) bool {
 func (w *namesakes) rows() map[string]bool {
 	w.must(w.journal.Drained(w.Context()))
 	rows := map[string]bool{}
-	const queries = `SELECT 'SELECT concat_ws(''|'', ''' || t.name || ''', ' || group_concat('"' || c.name || '"') || ') || ''|'' FROM ' || t.name
+	const queries = `SELECT 'SELECT concat_ws(''|'', ''' || t.name || ''', ' || group_concat('"' || c.name || '"')
+		|| ') || ''|'' FROM ' || t.name
 		FROM sqlite_schema t, pragma_table_info(t.name) c WHERE t.type = 'table' GROUP BY t.name`
 	for _, query := range w.column(queries) {
 		for _, row := range w.column(query) {

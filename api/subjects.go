@@ -119,7 +119,8 @@ func (h subjects) unlistedUser(ctx context.Context, customer store.CustomerID, n
 	}
 	taken, err := h.leadsElsewhere(ctx, customer, name, "")
 	if err == nil && taken {
-		err = problem.New(http.StatusUnprocessableEntity, "user: dialling this reaches another user or a group; write a username, not an extension")
+		err = problem.New(http.StatusUnprocessableEntity,
+			"user: dialling this reaches another user or a group; write a username, not an extension")
 	}
 	return resolvedSubject{Subject: s}, err
 }

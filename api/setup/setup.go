@@ -90,7 +90,8 @@ func steps(have store.Inventory, web Web) []step {
 	if have.Unprotected {
 		list = append(list, step{"protection", "Protection period", true, []requirement{
 			{false, "protection", "Customers can erase the numbers in usage records and traces right after a call.",
-				"Once all nodes are upgraded, set how long you need them for disputes and tracebacks.", "conclave retention set --protection 90"},
+				"Once all nodes are upgraded, set how long you need them for disputes and tracebacks.",
+				"conclave retention set --protection 90"},
 		}})
 	}
 	return list

@@ -76,7 +76,7 @@ const (
 	manualEntry  = "CASE WHEN t.xdr_id = '' THEN 1 ELSE 0 END"
 	auditOfBooks = "CASE WHEN t.kind IN ('account', 'customer', 'tariff', 'product') THEN 1 ELSE 0 END"
 	// An author without a customer is an operator or a reseller. A failed sign-in has no author.
-	operatorsAudit = auditOfBooks + " + CASE WHEN t.token_customer_id = '' AND t.who <> '' THEN 1 ELSE 0 END"
+	operatorsAudit = auditOfBooks + " + CASE WHEN t.token_customer_id = '' AND t.who || t.token_id <> '' THEN 1 ELSE 0 END"
 
 	// These steps of a trace have amounts, roles, codecs and causes, but no usernames.
 	technicalStep = `CASE WHEN t.step IN ('invite', 'rule', 'language', 'schedule', 'funds', 'settle', 'open', 'answer',
