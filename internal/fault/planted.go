@@ -13,6 +13,7 @@ import (
 
 var all = []Fault{
 	ForwardedLocal, PublicAPIOpen, HopSpoofed, ProxyAsSource, RepeatCounted, RepeatAnyRoom, AmountsUnread, BatchPartial, OfficePartial,
+	CodeGuessed, BooksErased, EvidenceErased, HoldIgnored,
 	EpochUnchecked, EpochReopened, StaleOwner, TrustedAtOnce, NeverTrusted, FocusUnwatched, JournalUnsynced,
 	ChargedTwice, ReservationKept, BlockIgnored, LeaseUncounted, LeaseUnfenced, LeaseForgetful, LeaseKept,
 	ReplaySkipped, PrimaryUnfenced, VideoUnbilled, HiddenSeen, HiddenSees,
