@@ -14,6 +14,7 @@ import (
 	"github.com/conclave-voice/conclave/api/internal/problem"
 	"github.com/conclave-voice/conclave/internal/fault"
 	"github.com/conclave-voice/conclave/store"
+	"github.com/conclave-voice/conclave/store/personal"
 )
 
 // clerk writes the audit entry for the request's database changes.
@@ -113,7 +114,7 @@ func (o *auditedRequest) auditSnapshot(v any) auditSnapshot {
 	case store.Periods:
 		return auditSnapshot{object: o.object, owner: v.CustomerID, fields: fieldsOf(periodsView(v))}
 	case store.Hold:
-		return named(holdKind, string(v.ID), v.Number(), "", holdView(v, ""))
+		return named(personal.HoldKind, string(v.ID), v.Number(), "", holdView(v, ""))
 	case store.Person:
 		p := named("person", string(v.ID), v.Name, v.CustomerID, personView(v))
 		delete(p.fields, "hasPassword")

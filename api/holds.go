@@ -15,9 +15,6 @@ import (
 	"github.com/conclave-voice/conclave/store/telephone"
 )
 
-// holdKind is that of a hold in the audit trail.
-const holdKind = "hold"
-
 // holdResource has the handlers of legal holds. Their audit entries have no customer, so that only operators see them.
 type holdResource struct {
 	store   Store

@@ -99,7 +99,7 @@ func (a *personalArchive) write(ctx context.Context) error {
 		return err
 	}
 	err = a.store.Export(ctx, a.subject.Subject, now, func(kind string, record any) error {
-		if e, audited := record.(store.TrailEntry); audited && e.Object.Kind == holdKind { // the subject must not learn of it
+		if e, audited := record.(store.TrailEntry); audited && e.Object.Kind == personal.HoldKind { // the subject must not learn of it
 			return nil
 		}
 		return a.record(ctx, kind+".jsonl", record)

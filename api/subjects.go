@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"maps"
 	"net/http"
 	"slices"
 	"strings"
@@ -100,6 +101,24 @@ func (h subjects) sipUser(ctx context.Context, reach store.Scope, name string, u
 	}
 	for shown := range past.displayNames {
 		s.Subject = s.AlsoShownAs(shown)
+	}
+	s.Subject, err = h.apartFromColleagues(ctx, s.Subject, slices.AppendSeq([]string{u.Name}, maps.Keys(past.displayNames)))
+	return s, err
+}
+
+// apartFromColleagues adds the display names of colleagues that contain one of the subject's.
+func (h subjects) apartFromColleagues(ctx context.Context, s personal.Subject, shown []string) (personal.Subject, error) {
+	for _, name := range shown {
+		if !strings.Contains(name, " ") { // a single word is not searched for
+			continue
+		}
+		colleagues, err := h.store.SearchSIPUsers(ctx, store.UserSearch{Customer: s.Home, Realm: h.realm, Text: name})
+		if err != nil {
+			return s, err
+		}
+		for _, colleague := range colleagues {
+			s = s.NotShownAs(colleague.Name)
+		}
 	}
 	return s, nil
 }

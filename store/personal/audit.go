@@ -14,6 +14,9 @@ import (
 // namedAfterParties are the kinds of audited objects whose names are those of users, or are made of them.
 var namedAfterParties = strings.Fields("sip-user person call-link conference recording transcript")
 
+// HoldKind is that of a legal hold. Its entries stay whole, because they show why records were kept.
+const HoldKind = "hold"
+
 // agentField begins the name of the audited field that ends with a queue's agent.
 const agentField = "loggedIn."
 
@@ -56,7 +59,7 @@ func (a AuditEntry) ScrubFields(text string) string {
 
 func (a AuditEntry) scrub(c content, value string) string {
 	switch s := a.Subject; {
-	case c == setting || uuid.Validate(value) == nil:
+	case c == setting || a.Kind == HoldKind || uuid.Validate(value) == nil:
 		return value
 	case a.Own:
 		return ""

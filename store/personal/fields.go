@@ -46,7 +46,7 @@ const (
 // auditedFields has the last parts of the fields' dotted names. A * is any key of a map. All other fields are settings.
 var auditedFields = map[content][]string{
 	attribute: strings.Fields(`name extension device identity customername accountname callername fromname displayname
-		city postcode street housenumber floor room latitude longitude locationid endpointid networks`),
+		city postcode street housenumber floor room latitude longitude locationid endpointid networks codespace`),
 	reference: strings.Fields(`username user users sipuser sipuserid email owner members listeners frontdesk agent startedby stoppedby
 		number numbers from to caller called callerid party parties contact target destination dial transfer sipuri uri referto calls
 		always busy noanswer unregistered mobile fallback hours.open hours.closed hours.holiday speeddials.* choices.*

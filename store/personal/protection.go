@@ -78,6 +78,9 @@ func NewProtection(e store.Expiry) Protection {
 // Now is the time of that moment, as in store.Expiry.
 func (p Protection) Now() time.Time { return p.expiry.Now }
 
+// HoldsNumbers reports whether the parties of evidence matter.
+func (p Protection) HoldsNumbers() bool { return p.holds.HasNumbers() }
+
 // until returns when a record that has ended at a time comes into the reach of a request, or zero if it always is.
 func (p Protection) until(s Subject, kind store.Expirable, ended time.Time) time.Time {
 	days := p.expiry.Of(s.Customer).Protects(kind)

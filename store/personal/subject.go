@@ -45,7 +45,7 @@ type Salt string
 // class keeps equal texts with different meanings apart.
 type class byte
 
-const numberClass, nameClass, keyClass, fullNameClass, reassignedClass class = '#', 'n', 'k', 'f', 'r'
+const numberClass, nameClass, keyClass, fullNameClass, reassignedClass, longerNameClass class = '#', 'n', 'k', 'f', 'r', 'l'
 
 func (s Salt) digest(c class, text string) uint64 {
 	sum := sha256.Sum256(append(append(append(make([]byte, 0, 128), s...), byte(c)), text...))

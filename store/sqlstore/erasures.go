@@ -120,6 +120,9 @@ func (d PersonalData) Step(ctx context.Context, e personal.Erasure, p personal.P
 	t := recordTables[index]
 	e.Subject.Clues = e.Clues
 	found, next, err := personalScan{d.s, t, e.Subject, e.Until, t.floor(e), d.pageSize}.page(ctx, e.Pass.After)
+	if err == nil && t.evidence == store.ExpireTraces && p.HoldsNumbers() {
+		err = d.s.addUsersParties(ctx, found)
+	}
 	if err != nil {
 		return err
 	}

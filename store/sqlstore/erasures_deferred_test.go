@@ -102,6 +102,40 @@ func TestErasureWaitsForHolds(t *testing.T) {
 	})
 }
 
+func TestAHoldOnANumberKeepsTheLegOfItsUser(t *testing.T) {
+	onErasing(t, func(f erasing) {
+		ctx := f.Context()
+		f.deliver(f.call(evesNumber, "Eve", t0))
+		f.must(execute(ctx, f.s, "only the record has the held number", "UPDATE xdr SET called = '4989555000', user_key = 'key'"),
+			execute(ctx, f.s, "a phone has called", "UPDATE call SET user_key = 'key'"))
+		lift := f.hold("", "4989555000")
+		f.setPeriods(store.Periods{Traces: 1, Histories: 1})
+		lease, err := f.s.Retention().Lease(ctx)
+		expiry, failed := f.s.Retention().Expiry(ctx, lease, t0.AddDate(0, 0, 2))
+		f.must(err, failed)
+		for _, kind := range []store.Expirable{store.ExpireTraces, store.ExpireHistories} {
+			if pruned, _, err := f.s.Retention().Sweep(kind)(ctx, expiry); pruned != 0 || err != nil {
+				f.Errorf("%s: %d are pruned, %v; want none", kind, pruned, err)
+			}
+		}
+		f.request(f.eve(), false)
+		f.leavesEveIn(1, evidenceOfACall)
+		lift()
+		f.leavesEveIn(2, "")
+	})
+}
+
+func TestACustomersErasureKeepsTheOperatorsName(t *testing.T) {
+	onErasing(t, func(f erasing) {
+		customer := f.account.CustomerID
+		entry := store.TrailEntry{ID: store.NewTrailID(), At: t0, CustomerID: customer, Operation: "add-account"}
+		f.must(f.s.PutTrailEntry(f.Context(), entry), execute(f.Context(), f.s, "name the author", "UPDATE trail_entry SET who = 'Olga'"))
+		unchanged := f.keeps("Olga")
+		f.erase(personal.Subject{Kind: personal.Customer, Customer: customer, ByOperator: true}, false)
+		unchanged()
+	})
+}
+
 func TestErasureLeavesNoTraceWhenAHoldEndsInMidPass(t *testing.T) {
 	onErasing(t, func(f erasing) {
 		f.deliver(f.call(evesNumber, "Eve", t0))

@@ -51,7 +51,7 @@ type personalTable struct {
 
 	// load reads rows for an export; nil: other tables have the same data.
 	load personalLoader
-	// label names a row of the configuration, or the kind of an audit entry's object.
+	// label names a row of the configuration, or the kind of an audit entry's object or author.
 	label string
 }
 
@@ -76,7 +76,8 @@ const (
 	manualEntry  = "CASE WHEN t.xdr_id = '' THEN 1 ELSE 0 END"
 	auditOfBooks = "CASE WHEN t.kind IN ('account', 'customer', 'tariff', 'product') THEN 1 ELSE 0 END"
 	// An author without a customer is an operator or a reseller. A failed sign-in has no author.
-	operatorsAudit = auditOfBooks + " + CASE WHEN t.token_customer_id = '' AND t.who || t.token_id <> '' THEN 1 ELSE 0 END"
+	byOperator     = "t.token_customer_id = '' AND t.who || t.token_id <> ''"
+	operatorsAudit = auditOfBooks + " + CASE WHEN " + byOperator + " THEN 1 ELSE 0 END"
 
 	// These steps of a trace have amounts, roles, codecs and causes, but no usernames.
 	technicalStep = `CASE WHEN t.step IN ('invite', 'rule', 'language', 'schedule', 'funds', 'settle', 'open', 'answer',
@@ -158,9 +159,9 @@ var recordTables = []personalTable{
 	// Only users lose their authorship, so that a token cannot erase its own tracks.
 	{kind: "audited-requests", name: trailTable, order: "t.at, t.id", byTime: true, customer: "t.customer_id", at: "t.at",
 		party: "CASE WHEN t.token_customer_id <> '' AND (t.token_id = '' OR t.kind = 'sip-user' AND t.who = t.object_name) THEN t.who END",
-		user:  "t.token_id", reserved: operatorsAudit,
-		erased: erasedColumns{texts: "token_id", own: "who, address"},
-		load:   loader(trailColumns, scanTrailEntry)},
+		user:  "t.token_id", reserved: operatorsAudit, label: "CASE WHEN " + byOperator + " THEN 'operator' END",
+		erased: erasedColumns{texts: "token_id", own: "who, address"}, scrub: scrubAuthor,
+		load: loader(trailColumns, scanTrailEntry)},
 	{kind: "audited-changes", name: trailTable, order: "t.at, t.id", byTime: true, customer: "t.customer_id", at: "t.at",
 		party: "CASE WHEN t.kind IN ('sip-user', 'callback') THEN t.object_name END",
 		user:  "CASE WHEN t.kind IN ('sip-user', 'person') THEN t.object_id END", label: "t.kind",
@@ -218,6 +219,18 @@ func scrubAuditEntry(s personal.Subject, row personalRow, column, value string) 
 		return entry.ScrubFields(value)
 	}
 	return entry.ScrubObject(value)
+}
+
+// scrubAuthor spares the operators and resellers who have changed a customer that is erased.
+func scrubAuthor(s personal.Subject, row personalRow, column, value string) string {
+	switch {
+	case s.Kind == personal.Customer && row.label != "":
+	case column == "token_id":
+		return s.Scrub(value)
+	case row.own:
+		return ""
+	}
+	return value
 }
 
 func scrubRevision(s personal.Subject, _ personalRow, column, value string) string {

@@ -47,13 +47,13 @@ var sweptTables = map[store.Expirable]sweptTable{
 		customer: "customer_id", ended: "ended_at", rows: callRows, parties: callParties, prune: deleteCalls, trim: trimCall},
 	store.ExpireTraces: {name: "call", owner: "customer_id", time: "started_at", among: "TRUE", customer: "customer_id",
 		ended: fmt.Sprintf("CASE WHEN ended_at = 0 THEN started_at + %d ELSE ended_at END", abandonedAfter.Microseconds()),
-		rows:  callRows, parties: callParties, prune: deleteCalls, trim: trimCall},
+		rows:  callRows, parties: callParties + " || ',' || " + usersParties, prune: deleteCalls, trim: trimCall},
 	store.ExpireHistories: {name: "conference", owner: "customer_id", time: "started_at", among: "TRUE", byID: true,
 		customer: "customer_id", ended: "CASE WHEN " + unsettledStays + " = 0 THEN ended_at ELSE 0 END",
 		rows: `3 + COALESCE((SELECT MAX(seq) FROM conference_event WHERE conference_id = conference.id), 0)
 			+ 2 * (SELECT COUNT(*) FROM participant WHERE conference_id = conference.id)`,
 		parties: "room_name || ',' || COALESCE((SELECT string_agg(" + stayParties + `, ',') FROM participant
-			WHERE conference_id = conference.id), '')`,
+			WHERE conference_id = conference.id), '') || ',' || ` + roomsParties,
 		prune: deleteConferences, trim: trimConference},
 	store.ExpireStays: {name: "participant", owner: "customer_id", time: "left_at",
 		among:    "left_at <> 0 AND COALESCE(conference_id, '') = '' AND caller || called || user_key || user_name <> ''",

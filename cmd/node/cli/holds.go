@@ -36,8 +36,6 @@ func addHold(c *connection) *cobra.Command {
 	f.StringVar(&in.Customer, "customer", "", "`CUSTOMER`: id or name; also a removed one")
 	f.StringVar(&in.Number, "number", "", "phone `NUMBER`, in any notation")
 	f.StringVar(&in.Reason, "reason", "", "`TEXT` that names the case")
-	cmd.MarkFlagsOneRequired("customer", "number")
-	cmd.MarkFlagsMutuallyExclusive("customer", "number")
 	_ = cmd.MarkFlagRequired("reason") // the flag is there
 	return cmd
 }

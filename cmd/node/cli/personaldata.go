@@ -24,7 +24,7 @@ func personalDataCommand() *cobra.Command {
 		func(c *connection) []*cobra.Command {
 			list := listCommand(c, "List erasures", "/erasures", longPages(), "ID REQUESTED KIND DRY-RUN STATE DEFERRED",
 				func(e v1.Erasure) []any {
-					return []any{e.ID, e.RequestedAt, e.Kind, e.DryRun, e.State, len(e.Deferred) > 0}
+					return []any{e.ID, e.RequestedAt, e.Kind, e.DryRun, e.State, len(e.Deferred) > 0 && !e.DryRun}
 				})
 			show := &cobra.Command{Use: "show ERASURE", Short: "Show an erasure", Args: cobra.ExactArgs(1),
 				RunE: c.run(func(t task) error { return showErasure(t, t.args[0], false) })}
@@ -139,9 +139,9 @@ func printErasure(p printer, e v1.Erasure) error {
 func describeDeferral(d v1.Deferral) string {
 	switch {
 	case len(d.Holds) > 0:
-		return "until these holds are removed: " + strings.Join(d.Holds, ", ")
+		return "at least until these holds are removed: " + strings.Join(d.Holds, ", ")
 	case d.Until.IsZero():
 		return "until the operator releases them"
 	}
-	return "until " + d.Until.UTC().Format(time.RFC3339) + ", when the protection period ends"
+	return "until " + d.Until.UTC().Format(time.RFC3339) + ", when their protection ends"
 }

@@ -29,7 +29,7 @@ const columns = [
 
 /** @param {Hold[]} holds */
 export const drawHolds = holds => panel('Legal holds',
-  h('p', { class: 'soft' }, 'Records on hold are not pruned, and erasures defer their usage records and traces.'),
+  h('p', { class: 'soft' }, 'Usage records and traces on hold are neither pruned nor erased. Recordings and transcripts are not held.'),
   table('', columns, holds, 'Nothing is on hold.'));
 
 export async function addHold() {
