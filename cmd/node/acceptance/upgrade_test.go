@@ -135,6 +135,9 @@ func TestUpgradeUnderCalls(t *testing.T) {
 				`{"locked":false,"allMuted":false}`)
 		}
 
+		c.checkCommandsAcrossReleases()
+		c.checkProtectionNeedsAllNodes(name, name == "a3")
+
 		roster, err := c.watchRoom("watcher", name)
 		must(t, err)
 		late := c.call(6, name) // a new caller at the upgraded node meets the others, whatever release they are at
@@ -152,6 +155,26 @@ func TestUpgradeUnderCalls(t *testing.T) {
 	for _, x := range o.charged(map[string]int{"acme-1 conferencing 0.30": 5, "acme-1 incoming 0.20": 5, "alice incoming 0.20": 1}) {
 		if x.Cause != "hangup" {
 			t.Errorf("a call did not end by its caller: %+v", x)
+		}
+	}
+}
+
+// checkCommandsAcrossReleases sends a command to a two-party call through each node. That of an older node names no actor.
+func (c *cluster) checkCommandsAcrossReleases() {
+	c.Helper()
+	bridged := func(call v1.LiveCall) bool { return call.OtherCallID != "" }
+	for _, n := range c.nodes {
+		calls := live(c.T, c.ctx, n, "the two-party call is listed", func(calls []v1.LiveCall) bool { return slices.ContainsFunc(calls, bridged) })
+		mustPost(c.T, c.ctx, n, "/calls/"+calls[slices.IndexFunc(calls, bridged)].ID+"/hold", "", `{"on":false}`)
+	}
+}
+
+func (c *cluster) checkProtectionNeedsAllNodes(at string, upgraded bool) {
+	c.Helper()
+	for _, args := range [][]string{{"retention", "set", "--protection", "90"}, {"holds", "add", "--customer", "Acme", "--reason", "Dispute"}} {
+		out, err := c.nodes[at].Command(c.ctx, args...)
+		if refused := err != nil && strings.Contains(out+err.Error(), "upgrade it first"); upgraded && err != nil || !upgraded && !refused {
+			c.Errorf("%v, with all nodes upgraded = %t: %v\n%s", args, upgraded, err, out)
 		}
 	}
 }
