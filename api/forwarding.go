@@ -140,7 +140,7 @@ func refusalReason(ctx context.Context, err error) string {
 	case auth.CallerOf(ctx).Role != auth.RoleUser:
 		return err.Error()
 	case errors.Is(err, rights.ErrCallsOut):
-		return "you may not call outside numbers; ask your administrator"
+		return rights.AskForCallsOut
 	}
 	return "check the number, or ask your administrator"
 }

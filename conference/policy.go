@@ -81,6 +81,11 @@ const (
 	DialNone                 // nobody: the customer application originates the other call
 )
 
+// InvitesToConference reports whether the callee of a call for a room would hear a conference, directly or through hairpins.
+func InvitesToConference(room Spec) bool {
+	return room.FromConference || room.Opener != "" || PolicyOf(room).ConfirmsDialOut
+}
+
 // PolicyOf returns the policy of a room's conferences.
 func PolicyOf(room Spec) Policy {
 	p := Policy{AppControlled: room.AppControlled, Video: room.Video}

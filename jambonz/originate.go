@@ -35,7 +35,8 @@ func (l controlledCall) Ring(r interp.Ring) (store.CallID, error) {
 	err := l.inTurn(func() error {
 		l.member.AwaitPeer()
 		in.Room.Forward.AudioCodec = l.member.Identity.Codecs()
-		in.Caller = c.Forwarded()
+		in.Caller, in.Room.FromConference = c.Forwarded(), c.Party.FromConference
+		state.Ordered = r.Actor.IsEmployee() && c.Outgoing() && !c.Party.Ordered // its other party is a callee too
 		if c.Outgoing() {
 			_, in.Caller.Outside = c.Numbers()
 		}

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"strings"
 
 	"github.com/conclave-voice/conclave/callflow/call"
 	"github.com/conclave-voice/conclave/callflow/callinfo"
@@ -65,10 +66,24 @@ func (a *Application) addMovedParty(ctx context.Context, r *rights.Request, live
 		moved, with = peer, live
 	}
 	far, private, err := a.farEnd(ctx, moved)
-	invites := r.Call.RingsPhone && isOfConference(live)
-	r.Call.Moved = rights.Party{User: far.User, Account: cmp.Or(moved.Payer, moved.Account), Private: private || invites, With: with.User}
-	r.Actor.Received = r.Action == rights.Transfer && with.Pair && with.Received && r.Actor.Is(with.User) && !r.Actor.Is(far.User) && !private
-	return err
+	if err != nil {
+		return err
+	}
+	r.Call.Moved = rights.Party{
+		User: far.User, Account: cmp.Or(moved.Payer, moved.Account), With: with.User, CalledOutside: isCalledNumber(far),
+		Private: private || r.Call.RingsPhone && isOfConference(live),
+	}
+	if own := r.Actor.User; own != nil && live.Invited != "" {
+		if calls, _ := a.Board().Live(ctx, callinfo.Filter{Room: live.Invited, User: own.Username}); len(calls) > 0 {
+			r.Call.Moved.With = own.Username
+		}
+	}
+	r.Actor.Received = r.Action == rights.Transfer && with.Pair && with.Received && r.Actor.Is(with.User) && !r.Actor.Is(far.User)
+	return nil
+}
+
+func isCalledNumber(c callinfo.Call) bool {
+	return c.Direction == call.Outbound && c.User == "" && strings.Trim(c.To, "+0123456789") == ""
 }
 
 // farEnd follows a call through the hairpins of its customer. It returns the last call, and whether that belongs to a conference.

@@ -128,7 +128,6 @@ func (u *userDialog) publish() {
 func (u *userDialog) Describe(v *callinfo.Call) {
 	if d := u.dialog; d.Customer == v.Customer {
 		v.User, v.Remote, v.RemoteName, v.Holds = d.Name, d.Remote, d.RemoteName, d.Holds
-		v.Received = u.call.Received()
 	}
 }
 

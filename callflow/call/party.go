@@ -39,6 +39,8 @@ type Party struct {
 	Emergency *store.Emergency
 	// Local is set for a call that the called number's own customer has passed on inside the cluster.
 	Local bool
+	// FromConference is set if such a call invites to a conference.
+	FromConference bool
 	// Role is the role that the caller's credentials grant, if any.
 	Role store.Role
 	// Guesser is the identity for which wrong access codes count.
@@ -47,7 +49,7 @@ type Party struct {
 	Hops int
 	// ByAddress is set if the party was called as a SIP user or URI, and not by a number, or has picked such a call up.
 	ByAddress bool
-	// Ordered is set if the party was called at its own request, to dial from a switchboard.
+	// Ordered is set if a receptionist has had the party called, and not on behalf of a caller.
 	Ordered bool
 	// Shown is the number of the other party, once the endpoint has been told of one; see Connected.
 	Shown string
@@ -74,9 +76,6 @@ func (p *Party) CheckHops() *Rejection {
 
 // Outgoing reports whether this side has made the call.
 func (c *Call) Outgoing() bool { return c.Row.Direction == Outbound }
-
-// Received reports whether the remote party has taken the call, and has not placed it.
-func (c *Call) Received() bool { return (c.Outgoing() || c.Party.ByAddress) && !c.Party.Ordered }
 
 // Numbers returns the number of the remote party and that of this side, whichever has called.
 func (c *Call) Numbers() (remote, local string) {

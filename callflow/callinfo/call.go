@@ -103,7 +103,7 @@ type Line struct {
 	Remote     string `json:"Remote,omitempty"`
 	RemoteName string `json:"RemoteName,omitempty"`
 	Holds      bool   `json:"Holds,omitempty"` // the phone has put the call on hold
-	// Received is set if the phone has not placed the call.
+	// Received is set if the phone has answered somebody else's call.
 	Received bool `json:"Received,omitempty"`
 	// Answerable is set while a phone rings that can be answered remotely.
 	Answerable bool `json:"Answerable,omitempty"`

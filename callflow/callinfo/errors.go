@@ -15,10 +15,14 @@ var (
 	ErrUnsure = errors.New("the call's node is not responding, or a failover is in progress; try again")
 )
 
-// FromRPC turns the failure of an RPC to the node of a call into ErrUnsure.
+// FromRPC turns the failure of an RPC to the node of a call into ErrUnsure. The node's own error loses the names of the method and the node,
+// because customers read it.
 func FromRPC[T any](response T, err error) (T, error) {
 	if errors.Is(err, rpc.ErrUnreachable) || errors.Is(err, rpc.ErrBusy) {
-		err = ErrUnsure
+		return response, ErrUnsure
+	}
+	if remote, is := errors.AsType[*rpc.Error](err); is {
+		return response, remote
 	}
 	return response, err
 }

@@ -14,6 +14,7 @@ import (
 	"github.com/conclave-voice/conclave/callflow/dialplan"
 	"github.com/conclave-voice/conclave/callflow/leg"
 	"github.com/conclave-voice/conclave/callflow/member"
+	"github.com/conclave-voice/conclave/conference"
 	"github.com/conclave-voice/conclave/media/offeranswer"
 	"github.com/conclave-voice/conclave/sip/screening"
 	"github.com/conclave-voice/conclave/sip/signaling"
@@ -38,6 +39,7 @@ type invitation struct {
 	caller   store.CallerIdentity
 	hops     int
 	codecs   offeranswer.Codecs
+	invites  bool // to a conference
 
 	admitted store.CallID // guarded by Service.mu
 }
@@ -58,7 +60,7 @@ func (s *Service) Dial(ctx context.Context, c *call.Call, to dialplan.Target, ca
 	e := s.attach(c)
 	in := &invitation{from: c.Row.ID, payer: c.Charge.Stay.Participant.AccountID, customer: c.Row.CustomerID, to: to, caller: caller, hops: hops}
 	in.codecs = offeranswer.Codecs(member.Of(c).Room().Forward.AudioCodec)
-	e.callerCodecs = in.codecs
+	e.callerCodecs, in.invites = in.codecs, conference.InvitesToConference(*member.Of(c).Room())
 	if to.Handler.Application != store.ApplicationForward { // only a phone is likely to take the caller's codec
 		leg.CodecsOf(c.Leg).Prefer("")
 	}
@@ -112,6 +114,7 @@ func (s *Service) identify(c *call.Call, in *invitation) {
 		Name: id.Name, Asserted: id.Asserted, User: id.User, Customer: id.Customer, Outside: id.Outside, Verstat: id.Verstat,
 		Diversions: id.Diversions, Headers: id.Headers, Hops: in.hops / 2, Local: in.customer == in.to.Handler.CustomerID,
 	}
+	c.Party.FromConference = in.invites && c.Party.Local
 	switch number := c.Node.Country.Read(from); {
 	case id.User != "":
 		c.Party.Guesser = screening.ByUser(s.realm, id.User, netip.Addr{})

@@ -164,3 +164,11 @@ func (i *Identity) connected(p roster.Party) (_ call.Connected, known bool) {
 	}
 	return to, to.Number != ""
 }
+
+// Received reports whether the endpoint has answered somebody else's call. A user who could arrange to be called would otherwise gain
+// the rights of a callee: by a transfer to itself, from a switchboard, or from a conference.
+func (m *Member) Received() bool {
+	c, first := m.call, m.room.Forward.Caller
+	placed := first != nil && first.User != "" && first.User == c.Party.User
+	return (c.Outgoing() || c.Party.ByAddress) && !placed && !c.Party.Ordered && !m.room.FromConference
+}

@@ -131,7 +131,7 @@ func (s *Service) Restore(c *call.Call, cp *call.Checkpoint) error {
 }
 
 func (m part) Describe(v *callinfo.Call) {
-	v.Intercom = InIntercom(m.Member)
+	v.Intercom, v.Received = InIntercom(m.Member), m.Received()
 	if id := m.Participant(); id != "" {
 		v.Membership = callinfo.Membership{
 			Room: m.room.ID, RoomName: m.room.Name, Pair: m.Policy().TwoParty, Conference: m.conference, Participant: id,

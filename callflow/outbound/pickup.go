@@ -59,18 +59,12 @@ func (p Pickup) Answer(c *call.Call, b *Branch) (call.Connected, error) {
 	return call.Connected{Name: in.shown.Name, Number: in.shown.Number, Realm: d.config.Directory.Realm}, err
 }
 
-func (p Pickup) authorize(picker string, r Ringing) (err error) {
+func (p Pickup) authorize(picker string, r Ringing) error {
 	ctx, cancel := p.Dialer.node.StoreContext(context.Background())
 	defer cancel()
-	names := p.Dialer.config.Directory
-	user, _ := names.User(ctx, picker)
-	ringing := rights.Call{Account: r.Room.AccountID, Phone: r.Phone.User, RingsPhone: true}
-	if conference.PolicyOf(r.Room).ConfirmsDialOut {
-		if ringing.Owner, err = names.OwnerOf(ctx, r.Room.Room); err != nil {
-			return err
-		}
-	}
-	_, err = rights.Decide(rights.Request{Actor: rights.OfUser(user), Action: rights.PickUp, Call: ringing})
+	user, _ := p.Dialer.config.Directory.User(ctx, picker)
+	ringing := rights.Call{Account: r.Room.AccountID, Moved: rights.Party{Private: conference.InvitesToConference(r.Room), With: r.Phone.User}}
+	_, err := rights.Decide(rights.Request{Actor: rights.OfUser(user), Action: rights.PickUp, Call: ringing})
 	return err
 }
 

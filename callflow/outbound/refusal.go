@@ -53,6 +53,8 @@ func CommandError(by rights.Actor, err error) error {
 	switch {
 	case err == nil, errors.Is(err, store.ErrInvalid), errors.Is(err, store.ErrInsufficientFunds):
 		return err
+	case by.IsEmployee() && errors.Is(err, rights.ErrCallsOut):
+		return conference.Forbidden(rights.AskForCallsOut)
 	case by.IsEmployee() && errors.Is(err, rights.ErrRefused) && !rights.IsOfMarks(err):
 		return conference.Forbidden(err.Error())
 	}

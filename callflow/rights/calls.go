@@ -8,7 +8,7 @@ import (
 
 // checkCall has the rules for acting on a call.
 func (r Request) checkCall() error {
-	return cmp.Or(r.checkAccount(), r.checkMarks(), r.checkPickUp(), r.checkReceptionist())
+	return cmp.Or(r.checkAccount(), r.checkMarks(), r.checkPrivacy(), r.checkReceptionist())
 }
 
 // checkAccount keeps an actor of one account to that account's calls and phones. It sees further calls: those that it pays for, and
@@ -47,9 +47,9 @@ func (a Action) suitsIntercom() bool {
 	return a == Answer || a == End || a == Hold || a == Play || a == Deflect || a == Transfer || a == PassOn
 }
 
-// checkPickUp keeps the invitation to a person's meeting for the colleague who is invited.
-func (r Request) checkPickUp() error {
-	if r.Action == PickUp && r.Call.Owner.Person != "" && !r.Actor.Is(r.Call.Phone) {
+// checkPrivacy keeps a conference's call for the colleague whom it has reached.
+func (r Request) checkPrivacy() error {
+	if moved := r.Call.Moved; moved.Private && !r.Actor.Is(moved.With) && !r.Actor.configures() {
 		return ErrPrivate
 	}
 	return nil
@@ -73,8 +73,8 @@ func (r Request) checkReceptionist() error {
 		}
 	case Deflect, Transfer, Redirect:
 		switch moved := c.Moved; {
-		case moved.Private && !a.Is(moved.With):
-			return ErrPrivate
+		case moved.CalledOutside && !a.Is(moved.With) && a.User != nil && !a.User.CallsOut:
+			return ErrCallsOut // it could send a caller to that number, and then take the caller's place
 		case a.Is(moved.User) && moved.Account != a.OwnAccount(): // a callee's account would go on paying for the receptionist's leg
 			return ErrOthersCost
 		}

@@ -25,11 +25,14 @@ const (
 	ErrOthersRoom Refusal = "the room belongs to another account"
 )
 
+// AskForCallsOut is the text of ErrCallsOut for the user itself, who cannot run that command.
+const AskForCallsOut = "you may not call outside numbers; ask your administrator"
+
 // Refusals of an action on a call.
 const (
 	ErrOthersCall   Refusal = "another account's application controls this call; its payer may only end it"
 	ErrOthersPhone  Refusal = "the phone belongs to a SIP user of another account"
-	ErrNotOwnPhone  Refusal = "you can do that only for your own phone"
+	ErrNotOwnPhone  Refusal = "you can do that only for your own phone; name that phone, or its call"
 	ErrOthersCost   Refusal = "another account would pay; make a new call from your own phone, with its account"
 	ErrPrivate      Refusal = "the call leads into a conference to which you have not been admitted"
 	ErrNoTransferor Refusal = "only the customer's SIP users, with their current password, and the account's own phones may transfer"

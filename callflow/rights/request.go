@@ -70,7 +70,7 @@ type Call struct {
 	PhoneAccount store.AccountID
 	// RingsPhone is set until that phone answers.
 	RingsPhone bool
-	// Moved is the party that a Deflect, a Transfer or a Redirect would connect to a new target.
+	// Moved is the party that a PickUp, a Deflect, a Transfer or a Redirect would connect to somebody else.
 	Moved Party
 
 	Emergency bool
@@ -92,7 +92,9 @@ type Party struct {
 	Account store.AccountID
 	// Private is set if the party is a conference. Whoever is connected to it would need no access code.
 	Private bool
-	// With is the SIP user on the other side, if any.
+	// CalledOutside is set if the party is an outside number that we have called.
+	CalledOutside bool
+	// With is the SIP user who hears the party or is called for it, if any.
 	With string
 }
 

@@ -89,7 +89,7 @@ func (s *Service) authorize(ctx context.Context, c *call.Call) (conference.Attem
 		return conference.Attempt{}, &Refusal{403, err.Error()}
 	}
 	return conference.Attempt{
-		Transferor: m.Participant(), User: c.Party.User, ByEndpoint: actor.Role == rights.Endpoint, Called: c.Received(),
+		Transferor: m.Participant(), User: c.Party.User, ByEndpoint: actor.Role == rights.Endpoint, Called: m.Received(),
 		Account: grant.Payer, Trusted: room.Forward.Trusted,
 	}, nil
 }

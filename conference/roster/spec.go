@@ -9,6 +9,8 @@ type Spec struct {
 	// TwoParty marks a bridge. Its first party is the moderator; the second is at the number in Calls, or else at Forward.
 	TwoParty bool             `json:"Pair,omitzero"`
 	Forward  store.Forwarding `json:"Forward,omitzero"`
+	// FromConference marks a bridge whose first party is a conference of the same customer, which has called one of our own numbers.
+	FromConference bool `json:"FromConference,omitzero"`
 	// AppControlled is set if a customer application has created it.
 	AppControlled bool `json:"Made,omitzero"`
 	// Opener is the call that an ad-hoc conference was made from. Such a conference ends when one caller is left.

@@ -119,7 +119,7 @@ func (a *Application) pick(ctx context.Context, c *call.Call, ringing []activity
 		}
 	}
 	if private > 0 && private == len(ringing) {
-		return call.Connected{}, reject(404, "the phones ring for a person's meeting, or not for the group")
+		return call.Connected{}, reject(404, "the phones ring for a conference, or not for the group")
 	}
 	return call.Connected{}, reject(486, outbound.ErrAnswered.Error())
 }

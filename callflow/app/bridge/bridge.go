@@ -72,7 +72,7 @@ func (f *forwarder) authorize(m *member.Member) error {
 		return err
 	}
 	room := outbound.TwoPartyRoom(account, c.Target.Number, c.Node.Place.Site)
-	room.Forward, room.Language = c.Target.Forwarding, c.Target.Language
+	room.Forward, room.Language, room.FromConference = c.Target.Forwarding, c.Target.Language, c.Party.FromConference
 	number := room.Forward.Number()
 	if number != "" {
 		room.Calls, room.Forward.Contact = []string{number}, ""

@@ -69,10 +69,21 @@ var apiDoors = []door{
 		}
 	}},
 	{"deflect an invitation to a colleague's room", "deflect-call", "free free free 409 403 403 403 403 403", func(s *scene) {
-		if s.requests("POST /calls/"+s.inviteBob().ID+"/deflect", `{"user":%q}`, s.rita.name) {
+		if s.requests("POST /calls/"+s.inviteBob(s.bob.name).ID+"/deflect", `{"user":%q}`, s.rita.name) {
 			ritas := s.rita.answer()
 			s.acceptInvitation(ritas)
 			s.hears(ritas, outsideTone)
+		}
+	}},
+	{"deflect an invitation to its own conference", "deflect-call", "free free free 409 403 403 free free 403", func(s *scene) {
+		if cat := s.user(); s.requests("POST /calls/"+s.addBob(s.rita).ID+"/deflect", `{"user":%q}`, cat.name) {
+			s.hears(cat.answer(), outsideTone)
+		}
+	}},
+	{"take a colleague's outside call", "transfer-call", "other other other 404+other 403+other 403+other other 403+other other", func(s *scene) {
+		s.bob.calls(s.target.name, s.target)
+		if s.requests("POST /calls/"+s.lineOf(s.bob, "active").OtherCallID+"/transfer", `{"user":%q}`, s.rita.name) {
+			s.hears(s.rita.answer(), outsideTone)
 		}
 	}},
 	{"transfer a colleague's caller out", "transfer-call", "other other other 404 403 403 own 403 403", func(s *scene) {

@@ -55,10 +55,23 @@ var phoneDoors = []door{
 		id, _ := s.colleaguesMeeting()
 		s.succeeds(s.moderate().Transfer(s.ctx, id))
 	}},
-	{"pick up an invitation to a colleague's room", "", "404 404", func(s *scene) {
-		s.inviteBob()
-		_, err := s.rita.try("**" + s.bob.name)
-		s.succeeds(err)
+	{"pick up an invitation to a colleague's room", "", "404 404", func(s *scene) { s.picksUp(s.inviteBob(s.bob.name)) }},
+	{"pick up such an invitation to a number", "", "404 404", func(s *scene) { s.picksUp(s.inviteBob(s.numberOf(s.bob.name))) }},
+	{"pick up an invitation to an ad-hoc conference", "", "404 404", func(s *scene) { s.picksUp(s.addBob(s.user())) }},
+	{"transfer out after a transfer to itself", "", "own 403", func(s *scene) {
+		first, _ := s.rita.calls(s.bob.name, s.bob)
+		ritas := s.transfers(first, s.rita.name, s.rita)
+		s.hears(ritas, phoneTone)
+		s.reachesTarget(phoneTone, func() error { return ritas.Transfer(s.ctx, s.target.name) })
+	}},
+	{"transfer out after a room has called its number", "", "own 403+own", func(s *scene) { // the room's call has a price
+		id, _ := s.meeting("")
+		s.send(s.token, "POST /rooms/"+id+"/calls", `{"numbers":[%q]}`, s.numberOf(s.rita.name))
+		ritas := s.rita.answer()
+		s.lineOf(s.rita, "active")
+		s.acceptInvitation(ritas)
+		s.hears(ritas, outsideTone)
+		s.reachesTarget(outsideTone, func() error { return ritas.Transfer(s.ctx, s.target.name) })
 	}},
 	{"dial out as the moderator of its own room", "", "own 403", func(s *scene) {
 		ritas := s.moderate()
@@ -80,9 +93,28 @@ func (s *scene) dialsRoom(id, _ string) {
 }
 
 // inviteBob makes bob's phone ring for his own meeting.
-func (s *scene) inviteBob() v1.LiveCall {
+func (s *scene) inviteBob(at string) v1.LiveCall {
 	id, _ := s.colleaguesMeeting()
-	s.send(s.token, "POST /rooms/"+id+"/calls", `{"numbers":[%q]}`, s.bob.name)
+	s.send(s.token, "POST /rooms/"+id+"/calls", `{"numbers":[%q]}`, at)
+	return s.bobRings()
+}
+
+// addBob makes bob's phone ring for the ad-hoc conference of a user and its caller.
+func (s *scene) addBob(user *party) v1.LiveCall {
+	_, _, line := s.callTo(user, s.account)
+	s.send(s.token, "POST /accounts/"+s.account+"/calls", `{"to":{"user":%q},"join":%q}`, s.bob.name, line.ID)
+	s.liveCall(func(c v1.LiveCall) bool {
+		return c.ID == line.ID && c.ConferenceID != "" && c.ConferenceID != line.ConferenceID
+	})
+	return s.bobRings()
+}
+
+func (s *scene) picksUp(ringing v1.LiveCall) {
+	_, err := s.rita.try("**" + ringing.User)
+	s.succeeds(err)
+}
+
+func (s *scene) bobRings() v1.LiveCall {
 	_, err := s.bob.line.Ringing(s.ctx)
 	s.must(err)
 	return s.liveCall(func(c v1.LiveCall) bool { return c.User == s.bob.name })

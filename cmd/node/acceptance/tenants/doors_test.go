@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/conclave-voice/conclave/api/v1"
 	"github.com/conclave-voice/conclave/jambonz/verb"
 	"github.com/conclave-voice/conclave/testenv"
 )
@@ -85,6 +86,25 @@ func TestTheActorTravelsBetweenNodes(t *testing.T) {
 		return w
 	}, func(name string) bool {
 		return strings.HasSuffix(name, "receptionist") || strings.HasSuffix(name, "/account")
+	})
+
+	t.Run("the end of a conference cancels its call at another node", func(t *testing.T) {
+		w := newWorld(t, in.node)
+		w.sip = netip.MustParseAddrPort(in.nodes["a2"].SIP())
+		s := newScene(w, "operator")
+		callers, ritas, line := s.callTo(s.rita, s.account)
+		s.send(s.token, "POST /accounts/"+s.account+"/calls", `{"to":{"number":%q},"join":%q}`, s.target.name, line.ID)
+		ringing, err := s.target.line.Ringing(s.ctx)
+		s.must(err)
+		s.liveCall(func(c v1.LiveCall) bool {
+			return c.ID == line.ID && c.ConferenceID != "" && c.ConferenceID != line.ConferenceID
+		})
+		s.hangUp(callers)
+		s.hangUp(ritas)
+		s.ended(ringing)
+		if records := s.records(); slices.ContainsFunc(records, func(x v1.XDR) bool { return x.Cause == "no-answer" }) {
+			t.Errorf("the call has rung until its timeout: %+v", records)
+		}
 	})
 }
 
