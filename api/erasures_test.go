@@ -176,7 +176,7 @@ func TestResellerErasesNoBooks(t *testing.T) {
 	}
 	f.exchanges([]exchange{
 		{"operator", "GET " + account + "/entries", "", 200, "invoice 17"},
-		{"reseller", "GET /erasures", "", 200, `"kept":["ledger-entries","audited-requests","audited-changes"]`},
+		{"reseller", "GET /erasures", "", 200, `"kept":["ledger-entries","audited-changes"]`},
 		{"operator", "GET /audit?operation=edit-sip-user", "", 200, `{"name":"callsOut","old":"true","new":"false"},{"name":"email"}`},
 	})
 }
