@@ -24,6 +24,7 @@ standby-2   ^cmd/node/acceptance/sites$     ^TestStandby
 database    ^cmd/node/acceptance/sites$     Database|TimeToTheRoom
 partitions  ^cmd/node/acceptance/sites$     Cut|Bridged
 sites       ^cmd/node/acceptance/sites$     .
+doors       ^cmd/node/acceptance/tenants$   EachDoor|ActorTravels
 calls-3     ^cmd/node/acceptance/tenants$   .
 lab         ^cmd/node/acceptance/           .
 lab         ^testenv/lab$                   .
