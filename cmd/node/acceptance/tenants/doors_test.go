@@ -85,7 +85,7 @@ func TestTheActorTravelsBetweenNodes(t *testing.T) {
 		w.sip = netip.MustParseAddrPort(in.nodes["a2"].SIP())
 		return w
 	}, func(name string) bool {
-		return strings.HasSuffix(name, "receptionist") || strings.HasSuffix(name, "phone/account")
+		return strings.HasSuffix(name, "receptionist") || strings.HasSuffix(name, "/account")
 	})
 
 	t.Run("the end of a conference cancels its call at another node", func(t *testing.T) {
