@@ -3,6 +3,7 @@ package offeranswer
 import (
 	"cmp"
 	"slices"
+	"sort"
 
 	"github.com/conclave-voice/conclave/media/codec"
 )
@@ -17,16 +18,17 @@ func OfferWithin(formats []codec.Format, l Local, room int) (offer []byte, compl
 	}
 	l.terse = true
 	optional := slices.DeleteFunc(slices.Clone(formats), func(f codec.Format) bool {
-		return f == formats[0] || f.PayloadType >= 0 || l.Numbers.of(meaning(f.Name, f.ClockRate)) != 0
+		return f == formats[0] || f.PayloadType >= 0 || l.Numbers.of(f.Name, f.ClockRate) != 0
 	})
 	slices.SortStableFunc(optional, func(a, b codec.Format) int { return cmp.Compare(b.SampleRate, a.SampleRate) })
-	for complete = true; ; complete = false {
-		offer, err = Offer(formats, l, SendRecv)
-		if len(offer) <= room || len(optional) == 0 {
-			return offer, complete, err
-		}
-		last := optional[len(optional)-1]
-		optional = optional[:len(optional)-1]
-		formats = slices.DeleteFunc(slices.Clone(formats), func(f codec.Format) bool { return f == last })
+	without := func(n int) []byte {
+		dropped := optional[len(optional)-n:]
+		rest := slices.DeleteFunc(slices.Clone(formats), func(f codec.Format) bool { return slices.Contains(dropped, f) })
+		var shorter []byte
+		shorter, err = Offer(rest, l, SendRecv)
+		return shorter
 	}
+	n := sort.Search(len(optional), func(n int) bool { return len(without(n)) <= room })
+	offer = without(n)
+	return offer, n == 0, err
 }

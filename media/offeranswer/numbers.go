@@ -2,6 +2,8 @@ package offeranswer
 
 import (
 	"fmt"
+	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/conclave-voice/conclave/media/codec"
@@ -44,7 +46,7 @@ func audioPayloads(description []byte) (all []payload) {
 }
 
 func meaning(name string, clock int) string {
-	return fmt.Sprintf("%s/%d", strings.ToLower(name), clock)
+	return strings.ToLower(name) + "/" + strconv.Itoa(clock)
 }
 
 // And adds the payload types of a later description.
@@ -60,10 +62,14 @@ func (n Numbers) And(later Numbers) Numbers {
 func (n Numbers) has(number string) bool { return strings.Contains("\n"+string(n), "\n"+number+" ") }
 
 // of returns the number already assigned to a format, or 0.
-func (n Numbers) of(what string) (number int) {
+func (n Numbers) of(name string, clock int) (number int) {
+	if n == "" {
+		return 0
+	}
+	what := meaning(name, clock)
 	for line := range strings.Lines(string(n)) {
 		if text, is, _ := strings.Cut(line, " "); strings.TrimSpace(is) == what {
-			_, _ = fmt.Sscan(text, &number)
+			number, _ = strconv.Atoi(text)
 			return number
 		}
 	}
@@ -72,28 +78,28 @@ func (n Numbers) of(what string) (number int) {
 
 // number assigns dynamic payload types to events and to formats without a static one: their earlier type in the dialog, or an unused one.
 func (n Numbers) number(formats []codec.Format) (numbered []codec.Format, events uint8) {
-	used := map[int]bool{}
+	numbered, used := make([]codec.Format, 0, len(formats)), make([]int, 0, lastDynamic-firstDynamic+1)
 	next := firstDynamic
-	pick := func(what string, wanted int) int {
-		number := n.of(what)
-		if number == 0 && wanted > 0 && !n.has(fmt.Sprint(wanted)) {
+	pick := func(name string, clock, wanted int) int {
+		number := n.of(name, clock)
+		if number == 0 && wanted > 0 && !n.has(strconv.Itoa(wanted)) {
 			number = wanted
 		}
-		for ; number == 0 || used[number]; next++ {
+		for ; number == 0 || slices.Contains(used, number); next++ {
 			if next > lastDynamic {
 				return 0
 			}
-			if next != offeredEvent && !n.has(fmt.Sprint(next)) {
+			if next != offeredEvent && !n.has(strconv.Itoa(next)) {
 				number = next
 			}
 		}
-		used[number] = true
+		used = append(used, number)
 		return number
 	}
-	events = uint8(pick(meaning(telephoneEvent, 8000), offeredEvent))
+	events = uint8(pick(telephoneEvent, 8000, offeredEvent))
 	for _, f := range formats {
 		if f.PayloadType < 0 {
-			if f.PayloadType = pick(meaning(f.Name, f.ClockRate), 0); f.PayloadType == 0 {
+			if f.PayloadType = pick(f.Name, f.ClockRate, 0); f.PayloadType == 0 {
 				continue // all are taken
 			}
 		}

@@ -18,11 +18,16 @@ import (
 // packet time, multiplexing, extended reports, the profile and the direction. peer is nil in an offer.
 func write(l Local, transport string, formats []codec.Format, m Media, others Refused, peer *Keys) []byte {
 	var b bytes.Buffer
-	line := func(format string, values ...any) { fmt.Fprintf(&b, format+"\r\n", values...) }
+	b.Grow(256 + 40*len(formats))
+	line := func(format string, values ...any) {
+		fmt.Fprintf(&b, format, values...)
+		b.WriteString("\r\n")
+	}
 	writeOrigin(line, l)
 	m.Profile.writeSession(line)
 	b.WriteString(others.Before)
-	writeCodecs(line, fmt.Sprintf("m=audio %d %s", l.Addr.Port(), transport), formats, m, l.terse)
+	fmt.Fprintf(&b, "m=audio %d %s", l.Addr.Port(), transport)
+	b.Write(appendCodecs(b.AvailableBuffer(), formats, m, l.terse))
 	m.Profile.writeStream(line, l, peer)
 	if l.RTCP != 0 && l.RTCP != l.Addr.Port()+1 {
 		line("a=rtcp:%d", l.RTCP)
@@ -86,9 +91,9 @@ func AppendCNAME(b []byte, ssrc uint32) []byte {
 	return hex.AppendEncode(b, octets[:])
 }
 
-// writeCodecs writes an m= line with its payload types, and what each of them is.
-func writeCodecs(line func(string, ...any), media string, formats []codec.Format, m Media, terse bool) {
-	list := append([]codec.Format(nil), formats...)
+// appendCodecs ends an m= line with its payload types, and describes each of them.
+func appendCodecs(b []byte, formats []codec.Format, m Media, terse bool) []byte {
+	list := append(make([]codec.Format, 0, 32), formats...)
 	clock := formats[0].ClockRate
 	if m.DTMF != 0 {
 		events := codec.Format{Name: telephoneEvent, PayloadType: int(m.DTMF), ClockRate: cmp.Or(m.DTMFClock, clock), Fmtp: "0-15"}
@@ -97,22 +102,26 @@ func writeCodecs(line func(string, ...any), media string, formats []codec.Format
 	if m.ComfortNoise != 0 {
 		list = append(list, codec.Format{Name: comfortNoise, PayloadType: int(m.ComfortNoise), ClockRate: clock})
 	}
+	number := func(prefix string, n int) { b = strconv.AppendInt(append(b, prefix...), int64(n), 10) }
+	word := func(text string) { b = append(append(b, ' '), text...) }
 	for _, f := range list {
-		media += fmt.Sprint(" ", f.PayloadType)
+		number(" ", f.PayloadType)
 	}
-	line("%s", media)
 	for _, f := range list {
-		channels := ""
-		if f.Channels > 1 {
-			channels = fmt.Sprint("/", f.Channels)
-		}
 		if !terse || f.PayloadType >= firstDynamic {
-			line("a=rtpmap:%d %s/%d%s", f.PayloadType, f.Name, f.ClockRate, channels)
+			number("\r\na=rtpmap:", f.PayloadType)
+			word(f.Name)
+			number("/", f.ClockRate)
+			if f.Channels > 1 {
+				number("/", f.Channels)
+			}
 		}
 		if f.Fmtp != "" {
-			line("a=fmtp:%d %s", f.PayloadType, f.Fmtp)
+			number("\r\na=fmtp:", f.PayloadType)
+			word(f.Fmtp)
 		}
 	}
+	return append(b, "\r\n"...)
 }
 
 func family(a netip.Addr) string {
