@@ -8,6 +8,7 @@ import (
 	"github.com/hashicorp/go-hclog"
 
 	"github.com/conclave-voice/conclave/internal/contain"
+	"github.com/conclave-voice/conclave/internal/stack"
 )
 
 // notifyTimeout bounds a task of Tasks.Notify.
@@ -47,7 +48,10 @@ func (t *Tasks) Done() { t.running.Done() }
 
 // Go runs f in a goroutine. A panic is logged under the name, and ends only f.
 func (t *Tasks) Go(name string, f func()) {
-	t.running.Go(func() { _ = contain.Do(name, t.logger, func() error { f(); return nil }) })
+	t.running.Go(func() {
+		stack.Reserve()
+		_ = contain.Do(name, t.logger, func() error { f(); return nil })
+	})
 }
 
 // Notify is Go for a short notification of an endpoint or another node.

@@ -6,6 +6,8 @@ import (
 	"time"
 
 	"github.com/jonboulle/clockwork"
+
+	"github.com/conclave-voice/conclave/internal/stack"
 )
 
 const (
@@ -56,7 +58,7 @@ func (t *turns) Begin(first, after func()) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	t.begun, t.busy, t.after = true, true, after
-	go t.attend(first)
+	go t.work(first)
 }
 
 // Do runs f on the leg's turn. It blocks while the queue is full, and drops f if the leg is closed.
@@ -74,8 +76,14 @@ func (t *turns) Closed() <-chan struct{} { return t.open.Done() }
 // Wake makes the leg poll the application for work. It does not block.
 func (t *turns) Wake() {
 	if t.markPending(false) {
-		go t.attend(nil)
+		go t.work(nil)
 	}
+}
+
+// work is attend for an event. A timer's turn mostly finds nothing to do, and needs little stack.
+func (t *turns) work(handle func()) {
+	stack.Reserve()
+	t.attend(handle)
 }
 
 // ring is the timer's callback, on its own goroutine.

@@ -18,6 +18,7 @@ import (
 	"github.com/conclave-voice/conclave/callflow/outbound/gate"
 	"github.com/conclave-voice/conclave/callflow/trunk"
 	"github.com/conclave-voice/conclave/internal/pacing"
+	"github.com/conclave-voice/conclave/internal/stack"
 	"github.com/conclave-voice/conclave/media/offeranswer"
 	"github.com/conclave-voice/conclave/sip/signaling"
 	"github.com/conclave-voice/conclave/store"
@@ -153,6 +154,7 @@ func (a *attempt) reportFailure() {
 
 // dial rings, and then begins or closes the call. The call must be in the node's table.
 func (a *attempt) dial() {
+	stack.Reserve()
 	c, answered := a.call, false
 	if c.Contain(func() { answered = a.ring() }) != nil {
 		c.Row.Cause = store.CauseError

@@ -7,6 +7,7 @@ import (
 	"github.com/jonboulle/clockwork"
 
 	"github.com/conclave-voice/conclave/internal/pacing"
+	"github.com/conclave-voice/conclave/internal/stack"
 )
 
 // dialogWorker runs a dialog's events and timers in order. It has a goroutine only while there is work; otherwise at most a
@@ -112,6 +113,7 @@ func (w *dialogWorker) start() {
 
 // work is the goroutine.
 func (w *dialogWorker) work() {
+	stack.Reserve()
 	d := w.dialog
 	defer d.endpoint.tasks.recovered("goroutine")
 	over := true // also if something panics

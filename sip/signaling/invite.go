@@ -14,6 +14,8 @@ import (
 
 	"github.com/emiago/sipgo/sip"
 	"github.com/jonboulle/clockwork"
+
+	"github.com/conclave-voice/conclave/internal/stack"
 )
 
 // ErrCancelled means that the caller sent CANCEL before the final response.
@@ -60,6 +62,7 @@ func newInvite(e *Endpoint, t *serverTx) *Invite {
 
 // serve runs the handler.
 func (in *Invite) serve() {
+	stack.Reserve()
 	defer in.close()
 	defer in.endpoint.tasks.recovered("handler")
 	switch bad := checkSessionInterval(in.tx.message, in.endpoint.config.MinSE); {
