@@ -306,7 +306,8 @@ func (c *Conference) finish(reason string) {
 func (c *Conference) writeEnd(at time.Time, reason string) {
 	c.reportEvents([]roster.Event{{Kind: roster.Ended, At: at, Cause: store.ReleaseCause(reason)}})
 	c.host.outbox.Put(outbox.Write{
-		What: "end of conference " + string(c.row.ID),
+		What:   "end of conference " + string(c.row.ID),
+		Urgent: true, // the room is free only afterwards
 		Do: func(ctx context.Context) error {
 			return c.host.config.Store.CloseConference(ctx, c.row.ID, at, reason)
 		},

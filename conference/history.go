@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/json"
 	"sync"
+	"time"
 
 	"github.com/conclave-voice/conclave/conference/roster"
 	"github.com/conclave-voice/conclave/store"
@@ -13,6 +14,9 @@ import (
 // maxUnwritten is how many writes of a host's conferences may wait for the store.
 // When that many do, commands to conferences wait too; audio does not.
 const maxUnwritten = 4096
+
+// historyGather lets events that follow at once, such as a start and the first joins, share one write.
+const historyGather = 10 * time.Millisecond
 
 // eventsAtOnce is how many events are enough for one write.
 const eventsAtOnce = 256

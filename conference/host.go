@@ -111,6 +111,7 @@ func NewHost(c Config) *Host {
 		config: c, outbox: outbox.New(maxUnwritten, c.Logger),
 		rooms: map[roomUse]*Conference{}, following: map[place]*following{}, over: map[roomUse]uint64{}, accounts: map[store.AccountID]int{},
 	}
+	h.outbox.Gather = historyGather
 	h.open, h.shut = context.WithCancel(context.Background())
 	if c.Prompts != nil {
 		c.Prompts.WatchMusic(h.renewMusic)
