@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/conclave-voice/conclave/store"
+	"github.com/conclave-voice/conclave/store/journal/wal"
 )
 
 // Operators' commands for dead letters.
@@ -84,7 +85,7 @@ func (j *Journal) Requeue(ids []string, by string) (int, error) {
 			return fmt.Errorf("%w: dead letter %s: %w; discard it, or requeue it with the Conclave version that wrote it",
 				store.ErrInvalid, l.id(), err)
 		}
-		if err := j.put(context.Background(), true, []record{r}, l.Record); err != nil {
+		if err := j.put(context.Background(), true, []record{r}, wal.Entry{Body: l.Record}); err != nil {
 			return err
 		}
 		j.logger.Info("dead letter requeued", "id", l.id(), "kind", r.Kind, "key", r.Key, "by", by)

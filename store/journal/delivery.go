@@ -2,7 +2,6 @@ package journal
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"slices"
@@ -82,6 +81,7 @@ func (d *delivery) loop(done <-chan struct{}, deadline <-chan time.Time) {
 	timer := d.journal.clock.NewTimer(time.Hour)
 	defer timer.Stop()
 	for {
+		d.journal.gatherRoom.Store(0)
 		unread := d.fill()
 		d.schedule.urgent = d.endFlushes()
 		wake := d.launch()
@@ -97,6 +97,7 @@ func (d *delivery) loop(done <-chan struct{}, deadline <-chan time.Time) {
 		if wake.IsZero() {
 			wake = now.Add(time.Hour)
 		}
+		d.journal.gatherRoom.Store(int64(d.schedule.gatherRoom(now, wake)))
 		timer.Reset(max(wake.Sub(now), 0))
 		select {
 		case <-d.journal.wake:
@@ -271,14 +272,7 @@ func (d *delivery) finishOne(r record, err error) {
 // makeDeadLetter moves a record to the dead letters. If that write fails, the record stays queued.
 func (d *delivery) makeDeadLetter(r record, reason error) bool {
 	j := d.journal
-	text := []byte(r.Body)
-	if _, unread := r.body.(unreadable); !unread {
-		var err error
-		if text, err = json.Marshal(r); err != nil {
-			text = r.Body
-		}
-	}
-	if err := j.saveDeadLetter(reason, text); err != nil {
+	if err := j.saveDeadLetter(reason, r.text); err != nil {
 		j.logger.Error("database rejected a journal record, and moving it to the dead letters failed; it stays queued",
 			"kind", r.Kind, "key", r.Key, "refused", reason, "error", err)
 		d.schedule.failed(r.Key, j.clock.Now())

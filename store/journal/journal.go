@@ -95,6 +95,8 @@ type Journal struct {
 	clock     clockwork.Clock
 	logger    hclog.Logger
 	wake      chan struct{} // there is something to deliver
+	// gatherRoom is how many more records would only wait for the next batch. They need not wake the delivery.
+	gatherRoom atomic.Int64
 
 	mu      sync.Mutex
 	pending tally // all records, by key
@@ -191,6 +193,10 @@ func (j *Journal) survey() error {
 
 // open decodes an entry. An unreadable one gets a body that reports the error on delivery.
 func (j *Journal) open(e wal.Entry) (r record) {
+	if r, recent := e.Value.(record); recent {
+		r.seq, r.text = e.Seq, e.Body
+		return r
+	}
 	err := store.Try(j.logger, func() (err error) { r, err = decode(e.Body); return err })
 	if e.Err != nil {
 		err = e.Err
@@ -264,16 +270,22 @@ func (j *Journal) Current() <-chan struct{} { return j.retention.caughtUp() }
 // append writes records atomically, and returns when they are on disk. Records are essential if money depends on them. In a write of an
 // outbox, the outbox waits for the disk instead.
 func (j *Journal) append(ctx context.Context, essential bool, records ...record) (err error) {
-	texts := make([][]byte, len(records))
+	entries := make([]wal.Entry, len(records))
 	for i, r := range records {
-		if texts[i], err = encode(r.Key, j.clock.Now().UTC(), r.body); err != nil {
+		r.Kind, r.At = kindOf(r.body), j.clock.Now().UTC()
+		if entries[i].Body, err = encode(r.Key, r.At, r.body); err != nil {
 			return fmt.Errorf("journal: %w (%w)", store.ErrInvalid, err)
 		}
+		if b, can := r.body.(snapshotter); can {
+			r.body = b.snapshot()
+			r.normalize()
+			entries[i].Value = r
+		}
 	}
-	return j.put(ctx, essential, records, texts...)
+	return j.put(ctx, essential, records, entries...)
 }
 
-func (j *Journal) put(ctx context.Context, essential bool, records []record, texts ...[]byte) error {
+func (j *Journal) put(ctx context.Context, essential bool, records []record, entries ...wal.Entry) error {
 	for _, r := range records {
 		j.expect(r.Key, r.body)
 	}
@@ -284,7 +296,7 @@ func (j *Journal) put(ctx context.Context, essential bool, records []record, tex
 		j.appendErr.Store(&err)
 		return fmt.Errorf("journal: %w", err)
 	}
-	_, commit, err := j.log.Begin(essential, texts...)
+	_, commit, err := j.log.Begin(essential, entries...)
 	if err != nil {
 		return appendErr(err)
 	}
@@ -293,7 +305,9 @@ func (j *Journal) put(ctx context.Context, essential bool, records []record, tex
 			return appendErr(err)
 		}
 		j.appendErr.Store(nil)
-		pacing.Wake(j.wake)
+		if slices.ContainsFunc(records, func(r record) bool { return !r.joins() }) || j.gatherRoom.Add(-int64(len(records))) <= 0 {
+			pacing.Wake(j.wake)
+		}
 		return nil
 	})
 }

@@ -266,6 +266,8 @@ var kindNames = func() map[reflect.Type]string {
 	return names
 }()
 
+func kindOf(b body) string { return kindNames[reflect.TypeOf(b)] }
+
 // record is an entry of the log.
 type record struct {
 	Kind string          `json:"kind"`
@@ -282,7 +284,7 @@ func encode(key string, at time.Time, b body) ([]byte, error) {
 	return json.Marshal(struct {
 		record
 		Body body `json:"body"` // in place of the record's, which would be written and then read again
-	}{record{Kind: kindNames[reflect.TypeOf(b)], Key: key, At: at}, b})
+	}{record{Kind: kindOf(b), Key: key, At: at}, b})
 }
 
 // decode parses a record. After an error, r holds the readable part.

@@ -173,6 +173,18 @@ func (j *Journal) PutCall(ctx context.Context, c store.Call) error {
 	return j.report(ctx, false, callKey(c.ID), &callPut{c})
 }
 
+// PutTrace is PutCall and AppendCallSteps as one write, so that the store gets them together.
+func (j *Journal) PutTrace(ctx context.Context, c store.Call, steps []store.CallStep) error {
+	if len(steps) == 0 {
+		return j.PutCall(ctx, c)
+	}
+	if err := (store.Batch{Calls: []store.Call{c}, Steps: steps}).Validate(); err != nil {
+		return fmt.Errorf("record call: %w", err)
+	}
+	key := callKey(c.ID)
+	return j.reportAll(ctx, []record{{Key: key, body: &callPut{c}}, {Key: key, body: &callSteps{steps}}})
+}
+
 // AppendCallSteps returns when the steps, all of one call, are on the disk.
 func (j *Journal) AppendCallSteps(ctx context.Context, steps []store.CallStep) error {
 	for _, s := range steps {

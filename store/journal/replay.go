@@ -14,6 +14,7 @@ import (
 
 	"github.com/conclave-voice/conclave/store"
 	"github.com/conclave-voice/conclave/store/journal/retained"
+	"github.com/conclave-voice/conclave/store/journal/wal"
 )
 
 // replay is one attempt to bring the store from its checkpoint to the end of the retained records.
@@ -244,20 +245,20 @@ func (r *retention) handOver(records ...record) (err error) {
 	if len(records) == 0 {
 		return nil
 	}
-	texts := make([][]byte, len(records))
+	entries := make([]wal.Entry, len(records))
 	for i := range records {
 		rec := &records[i]
 		if _, unread := rec.body.(unreadable); unread {
-			texts[i] = rec.text
+			entries[i].Body = rec.text
 			continue
 		}
 		rec.Key = replayedKey + strings.TrimPrefix(rec.Key, replayedKey)
 		if err == nil {
-			texts[i], err = encode(rec.Key, rec.At, rec.body)
+			entries[i].Body, err = encode(rec.Key, rec.At, rec.body)
 		}
 	}
 	if err == nil {
-		err = r.journal.put(context.Background(), true, records, texts...)
+		err = r.journal.put(context.Background(), true, records, entries...)
 	}
 	if err != nil {
 		return fmt.Errorf("save a record that the database rejected: %w", err)

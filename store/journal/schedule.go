@@ -97,7 +97,7 @@ func (s *schedule) next(now time.Time) (work []record, wake time.Time) {
 	if s.underWay >= most {
 		return nil, wake
 	}
-	gathers := s.failures == 0 && !s.urgent && s.held < gatherMost && s.room == maxBatch && now.Before(s.gathering)
+	gathers := s.gathers(now)
 	if s.failures == 0 && !s.batch && !gathers {
 		work = s.gather()
 	}
@@ -116,6 +116,19 @@ func (s *schedule) next(now time.Time) (work []record, wake time.Time) {
 	}
 	s.batch = s.batch || len(work) > 1
 	return work, time.Time{}
+}
+
+// gathers reports whether records that can be batched wait for more.
+func (s *schedule) gathers(now time.Time) bool {
+	return s.failures == 0 && !s.urgent && s.held < gatherMost && s.room == maxBatch && now.Before(s.gathering)
+}
+
+// gatherRoom returns how many more of them would change nothing, if next is called again at wake.
+func (s *schedule) gatherRoom(now, wake time.Time) int {
+	if !s.gathers(now) || wake.After(s.gathering) {
+		return 0
+	}
+	return gatherMost - s.held
 }
 
 // resume takes up the lanes whose pause is over, and returns when the next one's is.

@@ -3,6 +3,7 @@ package wal
 import (
 	"encoding/binary"
 	"hash/crc32"
+	"slices"
 )
 
 // A segment's header: a magic number with the version of the format, and the sequence
@@ -40,6 +41,7 @@ func (f frame) size() int { return prefixBytes + len(f.body) }
 // appendFrame adds a frame to b.
 func appendFrame(b []byte, f frame) []byte {
 	start := len(b)
+	b = slices.Grow(b, prefixBytes+len(f.body))
 	b = binary.LittleEndian.AppendUint32(b, uint32(len(f.body)))
 	b = append(b, 0, 0, 0, 0, byte(f.kind))
 	b = binary.LittleEndian.AppendUint64(b, f.number)

@@ -62,7 +62,9 @@ type Damage struct {
 type Entry struct {
 	Seq  uint64
 	Body []byte
-	Err  error // ErrDamaged: it cannot be read any more, and there is no body
+	// Value is optional, and is the body as its writer had it. After returns it at most once, and only for a recent entry.
+	Value any
+	Err   error // ErrDamaged: it cannot be read any more, and there is no body
 }
 
 // Log is a write-ahead log. It is safe for concurrent use.
@@ -75,6 +77,7 @@ type Log struct {
 	bytes    int64      // of all segments
 	marks    []uint64   // done, and not written yet
 	batch    *batch     // of the current appends
+	recent   recent
 	closed   bool
 
 	syncing sync.Mutex // held during a sync; taken before mu
@@ -181,7 +184,11 @@ func (l *Log) holding(seq uint64) *segment {
 // are on the disk. Those that are not essential leave an eighth of the log to those
 // that are. The error is ErrFull, or the disk's.
 func (l *Log) Append(essential bool, bodies ...[]byte) (first uint64, err error) {
-	first, commit, err := l.Begin(essential, bodies...)
+	entries := make([]Entry, len(bodies))
+	for i, body := range bodies {
+		entries[i].Body = body
+	}
+	first, commit, err := l.Begin(essential, entries...)
 	if err == nil {
 		err = commit()
 	}
@@ -192,7 +199,7 @@ func (l *Log) Append(essential bool, bodies ...[]byte) (first uint64, err error)
 }
 
 // Begin is the first half of Append. The entries are on the disk when commit has returned nil.
-func (l *Log) Begin(essential bool, bodies ...[]byte) (first uint64, commit func() error, err error) {
+func (l *Log) Begin(essential bool, entries ...Entry) (first uint64, commit func() error, err error) {
 	about := func(err error) error {
 		if err != nil {
 			return fmt.Errorf("append to the log %s: %w", l.config.Dir, err)
@@ -201,13 +208,13 @@ func (l *Log) Begin(essential bool, bodies ...[]byte) (first uint64, commit func
 	}
 	var b *batch
 	if err = l.rotate(l.config.SegmentBytes); err == nil {
-		first, b, err = l.write(essential, bodies)
+		first, b, err = l.write(essential, entries)
 	}
 	return first, func() error { return about(l.commit(b)) }, about(err)
 }
 
 // write hands entries to the operating system.
-func (l *Log) write(essential bool, bodies [][]byte) (first uint64, b *batch, err error) {
+func (l *Log) write(essential bool, entries []Entry) (first uint64, b *batch, err error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if l.closed {
@@ -218,12 +225,12 @@ func (l *Log) write(essential bool, bodies [][]byte) (first uint64, b *batch, er
 	buf := l.unwrittenMarks()
 	marked := len(buf)
 	var offsets []uint32
-	for i, body := range bodies {
-		if len(body) > MaxEntry {
-			return 0, nil, fmt.Errorf("%w: %d bytes; at most %d", ErrTooLarge, len(body), MaxEntry)
+	for i, e := range entries {
+		if len(e.Body) > MaxEntry {
+			return 0, nil, fmt.Errorf("%w: %d bytes; at most %d", ErrTooLarge, len(e.Body), MaxEntry)
 		}
 		offsets = append(offsets, uint32(s.size)+uint32(len(buf)))
-		buf = appendFrame(buf, frame{entryFrame, first + uint64(i), body})
+		buf = appendFrame(buf, frame{entryFrame, first + uint64(i), e.Body})
 	}
 	limit := l.config.MaxBytes
 	if !essential {
@@ -245,6 +252,10 @@ func (l *Log) write(essential bool, bodies [][]byte) (first uint64, b *batch, er
 	l.bytes += int64(len(buf))
 	s.offsets = append(s.offsets, offsets...)
 	s.waiting += len(offsets)
+	for i, e := range entries {
+		e.Seq = first + uint64(i)
+		l.recent.add(e)
+	}
 	return first, l.batch, nil
 }
 
@@ -329,7 +340,7 @@ func (l *Log) synced(s *segment, b *batch, err error) error {
 			s.waiting--
 		}
 	}
-	s.offsets = s.offsets[:b.entries]
+	s.offsets, l.recent = s.offsets[:b.entries], recent{}
 	l.bytes -= s.size - b.from
 	s.size = b.from
 	b.err = errors.Join(fmt.Errorf("fsync: %w", full(err)), s.file.Truncate(b.from), l.begin(next))
@@ -357,11 +368,15 @@ func (l *Log) After(seq uint64, n int) ([]Entry, error) {
 				continue
 			}
 			number := from + uint64(i)
+			if e, found := l.recent.take(number); found {
+				list = append(list, e)
+				continue
+			}
 			body, err := s.entry(offset, number)
 			if err != nil && !errors.Is(err, ErrDamaged) {
 				return list, fmt.Errorf("read %s: %w", s.path, err)
 			}
-			list = append(list, Entry{number, body, err})
+			list = append(list, Entry{Seq: number, Body: body, Err: err})
 		}
 	}
 	return list, nil
@@ -385,6 +400,7 @@ func (l *Log) Done(seq uint64) error {
 	if s == nil || !s.done(seq) {
 		return nil
 	}
+	l.recent.take(seq)
 	l.marks = append(l.marks, seq)
 	if len(l.marks) >= marksAtOnce {
 		l.writeMarks()
