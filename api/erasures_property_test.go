@@ -100,7 +100,9 @@ func newNamesakes(t *testing.T, seed int) *namesakes {
 	if err := sqltest.Migrate("sqlite://" + path); err != nil {
 		t.Fatal(err)
 	}
-	w := &namesakes{fixture: fixtureOn(t, sqltest.Open(t, "sqlite://"+path), false), random: rand.New(rand.NewPCG(uint64(seed), 0))}
+	opened := sqltest.Open(t, "sqlite://"+path)
+	opened.PackTraces(seed%2 == 0)
+	w := &namesakes{fixture: fixtureOn(t, opened, false), random: rand.New(rand.NewPCG(uint64(seed), 0))}
 	db, err := sql.Open("sqlite", path)
 	w.must(err)
 	t.Cleanup(func() { w.must(db.Close()) })

@@ -92,7 +92,9 @@ type lastTrace struct {
 	steps chan []store.CallStep
 }
 
-func (lastTrace) PutCall(context.Context, store.Call) error { return nil }
+func (l lastTrace) PutTrace(ctx context.Context, _ store.Call, steps []store.CallStep) error {
+	return l.AppendCallSteps(ctx, steps)
+}
 
 func (l lastTrace) AppendCallSteps(_ context.Context, steps []store.CallStep) error {
 	l.steps <- steps

@@ -79,7 +79,7 @@ type Tracing struct {
 
 // Traces stores the steps of calls, and the conference in which each stay continues.
 type Traces interface {
-	PutCall(ctx context.Context, c store.Call) error
+	PutTrace(ctx context.Context, c store.Call, steps []store.CallStep) error
 	AppendCallSteps(ctx context.Context, steps []store.CallStep) error
 	MoveStay(ctx context.Context, m store.Move) error
 }

@@ -85,10 +85,7 @@ func (t *trace) write(n *Node, row store.Call) {
 	take := sync.OnceValues(t.queued.take) // the write may be tried again
 	n.Write(outbox.Write{What: "trace of call " + string(row.ID), Urgent: ends, Do: func(ctx context.Context) error {
 		row, steps := take()
-		if err := n.Tracing.Store.PutCall(ctx, *row); err != nil {
-			return err
-		}
-		return n.Tracing.Store.AppendCallSteps(ctx, steps)
+		return n.Tracing.Store.PutTrace(ctx, *row, steps)
 	}})
 }
 

@@ -27,22 +27,34 @@ const ForwardedCallerID Feature = "a caller ID for forwarded calls"
 // Protection keeps usage records and traces for the operator. An older node erases and prunes them regardless.
 const Protection Feature = "the protection period and legal holds"
 
+// PackedTraces keeps the steps of a trace in the call's row. An older node neither shows nor erases them.
+const PackedTraces Feature = "packed traces"
+
 // featureLevels has the gossip level that introduced each feature. To add one, raise gossip.Level once for the release, declare the
 // Feature here, and call Supports before using it. Delete it when MinLevel reaches its level.
 var featureLevels = map[Feature]uint64{
 	LocationIDs:       14,
 	ForwardedCallerID: 14,
 	Protection:        14,
+	PackedTraces:      14,
 }
 
 // Supports returns an error that names a live node without the feature, if there is one.
-func (v *View) Supports(feature Feature) error {
+func (v *View) Supports(feature Feature) error { return v.supports(feature, v.isLive) }
+
+// AllSupport also counts the nodes that are stopped or unreachable, which may still use the database or come back as they are. It is
+// for a feature that no user waits for.
+func (v *View) AllSupport(feature Feature) bool {
+	return v.supports(feature, func(gossip.Member) bool { return true }) == nil
+}
+
+func (v *View) supports(feature Feature, counts func(gossip.Member) bool) error {
 	level, known := featureLevels[feature]
 	if !known {
 		return fmt.Errorf("the feature %q has no gossip level", feature)
 	}
 	for _, m := range v.Reported() {
-		if m.Level < level && v.isLive(m) {
+		if m.Level < level && counts(m) {
 			return fmt.Errorf("node %s at site %s runs a release without %s: upgrade it first", m.Node, m.Site, feature)
 		}
 	}

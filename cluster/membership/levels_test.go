@@ -32,6 +32,18 @@ func TestOnlyLiveNodesHoldBackAFeature(t *testing.T) {
 	}
 }
 
+func TestAbsentNodesCountForAllSupport(t *testing.T) {
+	for _, absent := range (members{{Node: "dead", Level: MinLevel}, {Node: "left", Level: MinLevel, Left: true}}) {
+		all := members{{Node: "new", Level: gossip.Level, Alive: true}, absent}
+		v := New(certs.Identity{}, all)
+		before := v.AllSupport(PackedTraces)
+		all[1].Level = gossip.Level
+		if after := v.AllSupport(PackedTraces); before || !after {
+			t.Errorf("%s: %v before its upgrade, and %v after it", absent.Node, before, after)
+		}
+	}
+}
+
 func TestLevelsAreInRange(t *testing.T) {
 	if MinLevel > gossip.Level {
 		t.Errorf("MinLevel %d excludes this release, which has level %d", MinLevel, gossip.Level)

@@ -39,6 +39,7 @@ func writeBatch(ctx context.Context, s *Store, what string, b store.Batch) error
 	for i, x := range b.Ends {
 		charges[i] = chargesOf(x)
 	}
+	traces, steps := s.pack(b)
 	var receipt store.Receipt
 	err := s.pipelined(ctx, what, func(r runner) error {
 		receipt = store.Receipt{}
@@ -65,8 +66,8 @@ func writeBatch(ctx context.Context, s *Store, what string, b store.Batch) error
 		}
 		noteBatchIfLate(write, b, stays)
 		// Rows that other nodes write too come last, so that they are locked briefly.
-		putCalls(write, b.Calls)
-		insertSteps(write, b.Steps)
+		putCalls(write, b.Calls, traces)
+		insertSteps(write, steps)
 		if err := queueTrail(write, b.Trail...); err != nil {
 			return err
 		}

@@ -113,7 +113,7 @@ func (d PersonalData) Due(ctx context.Context, now time.Time) ([]personal.Erasur
 
 func (d PersonalData) Step(ctx context.Context, e personal.Erasure, p personal.Protection, now time.Time) error {
 	e.BeginStep(p, now)
-	index := slices.IndexFunc(recordTables, func(t personalTable) bool { return t.kind == e.Pass.Table })
+	index := slices.IndexFunc(recordTables, func(t personalTable) bool { return t.id() == e.Pass.Table })
 	if index < 0 {
 		index, e.Pass.After = 0, nil
 	}
@@ -129,9 +129,9 @@ func (d PersonalData) Step(ctx context.Context, e personal.Erasure, p personal.P
 	found = t.admitted(&e, p, found)
 	switch {
 	case next != nil:
-		e.Pass.Table, e.Pass.After = t.kind, next
+		e.Pass.Table, e.Pass.After = t.id(), next
 	case index+1 < len(recordTables):
-		e.Pass.Table, e.Pass.After = recordTables[index+1].kind, nil
+		e.Pass.Table, e.Pass.After = recordTables[index+1].id(), nil
 	default:
 		e.EndPass(now)
 	}
@@ -147,7 +147,11 @@ func (d PersonalData) Step(ctx context.Context, e personal.Erasure, p personal.P
 					return err
 				}
 			}
-			t.erase(q.later, found, now)
+			if !t.packed {
+				t.erase(q.later, found, now)
+			} else if err := d.erasePacked(ctx, q, found); err != nil {
+				return err
+			}
 		}
 		return d.save(ctx, q, e)
 	})
@@ -194,7 +198,7 @@ func (t personalTable) admitted(e *personal.Erasure, p personal.Protection, foun
 		case t.remove != nil && !row.own: // it is not removed
 			e.Counts["names-in-"+t.kind]++
 		default:
-			e.Counts[t.kind]++
+			e.Counts[t.kind] += row.records
 		}
 	}
 	return rows

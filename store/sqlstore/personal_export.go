@@ -101,24 +101,6 @@ func onlyOwn(load personalLoader) personalLoader {
 	}
 }
 
-func loadSteps(ctx context.Context, s *Store, t personalTable, found []personalRow) (records []any, err error) {
-	calls, err := loader(callColumns, scanCall)(ctx, s, personalTable{name: "call"}, found)
-	if err != nil {
-		return nil, err
-	}
-	byID := map[store.CallID]store.Call{}
-	for _, c := range calls {
-		byID[c.(store.Call).ID] = c.(store.Call)
-	}
-	steps, err := loader(stepColumns, scanStep)(ctx, s, t, found)
-	for _, step := range steps {
-		if c, exists := byID[step.(store.CallStep).CallID]; exists {
-			records = append(records, personal.Step{CallStep: step.(store.CallStep), Call: c})
-		}
-	}
-	return records, err
-}
-
 func loadRecordings(ctx context.Context, s *Store, _ personalTable, found []personalRow) (records []any, err error) {
 	for _, row := range found {
 		r, segments, err := s.Recording(ctx, store.Scope{}, store.RecordingID(row.key[0].(string)))

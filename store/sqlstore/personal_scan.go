@@ -37,6 +37,8 @@ type personalRow struct {
 	values []string // of personalTable.columns
 
 	stays   []store.ParticipantID // of the subject, among the attendees
+	steps   []store.CallStep      // of the subject, in a packed trace
+	records int                   // that the changes count as
 	own     bool
 	changes map[string]string // by column
 }
@@ -74,7 +76,7 @@ func (c personalScan) page(ctx context.Context, after []any) (found []personalRo
 	if c.table.shared && (c.subject.Kind == personal.Customer || !c.subject.ByOperator) { // only operators may change the rows of others
 		return nil, nil, nil
 	}
-	if c.table.attendees != nil {
+	if c.table.attendees != nil || c.table.packed {
 		c.limit = max(c.limit/20, 1) // each row brings many
 	}
 	columns := c.table.columns()
@@ -90,7 +92,11 @@ func (c personalScan) page(ctx context.Context, after []any) (found []personalRo
 	}
 	rooms := map[[2]string]bool{}
 	for _, row := range read {
-		c.judge(&row, columns)
+		if row.records = 1; c.table.packed {
+			c.judgePacked(&row, columns)
+		} else {
+			c.judge(&row, columns)
+		}
 		if err := c.spareRoom(ctx, row, columns, rooms); err != nil {
 			return nil, nil, err
 		}

@@ -10,7 +10,8 @@ import (
 // personalTable says how the rows of a subject are found in a table, and what becomes of them. Its texts are SQL, in which the table
 // is t. An empty expression has no value.
 type personalTable struct {
-	kind         string // what users call its rows; unique among recordTables
+	kind         string // what users call its rows
+	packed       bool   // each row has many records: see packedSteps
 	name, joins  string
 	key          string // the columns of the primary key; empty: id
 	order        string // of an index, also after customer; empty: the key
@@ -55,6 +56,14 @@ type personalTable struct {
 	label string
 }
 
+// id is unique among recordTables. An erasure stores it as its position.
+func (t personalTable) id() string {
+	if t.packed {
+		return "packed-" + t.kind
+	}
+	return t.kind
+}
+
 // erasedColumns are lists of columns, by the condition of their erasure.
 type erasedColumns struct {
 	names     string // if they are the subject's number or name
@@ -79,11 +88,6 @@ const (
 	byOperator     = "t.token_customer_id = '' AND t.who || t.token_id <> ''"
 	operatorsAudit = auditOfBooks + " + CASE WHEN " + byOperator + " THEN 1 ELSE 0 END"
 
-	// These steps of a trace have amounts, roles, codecs and causes, but no usernames.
-	technicalStep = `CASE WHEN t.step IN ('invite', 'rule', 'language', 'schedule', 'funds', 'settle', 'open', 'answer',
-		'early-media', 'media', 'hold', 'fax', 'video', 'carrier', 'internal', 'take-over', 'move', 'reroute', 'end')
-		OR t.step IN ('number', 'authorize') AND t.outcome = 'ok' THEN 1 ELSE 0 END`
-
 	// An attendee's stay overlaps the recording t.
 	attendee      = "c.user_key, " + withheldStay + " FROM recording t JOIN recording_segment g ON g.recording_id = t.id "
 	whileRecorded = " WHERE t.id IN (%s) AND (COALESCE(p.left_at, 0) = 0 OR p.left_at >= t.started_at)" +
@@ -92,13 +96,8 @@ const (
 
 // recordTables are in the order of their erasure: each comes before those by which its rows are recognized.
 var recordTables = []personalTable{
-	{kind: "trace-steps", name: "call_step", key: "call_id, seq", joins: "JOIN call c ON c.id = t.call_id",
-		order: "c.started_at, c.id, t.seq", byTime: true, customer: "c.customer_id", at: "c.started_at", ended: "c.ended_at", isCall: true,
-		party: remoteParty, user: "c.user_key", withheld: withheldParty, masked: "c.concealed + c.guest", prose: technicalStep,
-		orphan:   "CASE WHEN c.sip_call_id || c.source || " + remoteParty + " = '' THEN 1 ELSE 0 END",
-		evidence: store.ExpireTraces, parties: callParties,
-		erased: erasedColumns{texts: "detail", own: "detail"},
-		load:   loadSteps},
+	stepRows,
+	packedSteps,
 	// The files of a recording have its room's name, which for two parties is made of theirs.
 	{kind: "recordings", name: "recording", joins: "LEFT JOIN conference f ON f.id = t.conference_id LEFT JOIN room r ON r.id = t.room_id",
 		customer: "t.customer_id", at: "t.started_at", began: "COALESCE(f.started_at, t.started_at)", ended: "t.stopped_at",

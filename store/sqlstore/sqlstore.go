@@ -39,6 +39,8 @@ type Store struct {
 	recorder   atomic.Pointer[Recorder] // nil: revisions are not recorded
 	tx         *tx                      // set within Once: everything happens in it
 	memo       *memo                    // set within a draft: it answers find and all
+
+	packsTraces atomic.Bool
 }
 
 var _ store.Store = (*Store)(nil)

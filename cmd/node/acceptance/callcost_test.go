@@ -115,7 +115,8 @@ func (c *cluster) costCounters() map[string]float64 {
 		"transactions": transactions, "write transactions": writing, "rows written": rows, "rows inserted": inserted, "WAL bytes": wal,
 	}
 	tables, err := db.Query(c.ctx, `SELECT relname::text, n_tup_ins + n_tup_upd + n_tup_del FROM pg_stat_user_tables
-		WHERE relname IN ('call', 'call_step', 'conference', 'conference_event', 'participant', 'xdr')`)
+		WHERE relname IN ('call', 'call_step', 'conference', 'conference_event', 'participant', 'xdr', 'ledger_entry', 'account',
+			'room_epoch', 'lease')`)
 	must(c.T, err)
 	var table string
 	_, err = pgx.ForEachRow(tables, []any{&table, &rows}, func() error { counters["rows: "+table] = rows; return nil })

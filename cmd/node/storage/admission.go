@@ -4,6 +4,7 @@ import (
 	"context"
 	"time"
 
+	"github.com/conclave-voice/conclave/cluster/membership"
 	"github.com/conclave-voice/conclave/cmd/node/clustering"
 	"github.com/conclave-voice/conclave/internal/fault"
 	"github.com/conclave-voice/conclave/internal/pacing"
@@ -39,6 +40,7 @@ func (s *System) tendAdmission(ctx context.Context, cluster *clustering.Cluster)
 			s.config.Logger.Debug("cannot list the nodes that use the database", "error", err)
 		}
 		cancel()
+		s.Store.PackTraces(s.Coherence.Informed() && (cluster == nil || cluster.View.AllSupport(membership.PackedTraces)))
 		if !raised && s.DecidesLocally() {
 			err := s.raiseEpochs(ctx, cluster)
 			if raised = err == nil; !raised {
