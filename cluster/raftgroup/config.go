@@ -70,7 +70,7 @@ type Config struct {
 // Timing holds the group's timeouts and intervals. Zero fields have defaults.
 type Timing struct {
 	// Election is the election timeout: how long followers wait for the leader before they elect another; 500 ms by default. A
-	// leader without contact to a quorum steps down after half of it. An exchange with a peer times out after all of it; a peer
+	// leader without contact to a quorum steps down after about half of it. An exchange with a peer times out after all of it; a peer
 	// with a slow disk is then sent the same entries again, and has them by that time.
 	Election time.Duration
 	// RequestTimeout is the request timeout, which covers finding a leader and waiting for its response. The default is six times

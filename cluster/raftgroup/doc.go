@@ -63,6 +63,7 @@
 //   - Pipelined replication can block for good after a peer has refused an entry, and heartbeats hide it. It is off.
 //   - The address of a member is read without the lock under which it is written. So it is never changed here, and the
 //     addresses of the live nodes are used.
+//   - Replication goes on at full rate while there is nothing to replicate. [idleGate] holds those requests back.
 //   - A failure to write a new term to disk would crash the process. [terms] makes Raft wait instead.
 //   - A request that is in the state machine when Raft stops is never answered. Close waits for those first.
 //

@@ -80,10 +80,11 @@ func Start(cfg Config) (*Group, error) {
 }
 
 func (g *Group) startRaft(streams *streams) (*raft.Raft, error) {
-	transport := &transport{ctx: g.ctx, NetworkTransport: raft.NewNetworkTransportWithConfig(&raft.NetworkTransportConfig{
+	network := raft.NewNetworkTransportWithConfig(&raft.NetworkTransportConfig{
 		Stream: streams, ServerAddressProvider: g.addresses, MaxPool: connections, MaxRPCsInFlight: inFlight,
 		Timeout: g.cfg.Timing.Election, Logger: g.logger,
-	})}
+	})
+	transport := &transport{NetworkTransport: network, ctx: g.ctx, idle: newIdleGate(2 * g.cfg.Timing.Election), leadership: g.leadership}
 	store := &terms{onDisk: g.disk.store, logger: g.logger}
 	if err := g.beginAnew(store, transport); err != nil {
 		return nil, errors.Join(err, transport.Close())
@@ -92,7 +93,7 @@ func (g *Group) startRaft(streams *streams) (*raft.Raft, error) {
 	if err != nil {
 		return nil, errors.Join(err, transport.Close())
 	}
-	r, err := raft.NewRaft(g.raftConfig(), g.machine, logs, store, g.disk.snapshots, transport)
+	r, err := raft.NewRaft(g.raftConfig(), g.machine, gatedLog{logs, transport.idle}, store, g.disk.snapshots, transport)
 	if err != nil {
 		return nil, errors.Join(err, transport.Close())
 	}
@@ -107,8 +108,9 @@ func (g *Group) raftConfig() *raft.Config {
 	config.Logger = g.logger
 	config.HeartbeatTimeout = g.cfg.Timing.Election
 	config.ElectionTimeout = g.cfg.Timing.Election
-	config.LeaderLeaseTimeout = g.cfg.Timing.Election / 2
 	config.CommitTimeout = g.cfg.Timing.Election / 20
+	// In an idle group only heartbeats renew the lease, so the last contact is older by about one CommitTimeout.
+	config.LeaderLeaseTimeout = g.cfg.Timing.Election/2 + config.CommitTimeout
 	config.MaxAppendEntries = appendAtOnce
 	config.SnapshotInterval = g.cfg.Timing.Snapshot
 	config.SnapshotThreshold = g.cfg.SnapshotEntries

@@ -17,8 +17,9 @@ import (
 // connection comes from shows in its source address. A cut link neither loses nor
 // refuses: what is sent waits until the link is whole again, as with TCP.
 type network struct {
-	hosts *simnet.Network
-	ports atomic.Uint32 // how many have been opened
+	hosts  *simnet.Network
+	ports  atomic.Uint32 // how many have been opened
+	passed atomic.Int64  // reads that the fronts have passed on: one for each small message
 
 	mu    sync.Mutex
 	cuts  map[link]bool
@@ -136,6 +137,7 @@ func (f *front) copy(to, from net.Conn, source, destination string) {
 	for {
 		n, err := from.Read(buf)
 		if n > 0 && f.network.pass(source, destination, f.isOver) {
+			f.network.passed.Add(1)
 			if _, err := to.Write(buf[:n]); err != nil {
 				return
 			}

@@ -18,8 +18,10 @@ const resendInterval = 500 * time.Millisecond
 // that restarts would wait that long for the log, and meanwhile be given conferences that it cannot host. Heartbeats still fail.
 type transport struct {
 	*raft.NetworkTransport
-	ctx  context.Context
-	raft atomic.Pointer[raft.Raft]
+	ctx        context.Context
+	idle       *idleGate
+	leadership *leadership
+	raft       atomic.Pointer[raft.Raft]
 }
 
 // The pre-vote extension is silently off when the transport lacks it.
@@ -27,9 +29,17 @@ var _ raft.WithPreVote = (*transport)(nil)
 
 // AppendEntries implements [raft.Transport].
 func (t *transport) AppendEntries(id raft.ServerID, to raft.ServerAddress, req *raft.AppendEntriesRequest, resp *raft.AppendEntriesResponse) error {
-	send := func() error { return t.NetworkTransport.AppendEntries(id, to, req, resp) }
+	send := func() error {
+		err := t.NetworkTransport.AppendEntries(id, to, req, resp)
+		t.idle.exchanged(id, req, err == nil && resp.Success)
+		return err
+	}
 	if isHeartbeat := req.PrevLogEntry == 0 && len(req.Entries) == 0; isHeartbeat {
 		return send()
+	}
+	// A former leader must not wait: its heartbeats go on until this request returns.
+	if leader, tenure, _ := t.leadership.now(); leader == raft.ServerID(req.ID) {
+		t.idle.wait(t.ctx, tenure, id, req)
 	}
 	return resend(t.ctx, send, func() bool { return t.replicatesTo(id, to, req.Term) })
 }
