@@ -32,8 +32,8 @@
 // memberlist calls back under its own lock. A callback takes one lock at a time, of the pool's table, the address book
 // or the node's own data, and waits for nothing. Never call memberlist with one of these locks held.
 //
-// Each pool has two goroutines, for rejoining and publishing, and one more goroutine logs. [Gossip.Close] stops them
-// and waits. memberlist's own goroutines end within the time of a probe after that. Watchers hold one signal each. At
-// most 256 log lines are queued; more are dropped and counted. 256 learned addresses and 1,024 dead members per pool
-// are kept; new ones replace the oldest.
+// Each pool has two goroutines for its sockets, one for rejoining and one for publishing. One more logs.
+// [Gossip.Close] stops them and waits. memberlist's own goroutines end within the time of a probe after that.
+// Watchers hold one signal each. At most 256 log lines are queued; more are dropped and counted.
+// 256 learned addresses and 1,024 dead members per pool are kept; new ones replace the oldest.
 package gossip

@@ -4,6 +4,8 @@ import (
 	"context"
 	"crypto/tls"
 	"net"
+
+	"github.com/conclave-voice/conclave/internal/rawio"
 )
 
 // Dialer opens connections; a *net.Dialer.
@@ -21,7 +23,7 @@ func DialTLS(ctx context.Context, d Dialer, address string, config *tls.Config) 
 		config = config.Clone()
 		config.ServerName, _, _ = net.SplitHostPort(address) // it has just been dialled
 	}
-	conn := tls.Client(plain, config)
+	conn := tls.Client(rawio.Conn(plain), config)
 	if err := conn.HandshakeContext(ctx); err != nil {
 		_ = plain.Close()
 		return nil, err

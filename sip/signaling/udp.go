@@ -12,6 +12,8 @@ import (
 
 	"github.com/emiago/sipgo/sip"
 	"golang.org/x/sys/unix"
+
+	"github.com/conclave-voice/conclave/internal/rawio"
 )
 
 // receiveBuffer is the size of the kernel's buffer, which holds bursts such as all calls of a lost gateway.
@@ -21,6 +23,7 @@ const receiveBuffer = 4 << 20
 type udpSocket struct {
 	conn     *net.UDPConn
 	raw      syscall.RawConn
+	io       *rawio.UDP
 	bound    netip.AddrPort
 	wildcard bool               // bound to all addresses: the kernel is asked for the one in use
 	sent     func(flow, []byte) // called for each message; may be nil
@@ -38,7 +41,7 @@ func listenUDP(addr string) (*udpSocket, error) {
 		return nil, err
 	}
 	bound := conn.LocalAddr().(*net.UDPAddr).AddrPort()
-	s := &udpSocket{conn: conn, bound: unmap(bound), wildcard: bound.Addr().IsUnspecified()}
+	s := &udpSocket{conn: conn, io: rawio.NewUDP(conn), bound: unmap(bound), wildcard: bound.Addr().IsUnspecified()}
 	if err := s.prepare(bound.Addr()); err != nil {
 		conn.Close()
 		return nil, err
@@ -68,35 +71,29 @@ func (s *udpSocket) prepare(bound netip.Addr) (err error) {
 
 // serve reads until the socket is closed. receive owns the bytes.
 func (s *udpSocket) serve(receive func([]byte, flow)) error {
-	buf := make([]byte, maxMessage)
-	oob := make([]byte, 128)
-	call, zones := &datagramCall{trap: unix.SYS_RECVMSG}, map[uint32]string{}
-	backlog := newRegisterBacklog()
-	try := func(fd uintptr) bool { return call.try(fd) || !backlog.empty() }
+	receiver, backlog := s.io.NewReceiver(maxMessage), newRegisterBacklog()
 	for {
-		call.prepare(buf, oob)
-		if err := s.raw.Read(try); errors.Is(err, net.ErrClosed) {
+		d, err := receiver.Receive(backlog.empty())
+		if errors.Is(err, net.ErrClosed) {
 			return nil
-		} else if err != nil {
-			return err
 		}
-		if call.errno == unix.EAGAIN {
+		if errors.Is(err, syscall.EAGAIN) {
 			backlog.serveOldest(receive)
 			continue
 		}
 		s.read.Add(1)
-		if call.errno != 0 {
-			if !isTransient(call.errno) { // the ICMP error of an earlier datagram is transient
-				return call.errno
+		if err != nil {
+			if !isTransient(err) { // the ICMP error of an earlier datagram is transient
+				return err
 			}
 			continue
 		}
-		f := &udpFlow{socket: s, to: call.sender(zones), from: s.bound}
+		f := &udpFlow{socket: s, to: d.From, from: s.bound}
 		if s.wildcard {
-			f.from = netip.AddrPortFrom(arrivedAt(oob[:call.header.Controllen]), s.bound.Port())
+			f.from = netip.AddrPortFrom(arrivedAt(d.Control), s.bound.Port())
 		}
-		f.source = sourceOf(buf[:call.n], f.to)
-		backlog.receive(buf[:call.n], f, receive)
+		f.source = sourceOf(d.Data, f.to)
+		backlog.receive(d.Data, f, receive)
 	}
 }
 
@@ -164,7 +161,7 @@ func (f *udpFlow) write(b []byte) error {
 			oob = unix.PktInfo6(&unix.Inet6Pktinfo{Addr: from.As16()})
 		}
 	}
-	return f.socket.sendTo(f.to, b, oob)
+	return f.socket.io.Send(f.to, b, oob)
 }
 
 func encode(m sip.Message) []byte {

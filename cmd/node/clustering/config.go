@@ -13,6 +13,7 @@ import (
 	"github.com/conclave-voice/conclave/cluster/gossip"
 	"github.com/conclave-voice/conclave/cluster/raftgroup"
 	"github.com/conclave-voice/conclave/cmd/node/setting"
+	"github.com/conclave-voice/conclave/internal/rawio"
 	"github.com/conclave-voice/conclave/internal/tcp"
 	"github.com/conclave-voice/conclave/media/addresses"
 	"github.com/conclave-voice/conclave/sites/admin"
@@ -134,7 +135,7 @@ func (c checkedConfig) listen(purpose string, port uint16) (net.Listener, error)
 		return nil, fmt.Errorf("--cluster %s: cannot listen for %s at %s: %w; free that port, or choose the first of %d free ports",
 			c.Address, purpose, c.at(port), err, Ports)
 	}
-	return l, nil
+	return rawio.Listener{Listener: l}, nil
 }
 
 func (c checkedConfig) raftDir() string { return filepath.Join(c.DataDir, "raft") }

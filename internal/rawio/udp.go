@@ -1,4 +1,4 @@
-package signaling
+package rawio
 
 import (
 	"encoding/binary"
@@ -12,8 +12,60 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// datagramCall is a recvmsg or sendmsg that Go's scheduler is not told of, which is safe because the socket does not block. Those of
-// package net wake the runtime's monitor thread whenever the node was idle, and that costs a seventh of a REGISTER.
+// controlSize has room for a datagram's destination address.
+const controlSize = 128
+
+// UDP sends and receives the datagrams of a socket. It is safe for concurrent use.
+type UDP struct {
+	conn  *net.UDPConn
+	raw   syscall.RawConn
+	bound netip.Addr
+}
+
+// NewUDP is for an open socket, which the caller closes.
+func NewUDP(conn *net.UDPConn) *UDP {
+	raw, _ := conn.SyscallConn() // fails only for the zero value
+	return &UDP{conn, raw, conn.LocalAddr().(*net.UDPAddr).AddrPort().Addr().Unmap()}
+}
+
+// Datagram is a received datagram with its control messages. The next Receive overwrites both.
+type Datagram struct {
+	Data, Control []byte
+	From          netip.AddrPort
+}
+
+// Receiver reads a socket without allocating. Use it from one goroutine.
+type Receiver struct {
+	raw           syscall.RawConn
+	call          datagramCall
+	read          func(fd uintptr) bool
+	wait          bool
+	data, control []byte
+	zones         map[uint32]string
+}
+
+// NewReceiver returns a receiver that truncates datagrams to size.
+func (s *UDP) NewReceiver(size int) *Receiver {
+	r := &Receiver{raw: s.raw, call: datagramCall{trap: unix.SYS_RECVMSG},
+		data: make([]byte, size), control: make([]byte, controlSize), zones: map[uint32]string{}}
+	r.read = func(fd uintptr) bool { return r.call.try(fd) || !r.wait }
+	return r
+}
+
+// Receive returns the next datagram. If there is none and wait is false, it returns syscall.EAGAIN.
+func (r *Receiver) Receive(wait bool) (Datagram, error) {
+	r.wait = wait
+	r.call.prepare(r.data, r.control)
+	if err := r.raw.Read(r.read); err != nil {
+		return Datagram{}, err
+	}
+	if r.call.errno != 0 {
+		return Datagram{}, r.call.errno
+	}
+	return Datagram{r.data[:r.call.n], r.control[:r.call.header.Controllen], r.call.sender(r.zones)}, nil
+}
+
+// datagramCall is a recvmsg or sendmsg.
 type datagramCall struct {
 	trap   uintptr
 	header unix.Msghdr
@@ -70,14 +122,15 @@ var sendCalls = sync.Pool{New: func() any {
 	return c
 }}
 
-func (s *udpSocket) sendTo(to netip.AddrPort, data, control []byte) error {
+// Send sends a datagram. control may be nil.
+func (s *UDP) Send(to netip.AddrPort, data, control []byte) error {
 	c, addr := sendCalls.Get().(*sendCall), to.Addr()
 	defer sendCalls.Put(c)
 	c.datagramCall = datagramCall{trap: unix.SYS_SENDMSG}
-	switch bound := s.bound.Addr(); {
-	case bound.Is4() && addr.Is4():
+	switch {
+	case s.bound.Is4() && addr.Is4():
 		c.peer.Family, *c.ipv4() = unix.AF_INET, addr.As4()
-	case bound.Is6() && addr.IsValid() && addr.Zone() == "":
+	case s.bound.Is6() && addr.IsValid() && addr.Zone() == "":
 		c.peer.Family, c.peer.Addr = unix.AF_INET6, addr.As16()
 	default: // package net resolves the zone, or explains the error
 		_, _, err := s.conn.WriteMsgUDPAddrPort(data, control, to)
