@@ -96,7 +96,7 @@ func (t tokensInTurn) TokenByHash(ctx context.Context, hash string) (store.APITo
 
 // Run monitors the database until ctx is done.
 func (d *Database) Run(ctx context.Context) error {
-	for range pacing.Ticks(ctx, d.clock, pingEvery) {
+	for range pacing.Ticks(ctx, pacing.Aligned(d.clock), pingEvery) {
 		d.answers(ctx)
 	}
 	return nil

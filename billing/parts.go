@@ -71,7 +71,7 @@ func OpenParts(s PartStore, c *Credit, at store.Place, file string, clock clockw
 
 // Run calls Rebalance periodically until ctx is done.
 func (p *Parts) Run(ctx context.Context) error {
-	for range pacing.Ticks(ctx, p.clock, partsEvery) {
+	for range pacing.Ticks(ctx, pacing.Aligned(p.clock), partsEvery) {
 		if err := p.Rebalance(ctx); err != nil && ctx.Err() == nil {
 			p.logger.Debug("offline credit refresh failed; the node's share is unchanged", "error", err)
 		}

@@ -161,7 +161,7 @@ func (e *Engine) Run(ctx context.Context) error {
 
 func (e *Engine) poll(ctx context.Context) {
 	n := 0
-	for range pacing.Ticks(ctx, e.Node.Clock, mergeInterval) {
+	for range pacing.Ticks(ctx, pacing.Aligned(e.Node.Clock), mergeInterval) {
 		n++
 		e.Focus.MergeLocal()
 		e.Focus.Supersede()

@@ -136,7 +136,7 @@ func (h *Host) Run(ctx context.Context) error {
 	defer stopWriting()
 	var g errgroup.Group
 	g.Go(func() error { return h.outbox.Run(writing) })
-	for range pacing.Ticks(ctx, h.config.Clock, housekeeping) {
+	for range pacing.Ticks(ctx, pacing.Aligned(h.config.Clock), housekeeping) {
 		for _, c := range h.Conferences() {
 			if c.contain(c.tick) != nil {
 				c.fail()

@@ -80,7 +80,7 @@ func (d *Deliverer) Run(ctx context.Context) error {
 	defer d.client.CloseIdleConnections()
 	var sending sync.WaitGroup
 	defer sending.Wait()
-	ticker := d.clock.NewTicker(pollInterval)
+	ticker := pacing.Aligned(d.clock).NewTicker(pollInterval)
 	defer ticker.Stop()
 	var forgotten time.Time
 	for {

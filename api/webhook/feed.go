@@ -42,7 +42,7 @@ const (
 
 // Run feeds until ctx is done.
 func (f *Feed) Run(ctx context.Context) error {
-	for range pacing.Every(ctx, f.Deliverer.clock, feedEvery) {
+	for range pacing.Every(ctx, pacing.Aligned(f.Deliverer.clock), feedEvery) {
 		if err := f.feed(ctx); err != nil {
 			f.Deliverer.logger.Debug("queueing stream events for webhooks failed", "error", err)
 		}

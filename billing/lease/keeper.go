@@ -191,7 +191,7 @@ func (k *Keeper) Stats() Stats {
 
 // Run renews the leases until ctx is done, and then returns their unpromised parts. Stop it after the journal.
 func (k *Keeper) Run(ctx context.Context) error {
-	tick := k.config.Clock.NewTicker(lookEvery)
+	tick := pacing.Aligned(k.config.Clock).NewTicker(lookEvery)
 	defer tick.Stop()
 	ended := make(chan struct{}, renewalsAtOnce)
 	for underWay := 0; ; {

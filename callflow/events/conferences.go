@@ -68,7 +68,7 @@ func (h *Hub) WatchSpeakers(ctx context.Context, host *conference.Host) error {
 		wanted := h.SpeakersWanted()
 		if wanted == nil {
 			before = nil
-			pacing.Sleep(ctx, h.config.Clock, idleSpeakersEvery)
+			pacing.Sleep(ctx, pacing.Aligned(h.config.Clock), idleSpeakersEvery)
 			continue
 		}
 		now := map[store.ConferenceID]map[store.ParticipantID]bool{}

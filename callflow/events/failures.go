@@ -70,7 +70,7 @@ func (r *runEnds) unreported() bool {
 
 // reportFailures publishes the notices that are due while this node leads, until the hub stops.
 func (h *Hub) reportFailures() {
-	for ; h.open.Err() == nil; pacing.Sleep(h.open, h.config.Clock, failureCheck) {
+	for ; h.open.Err() == nil; pacing.Sleep(h.open, pacing.Aligned(h.config.Clock), failureCheck) {
 		if !h.ends.unreported() || !h.cluster.Leads() {
 			continue
 		}

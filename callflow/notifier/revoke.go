@@ -18,7 +18,7 @@ const checkInterval, checksPerSecond = 10 * time.Second, 50
 // checkUsers ends the subscriptions of users who were removed, or have another password or account, until ctx is done. Those of
 // the others follow their resources.
 func (s *Service) checkUsers(ctx context.Context) {
-	for range pacing.Ticks(ctx, s.node.Clock, time.Second) {
+	for range pacing.Ticks(ctx, pacing.Aligned(s.node.Clock), time.Second) {
 		_ = contain.Do("notifier", s.node.Logger, func() error {
 			for _, c := range s.dueForCheck() {
 				if s.isRevoked(ctx, c) {

@@ -11,6 +11,7 @@ import (
 
 	"github.com/conclave-voice/conclave/callflow/call"
 	"github.com/conclave-voice/conclave/callflow/registrar"
+	"github.com/conclave-voice/conclave/internal/pacing"
 	"github.com/conclave-voice/conclave/internal/quota"
 	"github.com/conclave-voice/conclave/media/addresses"
 	"github.com/conclave-voice/conclave/replication/officestate"
@@ -126,9 +127,9 @@ func (s *Service) Run(ctx context.Context) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	checking.Go(func() { s.checkUsers(ctx) })
-	tick := s.node.Clock.NewTicker(sweepInterval)
+	tick := pacing.Aligned(s.node.Clock).NewTicker(sweepInterval)
 	defer tick.Stop()
-	polls := s.node.Clock.NewTicker(PollInterval)
+	polls := pacing.Aligned(s.node.Clock).NewTicker(PollInterval)
 	defer polls.Stop()
 	for addressChanges := uint64(0); ; {
 		select {

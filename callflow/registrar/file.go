@@ -14,6 +14,7 @@ import (
 	"github.com/hashicorp/go-hclog"
 	"github.com/jonboulle/clockwork"
 
+	"github.com/conclave-voice/conclave/internal/pacing"
 	"github.com/conclave-voice/conclave/store/durable"
 )
 
@@ -69,7 +70,7 @@ func (f *File) Load() error {
 
 // Run saves the table's changes until ctx is done, and once more then.
 func (f *File) Run(ctx context.Context) error {
-	tick := f.Clock.NewTicker(saveInterval)
+	tick := pacing.Aligned(f.Clock).NewTicker(saveInterval)
 	defer tick.Stop()
 	defer f.close()
 	for stopping := false; !stopping; {

@@ -39,7 +39,7 @@ func newGuard(c *Config) *Guard {
 func (g *Guard) run(ctx context.Context) {
 	var polls sync.WaitGroup
 	defer polls.Wait()
-	for running := true; running; running = pacing.Sleep(ctx, g.config.Clock, pollInterval) {
+	for running := true; running; running = pacing.Sleep(ctx, pacing.Aligned(g.config.Clock), pollInterval) {
 		for _, site := range g.sitesToPoll() {
 			for _, m := range g.config.nodesAt(site) {
 				polls.Go(func() { g.poll(ctx, m) })

@@ -75,7 +75,7 @@ func (r *receiver) report(site string) *Copy {
 func (r *receiver) run(ctx context.Context) {
 	var watchers sync.WaitGroup
 	defer watchers.Wait()
-	for pacing.Sleep(ctx, r.Clock, suspicionTime) {
+	for pacing.Sleep(ctx, pacing.Aligned(r.Clock), suspicionTime) {
 		r.mu.Lock()
 		for _, held := range r.fresh {
 			ctx, cancel := context.WithCancel(ctx)

@@ -39,15 +39,13 @@ type sentVersion struct {
 }
 
 func (s *sender) run(ctx context.Context) {
-	for wait := sendInterval; pacing.Sleep(ctx, s.Clock, wait); {
-		began := s.Clock.Now()
+	for range pacing.Ticks(ctx, pacing.Aligned(s.Clock), sendInterval) {
 		more, err := s.send(ctx)
+		for more && err == nil {
+			more, err = s.send(ctx)
+		}
 		if err != nil {
 			s.Logger.Debug("copying to the standby site failed", "node", s.to, "error", err)
-		}
-		wait = sendInterval - s.Clock.Since(began)
-		if more && err == nil {
-			wait = 0
 		}
 	}
 }

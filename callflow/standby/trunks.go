@@ -63,7 +63,7 @@ func (t *trunks) note(id store.CallID, checkpoint []byte, now time.Time) {
 
 // run takes silence for a refusal only while the peer has a call. Otherwise it may be a phone that has been switched off.
 func (t *trunks) run(ctx context.Context, c *Config, isActive func(store.CallID) bool) {
-	for pacing.Sleep(ctx, c.Clock, time.Second) {
+	for pacing.Sleep(ctx, pacing.Aligned(c.Clock), time.Second) {
 		var probes sync.WaitGroup
 		for hop, lastCall := range t.due(c.Clock.Now()) {
 			probes.Go(func() {

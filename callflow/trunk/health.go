@@ -218,7 +218,7 @@ func (d *CarrierHealth) Condition(c store.Carrier) Condition {
 // Run probes carriers that are down, and registers with those that require it, until ctx is done.
 func (d *CarrierHealth) Run(ctx context.Context) error {
 	defer d.unregister()
-	for range pacing.Every(ctx, d.clock, time.Second) {
+	for range pacing.Every(ctx, pacing.Aligned(d.clock), time.Second) {
 		_ = contain.Do("carriers", d.logger, func() error { d.poll(ctx); return nil })
 	}
 	return nil

@@ -8,6 +8,8 @@ import (
 	"time"
 
 	"github.com/hashicorp/memberlist"
+
+	"github.com/conclave-voice/conclave/internal/pacing"
 )
 
 // kind identifies one of the two pools.
@@ -77,6 +79,10 @@ func (p *pool) open(t memberlist.Transport, cluster string, keys *memberlist.Key
 	list, err := memberlist.Create(c)
 	if err != nil {
 		return err
+	}
+	// Create ends by making its tickers, and the local pool's are the node's fastest. Simulated nodes share their process and its grid.
+	if _, system := t.(*sockets); system && p.kind == local && c.GossipInterval > 0 {
+		pacing.AlignWith(c.GossipInterval)
 	}
 	p.list = list
 	return nil

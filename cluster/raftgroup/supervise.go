@@ -12,6 +12,7 @@ import (
 	"github.com/hashicorp/raft"
 
 	"github.com/conclave-voice/conclave/cluster/registry"
+	"github.com/conclave-voice/conclave/internal/pacing"
 )
 
 const (
@@ -35,12 +36,12 @@ type supervisor struct {
 // nodes and members.
 func (g *Group) supervise(ctx context.Context) {
 	s := &supervisor{g: g, census: newCensus(), warned: map[raft.ServerID]string{}}
-	ticker := time.NewTicker(lookEvery)
+	ticker := pacing.Aligned(pacing.Real).NewTicker(lookEvery)
 	defer ticker.Stop()
 	for {
 		s.look(ctx, time.Now())
 		select {
-		case <-ticker.C:
+		case <-ticker.Chan():
 		case <-g.raft.LeaderCh():
 		case <-ctx.Done():
 			return

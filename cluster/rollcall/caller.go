@@ -53,7 +53,7 @@ func New(config Config) *Caller {
 
 // Run calls the roll until ctx is done.
 func (c *Caller) Run(ctx context.Context) error {
-	for range pacing.Every(ctx, c.config.Clock, c.config.Interval) {
+	for range pacing.Every(ctx, pacing.Aligned(c.config.Clock), c.config.Interval) {
 		c.answers = c.askAll(ctx, c.targets())
 		c.config.Gossip.Vouch(c.running())
 	}

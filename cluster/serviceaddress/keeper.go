@@ -100,7 +100,7 @@ func (k *Keeper) Run(ctx context.Context) error {
 	var running sync.WaitGroup
 	defer running.Wait()
 	followed := map[string]bool{} // at most registry.MaxNodes for each site
-	tick := k.config.Clock.NewTicker(discoverInterval)
+	tick := pacing.Aligned(k.config.Clock).NewTicker(discoverInterval)
 	defer tick.Stop()
 	for {
 		for _, home := range k.homes() {

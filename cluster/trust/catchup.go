@@ -33,7 +33,7 @@ type catchUp struct {
 }
 
 func (c *catchUp) run(ctx context.Context) error {
-	for range pacing.Every(ctx, c.clock, catchUpInterval) {
+	for range pacing.Every(ctx, pacing.Aligned(c.clock), catchUpInterval) {
 		c.revocations.sync(ctx)
 		c.pollMissing(ctx)
 	}

@@ -172,7 +172,7 @@ func (k *keyring) install() error {
 func (k *keyring) watchFiles(ctx context.Context) error {
 	var warned time.Time
 	lastError := ""
-	for range pacing.Every(ctx, k.clock, reloadInterval) {
+	for range pacing.Every(ctx, pacing.Aligned(k.clock), reloadInterval) {
 		if now := k.clock.Now(); k.bundle.Expiry().Sub(now) < expiryNotice && now.Sub(warned) > warnInterval {
 			warned = now
 			k.logger.Warn("the node's certificate expires soon; replace it with one from conclave cluster add", "ends", k.bundle.Expiry())

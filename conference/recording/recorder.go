@@ -142,7 +142,7 @@ func (r *Recorder) Stats() Stats {
 // Run ends segments whose disk is too slow, until ctx is done. Then it ends all segments as RecordingEnded, and waits a limited
 // time for their files. No segment may be started afterwards.
 func (r *Recorder) Run(ctx context.Context) error {
-	for range pacing.Ticks(ctx, r.config.Clock, watchEvery) {
+	for range pacing.Ticks(ctx, pacing.Aligned(r.config.Clock), watchEvery) {
 		for _, s := range r.segments() {
 			s.watch()
 		}

@@ -35,7 +35,7 @@ func (s Schedule) Run(ctx context.Context) error {
 	var round time.Time
 	var failed []Part
 	tried := s.Clock.Now().UTC()
-	for range pacing.Ticks(ctx, s.Clock, time.Second) {
+	for range pacing.Ticks(ctx, pacing.Aligned(s.Clock), time.Second) {
 		switch now := s.Clock.Now().UTC(); {
 		case now.Sub(tried).Abs() < delay:
 		case now.Sub(round).Abs() >= Interval:

@@ -53,7 +53,7 @@ func (c *Collector) Run(ctx context.Context, audio Audio) error {
 	defer c.applyLimit(len(ballast))()
 	beat := newMetronome()
 	defer beat.close()
-	for pacing.Sleep(ctx, pacing.Real, idleInterval) {
+	for pacing.Sleep(ctx, pacing.Aligned(pacing.Real), idleInterval) {
 		if audio.Active() {
 			c.collectBesideAudio(ctx, audio, beat)
 		}

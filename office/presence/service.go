@@ -124,7 +124,7 @@ func (s *Service) Run(ctx context.Context) error {
 	var announcing sync.WaitGroup
 	defer announcing.Wait()
 	announcing.Go(func() { s.announcer.run(ctx) })
-	for range pacing.Every(ctx, s.config.Node.Clock, pollInterval) {
+	for range pacing.Every(ctx, pacing.Aligned(s.config.Node.Clock), pollInterval) {
 		s.poll(ctx)
 	}
 	return nil

@@ -112,7 +112,7 @@ func (d *dispatcher) due(all bool) []store.CustomerID {
 }
 
 func (d *dispatcher) run(ctx context.Context) {
-	ticker := d.node.Clock.NewTicker(dispatchInterval)
+	ticker := pacing.Aligned(d.node.Clock).NewTicker(dispatchInterval)
 	defer ticker.Stop()
 	for {
 		all := false

@@ -9,10 +9,12 @@ import (
 	"time"
 
 	"github.com/jonboulle/clockwork"
+
+	"github.com/conclave-voice/conclave/internal/pacing"
 )
 
 const (
-	// Wait is how long a poll waits for a change.
+	// Wait is the longest time that a poll waits for a change.
 	Wait = time.Second
 	// minCompaction is how many obsolete entries a log may have, however small it is.
 	minCompaction = 4096
@@ -121,12 +123,12 @@ func (l *Log[K]) Next(ctx context.Context, after Cursor, limit int) Page[K] {
 	if changed == nil {
 		return page
 	}
-	timer := l.clock.NewTimer(Wait)
-	defer timer.Stop()
+	tick := pacing.Aligned(l.clock).NewTicker(Wait) // all idle polls end together
+	defer tick.Stop()
 	select {
 	case <-changed:
 		page, _ = l.page(after, limit)
-	case <-timer.Chan():
+	case <-tick.Chan():
 	case <-ctx.Done():
 	}
 	return page

@@ -12,6 +12,7 @@ import (
 	"github.com/hashicorp/go-hclog"
 	"github.com/jonboulle/clockwork"
 
+	"github.com/conclave-voice/conclave/internal/pacing"
 	"github.com/conclave-voice/conclave/replication/feed"
 	"github.com/conclave-voice/conclave/store"
 )
@@ -135,7 +136,7 @@ func (s *State) Run(ctx context.Context) error {
 	var saving sync.WaitGroup
 	defer saving.Wait()
 	saving.Go(func() { s.database.run(ctx) })
-	tick, hourly := s.clock.NewTicker(time.Second), s.clock.NewTicker(time.Hour)
+	tick, hourly := pacing.Aligned(s.clock).NewTicker(time.Second), s.clock.NewTicker(time.Hour)
 	defer tick.Stop()
 	defer hourly.Stop()
 	for {

@@ -22,7 +22,7 @@ func runFollowers[F comparable](ctx context.Context, clock clockwork.Clock, plan
 		}
 	}
 	defer keepOnly(nil)
-	for range pacing.Every(ctx, clock, planInterval) {
+	for range pacing.Every(ctx, pacing.Aligned(clock), planInterval) {
 		wanted := plan()
 		keepOnly(wanted)
 		for f := range wanted {

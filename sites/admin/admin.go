@@ -14,6 +14,7 @@ import (
 	"github.com/conclave-voice/conclave/cluster/membership"
 	"github.com/conclave-voice/conclave/cluster/raftgroup"
 	"github.com/conclave-voice/conclave/cluster/rpc"
+	"github.com/conclave-voice/conclave/internal/pacing"
 	"github.com/conclave-voice/conclave/sites/probe"
 )
 
@@ -99,7 +100,7 @@ func (a *Admin) Poll(ctx context.Context) { a.relay.poll(ctx) }
 
 // Run applies commands as they are committed and polls the other sites, until ctx is done.
 func (a *Admin) Run(ctx context.Context) error {
-	tick := a.clock.NewTicker(pollInterval)
+	tick := pacing.Aligned(a.clock).NewTicker(pollInterval)
 	defer tick.Stop()
 	var returned map[string]bool
 	for {

@@ -8,6 +8,7 @@ import (
 
 	"github.com/jonboulle/clockwork"
 
+	"github.com/conclave-voice/conclave/internal/pacing"
 	"github.com/conclave-voice/conclave/sites/reach"
 )
 
@@ -19,7 +20,7 @@ func (p *Prober) Run(ctx context.Context) error {
 	defer r.begun.Wait()
 	defer cancel()
 	defer r.wake.Stop()
-	ticker := p.config.Clock.NewTicker(p.config.Interval)
+	ticker := pacing.Aligned(p.config.Clock).NewTicker(p.config.Interval)
 	defer ticker.Stop()
 	r.round()
 	for {

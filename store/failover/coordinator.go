@@ -155,7 +155,7 @@ func (c *Coordinator) Run(ctx context.Context, cluster Cluster, repair Repair) e
 	if cluster != nil {
 		changed = cluster.Watch(ctx)
 	}
-	tick := c.config.Clock.NewTicker(exchangeInterval)
+	tick := pacing.Aligned(c.config.Clock).NewTicker(exchangeInterval)
 	defer tick.Stop()
 	for leasesStale := false; ; {
 		c.exchange(cluster)

@@ -44,12 +44,12 @@ func (l *Logins) CatchUp(ctx context.Context) {
 // long. It uses the system clock, as the timeouts of its callers do.
 func (l *Logins) run(ctx context.Context) {
 	r := l.replica
-	tick := time.NewTicker(r.config.Changes)
+	tick := pacing.Aligned(pacing.Real).NewTicker(r.config.Changes)
 	defer tick.Stop()
 	for {
 		select {
 		case <-l.wake:
-		case <-tick.C:
+		case <-tick.Chan():
 			if age, _ := r.Age(); age < 3*r.config.Changes {
 				continue
 			}

@@ -214,7 +214,7 @@ func (r *Replica) Run(ctx context.Context) error {
 			}
 			r.count(err)
 		}
-		if !pacing.Sleep(ctx, r.clock, r.config.Changes) {
+		if !pacing.Sleep(ctx, pacing.Aligned(r.clock), r.config.Changes) {
 			return nil
 		}
 	}

@@ -27,7 +27,7 @@ const (
 func (s *Service) Run(ctx context.Context, wanted func() []File) error {
 	limits := quota.Limits{Running: maxCopying, RunningEach: maxCopying / Shares, WaitingEach: textlog.MaxFiles}
 	c := copier{service: s, turns: quota.NewTurns[store.CustomerID](limits), fetches: map[string]*fetch{}}
-	for range pacing.Ticks(ctx, s.config.Clock, checkInterval) {
+	for range pacing.Ticks(ctx, pacing.Aligned(s.config.Clock), checkInterval) {
 		c.keep(ctx, wanted())
 		s.disk.deleteUnwanted(keepUnwanted)
 	}

@@ -114,7 +114,7 @@ func (m *Monitor) Problems() []Problem {
 
 // Run checks all peers again and again, until ctx is done.
 func (m *Monitor) Run(ctx context.Context, sip Endpoint) error {
-	for range pacing.Every(ctx, m.config.Clock, checkEvery) {
+	for range pacing.Every(ctx, pacing.Aligned(m.config.Clock), checkEvery) {
 		m.checkAll(ctx, sip)
 	}
 	return nil

@@ -231,7 +231,7 @@ func (b BindingReplicator) Run(ctx context.Context) error {
 		defer cancel()
 		return rpc.Call[registrar.Poll, registrar.Page](attempt, b.Client, node, methodChanges, p)
 	}
-	for range pacing.Every(ctx, b.Clock, replicateInterval) {
+	for range pacing.Every(ctx, pacing.Aligned(b.Clock), replicateInterval) {
 		follower.Round(b.Topology.View.SitePeers(), b.Clock.Now())
 	}
 	return nil

@@ -59,7 +59,7 @@ type Problem struct {
 
 // Run follows the operator's changes until ctx is done.
 func (g *Gateways) Run(ctx context.Context) error {
-	for range pacing.Every(ctx, g.Clock, reloadInterval) {
+	for range pacing.Every(ctx, pacing.Aligned(g.Clock), reloadInterval) {
 		g.Load(ctx)
 	}
 	return nil

@@ -48,7 +48,7 @@ type Refresher struct {
 // Run works until ctx is done.
 func (r Refresher) Run(ctx context.Context) error {
 	last := r.Clock.Now()
-	for range pacing.Ticks(ctx, r.Clock, scanInterval) {
+	for range pacing.Ticks(ctx, pacing.Aligned(r.Clock), scanInterval) {
 		now := r.Clock.Now()
 		if len(r.Gateways.current()) > 0 && r.Leads() {
 			r.remind(ctx, last, now)

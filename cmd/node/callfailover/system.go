@@ -159,7 +159,7 @@ func (s *System) RunAddresses(ctx context.Context) error {
 // Evacuate moves what should run elsewhere, until ctx is done. It calls each after every sweep.
 func (s *System) Evacuate(ctx context.Context, each func()) error {
 	evacuator, serving := s.newEvacuator(), s.config.Clock.Now()
-	for pacing.Sleep(ctx, s.config.Clock, sweepInterval) {
+	for pacing.Sleep(ctx, pacing.Aligned(s.config.Clock), sweepInterval) {
 		s.takeRoomsBack(ctx)
 		evacuator.Sweep(ctx)
 		if !s.config.Draining() || s.stopping.Load() || !s.config.Cluster.HasActiveTarget() && !s.Evacuates() {

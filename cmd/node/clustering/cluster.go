@@ -137,7 +137,7 @@ func (c *Cluster) Run(ctx context.Context, load Load) error {
 }
 
 func (c *Cluster) advertiseLoad(ctx context.Context, load Load) error {
-	for range pacing.Ticks(ctx, c.clock, loadInterval) {
+	for range pacing.Ticks(ctx, pacing.Aligned(c.clock), loadInterval) {
 		c.gossip.SetLoad(gossip.Load{Participants: uint32(load()), Capacity: uint32(c.config.Capacity)})
 	}
 	return nil

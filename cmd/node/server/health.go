@@ -78,7 +78,7 @@ func (n *Node) audioProgress() func() bool {
 // checkHealth probes the components for /healthz and systemd's watchdog until ctx is done.
 func (n *Node) checkHealth(ctx context.Context) error {
 	parts := n.livenessProbes()
-	for pacing.Sleep(ctx, n.clock, reportEvery) {
+	for pacing.Sleep(ctx, pacing.Aligned(n.clock), reportEvery) {
 		var stuck []string
 		for _, p := range parts {
 			if p.poll() {

@@ -125,7 +125,7 @@ func writeReadiness(w http.ResponseWriter, r readiness, ready bool) {
 
 // watch applies the state of the media and the journal to new calls, once a second.
 func (n *Node) watch(ctx context.Context) error {
-	for pacing.Sleep(ctx, n.clock, time.Second) {
+	for pacing.Sleep(ctx, pacing.Aligned(n.clock), time.Second) {
 		n.audio.Observe()
 		if n.storage.Check(ctx) {
 			n.admit()

@@ -61,7 +61,7 @@ func (n *Node) storeSample() clusterstatus.StoreSample {
 
 // sampleSymptoms samples until ctx is done, so that events are dated when they happen and not when an operator asks.
 func (n *Node) sampleSymptoms(ctx context.Context) error {
-	for pacing.Sleep(ctx, n.clock, clusterstatus.SampleInterval) {
+	for pacing.Sleep(ctx, pacing.Aligned(n.clock), clusterstatus.SampleInterval) {
 		n.symptoms.Observe(n.storeSample)
 	}
 	return nil

@@ -20,7 +20,7 @@ const reportEvery = time.Second
 // if that stops, systemd restarts the node, and its calls continue.
 func (n *Node) report(ctx context.Context) error {
 	started := false
-	for pacing.Sleep(ctx, n.clock, reportEvery) {
+	for pacing.Sleep(ctx, pacing.Aligned(n.clock), reportEvery) {
 		now, _ := n.readiness()
 		state := "STATUS=" + now.Status
 		if !started && n.joined.Load() && n.recovered() {

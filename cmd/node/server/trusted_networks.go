@@ -50,7 +50,7 @@ func (o *ownAddresses) has(a netip.Addr) bool { return (*o.known.Load())[a.Unmap
 func (n *Node) followTrust(ctx context.Context) error {
 	var last []netip.Prefix
 	carriers := n.carriers
-	for look := 1; pacing.Sleep(ctx, n.clock, trustEvery); look++ {
+	for look := 1; pacing.Sleep(ctx, pacing.Aligned(n.clock), trustEvery); look++ {
 		if look%rulesEvery == 0 {
 			if err := n.own.poll(); err != nil {
 				n.logger.Debug("cannot refresh this machine's addresses", "error", err)

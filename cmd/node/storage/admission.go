@@ -52,7 +52,7 @@ func (s *System) tendAdmission(ctx context.Context, cluster *clustering.Cluster)
 				s.config.Logger.Debug("no spare database connection", "error", err)
 			}
 		}
-		if !pacing.Sleep(ctx, s.config.Clock, retryInterval) {
+		if !pacing.Sleep(ctx, pacing.Aligned(s.config.Clock), retryInterval) {
 			return nil
 		}
 	}

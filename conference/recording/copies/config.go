@@ -10,6 +10,7 @@ import (
 	"github.com/jonboulle/clockwork"
 	"golang.org/x/time/rate"
 
+	"github.com/conclave-voice/conclave/internal/pacing"
 	"github.com/conclave-voice/conclave/store"
 )
 
@@ -86,7 +87,7 @@ func (r Ref) prefix() string { return string(r.Recording) + "/" + string(r.Segme
 
 // every calls do at once, then at each interval and each signal of wake, until ctx is done.
 func every(ctx context.Context, clock clockwork.Clock, interval time.Duration, wake <-chan struct{}, do func()) {
-	tick := clock.NewTicker(interval)
+	tick := pacing.Aligned(clock).NewTicker(interval)
 	defer tick.Stop()
 	for ctx.Err() == nil {
 		do()
