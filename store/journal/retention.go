@@ -124,7 +124,7 @@ func (r *retention) run(ctx context.Context) {
 			return
 		}
 	}
-	tick := r.journal.clock.NewTicker(r.config.Interval)
+	tick := pacing.Aligned(r.journal.clock).NewTicker(r.config.Interval)
 	defer tick.Stop()
 	for {
 		step := r.checkpoint

@@ -155,12 +155,12 @@ func (b *Broadcast) follow(peers []Peer) {
 func (b *Broadcast) Run(ctx context.Context) error {
 	var sending sync.WaitGroup
 	defer sending.Wait()
-	tick := time.NewTicker(interval)
+	tick := pacing.Aligned(pacing.Real).NewTicker(interval)
 	defer tick.Stop()
 	for {
 		select {
 		case <-b.wake:
-		case <-tick.C:
+		case <-tick.Chan():
 			peers := b.transport.Peers()
 			b.mu.Lock()
 			b.follow(peers)

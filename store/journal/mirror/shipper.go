@@ -109,7 +109,7 @@ func (s *Shipper) remove(n int, until time.Time) {
 
 // Run ships until ctx is done.
 func (s *Shipper) Run(ctx context.Context, state func() journal.State) error {
-	for range pacing.Ticks(ctx, pacing.Real, interval) {
+	for range pacing.Ticks(ctx, pacing.Aligned(pacing.Real), interval) {
 		for s.ship(ctx, state(), idleInterval) {
 		}
 	}

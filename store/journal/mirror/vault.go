@@ -143,7 +143,7 @@ func (v *Vault) Take(c Charges) error {
 
 // Run delivers and prunes until ctx is done.
 func (v *Vault) Run(ctx context.Context) error {
-	for range pacing.Ticks(ctx, pacing.Real, interval) {
+	for range pacing.Ticks(ctx, pacing.Aligned(pacing.Real), interval) {
 		v.tend(ctx, v.config.Clock.Now())
 	}
 	return nil
