@@ -35,7 +35,7 @@ type relayTargets struct {
 
 // keepAlive sends keep-alives until ctx is done.
 func (h *Hub) keepAlive(ctx context.Context) {
-	for range pacing.Ticks(ctx, pacing.Real, keepAliveInterval) {
+	for range pacing.Ticks(ctx, pacing.Aligned(pacing.Real), keepAliveInterval) {
 		h.mu.RLock()
 		lines := slices.Collect(maps.Values(h.links))
 		h.mu.RUnlock()
