@@ -100,6 +100,8 @@ type Node struct {
 	ready, joined   atomic.Bool
 	draining        atomic.Pointer[clustering.Drain]
 	stuck           atomic.Pointer[string] // the unresponsive parts; nil or empty: none
+
+	ownsProcess bool // set by TakeProcessors
 }
 
 // New opens the units and binds all ports. Its errors name the setting to change. The node must be run.

@@ -7,10 +7,14 @@ import (
 
 	"github.com/conclave-voice/conclave/cmd/node/component"
 	"github.com/conclave-voice/conclave/cmd/node/devmode"
+	"github.com/conclave-voice/conclave/internal/procs"
 )
 
-// TakeProcessors helps audio to be on time. It is for the only node of a program, before Run.
-func (n *Node) TakeProcessors() { n.audio.Engine.TakeProcessors() }
+// TakeProcessors helps audio to be on time, and an idle node to cost little. It is for the only node of a program, before Run.
+func (n *Node) TakeProcessors() {
+	n.audio.Engine.TakeProcessors()
+	n.ownsProcess = true
+}
 
 // Run serves until ctx is done, then lets go of all calls and stops.
 func (n *Node) Run(ctx context.Context, out io.Writer) error {
@@ -82,6 +86,9 @@ func (n *Node) components() (l component.List) {
 	l.Add("health", n.checkHealth)
 	l.Add("trust", n.followTrust)
 	l.Add("watch", n.watch)
+	if n.ownsProcess {
+		l.Add("processors", procs.Run)
+	}
 	return l
 }
 
