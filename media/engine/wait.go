@@ -4,6 +4,8 @@ import (
 	"context"
 	"runtime"
 	"time"
+
+	"github.com/conclave-voice/conclave/internal/procs"
 )
 
 // Go's scheduler knows no priorities. A timer wakes a worker by way of other threads, each of which may wait long for a CPU. So on
@@ -31,6 +33,7 @@ type alarm struct {
 
 // wait blocks until due. It returns false if ctx is done.
 func (a *alarm) wait(ctx context.Context, due time.Duration) bool {
+	procs.Need()
 	if a.keep != nil && due < a.earlyUntil {
 		if left := due - lead - a.now(); left > 0 {
 			a.sleep(left)
