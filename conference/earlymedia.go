@@ -109,6 +109,6 @@ func (e *earlyMedia) close() {
 type linkFeed struct{ voice *link.Voice }
 
 func (f linkFeed) Read(pcm []int16, now time.Duration) int {
-	n, _, _ := f.voice.Read(pcm, now)
+	n, _, _ := f.voice.Read(pcm, now, false)
 	return n
 }

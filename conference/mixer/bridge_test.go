@@ -155,9 +155,11 @@ func (l *bridgeLab) renegotiate(c *caller, change func(*offeranswer.Media)) {
 // tick lets 20 ms pass, in which only b speaks by itself.
 func (l *bridgeLab) tick() {
 	l.b.speak(l)
-	l.now.Store(int64(l.nodes[0].now()))
+	now := l.nodes[0].now()
+	l.now.Store(int64(now - session.FrameTime/2)) // datagrams come half a frame before the tick that reads them
 	for _, n := range l.nodes {
 		n.tick()
+		l.now.Store(int64(now + session.FrameTime/2))
 	}
 	for _, c := range []*caller{l.a, l.b} {
 		for sent := c.port.Media().Stats().Sent; l.read[c] < sent; l.read[c]++ {
@@ -376,7 +378,7 @@ func TestBridgeSwitchesWithoutAGap(t *testing.T) {
 			for i, change := range []func(){
 				func() { l.b.port.Overlay(0, Pause(200*time.Millisecond), false, 0) },
 				func() { l.a.port.Overlay(0, Pause(200*time.Millisecond), false, 0) },
-				func() { l.route(false); l.run(50); l.route(true) },
+				func() { l.route(false); l.run(150); l.route(true) }, // long enough for a link to prove steady
 			} {
 				l.b.heard = nil
 				change()

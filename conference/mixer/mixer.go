@@ -42,6 +42,10 @@ type Mixer struct {
 	forwarding     *forwarding // nil: it is not allowed
 	heardElsewhere bool        // see SetHeardElsewhere
 
+	// lowDelay is set if the last tick had a local port that is no party of a two-party call. Such a call needs a full jitter buffer
+	// for its remote voice, which covers the gap when the other node goes over to relaying packets.
+	lowDelay bool
+
 	rate rate
 
 	mix                // the main one
@@ -248,15 +252,17 @@ func (m *Mixer) selectSpeakers(may []*Port, all int) {
 func (m *Mixer) takeAll(now time.Duration, by *session.Traffic) (best int) {
 	m.may, m.waiting = m.may[:0], false
 	first, second := 0, 0 // of the rates of all
-	forwarded := m.forwards()
+	forwarded, lowDelay := m.forwards(), m.lowDelay
+	m.lowDelay = false
 	m.eachLocked(func(p *Port) {
+		m.lowDelay = m.lowDelay || p.remote == nil && p.party.route == nil
 		switch {
 		case p.remote != nil && forwarded:
 			p.takeForwarded(m.scratch)
 		case forwarded:
 			p.take(by, p.media.Info(now), m.scratch, false)
 		case p.remote != nil:
-			p.takeRemote(now, m.scratch)
+			p.takeRemote(now-by.Lateness(), lowDelay, m.scratch)
 			p.takeRelayed(m.ports, now, by, m.scratch)
 		case p.media == nil && p.wire != nil:
 			p.takeWire(m)

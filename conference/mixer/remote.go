@@ -85,9 +85,9 @@ func (m *Mixer) removeSilentRemotes() {
 }
 
 // takeRemote is take for a remote participant, whose node has measured its level.
-func (p *Port) takeRemote(now time.Duration, scratch *session.Scratch) {
+func (p *Port) takeRemote(due time.Duration, lowDelay bool, scratch *session.Scratch) {
 	p.in = scratch.Narrow(maxFrame)
-	n, sound, heard := p.remote.Read(p.in, now)
+	n, sound, heard := p.remote.Read(p.in, due, lowDelay)
 	p.rate, p.input.ended = 50*n, n == 0
 	p.input.may = p.mode.Speaks && n > 0
 	p.input.activity = voice.Activity{Sound: sound, Voice: sound && heard.Voice, Level: heard.Level}

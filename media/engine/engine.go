@@ -183,6 +183,7 @@ func (e *Engine) tick(w *worker, due time.Duration, by *session.Traffic) time.Du
 		e.own.Add(uint64(unpunctual + missed))
 	}
 	by.Missed(missed)
+	by.SetLateness(begun - due)
 	before := e.spent()
 	forward(begun, by)
 	w.tickAll(begun, by)

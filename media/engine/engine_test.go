@@ -176,6 +176,18 @@ func TestLatenessIsAttributed(t *testing.T) {
 	})
 }
 
+func TestALateTickKnowsWhenItWasDue(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		e, by := New(1), session.NewTraffic(sockets.OneByOne)
+		for _, late := range []time.Duration{3 * time.Millisecond, 47 * time.Millisecond, 0} {
+			e.tick(e.workers[0], e.Now()-late, by)
+			if by.Lateness() != late%FrameTime {
+				t.Errorf("after %v, %d ticks are skipped and the next is %v late", late, by.Skipped(), by.Lateness())
+			}
+		}
+	})
+}
+
 // busy takes its time.
 type busy time.Duration
 

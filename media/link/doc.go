@@ -5,6 +5,7 @@
 //
 //	speaker.go   the outgoing stream of a local caller
 //	voice.go     the incoming stream of a remote caller
+//	schedule.go  the tick at which each of its frames is played
 //	passthrough.go  the packets of a two-party call, in place of such a stream
 //	rating.go    its quality
 //	link.go      the link to one node

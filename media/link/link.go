@@ -32,6 +32,7 @@ type Link struct {
 	to     atomic.Pointer[netip.AddrPort] // nil: not known yet
 	detour atomic.Pointer[Link]           // also relays the node's audio; may be nil
 	relays relayTargets
+	jitter peakJitter // only the hub's reader uses it
 	// By the mixers' clock: when the link was last wanted, last received anything, and was last acknowledged by the other node.
 	wanted, heard, good atomic.Int64
 	relayed             atomic.Int64 // when a keep-alive last came through the detour

@@ -86,7 +86,7 @@ func (n *nodes) says(s *Speaker, v *Voice, rate, ticks int) (levels []float64) {
 		s.Say(frame, rate, Loudness{Level: -20, Voice: true})
 		n.until("it is taken", func() bool { return v.hub.taken.Load() > before })
 		n.now.Add(int64(20 * time.Millisecond))
-		got, _, _ := v.Read(heard, time.Duration(n.now.Load()))
+		got, _, _ := v.Read(heard, time.Duration(n.now.Load()), true)
 		sum := 0.0
 		for _, sample := range heard[:got] {
 			sum += float64(sample) * float64(sample)
@@ -131,12 +131,12 @@ func TestSilenceIsNotHeard(t *testing.T) {
 	for range 49 {
 		s.Pause()
 		n.now.Add(int64(20 * time.Millisecond))
-		if got, _, _ := v.Read(pcm, time.Duration(n.now.Load())); got == 0 {
+		if got, _, _ := v.Read(pcm, time.Duration(n.now.Load()), true); got == 0 {
 			t.Fatal("it is given up too early")
 		}
 	}
 	n.now.Add(int64(40 * time.Millisecond))
-	if got, _, _ := v.Read(pcm, time.Duration(n.now.Load())); got != 0 {
+	if got, _, _ := v.Read(pcm, time.Duration(n.now.Load()), true); got != 0 {
 		t.Error("silence is listened to")
 	}
 	if levels := n.says(s, v, 8000, 10); woken != 2 || levels[9] < 5000 {

@@ -103,10 +103,13 @@ func (s *Speaker) Say(pcm []int16, rate int, l Loudness) {
 	}
 }
 
+// marker is set in the second octet of the header when a talkspurt begins.
+const marker = 1 << 7
+
 func (s *Speaker) header(c coding, begins bool) (b [headerLength]byte) {
 	b[0], b[1] = 2<<6, byte(c)
 	if begins {
-		b[1] |= 1 << 7 // the marker: a talkspurt begins
+		b[1] |= marker
 	}
 	binary.BigEndian.PutUint16(b[2:], s.sequence)
 	binary.BigEndian.PutUint32(b[4:], s.ticks*uint32(c.clock()/50))

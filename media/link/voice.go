@@ -45,6 +45,7 @@ type Voice struct {
 	mu       sync.Mutex
 	coding   coding
 	buffer   *playout.Buffer // nil while silent
+	schedule schedule
 	loudness Loudness
 	heard    time.Duration // when its last datagram came
 	meter    quality.Meter
@@ -78,13 +79,15 @@ func (v *Voice) Close() {
 func (v *Voice) take(header, content []byte, now time.Duration) {
 	if receive := v.passthrough.Load(); coding(header[1]) == passthrough && receive != nil {
 		(*receive)(content, now)
-	} else if v.push(coding(header[1]&127), binary.BigEndian.Uint16(header[2:]), binary.BigEndian.Uint32(header[4:]), content, now) {
+	} else if v.push(header, content, now) {
 		v.wake()
 	}
 }
 
 // push reports whether the voice was silent before.
-func (v *Voice) push(c coding, sequence uint16, stamp uint32, content []byte, now time.Duration) (begins bool) {
+func (v *Voice) push(header, content []byte, now time.Duration) (begins bool) {
+	c, first := coding(header[1]&^marker), header[1]&marker != 0
+	sequence, stamp := binary.BigEndian.Uint16(header[2:]), binary.BigEndian.Uint32(header[4:])
 	v.mu.Lock()
 	defer v.mu.Unlock()
 	begins = v.buffer == nil
@@ -98,8 +101,9 @@ func (v *Voice) push(c coding, sequence uint16, stamp uint32, content []byte, no
 			return false
 		}
 		v.buffer, v.coding = playout.New(playout.Config{Decoder: decoder, ClockRate: c.clock(), SampleRate: c.rate(), BitRate: bitRate}), c
-		v.rated = quality.Counts{}
+		v.rated, v.schedule, first = quality.Counts{}, newSchedule(c), true
 	}
+	v.schedule.arrive(stamp, first, now, &v.from.jitter)
 	v.heard, v.loudness = now, loudnessOf(content[0])
 	v.buffer.Push(sequence, stamp, content[1:], now)
 	v.rate(ratedPackets)
@@ -117,16 +121,22 @@ func (v *Voice) Heard() (time.Duration, bool) {
 const bitRate = 16 * wideband
 
 // Read writes the next 20 ms, n samples, to pcm, which must be large enough for any rate. sound reports whether they are audible. If n is
-// 0 the voice is idle: do not read it until wake is called.
-func (v *Voice) Read(pcm []int16, now time.Duration) (n int, sound bool, l Loudness) {
+// 0 the voice is idle: do not read it until wake is called. due is when the tick should have begun: a late tick finds packets that
+// the next one cannot count on. Without lowDelay, the voice is buffered as if its link were not steady.
+func (v *Voice) Read(pcm []int16, due time.Duration, lowDelay bool) (n int, sound bool, l Loudness) {
 	v.mu.Lock()
 	defer v.mu.Unlock()
-	if v.buffer != nil && now-v.heard > silence {
+	if v.buffer != nil && due-v.heard > silence {
 		v.rate(fewPackets)
 		v.buffer = nil
 	}
 	if v.buffer == nil {
 		return 0, false, l
+	}
+	if stamp, steady := v.schedule.next(due); steady && lowDelay {
+		v.buffer.Schedule(stamp)
+	} else {
+		v.buffer.Unschedule()
 	}
 	n = v.coding.rate() / 50
 	return n, v.buffer.Read(pcm[:n]) != playout.Silence, v.loudness

@@ -94,6 +94,7 @@ type Buffer struct {
 	silent      bool    // the last frame was silence
 	pausing     bool    // no audio will follow the queued packets
 	dtx         dtx
+	schedule    schedule
 
 	resuming bool // nothing has been played since Suspend
 
@@ -247,10 +248,18 @@ func (b *Buffer) position(timestamp uint32) int64 {
 	if !b.stamped {
 		b.stamped, b.stamp, b.time = true, timestamp, int64(timestamp)+1<<32
 	}
-	at := b.time + int64(int32(timestamp-b.stamp))
+	at := b.extend(timestamp)
 	if at > b.time {
 		b.stamp, b.time = timestamp, at
 	}
+	return b.inSamples(at)
+}
+
+// extend extends a timestamp to 64 bits.
+func (b *Buffer) extend(timestamp uint32) int64 { return b.time + int64(int32(timestamp-b.stamp)) }
+
+// inSamples converts an extended timestamp.
+func (b *Buffer) inSamples(at int64) int64 {
 	if b.config.SampleRate == b.config.ClockRate {
 		return at
 	}

@@ -10,7 +10,7 @@
 //   - implicitly, when a packet is too late, because other audio was played in its place;
 //   - else by one pitch period at a time, where the signal repeats itself or is quiet (stretch.go).
 //
-// If the sender's clock drifts, the base moves, and the delay follows.
+// If the sender's clock drifts, the base moves, and the delay follows. A media link may ask for less delay (schedule.go).
 //
 // Missing audio comes from the codec, if it can: from a copy in the next packet (FEC), or by its own concealment
 // (repair.go). Otherwise the last pitch periods are repeated and fade out within 60 ms, as in Appendix I of ITU-T G.711

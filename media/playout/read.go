@@ -75,7 +75,7 @@ func (b *Buffer) settle() {
 	if b.silent && b.filled == 0 && front.position > b.play && b.delay.based {
 		// Within a silence any delay is as good: take the target, but leave out
 		// nothing that was received, nor play anything again.
-		b.play = max(b.end, min(b.clock-b.delay.base-b.delay.required, front.position))
+		b.play = max(b.end, min(b.clock-b.delay.base-b.target(), front.position))
 	}
 	switch {
 	case b.latency() <= b.bound:
@@ -83,7 +83,7 @@ func (b *Buffer) settle() {
 		// All packets are now slower than the base. Cutting would discard every one until the base expires.
 		b.delay.rebase()
 	default:
-		b.cut(b.latency() - b.delay.required)
+		b.cut(b.latency() - b.target())
 	}
 }
 

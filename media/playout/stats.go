@@ -47,7 +47,7 @@ func (b *Buffer) Stats() Stats {
 	s.Lost = uint64(b.numbers.lost())
 	// Audio concealed while the queue is empty does not count as delay yet.
 	s.Delay = b.duration(max(0, b.latency()-b.starved))
-	s.Target = b.duration(b.delay.required)
+	s.Target = b.duration(b.target())
 	s.Packet = b.duration(b.packet)
 	s.Jitter = time.Duration(b.jitter.value>>4) * time.Second / time.Duration(b.config.ClockRate)
 	return s

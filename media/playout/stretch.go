@@ -20,23 +20,33 @@ func (b *Buffer) stretch(pcm []int16) bool {
 		return false
 	}
 	perMs := int64(b.config.SampleRate / 1000)
-	surplus := b.latency() - b.delay.required
-	shorten := surplus > tooLong*perMs
+	surplus := b.latency() - b.target()
+	// A schedule is met exactly. The last few milliseconds hold no pitch period, so they wait for quiet audio.
+	trim := b.schedule.set && surplus > 0 && surplus <= tooLong*perMs
+	shorten := trim || surplus > tooLong*perMs
 	if !shorten && surplus >= 0 || b.conceal.active || b.silent {
 		b.tried = 0
 		return false
 	}
 	need := b.frame
 	if shorten {
-		need += b.shift
+		need += min(b.shift, int(surplus))
 	}
 	b.decode(need)
 	if b.filled < need || b.synthesized > 0 {
 		return false
 	}
-	lag, ok := b.place(max(surplus, -surplus) > urgent*perMs)
-	if !ok {
+	lag, ok := b.shift, b.quiet()
+	switch {
+	case trim && !ok:
+		b.wait = pauseAfterShortening // music is never quiet, and looking costs CPU time
+	case trim:
+		lag = int(surplus)
+	case !ok:
+		lag, ok = b.period(max(surplus, -surplus) > urgent*perMs)
 		b.tried++
+	}
+	if !ok {
 		return false
 	}
 	b.tried = 0
@@ -56,8 +66,8 @@ func (b *Buffer) stretch(pcm []int16) bool {
 	return true
 }
 
-// place finds an inaudible shift of the next frame, in samples: any in quiet audio, else a multiple of the pitch period.
-func (b *Buffer) place(inNeed bool) (lag int, ok bool) {
+// quiet reports whether the next frame is so quiet that any shift is inaudible.
+func (b *Buffer) quiet() bool {
 	frame := b.ahead[:b.frame]
 	energy := 0.0
 	for _, s := range frame {
@@ -65,11 +75,13 @@ func (b *Buffer) place(inNeed bool) (lag int, ok bool) {
 	}
 	energy /= float64(len(frame))
 	b.loud = max(energy, b.loud*0.995)
-	if energy < 30*30 || energy < b.loud*0.003 { // 25 dB below the recent peak
-		return b.shift, true
-	}
+	return energy < 30*30 || energy < b.loud*0.003 // 25 dB below the recent peak
+}
+
+// period finds an inaudible shift of the next frame, in samples: a multiple of its pitch period.
+func (b *Buffer) period(inNeed bool) (lag int, ok bool) {
 	least := b.shift / 2
-	lag, correlation := similarity(frame, least, b.shift, b.shift, max(1, b.config.SampleRate/4000))
+	lag, correlation := similarity(b.ahead[:b.frame], least, b.shift, b.shift, max(1, b.config.SampleRate/4000))
 	return lag, correlation > goodPlace || inNeed && correlation > fairPlace || b.tried > maxSearchFrames
 }
 

@@ -26,7 +26,8 @@ type Traffic struct {
 	remotes remoteFlows
 	scratch Scratch
 	trail   warm.Trail
-	missed  int // ticks skipped before this one
+	missed  int           // ticks skipped before this one
+	late    time.Duration // see SetLateness
 
 	forwarded, stalled time.Duration // when Forward last ran, and when it last ran after a stall
 }
@@ -54,6 +55,12 @@ func (t *Traffic) Missed(ticks int) {
 
 // Skipped returns the value passed to Missed.
 func (t *Traffic) Skipped() int { return t.missed }
+
+// SetLateness sets how long after it was due this tick began.
+func (t *Traffic) SetLateness(d time.Duration) { t.late = d }
+
+// Lateness returns the value passed to SetLateness.
+func (t *Traffic) Lateness() time.Duration { return t.late }
 
 // Receive is [Session.Receive].
 func (t *Traffic) Receive(s *Session, now time.Duration) TickInfo { return s.receive(now, t) }
