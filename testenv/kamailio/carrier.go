@@ -78,17 +78,24 @@ func Start(t testing.TB, c Config) *Carrier {
 
 	ctx, cancel := context.WithTimeout(t.Context(), startTime)
 	defer cancel()
-	rtp := loopback.Ports(t, rtpPorts)
-	gateway := process.Start(t, process.Command{Name: "rtpengine", Path: tools.RTPEngine.Program, Args: []string{
-		"--config-file=none", "--foreground", "--log-stderr", "--table=-1", "--num-threads=1", "--interface=127.0.0.1",
-		"--listen-ng=" + values.Control, fmt.Sprint("--port-min=", rtp), fmt.Sprint("--port-max=", rtp+rtpPorts-1),
-	}})
-	// Kamailio disables a gateway that does not respond at the start.
-	if err := gateway.Poll(ctx, func() error { return ask(nil, values.Control, "1 d7:command4:pinge") }); err != nil {
-		t.Fatal(err)
-	}
+	startGateway(t, ctx, values.Control, rtpPorts)
 	k.proxy = startProxy(t, ctx, nil, file, k.Subscribers)
 	return k
+}
+
+// startGateway runs rtpengine with its control protocol at an address, and so many ports for media.
+func startGateway(t testing.TB, ctx context.Context, control string, ports int, flags ...string) *process.Process {
+	t.Helper()
+	rtp := loopback.Ports(t, ports)
+	gateway := process.Start(t, process.Command{Name: "rtpengine", Path: tools.RTPEngine.Program, Args: append([]string{
+		"--config-file=none", "--foreground", "--log-stderr", "--table=-1", "--num-threads=1", "--interface=127.0.0.1",
+		"--listen-ng=" + control, fmt.Sprint("--port-min=", rtp), fmt.Sprint("--port-max=", rtp+ports-1),
+	}, flags...)})
+	// Kamailio disables a gateway that does not respond at the start.
+	if err := gateway.Poll(ctx, func() error { return ask(nil, control, "1 d7:command4:pinge") }); err != nil {
+		t.Fatal(err)
+	}
+	return gateway
 }
 
 // startProxy runs Kamailio with a configuration file, and waits until it responds at a UDP address. in may be nil.

@@ -5,5 +5,6 @@
 // growing nonce counts, its own domain in From, P-Asserted-Identity, an account header, and registrations of at least half an hour.
 // Its subscribers are phones with plain SIP and RTP.
 //
-// [StartSCSCF] runs Kamailio as the S-CSCF of an IMS instead, and [StartTransit] as a plain carrier in a lab.
+// [StartSCSCF] runs Kamailio as the S-CSCF of an IMS instead, and [StartTransit] as a plain carrier in a lab. [StartAnchor] runs
+// both programs as the peer with which the cost of a call is compared.
 package kamailio

@@ -43,23 +43,46 @@ func Program(t testing.TB, commit string) string {
 	if err != nil {
 		t.Skipf("the Git history lacks the commit %s; fetch it, or set CONCLAVE_TEST_RELEASES: %v", commit, err)
 	}
-	cache, err := os.UserCacheDir()
-	if err != nil {
-		cache = t.TempDir()
+	var path string
+	if _, noCache := os.UserCacheDir(); noCache == nil {
+		path, err = Build(t.Context(), root, commit)
+	} else {
+		path, err = buildIn(t.Context(), t.TempDir(), root, commit)
 	}
-	path := filepath.Join(cache, "conclave-test-releases", commit)
-	building.Lock()
-	defer building.Unlock()
-	if _, missing := os.Stat(path); missing != nil {
-		if err := build(t.Context(), root, commit, t.TempDir(), path); err != nil {
-			t.Fatalf("building the release %s: %v", commit, err)
-		}
+	if err != nil {
+		t.Fatal(err)
 	}
 	return path
 }
 
-// build unpacks a commit of the repository at root into source, and builds its program.
-func build(ctx context.Context, root, commit, source, path string) error {
+// Build puts the program of a commit of the repository at root into the user's cache, unless it is there, and returns its path.
+func Build(ctx context.Context, root, commit string) (string, error) {
+	cache, err := os.UserCacheDir()
+	if err != nil {
+		return "", fmt.Errorf("find a directory for the release %s: %w", commit, err)
+	}
+	return buildIn(ctx, cache, root, commit)
+}
+
+func buildIn(ctx context.Context, cache, root, commit string) (string, error) {
+	path := filepath.Join(cache, "conclave-test-releases", commit)
+	building.Lock()
+	defer building.Unlock()
+	if _, missing := os.Stat(path); missing != nil {
+		if err := build(ctx, root, commit, path); err != nil {
+			return "", fmt.Errorf("build the release %s: %w", commit, err)
+		}
+	}
+	return path, nil
+}
+
+// build unpacks a commit of the repository at root, and builds its program.
+func build(ctx context.Context, root, commit, path string) error {
+	source, err := os.MkdirTemp("", "conclave-release-")
+	if err != nil {
+		return err
+	}
+	defer os.RemoveAll(source)
 	archive := filepath.Join(source, "source.tar")
 	if _, err := run(ctx, root, "git", "archive", "--output", archive, commit); err != nil {
 		return err

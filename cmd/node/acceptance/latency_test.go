@@ -5,6 +5,7 @@ import (
 	"net/netip"
 	"os"
 	"slices"
+	"sync"
 	"sync/atomic"
 	"syscall"
 	"testing"
@@ -15,7 +16,9 @@ import (
 	"github.com/conclave-voice/conclave/testenv"
 	"github.com/conclave-voice/conclave/testenv/caller"
 	"github.com/conclave-voice/conclave/testenv/figure"
+	"github.com/conclave-voice/conclave/testenv/node"
 	"github.com/conclave-voice/conclave/testenv/pcap"
+	"github.com/conclave-voice/conclave/testenv/released"
 	"github.com/conclave-voice/conclave/testenv/tone"
 )
 
@@ -124,7 +127,33 @@ func TestMouthToEarForwarded(t *testing.T) {
 	must(t, mouth.call.HangUp(ctx))
 }
 
-func mouthToEar(t *testing.T, ctx context.Context, mouth, w *talker, where string) {
+// The two directions between two nodes differ by the phases of the nodes' ticks.
+func TestMouthToEarBesideTheRelease(t *testing.T) {
+	testenv.Long(t)
+	for name, program := range map[string]string{"release": released.Program(t, released.Floor), "build": node.Several(t)} {
+		t.Run(name, func(t *testing.T) {
+			ctx := within(t, 180*time.Second)
+			c := startClusterOf(t, ctx, node.Options{Path: program}, []string{"a1", "a2"})
+			a, b := c.talker("a1"), c.talker("a2")
+			time.Sleep(10 * time.Second) // for so long, the jitter buffer of a new call holds a frame more
+			var there, back float64
+			var both sync.WaitGroup // nobody hears their own tone
+			both.Go(func() { t.Run("there", func(t *testing.T) { there = mouthToEar(t, ctx, a, b, name+", there") }) })
+			both.Go(func() { t.Run("back", func(t *testing.T) { back = mouthToEar(t, ctx, b, a, name+", back") }) })
+			both.Wait()
+			if t.Failed() {
+				return
+			}
+			must(t, figure.Record(figure.Set{name + ", mean": (there + back) / 2, name + ", slower": max(there, back)}))
+			must(t, a.call.HangUp(ctx))
+			must(t, b.call.HangUp(ctx))
+		})
+	}
+}
+
+// mouthToEar records and returns the median delay of some tones, in ms.
+func mouthToEar(t *testing.T, ctx context.Context, mouth, w *talker, where string) float64 {
+	defer mouth.speak.Store(false)
 	var took []time.Duration
 	for range 16 {
 		mouth.speak.Store(false)
@@ -146,9 +175,12 @@ func mouthToEar(t *testing.T, ctx context.Context, mouth, w *talker, where strin
 		took = append(took, time.Duration(w.heard.Load()-mouth.said.Load()))
 	}
 	took = took[1:] // the first tone waited for the listener to enter its code
+	t.Logf("the tones took %v", took)
 	slices.Sort(took)
-	must(t, figure.Record(figure.Set{where: took[len(took)/2].Seconds() * 1000}))
-	t.Logf("measured: from mouth to ear at %s: %v, at most %v", where, took[len(took)/2].Round(time.Millisecond), took[len(took)-1].Round(time.Millisecond))
+	median := took[len(took)/2].Seconds() * 1000
+	must(t, figure.Record(figure.Set{where: median}))
+	t.Logf("measured: from mouth to ear at %s: %.0fms, at most %v", where, median, took[len(took)-1].Round(time.Millisecond))
+	return median
 }
 
 // One caller speaks while the focus is killed or frozen. Callers at its node and another keep hearing it. The test logs the longest gap

@@ -14,10 +14,11 @@ import (
 
 	"github.com/conclave-voice/conclave/testenv/figure"
 	"github.com/conclave-voice/conclave/testenv/node"
+	"github.com/conclave-voice/conclave/testenv/released"
 )
 
 // loadTimeout is over twice the time of the longest load.
-const loadTimeout = 3 * time.Minute
+const loadTimeout = 4 * time.Minute
 
 // runner runs loads as child processes.
 type runner struct {
@@ -49,6 +50,12 @@ func (r *runner) build(ctx context.Context, chosen []section) (err error) {
 			if l.pkg == tool {
 				commands[l.pkg] = []string{"build"}
 			}
+		}
+	}
+	if commands[cost] != nil { // its tests would else build the release within their time limit
+		fmt.Fprintln(os.Stderr, "building the release", released.Floor)
+		if _, err := released.Build(ctx, r.root, released.Floor); err != nil {
+			return err
 		}
 	}
 	for pkg, args := range commands {

@@ -1,12 +1,18 @@
 package main
 
-import "strings"
+import (
+	"fmt"
+	"strings"
+
+	"github.com/conclave-voice/conclave/testenv/released"
+)
 
 // The packages that have the loads.
 const (
 	tool       = "./testenv/load/conclave-load"
 	acceptance = "./cmd/node/acceptance"
 	sites      = "./cmd/node/acceptance/sites"
+	cost       = "./cmd/node/acceptance/cost"
 )
 
 // section is a table of BENCHMARKS.md, whose text states the sizes of the loads.
@@ -39,7 +45,28 @@ const (
 	fullCells = "{@.admitted} | {@.bad when full} | " + heldCells
 )
 
+// costRow compares a figure of the release with the same one of this build.
+func costRow(title, figure, goal string) string {
+	release, build := strings.ReplaceAll(figure, "@", "release"), strings.ReplaceAll(figure, "@", "build")
+	return fmt.Sprintf("\n| %s | {%[2]s} | {%[3]s} | {%[3]s / %[2]s} | %[4]s |", title, release, build, goal)
+}
+
 var sections = []section{
+	{"cost", []load{
+		{"idle", cost, "^TestIdleCluster$", "CONCLAVE_IDLE_SECONDS=20", "CONCLAVE_IDLE_SECONDS=2"},
+		{"calls", cost, "^TestTwoPartyCalls$", "CONCLAVE_CALLS=300", "CONCLAVE_CALLS=15"},
+		test("delay", acceptance, "^TestMouthToEarBesideTheRelease$"),
+	}, `
+| | ` + "`" + released.Floor + "`" + ` | this build | ratio | goal |
+|---|---|---|---|---|` +
+		costRow("CPU of an idle node in a cluster, % of a core", "idle.@", "ratio 0.25, at most 0.5") +
+		costRow("CPU of a two-party call, µs", "calls.@ CPU", "ratio at most 0.6, or the next row") +
+		row("the same, times Kamailio with rtpengine",
+			"{@.release CPU / @.peer CPU} | {@.build CPU / @.peer CPU} | | 1.5, at most 2.7", "calls") +
+		costRow("rows that it writes", "calls.@ rows", "8, at most 20") +
+		costRow("mouth to ear between two nodes of a site, ms", "delay.@, mean", "50, at most 65") +
+		costRow("the same in the slower direction", "delay.@, slower", "at most 65")},
+
 	// More callers dial than a core carries. The rates are low, because call setup takes CPU time too.
 	{"capacity", []load{
 		hold("g711", "--fill 30s", "--rate 100 --callers 2600"),

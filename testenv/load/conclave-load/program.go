@@ -2,14 +2,14 @@ package main
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
-	"strconv"
 
 	"golang.org/x/sys/unix"
+
+	"github.com/conclave-voice/conclave/testenv/process"
 )
 
 // program is the node's, built if need be.
@@ -29,26 +29,15 @@ func (o *options) program(ctx context.Context) (path string, clean func(), err e
 	return path, func() { os.RemoveAll(dir) }, nil
 }
 
-// pin keeps this process on a processor: those of its threads that there are, from
-// which the later ones inherit it.
+// pin keeps this process on a processor; below 0: on any.
 func pin(cpu int) error {
 	if cpu < 0 {
 		return nil
 	}
 	var set unix.CPUSet
 	set.Set(cpu)
-	threads, err := os.ReadDir("/proc/self/task")
-	if err != nil {
+	if err := process.Pin(set); err != nil {
 		return fmt.Errorf("pin the callers to processor %d: %w", cpu, err)
-	}
-	for _, t := range threads {
-		id, err := strconv.Atoi(t.Name())
-		if err == nil {
-			err = unix.SchedSetaffinity(id, &set)
-		}
-		if err != nil && !errors.Is(err, unix.ESRCH) {
-			return fmt.Errorf("pin the callers to processor %d: %w", cpu, err)
-		}
 	}
 	return nil
 }
