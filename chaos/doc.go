@@ -4,6 +4,7 @@
 //	scenario/   text files with the faults, their timing, the load and the allowed effects
 //	scenarios/  the built-in scenarios
 //	system/     the system under test: a lab on this machine, or the hosts of an inventory
+//	admin/      the client of its REST API
 //	run/        runs a scenario, from the start of the system until it is idle again
 //	crowd/      callers with real RTP and unique signatures, who record whom they hear
 //	model/      what users should hear, see on their lamps and pay, step by step; pure

@@ -5,11 +5,11 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"net/http"
-	"regexp"
 	"slices"
 	"sync"
 	"time"
 
+	"github.com/conclave-voice/conclave/chaos/admin"
 	"github.com/conclave-voice/conclave/chaos/history"
 )
 
@@ -41,8 +41,6 @@ type token struct{ name, secret string }
 var changeCycle = []history.ChangeKind{history.AddsToken, history.AddsToken, history.RevokesToken, history.AddsRoom,
 	history.AddsToken, history.RevokesToken, history.AddsRoom, history.RemovesRoom}
 
-var tokenSecret = regexp.MustCompile(`cv_\S+`)
-
 func newAdministrator(r *runner) *administrator {
 	return &administrator{runner: r, random: rand.New(rand.NewPCG(r.Seed, 3)), accepts: map[[2]string]bool{}}
 }
@@ -59,29 +57,35 @@ func (a *administrator) administer(ctx context.Context) {
 }
 
 func (a *administrator) change(ctx context.Context, kind history.ChangeKind, node, name string) {
+	ctx, cancel := context.WithTimeout(ctx, paymentTimeout)
+	defer cancel()
+	api := a.system.API(node)
 	switch {
 	case kind == history.AddsToken:
-		if out, ok := a.command(ctx, kind, node, name, "tokens", "add", name); ok {
+		var added struct{ Secret string }
+		add := admin.Post("/tokens", admin.Fields{"name": name, "role": "operator"})
+		if a.record(kind, node, name, func() error { return api.Decode(ctx, add, &added) }) {
 			a.mu.Lock()
 			defer a.mu.Unlock()
-			a.tokens = append(a.tokens, token{name, tokenSecret.FindString(out)})
+			a.tokens = append(a.tokens, token{name, added.Secret})
 		}
 	case kind == history.RevokesToken && len(a.tokens) > 0:
 		a.mu.Lock()
 		t := takeOne(a.random, &a.tokens)
 		a.mu.Unlock()
-		if _, ok := a.command(ctx, kind, node, t.name, "tokens", "remove", t.name); ok {
+		if a.record(kind, node, t.name, func() error { return api.Remove(ctx, "tokens", t.name) }) {
 			a.mu.Lock()
 			defer a.mu.Unlock()
 			a.revoked = append(a.revoked, t)
 		}
 	case kind == history.AddsRoom:
-		if _, ok := a.command(ctx, kind, node, name, "rooms", "add", name, "--account", a.name, "--code-space", a.number); ok {
+		add := admin.Post("/rooms", admin.Fields{"name": name, "account": a.name, "codeSpace": a.number, "codeDigits": 6})
+		if a.record(kind, node, name, func() error { return api.Do(ctx, add) }) {
 			a.spare = append(a.spare, name)
 		}
 	case kind == history.RemovesRoom && len(a.spare) > 0:
 		name = takeOne(a.random, &a.spare)
-		a.command(ctx, kind, node, name, "rooms", "remove", name)
+		a.record(kind, node, name, func() error { return api.Remove(ctx, "rooms", name) })
 	}
 }
 
@@ -92,11 +96,10 @@ func takeOne[T any](random *rand.Rand, from *[]T) T {
 	return taken
 }
 
-func (a *administrator) command(ctx context.Context, kind history.ChangeKind, node, object string, args ...string) (out string, ok bool) {
-	ctx, cancel := context.WithTimeout(ctx, paymentTimeout)
-	defer cancel()
+// record makes a change, adds it to the history, and reports whether it was acknowledged.
+func (a *administrator) record(kind history.ChangeKind, node, object string, change func() error) bool {
 	c := history.Change{Kind: kind, Object: object, Node: node, From: time.Now()}
-	out, err := a.system.Do(ctx, node, args...)
+	err := change()
 	c.To = time.Now()
 	if err != nil {
 		c.Failure = err.Error()
@@ -104,7 +107,7 @@ func (a *administrator) command(ctx context.Context, kind history.ChangeKind, no
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	a.changes = append(a.changes, c)
-	return out, err == nil
+	return err == nil
 }
 
 // next returns a valid token that a node has not accepted yet, or else a revoked one.

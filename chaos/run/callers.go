@@ -14,6 +14,7 @@ import (
 	"github.com/conclave-voice/conclave/chaos/scenario"
 	"github.com/conclave-voice/conclave/chaos/system"
 	"github.com/conclave-voice/conclave/testenv/endpoint"
+	"github.com/conclave-voice/conclave/testenv/lab"
 )
 
 // callers are the seats of all rooms, with their occupants.
@@ -189,7 +190,10 @@ func (c *callers) talkInPrivate(room room) {
 		}
 	}
 	by := c.choose(room.Home, rand.New(rand.NewPCG(c.Seed, 0))).Name
-	if err := c.make(c.over, by, "conferences", "talk", c.runner.in(room.Name), two[0].Number(), "--to", two[1].Number(), "--private"); err != nil {
+	talk := func() error {
+		return c.system.API(by).TalkInPrivate(c.over, c.runner.in(room.Name), two[0].Number(), two[1].Number())
+	}
+	if err := lab.Retry(c.over, talk); err != nil {
 		c.Log.Error("two callers failed to start a private conversation", "room", room.Name, "error", err)
 		return
 	}

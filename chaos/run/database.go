@@ -2,12 +2,12 @@ package run
 
 import (
 	"context"
-	"encoding/json"
 	"maps"
 	"slices"
 	"sync"
 	"time"
 
+	"github.com/conclave-voice/conclave/chaos/admin"
 	"github.com/conclave-voice/conclave/chaos/history"
 	"github.com/conclave-voice/conclave/chaos/scenario"
 )
@@ -106,11 +106,11 @@ func (w *databaseWatch) readAlarms(ctx context.Context) {
 			continue
 		}
 		asking, cancel := context.WithTimeout(ctx, inspectTimeout)
-		out, err := w.system.Do(asking, node, "cluster", "alarms", "--output", "json")
+		var cluster struct{ Alarms []history.Alarm }
+		err := w.system.API(node).Decode(asking, admin.Get("/cluster"), &cluster)
 		cancel()
-		var alarms []history.Alarm
-		if err == nil && json.Unmarshal([]byte(out), &alarms) == nil {
-			w.noteAlarms(alarms)
+		if err == nil {
+			w.noteAlarms(cluster.Alarms)
 			return
 		}
 	}

@@ -1,13 +1,14 @@
 package run
 
 import (
+	"bytes"
 	"context"
 	"encoding/csv"
 	"errors"
 	"fmt"
-	"os"
 	"strconv"
 
+	"github.com/conclave-voice/conclave/chaos/admin"
 	"github.com/conclave-voice/conclave/chaos/history"
 	"github.com/conclave-voice/conclave/chaos/scenario"
 	"github.com/conclave-voice/conclave/testenv/wan"
@@ -49,13 +50,10 @@ func (r *runner) linkDatabase(ctx context.Context, i wan.Impairment) error {
 }
 
 func (r *runner) importRows(ctx context.Context, by, kind string, rows [][]string) error {
-	f, err := os.CreateTemp("", "conclave-chaos-*.csv")
+	var file bytes.Buffer
+	err := csv.NewWriter(&file).WriteAll(rows)
 	if err == nil {
-		defer os.Remove(f.Name())
-		err = errors.Join(csv.NewWriter(f).WriteAll(rows), f.Close())
-	}
-	if err == nil {
-		err = r.make(ctx, by, kind, "import", f.Name())
+		err = r.make(ctx, by, admin.Upload("/spreadsheets/"+kind, file.Bytes()))
 	}
 	if err != nil {
 		return fmt.Errorf("import %s: %w", kind, err)

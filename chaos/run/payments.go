@@ -7,14 +7,20 @@ import (
 	"sync"
 	"time"
 
+	"github.com/google/uuid"
+
+	"github.com/conclave-voice/conclave/chaos/admin"
 	"github.com/conclave-voice/conclave/chaos/history"
 	"github.com/conclave-voice/conclave/chaos/system"
 )
 
 const paymentTimeout = 20 * time.Second
 
-// paymentKinds are the commands by which payments are made in turn.
+// paymentKinds take turns.
 var paymentKinds = []string{"top-up", "top-up", "refund", "top-up", "adjust"}
+
+// paymentPaths has the resource of an account that takes each kind.
+var paymentPaths = map[string]string{"top-up": "top-ups", "refund": "refunds", "adjust": "adjustments"}
 
 // payWhileTalking returns when the scenario's time is over, with the payments that it has made. The sites take turns.
 // A payment that fails is not repeated, because that would hide its loss.
@@ -44,7 +50,8 @@ func (r *runner) pay(ctx context.Context, nth int, node string) history.Payment 
 	const cent = 10_000
 	p := history.Payment{Kind: paymentKinds[nth%len(paymentKinds)], Node: node, Sent: time.Now(),
 		Entry: history.Entry{Reason: fmt.Sprintf("payment %d", nth+1), Amount: int64(100+nth) * cent}}
-	if _, err := r.system.Do(ctx, node, "accounts", p.Kind, r.name, money(p.Amount), "--reason", p.Reason); err != nil {
+	entry := admin.Fields{"id": uuid.Must(uuid.NewV7()), "amount": money(p.Amount), "reason": p.Reason}
+	if err := r.system.API(node).Do(ctx, admin.Post(admin.Path("/accounts/%s/%s", r.name, paymentPaths[p.Kind]), entry)); err != nil {
 		p.Failure = err.Error()
 	}
 	if p.Kind == "refund" {

@@ -6,9 +6,9 @@ import (
 	"fmt"
 	"slices"
 	"strconv"
-	"strings"
 	"time"
 
+	"github.com/conclave-voice/conclave/chaos/admin"
 	"github.com/conclave-voice/conclave/chaos/crowd"
 	"github.com/conclave-voice/conclave/chaos/history"
 	"github.com/conclave-voice/conclave/chaos/scenario"
@@ -48,7 +48,7 @@ var tariff = history.Tariff{PerMinute: 50_000, Minimum: time.Minute}
 
 const openingBalance = 1_000_000 * 1e6
 
-// money formats millionths for the CLI.
+// money formats millionths for the API.
 func money(millionths int64) string { return fmt.Sprintf("%d.%06d", millionths/1e6, millionths%1e6) }
 
 // provision creates a funded account, an access number with trusted callers, and the rooms.
@@ -69,48 +69,14 @@ func (r *runner) provision(ctx context.Context) error {
 	r.name, r.number = fmt.Sprintf("chaos %d", second), fmt.Sprintf("1866%07d", second%1e7)
 	r.seen.Tariff = tariff
 	by := r.system.Sites()[0].Nodes[0].Name
-	for _, args := range [][]string{
-		{"customers", "add", r.name},
-		{"tariffs", "add", r.name, "--currency", "EUR"},
-		{"tariffs", "set-rate", r.name, money(tariff.PerMinute), "--first", fmt.Sprint(tariff.Minimum.Seconds()), "--next", "1"},
-		{"accounts", "add", r.name, "--customer", r.name, "--tariff", r.name, "--balance", money(openingBalance)},
-		// Enough credit for any scenario's callers in a database outage.
-		{"accounts", "edit", r.name, "--offline-credit", "100000.00"},
-		{"numbers", "add", r.number},
-		{"rules", "add", "trust", "--position", strconv.FormatInt(second%1e9, 10), "--called", r.number + "*"},
-	} {
-		if err := r.make(ctx, by, args...); err != nil {
-			return fmt.Errorf("provision the system: %w", err)
-		}
+	if err := r.openAccount(ctx, by); err != nil {
+		return fmt.Errorf("provision the system: %w", err)
 	}
 	for i, known := range r.AllRooms() {
 		next := room{Room: known, number: r.number, guest: strconv.Itoa(200001 + i), host: strconv.Itoa(700001 + i),
 			couple: make(chan *crowd.Caller, 2)}
-		args := []string{"rooms", "add", r.in(known.Name), "--account", r.name, "--code-space", r.number, "--home-site", known.Home,
-			"--guest-code", next.guest, "--host-code", next.host,
-			// Callers must hear only one another.
-			"--entry-sound", "none", "--exit-sound", "none", "--announce-count=false", "--music=false"}
-		if slices.ContainsFunc(known.Callers, func(p scenario.Party) bool { return p.Role == history.Listener }) {
-			args = append(args, "--guest-role", "listen-only")
-		}
 		next.takers = make(chan placeTaker, len(known.Places))
-		if languages := known.Languages(); languages != nil {
-			args = append(args, "--interpretation", strings.Join(languages, ","))
-		}
-		if known.Bridge {
-			args = append(args, "--after-cut", "bridge")
-		}
-		if known.Video {
-			args = append(args, "--video")
-		}
-		if known.Record {
-			args = append(args, "--record", "always", "--record-announce=false")
-		}
-		if known.Grace > 0 {
-			grace := strconv.Itoa(int(known.Grace / time.Second))
-			args = append(args, "--moderated", "--end-grace", grace, "--lost-grace", grace)
-		}
-		if err := r.make(ctx, by, args...); err != nil {
+		if err := r.make(ctx, by, r.addRoom(next)); err != nil {
 			return fmt.Errorf("create room %s: %w", known.Name, err)
 		}
 		r.rooms = append(r.rooms, next)
@@ -123,9 +89,65 @@ func (r *runner) provision(ctx context.Context) error {
 	return nil
 }
 
-func (r *runner) make(ctx context.Context, by string, args ...string) error {
-	return lab.Retry(ctx, func() error {
-		_, err := r.system.Do(ctx, by, args...)
+// openAccount creates the run's customer, tariff, account and access number.
+func (r *runner) openAccount(ctx context.Context, by string) error {
+	if err := r.make(ctx, by, admin.Post("/customers", admin.Fields{"name": r.name})); err != nil {
+		return err
+	}
+	var customer string
+	err := lab.Retry(ctx, func() (err error) {
+		customer, err = r.system.API(by).ID(ctx, "customers", r.name)
 		return err
 	})
+	if err != nil {
+		return err
+	}
+	return r.make(ctx, by,
+		admin.Post("/tariffs", admin.Fields{"name": r.name, "currency": "EUR", "waiting": "free"}),
+		admin.Put(admin.Path("/tariffs/%s/rates", r.name), admin.Fields{"service": "conferencing", "perMinute": money(tariff.PerMinute),
+			"firstSeconds": tariff.Minimum.Seconds(), "nextSeconds": 1}),
+		admin.Post("/accounts", admin.Fields{"name": r.name, "customerId": customer, "tariffId": r.name,
+			"openingBalance": money(openingBalance)}),
+		// Enough credit for any scenario's callers in a database outage.
+		admin.Patch(admin.Path("/accounts/%s", r.name), admin.Fields{"offlineCredit": "100000.00"}),
+		admin.Post("/numbers", admin.Fields{"number": r.number, "language": "en"}),
+		admin.Post("/call-rules", admin.Fields{"action": "trust", "position": r.seen.Began.Unix() % 1e9, "called": r.number + "*"}))
+}
+
+// addRoom names only the features that the room uses, because an older release refuses a field that it does not know.
+func (f fixtures) addRoom(r room) admin.Request {
+	fields := admin.Fields{"name": f.in(r.Name), "account": f.name, "codeSpace": f.number, "homeSite": r.Home,
+		"guestCode": r.guest, "hostCode": r.host,
+		// Callers must hear only one another.
+		"entrySound": "none", "exitSound": "none", "announceCount": false, "music": false}
+	if slices.ContainsFunc(r.Callers, func(p scenario.Party) bool { return p.Role == history.Listener }) {
+		fields["guestRole"] = "listen-only"
+	}
+	if languages := r.Languages(); languages != nil {
+		fields["interpretation"] = languages
+	}
+	if r.Bridge {
+		fields["afterCut"] = "bridge"
+	}
+	if r.Video {
+		fields["video"] = true
+	}
+	if r.Record {
+		fields["recording"] = admin.Fields{"mode": "always", "announce": false}
+	}
+	if r.Grace > 0 {
+		grace := int(r.Grace / time.Second)
+		fields["moderated"], fields["endGraceSeconds"], fields["lostGraceSeconds"] = true, grace, grace
+	}
+	return admin.Post("/rooms", fields)
+}
+
+// make sends requests to a node in their order, and repeats each while the database does not answer.
+func (r *runner) make(ctx context.Context, by string, requests ...admin.Request) error {
+	for _, request := range requests {
+		if err := lab.Retry(ctx, func() error { return r.system.API(by).Do(ctx, request) }); err != nil {
+			return err
+		}
+	}
+	return nil
 }

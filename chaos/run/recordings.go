@@ -4,12 +4,11 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"os"
-	"path/filepath"
 	"slices"
 	"sync"
 	"time"
 
+	"github.com/conclave-voice/conclave/chaos/admin"
 	"github.com/conclave-voice/conclave/chaos/history"
 	"github.com/conclave-voice/conclave/chaos/scenario"
 	"github.com/conclave-voice/conclave/testenv/tone"
@@ -128,25 +127,32 @@ const voiced = 500
 func (w *recordingWatch) download(ctx context.Context, r *history.Recording, node string) error {
 	ctx, cancel := context.WithTimeout(ctx, time.Minute)
 	defer cancel()
-	dir, err := os.MkdirTemp("", "conclave-chaos-recording-")
-	if err != nil {
+	type segment struct {
+		ID, Detail string
+		EndedAt    time.Time
+		Octets     int64
+	}
+	var recording struct{ Segments []segment }
+	api := w.system.API(node)
+	if err := api.Decode(ctx, admin.Get(admin.Path("/recordings/%s", r.ID)), &recording); err != nil {
 		return err
 	}
-	defer os.RemoveAll(dir)
-	if _, err := w.system.Do(ctx, node, "recordings", "download", r.ID, "--dir", dir); err != nil {
-		return err
+	// A segment that has ended before its first frame has no file.
+	segments := slices.DeleteFunc(recording.Segments, func(s segment) bool { return !s.EndedAt.IsZero() && s.Octets == 0 && s.Detail == "" })
+	if len(segments) == 0 {
+		return errors.New("it has no segments")
 	}
-	files, err := os.ReadDir(dir)
-	if err == nil && len(files) == 0 {
-		err = errors.New("it has no segments")
-	}
-	for _, f := range files {
-		sound, err := tone.ReadWAV(filepath.Join(dir, f.Name()))
+	for _, s := range segments {
+		file, err := api.Bytes(ctx, admin.Get(admin.Path("/recordings/%s/segments/%s/audio", r.ID, s.ID)))
 		if err != nil {
 			return err
+		}
+		sound, err := tone.ParseWAV(file)
+		if err != nil {
+			return fmt.Errorf("decode segment %s: %w", s.ID, err)
 		}
 		r.Audio += sound.Duration()
 		r.Sound = r.Sound || slices.ContainsFunc(sound.Samples, func(s int16) bool { return s > voiced })
 	}
-	return err
+	return nil
 }

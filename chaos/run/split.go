@@ -2,11 +2,12 @@ package run
 
 import (
 	"math/rand/v2"
-	"strconv"
 	"time"
 
+	"github.com/conclave-voice/conclave/chaos/admin"
 	"github.com/conclave-voice/conclave/chaos/crowd"
 	"github.com/conclave-voice/conclave/chaos/history"
+	"github.com/conclave-voice/conclave/testenv/lab"
 )
 
 // placeTaker is the first caller in one of a room's places.
@@ -15,7 +16,7 @@ type placeTaker struct {
 	place history.Place
 }
 
-// split moves a room's callers to their breakout rooms and language channels, as an operator does. If a command fails, the run fails
+// split moves a room's callers to their breakout rooms and language channels, as an operator does. If a request fails, the run fails
 // by what the callers then hear.
 func (c *callers) split(room room) {
 	c.at(room.Split)
@@ -29,21 +30,26 @@ func (c *callers) split(room room) {
 		}
 	}
 	by, from := c.choose(room.Home, rand.New(rand.NewPCG(c.Seed, 0))).Name, time.Now()
-	do := func(verb string, args ...string) {
-		if err := c.make(c.over, by, append([]string{"conferences", verb, c.runner.in(room.Name)}, args...)...); err != nil {
-			c.Log.Error("a command to split a conference failed", "room", room.Name, "command", verb, "error", err)
+	api, name := c.system.API(by), c.runner.in(room.Name)
+	do := func(request func() error) {
+		if err := lab.Retry(c.over, request); err != nil {
+			c.Log.Error("a request to split a conference failed", "room", room.Name, "error", err)
 		}
 	}
 	if n := room.BreakoutRooms(); n > 0 {
-		do("breakout", strconv.Itoa(n))
+		do(func() error { return api.Breakout(c.over, name, n) })
 	}
 	for _, taker := range all {
+		var edit admin.Fields
 		switch p := taker.place; {
 		case p.Room != 0:
-			do("move", taker.Number(), strconv.Itoa(p.Room))
+			edit = admin.Fields{"breakoutRoom": p.Room}
 		case p.Language != "":
-			do("language", taker.Number(), p.Language, "--interpreter="+strconv.FormatBool(p.Interprets))
+			edit = admin.Fields{"language": p.Language, "interpreter": p.Interprets}
+		default:
+			continue
 		}
+		do(func() error { return api.EditParticipant(c.over, name, taker.Number(), edit) })
 	}
 	to := time.Now()
 	sleep(c.over, time.Second) // until each interpreter's node knows that it is muted

@@ -3,6 +3,7 @@ package run
 import (
 	"context"
 
+	"github.com/conclave-voice/conclave/chaos/admin"
 	"github.com/conclave-voice/conclave/chaos/history"
 	"github.com/conclave-voice/conclave/chaos/traffic"
 	"github.com/conclave-voice/conclave/chaos/users"
@@ -12,7 +13,7 @@ import (
 func (r *runner) openPlayer(ctx context.Context, plan traffic.Plan) (*users.Player, error) {
 	by := r.system.Sites()[0].Nodes[0].Name
 	return users.Open(ctx, plan, users.Options{System: r.system, Crowd: r.crowd, Name: r.name, Serial: r.seen.Began.Unix(),
-		Provision: func(ctx context.Context, args ...string) error { return r.make(ctx, by, args...) },
+		Provision: func(ctx context.Context, requests ...admin.Request) error { return r.make(ctx, by, requests...) },
 		Import: func(ctx context.Context, kind string, rows [][]string) error {
 			return r.importRows(ctx, by, kind, rows)
 		},

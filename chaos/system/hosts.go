@@ -2,6 +2,7 @@ package system
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"database/sql"
 	"errors"
@@ -18,6 +19,7 @@ import (
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/stdlib"
 
+	"github.com/conclave-voice/conclave/chaos/admin"
 	"github.com/conclave-voice/conclave/chaos/history"
 	"github.com/conclave-voice/conclave/chaos/scenario"
 	"github.com/conclave-voice/conclave/testenv/caller"
@@ -29,7 +31,6 @@ import (
 // Hosts is a cluster described by an inventory.
 type Hosts struct {
 	inventory Inventory
-	program   string // for the operator's commands
 	observer  *netns.Namespace
 	callers   map[string]*netns.Namespace // by site; nil: this machine's own
 	store     *sql.DB                     // nil: another conference server
@@ -40,10 +41,9 @@ type Hosts struct {
 	touched bool // there have been some
 }
 
-// OpenHosts makes ready to break the cluster of an inventory. program is that of the cluster,
-// whose commands ask its API. Close mends what is cut.
-func OpenHosts(i Inventory, program string) (*Hosts, error) {
-	h := &Hosts{inventory: i, program: program, callers: map[string]*netns.Namespace{}, cuts: map[wan.Link]wan.State{}}
+// OpenHosts makes ready to break the cluster of an inventory. Close mends what is cut.
+func OpenHosts(i Inventory) (*Hosts, error) {
+	h := &Hosts{inventory: i, callers: map[string]*netns.Namespace{}, cuts: map[wan.Link]wan.State{}}
 	var err error
 	if h.observer, err = namespace(i.Observer); err != nil {
 		return nil, err
@@ -159,19 +159,10 @@ func (h *Hosts) shell(ctx context.Context, n InventoryNode, script string) (stri
 		cmd = exec.CommandContext(ctx, n.Reach[0], append(n.Reach[1:len(n.Reach):len(n.Reach)], "sh")...)
 	}
 	cmd.Stdin = strings.NewReader("NODE=" + n.Name + "\nexport NODE\n" + script + "\n")
-	return output(cmd, cmd.Start, "at the host of "+n.Name)
-}
-
-// output runs a command to its end.
-func output(cmd *exec.Cmd, start func() error, where string) (string, error) {
 	var out, errs bytes.Buffer
 	cmd.Stdout, cmd.Stderr = &out, &errs
-	err := start()
-	if err == nil {
-		err = cmd.Wait()
-	}
-	if err != nil {
-		return "", fmt.Errorf("run a command %s: %w: %s", where, err, strings.TrimSpace(errs.String()))
+	if err := cmd.Run(); err != nil {
+		return "", fmt.Errorf("run a command at the host of %s: %w: %s", n.Name, err, strings.TrimSpace(errs.String()))
 	}
 	return out.String(), nil
 }
@@ -246,27 +237,16 @@ func (h *Hosts) Get(ctx context.Context, node, path string) ([]byte, error) {
 	return body, nil
 }
 
-// Do runs the program at the observer's place.
-func (h *Hosts) Do(ctx context.Context, node string, args ...string) (string, error) {
-	return h.Feed(ctx, node, "", args...)
-}
-
-// Feed is Do with a standard input.
-func (h *Hosts) Feed(ctx context.Context, node, input string, args ...string) (string, error) {
+// API connects from the observer's place.
+func (h *Hosts) API(node string) admin.Client {
 	if h.store == nil {
-		return "", fmt.Errorf("%s: another conference server has no such command: choose a scenario without it", strings.Join(args, " "))
+		return admin.Unavailable(errors.New("another conference server has no such request: choose a scenario without it"))
 	}
 	_, n, err := h.inventory.node(node)
 	if err != nil {
-		return "", err
+		return admin.Unavailable(err)
 	}
-	// An operator has a machine of its own. Here the start of each command would take the CPU from the nodes' audio.
-	cmd := exec.CommandContext(ctx, "nice", append([]string{"-n", "10", h.program}, args...)...)
-	cmd.Env, cmd.Stdin = append(os.Environ(), "CONCLAVE_API="+n.API), strings.NewReader(input)
-	if h.inventory.Token != "" {
-		cmd.Env = append(cmd.Env, "CONCLAVE_TOKEN="+h.inventory.Token)
-	}
-	return output(cmd, func() error { return h.observer.Start(cmd) }, strings.Join(args, " ")+" by "+node)
+	return admin.New(n.API, cmp.Or(h.inventory.Token, os.Getenv("CONCLAVE_TOKEN")), h.observer.DialContext)
 }
 
 // Phone is at the address of a site's callers.

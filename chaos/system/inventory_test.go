@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/conclave-voice/conclave/chaos/admin"
 	"github.com/conclave-voice/conclave/chaos/scenario"
 	"github.com/conclave-voice/conclave/testenv/netns"
 	"github.com/conclave-voice/conclave/testenv/tools"
@@ -65,11 +66,12 @@ rooms: [{number: "600", node: yate}, {number: "601", node: yate, code: "1234"}]
 	if err != nil || len(i.Rooms) != 2 || i.Rooms[1] != (Room{"601", "1234", "yate"}) {
 		t.Fatalf("%+v, %v", i.Rooms, err)
 	}
-	h, err := OpenHosts(i, "node")
+	h, err := OpenHosts(i)
 	if err != nil || h.Store() != nil || len(h.Rooms()) != 2 {
 		t.Errorf("%v", err)
 	}
-	if _, err := h.Do(t.Context(), "yate", "cluster", "rotate-key"); err == nil || !strings.Contains(err.Error(), "choose a scenario without it") {
+	err = h.API("yate").Do(t.Context(), admin.Post("/cluster/rotate-keys", nil))
+	if err == nil || !strings.Contains(err.Error(), "choose a scenario without it") {
 		t.Errorf("a command of Conclave: %v", err)
 	}
 	if err := h.Close(); err != nil {
@@ -144,8 +146,10 @@ func load(t *testing.T, script string) {
 	for range 2 {
 		cmd := exec.Command("nft", "-f", "-")
 		cmd.Stdin = strings.NewReader(script)
-		if _, err := output(cmd, func() error { return host.Start(cmd) }, "in a namespace"); err != nil {
-			t.Fatalf("%v\n%s", err, script)
+		var out strings.Builder
+		cmd.Stderr = &out
+		if err := host.Do(cmd.Run); err != nil {
+			t.Fatalf("%v: %s\n%s", err, &out, script)
 		}
 	}
 }

@@ -14,6 +14,7 @@ import (
 
 	"github.com/hashicorp/go-hclog"
 
+	"github.com/conclave-voice/conclave/chaos/admin"
 	"github.com/conclave-voice/conclave/chaos/history"
 	"github.com/conclave-voice/conclave/chaos/scenario"
 	"github.com/conclave-voice/conclave/testenv/caller"
@@ -187,14 +188,17 @@ func (s *Lab) Get(ctx context.Context, node, path string) ([]byte, error) {
 	return p.Get(ctx, path)
 }
 
-// Do runs a CLI command in the callers' namespace of the node's site.
-func (s *Lab) Do(ctx context.Context, node string, args ...string) (string, error) {
-	return s.operator.Do(ctx, s.lab, node, args...)
-}
-
-// Feed is Do with a standard input.
-func (s *Lab) Feed(ctx context.Context, node, input string, args ...string) (string, error) {
-	return s.operator.Feed(ctx, s.lab, node, input, args...)
+// API connects from the callers' namespace of the node's site.
+func (s *Lab) API(node string) admin.Client {
+	p, err := s.lab.Node(node)
+	if err != nil {
+		return admin.Unavailable(err)
+	}
+	from, err := s.lab.Callers(p.Site)
+	if err != nil {
+		return admin.Unavailable(err)
+	}
+	return admin.New(p.URL(), s.operator.Token(), from.DialContext)
 }
 
 // Phone is in one of the lab's access networks.

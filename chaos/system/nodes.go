@@ -9,6 +9,7 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
+	"github.com/conclave-voice/conclave/chaos/admin"
 	"github.com/conclave-voice/conclave/chaos/scenario"
 	"github.com/conclave-voice/conclave/testenv/invariants"
 )
@@ -78,9 +79,10 @@ func (b *Breaker) drain(ctx context.Context, f scenario.Fault) (Mend, error) {
 		return each(hosts, func(h *host) error { h.drained += by; return nil })
 	}
 	_ = count(1) // it only counts
-	err := b.operate(ctx, hosts[0].name, what, "drain", name)
+	path := admin.Path("/%s/%s/draining", what, name)
+	err := b.operate(ctx, hosts[0].name, admin.Put(path, admin.Fields{"draining": true}))
 	return func(ctx context.Context) error {
-		if err := b.operate(ctx, hosts[0].name, what, "undrain", name); err != nil {
+		if err := b.operate(ctx, hosts[0].name, admin.Put(path, admin.Fields{"draining": false})); err != nil {
 			return err
 		}
 		return count(-1)
@@ -91,15 +93,15 @@ func (b *Breaker) drain(ctx context.Context, f scenario.Fault) (Mend, error) {
 // leader first.
 const operatorTime = 30 * time.Second
 
-// operate has a command carried out by a node or, if that is not there, by another of its
+// operate has a request carried out by a node or, if that is not there, by another of its
 // site; again and again for a while, as an operator does.
-func (b *Breaker) operate(ctx context.Context, node string, args ...string) error {
+func (b *Breaker) operate(ctx context.Context, node string, r admin.Request) error {
 	ctx, cancel := context.WithTimeout(ctx, operatorTime)
 	defer cancel()
 	for {
 		var err error
 		for _, by := range b.near(node) {
-			if _, err = b.system.Do(ctx, by, args...); err == nil {
+			if err = b.system.API(by).Do(ctx, r); err == nil {
 				return nil
 			}
 		}
@@ -109,7 +111,7 @@ func (b *Breaker) operate(ctx context.Context, node string, args ...string) erro
 		select {
 		case <-time.After(time.Second):
 		case <-ctx.Done():
-			return fmt.Errorf("%v: %w", args, err)
+			return fmt.Errorf("operate through the site of %s: %w", node, err)
 		}
 	}
 }
@@ -139,7 +141,7 @@ func (b *Breaker) near(node string) (list []string) {
 func (b *Breaker) rotateKeys(ctx context.Context) error {
 	var err error
 	for _, site := range b.system.Sites() {
-		if err = b.operate(ctx, site.Nodes[0].Name, "cluster", "rotate-key"); err == nil {
+		if err = b.operate(ctx, site.Nodes[0].Name, admin.Post("/cluster/rotate-keys", nil)); err == nil {
 			return nil
 		}
 	}

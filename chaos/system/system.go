@@ -6,6 +6,7 @@ import (
 	"net/netip"
 	"time"
 
+	"github.com/conclave-voice/conclave/chaos/admin"
 	"github.com/conclave-voice/conclave/chaos/history"
 	"github.com/conclave-voice/conclave/chaos/scenario"
 	"github.com/conclave-voice/conclave/testenv/caller"
@@ -37,16 +38,14 @@ type System interface {
 	Get(ctx context.Context, node, path string) ([]byte, error)
 	// Status returns the status of a GET with an API token. Cuts do not affect it.
 	Status(ctx context.Context, node, path, token string) (int, error)
-	// Do runs a CLI command, such as "nodes", "list", as the operator through a node's API, and returns its output.
-	Do(ctx context.Context, node string, args ...string) (string, error)
-	// Feed is Do with a standard input.
-	Feed(ctx context.Context, node, input string, args ...string) (string, error)
+	// API returns the operator's client for a node.
+	API(node string) admin.Client
 
 	// Phone returns the options for a phone of a kind, at a site or at the public location.
 	Phone(ctx context.Context, location string, kind endpoint.Kind) (caller.Options, error)
 	// Callers is the network from which the nodes see a site's phones come.
 	Callers(site string) netip.Prefix
-	// Store returns a database connection that bypasses all cuts. It is nil for another conference server, to which Get, Do and Logs do
+	// Store returns a database connection that bypasses all cuts. It is nil for another conference server, to which Get, API and Logs do
 	// not apply either.
 	Store() *sql.DB
 	// StrayWrites names the tables that have changed at a running old primary since it was superseded.

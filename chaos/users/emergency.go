@@ -4,8 +4,8 @@ import (
 	"context"
 	"fmt"
 	"slices"
-	"strings"
 
+	"github.com/conclave-voice/conclave/chaos/admin"
 	"github.com/conclave-voice/conclave/chaos/model"
 )
 
@@ -20,16 +20,12 @@ func (s setup) setEmergencyRoutes(ctx context.Context) error {
 		if !e.Emergency {
 			continue
 		}
-		err := s.Provision(ctx, "routes", "add", s.title(e.Name), "--kind", "emergency", "--number", s.emergencyNumber(e.Name))
-		if err == nil {
-			continue
-		}
-		says := func(text string) bool { return strings.Contains(err.Error(), text) }
-		if !says("unknown flag") && !says("unexpected property") && !says("upgrade it first") {
+		route := admin.Fields{"carrier": s.title(e.Name), "kind": "emergency", "prefix": s.emergencyNumber(e.Name), "weight": 1}
+		if err := s.Provision(ctx, admin.Post("/routes", route)); s.lacks("emergency routes", err) {
+			s.leaveOut(e.Name)
+		} else if err != nil {
 			return err
 		}
-		needsIt := func(story model.Episode) bool { return slices.Contains(story.Parties(), e.Name) }
-		s.plan.Episodes = slices.DeleteFunc(slices.Clone(s.plan.Episodes), needsIt)
 	}
 	return s.trustEmergencyServices(ctx)
 }
@@ -38,9 +34,9 @@ func (s setup) setEmergencyRoutes(ctx context.Context) error {
 func (s setup) trustEmergencyServices(ctx context.Context) error {
 	for i, e := range slices.DeleteFunc(s.carriers(), func(e model.Endpoint) bool { return !e.Emergency }) {
 		address := s.phones[e.Name].device.Local().Addr()
-		position, source := fmt.Sprint(s.Serial%1e9+2+int64(i)), fmt.Sprint(address, "/", address.BitLen())
-		err := s.Provision(ctx, "rules", "add", "trust", "--position", position, "--source", source, "--called", s.trustedPattern())
-		if err != nil {
+		rule := admin.Fields{"action": "trust", "position": s.Serial%1e9 + 2 + int64(i), "called": s.trustedPattern(),
+			"source": fmt.Sprint(address, "/", address.BitLen())}
+		if err := s.Provision(ctx, admin.Post("/call-rules", rule)); err != nil {
 			return err
 		}
 	}

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/conclave-voice/conclave/chaos/admin"
 	"github.com/conclave-voice/conclave/chaos/model"
 )
 
@@ -15,25 +16,26 @@ const hideCode, intercomCode = "*67", "*80"
 // setKeys allows intercom, and shares each mailbox with all colleagues, unless the build has neither.
 func (s setup) setKeys(ctx context.Context) error {
 	users := s.allUsers()
-	help, err := s.System.Feed(ctx, users[0].Node, "", "office", "set", "--help")
-	if err != nil || !strings.Contains(help, "--intercom") {
-		return err
-	}
-	s.hasKeys = true
-	var commands [][]string
+	var requests []admin.Request
 	colleagues := map[string][]string{}
 	for _, e := range users {
 		colleagues[e.Customer] = append(colleagues[e.Customer], s.extension(e.Name))
 	}
 	for customer := range colleagues {
-		commands = append(commands, []string{"office", "set", s.title(customer), "--intercom"})
+		requests = append(requests, s.editOffice(customer, admin.Fields{"intercom": true}))
 	}
 	for _, e := range users {
 		if e.Mailbox {
-			commands = append(commands, []string{"voicemail", "share", s.username(e.Name, 0), "--with", strings.Join(colleagues[e.Customer], ",")})
+			path := admin.Path("/sip-users/%s/mailbox/listeners", s.username(e.Name, 0))
+			requests = append(requests, admin.Put(path, admin.Fields{"listeners": colleagues[e.Customer]}))
 		}
 	}
-	return inParallel(commands, func(args []string) error { return s.Provision(ctx, args...) })
+	err := s.provisionAll(ctx, requests)
+	if s.lacks("intercom and shared mailboxes", err) {
+		return nil
+	}
+	s.hasKeys = true
+	return err
 }
 
 // prefix is the code that a step's actor dials first, in half of the episodes.

@@ -2,9 +2,8 @@ package users
 
 import (
 	"context"
-	"slices"
-	"strings"
 
+	"github.com/conclave-voice/conclave/chaos/admin"
 	"github.com/conclave-voice/conclave/chaos/model"
 )
 
@@ -24,18 +23,16 @@ func (s setup) setMobiles(ctx context.Context) error {
 		if _, has := s.endpoints[e.Mobile]; !has {
 			continue
 		}
-		help, err := s.System.Feed(ctx, e.Node, "", "users", "forwarding", "--help")
-		if err != nil {
-			return err
-		}
-		if !strings.Contains(help, "--mobile") {
-			needsIt := func(story model.Episode) bool { return slices.Contains(story.Parties(), e.Name) }
-			s.plan.Episodes = slices.DeleteFunc(slices.Clone(s.plan.Episodes), needsIt)
-			continue
-		}
-		if err := s.Provision(ctx, "users", "forwarding", s.username(e.Name, 0), "--mobile", "+"+s.outsideNumber(e.Mobile)); err != nil {
+		err := s.Provision(ctx, editForwarding(s.username(e.Name, 0), admin.Fields{"mobile": "+" + s.outsideNumber(e.Mobile)}))
+		if s.lacks("mobiles", err) {
+			s.leaveOut(e.Name)
+		} else if err != nil {
 			return err
 		}
 	}
 	return nil
+}
+
+func editForwarding(username string, f admin.Fields) admin.Request {
+	return admin.Patch(admin.Path("/sip-users/%s/forwarding", username), f)
 }

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/conclave-voice/conclave/chaos/admin"
 	"github.com/conclave-voice/conclave/chaos/history"
 	"github.com/conclave-voice/conclave/chaos/model"
 )
@@ -13,19 +14,26 @@ import (
 // restoreTimeout outlasts the faults that may keep an operator from undoing a step.
 const restoreTimeout = 5 * time.Minute
 
-// command runs one at a node near a party.
-func (p *Player) command(ctx context.Context, near *phone, input string, args ...string) error {
+// api returns the operator's client for a node near the phone.
+func (k *phone) api() admin.Client { return k.player.System.API(k.candidates()[0].Name) }
+
+// callAPI sends a request to a node near a party.
+func (p *Player) callAPI(ctx context.Context, near *phone, r admin.Request) error {
+	return inTime(ctx, func(ctx context.Context) error { return near.api().Do(ctx, r) })
+}
+
+// inTime bounds one action of the operator.
+func inTime(ctx context.Context, do func(context.Context) error) error {
 	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
 	defer cancel()
-	_, err := p.System.Feed(ctx, near.candidates()[0].Name, input, args...)
-	return err
+	return do(ctx)
 }
 
 func (e *episode) operate(ctx context.Context, step model.Step, next model.State) error {
 	k := e.phones[step.Target]
 	switch step.Verb {
 	case model.Blocks:
-		return e.command(ctx, k, "", "accounts", "block", e.title(k.Name))
+		return e.callAPI(ctx, k, admin.Post(admin.Path("/accounts/%s/block", e.title(k.Name)), nil))
 	case model.Unblocks:
 		return e.unblock(ctx, k)
 	case model.Renames:
@@ -36,21 +44,23 @@ func (e *episode) operate(ctx context.Context, step model.Step, next model.State
 	owner := e.phones[next.Room(next.Act.Leg)]
 	room := e.title(owner.Name)
 	if step.Verb == model.Recalls {
-		return e.command(ctx, owner, "", "conferences", "recall", room)
+		return inTime(ctx, func(ctx context.Context) error { return owner.api().Breakout(ctx, room, 0) })
 	}
-	return inOrder(func() error { return e.command(ctx, owner, "", "conferences", "breakout", room, "1") },
-		func() error {
-			return e.command(ctx, owner, "", "conferences", "move", room, e.outsideNumber(k.Name), "1")
-		})
+	if err := inTime(ctx, func(ctx context.Context) error { return owner.api().Breakout(ctx, room, 1) }); err != nil {
+		return err
+	}
+	return inTime(ctx, func(ctx context.Context) error {
+		return owner.api().EditParticipant(ctx, room, e.outsideNumber(k.Name), admin.Fields{"breakoutRoom": 1})
+	})
 }
 
 func (p *Player) unblock(ctx context.Context, k *phone) error {
-	return p.command(ctx, k, "", "accounts", "edit", p.title(k.Name), "--blocked=false")
+	return p.callAPI(ctx, k, admin.Patch(admin.Path("/accounts/%s", p.title(k.Name)), admin.Fields{"blocked": false}))
 }
 
 func (p *Player) rename(ctx context.Context, k *phone) error {
 	old, name := p.username(k.Name, k.renamed), p.username(k.Name, k.renamed+1)
-	return p.command(ctx, k, k.password+"\n", "users", "edit", old, "--username", name, "--password")
+	return p.callAPI(ctx, k, admin.Patch(admin.Path("/sip-users/%s", old), admin.Fields{"username": name, "password": k.password}))
 }
 
 // restore lifts the blocks that an episode has left, and gives renamed users' phones their names.
@@ -81,22 +91,21 @@ func (e *episode) restore() {
 	e.seen.Restored = time.Now()
 }
 
-// finishRename follows a command that may have been carried out or not.
+// finishRename follows a request that may have been carried out or not.
 func (p *Player) finishRename(ctx context.Context, k *phone) error {
-	if p.command(ctx, k, "", "users", "show", p.username(k.Name, k.renamed+1)) == nil {
+	if p.callAPI(ctx, k, admin.Get(admin.Path("/sip-users/%s", p.username(k.Name, k.renamed+1)))) == nil {
 		return nil
 	}
 	return p.rename(ctx, k)
 }
 
-// setRate returns the command for a price.
-func (p *Player) setRate(price history.Price) []string {
-	args := []string{"tariffs", "set-rate", p.title(price.Customer), fmt.Sprintf("0.%06d", price.PerMinute),
-		"--service", string(price.Service), "--first", "1", "--next", "1"}
+// setRate returns the request for a price.
+func (p *Player) setRate(price history.Price) admin.Request {
+	rate := admin.Fields{"service": price.Service, "perMinute": fmt.Sprintf("0.%06d", price.PerMinute), "firstSeconds": 1, "nextSeconds": 1}
 	if price.Service == model.Incoming { // calls between colleagues stay free
-		args = append(args, "--number", p.incomingPrefix())
+		rate["prefix"] = p.incomingPrefix()
 	}
-	return args
+	return admin.Put(admin.Path("/tariffs/%s/rates", p.title(price.Customer)), rate)
 }
 
 // changePrices does not repeat a change that fails.
@@ -107,7 +116,7 @@ func (p *Player) changePrices(ctx context.Context) {
 		}
 		price := history.Price{Customer: c.Customer, Service: c.Service, PerMinute: c.PerMinute, From: time.Now()}
 		near := p.phones[p.plan.Endpoints[i%len(p.plan.Endpoints)].Name]
-		if err := p.command(p.open, near, "", p.setRate(price)...); err != nil {
+		if err := p.callAPI(p.open, near, p.setRate(price)); err != nil {
 			price.Failure = err.Error()
 		}
 		price.To = time.Now()

@@ -10,6 +10,7 @@ import (
 
 	"github.com/hashicorp/go-hclog"
 
+	"github.com/conclave-voice/conclave/chaos/admin"
 	"github.com/conclave-voice/conclave/chaos/crowd"
 	"github.com/conclave-voice/conclave/chaos/history"
 	"github.com/conclave-voice/conclave/chaos/model"
@@ -24,8 +25,8 @@ type Options struct {
 	// Name precedes those of customers, accounts and rooms. Serial makes user names and numbers unique.
 	Name   string
 	Serial int64
-	// Provision runs a command, and Import imports rows of a kind.
-	Provision func(ctx context.Context, args ...string) error
+	// Provision sends requests in their order, and Import imports rows of a kind.
+	Provision func(ctx context.Context, requests ...admin.Request) error
 	Import    func(ctx context.Context, kind string, rows [][]string) error
 	// Location is that of all phones but bulk gateways, or "" if each is at its node's site.
 	Location string

@@ -3,15 +3,13 @@ package users
 import (
 	"cmp"
 	"context"
-	"fmt"
 	"maps"
-	"os"
-	"path/filepath"
 	"slices"
 	"time"
 
 	"golang.org/x/sync/errgroup"
 
+	"github.com/conclave-voice/conclave/chaos/admin"
 	"github.com/conclave-voice/conclave/chaos/crowd/signature"
 	"github.com/conclave-voice/conclave/chaos/history"
 	"github.com/conclave-voice/conclave/chaos/model"
@@ -39,27 +37,16 @@ hooks:
     - {verb: dial, if: {digits: [1]}, target: [{type: user, name: "${owner}"}]}
 `
 
-// setup is the provisioning of a plan. Each stage needs those before it; its commands are independent.
-type setup struct {
-	*Player
-	files string // a directory
-}
+// setup is the provisioning of a plan. Each stage needs those before it; its requests are independent.
+type setup struct{ *Player }
 
 func (p *Player) provision(ctx context.Context) error {
 	if len(p.plan.Customers()) == 0 {
 		return nil
 	}
-	dir, err := os.MkdirTemp("", "conclave-chaos-")
-	if err != nil {
-		return err
-	}
-	defer os.RemoveAll(dir)
-	s := setup{p, dir}
-	if err := s.writeFiles(); err != nil {
-		return err
-	}
-	commands := func(all [][]string) func() error {
-		return func() error { return inParallel(all, func(args []string) error { return p.Provision(ctx, args...) }) }
+	s := setup{p}
+	requests := func(all []admin.Request) func() error {
+		return func() error { return s.provisionAll(ctx, all) }
 	}
 	rows := func(kind string, all [][]string) func() error {
 		return func() error {
@@ -70,8 +57,9 @@ func (p *Player) provision(ctx context.Context) error {
 		}
 	}
 	keys := func() error { return s.setKeys(ctx) }
-	for _, stage := range []func() error{commands(s.customers()), commands(s.offices()), rows("accounts", s.accounts()),
-		rows("users", s.users()), rows("rooms", s.rooms()), commands(s.services()), commands(s.logins()), rows("numbers", s.numbers()), keys} {
+	for _, stage := range []func() error{requests(s.customers()), requests(s.offices()), rows("accounts", s.accounts()),
+		rows("sip-users", s.users()), rows("rooms", s.rooms()), requests(s.services()), requests(s.logins()),
+		rows("numbers", s.numbers()), keys} {
 		if err := stage(); err != nil {
 			return err
 		}
@@ -97,22 +85,41 @@ func inParallel[T any](all []T, do func(T) error) error {
 	return group.Wait()
 }
 
-func (s setup) file(name string) string { return filepath.Join(s.files, name) }
+// provisionAll sends independent requests.
+func (s setup) provisionAll(ctx context.Context, all []admin.Request) error {
+	return inParallel(all, func(r admin.Request) error { return s.Provision(ctx, r) })
+}
 
-func (s setup) writeFiles() error {
-	for name, r := range map[string]struct {
-		sound model.Sound
-		lasts time.Duration
-	}{"music.wav": {model.Music, musicTime}, "greeting.wav": {model.Greeting, greetingTime}} {
-		loop, sound := s.Crowd.Recording(int(r.sound)), tone.Sound{Rate: signature.Rate}
-		for i := range int(r.lasts * signature.Rate / time.Second) {
-			sound.Samples = append(sound.Samples, pcap.PCMU.Decode(loop[i%len(loop)]))
-		}
-		if err := sound.WriteWAV(s.file(name)); err != nil {
-			return err
-		}
+// lacks reports whether err says that the nodes are too old for a feature. It warns then, because the run shows nothing about that feature.
+func (p *Player) lacks(feature string, err error) bool {
+	if !admin.Unsupported(err) {
+		return false
 	}
-	return os.WriteFile(s.file("menu.yaml"), []byte(menuScript), 0o600)
+	p.Log.Warn("the run leaves out a feature that the nodes lack", "feature", feature, "error", err)
+	return true
+}
+
+// leaveOut removes a party's episodes from the plan.
+func (s setup) leaveOut(party string) {
+	needsIt := func(story model.Episode) bool { return slices.Contains(story.Parties(), party) }
+	s.plan.Episodes = slices.DeleteFunc(slices.Clone(s.plan.Episodes), needsIt)
+}
+
+// wav returns a file with a sound's signature.
+func (s setup) wav(of model.Sound, lasts time.Duration) []byte {
+	loop, sound := s.Crowd.Recording(int(of)), tone.Sound{Rate: signature.Rate}
+	for i := range int(lasts * signature.Rate / time.Second) {
+		sound.Samples = append(sound.Samples, pcap.PCMU.Decode(loop[i%len(loop)]))
+	}
+	return sound.WAV()
+}
+
+func (s setup) uploadPrompt(customer, name string, wav []byte) admin.Request {
+	return admin.Upload(admin.Path("/prompts?customer=%s&name=%s&file=%s.wav", s.title(customer), name, name), wav)
+}
+
+func (s setup) editOffice(customer string, f admin.Fields) admin.Request {
+	return admin.Patch(admin.Path("/customers/%s/office", s.title(customer)), f)
 }
 
 // targets are the parties that some verbs are aimed at.
@@ -142,29 +149,32 @@ func (s setup) allUsers() []model.Endpoint {
 	return slices.DeleteFunc(slices.Clone(s.plan.Endpoints), func(e model.Endpoint) bool { return !e.IsUser() })
 }
 
-func (s setup) customers() [][]string {
-	all := [][]string{
-		{"numbers", "add", s.accessNumber()},
-		{"rules", "add", "trust", "--position", fmt.Sprint(s.Serial%1e9 + 1), "--called", s.trustedPattern()},
+func (s setup) customers() []admin.Request {
+	all := []admin.Request{
+		admin.Post("/numbers", admin.Fields{"number": s.accessNumber(), "language": "en"}),
+		admin.Post("/call-rules", admin.Fields{"action": "trust", "position": s.Serial%1e9 + 1, "called": s.trustedPattern()}),
 	}
 	for i, site := range s.System.Sites() { // behind the trust rules of this run and of later ones
-		position := fmt.Sprint(1e9 - s.Serial%1e6 - int64(i))
+		position := 1e9 - s.Serial%1e6 - int64(i)
 		source := s.System.Callers(cmp.Or(s.Location, site.Name))
-		all = append(all, []string{"rules", "add", "digest", "--position", position, "--source", source.String()})
+		all = append(all, admin.Post("/call-rules", admin.Fields{"action": "digest", "position": position, "source": source.String()}))
 	}
 	for _, c := range s.plan.Customers() {
-		all = append(all, []string{"customers", "add", s.title(c)}, []string{"tariffs", "add", s.title(c), "--currency", "EUR"})
+		all = append(all, admin.Post("/customers", admin.Fields{"name": s.title(c)}),
+			admin.Post("/tariffs", admin.Fields{"name": s.title(c), "currency": "EUR", "waiting": "free"}))
 	}
 	for _, e := range s.carriers() {
-		all = append(all, []string{"carriers", "set", s.title(e.Name), s.phones[e.Name].device.Local().String()})
+		address := s.phones[e.Name].device.Local().String()
+		all = append(all, admin.Put(admin.Path("/carriers/%s", s.title(e.Name)), admin.Fields{"address": address, "transport": "udp"}))
 	}
 	return all
 }
 
-func (s setup) offices() (all [][]string) {
+func (s setup) offices() (all []admin.Request) {
+	music := s.wav(model.Music, musicTime)
 	for _, c := range s.plan.Customers() {
-		all = append(all, []string{"office", "set", s.title(c), "--ring-time", traffic.RingTime(c).String(), "--park-time", "10m"},
-			[]string{"prompts", "upload", "music", s.file("music.wav"), "--customer", s.title(c)})
+		all = append(all, s.editOffice(c, admin.Fields{"ringSeconds": traffic.RingTime(c).Seconds(), "parkSeconds": 600}),
+			s.uploadPrompt(c, "music", music))
 		for _, service := range model.Services {
 			price := history.Price{Customer: c, Service: service, PerMinute: firstPrices[service]}
 			s.prices = append(s.prices, price)
@@ -174,7 +184,7 @@ func (s setup) offices() (all [][]string) {
 		}
 	}
 	for _, e := range s.carriers() {
-		all = append(all, []string{"routes", "add", s.title(e.Name), "--number", "+" + s.outsideNumber(e.Name)})
+		all = append(all, admin.Post("/routes", admin.Fields{"carrier": s.title(e.Name), "prefix": "+" + s.outsideNumber(e.Name), "weight": 1}))
 	}
 	return all
 }
@@ -207,26 +217,28 @@ func (s setup) rooms() [][]string {
 	return rows
 }
 
-func (s setup) services() (all [][]string) {
+func (s setup) services() (all []admin.Request) {
 	for _, e := range s.targets(model.Queues) {
-		all = append(all, []string{"groups", "add", s.queueName(e.Name), "--account", s.title(e.Name), "--kind", "queue",
-			"--members", s.username(e.Name, 0), "--ring-time", "45s"})
+		all = append(all, admin.Post("/groups", admin.Fields{"name": s.queueName(e.Name), "account": s.title(e.Name), "kind": "queue",
+			"members": []string{s.username(e.Name, 0)}, "ringSeconds": 45}))
 	}
 	for _, e := range s.targets(model.CallsMenu) {
-		all = append(all, []string{"applications", "add", s.title(e.Name), "--account", s.title(e.Name), "--script", s.file("menu.yaml"),
-			"--set", "owner=" + s.extension(e.Name)})
+		all = append(all, admin.Post("/applications", admin.Fields{"name": s.title(e.Name), "account": s.title(e.Name), "script": menuScript,
+			"variables": admin.Fields{"owner": s.extension(e.Name)}}))
 	}
+	greeting := s.wav(model.Greeting, greetingTime)
 	for _, e := range s.allUsers() {
 		if e.Mailbox {
-			all = append(all, []string{"voicemail", "set-greeting", s.username(e.Name, 0), s.file("greeting.wav")})
+			all = append(all, admin.Upload(admin.Path("/sip-users/%s/mailbox/greeting?file=greeting.wav", s.username(e.Name, 0)), greeting))
 		}
 	}
 	return all
 }
 
-func (s setup) logins() (all [][]string) {
+func (s setup) logins() (all []admin.Request) {
 	for _, e := range s.targets(model.Queues) {
-		all = append(all, []string{"groups", "login", s.queueName(e.Name), s.username(e.Name, 0)})
+		agent := admin.Path("/groups/%s/agents/%s", s.queueName(e.Name), s.username(e.Name, 0))
+		all = append(all, admin.Put(agent, admin.Fields{"loggedIn": true}))
 	}
 	return all
 }

@@ -4,16 +4,14 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"fmt"
 	"net/http"
 	"net/netip"
-	"strings"
 	"sync"
 
+	"github.com/conclave-voice/conclave/chaos/admin"
 	"github.com/conclave-voice/conclave/chaos/scenario"
 	"github.com/conclave-voice/conclave/chaos/system"
 	"github.com/conclave-voice/conclave/testenv/caller"
-	"github.com/conclave-voice/conclave/testenv/lab"
 	"github.com/conclave-voice/conclave/testenv/pushgateway"
 )
 
@@ -33,8 +31,9 @@ func (g *pushGateways) open(ctx context.Context, p *Player) error {
 		}
 		app := cmp.Or(k.location, scenario.SiteOf(k.Node))
 		if g.byApp[app] == nil {
-			supported, err := g.add(ctx, network, app)
-			if err != nil || !supported {
+			if err := g.add(ctx, p, network, app); p.lacks("push gateways", err) {
+				return nil
+			} else if err != nil {
 				return err
 			}
 		}
@@ -43,23 +42,15 @@ func (g *pushGateways) open(ctx context.Context, p *Player) error {
 	return nil
 }
 
-func (g *pushGateways) add(ctx context.Context, network *system.Lab, location string) (supported bool, err error) {
+func (g *pushGateways) add(ctx context.Context, p *Player, network *system.Lab, location string) error {
 	listener, err := network.Listen(ctx, location)
 	if err != nil {
-		return false, err
+		return err
 	}
 	gateway := pushgateway.Serve(listener, g.take)
 	g.byApp[location] = gateway
-	err = lab.Retry(ctx, func() error {
-		_, err := network.Feed(ctx, network.Sites()[0].Nodes[0].Name, gateway.Secret,
-			"push-gateways", "set", location, gateway.URL, "--provider", caller.PushProvider, "--app", location, "--secret")
-		supported = err == nil
-		if text := fmt.Sprint(err); strings.Contains(text, "unknown command") || strings.Contains(text, "upgrade it first") {
-			return nil
-		}
-		return err
-	})
-	return supported, err
+	return p.Provision(ctx, admin.Put(admin.Path("/push-gateways/%s", location),
+		admin.Fields{"url": gateway.URL, "provider": caller.PushProvider, "app": location, "secret": gateway.Secret}))
 }
 
 func (g *pushGateways) take(p pushgateway.Push) int {

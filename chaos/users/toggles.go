@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/conclave-voice/conclave/chaos/admin"
 	"github.com/conclave-voice/conclave/chaos/model"
 )
 
@@ -23,12 +24,9 @@ func (s setup) setOffices(ctx context.Context) error {
 			return nil
 		}
 		name, account := s.officeName(e.Name), s.title(e.Name)
-		err := s.Provision(ctx, "groups", "add", name, "--account", account, "--extension", s.officeExtension(e.Name),
-			"--kind", "hours", "--zone", "UTC", "--when-open", s.extension(e.Name))
-		if err != nil {
-			return err
-		}
-		return s.Provision(ctx, "numbers", "add", s.number(officeFromOutside, e.Name), "--forward", "sip:"+name+"@conclave", "--account", account)
+		hours := admin.Fields{"name": name, "account": account, "extension": s.officeExtension(e.Name), "kind": "hours",
+			"hours": admin.Fields{"zone": "UTC", "open": s.extension(e.Name)}}
+		return s.Provision(ctx, admin.Post("/groups", hours), addGroupNumber(s.number(officeFromOutside, e.Name), name, account))
 	})
 }
 
@@ -57,11 +55,11 @@ func (p *Player) resetKeys(ctx context.Context, parties []string) error {
 	for _, name := range parties {
 		k := p.phones[name]
 		for _, verb := range k.unknownKeys {
-			args := []string{"groups", "night", p.officeName(name), "off"}
+			off := setNight(p.officeName(name), false)
 			if verb == model.TogglesDND {
-				args = []string{"users", "forwarding", p.username(name, k.renamed), "--do-not-disturb=false"}
+				off = editForwarding(p.username(name, k.renamed), admin.Fields{"doNotDisturb": false})
 			}
-			if err := p.command(ctx, k, "", args...); err != nil {
+			if err := p.callAPI(ctx, k, off); err != nil {
 				return err
 			}
 			sleep(ctx, model.Dwell) // for the other nodes

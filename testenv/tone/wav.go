@@ -10,6 +10,14 @@ import (
 
 // WriteWAV writes s as a 16-bit mono WAV file.
 func (s Sound) WriteWAV(path string) error {
+	if err := os.WriteFile(path, s.WAV(), 0o644); err != nil {
+		return fmt.Errorf("writing a sound: %w", err)
+	}
+	return nil
+}
+
+// WAV returns the content of such a file.
+func (s Sound) WAV() []byte {
 	var b bytes.Buffer
 	le := func(v any) { _ = binary.Write(&b, binary.LittleEndian, v) } // a Buffer does not fail
 	size, rate := uint32(2*len(s.Samples)), uint32(s.Rate)
@@ -23,10 +31,7 @@ func (s Sound) WriteWAV(path string) error {
 	b.WriteString("data")
 	le(size)
 	le(s.Samples)
-	if err := os.WriteFile(path, b.Bytes(), 0o644); err != nil {
-		return fmt.Errorf("writing a sound: %w", err)
-	}
-	return nil
+	return b.Bytes()
 }
 
 // ReadWAV reads a 16-bit WAV file, of several channels the first. One that is still being written, or whose
@@ -36,14 +41,15 @@ func ReadWAV(path string) (Sound, error) {
 	if err != nil {
 		return Sound{}, fmt.Errorf("reading a sound: %w", err)
 	}
-	s, err := parseWAV(content)
+	s, err := ParseWAV(content)
 	if err != nil {
 		return Sound{}, fmt.Errorf("reading a sound: %s: %w", path, err)
 	}
 	return s, nil
 }
 
-func parseWAV(content []byte) (Sound, error) {
+// ParseWAV is ReadWAV for a file's content.
+func ParseWAV(content []byte) (Sound, error) {
 	if len(content) < 12 || string(content[:4]) != "RIFF" || string(content[8:12]) != "WAVE" {
 		return Sound{}, errors.New("no WAV file")
 	}

@@ -23,7 +23,7 @@ func (f *runFlags) system(s scenario.Scenario, dir string, log hclog.Logger) (st
 		return nil, s, err
 	}
 	if f.inventory != "" {
-		return f.hosts(s, program)
+		return f.hosts(s)
 	}
 	if os.Geteuid() != 0 {
 		return nil, s, errors.New("a lab uses network namespaces, which need root: run conclave chaos with sudo")
@@ -36,12 +36,12 @@ func (f *runFlags) system(s scenario.Scenario, dir string, log hclog.Logger) (st
 	}, s, nil
 }
 
-// findProgram returns the path of the program that nodes and commands run.
+// findProgram returns the path of the program that a lab's nodes run.
 func (f *runFlags) findProgram() (string, error) {
 	if f.program == "" {
 		program, err := os.Executable()
 		if err != nil {
-			return "", fmt.Errorf("find this executable, which nodes and commands run: %w", err)
+			return "", fmt.Errorf("find this executable, which a lab's nodes run: %w", err)
 		}
 		return program, nil
 	}
@@ -53,7 +53,7 @@ func (f *runFlags) findProgram() (string, error) {
 }
 
 // hosts is the cluster of the inventory.
-func (f *runFlags) hosts(s scenario.Scenario, program string) (func(context.Context) (system.System, error), scenario.Scenario, error) {
+func (f *runFlags) hosts(s scenario.Scenario) (func(context.Context) (system.System, error), scenario.Scenario, error) {
 	inventory, err := system.LoadInventory(f.inventory)
 	if err != nil {
 		return nil, s, fmt.Errorf("--inventory: %w", err)
@@ -67,5 +67,5 @@ func (f *runFlags) hosts(s scenario.Scenario, program string) (func(context.Cont
 		there = append(there, known)
 	}
 	s, err = s.Fit(there)
-	return func(context.Context) (system.System, error) { return system.OpenHosts(inventory, program) }, s, err
+	return func(context.Context) (system.System, error) { return system.OpenHosts(inventory) }, s, err
 }
