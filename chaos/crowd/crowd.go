@@ -80,8 +80,9 @@ func New(o Options) (*Crowd, error) {
 		recordings: map[int]signature.Pair{}}
 	c.ctx, c.stop = context.WithCancel(context.Background())
 	speaker := newSpeaker()
-	c.speaking = newWheel(frame, 10, speaker.speak, speaker.flush)
-	c.listening = newWheel(look, 20, newListener(c).listen, func() {})
+	// Each part wakes this process, and its packets wake the WAN and the nodes. For a few dozen calls that costs more than their audio.
+	c.speaking = newWheel(frame, 5, speaker.speak, speaker.flush)
+	c.listening = newWheel(look, 4, newListener(c).listen, func() {})
 	c.parts.Go(func() error {
 		defer speaker.close()
 		return c.speaking.run(c.ctx)

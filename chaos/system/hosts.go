@@ -62,6 +62,7 @@ func OpenHosts(i Inventory) (*Hosts, error) {
 	}
 	config.DialFunc = h.observer.DialContext
 	h.store = stdlib.OpenDB(*config)
+	h.store.SetMaxIdleConns(storeConnections)
 	h.web = &http.Client{Transport: &http.Transport{DialContext: h.observer.DialContext, DisableKeepAlives: true}, Timeout: 10 * time.Second}
 	return h, nil
 }

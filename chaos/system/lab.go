@@ -79,6 +79,7 @@ func StartLab(ctx context.Context, o LabOptions) (*Lab, error) {
 		return nil, err
 	}
 	s := &Lab{lab: l, operator: operator, store: l.DB().Open()}
+	s.store.SetMaxIdleConns(storeConnections)
 	if err := s.makeNetworks(ctx, o.Scenario.Accesses()); err != nil {
 		return nil, errors.Join(err, s.Close())
 	}

@@ -59,6 +59,10 @@ type System interface {
 	Close() error
 }
 
+// storeConnections is enough for all of a run's watchers, which poll at the same moments. For each one beyond the idle connections,
+// PostgreSQL would start a process and plan the queries again.
+const storeConnections = 8
+
 // Site is a site, as callers and operators see it.
 type Site struct {
 	Name  string
