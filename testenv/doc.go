@@ -5,6 +5,7 @@
 //	bounded    bounds on a parser's time and allocation
 //	loopback   ports on 127.0.0.1 that no other test has
 //	process    child processes that never outlive their test
+//	cpu        the machine's idle time, steal and run queue
 //	postgres   a database server; postgres/server is the same without a test
 //	selfsigned a certificate for HTTPS, with its key
 //	cockroach  CockroachDB, if it is installed

@@ -1,11 +1,11 @@
 package testenv
 
 import (
-	"fmt"
-	"os"
 	"sync"
 	"testing"
 	"time"
+
+	"github.com/conclave-voice/conclave/testenv/cpu"
 )
 
 const (
@@ -45,22 +45,12 @@ func anyPaced() bool {
 
 // CPUIsIdle reports whether a share of all CPU time is unused during the next window. A system that does not tell counts as idle.
 func CPUIsIdle(share float64, window time.Duration) bool {
-	idleBefore, allBefore, err := cpuTimes()
+	before, err := cpu.Read()
 	if err != nil {
 		return true
 	}
 	time.Sleep(window)
-	idle, all, err := cpuTimes()
-	return err != nil || float64(idle-idleBefore) >= share*float64(all-allBefore)
-}
-
-// cpuTimes returns the sums of all CPUs since boot, in ticks; see proc_stat(5).
-func cpuTimes() (idle, all uint64, err error) {
-	stat, err := os.ReadFile("/proc/stat")
-	if err != nil {
-		return 0, 0, err
-	}
-	var user, nice, system, iowait, irq, softirq uint64
-	_, err = fmt.Sscanf(string(stat), "cpu %d %d %d %d %d %d %d", &user, &nice, &system, &idle, &iowait, &irq, &softirq)
-	return idle + iowait, user + nice + system + idle + iowait + irq + softirq, err
+	after, err := cpu.Read()
+	idle, _ := after.Since(before)
+	return err != nil || idle >= share
 }

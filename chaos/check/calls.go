@@ -18,6 +18,9 @@ type callFailure struct {
 	what string // with details
 }
 
+// These kinds of failure are wrong decisions, which no delay explains.
+const wasMerged, sentHomeEarly = "was merged", "was sent home too early"
+
 // callsContinue checks that a call is answered, joins its room, is always in one conference, and lasts until its caller hangs up.
 func (w *world) callsContinue() Verdict {
 	v := Verdict{Name: Calls, Says: "Every call gets into its room in time and stays there until its caller hangs up", Of: "calls"}
@@ -244,6 +247,7 @@ func gather(all []callFailure) (broken []Violation) {
 		first, n := all[i], i+1
 		v := Violation{At: first.from, Until: first.to, Room: first.call.room, Node: first.call.Node, Calls: []int{first.call.ID}}
 		v.What = fmt.Sprintf("Room %s: %s %s.", v.Room, first.call.name(), first.what)
+		v.untimed = first.kind == wasMerged || first.kind == sentHomeEarly
 		for n < len(all) && all[n].kind == first.kind && all[n].call.Node == v.Node && all[n].from.Sub(v.Until) < settling {
 			v.Until = later(v.Until, all[n].to)
 			v.Calls = append(v.Calls, all[n].call.ID)

@@ -28,6 +28,19 @@ type Violation struct {
 	Node  string    `json:"node,omitempty"`
 	// Episode is its place in history.Users.Episodes, from 1 on.
 	Episode int `json:"episode,omitempty"`
+	// Inconclusive is set if it is about timing, and the machine was saturated.
+	Inconclusive bool `json:"inconclusive,omitempty"`
+
+	// untimed marks a violation that is not about timing, although others of its check are.
+	untimed bool
+}
+
+// Describe returns a line for one of the verdict's violations.
+func (v Verdict) Describe(b Violation) string {
+	if b.Inconclusive {
+		return v.Name + " (inconclusive): " + b.What
+	}
+	return v.Name + ": " + b.What
 }
 
 // The names of the verdicts, in the order in which All gives them.
@@ -85,11 +98,13 @@ func All(run history.Run, b Budgets) []Verdict {
 		all = append(all, d.steps(), d.drops(), d.audio(), d.lamps(), d.charges())
 	}
 	all = append(all, w.dataVerdicts()...)
+	saturated := saturation(w.Machine.Samples, w.faults)
 	for i, v := range all {
-		if what := w.unseen(v, h); what != "" {
-			v.Broken = append(v.Broken, Violation{At: w.Ended, Until: w.Ended, What: what + " So the run does not show it."})
-			all[i] = v
+		v.Broken = append(v.Broken, w.unproven(v, h)...)
+		for n, b := range v.Broken {
+			v.Broken[n].Inconclusive = inconclusive(v.Name, b, saturated)
 		}
+		all[i] = v
 		slices.SortFunc(v.Broken, func(a, b Violation) int { return cmp.Or(a.At.Compare(b.At), cmp.Compare(a.What, b.What)) })
 	}
 	return all
@@ -116,10 +131,8 @@ func (w *world) dataVerdicts() (all []Verdict) {
 	return all
 }
 
-// Kept reports whether there is no violation.
-func Kept(verdicts []Verdict) bool {
-	return !slices.ContainsFunc(verdicts, func(v Verdict) bool { return len(v.Broken) > 0 })
-}
+// Kept reports whether there is no violation, not even an inconclusive one.
+func Kept(verdicts []Verdict) bool { return OutcomeOf(verdicts...) == Passed }
 
 // crashes checks for processes that exited by themselves. They are restarted, so callers may notice little.
 func (w *world) crashes() Verdict {

@@ -118,7 +118,9 @@ func (s *story) leaks(voices map[int]string) (broken []Violation) {
 			if i := slices.IndexFunc(wrong, func(w span) bool { return w.length() >= overheard }); i >= 0 {
 				n := max(0, slices.IndexFunc(append(slices.Clone(s.Steps), history.Step{From: s.over().Add(time.Hour)}),
 					func(step history.Step) bool { return step.From.After(wrong[i].from) })-1)
-				broken = append(broken, s.violation(n, wrong[i], "%s heard %s for %s.", s.party(leg), name, took(wrong[i].length())))
+				leak := s.violation(n, wrong[i], "%s heard %s for %s.", s.party(leg), name, took(wrong[i].length()))
+				leak.untimed = true
+				broken = append(broken, leak)
 				break
 			}
 		}

@@ -21,7 +21,8 @@
 //	recordings.go  recordings can be played
 //	world.go       the indexed history; fault.go: the disruptions that a fault excuses
 //	unseen.go      checks that found nothing to check, although they should have
-//	machine.go     periods in which the test machine was overloaded
+//	machine.go     periods in which the test machine stalled
+//	saturation.go  which violations are inconclusive, because the machine was saturated
 //	figures.go     the budgets beside the measurements
 //
 // # Who should hear whom

@@ -106,7 +106,7 @@ func (w *world) merged() (all []callFailure) {
 			from, to, at := known[c.seats[i].conference], known[c.seats[i+1].conference], c.seats[i+1].span
 			if from.Kind == "local" && (from.End == "moved" || from.End == "drain") && to.Kind == "main" && w.hasOther(from, at.from) &&
 				!w.displacedLately(c, at.from, known) {
-				all = append(all, callFailure{at, "was merged", c,
+				all = append(all, callFailure{at, wasMerged, c,
 					fmt.Sprintf("was in the local conference at %s, and was taken into the main one at %s at %s", from.Node, to.Node, clock(at.from))})
 			}
 		}
@@ -183,7 +183,7 @@ func (w *world) goHome() Verdict {
 				fmt.Sprintf("got into the local conference at %s at %s, though %s", t.Node, clock(first.from), w.reached(c.site, home))})
 		}
 		if f, early := w.justBack(c, home, first.from); t.Kind == "main" && t.Site == home && early {
-			all = append(all, callFailure{first.span, "was sent home too early", c,
+			all = append(all, callFailure{first.span, sentHomeEarly, c,
 				fmt.Sprintf("was sent to %s at %s, which had been back for %s only after %q", t.Node, clock(first.from), took(first.from.Sub(f.to)), f.Text)})
 		}
 	}

@@ -19,7 +19,10 @@ func (d day) steps() Verdict {
 			switch delay, budget := s.delay(step); {
 			case s.dropped() && n == s.done, d.mayFail(s, step):
 			case step.Failure != "":
-				v.Broken = append(v.Broken, s.violation(n, during, "That failed: %s", step.Failure))
+				failure := s.violation(n, during, "That failed: %s", step.Failure)
+				// A block or a refusal that fails lets somebody call who must not.
+				failure.untimed = step.Forbidden || step.Verb == model.Blocks || s.states[n+1].Act.Refused != 0
+				v.Broken = append(v.Broken, failure)
 			case delay > budget:
 				v.Broken = append(v.Broken, s.violation(n, during, "That took %s beside ringing and prompts; %s are promised.", took(delay), took(budget)))
 			}

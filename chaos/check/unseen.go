@@ -7,6 +7,19 @@ import (
 
 // A check without data proves nothing. So it is a violation if there should have been data.
 
+// unproven returns that violation of a verdict, if it has one.
+func (w *world) unproven(v Verdict, h heard) []Violation {
+	const so = " So the run does not show it."
+	if run := (span{w.Began, w.Ended}); v.Name == Silence && h.calls > 0 && 2*w.stalls.within(run) > run.length() {
+		return []Violation{{At: run.from, Until: run.to,
+			What: "The test machine was overloaded for most of the run, and the audio of that time is not judged." + so}}
+	}
+	if what := w.unseen(v, h); what != "" {
+		return []Violation{{At: w.Ended, Until: w.Ended, What: what + so, untimed: true}}
+	}
+	return nil
+}
+
 // unseen describes the data that a verdict should have checked but did not, if any.
 func (w *world) unseen(v Verdict, h heard) string {
 	switch {
@@ -18,8 +31,6 @@ func (w *world) unseen(v Verdict, h heard) string {
 		return when(v.Name == Calls, "Nobody called.")
 	case h.calls == 0:
 		return when(v.Name == Silence, "No caller was in its room.")
-	case v.Name == Silence && 2*w.stalls.within(span{w.Began, w.Ended}) > w.Ended.Sub(w.Began):
-		return "The test machine was overloaded for most of the run, and the audio of that time is not judged."
 	case v.Name == Gaps && len(h.missed) > 0:
 		return "Callers were in the same room at the same time. But they were never in one conference, or it is not known whether they were: " + strings.Join(h.missed, ", ") + "."
 	case v.Checked > 0 || v.Name == Local || v.Name == OneWay || v.Name == Gaps || v.Name == Alarm:

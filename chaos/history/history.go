@@ -31,6 +31,8 @@ type Run struct {
 	Looked int `json:"looked,omitempty"`
 	// Stood are the stalls of the test machine, during which the callers' audio is unknown.
 	Stood []Span `json:"stood,omitempty"`
+	// Machine is zero in the reports of earlier releases.
+	Machine Machine `json:"machine,omitzero"`
 	// Load is nil if the scenario has none.
 	Load *Load `json:"load,omitempty"`
 	// Users is nil if the scenario has neither users nor an office.

@@ -50,6 +50,8 @@ type Step struct {
 	// Waits is the part of that time which is meant to pass, in ringing, prompts and speech.
 	Waits   time.Duration `json:"waits,omitempty"`
 	Failure string        `json:"failure,omitempty"`
+	// Forbidden is set if the failure is something that must never happen, such as a hidden number that is shown.
+	Forbidden bool `json:"forbidden,omitempty"`
 }
 
 // CallLoss is a leg that ended, or stayed without its audio until its party gave up, although no step wanted that.

@@ -16,7 +16,8 @@ import (
 type page struct {
 	Style    template.CSS
 	Run      history.Run
-	Kept     bool
+	State    string // one of states
+	Machine  string
 	Headline string
 	Unproven int // guarantees with nothing to check
 	Summary  string
@@ -32,13 +33,16 @@ type page struct {
 	MoreLogs int // lines that are not in Logs
 }
 
+// states are the CSS classes of the outcomes.
+var states = map[check.Outcome]string{check.Passed: "kept", check.Inconclusive: "inconclusive", check.Failed: "broken"}
+
 // fact is a number of the run.
 type fact struct{ Value, Says string }
 
 // verdict is a check's verdict, with a word for its outcome.
 type verdict struct {
 	check.Verdict
-	State string // kept, broken or unproven
+	State string // one of states, or unproven
 	Wrong []*violation
 }
 
@@ -83,13 +87,11 @@ func newPage(run history.Run, verdicts []check.Verdict, b check.Budgets) page {
 	for _, b := range breaks {
 		a.breaks[b.Call] = append(a.breaks[b.Call], b)
 	}
-	p := page{Style: template.CSS(style), Run: run, Kept: check.Kept(verdicts), Figures: bars(figures)}
+	p := page{Style: template.CSS(style), Run: run, State: states[check.OutcomeOf(verdicts...)], Machine: Machine(run),
+		Figures: bars(figures)}
 	for _, v := range verdicts {
-		known := verdict{Verdict: v, State: "kept"}
-		switch {
-		case len(v.Broken) > 0:
-			known.State = "broken"
-		case v.Checked == 0:
+		known := verdict{Verdict: v, State: states[check.OutcomeOf(v)]}
+		if len(v.Broken) == 0 && v.Checked == 0 {
 			known.State = "unproven"
 		}
 		for _, broken := range v.Broken {
@@ -158,6 +160,8 @@ func headline(verdicts []verdict) (text string, unproven int) {
 		text = "1 promise was broken"
 	case count["broken"] > 1:
 		text = fmt.Sprintf("%d promises were broken", count["broken"])
+	case count["inconclusive"] > 0:
+		text = "Inconclusive: the machine was too busy to judge " + several(count["inconclusive"], "promise")
 	}
 	return text, count["unproven"]
 }

@@ -37,12 +37,13 @@ func HTML(w io.Writer, run history.Run, verdicts []check.Verdict, b check.Budget
 
 // Result is the machine-readable report. Its history can be judged again.
 type Result struct {
-	Kept     bool            `json:"kept"`
-	Totals   check.Totals    `json:"totals"` // times in nanoseconds
-	Verdicts []check.Verdict `json:"verdicts"`
-	Figures  []check.Figure  `json:"figures"` // times in nanoseconds
-	Budgets  check.Budgets   `json:"budgets"`
-	Run      history.Run     `json:"run"`
+	Kept         bool            `json:"kept"`
+	Inconclusive bool            `json:"inconclusive,omitempty"` // all violations are; Kept is false then
+	Totals       check.Totals    `json:"totals"`                 // times in nanoseconds
+	Verdicts     []check.Verdict `json:"verdicts"`
+	Figures      []check.Figure  `json:"figures"` // times in nanoseconds
+	Budgets      check.Budgets   `json:"budgets"`
+	Run          history.Run     `json:"run"`
 }
 
 // JSON writes a run's report as a [Result].
@@ -50,7 +51,8 @@ func JSON(w io.Writer, run history.Run, verdicts []check.Verdict, b check.Budget
 	figures, _ := check.Seen(run, b)
 	to := json.NewEncoder(w)
 	to.SetIndent("", " ")
-	if err := to.Encode(Result{check.Kept(verdicts), check.Total(run, b), verdicts, figures, b, run}); err != nil {
+	inconclusive := check.OutcomeOf(verdicts...) == check.Inconclusive
+	if err := to.Encode(Result{check.Kept(verdicts), inconclusive, check.Total(run, b), verdicts, figures, b, run}); err != nil {
 		return fmt.Errorf("write the report: %w", err)
 	}
 	return nil

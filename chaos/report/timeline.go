@@ -29,7 +29,7 @@ const (
 )
 
 // timeline draws the whole run: faults above, then rooms with their owners and callers, and
-// the writes of the database below.
+// the writes of the database and the machine's load below.
 func (a *renderer) timeline() drawing {
 	a.y, a.rows = top, nil
 	a.faults()
@@ -42,6 +42,7 @@ func (a *renderer) timeline() drawing {
 		a.room(r, len(a.Calls) <= 40)
 	}
 	a.writes()
+	a.machine()
 	return a.finish()
 }
 
@@ -112,7 +113,7 @@ func (a *renderer) violations() {
 	}
 	a.y += 4
 	const size = 15
-	r := row{Label: "Broken promises"}
+	r := row{Label: "Violations"}
 	inOrder := slices.Clone(a.wrong)
 	slices.SortStableFunc(inOrder, func(v, w *violation) int { return v.At.Compare(w.At) })
 	end, mark := 0.0, 0

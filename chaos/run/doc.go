@@ -20,7 +20,7 @@
 //
 // # Goroutines
 //
-// Each place in a room has one that calls, stays and calls again. Each fault has one. Three more observe. A load has
+// Each place in a room has one that calls, stays and calls again. Each fault has one. Four more observe. A load has
 // one for each node, besides those of package users. Each payment has one, and the watchers of the database and
 // of recordings have three. Run waits for all.
 package run

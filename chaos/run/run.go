@@ -16,6 +16,7 @@ import (
 	"github.com/conclave-voice/conclave/chaos/system"
 	"github.com/conclave-voice/conclave/chaos/traffic"
 	"github.com/conclave-voice/conclave/chaos/users"
+	"github.com/conclave-voice/conclave/testenv/cpu"
 )
 
 // Options configure a run.
@@ -50,6 +51,11 @@ func Run(ctx context.Context, s scenario.Scenario, o Options) (seen history.Run,
 	r := &runner{Scenario: s, Options: o, aims: aims{waiting: map[*scenario.Step]chan struct{}{}}}
 	r.seen = history.Run{Scenario: s.Name, Text: s.String(), Seed: o.Seed, Began: time.Now(), ServiceAddresses: s.ServiceAddresses,
 		Standby: s.Standby()}
+	ownBefore, childrenBefore := cpu.Used()
+	defer func() { // after the system is closed, because a process counts only when it has ended
+		own, children := cpu.Used()
+		seen.Machine.Harness, seen.Machine.Children = own-ownBefore, children-childrenBefore
+	}()
 	o.Say("preparing: sites %d, nodes %d", len(s.Sites), len(s.Nodes()))
 	if r.system, err = o.Start(ctx); err != nil {
 		return r.seen, fmt.Errorf("start the system: %w", err)

@@ -124,10 +124,13 @@ func runLeniently(t *testing.T, text string) history.Run {
 	if err != nil {
 		t.Fatal(err)
 	}
+	if m := seen.Machine; m.CPUs == 0 || len(m.Samples) == 0 || m.Harness <= 0 || m.Children <= 0 {
+		t.Errorf("the machine was not measured: %+v", m)
+	}
 	for _, v := range check.All(seen, lenientBudgets()) {
 		t.Logf("%s: %d %s", v.Name, v.Checked, v.Of)
 		for _, b := range v.Broken {
-			t.Errorf("%s: %s", v.Says, b.What)
+			t.Error(v.Describe(b))
 		}
 	}
 	return seen

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/conclave-voice/conclave/chaos/history"
+	"github.com/conclave-voice/conclave/testenv/cpu"
 	"github.com/conclave-voice/conclave/testenv/invariants"
 )
 
@@ -19,15 +20,17 @@ type watch struct {
 	stop  context.CancelFunc
 	ended sync.WaitGroup
 
-	writes []history.Sample
-	stalls []history.Span
-	broken []history.Remnant
+	writes  []history.Sample
+	machine history.Machine
+	stalls  []history.Span
+	broken  []history.Remnant
 }
 
 func (r *runner) watch(ctx context.Context) *watch {
 	w := &watch{runner: r}
 	ctx, w.stop = context.WithCancel(ctx)
 	w.ended.Go(func() { w.noteStalls(ctx) })
+	w.ended.Go(func() { w.measureMachine(ctx) })
 	if r.system.Store() != nil {
 		w.ended.Go(func() { w.countWrites(ctx) })
 		w.ended.Go(func() { w.checkAlways(ctx) })
@@ -45,7 +48,7 @@ func (r *runner) watch(ctx context.Context) *watch {
 func (w *watch) end(seen *history.Run) {
 	w.stop()
 	w.ended.Wait()
-	seen.Writes, seen.Stood = w.writes, w.stalls
+	seen.Writes, seen.Stood, seen.Machine = w.writes, w.stalls, w.machine
 	seen.Left = append(w.broken, seen.Left...)
 }
 
@@ -92,6 +95,29 @@ func (w *watch) noteStalls(ctx context.Context) {
 			w.stalls = append(w.stalls, history.Span{From: last, To: now})
 		}
 		last = now
+	})
+}
+
+// machineEvery is about as long as the shortest gap that breaks a promise. The kernel counts 50 ticks of each CPU in that time.
+const machineEvery = 500 * time.Millisecond
+
+func (w *watch) measureMachine(ctx context.Context) {
+	from := time.Now()
+	before, err := cpu.Read()
+	if err != nil {
+		w.Log.Warn("the machine's load is unknown, so all timing is judged", "error", err)
+		return
+	}
+	w.machine.CPUs = before.CPUs
+	every(ctx, machineEvery, func() {
+		reading, err := cpu.Read()
+		if err != nil {
+			return // the next sample covers this time too
+		}
+		s := history.MachineSample{From: from, To: time.Now(), Queue: float64(reading.Runnable)}
+		s.Idle, s.Steal = reading.Since(before)
+		w.machine.Samples = append(w.machine.Samples, s)
+		from, before = s.To, reading
 	})
 }
 

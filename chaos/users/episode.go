@@ -118,6 +118,7 @@ func (e *episode) take(step model.Step, next model.State) bool {
 	}
 	if err == nil {
 		err = e.checkPrefix(step, next)
+		seen.Forbidden = err != nil
 	}
 	if err == nil {
 		err = e.complete(ctx, step, next)

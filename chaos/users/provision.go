@@ -90,7 +90,7 @@ func (s setup) provisionAll(ctx context.Context, all []admin.Request) error {
 	return inParallel(all, func(r admin.Request) error { return s.Provision(ctx, r) })
 }
 
-// lacks reports whether err says that the nodes are too old for a feature. It warns then, because the run shows nothing about that feature.
+// lacks reports whether err says that the nodes are too old for a feature. It warns then, because the run does not test it.
 func (p *Player) lacks(feature string, err error) bool {
 	if !admin.Unsupported(err) {
 		return false

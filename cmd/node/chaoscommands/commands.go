@@ -60,7 +60,8 @@ func runCommand() *cobra.Command {
 		Use:   "run SCENARIO...",
 		Short: "Run scenarios, one after the other",
 		Long: `Runs built-in scenarios by name, or your own by file path. The exit code is 0 only if all
-promises were kept. Ctrl-C ends the run and cleans up.
+promises were kept. It is 3 (inconclusive) if only timing was violated, and only while the machine
+was saturated. Ctrl-C ends the run and cleans up.
 
 With --inventory, faults are injected into an existing cluster that nobody else uses:
 docs/contributor/chaos.md explains how to describe it. The scenario's first site then maps to the

@@ -50,6 +50,7 @@ func TestUsageErrors(t *testing.T) {
 		"mine.yml: no such file":         {"run", "mine.yml"},
 		"--minutes 0":                    {"random", "--minutes", "0"},
 		"--endpoints 3: write 8":         {"random", "--endpoints", "3"},
+		"--endpoints many: write 8":      {"random", "--endpoints", "many"},
 		"--nodes: write 1 to 8":          {"random", "--nodes", "3"},
 		"scenario.yaml: no such file":    {"judge", dir},
 	} {
@@ -134,5 +135,66 @@ func TestJudgeAgain(t *testing.T) {
 	}
 	if out, err := node("judge", dir); err == nil || !strings.Contains(out, "calls: 1") {
 		t.Errorf("%v\n%s", err, out)
+	}
+}
+
+func TestInconclusiveRuns(t *testing.T) {
+	s, err := scenarios.Find("calm")
+	if err != nil {
+		t.Fatal(err)
+	}
+	withSilence := func(idle float64) string {
+		dir, err := (&runFlags{report: t.TempDir()}).directory(s)
+		if err != nil {
+			t.Fatal(err)
+		}
+		from := time.Now()
+		to := from.Add(time.Minute)
+		seen := history.Run{Scenario: "calm", Began: from, Ended: to, OnlyHeard: true,
+			Machine: history.Machine{CPUs: 2, Harness: time.Second, Children: 4 * time.Second,
+				Samples: []history.MachineSample{{From: from, To: to, Idle: idle, Queue: 6}}},
+			Calls: []history.Call{{ID: 1, From: "1", Dialed: from, Answered: from, Joined: from, Ended: to, End: "hung up",
+				Silent: []history.Span{{From: from.Add(10 * time.Second), To: from.Add(12 * time.Second)}}}}}
+		if err := write(dir, seen, nil, check.Defaults()); err != nil {
+			t.Fatal(err)
+		}
+		return dir
+	}
+	saturated, idle := withSilence(0), withSilence(0.5)
+	out, err := node("judge", saturated)
+	if e, is := errors.AsType[inconclusiveError](err); !is || e.ExitStatus() != 3 || strings.Contains(out, "BROKEN") {
+		t.Errorf("%v\n%s", err, out)
+	}
+	for _, name := range []string{"report.html", "report.json"} {
+		text, err := os.ReadFile(filepath.Join(saturated, name))
+		if err != nil {
+			t.Fatal(err)
+		}
+		out += string(text)
+	}
+	for _, want := range []string{"silence (inconclusive): ", "saturated for 60 of 60 s", "5 s of CPU time", "<title>Inconclusive",
+		"run queue, up to 6", `"kept": false`, `"inconclusive": true`} {
+		if !strings.Contains(out, want) {
+			t.Errorf("the reports lack %q", want)
+		}
+	}
+	_, err = node("judge", saturated, idle)
+	if _, is := errors.AsType[inconclusiveError](err); is || err == nil || !strings.Contains(err.Error(), "broken in 1 of 2") {
+		t.Errorf("beside a broken run: %v", err)
+	}
+}
+
+// The missing program ends each run after its plan is printed.
+func TestThePrintedCommandRepeatsARun(t *testing.T) {
+	dir := t.TempDir()
+	first, _ := node("random", "--nodes", "2,2,1", "--standby-sites", "--service-addresses=false", "--program", filepath.Join(dir, "none"),
+		"--report", dir)
+	line, _, _ := strings.Cut(first, "\n")
+	_, command, _ := strings.Cut(line, "conclave chaos ")
+	if !strings.Contains(command, "--endpoints 24") || !strings.Contains(command, "--program") {
+		t.Fatal(first)
+	}
+	if again, _ := node(append(strings.Fields(command), "--report", dir)...); again != first {
+		t.Errorf("first:\n%s\nagain:\n%s", first, again)
 	}
 }

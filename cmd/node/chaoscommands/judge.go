@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -25,20 +24,15 @@ rewrites the reports. Nothing is run.`,
 		Example: "  conclave chaos judge chaos-report/home-cut",
 		Args:    cobra.MinimumNArgs(1),
 		RunE: func(cmd *cobra.Command, dirs []string) error {
-			var names []string
+			all := tally{}
 			for _, dir := range dirs {
 				result, err := judge(cmd, dir)
 				if err != nil {
 					return err
 				}
-				if !check.Kept(result.verdicts) {
-					names = append(names, dir)
-				}
+				all.add(dir, result.verdicts)
 			}
-			if len(names) > 0 {
-				return fmt.Errorf("promises were broken in %d of %d runs: %s", len(names), len(dirs), strings.Join(names, ", "))
-			}
-			return nil
+			return all.err("runs")
 		},
 	}
 }
@@ -61,10 +55,10 @@ func judge(cmd *cobra.Command, dir string) (outcome, error) {
 	return conclude(cmd.OutOrStdout(), dir, earlier.Run, run.Budgets(s))
 }
 
-// brokenOf are the names of the promises that were broken.
+// brokenOf are the names of the promises that were broken, without the inconclusive ones.
 func brokenOf(verdicts []check.Verdict) (names []string) {
 	for _, v := range verdicts {
-		if len(v.Broken) > 0 {
+		if check.OutcomeOf(v) == check.Failed {
 			names = append(names, v.Name)
 		}
 	}

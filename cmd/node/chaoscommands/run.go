@@ -6,7 +6,7 @@ import (
 	"io"
 	"os"
 	"path/filepath"
-	"strings"
+	"slices"
 	"text/tabwriter"
 	"time"
 
@@ -20,20 +20,18 @@ import (
 	"github.com/conclave-voice/conclave/chaos/scenario"
 )
 
-// runAll runs scenarios one after the other. Promises that were broken are an error.
+// runAll runs scenarios one after the other. It returns an error unless all pass.
 func (f *runFlags) runAll(cmd *cobra.Command, chosen []scenario.Scenario) error {
-	var names []string
+	all := tally{}
 	for _, s := range chosen {
 		result, err := f.runOne(cmd, s)
 		if err != nil {
 			return fmt.Errorf("scenario %s: %w", s.Name, err)
 		}
-		if !check.Kept(result.verdicts) {
-			names = append(names, s.Name)
-		}
+		all.add(s.Name, result.verdicts)
 	}
-	if len(names) > 0 {
-		return fmt.Errorf("promises were broken in %d of %d scenarios: %s; see %s", len(names), len(chosen), strings.Join(names, ", "), f.report)
+	if err := all.err("scenarios"); err != nil {
+		return fmt.Errorf("%w; see %s", err, f.report)
 	}
 	return nil
 }
@@ -52,13 +50,22 @@ func (f *runFlags) runOne(cmd *cobra.Command, s scenario.Scenario) (outcome, err
 	if err != nil {
 		return outcome{}, err
 	}
+	seen, budgets, err := f.observe(cmd, s, dir, out)
+	if err != nil {
+		return outcome{}, err
+	}
+	return conclude(out, dir, seen, budgets)
+}
+
+// observe runs a scenario, and prints its progress to out. The budgets name the sites as the history does.
+func (f *runFlags) observe(cmd *cobra.Command, s scenario.Scenario, dir string, out io.Writer) (history.Run, check.Budgets, error) {
 	log := hclog.New(&hclog.LoggerOptions{Name: "chaos", Level: hclog.Warn, Output: cmd.ErrOrStderr(), TimeFn: func() time.Time { return time.Now().UTC() }})
 	if f.inventory != "" && s.NeedsLab() {
 		fmt.Fprintln(out, "Its endpoint kinds and service addresses need a lab, so all callers use plain UDP.")
 	}
 	start, s, err := f.system(s, dir, log)
 	if err != nil {
-		return outcome{}, err
+		return history.Run{}, check.Budgets{}, err
 	}
 	began := time.Now()
 	seen, err := run.Run(cmd.Context(), s, run.Options{Seed: f.seed, Log: log, Start: start,
@@ -69,10 +76,10 @@ func (f *runFlags) runOne(cmd *cobra.Command, s scenario.Scenario) (outcome, err
 		err = errInterrupted
 	}
 	if err := errors.Join(err, tidy(dir)); err != nil {
-		return outcome{}, err
+		return history.Run{}, check.Budgets{}, err
 	}
 	seen.Program = f.program
-	return conclude(out, dir, seen, run.Budgets(s))
+	return seen, run.Budgets(s), nil
 }
 
 // errInterrupted is no context.Canceled, for which the program's exit code is 0.
@@ -84,7 +91,8 @@ func conclude(out io.Writer, dir string, seen history.Run, budgets check.Budgets
 	if err := write(dir, seen, verdicts, budgets); err != nil {
 		return outcome{}, err
 	}
-	if err := printVerdicts(out, dir, check.Total(seen, budgets), verdicts); err != nil {
+	fmt.Fprintf(out, "\n%s\n%s\n\n", check.Total(seen, budgets), report.Machine(seen))
+	if err := printVerdicts(out, dir, verdicts); err != nil {
 		return outcome{}, err
 	}
 	return outcome{seen, verdicts}, nil
@@ -156,16 +164,17 @@ func write(dir string, seen history.Run, verdicts []check.Verdict, budgets check
 // mostPrinted is how many violations of a promise are printed; the report has all.
 const mostPrinted = 5
 
-func printVerdicts(out io.Writer, dir string, totals check.Totals, verdicts []check.Verdict) error {
-	fmt.Fprintf(out, "\n%s\n\n", totals)
+func printVerdicts(out io.Writer, dir string, verdicts []check.Verdict) error {
 	t := tabwriter.NewWriter(out, 0, 8, 3, ' ', 0)
 	for _, v := range verdicts {
 		verdict := "kept"
-		switch {
-		case len(v.Broken) == 1:
+		switch broken := len(v.Conclusive()); {
+		case broken == 1:
 			verdict = "BROKEN once"
-		case len(v.Broken) > 1:
-			verdict = fmt.Sprintf("BROKEN %d times", len(v.Broken))
+		case broken > 1:
+			verdict = fmt.Sprintf("BROKEN %d times", broken)
+		case len(v.Broken) > 0:
+			verdict = "INCONCLUSIVE"
 		case v.Checked == 0:
 			verdict = "nothing to check"
 		}
@@ -175,12 +184,13 @@ func printVerdicts(out io.Writer, dir string, totals check.Totals, verdicts []ch
 		return err
 	}
 	for _, v := range verdicts {
-		for i, b := range v.Broken {
+		inconclusive := slices.DeleteFunc(slices.Clone(v.Broken), func(b check.Violation) bool { return !b.Inconclusive })
+		for i, b := range append(v.Conclusive(), inconclusive...) {
 			if i == mostPrinted {
 				fmt.Fprintf(out, "  ... and %d more\n", len(v.Broken)-i)
 				break
 			}
-			fmt.Fprintf(out, "  %s  %s: %s\n", b.At.Format("15:04:05.0"), v.Name, b.What)
+			fmt.Fprintf(out, "  %s  %s\n", b.At.Format("15:04:05.0"), v.Describe(b))
 		}
 	}
 	_, err := fmt.Fprintf(out, "The report: %s\n", filepath.Join(dir, reportFile+".html"))

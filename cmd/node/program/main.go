@@ -16,6 +16,10 @@ func Main() {
 	stop()
 	if err != nil && !errors.Is(err, context.Canceled) {
 		fmt.Fprintln(os.Stderr, "conclave:", err)
+		var own interface{ ExitStatus() int }
+		if errors.As(err, &own) {
+			os.Exit(own.ExitStatus())
+		}
 		os.Exit(1)
 	}
 }

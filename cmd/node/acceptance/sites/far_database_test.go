@@ -66,7 +66,7 @@ func runScenario(t *testing.T, s scenario.Scenario, b check.Budgets, verdicts []
 			continue
 		}
 		for _, broken := range v.Broken {
-			t.Errorf("%s: %s", v.Name, broken.What)
+			t.Error(v.Describe(broken))
 		}
 	}
 	return seen
