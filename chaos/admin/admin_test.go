@@ -15,7 +15,8 @@ func TestRequestsToANode(t *testing.T) {
 	}
 	c := New(n.API(), n.Token(), new(net.Dialer).DialContext)
 	const name = "a b+c&d"
-	for kind, fields := range map[string]Fields{"customers": {"name": name}, "tokens": {"name": name, "role": "operator"}} {
+	for kind, fields := range map[string]Fields{"customers": {"name": name}, "tokens": {"name": "a b", "role": "operator"}} {
+		name := fields["name"].(string)
 		var added struct{ ID string }
 		if err := c.Decode(ctx, Post("/"+kind, fields), &added); err != nil {
 			t.Fatal(err)

@@ -3,6 +3,11 @@ package system
 import (
 	"context"
 	"errors"
+	"fmt"
+	"io"
+	"net"
+	"net/http"
+	"net/http/httptest"
 	"strings"
 	"sync"
 	"testing"
@@ -10,6 +15,7 @@ import (
 
 	"github.com/hashicorp/go-hclog"
 
+	"github.com/conclave-voice/conclave/chaos/admin"
 	"github.com/conclave-voice/conclave/chaos/scenario"
 	"github.com/conclave-voice/conclave/testenv/wan"
 )
@@ -71,6 +77,7 @@ func inWords(s wan.State) string {
 // fake is a system that records its calls.
 type fake struct {
 	System
+	api *httptest.Server
 	sync.Mutex
 	did  []string
 	fail string // a node whose commands fail
@@ -115,21 +122,28 @@ func (f *fake) Get(context.Context, string, string) ([]byte, error) {
 	return []byte("conclave_calls 0\n"), nil
 }
 
-func (f *fake) Do(_ context.Context, node string, args ...string) (string, error) {
+func (f *fake) API(node string) admin.Client {
 	if node == f.fail {
-		return "", errors.New("it is not there")
+		return admin.Unavailable(errors.New("it is not there"))
 	}
-	return "", f.note(append([]string{node + ":"}, args...)...)
+	return admin.New("http://"+node, "", func(ctx context.Context, network, _ string) (net.Conn, error) {
+		return new(net.Dialer).DialContext(ctx, network, f.api.Listener.Addr().String())
+	})
 }
 
-func newFake() (*fake, *Breaker) {
+func newFake(t *testing.T) (*fake, *Breaker) {
 	f := &fake{}
+	f.api = httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
+		body, _ := io.ReadAll(r.Body)
+		_ = f.note(r.Host+":", r.Method, r.URL.Path, string(body))
+	}))
+	t.Cleanup(f.api.Close)
 	return f, NewBreaker(f, wan.Impairment{}, hclog.NewNullLogger())
 }
 
 // A node downed by two faults starts after both end, and one that was frozen meanwhile is frozen again.
 func TestFaultsOfNodesOverlap(t *testing.T) {
-	f, b := newFake()
+	f, b := newFake(t)
 	ctx := t.Context()
 	begin := func(text string) Mend {
 		t.Helper()
@@ -164,14 +178,18 @@ func TestFaultsOfNodesOverlap(t *testing.T) {
 	want("start a-1 anew; freeze a-1")
 	frozen(ctx)
 	want("thaw a-1")
+	drain := func(by, node string, on bool) string {
+		return fmt.Sprintf(`%s: PUT /api/v1/nodes/%s/draining {"draining":%v}`, by, node, on)
+	}
 	f.fail = "a-1"
 	drained := begin("drain a-1")
-	want("a-2: nodes drain a-1")
+	want(drain("a-2", "a-1", true))
 	drained(ctx)
-	want("a-2: nodes undrain a-1")
+	want(drain("a-2", "a-1", false))
 	f.fail = ""
 	begin("upgrade a")
-	want("a-1: nodes drain a-1; stop a-1; start a-1; a-1: nodes undrain a-1; a-2: nodes drain a-2; stop a-2; start a-2; a-2: nodes undrain a-2")
+	want(drain("a-1", "a-1", true) + "; stop a-1; start a-1; " + drain("a-1", "a-1", false) + "; " +
+		drain("a-2", "a-2", true) + "; stop a-2; start a-2; " + drain("a-2", "a-2", false))
 	if b.Out("a-1") || b.Out("a-2") {
 		t.Error("somebody is out after the end")
 	}
