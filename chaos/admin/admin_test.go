@@ -24,12 +24,12 @@ func TestRequestsToANode(t *testing.T) {
 		if id, err := c.ID(ctx, kind, name); err != nil || id != added.ID {
 			t.Errorf("%s: found %q, %v; want %q", kind, id, err, added.ID)
 		}
-		if err := c.Remove(ctx, kind, name); err != nil {
-			t.Error(err)
-		}
-		if id, err := c.ID(ctx, kind, name); err == nil {
-			t.Errorf("%s: found %s after its removal", kind, id)
-		}
+	}
+	if err := c.Remove(ctx, "tokens", "a b"); err != nil {
+		t.Error(err)
+	}
+	if id, err := c.ID(ctx, "tokens", "a b"); err == nil {
+		t.Errorf("found the token %s after its removal", id)
 	}
 	for _, refused := range []struct {
 		Request

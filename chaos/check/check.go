@@ -33,6 +33,8 @@ type Violation struct {
 
 	// untimed marks a violation that is not about timing, although others of its check are.
 	untimed bool
+	// unavailable marks the ledger's only violation that is about timing: payment requests have failed, and the books are right.
+	unavailable bool
 }
 
 // Describe returns a line for one of the verdict's violations.

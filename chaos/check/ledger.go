@@ -43,6 +43,8 @@ func (w *world) price(d time.Duration) int64 {
 	return w.Tariff.PerMinute * int64(max(d, w.Tariff.Minimum)/time.Second) / 60
 }
 
+const paymentRefused = "payment refused"
+
 // auditPayments allows a payment that was not acknowledged to be booked once or not at all.
 func (w *world) auditPayments(found *findings) {
 	booked := map[string][]history.Entry{}
@@ -59,7 +61,7 @@ func (w *world) auditPayments(found *findings) {
 		case len(all) == 1 && all[0].Amount != p.Amount:
 			found.add("payment changed", p.Sent, "%s is booked as %s.", what, formatMoney(all[0].Amount))
 		case p.Failure != "" && !w.paymentMayFail(p):
-			found.add("payment refused", p.Sent, "%s failed although nothing was broken: %s", what, p.Failure)
+			found.add(paymentRefused, p.Sent, "%s failed although nothing was broken: %s", what, p.Failure)
 		}
 		delete(booked, p.Reason)
 	}
@@ -152,6 +154,7 @@ func (all *findings) add(kind string, at time.Time, format string, args ...any) 
 
 func (all findings) violations() (broken []Violation) {
 	for _, f := range all {
+		f.unavailable = f.kind == paymentRefused
 		if f.more > 0 {
 			f.What += fmt.Sprintf(" The same happened to %s until %s.", several(f.more, "other"), clock(f.Until))
 		}

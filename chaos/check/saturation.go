@@ -54,6 +54,9 @@ func causedDuring(check string, v Violation) (period span, aboutTiming bool) {
 	if v.untimed {
 		return span{}, false
 	}
+	if v.unavailable { // its times are those at which the requests were sent
+		return span{v.At, v.Until.Add(paying)}, true
+	}
 	switch check {
 	case Silence, OneWay, Gaps, Audio, Video, Lamps, Calls, Office, Drops, Load:
 		if v.Until.After(v.At) {

@@ -100,3 +100,15 @@ func TestARunOfStallsIsNoPass(t *testing.T) {
 		}
 	}
 }
+
+func TestPaymentsOnASaturatedMachine(t *testing.T) {
+	for failure, want := range map[string]Outcome{"503": Inconclusive, "": Failed} {
+		run := failedOver()
+		run.Machine.Samples = busyFrom(0, 400)
+		run.Payments[90].Failure, run.Entries = failure, slices.Delete(run.Entries, 90, 91)
+		ledger := slices.DeleteFunc(All(run, Budgets{}), func(v Verdict) bool { return v.Name != Ledger })
+		if got := OutcomeOf(ledger...); got != want {
+			t.Errorf("an unbooked payment with the failure %q: outcome %d, want %d", failure, got, want)
+		}
+	}
+}
