@@ -17,7 +17,7 @@ var shift atomic.Int64
 
 // AlignWith moves the grid onto the ticks of a time.Ticker that has just been made, for a library whose tickers cannot be aligned.
 // It moves by less than the ticker's interval.
-func AlignWith(interval time.Duration) { shift.Store(int64(time.Since(origin) % interval)) }
+func AlignWith(interval time.Duration) { shift.Store(int64(max(time.Since(origin), 0) % interval)) }
 
 // Aligned returns a clock for the loops that run as long as the node does. Its NewTicker and NewTimer fire at the multiples of their
 // interval since the process has started. The loops then share their wake-ups, which cost an idle node more than their work does.
@@ -54,11 +54,11 @@ func untilMultiple(interval time.Duration) time.Duration {
 	if interval <= 0 {
 		return 0
 	}
-	past := (time.Since(origin) - time.Duration(shift.Load())) % interval
-	if past < 0 { // fake time begins before the origin
-		return -past
+	elapsed := time.Since(origin)
+	if elapsed < 0 { // fake time begins before the origin, and its grid must be the same in each run
+		return interval - time.Duration(time.Now().UnixNano())%interval
 	}
-	return interval - past
+	return interval - (elapsed-time.Duration(shift.Load()))%interval
 }
 
 // alignedTicker sets a timer for each tick, because the phase of a time.Ticker cannot be chosen.

@@ -83,6 +83,7 @@ func TestAlignedTickerStopsAndResets(t *testing.T) {
 func TestGridFollowsAnotherTicker(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		const interval = 50 * time.Millisecond
+		time.Sleep(time.Until(origin) + time.Second) // before the origin, the grid is fixed
 		ticker := Aligned(Real).NewTicker(time.Second)
 		defer ticker.Stop()
 		<-ticker.Chan()
