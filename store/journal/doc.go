@@ -20,6 +20,7 @@
 //
 // Records go in batches: many keys in one transaction of two round trips. If a batch fails, its halves are tried, and
 // finally single records. Records gather for a moment between batches, unless somebody waits for them ([Journal.Flush]).
+// A delivery that keeps up gets the records of calls from memory (snapshot.go).
 //
 // # After delivery
 //

@@ -71,7 +71,7 @@ func copyOfXDR(x store.XDR) store.XDR {
 
 func asStored(rates ...*store.Rate) {
 	for _, r := range rates {
-		r.From, r.FreeWaiting = r.From.UTC(), false
+		r.From, r.Periods, r.FreeWaiting = r.From.UTC(), slices.Clone(r.Periods), false
 	}
 }
 
