@@ -153,10 +153,7 @@ func passes(f callinfo.Filter, c *callinfo.Call) bool {
 		return false
 	}
 	about := About(c)
-	has := func(a store.AccountID) bool {
-		return f.Scope.Covers(c.Customer, a) && (f.Account == "" || f.Account == a)
-	}
-	return (has(c.Account) || c.Payer != "" && has(c.Payer)) &&
+	return f.Covers(c) &&
 		(f.User == "" || f.User == c.User) && (f.Bridges == nil || f.Bridges[callinfo.BridgeOf(*c)]) &&
 		(f.Room == "" || f.Room == c.Room) && (f.Invited == "" || f.Invited == c.Invited) &&
 		(len(f.Numbers) == 0 || slices.Contains(f.Numbers, about.From) || slices.Contains(f.Numbers, about.To)) &&

@@ -95,6 +95,14 @@ type Filter struct {
 	Bridges map[store.RoomID]bool `json:"Bridges,omitempty"` // as BridgeOf returns them
 }
 
+// Covers reports whether the filter's scope and account include a call's owner or its payer.
+func (f Filter) Covers(c *Call) bool {
+	has := func(a store.AccountID) bool {
+		return f.Scope.Covers(c.Customer, a) && (f.Account == "" || f.Account == a)
+	}
+	return has(c.Account) || c.Payer != "" && has(c.Payer)
+}
+
 // Line is a switchboard's view of a call.
 type Line struct {
 	User string `json:"User,omitempty"` // the SIP user whose phone has the call

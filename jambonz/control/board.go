@@ -107,16 +107,22 @@ func (b *Board) Find(ctx context.Context, f callinfo.Filter) (callinfo.Call, err
 		calls, whole = b.Live(ctx, f)
 	}
 	if len(calls) == 0 {
-		return callinfo.Call{}, b.missing(f.Call, whole)
+		return callinfo.Call{}, b.missing(ctx, f, whole)
 	}
 	return calls[max(0, slices.IndexFunc(calls, func(c callinfo.Call) bool { return c.Status == callinfo.Answered }))], nil
 }
 
-func (b *Board) missing(call store.CallID, sure bool) error {
-	if !sure || b.cluster != nil && b.cluster.IsReplicated(call) {
+func (b *Board) missing(ctx context.Context, f callinfo.Filter, sure bool) error {
+	if !sure || b.cluster != nil && b.cluster.IsReplicated(f.Call) && !b.isForeign(ctx, f) {
 		return callinfo.ErrUnsure
 	}
-	return fmt.Errorf("call %.64s: %w", call, callinfo.ErrNoCall)
+	return fmt.Errorf("call %.64s: %w", f.Call, callinfo.ErrNoCall)
+}
+
+// isForeign reports whether a call was missed because it is another account's, and not because it is moving between nodes.
+func (b *Board) isForeign(ctx context.Context, f callinfo.Filter) bool {
+	calls, _ := b.Live(ctx, callinfo.Filter{Call: f.Call})
+	return len(calls) > 0 && !slices.ContainsFunc(calls, func(c callinfo.Call) bool { return f.Covers(&c) })
 }
 
 // Do runs a command at the node that has the call.
@@ -134,7 +140,7 @@ func (b *Board) Do(ctx context.Context, k Command) (Outcome, error) {
 	if k.Verb == Attend && sure {
 		return Outcome{}, fmt.Errorf("%w: the conference is not in progress", store.ErrNotFound)
 	}
-	return Outcome{}, b.missing(k.Call, sure)
+	return Outcome{}, b.missing(ctx, callinfo.Filter{Scope: k.Scope, Account: k.Account, Call: k.Call}, sure)
 }
 
 // Make places a call at this node, unless a node has done so for the same idempotency key. Each records the key before it queries the

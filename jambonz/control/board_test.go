@@ -20,6 +20,7 @@ import (
 // node has calls that wait in queues. One that is silent answers nothing.
 type node struct {
 	places []queueing.Place
+	calls  []callinfo.Call
 	silent bool
 	made   map[Key]store.CallID
 }
@@ -32,8 +33,8 @@ func (n *node) reached(ctx context.Context) error {
 	return nil
 }
 
-func (n *node) Live(ctx context.Context, _ callinfo.Filter) ([]callinfo.Call, error) {
-	return nil, n.reached(ctx)
+func (n *node) Live(ctx context.Context, f callinfo.Filter) ([]callinfo.Call, error) {
+	return slices.DeleteFunc(slices.Clone(n.calls), func(c callinfo.Call) bool { return !f.Covers(&c) }), n.reached(ctx)
 }
 
 func (n *node) Places(ctx context.Context, _ store.AccountID, _ string) ([]queueing.Place, error) {
@@ -94,6 +95,19 @@ func TestCommandFindsItsCall(t *testing.T) {
 			}
 		}
 	})
+}
+
+func TestAnotherAccountsCallIsNotFound(t *testing.T) {
+	b := board(&node{}, &node{calls: []callinfo.Call{{ID: "moving", Account: "ann"}}})
+	if _, err := b.Find(t.Context(), callinfo.Filter{Call: "moving", Account: "bob"}); !errors.Is(err, callinfo.ErrNoCall) {
+		t.Errorf("bob looks for it: %v", err)
+	}
+	// For ann, the call arrives at its node just after the command.
+	for account, want := range map[store.AccountID]error{"bob": callinfo.ErrNoCall, "ann": callinfo.ErrUnsure} {
+		if _, err := b.Do(t.Context(), Command{Call: "moving", Account: account}); !errors.Is(err, want) {
+			t.Errorf("a command of %s: %v, want %v", account, err, want)
+		}
+	}
 }
 
 func TestCallIsMadeByOneNode(t *testing.T) {

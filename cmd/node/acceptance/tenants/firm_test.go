@@ -61,6 +61,12 @@ func (f *firm) register(name string) *party {
 	var err error
 	p.line, err = p.phone.Register(f.ctx, caller.Account{Server: f.sip, User: name, Password: password, Tone: phoneTone, Talks: f.talks})
 	f.must(err)
+	if f.sip.String() != f.node.SIP() {
+		f.await("the API's node knows the registration", func() bool {
+			_, user := f.ask("", "GET /sip-users/"+name, "")
+			return strings.Contains(user, `"phones":[`)
+		})
+	}
 	return p
 }
 
