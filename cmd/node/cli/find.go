@@ -101,10 +101,9 @@ func (t task) conference(name string) (string, error) {
 // nodesDown is empty for a user who may not list nodes.
 func (t task) nodesDown() map[string]bool {
 	down := map[string]bool{}
-	for n, err := range client.List[v1.Node](t, t.node, "/nodes", nil) {
-		if err == nil && !n.Alive {
-			down[n.Node] = true
-		}
+	nodes, _ := client.Get[[]v1.Node](t, t.node, "/nodes", nil)
+	for _, n := range nodes {
+		down[n.Node] = !n.Alive
 	}
 	return down
 }
