@@ -9,6 +9,7 @@ import (
 
 	"github.com/conclave-voice/conclave/chaos/history"
 	"github.com/conclave-voice/conclave/chaos/scenario"
+	"github.com/conclave-voice/conclave/testenv/lab"
 )
 
 const storedEvery = 250 * time.Millisecond
@@ -60,8 +61,8 @@ func (r *runner) awaitStored(ctx context.Context, calls []history.LoadCall) {
 // unseated reads the calling numbers of the calls whose stored trace goes from the answer to the caller's BYE without a seat.
 func (b *books) unseated(take func(from string)) {
 	b.rows(`SELECT c.from_user FROM call c WHERE c.customer_id IN (SELECT id FROM customer WHERE name = $1) AND c.cause = 'hangup'
-		AND EXISTS (SELECT 1 FROM call_step s WHERE s.call_id = c.id AND s.step = 'answer')
-		AND NOT EXISTS (SELECT 1 FROM call_step s WHERE s.call_id = c.id AND s.step IN ('authorize', 'join', 'forward') AND s.outcome = 'ok')`,
+		AND EXISTS (SELECT 1 FROM `+lab.StepsOfCall+` s WHERE s.step = 'answer')
+		AND NOT EXISTS (SELECT 1 FROM `+lab.StepsOfCall+` s WHERE s.step IN ('authorize', 'join', 'forward') AND s.outcome = 'ok')`,
 		func(scan func(...any) error) error {
 			var from string
 			err := scan(&from)

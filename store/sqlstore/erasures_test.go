@@ -126,6 +126,9 @@ func (f erasing) removed(r store.Recording) bool {
 // rowsWith returns the records and erasures that have one of some texts.
 func (f erasing) rowsWith(texts ...string) (found []string) {
 	for _, table := range append([]personalTable{{name: "erasure"}}, recordTables...) {
+		if table.packed { // its rows are the calls
+			continue
+		}
 		result, err := f.s.read.QueryContext(f.Context(), "SELECT * FROM "+table.name)
 		f.must(err)
 		for result.Next() {

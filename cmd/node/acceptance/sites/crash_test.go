@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/conclave-voice/conclave/testenv"
+	"github.com/conclave-voice/conclave/testenv/lab"
 )
 
 // A site's Raft leader, which is no focus, dies. Live calls are unaffected, and new callers join the same room and a new one.
@@ -38,7 +39,7 @@ func TestRaftLeaderIsKilled(t *testing.T) {
 	w.hear(new1, new2)
 	w.took("Raft leader killed: callers of a new room hear each other", time.Since(killed))
 	w.stillConnected(remote, near)
-	if moves := w.count("SELECT count(*) FROM call_step WHERE step = 'move'"); moves > 0 {
+	if moves := w.count("SELECT count(*) FROM " + lab.Steps + " WHERE step = 'move'"); moves > 0 {
 		w.Errorf("%d calls were moved", moves)
 	}
 	if next := w.leader("alpha"); next == "" || next == leader {

@@ -33,7 +33,7 @@ func (w *world) awaitStays(n int) {
 // logTraces logs the steps of all calls that the database has.
 func (w *world) logTraces() {
 	var traces string
-	const all = `SELECT coalesce(string_agg(call_id || ' ' || step || ' ' || outcome || ' ' || detail, E'\n' ORDER BY call_id, at), '') FROM call_step`
+	const all = `SELECT coalesce(string_agg(id || ' ' || step || ' ' || outcome || ' ' || detail, E'\n' ORDER BY id, at), '') FROM ` + lab.Steps
 	err := w.db.QueryRowContext(w.ctx, all).Scan(&traces)
 	w.Logf("traces (%v):\n%s", err, traces)
 }
@@ -53,7 +53,7 @@ func TestASmallBalanceAtThreeSites(t *testing.T) {
 	w.until("beta has a lease", func() bool { return w.leased("beta-1", "small") > 0 })
 	// If the cut took the response to its report, beta would have to keep that stay's share leased too.
 	w.until("beta knows that its stay is stored", func() bool {
-		return w.count("SELECT count(*) FROM call_step WHERE step = 'authorize'") == 2 && w.metrics("beta-1")["conclave_journal_records"] == 0
+		return w.count("SELECT count(*) FROM "+lab.Steps+" WHERE step = 'authorize'") == 2 && w.metrics("beta-1")["conclave_journal_records"] == 0
 	})
 	w.cut("beta", "db")
 	for range 6 {
@@ -108,7 +108,7 @@ func TestTimeToTheRoom(t *testing.T) {
 		pressed := time.Now()
 		w.must(c.Press("#"))
 		w.awaitStays(1)
-		const joined = "SELECT coalesce(max(at), 0) FROM call_step WHERE step = 'join'"
+		const joined = "SELECT coalesce(max(at), 0) FROM " + lab.Steps + " WHERE step = 'join'"
 		w.until("the trace has arrived", func() bool { return int64(w.count(joined)) > pressed.UnixMicro() })
 		took := time.UnixMicro(int64(w.count(joined))).Sub(pressed)
 		w.must(c.HangUp(context.WithoutCancel(w.ctx)))
