@@ -149,6 +149,12 @@ func TestRecordsGather(t *testing.T) {
 		if len(work) != c.want {
 			t.Errorf("%s: %d leave at once, want %d", c.name, len(work), c.want)
 		}
+		if room := s.gatherRoom(now, wake); c.want == 0 && room != gatherMost-c.records || c.urgent && room != 0 {
+			t.Errorf("%s: %d more need not wake the delivery", c.name, room)
+		}
+		if s.gatherRoom(now, now.Add(time.Hour)) != 0 {
+			t.Errorf("%s: records do not wake a delivery that has no timer", c.name)
+		}
 		if c.want > 0 {
 			continue
 		}

@@ -53,3 +53,23 @@ func TestRoomByName(t *testing.T) {
 		}
 	}
 }
+
+func TestTheConferenceOfALostNodeIsPassedOver(t *testing.T) {
+	answers := map[string]string{
+		"/api/v1/nodes": `[{"node":"a-1","alive":false},{"node":"b-1","alive":true}]`,
+		"/api/v1/conferences": `{"items":[{"id":"lost","roomName":"Board","focus":{"node":"a-1"}},
+			{"id":"running","roomName":"Board","focus":{"node":"b-1"}}]}`,
+	}
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		w.Header().Set("Content-Type", "application/json")
+		_, _ = w.Write([]byte(answers[r.URL.Path]))
+	}))
+	defer server.Close()
+	node, err := client.New(server.URL, "")
+	if err != nil {
+		t.Fatal(err)
+	}
+	if id, err := (task{Context: t.Context(), node: node}).conference("Board"); id != "running" {
+		t.Errorf("found %q, %v", id, err)
+	}
+}

@@ -63,7 +63,7 @@ var sections = []section{
 		costRow("CPU of a two-party call, µs", "calls.@ CPU", "ratio at most 0.6, or the next row") +
 		row("the same, times Kamailio with rtpengine",
 			"{@.release CPU / @.peer CPU} | {@.build CPU / @.peer CPU} | | 1.5, at most 2.7", "calls") +
-		costRow("rows that it writes", "calls.@ rows", "8, at most 20") +
+		costRow("rows that it adds", "calls.@ rows", "8, at most 20") +
 		costRow("mouth to ear between two nodes of a site, ms", "delay.@, mean", "50, at most 65") +
 		costRow("the same in the slower direction", "delay.@, slower", "at most 65")},
 
