@@ -164,6 +164,8 @@ func (d PersonalData) Step(ctx context.Context, e personal.Erasure, p personal.P
 // floor returns where the period of an erasure's pass begins in the table's order, or nil.
 func (t personalTable) floor(e personal.Erasure) any {
 	switch {
+	case e.Pass.Since.IsZero() && t.packed: // with a floor it takes orphans too, which the erasures of an older release leave
+		return int64(0)
 	case e.Pass.Since.IsZero():
 		return nil
 	case t.byTime:

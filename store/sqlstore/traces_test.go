@@ -110,3 +110,17 @@ func TestAnErasureLosesNoStepThatArrivesMeanwhile(t *testing.T) {
 		}
 	})
 }
+
+func TestAnErasureCompletesThatOfAnOlderRelease(t *testing.T) {
+	onErasing(t, func(f erasing) {
+		f.s.PackTraces(true)
+		f.deliver(f.call(evesNumber, "Eve", t0))
+		f.must(execute(f.Context(), f.s, "erase all but the trace", "UPDATE call SET from_user = '', sip_call_id = '', source = ''"))
+		bob := f.deliver(f.call("+4940555000", "Bob", t0)).Calls[0]
+		f.erase(f.eve(), false)
+		n, err := count(f.Context(), f.s.read, "SELECT COUNT(*) FROM call WHERE trace LIKE '%Eve%'")
+		if trace := f.traceOf(bob); n > 0 || err != nil || !strings.Contains(trace, "Bob") {
+			f.Errorf("%d traces name Eve, %v; Bob's is %s", n, err, trace)
+		}
+	})
+}

@@ -40,7 +40,7 @@ func (s *System) tendAdmission(ctx context.Context, cluster *clustering.Cluster)
 			s.config.Logger.Debug("cannot list the nodes that use the database", "error", err)
 		}
 		cancel()
-		s.Store.PackTraces(s.Coherence.Informed() && (cluster == nil || cluster.View.AllSupport(membership.PackedTraces)))
+		s.Store.PackTraces(s.mayPackTraces(cluster))
 		if !raised && s.DecidesLocally() {
 			err := s.raiseEpochs(ctx, cluster)
 			if raised = err == nil; !raised {
@@ -56,6 +56,15 @@ func (s *System) tendAdmission(ctx context.Context, cluster *clustering.Cluster)
 			return nil
 		}
 	}
+}
+
+// mayPackTraces reports whether no older node can use the database. A standalone node does not know the releases of those that share
+// a server with it.
+func (s *System) mayPackTraces(cluster *clustering.Cluster) bool {
+	if cluster == nil {
+		return s.config.Embedded()
+	}
+	return s.Coherence.Informed() && cluster.View.AllSupport(membership.PackedTraces)
 }
 
 // floorTime bounds an attempt to raise the epochs.
