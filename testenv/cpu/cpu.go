@@ -42,7 +42,7 @@ func parse(stat string) (r Reading, err error) {
 }
 
 // Since returns the shares of all CPU time since an earlier reading that were unused, and that a hypervisor gave to other machines.
-// Counters that stand still, as in some sandboxes, count as idle.
+// Counters that do not advance, as in some sandboxes, count as idle.
 func (r Reading) Since(before Reading) (idle, steal float64) {
 	idle, steal = float64(max(0, r.idle-before.idle)), float64(r.steal-before.steal) // iowait may decrease
 	all := idle + steal + float64(r.busy-before.busy)

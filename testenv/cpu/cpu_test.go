@@ -8,7 +8,7 @@ func TestShares(t *testing.T) {
 		t.Errorf("%+v, %v: idle %v, steal %v", r, err, idle, steal)
 	}
 	if idle, _ := r.Since(r); idle != 1 {
-		t.Errorf("counters that stand still show %v idle", idle)
+		t.Errorf("counters that do not advance show %v idle", idle)
 	}
 	if _, err := parse("cpu 1 2"); err == nil {
 		t.Error("a truncated file is accepted")
