@@ -179,3 +179,8 @@ func (e *Erasure) Reopen(from, now time.Time) {
 	}
 	e.State, e.Due = Running, now
 }
+
+// Restart has all rows read again. The counts go on.
+func (e *Erasure) Restart(now time.Time) {
+	e.State, e.Due, e.Pass, e.Deferred = Running, now, Pass{}, nil
+}

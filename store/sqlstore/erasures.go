@@ -66,7 +66,7 @@ func (d PersonalData) save(ctx context.Context, q tx, e personal.Erasure) error 
 	}
 	protection, review := e.NextReview()
 	return one(q.ExecContext(ctx, `UPDATE erasure SET until_at = $1, due_at = $2, node = $3, body = $4, version = version + 1,
-		deferred_under = $5, review_at = $6 WHERE id = $7 AND version = $8`,
+		complete_version = complete_version + 1, deferred_under = $5, review_at = $6 WHERE id = $7 AND version = $8`,
 		micros(e.Until), micros(e.Due), d.node, string(body), protection, micros(review), e.ID, e.Version-1))
 }
 
@@ -103,6 +103,9 @@ func (d PersonalData) Tombstones(ctx context.Context) ([]personal.Tombstone, err
 }
 
 func (d PersonalData) Due(ctx context.Context, now time.Time) ([]personal.Erasure, error) {
+	if err := d.repeatIncomplete(ctx, now); err != nil {
+		return nil, err
+	}
 	if err := d.reopen(ctx, now); err != nil {
 		return nil, err
 	}

@@ -1,6 +1,7 @@
 package sqlstore
 
 import (
+	"encoding/json"
 	"errors"
 	"fmt"
 	"slices"
@@ -111,13 +112,22 @@ func TestAnErasureLosesNoStepThatArrivesMeanwhile(t *testing.T) {
 	})
 }
 
-func TestAnErasureCompletesThatOfAnOlderRelease(t *testing.T) {
+func TestTheErasureOfAnOlderReleaseIsRepeatedOnce(t *testing.T) {
 	onErasing(t, func(f erasing) {
 		f.s.PackTraces(true)
 		f.deliver(f.call(evesNumber, "Eve", t0))
 		f.must(execute(f.Context(), f.s, "erase all but the trace", "UPDATE call SET from_user = '', sip_call_id = '', source = ''"))
 		bob := f.deliver(f.call("+4940555000", "Bob", t0)).Calls[0]
-		f.erase(f.eve(), false)
+		e := f.request(f.eve(), false)
+		e.State, e.Due, e.Version = personal.Done, time.Time{}, 9
+		body, err := json.Marshal(e)
+		f.must(err, execute(f.Context(), f.s, "finish as 0.2.0 does", "UPDATE erasure SET due_at = 0, version = 9, body = $1", string(body)))
+		f.work()
+		repeated := f.reread(e)
+		f.work()
+		if again := f.reread(e); repeated.State != personal.Done || again.Version != repeated.Version {
+			f.Errorf("the erasure is %s at version %d, and then at %d", repeated.State, repeated.Version, again.Version)
+		}
 		n, err := count(f.Context(), f.s.read, "SELECT COUNT(*) FROM call WHERE trace LIKE '%Eve%'")
 		if trace := f.traceOf(bob); n > 0 || err != nil || !strings.Contains(trace, "Bob") {
 			f.Errorf("%d traces name Eve, %v; Bob's is %s", n, err, trace)
