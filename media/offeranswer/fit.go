@@ -28,7 +28,15 @@ func OfferWithin(formats []codec.Format, l Local, room int) (offer []byte, compl
 		shorter, err = Offer(rest, l, SendRecv)
 		return shorter
 	}
-	n := sort.Search(len(optional), func(n int) bool { return len(without(n)) <= room })
-	offer = without(n)
+	n := sort.Search(len(optional), func(n int) bool {
+		shorter := without(n)
+		if len(shorter) <= room { // the last one that fits is the search's result
+			offer = shorter
+		}
+		return len(shorter) <= room
+	})
+	if n == len(optional) {
+		offer = without(n)
+	}
 	return offer, n == 0, err
 }

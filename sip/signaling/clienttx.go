@@ -13,6 +13,8 @@ import (
 
 	"github.com/emiago/sipgo/sip"
 	"github.com/hashicorp/go-hclog"
+
+	"github.com/conclave-voice/conclave/internal/stack"
 )
 
 // maxResponses is how many responses of one transaction may wait for its state
@@ -61,6 +63,7 @@ func (t *clientTx) receive(res *sip.Response) {
 }
 
 func (t *clientTx) feed() {
+	stack.Reserve()
 	for {
 		t.mu.Lock()
 		if len(t.waiting) == 0 {
