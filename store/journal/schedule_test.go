@@ -261,3 +261,24 @@ func nextKey(s *schedule, now time.Time) string {
 	}
 	return ""
 }
+
+func TestALiveCallWaitsForItsNextMilestone(t *testing.T) {
+	const gather = 100 * time.Millisecond
+	s, start := newSchedule(4, gather), time.Unix(1000, 0)
+	for _, after := range []time.Duration{0, gather / 2} {
+		s.add(record{Key: "call", body: &callPut{}})
+		if work, wake := s.next(start.Add(after)); len(work) > 0 || !wake.Equal(start.Add(gather)) {
+			t.Fatalf("after %v, %d records are delivered, and the next at %v", after, len(work), wake)
+		}
+	}
+	if work, _ := s.next(start.Add(gather)); len(work) != 2 {
+		t.Errorf("%d records are delivered together, want 2", len(work))
+	}
+
+	ended := new(callPut)
+	ended.Call.EndedAt, s = start, newSchedule(4, gather)
+	s.add(record{Key: "call", body: ended})
+	if work, _ := s.next(start); len(work) != 1 {
+		t.Error("the end of a call waits at a quiet node")
+	}
+}

@@ -92,3 +92,25 @@ func TestWritersOfOneAccountDoNotCompete(t *testing.T) {
 	}
 	w.consistent(t)
 }
+
+func TestAFreeCallDoesNotWriteItsAccount(t *testing.T) {
+	w := newWorld(t, openMigrated(t, onPostgreSQL.Copy(t)))
+	state := func() string {
+		row, err := find(t.Context(), w.s, "account", scanValue[string], "SELECT CAST(ctid AS TEXT) FROM account WHERE id = $1", w.account.ID)
+		if err != nil {
+			t.Fatal(err)
+		}
+		return row
+	}
+	for _, amount := range []money.Amount{0, money.Unit} {
+		b, before := w.backlog(1), state()
+		b.Stays[0].Total, b.Ends[0].Amount = amount, amount
+		if err := w.s.Deliver(t.Context(), b); err != nil {
+			t.Fatal(err)
+		}
+		balance, err := find(t.Context(), w.s, "entry", scanValue[money.Amount], "SELECT balance FROM ledger_entry WHERE xdr_id = $1", b.Ends[0].ID)
+		if written := state() != before; err != nil || written != (amount != 0) || balance != w.account.Balance-amount {
+			t.Errorf("a call for %v has written its account: %v; its entry has the balance %v, %v", amount, written, balance, err)
+		}
+	}
+}

@@ -27,6 +27,11 @@ type accountChange struct {
 	exact           bool // it relies on the balance that was read
 }
 
+// isFree reports whether the account's row stays as it is throughout, as after a call between colleagues.
+func (c *accountChange) isFree() bool {
+	return c.amount == 0 && c.reserved == 0 && c.lowest == 0 && c.highest == 0
+}
+
 type accountDay struct {
 	account store.AccountID
 	day     int64
@@ -131,7 +136,9 @@ func (m *postings) write(p *pipeline) {
 		if c.exact {
 			read = m.accounts[id].Balance
 		}
-		changes = append(changes, []any{id, amount, c.reserved, flag(c.exact), read, c.lowest, c.highest})
+		if !c.isFree() || m.accounts[id] == nil { // the update's guard reports an account that is missing
+			changes = append(changes, []any{id, amount, c.reserved, flag(c.exact), read, c.lowest, c.highest})
+		}
 		for _, e := range c.entries {
 			e.Balance -= c.amount // relative to that after the last
 			entries = append(entries, entryRow(e))

@@ -14,6 +14,7 @@ import (
 	"github.com/pressly/goose/v3"
 	"github.com/pressly/goose/v3/lock"
 	"golang.org/x/sys/unix"
+	"modernc.org/libc"
 	"modernc.org/sqlite"
 	sqlitelib "modernc.org/sqlite/lib"
 )
@@ -29,6 +30,19 @@ const (
 	writerCache = "cache_size(-512)"
 	readerCache = "cache_size(-128)"
 )
+
+// statementJournal is how many bytes of a statement's undo log stay in memory. With the default of 64 KiB, most inserts would create a
+// temporary file, because they change a page of each index.
+const statementJournal = 1 << 20
+
+// SQLite takes this setting only before its first use in the process. If it refuses, the default stays.
+func init() {
+	tls := libc.NewTLS()
+	defer tls.Close()
+	args := libc.NewVaList(int32(statementJournal))
+	defer libc.Xfree(tls, args)
+	sqlitelib.Xsqlite3_config(tls, sqlitelib.SQLITE_CONFIG_STMTJRNL_SPILL, args)
+}
 
 // openSQLite opens a file, which it makes. Only one connection can write at a time:
 // the pool of one makes writers wait in order and within their ctx, where SQLite's

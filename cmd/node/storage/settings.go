@@ -65,7 +65,7 @@ func (c Settings) Embedded() bool { return c.Store == "" && c.StoreFile == "" }
 // gather is longer for the embedded database. Its transactions take this node's CPU time, and no other node waits for their rows.
 func (c Settings) gather() time.Duration {
 	if c.Embedded() {
-		return 5 * c.JournalGather
+		return 10 * c.JournalGather
 	}
 	return c.JournalGather
 }
