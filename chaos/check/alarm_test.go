@@ -29,6 +29,22 @@ func addCaller(r *history.Run, node string, dialed, ended float64, conference st
 	return id
 }
 
+func TestTheHoldDownCoversACallerWhoDialledBeforeTheRepair(t *testing.T) {
+	cut := fault{span: span{at(20), at(50)}, links: []link{{"a", "b"}, {"b", "a"}}}
+	cut.Kind = "cut"
+	w := world{faults: []fault{cut}}
+	for _, c := range []struct {
+		dialed, seated float64
+		early          bool
+	}{{49, 50.6, true}, {49, 52.1, false}, {19, 50.6, false}} {
+		caller := &call{site: "b"}
+		caller.Dialed = at(c.dialed)
+		if _, early := w.justBack(caller, "a", at(c.seated)); early != c.early {
+			t.Errorf("%+v: too early is %v", c, early)
+		}
+	}
+}
+
 // Correct behaviour that looks suspicious fails no check.
 func TestNoFalseAlarms(t *testing.T) {
 	for _, c := range []struct {

@@ -224,7 +224,10 @@ const (
 func (w *world) justBack(c *call, home string, t time.Time) (f fault, found bool) {
 	for _, f := range w.faults {
 		whole := f.Kind == "cut" && !strings.Contains(f.Text, "only") && slices.Contains(f.links, link{c.site, home}) && slices.Contains(f.links, link{home, c.site})
-		if whole && f.length() >= detectionTime && !c.Dialed.Before(f.to) && t.Before(f.to.Add(minHoldDown)) {
+		// Entering a code takes as long as the hold-down, so such a caller has mostly dialled before the repair. That counts only
+		// without other faults: a node that has restarted meanwhile may have no verdict yet.
+		isNew := !c.Dialed.Before(f.to) || len(w.faults) == 1 && c.Dialed.After(f.from.Add(detectionTime))
+		if whole && f.length() >= detectionTime && isNew && t.Before(f.to.Add(minHoldDown)) {
 			return f, true
 		}
 	}
