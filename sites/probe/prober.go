@@ -73,7 +73,7 @@ func New(c Config) (*Prober, error) {
 		c.Reach.Hold, c.Reach.MaxHold = 1, 1
 	}
 	if fault.Planted(fault.NeverTrusted) {
-		c.Reach.Hold, c.Reach.MaxHold = math.MaxInt64, math.MaxInt64
+		c.Reach.Calm, c.Reach.Hold, c.Reach.MaxHold = math.MaxInt64, math.MaxInt64, math.MaxInt64
 	}
 	if err := c.validate(); err != nil {
 		return nil, fmt.Errorf("probing other sites: %w", err)
