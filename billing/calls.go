@@ -196,13 +196,6 @@ func (s *Stay) Answered(ctx context.Context, at time.Time, by store.Carriage) {
 	s.reportCallStart()
 }
 
-// Unanswered ends the stay of a call that was never answered, without a charge.
-func (s *Stay) Unanswered(at time.Time, cause store.ReleaseCause) store.XDR {
-	s.Participant.JoinedAt = at
-	s.meter = s.service.newMeter(s.Participant, s.meter.Reserved(), s.half)
-	return s.Void(at, cause)
-}
-
 // become continues the stay as p, on the same reservation.
 func (s *Stay) become(ctx context.Context, p store.Participant) {
 	p.IngressTerm++

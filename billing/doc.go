@@ -4,7 +4,8 @@
 //
 //	service.go                authorizes numbers and stays
 //	begin.go                  a stay's first reservation
-//	stay.go, meter.go         an active stay: further reservations, warnings, the end
+//	stay.go, meter.go         an active stay: further reservations and warnings
+//	end.go                    its end, as package ending decides it
 //	tab.go, policy.go         the charges of a stay, and the size of each reservation
 //	waiting.go                guests who wait for their moderator
 //	mediapath.go              browsers whose media has not got through yet
@@ -65,6 +66,8 @@
 // ([Policy].Offline).
 //
 // # The end of a stay
+//
+// Package ending decides where the billed time ends.
 //
 // One transaction settles a stay: usage record, ledger entry, balance and reservation. Settlement is idempotent. The
 // journal delivers the record, even after a restart. If the journal write fails, the record is queued in memory

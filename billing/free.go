@@ -72,5 +72,5 @@ func (s *Stay) Referred(at time.Time) store.XDR {
 	if x.Billed, x.Amount, err = rating.Charge(x.Rate.Price, at, min(referredTime, covered).Truncate(time.Second)); err != nil {
 		s.service.logger.Error("rating failed; referred call recorded without a charge", "participant", x.ID, "error", err)
 	}
-	return s.end(x)
+	return s.post(x)
 }

@@ -10,8 +10,10 @@ import (
 	"github.com/hashicorp/go-hclog"
 	"github.com/jonboulle/clockwork"
 
+	"github.com/conclave-voice/conclave/billing/ending"
 	"github.com/conclave-voice/conclave/internal/pacing"
 	"github.com/conclave-voice/conclave/store"
+	"github.com/conclave-voice/conclave/store/money"
 )
 
 // RunStore is the part of the database that closes the records left open by dead runs. A run is one lifetime of a node's process.
@@ -182,26 +184,25 @@ func settleDead(ctx context.Context, s RunStore, d store.DeadStay, names map[sto
 
 // ProvisionalRecord rates the stay of a dead run until its last sign of life.
 func ProvisionalRecord(d store.DeadStay, roomName string, now time.Time, logger hclog.Logger) store.XDR {
-	x := cappedRecord(d, roomName, logger)
-	if lackedMedia(d) {
-		x = zeroRecord(d.Participant, roomName, d.LastSeen, store.CauseNodeFailure)
+	p := d.Participant
+	signs := ending.Signs{Heartbeat: d.LastSeen, Recorded: p.JoinedAt}
+	if p.Steady != 0 && d.Steady != 0 {
+		signs.Heard = p.JoinedAt.Add(d.Steady - p.Steady)
 	}
-	x.RecordedAt, x.Provisional = micros(now), true
+	e := ending.Evidence{At: signs.Last(), Owner: ending.Lost, Stay: lostStay(p, p.JoinedAt, d.Reserved)}
+	e.Stay.AwaitsMedia = p.AwaitsMedia
+	x := recordOf(p, roomName, ending.Decide(e), logger)
+	x.RecordedAt = micros(now)
 	return x
 }
 
-// cappedRecord rates the stay of a dead run, up to its reservation: the node would have released the caller then, regardless of later
-// heartbeats.
-func cappedRecord(d store.DeadStay, roomName string, logger hclog.Logger) store.XDR {
-	p, end := d.Participant, d.LastSeen
-	covered, ok, err := tabOf(p).covered(d.Reserved)
-	if err == nil && !ok || !end.After(p.JoinedAt) { // of the latter nothing was heard after its start
-		return zeroRecord(p, roomName, end, store.CauseNodeFailure)
+// lostStay returns the evidence of a stay whose meter has gone with its node.
+func lostStay(p store.Participant, began time.Time, reserved money.Amount) ending.Stay {
+	covered, funded, err := tabOf(p).covered(reserved)
+	if err != nil { // rating reports it
+		return ending.Stay{Began: began}
 	}
-	if limit := p.JoinedAt.Add(covered); err == nil && end.After(limit) {
-		end = limit
-	}
-	return record(p, roomName, end, store.CauseNodeFailure, logger)
+	return ending.Stay{Began: began, PaidUntil: began.Add(covered), Unfunded: !funded}
 }
 
 // Heartbeater writes the node's heartbeat, from which a later run learns when this one was last alive.

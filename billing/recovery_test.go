@@ -91,7 +91,7 @@ func TestRecoveryNeverOverspends(t *testing.T) {
 		d := store.DeadStay{Participant: store.Participant{JoinedAt: began, FreeTime: free, Rate: store.Rate{Price: drawPrice(t)}},
 			LastSeen: began.Add(time.Duration(rapid.Int64Range(0, int64(3*time.Hour)).Draw(t, "lived"))),
 			Reserved: money.Amount(rapid.Int64Range(0, 50_000_000).Draw(t, "reserved"))}
-		if x := cappedRecord(d, "", hclog.NewNullLogger()); x.Amount > d.Reserved || x.EndedAt.After(d.LastSeen) {
+		if x := ProvisionalRecord(d, "", began, hclog.NewNullLogger()); x.Amount > d.Reserved || x.EndedAt.After(d.LastSeen) {
 			t.Fatalf("%s for %v, with %s reserved", x.Amount, x.Duration, d.Reserved)
 		}
 	})
@@ -308,5 +308,25 @@ func TestParallelStays(t *testing.T) {
 	w.balanced(n)
 	if a := w.state(w.account.ID); a.Balance != 15_000 {
 		t.Errorf("balance %s", a.Balance)
+	}
+}
+
+func TestACrashedStayIsTimedByTheMonotonicClock(t *testing.T) {
+	joined := time.Date(2027, 1, 1, 9, 0, 0, 0, time.UTC)
+	for name, c := range map[string]struct {
+		heartbeat         time.Time
+		began, beat, want time.Duration
+	}{
+		"the clock was set":                 {joined.Add(time.Hour), 100 * time.Second, 130 * time.Second, 30 * time.Second},
+		"it began at an old run":            {joined, -5 * time.Second, time.Second, 6 * time.Second},
+		"it has no steady time":             {joined.Add(time.Hour), 0, 130 * time.Second, time.Hour},
+		"it began after the last heartbeat": {heartbeat: joined.Add(-time.Second)},
+		"its run is unknown":                {},
+	} {
+		d := store.DeadStay{Participant: store.Participant{JoinedAt: joined, Steady: c.began}, LastSeen: c.heartbeat, Steady: c.beat}
+		d.Participant.Rate.First, d.Participant.Rate.Next = time.Second, time.Second
+		if x := ProvisionalRecord(d, "", joined, hclog.NewNullLogger()); !x.StartedAt.Equal(joined) || x.EndedAt.Sub(joined) != c.want {
+			t.Errorf("%s: from %v to %v, want %v", name, x.StartedAt, x.EndedAt, c.want)
+		}
 	}
 }

@@ -2,7 +2,6 @@ package billing
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
 	"time"
 
@@ -16,7 +15,7 @@ import (
 // call's DTMF handling.
 const extendTime = 2 * time.Second
 
-// Stay is a billed session that has been authorized and is active. One goroutine uses it, and ends it once, by Settle, Void or Withdraw.
+// Stay is a billed session that has been authorized and is active. One goroutine uses it, and ends it once: see end.go.
 type Stay struct {
 	Participant store.Participant
 	Account     store.Account
@@ -39,7 +38,6 @@ type Stay struct {
 	granted     granted   // for the time in a conference
 	callGrant   granted   // for the call
 	updated     time.Time // of the last Start or interim record; zero: none is due
-	provisional bool      // see MarkProvisional
 }
 
 // MaxDuration returns the duration that the current reservation pays for.
@@ -244,82 +242,8 @@ func (s *Stay) countOffline(now time.Time) {
 	}
 }
 
-// Settle ends the stay and charges it. It never waits for the database: only for the journal's disk or, without a journal, for room
-// in the queue (see [Settler]). Time beyond the end that Tick announced, caused by a slow release, is not charged.
-func (s *Stay) Settle(at time.Time, cause store.ReleaseCause, quality json.RawMessage) store.XDR {
-	if limit := s.meter.Limit(); at.After(limit) {
-		at = limit
-	}
-	x := record(s.Participant, s.RoomName, s.recorded(at), cause, s.service.logger)
-	if over := store.TotalOf(x) - s.meter.Reserved(); over > 0 {
-		s.service.logger.Warn("stay cost more than was reserved: the database was unavailable",
-			"participant", x.ID, "account", x.AccountID, "over", over)
-	}
-	x.Quality = quality
-	if s.scores != nil {
-		x.Inbound, x.Outbound = s.scores.inbound, s.scores.outbound
-	}
-	return s.end(x)
-}
-
-// recorded converts local time to the record's time, which follows the clock of the node where the stay began.
-func (s *Stay) recorded(at time.Time) time.Time {
-	return s.Participant.JoinedAt.Add(at.Sub(s.meter.start))
-}
-
-// Rated sets the media quality of both directions for the xDR. Call it before Settle.
-func (s *Stay) Rated(inbound, outbound store.Score) { s.scores = &scores{inbound, outbound} }
-
-type scores struct{ inbound, outbound store.Score }
-
 // Move records that the stay continues in another conference.
 func (s *Stay) Move(conf store.Conference, focus store.Place, epoch uint64) {
 	conf.Seat(&s.Participant)
 	s.Participant.Focus, s.Participant.Epoch = focus, epoch
-}
-
-// Void cancels a stay that never took place, such as one that the conference did not admit. It writes an xDR without a charge, and
-// releases the reservation.
-func (s *Stay) Void(at time.Time, cause store.ReleaseCause) store.XDR {
-	return s.end(blank(s.Participant, s.RoomName, s.recorded(at), cause))
-}
-
-// Began returns when the stay began, by this node's clock.
-func (s *Stay) Began() time.Time { return s.meter.start }
-
-// Missed ends a stay whose caller had gone before it began. Only the voice call that led to it is charged, until then.
-func (s *Stay) Missed(at time.Time, cause store.ReleaseCause) store.XDR {
-	p := s.Participant
-	if p.JoinedAt = s.recorded(at); p.JoinedAt.Before(p.Leg.Since) {
-		p.JoinedAt = p.Leg.Since
-	}
-	x := blank(p, s.RoomName, p.JoinedAt, cause)
-	if !p.Leg.IsZero() {
-		x.Leg = legRecord(p, x, s.service.logger)
-	}
-	return s.end(x)
-}
-
-// Withdraw is Void for a caller who will try again at once. It writes no xDR, so that the call has only one.
-func (s *Stay) Withdraw(at time.Time, cause store.ReleaseCause) {
-	s.report(Elsewhere.Stop, blank(s.Participant, s.RoomName, s.recorded(at), cause))
-	if s.unpaid {
-		return
-	}
-	if credit := s.service.credit; credit != nil {
-		credit.ended(s.Participant.ID, 0)
-	}
-	s.copied.forget(s)
-	s.service.refuse(s.Participant)
-}
-
-func (s *Stay) end(x store.XDR) store.XDR {
-	x.RecordedAt, x.Provisional = micros(s.service.clock.Now()), x.Provisional || s.provisional
-	s.report(Elsewhere.Stop, x)
-	s.service.calls.remove(s)
-	if !s.unpaid {
-		s.releaseSpend(x)
-		s.service.settle(x)
-	}
-	return x
 }

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/conclave-voice/conclave/billing/ending"
 	"github.com/conclave-voice/conclave/internal/fault"
 	"github.com/conclave-voice/conclave/store"
 	"github.com/conclave-voice/conclave/store/money"
@@ -39,17 +40,15 @@ func (s *Stay) State(now time.Time) StayState {
 // The xDR has no charge, because the caller has been at the other node since. It is provisional: the xDR of a node that does know
 // the stay replaces it. An external billing system gets no record, because the session may continue.
 func (s *Stay) Disown() store.XDR {
-	x := zeroRecord(s.Participant, s.RoomName, s.Participant.JoinedAt, store.CauseMoved)
-	x.RecordedAt = micros(s.service.clock.Now())
+	now := s.service.clock.Now()
+	x := s.recordOf(ending.Decide(ending.Evidence{At: now, Owner: ending.Successor, Stay: ending.Stay{Began: s.meter.start}}))
+	x.RecordedAt = micros(now)
 	s.HandedOver()
 	if !s.unpaid {
 		s.service.settle(x)
 	}
 	return x
 }
-
-// MarkProvisional makes the stay's xDR provisional, because another site may have continued its call.
-func (s *Stay) MarkProvisional() { s.provisional = true }
 
 // HandedOver ends the stay at this node without a record, because another node has resumed it.
 func (s *Stay) HandedOver() {
@@ -61,7 +60,7 @@ func (s *Stay) HandedOver() {
 // an earlier owner are ignored (store.Usage, TakeStay). kept is the time of the checkpoint by this node's clock; if it is zero, the
 // stay's duration is taken from wall-clock times.
 //
-// The returned stay must be ended by Settle, even after an error. An error only means that the database was not updated; the stay
+// The returned stay must be ended, even after an error. An error only means that the database was not updated; the stay
 // continues because its caller is still connected.
 func (s *Service) Resume(ctx context.Context, st StayState, kept time.Time, at store.Place, incarnation int64) (*Stay, error) {
 	stay, began := s.restore(st, kept)
@@ -84,28 +83,18 @@ func (s *Service) Resume(ctx context.Context, st StayState, kept time.Time, at s
 	return stay, nil
 }
 
-// SettleLost ends the stay of a call that has not survived its node's failure. It ends at that node's last sign of life, and costs at
-// most its reservation. kept is as in Resume, and by the same clock as lastAlive.
+// SettleLost ends the stay of a call that has not survived its node's failure. e.At is that node's last sign of life. kept is as in
+// Resume, and by the same clock.
 //
 // The xDR is provisional, and leaves the stay with that node: the node may only be cut off, and its own xDR then corrects this one.
-func (s *Service) SettleLost(st StayState, kept, lastAlive time.Time) store.XDR {
+func (s *Service) SettleLost(st StayState, kept time.Time, e ending.Evidence) (store.XDR, ending.Rule) {
 	if fault.Planted(fault.OutageBilled) {
-		lastAlive = s.clock.Now()
+		e.At = s.clock.Now()
 	}
-	stay, _ := s.restore(st, kept)
-	x := cappedRecord(store.DeadStay{Participant: stay.Participant, LastSeen: stay.recorded(lastAlive), Reserved: st.Reserved}, st.RoomName,
-		s.logger)
-	x.Provisional = true
-	return stay.end(x)
-}
-
-// SettleUnanswered ends the stay of a call that was ringing at a lost node, without a charge. The xDR is provisional as in SettleLost,
-// because the call may have been answered at that node.
-func (s *Service) SettleUnanswered(st StayState, lastAlive time.Time) store.XDR {
-	stay, _ := s.restore(st, time.Time{})
-	p := stay.Participant
-	p.JoinedAt = lastAlive
-	return stay.end(zeroRecord(p, st.RoomName, p.JoinedAt, store.CauseNodeFailure))
+	stay, began := s.restore(st, kept)
+	e.Owner, e.Stay = ending.Lost, lostStay(stay.Participant, began, st.Reserved)
+	v := ending.Decide(e)
+	return stay.post(stay.recordOf(v)), v.Rule
 }
 
 // restore returns the stay of a checkpoint, and its start by this node's clock.

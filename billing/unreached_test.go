@@ -7,6 +7,7 @@ import (
 
 	"github.com/hashicorp/go-hclog"
 
+	"github.com/conclave-voice/conclave/billing/ending"
 	"github.com/conclave-voice/conclave/store"
 	"github.com/conclave-voice/conclave/store/losses"
 	"github.com/conclave-voice/conclave/store/money"
@@ -34,7 +35,7 @@ func TestAnOutageIsNotBilled(t *testing.T) {
 			w.must(err)
 			saved, state := w.clock.Now(), s.State(w.clock.Now())
 			w.clock.Advance(c.talk + c.outage)
-			w.elsewhere(func(other *Service) { other.SettleLost(state, saved, saved.Add(c.talk)) })
+			w.elsewhere(func(other *Service) { other.SettleLost(state, saved, ending.Evidence{At: saved.Add(c.talk)}) })
 			if x := w.xdrs()[0]; x.Duration != c.talk || x.Cause != store.CauseNodeFailure || !x.Provisional {
 				t.Errorf("a call of %v has the record %+v", c.talk, x)
 			}
@@ -50,7 +51,7 @@ func TestALostStayCostsAtMostItsReservation(t *testing.T) {
 	w.must(err)
 	saved, state := w.clock.Now(), s.State(w.clock.Now())
 	w.clock.Advance(5 * time.Hour)
-	w.elsewhere(func(other *Service) { other.SettleLost(state, saved, w.clock.Now()) })
+	w.elsewhere(func(other *Service) { other.SettleLost(state, saved, ending.Evidence{At: w.clock.Now()}) })
 	if x := w.xdrs()[0]; x.Amount != state.Reserved || x.Amount == 0 {
 		t.Errorf("charged %v with a reservation of %v", x.Amount, state.Reserved)
 	}
@@ -64,7 +65,7 @@ func TestALostStayIsCorrectedByItsNode(t *testing.T) {
 	w.must(err)
 	saved, state := w.clock.Now(), s.State(w.clock.Now())
 	w.clock.Advance(3 * time.Minute)
-	w.elsewhere(func(other *Service) { other.SettleLost(state, saved, saved.Add(10*time.Second)) })
+	w.elsewhere(func(other *Service) { other.SettleLost(state, saved, ending.Evidence{At: saved.Add(10 * time.Second)}) })
 	s.Settle(w.clock.Now(), store.CauseHangup, nil)
 	w.stop()
 	if c := w.xdrs()[0].Correction; c.Duration != 3*time.Minute || c.Cause != store.CauseHangup {
@@ -80,7 +81,7 @@ func TestTheAuditFindsABilledOutage(t *testing.T) {
 	w.must(err)
 	saved, state := w.clock.Now(), s.State(w.clock.Now())
 	w.clock.Advance(2 * time.Minute) // without a heartbeat
-	w.elsewhere(func(other *Service) { other.SettleLost(state, saved, w.clock.Now()) })
+	w.elsewhere(func(other *Service) { other.SettleLost(state, saved, ending.Evidence{At: w.clock.Now()}) })
 	w.balanced(1) // the node's journal may still hold heartbeats
 	w.must(w.db.StartRun(t.Context(), store.NodeRun{Place: w.run.Place, Incarnation: w.run.Incarnation + 1, StartedAt: w.clock.Now()}))
 	audit, err := w.db.Audit(t.Context())
@@ -120,7 +121,7 @@ func TestAMissedStayChargesOnlyItsVoiceCall(t *testing.T) {
 	p.JoinedAt, p.Leg.Since = w.clock.Now(), answered
 	s, err := w.service.AuthorizeStay(t.Context(), p, dialled(w.number), "board")
 	w.must(err)
-	x := s.Missed(answered.Add(10*time.Second), store.CauseHangup)
+	x, _ := s.End(ending.Evidence{At: w.clock.Now(), Cause: store.CauseHangup, StalledSince: answered.Add(10 * time.Second)}, nil)
 	w.stop()
 	if x.Amount != 0 || x.Leg.Duration != 10*time.Second || x.Leg.Amount == 0 {
 		t.Errorf("the stay costs %s, and its voice call %s for %v", x.Amount, x.Leg.Amount, x.Leg.Duration)

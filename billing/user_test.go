@@ -7,6 +7,7 @@ import (
 
 	"github.com/hashicorp/go-hclog"
 
+	"github.com/conclave-voice/conclave/billing/ending"
 	"github.com/conclave-voice/conclave/store"
 	"github.com/conclave-voice/conclave/store/money"
 )
@@ -20,7 +21,7 @@ func TestTheUserSurvivesItsNode(t *testing.T) {
 			w.stop()
 		},
 		"lost": func(w *world, st StayState) {
-			w.service.SettleLost(st, time.Time{}, w.clock.Now())
+			w.service.SettleLost(st, time.Time{}, ending.Evidence{At: w.clock.Now()})
 			w.stop()
 		},
 		"recovered": func(w *world, _ StayState) {

@@ -7,9 +7,33 @@ import (
 
 	"github.com/hashicorp/go-hclog"
 
+	"github.com/conclave-voice/conclave/billing/ending"
 	"github.com/conclave-voice/conclave/billing/rating"
 	"github.com/conclave-voice/conclave/store"
 )
+
+// recordOf returns the usage record for a verdict.
+func recordOf(p store.Participant, roomName string, v ending.Verdict, logger hclog.Logger) (x store.XDR) {
+	if v.Charge == ending.NeverBegun || v.Charge == ending.VoiceCallOnly {
+		p.JoinedAt = v.End
+	}
+	switch {
+	case v.Charge == ending.Rated:
+		x = record(p, roomName, v.End, v.Cause, logger)
+	case v.Charge == ending.VoiceCallOnly && !p.Leg.IsZero():
+		if p.JoinedAt.Before(p.Leg.Since) {
+			p.JoinedAt = p.Leg.Since
+		}
+		x = blank(p, roomName, p.JoinedAt, v.Cause)
+		x.Leg = legRecord(p, x, logger)
+	case v.Provisional:
+		x = zeroRecord(p, roomName, v.End, v.Cause)
+	default:
+		x = blank(p, roomName, v.End, v.Cause)
+	}
+	x.Provisional = v.Provisional
+	return x
+}
 
 // record rates a stay that ended.
 func record(p store.Participant, roomName string, at time.Time, cause store.ReleaseCause, logger hclog.Logger) store.XDR {

@@ -52,6 +52,7 @@ type OpenStay struct {
 // DeadStay is an open stay whose node has died.
 type DeadStay struct {
 	Participant Participant
-	LastSeen    time.Time    // the later of JoinedAt and the run's last heartbeat
-	Reserved    money.Amount // what the stay may cost at most
+	LastSeen    time.Time     // the run's last heartbeat; zero: unknown
+	Steady      time.Duration // of that heartbeat, for Participant.Steady; 0: unknown
+	Reserved    money.Amount  // what the stay may cost at most
 }

@@ -44,22 +44,15 @@ func (w *pathWatch) Save() any {
 
 func (w *pathWatch) Handle(e call.Event) bool {
 	c := w.call
-	if !c.Answered() {
-		return false
-	}
-	switch e := e.(type) {
-	case call.Tick:
-		if w.Waives() && e.Now.Sub(c.AnsweredAt()) > c.Party.Emergency.Timeout(store.MediaPathTimeout) {
-			c.Step("media", call.Failed, "no media path: the browser's network may block UDP and TURN")
-			c.Release(store.CauseNoMediaPath)
-		} else if w.found && w.saved {
-			w.saved = false
-			c.Failover.Save()
-		}
-	case *call.Ending:
-		if w.Waives() && (e.Cause == store.CauseHangup || e.Cause == store.CauseLost || e.Cause == store.CauseMediaTimeout) {
-			e.Cause = store.CauseNoMediaPath
-		}
+	tick, ticks := e.(call.Tick)
+	switch {
+	case !ticks || !c.Answered():
+	case w.Waives() && tick.Now.Sub(c.AnsweredAt()) > c.Party.Emergency.Timeout(store.MediaPathTimeout):
+		c.Step("media", call.Failed, "no media path: the browser's network may block UDP and TURN")
+		c.Release(store.CauseNoMediaPath)
+	case w.found && w.saved:
+		w.saved = false
+		c.Failover.Save()
 	}
 	return false
 }

@@ -188,8 +188,8 @@ func (p *page) Handle(e call.Event) bool {
 		p.hangUpIfUnloaded(reloadTimeout)
 	case call.MediaTimeout:
 		p.hangUpIfUnloaded(0)
-	case *call.Ending: // the wait for a reload is free, whatever ends the call
-		e.At = call.Earliest(e.At, p.unloadedAt)
+	case call.Ending:
+		e.UnloadedAt = p.unloadedAt
 	case call.Info:
 		p.receive(e.Body)
 	case member.Joined:

@@ -3,12 +3,10 @@ package call
 import (
 	"cmp"
 	"context"
-	"encoding/json"
 	"errors"
 	"time"
 
 	"github.com/conclave-voice/conclave/billing"
-	"github.com/conclave-voice/conclave/callflow/call/mediastats"
 	"github.com/conclave-voice/conclave/callflow/dialplan"
 	"github.com/conclave-voice/conclave/media/prompt"
 	"github.com/conclave-voice/conclave/store"
@@ -38,9 +36,10 @@ type Charge struct {
 	// Conferencing is a second stay for the time in an ad-hoc conference, or nil. It ends with Stay at the latest.
 	Conferencing *billing.Stay
 
-	call   *Call
-	extras map[store.Service]*Extra
-	limit  timeLimit
+	call        *Call
+	extras      map[store.Service]*Extra
+	limit       timeLimit
+	silentSince time.Time // see ending.Evidence
 }
 
 // Participant returns the record of a stay that Call.Payer is to pay for.
@@ -162,58 +161,6 @@ func (ch *Charge) Exhausted(reason error) {
 	c.Release(store.CauseFunds, prompt.FundsEnded)
 }
 
-// Settle ends the stays, if there are any, and writes their usage records. If the call ends in an outage, they end at its beginning.
-func (ch *Charge) Settle(at time.Time, cause store.ReleaseCause) {
-	end := &Ending{At: Earliest(at, ch.call.Failover.stall.since), Cause: ch.call.Cancelled.orBlocked(cause)}
-	ch.call.broadcast(end)
-	if end.Cause != cause {
-		ch.call.Row.Cause = end.Cause
-	}
-	at, cause = end.At, end.Cause
-	if ch.call.Failover.site.doubtful() {
-		for stay := range ch.stays {
-			stay.MarkProvisional()
-		}
-	}
-	free := isWaived(ch.call)
-	if free {
-		ch.voidSecondStays(at, cause)
-	}
-	for service := range ch.extras {
-		ch.settleExtra(service, at, cause)
-	}
-	c, stay := ch.call, ch.Stay
-	if stay == nil {
-		return
-	}
-	if !c.Answered() {
-		c.Emit(Settling{Participant: stay.Participant.ID})
-		stay.Unanswered(at, cause)
-		ch.Stay = nil
-		return
-	}
-	var q mediastats.Quality
-	if media := c.Leg.Media(); media != nil { // a call that failed over may have got no port
-		q = mediastats.Of(media)
-	}
-	c.Emit(Settling{stay.Participant.ID, &q, at})
-	c.Node.MOS.Add(q)
-	ch.SettleConferencing(at, cause)
-	if free || c.Leg.Presence().MissedAnswer() || c.Failover.stall.hides(c.answeredAt) {
-		ch.Stay = nil
-		ch.settled(stay.Unanswered(at, cause))
-		return
-	}
-	stay.Rated(q.Inbound.Score(), q.Outbound.Score())
-	encoded, err := json.Marshal(q)
-	if err != nil {
-		c.Log().Error("encoding the audio quality of a stay failed", "error", err)
-	}
-	x := ch.settle(stay, at, cause, encoded)
-	ch.Stay = nil
-	ch.settled(x)
-}
-
 // Waiver is a Part that can make a call free.
 type Waiver interface {
 	Part
@@ -233,42 +180,4 @@ func (ch *Charge) noteMedia(stay *billing.Stay) {
 		defer cancel()
 		billing.NoteMedia(ctx, stay)
 	}
-}
-
-// voidSecondStays makes all stays but Stay free.
-func (ch *Charge) voidSecondStays(at time.Time, cause store.ReleaseCause) {
-	for _, e := range ch.extras {
-		e.used = time.Time{}
-	}
-	if stay := ch.Conferencing; stay != nil {
-		ch.Conferencing = nil
-		ch.settled(stay.Void(at, cause))
-	}
-}
-
-// SettleConferencing ends the stay in an ad-hoc conference, if there is one. The call's own record has the audio quality.
-func (ch *Charge) SettleConferencing(at time.Time, cause store.ReleaseCause) {
-	if stay := ch.Conferencing; stay != nil {
-		x := ch.settle(stay, at, cause, nil)
-		ch.Conferencing = nil
-		ch.settled(x)
-	}
-}
-
-func (ch *Charge) settle(stay *billing.Stay, at time.Time, cause store.ReleaseCause, quality json.RawMessage) store.XDR {
-	if at.Before(stay.Began()) && ch.call.Failover.stall.hides(stay.Began()) {
-		return stay.Missed(at, cause)
-	}
-	return stay.Settle(at, cause, quality)
-}
-
-func (ch *Charge) settled(x store.XDR) {
-	c := ch.call
-	c.Step("settle", OK, charged(x))
-	c.Log().Info("stay ended", "participant", x.ID, "cause", x.Cause, "duration", x.Duration, "amount", store.TotalOf(x))
-}
-
-// charged describes a usage record for the trace.
-func charged(x store.XDR) string {
-	return x.Billed.String() + ", " + store.TotalOf(x).String() + " " + x.Currency
 }

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/conclave-voice/conclave/billing"
+	"github.com/conclave-voice/conclave/billing/ending"
 	"github.com/conclave-voice/conclave/callflow/dialplan"
 	"github.com/conclave-voice/conclave/callflow/leg"
 	"github.com/conclave-voice/conclave/cluster/envelope"
@@ -198,18 +199,15 @@ func (r Replication) savedAt(s *Snapshot) time.Time {
 
 // lastAlive returns the last sign of life of a snapshot's node, by this node's clock.
 func (r Replication) lastAlive(s *Snapshot, now time.Time) time.Time {
+	signs := ending.Signs{Recorded: s.Call.AnsweredAt.Add(s.Answered)}
 	if s.Migration.pending() {
-		return Earliest(s.Migration.LastAlive, now)
+		signs.Heard = s.Migration.LastAlive
+	} else if signs.Checkpoint = r.savedAt(s); !signs.Checkpoint.IsZero() {
+		signs.Heard = r.Run(s.Call.Node, s.Run).Heard
+	} else { // that node failed before this one started
+		signs.Heartbeat = r.Heartbeat(s.Call.Node, s.Run)
 	}
-	at := r.savedAt(s)
-	if at.IsZero() { // that node failed before this one started
-		if at = r.Heartbeat(s.Call.Node, s.Run); at.IsZero() {
-			at = s.Call.AnsweredAt.Add(s.Answered)
-		}
-	} else if heard := r.Run(s.Call.Node, s.Run).Heard; heard.After(at) {
-		at = heard
-	}
-	return Earliest(at, now)
+	return Earliest(signs.Last(), now)
 }
 
 // Restore recreates a call of another node. Restore its parts and its application, and then call Failover.Resume.

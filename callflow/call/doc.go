@@ -42,6 +42,7 @@
 //	progress.go              notifies an endpoint of the other party: its ringing, and its identity
 //	legevents.go             turns the leg's callbacks into events; video.go finds the part for its video
 //	audio.go, charge.go      prompts; money. overlay.go has background sounds, and extras.go the money for extra services
+//	settle.go                the evidence for the end of its stays
 //	blocks.go, timelimit.go  end the calls of blocked accounts, and those that last too long
 //	login.go, privacy.go     the credentials of a phone's call; what a customer may learn of a caller
 //	checkpoint.go            the saved state; failover.go replicates it, and ringing.go ends a call that was not answered

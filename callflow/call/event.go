@@ -3,6 +3,7 @@ package call
 import (
 	"time"
 
+	"github.com/conclave-voice/conclave/billing/ending"
 	"github.com/conclave-voice/conclave/callflow/call/mediastats"
 	"github.com/conclave-voice/conclave/callflow/callinfo"
 	"github.com/conclave-voice/conclave/callflow/leg"
@@ -53,11 +54,8 @@ type (
 		Service store.Service
 		Reason  error // store.ErrInsufficientFunds or billing.ErrOutage
 	}
-	// Ending comes, as a pointer, before the stays of a call end. A part that knows of an outage moves At back to its beginning.
-	Ending struct {
-		At    time.Time
-		Cause store.ReleaseCause
-	}
+	// Ending comes before the stays of a call end. Each part adds its evidence, and leaves At and Cause alone.
+	Ending struct{ *ending.Evidence }
 	// Settling comes before the stay is settled. Parts may add to Quality, which is nil for an unanswered call.
 	Settling struct {
 		Participant store.ParticipantID
@@ -96,7 +94,7 @@ type (
 	Disconnected struct {
 		Cause store.ReleaseCause
 		At    time.Time
-		// Silence is how long the endpoint of a lost dialog had been gone. At is before it.
+		// Silence is how long the endpoint of a lost dialog had been gone.
 		Silence time.Duration
 	}
 	// MediaTimeout comes before a call is released whose endpoint has fallen silent.

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/conclave-voice/conclave/billing"
+	"github.com/conclave-voice/conclave/billing/ending"
 	"github.com/conclave-voice/conclave/store"
 )
 
@@ -49,23 +50,19 @@ func (ch *Charge) addExtra(stay *billing.Stay, used time.Time, pause time.Durati
 
 // EndExtra settles the open period of an extra service, if there is one.
 func (ch *Charge) EndExtra(service store.Service, cause store.ReleaseCause) {
-	ch.settleExtra(service, ch.call.Now(), cause)
+	ch.settleExtra(service, ending.Evidence{At: ch.call.Now(), Cause: cause})
 }
 
-func (ch *Charge) settleExtra(service store.Service, atLatest time.Time, cause store.ReleaseCause) {
-	e := ch.extras[service]
-	if e == nil {
+func (ch *Charge) settleExtra(service store.Service, e ending.Evidence) {
+	extra := ch.extras[service]
+	if extra == nil {
 		return
 	}
-	e.Stay.Participant.ConferenceID = e.conference // for the usage record only
-	var x store.XDR
-	if e.used.IsZero() {
-		x = e.Stay.Void(atLatest, cause)
-	} else {
-		x = e.Stay.Settle(Earliest(e.used, atLatest), cause, nil)
-	}
+	extra.Stay.Participant.ConferenceID = extra.conference // for the usage record only
+	e.Stay = ending.Stay{Secondary: true, Unused: extra.used.IsZero(), LastUsed: extra.used}
+	x, rule := extra.Stay.End(e, nil)
 	delete(ch.extras, service)
-	ch.call.Step(string(service), "ended", charged(x))
+	ch.call.Step(string(service), "ended", charged(x, rule))
 }
 
 // meterExtra ends a period after a pause, or else extends its reservation. The call goes on when that fails.

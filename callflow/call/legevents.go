@@ -159,7 +159,7 @@ func (c legEvents) Ended(end signaling.End, at time.Time) {
 	c.Row.Q850 = store.Q850(end.Q850())
 	silence := c.silenceBefore(end)
 	if silence > 0 {
-		at = Earliest(at, c.Now().Add(-silence))
+		c.Charge.silentSince = c.Now().Add(-silence)
 	}
 	c.Emit(Disconnected{cause, at, silence})
 	c.Charge.Settle(at, cause)
@@ -189,7 +189,8 @@ func (c legEvents) silenceBefore(end signaling.End) time.Duration {
 func (c legEvents) Gone(silence time.Duration, why string) {
 	c.Step("media", Failed, why)
 	c.Emit(MediaTimeout{max(silence, c.Failover.Outage())})
-	c.Charge.Settle(c.Now().Add(-silence), store.CauseMediaTimeout)
+	c.Charge.silentSince = c.Now().Add(-silence)
+	c.Charge.Settle(c.Now(), store.CauseMediaTimeout)
 	c.Release(store.CauseMediaTimeout)
 }
 

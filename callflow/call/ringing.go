@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/conclave-voice/conclave/billing"
+	"github.com/conclave-voice/conclave/billing/ending"
 	"github.com/conclave-voice/conclave/callflow/leg"
 	"github.com/conclave-voice/conclave/sip/ladder"
 	"github.com/conclave-voice/conclave/sip/signaling"
@@ -123,7 +124,7 @@ func (r *ringing) terminate(s *Snapshot) {
 	}
 	if s.Stay != nil {
 		for _, stay := range s.stays() {
-			c.Node.Billing.SettleUnanswered(stay, c.Failover.lastAlive)
+			c.Node.Billing.SettleLost(stay, time.Time{}, ending.Evidence{At: c.Failover.lastAlive, Unanswered: true})
 		}
 	}
 	c.Emit(Interrupted{})
@@ -182,7 +183,7 @@ func (n *Node) EndForked(cp *Checkpoint) {
 	lost := n.Clock.Now()
 	n.Tasks.Go("failover", func() {
 		if n.awaitAbandoned(&cp.Snapshot, nil, n.Tasks.Closing()) {
-			n.Billing.SettleUnanswered(*cp.Stay, lost)
+			n.Billing.SettleLost(*cp.Stay, time.Time{}, ending.Evidence{At: lost, Unanswered: true})
 			n.Replication.Custody.Release(cp.Call.ID)
 		}
 	})

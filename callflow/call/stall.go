@@ -47,10 +47,6 @@ func (f *Failover) Awake() {
 	s.awake = now
 }
 
-// hides reports whether a time is during or after a stall that the call is not known to have survived. An answer or a key may have
-// waited in the socket while the call ended.
-func (s *stall) hides(at time.Time) bool { return !s.since.IsZero() && s.since.Before(at) }
-
 // Outage returns how long ago a stall of this node began, or 0 if the call is known to have survived all.
 func (f *Failover) Outage() time.Duration {
 	if f.stall.since.IsZero() {

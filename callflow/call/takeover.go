@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/conclave-voice/conclave/billing"
+	"github.com/conclave-voice/conclave/billing/ending"
 	"github.com/conclave-voice/conclave/callflow/leg"
 	"github.com/conclave-voice/conclave/sip/signaling"
 	"github.com/conclave-voice/conclave/store"
@@ -166,12 +167,9 @@ func (t *takeover) unreached(err error) {
 	if s.Stay == nil || saved.IsZero() && s.Absent == 0 {
 		return
 	}
+	e := ending.Evidence{At: c.Failover.lastAlive, Unanswered: t.mayBeUnanswered(), NoMedia: isWaived(c)}
 	for _, stay := range s.stays() {
-		if t.mayBeUnanswered() || isWaived(c) {
-			c.Node.Billing.SettleUnanswered(stay, c.Failover.lastAlive)
-		} else {
-			c.Charge.settled(c.Node.Billing.SettleLost(stay, saved, c.Failover.lastAlive))
-		}
+		c.Charge.settled(c.Node.Billing.SettleLost(stay, saved, e))
 	}
 }
 

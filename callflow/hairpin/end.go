@@ -5,6 +5,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/conclave-voice/conclave/billing/ending"
 	"github.com/conclave-voice/conclave/callflow/call"
 	"github.com/conclave-voice/conclave/callflow/callinfo"
 	"github.com/conclave-voice/conclave/callflow/member"
@@ -95,7 +96,7 @@ func (e *end) Handle(event call.Event) bool {
 			other.orphaned.Store(new(e.call.Now()))
 		}
 	case call.Settling:
-		if !event.Until.IsZero() && e.call.Now().Sub(event.Until) >= member.MinOutage {
+		if !event.Until.IsZero() && e.call.Now().Sub(event.Until) >= ending.MinOutage {
 			e.chargedUntil = event.Until
 		}
 		e.tellOutage()

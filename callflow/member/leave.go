@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"github.com/conclave-voice/conclave/billing"
+	"github.com/conclave-voice/conclave/billing/ending"
 	"github.com/conclave-voice/conclave/callflow/call"
 	"github.com/conclave-voice/conclave/callflow/focus"
 	"github.com/conclave-voice/conclave/conference"
@@ -72,9 +73,7 @@ func (m *Member) seatEnded(r conference.Release) {
 		m.reset(r.At, r.Cause)
 		m.left(r.Cause)
 	default:
-		end := call.Ending{At: r.At, Cause: r.Cause}
-		m.outage.shorten(&end)
-		r.Cause = end.Cause
+		r.Cause = ending.Decide(ending.Evidence{At: r.At, Cause: r.Cause, Outage: m.outage.evidence()}).Cause
 		m.settle(r)
 		m.cancelPeer()
 		// An unanswered caller gets a SIP status instead. A party that has transferred the other needs no goodbye.

@@ -3,6 +3,7 @@ package member
 import (
 	"time"
 
+	"github.com/conclave-voice/conclave/billing/ending"
 	"github.com/conclave-voice/conclave/callflow/call"
 	"github.com/conclave-voice/conclave/conference"
 	"github.com/conclave-voice/conclave/store"
@@ -11,8 +12,6 @@ import (
 const (
 	// linkTimeout is how long the media link to the other party may be down before that counts.
 	linkTimeout = time.Second
-	// MinOutage is the shortest outage that shortens a stay. A move takes less.
-	MinOutage = 2 * time.Second
 	// failoverTime is how long it may take until a room has its next focus, or a local conference.
 	failoverTime = 5 * time.Second
 	// steadyTime is how long a caller must be back before the next interruption is a new outage: a new link looks good at first.
@@ -40,7 +39,7 @@ type outage struct {
 
 // Outage returns since when the caller has been without its conference or its other party, or zero.
 func (m *Member) Outage() time.Time {
-	if o := &m.outage; o.lasts() && m.call.Now().Sub(o.since) >= MinOutage {
+	if o := &m.outage; o.lasts() && m.call.Now().Sub(o.since) >= ending.MinOutage {
 		return o.since
 	}
 	return time.Time{}
@@ -67,7 +66,7 @@ func (o *outage) ownSide() time.Duration {
 	if since := o.beyond(); !since.IsZero() {
 		lasted = max(lasted, o.member.call.Now().Sub(since))
 	}
-	if lasted < MinOutage {
+	if lasted < ending.MinOutage {
 		return 0
 	}
 	return lasted
@@ -157,22 +156,18 @@ func (o *outage) peerEnded(r conference.Release) {
 	o.told = r.Outage > 0 || r.Cause == store.CausePeerLost
 }
 
-// shorten moves the end of the call's stay back to the beginning of the outage.
-func (o *outage) shorten(e *call.Ending) {
-	since := call.Earliest(o.member.Outage(), o.beyond())
-	if e.At.Before(o.back) && e.At.Sub(o.since) >= MinOutage { // its BYE has waited while it rejoined
-		since = call.Earliest(since, o.since)
+// evidence returns the outage for the end of the call's stay.
+func (o *outage) evidence() ending.Outage {
+	if !o.leftAt.IsZero() && o.member.call.Now().Sub(o.leftAt) > afterTime {
+		return ending.Outage{}
 	}
+	e := ending.Outage{Since: call.Earliest(o.member.Outage(), o.beyond()), OfPeer: o.hadPeer()}
 	if o.lasts() {
-		since = call.Earliest(since, o.peerSilent)
+		e.Since = call.Earliest(e.Since, o.peerSilent)
+	} else {
+		e.PastSince, e.PastUntil = o.since, o.back
 	}
-	if since.IsZero() || !o.leftAt.IsZero() && o.member.call.Now().Sub(o.leftAt) > afterTime {
-		return
-	}
-	e.At = call.Earliest(e.At, since)
-	if e.Cause == store.CauseHangup && o.hadPeer() {
-		e.Cause = store.CausePeerLost
-	}
+	return e
 }
 
 // left notes that the caller has left its conference for good. In an outage, the other party of a bridge cannot see that.

@@ -7,6 +7,7 @@ import (
 	"github.com/hashicorp/go-hclog"
 	"github.com/jonboulle/clockwork"
 
+	"github.com/conclave-voice/conclave/billing/ending"
 	"github.com/conclave-voice/conclave/callflow/call"
 	"github.com/conclave-voice/conclave/store"
 )
@@ -24,9 +25,8 @@ func TestAByeDuringAnOutageEndsTheStayAtItsBeginning(t *testing.T) {
 		m.participantState.Connected = true
 		m.outage.since, m.outage.back = began, began.Add(c.back)
 		clock.Advance(max(c.bye, c.back))
-		end := call.Ending{At: began.Add(c.bye), Cause: store.CauseHangup}
-		m.outage.shorten(&end)
-		if got := end.At.Sub(began); got != c.want || (end.Cause == store.CausePeerLost) != (c.want == 0) {
+		end := ending.Decide(ending.Evidence{At: began.Add(c.bye), Cause: store.CauseHangup, Outage: m.outage.evidence()})
+		if got := end.End.Sub(began); got != c.want || (end.Cause == store.CausePeerLost) != (c.want == 0) {
 			t.Errorf("%s: the stay ends after %v (%s), want %v", name, got, end.Cause, c.want)
 		}
 	}
@@ -48,10 +48,9 @@ func TestARoomsCallerPaysWhileItHearsItsSideDuringAFailover(t *testing.T) {
 		m.route.begin()
 		clock.Advance(c.bye)
 		m.outage.observe()
-		end := call.Ending{At: clock.Now(), Cause: store.CauseHangup}
-		m.outage.shorten(&end)
-		if end.At.Sub(began) != c.want {
-			t.Errorf("%s: the stay ends after %v, want %v", name, end.At.Sub(began), c.want)
+		end := ending.Decide(ending.Evidence{At: clock.Now(), Cause: store.CauseHangup, Outage: m.outage.evidence()})
+		if end.End.Sub(began) != c.want {
+			t.Errorf("%s: the stay ends after %v, want %v", name, end.End.Sub(began), c.want)
 		}
 	}
 }

@@ -184,10 +184,10 @@ func (m part) Handle(e call.Event) (consumed bool) {
 		} else if m.Joined() {
 			m.seat.Say(prompt.FundsLow)
 		}
-	case *call.Ending:
-		m.outage.shorten(e)
+	case call.Ending:
+		e.Outage = m.outage.evidence()
 		if !m.HasJoined() {
-			e.At = call.Earliest(e.At, m.peer.callee.missedAt)
+			e.MissedAt = m.peer.callee.missedAt
 		}
 	case call.CanMove:
 		return m.Joined() && !m.peer.ringing && !m.Identity.MediaPeer().Leg.Media.Fax // a page would not survive

@@ -3,6 +3,7 @@ package member
 import (
 	"time"
 
+	"github.com/conclave-voice/conclave/billing/ending"
 	"github.com/conclave-voice/conclave/callflow/call"
 )
 
@@ -29,7 +30,7 @@ func (p *silenceProbe) tick(c *call.Call) {
 
 // unreachableSince returns when an endpoint that does not respond was last heard, or zero.
 func (p *silenceProbe) unreachableSince(c *call.Call) time.Time {
-	if p.sent.IsZero() || p.answered || c.Now().Sub(p.sent) < MinOutage || c.Failover.Silence() == 0 {
+	if p.sent.IsZero() || p.answered || c.Now().Sub(p.sent) < ending.MinOutage || c.Failover.Silence() == 0 {
 		return time.Time{}
 	}
 	return c.Now().Add(-c.Failover.Silence())

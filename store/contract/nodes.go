@@ -85,7 +85,7 @@ func testDeadStays(f *fixture) {
 	f.beat(first, 10*time.Second)
 	dead, err := f.s.OpenStaysOfDeadRuns(ctx, "n1", first.Incarnation)
 	f.equal(dead, err, []store.DeadStay(nil))
-	// A run that was never recorded is dead too; its stays end when they began.
+	// A run that was never recorded is dead too, and has no heartbeat.
 	lost := f.participant(f.of(store.NodeRun{Place: first.Place, Incarnation: 3}, 0))
 	f.must(f.s.BeginStay(ctx, lost, 0))
 	second := f.run(time.Minute)
@@ -96,7 +96,7 @@ func testDeadStays(f *fixture) {
 	f.must(f.s.BeginStay(ctx, elsewhere, 0))
 	dead, err = f.s.OpenStaysOfDeadRuns(ctx, "n1", second.Incarnation)
 	f.equal(dead, err, []store.DeadStay{{Participant: before, LastSeen: t0.Add(10 * time.Second), Reserved: 5},
-		{Participant: after, LastSeen: after.JoinedAt}, {Participant: lost, LastSeen: lost.JoinedAt}})
+		{Participant: after, LastSeen: t0.Add(10 * time.Second)}, {Participant: lost}})
 	for _, d := range dead {
 		settled, err := f.s.SettleStay(ctx, record(d.Participant, 0))
 		f.equal(settled, err, true)
@@ -118,8 +118,7 @@ func testAwaitsMedia(f *fixture) {
 	}
 }
 
-// How long a stay lasted is not told by the time of day, if both its beginning and the last heartbeat
-// have a steady time.
+// A heartbeat keeps its steady time beside its time of day, which is wrong if the clock was set.
 func testClockWasSet(f *fixture) {
 	ctx := f.Context()
 	r := f.run(0)
@@ -134,7 +133,8 @@ func testClockWasSet(f *fixture) {
 		f.must(f.s.Deliver(ctx, store.Batch{Beats: []store.NodeRun{r}}))
 	}
 	dead, err := f.s.OpenStaysOfDeadRuns(ctx, "n1", 0)
-	f.equal(dead, err, []store.DeadStay{{Participant: told, LastSeen: t0.Add(30 * time.Second)}, {Participant: untold, LastSeen: t0.Add(time.Hour)}})
+	f.equal(dead, err, []store.DeadStay{{Participant: told, LastSeen: t0.Add(time.Hour), Steady: 130 * time.Second},
+		{Participant: untold, LastSeen: t0.Add(time.Hour), Steady: 130 * time.Second}})
 
 	taken := told // by a run of another node, for which it began before its own first moment
 	taken.Ingress.Node, taken.IngressTerm, taken.Steady = "n2", 1, -5*time.Second
@@ -142,7 +142,7 @@ func testClockWasSet(f *fixture) {
 	other := store.NodeRun{Place: store.Place{Site: "a", Node: "n2"}, Incarnation: taken.Incarnation, StartedAt: t0, Steady: time.Second}
 	f.must(f.s.StartRun(ctx, other))
 	dead, err = f.s.OpenStaysOfDeadRuns(ctx, "n2", 0)
-	f.equal(dead, err, []store.DeadStay{{Participant: taken, LastSeen: t0.Add(6 * time.Second)}})
+	f.equal(dead, err, []store.DeadStay{{Participant: taken, LastSeen: t0, Steady: time.Second}})
 }
 
 func testDeadConferences(f *fixture) {

@@ -122,17 +122,14 @@ func advanceRun(ctx context.Context, q querier, node string, incarnation int64, 
 }
 
 func (s *Store) OpenStaysOfDeadRuns(ctx context.Context, node string, incarnation int64) ([]store.DeadStay, error) {
+	const ofRun = " FROM node_run AS run WHERE run.node = participant.ingress_node AND run.incarnation = participant.incarnation"
 	return all(ctx, s, "open stays of earlier runs of node "+node, scanDeadStay, "SELECT "+participantColumns+`,
-		COALESCE((SELECT CASE WHEN joined_steady <> 0 AND run.heartbeat_steady <> 0 THEN joined_at + run.heartbeat_steady - joined_steady ELSE run.heartbeat_at END
-			FROM node_run AS run WHERE run.node = participant.ingress_node AND run.incarnation = participant.incarnation), joined_at), reserved
+		COALESCE((SELECT heartbeat_at`+ofRun+`), 0), COALESCE((SELECT heartbeat_steady`+ofRun+`), 0), reserved
 		FROM participant WHERE ingress_node = $1 AND incarnation <> $2 AND left_at = 0 ORDER BY id`, node, incarnation)
 }
 
 func scanDeadStay(r scanner) (d store.DeadStay, err error) {
-	d.Participant, err = scanParticipant(r, instant{&d.LastSeen}, &d.Reserved)
-	if d.LastSeen.Before(d.Participant.JoinedAt) {
-		d.LastSeen = d.Participant.JoinedAt // nothing was heard since
-	}
+	d.Participant, err = scanParticipant(r, instant{&d.LastSeen}, span{&d.Steady, time.Microsecond}, &d.Reserved)
 	return d, err
 }
 
