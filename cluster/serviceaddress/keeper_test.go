@@ -36,6 +36,7 @@ type site struct {
 
 // node is one run of a node. The site's lock guards it.
 type node struct {
+	announced time.Time
 	*site
 	*Keeper
 	self                         registry.Instance
@@ -242,7 +243,24 @@ func (n *node) Remove(a netip.Addr) error {
 	return nil
 }
 
-func (n *node) Announce(netip.Addr) error { return nil }
+func (n *node) Announce(netip.Addr) error {
+	n.set(func() { n.announced = time.Now() })
+	return nil
+}
+
+func TestAnAddressIsAnnouncedWhileItIsServed(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		s := newSite(t, "a")
+		for range 10 {
+			s.stays("a", "a", 7*time.Second)
+			s.set(func() {
+				if age := time.Since(s.nodes["a"].announced); age > 5*time.Second {
+					t.Errorf("the last announcement is %v old", age)
+				}
+			})
+		}
+	})
+}
 
 func TestAddressFailsOverAndComesHome(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {

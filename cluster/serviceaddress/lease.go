@@ -36,6 +36,9 @@ const (
 	askTimeout     = 300 * time.Millisecond
 	// announcements is the number of renewals that announce a new address, in case one is lost.
 	announcements = 5
+	// announceEvery is the number of renewals between later announcements. A paused machine still has the address for a moment when it
+	// resumes, and its ARP requests turn the router's cache back to it.
+	announceEvery = 10
 )
 
 // record is the state of a lease in the Raft log. Its JSON is the format between nodes.
@@ -309,8 +312,8 @@ func (l *lease) introduce(fresh bool) error {
 		if fresh {
 			l.config.Hook.set(a, true)
 		}
-		if l.renewals <= announcements {
-			if err := l.config.Network.Announce(a.Addr); err != nil {
+		if first := l.renewals <= announcements; first || l.renewals%announceEvery == 0 {
+			if err := l.config.Network.Announce(a.Addr); err != nil && first {
 				l.config.Logger.Warn("announcing a service address failed", "address", a.Addr, "error", err)
 			}
 		}
