@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/conclave-voice/conclave/callflow/callinfo"
+	"github.com/conclave-voice/conclave/media/offeranswer"
 	"github.com/conclave-voice/conclave/store"
 	"github.com/conclave-voice/conclave/store/money"
 	"github.com/conclave-voice/conclave/testenv"
@@ -18,7 +19,7 @@ import (
 )
 
 // callWithoutACK calls the room by a number with early media. It returns when the 200 has come so many times.
-func (h *handset) callWithoutACK(answers int) {
+func (h *handset) callWithoutACK(answers int, direction offeranswer.Direction) {
 	h.Helper()
 	h.must(h.store.CreateAccessNumber(h.Context(), store.AccessNumber{ID: store.NewAccessNumberID(), Number: earlyNumber,
 		Application: store.ApplicationConference, CodeSpace: "x", Language: "en", EarlyMedia: true, RoomID: h.room.ID}))
@@ -26,7 +27,7 @@ func (h *handset) callWithoutACK(answers int) {
 	conn, err := net.Dial("udp", node.String())
 	h.must(err)
 	h.Cleanup(func() { conn.Close() })
-	offer, err := h.LocalOffer()
+	offer, err := h.offer("PCMU", direction)
 	h.must(err)
 	_, err = fmt.Fprintf(conn, "INVITE sip:%[1]s@%[2]s SIP/2.0\r\nVia: SIP/2.0/UDP %[3]s;branch=z9hG4bK1\r\nMax-Forwards: 70\r\n"+
 		"From: <sip:caller@%[3]s>;tag=1\r\nTo: <sip:%[1]s@%[2]s>\r\nCall-ID: without-ack\r\nCSeq: 1 INVITE\r\n"+
@@ -58,9 +59,19 @@ func TestACallerWhoMissesTheAnswerPaysNothing(t *testing.T) {
 	p := newPair(t, money.Unit)
 	h := p.handset(1, 0)
 	h.set(func() { h.gone = true })
-	h.callWithoutACK(1)
+	h.callWithoutACK(1, offeranswer.SendRecv)
 	if x := p.onlyRecord(); store.TotalOf(x) != 0 || x.Duration != 0 {
 		t.Errorf("%s for %v (%s)", store.TotalOf(x), x.Duration, x.Cause)
+	}
+}
+
+func TestACallerWhoSendsMediaPaysWithoutAnACK(t *testing.T) {
+	t.Parallel()
+	p := newPair(t, money.Unit)
+	p.handset(1, 0).callWithoutACK(4, offeranswer.SendOnly) // 3.5 s, with an excuse for silence
+	p.nodes["a"].engine.Node.ReleaseAll()
+	if x := p.onlyRecord(); store.TotalOf(x) == 0 {
+		t.Errorf("nothing is charged for %v (%s)", x.Duration, x.Cause)
 	}
 }
 
@@ -69,7 +80,7 @@ func TestALostDialogIsChargedUntilItsLastRTP(t *testing.T) {
 	t.Parallel()
 	p := newPair(t, money.Unit)
 	h := p.handset(1, 0)
-	h.callWithoutACK(9) // 8.5 s before the node gives the ACK up, which is less than the media timeout
+	h.callWithoutACK(9, offeranswer.SendRecv) // 8.5 s before the node gives the ACK up, which is less than the media timeout
 	h.set(func() { h.gone = true })
 	gone := time.Now()
 	if x := p.onlyRecord(); store.TotalOf(x) == 0 || x.Cause != store.CauseLost || x.EndedAt.Sub(gone).Abs() > 4*time.Second {

@@ -73,7 +73,7 @@ func Decide(e Evidence) Verdict {
 	}
 	v.endBy(e.SilentSince, RuleSilence)
 	v.endBy(e.StalledSince, RuleStall)
-	v.endBy(e.UnloadedAt, RuleUnloaded)
+	v.endBy(e.pageGone(), RuleUnloaded)
 	outage := e.Outage.around(v.End)
 	v.endBy(outage, RuleOutage)
 	v.endBy(e.MissedAt, RuleMissed)
@@ -93,6 +93,17 @@ func (v *Verdict) endBy(at time.Time, rule Rule) {
 	if !at.IsZero() && at.Before(v.End) {
 		v.End, v.Rule = at, rule
 	}
+}
+
+// unloadTime is how long the media of a page may still arrive after its report.
+const unloadTime = 2 * time.Second
+
+// pageGone returns when an unloaded page has left, or zero. The user controls the page, which could report that and talk on.
+func (e Evidence) pageGone() time.Time {
+	if !e.UnloadedAt.IsZero() && e.LastMedia.Sub(e.UnloadedAt) > unloadTime {
+		return e.LastMedia
+	}
+	return e.UnloadedAt
 }
 
 // around returns the beginning of the outage in which a call has ended, or zero.

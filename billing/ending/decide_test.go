@@ -42,8 +42,10 @@ var cases = []struct {
 		Verdict{at(80), hangup, Rated, final, RuleStall}},
 	{"it was silent before the stall", func(e *Evidence) { e.SilentSince, e.StalledSince = at(70), at(80) },
 		Verdict{at(70), hangup, Rated, final, RuleSilence}},
-	{"the page does not come back", func(e *Evidence) { e.UnloadedAt = at(90) },
+	{"the page does not come back", func(e *Evidence) { e.UnloadedAt, e.LastMedia = at(90), at(91) },
 		Verdict{at(90), hangup, Rated, final, RuleUnloaded}},
+	{"it only claims to have gone", func(e *Evidence) { e.UnloadedAt, e.LastMedia = at(80), at(99) },
+		Verdict{at(99), hangup, Rated, final, RuleUnloaded}},
 	{"the room has no focus", func(e *Evidence) { e.Outage.Since = at(90) },
 		Verdict{at(90), hangup, Rated, final, RuleOutage}},
 	{"the other party is lost", func(e *Evidence) { e.Outage = Outage{Since: at(90), OfPeer: true} },
@@ -132,7 +134,7 @@ func TestNoEvidenceIsOverruled(t *testing.T) {
 			cases[i].change(&e)
 		}
 		v := Decide(e)
-		limits := []time.Time{e.At, e.SilentSince, e.StalledSince, e.UnloadedAt, e.MissedAt, e.Outage.Since}
+		limits := []time.Time{e.At, e.SilentSince, e.StalledSince, e.pageGone(), e.MissedAt, e.Outage.Since}
 		if v.Charge == Rated {
 			limits = append(limits, e.Stay.PaidUntil, e.Stay.LastUsed)
 		}

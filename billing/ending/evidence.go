@@ -26,8 +26,8 @@ type Evidence struct {
 	SilentSince time.Time
 	// StalledSince is the beginning of a stall of the node, unless the endpoint has shown since that the call goes on.
 	StalledSince time.Time
-	// UnloadedAt is when the meeting page was closed or reloaded, unless it has come back.
-	UnloadedAt time.Time
+	// UnloadedAt is when the meeting page has reported that it is closed or reloaded, unless it has come back. LastMedia is its last packet.
+	UnloadedAt, LastMedia time.Time
 	// MissedAt is when a callee that has never joined was first found to be without its caller.
 	MissedAt time.Time
 	Outage   Outage
@@ -38,7 +38,7 @@ type Evidence struct {
 
 // Outage is a time in which the caller was without its conference, or without the other party.
 type Outage struct {
-	// Since is the beginning of an outage that still lasts.
+	// Since is the beginning of an outage that still lasts. A call reports its own from MinOutage on.
 	Since time.Time
 	// PastSince and PastUntil are the last one that is over. A BYE waits while its call rejoins, so the call may have ended in it.
 	PastSince, PastUntil time.Time

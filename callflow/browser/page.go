@@ -189,7 +189,7 @@ func (p *page) Handle(e call.Event) bool {
 	case call.MediaTimeout:
 		p.hangUpIfUnloaded(0)
 	case call.Ending:
-		e.UnloadedAt = p.unloadedAt
+		e.UnloadedAt, e.LastMedia = p.unloadedAt, p.call.Leg.Presence().LastMedia()
 	case call.Info:
 		p.receive(e.Body)
 	case member.Joined:

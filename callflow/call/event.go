@@ -54,7 +54,7 @@ type (
 		Service store.Service
 		Reason  error // store.ErrInsufficientFunds or billing.ErrOutage
 	}
-	// Ending comes before the stays of a call end. Each part adds its evidence, and leaves At and Cause alone.
+	// Ending comes before stays of a call end. Each part adds its evidence, and leaves At and Cause alone.
 	Ending struct{ *ending.Evidence }
 	// Settling comes before the stay is settled. Parts may add to Quality, which is nil for an unanswered call.
 	Settling struct {

@@ -70,9 +70,11 @@ func (ch *Charge) announceSettling(until time.Time) json.RawMessage {
 	return encoded
 }
 
-// SettleConferencing ends the stay in an ad-hoc conference, if there is one, while the call goes on.
+// SettleConferencing ends the stay in an ad-hoc conference, if there is one. The call may go on.
 func (ch *Charge) SettleConferencing(at time.Time, cause store.ReleaseCause) {
-	ch.settleConferencing(ending.Evidence{At: at, Cause: cause, StalledSince: ch.call.Failover.stall.since})
+	if ch.Conferencing != nil {
+		ch.settleConferencing(ch.evidence(at, cause))
+	}
 }
 
 // settleConferencing leaves the audio quality to the call's own record.

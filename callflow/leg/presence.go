@@ -133,7 +133,16 @@ func (p *Presence) MissedAnswer() bool {
 	}
 	quiet, expected := l.Quiet()
 	since := l.config.Clock.Now().Sub(p.known)
-	return since > ackDelay && (expected || quiet >= since)
+	return since > ackDelay && (quiet >= since || expected && p.LastMedia().IsZero())
+}
+
+// LastMedia returns when the endpoint has last sent RTP or RTCP, or zero if it has never sent RTP.
+func (p *Presence) LastMedia() time.Time {
+	if media := p.leg.Live(); media == nil || media.Stats().Received == 0 {
+		return time.Time{}
+	}
+	quiet, _ := p.leg.Quiet()
+	return p.leg.config.Clock.Now().Add(-quiet)
 }
 
 // quiet returns the time since the last sign of life, and whether the absence of RTP is expected.

@@ -163,6 +163,23 @@ func TestClosedTabHangsUp(t *testing.T) {
 	}
 }
 
+func TestAPageThatOnlyClaimsToBeClosedPays(t *testing.T) {
+	testenv.Long(t)
+	ctx := within(t, 3*time.Minute)
+	n := startNode(t, ctx)
+	b := joinBy(browser.Speaking(t, tone.Caller(0)), linkTo(t, ctx, n, "Demo room", "--role", "host", "--name", "Ann"))
+	b.Shows("You are in.")
+	b.Holds("connections[0].connectionState === 'connected'")
+	claimed := time.Now()
+	b.Evaluate(`RTCPeerConnection.prototype.close = WebSocket.prototype.close = MediaStreamTrack.prototype.stop = () => {};
+		const send = WebSocket.prototype.send;
+		WebSocket.prototype.send = function (data) { if (!data.startsWith('BYE ')) send.call(this, data); };
+		dispatchEvent(new Event('pagehide'))`)
+	if x := recordsByCaller(t, ctx, n, "Ann")["Ann"]; x.EndedAt.Sub(claimed) < 10*time.Second {
+		t.Errorf("its stay has ended %v after its report, by %s", x.EndedAt.Sub(claimed), x.Cause)
+	}
+}
+
 func TestOnlyOnePageHasTheSeat(t *testing.T) {
 	testenv.Long(t)
 	ctx := within(t, 4*time.Minute)

@@ -45,17 +45,32 @@ func (w *world) dialByWebSocket(number, profile string) {
 	}
 }
 
+// plainMedia needs no handshake, so it has a path at once.
+const plainMedia = "RTP/AVP 0"
+
+var blockedMedia = "UDP/TLS/RTP/SAVPF 0\r\na=rtcp-mux\r\na=setup:actpass\r\na=ice-ufrag:abcd\r\na=ice-pwd:abcdefghijklmnopqrstuvwx\r\n" +
+	"a=fingerprint:sha-256 AB" + strings.Repeat(":AB", 31)
+
+func TestAnAdHocConferenceIsFreeWithoutAMediaPath(t *testing.T) {
+	testenv.Long(t)
+	t.Parallel()
+	w := newWorld(t, start(t))
+	w.command("rules", "add", "trust", "--position", "1", "--source", trustedHost+"/32", "--transport", "ws")
+	f := w.firm()
+	f.price("conferencing", "0.10")
+	w.dialByWebSocket(f.script(`{"verb":"conference","name":"sales"}`), blockedMedia)
+	w.await("the call and its conference have their records", func() bool { return len(f.records()) == 2 })
+	f.hasCause("no-media-path")
+	f.pays(f.account, "0")
+}
+
 func TestACrashChargesOnlyBrowsersThatHadAMediaPath(t *testing.T) {
 	testenv.Long(t)
 	t.Parallel()
 	w := newWorld(t, start(t))
 	w.command("rules", "add", "trust", "--position", "1", "--source", trustedHost+"/32", "--transport", "ws")
-	// Plain RTP needs no handshake, so it has a path at once.
-	const plain = "RTP/AVP 0"
-	blocked := "UDP/TLS/RTP/SAVPF 0\r\na=rtcp-mux\r\na=setup:actpass\r\na=ice-ufrag:abcd\r\na=ice-pwd:abcdefghijklmnopqrstuvwx\r\n" +
-		"a=fingerprint:sha-256 AB" + strings.Repeat(":AB", 31)
 	charges := map[*firm]string{}
-	for profile, charge := range map[string]string{plain: "0.20", blocked: "0"} {
+	for profile, charge := range map[string]string{plainMedia: "0.20", blockedMedia: "0"} {
 		f := w.firm()
 		f.price("incoming", "0.10")
 		charges[f] = charge
