@@ -45,6 +45,10 @@ func (h *handset) callWithoutACK(answers int, direction offeranswer.Direction) {
 		if bytes.HasPrefix(buffer, []byte("SIP/2.0 200")) {
 			answers--
 		}
+		if _, fields, _ := bytes.Cut(buffer[:n], []byte("\r\n")); bytes.HasPrefix(buffer, []byte("INFO ")) { // an audit
+			_, err = fmt.Fprintf(conn, "SIP/2.0 200 OK\r\n%s", fields)
+			h.must(err)
+		}
 	}
 }
 
@@ -61,6 +65,19 @@ func TestACallerWhoMissesTheAnswerPaysNothing(t *testing.T) {
 	h.set(func() { h.gone = true })
 	h.callWithoutACK(1, offeranswer.SendRecv)
 	if x := p.onlyRecord(); store.TotalOf(x) != 0 || x.Duration != 0 {
+		t.Errorf("%s for %v (%s)", store.TotalOf(x), x.Duration, x.Cause)
+	}
+}
+
+func TestAnAuditIsNoACK(t *testing.T) {
+	t.Parallel()
+	p := newPair(t, money.Unit)
+	p.nodes["a"].engine.Node.MediaTimeout = 3 * time.Second // audited after half of it
+	h := p.handset(1, 0)
+	h.set(func() { h.gone = true })
+	h.callWithoutACK(4, offeranswer.SendRecv)
+	p.nodes["a"].engine.Node.ReleaseAll()
+	if x := p.onlyRecord(); store.TotalOf(x) != 0 {
 		t.Errorf("%s for %v (%s)", store.TotalOf(x), x.Duration, x.Cause)
 	}
 }

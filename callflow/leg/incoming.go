@@ -63,7 +63,8 @@ func (l *Leg) Progress(in *signaling.Invite, description []byte) error {
 
 // PickUp answers a call that Progress has begun. Many gateways send nothing before that, so the media timeout counts from now.
 func (l *Leg) PickUp() error {
-	l.presence.known = l.config.Clock.Now()
+	now := l.config.Clock.Now()
+	l.presence.known, l.presence.pickedUp = now, now
 	return l.Dialog().Answer()
 }
 

@@ -26,7 +26,8 @@ const (
 type Presence struct {
 	leg              *Leg
 	probes           sync.WaitGroup
-	known            time.Time // last successful audit; zero: there was none
+	known            time.Time // last successful audit, or pickedUp
+	pickedUp         time.Time // zero unless the answer has followed early media
 	auditing         bool      // an audit is pending
 	silence          *silence  // nil while no audit is due
 	takeoverProbedAt time.Time // last probe for a takeover by another node
@@ -125,14 +126,15 @@ func (p *Presence) Absence(limit time.Duration) time.Duration {
 // ackDelay is how long an ACK may be on its way: the 200 has been sent three times by then.
 const ackDelay = 2 * time.Second
 
-// MissedAnswer reports whether a caller has sent neither an ACK nor media since PickUp. It may have been gone before.
+// MissedAnswer reports whether a caller has sent neither an ACK nor media since PickUp. It may have been gone before. An audit proves
+// nothing here, because a phone that still rings answers that too.
 func (p *Presence) MissedAnswer() bool {
 	l := p.leg
 	if d := l.Dialog(); d == nil || d.Confirmed() {
 		return false
 	}
 	quiet, expected := l.Quiet()
-	since := l.config.Clock.Now().Sub(p.known)
+	since := l.config.Clock.Now().Sub(p.pickedUp)
 	return since > ackDelay && (quiet >= since || expected && p.LastMedia().IsZero())
 }
 
