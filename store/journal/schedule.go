@@ -38,9 +38,6 @@ type schedule struct {
 	held       int       // records in all lanes
 	urgent     bool      // there is a waiter, so skip the batching delay
 	gathering  time.Time // end of the batching delay
-	// opening is set when an idle schedule has got the row of a live call. That starts the batching delay too, because one milestone
-	// leads to the next, as an answer does to a join, and each would write the row again.
-	opening bool
 
 	failures  int       // consecutive, of any record
 	notUntil  time.Time // end of the backoff
@@ -76,9 +73,6 @@ func newSchedule(atOnce int, gatherTime time.Duration) *schedule {
 
 // add puts a record behind those of its key.
 func (s *schedule) add(r record) {
-	if c, is := r.body.(*callPut); is && s.held == 0 && c.Call.EndedAt.IsZero() {
-		s.opening = true
-	}
 	l := s.lanes[r.Key]
 	if l == nil {
 		l = &lane{}
@@ -92,10 +86,6 @@ func (s *schedule) add(r record) {
 // next returns the record or batch to deliver now, or else the time to check again (zero: after an event). The records' lanes are busy
 // until over, failed, early or refused is called.
 func (s *schedule) next(now time.Time) (work []record, wake time.Time) {
-	if s.opening && !now.Before(s.gathering) {
-		s.gathering = now.Add(s.gatherTime)
-	}
-	s.opening = false
 	if now.Before(s.notUntil) {
 		return nil, s.notUntil
 	}

@@ -58,10 +58,13 @@ func TestAnAdHocConferenceIsFreeWithoutAMediaPath(t *testing.T) {
 	w.command("rules", "add", "trust", "--position", "1", "--source", trustedHost+"/32", "--transport", "ws")
 	f := w.firm()
 	f.price("conferencing", "0.10")
-	w.dialByWebSocket(f.script(`{"verb":"conference","name":"sales"}`), blockedMedia)
-	w.await("the call and its conference have their records", func() bool { return len(f.records()) == 2 })
+	ann := f.user()
+	number := f.numberOf(ann.name)
+	w.during(func() error { ann.answer(); return nil }, func() { w.dialByWebSocket(number, blockedMedia) })
+	browser := f.liveCall(inbound)
+	f.send(f.token, "POST /calls/"+browser.ID+"/conference", `{}`)
+	f.pays(f.account, "0.10") // for Ann's minute alone
 	f.hasCause("no-media-path")
-	f.pays(f.account, "0")
 }
 
 func TestACrashChargesOnlyBrowsersThatHadAMediaPath(t *testing.T) {
