@@ -22,6 +22,9 @@ const (
 	splitMost = 8
 	// A transaction costs as much as a dozen records. So after each one records gather for a while, until there are gatherMost.
 	gatherMost = 512
+	// lingerMost is how long the row of a live call waits for the next one. One milestone leads to another, as an answer does to a join,
+	// and each would write the row again.
+	lingerMost = 100 * time.Millisecond
 )
 
 // schedule decides when records are delivered: in order within a key, keys concurrently, and one at a time while the store is unavailable.
@@ -48,6 +51,7 @@ type schedule struct {
 type lane struct {
 	records  []record
 	notUntil time.Time
+	lingers  bool   // it is paused for lingerMost, and not after a failure
 	taken    int    // leading records in flight
 	alone    int    // leading records to deliver singly, after a refused batch
 	strikes  int    // how often the first record failed while others succeeded
@@ -77,7 +81,12 @@ func (s *schedule) add(r record) {
 	if l == nil {
 		l = &lane{}
 		s.lanes[r.Key] = l
-		s.ready = append(s.ready, l)
+		if c, is := r.body.(*callPut); is && c.Call.EndedAt.IsZero() && s.gatherTime > 0 {
+			l.lingers, l.notUntil = true, r.At.Add(lingerMost)
+			s.paused = append(s.paused, l)
+		} else {
+			s.ready = append(s.ready, l)
+		}
 	}
 	l.records = append(l.records, r)
 	s.held++
@@ -135,8 +144,9 @@ func (s *schedule) gatherRoom(now, wake time.Time) int {
 func (s *schedule) resume(now time.Time) (wake time.Time) {
 	still := s.paused[:0]
 	for _, l := range s.paused {
-		if !now.Before(l.notUntil) {
-			s.ready = append(s.ready, l)
+		// A record has the time of day, which may have been set back since.
+		if !now.Before(l.notUntil) || l.lingers && (s.urgent || l.notUntil.Sub(now) > lingerMost) {
+			l.lingers, s.ready = false, append(s.ready, l)
 			continue
 		}
 		if wake.IsZero() || l.notUntil.Before(wake) {

@@ -263,22 +263,25 @@ func nextKey(s *schedule, now time.Time) string {
 }
 
 func TestALiveCallWaitsForItsNextMilestone(t *testing.T) {
-	const gather = 100 * time.Millisecond
-	s, start := newSchedule(4, gather), time.Unix(1000, 0)
-	for _, after := range []time.Duration{0, gather / 2} {
-		s.add(record{Key: "call", body: &callPut{}})
-		if work, wake := s.next(start.Add(after)); len(work) > 0 || !wake.Equal(start.Add(gather)) {
-			t.Fatalf("after %v, %d records are delivered, and the next at %v", after, len(work), wake)
+	start, ended := time.Unix(1000, 0), new(callPut)
+	ended.Call.EndedAt = start
+	for name, c := range map[string]struct {
+		row           *callPut
+		after         time.Duration
+		urgent, waits bool
+	}{
+		"a live call":            {row: new(callPut), after: lingerMost / 2, waits: true},
+		"it has waited":          {row: new(callPut), after: lingerMost},
+		"the API reads":          {row: new(callPut), urgent: true},
+		"the clock was set back": {row: new(callPut), after: -time.Hour},
+		"the call has ended":     {row: ended},
+	} {
+		s := newSchedule(4, time.Second)
+		s.urgent = c.urgent
+		s.add(record{Key: "call", At: start, body: c.row})
+		work, wake := s.next(start.Add(c.after))
+		if c.waits != (len(work) == 0) || c.waits && !wake.Equal(start.Add(lingerMost)) {
+			t.Errorf("%s: %d records are delivered, and the next at %v", name, len(work), wake)
 		}
-	}
-	if work, _ := s.next(start.Add(gather)); len(work) != 2 {
-		t.Errorf("%d records are delivered together, want 2", len(work))
-	}
-
-	ended := new(callPut)
-	ended.Call.EndedAt, s = start, newSchedule(4, gather)
-	s.add(record{Key: "call", body: ended})
-	if work, _ := s.next(start); len(work) != 1 {
-		t.Error("the end of a call waits at a quiet node")
 	}
 }

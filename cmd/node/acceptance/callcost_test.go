@@ -65,7 +65,7 @@ const (
 )
 
 // plannedCosts has the figures that hardly depend on timing.
-var plannedCosts = map[string]float64{"Raft entries": 16, "Raft bytes": 12_000, "rows written": 70}
+var plannedCosts = map[string]float64{"Raft entries": 16, "Raft bytes": 12_000, "rows written": 30}
 
 func (l *lampLoad) visit(ctx context.Context, phone int, number string) error {
 	call, err := l.lines[phone].Call(ctx, number)
