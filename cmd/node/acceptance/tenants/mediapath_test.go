@@ -59,7 +59,7 @@ func TestAnAdHocConferenceIsFreeWithoutAMediaPath(t *testing.T) {
 	f := w.firm()
 	f.price("conferencing", "0.10")
 	ann := f.user()
-	number := f.numberOf(ann.name)
+	number := f.script(`{"verb":"dial","answerOnBridge":true,"target":[{"type":"user","name":%q}]}`, ann.name)
 	w.during(func() error { ann.answer(); return nil }, func() { w.dialByWebSocket(number, blockedMedia) })
 	browser := f.liveCall(inbound)
 	f.send(f.token, "POST /calls/"+browser.ID+"/conference", `{}`)
