@@ -23,8 +23,8 @@ const (
 	// A transaction costs as much as a dozen records. So after each one records gather for a while, until there are gatherMost.
 	gatherMost = 512
 	// lingerMost is how long the row of a live call waits for the next one. One milestone leads to another, as an answer does to a join,
-	// and each would write the row again.
-	lingerMost = 100 * time.Millisecond
+	// and each would write the row again. A callee at another node than the focus learns some 200 ms later that it is connected.
+	lingerMost = 300 * time.Millisecond
 )
 
 // schedule decides when records are delivered: in order within a key, keys concurrently, and one at a time while the store is unavailable.
