@@ -49,6 +49,7 @@ type handset struct {
 	connected string // in the latest P-Asserted-Identity
 	progress  []int  // the provisional responses that it has got
 	sdpAddr   netip.AddrPort
+	requests  []string // see noteRequest
 }
 
 // handset starts a handset that sends a tone. Unless pretended is 0, it advertises that RTP port.

@@ -24,6 +24,9 @@ var (
 func (h *handset) observe(sent bool, _ netip.AddrPort, raw []byte) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
+	if !sent {
+		h.noteRequest(raw)
+	}
 	if m := assertedUser.FindSubmatch(raw); m != nil && !sent {
 		h.connected = string(m[1])
 	}
