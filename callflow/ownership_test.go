@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/conclave-voice/conclave/callflow/call"
+	"github.com/conclave-voice/conclave/callflow/call/ownership"
 	"github.com/conclave-voice/conclave/callflow/custody"
 	"github.com/conclave-voice/conclave/store"
 	"github.com/conclave-voice/conclave/store/money"
@@ -140,7 +141,7 @@ func newOwnedCall(t *testing.T) *ownedCall {
 
 func (o *ownedCall) actions() map[string]func() {
 	c, a, ctx := o.call, o.call.Node, o.Context()
-	says := func(outcome call.SiteOutcome) func() {
+	says := func(outcome ownership.SiteOutcome) func() {
 		return func() { o.standby.set(func() { o.standby.outcome = outcome }) }
 	}
 	offers := func(err error) func() {
@@ -161,11 +162,11 @@ func (o *ownedCall) actions() map[string]func() {
 		"the group names b":           func() { o.giveTo("b") },
 		"offers succeed":              offers(nil),
 		"offers fail":                 offers(custody.ErrNotReached),
-		"contact lapses":              says(call.SiteOutcome{Lapse: 1, Early: true}),
-		"contact has lapsed long ago": says(call.SiteOutcome{Lapse: 1}),
-		"contact returns":             says(call.SiteOutcome{}),
-		"the standby site has it":     says(call.SiteOutcome{Moved: true}),
-		"the standby site has failed": says(call.SiteOutcome{Attempt: 1}),
+		"contact lapses":              says(ownership.SiteOutcome{Lapse: 1, Early: true}),
+		"contact has lapsed long ago": says(ownership.SiteOutcome{Lapse: 1}),
+		"contact returns":             says(ownership.SiteOutcome{}),
+		"the standby site has it":     says(ownership.SiteOutcome{Moved: true}),
+		"the standby site has failed": says(ownership.SiteOutcome{Attempt: 1}),
 		"the site is evacuated":       func() { o.standby.set(func() { o.standby.evacuates = true }) },
 		"the phone hangs up":          func() { o.hangUp(ctx) },
 		"the phone forgets the call":  func() { o.dialog.Abandon() },
@@ -221,7 +222,7 @@ func (o *ownedCall) visible() []string {
 // scriptedStandby is the call.Standby of one node, and the call.Adopter of another.
 type scriptedStandby struct {
 	mu        sync.Mutex
-	outcome   call.SiteOutcome
+	outcome   ownership.SiteOutcome
 	evacuates bool
 	result    string
 }
@@ -232,7 +233,7 @@ func (s *scriptedStandby) set(do func()) {
 	do()
 }
 
-func (s *scriptedStandby) Outcome(store.CallID, uint64) (outcome call.SiteOutcome) {
+func (s *scriptedStandby) Outcome(store.CallID, uint64) (outcome ownership.SiteOutcome) {
 	s.set(func() { outcome = s.outcome })
 	return outcome
 }

@@ -53,7 +53,7 @@ type Call struct {
 func (n *Node) NewCall(row store.Call) *Call {
 	c := &Call{Base: Base{Node: n, Row: row}}
 	c.Audio.call, c.Charge.call, c.Failover.call, c.Failover.ringing.call = c, c, c, c
-	c.Failover.handover.call, c.Failover.stall.call, c.Failover.site.call, c.Failover.answering.call = c, c, c, c
+	c.Failover.handover.call, c.Failover.site.call, c.Failover.answering.call = c, c, c
 	c.parts.Store(&[]Part{})
 	c.trace.messages = n.Tracing.Messages.Claim(row.SIPCallID, ladder.Peer{Kind: ladder.Caller})
 	legs := n.Legs

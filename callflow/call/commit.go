@@ -2,10 +2,9 @@ package call
 
 import (
 	"context"
-	"errors"
 	"time"
 
-	"github.com/conclave-voice/conclave/callflow/custody"
+	"github.com/conclave-voice/conclave/callflow/call/ownership"
 	"github.com/conclave-voice/conclave/callflow/leg"
 	"github.com/conclave-voice/conclave/sip/signaling"
 	"github.com/conclave-voice/conclave/store"
@@ -22,10 +21,7 @@ const (
 	lateACK = 400 * time.Millisecond
 )
 
-func (f *Failover) hasLeader() bool {
-	leaderless := f.call.Node.Replication.Leaderless
-	return f.custody() != nil && (leaderless == nil || !leaderless())
-}
+func (f *Failover) hasLeader() bool { return f.custody() != nil && !f.isCutOff() }
 
 // awaitCommit waits briefly until the site has the call's checkpoint. saved, unless nil, is set once that has been made.
 // other, unless nil, then names one more call to wait for, or none. Any goroutine may call it.
@@ -141,19 +137,14 @@ func (a *answering) commit(d *signaling.Dialog, invite signaling.PendingInvite) 
 		return // Save logs it
 	}
 	f.ringing.checkpoint.set(c.Node, c.Row.ID, data)
-	f.reclaimable.Store(true)
+	f.note(ownership.AnswerSaved{})
 	f.awaitCommit(nil, nil)
 }
 
 // isTaken reports whether another node has continued or ended the call.
 func (a *answering) isTaken() bool {
 	f := &a.call.Failover
-	if !f.hasLeader() {
-		return f.Superseded.IsSet()
-	}
-	ctx, cancel := context.WithTimeout(context.Background(), ownerTimeout)
-	defer cancel()
-	return f.custody().Owner(ctx, a.call.Row.ID) == custody.Moved || f.Superseded.IsSet()
+	return f.hasLeader() && f.askOwner() == ownership.OtherNode || f.Superseded.IsSet()
 }
 
 // mayBeUnanswered reports whether the old node was last seen before its 200 was due.
@@ -161,20 +152,8 @@ func (t *takeover) mayBeUnanswered() bool {
 	return t.saved.Answering != nil && !t.saved.Migration.pending() && t.call.Failover.lastAlive.Sub(t.call.answeredAt) <= commitTimeout
 }
 
-// rejectUnanswered ends the INVITE of a caller who has not accepted the re-INVITE, unless the old node returns as for a ringing call.
-// A caller who has had the 200 ignores the rejection.
-func (t *takeover) rejectUnanswered(reinviteErr error) {
+func (t *takeover) rejectInvite() {
 	c := t.call
-	_, refused := errors.AsType[*signaling.StatusError](reinviteErr)
-	triesOn := !refused && c.Now().Sub(t.began) < StallGrace // another route must not wait for the grace
-	if triesOn || t.rejected || !t.mayBeUnanswered() {
-		return
-	}
-	t.wait(t.began.Add(StallGrace), func() bool { return !c.Node.Replication.mayReturn(t.saved, 0) })
-	if t.interrupted() {
-		return
-	}
-	t.rejected = true
 	ctx, cancel := context.WithTimeout(context.Background(), terminateTimeout)
 	defer cancel()
 	if err := c.Node.Legs.Terminate(ctx, *t.saved.Answering); err != nil {

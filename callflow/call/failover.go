@@ -6,6 +6,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/conclave-voice/conclave/callflow/call/ownership"
 	"github.com/conclave-voice/conclave/callflow/custody"
 	"github.com/conclave-voice/conclave/callflow/leg"
 	"github.com/conclave-voice/conclave/sip/signaling"
@@ -63,7 +64,7 @@ type NodeRun struct {
 	Restarted bool // a later run of the node is alive
 }
 
-// Failover saves the checkpoints of a call, and moves the call between nodes.
+// Failover saves the checkpoints of a call, and moves the call between nodes as package ownership decides.
 type Failover struct {
 	// Recovery replaces the re-INVITE if it is set.
 	Recovery Recovery
@@ -77,19 +78,18 @@ type Failover struct {
 	NoGrace bool
 
 	call      *Call
+	claim     claim
 	saved     mark
 	absent    bool // as the checkpoint has it
 	ringing   ringing
 	answering answering
 	handover  handover
-	stall     stall
 	site      siteGuard
-	lastAlive time.Time // see LastAlive
-	gone      bool
+	takeover  *takeover   // nil unless one is under way
+	lastAlive time.Time   // see LastAlive
+	awake     time.Time   // in real time; see Awake
 	forbidden atomic.Bool // the call is to end rather than fail over
 	over      atomic.Bool // another node has ended it
-	// answered is set once the answered call has a checkpoint of this node, and reclaimable too unless it is a leg within this node.
-	answered, reclaimable atomic.Bool
 }
 
 // mark is the state that changes without an event.
@@ -113,14 +113,16 @@ func (f *Failover) custody() Custody { return f.call.Node.Replication.Custody }
 // Save replicates a checkpoint of an answered call. Call it whenever the result of a Part.Save changes. It does not wait.
 func (f *Failover) Save() {
 	c := f.call
-	if f.custody() == nil || c.Leg.Dialog() == nil || !c.Answered() || f.Superseded.IsSet() {
+	if c.Leg.Dialog() == nil || !c.Answered() || f.Superseded.IsSet() {
+		return
+	}
+	f.handover.noteCalling()
+	f.note(ownership.Saved{Internal: c.Leg.Dialog().Flow().Internal()})
+	if f.custody() == nil {
 		return
 	}
 	f.ringing.checkpoint.stop()
-	f.handover.noteCalling()
 	data, err := f.encode()
-	f.answered.Store(true)
-	f.reclaimable.Store(!c.Leg.Dialog().Flow().Internal())
 	if err != nil {
 		c.Log().Error("encoding the call's checkpoint failed; the call cannot fail over", "error", err)
 		return
@@ -132,8 +134,8 @@ func (f *Failover) Save() {
 
 func (f *Failover) encode() ([]byte, error) {
 	s := f.call.snapshot(f.call.Leg.State())
-	s.Absent, s.Answering = f.stall.absence(), f.answering.unacknowledged()
-	f.site.saving(&s, !f.answered.Load() && f.lastAlive.IsZero())
+	s.Absent, s.Answering = f.absence(), f.answering.unacknowledged()
+	f.site.saving(&s)
 	f.saved, f.absent = f.mark(s.Mark()), s.Absent > 0
 	return f.call.checkpoint(s)
 }
@@ -144,7 +146,7 @@ func (f *Failover) saveChanges() {
 	case f.custody() == nil || f.call.state == ended:
 	case !f.call.Answered():
 		f.ringing.saveInbound()
-	case f.saved != f.mark(f.call.Leg.Mark()), f.stall.outdates(f.absent):
+	case f.saved != f.mark(f.call.Leg.Mark()), f.absenceChanged():
 		f.Save()
 	}
 }
@@ -156,15 +158,20 @@ func (f *Failover) discard() {
 }
 
 // Gone reports whether another node continues the call.
-func (f *Failover) Gone() bool { return f.gone }
+func (f *Failover) Gone() bool { return f.owner().State() == ownership.Gone }
 
 // EndedElsewhere reports whether another node has ended the call.
 func (f *Failover) EndedElsewhere() bool { return f.over.Load() }
 
-// Disown notes that another node has the call and its stay.
+// Disown notes that another node places the outbound call, and has its stay.
 func (f *Failover) Disown() {
+	f.note(ownership.Rerouted{})
+	f.forgetStays()
+}
+
+func (f *Failover) forgetStays() {
 	for stay := range f.call.Charge.stays {
 		stay.HandedOver()
 	}
-	f.call.Charge.Stay, f.call.Charge.Conferencing, f.call.Charge.extras, f.gone = nil, nil, nil, true
+	f.call.Charge.Stay, f.call.Charge.Conferencing, f.call.Charge.extras = nil, nil, nil
 }

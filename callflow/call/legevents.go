@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/conclave-voice/conclave/callflow/call/ownership"
 	"github.com/conclave-voice/conclave/callflow/leg"
 	"github.com/conclave-voice/conclave/media/prompt"
 	"github.com/conclave-voice/conclave/sip/signaling"
@@ -81,9 +82,7 @@ func (c legEvents) Ready() func() {
 // nodeStops hands the call over to another node of the site or, failing that, releases it.
 func (c legEvents) nodeStops() {
 	c.stopHandled = true
-	if !c.Failover.forbidden.Load() && c.Failover.handover.last() {
-		return
-	}
+	c.Failover.step(ownership.TimeUp{})
 	c.Release(store.CauseShutdown, prompt.ServiceError)
 }
 
@@ -108,7 +107,7 @@ func Earliest(a, b time.Time) time.Time {
 
 func (c legEvents) Tick() {
 	now := c.Now()
-	c.Failover.site.tick(now)
+	c.Failover.step(ownership.StandbyTick{})
 	// The parts go first: metering may wait for the database while a caller between two conferences hears nobody.
 	c.tickParts(now)
 	if c.Active() {
@@ -121,8 +120,7 @@ func (c legEvents) Tick() {
 	if !c.Active() {
 		return
 	}
-	c.Failover.stall.tick(now)
-	c.Failover.watchOwner()
+	c.Failover.step(ownership.EndpointTick{TurnBegan: now})
 	if why := c.Leg.Shunned(); why != "" {
 		c.Step("media", Failed, why)
 	}
@@ -131,7 +129,7 @@ func (c legEvents) Tick() {
 	}
 	c.Leg.Watch(c.Party.Emergency.Timeout(c.Node.MediaTimeoutOf(c.Answered())), c.Failover.isCutOff)
 	c.Failover.ringing.remind(now)
-	c.Failover.handover.tick(now)
+	c.Failover.handover.tick()
 }
 
 func (c legEvents) tickParts(now time.Time) {

@@ -3,17 +3,15 @@ package call
 import (
 	"context"
 	"encoding/json"
-	"errors"
 	"slices"
-	"sync"
 	"time"
 
-	"github.com/conclave-voice/conclave/internal/contain"
-	"github.com/conclave-voice/conclave/sip/signaling"
+	"github.com/conclave-voice/conclave/billing"
+	"github.com/conclave-voice/conclave/callflow/call/ownership"
 	"github.com/conclave-voice/conclave/store"
 )
 
-// A call migrates when it continues at its site's standby site. No Raft group spans both, so the endpoint decides: see package standby.
+// A call migrates when it continues at its site's standby site. No Raft group spans both, so the endpoint decides: see package ownership.
 
 // Migration is a checkpoint's record of the call's last move between sites, and of its next. Its JSON is the format between nodes.
 type Migration struct {
@@ -76,93 +74,28 @@ type Adopter interface {
 	FindRoom(context.Context, store.RoomID) (site string)
 }
 
-const (
-	// termLeap exceeds the failovers that a stay may have had at its old site since the copy.
-	termLeap = 1 << 10
-	// maxRefusals is how often an endpoint may refuse the CSeq of a takeover before the call counts as fenced by its old site.
-	maxRefusals = 3
-	// addressTime is how long a call at a service address that has followed it is tried, even if its old site is back.
-	addressTime = 15 * time.Second
-)
+// termLeap exceeds the failovers that a stay may have had at its old site since the copy.
+const termLeap = 1 << 10
 
-// outranked reports whether the error of a re-INVITE means that the endpoint has seen a higher CSeq (RFC 3261 section 12.2.2).
-func outranked(err error) bool {
-	refused, is := errors.AsType[*signaling.StatusError](err)
-	return is && refused.Status == 500
-}
-
-// migrate is run for another site's call. That site may be alive, so a call that is not reached is left as it is: without a BYE, a
-// settlement or a record.
-func (t *takeover) migrate() (result outcome) {
-	c, f, m := t.call, &t.call.Failover, t.saved.Migration
-	done := c.Node.Replication.Adopter.Attempt(c.Row.ID, m)
-	if m.PassesFence {
-		t.saved.Dialog.LocalCSeq += 2 * signaling.FenceLeap
-	}
-	withdrew, err := t.reachUnless(t.mustWithdraw)
-	// An endpoint that has accepted just as its old site returned is this site's.
-	if err == nil && !f.Superseded.IsSet() && f.custody().Confirm(c.Row.ID) {
-		done(true)
-		c.Log().Info("failover: call taken over from another site", "of", t.saved.Call.Node.Node, "took", c.Now().Sub(t.began))
-		f.site.arrived(t.saved)
-		t.reached()
-		return moved
-	}
-	if !f.Superseded.IsSet() && !c.Stopping.IsSet() {
-		f.discard()
-		if !withdrew && !outranked(err) {
-			result = lost
+// outrankOldSite makes the focus and the database obey this site.
+func (s *Snapshot) outrankOldSite() {
+	for _, stay := range []*billing.StayState{s.Stay, s.Conferencing} {
+		if stay != nil {
+			stay.Participant.IngressTerm += termLeap
 		}
-		// By any other route, 481 may come from an endpoint that accepts only its own server.
-		if !withdrew && m.Offered == 0 && hungUp(err) && (t.isOwnFlow(t.route()) || m.WithAddress) {
-			c.Emit(EndedAtLostSite{})
-		}
-		c.Log().Info("call is left to its site", "of", t.saved.Call.Node.Node, "error", err)
 	}
-	f.vanish("its takeover has been left to another node")
-	done(false)
-	return result
+	for i := range s.Extras {
+		s.Extras[i].Participant.IngressTerm += termLeap
+	}
 }
 
-func (t *takeover) mustWithdraw() bool {
-	m, took := t.saved.Migration, t.call.Now().Sub(t.began)
-	switch {
-	case t.saved.Dialog.Network == signaling.Internal: // both ends must move, and they do so at once
-		return false
-	case m.Offered > 0:
-		return t.call.Now().Sub(m.LastAlive) > m.Offered
+func (t *takeover) unmigrated(e ownership.ReportUnmigrated) {
+	if e.Lost {
+		t.outcome = lost
 	}
-	return t.call.Node.Replication.Adopter.Alive(m.From) && (!m.WithAddress || took > addressTime)
-}
-
-// reachUnless is reach, until a condition holds.
-func (t *takeover) reachUnless(condition func() bool) (withdrew bool, err error) {
-	if condition() {
-		return true, errNoRoute
+	// By any other route, 481 may come from an endpoint that accepts only its own server.
+	if e.HungUp && (t.isOwnFlow(t.route()) || t.saved.Migration.WithAddress) {
+		t.call.Emit(EndedAtLostSite{})
 	}
-	ctx, cancel := context.WithCancel(context.Background())
-	var watcher sync.WaitGroup
-	watcher.Go(func() {
-		t.waitIn(ctx, t.began.Add(2*RecoveryTimeout), condition)
-		if ctx.Err() == nil && condition() {
-			t.call.Failover.Withdrawn.Set()
-		}
-	})
-	err = contain.Do("failover", t.call.Node.Logger, t.reach)
-	cancel()
-	watcher.Wait()
-	return t.call.Failover.Withdrawn.IsSet(), err
-}
-
-// reachUnlessMigrated is reach for a call of this site, which may have been lost for long enough for its standby site to take it.
-func (t *takeover) reachUnlessMigrated() (migrated bool, err error) {
-	site := &t.call.Failover.site
-	if site.standby() == nil {
-		return false, contain.Do("failover", t.call.Node.Logger, t.reach)
-	}
-	t.wait(t.began.Add(ownerTime), func() bool { return !site.outcome().Pending })
-	migrated, err = t.reachUnless(func() bool { return site.outcome().Moved })
-	there := site.outcome()
-	site.attempt = there.Attempt
-	return migrated || there.Lapse != 0 && outranked(err), err
+	t.call.Log().Info("call is left to its site", "of", t.saved.Call.Node.Node, "error", t.err)
 }

@@ -1,68 +1,88 @@
 package call
 
 import (
+	"sync"
+
+	"github.com/conclave-voice/conclave/callflow/call/ownership"
 	"github.com/conclave-voice/conclave/sip/signaling"
 	"github.com/conclave-voice/conclave/store"
 )
 
-// Lost drops a call that another node has taken over. If that node has ended it, the endpoint may not know yet, and gets a BYE.
-func (n *Node) Lost(id store.CallID, over bool) {
-	c := n.Calls.Get(id)
-	if c == nil {
-		return
-	}
-	if c.Failover.reclaimable.Load() { // else it rings, or was only being taken over
-		n.Outcomes.departed(false)
-	}
-	c.Failover.over.Store(over)
-	c.Failover.Superseded.Set()
-	c.Do(func() { c.Failover.Lose("another node has taken it over") })
+// claim is the call's ownership.Machine. Only the call's turn steps events that have effects. Other goroutines query it, so it has a
+// lock, under which nothing else is called.
+type claim struct {
+	mu      sync.Mutex
+	machine ownership.Machine
 }
 
-// Keeps reports whether a call can go on here although another node tries to take it over. If that node has given up, the call
-// goes on only if its endpoint still sends audio here.
-func (n *Node) Keeps(id store.CallID, over bool) bool {
-	c := n.Calls.Get(id)
-	if c == nil || !c.Failover.reclaimable.Load() || c.Failover.Superseded.IsSet() || c.Failover.handover.newHolder() != "" {
-		return false
-	}
-	quiet, _ := c.Leg.Quiet()
-	return !over || quiet < freshTime
+func (c *claim) step(facts ownership.Facts, e ownership.Event) []ownership.Effect {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return c.machine.Step(facts, e)
 }
 
-// Reclaimed tells such a call that it is this node's again.
-func (n *Node) Reclaimed(id store.CallID) {
-	c := n.Calls.Get(id)
-	if c == nil {
-		return
-	}
-	n.Tasks.Go("failover", func() { c.Do(c.Failover.reclaimed) }) // its turn may be busy for seconds
+// view returns a copy for queries.
+func (c *claim) view() ownership.Machine {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return c.machine
 }
 
-func (f *Failover) reclaimed() {
+// owner returns the machine's current state. Any goroutine may call it.
+func (f *Failover) owner() *ownership.Machine { return new(f.claim.view()) }
+
+// step passes an event to the machine and carries out the effects. It returns when no effect holds the call any more.
+func (f *Failover) step(e ownership.Event) {
+	for e != nil && f.call.state != ended {
+		effects := f.claim.step(f.facts(), e)
+		e = nil
+		for _, effect := range effects {
+			e = f.perform(effect)
+		}
+	}
+}
+
+// note is step for an event without effects. Any goroutine may call it.
+func (f *Failover) note(e ownership.Event) { f.claim.step(f.sharedFacts(), e) }
+
+// sharedFacts returns the facts that any goroutine may read. They suffice for the machine's queries.
+func (f *Failover) sharedFacts() ownership.Facts {
 	c := f.call
-	if !f.handover.counted {
-		c.Node.Outcomes.count(c.Node.Place.Node, kept)
-		c.Log().Info("call stays at this node: another node has not reached its endpoint")
-		c.Step("take-over", "kept", "another node has not reached the caller")
-	}
-	f.handover.counted = c.Node.Handovers.mode() != staying
-	if f.Recovery == nil {
-		c.Leg.Takeover().Reassert()
-	}
-	f.Save()
+	facts := ownership.Facts{Now: c.Now(), Superseded: f.Superseded.IsSet(), Address: f.address(), Standby: f.site.outcome()}
+	facts.Endpoint.Quiet, facts.Endpoint.Excused = c.Leg.Quiet()
+	return facts
 }
 
-// watchOwner is for a node that is cut off from its site. The other nodes take its calls over and cannot tell it, so an
-// endpoint would get audio from two nodes. Only the endpoint knows.
-func (f *Failover) watchOwner() {
-	c := f.call
-	if c.Answered() && c.Leg.HasStopped() && f.isCutOff() {
-		c.Leg.IfTakenOver(func() {
-			c.Node.Outcomes.departed(false)
-			f.Lose("its endpoint talks to another node")
-		})
+func (f *Failover) facts() ownership.Facts {
+	c, facts := f.call, f.sharedFacts()
+	facts.AnsweredAt, facts.Releasing, facts.Stopping = c.answeredAt, !c.Active(), c.Stopping.IsSet()
+	facts.Movable, facts.Mode = f.custody() != nil && !f.forbidden.Load(), c.Node.Handovers.mode()
+	facts.EndedElsewhere, facts.Leaderless = f.EndedElsewhere(), facts.Endpoint.Stopped() && f.isCutOff()
+	e, d := &facts.Endpoint, c.Leg.Dialog()
+	e.Confirmed, e.HungUp, e.ChoosesNode = c.Answered() && d != nil && d.Confirmed(), c.Leg.HungUp(), f.Recovery != nil
+	if facts.Mode != ownership.Staying {
+		facts.Exit = f.handover.exit()
 	}
+	if f.takeover != nil {
+		facts.Predecessor = c.Node.Replication.predecessor(f.takeover.saved)
+	}
+	return facts
+}
+
+// address describes the call's service address. Any goroutine may call it.
+func (f *Failover) address() ownership.Address {
+	n, address := f.call.Node, f.call.Leg.ServiceAddress()
+	if !address.IsValid() {
+		return ownership.Address{}
+	}
+	standby := f.site.standby()
+	a := ownership.Address{Used: true, Missing: !n.Legs.Ports.Service.Has(address), Follows: standby != nil && standby.Follows()}
+	if a.Missing {
+		if holder := n.Replication.Holder(address); holder != n.Place.Node {
+			a.Holder = holder
+		}
+	}
+	return a
 }
 
 // isCutOff reports whether the node knows no leader of its site, whose other nodes may then take its calls over.
@@ -71,27 +91,103 @@ func (f *Failover) isCutOff() bool {
 	return leaderless != nil && leaderless()
 }
 
-// Lose drops a call that another node has taken over without this node's consent.
-func (f *Failover) Lose(why string) {
+// perform carries out an effect. It returns the result of one that holds the call, and otherwise nil.
+func (f *Failover) perform(effect ownership.Effect) ownership.Event {
 	c := f.call
-	for stay := range c.Charge.stays {
-		stay.Disown()
+	switch e := effect.(type) {
+	case ownership.Drop:
+		f.drop(e)
+	case ownership.Save:
+		f.Save()
+	case ownership.Discard:
+		f.discard()
+	case ownership.WithholdAudio:
+		f.withholdAudio(c.Node.Legs.Media.Now() + drainTime)
+	case ownership.ResumeAudio:
+		f.withholdAudio(0)
+	case ownership.AskOwner:
+		if e.After > 0 && !c.Pause(e.After) {
+			return ownership.OwnerKnown{}
+		}
+		return ownership.OwnerKnown{Owner: f.askOwner()}
+	case ownership.Verify:
+		c.Leg.Presence().Verify(func(exists bool) { f.step(ownership.Verified{Verify: e, Exists: exists}) })
+	case ownership.EndAsHungUp:
+		f.endAsHungUp()
+	case ownership.Probe:
+		c.Leg.Takeover().Probe(ownership.ProbeInterval, func(err error) { f.step(ownership.Probed{Response: ownersResponse(err)}) })
+	case ownership.Fence:
+		f.site.fence(e)
+	case ownership.Reassert:
+		c.Leg.Takeover().Reassert()
+	case ownership.ReportKept:
+		c.Node.Outcomes.count(c.Node.Place.Node, kept)
+		c.Log().Info("call stays at this node: another node has not reached its endpoint")
+		c.Step("take-over", "kept", "another node has not reached the caller")
+	case ownership.Offer:
+		return ownership.OfferEnded{Result: f.handover.offer(e)}
+	case ownership.Give:
+		return ownership.Given{Accepted: f.give(e.To)}
+	case ownership.Disconnect:
+		return ownership.Disconnected{HadConnection: f.Phone != nil && f.Phone.Disconnect()}
+	case ownership.ReportStranded:
+		c.Node.Handovers.ended.Add(1)
+		c.Log().Warn("call ends with this node: no other node reaches its endpoint")
+	default:
+		return f.takeover.perform(effect)
 	}
-	if f.over.Load() && f.reclaimable.Load() || !c.Answered() && f.ringing.checkpoint.isOwn() {
-		c.Leg.Disconnect(signaling.NodeLost)
-	}
-	f.vanish(why)
+	return nil
 }
 
-// vanish ends the call here without a BYE and without a settlement.
-func (f *Failover) vanish(why string) {
+// drop ends the call here without a settlement.
+func (f *Failover) drop(d ownership.Drop) {
 	c := f.call
-	c.Log().Info("call failed over to another node", "why", why)
+	if d.Kind == ownership.TakenAway {
+		for stay := range c.Charge.stays {
+			stay.Disown()
+		}
+	}
+	if d.Kind == ownership.HandedOver || d.Kind == ownership.TakenAway && c.Answered() && !c.Peer().Internal {
+		c.Node.Outcomes.departed(d.Kind == ownership.HandedOver)
+	}
+	if d.Bye {
+		c.Leg.Disconnect(signaling.NodeLost)
+	}
+	c.Log().Info("call failed over to another node", "why", d.Why)
 	f.Superseded.Set()
 	c.Emit(Vanishing{})
-	f.Disown()
+	f.forgetStays()
 	c.state = ended
 	if d := c.Leg.Dialog(); d != nil && d.Abandon() {
 		c.Emit(Abandoned{})
+	}
+}
+
+// Lose drops a call that another node has taken over without this node's consent.
+func (f *Failover) Lose(why string) { f.step(ownership.Lost{Why: why}) }
+
+// Lost drops a call that another node has taken over. over is set if that node has also ended it.
+func (n *Node) Lost(id store.CallID, over bool) {
+	if c := n.Calls.Get(id); c != nil {
+		c.Failover.over.Store(over)
+		c.Failover.Superseded.Set()
+		c.Do(func() { c.Failover.Lose("another node has taken it over") })
+	}
+}
+
+// Keeps reports whether a call can go on here although another node tries to take it over or, with over, has given it up.
+func (n *Node) Keeps(id store.CallID, over bool) bool {
+	c := n.Calls.Get(id)
+	if c == nil {
+		return false
+	}
+	c.Failover.note(ownership.Challenged{})
+	return c.Failover.owner().Keeps(c.Failover.sharedFacts(), over)
+}
+
+// Reclaimed tells such a call that it is this node's again.
+func (n *Node) Reclaimed(id store.CallID) {
+	if c := n.Calls.Get(id); c != nil { // its turn may be busy for seconds
+		n.Tasks.Go("failover", func() { c.Do(func() { c.Failover.step(ownership.Reclaimed{}) }) })
 	}
 }

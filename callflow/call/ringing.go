@@ -7,6 +7,7 @@ import (
 
 	"github.com/conclave-voice/conclave/billing"
 	"github.com/conclave-voice/conclave/billing/ending"
+	"github.com/conclave-voice/conclave/callflow/call/ownership"
 	"github.com/conclave-voice/conclave/callflow/leg"
 	"github.com/conclave-voice/conclave/sip/ladder"
 	"github.com/conclave-voice/conclave/sip/signaling"
@@ -19,7 +20,7 @@ import (
 
 const (
 	// StallGrace is how long ringing calls wait for a node that counts as failed.
-	StallGrace = 5 * time.Second
+	StallGrace = ownership.StallGrace
 	// terminateTimeout bounds the wait for the endpoint of a lost node's call.
 	terminateTimeout = 4 * time.Second
 )
@@ -111,13 +112,9 @@ func (r *ringing) save(invite signaling.PendingInvite) {
 	r.checkpoint.set(c.Node, c.Row.ID, data)
 }
 
-// terminate ends a restored call that was ringing at a lost node, unless that node takes it back.
+// terminate ends a restored call that was ringing at a lost node.
 func (r *ringing) terminate(s *Snapshot) {
 	c := r.call
-	if !c.Node.awaitAbandoned(s, c.Failover.Superseded.Done(), c.Stopping.Done()) {
-		c.Failover.vanish("it has been left to the node at which it rings")
-		return
-	}
 	c.Row.Cause, c.state = store.CauseNodeFailure, ended
 	if !c.Outgoing() {
 		c.Row.SIPStatus = 503
@@ -136,28 +133,6 @@ func (r *ringing) terminate(s *Snapshot) {
 		c.Log().Warn("failover: the endpoint of a ringing call cannot be reached", "of", s.Call.Node.Node, "error", err)
 	}
 	c.Step("take-over", outcome, detail)
-}
-
-// awaitAbandoned reports whether a ringing call is this node's to end, because its own node has not come back for it. It returns false
-// as soon as one of the channels is closed.
-func (n *Node) awaitAbandoned(s *Snapshot, superseded, stopping <-chan struct{}) bool {
-	tick := n.Clock.NewTicker(routePollInterval)
-	defer tick.Stop()
-	for began := n.Clock.Now(); n.Replication.mayReturn(s, n.Clock.Since(began)); {
-		select {
-		case <-tick.Chan():
-		case <-superseded:
-			return false
-		case <-stopping:
-			return false
-		}
-	}
-	return n.Replication.Custody.Confirm(s.Call.ID)
-}
-
-func (r Replication) mayReturn(s *Snapshot, waited time.Duration) bool {
-	run := r.Run(s.Call.Node, s.Run)
-	return !run.Restarted && !s.NoGrace && (waited < StallGrace || run.Alive && waited < StallGrace+reclaimTime)
 }
 
 // KeepForked replicates the stay of a call that rings several phones, which belongs to none of their calls until one is answered.
@@ -182,9 +157,23 @@ func (n *Node) KeepForked(stay *billing.Stay) (release func()) {
 func (n *Node) EndForked(cp *Checkpoint) {
 	lost := n.Clock.Now()
 	n.Tasks.Go("failover", func() {
-		if n.awaitAbandoned(&cp.Snapshot, nil, n.Tasks.Closing()) {
+		if n.awaitAbandoned(&cp.Snapshot) {
 			n.Billing.SettleLost(*cp.Stay, time.Time{}, ending.Evidence{At: lost, Unanswered: true})
 			n.Replication.Custody.Release(cp.Call.ID)
 		}
 	})
+}
+
+// awaitAbandoned reports whether such a stay is this node's to end, because its own node has not come back for it.
+func (n *Node) awaitAbandoned(s *Snapshot) bool {
+	tick := n.Clock.NewTicker(routePollInterval)
+	defer tick.Stop()
+	for began := n.Clock.Now(); n.Replication.predecessor(s).MayReturn(n.Clock.Since(began)); {
+		select {
+		case <-tick.Chan():
+		case <-n.Tasks.Closing():
+			return false
+		}
+	}
+	return n.Replication.Custody.Confirm(s.Call.ID)
 }

@@ -40,7 +40,7 @@ func (ch *Charge) evidence(at time.Time, cause store.ReleaseCause) ending.Eviden
 		At: at, Cause: cause, Blocked: c.Cancelled.byBlock.Load(),
 		Unanswered: !c.Answered(), AnsweredAt: c.answeredAt, NoMedia: isWaived(c),
 		Unacknowledged: ch.Stay != nil && c.Answered() && c.Leg.Presence().MissedAnswer(),
-		SilentSince:    ch.silentSince, StalledSince: c.Failover.stall.since,
+		SilentSince:    ch.silentSince, StalledSince: c.Failover.stalledSince(),
 	}
 	if c.Failover.site.doubtful() {
 		e.Owner = ending.Doubtful

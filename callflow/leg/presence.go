@@ -24,13 +24,12 @@ const (
 
 // Presence tracks whether the endpoint is alive, and probes a silent one.
 type Presence struct {
-	leg              *Leg
-	probes           sync.WaitGroup
-	known            time.Time // last successful audit, or pickedUp
-	pickedUp         time.Time // zero unless the answer has followed early media
-	auditing         bool      // an audit is pending
-	silence          *silence  // nil while no audit is due
-	takeoverProbedAt time.Time // last probe for a takeover by another node
+	leg      *Leg
+	probes   sync.WaitGroup
+	known    time.Time // last successful audit, or pickedUp
+	pickedUp time.Time // zero unless the answer has followed early media
+	auditing bool      // an audit is pending
+	silence  *silence  // nil while no audit is due
 }
 
 // silence has the audits since the last sign of life.
@@ -154,12 +153,8 @@ func (p *Presence) quiet() (quiet time.Duration, expected bool) {
 	return min(quiet, l.config.Clock.Now().Sub(p.known)), expected
 }
 
-const (
-	// stoppedAfter is the RTP silence after which an endpoint may be sending to another node.
-	stoppedAfter = 500 * time.Millisecond
-	// takeoverProbeInterval is how often it is probed then.
-	takeoverProbeInterval = 5 * time.Second
-)
+// stoppedAfter is the silence after which RTP counts as stopped.
+const stoppedAfter = 500 * time.Millisecond
 
 // Quiet returns how long the endpoint has sent neither RTP nor RTCP, and whether that is expected. Any goroutine may call it.
 func (l *Leg) Quiet() (quiet time.Duration, expected bool) {
@@ -173,20 +168,6 @@ func (l *Leg) Quiet() (quiet time.Duration, expected bool) {
 func (l *Leg) HasStopped() bool {
 	quiet, expected := l.Quiet()
 	return quiet > stoppedAfter && !expected
-}
-
-// IfTakenOver probes the endpoint, and calls do in turn if another node has taken over its call. It does not block.
-func (l *Leg) IfTakenOver(do func()) {
-	now := l.config.Clock.Now()
-	if now.Sub(l.presence.takeoverProbedAt) < takeoverProbeInterval {
-		return
-	}
-	l.presence.takeoverProbedAt = now
-	l.presence.probe(takeoverProbeInterval, func(ctx context.Context) {
-		if l.Dialog().Overtaken(ctx) {
-			l.Do(do)
-		}
-	})
 }
 
 // Verify probes whether the endpoint has ended the call. After a definite response it calls answered in turn. It does not block.

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"net/netip"
+	"time"
 
 	"github.com/conclave-voice/conclave/media/offeranswer"
 	"github.com/conclave-voice/conclave/media/session"
@@ -85,6 +86,16 @@ func (t Takeover) Fence(floor uint32, ready func(context.Context) bool, done fun
 			l.app.Log().Info("re-INVITE to keep the call at this node failed", "error", err)
 		}
 		l.Do(func() { done(err) })
+	})
+}
+
+// Probe asks the endpoint whether another node has taken its call over. It does not wait, and calls done in turn.
+func (t Takeover) Probe(timeout time.Duration, done func(error)) {
+	l := t.leg
+	l.presence.probe(timeout, func(ctx context.Context) {
+		if l.Dialog().Overtaken(ctx) {
+			l.Do(func() { done(signaling.ErrOvertaken) })
+		}
 	})
 }
 

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/conclave-voice/conclave/callflow/call"
+	"github.com/conclave-voice/conclave/callflow/call/ownership"
 )
 
 // pollAnswer is a node's answer to a guard. Its JSON is the format between nodes.
@@ -54,7 +54,7 @@ func (c *contact) tick(now time.Time) {
 func (c *contact) lapsed(now time.Time) bool { return now.Sub(c.safe) >= c.timing.lapse() }
 
 // outcome fills in the fields about the lapse.
-func (c *contact) outcome(f call.SiteOutcome, now time.Time) call.SiteOutcome {
+func (c *contact) outcome(f ownership.SiteOutcome, now time.Time) ownership.SiteOutcome {
 	if c.lapsed(now) {
 		f.Lapse, f.Early = c.lapses+1, now.Sub(c.safe) < c.timing.takeover()
 		f.Pending = now.Sub(c.ticked) > 3*pollInterval || now.Sub(c.resumed) < pendingTime

@@ -3,7 +3,7 @@ package standby
 import (
 	"testing"
 
-	"github.com/conclave-voice/conclave/callflow/call"
+	"github.com/conclave-voice/conclave/callflow/call/ownership"
 )
 
 type contactTest struct {
@@ -24,9 +24,9 @@ func (c *contactTest) answer(now float64, node string, open bool, thirdSites ...
 	c.answered(node, sentAnswer{pollAnswer{page: page{Open: open}, Nodes: []string{"b-1", "b-2"}}, at(now)}, thirdSites, at(now))
 }
 
-func (c *contactTest) want(now float64, lapsed bool, when string) call.SiteOutcome {
+func (c *contactTest) want(now float64, lapsed bool, when string) ownership.SiteOutcome {
 	c.Helper()
-	f := c.outcome(call.SiteOutcome{}, at(now))
+	f := c.outcome(ownership.SiteOutcome{}, at(now))
 	if (f.Lapse != 0) != lapsed {
 		c.Errorf("%s: %+v", when, f)
 	}

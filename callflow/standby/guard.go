@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/conclave-voice/conclave/callflow/call"
+	"github.com/conclave-voice/conclave/callflow/call/ownership"
 	"github.com/conclave-voice/conclave/callflow/custody"
 	"github.com/conclave-voice/conclave/callflow/member"
 	"github.com/conclave-voice/conclave/cluster/gossip"
@@ -107,7 +108,7 @@ func (g *Guard) poll(ctx context.Context, m gossip.Member) {
 func (g *Guard) Site() string { return g.config.Site }
 
 // Outcome returns a call's outcome.
-func (g *Guard) Outcome(id store.CallID, term uint64) call.SiteOutcome {
+func (g *Guard) Outcome(id store.CallID, term uint64) ownership.SiteOutcome {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	return g.contact.outcome(g.index.of(id, term), g.config.Clock.Now())
@@ -123,7 +124,7 @@ func (g *Guard) HasAddress(a netip.Addr) bool {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	now := g.config.Clock.Now()
-	return g.Follows() && g.contact.outcome(call.SiteOutcome{}, now).Pending ||
+	return g.Follows() && g.contact.outcome(ownership.SiteOutcome{}, now).Pending ||
 		slices.Contains(g.addresses, a) && !(lost && now.Sub(g.addressesAt) > call.RecoveryTimeout)
 }
 

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"sync"
 
-	"github.com/conclave-voice/conclave/callflow/call"
+	"github.com/conclave-voice/conclave/callflow/call/ownership"
 	"github.com/conclave-voice/conclave/cluster/registry"
 	"github.com/conclave-voice/conclave/store"
 )
@@ -127,13 +127,13 @@ func (f *resultIndex) add(r result) {
 }
 
 // of ignores the results from before a call's own term: it has come back since.
-func (f *resultIndex) of(id store.CallID, term uint64) call.SiteOutcome {
+func (f *resultIndex) of(id store.CallID, term uint64) ownership.SiteOutcome {
 	switch r := cmp.Or(f.current[id], f.older[id]); {
 	case r.Term <= term:
-		return call.SiteOutcome{}
+		return ownership.SiteOutcome{}
 	case r.Moved:
-		return call.SiteOutcome{Moved: true}
+		return ownership.SiteOutcome{Moved: true}
 	default:
-		return call.SiteOutcome{Attempt: r.number}
+		return ownership.SiteOutcome{Attempt: r.number}
 	}
 }

@@ -4,7 +4,7 @@ import (
 	"strconv"
 	"testing"
 
-	"github.com/conclave-voice/conclave/callflow/call"
+	"github.com/conclave-voice/conclave/callflow/call/ownership"
 	"github.com/conclave-voice/conclave/store"
 )
 
@@ -21,7 +21,7 @@ func TestResultIndex(t *testing.T) {
 	if !f.of("x", 0).Moved {
 		t.Error("a failure at one node hides the success at another")
 	}
-	if back := f.of("x", 2); back != (call.SiteOutcome{}) {
+	if back := f.of("x", 2); back != (ownership.SiteOutcome{}) {
 		t.Errorf("a call that has come back: %+v", back)
 	}
 }

@@ -1,0 +1,2 @@
+// Package ownership decides which node owns a call.
+package ownership

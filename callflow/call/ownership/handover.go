@@ -1,0 +1,160 @@
+package ownership
+
+import "time"
+
+const (
+	// OfferTime is how long another node has to reach the endpoint: for an INVITE and two retransmissions.
+	OfferTime = 2500 * time.Millisecond
+	// SettleTime is how long a call is left alone after its answer or its arrival, so that it can connect its audio.
+	SettleTime = time.Second
+	// offerInterval is how often a call that could not be moved is offered again, unless its phone has a new flow.
+	offerInterval = time.Minute
+	// reconnectTime is how long after the close of its connection a phone may still be on its way to another node.
+	reconnectTime = 5 * time.Second
+)
+
+// handover is the progress of moving a call away in a drain, a stop or an overload, or after its service address.
+type handover struct {
+	why       string
+	toStandby bool
+	final     bool // the node's time is up
+
+	tried     Mode // in which the call was last considered
+	offeredAt time.Time
+	unreached bool      // by the last offer
+	stuck     bool      // so a stop would end the call
+	closedAt  time.Time // when the stop closed the phone's connection, or zero
+}
+
+// Tried reports whether the call has had its chance to move in a mode.
+func (m *Machine) Tried(mode Mode) bool { return m.handover.tried == mode && m.state != Offering }
+
+// Stuck reports whether no other node reaches the call's endpoint.
+func (m *Machine) Stuck() bool { return m.handover.stuck }
+
+func (m *Machine) movable(f Facts) bool {
+	return f.Movable && m.Answered() && !f.Releasing && !f.Endpoint.HungUp
+}
+
+func (m *Machine) watchHandover(f Facts, canMove bool) (effects []Effect) {
+	h := &m.handover
+	awaitsAddress := f.Address.Used && !f.Exit.Evacuates && (f.Mode == Draining || f.Address.Missing)
+	switch {
+	case f.Address.Holder != "":
+		return m.give(f, "its service address has moved", f.Address.Holder)
+	case f.Mode == Staying:
+		h.stuck, h.unreached = false, false
+	case !m.Answered(), f.Mode == Draining && f.Now.Sub(f.AnsweredAt) < SettleTime, awaitsAddress && f.Mode == Leaving && !f.Releasing:
+		return nil // its chance is still to come
+	case awaitsAddress:
+	case f.Mode == Draining && !canMove:
+		h.stuck = h.stuck || f.Exit.Evacuates
+	case h.tried != f.Mode || f.Now.Sub(h.offeredAt) >= offerInterval || f.Exit.NewFlow:
+		effects = m.offer(f, "this node drains or stops")
+	}
+	h.tried = f.Mode
+	return effects
+}
+
+// offer returns nil if the call cannot be offered.
+func (m *Machine) offer(f Facts, why string) []Effect {
+	h := &m.handover
+	if !m.movable(f) || f.Endpoint.ChoosesNode && !f.Exit.Evacuates {
+		return nil
+	}
+	m.state, h.why, h.toStandby = Offering, why, f.Exit.Evacuates
+	switch {
+	case !h.toStandby:
+		return []Effect{Save{}, Offer{Within: OfferTime}}
+	case (f.Exit.Reconnects || h.unreached) && h.mayDisconnect(f):
+		return []Effect{Disconnect{}}
+	}
+	return m.offerToStandby(f)
+}
+
+func (m *Machine) offerToStandby(f Facts) []Effect {
+	h := &m.handover
+	h.why = "this site is evacuated"
+	switch {
+	case f.Endpoint.ChoosesNode && h.unreached: // it loses its audio while it tries, so it is asked only once
+		return m.offerEnded(f, NotReached)
+	case f.Endpoint.ChoosesNode || !h.closedAt.IsZero():
+		return []Effect{Offer{ToStandby: true, Within: reconnectTime}}
+	}
+	return []Effect{Offer{ToStandby: true, Within: OfferTime}}
+}
+
+func (m *Machine) offerEnded(f Facts, result OfferResult) []Effect {
+	h := &m.handover
+	m.state, h.offeredAt, h.unreached = m.base, f.Now, result == NotReached
+	switch {
+	case result == Moved && h.toStandby:
+		return append([]Effect{Discard{}}, m.given(true)...)
+	case result == Moved:
+		return m.given(true)
+	case h.toStandby:
+		h.stuck, h.unreached = true, true
+	case h.unreached || f.Exit.Hidden:
+		h.stuck = !f.Exit.Reconnects
+		if h.mayDisconnect(f) {
+			return []Effect{Disconnect{}}
+		}
+	}
+	return m.lastResort(f)
+}
+
+// mayDisconnect reports whether a phone is to look for another node while a stopping one still carries its audio. Without an instance id,
+// nothing else tells whether it will. One that does not gets no BYE, but hears the announcement at the end.
+func (h *handover) mayDisconnect(f Facts) bool { return f.Mode == Leaving && h.closedAt.IsZero() }
+
+func (m *Machine) disconnected(f Facts, hadConnection bool) []Effect {
+	if hadConnection {
+		m.handover.closedAt = f.Now
+	}
+	if m.state == Offering {
+		return m.offerToStandby(f)
+	}
+	return m.lastResort(f)
+}
+
+const nodeStops = "this node stops"
+
+func (m *Machine) timeUp(f Facts) []Effect {
+	m.handover.final = f.Movable
+	if m.handover.tried != Leaving {
+		if effects := m.offer(f, nodeStops); effects != nil {
+			return effects
+		}
+	}
+	return m.lastResort(f)
+}
+
+// lastResort gives the call away when the node's time is up. If only this node reaches the endpoint, the call stays for its BYE.
+func (m *Machine) lastResort(f Facts) []Effect {
+	h := &m.handover
+	if !h.final {
+		return nil
+	}
+	mayReconnect := !h.closedAt.IsZero() && (f.Now.Sub(h.closedAt) < reconnectTime || f.Exit.NewFlow)
+	if h.stuck && h.unreached && !mayReconnect && !f.Releasing {
+		return []Effect{ReportStranded{}}
+	}
+	return m.give(f, nodeStops, "")
+}
+
+func (m *Machine) give(f Facts, why, to string) []Effect {
+	if !m.movable(f) {
+		return nil
+	}
+	m.state, m.handover.why = Offering, why
+	return []Effect{Save{}, Give{To: to}}
+}
+
+func (m *Machine) given(accepted bool) []Effect {
+	if !accepted {
+		m.state = m.base
+		return nil
+	}
+	m.handover.stuck = false
+	return m.drop(Drop{Kind: HandedOver, Why: m.handover.why})
+}
