@@ -55,6 +55,7 @@ var core = []string{
 	"callflow/dialplan", "callflow/dialplan/routing", "callflow/dialplan/identity", "office/mailbox/menu",
 	"billing/rating", "billing/ending", "media/offeranswer", "media/quality", "cluster/registry", "sites/reach", "store/schedule",
 	"store/revision", "store/losses", "callflow/rights", "callflow/bridge/negotiation", "callflow/call/ownership",
+	"callflow/standby/siteloss",
 	"media/overload", "media/demux", "media/voice", "media/noise", "media/resample",
 	"media/video", "media/video/stream", "media/video/selection", "media/video/bandwidth", "media/video/frame",
 }

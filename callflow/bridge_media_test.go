@@ -143,7 +143,7 @@ func TestBridgeFailsOverDuringAFax(t *testing.T) {
 				cp, err := call.ReadCheckpoint(p.states()[c.Row.ID])
 				return err == nil && cp.Fax != nil
 			})
-			c.Do(c.Leg.Takeover().Reassert)
+			c.Node.Reclaimed(c.Row.ID)
 			a.isOffered("m=image [1-9]", t38Stream)
 			caller.faxesWith(callee)
 		}

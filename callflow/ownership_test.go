@@ -44,13 +44,13 @@ var ownershipTranscripts = map[string]string{
 		a rival is accepted > OPTIONS 1
 		the phone falls silent > OPTIONS 0 > a lets go > record: moved, provisional`,
 	"a fence": `
-		contact lapses > INVITE 8 > no copy
+		contact lapses > INVITE 8 > OPTIONS 8 > no copy
 		b migrates it > INVITE 1 > result: stays
 		contact returns > copy
 		a releases it > BYE 8 > record: blocked`,
 	"a fence that is passed": `
-		contact lapses > INVITE 8
-		b passes the fence > INVITE 17 > result: moved > INVITE 81`,
+		contact lapses > INVITE 8 > OPTIONS 8
+		b passes the fence > INVITE 33 > result: moved > INVITE 97`,
 	"a failed migration": `
 		the standby site has failed > INVITE 8`,
 	"a silent phone in a lapse": `
@@ -60,7 +60,14 @@ var ownershipTranscripts = map[string]string{
 	"a migration in a lapse": `
 		a rival is accepted > OPTIONS 1
 		the phone falls silent
-		contact has lapsed long ago > OPTIONS 0 > a lets go > record: moved, provisional`,
+		contact has lapsed long ago > OPTIONS 0 > no audio
+		the standby site has it > a lets go > record: moved, provisional`,
+	"a migration that is withdrawn": `
+		a rival is accepted > OPTIONS 1
+		the phone falls silent
+		contact has lapsed long ago > OPTIONS 0 > no audio
+		contact returns > INVITE 64
+		a releases it > BYE 64 > record: blocked`,
 	"a drain": `
 		offers succeed
 		a drains > a lets go`,
@@ -90,7 +97,10 @@ func TestOwnershipTranscripts(t *testing.T) {
 					}
 				}
 			}
-			if got := o.requestsSoFar(); !slices.Equal(got, requests) {
+			got := slices.DeleteFunc(o.requestsSoFar(), func(r string) bool { // any gap in the RTP may cause a probe
+				return strings.HasPrefix(r, "OPTIONS") && !slices.Contains(requests, r)
+			})
+			if !slices.Equal(got, requests) {
 				t.Errorf("the phone has got %q, want %q", got, requests)
 			}
 		})
@@ -120,6 +130,8 @@ type ownedCall struct {
 	call    *call.Call
 	copied  *call.Checkpoint
 	standby *scriptedStandby
+	sent    uint64 // RTP packets of node a, as last seen
+	sentAt  time.Time
 }
 
 func newOwnedCall(t *testing.T) *ownedCall {
@@ -205,8 +217,12 @@ func (o *ownedCall) visible() []string {
 	list := o.requestsSoFar()
 	o.standby.set(func() { list = append(list, o.standby.result) })
 	k, kept := o.kept()
+	if media := o.call.Leg.Live(); media != nil && media.Stats().Sent != o.sent {
+		o.sent, o.sentAt = media.Stats().Sent, time.Now()
+	}
 	for result, holds := range map[string]bool{
 		"a lets go": o.call.Node.Calls.Len() == 0, "stuck": len(o.call.Node.Handovers.Stuck()) == 1,
+		"no audio":      time.Since(o.sentAt) > time.Second,
 		"no checkpoint": !kept, "copy": k.Migration.Standby != "", "no copy": kept && k.Migration.Standby == "",
 	} {
 		if holds {

@@ -37,7 +37,7 @@ packages    .                               .
 # A part runs the tests of its rules, and then its function step_PART if there is one.
 mapfile -t long_parts < <(awk 'NF && !seen[$1]++ {print $1}' <<<"$rules")
 scenario_parts=8
-long_parts+=(fuzz-media fuzz benchmarks chaos $(seq -f 'scenarios-%g' "$scenario_parts") simulation)
+long_parts+=(fuzz-media fuzz benchmarks exploration chaos $(seq -f 'scenarios-%g' "$scenario_parts") simulation)
 
 step_media() {
 	say "codec libraries without the race detector, which hides what their calls allocate"
@@ -77,6 +77,11 @@ step_benchmarks() {
 step_simulation() {
 	say "100 nodes in one process, which is too much for the race detector"
 	run -count=1 -run . -timeout 30m ./cmd/node/simulation
+}
+
+step_exploration() {
+	say "a call's ownership in all schedules of three faults"
+	go test -vet=off -count=1 -timeout 20m -v -run '^TestAllShortSchedules$' ./callflow/call/ownership/explore -three-faults
 }
 
 step_chaos() {

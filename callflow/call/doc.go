@@ -22,15 +22,10 @@
 //
 // From the answer on, the site's Raft group has a [Checkpoint] of the call: the SIP dialog, the media, the stay, and the
 // saved state of each part (package custody). When the node is lost or stops, another node restores the call and sends a
-// re-INVITE in the same dialog. Until the endpoint accepts, that node sends no BYE and touches neither the stay nor the
-// conference, and the old node can take the call back. An accepted failover raises the call's term, and the focus and the
-// database obey only the node with the highest.
+// re-INVITE in the same dialog. A call that still rings has a checkpoint too, by which another node can end it.
 //
-// A node that was stalled does nothing to a call until the group or the endpoint has told it whose the call is. It drops a
-// call that continues elsewhere without a BYE.
-//
-// A call that still rings has a checkpoint too, with its INVITE transaction. Another node cannot continue that,
-// so it cancels or rejects the INVITE, releases the reservation, and completes the record.
+// Package ownership decides which node has a call, and package ending where its billed time ends. This package gathers
+// the facts for both, and carries out their decisions.
 //
 // # Files
 //
@@ -47,10 +42,11 @@
 //	login.go, privacy.go     the credentials of a phone's call; what a customer may learn of a caller
 //	checkpoint.go            the saved state; failover.go replicates it, and ringing.go ends a call that was not answered
 //	commit.go                replicates an answer before the caller gets it
-//	takeover.go              resumes the call of another node; outcomes.go counts the results
-//	handover.go              moves a call to another node in a drain, a stop or an overload, or after its service address
-//	ownership.go, stall.go   a call that another node has tried to take, or has taken
-//	migration.go             takes over a call of another site; siteguard.go is that site's side
+//	ownership.go             the facts and the effects of package ownership; the next four lines have the longer effects
+//	takeover.go, reach.go    resume the call of another node, by the best route; outcomes.go counts the results
+//	handover.go              offers a call to another node in a drain, a stop or an overload
+//	stall.go                 a stall of this node, and the silence of an endpoint
+//	migration.go             a call that comes from another site; siteguard.go has that site's fences
 //	live.go                  what the API and the event stream see of a call
 //	activity.go              what busy lamps, presence and pickup see of a SIP user's call
 package call

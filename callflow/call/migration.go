@@ -21,6 +21,8 @@ type Migration struct {
 	Earlier []string `json:"Earlier,omitempty"`
 	// Standby is the site that may have a copy. There is none while the call is fenced, because that site must not learn the new CSeq.
 	Standby string `json:"Standby,omitempty"`
+	// Renews is set if the call will keep its fence alive; see ownership.Lease.
+	Renews bool `json:"Renews,omitempty"`
 
 	// The following fields are set until the endpoint has accepted.
 
@@ -28,7 +30,7 @@ type Migration struct {
 	LastAlive time.Time `json:"LastAlive,omitzero"`
 	// Stale is set if the old site was alive after the checkpoint had been copied.
 	Stale bool `json:"Stale,omitempty"`
-	// PassesFence is set if the old site may have fenced the call, and has then been seen to stop serving SIP.
+	// PassesFence is set if the old site may have fenced the call, and has then stopped serving SIP or renewing its fences.
 	PassesFence bool `json:"PassesFence,omitempty"`
 	// WithAddress is set if the call's service address has followed it.
 	WithAddress bool `json:"WithAddress,omitempty"`

@@ -3,6 +3,7 @@ package call
 import (
 	"context"
 	"strings"
+	"sync/atomic"
 	"time"
 
 	"github.com/hashicorp/go-hclog"
@@ -99,6 +100,7 @@ type Node struct {
 
 	traces     traceWriter
 	challenges challenges
+	renewing   atomic.Int32 // calls; see maxRenewing
 }
 
 // NewNode returns a node without calls. Call Run.

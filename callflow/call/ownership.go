@@ -53,13 +53,19 @@ func (f *Failover) sharedFacts() ownership.Facts {
 	return facts
 }
 
+// streamPackets are more than an endpoint sends only to open its NAT.
+const streamPackets = 25
+
 func (f *Failover) facts() ownership.Facts {
 	c, facts := f.call, f.sharedFacts()
 	facts.AnsweredAt, facts.Releasing, facts.Stopping = c.answeredAt, !c.Active(), c.Stopping.IsSet()
 	facts.Movable, facts.Mode = f.custody() != nil && !f.forbidden.Load(), c.Node.Handovers.mode()
-	facts.EndedElsewhere, facts.Leaderless = f.EndedElsewhere(), facts.Endpoint.Stopped() && f.isCutOff()
+	facts.EndedElsewhere, facts.Leaderless, facts.Renews = f.EndedElsewhere(), f.isCutOff(), f.site.renews
 	e, d := &facts.Endpoint, c.Leg.Dialog()
 	e.Confirmed, e.HungUp, e.ChoosesNode = c.Answered() && d != nil && d.Confirmed(), c.Leg.HungUp(), f.Recovery != nil
+	if media := c.Leg.Live(); e.Stopped() && media != nil {
+		e.HasStreamed = media.Stats().Received >= streamPackets
+	}
 	if facts.Mode != ownership.Staying {
 		facts.Exit = f.handover.exit()
 	}
@@ -115,11 +121,17 @@ func (f *Failover) perform(effect ownership.Effect) ownership.Event {
 	case ownership.EndAsHungUp:
 		f.endAsHungUp()
 	case ownership.Probe:
-		c.Leg.Takeover().Probe(ownership.ProbeInterval, func(err error) { f.step(ownership.Probed{Response: ownersResponse(err)}) })
+		f.site.probe(e)
 	case ownership.Fence:
-		f.site.fence(e)
+		f.site.fence(e.Far)
+		f.site.leased = f.site.floor
+	case ownership.RaiseTerm:
+		for stay := range c.Charge.stays {
+			stay.Participant.IngressTerm += 2
+		}
 	case ownership.Reassert:
-		c.Leg.Takeover().Reassert()
+		c.Leg.Takeover().SkipVersions()
+		f.site.fence(e.Far)
 	case ownership.ReportKept:
 		c.Node.Outcomes.count(c.Node.Place.Node, kept)
 		c.Log().Info("call stays at this node: another node has not reached its endpoint")

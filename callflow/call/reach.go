@@ -86,12 +86,10 @@ func takersResponse(err error) ownership.Response {
 		return ownership.Accepted
 	case errors.Is(err, ErrSuperseded):
 		return ownership.WentElsewhere
-	case refused && refusal.Status == 481, ended && end.End.Cause == signaling.CauseBye:
-		return ownership.NoSuchCall
-	case refused && refusal.Status == 500:
-		return ownership.Outranked
 	case refused:
-		return ownership.Refused
+		return ownership.ResponseOf(refusal.Status)
+	case ended && end.End.Cause == signaling.CauseBye:
+		return ownership.NoSuchCall
 	}
 	return ownership.NoResponse
 }

@@ -58,6 +58,7 @@ func (c *Call) Abort() {
 // Close frees the call's resources and completes its trace. Call it only for a call that has not begun.
 func (c *Call) Close() {
 	defer c.Node.Calls.remove(c) // even after a panic
+	defer c.Failover.site.close()
 	c.withdrawActivity()
 	c.Leg.Stop()
 	c.broadcast(Closing{})

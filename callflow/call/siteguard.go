@@ -31,6 +31,8 @@ type siteGuard struct {
 	call      *Call
 	migration Migration // constant, and without the fields of a takeover
 	floor     uint32    // the CSeq of the last fence, which the checkpoint must have before the endpoint
+	leased    uint32    // the CSeq of the fence that a lease begins at
+	renews    bool      // it counts toward Node.renewing
 }
 
 // MigratedFrom returns the site from which the call has come, or "".
@@ -52,10 +54,31 @@ func (g *siteGuard) saving(s *Snapshot) {
 		return
 	}
 	if g.call.Failover.owner().Copied() {
-		s.Migration.Standby = g.standby().Site()
+		s.Migration.Standby, s.Migration.Renews = g.standby().Site(), g.enlist(s.Dialog)
 	}
 	if s.Dialog.Network != signaling.Internal {
 		g.call.Leg.Dialog().WithholdBye(g.doubtful)
+	}
+}
+
+// maxRenewing calls of a node renew their fences. One would do as a sign of life, but it may end or ignore the CSeq. All of them would
+// flood the trunks for as long as the standby site is down.
+const maxRenewing = 32
+
+// enlist reports whether the call renews its fence. The standby site must be able to probe its endpoint.
+func (g *siteGuard) enlist(d signaling.DialogState) bool {
+	_, isTrunk := d.NextHop()
+	if renewing := &g.call.Node.renewing; !g.renews && (isTrunk || d.Network == "UDP" && !d.BehindNAT) {
+		if g.renews = renewing.Add(1) <= maxRenewing; !g.renews {
+			renewing.Add(-1)
+		}
+	}
+	return g.renews
+}
+
+func (g *siteGuard) close() {
+	if g.renews {
+		g.call.Node.renewing.Add(-1)
 	}
 }
 
@@ -65,9 +88,9 @@ func (g *siteGuard) doubtful() bool {
 	return f.owner().InDoubt(f.sharedFacts())
 }
 
-func (g *siteGuard) fence(e ownership.Fence) {
+func (g *siteGuard) fence(far bool) {
 	c, f, leap := g.call, &g.call.Failover, uint32(signaling.FenceLeap)
-	if e.Arrival {
+	if far {
 		leap = signaling.ArrivalLeap
 	}
 	g.floor = c.Leg.Dialog().State().LocalCSeq + leap
@@ -79,6 +102,16 @@ func (g *siteGuard) fence(e ownership.Fence) {
 	}, func(err error) { f.step(ownership.FenceAnswered{Response: ownersResponse(err)}) })
 }
 
+func (g *siteGuard) probe(e ownership.Probe) {
+	var floor uint32
+	if e.Lease > 0 {
+		floor = g.leased + e.Lease
+	}
+	g.call.Leg.Takeover().Probe(floor, ownership.ProbeInterval, func(err error) {
+		g.call.Failover.step(ownership.Probed{Response: ownersResponse(err)})
+	})
+}
+
 // ownersResponse classifies the result of a fence or a probe.
 func ownersResponse(err error) ownership.Response {
 	switch {
@@ -86,6 +119,10 @@ func ownersResponse(err error) ownership.Response {
 		return ownership.Accepted
 	case errors.Is(err, signaling.ErrOvertaken):
 		return ownership.Outranked
+	case errors.Is(err, signaling.ErrUnordered):
+		return ownership.Unordered
+	case errors.As(err, new(*signaling.StatusError)):
+		return ownership.Refused
 	}
 	return ownership.NoResponse
 }

@@ -77,7 +77,7 @@ func (t *takeover) run() {
 		c.Node.Replication.Adopter.Attempt(c.Row.ID, m)(true)
 	}
 	if m.PassesFence {
-		t.saved.Dialog.LocalCSeq += 2 * signaling.FenceLeap
+		t.saved.Dialog.LocalCSeq += signaling.PassingLeap
 	}
 	t.decide()
 }
@@ -113,6 +113,9 @@ func (t *takeover) perform(effect ownership.Effect) ownership.Event {
 		t.pause(context.Background())
 		return ownership.Waited{NewRoute: t.err != nil && t.route() != t.best}
 	case ownership.Attempt:
+		if e.Far {
+			t.saved.Dialog.LocalCSeq += signaling.ArrivalLeap
+		}
 		return t.attempt(e.Until)
 	case ownership.RejectInvite:
 		t.rejectInvite()

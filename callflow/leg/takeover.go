@@ -68,11 +68,8 @@ func (t Takeover) Hangup(ctx context.Context, st State, why signaling.Reason) er
 	return t.leg.Dialog().Hangup(ctx, why)
 }
 
-// Reassert re-INVITEs the endpoint after another node has tried to take the leg over. It does not wait.
-func (t Takeover) Reassert() {
-	t.leg.sdp.skipVersion()
-	t.Fence(t.leg.Dialog().State().LocalCSeq+signaling.FenceLeap, func(context.Context) bool { return true }, func(error) {})
-}
+// SkipVersions makes the next offer newer than any that another node may have made.
+func (t Takeover) SkipVersions() { t.leg.sdp.skipVersion() }
 
 // Fence re-INVITEs the endpoint with a CSeq above floor, if ready returns true. It does not wait, and calls done in turn.
 func (t Takeover) Fence(floor uint32, ready func(context.Context) bool, done func(error)) {
@@ -89,13 +86,16 @@ func (t Takeover) Fence(floor uint32, ready func(context.Context) bool, done fun
 	})
 }
 
-// Probe asks the endpoint whether another node has taken its call over. It does not wait, and calls done in turn.
-func (t Takeover) Probe(timeout time.Duration, done func(error)) {
+// Probe asks the endpoint whether another node has taken its call over, with a CSeq above floor. A silent endpoint that denies it is
+// asked whether it would notice. Probe does not wait, and calls done in turn.
+func (t Takeover) Probe(floor uint32, timeout time.Duration, done func(error)) {
 	l := t.leg
 	l.presence.probe(timeout, func(ctx context.Context) {
-		if l.Dialog().Overtaken(ctx) {
-			l.Do(func() { done(signaling.ErrOvertaken) })
+		err := l.Dialog().CheckRank(ctx, floor)
+		if err == nil && l.HasStopped() {
+			err = l.Dialog().CheckOrder(ctx)
 		}
+		l.Do(func() { done(err) })
 	})
 }
 

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/conclave-voice/conclave/callflow/call"
+	"github.com/conclave-voice/conclave/callflow/standby/siteloss"
 	"github.com/conclave-voice/conclave/cluster/certs"
 	"github.com/conclave-voice/conclave/cluster/registry"
 	"github.com/conclave-voice/conclave/cluster/rpc"
@@ -37,7 +38,7 @@ func newAdopter(c *Config) *Adopter {
 
 // Expects reports whether a site has just stopped polling this node.
 func (a *Adopter) Expects() bool {
-	return a.anySilent(suspicionTime, timing(a.config.SiteTimeout).takeover()+aliveTime)
+	return a.anySilent(siteloss.SuspicionTime, siteloss.Timing(a.config.SiteTimeout).Takeover()+siteloss.AliveTime)
 }
 
 // Attempt records the result of a takeover for the call's old site, and the move before it for the earlier ones.

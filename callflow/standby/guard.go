@@ -3,7 +3,7 @@ package standby
 import (
 	"cmp"
 	"context"
-	"maps"
+	"iter"
 	"net/netip"
 	"slices"
 	"sync"
@@ -13,18 +13,36 @@ import (
 	"github.com/conclave-voice/conclave/callflow/call/ownership"
 	"github.com/conclave-voice/conclave/callflow/custody"
 	"github.com/conclave-voice/conclave/callflow/member"
+	"github.com/conclave-voice/conclave/callflow/standby/siteloss"
 	"github.com/conclave-voice/conclave/cluster/gossip"
 	"github.com/conclave-voice/conclave/cluster/rpc"
 	"github.com/conclave-voice/conclave/internal/pacing"
 	"github.com/conclave-voice/conclave/store"
 )
 
+// pollAnswer is a node's answer to a guard. Its JSON is the format between nodes.
+type pollAnswer struct {
+	page
+	// Nodes are the live ones of its site. They are missing if it knows no Raft leader, and so cannot speak for the site.
+	Nodes []string `json:"Nodes,omitempty"`
+	Copy  *Copy    `json:"Copy,omitempty"`
+	Room  int      `json:"Room"` // see Config.room
+	// Addresses are those of the guard's site that the standby site has.
+	Addresses []netip.Addr `json:"Addresses,omitempty"`
+}
+
+type sentAnswer struct {
+	pollAnswer
+	sent time.Time
+}
+
 // Guard keeps a node in contact with its site's standby site. It is a call.Standby. Any goroutine may use it.
 type Guard struct {
 	config *Config
 
 	mu          sync.Mutex
-	contact     contact
+	contact     siteloss.Contact
+	answers     map[string]sentAnswer // by node
 	index       resultIndex
 	polling     map[string]bool   // by gossip.Member.ID
 	cursors     map[string]cursor // likewise
@@ -34,13 +52,13 @@ type Guard struct {
 
 func newGuard(c *Config) *Guard {
 	return &Guard{config: c, polling: map[string]bool{}, cursors: map[string]cursor{},
-		contact: contact{timing: timing(c.SiteTimeout), answers: map[string]sentAnswer{}}}
+		contact: siteloss.Contact{Timing: siteloss.Timing(c.SiteTimeout)}, answers: map[string]sentAnswer{}}
 }
 
 func (g *Guard) run(ctx context.Context) {
 	var polls sync.WaitGroup
 	defer polls.Wait()
-	for running := true; running; running = pacing.Sleep(ctx, pacing.Aligned(g.config.Clock), pollInterval) {
+	for running := true; running; running = pacing.Sleep(ctx, pacing.Aligned(g.config.Clock), siteloss.PollInterval) {
 		for _, site := range g.sitesToPoll() {
 			for _, m := range g.config.nodesAt(site) {
 				polls.Go(func() { g.poll(ctx, m) })
@@ -49,20 +67,17 @@ func (g *Guard) run(ctx context.Context) {
 	}
 }
 
-// sitesToPoll includes the third sites while the standby site is silent, and after a start or a stall. They are witnesses, and may have
-// got calls from the standby site.
+// sitesToPoll may include the third sites. They are witnesses, and may have got calls from the standby site.
 func (g *Guard) sitesToPoll() []string {
 	thirdSites, now := g.config.thirdSites(), g.config.Clock.Now()
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	g.contact.tick(now)
+	g.contact.Tick(now)
 	list := []string{g.config.Site}
-	for _, a := range g.contact.answers {
-		if len(a.Nodes) > 0 && now.Sub(a.sent) < suspicionTime && now.Sub(g.contact.resumed) > 2*pendingTime {
-			return list
-		}
+	if !g.contact.NeedsWitnesses(now) {
+		return list
 	}
-	list = slices.AppendSeq(append(list, thirdSites...), maps.Keys(g.contact.witnesses))
+	list = slices.AppendSeq(append(list, thirdSites...), g.contact.Witnesses())
 	slices.Sort(list)
 	return slices.Compact(list)
 }
@@ -76,7 +91,7 @@ func (g *Guard) poll(ctx context.Context, m gossip.Member) {
 	if busy {
 		return
 	}
-	ctx, cancel := context.WithTimeout(ctx, timing(c.SiteTimeout).poll())
+	ctx, cancel := context.WithTimeout(ctx, siteloss.Timing(c.SiteTimeout).Poll())
 	defer cancel()
 	sent := c.Clock.Now()
 	a, err := rpc.Ask[cursor, pollAnswer](ctx, c.Client, c.View.Identity(m.Site, m.Node), methodPoll, after)
@@ -94,14 +109,26 @@ func (g *Guard) poll(ctx context.Context, m gossip.Member) {
 	}
 	if m.Site != c.Site {
 		if isWitness {
-			g.contact.witnessed(m.Site, sent, c.Clock.Now())
+			g.contact.Witnessed(m.Site, sent, c.Clock.Now())
 		}
 		return
 	}
 	if len(a.Nodes) > 0 {
 		g.addresses, g.addressesAt = a.Addresses, sent
 	}
-	g.contact.answered(m.Node, sentAnswer{a, sent}, thirdSites, c.Clock.Now())
+	g.answers[m.Node] = sentAnswer{a, sent}
+	g.contact.Answered(m.Node, siteloss.Answer{Sent: sent, Nodes: a.Nodes, Open: a.Open}, thirdSites, c.Clock.Now())
+}
+
+// recent yields the nodes that have answered of late. The lock is held.
+func (g *Guard) recent(now time.Time) iter.Seq2[string, sentAnswer] {
+	return func(yield func(string, sentAnswer) bool) {
+		for node, a := range g.answers {
+			if now.Sub(a.sent) < g.contact.Timing.Poll() && !yield(node, a) {
+				return
+			}
+		}
+	}
 }
 
 // Site returns the standby site.
@@ -111,7 +138,7 @@ func (g *Guard) Site() string { return g.config.Site }
 func (g *Guard) Outcome(id store.CallID, term uint64) ownership.SiteOutcome {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	return g.contact.outcome(g.index.of(id, term), g.config.Clock.Now())
+	return g.contact.Outcome(g.index.of(id, term), g.config.Clock.Now())
 }
 
 // Follows reports whether the standby site takes over the service addresses.
@@ -124,7 +151,7 @@ func (g *Guard) HasAddress(a netip.Addr) bool {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	now := g.config.Clock.Now()
-	return g.Follows() && g.contact.outcome(ownership.SiteOutcome{}, now).Pending ||
+	return g.Follows() && g.contact.Outcome(ownership.SiteOutcome{}, now).Pending ||
 		slices.Contains(g.addresses, a) && !(lost && now.Sub(g.addressesAt) > call.RecoveryTimeout)
 }
 
@@ -134,7 +161,7 @@ func (g *Guard) Evacuates() bool { return !g.config.HasActiveTarget() && len(g.t
 func (g *Guard) takers() (nodes []string) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	for node, a := range g.contact.recent(g.config.Clock.Now()) {
+	for node, a := range g.recent(g.config.Clock.Now()) {
 		if a.Room != 0 && len(a.Nodes) > 0 {
 			nodes = append(nodes, node)
 		}
@@ -176,7 +203,7 @@ func (g *Guard) Status() (s Status) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	var answers, quorum, copied, unlimited bool
-	for _, a := range g.contact.recent(c.Clock.Now()) {
+	for _, a := range g.recent(c.Clock.Now()) {
 		answers, quorum, unlimited = true, quorum || len(a.Nodes) > 0, unlimited || a.Room == Unlimited
 		s.Room += a.Room
 		if a.Copy != nil && (!copied || a.Copy.Lag < s.Lag) {

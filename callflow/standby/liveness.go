@@ -6,11 +6,9 @@ import (
 
 	"github.com/jonboulle/clockwork"
 
+	"github.com/conclave-voice/conclave/callflow/standby/siteloss"
 	"github.com/conclave-voice/conclave/cluster/membership"
 )
-
-// aliveTime is how long a poll counts as a sign of life. It is shorter than any silence before a takeover.
-const aliveTime = 3 * time.Second
 
 // Liveness has the last signs of life of other sites, and their takeovers. Any goroutine may use it.
 type Liveness struct {
@@ -64,7 +62,7 @@ func (l *Liveness) lastHeard(site string) time.Time {
 func (l *Liveness) Alive(site string) bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	return l.clock.Since(l.heard[site]) < aliveTime
+	return l.clock.Since(l.heard[site]) < siteloss.AliveTime
 }
 
 func (l *Liveness) anySilent(least, most time.Duration) bool {

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/conclave-voice/conclave/callflow/call"
+	"github.com/conclave-voice/conclave/callflow/standby/siteloss"
 	"github.com/conclave-voice/conclave/cluster/certs"
 	"github.com/conclave-voice/conclave/cluster/rpc"
 	"github.com/conclave-voice/conclave/internal/pacing"
@@ -75,46 +76,58 @@ func (r *receiver) report(site string) *Copy {
 func (r *receiver) run(ctx context.Context) {
 	var watchers sync.WaitGroup
 	defer watchers.Wait()
-	for pacing.Sleep(ctx, pacing.Aligned(r.Clock), suspicionTime) {
+	for pacing.Sleep(ctx, pacing.Aligned(r.Clock), siteloss.SuspicionTime) {
 		r.mu.Lock()
 		for _, held := range r.fresh {
-			ctx, cancel := context.WithCancel(ctx)
-			watchers.Go(func() { defer cancel(); r.watch(ctx, held) })
-			watchers.Go(func() { held.trunks.run(ctx, r.Config, held.has) })
+			inUse, cancel := context.WithCancel(ctx)
+			watchers.Go(func() {
+				fenced := r.watch(ctx, held)
+				cancel()
+				if fenced {
+					r.watchFences(ctx, held)
+				}
+			})
+			watchers.Go(func() { held.trunks.run(inUse, r.Config, held.has) })
 		}
 		r.fresh = nil
 		r.mu.Unlock()
 	}
 }
 
-// watch drops the replica when it has been used, or is of no use any more.
-func (r *receiver) watch(ctx context.Context, held *replica) {
+// watch drops the replica when it has been used, or is of no use any more. It reports whether fences may have held against a takeover.
+func (r *receiver) watch(ctx context.Context, held *replica) (fenced bool) {
 	defer func() {
 		r.mu.Lock()
 		defer r.mu.Unlock()
 		delete(r.replicas, held.site)
 	}()
-	var d detector
-	for wait := sendInterval; pacing.Sleep(ctx, r.Clock, wait); {
+	var d siteloss.Detector
+	for wait := siteloss.SendInterval; pacing.Sleep(ctx, r.Clock, wait); {
 		state := held.state()
-		silence, t := r.Clock.Since(state.received), timing(state.Timeout)
-		wait = suspicionTime - silence
+		silence, t := r.Clock.Since(state.received), siteloss.Timing(state.Timeout)
+		wait = siteloss.SuspicionTime - silence
 		if wait > 0 {
 			continue
 		}
 		e := r.inquire(ctx, held.site, state)
-		if e.superseded || silence > maxAge {
-			return
+		if e.Superseded || silence > maxAge {
+			return false
 		}
-		if d.lost(e, t) && ctx.Err() == nil {
-			r.takeOver(ctx, held, d.migration(held.site, state.complete, t))
-			return
+		if d.Lost(e, t) && ctx.Err() == nil {
+			loss := d.Loss(state.complete, t)
+			r.takeOver(ctx, held, migrationAfter(held.site, loss))
+			return !loss.PassesFence
 		}
-		wait = pollInterval - e.ended.Sub(e.began)
-		if due := r.Clock.Until(d.alive.Add(t.takeover())); due > 0 && due < min(t.inquiry(), suspicionTime*3/4) {
+		wait = siteloss.PollInterval - e.Ended.Sub(e.Began)
+		if due := r.Clock.Until(d.Due(t)); due > 0 && due < min(t.Inquiry(), siteloss.SuspicionTime*3/4) {
 			wait = due // an inquiry before that would only delay the decisive one
 		}
 	}
+	return false
+}
+
+func migrationAfter(site string, loss siteloss.Loss) call.Migration {
+	return call.Migration{From: site, LastAlive: loss.LastAlive, Stale: loss.Stale, PassesFence: loss.PassesFence}
 }
 
 // takeOver divides a lost site's calls and addresses among the nodes of this one.
@@ -137,7 +150,7 @@ func (r *receiver) takeOver(ctx context.Context, held *replica, m call.Migration
 	}
 	r.Bindings.Adopt(&held.bindings, r.self().Site, r.Clock.Now())
 	sending.Wait()
-	ctx, cancel := context.WithTimeout(ctx, suspicionTime)
+	ctx, cancel := context.WithTimeout(ctx, siteloss.SuspicionTime)
 	defer cancel()
 	for _, node := range r.Reachable() {
 		if node.Site != r.self().Site && node.Site != held.site { // one that misses this keeps a local conference of its own
@@ -152,7 +165,7 @@ func (r *receiver) takeOver(ctx context.Context, held *replica, m call.Migration
 // deliver gives a request to the first node that takes it. The Raft group keeps a call from being adopted twice.
 func (r *receiver) deliver(ctx context.Context, request adoptRequest, nodes []string) {
 	for _, node := range nodes {
-		within, cancel := context.WithTimeout(ctx, suspicionTime)
+		within, cancel := context.WithTimeout(ctx, siteloss.SuspicionTime)
 		err := rpc.Send(within, r.Client, r.View.Identity(r.self().Site, node), methodAdopt, request)
 		cancel()
 		if err == nil {

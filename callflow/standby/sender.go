@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/conclave-voice/conclave/callflow/call"
+	"github.com/conclave-voice/conclave/callflow/standby/siteloss"
 	"github.com/conclave-voice/conclave/cluster/gossip"
 	"github.com/conclave-voice/conclave/cluster/registry"
 	"github.com/conclave-voice/conclave/cluster/rpc"
@@ -39,7 +40,7 @@ type sentVersion struct {
 }
 
 func (s *sender) run(ctx context.Context) {
-	for range pacing.Ticks(ctx, pacing.Aligned(s.Clock), sendInterval) {
+	for range pacing.Ticks(ctx, pacing.Aligned(s.Clock), siteloss.SendInterval) {
 		more, err := s.send(ctx)
 		for more && err == nil {
 			more, err = s.send(ctx)

@@ -33,6 +33,9 @@ const (
 	methodHosts   = "standby.hosts"
 )
 
+// rpcTimeout bounds a request that no decision waits for.
+const rpcTimeout = 5 * time.Second
+
 // Cluster is the node's place in its cluster.
 type Cluster struct {
 	topology.Map

@@ -42,7 +42,7 @@ type batch struct {
 
 // profile is what a standby site needs to know about the site that it protects.
 type profile struct {
-	Timeout time.Duration `json:"Timeout"` // see timing
+	Timeout time.Duration `json:"Timeout"` // see siteloss.Timing
 	// Witnesses are the third sites that it reaches. It fences no calls while it does, so a takeover needs an answer from one.
 	Witnesses []string `json:"Witnesses,omitempty"`
 	// SIP has addresses at which callers reach it, besides those that gossip knows.

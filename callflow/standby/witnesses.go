@@ -7,6 +7,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/conclave-voice/conclave/callflow/standby/siteloss"
 	"github.com/conclave-voice/conclave/cluster/certs"
 	"github.com/conclave-voice/conclave/cluster/gossip"
 	"github.com/conclave-voice/conclave/cluster/rpc"
@@ -34,13 +35,13 @@ type inquiry struct {
 	copied replicaState
 
 	mu sync.Mutex
-	evidence
+	siteloss.Evidence
 }
 
-func (r *receiver) inquire(ctx context.Context, site string, copied replicaState) evidence {
+func (r *receiver) inquire(ctx context.Context, site string, copied replicaState) siteloss.Evidence {
 	q := &inquiry{Config: r.Config, site: site, copied: copied,
-		evidence: evidence{began: r.Clock.Now(), isolated: len(copied.Witnesses) > 0, heartbeats: map[string]time.Time{}}}
-	ctx, cancel := context.WithTimeout(ctx, timing(copied.Timeout).inquiry())
+		Evidence: siteloss.Evidence{Began: r.Clock.Now(), Isolated: len(copied.Witnesses) > 0, Heartbeats: map[string]time.Time{}}}
+	ctx, cancel := context.WithTimeout(ctx, siteloss.Timing(copied.Timeout).Inquiry())
 	defer cancel()
 	var asking sync.WaitGroup
 	for _, m := range q.witnesses() {
@@ -55,8 +56,8 @@ func (r *receiver) inquire(ctx context.Context, site string, copied replicaState
 	}
 	asking.Wait()
 	q.heard(r.Liveness.lastHeard(site))
-	q.ended, q.isolated = r.Clock.Now(), q.isolated || r.Group.Status().Leader == ""
-	return q.evidence
+	q.Ended, q.Isolated = r.Clock.Now(), q.Isolated || r.Group.Status().Leader == ""
+	return q.Evidence
 }
 
 // witnesses are the other nodes of this site, and a few of each third site.
@@ -74,8 +75,8 @@ func (q *inquiry) witnesses() []gossip.Member {
 func (q *inquiry) heard(at time.Time) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	if at.After(q.alive) {
-		q.alive = at
+	if at.After(q.Alive) {
+		q.Alive = at
 	}
 }
 
@@ -84,11 +85,11 @@ func (q *inquiry) askNode(ctx context.Context, m gossip.Member) {
 	if err != nil {
 		return
 	}
-	q.heard(q.began.Add(-t.Silence))
+	q.heard(q.Began.Add(-t.Silence))
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	q.isolated = q.isolated && m.Site == q.self().Site
-	q.superseded = q.superseded || t.CopyAge < q.began.Sub(q.copied.complete)
+	q.Isolated = q.Isolated && m.Site == q.self().Site
+	q.Superseded = q.Superseded || t.CopyAge < q.Began.Sub(q.copied.complete)
 }
 
 func (q *inquiry) askSIP(ctx context.Context, address string) {
@@ -96,7 +97,7 @@ func (q *inquiry) askSIP(ctx context.Context, address string) {
 		q.heard(q.Clock.Now())
 		q.mu.Lock()
 		defer q.mu.Unlock()
-		q.serving = true
+		q.Serving = true
 	}
 }
 
@@ -109,6 +110,6 @@ func (q *inquiry) askDatabase(ctx context.Context, m gossip.Member) {
 	if beat, err := q.Heartbeat(ctx, m.Node); err == nil {
 		q.mu.Lock()
 		defer q.mu.Unlock()
-		q.heartbeats[m.Node] = beat
+		q.Heartbeats[m.Node] = beat
 	}
 }

@@ -171,3 +171,9 @@ func (g *Group) Status() Status {
 	}
 	return status
 }
+
+// Leaderless reports whether Status would name no leader. It is cheap enough for each call to ask.
+func (g *Group) Leaderless() bool {
+	leader, _, _ := g.leadership.now()
+	return nodeOf(leader) == ""
+}

@@ -2,6 +2,7 @@ package signaling
 
 import (
 	"context"
+	"errors"
 
 	"github.com/conclave-voice/conclave/internal/pacing"
 )
@@ -23,12 +24,42 @@ func (d *Dialog) Alive(ctx context.Context) error {
 	return nil
 }
 
-// Overtaken sends OPTIONS, and reports whether another node has taken over the dialog. A restored dialog jumps ahead in CSeq, and the peer
-// then answers lower ones with 500 (RFC 3261 section 12.2.2).
-func (d *Dialog) Overtaken(ctx context.Context) bool {
-	before := d.State().LocalCSeq
+// ErrOvertaken means that another node has taken over the dialog. A restored dialog jumps ahead in CSeq, and the peer then answers lower
+// ones with 500 (RFC 3261 section 12.2.2).
+var ErrOvertaken = errors.New("the peer has seen a higher CSeq")
+
+// ErrUnordered means that a peer does not do that.
+var ErrUnordered = errors.New("the peer accepts requests out of order")
+
+// CheckRank sends OPTIONS with a CSeq above floor. It returns ErrOvertaken, nil for a 2xx, or another error.
+func (d *Dialog) CheckRank(ctx context.Context, floor uint32) error {
+	before := d.raiseCSeq(floor)
 	res, err := d.uac.exchange(ctx, "OPTIONS", []Header{acceptHeader})
-	return err == nil && d.uac.outranked(res.status, before)
+	if err == nil && d.uac.outranked(res.status, before) {
+		return ErrOvertaken
+	}
+	return failureOf(res, err)
+}
+
+// CheckOrder sends OPTIONS with a CSeq below that of the last request, which the peer must have had. It returns ErrUnordered for a 2xx.
+func (d *Dialog) CheckOrder(ctx context.Context) error {
+	last := d.State().LocalCSeq
+	if last < 2 { // there is no lower one yet
+		return nil
+	}
+	res, err := d.uac.exchangeOnce(ctx, "OPTIONS", last-1, []Header{acceptHeader}, Header{})
+	if err == nil && res.status < 300 {
+		return ErrUnordered
+	}
+	return err
+}
+
+// raiseCSeq makes the CSeq of the next request exceed floor, and returns the one before it.
+func (d *Dialog) raiseCSeq(floor uint32) uint32 {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	d.state.LocalCSeq = max(d.state.LocalCSeq, floor)
+	return d.state.LocalCSeq
 }
 
 // outranked judges the response to the request that followed a CSeq. A later request of our own may have overtaken that too.
@@ -39,7 +70,7 @@ func (uac *dialogClient) outranked(status int, before uint32) bool {
 // Probe sends OPTIONS in the dialog of another node, and returns the status. Its CSeq is ahead of that node's ordinary requests and
 // behind a takeover's, so 500 means that the dialog is fenced. If that node lives, it must Reassert.
 func (s DialogState) Probe(ctx context.Context, from *Endpoint) (status int, err error) {
-	s.LocalCSeq -= cseqLeap / 2 // Restore adds a whole leap
+	s.LocalCSeq -= RestoreLeap - ProbeLeap // Restore adds a whole leap
 	d, err := from.Restore(ctx, s, Tentative{probing{}})
 	if err != nil {
 		return 0, err

@@ -52,7 +52,7 @@ func TestOnlyAnotherEndpointOvertakesADialog(t *testing.T) {
 	seen := map[string]bool{} // requests may be retransmitted
 	ask := func() (*message, <-chan bool) {
 		result := make(chan bool, 1)
-		go func() { result <- d.Overtaken(t.Context()) }()
+		go func() { result <- errors.Is(d.CheckRank(t.Context(), 0), ErrOvertaken) }()
 		for {
 			if m := p.expectRequest("OPTIONS"); !seen[m.get("cseq")] {
 				seen[m.get("cseq")] = true
@@ -71,5 +71,23 @@ func TestOnlyAnotherEndpointOvertakesADialog(t *testing.T) {
 	before := d.State().LocalCSeq
 	if err := d.Hangup(t.Context(), Reason{}); err != nil || d.State().LocalCSeq != before {
 		t.Errorf("a dialog in doubt has sent a BYE: %v", err)
+	}
+}
+
+func TestAPeerThatIgnoresTheCSeqIsFound(t *testing.T) {
+	for status, want := range map[int]error{200: ErrUnordered, 500: nil} {
+		h := newAnswering()
+		p := newPeer(t, address0(serve(t, Config{}, h), "udp"))
+		p.call()
+		d, result := wait(t, h.dialogs, "the dialog"), make(chan error, 1)
+		go func() { result <- errors.Join(d.CheckRank(t.Context(), 100), d.CheckOrder(t.Context())) }()
+		m := p.expectRequest("OPTIONS")
+		for ; m.get("cseq") == "101 OPTIONS"; m = p.expectRequest("OPTIONS") {
+			p.respond(m, 200, "")
+		}
+		p.respond(m, status, "")
+		if err := wait(t, result, "the result"); !errors.Is(err, want) || m.get("cseq") != "100 OPTIONS" || d.State().LocalCSeq != 101 {
+			t.Errorf("%d to %s gives %v, and the next CSeq follows %d", status, m.get("cseq"), err, d.State().LocalCSeq)
+		}
 	}
 }

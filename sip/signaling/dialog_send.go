@@ -48,27 +48,33 @@ func (uac *dialogClient) exchange(ctx context.Context, method string, headers []
 }
 
 func (uac *dialogClient) exchangeBody(ctx context.Context, method string, headers []Header, body Header) (*message, error) {
-	d := uac.dialog
 	var answered challenged
 	for {
-		o, err := uac.outgoing(ctx, method, 0)
-		if err != nil {
-			return nil, err
-		}
-		o.headers, o.body = append(o.headers, headers...), body
-		req, f, err := o.prepare(ctx, d.endpoint.transport)
-		if err != nil {
-			return nil, err
-		}
-		res, err := d.endpoint.clients.exchange(ctx, req, f)
-		uac.noteAnswer(f, err)
-		if err == nil && uac.responded != nil {
-			uac.responded()
-		}
+		res, err := uac.exchangeOnce(ctx, method, 0, headers, body)
 		if err != nil || !uac.authenticates(res, &answered) {
 			return res, err
 		}
 	}
+}
+
+// exchangeOnce answers no challenge. cseq is 0 for the next one.
+func (uac *dialogClient) exchangeOnce(ctx context.Context, method string, cseq uint32, headers []Header, body Header) (*message, error) {
+	d := uac.dialog
+	o, err := uac.outgoing(ctx, method, cseq)
+	if err != nil {
+		return nil, err
+	}
+	o.headers, o.body = append(o.headers, headers...), body
+	req, f, err := o.prepare(ctx, d.endpoint.transport)
+	if err != nil {
+		return nil, err
+	}
+	res, err := d.endpoint.clients.exchange(ctx, req, f)
+	uac.noteAnswer(f, err)
+	if err == nil && uac.responded != nil {
+		uac.responded()
+	}
+	return res, err
 }
 
 // Authenticator is a DialogHandler that may have credentials for a peer that has called us.

@@ -169,7 +169,7 @@ func (e *Endpoint) rejectPending(ctx context.Context, p PendingInvite, f flow) e
 func (e *Endpoint) byeEarly(ctx context.Context, st DialogState, f flow) (reached bool) {
 	d := newDialog(e, nil, f)
 	d.state = st
-	d.state.LocalCSeq += cseqLeap
+	d.state.LocalCSeq += RestoreLeap
 	err := parseURI(st.RemoteTarget, &d.target)
 	d.target.Headers = nil
 	if err == nil {

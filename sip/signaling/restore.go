@@ -17,14 +17,18 @@ import (
 // CauseElsewhere means that the dialog continues at another node (Dialog.Abandon).
 const CauseElsewhere Cause = "elsewhere"
 
-// cseqLeap is how far the CSeq of a restored dialog is ahead of the last that is known:
+// RestoreLeap is how far the CSeq of a restored dialog is ahead of the last that is known:
 // the node that had the dialog may have sent more requests since. The peer accepts any
 // higher number (RFC 3261 section 12.2.2).
-const cseqLeap = 1 << 10
+const RestoreLeap = 1 << 10
 
 const (
+	// ProbeLeap is ahead of the ordinary requests of the node that has a dialog, and behind a takeover's.
+	ProbeLeap = RestoreLeap / 2
 	// FenceLeap is ahead of all requests of nodes that try to take a dialog over.
-	FenceLeap = 8 * cseqLeap
+	FenceLeap = 8 * RestoreLeap
+	// PassingLeap is ahead of the fences of a site that has died, even if a call has failed over there and was fenced again.
+	PassingLeap = 4 * FenceLeap
 	// ArrivalLeap is ahead of all requests of the site that a dialog was taken from, its fences included.
 	ArrivalLeap = 8 * FenceLeap
 )
@@ -61,7 +65,7 @@ func (e *Endpoint) restore(ctx context.Context, st DialogState, h DialogHandler)
 	d := newDialog(e, h, nil)
 	d.state, d.tentative = st, tentative
 	d.state.RouteSet = slices.Clone(st.RouteSet)
-	d.state.LocalCSeq += cseqLeap
+	d.state.LocalCSeq += RestoreLeap
 	d.localSDP = slices.Clone(st.LocalSDP)
 	d.target = target
 	d.uac.auth = newDigestClient(st.Credentials) // without nonces, whose counts may have advanced; the peer challenges again
@@ -178,19 +182,13 @@ func (d *Dialog) Confirm() error {
 // Reassert is Negotiate for a dialog that another node has tried to take over. That node's re-INVITE may have arrived, or may still
 // arrive: this one undoes it, or makes the peer refuse it. Its CSeq exceeds floor. Without a response the dialog continues.
 func (d *Dialog) Reassert(ctx context.Context, floor uint32, offer func() ([]byte, error), answered func(answer []byte) error) error {
-	d.mu.Lock()
-	floor = max(d.state.LocalCSeq, floor)
-	d.state.LocalCSeq = floor
-	d.mu.Unlock()
+	floor = d.raiseCSeq(floor)
 	err := d.uac.reinvite(ctx, offer, answered, func(error) {})
 	if refused, is := errors.AsType[*StatusError](err); is && d.uac.outranked(refused.Status, floor) {
 		return ErrOvertaken
 	}
 	return err
 }
-
-// ErrOvertaken is Reassert's result in the case of Overtaken.
-var ErrOvertaken = errors.New("the peer has seen a higher CSeq")
 
 // WithholdBye makes the dialog end without a BYE if maybeTaken then reports that another endpoint may have it.
 func (d *Dialog) WithholdBye(maybeTaken func() bool) { d.uac.withholdBye.Store(&maybeTaken) }

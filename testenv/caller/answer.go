@@ -35,7 +35,7 @@ func (c *Call) answer(r *sip.Request) *sip.Response {
 		return response(r, 200, "OK", c.tag)
 	case ours != c.tag || theirs != c.remoteTag || !c.over.IsZero():
 		return response(r, 481, "Call/Transaction Does Not Exist", c.tag)
-	case r.CSeq().SeqNo <= c.theirs: // RFC 3261 section 12.2.2
+	case r.CSeq().SeqNo <= c.theirs && !c.dial.IgnoresCSeq: // RFC 3261 section 12.2.2
 		c.ear.event(time.Now(), fmt.Sprintf("%s with CSeq %d after %d", r.Method, r.CSeq().SeqNo, c.theirs))
 		return response(r, 500, "CSeq Out of Order", c.tag)
 	}

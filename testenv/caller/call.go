@@ -28,6 +28,8 @@ type Dial struct {
 	VideoFormats []VideoFormat
 	// Headers are added to the first INVITE, such as "Privacy: id".
 	Headers []string
+	// IgnoresCSeq accepts requests out of order, as some phones do.
+	IgnoresCSeq bool
 
 	User, Password string // for a node that asks for them (RFC 8760, RFC 7616)
 

@@ -7,22 +7,37 @@ const (
 	ProbeInterval = 5 * time.Second
 	// contestTime is how long a call stays Contested after the last Challenged.
 	contestTime = 3 * time.Second
+	// aftermathTime is how long after a contest a request of the loser may still reach the endpoint.
+	aftermathTime = RecoveryTimeout
+	// maxRecaptures bounds the re-INVITEs in one aftermath, for an endpoint that is silent and answers every probe alike.
+	maxRecaptures = 2
 )
 
-// contest is an owner's knowledge of nodes that may have tried to take its call.
+// contest is an owner's knowledge of rivals: nodes of either site that may have tried to take its call, or that it has taken the call from.
+//
+// The Raft group or the standby site names the winner, but the endpoint follows whichever re-INVITE it has accepted last, and that may be
+// the loser's. So the winner probes a silent endpoint during the aftermath, and recaptures it.
 type contest struct {
 	challengedAt time.Time
 	probedAt     time.Time
-	rival        rival // that the last probe has looked for
-	reported     bool  // ReportKept was sent in this drain or stop
+	reported     bool // ReportKept was sent in this drain or stop
+
+	wonAt      time.Time // the beginning of the aftermath
+	owed       bool      // the endpoint has not answered the Reassert yet
+	recaptures int
 }
 
-type rival uint8
+func (c *contest) win(f Facts) { c.wonAt, c.recaptures = f.Now, 0 }
 
-const (
-	ownSite rival = iota
-	standbySite
-)
+func (c *contest) inAftermath(f Facts) bool {
+	return !c.wonAt.IsZero() && f.Now.Sub(c.wonAt) < aftermathTime
+}
+
+// owes reports whether a Reassert is due. Without a leader, the site could not store its CSeq.
+func (c *contest) owes(f Facts) bool { return c.owed && c.inAftermath(f) && !f.Leaderless }
+
+// unsure reports whether a rival may have won without this node's knowledge.
+func (m *Machine) unsure(f Facts) bool { return f.Leaderless || m.InDoubt(f) }
 
 // Keeps reports whether a call is to be taken back from a node whose takeover is not final. If that node has given up, the call goes on
 // only if its endpoint still sends audio here.
@@ -39,47 +54,87 @@ func (m *Machine) challenged(f Facts) {
 
 // reclaimed undoes a takeover that has failed, of either site. The endpoint may have accepted a re-INVITE whose response was lost.
 func (m *Machine) reclaimed(f Facts) (effects []Effect) {
-	if m.state == Contested {
-		m.state = Owned
+	c := &m.contest
+	if m.state == Yielding {
+		effects = append(effects, ResumeAudio{})
 	}
-	if !m.contest.reported {
+	m.state = m.base
+	if !c.reported {
 		effects = append(effects, ReportKept{})
 	}
-	m.contest.reported = f.Mode != Staying
-	if !f.Endpoint.ChoosesNode {
-		effects = append(effects, Reassert{})
-	}
-	return append(effects, Save{})
+	c.reported, c.owed = f.Mode != Staying, true
+	c.win(f)
+	return append(append(effects, Save{}), m.reassert(f)...)
 }
 
-// watchRivals is for a node that is cut off from its site. The other nodes take its calls over and cannot tell it, so an endpoint would
-// get audio from two nodes. Only the endpoint knows.
-func (m *Machine) watchRivals(f Facts) []Effect {
-	if m.state == Contested && f.Now.Sub(m.contest.challengedAt) > contestTime {
-		m.state = Owned
+// reassert sends the Reassert that is owed, unless another re-INVITE is under way.
+func (m *Machine) reassert(f Facts) []Effect {
+	if m.inFlight != noFence || f.Endpoint.ChoosesNode {
+		return nil
 	}
-	if m.Answered() && f.Endpoint.Stopped() && f.Leaderless {
-		return m.probe(f, ownSite)
+	m.inFlight = reassertion
+	return []Effect{Reassert{Far: m.contest.recaptures > 0}}
+}
+
+func (m *Machine) reasserted(f Facts, r Response) []Effect {
+	if m.contest.owed = r == NoResponse; r == Outranked {
+		return m.recapture(f)
 	}
 	return nil
 }
 
-func (m *Machine) probe(f Facts, r rival) []Effect {
+func (m *Machine) recapture(f Facts) []Effect {
 	c := &m.contest
-	if f.Now.Sub(c.probedAt) < ProbeInterval {
+	if m.unsure(f) || m.state != Owned || c.recaptures >= maxRecaptures {
 		return nil
 	}
-	c.probedAt, c.rival = f.Now, r
+	c.recaptures++
+	c.owed = true
+	return m.reassert(f)
+}
+
+// watchRivals probes a silent endpoint in an aftermath, and at a node that is cut off from its site. The other nodes take such a node's
+// calls over and cannot tell it, so only the endpoint knows.
+func (m *Machine) watchRivals(f Facts) []Effect {
+	c := &m.contest
+	if m.state == Contested && f.Now.Sub(c.challengedAt) > contestTime {
+		m.state = Owned
+	}
+	switch {
+	case !m.Answered() || m.state == Yielding:
+	case f.Endpoint.Stopped() && f.Leaderless:
+		return m.probe(f)
+	case m.state == Contested || !c.inAftermath(f) || f.Endpoint.ChoosesNode || m.inFlight != noFence:
+	case c.owes(f):
+		return m.reassert(f)
+	case !f.Endpoint.heard():
+		return m.probe(f)
+	}
+	return nil
+}
+
+func (m *Machine) probe(f Facts) []Effect {
+	if f.Now.Sub(m.contest.probedAt) < ProbeInterval {
+		return nil
+	}
+	m.contest.probedAt = f.Now
+	if m.guard.at(f) == Fenced && renews(f) {
+		return m.guard.renewal(f)
+	}
 	return []Effect{Probe{}}
 }
 
+// probed believes the endpoint only for want of a better authority.
 func (m *Machine) probed(f Facts, r Response) []Effect {
 	switch {
-	case r != Outranked:
-	case m.contest.rival == ownSite:
-		return m.lose(f, "its endpoint talks to another node")
+	case r != Outranked && r != Unordered, f.Endpoint.heard(), m.state != Owned, m.contest.owes(f):
+		return nil
+	case !m.unsure(f):
+		return m.recapture(f)
+	case r == Unordered:
+		return m.withhold(f)
 	case m.InDoubt(f):
-		return m.loseToStandby(f, talksToStandby)
+		return m.yield(f)
 	}
-	return nil
+	return m.lose(f, "its endpoint talks to another node")
 }

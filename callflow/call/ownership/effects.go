@@ -61,17 +61,21 @@ type (
 	ResumeAudio struct{}
 	// Verify asks whether the endpoint still has the call after a stall.
 	Verify struct{ Since, Until time.Time }
-	// Probe asks whether the endpoint has seen a higher CSeq, by a request that cannot take the call back.
-	Probe struct{}
+	// Probe asks whether the endpoint has seen a higher CSeq, by a request that cannot take the call back. Unless Lease is 0, its own
+	// CSeq is that far above the last fence.
+	Probe struct{ Lease uint32 }
 	// Fence sends a re-INVITE whose CSeq leaps past the other site's. The checkpoint gets that CSeq first, so that a failover within this
-	// site still passes. With Arrival, the leap also passes the other site's fences.
-	Fence struct{ Arrival bool }
-	// Reassert sends a re-INVITE that undoes a failed takeover, or outranks one that is still on its way.
-	Reassert struct{}
+	// site still passes. With Far, the leap also passes the other site's fences.
+	Fence struct{ Far bool }
+	// Reassert is a Fence with a new offer. It undoes a rival's re-INVITE, or outranks one that is still on its way.
+	Reassert struct{ Far bool }
 	// Disconnect closes a phone's connection, so that it looks for another node.
 	Disconnect struct{}
-	// Attempt sends the re-INVITE of a takeover, or waits for an endpoint that chooses its node. It holds the call.
-	Attempt struct{ Until time.Time }
+	// Attempt sends the re-INVITE of a takeover, or waits for an endpoint that chooses its node. Far is as in Fence. It holds the call.
+	Attempt struct {
+		Until time.Time
+		Far   bool
+	}
 	// RejectInvite sends a final response to the INVITE that the lost node may have left open. A caller who has had the 200 ignores it.
 	RejectInvite struct{}
 )
@@ -82,6 +86,8 @@ type (
 	Wait struct{}
 	// Resume continues a call that was taken over: its stays, with a higher term, and its application.
 	Resume struct{}
+	// RaiseTerm raises the term of the stays past that of a rival. One that could not reach the group has resumed them unconfirmed.
+	RaiseTerm struct{}
 	// ReportKept notes that another node has not reached the endpoint.
 	ReportKept struct{}
 	// ReportStranded notes that the call ends with its node.
@@ -115,3 +121,4 @@ func (Resume) effect()           {}
 func (ReportKept) effect()       {}
 func (ReportStranded) effect()   {}
 func (ReportUnmigrated) effect() {}
+func (RaiseTerm) effect()        {}

@@ -16,10 +16,26 @@ const (
 	Outranked     // 500: it has seen a higher CSeq (RFC 3261 section 12.2.2)
 	NoSuchCall    // 481, or its own BYE
 	WentElsewhere // it has connected to another node
+	Unordered     // it has accepted a probe, and then one with an old CSeq
 )
 
+// ResponseOf classifies a SIP status, which is 0 without a response.
+func ResponseOf(status int) Response {
+	switch {
+	case status == 0:
+		return NoResponse
+	case status < 300:
+		return Accepted
+	case status == 481:
+		return NoSuchCall
+	case status == 500:
+		return Outranked
+	}
+	return Refused
+}
+
 func (r Response) String() string {
-	return [...]string{"no response", "accepted", "refused", "outranked", "no such call", "went elsewhere"}[r]
+	return [...]string{"no response", "accepted", "refused", "outranked", "no such call", "went elsewhere", "unordered"}[r]
 }
 
 // Owner is the answer of the site's Raft group about a call.
@@ -103,7 +119,7 @@ type (
 	}
 	// Probed follows Probe.
 	Probed struct{ Response Response }
-	// FenceAnswered follows Fence.
+	// FenceAnswered follows Fence and Reassert.
 	FenceAnswered struct{ Response Response }
 	// Disconnected follows Disconnect.
 	Disconnected struct{ HadConnection bool }

@@ -16,8 +16,10 @@ type Facts struct {
 
 	// Superseded is set as soon as another node is known to have the call, and EndedElsewhere if that node has also ended it.
 	Superseded, EndedElsewhere bool
-	// Leaderless is set if the node knows no leader of its site. It is needed only while the endpoint has Stopped.
+	// Leaderless is set if the node knows no leader of its site.
 	Leaderless bool
+	// Renews is set if the call is one of those that renew their fences; see Lease.
+	Renews bool
 
 	Endpoint Endpoint
 	Address  Address
@@ -35,6 +37,8 @@ type Endpoint struct {
 	// Quiet is how long it has sent neither RTP nor RTCP. Excused is set if it has announced that, such as by a hold.
 	Quiet   time.Duration
 	Excused bool
+	// HasStreamed is set if it has sent audio to this node. It is needed only while it has Stopped.
+	HasStreamed bool
 	// Confirmed is set once it has the answered dialog, and HungUp once its BYE has arrived.
 	Confirmed, HungUp bool
 	// ChoosesNode is set if it takes no re-INVITE from another node, and connects to one by itself, as a meeting page does.
@@ -67,6 +71,8 @@ type SiteOutcome struct {
 	Early bool
 	// Pending is set during a lapse just after a start or a stall of this node, while an answer may still come.
 	Pending bool
+	// Silence is how long it has not answered. It is set during a lapse.
+	Silence time.Duration
 }
 
 // Mode says whether a node gives its calls away.

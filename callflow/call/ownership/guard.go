@@ -18,7 +18,17 @@ func (g Guard) String() string {
 	return [...]string{"in contact", "doubtful", "fencing", "fenced", "uncopied"}[g]
 }
 
-const talksToStandby = "its endpoint talks to another site"
+type fenceKind uint8
+
+const (
+	noFence fenceKind = iota
+	lapseFence
+	arrivalFence
+	reassertion
+)
+
+// yieldTime is how long a call waits for the standby site to confirm that it has the endpoint.
+const yieldTime = 30 * time.Second
 
 // guard keeps a call from having an owner at each of two sites.
 type guard struct {
@@ -26,14 +36,14 @@ type guard struct {
 	state Guard
 	lapse uint64
 
-	// inFlight is set while a fence has no response. Another request might overtake it.
-	inFlight bool
 	// withheld is set if the last checkpoint is not for the standby site, which must not learn the CSeq of a fence.
 	withheld bool
+	savedAt  time.Time
 	// attempt is the last SiteOutcome.Attempt that was undone.
 	attempt uint64
 	// arrivedAt is when the call came from another site. It is zero once the call is fenced against that site.
 	arrivedAt time.Time
+	yieldedAt time.Time
 }
 
 // Guard returns the call's protection.
@@ -51,7 +61,9 @@ func (g *guard) at(f Facts) Guard {
 
 func (g *guard) enter(state Guard, f Facts) { g.state, g.lapse = state, f.Standby.Lapse }
 
-func (g *guard) saved(f Facts) { g.withheld = g.at(f) != InContact && g.at(f) != Doubtful }
+func (g *guard) saved(f Facts) {
+	g.savedAt, g.withheld = f.Now, g.at(f) != InContact && g.at(f) != Doubtful
+}
 
 // Copied reports whether the standby site may have a copy of the checkpoint of the last Saved.
 func (m *Machine) Copied() bool { return !m.guard.withheld }
@@ -59,9 +71,9 @@ func (m *Machine) Copied() bool { return !m.guard.withheld }
 // InDoubt reports whether the call may be the standby site's. Its endpoint then gets no BYE, and its records are provisional.
 func (m *Machine) InDoubt(f Facts) bool {
 	switch guard := m.guard.at(f); {
-	case f.Standby.Moved:
+	case f.Standby.Moved || m.state == Yielding:
 		return true
-	case guard == InContact || guard == Uncopied || f.Standby.Early || !m.Answered():
+	case guard == InContact || guard == Uncopied || m.tooEarly(f) || !m.Answered():
 		return false
 	case guard == Fenced: // the endpoint may ignore the CSeq, or the standby site have passed it
 		return f.Endpoint.Stopped()
@@ -75,42 +87,70 @@ func (m *Machine) watchStandby(f Facts) []Effect {
 	case !m.Answered():
 	case f.Standby.Moved:
 		return m.loseToStandby(f, "the standby site has taken it over")
+	case m.state == Yielding:
+		return m.watchYield(f)
 	case g.withheld && guard == InContact:
 		return []Effect{Save{}}
-	case f.Releasing || f.Endpoint.ChoosesNode || g.inFlight:
+	case f.Releasing || f.Endpoint.ChoosesNode || m.inFlight != noFence:
 	case !g.arrivedAt.IsZero():
 		if f.Now.Sub(g.arrivedAt) >= SettleTime {
-			g.arrivedAt, g.inFlight = time.Time{}, true
-			return []Effect{Fence{Arrival: true}}
+			g.arrivedAt, m.inFlight = time.Time{}, arrivalFence
+			return []Effect{Fence{Far: true}}
 		}
 	case guard == InContact && f.Standby.Attempt > g.attempt:
 		g.attempt = f.Standby.Attempt
 		return m.reclaimed(f)
-	case guard == InContact || guard == Uncopied:
+	case guard == InContact || guard == Uncopied || m.contest.owes(f):
 	case guard == Doubtful && m.certainlyHere(f) && !f.Address.Follows: // once, because more leaps would pass the other site's
 		g.enter(Fencing, f)
-		g.inFlight = true
+		m.inFlight = lapseFence
 		return []Effect{Fence{}}
-	case f.Endpoint.Stopped() || guard != Fenced && !f.Endpoint.heard():
-		return m.probe(f, standbySite)
+	case f.Endpoint.Stopped(), guard != Fenced && !f.Endpoint.heard(), guard == Fenced && renews(f):
+		return m.probe(f)
 	}
 	return nil
 }
 
+// tooEarly reports whether the standby site cannot have begun a takeover. It does not wait for a call that it has been offered.
+func (m *Machine) tooEarly(f Facts) bool { return f.Standby.Early && !m.handover.toStandby }
+
 // certainlyHere reports whether a fence cannot steal the call back. RTP proves nothing just after a stall, in which it may have waited.
 func (m *Machine) certainlyHere(f Facts) bool {
-	return f.Standby.Early || f.Endpoint.heard() && m.stall.since.IsZero()
+	return m.tooEarly(f) || f.Endpoint.heard() && m.stall.since.IsZero()
 }
 
 func (m *Machine) fenceAnswered(f Facts, r Response) []Effect {
-	g := &m.guard
-	g.inFlight = false
+	kind := m.inFlight
+	m.inFlight = noFence
 	switch {
-	case g.state != Fencing: // it was the fence of an arrival
+	case kind == reassertion:
+		return m.reasserted(f, r)
+	case kind == arrivalFence:
 	case r == Accepted:
-		g.state = Fenced
-	case r == Outranked && f.Endpoint.Stopped() && m.InDoubt(f):
-		return m.loseToStandby(f, talksToStandby)
+		m.guard.state = Fenced
+	case r == Outranked:
+		return m.probed(f, r)
+	}
+	return nil
+}
+
+// yield follows the endpoint's word that a rival has reached it. That rival may yet withdraw, or fail before it knows.
+func (m *Machine) yield(f Facts) []Effect {
+	m.state, m.guard.yieldedAt = Yielding, f.Now
+	return []Effect{WithholdAudio{}}
+}
+
+func (m *Machine) watchYield(f Facts) []Effect {
+	switch {
+	case f.Endpoint.heard():
+		m.state = Owned
+		return []Effect{ResumeAudio{}}
+	case f.Standby.Lapse == 0 && !f.Leaderless: // and the standby site does not have the call
+		m.state = Owned
+		m.contest.win(f)
+		return append([]Effect{ResumeAudio{}}, m.recapture(f)...)
+	case f.Now.Sub(m.guard.yieldedAt) > yieldTime:
+		return m.loseToStandby(f, "its endpoint talks to another site")
 	}
 	return nil
 }

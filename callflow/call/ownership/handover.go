@@ -33,7 +33,7 @@ func (m *Machine) Tried(mode Mode) bool { return m.handover.tried == mode && m.s
 func (m *Machine) Stuck() bool { return m.handover.stuck }
 
 func (m *Machine) movable(f Facts) bool {
-	return f.Movable && m.Answered() && !f.Releasing && !f.Endpoint.HungUp
+	return f.Movable && m.Answered() && m.state != Yielding && !f.Releasing && !f.Endpoint.HungUp
 }
 
 func (m *Machine) watchHandover(f Facts, canMove bool) (effects []Effect) {

@@ -1,6 +1,9 @@
 package ownership
 
-import "time"
+import (
+	"slices"
+	"time"
+)
 
 // State is a node's claim to a call. The package's documentation explains each.
 type State uint8
@@ -12,25 +15,29 @@ const (
 	Owned
 	Stalled
 	Contested
+	Yielding
 	Offering
 	Taking
 	Gone
 )
 
 func (s State) String() string {
-	return [...]string{"ringing", "answering", "owned", "stalled", "contested", "offering", "taking", "gone"}[s]
+	return [...]string{"ringing", "answering", "owned", "stalled", "contested", "yielding", "offering", "taking", "gone"}[s]
 }
 
 // Machine is one node's claim to one call. The zero value is a new call that rings.
 type Machine struct {
 	state State
-	// base is the last of Ringing, Answering, Owned and Taking. Stalled, Contested and Offering return to it.
+	// base is the last of Ringing, Answering, Owned and Taking. The states between those return to it.
 	base State
 	// internal is set for a leg between two calls of one node. It has no endpoint that could choose between two owners.
 	internal bool
+	// inFlight is the re-INVITE that has no response yet. Another request might overtake it.
+	inFlight fenceKind
 
 	stall    stall
 	contest  contest
+	stream   stream
 	guard    guard
 	handover handover
 	takeover takeover
@@ -56,16 +63,16 @@ func (m *Machine) Step(f Facts, event Event) []Effect {
 	case OwnerKnown:
 		return m.ownerKnown(f, e.Owner)
 	case Verified:
-		return m.stall.verified(f, e)
+		return m.verified(f, e)
 
 	case Challenged:
 		m.challenged(f)
 	case Reclaimed:
-		return m.reclaimed(f)
+		return append([]Effect{RaiseTerm{}}, m.reclaimed(f)...)
 	case Lost:
 		return m.lose(f, e.Why)
 	case EndpointTick:
-		return append(m.stall.tick(f, e.TurnBegan), m.watchRivals(f)...)
+		return slices.Concat(m.stall.tick(f, e.TurnBegan), m.watchStream(f), m.watchRivals(f))
 	case Probed:
 		return m.probed(f, e.Response)
 

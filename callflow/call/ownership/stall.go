@@ -45,6 +45,8 @@ func (m *Machine) ownerKnown(f Facts, owner Owner) []Effect {
 		return []Effect{ResumeAudio{}}
 	case f.Stopping:
 		return m.lose(f, "this node stops before it knows the owner")
+	case f.Endpoint.Stopped(): // it may have been heard since the thaw, and have moved afterwards
+		return []Effect{WithholdAudio{}, AskOwner{After: ownerPause}}
 	}
 	return []Effect{AskOwner{After: ownerPause}}
 }
@@ -67,12 +69,15 @@ func (s *stall) tick(f Facts, turnBegan time.Time) []Effect {
 	return nil
 }
 
-func (s *stall) verified(f Facts, e Verified) []Effect {
-	switch {
+func (m *Machine) verified(f Facts, e Verified) []Effect {
+	switch s := &m.stall; {
 	case e.Exists && s.until.Equal(e.Until):
 		s.since = time.Time{}
 	case !e.Exists && !f.Releasing && f.Endpoint.Quiet > backlogTime:
 		s.since = earliest(s.since, e.Since)
+		if m.contest.challengedAt.After(s.since) { // the BYE may have gone to the rival, whose record must then correct this node's
+			m.state = Yielding
+		}
 		return []Effect{EndAsHungUp{}}
 	}
 	return nil

@@ -83,7 +83,13 @@ func (m *Machine) pursue(f Facts, newRoute bool) []Effect {
 		return m.conclude(f)
 	}
 	t.sentAt = f.Now
-	return []Effect{Attempt{Until: earliest(f.Now.Add(attemptTimeout), t.began.Add(t.Timeout))}}
+	return []Effect{Attempt{Until: earliest(f.Now.Add(attemptTimeout), t.began.Add(t.Timeout)), Far: t.passesLoser(f)}}
+}
+
+// passesLoser reports whether the endpoint follows a node that does not have the call, such as one of a migration that was withdrawn.
+func (t *takeover) passesLoser(f Facts) bool {
+	unrivalled := !t.Migrating && f.Standby.Lapse == 0 && !f.Predecessor.Alive && !f.Leaderless
+	return unrivalled && t.response == Outranked
 }
 
 func (m *Machine) waitIf(f Facts, waits bool) []Effect {
@@ -140,6 +146,7 @@ func (m *Machine) confirmed(f Facts, granted bool) []Effect {
 		return []Effect{GiveUp{HungUp: t.response == NoSuchCall}}
 	}
 	m.enter(Owned)
+	m.contest.win(f)
 	if t.Migrating {
 		m.guard.enter(Uncopied, f)
 		if t.OfferEnds.IsZero() {

@@ -18,7 +18,7 @@ import (
 // Replication connects the calls of this node to its site.
 func (c *Cluster) Replication() call.Replication {
 	return call.Replication{
-		Custody: c.custody, Holder: c.holder, Leaderless: func() bool { return c.Raft().Leader == "" },
+		Custody: c.custody, Holder: c.holder, Leaderless: func() bool { return c.group.Leaderless() },
 		Began: func(node store.Place, run int64) (time.Time, bool) {
 			return c.gossip.Began(node.Site, node.Node, uint64(run))
 		},

@@ -1,4 +1,4 @@
-package standby
+package siteloss
 
 import (
 	"testing"
@@ -8,12 +8,12 @@ import (
 
 type contactTest struct {
 	*testing.T
-	contact
+	Contact
 }
 
 // inTouch has polled the standby site's nodes b-1 and b-2 at 0.
 func inTouch(t *testing.T, thirdSites ...string) *contactTest {
-	c := &contactTest{t, contact{timing: usual, answers: map[string]sentAnswer{}}}
+	c := &contactTest{t, Contact{Timing: usual}}
 	c.want(0, true, "before the first answer")
 	c.answer(0, "b-1", false, thirdSites...)
 	c.answer(0, "b-2", false, thirdSites...)
@@ -21,12 +21,12 @@ func inTouch(t *testing.T, thirdSites ...string) *contactTest {
 }
 
 func (c *contactTest) answer(now float64, node string, open bool, thirdSites ...string) {
-	c.answered(node, sentAnswer{pollAnswer{page: page{Open: open}, Nodes: []string{"b-1", "b-2"}}, at(now)}, thirdSites, at(now))
+	c.Answered(node, Answer{Sent: at(now), Nodes: []string{"b-1", "b-2"}, Open: open}, thirdSites, at(now))
 }
 
 func (c *contactTest) want(now float64, lapsed bool, when string) ownership.SiteOutcome {
 	c.Helper()
-	f := c.outcome(ownership.SiteOutcome{}, at(now))
+	f := c.Outcome(ownership.SiteOutcome{}, at(now))
 	if (f.Lapse != 0) != lapsed {
 		c.Errorf("%s: %+v", when, f)
 	}
@@ -54,25 +54,25 @@ func TestALapseEndsWithTheResultsOfAllNodes(t *testing.T) {
 
 func TestANodeWithoutALeaderKeepsNoContact(t *testing.T) {
 	c := inTouch(t)
-	c.answered("b-1", sentAnswer{sent: at(3)}, nil, at(3))
+	c.Answered("b-1", Answer{Sent: at(3)}, nil, at(3))
 	c.want(4, true, "the other nodes of its site have heard nothing")
 }
 
 func TestWitnessesPreventALapseAndEndNone(t *testing.T) {
 	c := inTouch(t, "c", "d")
-	c.witnessed("c", at(3), at(3))
-	c.witnessed("d", at(3), at(3))
-	c.witnessed("c", at(6), at(6))
+	c.Witnessed("c", at(3), at(3))
+	c.Witnessed("d", at(3), at(3))
+	c.Witnessed("c", at(6), at(6))
 	c.want(6, false, "both third sites would veto")
 	c.want(7, true, "the standby site may reach only d")
-	c.witnessed("d", at(8), at(8))
+	c.Witnessed("d", at(8), at(8))
 	c.want(8, true, "only the standby site knows what it has done")
 }
 
 func TestCallsWaitForAnAnswerOnlyAfterAStall(t *testing.T) {
 	c := inTouch(t)
 	for second := range 11 {
-		c.tick(at(float64(second)))
+		c.Tick(at(float64(second)))
 	}
 	if c.want(10, true, "in a partition").Pending || !c.want(30, true, "at a thaw").Pending {
 		t.Error("only a thaw is worth a wait")

@@ -1,0 +1,90 @@
+package standby
+
+import (
+	"context"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/conclave-voice/conclave/callflow/call"
+	"github.com/conclave-voice/conclave/callflow/call/ownership"
+	"github.com/conclave-voice/conclave/callflow/standby/siteloss"
+	"github.com/conclave-voice/conclave/internal/pacing"
+	"github.com/conclave-voice/conclave/sip/signaling"
+	"github.com/conclave-voice/conclave/store"
+)
+
+// watchFences follows a takeover. If the site has kept calls by its fences and then dies, it takes those over too.
+func (r *receiver) watchFences(ctx context.Context, held *replica) {
+	began, calls := r.Clock.Now(), held.checkpoints()
+	watch := siteloss.FenceWatch[store.CallID]{Silent: r.Liveness.lastHeard(held.site)}
+	for _, cp := range calls {
+		if cp.Migration.Renews {
+			watch.Add(cp.Call.ID, began)
+		}
+	}
+	for watch.Watching(r.Clock.Now()) && pacing.Sleep(ctx, r.Clock, siteloss.WatchInterval) && r.Liveness.lastHeard(held.site).Before(began) {
+		calls = slices.DeleteFunc(calls, func(cp *call.Checkpoint) bool {
+			_, moved := r.Custody.Adopted(cp.Call.ID)
+			if moved {
+				watch.Remove(cp.Call.ID)
+			}
+			return moved
+		})
+		now := r.Clock.Now()
+		if loss, lost := watch.Lost(r.probeFences(ctx, &watch, calls, now), now); lost && ctx.Err() == nil {
+			r.takeFenced(ctx, calls, migrationAfter(held.site, loss))
+			return
+		}
+	}
+}
+
+// probeFences leaves out the calls that this site is still trying to take.
+func (r *receiver) probeFences(
+	ctx context.Context, watch *siteloss.FenceWatch[store.CallID], calls []*call.Checkpoint, now time.Time,
+) map[store.CallID]ownership.Response {
+	ctx, cancel := context.WithTimeout(ctx, probeTime)
+	defer cancel()
+	responses := map[store.CallID]ownership.Response{}
+	var mu sync.Mutex
+	var probes sync.WaitGroup
+	for _, cp := range calls {
+		probe, watched := watch.Probe(cp.Call.ID, now)
+		if !watched {
+			continue
+		}
+		if trying, _ := r.Custody.Adopted(cp.Call.ID); trying {
+			continue
+		}
+		dialog := cp.Dialog
+		dialog.LocalCSeq += probe.Lead
+		if probe.PastFence {
+			dialog.LocalCSeq += signaling.FenceLeap - signaling.ProbeLeap
+		}
+		probes.Go(func() {
+			status, _ := r.ProbeDialog(ctx, dialog) // 0 after an error
+			mu.Lock()
+			defer mu.Unlock()
+			responses[cp.Call.ID] = ownership.ResponseOf(status)
+		})
+	}
+	probes.Wait()
+	return responses
+}
+
+func (r *receiver) takeFenced(ctx context.Context, calls []*call.Checkpoint, m call.Migration) {
+	r.Logger.Warn("taking over a site that has stopped renewing its fences", "lost", m.From, "calls", len(calls))
+	takers := r.FailoverTargets()
+	if len(takers) == 0 {
+		return // the first takeover has logged it
+	}
+	var sending sync.WaitGroup
+	for node, share := range divide(calls, nil, takers, m, r.Logger) {
+		sending.Go(func() {
+			for request := range share.requests(m.From) {
+				r.deliver(ctx, request, append([]string{node}, takers...))
+			}
+		})
+	}
+	sending.Wait()
+}

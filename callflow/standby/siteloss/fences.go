@@ -1,0 +1,85 @@
+package siteloss
+
+import (
+	"time"
+
+	"github.com/conclave-voice/conclave/callflow/call/ownership"
+)
+
+const (
+	// WatchInterval is the time between two rounds of probes.
+	WatchInterval = 2 * time.Second
+	// searchTime is how long an endpoint may take to show a fence. It outlasts the takeover that comes first.
+	searchTime = ownership.RecoveryTimeout + 20*time.Second
+)
+
+// FenceWatch tells the death of a site from a partition when only its endpoints still hear both sites.
+//
+// Some calls of the site renew their fences, with a CSeq that grows with the time since the last contact ([ownership.Lease]). The
+// standby site probes those endpoints with a CSeq that grows as fast, but lags behind. While the site lives, they refuse each probe, which
+// changes nothing for them. Once it is dead, the probes catch up. The majority of the endpoints decides,
+// because a single one may refuse for good: a failover within the site has raised its CSeq, or it answers each probe with 500.
+type FenceWatch[Call comparable] struct {
+	// Silent is when the site was last heard.
+	Silent time.Time
+
+	calls map[Call]fence
+}
+
+type fence struct {
+	added time.Time
+	// shown is set once the endpoint has refused a probe. Before that, an accepted one proves nothing: it may ignore the CSeq.
+	shown bool
+}
+
+// FenceProbe is the CSeq of a probe: Lead above that of an ordinary probe or, with PastFence, above the fence.
+type FenceProbe struct {
+	PastFence bool
+	Lead      uint32
+}
+
+// Add watches a call that renews its fence.
+func (w *FenceWatch[Call]) Add(c Call, now time.Time) {
+	if w.calls == nil {
+		w.calls = map[Call]fence{}
+	}
+	w.calls[c] = fence{added: now}
+}
+
+// Remove is for a call that has moved to the standby site.
+func (w *FenceWatch[Call]) Remove(c Call) { delete(w.calls, c) }
+
+// Watching reports whether an endpoint can still testify.
+func (w *FenceWatch[Call]) Watching(now time.Time) bool {
+	return len(w.calls) > 0 && now.Sub(w.Silent) < ownership.LeaseTime-time.Minute
+}
+
+// Probe returns a call's next probe. Each has a new CSeq, because some endpoints refuse a repeated one.
+func (w *FenceWatch[Call]) Probe(c Call, now time.Time) (_ FenceProbe, watched bool) {
+	f, watched := w.calls[c]
+	if f.shown {
+		return FenceProbe{PastFence: true, Lead: ownership.Lease(now.Sub(w.Silent))}, true
+	}
+	return FenceProbe{Lead: ownership.Lease(now.Sub(f.added))}, watched
+}
+
+// Lost takes the responses to a round of probes.
+func (w *FenceWatch[Call]) Lost(responses map[Call]ownership.Response, now time.Time) (_ Loss, lost bool) {
+	var held, expired int
+	for c, f := range w.calls {
+		switch r := responses[c]; {
+		case r == ownership.Outranked:
+			held++
+			w.calls[c] = fence{shown: true}
+		case r == ownership.Accepted && f.shown:
+			expired++
+		case r == ownership.NoSuchCall, !f.shown && (r != ownership.NoResponse || now.Sub(f.added) > searchTime):
+			delete(w.calls, c)
+		}
+	}
+	loss := Loss{LastAlive: now.Add(-ownership.LeaseLead), Stale: true, PassesFence: true}
+	if loss.LastAlive.Before(w.Silent) {
+		loss.LastAlive = w.Silent
+	}
+	return loss, expired > held
+}
