@@ -64,7 +64,7 @@ func (f *Failover) facts() ownership.Facts {
 	e, d := &facts.Endpoint, c.Leg.Dialog()
 	e.Confirmed, e.HungUp, e.ChoosesNode = c.Answered() && d != nil && d.Confirmed(), c.Leg.HungUp(), f.Recovery != nil
 	if media := c.Leg.Live(); e.Stopped() && media != nil {
-		e.HasStreamed = media.Stats().Received >= streamPackets
+		e.HasStreamed = media.Stats().Received >= streamPackets && !media.Agreed().Fax
 	}
 	if facts.Mode != ownership.Staying {
 		facts.Exit = f.handover.exit()
@@ -123,7 +123,7 @@ func (f *Failover) perform(effect ownership.Effect) ownership.Event {
 	case ownership.Probe:
 		f.site.probe(e)
 	case ownership.Fence:
-		f.site.fence(e.Far)
+		f.site.fence(e.Leap)
 		f.site.leased = f.site.floor
 	case ownership.RaiseTerm:
 		for stay := range c.Charge.stays {
@@ -131,7 +131,7 @@ func (f *Failover) perform(effect ownership.Effect) ownership.Event {
 		}
 	case ownership.Reassert:
 		c.Leg.Takeover().SkipVersions()
-		f.site.fence(e.Far)
+		f.site.fence(e.Leap)
 	case ownership.ReportKept:
 		c.Node.Outcomes.count(c.Node.Place.Node, kept)
 		c.Log().Info("call stays at this node: another node has not reached its endpoint")

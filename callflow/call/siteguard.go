@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/conclave-voice/conclave/callflow/call/ownership"
+	"github.com/conclave-voice/conclave/callflow/leg"
 	"github.com/conclave-voice/conclave/sip/signaling"
 	"github.com/conclave-voice/conclave/store"
 )
@@ -88,12 +89,11 @@ func (g *siteGuard) doubtful() bool {
 	return f.owner().InDoubt(f.sharedFacts())
 }
 
-func (g *siteGuard) fence(far bool) {
-	c, f, leap := g.call, &g.call.Failover, uint32(signaling.FenceLeap)
-	if far {
-		leap = signaling.ArrivalLeap
-	}
-	g.floor = c.Leg.Dialog().State().LocalCSeq + leap
+var leaps = [...]uint32{ownership.Near: signaling.FenceLeap, ownership.Far: signaling.ArrivalLeap, ownership.NoLeap: 0}
+
+func (g *siteGuard) fence(leap ownership.Leap) {
+	c, f := g.call, &g.call.Failover
+	g.floor = max(c.Leg.Dialog().State().LocalCSeq, g.floor) + leaps[leap]
 	f.Save()
 	c.Leg.Takeover().Fence(g.floor, func(ctx context.Context) bool {
 		ctx, cancel := context.WithTimeout(ctx, fenceTimeout)
@@ -106,6 +106,7 @@ func (g *siteGuard) probe(e ownership.Probe) {
 	var floor uint32
 	if e.Lease > 0 {
 		floor = g.leased + e.Lease
+		g.floor = max(g.floor, floor)
 	}
 	g.call.Leg.Takeover().Probe(floor, ownership.ProbeInterval, func(err error) {
 		g.call.Failover.step(ownership.Probed{Response: ownersResponse(err)})
@@ -121,10 +122,13 @@ func ownersResponse(err error) ownership.Response {
 		return ownership.Outranked
 	case errors.Is(err, signaling.ErrUnordered):
 		return ownership.Unordered
-	case errors.As(err, new(*signaling.StatusError)):
-		return ownership.Refused
 	}
-	return ownership.NoResponse
+	for _, unanswered := range []error{leg.ErrNotStored, signaling.ErrTimeout, signaling.ErrTransport, context.DeadlineExceeded} {
+		if errors.Is(err, unanswered) {
+			return ownership.NoResponse
+		}
+	}
+	return ownership.Refused
 }
 
 // offer is Custody.Offer for the standby site.

@@ -71,11 +71,14 @@ func (t Takeover) Hangup(ctx context.Context, st State, why signaling.Reason) er
 // SkipVersions makes the next offer newer than any that another node may have made.
 func (t Takeover) SkipVersions() { t.leg.sdp.skipVersion() }
 
+// ErrNotStored is the result of a Fence that was not sent.
+var ErrNotStored = errors.New("the site has not stored its CSeq")
+
 // Fence re-INVITEs the endpoint with a CSeq above floor, if ready returns true. It does not wait, and calls done in turn.
 func (t Takeover) Fence(floor uint32, ready func(context.Context) bool, done func(error)) {
 	l := t.leg
 	l.presence.probe(probeTimeout, func(ctx context.Context) {
-		err := errors.New("the site has not stored its CSeq")
+		err := ErrNotStored
 		if ready(ctx) {
 			err = l.Dialog().Reassert(ctx, floor, l.sdp.offerSame, l.RemoteAnswer)
 		}

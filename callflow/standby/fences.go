@@ -32,7 +32,11 @@ func (r *receiver) watchFences(ctx context.Context, held *replica) {
 			return moved
 		})
 		now := r.Clock.Now()
-		if loss, lost := watch.Lost(r.probeFences(ctx, &watch, calls, now), now); lost && ctx.Err() == nil {
+		loss, lost := watch.Lost(r.probeFences(ctx, &watch, calls, now), now)
+		if !lost {
+			continue
+		}
+		if e := r.inquire(ctx, held.site, held.state()); !e.Isolated && !e.Alive.After(loss.LastAlive) && ctx.Err() == nil {
 			r.takeFenced(ctx, calls, migrationAfter(held.site, loss))
 			return
 		}

@@ -24,6 +24,8 @@ type contest struct {
 
 	wonAt      time.Time // the beginning of the aftermath
 	owed       bool      // the endpoint has not answered the Reassert yet
+	leap       Leap      // of the next Reassert
+	sentAt     time.Time // the last one
 	recaptures int
 }
 
@@ -62,22 +64,25 @@ func (m *Machine) reclaimed(f Facts) (effects []Effect) {
 	if !c.reported {
 		effects = append(effects, ReportKept{})
 	}
-	c.reported, c.owed = f.Mode != Staying, true
+	c.reported, c.owed, c.leap = f.Mode != Staying, !f.Endpoint.ChoosesNode, Near
 	c.win(f)
 	return append(append(effects, Save{}), m.reassert(f)...)
 }
 
 // reassert sends the Reassert that is owed, unless another re-INVITE is under way.
 func (m *Machine) reassert(f Facts) []Effect {
-	if m.inFlight != noFence || f.Endpoint.ChoosesNode {
+	c := &m.contest
+	if m.inFlight != noFence || f.Endpoint.ChoosesNode || c.leap == NoLeap && f.Now.Sub(c.sentAt) < ProbeInterval {
 		return nil
 	}
-	m.inFlight = reassertion
-	return []Effect{Reassert{Far: m.contest.recaptures > 0}}
+	effect := Reassert{c.leap}
+	m.inFlight, c.leap, c.sentAt = reassertion, NoLeap, f.Now
+	return []Effect{effect}
 }
 
 func (m *Machine) reasserted(f Facts, r Response) []Effect {
-	if m.contest.owed = r == NoResponse; r == Outranked {
+	c := &m.contest
+	if c.owed = r == NoResponse || c.leap != NoLeap; r == Outranked {
 		return m.recapture(f)
 	}
 	return nil
@@ -89,7 +94,7 @@ func (m *Machine) recapture(f Facts) []Effect {
 		return nil
 	}
 	c.recaptures++
-	c.owed = true
+	c.owed, c.leap = true, Far
 	return m.reassert(f)
 }
 
@@ -99,6 +104,9 @@ func (m *Machine) watchRivals(f Facts) []Effect {
 	c := &m.contest
 	if m.state == Contested && f.Now.Sub(c.challengedAt) > contestTime {
 		m.state = Owned
+	}
+	if c.owed && f.Leaderless { // the time for it has not begun
+		c.wonAt = f.Now
 	}
 	switch {
 	case !m.Answered() || m.state == Yielding:
@@ -118,7 +126,7 @@ func (m *Machine) probe(f Facts) []Effect {
 		return nil
 	}
 	m.contest.probedAt = f.Now
-	if m.guard.at(f) == Fenced && renews(f) {
+	if m.guard.renews(f) {
 		return m.guard.renewal(f)
 	}
 	return []Effect{Probe{}}
@@ -132,7 +140,7 @@ func (m *Machine) probed(f Facts, r Response) []Effect {
 	case !m.unsure(f):
 		return m.recapture(f)
 	case r == Unordered:
-		return m.withhold(f)
+		return m.stream.withhold(f)
 	case m.InDoubt(f):
 		return m.yield(f)
 	}

@@ -18,6 +18,16 @@ const (
 	Withdrawn
 )
 
+// Leap is how far a re-INVITE raises the CSeq.
+type Leap uint8
+
+// The leaps.
+const (
+	Near   Leap = iota // past all takeovers
+	Far                // past the fences of a rival too
+	NoLeap             // for a repetition, so that leaps do not add up
+)
+
 // The effects that end a call at this node.
 type (
 	// Drop forgets the call without charging it.
@@ -65,13 +75,13 @@ type (
 	// CSeq is that far above the last fence.
 	Probe struct{ Lease uint32 }
 	// Fence sends a re-INVITE whose CSeq leaps past the other site's. The checkpoint gets that CSeq first, so that a failover within this
-	// site still passes. With Far, the leap also passes the other site's fences.
-	Fence struct{ Far bool }
+	// site still passes.
+	Fence struct{ Leap Leap }
 	// Reassert is a Fence with a new offer. It undoes a rival's re-INVITE, or outranks one that is still on its way.
-	Reassert struct{ Far bool }
+	Reassert struct{ Leap Leap }
 	// Disconnect closes a phone's connection, so that it looks for another node.
 	Disconnect struct{}
-	// Attempt sends the re-INVITE of a takeover, or waits for an endpoint that chooses its node. Far is as in Fence. It holds the call.
+	// Attempt sends the re-INVITE of a takeover, or waits for an endpoint that chooses its node. Far adds that leap. It holds the call.
 	Attempt struct {
 		Until time.Time
 		Far   bool

@@ -37,7 +37,7 @@ type Endpoint struct {
 	// Quiet is how long it has sent neither RTP nor RTCP. Excused is set if it has announced that, such as by a hold.
 	Quiet   time.Duration
 	Excused bool
-	// HasStreamed is set if it has sent audio to this node. It is needed only while it has Stopped.
+	// HasStreamed is set if it has sent audio to this node, and is no fax. It is needed only while it has Stopped.
 	HasStreamed bool
 	// Confirmed is set once it has the answered dialog, and HungUp once its BYE has arrived.
 	Confirmed, HungUp bool
@@ -71,7 +71,7 @@ type SiteOutcome struct {
 	Early bool
 	// Pending is set during a lapse just after a start or a stall of this node, while an answer may still come.
 	Pending bool
-	// Silence is how long it has not answered. It is set during a lapse.
+	// Silence is the time since its last answer before the lapse. It is set during a lapse.
 	Silence time.Duration
 }
 

@@ -38,7 +38,10 @@ type guard struct {
 
 	// withheld is set if the last checkpoint is not for the standby site, which must not learn the CSeq of a fence.
 	withheld bool
-	savedAt  time.Time
+	// leased is set once the endpoint has answered the fence of this lapse. Even a refusal leaves it with the new CSeq.
+	leased bool
+	// savedLease is the Lease that the checkpoint has.
+	savedLease uint32
 	// attempt is the last SiteOutcome.Attempt that was undone.
 	attempt uint64
 	// arrivedAt is when the call came from another site. It is zero once the call is fenced against that site.
@@ -59,10 +62,12 @@ func (g *guard) at(f Facts) Guard {
 	return Doubtful
 }
 
-func (g *guard) enter(state Guard, f Facts) { g.state, g.lapse = state, f.Standby.Lapse }
+func (g *guard) enter(state Guard, f Facts) {
+	g.state, g.lapse, g.leased, g.savedLease = state, f.Standby.Lapse, false, 0
+}
 
 func (g *guard) saved(f Facts) {
-	g.savedAt, g.withheld = f.Now, g.at(f) != InContact && g.at(f) != Doubtful
+	g.withheld = g.at(f) != InContact && g.at(f) != Doubtful
 }
 
 // Copied reports whether the standby site may have a copy of the checkpoint of the last Saved.
@@ -95,7 +100,7 @@ func (m *Machine) watchStandby(f Facts) []Effect {
 	case !g.arrivedAt.IsZero():
 		if f.Now.Sub(g.arrivedAt) >= SettleTime {
 			g.arrivedAt, m.inFlight = time.Time{}, arrivalFence
-			return []Effect{Fence{Far: true}}
+			return []Effect{Fence{Leap: Far}}
 		}
 	case guard == InContact && f.Standby.Attempt > g.attempt:
 		g.attempt = f.Standby.Attempt
@@ -105,14 +110,17 @@ func (m *Machine) watchStandby(f Facts) []Effect {
 		g.enter(Fencing, f)
 		m.inFlight = lapseFence
 		return []Effect{Fence{}}
-	case f.Endpoint.Stopped(), guard != Fenced && !f.Endpoint.heard(), guard == Fenced && renews(f):
+	case f.Endpoint.Stopped(), guard != Fenced && !f.Endpoint.heard(), g.renews(f):
 		return m.probe(f)
 	}
 	return nil
 }
 
 // tooEarly reports whether the standby site cannot have begun a takeover. It does not wait for a call that it has been offered.
-func (m *Machine) tooEarly(f Facts) bool { return f.Standby.Early && !m.handover.toStandby }
+func (m *Machine) tooEarly(f Facts) bool {
+	offerIsOpen := m.handover.toStandby && f.Now.Sub(m.handover.offeredAt) < f.Standby.Silence+reconnectTime
+	return f.Standby.Early && !offerIsOpen
+}
 
 // certainlyHere reports whether a fence cannot steal the call back. RTP proves nothing just after a stall, in which it may have waited.
 func (m *Machine) certainlyHere(f Facts) bool {
@@ -127,7 +135,9 @@ func (m *Machine) fenceAnswered(f Facts, r Response) []Effect {
 		return m.reasserted(f, r)
 	case kind == arrivalFence:
 	case r == Accepted:
-		m.guard.state = Fenced
+		m.guard.state, m.guard.leased = Fenced, true
+	case r == Refused:
+		m.guard.leased = true
 	case r == Outranked:
 		return m.probed(f, r)
 	}

@@ -12,20 +12,23 @@ const (
 	LeaseLead = ProbeInterval + 7*time.Second
 	// leaseRate is the growth of the CSeq in a second. It makes up quickly for requests that the standby site's copy lacks.
 	leaseRate = 2
-	// leaseSaveInterval keeps the checkpoint's CSeq close enough for a failover within the site.
-	leaseSaveInterval = 2 * time.Minute
+	// maxUnsaved keeps the checkpoint's CSeq close enough for a failover within the site.
+	maxUnsaved = 256
 )
 
 // Lease returns how far the CSeq has grown after a time without contact.
 func Lease(silence time.Duration) uint32 { return uint32(silence.Seconds() * leaseRate) }
 
-func renews(f Facts) bool { return f.Renews && f.Standby.Silence < LeaseTime }
+func (g *guard) renews(f Facts) bool {
+	return f.Renews && g.leased && g.lapse == f.Standby.Lapse && f.Standby.Silence < LeaseTime
+}
 
-// renewal returns the probe of a fenced call.
+// renewal returns the probe of a call that renews.
 func (g *guard) renewal(f Facts) []Effect {
-	effects := []Effect{Probe{Lease: Lease(f.Standby.Silence + LeaseLead)}}
-	if f.Now.Sub(g.savedAt) > leaseSaveInterval {
-		effects = append(effects, Save{})
+	lease := Lease(f.Standby.Silence + LeaseLead)
+	if lease < g.savedLease+maxUnsaved {
+		return []Effect{Probe{Lease: lease}}
 	}
-	return effects
+	g.savedLease = lease
+	return []Effect{Probe{Lease: lease}, Save{}}
 }

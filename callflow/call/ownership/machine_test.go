@@ -127,13 +127,12 @@ func TestACallFollowsItsServiceAddress(t *testing.T) {
 
 func TestAnEndpointThatHasPausedBeforeKeepsItsAudio(t *testing.T) {
 	s := ownedCall(t)
+	s.on(EndpointTick{}, Owned)
 	silent := Endpoint{Quiet: time.Second, HasStreamed: true}
 	s.Leaderless, s.Endpoint = true, silent
 	s.on(EndpointTick{}, Owned, Probe{})
 	s.on(Probed{Unordered}, Owned, WithholdAudio{})
-	s.Endpoint = Endpoint{}
-	s.on(EndpointTick{}, Owned, ResumeAudio{})
-	s.Endpoint = silent
+	s.after(2*time.Second).on(EndpointTick{}, Owned, ResumeAudio{}) // an RTCP report has come between two ticks
 	s.after(ProbeInterval).on(EndpointTick{}, Owned, Probe{})
 	s.on(Probed{Unordered}, Owned)
 }
@@ -142,8 +141,38 @@ func TestALongLeaseIsSavedAndEnds(t *testing.T) {
 	s := ownedCall(t)
 	s.Renews, s.Standby = true, SiteOutcome{Lapse: 1, Silence: 3 * time.Minute}
 	s.on(StandbyTick{}, Owned, Fence{})
-	s.on(FenceAnswered{Accepted}, Owned)
-	s.after(3*time.Minute).on(StandbyTick{}, Owned, Probe{Lease: Lease(3*time.Minute + LeaseLead)}, Save{})
+	s.on(FenceAnswered{Refused}, Owned)
+	s.on(StandbyTick{}, Owned, Probe{Lease: Lease(3*time.Minute + LeaseLead)}, Save{})
 	s.Standby.Silence = LeaseTime
 	s.after(LeaseTime).on(StandbyTick{}, Owned)
+}
+
+func TestAnEndpointThatMutesLongAfterACutKeepsItsAudio(t *testing.T) {
+	s := ownedCall(t)
+	s.on(EndpointTick{}, Owned)
+	s.Leaderless, s.Endpoint = true, Endpoint{Quiet: time.Second, HasStreamed: true}
+	s.after(time.Minute).on(EndpointTick{}, Owned, Probe{})
+	s.on(Probed{Unordered}, Owned)
+}
+
+func TestAReassertionWaitsForALeaderAndLeapsOnce(t *testing.T) {
+	s := ownedCall(t)
+	s.on(Reclaimed{}, Owned, RaiseTerm{}, ReportKept{}, Save{}, Reassert{Near})
+	s.on(FenceAnswered{NoResponse}, Owned)
+	s.after(time.Second).on(EndpointTick{}, Owned)
+	s.Leaderless = true
+	s.after(time.Hour).on(EndpointTick{}, Owned)
+	s.Leaderless = false
+	s.on(EndpointTick{}, Owned, Reassert{NoLeap})
+}
+
+// Some phones refuse any other server with 500, and still store its CSeq.
+func TestATakeoverStaysWithinReachOfAStalledOwner(t *testing.T) {
+	s := ringingCall(t)
+	s.on(Restored{Timeout: RecoveryTimeout}, Taking, Attempt{Until: t0.Add(attemptTimeout)})
+	for _, far := range []bool{false, true, false} {
+		s.after(time.Second)
+		s.on(Attempted{Response: Outranked}, Taking, Attempt{Until: s.Now.Add(attemptTimeout), Far: far})
+		s.Predecessor.Restarted = true
+	}
 }

@@ -28,6 +28,7 @@ type takeover struct {
 	response        Response
 
 	outranked int
+	leapt     bool // an attempt was Far
 	withdrawn bool
 }
 
@@ -82,14 +83,16 @@ func (m *Machine) pursue(f Facts, newRoute bool) []Effect {
 	case took >= t.Timeout || t.Migrating && t.outranked >= maxOutranked:
 		return m.conclude(f)
 	}
-	t.sentAt = f.Now
-	return []Effect{Attempt{Until: earliest(f.Now.Add(attemptTimeout), t.began.Add(t.Timeout)), Far: t.passesLoser(f)}}
+	far := t.passesLoser(f)
+	t.sentAt, t.leapt = f.Now, t.leapt || far
+	return []Effect{Attempt{Until: earliest(f.Now.Add(attemptTimeout), t.began.Add(t.Timeout)), Far: far}}
 }
 
 // passesLoser reports whether the endpoint follows a node that does not have the call, such as one of a migration that was withdrawn.
+// A 500 alone does not show that, and an old node that has only stalled must still be able to outrank this one.
 func (t *takeover) passesLoser(f Facts) bool {
 	unrivalled := !t.Migrating && f.Standby.Lapse == 0 && !f.Predecessor.Alive && !f.Leaderless
-	return unrivalled && t.response == Outranked
+	return unrivalled && t.response == Outranked && !t.leapt && (f.Standby.Attempt > 0 || f.Predecessor.Restarted)
 }
 
 func (m *Machine) waitIf(f Facts, waits bool) []Effect {
@@ -147,6 +150,7 @@ func (m *Machine) confirmed(f Facts, granted bool) []Effect {
 	}
 	m.enter(Owned)
 	m.contest.win(f)
+	m.stream.safeAt = f.Now
 	if t.Migrating {
 		m.guard.enter(Uncopied, f)
 		if t.OfferEnds.IsZero() {

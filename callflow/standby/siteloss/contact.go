@@ -25,6 +25,7 @@ type Contact struct {
 
 	answers   map[string]Answer    // by node
 	direct    time.Time            // when the last poll was sent that the standby site itself has answered
+	kept      time.Time            // likewise, before the current lapse
 	witnesses map[string]time.Time // by third site: when the last answered poll was sent
 }
 
@@ -51,7 +52,7 @@ func (c *Contact) lapsed(now time.Time) bool { return now.Sub(c.safe) >= c.Timin
 func (c *Contact) Outcome(f ownership.SiteOutcome, now time.Time) ownership.SiteOutcome {
 	if c.lapsed(now) {
 		f.Lapse, f.Early = c.lapses+1, now.Sub(c.safe) < c.Timing.Takeover()
-		f.Silence = now.Sub(c.direct)
+		f.Silence = now.Sub(c.kept)
 		f.Pending = now.Sub(c.ticked) > 3*PollInterval || now.Sub(c.resumed) < pendingTime
 	}
 	return f
@@ -73,6 +74,7 @@ func (c *Contact) Answered(node string, a Answer, thirdSites []string, now time.
 		return
 	}
 	c.renew(a.Sent, now)
+	c.kept = c.direct
 	c.witnesses = map[string]time.Time{}
 	for _, site := range thirdSites {
 		c.witnesses[site] = a.Sent

@@ -42,7 +42,9 @@ func TestALapseEndsWithTheResultsOfAllNodes(t *testing.T) {
 		t.Error("a lapse must be early only until a takeover may begin")
 	}
 	c.answer(20, "b-1", false)
-	c.want(20, true, "b-2 may have taken calls")
+	if c.want(20, true, "b-2 may have taken calls").Silence != at(20).Sub(at(3)) {
+		t.Error("the leases must go on growing, because b-2 may be watching them")
+	}
 	c.answer(20, "b-2", true)
 	c.want(20, true, "b-2 is still trying")
 	c.answer(21, "b-2", false)

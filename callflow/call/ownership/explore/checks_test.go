@@ -78,7 +78,7 @@ func (o *observer) observe() {
 // canTell reports whether a leg has any evidence that the phone has left it. With a phone that accepts any CSeq, that is only the end of
 // a steady stream.
 func (o *observer) canTell(l *leg) bool {
-	return o.phone.kind != unordered || o.all()&(muted|aLosesPhone) == 0 && l.streamed >= 2*step
+	return !o.phone.kind.acceptsAnyProbe() || o.all()&(muted|aLosesPhone) == 0 && l.streamed >= 2*step
 }
 
 // checkOwner runs when messages have flowed again for a while.
@@ -103,12 +103,15 @@ func (o *observer) beyondSaving() bool {
 	if o.phone.kind == behindNAT {
 		return o.has(a1Down)
 	}
-	return o.has(a1Down) && o.has(a2Down) && (o.all()&bDown != 0 || o.linkedFor < copyTime || o.leaseIsStuck())
+	return o.has(a1Down) && o.has(a2Down) && (o.all()&bDown != 0 || o.linkedFor < copyTime || o.fenceOutlivesSite())
 }
 
-// leaseIsStuck reports whether the phone has seen a CSeq beyond its lease, because the call has failed over within site a after its fence.
-// The standby site then needs other calls as witnesses, and this model has none.
-func (o *observer) leaseIsStuck() bool {
+// fenceOutlivesSite reports whether the phone cannot show the end of its lease: it gets no probes, or has seen a CSeq beyond the lease,
+// because the call has failed over within site a after its fence. The standby site then needs other calls, and this model has none.
+func (o *observer) fenceOutlivesSite() bool {
+	if o.phone.kind == proxied {
+		return o.phone.cseq > o.standby.copy.cseq+signaling.RestoreLeap
+	}
 	watched := o.standby.watched
 	return watched != nil && o.phone.cseq > watched.cseq+signaling.FenceLeap+signaling.RestoreLeap
 }

@@ -216,12 +216,12 @@ func (l *leg) perform(effect ownership.Effect) {
 	case ownership.Probe:
 		l.probe(e)
 	case ownership.Fence:
-		l.fence(e.Far)
+		l.fence(e.Leap)
 		l.leased = l.floor
 	case ownership.RaiseTerm:
 		l.term += 2
 	case ownership.Reassert:
-		l.fence(e.Far)
+		l.fence(e.Leap)
 	case ownership.Attempt:
 		l.held = l.attempt(e)
 	case ownership.Wait:
@@ -290,19 +290,20 @@ func (l *leg) probe(e ownership.Probe) {
 	var floor uint32
 	if e.Lease > 0 {
 		floor = l.leased + e.Lease
+		l.floor = max(l.floor, floor)
 	}
 	l.request("OPTIONS", floor, ownership.ProbeInterval, func(r ownership.Response) {
-		if r == ownership.Accepted && l.phone.kind == unordered && l.silence() > 0 {
+		if r == ownership.Accepted && l.phone.kind.acceptsAnyProbe() && l.silence() > 0 {
 			r = ownership.Unordered
 		}
 		l.post(ownership.Probed{Response: r})
 	})
 }
 
-func (l *leg) fence(far bool) {
-	if l.floor = l.cseq + signaling.FenceLeap; far {
-		l.floor = l.cseq + signaling.ArrivalLeap
-	}
+var leaps = [...]uint32{ownership.Near: signaling.FenceLeap, ownership.Far: signaling.ArrivalLeap, ownership.NoLeap: 0}
+
+func (l *leg) fence(leap ownership.Leap) {
+	l.floor = max(l.cseq, l.floor) + leaps[leap]
 	l.save()
 	deadline := l.now + fenceTimeout
 	done := func(r ownership.Response) { l.post(ownership.FenceAnswered{Response: r}) }

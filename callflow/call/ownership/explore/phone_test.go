@@ -14,9 +14,12 @@ const (
 	strict    phoneKind = "strict"    // follows RFC 3261, and accepts any node
 	behindNAT phoneKind = "NAT"       // strict, and only a1 reaches it
 	unordered phoneKind = "unordered" // ignores the CSeq
+	proxied   phoneKind = "proxied"   // strict, behind a proxy that answers each OPTIONS itself
 )
 
-var phoneKinds = []phoneKind{strict, behindNAT, unordered}
+var phoneKinds = []phoneKind{strict, behindNAT, unordered, proxied}
+
+func (k phoneKind) acceptsAnyProbe() bool { return k == unordered || k == proxied }
 
 // transactionTime is how long a request is retransmitted.
 const transactionTime = 32 * time.Second
@@ -112,6 +115,8 @@ func (r *request) finish(response ownership.Response) {
 
 func (p *phone) respond(r *request) ownership.Response {
 	switch {
+	case p.kind == proxied && r.method == "OPTIONS":
+		return ownership.Accepted
 	case p.over:
 		return ownership.NoSuchCall
 	case r.cseq <= p.cseq && p.kind != unordered:
