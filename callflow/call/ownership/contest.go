@@ -82,10 +82,11 @@ func (m *Machine) reassert(f Facts) []Effect {
 
 func (m *Machine) reasserted(f Facts, r Response) []Effect {
 	c := &m.contest
-	if c.owed = r == NoResponse || c.leap != NoLeap; r == Outranked {
+	c.owed = r == NoResponse || c.leap != NoLeap // the call may have been reclaimed again meanwhile
+	if r == Outranked && !m.unsure(f) {
 		return m.recapture(f)
 	}
-	return nil
+	return m.probed(f, r)
 }
 
 func (m *Machine) recapture(f Facts) []Effect {
