@@ -49,7 +49,7 @@ func (t *Tasks) Done() { t.running.Done() }
 // Go runs f in a goroutine. A panic is logged under the name, and ends only f.
 func (t *Tasks) Go(name string, f func()) {
 	t.running.Go(func() {
-		stack.ReserveDeep()
+		stack.Reserve()
 		_ = contain.Do(name, t.logger, func() error { f(); return nil })
 	})
 }

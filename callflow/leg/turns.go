@@ -82,7 +82,7 @@ func (t *turns) Wake() {
 
 // work is attend for an event. A timer's turn mostly finds nothing to do, and needs little stack.
 func (t *turns) work(handle func()) {
-	stack.ReserveDeep()
+	stack.Reserve()
 	t.attend(handle)
 }
 

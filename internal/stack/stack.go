@@ -1,20 +1,19 @@
 package stack
 
-// Reserve grows the stack to 32 KiB in one step, which is enough for a SIP message. Call it first in a goroutine, while there are no
-// frames to copy. It does not touch the memory.
-func Reserve() { frame[[20 << 10]byte](-1) }
+// reserved makes a stack of 32 KiB, which is enough for each step of a call's setup and release.
+const reserved = 20 << 10
 
-// ReserveDeep is Reserve with 64 KiB, for the dial plan and billing. They pass rooms, accounts and usage records by value.
-func ReserveDeep() { frame[[40 << 10]byte](-1) }
+// Reserve grows the stack in one step. Call it first in a goroutine, while there are no frames to copy. It does not touch the memory.
+func Reserve() { frame(-1) }
 
 // frame has a large frame. The compiler cannot remove it, because it does not know the index.
 //
 //go:noinline
-func frame[Space [20 << 10]byte | [40 << 10]byte](index int) byte {
+func frame(index int) byte {
 	if index < 0 {
 		return 0
 	}
-	var space Space
+	var space [reserved]byte
 	space[index/2] = 1
 	return space[index]
 }

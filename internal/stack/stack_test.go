@@ -16,13 +16,13 @@ func descend(kibibytes int) byte {
 }
 
 // moves reports whether deep calls move the stack of a new goroutine.
-func moves(first func(), kibibytes int) bool {
+func moves(first func()) bool {
 	moved := make(chan bool)
 	go func() {
 		var local byte
 		first()
 		before := uintptr(unsafe.Pointer(&local))
-		descend(kibibytes)
+		descend(24)
 		moved <- uintptr(unsafe.Pointer(&local)) != before
 	}()
 	return <-moved
@@ -30,9 +30,7 @@ func moves(first func(), kibibytes int) bool {
 
 func TestAReservedStackIsNotCopiedAgain(t *testing.T) {
 	defer debug.SetGCPercent(debug.SetGCPercent(-1)) // a collection shrinks stacks
-	for depth, reserve := range map[int]func(){24: Reserve, 48: ReserveDeep} {
-		if with, without := moves(reserve, depth), moves(func() {}, depth); with || !without {
-			t.Errorf("%d KiB have moved a reserved stack: %v; another one: %v", depth, with, without)
-		}
+	if with, without := moves(Reserve), moves(func() {}); with || !without {
+		t.Errorf("the stack has moved with Reserve: %v; without it: %v", with, without)
 	}
 }

@@ -81,11 +81,9 @@ type preparedTx struct {
 	writes *preparedWrites
 }
 
-// ExecContext does not interrupt a prepared statement, because the driver would start a goroutine for each. They are short, and
-// StmtContext refuses the next one when ctx is done.
 func (t preparedTx) ExecContext(ctx context.Context, query string, args ...any) (sql.Result, error) {
 	if s := t.writes.find(query); s != nil {
-		return t.StmtContext(ctx, s).ExecContext(context.WithoutCancel(ctx), args...)
+		return t.StmtContext(ctx, s).ExecContext(ctx, args...)
 	}
 	return t.Tx.ExecContext(ctx, query, args...)
 }
