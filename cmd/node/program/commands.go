@@ -11,6 +11,7 @@ import (
 	"github.com/hashicorp/go-hclog"
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
+	"golang.org/x/term"
 
 	"github.com/conclave-voice/conclave/api"
 	"github.com/conclave-voice/conclave/cmd/node/cli"
@@ -121,18 +122,27 @@ func serve(cmd *cobra.Command, config server.Config, log settings.Log) error {
 	logger := hclog.New(&hclog.LoggerOptions{Name: "node", Level: level, JSONFormat: log.JSON, Output: cmd.ErrOrStderr(),
 		TimeFn: func() time.Time { return time.Now().UTC() }})
 	hclog.SetDefault(logger) // for what has none of its own
-	if err := settings.Derive(cmd.Flags(), &config, hostaddress.This(cmd.Context()).Remembering(config.DataDir)); err != nil {
+	ctx, stop := context.WithCancel(cmd.Context())
+	defer stop()
+	hangup := func() {
+		logger.Info("SIGHUP ignored: certificates are reloaded automatically, and other settings need a restart")
+	}
+	if cmd.Name() == "dev" && term.IsTerminal(int(os.Stderr.Fd())) {
+		hangup = stop // a demo must not keep its ports when its terminal is closed
+	}
+	defer onHangup(hangup)()
+	if err := settings.Derive(cmd.Flags(), &config, hostaddress.This(ctx).Remembering(config.DataDir)); err != nil {
 		return err
 	}
 	if config.Web.Certificate.Managed() {
 		logger.Info("addresses", "portal", config.Web.PortalURL, "sip", config.SIP, "public", config.Public)
 	}
-	node, err := server.New(cmd.Context(), config, fault.Clock(), logger)
+	node, err := server.New(ctx, config, fault.Clock(), logger)
 	if err != nil {
 		return err
 	}
 	node.TakeProcessors()
-	return node.Run(cmd.Context(), cmd.OutOrStdout())
+	return node.Run(ctx, cmd.OutOrStdout())
 }
 
 // initCommand is `conclave init`.
