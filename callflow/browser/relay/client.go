@@ -34,7 +34,10 @@ const (
 	stunHeader, channelHeader = 20, 4
 )
 
-var errUnused = errors.New("it carries no call")
+var (
+	errUnused      = errors.New("it carries no call")
+	errBadUsername = errors.New("the username is invalid or has expired")
+)
 
 // client is a browser's connection, as the net.PacketConn of a pion server. That server's reader calls ReadFrom and the callbacks.
 type client struct {
@@ -80,11 +83,14 @@ func (c *client) close() {
 // LocalAddr makes pion relay in an address family that the node has media ports of.
 func (c *client) LocalAddr() net.Addr { return &net.TCPAddr{IP: c.own.AsSlice()} }
 
-func (c *client) ReadFrom(b []byte) (int, net.Addr, error) {
-	n, err := readFrame(c.stream, b)
-	if err == nil {
-		err = c.frames.Wait(c.ctx)
-	}
+func (c *client) ReadFrom(b []byte) (n int, _ net.Addr, err error) {
+	err = c.guard(func() error {
+		if n, err = readFrame(c.stream, b); err != nil {
+			return err
+		}
+		preparse(b[:n])
+		return c.frames.Wait(c.ctx)
+	})
 	if err != nil {
 		c.end(err)
 		close(c.unread)
@@ -110,18 +116,26 @@ func readFrame(stream *bufio.Reader, b []byte) (int, error) {
 }
 
 // WriteTo waits for a slow client. The socket then drops media, and the connection ends after consentTimeout.
-func (c *client) WriteTo(b []byte, _ net.Addr) (int, error) { return c.Write(b) }
+func (c *client) WriteTo(b []byte, _ net.Addr) (n int, err error) {
+	err = c.guard(func() error { n, err = c.Write(b); return err })
+	return n, err
+}
 
 // authenticate lets an allocation outlast the expiry of its credentials, and a rotation of the keys.
 func (c *client) authenticate(r *pion.RequestAttributes) (id string, key []byte, ok bool) {
-	if c.socket == nil {
-		user, password, valid := c.server.config.Keys.Password(r.Username, c.server.config.Clock.Now())
-		if !valid {
-			return "", nil, false
-		}
-		c.name, c.key, c.user = r.Username, pion.GenerateAuthKey(r.Username, realm, password), user
+	if c.socket == nil && c.guard(func() error { return c.setCredentials(r.Username) }) != nil {
+		return "", nil, false
 	}
 	return c.name, c.key, r.Username == c.name
+}
+
+func (c *client) setCredentials(name string) error {
+	user, password, valid := c.server.config.Keys.Password(name, c.server.config.Clock.Now())
+	if !valid {
+		return errBadUsername
+	}
+	c.name, c.key, c.user = name, pion.GenerateAuthKey(name, realm, password), user
+	return nil
 }
 
 // permit leaves the choice of peers to the socket, because a permission names no port.

@@ -11,4 +11,10 @@
 //	socket.go   its UDP socket, and what may pass
 //	checks.go   which call has answered its ICE checks
 //	site.go     finds the media port behind an ICE candidate
+//	panics.go   confines a panic to its connection
+//
+// That covers TLS, the framing, STUN decoding, the integrity check, peer addresses, usernames, and the ICE checks in both directions. It
+// cannot cover pion/turn's internal packages, which run on its own goroutines: the request handlers and their responses, the nonce check,
+// the ChannelData header, TURN's fixed-size attributes, and the timers of allocations, permissions and channels. A panic there ends the
+// process. FuzzRequests exercises the handlers and those parsers.
 package relay

@@ -44,6 +44,8 @@ type bench struct {
 	clock  *clockwork.FakeClock
 	media  net.PacketConn
 	kept   atomic.Int32
+	// panicsIn names the callback that is to panic.
+	panicsIn atomic.Value
 }
 
 func newBench(t *testing.T) *bench {
@@ -93,7 +95,7 @@ func (b *bench) connect() (_ net.Conn, ended func()) {
 	far, err := l.Accept()
 	b.must(err)
 	var serving sync.WaitGroup
-	serving.Go(func() { b.server.Serve(b.Context(), far, func() { b.kept.Add(1) }) })
+	serving.Go(func() { b.server.Serve(b.Context(), faultyConn{far, b}, func() { b.enter("keep"); b.kept.Add(1) }) })
 	b.Cleanup(func() { serving.Wait(); near.Close() })
 	return near, serving.Wait
 }

@@ -74,7 +74,12 @@ func isSTUN(b []byte, kind stun.MessageType) bool {
 	return demux.IsSTUN(b) && binary.BigEndian.Uint16(b) == kind.Value()
 }
 
-func (s *socket) WriteTo(b []byte, to net.Addr) (int, error) {
+func (s *socket) WriteTo(b []byte, to net.Addr) (n int, err error) {
+	err = s.client.guard(func() error { n, err = s.write(b, to); return err })
+	return n, err
+}
+
+func (s *socket) write(b []byte, to net.Addr) (int, error) {
 	c, candidate, isCheck := s.client, addressOf(to), isSTUN(b, stun.BindingRequest)
 	p, known := s.pathTo(candidate)
 	if !known && isCheck {
@@ -111,8 +116,9 @@ func (s *socket) addPath(candidate netip.AddrPort) (path, bool) {
 	return s.paths[0], true
 }
 
-func (s *socket) ReadFrom(b []byte) (int, net.Addr, error) {
-	n, candidate, err := s.read(b)
+func (s *socket) ReadFrom(b []byte) (n int, _ net.Addr, err error) {
+	var candidate netip.AddrPort
+	err = s.client.guard(func() error { n, candidate, err = s.read(b); return err })
 	if err != nil {
 		s.client.end(err)
 		if s.release != nil {
