@@ -33,17 +33,33 @@ func (d Domain) item() string { return "certificate of " + d.Name + " from " + d
 func (d Domain) file() string { return filepath.Join(d.DataDir, "domain-certificate.json") }
 
 // Saved returns the certificate on the node's disk, or nil.
-func (d Domain) Saved() *tls.Certificate { return d.load().pair }
-
-// load treats a damaged file as missing, because the database or the CA replaces it.
-func (d Domain) load() bundle {
-	saved, _ := durable.ReadJSON[map[string]string](d.file())
-	b, _ := d.parse([]byte(saved[d.item()]))
-	return b
+func (d Domain) Saved() *tls.Certificate {
+	current, _ := d.load()
+	return current.pair
 }
 
-func (d Domain) save(b bundle) error {
-	return durable.WriteJSON(d.file(), map[string]string{d.item(): string(b.pem)})
+// replacedItem names the nth certificate on disk that waits for its revocation.
+func (d Domain) replacedItem(n int) string { return fmt.Sprintf("replaced %s, %d", d.item(), n) }
+
+// load treats a damaged file as missing, because the database or the CA replaces it.
+func (d Domain) load() (current bundle, replaced []bundle) {
+	saved, _ := durable.ReadJSON[map[string]string](d.file())
+	current, _ = d.parse([]byte(saved[d.item()]))
+	for n := range len(saved) - 1 {
+		if b, err := d.parse([]byte(saved[d.replacedItem(n)])); err == nil {
+			replaced = append(replaced, b)
+		}
+	}
+	return current, replaced
+}
+
+// save writes one file, so that no crash leaves the new certificate without the key that revokes the old one.
+func (d Domain) save(current bundle, replaced ...bundle) error {
+	items := map[string]string{d.item(): string(current.pem)}
+	for n, b := range replaced {
+		items[d.replacedItem(n)] = string(b.pem)
+	}
+	return durable.WriteJSON(d.file(), items)
 }
 
 // bundle is a certificate with its chain, its key, and the keyMark of the time of its order. The zero value is none.

@@ -55,8 +55,11 @@ type Manager struct {
 // New contacts neither the database nor the CA. Close the result.
 func New(c Config) *Manager {
 	s := storage{c.Database, envelope.New(c.Keys)}
-	return &Manager{config: c, storage: s, issuer: newIssuer(c.Domain, s, c.Listener), tried: make(chan struct{}), current: c.load(),
+	current, replaced := c.load()
+	m := &Manager{config: c, storage: s, issuer: newIssuer(c.Domain, s, c.Listener), tried: make(chan struct{}), current: current,
 		replaced: revocations{domain: c.Domain}}
+	m.replaced.add(c.Clock.Now(), replaced...)
+	return m
 }
 
 // Close frees the manager.
@@ -110,11 +113,12 @@ func (m *Manager) poll(ctx context.Context) error {
 		err = m.renew(ctx)
 	}
 	if m.unsaved {
-		saveErr := m.config.save(m.current)
+		saveErr := m.config.save(m.current, m.replaced.pending...)
 		m.unsaved, err = saveErr != nil, errors.Join(err, saveErr)
 	}
 	revoked, revokeErr := m.replaced.send(ctx, now)
 	if revoked {
+		m.unsaved = true
 		m.config.Logger.Info("the previous certificate is revoked", "domain", m.config.Name)
 	}
 	return errors.Join(err, revokeErr)
@@ -139,7 +143,7 @@ func (m *Manager) share(ctx context.Context) error {
 
 func (m *Manager) use(b bundle) {
 	if m.current.exposed(m.config.Keys()) {
-		m.replaced.add(m.current.pair, m.config.Clock.Now())
+		m.replaced.add(m.config.Clock.Now(), m.current)
 	}
 	m.current, m.unsaved = b, true
 	if !b.due(m.config.Clock.Now()) {

@@ -80,7 +80,7 @@ func TestNewNodeGetsTheCertificate(t *testing.T) {
 		}
 		next := c.node("next", nil)
 		c.must(next.poll(t.Context()))
-		if !bytes.Equal(next.config.load().pem, pem) {
+		if saved, _ := next.config.load(); !bytes.Equal(saved.pem, pem) {
 			t.Errorf("with the %s key, it is not on the new node's disk", c.key)
 		}
 	}
@@ -145,5 +145,20 @@ func TestFailedRevocationIsRepeatedUntilTheExpiry(t *testing.T) {
 		if tried := err != nil && strings.Contains(err.Error(), "revoke the previous certificate"); tried != step.revokes {
 			t.Errorf("step %d: %v", i, err)
 		}
+	}
+}
+
+func TestPendingRevocationSurvivesARestart(t *testing.T) {
+	c := newCluster(t)
+	m := c.node("a", c.certificate())
+	c.key = "rotated"
+	c.must(c.node("b", c.certificate()).poll(t.Context()))
+	c.must(m.poll(t.Context()))
+	restarted := New(m.config)
+	defer restarted.Close()
+	c.must(restarted.poll(t.Context()))
+	c.clock.Advance(revocationDelay)
+	if err := restarted.poll(t.Context()); err == nil || !strings.Contains(err.Error(), "revoke the previous certificate") {
+		t.Errorf("it does not contact the CA: %v", err)
 	}
 }

@@ -23,22 +23,22 @@ const (
 // revocations are the exposed certificates that a node has replaced. Each node revokes its own, so one that fails is not missed.
 type revocations struct {
 	domain   Domain
-	pending  []*tls.Certificate // one for each key rotation, until it expires
+	pending  []bundle // one for each key rotation, until it expires
 	failures int
 	next     time.Time
 }
 
-func (r *revocations) add(c *tls.Certificate, now time.Time) {
-	r.pending, r.next = append(r.pending, c), now.Add(revocationDelay)
+func (r *revocations) add(now time.Time, replaced ...bundle) {
+	r.pending, r.next = append(r.pending, replaced...), now.Add(revocationDelay)
 }
 
 // send revokes the oldest pending certificate, if it is time.
 func (r *revocations) send(ctx context.Context, now time.Time) (revoked bool, err error) {
-	r.pending = slices.DeleteFunc(r.pending, func(c *tls.Certificate) bool { return now.After(c.Leaf.NotAfter) })
+	r.pending = slices.DeleteFunc(r.pending, func(b bundle) bool { return now.After(b.pair.Leaf.NotAfter) })
 	if len(r.pending) == 0 || now.Before(r.next) {
 		return false, nil
 	}
-	if err := r.revoke(ctx, r.pending[0]); err != nil {
+	if err := r.revoke(ctx, r.pending[0].pair); err != nil {
 		r.failures++
 		r.next = now.Add(pacing.Backoff(firstPause, longestPause, r.failures))
 		return false, fmt.Errorf("revoke the previous certificate at %s: %w", r.domain.Directory, err)
