@@ -23,8 +23,9 @@ import (
 // Files in the data directory.
 const (
 	// keyFile is outside the journal's directory, so that a copy of that gives no secret away.
-	keyFile   = "journal-key.json"
-	copiesDir = "journal-copies"
+	keyFile    = "journal-key.json"
+	copiesDir  = "journal-copies"
+	backlogDir = "journal-backlog"
 )
 
 // Config has the dependencies of Copies.
@@ -58,8 +59,9 @@ func Open(config Config) (*Copies, error) {
 		return nil, err
 	}
 	c, r := &Copies{config: config}, config.Retention
-	c.broadcast, c.shipper = mirror.NewBroadcast(&c.transport, config.Logger), mirror.NewShipper(&c.transport, config.Logger)
 	r.Sealer = envelope.New(func() [][]byte { return [][]byte{key} })
+	backlog := &mirror.Backlog{Dir: filepath.Join(config.DataDir, backlogDir), Sealer: r.Sealer, Keep: r.Keep}
+	c.broadcast, c.shipper = mirror.OpenBroadcast(&c.transport, backlog, config.Logger), mirror.NewShipper(&c.transport, config.Logger)
 	if config.Clustered {
 		r.Share, r.Charged = c.share, c.shipper.Add
 	}

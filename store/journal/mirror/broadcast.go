@@ -24,9 +24,10 @@ const (
 	timeoutPerPiece = 500 * time.Millisecond
 )
 
-// Broadcast sends lines to all other nodes, in order. Create it with NewBroadcast, and call Run. It is safe for concurrent use.
+// Broadcast sends lines to all other nodes, in order. Create it with OpenBroadcast, and call Run. It is safe for concurrent use.
 type Broadcast struct {
 	transport    Transport
+	backlog      *Backlog
 	logger       hclog.Logger
 	shareTimeout time.Duration
 	wake         chan struct{}
@@ -38,20 +39,29 @@ type Broadcast struct {
 	progress chan struct{} // closed and replaced after each attempt
 }
 
-// lane is the backlog for one node.
+// lane is the queue for one node.
 type lane struct {
 	Peer
 	queue        []item
 	bytes        int
 	busy, failed bool
+	listed       bool // among the transport's peers
 }
 
 type item struct {
 	number uint64
+	at     time.Time
 	lines  []byte
 }
 
 func (l *lane) has(number uint64) bool { return len(l.queue) == 0 || l.queue[0].number > number }
+
+func (l *lane) push(it item) {
+	l.queue, l.bytes = append(l.queue, it), l.bytes+len(it.lines)
+	for l.bytes > maxBacklog && len(l.queue) > 1 {
+		l.pop()
+	}
+}
 
 func (l *lane) pop() {
 	l.bytes -= len(l.queue[0].lines)
@@ -59,9 +69,21 @@ func (l *lane) pop() {
 	l.queue = l.queue[1:]
 }
 
-// NewBroadcast returns a Broadcast that sends over t.
-func NewBroadcast(t Transport, logger hclog.Logger) *Broadcast {
-	return &Broadcast{transport: t, logger: logger, shareTimeout: shareTimeout, wake: make(chan struct{}, 1), progress: make(chan struct{})}
+// OpenBroadcast returns a Broadcast that sends over t, beginning with the backlog of earlier runs. A damaged backlog does not keep the
+// node from starting, because its journal has the same records.
+func OpenBroadcast(t Transport, backlog *Backlog, logger hclog.Logger) *Broadcast {
+	b := &Broadcast{transport: t, backlog: backlog, logger: logger, shareTimeout: shareTimeout, wake: make(chan struct{}, 1),
+		lanes: map[string]*lane{}, progress: make(chan struct{})}
+	err := backlog.load(func(it item, nodes []string) {
+		b.last = it.number
+		for _, node := range nodes {
+			b.laneOf(node).push(it)
+		}
+	})
+	if err != nil {
+		logger.Warn("cannot read some changes that wait for absent nodes", "dir", backlog.Dir, "error", err)
+	}
+	return b
 }
 
 // Uncopied counts the calls of Share that no other node had answered in time.
@@ -69,7 +91,8 @@ func (b *Broadcast) Uncopied() uint64 { return b.uncopied.Load() }
 
 // Share returns when the reachable nodes have the lines, or after a bounded wait. It names the nodes that will get them later.
 func (b *Broadcast) Share(ctx context.Context, lines []byte) (unreached []string) {
-	number, lanes := b.enqueue(lines)
+	it, lanes := b.enqueue(lines)
+	defer b.saveUnsent(it)
 	wait := b.shareTimeout + time.Duration(len(lines)/pieceSize)*timeoutPerPiece
 	// The change is committed, even if its client has gone.
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), 2*wait)
@@ -77,7 +100,7 @@ func (b *Broadcast) Share(ctx context.Context, lines []byte) (unreached []string
 	forAll := time.NewTimer(wait)
 	defer forAll.Stop()
 	for late := false; ; {
-		s := b.spread(number, lanes)
+		s := b.spread(it.number, lanes)
 		if !s.expected || late && s.safe || ctx.Err() != nil {
 			if len(lanes) > 0 && len(s.lacking) == len(lanes) {
 				b.uncopied.Add(1)
@@ -94,20 +117,53 @@ func (b *Broadcast) Share(ctx context.Context, lines []byte) (unreached []string
 	}
 }
 
-func (b *Broadcast) enqueue(lines []byte) (number uint64, lanes []*lane) {
+// enqueue adds lines to all lanes, and returns those of the peers.
+func (b *Broadcast) enqueue(lines []byte) (it item, lanes []*lane) {
 	peers := b.transport.Peers()
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	b.follow(peers)
 	b.last++
+	it = item{b.last, time.Now(), lines}
 	for _, l := range b.lanes {
-		l.queue, l.bytes = append(l.queue, item{b.last, lines}), l.bytes+len(lines)
-		for l.bytes > maxBacklog && len(l.queue) > 1 {
-			l.pop()
+		l.push(it)
+		if l.listed {
+			lanes = append(lanes, l)
 		}
 	}
 	pacing.Wake(b.wake)
-	return b.last, slices.Collect(maps.Values(b.lanes))
+	return it, lanes
+}
+
+// saveUnsent puts an item into the backlog if a node lacks it.
+func (b *Broadcast) saveUnsent(it item) {
+	var nodes []string
+	b.mu.Lock()
+	for node, l := range b.lanes {
+		if !l.has(it.number) {
+			nodes = append(nodes, node)
+		}
+	}
+	b.mu.Unlock()
+	if len(nodes) == 0 {
+		return
+	}
+	if err := b.backlog.save(it, nodes); err != nil {
+		b.logger.Warn("cannot save a change for absent nodes; they miss it if this node restarts", "nodes", nodes, "error", err)
+	}
+}
+
+// pruneBacklog removes the items that no lane has any more.
+func (b *Broadcast) pruneBacklog() {
+	b.mu.Lock()
+	oldest := b.last + 1
+	for _, l := range b.lanes {
+		if len(l.queue) > 0 {
+			oldest = min(oldest, l.queue[0].number)
+		}
+	}
+	b.mu.Unlock()
+	b.backlog.prune(oldest)
 }
 
 // spread is the replication progress of some lines.
@@ -138,17 +194,26 @@ func (b *Broadcast) spread(number uint64, lanes []*lane) spread {
 	return s
 }
 
-// follow gives each peer a lane, and lets those that have failed try again. The lock is held.
+// follow gives each peer a lane, and lets those that have failed try again. Other lanes stay while they have recent lines, because after
+// a restart gossip does not know the absent nodes. The lock is held.
 func (b *Broadcast) follow(peers []Peer) {
-	lanes := make(map[string]*lane, len(peers))
-	for _, p := range peers {
-		l := b.lanes[p.Node]
-		if l == nil {
-			l = new(lane)
-		}
-		l.Peer, l.failed, lanes[p.Node] = p, false, l
+	for _, l := range b.lanes {
+		l.listed, l.Reachable = false, false
 	}
-	b.lanes = lanes
+	for _, p := range peers {
+		l := b.laneOf(p.Node)
+		l.Peer, l.listed, l.failed = p, true, false
+	}
+	maps.DeleteFunc(b.lanes, func(_ string, l *lane) bool {
+		return !l.listed && (len(l.queue) == 0 || time.Since(l.queue[0].at) > b.backlog.Keep)
+	})
+}
+
+func (b *Broadcast) laneOf(node string) *lane {
+	if b.lanes[node] == nil {
+		b.lanes[node] = new(lane)
+	}
+	return b.lanes[node]
 }
 
 // Run sends until ctx is done.
@@ -165,6 +230,7 @@ func (b *Broadcast) Run(ctx context.Context) error {
 			b.mu.Lock()
 			b.follow(peers)
 			b.mu.Unlock()
+			b.pruneBacklog()
 		case <-ctx.Done():
 			return nil
 		}

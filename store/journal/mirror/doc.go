@@ -1,7 +1,8 @@
 // Package mirror keeps a node's acknowledged writes on other nodes, in case the database loses them together with the node's disk.
 //
 // Configuration changes and payments are few, and every node must replay them before it trusts the database again. [Broadcast] gives
-// them to all nodes before they are acknowledged, and later to those that it did not reach. [Inbox] hands them to the journal there.
+// them to all nodes before they are acknowledged, and later to those that it did not reach, from its [Backlog].
+// [Inbox] hands them to the journal there.
 //
 // Charges are many, and no caller waits for them. [Shipper] sends them once a second to one standby, at another site if it reaches
 // one. The standby's [Vault] delivers them to the database only when their node has fallen silent. A copy is the usage record alone,

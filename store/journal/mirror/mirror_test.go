@@ -151,7 +151,7 @@ func TestShareWaitsForAnotherSite(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) {
 			n := newNetwork(t, "near", "far")
 			n.peers[0].delay, n.peers[1].delay = c.near, c.far
-			b, start := NewBroadcast(n, hclog.NewNullLogger()), time.Now()
+			b, start := openBroadcast(n, t.TempDir()), time.Now()
 			background(t, b.Run)
 			unreached := b.Share(t.Context(), []byte("change\n"))
 			if waited := time.Since(start); waited != c.waited || !slices.Equal(unreached, c.unreached) || b.Uncopied() != c.uncopied {
@@ -165,7 +165,7 @@ func TestAnUnavailableNodeCatchesUpInOrder(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		n := newNetwork(t, "near", "far")
 		n.peers[1].down = true
-		b := NewBroadcast(n, hclog.NewNullLogger())
+		b := openBroadcast(n, t.TempDir())
 		background(t, b.Run)
 		var all []byte
 		for _, lines := range []string{"first\n", strings.Repeat("price list ", pieceSize/4) + "\n", "last\n"} {
