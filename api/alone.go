@@ -6,6 +6,7 @@ import (
 	"sync/atomic"
 
 	"github.com/conclave-voice/conclave/api/v1"
+	"github.com/conclave-voice/conclave/cluster/gossip"
 	"github.com/conclave-voice/conclave/cluster/membership"
 	"github.com/conclave-voice/conclave/store"
 )
@@ -114,3 +115,6 @@ func (a *Alone) Revoke(context.Context, string) (v1.Revoked, error) {
 
 // Supports knows no other node.
 func (a *Alone) Supports(membership.Feature) error { return nil }
+
+// Older knows no other node.
+func (a *Alone) Older() []gossip.Member { return nil }

@@ -43,9 +43,8 @@ func registerOverviews(s *server) {
 
 func (h overviewResource) getOverview(ctx context.Context, _ *empty) (*reply[v1.Overview], error) {
 	list := h.cluster.Overview(ctx)
-	lost := rewindAlarms{h.rewinds, h.now}.read(ctx, list)
-	lost = append(lost, replayResource{h.replay}.alarms()...)
-	return &reply[v1.Overview]{v1.Overview{Sites: list, Alarms: alarmsOf(list, lost...)}}, nil
+	others := slices.Concat(rewindAlarms{h.rewinds, h.now}.read(ctx, list), replayResource{h.replay}.alarms(), upgradeAlarms(h.cluster.Older()))
+	return &reply[v1.Overview]{v1.Overview{Sites: list, Alarms: alarmsOf(list, others...)}}, nil
 }
 
 func (h overviewResource) getLoad(ctx context.Context, in *struct {

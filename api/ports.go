@@ -8,6 +8,7 @@ import (
 	"github.com/conclave-voice/conclave/api/v1"
 	"github.com/conclave-voice/conclave/callflow/member"
 	"github.com/conclave-voice/conclave/callflow/peers"
+	"github.com/conclave-voice/conclave/cluster/gossip"
 	"github.com/conclave-voice/conclave/cluster/membership"
 	"github.com/conclave-voice/conclave/conference"
 	"github.com/conclave-voice/conclave/conference/recording/copies"
@@ -173,6 +174,8 @@ type Cluster interface {
 	Force(ctx context.Context, site, mode string) error
 	// Supports is membership.View.Supports.
 	Supports(membership.Feature) error
+	// Older is membership.View.Older.
+	Older() []gossip.Member
 }
 
 // Journal is this node's queue of records for the store, with its dead letters. Errors

@@ -27,6 +27,7 @@ type NodeRun struct {
 	HeartbeatAt time.Time
 	Steady      time.Duration `json:",omitzero"` // of the heartbeat, by this run; 0: unknown
 	StoppedAt   time.Time     // zero: running, or died
+	Level       uint64        `json:",omitzero"` // gossip.Level of its release; 0: 0.2.0 or earlier
 }
 
 // ConferenceKind distinguishes a room's one main conference from local ones.

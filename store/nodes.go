@@ -15,6 +15,8 @@ type Nodes interface {
 	Heartbeat(ctx context.Context, node string, incarnation int64, at time.Time) error
 	// LastRun is the latest run of a node; ErrNotFound if it has had none.
 	LastRun(ctx context.Context, node string) (NodeRun, error)
+	// LastRunsBelow returns the latest run of each node, by name, if it is below a level and was not declared lost.
+	LastRunsBelow(ctx context.Context, level uint64) ([]NodeRun, error)
 	// StopRun records an orderly end. Stopping twice keeps the first end.
 	StopRun(ctx context.Context, node string, incarnation int64, at time.Time) error
 	// LoseRun records that an operator has declared the node of a run lost.

@@ -2,6 +2,7 @@ package membership
 
 import (
 	"fmt"
+	"slices"
 
 	"github.com/conclave-voice/conclave/cluster/certs"
 	"github.com/conclave-voice/conclave/cluster/gossip"
@@ -14,7 +15,7 @@ const (
 	MinRelease = "0.2.0 (commit 5c5f0afd)"
 )
 
-// Feature is something that a node must not use until all live nodes understand it. Its value is its name in messages.
+// Feature is something that a node must not use until all nodes understand it. Its value is its name in messages.
 type Feature string
 
 // LocationIDs are the coordinates and the carrier's ids of emergency locations, and the routes that send those ids. An older node drops
@@ -39,26 +40,51 @@ var featureLevels = map[Feature]uint64{
 	PackedTraces:      14,
 }
 
-// Supports returns an error that names a live node without the feature, if there is one.
-func (v *View) Supports(feature Feature) error { return v.supports(feature, v.isLive) }
-
-// AllSupport also counts the nodes that are stopped or unreachable, which may still use the database or come back as they are. It is
-// for a feature that no user waits for.
-func (v *View) AllSupport(feature Feature) bool {
-	return v.supports(feature, func(gossip.Member) bool { return true }) == nil
-}
-
-func (v *View) supports(feature Feature, counts func(gossip.Member) bool) error {
+// Supports returns an error that names a node without the feature, if there is one.
+func (v *View) Supports(feature Feature) error {
 	level, known := featureLevels[feature]
 	if !known {
 		return fmt.Errorf("the feature %q has no gossip level", feature)
 	}
-	for _, m := range v.Reported() {
-		if m.Level < level && counts(m) {
+	for _, m := range v.Older() {
+		switch {
+		case m.Level >= level:
+		case m.Alive:
 			return fmt.Errorf("node %s at site %s runs a release without %s: upgrade it first", m.Node, m.Site, feature)
+		default:
+			return fmt.Errorf("node %s at site %s is stopped or unreachable, and last ran a release without %s: upgrade it first, "+
+				"or if it is permanently gone: conclave nodes remove %[1]s", m.Node, m.Site, feature)
 		}
 	}
 	return nil
+}
+
+// Older lists the nodes below this release's level. Those that are stopped or unreachable are not Alive. They count until an operator
+// removes them, because they may still use the database, or start again as they are.
+func (v *View) Older() (list []gossip.Member) {
+	reported := v.Reported()
+	for _, m := range reported {
+		if m.Level < gossip.Level {
+			m.Alive = m.Alive && !m.Left
+			list = append(list, m)
+		}
+	}
+	v.mu.Lock()
+	defer v.mu.Unlock()
+	for _, r := range v.recorded {
+		// Gossip is ahead of the database if a node was upgraded during an outage.
+		if !slices.ContainsFunc(reported, func(m gossip.Member) bool { return m.Node == r.Node && m.Incarnation >= r.Incarnation }) {
+			list = append(list, r)
+		}
+	}
+	return list
+}
+
+// SetRecorded takes the older nodes that the database knows. Gossip forgets a stopped node after a day, and at this node's restart.
+func (v *View) SetRecorded(older []gossip.Member) {
+	v.mu.Lock()
+	defer v.mu.Unlock()
+	v.recorded = older
 }
 
 // Outdated reports whether a member is running, and is below MinLevel.

@@ -8,13 +8,10 @@ import (
 	"github.com/conclave-voice/conclave/cluster/gossip"
 )
 
-func TestOnlyLiveNodesHoldBackAFeature(t *testing.T) {
+func TestAnOlderNodeHoldsBackAFeature(t *testing.T) {
 	const feature Feature = "holograms"
 	all := members{
 		{Node: "new", Level: MinLevel + 1, Alive: true},
-		{Node: "dead", Level: MinLevel},
-		{Node: "left", Level: MinLevel, Alive: true, Left: true},
-		{Node: "outdated", Level: MinLevel - 1, Alive: true},
 		{Site: "munich", Node: "old", Level: MinLevel, Alive: true},
 	}
 	v := New(certs.Identity{}, all)
@@ -26,20 +23,38 @@ func TestOnlyLiveNodesHoldBackAFeature(t *testing.T) {
 	if err := v.Supports(feature); err == nil || !strings.Contains(err.Error(), "node old at site munich runs a release without holograms") {
 		t.Errorf("beside an older node: %v", err)
 	}
-	all[4].Level++
+	all[1].Level++
 	if err := v.Supports(feature); err != nil {
 		t.Errorf("after the upgrade: %v", err)
 	}
 }
 
-func TestAbsentNodesCountForAllSupport(t *testing.T) {
+func TestAbsentNodesHoldBackAFeature(t *testing.T) {
 	for _, absent := range (members{{Node: "dead", Level: MinLevel}, {Node: "left", Level: MinLevel, Left: true}}) {
 		all := members{{Node: "new", Level: gossip.Level, Alive: true}, absent}
 		v := New(certs.Identity{}, all)
-		before := v.AllSupport(PackedTraces)
+		before := v.Supports(PackedTraces)
 		all[1].Level = gossip.Level
-		if after := v.AllSupport(PackedTraces); before || !after {
+		if after := v.Supports(PackedTraces); before == nil || !strings.Contains(before.Error(), "nodes remove "+absent.Node) || after != nil {
 			t.Errorf("%s: %v before its upgrade, and %v after it", absent.Node, before, after)
+		}
+	}
+}
+
+func TestRecordedNodesCountUntilGossipKnowsALaterRun(t *testing.T) {
+	v := New(certs.Identity{}, members{{Node: "a1", Incarnation: 2, Level: gossip.Level}})
+	for name, c := range map[string]struct {
+		recorded members
+		holds    bool
+	}{
+		"gossip has forgotten it":          {members{{Node: "a2", Incarnation: 1}}, true},
+		"it was removed":                   {nil, false},
+		"it was upgraded in an outage":     {members{{Node: "a1", Incarnation: 1}}, false},
+		"it was downgraded in a partition": {members{{Node: "a1", Incarnation: 3}}, true},
+	} {
+		v.SetRecorded(c.recorded)
+		if err := v.Supports(Protection); (err != nil) != c.holds {
+			t.Errorf("%s: %v", name, err)
 		}
 	}
 }

@@ -28,8 +28,9 @@ type View struct {
 	self   certs.Identity
 	source Source
 
-	mu      sync.Mutex
-	revoked map[string]uint64 // by Member.ID: the incarnation that presented a revoked certificate
+	mu       sync.Mutex
+	revoked  map[string]uint64 // by Member.ID: the incarnation that presented a revoked certificate
+	recorded []gossip.Member   // see SetRecorded
 }
 
 // New returns the view of the node self.

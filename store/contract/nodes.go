@@ -10,6 +10,7 @@ import (
 
 var nodeTests = []test{
 	{"Heartbeats", testHeartbeats},
+	{"LastRunsBelowALevel", testLastRunsBelow},
 	{"StaysOfDeadRuns", testDeadStays},
 	{"AStayAwaitsMediaOnlyOnce", testAwaitsMedia},
 	{"TheClockOfADeadRunWasSet", testClockWasSet},
@@ -40,6 +41,23 @@ func (f *fixture) of(r store.NodeRun, after time.Duration) store.Conference {
 func (f *fixture) beat(r store.NodeRun, after time.Duration) {
 	f.Helper()
 	f.must(f.s.Heartbeat(f.Context(), r.Node, r.Incarnation, t0.Add(after)))
+}
+
+func testLastRunsBelow(f *fixture) {
+	ctx := f.Context()
+	for node, levels := range map[string][]uint64{"upgraded": {0, 14}, "downgraded": {14, 13}, "removed": {0}, "returned": {0, 0}} {
+		for i, level := range levels {
+			f.must(f.s.StartRun(ctx, store.NodeRun{Place: store.Place{Site: "a", Node: node}, Incarnation: int64(i + 1), StartedAt: t0, Level: level}))
+		}
+	}
+	f.must(f.s.LoseRun(ctx, "removed", 1, t0))
+	f.must(f.s.LoseRun(ctx, "returned", 1, t0))
+	runs, err := f.s.LastRunsBelow(ctx, 14)
+	var got []string
+	for _, r := range runs {
+		got = append(got, fmt.Sprint(r.Node, " ", r.Level))
+	}
+	f.equal(got, err, []string{"downgraded 13", "returned 0"})
 }
 
 func testHeartbeats(f *fixture) {

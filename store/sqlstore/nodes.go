@@ -9,7 +9,7 @@ import (
 	"github.com/conclave-voice/conclave/store"
 )
 
-const runColumns = "node, incarnation, site, started_at, heartbeat_at, stopped_at, heartbeat_steady"
+const runColumns = "node, incarnation, site, started_at, heartbeat_at, stopped_at, heartbeat_steady, protocol_level"
 
 func (s *Store) StartRun(ctx context.Context, r store.NodeRun) error {
 	if err := r.Validate(); err != nil {
@@ -17,7 +17,7 @@ func (s *Store) StartRun(ctx context.Context, r store.NodeRun) error {
 	}
 	return s.transact(ctx, "record the start of node "+r.Node, func(q tx) error {
 		_, err := insert(ctx, q, "node_run", runColumns, "ON CONFLICT (node, incarnation) DO NOTHING",
-			r.Node, r.Incarnation, r.Site, micros(r.StartedAt), micros(r.StartedAt), 0, r.Steady.Microseconds())
+			r.Node, r.Incarnation, r.Site, micros(r.StartedAt), micros(r.StartedAt), 0, r.Steady.Microseconds(), int64(r.Level))
 		return err
 	})
 }
@@ -75,6 +75,11 @@ func (s *Store) LastRun(ctx context.Context, node string) (store.NodeRun, error)
 		"SELECT "+runColumns+" FROM node_run WHERE node = $1 ORDER BY incarnation DESC LIMIT 1", node)
 }
 
+func (s *Store) LastRunsBelow(ctx context.Context, level uint64) ([]store.NodeRun, error) {
+	return all(ctx, s, "nodes of older releases", scanRun, "SELECT "+runColumns+` FROM node_run WHERE protocol_level < $1 AND lost_at = 0
+		AND (node, incarnation) IN (SELECT node, MAX(incarnation) FROM node_run GROUP BY node) ORDER BY node`, int64(level))
+}
+
 // NodeRun returns one run of a node.
 func (s *Store) NodeRun(ctx context.Context, node string, incarnation int64) (store.NodeRun, error) {
 	return find(ctx, s, "run of node "+node, scanRun,
@@ -83,7 +88,7 @@ func (s *Store) NodeRun(ctx context.Context, node string, incarnation int64) (st
 
 func scanRun(r scanner) (run store.NodeRun, err error) {
 	err = r.Scan(&run.Node, &run.Incarnation, &run.Site, instant{&run.StartedAt}, instant{&run.HeartbeatAt}, instant{&run.StoppedAt},
-		span{&run.Steady, time.Microsecond})
+		span{&run.Steady, time.Microsecond}, &run.Level)
 	return run, err
 }
 

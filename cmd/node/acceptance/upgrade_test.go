@@ -179,6 +179,40 @@ func (c *cluster) checkProtectionNeedsAllNodes(at string, upgraded bool) {
 	}
 }
 
+// A stopped node of the last release may start again, so it counts until it is removed, also for nodes that have never met it.
+func TestUpgradeWaitsForAStoppedNode(t *testing.T) {
+	testenv.Long(t)
+	t.Parallel()
+	previous, current := released.Program(t, released.Floor), node.Several(t)
+	ctx, dsn := within(t, 5*time.Minute), postgres.Start(t)
+	in := install(t, ctx, previous, dsn, dsn, "a1", "a2", "a3")
+	in.start(previous, "a1", "a2", "a3")
+	provisionNode(t, ctx, in.nodes["a1"])
+	in.awaitVoters("a1", "a2", "a3")
+	for _, name := range []string{"a3", "a2", "a1"} {
+		must(t, in.nodes[name].Stop(ctx))
+	}
+	awaitAlarm := func(want bool) {
+		await(t, ctx, "the alarm follows a3", func() (string, bool) {
+			alarms := command(t, ctx, in.nodes["a1"], "cluster", "alarms")
+			return alarms, strings.Contains(alarms, "a3 of site a holds new features back") == want
+		})
+	}
+	in.start(current, "a1", "a2")
+	awaitAlarm(true)
+	in.checkProtectionNeedsAllNodes("a1", false)
+
+	in.start(previous, "a3")
+	awaitAlarm(false)
+	in.checkProtectionNeedsAllNodes("a1", false)
+
+	must(t, in.nodes["a3"].Stop(ctx))
+	awaitAlarm(true)
+	command(t, ctx, in.nodes["a1"], "nodes", "remove", "a3")
+	awaitAlarm(false)
+	in.checkProtectionNeedsAllNodes("a1", true)
+}
+
 // Beside a node that is too old, a new one refuses to start before it has changed anything.
 func TestUpgradeIsRefusedBesideAnOutdatedNode(t *testing.T) {
 	testenv.Long(t)

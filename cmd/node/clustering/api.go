@@ -7,6 +7,7 @@ import (
 	"github.com/conclave-voice/conclave/api/clusterstatus"
 	"github.com/conclave-voice/conclave/api/v1"
 	"github.com/conclave-voice/conclave/cluster/certs"
+	"github.com/conclave-voice/conclave/cluster/gossip"
 	"github.com/conclave-voice/conclave/cluster/membership"
 	"github.com/conclave-voice/conclave/cluster/trust"
 	"github.com/conclave-voice/conclave/sites/admin"
@@ -22,8 +23,11 @@ type API struct {
 	view        *membership.View
 }
 
-// Supports returns an error that names a live node without a feature, if there is one.
+// Supports returns an error that names a node without a feature, if there is one.
 func (a API) Supports(feature membership.Feature) error { return a.view.Supports(feature) }
+
+// Older lists the nodes of older releases, also stopped ones.
+func (a API) Older() []gossip.Member { return a.view.Older() }
 
 // Drain drains a node or ends its drain.
 func (a API) Drain(ctx context.Context, node string, draining bool) error {

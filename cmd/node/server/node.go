@@ -23,6 +23,7 @@ import (
 	"github.com/conclave-voice/conclave/callflow/intake"
 	"github.com/conclave-voice/conclave/callflow/registrar"
 	"github.com/conclave-voice/conclave/callflow/trunk"
+	"github.com/conclave-voice/conclave/cluster/gossip"
 	"github.com/conclave-voice/conclave/cmd/node/audio"
 	"github.com/conclave-voice/conclave/cmd/node/callfailover"
 	"github.com/conclave-voice/conclave/cmd/node/charging"
@@ -178,7 +179,8 @@ func (n *Node) openStorage(ctx context.Context) (err error) {
 // begin records the new run. Earlier runs' open state is closed once their records have reached the store.
 func (n *Node) begin(ctx context.Context) error {
 	now := n.clock.Now().UTC()
-	n.run = store.NodeRun{Place: store.Place{Site: n.config.Site, Node: n.config.Node}, Incarnation: now.UnixMicro(), StartedAt: now}
+	n.run = store.NodeRun{Place: store.Place{Site: n.config.Site, Node: n.config.Node}, Incarnation: now.UnixMicro(), StartedAt: now,
+		Level: gossip.Level}
 	if err := n.storage.Journal.StartRun(ctx, n.run); err != nil {
 		return fmt.Errorf("--data %q: %w", n.config.DataDir, err)
 	}

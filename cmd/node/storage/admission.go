@@ -4,7 +4,6 @@ import (
 	"context"
 	"time"
 
-	"github.com/conclave-voice/conclave/cluster/membership"
 	"github.com/conclave-voice/conclave/cmd/node/clustering"
 	"github.com/conclave-voice/conclave/internal/fault"
 	"github.com/conclave-voice/conclave/internal/pacing"
@@ -40,7 +39,7 @@ func (s *System) tendAdmission(ctx context.Context, cluster *clustering.Cluster)
 			s.config.Logger.Debug("cannot list the nodes that use the database", "error", err)
 		}
 		cancel()
-		s.Store.PackTraces(s.mayPackTraces(cluster))
+		s.followReleases(ctx, cluster)
 		if !raised && s.DecidesLocally() {
 			err := s.raiseEpochs(ctx, cluster)
 			if raised = err == nil; !raised {
@@ -56,15 +55,6 @@ func (s *System) tendAdmission(ctx context.Context, cluster *clustering.Cluster)
 			return nil
 		}
 	}
-}
-
-// mayPackTraces reports whether no older node can use the database. A standalone node does not know the releases of those that share
-// a server with it.
-func (s *System) mayPackTraces(cluster *clustering.Cluster) bool {
-	if cluster == nil {
-		return s.config.Embedded()
-	}
-	return s.Coherence.Informed() && cluster.View.AllSupport(membership.PackedTraces)
 }
 
 // floorTime bounds an attempt to raise the epochs.

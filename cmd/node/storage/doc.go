@@ -3,6 +3,7 @@
 //
 //	system.go      opens the parts, and lists their components; settings.go configures them
 //	admission.go   decides when calls are admitted without asking the database
+//	releases.go    finds the nodes of older releases in the database
 //	upkeep.go      migrations, the journal's limit and the audit trail's retention
 //	views.go       the store as billing and the API see it
 //	erasure.go     export and erasure of personal data

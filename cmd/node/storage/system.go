@@ -84,6 +84,8 @@ type System struct {
 	pruner     *retention.Pruner
 	epochFloor atomic.Pointer[uint64] // the database's highest epoch after this node had started; nil: not read yet
 	full       atomic.Pointer[error]
+
+	releasesRead bool // belongs to followReleases
 }
 
 // New opens all parts. Close the system also after an error.
