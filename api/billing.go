@@ -54,5 +54,8 @@ func (h billingResource) auditBooks(ctx context.Context, _ *struct{}) (*reply[v1
 	for _, span := range evidence.Spans() {
 		v.Lost, v.Pending = append(v.Lost, span.Lost()...), append(v.Pending, span.Pending()...)
 	}
+	for _, gap := range evidence.Gaps {
+		v.Lost = append(v.Lost, gap.Lost())
+	}
 	return &reply[v1.Audit]{v}, err
 }

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/conclave-voice/conclave/internal/fault"
 	"github.com/conclave-voice/conclave/store"
 	"github.com/conclave-voice/conclave/store/losses"
 )
@@ -36,7 +37,7 @@ func (c Checkpoints) serverRun() string {
 // Resume returns the checkpoint of a journal, which can then be advanced. If there is none, it is made at position 0 in the
 // database of the given origin, and at the position end in another one: that is not to get this one's records.
 // Its time is then that of the node's last heartbeat. A renamed node starts from the journal's checkpoint under the former name,
-// because position 0 would look like lost commits.
+// because position 0 would look like lost commits. A new journal has no origin.
 func (c Checkpoints) Resume(ctx context.Context, j store.JournalID, origin string, end uint64) (found store.Checkpoint, err error) {
 	if err := c.s.CheckSchema(ctx); err != nil {
 		return found, err
@@ -46,6 +47,9 @@ func (c Checkpoints) Resume(ctx context.Context, j store.JournalID, origin strin
 	}
 	err = c.s.pipelined(ctx, "resume the journal's checkpoint", func(r runner) error {
 		p := c.s.newPipeline()
+		if origin == "" {
+			c.markGap(p, fault.Clock().Now())
+		}
 		p.exec(`INSERT INTO journal_checkpoint (node, journal, reached, at, server_run)
 			SELECT $1, $2, COALESCE(former.reached, CASE WHEN origin = $3 THEN 0 ELSE CAST($4 AS BIGINT) END),
 			COALESCE(former.at, (SELECT MAX(heartbeat_at) FROM node_run WHERE node = $1), 0), `+c.serverRun()+`
@@ -137,6 +141,7 @@ func (c Checkpoints) Losses(ctx context.Context) (e losses.Evidence, err error) 
 	slack := store.CheckpointSlack.Microseconds()
 	err = c.s.readAll(ctx, "list the database's lost commits", func(p *pipeline) {
 		e = losses.Evidence{Checkpoints: map[string][]time.Time{}, Removed: map[string]time.Time{}}
+		readGaps(p, &e.Gaps)
 		p.query(collect(&e.Rewinds, func(r scanner) (w store.Rewind, err error) {
 			err = r.Scan(&w.Journal.Node, &w.Journal.ID, instant{&w.From}, instant{&w.To}, instant{&w.NoticedAt}, &w.Incomplete)
 			return w, err
@@ -168,10 +173,18 @@ func (c Checkpoints) Losses(ctx context.Context) (e losses.Evidence, err error) 
 	return e, err
 }
 
-// Acknowledge takes all rewinds off the list, and returns how many.
+// Acknowledge takes all rewinds and gaps off the list, and returns how many.
 func (c Checkpoints) Acknowledge(ctx context.Context, at time.Time) (n int64, err error) {
 	err = c.s.transact(ctx, "acknowledge the database's lost commits", func(q tx) error {
-		n, err = affected(q.ExecContext(ctx, "UPDATE database_rewind SET acknowledged_at = $1 WHERE acknowledged_at = 0", micros(at)))
+		gaps, err := count(ctx, q, "SELECT COUNT(*) FROM ("+openGaps+") AS gaps")
+		if err != nil {
+			return err
+		}
+		if _, err := q.ExecContext(ctx, "UPDATE journal_checkpoint SET gap_until = 0 WHERE gap_until <> 0"); err != nil {
+			return err
+		}
+		rewinds, err := affected(q.ExecContext(ctx, "UPDATE database_rewind SET acknowledged_at = $1 WHERE acknowledged_at = 0", micros(at)))
+		n = gaps + rewinds
 		return err
 	})
 	return n, err
