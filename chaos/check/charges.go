@@ -114,13 +114,21 @@ func (s *story) answer(n int) span {
 	var times []time.Time
 	for leg, l := range s.states[n+1].Legs {
 		if l.Phase.Answered() && (leg >= len(s.states[n].Legs) || !s.states[n].Legs[leg].Phase.Answered()) {
-			times = append(times, s.Legs[leg].Answered)
+			times = append(times, s.Legs[leg].Answered, s.answerArrived(s.Legs[leg]))
 		}
 	}
 	if len(times) == 0 {
 		return span{s.Steps[n].From, s.Steps[n].To}
 	}
 	return span{slices.MinFunc(times, time.Time.Compare), slices.MaxFunc(times, time.Time.Compare)}
+}
+
+// answerArrived is when a leg's node had its 200 at the latest. A fault may have lost the first ones.
+func (s *story) answerArrived(l history.Leg) time.Time {
+	if s.hindered(span{l.Answered, l.Answered}) {
+		return later(l.Answered, l.Acknowledged)
+	}
+	return l.Answered
 }
 
 // end is the time in which the ith bill ends: when a party hangs up, or else where its call fell silent for good.

@@ -261,6 +261,18 @@ func twoSites(via string) func(*testing.T) history.Run {
 	}
 }
 
+func TestABillBeginsWhenTheAnswerHasArrived(t *testing.T) {
+	type changes = []usersChange
+	lateACK := func(_ *history.Run, e *history.Episode) { e.Legs[1].Acknowledged = at(34) }
+	cut, late := withFault("cut", 29, 33, "a", "b"), []string{"charges: begins 4.0 s after the answer"}
+	judgeUsers(t, twoSites(""), []usersCase{
+		{"a cut has lost the 200", changes{lateACK, cut, withCharges(incoming(34, 60))}, nil},
+		{"and no later", changes{lateACK, cut, withCharges(incoming(38, 60))}, late},
+		{"the 200 has passed the cut", changes{cut, withCharges(incoming(34, 60))}, late},
+		{"the node was slow", changes{lateACK, withCharges(incoming(34, 60))}, late},
+	})
+}
+
 // lostAt40 silences the call of twoSites at 40. Its parties give up at 50, and it is charged until a time.
 func lostAt40(charged int64) usersChange {
 	return func(r *history.Run, e *history.Episode) {

@@ -72,6 +72,8 @@ type Leg struct {
 	Answered time.Time `json:"answered,omitzero"`
 	Ended    time.Time `json:"ended,omitzero"`
 	End      string    `json:"end,omitempty"`
+	// Acknowledged is when a callee got the ACK of its answer.
+	Acknowledged time.Time `json:"acknowledged,omitzero"`
 	// Voice names it in the Hears of others, which have a model.Sound for a recording.
 	Voice int    `json:"voice,omitempty"`
 	Hears []Span `json:"hears,omitempty"`

@@ -179,7 +179,7 @@ func (e *episode) complete(ctx context.Context, step model.Step, next model.Stat
 	switch step.Verb {
 	case model.Answers: // the node may not have got the answer
 		c, _ := e.legs[own].get()
-		return e.await(ctx, next, func() error { return unless(c.Acknowledged(), "the answer is not acknowledged") })
+		return e.await(ctx, next, func() error { return unless(!c.Acknowledged().IsZero(), "the answer is not acknowledged") })
 	case model.LetsRing:
 		leaver := next.InMailbox(step.Actor)
 		return inOrder(func() error { return hear(leaver, model.Greeting, true, "no greeting is heard") },

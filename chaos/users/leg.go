@@ -76,7 +76,7 @@ func (l *leg) seen() history.Leg {
 		h.Ended, h.End = l.failedAt, l.failure.Error()
 	}
 	if l.call != nil {
-		h.SIPCallID, h.Answered, h.Ended = l.call.ID(), l.call.Answered(), l.call.Over()
+		h.SIPCallID, h.Answered, h.Acknowledged, h.Ended = l.call.ID(), l.call.Answered(), l.call.Acknowledged(), l.call.Over()
 		h.End, _ = l.call.Ended()
 	}
 	if l.audio != nil {

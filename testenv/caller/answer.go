@@ -91,7 +91,7 @@ func (c *Call) answerOffer(r *sip.Request) *sip.Response {
 // takeACK takes the answer to our offer, if there was one. mu is held.
 func (c *Call) takeACK(r *sip.Request) {
 	if c.incoming != nil {
-		c.incoming.acknowledged()
+		c.incoming.acknowledge()
 	}
 	if !c.offered || len(r.Body()) == 0 || !c.over.IsZero() {
 		return

@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"net/netip"
-	"sync"
 	"time"
 
 	"github.com/emiago/sipgo/sip"
@@ -20,8 +19,16 @@ type incoming struct {
 	response     string // the latest
 	final        bool
 	talks        bool          // as in Account
-	ack          chan struct{} // closed by acknowledged
-	acknowledged func()
+	ack          chan struct{} // closed by acknowledge
+	acknowledged time.Time
+}
+
+// acknowledge takes an ACK. The call's mu is held.
+func (in *incoming) acknowledge() {
+	if in.acknowledged.IsZero() {
+		in.acknowledged = time.Now()
+		close(in.ack)
+	}
 }
 
 // receive makes a new call the callee's side of an INVITE.
@@ -35,20 +42,18 @@ func (c *Call) receive(r *sip.Request, from netip.AddrPort, offer remote, talks 
 	if talks {
 		ringing.AppendHeader(sip.NewHeader("Allow-Events", "talk,hold,conference,refer,check-sync"))
 	}
-	ack := make(chan struct{})
-	c.incoming = &incoming{invite: r, source: from, response: ringing.String(), ack: ack, acknowledged: sync.OnceFunc(func() { close(ack) })}
-	c.incoming.talks = talks
+	c.incoming = &incoming{invite: r, source: from, response: ringing.String(), talks: talks, ack: make(chan struct{})}
 	c.ear.event(time.Now(), fmt.Sprintf("%s calls through %v", c.dial.Number, from))
 }
 
-// Acknowledged reports whether the final response to an incoming call has got its ACK.
-func (c *Call) Acknowledged() bool {
-	select {
-	case <-c.incoming.ack:
-		return true
-	default:
-		return false
+// Acknowledged returns when the final response to an incoming call got its ACK, or the zero time.
+func (c *Call) Acknowledged() time.Time {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.incoming == nil {
+		return time.Time{}
 	}
+	return c.incoming.acknowledged
 }
 
 // Peer is the user part of the other party's address: the dialled number, or the caller's.
