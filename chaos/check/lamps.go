@@ -236,7 +236,7 @@ func (d day) lampSources(e *lampError, l history.Lamp) []string {
 	case l.Kind == history.SlotLamp:
 		for _, state := range slices.Backward(e.story.states[:e.step+2]) {
 			if leg := state.Parked(); leg != model.None {
-				return []string{d.siteOfParty(state.Legs[leg].Party)}
+				return d.hostsOf(e.story.Legs[leg])
 			}
 		}
 	}

@@ -65,6 +65,19 @@ func (s *story) parties() []string {
 
 func (w *world) siteOfParty(name string) string { return w.siteOf[w.Users.Endpoints[name].Node] }
 
+// hostsOf returns the sites whose nodes have had a leg. A gateway is called from the caller's site, which need not be its own.
+func (w *world) hostsOf(l history.Leg) (sites []string) {
+	for _, node := range l.Nodes {
+		if site, known := w.siteOf[node]; known && !slices.Contains(sites, site) {
+			sites = append(sites, site)
+		}
+	}
+	if len(sites) == 0 {
+		return []string{w.siteOfParty(l.Party)}
+	}
+	return sites
+}
+
 // over is when its parties began to hang up, or had.
 func (s *story) over() time.Time { return s.Episode.Ended }
 
