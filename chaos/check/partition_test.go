@@ -24,3 +24,13 @@ func TestASlotIsAtTheSiteOfItsParkedLeg(t *testing.T) {
 		{"dark without a cut", changes{distantGateway, dark(1)}, []string{"lamps: at the phone of own was dark"}},
 	})
 }
+
+func TestACutSilencesAGatewayThatIsParkedBeyondIt(t *testing.T) {
+	type changes = []usersChange
+	cut, silent := withFault("cut", 95, 105, "a", "b"), []string{"audio: did not hear the music"}
+	judgeUsers(t, officeRun, []usersCase{
+		{"during the cut", changes{distantGateway, cut, withGap(0, 95, 105)}, nil},
+		{"but not after it", changes{distantGateway, cut, withGap(0, 95, 119)}, silent},
+		{"nor at its own site", changes{cut, withGap(0, 95, 105)}, silent},
+	})
+}

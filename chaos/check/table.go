@@ -91,6 +91,9 @@ func (s *story) exposure(legs ...int) (e exposure) {
 	var sites []string
 	for _, leg := range legs {
 		sites = append(sites, s.sitesOf(s.Legs[leg])...)
+		if !s.Users.Endpoints[s.Legs[leg].Party].IsUser() { // a gateway's audio may cross the WAN to reach its own leg
+			sites = append(sites, s.hostsOf(s.Legs[leg])...)
+		}
 	}
 	if s.hasSeveralCustomers() { // the caller's half of such a call stays at its node after a transfer
 		sites = s.at.sites
