@@ -34,3 +34,35 @@ func TestACutSilencesAGatewayThatIsParkedBeyondIt(t *testing.T) {
 		{"nor at its own site", changes{cut, withGap(0, 95, 105)}, silent},
 	})
 }
+
+func TestAResponseInACutReachesTheCallerAfterTheRepair(t *testing.T) {
+	type changes = []usersChange
+	// ann responds at 30, and the parties give up at 45.
+	unheard := func(verb string) func(*testing.T) history.Run {
+		return func(t *testing.T) history.Run {
+			r := played(t, "bob dials ann, ann "+verb, model.Endpoint{Name: "ann", Customer: "acme", Node: "a-2"},
+				model.Endpoint{Name: "bob", Customer: "acme", Node: "b-1"})
+			e := &r.Users.Episodes[0]
+			e.Steps[1].Failure, e.Steps[1].To, e.Ended = "the call of bob is dialling", at(45), at(45)
+			e.Legs[0].Hears, e.Legs[1].Hears, e.Legs[1].Acknowledged = nil, nil, at(30)
+			return r
+		}
+	}
+	cutUntil := func(s float64) usersChange { return withFault("cut", 29, s, "a", "b") }
+	failed := []string{"office: That failed"}
+	for _, verb := range []string{"answers", "declines"} {
+		judgeUsers(t, unheard(verb), []usersCase{
+			{verb + " and the cut lasts", changes{cutUntil(50)}, nil},
+			{verb + " and the cut is long over", changes{cutUntil(32)}, failed},
+			{verb + " and its node crashes", changes{cutUntil(32), withFault("kill", 31, 60, "a-2")}, nil},
+		})
+	}
+	bye := func(s float64) usersChange {
+		return func(_ *history.Run, e *history.Episode) { e.Loss = &history.CallLoss{At: at(s), Leg: 1, Reason: "BYE"} }
+	}
+	judgeUsers(t, unheard("answers"), []usersCase{
+		{"a BYE in a short cut", changes{cutUntil(50), bye(40)}, failed},
+		{"a BYE in a long cut", changes{cutUntil(90), bye(40)}, nil},
+		{"the answer has crossed a CANCEL", changes{cutUntil(50), bye(30.1)}, nil},
+	})
+}

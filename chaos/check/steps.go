@@ -65,7 +65,7 @@ func (d day) mayFail(s *story, step history.Step) bool {
 		hindered = s.hinderedForLong
 	}
 	switch {
-	case s.Certain:
+	case s.Certain, s.lostResponseInCut(step):
 		return false
 	case hindered(during), step.Failure == history.LeftToMerge:
 		return true
@@ -73,6 +73,29 @@ func (d day) mayFail(s *story, step history.Step) bool {
 		return d.withoutDatabase(during)
 	}
 	return d.withoutDatabase(during) && d.hasStaleRows(s, during.from)
+}
+
+// lostResponseInCut reports whether a user has answered or declined in a short partition, with no other fault, and the caller was not told
+// after the repair, as the manual promises. Parties that give up before then prove nothing.
+func (s *story) lostResponseInCut(step history.Step) bool {
+	responds := step.Verb == model.Answers || step.Verb == model.Declines
+	if !responds || step.Failure == "" || !s.ringsForItsCaller() || !s.Users.Endpoints[step.Actor].IsUser() {
+		return false
+	}
+	i := slices.IndexFunc(s.faults, func(f fault) bool {
+		return f.Kind == "cut" && f.length() <= shortFault && f.betweenAny(s.at.sites...) && (spans{f.span}).has(step.From)
+	})
+	if i < 0 || s.hinderedBy(slices.Delete(slices.Clone(s.faults), i, i+1), span{s.Steps[0].From, step.To}) {
+		return false
+	}
+	callee := s.Legs[s.states[2].Act.Leg]
+	switch {
+	case callee.Acknowledged.IsZero():
+		return false
+	case s.Loss != nil: // an answer that has crossed a CANCEL gets its BYE at once
+		return !callee.Answered.IsZero() && s.Loss.At.Sub(callee.Acknowledged) > time.Second
+	}
+	return step.To.After(s.faults[i].to.Add(s.budgets.Stale))
 }
 
 // ringsForItsCaller reports whether the last complete step has dialled the story's only call, and nobody has answered.
