@@ -18,6 +18,8 @@ func (w *world) recordings() Verdict {
 		switch {
 		case w.diskFailed(span{r.Started, w.until(r.Stopped)}) && r.Stopped.Sub(r.Started).Abs() < time.Second:
 			// It could not begin, and has no file.
+		case r.Failure == history.NoAudio && w.crashedAtStart(r) && talked.total() <= w.budgets.Record:
+			// All that it had was still unwritten.
 		case r.Failure != "":
 			found.add("unplayable", r.Started, "%s cannot be played: %s", what, r.Failure)
 		case r.Interim != "":
@@ -46,6 +48,26 @@ func (w *world) recordings() Verdict {
 	}
 	v.Broken = found.violations()
 	return v
+}
+
+// unwritten is how much of a recording its node may lose, by the manual.
+var unwritten = map[string]time.Duration{"kill": time.Second, "power-cut": 5 * time.Second}
+
+// killDelay is how long a node may outlive the recorded start of its crash.
+const killDelay = 100 * time.Millisecond
+
+// crashedAtStart reports whether the focus of a recording crashed before any audio had to be on its disk.
+func (w *world) crashedAtStart(r history.Recording) bool {
+	var foci []string
+	for _, t := range w.hosted[r.Room] {
+		// A dead node's conference ends at its last heartbeat.
+		if !t.from.After(r.Started) && t.to.Add(w.budgets.Heartbeat).After(r.Started) {
+			foci = append(foci, t.Node)
+		}
+	}
+	return slices.ContainsFunc(w.faults, func(f fault) bool {
+		return f.hits(foci) && f.from.After(r.Started.Add(-killDelay)) && f.isOneOf(crashing...) && f.from.Sub(r.Started) <= unwritten[f.Kind]
+	})
 }
 
 // diskFailed reports whether a disk had a fault during a span.

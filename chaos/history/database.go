@@ -89,3 +89,6 @@ type Recording struct {
 	Audio   time.Duration `json:"audio"`             // the length of all its segments
 	Sound   bool          `json:"sound"`             // they are not all silent
 }
+
+// NoAudio is the Failure of a recording that exists, and has no frame.
+const NoAudio = "it has no segments"

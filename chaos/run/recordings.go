@@ -140,7 +140,7 @@ func (w *recordingWatch) download(ctx context.Context, r *history.Recording, nod
 	// A segment that has ended before its first frame has no file.
 	segments := slices.DeleteFunc(recording.Segments, func(s segment) bool { return !s.EndedAt.IsZero() && s.Octets == 0 && s.Detail == "" })
 	if len(segments) == 0 {
-		return errors.New("it has no segments")
+		return errors.New(history.NoAudio)
 	}
 	for _, s := range segments {
 		file, err := api.Bytes(ctx, admin.Get(admin.Path("/recordings/%s/segments/%s/audio", r.ID, s.ID)))
