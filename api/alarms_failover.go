@@ -69,7 +69,8 @@ func (r rewindAlarms) read(ctx context.Context, sites []v1.SiteDetail) []v1.Alar
 }
 
 func gapAlarm(gap losses.Gap) v1.Alarm {
-	return v1.Alarm{Severe: true, Code: v1.AlarmDatabaseWentBack, Since: gap.To, Lost: v1.TimeSpan{From: gap.From, To: gap.To}, What: gap.Lost(),
+	return v1.Alarm{Severe: true, Code: v1.AlarmDatabaseWentBack, Since: gap.To, Lost: v1.TimeSpan{From: gap.From, To: gap.To},
+		What: gap.Lost(),
 		Do: "If a node still has its disk, start it. Otherwise repeat the payments and changes, above all those that revoked a token or " +
 			"a password. Then: conclave cluster alarms --acknowledge"}
 }

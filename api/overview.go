@@ -43,7 +43,8 @@ func registerOverviews(s *server) {
 
 func (h overviewResource) getOverview(ctx context.Context, _ *empty) (*reply[v1.Overview], error) {
 	list := h.cluster.Overview(ctx)
-	others := slices.Concat(rewindAlarms{h.rewinds, h.now}.read(ctx, list), replayResource{h.replay}.alarms(), upgradeAlarms(h.cluster.Older()))
+	others := slices.Concat(rewindAlarms{h.rewinds, h.now}.read(ctx, list), replayResource{h.replay}.alarms(),
+		upgradeAlarms(h.cluster.Older()))
 	return &reply[v1.Overview]{v1.Overview{Sites: list, Alarms: alarmsOf(list, others...)}}, nil
 }
 

@@ -47,7 +47,8 @@ func testLastRunsBelow(f *fixture) {
 	ctx := f.Context()
 	for node, levels := range map[string][]uint64{"upgraded": {0, 14}, "downgraded": {14, 13}, "removed": {0}, "returned": {0, 0}} {
 		for i, level := range levels {
-			f.must(f.s.StartRun(ctx, store.NodeRun{Place: store.Place{Site: "a", Node: node}, Incarnation: int64(i + 1), StartedAt: t0, Level: level}))
+			f.must(f.s.StartRun(ctx, store.NodeRun{Place: store.Place{Site: "a", Node: node}, Incarnation: int64(i + 1),
+				StartedAt: t0, Level: level}))
 		}
 	}
 	f.must(f.s.LoseRun(ctx, "removed", 1, t0))

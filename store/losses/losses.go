@@ -30,7 +30,8 @@ type Gap struct{ From, To time.Time }
 // Lost describes the gap to an operator.
 func (g Gap) Lost() string {
 	return fmt.Sprintf("The database has no records from %s to %s, and no node has returned with its disk. "+
-		"Any charges, payments, configuration changes and erasures of that period are lost.", g.From.UTC().Format(Layout), g.To.UTC().Format(Layout))
+		"Any charges, payments, configuration changes and erasures of that period are lost.",
+		g.From.UTC().Format(Layout), g.To.UTC().Format(Layout))
 }
 
 // Copy says that another node has delivered the charges that a node recorded in a period.

@@ -49,7 +49,8 @@ func (b *bench) challenged() *rawClient {
 	b.must(err)
 	var nonce stun.Nonce
 	b.must(nonce.GetFrom(challenge))
-	c.credentials = []stun.Setter{nonce, stun.NewUsername(a.Username), stun.NewRealm(realm), stun.NewLongTermIntegrity(a.Username, realm, a.Credential)}
+	c.credentials = []stun.Setter{nonce, stun.NewUsername(a.Username), stun.NewRealm(realm),
+		stun.NewLongTermIntegrity(a.Username, realm, a.Credential)}
 	return c
 }
 
@@ -107,7 +108,8 @@ func TestAPanicEndsOnlyItsConnection(t *testing.T) {
 func FuzzRequests(f *testing.F) {
 	const channelAndPeer = "\x00\x0c\x04\x40\x00\x00\x00" + "\x00\x12\x08\x00\x01\x21\x13\x5e\x12\xa4\x43"
 	for kind := range uint16(0x17) {
-		f.Add(kind != allocateRequest.Value(), kind, []byte(channelAndPeer+"\x00\x19\x04\x11\x00\x00\x00\x00\x13\x01x"), []byte("\x40\x00\x00\x04data"))
+		f.Add(kind != allocateRequest.Value(), kind, []byte(channelAndPeer+"\x00\x19\x04\x11\x00\x00\x00\x00\x13\x01x"),
+			[]byte("\x40\x00\x00\x04data"))
 	}
 	f.Fuzz(func(t *testing.T, allocated bool, kind uint16, attributes, raw []byte) {
 		c := newBench(t).challenged()

@@ -33,7 +33,8 @@ func (s *System) readReleases(ctx context.Context, view *membership.View) {
 	}
 	var older []gossip.Member
 	for _, r := range runs {
-		older = append(older, gossip.Member{Site: r.Site, Node: r.Node, Incarnation: uint64(r.Incarnation), Level: r.Level, Since: r.HeartbeatAt})
+		older = append(older, gossip.Member{Site: r.Site, Node: r.Node, Incarnation: uint64(r.Incarnation), Level: r.Level,
+			Since: r.HeartbeatAt})
 	}
 	view.SetRecorded(older)
 	s.releasesRead = true
