@@ -20,6 +20,7 @@
 // # Files
 //
 //	service.go, quality.go       the members of a node, and RPCs about them
+//	shed.go                      chooses the calls that leave an overloaded node
 //	member.go, events.go         the interface for call handlers
 //	part.go                      reacts to the events of the call
 //	leave.go                     leaving, and refusals

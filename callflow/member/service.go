@@ -183,27 +183,6 @@ func (s *Service) Origins(callers []store.ParticipantID) map[store.ParticipantID
 	return known
 }
 
-// Shed hands up to limit callers in conferences over to other nodes of the site. It does not wait, and returns how many
-// handovers it has begun.
-func (s *Service) Shed(limit int) (begun int) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	now := s.node.Clock.Now()
-	for _, entry := range s.stays {
-		m := entry.member
-		if begun == limit || !m.shedding.Due(now) || !s.node.Tasks.TryAdd() {
-			continue
-		}
-		m.shedding.Start(now, m.shedding.Attempts()+1)
-		begun++
-		go func() {
-			defer s.node.Tasks.Done()
-			m.call.Do(m.call.Failover.Shed)
-		}()
-	}
-	return begun
-}
-
 // UpdateState takes the participant state of a caller from its focus. A focus that the caller has left is refused.
 func (s *Service) UpdateState(from store.Place, id store.ParticipantID, st roster.ParticipantState) error {
 	l, err := s.legTo(from, id)

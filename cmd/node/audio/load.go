@@ -30,9 +30,11 @@ func (s *System) Shed(callers *member.Service) {
 		return
 	}
 	if batch := s.shedder.Batch(s.config.Clock.Now(), callers.Staying()); batch > 0 {
-		if moved := callers.Shed(batch); moved > 0 {
-			s.config.Logger.Warn("media overload: moving calls to other nodes", "calls", moved)
-		}
+		callers.Shed(batch, func(offered int) {
+			if offered > 0 {
+				s.config.Logger.Warn("media overload: moving calls to other nodes", "calls", offered)
+			}
+		})
 	}
 }
 

@@ -1,0 +1,24 @@
+package call
+
+// Mobility is the prospect of Failover.Shed for a call.
+type Mobility uint8
+
+const (
+	// Immobile calls are not offered to another node: a hairpin, a meeting page, or a caller who would lose something.
+	Immobile Mobility = iota
+	// BehindNAT calls are offered, but another node is unlikely to reach their endpoints.
+	BehindNAT
+	// Mobile calls have no known obstacle.
+	Mobile
+)
+
+// MobilityOf must run on the call's turn.
+func MobilityOf(c *Call) Mobility {
+	switch f := &c.Failover; {
+	case !f.handover.possible() || f.Recovery != nil || !c.Emit(CanMove{}):
+		return Immobile
+	case c.Leg.Dialog().State().BehindNAT && f.handover.otherFlow() == PhoneFlow{}:
+		return BehindNAT
+	}
+	return Mobile
+}
