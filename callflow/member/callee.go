@@ -23,6 +23,8 @@ type calleeWait struct {
 	missedAt time.Time // since when it has missed the caller, or zero. If it never joins, its stay ends then.
 	partedAt time.Time // when it last found the bridge's home site silent, or zero
 	blocked  bool      // its last INVITE to the focus, which is at another site, has not arrived
+	// seated is set from its join until the first state. If a node fails meanwhile, only this shows that it has a party to wait for.
+	seated bool
 }
 
 // isCallee reports whether a member has been answered as the second party of a bridge, and has yet to join that.

@@ -166,6 +166,13 @@ func (m *Member) Latest() roster.ParticipantState {
 	return st
 }
 
+// returning is the state with which the caller would rejoin after a failure.
+func returning(m *Member) roster.ParticipantState {
+	st := m.Latest()
+	st.PeerLost = st.PeerLost || m.peer.callee.seated
+	return st
+}
+
 // Waits reports whether a participant in this state waits for the moderator, or in the lobby.
 func Waits(st roster.ParticipantState) bool {
 	return st.InLobby || !st.Open && st.Role != store.RoleModerator
@@ -247,7 +254,7 @@ func (m *Member) name() string {
 func (m *Member) changed(st roster.ParticipantState) {
 	c, had := m.call, m.participantState
 	m.participantState, m.failed, m.unheard.unconfirmed = st.Lasting(), st.Failure.ID, false
-	m.transfer = st.Bridge.Transfer
+	m.transfer, m.peer.callee.seated = st.Bridge.Transfer, false
 	m.Identity.meet(st.Bridge.Peer)
 	m.Identity.partner = st.Bridge.Partner
 	if m.route.unvouched && m.Joined() {

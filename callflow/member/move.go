@@ -118,7 +118,7 @@ func (r *router) leavePrevious() {
 
 // readmission returns the admission of a caller who keeps its role and mutes.
 func (r *router) readmission(where sites.Assignment) conference.Admission {
-	st := r.member.Latest()
+	st := returning(r.member)
 	st.Bridged = r.where.Kind == store.KindLocal && where.Kind == store.KindMain
 	st.Calling = r.member.peer.ringing
 	a := r.admission(where)

@@ -102,7 +102,7 @@ func (o *outage) notePeerSilence(silence time.Duration) {
 }
 
 func (o *outage) hadPeer() bool {
-	return o.member.participantState.Connected || o.member.participantState.PeerLost
+	return o.member.participantState.Connected || o.member.participantState.PeerLost || o.member.peer.callee.seated
 }
 
 // lingers reports whether a room's caller still hears those on its side, as in a local conference, while it looks for the next focus.

@@ -49,7 +49,7 @@ type SavedRoom struct {
 }
 
 func (m part) Save() any {
-	s := Saved{Where: m.route.where, ParticipantState: m.Latest(), Stranger: m.route.localOnly, Calling: m.peer.ringing}
+	s := Saved{Where: m.route.where, ParticipantState: returning(m.Member), Stranger: m.route.localOnly, Calling: m.peer.ringing}
 	s.Shown, s.Redial, s.Withheld, s.Use = m.call.Party.Shown, m.transfer, m.Identity.withholds(), m.Identity.use
 	if m.outage.saved = m.outage.lasts() && m.call.Answered(); m.outage.saved {
 		s.OutageAfter = max(m.outage.since.Sub(m.call.AnsweredAt()), 1)

@@ -383,6 +383,9 @@ func (r *router) endVoided(retries bool) {
 // seated makes s the member's seat.
 func (r *router) seated(s seat, where sites.Assignment, step string, conf store.ConferenceID) {
 	m, c, was := r.member, r.member.call, r.where.Kind
+	if isCallee(m) {
+		m.peer.callee.seated = true
+	}
 	if where.Kind == store.KindMain {
 		r.homeward, r.localOnly, r.displaced, r.unheard = false, false, time.Time{}, store.Place{}
 	} else if !m.HasJoined() {
