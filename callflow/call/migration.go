@@ -64,6 +64,7 @@ func (cp *Checkpoint) Migrated(m Migration) ([]byte, error) {
 
 // Adopter is a node's part in taking over the calls of other sites; a standby.Adopter.
 type Adopter interface {
+	Hangups
 	// Attempt notes that a takeover begins. Call done once, and before the call does anything as this site's.
 	Attempt(store.CallID, Migration) (done func(moved bool))
 	// Alive reports whether a site has just been heard.
@@ -103,6 +104,7 @@ func (t *takeover) migrate() (result outcome) {
 	// An endpoint that has accepted just as its old site returned is this site's.
 	if err == nil && !f.Superseded.IsSet() && f.custody().Confirm(c.Row.ID) {
 		done(true)
+		c.Node.Replication.Adopter.Accepted(t.saved.Dialog)
 		c.Log().Info("failover: call taken over from another site", "of", t.saved.Call.Node.Node, "took", c.Now().Sub(t.began))
 		f.site.arrived(t.saved)
 		t.reached()
@@ -113,8 +115,7 @@ func (t *takeover) migrate() (result outcome) {
 		if !withdrew && !outranked(err) {
 			result = lost
 		}
-		// By any other route, 481 may come from an endpoint that accepts only its own server.
-		if !withdrew && m.Offered == 0 && hungUp(err) && (t.isOwnFlow(t.route()) || m.WithAddress) {
+		if !withdrew && m.Offered == 0 && t.hasHungUp(err) {
 			c.Emit(EndedAtLostSite{})
 		}
 		c.Log().Info("call is left to its site", "of", t.saved.Call.Node.Node, "error", err)

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/conclave-voice/conclave/callflow/call"
 	"github.com/conclave-voice/conclave/callflow/focus"
 	"github.com/conclave-voice/conclave/conference"
 	"github.com/conclave-voice/conclave/sites"
@@ -47,10 +48,35 @@ type lostParty struct {
 	since time.Time
 }
 
+// EndBridge releases the other party of a call that has ended at a lost site, if it has one. It does not wait.
+func (s *Service) EndBridge(cp *call.Checkpoint) {
+	if room := RoomOf(cp.JSON()); conference.PolicyOf(room).TwoParty && cp.Stay != nil {
+		party := lostParty{room, cp.Stay.Participant.ID, cp.Migration.LastAlive}
+		s.node.Tasks.Go("lost party", func() { s.reportLostParty(party) })
+	}
+}
+
+// reportToSuccessor reports whether a site has taken the bridge's home site over. The other party may then be at either.
+func (s *Service) reportToSuccessor(party lostParty) bool {
+	adopter := s.node.Replication.Adopter
+	if adopter == nil {
+		return false
+	}
+	site := adopter.StandIn(party.room.HomeSite)
+	if site == "" || adopter.StandIn(site) != "" { // the second is lost too
+		return false
+	}
+	party.room.ID, party.room.HomeSite = successorOf(party.room.ID), site
+	s.node.Tasks.Go("lost party", func() { s.reportLostParty(party) })
+	return true
+}
+
 // reportLostParty tells the focus at which the other party is, or will rejoin.
 func (s *Service) reportLostParty(party lostParty) {
 	var over sites.Assignment
+	hasSuccessor := false
 	for end := s.node.Clock.Now().Add(lostPartyTime); s.node.Clock.Now().Before(end) && !s.node.Tasks.Closed(); {
+		hasSuccessor = hasSuccessor || s.reportToSuccessor(party)
 		where, err := s.loseParty(party, over)
 		if err == nil {
 			return

@@ -4,6 +4,7 @@ import (
 	"context"
 	"testing"
 	"testing/synctest"
+	"time"
 
 	"github.com/hashicorp/go-hclog"
 	"github.com/jonboulle/clockwork"
@@ -58,4 +59,49 @@ func TestAHangUpIsReportedIfANodeHasJustFailed(t *testing.T) {
 			}
 		})
 	}
+}
+
+// lostSite is a cluster in which site b takes over site a at a time.
+type lostSite struct {
+	Foci
+	Locator
+	takeover time.Time
+	reported []store.RoomID
+}
+
+type lostSiteAdopter struct {
+	call.Adopter
+	site *lostSite
+}
+
+func (a lostSiteAdopter) StandIn(site string) string {
+	if site == "a" && time.Now().After(a.site.takeover) {
+		return "b"
+	}
+	return ""
+}
+
+func (*lostSite) Main(_ context.Context, room store.Room, _ sites.Assignment) (sites.Assignment, error) {
+	if room.HomeSite == "a" {
+		return sites.Assignment{}, errUnreachable
+	}
+	return sites.Assignment{Focus: store.Place{Site: room.HomeSite}}, nil
+}
+
+func (s *lostSite) LoseParty(_ context.Context, _ store.Place, p conference.LostParty) error {
+	s.reported = append(s.reported, p.Room)
+	return nil
+}
+
+func TestAHangUpFollowsItsBridgeToTheStandbySite(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		site := &lostSite{takeover: time.Now().Add(6 * time.Second)}
+		node := call.NewNode(call.Config{Clock: clockwork.NewRealClock(), Logger: hclog.NewNullLogger()})
+		node.Replication.Adopter = lostSiteAdopter{site: site}
+		New(node, Config{Foci: site, Locator: site}).reportLostParty(lostParty{room: conference.Spec{Room: store.Room{ID: "one", HomeSite: "a"}}})
+		synctest.Wait()
+		if len(site.reported) != 1 || site.reported[0] != successorOf("one") {
+			t.Errorf("reports went to %v", site.reported)
+		}
+	})
 }

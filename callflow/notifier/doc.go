@@ -22,6 +22,9 @@
 // the owner counts freely, and the next owner begins there. A node that sees another owner in a record stops at once. While a partition
 // hides that, the phone refuses the lower CSeq, and only a node with a Raft leader raises its own.
 //
+// The standby site has a copy of the records, and inherits them when it takes the site over. It begins at their ceilings too. A site
+// that is only cut off fences its subscriptions by a leap above that, and the standby site gives up those that the phone refuses.
+//
 // # Files
 //
 //	package.go       the interfaces of event packages
@@ -31,6 +34,7 @@
 //	sending.go       NOTIFY
 //	polling.go       queries the resources of polled packages
 //	replication.go   the records, and changes of the owner
+//	standby.go       the takeover by another site
 //	reroute.go       finds a phone by its registration or its service address
 //	resolve.go       follows renamed users and moved extensions
 //	revoke.go        ends the subscriptions of removed users and old passwords

@@ -35,6 +35,8 @@ type record struct {
 	Instance string `json:"Instance,omitempty"`
 	// Rerouted is the time of the registration from which Dialog.Flow was taken, if it was.
 	Rerouted time.Time `json:"Rerouted,omitzero"`
+	// Inherited is set from the takeover of another site until the phone refreshes here. That site may be alive, and then has precedence.
+	Inherited bool `json:"Inherited,omitempty"`
 }
 
 // changedKeys are the records that have changed since the service has looked. Its bound is the number of records.
@@ -97,7 +99,7 @@ func (s *Service) adopt(key officestate.Key, r record) {
 // is held.
 func (s *Service) reserve(sub *subscription) {
 	leaderless := s.node.Replication.Leaderless
-	overtake := sub.outOfOrder && (leaderless == nil || !leaderless())
+	overtake := sub.outOfOrder && !sub.Inherited && (leaderless == nil || !leaderless())
 	sub.outOfOrder = false
 	if !overtake && sub.next+reserved/2 < sub.Ceiling {
 		return

@@ -219,6 +219,8 @@ func (s *Service) finishTurn(t *turn, err error) {
 		sub.due, sub.forced = true, true
 	case refused && slices.Contains(fatalStatuses, refusal.Status):
 		s.forget(sub)
+	case refused && refusal.Status == 500 && sub.Inherited && sub.failures+1 >= maxOutranked && s.stillOwns(sub):
+		s.forget(sub)
 	case sub.ending == "":
 		s.node.Logger.Debug("NOTIFY failed; it will be repeated", "user", sub.User, "event", sub.pkg.Event(), "error", err)
 		s.table.paused[sub] = now.Add(pacing.Backoff(minPause, maxPause, int(sub.failures)+1))

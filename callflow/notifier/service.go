@@ -70,6 +70,7 @@ type Service struct {
 	mu      sync.Mutex
 	table   table
 	owners  map[string]bool // the other nodes that may own records
+	fencing fencing
 	stopped bool
 }
 
@@ -78,7 +79,7 @@ func New(c Config) *Service {
 	c.Limits = cmp.Or(c.Limits, DefaultLimits)
 	s := &Service{
 		config: c, node: c.Node, packages: map[string]eventPackage{}, table: newTable(), owners: map[string]bool{},
-		records:     officestate.NewTable[record](c.State, "subscription", officestate.Site),
+		records:     recordsIn(c.State),
 		changed:     changedKeys{wake: make(chan struct{}, 1), keys: map[officestate.Key]struct{}{}},
 		senderSlots: quota.NewPool[store.CustomerID](maxSenders, maxSenders/2),
 	}
@@ -143,6 +144,7 @@ func (s *Service) Run(ctx context.Context) error {
 				addressChanges = n
 				s.followAddresses()
 			}
+			s.fence()
 			s.sweep()
 		case <-polls.Chan():
 			s.schedulePolls()

@@ -53,6 +53,7 @@ type node struct {
 	state      *officestate.State
 	addresses  addresses.Service
 	leaderless atomic.Bool
+	contact    contact
 	stop       func()
 }
 
@@ -79,7 +80,7 @@ func (s *site) start(name string) *node {
 	n, logger := &node{site: s, name: name}, hclog.NewNullLogger()
 	core := call.NewNode(call.Config{
 		Place: store.Place{Site: "here", Node: name}, Clock: s.clock, Logger: logger,
-		Replication: call.Replication{Leaderless: n.leaderless.Load},
+		Replication: call.Replication{Leaderless: n.leaderless.Load, Standby: &n.contact},
 	})
 	var err error
 	n.state, err = officestate.Open(officestate.Config{Clock: s.clock, Logger: logger})

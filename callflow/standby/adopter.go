@@ -11,6 +11,7 @@ import (
 	"github.com/conclave-voice/conclave/cluster/registry"
 	"github.com/conclave-voice/conclave/cluster/rpc"
 	"github.com/conclave-voice/conclave/cluster/serviceaddress"
+	"github.com/conclave-voice/conclave/sip/signaling"
 	"github.com/conclave-voice/conclave/store"
 )
 
@@ -29,6 +30,9 @@ type Adopter struct {
 	config  *Config
 	results resultLog
 	slots   chan struct{}
+
+	accepting recent[signaling.NextHop] // have accepted a takeover by this node
+	hungUp    recent[store.CallID]
 }
 
 func newAdopter(c *Config) *Adopter {
@@ -101,6 +105,8 @@ func (a *Adopter) adoptGroup(site string, g group) {
 	}
 	if len(g.Hairpins) > 0 && (len(g.Endpoints) == 0 || a.awaitMove(endpoints, call.RecoveryTimeout)) && !a.Alive(site) {
 		a.adopt(g.Hairpins)
+	} else {
+		a.passHangupOn(g)
 	}
 }
 

@@ -10,6 +10,7 @@ import (
 	"github.com/conclave-voice/conclave/cluster/certs"
 	"github.com/conclave-voice/conclave/cluster/rpc"
 	"github.com/conclave-voice/conclave/internal/pacing"
+	"github.com/conclave-voice/conclave/replication/officestate"
 )
 
 const (
@@ -17,6 +18,8 @@ const (
 	maxAge = time.Hour
 	// adoptBytes of checkpoints keep a request within the size limit of an RPC.
 	adoptBytes = 256 << 10
+	// callsFirst is how long subscriptions wait for the calls, so that a lamp does not go dark for a call that is about to continue.
+	callsFirst = 1500 * time.Millisecond
 )
 
 // receiver has the replicas that other sites send to this node, and takes a site over when it is lost.
@@ -35,6 +38,7 @@ func (r *receiver) receive(_ context.Context, peer certs.Identity, request copyR
 	held := r.replicas[peer.Site]
 	if held == nil && request.Number == 1 {
 		held = &replica{site: peer.Site, received: r.Clock.Now()}
+		held.subscriptions, _ = officestate.Open(officestate.Config{Clock: r.Clock, Logger: r.Logger}) // only a file can fail
 		r.replicas[peer.Site], r.fresh = held, append(r.fresh, held)
 	}
 	r.mu.Unlock()
@@ -81,6 +85,7 @@ func (r *receiver) run(ctx context.Context) {
 			ctx, cancel := context.WithCancel(ctx)
 			watchers.Go(func() { defer cancel(); r.watch(ctx, held) })
 			watchers.Go(func() { held.trunks.run(ctx, r.Config, held.has) })
+			watchers.Go(func() { _ = held.subscriptions.Run(ctx) }) // it only expires records
 		}
 		r.fresh = nil
 		r.mu.Unlock()
@@ -137,6 +142,7 @@ func (r *receiver) takeOver(ctx context.Context, held *replica, m call.Migration
 	}
 	r.Bindings.Adopt(&held.bindings, r.self().Site, r.Clock.Now())
 	sending.Wait()
+	r.Node.Tasks.Go("site failover", func() { r.inheritSubscriptions(held, takers, m) })
 	ctx, cancel := context.WithTimeout(ctx, suspicionTime)
 	defer cancel()
 	for _, node := range r.Reachable() {
@@ -147,6 +153,14 @@ func (r *receiver) takeOver(ctx context.Context, held *replica, m call.Migration
 		}
 	}
 	sending.Wait()
+}
+
+func (r *receiver) inheritSubscriptions(held *replica, takers []string, m call.Migration) {
+	select {
+	case <-r.Clock.After(callsFirst):
+		r.Notifier.Inherit(held.subscriptions, takers, m.PassesFence)
+	case <-r.Node.Tasks.Closing():
+	}
 }
 
 // deliver gives a request to the first node that takes it. The Raft group keeps a call from being adopted twice.

@@ -9,6 +9,7 @@ import (
 	"github.com/conclave-voice/conclave/callflow/call"
 	"github.com/conclave-voice/conclave/callflow/registrar"
 	"github.com/conclave-voice/conclave/cluster/registry"
+	"github.com/conclave-voice/conclave/replication/officestate"
 	"github.com/conclave-voice/conclave/store"
 )
 
@@ -24,6 +25,8 @@ type replica struct {
 	site     string
 	bindings registrar.Table
 	trunks   trunks
+
+	subscriptions *officestate.State
 
 	mu       sync.Mutex
 	stream   decoder
@@ -62,6 +65,9 @@ func (r *replica) apply(request copyRequest, now time.Time) ([]registrar.Binding
 		r.earlier, r.complete = nil, now
 	}
 	r.bindings.Learn(b.Bindings, now)
+	if len(b.Subscriptions) > 0 {
+		r.subscriptions.Learn(b.Subscriptions)
+	}
 	return b.Bindings, nil
 }
 

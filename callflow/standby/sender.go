@@ -8,21 +8,23 @@ import (
 
 	"github.com/conclave-voice/conclave/callflow/call"
 	"github.com/conclave-voice/conclave/cluster/gossip"
+	"github.com/conclave-voice/conclave/cluster/membership"
 	"github.com/conclave-voice/conclave/cluster/registry"
 	"github.com/conclave-voice/conclave/cluster/rpc"
 	"github.com/conclave-voice/conclave/cluster/serviceaddress"
 	"github.com/conclave-voice/conclave/internal/pacing"
+	"github.com/conclave-voice/conclave/replication/feed"
 	"github.com/conclave-voice/conclave/store"
 )
 
 const (
 	// batchBytes of checkpoints and batchBindings keep a batch within the size limit of an RPC, even if it does not compress.
 	batchBytes, batchBindings = 384 << 10, 150
-	// batchEnded does the same for the ids of ended calls.
-	batchEnded = 1024
+	// batchEnded does the same for the ids of ended calls, and subscriptionBytes for subscriptions.
+	batchEnded, subscriptionBytes = 1024, 96 << 10
 )
 
-// sender copies the site's calls and bindings while this node is its Raft leader.
+// sender copies the site's calls, bindings and subscriptions while this node is its Raft leader.
 type sender struct {
 	*Config
 	to       string   // a node of the standby site
@@ -31,6 +33,8 @@ type sender struct {
 	versions map[string]sentVersion // by call
 	index    uint64                 // of the Raft log, as far as it is sent
 	bindings uint64                 // a cursor
+
+	subscriptions feed.Cursor
 }
 
 type sentVersion struct {
@@ -63,6 +67,7 @@ func (s *sender) send(ctx context.Context) (more bool, err error) {
 			return false, err
 		}
 		s.stream, s.unacked, s.versions, s.index, s.bindings = newEncoder(), nil, map[string]sentVersion{}, 0, 0
+		s.subscriptions = feed.Cursor{}
 	}
 	repeated := s.unacked != nil
 	if !repeated {
@@ -114,9 +119,13 @@ func (s *sender) prepare() (more bool, err error) {
 		s.versions[d.Call] = sent
 	}
 	b.Bindings, s.bindings = s.Bindings.Since(s.bindings, batchBindings)
+	if s.View.Supports(membership.StandbySubscriptions) == nil {
+		page := s.Notifier.Changes(s.subscriptions, subscriptionBytes)
+		b.Subscriptions, s.subscriptions, more = page.Items, page.Next, page.More
+	}
 	p, err := s.stream.encode(b)
 	s.unacked = &p
-	return b.Partial || len(b.Bindings) == batchBindings, err
+	return more || b.Partial || len(b.Bindings) == batchBindings, err
 }
 
 // changes adds the ended calls to a batch, and returns the changed ones that fit into it.

@@ -12,6 +12,7 @@ import (
 
 	"github.com/conclave-voice/conclave/callflow/call"
 	"github.com/conclave-voice/conclave/callflow/custody"
+	"github.com/conclave-voice/conclave/callflow/notifier"
 	"github.com/conclave-voice/conclave/callflow/registrar"
 	"github.com/conclave-voice/conclave/cluster/certs"
 	"github.com/conclave-voice/conclave/cluster/envelope"
@@ -57,6 +58,9 @@ type Config struct {
 	Calls     custody.Calls
 	Bindings  *registrar.Table
 	Addresses *serviceaddress.Keeper
+	Notifier  *notifier.Service
+	// EndBridge is member.Service.EndBridge.
+	EndBridge func(*call.Checkpoint)
 	// Accepts reports whether this node takes calls.
 	Accepts func() bool
 	// Probe sends OPTIONS. It returns nil or a *signaling.StatusError if there is a response.

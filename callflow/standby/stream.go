@@ -13,6 +13,7 @@ import (
 
 	"github.com/conclave-voice/conclave/callflow/registrar"
 	"github.com/conclave-voice/conclave/cluster/serviceaddress"
+	"github.com/conclave-voice/conclave/replication/officestate"
 	"github.com/conclave-voice/conclave/store"
 )
 
@@ -35,6 +36,8 @@ type batch struct {
 	Calls    map[store.CallID]json.RawMessage `json:"Calls,omitempty"` // checkpoints
 	Ended    []store.CallID                   `json:"Ended,omitempty"`
 	Bindings []registrar.Binding              `json:"Bindings,omitempty"`
+	// Subscriptions are records of package notifier, also deleted ones.
+	Subscriptions []officestate.Record `json:"Subscriptions,omitempty"`
 	// Partial is set if changes of calls are left for the next batch.
 	Partial bool    `json:"Partial,omitempty"`
 	Site    profile `json:"Site"`

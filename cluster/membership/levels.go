@@ -30,6 +30,9 @@ const Protection Feature = "the protection period and legal holds"
 // PackedTraces keeps the steps of a trace in the call's row. An older node neither shows nor erases them.
 const PackedTraces Feature = "packed traces"
 
+// StandbySubscriptions copies subscriptions to the standby site. An older node neither fences its own nor gives inherited ones back.
+const StandbySubscriptions Feature = "subscriptions at a standby site"
+
 // featureLevels has the gossip level that introduced each feature. To add one, raise gossip.Level once for the release, declare the
 // Feature here, and call Supports before using it. Delete it when MinLevel reaches its level.
 var featureLevels = map[Feature]uint64{
@@ -37,6 +40,8 @@ var featureLevels = map[Feature]uint64{
 	ForwardedCallerID: 14,
 	Protection:        14,
 	PackedTraces:      14,
+
+	StandbySubscriptions: 14,
 }
 
 // Supports returns an error that names a live node without the feature, if there is one.

@@ -283,16 +283,24 @@ func (s *State) stamp(r *Record) {
 // Changes returns the records that have changed after a cursor, as feed.Log.Next does. They include those that this node has learned,
 // so a change outlives its node.
 func (s *State) Changes(ctx context.Context, after feed.Cursor, sameSite bool) feed.Page[Record] {
+	return s.changes(ctx, after, bytesPerPage, func(r Record) bool { return r.Kind != "" && (sameSite || r.Reach != Site) })
+}
+
+// changes exceeds maxBytes only for a single record.
+func (s *State) changes(ctx context.Context, after feed.Cursor, maxBytes int, wanted func(Record) bool) feed.Page[Record] {
 	for limit := recordsPerPage; ; limit /= 2 {
 		keys, bytes := s.log.Next(ctx, after, limit), 0
 		s.mu.RLock()
 		page := feed.Map(keys, func(k store.OfficeKey) (Record, bool) {
 			r := s.stored(k)
+			if !wanted(r) {
+				return r, false
+			}
 			bytes += r.size()
-			return r, r.Kind != "" && (sameSite || r.Reach != Site)
+			return r, true
 		})
 		s.mu.RUnlock()
-		if bytes <= bytesPerPage {
+		if bytes <= maxBytes || limit == 1 {
 			return page
 		}
 	}

@@ -1,10 +1,12 @@
 package officestate
 
 import (
+	"context"
 	"encoding/json"
 	"fmt"
 	"time"
 
+	"github.com/conclave-voice/conclave/replication/feed"
 	"github.com/conclave-voice/conclave/store"
 )
 
@@ -115,6 +117,13 @@ func (t Table[T]) DeleteIn(b *Batch, k Key) {
 	if _, found := t.state.get(t.key(k)); found {
 		b.add(t.state, Record{OfficeRecord: store.OfficeRecord{OfficeKey: t.key(k)}, Reach: t.reach})
 	}
+}
+
+// Changes is State.Changes for this table alone, with about maxBytes in a page. It does not wait.
+func (t Table[T]) Changes(after feed.Cursor, maxBytes int) feed.Page[Record] {
+	now, cancel := context.WithCancel(context.Background())
+	cancel()
+	return t.state.changes(now, after, maxBytes, func(r Record) bool { return r.Kind == t.kind })
 }
 
 // Watch has f called after a record was written, deleted or has expired, at any node. It runs on the goroutine of the change, and must

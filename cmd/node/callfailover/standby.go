@@ -23,6 +23,7 @@ func (s *System) openStandby() error {
 	s.standby = standby.New(standby.Config{
 		Cluster: c.Cluster.Standby(), Site: c.Standby, AddressesFollow: c.StandbyAddresses, Node: c.Calls, Calls: c.Engine,
 		Bindings: &c.Engine.Registrar.Bindings, Addresses: s.keeper, Accepts: c.Accepts, Heartbeat: s.storedHeartbeat,
+		Notifier: c.Notifier, EndBridge: c.Engine.Members.EndBridge,
 		Probe:       func(ctx context.Context, hop signaling.NextHop) error { return hop.Probe(ctx, c.Endpoint()) },
 		ProbeDialog: func(ctx context.Context, d signaling.DialogState) (int, error) { return d.Probe(ctx, c.Endpoint()) },
 		Clock:       c.Clock, Logger: c.Logger.Named("standby"),

@@ -15,6 +15,7 @@ import (
 	"github.com/conclave-voice/conclave/callflow/call"
 	"github.com/conclave-voice/conclave/callflow/custody"
 	"github.com/conclave-voice/conclave/callflow/focus"
+	"github.com/conclave-voice/conclave/callflow/notifier"
 	"github.com/conclave-voice/conclave/callflow/standby"
 	"github.com/conclave-voice/conclave/cluster/serviceaddress"
 	"github.com/conclave-voice/conclave/cmd/node/clustering"
@@ -48,6 +49,7 @@ type Config struct {
 	Cluster   *clustering.Cluster
 	Engine    *callflow.Engine
 	Calls     *call.Node // the engine's
+	Notifier  *notifier.Service
 	Host      *conference.Host
 	Store     *sqlstore.Store
 	Breaker   *breaker.Breaker

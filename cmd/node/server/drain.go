@@ -21,7 +21,7 @@ func (n *Node) openCallFailover(s settings) (err error) {
 		Settings: n.config.Failover, Addresses: s.service, SIP: s.sip[0].Addr(), Service: &n.service, Cluster: n.cluster, Calls: n.calls.Node,
 		Host: n.host, Endpoint: func() *signaling.Endpoint { return n.sip }, Draining: func() bool { return n.draining.Load().On },
 		Engine: n.calls, Accepts: n.accepts, Store: n.storage.Store, Breaker: n.storage.Breaker, Journal: n.storage.Journal, Clock: n.clock,
-		Logger: n.logger,
+		Notifier: n.office.Notifier, Logger: n.logger,
 	})
 	return err
 }

@@ -1,0 +1,38 @@
+package call
+
+import (
+	"errors"
+
+	"github.com/conclave-voice/conclave/sip/signaling"
+	"github.com/conclave-voice/conclave/store"
+)
+
+// Hangups tells whether an endpoint that refuses another site's takeover with 481 has hung up. One that accepts only its own server
+// responds alike, and its call may continue there.
+type Hangups interface {
+	// Accepted notes that the endpoint of a dialog has accepted a takeover by this node.
+	Accepted(signaling.DialogState)
+	// HasHungUp may block for some seconds.
+	HasHungUp(UnknownDialog) bool
+}
+
+// UnknownDialog is a dialog of a lost site that its endpoint has not continued.
+type UnknownDialog struct {
+	Call   store.CallID
+	Site   string
+	Dialog signaling.DialogState
+	// Phone is set if the endpoint is a registered phone.
+	Phone bool
+	// Certain is set if the endpoint takes this node for its own server.
+	Certain bool
+}
+
+// hasHungUp takes the error of a migration's last re-INVITE.
+func (t *takeover) hasHungUp(err error) bool {
+	c, m := t.call, t.saved.Migration
+	_, sentBye := errors.AsType[*signaling.EndedError](err)
+	return hungUp(err) && c.Node.Replication.Adopter.HasHungUp(UnknownDialog{
+		Call: c.Row.ID, Site: m.From, Dialog: t.saved.Dialog, Phone: c.Failover.Phone != nil,
+		Certain: sentBye || m.WithAddress || t.isOwnFlow(t.route()),
+	})
+}

@@ -1,0 +1,94 @@
+package notifier
+
+import (
+	"hash/maphash"
+	"maps"
+	"slices"
+
+	"github.com/conclave-voice/conclave/callflow/registrar"
+	"github.com/conclave-voice/conclave/replication/feed"
+	"github.com/conclave-voice/conclave/replication/officestate"
+	"github.com/conclave-voice/conclave/store"
+)
+
+const (
+	// bulkSize subscriptions are inherited or fenced in each sweepInterval, which leaves the CPU to the calls that fail over meanwhile.
+	bulkSize = 1000
+	// maxOutranked is how many failures end an inherited subscription whose CSeq is refused. A single 500 may have another cause.
+	maxOutranked = 3
+)
+
+func recordsIn(state *officestate.State) officestate.Table[record] {
+	return officestate.NewTable[record](state, "subscription", officestate.Site)
+}
+
+// Changes returns the site's records for its standby site, as officestate.Table.Changes does.
+func (s *Service) Changes(after feed.Cursor, maxBytes int) feed.Page[officestate.Record] {
+	return s.records.Changes(after, maxBytes)
+}
+
+// Inherit divides the subscriptions of a lost site among some nodes of this one. copied has learned that site's Changes. With
+// passFence, they continue above a fence of that site. It returns when all have an owner, or the node stops.
+func (s *Service) Inherit(copied *officestate.State, nodes []string, passFence bool) {
+	for entries := range slices.Chunk(recordsIn(copied).List("", ""), bulkSize) {
+		for _, e := range entries {
+			r, node := e.Value, nodes[maphash.String(documentSeed, e.Value.User)%uint64(len(nodes))]
+			at := registrar.Binding{Node: store.Place{Site: s.node.Place.Site, Node: node}, Flow: r.Dialog.Flow}
+			r.Owner, r.Inherited = s.config.Registrar.NodeOf(at).Node, true // the holder of its service address comes first
+			if passFence {
+				r.Ceiling += 2 * reserved
+			}
+			s.inherit(e.Key, r)
+		}
+		if len(entries) < bulkSize {
+			return
+		}
+		select {
+		case <-s.node.Clock.After(sweepInterval):
+		case <-s.node.Tasks.Closing():
+			return
+		}
+	}
+}
+
+// inherit writes a record, which its owner then follows. This site may have the subscription from an earlier takeover in either direction.
+func (s *Service) inherit(key officestate.Key, r record) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if known, found := s.records.Get(key); found {
+		r.Ceiling = max(r.Ceiling, known.Ceiling)
+		if known.Expires.After(r.Expires) { // the phone has refreshed here
+			known.Ceiling = r.Ceiling
+			r = known
+		}
+	}
+	r.First = r.Ceiling
+	s.logSaving(s.records.Put(key, r, r.Expires))
+}
+
+// fencing is the progress of the fences in one time without contact to the standby site.
+type fencing struct {
+	lapse uint64 // as in call.SiteOutcome
+	left  []*subscription
+}
+
+// fence makes the phones that this node still reaches refuse the standby site, which does not see the calls of this one.
+func (s *Service) fence() {
+	standby := s.node.Replication.Standby
+	if standby == nil {
+		return
+	}
+	lapse := standby.Outcome("", 0).Lapse
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	f := &s.fencing
+	if lapse != 0 && lapse != f.lapse {
+		f.lapse, f.left = lapse, slices.Collect(maps.Values(s.table.byID))
+	}
+	rest := max(0, len(f.left)-bulkSize)
+	for _, sub := range f.left[rest:] {
+		sub.outOfOrder = true
+		s.resend(sub)
+	}
+	f.left = slices.Delete(f.left, rest, len(f.left))
+}
