@@ -14,6 +14,7 @@ import (
 	"github.com/conclave-voice/conclave/callflow/call"
 	"github.com/conclave-voice/conclave/callflow/call/ownership"
 	"github.com/conclave-voice/conclave/callflow/custody"
+	"github.com/conclave-voice/conclave/sip/signaling"
 	"github.com/conclave-voice/conclave/store"
 	"github.com/conclave-voice/conclave/store/money"
 )
@@ -273,3 +274,5 @@ func (*scriptedStandby) Alive(string) bool                             { return 
 func (*scriptedStandby) Expects() bool                                 { return false }
 func (*scriptedStandby) StandIn(string) string                         { return "" }
 func (*scriptedStandby) FindRoom(context.Context, store.RoomID) string { return "" }
+func (*scriptedStandby) Accepted(signaling.DialogState)                {}
+func (*scriptedStandby) HasHungUp(call.UnknownDialog) bool             { return false }

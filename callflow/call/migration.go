@@ -64,6 +64,7 @@ func (cp *Checkpoint) Migrated(m Migration) ([]byte, error) {
 
 // Adopter is a node's part in taking over the calls of other sites; a standby.Adopter.
 type Adopter interface {
+	Hangups
 	// Attempt notes that a takeover begins. Call done once, and before the call does anything as this site's.
 	Attempt(store.CallID, Migration) (done func(moved bool))
 	// Alive reports whether a site has just been heard.
@@ -95,8 +96,7 @@ func (t *takeover) unmigrated(e ownership.ReportUnmigrated) {
 	if e.Lost {
 		t.outcome = lost
 	}
-	// By any other route, 481 may come from an endpoint that accepts only its own server.
-	if e.HungUp && (t.isOwnFlow(t.route()) || t.saved.Migration.WithAddress) {
+	if e.HungUp && t.hasHungUp() {
 		t.call.Emit(EndedAtLostSite{})
 	}
 	t.call.Log().Info("call is left to its site", "of", t.saved.Call.Node.Node, "error", t.err)

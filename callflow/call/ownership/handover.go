@@ -32,7 +32,8 @@ func (m *Machine) Tried(mode Mode) bool { return m.handover.tried == mode && m.s
 // Stuck reports whether no other node reaches the call's endpoint.
 func (m *Machine) Stuck() bool { return m.handover.stuck }
 
-func (m *Machine) movable(f Facts) bool {
+// Movable reports whether the call may be handed over now.
+func (m *Machine) Movable(f Facts) bool {
 	return f.Movable && m.Answered() && m.state != Yielding && !f.Releasing && !f.Endpoint.HungUp
 }
 
@@ -59,7 +60,7 @@ func (m *Machine) watchHandover(f Facts, canMove bool) (effects []Effect) {
 // offer returns nil if the call cannot be offered.
 func (m *Machine) offer(f Facts, why string) []Effect {
 	h := &m.handover
-	if !m.movable(f) || f.Endpoint.ChoosesNode && !f.Exit.Evacuates {
+	if !m.Movable(f) || f.Endpoint.ChoosesNode && !f.Exit.Evacuates {
 		return nil
 	}
 	m.state, h.why, h.toStandby = Offering, why, f.Exit.Evacuates
@@ -143,7 +144,7 @@ func (m *Machine) lastResort(f Facts) []Effect {
 }
 
 func (m *Machine) give(f Facts, why, to string) []Effect {
-	if !m.movable(f) {
+	if !m.Movable(f) {
 		return nil
 	}
 	m.state, m.handover.why = Offering, why
