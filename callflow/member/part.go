@@ -313,7 +313,7 @@ func (m part) disconnected(e call.Disconnected) {
 	if !m.Joined() {
 		return
 	}
-	m.seat.PassOn(conference.Parting{Q850: m.call.Row.Q850, Outage: max(m.call.Failover.Outage(), e.Silence)})
+	m.seat.PassOn(conference.Parting{Q850: m.call.Row.Q850, Outage: max(m.call.Failover.Outage(), m.outage.ownSide(), e.Silence)})
 	m.seat.Leave(e.Cause)
 	r := <-m.released
 	if e.At.Before(r.At) {
