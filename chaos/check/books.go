@@ -45,7 +45,7 @@ func (w *world) recordOf(c *call) (kind, what string) {
 			continue // not admitted, or another node already had the call: no charge
 		}
 		times = append(times, span{s.Record.Began, s.Record.Ended})
-		lasted += s.Record.Lasted
+		lasted += s.Record.Lasted + w.excluded(*s.Record, c.joined, w.around(c, c.joined.from).and(w.around(c, c.Ended)))
 	}
 	if len(times) == 0 && !c.met && (c.joined.length() < w.budgets.Enter || w.broken(c.Dialed, c.joined.from.Add(w.budgets.Enter), w.around(c, c.joined.from))) {
 		return "", "" // it never joined: the node that took its code may have died meanwhile
@@ -69,6 +69,15 @@ func (w *world) recordOf(c *call) (kind, what string) {
 		return "wrong time", what
 	}
 	return "", ""
+}
+
+// excluded returns the time that a record leaves out of its duration, as far as outages during its call explain that.
+func (w *world) excluded(r history.Record, call span, s scope) time.Duration {
+	outage := w.outages(s).within(call)
+	if outage == 0 {
+		return 0
+	}
+	return min(max(r.Ended.Sub(r.Began)-r.Lasted, 0), outage+w.budgets.Heartbeat).Truncate(time.Second)
 }
 
 // lostAtOnce reports whether a caller's node died, without a failover, before it first stored the stay's duration.

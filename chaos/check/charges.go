@@ -207,6 +207,29 @@ func (s *story) leavesLiveCall(n, leg int, legs []int) bool {
 	})
 }
 
+// unserved returns how much of a time may be free: that in which a fault of ours has left an answered leg without any sound. A node's
+// last sign of life is known to a heartbeat.
+func (s *story) unserved(during span) time.Duration {
+	var free []span
+	outages := s.outages(s.at)
+	for _, l := range s.Legs {
+		if l.Answered.IsZero() {
+			continue
+		}
+		var heard []span
+		for _, h := range l.Hears {
+			heard = append(heard, span{h.From, h.To})
+		}
+		for _, gap := range outages.both(spans{{l.Answered, s.until(l.Ended)}}).without(newSpans(heard, 0)) {
+			caused := slices.ContainsFunc(s.faults, func(f fault) bool { return f.touches(s.at) && cross(f.span, gap).length() >= 0 })
+			if caused && gap.length() >= minFreeOutage-s.budgets.Heartbeat-s.budgets.Record {
+				free = append(free, span{gap.from.Add(-s.budgets.Heartbeat), gap.to})
+			}
+		}
+	}
+	return newSpans(free, 0).within(during)
+}
+
 // prices are those that a node may have known during a time. Its replica lags while it has no database, and after its own faults.
 func (s *story) prices(customer string, service model.Service, during span) (all []int64) {
 	known := during.from.Add(-s.budgets.Enter)
@@ -233,7 +256,7 @@ func (d day) judgeBill(b *bill) (problem string, seconds time.Duration) {
 		return "has no record, although it lasted " + took(owed), owed
 	}
 	c := b.records[0]
-	switch {
+	switch free := c.Ended.Sub(c.Began) - c.Lasted; {
 	case len(b.records) > 1:
 		return fmt.Sprintf("has %d records, from %s and from %s on", len(b.records), clock(c.Began), clock(b.records[1].Began)), b.records[1].Lasted
 	case c.Began.After(b.begins.to.Add(slack)):
@@ -244,8 +267,8 @@ func (d day) judgeBill(b *bill) (problem string, seconds time.Duration) {
 	case c.Ended.Before(b.ends.from.Add(-slack)) && !b.optional:
 		under := b.ends.from.Sub(c.Ended)
 		return fmt.Sprintf("ends %s before its call (%s)", took(under), c.Cause), under
-	case (c.Lasted - c.Ended.Sub(c.Began)).Abs() > slack:
-		return fmt.Sprintf("is charged for %s of %s", took(c.Lasted), took(c.Ended.Sub(c.Began))), (c.Lasted - c.Ended.Sub(c.Began)).Abs()
+	case free < -slack || free > slack+b.story.unserved(span{c.Began, c.Ended}):
+		return fmt.Sprintf("is charged for %s of %s", took(c.Lasted), took(c.Ended.Sub(c.Began))), free.Abs()
 	case !slices.Contains(b.prices, c.PerMinute):
 		return fmt.Sprintf("costs %s a minute, and should cost %s", formatMoney(c.PerMinute), formatMoney(b.prices[len(b.prices)-1])), c.Lasted
 	case c.Amount != c.PerMinute*int64(max(c.Lasted, time.Second)/time.Second)/60 || c.Charged != c.Amount || c.Entries > 1:

@@ -164,6 +164,20 @@ func (f fault) touches(s scope) bool {
 		slices.ContainsFunc(f.nodes, func(n string) bool { return slices.Contains(s.nodes, n) })
 }
 
+// minFreeOutage is the shortest outage that the manual makes free although its call survives.
+const minFreeOutage = 10 * time.Second
+
+// outages returns the times in which faults may have kept the calls of a scope from being served.
+func (w *world) outages(s scope) spans {
+	var all []span
+	for _, f := range w.faults {
+		if w.noticed(f) && f.touches(s) {
+			all = append(all, span{f.from, w.started(f).Add(f.budget + restart)})
+		}
+	}
+	return newSpans(all, 0)
+}
+
 // settling is how long after a fault rooms may still move home, and calls back to their nodes.
 const settling = 10 * time.Second
 

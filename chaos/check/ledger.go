@@ -2,6 +2,7 @@ package check
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 	"time"
 
@@ -93,6 +94,10 @@ func (w *world) auditLoadCall(found *findings, c history.LoadCall, records []his
 	shortest -= w.entryDelay(c)
 	if w.withoutDatabase(span{c.Dialed, c.Answered}) {
 		shortest -= w.budgets.Unsure
+	}
+	if len(records) == 1 { // its focus may be anywhere
+		cluster := scope{slices.Collect(maps.Keys(w.nodes)), slices.Collect(maps.Keys(w.siteOf))}
+		shortest -= w.excluded(records[0], span{c.Answered, c.Ended}, cluster)
 	}
 	if lost {
 		shortest = 0

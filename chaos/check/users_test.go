@@ -219,7 +219,17 @@ func TestCharges(t *testing.T) {
 				history.Price{Customer: "acme", Service: model.Incoming, PerMinute: 120, From: at(from), To: at(from)})
 		}
 	}
+	free := func(seconds int64) usersChange {
+		return edited(func(c *history.Charge) {
+			c.Lasted, c.Amount, c.Charged = c.Lasted-time.Duration(seconds)*time.Second, c.Amount-seconds, c.Charged-seconds
+		})
+	}
+	down, silence := withFault("freeze", 35, 50, "a"), withGap(0, 35, 50)
 	judgeUsers(t, officeRun, []usersCase{
+		{"an outage is free", changes{down, silence, free(15)}, nil},
+		{"more than the outage is free", changes{down, silence, free(25)}, []string{"charges: is charged for 2:35 min of 3:00 min"}},
+		{"a fault that nobody hears is free", changes{down, free(15)}, []string{"charges: is charged for 2:45 min of 3:00 min"}},
+		{"free without a fault", changes{free(15)}, []string{"charges: is charged for 2:45 min of 3:00 min"}},
 		{"a free call", changes{withCharges()}, []string{"charges: has no record, although it lasted 3:00 min"}},
 		{"charged twice", changes{withCharges(incoming(30, 210), incoming(30, 210))}, []string{"charges: has 2 records"}},
 		{"charged until it was parked", changes{withCharges(incoming(30, 90))}, []string{"charges: ends 2:00 min before its call"}},
