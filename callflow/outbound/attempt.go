@@ -233,7 +233,7 @@ func (a *attempt) watch(ctx context.Context, cancel context.CancelCauseFunc) {
 		case <-c.Cancelled.Done():
 		case <-c.Failover.Superseded.Done():
 		case <-a.in.Over:
-			cancel(signaling.Cancellation{Reason: a.in.cancelReason()})
+			cancel(a.cancellation())
 		case <-ctx.Done():
 		}
 		return

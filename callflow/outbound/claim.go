@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/conclave-voice/conclave/callflow/call"
+	"github.com/conclave-voice/conclave/sip/signaling"
 	"github.com/conclave-voice/conclave/store"
 )
 
@@ -31,6 +32,12 @@ type Claim struct {
 func claimElsewhere(d *Dialer, fork store.Place, r Ringing) bool {
 	node, found := d.node.Activity.NodeOf(r.Waiting)
 	return found && node != fork && claimAt(d, node, r)
+}
+
+// cancellation returns how the ringing stops. If only the fork is lost, an answer that crosses the CANCEL can still claim the caller.
+func (a *attempt) cancellation() signaling.Cancellation {
+	why, b := a.in.cancelReason(), a.in.forked.branch
+	return signaling.Cancellation{Reason: why, KeepsAnswer: why == signaling.NodeLost && b != nil && b.Ringing.Waiting != ""}
 }
 
 // Reclaim is member.Claimant's.

@@ -15,6 +15,7 @@ import (
 	"github.com/conclave-voice/conclave/conference"
 	"github.com/conclave-voice/conclave/replication/activity"
 	"github.com/conclave-voice/conclave/replication/feed"
+	"github.com/conclave-voice/conclave/sip/signaling"
 	"github.com/conclave-voice/conclave/store"
 )
 
@@ -70,5 +71,32 @@ func TestRepeatedAnswersShareOneClaim(t *testing.T) {
 	reports.Wait()
 	if all.claims(Rung{Call: "second"}) {
 		t.Error("a second phone has the claim too")
+	}
+}
+
+func TestAnAnswerOutwaitsAStallWithoutAFailover(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		stalled := successor{grants: Claim{"waiting", "bridge"}, thaw: time.Now().Add(call.StallGrace + 3*time.Second)}
+		d := New(call.NewNode(call.Config{Clock: clockwork.NewRealClock(), Logger: hclog.NewNullLogger()}), Config{Ringers: stalled})
+		node, waiting := store.Place{Site: "a", Node: "a-1"}, activity.Dialog{Party: activity.Party{Name: "queue"}, Call: "waiting"}
+		d.node.Activity.Learn(node, feed.Page[activity.Dialog]{Restart: true, Items: []activity.Dialog{waiting}})
+		r := Ringing{Call: "agent", Room: conference.Spec{Room: store.Room{ID: "bridge"}}, Answered: true, Waiting: "waiting"}
+		if why := d.branchInvitation(node, r, func(*Rung) {}).forked.refusal(func() bool { return true }); why != nil {
+			t.Errorf("the answer is refused with %v", why)
+		}
+	})
+}
+
+func TestOnlyAnAnswerThatCanClaimItsCallerOutlivesTheCancel(t *testing.T) {
+	for _, c := range []struct {
+		why     signaling.Reason
+		waiting store.CallID
+		kept    bool
+	}{{signaling.NodeLost, "waiting", true}, {signaling.NodeLost, "", false}, {answeredElsewhere, "waiting", false}} {
+		in := Invitation{Reason: func() signaling.Reason { return c.why }}
+		in.forked.branch = &Branch{Ringing: Ringing{Waiting: c.waiting}}
+		if got := (&attempt{in: &in}).cancellation(); got.KeepsAnswer != c.kept || got.Reason != c.why {
+			t.Errorf("%+v: %#v", c, got)
+		}
 	}
 }

@@ -58,6 +58,9 @@ func sendAnswer(d *Dialer, to store.Place, r Ringing, report Rung, waits func() 
 			return false, errOrphaned
 		}
 		silent := d.config.Silent.Excuses(to.Site, time.Since(began))
+		if queued && node == to && err != nil && time.Since(began) > call.StallGrace-2*claimTimeout {
+			silent = time.Since(began) < call.PartitionGrace // its node stalls, and nobody has taken the caller over
+		}
 		// The caller may follow its place in the queue seconds later, as with a service address.
 		failsOver := queued && node != to && time.Since(began) < call.PartitionGrace
 		if waits != nil && (silent || failsOver) {

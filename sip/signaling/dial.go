@@ -335,7 +335,7 @@ func (l *leg) answered(ctx context.Context, res *message, cseq uint32) (*Dialog,
 	if ackErr := l.acknowledge(res, cseq, reply); err == nil {
 		err = ackErr
 	}
-	if err == nil && ctx.Err() != nil {
+	if why, _ := errors.AsType[Cancellation](context.Cause(ctx)); err == nil && ctx.Err() != nil && !why.KeepsAnswer {
 		err = context.Cause(ctx) // the 200 won the race against the CANCEL
 	}
 	if err == nil && !d.establish(nil) {

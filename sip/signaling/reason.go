@@ -35,7 +35,11 @@ func ReasonFor(status int, q850 uint8, text string) Reason {
 }
 
 // Cancellation is a cause for the context of Endpoint.Dial, which gives the CANCEL a Reason.
-type Cancellation struct{ Reason Reason }
+type Cancellation struct {
+	Reason Reason
+	// KeepsAnswer lets Dial succeed if an answer crosses the CANCEL. Otherwise that gets a BYE.
+	KeepsAnswer bool
+}
 
 func (Cancellation) Error() string { return context.Canceled.Error() }
 func (Cancellation) Unwrap() error { return context.Canceled }
