@@ -98,6 +98,13 @@ func (c *Call) updateActivity() {
 	u.publish()
 }
 
+// confirmActivity lets the call light its lamp again once it is known to have survived a stall.
+func (c *Call) confirmActivity() {
+	if c.Failover.Outage() == 0 {
+		c.Node.Activity.Confirm(c.Row.ID)
+	}
+}
+
 // withdrawActivity removes a SIP user's call as soon as its end is certain. Settling its stay and a BYE may take seconds.
 func (c *Call) withdrawActivity() {
 	u, found := Find[*userDialog](c)

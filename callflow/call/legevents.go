@@ -123,6 +123,7 @@ func (c legEvents) Tick() {
 	}
 	c.Failover.stall.tick(now)
 	c.Failover.watchOwner()
+	c.confirmActivity()
 	if why := c.Leg.Shunned(); why != "" {
 		c.Step("media", Failed, why)
 	}

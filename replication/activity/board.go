@@ -35,6 +35,7 @@ type Board struct {
 	nodes    map[store.Place]*source
 	relays   map[string]*feed.Log[report] // by the sites for which this node has been asked to relay
 	watchers []func(Party)
+	thaw     thaw
 }
 
 // source is the dialogs that one node has published.
@@ -88,6 +89,7 @@ func (b *Board) Set(d Dialog) {
 		if own := b.nodes[b.place]; own.dialogs[d.Call] != d {
 			b.put(own, d, c)
 			b.own.Touch(d.Call)
+			delete(b.thaw.unconfirmed, d.Call)
 		}
 		delete(b.nodes[b.place].inherited, d.Call)
 	})
@@ -185,7 +187,7 @@ func (b *Board) Changes(ctx context.Context, after feed.Cursor) feed.Page[Dialog
 	defer b.mu.RUnlock()
 	return feed.Map(ids, func(id store.CallID) (Dialog, bool) {
 		d := b.nodes[b.place].dialogs[id]
-		d.Call = id
+		d.Call, d.Unconfirmed = id, b.thaw.doubts(d, b.clock.Now())
 		return d, true
 	})
 }
@@ -228,9 +230,10 @@ func (b *Board) apply(node store.Place, page feed.Page[Dialog], c *changes) {
 		delete(s.stale, d.Call)
 		delete(s.inherited, d.Call)
 		d.Node = node
-		if d.Party == (Party{}) {
+		switch _, shown := b.calls[d.Call]; {
+		case d.Party == (Party{}), d.Unconfirmed && !shown:
 			b.drop(s, d.Call, c)
-		} else {
+		case !d.Unconfirmed:
 			b.put(s, d, c)
 		}
 	}
@@ -245,6 +248,7 @@ func (b *Board) apply(node store.Place, page feed.Page[Dialog], c *changes) {
 // Expire drops the dialogs of the nodes whose lease has ended.
 func (b *Board) Expire() {
 	b.change(func(c *changes) {
+		b.watchStalls()
 		for node, s := range b.nodes {
 			for id, until := range s.inherited {
 				if b.clock.Now().Before(until) && (node == b.place || b.calls[id].Node == node) {

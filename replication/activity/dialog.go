@@ -34,6 +34,10 @@ func QueuesOf(account store.AccountID) Party { return Party{Name: "queues:" + st
 // IsUser reports whether the party is a SIP user.
 func (p Party) IsUser() bool { return !strings.Contains(p.Name, ":") }
 
+func (p Party) hasLamp() bool {
+	return p.Name != "" && p.IsUser() || strings.HasPrefix(p.Name, Slot(""))
+}
+
 // Dialog is a call of a party. Its JSON is the format between nodes.
 type Dialog struct {
 	Party
@@ -55,6 +59,8 @@ type Dialog struct {
 	RemoteName string    `json:"RemoteName,omitempty"`
 	Since      time.Time `json:"Since"`
 	Queued     Queued    `json:"Queued,omitzero"`
+	// Unconfirmed is set in a report of a node that has stalled, and does not know yet whether it still has the call.
+	Unconfirmed bool `json:"Unconfirmed,omitzero"`
 }
 
 // Queued is the rest of a place in a queue; see queueing.Place. It is the zero value for a live caller of an office queue.
