@@ -35,6 +35,7 @@ type Ticker interface {
 // Engine drives tickers. Make one with New, call Run.
 type Engine struct {
 	lastTick atomic.Int64 // when it began, by Now
+	stalls   stalls
 	start    time.Time
 	workers  []*worker
 	sending  sockets.Method
@@ -139,11 +140,13 @@ func (e *Engine) work(ctx context.Context, w *worker) error {
 	defer by.Close()
 	alarm := alarm{now: e.Now, sleep: sleepInKernel, keep: e.keep, timer: time.NewTimer(0)}
 	defer alarm.timer.Stop()
+	defer e.stalls.rest()
 	due := w.next(e.Now())
 	for {
 		if w.len() == 0 {
 			// Nothing to tick: an idle node does not wake up.
 			w.forwarded.Store(0)
+			e.stalls.rest()
 			select {
 			case <-ctx.Done():
 				return nil
@@ -162,6 +165,7 @@ func (e *Engine) work(ctx context.Context, w *worker) error {
 func (e *Engine) tick(w *worker, due time.Duration, by *session.Traffic) time.Duration {
 	begun := e.Now()
 	e.lastTick.Store(int64(begun))
+	e.stalls.tick(begun)
 	unpunctual := 0
 	if late := begun - due; late > lateAfter {
 		e.late.Add(1)
