@@ -215,7 +215,7 @@ func (s *Stay) become(ctx context.Context, p store.Participant) {
 func (s *Stay) Enter(ctx context.Context, p store.Participant) error {
 	call := s.Participant
 	p.ID, p.CalledOut, p.Currency, p.Carriage, p.IngressTerm, p.Leg = call.ID, true, call.Currency, call.Carriage, call.IngressTerm, store.Leg{}
-	p.Steady, p.Concealed, p.User = store.Steady(p.JoinedAt), call.Concealed, call.User
+	p.Steady, p.Concealed, p.User, p.Gaps = store.Steady(p.JoinedAt), call.Concealed, call.User, call.Gaps
 	var g granted
 	var err error
 	leg := store.Leg{ID: store.NewParticipantID(), Since: call.JoinedAt, Rate: call.Rate}
@@ -279,13 +279,13 @@ func (s *Stay) Exit(ctx context.Context) {
 	s.become(ctx, p)
 }
 
-// carried adds the carrier's cost to the record of an outbound call.
+// carried adds the carrier's cost to the record of an outbound call. A carrier charges for our outages too.
 func carried(x *store.XDR, by store.Carriage, began time.Time) {
 	x.Carrier = by.Carrier
 	if by.Currency == "" {
 		return
 	}
-	if _, cost, err := rating.Charge(by.Rate.Price, began, x.Duration); err == nil {
+	if _, cost, err := rating.Charge(by.Rate.Price, began, x.EndedAt.Sub(x.StartedAt)); err == nil {
 		x.Cost, x.CostCurrency = cost, by.Currency
 	}
 }

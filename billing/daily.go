@@ -23,7 +23,7 @@ func reserving(p store.Participant, total money.Amount) store.Participant {
 	}
 	t := tabOf(p)
 	if lasts, ok, err := t.covered(total); ok && err == nil {
-		conferencing, _ := rating.Sum(t.legs[:1], t.start.Add(lasts)) // 0 after an error: then all of total counts
+		conferencing, _ := rating.Sum(t.legs[:1], t.ratedEnd(lasts)) // 0 after an error: then all of total counts
 		p.ReservedConferencing = min(conferencing, total)
 	}
 	return p

@@ -15,6 +15,7 @@
 //	concurrent.go, site.go    the limits of outbound calls in an outage
 //	parts.go                  how the nodes of a site share the offline credit
 //	recovery.go, lost.go      stays that a dead node has left open
+//	gaps.go                   long outages that a call has survived, which are free
 //	takeover.go               stays of calls that fail over to another node
 //	external.go               authorization by an external billing system, through RADIUS
 //	accounting.go             the accounting records for that system

@@ -64,7 +64,7 @@ func (m *Meter) Resumed(start, now time.Time) {
 	m.start, m.unsure, m.resumed = start, true, now.Sub(start)
 }
 
-// Pays ends the participant's free waiting time: from now on the prices in p apply.
+// Pays applies a change of the participant's free time: the end of its waiting, or a gap.
 func (m *Meter) Pays(p store.Participant) {
 	m.tab, m.ask, m.usedUp, m.notUntil = tabOf(p), m.policy.Share, false, time.Time{}
 	m.set(m.reserved)

@@ -25,6 +25,7 @@ type standbyCopy struct {
 	round, term uint64
 	reserved    money.Amount
 	free        store.FreeTime
+	gapsEnd     time.Time
 	conference  store.ConferenceID
 	user        string
 }
@@ -34,7 +35,8 @@ func (c *standbyCopy) update(s *Stay, now time.Time) {
 	if standby == nil || s.unpaid {
 		return
 	}
-	if current := (standbyCopy{standby.Round(), p.IngressTerm, s.Reserved(), p.FreeTime, p.ConferenceID, p.User.Key}); current != *c {
+	current := standbyCopy{standby.Round(), p.IngressTerm, s.Reserved(), p.FreeTime, p.Gaps.End(), p.ConferenceID, p.User.Key}
+	if current != *c {
 		*c = current
 		standby.Open(store.OpenStay{Participant: reserving(*p, c.reserved), RoomName: s.RoomName, Reserved: c.reserved,
 			Lasted: now.Sub(s.meter.start)})

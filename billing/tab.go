@@ -14,14 +14,15 @@ import (
 type tab struct {
 	start time.Time // of the stay
 	legs  []rating.Leg
+	gaps  store.Gaps // the legs are rated as if these were cut out
 }
 
 func tabOf(p store.Participant) tab {
-	stay := rating.Leg{Price: p.Rate.Price, Start: p.JoinedAt.Add(p.Waited)}
+	stay := rating.Leg{Price: p.Rate.Price, Start: p.JoinedAt.Add(waited(p))}
 	if p.Waited == store.StillWaits {
 		stay = rating.Leg{Price: free(), Start: p.JoinedAt}
 	}
-	t := tab{start: p.JoinedAt, legs: []rating.Leg{stay}}
+	t := tab{start: p.JoinedAt, legs: []rating.Leg{stay}, gaps: p.Gaps}
 	if !p.Leg.IsZero() {
 		t.legs = append(t.legs, rating.Leg{Price: p.Leg.Rate.Price, Start: p.Leg.Since})
 	}
@@ -38,7 +39,12 @@ func talking(p store.Participant) tab {
 
 // cost returns the total cost for a duration of the stay.
 func (t tab) cost(lasts time.Duration) (money.Amount, error) {
-	return rating.Sum(t.legs, t.start.Add(min(lasts, rating.MaxStay)))
+	return rating.Sum(t.legs, t.ratedEnd(lasts))
+}
+
+// ratedEnd returns the time until which the legs are rated for a duration of the stay.
+func (t tab) ratedEnd(lasts time.Duration) time.Time {
+	return t.start.Add(min(t.gaps.Served(t.start, lasts), rating.MaxStay))
 }
 
 // covered returns the duration that reserved pays for. If that does not reach beyond the grace times, it returns the free time and false.
@@ -47,7 +53,7 @@ func (t tab) covered(reserved money.Amount) (lasts time.Duration, ok bool, err e
 	if err != nil {
 		return 0, false, err
 	}
-	return max(end.Sub(t.start), 0), ok, nil
+	return t.gaps.Elapsed(t.start, max(end.Sub(t.start), 0)), ok, nil
 }
 
 // shares returns the amounts to try reserving for a share of time beyond lasted: its full cost, then less and less, down to the minimum
@@ -55,7 +61,7 @@ func (t tab) covered(reserved money.Amount) (lasts time.Duration, ok bool, err e
 func (t tab) shares(lasted, share time.Duration) (sums []money.Amount, err error) {
 	least := lasted + time.Second
 	for _, l := range t.legs {
-		least = max(least, l.Price.Grace+time.Second+l.Start.Sub(t.start))
+		least = max(least, t.gaps.Elapsed(t.start, l.Price.Grace+time.Second+l.Start.Sub(t.start)))
 	}
 	for d := max(lasted+share, least); ; d = max(lasted+(d-lasted)/2, least) {
 		sum, err := t.cost(d)

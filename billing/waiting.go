@@ -15,6 +15,11 @@ import (
 // Waits reports whether the participant is waiting for the moderator, free of charge.
 func (s *Stay) Waits() bool { return s.Participant.Waited == store.StillWaits }
 
+// waited returns p.Waited without the gaps.
+func waited(p store.Participant) time.Duration {
+	return p.Gaps.Served(p.JoinedAt, p.Waited).Round(time.Second)
+}
+
 // Promise describes how long the participant can stay, for the call trace.
 func (s *Stay) Promise() string {
 	if s.Waits() {

@@ -38,7 +38,8 @@ func recordOf(p store.Participant, roomName string, v ending.Verdict, logger hcl
 // record rates a stay that ended.
 func record(p store.Participant, roomName string, at time.Time, cause store.ReleaseCause, logger hclog.Logger) store.XDR {
 	x := blank(p, roomName, at, cause)
-	x.Duration = x.EndedAt.Sub(x.StartedAt).Truncate(time.Second)
+	x.Duration = p.Gaps.Served(p.JoinedAt, x.EndedAt.Sub(x.StartedAt)).Truncate(time.Second)
+	p.Waited = waited(p)
 	x.Waited = p.Waited
 	if p.Waited == store.StillWaits || p.Waited > x.Duration {
 		x.Waited = x.Duration
@@ -66,7 +67,7 @@ func legRecord(p store.Participant, x store.XDR, logger hclog.Logger) *store.XDR
 	leg := x
 	leg.ID, leg.Service, leg.Rate, leg.Waited = p.Leg.ID, p.Leg.Rate.Service, p.Leg.Rate, 0
 	leg.StartedAt = x.StartedAt.Add(-lasted(p.Leg.Since, p.JoinedAt))
-	leg.Duration = x.EndedAt.Sub(leg.StartedAt).Truncate(time.Second)
+	leg.Duration = p.Gaps.Served(leg.StartedAt, x.EndedAt.Sub(leg.StartedAt)).Truncate(time.Second)
 	var err error
 	if leg.Billed, leg.Amount, err = rating.Charge(leg.Rate.Price, p.Leg.Since, leg.Duration); err != nil {
 		logger.Error("rating failed; voice call recorded without a charge", "participant", p.ID, "duration", leg.Duration, "error", err)

@@ -81,6 +81,7 @@ type Participant struct {
 	Rate        Rate          `json:"Rate"` // as it was when the stay was authorized; later changes do not touch it
 	Currency    string        `json:"Currency"`
 	Leg         Leg           `json:"Leg,omitzero"`
+	Gaps        Gaps          `json:"Gaps,omitempty"` // of the stay and its Leg, by the clock of JoinedAt
 	FreeTime
 	DialOut
 	// Opened is the conference as its focus opened it, in case the store lacks it: it may still be in the focus's journal, or lost with
@@ -265,7 +266,7 @@ type XDR struct {
 	Epoch        uint64
 	StartedAt    time.Time
 	EndedAt      time.Time
-	Duration     time.Duration // whole seconds
+	Duration     time.Duration // whole seconds, without Participant.Gaps
 	Waited       time.Duration `json:",omitzero"` // of Duration, at its beginning: whole seconds that cost nothing (Participant.Waited)
 	Billed       time.Duration // the rest of Duration, rounded up to started intervals
 	Rate         Rate

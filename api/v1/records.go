@@ -87,7 +87,7 @@ type XDR struct {
 	Epoch           uint64       `json:"epoch"`
 	StartedAt       time.Time    `json:"startedAt"`
 	EndedAt         time.Time    `json:"endedAt"`
-	DurationSeconds int64        `json:"durationSeconds"`
+	DurationSeconds int64        `json:"durationSeconds" doc:"From start to end, without long outages that the call has survived"`
 	WaitedSeconds   int64        `json:"waitedSeconds,omitempty" doc:"Initial part of the duration spent waiting for the moderator, free of charge"`
 	BilledSeconds   int64        `json:"billedSeconds" doc:"The rest of the duration, rounded up to started intervals"`
 	Rate            Rate         `json:"rate"`

@@ -21,7 +21,8 @@ func scanParticipant(r scanner, extra ...any) (p store.Participant, err error) {
 		&p.Currency, &p.IngressTerm, &p.Rate.TariffID, &p.Rate.Prefix}
 	rest := []any{legTo{&p.Leg}, span{&p.Steady, time.Microsecond}, &p.CalledOut, &p.Rate.Service, carriageTo{&p.Carriage},
 		span{&p.Waited, time.Second}, &p.ReservedConferencing, &p.Concealed, &p.User.Key, &p.User.Name, &p.AwaitsMedia}
-	err = r.Scan(slices.Concat(to, priceTo(&p.Rate.Price, &p.Rate.From), rest, extra)...)
+	price := termsTo{price: &p.Rate.Price, begins: &p.Rate.From, gaps: &p.Gaps}
+	err = r.Scan(slices.Concat(to, price.columns(), rest, extra)...)
 	return p, err
 }
 

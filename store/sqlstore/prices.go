@@ -20,6 +20,7 @@ type terms struct {
 	Most    money.Amount    `json:"most,omitzero"`
 	Periods []store.Period  `json:"periods,omitzero"`
 	Zone    string          `json:"zone,omitzero"`
+	Gaps    store.Gaps      `json:"gaps,omitempty"` // in the table participant: the times for which the price is not charged
 	State   store.RateState `json:"state,omitzero"` // in the rates of tariffs
 	Name    string          `json:"name,omitzero"`  // likewise
 	// Search is Name as FindRates compares it. It must stay the last field, because the query matches all text after its key.
@@ -39,7 +40,18 @@ func (t terms) to(p *store.Price) {
 
 // priceOf returns the values of the columns per_minute, first_s, next_s and terms. begins is zero if it has its own column.
 func priceOf(p store.Price, begins time.Time) []any {
-	return []any{p.PerMinute, seconds(p.First), seconds(p.Next), termsOf(p, begins).text()}
+	return termsOf(p, begins).columns(p)
+}
+
+// stayPriceOf is priceOf for the table participant.
+func stayPriceOf(p store.Participant) []any {
+	t := termsOf(p.Rate.Price, p.Rate.From)
+	t.Gaps = p.Gaps
+	return t.columns(p.Rate.Price)
+}
+
+func (t terms) columns(p store.Price) []any {
+	return []any{p.PerMinute, seconds(p.First), seconds(p.Next), t.text()}
 }
 
 // text is the value of the column terms.
@@ -61,7 +73,7 @@ func mustJSON(v any) string {
 
 // priceTo returns the scan targets for the same columns.
 func priceTo(p *store.Price, begins *time.Time) []any {
-	return []any{&p.PerMinute, span{&p.First, time.Second}, span{&p.Next, time.Second}, termsTo{price: p, begins: begins}}
+	return termsTo{price: p, begins: begins}.columns()
 }
 
 // termsTo scans stored terms.
@@ -69,6 +81,11 @@ type termsTo struct {
 	price  *store.Price
 	begins *time.Time  // nil: stored in its own column
 	rate   *store.Rate // takes the state and the name; nil: there are none
+	gaps   *store.Gaps // nil: there are none
+}
+
+func (r termsTo) columns() []any {
+	return []any{&r.price.PerMinute, span{&r.price.First, time.Second}, span{&r.price.Next, time.Second}, r}
 }
 
 func (r termsTo) Scan(v any) error {
@@ -77,6 +94,9 @@ func (r termsTo) Scan(v any) error {
 		return fmt.Errorf("the terms of a price: %w", err)
 	}
 	t.to(r.price)
+	if r.gaps != nil {
+		*r.gaps = t.Gaps
+	}
 	if r.rate != nil {
 		r.rate.State, r.rate.Name = t.State, t.Name
 	}

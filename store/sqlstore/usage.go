@@ -15,7 +15,7 @@ func participantRow(p store.Participant, reserved money.Amount) []any {
 	row := []any{p.ID, optional(p.ConferenceID), p.RoomID, p.CustomerID, p.AccountID, p.CallID, p.Role, flag(p.Owner), p.Caller, p.Called,
 		p.Ingress.Site, p.Ingress.Node, p.Focus.Site, p.Focus.Node, p.Incarnation, int64(p.Epoch), micros(p.JoinedAt), micros(p.LeftAt), p.Cause,
 		p.Currency, int64(p.IngressTerm), p.Rate.TariffID, p.Rate.Prefix}
-	return append(append(row, priceOf(p.Rate.Price, p.Rate.From)...), legOf(p.Leg), p.Steady.Microseconds(),
+	return append(append(row, stayPriceOf(p)...), legOf(p.Leg), p.Steady.Microseconds(),
 		flag(p.CalledOut), cmp.Or(p.Rate.Service, store.ServiceConferencing), carriageOf(p.Carriage), seconds(p.Waited),
 		p.ReservedConferencing, flag(p.Concealed), p.User.Key, p.User.Name, flag(p.AwaitsMedia), reserved)
 }

@@ -1,0 +1,41 @@
+package billing
+
+import (
+	"context"
+	"time"
+
+	"github.com/conclave-voice/conclave/store"
+)
+
+// Exclude takes gaps, which are by this node's clock, out of the stay and its voice call. It reports whether any was new. The store
+// learns of that at once, in case another node must make the record.
+func (s *Stay) Exclude(gaps store.Gaps) (changed bool) {
+	p := &s.Participant
+	known, began := p.Gaps.End(), p.JoinedAt
+	if !p.Leg.IsZero() {
+		began = p.Leg.Since
+	}
+	for _, g := range gaps {
+		if g = (store.Gap{From: s.secondOf(g.From), Until: s.secondOf(g.Until)}); g.Until.After(began) {
+			p.Gaps = p.Gaps.With(g)
+		}
+	}
+	if p.Gaps.End().Equal(known) {
+		return false
+	}
+	s.meter.Pays(*p)
+	if s.unpaid {
+		return true
+	}
+	ctx, cancel := context.WithTimeout(context.Background(), extendTime)
+	defer cancel()
+	if err := s.service.store.TakeStay(ctx, reserving(*p, s.Reserved()), s.Reserved()); err != nil {
+		s.service.logger.Warn("failed to record an outage of a stay", "participant", p.ID, "error", err)
+	}
+	return true
+}
+
+// secondOf is recorded in whole seconds of the stay, so that its record adds up.
+func (s *Stay) secondOf(at time.Time) time.Time {
+	return s.Participant.JoinedAt.Add(at.Sub(s.meter.start).Truncate(time.Second)).UTC()
+}

@@ -1,0 +1,54 @@
+package billing
+
+import (
+	"testing"
+	"time"
+
+	"github.com/hashicorp/go-hclog"
+
+	"github.com/conclave-voice/conclave/billing/ending"
+	"github.com/conclave-voice/conclave/store"
+	"github.com/conclave-voice/conclave/store/money"
+)
+
+func TestAGapIsFreeWhoeverMakesTheRecord(t *testing.T) {
+	w := newWorld(t, openSQLite(t), byMinute, 100*money.Unit, 0)
+	s, err := w.join()
+	w.must(err)
+	began, covered := w.clock.Now(), s.MaxDuration()
+	gaps := store.Gaps{{From: began.Add(20 * time.Second), Until: began.Add(140 * time.Second)}}
+	w.clock.Advance(170 * time.Second)
+	if first, again := s.Exclude(gaps), s.Exclude(gaps); !first || again || s.MaxDuration() != covered+2*time.Minute {
+		t.Errorf("new: %v, then %v; the reservation for %v lasts %v", first, again, covered, s.MaxDuration())
+	}
+	now := w.clock.Now()
+	stored, err := w.db.Participant(t.Context(), store.Scope{}, s.Participant.ID)
+	w.must(err)
+	lost, _ := w.service.SettleLost(s.State(now), now, ending.Evidence{At: now})
+	for from, x := range map[string]store.XDR{
+		"the checkpoint": lost,
+		"the database":   ProvisionalRecord(store.DeadStay{Participant: stored, Reserved: s.Reserved(), LastSeen: now}, "", now, hclog.Default()),
+		"its node":       s.Settle(now, store.CauseHangup, nil),
+	} {
+		if x.Duration != 50*time.Second || x.Billed != time.Minute || !x.EndedAt.Equal(now) {
+			t.Errorf("from %s: %v until %v, billed as %v", from, x.Duration, x.EndedAt, x.Billed)
+		}
+	}
+	w.stop()
+	w.balanced(1)
+}
+
+func TestGapsCountOnceBesideWaitingAndNotForTheCarrier(t *testing.T) {
+	at := func(second int64) time.Time { return time.Unix(1e9+second, 0) }
+	price := store.Price{PerMinute: 60 * money.Unit, First: time.Second, Next: time.Second}
+	p := store.Participant{
+		JoinedAt: at(30), Rate: store.Rate{Price: price}, FreeTime: store.FreeTime{Waited: 20 * time.Second},
+		Leg:  store.Leg{ID: "leg", Since: at(0), Rate: store.Rate{Service: store.ServiceOutgoing, Price: price}},
+		Gaps: store.Gaps{{From: at(5), Until: at(15)}, {From: at(40), Until: at(70)}},
+	}
+	p.Carriage = store.Carriage{Rate: p.Leg.Rate, Currency: "EUR"}
+	x := record(p, "", at(100), store.CauseHangup, hclog.Default())
+	if x.Waited != 10*time.Second || x.Amount != 30*money.Unit || x.Leg.Amount != 60*money.Unit || x.Leg.Cost != 100*money.Unit {
+		t.Errorf("waited %v; the stay costs %s, the call %s, and the carrier %s", x.Waited, x.Amount, x.Leg.Amount, x.Leg.Cost)
+	}
+}
