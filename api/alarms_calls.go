@@ -47,11 +47,13 @@ func failoverOf(s v1.SiteDetail, node string, counts func(v1.NodeDetail, v1.Fail
 				continue
 			}
 			sum.Moved, sum.Kept, sum.Lost, sum.Pending = sum.Moved+f.Moved, sum.Kept+f.Kept, sum.Lost+f.Lost, sum.Pending+f.Pending
+			sum.Revived += f.Revived
 			if sum.Since.IsZero() || f.Since.Before(sum.Since) {
 				sum.Since = f.Since
 			}
 		}
 	}
+	sum.Lost = max(sum.Lost-sum.Revived, 0)
 	return sum
 }
 

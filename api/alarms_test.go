@@ -45,6 +45,8 @@ func TestAlarms(t *testing.T) {
 		"!Node m2 of site munich does not answer, nor does any other there": site(nil, node("m2", down)),
 		"Node m2 failed or stopped recently. Its call legs moved to other nodes: 0, stayed: 4, lost: 1.": site(nil,
 			node("m1", took(v1.Failover{Kept: 4, Lost: 1})), node("m2", nil)),
+		"Node m2 failed or stopped recently. Its call legs moved to other nodes: 0, stayed: 3, lost: 2.": site(nil,
+			node("m1", took(v1.Failover{Lost: 4})), node("m2", took(v1.Failover{Kept: 3, Revived: 2}))),
 		"Site munich has taken over from node b1. Its call legs moved to other nodes: 6, lost: 4.": site(nil,
 			node("m1", func(n *v1.NodeDetail) { took(v1.Failover{Moved: 6, Lost: 4})(n); n.Continuity.Failovers[0].Node = "b1" })),
 		"Node m1 is draining, and no other node can reach 2 of its 5 calls": site(nil,

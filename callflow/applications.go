@@ -165,7 +165,13 @@ func (e *Engine) Lost(id store.CallID, over bool) {
 }
 
 // Keeps reports whether a call can continue here although another node tries to take it over.
-func (e *Engine) Keeps(id store.CallID, over bool) bool { return e.Node.Keeps(id, over) }
+func (e *Engine) Keeps(id store.CallID, over bool) bool {
+	keeps := e.Node.Keeps(id, over)
+	if keeps && over {
+		e.Node.Outcomes.Revived(e.Node.Place.Node, id)
+	}
+	return keeps
+}
 
 // Reclaimed tells such a call that it is this node's again.
 func (e *Engine) Reclaimed(id store.CallID) { e.Node.Reclaimed(id) }

@@ -141,6 +141,7 @@ type Failover struct {
 	Moved   int       `json:"moved" doc:"Calls that continue at the reporting node"`
 	Kept    int       `json:"kept" doc:"Calls that stay where they were, because no other node reached them"`
 	Lost    int       `json:"lost" doc:"Calls that have ended"`
+	Revived int       `json:"revived,omitempty" doc:"Kept calls that another node had given up, and counts as lost"`
 	Pending int       `json:"pending" doc:"Calls that the reporting node is still trying to reach"`
 	Since   time.Time `json:"since"`
 	Latest  time.Time `json:"latest" doc:"When a count last changed"`

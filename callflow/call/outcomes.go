@@ -7,6 +7,8 @@ import (
 	"time"
 
 	"github.com/jonboulle/clockwork"
+
+	"github.com/conclave-voice/conclave/store"
 )
 
 const (
@@ -56,7 +58,17 @@ type Incident struct {
 	Counts
 	Node          string
 	Pending       int // calls whose endpoints this node is still trying to reach
+	Revived       int // calls of this node that go on, although another node has counted them as lost
 	Since, Latest time.Time
+
+	revived map[store.CallID]bool
+	foreign *foreignRun // nil for a node of this site
+}
+
+// foreignRun is the run of another site's node.
+type foreignRun struct {
+	node        store.Place
+	incarnation int64
 }
 
 // Outcomes counts what has become of calls. Any goroutine may use it.
@@ -107,6 +119,34 @@ func (o *Outcomes) begin(node string) (done func(outcome)) {
 // count notes the outcome for a call of this node, which has that name.
 func (o *Outcomes) count(node string, result outcome) {
 	o.update(node, func(i *Incident) { i.add(result); o.totals.add(result) })
+}
+
+// Revived notes a call that a node of that name keeps after another one has given it up. It may be called repeatedly.
+func (o *Outcomes) Revived(node string, id store.CallID) {
+	o.update(node, func(i *Incident) {
+		if i.revived == nil {
+			i.revived = map[store.CallID]bool{}
+		}
+		i.revived[id] = true
+		i.Revived = len(i.revived)
+	})
+}
+
+// expectForeign notes the run of another site's node whose calls are about to be taken over.
+func (o *Outcomes) expectForeign(node store.Place, incarnation int64) {
+	o.update(node.Node, func(i *Incident) { i.foreign = &foreignRun{node, incarnation} })
+}
+
+// Review corrects the incidents of other sites' nodes that have only stalled, or were cut off. A standby site does not end a call that
+// it cannot reach, so such a node still has it.
+func (o *Outcomes) Review(run func(store.Place, int64) NodeRun) {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	for _, i := range o.incidents {
+		if f := i.foreign; f != nil && run(f.node, f.incarnation).Heard.After(i.Latest) {
+			i.Kept, i.Lost = i.Kept+i.Lost, 0
+		}
+	}
 }
 
 // LostInStop counts the calls that another node has ended as it stopped.

@@ -20,9 +20,10 @@ func (s *System) Describe(status *v1.NodeStatus) {
 	for _, id := range stuck[:min(len(stuck), maxListed)] {
 		part.StuckCalls = append(part.StuckCalls, string(id))
 	}
+	calls.Outcomes.Review(calls.Replication.Run)
 	for _, i := range calls.Outcomes.Incidents() {
 		part.Failovers = append(part.Failovers, v1.Failover{Node: i.Node, Moved: int(i.Moved), Kept: int(i.Kept), Lost: int(i.Lost),
-			Pending: i.Pending, Since: i.Since.UTC(), Latest: i.Latest.UTC()})
+			Revived: i.Revived, Pending: i.Pending, Since: i.Since.UTC(), Latest: i.Latest.UTC()})
 	}
 	for _, state := range s.keeper.States() {
 		if state.Served {
