@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"net"
+	"regexp"
 	"slices"
 	"testing"
 	"time"
@@ -19,7 +20,7 @@ import (
 )
 
 // callWithoutACK calls the room by a number with early media. It returns when the 200 has come so many times.
-func (h *handset) callWithoutACK(answers int, direction offeranswer.Direction) {
+func (h *handset) callWithoutACK(answers int, direction offeranswer.Direction) (send func(method string, cseq int)) {
 	h.Helper()
 	h.must(h.store.CreateAccessNumber(h.Context(), store.AccessNumber{ID: store.NewAccessNumberID(), Number: earlyNumber,
 		Application: store.ApplicationConference, CodeSpace: "x", Language: "en", EarlyMedia: true, RoomID: h.room.ID}))
@@ -35,6 +36,7 @@ func (h *handset) callWithoutACK(answers int, direction offeranswer.Direction) {
 		earlyNumber, node, conn.LocalAddr(), len(offer), offer)
 	h.must(err)
 	h.must(conn.SetReadDeadline(time.Now().Add(time.Minute)))
+	var to string
 	for buffer, agreed := make([]byte, 4096), false; answers > 0; {
 		n, err := conn.Read(buffer)
 		h.must(err)
@@ -44,11 +46,18 @@ func (h *handset) callWithoutACK(answers int, direction offeranswer.Direction) {
 		}
 		if bytes.HasPrefix(buffer, []byte("SIP/2.0 200")) {
 			answers--
+			to = string(regexp.MustCompile(`(?m)^To: [^\r]*`).Find(buffer[:n]))
 		}
 		if _, fields, _ := bytes.Cut(buffer[:n], []byte("\r\n")); bytes.HasPrefix(buffer, []byte("INFO ")) { // an audit
 			_, err = fmt.Fprintf(conn, "SIP/2.0 200 OK\r\n%s", fields)
 			h.must(err)
 		}
+	}
+	return func(method string, cseq int) {
+		_, err := fmt.Fprintf(conn, "%[1]s sip:%[2]s SIP/2.0\r\nVia: SIP/2.0/UDP %[3]s;branch=z9hG4bK%[1]s\r\nMax-Forwards: 70\r\n"+
+			"From: <sip:caller@%[3]s>;tag=1\r\n%[4]s\r\nCall-ID: without-ack\r\nCSeq: %[5]d %[1]s\r\nContent-Length: 0\r\n\r\n",
+			method, node, conn.LocalAddr(), to, cseq)
+		h.must(err)
 	}
 }
 
@@ -80,6 +89,33 @@ func TestAnAuditIsNoACK(t *testing.T) {
 	if x := p.onlyRecord(); store.TotalOf(x) != 0 {
 		t.Errorf("%s for %v (%s)", store.TotalOf(x), x.Duration, x.Cause)
 	}
+}
+
+func TestAByeShowsThatTheCallerHadTheAnswer(t *testing.T) {
+	t.Parallel()
+	p := newPair(t, money.Unit)
+	p.handset(1, 0).callWithoutACK(4, offeranswer.RecvOnly)("BYE", 2)
+	if x := p.onlyRecord(); store.TotalOf(x) == 0 || x.Cause != store.CauseHangup {
+		t.Errorf("%s for %v (%s)", store.TotalOf(x), x.Duration, x.Cause)
+	}
+}
+
+func TestAListenerGetsNoAudioUntilItsACK(t *testing.T) {
+	t.Parallel()
+	p := newPair(t, money.Unit)
+	send := p.handset(1, 0).callWithoutACK(1, offeranswer.RecvOnly)
+	media := p.onlyCall("a").Leg.Live()
+	sent, changed := media.Stats().Sent, time.Now()
+	p.eventually("the audio stops", func() bool {
+		if now := media.Stats().Sent; now != sent {
+			sent, changed = now, time.Now()
+		}
+		return sent > 0 && time.Since(changed) > 2*time.Second
+	})
+	send("ACK", 1)
+	p.eventually("the audio is back", func() bool { return media.Stats().Sent > sent })
+	send("BYE", 2)
+	p.onlyRecord()
 }
 
 func TestACallerWhoSendsMediaPaysWithoutAnACK(t *testing.T) {

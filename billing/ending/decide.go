@@ -9,6 +9,9 @@ import (
 // MinOutage is the shortest outage that shortens a stay. A move between conferences takes less.
 const MinOutage = 2 * time.Second
 
+// MinGap is the shortest outage that is free although the call survives it. An ordinary failover takes less.
+const MinGap = 10 * time.Second
+
 // Verdict is how a stay ends.
 type Verdict struct {
 	// End is never after Evidence.At. If it is before the stay's beginning, the stay has no duration.
@@ -65,14 +68,14 @@ const (
 // Decide returns the verdict on a stay.
 func Decide(e Evidence) Verdict {
 	v := Verdict{End: e.At, Rule: RuleEnd, Provisional: e.Owner != Self}
-	switch e.Owner {
-	case Lost:
+	switch {
+	case e.Owner == Lost || e.Inherited:
 		v.Rule = RuleLastAlive
-	case Successor:
+	case e.Owner == Successor:
 		v.endBy(e.Stay.Began, RuleTakenOver)
 	}
 	v.endBy(e.SilentSince, RuleSilence)
-	v.endBy(e.StalledSince, RuleStall)
+	v.endBy(e.fatalStall(), RuleStall)
 	v.endBy(e.pageGone(), RuleUnloaded)
 	outage := e.Outage.around(v.End)
 	v.endBy(outage, RuleOutage)
@@ -93,6 +96,18 @@ func (v *Verdict) endBy(at time.Time, rule Rule) {
 	if !at.IsZero() && at.Before(v.End) {
 		v.End, v.Rule = at, rule
 	}
+}
+
+// backlogTime is how long after a stall a node may still read what has waited in its sockets.
+const backlogTime = time.Second
+
+// fatalStall returns the beginning of the stall in which the stay may have ended, or zero. A BYE does not say when it was sent, so one
+// that is read just after a stall may be as old as that.
+func (e Evidence) fatalStall() time.Time {
+	if e.StalledSince.IsZero() && e.At.Before(e.LastStall.Until.Add(backlogTime)) {
+		return e.LastStall.Since
+	}
+	return e.StalledSince
 }
 
 // unloadTime is how long the media of a page may still arrive after its report.
@@ -163,7 +178,8 @@ func (e Evidence) exemption() (Charge, Rule) {
 // stalledAt reports whether a time is during or after the stall. An answer or an access code may have waited in the socket while the
 // call ended.
 func (e Evidence) stalledAt(at time.Time) bool {
-	return !e.StalledSince.IsZero() && e.StalledSince.Before(at)
+	since := e.fatalStall()
+	return !since.IsZero() && since.Before(at)
 }
 
 // awaitedMedia reports whether the stored mark can be believed. A stay that has clearly outlasted the timeout had media: a write may

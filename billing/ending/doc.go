@@ -3,7 +3,8 @@
 //
 // Nobody pays for more than the time from answer to hang-up, nor for a long outage of ours. A node often learns late that a call is
 // over: the endpoint falls silent, the node stalls, or the other party is lost. The stay then ends at the earliest time from which the
-// caller is not known to have been served. An interruption that the call has survived is no evidence, and is charged.
+// caller is not known to have been served. An interruption that the call has survived does not move the end. From [MinGap] on it is
+// taken out of the duration, as a store.Gap; callflow/call/gaps.go collects those.
 //
 // A call that a peer places after a REFER has no known end, and costs a flat minute. All other records come from [Decide], on three paths:
 //

@@ -11,6 +11,8 @@ type Evidence struct {
 	// At and Cause are the end as it was noticed, such as the arrival of a BYE.
 	At    time.Time
 	Cause store.ReleaseCause
+	// Inherited is set if a node has failed while it released the call. At is then its last sign of life.
+	Inherited bool
 	// Blocked is set if a block has ended the call. The second leg of a call sees that as the first one's hangup.
 	Blocked bool
 
@@ -26,6 +28,8 @@ type Evidence struct {
 	SilentSince time.Time
 	// StalledSince is the beginning of a stall of the node, unless the endpoint has shown since that the call goes on.
 	StalledSince time.Time
+	// LastStall is the node's latest stall, even one that was too short to put the call in doubt.
+	LastStall Stall
 	// UnloadedAt is when the meeting page has reported that it is closed or reloaded, unless it has come back. LastMedia is its last packet.
 	UnloadedAt, LastMedia time.Time
 	// MissedAt is when a callee that has never joined was first found to be without its caller.
@@ -35,6 +39,9 @@ type Evidence struct {
 	Owner Owner
 	Stay  Stay
 }
+
+// Stall is a time in which the node did not run.
+type Stall struct{ Since, Until time.Time }
 
 // Outage is a time in which the caller was without its conference, or without the other party.
 type Outage struct {

@@ -36,10 +36,12 @@ type Charge struct {
 	// Conferencing is a second stay for the time in an ad-hoc conference, or nil. It ends with Stay at the latest.
 	Conferencing *billing.Stay
 
-	call        *Call
-	extras      map[store.Service]*Extra
-	limit       timeLimit
-	silentSince time.Time // see ending.Evidence
+	call          *Call
+	extras        map[store.Service]*Extra
+	limit         timeLimit
+	silentSince   time.Time // see ending.Evidence
+	inherited     bool      // likewise
+	interruptions interruptions
 }
 
 // Participant returns the record of a stay that Call.Payer is to pay for.
@@ -80,6 +82,7 @@ func (ch *Charge) Cover(ctx context.Context, since time.Time, caller string) err
 	c, old := ch.call, ch.Stay.Participant
 	p := ch.Participant(old.ID) // the conference knows it by that
 	p.JoinedAt, p.IngressTerm, p.Focus, p.Epoch = since, old.IngressTerm, old.Focus, old.Epoch
+	p.Gaps = old.Gaps
 	if c.Outgoing() {
 		p.Caller, p.Called = cmp.Or(caller, p.Called), p.Caller
 	}
@@ -114,6 +117,10 @@ func (ch *Charge) due() (at time.Time) {
 
 // meter extends the reservations, and releases the call when the money for Stay or Conferencing runs out.
 func (ch *Charge) meter(now time.Time) {
+	ch.meterGaps()
+	if c := ch.call; c.Answered() && c.Party.Emergency == nil { // an unacknowledged call is free, so it must be of no use
+		c.Leg.Presence().AwaitAnswerReceipt()
+	}
 	for stay := range ch.stays {
 		ch.noteMedia(stay)
 		ch.meterStay(stay, now)

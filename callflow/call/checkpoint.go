@@ -222,6 +222,10 @@ func (n *Node) Restore(cp *Checkpoint) *Call {
 		c.answeredAt = saved.Add(-cp.Answered)
 	}
 	c.Failover.site.migration = Migration{From: cp.Migration.From, Term: cp.Migration.Term, Earlier: cp.Migration.Earlier}
+	if cp.Migration.pending() {
+		n.Outcomes.expectForeign(cp.Call.Node, cp.Run)
+	}
+	c.Charge.orphan(&cp.Snapshot, c.Failover.lastAlive)
 	if cp.Absent > 0 {
 		c.Failover.lastAlive = Earliest(c.Failover.lastAlive, c.answeredAt.Add(max(cp.Answered-cp.Absent, 0)))
 	}

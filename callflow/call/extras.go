@@ -50,14 +50,13 @@ func (ch *Charge) addExtra(stay *billing.Stay, used time.Time, pause time.Durati
 
 // EndExtra settles the open period of an extra service, if there is one.
 func (ch *Charge) EndExtra(service store.Service, cause store.ReleaseCause) {
-	ch.settleExtra(service, ending.Evidence{At: ch.call.Now(), Cause: cause})
+	if ch.extras[service] != nil {
+		ch.settleExtra(service, ch.evidenceInCall(ch.call.Now(), cause))
+	}
 }
 
 func (ch *Charge) settleExtra(service store.Service, e ending.Evidence) {
 	extra := ch.extras[service]
-	if extra == nil {
-		return
-	}
 	extra.Stay.Participant.ConferenceID = extra.conference // for the usage record only
 	e.Stay = ending.Stay{Secondary: true, Unused: extra.used.IsZero(), LastUsed: extra.used}
 	x, rule := extra.Stay.End(e, nil)

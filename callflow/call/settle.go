@@ -33,19 +33,31 @@ func (ch *Charge) Settle(at time.Time, cause store.ReleaseCause) {
 	}
 }
 
-// evidence gathers what the call and its parts know about its end.
+// evidence gathers what the call and its parts know about its end, and brings the gaps of its stays up to date.
 func (ch *Charge) evidence(at time.Time, cause store.ReleaseCause) ending.Evidence {
 	c := ch.call
 	e := ending.Evidence{
-		At: at, Cause: cause, Blocked: c.Cancelled.byBlock.Load(),
+		At: at, Cause: cause, Inherited: ch.inherited, Blocked: c.Cancelled.byBlock.Load(),
 		Unanswered: !c.Answered(), AnsweredAt: c.answeredAt, NoMedia: isWaived(c),
 		Unacknowledged: ch.Stay != nil && c.Answered() && c.Leg.Presence().MissedAnswer(),
+		LastStall:      ch.noteStall(),
 		SilentSince:    ch.silentSince, StalledSince: c.Failover.stall.since,
 	}
 	if c.Failover.site.doubtful() {
 		e.Owner = ending.Doubtful
 	}
 	c.broadcast(Ending{&e})
+	ch.excludeGaps()
+	return e
+}
+
+// evidenceInCall is evidence for a stay that ends before its call. It cannot wait until the call is known to have survived a stall,
+// so an endpoint whose media goes on counts as present.
+func (ch *Charge) evidenceInCall(at time.Time, cause store.ReleaseCause) ending.Evidence {
+	e := ch.evidence(at, cause)
+	if l := ch.call.Leg; !l.HungUp() && !l.HasStopped() {
+		e.StalledSince = time.Time{}
+	}
 	return e
 }
 
@@ -73,7 +85,7 @@ func (ch *Charge) announceSettling(until time.Time) json.RawMessage {
 // SettleConferencing ends the stay in an ad-hoc conference, if there is one. The call may go on.
 func (ch *Charge) SettleConferencing(at time.Time, cause store.ReleaseCause) {
 	if ch.Conferencing != nil {
-		ch.settleConferencing(ch.evidence(at, cause))
+		ch.settleConferencing(ch.evidenceInCall(at, cause))
 	}
 }
 

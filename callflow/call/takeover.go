@@ -372,27 +372,3 @@ func (t *takeover) waitIn(ctx context.Context, until time.Time, done func() bool
 		}
 	}
 }
-
-// resumeStays takes the stays over, even if the database is unavailable. began is the start of the failover.
-func (f *Failover) resumeStays(s *Snapshot, began time.Time) {
-	c, saved := f.call, f.call.Node.Replication.savedAt(s)
-	c.Charge.Stay = f.resumeStay(*s.Stay, saved)
-	if s.Conferencing != nil {
-		c.Charge.Conferencing = f.resumeStay(*s.Conferencing, saved)
-	}
-	for _, st := range s.Extras {
-		c.Charge.addExtra(f.resumeStay(st, saved), began, failoverPause)
-	}
-	c.Emit(StayResumed{})
-}
-
-func (f *Failover) resumeStay(st billing.StayState, saved time.Time) *billing.Stay {
-	c := f.call
-	ctx, cancel := c.Node.StoreContext(context.Background())
-	defer cancel()
-	stay, err := c.Node.Billing.Resume(ctx, st, saved, c.Node.Place, c.Node.Incarnation)
-	if err != nil {
-		c.Log().Error("recording the stay's new node in the database failed; it will be retried", "error", err)
-	}
-	return stay
-}

@@ -218,6 +218,7 @@ func (h handler) Ended(end signaling.End) {
 		h.hungUp.Store(true)
 		h.Do(func() {
 			if h.current() {
+				h.presence.sentBye = end.By == signaling.ByPeer && end.Cause == signaling.CauseBye
 				h.app.Ended(end, at)
 			}
 		})

@@ -29,6 +29,8 @@ type Presence struct {
 	known            time.Time // last successful audit, or pickedUp
 	pickedUp         time.Time // zero unless the answer has followed early media
 	auditing         bool      // an audit is pending
+	sentBye          bool
+	withholding      bool      // see AwaitAnswerReceipt
 	silence          *silence  // nil while no audit is due
 	takeoverProbedAt time.Time // last probe for a takeover by another node
 }
@@ -127,15 +129,28 @@ func (p *Presence) Absence(limit time.Duration) time.Duration {
 const ackDelay = 2 * time.Second
 
 // MissedAnswer reports whether a caller has sent neither an ACK nor media since PickUp. It may have been gone before. An audit proves
-// nothing here, because a phone that still rings answers that too.
+// nothing here, because a phone that still rings answers that too. A BYE does: such a phone would send a CANCEL.
 func (p *Presence) MissedAnswer() bool {
 	l := p.leg
-	if d := l.Dialog(); d == nil || d.Confirmed() {
+	if d := l.Dialog(); d == nil || d.Confirmed() || p.sentBye {
 		return false
 	}
 	quiet, expected := l.Quiet()
 	since := l.config.Clock.Now().Sub(p.pickedUp)
 	return since > ackDelay && (quiet >= since || expected && p.LastMedia().IsZero())
+}
+
+// AwaitAnswerReceipt withholds the audio for as long as MissedAnswer holds. Call it about once a second after the answer.
+func (p *Presence) AwaitAnswerReceipt() {
+	missed, media := p.MissedAnswer(), p.leg.Live()
+	switch {
+	case media == nil:
+	case missed:
+		media.Withhold(p.leg.config.Media.Now())
+	case p.withholding:
+		media.Withhold(0)
+	}
+	p.withholding = missed
 }
 
 // LastMedia returns when the endpoint has last sent RTP or RTCP, or zero if it has never sent RTP.

@@ -36,6 +36,7 @@
 //	rpcqueue.go, commands.go     ordered RPCs to a focus; commands that are retried
 //	focuswatch.go, monitor.go    detect the loss of a focus
 //	outage.go                    the time without a conference or without the other party, which is free if the call ends in it
+//	unserved.go                  the outages that are our fault, of which the long ones are always free
 //	unreachable.go               tells a party that is cut off from one that is silent
 //	lostparty.go                 tells the other party of a hang-up that a fault has hidden from it
 //	rehome.go                    moves a bridge whose home site is lost

@@ -77,7 +77,7 @@ func (i *Identity) Confidential() bool {
 func (i *Identity) leg() roster.Leg {
 	stay := i.member.call.Charge.Stay
 	leg := roster.Leg{Unbilled: stay != nil && stay.Unpaid(), Use: i.use, Video: i.video}
-	leg.Outage, leg.Silence = i.member.outage.report()
+	leg.Outage, leg.Silence, leg.OurFault = i.member.outage.report()
 	i.audio = i.currentAudio()
 	if i.audio != (audioKind{}) {
 		leg.Audio, leg.Events = session.RelayFormat(i.member.call.Leg.Media().Agreed()), i.audio.events

@@ -21,7 +21,7 @@ const (
 )
 
 // outage is a time in which the caller is without its conference, or without the other party of its bridge. A call that gets over it
-// is charged in full. One that ends in it is charged until its beginning.
+// is charged for it, unless it was long. One that ends in it is charged until its beginning.
 type outage struct {
 	member *Member
 	since  time.Time // zero if there is none
@@ -29,6 +29,8 @@ type outage struct {
 	leftAt time.Time // when the caller left the conference, or zero
 	saved  bool      // the call's checkpoint has it
 	told   bool      // the other party knows that the bridge has ended
+
+	ours, oursBeyond unserved
 
 	transferAt time.Time // when the caller last began a transfer
 	peerSilent time.Time // since when the other party's endpoint has sent no RTP, or zero
@@ -50,6 +52,8 @@ type Hairpin interface {
 	call.Part
 	// OutageBeyond returns the beginning of the other end's outage, or zero. It counts for this call and for its other party.
 	OutageBeyond() time.Time
+	// OurFaultBeyond is OurFault for the other end.
+	OurFaultBeyond() bool
 }
 
 // beyond returns the beginning of an outage on the way to the endpoint, or zero.
@@ -73,10 +77,10 @@ func (o *outage) ownSide() time.Duration {
 }
 
 // report returns ownSide and the endpoint's silence, for a message to the other party.
-func (o *outage) report() (lasted, silence time.Duration) {
+func (o *outage) report() (lasted, silence time.Duration, ourFault bool) {
 	lasted, silence = o.ownSide(), o.member.call.Failover.Silence()
 	o.reported, o.reportedSilence = lasted > 0, silence > 0
-	return lasted, silence
+	return lasted, silence, lasted > 0 && !o.ourFaultBeyond().IsZero()
 }
 
 // announce tells the other party when an outage or a silence on this call's own side has begun or ended.
@@ -127,22 +131,30 @@ func (o *outage) observe() {
 		_, down, _ = m.audio.mixed.Peer()
 	}
 	lasted := o.lasts()
+	var ours time.Time
 	switch now := m.call.Now(); {
 	case down > linkTimeout:
-		o.begin(now.Add(-down))
+		ours = now.Add(-down)
+	case m.Identity.peer.Leg.OurFault:
+		ours = now.Add(-m.Identity.peer.Leg.Outage)
 	case m.Identity.peer.Leg.Outage > 0:
 		o.begin(now.Add(-m.Identity.peer.Leg.Outage))
 	case m.state == joining && !o.lingers():
-		o.begin(now.Add(-max(m.call.Failover.Outage(), m.route.journey.Took(now))))
+		ours = now.Add(-max(m.call.Failover.Outage(), m.route.journey.Took(now)))
 	case m.participantState.PeerLost: // after a stall, the node learns of it late
-		o.begin(now.Add(-m.call.Failover.Outage()))
+		ours = now.Add(-m.call.Failover.Outage())
 	case m.transfer != nil && m.transfer.CutOff && !m.participantState.Connected: // the transferor has left
-		o.begin(now)
+		ours = now
 	case o.lasts():
 		o.back = now
 	case now.Sub(o.back) >= steadyTime:
 		o.since, o.back = time.Time{}, time.Time{}
 	}
+	if !ours.IsZero() {
+		o.begin(ours)
+	}
+	o.ours.observe(m.call, ours)
+	o.oursBeyond.observe(m.call, o.ourFaultBeyond())
 	if unsaved := !o.saved && o.hadPeer() && !m.Outage().IsZero(); unsaved || o.saved && lasted && !o.lasts() {
 		m.call.Failover.Save()
 	}
@@ -177,6 +189,8 @@ func (o *outage) left(cause store.ReleaseCause) {
 		return
 	}
 	o.leftAt = m.call.Now()
+	o.ours.observe(m.call, time.Time{})
+	o.oursBeyond.observe(m.call, time.Time{})
 	transferred := cause == store.CauseMoved || cause == store.CauseLeft
 	var since time.Time
 	if stalled := m.call.Failover.Outage(); stalled > 0 { // the other party has given this node up, and is on its way back
