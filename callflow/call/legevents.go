@@ -121,6 +121,7 @@ func (c legEvents) Tick() {
 		return
 	}
 	c.Failover.step(ownership.EndpointTick{TurnBegan: now})
+	c.confirmActivity()
 	if why := c.Leg.Shunned(); why != "" {
 		c.Step("media", Failed, why)
 	}

@@ -2,7 +2,7 @@
 //
 //	site a                                     its standby site b
 //	Raft leader: sender ══ checkpoints, ═════► one node: receiver, replica
-//	                       bindings                 │ a is silent, and no witness has heard it
+//	                       bindings, subscriptions  │ a is silent, and no witness has heard it
 //	                                                ▼
 //	each node: Guard ◄═══ results ════════════ each node: Adopter ──► custody ──► re-INVITE
 //
@@ -20,6 +20,7 @@
 //	witnesses.go  collects the evidence that a site is lost; liveness.go has this node's, and fences.go that of endpoints
 //	adopter.go    takes calls over; groups.go finds those that belong together, and results.go keeps the outcomes
 //	plan.go       probes the parties of a call, so that none moves alone from a site that lives
+//	hangups.go    decides whether a 481 means a hang-up
 //	guard.go      polls the outcomes for a node's own calls
 //	trunks.go     probes the trunks of a replica's calls
 package standby

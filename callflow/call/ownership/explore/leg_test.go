@@ -36,6 +36,7 @@ type leg struct {
 	cseq, floor, leased, attempts uint32
 	aliveAt, tickAt, heardAt      time.Duration
 	auditAt, streamed             time.Duration
+	lastStall                     ending.Stall
 	rtpWaits, byeWaits            bool
 	withheld, absent              bool
 	superseded, endedElsewhere    bool
@@ -98,7 +99,9 @@ func (l *leg) advance() {
 		l.streamed += step
 	}
 	since := l.aliveAt
-	l.aliveAt = l.now
+	if l.aliveAt = l.now; l.now-since > time.Second {
+		l.lastStall = ending.Stall{Since: epoch.Add(since), Until: l.clock}
+	}
 	if l.fencing != nil {
 		l.fencing()
 	}
@@ -397,7 +400,7 @@ func (l *leg) release(silence time.Duration) {
 
 // end is call.Charge.Settle.
 func (l *leg) end(silence time.Duration) {
-	e := ending.Evidence{At: l.clock, SilentSince: l.clock.Add(-silence)}
+	e := ending.Evidence{At: l.clock, SilentSince: l.clock.Add(-silence), LastStall: l.lastStall}
 	if e.StalledSince, _ = l.machine.Stall(); l.machine.InDoubt(l.facts()) {
 		e.Owner = ending.Doubtful
 	}
