@@ -1,6 +1,7 @@
 package ending
 
 import (
+	"cmp"
 	"time"
 
 	"github.com/conclave-voice/conclave/store"
@@ -102,9 +103,10 @@ func (v *Verdict) endBy(at time.Time, rule Rule) {
 const backlogTime = time.Second
 
 // fatalStall returns the beginning of the stall in which the stay may have ended, or zero. A BYE does not say when it was sent, so one
-// that is read just after a stall may be as old as that.
+// that is read just after a stall may be as old as that. So may the last RTP.
 func (e Evidence) fatalStall() time.Time {
-	if e.StalledSince.IsZero() && e.At.Before(e.LastStall.Until.Add(backlogTime)) {
+	lastHeard := cmp.Or(e.SilentSince, e.At)
+	if e.StalledSince.IsZero() && lastHeard.Before(e.LastStall.Until.Add(backlogTime)) {
 		return e.LastStall.Since
 	}
 	return e.StalledSince

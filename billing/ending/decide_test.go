@@ -42,6 +42,8 @@ var cases = []struct {
 		Verdict{at(80), hangup, Rated, final, RuleStall}},
 	{"its BYE is read after a short stall", func(e *Evidence) { e.LastStall = Stall{at(98), at(100)} },
 		Verdict{at(98), hangup, Rated, final, RuleStall}},
+	{"its last RTP has waited in a stall", func(e *Evidence) { e.LastStall, e.SilentSince = Stall{at(35), at(40)}, at(40) },
+		Verdict{at(35), hangup, Rated, final, RuleStall}},
 	{"it has talked on after a short stall", func(e *Evidence) { e.LastStall = Stall{at(96), at(98)} },
 		Verdict{at(100), hangup, Rated, final, RuleEnd}},
 	{"it was silent before the stall", func(e *Evidence) { e.SilentSince, e.StalledSince = at(70), at(80) },

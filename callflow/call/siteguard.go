@@ -115,7 +115,9 @@ func (g *siteGuard) probe(e ownership.Probe) {
 
 // ownersResponse classifies the result of a fence or a probe.
 func ownersResponse(err error) ownership.Response {
-	switch {
+	switch refusal, refused := errors.AsType[*signaling.StatusError](err); {
+	case refused && refusal.Status == 481:
+		return ownership.NoSuchCall
 	case err == nil:
 		return ownership.Accepted
 	case errors.Is(err, signaling.ErrOvertaken):

@@ -97,7 +97,7 @@ func (f *Failover) askOwner() ownership.Owner {
 
 func (f *Failover) endAsHungUp() {
 	c := f.call
-	c.Step("media", Failed, "no RTP after a stall of this node, and the endpoint does not know the call")
+	c.Step("media", Failed, "no RTP, and the endpoint does not know the call")
 	legEvents{c}.Ended(signaling.End{By: signaling.ByPeer, Cause: signaling.CauseGone, Status: 481}, c.Now())
 	c.Leg.Dialog().Abandon()
 }

@@ -36,7 +36,7 @@ type (
 		Why  string
 		Bye  bool
 	}
-	// EndAsHungUp ends a call whose BYE was lost in a stall.
+	// EndAsHungUp ends a call whose BYE was lost in a stall, or has gone to a rival.
 	EndAsHungUp struct{}
 	// GiveUp ends the call of a lost node, and charges it until that node's last sign of life. It sends a BYE unless HungUp is set.
 	GiveUp struct{ HungUp bool }

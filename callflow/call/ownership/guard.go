@@ -131,6 +131,8 @@ func (m *Machine) fenceAnswered(f Facts, r Response) []Effect {
 	kind := m.inFlight
 	m.inFlight = noFence
 	switch {
+	case r == NoSuchCall && f.Endpoint.Stopped() && f.Endpoint.Confirmed && !f.Releasing:
+		return m.endAsHungUp(f)
 	case kind == reassertion:
 		return m.reasserted(f, r)
 	case kind == arrivalFence:

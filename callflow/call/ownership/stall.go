@@ -75,10 +75,14 @@ func (m *Machine) verified(f Facts, e Verified) []Effect {
 		s.since = time.Time{}
 	case !e.Exists && !f.Releasing && f.Endpoint.Quiet > backlogTime:
 		s.since = earliest(s.since, e.Since)
-		if m.contest.challengedAt.After(s.since) { // the BYE may have gone to the rival, whose record must then correct this node's
-			m.state = Yielding
-		}
-		return []Effect{EndAsHungUp{}}
+		return m.endAsHungUp(f)
 	}
 	return nil
+}
+
+func (m *Machine) endAsHungUp(f Facts) []Effect {
+	if f.Now.Sub(m.contest.challengedAt) < aftermathTime { // the BYE may have gone to the rival, whose record must then correct this node's
+		m.state = Yielding
+	}
+	return []Effect{EndAsHungUp{}}
 }

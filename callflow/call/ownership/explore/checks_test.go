@@ -133,7 +133,7 @@ func (o *observer) checkEnd() {
 		switch end, settled := o.billedUntil(database); {
 		case !settled:
 			o.fail("no record: the stay is still open in a database at %s", database.name)
-		case end > o.servedAt+billingSlack:
+		case end > max(o.servedAt, o.phone.movedAt)+billingSlack:
 			o.fail("overcharge: a database at %s bills until %v, and the call lasted until %v", database.name, end, o.servedAt)
 		case end < o.talkedAt-step-time.Second:
 			o.fail("undercharge: a database at %s bills until %v, and the caller talked until %v", database.name, end, o.talkedAt)
