@@ -9,8 +9,8 @@ const (
 	contestTime = 3 * time.Second
 	// aftermathTime is how long after a contest a request of the loser may still reach the endpoint.
 	aftermathTime = RecoveryTimeout
-	// maxRecaptures bounds the re-INVITEs in one aftermath, for an endpoint that is silent and answers every probe alike.
-	maxRecaptures = 2
+	// maxRecaptures bounds the re-INVITEs in one aftermath, for an endpoint that is silent and answers each request with 500.
+	maxRecaptures = 3
 )
 
 // contest is an owner's knowledge of rivals: nodes of either site that may have tried to take its call, or that it has taken the call from.
@@ -136,12 +136,16 @@ func (m *Machine) probe(f Facts) []Effect {
 // probed believes the endpoint only for want of a better authority.
 func (m *Machine) probed(f Facts, r Response) []Effect {
 	switch {
-	case r != Outranked && r != Unordered, f.Endpoint.heard(), m.state != Owned, m.contest.owes(f):
+	case r != Outranked && r != Unordered, f.Endpoint.heard():
+		return nil
+	case r == Unordered && m.unsure(f):
+		return m.stream.withhold(f)
+	case m.state != Owned || m.contest.owes(f): // a rival of this site explains it
+		return nil
+	case r == Unordered && m.contest.recaptures > 0: // it is only muted
 		return nil
 	case !m.unsure(f):
 		return m.recapture(f)
-	case r == Unordered:
-		return m.stream.withhold(f)
 	case m.InDoubt(f):
 		return m.yield(f)
 	}

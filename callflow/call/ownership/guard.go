@@ -132,7 +132,7 @@ func (m *Machine) fenceAnswered(f Facts, r Response) []Effect {
 	m.inFlight = noFence
 	switch {
 	case r == NoSuchCall && f.Endpoint.Stopped() && f.Endpoint.Confirmed && !f.Releasing:
-		return m.endAsHungUp(f)
+		return m.endAsHungUp()
 	case kind == reassertion:
 		return m.reasserted(f, r)
 	case kind == arrivalFence:

@@ -45,7 +45,7 @@ func (m *Machine) watchHandover(f Facts, canMove bool) (effects []Effect) {
 		return m.give(f, "its service address has moved", f.Address.Holder)
 	case f.Mode == Staying:
 		h.stuck, h.unreached = false, false
-	case !m.Answered(), f.Mode == Draining && f.Now.Sub(f.AnsweredAt) < SettleTime, awaitsAddress && f.Mode == Leaving && !f.Releasing:
+	case !m.Answered(), f.Mode == Draining && m.settling(f), awaitsAddress && f.Mode == Leaving && !f.Releasing:
 		return nil // its chance is still to come
 	case awaitsAddress:
 	case f.Mode == Draining && !canMove:
@@ -55,6 +55,13 @@ func (m *Machine) watchHandover(f Facts, canMove bool) (effects []Effect) {
 	}
 	h.tried = f.Mode
 	return effects
+}
+
+// settling reports whether the call needs its next turns, which an offer would hold: to connect its audio, or to show that it has
+// survived a stall.
+func (m *Machine) settling(f Facts) bool {
+	thawing := !m.stall.since.IsZero() && !f.Address.Missing && f.Now.Sub(m.stall.until) < SilentTime
+	return thawing || f.Now.Sub(f.AnsweredAt) < SettleTime
 }
 
 // offer returns nil if the call cannot be offered.

@@ -75,13 +75,14 @@ func (m *Machine) verified(f Facts, e Verified) []Effect {
 		s.since = time.Time{}
 	case !e.Exists && !f.Releasing && f.Endpoint.Quiet > backlogTime:
 		s.since = earliest(s.since, e.Since)
-		return m.endAsHungUp(f)
+		return m.endAsHungUp()
 	}
 	return nil
 }
 
-func (m *Machine) endAsHungUp(f Facts) []Effect {
-	if f.Now.Sub(m.contest.challengedAt) < aftermathTime { // the BYE may have gone to the rival, whose record must then correct this node's
+func (m *Machine) endAsHungUp() []Effect {
+	// A rival may have served the call during the stall. Its record must then correct this node's.
+	if since := m.stall.since; !since.IsZero() && m.contest.challengedAt.After(since) {
 		m.state = Yielding
 	}
 	return []Effect{EndAsHungUp{}}

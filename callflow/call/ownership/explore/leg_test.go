@@ -128,7 +128,8 @@ func (l *leg) tick() {
 	l.tickAt = l.now
 	l.step(ownership.StandbyTick{})
 	l.step(ownership.EndpointTick{TurnBegan: l.clock})
-	if l.idle() && l.absent == l.absentSince().IsZero() {
+	_, thawed := l.machine.Stall()
+	if l.idle() && l.absent == l.absentSince().IsZero() && (l.absent || l.clock.Sub(thawed) > ownership.SilentTime) {
 		l.save()
 	}
 	if l.idle() && l.quiet() > mediaTimeout/2 {
