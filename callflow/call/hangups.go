@@ -27,12 +27,24 @@ type UnknownDialog struct {
 	Certain bool
 }
 
+// passesForOwnServer reports whether an endpoint that is reached by a route takes this node for its own server.
+func (t *takeover) passesForOwnServer(r PhoneFlow) bool {
+	return t.saved.Migration.WithAddress || t.isOwnFlow(r)
+}
+
+// noteAccepted is for a migration that has succeeded. That an endpoint accepts its own server says nothing about other sources.
+func (t *takeover) noteAccepted() {
+	if !t.passesForOwnServer(t.used) {
+		t.call.Node.Replication.Adopter.Accepted(t.saved.Dialog)
+	}
+}
+
 // hasHungUp is for an endpoint that has denied the call of a migration.
 func (t *takeover) hasHungUp() bool {
 	c, m := t.call, t.saved.Migration
 	_, sentBye := errors.AsType[*signaling.EndedError](t.err)
 	return c.Node.Replication.Adopter.HasHungUp(UnknownDialog{
 		Call: c.Row.ID, Site: m.From, Dialog: t.saved.Dialog, Phone: c.Failover.Phone != nil,
-		Certain: sentBye || m.WithAddress || t.isOwnFlow(t.route()),
+		Certain: sentBye || t.passesForOwnServer(t.route()),
 	})
 }

@@ -138,7 +138,7 @@ func (t *takeover) reached() {
 	t.outcome = moved
 	if s.Migration.pending() {
 		t.report(true)
-		c.Node.Replication.Adopter.Accepted(s.Dialog)
+		t.noteAccepted()
 		s.outrankOldSite()
 		message += " from another site"
 	}
