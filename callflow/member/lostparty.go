@@ -33,7 +33,7 @@ func (o *outage) verifyEnd() {
 	if len(nodes) == 0 {
 		return
 	}
-	party := lostParty{*m.room, m.route.participant, m.call.Now()}
+	party := lostParty{room: *m.room, id: m.route.participant, since: m.call.Now()}
 	s.node.Tasks.Go("lost party", func() {
 		if slices.ContainsFunc(nodes, func(node store.Place) bool { return !s.ping(node) }) {
 			s.reportLostParty(party)
@@ -46,12 +46,14 @@ type lostParty struct {
 	room  conference.Spec
 	id    store.ParticipantID
 	since time.Time
+	// lostSite is set if the party is only known from the copy of that site.
+	lostSite string
 }
 
 // EndBridge releases the other party of a call that has ended at a lost site, if it has one. It does not wait.
 func (s *Service) EndBridge(cp *call.Checkpoint) {
 	if room := RoomOf(cp.JSON()); conference.PolicyOf(room).TwoParty && cp.Stay != nil {
-		party := lostParty{room, cp.Stay.Participant.ID, cp.Migration.LastAlive}
+		party := lostParty{room, cp.Stay.Participant.ID, cp.Migration.LastAlive, cp.Migration.From}
 		s.node.Tasks.Go("lost party", func() { s.reportLostParty(party) })
 	}
 }
@@ -76,6 +78,9 @@ func (s *Service) reportLostParty(party lostParty) {
 	var over sites.Assignment
 	hasSuccessor := false
 	for end := s.node.Clock.Now().Add(lostPartyTime); s.node.Clock.Now().Before(end) && !s.node.Tasks.Closed(); {
+		if s.siteIsBack(party) {
+			return
+		}
 		hasSuccessor = hasSuccessor || s.reportToSuccessor(party)
 		where, err := s.loseParty(party, over)
 		if err == nil {
@@ -92,6 +97,11 @@ func (s *Service) reportLostParty(party lostParty) {
 	}
 }
 
+// siteIsBack reports whether the party's own site decides again. The copy is outdated then: the call may have been transferred.
+func (s *Service) siteIsBack(party lostParty) bool {
+	return party.lostSite != "" && s.node.Replication.Adopter.Alive(party.lostSite)
+}
+
 func (s *Service) loseParty(party lostParty, over sites.Assignment) (sites.Assignment, error) {
 	ctx, cancel := context.WithTimeout(context.Background(), locateTimeout)
 	defer cancel()
@@ -100,6 +110,8 @@ func (s *Service) loseParty(party lostParty, over sites.Assignment) (sites.Assig
 	switch {
 	case err != nil:
 		return where, err
+	case s.siteIsBack(party): // the search may have waited for the end of the partition
+		return where, nil
 	case where.Focus == s.node.Place:
 		return where, s.config.Host.LoseParty(report)
 	}

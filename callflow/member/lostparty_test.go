@@ -105,3 +105,41 @@ func TestAHangUpFollowsItsBridgeToTheStandbySite(t *testing.T) {
 		}
 	})
 }
+
+// healingSite is cut off until a time. Each search for a focus takes a while.
+type healingSite struct {
+	siteWithStall
+	heals time.Time
+}
+
+func (s *healingSite) Main(ctx context.Context, room store.Room, over sites.Assignment) (sites.Assignment, error) {
+	time.Sleep(lostPartyPause)
+	if time.Now().Before(s.heals) {
+		return sites.Assignment{}, errUnreachable
+	}
+	return s.siteWithStall.Main(ctx, room, over)
+}
+
+type healingAdopter struct {
+	call.Adopter
+	heals time.Time
+}
+
+func (healingAdopter) StandIn(string) string    { return "" }
+func (a healingAdopter) Alive(site string) bool { return site == "back" && time.Now().After(a.heals) }
+
+func TestASiteThatIsBackEndsItsBridgesItself(t *testing.T) {
+	for from, want := range map[string]int{"back": 0, "dead": 1} {
+		for _, cut := range []time.Duration{lostPartyPause / 2, 3 * lostPartyPause / 2} { // it ends in a search, and in a pause
+			synctest.Test(t, func(t *testing.T) {
+				site := &healingSite{heals: time.Now().Add(cut)}
+				node := call.NewNode(call.Config{Clock: clockwork.NewRealClock(), Logger: hclog.NewNullLogger()})
+				node.Replication.Adopter = healingAdopter{heals: site.heals}
+				New(node, Config{Foci: site, Locator: site}).reportLostParty(lostParty{lostSite: from})
+				if site.reports != want {
+					t.Errorf("the site is %s after %v: %d reports", from, cut, site.reports)
+				}
+			})
+		}
+	}
+}

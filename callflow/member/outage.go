@@ -187,7 +187,7 @@ func (o *outage) left(cause store.ReleaseCause) {
 	}
 	cancelled := m.Policy().TwoParty && !m.call.Outgoing() && !m.call.Answered() && !m.call.Active() // its callee may have joined just now
 	if !since.IsZero() && (o.hadPeer() || cancelled) && !transferred && m.route.where.Kind == store.KindMain {
-		party := lostParty{*m.room, m.route.participant, since}
+		party := lostParty{room: *m.room, id: m.route.participant, since: since}
 		m.service.node.Tasks.Go("lost party", func() { m.service.reportLostParty(party) })
 	}
 }

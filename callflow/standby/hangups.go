@@ -9,6 +9,7 @@ import (
 
 	"github.com/conclave-voice/conclave/callflow/call"
 	"github.com/conclave-voice/conclave/callflow/member"
+	"github.com/conclave-voice/conclave/callflow/transfer"
 	"github.com/conclave-voice/conclave/conference"
 	"github.com/conclave-voice/conclave/sip/signaling"
 )
@@ -62,9 +63,9 @@ func hopOf(d signaling.DialogState) (_ signaling.NextHop, found bool) {
 }
 
 // passHangupOn is for a group that stays behind. If its only endpoint has hung up, a party at another site may wait beyond its
-// hairpins. A room goes on without that endpoint.
+// hairpins. A room goes on without that endpoint, and a bridge without its transferor.
 func (a *Adopter) passHangupOn(g group) {
-	if len(g.Endpoints) != 1 || !a.hungUp.has(g.Endpoints[0].Call, a.config.Clock.Now()) {
+	if len(g.Endpoints) != 1 || !a.hungUp.has(g.Endpoints[0].Call, a.config.Clock.Now()) || mayBeTransferring(g.Endpoints[0]) {
 		return
 	}
 	var hairpins []*call.Checkpoint
@@ -81,6 +82,16 @@ func (a *Adopter) passHangupOn(g group) {
 	for _, cp := range hairpins {
 		a.config.EndBridge(cp)
 	}
+}
+
+func mayBeTransferring(e adoptee) bool {
+	var transferor transfer.Saved
+	var party member.Saved
+	cp, err := call.ReadCheckpoint(e.State)
+	if err != nil || cp.Decode(&transferor) != nil || cp.Decode(&party) != nil {
+		return true
+	}
+	return transferor.Transfer != nil || party.Redial != nil
 }
 
 func isInRoom(cp *call.Checkpoint) bool {

@@ -11,6 +11,9 @@ import (
 	"github.com/jonboulle/clockwork"
 
 	"github.com/conclave-voice/conclave/callflow/call"
+	"github.com/conclave-voice/conclave/callflow/member"
+	"github.com/conclave-voice/conclave/callflow/transfer"
+	"github.com/conclave-voice/conclave/conference"
 	"github.com/conclave-voice/conclave/sip/signaling"
 	"github.com/conclave-voice/conclave/store"
 )
@@ -64,6 +67,31 @@ func TestAHangupEndsTheBridgesBeyondItsHairpins(t *testing.T) {
 		a.passHangupOn(divide(calls, nil, []string{"b-1"}, call.Migration{From: "a", LastAlive: t0}, a.config.Logger)["b-1"].Groups[0])
 		if ended != c.ended {
 			t.Errorf("%s: %d bridges have ended", name, ended)
+		}
+	}
+}
+
+func TestTheHangupOfATransferorEndsNoBridge(t *testing.T) {
+	for name, c := range map[string]struct {
+		saved any
+		ends  bool
+	}{
+		"no transfer":         {transfer.Saved{}, true},
+		"it has sent a REFER": {transfer.Saved{Transfer: &transfer.Pending{ID: 1}}, false},
+		"the target rings":    {member.Saved{Redial: &conference.Attempt{}}, false},
+	} {
+		state, err := call.EncodeCheckpoint(checkpointOf(t, "caller", "one", "").Snapshot, c.saved)
+		if err != nil {
+			t.Fatal(err)
+		}
+		ended := false
+		a := newTestAdopter(Config{EndBridge: func(*call.Checkpoint) { ended = true }})
+		a.HasHungUp(call.UnknownDialog{Call: "caller", Certain: true})
+		a.passHangupOn(group{
+			Endpoints: []adoptee{{Call: "caller", State: state}}, Hairpins: []adoptee{{State: checkpointOf(t, "in", "two", "out").JSON()}},
+		})
+		if ended != c.ends {
+			t.Errorf("%s: %t", name, ended)
 		}
 	}
 }
