@@ -60,7 +60,10 @@ func Open(config Config) (*Copies, error) {
 	}
 	c, r := &Copies{config: config}, config.Retention
 	r.Sealer = envelope.New(func() [][]byte { return [][]byte{key} })
-	backlog := &mirror.Backlog{Dir: filepath.Join(config.DataDir, backlogDir), Sealer: r.Sealer, Keep: r.Keep}
+	backlog := &mirror.Backlog{Dir: filepath.Join(config.DataDir, backlogDir), Sealer: r.Sealer}
+	if config.Clustered { // a standalone node never runs the broadcast, so an earlier backlog must expire as it is opened
+		backlog.Keep = r.Keep
+	}
 	c.broadcast, c.shipper = mirror.OpenBroadcast(&c.transport, backlog, config.Logger), mirror.NewShipper(&c.transport, config.Logger)
 	if config.Clustered {
 		r.Share, r.Charged = c.share, c.shipper.Add

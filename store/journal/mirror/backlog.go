@@ -20,7 +20,7 @@ type Backlog struct {
 	Dir string
 	// Sealer encrypts the lines, which have secrets.
 	Sealer journal.Sealer
-	// Keep is how long lines wait for a node that is not among the peers.
+	// Keep is how long lines wait for a node, up to maxWait.
 	Keep time.Duration
 
 	mu      sync.Mutex
@@ -34,6 +34,11 @@ type backlogFile struct {
 }
 
 const backlogLabel = "backlog"
+
+// maxWait bounds Keep. A receiver retains lines from their arrival, and erased data may outlast the retention by a day at most.
+const maxWait = 20 * time.Hour
+
+func (b *Backlog) expired(it item) bool { return time.Since(it.at) > min(b.Keep, maxWait) }
 
 // path pads the number, so that the names sort in the order of the lines.
 func (b *Backlog) path(number uint64) string {

@@ -63,3 +63,44 @@ func TestChangesForAnAbsentNodeSurviveRestarts(t *testing.T) {
 		})
 	}
 }
+
+func TestChangesExpireOneByOne(t *testing.T) {
+	for listed, want := range map[bool]string{true: "recent\nnew\n", false: "recent\n"} {
+		synctest.Test(t, func(t *testing.T) {
+			n, dir := newNetwork(t, "far"), t.TempDir()
+			far := n.peers[0]
+			far.Reachable = false
+			b := openBroadcast(n, dir)
+			stop := background(t, b.Run)
+			b.Share(t.Context(), []byte("old\n"))
+			if !listed {
+				n.with(func() { n.peers = nil })
+			}
+			for _, lines := range []string{"recent\n", "new\n"} {
+				time.Sleep(40 * time.Minute)
+				b.Share(t.Context(), []byte(lines))
+			}
+			if _, err := os.Stat(b.backlog.path(1)); err == nil {
+				t.Errorf("listed: %t: the expired change is on the disk", listed)
+			}
+			n.with(func() { n.peers, far.Reachable = []*peer{far}, true })
+			time.Sleep(3 * interval)
+			stop()
+			if string(far.lines) != want {
+				t.Errorf("listed: %t: it has got %q", listed, far.lines)
+			}
+		})
+	}
+}
+
+func TestAStartRemovesChangesOlderThanADay(t *testing.T) {
+	dir := t.TempDir()
+	backlog := func() *Backlog { return &Backlog{Dir: dir, Sealer: reversing{}, Keep: 48 * time.Hour} }
+	if err := backlog().save(item{1, time.Now().Add(-24 * time.Hour), []byte("old\n")}, []string{"far"}); err != nil {
+		t.Fatal(err)
+	}
+	OpenBroadcast(newNetwork(t), backlog(), hclog.NewNullLogger())
+	if left, err := os.ReadDir(dir); len(left) > 0 || err != nil {
+		t.Errorf("the disk has %v, %v", left, err)
+	}
+}

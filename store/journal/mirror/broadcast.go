@@ -46,6 +46,8 @@ type lane struct {
 	bytes        int
 	busy, failed bool
 	listed       bool // among the transport's peers
+	// abandoned is set once a line has expired while the node was not listed. It may have been removed, so no more lines are added.
+	abandoned bool
 }
 
 type item struct {
@@ -83,6 +85,8 @@ func OpenBroadcast(t Transport, backlog *Backlog, logger hclog.Logger) *Broadcas
 	if err != nil {
 		logger.Warn("cannot read some changes that wait for absent nodes", "dir", backlog.Dir, "error", err)
 	}
+	b.follow(nil)
+	b.pruneBacklog()
 	return b
 }
 
@@ -117,7 +121,7 @@ func (b *Broadcast) Share(ctx context.Context, lines []byte) (unreached []string
 	}
 }
 
-// enqueue adds lines to all lanes, and returns those of the peers.
+// enqueue adds lines to the lanes, and returns those of the peers.
 func (b *Broadcast) enqueue(lines []byte) (it item, lanes []*lane) {
 	peers := b.transport.Peers()
 	b.mu.Lock()
@@ -126,7 +130,9 @@ func (b *Broadcast) enqueue(lines []byte) (it item, lanes []*lane) {
 	b.last++
 	it = item{b.last, time.Now(), lines}
 	for _, l := range b.lanes {
-		l.push(it)
+		if !l.abandoned {
+			l.push(it)
+		}
 		if l.listed {
 			lanes = append(lanes, l)
 		}
@@ -194,19 +200,21 @@ func (b *Broadcast) spread(number uint64, lanes []*lane) spread {
 	return s
 }
 
-// follow gives each peer a lane, and lets those that have failed try again. Other lanes stay while they have recent lines, because after
-// a restart gossip does not know the absent nodes. The lock is held.
+// follow drops expired lines, gives each peer a lane, and lets those that have failed try again. Other lanes stay while they have lines,
+// because after a restart gossip does not know the absent nodes. The lock is held.
 func (b *Broadcast) follow(peers []Peer) {
 	for _, l := range b.lanes {
 		l.listed, l.Reachable = false, false
+		for len(l.queue) > 0 && b.backlog.expired(l.queue[0]) {
+			l.pop()
+			l.abandoned = true
+		}
 	}
 	for _, p := range peers {
 		l := b.laneOf(p.Node)
-		l.Peer, l.listed, l.failed = p, true, false
+		l.Peer, l.listed, l.failed, l.abandoned = p, true, false, false
 	}
-	maps.DeleteFunc(b.lanes, func(_ string, l *lane) bool {
-		return !l.listed && (len(l.queue) == 0 || time.Since(l.queue[0].at) > b.backlog.Keep)
-	})
+	maps.DeleteFunc(b.lanes, func(_ string, l *lane) bool { return !l.listed && len(l.queue) == 0 })
 }
 
 func (b *Broadcast) laneOf(node string) *lane {
