@@ -35,7 +35,8 @@ type record struct {
 	Instance string `json:"Instance,omitempty"`
 	// Rerouted is the time of the registration from which Dialog.Flow was taken, if it was.
 	Rerouted time.Time `json:"Rerouted,omitzero"`
-	// Inherited is set from the takeover of another site until the phone refreshes here. That site may be alive, and then has precedence.
+	// Inherited is set while another site may serve the phone too: from a takeover of that site, or a possible one by it, until the phone
+	// refreshes here. Such a subscription never overtakes, and is given up if its CSeq is refused.
 	Inherited bool `json:"Inherited,omitempty"`
 }
 

@@ -139,12 +139,12 @@ func (s *Service) Run(ctx context.Context) error {
 				s.follow(key)
 			}
 		case <-tick.Chan():
+			s.fence() // first, because the lapse after a stall ends with the next poll
 			s.adoptOrphans()
 			if n := s.config.Addresses.Changes(); n != addressChanges {
 				addressChanges = n
 				s.followAddresses()
 			}
-			s.fence()
 			s.sweep()
 		case <-polls.Chan():
 			s.schedulePolls()

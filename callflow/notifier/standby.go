@@ -68,22 +68,31 @@ func (s *Service) inherit(key officestate.Key, r record) {
 
 // fencing is the progress of the fences in one time without contact to the standby site.
 type fencing struct {
-	lapse uint64 // as in call.SiteOutcome
+	lapse uint64 // as in ownership.SiteOutcome
 	left  []*subscription
 }
 
 // fence makes the phones that this node still reaches refuse the standby site, which does not see the calls of this one.
+//
+// After a stall it may be too late for that: the phones may have refreshed at the standby site, and both sites would overtake each other.
+// So this node gives up its precedence. It does not write the records, which another node of this site may own by now.
 func (s *Service) fence() {
 	standby := s.node.Replication.Standby
 	if standby == nil {
 		return
 	}
-	lapse := standby.Outcome("", 0).Lapse
+	contact := standby.Outcome("", 0)
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	f := &s.fencing
-	if lapse != 0 && lapse != f.lapse {
-		f.lapse, f.left = lapse, slices.Collect(maps.Values(s.table.byID))
+	switch begins := contact.Lapse != 0 && contact.Lapse != f.lapse; {
+	case begins && contact.Early:
+		f.lapse, f.left = contact.Lapse, slices.Collect(maps.Values(s.table.byID))
+	case begins, contact.Pending && !contact.Early:
+		f.lapse, f.left = contact.Lapse, nil
+		for _, sub := range s.table.byID {
+			sub.Inherited = true
+		}
 	}
 	rest := max(0, len(f.left)-bulkSize)
 	for _, sub := range f.left[rest:] {

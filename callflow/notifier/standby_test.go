@@ -7,6 +7,7 @@ import (
 	"github.com/hashicorp/go-hclog"
 
 	"github.com/conclave-voice/conclave/callflow/call"
+	"github.com/conclave-voice/conclave/callflow/call/ownership"
 	"github.com/conclave-voice/conclave/replication/feed"
 	"github.com/conclave-voice/conclave/replication/officestate"
 	"github.com/conclave-voice/conclave/store"
@@ -16,10 +17,11 @@ import (
 type contact struct {
 	call.Standby
 	lapse atomic.Uint64
+	late  atomic.Bool
 }
 
-func (c *contact) Outcome(store.CallID, uint64) call.SiteOutcome {
-	return call.SiteOutcome{Lapse: c.lapse.Load()}
+func (c *contact) Outcome(store.CallID, uint64) ownership.SiteOutcome {
+	return ownership.SiteOutcome{Lapse: c.lapse.Load(), Early: !c.late.Load()}
 }
 
 // twoSites returns nodes that share no records.
@@ -78,7 +80,7 @@ func TestSiteThatLivesKeepsItsSubscriptionsUntilItsFenceIsPassed(t *testing.T) {
 	k.isServedBy(b, "udp")
 }
 
-func TestSiteThatThawsTakesItsSubscriptionsBack(t *testing.T) {
+func TestInheritedSubscriptionYieldsToASiteThatOvertakes(t *testing.T) {
 	s, a, b := twoSites(t)
 	k := s.phone("ann", "udp", a).watch("bob")
 	b.Inherit(a.copyRecords(), []string{"b"}, false)
@@ -87,5 +89,21 @@ func TestSiteThatThawsTakesItsSubscriptionsBack(t *testing.T) {
 	k.isServedBy(a, "udp")
 	s.write("bob", "idle")
 	s.owns("a:1 b:0")
+	k.shows("idle")
+}
+
+func TestSiteThatThawsLeavesItsSubscriptionsToTheStandbySite(t *testing.T) {
+	s, a, b := twoSites(t)
+	ann := s.phone("ann", "udp", a)
+	k := ann.watch("bob")
+	b.Inherit(a.copyRecords(), []string{"b"}, false)
+	k.isServedBy(b, "udp")
+	ann.set(func() { ann.node = b })
+	k.subscribe(200)
+	a.contact.late.Store(true)
+	a.contact.lapse.Store(1)
+	s.write("bob", "busy")
+	s.owns("a:0 b:1")
+	s.write("bob", "idle")
 	k.shows("idle")
 }

@@ -37,7 +37,7 @@ func (r *receiver) watchFences(ctx context.Context, held *replica) {
 			continue
 		}
 		if e := r.inquire(ctx, held.site, held.state()); !e.Isolated && !e.Alive.After(loss.LastAlive) && ctx.Err() == nil {
-			r.takeFenced(ctx, calls, migrationAfter(held.site, loss))
+			r.takeFenced(ctx, held, calls, migrationAfter(held.site, loss))
 			return
 		}
 	}
@@ -76,7 +76,7 @@ func (r *receiver) probeFences(
 	return responses
 }
 
-func (r *receiver) takeFenced(ctx context.Context, calls []*call.Checkpoint, m call.Migration) {
+func (r *receiver) takeFenced(ctx context.Context, held *replica, calls []*call.Checkpoint, m call.Migration) {
 	r.Logger.Warn("taking over a site that has stopped renewing its fences", "lost", m.From, "calls", len(calls))
 	takers := r.FailoverTargets()
 	if len(takers) == 0 {
@@ -91,4 +91,5 @@ func (r *receiver) takeFenced(ctx context.Context, calls []*call.Checkpoint, m c
 		})
 	}
 	sending.Wait()
+	r.Node.Tasks.Go("site failover", func() { r.inheritSubscriptions(held, takers, m) })
 }
