@@ -24,12 +24,12 @@ type Evidence struct {
 }
 
 // Gap is a period that neither the database nor any journal knows, as after a restore when all disks were lost. It lasts from the last
-// checkpoint until a node started on a new disk. The nodes may have been down for any part of it.
+// checkpoint until a node started on a new or stale disk. The nodes may have been down for any part of it.
 type Gap struct{ From, To time.Time }
 
 // Lost describes the gap to an operator.
 func (g Gap) Lost() string {
-	return fmt.Sprintf("The database has no records from %s to %s, and no node has returned with its disk. "+
+	return fmt.Sprintf("The database has no records from %s to %s, and no node that was running has returned with its disk. "+
 		"Any charges, payments, configuration changes and erasures of that period are lost.",
 		g.From.UTC().Format(Layout), g.To.UTC().Format(Layout))
 }

@@ -47,9 +47,7 @@ func (c Checkpoints) Resume(ctx context.Context, j store.JournalID, origin strin
 	}
 	err = c.s.pipelined(ctx, "resume the journal's checkpoint", func(r runner) error {
 		p := c.s.newPipeline()
-		if origin == "" {
-			c.markGap(p, fault.Clock().Now())
-		}
+		c.markGap(p, j, origin, fault.Clock().Now())
 		p.exec(`INSERT INTO journal_checkpoint (node, journal, reached, at, server_run)
 			SELECT $1, $2, COALESCE(former.reached, CASE WHEN origin = $3 THEN 0 ELSE CAST($4 AS BIGINT) END),
 			COALESCE(former.at, (SELECT MAX(heartbeat_at) FROM node_run WHERE node = $1), 0), `+c.serverRun()+`

@@ -11,12 +11,14 @@ import (
 // SQLite has no generations, like CockroachDB. The acceptance tests restore a dump of PostgreSQL.
 func TestNewJournalsFindAGap(t *testing.T) {
 	for name, c := range map[string]struct {
-		age               time.Duration // of the last checkpoints
-		stopped, survives bool
-		gaps              int
+		age                      time.Duration // of the last checkpoints
+		stopped, survives, stale bool
+		gaps                     int
 	}{
 		"all disks are lost":           {age: time.Hour, gaps: 1},
 		"a node returns with its disk": {age: time.Hour, survives: true},
+		"a stale disk starts first":    {age: time.Hour, stale: true, gaps: 1},
+		"a current one follows it":     {age: time.Hour, stale: true, survives: true},
 		"the nodes had stopped":        {age: time.Hour, stopped: true},
 		"the nodes are running":        {age: -time.Hour},
 	} {
@@ -34,6 +36,7 @@ func TestNewJournalsFindAGap(t *testing.T) {
 				must(err)
 				must(s.Checkpoints().Advance(ctx, j, 0, 1, at))
 			}
+			checkpoint("a0", "old", "known", last.Add(-time.Hour))
 			for _, node := range []string{"a1", "a2"} {
 				checkpoint(node, "old", "known", last)
 				must(s.StartRun(ctx, store.NodeRun{Place: store.Place{Site: "a", Node: node}, Incarnation: 1, StartedAt: last}))
@@ -42,6 +45,9 @@ func TestNewJournalsFindAGap(t *testing.T) {
 				}
 			}
 			later := time.Now().Add(time.Hour)
+			if c.stale {
+				checkpoint("a0", "old", "known", later)
+			}
 			checkpoint("a1", "new", "", later)
 			if c.survives {
 				checkpoint("a2", "old", "known", later)
