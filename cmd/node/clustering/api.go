@@ -14,7 +14,7 @@ import (
 	"github.com/conclave-voice/conclave/store"
 )
 
-// API implements api.Cluster. It converts between the API's types and those of the packages that do the work.
+// API implements api.Cluster, except for Supports. It converts between the API's types and those of the packages that do the work.
 type API struct {
 	*clusterstatus.Collector
 	Admin       *admin.Admin
@@ -22,9 +22,6 @@ type API struct {
 	bundle      *certs.Bundle
 	view        *membership.View
 }
-
-// Supports returns an error that names a node without a feature, if there is one.
-func (a API) Supports(feature membership.Feature) error { return a.view.Supports(feature) }
 
 // Older lists the nodes of older releases, also stopped ones.
 func (a API) Older() []gossip.Member { return a.view.Older() }

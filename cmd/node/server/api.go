@@ -8,6 +8,7 @@ import (
 	"github.com/conclave-voice/conclave/api/v1"
 	"github.com/conclave-voice/conclave/billing"
 	"github.com/conclave-voice/conclave/callflow/peers"
+	"github.com/conclave-voice/conclave/cluster/membership"
 	"github.com/conclave-voice/conclave/cmd/node/clustering"
 	"github.com/conclave-voice/conclave/store"
 	"github.com/conclave-voice/conclave/store/sqlstore"
@@ -82,10 +83,20 @@ func (n *Node) newAPI() http.Handler {
 	})
 }
 
+// clusterAPI completes the cluster's API with the part that needs the database.
+type clusterAPI struct {
+	clustering.API
+	node *Node
+}
+
+func (c clusterAPI) Supports(feature membership.Feature) error {
+	return c.node.storage.Supports(c.node.cluster.View, feature)
+}
+
 // apiCluster is the cluster, or a stand-in for a single node.
 func (n *Node) apiCluster() api.Cluster {
 	if n.cluster != nil {
-		return n.cluster.API
+		return clusterAPI{n.cluster.API, n}
 	}
 	self := func() v1.Node {
 		return v1.Node{Site: n.run.Site, Node: n.run.Node, Since: n.run.StartedAt, Version: version.Number(),

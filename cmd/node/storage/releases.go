@@ -2,6 +2,7 @@ package storage
 
 import (
 	"context"
+	"fmt"
 
 	"github.com/conclave-voice/conclave/cluster/gossip"
 	"github.com/conclave-voice/conclave/cluster/membership"
@@ -16,10 +17,21 @@ func (s *System) followReleases(ctx context.Context, cluster *clustering.Cluster
 		return
 	}
 	// After an upgrade the query is not repeated, because gossip reports an older node that starts.
-	if !s.releasesRead || len(cluster.View.Older()) > 0 {
+	if !s.releasesRead.Load() || len(cluster.View.Older()) > 0 {
 		s.readReleases(ctx, cluster.View)
 	}
-	s.Store.PackTraces(s.releasesRead && s.Coherence.Informed() && cluster.View.Supports(membership.PackedTraces) == nil)
+	s.Store.PackTraces(s.releasesRead.Load() && s.Coherence.Informed() && cluster.View.Supports(membership.PackedTraces) == nil)
+}
+
+// Supports is view.Supports, but never answers from gossip alone, which knows no stopped node after a start. It may query the database.
+func (s *System) Supports(view *membership.View, feature membership.Feature) error {
+	if !s.releasesRead.Load() {
+		s.readReleases(context.Background(), view)
+	}
+	if !s.releasesRead.Load() {
+		return fmt.Errorf("cannot check that all nodes support %s: try again when the database is available", feature)
+	}
+	return view.Supports(feature)
 }
 
 // readReleases leaves the last result standing if it fails.
@@ -37,5 +49,5 @@ func (s *System) readReleases(ctx context.Context, view *membership.View) {
 			Since: r.HeartbeatAt})
 	}
 	view.SetRecorded(older)
-	s.releasesRead = true
+	s.releasesRead.Store(true)
 }

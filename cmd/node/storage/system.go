@@ -85,7 +85,7 @@ type System struct {
 	epochFloor atomic.Pointer[uint64] // the database's highest epoch after this node had started; nil: not read yet
 	full       atomic.Pointer[error]
 
-	releasesRead bool // belongs to followReleases
+	releasesRead atomic.Bool // readReleases has succeeded
 }
 
 // New opens all parts. Close the system also after an error.
