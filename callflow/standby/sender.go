@@ -120,7 +120,7 @@ func (s *sender) prepare() (more bool, err error) {
 		s.versions[d.Call] = sent
 	}
 	b.Bindings, s.bindings = s.Bindings.Since(s.bindings, batchBindings)
-	if s.View.Supports(membership.StandbySubscriptions) == nil {
+	if s.View.LiveSupport(membership.StandbySubscriptions) {
 		page := s.Notifier.Changes(s.subscriptions, subscriptionBytes)
 		b.Subscriptions, s.subscriptions, more = page.Items, page.Next, page.More
 	}

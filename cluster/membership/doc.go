@@ -2,5 +2,5 @@
 // as dead.
 //
 // [View] resolves a node's identity to its RPC address, and lists the live nodes. levels.go has the rules of a rolling upgrade:
-// a node below [MinLevel] is outdated, and a newer feature is used only when all live nodes support it ([View.Supports]).
+// a node below [MinLevel] is outdated, and a newer feature is used only when all nodes support it ([View.Supports]).
 package membership

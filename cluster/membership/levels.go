@@ -64,6 +64,12 @@ func (v *View) Supports(feature Feature) error {
 	return nil
 }
 
+// LiveSupport reports whether all live nodes have a feature. That is enough for one that stores nothing for a returning node to misread.
+func (v *View) LiveSupport(feature Feature) bool {
+	level, known := featureLevels[feature]
+	return known && !slices.ContainsFunc(v.Reported(), func(m gossip.Member) bool { return m.Level < level && v.isLive(m) })
+}
+
 // Older lists the nodes below this release's level. Those that are stopped or unreachable are not Alive. They count until an operator
 // removes them, because they may still use the database, or start again as they are.
 func (v *View) Older() (list []gossip.Member) {

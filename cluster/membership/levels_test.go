@@ -59,6 +59,16 @@ func TestRecordedNodesCountUntilGossipKnowsALaterRun(t *testing.T) {
 	}
 }
 
+func TestLiveSupportIgnoresAbsentNodes(t *testing.T) {
+	for _, alive := range []bool{false, true} {
+		v := New(certs.Identity{}, members{{Node: "new", Level: gossip.Level, Alive: true}, {Node: "old", Level: MinLevel, Alive: alive}})
+		v.SetRecorded(members{{Node: "stopped"}})
+		if got := v.LiveSupport(StandbySubscriptions); got == alive {
+			t.Errorf("the older node is alive: %t: got %t", alive, got)
+		}
+	}
+}
+
 func TestLevelsAreInRange(t *testing.T) {
 	if MinLevel > gossip.Level {
 		t.Errorf("MinLevel %d excludes this release, which has level %d", MinLevel, gossip.Level)
