@@ -142,7 +142,7 @@ func (m *Machine) probed(f Facts, r Response) []Effect {
 		return m.stream.withhold(f)
 	case m.state != Owned || m.contest.owes(f): // a rival of this site explains it
 		return nil
-	case r == Unordered && m.contest.recaptures > 0: // it is only muted
+	case r == Unordered && m.contest.recaptures >= maxRecaptures-1: // it is only muted, and a rival must be able to leap further
 		return nil
 	case !m.unsure(f):
 		return m.recapture(f)
