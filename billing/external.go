@@ -82,7 +82,7 @@ func (s *Stay) applyGrants() {
 	most := s.granted.Most
 	if call := s.callGrant.Most; call > 0 {
 		if p := s.Participant; !p.Leg.IsZero() {
-			call = max(call-lasted(p.Leg.Since, p.JoinedAt), time.Nanosecond) // 0 would mean no limit
+			call = max(call-p.Gaps.Served(p.Leg.Since, lasted(p.Leg.Since, p.JoinedAt)), time.Nanosecond) // 0 would mean no limit
 		}
 		most = min(call, cmp.Or(most, call))
 	}

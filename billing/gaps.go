@@ -7,25 +7,33 @@ import (
 	"github.com/conclave-voice/conclave/store"
 )
 
-// Exclude takes gaps, which are by this node's clock, out of the stay and its voice call. It reports whether any was new. The store
-// learns of that at once, in case another node must make the record.
+// Exclude takes gaps, which are by this node's clock, out of the stay and its voice call. It reports whether any was new.
 func (s *Stay) Exclude(gaps store.Gaps) (changed bool) {
 	p := &s.Participant
-	known, began := p.Gaps.End(), p.JoinedAt
+	known, began := p.Gaps, p.JoinedAt
 	if !p.Leg.IsZero() {
 		began = p.Leg.Since
 	}
 	for _, g := range gaps {
-		if g = (store.Gap{From: s.secondOf(g.From), Until: s.secondOf(g.Until)}); g.Until.After(began) {
+		g = store.Gap{From: s.secondOf(g.From), Until: s.secondOf(g.Until)}
+		if g.Until.After(began) && !g.Until.Before(known.End()) { // an earlier one is known, and With may have moved it
 			p.Gaps = p.Gaps.With(g)
 		}
 	}
-	if p.Gaps.End().Equal(known) {
+	if p.Gaps.Total() == known.Total() {
 		return false
 	}
 	s.meter.Pays(*p)
-	if s.unpaid {
-		return true
+	s.applyGrants()
+	s.newGaps = true
+	return true
+}
+
+// StoreGaps tells the store of new gaps, in case another node must make the record. It reports whether there were any.
+func (s *Stay) StoreGaps() bool {
+	p, changed := &s.Participant, s.newGaps
+	if s.newGaps = false; !changed || s.unpaid {
+		return changed
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), extendTime)
 	defer cancel()

@@ -21,6 +21,9 @@ func TestAGapIsFreeWhoeverMakesTheRecord(t *testing.T) {
 	if first, again := s.Exclude(gaps), s.Exclude(gaps); !first || again || s.MaxDuration() != covered+2*time.Minute {
 		t.Errorf("new: %v, then %v; the reservation for %v lasts %v", first, again, covered, s.MaxDuration())
 	}
+	if first, again := s.StoreGaps(), s.StoreGaps(); !first || again {
+		t.Errorf("stored: %v, then %v", first, again)
+	}
 	now := w.clock.Now()
 	stored, err := w.db.Participant(t.Context(), store.Scope{}, s.Participant.ID)
 	w.must(err)
@@ -50,5 +53,40 @@ func TestGapsCountOnceBesideWaitingAndNotForTheCarrier(t *testing.T) {
 	x := record(p, "", at(100), store.CauseHangup, hclog.Default())
 	if x.Waited != 10*time.Second || x.Amount != 30*money.Unit || x.Leg.Amount != 60*money.Unit || x.Leg.Cost != 100*money.Unit {
 		t.Errorf("waited %v; the stay costs %s, the call %s, and the carrier %s", x.Waited, x.Amount, x.Leg.Amount, x.Leg.Cost)
+	}
+}
+
+func TestEachGapExtendsTheGrantedTimeOnce(t *testing.T) {
+	w := newWorld(t, openSQLite(t), byMinute, 100*money.Unit, 0)
+	defer w.stop()
+	s, err := w.join()
+	w.must(err)
+	s.granted.Most = 50 * time.Second
+	s.applyGrants()
+	at := func(second int) time.Time { return w.clock.Now().Add(time.Duration(second) * time.Second) }
+	var gaps store.Gaps
+	for i := range 7 {
+		for _, from := range []int{10, 5} { // the gap turns out to have begun earlier
+			gaps = gaps.With(store.Gap{From: at(20*i + from), Until: at(20*i + 20)})
+			s.Exclude(gaps)
+		}
+	}
+	if off := s.meter.Limit().Sub(at(50 + 7*15)); off != 0 {
+		t.Errorf("the limit is off by %v", off)
+	}
+	s.Settle(w.clock.Now(), store.CauseHangup, nil)
+}
+
+func TestACarriersUsageIncludesTheGaps(t *testing.T) {
+	i := cutOff(t, "5.00", store.AccountEdit{})
+	stay := i.call()
+	answered := i.clock.Now()
+	i.clock.Advance(50500 * time.Millisecond)
+	stay.Exclude(store.Gaps{{From: answered.Add(10 * time.Second), Until: answered.Add(40 * time.Second)}})
+	x := stay.Settle(i.clock.Now(), store.CauseHangup, nil)
+	i.reconnect(1, x.Amount.String())
+	usage, err := i.db.CarrierUsage(t.Context(), began, i.clock.Now().Add(time.Second))
+	if err != nil || len(usage) != 1 || usage[0].Duration != 50*time.Second || x.Duration != 20*time.Second {
+		t.Errorf("charged for %v; the carrier has %+v, %v", x.Duration, usage, err)
 	}
 }

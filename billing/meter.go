@@ -70,8 +70,11 @@ func (m *Meter) Pays(p store.Participant) {
 	m.set(m.reserved)
 }
 
-// Limited caps the duration of the stay at most.
+// Limited caps the duration of the stay, without its gaps, at most.
 func (m *Meter) Limited(most time.Duration) { m.most = most }
+
+// allowed returns how long the stay may last by Limited, with its gaps.
+func (m *Meter) allowed() time.Duration { return m.tab.gaps.Elapsed(m.tab.start, m.most) }
 
 func (m *Meter) set(reserved money.Amount) {
 	m.reserved = reserved
@@ -123,14 +126,14 @@ func (m *Meter) warn(left time.Duration) Action {
 }
 
 func (m *Meter) endInSight() bool {
-	return m.usedUp || m.failures > 0 || m.most > 0 && m.end() == m.most
+	return m.usedUp || m.failures > 0 || m.most > 0 && m.end() == m.allowed()
 }
 
 // end returns the stay's maximum total duration. Time spent at another node was allowed there.
 func (m *Meter) end() time.Duration {
 	end := m.paid()
 	if m.most > 0 {
-		end = min(m.most, end)
+		end = min(m.allowed(), end)
 	}
 	return max(end, m.resumed)
 }

@@ -25,7 +25,7 @@ type standbyCopy struct {
 	round, term uint64
 	reserved    money.Amount
 	free        store.FreeTime
-	gapsEnd     time.Time
+	gaps        time.Duration
 	conference  store.ConferenceID
 	user        string
 }
@@ -35,7 +35,7 @@ func (c *standbyCopy) update(s *Stay, now time.Time) {
 	if standby == nil || s.unpaid {
 		return
 	}
-	current := standbyCopy{standby.Round(), p.IngressTerm, s.Reserved(), p.FreeTime, p.Gaps.End(), p.ConferenceID, p.User.Key}
+	current := standbyCopy{standby.Round(), p.IngressTerm, s.Reserved(), p.FreeTime, p.Gaps.Total(), p.ConferenceID, p.User.Key}
 	if current != *c {
 		*c = current
 		standby.Open(store.OpenStay{Participant: reserving(*p, c.reserved), RoomName: s.RoomName, Reserved: c.reserved,

@@ -31,6 +31,7 @@ type Stay struct {
 	lack        error        // why the last extension was refused; nil: it was not
 	half        bool         // it is one of two calls that end together
 	unpaid      bool         // the store knows nothing of it: see Service.Unpaid
+	newGaps     bool         // see StoreGaps
 	copied      standbyCopy
 
 	// The sessions at an external billing system.

@@ -135,3 +135,74 @@ func TestAdHocTimeAfterASurvivedStallIsCharged(t *testing.T) {
 	}
 	h.hangUp(t.Context())
 }
+
+func TestTalkSinceAnOldCheckpointIsNoGap(t *testing.T) {
+	t.Parallel()
+	p := newPair(t, 100*money.Unit)
+	h, k := p.seatedCaller()
+	k.Call.AnsweredAt = k.Call.AnsweredAt.Add(-time.Hour)
+	p.strangers.Store(true)
+	p.takeFrom(k, "c")
+	p.entered("c", 1)
+	if free := p.freeTime("c"); free >= time.Hour {
+		t.Errorf("%v are free", free)
+	}
+	h.hangUp(t.Context())
+	p.onlyRecord()
+	p.nodes["a"].engine.Lost(k.Call.ID, false)
+}
+
+// freeTime returns the sum of the gaps of a node's only call.
+func (p *pair) freeTime(node string) (free time.Duration) {
+	c := p.onlyCall(node)
+	p.must(c.InTurn(func() error { free = c.Charge.Stay.Participant.Gaps.Total(); return nil }))
+	return free
+}
+
+func TestASlowFailoverAtTheCodePromptIsFree(t *testing.T) {
+	t.Parallel()
+	p := newPair(t, 100*money.Unit)
+	account, err := p.store.Account(t.Context(), store.Scope{}, p.room.AccountID)
+	p.must(err)
+	p.must(p.store.PutRate(t.Context(), store.Rate{TariffID: account.TariffID, Service: store.ServiceIncoming,
+		Price: store.Price{PerMinute: money.Unit, First: time.Second, Next: time.Second}}))
+	h := p.handset(0, 0)
+	h.call(t.Context(), 0, "a")
+	var k checkpoint
+	p.eventually("it is replicated", func() (ok bool) { k, ok = p.kept(); return ok && k.Ringing == nil })
+	k.Uptime, k.Answered = k.Uptime-time.Minute, 5*time.Second
+	p.lastHeard.Store(new(time.Now().Add(-time.Minute)))
+	p.takeFrom(k, "c")
+	p.must(p.onlyCall("c").InTurn(func() error { return nil })) // the takeover is over
+	h.sendKeys(testCode + "#")
+	p.entered("c", 1)
+	p.eventually("its voice call has the gap", func() bool { return p.freeTime("c") >= 59*time.Second })
+	h.hangUp(t.Context())
+	p.nodes["a"].engine.Lost(k.Call.ID, false)
+}
+
+func TestAStallIsFreeBeforeTheMeterRuns(t *testing.T) {
+	t.Parallel()
+	p := newPair(t, 100*money.Unit)
+	h, _ := p.seatedCaller()
+	c, media, blocked := p.onlyCall("a"), p.nodes["a"].media, &blockedTicker{make(chan struct{})}
+	entered, stalled, free := make(chan struct{}), make(chan struct{}), make(chan time.Duration, 1)
+	thaw := sync.OnceFunc(func() { close(stalled); close(blocked.thaw) })
+	defer thaw()
+	go c.Do(func() {
+		since, covered := c.Now(), c.Charge.Stay.MaxDuration()
+		close(entered)
+		<-stalled
+		c.Failover.Thawed(since)
+		free <- c.Charge.Stay.MaxDuration() - covered
+	})
+	<-entered
+	media.Add(blocked)
+	p.eventually("the stall is long", func() bool { s := media.LastStall(); return s.Until-s.Since > ending.MinGap })
+	thaw()
+	if got := <-free; got < ending.MinGap-time.Second {
+		t.Errorf("the reservation lasts %v longer", got)
+	}
+	media.Remove(blocked)
+	h.hangUp(t.Context())
+}

@@ -100,10 +100,8 @@ func TestAByeShowsThatTheCallerHadTheAnswer(t *testing.T) {
 	}
 }
 
-func TestAListenerGetsNoAudioUntilItsACK(t *testing.T) {
-	t.Parallel()
-	p := newPair(t, money.Unit)
-	send := p.handset(1, 0).callWithoutACK(1, offeranswer.RecvOnly)
+// awaitNoAudio returns how many packets were sent until the audio stopped.
+func (p *pair) awaitNoAudio() uint64 {
 	media := p.onlyCall("a").Leg.Live()
 	sent, changed := media.Stats().Sent, time.Now()
 	p.eventually("the audio stops", func() bool {
@@ -112,6 +110,29 @@ func TestAListenerGetsNoAudioUntilItsACK(t *testing.T) {
 		}
 		return sent > 0 && time.Since(changed) > 2*time.Second
 	})
+	return sent
+}
+
+func TestACallerWhoStopsWithoutAnACKNeitherHearsNorPays(t *testing.T) {
+	t.Parallel()
+	p := newPair(t, money.Unit)
+	p.nodes["a"].engine.Node.MediaTimeout = time.Hour
+	h := p.handset(1, 0)
+	send := h.callWithoutACK(3, offeranswer.SendRecv)
+	h.set(func() { h.gone = true })
+	p.awaitNoAudio()
+	bye := time.Now()
+	send("BYE", 2)
+	if x := p.onlyRecord(); store.TotalOf(x) == 0 || x.Cause != store.CauseHangup || !x.EndedAt.Before(bye) {
+		t.Errorf("%s, until %v before the BYE (%s)", store.TotalOf(x), bye.Sub(x.EndedAt), x.Cause)
+	}
+}
+
+func TestAListenerGetsNoAudioUntilItsACK(t *testing.T) {
+	t.Parallel()
+	p := newPair(t, money.Unit)
+	send := p.handset(1, 0).callWithoutACK(1, offeranswer.RecvOnly)
+	media, sent := p.onlyCall("a").Leg.Live(), p.awaitNoAudio()
 	send("ACK", 1)
 	p.eventually("the audio is back", func() bool { return media.Stats().Sent > sent })
 	send("BYE", 2)

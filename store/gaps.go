@@ -14,6 +14,23 @@ type Gap struct {
 	Until time.Time `json:"Until"`
 }
 
+// Length returns the gap's duration.
+func (g Gap) Length() time.Duration { return g.Until.Sub(g.From) }
+
+// Join returns the gap that spans both, if they are at most so far apart. Otherwise it returns g and false.
+func (g Gap) Join(other Gap, apart time.Duration) (_ Gap, joined bool) {
+	if other.From.Sub(g.Until) > apart || g.From.Sub(other.Until) > apart {
+		return g, false
+	}
+	if other.From.Before(g.From) {
+		g.From = other.From
+	}
+	if other.Until.After(g.Until) {
+		g.Until = other.Until
+	}
+	return g, true
+}
+
 // Gaps are in order, and do not overlap.
 type Gaps []Gap
 
@@ -25,22 +42,34 @@ func (all Gaps) End() time.Time {
 	return all[len(all)-1].Until
 }
 
-// With returns the gaps with the part of g that is after their End, and leaves the receiver as it is. If they become too many, the
-// first one is lengthened by the second, which keeps their sum.
+// Total returns the sum of the gaps.
+func (all Gaps) Total() (sum time.Duration) {
+	for _, g := range all {
+		sum += g.Length()
+	}
+	return sum
+}
+
+// With returns the union of the gaps and g, and leaves the receiver as it is. If they become too many, the first one is lengthened by
+// the second. That keeps their sum, unless the second is added again.
 func (all Gaps) With(g Gap) Gaps {
-	if !g.Until.After(all.End()) || !g.Until.After(g.From) {
+	if g.Length() <= 0 {
 		return all
 	}
-	all = slices.Clone(all)
-	if len(all) > 0 && !g.From.After(all.End()) {
-		all[len(all)-1].Until = g.Until
-		return all
+	var union Gaps
+	for _, old := range all {
+		var joined bool
+		if g, joined = g.Join(old, 0); !joined {
+			union = append(union, old)
+		}
 	}
-	if len(all) == maxGaps {
-		all[0].Until = all[0].Until.Add(all[1].Until.Sub(all[1].From))
-		all = slices.Delete(all, 1, 2)
+	union = append(union, g)
+	slices.SortFunc(union, func(a, b Gap) int { return a.From.Compare(b.From) })
+	if len(union) > maxGaps {
+		union[0].Until = union[0].Until.Add(union[1].Length())
+		union = slices.Delete(union, 1, 2)
 	}
-	return append(all, g)
+	return union
 }
 
 // Served returns how much of the time elapsed since start is outside the gaps.

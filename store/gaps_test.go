@@ -31,3 +31,20 @@ func TestGapsKeepTheirSum(t *testing.T) {
 		}
 	})
 }
+
+func TestGapsAreAUnionInAnyOrder(t *testing.T) {
+	rapid.Check(t, func(t *rapid.T) {
+		var gaps Gaps
+		free := map[int64]bool{}
+		for range maxGaps {
+			from, length := rapid.Int64Range(0, 60).Draw(t, "from"), rapid.Int64Range(0, 40).Draw(t, "length")
+			gaps = gaps.With(Gap{time.Unix(from, 0), time.Unix(from+length, 0)})
+			for second := range length {
+				free[from+second] = true
+			}
+		}
+		if gaps.Total() != time.Duration(len(free))*time.Second {
+			t.Fatalf("want %d s: %v", len(free), gaps)
+		}
+	})
+}

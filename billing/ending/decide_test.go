@@ -168,3 +168,23 @@ func TestLastSignOfLife(t *testing.T) {
 		}
 	}
 }
+
+func TestOnlyAKnownSignOfLifeBeginsAGap(t *testing.T) {
+	now := at(7200)
+	for name, c := range map[string]struct {
+		signs Signs
+		want  time.Duration
+	}{
+		"only a record":              {Signs{Recorded: at(1)}, 0},
+		"only a checkpoint":          {Signs{Checkpoint: at(1)}, 0},
+		"heard":                      {Signs{Checkpoint: at(1), Heard: at(6600)}, 10 * time.Minute},
+		"its site has restarted":     {Signs{Recorded: at(1), Heartbeat: at(7141)}, 59 * time.Second},
+		"a stale heartbeat":          {Signs{Recorded: at(1), Heartbeat: at(5)}, maxHeartbeatGap},
+		"a record after a heartbeat": {Signs{Recorded: at(7170), Heartbeat: at(5)}, 30 * time.Second},
+		"a clock that was ahead":     {Signs{Heartbeat: at(9000)}, 0},
+	} {
+		if got := now.Sub(c.signs.UnservedSince(now)); got != c.want {
+			t.Errorf("%s: %v, want %v", name, got, c.want)
+		}
+	}
+}

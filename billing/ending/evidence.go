@@ -1,6 +1,7 @@
 package ending
 
 import (
+	"slices"
 	"time"
 
 	"github.com/conclave-voice/conclave/store"
@@ -24,7 +25,8 @@ type Evidence struct {
 	// NoMedia is set if a browser's media has never got through.
 	NoMedia bool
 
-	// SilentSince is when the endpoint was last heard, if its media has timed out or its dialog has failed.
+	// SilentSince is when the endpoint was last heard, if its media has timed out or its dialog has failed. For a caller
+	// who gets no audio for lack of an ACK, it is at the latest when that began.
 	SilentSince time.Time
 	// StalledSince is the beginning of a stall of the node, unless the endpoint has shown since that the call goes on.
 	StalledSince time.Time
@@ -103,4 +105,24 @@ func (s Signs) Last() time.Time {
 		return s.Heartbeat
 	}
 	return s.Recorded
+}
+
+// maxHeartbeatGap bounds a gap that rests on a heartbeat. A node that has lost the database serves its calls long after the last one
+// that is stored there.
+const maxHeartbeatGap = 3 * time.Minute
+
+// UnservedSince returns from when a call that is restored now counts as without a node. A checkpoint alone does not tell, because a
+// call may go on for hours without one.
+func (s Signs) UnservedSince(now time.Time) time.Time {
+	since := now
+	switch {
+	case !s.Heard.IsZero():
+		since = s.Last()
+	case !s.Heartbeat.IsZero():
+		since = slices.MaxFunc([]time.Time{s.Heartbeat, s.Checkpoint, s.Recorded, now.Add(-maxHeartbeatGap)}, time.Time.Compare)
+	}
+	if since.After(now) {
+		return now
+	}
+	return since
 }

@@ -144,3 +144,15 @@ func TestOrderOfEvents(t *testing.T) {
 	c.broadcast(Closing{})
 	want("broken consumer new old app")
 }
+
+func TestAdjacentOutagesCountAsOne(t *testing.T) {
+	for between, want := range map[time.Duration]time.Duration{0: 16 * time.Second, minService: 17 * time.Second, 2 * minService: 0} {
+		c := newTestCall(store.Call{})
+		now := c.Now()
+		c.Charge.Interrupted(now.Add(-8*time.Second), now)
+		c.Charge.Interrupted(now.Add(between), now.Add(between+8*time.Second))
+		if got := c.Charge.interruptions.gaps.Total(); got != want {
+			t.Errorf("%v apart: %v are free, want %v", between, got, want)
+		}
+	}
+}

@@ -117,10 +117,10 @@ func (ch *Charge) due() (at time.Time) {
 
 // meter extends the reservations, and releases the call when the money for Stay or Conferencing runs out.
 func (ch *Charge) meter(now time.Time) {
-	ch.meterGaps()
 	if c := ch.call; c.Answered() && c.Party.Emergency == nil { // an unacknowledged call is free, so it must be of no use
-		c.Leg.Presence().AwaitAnswerReceipt()
+		ch.Interrupted(c.Leg.Presence().AwaitAnswerReceipt(), now)
 	}
+	ch.meterGaps()
 	for stay := range ch.stays {
 		ch.noteMedia(stay)
 		ch.meterStay(stay, now)

@@ -197,17 +197,18 @@ func (r Replication) savedAt(s *Snapshot) time.Time {
 	return began.Add(s.Uptime)
 }
 
-// lastAlive returns the last sign of life of a snapshot's node, by this node's clock.
-func (r Replication) lastAlive(s *Snapshot, now time.Time) time.Time {
+// signs returns the signs of life of a snapshot's node.
+func (r Replication) signs(s *Snapshot) ending.Signs {
 	signs := ending.Signs{Recorded: s.Call.AnsweredAt.Add(s.Answered)}
 	if s.Migration.pending() {
 		signs.Heard = s.Migration.LastAlive
 	} else if signs.Checkpoint = r.savedAt(s); !signs.Checkpoint.IsZero() {
 		signs.Heard = r.Run(s.Call.Node, s.Run).Heard
-	} else { // that node failed before this one started
+	}
+	if signs.Heard.IsZero() { // that node failed before this one started
 		signs.Heartbeat = r.Heartbeat(s.Call.Node, s.Run)
 	}
-	return Earliest(signs.Last(), now)
+	return signs
 }
 
 // Restore recreates a call of another node. Restore its parts and its application, and then call Failover.Resume.
@@ -217,7 +218,8 @@ func (n *Node) Restore(cp *Checkpoint) *Call {
 		Hops: cp.Hops, Asserted: cp.Asserted, User: cp.User, Name: cp.PartyName, Customer: cp.PartyCustomer, Outside: cp.PartyOutside,
 		Login: cp.Standing.Login, Emergency: cp.Standing.Emergency,
 	}
-	c.answeredAt, c.Failover.lastAlive = cp.Call.AnsweredAt, n.Replication.lastAlive(&cp.Snapshot, n.Clock.Now())
+	signs := n.Replication.signs(&cp.Snapshot)
+	c.answeredAt, c.Failover.lastAlive = cp.Call.AnsweredAt, Earliest(signs.Last(), n.Clock.Now())
 	if saved := n.Replication.savedAt(&cp.Snapshot); !saved.IsZero() {
 		c.answeredAt = saved.Add(-cp.Answered)
 	}
@@ -225,7 +227,7 @@ func (n *Node) Restore(cp *Checkpoint) *Call {
 	if cp.Migration.pending() {
 		n.Outcomes.expectForeign(cp.Call.Node, cp.Run)
 	}
-	c.Charge.orphan(&cp.Snapshot, c.Failover.lastAlive)
+	c.Charge.orphan(&cp.Snapshot, signs)
 	if cp.Absent > 0 {
 		c.Failover.lastAlive = Earliest(c.Failover.lastAlive, c.answeredAt.Add(max(cp.Answered-cp.Absent, 0)))
 	}

@@ -18,7 +18,6 @@ func (f *Failover) resumeStays(s *Snapshot, began time.Time) {
 		c.Charge.addExtra(f.resumeStay(st, saved), began, failoverPause)
 	}
 	c.Charge.inherited = s.Leaving != ""
-	c.Charge.takenOver()
 	c.Emit(StayResumed{})
 }
 

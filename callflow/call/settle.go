@@ -40,7 +40,8 @@ func (ch *Charge) evidence(at time.Time, cause store.ReleaseCause) ending.Eviden
 		At: at, Cause: cause, Inherited: ch.inherited, Blocked: c.Cancelled.byBlock.Load(),
 		Unanswered: !c.Answered(), AnsweredAt: c.answeredAt, NoMedia: isWaived(c),
 		Unacknowledged: ch.Stay != nil && c.Answered() && c.Leg.Presence().MissedAnswer(),
-		SilentSince:    ch.silentSince, StalledSince: c.Failover.stalledSince(), LastStall: ch.noteStall(),
+		SilentSince:    Earliest(ch.silentSince, c.Leg.Presence().WithheldSince()),
+		StalledSince:   c.Failover.stalledSince(), LastStall: ch.noteStall(),
 	}
 	if c.Failover.site.doubtful() {
 		e.Owner = ending.Doubtful

@@ -30,11 +30,13 @@ func (f *Failover) Awake() {
 
 // Thawed notes that the node has not run since a time. It returns when the call's owner is known.
 func (f *Failover) Thawed(since time.Time) {
+	f.call.Charge.noteStall() // another one may replace it during the wait
 	if f.custody() == nil {
 		f.note(ownership.Paused{Since: since})
 	} else {
 		f.step(ownership.Thawed{Since: since})
 	}
+	f.call.Charge.excludeGaps()
 	for stay := range f.call.Charge.stays {
 		stay.Thawed(f.call.Now())
 	}

@@ -36,6 +36,7 @@ func (f *Failover) Resume(ctx context.Context, cp *Checkpoint) {
 		c.Leg.Begin(t.decide, c.Close)
 		return
 	}
+	c.Charge.arrive()
 	c.restoreActivity(cp)
 	c.Leg.Begin(t.run, c.Close)
 	ctx, cancel := context.WithTimeout(ctx, reportTime)
@@ -146,6 +147,7 @@ func (t *takeover) reached() {
 	if s.Stay != nil {
 		c.Failover.resumeStays(s, t.began)
 	}
+	c.Charge.takenOver()
 	c.Step("take-over", OK, "from node "+s.Call.Node.Node)
 	c.Flush()
 	c.Leg.Attach()

@@ -33,7 +33,7 @@ type end struct {
 	reinvited call.Latch // after a failover
 	held      atomic.Bool
 	use       atomic.Pointer[roster.Use] // of an inbound call; see Declare
-	ourFault  atomic.Bool                // see OurFaultBeyond
+	ourFault  atomic.Pointer[time.Time]  // see OurFaultBeyond
 	beyond    atomic.Pointer[time.Time]  // the beginning of the other end's outage
 	orphaned  atomic.Pointer[time.Time]  // when the other end was found to have ended at another node
 }
@@ -127,7 +127,7 @@ func (e *end) Handle(event call.Event) bool {
 // tellOutage keeps the other call from being charged for a time in which this one has nobody to talk to, or is not charged itself.
 func (e *end) tellOutage() {
 	if other := e.other(); other != nil {
-		other.ourFault.Store(member.OurFault(member.Of(e.call)))
+		other.ourFault.Store(new(member.OurFault(member.Of(e.call))))
 		other.beyond.Store(new(call.Earliest(member.Of(e.call).Outage(), e.chargedUntil)))
 	}
 }
@@ -136,7 +136,7 @@ func (e *end) tellOutage() {
 func (e *end) OutageBeyond() time.Time { return *cmp.Or(e.beyond.Load(), &time.Time{}) }
 
 // OurFaultBeyond implements member.Hairpin.
-func (e *end) OurFaultBeyond() bool { return e.ourFault.Load() }
+func (e *end) OurFaultBeyond() time.Time { return *cmp.Or(e.ourFault.Load(), &time.Time{}) }
 
 // Ready passes a hold on: while this call is held in its bridge, the other end holds its own conference or bridge. Otherwise a whole
 // room would hear the music on hold.

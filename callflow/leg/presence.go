@@ -1,6 +1,7 @@
 package leg
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"math"
@@ -24,14 +25,14 @@ const (
 
 // Presence tracks whether the endpoint is alive, and probes a silent one.
 type Presence struct {
-	leg         *Leg
-	probes      sync.WaitGroup
-	known       time.Time // last successful audit, or pickedUp
-	pickedUp    time.Time // zero unless the answer has followed early media
-	auditing    bool      // an audit is pending
-	sentBye     bool
-	withholding bool     // see AwaitAnswerReceipt
-	silence     *silence // nil while no audit is due
+	leg      *Leg
+	probes   sync.WaitGroup
+	known    time.Time // last successful audit, or pickedUp
+	pickedUp time.Time // zero unless the answer has followed early media
+	auditing bool      // an audit is pending
+	sentBye  bool
+	withheld time.Time // see WithheldSince
+	silence  *silence  // nil while no audit is due
 }
 
 // silence has the audits since the last sign of life.
@@ -139,18 +140,34 @@ func (p *Presence) MissedAnswer() bool {
 	return since > ackDelay && (quiet >= since || expected && p.LastMedia().IsZero())
 }
 
-// AwaitAnswerReceipt withholds the audio for as long as MissedAnswer holds. Call it about once a second after the answer.
-func (p *Presence) AwaitAnswerReceipt() {
-	missed, media := p.MissedAnswer(), p.leg.Live()
-	switch {
-	case media == nil:
-	case missed:
-		media.Withhold(p.leg.config.Media.Now())
-	case p.withholding:
-		media.Withhold(0)
+// stoppedWithoutACK reports whether the media of a caller has stopped while its ACK is missing. If that never comes, the call is charged
+// only until the last packet.
+func (p *Presence) stoppedWithoutACK() bool {
+	l := p.leg
+	if d := l.Dialog(); d == nil || d.Confirmed() {
+		return false
 	}
-	p.withholding = missed
+	quiet, expected := l.Quiet()
+	return !expected && min(quiet, l.config.Clock.Now().Sub(p.pickedUp)) > ackDelay
 }
+
+// AwaitAnswerReceipt withholds the audio for as long as a missing ACK may make the time free. Call it about once a second after the
+// answer. When it resumes the audio it returns since when that was withheld, and otherwise zero.
+func (p *Presence) AwaitAnswerReceipt() (withheld time.Time) {
+	switch media := p.leg.Live(); {
+	case media == nil:
+	case p.MissedAnswer() || p.stoppedWithoutACK():
+		media.Withhold(p.leg.config.Media.Now())
+		p.withheld = cmp.Or(p.withheld, p.leg.config.Clock.Now())
+	case !p.withheld.IsZero():
+		media.Withhold(0)
+		withheld, p.withheld = p.withheld, time.Time{}
+	}
+	return withheld
+}
+
+// WithheldSince returns since when AwaitAnswerReceipt withholds the audio, or zero.
+func (p *Presence) WithheldSince() time.Time { return p.withheld }
 
 // LastMedia returns when the endpoint has last sent RTP or RTCP, or zero if it has never sent RTP.
 func (p *Presence) LastMedia() time.Time {

@@ -31,12 +31,13 @@ type outage struct {
 	told   bool      // the other party knows that the bridge has ended
 
 	ours, oursBeyond unserved
+	connection       connection
 
 	transferAt time.Time // when the caller last began a transfer
 	peerSilent time.Time // since when the other party's endpoint has sent no RTP, or zero
 	probe      silenceProbe
 	// These are set while the other party knows of an outage or a silence on this call's own side.
-	reported, reportedSilence bool
+	reported, reportedSilence, reportedOurs bool
 }
 
 // Outage returns since when the caller has been without its conference or its other party, or zero.
@@ -53,7 +54,7 @@ type Hairpin interface {
 	// OutageBeyond returns the beginning of the other end's outage, or zero. It counts for this call and for its other party.
 	OutageBeyond() time.Time
 	// OurFaultBeyond is OurFault for the other end.
-	OurFaultBeyond() bool
+	OurFaultBeyond() time.Time
 }
 
 // beyond returns the beginning of an outage on the way to the endpoint, or zero.
@@ -76,11 +77,17 @@ func (o *outage) ownSide() time.Duration {
 	return lasted
 }
 
-// report returns ownSide and the endpoint's silence, for a message to the other party.
-func (o *outage) report() (lasted, silence time.Duration, ourFault bool) {
-	lasted, silence = o.ownSide(), o.member.call.Failover.Silence()
-	o.reported, o.reportedSilence = lasted > 0, silence > 0
-	return lasted, silence, lasted > 0 && !o.ourFaultBeyond().IsZero()
+// report returns ownSide, the endpoint's silence and ourShare, for a message to the other party.
+func (o *outage) report() (lasted, silence, ours time.Duration) {
+	lasted, silence, ours = o.ownSide(), o.member.call.Failover.Silence(), o.ourShare()
+	o.reported, o.reportedSilence, o.reportedOurs = lasted > 0, silence > 0, ours > 0
+	return lasted, silence, ours
+}
+
+// outdated reports whether the other party needs a new report.
+func (o *outage) outdated() bool {
+	return o.reported != (o.ownSide() > 0) || o.reportedOurs != (o.ourShare() > 0) ||
+		o.hadPeer() && o.reportedSilence != (o.member.call.Failover.Silence() > 0)
 }
 
 // announce tells the other party when an outage or a silence on this call's own side has begun or ended.
@@ -88,7 +95,7 @@ func (o *outage) announce() {
 	if o.hadPeer() {
 		o.probe.tick(o.member.call)
 	}
-	if o.reported != (o.ownSide() > 0) || o.hadPeer() && o.reportedSilence != (o.member.call.Failover.Silence() > 0) {
+	if o.outdated() {
 		o.member.Identity.announce()
 	}
 }
@@ -126,6 +133,7 @@ func (o *outage) observe() {
 	if m.state == outside || !m.HasJoined() {
 		return
 	}
+	o.connection.observe(m)
 	var down time.Duration
 	if m.participantState.Connected && m.audio.mixed != nil {
 		_, down, _ = m.audio.mixed.Peer()
@@ -134,11 +142,12 @@ func (o *outage) observe() {
 	var ours time.Time
 	switch now := m.call.Now(); {
 	case down > linkTimeout:
-		ours = now.Add(-down)
-	case m.Identity.peer.Leg.OurFault:
-		ours = now.Add(-m.Identity.peer.Leg.Outage)
+		ours = o.connection.backdate(now, down)
 	case m.Identity.peer.Leg.Outage > 0:
 		o.begin(now.Add(-m.Identity.peer.Leg.Outage))
+		if share := m.Identity.peer.Leg.OurFault; share > 0 {
+			ours = o.connection.backdate(now, share)
+		}
 	case m.state == joining && !o.lingers():
 		ours = now.Add(-max(m.call.Failover.Outage(), m.route.journey.Took(now)))
 	case m.participantState.PeerLost: // after a stall, the node learns of it late

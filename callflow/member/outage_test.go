@@ -54,3 +54,47 @@ func TestARoomsCallerPaysWhileItHearsItsSideDuringAFailover(t *testing.T) {
 		}
 	}
 }
+
+// farEnd is a Hairpin with a given outage.
+type farEnd struct {
+	call.NopPart
+	outage, ours time.Time
+}
+
+func (e *farEnd) OutageBeyond() time.Time   { return e.outage }
+func (e *farEnd) OurFaultBeyond() time.Time { return e.ours }
+
+func TestOnlyOurShareOfAnOutageCrossesAHairpin(t *testing.T) {
+	clock := clockwork.NewFakeClock()
+	node := call.NewNode(call.Config{Clock: clock, Logger: hclog.NewNullLogger()})
+	m, far := New(node, Config{}).Attach(node.NewCall(store.Call{})), &farEnd{outage: clock.Now().Add(-time.Minute)}
+	m.call.Attach(far)
+	m.outage.report()
+	for _, step := range []struct {
+		ours time.Time
+		want time.Duration
+	}{{clock.Now().Add(-time.Second), time.Second}, {}} {
+		far.ours = step.ours
+		outdated := m.outage.outdated()
+		if lasted, _, ours := m.outage.report(); !outdated || lasted != time.Minute || ours != step.want {
+			t.Errorf("announced: %v; %v of %v are ours, want %v", outdated, ours, lasted, step.want)
+		}
+	}
+}
+
+func TestOurFaultIsNoOlderThanTheConnection(t *testing.T) {
+	for share, want := range map[time.Duration]time.Duration{time.Second: time.Second, time.Minute: 5 * time.Second} {
+		clock := clockwork.NewFakeClock()
+		node := call.NewNode(call.Config{Clock: clock, Logger: hclog.NewNullLogger()})
+		m := New(node, Config{}).Attach(node.NewCall(store.Call{}))
+		m.route.where.Focus, m.route.where.Kind = store.Place{Site: "b", Node: "b-1"}, store.KindMain
+		m.participantState.Connected, m.Identity.peer.Participant, m.Identity.peer.Leg.Outage = true, "peer", time.Hour
+		m.route.begin()
+		clock.Advance(5 * time.Second)
+		m.Identity.peer.Leg.OurFault = share
+		m.outage.observe()
+		if got := clock.Since(OurFault(m)); got != want {
+			t.Errorf("%v of %v count, want %v", got, share, want)
+		}
+	}
+}

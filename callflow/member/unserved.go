@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"github.com/conclave-voice/conclave/callflow/call"
+	"github.com/conclave-voice/conclave/store"
 )
 
 // unserved follows the outages that are our fault, which may be free even if the call survives them. The silence of an endpoint is
@@ -20,13 +21,39 @@ func (u *unserved) observe(c *call.Call, since time.Time) {
 	}
 }
 
-// OurFault reports whether a member's Outage is that of a node or a link.
-func OurFault(m *Member) bool { return !m.outage.ours.since.IsZero() }
+// OurFault returns since when a member's Outage is that of a node or a link, or zero.
+func OurFault(m *Member) time.Time { return m.outage.ours.since }
 
 // ourFaultBeyond returns the beginning of such an outage at the other end of a hairpin, or zero.
 func (o *outage) ourFaultBeyond() time.Time {
-	if h, is := call.Find[Hairpin](o.member.call); is && h.OurFaultBeyond() {
-		return h.OutageBeyond()
+	if h, is := call.Find[Hairpin](o.member.call); is {
+		return h.OurFaultBeyond()
 	}
 	return time.Time{}
+}
+
+// ourShare returns the part of ownSide that is our fault.
+func (o *outage) ourShare() time.Duration {
+	if since := o.ourFaultBeyond(); !since.IsZero() {
+		return min(o.member.call.Now().Sub(since), o.ownSide())
+	}
+	return 0
+}
+
+// connection is the time with the current other party. The link to that party's node is shared, and may have failed while the caller
+// still talked to somebody else.
+type connection struct {
+	peer  store.ParticipantID
+	since time.Time
+}
+
+func (c *connection) observe(m *Member) {
+	if peer := m.Identity.peer.Participant; m.participantState.Connected && peer != "" && peer != c.peer {
+		*c = connection{peer, m.call.Now()}
+	}
+}
+
+// backdate returns when an outage that has lasted so long began for this connection.
+func (c *connection) backdate(now time.Time, lasted time.Duration) time.Time {
+	return now.Add(-min(lasted, now.Sub(c.since)))
 }

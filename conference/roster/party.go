@@ -32,8 +32,8 @@ type Leg struct {
 	Outage time.Duration `json:"outage,omitempty"`
 	// Silence is the same for an endpoint whose RTP has stopped. It counts only if the call then ends in an outage.
 	Silence time.Duration `json:"silence,omitempty"`
-	// OurFault is set if Outage is that of a node or a link beyond a hairpin, and not the silence of an endpoint.
-	OurFault bool `json:"ourFault,omitempty"`
+	// OurFault is the part of Outage that is due to a node or a link beyond a hairpin, and not to the silence of an endpoint.
+	OurFault time.Duration `json:"ourFault,omitempty"`
 	// Audio is the call's session.RelayFormat. Parties with the same one get each other's packets.
 	Audio string `json:"audio,omitempty"`
 	// Events is set if the endpoint takes telephone events.

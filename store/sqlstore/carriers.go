@@ -153,14 +153,21 @@ func (s *Store) DeleteRoute(ctx context.Context, id store.RouteID) error {
 	})
 }
 
+// CarrierUsage counts the whole seconds from a call's start to its end, because its duration lacks the gaps, for which a carrier charges.
+// The duration is the longer one if a correction began earlier than its record.
 func (s *Store) CarrierUsage(ctx context.Context, from, to time.Time) ([]store.CarrierUsage, error) {
 	var w where
 	w.is("carrier <> ''")
 	w.between("ended_at", from, to)
 	return all(ctx, s, "usage of carriers", func(r scanner) (u store.CarrierUsage, err error) {
-		err = r.Scan(&u.Carrier, &u.Currency, &u.CostCurrency, &u.Calls, span{&u.Duration, time.Second}, &u.Charged, &u.Cost)
+		err = r.Scan(&u.Carrier, &u.Currency, &u.CostCurrency, &u.Calls, span{&u.Duration, time.Microsecond}, &u.Charged, &u.Cost)
 		return u, err
-	}, `SELECT carrier, currency, cost_currency, COUNT(*), CAST(SUM(CASE WHEN corrected_at = 0 THEN duration_s ELSE corrected_duration_s END) AS BIGINT),
-		CAST(SUM(CASE WHEN corrected_at = 0 THEN amount ELSE corrected_amount END) AS BIGINT), CAST(SUM(cost) AS BIGINT)
-		FROM xdr`+w.text()+" GROUP BY carrier, currency, cost_currency ORDER BY carrier, currency, cost_currency", w.args...)
+	}, `SELECT carrier, currency, cost_currency, COUNT(*),
+		CAST(SUM(CASE WHEN elapsed > served THEN elapsed - elapsed % 1000000 ELSE served END) AS BIGINT),
+		CAST(SUM(charged) AS BIGINT), CAST(SUM(cost) AS BIGINT)
+		FROM (SELECT carrier, currency, cost_currency, cost,
+			CASE WHEN corrected_at = 0 THEN ended_at ELSE corrected_ended_at END - started_at AS elapsed,
+			CAST(CASE WHEN corrected_at = 0 THEN duration_s ELSE corrected_duration_s END AS BIGINT) * 1000000 AS served,
+			CASE WHEN corrected_at = 0 THEN amount ELSE corrected_amount END AS charged
+			FROM xdr`+w.text()+") AS carried GROUP BY carrier, currency, cost_currency ORDER BY carrier, currency, cost_currency", w.args...)
 }

@@ -147,7 +147,7 @@ func (b *stayBook) promise(s store.PromisedStay) {
 	if p.Waited > 0 && row.Waited < 0 { // it waited at no cost, and pays now
 		row.Waited, row.changed = p.Waited, true
 	}
-	if p.IngressTerm >= row.IngressTerm && p.Gaps.End().After(row.Gaps.End()) {
+	if p.IngressTerm >= row.IngressTerm && (p.Gaps.End().After(row.Gaps.End()) || p.Gaps.Total() > row.Gaps.Total()) {
 		row.Gaps, row.changed = p.Gaps, true
 	}
 	if s.Total >= row.reserved && p.ReservedConferencing != row.ReservedConferencing {
