@@ -72,12 +72,15 @@ func (w *world) recordOf(c *call) (kind, what string) {
 }
 
 // excluded returns the time that a record leaves out of its duration, as far as outages during its call explain that.
+// Less than minFreeOutage is explained only if the record begins or ends in an outage, and so has a part of it.
 func (w *world) excluded(r history.Record, call span, s scope) time.Duration {
-	outage := w.outages(s).within(call)
-	if outage == 0 {
+	outages, free := w.outages(s), max(r.Ended.Sub(r.Began)-r.Lasted, 0)
+	outage := outages.within(call)
+	partial := slices.ContainsFunc([]time.Time{call.from, call.to, r.Began, r.Ended}, outages.has)
+	if outage == 0 || free < minFreeOutage-time.Second && !partial { // gaps have whole seconds
 		return 0
 	}
-	return min(max(r.Ended.Sub(r.Began)-r.Lasted, 0), outage+w.budgets.Heartbeat).Truncate(time.Second)
+	return min(free, outage+w.budgets.Heartbeat).Truncate(time.Second)
 }
 
 // lostAtOnce reports whether a caller's node died, without a failover, before it first stored the stay's duration.

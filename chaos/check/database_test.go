@@ -44,6 +44,14 @@ func TestDatabaseGoesBack(t *testing.T) {
 	kill := func(r run, from, to float64) {
 		r.Faults = append(r.Faults, history.Fault{Kind: "kill", On: []string{"a-1"}, Text: "kill a-1", From: at(from), To: at(to)})
 	}
+	free := func(r run, gap time.Duration) {
+		c, record := &r.Load.Calls[10], r.Stays[10].Record
+		c.Node, c.Ended = "a-2", c.Answered.Add(3*time.Minute)
+		record.Ended, record.Lasted = c.Ended, 3*time.Minute-gap
+		record.Amount = 50_000 * int64(record.Lasted/time.Second) / 60
+		record.Charged = record.Amount
+		kill(r, 20, 35)
+	}
 	unpaid := func(r run, i int) { r.Payments[i].Failure, r.Entries = "503", slices.Delete(r.Entries, i, i+1) }
 	for _, c := range []struct {
 		name   string
@@ -58,6 +66,8 @@ func TestDatabaseGoesBack(t *testing.T) {
 		{"but not long before", func(r run) { r.Stays[50].Record, r.Load.Calls[50].Node = nil, "a-2"; kill(r, 42, 70) }, "ledger: not charged"},
 		{"a stay twice", func(r run) { r.Stays = append(r.Stays, r.Stays[50]) }, "ledger: charged 2 times"},
 		{"a stay too long", func(r run) { r.Stays[50].Record.Lasted = 9 * time.Second }, "ledger: is charged for 9.0 s"},
+		{"a long outage is free", func(r run) { free(r, 15*time.Second) }, ""},
+		{"a short outage is free", func(r run) { free(r, 8*time.Second) }, "ledger: is charged for 2:52 min"},
 		{"a wrong price", func(r run) { r.Stays[50].Record.Amount = 100_000 }, "ledger: the tariff says 0.050000"},
 		{"a payment is lost", func(r run) { r.Entries = slices.Delete(r.Entries, 50, 51) }, "ledger: the ledger lacks it"},
 		{"a payment twice", func(r run) { r.Entries = append(r.Entries, r.Entries[50]) }, "ledger: booked 2 times"},
