@@ -11,6 +11,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	v1 "github.com/conclave-voice/conclave/api/v1"
+	"github.com/conclave-voice/conclave/billing/ending"
 	"github.com/conclave-voice/conclave/testenv/caller"
 	"github.com/conclave-voice/conclave/testenv/endpoint"
 	"github.com/conclave-voice/conclave/testenv/lab"
@@ -86,6 +87,8 @@ type trial struct {
 	*bench
 	began time.Time
 	calls []*subject
+	// disturbed is the time from the outage until all survivors had audio again. No more than that may be free.
+	disturbed time.Duration
 }
 
 func (b *bench) try(t *testing.T, kinds []endpointKind, o outage) {
@@ -99,7 +102,7 @@ func (b *bench) try(t *testing.T, kinds []endpointKind, o outage) {
 	}
 	tr.awaitAudio(tr.calls)
 
-	lostBefore := tr.countedAsLost()
+	lostBefore, caused := tr.countedAsLost(), time.Now()
 	o.cause(tr)
 	var survivors, lost []*subject
 	for _, s := range tr.calls {
@@ -110,6 +113,7 @@ func (b *bench) try(t *testing.T, kinds []endpointKind, o outage) {
 		}
 	}
 	tr.awaitAudio(survivors)
+	tr.disturbed = time.Since(caused)
 	tr.awaitEnd(lost, o.bye)
 	if counted := tr.countedAsLost() - lostBefore; o.bye && counted != len(lost) {
 		t.Errorf("the other nodes count %d lost calls, want %d", counted, len(lost))
@@ -270,10 +274,14 @@ func (t *trial) checkBills() {
 	t.must(json.Unmarshal([]byte(list), &records))
 	for _, r := range records {
 		if !r.Correction.At.IsZero() {
-			r.DurationSeconds = r.Correction.DurationSeconds
+			r.DurationSeconds, r.EndedAt = r.Correction.DurationSeconds, r.Correction.EndedAt
+		}
+		lasted := time.Duration(r.DurationSeconds) * time.Second
+		if free := r.EndedAt.Sub(r.StartedAt) - lasted; free >= ending.MinGap-time.Second && free <= t.disturbed+billTolerance {
+			lasted += free
 		}
 		if r.StartedAt.After(t.began) {
-			billed[keyOf(r.Called, r.Service, r.Ingress.Site)] += time.Duration(r.DurationSeconds) * time.Second
+			billed[keyOf(r.Called, r.Service, r.Ingress.Site)] += lasted
 		}
 	}
 	for k, d := range want {
