@@ -79,3 +79,15 @@ func (s *story) sitesOf(l history.Leg) []string {
 	}
 	return list
 }
+
+// refugeOf returns the standby site at which a party without a leg may be registered: its own site was lost earlier, and a phone keeps
+// the connection that it has made then.
+func (s *story) refugeOf(party string) []string {
+	site, kind := s.siteOfParty(party), endpoint.Kind(s.Users.Endpoints[party].Via)
+	hasLeg := slices.ContainsFunc(s.Legs, func(l history.Leg) bool { return l.Party == party && len(l.Nodes) > 0 })
+	wasLost := slices.ContainsFunc(s.faults, func(f fault) bool { return s.lostSite(f) == site && f.from.Before(s.Steps[0].From) })
+	if hasLeg || !wasLost || kind != endpoint.TCP && kind != endpoint.TLS {
+		return nil
+	}
+	return []string{s.Standby[site]}
+}

@@ -43,7 +43,7 @@ func (w *world) newDay() day {
 		}
 		var used []string
 		for _, party := range s.parties() {
-			used = append(used, s.siteOfParty(party))
+			used = append(append(used, s.siteOfParty(party)), s.refugeOf(party)...)
 		}
 		for _, l := range s.Legs {
 			used = append(used, s.sitesOf(l)[1:]...)
