@@ -138,7 +138,7 @@ func (m *Machine) fenceAnswered(f Facts, r Response) []Effect {
 	case kind == arrivalFence:
 	case r == Accepted:
 		m.guard.state, m.guard.leased = Fenced, true
-	case r == Refused:
+	case r == Refused, r == Outranked && f.Endpoint.heard():
 		m.guard.leased = true
 	case r == Outranked:
 		return m.probed(f, r)
