@@ -99,7 +99,8 @@ func (r *Recovery) recoverAll(ctx context.Context) {
 			return
 		}
 		r.logger.Log(severity(err), "recovery of earlier runs is incomplete", "calls_that_go_on", left, "error", err, "again_in", wait)
-		if !pacing.Sleep(ctx, r.clock, wait) {
+		// The database may have been restored meanwhile, and the journal's replay knows the true end of what is open there.
+		if !pacing.Sleep(ctx, r.clock, wait) || r.drained(ctx) != nil {
 			return
 		}
 	}
