@@ -42,7 +42,7 @@ var ownershipTranscripts = map[string]string{
 		a releases it > BYE 8`,
 	"a node without its site": `
 		a loses its leader
-		a rival is accepted > OPTIONS 1
+		a rival has tried > OPTIONS 1
 		the phone falls silent > OPTIONS 0 > a lets go > record: moved, provisional`,
 	"a fence": `
 		contact lapses > INVITE 8 > OPTIONS 8 > no copy
@@ -59,16 +59,22 @@ var ownershipTranscripts = map[string]string{
 		contact has lapsed long ago > OPTIONS 0
 		a releases it > a lets go > record: blocked, provisional`,
 	"a migration in a lapse": `
-		a rival is accepted > OPTIONS 1
+		a rival has arrived > OPTIONS 65
 		the phone falls silent
-		contact has lapsed long ago > OPTIONS 0 > no audio
+		contact has lapsed long ago > OPTIONS 0 > INVITE 8 > no audio
 		the standby site has it > a lets go > record: moved, provisional`,
-	"a migration that is withdrawn": `
-		a rival is accepted > OPTIONS 1
+	"a migration that is lost with its site": `
+		a rival has arrived > OPTIONS 65
 		the phone falls silent
-		contact has lapsed long ago > OPTIONS 0 > no audio
-		contact returns > INVITE 64
-		a releases it > BYE 64 > record: blocked`,
+		contact has lapsed long ago > OPTIONS 0 > INVITE 8 > no audio
+		contact returns > INVITE 72
+		a releases it > BYE 72 > record: blocked`,
+	"a migration that the phone has refused": `
+		a rival has tried > OPTIONS 1
+		the phone falls silent
+		contact has lapsed long ago > OPTIONS 0 > INVITE 8
+		contact returns
+		a releases it > BYE 8 > record: blocked`,
 	"a drain": `
 		offers succeed
 		a drains > a lets go`,
@@ -187,13 +193,16 @@ func (o *ownedCall) actions() map[string]func() {
 			o.set(func() { o.gone = true })
 			o.eventually("its RTP has stopped", c.Leg.HasStopped)
 		},
-		"a rival is accepted": func() {
-			dialog := o.copied.Dialog
-			dialog.LocalCSeq += 512
-			_, err := dialog.Probe(ctx, o.nodes["b"].sip)
-			o.must(err)
-		},
+		"a rival has tried":   func() { o.requestAsRival(signaling.RestoreLeap) },
+		"a rival has arrived": func() { o.requestAsRival(signaling.RestoreLeap + signaling.ArrivalLeap) },
 	}
+}
+
+func (o *ownedCall) requestAsRival(leap uint32) {
+	dialog := o.copied.Dialog
+	dialog.LocalCSeq += leap - signaling.ProbeLeap
+	_, err := dialog.Probe(o.Context(), o.nodes["b"].sip)
+	o.must(err)
 }
 
 func (o *ownedCall) release(node string) {

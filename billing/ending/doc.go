@@ -13,4 +13,5 @@
 //	nobody has tried a failover       billing.ProvisionalRecord, from the database or from the standby's copy
 //
 // These only report evidence. Package billing turns the verdict into a usage record, and the call's trace names its [Rule].
+// docs/operator/billing.md has a table of the rules.
 package ending

@@ -99,6 +99,7 @@ func (ch *Charge) meterGaps() {
 	ch.noteStall()
 	ch.excludeGaps()
 	if f := &ch.call.Failover; f.Outage() == 0 && ch.storeGaps() {
+		ch.call.Flush()
 		f.Save()
 	}
 }

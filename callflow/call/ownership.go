@@ -117,14 +117,13 @@ func (f *Failover) perform(effect ownership.Effect) ownership.Event {
 		}
 		return ownership.OwnerKnown{Owner: f.askOwner()}
 	case ownership.Verify:
-		c.Leg.Presence().Verify(func(exists bool) { f.step(ownership.Verified{Verify: e, Exists: exists}) })
+		c.Leg.Presence().Verify(f.isCutOff(), func(exists bool) { f.step(ownership.Verified{Verify: e, Exists: exists}) })
 	case ownership.EndAsHungUp:
 		f.endAsHungUp()
 	case ownership.Probe:
 		f.site.probe(e)
 	case ownership.Fence:
 		f.site.fence(e.Leap)
-		f.site.leased = f.site.floor
 	case ownership.RaiseTerm:
 		for stay := range c.Charge.stays {
 			stay.Participant.IngressTerm += 2

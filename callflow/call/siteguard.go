@@ -94,6 +94,9 @@ var leaps = [...]uint32{ownership.Near: signaling.FenceLeap, ownership.Far: sign
 func (g *siteGuard) fence(leap ownership.Leap) {
 	c, f := g.call, &g.call.Failover
 	g.floor = max(c.Leg.Dialog().State().LocalCSeq, g.floor) + leaps[leap]
+	if leap != ownership.NoLeap {
+		g.leased = g.floor
+	}
 	f.Save()
 	c.Leg.Takeover().Fence(g.floor, func(ctx context.Context) bool {
 		ctx, cancel := context.WithTimeout(ctx, fenceTimeout)

@@ -202,16 +202,28 @@ func (l *Leg) HasStopped() bool {
 	return quiet > stoppedAfter && !expected
 }
 
+// optionsTimeout allows for two retransmissions.
+const optionsTimeout = 2 * time.Second
+
 // Verify probes whether the endpoint has ended the call. After a definite response it calls answered in turn. It does not block.
-// The response may be a proxy's, so it is no sign of life.
-func (p *Presence) Verify(answered func(known bool)) {
+// The response may be a proxy's, so it is no sign of life. Some phones ignore OPTIONS in a call, or answer it with 481, so an audit has
+// the last word. contested is as in Watch.
+func (p *Presence) Verify(contested bool, answered func(known bool)) {
 	l := p.leg
-	p.probe(probeTimeout, func(ctx context.Context) {
-		err := l.Dialog().Alive(ctx)
-		if refused, is := errors.AsType[*signaling.StatusError](err); is && refused.Status == 481 {
-			l.Do(func() { answered(false) })
-		} else if err == nil {
-			l.Do(func() { answered(true) })
+	denies := func(err error) bool {
+		refused, is := errors.AsType[*signaling.StatusError](err)
+		return is && refused.Status == 481
+	}
+	p.probe(auditTimeout, func(ctx context.Context) {
+		briefly, cancel := context.WithTimeout(ctx, optionsTimeout)
+		defer cancel()
+		err := l.Dialog().Alive(briefly)
+		denied := denies(err)
+		if err != nil {
+			err = l.Dialog().Audit(ctx, contested)
+		}
+		if err == nil || denied || denies(err) {
+			l.Do(func() { answered(err == nil) })
 		}
 	})
 }

@@ -61,8 +61,8 @@ func (r *receiver) probeFences(
 			continue
 		}
 		dialog := cp.Dialog
-		dialog.LocalCSeq += probe.Lead
-		if probe.PastFence {
+		dialog.LocalCSeq += uint32(probe.Offset)
+		if probe.AtFence {
 			dialog.LocalCSeq += signaling.FenceLeap - signaling.ProbeLeap
 		}
 		probes.Go(func() {

@@ -50,7 +50,10 @@ func copyOfConference(c store.Conference) store.Conference {
 }
 
 func copyOfStay(p store.Participant) store.Participant {
-	p.Places = 0
+	p.Places, p.Gaps = 0, slices.Clone(p.Gaps)
+	for i := range p.Gaps {
+		toUTC(&p.Gaps[i].From, &p.Gaps[i].Until)
+	}
 	toUTC(&p.JoinedAt, &p.LeftAt, &p.Leg.Since)
 	asStored(&p.Rate, &p.Leg.Rate, &p.Carriage.Rate)
 	if p.Opened != nil {

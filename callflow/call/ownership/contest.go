@@ -31,6 +31,12 @@ type contest struct {
 
 func (c *contest) win(f Facts) { c.wonAt, c.recaptures = f.Now, 0 }
 
+// winAgainstAttempt is win after a rival's re-INVITE. Even an endpoint that has refused it has its CSeq.
+func (c *contest) winAgainstAttempt(f Facts) {
+	c.win(f)
+	c.owed, c.leap = !f.Endpoint.ChoosesNode, Near
+}
+
 func (c *contest) inAftermath(f Facts) bool {
 	return !c.wonAt.IsZero() && f.Now.Sub(c.wonAt) < aftermathTime
 }
@@ -64,8 +70,8 @@ func (m *Machine) reclaimed(f Facts) (effects []Effect) {
 	if !c.reported {
 		effects = append(effects, ReportKept{})
 	}
-	c.reported, c.owed, c.leap = f.Mode != Staying, !f.Endpoint.ChoosesNode, Near
-	c.win(f)
+	c.reported = f.Mode != Staying
+	c.winAgainstAttempt(f)
 	return append(append(effects, Save{}), m.reassert(f)...)
 }
 
@@ -74,6 +80,9 @@ func (m *Machine) reassert(f Facts) []Effect {
 	c := &m.contest
 	if m.inFlight != noFence || f.Endpoint.ChoosesNode || c.leap == NoLeap && f.Now.Sub(c.sentAt) < ProbeInterval {
 		return nil
+	}
+	if m.guard.savedLease = 0; m.guard.at(f) == Doubtful && c.leap != NoLeap { // the standby site will take it for a fence
+		m.guard.enter(Fencing, f)
 	}
 	effect := Reassert{c.leap}
 	m.inFlight, c.leap, c.sentAt = reassertion, NoLeap, f.Now
@@ -86,7 +95,7 @@ func (m *Machine) reasserted(f Facts, r Response) []Effect {
 	if r == Outranked && !m.unsure(f) {
 		return m.recapture(f)
 	}
-	return m.probed(f, r)
+	return m.probed(f, r, true)
 }
 
 func (m *Machine) recapture(f Facts) []Effect {
@@ -134,7 +143,7 @@ func (m *Machine) probe(f Facts) []Effect {
 }
 
 // probed believes the endpoint only for want of a better authority.
-func (m *Machine) probed(f Facts, r Response) []Effect {
+func (m *Machine) probed(f Facts, r Response, byInvite bool) []Effect {
 	switch {
 	case r != Outranked && r != Unordered, f.Endpoint.heard():
 		return nil
@@ -146,8 +155,10 @@ func (m *Machine) probed(f Facts, r Response) []Effect {
 		return nil
 	case !m.unsure(f):
 		return m.recapture(f)
-	case m.InDoubt(f):
+	case !m.InDoubt(f):
+		return m.lose(f, "its endpoint talks to another node")
+	case byInvite && m.guard.checkedIn == f.Standby.Lapse || f.Leaderless:
 		return m.yield(f)
 	}
-	return m.lose(f, "its endpoint talks to another node")
+	return m.crossCheck(f)
 }

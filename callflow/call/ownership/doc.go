@@ -5,11 +5,12 @@
 //
 // Within a site, the Raft group decides. It stores each call's checkpoint with one owner. A takeover is tentative until the endpoint has
 // accepted the new node's re-INVITE and that node has confirmed it in the group. Until then the old node may take the call back. Both are
-// Raft entries, so one node wins (package custody). The winner raises the term of the call's stays, and the conference and the database
-// obey only the highest.
+// Raft entries, so one node wins (package custody). The winner raises the term of the call's stays, a counter of their owners. The
+// conference and the database obey only the highest.
 //
 // No quorum spans two sites, so between them the endpoint decides. It refuses a request whose CSeq is below the last one (RFC 3261
-// section 12.2.2). If it has accepted the standby site, and that site has confirmed it, the call is that site's for good.
+// section 12.2.2). If it has accepted the standby site, and that site has confirmed it, the call is that site's for good, and a
+// second re-INVITE leaps past every CSeq that the old site may use.
 //
 // A node that loses a call drops it without a BYE and without a charge. Package billing/ending says where billed time ends.
 //
@@ -38,8 +39,8 @@
 // Contested: the group shows another node's tentative takeover. This node serves the call on, and takes it back after a second, unless
 // the other has confirmed by then. A re-INVITE then undoes whatever the other has sent.
 //
-// Yielding: the standby site does not answer, and the endpoint has seen a higher CSeq. That takeover may still fail, so the call waits
-// without audio. It is recaptured if the standby site turns out not to have it, and dropped if that has it or stays silent for 30 s.
+// Yielding: the standby site does not answer, and the endpoint refuses even a CSeq that passes a failed takeover. The call waits without
+// audio. It is recaptured if the standby site turns out not to have it, and dropped if that has it or stays silent for 30 s.
 //
 // Offering: the node drains, stops or is overloaded, and another one tries the endpoint. If that fails, the call stays.
 //
@@ -47,14 +48,14 @@
 // stay nor the conference before the group has confirmed. A call of this site that is not reached is ended then. One of another site is
 // left alone, because that site may be alive.
 //
-// Gone: another node has the call. The group's word leads here from any state.
+// Gone: another node has the call, so it has ended at this one. The group's word leads here from any state.
 //
 // # The standby site
 //
 // An answered call also has a [Guard]. A lapse is a time without contact to the standby site. It begins 2 s before that site may take
 // calls over (package siteloss), and ends when that site has reported all its takeovers.
 //
-//	InContact ──► Doubtful ──► Fencing ──► Fenced         Uncopied
+//	InContact ──► Doubtful ──► Fencing ──► Fenced         Uncopied ◄── a new call
 //	    ▲─────────────┴───────────┴──────────┴───────────────┘  the lapse ends
 //
 // InContact: the standby site has a copy of the checkpoint, and does not use it.

@@ -47,6 +47,9 @@ type guard struct {
 	// arrivedAt is when the call came from another site. It is zero once the call is fenced against that site.
 	arrivedAt time.Time
 	yieldedAt time.Time
+	// crossChecks counts those of the lapse checkedIn.
+	crossChecks int
+	checkedIn   uint64
 }
 
 // Guard returns the call's protection.
@@ -130,6 +133,9 @@ func (m *Machine) certainlyHere(f Facts) bool {
 func (m *Machine) fenceAnswered(f Facts, r Response) []Effect {
 	kind := m.inFlight
 	m.inFlight = noFence
+	if g := &m.guard; g.state == Fencing && (r == Accepted || r == Refused || r == Outranked && f.Endpoint.heard()) {
+		g.leased = true
+	}
 	switch {
 	case r == NoSuchCall && f.Endpoint.Stopped() && f.Endpoint.Confirmed && !f.Releasing:
 		return m.endAsHungUp()
@@ -137,16 +143,32 @@ func (m *Machine) fenceAnswered(f Facts, r Response) []Effect {
 		return m.reasserted(f, r)
 	case kind == arrivalFence:
 	case r == Accepted:
-		m.guard.state, m.guard.leased = Fenced, true
-	case r == Refused, r == Outranked && f.Endpoint.heard():
-		m.guard.leased = true
+		m.guard.state = Fenced
 	case r == Outranked:
-		return m.probed(f, r)
+		return m.probed(f, r, true)
 	}
 	return nil
 }
 
-// yield follows the endpoint's word that a rival has reached it. That rival may yet withdraw, or fail before it knows.
+// maxCrossChecks bounds the re-INVITEs to an endpoint that answers each probe with 500.
+const maxCrossChecks = 3
+
+// crossCheck follows an outranked probe, which shows at most that the standby site has tried: the endpoint may have refused it. A Near
+// leap passes such an attempt, but not the fence of a call that has arrived there.
+func (m *Machine) crossCheck(f Facts) []Effect {
+	g, c := &m.guard, &m.contest
+	if g.checkedIn != f.Standby.Lapse {
+		g.checkedIn, g.crossChecks, c.leap = f.Standby.Lapse, 0, Near
+	}
+	if g.crossChecks >= maxCrossChecks || m.inFlight != noFence {
+		return nil
+	}
+	g.crossChecks++
+	c.sentAt = time.Time{}
+	return m.reassert(f)
+}
+
+// yield follows the endpoint's word that a rival has taken it. That rival may yet fail.
 func (m *Machine) yield(f Facts) []Effect {
 	m.state, m.guard.yieldedAt = Yielding, f.Now
 	return []Effect{WithholdAudio{}}
@@ -161,6 +183,9 @@ func (m *Machine) watchYield(f Facts) []Effect {
 		m.state = Owned
 		m.contest.win(f)
 		return append([]Effect{ResumeAudio{}}, m.recapture(f)...)
+	case !f.Leaderless && m.guard.checkedIn != f.Standby.Lapse:
+		m.state = Owned
+		return append([]Effect{ResumeAudio{}}, m.crossCheck(f)...)
 	case f.Now.Sub(m.guard.yieldedAt) > yieldTime:
 		return m.loseToStandby(f, "its endpoint talks to another site")
 	}

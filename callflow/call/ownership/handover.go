@@ -102,6 +102,9 @@ func (m *Machine) offerEnded(f Facts, result OfferResult) []Effect {
 		return m.given(true)
 	case h.toStandby:
 		h.stuck, h.unreached = true, true
+		if result == NotReached { // that site may restart before a poll has brought its result
+			m.contest.winAgainstAttempt(f)
+		}
 	case h.unreached || f.Exit.Hidden:
 		h.stuck = !f.Exit.Reconnects
 		if h.mayDisconnect(f) {

@@ -74,7 +74,7 @@ func (m *Machine) Step(f Facts, event Event) []Effect {
 	case EndpointTick:
 		return slices.Concat(m.stall.tick(f, e.TurnBegan), m.watchStream(f), m.watchRivals(f))
 	case Probed:
-		return m.probed(f, e.Response)
+		return m.probed(f, e.Response, false)
 
 	case StandbyTick:
 		return m.watchStandby(f)

@@ -149,13 +149,13 @@ func (m *Machine) confirmed(f Facts, granted bool) []Effect {
 		return []Effect{GiveUp{HungUp: t.response == NoSuchCall}}
 	}
 	m.enter(Owned)
-	m.contest.win(f)
+	if m.contest.win(f); f.Standby.Attempt > 0 {
+		m.contest.winAgainstAttempt(f)
+	}
 	m.stream.safeAt = f.Now
 	if t.Migrating {
 		m.guard.enter(Uncopied, f)
-		if t.OfferEnds.IsZero() {
-			m.guard.arrivedAt = f.Now
-		}
+		m.guard.arrivedAt = f.Now
 	}
 	return []Effect{Resume{}}
 }

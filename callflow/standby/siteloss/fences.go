@@ -28,14 +28,18 @@ type FenceWatch[Call comparable] struct {
 
 type fence struct {
 	added time.Time
-	// shown is set once the endpoint has refused a probe. Before that, an accepted one proves nothing: it may ignore the CSeq.
-	shown bool
+	// refusals counts the probes that the endpoint has refused, up to shown.
+	refusals int
 }
 
-// FenceProbe is the CSeq of a probe: Lead above that of an ordinary probe or, with PastFence, above the fence.
+// The first probe is harmless, and finds the endpoints that check the CSeq. The second stays just below the fence, because a takeover by
+// either site also raises the CSeq. Only after both refusals does an accepted probe prove anything.
+const shown, belowFence = 2, 256
+
+// FenceProbe is the CSeq of a probe: Offset from that of an ordinary probe or, with AtFence, from the fence.
 type FenceProbe struct {
-	PastFence bool
-	Lead      uint32
+	AtFence bool
+	Offset  int
 }
 
 // Add watches a call that renews its fence.
@@ -57,10 +61,13 @@ func (w *FenceWatch[Call]) Watching(now time.Time) bool {
 // Probe returns a call's next probe. Each has a new CSeq, because some endpoints refuse a repeated one.
 func (w *FenceWatch[Call]) Probe(c Call, now time.Time) (_ FenceProbe, watched bool) {
 	f, watched := w.calls[c]
-	if f.shown {
-		return FenceProbe{PastFence: true, Lead: ownership.Lease(now.Sub(w.Silent))}, true
+	switch searched := int(ownership.Lease(now.Sub(f.added))); f.refusals {
+	case 0:
+		return FenceProbe{Offset: searched}, watched
+	case 1:
+		return FenceProbe{AtFence: true, Offset: searched - belowFence}, true
 	}
-	return FenceProbe{Lead: ownership.Lease(now.Sub(f.added))}, watched
+	return FenceProbe{AtFence: true, Offset: int(ownership.Lease(now.Sub(w.Silent)))}, true
 }
 
 // Lost takes the responses to a round of probes.
@@ -70,10 +77,10 @@ func (w *FenceWatch[Call]) Lost(responses map[Call]ownership.Response, now time.
 		switch r := responses[c]; {
 		case r == ownership.Outranked:
 			held++
-			w.calls[c] = fence{shown: true}
-		case r == ownership.Accepted && f.shown:
+			w.calls[c] = fence{f.added, min(f.refusals+1, shown)}
+		case r == ownership.Accepted && f.refusals == shown:
 			expired++
-		case r == ownership.NoSuchCall, !f.shown && (r != ownership.NoResponse || now.Sub(f.added) > searchTime):
+		case r == ownership.NoSuchCall, f.refusals < shown && (r != ownership.NoResponse || now.Sub(f.added) > searchTime):
 			delete(w.calls, c)
 		}
 	}

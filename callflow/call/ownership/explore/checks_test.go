@@ -24,6 +24,7 @@ type observer struct {
 	violation string
 	first     *leg
 
+	silenced    time.Duration
 	doubleAudio time.Duration
 	talking     time.Duration // without a break, until now
 	talkedAt    time.Duration // the last moment of a conversation of billingSlack
@@ -45,6 +46,7 @@ func (n *node) owns() bool { return n.leg != nil && n.leg.machine.Answered() && 
 
 func (o *observer) observe() {
 	p, streams, served := &o.phone, 0, false
+	o.checkSilenced()
 	o.first = cmp.Or(o.first, p.target)
 	for _, n := range o.nodes {
 		if n.leg == p.target && n.runs() && (!p.over || o.has(responsesLost|aLosesPhone)) || n.owns() && !p.over {
@@ -72,6 +74,16 @@ func (o *observer) observe() {
 		o.doubleAudio = 0
 	} else if o.doubleAudio == maxDoubleAudio {
 		o.fail("two streams: the phone has heard two nodes for %v", maxDoubleAudio)
+	}
+}
+
+// checkSilenced allows a node one tick after it has found its site again.
+func (o *observer) checkSilenced() {
+	l := o.phone.target
+	if l == nil || l.leg != l || o.phone.over || l.machine.State() != ownership.Yielding || !l.inSite() {
+		o.silenced = 0
+	} else if o.silenced += step; o.silenced == 2*time.Second {
+		o.fail("silenced call: %s yields a call whose phone has stayed with it", l.name)
 	}
 }
 
@@ -103,7 +115,7 @@ func (o *observer) beyondSaving() bool {
 	if o.phone.kind == behindNAT {
 		return o.has(a1Down)
 	}
-	return o.has(a1Down) && o.has(a2Down) && (o.all()&bDown != 0 || o.linkedFor < copyTime || o.fenceOutlivesSite())
+	return o.has(a1Down) && o.has(a2Down) && (o.phone.kind == loyal || o.all()&bDown != 0 || o.linkedFor < copyTime || o.fenceOutlivesSite())
 }
 
 // fenceOutlivesSite reports whether the phone cannot show the end of its lease: it gets no probes, or has seen a CSeq beyond the lease,

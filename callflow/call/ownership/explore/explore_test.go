@@ -62,6 +62,8 @@ func TestSchedules(t *testing.T) {
 		"strict: 0s the link is cut for 20s, 4.25s a1 loses its site for 20s, 4.75s the phone holds for 20s",
 		"strict: 0s a1 stalls for 20s, 2s a2 loses its site for 20s, 8.25s the phone hangs up",
 		"proxied: 0s a1 stalls for 5s, 2s a2 stalls for 5s, 2.5s the phone hangs up",
+		"loyal: 0s site a is evacuated, 2s the phone holds for 20s, 2.5s the link is cut for 20s",
+		"loyal: 0s site a is evacuated, 6.25s a1 stalls for 5s, 10.5s site a reaches nobody for 5s",
 		"proxied: 0s a1 reaches only the phone for 5s, 2s a2 loses its site for 20s, 2.5s the phone sends no RTP for 20s",
 		"unordered: 0s a1 loses its site for 5s, 2s a2 loses its site for 20s, 6.25s a1 loses its site for 20s",
 		"NAT: 0s site a stalls for 5s, 2s site a is evacuated, 8.25s the phone hangs up",

@@ -221,7 +221,6 @@ func (l *leg) perform(effect ownership.Effect) {
 		l.probe(e)
 	case ownership.Fence:
 		l.fence(e.Leap)
-		l.leased = l.floor
 	case ownership.RaiseTerm:
 		l.term += 2
 	case ownership.Reassert:
@@ -308,6 +307,9 @@ var leaps = [...]uint32{ownership.Near: signaling.FenceLeap, ownership.Far: sign
 
 func (l *leg) fence(leap ownership.Leap) {
 	l.floor = max(l.cseq, l.floor) + leaps[leap]
+	if leap != ownership.NoLeap {
+		l.leased = l.floor
+	}
 	l.save()
 	deadline := l.now + fenceTimeout
 	done := func(r ownership.Response) { l.post(ownership.FenceAnswered{Response: r}) }

@@ -15,9 +15,10 @@ const (
 	behindNAT phoneKind = "NAT"       // strict, and only a1 reaches it
 	unordered phoneKind = "unordered" // ignores the CSeq
 	proxied   phoneKind = "proxied"   // strict, behind a proxy that answers each OPTIONS itself
+	loyal     phoneKind = "loyal"     // strict, and refuses the re-INVITEs of the standby site after it has stored their CSeq
 )
 
-var phoneKinds = []phoneKind{strict, behindNAT, unordered, proxied}
+var phoneKinds = []phoneKind{strict, behindNAT, unordered, proxied, loyal}
 
 func (k phoneKind) acceptsAnyProbe() bool { return k == unordered || k == proxied }
 
@@ -121,6 +122,9 @@ func (p *phone) respond(r *request) ownership.Response {
 		return ownership.NoSuchCall
 	case r.cseq <= p.cseq && p.kind != unordered:
 		return ownership.Outranked
+	case r.method == "INVITE" && p.kind == loyal && r.from == p.b:
+		p.cseq = r.cseq
+		return ownership.Refused
 	case r.method == "INVITE":
 		p.target, p.movedAt, p.changedAt = r.leg, p.now, p.now
 	case r.method == "BYE":

@@ -95,8 +95,8 @@ func (s *standby) watchFence() {
 	s.nextProbe = s.now + siteloss.WatchInterval
 	state, sent := *s.watched, s.clock
 	probe, _ := s.watch.Probe(true, sent)
-	cseq := state.cseq + signaling.ProbeLeap + probe.Lead + 1
-	if probe.PastFence {
+	cseq := state.cseq + signaling.ProbeLeap + uint32(probe.Offset) + 1
+	if probe.AtFence {
 		cseq += signaling.FenceLeap - signaling.ProbeLeap
 	}
 	s.phone.send(&request{from: s.b, method: "OPTIONS", cseq: cseq, until: s.now + 3*step, done: func(r ownership.Response) {
