@@ -135,7 +135,7 @@ func (s *story) answerArrived(l history.Leg) time.Time {
 func (s *story) end(b model.Bill, i int) (ends span) {
 	last := s.done // the state in which it was live last
 	switch {
-	case b.Ended != model.None && s.Steps[b.Ended].Verb == model.Blocks:
+	case b.Ended != model.None && s.actsLate(s.Steps[b.Ended]):
 		ends, last = span{s.Steps[b.Ended].From, s.Steps[b.Ended].To}, b.Ended
 		if b.Ended == s.done {
 			ends.to = s.over()
@@ -160,6 +160,12 @@ func (s *story) end(b model.Bill, i int) (ends span) {
 		}
 	}
 	return s.shiftEnd(ends, last, legs)
+}
+
+// actsLate reports whether a step ends a bill only when it takes effect: a block, or an answer that a fault keeps from the node which
+// must hang up on the user's mobile.
+func (s *story) actsLate(step history.Step) bool {
+	return step.Verb == model.Blocks || step.Verb == model.Answers && s.hindered(span{step.From, step.From})
 }
 
 // shiftEnd: an outage is not billed as talk time, and a node's last sign of life is known to a heartbeat.
@@ -264,6 +270,9 @@ func (d day) judgeBill(b *bill) (problem string, seconds time.Duration) {
 		return "has no record, although it lasted " + took(owed), owed
 	}
 	c := b.records[0]
+	if tail := (span{b.ends.to, c.Ended}); tail.length() > slack { // a hang-up in an outage may be learnt late, if the wait is free
+		c.Ended = c.Ended.Add(-max(0, min(c.Ended.Sub(c.Began)-c.Lasted, d.outages(b.story.at).within(tail))))
+	}
 	switch free := c.Ended.Sub(c.Began) - c.Lasted; {
 	case len(b.records) > 1:
 		return fmt.Sprintf("has %d records, from %s and from %s on", len(b.records), clock(c.Began), clock(b.records[1].Began)), b.records[1].Lasted

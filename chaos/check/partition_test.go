@@ -1,6 +1,7 @@
 package check
 
 import (
+	"slices"
 	"testing"
 
 	"github.com/conclave-voice/conclave/chaos/history"
@@ -65,4 +66,32 @@ func TestAResponseInACutReachesTheCallerAfterTheRepair(t *testing.T) {
 		{"a BYE in a long cut", changes{cutUntil(90), bye(40)}, nil},
 		{"the answer has crossed a CANCEL", changes{cutUntil(50), bye(30.1)}, nil},
 	})
+}
+
+func TestARecordMayOutlastItsCallOnlyByAFreeOutage(t *testing.T) {
+	type changes = []usersChange
+	free := incoming(30, 60)
+	free.Ended = at(100)
+	cut, over := withFault("cut", 60, 100, "a", "b"), []string{"charges: after the call was over"}
+	judgeUsers(t, twoSites(""), []usersCase{
+		{"the wait is free", changes{cut, withCharges(free)}, nil},
+		{"the wait is charged", changes{cut, withCharges(incoming(30, 100))}, over},
+		{"nothing was broken", changes{withCharges(free)}, over},
+	})
+}
+
+func TestAMobileIsPaidUntilAnotherAnswerHasCrossedACut(t *testing.T) {
+	for cut, want := range map[bool]float64{true: 80, false: 60} {
+		r := played(t, "out dials ann, cell answers, ann answers", model.Endpoint{Name: "out", Node: "a-1"},
+			model.Endpoint{Name: "cell", Node: "a-1"}, model.Endpoint{Name: "ann", Customer: "acme", Node: "b-1", Mobile: "cell"})
+		r.Users.Episodes[0].Steps[2].To = at(75)
+		if cut {
+			withFault("cut", 59, 75, "a", "b")(&r, nil)
+		}
+		s := newWorld(r, Defaults()).newDay().stories[0]
+		i := slices.IndexFunc(s.states[3].Bills, func(b model.Bill) bool { return b.Service == model.Outgoing })
+		if got := s.bill(i).ends.to; !got.Equal(at(want)) {
+			t.Errorf("with a cut %v, the bill may last until %v", cut, got)
+		}
+	}
 }
