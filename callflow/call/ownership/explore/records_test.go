@@ -57,8 +57,8 @@ func (r *stayRow) apply(w write) {
 	switch {
 	case w.term < r.term:
 	case w.takes:
-		if r.record == nil {
-			r.owner, r.term = w.by, w.term
+		if r.owner = w.by; r.record == nil {
+			r.term = w.term
 		}
 	case r.record == nil,
 		r.record.Provisional && !w.Provisional,
@@ -68,6 +68,7 @@ func (r *stayRow) apply(w write) {
 }
 
 // billedUntil returns the end of the stay in a database at the site of a node. A stay that a dead node has left open ends with that node.
+// The copy of its journal also corrects the free record of an earlier owner.
 func (w *world) billedUntil(database *node) (end time.Duration, settled bool) {
 	writes := slices.Clone(w.writes)
 	slices.SortStableFunc(writes, func(a, b write) int { return cmp.Compare(a.arrival(database), b.arrival(database)) })
@@ -75,8 +76,9 @@ func (w *world) billedUntil(database *node) (end time.Duration, settled bool) {
 	for _, x := range writes {
 		row.apply(x)
 	}
-	if row.record != nil {
+	died := row.owner.began != row.owner.run
+	if row.record != nil && !(died && row.record.Cause == store.CauseMoved) {
 		return row.record.End.Sub(epoch), true
 	}
-	return row.owner.aliveAt, row.owner.began != row.owner.run
+	return row.owner.aliveAt, died
 }
