@@ -220,9 +220,15 @@ func (w *world) outlastedGrace(c *call) *callFailure {
 // maxUnseated is how long a caller may be between two conferences: the time to detect an unreachable site.
 const maxUnseated = 15 * time.Second
 
+// lostWhileAdmitted reports whether a call's only seat is one that its node made as it stalled. The next node knows nothing of that, and
+// asks for the access code again.
+func (w *world) lostWhileAdmitted(c *call) bool {
+	return len(c.seats) == 1 && !c.met && w.unavailable[c.Node].within(span{c.Answered, c.seats[0].from.Add(copying)}) > 0
+}
+
 // unseatedTooLong detects a live call that is in no conference (invariant 4).
 func (w *world) unseatedTooLong(c *call) *callFailure {
-	if len(c.seats) == 0 {
+	if len(c.seats) == 0 || w.lostWhileAdmitted(c) {
 		return nil
 	}
 	var seats []span

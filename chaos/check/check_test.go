@@ -282,3 +282,15 @@ func TestACallIsWhereItHasLastMovedTo(t *testing.T) {
 		}
 	}
 }
+
+func TestASeatOfAStallingNodeIsNoAdmission(t *testing.T) {
+	for stalls, excused := range map[float64]bool{12: true, 14: false} {
+		w := newWorld(healthy(), Defaults())
+		w.unavailable["a-1"] = spans{{at(stalls), at(18)}}
+		c := &call{Call: history.Call{Node: "a-1", Answered: at(10)}, site: "a", joined: span{at(12), at(50)}}
+		c.seats = []seat{{span: span{at(12), at(18)}}}
+		if got := w.unseatedTooLong(c); (got == nil) != excused {
+			t.Errorf("seated at 12, and a stall from %v on: %v", stalls, got)
+		}
+	}
+}
