@@ -61,9 +61,9 @@ func (e *episode) act(ctx context.Context, step model.Step, next model.State) er
 	case model.Cancels:
 		own.cancel()
 	case model.Holds:
-		e.request(c.Hold)
+		e.request(despiteGlare(c.Hold))
 	case model.Resumes:
-		e.request(c.Resume)
+		e.request(despiteGlare(c.Resume))
 	case model.Transfers, model.Parks:
 		number := e.destination(step, act)
 		e.request(func(ctx context.Context) error { return c.Transfer(ctx, number) })
