@@ -205,6 +205,7 @@ func TestOnlyANewDatabaseHasAProtectionPeriod(t *testing.T) {
 		for _, statement := range []string{"DROP INDEX erasure_deferred", "ALTER TABLE erasure DROP COLUMN deferred_under",
 			"ALTER TABLE erasure DROP COLUMN review_at", "ALTER TABLE retention DROP COLUMN protection",
 			"DROP INDEX erasure_incomplete", "ALTER TABLE erasure DROP COLUMN complete_version",
+			"ALTER TABLE node_run DROP COLUMN protocol_level", "ALTER TABLE journal_checkpoint DROP COLUMN gap_until",
 			"ALTER TABLE call DROP COLUMN trace", "DELETE FROM goose_db_version WHERE version_id >= 72"} {
 			f.must(execute(t.Context(), s, "go back to the former schema", statement))
 		}
