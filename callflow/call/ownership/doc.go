@@ -16,13 +16,13 @@
 //
 // # States
 //
-//	Ringing ──► Answering ──► Owned ◄─────────────────────────── Taking ◄── another node's checkpoint
-//	                          │ ▲                                  │
-//	        ┌──────────┬──────┴─┴───┬────────────┐                 │
-//	     Stalled   Contested    Yielding     Offering              │
-//	        └──────────┴──────┬─────┴────────────┘                 │
-//	                          ▼                                    │
-//	                         Gone ◄────────────────────────────────┘
+//	Ringing --> Answering --> Owned <--------------------------- Taking <-- another node's checkpoint
+//	                          | ^                                  |
+//	        +----------+------+-+---+------------+                 |
+//	     Stalled   Contested    Yielding     Offering              |
+//	        +----------+------+-----+------------+                 |
+//	                          v                                    |
+//	                         Gone <--------------------------------+
 //
 // Ringing: the call is not answered. It cannot move, because its INVITE transaction is bound to this node. If the node fails, another
 // one waits [StallGrace] for it, and then ends the call.
@@ -55,8 +55,8 @@
 // An answered call also has a [Guard]. A lapse is a time without contact to the standby site. It begins 2 s before that site may take
 // calls over (package siteloss), and ends when that site has reported all its takeovers.
 //
-//	InContact ──► Doubtful ──► Fencing ──► Fenced         Uncopied ◄── a new call
-//	    ▲─────────────┴───────────┴──────────┴───────────────┘  the lapse ends
+//	InContact --> Doubtful --> Fencing --> Fenced         Uncopied <-- a new call
+//	    ^-------------+-----------+----------+---------------+  the lapse ends
 //
 // InContact: the standby site has a copy of the checkpoint, and does not use it.
 //

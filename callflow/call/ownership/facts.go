@@ -10,7 +10,7 @@ type Facts struct {
 	Releasing bool
 	// Movable is set if the node has a site, and the call is not meant to end with the node.
 	Movable bool
-	// Stopping is set when the node can wait for its calls no longer.
+	// Stopping is set when a stopping node's wait for its calls is over.
 	Stopping bool
 	Mode     Mode
 

@@ -26,7 +26,7 @@ type observer struct {
 
 	silenced    time.Duration
 	doubleAudio time.Duration
-	talking     time.Duration // without a break, until now
+	talking     time.Duration // the length of the current conversation
 	talkedAt    time.Duration // the last moment of a conversation of billingSlack
 	provenAt    time.Duration // likewise, while the site knew of it
 	servedAt    time.Duration // the last moment at which the call was up at the phone and at a running owner, or its BYE was being lost
