@@ -23,7 +23,14 @@ func (r *receiver) watchFences(ctx context.Context, held *replica) {
 			watch.Add(cp.Call.ID, began)
 		}
 	}
-	for watch.Watching(r.Clock.Now()) && pacing.Sleep(ctx, r.Clock, siteloss.WatchInterval) && r.Liveness.lastHeard(held.site).Before(began) {
+	for watch.Watching(r.Clock.Now()) && pacing.Sleep(ctx, r.Clock, siteloss.WatchInterval) {
+		if watch.Hear(r.Liveness.lastHeard(held.site)) { // a witness may now keep it from fencing
+			e := r.inquire(ctx, held.site, held.state())
+			watch.Hear(e.Alive)
+			if e.Isolated || watch.Paused(r.Clock.Now()) {
+				continue
+			}
+		}
 		calls = slices.DeleteFunc(calls, func(cp *call.Checkpoint) bool {
 			_, moved := r.Custody.Adopted(cp.Call.ID)
 			if moved {

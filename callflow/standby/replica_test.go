@@ -88,6 +88,23 @@ func TestReplicaFollowsItsStreams(t *testing.T) {
 	}
 }
 
+func TestFencedCallKeepsItsCopyForAWhile(t *testing.T) {
+	e, r, outdated := newEncoder(), new(replica), outdatedCopies{"x": at(30)}
+	if _, err := r.apply(packetOf(t, e, batch{}, "x"), t0); err != nil {
+		t.Fatal(err)
+	}
+	for _, step := range []struct {
+		now, complete float64
+		kept          bool
+	}{{30, 0, true}, {34, 0, true}, {35, 35, false}} {
+		var b batch
+		outdated.complete(&b, at(step.now))
+		if _, err := r.apply(packetOf(t, e, b), at(step.now)); err != nil || r.has("x") != step.kept || !r.complete.Equal(at(step.complete)) {
+			t.Errorf("kept %v, complete at %v, error %v; want %+v", r.has("x"), r.complete.Sub(t0), err, step)
+		}
+	}
+}
+
 func TestLaterCheckpointsCostLittle(t *testing.T) {
 	e, r := newEncoder(), new(replica)
 	for i := range 100 { // several windows

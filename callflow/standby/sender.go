@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"net/netip"
 	"slices"
+	"time"
 
 	"github.com/conclave-voice/conclave/callflow/call"
 	"github.com/conclave-voice/conclave/callflow/standby/siteloss"
@@ -32,8 +33,9 @@ type sender struct {
 	stream   *encoder // nil: the next batch begins one
 	unacked  *packet
 	versions map[string]sentVersion // by call
-	index    uint64                 // of the Raft log, as far as it is sent
-	bindings uint64                 // a cursor
+	outdated outdatedCopies
+	index    uint64 // of the Raft log, as far as it is sent
+	bindings uint64 // a cursor
 
 	subscriptions feed.Cursor
 }
@@ -41,6 +43,21 @@ type sender struct {
 type sentVersion struct {
 	version uint64
 	copied  bool // false for a checkpoint that is not for the standby site
+}
+
+// outdatedCopies are the calls that were fenced after their last copy, with the time at which the sender has seen that. The standby
+// site keeps such a copy until the call is copied again, because this site may die just after the partition.
+type outdatedCopies map[store.CallID]time.Time
+
+// complete ends the copies that have not been replaced in time. While any is left, the replica must not count as fresh.
+func (o outdatedCopies) complete(b *batch, now time.Time) {
+	for id, since := range o {
+		if now.Sub(since) >= siteloss.RecopyTime && len(b.Ended) < batchEnded {
+			b.Ended = append(b.Ended, id)
+			delete(o, id)
+		}
+	}
+	b.Partial = b.Partial || len(o) > 0
 }
 
 func (s *sender) run(ctx context.Context) {
@@ -68,7 +85,7 @@ func (s *sender) send(ctx context.Context) (more bool, err error) {
 			return false, err
 		}
 		s.stream, s.unacked, s.versions, s.index, s.bindings = newEncoder(), nil, map[string]sentVersion{}, 0, 0
-		s.subscriptions = feed.Cursor{}
+		s.subscriptions, s.outdated = feed.Cursor{}, outdatedCopies{}
 	}
 	repeated := s.unacked != nil
 	if !repeated {
@@ -113,8 +130,9 @@ func (s *sender) prepare() (more bool, err error) {
 		if state, err := s.Sealer.Open(d.Call, d.State); err == nil { // else its node saves it anew
 			if cp, err := call.ReadCheckpoint(state); err == nil && cp.Migration.Standby == s.Site {
 				b.Calls[store.CallID(d.Call)], sent.copied = cp.JSON(), true
+				delete(s.outdated, store.CallID(d.Call))
 			} else if sent.copied {
-				b.Ended, sent.copied = append(b.Ended, store.CallID(d.Call)), false
+				s.outdated[store.CallID(d.Call)], sent.copied = s.Clock.Now(), false
 			}
 		}
 		s.versions[d.Call] = sent
@@ -124,9 +142,11 @@ func (s *sender) prepare() (more bool, err error) {
 		page := s.Notifier.Changes(s.subscriptions, subscriptionBytes)
 		b.Subscriptions, s.subscriptions, more = page.Items, page.Next, page.More
 	}
+	more = more || b.Partial || len(b.Bindings) == batchBindings
+	s.outdated.complete(&b, s.Clock.Now())
 	p, err := s.stream.encode(b)
 	s.unacked = &p
-	return more || b.Partial || len(b.Bindings) == batchBindings, err
+	return more, err
 }
 
 // changes adds the ended calls to a batch, and returns the changed ones that fit into it.

@@ -38,7 +38,7 @@ type batch struct {
 	Bindings []registrar.Binding              `json:"Bindings,omitempty"`
 	// Subscriptions are records of package notifier, also deleted ones.
 	Subscriptions []officestate.Record `json:"Subscriptions,omitempty"`
-	// Partial is set if changes of calls are left for the next batch.
+	// Partial is set if changes of calls are left for a later batch.
 	Partial bool    `json:"Partial,omitempty"`
 	Site    profile `json:"Site"`
 }

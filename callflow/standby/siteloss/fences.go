@@ -1,6 +1,7 @@
 package siteloss
 
 import (
+	"cmp"
 	"time"
 
 	"github.com/conclave-voice/conclave/callflow/call/ownership"
@@ -11,6 +12,8 @@ const (
 	WatchInterval = 2 * time.Second
 	// searchTime is how long an endpoint may take to show a fence. It outlasts the takeover that comes first.
 	searchTime = ownership.RecoveryTimeout + 20*time.Second
+	// RecopyTime is how long a site that is heard again may take to send new copies of its fenced calls.
+	RecopyTime = 5 * time.Second
 )
 
 // FenceWatch tells the death of a site from a partition when only its endpoints still hear both sites.
@@ -24,6 +27,8 @@ type FenceWatch[Call comparable] struct {
 	Silent time.Time
 
 	calls map[Call]fence
+	// returned and heard are the first and the last sign of life since Silent, or zero.
+	returned, heard time.Time
 }
 
 type fence struct {
@@ -53,9 +58,21 @@ func (w *FenceWatch[Call]) Add(c Call, now time.Time) {
 // Remove is for a call that has moved to the standby site.
 func (w *FenceWatch[Call]) Remove(c Call) { delete(w.calls, c) }
 
-// Watching reports whether an endpoint can still testify.
+// Hear takes the site's last sign of life, and reports whether it has returned. The watch goes on until the fenced calls have been
+// copied again, because the site may die before that.
+func (w *FenceWatch[Call]) Hear(at time.Time) (returned bool) {
+	if at.After(w.Silent) && at.After(w.heard) {
+		w.returned, w.heard = cmp.Or(w.returned, at), at
+	}
+	return !w.returned.IsZero()
+}
+
+// Paused reports whether probes must wait. A site that has returned renews nothing until it has fenced its calls again.
+func (w *FenceWatch[Call]) Paused(now time.Time) bool { return now.Sub(w.heard) < ownership.LeaseLead }
+
+// Watching reports whether an endpoint can still testify, and is needed to.
 func (w *FenceWatch[Call]) Watching(now time.Time) bool {
-	return len(w.calls) > 0 && now.Sub(w.Silent) < ownership.LeaseTime-time.Minute
+	return len(w.calls) > 0 && now.Sub(w.Silent) < ownership.LeaseTime-time.Minute && w.heard.Sub(w.returned) < RecopyTime
 }
 
 // Probe returns a call's next probe. Each has a new CSeq, because some endpoints refuse a repeated one.

@@ -12,8 +12,6 @@ import (
 const (
 	// maxDoubleAudio is how long the phone may get two streams while its own messages flow.
 	maxDoubleAudio = 8 * time.Second
-	// copyTime is how long the standby site may lack a fenced call after contact is back: for a poll, a tick and a batch.
-	copyTime = 1750 * time.Millisecond
 	// billingSlack is how far a record may be off: by a stall too short to notice, or the seconds after a long one.
 	billingSlack = 3 * time.Second
 )
@@ -30,8 +28,6 @@ type observer struct {
 	talkedAt    time.Duration // the last moment of a conversation of billingSlack
 	provenAt    time.Duration // likewise, while the site knew of it
 	servedAt    time.Duration // the last moment at which the call was up at the phone and at a running owner, or its BYE was being lost
-	linkedAt    time.Duration
-	linkedFor   time.Duration // site a has been in contact for so long, after the last cut
 	released    bool
 }
 
@@ -56,12 +52,6 @@ func (o *observer) observe() {
 			streams++
 			served = served || n.leg == p.target && n.leg.machine.State() != ownership.Stalled
 		}
-	}
-	if linked := o.a1.linked() || o.a2.linked(); linked {
-		if o.linkedFor += step; o.now-o.linkedAt > step && o.now > 0 {
-			o.linkedFor = 0
-		}
-		o.linkedAt = o.now
 	}
 	if o.talking += step; !served || !p.sendsRTP() {
 		o.talking = 0
@@ -115,14 +105,14 @@ func (o *observer) beyondSaving() bool {
 	if o.phone.kind == behindNAT {
 		return o.has(a1Down)
 	}
-	return o.has(a1Down) && o.has(a2Down) && (o.phone.kind == loyal || o.all()&bDown != 0 || o.linkedFor < copyTime || o.fenceOutlivesSite())
+	return o.has(a1Down) && o.has(a2Down) && (o.phone.kind == loyal || o.all()&bDown != 0 || o.fenceOutlivesSite())
 }
 
 // fenceOutlivesSite reports whether the phone cannot show the end of its lease: it gets no probes, or has seen a CSeq beyond the lease,
 // because the call has failed over within site a after its fence. The standby site then needs other calls, and this model has none.
 func (o *observer) fenceOutlivesSite() bool {
 	if o.phone.kind == proxied {
-		return o.phone.cseq > o.standby.copy.cseq+signaling.RestoreLeap
+		return o.phone.cseq > o.standby.knownCSeq+signaling.RestoreLeap
 	}
 	watched := o.standby.watched
 	return watched != nil && o.phone.cseq > watched.cseq+signaling.FenceLeap+signaling.RestoreLeap

@@ -1,6 +1,7 @@
 package explore
 
 import (
+	"cmp"
 	"time"
 
 	"github.com/conclave-voice/conclave/callflow/call/ownership"
@@ -18,6 +19,8 @@ type standby struct {
 	*world
 	heard, received time.Time
 	copy            checkpoint
+	outdated        time.Time // since when the sender knows of a fence that the copy lacks
+	knownCSeq       uint32    // of the last copy
 	detector        siteloss.Detector
 	results         ownership.SiteOutcome
 
@@ -33,12 +36,23 @@ func (s *standby) advance() {
 			s.poll(n)
 		}
 		if n.linked() && n.inSite() {
-			s.heard, s.received, s.copy = s.clock, s.clock, n.group.state
+			s.receive(n.group)
 		}
 	}
 	if due && s.b.runs() {
 		s.detect()
 		s.watchFence()
+	}
+}
+
+func (s *standby) receive(g *group) {
+	fenced := !s.received.IsZero() && s.copy.copied && g.owner != nil && !g.state.copied
+	s.heard, s.received, s.outdated = s.clock, s.clock, cmp.Or(s.outdated, s.clock)
+	if !fenced || s.clock.Sub(s.outdated) >= siteloss.RecopyTime {
+		s.copy, s.outdated = g.state, time.Time{}
+	}
+	if s.copy.copied {
+		s.knownCSeq = s.copy.cseq
 	}
 }
 
@@ -86,10 +100,11 @@ func (s *standby) adopt(state checkpoint) {
 }
 
 func (s *standby) watchFence() {
-	if s.watched != nil && (s.heard.After(s.watch.Silent) || s.results.Moved || !s.watch.Watching(s.clock)) {
+	s.watch.Hear(s.heard)
+	if s.watched != nil && (s.results.Moved || !s.watch.Watching(s.clock)) {
 		s.watched = nil
 	}
-	if s.watched == nil || s.now < s.nextProbe || s.b.group.owner != nil {
+	if s.watched == nil || s.now < s.nextProbe || s.b.group.owner != nil || s.watch.Paused(s.clock) {
 		return
 	}
 	s.nextProbe = s.now + siteloss.WatchInterval
