@@ -76,11 +76,23 @@ func (s *Service) Resume(ctx context.Context, st StayState, kept time.Time, at s
 		return stay, nil
 	}
 	stay.count()
-	if err := s.store.TakeStay(ctx, reserving(*p, st.Reserved), st.Reserved); err != nil {
-		return stay, fmt.Errorf("record the failover of participant %s's stay to this node: %w", p.ID, err)
+	if err := stay.Claim(ctx); err != nil {
+		return stay, err
 	}
 	s.logger.Info("failover: stay taken over", "participant", p.ID, "account", p.AccountID, "term", p.IngressTerm, "reserved", st.Reserved)
 	return stay, nil
+}
+
+// Claim records this node as the stay's owner, with the stay's current term.
+func (s *Stay) Claim(ctx context.Context) error {
+	if s.unpaid {
+		return nil
+	}
+	reserved := s.meter.Reserved()
+	if err := s.service.store.TakeStay(ctx, reserving(s.Participant, reserved), reserved); err != nil {
+		return fmt.Errorf("record the failover of participant %s's stay to this node: %w", s.Participant.ID, err)
+	}
+	return nil
 }
 
 // SettleLost ends the stay of a call that has not survived its node's failure. e.At is that node's last sign of life. kept is as in

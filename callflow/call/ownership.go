@@ -128,6 +128,8 @@ func (f *Failover) perform(effect ownership.Effect) ownership.Event {
 		for stay := range c.Charge.stays {
 			stay.Participant.IngressTerm += 2
 		}
+	case ownership.RecordTerm:
+		f.claimStays()
 	case ownership.Reassert:
 		c.Leg.Takeover().SkipVersions()
 		f.site.fence(e.Leap)

@@ -31,3 +31,14 @@ func (f *Failover) resumeStay(st billing.StayState, saved time.Time) *billing.St
 	}
 	return stay
 }
+
+func (f *Failover) claimStays() {
+	c := f.call
+	ctx, cancel := c.Node.StoreContext(context.Background())
+	defer cancel()
+	for stay := range c.Charge.stays {
+		if err := stay.Claim(ctx); err != nil {
+			c.Log().Error("recording the stay's node in the database failed; it will be retried", "error", err)
+		}
+	}
+}

@@ -21,6 +21,7 @@ type contest struct {
 	challengedAt time.Time
 	probedAt     time.Time
 	reported     bool // ReportKept was sent in this drain or stop
+	termRaised   bool // and not recorded yet
 
 	wonAt      time.Time // the beginning of the aftermath
 	owed       bool      // the endpoint has not answered the Reassert yet
@@ -96,6 +97,16 @@ func (m *Machine) reasserted(f Facts, r Response) []Effect {
 		return m.recapture(f)
 	}
 	return m.probed(f, r, true)
+}
+
+// recordTerm follows the response to a Reassert, which shows that the site has the checkpoint. Before that, a successor could resume the
+// stays with a lower term than the database's, and its record would be ignored.
+func (c *contest) recordTerm(r Response) []Effect {
+	if !c.termRaised || r == NoResponse || c.leap != NoLeap {
+		return nil
+	}
+	c.termRaised = false
+	return []Effect{RecordTerm{}}
 }
 
 func (m *Machine) recapture(f Facts) []Effect {

@@ -98,6 +98,8 @@ type (
 	Resume struct{}
 	// RaiseTerm raises the term of the stays past that of a rival. One that could not reach the group has resumed them unconfirmed.
 	RaiseTerm struct{}
+	// RecordTerm tells the database that the stays are this node's again, so that they end with this node if it dies.
+	RecordTerm struct{}
 	// ReportKept notes that another node has not reached the endpoint.
 	ReportKept struct{}
 	// ReportStranded notes that the call ends with its node.
@@ -132,3 +134,4 @@ func (ReportKept) effect()       {}
 func (ReportStranded) effect()   {}
 func (ReportUnmigrated) effect() {}
 func (RaiseTerm) effect()        {}
+func (RecordTerm) effect()       {}

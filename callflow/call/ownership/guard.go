@@ -140,7 +140,7 @@ func (m *Machine) fenceAnswered(f Facts, r Response) []Effect {
 	case r == NoSuchCall && f.Endpoint.Stopped() && f.Endpoint.Confirmed && !f.Releasing:
 		return m.endAsHungUp()
 	case kind == reassertion:
-		return m.reasserted(f, r)
+		return append(m.contest.recordTerm(r), m.reasserted(f, r)...)
 	case kind == arrivalFence:
 	case r == Accepted:
 		m.guard.state = Fenced

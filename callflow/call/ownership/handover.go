@@ -57,11 +57,11 @@ func (m *Machine) watchHandover(f Facts, canMove bool) (effects []Effect) {
 	return effects
 }
 
-// settling reports whether the call needs its next turns, which an offer would hold: to connect its audio, or to show that it has
-// survived a stall.
+// settling reports whether the call needs its next turns, which an offer would hold: to connect its audio, to show that it has
+// survived a stall, or to finish a re-INVITE that would cross the other node's.
 func (m *Machine) settling(f Facts) bool {
 	thawing := !m.stall.since.IsZero() && !f.Address.Missing && f.Now.Sub(m.stall.until) < SilentTime
-	return thawing || f.Now.Sub(f.AnsweredAt) < SettleTime
+	return thawing || m.inFlight != noFence || f.Now.Sub(f.AnsweredAt) < SettleTime
 }
 
 // offer returns nil if the call cannot be offered.

@@ -22,6 +22,8 @@ const (
 type takeover struct {
 	Restored
 	began time.Time
+	// absentAt is when the old node was last seen to be down, or began.
+	absentAt time.Time
 
 	// The last attempt; sentAt is zero before the first.
 	sentAt, endedAt time.Time
@@ -34,7 +36,7 @@ type takeover struct {
 
 func (m *Machine) restored(f Facts, e Restored) []Effect {
 	m.enter(Taking)
-	m.internal, m.takeover = e.Internal, takeover{Restored: e, began: f.Now}
+	m.internal, m.takeover = e.Internal, takeover{Restored: e, began: f.Now, absentAt: f.Now}
 	return m.pursue(f, false)
 }
 
@@ -63,6 +65,9 @@ func (m *Machine) pursue(f Facts, newRoute bool) []Effect {
 	took, tried := f.Now.Sub(t.began), !t.sentAt.IsZero()
 	mayReturn := !t.NoGrace && f.Predecessor.MayReturn(took)
 	t.withdrawn = t.withdrawn || m.Withdraws(f)
+	if !f.Predecessor.Alive || f.Leaderless {
+		t.absentAt = f.Now
+	}
 	switch {
 	case t.withdrawn || f.Superseded || f.Stopping:
 		return m.conclude(f)
@@ -91,7 +96,8 @@ func (m *Machine) pursue(f Facts, newRoute bool) []Effect {
 // passesLoser reports whether the endpoint follows a node that does not have the call, such as one of a migration that was withdrawn.
 // A 500 alone does not show that, and an old node that has only stalled must still be able to outrank this one.
 func (t *takeover) passesLoser(f Facts) bool {
-	unrivalled := !t.Migrating && f.Standby.Lapse == 0 && !f.Predecessor.Alive && !f.Leaderless
+	mayReclaim := f.Predecessor.Alive && f.Now.Sub(t.absentAt) < reclaimTime
+	unrivalled := !t.Migrating && f.Standby.Lapse == 0 && !mayReclaim && !f.Leaderless
 	return unrivalled && t.response == Outranked && !t.leapt && (f.Standby.Attempt > 0 || f.Predecessor.Restarted)
 }
 

@@ -69,6 +69,12 @@ func TestSchedules(t *testing.T) {
 		"NAT: 0s site a stalls for 5s, 2s site a is evacuated, 8.25s the phone hangs up",
 		"strict: 0s a1 loses its site for 5s, 2s a2 loses its site for 5s, 8.25s the phone hangs up",
 		"strict: 0s the link is cut for 20s, 2s requests are late for 5s, 8.25s a1 loses its site for 5s",
+		"loyal: 0s a1 loses its site for 20s, 500ms site a is evacuated, 4.75s a2 dies",
+		"loyal: 0s a1 reaches only the phone for 20s, 2s a2 stalls for 5s, 6.25s site a reaches nobody for 20s",
+		"loyal: 0s site a is evacuated, 500ms a1 stalls for 20s, 4.75s a2 dies",
+		"loyal: 0s site a is evacuated, 2s site a reaches nobody for 5s, 8.25s site a reaches nobody for 20s",
+		"unordered: 0s site a is evacuated, 500ms b is down for 5s, 6.75s the link is cut for 20s",
+		"loyal: 0s a1 drains, 500ms a2 loses its site for 5s, 6.75s site a dies",
 	}
 	if *chosen != "" {
 		list = []string{*chosen}

@@ -223,6 +223,8 @@ func (l *leg) perform(effect ownership.Effect) {
 		l.fence(e.Leap)
 	case ownership.RaiseTerm:
 		l.term += 2
+	case ownership.RecordTerm:
+		l.write(write{takes: true})
 	case ownership.Reassert:
 		l.fence(e.Leap)
 	case ownership.Attempt:
