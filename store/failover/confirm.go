@@ -23,6 +23,13 @@ func (c *Coordinator) Confirm(ctx context.Context) error {
 	if err := c.config.Journal().Verify(ctx); err != nil {
 		return fmt.Errorf("%w: %w", store.ErrUnreached, err)
 	}
+	// A new primary that has all of this node's journal may still lack the changes of other nodes.
+	if is, was := c.config.Store.Fence().Generation(), c.generation.Load(); is != *was {
+		if was.Number != 0 {
+			c.config.Replica.KeepRevocations()
+		}
+		c.generation.Store(&is)
+	}
 	c.confirmed.Store(opened)
 	return nil
 }

@@ -72,12 +72,15 @@ type Coordinator struct {
 	// recovering lasts beyond the replay, until the next probe.
 	recovering atomic.Bool
 	rewoundAt  atomic.Pointer[time.Time]
-	confirmed  atomic.Uint64 // of the store's connections
+	confirmed  atomic.Uint64                    // of the store's connections
+	generation atomic.Pointer[store.Generation] // at the last confirmation
 }
 
 // New returns a Coordinator. Give Retention to the journal and Probe to the breaker, then call Run.
 func New(c Config) *Coordinator {
-	return &Coordinator{config: c, saved: c.Saved, informed: make(chan struct{}), replayed: make(chan struct{}, 1)}
+	coordinator := &Coordinator{config: c, saved: c.Saved, informed: make(chan struct{}), replayed: make(chan struct{}, 1)}
+	coordinator.generation.Store(&c.Saved)
+	return coordinator
 }
 
 // Retention configures the journal of a node to keep delivered records. In a cluster, replay waits for Joined.

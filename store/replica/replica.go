@@ -223,8 +223,11 @@ func (r *Replica) Run(ctx context.Context) error {
 // Hold suspends refreshes until Restart, because the store has lost changes.
 func (r *Replica) Hold() {
 	r.held.Store(true)
-	r.revocations.rewound()
+	r.KeepRevocations()
 }
+
+// KeepRevocations goes on enforcing the revocations that the node has only read from the store, which may have lost them.
+func (r *Replica) KeepRevocations() { r.revocations.rewound() }
 
 // Restart forces a full refresh from a store that has lost changes.
 func (r *Replica) Restart() {

@@ -2,6 +2,7 @@ package sqlstore
 
 import (
 	"errors"
+	"fmt"
 	"testing"
 	"time"
 
@@ -63,4 +64,29 @@ func TestCarriersAreCopied(t *testing.T) {
 	c.must(err)
 	c.balances()
 	routes(0, "after a removal without a note")
+}
+
+// A node whose own journal has lost nothing does not notice that a promoted server lacks the changes of other nodes.
+func TestLostChangeHidesNoNewOne(t *testing.T) {
+	onEach(t, func(t *testing.T, dsn string) {
+		c, ctx := newCopying(t, dsn), t.Context()
+		c.must(c.copier.All(ctx, time.Now()))
+		change := func(name string, n int, at time.Time) {
+			var notes [][]any
+			for i := range n {
+				notes = append(notes, []any{micros(at), fmt.Sprint(name, i), accounts, c.account.ID})
+			}
+			c.must(c.s.transact(ctx, name, func(q tx) error { return insertAll(ctx, q, "change", "at, id, entity, name", "", notes) }))
+		}
+		change("old", 300, time.Now().Add(-5*time.Second))
+		c.follow()
+		c.must(c.s.transact(ctx, "lose a change", func(q tx) error {
+			_, err := q.ExecContext(ctx, "DELETE FROM change WHERE id = 'old0'")
+			return err
+		}))
+		change("new", 1, time.Now())
+		if n := c.follow(); n != 1 {
+			t.Errorf("the copy has followed %d changes, want 1", n)
+		}
+	})
 }

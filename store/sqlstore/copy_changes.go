@@ -68,7 +68,7 @@ func (c *Copier) Changes(ctx context.Context, since, now time.Time) (changes int
 }
 
 // unapplied returns the notes that the replica lacks; more than maxChanges may not be all. After an import the overlap has thousands of
-// known notes. They are not reread if a count shows that only the latest notes are new.
+// known notes. They are not reread if a tally shows that only the latest notes are new.
 func (c *Copier) unapplied(ctx context.Context, source querier, since time.Time) ([]note, error) {
 	read := func(from time.Time) ([]note, error) {
 		list, err := notes(ctx, source, from, maxChanges+1+len(c.applied))
@@ -79,21 +79,43 @@ func (c *Copier) unapplied(ctx context.Context, source querier, since time.Time)
 	if len(c.applied) < worthCounting {
 		return read(from)
 	}
-	lacking, err := census{from: from}.count(ctx, source)
-	first := micros(from)
-	for _, at := range c.applied {
-		if at >= first {
-			lacking--
-		}
-	}
-	if err != nil || lacking == 0 {
+	lacking := tally{from: micros(from)}
+	if err := lacking.read(ctx, source); err != nil {
 		return nil, err
 	}
-	if latest, err := read(since.Add(-min(time.Second, c.overlap))); err != nil || int64(len(latest)) == lacking {
+	for _, at := range c.applied {
+		lacking.remove(at)
+	}
+	if lacking.isEmpty() {
+		return nil, nil
+	}
+	latest, err := read(since.Add(-min(time.Second, c.overlap)))
+	for _, n := range latest {
+		lacking.remove(n.at)
+	}
+	if err != nil || lacking.isEmpty() {
 		return latest, err
 	}
 	return read(from)
 }
+
+// tally is the checksum of the notes since a time. Their number alone would not do: a promoted server may have lost a known note, and
+// the next new one would take its place.
+type tally struct{ from, notes, times int64 }
+
+func (t *tally) read(ctx context.Context, source querier) error {
+	const query = "SELECT COUNT(*), CAST(COALESCE(SUM(at - $1), 0) AS BIGINT) FROM change WHERE at >= $1"
+	return source.QueryRowContext(ctx, query, t.from).Scan(&t.notes, &t.times)
+}
+
+func (t *tally) remove(at int64) {
+	if at >= t.from {
+		t.notes--
+		t.times -= at - t.from
+	}
+}
+
+func (t *tally) isEmpty() bool { return t.notes == 0 && t.times == 0 }
 
 // note is an entry of the change log.
 type note struct {
