@@ -18,6 +18,7 @@ type userDialog struct {
 	withdrawn   bool
 	lifted      bool // see ShowLifted
 	unconfirmed bool // see ShowMobile
+	doubtful    bool // see restoreActivity
 }
 
 // SavedActivity has the state of a userDialog that the rest of a checkpoint lacks. Its JSON is the format between nodes.
@@ -71,7 +72,7 @@ func (to Connected) showFor(c *Call) {
 }
 
 // restoreActivity publishes an answered call that fails over to this node. It does not wait until the phone is reached, which may take
-// longer than the lost node's dialogs are kept.
+// longer than the lost node's dialogs are kept. The call of a lost site does wait, because it may have ended there since its last copy.
 func (c *Call) restoreActivity(cp *Checkpoint) {
 	var saved SavedActivity
 	if err := cp.Decode(&saved); err != nil || strings.EqualFold(c.Row.Transport, signaling.Internal) {
@@ -81,6 +82,15 @@ func (c *Call) restoreActivity(cp *Checkpoint) {
 		u := c.attachUserDialog(user, saved.ShownName)
 		u.identify(cp.Dialog.DialogID())
 		u.dialog.Holds, u.dialog.Remote = cp.Held, cmp.Or(saved.ShownNumber, u.dialog.Remote)
+		u.doubtful = cp.Migration.pending() && cp.Migration.Offered == 0
+		u.publish()
+	}
+}
+
+// resumeActivity follows restoreActivity when the phone has been reached.
+func (c *Call) resumeActivity() {
+	if u, found := Find[*userDialog](c); found && u.doubtful {
+		u.doubtful = false
 		u.publish()
 	}
 }
@@ -126,7 +136,7 @@ func (u *userDialog) identify(id signaling.DialogID) {
 
 func (u *userDialog) publish() {
 	u.dialog.Answered = u.lifted || u.call.Answered() && !u.unconfirmed
-	if !u.withdrawn {
+	if !u.withdrawn && !u.doubtful {
 		u.call.Node.Activity.Set(u.dialog)
 	}
 }

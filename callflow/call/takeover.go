@@ -141,6 +141,7 @@ func (t *takeover) reached() {
 		t.report(true)
 		t.noteAccepted()
 		s.outrankOldSite()
+		c.resumeActivity()
 		message += " from another site"
 	}
 	c.Log().Info(message, "of", s.Call.Node.Node, "took", c.Now().Sub(t.began))
