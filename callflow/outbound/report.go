@@ -17,11 +17,14 @@ var errOrphaned = errors.New("the node of the fork is lost")
 
 // sendReport sends a report to the fork at another node. The answer of a transfer's target is not repeated, because the bridge's next
 // focus would call the target again. waits is as in forkedCall.refusal.
+//
+// A picker does need the consent of a fork at another site. That fork outlives a partition and waits only for its own calls, so after
+// the repair it would send the caller to the mailbox while the picker waits.
 func sendReport(d *Dialer, to store.Place, r Ringing, report Rung, waits func() bool) (wanted bool, err error) {
 	switch {
 	case !report.Answered:
 		return sendOnce(d, to, report, rpcTimeout)
-	case r.Transfer:
+	case r.Transfer && (report.Picks == "" || to.Site == d.node.Place.Site):
 		if wanted, err = sendOnce(d, to, report, rpcTimeout/2); err != nil {
 			err = errOrphaned // the bridge decides instead: it takes one target
 		}

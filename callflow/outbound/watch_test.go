@@ -90,6 +90,30 @@ func TestALostAnswerIsRepeated(t *testing.T) {
 	})
 }
 
+func TestAPickerOfATransferNeedsTheConsentOfAnotherSite(t *testing.T) {
+	for name, c := range map[string]struct {
+		forkSite          string
+		picks             store.CallID
+		loses             int
+		accepted, reports bool
+	}{
+		"a picker beyond a partition":   {forkSite: "b", picks: "rings", loses: math.MaxInt},
+		"a picker whose report is late": {forkSite: "b", picks: "rings", loses: 3, accepted: true, reports: true},
+		"a picker whose focus has died": {forkSite: "a", picks: "rings", loses: math.MaxInt, accepted: true},
+		"the target beyond a partition": {forkSite: "b", loses: math.MaxInt, accepted: true},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			link, here := &lossyLink{loses: c.loses}, store.Place{Site: "a", Node: "picker"}
+			d := New(call.NewNode(call.Config{Place: here, Clock: clockwork.NewRealClock(), Logger: hclog.NewNullLogger()}), Config{Ringers: link})
+			fork := store.Place{Site: c.forkSite, Node: "fork"}
+			in := d.branchInvitation(fork, Ringing{Call: "c", Transfer: true}, func(r *Rung) { r.Picks = c.picks })
+			if why := in.forked.refusal(nil); (why == nil) != c.accepted || (len(link.arrived) > 0) != c.reports {
+				t.Errorf("%s: refusal %v; %+v arrived", name, why, link.arrived)
+			}
+		})
+	}
+}
+
 func TestAnAnswerWaitsForAShortPartition(t *testing.T) {
 	for name, c := range map[string]struct {
 		lost, cut, offHook, took time.Duration
