@@ -109,20 +109,20 @@ func lightOf(l history.Lamp, customer string, state model.State) model.Light {
 }
 
 // outOfReach are the times in which the manual promises a subscription nothing: a phone behind a NAT is reached once it has registered
-// again, and a site forgets its subscriptions with its last node.
+// again, and a site forgets its subscriptions with its last node, unless its standby site takes them over.
 func (d day) outOfReach(l history.Lamp) spans {
-	site := d.siteOfParty(l.Phone)
+	site, kind := d.siteOfParty(l.Phone), endpoint.Kind(d.Users.Endpoints[l.Phone].Via)
 	var times []span
 	for _, lost := range d.noQuorum(site) {
-		times = append(times, span{lost.from, lost.to.Add(d.budgets.Return)})
+		times = append(times, spans{{lost.from, lost.to.Add(d.budgets.Return)}}.without(d.savedByStandby(l, lost))...)
 	}
 	for _, f := range d.faults {
 		_, isDown := f.down()
-		switch {
-		case isDown && !slices.ContainsFunc(d.nodes[site], func(n string) bool { return !f.hits([]string{n}) }) && len(d.nodes[site]) > 0 &&
-			(f.Kind != "upgrade" || len(d.nodes[site]) == 1):
-			times = append(times, span{f.from, l.Until})
-		case d.noticed(f) && f.hits(d.nodes[site]) && endpoint.Kind(d.Users.Endpoints[l.Phone].Via).BehindNAT():
+		if isDown && !slices.ContainsFunc(d.nodes[site], func(n string) bool { return !f.hits([]string{n}) }) && len(d.nodes[site]) > 0 &&
+			(f.Kind != "upgrade" || len(d.nodes[site]) == 1) {
+			times = append(times, spans{{f.from, l.Until}}.without(d.savedByStandby(l, f.span))...)
+		}
+		if d.noticed(f) && f.hits(d.nodes[site]) && kind.BehindNAT() {
 			times = append(times, span{f.from, f.to.Add(d.budgets.Return)})
 		}
 	}

@@ -16,6 +16,9 @@ const siteFailover = 10 * time.Second
 // copyingToStandby is how long after its answer a call may be unknown to the standby site.
 const copyingToStandby = 500 * time.Millisecond
 
+// handingBack is how long after a repair a site may be without its subscriptions. It includes the start of its nodes.
+const handingBack = 15 * time.Second
+
 // lostSite returns the site with a standby site whose nodes a fault has silenced all at once, or "".
 func (w *world) lostSite(f fault) string {
 	for site := range w.Standby {
@@ -90,4 +93,20 @@ func (s *story) refugeOf(party string) []string {
 		return nil
 	}
 	return []string{s.Standby[site]}
+}
+
+// savedByStandby returns the time in which a lamp must work although its site was lost. Another fault ends that if the subscription may
+// still be at the standby site, where a phone with a connection stays.
+func (d day) savedByStandby(l history.Lamp, lost span) spans {
+	if !d.takenOver(d.siteOfParty(l.Phone), lost.from) {
+		return nil
+	}
+	saved, kind := span{lost.from.Add(siteFailover), l.Until}, endpoint.Kind(d.Users.Endpoints[l.Phone].Via)
+	for _, f := range d.faults {
+		atStandby := kind == endpoint.TCP || kind == endpoint.TLS || f.from.Before(lost.to.Add(handingBack))
+		if d.noticed(f) && f.from.After(lost.from) && atStandby {
+			saved.to = earlier(saved.to, f.from)
+		}
+	}
+	return newSpans([]span{saved}, 0)
 }

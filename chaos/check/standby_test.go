@@ -41,3 +41,33 @@ func TestAPhoneMayStillBeRegisteredAtItsStandbySite(t *testing.T) {
 	})
 	judgeUsers(t, unreached(""), []usersCase{{"or if it has no connection", changes{killed, cut}, failed}})
 }
+
+func TestAStandbySiteMustSaveTheLamps(t *testing.T) {
+	type changes = []usersChange
+	standby := func(r *history.Run, _ *history.Episode) { r.Standby = map[string]string{"a": "b", "b": "a"} }
+	deadLamp := func(via string) func(*testing.T) history.Run { // it should be lit from 90 to 120
+		return func(t *testing.T) history.Run {
+			r := officeRun(t)
+			r.Users.Endpoints["far"] = model.Endpoint{Name: "far", Customer: "acme", Node: "b-1", Via: via}
+			r.Users.Lamps = []history.Lamp{{Phone: "far", Kind: history.SlotLamp, Of: "701", Shown: litFor(), Until: at(320)}}
+			return r
+		}
+	}
+	lost, restarted, dark := withFault("kill", 70, 125, "b-1"), withFault("kill", 1, 15, "b-1"), []string{"lamps: was dark"}
+	laterCut := withFault("cut", 40, 45, "a", "b")
+	judgeUsers(t, deadLamp(""), []usersCase{
+		{"without one the subscription is lost", changes{restarted}, nil},
+		{"with one it goes on", changes{lost, standby}, dark},
+		{"and returns", changes{restarted, laterCut, standby}, dark},
+		{"unless another fault comes first", changes{restarted, withFault("cut", 16, 20, "a", "b"), standby}, nil},
+		{"or the site restarts before a takeover", changes{withFault("kill", 1, 3, "b-1"), standby}, nil},
+	})
+	judgeUsers(t, deadLamp("nat"), []usersCase{
+		{"a NAT keeps it out", changes{lost, standby}, nil},
+		{"until the site is back", changes{restarted, standby}, dark},
+	})
+	judgeUsers(t, deadLamp("tls"), []usersCase{
+		{"a TLS phone registers again", changes{restarted, standby}, dark},
+		{"perhaps beyond a later cut", changes{restarted, laterCut, standby}, nil},
+	})
+}
