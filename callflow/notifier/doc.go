@@ -24,6 +24,7 @@
 //
 // The standby site has a copy of the records, and inherits them when it takes the site over. It begins at their ceilings too. A site
 // that is only cut off fences its subscriptions by a leap above that, and the standby site gives up those that the phone refuses.
+// A site that returns gets the records back, and begins at their ceilings in turn.
 //
 // # Files
 //
@@ -35,6 +36,7 @@
 //	polling.go       queries the resources of polled packages
 //	replication.go   the records, and changes of the owner
 //	standby.go       the takeover by another site
+//	handback.go      the return from there
 //	reroute.go       finds a phone by its registration or its service address
 //	resolve.go       follows renamed users and moved extensions
 //	revoke.go        ends the subscriptions of removed users and old passwords

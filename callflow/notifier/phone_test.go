@@ -183,7 +183,9 @@ func (p *testPhone) register(instance string) {
 		},
 	}
 	for _, n := range p.nodes {
-		n.config.Registrar.Bindings.Learn([]registrar.Binding{b}, now)
+		if n.node.Place.Site == b.Node.Site {
+			n.config.Registrar.Bindings.Learn([]registrar.Binding{b}, now)
+		}
 	}
 }
 

@@ -36,8 +36,10 @@ type record struct {
 	// Rerouted is the time of the registration from which Dialog.Flow was taken, if it was.
 	Rerouted time.Time `json:"Rerouted,omitzero"`
 	// Inherited is set while another site may serve the phone too: from a takeover of that site, or a possible one by it, until the phone
-	// refreshes here. Such a subscription never overtakes, and is given up if its CSeq is refused.
+	// refreshes here or that site hands it back. Such a subscription never overtakes, and is given up if its CSeq is refused.
 	Inherited bool `json:"Inherited,omitempty"`
+	// Home is the site at which the phone has last subscribed, unless that is this one.
+	Home string `json:"Home,omitempty"`
 }
 
 // changedKeys are the records that have changed since the service has looked. Its bound is the number of records.

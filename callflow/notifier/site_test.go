@@ -37,6 +37,7 @@ type site struct {
 	limits Limits
 	polled []PolledPackage // replaces the package "note"
 	nodes  map[string]*node
+	apart  bool        // each node is a site of its own name
 	cut    atomic.Bool // no records are replicated, and each node believes that it is alone
 
 	mu    sync.Mutex
@@ -78,8 +79,12 @@ func (s *site) must(err error) {
 
 func (s *site) start(name string) *node {
 	n, logger := &node{site: s, name: name}, hclog.NewNullLogger()
+	place := store.Place{Site: "here", Node: name}
+	if s.apart {
+		place.Site = name
+	}
 	core := call.NewNode(call.Config{
-		Place: store.Place{Site: "here", Node: name}, Clock: s.clock, Logger: logger,
+		Place: place, Clock: s.clock, Logger: logger,
 		Replication: call.Replication{Leaderless: n.leaderless.Load, Standby: &n.contact},
 	})
 	var err error

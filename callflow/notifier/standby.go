@@ -1,9 +1,11 @@
 package notifier
 
 import (
+	"cmp"
 	"hash/maphash"
 	"maps"
 	"slices"
+	"time"
 
 	"github.com/conclave-voice/conclave/callflow/registrar"
 	"github.com/conclave-voice/conclave/replication/feed"
@@ -29,16 +31,15 @@ func (s *Service) Changes(after feed.Cursor, maxBytes int) feed.Page[officestate
 
 // Inherit divides the subscriptions of a lost site among some nodes of this one. copied has learned that site's Changes. With
 // passFence, they continue above a fence of that site. It returns when all have an owner, or the node stops.
-func (s *Service) Inherit(copied *officestate.State, nodes []string, passFence bool) {
+func (s *Service) Inherit(site string, copied *officestate.State, nodes []string, passFence bool) {
 	for entries := range slices.Chunk(recordsIn(copied).List("", ""), bulkSize) {
 		for _, e := range entries {
-			r, node := e.Value, nodes[maphash.String(documentSeed, e.Value.User)%uint64(len(nodes))]
-			at := registrar.Binding{Node: store.Place{Site: s.node.Place.Site, Node: node}, Flow: r.Dialog.Flow}
-			r.Owner, r.Inherited = s.config.Registrar.NodeOf(at).Node, true // the holder of its service address comes first
+			r := e.Value
+			r.Home = cmp.Or(r.Home, site)
 			if passFence {
 				r.Ceiling += 2 * reserved
 			}
-			s.inherit(e.Key, r)
+			s.inherit(e.Key, r, nodes)
 		}
 		if len(entries) < bulkSize {
 			return
@@ -52,15 +53,23 @@ func (s *Service) Inherit(copied *officestate.State, nodes []string, passFence b
 }
 
 // inherit writes a record, which its owner then follows. This site may have the subscription from an earlier takeover in either direction.
-func (s *Service) inherit(key officestate.Key, r record) {
+func (s *Service) inherit(key officestate.Key, r record, nodes []string) {
+	node := nodes[maphash.String(documentSeed, r.User)%uint64(len(nodes))]
+	at := registrar.Binding{Node: store.Place{Site: s.node.Place.Site, Node: node}, Flow: r.Dialog.Flow}
+	r.Owner = s.config.Registrar.NodeOf(at).Node // the holder of its service address comes first
+	r.Inherited, r.Rerouted = true, time.Time{}
+	returns := r.Home == s.node.Place.Site
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if known, found := s.records.Get(key); found {
 		r.Ceiling = max(r.Ceiling, known.Ceiling)
-		if known.Expires.After(r.Expires) { // the phone has refreshed here
+		if returns || known.Expires.After(r.Expires) { // the phone has last subscribed here
 			known.Ceiling = r.Ceiling
 			r = known
 		}
+	}
+	if returns {
+		r.Home, r.Inherited = "", false
 	}
 	r.First = r.Ceiling
 	s.logSaving(s.records.Put(key, r, r.Expires))

@@ -70,7 +70,7 @@ func (t *table) unchallengedRefresh(req *signaling.Subscribe) (_ officestate.Key
 		return officestate.Key{}, record{}, false
 	}
 	r := sub.record
-	r.Dialog.Target, r.Inherited = req.Dialog.Target, false
+	r.Dialog.Target, r.Inherited, r.Home = req.Dialog.Target, false, ""
 	return sub.key, r, sameDialog(&r.Dialog, &req.Dialog) && r.Dialog.Flow == req.Dialog.Flow && req.Accepts(sub.pkg.ContentType())
 }
 

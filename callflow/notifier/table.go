@@ -87,6 +87,7 @@ type table struct {
 	byID        map[string]*subscription
 	byTopic     map[topic]map[*subscription]struct{}
 	byCustomer  map[store.CustomerID]int
+	byHome      map[string]map[*subscription]struct{} // until they are handed back
 	subscribers map[credentials]*subscriber
 	phones      map[phoneKey]*phone
 	polled      map[*subscription]struct{}
@@ -97,7 +98,7 @@ func newTable() table {
 	return table{
 		byID: map[string]*subscription{}, byTopic: map[topic]map[*subscription]struct{}{}, byCustomer: map[store.CustomerID]int{},
 		subscribers: map[credentials]*subscriber{}, phones: map[phoneKey]*phone{}, paused: map[*subscription]time.Time{},
-		polled: map[*subscription]struct{}{},
+		polled: map[*subscription]struct{}{}, byHome: map[string]map[*subscription]struct{}{},
 	}
 }
 
@@ -132,6 +133,12 @@ func (t *table) put(sub *subscription, r record, now time.Time) {
 		t.byTopic[sub.topic()] = map[*subscription]struct{}{}
 	}
 	t.byTopic[sub.topic()][sub] = struct{}{}
+	if r.Home != "" {
+		if t.byHome[r.Home] == nil {
+			t.byHome[r.Home] = map[*subscription]struct{}{}
+		}
+		t.byHome[r.Home][sub] = struct{}{}
+	}
 	t.byCustomer[c.customer]++
 	user.count++
 }
@@ -154,6 +161,7 @@ func (t *table) unlink(sub *subscription) {
 	sub.phone = nil
 	delete(t.byID, sub.key.ID)
 	delete(t.paused, sub)
+	t.unlinkHome(sub)
 	delete(t.byTopic[sub.topic()], sub)
 	if len(t.byTopic[sub.topic()]) == 0 {
 		delete(t.byTopic, sub.topic())
@@ -170,6 +178,13 @@ func (t *table) unlink(sub *subscription) {
 	user.count--
 	if user.count == 0 {
 		delete(t.subscribers, user.credentials)
+	}
+}
+
+func (t *table) unlinkHome(sub *subscription) {
+	delete(t.byHome[sub.Home], sub)
+	if len(t.byHome[sub.Home]) == 0 {
+		delete(t.byHome, sub.Home)
 	}
 }
 

@@ -21,6 +21,7 @@
 //	adopter.go    takes calls over; groups.go finds those that belong together, and results.go keeps the outcomes
 //	plan.go       probes the parties of a call, so that none moves alone from a site that lives
 //	hangups.go    decides whether a 481 means a hang-up
+//	handback.go   returns subscriptions to a site that is back
 //	guard.go      polls the outcomes for a node's own calls
 //	trunks.go     probes the trunks of a replica's calls
 package standby

@@ -171,7 +171,7 @@ func (r *receiver) takeOver(ctx context.Context, held *replica, m call.Migration
 func (r *receiver) inheritSubscriptions(held *replica, takers []string, m call.Migration) {
 	select {
 	case <-r.Clock.After(callsFirst):
-		r.Notifier.Inherit(held.subscriptions, takers, m.PassesFence)
+		r.Notifier.Inherit(held.site, held.subscriptions, takers, m.PassesFence)
 	case <-r.Node.Tasks.Closing():
 	}
 }

@@ -26,12 +26,13 @@ import (
 )
 
 const (
-	methodCopy    = "standby.copy"
-	methodWitness = "standby.witness"
-	methodAdopt   = "standby.adopt"
-	methodOffer   = "standby.offer"
-	methodPoll    = "standby.poll"
-	methodHosts   = "standby.hosts"
+	methodCopy     = "standby.copy"
+	methodWitness  = "standby.witness"
+	methodAdopt    = "standby.adopt"
+	methodOffer    = "standby.offer"
+	methodPoll     = "standby.poll"
+	methodHosts    = "standby.hosts"
+	methodHandBack = "standby.handback"
 )
 
 // rpcTimeout bounds a request that no decision waits for.
@@ -95,6 +96,7 @@ func New(c Config) *Service {
 	rpc.Handle(c.Server, methodCopy, s.receiver.receive)
 	rpc.Handle(c.Server, methodWitness, s.receiver.testify)
 	rpc.Receive(c.Server, methodAdopt, s.Adopter.serveAdopt)
+	rpc.Receive(c.Server, methodHandBack, s.config.serveHandBack)
 	rpc.Handle(c.Server, methodOffer, s.Adopter.serveOffer)
 	rpc.Handle(c.Server, methodPoll, s.servePoll)
 	rpc.Handle(c.Server, methodHosts, func(_ context.Context, _ certs.Identity, room store.RoomID) (bool, error) {
@@ -110,6 +112,7 @@ func (s *Service) Run(ctx context.Context) error {
 		parts.Go(func() { s.Guard.run(ctx) })
 		parts.Go(func() { (&sender{Config: s.config}).run(ctx) })
 	}
+	parts.Go(func() { s.config.handBackSubscriptions(ctx) })
 	s.receiver.run(ctx)
 	parts.Wait()
 	return nil
