@@ -90,7 +90,11 @@ func (s *story) gaps() (all []userGap, checked int) {
 					legs = []int{leg, int(sound)}
 				}
 				checked++
-				for _, missed := range newSpans([]span{period}, 0).without(s.heard(leg, sound)).without(s.exposure(legs...).interrupted) {
+				excused := s.exposure(legs...).interrupted
+				if sound >= 0 && state.Room(leg) != "" {
+					excused = excused.or(s.damped(slices.Concat(s.sitesOf(s.Legs[leg]), s.sitesOf(s.Legs[sound]))))
+				}
+				for _, missed := range newSpans([]span{period}, 0).without(s.heard(leg, sound)).without(excused) {
 					g := userGap{span: missed, step: n, leg: leg, sound: sound, lasted: missed.length() - s.stalls.within(missed)}
 					var until time.Time
 					until, g.after = s.excuse(missed.from, s.at)

@@ -95,3 +95,35 @@ func TestAMobileIsPaidUntilAnotherAnswerHasCrossedACut(t *testing.T) {
 		}
 	}
 }
+
+func TestFlapDampingDelaysOnlyTheMergeOfARoom(t *testing.T) {
+	type changes = []usersChange
+	run := func(steps, node string) func(*testing.T) history.Run {
+		return func(t *testing.T) history.Run {
+			return played(t, steps+", bob hangs up", model.Endpoint{Name: "ann", Customer: "acme", Node: "a-2"},
+				model.Endpoint{Name: "bob", Customer: "acme", Node: node})
+		}
+	}
+	const room, call = "ann joins the room of ann, bob joins the room of ann", "bob dials ann, ann answers"
+	flap := withFault("flap", -9, 11, "a", "b")
+	for name, c := range map[string]struct {
+		run    func(*testing.T) history.Run
+		before changes
+		broken bool
+	}{
+		"after a flap":          {run(room, "b-1"), changes{flap}, false},
+		"after no other fault":  {run(room, "b-1"), nil, true},
+		"after one earlier cut": {run(room, "b-1"), changes{withFault("cut", 5, 10, "a", "b")}, true},
+		"long after a flap":     {run(room, "b-1"), changes{withFault("flap", -320, -300, "a", "b")}, true},
+		"within a site":         {run(room, "a-1"), changes{flap}, true},
+		"in a two-party call":   {run(call, "b-1"), changes{flap}, true},
+	} {
+		r := c.run(t)
+		for _, change := range append(c.before, withFault("cut", 35, 38, "a", "b"), withGap(1, 35, 55)) {
+			change(&r, &r.Users.Episodes[0])
+		}
+		if got := newWorld(r, Defaults()).newDay().audio().Broken; (len(got) > 0) != c.broken {
+			t.Errorf("%s: %+v", name, got)
+		}
+	}
+}

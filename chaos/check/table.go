@@ -128,6 +128,37 @@ func (s *story) exposure(legs ...int) (e exposure) {
 	return e
 }
 
+const (
+	// mergeDelay is how long a site must answer before local conferences merge, after a single partition.
+	mergeDelay = 2 * time.Second
+	// relapseTime is the least time in which the probes can lose a site and find it again.
+	relapseTime = 5 * time.Second
+)
+
+// damped returns the times in which flap damping may keep a room's callers at some sites apart. Each repeated partition doubles the delay
+// of the merge, up to the hold-down.
+func (w *world) damped(sites []string) (times spans) {
+	var delay, hold time.Duration
+	var repaired time.Time
+	for _, f := range w.faults {
+		if !f.partitions(sites...) {
+			continue
+		}
+		if f.from.Sub(repaired) > w.budgets.MostTrust {
+			delay, hold = mergeDelay, w.budgets.Trust
+		} else {
+			delay, hold = 2*delay, min(2*hold, w.budgets.MostTrust)
+		}
+		for left := f.length(); f.Kind == "flap" && left > relapseTime && delay < hold; left -= relapseTime {
+			delay *= 2
+		}
+		if delay, repaired = min(delay, hold), f.to; delay > mergeDelay {
+			times = times.or(spans{{f.to, f.to.Add(delay + w.budgets.Together)}})
+		}
+	}
+	return times
+}
+
 func (s *story) hasSeveralCustomers() bool {
 	customers := map[string]bool{}
 	for _, party := range s.parties() {
