@@ -64,6 +64,8 @@ type view struct {
 	heard     int64          // the number of the last event, if another node is the focus
 	keyed     int64          // the number of the last DTMF digit passed in a bridge
 	over      time.Time      // when another conference replaced it, or zero
+	followed  time.Time      // since when this node follows it, if another node is the focus
+	continues bool           // its merge was called off
 }
 
 // branchUpdate is a roster update as a branch receives it.
@@ -246,6 +248,7 @@ func (b *Branch) follow(v *view, n branchUpdate) {
 
 // take is follow with the lock held.
 func (b *Branch) take(v *view, n branchUpdate) {
+	v.continues = (v.continues || v.homeward) && !n.leaving
 	v.leaving, v.homeward, v.next, v.failure = n.leaving, n.homeward, n.next, n.failure
 	v.transfer, v.partners = n.transfer, n.partners
 	if !v.promoted() {

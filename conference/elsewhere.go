@@ -98,6 +98,7 @@ func (h *Host) Attend(a Admission, focus store.Place, sendCommand func(Command) 
 	f := h.following[of]
 	if f == nil {
 		f = &following{view: newView(focus)}
+		f.view.followed = h.config.Clock.Now()
 		room := a.Room
 		if o := h.originOf(a); o.acquire() {
 			f.branch = o.branch
@@ -123,6 +124,7 @@ func (h *Host) unfollow(of place, f *following) {
 	f.users--
 	if f.users == 0 {
 		delete(h.following, of)
+		f.branch.switchBack(f.view)
 		f.branch.drop()
 	}
 }

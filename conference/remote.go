@@ -118,13 +118,14 @@ func (b *Branch) maintainLinks() {
 	}
 }
 
-// Apart returns how long the media link between the caller's node and the focus has been down.
+// Apart returns how long the media link between the caller's node and the focus has been down. The time before this node followed the
+// conference does not count: the focus had no reason to send keep-alives then.
 func (c *Caller) Apart() time.Duration {
 	c.branch.mu.Lock()
 	defer c.branch.mu.Unlock()
 	for _, l := range c.branch.lines {
 		if l.Node() == linkName(c.view.focus) {
-			return l.Lost()
+			return min(l.Lost(), c.branch.host.config.Clock.Since(c.view.followed))
 		}
 	}
 	return 0

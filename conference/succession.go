@@ -107,6 +107,35 @@ func (b *Branch) switchTo(to *view, room *Spec) {
 	b.views = append(b.views, to)
 }
 
+// switchBack undoes switchTo when this node stops following a conference, as after a failed move. The conference in which its callers
+// have stayed is the current one again. Otherwise it would be pruned, and they would hear nothing.
+func (b *Branch) switchBack(from *view) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	if b.last() != from {
+		return
+	}
+	earlier := b.views[:len(b.views)-1]
+	for i, v := range slices.Backward(earlier) {
+		if b.hasCallersIn(v) && !v.promoted() {
+			v.over = time.Time{}
+			b.views = slices.Concat(earlier[:i], earlier[i+1:], []*view{v})
+			b.settle()
+			return
+		}
+	}
+}
+
+// hasCallersIn reports whether this node mixes a caller of a conference. The lock is held.
+func (b *Branch) hasCallersIn(v *view) bool {
+	for _, c := range b.callers {
+		if c.view == v {
+			return true
+		}
+	}
+	return false
+}
+
 // pruneViews forgets the previous conferences from which no more callers come.
 func (b *Branch) pruneViews(now time.Time) {
 	b.mu.Lock()
@@ -114,6 +143,11 @@ func (b *Branch) pruneViews(now time.Time) {
 	b.maintainLinks()
 	renaming := len(b.formerIDs)
 	b.formerIDs.expire(b, 2)
+	for _, v := range b.views[:len(b.views)-1] {
+		if v.continues && b.hasCallersIn(v) { // only some callers had moved when its merge was called off
+			v.over = now
+		}
+	}
 	first := 0
 	for first < len(b.views)-1 && now.Sub(b.views[first].over) >= oldViewLifetime {
 		first++

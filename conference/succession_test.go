@@ -2,6 +2,7 @@ package conference
 
 import (
 	"testing"
+	"time"
 
 	"github.com/conclave-voice/conclave/conference/roster"
 	"github.com/conclave-voice/conclave/store"
@@ -58,5 +59,41 @@ func TestACallerOutlastsItsSeatAtAnotherNode(t *testing.T) {
 	witness.knows(t, "the old seat is gone", func(r *roster.Roster) bool { return r.Len() == 1 })
 	if !caller.Attached() {
 		t.Error("the caller is out of the mixer")
+	}
+}
+
+func TestCallersWhoStayAfterAFailedMergeAreHeard(t *testing.T) {
+	for _, partly := range []bool{false, true} {
+		hs := newHalls(t, "here", "home")
+		here, home := hs.all[store.Place{Site: "a", Node: "here"}], store.Place{Site: "a", Node: "home"}
+		stays, moves := hs.join("stays", "here", "here", 1, nil), hs.join("moves", "here", "here", 1, nil)
+		if local := stays.seat.Conference(); partly {
+			local.GoHome()
+			hs.join("moves", "here", "home", 2, moves)
+			local.StayLocal()
+		} else {
+			a := Admission{Room: here.room, Participant: moves.id, Kind: store.KindMain, Epoch: 2, From: moves.caller}
+			attempt, err := here.host.Attend(a, home, nil)
+			if err != nil {
+				t.Fatal(err)
+			}
+			attempt.Detach()
+		}
+		stays.caller.branch.pruneViews(here.clock.Now().Add(oldViewLifetime))
+		if m := stays.mode(); !m.Speaks || !m.Hears {
+			t.Errorf("another caller has moved: %v; the mode is %+v", partly, m)
+		}
+	}
+}
+
+func TestALinkIsNotLostForLongerThanItsConferenceIsFollowed(t *testing.T) {
+	hs := newHalls(t, "here", "home")
+	hs.mute["home"]()
+	w := hs.join("caller", "here", "home", 1, nil)
+	b := w.caller.branch
+	w.knows(t, "the link is silent", func(*roster.Roster) bool { return len(b.lines) == 1 && b.lines[0].Lost() > 100*time.Millisecond })
+	hs.all[store.Place{Site: "a", Node: "here"}].clock.Advance(time.Microsecond)
+	if got := w.caller.Apart(); got != time.Microsecond {
+		t.Errorf("apart for %v", got)
 	}
 }
