@@ -121,5 +121,5 @@ func (s *Stay) update(now time.Time) {
 		return
 	}
 	s.updated = now
-	s.report(Elsewhere.Update, s.soFar(now, ""))
+	s.report(Elsewhere.Update, s.soFar(cmp.Or(s.meter.unserved, now), ""))
 }

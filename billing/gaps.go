@@ -29,6 +29,10 @@ func (s *Stay) Exclude(gaps store.Gaps) (changed bool) {
 	return true
 }
 
+// Unserved takes the beginning of an outage while it lasts, and otherwise zero. That time may become a gap, so it causes no warning,
+// does not end the stay, and is in no interim update. It is still reserved, because a short outage is charged.
+func (s *Stay) Unserved(since time.Time) { s.meter.unserved = since }
+
 // StoreGaps tells the store of new gaps, in case another node must make the record. It reports whether there were any.
 func (s *Stay) StoreGaps() bool {
 	p, changed := &s.Participant, s.newGaps

@@ -90,3 +90,47 @@ func TestACarriersUsageIncludesTheGaps(t *testing.T) {
 		t.Errorf("charged for %v; the carrier has %+v, %v", x.Duration, usage, err)
 	}
 }
+
+func TestAnOpenOutageUsesUpNoFunds(t *testing.T) {
+	for outage, left := range map[time.Duration]time.Duration{8 * time.Second: 0, 30 * time.Second: 5 * time.Second} {
+		rate := byMinute
+		rate.Price = store.Price{PerMinute: money.Unit, First: time.Second, Next: time.Second}
+		w := newWorld(t, openSQLite(t), rate, money.Unit, 0)
+		s, err := w.join()
+		w.must(err)
+		w.runOut(s, 54*time.Second) // until 5 s before the end
+		since := w.clock.Now()
+		s.Unserved(since)
+		if warnings, ended := w.runOut(s, outage); ended || len(warnings) > 0 || s.Deadline().Before(w.clock.Now()) {
+			t.Errorf("in %v: ended %v, warned %v, due at %v", outage, ended, warnings, s.Deadline())
+		}
+		if outage >= ending.MinGap {
+			s.Exclude(store.Gaps{{From: since, Until: w.clock.Now()}})
+		}
+		s.Unserved(time.Time{})
+		if ended := s.Tick(t.Context(), w.clock.Now()).Kind == End; ended != (left == 0) {
+			t.Errorf("after %v: ended %v", outage, ended)
+		}
+		if x := s.Settle(w.clock.Now(), store.CauseHangup, nil); x.Duration != time.Minute-left {
+			t.Errorf("after %v: charged for %v", outage, x.Duration)
+		}
+		w.stop()
+	}
+}
+
+func TestAnInterimUpdateLacksAnOpenOutage(t *testing.T) {
+	w, server := prepaidWorld(t)
+	defer w.stop()
+	stay := w.call()
+	w.clock.Advance(40 * time.Second)
+	since := w.clock.Now()
+	stay.Unserved(since)
+	w.runOut(stay, 25*time.Second)
+	told(t, server, 2) // a queued update would be replaced by the Stop
+	stay.Exclude(store.Gaps{{From: since, Until: w.clock.Now()}})
+	w.clock.Advance(5 * time.Second)
+	x := stay.Settle(w.clock.Now(), store.CauseHangup, nil)
+	if got := sessionLog(t, server, 3)[x.ID]; got != outgoingSession+" Start Interim-Update 40 Stop 45" {
+		t.Errorf("the call: %s", got)
+	}
+}

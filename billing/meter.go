@@ -32,6 +32,7 @@ type Meter struct {
 	unsure   bool          // reserved is a lower bound until the store is queried
 	resumed  time.Duration // how long the stay had lasted then
 	most     time.Duration // maximum duration, regardless of funds; 0: no limit
+	unserved time.Time     // see Stay.Unserved
 }
 
 // ActionKind is the kind of action that a Meter requests from its owner.
@@ -95,7 +96,7 @@ func (m *Meter) Next(now time.Time) Action {
 	if m.ended {
 		return Action{}
 	}
-	if left <= 0 {
+	if left <= 0 && m.unserved.IsZero() {
 		m.ended = true
 		return Action{Kind: End}
 	}
@@ -106,6 +107,9 @@ func (m *Meter) Next(now time.Time) Action {
 		}
 		m.usedUp, m.unsure, m.notUntil = true, false, now.Add(m.policy.Retry)
 		return m.Next(now)
+	}
+	if !m.unserved.IsZero() {
+		return Action{}
 	}
 	return m.warn(left)
 }
@@ -200,6 +204,9 @@ func (m *Meter) Deadline() time.Time {
 	}
 	if ask.Before(m.notUntil) {
 		ask = m.notUntil
+	}
+	if !m.unserved.IsZero() {
+		return ask
 	}
 	times := []time.Time{m.Limit(), ask}
 	if m.endInSight() && m.warned < len(m.policy.Warnings) {

@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/conclave-voice/conclave/billing"
 	"github.com/conclave-voice/conclave/billing/ending"
 	"github.com/conclave-voice/conclave/callflow/member"
 	"github.com/conclave-voice/conclave/media/session"
@@ -70,6 +71,17 @@ func TestALongTimeWithoutTheConferenceIsFree(t *testing.T) {
 	p.homeless.Store(true)
 	p.leg("a").lose()
 	await("the outage is long", func(since time.Time) bool { return !since.IsZero() && time.Since(since) > ending.MinGap })
+	p.must(c.InTurn(func() error { c.Failover.Save(); return nil }))
+	p.eventually("a handover would take it along", func() bool {
+		k, _ := p.kept()
+		return len(k.Gaps) == 1 && k.Gaps[0].Until-k.Gaps[0].From >= ending.MinGap
+	})
+	p.must(c.InTurn(func() error {
+		if a := c.Charge.Stay.Tick(t.Context(), c.Now().Add(c.Charge.Stay.MaxDuration())); a.Kind != billing.Nothing {
+			t.Errorf("the outage uses up the reservation: %+v", a)
+		}
+		return nil
+	}))
 	p.homeless.Store(false)
 	await("it is over", time.Time.IsZero)
 	caller.hangUp(t.Context())
@@ -159,17 +171,39 @@ func (p *pair) freeTime(node string) (free time.Duration) {
 	return free
 }
 
+// promptedCaller returns a caller of node a who is asked for the code and pays for its voice call, and its checkpoint.
+func (p *pair) promptedCaller() (h *handset, k checkpoint) {
+	account, err := p.store.Account(p.Context(), store.Scope{}, p.room.AccountID)
+	p.must(err)
+	p.must(p.store.PutRate(p.Context(), store.Rate{TariffID: account.TariffID, Service: store.ServiceIncoming,
+		Price: store.Price{PerMinute: money.Unit, First: time.Second, Next: time.Second}}))
+	h = p.handset(0, 0)
+	h.call(p.Context(), 0, "a")
+	p.eventually("it is replicated", func() (ok bool) { k, ok = p.kept(); return ok && k.Ringing == nil })
+	return h, k
+}
+
+func TestAGapAtTheCodePromptSurvivesAFailover(t *testing.T) {
+	t.Parallel()
+	p := newPair(t, 100*money.Unit)
+	h, k := p.promptedCaller()
+	c := p.onlyCall("a")
+	p.must(c.InTurn(func() error { c.Charge.Interrupted(c.AnsweredAt(), c.AnsweredAt().Add(time.Minute)); return nil }))
+	p.eventually("the gap is replicated", func() bool { k, _ = p.kept(); return len(k.Gaps) == 1 })
+	k.Answered += time.Minute
+	p.takeFrom(k, "c")
+	p.must(p.onlyCall("c").InTurn(func() error { return nil })) // the takeover is over
+	h.sendKeys(testCode + "#")
+	p.entered("c", 1)
+	p.eventually("its voice call has the gap", func() bool { return p.freeTime("c") >= 59*time.Second })
+	h.hangUp(t.Context())
+	p.nodes["a"].engine.Lost(k.Call.ID, false)
+}
+
 func TestASlowFailoverAtTheCodePromptIsFree(t *testing.T) {
 	t.Parallel()
 	p := newPair(t, 100*money.Unit)
-	account, err := p.store.Account(t.Context(), store.Scope{}, p.room.AccountID)
-	p.must(err)
-	p.must(p.store.PutRate(t.Context(), store.Rate{TariffID: account.TariffID, Service: store.ServiceIncoming,
-		Price: store.Price{PerMinute: money.Unit, First: time.Second, Next: time.Second}}))
-	h := p.handset(0, 0)
-	h.call(t.Context(), 0, "a")
-	var k checkpoint
-	p.eventually("it is replicated", func() (ok bool) { k, ok = p.kept(); return ok && k.Ringing == nil })
+	h, k := p.promptedCaller()
 	k.Uptime, k.Answered = k.Uptime-time.Minute, 5*time.Second
 	p.lastHeard.Store(new(time.Now().Add(-time.Minute)))
 	p.takeFrom(k, "c")
@@ -190,10 +224,14 @@ func TestAStallIsFreeBeforeTheMeterRuns(t *testing.T) {
 	thaw := sync.OnceFunc(func() { close(stalled); close(blocked.thaw) })
 	defer thaw()
 	go c.Do(func() {
-		since, covered := c.Now(), c.Charge.Stay.MaxDuration()
+		covered := c.Charge.Stay.MaxDuration()
 		close(entered)
 		<-stalled
-		c.Failover.Thawed(since)
+		began := media.LastStall().Since
+		c.Failover.Thawed(c.Now().Add(began - media.Now() - time.Second)) // the call's last turn
+		if got, most := c.Charge.Stalled(), media.Now()-began+time.Second/2; got > most && media.LastStall().Since == began {
+			t.Errorf("stalled for %v, want at most %v", got, most)
+		}
 		free <- c.Charge.Stay.MaxDuration() - covered
 	})
 	<-entered

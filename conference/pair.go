@@ -99,6 +99,17 @@ func (c *Caller) Peer() (node store.Place, down time.Duration, present bool) {
 	return node, down, present
 }
 
+// PeerUp returns how long ago the media link to the other party of a bridge came back, or 0 if there is no link.
+func (c *Caller) PeerUp() time.Duration {
+	node, _, _ := c.Peer()
+	c.branch.mu.Lock()
+	defer c.branch.mu.Unlock()
+	if l := c.branch.lineTo(node); l != nil {
+		return l.Up()
+	}
+	return 0
+}
+
 // SpansNodes reports whether another party of a seat's bridge has its call at another node.
 func SpansNodes(s *Seat) bool {
 	c := s.conference

@@ -121,7 +121,9 @@ func (ch *Charge) meter(now time.Time) {
 		ch.Interrupted(c.Leg.Presence().AwaitAnswerReceipt(), now)
 	}
 	ch.meterGaps()
+	unserved := ch.unservedSince(now)
 	for stay := range ch.stays {
+		stay.Unserved(unserved)
 		ch.noteMedia(stay)
 		ch.meterStay(stay, now)
 	}

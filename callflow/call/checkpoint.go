@@ -62,6 +62,8 @@ type Snapshot struct {
 	Answered time.Duration `json:"Answered"` // how long the call had been answered
 	// Absent is how long the endpoint may have been gone. If it is not reached after a failover, that time is not charged.
 	Absent time.Duration `json:"Absent,omitempty"`
+	// Gaps are the call's outages. A stay that begins after a failover needs them, because its voice call is charged from the answer.
+	Gaps []SavedGap `json:"Gaps,omitempty"`
 }
 
 // Standing is what entitles a party to stay in its call: a login that still holds, or an emergency.
@@ -164,7 +166,7 @@ func (c *Call) snapshot(st leg.State) Snapshot {
 		Hops: c.Party.Hops, Asserted: c.Party.Asserted, User: c.Party.User,
 		PartyName: c.Party.Name, PartyCustomer: c.Party.Customer, PartyOutside: c.Party.Outside,
 		Standing: Standing{c.Party.Login, c.Party.Emergency.WithoutLocation()},
-		Run:      n.Incarnation, Answered: now.Sub(c.answeredAt), ServiceAddress: c.Leg.ServiceAddress(),
+		Run:      n.Incarnation, Answered: now.Sub(c.answeredAt), ServiceAddress: c.Leg.ServiceAddress(), Gaps: c.Charge.saveGaps(now),
 	}
 	if n.Replication.Began != nil {
 		began, _ := n.Replication.Began(n.Place, n.Incarnation)
@@ -227,6 +229,7 @@ func (n *Node) Restore(cp *Checkpoint) *Call {
 	if cp.Migration.pending() {
 		n.Outcomes.expectForeign(cp.Call.Node, cp.Run)
 	}
+	c.Charge.restoreGaps(cp.Gaps)
 	c.Charge.orphan(&cp.Snapshot, signs)
 	if cp.Absent > 0 {
 		c.Failover.lastAlive = Earliest(c.Failover.lastAlive, c.answeredAt.Add(max(cp.Answered-cp.Absent, 0)))

@@ -7,14 +7,23 @@ import (
 	"github.com/conclave-voice/conclave/store"
 )
 
-// minService is how long a call must be served between two outages for them to count separately.
-const minService = time.Second
+const (
+	// minService is how long a call must be served between two outages for them to count separately.
+	minService = time.Second
+	// maxUnserved is how long an outage suspends the credit control, while a carrier may still charge for the call. It outlasts the
+	// wait for a conference or another party.
+	maxUnserved = 2 * time.Minute
+	// turnLag bounds the time from a call's last turn to the beginning of a stall.
+	turnLag = 2 * time.Second
+)
 
 // interruptions are the times in which a fault of ours has kept a call from being served: a slow failover, a stall of this node, or
 // the loss of its conference or its other party.
 type interruptions struct {
 	gaps   store.Gaps // those that are free, by this node's clock
 	latest store.Gap  // it may be too short so far
+	// replicated is the sum of the gaps when meterGaps last took a checkpoint.
+	replicated time.Duration
 	// orphaned is since when a restored call has had no node. Unlike Failover.LastAlive it ignores the
 	// endpoint's silence, which is no fault of ours.
 	orphaned time.Time
@@ -31,6 +40,53 @@ func (ch *Charge) Interrupted(from, until time.Time) {
 	i.latest, _ = store.Gap{From: from, Until: until}.Join(i.latest, minService)
 	if i.latest.Length() >= ending.MinGap {
 		i.gaps = i.gaps.With(i.latest)
+	}
+}
+
+// Interruptible is a Part that reports outages to Charge.Interrupted when they end.
+type Interruptible interface {
+	Part
+	// UnservedSince returns the beginning of one that still lasts, or zero.
+	UnservedSince() time.Time
+}
+
+// unservedSince returns the beginning of an outage that has not ended yet, or zero.
+func (ch *Charge) unservedSince(now time.Time) time.Time {
+	since := ch.call.Leg.Presence().WithheldSince()
+	if p, found := Find[Interruptible](ch.call); found {
+		since = Earliest(since, p.UnservedSince())
+	}
+	if since.IsZero() || now.Sub(since) > maxUnserved {
+		return time.Time{}
+	}
+	open, _ := store.Gap{From: since, Until: now}.Join(ch.interruptions.latest, minService)
+	return open.From
+}
+
+// SavedGap is an outage in a checkpoint. Its times count from the call's answer.
+type SavedGap struct {
+	From  time.Duration `json:"From"`
+	Until time.Duration `json:"Until"`
+}
+
+// saveGaps includes an outage that still lasts, but only until now: the checkpoint may be restored long after its end.
+func (ch *Charge) saveGaps(now time.Time) (saved []SavedGap) {
+	c := ch.call
+	if !c.Answered() {
+		return nil
+	}
+	for _, g := range ch.interruptions.gaps {
+		saved = append(saved, SavedGap{g.From.Sub(c.answeredAt), g.Until.Sub(c.answeredAt)})
+	}
+	if since := ch.unservedSince(now); !since.IsZero() {
+		saved = append(saved, SavedGap{since.Sub(c.answeredAt), now.Sub(c.answeredAt)})
+	}
+	return saved
+}
+
+func (ch *Charge) restoreGaps(saved []SavedGap) {
+	for _, g := range saved {
+		ch.Interrupted(ch.call.answeredAt.Add(g.From), ch.call.answeredAt.Add(g.Until))
 	}
 }
 
@@ -71,6 +127,18 @@ func (ch *Charge) noteStall() ending.Stall {
 	return stall
 }
 
+// Stalled is Failover.Outage, but counts from the last audio instead of the call's last turn.
+func (ch *Charge) Stalled() time.Duration {
+	since := ch.call.Failover.stalledSince()
+	if since.IsZero() {
+		return 0
+	}
+	if exact := ch.noteStall().Since; exact.After(since) && exact.Sub(since) <= turnLag {
+		since = exact
+	}
+	return ch.call.Now().Sub(since)
+}
+
 // excludeGaps passes the gaps on to the stays. One that begins later needs them too, because its voice call is charged from the answer.
 func (ch *Charge) excludeGaps() {
 	gaps, changed := ch.interruptions.gaps, false
@@ -98,7 +166,9 @@ func (ch *Charge) storeGaps() (changed bool) {
 func (ch *Charge) meterGaps() {
 	ch.noteStall()
 	ch.excludeGaps()
-	if f := &ch.call.Failover; f.Outage() == 0 && ch.storeGaps() {
+	f, i := &ch.call.Failover, &ch.interruptions
+	if f.Outage() == 0 && (ch.storeGaps() || i.replicated != i.gaps.Total()) {
+		i.replicated = i.gaps.Total()
 		ch.call.Flush()
 		f.Save()
 	}

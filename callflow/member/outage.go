@@ -127,6 +127,14 @@ func (o *outage) lasts() bool { return !o.since.IsZero() && o.back.IsZero() }
 
 func (o *outage) begin(at time.Time) { o.since, o.back = call.Earliest(o.since, at), time.Time{} }
 
+// due shortens the ticks during an outage, whose end may have to pass through several calls, a tick for each.
+func (o *outage) due() time.Time {
+	if o.lasts() || o.reported {
+		return o.member.call.Now().Add(watchInterval)
+	}
+	return time.Time{}
+}
+
 // observe follows the member's state. Call it about once a second, and when that changes.
 func (o *outage) observe() {
 	m := o.member
@@ -134,13 +142,15 @@ func (o *outage) observe() {
 		return
 	}
 	o.connection.observe(m)
-	var down time.Duration
+	var down, up time.Duration
 	if m.participantState.Connected && m.audio.mixed != nil {
 		_, down, _ = m.audio.mixed.Peer()
+		up = m.audio.mixed.PeerUp()
 	}
-	lasted := o.lasts()
+	lasted, now := o.lasts(), m.call.Now()
+	end := o.connection.restored(now, down, up)
 	var ours time.Time
-	switch now := m.call.Now(); {
+	switch {
 	case down > linkTimeout:
 		ours = o.connection.backdate(now, down)
 	case m.Identity.peer.Leg.Outage > 0:
@@ -149,21 +159,24 @@ func (o *outage) observe() {
 			ours = o.connection.backdate(now, share)
 		}
 	case m.state == joining && !o.lingers():
-		ours = now.Add(-max(m.call.Failover.Outage(), m.route.journey.Took(now)))
+		ours = now.Add(-max(m.call.Charge.Stalled(), m.route.journey.Took(now)))
 	case m.participantState.PeerLost: // after a stall, the node learns of it late
-		ours = now.Add(-m.call.Failover.Outage())
+		ours = now.Add(-m.call.Charge.Stalled())
 	case m.transfer != nil && m.transfer.CutOff && !m.participantState.Connected: // the transferor has left
 		ours = now
 	case o.lasts():
-		o.back = now
+		o.back = end
 	case now.Sub(o.back) >= steadyTime:
 		o.since, o.back = time.Time{}, time.Time{}
 	}
 	if !ours.IsZero() {
 		o.begin(ours)
 	}
-	o.ours.observe(m.call, ours)
-	o.oursBeyond.observe(m.call, o.ourFaultBeyond())
+	if m.state == joining { // the link alone does not end this outage
+		o.connection.downAt = time.Time{}
+	}
+	o.ours.observe(m.call, ours, end)
+	o.oursBeyond.observe(m.call, o.ourFaultBeyond(), now)
 	if unsaved := !o.saved && o.hadPeer() && !m.Outage().IsZero(); unsaved || o.saved && lasted && !o.lasts() {
 		m.call.Failover.Save()
 	}
@@ -198,8 +211,8 @@ func (o *outage) left(cause store.ReleaseCause) {
 		return
 	}
 	o.leftAt = m.call.Now()
-	o.ours.observe(m.call, time.Time{})
-	o.oursBeyond.observe(m.call, time.Time{})
+	o.ours.observe(m.call, time.Time{}, o.leftAt)
+	o.oursBeyond.observe(m.call, time.Time{}, o.leftAt)
 	transferred := cause == store.CauseMoved || cause == store.CauseLeft
 	var since time.Time
 	if stalled := m.call.Failover.Outage(); stalled > 0 { // the other party has given this node up, and is on its way back

@@ -98,3 +98,14 @@ func TestOurFaultIsNoOlderThanTheConnection(t *testing.T) {
 		}
 	}
 }
+
+func TestAnOutageEndsWhenTheLinkCameBack(t *testing.T) {
+	for up, want := range map[time.Duration]time.Duration{2 * time.Second: time.Second, time.Hour: 3 * time.Second} {
+		var c connection
+		seen := time.Unix(1e9, 0)
+		c.restored(seen, 20*time.Second, time.Hour)
+		if got := c.restored(seen.Add(3*time.Second), 0, up).Sub(seen); got != want {
+			t.Errorf("up for %v: it ends %v after the last observation, want %v", up, got, want)
+		}
+	}
+}

@@ -165,7 +165,7 @@ func (m part) Due() time.Time {
 	case joining:
 		return m.route.journey.Due()
 	case joined:
-		return call.Earliest(m.seat.due(), m.route.leavePreviousAt)
+		return call.Earliest(call.Earliest(m.seat.due(), m.outage.due()), m.route.leavePreviousAt)
 	}
 	return time.Time{}
 }
@@ -215,6 +215,7 @@ func (m part) Handle(e call.Event) (consumed bool) {
 		}
 		return m.releasing(e.Cause)
 	case call.Disconnected:
+		m.outage.observe() // it may have ended since the last tick
 		m.outage.verifyEnd()
 		m.disconnected(e)
 	case call.MediaTimeout:

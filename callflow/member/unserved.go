@@ -11,18 +11,26 @@ import (
 // none of them, because that endpoint may still listen.
 type unserved struct{ since time.Time }
 
-// observe takes the beginning of such an outage while it lasts, and otherwise zero.
-func (u *unserved) observe(c *call.Call, since time.Time) {
+// observe takes the beginning of such an outage while it lasts, and otherwise zero and its end.
+func (u *unserved) observe(c *call.Call, since, end time.Time) {
 	if !since.IsZero() {
 		u.since = call.Earliest(u.since, since)
 	} else if !u.since.IsZero() {
-		c.Charge.Interrupted(u.since, c.Now())
+		c.Charge.Interrupted(u.since, end)
 		u.since = time.Time{}
 	}
 }
 
 // OurFault returns since when a member's Outage is that of a node or a link, or zero.
 func OurFault(m *Member) time.Time { return m.outage.ours.since }
+
+// UnservedSince implements call.Interruptible.
+func (m part) UnservedSince() time.Time {
+	if m.state == outside {
+		return time.Time{}
+	}
+	return call.Earliest(m.outage.ours.since, m.outage.oursBeyond.since)
+}
 
 // ourFaultBeyond returns the beginning of such an outage at the other end of a hairpin, or zero.
 func (o *outage) ourFaultBeyond() time.Time {
@@ -45,12 +53,27 @@ func (o *outage) ourShare() time.Duration {
 type connection struct {
 	peer  store.ParticipantID
 	since time.Time
+	// downAt is the time of the last observation, if the link was down then, and otherwise zero.
+	downAt time.Time
 }
 
 func (c *connection) observe(m *Member) {
 	if peer := m.Identity.peer.Participant; m.participantState.Connected && peer != "" && peer != c.peer {
-		*c = connection{peer, m.call.Now()}
+		*c = connection{peer: peer, since: m.call.Now()}
 	}
+}
+
+// restored returns when the link came back, if that was since the last observation, and otherwise now. The call's turn may have waited
+// for seconds meanwhile. down and up are the link's present state.
+func (c *connection) restored(now time.Time, down, up time.Duration) time.Time {
+	last := c.downAt
+	c.downAt = time.Time{}
+	if down > linkTimeout {
+		c.downAt = now
+	} else if at := now.Add(-up); !last.IsZero() && at.After(last) {
+		return at
+	}
+	return now
 }
 
 // backdate returns when an outage that has lasted so long began for this connection.

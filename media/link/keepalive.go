@@ -66,6 +66,7 @@ const probing = 1
 
 func (l *Link) receiveKeepAlive(content []byte, now time.Duration) {
 	if content[0] == 1 {
+		l.noteRestored(now)
 		l.good.Store(int64(now))
 		l.confirmedUntil.Store(int64(now + 2*keepAliveInterval))
 	}
@@ -86,6 +87,7 @@ func (h *Hub) receiveRelayedKeepAlive(node string, now time.Duration) {
 	h.mu.RLock()
 	defer h.mu.RUnlock()
 	if l := h.links[node]; l != nil {
+		l.noteRestored(now)
 		l.relayed.Store(int64(now))
 	}
 }
@@ -107,6 +109,15 @@ func (l *Link) Lost() time.Duration {
 // Down is Lost, except that a relayed link counts as working.
 func (l *Link) Down() time.Duration {
 	return min(l.Lost(), l.hub.config.Now()-time.Duration(l.relayed.Load()))
+}
+
+// Up returns how long ago a keep-alive has ended the link's last interruption.
+func (l *Link) Up() time.Duration { return l.hub.config.Now() - time.Duration(l.restored.Load()) }
+
+func (l *Link) noteRestored(now time.Duration) {
+	if l.Down() > 4*keepAliveInterval {
+		l.restored.Store(int64(now))
+	}
 }
 
 // Detour requests that a third node relay the audio of l's node. Repeat it for as long as it is needed.

@@ -109,3 +109,19 @@ func TestProbeNeedsBothDirections(t *testing.T) {
 	}
 	n.until("the loss is noticed", func() bool { return !probe() })
 }
+
+func TestALinkKnowsWhenItCameBack(t *testing.T) {
+	n := newNodes(t, "a/1", "b/1")
+	l, err := n.hubs["a/1"].link("b/1")
+	if err != nil {
+		t.Fatal(err)
+	}
+	n.now.Add(int64(time.Minute))
+	for range 8 {
+		l.receiveKeepAlive([]byte{1}, l.hub.config.Now())
+		n.now.Add(int64(keepAliveInterval))
+	}
+	if got := l.Up(); got != 8*keepAliveInterval {
+		t.Errorf("up for %v", got)
+	}
+}

@@ -36,6 +36,7 @@ type Link struct {
 	// By the mixers' clock: when the link was last wanted, last received anything, and was last acknowledged by the other node.
 	wanted, heard, good atomic.Int64
 	relayed             atomic.Int64 // when a keep-alive last came through the detour
+	restored            atomic.Int64 // see Up
 
 	probeUntil, confirmedUntil atomic.Int64 // see Probe
 
