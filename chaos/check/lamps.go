@@ -173,7 +173,7 @@ func (d day) excuseLamp(e *lampError, l history.Lamp, since time.Time) {
 			e.deadline, e.excused = until, true
 		}
 	}
-	site, lagging, due := d.siteOfParty(l.Phone), since.Before(e.deadline), e.deadline
+	site, lagging, due := d.servingSite(l, e.from), since.Before(e.deadline), e.deadline
 	sources, nodes := d.lampSources(e, l), d.nodes[site]
 	if e.story != nil {
 		nodes = slices.Concat(nodes, e.story.at.nodes)

@@ -83,13 +83,13 @@ func (s *story) sitesOf(l history.Leg) []string {
 	return list
 }
 
-// refugeOf returns the standby site at which a party without a leg may be registered: its own site was lost earlier, and a phone keeps
-// the connection that it has made then.
+// refugeOf returns the standby site at which a party without a leg may be registered: its own site was lost earlier, and a phone
+// behind a NAT keeps the flow that it has made then.
 func (s *story) refugeOf(party string) []string {
 	site, kind := s.siteOfParty(party), endpoint.Kind(s.Users.Endpoints[party].Via)
 	hasLeg := slices.ContainsFunc(s.Legs, func(l history.Leg) bool { return l.Party == party && len(l.Nodes) > 0 })
 	wasLost := slices.ContainsFunc(s.faults, func(f fault) bool { return s.lostSite(f) == site && f.from.Before(s.Steps[0].From) })
-	if hasLeg || !wasLost || kind != endpoint.TCP && kind != endpoint.TLS {
+	if hasLeg || !wasLost || !kind.BehindNAT() {
 		return nil
 	}
 	return []string{s.Standby[site]}
@@ -109,4 +109,19 @@ func (d day) savedByStandby(l history.Lamp, lost span) spans {
 		}
 	}
 	return newSpans([]span{saved}, 0)
+}
+
+// servingSite returns the site that a lamp depends on at a time. A phone behind a NAT that has registered at the standby site is
+// notified from there. All others must be back at their own.
+func (d day) servingSite(l history.Lamp, at time.Time) string {
+	home, last := d.siteOfParty(l.Phone), ""
+	for _, show := range l.Shown {
+		if !show.At.After(at) {
+			last = d.siteOf[show.Node]
+		}
+	}
+	if last != "" && last == d.Standby[home] && endpoint.Kind(d.Users.Endpoints[l.Phone].Via).BehindNAT() {
+		return last
+	}
+	return home
 }

@@ -34,12 +34,14 @@ func TestAPhoneMayStillBeRegisteredAtItsStandbySite(t *testing.T) {
 		}
 	}
 	killed, cut, failed := withFault("kill", -200, -180, "b-1"), withFault("cut", -5, 20, "a", "b"), []string{"office: That failed"}
-	judgeUsers(t, unreached("tcp"), []usersCase{
-		{"and is beyond a cut", changes{killed, cut}, nil},
-		{"but must ring without one", changes{killed}, failed},
-		{"or if its site was never lost", changes{cut}, failed},
-	})
-	judgeUsers(t, unreached(""), []usersCase{{"or if it has no connection", changes{killed, cut}, failed}})
+	for _, via := range []string{"tcp", "nat"} {
+		judgeUsers(t, unreached(via), []usersCase{
+			{"and is beyond a cut", changes{killed, cut}, nil},
+			{"but must ring without one", changes{killed}, failed},
+			{"or if its site was never lost", changes{cut}, failed},
+		})
+	}
+	judgeUsers(t, unreached(""), []usersCase{{"or if it has no NAT", changes{killed, cut}, failed}})
 }
 
 func TestAStandbySiteMustSaveTheLamps(t *testing.T) {
@@ -70,4 +72,20 @@ func TestAStandbySiteMustSaveTheLamps(t *testing.T) {
 		{"a TLS phone registers again", changes{restarted, standby}, dark},
 		{"perhaps beyond a later cut", changes{restarted, laterCut, standby}, nil},
 	})
+}
+
+func TestALampBehindANATDependsOnTheSiteThatNotifiesIt(t *testing.T) {
+	deadLamp := func(via, notifier string) func(*testing.T) history.Run { // it should be lit from 90 to 120
+		return func(t *testing.T) history.Run {
+			r, shown := officeRun(t), litFor()
+			r.Standby, shown[0].Node = map[string]string{"a": "b", "b": "a"}, notifier
+			r.Users.Endpoints["watcher"] = model.Endpoint{Name: "watcher", Customer: "acme", Node: "a-1", Via: via}
+			r.Users.Lamps = []history.Lamp{{Phone: "watcher", Kind: history.SlotLamp, Of: "701", Shown: shown, Until: at(320)}}
+			return r
+		}
+	}
+	cut, dark := []usersChange{withFault("cut", 85, 125, "a", "b")}, []string{"lamps: was dark"}
+	judgeUsers(t, deadLamp("nat", "b-1"), []usersCase{{"beyond a cut", cut, nil}, {"without a cut", nil, dark}})
+	judgeUsers(t, deadLamp("nat", "a-1"), []usersCase{{"at its own site", cut, dark}})
+	judgeUsers(t, deadLamp("", "b-1"), []usersCase{{"without a NAT it must have returned", cut, dark}})
 }
