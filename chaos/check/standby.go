@@ -96,14 +96,14 @@ func (s *story) refugeOf(party string) []string {
 }
 
 // savedByStandby returns the time in which a lamp must work although its site was lost. Another fault ends that if the subscription may
-// still be at the standby site, where a phone with a connection stays.
+// still be at the standby site, where a phone behind a NAT may have registered.
 func (d day) savedByStandby(l history.Lamp, lost span) spans {
 	if !d.takenOver(d.siteOfParty(l.Phone), lost.from) {
 		return nil
 	}
 	saved, kind := span{lost.from.Add(siteFailover), l.Until}, endpoint.Kind(d.Users.Endpoints[l.Phone].Via)
 	for _, f := range d.faults {
-		atStandby := kind == endpoint.TCP || kind == endpoint.TLS || f.from.Before(lost.to.Add(handingBack))
+		atStandby := kind.BehindNAT() || f.from.Before(lost.to.Add(handingBack))
 		if d.noticed(f) && f.from.After(lost.from) && atStandby {
 			saved.to = earlier(saved.to, f.from)
 		}

@@ -67,6 +67,7 @@ func TestAStandbySiteMustSaveTheLamps(t *testing.T) {
 	judgeUsers(t, deadLamp("nat"), []usersCase{
 		{"a NAT keeps it out", changes{lost, standby}, nil},
 		{"until the site is back", changes{restarted, standby}, dark},
+		{"but the phone may have registered beyond a later cut", changes{restarted, laterCut, standby}, nil},
 	})
 	judgeUsers(t, deadLamp("tls"), []usersCase{
 		{"a TLS phone registers again", changes{restarted, standby}, dark},
