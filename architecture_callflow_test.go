@@ -20,14 +20,14 @@ const handlers = `^(callflow/app/.*|office/(attendant|park|pickup|queue|voicemai
 
 // forbiddenImports are regular expressions for a package, and for the import paths that it must not have.
 var forbiddenImports = []struct{ pkg, imports, why string }{
-	{telephony, handlers, "only cmd/node knows the applications, and they do not know one another"},
+	{telephony, handlers, "only the server knows the applications, and they do not know one another"},
 	{`^callflow/call$`, `^(conference$|conference/roster|sites|callflow/(member|focus|outbound|browser|transfer)$)`,
 		"a call knows no conference, customer application or browser"},
 	{handlers, `^(callflow$|sip/signaling$|callflow/leg$|media/(session|sockets|offeranswer)$|github.com/(emiago|pion)/)`,
 		"an application sees neither SIP nor RTP"},
 	{`^callflow/(member|focus)$`, `^callflow/(outbound|browser|transfer)$`, "a conference membership is the same for every call"},
 	{`^api/(auth|sheets)$`, `^api$`, "the API uses these packages, and not the other way round"},
-	{`^cmd/node/clustering$`, `^api$`, "joining a cluster does not depend on the API"},
+	{`^server/clustering$`, `^api$`, "joining a cluster does not depend on the API"},
 }
 
 // forbiddenCode are regular expressions for a package, and for source text that it must not have.
@@ -42,7 +42,8 @@ var forbiddenCode = []struct{ pkg, code, why string }{
 		"originate calls with outbound.Dialer.Invite, which applies the dial plan and the gate"},
 	{handlers + `|^jambonz/|^callflow($|/(dialplan|outbound|transfer|browser)$)`, `\.CallsOut\b|\.Role [!=]= rights\.Receptionist`,
 		"add a rule to package rights instead of testing a right here"},
-	{`^cmd/`, `\brpc\.(Handle|Receive|Call|Ask|Order)[[(]`, "cmd holds wiring and commands; a protocol belongs to the package of its subject"},
+	{`^(cmd|cli|server)($|/)`, `\brpc\.(Handle|Receive|Call|Ask|Order)[[(]`,
+		"these folders hold wiring and commands; a protocol belongs to the package of its subject"},
 }
 
 // sourceFiles returns the text of a package's files by path, without its tests.

@@ -15,6 +15,9 @@ const module = "github.com/conclave-voice/conclave/"
 // layers are the product's folders. Each may import itself and those of later layers.
 var layers = [][]string{
 	{"cmd"},
+	{"cli"},
+	{"server"},
+	{"web"},
 	{"api"},
 	{"office", "jambonz"},
 	{"callflow"},
@@ -24,7 +27,7 @@ var layers = [][]string{
 }
 
 // outside has the imports of the folders that drive the program from outside: by processes, SIP, SQL and the network.
-var outside = map[string][]string{"testenv": {}, "chaos": {"testenv"}, "deploy": {}, "examples": {}}
+var outside = map[string][]string{"testenv": {}, "chaos": {"testenv"}, "e2e": {}, "deploy": {}, "examples": {}}
 
 func allowedImports(folder string) (allowed []string, known bool) {
 	for i, layer := range layers {
@@ -39,10 +42,10 @@ func allowedImports(folder string) (allowed []string, known bool) {
 // exceptions are single packages that may import more, folders or single packages of them;
 // ARCHITECTURE.md says why.
 var exceptions = map[string][]string{
-	"cmd/node/labcommands":            {"testenv"},
-	"cmd/node/chaoscommands":          {"chaos", "testenv"},
-	"cmd/node/clustering/clustertest": {"testenv/faketime", "testenv/simnet"},
-	"chaos/crowd":                     {"media/uring"},
+	"cli/labcommands":               {"testenv"},
+	"cli/chaoscommands":             {"chaos", "testenv"},
+	"server/clustering/clustertest": {"testenv/faketime", "testenv/simnet"},
+	"chaos/crowd":                   {"media/uring"},
 }
 
 // testingImporters are modules that the program cannot do without and whose packages
@@ -53,7 +56,7 @@ var testingImporters = []string{"github.com/hashicorp/raft"}
 var core = []string{
 	"conference/roster", "callflow/ivr/dialogue", "callflow/member/journey", "callflow/notifier/conferenceinfo", "jambonz/verb",
 	"callflow/dialplan", "callflow/dialplan/routing", "callflow/dialplan/identity", "office/mailbox/menu",
-	"billing/rating", "billing/ending", "media/offeranswer", "media/quality", "cluster/registry", "sites/reach", "store/schedule",
+	"billing/rating", "billing/ending", "media/offeranswer", "media/quality", "cluster/registry", "sites/reach", "internal/schedule",
 	"store/revision", "store/losses", "callflow/rights", "callflow/bridge/negotiation", "callflow/call/ownership",
 	"callflow/standby/siteloss",
 	"media/overload", "media/demux", "media/voice", "media/noise", "media/resample",

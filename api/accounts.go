@@ -10,9 +10,9 @@ import (
 	"github.com/conclave-voice/conclave/api/internal/problem"
 	v1 "github.com/conclave-voice/conclave/api/v1"
 	"github.com/conclave-voice/conclave/callflow/events"
+	"github.com/conclave-voice/conclave/internal/telephone"
 	"github.com/conclave-voice/conclave/store"
 	"github.com/conclave-voice/conclave/store/money"
-	"github.com/conclave-voice/conclave/store/telephone"
 )
 
 type accountResource struct {

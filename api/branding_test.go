@@ -16,12 +16,12 @@ import (
 	"testing"
 
 	"github.com/conclave-voice/conclave/api/brand"
-	joinpage "github.com/conclave-voice/conclave/api/join"
 	"github.com/conclave-voice/conclave/api/v1"
 	"github.com/conclave-voice/conclave/conference"
 	"github.com/conclave-voice/conclave/store"
 	"github.com/conclave-voice/conclave/testenv"
 	"github.com/conclave-voice/conclave/testenv/browser"
+	joinpage "github.com/conclave-voice/conclave/web/meeting"
 )
 
 // logoFile returns a PNG image.

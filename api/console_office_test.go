@@ -8,23 +8,23 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/conclave-voice/conclave/api/console"
 	"github.com/conclave-voice/conclave/testenv"
 	"github.com/conclave-voice/conclave/testenv/browser"
+	"github.com/conclave-voice/conclave/web/portal"
 )
 
 // openPhoneSystem serves the portal, and returns a function that opens one of its pages with a token.
 func (f *fixture) openPhoneSystem(b *browser.Browser) func(token, page string) {
 	mux := http.NewServeMux()
 	mux.Handle("/api/", f.server.Config.Handler)
-	mux.Handle(console.Prefix, console.Handler())
+	mux.Handle(portal.Prefix, portal.Handler())
 	f.server.Config.Handler = mux
-	b.Open(f.server.URL + console.Prefix)
+	b.Open(f.server.URL + portal.Prefix)
 	return func(token, page string) {
 		b.Holds("document.querySelector('main h1')")
 		b.Evaluate(fmt.Sprintf("sessionStorage.setItem('conclave-token', %q)", f.tokens[token]))
 		b.Open("about:blank")
-		b.Open(f.server.URL + console.Prefix + "#/" + page)
+		b.Open(f.server.URL + portal.Prefix + "#/" + page)
 	}
 }
 

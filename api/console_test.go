@@ -8,9 +8,9 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/conclave-voice/conclave/api/console"
 	"github.com/conclave-voice/conclave/testenv"
 	"github.com/conclave-voice/conclave/testenv/browser"
+	"github.com/conclave-voice/conclave/web/portal"
 )
 
 // The console finds a conference by the name of its room.
@@ -18,10 +18,10 @@ func TestConsoleFindsConferences(t *testing.T) {
 	f := newFixture(t, false)
 	mux := http.NewServeMux()
 	mux.Handle("/api/", f.server.Config.Handler)
-	mux.Handle(console.Prefix, console.Handler())
+	mux.Handle(portal.Prefix, portal.Handler())
 	f.server.Config.Handler = mux
 	b := browser.Start(t)
-	b.Open(f.server.URL + console.Prefix + "#/conferences")
+	b.Open(f.server.URL + portal.Prefix + "#/conferences")
 	b.Click("main", "Use an API token")
 	b.Type("#token", f.tokens["operator"])
 	b.Click("form", "Sign in")
@@ -53,7 +53,7 @@ func TestConsoleIsForEverybody(t *testing.T) {
 	f := newFixture(t, false)
 	mux := http.NewServeMux()
 	mux.Handle("/api/", f.server.Config.Handler)
-	mux.Handle(console.Prefix, console.Handler())
+	mux.Handle(portal.Prefix, portal.Handler())
 	f.server.Config.Handler = mux
 	b := browser.Start(t)
 	room, conference := string(f.one.room.ID), string(f.one.conference.ID)
@@ -61,7 +61,7 @@ func TestConsoleIsForEverybody(t *testing.T) {
 		"customer": {"", "rooms", "rooms/new", "rooms/" + room, "rooms/" + room + "/edit", "conferences", "conferences/" + conference, "recordings", "personal-data", "transcripts", "transcripts/" + string(f.one.transcript.ID), "usage", "users", "prompts", "spreadsheets/rooms", "webhooks", "webhooks/" + string(f.one.webhook.ID), "audit", "people", "account"},
 		"operator": {"cluster", "customers", "customers/sip-users", "customers/tariffs", "spreadsheets/accounts", "prompts", "rooms", "conferences", "conferences/" + conference, "calls", "calls/" + string(f.one.call.ID), "carriers", "codecs", "audit", "people"},
 	} {
-		b.Open(f.server.URL + console.Prefix)
+		b.Open(f.server.URL + portal.Prefix)
 		b.Holds("document.querySelector('main h1')")
 		b.Evaluate(fmt.Sprintf("sessionStorage.setItem('conclave-token', %q)", f.tokens[who]))
 		for _, width := range []int64{390, 1280} {
@@ -69,7 +69,7 @@ func TestConsoleIsForEverybody(t *testing.T) {
 				b.As(width, scheme)
 				for _, page := range pages {
 					b.Open("about:blank")
-					b.Open(f.server.URL + console.Prefix + "#/" + page)
+					b.Open(f.server.URL + portal.Prefix + "#/" + page)
 					b.Holds("document.querySelector('main h1')")
 					b.Hides("This page cannot be shown")
 					for _, problem := range b.AccessibilityViolations(axe) {

@@ -5,9 +5,9 @@ import (
 	"net/http"
 	"testing"
 
-	"github.com/conclave-voice/conclave/api/console"
 	"github.com/conclave-voice/conclave/testenv"
 	"github.com/conclave-voice/conclave/testenv/browser"
+	"github.com/conclave-voice/conclave/web/portal"
 )
 
 // A customer grants a SIP user outside calls in the portal, and the operator takes the right away again.
@@ -16,7 +16,7 @@ func TestConsoleEditsSIPUsers(t *testing.T) {
 	f := newFixture(t, false)
 	mux := http.NewServeMux()
 	mux.Handle("/api/", f.server.Config.Handler)
-	mux.Handle(console.Prefix, console.Handler())
+	mux.Handle(portal.Prefix, portal.Handler())
 	f.server.Config.Handler = mux
 	f.ask("operator", http.MethodPut, "/api/v1/sip-users/bob",
 		`{"account":"account one","password":"long enough","callsOut":false,"name":"Bob Miller"}`)
@@ -25,11 +25,11 @@ func TestConsoleEditsSIPUsers(t *testing.T) {
 		token, page string
 		callsOut    bool
 	}{{"customer", "users", true}, {"operator", "users", false}} {
-		b.Open(f.server.URL + console.Prefix)
+		b.Open(f.server.URL + portal.Prefix)
 		b.Holds("document.querySelector('main h1')")
 		b.Evaluate(fmt.Sprintf("sessionStorage.setItem('conclave-token', %q)", f.tokens[c.token]))
 		b.Open("about:blank")
-		b.Open(f.server.URL + console.Prefix + "#/" + c.page)
+		b.Open(f.server.URL + portal.Prefix + "#/" + c.page)
 		b.Shows("Bob Miller")
 		b.Click("tbody", "Edit")
 		b.Shows("May dial outside numbers")
@@ -48,16 +48,16 @@ func TestConsoleSetsUpAnOffice(t *testing.T) {
 	f := newFixture(t, false)
 	mux := http.NewServeMux()
 	mux.Handle("/api/", f.server.Config.Handler)
-	mux.Handle(console.Prefix, console.Handler())
+	mux.Handle(portal.Prefix, portal.Handler())
 	f.server.Config.Handler = mux
 	f.exchanges([]exchange{{"operator", "PUT /sip-users/bob", `{` + loginOfOne + `}`, 200, ""}})
 	b := browser.Start(t)
 	open := func(token, page string) {
-		b.Open(f.server.URL + console.Prefix)
+		b.Open(f.server.URL + portal.Prefix)
 		b.Holds("document.querySelector('main h1')")
 		b.Evaluate(fmt.Sprintf("sessionStorage.setItem('conclave-token', %q)", f.tokens[token]))
 		b.Open("about:blank")
-		b.Open(f.server.URL + console.Prefix + "#/" + page)
+		b.Open(f.server.URL + portal.Prefix + "#/" + page)
 	}
 	fill := func(where, button, field, text string) {
 		b.Click(where, button)

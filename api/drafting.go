@@ -5,9 +5,9 @@ import (
 	"errors"
 	"time"
 
+	"github.com/conclave-voice/conclave/internal/telephone"
 	"github.com/conclave-voice/conclave/replication/officestate"
 	"github.com/conclave-voice/conclave/store"
-	"github.com/conclave-voice/conclave/store/telephone"
 )
 
 // draft is a [store.Draft] with the settings that edits depend on, and their effects outside the store.

@@ -11,12 +11,12 @@ import (
 	"testing"
 
 	"github.com/conclave-voice/conclave/api/auth"
-	"github.com/conclave-voice/conclave/api/console"
 	"github.com/conclave-voice/conclave/api/v1"
 	"github.com/conclave-voice/conclave/cluster/rpc"
 	"github.com/conclave-voice/conclave/store"
 	"github.com/conclave-voice/conclave/testenv"
 	"github.com/conclave-voice/conclave/testenv/browser"
+	"github.com/conclave-voice/conclave/web/portal"
 )
 
 // employ adds NAME@one.example to customer one, and keeps its session as the token NAME.
@@ -282,7 +282,7 @@ func TestPortalOfAMember(t *testing.T) {
 	mia := f.employ("mia", "member", "")
 	f.expect("customer", http.StatusOK, http.MethodPatch, "/people/"+mia.Email, `{"password":"`+annsPassword+`"}`)
 	b := browser.Start(t)
-	b.Open(f.server.URL + console.Prefix)
+	b.Open(f.server.URL + portal.Prefix)
 	b.Type("[name=email]", mia.Email)
 	b.Type("[name=password]", annsPassword)
 	b.Click("form", "Sign in")

@@ -10,9 +10,9 @@ import (
 	"github.com/conclave-voice/conclave/api/internal/problem"
 	v1 "github.com/conclave-voice/conclave/api/v1"
 	"github.com/conclave-voice/conclave/cluster/membership"
+	"github.com/conclave-voice/conclave/internal/telephone"
 	"github.com/conclave-voice/conclave/store"
 	"github.com/conclave-voice/conclave/store/personal"
-	"github.com/conclave-voice/conclave/store/telephone"
 )
 
 // holdResource has the handlers of legal holds. Their audit entries have no customer, so that only operators see them.

@@ -9,9 +9,9 @@ import (
 	"github.com/conclave-voice/conclave/api/auth"
 	"github.com/conclave-voice/conclave/api/internal/problem"
 	"github.com/conclave-voice/conclave/api/v1"
+	"github.com/conclave-voice/conclave/internal/week"
 	"github.com/conclave-voice/conclave/office/groups"
 	"github.com/conclave-voice/conclave/store"
-	"github.com/conclave-voice/conclave/store/week"
 )
 
 // maxTypedHours bounds the text of opening times, and that of holidays.

@@ -15,8 +15,8 @@ import (
 	v1 "github.com/conclave-voice/conclave/api/v1"
 	"github.com/conclave-voice/conclave/callflow/trunk"
 	"github.com/conclave-voice/conclave/cluster/membership"
+	"github.com/conclave-voice/conclave/internal/telephone"
 	"github.com/conclave-voice/conclave/store"
-	"github.com/conclave-voice/conclave/store/telephone"
 )
 
 // emergencySettings checks and applies the changes to an office's locations and front desk.

@@ -136,7 +136,7 @@ func TestEveryOperationHasAPageOrAReason(t *testing.T) {
 
 // portalSource returns the text of the files that match a pattern, or are in a folder that does.
 func portalSource(t *testing.T, pattern string) (source string) {
-	pattern = filepath.Join("console", "web", pattern)
+	pattern = filepath.Join("../web/portal/assets", pattern)
 	files, _ := filepath.Glob(pattern) // the patterns are well-formed
 	inside, _ := filepath.Glob(filepath.Join(pattern, "*"))
 	for _, file := range slices.Concat(files, inside) {

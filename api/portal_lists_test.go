@@ -7,11 +7,11 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/conclave-voice/conclave/api/console"
 	"github.com/conclave-voice/conclave/media/soundfile"
 	"github.com/conclave-voice/conclave/store"
 	"github.com/conclave-voice/conclave/testenv"
 	"github.com/conclave-voice/conclave/testenv/browser"
+	"github.com/conclave-voice/conclave/web/portal"
 )
 
 func TestPortalSearchesAndPages(t *testing.T) {
@@ -140,7 +140,7 @@ func TestPortalListsAreAccessible(t *testing.T) {
 	for name, page := range map[string]string{"rooms": "rooms", "room": "rooms/" + string(f.one.room.ID),
 		"history": "conferences/past/of/" + customer, "recordings": "recordings", "people": "people/of/" + customer} {
 		b.Open("about:blank")
-		b.Open(f.server.URL + console.Prefix + "#/" + page)
+		b.Open(f.server.URL + portal.Prefix + "#/" + page)
 		b.Shows(" one")
 		for width, scheme := range map[int64]string{390: "dark", 1280: "light"} {
 			b.As(width, scheme)

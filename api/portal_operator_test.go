@@ -6,19 +6,19 @@ import (
 	"path/filepath"
 	"testing"
 
-	"github.com/conclave-voice/conclave/api/console"
 	"github.com/conclave-voice/conclave/media/soundfile"
 	"github.com/conclave-voice/conclave/testenv/browser"
+	"github.com/conclave-voice/conclave/web/portal"
 )
 
 // portal opens the portal in a browser, signed in with a token.
 func (f *fixture) portal(t *testing.T, token string) *browser.Browser {
 	mux := http.NewServeMux()
 	mux.Handle("/api/", New(f.config))
-	mux.Handle(console.Prefix, console.Handler())
+	mux.Handle(portal.Prefix, portal.Handler())
 	f.server.Config.Handler = mux
 	b := browser.Start(t)
-	b.Open(f.server.URL + console.Prefix)
+	b.Open(f.server.URL + portal.Prefix)
 	b.Shows("Forgotten your password?") // it has found out that nobody has signed in, and forgotten all tokens
 	b.Evaluate("sessionStorage.setItem('conclave-token', '" + f.tokens[token] + "')")
 	b.Reload()

@@ -13,10 +13,10 @@ import (
 	"github.com/pquerna/otp/totp"
 
 	"github.com/conclave-voice/conclave/api/auth"
-	"github.com/conclave-voice/conclave/api/console"
 	"github.com/conclave-voice/conclave/api/mail"
 	"github.com/conclave-voice/conclave/testenv/browser"
 	"github.com/conclave-voice/conclave/testenv/smtp"
+	"github.com/conclave-voice/conclave/web/portal"
 )
 
 // withMail has the API send mail by a real server, and serves the portal beside it.
@@ -31,7 +31,7 @@ func (f *fixture) withMail(t *testing.T) *smtp.Server {
 	f.config.Mail, f.config.PortalURL = m, f.server.URL
 	mux := http.NewServeMux()
 	mux.Handle("/api/", New(f.config))
-	mux.Handle(console.Prefix, console.Handler())
+	mux.Handle(portal.Prefix, portal.Handler())
 	f.server.Config.Handler = mux
 	return server
 }
@@ -52,7 +52,7 @@ func TestAPersonsFirstDay(t *testing.T) {
 	f := newFixture(t, false)
 	letters := f.withMail(t)
 	b := browser.Start(t)
-	b.Open(f.server.URL + console.Prefix + "#/people")
+	b.Open(f.server.URL + portal.Prefix + "#/people")
 	b.Type("[name=email]", f.one.person.Email)
 	b.Type("[name=password]", "a wrong password")
 	b.Click("form", "Sign in")

@@ -10,8 +10,8 @@ import (
 	"github.com/conclave-voice/conclave/api/rateimport"
 	"github.com/conclave-voice/conclave/api/v1"
 	"github.com/conclave-voice/conclave/internal/isolate"
+	"github.com/conclave-voice/conclave/internal/telephone"
 	"github.com/conclave-voice/conclave/store"
-	"github.com/conclave-voice/conclave/store/telephone"
 )
 
 // priceLists imports uploaded price lists into tariffs.

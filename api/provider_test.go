@@ -15,10 +15,10 @@ import (
 	"github.com/zitadel/oidc/v3/example/server/storage"
 
 	"github.com/conclave-voice/conclave/api/auth"
-	"github.com/conclave-voice/conclave/api/console"
 	"github.com/conclave-voice/conclave/api/v1"
 	"github.com/conclave-voice/conclave/store"
 	"github.com/conclave-voice/conclave/testenv/browser"
+	"github.com/conclave-voice/conclave/web/portal"
 )
 
 // The users of withProvider's provider, and their password.
@@ -47,7 +47,7 @@ func (f *fixture) withProvider(t *testing.T) {
 	mux := http.NewServeMux()
 	mux.Handle("/api/", nodes[0])
 	mux.Handle("PUT /api/v1/session/provider", nodes[1])
-	mux.Handle(console.Prefix, console.Handler())
+	mux.Handle(portal.Prefix, portal.Handler())
 	f.server.Config.Handler = mux
 }
 
@@ -66,7 +66,7 @@ func TestSigningInByAProvider(t *testing.T) {
 	invited := put[v1.PersonLink](f, http.StatusOK, http.MethodPost, "/api/v1/people/"+p.ID+"/invitation", `{}`)
 
 	b := browser.Start(t)
-	b.Open(f.server.URL + console.Prefix)
+	b.Open(f.server.URL + portal.Prefix)
 	b.Click("main", "Sign in with Example")
 	identify(b, ours)
 	b.Shows("your Example account is not connected to this portal; ask for an invitation")

@@ -9,7 +9,7 @@ import (
 	"github.com/conclave-voice/conclave/api/auth"
 	"github.com/conclave-voice/conclave/api/internal/problem"
 	v1 "github.com/conclave-voice/conclave/api/v1"
-	"github.com/conclave-voice/conclave/api/watch"
+	"github.com/conclave-voice/conclave/callflow/browser/weblink"
 	"github.com/conclave-voice/conclave/conference/recording/film"
 	"github.com/conclave-voice/conclave/store"
 )
@@ -70,7 +70,7 @@ func (h recordingLinks) create(ctx context.Context, in *struct {
 	link := store.RecordingLink{ID: store.NewRecordingLinkID(), CustomerID: source.Recording.CustomerID, RecordingID: in.id(),
 		Hash: auth.HashToken(secret), CreatedAt: h.now(), ExpiresAt: until}
 	view := recordingLinkView(link)
-	view.Path = watch.Prefix + "#" + secret
+	view.Path = weblink.WatchPath + "#" + secret
 	if h.portalURL != "" {
 		view.URL = h.portalURL + view.Path
 	}

@@ -13,8 +13,8 @@ import (
 
 	"github.com/conclave-voice/conclave/api/internal/problem"
 	"github.com/conclave-voice/conclave/billing/report"
+	"github.com/conclave-voice/conclave/internal/week"
 	"github.com/conclave-voice/conclave/store/spreadsheet"
-	"github.com/conclave-voice/conclave/store/week"
 )
 
 const reportsTag = "Statements and revenue"

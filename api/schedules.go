@@ -10,8 +10,8 @@ import (
 	"github.com/conclave-voice/conclave/api/internal/problem"
 	"github.com/conclave-voice/conclave/api/v1"
 	"github.com/conclave-voice/conclave/conference"
+	"github.com/conclave-voice/conclave/internal/schedule"
 	"github.com/conclave-voice/conclave/store"
-	"github.com/conclave-voice/conclave/store/schedule"
 )
 
 // shownOccurrences is the number of upcoming conferences in a room's view.

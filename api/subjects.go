@@ -13,9 +13,9 @@ import (
 	"github.com/conclave-voice/conclave/api/internal/problem"
 	"github.com/conclave-voice/conclave/api/v1"
 	"github.com/conclave-voice/conclave/conference"
+	"github.com/conclave-voice/conclave/internal/telephone"
 	"github.com/conclave-voice/conclave/store"
 	"github.com/conclave-voice/conclave/store/personal"
-	"github.com/conclave-voice/conclave/store/telephone"
 )
 
 // subjects finds out whose personal data a request means.

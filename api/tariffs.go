@@ -13,9 +13,9 @@ import (
 	"github.com/conclave-voice/conclave/api/internal/problem"
 	"github.com/conclave-voice/conclave/api/rateimport"
 	"github.com/conclave-voice/conclave/api/v1"
+	"github.com/conclave-voice/conclave/internal/telephone"
+	"github.com/conclave-voice/conclave/internal/week"
 	"github.com/conclave-voice/conclave/store"
-	"github.com/conclave-voice/conclave/store/telephone"
-	"github.com/conclave-voice/conclave/store/week"
 )
 
 type tariffResource struct {

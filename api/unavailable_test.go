@@ -17,7 +17,6 @@ import (
 	"github.com/hashicorp/go-hclog"
 	"github.com/jonboulle/clockwork"
 
-	"github.com/conclave-voice/conclave/api/console"
 	v1 "github.com/conclave-voice/conclave/api/v1"
 	"github.com/conclave-voice/conclave/callflow/member"
 	"github.com/conclave-voice/conclave/callflow/peers"
@@ -32,6 +31,7 @@ import (
 	"github.com/conclave-voice/conclave/store/replica"
 	"github.com/conclave-voice/conclave/store/sqlstore"
 	"github.com/conclave-voice/conclave/testenv/browser"
+	"github.com/conclave-voice/conclave/web/portal"
 )
 
 // copied is a store whose tokens stay readable while it is unavailable.
@@ -180,10 +180,10 @@ func TestConsoleWithoutTheDatabase(t *testing.T) {
 	f, _, _ := withoutDatabase(t)
 	mux := http.NewServeMux()
 	mux.Handle("/api/", f.server.Config.Handler)
-	mux.Handle(console.Prefix, console.Handler())
+	mux.Handle(portal.Prefix, portal.Handler())
 	f.server.Config.Handler = mux
 	b := browser.Start(t)
-	b.Open(f.server.URL + console.Prefix + "#/conferences")
+	b.Open(f.server.URL + portal.Prefix + "#/conferences")
 	b.Click("main", "Use an API token")
 	b.Type("#token", f.tokens["operator"])
 	b.Click("form", "Sign in")

@@ -9,7 +9,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/conclave-voice/conclave/api/console"
 	"github.com/conclave-voice/conclave/api/v1"
 	"github.com/conclave-voice/conclave/media/soundfile"
 	"github.com/conclave-voice/conclave/office/mailbox"
@@ -17,6 +16,7 @@ import (
 	"github.com/conclave-voice/conclave/store"
 	"github.com/conclave-voice/conclave/testenv"
 	"github.com/conclave-voice/conclave/testenv/browser"
+	"github.com/conclave-voice/conclave/web/portal"
 )
 
 // twoSeconds is a tone of 1 kHz.
@@ -107,15 +107,15 @@ func TestConsoleVoiceMail(t *testing.T) {
 	f := newFixture(t, false)
 	mux := http.NewServeMux()
 	mux.Handle("/api/", f.server.Config.Handler)
-	mux.Handle(console.Prefix, console.Handler())
+	mux.Handle(portal.Prefix, portal.Handler())
 	f.server.Config.Handler = mux
 	box, boxes := f.leaveMessage(), f.config.Mailboxes
 	b := browser.Start(t)
-	b.Open(f.server.URL + console.Prefix)
+	b.Open(f.server.URL + portal.Prefix)
 	b.Holds("document.querySelector('main h1')")
 	b.Evaluate(fmt.Sprintf("sessionStorage.setItem('conclave-token', %q)", f.tokens["customer"]))
 	b.Open("about:blank")
-	b.Open(f.server.URL + console.Prefix + "#/voicemail")
+	b.Open(f.server.URL + portal.Prefix + "#/voicemail")
 	b.Click("tbody", "bob")
 	b.Shows("<b>Eve</b>")
 	b.Click("main", "Play")

@@ -5,8 +5,8 @@ import (
 	"strings"
 
 	"github.com/conclave-voice/conclave/internal/fault"
+	"github.com/conclave-voice/conclave/internal/telephone"
 	"github.com/conclave-voice/conclave/store"
-	"github.com/conclave-voice/conclave/store/telephone"
 )
 
 // WithCountry sets the country whose domestic numbers an account may call if it lists no destinations.

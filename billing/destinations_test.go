@@ -5,9 +5,9 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/conclave-voice/conclave/internal/telephone"
 	"github.com/conclave-voice/conclave/store"
 	"github.com/conclave-voice/conclave/store/money"
-	"github.com/conclave-voice/conclave/store/telephone"
 )
 
 func TestDefaultDestinationsAreDomestic(t *testing.T) {

@@ -10,9 +10,9 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/conclave-voice/conclave/billing/rating"
+	"github.com/conclave-voice/conclave/internal/week"
 	"github.com/conclave-voice/conclave/store"
 	"github.com/conclave-voice/conclave/store/money"
-	"github.com/conclave-voice/conclave/store/week"
 )
 
 var (

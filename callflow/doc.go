@@ -1,5 +1,5 @@
 // Package callflow screens the SIP requests of a node and dispatches them. It assembles the call core, and gives each admitted
-// INVITE to the application of the called number. It imports no application: cmd/node/server and cmd/node/office register them.
+// INVITE to the application of the called number. It imports no application: server and server/office register them.
 //
 //	app/*, office, jambonz  ──►  member, outbound, transfer  ──►  call  ──►  leg  ──►  sip/signaling
 //

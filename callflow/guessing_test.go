@@ -11,11 +11,11 @@ import (
 
 	"github.com/icholy/digest"
 
+	"github.com/conclave-voice/conclave/internal/telephone"
 	"github.com/conclave-voice/conclave/sip/screening"
 	"github.com/conclave-voice/conclave/sip/signaling"
 	"github.com/conclave-voice/conclave/store"
 	"github.com/conclave-voice/conclave/store/money"
-	"github.com/conclave-voice/conclave/store/telephone"
 	"github.com/conclave-voice/conclave/testenv/baresip"
 )
 

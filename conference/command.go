@@ -8,8 +8,8 @@ import (
 	"github.com/conclave-voice/conclave/conference/recording"
 	"github.com/conclave-voice/conclave/conference/roster"
 	"github.com/conclave-voice/conclave/conference/textlog"
+	"github.com/conclave-voice/conclave/internal/schedule"
 	"github.com/conclave-voice/conclave/store"
-	"github.com/conclave-voice/conclave/store/schedule"
 )
 
 // Verb is the operation of a Command. The values are part of the wire format between releases.

@@ -1,4 +1,4 @@
-// Package office has no code. Its folders are the office phone system, which cmd/node/office registers with the call core:
+// Package office has no code. Its folders are the office phone system, which server/office registers with the call core:
 //
 //	park, pickup, queue, voicemail  call handlers
 //	attendant                       the handler of menus

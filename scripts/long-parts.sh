@@ -4,34 +4,34 @@
 # PART, PACKAGES and TESTS; the last two are regular expressions. A test belongs to the first rule that matches its
 # package and its name. The last rule matches everything, so a new test cannot be left out.
 rules='
-media       ^(media|conference)(/|$)        .
-store       ^(store|billing)(/|$)           .
-release     ^cmd/node/acceptance$           ^TestRelease
-upgrade     ^cmd/node/acceptance$           ^TestUpgrade
-sdk         ^cmd/node/acceptance$           ^TestSDK
-video       ^cmd/node/acceptance$           ^TestVideo|RecordedVideo|LipSync
-browsers    ^cmd/node/acceptance$           ^Test(ChatFiles|Domain|Film|MeetingBy|Softphone)|FromOneCommand|RelayedPages|WithoutMedia
-meetings    ^cmd/node/acceptance(/sites)?$  ^Test(Video|MeetingPage|Captions|Lobby|Firefox)
-breakout    ^cmd/node/acceptance(/sites)?$  ^Test(Breakout|Interpreter)
-timing      ^cmd/node/acceptance$           MouthToEar|GapWhen|NoisyNeighbour|Thousand|LongQueue|ManyCalls|AudioSuffers|WithOnePort|LampsUnderLoad|RegistrationStorm|CostOf
-calls-1     ^cmd/node/acceptance$           ^Test[A-D]
-calls-2     ^cmd/node/acceptance$           ^Test[E-O]
-calls-3     ^cmd/node/acceptance$           .
-survival-1  ^cmd/node/acceptance/sites$     ^TestSurvivalAtOwn|^TestSurvivalOfUnlucky
-survival-2  ^cmd/node/acceptance/sites$     ^TestSurvival
-standby-1   ^cmd/node/acceptance/sites$     ^TestStandbyOf(Two|Three)Sites
-standby-2   ^cmd/node/acceptance/sites$     ^TestStandby
-database    ^cmd/node/acceptance/sites$     Database|TimeToTheRoom
-partitions  ^cmd/node/acceptance/sites$     Cut|Bridged
-sites       ^cmd/node/acceptance/sites$     .
-doors       ^cmd/node/acceptance/tenants$   EachDoor|ActorTravels
-calls-3     ^cmd/node/acceptance/tenants$   .
-lab         ^cmd/node/acceptance/           .
-lab         ^testenv/lab$                   .
-tools       ^(testenv|chaos)/               .
-node        ^cmd/node/                      .
-callflow    ^callflow$                      .
-packages    .                               .
+media       ^(media|conference)(/|$)  .
+store       ^(store|billing)(/|$)     .
+release     ^e2e$                     ^TestRelease
+upgrade     ^e2e$                     ^TestUpgrade
+sdk         ^e2e$                     ^TestSDK
+video       ^e2e$                     ^TestVideo|RecordedVideo|LipSync
+browsers    ^e2e$                     ^Test(ChatFiles|Domain|Film|MeetingBy|Softphone)|FromOneCommand|RelayedPages|WithoutMedia
+meetings    ^e2e(/sites)?$            ^Test(Video|MeetingPage|Captions|Lobby|Firefox)
+breakout    ^e2e(/sites)?$            ^Test(Breakout|Interpreter)
+timing      ^e2e$                     MouthToEar|GapWhen|NoisyNeighbour|Thousand|LongQueue|ManyCalls|AudioSuffers|WithOnePort|LampsUnderLoad|RegistrationStorm|CostOf
+calls-1     ^e2e$                     ^Test[A-D]
+calls-2     ^e2e$                     ^Test[E-O]
+calls-3     ^e2e$                     .
+survival-1  ^e2e/sites$               ^TestSurvivalAtOwn|^TestSurvivalOfUnlucky
+survival-2  ^e2e/sites$               ^TestSurvival
+standby-1   ^e2e/sites$               ^TestStandbyOf(Two|Three)Sites
+standby-2   ^e2e/sites$               ^TestStandby
+database    ^e2e/sites$               Database|TimeToTheRoom
+partitions  ^e2e/sites$               Cut|Bridged
+sites       ^e2e/sites$               .
+doors       ^e2e/tenants$             EachDoor|ActorTravels
+calls-3     ^e2e/tenants$             .
+lab         ^e2e/                     .
+lab         ^testenv/lab$             .
+tools       ^(testenv|chaos)/         .
+node        ^(cli|server)(/|$)        .
+callflow    ^callflow$                .
+packages    .                         .
 '
 
 # A part runs the tests of its rules, and then its function step_PART if there is one.
@@ -46,7 +46,7 @@ step_media() {
 
 step_node() {
 	say "several nodes with the race detector"
-	CONCLAVE_RACE_NODES=1 run_raced -run 'TestOneRoomForAllSites|TestIngressIsKilled' ./cmd/node/acceptance
+	CONCLAVE_RACE_NODES=1 run_raced -run 'TestOneRoomForAllSites|TestIngressIsKilled' ./e2e
 }
 
 step_packages() {
@@ -76,7 +76,7 @@ step_benchmarks() {
 
 step_simulation() {
 	say "100 nodes in one process, which is too much for the race detector"
-	run -count=1 -run . -timeout 30m ./cmd/node/simulation
+	run -count=1 -run . -timeout 30m ./server/simulation
 }
 
 step_exploration() {
@@ -136,7 +136,7 @@ run_tests_of() { # PART
 	selection=$(select_tests "$1")
 	while read -ra words && [ ${#words[@]} -gt 0 ]; do
 		side_by_side=()
-		if printf '%s\n' "${words[@]:2}" | grep -E "$callers|/(cmd/node|testenv|chaos)/" >/dev/null; then
+		if printf '%s\n' "${words[@]:2}" | grep -E "$callers|/(cli|server|testenv|chaos)(/|\$)" >/dev/null; then
 			compile_ahead "${words[@]:2}"
 			side_by_side=(-p 1) # phones and nodes keep real time
 		fi

@@ -10,9 +10,9 @@ import (
 	"strings"
 	"time"
 
+	"github.com/conclave-voice/conclave/internal/telephone"
+	"github.com/conclave-voice/conclave/internal/week"
 	"github.com/conclave-voice/conclave/store/money"
-	"github.com/conclave-voice/conclave/store/telephone"
-	"github.com/conclave-voice/conclave/store/week"
 )
 
 // Carriers stores carriers and outbound routes.

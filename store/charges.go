@@ -3,7 +3,7 @@ package store
 import (
 	"strings"
 
-	"github.com/conclave-voice/conclave/store/telephone"
+	"github.com/conclave-voice/conclave/internal/telephone"
 )
 
 // RecordUser is the SIP user on whose behalf a call was made or taken, as it was then. It is always a user of the paying customer. The

@@ -4,7 +4,7 @@ import (
 	"context"
 	"time"
 
-	"github.com/conclave-voice/conclave/store/telephone"
+	"github.com/conclave-voice/conclave/internal/telephone"
 )
 
 // Emergency marks an emergency call, or a callback to its caller. Only the admission of a call makes one. Its methods take nil for any

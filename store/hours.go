@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/conclave-voice/conclave/store/week"
+	"github.com/conclave-voice/conclave/internal/week"
 )
 
 // OpeningHours are the settings of a GroupHours. Their JSON is the stored format.

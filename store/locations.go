@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/conclave-voice/conclave/store/telephone"
+	"github.com/conclave-voice/conclave/internal/telephone"
 )
 
 // Limits of EmergencySettings.

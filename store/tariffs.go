@@ -4,8 +4,8 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/conclave-voice/conclave/internal/week"
 	"github.com/conclave-voice/conclave/store/money"
-	"github.com/conclave-voice/conclave/store/week"
 )
 
 // Tariff names a set of rates in one currency.

@@ -6,8 +6,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/conclave-voice/conclave/internal/week"
 	"github.com/conclave-voice/conclave/store/money"
-	"github.com/conclave-voice/conclave/store/week"
 )
 
 // A price that nothing can be charged by is refused when it is set, and the error

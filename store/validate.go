@@ -8,8 +8,8 @@ import (
 	"time"
 	"unicode/utf8"
 
+	"github.com/conclave-voice/conclave/internal/week"
 	"github.com/conclave-voice/conclave/store/money"
-	"github.com/conclave-voice/conclave/store/week"
 )
 
 func invalid(field string, value any, fix string) error {

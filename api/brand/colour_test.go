@@ -35,7 +35,7 @@ func TestContrast(t *testing.T) {
 
 // The other colours are read from the style sheets, so that a change there cannot break the promise unnoticed.
 func TestEveryColourIsLegible(t *testing.T) {
-	for _, file := range []string{"../console/web/style.css", "../join/web/base.css"} {
+	for _, file := range []string{"../../web/portal/assets/style.css", "../../web/meeting/assets/base.css"} {
 		css, err := os.ReadFile(file)
 		if err != nil {
 			t.Fatal(err)

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/conclave-voice/conclave/store/schedule"
+	"github.com/conclave-voice/conclave/internal/schedule"
 )
 
 // Invitation invites people to a room's conferences.

@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/conclave-voice/conclave/store/schedule"
+	"github.com/conclave-voice/conclave/internal/schedule"
 )
 
 var now = time.Date(2026, 3, 1, 12, 0, 0, 0, time.UTC)

@@ -26,7 +26,7 @@ func paths(t reflect.Type, prefix string) (list []string) {
 	return list
 }
 
-// TestRoomFieldsEndToEnd in cmd/node/acceptance takes each described field through CLI, spreadsheet and portal.
+// TestRoomFieldsEndToEnd in e2e takes each described field through CLI, spreadsheet and portal.
 func TestEveryFieldOfTheAPIIsDescribed(t *testing.T) {
 	var described []string
 	for _, f := range All() {

@@ -11,9 +11,9 @@ import (
 
 	"github.com/conclave-voice/conclave/api/internal/problem"
 	"github.com/conclave-voice/conclave/api/v1"
+	"github.com/conclave-voice/conclave/internal/telephone"
 	"github.com/conclave-voice/conclave/store"
 	"github.com/conclave-voice/conclave/store/spreadsheet"
-	"github.com/conclave-voice/conclave/store/telephone"
 )
 
 // plan holds the changes of one import.

@@ -4,9 +4,9 @@ import (
 	"testing"
 	"time"
 
+	"github.com/conclave-voice/conclave/internal/week"
 	"github.com/conclave-voice/conclave/store"
 	"github.com/conclave-voice/conclave/store/money"
-	"github.com/conclave-voice/conclave/store/week"
 )
 
 // price models docs/operator/billing.md. Durations are in seconds.

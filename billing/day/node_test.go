@@ -44,7 +44,7 @@ type node struct {
 	given   []time.Time               // when it was declared lost; guarded by history.mu
 }
 
-// run is one lifetime of a node's process, wired as in cmd/node/server.
+// run is one lifetime of a node's process, wired as in server.
 type run struct {
 	*node
 	store.NodeRun

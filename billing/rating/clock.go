@@ -4,7 +4,7 @@ import (
 	"math"
 	"time"
 
-	"github.com/conclave-voice/conclave/store/week"
+	"github.com/conclave-voice/conclave/internal/week"
 )
 
 const (

@@ -6,9 +6,9 @@ import (
 	"testing"
 	"time"
 
+	"github.com/conclave-voice/conclave/internal/week"
 	"github.com/conclave-voice/conclave/store"
 	"github.com/conclave-voice/conclave/store/money"
-	"github.com/conclave-voice/conclave/store/week"
 )
 
 // The worked examples of docs/operator/billing.md, and the further cases that it links to.

@@ -7,9 +7,9 @@ import (
 	"math/bits"
 	"time"
 
+	"github.com/conclave-voice/conclave/internal/week"
 	"github.com/conclave-voice/conclave/store"
 	"github.com/conclave-voice/conclave/store/money"
-	"github.com/conclave-voice/conclave/store/week"
 )
 
 // MaxStay is the longest duration that is rated or reserved: one year.

@@ -6,9 +6,9 @@ import (
 	"testing"
 	"time"
 
+	"github.com/conclave-voice/conclave/internal/week"
 	"github.com/conclave-voice/conclave/store"
 	"github.com/conclave-voice/conclave/store/money"
-	"github.com/conclave-voice/conclave/store/week"
 )
 
 // history is a random half year of two customers, written to a real store.

@@ -4,7 +4,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/conclave-voice/conclave/store/week"
+	"github.com/conclave-voice/conclave/internal/week"
 )
 
 func TestMonthStart(t *testing.T) {

@@ -7,8 +7,8 @@ import (
 	"strings"
 
 	"github.com/conclave-voice/conclave/callflow/dialplan/routing"
+	"github.com/conclave-voice/conclave/internal/telephone"
 	"github.com/conclave-voice/conclave/store"
-	"github.com/conclave-voice/conclave/store/telephone"
 )
 
 // NoEmergencyRoute is the ErrEmergency of a phone that has dialled an emergency number which no carrier takes.

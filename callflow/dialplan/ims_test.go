@@ -6,8 +6,8 @@ import (
 	"testing"
 
 	"github.com/conclave-voice/conclave/callflow/rights"
+	"github.com/conclave-voice/conclave/internal/telephone"
 	"github.com/conclave-voice/conclave/store"
-	"github.com/conclave-voice/conclave/store/telephone"
 )
 
 // subscribers is a catalogue in which all users present one number, which leads to bob.

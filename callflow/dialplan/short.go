@@ -4,8 +4,8 @@ import (
 	"fmt"
 
 	"github.com/conclave-voice/conclave/callflow/dialplan/routing"
+	"github.com/conclave-voice/conclave/internal/telephone"
 	"github.com/conclave-voice/conclave/store"
-	"github.com/conclave-voice/conclave/store/telephone"
 )
 
 // publicShort resolves a short number such as 116117, if it has a route. Otherwise it returns neither a target nor an error.

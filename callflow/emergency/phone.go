@@ -6,9 +6,9 @@ import (
 	"net/url"
 
 	"github.com/conclave-voice/conclave/callflow/outbound"
+	"github.com/conclave-voice/conclave/internal/telephone"
 	"github.com/conclave-voice/conclave/sip/signaling"
 	"github.com/conclave-voice/conclave/store"
-	"github.com/conclave-voice/conclave/store/telephone"
 )
 
 // choiceHeader has the percent-encoded name of the location that a softphone's user has chosen. Any other value means none of them.

@@ -10,7 +10,7 @@ import (
 	"github.com/conclave-voice/conclave/testenv/wiretest"
 )
 
-// Compressed payloads keep their JSON. TestRPCWireFormat in cmd/node/clustering freezes the messages around them.
+// Compressed payloads keep their JSON. TestRPCWireFormat in server/clustering freezes the messages around them.
 func TestCompressedWireFormat(t *testing.T) {
 	wiretest.Check(t, "testdata/compressed.golden", map[string]reflect.Type{
 		methodRunning: reflect.TypeFor[[]conference.Running](),

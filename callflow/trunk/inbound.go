@@ -5,9 +5,9 @@ import (
 	"net/url"
 	"slices"
 
+	"github.com/conclave-voice/conclave/internal/telephone"
 	"github.com/conclave-voice/conclave/sip/signaling"
 	"github.com/conclave-voice/conclave/store"
-	"github.com/conclave-voice/conclave/store/telephone"
 )
 
 // Invite is an inbound call; a *signaling.Invite.

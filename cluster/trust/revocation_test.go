@@ -14,7 +14,7 @@ import (
 	"github.com/conclave-voice/conclave/cluster/certs"
 	"github.com/conclave-voice/conclave/cluster/membership"
 	"github.com/conclave-voice/conclave/cluster/rpc"
-	"github.com/conclave-voice/conclave/cmd/node/clustering/clustertest"
+	"github.com/conclave-voice/conclave/server/clustering/clustertest"
 )
 
 // revoke returns a list that revokes a node. It is backdated, so that a certificate issued right after it is valid.

@@ -1,6 +1,6 @@
 // Command conclave takes calls, hosts conferences and charges for them.
 package main
 
-import "github.com/conclave-voice/conclave/cmd/node/program"
+import "github.com/conclave-voice/conclave/cli/program"
 
 func main() { program.Main() }

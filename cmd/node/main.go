@@ -2,6 +2,6 @@
 // by that name keep working.
 package main
 
-import "github.com/conclave-voice/conclave/cmd/node/program"
+import "github.com/conclave-voice/conclave/cli/program"
 
 func main() { program.Main() }

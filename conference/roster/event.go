@@ -3,8 +3,8 @@ package roster
 import (
 	"time"
 
+	"github.com/conclave-voice/conclave/internal/schedule"
 	"github.com/conclave-voice/conclave/store"
-	"github.com/conclave-voice/conclave/store/schedule"
 )
 
 // Kind is the type of an event. The comment of each constant names the fields that it uses.

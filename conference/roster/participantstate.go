@@ -3,8 +3,8 @@ package roster
 import (
 	"time"
 
+	"github.com/conclave-voice/conclave/internal/schedule"
 	"github.com/conclave-voice/conclave/store"
-	"github.com/conclave-voice/conclave/store/schedule"
 )
 
 // Standing is a participant's state, together with that of its conference. It is restored in the next conference after a move or

@@ -4,8 +4,8 @@ import (
 	"slices"
 	"time"
 
+	"github.com/conclave-voice/conclave/internal/schedule"
 	"github.com/conclave-voice/conclave/store"
-	"github.com/conclave-voice/conclave/store/schedule"
 )
 
 // Traits are a member's properties that are fixed when it joins.

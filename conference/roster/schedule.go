@@ -3,8 +3,8 @@ package roster
 import (
 	"time"
 
+	"github.com/conclave-voice/conclave/internal/schedule"
 	"github.com/conclave-voice/conclave/store"
-	"github.com/conclave-voice/conclave/store/schedule"
 )
 
 // A room with a schedule releases its callers at the end of each conference, after a warning.

@@ -4,8 +4,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/conclave-voice/conclave/internal/schedule"
 	"github.com/conclave-voice/conclave/store"
-	"github.com/conclave-voice/conclave/store/schedule"
 )
 
 // tick advances the time second by second, and returns when each kind of event occurred.

@@ -9,7 +9,7 @@ import (
 
 	"go.yaml.in/yaml/v4"
 
-	"github.com/conclave-voice/conclave/store/week"
+	"github.com/conclave-voice/conclave/internal/week"
 )
 
 // condition holds if each name has one of its values. The name "time" has times of the week or days of the year, in the zone

@@ -14,5 +14,5 @@
 //  1. In verbs.go, add its type with a check method, and an entry in known.
 //  2. In package program, add its case to Session.perform, and a scenario to the tests.
 //  3. Add it to the table in docs/integrator/applications.md.
-//  4. Give it a door in cmd/node/acceptance/tenants/doors_phones_test.go, which says who is heard and who pays.
+//  4. Give it a door in e2e/tenants/doors_phones_test.go, which says who is heard and who pays.
 package verb

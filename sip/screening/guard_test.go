@@ -11,7 +11,7 @@ import (
 	"github.com/jonboulle/clockwork"
 	"pgregory.net/rapid"
 
-	"github.com/conclave-voice/conclave/store/telephone"
+	"github.com/conclave-voice/conclave/internal/telephone"
 )
 
 func newGuard(t interface{ Fatal(...any) }, c GuardConfig) (*Guard, *clockwork.FakeClock) {

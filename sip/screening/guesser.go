@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/conclave-voice/conclave/store/telephone"
+	"github.com/conclave-voice/conclave/internal/telephone"
 )
 
 // Key identifies a counter of wrong guesses. ID is a hash, so it has a fixed size and is the same at all nodes.

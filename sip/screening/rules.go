@@ -8,8 +8,8 @@ import (
 	"unicode/utf8"
 
 	"github.com/conclave-voice/conclave/internal/fault"
+	"github.com/conclave-voice/conclave/internal/telephone"
 	"github.com/conclave-voice/conclave/store"
-	"github.com/conclave-voice/conclave/store/telephone"
 )
 
 // Caller describes a call before any challenge.

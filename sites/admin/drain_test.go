@@ -8,7 +8,7 @@ import (
 	v1 "github.com/conclave-voice/conclave/api/v1"
 	"github.com/conclave-voice/conclave/cluster/registry"
 	"github.com/conclave-voice/conclave/cluster/rpc"
-	"github.com/conclave-voice/conclave/cmd/node/clustering/clustertest"
+	"github.com/conclave-voice/conclave/server/clustering/clustertest"
 	"github.com/conclave-voice/conclave/sites"
 	"github.com/conclave-voice/conclave/sites/reach"
 	"github.com/conclave-voice/conclave/store"

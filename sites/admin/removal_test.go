@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"github.com/conclave-voice/conclave/cluster/membership"
-	"github.com/conclave-voice/conclave/cmd/node/clustering/clustertest"
+	"github.com/conclave-voice/conclave/server/clustering/clustertest"
 )
 
 // knows reports whether a node lists another one, alive or not.

@@ -8,8 +8,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/conclave-voice/conclave/internal/week"
 	"github.com/conclave-voice/conclave/store"
-	"github.com/conclave-voice/conclave/store/week"
 )
 
 var carrierTests = []test{

@@ -6,8 +6,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/conclave-voice/conclave/internal/schedule"
 	"github.com/conclave-voice/conclave/store"
-	"github.com/conclave-voice/conclave/store/schedule"
 )
 
 var roomTests = []test{

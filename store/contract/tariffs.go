@@ -5,9 +5,9 @@ import (
 	"slices"
 	"time"
 
+	"github.com/conclave-voice/conclave/internal/week"
 	"github.com/conclave-voice/conclave/store"
 	"github.com/conclave-voice/conclave/store/money"
-	"github.com/conclave-voice/conclave/store/week"
 )
 
 var tariffTests = []test{

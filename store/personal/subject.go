@@ -8,8 +8,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/conclave-voice/conclave/internal/telephone"
 	"github.com/conclave-voice/conclave/store"
-	"github.com/conclave-voice/conclave/store/telephone"
 )
 
 // Kind is the type of a subject.

@@ -6,8 +6,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/conclave-voice/conclave/internal/telephone"
 	"github.com/conclave-voice/conclave/store"
-	"github.com/conclave-voice/conclave/store/telephone"
 )
 
 func german(t *testing.T, typed string) (Subject, error) {

@@ -8,8 +8,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/conclave-voice/conclave/internal/week"
 	"github.com/conclave-voice/conclave/store"
-	"github.com/conclave-voice/conclave/store/week"
 )
 
 // carriers is the entity of a carrier with its routes.

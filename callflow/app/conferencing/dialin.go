@@ -13,10 +13,10 @@ import (
 	"github.com/conclave-voice/conclave/callflow/member"
 	"github.com/conclave-voice/conclave/conference"
 	"github.com/conclave-voice/conclave/conference/mixer"
+	"github.com/conclave-voice/conclave/internal/schedule"
 	"github.com/conclave-voice/conclave/media/prompt"
 	"github.com/conclave-voice/conclave/sip/screening"
 	"github.com/conclave-voice/conclave/store"
-	"github.com/conclave-voice/conclave/store/schedule"
 )
 
 // Saved is the share of a dial-in in its call's checkpoint. Its JSON is the format between nodes.

@@ -44,6 +44,9 @@ type joinClaims struct {
 	Name string `json:"name,omitempty"`
 }
 
+// WatchPath is the page that a link to a recording opens.
+const WatchPath = "/watch/"
+
 // JoinPath is where a room's page is. It asks for the access code.
 func JoinPath(room store.RoomID) string { return "/join/" + string(room) }
 

@@ -6,8 +6,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/conclave-voice/conclave/internal/week"
 	"github.com/conclave-voice/conclave/store"
-	"github.com/conclave-voice/conclave/store/week"
 )
 
 // Route is a carrier that can take a call.

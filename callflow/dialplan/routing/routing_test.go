@@ -9,9 +9,9 @@ import (
 
 	"pgregory.net/rapid"
 
+	"github.com/conclave-voice/conclave/internal/week"
 	"github.com/conclave-voice/conclave/store"
 	"github.com/conclave-voice/conclave/store/money"
-	"github.com/conclave-voice/conclave/store/week"
 )
 
 // monday is a Monday at noon in UTC.

@@ -4,8 +4,8 @@ import (
 	"cmp"
 	"time"
 
+	"github.com/conclave-voice/conclave/internal/telephone"
 	"github.com/conclave-voice/conclave/store"
-	"github.com/conclave-voice/conclave/store/telephone"
 )
 
 // Short is a number without a country code.

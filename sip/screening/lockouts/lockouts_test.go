@@ -3,9 +3,9 @@ package lockouts_test
 import (
 	"testing"
 
-	"github.com/conclave-voice/conclave/cmd/node/clustering/clustertest"
+	"github.com/conclave-voice/conclave/internal/telephone"
+	"github.com/conclave-voice/conclave/server/clustering/clustertest"
 	"github.com/conclave-voice/conclave/sip/screening"
-	"github.com/conclave-voice/conclave/store/telephone"
 )
 
 // A lockout applies at all nodes of all sites, and survives a restart.

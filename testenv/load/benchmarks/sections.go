@@ -10,9 +10,9 @@ import (
 // The packages that have the loads.
 const (
 	tool       = "./testenv/load/conclave-load"
-	acceptance = "./cmd/node/acceptance"
-	sites      = "./cmd/node/acceptance/sites"
-	cost       = "./cmd/node/acceptance/cost"
+	acceptance = "./e2e"
+	sites      = "./e2e/sites"
+	cost       = "./e2e/cost"
 )
 
 // section is a table of BENCHMARKS.md, whose text states the sizes of the loads.

@@ -1,2 +1,0 @@
-// Package setting parses values that the settings of several units have. Its errors name the flag and the fix.
-package setting

@@ -1,0 +1,161 @@
+package e2e
+
+import (
+	"fmt"
+	"net/netip"
+	"path/filepath"
+	"testing"
+	"time"
+
+	"github.com/conclave-voice/conclave/api/v1"
+	"github.com/conclave-voice/conclave/testenv"
+	"github.com/conclave-voice/conclave/testenv/baresip"
+	"github.com/conclave-voice/conclave/testenv/caller"
+	"github.com/conclave-voice/conclave/testenv/node"
+	"github.com/conclave-voice/conclave/testenv/tone"
+)
+
+var menuTone = tone.Caller(5)
+
+func menuGreeting(t *testing.T) (file string) {
+	file = filepath.Join(t.TempDir(), "greeting.wav")
+	must(t, tone.Sine(8000, menuTone, -20, 30*time.Second).WriteWAV(file))
+	return file
+}
+
+// retype replaces the text of a dialog's field.
+func (a officeAdmin) retype(name, text string) {
+	a.t.Helper()
+	field := fmt.Sprintf("dialog [name=%s]", name)
+	a.Holds(fmt.Sprintf("document.querySelector(%q) !== null", field))
+	a.Evaluate(fmt.Sprintf("document.querySelector(%q).value = ''", field))
+	a.Type(field, text)
+}
+
+func TestHoursAndMenuAreSetUpInThePortal(t *testing.T) {
+	testenv.Long(t)
+	ctx := within(t, 5*time.Minute)
+	n := startRun(t, ctx)
+	a, r := signInOfficeAdmin(t, ctx, n), reception{t, ctx}
+	a.Click("nav", "SIP users")
+	var phones []*baresip.Phone
+	for i, name := range []string{"ann", "bob", "cat"} {
+		a.Click("main", "New SIP user")
+		a.Type("dialog [name=username]", name)
+		a.Type("dialog [name=extension]", fmt.Sprint(101+i))
+		a.Click("dialog", "Add user")
+		phones = append(phones, a.configurePhone(i+1))
+	}
+
+	a.Click("nav", "Call groups")
+	a.Click("main", "New menu")
+	a.retype("name", "Day menu")
+	a.Choose("dialog [name=file]", menuGreeting(t))
+	a.retype("key1", "101")
+	a.retype("key2", "nobody")
+	a.Click("dialog", "Save")
+	a.Shows("destination of key 2")
+	a.retype("key2", phones[1].Name())
+	a.inspect("menu-form")
+	a.confirm("Save")
+	a.Shows("Key 1", "ann")
+
+	auckland, err := time.LoadLocation("Pacific/Auckland")
+	must(t, err)
+	now := time.Now().In(auckland)
+	threeHours := func(from time.Time) string {
+		return from.Format("Monday 3pm") + " to " + from.Add(3*time.Hour).Format("3pm")
+	}
+	a.Click("nav", "Call groups")
+	a.Click("main", "New opening hours")
+	for name, text := range map[string]string{
+		"name": "Main", "extension": "100", "zone": auckland.String(), "times": threeHours(now.Add(-time.Hour)),
+		"open": "Day menu", "closed": "103", "holiday": "102",
+	} {
+		a.retype(name, text)
+	}
+	a.inspect("hours-form")
+	a.confirm("Save")
+	a.Shows("Turn the night key on", "*28100")
+	a.inspect("hours")
+	command(t, ctx, n, "numbers", "add", receptionNumber, "--forward", "sip:Main@conclave", "--account", "conf1234")
+	command(t, ctx, n, "tariffs", "set-rate", "Standard", "0.02", "--service", "incoming", "--first", "600", "--next", "60")
+
+	reaches := func(key string, nth int) {
+		t.Helper()
+		outside := phone(t, 0, baresip.Options{})
+		must(t, outside.Dial(ctx, receptionNumber, n.SIP()))
+		if key != "" {
+			must(t, outside.Hears(ctx, menuTone, 300*time.Millisecond))
+			must(t, outside.SendDigits(ctx, key))
+		}
+		rings(t, ctx, phones[nth])
+		must(t, phones[nth].Accept(ctx))
+		must(t, outside.Hears(ctx, tone.Caller(nth+1), 300*time.Millisecond))
+		must(t, outside.Hangup(ctx))
+		_, err := phones[nth].Closed(ctx)
+		must(t, err)
+	}
+	t.Log("by day the caller chooses")
+	reaches("1", 0)
+
+	t.Log("a phone's night key closes the office, and the portal opens it again")
+	addUser(t, ctx, n, "desk", "conf1234")
+	desk := r.register("desk", n)
+	lamp := r.lamp(desk, "*28100")
+	r.dialCode(desk, "*28100")
+	must(t, lamp.Await(ctx, caller.Lit))
+	reaches("", 2)
+	a.Click("main", "Turn the night key off")
+	must(t, lamp.Await(ctx, caller.Dark))
+	reaches("2", 1)
+
+	t.Log("the clock closes it too, and the number follows a new name")
+	a.Click("main", "Edit")
+	a.retype("name", "Head office")
+	a.retype("times", threeHours(now.Add(2*time.Hour)))
+	a.confirm("Save")
+	reaches("", 2)
+	a.Click("main", "Edit")
+	a.retype("holidays", now.Format("2 January")+" - "+now.AddDate(0, 0, 1).Format("2 January"))
+	a.confirm("Save")
+	a.Shows("Closed for a holiday")
+	reaches("", 1)
+	r.charged(n, 5)
+	var prompts []v1.Prompt
+	must(t, n.Read(ctx, &prompts, "prompts", "list"))
+	if len(prompts) != 1 {
+		t.Errorf("the refused form has left its upload: %v", prompts)
+	}
+}
+
+// The night key is pressed at one site, and a caller at the other loses its node during the night's menu.
+func TestMenuOutlivesItsNode(t *testing.T) {
+	testenv.Long(t)
+	t.Parallel()
+	node.Several(t)
+	ctx := within(t, 4*time.Minute)
+	c := startCluster(t, ctx, []string{"a1", "a2", "a3"}, []string{"b1"})
+	lost, b1 := c.nodes["a1"], c.nodes["b1"]
+	r := newReception(t, ctx, b1, "acme-1")
+	command(t, ctx, b1, "prompts", "upload", "custom-night", menuGreeting(t), "--customer", "Acme")
+	command(t, ctx, b1, "groups", "add", "night", "--account", "acme-1", "--kind", "menu", "--greeting", "custom-night", "--choice", "1=bob")
+	r.forwardToGroup(b1, "acme-1", "--kind", "hours", "--zone", "UTC", "--when-open", "cat", "--when-closed", "night")
+	bob := r.register("bob", b1)
+	r.dialCode(bob, "*28200")
+	r.awaitQueue(lost, "the night key is on", func(s v1.GroupStatus) bool { return s.Hours.Night })
+
+	at := netip.MustParseAddrPort(lost.SIP())
+	outside, err := r.phone().Call(ctx, caller.Dial{To: at, Number: receptionNumber, Tone: parkTones["outside"]})
+	must(t, err)
+	must(t, outside.AwaitTone(ctx, int(menuTone), 3*time.Second)) // meanwhile the call is replicated
+	lost.Kill9()
+	must(t, outside.AwaitNoTone(ctx, int(menuTone), 200*time.Millisecond))
+	must(t, outside.AwaitTone(ctx, int(menuTone), time.Second))
+	must(t, outside.Press("1"))
+	r.takes(bob, outside)
+	must(t, lost.Restart(ctx))
+	must(t, lost.WaitReady(ctx))
+	r.charged(b1, 1)
+	c.balanced()
+}

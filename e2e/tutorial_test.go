@@ -1,0 +1,211 @@
+package e2e
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"io"
+	"net/http"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/conclave-voice/conclave/api/v1"
+	"github.com/conclave-voice/conclave/testenv/loopback"
+	"github.com/conclave-voice/conclave/testenv/node"
+	"github.com/conclave-voice/conclave/testenv/process"
+	"github.com/conclave-voice/conclave/testenv/tools"
+)
+
+// The shell blocks of docs/tutorial.md work as written, on an empty machine and on `conclave dev`. Only the ports differ.
+func TestTutorial(t *testing.T) {
+	t.Parallel()
+	tools.Need(t, tools.Baresip)
+	t.Run("empty", func(t *testing.T) {
+		t.Parallel()
+		ports := loopback.Ports(t, 4)
+		r := readTutorial(t, loopback.Address(ports), loopback.Address(ports+2))
+		token := regexp.MustCompile(`cv_\w+`).FindString(r.run("conclave init"))
+		server := r.start("node", "conclave run", nil)
+		r.block("export CONCLAVE_TOKEN")
+		r.env = append(r.env, "CONCLAVE_TOKEN="+token)
+		must(t, server.Poll(r.ctx, func() error { return r.shell("conclave nodes ready").Run() }))
+		r.fromTrunkToBill()
+	})
+	t.Run("dev", func(t *testing.T) {
+		t.Parallel()
+		n := node.Start(t, node.Options{})
+		r := readTutorial(t, n.SIP(), strings.TrimPrefix(n.API(), "http://"))
+		must(t, n.WaitReady(r.ctx))
+		for _, skipped := range []string{"conclave init", "conclave run", "export CONCLAVE_TOKEN"} {
+			r.block(skipped)
+		}
+		r.fromTrunkToBill()
+	})
+}
+
+// tutorial follows the page, one shell block after the other.
+type tutorial struct {
+	t      *testing.T
+	ctx    context.Context
+	dir    string
+	api    string
+	env    []string
+	page   string
+	blocks []string // those that are left
+}
+
+// readTutorial returns the tutorial at the end of its installation step.
+func readTutorial(t *testing.T, sip, api string) *tutorial {
+	text, err := os.ReadFile("../docs/tutorial.md")
+	must(t, err)
+	r := &tutorial{t: t, ctx: within(t, 2*time.Minute), dir: t.TempDir(), api: "http://" + api}
+	r.page = strings.NewReplacer("127.0.0.1:5060", sip, "127.0.0.1:8080", api,
+		"127.0.0.1:5070", loopback.Address(loopback.Ports(t, 2))).Replace(string(text))
+	for _, match := range regexp.MustCompile("(?s)```sh\n(.*?)```").FindAllStringSubmatch(r.page, -1) {
+		r.blocks = append(r.blocks, match[1])
+	}
+	r.block("go build")
+	must(t, os.Symlink(node.Program(t), filepath.Join(r.dir, "conclave")))
+	rtp := loopback.Ports(t, 20)
+	r.env = []string{"PATH=" + r.dir + ":" + os.Getenv("PATH"), "CONCLAVE_API=" + r.api,
+		fmt.Sprintf("CONCLAVE_RTP=%d-%d", rtp, rtp+19),
+		"CONCLAVE_MAX_MEDIA_LOAD=0", "CONCLAVE_STORE_TIMEOUT=3s"} // other tests keep the machine busy
+	return r
+}
+
+// fromTrunkToBill follows steps 3 to 7.
+func (r *tutorial) fromTrunkToBill() {
+	t := r.t
+	r.run("conclave rules add")
+	r.run("conclave rooms add")
+	r.run("gateway/config")
+
+	stdin, keyboard, err := os.Pipe()
+	must(t, err)
+	defer stdin.Close()
+	defer keyboard.Close()
+	gateway := r.start("gateway", "baresip -f", stdin)
+	press := func(keys string) {
+		r.says("`" + keys + "`")
+		_, err := keyboard.WriteString(keys)
+		must(t, err)
+	}
+	prints := func(text string, times int) {
+		r.says("`" + text + "`")
+		must(t, gateway.Poll(r.ctx, func() error {
+			if log, err := os.ReadFile(gateway.Log()); err != nil || strings.Count(string(log), text) < times {
+				return fmt.Errorf("baresip has not printed %q %d times", text, times)
+			}
+			return nil
+		}))
+	}
+
+	prints("Call established", 1)
+	press("135790#")
+	r.awaitJoined()
+	if shown := r.run("conclave conferences show"); !strings.Contains(shown, "moderator") {
+		t.Errorf("the conference has no moderator:\n%s", shown)
+	}
+	press("b")
+	r.awaitRecords(1)
+
+	dialOut := r.start("dial-out", "conclave rooms call", nil)
+	prints("Incoming call", 1)
+	press("a")
+	prints("Call established", 2)
+	press("1")
+	if code, err := dialOut.Wait(r.ctx); code != 0 || err != nil {
+		t.Fatalf("conclave rooms call: exit code %d, %v", code, err)
+	}
+	r.awaitJoined()
+	press("b")
+
+	var charges []string
+	for _, record := range r.awaitRecords(3) {
+		charges = append(charges, record.Service+" "+record.Amount.String())
+	}
+	slices.Sort(charges)
+	if want := []string{"conferencing 0.05", "conferencing 0.05", "outgoing 0.10"}; !slices.Equal(charges, want) {
+		t.Errorf("charges %q, want %q", charges, want)
+	}
+	r.says("a balance of 99.80")
+	if bill := r.run("conclave billing verify"); !strings.Contains(bill, "99.80") {
+		t.Errorf("the bill lacks the balance 99.80:\n%s", bill)
+	}
+	if len(r.blocks) > 0 {
+		t.Errorf("these blocks of the tutorial were not run: %q", r.blocks)
+	}
+}
+
+// block takes the next shell block, which must contain the text.
+func (r *tutorial) block(text string) string {
+	r.t.Helper()
+	if len(r.blocks) == 0 || !strings.Contains(r.blocks[0], text) {
+		r.t.Fatalf("the tutorial's next block should contain %q; these are left: %q", text, r.blocks)
+	}
+	next := r.blocks[0]
+	r.blocks = r.blocks[1:]
+	return next
+}
+
+// says fails the test if the tutorial's prose no longer has the text.
+func (r *tutorial) says(text string) {
+	r.t.Helper()
+	if !strings.Contains(r.page, text) {
+		r.t.Fatalf("the tutorial does not say %s", text)
+	}
+}
+
+func (r *tutorial) shell(script string) *exec.Cmd {
+	cmd := exec.CommandContext(r.ctx, "bash", "-ec", script)
+	cmd.Dir, cmd.Env = r.dir, append(os.Environ(), r.env...)
+	return cmd
+}
+
+// run runs the next block, and returns its output.
+func (r *tutorial) run(text string) string {
+	r.t.Helper()
+	script := r.block(text)
+	out, err := r.shell(script).CombinedOutput()
+	if err != nil {
+		r.t.Fatalf("%s%v\n%s", script, err, out)
+	}
+	return string(out)
+}
+
+// start runs the next block, a single command, in the background.
+func (r *tutorial) start(name, text string, stdin *os.File) *process.Process {
+	r.t.Helper()
+	return process.Start(r.t, process.Command{Name: name, Path: "bash", Args: []string{"-c", "exec " + r.block(text)},
+		Dir: r.dir, Env: r.env, Stdin: stdin})
+}
+
+// awaitJoined waits until the caller is in the conference, and so is charged.
+func (r *tutorial) awaitJoined() {
+	r.t.Helper()
+	await(r.t, r.ctx, "one caller in a conference", func() (string, bool) {
+		response, err := http.Get(r.api + "/metrics")
+		must(r.t, err)
+		defer response.Body.Close()
+		metrics, err := io.ReadAll(response.Body)
+		must(r.t, err)
+		line := regexp.MustCompile(`(?m)^conclave_calls_in_conferences\b.*`).FindString(string(metrics))
+		return line, strings.HasSuffix(line, " 1")
+	})
+}
+
+func (r *tutorial) awaitRecords(count int) []v1.XDR {
+	r.t.Helper()
+	return await(r.t, r.ctx, fmt.Sprint(count, " usage records"), func() (records []v1.XDR, ok bool) {
+		out, err := r.shell("conclave xdrs list --output json").Output()
+		must(r.t, err)
+		must(r.t, json.Unmarshal(out, &records))
+		return records, len(records) == count
+	})
+}
