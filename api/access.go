@@ -76,7 +76,7 @@ func (s *server) refuseUnauthenticated(ctx huma.Context, err error) {
 			"cannot check the token: %s, and this node's replica cannot confirm it; try another node", errUnavailable)
 	}
 	if internal && ctx.Context().Err() == nil {
-		s.logger.Error("API token check failed", "error", err)
+		s.Logger.Error("API token check failed", "error", err)
 	}
 	if p.GetStatus() == http.StatusUnauthorized {
 		ctx.SetHeader("WWW-Authenticate", "Bearer") // RFC 6750, section 3
@@ -99,8 +99,8 @@ func (s *server) audit(ctx huma.Context, next func(huma.Context)) {
 	op, u := ctx.Operation(), ctx.URL()
 	line := []any{"operation", op.OperationID, "path", u.Path, "who", who.Name, "source", ctx.RemoteAddr(), "status", ctx.Status()}
 	if op.Method == http.MethodGet {
-		s.logger.Debug("request", line...)
+		s.Logger.Debug("request", line...)
 		return
 	}
-	s.logger.Info("audit", line...)
+	s.Logger.Info("audit", line...)
 }

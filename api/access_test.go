@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/conclave-voice/conclave/api/auth"
+	"github.com/conclave-voice/conclave/api/sheets"
 	"github.com/conclave-voice/conclave/media/prompt"
 	"github.com/conclave-voice/conclave/media/soundfile"
 	"github.com/conclave-voice/conclave/store"
@@ -172,8 +173,8 @@ func bodies(d tenantData) map[string]string {
 	all["jambonz-add-application"] = `{"name":"newer","call_hook":"https://example.com/"}`
 	all["edit-retention"], all["edit-customer-retention"] = `{"traceDays":30}`, `{"traceDays":7}`
 	all["edit-customer-branding"] = all["edit-branding"]
-	for _, k := range spreadsheetKinds(new(server)) {
-		all["import-"+k.kind.Name] = "name,username,number\nnew,new,4989123\n"
+	for _, k := range sheets.Kinds {
+		all["import-"+k.Name] = "name,username,number\nnew,new,4989123\n"
 	}
 	return all
 }
@@ -181,8 +182,8 @@ func bodies(d tenantData) map[string]string {
 // queries returns the required query parameters of operations.
 func queries(d tenantData) map[string]string {
 	all := map[string]string{"add-prompt": "?name=welcome&customer=" + string(d.customer.ID)}
-	for _, k := range spreadsheetKinds(new(server)) {
-		all["import-"+k.kind.Name] = "?dryRun=true"
+	for _, k := range sheets.Kinds {
+		all["import-"+k.Name] = "?dryRun=true"
 	}
 	return all
 }

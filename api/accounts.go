@@ -36,13 +36,13 @@ func registerAccounts(s *server) {
 		summary: "List accounts", access: auth.Reader}, withScope(h.listAccounts))
 	register(s, endpoint{method: http.MethodPost, path: "/accounts", id: "add-account", tag: "Accounts",
 		summary: "Add an account", access: auth.Operator, status: http.StatusCreated, errors: []int{http.StatusConflict}},
-		drafted(s.drafts, addAccount))
+		drafted(newDrafter(s), addAccount))
 	register(s, endpoint{method: http.MethodGet, path: "/accounts/{account}", id: "get-account", tag: "Accounts",
 		summary: "Show an account", access: auth.Reader, errors: []int{http.StatusNotFound}}, withFound(h.account, h.getAccount))
 	register(s, endpoint{method: http.MethodPatch, path: "/accounts/{account}", id: "limit-account", tag: "Accounts",
 		summary: "Change an account's name, limits or tariff, or block it", access: auth.Operator,
 		errors: []int{http.StatusNotFound, http.StatusConflict}},
-		drafted(s.drafts, limitAccount))
+		drafted(newDrafter(s), limitAccount))
 	register(s, endpoint{method: http.MethodDelete, path: "/accounts/{account}", id: "remove-account", tag: "Accounts",
 		summary: "Remove an account",
 		doc: "It must have a zero balance, no active calls, and no rooms, SIP users, numbers, callbacks or tokens. " +

@@ -27,7 +27,7 @@ type adHocConferences struct {
 }
 
 func (h *liveCalls) registerAdHoc(s *server) {
-	a := adHocConferences{store: s.Store, database: s.Database, nodes: s.Nodes, live: s.live, active: newActiveConferences(s)}
+	a := adHocConferences{store: s.Store, database: s.Database, nodes: s.Nodes, live: newLiveCalls(s), active: newActiveConferences(s)}
 	open := commandEndpoint("conference", "Turn a call and its peer into an ad-hoc conference")
 	open.doc, open.errors = "The owner pays for each participant's time.", append(open.errors, http.StatusPaymentRequired)
 	register(s, open, a.open)

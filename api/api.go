@@ -128,53 +128,49 @@ type Config struct {
 type server struct {
 	Config
 	huma              huma.API
-	logger            hclog.Logger
-	live              *liveCalls
+	snapshot          snapshotter
 	auth              *auth.Service
 	refusals          refusals // of authenticated callers
 	anonymousRefusals refusals // of anonymous ones, counted apart so that they cannot crowd out the others
 	turns             turns
 	requests          *quota.Pool[store.CustomerID] // of customers, in progress
-	drafts            drafter
+}
+
+// newServer adds the middlewares to a document that has no operations yet.
+func newServer(c Config, document huma.API, snapshot snapshotter) *server {
+	if c.Workers == nil {
+		c.Workers = isolate.NewWorkers(c.Logger)
+	}
+	c.Store = c.Database.queueLogins(c.Store)
+	s := &server{Config: c, huma: document, snapshot: snapshot, auth: newAuth(c), turns: newTurns(c.ProcessorShare)}
+	s.requests = quota.NewPool[store.CustomerID](customerRequests, requestsEach)
+	document.UseMiddleware(s.audit, s.admit, s.share, s.receive, s.takeTurn)
+	return s
 }
 
 // New returns the handler of all paths under /api/.
 func New(c Config) http.Handler {
-	if c.Workers == nil {
-		c.Workers = isolate.NewWorkers(c.Logger)
-	}
-	c.Store = tokensInTurn{c.Store, c.Database.logins}
 	router := chi.NewRouter()
 	router.Use(limit, jambonzPaths, controlsocket.TokenFromProtocol)
 	router.NotFound(func(w http.ResponseWriter, r *http.Request) {
-		writeProblem(w, problem.New(http.StatusNotFound, "unknown path %s; see %s/openapi.json", problem.Excerpt(r.URL.Path), prefix))
+		problem.Write(w, problem.New(http.StatusNotFound, "unknown path %s; see %s/openapi.json", problem.Excerpt(r.URL.Path), prefix))
 	})
 	router.MethodNotAllowed(func(w http.ResponseWriter, r *http.Request) {
-		writeProblem(w, problem.New(http.StatusMethodNotAllowed, "%s does not support the method %s; see %s/openapi.json",
+		problem.Write(w, problem.New(http.StatusMethodNotAllowed, "%s does not support the method %s; see %s/openapi.json",
 			problem.Excerpt(r.URL.Path), problem.Excerpt(r.Method), prefix))
 	})
-	s := &server{Config: c, logger: c.Logger, auth: newAuth(c), turns: newTurns(c.ProcessorShare)}
-	s.requests = quota.NewPool[store.CustomerID](customerRequests, requestsEach)
-	s.live, s.drafts = newLiveCalls(c, s.auth), newDrafter(s)
-	s.huma = humachi.New(router, document())
+	s := newServer(c, humachi.New(router, document()), snapshotOf)
 	openapi.Serve(router, prefix+"/openapi", s.huma.OpenAPI())
 	router.Get(prefix+"/asyncapi.json", serveAsyncAPI(s.huma.OpenAPI()))
 	router.Handle(brand.Prefix+"*", brand.Handler(c.Copy, c.Logger))
 	router.Method(http.MethodGet, viewerPattern, newViewers(s))
-	s.huma.UseMiddleware(s.audit, s.admit, s.share, s.receive, s.takeTurn)
-	for _, resource := range []func(*server){
-		registerErasures, registerHolds,
-		registerCustomers, registerAccounts, registerTariffs, registerCarriers, registerCallbacks, registerProducts, registerBilling,
-		registerNumbers, registerRules, registerPushGateways, registerUsers, registerTokens, registerPeople, registerSessions, registerRooms,
-		registerInvitations, registerJoinLinks, registerCallLinks, registerConferences, registerParticipants, registerRecordings,
-		registerBreakoutRooms, registerPrompts, registerWebhooks, registerCalls, registerXDRs, registerUsage, registerCluster,
-		registerJournal, registerCodecs, registerTrail, registerSpreadsheets, registerStatements, registerRevenue, registerTranscripts,
-		registerCounts, registerPrices,
-		registerOffices, registerUserSettings, registerControlSocket, registerMailboxes, registerCallGroups, registerAgents, registerNightKeys,
-		registerPhoneAccounts, registerScripts, registerApplications, registerApplicationClients, registerLiveCalls, registerEvents,
-		registerPresence, registerUserCalls, registerPhoneSetup, registerSetup, registerBranding, registerRetention,
+	for _, register := range []func(*server){
+		registerAllOfAccounts, registerAllOfApplications, registerTrail, registerAllOfCallcontrol, registerAllOfCarriers,
+		registerAllOfConferences, registerSpreadsheets, registerAllOfNodes, registerAllOfNumbers, registerAllOfOffice,
+		registerAllOfPeople, registerAllOfPersonaldata, registerAllOfPricing, registerPrompts, registerAllOfRecordings,
+		registerAllOfRooms, registerAllOfSipusers, registerCalls, registerAllOfUsage,
 	} {
-		resource(s)
+		register(s)
 	}
 	return router
 }
@@ -195,4 +191,118 @@ func document() huma.Config {
 		"bearer": {Type: "http", Scheme: "bearer", Description: "An API token. Create one with: conclave tokens add"},
 	}
 	return c
+}
+
+// registerAllOfAccounts adds the package's operations.
+func registerAllOfAccounts(s *server) {
+	registerCustomers(s)
+	registerAccounts(s)
+	registerBilling(s)
+	registerPrices(s)
+	registerBranding(s)
+}
+
+// registerAllOfApplications adds the package's operations.
+func registerAllOfApplications(s *server) {
+	registerApplications(s)
+	registerScripts(s)
+	registerWebhooks(s)
+}
+
+// registerAllOfCallcontrol adds the package's operations.
+func registerAllOfCallcontrol(s *server) {
+	registerControlSocket(s)
+	registerApplicationClients(s)
+	registerLiveCalls(s)
+	registerEvents(s)
+}
+
+// registerAllOfCarriers adds the package's operations.
+func registerAllOfCarriers(s *server) {
+	registerCarriers(s)
+	registerCallbacks(s)
+	registerRules(s)
+}
+
+// registerAllOfConferences adds the package's operations.
+func registerAllOfConferences(s *server) {
+	registerConferences(s)
+	registerParticipants(s)
+	registerBreakoutRooms(s)
+}
+
+// registerAllOfNodes adds the package's operations.
+func registerAllOfNodes(s *server) {
+	registerCluster(s)
+	registerJournal(s)
+	registerCodecs(s)
+	registerSetup(s)
+}
+
+// registerAllOfNumbers adds the package's operations.
+func registerAllOfNumbers(s *server) {
+	registerNumbers(s)
+	registerCallLinks(s)
+}
+
+// registerAllOfOffice adds the package's operations.
+func registerAllOfOffice(s *server) {
+	registerOffices(s)
+	registerCallGroups(s)
+	registerAgents(s)
+	registerNightKeys(s)
+}
+
+// registerAllOfPeople adds the package's operations.
+func registerAllOfPeople(s *server) {
+	registerTokens(s)
+	registerPeople(s)
+	registerSessions(s)
+}
+
+// registerAllOfPersonaldata adds the package's operations.
+func registerAllOfPersonaldata(s *server) {
+	registerErasures(s)
+	registerHolds(s)
+	registerRetention(s)
+}
+
+// registerAllOfPricing adds the package's operations.
+func registerAllOfPricing(s *server) {
+	registerTariffs(s)
+	registerProducts(s)
+}
+
+// registerAllOfRecordings adds the package's operations.
+func registerAllOfRecordings(s *server) {
+	registerRecordings(s)
+	registerTranscripts(s)
+}
+
+// registerAllOfRooms adds the package's operations.
+func registerAllOfRooms(s *server) {
+	registerRooms(s)
+	registerInvitations(s)
+	registerJoinLinks(s)
+}
+
+// registerAllOfSipusers adds the package's operations.
+func registerAllOfSipusers(s *server) {
+	registerUsers(s)
+	registerPushGateways(s)
+	registerUserSettings(s)
+	registerMailboxes(s)
+	registerPhoneAccounts(s)
+	registerPresence(s)
+	registerUserCalls(s)
+	registerPhoneSetup(s)
+}
+
+// registerAllOfUsage adds the package's operations.
+func registerAllOfUsage(s *server) {
+	registerXDRs(s)
+	registerUsage(s)
+	registerStatements(s)
+	registerRevenue(s)
+	registerCounts(s)
 }

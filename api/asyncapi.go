@@ -17,12 +17,12 @@ import (
 )
 
 // serveAsyncAPI serves the description of the WebSockets (AsyncAPI 3.0). It is made from the Go types of events, and the REST operations.
-func serveAsyncAPI(rest *huma.OpenAPI) http.HandlerFunc {
-	document := sync.OnceValues(func() ([]byte, error) { return json.MarshalIndent(asyncAPI(rest), "", "  ") })
+func serveAsyncAPI(openAPI *huma.OpenAPI) http.HandlerFunc {
+	document := sync.OnceValues(func() ([]byte, error) { return json.MarshalIndent(asyncAPI(openAPI), "", "  ") })
 	return func(w http.ResponseWriter, _ *http.Request) {
 		text, err := document()
 		if err != nil {
-			writeProblem(w, problem.New(http.StatusInternalServerError, "cannot generate the AsyncAPI document: %s", err))
+			problem.Write(w, problem.New(http.StatusInternalServerError, "cannot generate the AsyncAPI document: %s", err))
 			return
 		}
 		w.Header().Set("Content-Type", "application/json")
@@ -30,7 +30,7 @@ func serveAsyncAPI(rest *huma.OpenAPI) http.HandlerFunc {
 	}
 }
 
-func asyncAPI(rest *huma.OpenAPI) map[string]any {
+func asyncAPI(openAPI *huma.OpenAPI) map[string]any {
 	type object = map[string]any
 	schemas := huma.NewMapRegistry("#/components/schemas/", huma.DefaultSchemaNamer)
 	kinds := append(events.Kinds(),
@@ -59,7 +59,7 @@ func asyncAPI(rest *huma.OpenAPI) map[string]any {
 		}
 	}
 	eventTypes := slices.Sorted(maps.Keys(messages))
-	socket := controlsocket.OperationsOf(rest).Describe(prefix+socketPath, eventTypes, rest.Components.Schemas, schemas)
+	socket := controlsocket.OperationsOf(openAPI).Describe(prefix+socketPath, eventTypes, openAPI.Components.Schemas, schemas)
 	socket.Operations["tellEvents"] = object{"action": "send", "channel": object{"$ref": "#/channels/events"}, "messages": used}
 	return object{
 		"asyncapi": "3.0.0", "defaultContentType": "application/json",

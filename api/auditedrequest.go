@@ -94,7 +94,7 @@ func runAudited(ctx context.Context, s *server, e endpoint, in any, handle bound
 	if !known || e.method == http.MethodGet && !e.audited {
 		return handle(ctx)
 	}
-	out, err := handle(store.WithAuditor(ctx, o.clerk(func() store.TrailEntry { return s.entry(o, auth.CallerOf(ctx)) })))
+	out, err := handle(store.WithAuditor(ctx, o.clerk(s.snapshot, func() store.TrailEntry { return s.entry(o, auth.CallerOf(ctx)) })))
 	if err != nil || o.audited {
 		return out, err
 	}
@@ -125,7 +125,7 @@ func requestedFields(e endpoint, o *auditedRequest, in any) map[string]string {
 // journalEntry journals an audit entry that no transaction has written, so that conferences can be controlled without the database.
 func (s *server) journalEntry(ctx context.Context, t store.TrailEntry) {
 	if err := s.Journal.PutTrailEntry(context.WithoutCancel(ctx), t); err != nil {
-		s.logger.Error("writing an audit trail entry failed", "operation", t.Operation, "who", t.By.Name, "source", t.By.Address, "object",
+		s.Logger.Error("writing an audit trail entry failed", "operation", t.Operation, "who", t.By.Name, "source", t.By.Address, "object",
 			t.Object.ID, "error", err)
 	}
 }

@@ -36,7 +36,7 @@ type blocks struct {
 }
 
 func registerBlocks(s *server) {
-	h := blocks{store: s.Store, switchboard: s.Switchboard, blockWait: s.BlockWait, clock: s.Clock, drafts: s.drafts}
+	h := blocks{store: s.Store, switchboard: s.Switchboard, blockWait: s.BlockWait, clock: s.Clock, drafts: newDrafter(s)}
 	refusals := []int{http.StatusNotFound, http.StatusConflict}
 	const ending = "The response is sent when the calls have ended at all sites, or after six seconds."
 	register(s, endpoint{method: http.MethodPost, path: "/accounts/{account}/block", id: "block-account", tag: "Accounts",

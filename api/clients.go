@@ -22,7 +22,7 @@ type inClient struct {
 }
 
 func registerApplicationClients(s *server) {
-	h := applicationClients{s.Clients, s.live}
+	h := applicationClients{s.Clients, newLiveCalls(s)}
 	e := endpoint{path: "/applications/{application}/client", tag: controlTag, access: auth.Manager, asks: true,
 		errors: []int{http.StatusNotFound, http.StatusConflict, http.StatusUpgradeRequired}}
 	const onSocket = "It works only as a command on " + prefix + socketPath + ". "

@@ -29,7 +29,7 @@ type conferenceControl struct {
 
 func newConferenceControl(s *server) conferenceControl {
 	return conferenceControl{
-		store: s.Store, database: s.Database, focus: s.Focus, hosted: s.Hosted, logger: s.logger, active: newActiveConferences(s),
+		store: s.Store, database: s.Database, focus: s.Focus, hosted: s.Hosted, logger: s.Logger, active: newActiveConferences(s),
 	}
 }
 

@@ -30,7 +30,7 @@ type conferenceResource struct {
 
 func registerConferences(s *server) {
 	h := conferenceResource{
-		store: s.Store, database: s.Database, focus: s.Focus, now: s.now, logger: s.logger, active: newActiveConferences(s),
+		store: s.Store, database: s.Database, focus: s.Focus, now: s.now, logger: s.Logger, active: newActiveConferences(s),
 		control: newConferenceControl(s),
 	}
 	register(s, endpoint{method: http.MethodGet, path: "/conferences", id: "list-conferences", tag: "Conferences",

@@ -6,6 +6,7 @@ import (
 	"net/http"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/conclave-voice/conclave/api/v1"
 	"github.com/conclave-voice/conclave/store"
@@ -31,8 +32,9 @@ func TestExportedCorrections(t *testing.T) {
 	if err != nil || len(rows) != 2 {
 		t.Fatalf("%s, %v", text, err)
 	}
-	for i, want := range map[int]string{0: string(p.ID), 1: rfc3339(truth.RecordedAt), 3: string(f.one.account.ID), 4: "USD", 5: "-0.04", 6: "0.06", 7: "0.02", 8: rfc3339(guess.EndedAt),
-		9: rfc3339(truth.EndedAt), 10: "90", 11: "30", 12: "120", 13: "40", 14: "node-failure", 15: "hangup"} {
+	for i, want := range map[int]string{0: string(p.ID), 1: truth.RecordedAt.UTC().Format(time.RFC3339Nano), 3: string(f.one.account.ID), 4: "USD", 5: "-0.04", 6: "0.06", 7: "0.02",
+		8: guess.EndedAt.UTC().Format(time.RFC3339Nano),
+		9: truth.EndedAt.UTC().Format(time.RFC3339Nano), 10: "90", 11: "30", 12: "120", 13: "40", 14: "node-failure", 15: "hangup"} {
 		if rows[1][i] != want {
 			t.Errorf("%s is %q, want %q", rows[0][i], rows[1][i], want)
 		}

@@ -31,12 +31,12 @@ func registerCustomers(s *server) {
 		summary: "List customers", access: auth.Reader}, h.listCustomers)
 	register(s, endpoint{method: http.MethodPost, path: "/customers", id: "add-customer", tag: "Customers",
 		summary: "Add a customer", access: auth.Operator, status: http.StatusCreated, errors: []int{http.StatusConflict}},
-		drafted(s.drafts, addCustomer))
+		drafted(newDrafter(s), addCustomer))
 	register(s, endpoint{method: http.MethodGet, path: "/customers/{customer}", id: "get-customer", tag: "Customers",
 		summary: "Show a customer", access: auth.Reader, errors: []int{http.StatusNotFound}}, withFound(customer, h.getCustomer))
 	register(s, endpoint{method: http.MethodPatch, path: "/customers/{customer}", id: "edit-customer", tag: "Customers",
 		summary: "Rename a customer", access: auth.Operator, errors: []int{http.StatusNotFound, http.StatusConflict}},
-		drafted(s.drafts, editCustomer))
+		drafted(newDrafter(s), editCustomer))
 	register(s, endpoint{method: http.MethodDelete, path: "/customers/{customer}", id: "remove-customer", tag: "Customers",
 		summary: "Remove a customer",
 		doc:     "It must have no accounts, numbers, portal users, tokens or webhooks. Its history stays readable, and it can be restored.",

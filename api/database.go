@@ -69,6 +69,9 @@ func (d *Database) SetShares(connections int, processor quota.ProcessorShare) {
 // hasTurn marks the context of a request that need not wait for another turn.
 type hasTurn struct{}
 
+// withTurn marks a request that has waited in another queue.
+func withTurn(ctx context.Context) context.Context { return context.WithValue(ctx, hasTurn{}, true) }
+
 // turn waits until the caller's customer may use a connection. The operator, and people who sign in, do not wait.
 func (d *Database) turn(ctx context.Context) (_ context.Context, done func(), err error) {
 	who := auth.CallerOf(ctx)
@@ -76,7 +79,7 @@ func (d *Database) turn(ctx context.Context) (_ context.Context, done func(), er
 		return ctx, func() {}, nil
 	}
 	done, err = d.queries.Wait(ctx, who.Scope.CustomerID)
-	return context.WithValue(ctx, hasTurn{}, true), done, err
+	return withTurn(ctx), done, err
 }
 
 // tokensInTurn is a store whose lookups of tokens take turns.
@@ -84,6 +87,9 @@ type tokensInTurn struct {
 	Store
 	turns *quota.Turns[string]
 }
+
+// queueLogins returns s with lookups of tokens that take turns.
+func (d *Database) queueLogins(s Store) Store { return tokensInTurn{s, d.logins} }
 
 func (t tokensInTurn) TokenByHash(ctx context.Context, hash string) (store.APIToken, error) {
 	done, err := t.turns.Wait(ctx, hash)
@@ -110,15 +116,20 @@ func (d *Database) answers(ctx context.Context) bool {
 	if ctx.Err() != nil {
 		return true // a cancelled request says nothing about the database
 	}
+	d.setAvailable(err == nil)
+	return err == nil
+}
+
+// setAvailable records the result of a ping. A failure cancels the queries in progress.
+func (d *Database) setAvailable(is bool) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	switch known := d.available.Err() == nil; {
-	case known && err != nil:
+	switch was := d.available.Err() == nil; {
+	case was && !is:
 		d.lost()
-	case !known && err == nil:
+	case !was && is:
 		d.available, d.lost = context.WithCancel(context.Background())
 	}
-	return err == nil
 }
 
 // while derives a context that is cancelled with errUnavailable when the database fails. The caller must call stop.
@@ -155,7 +166,7 @@ func queryDatabase[T any](ctx context.Context, d *Database, query func(context.C
 
 // query is queryDatabase for a function without a result.
 func (d *Database) query(ctx context.Context, do func(context.Context) error) error {
-	_, err := queryDatabase(ctx, d, func(ctx context.Context) (none, error) { return none{}, do(ctx) })
+	_, err := queryDatabase(ctx, d, func(ctx context.Context) (struct{}, error) { return struct{}{}, do(ctx) })
 	return err
 }
 

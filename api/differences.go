@@ -18,10 +18,10 @@ import (
 )
 
 // clerk writes the audit entry for the request's database changes.
-func (o *auditedRequest) clerk(entry func() store.TrailEntry) store.Auditor {
+func (o *auditedRequest) clerk(snapshot snapshotter, entry func() store.TrailEntry) store.Auditor {
 	return func(before, after any) (store.TrailEntry, bool) {
 		o.audited = true
-		was, is := o.auditSnapshot(before), o.auditSnapshot(after)
+		was, is := snapshot(before, o.object, o.owner), snapshot(after, o.object, o.owner)
 		t, now := entry(), is
 		if after == nil {
 			now = was
@@ -49,8 +49,17 @@ type auditSnapshot struct {
 	key    []string // identifying fields, recorded even if unchanged
 }
 
-// auditSnapshot converts a stored object, which may be nil, to the API's fields.
-func (o *auditedRequest) auditSnapshot(v any) auditSnapshot {
+// snapshotter converts a stored object, which may be nil, to the API's fields. parent and its owner are the request's object, under
+// which an object without an id of its own is recorded.
+type snapshotter func(v any, parent store.Object, owner store.CustomerID) auditSnapshot
+
+// newAuditor audits changes that no request has caused.
+func newAuditor(snapshot snapshotter, entry func() store.TrailEntry) store.Auditor {
+	return new(auditedRequest).clerk(snapshot, entry)
+}
+
+// snapshotOf is the [rest.Snapshotter] for all stored objects.
+func snapshotOf(v any, parent store.Object, owner store.CustomerID) auditSnapshot {
 	named := func(kind, id, name string, owner store.CustomerID, view any) auditSnapshot {
 		return auditSnapshot{object: store.Object{Kind: kind, ID: id, Name: name}, owner: owner, fields: fieldsOf(view)}
 	}
@@ -60,14 +69,14 @@ func (o *auditedRequest) auditSnapshot(v any) auditSnapshot {
 	case store.Account:
 		return named("account", string(v.ID), v.Name, v.CustomerID, accountView(v))
 	case store.LedgerEntry:
-		return auditSnapshot{object: o.object, owner: o.owner,
+		return auditSnapshot{object: parent, owner: owner,
 			fields: map[string]string{"amount": v.Amount.String(), "balance": v.Balance.String(), "reason": v.Reason}}
 	case store.Tariff:
 		return named("tariff", string(v.ID), v.Name, "", tariffView(v))
 	case store.Rate:
-		return auditSnapshot{object: o.object, fields: fieldsOf(rateView("")(v)), key: []string{"service", "prefix", "from"}}
+		return auditSnapshot{object: parent, fields: fieldsOf(rateView("")(v)), key: []string{"service", "prefix", "from"}}
 	case store.RateList:
-		return auditSnapshot{object: o.object, fields: map[string]string{"rates": fmt.Sprint(len(v)), "service": string(v[0].Service),
+		return auditSnapshot{object: parent, fields: map[string]string{"rates": fmt.Sprint(len(v)), "service": string(v[0].Service),
 			"prefixes": v[0].Prefix + " … " + v[len(v)-1].Prefix}}
 	case store.Product:
 		p := named("product", string(v.ID), v.Name, "", nil)
@@ -108,11 +117,11 @@ func (o *auditedRequest) auditSnapshot(v any) auditSnapshot {
 	case store.Group:
 		return named("group", string(v.ID), v.Name, v.CustomerID, groupView(v))
 	case store.Office:
-		return auditSnapshot{object: o.object, owner: v.CustomerID, fields: officeFields(v)}
+		return auditSnapshot{object: parent, owner: v.CustomerID, fields: officeFields(v)}
 	case store.Brand:
-		return auditSnapshot{object: o.object, owner: v.CustomerID, fields: fieldsOf(brandingView("", v))}
+		return auditSnapshot{object: parent, owner: v.CustomerID, fields: fieldsOf(brandingView("", v))}
 	case store.Periods:
-		return auditSnapshot{object: o.object, owner: v.CustomerID, fields: fieldsOf(periodsView(v))}
+		return auditSnapshot{object: parent, owner: v.CustomerID, fields: fieldsOf(periodsView(v))}
 	case store.Hold:
 		return named(personal.HoldKind, string(v.ID), v.Number(), "", holdView(v, ""))
 	case store.Person:

@@ -49,7 +49,7 @@ func TestEmployeesReachNothingOfAColleague(t *testing.T) {
 			t.Parallel()
 			f := newScopedFixture(t)
 			d := f.one
-			f.config.Nodes = running{{Row: d.conference}}
+			f.config.Nodes = fakeNodes{{Row: d.conference}}
 			f.handler = New(f.config)
 			f.server.Config.Handler = f.handler
 			requests := f.requestsFor(d)

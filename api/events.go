@@ -28,7 +28,7 @@ type eventResource struct {
 }
 
 func registerEvents(s *server) {
-	h := eventResource{store: s.Store, events: s.Events, now: s.now, live: s.live}
+	h := eventResource{store: s.Store, events: s.Events, now: s.now, live: newLiveCalls(s)}
 	register(s, endpoint{method: http.MethodGet, path: "/events", id: "read-events", tag: "Events", summary: "Stream events",
 		doc:    "This is a WebSocket. " + prefix + "/asyncapi.json describes its messages.",
 		access: auth.Reader, asks: true, streaming: true, status: http.StatusSwitchingProtocols,
@@ -98,7 +98,7 @@ func (h eventResource) readEvents(ctx context.Context, in *struct {
 		defer release()
 		r, w := humachi.Unwrap(c)
 		if isForeignPage(r, who) {
-			writeProblem(w, problem.New(http.StatusForbidden, "the origin %s may not read events with your session", problem.Excerpt(in.Origin)))
+			problem.Write(w, problem.New(http.StatusForbidden, "the origin %s may not read events with your session", problem.Excerpt(in.Origin)))
 			return
 		}
 		if conn, err := socket.Accept(w, r, maxClientMessage); err == nil {

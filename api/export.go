@@ -58,7 +58,7 @@ type exporter struct {
 }
 
 func newExporter(s *server) exporter {
-	return exporter{store: s.Store, database: s.Database, logger: s.logger, turns: s.turns}
+	return exporter{store: s.Store, database: s.Database, logger: s.Logger, turns: s.turns}
 }
 
 func (h exporter) export(ctx context.Context, usage Usage, how Export, list listing, what form) (*huma.StreamResponse, error) {

@@ -68,7 +68,7 @@ func (s *server) receiveFile(ctx huma.Context, most int, next func(huma.Context)
 		return
 	}
 	deadline(time.Time{})
-	next(huma.WithValue(huma.WithValue(ctx, fileKey{}, file), hasTurn{}, true))
+	next(huma.WithContext(ctx, withTurn(context.WithValue(ctx.Context(), fileKey{}, file))))
 }
 
 func readFile(r *http.Request, most int) ([]byte, huma.StatusError) {

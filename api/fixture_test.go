@@ -159,7 +159,7 @@ func fixtureOn(t testing.TB, s *sqlstore.Store, open bool) *fixture {
 		Place: store.Place{Site: "here", Node: "n1"}, Journal: f.journal, Replay: f.replay(),
 		Codecs:    Codecs(codec.NewRegistry(codec.PCMU(), absent())),
 		Hosted:    func(store.Scope, store.ConferenceID) (store.Conference, bool) { return store.Conference{}, false },
-		TestCalls: failingCarriers{}, Nodes: running{}, Trunks: trunk.NewRouteTable(f.store, f.clock), Carriers: trunk.NewCarrierHealth(nil, nil, nil, f.clock, hclog.NewNullLogger()), Inviter: inviting{},
+		TestCalls: failingCarriers{}, Nodes: fakeNodes{}, Trunks: trunk.NewRouteTable(f.store, f.clock), Carriers: trunk.NewCarrierHealth(nil, nil, nil, f.clock, hclog.NewNullLogger()), Inviter: inviting{},
 		Files:   peers.NewRecordings(store.Place{Site: "here", Node: "n1"}, archive, nil),
 		Cluster: NewAlone(func() v1.Node { return v1.Node{Site: "here", Node: "n1"} }, func() v1.NodeStatus { return v1.NodeStatus{Ready: "ready", Store: "ok"} }, func(bool) {}, func(int64) []v1.LoadPoint { return nil }), Realm: "conclave",
 		CustomerSIPUsers: 100,

@@ -23,7 +23,7 @@ const (
 func limit(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if p := checkURL(r); p != nil {
-			writeProblem(w, p)
+			problem.Write(w, p)
 			return
 		}
 		if r.Body != http.NoBody {

@@ -58,18 +58,19 @@ type liveCalls struct {
 	auth        *auth.Service
 }
 
-func newLiveCalls(c Config, service *auth.Service) *liveCalls {
-	return &liveCalls{switchboard: c.Switchboard, inviter: c.Inviter, replica: c.Copy, reach: c.Webhooks, country: c.Country, clock: c.Clock,
-		recognition: c.checkRecognition, auth: service}
+func newLiveCalls(s *server) *liveCalls {
+	return &liveCalls{switchboard: s.Switchboard, inviter: s.Inviter, replica: s.Copy, reach: s.Webhooks, country: s.Country, clock: s.Clock,
+		recognition: s.checkRecognition, auth: s.auth}
 }
 
 func registerLiveCalls(s *server) {
-	s.live.registerDialOut(s)
-	s.live.registerCommands(s)
-	s.live.registerLines(s)
-	s.live.registerQueues(s)
-	s.live.registerStreams(s)
-	s.live.registerJambonz(s)
+	h := newLiveCalls(s)
+	h.registerDialOut(s)
+	h.registerCommands(s)
+	h.registerLines(s)
+	h.registerQueues(s)
+	h.registerStreams(s)
+	h.registerJambonz(s)
 }
 
 const controlTag = "Call control"

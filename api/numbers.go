@@ -40,13 +40,13 @@ func registerNumbers(s *server) {
 		access: auth.Reader}, withScope(h.listNumbers))
 	register(s, endpoint{method: http.MethodPost, path: "/numbers", id: "add-number", tag: "Access numbers",
 		summary: "Add an access number", access: auth.Operator, status: http.StatusCreated, errors: []int{http.StatusConflict}},
-		drafted(s.drafts, addNumber))
+		drafted(newDrafter(s), addNumber))
 	register(s, endpoint{method: http.MethodGet, path: "/numbers/{number}", id: "get-number", tag: "Access numbers",
 		summary: "Show an access number", access: auth.Reader, errors: []int{http.StatusNotFound}}, h.getNumber)
 	register(s, endpoint{method: http.MethodPatch, path: "/numbers/{number}", id: "edit-number", tag: "Access numbers",
 		summary: "Change an access number", doc: "Active calls are not affected.", access: auth.Operator,
 		errors: []int{http.StatusNotFound, http.StatusConflict}},
-		drafted(s.drafts, editNumber))
+		drafted(newDrafter(s), editNumber))
 	register(s, endpoint{method: http.MethodDelete, path: "/numbers/{number}", id: "remove-number", tag: "Access numbers",
 		summary: "Remove an access number",
 		doc: "The last number of a code space cannot be removed while it has rooms, nor can that of an emergency location. " +
@@ -268,11 +268,11 @@ func (h numberResource) removeNumber(ctx context.Context, in *InNumber) (*empty,
 		return nil, err
 	}
 	if n.CustomerID != "" {
-		office, err := h.store.Office(ctx, n.CustomerID)
+		settings, err := h.store.Office(ctx, n.CustomerID)
 		if err != nil && !errors.Is(err, store.ErrNotFound) {
 			return nil, err
 		}
-		if names := locationsByNumber(office)[n.Number]; len(names) > 0 {
+		if names := locationsByNumber(settings)[n.Number]; len(names) > 0 {
 			return nil, problem.New(http.StatusConflict, "it is the caller ID of emergency calls from the location %q; give that another "+
 				"number first, with conclave emergency set-location", names[0])
 		}

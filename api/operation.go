@@ -106,7 +106,7 @@ func runner(s *server, e endpoint) func(ctx context.Context, in any, handle boun
 		}
 		p, internal := asProblem(err)
 		if internal && ctx.Err() == nil || p.GetStatus() == http.StatusGatewayTimeout {
-			s.logger.Error("request failed", "operation", e.id, "who", auth.CallerOf(ctx).Name, "error", err)
+			s.Logger.Error("request failed", "operation", e.id, "who", auth.CallerOf(ctx).Name, "error", err)
 		}
 		return nil, p
 	}

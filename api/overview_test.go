@@ -26,6 +26,17 @@ func (running) Origins(context.Context, []store.ParticipantID) map[store.Partici
 	return nil
 }
 
+// fakeNodes have these conferences, and one of them does not respond.
+type fakeNodes []conference.Running
+
+func (n fakeNodes) Running(context.Context, conference.Query) ([]conference.Running, []peers.Silence) {
+	return slices.Clone(n), []peers.Silence{{Node: store.Place{Site: "munich", Node: "m3"}, Why: "no answer"}}
+}
+
+func (fakeNodes) Origins(context.Context, []store.ParticipantID) map[store.ParticipantID]member.Origin {
+	return nil
+}
+
 // The effects of a drain can be previewed.
 func TestPreviewOfADrain(t *testing.T) {
 	node := func(site, name string, seats int) v1.NodeDetail {

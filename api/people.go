@@ -19,7 +19,7 @@ type peopleResource struct {
 }
 
 func registerPeople(s *server) {
-	h := peopleResource{store: s.Store, auth: s.auth, drafts: s.drafts}
+	h := peopleResource{store: s.Store, auth: s.auth, drafts: newDrafter(s)}
 	register(s, endpoint{method: http.MethodGet, path: "/people", id: "list-people", tag: "People",
 		summary: "List portal users", access: auth.Manager}, withScope(h.listPeople))
 	register(s, endpoint{method: http.MethodPost, path: "/people", id: "add-person", tag: "People",

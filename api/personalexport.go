@@ -45,7 +45,7 @@ type personalExporter struct {
 
 func registerPersonalExport(s *server) {
 	h := personalExporter{store: s.PersonalData.Store, accounts: s.Store, subjects: newSubjects(s), database: s.Database, files: s.Files,
-		office: s.OfficeState, boxes: s.Mailboxes, now: s.now, logger: s.logger}
+		office: s.OfficeState, boxes: s.Mailboxes, now: s.now, logger: s.Logger}
 	register(s, endpoint{method: http.MethodPost, path: "/personal-data/export", id: "export-personal-data", tag: personalDataTag,
 		summary: "Export the data of a number, a user or a customer",
 		doc: "The response is a ZIP file with JSON Lines and audio. Its missing.jsonl lists the audio that was unavailable. " +

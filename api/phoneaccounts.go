@@ -29,7 +29,7 @@ type phoneAccounts struct {
 
 func registerPhoneAccounts(s *server) {
 	h := phoneAccounts{
-		store: s.Store, phoneServer: s.PhoneServer, customerSIPUsers: s.CustomerSIPUsers, realm: s.Realm, drafts: s.drafts,
+		store: s.Store, phoneServer: s.PhoneServer, customerSIPUsers: s.CustomerSIPUsers, realm: s.Realm, drafts: newDrafter(s),
 	}
 	register(s, endpoint{method: http.MethodPost, path: "/sip-users", id: "add-sip-user", tag: "Callers",
 		summary: "Add a SIP user with a generated password",
@@ -38,7 +38,7 @@ func registerPhoneAccounts(s *server) {
 		access: auth.Manager, status: http.StatusCreated, errors: []int{http.StatusConflict}}, h.add)
 	register(s, endpoint{method: http.MethodPost, path: "/sip-users/{username}/password", id: "reset-sip-password", tag: "Callers",
 		summary: "Generate a new password for a SIP user", doc: "Only this response contains it. The old one stops working.",
-		access: auth.Manager, errors: []int{http.StatusNotFound, http.StatusConflict}}, drafted(s.drafts, resetSIPPassword))
+		access: auth.Manager, errors: []int{http.StatusNotFound, http.StatusConflict}}, drafted(newDrafter(s), resetSIPPassword))
 }
 
 // checkSelfService returns an error for a customer if the operator has reserved the management of SIP users.

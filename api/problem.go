@@ -2,7 +2,6 @@ package api
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
 	"net/http"
 
@@ -117,11 +116,4 @@ func fix(err error) string {
 		return "; request longer codes with codeDigits"
 	}
 	return ""
-}
-
-// writeProblem writes an error response outside an operation.
-func writeProblem(w http.ResponseWriter, p *huma.ErrorModel) {
-	w.Header().Set("Content-Type", "application/problem+json")
-	w.WriteHeader(p.Status)
-	_ = json.NewEncoder(w).Encode(p) // fails only if the client has gone
 }

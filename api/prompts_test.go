@@ -14,26 +14,26 @@ import (
 // A customer uploads a prompt, hears it, and removes it. Others do not see it.
 func TestPrompts(t *testing.T) {
 	f := newFixture(t, false)
-	const prompts = "/api/v1/prompts"
+	const promptsPath = "/api/v1/prompts"
 	loud := make([]int16, 44100)
 	for i := range loud {
 		loud[i] = int16(i%100*600 - 30000)
 	}
 	wav := string(soundfile.WAV(loud, 44100, true))
-	p := put[v1.Prompt](f, http.StatusCreated, http.MethodPost, prompts+"?customer=one&name=welcome&language=de_AT&file=C:%5CSounds%5Chello.mp3", wav)
+	p := put[v1.Prompt](f, http.StatusCreated, http.MethodPost, promptsPath+"?customer=one&name=welcome&language=de_AT&file=C:%5CSounds%5Chello.mp3", wav)
 	if p.CustomerID != string(f.one.customer.ID) || p.Language != "de-AT" || p.File != "hello.mp3" || p.LengthSeconds != 1 || p.Note != "" {
 		t.Errorf("%+v", p)
 	}
-	path := prompts + "/" + p.ID
+	path := promptsPath + "/" + p.ID
 	res, body := f.fetch("customer", path+"/sound", "")
 	s, err := soundfile.Decode("", []byte(body), 0)
 	if err != nil || s.Rate != 16000 || len(s.Samples) != 16000 || res.Header.Get("Content-Type") != "audio/wav" {
 		t.Errorf("%d samples at %d Hz, %v, %v", len(s.Samples), s.Rate, res.Header, err)
 	}
-	if status, heard := f.ask("customer", http.MethodPost, prompts+"/trials?name=welcome", wav); status != http.StatusOK || heard != body {
+	if status, heard := f.ask("customer", http.MethodPost, promptsPath+"/trials?name=welcome", wav); status != http.StatusOK || heard != body {
 		t.Errorf("a trial sounds otherwise than the prompt: %d", status)
 	}
-	name := put[v1.Prompt](f, http.StatusCreated, http.MethodPost, prompts+"?name=room-name&room="+url.QueryEscape(f.one.room.Name), wav[:len(wav)/2])
+	name := put[v1.Prompt](f, http.StatusCreated, http.MethodPost, promptsPath+"?name=room-name&room="+url.QueryEscape(f.one.room.Name), wav[:len(wav)/2])
 	if name.RoomID != string(f.one.room.ID) || name.RoomName != f.one.room.Name || !strings.Contains(name.Note, "truncated") {
 		t.Errorf("%+v", name)
 	}
@@ -52,7 +52,7 @@ func TestPrompts(t *testing.T) {
 		{"operator", "name=welcome", wav, http.StatusUnprocessableEntity, "customer: required"},
 		{"customer", "name=welcome", strings.Repeat("0", maxSound+1), http.StatusRequestEntityTooLarge, "32 MiB"},
 	} {
-		if status, body := f.ask(c.token, http.MethodPost, prompts+"?"+c.query, c.file); status != c.status || !strings.Contains(body, c.problem) {
+		if status, body := f.ask(c.token, http.MethodPost, promptsPath+"?"+c.query, c.file); status != c.status || !strings.Contains(body, c.problem) {
 			t.Errorf("%s: %d %s", c.query, status, body)
 		}
 	}

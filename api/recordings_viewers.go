@@ -39,7 +39,7 @@ type viewers struct {
 }
 
 func newViewers(s *server) viewers {
-	return viewers{films: newFilms(s), links: s.Recordings.Links, connections: s.Connections, now: s.now, logger: s.logger,
+	return viewers{films: newFilms(s), links: s.Recordings.Links, connections: s.Connections, now: s.now, logger: s.Logger,
 		requests: quota.NewPool[store.CustomerID](viewerRequests, viewerRequestsEach)}
 }
 
@@ -49,10 +49,10 @@ func (h viewers) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	switch err := h.serve(w, r, chi.URLParam(r, "secret")); {
 	case err == nil:
 	case errors.Is(err, store.ErrNotFound):
-		writeProblem(w, problem.New(http.StatusNotFound, "the link is incomplete, has expired, or was revoked"))
+		problem.Write(w, problem.New(http.StatusNotFound, "the link is incomplete, has expired, or was revoked"))
 	default:
 		h.logger.Debug("request by a recording's link failed", "error", err)
-		writeProblem(w, problem.New(http.StatusServiceUnavailable, "the recording is not available now; try again later"))
+		problem.Write(w, problem.New(http.StatusServiceUnavailable, "the recording is not available now; try again later"))
 	}
 }
 

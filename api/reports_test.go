@@ -47,7 +47,7 @@ func TestStatementsAndRevenue(t *testing.T) {
 	f := newFixture(t, false)
 	f.trade()
 	statement := "/customers/" + string(f.one.customer.ID) + "/statement"
-	usage := "/usage?from=2026-03-01T00:00:00Z&to=2026-04-01T00:00:00Z"
+	usagePath := "/usage?from=2026-03-01T00:00:00Z&to=2026-04-01T00:00:00Z"
 	for _, c := range []struct {
 		token, path string
 		status      int
@@ -62,9 +62,9 @@ func TestStatementsAndRevenue(t *testing.T) {
 		{"reader", statement + "/export", 200, `2026-03,UTC,"'=1+1 <b>""one""",account one,charges,outgoing,2,240,USD,-1.504,-1.50,`},
 		{"reader", statement + "?month=2026-13", 422, "such as 2026-03"},
 		{"reader", statement + "?zone=Local", 422, "unknown time zone"},
-		{"reader", usage + "&by=room&top=1", 200, `"totals":[{"stays":3,"durationSeconds":270,"amount":"1.564","currency":"USD"}]`},
-		{"reader", usage + "&top=1", 200, `"items":[{"day":"2026-03-10","stays":1,"durationSeconds":90,"amount":"1.004","currency":"USD"}]`},
-		{"operator", usage + "&conference=" + string(f.two.conference.ID), 200, `"totals":[{"stays":1,`},
+		{"reader", usagePath + "&by=room&top=1", 200, `"totals":[{"stays":3,"durationSeconds":270,"amount":"1.564","currency":"USD"}]`},
+		{"reader", usagePath + "&top=1", 200, `"items":[{"day":"2026-03-10","stays":1,"durationSeconds":90,"amount":"1.004","currency":"USD"}]`},
+		{"operator", usagePath + "&conference=" + string(f.two.conference.ID), 200, `"totals":[{"stays":1,`},
 		{"operator", "/xdrs?conference=" + string(f.two.conference.ID), 422, "needs from and to"},
 		{"customer", "/revenue", 403, "operator"},
 		{"operator", "/revenue?limit=1", 200, `"revenue":"1.564","cost":"0.40","margin":"1.164","callsWithoutCost":1}],"next":"1"`},

@@ -37,7 +37,7 @@ func newRoomResource(s *server) roomResource {
 }
 
 func registerRooms(s *server) {
-	h, owners := newRoomResource(s), roomOwners{auth: s.auth, people: s.Store, drafts: s.drafts}
+	h, owners := newRoomResource(s), roomOwners{auth: s.auth, people: s.Store, drafts: newDrafter(s)}
 	register(s, endpoint{method: http.MethodGet, path: "/rooms", id: "list-rooms", tag: "Rooms",
 		summary: "List rooms", access: auth.Reader}, withScope(h.listRooms))
 	register(s, endpoint{method: http.MethodPost, path: "/rooms", id: "add-room", tag: "Rooms",
@@ -51,7 +51,7 @@ func registerRooms(s *server) {
 		doc:     "An active conference keeps its settings; only access codes and the end time apply at once. " + guessing,
 		access:  auth.Manager,
 		errors:  []int{http.StatusNotFound, http.StatusConflict, http.StatusPreconditionFailed, http.StatusTooManyRequests}},
-		drafted(s.drafts, editRoom))
+		drafted(newDrafter(s), editRoom))
 	register(s, endpoint{method: http.MethodDelete, path: "/rooms/{room}", id: "remove-room", tag: "Rooms",
 		summary: "Remove a room", doc: "Its access codes are released at once; past conferences and xDRs are kept. End its conference first.",
 		access: auth.Manager, errors: []int{http.StatusNotFound, http.StatusConflict}}, h.removeRoom)

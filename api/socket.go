@@ -34,7 +34,7 @@ func registerControlSocket(s *server) {
 			return &huma.StreamResponse{Body: func(c huma.Context) {
 				r, w := humachi.Unwrap(c)
 				if isForeignPage(r, who) {
-					writeProblem(w, problem.New(http.StatusForbidden, "the origin %s may not open a socket with your session",
+					problem.Write(w, problem.New(http.StatusForbidden, "the origin %s may not open a socket with your session",
 						problem.Excerpt(r.Header.Get("Origin"))))
 					return
 				}

@@ -88,9 +88,9 @@ func untilClosed(conn *socket.Conn) (err error) {
 func TestSocketCommandsAreRESTOperations(t *testing.T) {
 	f := newFixture(t, false)
 	c := f.openSocket("customer")
-	_, rest := f.ask("customer", http.MethodGet, prefix+"/live-calls?limit=5", "")
-	if got := c.expect(http.StatusOK, `"command":"list-live-calls","params":{"limit":5}`); got != strings.TrimSpace(rest) {
-		t.Errorf("the socket lists %s, and REST %s", got, rest)
+	_, remainder := f.ask("customer", http.MethodGet, prefix+"/live-calls?limit=5", "")
+	if got := c.expect(http.StatusOK, `"command":"list-live-calls","params":{"limit":5}`); got != strings.TrimSpace(remainder) {
+		t.Errorf("the socket lists %s, and REST %s", got, remainder)
 	}
 
 	hold := `"command":"hold-call","params":{"call":%q},"body":{"on":true},"idempotencyKey":"4711"`

@@ -24,16 +24,16 @@ type sheetResource struct {
 
 // registerSpreadsheets registers an export and an import for each kind of spreadsheet.
 func registerSpreadsheets(s *server) {
-	h := sheetResource{database: s.Database, workers: s.Workers, logger: s.logger}
+	h := sheetResource{database: s.Database, workers: s.Workers, logger: s.Logger}
 	schemas := s.huma.OpenAPI().Components.Schemas
 	for _, r := range spreadsheetKinds(s) {
 		name, plural := r.kind.Name, strings.ReplaceAll(r.kind.Name, "-", " ")
-		backend := spreadsheetBackend{s.Store, s.drafts, r}
-		importer := sheets.Importer{Kind: r.kind, Target: backend, Country: s.Country, Problem: asProblem,
+		target := spreadsheetBackend{s.Store, newDrafter(s), r}
+		importer := sheets.Importer{Kind: r.kind, Target: target, Country: s.Country, Problem: asProblem,
 			Create: sheets.SchemaOf(schemas, r.create.body), Update: sheets.SchemaOf(schemas, r.update.body)}
 		register(s, endpoint{method: http.MethodGet, path: "/spreadsheets/" + name, id: "export-" + name, tag: "Spreadsheets",
 			summary: "Export " + plural + " to a spreadsheet", doc: "The file can be edited and imported again.",
-			access: r.exportAccess, streaming: true, export: true, asks: true}, h.exportSheet(r.kind, backend))
+			access: r.exportAccess, streaming: true, export: true, asks: true}, h.exportSheet(r.kind, target))
 		register(s, endpoint{method: http.MethodPost, path: "/spreadsheets/" + name, id: "import-" + name, tag: "Spreadsheets",
 			summary: "Import " + plural + " from a spreadsheet",
 			doc: "Takes XLSX or CSV with a heading row. " +

@@ -170,23 +170,23 @@ func findRoom(ctx context.Context, d *draft, row sheets.Row) (any, error) {
 		r, err := d.Room(ctx, who.Scope, store.RoomID(id))
 		return found(roomView(d.now(), who)(r), true, err)
 	}
-	rooms, err := d.RoomsNamed(ctx, who.Scope, row.Name(), store.Page{Limit: maxPage})
+	found, err := d.RoomsNamed(ctx, who.Scope, row.Name(), store.Page{Limit: maxPage})
 	if err != nil {
 		return nil, err
 	}
-	if account := row.Cell("account"); account != "" && len(rooms) > 0 {
+	if account := row.Cell("account"); account != "" && len(found) > 0 {
 		a, err := accountIn(ctx, d, account)
 		if err != nil {
 			return nil, err
 		}
-		rooms = slices.DeleteFunc(rooms, func(r store.Room) bool { return r.AccountID != a.ID })
+		found = slices.DeleteFunc(found, func(r store.Room) bool { return r.AccountID != a.ID })
 	}
-	switch len(rooms) {
+	switch len(found) {
 	case 0:
 		return nil, nil
 	case 1:
-		return roomView(d.now(), who)(rooms[0]), nil
+		return roomView(d.now(), who)(found[0]), nil
 	}
 	return nil, problem.New(http.StatusUnprocessableEntity,
-		"%d rooms are named %q; add a column id, with a value such as %s", len(rooms), row.Name(), rooms[0].ID)
+		"%d rooms are named %q; add a column id, with a value such as %s", len(found), row.Name(), found[0].ID)
 }

@@ -26,7 +26,7 @@ type tokenResource struct {
 }
 
 func registerTokens(s *server) {
-	h := tokenResource{store: s.Store, country: s.Country, now: s.now, drafts: s.drafts}
+	h := tokenResource{store: s.Store, country: s.Country, now: s.now, drafts: newDrafter(s)}
 	register(s, endpoint{method: http.MethodGet, path: "/tokens", id: "list-tokens", tag: "Tokens",
 		summary: "List API tokens", access: auth.Operator}, withScope(h.listTokens))
 	register(s, endpoint{method: http.MethodPost, path: "/tokens", id: "add-token", tag: "Tokens",
@@ -112,9 +112,9 @@ func (h tokenResource) limitToken(ctx context.Context, t *store.APIToken, b v1.N
 }
 
 // customerSet finds the customers that a body lists by id or name.
-func customerSet(ctx context.Context, drafts drafter, names []string) (set store.CustomerSet, err error) {
+func customerSet(ctx context.Context, drafter drafter, names []string) (set store.CustomerSet, err error) {
 	ids := make([]store.CustomerID, len(names))
-	err = drafts.run(ctx, func(ctx context.Context, d *draft) (failed error) {
+	err = drafter.run(ctx, func(ctx context.Context, d *draft) (failed error) {
 		for i, name := range names { // to the end, so that the draft reads all in one round trip
 			var err error
 			ids[i], err = customerIn(ctx, d, name)
@@ -196,9 +196,8 @@ type Tokens interface {
 // MakeOperatorToken creates an operator's token and returns its secret. It is for the first token, which the API cannot create.
 func MakeOperatorToken(ctx context.Context, s Tokens, name string, now time.Time) (secret string, err error) {
 	secret = auth.NewSecret()
-	o := &auditedRequest{operation: "add-token"}
-	ctx = store.WithAuditor(ctx, o.clerk(func() store.TrailEntry {
-		return store.TrailEntry{ID: store.NewTrailID(), At: now.UTC(), By: store.Author{Name: "conclave init"}, Operation: o.operation}
+	ctx = store.WithAuditor(ctx, newAuditor(snapshotOf, func() store.TrailEntry {
+		return store.TrailEntry{ID: store.NewTrailID(), At: now.UTC(), By: store.Author{Name: "conclave init"}, Operation: "add-token"}
 	}))
 	token := store.APIToken{ID: store.NewTokenID(), Name: name, Hash: auth.HashToken(secret), Role: store.TokenOperator,
 		CreatedAt: now.UTC()}

@@ -29,7 +29,7 @@ type transcripts struct {
 
 func registerTranscripts(s *server) {
 	h := transcripts{
-		store: s.Store, database: s.Database, now: s.now, logger: s.logger, checkRecognition: s.checkRecognition,
+		store: s.Store, database: s.Database, now: s.now, logger: s.Logger, checkRecognition: s.checkRecognition,
 		control: newConferenceControl(s),
 	}
 	const tag, one = "Transcripts", "/transcripts/{transcript}"

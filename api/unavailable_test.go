@@ -208,12 +208,7 @@ func operationsNameTheDatabase(t *testing.T, known bool) {
 	f, _, _ := withoutDatabase(t)
 	d := f.config.Database
 	for name, op := range f.operations() {
-		d.mu.Lock()
-		d.available, d.lost = context.WithCancel(t.Context())
-		if known {
-			d.lost()
-		}
-		d.mu.Unlock()
+		d.setAvailable(!known)
 		method, path, _ := strings.Cut(name, " ")
 		path = fillIn(path, f.one) + queries(f.one)[op.OperationID]
 		status, body := f.ask("operator", method, path, bodies(f.one)[op.OperationID])

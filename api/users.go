@@ -48,11 +48,11 @@ func registerUsers(s *server) {
 		summary: "Show a SIP user", access: auth.Reader, errors: []int{http.StatusNotFound}}, h.getUser)
 	register(s, endpoint{method: http.MethodPut, path: "/sip-users/{username}", id: "put-sip-user", tag: "Callers",
 		summary: "Add a SIP user, or change its password or account", access: auth.Operator, errors: []int{http.StatusConflict}},
-		drafted(s.drafts, putUser))
+		drafted(newDrafter(s), putUser))
 	register(s, endpoint{method: http.MethodPatch, path: "/sip-users/{username}", id: "edit-sip-user", tag: "Callers",
 		summary: "Change a SIP user", doc: "A customer may change all but username, account and password. Active calls are not affected.",
 		access: auth.Manager, errors: []int{http.StatusNotFound, http.StatusConflict}},
-		drafted(s.drafts, editUser))
+		drafted(newDrafter(s), editUser))
 	register(s, endpoint{method: http.MethodDelete, path: "/sip-users/{username}", id: "remove-sip-user", tag: "Callers",
 		summary: "Remove a SIP user", doc: "Its phones no longer ring, and its settings and messages are deleted. " +
 			"Its numbers, groups and forwardings do not pass to a later user of that name. Active calls are not affected.",

@@ -27,6 +27,9 @@ type column struct {
 
 var idColumn = column{"id", "id", "", textCell}
 
+// Kinds are all kinds that have a spreadsheet.
+var Kinds = []Kind{Customers, Accounts, Rooms, Numbers, SIPUsers}
+
 // Customers is the spreadsheet of customers.
 var Customers = Kind{Name: "customers", singular: "customer", columns: []column{
 	{"name", "name", "name", textCell},
