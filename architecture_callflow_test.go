@@ -26,8 +26,8 @@ var forbiddenImports = []struct{ pkg, imports, why string }{
 	{handlers, `^(callflow$|sip/signaling$|callflow/leg$|media/(session|sockets|offeranswer)$|github.com/(emiago|pion)/)`,
 		"an application sees neither SIP nor RTP"},
 	{`^callflow/(member|focus)$`, `^callflow/(outbound|browser|transfer)$`, "a conference membership is the same for every call"},
-	{`^api/(auth|sheets)$`, `^api$`, "the API uses these packages, and not the other way round"},
-	{`^server/clustering$`, `^api$`, "joining a cluster does not depend on the API"},
+	{`^api/(auth|sheets)$`, `^api(/rest|/backend)?$`, "the API uses these packages, and not the other way round"},
+	{`^server/clustering$`, `^api(/rest|/backend)?$`, "joining a cluster does not depend on the API"},
 }
 
 // forbiddenCode are regular expressions for a package, and for source text that it must not have.

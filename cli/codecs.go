@@ -3,7 +3,7 @@ package cli
 import (
 	"github.com/spf13/cobra"
 
-	"github.com/conclave-voice/conclave/api"
+	"github.com/conclave-voice/conclave/api/nodes"
 	"github.com/conclave-voice/conclave/api/v1"
 	"github.com/conclave-voice/conclave/conference/mixer"
 	"github.com/conclave-voice/conclave/media/codec"
@@ -18,7 +18,7 @@ codecs at /api/v1/codecs.`,
 		Example: "  conclave codecs\n  conclave codecs --json | jq '.[] | select(.available | not)'",
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			p := printer{w: cmd.OutOrStdout(), json: asJSON}
-			return table(p, each(api.Codecs(codec.All(mixer.MaxRate, false))), "NAME RATE TYPE BACKEND AVAILABLE WHY-NOT", codecRow)
+			return table(p, each(nodes.Codecs(codec.All(mixer.MaxRate, false))), "NAME RATE TYPE BACKEND AVAILABLE WHY-NOT", codecRow)
 		}}
 	cmd.Flags().BoolVar(&asJSON, "json", false, "print JSON")
 	return cmd

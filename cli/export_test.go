@@ -18,6 +18,7 @@ import (
 	"github.com/jonboulle/clockwork"
 
 	"github.com/conclave-voice/conclave/api"
+	"github.com/conclave-voice/conclave/api/backend"
 	"github.com/conclave-voice/conclave/billing"
 	"github.com/conclave-voice/conclave/store"
 	"github.com/conclave-voice/conclave/store/money"
@@ -47,7 +48,8 @@ func newCarrier(t *testing.T) *carrier {
 	c.conference = store.Conference{ID: store.NewConferenceID(), RoomID: store.NewRoomID(), CustomerID: customer.ID, AccountID: c.account.ID, Kind: store.KindLocal, Epoch: 1, StartedAt: now}
 	c.must(c.store.OpenConference(ctx, c.conference))
 	clock, logger := clockwork.NewRealClock(), hclog.NewNullLogger()
-	c.node = httptest.NewServer(api.New(api.Config{Store: c.store, Database: api.NewDatabase(c.store.Ping, clock), Ledger: billing.NewLedger(c.store, clock),
+	c.node = httptest.NewServer(api.New(backend.Config{Store: c.store, Database: backend.NewDatabase(c.store.Ping, clock),
+		Ledger: billing.NewLedger(c.store, clock),
 		Losses: billing.NewLosses(c.store, clock, logger), Journal: direct{store: c.store}, Open: true, Clock: clock, Logger: logger}))
 	t.Cleanup(c.node.Close)
 	return c
@@ -55,7 +57,7 @@ func newCarrier(t *testing.T) *carrier {
 
 // direct writes audit entries without a journal.
 type direct struct {
-	api.Journal
+	backend.Journal
 	store *sqlstore.Store
 }
 

@@ -5,6 +5,9 @@ import (
 	"strings"
 
 	"github.com/conclave-voice/conclave/api"
+	"github.com/conclave-voice/conclave/api/accounts"
+	"github.com/conclave-voice/conclave/api/backend"
+	"github.com/conclave-voice/conclave/api/nodes"
 	"github.com/conclave-voice/conclave/api/v1"
 	"github.com/conclave-voice/conclave/billing"
 	"github.com/conclave-voice/conclave/callflow/peers"
@@ -18,7 +21,7 @@ import (
 // newAPI wires the REST API.
 func (n *Node) newAPI() http.Handler {
 	conferences := n.everywhere()
-	return api.New(api.Config{
+	return api.New(backend.Config{
 		Store:    n.storage.ForAPI(),
 		Database: n.storage.Database,
 		Copy:     n.storage.Reader,
@@ -31,19 +34,19 @@ func (n *Node) newAPI() http.Handler {
 		Ledger:    billing.NewLedger(n.storage.Journal.Direct(), n.clock),
 		Losses:    billing.NewLosses(n.storage.Retained(), n.clock, n.logger.Named("billing")),
 
-		Focus:  func(at store.Place) api.Focus { return conferences.At(at) },
+		Focus:  func(at store.Place) backend.Focus { return conferences.At(at) },
 		Hosted: n.host.Hosted,
 		Nodes:  conferences,
 		Media:  peers.NewQualities(n.run.Place, n.calls.Members, n.foci()),
 		Files:  n.recordings.Files, Recordings: n.recordings.Services,
 
 		Inviter:     n.calls.Dialer,
-		Phones:      api.PhoneServices{Registrar: n.calls.Registrar, Push: sqlstore.NewPushGateways(n.storage.Store, store.MaxPushGateways)},
-		Switchboard: n.control, BlockWait: api.BlockWait,
+		Phones:      backend.PhoneServices{Registrar: n.calls.Registrar, Push: sqlstore.NewPushGateways(n.storage.Store, store.MaxPushGateways)},
+		Switchboard: n.control, BlockWait: accounts.BlockWait,
 		TestCalls: n.tests,
 		Trunks:    n.trunks,
 		Carriers:  n.carrierTracker,
-		Codecs:    api.Codecs(n.audio.Codecs),
+		Codecs:    nodes.Codecs(n.audio.Codecs),
 
 		Cluster:     n.apiCluster(),
 		OfficeState: n.office.State,
@@ -94,7 +97,7 @@ func (c clusterAPI) Supports(feature membership.Feature) error {
 }
 
 // apiCluster is the cluster, or a stand-in for a single node.
-func (n *Node) apiCluster() api.Cluster {
+func (n *Node) apiCluster() backend.Cluster {
 	if n.cluster != nil {
 		return clusterAPI{n.cluster.API, n}
 	}
@@ -103,12 +106,12 @@ func (n *Node) apiCluster() api.Cluster {
 			SIP: n.sip.Addrs()[0].Addr.String(), HTTP: n.web.Addr().String(),
 			Participants: n.host.Load().Seats, Capacity: n.config.Calls.MaxParticipants}
 	}
-	return api.NewAlone(self, n.status, func(draining bool) { n.drain(clustering.Drain{On: draining}) }, n.history.From)
+	return backend.NewStandalone(self, n.status, func(draining bool) { n.drain(clustering.Drain{On: draining}) }, n.history.From)
 }
 
 // everywhere reaches the conferences of all nodes.
 func (n *Node) everywhere() *peers.Everywhere {
-	return peers.NewEverywhere(n.run.Place, api.NewLocalFocus(n.host), n.calls.Members, n.foci(), func() (all []store.Place) {
+	return peers.NewEverywhere(n.run.Place, backend.NewLocalFocus(n.host), n.calls.Members, n.foci(), func() (all []store.Place) {
 		for _, m := range n.apiCluster().Nodes() {
 			all = append(all, store.Place{Site: m.Site, Node: m.Node})
 		}

@@ -6,7 +6,7 @@ import (
 	"fmt"
 	"os"
 
-	"github.com/conclave-voice/conclave/api"
+	"github.com/conclave-voice/conclave/api/backend"
 	"github.com/conclave-voice/conclave/callflow"
 	"github.com/conclave-voice/conclave/callflow/custody"
 	"github.com/conclave-voice/conclave/callflow/peers"
@@ -50,8 +50,8 @@ func (n *Node) serveCluster(context.Context) error {
 	if n.cluster == nil {
 		return nil
 	}
-	here := api.NewLocalFocus(n.host)
-	orders := api.NewRemoteOrders(n.storage.ForAPI(), here, n.clock)
+	here := backend.NewLocalFocus(n.host)
+	orders := backend.NewRemoteCommands(n.storage.ForAPI(), here, n.clock)
 	n.cluster.Serve(callServices{peers.HostingOf(n.calls), n.calls}, here, orders)
 	n.cluster.ServeMixing(n.host, n.audio.Links)
 	n.cluster.ShareGuesses(n.guard)

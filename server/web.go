@@ -6,7 +6,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus/promhttp"
 
-	"github.com/conclave-voice/conclave/api"
+	"github.com/conclave-voice/conclave/api/callcontrol"
 	"github.com/conclave-voice/conclave/store/replica"
 	"github.com/conclave-voice/conclave/web/callback"
 	"github.com/conclave-voice/conclave/web/meeting"
@@ -25,7 +25,7 @@ func (n *Node) serveAPI(ctx context.Context) error {
 	mux.Handle("GET "+watch.Prefix, watch.Handler())
 	mux.Handle(callback.Path, callback.New(callback.Config{Phones: n.storage.Reader, Ringer: n.callbacks, Guard: n.guard,
 		Country: n.checked.country,
-		Refusal: api.RefusesCall, Logger: n.logger.Named("callback")}))
+		Refusal: callcontrol.RefusesCall, Logger: n.logger.Named("callback")}))
 	mux.Handle("GET /sip", n.sip)
 	mux.Handle("GET "+meeting.Prefix, meeting.Handler(n.config.Failover.StandbySockets()...))
 	mux.Handle(meeting.LocalRelayPattern, relays)

@@ -2,7 +2,7 @@ package store
 
 import "slices"
 
-// The events of the stream. api/asyncapi.go describes their meaning and data.
+// The events of the stream. api/callcontrol/asyncapi.go describes their meaning and data.
 const (
 	EventCallStarted        EventType = "call.started"
 	EventCallAnswered       EventType = "call.answered"

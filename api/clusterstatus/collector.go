@@ -22,7 +22,7 @@ import (
 // collectTimeout is how long all nodes have to respond.
 const collectTimeout = 2 * time.Second
 
-// Collector implements the read-only methods of api.Cluster.
+// Collector implements the read-only methods of backend.Cluster.
 type Collector struct {
 	local  Reporter
 	client *rpc.Client

@@ -75,7 +75,7 @@ func readPart(f io.ReadSeekCloser, r fileRequest) (filePart, error) {
 	return filePart{Size: size, Data: data}, nil
 }
 
-// Recordings opens files of recordings at the nodes that wrote them. It is api.Files.
+// Recordings opens files of recordings at the nodes that wrote them. It is backend.Files.
 type Recordings struct {
 	self   store.Place
 	here   Archive

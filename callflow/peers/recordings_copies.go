@@ -24,7 +24,7 @@ func ServeCopies(s *rpc.Server, library Library, users Users) {
 	})
 }
 
-// Copies opens files of recordings wherever there is a copy. It is api.Files.
+// Copies opens files of recordings wherever there is a copy. It is backend.Files.
 type Copies struct {
 	writers *Recordings
 	library Library

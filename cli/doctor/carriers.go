@@ -3,7 +3,7 @@ package doctor
 import (
 	"context"
 
-	"github.com/conclave-voice/conclave/api"
+	"github.com/conclave-voice/conclave/api/alarms"
 	"github.com/conclave-voice/conclave/server/clustering"
 )
 
@@ -17,7 +17,7 @@ func carriers(ctx context.Context, p *examination) {
 		return
 	}
 	for _, problem := range node.Status.Carriers.Problems {
-		alarm := api.CarrierAlarm("this node", problem)
+		alarm := alarms.CarrierAlarm("this node", problem)
 		p.add("carriers", Warning, alarm.Do, "%s", alarm.What)
 	}
 }

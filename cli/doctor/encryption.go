@@ -5,7 +5,7 @@ import (
 	"errors"
 	"net"
 
-	"github.com/conclave-voice/conclave/api"
+	"github.com/conclave-voice/conclave/api/alarms"
 	"github.com/conclave-voice/conclave/api/clusterstatus"
 	"github.com/conclave-voice/conclave/callflow/focus"
 	"github.com/conclave-voice/conclave/callflow/focus/nodetls"
@@ -34,7 +34,7 @@ func encryption(ctx context.Context, p *examination) {
 		p.add("encryption", OK, "", "new calls to all other nodes are encrypted")
 	}
 	for _, problem := range report.Problems {
-		level, alarm := Warning, api.TLSAlarm(self.Node, problem)
+		level, alarm := Warning, alarms.TLSAlarm(self.Node, problem)
 		if nodetls.Cause(problem.Cause) == nodetls.Broken {
 			level = Error
 		}

@@ -3,7 +3,7 @@ package doctor
 import (
 	"context"
 
-	"github.com/conclave-voice/conclave/api"
+	"github.com/conclave-voice/conclave/api/alarms"
 	"github.com/conclave-voice/conclave/server/clustering"
 )
 
@@ -28,7 +28,7 @@ func standbySite(ctx context.Context, p *examination) {
 	if s.Problem == "" {
 		p.add("standby site", OK, "", "%s", s)
 	}
-	for _, alarm := range api.StandbyAlarms("this site", *s) {
+	for _, alarm := range alarms.StandbyAlarms("this site", *s) {
 		p.add("standby site", Warning, alarm.Do, "%s", alarm.What)
 	}
 }

@@ -14,7 +14,7 @@ import (
 	"github.com/conclave-voice/conclave/store"
 )
 
-// API implements api.Cluster, except for Supports. It converts between the API's types and those of the packages that do the work.
+// API implements backend.Cluster, except for Supports. It converts between the API's types and those of the packages that do the work.
 type API struct {
 	*clusterstatus.Collector
 	Admin       *admin.Admin

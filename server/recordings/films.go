@@ -3,7 +3,7 @@ package recordings
 import (
 	"path/filepath"
 
-	"github.com/conclave-voice/conclave/api"
+	"github.com/conclave-voice/conclave/api/backend"
 	"github.com/conclave-voice/conclave/callflow/peers"
 	"github.com/conclave-voice/conclave/conference/recording"
 	"github.com/conclave-voice/conclave/conference/recording/film"
@@ -25,6 +25,6 @@ func (s *System) openFilms(r recording.Config) (err error) {
 	s.Files = peers.NewCopies(peers.NewRecordings(r.Place, s.Archive, others), s.Library)
 	films.Maker, err = film.NewMaker(film.Config{Dir: filepath.Join(r.Dir, recording.FilmsDir, r.Place.Node), FFmpeg: ffmpeg,
 		Spare: s.Recorder.Spare, Store: db, Files: s.Files, Clock: r.Clock, Logger: r.Logger})
-	s.Services = api.RecordingServices{Copies: s.Library, Films: films, Links: sqlstore.NewRecordingLinks(db, store.MaxRecordingLinks)}
+	s.Services = backend.RecordingServices{Copies: s.Library, Films: films, Links: sqlstore.NewRecordingLinks(db, store.MaxRecordingLinks)}
 	return err
 }

@@ -11,7 +11,7 @@ import (
 	"github.com/jonboulle/clockwork"
 	"golang.org/x/time/rate"
 
-	"github.com/conclave-voice/conclave/api"
+	"github.com/conclave-voice/conclave/api/backend"
 	"github.com/conclave-voice/conclave/api/v1"
 	"github.com/conclave-voice/conclave/conference/recording"
 	"github.com/conclave-voice/conclave/conference/recording/copies"
@@ -42,8 +42,8 @@ type System struct {
 	Recorder *recording.Recorder
 	Archive  *recording.Archive
 	Library  *copies.Library
-	Files    api.Files
-	Services api.RecordingServices
+	Files    backend.Files
+	Services backend.RecordingServices
 
 	config     Config
 	disk       *copies.Disk
@@ -75,7 +75,7 @@ func New(c Config) (*System, error) {
 }
 
 // Serve offers the node's files to the other nodes of its cluster, and to their users.
-func (s *System) Serve(orders *api.RemoteOrders) {
+func (s *System) Serve(orders *backend.RemoteCommands) {
 	users := orders.WithLinks(s.Services.Links)
 	s.config.Cluster.ServeRecordings(s.Archive, users)
 	s.config.Cluster.Copying().Serve(s.disk, s.Library, s.Services.Films.Maker, users)

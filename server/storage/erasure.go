@@ -3,7 +3,7 @@ package storage
 import (
 	"path/filepath"
 
-	"github.com/conclave-voice/conclave/api"
+	"github.com/conclave-voice/conclave/api/backend"
 	"github.com/conclave-voice/conclave/callflow/events"
 	"github.com/conclave-voice/conclave/office/personaldata"
 	"github.com/conclave-voice/conclave/replication/officestate"
@@ -18,7 +18,7 @@ const ErasuresDir = "erasures"
 // OpenPersonalData sets PersonalData, once the other holders of such data exist.
 func (s *System) OpenPersonalData(office *officestate.State, hub *events.Hub) {
 	rows := sqlstore.NewPersonalData(s.Store, s.config.Place.Node)
-	s.PersonalData = api.PersonalData{Store: rows, Eraser: personal.NewEraser(personal.Config{
+	s.PersonalData = backend.PersonalData{Store: rows, Eraser: personal.NewEraser(personal.Config{
 		Dir: filepath.Join(s.config.DataDir, ErasuresDir), Store: rows,
 		Holders:  []personal.Holder{personaldata.Holder(office), hub.Erase, journal.DeadLetterHolder(s.Journal)},
 		Restored: office.Reconcile, Available: func() bool { return !s.Breaker.Open() }, Confirm: s.Failover.Confirm,

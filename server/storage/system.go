@@ -11,7 +11,7 @@ import (
 	"github.com/hashicorp/go-hclog"
 	"github.com/jonboulle/clockwork"
 
-	"github.com/conclave-voice/conclave/api"
+	"github.com/conclave-voice/conclave/api/backend"
 	"github.com/conclave-voice/conclave/billing"
 	"github.com/conclave-voice/conclave/server/clustering"
 	"github.com/conclave-voice/conclave/server/component"
@@ -67,7 +67,7 @@ type Config struct {
 type System struct {
 	Store     *sqlstore.Store
 	Breaker   *breaker.Breaker
-	Database  *api.Database
+	Database  *backend.Database
 	Replica   *replica.Replica
 	Reader    *replica.Reader
 	Coherence *coherence.Coordinator
@@ -77,7 +77,7 @@ type System struct {
 	Credit    *billing.Credit
 	Shares    *billing.Parts
 
-	PersonalData api.PersonalData
+	PersonalData backend.PersonalData
 
 	config     Config
 	distance   *distance.Gauge
@@ -119,7 +119,7 @@ func (s *System) openStore(ctx context.Context) (err error) {
 	s.Breaker = breaker.New(guard, func(ctx context.Context) error { return s.Failover.Probe(ctx) }, s.config.Clock, logger)
 	s.Breaker.Ping = s.Store.PingPath
 	s.Coherence = &coherence.Coordinator{Node: s.config.Place.Node, Store: s.Store, Flush: s.flush, Logger: logger}
-	s.Database = api.NewDatabase(s.pingForAPI, s.config.Clock)
+	s.Database = backend.NewDatabase(s.pingForAPI, s.config.Clock)
 	s.Database.ConfirmEdit = func(ctx context.Context) error { return s.Failover.ConfirmEdit(ctx) }
 	s.Database.SetShares(s.Store.Connections(), s.config.CustomerShare)
 	c := replica.DefaultConfig(filepath.Join(s.config.DataDir, ReplicaFile))

@@ -1,0 +1,2 @@
+// Package applications has the operations on customers' applications, their scripts, and webhooks.
+package applications

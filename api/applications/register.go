@@ -1,0 +1,12 @@
+package applications
+
+import (
+	"github.com/conclave-voice/conclave/api/rest"
+)
+
+// Register adds the package's operations.
+func Register(s *rest.Server) {
+	registerApplications(s)
+	registerScripts(s)
+	registerWebhooks(s)
+}

@@ -1,0 +1,12 @@
+package conferences
+
+import (
+	"github.com/conclave-voice/conclave/api/rest"
+)
+
+// Register adds the package's operations.
+func Register(s *rest.Server) {
+	registerConferences(s)
+	registerParticipants(s)
+	registerBreakoutRooms(s)
+}

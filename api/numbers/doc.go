@@ -1,0 +1,2 @@
+// Package numbers has the operations on access numbers and call links.
+package numbers

@@ -1,0 +1,289 @@
+package office
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"net/http"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/conclave-voice/conclave/api/auth"
+	"github.com/conclave-voice/conclave/api/backend"
+	"github.com/conclave-voice/conclave/api/internal/problem"
+	"github.com/conclave-voice/conclave/api/lookup"
+	"github.com/conclave-voice/conclave/api/rest"
+	"github.com/conclave-voice/conclave/api/v1"
+	"github.com/conclave-voice/conclave/internal/telephone"
+	"github.com/conclave-voice/conclave/office/groups"
+	"github.com/conclave-voice/conclave/replication/officestate"
+	"github.com/conclave-voice/conclave/store"
+)
+
+// callGroups has the handlers that set groups up. Those of their present state are in agents.go.
+type callGroups struct {
+	store interface {
+		lookup.Store
+		store.Offices
+		store.Prompts
+		Draft(context.Context, func(context.Context, store.Draft) error) error
+	}
+	inviter backend.Inviter
+	groups  *groups.State
+	state   *officestate.State
+	realm   string
+	country telephone.Country
+	now     func() time.Time
+}
+
+func registerCallGroups(s *rest.Server) {
+	h := callGroups{
+		store: s.Store, inviter: s.Inviter, groups: s.Groups, state: s.OfficeState,
+		realm: s.Realm, country: s.Country, now: s.Now,
+	}
+	errs := []int{http.StatusNotFound, http.StatusConflict}
+	rest.Register(s, rest.Endpoint{Method: http.MethodGet, Path: "/groups", ID: "list-groups", Tag: "Office",
+		Summary: "List ring groups, queues, opening hours and menus", Access: auth.Reader}, rest.WithScope(h.list))
+	rest.Register(s, rest.Endpoint{Method: http.MethodPost, Path: "/groups", ID: "add-group", Tag: "Office",
+		Summary: "Add a group", Access: auth.Manager, Status: http.StatusCreated, Errors: []int{http.StatusConflict}}, h.add)
+	rest.Register(s, rest.Endpoint{Method: http.MethodGet, Path: "/groups/{group}", ID: "get-group", Tag: "Office",
+		Summary: "Show a group", Access: auth.Reader, Errors: errs}, h.get)
+	rest.Register(s, rest.Endpoint{Method: http.MethodPatch, Path: "/groups/{group}", ID: "edit-group", Tag: "Office",
+		Summary: "Change a group", Doc: "An agent who is no longer a member is logged out.",
+		Access: auth.Manager, Errors: errs}, h.edit)
+	rest.Register(s, rest.Endpoint{Method: http.MethodDelete, Path: "/groups/{group}", ID: "remove-group", Tag: "Office",
+		Summary: "Remove a group", Doc: "The calls that wait in a queue are ended. A destination of opening hours or a menu cannot be removed.",
+		Access: auth.Manager, Errors: errs}, h.remove)
+}
+
+// InGroup is a group in a path.
+type InGroup struct {
+	Group string `path:"group" maxLength:"255" doc:"Id, name or extension" example:"sales"`
+	rest.Tenant
+}
+
+// find returns the group, and names it in the audit trail.
+func (in InGroup) find(ctx context.Context, from backend.GroupFinder) (store.Group, error) {
+	scope, err := in.Scope(auth.CallerOf(ctx))
+	if err != nil {
+		return store.Group{}, err
+	}
+	found, err := from.FindGroups(ctx, scope, in.Group)
+	if err != nil {
+		return store.Group{}, err
+	}
+	if len(found) > 1 {
+		return store.Group{}, problem.New(http.StatusConflict, "group %q: several customers have one; name the customer, or give an id", in.Group)
+	}
+	g := found[0]
+	rest.SetAuditObject(ctx, store.Object{Kind: "group", ID: string(g.ID), Name: g.Name}, g.CustomerID)
+	return g, nil
+}
+
+func GroupView(g store.Group) v1.Group {
+	v := v1.Group{
+		ID: string(g.ID), CustomerID: string(g.CustomerID), AccountID: string(g.AccountID), Name: g.Name, Extension: g.Extension,
+		Kind: string(g.Kind), Strategy: string(g.Strategy), Members: append([]string{}, g.Members...), Fallback: g.Fallback,
+		RingSeconds: int(g.RingTime / time.Second), WrapUpSeconds: int(g.WrapUp / time.Second), CreatedAt: g.CreatedAt,
+		AnnouncePosition: g.AnnouncePosition, Callback: g.Callback, Hours: hoursView(g.Hours), Menu: menuView(g.Menu),
+	}
+	if g.Kind == store.GroupQueue {
+		v.MaxWaitSeconds, v.MaxWaiting = int(g.LongestWait()/time.Second), g.MostWaiting()
+	}
+	return v
+}
+
+func groupLabels(g *v1.Group) []lookup.Label {
+	return []lookup.Label{{ID: g.CustomerID, Name: &g.CustomerName}, {ID: g.AccountID, Name: &g.AccountName}}
+}
+
+func (h callGroups) list(ctx context.Context, scope store.Scope, in *struct {
+	rest.Tenant
+	rest.SearchPaging
+}) (*rest.Reply[v1.Page[v1.Group]], error) {
+	rows, err := h.store.ListGroups(ctx, scope, in.Page())
+	if err != nil {
+		return nil, err
+	}
+	out := rest.PageOf(in.Page(), rows, func(g store.Group) string { return string(g.ID) }, func(g store.Group) v1.Group {
+		v := GroupView(g)
+		v.Now = hoursStatus(h.groups, g)
+		return v
+	})
+	return out, lookup.FillLabels(ctx, h.store, out.Body.Items, groupLabels)
+}
+
+func (h callGroups) get(ctx context.Context, in *InGroup) (*rest.Reply[v1.Group], error) {
+	g, err := in.find(ctx, h.store)
+	if err != nil {
+		return nil, err
+	}
+	return lookup.Labelled(ctx, h.store, GroupView(g), groupLabels)
+}
+
+func (h callGroups) add(ctx context.Context, in *struct{ Body v1.NewGroup }) (*rest.Reply[v1.Group], error) {
+	b := in.Body
+	account, err := lookup.AccountIn(ctx, h.store, b.Account)
+	if err != nil {
+		return nil, err
+	}
+	others, err := h.store.ListGroups(ctx, store.Scope{CustomerID: account.CustomerID}, store.Page{Limit: store.MaxGroups})
+	if err != nil {
+		return nil, err
+	}
+	if len(others) >= store.MaxGroups {
+		return nil, problem.New(http.StatusConflict, "the customer has %d groups, which is the limit; remove one", store.MaxGroups)
+	}
+	g := store.Group{ID: store.NewGroupID(), CustomerID: account.CustomerID, AccountID: account.ID, CreatedAt: h.now()}
+	g.Kind, g.Strategy = store.GroupRing, store.RingAll
+	if b.Kind != nil && store.GroupKind(*b.Kind) == store.GroupQueue {
+		g.Strategy = store.RingLongestIdle
+	}
+	return h.save(ctx, g, &b.Name, b.GroupSettings)
+}
+
+func (h callGroups) edit(ctx context.Context, in *struct {
+	InGroup
+	Body v1.GroupEdit
+}) (*rest.Reply[v1.Group], error) {
+	g, err := in.find(ctx, h.store)
+	if err != nil {
+		return nil, err
+	}
+	if in.Body.Account != nil {
+		account, err := lookup.AccountIn(ctx, h.store, *in.Body.Account)
+		if err != nil {
+			return nil, err
+		}
+		g.AccountID = account.ID
+		if account.CustomerID != g.CustomerID {
+			return nil, problem.New(http.StatusUnprocessableEntity, "account %q: write an account of the group's customer", account.Name)
+		}
+	}
+	return h.save(ctx, g, in.Body.Name, in.Body.GroupSettings)
+}
+
+// save applies and checks the given settings, and stores the group.
+func (h callGroups) save(ctx context.Context, g store.Group, name *string, b v1.GroupSettings) (_ *rest.Reply[v1.Group], err error) {
+	old := g
+	if name != nil {
+		if g.Name, err = store.CleanName(*name); err != nil {
+			return nil, err
+		}
+	}
+	setGroupSettings(&g, b)
+	err = cmp.Or(checkKind(old, g), setHours(&g, b.Hours), h.setMenu(ctx, &g, b.Menu))
+	if err != nil {
+		return nil, err
+	}
+	var members []store.SIPUser
+	if b.Members != nil {
+		if members, err = h.setMembers(ctx, &g, *b.Members); err != nil {
+			return nil, err
+		}
+	}
+	if err := h.checkDialledAs(ctx, g); err != nil {
+		return nil, err
+	}
+	if err := h.checkDestinations(ctx, &g, old); err != nil {
+		return nil, err
+	}
+	if err := h.put(ctx, g, old.Name); err != nil {
+		return nil, err
+	}
+	if b.Members != nil {
+		if err := h.groups.KeepLogins(g, members); err != nil {
+			return nil, err
+		}
+	}
+	return lookup.Labelled(ctx, h.store, GroupView(g), groupLabels)
+}
+
+// checkKind refuses a kind that the group cannot take. old has no name if the group is new.
+func checkKind(old, g store.Group) error {
+	if old.Name != "" && old.Kind != g.Kind && !(old.Kind.HasMembers() && g.Kind.HasMembers()) {
+		return problem.New(http.StatusUnprocessableEntity, "kind: %s cannot become %s; add another group", old.Kind, g.Kind)
+	}
+	return nil
+}
+
+// setGroupSettings applies the settings that the store checks.
+func setGroupSettings(g *store.Group, b v1.GroupSettings) {
+	if b.Extension != nil {
+		g.Extension = strings.TrimSpace(*b.Extension)
+	}
+	if b.Kind != nil {
+		if g.Kind = store.GroupKind(*b.Kind); g.Kind == store.GroupRing {
+			g.MaxWait, g.MaxWaiting, g.WrapUp, g.AnnouncePosition, g.Callback = 0, 0, 0, false, false
+		}
+	}
+	if b.Strategy != nil {
+		g.Strategy = store.Strategy(*b.Strategy)
+	}
+	rest.SetSeconds(&g.RingTime, b.RingSeconds)
+	rest.SetSeconds(&g.MaxWait, b.MaxWaitSeconds)
+	rest.SetSeconds(&g.WrapUp, b.WrapUpSeconds)
+	rest.Set(&g.Fallback, b.Fallback)
+	rest.Set(&g.MaxWaiting, b.MaxWaiting)
+	rest.Set(&g.AnnouncePosition, b.AnnouncePosition)
+	rest.Set(&g.Callback, b.Callback)
+}
+
+// setMembers takes names or extensions, and returns their users.
+func (h callGroups) setMembers(ctx context.Context, g *store.Group, names []string) (members []store.SIPUser, _ error) {
+	g.Members = nil
+	for _, name := range names {
+		name = strings.TrimSpace(name)
+		u, err := h.colleague(ctx, g.CustomerID, name)
+		if errors.Is(err, store.ErrNotFound) {
+			u, err = h.store.SIPUserByExtension(ctx, g.CustomerID, name)
+		}
+		switch {
+		case errors.Is(err, store.ErrNotFound) || err == nil && u.Realm != h.realm:
+			return nil, problem.New(http.StatusUnprocessableEntity, "member %.64q: write the name or extension of a SIP user of the customer", name)
+		case err != nil:
+			return nil, err
+		case slices.Contains(g.Members, u.Username):
+			return nil, problem.New(http.StatusUnprocessableEntity, "member %q: it is in the list twice; remove one", u.Username)
+		}
+		g.Members, members = append(g.Members, u.Username), append(members, u)
+	}
+	return members, nil
+}
+
+// colleague returns store.ErrNotFound for another customer's user too.
+func (h callGroups) colleague(ctx context.Context, customer store.CustomerID, name string) (store.SIPUser, error) {
+	u, err := h.store.SIPUser(ctx, h.realm, name)
+	if err == nil {
+		_, err = h.store.Account(ctx, store.Scope{CustomerID: customer}, u.AccountID)
+	}
+	return u, err
+}
+
+// checkDialledAs refuses a name or an extension that a user's name would hide, or that would hide an emergency number.
+func (h callGroups) checkDialledAs(ctx context.Context, g store.Group) error {
+	for _, dialled := range []string{g.Name, g.Extension} {
+		if _, err := h.colleague(ctx, g.CustomerID, dialled); err == nil {
+			return problem.New(http.StatusConflict, "%q is the name of a SIP user; choose another for the group", dialled)
+		} else if !errors.Is(err, store.ErrNotFound) {
+			return fmt.Errorf("look for a SIP user %q: %w", dialled, err)
+		}
+	}
+	return CheckNotEmergency(h.country, g.Extension)
+}
+
+func (h callGroups) remove(ctx context.Context, in *InGroup) (*rest.Empty, error) {
+	g, err := in.find(ctx, h.store)
+	if err == nil {
+		err = CheckUnused(ctx, h.store, g.CustomerID, g.Name, func(other store.Group) bool { return other.LeadsTo(g) })
+	}
+	if err == nil {
+		err = h.store.DeleteGroup(ctx, store.Scope{CustomerID: g.CustomerID}, g.ID)
+	}
+	if err != nil {
+		return nil, err
+	}
+	return &rest.Empty{}, errors.Join(h.groups.KeepLogins(g, nil), h.groups.Night.Delete(g))
+}

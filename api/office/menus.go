@@ -1,0 +1,48 @@
+package office
+
+import (
+	"cmp"
+	"context"
+	"maps"
+	"net/http"
+	"slices"
+	"time"
+
+	"github.com/conclave-voice/conclave/api/internal/problem"
+	"github.com/conclave-voice/conclave/api/rest"
+	"github.com/conclave-voice/conclave/api/v1"
+	"github.com/conclave-voice/conclave/media/prompt"
+	"github.com/conclave-voice/conclave/store"
+)
+
+func menuView(m *store.Menu) *v1.Menu {
+	if m == nil {
+		return nil
+	}
+	return &v1.Menu{Greeting: m.Greeting, Choices: m.Choices, TimeoutSeconds: int(m.Wait() / time.Second)}
+}
+
+// setMenu applies an edit, which may be nil.
+func (h callGroups) setMenu(ctx context.Context, g *store.Group, b *v1.MenuEdit) error {
+	if b == nil {
+		return nil
+	}
+	old := cmp.Or(g.Menu, &store.Menu{})
+	m := *old
+	g.Menu, m.Choices = &m, map[string]string{}
+	maps.Copy(m.Choices, old.Choices)
+	maps.Copy(m.Choices, b.Choices)
+	rest.Set(&m.Greeting, b.Greeting)
+	rest.SetSeconds(&m.Timeout, b.TimeoutSeconds)
+	prompts, err := h.store.PromptsOf(ctx, g.CustomerID)
+	if err == nil && !slices.ContainsFunc(prompts, func(p store.Prompt) bool { return Greets(p, *g) }) {
+		return problem.New(http.StatusUnprocessableEntity,
+			"greeting %q: upload a prompt named custom-NAME, without a language, and give that name", m.Greeting)
+	}
+	return err
+}
+
+// Greets reports whether a prompt is the greeting of a group.
+func Greets(p store.Prompt, g store.Group) bool {
+	return g.Menu != nil && g.Menu.Greeting == p.Name && p.Language == "" && prompt.IsCustom(prompt.ID(p.Name))
+}

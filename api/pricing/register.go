@@ -1,0 +1,11 @@
+package pricing
+
+import (
+	"github.com/conclave-voice/conclave/api/rest"
+)
+
+// Register adds the package's operations.
+func Register(s *rest.Server) {
+	registerTariffs(s)
+	registerProducts(s)
+}

@@ -1,0 +1,2 @@
+// Package prompts has the operations on uploaded prompts.
+package prompts

@@ -1,0 +1,2 @@
+// Package recordings has the operations on recordings, their films and links, and transcripts.
+package recordings

@@ -1,0 +1,11 @@
+package recordings
+
+import (
+	"github.com/conclave-voice/conclave/api/rest"
+)
+
+// Register adds the package's operations.
+func Register(s *rest.Server) {
+	registerRecordings(s)
+	registerTranscripts(s)
+}

@@ -1,0 +1,34 @@
+package rest
+
+import (
+	"net/http"
+	"slices"
+
+	"github.com/danielgtaylor/huma/v2"
+
+	"github.com/conclave-voice/conclave/api/auth"
+	"github.com/conclave-voice/conclave/api/internal/problem"
+)
+
+// userOperations are all that a signed-in SIP user may use. Those with a path parameter must have {username}, which checkOwnUser compares.
+var userOperations = []string{
+	"get-session", "sign-out", "get-forwarding", "edit-forwarding", "list-user-calls", "get-phone-setup", "reset-sip-password",
+	"get-mailbox", "list-voice-messages", "download-voice-message", "edit-voice-message", "remove-voice-message",
+	"put-mailbox-pin", "remove-mailbox-pin", "download-greeting", "add-greeting", "remove-greeting", "get-phone-credentials",
+}
+
+const AlsoUsers = "A signed-in SIP user may use it for itself."
+
+func (e Endpoint) allowsUsers() bool { return slices.Contains(userOperations, e.ID) }
+
+// checkOwnUser refuses a SIP user's request about another user, whether that exists or not. A namesake in another realm is another user.
+func checkOwnUser(ctx huma.Context, who auth.Caller) huma.StatusError {
+	if who.Role != auth.RoleUser {
+		return nil
+	}
+	u, isAboutUser := ctx.URL(), ctx.Operation().Tags[0] != "Session"
+	if isAboutUser && ctx.Param("username") != who.SIPUser || u.Query().Has("realm") {
+		return problem.New(http.StatusForbidden, "you are signed in as %s, and have no access to other users", who.SIPUser)
+	}
+	return nil
+}

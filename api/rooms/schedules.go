@@ -1,0 +1,77 @@
+package rooms
+
+import (
+	"net/http"
+	"time"
+
+	"github.com/conclave-voice/conclave/api/internal/problem"
+	"github.com/conclave-voice/conclave/api/rest"
+	"github.com/conclave-voice/conclave/api/v1"
+	"github.com/conclave-voice/conclave/internal/schedule"
+)
+
+// shownOccurrences is the number of upcoming conferences in a room's view.
+const shownOccurrences = 5
+
+func scheduleView(s schedule.Schedule) *v1.RoomSchedule {
+	if s.IsZero() {
+		return nil
+	}
+	return &v1.RoomSchedule{Start: s.Start, Zone: s.Zone, LengthSeconds: int(s.Length / time.Second), Repeat: s.Repeat, Until: s.Until,
+		Except: s.Except, EarlySeconds: int(s.Early / time.Second), WarningSeconds: int(s.Warning / time.Second), Next: []v1.Occurrence{}}
+}
+
+// addOccurrences adds the current and the upcoming conferences.
+func addOccurrences(view *v1.RoomSchedule, s schedule.Schedule, now time.Time) {
+	if view == nil {
+		return
+	}
+	for _, o := range s.After(now.Add(-s.Length), shownOccurrences+1) {
+		if o.End.After(now) && len(view.Next) < shownOccurrences {
+			view.Next = append(view.Next, v1.Occurrence{Start: o.Start.UTC(), End: o.End.UTC()})
+		}
+	}
+}
+
+// Defaults of a new schedule.
+const (
+	defaultLength  = time.Hour
+	defaultEarly   = 10 * time.Minute
+	defaultWarning = 5 * time.Minute
+)
+
+func changeSchedule(s *schedule.Schedule, given *v1.RoomScheduleEdit, now time.Time) error {
+	if given == nil {
+		return nil
+	}
+	changed := *s
+	if s.IsZero() {
+		changed = schedule.Schedule{Length: defaultLength, Early: defaultEarly}
+		if given.Start != nil && *given.Start != "" && given.Zone == nil {
+			return problem.New(http.StatusUnprocessableEntity, "schedule: give the room's time zone, such as Europe/Berlin")
+		}
+	}
+	rest.Set(&changed.Start, given.Start)
+	rest.Set(&changed.Zone, given.Zone)
+	rest.SetSeconds(&changed.Length, given.LengthSeconds)
+	rest.Set(&changed.Repeat, given.Repeat)
+	rest.Set(&changed.Until, given.Until)
+	rest.Set(&changed.Except, given.Except)
+	rest.SetSeconds(&changed.Early, given.EarlySeconds)
+	rest.SetSeconds(&changed.Warning, given.WarningSeconds)
+	if s.IsZero() && given.WarningSeconds == nil {
+		changed.Warning = defaultWarning
+		if changed.Length <= 2*defaultWarning {
+			changed.Warning = 0
+		}
+	}
+	read, err := changed.Read()
+	if err != nil {
+		return problem.New(http.StatusUnprocessableEntity, "schedule: %s", err)
+	}
+	if _, open := read.Open(now); !open && len(read.After(now, 1)) == 0 {
+		return problem.New(http.StatusUnprocessableEntity, "schedule: all occurrences are in the past; change start or until")
+	}
+	*s = read
+	return nil
+}

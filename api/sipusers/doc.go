@@ -1,0 +1,2 @@
+// Package sipusers has the operations on SIP users: their phones, forwarding, presence, call history and voice mail, and push gateways.
+package sipusers

@@ -1,0 +1,71 @@
+package sipusers
+
+import (
+	"context"
+	"errors"
+	"net/http"
+	"strings"
+
+	"github.com/conclave-voice/conclave/api/drafts"
+	"github.com/conclave-voice/conclave/api/internal/problem"
+	"github.com/conclave-voice/conclave/api/office"
+	"github.com/conclave-voice/conclave/api/v1"
+	"github.com/conclave-voice/conclave/store"
+)
+
+// setOffice applies a user's settings of the phone system. The user has its final name and account. The store checks that the
+// extension is free.
+func setOffice(ctx context.Context, d *drafts.Draft, u *store.SIPUser, b v1.SIPUserOffice) (err error) {
+	old := *u
+	if b.Extension != nil {
+		u.Extension = strings.TrimSpace(*b.Extension)
+	}
+	if b.PickupGroup != nil {
+		if u.PickupGroup = strings.TrimSpace(*b.PickupGroup); u.PickupGroup != "" {
+			if u.PickupGroup, err = store.CleanName(u.PickupGroup); err != nil {
+				return err
+			}
+		}
+	}
+	if b.VoiceMail != nil {
+		if u.VoiceMail = store.Switch(*b.VoiceMail); u.VoiceMail == "default" {
+			u.VoiceMail = store.SwitchDefault
+		}
+	}
+	if b.Email != nil {
+		if u.Email = strings.TrimSpace(*b.Email); u.Email != "" {
+			if u.Email, _, err = store.CleanEmail(u.Email); err != nil {
+				return err
+			}
+		}
+	}
+	if *u == old {
+		return nil
+	}
+	if u.Extension == old.Extension || u.Extension == "" {
+		return nil
+	}
+	return checkExtension(ctx, d, *u)
+}
+
+// checkExtension refuses an extension that would hide an emergency number, or that a colleague's user name would hide.
+func checkExtension(ctx context.Context, d *drafts.Draft, u store.SIPUser) error {
+	if err := office.CheckNotEmergency(d.Country, u.Extension); err != nil || u.Extension == u.Username {
+		return err
+	}
+	namesake, err := d.SIPUser(ctx, u.Realm, u.Extension)
+	if errors.Is(err, store.ErrNotFound) {
+		return nil
+	} else if err != nil {
+		return err
+	}
+	own, err := d.Account(ctx, store.Scope{}, u.AccountID)
+	if err != nil {
+		return err
+	}
+	other, err := d.Account(ctx, store.Scope{}, namesake.AccountID)
+	if err == nil && other.CustomerID == own.CustomerID {
+		return problem.New(http.StatusConflict, "extension %q: it is the name of another SIP user; choose another", u.Extension)
+	}
+	return err
+}

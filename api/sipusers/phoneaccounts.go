@@ -1,0 +1,135 @@
+package sipusers
+
+import (
+	"context"
+	"crypto/rand"
+	"crypto/sha256"
+	"encoding/base32"
+	"errors"
+	"net/http"
+	"regexp"
+	"strings"
+
+	"github.com/conclave-voice/conclave/api/auth"
+	"github.com/conclave-voice/conclave/api/drafts"
+	"github.com/conclave-voice/conclave/api/internal/problem"
+	"github.com/conclave-voice/conclave/api/lookup"
+	"github.com/conclave-voice/conclave/api/rest"
+	"github.com/conclave-voice/conclave/api/v1"
+	"github.com/conclave-voice/conclave/sip/screening"
+	"github.com/conclave-voice/conclave/store"
+)
+
+// phoneAccounts has the handlers by which customers too can add SIP users. The node generates the passwords, because a guessed one
+// lets a stranger make calls that the operator's carriers charge for.
+type phoneAccounts struct {
+	store            store.SIPUsers
+	phoneServer      string
+	customerSIPUsers int
+	realm            string
+	drafts           drafts.Drafter
+}
+
+func registerPhoneAccounts(s *rest.Server) {
+	h := phoneAccounts{
+		store: s.Store, phoneServer: s.PhoneServer, customerSIPUsers: s.CustomerSIPUsers, realm: s.Realm, drafts: drafts.New(s),
+	}
+	rest.Register(s, rest.Endpoint{Method: http.MethodPost, Path: "/sip-users", ID: "add-sip-user", Tag: "Callers",
+		Summary: "Add a SIP user with a generated password",
+		Doc: "Only this response contains the password. A username that a customer chooses gets the customer's suffix. " +
+			"The setting customer-sip-users limits how many users a customer can add.",
+		Access: auth.Manager, Status: http.StatusCreated, Errors: []int{http.StatusConflict}}, h.add)
+	rest.Register(s, rest.Endpoint{Method: http.MethodPost, Path: "/sip-users/{username}/password", ID: "reset-sip-password", Tag: "Callers",
+		Summary: "Generate a new password for a SIP user", Doc: "Only this response contains it. The old one stops working.",
+		Access: auth.Manager, Errors: []int{http.StatusNotFound, http.StatusConflict}}, drafts.Handler(drafts.New(s), resetSIPPassword))
+}
+
+// checkSelfService returns an error for a customer if the operator has reserved the management of SIP users.
+func checkSelfService(ctx context.Context, limit int) error {
+	if limit == 0 && !auth.CallerOf(ctx).Administers() {
+		return problem.New(http.StatusForbidden, "customers cannot add or remove SIP users, or reset passwords; ask the operator")
+	}
+	return nil
+}
+
+func (h phoneAccounts) add(ctx context.Context, in *struct{ Body v1.NewSIPUser }) (*rest.Reply[v1.PhoneSettings], error) {
+	b, caller := in.Body, auth.CallerOf(ctx)
+	err := checkSelfService(ctx, h.customerSIPUsers)
+	if err == nil && !caller.Administers() {
+		if b.Username, err = customerUsername(caller.Scope.CustomerID, b.Username); err == nil {
+			err = h.checkLimit(ctx, caller.Scope)
+		}
+	}
+	if err != nil {
+		return nil, err
+	}
+	put := &struct {
+		lookup.InUser
+		Body v1.PutSIPUser
+	}{lookup.InUser{Username: b.Username}, v1.PutSIPUser{
+		Account: b.Account, Password: generatePhonePassword(),
+		CallsOut: b.CallsOut, Name: b.Name, Number: b.Number, SIPUserOffice: b.SIPUserOffice,
+	}}
+	err = h.drafts.Run(ctx, func(ctx context.Context, d *drafts.Draft) error {
+		switch _, err := d.SIPUser(ctx, d.Realm, b.Username); {
+		case err == nil:
+			return problem.New(http.StatusConflict, "the username %q is taken; choose another", b.Username)
+		case !errors.Is(err, store.ErrNotFound):
+			return err
+		}
+		_, err := PutUser(ctx, d, put)
+		return err
+	})
+	if err != nil {
+		return nil, err
+	}
+	return &rest.Reply[v1.PhoneSettings]{
+		Body: v1.PhoneSettings{Server: h.phoneServer, Username: b.Username, Realm: h.realm, Password: put.Body.Password},
+	}, nil
+}
+
+func (h phoneAccounts) checkLimit(ctx context.Context, customer store.Scope) error {
+	limit := h.customerSIPUsers
+	users, err := h.store.SIPUsersOf(ctx, customer, store.Page{Limit: limit})
+	if err == nil && len(users) >= limit {
+		err = problem.New(http.StatusConflict, "the limit of %d SIP users is reached; remove one, or ask the operator", limit)
+	}
+	return err
+}
+
+var customerUsernames = regexp.MustCompile(`^[A-Za-z][A-Za-z0-9._-]{0,39}$`)
+
+// customerUsername appends the customer's suffix to a name that lacks it. All customers share one realm. With the suffix, none can take
+// or discover another's names, or choose a name that other callers dial as a number or a code.
+func customerUsername(customer store.CustomerID, name string) (string, error) {
+	hash := sha256.Sum256([]byte(customer))
+	suffix := "." + strings.ToLower(base32.StdEncoding.EncodeToString(hash[:])[:6])
+	if name = strings.TrimSuffix(name, suffix); !customerUsernames.MatchString(name) {
+		return "", problem.New(http.StatusUnprocessableEntity,
+			"username %q: begin with a letter, and write up to 40 letters, digits, dots, hyphens and underscores", problem.Excerpt(name))
+	}
+	return name + suffix, nil
+}
+
+// generatePhonePassword returns 100 random bits in lower-case letters and digits, which can be typed on a phone.
+func generatePhonePassword() string { return strings.ToLower(rand.Text()[:20]) }
+
+func resetSIPPassword(ctx context.Context, d *drafts.Draft, in *struct {
+	lookup.InUser
+	lookup.InRealm
+}) (*rest.Reply[v1.PhoneSettings], error) {
+	if err := checkSelfService(ctx, d.CustomerSIPUsers); err != nil {
+		return nil, err
+	}
+	u, err := visibleUser(ctx, d, d.Realm, in.Realm, in.Username)
+	if err != nil {
+		return nil, err
+	}
+	password := generatePhonePassword()
+	u.HA1MD5, u.HA1SHA256 = screening.HA1(u.Username, u.Realm, password)
+	if err := d.PutSIPUser(ctx, u); err != nil {
+		return nil, err
+	}
+	return &rest.Reply[v1.PhoneSettings]{Body: v1.PhoneSettings{Server: d.PhoneServer, Username: u.Username, Realm: u.Realm,
+		Password: password}}, nil
+}

@@ -1,0 +1,64 @@
+package traces
+
+import (
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/conclave-voice/conclave/callflow/call"
+	"github.com/conclave-voice/conclave/internal/fault"
+	"github.com/conclave-voice/conclave/store"
+)
+
+// The details of these trace steps are for operators alone.
+var (
+	// originSteps are the trace steps that reveal the caller's identity or address.
+	originSteps = []string{"invite", "caller", "digest", "ims", "comeback", "replaces", "bye"}
+	// routeSteps name the operator's carriers and their addresses.
+	routeSteps = []string{"reroute", "ims"}
+)
+
+// hidesOrigin reports whether a reader may not learn where a call's remote party is.
+func hidesOrigin(reader store.Scope, c store.Call) bool {
+	return reader.CustomerID != "" && c.Guest || reader.ShownNumber("", c.Concealed) != ""
+}
+
+// hidesRoute reports whether a reader may not learn the carrier by which a call has gone.
+func hidesRoute(reader store.Scope, c store.Call) bool {
+	toNumber := len(c.To) > store.MaxExtension && strings.Trim(c.To, "0123456789") == ""
+	return reader.CustomerID != "" && c.Direction == call.Outbound && toNumber && !fault.Planted(fault.CarrierTraced)
+}
+
+// ShownCall returns a call's record as a reader may see it.
+func ShownCall(reader store.Scope, c store.Call) store.Call {
+	if hidesOrigin(reader, c) { // a Call-ID often has the sender's address or number
+		c.Source, c.SIPCallID = "", ""
+	} else if hidesRoute(reader, c) {
+		c.Source = ""
+	}
+	if c.Direction == call.Outbound {
+		c.To = reader.ShownNumber(c.To, c.Concealed)
+	} else {
+		c.From = reader.ShownNumber(c.From, c.Concealed)
+	}
+	return c
+}
+
+// ShownDetail does the same for a step of the call's trace. Of a carrier's answer it keeps the status.
+func ShownDetail(reader store.Scope, c store.Call, step store.CallStep) string {
+	switch origin, route := hidesOrigin(reader, c), hidesRoute(reader, c); {
+	case origin && slices.Contains(originSteps, step.Step), route && slices.Contains(routeSteps, step.Step):
+		return ""
+	case route && step.Step == "carrier":
+		return strings.Trim(carrierStatus.FindString(step.Detail), ": ")
+	case origin || route:
+		return ipAddress.ReplaceAllString(step.Detail, "a hidden address")
+	}
+	return step.Detail
+}
+
+// ipAddress matches one with its port, such as that of a party's RTP.
+var ipAddress = regexp.MustCompile(`((\d{1,3}\.){3}\d{1,3}|\[[[:xdigit:]:.]+\])(:\d+)?`)
+
+// carrierStatus finds the SIP status in "NAME: 486 Busy Here". A failure's reason may have the address.
+var carrierStatus = regexp.MustCompile(`: [1-6]\d\d `)
