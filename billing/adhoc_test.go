@@ -47,14 +47,14 @@ func TestAdHocRefusals(t *testing.T) {
 	}
 	check(2, nil)
 	check(3, store.ErrInsufficientFunds)
-	w.limit(store.AccountEdit{MaxParticipants: new(1)})
+	w.limit(store.AccountEdit{Settings: func(a *store.Account) { a.MaxParticipants = 1 }})
 	check(2, store.ErrAccountFull)
-	w.limit(store.AccountEdit{AdHocOff: new(true)})
+	w.limit(store.AccountEdit{Settings: func(a *store.Account) { a.AdHocOff = true }})
 	check(1, ErrAdHocOff)
 	if _, err := w.service.AuthorizeAdHoc(t.Context(), w.participant(), ""); !errors.Is(err, ErrAdHocOff) {
 		t.Errorf("a participant of an account whose conferences are off: %v", err)
 	}
-	w.limit(store.AccountEdit{AdHocOff: new(false), Blocked: new(true)})
+	w.limit(store.AccountEdit{Blocked: new(true), Settings: func(a *store.Account) { a.AdHocOff = false }})
 	check(1, ErrBlocked)
 }
 

@@ -25,7 +25,12 @@ func (w *world) allowCalls() {
 	rate := byMinute
 	rate.TariffID, rate.Service, rate.PerMinute = w.account.TariffID, store.ServiceOutgoing, money.MustParse("0.05")
 	w.must(w.db.PutRate(w.t.Context(), rate))
-	w.limit(store.AccountEdit{CallsTo: &[]string{"49"}, CallsPrice: new(money.Unit), CallsAtOnce: new(2), CallsADay: new(100 * money.Unit)})
+	w.limit(store.AccountEdit{Settings: func(a *store.Account) {
+		a.Calls.To = []string{"49"}
+		a.Calls.Price = money.Unit
+		a.Calls.AtOnce = 2
+		a.Calls.ADay = 100 * money.Unit
+	}})
 }
 
 func (w *world) limit(e store.AccountEdit) {
@@ -156,13 +161,19 @@ func TestCallsThatAreNotAllowed(t *testing.T) {
 		}
 	}
 	refused("43123456", ErrNotCallable)
-	w.limit(store.AccountEdit{CallsTo: &[]string{}})
+	w.limit(store.AccountEdit{Settings: func(a *store.Account) { a.Calls.To = []string{} }})
 	refused(person, ErrNotCallable) // no allowed destinations, and the node has no country
-	w.limit(store.AccountEdit{CallsTo: &[]string{store.AnyNumber}, CallsPrice: new(money.MustParse("0.04"))})
+	w.limit(store.AccountEdit{Settings: func(a *store.Account) {
+		a.Calls.To = []string{store.AnyNumber}
+		a.Calls.Price = money.MustParse("0.04")
+	}})
 	refused(person, ErrTooExpensive)
-	w.limit(store.AccountEdit{CallsPrice: new(money.Unit), CallsADay: new(money.MustParse("0.04"))})
+	w.limit(store.AccountEdit{Settings: func(a *store.Account) {
+		a.Calls.Price = money.Unit
+		a.Calls.ADay = money.MustParse("0.04")
+	}})
 	refused(person, store.ErrCallsADay)
-	w.limit(store.AccountEdit{CallsADay: new(money.Unit)})
+	w.limit(store.AccountEdit{Settings: func(a *store.Account) { a.Calls.ADay = money.Unit }})
 	one, two := w.call(), w.call()
 	refused(person, store.ErrCallsAtOnce)
 	for _, stay := range []*Stay{one, two} {

@@ -51,7 +51,10 @@ func TestDailyLimitEndsRunningCalls(t *testing.T) {
 				i := newIsland(t, openSQLite(t), t.TempDir(), 100*money.Unit, 50*money.Unit)
 				defer i.stop()
 				i.allowCalls()
-				i.world.limit(store.AccountEdit{CallsAtOnce: new(20), CallsADay: new(money.Amount(limit))})
+				i.world.limit(store.AccountEdit{Settings: func(a *store.Account) {
+					a.Calls.AtOnce = 20
+					a.Calls.ADay = money.Amount(limit)
+				}})
 				i.refresh()
 				if source == "lease" {
 					defer i.leasing()()

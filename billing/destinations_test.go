@@ -25,7 +25,7 @@ func TestDefaultDestinationsAreDomestic(t *testing.T) {
 		{"1", "19005550123", ""},
 		{"49", "12125550123", "may call +49;"},
 	} {
-		w.limit(store.AccountEdit{CallsTo: new(strings.Fields(c.listed))})
+		w.limit(store.AccountEdit{Settings: func(a *store.Account) { a.Calls.To = strings.Fields(c.listed) }})
 		err := w.service.MayCall(t.Context(), w.state(w.account.ID), c.number)
 		if errors.Is(err, ErrNotCallable) != (c.refusal != "") || err != nil && (c.refusal == "" || !strings.Contains(err.Error(), c.refusal)) {
 			t.Errorf("%+v: %v", c, err)

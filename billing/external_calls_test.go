@@ -30,7 +30,10 @@ DEFAULT Auth-Type := Reject
 // prepaidWorld has an account without funds and without a price for calls.
 func prepaidWorld(t *testing.T) (*world, *freeradius.Server) {
 	w := newWorld(t, openSQLite(t), byMinute, 0, 0)
-	w.limit(store.AccountEdit{CallsTo: &[]string{"49"}, CallsAtOnce: new(1)})
+	w.limit(store.AccountEdit{Settings: func(a *store.Account) {
+		a.Calls.To = []string{"49"}
+		a.Calls.AtOnce = 1
+	}})
 	return w, w.besides(t, true, prepaid)
 }
 

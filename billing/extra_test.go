@@ -46,13 +46,16 @@ func TestExtraLimits(t *testing.T) {
 	defer i.stop()
 	defer i.leasing()()
 	i.must(i.db.Heartbeat(t.Context(), i.run.Node, i.run.Incarnation, time.Now().Add(time.Hour))) // a silent node's stays do not count
-	i.world.limit(store.AccountEdit{MaxParticipants: new(100), MaxVideoParticipants: new(1)})
+	i.world.limit(store.AccountEdit{Settings: func(a *store.Account) {
+		a.MaxParticipants = 100
+		a.MaxVideoParticipants = 1
+	}})
 	_, err := i.startVideo()
 	i.must(err)
 	if _, err := i.startVideo(); !errors.Is(err, store.ErrAccountFull) {
 		t.Errorf("beyond the limit: %v", err)
 	}
-	i.world.limit(store.AccountEdit{VideoOff: new(true)})
+	i.world.limit(store.AccountEdit{Settings: func(a *store.Account) { a.VideoOff = true }})
 	if _, err := i.startVideo(); !errors.Is(err, ErrExtraOff) {
 		t.Errorf("with video off: %v", err)
 	}

@@ -25,7 +25,7 @@ func TestNothingIsRenewedForABlockedAccount(t *testing.T) {
 func TestThePriceLimitCoversTheFirstMinute(t *testing.T) {
 	w := callWorld(t, 100*money.Unit)
 	defer w.stop()
-	w.limit(store.AccountEdit{CallsPrice: new(money.MustParse("0.50"))})
+	w.limit(store.AccountEdit{Settings: func(a *store.Account) { a.Calls.Price = money.MustParse("0.50") }})
 	for fee, want := range map[string]error{"0.00": nil, "0.45": nil, "0.46": ErrTooExpensive, "9.99": ErrTooExpensive} {
 		rate := byMinute
 		rate.TariffID, rate.Service, rate.Prefix = w.account.TariffID, store.ServiceOutgoing, "49"

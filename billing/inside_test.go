@@ -19,8 +19,12 @@ func TestCallsInside(t *testing.T) {
 	w.must(w.db.PutRate(t.Context(), rate))
 	rate.Prefix, rate.State, rate.Price = "43900", store.RateBlocked, free()
 	w.must(w.db.PutRate(t.Context(), rate))
-	usual := store.AccountEdit{CallsTo: &[]string{"49"}, CallsPrice: new(money.Unit), CallsAtOnce: new(1), CallsADay: new(money.Unit),
-		Blocked: new(false)}
+	usual := store.AccountEdit{Blocked: new(false), Settings: func(a *store.Account) {
+		a.Calls.To = []string{"49"}
+		a.Calls.Price = money.Unit
+		a.Calls.AtOnce = 1
+		a.Calls.ADay = money.Unit
+	}}
 
 	call := func(target string, edit store.AccountEdit, want error, cost string) {
 		t.Helper()
@@ -52,9 +56,9 @@ func TestCallsInside(t *testing.T) {
 	call(unpriced, none, nil, "0.00")
 	call(room, none, nil, "0.00")
 	call(blocked, none, ErrNotCallable, "")
-	call(priced, store.AccountEdit{CallsPrice: cent}, ErrTooExpensive, "")
-	call(priced, store.AccountEdit{CallsADay: cent}, store.ErrCallsADay, "")
-	call(room, store.AccountEdit{CallsAtOnce: new(0)}, store.ErrCallsAtOnce, "")
+	call(priced, store.AccountEdit{Settings: func(a *store.Account) { a.Calls.Price = *cent }}, ErrTooExpensive, "")
+	call(priced, store.AccountEdit{Settings: func(a *store.Account) { a.Calls.ADay = *cent }}, store.ErrCallsADay, "")
+	call(room, store.AccountEdit{Settings: func(a *store.Account) { a.Calls.AtOnce = 0 }}, store.ErrCallsAtOnce, "")
 	call(room, store.AccountEdit{Blocked: new(true)}, ErrBlocked, "")
 
 	_, err := NewLedger(w.db, w.clock).Adjust(t.Context(), "", w.account.ID, -2*money.Unit, "overdrawn", "test")

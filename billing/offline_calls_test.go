@@ -106,7 +106,7 @@ func TestTwoCallsShareTheOfflineCredit(t *testing.T) {
 }
 
 func TestDestinationsAndPriceInAnOutage(t *testing.T) {
-	i := cutOff(t, "5.00", store.AccountEdit{CallsPrice: new(money.MustParse("0.04"))})
+	i := cutOff(t, "5.00", store.AccountEdit{Settings: func(a *store.Account) { a.Calls.Price = money.MustParse("0.04") }})
 	i.refuses("43123456", ErrNotCallable)
 	i.refuses(person, ErrTooExpensive)
 	i.reconnect(0, "0.00")
@@ -145,7 +145,7 @@ func TestCallsAtOnceInAnOutage(t *testing.T) {
 
 // The daily limit holds for the site, and across a restart. Unanswered calls do not use it up.
 func TestDailyLimitInAnOutage(t *testing.T) {
-	i := cutOff(t, "50.00", store.AccountEdit{CallsADay: new(money.MustParse("0.60"))})
+	i := cutOff(t, "50.00", store.AccountEdit{Settings: func(a *store.Account) { a.Calls.ADay = money.MustParse("0.60") }})
 	other := i.sibling(t)
 	for range 5 {
 		stay, err := i.service.AuthorizeCall(t.Context(), i.called(person), i.room.Name, false)

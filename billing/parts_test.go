@@ -59,7 +59,7 @@ func TestOfflineCreditOfASite(t *testing.T) {
 	const own = 270_000
 	first := newIsland(t, openSQLite(t), storetest.Folder(t), 150_000, money.Unit) // the replicas have the full balance
 	sum := money.Amount(own)
-	first.world.limit(store.AccountEdit{OfflineCredit: new(&sum)})
+	first.world.limit(store.AccountEdit{Settings: func(a *store.Account) { a.OfflineCredit = &sum }})
 	first.refresh()
 	site := []*island{first, first.neighbour("second", storetest.Folder(t)), first.neighbour("third", storetest.Folder(t))}
 	var parts []*Parts

@@ -128,11 +128,17 @@ func TestRefusals(t *testing.T) {
 	if _, err := w.service.AuthorizeStay(ctx, nobody, dialled(w.number), ""); !errors.Is(err, store.ErrNotFound) {
 		t.Errorf("no account: %v", err)
 	}
-	w.limit(store.AccountEdit{CreditLimit: new(money.Amount(10_000)), MaxParticipants: new(0), Blocked: new(true)})
+	w.limit(store.AccountEdit{Blocked: new(true), Settings: func(a *store.Account) {
+		a.CreditLimit = 10_000
+		a.MaxParticipants = 0
+	}})
 	if _, err := w.join(); !errors.Is(err, ErrBlocked) {
 		t.Errorf("blocked: %v", err)
 	}
-	w.limit(store.AccountEdit{CreditLimit: new(money.Amount(10_000)), MaxParticipants: new(0), Blocked: new(false)})
+	w.limit(store.AccountEdit{Blocked: new(false), Settings: func(a *store.Account) {
+		a.CreditLimit = 10_000
+		a.MaxParticipants = 0
+	}})
 	own := w.number
 	own.CustomerID = w.account.CustomerID
 	s, err := w.service.AuthorizeStay(ctx, w.participant(), dialled(own), "")
@@ -370,7 +376,10 @@ func TestTheVoiceCallIsChargedApart(t *testing.T) {
 func TestAccountFull(t *testing.T) {
 	w := newWorld(t, openSQLite(t), byMinute, 10*money.Unit, 0)
 	defer w.stop()
-	w.limit(store.AccountEdit{CreditLimit: new(money.Amount(0)), MaxParticipants: new(1), Blocked: new(false)})
+	w.limit(store.AccountEdit{Blocked: new(false), Settings: func(a *store.Account) {
+		a.CreditLimit = 0
+		a.MaxParticipants = 1
+	}})
 	w.must(w.db.Heartbeat(t.Context(), w.run.Node, w.run.Incarnation, time.Now())) // a node that is silent does not count
 	stay, err := w.join()
 	w.must(err)

@@ -29,7 +29,9 @@ func TestCallerIDAtAnotherCustomer(t *testing.T) {
 	o.cat.dials(o.ctx, "+"+theirNumber)
 	o.expectShown("+" + testNumber + " via +" + theirNumber) // the account's caller ID
 
-	_, err := o.store.EditAccount(o.ctx, store.Scope{}, o.theirs, store.AccountEdit{CallsAtOnce: new(1)})
+	_, err := o.store.EditAccount(o.ctx, store.Scope{}, o.theirs, store.AccountEdit{Settings: func(a *store.Account) {
+		a.Calls.AtOnce = 1
+	}})
 	o.must(err)
 	eve := o.eve.register(store.SIPUser{AccountID: o.theirs, Name: "Eve", Number: theirNumber, CallsOut: true})
 	number := o.newNumber()

@@ -122,7 +122,7 @@ func (o *office) setState(state string) {
 	case "empty":
 		balance = 0
 	}
-	a := o.editAccount(store.AccountEdit{Blocked: new(state == "blocked"), CallsAtOnce: &atOnce})
+	a := o.editAccount(store.AccountEdit{Blocked: new(state == "blocked"), Settings: func(a *store.Account) { a.Calls.AtOnce = atOnce }})
 	if a.Balance != balance {
 		_, err := billing.NewLedger(o.store, clockwork.NewRealClock()).Adjust(o.ctx, store.NewEntryID(), a.ID, balance-a.Balance, "test", "test")
 		o.must(err)

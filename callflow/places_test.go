@@ -17,7 +17,10 @@ func TestAccountIsFullElsewhere(t *testing.T) {
 	p := newPair(t, 100*money.Unit)
 	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 	defer cancel()
-	p.editAccount(store.AccountEdit{CreditLimit: new(money.Amount(0)), MaxParticipants: new(1), Blocked: new(false)})
+	p.editAccount(store.AccountEdit{Blocked: new(false), Settings: func(a *store.Account) {
+		a.CreditLimit = 0
+		a.MaxParticipants = 1
+	}})
 	other := p.room
 	other.ID, other.Name, other.HostCode, other.GuestCode = store.NewRoomID(), "other", "5555", "6666"
 	_, err := p.store.CreateRoom(ctx, other, 4)

@@ -95,7 +95,7 @@ func TestOutcomeOfACallback(t *testing.T) {
 		t.Parallel()
 		f := newFirm(t)
 		support, entry := ask(f)
-		f.editAccount(store.AccountEdit{CallsTo: &[]string{"33"}})
+		f.editAccount(store.AccountEdit{Settings: func(a *store.Account) { a.Calls.To = []string{"33"} }})
 		bob := f.registered("bob")
 		f.logIn(support, "bob")
 		f.awaitEvent(store.EventQueueDropped, map[string]any{"callId": entry, "from": outsideCaller, "reason": "refused"})

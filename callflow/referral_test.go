@@ -38,15 +38,19 @@ func TestReferralsAreAuthorized(t *testing.T) {
 		refusal string // in the trace; empty: the peer is asked
 		record  string
 	}{
-		"allowed":          {to: personNumber, allowed: true, status: 200, record: "0.05 referred"},
-		"busy":             {to: personNumber, allowed: true, status: 486, record: "0.00 busy"},
-		"peer refuses":     {to: personNumber, allowed: true, record: "0.00 refused"},
-		"extension":        {to: "sip:100@127.0.0.1", status: 200, record: "0.00 referred"},
-		"not allowed":      {to: personNumber, refusal: "--refer-numbers"},
-		"number in a URI":  {to: "sip:" + personNumber + "@127.0.0.1", refusal: "--refer-numbers"},
-		"no funds":         {to: personNumber, allowed: true, poor: true, refusal: store.ErrInsufficientFunds.Error()},
-		"no calls at once": {to: personNumber, allowed: true, edit: store.AccountEdit{CallsAtOnce: new(0)}, refusal: "limit of concurrent outbound calls"},
-		"daily limit":      {to: personNumber, allowed: true, edit: store.AccountEdit{CallsADay: new(money.Amount)}, refusal: "daily spending limit"},
+		"allowed":         {to: personNumber, allowed: true, status: 200, record: "0.05 referred"},
+		"busy":            {to: personNumber, allowed: true, status: 486, record: "0.00 busy"},
+		"peer refuses":    {to: personNumber, allowed: true, record: "0.00 refused"},
+		"extension":       {to: "sip:100@127.0.0.1", status: 200, record: "0.00 referred"},
+		"not allowed":     {to: personNumber, refusal: "--refer-numbers"},
+		"number in a URI": {to: "sip:" + personNumber + "@127.0.0.1", refusal: "--refer-numbers"},
+		"no funds":        {to: personNumber, allowed: true, poor: true, refusal: store.ErrInsufficientFunds.Error()},
+		"no calls at once": {to: personNumber, allowed: true, edit: store.AccountEdit{Settings: func(a *store.Account) {
+			a.Calls.AtOnce = 0
+		}}, refusal: "limit of concurrent outbound calls"},
+		"daily limit": {to: personNumber, allowed: true, edit: store.AccountEdit{Settings: func(a *store.Account) {
+			a.Calls.ADay = 0
+		}}, refusal: "daily spending limit"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

@@ -32,7 +32,7 @@ func TestSIPCallsObeyTheAccount(t *testing.T) {
 	if err := call(store.AccountEdit{Blocked: new(true)}); !errors.Is(err, billing.ErrBlocked) {
 		t.Fatalf("a blocked account: %v", err)
 	}
-	p.must(call(store.AccountEdit{Blocked: new(false), CallsAtOnce: new(1)}))
+	p.must(call(store.AccountEdit{Blocked: new(false), Settings: func(a *store.Account) { a.Calls.AtOnce = 1 }}))
 	<-h.rang
 	h.lift()
 	if err := call(store.AccountEdit{}); !errors.Is(err, store.ErrCallsAtOnce) {
@@ -52,7 +52,7 @@ func TestDialledSIPCallsAreBounded(t *testing.T) {
 	p := newPair(t, 0)
 	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 	defer cancel()
-	p.editAccount(store.AccountEdit{CallsAtOnce: new(0)})
+	p.editAccount(store.AccountEdit{Settings: func(a *store.Account) { a.Calls.AtOnce = 0 }})
 	desk, first, second := p.handset(0, 0), p.handset(1, 0), p.handset(2, 0)
 	p.scripted(store.Program{Script: `hooks: {/: [{verb: dial, target: [{type: sip, sipUri: "` + desk.uri("desk") + `"}]}]}`,
 		Trusted: []string{"127.0.0.1"}})

@@ -78,7 +78,9 @@ func TestFailedTransferKeepsTheCall(t *testing.T) {
 	} {
 		bob.notified(bob.refer(target), status)
 	}
-	_, err := f.store.EditAccount(f.ctx, store.Scope{}, f.bobsAccount, store.AccountEdit{CallsAtOnce: new(0)})
+	_, err := f.store.EditAccount(f.ctx, store.Scope{}, f.bobsAccount, store.AccountEdit{Settings: func(a *store.Account) {
+		a.Calls.AtOnce = 0
+	}})
 	f.must(err)
 	bob.notified(bob.refer(secondNumber+"@example.com"), 403)
 	f.eventually("the trace says why", func() bool { return f.traced("limit of concurrent outbound calls") })

@@ -5,14 +5,13 @@ import (
 	"fmt"
 	"net/http"
 	"strings"
-	"time"
 
 	"github.com/google/uuid"
 	"github.com/spf13/cobra"
 
 	"github.com/conclave-voice/conclave/api/client"
+	"github.com/conclave-voice/conclave/api/fields"
 	"github.com/conclave-voice/conclave/api/v1"
-	"github.com/conclave-voice/conclave/store"
 	"github.com/conclave-voice/conclave/store/money"
 )
 
@@ -25,7 +24,7 @@ its ledger, whose entries are never changed. Name an account by its id or name.`
 			return append(spreadsheets(c, "accounts", "accounts", "accounts",
 				"  name,customer,tariff,credit limit,balance\n  acme-1,Acme,Standard,50.00,120.00\n\n"+
 					"A balance is the first ledger entry of a new account. It never changes an account that exists."),
-				listAccounts(c), one.show(c), addAccount(c), limitAccount(c), one.block(c, "conclave accounts edit %q --blocked=false"),
+				listAccounts(c), one.show(c), addAccount(c), editAccount(c), one.block(c, "conclave accounts edit %q --blocked=false"),
 				one.remove(c, `An account cannot be removed while it has a balance, active calls, rooms, SIP users, numbers
 or callbacks. Its ledger and its usage records are kept, with its name.`), one.restore(c), ledger(c), listPrices(c),
 
@@ -88,82 +87,24 @@ func addAccount(c *connection) *cobra.Command {
 			}
 			return sendAndPrint[v1.Account](t, http.MethodPost, "/accounts", in)
 		})}
-	f := cmd.Flags()
-	f.StringVar(&in.CustomerID, "customer", "", "`CUSTOMER` that owns the account: id or name")
-	f.StringVar(&in.TariffID, "tariff", "", "`TARIFF` that sets its prices and currency: id or name")
-	f.StringVar(&in.ProductID, "product", "", "`PRODUCT` whose tariffs take precedence over --tariff: id or name")
-	addAmount(cmd, &in.OpeningBalance, "balance", "opening balance, its first ledger entry")
-	addAmount(cmd, &in.CreditLimit, "credit-limit", "how far below zero the balance may go")
-	f.IntVar(&in.MaxParticipants, "max-participants", 0, "participant limit across all its conferences; 0: no limit")
-	f.BoolVar(&in.Blocked, "blocked", false, "refuse new calls that would be charged to it")
+	addFlags(cmd, fields.Accounts, &in)
 	_, _ = cmd.MarkFlagRequired("customer"), cmd.MarkFlagRequired("tariff") // the flags are there
 	return cmd
 }
 
-func limitAccount(c *connection) *cobra.Command {
-	var credit money.Amount
-	var max, maxVideo, maxInbound int
-	var callTime time.Duration
-	var blocked, adHoc, video bool
-	var name, tariff, product, low, offline string
-	var calls callFlags
+func editAccount(c *connection) *cobra.Command {
+	var edit v1.AccountLimits
 	cmd := &cobra.Command{Use: "edit ACCOUNT", Short: "Change an account's name, limits or tariff, or block it", Args: cobra.ExactArgs(1),
-		Long:    "Changes only the properties whose flags are given. To change the balance, use top-up or adjust.",
-		Example: "  conclave accounts edit conf1234 --credit-limit 20.00\n  conclave accounts edit conf1234 --low-balance 10.00\n  conclave accounts edit conf1234 --offline-credit 5.00\n  conclave accounts edit conf1234 --blocked\n  conclave accounts edit conf1234 --calls-to 49,43 --calls-a-day 50.00",
-		RunE: c.run(func(t task) (err error) {
-			edit := v1.AccountLimits{Name: given(t, "name", &name), TariffID: given(t, "tariff", &tariff), ProductID: given(t, "product", &product), CreditLimit: given(t, "credit-limit", &credit), LowBalance: given(t, "low-balance", &low),
-				OfflineCredit: given(t, "offline-credit", &offline), MaxParticipants: given(t, "max-participants", &max), Blocked: given(t, "blocked", &blocked), Calls: calls.given(t)}
-			edit.AdHoc, edit.MaxInbound = given(t, "ad-hoc-conferences", &adHoc), given(t, "max-inbound-calls", &maxInbound)
-			if edit.MaxCallSeconds, err = givenSeconds(t, "max-call-time", callTime, store.LongestCallLimit); err != nil {
-				return err
-			}
-			edit.Video, edit.MaxVideo = given(t, "video", &video), given(t, "max-video-participants", &maxVideo)
+		Long: "Changes only the properties whose flags are given. To change the balance, use top-up or adjust.",
+		Example: `  conclave accounts edit conf1234 --credit-limit 20.00
+  conclave accounts edit conf1234 --low-balance 10.00
+  conclave accounts edit conf1234 --offline-credit 5.00
+  conclave accounts edit conf1234 --blocked
+  conclave accounts edit conf1234 --calls-to 49,43 --calls-a-day 50.00`,
+		RunE: c.run(func(t task) error {
 			return sendAndPrint[v1.Account](t, http.MethodPatch, client.Path("accounts", t.args[0]), edit)
 		})}
-	cmd.Flags().StringVar(&name, "name", "", "new name")
-	cmd.Flags().StringVar(&tariff, "tariff", "", "`TARIFF` that sets its prices from now on: id or name")
-	cmd.Flags().StringVar(&product, "product", "", "`PRODUCT` whose tariffs take precedence over --tariff: id or name; \"\": none")
-	addAmount(cmd, &credit, "credit-limit", "how far below zero the balance may go")
-	cmd.Flags().StringVar(&low, "low-balance", "", "`AMOUNT` below which the customer's webhooks get a low-balance event; \"\": no event")
-	cmd.Flags().StringVar(&offline, "offline-credit", "", "`AMOUNT` that it may spend at each site while the database is "+
-		"unavailable; 0: none; \"\": the nodes' default")
-	cmd.Flags().IntVar(&max, "max-participants", 0, "participant limit across all its conferences; 0: no limit")
-	cmd.Flags().IntVar(&maxInbound, "max-inbound-calls", 0, "limit of concurrent calls from outside the customer; 0: no limit")
-	cmd.Flags().DurationVar(&callTime, "max-call-time", 0, "end each call after this time, such as 4h; 0: no limit")
-	cmd.Flags().BoolVar(&blocked, "blocked", false, "refuse new calls, and renew no reservation; --blocked=false lifts a block")
-	cmd.Flags().BoolVar(&adHoc, "ad-hoc-conferences", true, "let it own ad-hoc conferences; --ad-hoc-conferences=false turns them off")
-	cmd.Flags().BoolVar(&video, "video", true, "allow video in its rooms and calls; --video=false turns it off")
-	cmd.Flags().IntVar(&maxVideo, "max-video-participants", 0, "limit of participants who send or receive video at once; 0: no limit")
-	calls.flags(cmd)
-	return cmd
-}
-
-// callFlags are the limits of an account's calls to the outside.
-type callFlags struct {
-	to            []string
-	price, perDay money.Amount
-	atOnce        int
-	from          string
-}
-
-func (l *callFlags) flags(cmd *cobra.Command) {
-	f := cmd.Flags()
-	f.StringSliceVar(&l.to, "calls-to", nil,
-		`prefixes that its outbound calls may go to, such as 49,43; *: all; "": the node's country, without premium-rate numbers`)
-	addAmount(cmd, &l.price, "calls-price", "maximum price of a minute of an outbound call, also of the first one with its fees")
-	f.IntVar(&l.atOnce, "calls-at-once", 0, "maximum number of concurrent outbound calls")
-	addAmount(cmd, &l.perDay, "calls-a-day", "daily spending limit for outbound calls")
-	f.StringVar(&l.from, "calls-from", "", "caller ID of outbound calls, a `NUMBER` of the account; \"\": an access number of the room")
-}
-
-// given returns the limits whose flags were set, or nil.
-func (l *callFlags) given(t task) *v1.AccountCallsEdit {
-	edit := v1.AccountCallsEdit{To: given(t, "calls-to", &l.to), PerMinute: given(t, "calls-price", &l.price), AtOnce: given(t, "calls-at-once", &l.atOnce),
-		ADay: given(t, "calls-a-day", &l.perDay), From: given(t, "calls-from", &l.from)}
-	if edit == (v1.AccountCallsEdit{}) {
-		return nil
-	}
-	return &edit
+	return editFlags(cmd, fields.Accounts, &edit)
 }
 
 func ledger(c *connection) *cobra.Command {

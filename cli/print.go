@@ -35,7 +35,7 @@ func (p printer) one(v any) error {
 		return p.encode(v)
 	}
 	t := tabwriter.NewWriter(p.w, 0, 8, 2, ' ', 0)
-	fields(t, "", reflect.ValueOf(v))
+	printFields(t, "", reflect.ValueOf(v))
 	return t.Flush()
 }
 
@@ -46,16 +46,17 @@ func (p printer) encode(v any) error {
 	return e.Encode(v)
 }
 
-// fields prints a struct's fields by their JSON names, one per line, with nested fields prefixed by their struct's name. It skips lists,
+// printFields prints a struct's fields by their JSON names, one per line, with nested fields prefixed by their struct's name. It
+// skips lists,
 // except those of strings.
-func fields(w io.Writer, of string, v reflect.Value) {
+func printFields(w io.Writer, of string, v reflect.Value) {
 	for i := range v.NumField() {
 		f := v.Type().Field(i)
 		name, _, _ := strings.Cut(f.Tag.Get("json"), ",")
 		name = of + name
 		switch value := reflect.Indirect(v.Field(i)); {
 		case f.Anonymous:
-			fields(w, of, value)
+			printFields(w, of, value)
 		case !value.IsValid(), v.Field(i).IsZero() && strings.Contains(f.Tag.Get("json"), "omit"):
 		case value.Type() == reflect.TypeFor[[]string]():
 			fmt.Fprintf(w, "%s\t%s\n", name, plain(strings.Join(value.Interface().([]string), ", ")))
@@ -68,9 +69,9 @@ func fields(w io.Writer, of string, v reflect.Value) {
 		case value.Type() == reflect.TypeFor[time.Time]():
 			fmt.Fprintf(w, "%s\t%s\n", name, clock(value.Interface().(time.Time)))
 		case value.Type() == reflect.TypeFor[v1.AccountCalls]():
-			fields(w, name+" ", reflect.ValueOf(withDefaultInWords(value.Interface().(v1.AccountCalls))))
+			printFields(w, name+" ", reflect.ValueOf(withDefaultInWords(value.Interface().(v1.AccountCalls))))
 		case value.Kind() == reflect.Struct:
-			fields(w, name+" ", value)
+			printFields(w, name+" ", value)
 		default:
 			fmt.Fprintf(w, "%s\t%s\n", name, plain(fmt.Sprint(value.Interface())))
 		}

@@ -6,6 +6,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/conclave-voice/conclave/api/client"
+	"github.com/conclave-voice/conclave/api/fields"
 	"github.com/conclave-voice/conclave/api/v1"
 )
 
@@ -55,13 +56,12 @@ func showRoom(c *connection) *cobra.Command {
 
 func addRoom(c *connection) *cobra.Command {
 	var in v1.NewRoom
-	var settings roomFlags
 	cmd := &cobra.Command{Use: "add NAME", Short: "Add a room", Args: cobra.ExactArgs(1),
 		Long: "Adds a room. Access codes that are not given are chosen at random from the free ones.",
 		Example: `  conclave rooms add "Sales" --account conf1234 --moderated --end-grace 60
   conclave rooms add "Monday round" --account conf1234 --start "2 March 2026, 10:00" --length 45m --repeat weekly`,
 		RunE: c.run(func(t task) error {
-			in.Name, in.RoomSettings = t.args[0], settings.given(t)
+			in.Name = t.args[0]
 			if s := in.Schedule; s != nil && s.Zone == nil {
 				s.Zone = localZone()
 			}
@@ -71,34 +71,25 @@ func addRoom(c *connection) *cobra.Command {
 			}
 			return t.showRoom(r)
 		})}
-	f := cmd.Flags()
-	f.StringVar(&in.Account, "account", "", "`ACCOUNT` that pays: id or name")
-	f.StringVar(&in.CodeSpace, "code-space", "", "code space of the access numbers that lead to the room, or none; needed if there are several")
-	f.IntVar(&in.CodeDigits, "code-digits", 6, "length of random codes, 4 to 12")
-	settings = addRoomFlags(cmd)
+	addFlags(cmd, fields.Rooms, &in)
 	_ = cmd.MarkFlagRequired("account") // the flag is there
 	return cmd
 }
 
 func editRoom(c *connection) *cobra.Command {
-	var name, space string
-	var settings roomFlags
+	var edit v1.RoomEdit
 	cmd := &cobra.Command{Use: "edit ROOM", Short: "Change a room, given by id or name", Args: cobra.ExactArgs(1),
 		Long: "Changes the settings whose flags are given. A running conference keeps the settings that it\nstarted with; new access codes apply at once.",
 		Example: `  conclave rooms edit "Demo room" --guest-code 445566 --max-participants 20
   conclave rooms edit Sales --key '*6=mute-self' --key '##=leave'`,
 		RunE: c.runOn(task.room, func(t task, id string) error {
 			var r v1.Room
-			edit := v1.RoomEdit{Name: given(t, "name", &name), CodeSpace: given(t, "code-space", &space), RoomSettings: settings.given(t)}
 			if err := client.Send(t, t.node, http.MethodPatch, client.Path("rooms", id), edit, &r); err != nil {
 				return err
 			}
 			return t.showRoom(r)
 		})}
-	cmd.Flags().StringVar(&name, "name", "", "new name")
-	cmd.Flags().StringVar(&space, "code-space", "", "code space of access numbers, for a room that has none")
-	settings = addRoomFlags(cmd)
-	return cmd
+	return editFlags(cmd, fields.Rooms, &edit)
 }
 
 func roomOwner(c *connection) *cobra.Command {

@@ -80,28 +80,6 @@ func (c Customer) Validate() error {
 	return first(identified("customer id", c.ID), clean("customer name", c.Name))
 }
 
-func (a Account) Validate() error {
-	return first(
-		identified("account id", a.ID),
-		identified("customer of the account", a.CustomerID),
-		identified("tariff of the account", a.TariffID),
-		clean("account name", a.Name),
-		bounded("balance", a.Balance),
-		ValidateLimits(a.CreditLimit, a.MaxParticipants),
-		videoLimit(a.MaxVideoParticipants),
-		ValidateLowBalance(a.LowBalance),
-		ValidateOfflineCredit(a.OfflineCredit),
-		a.Calls.Validate(),
-		currency(a.Currency))
-}
-
-func videoLimit(participants int) error {
-	if participants < 0 {
-		return invalid("limit of video participants", participants, "it must be 0 (no limit) or more")
-	}
-	return nil
-}
-
 // maxPrefixes bounds an account's number prefixes.
 const maxPrefixes = 300
 

@@ -9,6 +9,7 @@ import (
 	"github.com/conclave-voice/conclave/api/auth"
 	"github.com/conclave-voice/conclave/api/backend"
 	"github.com/conclave-voice/conclave/api/drafts"
+	"github.com/conclave-voice/conclave/api/fields"
 	"github.com/conclave-voice/conclave/api/internal/problem"
 	"github.com/conclave-voice/conclave/api/lookup"
 	"github.com/conclave-voice/conclave/api/rest"
@@ -69,20 +70,10 @@ func registerAccounts(s *rest.Server) {
 		Access: auth.Operator, Status: http.StatusCreated, Errors: []int{http.StatusNotFound, http.StatusConflict}}, h.post(s.Ledger.Adjust))
 }
 
-func View(a store.Account) v1.Account {
-	return v1.Account{ID: string(a.ID), CustomerID: string(a.CustomerID), Name: a.Name, Currency: a.Currency, TariffID: string(a.TariffID),
-		ProductID: string(a.ProductID), Balance: a.Balance, CreditLimit: a.CreditLimit, Reserved: a.Reserved, Leased: a.Leased,
-		Funds: a.Funds(), Blocked: a.Blocked, LowBalance: a.LowBalance, OfflineCredit: a.OfflineCredit, MaxParticipants: a.MaxParticipants,
-		BlockedBy: string(a.Blocker()), MaxCallSeconds: int(a.MaxCallTime / time.Second), MaxInbound: a.MaxInbound,
-		AdHoc: !a.AdHocOff, Video: !a.VideoOff, MaxVideo: a.MaxVideoParticipants, CreatedAt: a.CreatedAt, RemovedAt: a.RemovedAt,
-		Calls: v1.AccountCalls{To: append([]string{}, a.Calls.To...), PerMinute: a.Calls.Price,
-			AtOnce: a.Calls.AtOnce, ADay: a.Calls.ADay, From: a.Calls.From}}
-}
-
 // accountViewIn adds the default destinations, which depend on the node's country.
 func accountViewIn(country telephone.Country) func(store.Account) v1.Account {
 	return func(a store.Account) v1.Account {
-		view := View(a)
+		view := fields.AccountView(a)
 		if len(a.Calls.To) == 0 {
 			view.Calls.Domestic = cmp.Or(string(country.Region()), v1.NoCountry)
 		}
@@ -206,7 +197,7 @@ func EditAccount(ctx context.Context, d *drafts.Draft, in *struct {
 		return nil, err
 	}
 	after := edit.Applied(a)
-	err = cmp.Or(checkCallerID(ctx, d, a, edit.CallsFrom), checkCeiling(ctx, d.Country, a, after),
+	err = cmp.Or(checkCallerID(ctx, d, a, after.Calls.From), checkCeiling(ctx, d.Country, a, after),
 		checkTariff(ctx, d, a.TariffID, after.TariffID))
 	if err != nil {
 		return nil, err
@@ -216,7 +207,7 @@ func EditAccount(ctx context.Context, d *drafts.Draft, in *struct {
 			return nil, err
 		}
 	}
-	if edit.CreditLimit != nil && *edit.CreditLimit < a.CreditLimit {
+	if after.CreditLimit < a.CreditLimit {
 		d.Limited = append(d.Limited, a.ID)
 	}
 	if a, err = d.EditAccount(ctx, auth.CallerOf(ctx).Scope, a.ID, edit); err != nil {
@@ -226,11 +217,11 @@ func EditAccount(ctx context.Context, d *drafts.Draft, in *struct {
 }
 
 // checkCallerID lets only the operator give an account a new caller ID that is not an access number of its customer.
-func checkCallerID(ctx context.Context, d *drafts.Draft, a store.Account, from *string) error {
-	if auth.CallerOf(ctx).Role == store.TokenOperator || from == nil || *from == "" || *from == a.Calls.From {
+func checkCallerID(ctx context.Context, d *drafts.Draft, a store.Account, from string) error {
+	if auth.CallerOf(ctx).Role == store.TokenOperator || from == "" || from == a.Calls.From {
 		return nil
 	}
-	n, err := lookup.Number(ctx, d, d.Country, *from)
+	n, err := lookup.Number(ctx, d, d.Country, from)
 	if problem.Status(err) == http.StatusNotFound || err == nil && n.CustomerID != a.CustomerID {
 		return problem.New(http.StatusForbidden, "calls.from: only an operator can set a number that is not an access number of the customer")
 	}
@@ -239,18 +230,7 @@ func checkCallerID(ctx context.Context, d *drafts.Draft, a store.Account, from *
 
 // accountEdit finds the tariff and the product that a body names, and reads its amounts.
 func accountEdit(ctx context.Context, d *drafts.Draft, b v1.AccountLimits) (e store.AccountEdit, err error) {
-	e = store.AccountEdit{CreditLimit: b.CreditLimit, MaxParticipants: b.MaxParticipants, Blocked: b.Blocked, BlockedBy: blockerOf(ctx)}
-	e.MaxInbound = b.MaxInbound
-	if b.MaxCallSeconds != nil {
-		e.MaxCallTime = new(time.Duration(*b.MaxCallSeconds) * time.Second)
-	}
-	e.MaxVideoParticipants = b.MaxVideo
-	if b.Video != nil {
-		e.VideoOff = new(!*b.Video)
-	}
-	if b.AdHoc != nil {
-		e.AdHocOff = new(!*b.AdHoc)
-	}
+	e = store.AccountEdit{Blocked: b.Blocked, BlockedBy: blockerOf(ctx)}
 	if b.Name != nil {
 		name, err := store.CleanName(*b.Name)
 		if err != nil {
@@ -272,33 +252,37 @@ func accountEdit(ctx context.Context, d *drafts.Draft, b v1.AccountLimits) (e st
 		}
 		e.ProductID = &id
 	}
-	if e.LowBalance, err = amountOrNone("lowBalance", b.LowBalance); err != nil {
-		return e, err
+	lowBalance, lowErr := amountOrNone("lowBalance", b.LowBalance)
+	offlineCredit, offlineErr := amountOrNone("offlineCredit", b.OfflineCredit)
+	from, to, callsErr := readCallNumbers(d.Country, b.Calls)
+	e.Settings = func(a *store.Account) {
+		fields.ApplyAccount(a, b)
+		fields.Apply(&a.LowBalance, lowBalance)
+		fields.Apply(&a.OfflineCredit, offlineCredit)
+		fields.Apply(&a.Calls.From, from)
+		fields.Apply(&a.Calls.To, to)
 	}
-	if e.OfflineCredit, err = amountOrNone("offlineCredit", b.OfflineCredit); err != nil || b.Calls == nil {
-		return e, err
-	}
-	return e, callsEdit(d.Country, &e, *b.Calls)
+	return e, cmp.Or(lowErr, offlineErr, callsErr)
 }
 
-// callsEdit parses the limits of outbound calls.
-func callsEdit(country telephone.Country, e *store.AccountEdit, b v1.AccountCallsEdit) (err error) {
-	e.CallsPrice, e.CallsAtOnce, e.CallsADay = b.PerMinute, b.AtOnce, b.ADay
-	if b.From != nil {
-		from := ""
-		if *b.From != "" {
-			if from, err = country.Typed(*b.From); err != nil {
-				return problem.New(http.StatusUnprocessableEntity, "calls.from: %s", err)
-			}
+// readCallNumbers parses the caller ID and the allowed destinations. Each is nil unless it is given.
+func readCallNumbers(country telephone.Country, b *v1.AccountCallsEdit) (from *string, to *[]string, err error) {
+	if b == nil {
+		return nil, nil, nil
+	}
+	from = b.From
+	if from != nil && *from != "" {
+		typed, err := country.Typed(*from)
+		if err != nil {
+			return nil, nil, problem.New(http.StatusUnprocessableEntity, "calls.from: %s", err)
 		}
-		e.CallsFrom = &from
+		from = &typed
 	}
 	if b.To == nil {
-		return nil
+		return from, nil, nil
 	}
-	to, err := readPrefixes(country, "calls.to", *b.To)
-	e.CallsTo = &to
-	return err
+	prefixes, err := readPrefixes(country, "calls.to", *b.To)
+	return from, &prefixes, err
 }
 
 // amountOrNone parses an optional amount. Empty text means none.

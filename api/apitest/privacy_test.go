@@ -21,7 +21,6 @@ import (
 	"github.com/conclave-voice/conclave/api/v1"
 	"github.com/conclave-voice/conclave/internal/socket"
 	"github.com/conclave-voice/conclave/store"
-	"github.com/conclave-voice/conclave/store/money"
 	"github.com/conclave-voice/conclave/testenv/smtp"
 )
 
@@ -122,7 +121,10 @@ func TestMailOfCustomers(t *testing.T) {
 	invite(http.StatusOK, "customer", f.one, `"a@example.com"`)
 	invite(http.StatusTooManyRequests, "customer", f.one, `"a@example.com","b@example.com"`)
 	invite(http.StatusOK, "other", f.two, `"a@example.com"`)
-	limits := store.AccountEdit{CreditLimit: new(money.Amount(0)), MaxParticipants: new(0), Blocked: new(true)}
+	limits := store.AccountEdit{Blocked: new(true), Settings: func(a *store.Account) {
+		a.CreditLimit = 0
+		a.MaxParticipants = 0
+	}}
 	_, err = f.store.EditAccount(t.Context(), store.Scope{}, f.two.account.ID, limits)
 	f.must(err)
 	invite(http.StatusForbidden, "other", f.two, `"a@example.com"`)

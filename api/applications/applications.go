@@ -12,6 +12,7 @@ import (
 
 	"github.com/conclave-voice/conclave/api/auth"
 	"github.com/conclave-voice/conclave/api/drafts"
+	"github.com/conclave-voice/conclave/api/fields"
 	"github.com/conclave-voice/conclave/api/internal/problem"
 	"github.com/conclave-voice/conclave/api/lookup"
 	"github.com/conclave-voice/conclave/api/rest"
@@ -155,11 +156,11 @@ func (h ApplicationResource) putApplication(ctx context.Context, p store.Program
 			*field = strings.TrimSpace(*value)
 		}
 	}
-	rest.Set(&p.Script, edit.Script)
-	rest.Set(&p.Phones, edit.Phones)
-	rest.Set(&p.Trusted, edit.Trusted)
-	rest.Set(&p.Carriers, edit.Carriers)
-	rest.Set(&p.ReferNumbers, edit.ReferNumbers)
+	fields.Apply(&p.Script, edit.Script)
+	fields.Apply(&p.Phones, edit.Phones)
+	fields.Apply(&p.Trusted, edit.Trusted)
+	fields.Apply(&p.Carriers, edit.Carriers)
+	fields.Apply(&p.ReferNumbers, edit.ReferNumbers)
 	setDialect(&p, edit.Dialect)
 	if p.Variables == nil || edit.ReplaceVariables {
 		p.Variables = map[string]string{}

@@ -7,6 +7,7 @@ import (
 	"github.com/conclave-voice/conclave/api/accounts"
 	"github.com/conclave-voice/conclave/api/applications"
 	"github.com/conclave-voice/conclave/api/carriers"
+	"github.com/conclave-voice/conclave/api/fields"
 	"github.com/conclave-voice/conclave/api/numbers"
 	"github.com/conclave-voice/conclave/api/office"
 	"github.com/conclave-voice/conclave/api/people"
@@ -31,7 +32,7 @@ func Snapshot(v any, parent store.Object, owner store.CustomerID) rest.AuditSnap
 	case store.Customer:
 		return named("customer", string(v.ID), v.Name, v.ID, accounts.CustomerView(v))
 	case store.Account:
-		return named("account", string(v.ID), v.Name, v.CustomerID, accounts.View(v))
+		return named("account", string(v.ID), v.Name, v.CustomerID, fields.AccountView(v))
 	case store.LedgerEntry:
 		return rest.AuditSnapshot{Object: parent, Owner: owner,
 			Fields: map[string]string{"amount": v.Amount.String(), "balance": v.Balance.String(), "reason": v.Reason}}

@@ -12,6 +12,7 @@ import (
 
 	"github.com/conclave-voice/conclave/api/auth"
 	"github.com/conclave-voice/conclave/api/backend"
+	"github.com/conclave-voice/conclave/api/fields"
 	"github.com/conclave-voice/conclave/api/internal/problem"
 	"github.com/conclave-voice/conclave/api/lookup"
 	"github.com/conclave-voice/conclave/api/rest"
@@ -132,7 +133,7 @@ func (h carrierResource) editCarrier(ctx context.Context, in *struct {
 		c.Name, err = store.CleanName(*in.Body.Name)
 	}
 	if err == nil {
-		rest.Set(&c.Off, in.Body.Off)
+		fields.Apply(&c.Off, in.Body.Off)
 		err = h.store.PutCarrier(ctx, c)
 	}
 	if err != nil {
@@ -162,7 +163,7 @@ func (h carrierResource) putCarrier(ctx context.Context, in *struct {
 	b := in.Body
 	c.Address, c.Transport, c.Username, c.Codecs, c.TariffID, c.Off, c.Before = b.Address, cmp.Or(b.Transport, "udp"), b.Username, b.Codecs, "", b.Off, "+"
 	c.Registers, c.AtOnce, c.PerSecond = b.Register, b.AtOnce, b.PerSecond
-	rest.Set(&c.Before, b.Before)
+	fields.Apply(&c.Before, b.Before)
 	if b.Password != nil {
 		c.Password = *b.Password
 	} else if b.Username == "" {

@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/conclave-voice/conclave/api/auth"
+	"github.com/conclave-voice/conclave/api/fields"
 	"github.com/conclave-voice/conclave/api/internal/problem"
 	"github.com/conclave-voice/conclave/api/rest"
 	"github.com/conclave-voice/conclave/api/v1"
@@ -87,9 +88,9 @@ func (h ruleResource) editRule(ctx context.Context, in *struct {
 		return nil, problem.New(http.StatusNotFound, "call rule %s not found; list the rules to check its id", in.Rule)
 	}
 	r, b := rules[at], in.Body
-	rest.Set(&r.Position, b.Position)
-	rest.Set(&r.Transport, b.Transport)
-	rest.Set((*string)(&r.Action), b.Action)
+	fields.Apply(&r.Position, b.Position)
+	fields.Apply(&r.Transport, b.Transport)
+	fields.Apply((*string)(&r.Action), b.Action)
 	if b.Called != nil {
 		r.Called = telephone.Pattern(*b.Called)
 	}

@@ -12,6 +12,7 @@ import (
 	"github.com/conclave-voice/conclave/api/accounts"
 	"github.com/conclave-voice/conclave/api/auth"
 	"github.com/conclave-voice/conclave/api/drafts"
+	"github.com/conclave-voice/conclave/api/fields"
 	"github.com/conclave-voice/conclave/api/internal/problem"
 	"github.com/conclave-voice/conclave/api/lookup"
 	"github.com/conclave-voice/conclave/api/numbers"
@@ -157,7 +158,7 @@ func findCustomer(ctx context.Context, d *drafts.Draft, row sheets.Row) (any, er
 
 func findAccount(ctx context.Context, d *drafts.Draft, row sheets.Row) (any, error) {
 	a, err := lookup.Account(ctx, d, row.IDOrName())
-	return found(accounts.View(a), a.RemovedAt.IsZero(), err)
+	return found(fields.AccountView(a), a.RemovedAt.IsZero(), err)
 }
 
 func findNumber(ctx context.Context, d *drafts.Draft, row sheets.Row) (any, error) {

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/conclave-voice/conclave/api/auth"
+	"github.com/conclave-voice/conclave/api/fields"
 	"github.com/conclave-voice/conclave/api/internal/problem"
 	"github.com/conclave-voice/conclave/api/lookup"
 	"github.com/conclave-voice/conclave/api/rest"
@@ -102,7 +103,7 @@ func (h callLinks) create(ctx context.Context, customer store.CustomerID, in *st
 func (h callLinks) record(ctx context.Context, link weblink.Call, b v1.MakeCallLink) (store.CallLinkID, error) {
 	l := store.CallLink{ID: store.NewCallLinkID(), CustomerID: link.Customer, To: link.To, Name: link.Name, MaxCalls: b.MaxCalls,
 		MaxPerAddress: defaultCallsPerAddress, CreatedAt: h.now(), ExpiresAt: link.Until}
-	rest.Set(&l.MaxPerAddress, b.MaxPerAddress)
+	fields.Apply(&l.MaxPerAddress, b.MaxPerAddress)
 	return l.ID, h.links.CreateCallLink(ctx, l)
 }
 

@@ -12,6 +12,7 @@ import (
 	"github.com/conclave-voice/conclave/api/auth"
 	"github.com/conclave-voice/conclave/api/backend"
 	"github.com/conclave-voice/conclave/api/drafts"
+	"github.com/conclave-voice/conclave/api/fields"
 	"github.com/conclave-voice/conclave/api/internal/problem"
 	"github.com/conclave-voice/conclave/api/lookup"
 	"github.com/conclave-voice/conclave/api/office"
@@ -209,12 +210,12 @@ func EditNumber(ctx context.Context, d *drafts.Draft, in *struct {
 	if err := changeApplication(&n, b); err != nil {
 		return nil, err
 	}
-	rest.Set(&n.CodeSpace, b.CodeSpace)
-	rest.Set(&n.Language, b.Language)
-	rest.Set(&n.Languages, b.Languages)
+	fields.Apply(&n.CodeSpace, b.CodeSpace)
+	fields.Apply(&n.Language, b.Language)
+	fields.Apply(&n.Languages, b.Languages)
 	n.Language, n.Languages = store.Language(n.Language), tidyLanguages(n.Languages)
-	rest.Set(&n.EarlyMedia, b.EarlyMedia)
-	rest.Set(&n.ShowsWithheld, b.ShowsWithheld)
+	fields.Apply(&n.EarlyMedia, b.EarlyMedia)
+	fields.Apply(&n.ShowsWithheld, b.ShowsWithheld)
 	if b.RoomID != nil {
 		if n.RoomID, err = lookup.RoomIn(ctx, d, *b.RoomID); err != nil {
 			return nil, err

@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"github.com/conclave-voice/conclave/api/backend"
+	"github.com/conclave-voice/conclave/api/fields"
 	"github.com/conclave-voice/conclave/api/internal/problem"
 	"github.com/conclave-voice/conclave/api/mail"
 	"github.com/conclave-voice/conclave/api/rest"
@@ -68,7 +69,7 @@ func (h emergencySettings) prepare(
 		return func(*store.EmergencySettings) error { return nil }, nil
 	}
 	var users []string
-	rest.Set(&users, b.FrontDesk)
+	fields.Apply(&users, b.FrontDesk)
 	changed := map[string]store.Location{}
 	for name, v := range b.Locations {
 		l, err := h.locationOf(ctx, customer, v)
@@ -78,7 +79,7 @@ func (h emergencySettings) prepare(
 		changed[strings.TrimSpace(name)], users = l, slices.Concat(users, v.Users)
 	}
 	return func(s *store.EmergencySettings) error {
-		rest.Set(&s.FrontDesk, b.FrontDesk)
+		fields.Apply(&s.FrontDesk, b.FrontDesk)
 		for _, name := range b.RemoveLocations {
 			if _, found := s.Locations[name]; !found {
 				return problem.New(http.StatusNotFound, "location %.64q not found; show the office to check its name", name)

@@ -12,6 +12,7 @@ import (
 
 	"github.com/conclave-voice/conclave/api/auth"
 	"github.com/conclave-voice/conclave/api/backend"
+	"github.com/conclave-voice/conclave/api/fields"
 	"github.com/conclave-voice/conclave/api/internal/problem"
 	"github.com/conclave-voice/conclave/api/lookup"
 	"github.com/conclave-voice/conclave/api/rest"
@@ -222,13 +223,13 @@ func setGroupSettings(g *store.Group, b v1.GroupSettings) {
 	if b.Strategy != nil {
 		g.Strategy = store.Strategy(*b.Strategy)
 	}
-	rest.SetSeconds(&g.RingTime, b.RingSeconds)
-	rest.SetSeconds(&g.MaxWait, b.MaxWaitSeconds)
-	rest.SetSeconds(&g.WrapUp, b.WrapUpSeconds)
-	rest.Set(&g.Fallback, b.Fallback)
-	rest.Set(&g.MaxWaiting, b.MaxWaiting)
-	rest.Set(&g.AnnouncePosition, b.AnnouncePosition)
-	rest.Set(&g.Callback, b.Callback)
+	fields.ApplySeconds(&g.RingTime, b.RingSeconds)
+	fields.ApplySeconds(&g.MaxWait, b.MaxWaitSeconds)
+	fields.ApplySeconds(&g.WrapUp, b.WrapUpSeconds)
+	fields.Apply(&g.Fallback, b.Fallback)
+	fields.Apply(&g.MaxWaiting, b.MaxWaiting)
+	fields.Apply(&g.AnnouncePosition, b.AnnouncePosition)
+	fields.Apply(&g.Callback, b.Callback)
 }
 
 // setMembers takes names or extensions, and returns their users.

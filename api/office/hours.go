@@ -8,6 +8,7 @@ import (
 
 	"github.com/conclave-voice/conclave/api/auth"
 	"github.com/conclave-voice/conclave/api/backend"
+	"github.com/conclave-voice/conclave/api/fields"
 	"github.com/conclave-voice/conclave/api/internal/problem"
 	"github.com/conclave-voice/conclave/api/rest"
 	"github.com/conclave-voice/conclave/api/v1"
@@ -40,10 +41,10 @@ func setHours(g *store.Group, b *v1.OpeningHoursEdit) error {
 	}
 	h := *cmp.Or(g.Hours, &store.OpeningHours{})
 	g.Hours = &h
-	rest.Set(&h.Zone, b.Zone)
-	rest.Set(&h.Open, b.Open)
-	rest.Set(&h.Closed, b.Closed)
-	rest.Set(&h.Holiday, b.Holiday)
+	fields.Apply(&h.Zone, b.Zone)
+	fields.Apply(&h.Open, b.Open)
+	fields.Apply(&h.Closed, b.Closed)
+	fields.Apply(&h.Holiday, b.Holiday)
 	return cmp.Or(setTyped(&h.Times, "opening times", b.Times, week.ParseHours),
 		setTyped(&h.Holidays, "holidays", b.Holidays, week.ParseHolidays))
 }

@@ -8,8 +8,8 @@ import (
 	"slices"
 	"time"
 
+	"github.com/conclave-voice/conclave/api/fields"
 	"github.com/conclave-voice/conclave/api/internal/problem"
-	"github.com/conclave-voice/conclave/api/rest"
 	"github.com/conclave-voice/conclave/api/v1"
 	"github.com/conclave-voice/conclave/media/prompt"
 	"github.com/conclave-voice/conclave/store"
@@ -32,8 +32,8 @@ func (h callGroups) setMenu(ctx context.Context, g *store.Group, b *v1.MenuEdit)
 	g.Menu, m.Choices = &m, map[string]string{}
 	maps.Copy(m.Choices, old.Choices)
 	maps.Copy(m.Choices, b.Choices)
-	rest.Set(&m.Greeting, b.Greeting)
-	rest.SetSeconds(&m.Timeout, b.TimeoutSeconds)
+	fields.Apply(&m.Greeting, b.Greeting)
+	fields.ApplySeconds(&m.Timeout, b.TimeoutSeconds)
 	prompts, err := h.store.PromptsOf(ctx, g.CustomerID)
 	if err == nil && !slices.ContainsFunc(prompts, func(p store.Prompt) bool { return Greets(p, *g) }) {
 		return problem.New(http.StatusUnprocessableEntity,

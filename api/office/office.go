@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"github.com/conclave-voice/conclave/api/auth"
+	"github.com/conclave-voice/conclave/api/fields"
 	"github.com/conclave-voice/conclave/api/internal/problem"
 	"github.com/conclave-voice/conclave/api/lookup"
 	"github.com/conclave-voice/conclave/api/rest"
@@ -101,10 +102,10 @@ func (h offices) edit(ctx context.Context, c store.Customer, in *struct {
 		return nil, err
 	}
 	o, err := h.store.EditOffice(ctx, c.ID, func(o *store.Office) error {
-		rest.Set(&o.VoiceMail, b.VoiceMail)
-		rest.Set(&o.Intercom, b.Intercom)
-		rest.SetSeconds(&o.RingTime, b.RingSeconds)
-		rest.SetSeconds(&o.ParkTime, b.ParkSeconds)
+		fields.Apply(&o.VoiceMail, b.VoiceMail)
+		fields.Apply(&o.Intercom, b.Intercom)
+		fields.ApplySeconds(&o.RingTime, b.RingSeconds)
+		fields.ApplySeconds(&o.ParkTime, b.ParkSeconds)
 		setSpeedDials(o, b.SpeedDials)
 		return cmp.Or(setEmergency(&o.Emergency), h.setCodes(o, b.Codes))
 	})

@@ -11,6 +11,7 @@ import (
 	"github.com/conclave-voice/conclave/api/accounts"
 	"github.com/conclave-voice/conclave/api/auth"
 	"github.com/conclave-voice/conclave/api/drafts"
+	"github.com/conclave-voice/conclave/api/fields"
 	"github.com/conclave-voice/conclave/api/internal/problem"
 	"github.com/conclave-voice/conclave/api/lookup"
 	"github.com/conclave-voice/conclave/api/rest"
@@ -161,7 +162,7 @@ func (h tokenResource) editToken(ctx context.Context, in *struct {
 	if err != nil {
 		return nil, err
 	}
-	rest.Set(&t.Name, in.Body.Name)
+	fields.Apply(&t.Name, in.Body.Name)
 	if err := accounts.SetCeiling(h.country, &t, in.Body.Ceiling); err != nil {
 		return nil, err
 	}

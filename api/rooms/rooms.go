@@ -14,10 +14,10 @@ import (
 
 	"github.com/conclave-voice/conclave/api/auth"
 	"github.com/conclave-voice/conclave/api/drafts"
+	"github.com/conclave-voice/conclave/api/fields"
 	"github.com/conclave-voice/conclave/api/internal/problem"
 	"github.com/conclave-voice/conclave/api/lookup"
 	"github.com/conclave-voice/conclave/api/rest"
-	"github.com/conclave-voice/conclave/api/roomfield"
 	"github.com/conclave-voice/conclave/api/v1"
 	"github.com/conclave-voice/conclave/store"
 )
@@ -90,7 +90,7 @@ func View(now time.Time, c auth.Caller) func(store.Room) v1.Room {
 }
 
 func FullView(r store.Room) v1.Room {
-	view := roomfield.View(r)
+	view := fields.RoomView(r)
 	view.Schedule = scheduleView(r.Schedule)
 	return view
 }
@@ -119,7 +119,7 @@ func changeRoom(ctx context.Context, d *drafts.Draft, r *store.Room, settings v1
 		}
 	}
 	old := *r
-	roomfield.Apply(r, settings)
+	fields.ApplyRoom(r, settings)
 	if auth.CallerOf(ctx).Role.IsEmployee() {
 		return checkOwnersChange(old, *r)
 	}
@@ -170,7 +170,7 @@ func AddRoom(ctx context.Context, d *drafts.Draft, in *struct{ Body v1.NewRoom }
 
 func createRoom(ctx context.Context, d *drafts.Draft, c store.CustomerID, payer store.AccountID,
 	want v1.NewRoom) (r store.Room, err error) {
-	r, now := roomfield.Defaults(), d.Now()
+	r, now := fields.RoomDefaults(), d.Now()
 	r.ID, r.CustomerID, r.AccountID = store.NewRoomID(), c, payer
 	r.HomeSite, r.CreatedAt, r.UpdatedAt = d.Place.Site, now, now
 	if r.CodeSpace, err = chooseCodeSpace(ctx, d, want.CodeSpace, c); err != nil {
@@ -217,7 +217,7 @@ func EditRoom(ctx context.Context, d *drafts.Draft, in *struct {
 	}
 	before := r.Schedule
 	r.Version = cmp.Or(expected, r.Version)
-	rest.Set(&r.Name, in.Body.Name)
+	fields.Apply(&r.Name, in.Body.Name)
 	if err := moveRoom(ctx, d, &r, in.Body.CodeSpace); err != nil {
 		return nil, err
 	}
@@ -242,7 +242,7 @@ func EditRoom(ctx context.Context, d *drafts.Draft, in *struct {
 // expectedVersion returns the version that an edit requires, or 0 for any.
 func expectedVersion(ifMatch string, version *int64) (int64, error) {
 	expected := int64(0)
-	rest.Set(&expected, version)
+	fields.Apply(&expected, version)
 	if ifMatch == "" || ifMatch == "*" {
 		return expected, nil
 	}

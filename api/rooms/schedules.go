@@ -4,8 +4,8 @@ import (
 	"net/http"
 	"time"
 
+	"github.com/conclave-voice/conclave/api/fields"
 	"github.com/conclave-voice/conclave/api/internal/problem"
-	"github.com/conclave-voice/conclave/api/rest"
 	"github.com/conclave-voice/conclave/api/v1"
 	"github.com/conclave-voice/conclave/internal/schedule"
 )
@@ -51,14 +51,14 @@ func changeSchedule(s *schedule.Schedule, given *v1.RoomScheduleEdit, now time.T
 			return problem.New(http.StatusUnprocessableEntity, "schedule: give the room's time zone, such as Europe/Berlin")
 		}
 	}
-	rest.Set(&changed.Start, given.Start)
-	rest.Set(&changed.Zone, given.Zone)
-	rest.SetSeconds(&changed.Length, given.LengthSeconds)
-	rest.Set(&changed.Repeat, given.Repeat)
-	rest.Set(&changed.Until, given.Until)
-	rest.Set(&changed.Except, given.Except)
-	rest.SetSeconds(&changed.Early, given.EarlySeconds)
-	rest.SetSeconds(&changed.Warning, given.WarningSeconds)
+	fields.Apply(&changed.Start, given.Start)
+	fields.Apply(&changed.Zone, given.Zone)
+	fields.ApplySeconds(&changed.Length, given.LengthSeconds)
+	fields.Apply(&changed.Repeat, given.Repeat)
+	fields.Apply(&changed.Until, given.Until)
+	fields.Apply(&changed.Except, given.Except)
+	fields.ApplySeconds(&changed.Early, given.EarlySeconds)
+	fields.ApplySeconds(&changed.Warning, given.WarningSeconds)
 	if s.IsZero() && given.WarningSeconds == nil {
 		changed.Warning = defaultWarning
 		if changed.Length <= 2*defaultWarning {

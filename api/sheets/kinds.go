@@ -1,5 +1,9 @@
 package sheets
 
+import (
+	"github.com/conclave-voice/conclave/api/fields"
+)
+
 // Kind is a type of object that has a spreadsheet.
 type Kind struct {
 	// Name is the plural that URLs and file names use, such as "sip-users".
@@ -25,38 +29,54 @@ type column struct {
 	form    cellForm
 }
 
+func columnsOf(table fields.Table) (columns []column) {
+	for _, f := range table.Fields {
+		if f.Column == "" {
+			continue
+		}
+		c := column{heading: f.Column, form: cellForms[f.Kind]}
+		if table.Readable(f) {
+			c.view = f.ViewPath()
+		}
+		if table.Writable(f) {
+			c.body = f.Path
+		}
+		columns = append(columns, c)
+	}
+	return columns
+}
+
+var cellForms = map[fields.Kind]cellForm{
+	fields.Text:      textCell,
+	fields.Enum:      wordCell,
+	fields.Code:      codeCell,
+	fields.Secret:    secretCell,
+	fields.Phone:     phoneCell,
+	fields.Reference: referenceCell,
+	fields.Bool:      flagCell,
+	fields.Int:       countCell,
+	fields.Money:     moneyCell,
+	fields.Duration:  countCell,
+	fields.List:      listCell,
+	fields.Map:       pairsCell,
+	fields.Time:      timeCell,
+	fields.Date:      dayCell,
+	fields.Dates:     daysCell,
+}
+
 var idColumn = column{"id", "id", "", textCell}
 
 // Kinds are all kinds that have a spreadsheet.
 var Kinds = []Kind{Customers, Accounts, Rooms, Numbers, SIPUsers}
 
 // Customers is the spreadsheet of customers.
-var Customers = Kind{Name: "customers", singular: "customer", columns: []column{
-	{"name", "name", "name", textCell},
-	idColumn,
-}}
+var Customers = Kind{Name: "customers", singular: "customer", columns: columnsOf(fields.Customers)}
 
 // Accounts is the spreadsheet of accounts.
-var Accounts = Kind{Name: "accounts", singular: "account", adjust: adjustAccount, columns: []column{
-	{"name", "name", "name", textCell},
-	{"customer", "customerId", "customerId", referenceCell},
-	{"tariff", "tariffId", "tariffId", referenceCell},
-	{"product", "productId", "productId", referenceCell},
-	{"balance", "balance", "", moneyCell},
-	{"opening balance", "", "openingBalance", moneyCell},
-	{"currency", "currency", "", textCell},
-	{"credit limit", "creditLimit", "creditLimit", moneyCell},
-	{"low balance", "lowBalance", "lowBalance", moneyCell},
-	{"offline credit", "offlineCredit", "offlineCredit", moneyCell},
-	{"max participants", "maxParticipants", "maxParticipants", countCell},
-	{"blocked", "blocked", "blocked", flagCell},
-	{"calls to", "calls.to", "calls.to", listCell},
-	{"calls per minute", "calls.perMinute", "calls.perMinute", moneyCell},
-	{"calls at once", "calls.atOnce", "calls.atOnce", countCell},
-	{"calls a day", "calls.aDay", "calls.aDay", moneyCell},
-	{"calls from", "calls.from", "calls.from", phoneCell},
-	idColumn,
-}}
+var Accounts = Kind{Name: "accounts", singular: "account", adjust: adjustAccount, columns: columnsOf(fields.Accounts)}
+
+// Rooms is the spreadsheet of rooms.
+var Rooms = Kind{Name: "rooms", singular: "room", columns: columnsOf(fields.Rooms)}
 
 // Numbers is the spreadsheet of access numbers.
 var Numbers = Kind{Name: "numbers", singular: "number", replaced: []string{"forwarding"}, columns: []column{

@@ -12,6 +12,7 @@ import (
 	"github.com/conclave-voice/conclave/api/auth"
 	"github.com/conclave-voice/conclave/api/backend"
 	"github.com/conclave-voice/conclave/api/drafts"
+	"github.com/conclave-voice/conclave/api/fields"
 	"github.com/conclave-voice/conclave/api/internal/problem"
 	"github.com/conclave-voice/conclave/api/lookup"
 	"github.com/conclave-voice/conclave/api/rest"
@@ -130,7 +131,7 @@ func visibleUser(ctx context.Context, db lookup.Store, defaultRealm string, real
 
 // setCalling applies the settings that a customer may change too. The store checks who owns the number.
 func setCalling(ctx context.Context, d *drafts.Draft, u *store.SIPUser, b v1.SIPUserEdit) (err error) {
-	rest.Set(&u.CallsOut, b.CallsOut)
+	fields.Apply(&u.CallsOut, b.CallsOut)
 	if b.Name != nil {
 		if u.Name = strings.TrimSpace(*b.Name); u.Name != "" {
 			if u.Name, err = store.CleanName(u.Name); err != nil {
@@ -217,7 +218,7 @@ func EditUser(ctx context.Context, d *drafts.Draft, in *struct {
 	if err := setCalling(ctx, d, &u, b); err != nil {
 		return nil, err
 	}
-	rest.Set(&u.Username, b.Username)
+	fields.Apply(&u.Username, b.Username)
 	if b.Account != nil {
 		a, err := lookup.AccountIn(ctx, d, *b.Account)
 		if err != nil {

@@ -114,7 +114,9 @@ func (d *day) prepare(stays int) {
 	d.newAccount("poor", 5*money.Unit)
 	d.costs(d.named("poor"), always, price{minute: 11 * cent, night: 4 * cent, first: 60, next: 1})
 	credit := new(poorCredit)
-	_, err := d.db.EditAccount(context.Background(), store.Scope{}, d.named("poor").ID, store.AccountEdit{OfflineCredit: &credit})
+	_, err := d.db.EditAccount(context.Background(), store.Scope{}, d.named("poor").ID, store.AccountEdit{Settings: func(a *store.Account) {
+		a.OfflineCredit = credit
+	}})
 	d.must(err)
 	d.newAccount("stranger", 10*money.Unit)
 	a, b := newSite("a"), newSite("b")

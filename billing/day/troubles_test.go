@@ -127,7 +127,10 @@ func (d *day) office(c chance) {
 		d.topUp(d.named("poor"), 2*money.Unit)
 		a := d.named("rogue")
 		barred := !a.barred.Load()
-		limits := store.AccountEdit{CreditLimit: new(money.Amount(0)), MaxParticipants: new(0), Blocked: new(barred)}
+		limits := store.AccountEdit{Blocked: new(barred), Settings: func(a *store.Account) {
+			a.CreditLimit = 0
+			a.MaxParticipants = 0
+		}}
 		_, err := d.db.EditAccount(context.Background(), store.Scope{}, a.ID, limits)
 		d.must(err)
 		a.barred.Store(barred)

@@ -119,7 +119,10 @@ func TestNewLimitsEndALease(t *testing.T) {
 	n := w.nodes[0]
 	w.warm(n)
 	w.account.MaxParticipants = 8
-	limits := store.AccountEdit{CreditLimit: new(money.Amount(0)), MaxParticipants: new(8), Blocked: new(false)}
+	limits := store.AccountEdit{Blocked: new(false), Settings: func(a *store.Account) {
+		a.CreditLimit = 0
+		a.MaxParticipants = 8
+	}}
 	_, err := w.db.EditAccount(w.ctx, store.Scope{}, w.account.ID, limits)
 	w.must(err)
 	if stays := w.takeAll(n); stays != 0 {

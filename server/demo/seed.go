@@ -111,7 +111,9 @@ func seedCalls(ctx context.Context, s store.Store) error {
 		if err != nil {
 			return err
 		}
-		if _, err := tx.EditAccount(ctx, store.Scope{}, a.ID, store.AccountEdit{CallsTo: &[]string{store.AnyNumber}}); err != nil {
+		if _, err := tx.EditAccount(ctx, store.Scope{}, a.ID, store.AccountEdit{Settings: func(a *store.Account) {
+			a.Calls.To = []string{store.AnyNumber}
+		}}); err != nil {
 			return err
 		}
 		return tx.PutRate(ctx, store.Rate{TariffID: a.TariffID, Service: store.ServiceOutgoing,

@@ -38,17 +38,23 @@ func testAccounts(f *fixture) {
 	got, err = f.s.Account(ctx, f.own, a.ID)
 	f.equal(got, err, a)
 	for _, sum := range []*money.Amount{new(money.Amount), nil} { // 0 is a sum, too
-		f.must(f.editAccount(f.own, a.ID, store.AccountEdit{OfflineCredit: &sum}))
+		f.must(f.editAccount(f.own, a.ID, store.AccountEdit{Settings: func(a *store.Account) { a.OfflineCredit = sum }}))
 		a.OfflineCredit = sum
 		got, err = f.s.Account(ctx, f.own, a.ID)
 		f.equal(got, err, a)
 	}
 	a.AdHocOff, a.VideoOff, a.MaxVideoParticipants = true, true, 4
-	got, err = f.s.EditAccount(ctx, f.own, a.ID, store.AccountEdit{AdHocOff: &a.AdHocOff, VideoOff: new(true), MaxVideoParticipants: new(4)})
+	got, err = f.s.EditAccount(ctx, f.own, a.ID, store.AccountEdit{Settings: func(edited *store.Account) {
+		edited.AdHocOff = a.AdHocOff
+		edited.VideoOff = true
+		edited.MaxVideoParticipants = 4
+	}})
 	f.equal(got, err, a)
 	below := money.Amount(-1)
-	f.is(f.editAccount(f.own, a.ID, store.AccountEdit{OfflineCredit: new(&below)}), store.ErrInvalid)
-	f.is(f.editAccount(store.Scope{CustomerID: "another"}, a.ID, store.AccountEdit{OfflineCredit: new(*money.Amount)}), store.ErrNotFound)
+	f.is(f.editAccount(f.own, a.ID, store.AccountEdit{Settings: func(a *store.Account) { a.OfflineCredit = &below }}), store.ErrInvalid)
+	f.is(f.editAccount(store.Scope{CustomerID: "another"}, a.ID, store.AccountEdit{Settings: func(a *store.Account) {
+		a.OfflineCredit = nil
+	}}), store.ErrNotFound)
 	all, err := f.s.ListAccounts(ctx, everything, store.Page{After: string(f.account.ID)})
 	f.equal(all, err, []store.Account{a})
 	empty := a
@@ -171,7 +177,11 @@ func testAccountEdits(f *fixture) {
 	low, none := &limit, (*money.Amount)(nil)
 	want := f.account
 	want.CreditLimit, want.LowBalance, want.MaxParticipants, want.Blocked, want.OfflineCredit = limit, low, few, blocked, low
-	edits := []store.AccountEdit{{CreditLimit: &limit}, {LowBalance: &low}, {MaxParticipants: &few}, {Blocked: &blocked}, {OfflineCredit: &low}, {}}
+	edits := []store.AccountEdit{{Settings: func(a *store.Account) { a.CreditLimit = limit }},
+		{Settings: func(a *store.Account) { a.LowBalance = low }}, {Settings: func(a *store.Account) { a.MaxParticipants = few }},
+		{Blocked: &blocked}, {Settings: func(a *store.Account) {
+			a.OfflineCredit = low
+		}}, {}}
 	parallel(len(edits), func(i int) {
 		if _, err := f.s.EditAccount(ctx, f.own, id, edits[i]); err != nil {
 			f.Error(err)
@@ -179,14 +189,22 @@ func testAccountEdits(f *fixture) {
 	})
 	f.equal(f.read(id), nil, want)
 	below, nowhere := -money.Unit, store.TariffID("nowhere")
-	for _, bad := range []store.AccountEdit{{Blocked: new(bool), LowBalance: &none, CreditLimit: &below}, {OfflineCredit: &none, TariffID: &nowhere}} {
+	for _, bad := range []store.AccountEdit{{Blocked: new(bool), Settings: func(a *store.Account) {
+		a.LowBalance = none
+		a.CreditLimit = below
+	}}, {TariffID: &nowhere, Settings: func(a *store.Account) {
+		a.OfflineCredit = none
+	}}} {
 		if _, err := f.s.EditAccount(ctx, f.own, id, bad); err == nil {
 			f.Errorf("%+v is taken", bad)
 		}
 	}
 	f.equal(f.read(id), nil, want)
 	want.LowBalance, want.OfflineCredit = nil, nil
-	got, err := f.s.EditAccount(ctx, f.own, id, store.AccountEdit{LowBalance: &none, OfflineCredit: &none, TariffID: &f.tariff.ID})
+	got, err := f.s.EditAccount(ctx, f.own, id, store.AccountEdit{TariffID: &f.tariff.ID, Settings: func(a *store.Account) {
+		a.LowBalance = none
+		a.OfflineCredit = none
+	}})
 	f.equal(got, err, want)
 	_, err = f.s.EditAccount(ctx, store.Scope{CustomerID: "another"}, id, store.AccountEdit{Blocked: new(bool)})
 	f.is(err, store.ErrNotFound)

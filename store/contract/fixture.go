@@ -149,7 +149,10 @@ func (f *fixture) editAccount(sc store.Scope, id store.AccountID, e store.Accoun
 }
 
 func (f *fixture) setLimits(sc store.Scope, id store.AccountID, credit money.Amount, participants int, blocked bool) error {
-	return f.editAccount(sc, id, store.AccountEdit{CreditLimit: &credit, MaxParticipants: &participants, Blocked: &blocked})
+	return f.editAccount(sc, id, store.AccountEdit{Blocked: &blocked, Settings: func(a *store.Account) {
+		a.CreditLimit = credit
+		a.MaxParticipants = participants
+	}})
 }
 
 // read reads an account.

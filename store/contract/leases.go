@@ -58,7 +58,11 @@ func testLeaseSize(f *fixture) {
 func testLeasesCount(f *fixture) {
 	ctx, c := f.Context(), f.open("a")
 	seats, limits := 4, store.CallLimits{AtOnce: 4, ADay: 40 * money.Unit}
-	edit := store.AccountEdit{MaxParticipants: &seats, CallsAtOnce: &limits.AtOnce, CallsADay: &limits.ADay}
+	edit := store.AccountEdit{Settings: func(a *store.Account) {
+		a.MaxParticipants = seats
+		a.Calls.AtOnce = limits.AtOnce
+		a.Calls.ADay = limits.ADay
+	}}
 	f.must(f.editAccount(everything, f.account.ID, edit))
 	h, all := holder("n1", 1), store.Allowance{Money: 99 * money.Unit, Seats: 9, Calls: 9, Spend: 99 * money.Unit}
 	f.equal(f.renew(h, 1, store.Allowance{}, all).Held, nil, store.Allowance{Money: 25 * money.Unit, Seats: 1, Calls: 1, Spend: 10 * money.Unit})

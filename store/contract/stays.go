@@ -277,7 +277,7 @@ func testCallLimits(f *fixture) {
 func testDailyLimit(f *fixture) {
 	ctx, c := f.Context(), f.open("a")
 	limits := store.CallLimits{AtOnce: 5, ADay: 10 * money.Unit}
-	f.must(f.editAccount(everything, f.account.ID, store.AccountEdit{CallsADay: &limits.ADay}))
+	f.must(f.editAccount(everything, f.account.ID, store.AccountEdit{Settings: func(a *store.Account) { a.Calls.ADay = limits.ADay }}))
 	one, two, caller := f.calledOut(c), f.calledOut(c), f.participant(c)
 	f.must(f.s.BeginCall(ctx, one, 3*money.Unit, limits))
 	f.must(f.s.BeginCall(ctx, two, 3*money.Unit, limits))

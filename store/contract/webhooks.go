@@ -38,7 +38,7 @@ func (f *fixture) events(w store.Webhook) []store.Event {
 func (f *fixture) warnBelow(below string) {
 	f.Helper()
 	amount := money.MustParse(below)
-	f.must(f.editAccount(f.own, f.account.ID, store.AccountEdit{LowBalance: new(&amount)}))
+	f.must(f.editAccount(f.own, f.account.ID, store.AccountEdit{Settings: func(a *store.Account) { a.LowBalance = &amount }}))
 }
 
 func testWebhooks(f *fixture) {
@@ -57,7 +57,7 @@ func testWebhooks(f *fixture) {
 	_, err = f.s.TestWebhook(ctx, foreign, w.ID, t0)
 	f.is(err, store.ErrNotFound)
 	f.is(f.s.DeleteWebhook(ctx, foreign, w.ID), store.ErrNotFound)
-	f.is(f.editAccount(foreign, f.account.ID, store.AccountEdit{LowBalance: new(*money.Amount)}), store.ErrNotFound)
+	f.is(f.editAccount(foreign, f.account.ID, store.AccountEdit{Settings: func(a *store.Account) { a.LowBalance = nil }}), store.ErrNotFound)
 	e, err := f.s.TestWebhook(ctx, f.own, w.ID, t0)
 	f.must(err)
 	f.equal(f.events(w), nil, []store.Event{e})
@@ -123,7 +123,7 @@ func testLowBalance(f *fixture) {
 		f.equal(data, nil, store.LowBalance{AccountID: f.account.ID, AccountName: f.account.Name, Balance: 9 * money.Unit, Threshold: 10 * money.Unit, Currency: "USD", Funds: 9 * money.Unit})
 		spend["entry"](-12 * money.Unit)
 	}
-	f.must(f.editAccount(f.own, f.account.ID, store.AccountEdit{LowBalance: new(*money.Amount)}))
+	f.must(f.editAccount(f.own, f.account.ID, store.AccountEdit{Settings: func(a *store.Account) { a.LowBalance = nil }}))
 	spend["entry"](50 * money.Unit)
 	if n := len(f.events(w)); n != want {
 		f.Errorf("told without a threshold: %d events", n)

@@ -58,7 +58,10 @@ func revising(t *testing.T) (a, b *retentive) {
 
 func (r *retentive) setLimits(id store.AccountID, credit money.Amount, blocked bool) {
 	r.Helper()
-	limits := store.AccountEdit{CreditLimit: new(credit), MaxParticipants: new(0), Blocked: new(blocked)}
+	limits := store.AccountEdit{Blocked: new(blocked), Settings: func(a *store.Account) {
+		a.CreditLimit = credit
+		a.MaxParticipants = 0
+	}}
 	_, err := r.Store.EditAccount(r.Context(), store.Scope{}, id, limits)
 	r.must(err)
 }
@@ -126,7 +129,10 @@ func TestConflictIsOneNamedDeadLetter(t *testing.T) {
 	a.must(goBack())
 	direct, err := sqlstore.Open(t.Context(), a.dsn)
 	a.must(err)
-	limits := store.AccountEdit{CreditLimit: new(money.Amount(20)), MaxParticipants: new(0), Blocked: new(false)}
+	limits := store.AccountEdit{Blocked: new(false), Settings: func(a *store.Account) {
+		a.CreditLimit = 20
+		a.MaxParticipants = 0
+	}}
 	_, err = direct.EditAccount(t.Context(), store.Scope{}, a.account.ID, limits)
 	a.must(errors.Join(err, direct.Close()))
 	for _, n := range []*retentive{b, a} {
@@ -154,7 +160,10 @@ func TestASecondRestoreAddsNoDeadLetter(t *testing.T) {
 		a.must(goBack())
 		direct, err := sqlstore.Open(t.Context(), a.dsn)
 		a.must(err)
-		limits := store.AccountEdit{CreditLimit: new(money.Amount(20)), MaxParticipants: new(0), Blocked: new(false)}
+		limits := store.AccountEdit{Blocked: new(false), Settings: func(a *store.Account) {
+			a.CreditLimit = 20
+			a.MaxParticipants = 0
+		}}
 		_, err = direct.EditAccount(t.Context(), store.Scope{}, a.account.ID, limits)
 		a.must(errors.Join(err, direct.Close()))
 		b.open()

@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"github.com/conclave-voice/conclave/store"
-	"github.com/conclave-voice/conclave/store/money"
 	"github.com/conclave-voice/conclave/store/sqlstore/sqltest"
 )
 
@@ -43,7 +42,10 @@ func TestADistantStoreIsNotAsked(t *testing.T) {
 	}
 	expect(0, "with one")
 
-	limits := store.AccountEdit{CreditLimit: new(money.Amount(0)), MaxParticipants: new(0), Blocked: new(true)}
+	limits := store.AccountEdit{Blocked: new(true), Settings: func(a *store.Account) {
+		a.CreditLimit = 0
+		a.MaxParticipants = 0
+	}}
 	_, err := w.source.EditAccount(ctx, store.Scope{}, w.room.AccountID, limits)
 	w.must(err)
 	if a, err := reader.Account(ctx, store.Scope{}, w.room.AccountID); err != nil || !a.Blocked {
@@ -97,7 +99,10 @@ func TestAnAnnouncedChangeHoldsAtOnce(t *testing.T) {
 	}
 	for _, whole := range []bool{false, true} {
 		was, before := blocked(), other.OwnEdits()
-		limits := store.AccountEdit{CreditLimit: new(money.Amount(0)), MaxParticipants: new(0), Blocked: new(!was)}
+		limits := store.AccountEdit{Blocked: new(!was), Settings: func(a *store.Account) {
+			a.CreditLimit = 0
+			a.MaxParticipants = 0
+		}}
 		_, err := other.EditAccount(ctx, store.Scope{}, w.room.AccountID, limits)
 		w.must(err)
 		if blocked() != was {

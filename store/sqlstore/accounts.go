@@ -8,17 +8,48 @@ import (
 	"github.com/conclave-voice/conclave/store"
 )
 
-const accountColumns = `id, customer_id, name, currency, tariff_id, balance, credit_limit, reserved, blocked,
-	max_participants, created_at, product_id, low_balance, offline_credit,
-	calls_to, calls_price, calls_at_once, calls_a_day, calls_from, ad_hoc_off, video_off, max_video_participants,
-	blocked_by, ends_calls, max_call_s, max_inbound, leased` + removalColumns
+func accountFields(a *store.Account) fields {
+	return fields{
+		{"id", &a.ID},
+		{"customer_id", &a.CustomerID},
+		{"name", &a.Name},
+		{"currency", &a.Currency},
+		{"tariff_id", &a.TariffID},
+		{"balance", &a.Balance},
+		{"credit_limit", &a.CreditLimit},
+		{"reserved", &a.Reserved},
+		{"blocked", &a.Blocked},
+		{"max_participants", &a.MaxParticipants},
+		{"created_at", instant{&a.CreatedAt}},
+		{"product_id", reference[store.ProductID]{&a.ProductID}},
+		{"low_balance", &a.LowBalance},
+		{"offline_credit", &a.OfflineCredit},
+		{"calls_to", words{&a.Calls.To}},
+		{"calls_price", &a.Calls.Price},
+		{"calls_at_once", &a.Calls.AtOnce},
+		{"calls_a_day", &a.Calls.ADay},
+		{"calls_from", &a.Calls.From},
+		{"ad_hoc_off", &a.AdHocOff},
+		{"video_off", &a.VideoOff},
+		{"max_video_participants", &a.MaxVideoParticipants},
+		{"blocked_by", &a.BlockedBy},
+		{"ends_calls", &a.EndsCalls},
+		{"max_call_s", span{&a.MaxCallTime, time.Second}},
+		{"max_inbound", &a.MaxInbound},
+		{"leased", &a.Leased},
+	}
+}
+
+var accountColumns = accountFields(new(store.Account)).columns() + removalColumns
+
+// accountRow leaves out reservations and the removal, which other statements write.
+func accountRow(a store.Account) []any {
+	a.Reserved, a.Leased = 0, 0
+	return append(accountFields(&a).arguments(), 0, "")
+}
 
 func scanAccount(r scanner) (a store.Account, err error) {
-	err = r.Scan(append([]any{&a.ID, &a.CustomerID, &a.Name, &a.Currency, &a.TariffID, &a.Balance, &a.CreditLimit, &a.Reserved, &a.Blocked,
-		&a.MaxParticipants, instant{&a.CreatedAt}, reference[store.ProductID]{&a.ProductID}, &a.LowBalance, &a.OfflineCredit,
-		words{&a.Calls.To}, &a.Calls.Price, &a.Calls.AtOnce, &a.Calls.ADay, &a.Calls.From, &a.AdHocOff,
-		&a.VideoOff, &a.MaxVideoParticipants, &a.BlockedBy, &a.EndsCalls, span{&a.MaxCallTime, time.Second}, &a.MaxInbound, &a.Leased},
-		removal(&a.Name, &a.RemovedAt)...)...)
+	err = accountFields(&a).scan(r, removal(&a.Name, &a.RemovedAt)...)
 	a.Reserved -= a.Leased // the column has both
 	if !a.Blocked {        // the previous release unblocks without clearing them
 		a.BlockedBy, a.EndsCalls = "", false

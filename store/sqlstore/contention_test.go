@@ -110,8 +110,12 @@ func TestConcurrentEdits(t *testing.T) {
 	w := newWorld(t, openMigrated(t, onPostgreSQL.Copy(t)))
 	var all errgroup.Group
 	for _, edit := range []func(int) store.AccountEdit{
-		func(i int) store.AccountEdit { return store.AccountEdit{MaxParticipants: &i} },
-		func(i int) store.AccountEdit { return store.AccountEdit{CallsAtOnce: &i} },
+		func(i int) store.AccountEdit {
+			return store.AccountEdit{Settings: func(a *store.Account) { a.MaxParticipants = i }}
+		},
+		func(i int) store.AccountEdit {
+			return store.AccountEdit{Settings: func(a *store.Account) { a.Calls.AtOnce = i }}
+		},
 	} {
 		all.Go(func() (err error) {
 			for i := 1; i <= 20 && err == nil; i++ {

@@ -191,8 +191,9 @@ func (c *copying) change(rng *rand.Rand) string {
 		c.must(c.s.PutSIPUser(ctx, store.SIPUser{Realm: fmt.Sprint("r", rng.IntN(2)), Username: fmt.Sprint("u", c.users%7), AccountID: account,
 			HA1MD5: fmt.Sprintf("%032x", c.users), HA1SHA256: fmt.Sprintf("%064x", c.users)}))
 	case 8:
-		limits := store.AccountEdit{CreditLimit: new(money.Amount(rng.IntN(1000))), MaxParticipants: new(rng.IntN(10)),
-			Blocked: new(rng.IntN(2) == 0)}
+		credit, seats := money.Amount(rng.IntN(1000)), rng.IntN(10)
+		limits := store.AccountEdit{Blocked: new(rng.IntN(2) == 0)}
+		limits.Settings = func(a *store.Account) { a.CreditLimit, a.MaxParticipants = credit, seats }
 		_, err := c.s.EditAccount(ctx, store.Scope{}, account, limits)
 		c.must(err)
 	case 9:

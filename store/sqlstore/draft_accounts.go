@@ -5,7 +5,6 @@ import (
 	"context"
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/conclave-voice/conclave/store"
@@ -30,13 +29,6 @@ func newAccountDraft(d *draft) *accountDraft {
 
 // openingBalance is the reason of an account's first ledger entry.
 const openingBalance = "opening balance"
-
-func accountRow(a store.Account) []any {
-	return []any{a.ID, a.CustomerID, a.Name, a.Currency, a.TariffID, a.Balance, a.CreditLimit, 0, flag(a.Blocked), a.MaxParticipants,
-		micros(a.CreatedAt), optional(a.ProductID), nullableAmount(a.LowBalance), nullableAmount(a.OfflineCredit),
-		strings.Join(a.Calls.To, ","), a.Calls.Price, a.Calls.AtOnce, a.Calls.ADay, a.Calls.From, flag(a.AdHocOff),
-		flag(a.VideoOff), a.MaxVideoParticipants, a.BlockedBy, flag(a.EndsCalls), seconds(a.MaxCallTime), a.MaxInbound, 0, 0, ""}
-}
 
 func (p *accountDraft) Account(_ context.Context, sc store.Scope, id store.AccountID) (store.Account, error) {
 	a, found := p.accounts.get(keyOf(id))

@@ -2,6 +2,10 @@ package sqlstore
 
 import (
 	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -202,14 +206,35 @@ func TestOnlyANewDatabaseHasAProtectionPeriod(t *testing.T) {
 			}
 		}
 		protects(90)
-		for _, statement := range []string{"DROP INDEX erasure_deferred", "ALTER TABLE erasure DROP COLUMN deferred_under",
-			"ALTER TABLE erasure DROP COLUMN review_at", "ALTER TABLE retention DROP COLUMN protection",
-			"DROP INDEX erasure_incomplete", "ALTER TABLE erasure DROP COLUMN complete_version",
-			"ALTER TABLE node_run DROP COLUMN protocol_level", "ALTER TABLE journal_checkpoint DROP COLUMN gap_until",
-			"ALTER TABLE call DROP COLUMN trace", "DELETE FROM goose_db_version WHERE version_id >= 72"} {
+		for _, statement := range undoMigrations(t, 72) {
 			f.must(execute(t.Context(), s, "go back to the former schema", statement))
 		}
 		f.must(s.Migrate(t.Context()))
 		protects(store.NoProtection)
 	})
+}
+
+// undoMigrations returns the statements that drop the columns and indexes of the migrations from a number on.
+func undoMigrations(t *testing.T, first int) []string {
+	additions := regexp.MustCompile(`(?m)^(?:ALTER TABLE (\w+) ADD COLUMN|CREATE (?:UNIQUE )?INDEX)(?: CONCURRENTLY)? IF NOT EXISTS (\w+)`)
+	statements := []string{fmt.Sprint("DELETE FROM goose_db_version WHERE version_id >= ", first)}
+	files, _ := filepath.Glob("migrations/*.sql") // the pattern is well-formed
+	for _, file := range files {
+		if filepath.Base(file) < fmt.Sprintf("%05d", first) {
+			continue
+		}
+		text, err := os.ReadFile(file)
+		if err != nil {
+			t.Fatal(err)
+		}
+		for _, m := range additions.FindAllStringSubmatch(string(text), -1) {
+			if table, name := m[1], m[2]; table == "" {
+				statements = append(statements, "DROP INDEX "+name)
+			} else {
+				statements = append(statements, "ALTER TABLE "+table+" DROP COLUMN "+name)
+			}
+		}
+	}
+	slices.Reverse(statements)
+	return statements
 }

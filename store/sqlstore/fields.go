@@ -4,13 +4,15 @@ import (
 	"fmt"
 	"reflect"
 	"strings"
+
+	"github.com/conclave-voice/conclave/store/money"
 )
 
 // field binds a column to a field of a Go value. A list of them yields a table's column list, scan targets and statement
 // arguments, which therefore cannot get out of step.
 type field struct {
 	column string
-	target any // a pointer to the field, or one wrapped in span, instant, words or asJSON
+	target any // a pointer to the field, or one wrapped in span, instant, words, reference or asJSON
 }
 
 type fields []field
@@ -46,6 +48,10 @@ func (f field) argument() any {
 	switch t := f.target.(type) {
 	case *bool:
 		return flag(*t)
+	case **money.Amount:
+		return nullableAmount(*t)
+	case interface{ argument() any }:
+		return t.argument()
 	case span:
 		return int64(*t.d / t.unit)
 	case instant:

@@ -154,7 +154,10 @@ func (r rewound) replay(node string, list []revision.Revision) (err error) {
 
 func (r rewound) limit(s *Store, credit money.Amount, blocked bool) {
 	r.Helper()
-	limits := store.AccountEdit{CreditLimit: new(credit), MaxParticipants: new(0), Blocked: new(blocked)}
+	limits := store.AccountEdit{Blocked: new(blocked), Settings: func(a *store.Account) {
+		a.CreditLimit = credit
+		a.MaxParticipants = 0
+	}}
 	_, err := s.EditAccount(r.Context(), store.Scope{}, r.account.ID, limits)
 	r.must(err)
 }

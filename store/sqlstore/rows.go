@@ -121,6 +121,8 @@ func nullableAmount(a *money.Amount) any {
 // reference reads an optional one.
 type reference[ID ~string] struct{ id *ID }
 
+func (r reference[ID]) argument() any { return optional(*r.id) }
+
 func (r reference[ID]) Scan(v any) error {
 	text, ok := v.(string)
 	if v != nil && !ok {

@@ -21,8 +21,7 @@
 //	socket.js   the API's WebSocket for commands and events, which the switchboard uses instead
 //	style.css   colours, typography and component styles
 //
-// The room form takes most of its inputs from roomform.json, which roomform.go generates from package roomfield and from
-// store.KeyActions.
+// Forms take their inputs from the tables of package fields: tables.go writes them into tables.js, and catalogue.js makes the inputs.
 //
 // # Adding a page
 //

@@ -14,12 +14,12 @@ var files embed.FS
 //go:embed assets/brand.js
 var brandScript []byte
 
-// Prefix is the path that the console is served under.
+// Prefix is the path that the portal is served under.
 const Prefix = "/console/"
 
-// Handler serves the console under Prefix.
+// Handler serves the portal under Prefix.
 var Handler = sync.OnceValue(func() http.Handler {
-	return static.MustLoad(files, Prefix, static.File{Name: roomFormFile, Text: roomForm()})
+	return static.MustLoad(files, Prefix, tablesScript())
 })
 
 // BrandScript returns the module that applies the branding, for other pages to share.

@@ -43,7 +43,7 @@ type page struct {
 	gzipped func() []byte // on first use, because all pages together would delay a node's start
 }
 
-// File is a generated file that is served as if it were in the folder assets.
+// File is a generated file that is served as if it were in the folder assets, in place of one with its name.
 type File struct {
 	Name string
 	Text []byte
@@ -62,11 +62,6 @@ func MustLoad(files fs.FS, prefix string, generated ...File) *Site {
 func load(files fs.FS, prefix string, generated ...File) (*Site, error) {
 	s := &Site{prefix: prefix, pages: map[string]page{}}
 	all, texts := sha256.New(), map[string][]byte{}
-	for _, f := range generated {
-		texts[f.Name] = f.Text
-		fmt.Fprint(all, f.Name, len(f.Text))
-		all.Write(f.Text)
-	}
 	err := fs.WalkDir(files, "assets", func(name string, entry fs.DirEntry, err error) error {
 		if err != nil || entry.IsDir() {
 			return err
@@ -79,6 +74,11 @@ func load(files fs.FS, prefix string, generated ...File) (*Site, error) {
 	})
 	if err != nil {
 		return nil, err
+	}
+	for _, f := range generated {
+		texts[f.Name] = f.Text
+		fmt.Fprint(all, f.Name, len(f.Text))
+		all.Write(f.Text)
 	}
 	s.version = hex.EncodeToString(all.Sum(nil)[:6])
 	style := withPlainColours(texts["style.css"])

@@ -1,6 +1,6 @@
 // Forms for the API's objects: fields whose values have the API's types, and the dialogs to add, edit and remove an object.
 
-import { get, remove } from './api.js';
+import { get, Refused, remove } from './api.js';
 import { ask, dialog, toast } from './dialogs.js';
 import { h } from './dom.js';
 import { choice, field, lines, tick } from './forms.js';
@@ -127,10 +127,27 @@ export async function editObject(title, fields, object, save, verb = 'Save') {
   /** @type {T | undefined} */
   let saved;
   await dialog(title, drawFields(fields, object), verb, false, async (/** @type {FormData} */ form) => {
-    saved = await save(readFields(fields, form));
+    try {
+      saved = await save(readFields(fields, form));
+    } catch (error) {
+      if (error instanceof Refused) error.message = pointToInputs(error.message);
+      throw error;
+    }
   });
   return saved;
 }
+
+/**
+ * pointToInputs replaces the API's names of fields in an error by the labels of their inputs, and moves the focus there.
+ * @param {string} message
+ */
+const pointToInputs = message => message.replace(/(?<=^|; )(?:\w+\.)*(\w+)(?:\[\d+\])?(?=: )/g, (whole, name) => {
+  const input = document.querySelector(`dialog[open] label > [name="${name}"]`);
+  if (!(input instanceof HTMLElement)) return whole;
+  input.closest('details')?.setAttribute('open', '');
+  input.focus();
+  return [...input.parentElement?.childNodes ?? []].find(node => node instanceof Text)?.textContent ?? whole;
+});
 
 /**
  * removeObject asks first, and reports whether the object was removed.

@@ -1,49 +1,27 @@
-// The inputs of the room form that the node describes: its Go package api/roomfield has their labels, types and defaults.
+// The inputs of the room form that the node describes: its Go package api/fields has their labels, types and defaults.
 
 import { isEmployee, me } from '../api.js';
 import { h } from '../dom.js';
 import { field, choice, tick } from '../forms.js';
+import { keyActions, newRoom, tables } from '../tables.js';
 
-/**
- * @typedef {object} Field
- * @property {string} path its name in the API, such as recording.mode; also the name of its input
- * @property {'text' | 'enum' | 'bool' | 'int'} kind
- * @property {string} section
- * @property {string} label
- * @property {string | number | boolean} default
- * @property {string} [hint]
- * @property {[string, string][]} [choices] value and label
- * @property {boolean} [zeroIsBlank]
- * @property {boolean} [operatorOnly]
- * @property {string} [min]
- * @property {string} [max]
- * @property {string} [maxLength]
- */
-
-/** @typedef {{action: string, defaultKey: string, moderator: boolean, label: string}} KeyAction */
+/** @typedef {import('../tables.js').Input} Field its path is also the name of its input */
 
 /** @typedef {Record<string, any>} Room a room, or some of its settings, as the API has it */
 
 const forManagers = ['homeSite', 'afterCut', 'recording.announce', 'recording.retentionDays'];
 
-/**
- * describe fetches the fields that the user may edit, and the in-call key actions.
- * @returns {Promise<{fields: Field[], keys: KeyAction[]}>}
- */
-export async function describe() {
-  const answer = await fetch(new URL('../roomform.json', import.meta.url));
-  if (!answer.ok) throw new Error(`Cannot load the room form: ${answer.status} ${answer.statusText}`);
-  /** @type {{fields: Field[], keys: KeyAction[]}} */
-  const { fields, keys } = await answer.json();
+/** describe returns the fields that the user may edit, and the in-call key actions. */
+export function describe() {
   const mayEdit = (/** @type {Field} */ f) => f.operatorOnly ? me.role === 'operator' : !isEmployee() || !forManagers.includes(f.path);
-  return { fields: fields.filter(mayEdit), keys };
+  return { fields: tables.rooms.filter(mayEdit), keys: keyActions };
 }
 
 /**
  * defaults returns the settings of a new room.
  * @param {Field[]} fields
  */
-export const defaults = fields => collect(fields, f => f.default);
+export const defaults = fields => collect(fields, f => valueAt(newRoom, f.path));
 
 /**
  * inputs returns the inputs of a section: first those that the layout names, then the others.

@@ -4,6 +4,7 @@ import { get, path } from '../../api.js';
 import { button, h, table, time } from '../../dom.js';
 import { Listing } from '../../listing.js';
 import { facts, head, link, panel } from '../../parts.js';
+import { tables } from '../../tables.js';
 import { day, exact, money, number, span, telephone } from '../../words.js';
 import { blockButton } from '../customers/blocks.js';
 import { actionPanel, breadcrumbs, isOperator, removeRestorable, restore } from '../customers/common.js';
@@ -59,21 +60,31 @@ function balance(a) {
   ]);
 }
 
-/** @param {Values} a */
-const settings = a => facts([
-  ['Tariff', a.tariffName && link(path('tariffs', a.tariffId), a.tariffName)],
-  ['Product', a.productName && link('/products', a.productName)],
-  ['Credit limit', money(a.creditLimit, a.currency)],
-  ['Low balance alert', a.lowBalance ? `Below ${money(a.lowBalance, a.currency)}` : 'Off'],
-  ['Offline credit', a.offlineCredit ? money(a.offlineCredit, a.currency) : 'Default'],
-  ['Participant limit', a.maxParticipants ? number(a.maxParticipants) : 'No limit'],
-  ['Inbound call limit', a.maxInboundCalls ? number(a.maxInboundCalls) : 'No limit'],
-  ['Longest call', a.maxCallSeconds ? span(a.maxCallSeconds) : 'No limit'],
-  ['Ad-hoc conferences', a.adHocConferences ? 'Allowed' : 'Not allowed'],
-  ['Video', a.video ? 'Allowed' : 'Not allowed'],
-  ['Video participant limit', a.maxVideoParticipants ? number(a.maxVideoParticipants) : 'No limit'],
-  ['Created', day(a.createdAt)],
-]);
+/**
+ * settings words the settings that need it, and shows the others of the table as they are.
+ * @param {Values} a
+ */
+function settings(a) {
+  const worded = {
+    tariffId: ['Tariff', a.tariffName && link(path('tariffs', a.tariffId), a.tariffName)],
+    productId: ['Product', a.productName && link('/products', a.productName)],
+    creditLimit: ['Credit limit', money(a.creditLimit, a.currency)],
+    lowBalance: ['Low balance alert', a.lowBalance ? `Below ${money(a.lowBalance, a.currency)}` : 'Off'],
+    offlineCredit: ['Offline credit', a.offlineCredit ? money(a.offlineCredit, a.currency) : 'Default'],
+    maxCallSeconds: ['Longest call', a.maxCallSeconds ? span(a.maxCallSeconds) : 'No limit'],
+    adHocConferences: ['Ad-hoc conferences', a.adHocConferences ? 'Allowed' : 'Not allowed'],
+    video: ['Video', a.video ? 'Allowed' : 'Not allowed'],
+  };
+  const others = tables.accounts.filter(i => ['settings', 'more'].includes(i.section) && i.path !== 'name' && !(i.path in worded));
+  return facts([...Object.values(worded), ...others.map(i => [i.label, plainly(a[i.path])]), ['Created', day(a.createdAt)]]);
+}
+
+/** @param {unknown} value a number is a limit */
+function plainly(value) {
+  if (typeof value === 'boolean') return value ? 'Yes' : 'No';
+  if (typeof value === 'number') return value ? number(value) : 'No limit';
+  return value;
+}
 
 /** @param {{to: string[], domestic?: string}} calls */
 function destinations({ to, domestic }) {

@@ -20,16 +20,3 @@ func LinkExpiry(until, now time.Time, usual time.Duration) (time.Time, error) {
 	}
 	return until, nil
 }
-
-// Set changes a value where a new one is given.
-func Set[T any](value, given *T) {
-	if given != nil {
-		*value = *given
-	}
-}
-
-func SetSeconds(value *time.Duration, given *int) {
-	if given != nil {
-		*value = time.Duration(*given) * time.Second
-	}
-}

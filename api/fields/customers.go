@@ -1,0 +1,9 @@
+package fields
+
+import "github.com/conclave-voice/conclave/api/v1"
+
+// Customers is the table of customers.
+var Customers = Table{Name: "customers", View: v1.Customer{}, Requests: []any{v1.NewCustomer{}, v1.Rename{}}, Fields: []Field{
+	{Path: "name", Kind: Text, Column: "name", Flag: "name"},
+	id,
+}}

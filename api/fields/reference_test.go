@@ -1,0 +1,55 @@
+package fields
+
+import (
+	"cmp"
+	"flag"
+	"fmt"
+	"os"
+	"strings"
+	"testing"
+)
+
+var update = flag.Bool("update", false, "write docs/operator/fields.md")
+
+const referenceHead = `# Fields of the catalogue
+
+Each table has the fields of one resource, with their names in the API, at the command line,
+	in spreadsheets and in the portal. A field without a flag
+is an argument of its command, or only the API has it. The OpenAPI document has the limits.
+
+<!-- Generated from api/fields by: go test ./api/fields -update -->
+`
+
+func referencePage() string {
+	code := func(prefix, text string) string {
+		if text == "" {
+			return ""
+		}
+		return "`" + prefix + text + "`"
+	}
+	escape := strings.NewReplacer("`", "", "|", `\|`, "*", `\*`, "<", `\<`, "\n", " ").Replace
+	var page strings.Builder
+	page.WriteString(referenceHead)
+	for _, table := range All() {
+		fmt.Fprintf(&page, "\n## %s\n\n| key | type | API | flag | column | portal | meaning |\n|---|---|---|---|---|---|---|\n", table.Name)
+		for _, f := range table.Fields {
+			if table.Writable(f) {
+				fmt.Fprintf(&page, "| %s | %s | %s | %s | %s | %s | %s |\n", f.Key(), f.Kind, code("", f.Path), code("--", f.Flag), f.Column,
+					f.Control.Label, escape(cmp.Or(f.Usage, table.Tag(f, "doc"), f.EditUsage)))
+			}
+		}
+	}
+	return page.String()
+}
+
+func TestReferencePage(t *testing.T) {
+	const name = "../../docs/operator/fields.md"
+	if *update {
+		if err := os.WriteFile(name, []byte(referencePage()), 0o644); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if text, err := os.ReadFile(name); string(text) != referencePage() {
+		t.Errorf("docs/operator/fields.md differs from the tables (%v); run go test ./api/fields -update", err)
+	}
+}

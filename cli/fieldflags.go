@@ -1,0 +1,102 @@
+package cli
+
+import (
+	"cmp"
+	"fmt"
+	"reflect"
+	"strconv"
+	"time"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
+	"github.com/conclave-voice/conclave/api/fields"
+	"github.com/conclave-voice/conclave/store/money"
+)
+
+// addFlags gives a command that adds a resource a flag for each field of its table that the request has. request is a pointer, and is
+// filled in before the command runs.
+func addFlags(cmd *cobra.Command, table fields.Table, request any) *cobra.Command {
+	return bindFlags(cmd, table, request, func(f fields.Field) string { return f.Usage })
+}
+
+// editFlags is addFlags for a command that edits a resource.
+func editFlags(cmd *cobra.Command, table fields.Table, request any) *cobra.Command {
+	return bindFlags(cmd, table, request, func(f fields.Field) string { return cmp.Or(f.EditUsage, f.Usage) })
+}
+
+func bindFlags(cmd *cobra.Command, table fields.Table, request any, usage func(fields.Field) string) *cobra.Command {
+	var flags []fieldFlag
+	for _, f := range table.Fields {
+		if goType := f.TypeIn(request); goType != nil && usage(f) != "" {
+			flags = append(flags, newFieldFlag(cmd.Flags(), f, goType, usage(f)))
+		}
+	}
+	run := cmd.RunE
+	cmd.RunE = func(cmd *cobra.Command, args []string) error {
+		for _, flag := range flags {
+			if cmd.Flags().Changed(flag.Flag) || flag.Default != nil && !flag.optional {
+				if err := flag.copyTo(request, table); err != nil {
+					return err
+				}
+			}
+		}
+		return run(cmd, args)
+	}
+	return cmd
+}
+
+// fieldFlag is the flag of one field.
+type fieldFlag struct {
+	fields.Field
+	optional bool // the request can leave it out
+	value    any  // points to the parsed value
+}
+
+func newFieldFlag(set *pflag.FlagSet, f fields.Field, goType reflect.Type, usage string) fieldFlag {
+	flag := fieldFlag{Field: f, optional: goType.Kind() == reflect.Pointer}
+	if flag.optional {
+		goType = goType.Elem()
+	}
+	switch {
+	case f.Kind == fields.Bool:
+		flag.value = set.Bool(f.Flag, defaultOf[bool](f), usage)
+	case f.Kind == fields.Int:
+		flag.value = set.Int(f.Flag, defaultOf[int](f), usage)
+	case f.Kind == fields.Duration:
+		flag.value = set.Duration(f.Flag, defaultOf[time.Duration](f), usage)
+	case f.Kind == fields.List:
+		flag.value = set.StringSlice(f.Flag, defaultOf[[]string](f), usage)
+	case f.Kind == fields.Lines, f.Kind == fields.Dates: // a date may contain a comma
+		flag.value = set.StringArray(f.Flag, nil, usage)
+	case f.Kind == fields.Map:
+		flag.value = set.StringToString(f.Flag, nil, usage)
+	case goType == reflect.TypeFor[money.Amount](): // an amount that may be empty is a string
+		amount := new(money.Amount)
+		set.Var(amountFlag{amount}, f.Flag, usage)
+		flag.value = amount
+	default:
+		flag.value = set.String(f.Flag, defaultOf[string](f), usage)
+	}
+	return flag
+}
+
+func defaultOf[T any](f fields.Field) (value T) {
+	if f.Default != nil {
+		value = f.Default.(T)
+	}
+	return value
+}
+
+func (f fieldFlag) copyTo(request any, table fields.Table) error {
+	value := reflect.ValueOf(f.value).Elem().Interface()
+	if d, isDuration := value.(time.Duration); isDuration {
+		most, _ := strconv.Atoi(table.Tag(f.Field, "maximum")) // a test makes sure that each duration has one
+		if limit := time.Duration(most) * time.Second; d%time.Second != 0 || d < 0 || d > limit {
+			return fmt.Errorf("--%s %v: write whole seconds, up to %v", f.Flag, d, limit)
+		}
+		value = int(d / time.Second)
+	}
+	f.Set(request, value)
+	return nil
+}
