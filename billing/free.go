@@ -49,7 +49,7 @@ func (s *Service) AnsweredHere(ctx context.Context, st StayState, by store.Parti
 	p := st.Participant
 	p.CallID, p.Ingress, p.Focus, p.Incarnation = by.CallID, by.Ingress, by.Focus, by.Incarnation
 	p.User = cmp.Or(p.User, by.User)
-	stay := &Stay{Participant: p, Account: st.Account, RoomName: st.RoomName, service: s, callGrant: st.CallGrant,
+	stay := &Stay{Participant: p, Account: st.Account.account(), RoomName: st.RoomName, service: s, callGrant: st.CallGrant,
 		meter: NewMeter(s.policy, p, 0)}
 	stay.Answered(ctx, at, store.Carriage{})
 	return stay

@@ -14,7 +14,7 @@ import (
 // StayState is the checkpoint of an active stay, from which another node resumes it after a failover.
 type StayState struct {
 	Participant store.Participant `json:"Participant"`
-	Account     store.Account     `json:"Account"`
+	Account     StayAccount       `json:"Account"`
 	RoomName    string            `json:"RoomName"`
 	Reserved    money.Amount      `json:"Reserved"` // a lower bound: later reservations are in the database
 	// Lasted is the duration of the stay so far. It is measured, because the clocks of two nodes differ and may be changed.
@@ -27,10 +27,9 @@ type StayState struct {
 
 // State returns the stay's current checkpoint.
 func (s *Stay) State(now time.Time) StayState {
-	p, account := s.Participant, s.Account
-	p.Steady = 0                       // meaningless at another node
-	account.Calls = store.CallLimits{} // a call that has begun has kept to them
-	return StayState{Participant: p, Account: account, RoomName: s.RoomName, Reserved: s.meter.Reserved(),
+	p := s.Participant
+	p.Steady = 0 // meaningless at another node
+	return StayState{Participant: p, Account: stayAccountOf(s.Account), RoomName: s.RoomName, Reserved: s.meter.Reserved(),
 		Lasted: lasted(s.meter.start, now), Granted: s.granted, CallGrant: s.callGrant, Half: s.half, Unpaid: s.unpaid}
 }
 
@@ -116,7 +115,7 @@ func (s *Service) restore(st StayState, kept time.Time) (_ *Stay, began time.Tim
 	if !kept.IsZero() {
 		began = kept.Add(-st.Lasted)
 	}
-	stay := &Stay{Participant: p, Account: st.Account, RoomName: st.RoomName, service: s, known: st.Reserved,
+	stay := &Stay{Participant: p, Account: st.Account.account(), RoomName: st.RoomName, service: s, known: st.Reserved,
 		granted: st.Granted, callGrant: st.CallGrant, half: st.Half, unpaid: st.Unpaid, meter: s.newMeter(p, st.Reserved, st.Half)}
 	stay.meter.Resumed(began, s.clock.Now())
 	return stay, began
