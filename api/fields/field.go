@@ -10,6 +10,7 @@ import (
 type Field struct {
 	Path    string // its JSON name in requests, such as "recording.mode"
 	ShownAs string // its JSON name in responses, if that differs
+	KeyedAs string // replaces Path in its key, if another field has that key
 	Kind    Kind
 	// Default is the value of its flag if that is not given, unless it is the zero value.
 	Default any
@@ -31,7 +32,7 @@ func (f Field) ViewPath() string { return cmp.Or(f.ShownAs, f.Path) }
 // Key returns the field's name for people, in the style of the node's configuration keys, such as "calls.at-once". A reference loses
 // its "Id", because people give the other object's name.
 func (f Field) Key() string {
-	path := f.Path
+	path := cmp.Or(f.KeyedAs, f.Path)
 	if f.Kind == Reference {
 		path = strings.TrimSuffix(path, "Id")
 	}

@@ -21,7 +21,7 @@ func All() []Table {
 
 		Rooms,
 
-		// phones: here
+		Numbers, CallRules, SIPUsers, CallForwarding, SpeedDials, Offices, Groups, PushGateways, CallLinks,
 	}
 }
 

@@ -79,34 +79,8 @@ var Accounts = Kind{Name: "accounts", singular: "account", adjust: adjustAccount
 var Rooms = Kind{Name: "rooms", singular: "room", columns: columnsOf(fields.Rooms)}
 
 // Numbers is the spreadsheet of access numbers.
-var Numbers = Kind{Name: "numbers", singular: "number", replaced: []string{"forwarding"}, columns: []column{
-	{"number", "number", "number", phoneCell},
-	{"code space", "codeSpace", "codeSpace", textCell},
-	{"room", "roomId", "roomId", referenceCell},
-	{"customer", "customerId", "customerId", referenceCell},
-	{"language", "language", "language", textCell},
-	{"languages", "languages", "languages", listCell},
-	{"early media", "earlyMedia", "earlyMedia", flagCell},
-	{"callback", "callback", "callback", flagCell},
-	{"forward to", "forwarding.contact", "forwarding.contact", textCell},
-	{"account", "forwarding.account", "forwarding.account", referenceCell},
-	{"trusted", "forwarding.trusted", "forwarding.trusted", listCell},
-	{"elsewhere", "forwarding.elsewhere", "forwarding.elsewhere", flagCell},
-	{"application", "applicationId", "applicationId", referenceCell},
-	idColumn,
-}}
+var Numbers = Kind{Name: "numbers", singular: "number", replaced: []string{"forwarding"}, columns: columnsOf(fields.Numbers)}
 
 // SIPUsers is the spreadsheet of SIP users.
-var SIPUsers = Kind{Name: "sip-users", singular: "SIP user", swappable: "extension", layouts: userLayouts, adjust: adjustUser, columns: []column{
-	{"username", "username", "username", textCell},
-	{"realm", "realm", "realm", textCell},
-	{"account", "accountId", "account", referenceCell},
-	{"password", "", "password", secretCell},
-	{"calls out", "callsOut", "callsOut", flagCell},
-	{"name", "name", "name", textCell},
-	{"number", "number", "number", phoneCell},
-	{"extension", "extension", "extension", textCell},
-	{"pickup group", "pickupGroup", "pickupGroup", textCell},
-	{"voice mail", "voiceMail", "voiceMail", wordCell},
-	{"e-mail", "email", "email", textCell},
-}}
+var SIPUsers = Kind{Name: "sip-users", singular: "SIP user", swappable: "extension", layouts: userLayouts, adjust: adjustUser,
+	columns: columnsOf(fields.SIPUsers)}

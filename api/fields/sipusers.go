@@ -1,0 +1,55 @@
+package fields
+
+import "github.com/conclave-voice/conclave/api/v1"
+
+var sipUserRequests = []any{v1.NewSIPUser{}, v1.PutSIPUser{}, v1.SIPUserEdit{}}
+
+// SIPUsers is the table of SIP users. The portal has the sections "settings" and "more".
+var SIPUsers = Table{Name: "sip-users", View: v1.SIPUser{}, Requests: sipUserRequests, Fields: []Field{
+	{Path: "username", Kind: Text, Column: "username", Flag: "username", EditUsage: "new username",
+		Control: Control{Label: "Username", Required: true}},
+	{Path: "realm", Kind: Text, Column: "realm", Flag: "realm", Usage: "realm of digest authentication; default: the node's"},
+	{Path: "account", ShownAs: "accountId", Kind: Reference, Column: "account",
+		Flag: "account", Usage: "`ACCOUNT` that the user belongs to: id or name"},
+	{Path: "password", Kind: Secret, Column: "password", Flag: "password",
+		Control: Control{Label: "New password", Hint: "Empty: unchanged. A new username needs one."}},
+	{Path: "callsOut", Kind: Bool, Column: "calls out",
+		Flag: "calls-out", Usage: "allow dialling outside numbers, within the account's limits; =false forbids it",
+		Control: Control{Section: "settings", Label: "May dial outside numbers", Hint: "The account pays, within its limits."}},
+	{Path: "name", Kind: Text, Column: "name", Flag: "name", Usage: "display `NAME` that called phones show",
+		Control: Control{Label: "Display name", Hint: "Called phones show it."}},
+	{Path: "number", Kind: Phone, Column: "number",
+		Flag: "number", Usage: "caller ID of outside calls: an access `NUMBER` of the customer; empty: the account's"},
+	{Path: "extension", Kind: Text, Column: "extension",
+		Flag: "extension", Usage: "the `DIGITS` that colleagues dial, up to six; empty removes them",
+		Control: Control{Label: "Extension", Hint: "Up to six digits that colleagues dial, such as 101."}},
+	{Path: "pickupGroup", Kind: Text, Column: "pickup group",
+		Flag: "pickup-group", Usage: "`NAME` of the group whose calls the user picks up by the group code",
+		Control: Control{Section: "more", Label: "Pickup group", Hint: "Users with the same name here pick up one another’s calls."}},
+	{Path: "voiceMail", Kind: Enum, Column: "voice mail",
+		Flag: "voice-mail", Usage: "whether unanswered calls go to the mailbox: on, off, or default for the customer's"},
+	{Path: "email", Kind: Text, Column: "e-mail", Flag: "email", Usage: "e-mail `ADDRESS` of the person who uses the phone",
+		Control: Control{Label: "E-mail address", Hint: "Gets the voice messages, if it is that of one of the customer’s people."}},
+}}
+
+// CallForwarding is the table of a SIP user's call forwarding. The portal has the sections "destinations" and "settings".
+var CallForwarding = Table{Name: "forwarding", View: v1.CallForwarding{}, Requests: []any{v1.CallForwardingEdit{}}, Fields: []Field{
+	{Path: "always", Kind: Text, Flag: "always", Usage: "`DESTINATION` of all calls",
+		Control: Control{Section: "destinations", Label: "All calls"}},
+	{Path: "busy", Kind: Text, Flag: "busy", Usage: "`DESTINATION` when the user is busy, declines the call, or has do not disturb on",
+		Control: Control{Section: "destinations", Label: "When busy or declined"}},
+	{Path: "noAnswer", Kind: Text, Flag: "no-answer", Usage: "`DESTINATION` after the office's ring time",
+		Control: Control{Section: "destinations", Label: "When not answered"}},
+	{Path: "unregistered", Kind: Text, Flag: "unregistered", Usage: "`DESTINATION` when no phone is registered or can be reached",
+		Control: Control{Section: "destinations", Label: "When no phone is online"}},
+	{Path: "mobile", Kind: Text,
+		Flag: "mobile", Usage: "outside `NUMBER` that rings with the phones, and accepts a call with the key 1",
+		Control: Control{Section: "destinations", Label: "Mobile that rings too"}},
+	{Path: "doNotDisturb", Kind: Bool, Flag: "do-not-disturb", Usage: "keep the user's phones from ringing; =false turns it off",
+		Control: Control{Section: "settings", Label: "Do not disturb", Hint: "The phones do not ring, and the user counts as busy."}},
+}}
+
+// SpeedDials is the table of a SIP user's own speed dials.
+var SpeedDials = Table{Name: "speed-dials", View: v1.SpeedDials{}, Requests: []any{v1.SpeedDials{}}, Fields: []Field{
+	{Path: "speedDials", Kind: Map},
+}}
