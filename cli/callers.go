@@ -14,6 +14,7 @@ import (
 	"golang.org/x/term"
 
 	"github.com/conclave-voice/conclave/api/client"
+	"github.com/conclave-voice/conclave/api/fields"
 	"github.com/conclave-voice/conclave/api/v1"
 )
 
@@ -41,22 +42,11 @@ func ruleAt(t task, name string) (string, error) {
 }
 
 func editRule(c *connection, one resource[v1.CallRule]) *cobra.Command {
-	var position int
-	var source, transport, called, action string
+	var edit v1.CallRuleEdit
 	cmd := &cobra.Command{Use: "edit RULE", Short: "Change a call-handling rule, given by its position or id", Args: cobra.ExactArgs(1),
 		Example: "  conclave rules edit 15 --source 198.51.100.0/24\n  conclave rules edit 15 --position 25",
-		RunE: c.run(func(t task) error {
-			edit := v1.CallRuleEdit{Position: given(t, "position", &position), Source: given(t, "source", &source), Transport: given(t, "transport", &transport),
-				Called: given(t, "called", &called), Action: given(t, "action", &action)}
-			return one.change(t, http.MethodPatch, edit)
-		})}
-	f := cmd.Flags()
-	f.IntVar(&position, "position", 0, "rules are tried by ascending position")
-	f.StringVar(&source, "source", "", "`NETWORK` that the call comes from; \"\": any")
-	f.StringVar(&transport, "transport", "", "udp, tcp, tls, mtls (TLS with the certificate of a carrier), ws or wss; \"\": any")
-	f.StringVar(&called, "called", "", "`PATTERN` of the called number; \"\": any")
-	f.StringVar(&action, "action", "", "trust, digest or refuse")
-	return cmd
+		RunE:    c.run(func(t task) error { return one.change(t, http.MethodPatch, edit) })}
+	return editFlags(cmd, fields.CallRules, &edit)
 }
 
 func addRule(c *connection) *cobra.Command {
@@ -68,11 +58,7 @@ func addRule(c *connection) *cobra.Command {
 			in.Action = t.args[0]
 			return sendAndPrint[v1.CallRule](t, http.MethodPost, "/call-rules", in)
 		})}
-	f := cmd.Flags()
-	f.IntVar(&in.Position, "position", 0, "rules are tried by ascending position")
-	f.StringVar(&in.Source, "source", "", "`NETWORK` that the call comes from, such as 192.0.2.0/24")
-	f.StringVar(&in.Transport, "transport", "", "udp, tcp, tls, mtls (TLS with the certificate of a carrier), ws or wss")
-	f.StringVar(&in.Called, "called", "", "`PATTERN` of the called number: * matches any sequence, ? any one character")
+	addFlags(cmd, fields.CallRules, &in)
 	_ = cmd.MarkFlagRequired("position") // the flag is there
 	return cmd
 }
@@ -152,41 +138,29 @@ func userCalls(c *connection, one resource[v1.SIPUser]) *cobra.Command {
 
 func putUser(c *connection) *cobra.Command {
 	var in v1.PutSIPUser
-	var calling callingFlags
-	var office userOfficeFlags
 	cmd := &cobra.Command{Use: "set USERNAME", Short: "Add a SIP user, or change its password or account", Args: cobra.ExactArgs(1),
 		Long: "Prompts for the password, or reads it from standard input. Only hashes of it are stored.\n" +
 			"A new user may dial outside numbers, unless --calls-out=false is given.\n" +
 			"An existing user keeps the settings whose flags are not given.",
 		Example: `  conclave users set bob --account conf1234 --name "Bob Miller"`,
 		RunE: c.run(func(t task) (err error) {
-			in.CallsOut, in.Name, in.Number = calling.given(t)
-			in.SIPUserOffice = office.given(t)
 			if in.Password, err = password(t.cmd.InOrStdin(), t.cmd.ErrOrStderr()); err != nil {
 				return err
 			}
 			return sendAndPrint[v1.SIPUser](t, http.MethodPut, client.Path("sip-users", t.args[0]), in)
 		})}
-	cmd.Flags().StringVar(&in.Account, "account", "", "`ACCOUNT` that the user belongs to: id or name")
-	cmd.Flags().StringVar(&in.Realm, "realm", "", "realm of digest authentication; default: the node's")
-	calling.addTo(cmd)
-	office.addTo(cmd)
+	addFlags(cmd, fields.SIPUsers, &in)
 	_ = cmd.MarkFlagRequired("account") // the flag is there
 	return cmd
 }
 
 func editUser(c *connection, one resource[v1.SIPUser]) *cobra.Command {
-	var username, account string
+	var edit v1.SIPUserEdit
 	var newPassword bool
-	var calling callingFlags
-	var office userOfficeFlags
 	cmd := &cobra.Command{Use: "edit USERNAME", Short: "Change a SIP user", Args: cobra.ExactArgs(1),
 		Long:    "Changes only the properties whose flags are given. A new username requires the password, as in users set.",
 		Example: `  conclave users edit bob --calls-out --number "+49 89 123452"`,
 		RunE: one.run(c, func(t task, path string) error {
-			edit := v1.SIPUserEdit{Username: given(t, "username", &username), Account: given(t, "account", &account)}
-			edit.CallsOut, edit.Name, edit.Number = calling.given(t)
-			edit.SIPUserOffice = office.given(t)
 			if newPassword || edit.Username != nil {
 				text, err := password(t.cmd.InOrStdin(), t.cmd.ErrOrStderr())
 				if err != nil {
@@ -196,29 +170,8 @@ func editUser(c *connection, one resource[v1.SIPUser]) *cobra.Command {
 			}
 			return sendAndPrint[v1.SIPUser](t, http.MethodPatch, path, edit)
 		})}
-	cmd.Flags().StringVar(&username, "username", "", "new username")
-	cmd.Flags().StringVar(&account, "account", "", "`ACCOUNT` that the user belongs to: id or name")
 	cmd.Flags().BoolVar(&newPassword, "password", false, "prompt for a new password")
-	calling.addTo(cmd)
-	office.addTo(cmd)
-	return cmd
-}
-
-// callingFlags are the settings for a SIP user's own calls.
-type callingFlags struct {
-	callsOut     bool
-	name, number string
-}
-
-func (f *callingFlags) addTo(cmd *cobra.Command) {
-	cmd.Flags().BoolVar(&f.callsOut, "calls-out", false, "allow dialling outside numbers, within the account's limits; =false forbids it")
-	cmd.Flags().StringVar(&f.name, "name", "", "display `NAME` that called phones show")
-	cmd.Flags().StringVar(&f.number, "number", "", "caller ID of outside calls: an access `NUMBER` of the customer; empty: the account's")
-}
-
-// given returns nil for each flag that is not on the command line.
-func (f *callingFlags) given(t task) (callsOut *bool, name, number *string) {
-	return given(t, "calls-out", &f.callsOut), given(t, "name", &f.name), given(t, "number", &f.number)
+	return editFlags(cmd, fields.SIPUsers, &edit)
 }
 
 // password reads a line, without echo at a terminal.

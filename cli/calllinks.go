@@ -8,12 +8,13 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/conclave-voice/conclave/api/client"
+	"github.com/conclave-voice/conclave/api/fields"
 	"github.com/conclave-voice/conclave/api/v1"
 )
 
 func makeCallLink(c *connection) *cobra.Command {
 	var in v1.MakeCallLink
-	until, perAddress := "", 0
+	var until string
 	cmd := &cobra.Command{Use: "link CUSTOMER TARGET", Short: "Create a link by which visitors call a number, a user or a group from a browser",
 		Long: "TARGET is one of the customer's access numbers, users or groups. Anyone who has the link can call it,\n" +
 			"at the customer's cost, until the link expires or is revoked.",
@@ -21,7 +22,7 @@ func makeCallLink(c *connection) *cobra.Command {
   conclave office link Acme bob --until 2027-01-31`,
 		Args: cobra.ExactArgs(2),
 		RunE: c.run(func(t task) (err error) {
-			in.To, in.MaxPerAddress = t.args[1], given(t, "max-calls-per-address", &perAddress)
+			in.To = t.args[1]
 			if in.Until, err = instant("until", until, ""); err != nil {
 				return err
 			}
@@ -36,11 +37,8 @@ func makeCallLink(c *connection) *cobra.Command {
 			t.done("%s", plain(link.URL))
 			return nil
 		})}
-	cmd.Flags().StringVar(&in.Name, "name", "", "the callee's name on the page; default: the number or name")
 	cmd.Flags().StringVar(&until, "until", "", "`TIME` in UTC at which the link expires, within a year; default: in a year")
-	cmd.Flags().IntVar(&in.MaxCalls, "max-calls", 0, "limit of concurrent calls by the link; 0: no limit")
-	cmd.Flags().IntVar(&perAddress, "max-calls-per-address", 3, "limit of concurrent calls from one IP address; 0: no limit")
-	return cmd
+	return addFlags(cmd, fields.CallLinks, &in)
 }
 
 func listCallLinks(c *connection) *cobra.Command {

@@ -9,12 +9,12 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/conclave-voice/conclave/api/client"
+	"github.com/conclave-voice/conclave/api/fields"
 	"github.com/conclave-voice/conclave/api/v1"
 )
 
 func userForwarding(c *connection) *cobra.Command {
-	var always, busy, noAnswer, unregistered, mobile string
-	var doNotDisturb bool
+	var edit v1.CallForwardingEdit
 	cmd := &cobra.Command{Use: "forwarding USERNAME", Short: "Show or change a SIP user's call forwarding, mobile and do not disturb",
 		Args: cobra.ExactArgs(1),
 		Long: "Changes only the settings whose flags are given. A destination is a number, an extension, a user or a group.\n" +
@@ -22,11 +22,6 @@ func userForwarding(c *connection) *cobra.Command {
 		Example: `  conclave users forwarding bob --no-answer 102 --unregistered "+49 171 1234567"
   conclave users forwarding bob --always "" --do-not-disturb=false`,
 		RunE: c.run(func(t task) error {
-			edit := v1.CallForwardingEdit{
-				Always: given(t, "always", &always), Busy: given(t, "busy", &busy), NoAnswer: given(t, "no-answer", &noAnswer),
-				Unregistered: given(t, "unregistered", &unregistered), DoNotDisturb: given(t, "do-not-disturb", &doNotDisturb),
-				Mobile: given(t, "mobile", &mobile),
-			}
 			v, err := showOrEdit[v1.CallForwarding](t, client.Path("sip-users", t.args[0], "forwarding"), edit, edit != v1.CallForwardingEdit{})
 			if err != nil {
 				return err
@@ -40,14 +35,7 @@ func userForwarding(c *connection) *cobra.Command {
 				to(v.Always), to(v.Busy), to(v.NoAnswer), to(v.Unregistered), to(v.Mobile), onOrOff(v.DoNotDisturb))
 			return w.Flush()
 		})}
-	f := cmd.Flags()
-	f.StringVar(&always, "always", "", "`DESTINATION` of all calls")
-	f.StringVar(&busy, "busy", "", "`DESTINATION` when the user is busy, declines the call, or has do not disturb on")
-	f.StringVar(&noAnswer, "no-answer", "", "`DESTINATION` after the office's ring time")
-	f.StringVar(&unregistered, "unregistered", "", "`DESTINATION` when no phone is registered or can be reached")
-	f.StringVar(&mobile, "mobile", "", "outside `NUMBER` that rings with the phones, and accepts a call with the key 1")
-	f.BoolVar(&doNotDisturb, "do-not-disturb", false, "keep the user's phones from ringing; =false turns it off")
-	return cmd
+	return editFlags(cmd, fields.CallForwarding, &edit)
 }
 
 func userSpeedDials(c *connection) *cobra.Command {

@@ -1,16 +1,15 @@
 package cli
 
 import (
-	"errors"
 	"fmt"
 	"net/http"
 	"strings"
 	"text/tabwriter"
-	"time"
 
 	"github.com/spf13/cobra"
 
 	"github.com/conclave-voice/conclave/api/client"
+	"github.com/conclave-voice/conclave/api/fields"
 	"github.com/conclave-voice/conclave/api/v1"
 	"github.com/conclave-voice/conclave/store"
 )
@@ -45,88 +44,32 @@ func (g *groupCommands) find(t task, more ...string) (string, error) {
 	return path, err
 }
 
-// groupFlags are the settings of add and edit.
-type groupFlags struct {
-	extension, kind, strategy, fallback string
-	members                             []string
-	ringTime, maxWait, wrapUp           time.Duration
-	maxWaiting                          int
-	announcePosition, callback          bool
-	hours                               hoursFlags
-	menu                                menuFlags
-}
-
-func (g *groupFlags) addTo(cmd *cobra.Command) {
-	f := cmd.Flags()
-	f.StringVar(&g.extension, "extension", "", "the `DIGITS` that colleagues dial, up to six; empty removes them")
-	f.StringVar(&g.kind, "kind", "", "ring, queue, hours or menu; a new group is ring")
-	f.StringVar(&g.strategy, "strategy", "", "who rings: all, order or longest-idle; a new ring group has all, a new queue longest-idle")
-	f.StringSliceVar(&g.members, "members", nil, "all `USERS` of the group in their order, by name or extension")
-	f.DurationVar(&g.ringTime, "ring-time", 0, "how long the members ring, together or each; 0: the office's ring time")
-	f.StringVar(&g.fallback, "fallback", "", "`DESTINATION` without an answer or a choice, such as *99bob for a mailbox; empty: none")
-	f.DurationVar(&g.maxWait, "max-wait", 0, "for a queue: how long a caller waits at most; 0: 10m")
-	f.IntVar(&g.maxWaiting, "max-waiting", 0, "for a queue: how many callers may wait; 0: 100")
-	f.DurationVar(&g.wrapUp, "wrap-up", 0, "for a queue: how long an agent gets no call after one has ended")
-	f.BoolVar(&g.announcePosition, "announce-position", false, "for a queue: callers hear their position")
-	f.BoolVar(&g.callback, "callback", false, "for a queue: a caller may press 1 to keep its place and be called back; the account pays")
-	g.hours.addTo(cmd)
-	g.menu.addTo(cmd)
-}
-
-func (g *groupFlags) given(t task) (v1.GroupSettings, error) {
-	ringTime, badRingTime := givenSeconds(t, "ring-time", g.ringTime, store.MaxRingTime)
-	maxWait, badMaxWait := givenSeconds(t, "max-wait", g.maxWait, store.MaxQueueWait)
-	wrapUp, badWrapUp := givenSeconds(t, "wrap-up", g.wrapUp, store.MaxWrapUp)
-	menu, badMenu := g.menu.given(t)
-	return v1.GroupSettings{
-		Extension: given(t, "extension", &g.extension), Kind: given(t, "kind", &g.kind), Strategy: given(t, "strategy", &g.strategy),
-		Members: given(t, "members", &g.members), Fallback: given(t, "fallback", &g.fallback), MaxWaiting: given(t, "max-waiting", &g.maxWaiting),
-		RingSeconds: ringTime, MaxWaitSeconds: maxWait, WrapUpSeconds: wrapUp, Hours: g.hours.given(t), Menu: menu,
-		AnnouncePosition: given(t, "announce-position", &g.announcePosition), Callback: given(t, "callback", &g.callback),
-	}, errors.Join(badRingTime, badMaxWait, badWrapUp, badMenu)
-}
-
 func (g *groupCommands) add(c *connection) *cobra.Command {
-	var flags groupFlags
-	var account string
+	var in v1.NewGroup
 	cmd := &cobra.Command{Use: "add NAME", Short: "Add a ring group, a queue, opening hours or a menu", Args: cobra.ExactArgs(1),
 		Example: `  conclave groups add reception --account conf1234 --extension 100 --members alice,bob --fallback '*99bob'
   conclave groups add hotline --account conf1234 --kind queue --members bob,carol --wrap-up 10s`,
 		RunE: c.run(func(t task) error {
-			settings, err := flags.given(t)
-			if err != nil {
-				return err
-			}
-			in := v1.NewGroup{Name: t.args[0], Account: account, GroupSettings: settings}
+			in.Name = t.args[0]
 			return sendAndPrint[v1.Group](t, http.MethodPost, "/groups", in)
 		})}
-	flags.addTo(cmd)
-	cmd.Flags().StringVar(&account, "account", "", "the `ACCOUNT` that pays, by id or name")
+	addFlags(cmd, fields.Groups, &in)
 	_ = cmd.MarkFlagRequired("account") // the flag is there
 	return cmd
 }
 
 func (g *groupCommands) edit(c *connection) *cobra.Command {
-	var flags groupFlags
-	var name, account string
+	var edit v1.GroupEdit
 	cmd := &cobra.Command{Use: "edit GROUP", Short: "Change a group", Args: cobra.ExactArgs(1),
 		Long: "Changes only the settings whose flags are given.", Example: "  conclave groups edit sales --strategy order --ring-time 10s",
 		RunE: c.run(func(t task) error {
-			settings, err := flags.given(t)
-			if err != nil {
-				return err
-			}
 			path, err := g.find(t)
 			if err != nil {
 				return err
 			}
-			edit := v1.GroupEdit{Name: given(t, "name", &name), Account: given(t, "account", &account), GroupSettings: settings}
 			return sendAndPrint[v1.Group](t, http.MethodPatch, path, edit)
 		})}
-	flags.addTo(cmd)
-	cmd.Flags().StringVar(&name, "name", "", "new name")
-	cmd.Flags().StringVar(&account, "account", "", "the `ACCOUNT` that pays, by id or name")
-	return cmd
+	return editFlags(cmd, fields.Groups, &edit)
 }
 
 func (g *groupCommands) list(c *connection) *cobra.Command {
@@ -234,5 +177,19 @@ func (g *groupCommands) login(c *connection, in bool) *cobra.Command {
 				return err
 			}
 			return sendAndPrint[v1.GroupMember](t, http.MethodPut, path, v1.AgentLogin{LoggedIn: in})
+		})}
+}
+
+func (g *groupCommands) night(c *connection) *cobra.Command {
+	return &cobra.Command{Use: "night GROUP on|off", Short: "Turn the night key of opening hours on or off", Args: cobra.ExactArgs(2),
+		RunE: c.run(func(t task) error {
+			if t.args[1] != "on" && t.args[1] != "off" {
+				return fmt.Errorf("night key %q: write on or off", t.args[1])
+			}
+			path, err := g.find(t, "night")
+			if err != nil {
+				return err
+			}
+			return sendAndPrint[v1.HoursStatus](t, http.MethodPut, path, v1.NightKey{On: t.args[1] == "on"})
 		})}
 }

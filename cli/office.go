@@ -13,8 +13,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/conclave-voice/conclave/api/client"
+	"github.com/conclave-voice/conclave/api/fields"
 	"github.com/conclave-voice/conclave/api/v1"
-	"github.com/conclave-voice/conclave/store"
 )
 
 func officeCommand() *cobra.Command {
@@ -37,8 +37,7 @@ func showOffice(c *connection) *cobra.Command {
 }
 
 func setOffice(c *connection) *cobra.Command {
-	var voiceMail, intercom bool
-	var ringTime, parkTime time.Duration
+	var edit v1.OfficeEdit
 	var codes, speedDials []string
 	cmd := &cobra.Command{Use: "set CUSTOMER", Short: "Change a customer's office settings", Args: cobra.ExactArgs(1),
 		Long: "Changes only the settings whose flags are given. conclave office show lists the features.",
@@ -46,13 +45,6 @@ func setOffice(c *connection) *cobra.Command {
   conclave office set Acme --code 'park=*60' --code redial=off --code pickup=default
   conclave office set Acme --speed-dial '1=+49 89 123450' --speed-dial 2=`,
 		RunE: c.run(func(t task) (err error) {
-			edit := v1.OfficeEdit{VoiceMail: given(t, "voice-mail", &voiceMail), Intercom: given(t, "intercom", &intercom)}
-			if edit.RingSeconds, err = givenSeconds(t, "ring-time", ringTime, store.MaxRingTime); err != nil {
-				return err
-			}
-			if edit.ParkSeconds, err = givenSeconds(t, "park-time", parkTime, store.MaxParkTime); err != nil {
-				return err
-			}
 			if edit.Codes, err = assignments("--code", "park=*70", codes); err != nil {
 				return err
 			}
@@ -66,13 +58,9 @@ func setOffice(c *connection) *cobra.Command {
 			return printOffice(t.printer, v)
 		})}
 	f := cmd.Flags()
-	f.BoolVar(&voiceMail, "voice-mail", false, "send unanswered calls to the mailbox, for users without a setting of their own; =false stops it")
-	f.BoolVar(&intercom, "intercom", false, "let users ask a colleague's phone to answer by itself; =false stops it")
-	f.DurationVar(&ringTime, "ring-time", 0, "how long phones ring before a call is forwarded or goes to the mailbox; 0: 20s")
-	f.DurationVar(&parkTime, "park-time", 0, "how long a call stays parked before it rings back; 0: 2m")
 	f.StringArrayVar(&codes, "code", nil, "`FEATURE=CODE`, FEATURE=off or FEATURE=default; may be repeated")
 	f.StringArrayVar(&speedDials, "speed-dial", nil, "shared speed dial, as `DIGITS=DESTINATION`; DIGITS= removes it; may be repeated")
-	return cmd
+	return editFlags(cmd, fields.Offices, &edit)
 }
 
 // givenSeconds returns the value of a duration flag in seconds, or nil if the flag is not on the command line.
@@ -139,21 +127,4 @@ func onOrOff(on bool) string {
 		return "on"
 	}
 	return "off"
-}
-
-// userOfficeFlags are a SIP user's settings of the phone system.
-type userOfficeFlags struct{ extension, pickupGroup, voiceMail, email string }
-
-func (f *userOfficeFlags) addTo(cmd *cobra.Command) {
-	cmd.Flags().StringVar(&f.extension, "extension", "", "the `DIGITS` that colleagues dial, up to six; empty removes them")
-	cmd.Flags().StringVar(&f.pickupGroup, "pickup-group", "", "`NAME` of the group whose calls the user picks up by the group code")
-	cmd.Flags().StringVar(&f.voiceMail, "voice-mail", "", "whether unanswered calls go to the mailbox: on, off, or default for the customer's")
-	cmd.Flags().StringVar(&f.email, "email", "", "e-mail `ADDRESS` of the person who uses the phone")
-}
-
-func (f *userOfficeFlags) given(t task) v1.SIPUserOffice {
-	return v1.SIPUserOffice{
-		Extension: given(t, "extension", &f.extension), PickupGroup: given(t, "pickup-group", &f.pickupGroup),
-		VoiceMail: given(t, "voice-mail", &f.voiceMail), Email: given(t, "email", &f.email),
-	}
 }

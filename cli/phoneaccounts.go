@@ -6,24 +6,20 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/conclave-voice/conclave/api/client"
+	"github.com/conclave-voice/conclave/api/fields"
 	"github.com/conclave-voice/conclave/api/v1"
 )
 
 func addSIPUser(c *connection) *cobra.Command {
 	var in v1.NewSIPUser
-	var calling callingFlags
-	var office userOfficeFlags
 	cmd := &cobra.Command{Use: "add USERNAME", Short: "Add a SIP user and print its generated password, once", Args: cobra.ExactArgs(1),
 		Long:    "With a customer's token, the username gets the customer's suffix.",
 		Example: `  conclave users add bob --account conf1234 --name "Bob Miller" --extension 102`,
 		RunE: c.run(func(t task) error {
-			in.Username, in.SIPUserOffice = t.args[0], office.given(t)
-			in.CallsOut, in.Name, in.Number = calling.given(t)
+			in.Username = t.args[0]
 			return sendAndPrint[v1.PhoneSettings](t, http.MethodPost, "/sip-users", in)
 		})}
-	cmd.Flags().StringVar(&in.Account, "account", "", "`ACCOUNT` that the user belongs to: id or name")
-	calling.addTo(cmd)
-	office.addTo(cmd)
+	addFlags(cmd, fields.SIPUsers, &in)
 	_ = cmd.MarkFlagRequired("account") // the flag is there
 	return cmd
 }

@@ -5,6 +5,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/conclave-voice/conclave/api/fields"
 	"github.com/conclave-voice/conclave/api/v1"
 )
 
@@ -35,10 +36,8 @@ func putPushGateway(c *connection, one resource[v1.PushGateway]) *cobra.Command 
 			}
 			return one.change(t, http.MethodPut, in)
 		})}
-	f := cmd.Flags()
-	f.StringVar(&in.Provider, "provider", "", "`NAME` in the app's pn-provider, such as apns or fcm")
-	f.StringVar(&in.App, "app", "", "`ID` in the app's pn-param, or its beginning up to a dot; default: any app")
-	f.BoolVar(&ownSecret, "secret", false, "prompt for a secret, or read it from standard input")
+	addFlags(cmd, fields.PushGateways, &in)
+	cmd.Flags().BoolVar(&ownSecret, "secret", false, "prompt for a secret, or read it from standard input")
 	_ = cmd.MarkFlagRequired("provider") // the flag is there
 	return cmd
 }
