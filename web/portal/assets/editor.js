@@ -101,6 +101,15 @@ export const section = (title, ...fields) => ({
   read: form => readFields(fields, form),
 });
 
+/**
+ * readAs gathers the values of fields in one property, so that a form can pass them on without knowing their names.
+ * @type {(name: string, ...fields: Field[]) => Field}
+ */
+export const readAs = (name, ...fields) => ({
+  draw: o => drawFields(fields, o),
+  read: form => ({ [name]: readFields(fields, form) }),
+});
+
 /** @type {(fields: (Field | false)[], object: Values) => unknown[]} */
 export const drawFields = (fields, object) => fields.map(f => f && f.draw(object));
 

@@ -1,13 +1,16 @@
 // Call rules, which decide whether an inbound call is trusted, challenged or refused: #/call-rules.
 
 import { edit, get, path, post } from '../api.js';
+import { inputsOf } from '../catalogue.js';
 import { toast } from '../dialogs.js';
 import { button, table, word } from '../dom.js';
-import { editObject, filled, integer, removeObject, select, text } from '../editor.js';
+import { editObject, filled, removeObject } from '../editor.js';
 import { finder, head, link } from '../parts.js';
+import { tables } from '../tables.js';
 import { actions, formAtNew, networkTabs, tabs } from './pricing/common.js';
 
 /** @typedef {{id: string, position: number, source?: string, transport?: string, called?: string, action: string}} Rule */
+/** @typedef {import('../editor.js').Values} Values */
 
 export const every = 0;
 
@@ -16,13 +19,10 @@ export const open = formAtNew(add);
 /** @returns {Promise<Rule[]>} in the order of their positions */
 export const load = async () => (await get('/call-rules')).items;
 
-/** @type {Record<string, string>} */
-const actionLabels = { trust: 'Trust', digest: 'Ask for a SIP password', refuse: 'Refuse' };
+/** @type {(field: string) => Record<string, string>} */
+const choicesOf = field => Object.fromEntries(tables['call-rules'].find(i => i.path === field)?.choices ?? []);
 
-/** @type {Record<string, string>} */
-const transports = {
-  '': 'Any', udp: 'UDP', tcp: 'TCP', tls: 'TLS', mtls: 'TLS with a client certificate', ws: 'WebSocket', wss: 'Secure WebSocket',
-};
+const actionLabels = choicesOf('action'), transports = choicesOf('transport');
 
 /** @type {import('../listing.js').Column<Rule>[]} */
 const columns = [
@@ -44,17 +44,13 @@ export const draw = rules => [
       ' that trusts your carrier’s addresses, and one that asks phones for their password.']),
 ];
 
-const sourceField = text('Source', 'source', { maxlength: 64, placeholder: 'Any address', autocomplete: 'off',
-  says: 'An IP address or a network, such as 192.0.2.0/24. Trusting any address admits everybody.' });
+/** @type {Record<string, import('../catalogue.js').Changes>} */
+const attributes = { source: { placeholder: 'Any address', autocomplete: 'off' }, called: { placeholder: 'Any' } };
 
-/** @type {import('../editor.js').Field[]} */
-const fields = [
-  select('Action', 'action', Object.entries(actionLabels), { says: 'Trust your carriers and gateways. Ask phones for their password.' }),
-  { draw: sourceField.draw, read: form => ({ source: network(sourceField.read(form).source) }) },
-  select('Transport', 'transport', Object.entries(transports), { says: 'Trust covers WebSockets only if you choose them here.' }),
-  text('Called number', 'called', { maxlength: 255, placeholder: 'Any', says: '* stands for any characters and ? for one, as in 4989*.' }),
-  integer('Position', 'position', { required: true, min: -1e9, max: 1e9, says: 'Rules with lower positions are tried first.' }),
-];
+const fields = inputsOf('call-rules').section('settings', i => attributes[i.path]);
+
+/** @type {(values: Values) => Values} */
+const request = values => ({ ...values, source: network(values.source) });
 
 /**
  * network writes a single address in CIDR form.
@@ -81,14 +77,14 @@ function nextPosition(rules) {
 /** @param {string} [transport] */
 async function add(transport) {
   const initial = { action: 'digest', transport, position: String(nextPosition(await load())) };
-  const save = (/** @type {import('../editor.js').Values} */ v) => post('/call-rules', { ...filled(v), position: v.position });
+  const save = (/** @type {Values} */ v) => post('/call-rules', { ...filled(request(v)), position: v.position });
   if (await editObject('New rule', fields, initial, save, 'Add')) toast('Added the rule.');
 }
 
 /** @param {Rule} r */
 async function change(r) {
   const initial = { ...r, position: String(r.position) }; // or 0 would be shown as empty
-  if (await editObject('Edit rule', fields, initial, values => edit(path('call-rules', r.id), values))) toast('Saved.');
+  if (await editObject('Edit rule', fields, initial, values => edit(path('call-rules', r.id), request(values)))) toast('Saved.');
 }
 
 /** @param {Rule} r */

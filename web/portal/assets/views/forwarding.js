@@ -1,30 +1,28 @@
 // The dialogs for a SIP user's call forwarding and speed dials.
 
 import { edit, get, path } from '../api.js';
+import { inputsOf } from '../catalogue.js';
 import { h, table } from '../dom.js';
-import { changed, field, lines, tick } from '../forms.js';
+import { editObject } from '../editor.js';
+import { changed, lines } from '../forms.js';
 import { dialog, toast } from '../dialogs.js';
+import { tables } from '../tables.js';
 
 /** @typedef {Record<string, string>} SpeedDials destinations by their digits */
 
-export const conditions = [
-  ['always', 'All calls'], ['busy', 'When busy or declined'], ['noAnswer', 'When not answered'], ['unregistered', 'When no phone is online'],
-  ['mobile', 'Mobile that rings too'],
-];
+const inputs = inputsOf('forwarding');
+
+export const conditions = tables.forwarding.filter(i => i.section === 'destinations').map(i => [i.path, i.label]);
 
 /** @param {string} username */
 export async function changeForwarding(username) {
   const address = path('sip-users', username, 'forwarding'), old = await get(address);
+  const advice = 'Enter a number, an extension or a user. An empty field turns its forwarding off. The user’s account pays.';
   const fields = [
-    h('p', null, 'Enter a number, an extension or a user. An empty field turns its forwarding off. The user’s account pays.'),
-    conditions.map(([name, label]) => field(label, name, old[name], { maxlength: 128 })),
-    tick('Do not disturb', 'doNotDisturb', old.doNotDisturb, { says: 'The phones do not ring, and the user counts as busy.' }),
+    { draw: () => h('p', null, advice), read: () => ({}) }, ...inputs.section('destinations'), ...inputs.section('settings'),
   ];
   // Only the changes are sent, because the user may dial a code while the dialog is open.
-  const save = (/** @type {FormData} */ form) => edit(address, changed(old, {
-    ...Object.fromEntries(conditions.map(([name]) => [name, form.get(name)])), doNotDisturb: form.has('doNotDisturb'),
-  }) ?? {});
-  if (await dialog(`Forwarding of ${username}`, fields, 'Save', false, save)) toast('Saved.');
+  if (await editObject(`Forwarding of ${username}`, fields, old, values => edit(address, changed(old, values) ?? {}))) toast('Saved.');
 }
 
 /**

@@ -1,9 +1,11 @@
 // A customer's office settings, feature codes, shared speed dials and call links. An operator's address is #/office/of/CUSTOMER.
 
 import { all, edit, get, me, path } from '../api.js';
+import { inputsOf } from '../catalogue.js';
 import { button, h, table } from '../dom.js';
+import { editObject } from '../editor.js';
 import { facts, head, panel } from '../parts.js';
-import { choice, field, tick } from '../forms.js';
+import { choice, field } from '../forms.js';
 import { dialog, toast } from '../dialogs.js';
 import { count } from '../words.js';
 import { changeSpeedDials, speedDialTable } from './forwarding.js';
@@ -53,18 +55,8 @@ export async function load(...rest) {
 
 /** @param {Office} office */
 async function changeSettings(office) {
-  const fields = [
-    tick('Unanswered calls go to voice mail', 'voiceMail', office.voiceMail, { says: 'A SIP user’s own setting takes precedence.' }),
-    tick('Allow intercom', 'intercom', office.intercom, { says: 'A user can make a colleague’s phone answer by itself.' }),
-    field('Ring time in seconds', 'ringSeconds', office.ringSeconds,
-      { type: 'number', min: 1, max: 45, says: 'Then a call is forwarded, or goes to voice mail.' }),
-    field('Park time in seconds', 'parkSeconds', office.parkSeconds, { type: 'number', min: 1, max: 3600, says: 'Then a parked call rings back.' }),
-  ];
-  const save = (/** @type {FormData} */ form) => edit(address(office.customerId), {
-    voiceMail: form.has('voiceMail'), ringSeconds: Number(form.get('ringSeconds')), parkSeconds: Number(form.get('parkSeconds')),
-    intercom: form.has('intercom'),
-  });
-  if (await dialog('Office settings', fields, 'Save', false, save)) toast('Saved.');
+  const fields = inputsOf('office').section('settings', i => i.kind === 'duration' && { min: 1 });
+  if (await editObject('Office settings', fields, office, values => edit(address(office.customerId), values))) toast('Saved.');
 }
 
 /**

@@ -1,9 +1,10 @@
 // The servers that wake mobile apps: #/push-gateways.
 
 import { get, path, put } from '../api.js';
+import { inputsOf } from '../catalogue.js';
 import { toast } from '../dialogs.js';
 import { button, table } from '../dom.js';
-import { editObject, filled, removeObject, text } from '../editor.js';
+import { editObject, filled, removeObject } from '../editor.js';
 import { head } from '../parts.js';
 import { actions, networkTabs, tabs } from './pricing/common.js';
 import { showSecret } from './secret.js';
@@ -31,14 +32,17 @@ export const draw = gateways => [
   table('', columns, gateways, 'Without a push gateway, a mobile app rings only while it is awake. Ask the app’s publisher for one.'),
 ];
 
-const nameField = text('Name', 'name', { required: true, maxlength: 64, says: 'In lower case, such as ios.' });
+const inputs = inputsOf('push-gateways');
+
+const nameField = inputs.one('name', { maxlength: 64 });
+
+/** @type {Record<string, import('../catalogue.js').Changes>} */
+const attributes = { app: { placeholder: 'Any' }, url: { type: 'url' } };
 
 /** @param {string} withoutSecret what happens if that field stays empty */
 const fields = withoutSecret => [
-  text('Provider', 'provider', { required: true, maxlength: 64, says: 'The app’s pn-provider, such as apns or fcm.' }),
-  text('App', 'app', { maxlength: 255, placeholder: 'Any', says: 'Its pn-param, or the beginning of that up to a dot.' }),
-  text('URL', 'url', { required: true, type: 'url', maxlength: 1024 }),
-  text('Secret', 'secret', { type: 'password', maxlength: 128, autocomplete: 'new-password', says: `Leave it empty to ${withoutSecret}.` }),
+  ...inputs.section('settings', i => attributes[i.path]),
+  inputs.one('secret', { says: `Leave it empty to ${withoutSecret}.` }),
 ];
 
 /** @type {(name: string, values: import('../editor.js').Values) => Promise<Gateway>} */

@@ -1,9 +1,10 @@
 // The dialogs that add, edit and remove a ring group, a hunt group or a queue.
 
 import { edit, get, me, path, post } from '../../api.js';
+import { inputsOf } from '../../catalogue.js';
 import { toast } from '../../dialogs.js';
 import { h } from '../../dom.js';
-import { checkbox, drawFields, editObject, filled, integer, readFields, removeObject, select, text } from '../../editor.js';
+import { drawFields, editObject, filled, readFields, removeObject, select } from '../../editor.js';
 import { accountField, onlyAccount } from '../office/frame.js';
 import { MembersField } from './members.js';
 import { removeGreeting } from './menu.js';
@@ -49,18 +50,17 @@ const typeOf = group => `${group.kind} ${group.strategy}`;
 /** @param {Group} group */
 export const typeName = group => types.find(([type]) => type === typeOf(group))?.[1] ?? (group.hours ? 'Opening hours' : 'Menu');
 
-const queueSettings = [
-  integer('Longest wait in seconds', 'maxWaitSeconds', { max: 7200, placeholder: 600 }),
-  integer('Most waiting callers', 'maxWaiting', { max: 1000, placeholder: 100 }),
-  integer('Wrap-up time in seconds', 'wrapUpSeconds', { max: 600, says: 'An agent’s pause after each call.' }),
-  checkbox('Tell callers their position', 'announcePosition'),
-  checkbox('Offer a callback', 'callback', { says: 'A caller presses 1, and keeps its place. The account pays for the call back.' }),
-];
+const inputs = inputsOf('groups');
+
+/** @type {Record<string, number>} */
+const queueDefaults = { maxWaitSeconds: 600, maxWaiting: 100 };
+
+const queueSettings = () => inputs.section('queue', i => ({ placeholder: queueDefaults[i.path] }));
 
 /** @type {Field} */
 const queueFields = {
-  draw: group => h('div', { class: 'queue-only' }, drawFields(queueSettings, group)),
-  read: form => String(form.get('type')).startsWith('queue') ? readFields(queueSettings, form) : {},
+  draw: group => h('div', { class: 'queue-only' }, drawFields(queueSettings(), group)),
+  read: form => String(form.get('type')).startsWith('queue') ? readFields(queueSettings(), form) : {},
 };
 
 /** @type {(members: MembersField, customer?: string) => Field[]} */
@@ -70,15 +70,14 @@ function fields(members, customer) {
     await members.offerUsersOf(account?.customerId);
   };
   return [
-    text('Name', 'name', { required: true, maxlength: 64, autocomplete: 'off' }),
-    text('Extension', 'extension', { inputmode: 'numeric', pattern: '[0-9]{1,6}', says: 'Colleagues dial it, or the name.' }),
+    inputs.one('name', { autocomplete: 'off' }),
+    inputs.one('extension', { inputmode: 'numeric', pattern: '[0-9]{1,6}' }),
     select('Type', 'type', types, { says: 'In a queue, callers hear music until a logged-in member is free.' }),
     accountField(customer, { says: 'It pays for the group’s calls.', onchange: customer ? undefined : onchange }),
     members,
-    integer('Ring time in seconds', 'ringSeconds', { max: 45, says: 'Empty: as in the office settings.' }),
+    ...inputs.section('ringing'),
     queueFields,
-    text('If nobody answers, forward to', 'fallback',
-      { maxlength: 128, says: 'An extension, a group, a number, or *99 and an extension for its mailbox. Empty: the call ends.' }),
+    inputs.one('fallback'),
   ];
 }
 

@@ -1,13 +1,15 @@
 // Opening hours: their dialog, and their panels with the night key.
 
 import { path, put } from '../../api.js';
+import { inputsOf } from '../../catalogue.js';
 import { button, h, word } from '../../dom.js';
+import { readAs } from '../../editor.js';
 import { lines } from '../../forms.js';
 import { facts, panel } from '../../parts.js';
 import { localZone } from '../billing/period.js';
 import { mayChange } from '../office/frame.js';
 import { zoneField } from '../pricing/common.js';
-import { destination, showForm } from './routing.js';
+import { showForm, suggestsDestinations } from './routing.js';
 
 /** @typedef {import('./form.js').Group} Group */
 /** @typedef {{zone: string, times: string[], holidays: string[], open?: string, closed?: string, holiday?: string}} Hours */
@@ -36,13 +38,11 @@ export const editHours = group => showForm(group, {
     typedList('Opening times', 'times', 'Such as Mon-Fri 9-12, 13-17; Sat 9am-1pm. Empty: always open.'),
     typedList('Holidays', 'holidays', 'Such as Dec 24-26 for every year, or 2027-03-26 for one.'),
     zoneField('Time zone'),
-    destination('When open, calls go to', 'open', { required: true, says: 'A user, a group, a menu, a mailbox or a phone number.' }),
-    destination('When closed, calls go to', 'closed', { says: 'Empty: they are refused.' }),
-    destination('On holidays, calls go to', 'holiday', { says: 'Empty: as when closed.' }),
+    readAs('settings', ...inputsOf('groups').section('hours', i => i.kind === 'text' && suggestsDestinations)),
   ],
   values: { zone: localZone, ...group.hours, times: group.hours?.times.map(capitalizeDays) },
-  save: ({ zone, times, holidays, open, closed, holiday }, send) =>
-    send({ kind: 'hours', hours: { zone: zone || 'UTC', times, holidays, open, closed, holiday } }),
+  save: ({ zone, times, holidays, settings }, send) =>
+    send({ kind: 'hours', hours: { zone: zone || 'UTC', times, holidays, ...settings } }),
 });
 
 /**

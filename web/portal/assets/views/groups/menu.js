@@ -1,7 +1,8 @@
 // Menus: their dialog, which uploads the greeting, and their facts.
 
 import { all, get, path, post, remove } from '../../api.js';
-import { integer, section } from '../../editor.js';
+import { inputsOf } from '../../catalogue.js';
+import { readAs, section } from '../../editor.js';
 import { field } from '../../forms.js';
 import { query } from '../../listing.js';
 import { link } from '../../parts.js';
@@ -57,13 +58,13 @@ export function editMenu(group) {
       section('More keys', sideBySide(...keyFields.slice(usualKeys))),
       destination('Without a choice, calls go to', 'fallback',
         { says: 'As for a key: a user, a group, a mailbox or a phone number. Empty: the call ends.' }),
-      integer('Wait for a key, in seconds', 'timeoutSeconds', { max: 60, placeholder: 5 }),
+      readAs('settings', ...inputsOf('groups').section('menu', i => i.path === 'menu.timeoutSeconds' && { placeholder: 5 })),
     ],
     values: { ...group.menu, ...chosen },
     async save(values, send) {
-      const { fallback, timeoutSeconds } = values, prompt = values.file.name ? await upload(values) : undefined;
+      const { fallback, settings } = values, prompt = values.file.name ? await upload(values) : undefined;
       const choices = Object.fromEntries(keys.map(key => [key, values['key' + key]]));
-      const saved = await send({ kind: 'menu', fallback, menu: { greeting: prompt?.name, choices, timeoutSeconds } }).catch(async error => {
+      const saved = await send({ kind: 'menu', fallback, menu: { greeting: prompt?.name, choices, ...settings } }).catch(async error => {
         if (prompt) await remove(path('prompts', prompt.id));
         throw error;
       });

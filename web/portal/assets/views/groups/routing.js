@@ -1,6 +1,7 @@
 // What the dialogs of opening hours and menus share: the fields of any group, and destinations.
 
 import { all, edit, get, me, path, post } from '../../api.js';
+import { inputsOf } from '../../catalogue.js';
 import { toast } from '../../dialogs.js';
 import { h } from '../../dom.js';
 import { drawFields, editObject, readFields, text } from '../../editor.js';
@@ -18,9 +19,13 @@ import { accountField, onlyAccount, userLabel } from '../office/frame.js';
  * @property {(values: Values, send: (settings: Values) => Promise<Values>) => Promise<Values>} save
  */
 
+const inputs = inputsOf('groups');
+
+/** suggestsDestinations are the attributes of an input in a dialog of showForm. */
+export const suggestsDestinations = { list: 'destinations', autocomplete: 'off' };
+
 /** @type {(label: string, name: string, attributes?: import('../../editor.js').Attributes) => Field} */
-export const destination = (label, name, attributes) =>
-  text(label, name, { list: 'destinations', maxlength: 128, autocomplete: 'off', ...attributes });
+export const destination = (label, name, attributes) => text(label, name, { ...suggestsDestinations, maxlength: 128, ...attributes });
 
 /** @type {(...fields: Field[]) => Field} */
 export const sideBySide = (...fields) => ({
@@ -58,8 +63,8 @@ async function suggestions(customer) {
 export async function showForm(group, form) {
   const customer = group.customerId ?? me.customerId, options = customer && await suggestions(customer);
   const fields = [
-    sideBySide(text('Name', 'name', { required: true, maxlength: 64, autocomplete: 'off' }),
-      text('Extension', 'extension', { inputmode: 'numeric', pattern: '[0-9]{1,6}' })),
+    sideBySide(inputs.one('name', { autocomplete: 'off' }),
+      inputs.one('extension', { inputmode: 'numeric', pattern: '[0-9]{1,6}', says: undefined })),
     ...form.fields,
     accountField(customer, { says: 'It pays for the calls that are sent on to outside numbers.' }),
     { draw: () => h('datalist', { id: 'destinations' }, options), read: () => ({}) },

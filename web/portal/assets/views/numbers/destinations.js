@@ -1,7 +1,8 @@
 // Where an access number can lead: the fields of each kind of destination, and the properties of the number that they give.
 
 import { get, path } from '../../api.js';
-import { checkbox, list, picker, section, text } from '../../editor.js';
+import { inputsOf } from '../../catalogue.js';
+import { picker, readAs, section } from '../../editor.js';
 import { query } from '../../listing.js';
 import { telephone } from '../../words.js';
 
@@ -9,18 +10,17 @@ import { telephone } from '../../words.js';
 
 /** @typedef {import('../../choices.js').Variant & {body: (form: Values, old: Values) => Values | Promise<Values>}} Destination */
 
+const inputs = inputsOf('numbers');
+
 const required = { required: true };
 
 const conferenceSettings = section('More settings',
-  list('Language menu', 'languages', { rows: 2, says: 'Languages that callers choose from, such as en, de. Empty: no menu.' }),
-  checkbox('Early media', 'earlyMedia', { says: 'Calls are answered on entering the room. The carrier must pass audio and DTMF.' }));
+  readAs('conference', ...inputs.section('conference', i => i.path === 'languages' && { rows: 2 })));
 
-const redirects = section('Redirects',
-  list('Trusted hosts', 'trusted', { says: 'Networks and host names that the destination may redirect calls to, one per line.' }),
-  checkbox('Follow redirects to phone numbers', 'elsewhere', { says: 'The account pays for these calls.' }));
+const redirects = section('Redirects', readAs('redirects', ...inputs.section('redirects')));
 
 /** @type {(form: Values, properties: Values) => Values} */
-const conference = ({ languages, earlyMedia }, properties) => ({ application: 'conference', languages, earlyMedia, ...properties });
+const conference = (form, properties) => ({ application: 'conference', ...form.conference, ...properties });
 
 /** @type {(forwarding: Values) => Values} */
 const forward = forwarding => ({ application: 'forward', forwarding });
@@ -54,11 +54,8 @@ export const destinations = filters => [{
   body: async form => forward(await groupForwarding(form)),
 }, {
   value: 'forward', text: 'Phone number or SIP address', says: 'Calls are forwarded.',
-  fields: [
-    text('Forward to', 'contact', { ...required, maxlength: 1024, says: 'Such as +49 171 1234567 or sip:100@pbx.example.com.' }),
-    picker('Paying account', 'account', { path: '/accounts', filters }, required), redirects,
-  ],
-  body: ({ account, contact, trusted, elsewhere }) => forward({ account, contact, trusted, elsewhere }),
+  fields: [inputs.one('forwarding.contact'), picker('Paying account', 'account', { path: '/accounts', filters }, required), redirects],
+  body: form => forward({ account: form.account, contact: form.contact, ...form.redirects }),
 }, {
   value: 'program', text: 'Application', says: 'A script or the customer’s server controls the calls.',
   fields: [picker('Application', 'program', { path: '/applications', filters }, required)],

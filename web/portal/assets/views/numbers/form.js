@@ -1,15 +1,18 @@
 // The dialog that adds or edits an access number.
 
 import { edit, path, post } from '../../api.js';
+import { inputsOf } from '../../catalogue.js';
 import { variants } from '../../choices.js';
 import { toast } from '../../dialogs.js';
-import { checkbox, editObject, filled, text } from '../../editor.js';
+import { editObject, filled, readAs } from '../../editor.js';
 import { changed } from '../../forms.js';
 import { telephone } from '../../words.js';
 import { customerID, customerPicker } from '../customers/common.js';
 import { destinations, formValues } from './destinations.js';
 
 /** @typedef {import('../../editor.js').Values} Values */
+
+const inputs = inputsOf('numbers');
 
 /**
  * @param {string} title
@@ -23,16 +26,16 @@ function show(title, old, save, verb) {
     filters.customer = await customerID(target.value.trim()).catch(() => ''); // saving reports an unknown name
   };
   const fields = [
-    text('Number', 'number', { required: true, type: 'tel', maxlength: 64, says: 'With the country code, such as +49 89 123456.' }),
+    inputs.one('number'),
     customerPicker({ says: 'Empty: all customers share the number, unless its destination belongs to one.', onchange }),
-    text('Language', 'language', { required: true, maxlength: 35, says: 'Of the prompts, such as en or de.' }),
+    inputs.one('language'),
     variants('Leads to', 'leadsTo', kinds),
-    checkbox('Show withheld numbers', 'showsWithheld', { says: 'The customer can read them in its records, as for a toll-free number.' }),
+    readAs('settings', ...inputs.section('settings')),
   ];
-  return editObject(title, fields, { showsWithheld: old.showsWithheld, ...formValues(old) }, async values => {
+  return editObject(title, fields, formValues(old), async values => {
     const customerId = await customerID(values.customer), kind = kinds.find(k => k.value === values.leadsTo);
-    const { number, language, showsWithheld } = values;
-    return save({ number, language, showsWithheld, customerId, ...await kind?.body({ ...values, customerId }, old) });
+    const { number, language, settings } = values;
+    return save({ number, language, ...settings, customerId, ...await kind?.body({ ...values, customerId }, old) });
   }, verb);
 }
 

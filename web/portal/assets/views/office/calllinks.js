@@ -1,20 +1,21 @@
 // Links by which the visitors of a web site call a customer from their browser.
 
 import { get, me, path, post, remove } from '../../api.js';
+import { inputsOf } from '../../catalogue.js';
 import { ask, toast } from '../../dialogs.js';
 import { button, h, table } from '../../dom.js';
-import { editObject, filled, integer, text } from '../../editor.js';
+import { editObject, filled, text } from '../../editor.js';
 import { day } from '../../words.js';
 import { showOnce } from './secrets.js';
 
 /** @typedef {{id: string, to: string, name?: string, maxCalls: number, maxCallsPerAddress: number, until: string}} CallLink */
 
+const inputs = inputsOf('call-links');
+
 const fields = [
-  text('Calls go to', 'to', { required: true, maxlength: 128, says: 'An extension, a username, a group or one of the access numbers.' }),
-  text('Name that visitors see', 'name', { maxlength: 50, says: 'Such as Acme sales.' }),
+  ...inputs.section('callee'),
   text('Expires on', 'until', { type: 'date', says: 'Empty: in a year, which is the latest.' }),
-  integer('Calls at once', 'maxCalls', { says: 'Empty: no limit.' }),
-  integer('Calls at once from one IP address', 'maxCallsPerAddress', { says: 'Empty: 3.' }),
+  ...inputs.section('limits'),
 ];
 
 /**

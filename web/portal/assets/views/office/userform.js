@@ -1,8 +1,9 @@
 // The dialogs that add, edit and remove a SIP user.
 
 import { edit, path, post } from '../../api.js';
+import { inputsOf } from '../../catalogue.js';
 import { ask, toast } from '../../dialogs.js';
-import { checkbox, editObject, filled, picker, removeObject, section, select, text } from '../../editor.js';
+import { editObject, filled, picker, removeObject, section, select } from '../../editor.js';
 import { changed } from '../../forms.js';
 import { telephone } from '../../words.js';
 import { accountField, isOperator, onlyAccount } from './frame.js';
@@ -33,18 +34,17 @@ export const userPath = (user, ...parts) => path('sip-users', user.username, ...
 /** @type {(user: {username: string, realm?: string}) => string} */
 export const userPage = ({ username, realm }) => path('users', 'show', username, ...realm ? [realm] : []);
 
-const nameField = text('Display name', 'name', { maxlength: 64, says: 'Called phones show it.' });
-const extensionField = text('Extension', 'extension',
-  { inputmode: 'numeric', pattern: '[0-9]{1,6}', says: 'Up to six digits that colleagues dial, such as 101.' });
-const callsOutField = checkbox('May dial outside numbers', 'callsOut', { says: 'The account pays, within its limits.' });
+const inputs = inputsOf('sip-users');
+const nameField = inputs.one('name');
+const extensionField = inputs.one('extension', { inputmode: 'numeric', pattern: '[0-9]{1,6}' });
 const payerHint = { says: 'It pays for the user’s calls.' };
 
 const rareFields = () => [
   picker('Caller ID', 'number', { path: '/numbers', name: n => telephone(n.number) },
     { says: 'One of the customer’s access numbers. Empty: the account’s caller ID.' }),
   select('Unanswered calls go to voice mail', 'voiceMail', [['default', 'As in the office settings'], ['on', 'Yes'], ['off', 'No']]),
-  text('E-mail address', 'email', { type: 'email', says: 'Gets the voice messages, if it is that of one of the customer’s people.' }),
-  text('Pickup group', 'pickupGroup', { maxlength: 64, says: 'Users with the same name here pick up one another’s calls.' }),
+  inputs.one('email', { type: 'email' }),
+  ...inputs.section('more'),
 ];
 
 /** @param {import('./frame.js').Customer} [customer] */
@@ -52,8 +52,8 @@ export async function addUser(customer) {
   const says = isOperator() ? 'The phone signs in with it. It is unique among all customers.'
     : 'Such as ann. A suffix is added that makes it unique.';
   const fields = [
-    nameField, text('Username', 'username', { required: true, maxlength: 128, autocapitalize: 'none', autocomplete: 'off', says }),
-    extensionField, accountField(customer?.id, payerHint), callsOutField, section('More settings', ...rareFields()),
+    nameField, inputs.one('username', { autocapitalize: 'none', autocomplete: 'off', says }),
+    extensionField, accountField(customer?.id, payerHint), ...inputs.section('settings'), section('More settings', ...rareFields()),
   ];
   const initial = { account: await onlyAccount(customer?.id), callsOut: true };
   const settings = await editObject('New SIP user', fields, initial, values => post('/sip-users', filled(values)), 'Add user');
@@ -62,10 +62,9 @@ export async function addUser(customer) {
 
 /** @param {User} user */
 export async function editUser(user) {
-  const signIn = section('Account and sign-in', accountField(undefined, payerHint), text('Username', 'username', { required: true }),
-    text('New password', 'password',
-      { type: 'password', autocomplete: 'new-password', minlength: 8, says: 'Empty: unchanged. A new username needs one.' }));
-  const fields = [nameField, extensionField, callsOutField, ...rareFields(), isOperator() && signIn];
+  const signIn = section('Account and sign-in', accountField(undefined, payerHint), inputs.one('username'),
+    inputs.one('password', { minlength: 8, maxlength: undefined })); // a browser would silently truncate a pasted password
+  const fields = [nameField, extensionField, ...inputs.section('settings'), ...rareFields(), isOperator() && signIn];
   const old = {
     name: '', extension: '', pickupGroup: '', email: '', voiceMail: 'default', password: '',
     ...user, account: user.accountName, number: user.number ? telephone(user.number) : '',
