@@ -71,11 +71,6 @@ type amountFlag struct{ *money.Amount }
 func (a amountFlag) Set(text string) error { return a.UnmarshalText([]byte(text)) }
 func (a amountFlag) Type() string          { return "AMOUNT" }
 
-// addAmount adds a flag for an amount of money.
-func addAmount(cmd *cobra.Command, value *money.Amount, name, usage string) {
-	cmd.Flags().Var(amountFlag{value}, name, usage)
-}
-
 func addAccount(c *connection) *cobra.Command {
 	var in v1.NewAccount
 	cmd := &cobra.Command{Use: "add NAME", Short: "Add an account", Args: cobra.ExactArgs(1),

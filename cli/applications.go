@@ -17,6 +17,7 @@ import (
 	"golang.org/x/text/transform"
 
 	"github.com/conclave-voice/conclave/api/client"
+	"github.com/conclave-voice/conclave/api/fields"
 	"github.com/conclave-voice/conclave/api/v1"
 	"github.com/conclave-voice/conclave/jambonz/script"
 )
@@ -69,41 +70,27 @@ func showApplication(c *connection) *cobra.Command {
 	return cmd
 }
 
-// applicationFlags are the common flags of add and edit.
+// applicationFlags are the flags of add and edit that give the script and its variables.
 type applicationFlags struct {
-	url, fallback, status, file, example, site, dialect string
-	variables, trusted, carriers                        []string
-	phones, referNumbers                                bool
+	file, example string
+	variables     []string
 }
 
 func (a *applicationFlags) add(cmd *cobra.Command) {
 	f := cmd.Flags()
-	f.StringVar(&a.url, "url", "", "`URL` of the customer application: https://, wss://, or client: if it connects to a node")
-	f.StringVar(&a.fallback, "fallback-url", "", "`URL` that is used when the application at --url fails")
-	f.StringVar(&a.status, "status-url", "", "`URL` that receives call status updates and application errors")
 	f.StringVar(&a.file, "script", "", "`FILE` with verbs; together with --url, the fallback when the application fails")
 	f.StringVar(&a.example, "example", "",
 		"`NAME` of a built-in script, instead of a file: "+strings.Join(slices.Sorted(maps.Keys(script.Examples())), ", "))
 	f.StringArrayVar(&a.variables, "set", nil, "`NAME=VALUE` of a variable; may be repeated")
-	f.BoolVar(&a.phones, "phones", false, "handle the calls of the account's SIP users that go neither to an access number nor to a "+
-		"colleague")
-	f.StringSliceVar(&a.trusted, "trust", nil, "`NETWORKS` and names of SIP hosts that it may call")
-	f.BoolVar(&a.referNumbers, "refer-numbers", false, "allow sip:refer to telephone numbers; the account pays one minute for each")
-	f.StringSliceVar(&a.carriers, "carriers", nil, "`NAMES` of the carriers that a target may choose as its trunk, at the usual price")
-	f.StringVar(&a.dialect, "dialect", "", "`NAME` of the behaviour where they differ: conclave (the default) or jambonz")
-	f.StringVar(&a.site, "home-site", "", "`SITE` of its conferences")
 	cmd.MarkFlagsMutuallyExclusive("script", "example")
 }
 
-func (a *applicationFlags) edit(t task) (e v1.ApplicationEdit, err error) {
-	e = v1.ApplicationEdit{URL: given(t, "url", &a.url), FallbackURL: given(t, "fallback-url", &a.fallback), StatusURL: given(t, "status-url", &a.status),
-		Phones: given(t, "phones", &a.phones), Trusted: given(t, "trust", &a.trusted), HomeSite: given(t, "home-site", &a.site), Variables: map[string]string{}}
-	e.ReferNumbers, e.Dialect = given(t, "refer-numbers", &a.referNumbers), given(t, "dialect", &a.dialect)
-	e.Carriers = given(t, "carriers", &a.carriers)
+func (a *applicationFlags) copyTo(t task, e *v1.ApplicationEdit) (err error) {
+	e.Variables = map[string]string{}
 	for _, pair := range a.variables {
 		name, value, found := strings.Cut(pair, "=")
 		if !found {
-			return e, fmt.Errorf("--set %q: write NAME=VALUE", pair)
+			return fmt.Errorf("--set %q: write NAME=VALUE", pair)
 		}
 		e.Variables[strings.TrimSpace(name)] = value
 	}
@@ -114,10 +101,10 @@ func (a *applicationFlags) edit(t task) (e v1.ApplicationEdit, err error) {
 	case a.file != "":
 		text, err = readScript(a.file)
 	case !t.cmd.Flags().Changed("script"):
-		return e, nil
+		return nil
 	}
 	e.Script = &text
-	return e, err
+	return err
 }
 
 // readScript reads a file as editors save it: in UTF-8, in UTF-16 with its mark, or else in Windows-1252.
@@ -151,8 +138,8 @@ func addApplication(c *connection) *cobra.Command {
 	cmd := &cobra.Command{Use: "add NAME --account NAME", Short: "Add an application and print its secret, once", Args: cobra.ExactArgs(1),
 		Example: `  conclave applications add Menu --account conf1234 --url wss://example.com/calls
   conclave applications add Mailbox --account conf1234 --example voice-mail --set user=alice`,
-		RunE: c.run(func(t task) (err error) {
-			if in.ApplicationEdit, err = flags.edit(t); err != nil {
+		RunE: c.run(func(t task) error {
+			if err := flags.copyTo(t, &in.ApplicationEdit); err != nil {
 				return err
 			}
 			in.Name = t.args[0]
@@ -162,27 +149,24 @@ func addApplication(c *connection) *cobra.Command {
 			return sendApplication(t, http.MethodPost, "/applications", in)
 		})}
 	flags.add(cmd)
-	cmd.Flags().StringVar(&in.Account, "account", "", "account that pays for its calls: name or id")
+	addFlags(cmd, fields.Applications, &in)
 	_ = cmd.MarkFlagRequired("account") // the flag is there
 	return cmd
 }
 
 func editApplication(c *connection) *cobra.Command {
 	var flags applicationFlags
-	renew := false
+	var edit v1.ApplicationEdit
 	cmd := &cobra.Command{Use: "edit APPLICATION", Short: "Change an application",
 		Args: cobra.ExactArgs(1), Long: "Changes only the properties whose flags are given. Active calls are not affected.",
 		RunE: c.run(func(t task) error {
-			edit, err := flags.edit(t)
-			edit.NewSecret = renew
-			if err != nil {
+			if err := flags.copyTo(t, &edit); err != nil {
 				return err
 			}
 			return sendApplication(t, http.MethodPatch, client.Path("applications", t.args[0]), edit)
 		})}
 	flags.add(cmd)
-	cmd.Flags().BoolVar(&renew, "new-secret", false, "sign its requests with a new secret, and print the secret")
-	return cmd
+	return editFlags(cmd, fields.Applications, &edit)
 }
 
 func sendApplication(t task, method, path string, body any) error {

@@ -8,6 +8,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/conclave-voice/conclave/api/client"
+	"github.com/conclave-voice/conclave/api/fields"
 	"github.com/conclave-voice/conclave/api/v1"
 )
 
@@ -34,16 +35,16 @@ func showBranding(c *connection) *cobra.Command {
 }
 
 func setBranding(c *connection) *cobra.Command {
-	var name, colour, logo string
+	var edit v1.BrandingEdit
+	var logo string
 	cmd := &cobra.Command{Use: "set [CUSTOMER]", Short: "Change the operator's or a customer's branding", Args: cobra.MaximumNArgs(1),
 		Long: "Changes only what the flags name. An empty value removes it.",
 		Example: `  conclave branding set --name "Nord Telecom" --colour 1d4ed8 --logo logo.png
   conclave branding set Acme --name Acme --logo ""`,
 		RunE: c.run(func(t task) error {
 			var v v1.Branding
-			edit := v1.BrandingEdit{Name: given(t, "name", &name), Colour: given(t, "colour", &colour)}
 			changesLogo := given(t, "logo", &logo) != nil
-			if edit.Name == nil && edit.Colour == nil && !changesLogo {
+			if edit == (v1.BrandingEdit{}) && !changesLogo {
 				return errors.New("nothing to change: give --name, --colour or --logo")
 			}
 			if err := client.Send(t, t.node, http.MethodPatch, brandingPath(t), edit, &v); err != nil {
@@ -56,10 +57,8 @@ func setBranding(c *connection) *cobra.Command {
 			}
 			return t.one(v)
 		})}
-	cmd.Flags().StringVar(&name, "name", "", "the company's `NAME`, of up to 60 characters")
-	cmd.Flags().StringVar(&colour, "colour", "", "`COLOUR` of links and buttons, in hexadecimal")
 	cmd.Flags().StringVar(&logo, "logo", "", "image `FILE`: PNG, JPEG or GIF of up to 2 MiB")
-	return cmd
+	return editFlags(cmd, fields.Branding, &edit)
 }
 
 // changeLogo uploads a file, or removes the logo if the name is empty. It updates v.

@@ -7,6 +7,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/conclave-voice/conclave/api/client"
+	"github.com/conclave-voice/conclave/api/fields"
 	"github.com/conclave-voice/conclave/api/v1"
 )
 
@@ -40,9 +41,7 @@ func setCallback(c *connection) *cobra.Command {
 		RunE: c.run(func(t task) error {
 			return sendAndPrint[v1.Callback](t, http.MethodPut, client.Path("callbacks", t.args[0]), in)
 		})}
-	cmd.Flags().StringVar(&in.Account, "account", "", "account that pays: name or id")
-	cmd.Flags().StringVar(&in.To, "to", "", "`NUMBER` to connect the phone to; default: the user dials one")
-	cmd.Flags().StringVar(&in.PIN, "pin", "", "4 to 12 digits for the /callback page; without a PIN, the page cannot call the phone")
+	addFlags(cmd, fields.Callbacks, &in)
 	_ = cmd.MarkFlagRequired("account") // the flag is there
 	return cmd
 }

@@ -4,12 +4,14 @@ import (
 	"fmt"
 	"net/http"
 	"net/url"
+	"reflect"
 	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
 
 	"github.com/conclave-voice/conclave/api/client"
+	"github.com/conclave-voice/conclave/api/fields"
 	"github.com/conclave-voice/conclave/api/v1"
 	"github.com/conclave-voice/conclave/store/money"
 )
@@ -24,7 +26,7 @@ func carriersCommand() *cobra.Command {
 						v.State.Calls, carrierState(v)}
 				})
 			one := resource[v1.Carrier]{group: "carriers", one: "carrier"}
-			return []*cobra.Command{list, one.show(c), setCarrier(c), one.edit(c),
+			return []*cobra.Command{list, one.show(c), setCarrier(c), editCarrier(c, one),
 				one.removePermanently(c, "Also removes the routes to the carrier."),
 				testCall(c), carrierUsage(c)}
 		})
@@ -45,8 +47,7 @@ func carrierState(v v1.Carrier) string {
 
 func setCarrier(c *connection) *cobra.Command {
 	var in v1.PutCarrier
-	var before, passwordFile string
-	var sip carrierSIPFlags
+	var passwordFile, caFile string
 	cmd := &cobra.Command{Use: "set CARRIER ADDRESS", Short: "Add a carrier, or change it", Args: cobra.ExactArgs(2),
 		Long: `Sets the carrier, named by id or name, to exactly these properties; the password is kept if none
 is given. ADDRESS is its SIP HOST or HOST:PORT.`,
@@ -54,7 +55,7 @@ is given. ADDRESS is its SIP HOST or HOST:PORT.`,
   conclave carriers set Gateway 192.0.2.7:5060 --before 00 --codecs PCMA,G729 --tariff "Example prices"
   conclave carriers set Secure sip.example.net --transport tls --from-domain example.net --header "X-Account: 1234"`,
 		RunE: c.run(func(t task) error {
-			in.Address, in.Before = t.args[1], given(t, "before", &before)
+			in.Address = t.args[1]
 			if passwordFile != "" {
 				text, err := readFile(passwordFile)
 				if err != nil {
@@ -65,23 +66,50 @@ is given. ADDRESS is its SIP HOST or HOST:PORT.`,
 			}
 			path := client.Path("carriers", t.args[0])
 			var err error
-			if in.SIP, err = sip.settings(t, path); err != nil {
+			if in.SIP, err = carrierSIP(t, path, in.SIP, caFile); err != nil {
 				return err
 			}
 			return sendAndPrint[v1.Carrier](t, http.MethodPut, path, in)
 		})}
 	f := cmd.Flags()
-	f.StringVar(&in.Transport, "transport", "udp", "udp, tcp, tls, or dns to leave it to the NAPTR and SRV records")
-	f.StringVar(&in.Username, "username", "", "user name for its digest challenges; default: the carrier authenticates by IP address")
 	f.StringVar(&passwordFile, "password-file", "", "`FILE` with the password; - is the standard input")
-	f.StringVar(&before, "before", "+", "dial prefix that it expects before the country code, such as 00")
-	f.BoolVar(&in.Register, "register", false, "register the nodes with the carrier, under the user name")
-	f.IntVar(&in.AtOnce, "at-once", 0, "maximum concurrent calls from all nodes together; 0: no limit")
-	f.IntVar(&in.PerSecond, "per-second", 0, "maximum calls per second (CPS); 0: no limit")
-	f.StringSliceVar(&in.Codecs, "codecs", nil, "`NAME,...` of the codecs to offer; default: PCMA, PCMU, G722 and G729")
-	f.StringVar(&in.Tariff, "tariff", "", "`TARIFF` with the carrier's own prices for outbound calls")
-	f.BoolVar(&in.Off, "off", false, "disable the carrier: it gets no calls")
-	sip.bind(f)
+	f.StringVar(&caFile, "tls-ca-file", "", "`FILE` with the PEM certificates of the only CAs that may sign its certificate; "+
+		"default: the node's CAs")
+	return addFlags(cmd, fields.Carriers, &in)
+}
+
+// carrierSIP returns the SIP settings to send for the carrier at path. It is nil if there is nothing to set or to reset, because
+// a node of the previous release refuses the field.
+func carrierSIP(t task, path string, sip *v1.CarrierSIP, caFile string) (*v1.CarrierSIP, error) {
+	if sip == nil {
+		sip = &v1.CarrierSIP{}
+	}
+	if caFile != "" {
+		text, err := readFile(caFile)
+		if err != nil {
+			return nil, fmt.Errorf("--tls-ca-file: %w", err)
+		}
+		if len(text) == 0 {
+			return nil, fmt.Errorf("--tls-ca-file %s is empty; name a file with certificates in PEM", caFile)
+		}
+		sip.TLSCA = string(text)
+	}
+	if !reflect.ValueOf(*sip).IsZero() {
+		return sip, nil
+	}
+	old, err := client.Get[v1.Carrier](t, t.node, path, nil)
+	if client.IsNotFound(err) || err == nil && reflect.ValueOf(old.SIP).IsZero() {
+		return nil, nil
+	}
+	return sip, err
+}
+
+func editCarrier(c *connection, one resource[v1.Carrier]) *cobra.Command {
+	var in v1.CarrierEdit
+	cmd := &cobra.Command{Use: "edit CARRIER", Short: "Rename or disable a carrier, given by id or name", Args: cobra.ExactArgs(1),
+		RunE: c.run(func(t task) error { return one.change(t, http.MethodPatch, in) })}
+	editFlags(cmd, fields.Carriers, &in)
+	cmd.MarkFlagsOneRequired("name", "off")
 	return cmd
 }
 
@@ -186,17 +214,7 @@ func addRoute(c *connection) *cobra.Command {
 			in.Carrier = t.args[0]
 			return sendAndPrint[v1.Route](t, http.MethodPost, "/routes", in)
 		})}
-	f := cmd.Flags()
-	f.StringVar(&in.Prefix, "number", "", "only for this `NUMBER` or prefix; default: all")
-	f.StringVar(&in.Kind, "kind", "", "short, for one short number; or emergency, by default for all emergency numbers of the country")
-	f.StringVar(&in.Country, "country", "", "limit an emergency route to the phones in this `COUNTRY`, such as DE")
-	f.BoolVar(&in.PIDFLO, "pidf-lo", false, "send the phone's location with emergency calls; default: only the caller ID")
-	f.BoolVar(&in.LocationIDs, "location-ids", false, "send the ids under which locations are registered with this carrier")
-	f.IntVar(&in.Priority, "priority", 0, "lower priorities are tried first")
-	f.IntVar(&in.Weight, "weight", 1, "its share of the calls among otherwise equal routes")
-	f.StringVar(&in.When, "when", "", "time of the week in which it applies, such as \"mon-fri 08:00-18:00\"; default: always")
-	f.StringVar(&in.Zone, "zone", "", "time `ZONE` of --when; default: UTC")
-	return cmd
+	return addFlags(cmd, fields.Routes, &in)
 }
 
 func carrierUsage(c *connection) *cobra.Command {

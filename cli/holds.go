@@ -6,6 +6,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/conclave-voice/conclave/api/client"
+	"github.com/conclave-voice/conclave/api/fields"
 	"github.com/conclave-voice/conclave/api/v1"
 )
 
@@ -32,10 +33,7 @@ func addHold(c *connection) *cobra.Command {
 			}
 			return t.one(h)
 		})}
-	f := cmd.Flags()
-	f.StringVar(&in.Customer, "customer", "", "`CUSTOMER`: id or name; also a removed one")
-	f.StringVar(&in.Number, "number", "", "phone `NUMBER`, in any notation")
-	f.StringVar(&in.Reason, "reason", "", "`TEXT` that names the case")
+	addFlags(cmd, fields.Holds, &in)
 	_ = cmd.MarkFlagRequired("reason") // the flag is there
 	return cmd
 }

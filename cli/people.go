@@ -7,6 +7,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/conclave-voice/conclave/api/client"
+	"github.com/conclave-voice/conclave/api/fields"
 	"github.com/conclave-voice/conclave/api/v1"
 )
 
@@ -59,13 +60,7 @@ func addPerson(c *connection) *cobra.Command {
 			}
 			return sendAndPrint[v1.Person](t, http.MethodPost, "/people", in)
 		})}
-	f := cmd.Flags()
-	f.StringVar(&in.Name, "name", "", "display name; default: the e-mail address")
-	f.StringVar(&in.Role, "role", "customer", "operator, customer (manages one customer), readonly (reads its data), member or receptionist")
-	f.StringVar(&in.Account, "account", "", "`ACCOUNT` that pays for a member's rooms; default: its SIP user's, or the only one")
-	f.StringVar(&in.SIPUser, "sip-user", "", "`USERNAME` of a member's phone")
-	f.StringVar(&in.CustomerID, "customer", "", "`CUSTOMER` that the person belongs to: id or name")
-	return cmd
+	return addFlags(cmd, fields.People, &in)
 }
 
 func invitePerson(c *connection) *cobra.Command {
@@ -87,28 +82,24 @@ func invitePerson(c *connection) *cobra.Command {
 }
 
 func editPerson(c *connection) *cobra.Command {
-	var email, name, role, customer, account, user string
+	var edit v1.EditPerson
 	var lost, disconnect bool
 	cmd := &cobra.Command{Use: "edit PERSON", Short: "Change a person's name, e-mail address, role or customer", Args: cobra.ExactArgs(1),
 		Long:    "Changing the role, customer or SIP user signs the person out.",
 		Example: "  conclave people edit ann@example.com --role readonly",
 		RunE: c.run(func(t task) (err error) {
-			if customer, err = t.customer(customer); err != nil {
-				return err
+			if edit.CustomerID != nil {
+				if *edit.CustomerID, err = t.customer(*edit.CustomerID); err != nil {
+					return err
+				}
 			}
-			codes, provider := !lost, !disconnect
-			return t.changePerson(v1.EditPerson{Email: given(t, "email", &email), Name: given(t, "name", &name), Role: given(t, "role", &role), CustomerID: given(t, "customer", &customer),
-				Account: given(t, "account", &account), SIPUser: given(t, "sip-user", &user),
-				Authenticator: given(t, "lost-authenticator", &codes), Provider: given(t, "disconnect", &provider)})
+			edit.Authenticator, edit.Provider = given(t, "lost-authenticator", new(!lost)), given(t, "disconnect", new(!disconnect))
+			return t.changePerson(edit)
 		})}
 	f := cmd.Flags()
-	f.StringVar(&email, "email", "", "`ADDRESS` to sign in with")
 	f.BoolVar(&lost, "lost-authenticator", false, "remove the person's authenticator, so that sign-in needs no one-time code")
 	f.BoolVar(&disconnect, "disconnect", false, "unlink the person from the OpenID Connect provider, and end their sessions")
-	f.StringVar(&name, "name", "", "display name")
-	f.StringVar(&role, "role", "", "operator, customer, readonly, member or receptionist")
-	f.StringVar(&account, "account", "", "`ACCOUNT` that pays for the rooms that a member creates from now on")
-	f.StringVar(&user, "sip-user", "", "`USERNAME` of a member's phone; empty: none")
-	f.StringVar(&customer, "customer", "", "`CUSTOMER` that the person belongs to: id or name")
+	editFlags(cmd, fields.People, &edit)
+	f.Lookup("role").DefValue = "" // only a new person has a default role
 	return cmd
 }

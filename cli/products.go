@@ -9,6 +9,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/conclave-voice/conclave/api/client"
+	"github.com/conclave-voice/conclave/api/fields"
 	"github.com/conclave-voice/conclave/api/v1"
 )
 
@@ -66,6 +67,5 @@ incoming, outgoing, on-net, short, video or transcription. With a prefix, the ta
 			}
 			return sendAndPrint[v1.Product](t, http.MethodPut, client.Path("products", t.args[0]), in)
 		})}
-	cmd.Flags().StringVar(&in.Currency, "currency", "USD", "three letters (ISO 4217)")
-	return cmd
+	return addFlags(cmd, fields.Products, &in)
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/conclave-voice/conclave/api/client"
+	"github.com/conclave-voice/conclave/api/fields"
 	"github.com/conclave-voice/conclave/api/v1"
 	"github.com/conclave-voice/conclave/store"
 )
@@ -85,16 +86,13 @@ Pruning of the data that is already older begins within seconds, and cannot be u
 			}
 			return printRetention(t, v)
 		})}
-	const days, requests = int(store.MaxDays), 1_000_000 // as in v1.RetentionPeriods
-	f := cmd.Flags()
-	f.Var(retentionFlag{&edit.Traces, days, true}, "traces", "`DAYS` to keep calls and their traces")
-	f.Var(retentionFlag{&edit.Histories, days, true}, "histories", "`DAYS` to keep past conferences, their participants and their events")
-	f.Var(retentionFlag{&edit.UsageRecords, days, true}, "usage-records", "`DAYS` until usage records are anonymized")
-	f.Var(retentionFlag{&edit.VoiceMail, days, true}, "voice-mail", "`DAYS` to keep voice mail messages, heard or not")
-	f.Var(retentionFlag{&edit.Unauthorized, days, false}, "unauthorized", "`DAYS` to keep inbound calls without a customer or a SIP user")
-	f.Var(retentionFlag{&edit.MaxUnauthorized, requests, false}, "max-unauthorized",
-		"highest `NUMBER` of unauthorized requests to keep")
-	f.Func("protection", "`DAYS` in which customers cannot erase usage records and traces, or none", func(text string) error {
+	for _, f := range fields.Retention.Fields {
+		if f.Usage != "" {
+			cmd.Flags().Var(retentionFlag{f, &edit}, f.Flag, f.Usage)
+		}
+	}
+	const days = int(store.MaxDays)
+	cmd.Flags().Func("protection", "`DAYS` in which customers cannot erase usage records and traces, or none", func(text string) error {
 		n, err := strconv.Atoi(text)
 		if text != "none" && (err != nil || n < 0 || n > days) {
 			return fmt.Errorf(`write a number of days up to %d, or "none"`, days)
@@ -107,27 +105,28 @@ Pruning of the data that is already older begins within seconds, and cannot be u
 
 // retentionFlag refuses 0, which could mean at once, the default or for ever.
 type retentionFlag struct {
-	value   **int
-	most    int
-	forever bool // is allowed
+	field fields.Field
+	edit  *v1.RetentionPeriods
 }
 
 func (retentionFlag) String() string { return "" }
 func (retentionFlag) Type() string   { return "string" }
 
 func (f retentionFlag) Set(text string) error {
+	most, _ := strconv.Atoi(fields.Retention.Tag(f.field, "maximum")) // each period has one
+	allowsForever := fields.Retention.Tag(f.field, "minimum") == "-1"
 	n, err := strconv.Atoi(text)
 	switch {
-	case err == nil && n > 0 && n <= f.most:
-		*f.value = &n
+	case err == nil && n > 0 && n <= most:
+		f.field.Set(f.edit, n)
 	case text == "default":
-		*f.value = new(0)
-	case !f.forever:
-		return fmt.Errorf(`write a number from 1 to %d, or "default"`, f.most)
+		f.field.Set(f.edit, 0)
+	case !allowsForever:
+		return fmt.Errorf(`write a number from 1 to %d, or "default"`, most)
 	case text == "forever":
-		*f.value = new(-1)
+		f.field.Set(f.edit, -1)
 	default:
-		return fmt.Errorf(`write a number of days from 1 to %d, "forever" or "default"`, f.most)
+		return fmt.Errorf(`write a number of days from 1 to %d, "forever" or "default"`, most)
 	}
 	return nil
 }

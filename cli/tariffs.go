@@ -10,6 +10,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/conclave-voice/conclave/api/client"
+	"github.com/conclave-voice/conclave/api/fields"
 	"github.com/conclave-voice/conclave/api/v1"
 	"github.com/conclave-voice/conclave/store/money"
 )
@@ -83,10 +84,7 @@ func addTariff(c *connection) *cobra.Command {
 			in.Name = t.args[0]
 			return sendAndPrint[v1.Tariff](t, http.MethodPost, "/tariffs", in)
 		})}
-	cmd.Flags().StringVar(&in.Currency, "currency", "USD", "three letters (ISO 4217)")
-	cmd.Flags().StringVar(&in.Waiting, "waiting", "free", "whether guests pay while they wait for their moderator: free, or charged "+
-		"as in the conference")
-	return cmd
+	return addFlags(cmd, fields.Tariffs, &in)
 }
 
 func waiting(c *connection) *cobra.Command {
@@ -128,19 +126,9 @@ func setRate(c *connection) *cobra.Command {
 			}
 			return sendAndPrint[v1.Rate](t, http.MethodPut, client.Path("tariffs", t.args[0], "rates"), in)
 		})}
-	addRateKey(cmd, &in.RateKey, &from)
-	f := cmd.Flags()
-	f.StringVar(&in.Name, "name", "", "`NAME` of the destination, such as Germany Mobile")
-	f.IntVar(&in.FirstSeconds, "first", 60, "`SECONDS` of the first billing interval, charged as soon as a call begins")
-	f.IntVar(&in.NextSeconds, "next", 60, "`SECONDS` of each further billing interval, charged once it has begun")
-	addAmount(cmd, &in.Connect, "connect", "connect fee, charged once in addition to the time")
-	f.IntVar(&in.FreeSeconds, "free", 0, "`SECONDS` at the beginning that cost nothing")
-	f.IntVar(&in.GraceSeconds, "grace", 0, "a call that ends within these `SECONDS` costs nothing at all")
-	addAmount(cmd, &in.Least, "least", "minimum charge per call")
-	addAmount(cmd, &in.Most, "most", "maximum charge per call; 0: no limit")
-	f.StringArrayVar(&periods, "period", nil, "price per minute in a part of the week, as `WHEN=PRICE`; may be repeated, the first "+
-		"match applies")
-	f.StringVar(&in.Zone, "zone", "", "time `ZONE` of --from and of the periods, such as Europe/Berlin; default: UTC")
+	addRateFlags(cmd, &in, &from)
+	cmd.Flags().StringArrayVar(&periods, "period", nil,
+		"price per minute in a part of the week, as `WHEN=PRICE`; may be repeated, the first match applies")
 	return cmd
 }
 
@@ -165,12 +153,11 @@ func endRate(c *connection, name, state, short string) *cobra.Command {
 	return cmd
 }
 
-// addRateKey adds the flags that identify a rate.
-func addRateKey(cmd *cobra.Command, key *v1.RateKey, from *string) {
-	f := cmd.Flags()
-	f.StringVar(&key.Service, "service", "conferencing", "conferencing, incoming, outgoing, on-net, short, video or transcription")
-	f.StringVar(&key.Prefix, "number", "", "only for this `NUMBER` or prefix; for conferencing, that is the access number")
-	f.StringVar(from, "from", "", "`TIME` when the rate takes effect, such as 2027-01-01 or 2027-01-01T00:00:00+01:00; default: now")
+// addRateFlags adds the flags of a v1.Rate or a v1.RateKey. The command parses --from, whose meaning depends on --zone.
+func addRateFlags(cmd *cobra.Command, request any, from *string) {
+	addFlags(cmd, fields.Rates, request)
+	cmd.Flags().StringVar(from, "from", "",
+		"`TIME` when the rate takes effect, such as 2027-01-01 or 2027-01-01T00:00:00+01:00; default: now")
 }
 
 func removeRate(c *connection) *cobra.Command {
@@ -189,7 +176,7 @@ func removeRate(c *connection) *cobra.Command {
 			q.Set("from", at.Format(time.RFC3339Nano))
 			return client.Send(t, t.node, http.MethodDelete, client.Path("tariffs", t.args[0], "rates")+"?"+q.Encode(), nil, nil)
 		})}
-	addRateKey(cmd, &key, &from)
+	addRateFlags(cmd, &key, &from)
 	cmd.Flags().StringVar(&zone, "zone", "", "time `ZONE` of --from; default: UTC")
 	_ = cmd.MarkFlagRequired("from") // the flag exists
 	return cmd

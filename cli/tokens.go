@@ -10,9 +10,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/conclave-voice/conclave/api/client"
+	"github.com/conclave-voice/conclave/api/fields"
 	"github.com/conclave-voice/conclave/api/v1"
-	"github.com/conclave-voice/conclave/store"
-	"github.com/conclave-voice/conclave/store/money"
 )
 
 func tokensCommand() *cobra.Command {
@@ -21,6 +20,7 @@ everything for one customer, and a read-only token may read one customer's data.
 customers with their accounts and SIP users. An account token controls the calls and conferences of one account.`,
 		func(c *connection) []*cobra.Command {
 			one := resource[v1.Token]{group: "tokens", one: "token", find: tokenNamed}
+			settings, ceiling := tokenTables()
 			list := listCommand(c, "List API tokens", "/tokens", nil, "ID NAME ROLE CUSTOMER CREATED EXPIRES ACCOUNT",
 				func(v v1.Token) []any {
 					customer := cmp.Or(v.CustomerName, v.CustomerID)
@@ -29,9 +29,23 @@ customers with their accounts and SIP users. An account token controls the calls
 					}
 					return []any{v.ID, v.Name, v.Role, customer, v.CreatedAt, v.ExpiresAt, v.AccountName}
 				})
-			return []*cobra.Command{list, addToken(c), editToken(c, one), tokenCeiling(c, one),
+			return []*cobra.Command{list, addToken(c, settings), editToken(c, one, settings), tokenCeiling(c, one, ceiling),
 				one.removePermanently(c, "Name the token by id or name. Clients that use it are refused at once, and its audio streams end.")}
 		})
+}
+
+// tokenTables splits the table of tokens, because the ceiling has its own command.
+func tokenTables() (settings, ceiling fields.Table) {
+	settings, ceiling = fields.Tokens, fields.Tokens
+	settings.Fields, ceiling.Fields = nil, nil
+	for _, f := range fields.Tokens.Fields {
+		if strings.HasPrefix(f.Path, "ceiling.") {
+			ceiling.Fields = append(ceiling.Fields, f)
+		} else {
+			settings.Fields = append(settings.Fields, f)
+		}
+	}
+	return settings, ceiling
 }
 
 // tokenNamed is the id of a token that is given by name.
@@ -43,26 +57,22 @@ func tokenNamed(t task, name string) (string, error) {
 		func(v v1.Token) string { return v.ID }, func(v v1.Token) string { return v.Name })
 }
 
-func editToken(c *connection, one resource[v1.Token]) *cobra.Command {
-	var name string
-	var customers []string
+func editToken(c *connection, one resource[v1.Token], settings fields.Table) *cobra.Command {
+	var edit v1.TokenEdit
 	var expires time.Duration
 	cmd := &cobra.Command{Use: "edit TOKEN", Short: "Change the name, expiry or customers of an API token, given by id or name",
 		Args: cobra.ExactArgs(1),
 		RunE: one.run(c, func(t task, path string) error {
-			edit := v1.TokenEdit{Name: given(t, "name", &name), Customers: given(t, "customer", &customers)}
 			if t.cmd.Flags().Changed("expires") {
 				edit.ExpiresAt = new(time.Now().Add(expires).UTC())
 			}
 			return sendAndPrint[v1.Token](t, http.MethodPatch, path, edit)
 		})}
-	cmd.Flags().StringVar(&name, "name", "", "new name")
-	cmd.Flags().StringArrayVar(&customers, "customer", nil, "a reseller's `CUSTOMER`, by id or name; repeat it to list all of them")
 	cmd.Flags().DurationVar(&expires, "expires", 0, "lifetime from now, such as 720h")
-	return cmd
+	return editFlags(cmd, settings, &edit)
 }
 
-func addToken(c *connection) *cobra.Command {
+func addToken(c *connection, settings fields.Table) *cobra.Command {
 	var in v1.NewToken
 	var customers []string
 	var expires time.Duration
@@ -88,46 +98,29 @@ func addToken(c *connection) *cobra.Command {
 			return sendAndPrint[v1.TokenSecret](t, http.MethodPost, "/tokens", in)
 		})}
 	f := cmd.Flags()
-	f.StringVar(&in.Role, "role", "operator", "operator, reseller, customer, readonly or account")
 	f.StringArrayVar(&customers, "customer", nil, "`CUSTOMER` of a customer's or read-only token: id or name; repeat it for a reseller")
-	f.StringVar(&in.Account, "account", "", "`ACCOUNT` of an account token: id or name")
 	f.DurationVar(&expires, "expires", 0, "lifetime, such as 720h; 0: it never expires")
-	return cmd
+	return addFlags(cmd, settings, &in)
 }
 
-func tokenCeiling(c *connection, one resource[v1.Token]) *cobra.Command {
-	var to []string
-	var price, perDay, credit money.Amount
-	var atOnce int
-	var callTime time.Duration
+func tokenCeiling(c *connection, one resource[v1.Token], ceiling fields.Table) *cobra.Command {
+	edit := v1.TokenEdit{Ceiling: &v1.Ceiling{}}
 	cmd := &cobra.Command{Use: "ceiling TOKEN", Short: "Set the highest limits that a reseller may give its accounts", Args: cobra.ExactArgs(1),
 		Long:    "Replaces the whole ceiling: a limit without a flag is not bounded. Existing accounts keep their limits.",
 		Example: "  conclave tokens ceiling partner --calls-to 49,43 --calls-a-day 50.00 --credit-limit 0",
 		RunE: one.run(c, func(t task, path string) error {
-			ceiling := v1.Ceiling{To: to, PerMinute: given(t, "calls-price", &price), AtOnce: given(t, "calls-at-once", &atOnce),
-				ADay: given(t, "calls-a-day", &perDay), CreditLimit: given(t, "credit-limit", &credit)}
-			if seconds, err := givenSeconds(t, "max-call-time", callTime, store.LongestCallLimit); err != nil {
-				return err
-			} else if seconds != nil {
-				ceiling.MaxCallSeconds = *seconds
-			}
-			if t.cmd.Flags().Changed("calls-to") && len(to) == 0 {
+			if t.cmd.Flags().Changed("calls-to") && len(edit.Ceiling.To) == 0 {
 				return errors.New("--calls-to is empty: list prefixes, or leave the flag out to allow all")
 			}
-			return sendAndPrint[v1.Token](t, http.MethodPatch, path, v1.TokenEdit{Ceiling: &ceiling})
+			return sendAndPrint[v1.Token](t, http.MethodPatch, path, edit)
 		})}
-	f := cmd.Flags()
-	f.StringSliceVar(&to, "calls-to", nil, "prefixes within which its accounts' destinations must stay, such as 49,43")
-	addAmount(cmd, &price, "calls-price", "highest limit of the price per minute")
-	f.IntVar(&atOnce, "calls-at-once", 0, "highest limit of concurrent outbound calls")
-	addAmount(cmd, &perDay, "calls-a-day", "highest daily spending limit")
-	addAmount(cmd, &credit, "credit-limit", "highest credit limit")
-	f.DurationVar(&callTime, "max-call-time", 0, "highest limit of a call's length, such as 4h")
-	f.Bool("none", false, "remove the ceiling")
-	limits := []string{"calls-to", "calls-price", "calls-at-once", "calls-a-day", "credit-limit", "max-call-time"}
-	cmd.MarkFlagsOneRequired(append(limits, "none")...)
-	for _, limit := range limits {
-		cmd.MarkFlagsMutuallyExclusive(limit, "none")
+	editFlags(cmd, ceiling, &edit)
+	cmd.Flags().Bool("none", false, "remove the ceiling")
+	var limits []string
+	for _, f := range ceiling.Fields {
+		limits = append(limits, f.Flag)
+		cmd.MarkFlagsMutuallyExclusive(f.Flag, "none")
 	}
+	cmd.MarkFlagsOneRequired(append(limits, "none")...)
 	return cmd
 }

@@ -8,6 +8,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/conclave-voice/conclave/api/client"
+	"github.com/conclave-voice/conclave/api/fields"
 	"github.com/conclave-voice/conclave/api/v1"
 )
 
@@ -47,11 +48,7 @@ func addWebhook(c *connection) *cobra.Command {
 			}
 			return sendAndPrint[v1.WebhookSecret](t, http.MethodPost, "/webhooks", in)
 		})}
-	cmd.Flags().StringVar(&in.CustomerID, "customer", "", "`CUSTOMER` whose events it receives: id or name; not needed with a "+
-		"customer's token")
-	cmd.Flags().StringSliceVar(&in.Events, "event", nil, "`TYPE` of the events, such as account.low-balance; may be repeated; "+
-		"default: account events")
-	return cmd
+	return addFlags(cmd, fields.Webhooks, &in)
 }
 
 func rotateSecret(c *connection) *cobra.Command {

@@ -17,7 +17,7 @@ type Table struct {
 func All() []Table {
 	return []Table{
 		Customers, Accounts,
-		// trade: here
+		Tariffs, Rates, Products, Carriers, Routes, Callbacks, Applications, Webhooks, Tokens, People, Branding, Retention, Holds,
 
 		Rooms,
 
@@ -29,7 +29,7 @@ func All() []Table {
 func (t Table) Writable(f Field) bool {
 	for _, request := range t.Requests {
 		if f.TypeIn(request) != nil {
-			return true
+			return t.Tag(f, "readOnly") == ""
 		}
 	}
 	return false
