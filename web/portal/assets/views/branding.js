@@ -3,6 +3,7 @@
 
 import { edit, get, me, path, post, remove } from '../api.js';
 import { applyBrand, fetchAppearance, loadLogo, mark, paint } from '../brand.js';
+import { inputsOf } from '../catalogue.js';
 import { toast } from '../dialogs.js';
 import { button, h } from '../dom.js';
 import { editObject, picker } from '../editor.js';
@@ -21,6 +22,8 @@ import { head, link, panel } from '../parts.js';
 /** @typedef {{own: Branding, fallback?: Branding}} Data fallback is the operator's, on a customer's page */
 
 export const every = 0;
+
+const inputs = inputsOf('branding');
 
 const builtInColour = '#0f6b57';
 const maxUpload = 2 << 20;
@@ -88,12 +91,12 @@ class Editor {
       return this.#preview();
     };
     return h('form', { class: 'panel', onsubmit: () => this.#save(), oninput: () => this.#preview() },
-      field('Name', 'name', own.name, { maxlength: 60, autocomplete: 'organization', placeholder: fallback?.name || 'Conclave' }),
+      inputs.one('name', { autocomplete: 'organization', placeholder: fallback?.name || 'Conclave' }).draw(own),
       field('Logo', 'logo', undefined, { type: 'file', accept: 'image/png,image/jpeg,image/gif',
         says: 'PNG, JPEG or GIF of up to 2 MB, shown on white. A wide logo takes the place of the name.' }),
       h('div', { class: 'colour' },
-        field('Colour', 'colour', own.colour, { pattern: hexColour, title: 'A colour such as #1d4ed8', placeholder: colour,
-          autocomplete: 'off', says: 'For links and buttons. It is made darker or lighter where text would be hard to read.' }),
+        inputs.one('colour',
+          { pattern: hexColour, title: 'A colour such as #1d4ed8', placeholder: colour, autocomplete: 'off' }).draw(own),
         h('input', { type: 'color', name: 'swatch', value: colour, 'aria-label': 'Pick the colour', oninput: pick })),
       h('div', { class: 'actions' }, h('button', { class: 'main' }, 'Save'), own.logo && button('Remove logo', () => this.#removeLogo())));
   }

@@ -1,9 +1,10 @@
 // The phones that are called back, so that their calls are paid by an account.
 
 import { path, put } from '../api.js';
+import { inputsOf } from '../catalogue.js';
 import { toast } from '../dialogs.js';
 import { button, h } from '../dom.js';
-import { checkbox, editObject, removeObject, text } from '../editor.js';
+import { checkbox, editObject, removeObject } from '../editor.js';
 import { Listing, query } from '../listing.js';
 import { head } from '../parts.js';
 import { telephone } from '../words.js';
@@ -36,21 +37,21 @@ export async function load(...rest) {
   return { customer, page: await listing.load('/callbacks', { customer: customer?.id }) };
 }
 
+const inputs = inputsOf('callbacks');
+
 /** @type {(customer: string | undefined, hasPIN: boolean) => (import('../editor.js').Field | false)[]} */
 const fields = (customer, hasPIN) => [
   accountField(customer,
     { says: 'It pays for both calls.' + (isOperator() ? ' Saving grants the phone the shared callback numbers.' : '') }),
-  text('Connect to', 'to', { type: 'tel', maxlength: 64, says: 'Empty: the caller enters a number.' }),
-  text(hasPIN ? 'New PIN' : 'PIN', 'pin', {
-    type: 'password', inputmode: 'numeric', pattern: '[0-9]{4,12}', autocomplete: 'new-password',
-    says: '4 to 12 digits, for the callback web page.' + (hasPIN ? ' Empty: unchanged.' : ''),
+  ...inputs.section('settings', i => i.path === 'pin' && {
+    inputmode: 'numeric', pattern: '[0-9]{4,12}', ...hasPIN ? { label: 'New PIN', says: `${i.hint} Empty: unchanged.` } : {},
   }),
   hasPIN && checkbox('Remove the PIN', 'removePin'),
 ];
 
 /** @param {Customer} [customer] */
 async function add(customer) {
-  const number = text('Phone number', 'number', { type: 'tel', required: true, maxlength: 64, says: 'With the country code.' });
+  const number = inputs.one('number', { maxlength: 64 });
   const saved = await editObject('New callback', [number, ...fields(customer?.id, false)], { account: await onlyAccount(customer?.id) },
     ({ number, ...values }) => put(path('callbacks', number), { ...values, keepPin: true }), 'Add');
   if (saved) toast(`Added ${telephone(saved.number)}.`);

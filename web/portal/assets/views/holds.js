@@ -1,9 +1,10 @@
 // The operator's legal holds, on the page of retention.
 
 import { get, path, post } from '../api.js';
+import { inputsOf } from '../catalogue.js';
 import { toast } from '../dialogs.js';
 import { button, h, table, time } from '../dom.js';
-import { editObject, filled, picker, removeObject, text } from '../editor.js';
+import { editObject, filled, removeObject } from '../editor.js';
 import { panel } from '../parts.js';
 import { actions } from './pricing/common.js';
 
@@ -33,10 +34,6 @@ export const drawHolds = holds => panel('Legal holds',
   table('', columns, holds, 'Nothing is on hold.'));
 
 export async function addHold() {
-  const fields = [
-    picker('Customer', 'customer', { path: '/customers' }, { says: 'Either a customer or a number.' }),
-    text('Number', 'number', { maxlength: 128, autocomplete: 'off' }),
-    text('Reason', 'reason', { required: true, maxlength: 255, says: 'Only operators see it.' }),
-  ];
+  const fields = inputsOf('holds').section('settings', i => i.path === 'number' && { autocomplete: 'off' });
   if (await editObject('New legal hold', fields, {}, values => post('/holds', filled(values)), 'Add')) toast('Added the hold.');
 }

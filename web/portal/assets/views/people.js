@@ -1,4 +1,5 @@
 import { get, post, edit, remove, path } from '../api.js';
+import { inputsOf } from '../catalogue.js';
 import { h, button, time, word } from '../dom.js';
 import { head, copy, link as pageLink } from '../parts.js';
 import { dialog, ask, toast } from '../dialogs.js';
@@ -38,7 +39,8 @@ export const draw = ({ who, people, customer, name = 'a provider' }) => [
   ].filter(Boolean), 'Nobody can sign in yet. Invite a user to this portal.', 'Users of this portal.'),
 ];
 
-const field = (name, title, value, attributes) => h('label', null, title, h('input', { name, value, required: true, ...attributes }));
+const inputs = inputsOf('people');
+const nameField = inputs.one('name'), emailField = inputs.one('email', { type: 'email' });
 
 const employment = customer => [
   picker('Meetings are paid by', 'account', { path: '/accounts', filters: { customer } },
@@ -59,7 +61,7 @@ const belongs = customer => picker('Customer', 'customer', { path: '/customers' 
 async function invite(who, customer) {
   let person;
   const fields = [
-    field('email', 'E-mail address', '', { type: 'email' }), field('name', 'Name'),
+    emailField.draw({}), nameField.draw({}),
     role(who, customer?.id), who.role === 'operator' && belongs(customer),
   ];
   const done = await dialog('Invite user', fields, 'Invite', false, async given => {
@@ -86,7 +88,7 @@ async function link(person) {
 }
 
 async function change(person, who) {
-  const done = await dialog(`Edit ${person.name}`, [field('name', 'Name', person.name), field('email', 'E-mail address', person.email, { type: 'email' }),
+  const done = await dialog(`Edit ${person.name}`, [nameField.draw(person), emailField.draw(person),
     person.role !== 'operator' && person.id !== who.personId && role({}, person.customerId, person)], 'Save', false,
   given => edit(path('people', person.id), Object.fromEntries(given)));
   if (done) toast('Saved.');

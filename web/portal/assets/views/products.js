@@ -1,13 +1,14 @@
 // Products, which give services their own tariffs: #/products and #/products/ID.
 
 import { edit, get, path, put } from '../api.js';
+import { inputsOf } from '../catalogue.js';
 import { ask, toast } from '../dialogs.js';
 import { button, h, table } from '../dom.js';
 import { editObject, picker, removeObject, text } from '../editor.js';
 import { Listing } from '../listing.js';
 import { finder, head, link } from '../parts.js';
 import {
-  actions, currencyField, formAtNew, international, nameField, prefixText, priceTabs, refuseTaken, serviceField, services, tabs,
+  actions, currencyFormat, formAtNew, international, prefixText, priceTabs, refuseTaken, serviceField, services, tabs,
 } from './pricing/common.js';
 
 /** @typedef {{service: string, prefix?: string, tariff: string, tariffName?: string}} Service */
@@ -55,6 +56,10 @@ function details(p) {
       'This product has no services yet. Add one, and choose its tariff.'),
   ];
 }
+
+const inputs = inputsOf('products');
+const nameField = inputs.one('name', { autocomplete: 'off' });
+const currencyField = inputs.one('currency', currencyFormat);
 
 async function add() {
   const added = await editObject('New product', [nameField, currencyField], {}, async ({ name, currency }) => {

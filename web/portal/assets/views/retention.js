@@ -1,11 +1,13 @@
 // Retention periods: the operator's defaults and the customers with their own, or one customer's at #/retention/of/CUSTOMER.
 
 import { all, edit, get, me, path } from '../api.js';
+import { inputsOf } from '../catalogue.js';
 import { toast } from '../dialogs.js';
 import { button, h, table } from '../dom.js';
-import { editObject, integer, picker } from '../editor.js';
+import { editObject, picker } from '../editor.js';
 import { field } from '../forms.js';
 import { facts, head, link, panel } from '../parts.js';
+import { tables } from '../tables.js';
 import { addHold, drawHolds, loadHolds } from './holds.js';
 
 /** @typedef {import('../editor.js').Values} Values */
@@ -16,8 +18,7 @@ export const every = 0;
 
 const forever = -1;
 const mostDays = 36500;
-const kinds = [['Traces', 'traceDays'], ['Histories', 'historyDays'], ['Usage records', 'usageRecordDays'],
-  ['Voice mail', 'voiceMailDays']];
+const kinds = tables.retention.filter(i => i.section === 'periods').map(i => [i.label, i.path]);
 
 /** @param {string} [customer] */
 const address = customer => customer ? path('customers', customer, 'retention') : '/retention';
@@ -92,11 +93,11 @@ const warning = {
 
 /** @param {Values} own */
 async function editPeriods(own) {
-  const bound = { min: 1, placeholder: 'default' };
-  const fields = [warning, ...kinds.map(([label, name]) => period(label, name)),
-    !own.customerId && integer('Days of protection from customers’ erasures', 'protectionDays', { max: mostDays, placeholder: 'none' }),
-    !own.customerId && integer('Days to keep unauthorized requests', 'unauthorizedDays', { ...bound, max: mostDays }),
-    !own.customerId && integer('Most unauthorized requests to keep', 'maxUnauthorized', { ...bound, max: 1e6 })];
+  const inputs = inputsOf('retention');
+  const clusterWide = own.customerId ? [] : [
+    inputs.one('protectionDays', { placeholder: 'none' }), ...inputs.section('unauthorized', () => ({ min: 1, placeholder: 'default' })),
+  ];
+  const fields = [warning, ...kinds.map(([label, name]) => period(label, name)), ...clusterWide];
   const title = own.customerId ? `Periods of ${own.customerName}` : 'Default periods';
   const saved = await editObject(title, fields, own, async values => {
     for (const [label, name] of kinds) {

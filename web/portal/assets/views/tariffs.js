@@ -1,12 +1,13 @@
 // Tariffs: #/tariffs, #/tariffs/removed, and for one of them #/tariffs/ID, #/tariffs/ID/history and #/tariffs/ID/import.
 
 import { edit, get, path, post, put } from '../api.js';
+import { inputsOf } from '../catalogue.js';
 import { toast } from '../dialogs.js';
 import { button, h, time } from '../dom.js';
-import { editObject, removeObject, select } from '../editor.js';
+import { editObject, removeObject } from '../editor.js';
 import { Listing } from '../listing.js';
 import { head, link } from '../parts.js';
-import { actions, currencyField, formAtNew, nameField, priceTabs, tabs } from './pricing/common.js';
+import { actions, currencyFormat, formAtNew, priceTabs, tabs } from './pricing/common.js';
 import { importPage } from './pricing/import.js';
 import { addRate, blockPrefix } from './pricing/rateform.js';
 import { drawRates, loadRates } from './pricing/rates.js';
@@ -91,7 +92,10 @@ function details(t, rates, history) {
   ];
 }
 
-const waitingField = select('Guests who wait for the moderator', 'waiting', [['free', 'Are not charged'], ['charged', 'Are charged']]);
+const inputs = inputsOf('tariffs');
+const nameField = inputs.one('name', { autocomplete: 'off' });
+const currencyField = inputs.one('currency', currencyFormat);
+const waitingField = inputs.one('waiting');
 
 async function add() {
   const save = (/** @type {Record<string, string>} */ values) => post('/tariffs', { ...values, currency: values.currency.toUpperCase() });

@@ -1,13 +1,15 @@
 // API tokens. The addresses are #/tokens and #/tokens/new.
 
 import { edit, path, post } from '../api.js';
+import { inputsOf } from '../catalogue.js';
 import { multiPicker, variants } from '../choices.js';
 import { toast } from '../dialogs.js';
 import { button, h, time, word } from '../dom.js';
-import { amount, editObject, filled, list, picker, removeObject, text } from '../editor.js';
+import { editObject, filled, removeObject, text } from '../editor.js';
 import { changed } from '../forms.js';
 import { Listing } from '../listing.js';
 import { head, link } from '../parts.js';
+import { tables } from '../tables.js';
 import { count, day } from '../words.js';
 import { addOnOpen, customerID, customerLink, customerPicker } from './customers/common.js';
 import { showSecret } from './secret.js';
@@ -19,8 +21,8 @@ export const open = addOnOpen('tokens', add);
 
 const listing = new Listing('tokens');
 
-const nameField = text('Name', 'name', { required: true, maxlength: 100, pattern: '[\\p{L}\\p{N}][\\p{L}\\p{N} ._@\\-]*',
-  title: 'Letters, digits, spaces and . _ @ -', says: 'It appears in the audit trail and in ledgers, such as billing-export.' });
+const inputs = inputsOf('tokens');
+const nameField = inputs.one('name', { pattern: '[\\p{L}\\p{N}][\\p{L}\\p{N} ._@\\-]*', title: 'Letters, digits, spaces and . _ @ -' });
 const customerField = customerPicker({ required: true });
 const customersField = multiPicker('Customers', 'customers', { path: '/customers' });
 
@@ -28,8 +30,7 @@ const customersField = multiPicker('Customers', 'customers', { path: '/customers
 const roles = [
   { value: 'customer', text: 'Customer', says: 'Full access to one customer.', fields: [customerField] },
   { value: 'readonly', text: 'Read-only', says: 'Read access to one customer, without moderator codes.', fields: [customerField] },
-  { value: 'account', text: 'Account', says: 'The calls, conferences and usage of one account.',
-    fields: [picker('Account', 'account', { path: '/accounts' }, { required: true })] },
+  { value: 'account', text: 'Account', says: 'The calls, conferences and usage of one account.', fields: [inputs.one('account')] },
   { value: 'reseller', text: 'Reseller', says: 'Manages several customers, including their balances.', fields: [customersField] },
   { value: 'operator', text: 'Operator', says: 'Full access to everything.', fields: [] },
 ];
@@ -103,18 +104,28 @@ async function change(t) {
   if (saved) toast('Saved.');
 }
 
+/**
+ * ceilingField tells an empty number from 0, which is a ceiling too. It leaves out empty values.
+ * @param {import('../tables.js').Input} input
+ * @returns {import('../editor.js').Field}
+ */
+function ceilingField(input) {
+  const name = input.path.slice('ceiling.'.length), whole = input.kind === 'int' || input.kind === 'duration';
+  const field = whole ? text(input.label, name, { pattern: '[0-9]{1,9}', inputmode: 'numeric', says: input.hint })
+    : inputs.one(input.path);
+  return {
+    draw: field.draw,
+    read(form) {
+      const values = filled(field.read(form));
+      return whole && name in values ? { [name]: Number(values[name]) } : values;
+    },
+  };
+}
+
 /** @param {Values} t a reseller's token */
 async function changeCeiling(t) {
-  const says = 'Empty: not bounded.', digits = { pattern: '[0-9]{1,9}', inputmode: 'numeric', says };
-  const fields = [
-    list('Destinations', 'to', { says: `Prefixes with the country code, such as +49, one per line. ${says}` }),
-    amount('Price per minute', 'perMinute', { says }), text('Concurrent calls', 'atOnce', digits),
-    amount('Daily spending limit', 'aDay', { says }), amount('Credit limit', 'creditLimit', { says }),
-    text('Longest call in seconds', 'maxCallSeconds', digits),
-  ];
+  const fields = tables.tokens.filter(i => i.section === 'ceiling').map(ceilingField);
   const old = { ...t.ceiling, to: t.ceiling?.to?.map((/** @type {string} */ prefix) => prefix === '*' ? prefix : '+' + prefix) ?? [] };
-  const whole = (/** @type {string} */ typed) => typed === '' ? undefined : Number(typed); // 0 is a ceiling too
-  const save = (/** @type {Values} */ { atOnce, maxCallSeconds, ...values }) =>
-    edit(path('tokens', t.id), { ceiling: { ...filled(values), atOnce: whole(atOnce), maxCallSeconds: whole(maxCallSeconds) } });
+  const save = (/** @type {Values} */ ceiling) => edit(path('tokens', t.id), { ceiling });
   if (await editObject(`Highest limits that ${t.name} may set`, fields, old, save)) toast('Saved.');
 }

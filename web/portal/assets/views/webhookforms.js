@@ -1,8 +1,9 @@
 // The dialogs that add a webhook and rotate its secret.
 
 import { path, post } from '../api.js';
+import { inputsOf } from '../catalogue.js';
 import { h } from '../dom.js';
-import { editObject, select, text } from '../editor.js';
+import { editObject, select } from '../editor.js';
 import { tick } from '../forms.js';
 import { customerID, customerPicker, isOperator } from './customers/common.js';
 import { showSecret } from './secret.js';
@@ -30,14 +31,13 @@ const showSigningSecret = (/** @type {string} */ secret) =>
 export async function addWebhook(customerName) {
   const fields = [
     isOperator() && customerPicker({ required: true }),
-    text('URL', 'url', { type: 'url', required: true, maxlength: 2000, placeholder: 'https://example.com/conclave',
-      says: 'The events that you choose below are posted to it.' }),
+    ...inputsOf('webhooks').section('settings', i => i.path === 'url' && { type: 'url', placeholder: 'https://example.com/conclave' }),
     eventsField,
   ];
   const defaults = { customer: customerName, events: ['account.low-balance', 'account.call-limit'] };
-  const added = await editObject('New webhook', fields, defaults, async ({ customer, url, events }) => {
-    if (events.length === 0) throw new Error('Choose at least one event.');
-    return post('/webhooks', { customerId: await customerID(customer), url, events });
+  const added = await editObject('New webhook', fields, defaults, async ({ customer, ...values }) => {
+    if (values.events.length === 0) throw new Error('Choose at least one event.');
+    return post('/webhooks', { customerId: await customerID(customer), ...values });
   }, 'Add');
   if (added) await showSigningSecret(added.secret);
 }

@@ -1,12 +1,13 @@
 // The form of an application: its script, its server and its variables.
 
 import { edit, path, post } from '../../api.js';
+import { inputsOf } from '../../catalogue.js';
 import { ask, toast } from '../../dialogs.js';
 import { h } from '../../dom.js';
-import { checkbox, drawFields, filled, list, readFields, section, select, text } from '../../editor.js';
+import { drawFields, filled, readFields, section } from '../../editor.js';
 import { choice, group, lines } from '../../forms.js';
 import { link } from '../../parts.js';
-import { accountField, isOperator } from '../office/frame.js';
+import { accountField } from '../office/frame.js';
 import { showOnce } from '../office/secrets.js';
 import { noProblems, ScriptEditor } from './scripteditor.js';
 
@@ -62,24 +63,10 @@ function parseVariable(line) {
   return [name, /^"([^"\\]|\\["\\/bfnrt]|\\u[\da-f]{4})*"$/i.test(value) ? JSON.parse(value) : value];
 }
 
-const urlField = text('URL', 'url', {
-  maxlength: 2000, spellcheck: 'false', placeholder: 'wss://ivr.example.com/',
-  says: 'Of a server that controls the calls by the jambonz protocol. The script then runs only if the server fails. ' +
-    'Write client: if the server connects to the API instead.',
-});
+const inputs = inputsOf('applications');
+const urlField = inputs.one('url', { spellcheck: 'false', placeholder: 'wss://ivr.example.com/' });
 
-const advancedFields = () => section('Advanced',
-  text('Fallback URL', 'fallbackUrl', { maxlength: 2000, says: 'Used when the URL fails.' }),
-  text('Status URL', 'statusUrl', { maxlength: 2000, says: 'Receives call status and errors by HTTP.' }),
-  select('Dialect', 'dialect', [['conclave', 'Conclave'], ['jambonz', 'jambonz']],
-    { says: 'Choose jambonz for a server written for it.' }),
-  text('Home site', 'homeSite', { maxlength: 64, says: 'Where its conferences run.' }),
-  checkbox('Handles calls from the account’s phones', 'phones',
-    { says: 'To anything that is neither an access number nor a colleague.' }),
-  isOperator() && list('Trusted SIP hosts', 'trusted', { says: 'Networks and host names that it may call, one in each line.' }),
-  isOperator() && list('Carriers', 'carriers', { says: 'Those that it may choose for a call, one name in each line.' }),
-  isOperator() && checkbox('May transfer calls to phone numbers by REFER', 'referNumbers',
-    { says: 'The account pays one minute for each.' }));
+const advancedFields = () => section('Advanced', ...inputs.section('advanced'));
 
 /** @type {(editor: ScriptEditor, examples: Example[]) => unknown} */
 function exampleChoice(editor, examples) {
@@ -114,9 +101,7 @@ async function save({ id }, values) {
  * @param {Example[]} examples
  */
 export function applicationForm(application, report, examples) {
-  const general = application.id ? [] : [
-    text('Name', 'name', { required: true, maxlength: 255 }), accountField(application.customerId, { says: 'It pays for the calls.' }),
-  ];
+  const general = application.id ? [] : [inputs.one('name'), accountField(application.customerId, { says: 'It pays for the calls.' })];
   const server = [urlField, advancedFields()], initial = { ...application, account: application.accountName };
   const editor = new ScriptEditor(application.script ?? '', report,
     async script => checkScript({ ...readFields([variablesField, urlField], new FormData(form)), script }));

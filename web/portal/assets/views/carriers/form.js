@@ -1,13 +1,16 @@
 // The form that adds or edits a carrier.
 
 import { edit, get, path, post, put } from '../../api.js';
+import { inputsOf } from '../../catalogue.js';
 import { toast } from '../../dialogs.js';
-import { checkbox, editObject, filled, integer, list, picker, readFields, section, select, text } from '../../editor.js';
-import { lines } from '../../forms.js';
-import { nameField, pair, refuseTaken } from '../pricing/common.js';
+import { checkbox, editObject, filled, readFields, section, select } from '../../editor.js';
+import { changed, lines } from '../../forms.js';
+import { pair, refuseTaken } from '../pricing/common.js';
 
 /** @typedef {import('../../editor.js').Field} Field */
 /** @typedef {import('../../editor.js').Values} Values */
+
+const inputs = inputsOf('carriers');
 
 /**
  * sipSection is a section whose fields belong to the carrier's object sip.
@@ -33,33 +36,24 @@ const authoritiesField = {
   read: form => ({ tlsCa: String(form.get('tlsCa')).trim() && form.get('tlsCa') }),
 };
 
+/** @param {import('../../tables.js').Input} input */
+const shortLists = input => input.kind === 'list' && { rows: 2 };
+
 const sipFields = [
-  sipSection('Caller ID',
-    text('From domain', 'fromDomain', { maxlength: 253,
-      says: 'Empty: the carrier’s host if the nodes register, or else the node’s address.' }),
-    text('From user', 'fromUser', { maxlength: 255, says: 'For carriers that want a fixed user. Empty: the caller ID.' }),
-    select('Identity header', 'identityHeader', [['', 'P-Asserted-Identity'], ['preferred', 'P-Preferred-Identity'], ['none', 'None']]),
-    select('Withheld numbers', 'privacy', [['', 'Privacy header and anonymous From'], ['header', 'Privacy header only']]),
-    select('Forwarded and transferred calls show', 'forwardedCallerId', [['', 'The original caller'], ['own', 'The customer’s own number'],
-      ['own-identity', 'The caller in From, the customer in the identity header']])),
-  sipSection('Proxy, headers and redirects',
-    text('Outbound proxy', 'proxy', { maxlength: 255, says: 'A host, or host:port.' }),
-    text('Authentication name', 'login', { maxlength: 255, says: 'If it differs from the username.' }),
-    headersField,
-    select('Follow redirects', 'redirects',
-      [['', 'Never'], ['same-number', 'To the same number'], ['any-number', 'To any allowed number that costs no more']]),
-    list('Other hosts that it may redirect to', 'redirectHosts', { rows: 2, says: 'Such as 192.0.2.0/24 or *.example.net.' })),
+  sipSection('Caller ID', ...inputs.section('caller-id')),
+  sipSection('Proxy, headers and redirects', ...inputs.section('proxy'), headersField, ...inputs.section('redirects', shortLists)),
   sipSection('Encryption',
     select('SRTP', 'srtp', [['', 'SDES with TLS, otherwise off'], ['sdes', 'SDES'], ['dtls', 'DTLS'], ['off', 'Off']]),
-    text('Name in its certificate', 'tlsName', { maxlength: 253, says: 'Empty: the host of the proxy, or else of the address.' }),
-    checkbox('Accept a wildcard certificate', 'tlsWildcard'),
-    authoritiesField),
+    ...inputs.section('tls'), authoritiesField),
 ];
+
+/** sipDefaults are not sent, so that a carrier has only the SIP settings that somebody chose. */
+const sipDefaults = { identityHeader: 'asserted', privacy: 'anonymous', forwardedCallerId: 'original', redirects: 'off' };
 
 /** @type {Field} */
 const sipField = {
   draw: carrier => sipFields.map(f => f.draw(carrier)),
-  read: form => ({ sip: filled(readFields(sipFields, form)) }),
+  read: form => ({ sip: changed(sipDefaults, filled(readFields(sipFields, form))) ?? {} }),
 };
 
 /**
@@ -67,23 +61,12 @@ const sipField = {
  * @param {Field | false} [extra]
  */
 const fields = (passwordHint, extra = false) => [
-  nameField,
-  text('SIP address', 'address', { required: true, maxlength: 255, autocomplete: 'off',
-    says: 'Such as sip.example.net or 192.0.2.1:5060.' }),
-  select('Transport', 'transport', [['udp', 'UDP'], ['tcp', 'TCP'], ['tls', 'TLS'], ['dns', 'As its DNS records say']]),
-  pair(
-    text('Username', 'username', { maxlength: 255, autocomplete: 'off', says: 'Empty: it trusts your addresses.' }),
-    text('Password', 'password', { type: 'password', maxlength: 255, autocomplete: 'new-password', says: passwordHint || undefined })),
-  checkbox('Register with this carrier', 'register'),
-  picker('Cost tariff', 'tariff', { path: '/tariffs' }, { says: 'What it charges you, for least-cost routing and margins. Optional.' }),
+  ...inputs.section('connection', i => i.kind === 'text' && { autocomplete: 'off' }),
+  pair(inputs.one('username', { autocomplete: 'off' }), inputs.one('password', { says: passwordHint || undefined })),
+  ...inputs.section('settings'),
   extra,
   section('Dialling and limits',
-    text('Dial prefix', 'before', { maxlength: 17, says: 'Sent before the country code: +, 00, other digits, or nothing.' }),
-    list('Codecs', 'codecs', { rows: 2, says: 'In order of preference. Empty: PCMA, PCMU, G722 and G729.' }),
-    pair(
-      integer('Concurrent calls', 'atOnce', { placeholder: 'No limit' }),
-      integer('Calls per second', 'perSecond', { placeholder: 'No limit' })),
-    checkbox('Switched off', 'off', { says: 'It gets no calls.' })),
+    ...inputs.section('dialling', shortLists), pair(...inputs.section('limits', () => ({ placeholder: 'No limit' }))), inputs.one('off')),
   sipField,
 ];
 

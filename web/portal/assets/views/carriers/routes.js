@@ -1,9 +1,10 @@
 // The routes, which choose the carriers for a number.
 
 import { path, post } from '../../api.js';
+import { inputsOf } from '../../catalogue.js';
 import { toast } from '../../dialogs.js';
 import { button, h, table } from '../../dom.js';
-import { checkbox, editObject, filled, integer, picker, removeObject, section, text } from '../../editor.js';
+import { editObject, filled, removeObject, section, text } from '../../editor.js';
 import { finder, panel } from '../../parts.js';
 import { actions, pair, zoneField } from '../pricing/common.js';
 import { explainDestination, testCall } from './checks.js';
@@ -42,15 +43,15 @@ export const routesPanel = routes => panel('Routes',
     table('The longest prefix wins, then the lowest priority value, then the lowest cost.', columns, routes,
       'A route sends the calls to a prefix through a carrier. Without one, no outbound call can be made.')));
 
+const inputs = inputsOf('routes');
+const priorityField = inputs.one('priority', { placeholder: '0' });
+
 async function addRoute() {
   const fields = [
-    picker('Carrier', 'carrier', { path: '/carriers' }, { required: true }),
-    text('Prefix', 'prefix', { type: 'tel', maxlength: 64, placeholder: 'All numbers', says: 'With the country code, such as +49.' }),
-    pair(
-      integer('Priority', 'priority', { max: 1000, placeholder: '0', says: 'Lower values are tried first.' }),
-      integer('Weight', 'weight', { min: 1, max: 1000, placeholder: '1', says: 'Its share among equal routes.' })),
-    section('Only at certain times',
-      text('Days and times', 'when', { maxlength: 64, says: 'Such as mon-fri 08:00-18:00.' }), zoneField('Time zone')),
+    inputs.one('carrier'),
+    ...inputs.section('match', i => i.path === 'prefix' && { placeholder: 'All numbers' }),
+    pair(priorityField, inputs.one('weight', { placeholder: '1' })),
+    section('Only at certain times', ...inputs.section('times'), zoneField('Time zone')),
   ];
   if (await editObject('New route', fields, {}, values => post('/routes', filled(values)), 'Add')) toast('Added the route.');
 }
@@ -59,13 +60,11 @@ async function addRoute() {
 async function addShortRoute(kind) {
   const emergency = kind === 'emergency';
   const fields = [
-    picker('Carrier', 'carrier', { path: '/carriers' }, { required: true }),
+    inputs.one('carrier'),
     text('Number', 'prefix', { pattern: '[0-9]{2,6}', required: !emergency,
       says: emergency ? 'Empty: all emergency numbers of the country.' : 'Such as 116117. Tariffs need a rate for short numbers.' }),
-    emergency && text('Only for phones in', 'country', { pattern: '[A-Za-z]{2}', says: 'A country, such as DE. Empty: all phones.' }),
-    emergency && checkbox('Send the phone’s location (PIDF-LO)', 'pidfLo', { says: 'Otherwise the carrier goes by the caller ID.' }),
-    emergency && checkbox('Send location ids', 'locationIds', { says: 'For a carrier with which the addresses are registered.' }),
-    integer('Priority', 'priority', { max: 1000, placeholder: '0', says: 'Lower values are tried first.' }),
+    ...emergency ? inputs.section('emergency', i => i.path === 'country' && { pattern: '[A-Za-z]{2}' }) : [],
+    priorityField,
   ];
   const title = emergency ? 'New emergency route' : 'New short number';
   if (await editObject(title, fields, {}, values => post('/routes', filled({ ...values, kind })), 'Add')) toast('Added the route.');

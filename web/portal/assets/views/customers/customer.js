@@ -1,9 +1,10 @@
 // A customer's page: its accounts and access numbers, and links to its other objects.
 
 import { edit, get, path } from '../../api.js';
+import { inputsOf } from '../../catalogue.js';
 import { toast } from '../../dialogs.js';
 import { button, h, time, word } from '../../dom.js';
-import { editObject, text } from '../../editor.js';
+import { editObject } from '../../editor.js';
 import { Listing } from '../../listing.js';
 import { pages } from '../../pages.js';
 import { head, link } from '../../parts.js';
@@ -17,7 +18,7 @@ import { actionPanel, breadcrumbs, removeRestorable, restore } from './common.js
 
 /** @typedef {import('../../editor.js').Values} Values */
 
-export const fields = [text('Name', 'name', { required: true, maxlength: 255 })];
+export const fields = inputsOf('customers').section('settings');
 
 const accounts = new Listing('accounts');
 const numbers = new Listing('numbers');

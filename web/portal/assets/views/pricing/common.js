@@ -1,25 +1,22 @@
 // What the pages for prices, carriers and call rules share.
 
 import { get, Refused } from '../../api.js';
+import { inputsOf } from '../../catalogue.js';
 import { h } from '../../dom.js';
-import { select, text } from '../../editor.js';
+import { text } from '../../editor.js';
 import { link } from '../../parts.js';
+import { tables } from '../../tables.js';
 
 /** @typedef {import('../../editor.js').Values} Values */
 /** @typedef {import('../../editor.js').Field} Field */
 
 /** @type {Record<string, string>} */
-export const services = {
-  conferencing: 'Conferencing', incoming: 'Inbound calls', outgoing: 'Outbound calls', 'on-net': 'On-net calls', video: 'Video',
-  short: 'Short numbers', transcription: 'Transcription',
-};
+export const services = Object.fromEntries(tables.rates.find(i => i.path === 'service')?.choices ?? []);
 
-export const serviceField = select('Service', 'service', Object.entries(services));
+export const serviceField = inputsOf('rates').one('service');
 
-export const currencyField = text('Currency', 'currency',
-  { required: true, pattern: '[A-Za-z]{3}', title: 'Three letters, such as EUR', says: 'Such as EUR. It cannot be changed later.' });
-
-export const nameField = text('Name', 'name', { required: true, maxlength: 255, autocomplete: 'off' });
+/** currencyFormat also accepts lower case, which the forms convert. */
+export const currencyFormat = { pattern: '[A-Za-z]{3}', title: 'Three letters, such as EUR' };
 
 /**
  * international returns a stored prefix as the API must get it back. Without the plus, it could be read as a national number.

@@ -1,8 +1,9 @@
 // The dialogs that add, edit, block and remove rates.
 
 import { path, put, remove } from '../../api.js';
+import { inputsOf } from '../../catalogue.js';
 import { ask, toast } from '../../dialogs.js';
-import { amount, editObject, filled, integer, section, text } from '../../editor.js';
+import { editObject, filled, section } from '../../editor.js';
 import { field, lines } from '../../forms.js';
 import { query } from '../../listing.js';
 import { international, pair, prefixText, serviceField, services, zoneField } from './common.js';
@@ -44,25 +45,22 @@ function readPeriod(line) {
   return { when: when.trim(), perMinute };
 }
 
-const destinationField = text('Destination', 'name', { maxlength: 255, autocomplete: 'off', says: 'Such as Germany Mobile. Optional.' });
+const inputs = inputsOf('rates');
+const destinationField = inputs.one('name', { autocomplete: 'off' });
 
-/** @param {string} label @param {string} name @param {import('../../editor.js').Attributes} attributes */
-const seconds = (label, name, attributes) => integer(`${label} (s)`, name, { max: 86400, ...attributes });
+/** @type {(name: string, currency: string) => Field[]} */
+const inputsWithCurrency = (name, currency) => inputs.section(name, i => i.kind === 'money' && { label: `${i.label} (${currency})` });
 
 /** @param {Tariff} t */
 const priceFields = ({ currency }) => [
   destinationField,
-  amount(`Price per minute (${currency})`, 'perMinute', { required: true }),
-  pair(
-    seconds('First interval', 'firstSeconds', { required: true, min: 1 }),
-    seconds('Next intervals', 'nextSeconds', { required: true, min: 1 })),
+  ...inputsWithCurrency('price', currency),
+  pair(...inputs.section('intervals')),
   startField('Empty: now. Calls in progress keep their price.'),
   section('Fees, limits and off-peak prices',
-    amount(`Connection fee (${currency})`, 'connect'),
-    pair(amount('Minimum charge', 'least', { placeholder: currency }), amount('Maximum charge', 'most', { placeholder: currency })),
-    pair(
-      seconds('Free time', 'freeSeconds', { says: 'At the start of each call.' }),
-      seconds('Grace time', 'graceSeconds', { says: 'Shorter calls are free.' })),
+    ...inputsWithCurrency('fees', currency),
+    pair(...inputs.section('limits', () => ({ placeholder: currency }))),
+    pair(...inputs.section('free')),
     periodsField, zoneField('Time zone of the periods')),
 ];
 
@@ -80,8 +78,7 @@ const withdraw = (t, r) => remove(ratesOf(t) + query({ ...keyOf(r), from: r.from
  * @param {string} [service] the one to preselect
  */
 export async function addRate(t, service) {
-  const prefix = text('Prefix', 'prefix', { type: 'tel', maxlength: 64, autocomplete: 'off', placeholder: 'All numbers',
-    says: 'With the country code, such as +49 151. For all but outbound calls, that of the access number.' });
+  const prefix = inputs.one('prefix', { autocomplete: 'off', placeholder: 'All numbers' });
   const initial = { service, firstSeconds: 60, nextSeconds: 60 };
   const added = await editObject('New rate', [serviceField, prefix, ...priceFields(t)], initial, v => put(ratesOf(t), filled(v)), 'Add');
   if (added) toast(`Set the rate for ${prefixText(added.prefix).toLowerCase()}.`);
@@ -105,7 +102,7 @@ export async function editRate(t, r) {
 
 /** @param {Tariff} t */
 export async function blockPrefix(t) {
-  const prefix = text('Prefix', 'prefix', { type: 'tel', required: true, maxlength: 64, autocomplete: 'off',
+  const prefix = inputs.one('prefix', { required: true, autocomplete: 'off',
     says: 'Such as +49 900. Outbound calls to it are refused, even if a shorter prefix has a rate.' });
   const blocked = await editObject('Block prefix', [prefix, destinationField, startField('Empty: now.')], {},
     values => put(ratesOf(t), { ...filled(values), ...noPrice, service: 'outgoing', state: 'blocked' }), 'Block');
