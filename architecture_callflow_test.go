@@ -44,6 +44,9 @@ var forbiddenCode = []struct{ pkg, code, why string }{
 		"add a rule to package rights instead of testing a right here"},
 	{`^(cmd|cli|server)($|/)`, `\brpc\.(Handle|Receive|Call|Ask|Order)[[(]`,
 		"these folders hold wiring and commands; a protocol belongs to the package of its subject"},
+	{telephony + `|^(api|billing|cluster|conference|server|sites|store)($|/)`,
+		`for .*(\b(node|peer|site)\b.* := range |range .*(?i:nodes|peers|others|holders|reachable)\b).*\n\s*(go |\w+\.Go\()`,
+		"query several nodes with package internal/fanout"},
 }
 
 // sourceFiles returns the text of a package's files by path, without its tests.

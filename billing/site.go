@@ -2,12 +2,12 @@ package billing
 
 import (
 	"context"
-	"sync"
 	"time"
 
 	"github.com/conclave-voice/conclave/cluster/certs"
 	"github.com/conclave-voice/conclave/cluster/membership"
 	"github.com/conclave-voice/conclave/cluster/rpc"
+	"github.com/conclave-voice/conclave/internal/fanout"
 	"github.com/conclave-voice/conclave/store"
 	"github.com/conclave-voice/conclave/store/money"
 )
@@ -76,17 +76,13 @@ func (p SitePeers) Serve(usage func(store.AccountID) CallUsage) {
 func (p SitePeers) Usage(ctx context.Context, account store.AccountID) (sum CallUsage) {
 	ctx, cancel := context.WithTimeout(ctx, usageTimeout)
 	defer cancel()
-	var mu sync.Mutex
-	var asked sync.WaitGroup
-	for _, node := range p.View.SitePeers() {
-		asked.Go(func() {
-			if usage, err := rpc.Call[store.AccountID, CallUsage](ctx, p.Client, node, methodUsage, account); err == nil {
-				mu.Lock()
-				defer mu.Unlock()
-				sum.Calls, sum.Spend = sum.Calls+usage.Calls, sum.Spend+usage.Spend
-			}
-		})
+	query := func(ctx context.Context, node certs.Identity) (CallUsage, error) {
+		return rpc.Call[store.AccountID, CallUsage](ctx, p.Client, node, methodUsage, account)
 	}
-	asked.Wait()
+	for usage, err := range fanout.ByArrival(ctx, p.View.SitePeers(), query) {
+		if err == nil {
+			sum.Calls, sum.Spend = sum.Calls+usage.Calls, sum.Spend+usage.Spend
+		}
+	}
 	return sum
 }

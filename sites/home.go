@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/conclave-voice/conclave/internal/fanout"
 	"github.com/conclave-voice/conclave/store"
 )
 
@@ -30,16 +31,16 @@ func (c *Cluster) askHome(ctx context.Context, site string, room store.Room, ove
 		return Assignment{}, fmt.Errorf("no node of site %s is known", site)
 	}
 	ctx, cancel := context.WithTimeout(ctx, queryTimeout)
-	defer cancel()
 	answers, signs := make(chan answer, len(nodes)), make(chan error, len(nodes))
 	mixers := slices.Concat(given, c.config.Mixers(room.ID))
-	for _, node := range nodes {
-		go func() {
-			a, err := c.config.Peers.WhereIs(ctx, node.Place, room, over, mixers...)
-			answers <- answer{a, err}
-		}()
-		go func() { signs <- c.ping(ctx, node.Place, l) }()
-	}
+	awaitQueries := fanout.Start(nodes, func(node Node) {
+		a, err := c.config.Peers.WhereIs(ctx, node.Place, room, over, mixers...)
+		answers <- answer{a, err}
+	})
+	awaitPings := fanout.Start(nodes, func(node Node) { signs <- c.ping(ctx, node.Place, l) })
+	defer awaitQueries()
+	defer awaitPings()
+	defer cancel()
 	return c.firstAnswer(site, len(nodes), answers, signs)
 }
 

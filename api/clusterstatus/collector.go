@@ -8,12 +8,11 @@ import (
 	"sync"
 	"time"
 
-	"golang.org/x/sync/errgroup"
-
 	"github.com/conclave-voice/conclave/api/v1"
 	"github.com/conclave-voice/conclave/cluster/membership"
 	"github.com/conclave-voice/conclave/cluster/registry"
 	"github.com/conclave-voice/conclave/cluster/rpc"
+	"github.com/conclave-voice/conclave/internal/fanout"
 	"github.com/conclave-voice/conclave/internal/fault"
 	"github.com/conclave-voice/conclave/sites/reach"
 	"github.com/conclave-voice/conclave/store"
@@ -142,30 +141,24 @@ func collect[Req, Resp any](ctx context.Context, c *Collector, method string, re
 	add func(v1.Node, Resp, error)) {
 	ctx, cancel := context.WithTimeout(ctx, collectTimeout)
 	defer cancel()
-	var g errgroup.Group
-	g.SetLimit(membership.FanOut)
 	var mu sync.Mutex
-	for _, n := range c.Nodes() {
-		g.Go(func() error {
-			var response Resp
-			var err error
-			switch id := c.local.View.Identity(n.Site, n.Node); {
-			case id == c.local.View.Self():
-				response = local(request)
-			case n.Outdated:
-				err = c.local.View.CheckPeer(id)
-			case !n.Alive:
-				err = fmt.Errorf("dead by gossip since %s", n.Since.Format(time.RFC3339))
-			default:
-				response, err = rpc.Call[Req, Resp](ctx, c.client, id, method, request)
-			}
-			mu.Lock()
-			defer mu.Unlock()
-			add(n, response, err)
-			return nil
-		})
-	}
-	_ = g.Wait()
+	fanout.EachLimited(membership.FanOut, c.Nodes(), func(n v1.Node) {
+		var response Resp
+		var err error
+		switch id := c.local.View.Identity(n.Site, n.Node); {
+		case id == c.local.View.Self():
+			response = local(request)
+		case n.Outdated:
+			err = c.local.View.CheckPeer(id)
+		case !n.Alive:
+			err = fmt.Errorf("dead by gossip since %s", n.Since.Format(time.RFC3339))
+		default:
+			response, err = rpc.Call[Req, Resp](ctx, c.client, id, method, request)
+		}
+		mu.Lock()
+		defer mu.Unlock()
+		add(n, response, err)
+	})
 }
 
 func newDetail(s v1.Site) v1.SiteDetail {

@@ -4,8 +4,8 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"sync"
 
+	"github.com/conclave-voice/conclave/internal/fanout"
 	"github.com/conclave-voice/conclave/store"
 	"golang.org/x/sync/errgroup"
 )
@@ -63,17 +63,13 @@ func (k *Keeper) Recall(ctx context.Context, accounts ...store.AccountID) {
 // recall asks the holders to yield, and updates the store on their behalf, because a holder may be unable to reach it. It returns how many
 // leases are still held.
 func (k *Keeper) recall(ctx context.Context, account store.AccountID, holders []store.LeaseHolder) (missed int) {
-	answers := make([]store.LeaseRequest, len(holders))
-	var asking sync.WaitGroup
-	for i, holder := range holders {
-		asking.Go(func() {
-			var err error
-			if answers[i], err = k.ask(ctx, holder, account); err != nil {
-				k.config.Logger.Debug("lease recall failed", "account", account, "holder", holder.Node, "error", err)
-			}
-		})
-	}
-	asking.Wait()
+	answers := fanout.All(holders, func(holder store.LeaseHolder) store.LeaseRequest {
+		answer, err := k.ask(ctx, holder, account)
+		if err != nil {
+			k.config.Logger.Debug("lease recall failed", "account", account, "holder", holder.Node, "error", err)
+		}
+		return answer
+	})
 	var requests []store.LeaseRequest
 	for i, r := range answers {
 		if r.Account == account && r.Holder == holders[i] {

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/conclave-voice/conclave/callflow/call"
+	"github.com/conclave-voice/conclave/internal/fanout"
 	"github.com/conclave-voice/conclave/internal/fault"
 	"github.com/conclave-voice/conclave/store"
 )
@@ -93,16 +94,11 @@ func (n *Counter) countAll(ctx context.Context, q Query) []int {
 	}
 	ctx, cancel := context.WithTimeout(ctx, queryTimeout)
 	defer cancel()
-	nodes := n.peers.Others()
-	answers := make(chan []int, len(nodes))
-	for _, node := range nodes {
-		go func() {
-			counts, _ := n.peers.Count(ctx, node, q) // a node without an answer counts nothing
-			answers <- counts
-		}()
-	}
-	for range nodes {
-		counts := <-answers
+	answers := fanout.All(n.peers.Others(), func(node store.Place) []int {
+		counts, _ := n.peers.Count(ctx, node, q) // a node without an answer counts nothing
+		return counts
+	})
+	for _, counts := range answers {
 		for i := range min(len(sums), len(counts)) {
 			sums[i] += counts[i]
 		}

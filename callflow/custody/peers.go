@@ -3,16 +3,15 @@ package custody
 import (
 	"context"
 	"fmt"
-	"sync/atomic"
+	"slices"
 	"time"
-
-	"golang.org/x/sync/errgroup"
 
 	"github.com/conclave-voice/conclave/cluster/certs"
 	"github.com/conclave-voice/conclave/cluster/membership"
 	"github.com/conclave-voice/conclave/cluster/raftgroup"
 	"github.com/conclave-voice/conclave/cluster/registry"
 	"github.com/conclave-voice/conclave/cluster/rpc"
+	"github.com/conclave-voice/conclave/internal/fanout"
 	"github.com/conclave-voice/conclave/sip/signaling"
 	"github.com/conclave-voice/conclave/store"
 )
@@ -69,19 +68,12 @@ func (f Peers) Transfer(ctx context.Context, node string, call store.CallID, fro
 func (f Peers) PassOn(ctx context.Context, r signaling.StrayRequest) bool {
 	ctx, cancel := context.WithTimeout(ctx, strayTimeout)
 	defer cancel()
-	var found atomic.Bool
-	var g errgroup.Group
-	g.SetLimit(membership.FanOut)
-	for _, node := range f.View.SitePeers() {
-		g.Go(func() error {
-			if has, _ := rpc.Call[signaling.StrayRequest, bool](ctx, f.Client, node, methodStray, r); has { // false after an error
-				found.Store(true)
-			}
-			return nil
-		})
-	}
-	_ = g.Wait()
-	return found.Load()
+	// No request is cancelled early, because two nodes have the dialog during a takeover.
+	answers := fanout.AllLimited(membership.FanOut, f.View.SitePeers(), func(node certs.Identity) bool {
+		has, _ := rpc.Call[signaling.StrayRequest, bool](ctx, f.Client, node, methodStray, r) // false after an error
+		return has
+	})
+	return slices.Contains(answers, true)
 }
 
 // ActiveCalls returns a test for calls that a node of the site has, or is about to take over (billing.LiveCalls).

@@ -10,6 +10,7 @@ import (
 
 	"github.com/conclave-voice/conclave/cluster/certs"
 	"github.com/conclave-voice/conclave/cluster/rpc"
+	"github.com/conclave-voice/conclave/internal/fanout"
 	"github.com/conclave-voice/conclave/sip/signaling"
 )
 
@@ -95,23 +96,15 @@ func (s *Scout) join(hop signaling.NextHop) (_ *search, isNew bool) {
 
 func (s *Scout) search(ctx context.Context, hop signaling.NextHop) (best string) {
 	ctx, cancel := clockwork.WithTimeout(ctx, s.Clock, scoutTimeout)
-	var probes sync.WaitGroup
-	defer probes.Wait()
-	defer cancel()
 	others := s.Others()
 	reached := make(chan string, len(others)+1)
-	probes.Go(func() {
-		if s.Probe(ctx, hop) == nil {
-			reached <- ""
+	wait := fanout.Start(append([]string{""}, others...), func(node string) { // "" is this node
+		if node == "" && s.Probe(ctx, hop) == nil || node != "" && s.Ask(ctx, node, hop) {
+			reached <- node
 		}
 	})
-	for _, node := range others {
-		probes.Go(func() {
-			if s.Ask(ctx, node, hop) {
-				reached <- node
-			}
-		})
-	}
+	defer wait()
+	defer cancel()
 	var decided <-chan time.Time
 	for {
 		select {

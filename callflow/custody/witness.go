@@ -9,6 +9,7 @@ import (
 
 	"github.com/conclave-voice/conclave/cluster/certs"
 	"github.com/conclave-voice/conclave/cluster/rpc"
+	"github.com/conclave-voice/conclave/internal/fanout"
 )
 
 const (
@@ -71,13 +72,8 @@ func (w *Witnesses) LastHeard(run NodeRun) time.Time {
 func (w *Witnesses) askAll(run NodeRun) (last time.Time) {
 	ctx, cancel := clockwork.WithTimeout(context.Background(), w.Clock, witnessTimeout)
 	defer cancel()
-	asked, others := w.Clock.Now(), w.Others()
-	silences := make([]time.Duration, len(others))
-	var asking sync.WaitGroup
-	for i, node := range others {
-		asking.Go(func() { silences[i] = w.Ask(ctx, node, run) })
-	}
-	asking.Wait()
+	asked := w.Clock.Now()
+	silences := fanout.All(w.Others(), func(node certs.Identity) time.Duration { return w.Ask(ctx, node, run) })
 	for _, silence := range silences {
 		if heard := asked.Add(-silence); silence > 0 && heard.After(last) {
 			last = heard

@@ -14,6 +14,7 @@ import (
 	"github.com/hashicorp/go-hclog"
 	"github.com/jonboulle/clockwork"
 
+	"github.com/conclave-voice/conclave/internal/fanout"
 	"github.com/conclave-voice/conclave/internal/quota"
 	"github.com/conclave-voice/conclave/store"
 )
@@ -194,13 +195,11 @@ func (h *Hub) subscribeEverywhere(w Subscription) {
 	}
 	ctx, cancel := context.WithTimeout(h.open, rpcTimeout)
 	defer cancel()
-	var told sync.WaitGroup
+	var nodes []store.Place
 	for _, site := range append(h.cluster.Sites(), h.config.Site) {
-		for _, node := range h.cluster.Nodes(site) {
-			told.Go(func() { _ = h.cluster.Subscribe(ctx, node, w) }) // the next renewal retries
-		}
+		nodes = append(nodes, h.cluster.Nodes(site)...)
 	}
-	told.Wait()
+	fanout.Each(nodes, func(node store.Place) { _ = h.cluster.Subscribe(ctx, node, w) }) // the next renewal retries
 }
 
 // Stats has current values, and totals since the start.

@@ -3,10 +3,10 @@ package member
 import (
 	"context"
 	"slices"
-	"sync"
 	"time"
 
 	"github.com/conclave-voice/conclave/conference"
+	"github.com/conclave-voice/conclave/internal/fanout"
 	"github.com/conclave-voice/conclave/sites"
 	"github.com/conclave-voice/conclave/store"
 )
@@ -72,19 +72,15 @@ func (s *Service) isAlive(node store.Place) bool {
 func (s *Service) findQuorumless(room store.RoomID, site string) (where sites.Assignment) {
 	ctx, cancel := context.WithTimeout(context.Background(), searchInterval)
 	defer cancel()
-	var asking sync.WaitGroup
-	var first sync.Once
-	for _, node := range slices.DeleteFunc(s.config.Focus.Nodes(), func(node store.Place) bool { return node.Site != site }) {
-		asking.Go(func() {
-			for _, c := range s.config.Focus.Running(ctx, node, conference.Query{Room: room}) {
-				if c.Row.Kind == store.KindLocal {
-					first.Do(func() { where = sites.Assignment{Focus: node, Kind: store.KindLocal, Epoch: c.Row.Epoch, Alone: true} })
-					cancel()
-				}
+	nodes := slices.DeleteFunc(s.config.Focus.Nodes(), func(node store.Place) bool { return node.Site != site })
+	where, _ = fanout.First(ctx, nodes, func(ctx context.Context, node store.Place) (sites.Assignment, bool) {
+		for _, c := range s.config.Focus.Running(ctx, node, conference.Query{Room: room}) {
+			if c.Row.Kind == store.KindLocal {
+				return sites.Assignment{Focus: node, Kind: store.KindLocal, Epoch: c.Row.Epoch, Alone: true}, true
 			}
-		})
-	}
-	asking.Wait()
+		}
+		return sites.Assignment{}, false
+	})
 	return where
 }
 

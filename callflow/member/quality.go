@@ -3,6 +3,8 @@ package member
 import (
 	"cmp"
 	"context"
+	"maps"
+	"slices"
 	"sync"
 
 	"github.com/conclave-voice/conclave/callflow/call"
@@ -10,6 +12,7 @@ import (
 	"github.com/conclave-voice/conclave/callflow/focus"
 	"github.com/conclave-voice/conclave/callflow/leg"
 	"github.com/conclave-voice/conclave/internal/contain"
+	"github.com/conclave-voice/conclave/internal/fanout"
 	"github.com/conclave-voice/conclave/media/session"
 	"github.com/conclave-voice/conclave/store"
 )
@@ -169,27 +172,23 @@ func (s *Service) legsOf(id store.ParticipantID) (*leg.Leg, *focusLeg) {
 func (s *Service) addFoci(ctx context.Context, known map[store.ParticipantID]mediastats.Quality, relayed map[store.Place][]*focusLeg) {
 	ctx, cancel := context.WithTimeout(ctx, focus.ReportTimeout)
 	defer cancel()
-	var mu sync.Mutex
-	var queries sync.WaitGroup
-	for node, legs := range relayed {
-		queries.Go(func() {
-			var there map[store.ParticipantID]mediastats.Quality
-			err := contain.Do("quality", s.node.Logger, func() (err error) {
-				there, err = s.config.Foci.Qualities(ctx, node, participantsOf(legs))
-				return err
-			})
-			if err != nil {
-				s.node.Logger.Debug("querying the media quality at the focus failed", "node", node.Node, "error", err)
-			}
-			mu.Lock()
-			defer mu.Unlock()
-			for _, l := range legs {
-				if q, reported := there[l.participant]; reported {
-					q.Media = mediastats.Relayed
-					known[l.participant] = known[l.participant].With(q)
-				}
-			}
+	nodes := slices.Collect(maps.Keys(relayed))
+	reports := fanout.All(nodes, func(node store.Place) (report map[store.ParticipantID]mediastats.Quality) {
+		err := contain.Do("quality", s.node.Logger, func() (err error) {
+			report, err = s.config.Foci.Qualities(ctx, node, participantsOf(relayed[node]))
+			return err
 		})
+		if err != nil {
+			s.node.Logger.Debug("querying the media quality at the focus failed", "node", node.Node, "error", err)
+		}
+		return report
+	})
+	for i, node := range nodes {
+		for _, l := range relayed[node] {
+			if q, reported := reports[i][l.participant]; reported {
+				q.Media = mediastats.Relayed
+				known[l.participant] = known[l.participant].With(q)
+			}
+		}
 	}
-	queries.Wait()
 }

@@ -3,12 +3,12 @@ package peers
 import (
 	"context"
 	"io"
-	"sync"
-	"sync/atomic"
 	"time"
 
 	"github.com/conclave-voice/conclave/cluster/certs"
 	"github.com/conclave-voice/conclave/cluster/rpc"
+	"github.com/conclave-voice/conclave/internal/fanout"
+	"github.com/conclave-voice/conclave/store"
 )
 
 const (
@@ -43,17 +43,8 @@ func (f *ChatFiles) Serve(open func(id string) (io.ReadSeekCloser, error)) {
 func (f *ChatFiles) Open(ctx context.Context, id string) (_ io.Reader, found bool) {
 	searching, cancel := context.WithTimeout(ctx, searchTimeout)
 	defer cancel()
-	var first atomic.Pointer[remoteFile]
-	var queries sync.WaitGroup
-	for _, node := range f.client.Others() {
-		queries.Go(func() {
-			file := &remoteFile{ctx: ctx, client: f.client, node: node, method: methodChatFile, request: fileRequest{ChatFile: id}}
-			if file.stat(searching) == nil {
-				first.CompareAndSwap(nil, file)
-				cancel()
-			}
-		})
-	}
-	queries.Wait()
-	return first.Load(), first.Load() != nil
+	return fanout.First(searching, f.client.Others(), func(searching context.Context, node store.Place) (io.Reader, bool) {
+		file := &remoteFile{ctx: ctx, client: f.client, node: node, method: methodChatFile, request: fileRequest{ChatFile: id}}
+		return file, file.stat(searching) == nil
+	})
 }

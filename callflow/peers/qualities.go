@@ -4,9 +4,9 @@ import (
 	"context"
 	"maps"
 	"slices"
-	"sync"
 	"time"
 
+	"github.com/conclave-voice/conclave/internal/fanout"
 	"github.com/conclave-voice/conclave/store"
 )
 
@@ -43,20 +43,20 @@ func (q *Qualities) Qualities(ctx context.Context, list []store.Participant) qua
 	}
 	ctx, cancel := context.WithTimeout(ctx, qualityTimeout)
 	defer cancel()
-	known := qualityReports{}
-	var mu sync.Mutex
-	var queries sync.WaitGroup
+	type batch struct {
+		node store.Place
+		ids  []store.ParticipantID
+	}
+	var batches []batch
 	for node, all := range at {
 		for ids := range slices.Chunk(all, callersPerQuery) {
-			queries.Go(func() {
-				got := q.ask(ctx, node, ids)
-				mu.Lock()
-				defer mu.Unlock()
-				maps.Copy(known, got)
-			})
+			batches = append(batches, batch{node, ids})
 		}
 	}
-	queries.Wait()
+	known := qualityReports{}
+	for _, reports := range fanout.All(batches, func(b batch) qualityReports { return q.ask(ctx, b.node, b.ids) }) {
+		maps.Copy(known, reports)
+	}
 	return known
 }
 

@@ -8,6 +8,7 @@ import (
 
 	"github.com/conclave-voice/conclave/cluster/rpc"
 	"github.com/conclave-voice/conclave/conference/recording/copies"
+	"github.com/conclave-voice/conclave/internal/fanout"
 	"github.com/conclave-voice/conclave/store"
 )
 
@@ -49,24 +50,14 @@ func (c *Copies) Open(ctx context.Context, s store.RecordingSegment, f store.Rec
 		return file, nil
 	}
 	unsure := !errors.Is(err, store.ErrNotFound) // a place that may have a copy has not answered
-	sources := c.sources(ctx, s, f, track)
-	asking, cancel := context.WithCancel(ctx)
-	defer cancel()
-	type answer struct {
-		source *remoteFile
-		err    error
-	}
-	answers := make(chan answer, len(sources))
-	for _, source := range sources {
-		go func() { answers <- answer{source, source.stat(asking)} }() // ends with cancel
-	}
-	for range sources {
-		switch a := <-answers; {
-		case a.err == nil:
-			return a.source, nil
-		case a.source.method == methodFile:
-			atWriter = a.err
-		case !errors.Is(a.err, store.ErrNotFound):
+	stat := func(ctx context.Context, source *remoteFile) (*remoteFile, error) { return source, source.stat(ctx) }
+	for source, err := range fanout.ByArrival(ctx, c.sources(ctx, s, f, track), stat) {
+		switch {
+		case err == nil:
+			return source, nil
+		case source.method == methodFile:
+			atWriter = err
+		case !errors.Is(err, store.ErrNotFound):
 			unsure = true
 		}
 	}

@@ -11,6 +11,7 @@ import (
 	"github.com/conclave-voice/conclave/callflow/member"
 	"github.com/conclave-voice/conclave/cluster/rpc"
 	"github.com/conclave-voice/conclave/conference"
+	"github.com/conclave-voice/conclave/internal/fanout"
 	"github.com/conclave-voice/conclave/store"
 )
 
@@ -88,31 +89,24 @@ func (e *Everywhere) originsAt(ctx context.Context, node store.Place,
 func (e *Everywhere) each(ctx context.Context, ask func(context.Context, store.Place) (enough bool, err error)) []Silence {
 	ctx, cancel := context.WithTimeout(ctx, e.timeout)
 	defer cancel()
-	var mu sync.Mutex
-	var silent []Silence
-	answered := false
-	var queries sync.WaitGroup
-	for _, node := range e.nodes() {
-		queries.Go(func() {
-			err := e.unreachable(node)
-			enough := false
-			if err == nil {
-				enough, err = ask(ctx, node)
-			}
-			mu.Lock()
-			defer mu.Unlock()
-			if err != nil {
-				silent = append(silent, Silence{Node: node, Why: e.describeFailure(err)})
-			}
-			if enough {
-				answered = true
-				cancel()
-			}
-		})
+	query := func(ctx context.Context, node store.Place) (enough bool, failure *Silence) {
+		err := e.unreachable(node)
+		if err == nil {
+			enough, err = ask(ctx, node)
+		}
+		if err != nil {
+			failure = &Silence{Node: node, Why: e.describeFailure(err)}
+		}
+		return enough, failure
 	}
-	queries.Wait()
-	if answered {
-		return nil
+	var silent []Silence
+	for enough, failure := range fanout.ByArrival(ctx, e.nodes(), query) {
+		if enough {
+			return nil
+		}
+		if failure != nil {
+			silent = append(silent, *failure)
+		}
 	}
 	return silent
 }

@@ -3,7 +3,6 @@ package standby
 import (
 	"context"
 	"slices"
-	"sync"
 	"time"
 
 	"github.com/conclave-voice/conclave/callflow/call"
@@ -12,6 +11,7 @@ import (
 	"github.com/conclave-voice/conclave/cluster/registry"
 	"github.com/conclave-voice/conclave/cluster/rpc"
 	"github.com/conclave-voice/conclave/cluster/serviceaddress"
+	"github.com/conclave-voice/conclave/internal/fanout"
 	"github.com/conclave-voice/conclave/sip/signaling"
 	"github.com/conclave-voice/conclave/store"
 )
@@ -191,17 +191,9 @@ func (a *Adopter) FindRoom(ctx context.Context, room store.RoomID) (site string)
 	if a.hosts(room) {
 		return c.self().Site
 	}
-	ctx, cancel := context.WithCancel(ctx)
-	defer cancel()
-	var asking sync.WaitGroup
-	var first sync.Once
-	for _, node := range c.Elsewhere() {
-		asking.Go(func() {
-			if has, _ := rpc.Call[store.RoomID, bool](ctx, c.Client, c.Identity(node), methodHosts, room); has { // false after an error
-				first.Do(func() { site = node.Site; cancel() })
-			}
-		})
-	}
-	asking.Wait()
+	site, _ = fanout.First(ctx, c.Elsewhere(), func(ctx context.Context, node store.Place) (string, bool) {
+		has, _ := rpc.Call[store.RoomID, bool](ctx, c.Client, c.Identity(node), methodHosts, room) // false after an error
+		return node.Site, has
+	})
 	return site
 }

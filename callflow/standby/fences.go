@@ -2,6 +2,7 @@ package standby
 
 import (
 	"context"
+	"maps"
 	"slices"
 	"sync"
 	"time"
@@ -9,6 +10,7 @@ import (
 	"github.com/conclave-voice/conclave/callflow/call"
 	"github.com/conclave-voice/conclave/callflow/call/ownership"
 	"github.com/conclave-voice/conclave/callflow/standby/siteloss"
+	"github.com/conclave-voice/conclave/internal/fanout"
 	"github.com/conclave-voice/conclave/internal/pacing"
 	"github.com/conclave-voice/conclave/sip/signaling"
 	"github.com/conclave-voice/conclave/store"
@@ -89,14 +91,11 @@ func (r *receiver) takeFenced(ctx context.Context, held *replica, calls []*call.
 	if len(takers) == 0 {
 		return // the first takeover has logged it
 	}
-	var sending sync.WaitGroup
-	for node, share := range divide(calls, nil, takers, m, r.Logger) {
-		sending.Go(func() {
-			for request := range share.requests(m.From) {
-				r.deliver(ctx, request, append([]string{node}, takers...))
-			}
-		})
-	}
-	sending.Wait()
+	shares := divide(calls, nil, takers, m, r.Logger)
+	fanout.Each(slices.Collect(maps.Keys(shares)), func(node string) {
+		for request := range shares[node].requests(m.From) {
+			r.deliver(ctx, request, append([]string{node}, takers...))
+		}
+	})
 	r.Node.Tasks.Go("site failover", func() { r.inheritSubscriptions(held, takers, m) })
 }

@@ -9,7 +9,9 @@ import (
 	"github.com/conclave-voice/conclave/callflow/call"
 	"github.com/conclave-voice/conclave/callflow/standby/siteloss"
 	"github.com/conclave-voice/conclave/cluster/certs"
+	"github.com/conclave-voice/conclave/cluster/gossip"
 	"github.com/conclave-voice/conclave/cluster/rpc"
+	"github.com/conclave-voice/conclave/internal/fanout"
 	"github.com/conclave-voice/conclave/internal/pacing"
 	"github.com/conclave-voice/conclave/replication/officestate"
 )
@@ -145,27 +147,21 @@ func (r *receiver) takeOver(ctx context.Context, held *replica, m call.Migration
 		return
 	}
 	shares := divide(calls, state.Addresses, takers, m, r.Logger)
-	var sending sync.WaitGroup
-	for _, node := range r.View.LiveAt(r.self().Site) { // each must learn of the loss
-		sending.Go(func() {
-			for request := range shares[node.Node].requests(held.site) {
-				r.deliver(ctx, request, append([]string{node.Node}, takers...))
-			}
-		})
-	}
+	wait := fanout.Start(r.View.LiveAt(r.self().Site), func(node gossip.Member) { // each must learn of the loss
+		for request := range shares[node.Node].requests(held.site) {
+			r.deliver(ctx, request, append([]string{node.Node}, takers...))
+		}
+	})
 	r.Bindings.Adopt(&held.bindings, r.self().Site, r.Clock.Now())
-	sending.Wait()
+	wait()
 	r.Node.Tasks.Go("site failover", func() { r.inheritSubscriptions(held, takers, m) })
 	ctx, cancel := context.WithTimeout(ctx, siteloss.SuspicionTime)
 	defer cancel()
-	for _, node := range r.Reachable() {
+	fanout.Each(r.Reachable(), func(node certs.Identity) {
 		if node.Site != r.self().Site && node.Site != held.site { // one that misses this keeps a local conference of its own
-			sending.Go(func() {
-				_, _ = rpc.Ask[adoptRequest, struct{}](ctx, r.Client, node, methodAdopt, adoptRequest{Site: held.site})
-			})
+			_, _ = rpc.Ask[adoptRequest, struct{}](ctx, r.Client, node, methodAdopt, adoptRequest{Site: held.site})
 		}
-	}
-	sending.Wait()
+	})
 }
 
 func (r *receiver) inheritSubscriptions(held *replica, takers []string, m call.Migration) {

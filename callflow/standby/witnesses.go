@@ -3,6 +3,7 @@ package standby
 import (
 	"context"
 	"errors"
+	"net/netip"
 	"slices"
 	"sync"
 	"time"
@@ -11,6 +12,7 @@ import (
 	"github.com/conclave-voice/conclave/cluster/certs"
 	"github.com/conclave-voice/conclave/cluster/gossip"
 	"github.com/conclave-voice/conclave/cluster/rpc"
+	"github.com/conclave-voice/conclave/internal/fanout"
 	"github.com/conclave-voice/conclave/sip/signaling"
 )
 
@@ -43,18 +45,16 @@ func (r *receiver) inquire(ctx context.Context, site string, copied replicaState
 		Evidence: siteloss.Evidence{Began: r.Clock.Now(), Isolated: len(copied.Witnesses) > 0, Heartbeats: map[string]time.Time{}}}
 	ctx, cancel := context.WithTimeout(ctx, siteloss.Timing(copied.Timeout).Inquiry())
 	defer cancel()
-	var asking sync.WaitGroup
-	for _, m := range q.witnesses() {
-		asking.Go(func() { q.askNode(ctx, m) })
+	nodes := r.nodesAt(site)
+	waits := []func(){
+		fanout.Start(q.witnesses(), func(m gossip.Member) { q.askNode(ctx, m) }),
+		fanout.Start(copied.SIP, func(address netip.AddrPort) { q.askSIP(ctx, address.String()) }),
+		fanout.Start(nodes, func(m gossip.Member) { q.askSIP(ctx, m.Addresses.SIP) }),
+		fanout.Start(nodes, func(m gossip.Member) { q.askDatabase(ctx, m) }),
 	}
-	for _, address := range copied.SIP {
-		asking.Go(func() { q.askSIP(ctx, address.String()) })
+	for _, wait := range waits {
+		wait()
 	}
-	for _, m := range r.nodesAt(site) {
-		asking.Go(func() { q.askSIP(ctx, m.Addresses.SIP) })
-		asking.Go(func() { q.askDatabase(ctx, m) })
-	}
-	asking.Wait()
 	q.heard(r.Liveness.lastHeard(site))
 	q.Ended, q.Isolated = r.Clock.Now(), q.Isolated || r.Group.Status().Leader == ""
 	return q.Evidence

@@ -4,7 +4,6 @@ import (
 	"context"
 	"net/netip"
 	"strings"
-	"sync"
 
 	"github.com/conclave-voice/conclave/callflow/call"
 	"github.com/conclave-voice/conclave/callflow/dialplan"
@@ -14,6 +13,7 @@ import (
 	"github.com/conclave-voice/conclave/callflow/rights"
 	"github.com/conclave-voice/conclave/conference"
 	"github.com/conclave-voice/conclave/conference/roster"
+	"github.com/conclave-voice/conclave/internal/fanout"
 	"github.com/conclave-voice/conclave/sip/signaling"
 	"github.com/conclave-voice/conclave/store"
 )
@@ -48,27 +48,19 @@ func (r Replaced) found() bool { return r.Refusal == nil || *r.Refusal != *noSuc
 
 // replaceAnywhere runs Replace at the node that has the call. It asks the others in parallel, because one of them may be down.
 func (s *Service) replaceAnywhere(r Replacement) Replaced {
-	var asking sync.WaitGroup
-	defer asking.Wait()
 	ctx, cancel := context.WithTimeout(context.Background(), 2*focus.RPCTimeout) // that node asks a focus in turn
 	defer cancel()
 	result := s.Replace(ctx, r)
 	if result.found() || s.peers == nil {
 		return result
 	}
-	nodes := s.peers.Others()
-	results := make(chan Replaced, len(nodes))
-	for _, node := range nodes {
-		asking.Go(func() {
-			result, err := s.peers.Replace(ctx, node, r)
-			if err != nil {
-				result = Replaced{Refusal: noSuchCall}
-			}
-			results <- result
-		})
-	}
-	for range nodes {
-		if result = <-results; result.found() {
+	replace := func(ctx context.Context, node store.Place) (Replaced, error) { return s.peers.Replace(ctx, node, r) }
+	for answer, err := range fanout.ByArrival(ctx, s.peers.Others(), replace) {
+		result = answer
+		if err != nil {
+			result = Replaced{Refusal: noSuchCall}
+		}
+		if result.found() {
 			break
 		}
 	}

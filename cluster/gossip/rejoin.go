@@ -7,9 +7,9 @@ import (
 	"net"
 	"net/netip"
 	"strconv"
-	"sync"
 	"time"
 
+	"github.com/conclave-voice/conclave/internal/fanout"
 	"github.com/conclave-voice/conclave/internal/pacing"
 )
 
@@ -56,12 +56,10 @@ func (p *pool) joinMissing(ctx context.Context) {
 		p.book.learn(p.kind, addr, time.Now())
 	}
 	candidates := p.someMissing(ctx, alive)
-	var round sync.WaitGroup
-	errs := make([]error, len(candidates))
-	for i, addr := range candidates {
-		round.Go(func() { _, errs[i] = p.list.Join([]string{addr.String()}) })
-	}
-	round.Wait()
+	errs := fanout.All(candidates, func(addr netip.AddrPort) error {
+		_, err := p.list.Join([]string{addr.String()})
+		return err
+	})
 	for i, err := range errs {
 		if err != nil && ctx.Err() == nil {
 			p.logJoinFailure(candidates[i], err)

@@ -8,11 +8,11 @@ import (
 	"log"
 	"net"
 	"slices"
-	"sync"
 	"time"
 
 	"github.com/hashicorp/memberlist"
 
+	"github.com/conclave-voice/conclave/internal/fanout"
 	"github.com/conclave-voice/conclave/internal/tcp"
 )
 
@@ -63,21 +63,13 @@ func (s Survey) Ask(ctx context.Context, address string) ([]Member, error) {
 func (s Survey) AskAll(ctx context.Context, addresses []string, grace time.Duration) (members []Member) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	var asking sync.WaitGroup
-	var mu sync.Mutex
 	var deadline *time.Timer
-	for _, address := range addresses {
-		asking.Go(func() {
-			answer, err := s.Ask(ctx, address)
-			mu.Lock()
-			defer mu.Unlock()
-			members = append(members, answer...)
-			if err == nil && deadline == nil {
-				deadline = time.AfterFunc(grace, cancel)
-			}
-		})
+	for answer, err := range fanout.ByArrival(ctx, addresses, s.Ask) {
+		members = append(members, answer...)
+		if err == nil && deadline == nil {
+			deadline = time.AfterFunc(grace, cancel)
+		}
 	}
-	asking.Wait()
 	if deadline != nil {
 		deadline.Stop()
 	}

@@ -6,6 +6,8 @@ import (
 	"time"
 
 	"github.com/hashicorp/raft"
+
+	"github.com/conclave-voice/conclave/internal/fanout"
 )
 
 // Two nodes of a site may be partitioned while others reach both. Gossip probes indirectly and considers both live; Raft does not. If one
@@ -61,18 +63,11 @@ func (s *supervisor) reachesAll(ctx context.Context, node string, all []string) 
 func (g *Group) reaches(ctx context.Context, nodes []string) answer {
 	ctx, cancel := context.WithTimeout(ctx, lookEvery)
 	defer cancel()
-	answers := make(chan bool, len(nodes))
-	for _, node := range nodes {
-		go func() {
-			answers <- node == g.cfg.Node || g.forward(ctx, node, request{is: kindReached}).is == statusDone
-		}()
+	_, missed := fanout.First(ctx, nodes, func(ctx context.Context, node string) (string, bool) {
+		return node, node != g.cfg.Node && g.forward(ctx, node, request{is: kindReached}).is != statusDone
+	})
+	if missed {
+		return done([]byte{0})
 	}
-	all := byte(1)
-	for range nodes {
-		if !<-answers {
-			all = 0
-			cancel()
-		}
-	}
-	return done([]byte{all})
+	return done([]byte{1})
 }

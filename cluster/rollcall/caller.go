@@ -5,7 +5,6 @@ import (
 	"maps"
 	"math/rand/v2"
 	"slices"
-	"sync"
 	"time"
 
 	"github.com/jonboulle/clockwork"
@@ -13,6 +12,7 @@ import (
 	"github.com/conclave-voice/conclave/cluster/gossip"
 	"github.com/conclave-voice/conclave/cluster/membership"
 	"github.com/conclave-voice/conclave/cluster/rpc"
+	"github.com/conclave-voice/conclave/internal/fanout"
 	"github.com/conclave-voice/conclave/internal/pacing"
 )
 
@@ -101,24 +101,15 @@ func (c *Caller) informants(nodes []gossip.Member) []gossip.Member {
 func (c *Caller) askAll(ctx context.Context, nodes []gossip.Member) map[string]answer {
 	ctx, cancel := context.WithTimeout(ctx, c.config.Interval)
 	defer cancel()
-	answers := map[string]answer{}
-	var mu sync.Mutex
-	var asking sync.WaitGroup
-	for _, m := range nodes {
-		asking.Go(func() {
-			last := c.answers[m.ID()]
-			a, err := c.ask(ctx, m, last)
-			if err != nil && !last.failed {
-				a = last
-			}
-			a.failed = err != nil
-			mu.Lock()
-			defer mu.Unlock()
-			answers[m.ID()] = a
-		})
-	}
-	asking.Wait()
-	return answers
+	return maps.Collect(fanout.ByArrival(ctx, nodes, func(ctx context.Context, m gossip.Member) (string, answer) {
+		last := c.answers[m.ID()]
+		a, err := c.ask(ctx, m, last)
+		if err != nil && !last.failed {
+			a = last
+		}
+		a.failed = err != nil
+		return m.ID(), a
+	}))
 }
 
 // listed merges the answers. The newest run of a node counts, and its own word above that of its neighbours.

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"net/netip"
-	"sync"
 	"time"
 
 	"github.com/hashicorp/go-hclog"
@@ -12,6 +11,7 @@ import (
 
 	"github.com/conclave-voice/conclave/cluster/certs"
 	"github.com/conclave-voice/conclave/cluster/rpc"
+	"github.com/conclave-voice/conclave/internal/fanout"
 	"github.com/conclave-voice/conclave/internal/pacing"
 	"github.com/conclave-voice/conclave/internal/tcp"
 )
@@ -43,15 +43,11 @@ func (c *catchUp) run(ctx context.Context) error {
 func (c *catchUp) pollMissing(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(ctx, catchUpTimeout)
 	defer cancel()
-	var polls sync.WaitGroup
-	for _, address := range c.missing(ctx) {
-		polls.Go(func() {
-			if err := c.poll(ctx, address.String()); err != nil && ctx.Err() == nil {
-				c.logger.Debug("cannot fetch keys", "address", address.String(), "error", err)
-			}
-		})
-	}
-	polls.Wait()
+	fanout.Each(c.missing(ctx), func(address netip.AddrPort) {
+		if err := c.poll(ctx, address.String()); err != nil && ctx.Err() == nil {
+			c.logger.Debug("cannot fetch keys", "address", address.String(), "error", err)
+		}
+	})
 }
 
 // poll fetches the keys of whichever node is at an address. Revocation lists come first, so that this node never

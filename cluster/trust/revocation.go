@@ -10,12 +10,12 @@ import (
 	"time"
 
 	"github.com/hashicorp/go-hclog"
-	"golang.org/x/sync/errgroup"
 
 	"github.com/conclave-voice/conclave/cluster/certs"
 	"github.com/conclave-voice/conclave/cluster/gossip"
 	"github.com/conclave-voice/conclave/cluster/membership"
 	"github.com/conclave-voice/conclave/cluster/rpc"
+	"github.com/conclave-voice/conclave/internal/fanout"
 )
 
 const methodLists = "certs.lists"
@@ -105,28 +105,20 @@ func (r *revocations) sync(ctx context.Context) {
 func (r *revocations) broadcast(ctx context.Context) (have int, failures []Failure) {
 	ctx, cancel := context.WithTimeout(ctx, broadcastTimeout)
 	defer cancel()
-	var mu sync.Mutex
-	var g errgroup.Group
-	g.SetLimit(membership.FanOut)
+	nodes := r.view.Peers()
+	errs := fanout.AllLimited(membership.FanOut, nodes, func(node certs.Identity) error { return r.exchange(ctx, r.client, node) })
 	have = 1
 	missed := false // a revoked node did not answer the ping of enforce
-	for _, node := range r.view.Peers() {
-		g.Go(func() error {
-			err := r.exchange(ctx, r.client, node)
-			mu.Lock()
-			defer mu.Unlock()
-			switch {
-			case err == nil:
-				have++
-			case errors.Is(err, certs.ErrRevoked):
-				missed = true
-			default:
-				failures = append(failures, Failure{node, err.Error()})
-			}
-			return nil
-		})
+	for i, err := range errs {
+		switch {
+		case err == nil:
+			have++
+		case errors.Is(err, certs.ErrRevoked):
+			missed = true
+		default:
+			failures = append(failures, Failure{nodes[i], err.Error()})
+		}
 	}
-	_ = g.Wait()
 	if missed {
 		r.enforce(ctx)
 	}
@@ -145,8 +137,7 @@ func (r *revocations) enforce(ctx context.Context) {
 	}
 	ctx, cancel := context.WithTimeout(ctx, syncTimeout)
 	defer cancel()
-	var g errgroup.Group
-	g.SetLimit(membership.FanOut)
+	var unverified []gossip.Member
 	for _, m := range r.view.Reported() {
 		id := r.view.Identity(m.Site, m.Node)
 		if id == r.view.Self() || m.Left || !r.unverified(m) {
@@ -158,16 +149,15 @@ func (r *revocations) enforce(ctx context.Context) {
 			}
 			continue
 		}
-		g.Go(func() error {
-			if err := r.client.Ping(ctx, id); err == nil {
-				r.markValid(m, lists)
-			} else if errors.Is(err, certs.ErrRevoked) && r.markRevoked(m) {
-				r.logger.Warn("node disconnected: its certificate is revoked", "node", m.Node, "site", m.Site)
-			}
-			return nil
-		})
+		unverified = append(unverified, m)
 	}
-	_ = g.Wait()
+	fanout.EachLimited(membership.FanOut, unverified, func(m gossip.Member) {
+		if err := r.client.Ping(ctx, r.view.Identity(m.Site, m.Node)); err == nil {
+			r.markValid(m, lists)
+		} else if errors.Is(err, certs.ErrRevoked) && r.markRevoked(m) {
+			r.logger.Warn("node disconnected: its certificate is revoked", "node", m.Node, "site", m.Site)
+		}
+	})
 	if changed {
 		r.changed()
 	}

@@ -9,11 +9,11 @@ import (
 
 	"github.com/hashicorp/go-hclog"
 	"github.com/jonboulle/clockwork"
-	"golang.org/x/sync/errgroup"
 
 	"github.com/conclave-voice/conclave/cluster/certs"
 	"github.com/conclave-voice/conclave/cluster/membership"
 	"github.com/conclave-voice/conclave/cluster/rpc"
+	"github.com/conclave-voice/conclave/internal/fanout"
 	"github.com/conclave-voice/conclave/internal/pacing"
 )
 
@@ -108,19 +108,21 @@ func (r *rotator) resume(ctx context.Context, nodes []certs.Identity) error {
 func (r *rotator) stepAll(ctx context.Context, nodes []certs.Identity, request stepRequest) ([]stepResponse, error) {
 	ctx, cancel := context.WithTimeout(ctx, stepTimeout)
 	defer cancel()
-	responses, errs := make([]stepResponse, len(nodes)), make([]error, len(nodes))
-	var g errgroup.Group
-	g.SetLimit(membership.FanOut)
-	for i, node := range nodes {
-		g.Go(func() error {
-			if node == r.view.Self() {
-				responses[i], errs[i] = r.keyring.step(request)
-			} else {
-				responses[i], errs[i] = rpc.Call[stepRequest, stepResponse](ctx, r.client, node, methodStep, request)
-			}
-			return nil
-		})
+	type result struct {
+		response stepResponse
+		err      error
 	}
-	_ = g.Wait()
+	results := fanout.AllLimited(membership.FanOut, nodes, func(node certs.Identity) (got result) {
+		if node == r.view.Self() {
+			got.response, got.err = r.keyring.step(request)
+		} else {
+			got.response, got.err = rpc.Call[stepRequest, stepResponse](ctx, r.client, node, methodStep, request)
+		}
+		return got
+	})
+	responses, errs := make([]stepResponse, len(nodes)), make([]error, len(nodes))
+	for i, got := range results {
+		responses[i], errs[i] = got.response, got.err
+	}
 	return responses, errors.Join(errs...)
 }

@@ -5,12 +5,14 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"iter"
 	"slices"
 	"time"
 
 	"github.com/jonboulle/clockwork"
 
 	"github.com/conclave-voice/conclave/callflow/callinfo"
+	"github.com/conclave-voice/conclave/internal/fanout"
 	"github.com/conclave-voice/conclave/replication/activity"
 	"github.com/conclave-voice/conclave/store"
 )
@@ -54,36 +56,17 @@ const (
 	commandTimeout = 12 * time.Second
 )
 
-type answer[T any] struct {
-	value T
-	err   error
-}
-
 // askOthers queries all other nodes in parallel, and yields the responses as they arrive. Stopping early cancels the queries.
 func askOthers[T any](
-	ctx context.Context, b *Board, patience time.Duration, ask func(context.Context, Node) (T, error),
-) func(func(T, error) bool) {
+	ctx context.Context, b *Board, timeout time.Duration, ask func(context.Context, Node) (T, error),
+) iter.Seq2[T, error] {
 	return func(yield func(T, error) bool) {
 		if b.cluster == nil {
 			return
 		}
-		ctx, cancel := context.WithTimeout(ctx, patience)
-		nodes := b.cluster.Others()
-		answers := make(chan answer[T], len(nodes))
-		for _, n := range nodes {
-			go func() {
-				value, err := ask(ctx, n)
-				answers <- answer[T]{value, err}
-			}()
-		}
-		wanted := true
-		for range nodes {
-			if a := <-answers; wanted && !yield(a.value, a.err) {
-				wanted = false
-				cancel()
-			}
-		}
-		cancel()
+		ctx, cancel := context.WithTimeout(ctx, timeout)
+		defer cancel()
+		fanout.ByArrival(ctx, b.cluster.Others(), ask)(yield)
 	}
 }
 

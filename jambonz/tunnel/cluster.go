@@ -2,11 +2,11 @@ package tunnel
 
 import (
 	"context"
-	"sync"
 	"time"
 
 	"github.com/conclave-voice/conclave/cluster/certs"
 	"github.com/conclave-voice/conclave/cluster/rpc"
+	"github.com/conclave-voice/conclave/internal/fanout"
 	"github.com/conclave-voice/conclave/sites/topology"
 	"github.com/conclave-voice/conclave/store"
 )
@@ -84,26 +84,20 @@ func (h *Hub) locate(ctx context.Context, app store.Program) (store.Place, error
 		return store.Place{}, ErrNoClient
 	}
 	others := h.nodes.others()
-	found := make(chan store.Place, len(others))
+	var serving store.Place
 	err := h.inTurn(ctx, app.CustomerID, func(ctx context.Context) error {
 		ctx, cancel := context.WithTimeout(ctx, locateTimeout)
 		defer cancel()
-		var asking sync.WaitGroup
-		for _, node := range others {
-			asking.Go(func() {
-				if h.nodes.serves(ctx, node, app.ID) {
-					found <- node
-					cancel()
-				}
-			})
+		node, found := fanout.First(ctx, others, func(ctx context.Context, node store.Place) (store.Place, bool) {
+			return node, h.nodes.serves(ctx, node, app.ID)
+		})
+		if !found {
+			return ErrNoClient
 		}
-		asking.Wait()
-		return ErrNoClient
+		serving = node
+		return nil
 	})
-	if len(found) == 0 {
-		return store.Place{}, err
-	}
-	return <-found, nil
+	return serving, err
 }
 
 func (h *Hub) watch(node store.Place) (lost func() bool) {

@@ -2,12 +2,12 @@ package park
 
 import (
 	"context"
-	"sync"
-	"sync/atomic"
+	"slices"
 	"time"
 
 	"github.com/conclave-voice/conclave/cluster/certs"
 	"github.com/conclave-voice/conclave/cluster/rpc"
+	"github.com/conclave-voice/conclave/internal/fanout"
 	"github.com/conclave-voice/conclave/replication/activity"
 	"github.com/conclave-voice/conclave/sites/topology"
 	"github.com/conclave-voice/conclave/store"
@@ -50,17 +50,11 @@ func (c *Cluster) occupies(ctx context.Context, slot activity.Party) bool {
 	}
 	ctx, cancel := context.WithTimeout(ctx, occupiesTimeout)
 	defer cancel()
-	var occupied atomic.Bool
-	var asking sync.WaitGroup
-	for _, node := range c.Topology.Reachable() {
-		asking.Go(func() {
-			if has, err := rpc.Ask[activity.Party, bool](ctx, c.Client, node, methodOccupies, slot); err == nil && has {
-				occupied.Store(true)
-			}
-		})
-	}
-	asking.Wait()
-	return occupied.Load()
+	answers := fanout.All(c.Topology.Reachable(), func(node certs.Identity) bool {
+		has, err := rpc.Ask[activity.Party, bool](ctx, c.Client, node, methodOccupies, slot)
+		return err == nil && has
+	})
+	return slices.Contains(answers, true)
 }
 
 // claimAt runs Claim at a node. An RPC that fails counts as a call that is changing its node.

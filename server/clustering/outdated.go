@@ -7,11 +7,10 @@ import (
 	"slices"
 	"time"
 
-	"golang.org/x/sync/errgroup"
-
 	"github.com/conclave-voice/conclave/cluster/certs"
 	"github.com/conclave-voice/conclave/cluster/gossip"
 	"github.com/conclave-voice/conclave/cluster/membership"
+	"github.com/conclave-voice/conclave/internal/fanout"
 	"github.com/conclave-voice/conclave/sites/discovery"
 )
 
@@ -61,19 +60,19 @@ func ask(ctx context.Context, survey gossip.Survey, addresses []string) []gossip
 func confirmOutdated(ctx context.Context, survey gossip.Survey, addresses []string) error {
 	ctx, cancel := context.WithTimeout(ctx, surveyTimeout)
 	defer cancel()
-	g, ctx := errgroup.WithContext(ctx)
-	for _, address := range addresses {
-		g.Go(func() error {
-			members, _ := survey.Ask(ctx, address)
-			for _, m := range members {
-				if m.Addresses.WideGossip.String() == address && membership.Outdated(m) {
-					return membership.CheckLevel(m)
-				}
+	outdated, found := fanout.First(ctx, addresses, func(ctx context.Context, address string) (gossip.Member, bool) {
+		members, _ := survey.Ask(ctx, address)
+		for _, m := range members {
+			if m.Addresses.WideGossip.String() == address && membership.Outdated(m) {
+				return m, true
 			}
-			return nil
-		})
+		}
+		return gossip.Member{}, false
+	})
+	if !found {
+		return nil
 	}
-	return g.Wait()
+	return membership.CheckLevel(outdated)
 }
 
 // surveyAddresses lists the wide gossip addresses of the other nodes.

@@ -10,6 +10,7 @@ import (
 	"github.com/conclave-voice/conclave/cluster/certs"
 	"github.com/conclave-voice/conclave/cluster/registry"
 	"github.com/conclave-voice/conclave/cluster/rpc"
+	"github.com/conclave-voice/conclave/internal/fanout"
 	"github.com/conclave-voice/conclave/sites/probe"
 	"github.com/conclave-voice/conclave/sites/reach"
 	"github.com/conclave-voice/conclave/store/durable"
@@ -92,15 +93,11 @@ func (e *executor) applyOnSite(ctx context.Context) error {
 	}
 	ctx, cancel := context.WithTimeout(ctx, notifyTimeout)
 	defer cancel()
-	var calls sync.WaitGroup
-	for _, node := range e.view.SitePeers() {
-		calls.Go(func() {
-			if err := rpc.Send(ctx, e.client, node, methodApply, struct{}{}); err != nil {
-				e.logger.Warn("node did not respond; it will apply the admin command later", "node", node.Node, "error", err)
-			}
-		})
-	}
-	calls.Wait()
+	fanout.Each(e.view.SitePeers(), func(node certs.Identity) {
+		if err := rpc.Send(ctx, e.client, node, methodApply, struct{}{}); err != nil {
+			e.logger.Warn("node did not respond; it will apply the admin command later", "node", node.Node, "error", err)
+		}
+	})
 	return nil
 }
 

@@ -1,16 +1,16 @@
 package admin
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"slices"
 
-	"golang.org/x/sync/errgroup"
-
 	"github.com/conclave-voice/conclave/cluster/certs"
 	"github.com/conclave-voice/conclave/cluster/registry"
 	"github.com/conclave-voice/conclave/cluster/rpc"
+	"github.com/conclave-voice/conclave/internal/fanout"
 	"github.com/conclave-voice/conclave/sites/probe"
 	"github.com/conclave-voice/conclave/sites/reach"
 	"github.com/conclave-voice/conclave/store"
@@ -73,18 +73,15 @@ func (o *Overrider) Force(ctx context.Context, site, mode string) error {
 func (o *Overrider) forceOnPeers(ctx context.Context, r forceRequest) error {
 	ctx, cancel := context.WithTimeout(ctx, notifyTimeout)
 	defer cancel()
-	var g errgroup.Group
-	for _, node := range o.view.SitePeers() {
-		g.Go(func() error {
-			err := rpc.Send(ctx, o.client, node, methodForce, r)
-			if errors.Is(err, rpc.ErrUnreachable) {
-				o.logger.Warn("node did not respond; it will apply the site override later", "node", node.Node, "error", err)
-				return nil
-			}
-			return err
-		})
-	}
-	return g.Wait()
+	errs := fanout.All(o.view.SitePeers(), func(node certs.Identity) error {
+		err := rpc.Send(ctx, o.client, node, methodForce, r)
+		if errors.Is(err, rpc.ErrUnreachable) {
+			o.logger.Warn("node did not respond; it will apply the site override later", "node", node.Node, "error", err)
+			return nil
+		}
+		return err
+	})
+	return cmp.Or(errs...)
 }
 
 func parseMode(text string) (reach.Mode, error) {

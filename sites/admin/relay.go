@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"maps"
 	"math/rand/v2"
 	"slices"
 	"sync"
@@ -13,6 +14,7 @@ import (
 	"github.com/conclave-voice/conclave/cluster/raftgroup"
 	"github.com/conclave-voice/conclave/cluster/registry"
 	"github.com/conclave-voice/conclave/cluster/rpc"
+	"github.com/conclave-voice/conclave/internal/fanout"
 	"github.com/conclave-voice/conclave/store/durable"
 )
 
@@ -71,19 +73,15 @@ func (r *relay) serve(s *rpc.Server) {
 func (r *relay) poll(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(ctx, notifyTimeout)
 	defer cancel()
-	var polls sync.WaitGroup
-	for site := range r.view.OtherSites() {
-		polls.Go(func() {
-			state, err := r.fetch(ctx, site, false)
-			if err == nil {
-				err = r.commit(ctx, r.accept(site, state))
-			}
-			if err != nil {
-				r.logger.Debug("cannot fetch drain state", "site", site, "error", err)
-			}
-		})
-	}
-	polls.Wait()
+	fanout.Each(slices.Collect(maps.Keys(r.view.OtherSites())), func(site string) {
+		state, err := r.fetch(ctx, site, false)
+		if err == nil {
+			err = r.commit(ctx, r.accept(site, state))
+		}
+		if err != nil {
+			r.logger.Debug("cannot fetch drain state", "site", site, "error", err)
+		}
+	})
 	if r.expelled(ctx) {
 		r.executor.applyExpulsion()
 	}
@@ -97,15 +95,12 @@ func (r *relay) push(ctx context.Context) {
 	if err != nil {
 		return
 	}
-	var pushes sync.WaitGroup
-	for site, nodes := range r.view.OtherSites() {
-		pushes.Go(func() {
-			if err := rpc.Send(ctx, r.client, r.anyOf(nodes), methodPushDrains, state); err != nil {
-				r.logger.Warn("cannot push drain state; the site will poll for it", "site", site, "error", err)
-			}
-		})
-	}
-	pushes.Wait()
+	nodesAt := r.view.OtherSites()
+	fanout.Each(slices.Collect(maps.Keys(nodesAt)), func(site string) {
+		if err := rpc.Send(ctx, r.client, r.anyOf(nodesAt[site]), methodPushDrains, state); err != nil {
+			r.logger.Warn("cannot push drain state; the site will poll for it", "site", site, "error", err)
+		}
+	})
 }
 
 // fetch returns another site's state. With sync the read is linearizable, and needs that site's quorum.

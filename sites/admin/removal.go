@@ -9,13 +9,12 @@ import (
 	"sync"
 	"time"
 
-	"golang.org/x/sync/errgroup"
-
 	"github.com/conclave-voice/conclave/cluster/certs"
 	"github.com/conclave-voice/conclave/cluster/membership"
 	"github.com/conclave-voice/conclave/cluster/raftgroup"
 	"github.com/conclave-voice/conclave/cluster/registry"
 	"github.com/conclave-voice/conclave/cluster/rpc"
+	"github.com/conclave-voice/conclave/internal/fanout"
 	"github.com/conclave-voice/conclave/store"
 )
 
@@ -131,18 +130,12 @@ func (r *Remover) forgetEverywhere(ctx context.Context, node store.Place) {
 	ctx, cancel := context.WithTimeout(ctx, notifyTimeout)
 	defer cancel()
 	r.forget(node)
-	var g errgroup.Group
-	g.SetLimit(membership.FanOut)
-	for _, peer := range r.view.Peers() {
-		g.Go(func() error {
-			if _, err := rpc.Order[store.Place, struct{}](ctx, r.client, peer, methodForget, node); err != nil {
-				r.logger.Debug("cannot notify a node of a removal; it lists the removed node for up to a day",
-					"node", peer.Node, "removed", node.Node, "error", err)
-			}
-			return nil
-		})
-	}
-	_ = g.Wait()
+	fanout.EachLimited(membership.FanOut, r.view.Peers(), func(peer certs.Identity) {
+		if _, err := rpc.Order[store.Place, struct{}](ctx, r.client, peer, methodForget, node); err != nil {
+			r.logger.Debug("cannot notify a node of a removal; it lists the removed node for up to a day",
+				"node", peer.Node, "removed", node.Node, "error", err)
+		}
+	})
 }
 
 func (r *Remover) forget(node store.Place) {

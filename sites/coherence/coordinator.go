@@ -3,7 +3,6 @@ package coherence
 import (
 	"context"
 	"slices"
-	"sync"
 	"sync/atomic"
 	"time"
 
@@ -13,6 +12,7 @@ import (
 	"github.com/conclave-voice/conclave/cluster/gossip"
 	"github.com/conclave-voice/conclave/cluster/membership"
 	"github.com/conclave-voice/conclave/cluster/rpc"
+	"github.com/conclave-voice/conclave/internal/fanout"
 	"github.com/conclave-voice/conclave/store"
 )
 
@@ -139,14 +139,10 @@ func (c *Coordinator) Collect(ctx context.Context) {
 
 // forAll runs do for all reachable nodes at once.
 func (c *Coordinator) forAll(do func(certs.Identity)) (wait func()) {
-	var asking sync.WaitGroup
 	if c.cluster == nil {
-		return asking.Wait
+		return func() {}
 	}
-	for _, node := range c.cluster.Reachable() {
-		asking.Go(func() { do(node) })
-	}
-	return asking.Wait
+	return fanout.Start(c.cluster.Reachable(), do)
 }
 
 // ask logs its error.

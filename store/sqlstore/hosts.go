@@ -5,7 +5,6 @@ import (
 	"database/sql/driver"
 	"net"
 	"slices"
-	"sync"
 	"sync/atomic"
 	"time"
 
@@ -13,6 +12,8 @@ import (
 	"github.com/jackc/pgx/v5/pgconn"
 	"github.com/jackc/pgx/v5/stdlib"
 	"golang.org/x/sync/semaphore"
+
+	"github.com/conclave-voice/conclave/internal/fanout"
 )
 
 // hosts connects to one of a URL's hosts, and moves to the next when connecting fails. pgx tries them all too, but always from the first,
@@ -107,15 +108,11 @@ func (h *hosts) surveyOnce(ctx context.Context, run string) error {
 func (h *hosts) survey(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(ctx, surveyTime)
 	defer cancel()
-	var all sync.WaitGroup
-	for _, from := range h.from {
-		all.Go(func() {
-			if c, err := from.Connect(ctx); err == nil {
-				c.Close()
-			}
-		})
-	}
-	all.Wait()
+	fanout.Each(h.from, func(from driver.Connector) {
+		if c, err := from.Connect(ctx); err == nil {
+			c.Close()
+		}
+	})
 }
 
 func (h *hosts) Driver() driver.Driver { return h.from[0].Driver() }

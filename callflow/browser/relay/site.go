@@ -3,12 +3,12 @@ package relay
 import (
 	"context"
 	"net/netip"
-	"sync"
 	"time"
 
 	"github.com/conclave-voice/conclave/cluster/certs"
 	"github.com/conclave-voice/conclave/cluster/membership"
 	"github.com/conclave-voice/conclave/cluster/rpc"
+	"github.com/conclave-voice/conclave/internal/fanout"
 	"github.com/conclave-voice/conclave/media/sockets"
 )
 
@@ -37,17 +37,8 @@ func (s Site) Serve(ports *sockets.Ports) {
 func (s Site) Find(ctx context.Context, candidate netip.AddrPort) (found netip.AddrPort, ok bool) {
 	ctx, cancel := context.WithTimeout(ctx, findTimeout)
 	defer cancel()
-	var first sync.Once
-	var asked sync.WaitGroup
-	for _, node := range s.View.SitePeers() {
-		asked.Go(func() {
-			port, err := rpc.Ask[netip.AddrPort, netip.AddrPort](ctx, s.Client, node, methodFind, candidate)
-			if err == nil && port.IsValid() {
-				first.Do(func() { found = port })
-				cancel()
-			}
-		})
-	}
-	asked.Wait()
-	return found, found.IsValid()
+	return fanout.First(ctx, s.View.SitePeers(), func(ctx context.Context, node certs.Identity) (netip.AddrPort, bool) {
+		port, err := rpc.Ask[netip.AddrPort, netip.AddrPort](ctx, s.Client, node, methodFind, candidate)
+		return port, err == nil && port.IsValid()
+	})
 }

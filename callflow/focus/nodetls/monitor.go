@@ -14,9 +14,9 @@ import (
 
 	"github.com/hashicorp/go-hclog"
 	"github.com/jonboulle/clockwork"
-	"golang.org/x/sync/errgroup"
 
 	"github.com/conclave-voice/conclave/callflow/focus"
+	"github.com/conclave-voice/conclave/internal/fanout"
 	"github.com/conclave-voice/conclave/internal/fault"
 	"github.com/conclave-voice/conclave/internal/pacing"
 	"github.com/conclave-voice/conclave/sip/signaling"
@@ -121,17 +121,12 @@ func (m *Monitor) Run(ctx context.Context, sip Endpoint) error {
 }
 
 func (m *Monitor) checkAll(ctx context.Context, sip Endpoint) {
-	var probes errgroup.Group
-	probes.SetLimit(probesAtOnce)
 	alive := map[store.Place]bool{}
 	peers := m.config.Peers()
 	for _, p := range peers {
 		alive[p.Place] = p.Alive
 	}
-	for _, p := range m.due(peers) {
-		probes.Go(func() error { m.check(ctx, sip, p); return nil })
-	}
-	_ = probes.Wait()
+	fanout.EachLimited(probesAtOnce, m.due(peers), func(p Peer) { m.check(ctx, sip, p) })
 	m.mu.Lock()
 	maps.DeleteFunc(m.problems, func(node store.Place, _ Problem) bool { return !alive[node] })
 	maps.DeleteFunc(m.failing, func(node store.Place, _ time.Time) bool { return !alive[node] })

@@ -2,7 +2,6 @@ package conferenceevent
 
 import (
 	"context"
-	"sync"
 	"time"
 
 	"github.com/conclave-voice/conclave/callflow/call"
@@ -13,6 +12,7 @@ import (
 	"github.com/conclave-voice/conclave/callflow/rights"
 	"github.com/conclave-voice/conclave/conference"
 	"github.com/conclave-voice/conclave/conference/roster"
+	"github.com/conclave-voice/conclave/internal/fanout"
 	"github.com/conclave-voice/conclave/sip/signaling"
 	"github.com/conclave-voice/conclave/store"
 )
@@ -87,12 +87,9 @@ func (p Package) search(ctx context.Context, room store.RoomID) (at location) {
 	ctx, cancel := context.WithTimeout(ctx, queryTimeout)
 	defer cancel()
 	nodes := p.Focus.Nodes()
-	running := make([][]conference.Running, len(nodes))
-	var queries sync.WaitGroup // in parallel, because the round trips would add up
-	for i, node := range nodes {
-		queries.Go(func() { running[i] = p.Focus.Running(ctx, node, conference.Query{Room: room}) })
-	}
-	queries.Wait()
+	running := fanout.All(nodes, func(node store.Place) []conference.Running {
+		return p.Focus.Running(ctx, node, conference.Query{Room: room})
+	})
 	for i, node := range nodes {
 		for _, c := range running[i] {
 			if c.Row.Kind == store.KindMain || at.conference == "" {

@@ -3,10 +3,10 @@ package phonerpc
 import (
 	"cmp"
 	"context"
+	"maps"
 	"math/rand/v2"
 	"net/netip"
 	"slices"
-	"sync"
 	"time"
 
 	"github.com/hashicorp/go-hclog"
@@ -19,6 +19,7 @@ import (
 	"github.com/conclave-voice/conclave/cluster/certs"
 	"github.com/conclave-voice/conclave/cluster/gossip"
 	"github.com/conclave-voice/conclave/cluster/rpc"
+	"github.com/conclave-voice/conclave/internal/fanout"
 	"github.com/conclave-voice/conclave/internal/pacing"
 	"github.com/conclave-voice/conclave/sip/signaling"
 	"github.com/conclave-voice/conclave/sites/topology"
@@ -113,31 +114,25 @@ func (r Registrars) Serve(s *rpc.Server, phones Phones) {
 }
 
 // Elsewhere returns the users' bindings at the other reachable sites.
-func (r Registrars) Elsewhere(ctx context.Context, users []string) (all []registrar.Binding) {
+func (r Registrars) Elsewhere(ctx context.Context, users []string) []registrar.Binding {
 	sites := map[string][]certs.Identity{}
 	for _, node := range r.Topology.Reachable() {
 		if node.Site != r.Topology.View.Self().Site {
 			sites[node.Site] = append(sites[node.Site], node)
 		}
 	}
-	var mu sync.Mutex
-	var lookups sync.WaitGroup
-	for _, nodes := range sites {
+	bySite := fanout.All(slices.Collect(maps.Values(sites)), func(nodes []certs.Identity) (found []registrar.Binding) {
 		rand.Shuffle(len(nodes), func(i, j int) { nodes[i], nodes[j] = nodes[j], nodes[i] }) // spreads the load
-		lookups.Go(func() {
-			for batch := range slices.Chunk(users, usersPerLookup) {
-				bindings, ok := r.lookUp(ctx, nodes, batch)
-				if !ok {
-					return
-				}
-				mu.Lock()
-				all = append(all, bindings...)
-				mu.Unlock()
+		for batch := range slices.Chunk(users, usersPerLookup) {
+			bindings, ok := r.lookUp(ctx, nodes, batch)
+			if !ok {
+				break
 			}
-		})
-	}
-	lookups.Wait()
-	return all
+			found = append(found, bindings...)
+		}
+		return found
+	})
+	return slices.Concat(bySite...)
 }
 
 // lookUp tries twice, because the first node may have just died, or a firewall have forgotten the connection to the only one.

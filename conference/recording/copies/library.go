@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/conclave-voice/conclave/conference/recording"
+	"github.com/conclave-voice/conclave/internal/fanout"
 	"github.com/conclave-voice/conclave/store"
 )
 
@@ -70,7 +71,6 @@ type Locations struct {
 func (l *Library) Locate(ctx context.Context, id store.RecordingID, segments []store.SegmentID) map[store.SegmentID]Locations {
 	ctx, cancel := context.WithTimeout(ctx, locateTimeout)
 	defer cancel()
-	var asking sync.WaitGroup
 	nodes := []store.Place{l.config.Self}
 	if l.config.Peers != nil {
 		for _, n := range l.config.Peers.Nodes() {
@@ -79,16 +79,18 @@ func (l *Library) Locate(ctx context.Context, id store.RecordingID, segments []s
 			}
 		}
 	}
-	held := make([][]store.SegmentID, len(nodes))
-	for i, node := range nodes {
-		asking.Go(func() {
+	var held [][]store.SegmentID
+	var asking sync.WaitGroup // beside the listing of the bucket
+	asking.Go(func() {
+		held = fanout.All(nodes, func(node store.Place) (ids []store.SegmentID) {
 			if node == l.config.Self {
-				held[i], _ = l.disk.Holds(ctx, segments)
+				ids, _ = l.disk.Holds(ctx, segments)
 			} else {
-				held[i], _ = l.config.Peers.Holds(ctx, node, segments)
+				ids, _ = l.config.Peers.Holds(ctx, node, segments)
 			}
+			return ids
 		})
-	}
+	})
 	keys := map[string]bool{}
 	if l.config.Bucket != nil {
 		_ = l.config.Bucket.List(ctx, string(id)+"/", "", func(key string, _ int64) error {

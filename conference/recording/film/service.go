@@ -6,9 +6,9 @@ import (
 	"errors"
 	"io"
 	"slices"
-	"sync"
 	"time"
 
+	"github.com/conclave-voice/conclave/internal/fanout"
 	"github.com/conclave-voice/conclave/internal/rendezvous"
 	"github.com/conclave-voice/conclave/store"
 )
@@ -138,18 +138,11 @@ func (s Service) find(ctx context.Context, source Source) answer {
 func (s Service) askOthers(ctx context.Context, r Request) []answer {
 	ctx, cancel := context.WithTimeout(ctx, rpcTimeout)
 	defer cancel()
-	nodes := s.Peers.Others()
-	answers := make([]answer, len(nodes))
-	var asking sync.WaitGroup
-	for i, node := range nodes {
-		asking.Go(func() {
-			status, _ := s.Peers.Answer(ctx, node, r)
-			answers[i] = answer{status, node}
-			if status.State == Ready {
-				cancel()
-			}
-		})
-	}
-	asking.Wait()
-	return answers
+	return fanout.All(s.Peers.Others(), func(node store.Place) answer {
+		status, _ := s.Peers.Answer(ctx, node, r)
+		if status.State == Ready {
+			cancel()
+		}
+		return answer{status, node}
+	})
 }

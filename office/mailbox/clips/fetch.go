@@ -6,9 +6,9 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"sync"
 	"time"
 
+	"github.com/conclave-voice/conclave/internal/fanout"
 	"github.com/conclave-voice/conclave/internal/rendezvous"
 	"github.com/conclave-voice/conclave/store"
 )
@@ -92,20 +92,14 @@ func (s *Store) rank(id ID, nodes []store.Place) []store.Place {
 // locate queries all other nodes at once, and yields those with a copy as they answer.
 func (s *Store) locate(ctx context.Context, id ID) func(yield func(holder) bool) {
 	return func(yield func(holder) bool) {
-		var queries sync.WaitGroup
-		defer queries.Wait()
 		ctx, cancel := context.WithTimeout(ctx, locateTimeout)
 		defer cancel()
-		nodes := s.Nodes()
-		answers := make(chan holder, len(nodes))
-		for _, node := range nodes {
-			queries.Go(func() {
-				c, _ := s.Peers.Read(ctx, node, Range{ID: id}) // a node that fails has no copy to offer
-				answers <- holder{node, c.Size}
-			})
+		query := func(ctx context.Context, node store.Place) (holder, bool) {
+			c, _ := s.Peers.Read(ctx, node, Range{ID: id}) // a node that fails has no copy to offer
+			return holder{node, c.Size}, c.Size > 0
 		}
-		for range nodes {
-			if h := <-answers; h.size > 0 && !yield(h) {
+		for h, hasCopy := range fanout.ByArrival(ctx, s.Nodes(), query) {
+			if hasCopy && !yield(h) {
 				return
 			}
 		}

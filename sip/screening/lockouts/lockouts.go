@@ -7,11 +7,11 @@ import (
 
 	"github.com/hashicorp/go-hclog"
 	"github.com/jonboulle/clockwork"
-	"golang.org/x/sync/errgroup"
 
 	"github.com/conclave-voice/conclave/cluster/certs"
 	"github.com/conclave-voice/conclave/cluster/membership"
 	"github.com/conclave-voice/conclave/cluster/rpc"
+	"github.com/conclave-voice/conclave/internal/fanout"
 	"github.com/conclave-voice/conclave/internal/pacing"
 	"github.com/conclave-voice/conclave/sip/screening"
 )
@@ -67,17 +67,11 @@ func (l Replicator) Run(ctx context.Context) error {
 func (l Replicator) push(ctx context.Context, counts []screening.Count) {
 	ctx, cancel := context.WithTimeout(ctx, pushTimeout)
 	defer cancel()
-	var g errgroup.Group
-	g.SetLimit(membership.FanOut)
-	for _, node := range l.View.Peers() {
-		g.Go(func() error {
-			if err := rpc.Send(ctx, l.Client, node, methodPushFailures, counts); err != nil {
-				l.Logger.Debug("cannot send counts of wrong codes and passwords to a node", "error", err)
-			}
-			return nil
-		})
-	}
-	_ = g.Wait()
+	fanout.EachLimited(membership.FanOut, l.View.Peers(), func(node certs.Identity) {
+		if err := rpc.Send(ctx, l.Client, node, methodPushFailures, counts); err != nil {
+			l.Logger.Debug("cannot send counts of wrong codes and passwords to a node", "error", err)
+		}
+	})
 }
 
 // Fetch loads the present lockouts at startup from the first node that responds, trying this site first.
