@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/conclave-voice/conclave/cluster/registry"
+	"github.com/conclave-voice/conclave/internal/fanout"
 	"github.com/conclave-voice/conclave/store"
 )
 
@@ -33,8 +34,11 @@ func (c *Cluster) Around(ctx context.Context, room store.Room, where, over Assig
 	case where.Focus.Site != self || c.movedJustNow(room.ID):
 		return Assignment{}, ErrNoOtherNode
 	}
-	for _, n := range candidates(c.config.Nodes(), c.config.Self, room.ID) {
-		if n.Place == c.config.Self || n.Place == where.Focus || n.load() >= full || !c.responds(ctx, n.Place) {
+	canHost := func(ctx context.Context, n Node) bool {
+		return n.Place != c.config.Self && n.Place != where.Focus && n.load() < full && c.responds(ctx, n.Place)
+	}
+	for n, can := range fanout.InOrder(ctx, candidates(c.config.Nodes(), c.config.Self, room.ID), canHost) {
+		if !can {
 			continue
 		}
 		a, err := c.assign(ctx, registry.Assign{Room: string(room.ID), Kind: kinds[where.Kind], Replace: where.Epoch, Floor: where.Epoch}, []Node{n})

@@ -16,6 +16,7 @@ import (
 	"github.com/jonboulle/clockwork"
 
 	"github.com/conclave-voice/conclave/cluster/registry"
+	"github.com/conclave-voice/conclave/internal/fanout"
 	"github.com/conclave-voice/conclave/internal/pacing"
 )
 
@@ -195,8 +196,11 @@ func (k *Keeper) candidates(home string) []string {
 
 // successor returns another node that can serve addresses now, or "".
 func (k *Keeper) successor(ctx context.Context, home string, addresses []Address) string {
-	for _, node := range k.candidates(home) {
-		if node != k.config.Self.Node && k.ask(ctx, node, addresses) {
+	canServe := func(ctx context.Context, node string) bool {
+		return node != k.config.Self.Node && k.ask(ctx, node, addresses)
+	}
+	for node, can := range fanout.InOrder(ctx, k.candidates(home), canServe) {
+		if can {
 			return node
 		}
 	}

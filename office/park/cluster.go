@@ -2,7 +2,6 @@ package park
 
 import (
 	"context"
-	"slices"
 	"time"
 
 	"github.com/conclave-voice/conclave/cluster/certs"
@@ -50,11 +49,11 @@ func (c *Cluster) occupies(ctx context.Context, slot activity.Party) bool {
 	}
 	ctx, cancel := context.WithTimeout(ctx, occupiesTimeout)
 	defer cancel()
-	answers := fanout.All(c.Topology.Reachable(), func(node certs.Identity) bool {
+	_, occupied := fanout.First(ctx, c.Topology.Reachable(), func(ctx context.Context, node certs.Identity) (certs.Identity, bool) {
 		has, err := rpc.Ask[activity.Party, bool](ctx, c.Client, node, methodOccupies, slot)
-		return err == nil && has
+		return node, err == nil && has
 	})
-	return slices.Contains(answers, true)
+	return occupied
 }
 
 // claimAt runs Claim at a node. An RPC that fails counts as a call that is changing its node.

@@ -15,6 +15,7 @@ import (
 	"github.com/conclave-voice/conclave/cluster/gossip"
 	"github.com/conclave-voice/conclave/cluster/registry"
 	"github.com/conclave-voice/conclave/cluster/rpc"
+	"github.com/conclave-voice/conclave/internal/fanout"
 	"github.com/conclave-voice/conclave/store"
 )
 
@@ -157,9 +158,12 @@ func (d *Drainer) standbyEpoch(ctx context.Context) (uint64, error) {
 
 // chooseStandby returns the first candidate that has a quorum. Finding none is an error only if one was requested.
 func (d *Drainer) chooseStandby(ctx context.Context, requested string) (string, error) {
-	var errs []error
-	for _, site := range d.standbyCandidates(requested) {
+	checkQuorum := func(ctx context.Context, site string) error {
 		_, err := d.relay.fetch(ctx, site, true)
+		return err
+	}
+	var errs []error
+	for site, err := range fanout.InOrder(ctx, d.standbyCandidates(requested), checkQuorum) {
 		if err == nil {
 			return site, nil
 		}

@@ -125,16 +125,14 @@ func (r *relay) anyOf(nodes []gossip.Member) certs.Identity {
 // in the old Raft group, whose log never gets that command.
 func (r *relay) expelled(ctx context.Context) bool {
 	own := r.group.Status().Group
-	for _, m := range r.raftMembers() {
+	_, removed := fanout.First(ctx, r.raftMembers(), func(ctx context.Context, m raftgroup.Member) (drainState, bool) {
 		if m.Node == r.self.Node || m.Group == "" || m.Group == own {
-			continue
+			return drainState{}, false
 		}
 		state, err := r.fetchFrom(ctx, r.view.Identity(r.self.Site, m.Node), false)
-		if err == nil && slices.Contains(state.Removed, r.self.Node) {
-			return true
-		}
-	}
-	return false
+		return state, err == nil && slices.Contains(state.Removed, r.self.Node)
+	})
+	return removed
 }
 
 // state returns this site's state.

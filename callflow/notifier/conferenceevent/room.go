@@ -2,6 +2,7 @@ package conferenceevent
 
 import (
 	"context"
+	"slices"
 	"time"
 
 	"github.com/conclave-voice/conclave/callflow/call"
@@ -88,7 +89,11 @@ func (p Package) search(ctx context.Context, room store.RoomID) (at location) {
 	defer cancel()
 	nodes := p.Focus.Nodes()
 	running := fanout.All(nodes, func(node store.Place) []conference.Running {
-		return p.Focus.Running(ctx, node, conference.Query{Room: room})
+		found := p.Focus.Running(ctx, node, conference.Query{Room: room})
+		if slices.ContainsFunc(found, func(c conference.Running) bool { return c.Row.Kind == store.KindMain }) {
+			cancel() // no other node has a better answer
+		}
+		return found
 	})
 	for i, node := range nodes {
 		for _, c := range running[i] {

@@ -7,6 +7,7 @@ import (
 	"path"
 	"time"
 
+	"github.com/conclave-voice/conclave/internal/fanout"
 	"github.com/conclave-voice/conclave/store"
 )
 
@@ -50,9 +51,9 @@ func (r *Replicator) send(ctx context.Context, s segment, to store.Place) error 
 func (r *Replicator) announce(ctx context.Context, v view, s segment, holder store.Place) {
 	ctx, cancel := context.WithTimeout(ctx, rpcTimeout)
 	defer cancel()
-	for _, node := range v.holding(s, up)[1:] {
+	fanout.Each(v.holding(s, up)[1:], func(node store.Place) {
 		_ = r.config.Peers.Commit(ctx, node, Commit{s.Ref, []store.Place{holder}}) // at worst, one copy too many stays
-	}
+	})
 }
 
 // sendFile sends a file from an offset on. An empty file takes one empty chunk.

@@ -2,6 +2,7 @@ package lockouts
 
 import (
 	"context"
+	"errors"
 	"slices"
 	"time"
 
@@ -76,15 +77,21 @@ func (l Replicator) push(ctx context.Context, counts []screening.Count) {
 
 // Fetch loads the present lockouts at startup from the first node that responds, trying this site first.
 func (l Replicator) Fetch(ctx context.Context) {
-	ctx, cancel := context.WithTimeout(ctx, fetchTimeout)
-	defer cancel()
 	remote := slices.DeleteFunc(l.View.Peers(), func(node certs.Identity) bool { return node.Site == l.View.Self().Site })
-	for _, node := range append(l.View.SitePeers(), remote...) {
-		lockouts, err := rpc.Ask[struct{}, []screening.KeyState](ctx, l.Client, node, methodFetchLockouts, struct{}{})
-		if err == nil {
+	for _, nodes := range [][]certs.Identity{l.View.SitePeers(), remote} {
+		if lockouts, found := fanout.First(ctx, nodes[:min(len(nodes), membership.FanOut)], l.fetchFrom); found {
 			l.Guard.Learn(lockouts)
 			return
 		}
+	}
+}
+
+func (l Replicator) fetchFrom(ctx context.Context, node certs.Identity) (_ []screening.KeyState, ok bool) {
+	ctx, cancel := context.WithTimeout(ctx, fetchTimeout)
+	defer cancel()
+	lockouts, err := rpc.Ask[struct{}, []screening.KeyState](ctx, l.Client, node, methodFetchLockouts, struct{}{})
+	if err != nil && !errors.Is(err, context.Canceled) {
 		l.Logger.Debug("cannot fetch lockouts from a node", "error", err)
 	}
+	return lockouts, err == nil
 }
