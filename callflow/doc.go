@@ -22,12 +22,9 @@
 //
 // The tests of this package run the whole core, with all applications, on three nodes.
 //
-// # Files
+// # Where to start
 //
-//	config.go        the dependencies of an Engine
 //	engine.go        assembles the core, and runs it
 //	applications.go  registers applications, and picks the one for a call
 //	admission.go     call rules and the called number
-//	identity.go      caller ID and privacy
-//	digest.go        passwords, also of REGISTER and SUBSCRIBE
 package callflow

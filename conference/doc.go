@@ -10,35 +10,20 @@
 // events to its [Branch], which sets what each caller hears and plays announcements. Every node with callers in the conference
 // has a branch.
 //
+// The main files are:
+//
 //	host.go, conference.go, seat.go   Host, Conference and Seat
 //	policy.go                         the differences between the kinds of conference
 //	branch.go, caller.go              audio and DTMF of this node's callers
 //	remote.go                         remote participants, and the media links that carry their audio
-//	video.go                          who sees whom
 //	elsewhere.go                      this node's callers in conferences with another focus
 //	succession.go                     a branch that follows its callers through a move or failover
 //	follower.go                       roster updates to the other nodes that mix callers
-//	keypad.go, keys.go                in-call keys
-//	callout.go                        dial-out
-//	lobby.go, chat.go                 the lobby's announcements and keys; chat messages
-//	breakout.go, routing.go           breakout rooms and language channels: their keys and announcements; their buses and links
 //	pair.go                           two-party bridges; lostbridge.go ends those whose party has gone in an outage
-//	passthrough.go                    the packets that a bridge's parties get from each other untouched
 //	promotion.go                      a bridge that becomes a conference
-//	transfer.go                       transfers of a bridge's parties
-//	earlymedia.go                     the callee's audio in place of a bridge's ringback tone
-//	program.go                        audio streams of customer applications as participants
-//	command.go                        commands from callers and the API
-//	announce.go                       announcements
 //	leaving.go                        moving a conference to another node
 //	epochs.go                         fencing: an ended epoch is never reopened
-//	record.go                         recordings
 //	recent.go                         buffering another node's recording, for failover
-//	captions.go                       starts and announces captions, and decides who may read one
-//	history.go                        storing events
-//	speakers.go                       active speakers
-//	running.go                        queries about running conferences
-//	failure.go                        ending a conference after a panic
 //
 // # In-call keys
 //

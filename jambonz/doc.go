@@ -5,14 +5,11 @@
 // command. The controller is a part of the call, so it can mute or hold the call of any application. When verbs run, it also replaces
 // that application. The account pays for such a call from its answer to its end, whatever conferences it is in meanwhile.
 //
+// The main files are:
+//
 //	application.go   inbound calls, and calls that fail over
 //	commands.go      finds the call of a command; rights.go collects the facts by which it is allowed
-//	office.go        commands that act for a SIP user's phone: answer, deflect, transfer, park
 //	originate.go     calls that verbs and the API make; responses.go reports their progress
 //	controller.go    the call-control state of one call
 //	controlledcall.go the operations of verbs on the call; conference.go has those about conferences
-//	sip.go           SIP messages that verbs send, and REFERs for a referHook; overlays.go plays the tracks of dub
-//	adhoc.go         turns a call into an ad-hoc conference
-//	queues.go        places in queues; absentee.go calls back those who have hung up
-//	listeners.go     audio streams that are participants; follower.go takes them along when a conference moves
 package jambonz

@@ -1,4 +1,4 @@
-// Package replication has no code. Its folders hold the state that every node of every site has in memory:
+// Package replication holds the state that every node of every site has in memory:
 //
 //	activity     live calls of SIP users, park slots and queues
 //	officestate  records that phones change; the later write wins

@@ -1,4 +1,4 @@
-// Package sip has no code. Its folders are the SIP stack, which knows neither calls nor conferences:
+// Package sip is the SIP stack, which knows neither calls nor conferences:
 //
 //	signaling        transports, transactions and dialogs
 //	sipdns           server lookup by RFC 3263

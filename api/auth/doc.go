@@ -14,5 +14,5 @@
 // An employee (a member or a receptionist) has the scope of its own rooms. For single requests, [ActAs] lets it act as its SIP user, or
 // at the switchboard.
 //
-// The package registers no routes: package api does. Errors for the client carry their HTTP status.
+// The package registers no routes: package api/people does. Errors for the client carry their HTTP status.
 package auth

@@ -5,6 +5,6 @@
 //	handler.go     serves the result to pages, without a token
 //	letterhead.go  provides it to package mail
 //
-// Pages apply a brand with brand.js of package console. That sets custom properties through the CSS object model, so their content
+// Pages apply a brand with brand.js of package web/portal. That sets custom properties through the CSS object model, so their content
 // security policy needs no exception.
 package brand

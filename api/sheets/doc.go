@@ -1,8 +1,8 @@
 // Package sheets exports customers, accounts, rooms, access numbers and SIP users as CSV or XLSX, and imports them again.
 //
-// A [Kind] maps the columns of a spreadsheet to fields of the API's JSON (kinds.go, rooms.go). The package has no rules of its own
+// A [Kind] maps the columns of a spreadsheet to fields of the API's JSON (kinds.go). The package has no rules of its own
 // about the objects: an export reads what the API lists, and an import turns each row into the body of an API request. So a row is
-// validated, authorized and audited like any other request. Package api supplies the operations as a [Source] and a [Target].
+// validated, authorized and audited like any other request. Package api/imports supplies the operations as a [Source] and a [Target].
 //
 // An import has four steps:
 //

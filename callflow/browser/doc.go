@@ -1,4 +1,4 @@
-// Package browser serves the calls of the join page (package web/meeting).
+// Package browser serves the calls of the meeting page (package web/meeting).
 //
 // The page calls a room by its id. A link or an access code in the INVITE replaces the password and the IVR (admission.go).
 // After that it is an ordinary call, except that the page gets updates and sends commands by SIP INFO, and reconnects by itself

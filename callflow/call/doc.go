@@ -27,26 +27,20 @@
 // Package ownership decides which node has a call, and package ending where its billed time ends. This package gathers
 // the facts for both, and carries out their decisions.
 //
-// # Files
+// # Where to start
 //
 //	app.go, event.go         the interface of call handlers, and their events
 //	node.go                  state shared by the calls of a node; table.go lists them, tasks.go owns their goroutines
 //	base.go, trace.go        the leg and the trace, also for calls from other nodes
 //	call.go, party.go        a call, and the identity of its remote party
 //	answer.go, release.go    its beginning and its end; ending.go chooses the final status and the Q.850 cause
-//	progress.go              notifies an endpoint of the other party: its ringing, and its identity
 //	legevents.go             turns the leg's callbacks into events; video.go finds the part for its video
 //	audio.go, charge.go      prompts; money. overlay.go has background sounds, and extras.go the money for extra services
 //	settle.go                the evidence for the end of its stays; gaps.go has the outages within them that are free
-//	blocks.go, timelimit.go  end the calls of blocked accounts, and those that last too long
-//	login.go, privacy.go     the credentials of a phone's call; what a customer may learn of a caller
 //	checkpoint.go            the saved state; failover.go replicates it, and ringing.go ends a call that was not answered
-//	commit.go                replicates an answer before the caller gets it
 //	ownership.go             the facts and the effects of package ownership; the next four lines have the longer effects
 //	takeover.go, reach.go    resume the call of another node, by the best route; outcomes.go counts the results
 //	handover.go              offers a call to another node in a drain, a stop or an overload
 //	stall.go                 a stall of this node, and the silence of an endpoint
 //	migration.go             a call that comes from another site; siteguard.go has that site's fences
-//	live.go                  what the API and the event stream see of a call
-//	activity.go              what busy lamps, presence and pickup see of a SIP user's call
 package call

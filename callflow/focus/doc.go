@@ -4,9 +4,10 @@
 // caller's dialog, stay and trace; the focus has the seat. Their call carries no audio, because the ingress mixes its own
 // callers. If the ingress is an edge or cannot mix, it relays RTP and the focus mixes.
 //
+// The main files are:
+//
 //	protocol.go      the messages between ingress and focus
 //	service.go       the RPCs about a caller; reservations.go has those about its seat
 //	participant.go   the call from the ingress
-//	conferences.go   conferences that move away, and queries for rosters at any node
 //	evacuator.go     moves conferences off a node that drains or stops
 package focus

@@ -1,21 +1,16 @@
 // Package leg is one call leg, inbound or outbound: the SIP dialog with an endpoint, its media, prompts and DTMF.
 // Applications own legs, and see neither SIP nor RTP.
 //
+// The main files are:
+//
 //	leg.go          a leg, and the interface of its application
 //	incoming.go     answers a call
 //	outgoing.go     originates a call
 //	early.go        its early dialogs, and the choice of one; earlyaudio.go receives that one's audio
 //	state.go        saves a leg; takeover.go resumes it at another node after a failover
-//	sealed.go       encrypts the SRTP keys and the digest credentials in the saved state
 //	replace.go      continues a leg in a new dialog: of a browser that has reconnected, or of a PBX
 //	internal.go     a leg to another leg of the same node
 //	negotiation.go  SDP offer and answer
-//	video.go        lets the application add video to them
-//	codecs.go       tracks and changes the codec; fax.go replaces the audio with T.38
-//	proposal.go     their re-INVITEs, which may fail without harm
-//	address.go      chooses the RTP address to announce
-//	audio.go        prompts, voice capture and DTMF
-//	transfer.go     REFER and SUBSCRIBE from the endpoint
 //	presence.go     media timeout, and the probes of a silent endpoint
 //	turns.go        the event loop
 //

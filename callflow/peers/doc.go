@@ -1,11 +1,8 @@
-// Package peers is the RPC between nodes about conferences and their callers. Each file has both ends of one subject:
+// Package peers is the RPC between nodes about conferences and their callers. Each file has both ends of one subject, such as:
 //
-//	client.go, serve.go     a caller whose conference is on another node: callflow.Foci and sites.Peers
+//	client.go, serve.go     a caller whose conference is on another node
 //	mixing.go               roster updates and media links between the nodes that mix one conference
 //	conferences.go          API commands to conferences; running.go lists them while the database is unavailable
-//	qualities.go            media quality of live calls
-//	counts.go               counts the calls that have a limit
-//	chatfiles.go            reads the files of chats
 //	recordings*.go          reads and replicates recordings
 //
 // Nodes of two releases talk during an upgrade: golden files freeze all messages.

@@ -1,14 +1,12 @@
 // Package trunk places outbound calls through SIP trunks, and fails over from one carrier to the next.
 //
+// The main files are:
+//
 //	trunk.go    tries the carriers in order
 //	request.go  the requests and the media profile that a carrier's settings ask for
-//	redirect.go follows a carrier's 3xx, by its policy
-//	emergency.go what differs for an emergency call
-//	inbound.go  the dialled number of a call to a registered Contact
 //	routetable.go the route table: the carriers for a number, and the caller ID to present
 //	health.go   carrier health: limits, failures, registration
 //	address.go  recognizes the addresses and certificates of carriers
-//	testcall.go lets an operator check that a carrier accepts calls, and that audio flows both ways
 //
 // A carrier that does not respond at all times out after [SilentTime]. Package routing decides the order of the carriers,
 // and when to try the next one.

@@ -1,15 +1,10 @@
 // Package run executes a scenario. It adds rooms to a system, starts the callers, injects the faults on schedule,
 // repairs everything, hangs up the callers, waits until the system is idle, and returns the observations.
 //
+// The main files are:
+//
 //	run.go       the sequence of a run
-//	provision.go provisions the account, the access number and the rooms
-//	callers.go   the callers, and their replacements
 //	users.go     plays the plans of users, office and load; loadrooms.go: the rooms of a load
-//	offline.go   stays on offline credit during the load
-//	stored.go    when its usage records reach the database
-//	payments.go  top-ups, refunds and adjustments by the API
-//	recordings.go  recordings, played at the end
-//	database.go  the records that a promotion or a restore loses, and their replay
 //	timeline.go  the fault schedule; aims.go: faults that wait for a step
 //	watch.go     observations while callers talk
 //	rest.go      leftovers after the end

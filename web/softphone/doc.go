@@ -1,6 +1,6 @@
 // Package softphone is the softphone page. It is a SIP phone like any other, over WebSocket and with WebRTC audio, so its calls work
 // without the API and the database. It signs in with a SIP password, or with the portal's session (package websession). Its code for
-// devices and signalling is that of package join.
+// devices and signalling is that of package meeting.
 //
 //	assets/index.html, phone.css   the page
 //	assets/main.js                 chooses between the next two

@@ -1,4 +1,4 @@
-// Package explore has only tests. They run one answered call through all short schedules of faults, in simulated time.
+// Package explore tests the ownership of calls. It runs one answered call through all short schedules of faults, in simulated time.
 //
 //	       site a                     standby site
 //	node a1      node a2  ◄── link ──►  node b
