@@ -64,7 +64,7 @@ var core = []string{
 }
 
 // impure are imports that a core package has no use for.
-var impure = []string{"net", "os", "database/sql", "sync", "context", "github.com/hashicorp/go-hclog"}
+var impure = []string{"net", "os", "database/sql", "sync", "context", "github.com/hashicorp/go-hclog", module + "internal/fanout"}
 
 func TestImportsFollowTheArrows(t *testing.T) {
 	for _, dir := range packageDirs(t) {

@@ -82,8 +82,8 @@ func ByArrival[N, A, B any](ctx context.Context, nodes []N, query func(context.C
 	}
 }
 
-// InOrder queries all nodes in parallel, and yields each with its answer in the order of the nodes. Dead nodes delay those after them, but
-// by one timeout in all. Leaving the loop cancels the other queries.
+// InOrder queries all nodes in parallel, and yields each with its answer in the order of the nodes. Dead nodes delay those after them,
+// but by one timeout in all. Leaving the loop cancels the other queries.
 func InOrder[N, A any](ctx context.Context, nodes []N, query func(context.Context, N) A) iter.Seq2[N, A] {
 	return func(yield func(N, A) bool) {
 		ctx, cancel := context.WithCancel(ctx)
