@@ -63,14 +63,6 @@ func setOffice(c *connection) *cobra.Command {
 	return editFlags(cmd, fields.Offices, &edit)
 }
 
-// givenSeconds returns the value of a duration flag in seconds, or nil if the flag is not on the command line.
-func givenSeconds(t task, flag string, d, most time.Duration) (*int, error) {
-	if d%time.Second != 0 || d < 0 || d > most {
-		return nil, fmt.Errorf("--%s %v: write whole seconds, up to %v", flag, d, most)
-	}
-	return given(t, flag, new(int(d/time.Second))), nil
-}
-
 // assignments parses arguments of the form NAME=VALUE.
 func assignments(kind, example string, arguments []string) (map[string]string, error) {
 	all := map[string]string{}

@@ -24,6 +24,11 @@ type operation struct {
 	Security    []map[string]any `json:"security"`
 	Responses   map[string]any   `json:"responses"`
 	Parameters  []parameter      `json:"parameters"`
+	RequestBody struct {
+		Content map[string]struct {
+			Schema map[string]any `json:"schema"`
+		} `json:"content"`
+	} `json:"requestBody"`
 }
 
 type parameter struct {

@@ -13,9 +13,8 @@ var update = flag.Bool("update", false, "write docs/operator/fields.md")
 
 const referenceHead = `# Fields of the catalogue
 
-Each table has the fields of one resource, with their names in the API, at the command line,
-	in spreadsheets and in the portal. A field without a flag
-is an argument of its command, or only the API has it. The OpenAPI document has the limits.
+Each table has the fields of one resource, with their names in the API, at the command line, in spreadsheets and in the portal.
+A field without a flag is an argument of a command, or only the API has it. The OpenAPI document has the limits.
 
 <!-- Generated from api/fields by: go test ./api/fields -update -->
 `

@@ -16,12 +16,8 @@ type Table struct {
 // All returns the tables of the whole catalogue.
 func All() []Table {
 	return []Table{
-		Customers, Accounts,
-		Tariffs, Rates, Products, Carriers, Routes, Callbacks, Applications, Webhooks, Tokens, People, Branding, Retention, Holds,
-
-		Rooms,
-
-		Numbers, CallRules, SIPUsers, CallForwarding, SpeedDials, Offices, Groups, PushGateways, CallLinks,
+		Customers, Accounts, Tariffs, Rates, Products, Carriers, Routes, CallRules, Numbers, Callbacks, CallLinks, Rooms,
+		SIPUsers, CallForwarding, SpeedDials, Offices, Groups, PushGateways, Applications, Webhooks, People, Tokens, Branding, Retention, Holds,
 	}
 }
 
