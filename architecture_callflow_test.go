@@ -42,7 +42,7 @@ var forbiddenCode = []struct{ pkg, code, why string }{
 		"originate calls with outbound.Dialer.Invite, which applies the dial plan and the gate"},
 	{handlers + `|^jambonz/|^callflow($|/(dialplan|outbound|transfer|browser)$)`, `\.CallsOut\b|\.Role [!=]= rights\.Receptionist`,
 		"add a rule to package rights instead of testing a right here"},
-	{`^(cmd|cli|server)($|/)`, `\brpc\.(Handle|Receive|Call|Ask|Order)[[(]`,
+	{`^(cmd|cli|server)($|/)`, `\brpc\.(Handle|Receive|Call|Ask|CallAsUser)[[(]`,
 		"these folders hold wiring and commands; a protocol belongs to the package of its subject"},
 	{telephony + `|^(api|billing|cluster|conference|server|sites|store)($|/)`,
 		`for .*(\b(node|peer|site)\b.* := range |range .*(?i:nodes|peers|others|holders|reachable)\b).*\n\s*(go |\w+\.Go\()`,

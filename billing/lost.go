@@ -54,7 +54,7 @@ func (l *Losses) Silent(ctx context.Context, node string) (store.NodeRun, error)
 
 // Settle ends the open stays of a lost node at its last heartbeat, charges at most their reservations, and releases the rest. It
 // returns the number of stays. The node's conferences, calls and leases end too, and its part of the site's offline credit goes to
-// the other nodes. Its standby then settles the stays that the database has lost.
+// the other nodes. Its mirror then settles the stays that the database has lost.
 //
 // The xDRs are provisional: if the node or its disk comes back, its journal corrects them. Settle also returns the errors of
 // Silent. The caller must know that the node has not merely lost the database, because its calls would still be active.

@@ -30,7 +30,7 @@ func TestLostNode(t *testing.T) {
 	i.must(i.db.PutCall(t.Context(), call))
 	losses := NewLosses(i.db, i.clock, hclog.NewNullLogger())
 	isAbandoned := func(silent time.Time) bool {
-		abandoned, err := i.db.Checkpoints().Abandoned(t.Context(), store.JournalID{Node: i.run.Node}, silent)
+		abandoned, err := i.db.Watermarks().Abandoned(t.Context(), store.JournalID{Node: i.run.Node}, silent)
 		i.must(err)
 		return abandoned
 	}
@@ -40,7 +40,7 @@ func TestLostNode(t *testing.T) {
 		t.Fatalf("%d settled, %v", n, err)
 	}
 	if before || !isAbandoned(began) || isAbandoned(i.clock.Now()) {
-		t.Error("the standby is not told that the journal is abandoned until its node is heard again")
+		t.Error("the mirror is not told that the journal is abandoned until its node is heard again")
 	}
 	x := i.xdrs()[0]
 	if !x.Provisional || x.Duration != 90*time.Second || x.Amount != money.MustParse("0.06") || x.Cause != store.CauseNodeFailure {

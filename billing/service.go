@@ -63,7 +63,7 @@ type Service struct {
 
 	external External
 	observer func(store.XDR) // may be nil
-	standby  Standby         // nil: the node is alone
+	mirror   Mirror          // nil: the node is alone
 }
 
 // WithObserver calls tell with the xDR of each stay that this node charges. tell must not block.

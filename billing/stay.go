@@ -32,7 +32,7 @@ type Stay struct {
 	half        bool         // it is one of two calls that end together
 	unpaid      bool         // the store knows nothing of it: see Service.Unpaid
 	newGaps     bool         // see StoreGaps
-	copied      standbyCopy
+	copied      mirrorCopy
 
 	// The sessions at an external billing system.
 	callStarted bool      // this node has sent the call's Start record

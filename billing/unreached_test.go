@@ -91,7 +91,7 @@ func TestTheAuditFindsABilledOutage(t *testing.T) {
 	}
 	// The heartbeats are lost with a disk, and another node's copy shows how long the node has lived.
 	for i, lived := range []time.Duration{time.Minute, 2 * time.Minute} {
-		w.must(w.db.Checkpoints().RecordCopy(t.Context(), losses.Copy{Node: w.run.Node, From: saved, Until: saved.Add(lived)}))
+		w.must(w.db.Watermarks().RecordCopy(t.Context(), losses.Copy{Node: w.run.Node, From: saved, Until: saved.Add(lived)}))
 		if audit, err = w.db.Audit(t.Context()); err != nil || len(audit.Wrong) != 1-i {
 			t.Errorf("with a copy of %v: %+v, %v", lived, audit.Wrong, err)
 		}

@@ -10,7 +10,6 @@ import (
 	"github.com/jonboulle/clockwork"
 
 	"github.com/conclave-voice/conclave/billing"
-	"github.com/conclave-voice/conclave/callflow/bridge"
 	"github.com/conclave-voice/conclave/callflow/browser/chatfiles"
 	"github.com/conclave-voice/conclave/callflow/browser/turn"
 	"github.com/conclave-voice/conclave/callflow/browser/weblink"
@@ -25,6 +24,7 @@ import (
 	"github.com/conclave-voice/conclave/callflow/member"
 	"github.com/conclave-voice/conclave/callflow/outbound"
 	"github.com/conclave-voice/conclave/callflow/outbound/earlymedia"
+	"github.com/conclave-voice/conclave/callflow/peermedia"
 	"github.com/conclave-voice/conclave/callflow/registrar"
 	"github.com/conclave-voice/conclave/callflow/transfer"
 	"github.com/conclave-voice/conclave/callflow/trunk"
@@ -117,11 +117,11 @@ type Admission struct {
 
 // Cluster connects an Engine to other nodes. It is the zero value outside a cluster.
 type Cluster struct {
-	Foci        Foci
-	Handovers   focus.Handovers
-	Registrars  Registrars
-	Replication call.Replication
-	Links       *link.Hub // the media links, for early media and faxes
+	Foci         Foci
+	InviteTokens focus.InviteTokens
+	Registrars   Registrars
+	Replication  call.Replication
+	Links        *link.Hub // the media links, for early media and faxes
 	// StandbySockets are as in browser.Config.
 	StandbySockets []string
 	// EncryptsTo reports whether calls to a node use TLS and SRTP.
@@ -151,7 +151,7 @@ type Locator interface {
 // Foci makes the RPCs about callers and conferences.
 type Foci interface {
 	member.Foci
-	bridge.Peers
+	peermedia.Peers
 	focus.Peers
 	outbound.Sites
 	transfer.Peers

@@ -25,7 +25,7 @@ func TestAPICallHasItsHeadersAndTimeLimit(t *testing.T) {
 	bob := p.deskPhone("bob", "PCMU")
 	close(bob.pickUp)
 	app := p.scripted(store.Program{Script: `hooks: {/: [{verb: pause, length: 600}]}`})
-	_, err := p.nodes["b"].control.Board().Make(t.Context(), control.Order{
+	_, err := p.nodes["b"].control.Board().Make(t.Context(), control.CallRequest{
 		Account: p.editAccount(store.AccountEdit{}), Application: app.ID, To: verb.Target{Type: "user", Name: "bob"}, By: "test",
 		From: scriptNumber, Name: "Help Desk", Headers: []store.Header{{Name: "X-Ticket", Value: "42"}},
 		TimeLimit: 200 * time.Millisecond, Ignored: []string{"amd"},

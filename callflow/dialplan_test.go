@@ -227,7 +227,7 @@ var origins = map[string]origin{
 		call: func(o *office, to callee, setState func()) {
 			app := o.application(o.newNumber(), `hooks: {/: [{verb: pause, length: 100}]}`)
 			setState()
-			order := control.Order{Account: o.account(o.room.AccountID), Application: app, To: to.verb, From: bobsNumber}
+			order := control.CallRequest{Account: o.account(o.room.AccountID), Application: app, To: to.verb, From: bobsNumber}
 			_, _ = o.nodes["b"].control.Board().Make(o.ctx, order)
 		},
 		shown:   fromNumber(bobsNumber),

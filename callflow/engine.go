@@ -5,7 +5,6 @@ import (
 	"context"
 	"time"
 
-	"github.com/conclave-voice/conclave/callflow/bridge"
 	"github.com/conclave-voice/conclave/callflow/browser"
 	"github.com/conclave-voice/conclave/callflow/browser/chatfiles"
 	"github.com/conclave-voice/conclave/callflow/browser/turn"
@@ -21,6 +20,7 @@ import (
 	"github.com/conclave-voice/conclave/callflow/notifier/conferenceevent"
 	"github.com/conclave-voice/conclave/callflow/outbound"
 	"github.com/conclave-voice/conclave/callflow/outbound/earlymedia"
+	"github.com/conclave-voice/conclave/callflow/peermedia"
 	"github.com/conclave-voice/conclave/callflow/registrar"
 	"github.com/conclave-voice/conclave/callflow/transfer"
 	"github.com/conclave-voice/conclave/callflow/video/phonevideo"
@@ -44,7 +44,7 @@ type Engine struct {
 	Directory directory.Directory
 	Codes     accesscode.Checker
 	Members   *member.Service
-	Bridges   *bridge.Service
+	Bridges   *peermedia.Service
 	Focus     *focus.Service
 	Dialer    *outbound.Dialer
 	Transfers *transfer.Service
@@ -103,17 +103,17 @@ func New(c Config) *Engine {
 		},
 	})
 	e.Focus = focus.New(e.Node, focus.Config{
-		Host: c.Host, Locator: c.Locator, Peers: c.Cluster.Foci, Handovers: c.Cluster.Handovers,
+		Host: c.Host, Locator: c.Locator, Peers: c.Cluster.Foci, InviteTokens: c.Cluster.InviteTokens,
 		LocalTerm: func(id store.ParticipantID) uint64 { return e.Members.Term(id) },
 	})
 	e.Members = member.New(e.Node, member.Config{
 		Host: c.Host, Locator: c.Locator, Focus: e.Focus, CallOut: func(want conference.CallOut) { e.Dialer.CallOut(want) },
-		Foci: c.Cluster.Foci, Handovers: c.Cluster.Handovers, EncryptsTo: c.Cluster.EncryptsTo, FocusTimeout: c.Cluster.FocusTimeout,
+		Foci: c.Cluster.Foci, InviteTokens: c.Cluster.InviteTokens, EncryptsTo: c.Cluster.EncryptsTo, FocusTimeout: c.Cluster.FocusTimeout,
 		MeterVideo: videometer.Attach, Caption: c.Captions.Attach, OfferVideo: e.video.Follow, Directory: e.Directory,
 		Bridge: func(of *call.Call) { e.Bridges.Attach(of) }, Silent: c.Cluster.Silent,
 	})
 	e.Node.Users = e.Directory
-	e.Bridges = bridge.New(e.Node, e.Members, c.Cluster.Foci, c.Cluster.Links)
+	e.Bridges = peermedia.New(e.Node, e.Members, c.Cluster.Foci, c.Cluster.Links)
 	e.Registrar = registrar.NewService(e.Node, c.Admission.Realm, c.Cluster.Registrars)
 	e.Registrar.Bindings.IsRemoved = e.Directory.LacksLogin
 	e.hairpins = hairpin.New(c.Admission.Realm, e)

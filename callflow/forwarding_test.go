@@ -307,9 +307,9 @@ func TestForgedHandover(t *testing.T) {
 	t.Parallel()
 	p := newPair(t, money.Unit)
 	result := sipp.Call(t, t.Context(), sipp.Caller{Target: p.nodes["b"].sip.Addrs()[0].Addr.String(), Number: "room", Expect: 403,
-		Headers: []string{focus.HandoverHeader + ": proof of nothing"}})
-	if result.Successful != 1 || p.nodes["b"].engine.Focus.RefusedHandovers() != 1 {
-		t.Errorf("%+v, %d counted", result.Statuses(), p.nodes["b"].engine.Focus.RefusedHandovers())
+		Headers: []string{focus.TokenHeader + ": proof of nothing"}})
+	if result.Successful != 1 || p.nodes["b"].engine.Focus.RefusedTokens() != 1 {
+		t.Errorf("%+v, %d counted", result.Statuses(), p.nodes["b"].engine.Focus.RefusedTokens())
 	}
 	p.nothingLeft()
 }

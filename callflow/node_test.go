@@ -155,7 +155,7 @@ func (p *pair) start(name string, prompts *prompt.Library) {
 				}
 				return ""
 			}},
-		Cluster: Cluster{Foci: others, Links: n.voices, Handovers: p.proofs, Replication: call.Replication{
+		Cluster: Cluster{Foci: others, Links: n.voices, InviteTokens: p.proofs, Replication: call.Replication{
 			Custody: keeper{p.site, name}, Leaderless: p.unled.Load,
 			Began: func(of store.Place, _ int64) (time.Time, bool) { return p.began, of == place || !p.strangers.Load() },
 			Run: func(store.Place, int64) call.NodeRun {

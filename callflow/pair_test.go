@@ -13,8 +13,6 @@ import (
 	"github.com/jonboulle/clockwork"
 
 	"github.com/conclave-voice/conclave/billing"
-	"github.com/conclave-voice/conclave/callflow/bridge"
-	"github.com/conclave-voice/conclave/callflow/bridge/negotiation"
 	"github.com/conclave-voice/conclave/callflow/call"
 	"github.com/conclave-voice/conclave/callflow/call/mediastats"
 	"github.com/conclave-voice/conclave/callflow/concurrency"
@@ -22,6 +20,8 @@ import (
 	"github.com/conclave-voice/conclave/callflow/focus"
 	"github.com/conclave-voice/conclave/callflow/member"
 	"github.com/conclave-voice/conclave/callflow/outbound"
+	"github.com/conclave-voice/conclave/callflow/peermedia"
+	"github.com/conclave-voice/conclave/callflow/peermedia/negotiation"
 	"github.com/conclave-voice/conclave/callflow/transfer"
 	"github.com/conclave-voice/conclave/callflow/trunk"
 	"github.com/conclave-voice/conclave/conference"
@@ -151,7 +151,7 @@ func (p from) Message(ctx context.Context, node store.Place, m member.Message) (
 	return p.at(node).Members.Message(ctx, m), nil
 }
 
-func (p from) OfferFax(ctx context.Context, node store.Place, o bridge.FaxOffer) (negotiation.Reply, error) {
+func (p from) OfferFax(ctx context.Context, node store.Place, o peermedia.FaxOffer) (negotiation.Reply, error) {
 	return p.at(node).Bridges.OfferFax(ctx, o), nil
 }
 
@@ -170,22 +170,22 @@ func (p *pair) Shown(context.Context, store.Room, store.Account) (string, error)
 // proofs makes plain-text tokens; signing is tested in its own package.
 type proofs struct {
 	mu    sync.Mutex
-	known map[string]focus.Handover
+	known map[string]focus.InviteToken
 }
 
-func (p *proofs) Sign(h focus.Handover, sipCallID string) (string, error) {
+func (p *proofs) Sign(h focus.InviteToken, sipCallID string) (string, error) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.known[sipCallID] = h
 	return "proof of " + sipCallID, nil
 }
 
-func (p *proofs) Verify(header, sipCallID string) (focus.Handover, error) {
+func (p *proofs) Verify(header, sipCallID string) (focus.InviteToken, error) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	h, known := p.known[sipCallID]
 	if !known || header != "proof of "+sipCallID {
-		return focus.Handover{}, errors.New("forged")
+		return focus.InviteToken{}, errors.New("forged")
 	}
 	return h, nil
 }
@@ -387,8 +387,9 @@ func newPairWith(t testing.TB, policy billing.Policy, balance money.Amount, old 
 
 func startPair(t testing.TB, policy billing.Policy, balance money.Amount, old bool, promptsOf func(string) (*prompt.Library, error)) *pair {
 	testenv.Pace(t)
-	p := &pair{TB: t, began: time.Now(), policy: policy, old: old, proofs: &proofs{known: map[string]focus.Handover{}}, nodes: map[string]*testNode{},
-		site: &keeping{owner: map[store.CallID]string{}, states: map[store.CallID][]byte{}}, fails: make(chan error, 8), untold: make(chan error, 8), unsent: make(chan error, 8)}
+	p := &pair{TB: t, began: time.Now(), policy: policy, old: old, proofs: &proofs{known: map[string]focus.InviteToken{}},
+		nodes: map[string]*testNode{},
+		site:  &keeping{owner: map[store.CallID]string{}, states: map[store.CallID][]byte{}}, fails: make(chan error, 8), untold: make(chan error, 8), unsent: make(chan error, 8)}
 	p.site.lost = func(node string, id store.CallID) { p.nodes[node].engine.Lost(id, false) }
 	p.focus.Store(&store.Place{Site: "here", Node: "b"})
 	p.store = sqltest.SQLite(t)

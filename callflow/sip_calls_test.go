@@ -25,7 +25,7 @@ func TestSIPCallsObeyTheAccount(t *testing.T) {
 	h := p.handset(0, 0)
 	call := func(e store.AccountEdit) error {
 		desk := verb.Target{Type: "sip", SIPURI: h.uri("desk")}
-		order := control.Order{Account: p.editAccount(e), Application: app.ID, To: desk, By: "test"}
+		order := control.CallRequest{Account: p.editAccount(e), Application: app.ID, To: desk, By: "test"}
 		_, err := p.nodes["a"].control.Board().Make(ctx, order)
 		return err
 	}
@@ -92,7 +92,7 @@ func TestNumbersAtCarriersAreNoSIPTargets(t *testing.T) {
 		Address: carrier.sip.Addrs()[0].Addr.String()}))
 	call := func(h *handset) error {
 		to := verb.Target{Type: "sip", SIPURI: h.uri(personNumber)}
-		_, err := p.nodes["a"].control.Make(ctx, control.Order{Account: p.editAccount(store.AccountEdit{}), Application: app.ID, To: to},
+		_, err := p.nodes["a"].control.Make(ctx, control.CallRequest{Account: p.editAccount(store.AccountEdit{}), Application: app.ID, To: to},
 			func() (control.Outcome, error) { return control.Outcome{}, nil })
 		return err
 	}

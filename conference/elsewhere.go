@@ -170,9 +170,9 @@ func (c *Caller) PressUnheard() {
 	c.set(func() { c.unready = false })
 }
 
-// Order sends a command to the conference, such as one that the previous conference did not answer. A refusal is announced to
+// Submit sends a command to the conference, such as one that the previous conference did not answer. A refusal is announced to
 // the caller.
-func (c *Caller) Order(k Command) { c.Refused(c.sendCommand(k)) }
+func (c *Caller) Submit(k Command) { c.Refused(c.sendCommand(k)) }
 
 // Detach detaches the caller's audio, unless the next conference has already taken it over. It is idempotent.
 func (c *Caller) Detach() {

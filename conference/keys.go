@@ -16,7 +16,7 @@ import (
 // Key handles a DTMF digit of the participant: '0' to '9', '*' or '#'.
 func (c *Caller) Key(digit byte) {
 	if want := c.press(digit); want != nil {
-		c.Order(*want)
+		c.Submit(*want)
 	}
 }
 

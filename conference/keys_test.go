@@ -52,7 +52,7 @@ func TestKeysPassWhileAPromotedCallHasTwoParties(t *testing.T) {
 	first.press("1")
 	third.seat.Leave(store.CauseHangup)
 	first.press("23")
-	first.seat.Order(Command{Verb: Mute, On: true, Participant: first.id, By: By{Participant: first.id}})
+	first.seat.Submit(Command{Verb: Mute, On: true, Participant: first.id, By: By{Participant: first.id}})
 	first.press("4567")
 	c.branch.mu.Lock()
 	defer c.branch.mu.Unlock()

@@ -2,147 +2,176 @@ package e2e
 
 import (
 	"context"
-	"database/sql"
-	"net/http"
-	"net/netip"
-	"os/exec"
-	"regexp"
 	"slices"
-	"sync"
+	"strings"
 	"testing"
 	"time"
 
-	"github.com/conclave-voice/conclave/api/client"
-	"github.com/conclave-voice/conclave/api/v1"
-	"github.com/conclave-voice/conclave/testenv/caller"
-	"github.com/conclave-voice/conclave/testenv/node"
-	"github.com/conclave-voice/conclave/testenv/pgbouncer"
-	"github.com/conclave-voice/conclave/testenv/postgres"
+	"github.com/conclave-voice/conclave/media/prompt"
+	"github.com/conclave-voice/conclave/testenv"
+	"github.com/conclave-voice/conclave/testenv/baresip"
+	"github.com/conclave-voice/conclave/testenv/tone"
 )
 
-// A node works by way of PgBouncer in transaction mode, from the first migration on. Behind the pooler a lagging replica is
-// promoted, and then the old primary comes back and is adopted.
-func TestFailoverBehindPgBouncer(t *testing.T) {
+// focus returns the focus of the only open conference, and its site's other nodes.
+func (c *cluster) focus(by string, site ...string) (focus string, others []string) {
+	c.Helper()
+	first := await(c.T, c.ctx, "the conference is open", func() (conference, bool) {
+		list := c.open(by)
+		return append(list, conference{})[0], len(list) == 1
+	})
+	return first.Focus.Node, slices.DeleteFunc(slices.Clone(site), func(n string) bool { return n == first.Focus.Node })
+}
+
+// historyOnFailure prints the open conference's history if the test fails, because DTMF and mutes are not logged.
+func (c *cluster) historyOnFailure(by string) {
+	id := c.open(by)[0].ID
+	c.Cleanup(func() {
+		if !c.Failed() {
+			return
+		}
+		ctx, cancel := context.WithTimeout(context.Background(), 20*time.Second)
+		defer cancel()
+		history, err := c.nodes[by].Command(ctx, "conferences", "history", id)
+		c.Logf("the conference (%v):\n%s", err, history)
+	})
+}
+
+// hungUp waits for exactly n usage records, each of a stay ended by its caller.
+func (c *cluster) hungUp(by string, n int) {
+	c.Helper()
+	records := await(c.T, c.ctx, "a record of each stay", func() (string, bool) {
+		text := command(c.T, c.ctx, c.nodes[by], "xdrs", "list", "-o", "json")
+		return text, strings.Count(text, `"focus"`) >= n
+	})
+	if got := strings.Count(records, `"focus"`); got != n || strings.Count(records, `"cause": "hangup"`) != n {
+		c.Errorf("%d records, want %d:\n%s", got, n, records)
+	}
+}
+
+// The ingress of two calls, which is not the focus, is killed. The calls fail over within the site: the callers hear an announcement and
+// rejoin automatically, with their mutes. Each has one record. The node's return changes nothing.
+func TestIngressIsKilled(t *testing.T) {
 	t.Parallel()
-	ctx := within(t, 180*time.Second)
-	primary, dsn := postgres.Own(t)
-	replica, name := postgres.Replica(t, primary), postgres.NewProxy(t, dsn)
-	pooled := pgbouncer.Start(t, name.DSN())
-	out, err := exec.CommandContext(ctx, node.Program(t), "init", "--store", pooled).CombinedOutput()
-	if err != nil {
-		t.Fatalf("%v: %s", err, out)
-	}
-	n := node.Start(t, node.Options{Command: []string{"run"}, Flags: []string{"--store", pooled, "--node", "m1"},
-		Token: regexp.MustCompile(`cv_\w+`).FindString(string(out))})
-	must(t, n.WaitReady(ctx))
-	provisionNode(t, ctx, n)
-	phone := crowd(t)
-	enter := func(present float64) *caller.Call {
-		c, err := phone.Call(ctx, caller.Dial{To: netip.MustParseAddrPort(n.SIP()), Number: operatorNumber, From: "4930123456", Keys: operatorCode + "#"})
-		must(t, err)
-		entered(t, ctx, n, present)
-		return c
-	}
-	// books waits for a number of usage records, and a balance of 15.00 less their amounts.
-	books := func(dsn string, records int) {
-		db, err := sql.Open("pgx", dsn)
-		must(t, err)
-		defer db.Close()
-		await(t, ctx, "the books", func() (got [3]int, whole bool) {
-			_ = db.QueryRowContext(ctx, `SELECT (SELECT count(*) FROM xdr), balance + (SELECT sum(amount) FROM xdr),
-				(SELECT count(*) FROM ledger_entry) FROM account`).Scan(&got[0], &got[1], &got[2])
-			return got, got == [3]int{records, 15_000_000, 2 + records}
-		})
-	}
-	var token v1.TokenSecret
-	must(t, n.Read(ctx, &token, "tokens", "add", "leaver", "--role", "operator"))
-	must(t, replica.CatchUp())
-	must(t, replica.Pause())
-	paused := time.Now()
-	command(t, ctx, n, "tokens", "remove", "leaver")
-	stopTrying := keepTrying(t, ctx, n, token.Secret)
-	command(t, ctx, n, "accounts", "top-up", "acme-1", "5")
-	must(t, enter(1).HangUp(ctx))
-	books(dsn, 1)
-	running := enter(1)
-	checkpointAfter(t, ctx, dsn, time.Now())
+	ctx := within(t, 240*time.Second)
+	c := startCluster(t, ctx, []string{"a1", "a2", "a3"}, []string{"b1"})
+	w := loadWords(t)
+	far := c.call(0, "b1")
+	_, others := c.focus("b1", "a1", "a2", "a3")
+	c.historyOnFailure("b1")
+	ingress := others[0]
+	near, muted := c.call(1, ingress), c.call(2, ingress)
+	must(t, far.Hears(ctx, tone.Caller(1), time.Second))
+	must(t, far.Hears(ctx, tone.Caller(2), time.Second))
+	must(t, muted.SendDigits(ctx, "*6"))
+	must(t, far.HearsNone(ctx, time.Second, tone.Caller(2)))
 
-	must(t, primary.Kill())
-	must(t, replica.Promote())
-	must(t, name.Redirect(replica))
-	books(replica.Same(dsn), 1)
-	var alarms []v1.Alarm // at once, because an operator may acknowledge them next
-	must(t, n.Read(ctx, &alarms, "cluster", "alarms"))
-	if !slices.ContainsFunc(alarms, func(a v1.Alarm) bool { return !a.Lost.From.After(paused) && !a.Lost.To.Before(paused) }) {
-		t.Errorf("the replica was paused at %v, and the alarms say %+v", paused, alarms)
+	c.nodes[ingress].Kill9()
+	w.hearsOver(ctx, near, 0, prompt.Reconnected)
+	must(t, near.Hears(ctx, tone.Caller(0), time.Second))
+	must(t, muted.Hears(ctx, tone.Caller(1), time.Second))
+	must(t, far.Hears(ctx, tone.Caller(1), time.Second))
+	must(t, far.HearsNone(ctx, time.Second, tone.Caller(2)))
+	must(t, muted.SendDigits(ctx, "*6"))
+	must(t, far.Hears(ctx, tone.Caller(2), time.Second))
+	must(t, c.nodes[ingress].Restart(ctx))
+	must(t, c.nodes[ingress].WaitReady(ctx))
+	must(t, near.Hears(ctx, tone.Caller(2), time.Second))
+	for _, p := range []*baresip.Phone{near, muted, far} {
+		must(t, p.Hangup(ctx))
 	}
-	stopTrying()
-	var left []v1.Alarm
-	must(t, n.Read(ctx, &left, "cluster", "alarms", "--acknowledge"))
-	if slices.ContainsFunc(left, func(a v1.Alarm) bool { return a.Code == v1.AlarmDatabaseWentBack }) {
-		t.Errorf("acknowledged: %+v", left)
-	}
-
-	must(t, primary.Start())
-	must(t, name.Redirect(primary))
-	must(t, replica.Kill())
-	awaitAlarm(t, ctx, n, "former primary")
-	if reason, ended := running.Ended(); ended {
-		t.Fatalf("the call has ended: %s", reason)
-	}
-	must(t, running.HangUp(ctx))
-	must(t, n.AwaitMetric(ctx, "conclave_calls", nil, func(v float64) bool { return v == 0 }))
-	books(dsn, 1)
-	must(t, exec.CommandContext(ctx, node.Program(t), "adopt-database", "--store", dsn).Run())
-	books(dsn, 2)
-	must(t, n.AwaitMetric(ctx, "conclave_store_away", nil, func(v float64) bool { return v == 0 })) // the replay ends after its last row
-	command(t, ctx, n, "billing", "verify")
+	c.hungUp("b1", 3)
+	c.balanced()
 }
 
-// keepTrying uses a revoked token until stop. The test fails if that works.
-func keepTrying(t *testing.T, ctx context.Context, n *node.Node, secret string) (stop func()) {
-	c, err := client.New(n.API(), secret)
-	must(t, err)
-	ctx, cancel := context.WithCancel(ctx)
-	var trying sync.WaitGroup
-	trying.Go(func() {
-		for tick := time.Tick(20 * time.Millisecond); ctx.Err() == nil; <-tick {
-			if err := client.Send(ctx, c, http.MethodGet, "/accounts", nil, nil); err == nil {
-				t.Error("the revoked token has worked")
-				return
+// A focus that also has a caller is killed. The call and the conference fail over.
+func TestFocusWithItsCallersIsKilled(t *testing.T) {
+	testenv.Long(t)
+	t.Parallel()
+	ctx := within(t, 240*time.Second)
+	c := startCluster(t, ctx, []string{"a1", "a2", "a3"})
+	first := c.call(0, "a1")
+	focus, others := c.focus("a1", "a1", "a2", "a3")
+	second, third := c.call(1, focus), c.call(2, others[0])
+	must(t, first.Hears(ctx, tone.Caller(1), time.Second))
+	must(t, second.Hears(ctx, tone.Caller(2), time.Second))
+	c.nodes[focus].Kill9()
+	now := await(t, ctx, "the conference is at another node", func() (conference, bool) {
+		list := c.open(others[0])
+		return append(list, conference{})[0], len(list) == 1 && list[0].Focus.Node != focus
+	})
+	if now.Kind != "main" {
+		t.Errorf("%+v", now)
+	}
+	must(t, first.Hears(ctx, tone.Caller(1), time.Second))
+	must(t, second.Hears(ctx, tone.Caller(0), time.Second))
+	must(t, third.Hears(ctx, tone.Caller(1), time.Second))
+	for _, p := range []*baresip.Phone{first, second, third} {
+		must(t, p.Hangup(ctx))
+	}
+	c.hungUp(others[0], 3)
+	c.balanced()
+}
+
+// A site has a rolling restart, as for an upgrade. No call ends, audio continues, and each caller has one record.
+func TestNodesAreRestartedUnderCalls(t *testing.T) {
+	t.Parallel()
+	ctx := within(t, 240*time.Second)
+	c := startCluster(t, ctx, []string{"a1", "a2", "a3"})
+	phones := []*baresip.Phone{c.call(0, "a1"), c.call(1, "a2"), c.call(2, "a3")}
+	all := func(when string) {
+		t.Helper()
+		for i, p := range phones {
+			if err := p.Hears(ctx, tone.Caller((i+1)%3), time.Second); err != nil {
+				t.Fatalf("%s: %v", when, err)
 			}
 		}
-	})
-	stop = func() { cancel(); trying.Wait() }
-	t.Cleanup(stop)
-	return stop
-}
-
-// checkpointAfter waits until a node has made two checkpoints after a time: then it knows that the first has arrived.
-func checkpointAfter(t *testing.T, ctx context.Context, dsn string, at time.Time) {
-	db, err := sql.Open("pgx", dsn)
-	must(t, err)
-	defer db.Close()
-	for range 2 {
-		await(t, ctx, "a checkpoint", func() (latest int64, later bool) {
-			must(t, db.QueryRowContext(ctx, "SELECT max(at) FROM journal_checkpoint").Scan(&latest))
-			if later = latest > at.UnixMicro(); later {
-				at = time.UnixMicro(latest)
-			}
-			return latest, later
-		})
 	}
+	all("at first")
+	for _, name := range []string{"a1", "a2", "a3"} {
+		must(t, c.nodes[name].Stop(ctx))
+		all("after the stop of " + name)
+		must(t, c.nodes[name].Restart(ctx))
+		must(t, c.nodes[name].WaitReady(ctx))
+	}
+	all("in the end")
+	for _, p := range phones {
+		must(t, p.Hangup(ctx))
+	}
+	c.hungUp("a1", 3)
+	c.balanced()
 }
 
-func awaitAlarm(t *testing.T, ctx context.Context, n *node.Node, words string) (found v1.Alarm) {
-	t.Helper()
-	await(t, ctx, "an alarm: "+words, func() (list []v1.Alarm, raised bool) {
-		err := n.Read(ctx, &list, "cluster", "alarms")
-		i := slices.IndexFunc(list, func(a v1.Alarm) bool { return regexp.MustCompile(words).MatchString(a.What) })
-		if raised = err == nil && i >= 0; raised {
-			found = list[i]
+// A site's only node is killed and restarted at once. It resumes its calls, because the phones are still there.
+func TestALoneNodeStartsAgain(t *testing.T) {
+	testenv.Long(t)
+	t.Parallel()
+	ctx := within(t, 240*time.Second)
+	c := startCluster(t, ctx, []string{"a1"})
+	first, second := c.call(0, "a1"), c.call(1, "a1")
+	must(t, first.Hears(ctx, tone.Caller(1), time.Second))
+	c.nodes["a1"].Kill9()
+	must(t, c.nodes["a1"].Restart(ctx))
+	must(t, c.nodes["a1"].AwaitMetric(ctx, "conclave_calls_taken_over_total", nil, func(v float64) bool { return v == 2 }))
+	must(t, first.Hears(ctx, tone.Caller(1), time.Second))
+	must(t, second.Hears(ctx, tone.Caller(0), time.Second))
+	for _, p := range []*baresip.Phone{first, second} {
+		must(t, p.Hangup(ctx))
+	}
+	c.hungUp("a1", 2)
+	c.balanced()
+}
+
+// balanced waits until no money is reserved any more.
+func (c *cluster) balanced() {
+	c.Helper()
+	for _, n := range c.nodes {
+		if n.Running() {
+			await(c.T, c.ctx, "no money is reserved", func() (string, bool) {
+				text := command(c.T, context.WithoutCancel(c.ctx), n, "accounts", "list", "-o", "json")
+				return text, strings.Contains(text, `"reserved": "0.00"`)
+			})
+			return
 		}
-		return list, raised
-	})
-	return found
+	}
 }

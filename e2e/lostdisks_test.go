@@ -24,7 +24,7 @@ func TestRestoreWithoutAnyDiskNamesTheGap(t *testing.T) {
 		n := node.Start(t, node.Options{Name: "a1", Path: program, Command: []string{"run"}, Flags: flags{"--store", dsn}, Token: token})
 		must(t, n.WaitReady(ctx))
 		disks++
-		await(t, ctx, "its journal has a checkpoint", func() (found int, ok bool) {
+		await(t, ctx, "its journal has a watermark", func() (found int, ok bool) {
 			err := db.QueryRowContext(ctx, "SELECT COUNT(*) FROM journal_checkpoint WHERE reached > 0").Scan(&found)
 			return found, err == nil && found == disks
 		})

@@ -32,7 +32,7 @@ func (a *Application) callAbsentee(ctx context.Context, absent *queueing.Absente
 		return o, callinfo.ErrNoCall
 	}
 	if k.Room == nil {
-		o.Call, err = a.originate(ctx, control.Order{
+		o.Call, err = a.originate(ctx, control.CallRequest{
 			Account: store.Account{ID: absent.Account, CustomerID: absent.Customer},
 			To:      verb.Target{Type: "phone", Number: absent.Number}, From: absent.Called, By: k.By, Hook: k.Hook, Verbs: k.Verbs,
 

@@ -186,7 +186,7 @@ func (k officeCommand) refer(ctx context.Context) (status int, err error) {
 		report = func(r *transfer.Refusal) { outcome <- r }
 	}
 	err = k.call.InTurn(func() error {
-		if r := k.app.config.Transfers.Order(k.call, k.Text, report); r != nil {
+		if r := k.app.config.Transfers.Request(k.call, k.Text, report); r != nil {
 			return notNow(r.Reason)
 		}
 		if k.On {

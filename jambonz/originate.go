@@ -93,7 +93,7 @@ func destinationOf(to verb.Target) dialplan.Destination {
 }
 
 // Make makes a call that the API has asked for. Its errors are those of outbound.Dialer.Invite.
-func (a *Application) Make(ctx context.Context, o control.Order, vacant func() (control.Outcome, error)) (control.Outcome, error) {
+func (a *Application) Make(ctx context.Context, o control.CallRequest, vacant func() (control.Outcome, error)) (control.Outcome, error) {
 	return a.done.Once(ctx, o.Key, a.node.Clock.Now(), func() (control.Outcome, error) {
 		if made, err := vacant(); err != nil || made.Call != "" {
 			return made, err
@@ -110,7 +110,7 @@ func (a *Application) Make(ctx context.Context, o control.Order, vacant func() (
 }
 
 // checkOrderedDial refuses an employee's call before its phone rings, if the dial that is to follow would be refused.
-func (a *Application) checkOrderedDial(ctx context.Context, o control.Order) error {
+func (a *Application) checkOrderedDial(ctx context.Context, o control.CallRequest) error {
 	if !o.Actor.IsEmployee() || len(o.Verbs) == 0 {
 		return nil
 	}
@@ -130,7 +130,7 @@ func (a *Application) checkCall(ctx context.Context, in outbound.Invitation) err
 	return outbound.CommandError(in.Actor, err)
 }
 
-func (a *Application) originate(ctx context.Context, o control.Order) (store.CallID, error) {
+func (a *Application) originate(ctx context.Context, o control.CallRequest) (store.CallID, error) {
 	app, err := a.applicationOf(ctx, o)
 	if err != nil {
 		return "", err
@@ -177,7 +177,7 @@ func (a *Application) originate(ctx context.Context, o control.Order) (store.Cal
 }
 
 // applicationOf returns the order's application, or one that stands in for it.
-func (a *Application) applicationOf(ctx context.Context, o control.Order) (store.Program, error) {
+func (a *Application) applicationOf(ctx context.Context, o control.CallRequest) (store.Program, error) {
 	app := store.Program{Name: "API"}
 	switch {
 	case o.Application != "":
@@ -204,7 +204,7 @@ func (a *Application) oldestApplication(ctx context.Context, account store.Accou
 }
 
 // withoutEffect names the fields of an order that its call cannot use.
-func (a *Application) withoutEffect(ctx context.Context, o control.Order) (names []string) {
+func (a *Application) withoutEffect(ctx context.Context, o control.CallRequest) (names []string) {
 	if o.From != "" && a.config.Dialer.OwnNumber(ctx, o.From, o.Account.CustomerID) == "" {
 		names = append(names, "from (it is no number of the customer)")
 	}
@@ -219,7 +219,7 @@ func (a *Application) withoutEffect(ctx context.Context, o control.Order) (names
 
 // reportPlaced has the status hook of a call with verbs notified until conclude is called with the call's answer or failure.
 func (a *Application) reportPlaced(
-	o control.Order, app store.Program, state *interp.AppState,
+	o control.CallRequest, app store.Program, state *interp.AppState,
 ) (conclude func(store.Ending), unwatch func()) {
 	if state.Program == nil {
 		return func(store.Ending) {}, func() {}

@@ -26,7 +26,7 @@ func (n *Node) newAPI() http.Handler {
 		Database: n.storage.Database,
 		Copy:     n.storage.Reader,
 		Journal:  n.storage.Journal,
-		Rewinds:  n.storage.Store.Checkpoints(),
+		Rewinds:  n.storage.Store.Watermarks(),
 		Replay:   n.storage.Journal.Replay(),
 
 		Coherence: n.storage.Coherence,

@@ -107,7 +107,7 @@ func (n *Node) callConfig(s settings, challenger *screening.Challenger) callflow
 	}
 	c.ChatFiles.Peers = n.cluster.Copying().ChatFiles()
 	c.Cluster = callflow.Cluster{
-		Foci: n.cluster.Foci(), Links: n.audio.Links, Handovers: n.cluster.Handovers(), Registrars: n.cluster.Registrars(),
+		Foci: n.cluster.Foci(), Links: n.audio.Links, InviteTokens: n.cluster.InviteTokens(), Registrars: n.cluster.Registrars(),
 		EncryptsTo: n.cluster.Encryption().TLS.Encrypts, FocusTimeout: n.cluster.FocusTimeout, Watch: n.cluster.Watch,
 		Silent:      n.cluster.Silent,
 		Replication: n.cluster.Replication(), StandbySockets: n.config.Failover.StandbySockets(),

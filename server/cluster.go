@@ -105,7 +105,7 @@ func (n *Node) clusterMetrics(gauge, counter component.Metric) {
 	counter("raft_bytes_total", "Size of the Raft log entries applied here.", func() float64 { return float64(n.cluster.Raft().AppliedBytes) })
 	counter("rpc_requests_total", "RPCs from other nodes, including pings.", func() float64 { return float64(n.cluster.RPCsServed()) })
 	counter("handovers_refused_total", "INVITEs that claimed to be forwarded by another node, without a valid inter-node token.",
-		func() float64 { return float64(n.calls.Focus.RefusedHandovers()) })
+		func() float64 { return float64(n.calls.Focus.RefusedTokens()) })
 	n.encryptionMetrics(gauge)
 	n.moving.Metrics(gauge, counter)
 }

@@ -149,14 +149,14 @@ func two() (a, b *site) {
 
 // drain drains or undrains the site, without notifying other sites.
 func (s *site) drain(on bool, standby string, floor uint64) {
-	s.apply(registry.Order{Kind: registry.DrainSite, Name: s.name, Own: true, On: on, Standby: standby, Floor: floor})
+	s.apply(registry.AdminCommand{Kind: registry.DrainSite, Name: s.name, Own: true, On: on, Standby: standby, Floor: floor})
 }
 
 // learn copies the other sites' drain state.
 func (s *site) learn(context.Context) {
 	for _, o := range s.others {
-		var orders []registry.Order
-		_ = o.View(func(state *registry.State) { orders = state.Orders() })
+		var orders []registry.AdminCommand
+		_ = o.View(func(state *registry.State) { orders = state.AdminCommands() })
 		for _, order := range orders {
 			order.Own = order.Name == s.name
 			s.apply(order)
@@ -297,7 +297,7 @@ func TestALocalConferenceContinuesAfterTheHeal(t *testing.T) {
 		t.Errorf("one whose local conference is over goes to %+v %v", got, err)
 	}
 	for _, n := range b.nodes {
-		b.apply(registry.Order{Kind: registry.DrainNode, Name: n.Node, Own: true, On: true})
+		b.apply(registry.AdminCommand{Kind: registry.DrainNode, Name: n.Node, Own: true, On: true})
 	}
 	if got, err = b1.Follow(t.Context(), r, got, got); err != nil || got.Kind != store.KindMain {
 		t.Errorf("when the whole site drains it goes to %+v %v", got, err)

@@ -24,7 +24,7 @@ func (c *Cluster) Home(site string) string {
 	home := site
 	_ = c.config.Registry.View(func(s *registry.State) {
 		for range maxStandbyChain {
-			drain := s.Order(registry.DrainSite, home)
+			drain := s.AdminCommand(registry.DrainSite, home)
 			if !drain.On || drain.Standby == "" {
 				return
 			}

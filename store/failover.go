@@ -6,9 +6,9 @@ import (
 )
 
 var (
-	// ErrCheckpoint means that the database cannot vouch for a journal's checkpoint: it has an earlier one, or its server
+	// ErrWatermark means that the database cannot vouch for a journal's watermark: it has an earlier one, or its server
 	// has been restarted or replaced since.
-	ErrCheckpoint = errors.New("the database may have lost records")
+	ErrWatermark = errors.New("the database may have lost records")
 	// ErrSuperseded means that a server was the primary before another one.
 	ErrSuperseded = errors.New("the server is a superseded primary")
 	// ErrReadOnly means that a server takes no writes.
@@ -18,8 +18,8 @@ var (
 // JournalID names a node's journal. A node with a new disk has a new one.
 type JournalID struct{ Node, ID string }
 
-// Checkpoint says that the database has all records that a journal has delivered, up to a position.
-type Checkpoint struct {
+// Watermark says that the database has all records that a journal has delivered, up to a position.
+type Watermark struct {
 	Position uint64
 	At       time.Time // zero: the database has never heard of the node
 	// Origin identifies the database. Replicas and backups inherit it.
@@ -35,17 +35,17 @@ type Rewind struct {
 	Incomplete bool
 }
 
-// Strands reports whether a journal whose last checkpoint has this time was in use at the start of the span, and has not been replayed.
-func (w Rewind) Strands(checkpoint time.Time) bool {
-	return checkpoint.After(w.From.Add(-CheckpointSlack)) && checkpoint.Before(w.NoticedAt)
+// Strands reports whether a journal whose last watermark has this time was in use at the start of the span, and has not been replayed.
+func (w Rewind) Strands(watermark time.Time) bool {
+	return watermark.After(w.From.Add(-WatermarkSlack)) && watermark.Before(w.NoticedAt)
 }
 
-// CheckpointSlack is how much older than a Rewind the checkpoint of a node may be that was running when it began.
-const CheckpointSlack = 10 * time.Second
+// WatermarkSlack is how much older than a Rewind the watermark of a node may be that was running when it began.
+const WatermarkSlack = 10 * time.Second
 
 // Generation numbers the primaries of a database. Each promotion and each restore begins a higher one.
 type Generation struct {
-	Database uint64 `json:"database"` // a hash of Checkpoint.Origin
+	Database uint64 `json:"database"` // a hash of Watermark.Origin
 	Number   uint64 `json:"number"`
 }
 

@@ -5,7 +5,7 @@ import (
 	"time"
 )
 
-// maxGaps bounds the gaps of a stay, which must fit into its call's checkpoint.
+// maxGaps bounds the gaps of a stay, which must fit into its call's watermark.
 const maxGaps = 4
 
 // Gap is a long outage that a call has survived. It is no part of a stay's duration.

@@ -43,7 +43,7 @@ type Nodes interface {
 	DropCreditPart(ctx context.Context, node string) error
 }
 
-// OpenStay is a stay in progress, as its node copies it to a standby. Its JSON is the format between nodes.
+// OpenStay is a stay in progress, as its node copies it to a mirror. Its JSON is the format between nodes.
 type OpenStay struct {
 	Participant Participant   `json:"participant"`
 	RoomName    string        `json:"roomName"`

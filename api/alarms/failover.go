@@ -53,9 +53,9 @@ func (r Rewinds) Read(ctx context.Context, sites []v1.SiteDetail) []v1.Alarm {
 	for _, span := range evidence.Spans() {
 		alarms = append(alarms, lostSpan(span, sites))
 	}
-	if nodes := withoutCheckpoints(sites, evidence.Checkpoints); len(nodes) > 0 {
+	if nodes := withoutWatermarks(sites, evidence.Watermarks); len(nodes) > 0 {
 		for i := range alarms {
-			alarms[i].What += " Charges and top-ups at " + strings.Join(nodes, ", ") + " are lost too: they have no checkpoint to replay from."
+			alarms[i].What += " Charges and top-ups at " + strings.Join(nodes, ", ") + " are lost too: they have no position to replay from."
 		}
 	}
 	for _, gap := range evidence.Gaps {
@@ -71,11 +71,11 @@ func gapAlarm(gap losses.Gap) v1.Alarm {
 			"a password. Then: conclave cluster alarms --acknowledge"}
 }
 
-// withoutCheckpoints are the nodes that use the database and have no checkpoint there.
-func withoutCheckpoints(sites []v1.SiteDetail, checkpoints map[string][]time.Time) (nodes []string) {
+// withoutWatermarks are the nodes that use the database and have no watermark there.
+func withoutWatermarks(sites []v1.SiteDetail, watermarks map[string][]time.Time) (nodes []string) {
 	for _, s := range sites {
 		for _, n := range s.Members {
-			if _, has := checkpoints[n.Node.Node]; !has && n.Store == "ok" && n.Ready == "ready" {
+			if _, has := watermarks[n.Node.Node]; !has && n.Store == "ok" && n.Ready == "ready" {
 				nodes = append(nodes, n.Node.Node)
 			}
 		}

@@ -15,17 +15,17 @@ import (
 
 func TestAlarmAndReconciliationNameALostDisk(t *testing.T) {
 	f, now := newFixture(t, false), time.Now()
-	checkpoints := f.store.Checkpoints()
+	watermarks := f.store.Watermarks()
 	for id, at := range map[string]time.Time{"lost": now, "new": now.Add(time.Minute)} {
 		journal := store.JournalID{Node: "a1", ID: id}
-		_, err := checkpoints.Resume(t.Context(), journal, "", 0)
-		f.must(errors.Join(err, checkpoints.Advance(t.Context(), journal, 0, 0, at)))
+		_, err := watermarks.Resume(t.Context(), journal, "", 0)
+		f.must(errors.Join(err, watermarks.Advance(t.Context(), journal, 0, 0, at)))
 	}
-	f.must(checkpoints.RecordRewind(t.Context(), store.Rewind{From: now, To: now.Add(9 * time.Second), NoticedAt: now.Add(10 * time.Second)}))
-	f.must(checkpoints.RecordCopy(t.Context(), losses.Copy{Node: "a1", From: now.Add(-time.Second), Until: now.Add(8 * time.Second)}))
+	f.must(watermarks.RecordRewind(t.Context(), store.Rewind{From: now, To: now.Add(9 * time.Second), NoticedAt: now.Add(10 * time.Second)}))
+	f.must(watermarks.RecordCopy(t.Context(), losses.Copy{Node: "a1", From: now.Add(-time.Second), Until: now.Add(8 * time.Second)}))
 	want := "a1 has lost a disk; its charges until " + now.Add(8*time.Second).UTC().Format(losses.Layout)
 	site := v1.SiteDetail{Members: []v1.NodeDetail{{NodeStatus: v1.NodeStatus{Store: "ok"}}}}
-	list := alarms.Rewinds{Store: checkpoints}.Read(t.Context(), []v1.SiteDetail{site})
+	list := alarms.Rewinds{Store: watermarks}.Read(t.Context(), []v1.SiteDetail{site})
 	if len(list) != 1 || !strings.Contains(list[0].What, want) || list[0].Code != v1.AlarmDatabaseWentBack || !list[0].Severe {
 		t.Errorf("%+v, want %q", list, want)
 	}
@@ -57,8 +57,8 @@ func TestARefusedDatabaseIsNoOutage(t *testing.T) {
 func TestTheAlarmNamesNodesThatBringNothingBack(t *testing.T) {
 	f, now := newFixture(t, false), time.Now()
 	journal := store.JournalID{Node: "new", ID: "j"}
-	_, err := f.store.Checkpoints().Resume(t.Context(), journal, "", 0)
-	if err = errors.Join(err, f.store.Checkpoints().RecordRewind(t.Context(), store.Rewind{Journal: journal, From: now, To: now})); err != nil {
+	_, err := f.store.Watermarks().Resume(t.Context(), journal, "", 0)
+	if err = errors.Join(err, f.store.Watermarks().RecordRewind(t.Context(), store.Rewind{Journal: journal, From: now, To: now})); err != nil {
 		t.Fatal(err)
 	}
 	var site v1.SiteDetail
@@ -67,7 +67,7 @@ func TestTheAlarmNamesNodesThatBringNothingBack(t *testing.T) {
 		n.Node.Node = name
 		site.Members = append(site.Members, n)
 	}
-	list := alarms.Rewinds{Store: f.store.Checkpoints()}.Read(t.Context(), []v1.SiteDetail{site})
+	list := alarms.Rewinds{Store: f.store.Watermarks()}.Read(t.Context(), []v1.SiteDetail{site})
 	if len(list) != 1 || !strings.Contains(list[0].What, "top-ups at old are lost") {
 		t.Errorf("%+v", list)
 	}

@@ -158,7 +158,8 @@ func fixtureOn(t testing.TB, s *sqlstore.Store, open bool) *fixture {
 	f.calls = &switchboard{calls: []callinfo.Call{runningCall(f.one), runningCall(f.two)}}
 	f.config = backend.Config{Store: f.store, Copy: f.store, Switchboard: f.calls,
 		Events: events.New(events.Config{Site: "here", Clock: f.clock}),
-		Ledger: billing.NewLedger(f.store, f.clock), Losses: billing.NewLosses(f.store, f.clock, hclog.NewNullLogger()), Rewinds: f.store.Checkpoints(),
+		Ledger: billing.NewLedger(f.store, f.clock), Losses: billing.NewLosses(f.store, f.clock, hclog.NewNullLogger()),
+		Rewinds:  f.store.Watermarks(),
 		Database: backend.NewDatabase(f.store.Ping, f.clock), Focus: func(store.Place) backend.Focus { return f.focus }, Media: f.media,
 		Place: store.Place{Site: "here", Node: "n1"}, Journal: f.journal, Replay: f.replay(),
 		Codecs:    nodes.Codecs(codec.NewRegistry(codec.PCMU(), absent())),

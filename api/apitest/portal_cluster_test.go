@@ -53,7 +53,7 @@ func TestClusterCommandsInTheBrowser(t *testing.T) {
 	f.config.Cluster = cluster
 	f.must(f.store.StartRun(t.Context(),
 		store.NodeRun{Place: store.Place{Site: "there", Node: "n2"}, Incarnation: 1, StartedAt: f.clock.Now().Add(-time.Hour)}))
-	f.must(f.store.Checkpoints().RecordRewind(t.Context(),
+	f.must(f.store.Watermarks().RecordRewind(t.Context(),
 		store.Rewind{Journal: store.JournalID{Node: "n1", ID: "j"}, From: f.clock.Now(), To: f.clock.Now()}))
 	b := f.portal(t, "operator")
 	expect := func(want string) {

@@ -19,7 +19,7 @@ type switchboard struct {
 
 	mu       sync.Mutex
 	commands []control.Command
-	orders   []control.Order
+	orders   []control.CallRequest
 }
 
 func runningCall(d tenantData) callinfo.Call {
@@ -56,7 +56,7 @@ func (*switchboard) Made(context.Context, control.Key) (control.Outcome, error) 
 	return control.Outcome{}, callinfo.ErrNoCall
 }
 
-func (s *switchboard) Make(_ context.Context, o control.Order, _ func() (control.Outcome, error)) (control.Outcome, error) {
+func (s *switchboard) Make(_ context.Context, o control.CallRequest, _ func() (control.Outcome, error)) (control.Outcome, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.orders = append(s.orders, o)

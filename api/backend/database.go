@@ -175,7 +175,7 @@ func (d *Database) Explain(ctx context.Context, err error) error {
 	if err == nil {
 		return nil
 	}
-	if errors.Is(err, journal.ErrReplaying) || errors.Is(err, store.ErrCheckpoint) {
+	if errors.Is(err, journal.ErrReplaying) || errors.Is(err, store.ErrWatermark) {
 		return ErrUnavailable
 	}
 	if _, unforeseen := AsProblem(err); !unforeseen || errors.Is(ctx.Err(), context.Canceled) || d.answers(context.WithoutCancel(ctx)) {

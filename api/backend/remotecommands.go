@@ -31,7 +31,7 @@ type Rooms interface {
 	Room(id store.ConferenceID) (*store.Room, error)
 }
 
-// RemoteCommands authorizes API requests that other nodes forward, by their tokens (rpc.Order) and with the same rules as at the
+// RemoteCommands authorizes API requests that other nodes forward, by their tokens (rpc.CallAsUser) and with the same rules as at the
 // first node.
 // It implements clustering.Users.
 type RemoteCommands struct {

@@ -85,7 +85,7 @@ func checkAdHocPrompts(p v1.AdHocPrompts) error {
 
 // joinConference has a new call join another call's conference, and opens that if need be. The order's account must be that of the
 // other call, or else the conference's owner.
-func (h *liveCalls) joinConference(ctx context.Context, o *control.Order, call store.CallID) error {
+func (h *liveCalls) joinConference(ctx context.Context, o *control.CallRequest, call store.CallID) error {
 	account, board := o.Account.ID, h.switchboard.Board()
 	k := asCaller(ctx, Keyed{}, control.Command{Verb: control.Open, Call: call, Account: account, To: o.To})
 	c, err := board.Find(ctx, callinfo.Filter{Scope: k.Scope, Call: call})

@@ -149,7 +149,7 @@ func (h *liveCalls) makeJambonzCall(ctx context.Context, in *struct {
 	var b jambonzCall
 	text, _ := json.Marshal(in.Body) // it has come as JSON
 	unread := json.Unmarshal(text, &b)
-	o, err := h.newOrder(ctx, in.Account, b.Application, b.Tag)
+	o, err := h.newCallRequest(ctx, in.Account, b.Application, b.Tag)
 	if err != nil {
 		return nil, err
 	}

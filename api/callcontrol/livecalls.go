@@ -254,11 +254,11 @@ func (h *liveCalls) makeCall(ctx context.Context, in *struct {
 	Body v1.NewCall
 }) (*rest.Reply[v1.Commanded], error) {
 	b := in.Body
-	o, err := h.newOrder(ctx, in.Account, b.Application, b.Tag)
+	o, err := h.newCallRequest(ctx, in.Account, b.Application, b.Tag)
 	if err != nil {
 		return nil, err
 	}
-	if err := h.authorizeOrder(ctx, o, b); err != nil {
+	if err := h.authorizeCallRequest(ctx, o, b); err != nil {
 		return nil, err
 	}
 	o.From, o.Rings, o.StatusHook.URL, o.Key = b.From, time.Duration(b.Rings)*time.Second, b.StatusURL, in.key(ctx, o.Account.ID, b)
@@ -282,8 +282,9 @@ func (h *liveCalls) makeCall(ctx context.Context, in *struct {
 	return commandedView(h.switchboard.Board().Make(ctx, o))
 }
 
-// newOrder prepares the request for an outbound call that is charged to an account.
-func (h *liveCalls) newOrder(ctx context.Context, account, application string, tag json.RawMessage) (o control.Order, err error) {
+// newCallRequest prepares the request for an outbound call that is charged to an account.
+func (h *liveCalls) newCallRequest(ctx context.Context, account, application string,
+	tag json.RawMessage) (o control.CallRequest, err error) {
 	if o.Account, err = h.findAccount(ctx, account); err != nil {
 		return o, err
 	}

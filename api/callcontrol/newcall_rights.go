@@ -13,9 +13,10 @@ import (
 	"github.com/conclave-voice/conclave/jambonz/control"
 )
 
-// authorizeOrder asks package rights about a request for a call. joinConference asks about the call that it is to join, and the dialer
+// authorizeCallRequest asks package rights about a request for a call. joinConference asks about the call that it is to join, and
+// the dialer
 // about each target.
-func (h *liveCalls) authorizeOrder(ctx context.Context, o control.Order, b v1.NewCall) error {
+func (h *liveCalls) authorizeCallRequest(ctx context.Context, o control.CallRequest, b v1.NewCall) error {
 	if isScripted(b) {
 		if _, err := rights.Decide(rights.Request{Actor: o.Actor, Action: rights.Script, Call: rights.Call{Account: o.Account.ID}}); err != nil {
 			return problem.New(http.StatusForbidden, "%s; dial one user or number from your own phone, without a URL or a caller ID", err)
@@ -28,7 +29,7 @@ func (h *liveCalls) authorizeOrder(ctx context.Context, o control.Order, b v1.Ne
 }
 
 // authorizeFor asks about an order that acts for a SIP user's phone. The name is empty for any other party.
-func (h *liveCalls) authorizeFor(ctx context.Context, o control.Order, action rights.Action, phone string) error {
+func (h *liveCalls) authorizeFor(ctx context.Context, o control.CallRequest, action rights.Action, phone string) error {
 	r := rights.Request{Actor: o.Actor, Action: action, Payer: o.Account.ID, Call: rights.Call{Account: o.Account.ID, Phone: phone}}
 	user, err := h.auth.LinkedUser(ctx, o.Account.CustomerID, o.Actor.UserKey)
 	if err != nil {

@@ -67,8 +67,8 @@ func (c *Collector) Sites() []v1.Site {
 
 // drainOf returns nil for a site that is not draining.
 func (c *Collector) drainOf(site string) *v1.SiteDrain {
-	var o registry.Order
-	_ = c.local.Group.View(func(s *registry.State) { o = s.Order(registry.DrainSite, site) })
+	var o registry.AdminCommand
+	_ = c.local.Group.View(func(s *registry.State) { o = s.AdminCommand(registry.DrainSite, site) })
 	if !o.On {
 		return nil
 	}

@@ -10,7 +10,7 @@
 //
 //	its own node ends it              billing.Stay.End or Disown; callflow/call/settle.go gathers the evidence of the call's parts
 //	a failover does not reach it      billing.Service.SettleLost, from the checkpoint
-//	nobody has tried a failover       billing.ProvisionalRecord, from the database or from the standby's copy
+//	nobody has tried a failover       billing.ProvisionalRecord, from the database or from the mirror's copy
 //
 // These only report evidence. Package billing turns the verdict into a usage record, and the call's trace names its [Rule].
 // docs/operator/billing.md has a table of the rules.

@@ -55,7 +55,7 @@ type participant struct {
 
 var _ leg.Application = (*participant)(nil)
 
-func newParticipant(s *Service, row store.Call, h Handover) *participant {
+func newParticipant(s *Service, row store.Call, h InviteToken) *participant {
 	row.ID = h.Call
 	p := &participant{Base: call.Base{Node: s.node, Row: row}, service: s, id: h.Participant, ingress: h.From}
 	p.Leg = leg.New(s.node.Legs, p)

@@ -21,8 +21,8 @@ var (
 )
 
 const (
-	// HandoverHeader is the header field with the signed Handover.
-	HandoverHeader = "Conclave-Handover"
+	// TokenHeader is the header field with the signed Handover.
+	TokenHeader = "Conclave-Handover"
 	// RPCTimeout bounds an RPC about a seated caller.
 	RPCTimeout = 2 * time.Second
 	// ReportTimeout bounds an RPC with media reports.
@@ -60,17 +60,17 @@ type PeerReport struct {
 	Failure    *store.Ending      `json:"Failure,omitempty"` // nil while it rings
 }
 
-// Handover is the content of the token in an INVITE between nodes: the ingress has reserved a seat for this call.
-type Handover struct {
+// InviteToken is the content of the token in an INVITE between nodes: the ingress has reserved a seat for this call.
+type InviteToken struct {
 	Participant store.ParticipantID
 	Call        store.CallID
 	From, To    store.Place
 }
 
-// Handovers signs and verifies tokens. A token is bound to a Call-ID and a recipient, expires soon, and is valid once.
-type Handovers interface {
-	Sign(h Handover, sipCallID string) (header string, err error)
-	Verify(header, sipCallID string) (Handover, error)
+// InviteTokens signs and verifies tokens. A token is bound to a Call-ID and a recipient, expires soon, and is valid once.
+type InviteTokens interface {
+	Sign(h InviteToken, sipCallID string) (header string, err error)
+	Verify(header, sipCallID string) (InviteToken, error)
 }
 
 // NodeName returns the name of a node in SIP over TLS (signaling.Nodes).

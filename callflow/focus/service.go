@@ -35,10 +35,10 @@ type Peers interface {
 
 // Config is what a Service depends on. Peers and Handovers are nil outside a cluster.
 type Config struct {
-	Host      *conference.Host
-	Locator   Locator
-	Peers     Peers
-	Handovers Handovers
+	Host         *conference.Host
+	Locator      Locator
+	Peers        Peers
+	InviteTokens InviteTokens
 	// LocalTerm returns the term of a participant whose call this node has itself, or 0.
 	LocalTerm func(store.ParticipantID) uint64
 }
@@ -64,7 +64,7 @@ func New(node *call.Node, c Config) *Service {
 
 // ServeInvite handles an INVITE from an ingress. It returns false if the INVITE has no token.
 func (s *Service) ServeInvite(ctx context.Context, in *signaling.Invite) bool {
-	tokens := in.Header(HandoverHeader)
+	tokens := in.Header(TokenHeader)
 	if len(tokens) == 0 {
 		return false
 	}
@@ -86,19 +86,19 @@ func (s *Service) ServeInvite(ctx context.Context, in *signaling.Invite) bool {
 	return true
 }
 
-func (s *Service) verify(token string, in *signaling.Invite) (Handover, error) {
-	if s.config.Handovers == nil {
-		return Handover{}, errors.New("this node is in no cluster")
+func (s *Service) verify(token string, in *signaling.Invite) (InviteToken, error) {
+	if s.config.InviteTokens == nil {
+		return InviteToken{}, errors.New("this node is in no cluster")
 	}
-	h, err := s.config.Handovers.Verify(token, in.CallID())
+	h, err := s.config.InviteTokens.Verify(token, in.CallID())
 	if err == nil && in.Node() != "" && in.Node() != NodeName(h.From) {
-		return Handover{}, fmt.Errorf("node %s has sent a token of node %s", in.Node(), NodeName(h.From))
+		return InviteToken{}, fmt.Errorf("node %s has sent a token of node %s", in.Node(), NodeName(h.From))
 	}
 	return h, err
 }
 
-// RefusedHandovers returns how many INVITEs had an invalid token.
-func (s *Service) RefusedHandovers() uint64 { return s.refused.Load() }
+// RefusedTokens returns how many INVITEs had an invalid token.
+func (s *Service) RefusedTokens() uint64 { return s.refused.Load() }
 
 // Shutdown releases the callers of other nodes. It does not wait.
 func (s *Service) Shutdown() {

@@ -3,7 +3,7 @@
 // The node calls itself. The outbound call is authorized and charged like any other, and the number's application gets an ordinary
 // inbound call. Their SIP messages stay in the process (signaling.Internal), and their RTP goes to the node's own address. So no
 // call rule applies, nobody outside can forge such a call, and the caller's identity is passed in memory. The audio is L16, unless
-// package bridge finds two endpoints with one codec.
+// package peermedia finds two endpoints with one codec.
 //
 // # Loops
 //

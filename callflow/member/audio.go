@@ -40,7 +40,7 @@ func (a *audioPath) switchTo(next *conference.Caller) {
 	for _, old := range []seat{a.member.seat, a.lingering} {
 		if old != nil {
 			for _, k := range old.unanswered() {
-				next.Order(k)
+				next.Submit(k)
 			}
 		}
 	}

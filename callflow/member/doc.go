@@ -28,7 +28,7 @@
 //	callee.go                    that party's wait for its caller, after its answer
 //	identity.go, message.go      the identities shown to its parties; their instant messages
 //	intercom.go                  whether one of them may have answered by itself
-//	bridge.go                    their media, for package bridge
+//	bridge.go                    their media, for package peermedia
 //	locate.go, router.go         find and enter a conference; package journey decides the next step
 //	move.go                      moves to another focus; suspects.go remembers unreachable nodes
 //	audio.go, video.go           the conference that the caller hears and sees

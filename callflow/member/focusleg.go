@@ -86,14 +86,15 @@ func dialFocus(ctx context.Context, m *Member, node store.Place, a conference.Ad
 	ctx, cancel := context.WithTimeout(ctx, inviteTimeout)
 	defer cancel()
 	sipCallID := rand.Text()
-	token, err := config.Handovers.Sign(focus.Handover{Participant: a.Participant, Call: c.Row.ID, From: c.Node.Place, To: node}, sipCallID)
+	token, err := config.InviteTokens.Sign(focus.InviteToken{Participant: a.Participant, Call: c.Row.ID, From: c.Node.Place, To: node},
+		sipCallID)
 	if err != nil {
 		return nil, fmt.Errorf("authorize the INVITE to the focus: %w", err)
 	}
 	request := signaling.DialRequest{
 		Target: "sip:room@" + addr.String() + ";transport=tcp", From: signaling.Party{User: c.Row.From},
 		CallID: sipCallID, MaxForwards: c.Party.Hops,
-		Headers: []signaling.Header{{Name: focus.HandoverHeader, Value: token}, {Name: correlationHeader, Value: c.Row.SIPCallID}},
+		Headers: []signaling.Header{{Name: focus.TokenHeader, Value: token}, {Name: correlationHeader, Value: c.Row.SIPCallID}},
 	}
 	l := &focusLeg{
 		member: m, node: node, participant: a.Participant, relays: !mixed,

@@ -182,7 +182,7 @@ func Waits(st roster.ParticipantState) bool {
 func (m *Member) Do(k conference.Command) {
 	k.Participant = m.stay().Participant.ID
 	k.By = conference.By{Participant: k.Participant}
-	m.seat.order(k)
+	m.seat.command(k)
 }
 
 // Prepare returns a function that executes a command of the caller, who must be joined, and waits for the answer. Call it off the

@@ -90,7 +90,7 @@ func (s *relayedSeat) Say(prompts ...prompt.ID) {
 	s.send("prompts", func(ctx context.Context) error { return s.foci().Say(ctx, s.node, s.participant, prompts) })
 }
 
-func (s *relayedSeat) order(k conference.Command) {
+func (s *relayedSeat) command(k conference.Command) {
 	s.send("command", func(ctx context.Context) error { return s.foci().Command(ctx, s.node, s.participant, k) })
 }
 

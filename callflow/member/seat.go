@@ -22,7 +22,7 @@ type seat interface {
 	holder
 	// Say plays prompts to the caller alone.
 	Say(prompts ...prompt.ID)
-	order(conference.Command)
+	command(conference.Command)
 	// execute is order that waits for the answer, and neither retries nor announces a refusal. Any goroutine may call it.
 	execute(context.Context, conference.Command) error
 	Transfer(to conference.Transfer) error
@@ -63,7 +63,7 @@ type holder interface {
 type localSeat struct{ *conference.Seat }
 
 func (s localSeat) press(e call.DTMF)                   { s.Key(e.Digit) }
-func (s localSeat) order(k conference.Command)          { s.Order(k) }
+func (s localSeat) command(k conference.Command)        { s.Submit(k) }
 func (localSeat) tick()                                 {}
 func (localSeat) due() time.Time                        { return time.Time{} }
 func (localSeat) recoverable(store.ReleaseCause) bool   { return false }

@@ -81,8 +81,8 @@ type Config struct {
 	// Bridge gives a call its Bridge, unless it has one.
 	Bridge func(*call.Call)
 
-	Foci      Foci
-	Handovers focus.Handovers
+	Foci         Foci
+	InviteTokens focus.InviteTokens
 	// EncryptsTo reports whether calls to a node use TLS and SRTP.
 	EncryptsTo func(store.Place) bool
 	// FocusTimeout returns how long a focus at a site may be silent before it counts as lost. The default is 1.5 s.

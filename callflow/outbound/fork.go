@@ -425,7 +425,7 @@ func (d *Dialer) Rung(r Rung) (wanted bool) {
 	}
 	d.forks.mu.Lock()
 	defer d.forks.mu.Unlock()
-	f := d.forks.of(r)
+	f := d.forks.reportedIn(r)
 	if f == nil || f.winner != r.Call && (f.winner != "" || r.Picks != "" && !r.Answered) {
 		return false
 	}

@@ -194,7 +194,7 @@ func (d *Dialer) watchRerouted(node store.Place, id store.CallID, in *Invitation
 	whenCutOff(d, node, in.Waiting, over)
 	d.whenLost(node, forPartition, over, func() { d.Outcome(id, store.Ending{Cause: store.CauseNodeFailure}) })
 	if in.Over != nil {
-		d.when(over, func() bool { return pacing.IsClosed(in.Over) }, func() { d.unringAt(node, id, in.cancelReason()) })
+		d.addWatch(over, func() bool { return pacing.IsClosed(in.Over) }, func() { d.unringAt(node, id, in.cancelReason()) })
 	}
 }
 

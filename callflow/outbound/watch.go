@@ -16,7 +16,7 @@ import (
 // watch is a condition that is checked while a call may ring.
 type watch struct {
 	over, due func() bool
-	then      func()
+	action    func()
 	until     time.Time
 }
 
@@ -25,11 +25,12 @@ type watches struct {
 	list []watch
 }
 
-// when calls then once if due becomes true before over does. The call may have ended by then.
-func (d *Dialer) when(over, due func() bool, then func()) {
+// addWatch polls two conditions. As soon as due holds, it runs action once; the call may have ended by then. If over holds first, the
+// watch ends without the action.
+func (d *Dialer) addWatch(over, due func() bool, action func()) {
 	d.watches.mu.Lock()
 	defer d.watches.mu.Unlock()
-	d.watches.list = append(d.watches.list, watch{over, due, then, d.node.Clock.Now().Add(max(d.node.RingTime, RingTimeout) + JoinTimeout)})
+	d.watches.list = append(d.watches.list, watch{over, due, action, d.node.Clock.Now().Add(max(d.node.RingTime, RingTimeout) + JoinTimeout)})
 }
 
 // tolerance is how long a silent node is waited for.
@@ -57,13 +58,13 @@ func (r Ringing) tolerances() []tolerance {
 }
 
 // whenLost is when for another node's restart or stop, or a silence that outlasts p.
-func (d *Dialer) whenLost(node store.Place, p tolerance, over func() bool, then func()) {
+func (d *Dialer) whenLost(node store.Place, p tolerance, over func() bool, action func()) {
 	if node == d.node.Place || d.config.Watch == nil {
 		return
 	}
 	state, heard := d.config.Watch(node), d.node.Clock.Now()
 	excused := heard
-	d.when(over, func() bool {
+	d.addWatch(over, func() bool {
 		silent, gone := state()
 		now := d.node.Clock.Now()
 		if !silent && !d.config.Silent.Has(node.Site) {
@@ -73,13 +74,13 @@ func (d *Dialer) whenLost(node store.Place, p tolerance, over func() bool, then 
 			excused = now
 		}
 		return gone || silent && now.Sub(excused) > p.grace
-	}, then)
+	}, action)
 }
 
 // whenCutOff tells a caller who waits for a node once that node's site is silent.
 func whenCutOff(d *Dialer, node store.Place, w Waiting, over func() bool) {
 	if w.cutOff != nil && node.Site != d.node.Place.Site {
-		d.when(over, func() bool { return d.config.Silent.Has(node.Site) }, w.cutOff)
+		d.addWatch(over, func() bool { return d.config.Silent.Has(node.Site) }, w.cutOff)
 	}
 }
 
@@ -94,7 +95,7 @@ func (d *Dialer) Poll() {
 		}
 		due := w.due()
 		if due {
-			d.node.Tasks.Go("call out", w.then)
+			d.node.Tasks.Go("call out", w.action)
 		}
 		return due || now.After(w.until)
 	})
@@ -105,7 +106,7 @@ const maxRepeats = 20
 
 // repeat sends an RPC that has failed again at the next poll, up to a number of times.
 func repeat(d *Dialer, times int, send func(context.Context) error) {
-	d.when(func() bool { return times == 0 }, func() bool { return true }, func() {
+	d.addWatch(func() bool { return times == 0 }, func() bool { return true }, func() {
 		ctx, cancel := context.WithTimeout(context.Background(), rpcTimeout)
 		defer cancel()
 		if send(ctx) != nil {

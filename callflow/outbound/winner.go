@@ -15,13 +15,13 @@ func (in *Invitation) ClaimBy(waiting store.CallID, claim func() bool) {
 	in.forked.waiting, in.forked.claim = waiting, claim
 }
 
-// of returns the fork that a report is for, or nil. The lock is held.
-func (all *forks) of(r Rung) *fork { return all.byCall[cmp.Or(r.Picks, r.Call)] }
+// reportedIn returns the fork that a report is for, or nil. The lock is held.
+func (all *forks) reportedIn(r Rung) *fork { return all.byCall[cmp.Or(r.Picks, r.Call)] }
 
 // claims reports whether an answer has the claim that its fork needs.
 func (all *forks) claims(r Rung) bool {
 	all.mu.Lock()
-	f := all.of(r)
+	f := all.reportedIn(r)
 	needed := f != nil && f.claim != nil && f.winner == ""
 	all.mu.Unlock()
 	if !needed {

@@ -22,7 +22,7 @@ type Commands interface {
 	Speakers(ctx context.Context, id store.ConferenceID) ([]conference.Speaker, error)
 }
 
-// Users authorizes commands that other nodes forward, by the user's token in the context (rpc.Order).
+// Users authorizes commands that other nodes forward, by the user's token in the context (rpc.CallAsUser).
 type Users interface {
 	// MayCommand returns an error unless the user may control a conference of this node.
 	MayCommand(ctx context.Context, id store.ConferenceID) error
@@ -80,7 +80,7 @@ var _ Commands = remote{}
 
 // Do forwards a command.
 func (r remote) Do(ctx context.Context, k conference.Command) error {
-	_, err := rpc.Order[conference.Command, empty](ctx, r.client.rpc, r.client.identity(r.node), methodCommand, k)
+	_, err := rpc.CallAsUser[conference.Command, empty](ctx, r.client.rpc, r.client.identity(r.node), methodCommand, k)
 	return err
 }
 

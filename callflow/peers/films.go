@@ -36,7 +36,7 @@ type Films struct{ *Client }
 // Answer returns the status of a film at a node.
 func (f Films) Answer(ctx context.Context, node store.Place, r film.Request) (film.Status, error) {
 	if r.Start {
-		return rpc.Order[film.Request, film.Status](ctx, f.rpc, f.identity(node), methodFilmStatus, r)
+		return rpc.CallAsUser[film.Request, film.Status](ctx, f.rpc, f.identity(node), methodFilmStatus, r)
 	}
 	return rpc.Ask[film.Request, film.Status](ctx, f.rpc, f.identity(node), methodFilmStatus, r)
 }

@@ -129,7 +129,7 @@ func (f *remoteFile) stat(ctx context.Context) error {
 
 func (f *remoteFile) fetch(ctx context.Context, length int) (filePart, error) {
 	f.request.Offset, f.request.Length = f.at, length
-	return rpc.Order[fileRequest, filePart](ctx, f.client.rpc, f.client.identity(f.node), f.method, f.request)
+	return rpc.CallAsUser[fileRequest, filePart](ctx, f.client.rpc, f.client.identity(f.node), f.method, f.request)
 }
 
 func (f *remoteFile) Read(p []byte) (int, error) {

@@ -3,11 +3,11 @@ package peers
 import (
 	"context"
 
-	"github.com/conclave-voice/conclave/callflow/bridge"
-	"github.com/conclave-voice/conclave/callflow/bridge/negotiation"
 	"github.com/conclave-voice/conclave/callflow/focus"
 	"github.com/conclave-voice/conclave/callflow/member"
 	"github.com/conclave-voice/conclave/callflow/outbound"
+	"github.com/conclave-voice/conclave/callflow/peermedia"
+	"github.com/conclave-voice/conclave/callflow/peermedia/negotiation"
 	"github.com/conclave-voice/conclave/cluster/certs"
 	"github.com/conclave-voice/conclave/cluster/rpc"
 	"github.com/conclave-voice/conclave/store"
@@ -15,7 +15,7 @@ import (
 
 // Bridges passes offers to this node's parties; a bridge.Service.
 type Bridges interface {
-	OfferFax(ctx context.Context, o bridge.FaxOffer) negotiation.Reply
+	OfferFax(ctx context.Context, o peermedia.FaxOffer) negotiation.Reply
 }
 
 // serveTwoParties registers the methods that go from one leg of a two-party call to the other.
@@ -28,7 +28,7 @@ func serveTwoParties(s *rpc.Server, h Hosting) {
 		h.EarlyKey(key)
 		return empty{}, nil
 	})
-	rpc.Handle(s, methodOfferFax, func(ctx context.Context, _ certs.Identity, o bridge.FaxOffer) (negotiation.Reply, error) {
+	rpc.Handle(s, methodOfferFax, func(ctx context.Context, _ certs.Identity, o peermedia.FaxOffer) (negotiation.Reply, error) {
 		return h.OfferFax(ctx, o), nil
 	})
 	rpc.Handle(s, methodMessage, func(ctx context.Context, _ certs.Identity, m member.Message) (int, error) {
@@ -52,6 +52,6 @@ func (c *Client) Message(ctx context.Context, node store.Place, m member.Message
 }
 
 // OfferFax has a node offer T.38 to its party, and returns the answer.
-func (c *Client) OfferFax(ctx context.Context, node store.Place, o bridge.FaxOffer) (negotiation.Reply, error) {
-	return rpc.Call[bridge.FaxOffer, negotiation.Reply](ctx, c.rpc, c.identity(node), methodOfferFax, o)
+func (c *Client) OfferFax(ctx context.Context, node store.Place, o peermedia.FaxOffer) (negotiation.Reply, error) {
+	return rpc.Call[peermedia.FaxOffer, negotiation.Reply](ctx, c.rpc, c.identity(node), methodOfferFax, o)
 }

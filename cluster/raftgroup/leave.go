@@ -91,7 +91,7 @@ func (g *Group) isForgotten(ctx context.Context) bool {
 func (g *Group) Remove(ctx context.Context, node string) error {
 	ctx, end := g.untilClosed(ctx)
 	defer end()
-	if err := g.Order(ctx, registry.RemoveNode(node)); err != nil {
+	if err := g.Administer(ctx, registry.RemoveNode(node)); err != nil {
 		return fmt.Errorf("removing node %s from the site's Raft group: %w", node, err)
 	}
 	if err := g.Sync(ctx); err != nil {

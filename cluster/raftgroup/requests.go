@@ -32,8 +32,8 @@ func (g *Group) Assignment(ctx context.Context, room string) (registry.Assignmen
 	return a, ok, err
 }
 
-// Order commits an admin command about a node or a site.
-func (g *Group) Order(ctx context.Context, o registry.Order) error {
+// Administer commits an admin command about a node or a site.
+func (g *Group) Administer(ctx context.Context, o registry.AdminCommand) error {
 	_, err := g.propose(ctx, o)
 	return err
 }

@@ -263,7 +263,7 @@ func TestDeadNodeIsRemoved(t *testing.T) {
 			t.Errorf("a room for a node that was removed: %v", err)
 		}
 		again := func() error {
-			return s.leader().running().Order(t.Context(), registry.Order{Kind: registry.DrainNode, Name: dead.name})
+			return s.leader().running().Administer(t.Context(), registry.AdminCommand{Kind: registry.DrainNode, Name: dead.name})
 		}
 		if err := s.settled("it is taken into use again", again); err != nil {
 			t.Fatal(err)
@@ -282,8 +282,8 @@ func TestTheLastNodeBeginsAnew(t *testing.T) {
 		s.up()
 		voter := s.leader()
 		last := s.others(voter)[0]
-		order := registry.Order{Kind: registry.Verdict, Name: "elsewhere", Mode: registry.ModeDown}
-		if err := voter.running().Order(t.Context(), order); err != nil {
+		order := registry.AdminCommand{Kind: registry.Verdict, Name: "elsewhere", Mode: registry.ModeDown}
+		if err := voter.running().Administer(t.Context(), order); err != nil {
 			t.Fatal(err)
 		}
 		before := s.assign(last, "room", last)
@@ -317,8 +317,9 @@ func TestTheLastNodeBeginsAnew(t *testing.T) {
 		if after := s.assign(last, "room", last); after.Epoch < before.Epoch+1000 {
 			t.Errorf("epoch %d after %d: the other node may have given it", after.Epoch, before.Epoch)
 		}
-		var kept registry.Order
-		if err := last.running().View(func(r *registry.State) { kept = r.Order(registry.Verdict, "elsewhere") }); err != nil || kept != order {
+		var kept registry.AdminCommand
+		if err := last.running().View(func(r *registry.State) { kept = r.AdminCommand(registry.Verdict, "elsewhere") }); err != nil ||
+			kept != order {
 			t.Errorf("the order is %+v, %v", kept, err)
 		}
 		s.start(voter.name)
@@ -341,7 +342,7 @@ func TestDrainingNodeIsGivenNoRooms(t *testing.T) {
 		n := s.node("n1")
 		kept := s.assign(n, "kept", n)
 		for _, draining := range []bool{true, false} {
-			if err := n.running().Order(t.Context(), registry.Order{Kind: registry.DrainNode, Name: "n1", On: draining}); err != nil {
+			if err := n.running().Administer(t.Context(), registry.AdminCommand{Kind: registry.DrainNode, Name: "n1", On: draining}); err != nil {
 				t.Fatal(err)
 			}
 			_, err := n.running().Assign(t.Context(), registry.Assign{

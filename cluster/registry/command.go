@@ -31,7 +31,7 @@ const (
 	opDialogs    opcode = 6
 	opTakeDialog opcode = 7
 	opFound      opcode = 8
-	opOrder      opcode = 9
+	opAdmin      opcode = 9
 	opPublish    opcode = 10
 )
 

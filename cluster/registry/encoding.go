@@ -70,8 +70,8 @@ func decodeOp(code opcode, d *decoder) (Op, error) {
 		return TakeDialog{Call: d.string(), From: d.instance(), To: d.instance()}, nil
 	case opFound:
 		return Found{Group: d.string()}, nil
-	case opOrder:
-		return d.order(), nil
+	case opAdmin:
+		return d.adminCommand(), nil
 	case opPublish:
 		return Publish{From: d.instance(), Serial: d.uint(), Count: d.uint(), Data: d.bytes()}, nil
 	}

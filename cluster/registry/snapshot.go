@@ -27,7 +27,7 @@ const (
 	recordNode    record = 'n'
 	recordRoom    record = 'r'
 	recordDialog  record = 'd'
-	recordOrder   record = 'o'
+	recordAdmin   record = 'o'
 	recordSession record = 's'
 	recordResult  record = 'q'
 	recordEvents  record = 'p'
@@ -60,8 +60,8 @@ func (s *State) WriteTo(w io.Writer) (int64, error) {
 	for _, d := range sorted(s.dialogs) {
 		out.record(recordDialog, func(e *encoder) { e.dialog(d) })
 	}
-	for _, o := range s.Orders() {
-		out.record(recordOrder, o.encode)
+	for _, o := range s.AdminCommands() {
+		out.record(recordAdmin, o.encode)
 	}
 	for node, session := range sorted(s.sessions) {
 		out.session(node, session)
@@ -220,9 +220,9 @@ func (s *State) restoreRecord(t record, d *decoder) {
 		dialog := d.dialog()
 		s.dialogBytes += len(dialog.State) - len(s.dialogs[dialog.Call].State)
 		s.dialogs[dialog.Call] = dialog
-	case recordOrder:
-		o := d.order()
-		s.orders[o.key()] = o
+	case recordAdmin:
+		o := d.adminCommand()
+		s.adminCommands[o.key()] = o
 	case recordEvents:
 		s.published = d.uint()
 	case recordBatch:

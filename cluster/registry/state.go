@@ -46,28 +46,28 @@ type Dialog struct {
 
 // State is the registry. Create one with New or Restore. It is not safe for concurrent use.
 type State struct {
-	index       uint64 // of the last command applied
-	epoch       uint64 // the highest ever assigned
-	group       string
-	nodes       map[string]Node
-	rooms       map[string]Assignment
-	dialogs     map[string]Dialog
-	orders      map[orderKey]Order
-	dialogBytes int
-	sessions    map[string]*session
-	published   uint64           // events
-	batches     map[string]batch // of events, by node
+	index         uint64 // of the last command applied
+	epoch         uint64 // the highest ever assigned
+	group         string
+	nodes         map[string]Node
+	rooms         map[string]Assignment
+	dialogs       map[string]Dialog
+	adminCommands map[adminKey]AdminCommand
+	dialogBytes   int
+	sessions      map[string]*session
+	published     uint64           // events
+	batches       map[string]batch // of events, by node
 }
 
 // New returns an empty registry.
 func New() *State {
 	return &State{
-		nodes:    map[string]Node{},
-		rooms:    map[string]Assignment{},
-		dialogs:  map[string]Dialog{},
-		orders:   map[orderKey]Order{},
-		sessions: map[string]*session{},
-		batches:  map[string]batch{},
+		nodes:         map[string]Node{},
+		rooms:         map[string]Assignment{},
+		dialogs:       map[string]Dialog{},
+		adminCommands: map[adminKey]AdminCommand{},
+		sessions:      map[string]*session{},
+		batches:       map[string]batch{},
 	}
 }
 
@@ -78,7 +78,7 @@ func (s *State) Clone() *State {
 	c.nodes = maps.Clone(s.nodes)
 	c.rooms = maps.Clone(s.rooms)
 	c.dialogs = maps.Clone(s.dialogs)
-	c.orders = maps.Clone(s.orders)
+	c.adminCommands = maps.Clone(s.adminCommands)
 	c.batches = maps.Clone(s.batches)
 	c.sessions = make(map[string]*session, len(s.sessions))
 	for node, session := range s.sessions {

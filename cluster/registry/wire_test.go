@@ -14,7 +14,7 @@ import (
 func TestLogFormat(t *testing.T) {
 	commands := examples()
 	for _, op := range []registry.Op{
-		registry.Order{Kind: registry.DrainSite, Name: "berlin", On: true, Standby: "paris", Until: 1 << 31, Serial: 3, Floor: 2000},
+		registry.AdminCommand{Kind: registry.DrainSite, Name: "berlin", On: true, Standby: "paris", Until: 1 << 31, Serial: 3, Floor: 2000},
 		registry.Publish{From: n1, Serial: 1, Count: 2, Data: []byte("events")},
 	} {
 		commands = append(commands, registry.Command{Request: from(n1, uint64(len(commands)+1)), Op: op})

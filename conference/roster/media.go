@@ -2,7 +2,8 @@ package roster
 
 import "github.com/conclave-voice/conclave/media/offeranswer"
 
-// Media is what a party's endpoint has negotiated, for package bridge. The zero value means unknown. Its JSON is the format between nodes.
+// Media is what a party's endpoint has negotiated, for package peermedia. The zero value means unknown. Its JSON is the format
+// between nodes.
 type Media struct {
 	// Codecs are the one in use, and then those to which the party can be moved.
 	Codecs offeranswer.Codecs `json:"codecs,omitempty"`

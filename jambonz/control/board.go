@@ -29,7 +29,7 @@ type Cluster interface {
 type Here interface {
 	Node
 	// Make places a call unless vacant objects. vacant runs once no other request with the same idempotency key can begin here.
-	Make(ctx context.Context, o Order, vacant func() (Outcome, error)) (Outcome, error)
+	Make(ctx context.Context, o CallRequest, vacant func() (Outcome, error)) (Outcome, error)
 }
 
 // Board has the calls of all nodes. It is safe for concurrent use.
@@ -128,7 +128,7 @@ func (b *Board) Do(ctx context.Context, k Command) (Outcome, error) {
 
 // Make places a call at this node, unless a node has done so for the same idempotency key. Each records the key before it queries the
 // others, so at most one of two concurrent requests places the call.
-func (b *Board) Make(ctx context.Context, o Order) (Outcome, error) {
+func (b *Board) Make(ctx context.Context, o CallRequest) (Outcome, error) {
 	return b.here.Make(ctx, o, func() (Outcome, error) {
 		if o.Key == "" {
 			return Outcome{}, nil

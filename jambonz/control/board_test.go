@@ -58,7 +58,7 @@ func (n *node) Made(ctx context.Context, key Key) (Outcome, error) {
 	return Outcome{}, callinfo.ErrNoCall
 }
 
-func (n *node) Make(_ context.Context, _ Order, vacant func() (Outcome, error)) (Outcome, error) {
+func (n *node) Make(_ context.Context, _ CallRequest, vacant func() (Outcome, error)) (Outcome, error) {
 	if o, err := vacant(); err != nil || o.Call != "" {
 		return o, err
 	}
@@ -114,11 +114,12 @@ func TestCallIsMadeByOneNode(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		there := &node{made: map[Key]store.CallID{"known": "old"}}
 		for key, want := range map[Key]store.CallID{"known": "old", "unknown": "new"} {
-			if o, err := board(&node{}, there).Make(t.Context(), Order{Key: key}); o.Call != want || err != nil {
+			if o, err := board(&node{}, there).Make(t.Context(), CallRequest{Key: key}); o.Call != want || err != nil {
 				t.Errorf("%s: %+v, %v", key, o, err)
 			}
 		}
-		if o, err := board(&node{}, there, &node{silent: true}).Make(t.Context(), Order{Key: "unknown"}); !errors.Is(err, callinfo.ErrUnsure) {
+		if o, err := board(&node{}, there, &node{silent: true}).Make(t.Context(), CallRequest{Key: "unknown"}); !errors.Is(err,
+			callinfo.ErrUnsure) {
 			t.Errorf("while a node is silent: %+v, %v", o, err)
 		}
 	})

@@ -101,8 +101,8 @@ type Outcome struct {
 	Status      int                 `json:"Status,omitempty"` // of a Refer: 200, or 486 if its target is busy
 }
 
-// Order is a request to place a call.
-type Order struct {
+// CallRequest is a request to place a call.
+type CallRequest struct {
 	Actor   rights.Actor
 	Account store.Account
 	To      verb.Target

@@ -97,5 +97,5 @@ func (r remoteCalls) Made(ctx context.Context, key Key) (Outcome, error) {
 }
 
 func (r remoteCalls) Control(ctx context.Context, k Command) (Outcome, error) {
-	return callinfo.FromRPC(rpc.Order[Command, Outcome](ctx, r.client, r.node, methodControl, k))
+	return callinfo.FromRPC(rpc.CallAsUser[Command, Outcome](ctx, r.client, r.node, methodControl, k))
 }

@@ -27,7 +27,7 @@ type AppState struct {
 	Member      string              `json:"Member,omitempty"`    // the call's tag in its conference
 	Absent      *queueing.Place     `json:"Absent,omitempty"`    // the queue place to keep after the call has ended
 	TimeLimit   time.Duration       `json:"TimeLimit,omitempty"` // from the answer
-	Ignored     []string            `json:"Ignored,omitempty"`   // as in control.Order, until it is in the trace
+	Ignored     []string            `json:"Ignored,omitempty"`   // as in control.CallRequest, until it is in the trace
 
 	Payload  callinfo.Payload  `json:"Payload,omitzero"`
 	Response callinfo.Response `json:"Response,omitzero"`

@@ -64,7 +64,7 @@ func New(c Config) (*System, error) {
 	}
 	s.Leases = lease.NewKeeper(leasing)
 	options = append(options, billing.WithJournal(data.Journal, data.Credit), billing.WithLeases(s.Leases),
-		billing.WithCountry(c.Country), billing.WithObserver(c.Events.Charged), billing.WithStandby(data.Mirror.Standby()))
+		billing.WithCountry(c.Country), billing.WithObserver(c.Events.Charged), billing.WithMirror(data.Mirror.Mirror()))
 	s.Service = billing.NewService(books{data.Reader, data.Journal}, policy, c.Clock, logger, options...)
 	s.Recovery = billing.NewRecovery(s.Service.Accounted(data.Retained()), data.Journal.Drained, goingOn, c.Run, c.Clock, logger)
 	s.heart = billing.NewHeartbeater(data.Journal, c.Run, min(c.Heartbeat, store.MaxHeartbeat), c.Clock, logger)

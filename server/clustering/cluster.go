@@ -14,7 +14,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"github.com/conclave-voice/conclave/callflow/custody"
-	"github.com/conclave-voice/conclave/callflow/focus/handover"
+	"github.com/conclave-voice/conclave/callflow/focus/invitetoken"
 	"github.com/conclave-voice/conclave/callflow/peers"
 	"github.com/conclave-voice/conclave/callflow/registrar/phonerpc"
 	"github.com/conclave-voice/conclave/callflow/standby"
@@ -43,19 +43,19 @@ type Cluster struct {
 	logger      hclog.Logger
 	clock       clockwork.Clock
 
-	listener   net.Listener
-	server     *rpc.Server
-	client     *rpc.Client
-	bulk       *rpc.Client // for recordings
-	gossip     *gossip.Gossip
-	group      *raftgroup.Group
-	prober     *probe.Prober
-	locator    *sites.Cluster
-	foci       *peers.Client
-	handovers  *handover.Handovers
-	custody    *custody.Custody
-	liveness   *standby.Liveness
-	encryption Encryption
+	listener     net.Listener
+	server       *rpc.Server
+	client       *rpc.Client
+	bulk         *rpc.Client // for recordings
+	gossip       *gossip.Gossip
+	group        *raftgroup.Group
+	prober       *probe.Prober
+	locator      *sites.Cluster
+	foci         *peers.Client
+	inviteTokens *invitetoken.Signer
+	custody      *custody.Custody
+	liveness     *standby.Liveness
+	encryption   Encryption
 
 	// Set by Serve and the methods beside it.
 	leases   *serviceaddress.Keeper
@@ -70,8 +70,8 @@ func (c *Cluster) Locator() *sites.Cluster { return c.locator }
 // Foci is the RPC client for callers whose conference is on another node.
 func (c *Cluster) Foci() *peers.Client { return c.foci }
 
-// Handovers signs and verifies the tokens in INVITEs between nodes.
-func (c *Cluster) Handovers() *handover.Handovers { return c.handovers }
+// InviteTokens signs and verifies the tokens in INVITEs between nodes.
+func (c *Cluster) InviteTokens() *invitetoken.Signer { return c.inviteTokens }
 
 // Custody replicates call state for failover.
 func (c *Cluster) Custody() *custody.Custody { return c.custody }

@@ -16,7 +16,7 @@ import (
 	"github.com/conclave-voice/conclave/callflow/callinfo"
 	"github.com/conclave-voice/conclave/callflow/custody"
 	"github.com/conclave-voice/conclave/callflow/events"
-	"github.com/conclave-voice/conclave/callflow/focus/handover"
+	"github.com/conclave-voice/conclave/callflow/focus/invitetoken"
 	"github.com/conclave-voice/conclave/callflow/peers"
 	"github.com/conclave-voice/conclave/callflow/standby"
 	"github.com/conclave-voice/conclave/cluster/gossip"
@@ -51,7 +51,7 @@ func Open(config Config, run store.NodeRun, epochs sites.Epochs, clock clockwork
 			return nil, errors.Join(err, c.Close())
 		}
 	}
-	c.handovers = handover.New(run.Place, bundle.HandoverKeys, clock)
+	c.inviteTokens = invitetoken.New(run.Place, bundle.HandoverKeys, clock)
 	c.custody = custody.New(custody.Config{Self: registry.Instance{Node: c.View.Self().Node, Incarnation: c.incarnation},
 		Group: c.group, Sealer: c.encryption.Sealer, Takers: c.FailoverTargets, Ask: c.failover().Transfer,
 		Placement: callflow.PlacementOf, Serves: config.Service.Has,

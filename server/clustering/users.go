@@ -7,7 +7,7 @@ import (
 	"github.com/conclave-voice/conclave/store"
 )
 
-// Users authorizes commands that other nodes forward, by the user's token in the context (rpc.Order); backend.RemoteCommands.
+// Users authorizes commands that other nodes forward, by the user's token in the context (rpc.CallAsUser); backend.RemoteCommands.
 type Users interface {
 	// MayRun returns an error unless the user may drain and remove nodes and sites.
 	MayRun(ctx context.Context) error

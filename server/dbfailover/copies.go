@@ -34,12 +34,12 @@ type Config struct {
 	// JournalSize also limits the copies of each other node, to a quarter of it.
 	JournalSize int64
 	// Retention is completed by Open, before the journal is opened with it.
-	Retention   *journal.Retention
-	Checkpoints mirror.Checkpoints
-	Clustered   bool
-	Coherence   *coherence.Coordinator
-	Clock       clockwork.Clock
-	Logger      hclog.Logger
+	Retention  *journal.Retention
+	Watermarks mirror.Watermarks
+	Clustered  bool
+	Coherence  *coherence.Coordinator
+	Clock      clockwork.Clock
+	Logger     hclog.Logger
 }
 
 // Copies is a node's part in the copies of journals. Open it before the journal. In a cluster, call Join and Run.
@@ -78,8 +78,8 @@ func Open(config Config) (*Copies, error) {
 	return c, nil
 }
 
-// Standby returns nil on a single node.
-func (c *Copies) Standby() billing.Standby {
+// Mirror returns nil on a single node.
+func (c *Copies) Mirror() billing.Mirror {
 	if !c.config.Clustered {
 		return nil
 	}
@@ -109,7 +109,7 @@ func journalKey(file string) ([]byte, error) {
 // Join accepts the copies of other nodes. Call it before the RPC server runs.
 func (c *Copies) Join(cluster coherence.Cluster, j journal.Copies) (err error) {
 	c.vault, err = mirror.OpenVault(mirror.VaultConfig{Dir: filepath.Join(c.config.DataDir, copiesDir), Keep: c.config.Retention.Keep,
-		MaxBytes: c.config.JournalSize / 4, Journal: j, Checkpoints: c.config.Checkpoints, Rate: billing.ProvisionalRecord,
+		MaxBytes: c.config.JournalSize / 4, Journal: j, Watermarks: c.config.Watermarks, Rate: billing.ProvisionalRecord,
 		Clock: c.config.Clock, Logger: c.config.Logger})
 	if err != nil {
 		return err

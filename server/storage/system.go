@@ -180,7 +180,7 @@ func (s *System) openJournal() (err error) {
 	retention := s.Failover.Retention(s.config.Place.Node, s.config.JournalRetention, clustered)
 	retention.Revised = s.Replica.Learn
 	if s.Mirror, err = dbfailover.Open(dbfailover.Config{DataDir: s.config.DataDir, JournalSize: size, Retention: retention,
-		Checkpoints: s.Store.Checkpoints(), Clustered: clustered, Coherence: s.Coherence, Clock: s.config.Clock, Logger: logger}); err != nil {
+		Watermarks: s.Store.Watermarks(), Clustered: clustered, Coherence: s.Coherence, Clock: s.config.Clock, Logger: logger}); err != nil {
 		return fmt.Errorf("--data %q: %w", s.config.DataDir, err)
 	}
 	s.Journal, err = journal.Open(journal.Config{Gather: s.config.gather(), Retention: retention,

@@ -130,7 +130,7 @@ type local struct {
 func (l local) forward(ctx context.Context, to, method string, request any) error {
 	err := errNoLiveNode(to)
 	for _, m := range l.view.OtherSites()[to] {
-		_, err = rpc.Order[any, struct{}](ctx, l.client, l.view.Identity(to, m.Node), method, request)
+		_, err = rpc.CallAsUser[any, struct{}](ctx, l.client, l.view.Identity(to, m.Node), method, request)
 		if !errors.Is(err, rpc.ErrUnreachable) {
 			return err
 		}

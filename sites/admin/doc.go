@@ -1,7 +1,7 @@
 // Package admin executes an operator's commands: drain a node or a site, remove a node, and override the verdict on
 // another site.
 //
-// A command is an entry in the Raft log of its site (registry.Order). So it survives every node, needs no database, and
+// A command is an entry in the Raft log of its site (registry.AdminCommand). So it survives every node, needs no database, and
 // reaches a node that was down before that node takes its first call. Each node applies its replica of the log (executor.go),
 // and saves the applied commands in a file for a start without a quorum.
 //

@@ -83,7 +83,7 @@ func (d *Drainer) Drain(ctx context.Context, node string, draining bool) error {
 	case draining && isRemoved(d.group, node):
 		return nil // a drain command would replace the removal
 	}
-	return d.executor.submit(ctx, registry.Order{Kind: registry.DrainNode, Name: node, On: draining})
+	return d.executor.submit(ctx, registry.AdminCommand{Kind: registry.DrainNode, Name: node, On: draining})
 }
 
 // siteOf finds a node in gossip or in the registry. This site wins if several have a node of that name.
@@ -106,7 +106,7 @@ func (d *Drainer) DrainSite(ctx context.Context, site string, want SiteDrain) (e
 	if site != d.self.Site {
 		return d.drainOtherSite(ctx, site, want)
 	}
-	o := registry.Order{Kind: registry.DrainSite, Name: site, Own: true, On: want.Draining}
+	o := registry.AdminCommand{Kind: registry.DrainSite, Name: site, Own: true, On: want.Draining}
 	if want.Draining {
 		if want.Within > 0 {
 			o.Until = uint64(d.clock.Now().Add(time.Duration(want.Within) * time.Second).Unix())
@@ -118,11 +118,11 @@ func (d *Drainer) DrainSite(ctx context.Context, site string, want SiteDrain) (e
 	if err != nil {
 		return err
 	}
-	return d.order(ctx, o)
+	return d.commit(ctx, o)
 }
 
-// order commits a change of this site's drain, and notifies the other sites.
-func (d *Drainer) order(ctx context.Context, o registry.Order) error {
+// commit commits a change of this site's drain, and notifies the other sites.
+func (d *Drainer) commit(ctx context.Context, o registry.AdminCommand) error {
 	if err := d.executor.submit(ctx, o); err != nil {
 		return err
 	}
@@ -145,7 +145,7 @@ func (d *Drainer) drainOtherSite(ctx context.Context, site string, want SiteDrai
 // standbyEpoch returns the highest epoch that the standby site has assigned, or 0. This site continues above it.
 func (d *Drainer) standbyEpoch(ctx context.Context) (uint64, error) {
 	var standby string
-	err := d.group.View(func(s *registry.State) { standby = s.Order(registry.DrainSite, d.self.Site).Standby })
+	err := d.group.View(func(s *registry.State) { standby = s.AdminCommand(registry.DrainSite, d.self.Site).Standby })
 	if err != nil || standby == "" {
 		return 0, err
 	}

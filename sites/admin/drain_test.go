@@ -73,8 +73,8 @@ func TestDrainStateIsRelayed(t *testing.T) {
 		n.AwaitJoined("a1", "b1", "c1")
 		a1, b1, c1 := n.Nodes["a1"], n.Nodes["b1"], n.Nodes["c1"]
 		n.Must(c1.Admin.PushDrains(t.Context(), a1.View.Self(),
-			registry.Order{Kind: registry.DrainSite, Name: "b", On: true, Standby: "c", Serial: 7},
-			registry.Order{Kind: registry.DrainSite, Name: "a", On: true, Standby: "c", Serial: 7}))
+			registry.AdminCommand{Kind: registry.DrainSite, Name: "b", On: true, Standby: "c", Serial: 7},
+			registry.AdminCommand{Kind: registry.DrainSite, Name: "a", On: true, Standby: "c", Serial: 7}))
 		if home := a1.Locator().Home("b"); home != "b" || a1.Draining() {
 			t.Errorf("c1 says that a and b drain, and a1 believes it: b is at %s", home)
 		}

@@ -36,9 +36,9 @@ type nodeState struct {
 // savedCommands are the commands that the node applied last. A node that starts without a quorum cannot know which
 // entries of its log are committed, and uses these until it does.
 type savedCommands struct {
-	Group  string           `json:"Group"` // the Raft group that Index refers to
-	Index  uint64           `json:"Index"`
-	Orders []registry.Order `json:"Orders"`
+	Group    string                  `json:"Group"` // the Raft group that Index refers to
+	Index    uint64                  `json:"Index"`
+	Commands []registry.AdminCommand `json:"Orders"`
 }
 
 // aheadOf reports whether the registry has not caught up with the saved commands yet.
@@ -58,8 +58,8 @@ type executor struct {
 	mu       sync.Mutex
 	applied  nodeState
 	saved    savedCommands
-	relayed  registry.Order // this site's drain as other sites know it; zero if none does
-	expelled bool           // the site was re-created without this node, and has removed it
+	relayed  registry.AdminCommand // this site's drain as other sites know it; zero if none does
+	expelled bool                  // the site was re-created without this node, and has removed it
 }
 
 func (e *executor) load() {
@@ -79,8 +79,8 @@ func (e *executor) serve(s *rpc.Server) {
 }
 
 // submit commits a command, and returns when the responsive nodes of the site have applied it.
-func (e *executor) submit(ctx context.Context, o registry.Order) error {
-	if err := e.group.Order(ctx, o); err != nil {
+func (e *executor) submit(ctx context.Context, o registry.AdminCommand) error {
+	if err := e.group.Administer(ctx, o); err != nil {
 		return fmt.Errorf("cannot commit the command to the site's Raft log: %w", err)
 	}
 	return e.applyOnSite(ctx)
@@ -110,7 +110,7 @@ func (e *executor) syncAndApply(ctx context.Context) error {
 }
 
 // applyRelayed applies this site's drain as another site reports it, even if the registry cannot commit it.
-func (e *executor) applyRelayed(o registry.Order) {
+func (e *executor) applyRelayed(o registry.AdminCommand) {
 	e.mu.Lock()
 	if o.Serial > e.relayed.Serial {
 		e.relayed = o
@@ -161,23 +161,23 @@ func (e *executor) apply() {
 
 // commands returns those of the registry, or the saved ones while it is behind, and those learned from other nodes.
 // The caller holds mu.
-func (e *executor) commands() ([]registry.Order, error) {
+func (e *executor) commands() ([]registry.AdminCommand, error) {
 	current := e.saved
 	err := e.group.View(func(s *registry.State) {
 		if !e.saved.aheadOf(s) {
-			current = savedCommands{Group: s.Group(), Index: s.Index(), Orders: s.Orders()}
+			current = savedCommands{Group: s.Group(), Index: s.Index(), Commands: s.AdminCommands()}
 		}
 	})
 	if err != nil {
 		return nil, err
 	}
-	if !slices.Equal(current.Orders, e.saved.Orders) {
+	if !slices.Equal(current.Commands, e.saved.Commands) {
 		if err := durable.WriteJSON(e.file, current); err != nil {
 			e.logger.Error("cannot save admin commands; they will not apply after a restart without a quorum", "error", err)
 		}
 	}
 	e.saved = current
-	commands := slices.Clone(current.Orders)
+	commands := slices.Clone(current.Commands)
 	if e.relayed.Serial != 0 {
 		commands = append(commands, e.relayed)
 	}
@@ -188,9 +188,9 @@ func (e *executor) commands() ([]registry.Order, error) {
 }
 
 // stateOf returns the effect of commands on a node.
-func stateOf(node certs.Identity, commands []registry.Order) nodeState {
+func stateOf(node certs.Identity, commands []registry.AdminCommand) nodeState {
 	state := nodeState{overrides: map[string]registry.Mode{}}
-	var siteDrain registry.Order
+	var siteDrain registry.AdminCommand
 	for _, o := range commands {
 		switch {
 		case o.Kind == registry.DrainNode && o.Name == node.Node:

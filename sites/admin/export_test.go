@@ -10,8 +10,8 @@ import (
 )
 
 // PushDrains sends drain commands to a node, both plain and signed by this node, whichever sites they are about.
-func (a *Admin) PushDrains(ctx context.Context, to certs.Identity, orders ...registry.Order) error {
-	state := drainState{Orders: orders}
+func (a *Admin) PushDrains(ctx context.Context, to certs.Identity, orders ...registry.AdminCommand) error {
+	state := drainState{Commands: orders}
 	for _, o := range orders {
 		text, err := json.Marshal(o)
 		if err != nil {

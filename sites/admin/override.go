@@ -56,7 +56,9 @@ func (o *Overrider) serve(s *rpc.Server) {
 // no quorum. The live nodes then apply it until they restart, and the error says so.
 func (o *Overrider) Force(ctx context.Context, site, mode string) error {
 	known := slices.ContainsFunc(o.prober.All(), func(s reach.Status) bool { return s.Site == site })
-	_ = o.group.View(func(s *registry.State) { known = known || s.Order(registry.Verdict, site).Mode != registry.ModeAuto })
+	_ = o.group.View(func(s *registry.State) {
+		known = known || s.AdminCommand(registry.Verdict, site).Mode != registry.ModeAuto
+	})
 	if !known {
 		return fmt.Errorf("another site %q: %w", site, store.ErrNotFound)
 	}
@@ -64,7 +66,7 @@ func (o *Overrider) Force(ctx context.Context, site, mode string) error {
 	if err != nil {
 		return err
 	}
-	if err = o.group.Order(ctx, registry.Order{Kind: registry.Verdict, Name: site, Mode: registryModes[m]}); err != nil {
+	if err = o.group.Administer(ctx, registry.AdminCommand{Kind: registry.Verdict, Name: site, Mode: registryModes[m]}); err != nil {
 		err = fmt.Errorf("in force on the live nodes until they restart, but not committed to the site's Raft log: %w", err)
 	}
 	return errors.Join(err, o.prober.Force(site, m), o.forceOnPeers(ctx, forceRequest{site, mode}))

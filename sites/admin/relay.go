@@ -29,10 +29,10 @@ type drainStateRequest struct {
 
 // drainState is a site's knowledge of site drains, and of its own removed nodes.
 type drainState struct {
-	Orders     []registry.Order  `json:"Orders"` // unsigned, of all sites; only those of the sender's site count
-	Statements []certs.Statement `json:"Said"`
-	Epoch      uint64            `json:"Epoch"` // the highest that the site has assigned
-	Removed    []string          `json:"Removed"`
+	Commands   []registry.AdminCommand `json:"Orders"` // unsigned, of all sites; only those of the sender's site count
+	Statements []certs.Statement       `json:"Said"`
+	Epoch      uint64                  `json:"Epoch"` // the highest that the site has assigned
+	Removed    []string                `json:"Removed"`
 }
 
 // relay exchanges drain state with the other sites.
@@ -144,9 +144,9 @@ func (r *relay) state(ctx context.Context, sync bool) (state drainState, err err
 	}
 	err = r.group.View(func(s *registry.State) {
 		state.Epoch = s.Epoch()
-		for _, o := range s.Orders() {
+		for _, o := range s.AdminCommands() {
 			if o.Kind == registry.DrainSite {
-				state.Orders = append(state.Orders, o)
+				state.Commands = append(state.Commands, o)
 			}
 			if o == registry.RemoveNode(o.Name) {
 				state.Removed = append(state.Removed, o.Name)
@@ -154,13 +154,13 @@ func (r *relay) state(ctx context.Context, sync bool) (state drainState, err err
 		}
 	})
 	if err == nil {
-		state.Statements, err = r.signed(state.Orders)
+		state.Statements, err = r.signed(state.Commands)
 	}
 	return state, err
 }
 
 // signed returns this site's own drain command, signed now, and the stored statements of the other sites.
-func (r *relay) signed(orders []registry.Order) (list []certs.Statement, err error) {
+func (r *relay) signed(orders []registry.AdminCommand) (list []certs.Statement, err error) {
 	for _, o := range orders {
 		if !isDrainOf(r.self.Site, o) {
 			continue
@@ -191,8 +191,8 @@ func (r *relay) signed(orders []registry.Order) (list []certs.Statement, err err
 
 // accept returns the commands that a site may report: its own, and those that other sites have signed. It stores the
 // signed ones for relaying.
-func (r *relay) accept(site string, state drainState) (list []registry.Order) {
-	for _, o := range state.Orders {
+func (r *relay) accept(site string, state drainState) (list []registry.AdminCommand) {
+	for _, o := range state.Commands {
 		if isDrainOf(site, o) {
 			list = append(list, o)
 		}
@@ -220,7 +220,7 @@ func (r *relay) accept(site string, state drainState) (list []registry.Order) {
 }
 
 // verify returns the command in a statement, if a node of the drained site has signed it.
-func (r *relay) verify(s certs.Statement) (o registry.Order, err error) {
+func (r *relay) verify(s certs.Statement) (o registry.AdminCommand, err error) {
 	signer, err := r.bundle.StatedBy(s)
 	if err != nil {
 		return o, err
@@ -234,15 +234,15 @@ func (r *relay) verify(s certs.Statement) (o registry.Order, err error) {
 	return o, nil
 }
 
-func isDrainOf(site string, o registry.Order) bool {
+func isDrainOf(site string, o registry.AdminCommand) bool {
 	return o.Kind == registry.DrainSite && o.Serial != 0 && o.Name == site
 }
 
 // commit writes drain commands to this site's registry, unless it has them or newer ones.
-func (r *relay) commit(ctx context.Context, orders []registry.Order) error {
+func (r *relay) commit(ctx context.Context, orders []registry.AdminCommand) error {
 	for _, o := range orders {
 		var known uint64
-		if err := r.group.View(func(s *registry.State) { known = s.Order(registry.DrainSite, o.Name).Serial }); err != nil {
+		if err := r.group.View(func(s *registry.State) { known = s.AdminCommand(registry.DrainSite, o.Name).Serial }); err != nil {
 			return err
 		}
 		if o.Serial <= known {
@@ -251,7 +251,7 @@ func (r *relay) commit(ctx context.Context, orders []registry.Order) error {
 		if o.Own = o.Name == r.self.Site; o.Own {
 			r.executor.applyRelayed(o)
 		}
-		if err := r.group.Order(ctx, o); err != nil {
+		if err := r.group.Administer(ctx, o); err != nil {
 			return fmt.Errorf("commit the drain state of site %s: %w", o.Name, err)
 		}
 	}

@@ -131,7 +131,7 @@ func (r *Remover) forgetEverywhere(ctx context.Context, node store.Place) {
 	defer cancel()
 	r.forget(node)
 	fanout.EachLimited(membership.FanOut, r.view.Peers(), func(peer certs.Identity) {
-		if _, err := rpc.Order[store.Place, struct{}](ctx, r.client, peer, methodForget, node); err != nil {
+		if _, err := rpc.CallAsUser[store.Place, struct{}](ctx, r.client, peer, methodForget, node); err != nil {
 			r.logger.Debug("cannot notify a node of a removal; it lists the removed node for up to a day",
 				"node", peer.Node, "removed", node.Node, "error", err)
 		}
@@ -163,7 +163,7 @@ func (r *Remover) warnOfReturned(warned map[string]bool) map[string]bool {
 // would have no majority.
 func (r *Remover) Resign() {
 	var drained bool
-	_ = r.group.View(func(s *registry.State) { drained = s.Order(registry.DrainNode, r.self.Node).On })
+	_ = r.group.View(func(s *registry.State) { drained = s.AdminCommand(registry.DrainNode, r.self.Node).On })
 	voters, others, voting := r.group.Status().Voters, r.otherRaftMembers(), 0
 	for _, m := range others {
 		if slices.Contains(voters, m.Node) {

@@ -20,7 +20,7 @@ func (d *Drainer) DrainForStop(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	return d.order(ctx, registry.Order{Kind: registry.DrainSite, Name: d.self.Site, Own: true, On: true, Mode: registry.ModeDown,
+	return d.commit(ctx, registry.AdminCommand{Kind: registry.DrainSite, Name: d.self.Site, Own: true, On: true, Mode: registry.ModeDown,
 		Standby: standby})
 }
 
@@ -39,9 +39,9 @@ func (d *Drainer) EndDrainForStop(ctx context.Context) error {
 	return d.DrainSite(ctx, d.self.Site, SiteDrain{})
 }
 
-func (d *Drainer) ownDrains() (site, node registry.Order, err error) {
+func (d *Drainer) ownDrains() (site, node registry.AdminCommand, err error) {
 	err = d.group.View(func(s *registry.State) {
-		site, node = s.Order(registry.DrainSite, d.self.Site), s.Order(registry.DrainNode, d.self.Node)
+		site, node = s.AdminCommand(registry.DrainSite, d.self.Site), s.AdminCommand(registry.DrainNode, d.self.Node)
 	})
 	return site, node, err
 }

@@ -277,7 +277,7 @@ func completeCopiedStay(f *fixture, withEnd bool) {
 	f.consistent(f.account.ID)
 }
 
-// A node was declared lost, its standby has corrected the provisional record, and then the node returns with the final one.
+// A node was declared lost, its mirror has corrected the provisional record, and then the node returns with the final one.
 func testSupplement(f *fixture) {
 	ctx := f.Context()
 	for name, c := range map[string]struct {

@@ -13,7 +13,7 @@ import (
 const replayWait = 2 * time.Second
 
 // Confirm returns an error unless the database's answers so far came from a server that has all that this node knows. The journal
-// notices another server only with its next checkpoint, and until then a revoked password must not work. It takes a round trip
+// notices another server only with its next watermark, and until then a revoked password must not work. It takes a round trip
 // only after the store has opened a connection, or behind a pooler.
 func (c *Coordinator) Confirm(ctx context.Context) error {
 	opened := c.config.Store.Opened()

@@ -27,8 +27,8 @@ const (
 	exchangeInterval = time.Second
 	surveyInterval   = 5 * time.Second
 	recallTimeout    = 7 * time.Second
-	// sqliteCheckpoint is the interval of checkpoints in a database that has no replica.
-	sqliteCheckpoint = 10 * time.Second
+	// sqliteWatermark is the interval of watermarks in a database that has no replica.
+	sqliteWatermark = 10 * time.Second
 )
 
 // Cluster spreads generations between nodes.
@@ -86,10 +86,10 @@ func New(c Config) *Coordinator {
 // Retention configures the journal of a node to keep delivered records. In a cluster, replay waits for Joined.
 func (c *Coordinator) Retention(node string, keep time.Duration, clustered bool) *journal.Retention {
 	s := c.config.Store
-	r := &journal.Retention{Store: s.Checkpoints(), Revisions: s.Revisions(node), Node: node, Keep: keep, Interval: time.Second,
+	r := &journal.Retention{Store: s.Watermarks(), Revisions: s.Revisions(node), Node: node, Keep: keep, Interval: time.Second,
 		NewAccounts: s.NewAccounts().Next, Rewound: c.onRewind, Replayed: c.onReplayed}
 	if s.Fence() == nil {
-		r.Interval = sqliteCheckpoint
+		r.Interval = sqliteWatermark
 	} else if clustered {
 		r.Start = c.informed
 	}

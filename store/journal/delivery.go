@@ -38,9 +38,9 @@ func (j *Journal) Run(ctx context.Context) error {
 	attempts, cancel := context.WithCancel(context.WithoutCancel(ctx))
 	defer cancel()
 	d := &delivery{journal: j, ctx: attempts, schedule: newSchedule(atOnce, j.config.Gather), results: make(chan result, atOnce)}
-	var checkpoints sync.WaitGroup
+	var watermarks sync.WaitGroup
 	if j.retention != nil {
-		checkpoints.Go(func() { j.retention.run(attempts) })
+		watermarks.Go(func() { j.retention.run(attempts) })
 	}
 	d.loop(ctx.Done(), nil)
 	deadline := j.clock.NewTimer(lastTime)
@@ -48,7 +48,7 @@ func (j *Journal) Run(ctx context.Context) error {
 	d.schedule.hurry()
 	d.loop(nil, deadline.Chan())
 	cancel()
-	checkpoints.Wait()
+	watermarks.Wait()
 	for d.schedule.underWay > 0 {
 		d.finish(<-d.results)
 	}

@@ -25,8 +25,8 @@
 // # After delivery
 //
 // With [Retention], delivered records and direct writes are retained in case the database loses them in a failover or a
-// restore. retention.go manages them and the checkpoint in the database; replay.go replays them, while new records
-// wait. "Not found" counts as an answer only once the checkpoint shows that the database has lost nothing.
+// restore. retention.go manages them and the watermark in the database; replay.go replays them, while new records
+// wait. "Not found" counts as an answer only once the watermark shows that the database has lost nothing.
 //
 // Configuration changes and payments are also retained by the other nodes (shared.go), so any node can replay them. They go
 // first (revisions.go), unless an operator holds the replay (hold.go).

@@ -16,7 +16,7 @@ func TestTheLastHeartbeatOutlivesItsRun(t *testing.T) {
 		beat := t0.Add(time.Duration(i+1) * time.Minute)
 		r.must(r.journal.Heartbeat(t.Context(), "n", 1, beat))
 		if delivered {
-			r.checkpointed()
+			r.watermarked()
 		}
 		r.stop()
 		r.open()

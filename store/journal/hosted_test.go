@@ -9,7 +9,7 @@ import (
 	"github.com/conclave-voice/conclave/testenv/postgres"
 )
 
-// The replica has the last checkpoint, but perhaps not the commits behind it. So that checkpoint must not advance there.
+// The replica has the last watermark, but perhaps not the commits behind it. So that watermark must not advance there.
 func TestAPromotionIsNoticedWithoutTheWALFunctions(t *testing.T) {
 	t.Parallel()
 	server, dsn := postgres.Own(t)
@@ -26,19 +26,19 @@ func TestAPromotionIsNoticedWithoutTheWALFunctions(t *testing.T) {
 	if r.Store.Fence().Identifies() {
 		t.Fatal("the server reports its timeline")
 	}
-	checkpoints, other := r.Store.Checkpoints(), store.JournalID{Node: "other", ID: "j"}
-	at, err := checkpoints.Resume(ctx, other, "", 0)
+	watermarks, other := r.Store.Watermarks(), store.JournalID{Node: "other", ID: "j"}
+	at, err := watermarks.Resume(ctx, other, "", 0)
 	r.must(err)
-	r.must(checkpoints.Verify(ctx, other, at.Position))
+	r.must(watermarks.Verify(ctx, other, at.Position))
 
 	replica := postgres.Replica(t, server)
 	r.must(errors.Join(replica.CatchUp(), replica.Pause()))
 	r.business()
 	r.must(errors.Join(server.Kill(), replica.Promote(), r.name.Redirect(replica)))
 	r.until(func() bool { return r.replayed.Load() == 1 })
-	r.checkpointed()
+	r.watermarked()
 	r.whole(0)
-	if err := checkpoints.Verify(ctx, other, at.Position); !errors.Is(err, store.ErrCheckpoint) {
-		t.Errorf("a checkpoint of the former server: %v", err)
+	if err := watermarks.Verify(ctx, other, at.Position); !errors.Is(err, store.ErrWatermark) {
+		t.Errorf("a watermark of the former server: %v", err)
 	}
 }

@@ -278,7 +278,7 @@ func TestRecordsAreReadBack(t *testing.T) {
 		&lineSpoken{store.Transcript{ID: "t", StartedAt: t0}, store.TranscriptLine{ID: "1", StartedAt: t0, EndedAt: t0, Text: "<ü>"}},
 		&trailEntered{store.TrailEntry{ID: "t", At: t0, By: store.Author{Name: "alice"}, Operation: "edit-room", Fields: []store.FieldChange{{Name: "music", Old: "true"}, {Name: "hostCode", Secret: true}}}},
 		&entryPosted{store.LedgerEntry{ID: "e", AccountID: "a", At: t0, Kind: store.EntryRefund, Amount: -1, Author: "alice"}},
-		&reservationRaised{p.ID, money.Unit, new(money.Amount(0))}, &checkpointed{7},
+		&reservationRaised{p.ID, money.Unit, new(money.Amount(0))}, &watermarked{7},
 		&exportBatched{Number: 2, Places: map[store.ParticipantID]int64{"p": 1 << 60}}, &accountCreated{Account: w.account},
 		&revised{Revision: revision.Revision{Header: revision.Header{ID: "r", Number: 1 << 60, At: t0, Author: "alice"}, Rows: []byte{0, 255}}},
 		&replayOrdered{Holds: []Hold{{"h", "alice", t0}}, Released: []string{"g"}, LeftOut: []revision.Header{{ID: "r", At: t0}}},

@@ -254,7 +254,7 @@ var kinds = map[string]func() body{
 	"reservation-raised": func() body { return new(reservationRaised) },
 	"revision":           func() body { return new(revised) },
 	"replay-order":       func() body { return new(replayOrdered) },
-	"checkpoint":         func() body { return new(checkpointed) },
+	"checkpoint":         func() body { return new(watermarked) },
 }
 
 // kindNames is the inverse of kinds.

@@ -17,17 +17,17 @@ import (
 	"github.com/conclave-voice/conclave/store/journal/wal"
 )
 
-// replay is one attempt to bring the store from its checkpoint to the end of the retained records.
+// replay is one attempt to bring the store from its watermark to the end of the retained records.
 type replay struct {
 	*retention
-	at       store.Checkpoint
+	at       store.Watermark
 	surveyed uint64 // up to this position the configuration and ledger entries are delivered
 }
 
-// checkpointed is retained after each checkpoint. If the store has an earlier one, it has lost commits.
-type checkpointed struct{ Position uint64 }
+// watermarked is retained after each watermark. If the store has an earlier one, it has lost commits.
+type watermarked struct{ Position uint64 }
 
-func (*checkpointed) deliver(context.Context, Store) error { return nil }
+func (*watermarked) deliver(context.Context, Store) error { return nil }
 
 func (r *replay) run(ctx context.Context) error {
 	if err := r.survey(ctx); err != nil {
@@ -52,7 +52,7 @@ func (r *replay) survey(ctx context.Context) error {
 	r.sync()
 	found := store.Rewind{Journal: r.id, From: r.at.At, NoticedAt: r.journal.clock.Now().UTC()}
 	// The node has run before this journal: under an older release, or with another disk.
-	found.Incomplete = r.at.Position == 0 && !r.at.At.IsZero() && r.log.Usage().Since.Sub(r.at.At) > store.CheckpointSlack
+	found.Incomplete = r.at.Position == 0 && !r.at.At.IsZero() && r.log.Usage().Since.Sub(r.at.At) > store.WatermarkSlack
 	var revisions, accounts, entries []record
 	next, repeated := r.at.Position+1, r.rewound.Load()
 	err := r.log.Read(r.at.Position, end, func(e retained.Entry) bool {
@@ -67,7 +67,7 @@ func (r *replay) survey(ctx context.Context) error {
 			accounts = append(accounts, rec)
 		case *entryPosted:
 			entries = append(entries, rec)
-		case *checkpointed:
+		case *watermarked:
 			if b.Position > r.at.Position {
 				r.noticed()
 				found.From, found.To = cmp.Or(found.From, rec.At), rec.At.Add(2*r.config.Interval)
@@ -82,7 +82,7 @@ func (r *replay) survey(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	if found.To.IsZero() { // no checkpoint shows the loss of the last second, or of a time in which the journal was not current
+	if found.To.IsZero() { // no watermark shows the loss of the last second, or of a time in which the journal was not current
 		lacks, err := r.lacksAny(ctx, entries)
 		if err != nil {
 			return err
@@ -93,7 +93,7 @@ func (r *replay) survey(ctx context.Context) error {
 		}
 	}
 	if !found.To.IsZero() {
-		if repeated { // another rewind may have ended the last attempt, which has left no checkpoint to tell
+		if repeated { // another rewind may have ended the last attempt, which has left no watermark to tell
 			found.To = found.NoticedAt
 		}
 		r.journal.logger.Error("database lost commits (went back in time); replaying the journal", "lost_from", found.From, "lost_to", found.To,
@@ -124,7 +124,7 @@ func hasKind(text []byte, kind string) bool {
 	return len(rest) > len(kind) && string(rest[:len(kind)]) == kind && rest[len(kind)] == '"'
 }
 
-// deliverUpTo delivers in chunks. The checkpoint advances, so that an interrupted replay can resume, but keeps its time, which is the
+// deliverUpTo delivers in chunks. The watermark advances, so that an interrupted replay can resume, but keeps its time, which is the
 // start of the lost span.
 func (r *replay) deliverUpTo(ctx context.Context, end uint64) (failed error) {
 	var chunk []record

@@ -55,18 +55,18 @@ func TestLostCommitsComeBack(t *testing.T) {
 			r.must(errors.Join(r.journal.OpenConference(ctx, c), r.journal.BeginStay(ctx, running, money.Unit),
 				r.journal.ExtendReservation(ctx, running.ID, 3*money.Unit)))
 			last := r.clock.Now()
-			r.checkpointed()
+			r.watermarked()
 
 			r.must(goBack())
 			if err := r.journal.ExtendReservation(ctx, running.ID, 2*money.Unit); err != nil && store.Answered(err) {
 				t.Errorf("a running stay is refused by a database that has lost it: %v", err)
 			}
-			r.checkpointed()
+			r.watermarked()
 			r.whole(3 * money.Unit)
 			_, err := r.journal.SettleStay(ctx, end)
 			r.must(err)
 			r.stays++
-			r.checkpointed()
+			r.watermarked()
 			r.whole(0)
 			list := r.rewinds()
 			if len(list) != 1 || list[0].From.After(marked) || list[0].To.Before(last) || list[0].Incomplete {
@@ -87,14 +87,14 @@ func TestASettlementWaitsForTheReplayOfItsStay(t *testing.T) {
 	c := r.conference(1)
 	p, x := r.stay(c)
 	r.must(errors.Join(r.journal.OpenConference(ctx, c), r.journal.BeginStay(ctx, p, money.Unit)))
-	r.checkpointed()
+	r.watermarked()
 	r.must(goBack())
 	_, err := r.journal.SettleStay(ctx, x)
 	r.must(err)
 	for s := r.journal.Stats(); s.Delivered+s.Failed == 0; s = r.journal.Stats() {
 		runtime.Gosched()
 	}
-	r.checkpointed()
+	r.watermarked()
 	if list, err := r.Store.ListParticipants(ctx, store.Scope{}, c.ID, true, store.Page{}); err != nil || len(list) != 1 || list[0].LeftAt.IsZero() {
 		t.Errorf("stays of the conference: %+v, %v", list, err)
 	}
@@ -113,22 +113,22 @@ func TestReplaysMayBeRepeatedAndInterrupted(t *testing.T) {
 		r.must(goBack())
 		r.open()
 		if round == 1 {
-			r.journal.retention.config.Store = &flaky{Checkpoints: r.Store.Checkpoints()}
+			r.journal.retention.config.Store = &flaky{Watermarks: r.Store.Watermarks()}
 		}
 		r.run()
-		r.checkpointed()
+		r.watermarked()
 		r.whole(0)
 	}
 }
 
 // flaky loses the answer to two of three advances.
 type flaky struct {
-	Checkpoints
+	Watermarks
 	calls atomic.Int64
 }
 
 func (f *flaky) Advance(ctx context.Context, j store.JournalID, from, to uint64, at time.Time) error {
-	err := f.Checkpoints.Advance(ctx, j, from, to, at)
+	err := f.Watermarks.Advance(ctx, j, from, to, at)
 	if f.calls.Add(1)%3 != 0 {
 		return errUnavailable
 	}
@@ -195,7 +195,7 @@ func TestExportsGoOnWhereTheyWere(t *testing.T) {
 		return err
 	}
 	r.business()
-	late.checkpointed()
+	late.watermarked()
 	goBack := r.dump()
 	r.business()
 	late.business()
@@ -204,14 +204,14 @@ func TestExportsGoOnWhereTheyWere(t *testing.T) {
 	r.business()
 	late.stop()
 	r.must(goBack())
-	r.checkpointed()
+	r.watermarked()
 	if err := export(); !errors.Is(err, store.ErrInUse) {
 		t.Errorf("while a node is missing: %v", err)
 	}
 	late.open()
 	late.run()
-	late.checkpointed()
-	r.checkpointed()
+	late.watermarked()
+	r.watermarked()
 	r.must(export())
 	slices.Sort(got)
 	if all := r.stays + late.stays; len(got) != all || len(slices.Compact(got)) != all {
@@ -240,7 +240,7 @@ func TestATopUpComesBackToAnAccountThatTheBackupHasRemoved(t *testing.T) {
 	r.must(err)
 	r.business()
 	r.must(goBack())
-	r.checkpointed()
+	r.watermarked()
 	if a, err := r.Store.Account(ctx, store.Scope{}, r.account.ID); err != nil || a.Balance != 5*money.Unit {
 		t.Errorf("balance %s, %v", a.Balance, err)
 	}
@@ -261,8 +261,8 @@ func TestALostAccountComesBackWithItsMoney(t *testing.T) {
 	second.business()
 	before, err := r.Store.Account(ctx, store.Scope{}, r.account.ID)
 	r.must(errors.Join(err, goBack()))
-	r.checkpointed()
-	second.checkpointed()
+	r.watermarked()
+	second.watermarked()
 	r.topUps, r.stays = r.topUps+second.topUps, r.stays+second.stays
 	r.whole(0)
 	if after, err := r.Store.Account(ctx, store.Scope{}, r.account.ID); err != nil || !reflect.DeepEqual(after, before) {
@@ -290,7 +290,7 @@ func TestAReplayReportsWhatItCannotRestore(t *testing.T) {
 	r.open()
 	r.run()
 	r.until(func() bool { return r.journal.Stats().DeadLetters == 2 })
-	r.checkpointed()
+	r.watermarked()
 	if list := r.rewinds(); len(list) != 1 || !list[0].Incomplete {
 		t.Errorf("%+v", list)
 	}
@@ -377,7 +377,7 @@ func TestReplayOfManyCalls(t *testing.T) {
 		r.run()
 		r.must(r.journal.Drained(ctx))
 		first := time.Since(began)
-		r.checkpointed()
+		r.watermarked()
 		r.stop()
 		r.must(goBack())
 		r.open()

@@ -23,9 +23,9 @@ import (
 	"github.com/conclave-voice/conclave/store/revision"
 )
 
-// Checkpoints is the store's record of how far it has each journal. sqlstore.Checkpoints has the contracts.
-type Checkpoints interface {
-	Resume(ctx context.Context, j store.JournalID, origin string, end uint64) (store.Checkpoint, error)
+// Watermarks is the store's record of how far it has each journal. sqlstore.Watermarks has the contracts.
+type Watermarks interface {
+	Resume(ctx context.Context, j store.JournalID, origin string, end uint64) (store.Watermark, error)
 	Advance(ctx context.Context, j store.JournalID, from, to uint64, at time.Time) error
 	Verify(ctx context.Context, j store.JournalID, position uint64) error
 	RecordRewind(ctx context.Context, w store.Rewind) error
@@ -33,7 +33,7 @@ type Checkpoints interface {
 
 // Retention makes a journal retain delivered records, and replay them to a store that has lost them.
 type Retention struct {
-	Store Checkpoints
+	Store Watermarks
 	Node  string
 	// Revisions replays the configuration changes of Direct.Revise, which Sealer encrypts.
 	Revisions Revisions
@@ -48,7 +48,7 @@ type Retention struct {
 	NewAccounts func(context.Context) ([]store.NewAccount, error)
 	// Keep is how long records are kept, as far as the journal's size allows.
 	Keep time.Duration
-	// Interval is the time between checkpoints, and so the precision of a lost span.
+	// Interval is the time between watermarks, and so the precision of a lost span.
 	Interval time.Duration
 	// Start is closed when the journal may begin to write to the store; nil: at once.
 	Start <-chan struct{}
@@ -57,9 +57,9 @@ type Retention struct {
 }
 
 // ErrReplaying means that the store may lack records that the journal had delivered.
-var ErrReplaying = errors.New("the journal is verifying its checkpoint, or replaying lost records")
+var ErrReplaying = errors.New("the journal is verifying its watermark, or replaying lost records")
 
-// retention keeps delivered records in the order of their commits, and the store's checkpoint in step with them.
+// retention keeps delivered records in the order of their commits, and the store's watermark in step with them.
 // Its methods that others than run call do nothing if it is nil.
 type retention struct {
 	journal        *Journal
@@ -76,8 +76,8 @@ type retention struct {
 
 	mu       sync.Mutex
 	origin   string        // written by run
-	position uint64        // of the store's checkpoint
-	resumes  uint64        // how often the checkpoint was resumed
+	position uint64        // of the store's watermark
+	resumes  uint64        // how often the watermark was resumed
 	stale    uint64        // position of the last record whose write began before that
 	current  chan struct{} // closed while the store is known to have all retained records
 
@@ -115,7 +115,7 @@ func openRetention(j *Journal, c Retention) (r *retention, err error) {
 	return r, nil
 }
 
-// run keeps the checkpoint until ctx is done.
+// run keeps the watermark until ctx is done.
 func (r *retention) run(ctx context.Context) {
 	if r.config.Start != nil {
 		select {
@@ -127,12 +127,12 @@ func (r *retention) run(ctx context.Context) {
 	tick := pacing.Aligned(r.journal.clock).NewTicker(r.config.Interval)
 	defer tick.Stop()
 	for {
-		step := r.checkpoint
+		step := r.watermark
 		if !r.isCurrent() {
 			step = r.resume
 		}
 		if err := step(ctx); err != nil && ctx.Err() == nil {
-			r.journal.logger.Debug("journal checkpoint failed", "error", err)
+			r.journal.logger.Debug("journal watermark failed", "error", err)
 		}
 		r.tidy()
 		select {
@@ -144,8 +144,8 @@ func (r *retention) run(ctx context.Context) {
 	}
 }
 
-// checkpoint advances the store's checkpoint to the last retained record.
-func (r *retention) checkpoint(ctx context.Context) error {
+// watermark advances the store's watermark to the last retained record.
+func (r *retention) watermark(ctx context.Context) error {
 	if err := within(ctx, batchTime, r.retainNewAccounts); err != nil {
 		return err
 	}
@@ -163,7 +163,7 @@ func (r *retention) checkpoint(ctx context.Context) error {
 	if err := r.advance(ctx, from, to, now); err != nil {
 		return r.suspect(err)
 	}
-	text, err := encode("", now, &checkpointed{to})
+	text, err := encode("", now, &watermarked{to})
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.position = to
@@ -186,7 +186,7 @@ func (r *retention) advance(ctx context.Context, from, to uint64, at time.Time) 
 	return within(ctx, attemptTime, func(ctx context.Context) error { return r.config.Store.Advance(ctx, r.id, from, to, at) })
 }
 
-// resume delivers again all that follows the store's checkpoint. After a mere restart that is a second's records.
+// resume delivers again all that follows the store's watermark. After a mere restart that is a second's records.
 func (r *retention) resume(ctx context.Context) error {
 	attempt := replay{retention: r}
 	err := within(ctx, attemptTime, func(ctx context.Context) (err error) {
@@ -231,7 +231,7 @@ func (r *retention) resume(ctx context.Context) error {
 		r.config.Replayed()
 	}
 	pacing.Wake(r.journal.wake)
-	return r.checkpoint(ctx)
+	return r.watermark(ctx)
 }
 
 // noticed is called when the store has lost commits.
@@ -263,9 +263,9 @@ func (r *retention) caughtUp() <-chan struct{} {
 
 func (r *retention) isCurrent() bool { return r == nil || pacing.IsClosed(r.caughtUp()) }
 
-// suspect schedules a resume of the checkpoint if err requires one, and returns err.
+// suspect schedules a resume of the watermark if err requires one, and returns err.
 func (r *retention) suspect(err error) error {
-	if errors.Is(err, store.ErrCheckpoint) {
+	if errors.Is(err, store.ErrWatermark) {
 		r.mu.Lock()
 		defer r.mu.Unlock()
 		r.requestResume()
@@ -273,7 +273,7 @@ func (r *retention) suspect(err error) error {
 	return err
 }
 
-// requestResume schedules a resume of the checkpoint. The lock is held.
+// requestResume schedules a resume of the watermark. The lock is held.
 func (r *retention) requestResume() {
 	if pacing.IsClosed(r.current) {
 		r.current = make(chan struct{})

@@ -47,15 +47,15 @@ func newRetentiveAt(t *testing.T, server *postgres.Server, dsn string) *retentiv
 func (r *retentive) retain(w *world) {
 	r.world = w
 	w.stop()
-	w.config.Retention = &Retention{Store: w.Store.Checkpoints(), Node: "n" + r.node, Keep: 1000 * time.Hour, Interval: time.Second,
+	w.config.Retention = &Retention{Store: w.Store.Watermarks(), Node: "n" + r.node, Keep: 1000 * time.Hour, Interval: time.Second,
 		NewAccounts: w.Store.NewAccounts().Next, Rewound: func() { r.rewound.Add(1) }, Replayed: func() { r.replayed.Add(1) }}
 	w.open()
 	w.run()
-	r.checkpointed()
+	r.watermarked()
 }
 
-// checkpointed waits until all is delivered, and a checkpoint says so.
-func (r *retentive) checkpointed() {
+// watermarked waits until all is delivered, and a watermark says so.
+func (r *retentive) watermarked() {
 	r.Helper()
 	r.until(r.empty)
 	last := r.journal.retention.log.Last()
@@ -88,7 +88,7 @@ func (r *retentive) business() {
 	}
 	r.must(r.journal.CloseConference(ctx, c.ID, t0.Add(time.Hour), "empty"))
 	r.topUps, r.stays = r.topUps+7*money.Unit, r.stays+2
-	r.checkpointed()
+	r.watermarked()
 }
 
 // whole checks that the store has all business once, and so much reserved.
@@ -109,7 +109,7 @@ func (r *retentive) whole(reserved money.Amount) {
 
 func (r *retentive) rewinds() []store.Rewind {
 	r.Helper()
-	evidence, err := r.Store.Checkpoints().Losses(r.Context())
+	evidence, err := r.Store.Watermarks().Losses(r.Context())
 	r.must(err)
 	return evidence.Rewinds
 }

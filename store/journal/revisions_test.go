@@ -50,7 +50,7 @@ func revising(t *testing.T) (a, b *retentive) {
 		}
 		n.open()
 		n.run()
-		n.checkpointed()
+		n.watermarked()
 		n.Store.Revisions(r.Node).Record(func() func(context.Context, revision.Revision) { return n.journal.Direct().Revise() })
 	}
 	return a, b
@@ -104,8 +104,8 @@ func TestAnotherNodeDeliversCopiedCharges(t *testing.T) {
 	a.config.Retention.Charged = func(x store.XDR) { copied = append(copied, x) }
 	goBack := a.dump()
 	a.business()
-	b.checkpointed() // two checkpoints show it the loss
-	b.checkpointed()
+	b.watermarked() // two watermarks show it the loss
+	b.watermarked()
 	a.stop()
 	a.must(goBack())
 	b.until(func() bool { return b.replayed.Load() > 0 })
@@ -115,7 +115,7 @@ func TestAnotherNodeDeliversCopiedCharges(t *testing.T) {
 	}
 	a.open() // it was only stopped
 	a.run()
-	a.checkpointed()
+	a.watermarked()
 	a.whole(0)
 }
 
@@ -138,7 +138,7 @@ func TestConflictIsOneNamedDeadLetter(t *testing.T) {
 	for _, n := range []*retentive{b, a} {
 		n.open()
 		n.run()
-		n.checkpointed()
+		n.watermarked()
 	}
 	letters, err := b.journal.DeadLetters(10)
 	if err != nil || len(letters) != 1 || !strings.Contains(letters[0].Reason, a.account.Name) || a.journal.Stats().DeadLetters != 0 {
@@ -168,7 +168,7 @@ func TestASecondRestoreAddsNoDeadLetter(t *testing.T) {
 		a.must(errors.Join(err, direct.Close()))
 		b.open()
 		b.run()
-		b.checkpointed()
+		b.watermarked()
 		if stats := b.journal.Stats(); stats.Died != 1 || stats.DeadLetters != 1 {
 			t.Fatalf("after %d restores: %+v", restores, stats)
 		}
@@ -229,7 +229,7 @@ func TestPaymentToALeftOutAccountIsNamed(t *testing.T) {
 		t.Errorf("%+v, %v; %+v", letters, err, b.journal.Stats())
 	}
 	conflicts := func() []losses.Conflict {
-		evidence, err := b.Store.Checkpoints().Losses(t.Context())
+		evidence, err := b.Store.Watermarks().Losses(t.Context())
 		b.must(err)
 		return evidence.Conflicts
 	}
@@ -256,7 +256,7 @@ func TestReplayCommandsCommute(t *testing.T) {
 	}
 }
 
-// No checkpoint follows the payment.
+// No watermark follows the payment.
 func TestALostPaymentRaisesTheAlarm(t *testing.T) {
 	t.Parallel()
 	a, b := revising(t)
@@ -299,7 +299,7 @@ func TestAPaymentWhoseAnswerWasLostIsReplayed(t *testing.T) {
 	a.open()
 	a.journal.store = deafStore{a.journal.store, map[store.EntryID]bool{committed: true}}
 	a.run()
-	a.checkpointed()
+	a.watermarked()
 	for id, amount := range map[store.EntryID]money.Amount{committed: 5 * money.Unit, lost: 70 * money.Unit} {
 		e := store.LedgerEntry{ID: id, AccountID: a.account.ID, At: t0, Kind: store.EntryTopUp, Amount: amount, Author: "test"}
 		if _, err := a.journal.Direct().PostEntry(t.Context(), e); !errors.Is(err, store.ErrUnreached) {

@@ -70,7 +70,7 @@ func (c Copies) Receive(lines []byte) error {
 // State is a journal's relation to its database.
 type State struct {
 	ID       store.JournalID
-	Database string    // store.Checkpoint.Origin
+	Database string    // store.Watermark.Origin
 	Oldest   time.Time // of the queued records; zero: none
 	// Current: the database has all that the journal has delivered. Resumes counts how often that had to be established.
 	Current bool

@@ -14,8 +14,8 @@ import (
 type Evidence struct {
 	// Rewinds are those that no operator has acknowledged, by their beginning.
 	Rewinds []store.Rewind
-	// Checkpoints has the times of each node's checkpoints in ascending order. A node has one for each disk that it has had.
-	Checkpoints map[string][]time.Time
+	// Watermarks has the times of each node's watermarks in ascending order. A node has one for each disk that it has had.
+	Watermarks map[string][]time.Time
 	// Removed has the times at which an operator has declared nodes lost.
 	Removed   map[string]time.Time
 	Copies    []Copy // by their beginning
@@ -24,7 +24,7 @@ type Evidence struct {
 }
 
 // Gap is a period that neither the database nor any journal knows, as after a restore when all disks were lost. It lasts from the last
-// checkpoint until a node started on a new or stale disk. The nodes may have been down for any part of it.
+// watermark until a node started on a new or stale disk. The nodes may have been down for any part of it.
 type Gap struct{ From, To time.Time }
 
 // Lost describes the gap to an operator.
@@ -74,8 +74,8 @@ func (e Evidence) Spans() (spans []Span) {
 			s.To = slices.MaxFunc([]time.Time{s.To, list[0].To}, time.Time.Compare)
 			s.NoticedAt = slices.MinFunc([]time.Time{s.NoticedAt, list[0].NoticedAt}, time.Time.Compare)
 		}
-		for _, node := range slices.Sorted(maps.Keys(e.Checkpoints)) {
-			times := e.Checkpoints[node]
+		for _, node := range slices.Sorted(maps.Keys(e.Watermarks)) {
+			times := e.Watermarks[node]
 			switch i := slices.IndexFunc(times, s.Strands); {
 			case i < 0:
 			case s.Strands(times[len(times)-1]) && e.Removed[node].After(times[len(times)-1]):
@@ -87,7 +87,7 @@ func (e Evidence) Spans() (spans []Span) {
 			}
 		}
 		for _, c := range e.Conflicts {
-			if c.At.After(s.From.Add(-store.CheckpointSlack)) && c.At.Before(s.To.Add(store.CheckpointSlack)) {
+			if c.At.After(s.From.Add(-store.WatermarkSlack)) && c.At.Before(s.To.Add(store.WatermarkSlack)) {
 				s.Conflicts = append(s.Conflicts, c)
 			}
 		}
@@ -96,9 +96,9 @@ func (e Evidence) Spans() (spans []Span) {
 	return spans
 }
 
-// stranded follows the copies of a node from its last checkpoint to their first gap.
-func (e Evidence) stranded(node string, checkpoint time.Time) Stranded {
-	s, reached := Stranded{Node: node}, checkpoint
+// stranded follows the copies of a node from its last watermark to their first gap.
+func (e Evidence) stranded(node string, watermark time.Time) Stranded {
+	s, reached := Stranded{Node: node}, watermark
 	for _, c := range e.Copies {
 		if c.Node == node && !c.From.After(reached) && c.Until.After(reached) {
 			s.Copied, reached = c.Until, c.Until

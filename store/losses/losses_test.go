@@ -15,7 +15,7 @@ func TestSpansNameWhatIsLost(t *testing.T) {
 	}
 	spans := Evidence{
 		Rewinds: []store.Rewind{rewind("b1", 0, 20, 31), rewind("b2", 1, 22, 30), rewind("b1", 120, 130, 140)},
-		Checkpoints: map[string][]time.Time{"a1": {at(1)}, "a2": {at(1)}, "b1": {at(-3600), at(200)}, "b2": {at(200)},
+		Watermarks: map[string][]time.Time{"a1": {at(1)}, "a2": {at(1)}, "b1": {at(-3600), at(200)}, "b2": {at(200)},
 			"c1": {at(121), at(200)}, "c2": {at(121), at(200)}, "removed": {at(-3600)}},
 		Copies: []Copy{{"a1", "b1", at(-9), at(8)}, {"a1", "b2", at(8), at(12)}, {"a1", "b1", at(15), at(20)}, {"c1", "b1", at(100), at(129)},
 			{"c2", "b1", at(125), at(129)}},
@@ -44,10 +44,10 @@ func TestSpansNameWhatIsLost(t *testing.T) {
 func TestARemovedNodeIsNotWaitedFor(t *testing.T) {
 	at := time.Date(2026, 1, 2, 15, 0, 0, 0, time.UTC)
 	span := Evidence{
-		Rewinds:     []store.Rewind{{From: at, To: at.Add(time.Minute), NoticedAt: at.Add(time.Minute)}},
-		Checkpoints: map[string][]time.Time{"gone": {at}, "returned": {at}},
-		Removed:     map[string]time.Time{"gone": at.Add(time.Hour), "returned": at.Add(-time.Hour)},
-		Copies:      []Copy{{"gone", "b1", at, at.Add(time.Second)}},
+		Rewinds:    []store.Rewind{{From: at, To: at.Add(time.Minute), NoticedAt: at.Add(time.Minute)}},
+		Watermarks: map[string][]time.Time{"gone": {at}, "returned": {at}},
+		Removed:    map[string]time.Time{"gone": at.Add(time.Hour), "returned": at.Add(-time.Hour)},
+		Copies:     []Copy{{"gone", "b1", at, at.Add(time.Second)}},
 	}.Spans()[0]
 	want := "gone was declared lost; its charges until 2026-01-02 15:00:01 UTC are back from a copy, those of calls in progress too. " +
 		"Any later ones on that disk are lost. Exports of new xDRs wait until the alarm is acknowledged."

@@ -7,7 +7,7 @@
 //
 // Times are BIGINT microseconds, money is BIGINT, ids are text, and Go generates them all. There are no arrays, now(),
 // generated keys or divisions. [dialect] has the few differences. The exceptions:
-//   - Only PostgreSQL is asked which server it is (fence.go, checkpoints.go).
+//   - Only PostgreSQL is asked which server it is (fence.go, watermarks.go).
 //   - Only servers are asked for the time, before pruning (retention.go).
 //   - SQLite has no sequence for the numbers of revisions (capture.go). It has one writer, so a [pipeline] needs no row locks there,
 //     and no SQL that fails its guards.

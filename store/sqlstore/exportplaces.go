@@ -61,7 +61,7 @@ func (s *Store) restorePlaces(ctx context.Context, n feed) error {
 		return q.QueryRowContext(ctx, `SELECT
 			(SELECT COUNT(*) FROM database_rewind, (SELECT MAX(at) AS at FROM journal_checkpoint GROUP BY node) AS latest
 				WHERE acknowledged_at = 0 AND latest.at > lost_from - $1 AND latest.at < noticed_at),
-			(SELECT COUNT(*) FROM (SELECT 1 FROM export_place LIMIT 1) AS one)`, store.CheckpointSlack.Microseconds()).Scan(&missing, &places)
+			(SELECT COUNT(*) FROM (SELECT 1 FROM export_place LIMIT 1) AS one)`, store.WatermarkSlack.Microseconds()).Scan(&missing, &places)
 	})
 	if err == nil && missing > 0 {
 		return fmt.Errorf("list %s: %w by the recovery from lost commits: some nodes have not replayed their records yet; try again "+

@@ -35,7 +35,7 @@ func migrated(t *testing.T) (*postgres.Server, string) {
 	server, dsn := postgres.Own(t)
 	s := startNode(t, dsn, store.Generation{})
 	succeed(t, s.Migrate(t.Context()))
-	_, err := s.Checkpoints().Resume(t.Context(), store.JournalID{Node: "n", ID: "j"}, "", 0)
+	_, err := s.Watermarks().Resume(t.Context(), store.JournalID{Node: "n", ID: "j"}, "", 0)
 	succeed(t, err, s.Close())
 	return server, dsn
 }

@@ -11,7 +11,7 @@ import (
 // SQLite has no generations, like CockroachDB. The acceptance tests restore a dump of PostgreSQL.
 func TestNewJournalsFindAGap(t *testing.T) {
 	for name, c := range map[string]struct {
-		age                      time.Duration // of the last checkpoints
+		age                      time.Duration // of the last watermarks
 		stopped, survives, stale bool
 		gaps                     int
 	}{
@@ -30,15 +30,15 @@ func TestNewJournalsFindAGap(t *testing.T) {
 					t.Fatal(err)
 				}
 			}
-			checkpoint := func(node, disk, origin string, at time.Time) {
+			watermark := func(node, disk, origin string, at time.Time) {
 				j := store.JournalID{Node: node, ID: node + disk}
-				_, err := s.Checkpoints().Resume(ctx, j, origin, 0)
+				_, err := s.Watermarks().Resume(ctx, j, origin, 0)
 				must(err)
-				must(s.Checkpoints().Advance(ctx, j, 0, 1, at))
+				must(s.Watermarks().Advance(ctx, j, 0, 1, at))
 			}
-			checkpoint("a0", "old", "known", last.Add(-time.Hour))
+			watermark("a0", "old", "known", last.Add(-time.Hour))
 			for _, node := range []string{"a1", "a2"} {
-				checkpoint(node, "old", "known", last)
+				watermark(node, "old", "known", last)
 				must(s.StartRun(ctx, store.NodeRun{Place: store.Place{Site: "a", Node: node}, Incarnation: 1, StartedAt: last}))
 				if c.stopped {
 					must(s.StopRun(ctx, node, 1, last))
@@ -46,20 +46,20 @@ func TestNewJournalsFindAGap(t *testing.T) {
 			}
 			later := time.Now().Add(time.Hour)
 			if c.stale {
-				checkpoint("a0", "old", "known", later)
+				watermark("a0", "old", "known", later)
 			}
-			checkpoint("a1", "new", "", later)
+			watermark("a1", "new", "", later)
 			if c.survives {
-				checkpoint("a2", "old", "known", later)
+				watermark("a2", "old", "known", later)
 			}
-			checkpoint("a3", "new", "", later)
-			e, err := s.Checkpoints().Losses(ctx)
+			watermark("a3", "new", "", later)
+			e, err := s.Watermarks().Losses(ctx)
 			if err != nil || len(e.Gaps) != c.gaps || c.gaps > 0 && !e.Gaps[0].From.Equal(last) {
 				t.Fatalf("%+v, %v", e.Gaps, err)
 			}
-			n, err := s.Checkpoints().Acknowledge(ctx, later)
+			n, err := s.Watermarks().Acknowledge(ctx, later)
 			must(err)
-			if e, err := s.Checkpoints().Losses(ctx); err != nil || len(e.Gaps) != 0 || int(n) != c.gaps {
+			if e, err := s.Watermarks().Losses(ctx); err != nil || len(e.Gaps) != 0 || int(n) != c.gaps {
 				t.Errorf("after %d were acknowledged: %+v, %v", n, e.Gaps, err)
 			}
 		})

@@ -13,7 +13,7 @@
 //	listener.go    live audio; recording.go has recorded audio
 //	segmenter.go   finds utterances; utterance.go buffers one
 //	protocol.go    what the protocols have in common, and the setting that selects one
-//	websocket.go   jambonz's protocol for custom recognizers; standby.go opens its connections ahead
+//	websocket.go   jambonz's protocol for custom recognizers; spare.go opens its connections ahead
 //	http.go        POST /v1/audio/transcriptions
 //	command.go     a local command
 package recognizer

@@ -40,7 +40,7 @@ func TestNextUtteranceFindsAnOpenSession(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	server, r, b := backend.protocol.(webSocket), Request{warmUp: time.Second}, newStandby(t.Context())
+	server, r, b := backend.protocol.(webSocket), Request{warmUp: time.Second}, newSpare(t.Context())
 	defer b.close()
 	if b.next(t.Context(), server, r) != nil {
 		t.Error("a session was open before the first utterance")

@@ -175,8 +175,8 @@ func (l *Listener) work(ctx context.Context) {
 	var running errgroup.Group
 	running.SetLimit(maxOverlap)
 	request := l.request
-	request.standby = newStandby(ctx)
-	defer request.standby.close()
+	request.spare = newSpare(ctx)
+	defer request.spare.close()
 	for j := range l.queue {
 		done := make(chan struct{})
 		running.Go(func() error {

@@ -29,7 +29,7 @@ type Request struct {
 	timeout     time.Duration // Config.Timeout
 	hasFallback bool          // another recognizer is next, so a busy one is not asked again
 	warmUp      time.Duration // Config.WarmUp
-	standby     *standby      // nil if no further utterance follows
+	spare       *spare        // nil if no further utterance follows
 	recorded    bool
 }
 

@@ -65,7 +65,7 @@ type serverMessage struct {
 }
 
 func (s webSocket) recognize(ctx context.Context, audio *reader, r Request, report func(hypothesis)) error {
-	if ready := r.standby.next(ctx, s, r); ready != nil {
+	if ready := r.spare.next(ctx, s, r); ready != nil {
 		from, x := audio.position, &exchange{session: ready, audio: audio, request: r, report: report}
 		if err := x.run(ctx); err == nil || x.answered || ctx.Err() != nil {
 			return err

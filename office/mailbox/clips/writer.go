@@ -14,17 +14,17 @@ import (
 const (
 	// writeTimeout bounds the sending of one piece.
 	writeTimeout = 2 * time.Second
-	// standbysPerSave is how many nodes one Save tries. A caller may be waiting for it.
-	standbysPerSave = 2
+	// mirrorsPerSave is how many nodes one Save tries. A caller may be waiting for it.
+	mirrorsPerSave = 2
 )
 
-// Writer writes a new clip to this node and to a standby. One goroutine at a time may use it.
+// Writer writes a new clip to this node and to a mirror. One goroutine at a time may use it.
 type Writer struct {
 	ID ID
 
 	store   *Store
 	written int
-	standby store.Place // the zero value while there is none
+	mirror  store.Place // the zero value while there is none
 	sent    int
 	failed  []store.Place
 }
@@ -38,14 +38,14 @@ func (w *Writer) Save(ctx context.Context, audio []byte, last bool) error {
 	if err == nil {
 		w.written = len(audio)
 	}
-	for range standbysPerSave {
-		if !w.chooseStandby() {
+	for range mirrorsPerSave {
+		if !w.chooseMirror() {
 			break
 		}
 		if w.send(ctx, audio, last) == nil {
 			return nil
 		}
-		w.failed, w.standby, w.sent = append(w.failed, w.standby), store.Place{}, 0
+		w.failed, w.mirror, w.sent = append(w.failed, w.mirror), store.Place{}, 0
 	}
 	if err != nil {
 		return fmt.Errorf("write clip %s: %w", w.ID, err)
@@ -53,14 +53,14 @@ func (w *Writer) Save(ctx context.Context, audio []byte, last bool) error {
 	return nil
 }
 
-// chooseStandby reports whether there is one. It prefers a node that would fetch the clip anyway.
-func (w *Writer) chooseStandby() bool {
-	if w.standby != (store.Place{}) {
+// chooseMirror reports whether there is one. It prefers a node that would fetch the clip anyway.
+func (w *Writer) chooseMirror() bool {
+	if w.mirror != (store.Place{}) {
 		return true
 	}
 	nodes := slices.DeleteFunc(w.store.Nodes(), func(n store.Place) bool { return slices.Contains(w.failed, n) })
 	if len(nodes) > 0 {
-		w.standby = w.store.rank(w.ID, nodes)[0]
+		w.mirror = w.store.rank(w.ID, nodes)[0]
 	}
 	return len(nodes) > 0
 }
@@ -70,7 +70,7 @@ func (w *Writer) send(ctx context.Context, audio []byte, last bool) error {
 		end := min(w.sent+chunkSize, len(audio))
 		piece := Piece{ID: w.ID, Offset: w.sent, Data: audio[w.sent:end], Last: last && end == len(audio)}
 		ctx, cancel := context.WithTimeout(ctx, writeTimeout)
-		err := w.store.Peers.Write(ctx, w.standby, piece)
+		err := w.store.Peers.Write(ctx, w.mirror, piece)
 		cancel()
 		if err != nil {
 			return err

@@ -15,7 +15,7 @@ import (
 
 func TestRestartsDoNotKeepTheCopiesOfASilentNode(t *testing.T) {
 	clock, p := clockwork.NewFakeClock(), &peer{state: journal.State{Current: true}}
-	config := VaultConfig{Dir: t.TempDir(), Keep: 48 * time.Hour, MaxBytes: 1 << 30, Journal: p, Checkpoints: p, Clock: clock,
+	config := VaultConfig{Dir: t.TempDir(), Keep: 48 * time.Hour, MaxBytes: 1 << 30, Journal: p, Watermarks: p, Clock: clock,
 		Logger: hclog.NewNullLogger()}
 	for run, want := range []int{1, 1, 0} {
 		v, err := OpenVault(config)

@@ -30,12 +30,12 @@ type peer struct {
 	lines []byte
 	vault *Vault
 
-	state      journal.State
-	checkpoint time.Time
-	charged    []store.ParticipantID
-	periods    []losses.Copy
-	abandoned  bool
-	lasted     map[store.ParticipantID]time.Duration // of the open stays that it has settled
+	state     journal.State
+	watermark time.Time
+	charged   []store.ParticipantID
+	periods   []losses.Copy
+	abandoned bool
+	lasted    map[store.ParticipantID]time.Duration // of the open stays that it has settled
 }
 
 // network reaches the peers. Tests change them while the other goroutines wait (synctest.Wait).
@@ -51,7 +51,7 @@ func newNetwork(t *testing.T, names ...string) *network {
 		p.inbox.Receive = func(lines []byte) error { p.lines = append(p.lines, lines...); return nil }
 		p.state, p.lasted = journal.State{ID: store.JournalID{Node: name}, Current: true}, map[store.ParticipantID]time.Duration{}
 		var err error
-		if p.vault, err = OpenVault(VaultConfig{Dir: t.TempDir(), Keep: time.Hour, MaxBytes: 1 << 30, Journal: p, Checkpoints: p,
+		if p.vault, err = OpenVault(VaultConfig{Dir: t.TempDir(), Keep: time.Hour, MaxBytes: 1 << 30, Journal: p, Watermarks: p,
 			Rate: p.rate, Clock: clockwork.NewRealClock(), Logger: hclog.NewNullLogger()}); err != nil {
 			t.Fatal(err)
 		}
@@ -104,7 +104,7 @@ func (n *network) Ship(ctx context.Context, to store.Place, c Charges) error {
 
 func (p *peer) State() journal.State { return p.state }
 
-func (p *peer) Time(context.Context, store.JournalID) (time.Time, error) { return p.checkpoint, nil }
+func (p *peer) Time(context.Context, store.JournalID) (time.Time, error) { return p.watermark, nil }
 
 func (p *peer) Deliver(_ context.Context, charges []store.XDR) error {
 	for _, x := range charges {
@@ -186,7 +186,7 @@ func TestAnUnavailableNodeCatchesUpInOrder(t *testing.T) {
 	})
 }
 
-func TestStandbysDeliverTheChargesOfASilentNode(t *testing.T) {
+func TestMirrorsDeliverTheChargesOfASilentNode(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		n := newNetwork(t, "far", "near")
 		s, state := NewShipper(n, hclog.NewNullLogger()), journal.State{ID: store.JournalID{Node: "lost", ID: uuid.NewString()}}
@@ -210,14 +210,14 @@ func TestStandbysDeliverTheChargesOfASilentNode(t *testing.T) {
 			return charged
 		}
 		charge(5) // the database keeps these
-		checkpoint := time.Now()
+		watermark := time.Now()
 		lost := charge(1000)
 		n.with(func() { n.peers[0].down = true })
 		lost = append(lost, charge(5)...)
 		stop()
 		end := time.Now()
 		for _, p := range n.peers {
-			p.checkpoint = checkpoint
+			p.watermark = watermark
 		}
 		if early := tend(60); len(early) > 0 {
 			t.Errorf("%d charges did not wait for their own journal", len(early))
@@ -230,8 +230,8 @@ func TestStandbysDeliverTheChargesOfASilentNode(t *testing.T) {
 				t.Errorf("rewind %d: %d charges delivered, want %d", rewinds+1, len(got), len(lost))
 			}
 		}
-		evidence := losses.Evidence{Rewinds: []store.Rewind{{From: checkpoint, NoticedAt: time.Now()}},
-			Checkpoints: map[string][]time.Time{"lost": {checkpoint}}, Copies: slices.Concat(n.peers[0].periods, n.peers[1].periods)}
+		evidence := losses.Evidence{Rewinds: []store.Rewind{{From: watermark, NoticedAt: time.Now()}},
+			Watermarks: map[string][]time.Time{"lost": {watermark}}, Copies: slices.Concat(n.peers[0].periods, n.peers[1].periods)}
 		if got := evidence.Spans()[0].Absent[0].Copied; !got.Equal(end) {
 			t.Errorf("the copies reach %v, want %v", got, end)
 		}

@@ -11,8 +11,8 @@ import (
 )
 
 const (
-	// checkpointLag is how far a database that has lost nothing may be behind a journal's last shipment.
-	checkpointLag = 2 * time.Second
+	// watermarkLag is how far a database that has lost nothing may be behind a journal's last shipment.
+	watermarkLag = 2 * time.Second
 	// askInterval is the pause between two queries for whether a journal has been abandoned.
 	askInterval = 3 * time.Second
 )
@@ -50,7 +50,7 @@ func (o *openStays) settle(ctx context.Context, config VaultConfig, log *retaine
 	}
 	o.asked = now
 	if !o.abandoned {
-		if o.abandoned, err = config.Checkpoints.Abandoned(ctx, o.last.journal(), o.last.Until); err != nil || !o.abandoned {
+		if o.abandoned, err = config.Watermarks.Abandoned(ctx, o.last.journal(), o.last.Until); err != nil || !o.abandoned {
 			return err
 		}
 	}
@@ -71,7 +71,7 @@ func (o *openStays) settle(ctx context.Context, config VaultConfig, log *retaine
 
 func (o *openStays) load(ctx context.Context, config VaultConfig, log *retained.Log, state journal.State, now time.Time) error {
 	last, since, err := lastShipment(ctx, config, log, now)
-	if err != nil || last.Database != state.Database || last.Until.Sub(since) < checkpointLag {
+	if err != nil || last.Database != state.Database || last.Until.Sub(since) < watermarkLag {
 		return err
 	}
 	o.last, o.stays = last, map[store.ParticipantID]openStay{}

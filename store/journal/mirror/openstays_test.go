@@ -85,7 +85,7 @@ func TestOpenStaysAreSettledWhenTheirJournalIsAbandoned(t *testing.T) {
 	})
 }
 
-func TestANewStandbyGetsAllOpenStays(t *testing.T) {
+func TestANewMirrorGetsAllOpenStays(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		n := newNetwork(t, "far", "near")
 		b, far, near := newBusyNode(t, n), n.peers[0], n.peers[1]
@@ -95,12 +95,12 @@ func TestANewStandbyGetsAllOpenStays(t *testing.T) {
 		b.talk(20)
 		b.crash()
 		for _, p := range n.peers {
-			p.checkpoint, p.abandoned = time.Now().Add(-10*time.Second), true
+			p.watermark, p.abandoned = time.Now().Add(-10*time.Second), true
 		}
 		far.tend(t, time.Minute)
 		near.tend(t, time.Minute)
 		if len(far.lasted) > 0 || near.lasted["1"] != 40*time.Second {
-			t.Errorf("the former standby has settled %v, the last one %v", far.lasted, near.lasted)
+			t.Errorf("the former mirror has settled %v, the last one %v", far.lasted, near.lasted)
 		}
 	})
 }
@@ -117,7 +117,7 @@ func TestAnOpenStayLastsOnlyUntilAGap(t *testing.T) {
 		b.Add(store.XDR{ID: "1"})
 		delete(b.began, "1")
 		n.with(func() { far.down = false })
-		b.talk(2 * int(retryStandby/time.Second))
+		b.talk(2 * int(retryMirror/time.Second))
 		b.crash()
 		far.abandoned = true
 		far.tend(t, time.Minute)

@@ -17,26 +17,26 @@ import (
 )
 
 const (
-	// maxWaiting charges wait for a standby. Beyond that the oldest are dropped, and the copies have a gap.
+	// maxWaiting charges wait for a mirror. Beyond that the oldest are dropped, and the copies have a gap.
 	maxWaiting = 20_000
 	// recordSize is above that of a stay or a usage record as JSON, without its quality report.
 	recordSize = 3 << 10
-	// idleInterval is the pause between the shipments of a node without stays, by which a standby knows that none is missing.
+	// idleInterval is the pause between the shipments of a node without stays, by which a mirror knows that none is missing.
 	idleInterval = 3 * time.Second
-	// retryStandby is how long a standby that has failed is passed over.
-	retryStandby = time.Minute
+	// retryMirror is how long a mirror that has failed is passed over.
+	retryMirror = time.Minute
 	// lastTime is for the charges of a stopping node's last calls.
 	lastTime = time.Second
 )
 
-// Shipper sends charges and open stays to a standby. Make one with NewShipper; call Run. It is safe for concurrent use.
+// Shipper sends charges and open stays to a mirror. Make one with NewShipper; call Run. It is safe for concurrent use.
 type Shipper struct {
 	transport Transport
 	logger    hclog.Logger
 	started   time.Time
 	round     atomic.Uint64
 	// Owned by Run.
-	failed   string // the last standby that did not answer
+	failed   string // the last mirror that did not answer
 	failedAt time.Time
 	holder   store.Place // of the current round
 	roundAt  time.Time
@@ -54,7 +54,7 @@ type charge struct {
 	at time.Time
 }
 
-// change is the latest state of a stay, if the standby lacks it.
+// change is the latest state of a stay, if the mirror lacks it.
 type change struct {
 	store.OpenStay
 	at    time.Time
@@ -75,13 +75,13 @@ func (s *Shipper) Add(x store.XDR) {
 	defer s.mu.Unlock()
 	if len(s.waiting) == maxWaiting {
 		s.remove(1, s.waiting[0].at)
-		s.round.Add(1) // the standby does not know which stays have ended in the gap
+		s.round.Add(1) // the mirror does not know which stays have ended in the gap
 	}
 	delete(s.changed, x.ID)
 	s.waiting = append(s.waiting, charge{x, time.Now()})
 }
 
-// Round, Open and Forget are billing.Standby.
+// Round, Open and Forget are billing.Mirror.
 func (s *Shipper) Round() uint64 { return s.round.Load() }
 
 // Open queues the state of a stay, in place of an earlier one.
@@ -91,7 +91,7 @@ func (s *Shipper) Open(stay store.OpenStay) {
 	s.changed[stay.Participant.ID] = &change{OpenStay: stay, at: time.Now()}
 }
 
-// Forget queues the removal of a stay. If too many wait, the standby keeps it, and the database refuses its record as outdated.
+// Forget queues the removal of a stay. If too many wait, the mirror keeps it, and the database refuses its record as outdated.
 func (s *Shipper) Forget(id store.ParticipantID) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -122,12 +122,12 @@ func (s *Shipper) Run(ctx context.Context, state func() journal.State) error {
 
 // ship sends one shipment, an empty one only after some idle time. It reports whether another is due at once.
 func (s *Shipper) ship(ctx context.Context, state journal.State, idle time.Duration) (more bool) {
-	standby, found := s.standby()
+	mirror, found := s.mirror()
 	if !found {
 		return false
 	}
-	if standby != s.holder || time.Since(s.roundAt) > roundTime {
-		s.holder, s.roundAt = standby, time.Now()
+	if mirror != s.holder || time.Since(s.roundAt) > roundTime {
+		s.holder, s.roundAt = mirror, time.Now()
 		s.round.Add(1)
 	}
 	next := s.next()
@@ -146,9 +146,9 @@ func (s *Shipper) ship(ctx context.Context, state journal.State, idle time.Durat
 	}
 	ctx, cancel := context.WithTimeout(ctx, rpcTimeout)
 	defer cancel()
-	if err := s.transport.Ship(ctx, standby, c); err != nil {
-		s.logger.Debug("copying charges to a node failed; retrying", "node", standby.Node, "error", err)
-		s.failed, s.failedAt = standby.Node, time.Now()
+	if err := s.transport.Ship(ctx, mirror, c); err != nil {
+		s.logger.Debug("copying charges to a node failed; retrying", "node", mirror.Node, "error", err)
+		s.failed, s.failedAt = mirror.Node, time.Now()
 		return false
 	}
 	s.mu.Lock()
@@ -199,14 +199,14 @@ func (s *Shipper) next() shipment {
 	return next
 }
 
-// standby is the first reachable peer. After a failure it is the next one, for a while.
-func (s *Shipper) standby() (store.Place, bool) {
+// mirror is the first reachable peer. After a failure it is the next one, for a while.
+func (s *Shipper) mirror() (store.Place, bool) {
 	peers := slices.DeleteFunc(s.transport.Peers(), func(p Peer) bool { return !p.Reachable })
 	if len(peers) == 0 {
 		return store.Place{}, false
 	}
 	i := slices.IndexFunc(peers, func(p Peer) bool { return p.Node == s.failed })
-	if time.Since(s.failedAt) > retryStandby {
+	if time.Since(s.failedAt) > retryMirror {
 		i = -1
 	}
 	return peers[(i+1)%len(peers)].Place, true

@@ -11,7 +11,7 @@ import (
 
 // Transport reaches the other nodes.
 type Transport interface {
-	// Peers lists them in the order in which they should be this node's standby.
+	// Peers lists them in the order in which they should be this node's mirror.
 	Peers() []Peer
 	// Share calls a node's Inbox.Take, and Ship its Vault.Take.
 	Share(ctx context.Context, to store.Place, p Piece) error
@@ -74,6 +74,6 @@ const (
 	rpcTimeout = 5 * time.Second
 	// interval is the pause between shipments, and between retries.
 	interval = time.Second
-	// roundTime is how often all open stays are sent, so that a standby finds them among its last shipments.
+	// roundTime is how often all open stays are sent, so that a mirror finds them among its last shipments.
 	roundTime = 10 * time.Minute
 )

@@ -42,8 +42,8 @@ type Journal interface {
 	Deliver(context.Context, []store.XDR) error
 }
 
-// Checkpoints are the database's. sqlstore.Checkpoints has the contracts.
-type Checkpoints interface {
+// Watermarks are the database's. sqlstore.Watermarks has the contracts.
+type Watermarks interface {
 	Time(context.Context, store.JournalID) (time.Time, error)
 	Abandoned(ctx context.Context, j store.JournalID, silent time.Time) (bool, error)
 	RecordCopy(context.Context, losses.Copy) error
@@ -53,10 +53,10 @@ type Checkpoints interface {
 type VaultConfig struct {
 	Dir string
 	// Keep and MaxBytes limit the copies of each journal.
-	Keep        time.Duration
-	MaxBytes    int64
-	Journal     Journal
-	Checkpoints Checkpoints
+	Keep       time.Duration
+	MaxBytes   int64
+	Journal    Journal
+	Watermarks Watermarks
 	// Rate is billing.ProvisionalRecord.
 	Rate func(d store.DeadStay, roomName string, now time.Time, logger hclog.Logger) store.XDR
 	// Clock dates the copies.
@@ -222,7 +222,7 @@ func (v *Vault) deliver(ctx context.Context, log *retained.Log, state journal.St
 	}
 	r := rescue{config: v.config, period: losses.Copy{Node: last.Node, Holder: state.ID.Node}}
 	return errors.Join(read(log, since.Add(-clockMargin), func(c Charges) error {
-		if c.Until.Before(since.Add(-store.CheckpointSlack)) {
+		if c.Until.Before(since.Add(-store.WatermarkSlack)) {
 			return nil
 		}
 		return r.add(ctx, c)
@@ -234,7 +234,7 @@ func lastShipment(ctx context.Context, config VaultConfig, log *retained.Log, no
 	if err := errors.Join(log.Sync(now), read(log, now.Add(clockMargin), func(c Charges) error { last = c; return nil })); err != nil {
 		return last, since, err
 	}
-	since, err = config.Checkpoints.Time(ctx, last.journal())
+	since, err = config.Watermarks.Time(ctx, last.journal())
 	if !last.Oldest.IsZero() && last.Oldest.Before(since) {
 		since = last.Oldest
 	}
@@ -287,5 +287,5 @@ func (r *rescue) flush(ctx context.Context) error {
 	if r.period.Until.IsZero() {
 		return nil
 	}
-	return r.config.Checkpoints.RecordCopy(ctx, r.period)
+	return r.config.Watermarks.RecordCopy(ctx, r.period)
 }

@@ -1,4 +1,4 @@
-package handover
+package invitetoken
 
 import (
 	"bytes"
@@ -26,14 +26,14 @@ const callID = "a84b4c76e66710@pc33.example"
 func keys(list ...[]byte) Keys { return func() [][]byte { return list } }
 
 // pair are two nodes with a clock.
-func pair(signs, believes Keys) (from, to *Handovers, clock *clockwork.FakeClock) {
+func pair(signs, believes Keys) (from, to *Signer, clock *clockwork.FakeClock) {
 	clock = clockwork.NewFakeClockAt(time.Date(2026, 5, 1, 12, 0, 0, 0, time.UTC))
 	return New(west, signs, clock), New(east, believes, clock), clock
 }
 
-var handed = focus.Handover{Participant: "p1", Call: "c1", From: west, To: east}
+var handed = focus.InviteToken{Participant: "p1", Call: "c1", From: west, To: east}
 
-func sign(t testing.TB, h *Handovers, of focus.Handover) string {
+func sign(t testing.TB, h *Signer, of focus.InviteToken) string {
 	t.Helper()
 	proof, err := h.Sign(of, callID)
 	if err != nil {
@@ -67,16 +67,16 @@ func TestRefused(t *testing.T) {
 		clock      *clockwork.FakeClock
 	}
 	for name, x := range map[string]struct {
-		of   func(h *focus.Handover)
+		of   func(h *focus.InviteToken)
 		then func(p *presented)
 		want error
 	}{
 		"another call":   {then: func(p *presented) { p.sip = "other" }, want: ErrOtherCall},
-		"another node":   {of: func(h *focus.Handover) { h.To.Node = "c" }, want: ErrOtherNode},
+		"another node":   {of: func(h *focus.InviteToken) { h.To.Node = "c" }, want: ErrOtherNode},
 		"expired":        {then: func(p *presented) { p.clock.Advance(Lifetime + Skew + time.Second) }, want: ErrTime},
 		"of the future":  {then: func(p *presented) { p.clock.Advance(-Skew - 2*time.Second) }, want: ErrTime},
-		"no participant": {of: func(h *focus.Handover) { h.Participant = "" }, want: ErrMalformed},
-		"no sender":      {of: func(h *focus.Handover) { h.From = store.Place{} }, want: ErrMalformed},
+		"no participant": {of: func(h *focus.InviteToken) { h.Participant = "" }, want: ErrMalformed},
+		"no sender":      {of: func(h *focus.InviteToken) { h.From = store.Place{} }, want: ErrMalformed},
 		"signature":      {then: func(p *presented) { p.proof = flip(p.proof, len(p.proof)-10) }, want: ErrForged},
 		"nothing":        {then: func(p *presented) { p.proof = "" }, want: ErrMalformed},
 		"very long":      {then: func(p *presented) { p.proof += strings.Repeat("A", maxHeader) }, want: ErrMalformed},

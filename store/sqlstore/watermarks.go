@@ -11,19 +11,19 @@ import (
 	"github.com/conclave-voice/conclave/store/losses"
 )
 
-// Checkpoints keeps how far the database has each node's journal.
+// Watermarks keeps how far the database has each node's journal.
 //
-// A replica or a backup has a prefix of the commits. So if it has a checkpoint, it has all that was committed before, on
-// the same server. A checkpoint therefore advances only during one run of one server. After that the journal has to
+// A replica or a backup has a prefix of the commits. So if it has a watermark, it has all that was committed before, on
+// the same server. A watermark therefore advances only during one run of one server. After that the journal has to
 // resume from it, and deliver again what follows.
-type Checkpoints struct{ s *Store }
+type Watermarks struct{ s *Store }
 
-// Checkpoints returns those of the store.
-func (s *Store) Checkpoints() Checkpoints { return Checkpoints{s} }
+// Watermarks returns those of the store.
+func (s *Store) Watermarks() Watermarks { return Watermarks{s} }
 
 // serverRun is an SQL expression that changes when the server is restarted or replaced. SQLite and CockroachDB lose no
 // commit by that.
-func (c Checkpoints) serverRun() string {
+func (c Watermarks) serverRun() string {
 	const started = " || '/' || EXTRACT(EPOCH FROM pg_postmaster_start_time()) FROM database_identity)"
 	switch fence := c.s.fence; {
 	case fence.Identifies():
@@ -34,18 +34,18 @@ func (c Checkpoints) serverRun() string {
 	return "''"
 }
 
-// Resume returns the checkpoint of a journal, which can then be advanced. If there is none, it is made at position 0 in the
+// Resume returns the watermark of a journal, which can then be advanced. If there is none, it is made at position 0 in the
 // database of the given origin, and at the position end in another one: that is not to get this one's records.
-// Its time is then that of the node's last heartbeat. A renamed node starts from the journal's checkpoint under the former name,
+// Its time is then that of the node's last heartbeat. A renamed node starts from the journal's watermark under the former name,
 // because position 0 would look like lost commits. A new journal has no origin.
-func (c Checkpoints) Resume(ctx context.Context, j store.JournalID, origin string, end uint64) (found store.Checkpoint, err error) {
+func (c Watermarks) Resume(ctx context.Context, j store.JournalID, origin string, end uint64) (found store.Watermark, err error) {
 	if err := c.s.CheckSchema(ctx); err != nil {
 		return found, err
 	}
 	if err := c.s.checkServer(ctx); err != nil {
 		return found, err
 	}
-	err = c.s.pipelined(ctx, "resume the journal's checkpoint", func(r runner) error {
+	err = c.s.pipelined(ctx, "resume the journal's watermark", func(r runner) error {
 		p := c.s.newPipeline()
 		c.markGap(p, j, origin, fault.Clock().Now())
 		p.exec(`INSERT INTO journal_checkpoint (node, journal, reached, at, server_run)
@@ -59,14 +59,14 @@ func (c Checkpoints) Resume(ctx context.Context, j store.JournalID, origin strin
 		return r.run(ctx, p)
 	})
 	if err == nil && found.Origin == "" {
-		err = fmt.Errorf("resume the journal's checkpoint: %w", errNoIdentity)
+		err = fmt.Errorf("resume the journal's watermark: %w", errNoIdentity)
 	}
 	return found, err
 }
 
-// Advance moves a checkpoint from one position to another, or returns store.ErrCheckpoint. It may be repeated.
-func (c Checkpoints) Advance(ctx context.Context, j store.JournalID, from, to uint64, at time.Time) error {
-	return c.s.pipelined(ctx, "advance the journal's checkpoint", func(r runner) error {
+// Advance moves a watermark from one position to another, or returns store.ErrWatermark. It may be repeated.
+func (c Watermarks) Advance(ctx context.Context, j store.JournalID, from, to uint64, at time.Time) error {
+	return c.s.pipelined(ctx, "advance the journal's watermark", func(r runner) error {
 		advanced := false
 		p := c.s.newPipeline()
 		p.query(func(scanner) error { advanced = true; return nil }, `UPDATE journal_checkpoint SET reached = $4, at = $5
@@ -75,24 +75,24 @@ func (c Checkpoints) Advance(ctx context.Context, j store.JournalID, from, to ui
 		if err := r.run(ctx, p); err != nil || advanced {
 			return err
 		}
-		return store.ErrCheckpoint
+		return store.ErrWatermark
 	})
 }
 
-// Verify returns store.ErrCheckpoint unless a checkpoint could be advanced from a position.
-func (c Checkpoints) Verify(ctx context.Context, j store.JournalID, position uint64) error {
-	const what = "verify the journal's checkpoint"
+// Verify returns store.ErrWatermark unless a watermark could be advanced from a position.
+func (c Watermarks) Verify(ctx context.Context, j store.JournalID, position uint64) error {
+	const what = "verify the journal's watermark"
 	_, err := find(ctx, c.s, what, scanValue[string],
 		"SELECT node FROM journal_checkpoint WHERE node = $1 AND journal = $2 AND reached >= $3 AND server_run = "+
 			c.serverRun(), j.Node, j.ID, int64(position))
 	if errors.Is(err, store.ErrNotFound) {
-		return fmt.Errorf("%s: %w", what, store.ErrCheckpoint)
+		return fmt.Errorf("%s: %w", what, store.ErrWatermark)
 	}
 	return err
 }
 
 // RecordRewind records lost commits for the operator. A span with the same beginning extends the one before.
-func (c Checkpoints) RecordRewind(ctx context.Context, w store.Rewind) error {
+func (c Watermarks) RecordRewind(ctx context.Context, w store.Rewind) error {
 	return c.s.pipelined(ctx, "record that the database went back in time", func(r runner) error {
 		p := c.s.newPipeline()
 		p.insert("database_rewind", "node, journal, lost_from, lost_to, noticed_at, incomplete, acknowledged_at",
@@ -103,9 +103,9 @@ func (c Checkpoints) RecordRewind(ctx context.Context, w store.Rewind) error {
 	})
 }
 
-// Time returns that of a journal's checkpoint; zero if it has none.
-func (c Checkpoints) Time(ctx context.Context, j store.JournalID) (at time.Time, err error) {
-	err = c.s.readAll(ctx, "read the checkpoint of node "+j.Node, func(p *pipeline) {
+// Time returns that of a journal's watermark; zero if it has none.
+func (c Watermarks) Time(ctx context.Context, j store.JournalID) (at time.Time, err error) {
+	err = c.s.readAll(ctx, "read the watermark of node "+j.Node, func(p *pipeline) {
 		p.query(func(r scanner) error { return r.Scan(instant{&at}) }, "SELECT at FROM journal_checkpoint WHERE node = $1 AND journal = $2", j.Node, j.ID)
 	})
 	return at, err
@@ -113,7 +113,7 @@ func (c Checkpoints) Time(ctx context.Context, j store.JournalID) (at time.Time,
 
 // Abandoned reports whether a journal that fell silent at a time will not be delivered: since then its node has run on another disk,
 // or an operator has declared the node lost.
-func (c Checkpoints) Abandoned(ctx context.Context, j store.JournalID, silent time.Time) (abandoned bool, err error) {
+func (c Watermarks) Abandoned(ctx context.Context, j store.JournalID, silent time.Time) (abandoned bool, err error) {
 	err = c.s.readAll(ctx, "look for a successor to the journal of node "+j.Node, func(p *pipeline) {
 		p.query(func(scanner) error { abandoned = true; return nil }, `
 			SELECT node FROM journal_checkpoint WHERE node = $1 AND journal <> $2 AND at > $3
@@ -123,7 +123,7 @@ func (c Checkpoints) Abandoned(ctx context.Context, j store.JournalID, silent ti
 }
 
 // RecordCopy records that the database has a node's charges of a period. The row stays, because [Store.Audit] needs it.
-func (c Checkpoints) RecordCopy(ctx context.Context, delivered losses.Copy) error {
+func (c Watermarks) RecordCopy(ctx context.Context, delivered losses.Copy) error {
 	return c.s.pipelined(ctx, "record the copied charges of node "+delivered.Node, func(r runner) error {
 		p := c.s.newPipeline()
 		p.insert("journal_copy", "node, holder, copied_from, copied_until",
@@ -134,11 +134,11 @@ func (c Checkpoints) RecordCopy(ctx context.Context, delivered losses.Copy) erro
 }
 
 // Losses returns the evidence of lost commits that no operator has acknowledged.
-func (c Checkpoints) Losses(ctx context.Context) (e losses.Evidence, err error) {
+func (c Watermarks) Losses(ctx context.Context) (e losses.Evidence, err error) {
 	const since = " > (SELECT MIN(lost_from) FROM database_rewind WHERE acknowledged_at = 0) - $1"
-	slack := store.CheckpointSlack.Microseconds()
+	slack := store.WatermarkSlack.Microseconds()
 	err = c.s.readAll(ctx, "list the database's lost commits", func(p *pipeline) {
-		e = losses.Evidence{Checkpoints: map[string][]time.Time{}, Removed: map[string]time.Time{}}
+		e = losses.Evidence{Watermarks: map[string][]time.Time{}, Removed: map[string]time.Time{}}
 		readGaps(p, &e.Gaps)
 		p.query(collect(&e.Rewinds, func(r scanner) (w store.Rewind, err error) {
 			err = r.Scan(&w.Journal.Node, &w.Journal.ID, instant{&w.From}, instant{&w.To}, instant{&w.NoticedAt}, &w.Incomplete)
@@ -148,7 +148,7 @@ func (c Checkpoints) Losses(ctx context.Context) (e losses.Evidence, err error) 
 			var node string
 			var at time.Time
 			err := r.Scan(&node, instant{&at})
-			e.Checkpoints[node] = append(e.Checkpoints[node], at)
+			e.Watermarks[node] = append(e.Watermarks[node], at)
 			return err
 		}, "SELECT node, at FROM journal_checkpoint ORDER BY at")
 		p.query(func(r scanner) error {
@@ -172,7 +172,7 @@ func (c Checkpoints) Losses(ctx context.Context) (e losses.Evidence, err error) 
 }
 
 // Acknowledge takes all rewinds and gaps off the list, and returns how many.
-func (c Checkpoints) Acknowledge(ctx context.Context, at time.Time) (n int64, err error) {
+func (c Watermarks) Acknowledge(ctx context.Context, at time.Time) (n int64, err error) {
 	err = c.s.transact(ctx, "acknowledge the database's lost commits", func(q tx) error {
 		gaps, err := count(ctx, q, "SELECT COUNT(*) FROM ("+openGaps+") AS gaps")
 		if err != nil {

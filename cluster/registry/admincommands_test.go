@@ -10,23 +10,23 @@ import (
 )
 
 // drainSite returns an admin command issued by the drained site itself.
-func drainSite(on bool, standby string) registry.Order {
-	return registry.Order{Kind: registry.DrainSite, Name: "a", Own: true, On: on, Standby: standby}
+func drainSite(on bool, standby string) registry.AdminCommand {
+	return registry.AdminCommand{Kind: registry.DrainSite, Name: "a", Own: true, On: on, Standby: standby}
 }
 
 // A node stays drained across restarts, until it is undrained.
 func TestADrainOutlivesTheRun(t *testing.T) {
 	s := newSite(t, n2)
-	s.accept(registry.Order{Kind: registry.DrainNode, Name: "n1", On: true}) // the node is down
+	s.accept(registry.AdminCommand{Kind: registry.DrainNode, Name: "n1", On: true}) // the node is down
 	s.accept(registry.NodeUp{Instance: n1})
 	s.refuse(assign("room", n1), registry.Draining)
 	s.accept(registry.NodeUp{Instance: n1b})
 	s.refuse(assign("room", n1b), registry.Draining)
 	s.accept(assign("room", n2))
-	s.accept(registry.Order{Kind: registry.DrainNode, Name: "n1"})
+	s.accept(registry.AdminCommand{Kind: registry.DrainNode, Name: "n1"})
 	s.accept(assign("other", n1b))
-	if len(s.Orders()) != 0 {
-		t.Errorf("an order that was taken back is kept: %+v", s.Orders())
+	if len(s.AdminCommands()) != 0 {
+		t.Errorf("an order that was taken back is kept: %+v", s.AdminCommands())
 	}
 }
 
@@ -38,12 +38,12 @@ func TestARemovedNode(t *testing.T) {
 	s.accept(registry.NodeUp{Instance: n1})
 	s.refuse(assign("room", n1), registry.Draining)
 	if !s.Removed("n1") || s.Removed("n2") {
-		t.Errorf("%+v", s.Orders())
+		t.Errorf("%+v", s.AdminCommands())
 	}
-	if o := s.Order(registry.DrainNode, "n1"); !o.On {
+	if o := s.AdminCommand(registry.DrainNode, "n1"); !o.On {
 		t.Errorf("it does not drain: %+v", o)
 	}
-	s.accept(registry.Order{Kind: registry.DrainNode, Name: "n1"})
+	s.accept(registry.AdminCommand{Kind: registry.DrainNode, Name: "n1"})
 	if s.Removed("n1") {
 		t.Error("it was taken into use again")
 	}
@@ -60,7 +60,7 @@ func TestEpochsGrowAcrossASiteDrain(t *testing.T) {
 	if r := home.accept(assign("room", n1)); r.Assignment != before {
 		t.Errorf("what runs is %+v, was %+v", r.Assignment, before)
 	}
-	told := home.Order(registry.DrainSite, "a")
+	told := home.AdminCommand(registry.DrainSite, "a")
 	told.Own = false
 	standby.accept(told)
 	at := standby.accept(assign("room", n2)).Assignment
@@ -84,10 +84,10 @@ func TestEpochsGrowAcrossASiteDrain(t *testing.T) {
 // back, and continues from it.
 func TestLatestSiteCommandWins(t *testing.T) {
 	home, other := newSite(t, n1), newSite(t, n2)
-	var told []registry.Order
-	for _, o := range []registry.Order{drainSite(true, "b"), drainSite(true, "b"), drainSite(false, ""), drainSite(true, "c")} {
+	var told []registry.AdminCommand
+	for _, o := range []registry.AdminCommand{drainSite(true, "b"), drainSite(true, "b"), drainSite(false, ""), drainSite(true, "c")} {
 		home.accept(o)
-		next := home.Order(registry.DrainSite, "a")
+		next := home.AdminCommand(registry.DrainSite, "a")
 		next.Own = false
 		told = append(told, next)
 	}
@@ -97,7 +97,7 @@ func TestLatestSiteCommandWins(t *testing.T) {
 	for _, i := range []int{2, 0, 3, 1, 3} {
 		other.accept(told[i])
 	}
-	if got := other.Order(registry.DrainSite, "a"); got != told[3] {
+	if got := other.AdminCommand(registry.DrainSite, "a"); got != told[3] {
 		t.Errorf("%+v, want %+v", got, told[3])
 	}
 	fresh := newSite(t, n1)
@@ -106,14 +106,14 @@ func TestLatestSiteCommandWins(t *testing.T) {
 	fresh.accept(last)
 	fresh.refuse(assign("room", n1), registry.Draining)
 	fresh.accept(drainSite(false, ""))
-	if got := fresh.Order(registry.DrainSite, "a"); got.Serial != 4 || got.On {
+	if got := fresh.AdminCommand(registry.DrainSite, "a"); got.Serial != 4 || got.On {
 		t.Errorf("%+v", got)
 	}
 }
 
 // Admin commands are bounded, and round-trip through logs and snapshots.
 func TestOrdersAreReadBack(t *testing.T) {
-	orders := []registry.Order{{Kind: registry.DrainNode, Name: "n1", On: true},
+	orders := []registry.AdminCommand{{Kind: registry.DrainNode, Name: "n1", On: true},
 		{Kind: registry.DrainSite, Name: "a", On: true, Own: true, Standby: "b", Until: 1_800_000_000, Serial: 7, Floor: 99},
 		{Kind: registry.Verdict, Name: "c", Mode: registry.ModeDown}}
 	s := newSite(t, n1)
@@ -131,14 +131,14 @@ func TestOrdersAreReadBack(t *testing.T) {
 		t.Fatal(err)
 	}
 	restored, err := registry.Restore(&snapshot)
-	if err != nil || !reflect.DeepEqual(restored.Orders(), orders) {
-		t.Errorf("%+v, %v", restored.Orders(), err)
+	if err != nil || !reflect.DeepEqual(restored.AdminCommands(), orders) {
+		t.Errorf("%+v, %v", restored.AdminCommands(), err)
 	}
-	for i := range registry.MaxOrders - len(orders) {
-		s.accept(registry.Order{Kind: registry.Verdict, Name: fmt.Sprint("s", i), Mode: registry.ModeUp})
+	for i := range registry.MaxAdminCommands - len(orders) {
+		s.accept(registry.AdminCommand{Kind: registry.Verdict, Name: fmt.Sprint("s", i), Mode: registry.ModeUp})
 	}
-	s.refuse(registry.Order{Kind: registry.Verdict, Name: "one more", Mode: registry.ModeUp}, registry.Full)
-	for _, bad := range []registry.Order{{Kind: 9, Name: "a"}, {Kind: registry.Verdict, Name: "a", Mode: 3}, {Kind: registry.DrainNode},
+	s.refuse(registry.AdminCommand{Kind: registry.Verdict, Name: "one more", Mode: registry.ModeUp}, registry.Full)
+	for _, bad := range []registry.AdminCommand{{Kind: 9, Name: "a"}, {Kind: registry.Verdict, Name: "a", Mode: 3}, {Kind: registry.DrainNode},
 		{Kind: registry.DrainSite, Name: "a", Standby: "a"}, {Kind: registry.DrainSite, Name: "a", Floor: registry.MaxFloor + 1}} {
 		s.refuse(bad, registry.Invalid)
 	}

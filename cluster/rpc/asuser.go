@@ -13,8 +13,8 @@ import (
 const tokenHeader = "Conclave-User-Token"
 
 type (
-	tokenKey struct{}
-	orderKey struct{}
+	tokenKey  struct{}
+	asUserKey struct{}
 )
 
 // WithToken attaches a user's API token to the admin commands ([Order]) that are sent with the context.
@@ -28,14 +28,14 @@ func TokenOf(ctx context.Context) string {
 	return token
 }
 
-// Order is [Call] for a user's admin command. It is the only kind of RPC that carries the user's token.
-func Order[Req, Resp any](ctx context.Context, c *Client, node certs.Identity, method string, req Req) (Resp, error) {
-	return Call[Req, Resp](context.WithValue(ctx, orderKey{}, true), c, node, method, req)
+// CallAsUser is [Call] for a user's admin command. It is the only kind of RPC that carries the user's token.
+func CallAsUser[Req, Resp any](ctx context.Context, c *Client, node certs.Identity, method string, req Req) (Resp, error) {
+	return Call[Req, Resp](context.WithValue(ctx, asUserKey{}, true), c, node, method, req)
 }
 
 // tokenToSend returns the user token that an RPC should carry.
 func tokenToSend(ctx context.Context) string {
-	if order, _ := ctx.Value(orderKey{}).(bool); order {
+	if order, _ := ctx.Value(asUserKey{}).(bool); order {
 		return TokenOf(ctx)
 	}
 	return ""

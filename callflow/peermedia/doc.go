@@ -1,4 +1,4 @@
-// Package bridge passes changes of media from one leg of a two-party call to the other: it brings their codecs together, and relays
+// Package peermedia passes changes of media from one leg of a two-party call to the other: it brings their codecs together, and relays
 // T.38. Package negotiation decides, and this one acts.
 //
 // The parties learn each other's media from the roster, when they join. So a call whose legs agree causes no message of its own.
@@ -12,4 +12,4 @@
 //	part.go      observes a call, and publishes its media
 //	effects.go   requests and re-INVITEs
 //	fax.go       the way of offers and datagrams through a leg
-package bridge
+package peermedia

@@ -6,11 +6,11 @@ import (
 	"slices"
 )
 
-// Order is an admin command about a node or a site: a drain, a removal, or a reachability override. It holds until the next order
+// AdminCommand is an admin command about a node or a site: a drain, a removal, or a reachability override. It holds until the next order
 // of its kind and name, across restarts, and also for nodes that were down when it was given. It is both an op and the state that
 // the registry keeps.
-type Order struct {
-	Kind OrderKind `json:"Kind"`
+type AdminCommand struct {
+	Kind AdminKind `json:"Kind"`
 	Name string    `json:"Name"` // of a node of this site for DrainNode, else of a site
 	// On begins a drain if true, and ends it if false.
 	On   bool `json:"On"`
@@ -31,14 +31,14 @@ type Order struct {
 	Floor uint64 `json:"Floor"`
 }
 
-// OrderKind is the kind of an admin command.
-type OrderKind uint8
+// AdminKind is the kind of an admin command.
+type AdminKind uint8
 
 // The kinds. Their numbers are in logs and snapshots: never change one.
 const (
-	DrainNode OrderKind = 1 // the node takes no calls and no rooms
-	DrainSite OrderKind = 2 // nor does any node of the site; its rooms go to the standby site
-	Verdict   OrderKind = 3 // overrides this site's reachability verdict on another site
+	DrainNode AdminKind = 1 // the node takes no calls and no rooms
+	DrainSite AdminKind = 2 // nor does any node of the site; its rooms go to the standby site
+	Verdict   AdminKind = 3 // overrides this site's reachability verdict on another site
 )
 
 // Mode is the override that a Verdict order sets.
@@ -53,23 +53,23 @@ const (
 
 // RemoveNode returns the order that removes a node from its site for good. It is a drain with ModeDown, which an ordinary drain
 // never has, so earlier versions can read it, and drain the node if it comes back.
-func RemoveNode(node string) Order {
-	return Order{Kind: DrainNode, Name: node, On: true, Mode: ModeDown}
+func RemoveNode(node string) AdminCommand {
+	return AdminCommand{Kind: DrainNode, Name: node, On: true, Mode: ModeDown}
 }
 
 // ForStop reports whether a site drains only because its last node has stopped. Such a drain has ModeDown.
-func (o Order) ForStop() bool { return o.Kind == DrainSite && o.On && o.Mode == ModeDown }
+func (o AdminCommand) ForStop() bool { return o.Kind == DrainSite && o.On && o.Mode == ModeDown }
 
-type orderKey struct {
-	kind OrderKind
+type adminKey struct {
+	kind AdminKind
 	name string
 }
 
-func (o Order) key() orderKey { return orderKey{o.Kind, o.Name} }
+func (o AdminCommand) key() adminKey { return adminKey{o.Kind, o.Name} }
 
-func (o Order) code() opcode { return opOrder }
+func (o AdminCommand) code() opcode { return opAdmin }
 
-func (o Order) validate() error {
+func (o AdminCommand) validate() error {
 	if o.Kind < DrainNode || o.Kind > Verdict {
 		return fmt.Errorf("admin command of kind %d; this version knows %d to %d", o.Kind, DrainNode, Verdict)
 	}
@@ -85,8 +85,8 @@ func (o Order) validate() error {
 	return validateName("the subject of the admin command", o.Name)
 }
 
-func (o Order) apply(s *State) Result {
-	current, known := s.orders[o.key()]
+func (o AdminCommand) apply(s *State) Result {
+	current, known := s.adminCommands[o.key()]
 	switch {
 	case o.Kind != DrainSite:
 		return s.keep(o, known && current == o)
@@ -106,31 +106,31 @@ func (o Order) apply(s *State) Result {
 	return s.keep(o, false)
 }
 
-func (o Order) again(_ *State, r Result) Result { return r }
+func (o AdminCommand) again(_ *State, r Result) Result { return r }
 
 // keep records an admin command. One that only cancels another is not stored, except for the last one that ended a site's drain.
-func (s *State) keep(o Order, same bool) Result {
-	_, known := s.orders[o.key()]
+func (s *State) keep(o AdminCommand, same bool) Result {
+	_, known := s.adminCommands[o.key()]
 	idle := !o.On && o.Mode == ModeAuto && o.Kind != DrainSite
 	switch {
 	case same || idle && !known:
 		return Result{}
 	case idle:
-		delete(s.orders, o.key())
+		delete(s.adminCommands, o.key())
 		return Result{Changed: true}
-	case !known && len(s.orders) >= MaxOrders:
+	case !known && len(s.adminCommands) >= MaxAdminCommands:
 		return Result{Refusal: Full}
 	}
-	s.orders[o.key()] = o
+	s.adminCommands[o.key()] = o
 	return Result{Changed: true}
 }
 
 // drains reports whether the node takes no rooms, because it or its site is drained.
 func (s *State) drains(node string) bool {
-	if s.nodes[node].Draining || s.orders[orderKey{DrainNode, node}].On {
+	if s.nodes[node].Draining || s.adminCommands[adminKey{DrainNode, node}].On {
 		return true
 	}
-	for _, o := range s.orders {
+	for _, o := range s.adminCommands {
 		if o.Kind == DrainSite && o.Own && o.On {
 			return true
 		}
@@ -140,23 +140,25 @@ func (s *State) drains(node string) bool {
 
 // Removed reports whether an operator has removed the node from the site for good.
 func (s *State) Removed(node string) bool {
-	return s.orders[orderKey{DrainNode, node}] == RemoveNode(node)
+	return s.adminCommands[adminKey{DrainNode, node}] == RemoveNode(node)
 }
 
-// Orders returns the orders in force, and the last order of each site whose drain has ended, sorted by kind and name.
-func (s *State) Orders() []Order {
-	list := make([]Order, 0, len(s.orders))
-	for _, o := range s.orders {
+// AdminCommands returns the orders in force, and the last order of each site whose drain has ended, sorted by kind and name.
+func (s *State) AdminCommands() []AdminCommand {
+	list := make([]AdminCommand, 0, len(s.adminCommands))
+	for _, o := range s.adminCommands {
 		list = append(list, o)
 	}
-	slices.SortFunc(list, func(a, b Order) int { return cmp.Or(cmp.Compare(a.Kind, b.Kind), cmp.Compare(a.Name, b.Name)) })
+	slices.SortFunc(list, func(a, b AdminCommand) int { return cmp.Or(cmp.Compare(a.Kind, b.Kind), cmp.Compare(a.Name, b.Name)) })
 	return list
 }
 
-// Order returns the order of a kind and name, or the zero Order if there is none.
-func (s *State) Order(kind OrderKind, name string) Order { return s.orders[orderKey{kind, name}] }
+// AdminCommand returns the order of a kind and name, or the zero Order if there is none.
+func (s *State) AdminCommand(kind AdminKind, name string) AdminCommand {
+	return s.adminCommands[adminKey{kind, name}]
+}
 
-func (o Order) encode(e *encoder) {
+func (o AdminCommand) encode(e *encoder) {
 	e.byte(byte(o.Kind))
 	e.string(o.Name)
 	e.bool(o.On)
@@ -168,7 +170,7 @@ func (o Order) encode(e *encoder) {
 	e.uint(o.Floor)
 }
 
-func (d *decoder) order() Order {
-	return Order{Kind: OrderKind(d.byte()), Name: d.string(), On: d.bool(), Mode: Mode(d.byte()), Own: d.bool(),
+func (d *decoder) adminCommand() AdminCommand {
+	return AdminCommand{Kind: AdminKind(d.byte()), Name: d.string(), On: d.bool(), Mode: Mode(d.byte()), Own: d.bool(),
 		Standby: d.string(), Until: d.uint(), Serial: d.uint(), Floor: d.uint()}
 }

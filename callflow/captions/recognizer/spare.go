@@ -6,11 +6,11 @@ import (
 	"time"
 )
 
-// standbyTime is how long a session waits for a speaker's next utterance, from the start of the last one.
-const standbyTime = 45 * time.Second
+// spareTime is how long a session waits for a speaker's next utterance, from the start of the last one.
+const spareTime = 45 * time.Second
 
-// standby opens a speaker's next session ahead, so that its captions need not wait for the warm-up. It is safe for concurrent use.
-type standby struct {
+// spare opens a speaker's next session ahead, so that its captions need not wait for the warm-up. It is safe for concurrent use.
+type spare struct {
 	ctx     context.Context
 	cancel  context.CancelFunc
 	holders sync.WaitGroup
@@ -19,19 +19,19 @@ type standby struct {
 	offers map[webSocket]chan *session // closed without a value if the session has ended
 }
 
-func newStandby(ctx context.Context) *standby {
-	b := &standby{offers: map[webSocket]chan *session{}}
+func newSpare(ctx context.Context) *spare {
+	b := &spare{offers: map[webSocket]chan *session{}}
 	b.ctx, b.cancel = context.WithCancel(ctx)
 	return b
 }
 
-func (b *standby) close() {
+func (b *spare) close() {
 	b.cancel()
 	b.holders.Wait()
 }
 
 // next returns the session that was opened ahead, or nil, and opens another. b may be nil.
-func (b *standby) next(ctx context.Context, server webSocket, r Request) *session {
+func (b *spare) next(ctx context.Context, server webSocket, r Request) *session {
 	if b == nil || r.warmUp == 0 {
 		return nil
 	}
@@ -52,13 +52,13 @@ func (b *standby) next(ctx context.Context, server webSocket, r Request) *sessio
 	}
 }
 
-func (b *standby) hold(server webSocket, r Request, offer chan<- *session) {
+func (b *spare) hold(server webSocket, r Request, offer chan<- *session) {
 	defer close(offer)
 	n, err := server.open(b.ctx, r)
 	if err != nil {
 		return // the next utterance opens its own, and reports the error
 	}
-	expiry := time.After(standbyTime)
+	expiry := time.After(spareTime)
 	for open := true; open; {
 		select {
 		case offer <- n:

@@ -1,4 +1,4 @@
-package handover
+package invitetoken
 
 import (
 	"crypto/rand"
@@ -41,19 +41,19 @@ var (
 // Keys returns all accepted cluster keys, with the signing key first.
 type Keys func() [][]byte
 
-// Handovers signs and verifies a node's inter-node INVITE tokens. It is safe for concurrent use.
-type Handovers struct {
+// Signer signs and verifies a node's inter-node INVITE tokens. It is safe for concurrent use.
+type Signer struct {
 	self  store.Place
 	keys  Keys
 	clock clockwork.Clock
 	used  *used
 }
 
-var _ focus.Handovers = (*Handovers)(nil)
+var _ focus.InviteTokens = (*Signer)(nil)
 
 // New returns the Handovers of the node self.
-func New(self store.Place, keys Keys, clock clockwork.Clock) *Handovers {
-	return &Handovers{self: self, keys: keys, clock: clock, used: newUsed()}
+func New(self store.Place, keys Keys, clock clockwork.Clock) *Signer {
+	return &Signer{self: self, keys: keys, clock: clock, used: newUsed()}
 }
 
 // claims is a token's content. The receiver is its audience, and the sender its issuer.
@@ -65,7 +65,7 @@ type claims struct {
 }
 
 // Sign returns the token for an INVITE with this Call-ID.
-func (h *Handovers) Sign(of focus.Handover, sipCallID string) (string, error) {
+func (h *Signer) Sign(of focus.InviteToken, sipCallID string) (string, error) {
 	now := h.clock.Now()
 	token := jwt.NewWithClaims(jwt.SigningMethodHS256, claims{
 		RegisteredClaims: jwt.RegisteredClaims{
@@ -84,33 +84,33 @@ func (h *Handovers) Sign(of focus.Handover, sipCallID string) (string, error) {
 }
 
 // Verify checks and consumes the token of an INVITE with this Call-ID, so that it cannot be replayed.
-func (h *Handovers) Verify(header, sipCallID string) (focus.Handover, error) {
+func (h *Signer) Verify(header, sipCallID string) (focus.InviteToken, error) {
 	var c claims
 	if len(header) > maxHeader {
-		return focus.Handover{}, ErrMalformed
+		return focus.InviteToken{}, ErrMalformed
 	}
 	parser := jwt.NewParser(jwt.WithValidMethods([]string{jwt.SigningMethodHS256.Alg()}), jwt.WithTimeFunc(h.clock.Now),
 		jwt.WithLeeway(Skew), jwt.WithIssuedAt(), jwt.WithExpirationRequired(), jwt.WithStrictDecoding())
 	if _, err := parser.ParseWithClaims(header, &c, h.key); err != nil {
-		return focus.Handover{}, fmt.Errorf("%w (%w)", reason(err), err)
+		return focus.InviteToken{}, fmt.Errorf("%w (%w)", reason(err), err)
 	}
 	from, okFrom := place(c.Issuer)
 	switch {
 	case !okFrom || c.Subject == "" || c.ID == "" || c.IssuedAt == nil || c.ExpiresAt.Sub(c.IssuedAt.Time) > Lifetime:
-		return focus.Handover{}, ErrMalformed
+		return focus.InviteToken{}, ErrMalformed
 	case c.SIP != digest(sipCallID):
-		return focus.Handover{}, ErrOtherCall
+		return focus.InviteToken{}, ErrOtherCall
 	case len(c.Audience) != 1 || c.Audience[0] != focus.NodeName(h.self):
-		return focus.Handover{}, ErrOtherNode
+		return focus.InviteToken{}, ErrOtherNode
 	}
 	if err := h.used.take(c.ID, c.ExpiresAt.Add(Skew), h.clock.Now()); err != nil {
-		return focus.Handover{}, err
+		return focus.InviteToken{}, err
 	}
-	return focus.Handover{Participant: store.ParticipantID(c.Subject), Call: c.Call, From: from, To: h.self}, nil
+	return focus.InviteToken{Participant: store.ParticipantID(c.Subject), Call: c.Call, From: from, To: h.self}, nil
 }
 
 // key finds the key that a token names.
-func (h *Handovers) key(t *jwt.Token) (any, error) {
+func (h *Signer) key(t *jwt.Token) (any, error) {
 	id, _ := t.Header["kid"].(string)
 	for _, key := range h.keys() {
 		if keyID(key) == id {

@@ -10,10 +10,10 @@ import (
 	"github.com/conclave-voice/conclave/conference"
 )
 
-// Order begins a blind transfer in the name of a call's phone, which gets no NOTIFY. to must be a destination inside the office, because
+// Request begins a blind transfer in the name of a call's phone, which gets no NOTIFY. to must be a destination inside the office, because
 // the phone's right to call outside numbers is not checked. Unless Order refuses, report gets the outcome: nil for a success. Both
 // run on the call's turn. report is nil for a call that hangs up at once.
-func (s *Service) Order(c *call.Call, to string, report func(*Refusal)) *Refusal {
+func (s *Service) Request(c *call.Call, to string, report func(*Refusal)) *Refusal {
 	m := member.Of(c)
 	if !m.Joined() || !m.State().Connected {
 		return notConnected
