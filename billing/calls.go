@@ -99,7 +99,7 @@ func (s *Service) MayCall(ctx context.Context, account store.Account, number str
 
 // CheckFunds returns store.ErrInsufficientFunds unless an account can pay for the shortest call to a number. It is for a call that is
 // made later, so it ignores what running calls have reserved.
-func CheckFunds(ctx context.Context, s *Service, id store.AccountID, number string) error {
+func (s *Service) CheckFunds(ctx context.Context, id store.AccountID, number string) error {
 	_, err := s.confirmed(ctx, id, func(ctx context.Context, account store.Account) error {
 		rate, err := s.priceInside(ctx, account, number) // a carrier's call has the same rate, if it is allowed
 		if err != nil {

@@ -3,7 +3,7 @@ package billing
 import "context"
 
 // NoteMedia ends a stay's wait for media. The store learns of it at once, in case the node crashes.
-func NoteMedia(ctx context.Context, s *Stay) {
+func (s *Stay) NoteMedia(ctx context.Context) {
 	s.Participant.AwaitsMedia = false
 	if s.unpaid {
 		return

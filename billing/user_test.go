@@ -37,7 +37,7 @@ func TestTheUserSurvivesItsNode(t *testing.T) {
 			p.Leg.Since = began
 			s, err := w.service.AuthorizeStay(t.Context(), p, dialled(w.number), "board")
 			w.must(err)
-			NameUser(t.Context(), s, ann)
+			s.NameUser(t.Context(), ann)
 			checkpoint, err := json.Marshal(s.State(w.clock.Now()))
 			w.must(err)
 			var state StayState

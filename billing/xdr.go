@@ -119,7 +119,7 @@ func lasted(from, to time.Time) time.Duration { return max(to.Sub(from), 0).Trun
 func micros(t time.Time) time.Time { return t.UTC().Truncate(time.Microsecond) }
 
 // NameUser gives a running stay its user. The store learns of it at once, in case another node must make the record.
-func NameUser(ctx context.Context, s *Stay, user store.RecordUser) {
+func (s *Stay) NameUser(ctx context.Context, user store.RecordUser) {
 	s.Participant.User = user
 	if err := s.service.store.TakeStay(ctx, reserving(s.Participant, s.Reserved()), s.Reserved()); err != nil {
 		s.service.logger.Warn("failed to record the user of a stay", "participant", s.Participant.ID, "error", err)

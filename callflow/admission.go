@@ -209,7 +209,7 @@ func (e *Engine) resolve(ctx context.Context, c *call.Call, in *signaling.Invite
 		c.Row.From, c.Row.To = c.Party.User, target.Name
 	case target.Kind == dialplan.OwnNumber && r.Actor.User != nil && target.Handler.CustomerID != r.Customer:
 		c.Party.Outside = e.callerIDOf(ctx, r)
-		call.ShowAsGuest(c, target.Handler.CustomerID)
+		c.ShowAsGuest(target.Handler.CustomerID)
 	}
 	c.Target = target.Handler
 	return nil, nil

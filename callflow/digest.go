@@ -82,7 +82,7 @@ func (e *Engine) authenticate(ctx context.Context, c *call.Call, in *signaling.I
 		return c.StoreFailed("digest", err)
 	case d.accepted, d.ruling.Ignored && store.IsUrgent(ctx) && e.Emergency.PassesLockout(d.username, in) && d.user.Username != "":
 		c.Party.User, c.Party.Name, c.Party.Outside = d.username, cmp.Or(d.user.Name, c.Party.Name), d.user.Number
-		call.SetLogin(c, d.user)
+		c.SetLogin(d.user)
 		if contacts := in.Header("Contact"); len(contacts) > 0 {
 			c.Party.Contact = strings.Clone(contacts[0]) // a substring would retain the whole message
 		}

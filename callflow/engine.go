@@ -224,7 +224,7 @@ func (e *Engine) dispatch(ctx context.Context, c *call.Call, in *signaling.Invit
 		return call.Acceptance{}, rejection
 	}
 	if c.Target.Application == store.ApplicationProgram {
-		call.Disclose(c, in)
+		c.Disclose(in)
 	}
 	factory, err := e.apps.factoryOf(c.Target)
 	if err != nil {

@@ -308,7 +308,7 @@ func (b *Branch) settle() {
 	b.connect()
 	b.mixer.SetAutoGain(b.host.config.Mixing.AutoGain && !b.isConversation())
 	b.formerIDs.expire(b, 3) // the third has never known them
-	exports := setRoutes(b)
+	exports := b.setRoutes()
 	heardElsewhere := !exports && !b.selfContained()
 	b.mixer.SetHeardElsewhere(heardElsewhere)
 	b.mixer.AllowForwarding(!heardElsewhere || b.policy.PairsMedia())

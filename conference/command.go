@@ -123,12 +123,12 @@ func (c *Conference) decisionOn(k Command) (decision, error) {
 		}, nil
 	}
 	if k.Verb == ReportStatus {
-		return noteStatus(c, k), nil
+		return c.noteStatus(k), nil
 	}
 	if k.Verb == Record {
 		rec, err := c.newRecordingAs(k.Recording)
 		return func(r *roster.Roster, now time.Time) ([]roster.Event, error) {
-			rec.Name = recordingName(c)
+			rec.Name = c.recordingName()
 			return r.StartRecording(now, rec, k.By)
 		}, err
 	}

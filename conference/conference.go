@@ -389,7 +389,7 @@ func (c *Conference) settle(events []roster.Event) (gone []*Seat) {
 				gone = append(gone, s)
 			}
 		case roster.Ended:
-			cancelInvitees(c, e.Cause)
+			c.cancelInvitees(e.Cause)
 			for _, s := range c.seats {
 				if s.leave(e.Cause) {
 					gone = append(gone, s)

@@ -45,7 +45,7 @@ func (l *lastCaller) endIfDeserted(c *Conference, now time.Time) []roster.Event 
 }
 
 // cancelInvitees stops the calls that ring for a conference that has ended. Their answer would open it again.
-func cancelInvitees(c *Conference, cause store.ReleaseCause) {
+func (c *Conference) cancelInvitees(cause store.ReleaseCause) {
 	if h := c.host; h.config.Invitees != nil && c.room.Opener != "" && !roster.Lost(cause) {
 		h.notifying.begin(func() { h.config.Invitees.Cancel(h.open, c.room.ID) })
 	}

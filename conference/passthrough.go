@@ -11,7 +11,7 @@ import (
 
 // setRoutes decides which packets two parties get from each other untouched. It reports whether a party's audio goes to another node that
 // way. The branch's lock is held.
-func setRoutes(b *Branch) (exports bool) {
+func (b *Branch) setRoutes() (exports bool) {
 	if !b.policy.PairsMedia() {
 		return false
 	}

@@ -39,7 +39,7 @@ func vacateBranch(c *Caller) {
 }
 
 // promoteBranch gives a bridge's branch the rules of the conference. The lock is held.
-func promoteBranch(b *Branch, room *Spec) {
+func (b *Branch) promoteBranch(room *Spec) {
 	for _, c := range b.callers {
 		c.port.SetRoute(nil)
 		c.video = nil
@@ -55,7 +55,7 @@ func promoteBranch(b *Branch, room *Spec) {
 }
 
 // hasLostBranch reports whether a bridge's branch has been promoted, so that its recording must not touch it. The conference's lock is held.
-func hasLostBranch(c *Conference) bool {
+func (c *Conference) hasLostBranch() bool {
 	c.branch.mu.Lock()
 	defer c.branch.mu.Unlock()
 	return c.policy.TwoParty && !c.branch.policy.TwoParty

@@ -54,7 +54,7 @@ func (c *Conference) newRecording() roster.Recording {
 
 // recordingName names the present parties of a bridge, or is "" if the room's name still holds. A focus does not know of the transfers at
 // an earlier one. The lock is held.
-func recordingName(c *Conference) string {
+func (c *Conference) recordingName() string {
 	if !c.policy.TwoParty || c.transfer == nil && !c.moved {
 		return ""
 	}
@@ -131,7 +131,7 @@ func (c *Conference) beginSegment(rec roster.Recording) {
 			c.segmentEnded(rec, s)
 		}})
 	h.putSegment(c.segment.Row())
-	if !hasLostBranch(c) {
+	if !c.hasLostBranch() {
 		c.branch.recordBy(c.segment)
 	}
 	if before != nil {
@@ -144,7 +144,7 @@ func (c *Conference) stopSegment(why store.RecordingEnd) {
 	if c.segment == nil {
 		return
 	}
-	if !hasLostBranch(c) {
+	if !c.hasLostBranch() {
 		c.branch.recordBy(nil)
 	}
 	c.segment.Stop(why)

@@ -16,7 +16,7 @@ type Status struct {
 	SoundOnly bool `json:"soundOnly,omitempty"`
 }
 
-func noteStatus(c *Conference, k Command) decision {
+func (c *Conference) noteStatus(k Command) decision {
 	return func(*roster.Roster, time.Time) ([]roster.Event, error) {
 		s := c.seats[k.By.Participant]
 		if s == nil {

@@ -101,7 +101,7 @@ func (b *Branch) switchTo(to *view, room *Spec) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	if b.policy.TwoParty && !PolicyOf(*room).TwoParty {
-		promoteBranch(b, room)
+		b.promoteBranch(room)
 	}
 	b.last().over = b.host.config.Clock.Now()
 	b.views = append(b.views, to)

@@ -108,7 +108,7 @@ func (a *Application) execute(ctx context.Context, c *call.Call, k control.Comma
 	}
 	var ctl *controller
 	err = inTurn(c, func() error {
-		request.Call.Intercom = member.InIntercom(member.Of(c)) // the published view may be behind
+		request.Call.Intercom = member.Of(c).InIntercom() // the published view may be behind
 		if err := decide(request); err != nil {
 			return err
 		}

@@ -93,7 +93,7 @@ func (l controlledCall) End(cause store.ReleaseCause, status int) {
 func (l controlledCall) Decline(f interp.Farewell) error {
 	c := l.call
 	release := func(headers []store.Header) {
-		call.SetFarewell(c, f.Phrase, headers)
+		c.SetFarewell(f.Phrase, headers)
 		c.RejectStatus = f.Status
 		c.Release(store.CauseProgram)
 	}

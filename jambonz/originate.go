@@ -27,7 +27,7 @@ func (l controlledCall) Ring(r interp.Ring) (store.CallID, error) {
 		Room: r.Room, Origin: dialplan.FromApplication, To: destinationOf(r.To), Shown: r.Shown, By: "call " + string(me.ID),
 		Actor: r.Actor, Over: r.Over, Reason: outbound.CancelReason(c.HangupCause, r.AnsweredElsewhere), Parallel: r.Parallel,
 		App:     appState(&state, call.Readable(r.Name), r.Headers),
-		Waiting: outbound.Waiting{RingTime: c.Node.RingTime, Progress: call.Progress(c)},
+		Waiting: outbound.Waiting{RingTime: c.Node.RingTime, Progress: c.Progress()},
 	}
 	state.Payload, state.Capture, state.Watched = r.Payload, r.Capture, r.Watched
 	state.Payload.From, state.Payload.To = call.Readable(r.Payload.From), call.Readable(r.Payload.To) // they go into checkpoints

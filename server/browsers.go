@@ -32,7 +32,7 @@ func (n *Node) linkKeys() (weblink.Keys, error) {
 }
 
 // turnServers returns those that pages are told of, or nil.
-func turnServers(n *Node) *turn.Servers {
+func (n *Node) turnServers() *turn.Servers {
 	if n.config.Calls.TURN == "" && n.checked.web.HTTPS != nil {
 		return &turn.Servers{Keys: turn.Keys(n.links)}
 	}

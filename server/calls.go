@@ -98,7 +98,7 @@ func (n *Node) callConfig(s settings, challenger *screening.Challenger) callflow
 			Logins: n.storage.Replica.Logins(),
 			Intake: n.intake,
 		},
-		TURN: turnServers(n), BrowserVideo: n.audio.Video.Browsers, PhoneVideo: n.audio.Video.Phones,
+		TURN: n.turnServers(), BrowserVideo: n.audio.Video.Browsers, PhoneVideo: n.audio.Video.Phones,
 		StoreTimeout: n.config.Storage.Timeout,
 	}
 	c.ChatFiles = n.config.Web.ChatFiles.Config(n.config.DataDir, n.config.Recording.MinFree)

@@ -24,7 +24,7 @@ func (n *Node) Run(ctx context.Context, out io.Writer) error {
 	n.admit()
 	components := n.components()
 	if n.config.Seed && !n.storage.Breaker.Open() {
-		if err := showBanner(ctx, n, out, &components); err != nil && ctx.Err() == nil { // a stop is no failure
+		if err := n.showBanner(ctx, out, &components); err != nil && ctx.Err() == nil { // a stop is no failure
 			return err
 		}
 	}
@@ -33,7 +33,7 @@ func (n *Node) Run(ctx context.Context, out io.Writer) error {
 }
 
 // showBanner prints the banner of conclave dev. With a domain it adds a component for that, because the links need the certificate.
-func showBanner(ctx context.Context, n *Node, out io.Writer, l *component.List) error {
+func (n *Node) showBanner(ctx context.Context, out io.Writer, l *component.List) error {
 	banner := devmode.Banner{SIP: n.sip.Addrs(), PhoneServer: n.phoneServer(), HTTP: n.web.Addr().(*net.TCPAddr).AddrPort(),
 		Monitoring: n.web.Monitoring, HTTPS: n.web.HTTPS != nil, SelfSignedFile: n.web.SelfSignedFile, Open: n.web.TrustsLoopback(),
 		PortalURL: n.web.PortalURL, DataDir: n.config.DataDir, Realm: n.config.Calls.Realm}
@@ -81,7 +81,7 @@ func (n *Node) components() (l component.List) {
 	l.Add("conferences", n.host.Run)
 	l.Add("HTTP", n.serveAPI)
 	n.addCalls(&l)
-	l.Add("scrubbing", scrubbing(n).Run)
+	l.Add("scrubbing", n.scrubbing().Run)
 	l.Add("report", n.report)
 	l.Add("health", n.checkHealth)
 	l.Add("trust", n.followTrust)

@@ -7,20 +7,19 @@ import (
 
 	"github.com/conclave-voice/conclave/internal/scrub"
 	"github.com/conclave-voice/conclave/server/clustering"
-	"github.com/conclave-voice/conclave/store/journal"
 	"github.com/conclave-voice/conclave/store/sqlstore"
 )
 
 // scrubbing lists the places in which deleted data would stay. Retained records, their copies, voice mail and recordings are pruned
 // by their own components.
-func scrubbing(n *Node) scrub.Schedule {
+func (n *Node) scrubbing() scrub.Schedule {
 	s := scrub.Schedule{Clock: n.clock, Logger: n.logger.Named("scrub")}
 	add := func(name string, do func(context.Context) error) {
 		s.Parts = append(s.Parts, scrub.Part{Name: name, Scrub: do})
 	}
 	expiry := func() time.Time { return n.clock.Now().UTC().Add(-n.config.Storage.JournalRetention) }
 	add("registrations", func(context.Context) error { n.bindings.Scrub(); return nil })
-	add("journal", func(context.Context) error { return journal.Scrub(n.storage.Journal) })
+	add("journal", func(context.Context) error { return n.storage.Journal.Scrub() })
 	add("RADIUS", func(context.Context) error { return n.charging.Scrub() })
 	add("replaced files", func(context.Context) error {
 		dir := n.config.DataDir

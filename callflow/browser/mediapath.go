@@ -2,7 +2,6 @@ package browser
 
 import (
 	"github.com/conclave-voice/conclave/callflow/call"
-	"github.com/conclave-voice/conclave/media/session"
 	"github.com/conclave-voice/conclave/store"
 )
 
@@ -29,7 +28,7 @@ func lacksPath(c *call.Call) bool {
 // Waives implements call.Waiver.
 func (w *pathWatch) Waives() bool {
 	if media := w.call.Leg.Media(); !w.found && media != nil {
-		w.found = session.HadPath(media)
+		w.found = media.HadPath()
 	}
 	return !w.found
 }

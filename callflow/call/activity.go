@@ -45,7 +45,7 @@ func (c *Call) ShowCallee(r *signaling.DialRequest) {
 }
 
 // ShowLifted publishes the answer of a phone before its fork has accepted that, which takes seconds in a partition.
-func ShowLifted(c *Call) {
+func (c *Call) ShowLifted() {
 	if u, found := Find[*userDialog](c); found {
 		u.lifted, u.unconfirmed = true, false
 		c.updateActivity()

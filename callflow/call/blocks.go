@@ -32,14 +32,14 @@ func (b *Blocks) Poll(n *Node) {
 		if err != nil {
 			n.Logger.Debug("reading the blocked accounts failed", "error", err)
 		} else if len(accounts) > 0 {
-			endCalls(n, accounts, asked.Add(-age()))
+			n.endCalls(accounts, asked.Add(-age()))
 		}
 	})
 }
 
 // endCalls spares the calls that have begun since the accounts were read, because a block may have been lifted meanwhile. A call
 // that fails over to a node with an old replica was admitted by one that knew better.
-func endCalls(n *Node, accounts []store.AccountID, asked time.Time) {
+func (n *Node) endCalls(accounts []store.AccountID, asked time.Time) {
 	blocked := map[store.AccountID]bool{}
 	for _, id := range accounts {
 		blocked[id] = true

@@ -57,7 +57,7 @@ func (n *Node) NewCall(row store.Call) *Call {
 	c.parts.Store(&[]Part{})
 	c.trace.messages = n.Tracing.Messages.Claim(row.SIPCallID, ladder.Peer{Kind: ladder.Caller})
 	legs := n.Legs
-	legs.Dial = c.trace.messages.Dials(c.Failover.ringing.dials(c.recordsCause(emitsResponses(c, legs.Dial))), ladder.Carrier)
+	legs.Dial = c.trace.messages.Dials(c.Failover.ringing.dials(c.recordsCause(c.emitsResponses(legs.Dial))), ladder.Carrier)
 	c.Leg = leg.New(legs, legEvents{c})
 	return c
 }

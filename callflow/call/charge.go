@@ -50,8 +50,8 @@ func (ch *Charge) Participant(id store.ParticipantID) store.Participant {
 	remote, local := c.Numbers()
 	return store.Participant{
 		ID: id, RoomID: c.Payer.Service, CustomerID: c.Payer.Customer, AccountID: c.Payer.Account, CallID: c.Row.ID, Role: c.Payer.Role,
-		Caller: remote, Called: local, Concealed: concealed(c), Ingress: c.Node.Place, Focus: c.Node.Place, Incarnation: c.Node.Incarnation,
-		User: ch.User(), FreeTime: store.FreeTime{AwaitsMedia: isWaived(c)},
+		Caller: remote, Called: local, Concealed: c.concealed(), Ingress: c.Node.Place, Focus: c.Node.Place, Incarnation: c.Node.Incarnation,
+		User: ch.User(), FreeTime: store.FreeTime{AwaitsMedia: c.isWaived()},
 	}
 }
 
@@ -177,16 +177,16 @@ type Waiver interface {
 	Waives() bool
 }
 
-func isWaived(c *Call) bool {
+func (c *Call) isWaived() bool {
 	w, found := Find[Waiver](c)
 	return found && w.Waives()
 }
 
 // noteMedia tells billing when a stay is no longer waived.
 func (ch *Charge) noteMedia(stay *billing.Stay) {
-	if stay.Participant.AwaitsMedia && !isWaived(ch.call) {
+	if stay.Participant.AwaitsMedia && !ch.call.isWaived() {
 		ctx, cancel := ch.call.Node.StoreContext(context.Background())
 		defer cancel()
-		billing.NoteMedia(ctx, stay)
+		stay.NoteMedia(ctx)
 	}
 }

@@ -5,7 +5,6 @@ import (
 	"time"
 
 	"github.com/conclave-voice/conclave/callflow/call/ownership"
-	"github.com/conclave-voice/conclave/callflow/leg"
 	"github.com/conclave-voice/conclave/sip/signaling"
 	"github.com/conclave-voice/conclave/store"
 )
@@ -47,11 +46,11 @@ func (f *Failover) awaitCommit(saved *Latch, other func() store.CallID) {
 }
 
 // AwaitCommit waits briefly until the site has the last checkpoint of a call.
-func AwaitCommit(c *Call) { c.Failover.awaitCommit(nil, nil) }
+func (c *Call) AwaitCommit() { c.Failover.awaitCommit(nil, nil) }
 
 // AnswerAfter makes the 200 of Call.Answer also wait for the checkpoint of a callee. callee runs on another goroutine, and returns ""
 // unless that call is at this node.
-func AnswerAfter(c *Call, callee func() store.CallID) {
+func (c *Call) AnswerAfter(callee func() store.CallID) {
 	if !c.Answered() {
 		c.Failover.answering.callee = callee
 	}
@@ -129,7 +128,7 @@ func (a *answering) answerAtOnce(ctx context.Context, in *signaling.Invite, desc
 // commit replicates the call as MarkAnswered will leave it.
 func (a *answering) commit(d *signaling.Dialog, invite signaling.PendingInvite) {
 	c, f := a.call, &a.call.Failover
-	s := c.snapshot(leg.StateIn(c.Leg, d))
+	s := c.snapshot(c.Leg.StateIn(d))
 	s.Call.AnsweredAt, s.Call.SIPStatus, s.Answered, s.Answering = c.Now(), 200, 0, &invite
 	s.Steps++
 	data, err := c.checkpoint(s)

@@ -6,7 +6,7 @@ import (
 )
 
 // SetFarewell sets the reason phrase and further headers of the BYE or final response that ends a call that has begun.
-func SetFarewell(c *Call, phrase string, headers []store.Header) {
+func (c *Call) SetFarewell(phrase string, headers []store.Header) {
 	c.Leg.Dialog().SetFarewell(signaling.Farewell{Phrase: phrase, Headers: SIPHeaders(headers)})
 }
 

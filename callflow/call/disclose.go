@@ -25,7 +25,7 @@ var (
 )
 
 // Disclose sets Party.Invite for an admitted call. Any header may name a caller who withholds its identity, so it then has none.
-func Disclose(c *Call, in *signaling.Invite) {
+func (c *Call) Disclose(in *signaling.Invite) {
 	invite := &callinfo.Invite{Transport: c.Row.Transport}
 	c.Party.Invite = invite
 	if in.Flow().Internal() { // its INVITE only stands for the call of one of our own nodes
@@ -35,21 +35,21 @@ func Disclose(c *Call, in *signaling.Invite) {
 		}
 		return
 	}
-	invite.URI, invite.To = asText(in.URI()), asWritten(c, in.RequestURI().User, c.Node.Called(in).String())
+	invite.URI, invite.To = asText(in.URI()), c.asWritten(in.RequestURI().User, c.Node.Called(in).String())
 	if c.Party.Asserted || !c.Row.Withheld {
 		invite.Source = in.Source()
 	}
 	if c.Row.Withheld {
 		return
 	}
-	invite.From, invite.Headers = asWritten(c, in.From().User, c.Row.From), disclosedHeaders(in, c.Party.Trusted)
+	invite.From, invite.Headers = c.asWritten(in.From().User, c.Row.From), disclosedHeaders(in, c.Party.Trusted)
 	if body := in.Offer(); len(body) <= maxDisclosed {
 		invite.Body = asText(mediaSecrets.ReplaceAllString(string(body), ""))
 	}
 }
 
 // asWritten returns the user part of a URI if it is a notation of the number, and otherwise the number.
-func asWritten(c *Call, user, number string) string {
+func (c *Call) asWritten(user, number string) string {
 	text, _ := url.PathUnescape(user)
 	text, _, _ = strings.Cut(text, ";")
 	if c.Node.Country.Read(user).String() != number {

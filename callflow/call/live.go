@@ -15,7 +15,7 @@ func (c *Call) Live() *callinfo.Call { return c.live.Load() }
 
 // Flush writes the trace so far and publishes the call. Call it at milestones, not after each step.
 func (c *Call) Flush() {
-	c.Row.Concealed, c.Row.User = concealed(c), cmp.Or(c.Row.User, store.NoUser)
+	c.Row.Concealed, c.Row.User = c.concealed(), cmp.Or(c.Row.User, store.NoUser)
 	c.trace.write(c.Node, c.Row)
 	c.Publish()
 }
@@ -24,7 +24,7 @@ func (c *Call) Flush() {
 func (c *Call) MarkPublished() { c.live.Store(c.view()) }
 
 // ShowAnswerable amends the view of a ringing call, whose own goroutine waits for the answer. Any goroutine may call it.
-func ShowAnswerable(c *Call) {
+func (c *Call) ShowAnswerable() {
 	for was := c.live.Load(); was != nil && was.Status == callinfo.Ringing; was = c.live.Load() {
 		is := *was
 		is.Answerable = true

@@ -15,7 +15,7 @@ type Login struct {
 }
 
 // SetLogin notes the SIP user whose phone has a call.
-func SetLogin(c *Call, u store.SIPUser) {
+func (c *Call) SetLogin(u store.SIPUser) {
 	c.Party.Login, c.Row.User = Login{u.AccountID, digestOf(u)}, u.Key()
 }
 

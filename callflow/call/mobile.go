@@ -11,7 +11,7 @@ import (
 const mobileTag = "mobile"
 
 // ShowMobile publishes a call as one that rings for Party.MobileOf. It counts as ringing until ShowLifted, even if it is answered.
-func ShowMobile(c *Call, caller Connected) {
+func (c *Call) ShowMobile(caller Connected) {
 	u, found := Find[*userDialog](c)
 	if !found {
 		u = c.attachUserDialog(activity.Party{Customer: c.Row.CustomerID, Name: c.Party.MobileOf}, caller.Name)

@@ -12,8 +12,8 @@ const (
 	Mobile
 )
 
-// MobilityOf must run on the call's turn.
-func MobilityOf(c *Call) Mobility {
+// Mobility must run on the call's turn.
+func (c *Call) Mobility() Mobility {
 	switch f := &c.Failover; {
 	case !f.owner().Movable(f.facts()) || f.Recovery != nil || !c.Emit(CanMove{}):
 		return Immobile

@@ -146,7 +146,7 @@ func (c *Call) CallerID(name string, customer store.CustomerID) string {
 	if c.Outgoing() || c.Party.Asserted || name == c.Party.User || !strings.ContainsAny(name, "0123456789") {
 		return name
 	}
-	if claimed, err := lookUpClaimed(c, name); err == nil && (!claimed.ours || claimed.owner == customer) {
+	if claimed, err := c.lookUpClaimed(name); err == nil && (!claimed.ours || claimed.owner == customer) {
 		return name
 	}
 	return cmp.Or(c.Party.User, c.Target.Number)
@@ -160,7 +160,7 @@ type claimedNumber struct {
 	owner store.CustomerID
 }
 
-func lookUpClaimed(c *Call, name string) (*claimedNumber, error) {
+func (c *Call) lookUpClaimed(name string) (*claimedNumber, error) {
 	if claimed, found := Find[*claimedNumber](c); found && claimed.name == name {
 		return claimed, nil
 	}

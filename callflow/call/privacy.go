@@ -7,7 +7,7 @@ import (
 
 // ShowAsGuest gives a phone that calls a service of another customer the identity that a carrier would pass on. It does nothing to
 // any other call.
-func ShowAsGuest(c *Call, of store.CustomerID) {
+func (c *Call) ShowAsGuest(of store.CustomerID) {
 	p := &c.Party
 	if c.Outgoing() || of == "" || p.Customer == "" || p.Customer == of || c.Row.Guest || fault.Planted(fault.GuestNamed) {
 		return
@@ -19,7 +19,7 @@ func ShowAsGuest(c *Call, of store.CustomerID) {
 }
 
 // concealed reports whether the records must hide the remote party from the customer. Its own users are never hidden from it.
-func concealed(c *Call) bool {
+func (c *Call) concealed() bool {
 	own := !c.Outgoing() && c.Party.Customer != "" && !c.Row.Guest
 	// A customer must not unmask its callers by passing them on to a number that shows them.
 	return c.Row.Withheld && !own && (!c.Target.ShowsWithheld || c.Peer().Internal)

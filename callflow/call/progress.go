@@ -12,7 +12,7 @@ const reminderInterval = time.Minute
 
 // Progress returns a function that passes a callee's provisional response on to a caller who is not answered yet. Any goroutine
 // may call that. It does not wait.
-func Progress(c *Call) func(status int) {
+func (c *Call) Progress() func(status int) {
 	return func(status int) {
 		if d := c.Leg.Dialog(); d != nil {
 			d.Report(status)
@@ -24,7 +24,7 @@ func Progress(c *Call) func(status int) {
 func (r *ringing) remind(now time.Time) {
 	if c := r.call; !c.Answered() && now.Sub(cmp.Or(r.remindedAt, c.Row.StartedAt)) >= reminderInterval {
 		r.remindedAt = now
-		Progress(c)(0)
+		c.Progress()(0)
 	}
 }
 

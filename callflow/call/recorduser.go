@@ -3,7 +3,6 @@ package call
 import (
 	"context"
 
-	"github.com/conclave-voice/conclave/billing"
 	"github.com/conclave-voice/conclave/store"
 )
 
@@ -46,7 +45,7 @@ func (ch *Charge) TakenBy(name string) {
 	default:
 		for stay := range ch.stays {
 			if p := &stay.Participant; p.User.Key == "" && p.CustomerID == payer {
-				billing.NameUser(ctx, stay, user)
+				stay.NameUser(ctx, user)
 			}
 		}
 		c.Failover.Save()

@@ -13,7 +13,7 @@ import (
 
 // emitsResponses makes dial emit Progressed and Responded. The latter leaves out repeated provisional responses, of which a peer can
 // send any number.
-func emitsResponses(c *Call, dial ladder.Dial) ladder.Dial {
+func (c *Call) emitsResponses(dial ladder.Dial) ladder.Dial {
 	return func(ctx context.Context, r signaling.DialRequest, h signaling.DialogHandler) (*signaling.Dialog, []byte, error) {
 		r.CallID = cmp.Or(r.CallID, rand.Text())
 		emit := func(status int, phrase string, media bool) {

@@ -38,7 +38,7 @@ func (ch *Charge) evidence(at time.Time, cause store.ReleaseCause) ending.Eviden
 	c := ch.call
 	e := ending.Evidence{
 		At: at, Cause: cause, Inherited: ch.inherited, Blocked: c.Cancelled.byBlock.Load(),
-		Unanswered: !c.Answered(), AnsweredAt: c.answeredAt, NoMedia: isWaived(c),
+		Unanswered: !c.Answered(), AnsweredAt: c.answeredAt, NoMedia: c.isWaived(),
 		Unacknowledged: ch.Stay != nil && c.Answered() && c.Leg.Presence().MissedAnswer(),
 		SilentSince:    Earliest(ch.silentSince, c.Leg.Presence().WithheldSince()),
 		StalledSince:   c.Failover.stalledSince(), LastStall: ch.noteStall(),

@@ -182,7 +182,7 @@ func (t *takeover) unreached(hungUp bool) {
 	if s.Stay == nil || saved.IsZero() && s.Absent == 0 {
 		return
 	}
-	e := ending.Evidence{At: c.Failover.lastAlive, Unanswered: t.mayBeUnanswered(), NoMedia: isWaived(c)}
+	e := ending.Evidence{At: c.Failover.lastAlive, Unanswered: t.mayBeUnanswered(), NoMedia: c.isWaived()}
 	for _, stay := range s.stays() {
 		c.Charge.settled(c.Node.Billing.SettleLost(stay, saved, e))
 	}

@@ -119,7 +119,7 @@ func (p *part) announceFailure(cause store.ReleaseCause) bool {
 	p.fail(cause)
 	if p.invite != nil {
 		p.invite.SetNotes(failingNotes)
-		call.Progress(c)(0)
+		c.Progress()(0)
 	}
 	c.Release(cause, prompt.UseAnotherPhone)
 	return true

@@ -5,7 +5,6 @@ import (
 	"context"
 	"net/url"
 
-	"github.com/conclave-voice/conclave/callflow/outbound"
 	"github.com/conclave-voice/conclave/internal/telephone"
 	"github.com/conclave-voice/conclave/sip/signaling"
 	"github.com/conclave-voice/conclave/store"
@@ -69,7 +68,7 @@ func (p *Phone) describe() string {
 // emergency returns what the emergency service is told. The phone's own location replaces the office's, if it is precise.
 func (p *Phone) emergency() *store.Emergency {
 	p.locate()
-	number := outbound.CallbackNumber(p.ctx, p.service.config.Dialer, p.customer, p.user, p.location)
+	number := p.service.config.Dialer.CallbackNumber(p.ctx, p.customer, p.user, p.location)
 	e, own := &store.Emergency{Region: p.region, Number: number, CarrierIDs: p.location.CarrierIDs}, p.invite.Location()
 	if isLocationURI(own.URI) {
 		e.LocationURI = own.URI

@@ -127,7 +127,7 @@ func (e *end) Handle(event call.Event) bool {
 // tellOutage keeps the other call from being charged for a time in which this one has nobody to talk to, or is not charged itself.
 func (e *end) tellOutage() {
 	if other := e.other(); other != nil {
-		other.ourFault.Store(new(member.OurFault(member.Of(e.call))))
+		other.ourFault.Store(new(member.Of(e.call).OurFault()))
 		other.beyond.Store(new(call.Earliest(member.Of(e.call).Outage(), e.chargedUntil)))
 	}
 }

@@ -12,7 +12,6 @@ import (
 	"github.com/conclave-voice/conclave/callflow/call"
 	"github.com/conclave-voice/conclave/callflow/custody"
 	"github.com/conclave-voice/conclave/callflow/dialplan"
-	"github.com/conclave-voice/conclave/callflow/leg"
 	"github.com/conclave-voice/conclave/callflow/member"
 	"github.com/conclave-voice/conclave/conference"
 	"github.com/conclave-voice/conclave/media/offeranswer"
@@ -62,7 +61,7 @@ func (s *Service) Dial(ctx context.Context, c *call.Call, to dialplan.Target, ca
 	in.codecs = offeranswer.Codecs(member.Of(c).Room().Forward.AudioCodec)
 	e.callerCodecs, in.invites = in.codecs, conference.InvitesToConference(*member.Of(c).Room())
 	if to.Handler.Application != store.ApplicationForward { // only a phone is likely to take the caller's codec
-		leg.CodecsOf(c.Leg).Prefer("")
+		c.Leg.Codecs().Prefer("")
 	}
 	s.mu.Lock()
 	s.ringing[r.CallID] = in

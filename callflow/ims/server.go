@@ -119,7 +119,7 @@ func (s Server) serve(ctx context.Context, c *call.Call, session *store.IMSSessi
 	c.Party.IMS = session
 	if !session.Terminating {
 		c.Step(step, call.OK, "originating for "+user.Username)
-		call.SetLogin(c, user)
+		c.SetLogin(user)
 		c.Party.User, c.Party.Name, c.Party.Outside = user.Username, cmp.Or(user.Name, c.Party.Name), cmp.Or(session.Number, user.Number)
 		return nil
 	}

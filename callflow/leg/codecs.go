@@ -18,8 +18,8 @@ type Codecs struct {
 	pinned  bool
 }
 
-// CodecsOf returns a leg's Codecs.
-func CodecsOf(l *Leg) *Codecs { return &l.sdp.codecs }
+// Codecs returns a leg's Codecs.
+func (l *Leg) Codecs() *Codecs { return &l.sdp.codecs }
 
 // CodecState is what an endpoint has shown of its codecs.
 type CodecState struct {

@@ -191,7 +191,7 @@ func (e *EarlyMedia) followNewest() {
 	}
 	e.exclude()
 	if e.audio == nil {
-		e.audio = startEarlyAudio(l, e.listener)
+		e.audio = l.startEarlyAudio(e.listener)
 	}
 }
 

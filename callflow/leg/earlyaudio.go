@@ -41,7 +41,7 @@ type earlyAudio struct {
 	tones []int16 // still to be sent
 }
 
-func startEarlyAudio(l *Leg, listener EarlyListener) *earlyAudio {
+func (l *Leg) startEarlyAudio(listener EarlyListener) *earlyAudio {
 	if listener != nil {
 		listener.Prepare()
 	}

@@ -42,8 +42,8 @@ type Fax struct {
 	ticking bool
 }
 
-// FaxOf returns a leg's Fax.
-func FaxOf(l *Leg) *Fax { return &l.sdp.fax }
+// Fax returns a leg's Fax.
+func (l *Leg) Fax() *Fax { return &l.sdp.fax }
 
 // Connect sets the peer. Without one, T.38 is refused.
 func (f *Fax) Connect(p FaxPeer) { f.peer.Store(&p) }

@@ -23,11 +23,11 @@ func TestFaxStaysUntilAudioIsOffered(t *testing.T) {
 	const head, audio, image = "v=0\r\nc=IN IP4 127.0.0.1\r\n", "m=audio 4000 RTP/AVP 0\r\n", "m=image 4002 udptl t38\r\n"
 	l, _ := open(t, from("127.0.0.1"))
 	peer := new(acceptsFax)
-	FaxOf(l).Connect(peer)
+	l.Fax().Connect(peer)
 	offer := func(streams string, faxes bool) []byte {
 		t.Helper()
 		answer, err := l.Offer([]byte(head + streams))
-		if _, found := offeranswer.ReadFax(answer); err != nil || found != faxes || FaxOf(l).Active() != faxes {
+		if _, found := offeranswer.ReadFax(answer); err != nil || found != faxes || l.Fax().Active() != faxes {
 			t.Fatalf("%v: %s", err, answer)
 		}
 		return answer
@@ -38,7 +38,7 @@ func TestFaxStaysUntilAudioIsOffered(t *testing.T) {
 	first, refresh := offer(image, true), offer(image, true)
 	ours, err := l.LocalOffer()
 	err = errors.Join(err, l.RemoteAnswer([]byte(head+image)))
-	if err != nil || !bytes.Equal(first, refresh) || !offeranswer.Unchanged(first, ours) || !FaxOf(l).Active() || peer.offers != 1 {
+	if err != nil || !bytes.Equal(first, refresh) || !offeranswer.Unchanged(first, ours) || !l.Fax().Active() || peer.offers != 1 {
 		t.Errorf("%v, after %d offers:\n%s\n%s\n%s", err, peer.offers, first, refresh, ours)
 	}
 	offer(audio, false)

@@ -32,10 +32,10 @@ type State struct {
 }
 
 // State returns the leg's checkpoint.
-func (l *Leg) State() State { return StateIn(l, l.Dialog()) }
+func (l *Leg) State() State { return l.StateIn(l.Dialog()) }
 
 // StateIn returns a leg's checkpoint with a dialog that it may not have yet.
-func StateIn(l *Leg, d *signaling.Dialog) State {
+func (l *Leg) StateIn(d *signaling.Dialog) State {
 	peer, format := l.media.Expected(), l.media.Agreed().Format
 	l.sdp.mu.Lock()
 	defer l.sdp.mu.Unlock()
@@ -44,7 +44,7 @@ func StateIn(l *Leg, d *signaling.Dialog) State {
 	dialog.LocalContact = "" // the next node uses its own
 	st := State{Dialog: dialog, Session: l.sdp.local.SessionID, Version: l.sdp.local.Version, Held: l.sdp.held, Peer: &peer,
 		OneWay: !l.sdp.twoWay && !l.sdp.peer.Internal, Profile: l.sdp.local.Profile, Codec: format.Name,
-		Login: l.sdp.sealLogin(dialog.Credentials), Fax: l.sdp.fax.line, OwedACK: signaling.OwedACK(d)}
+		Login: l.sdp.sealLogin(dialog.Credentials), Fax: l.sdp.fax.line, OwedACK: d.OwedACK()}
 	if !(signaling.Flow{Network: dialog.Network}).WebSocket() { // a browser reconnects with new keys
 		st.Keys = l.sdp.sealed()
 	}

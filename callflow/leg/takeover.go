@@ -114,7 +114,7 @@ func (t Takeover) restoreDialog(ctx context.Context, st State, as func(handler) 
 	dialog, err := l.config.Restore(ctx, st.Dialog, as(handler{l, serial}))
 	l.setDialog(dialog)
 	if err == nil && st.OwedACK != 0 {
-		return signaling.SendOwedACK(dialog, st.OwedACK)
+		return dialog.SendOwedACK(st.OwedACK)
 	}
 	return err
 }

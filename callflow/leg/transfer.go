@@ -63,7 +63,7 @@ func (h handler) Refer(to signaling.Contact) int {
 }
 
 // DelayAccept delays the 202 of a leg until decided is closed, within referTimeout. Call it during Transferable.Transfer.
-func DelayAccept(l *Leg, decided <-chan struct{}) { l.referDecided = decided }
+func (l *Leg) DelayAccept(decided <-chan struct{}) { l.referDecided = decided }
 
 // Notify reports a status to the sender of a REFER, and waits for the response. Any goroutine may call it.
 func (l *Leg) Notify(to signaling.Contact, status int) {

@@ -28,7 +28,7 @@ type calleeWait struct {
 }
 
 // isCallee reports whether a member has been answered as the second party of a bridge, and has yet to join that.
-func isCallee(m *Member) bool {
+func (m *Member) isCallee() bool {
 	return !m.HasJoined() && m.Policy().TwoParty && m.role != store.RoleModerator && m.Options.Resume == nil && m.call.Answered()
 }
 
@@ -44,7 +44,7 @@ func (w *calleeWait) awaitsCaller(m *Member) bool {
 // awaitsRepair reports whether a short partition keeps a callee from its bridge. Its timeouts then begin anew.
 func (w *calleeWait) awaitsRepair(m *Member) bool {
 	c := m.call
-	if !isCallee(m) {
+	if !m.isCallee() {
 		return false
 	}
 	waited := c.Now().Sub(c.AnsweredAt())
@@ -66,6 +66,6 @@ func (w *calleeWait) reclaims(m *Member) bool {
 
 // answerAfterCallee delays a caller's 200 until a callee at the same node can fail over. Such a callee does not wait, so that its answer
 // and its join share a Raft entry. One that joins across nodes waits for its checkpoint first.
-func answerAfterCallee(m *Member, callee store.ParticipantID) {
-	call.AnswerAfter(m.call, func() store.CallID { return m.service.Origins([]store.ParticipantID{callee})[callee].Call })
+func (m *Member) answerAfterCallee(callee store.ParticipantID) {
+	m.call.AnswerAfter(func() store.CallID { return m.service.Origins([]store.ParticipantID{callee})[callee].Call })
 }

@@ -19,7 +19,7 @@ type cover struct {
 }
 
 // isUncovered picks the later of two parties without a record, which is the target of their transfer.
-func isUncovered(m *Member) bool {
+func (m *Member) isUncovered() bool {
 	switch c, peer := m.call, m.Identity.peer; {
 	case c.Charge.Stay == nil || !c.Charge.Stay.Unpaid() || !c.Answered() || fault.Planted(fault.LegUnrecorded):
 		return false
@@ -32,7 +32,7 @@ func isUncovered(m *Member) bool {
 }
 
 func (v *cover) tick(m *Member, now time.Time) {
-	if !isUncovered(m) {
+	if !m.isUncovered() {
 		v.since = time.Time{}
 		return
 	}

@@ -77,7 +77,7 @@ func (d *localSDP) next(addr netip.AddrPort) offeranswer.Local {
 }
 
 // dialFocus calls a focus at which a seat is reserved.
-func dialFocus(ctx context.Context, m *Member, node store.Place, a conference.Admission, mixed bool) (remoteSeat, error) {
+func (m *Member) dialFocus(ctx context.Context, node store.Place, a conference.Admission, mixed bool) (remoteSeat, error) {
 	c, config := m.call, &m.service.config
 	addr, known := config.Foci.SIP(node)
 	if !known {

@@ -10,7 +10,7 @@ func HoldsIntercom(c *call.Call) bool {
 }
 
 // InIntercom reports whether a member is either party of such a call.
-func InIntercom(m *Member) bool {
+func (m *Member) InIntercom() bool {
 	c, f := m.call, &m.room.Forward
 	return f.Intercom && (HoldsIntercom(c) || c.Outgoing() && f.Contact == m.service.config.Directory.AddressOf(c.Party.User))
 }

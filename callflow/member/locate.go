@@ -32,7 +32,7 @@ func (r *router) locate(over sites.Assignment) (sites.Assignment, error) {
 	}
 	if !m.HasJoined() || r.homeward {
 		where, err := locator.Locate(ctx, m.room.Room, over)
-		if where.Alone && isCallee(m) { // the site may have lost its quorum while the call rang
+		if where.Alone && m.isCallee() { // the site may have lost its quorum while the call rang
 			if placed, known := locator.Current(m.room.ID); known && placed != over && m.service.isAlive(placed.Focus) {
 				return placed, nil
 			}
@@ -123,13 +123,13 @@ func (r *router) locateBridge(ctx context.Context, over sites.Assignment) (sites
 			return where, err
 		}
 	}
-	if !homeIsLost(m) {
+	if !m.homeIsLost() {
 		where, err := locator.Main(ctx, m.room.Room, over)
 		if err == nil || m.call.Failover.MigratedFrom() != m.room.HomeSite || m.room.HomeSite == "" {
 			return where, err
 		}
 	}
-	rehome(m, here.Site)
+	m.rehome(here.Site)
 	return locator.Main(ctx, m.room.Room, sites.Assignment{})
 }
 
@@ -137,7 +137,7 @@ func (r *router) locateBridge(ctx context.Context, over sites.Assignment) (sites
 // another site, or else another node of this site for all participants.
 func (r *router) bypass(where sites.Assignment) (sites.Assignment, error) {
 	m := r.member
-	if (r.hasPeer() || isCallee(m)) && where.Focus.Site != m.call.Node.Place.Site {
+	if (r.hasPeer() || m.isCallee()) && where.Focus.Site != m.call.Node.Place.Site {
 		return sites.Assignment{}, sites.ErrNoOtherNode
 	}
 	m.call.Log().Error("this node cannot reach another node that is alive: "+

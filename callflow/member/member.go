@@ -94,7 +94,7 @@ func (m *Member) Policy() conference.Policy { return conference.PolicyOf(*m.room
 // owner pays only for the time in it.
 func (m *Member) SetRoom(room *conference.Spec, role store.Role) {
 	m.room, m.role = room, role
-	call.ShowAsGuest(m.call, room.CustomerID)
+	m.call.ShowAsGuest(room.CustomerID)
 	account := room.AccountID
 	if m.Policy().SeparateStays {
 		account = cmp.Or(m.call.Payer.Account, account)
@@ -167,7 +167,7 @@ func (m *Member) Latest() roster.ParticipantState {
 }
 
 // returning is the state with which the caller would rejoin after a failure.
-func returning(m *Member) roster.ParticipantState {
+func (m *Member) returning() roster.ParticipantState {
 	st := m.Latest()
 	st.PeerLost = st.PeerLost || m.peer.callee.seated
 	return st
@@ -272,7 +272,7 @@ func (m *Member) changed(st roster.ParticipantState) {
 	}
 	if st.Connected && !had.Connected { // the other party has answered
 		m.peer.ringing = false
-		answerAfterCallee(m, st.Bridge.Peer.Participant)
+		m.answerAfterCallee(st.Bridge.Peer.Participant)
 		if c.Answer() {
 			c.Step("connect", call.OK, "")
 			c.Flush()

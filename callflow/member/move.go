@@ -118,7 +118,7 @@ func (r *router) leavePrevious() {
 
 // readmission returns the admission of a caller who keeps its role and mutes.
 func (r *router) readmission(where sites.Assignment) conference.Admission {
-	st := returning(r.member)
+	st := r.member.returning()
 	st.Bridged = r.where.Kind == store.KindLocal && where.Kind == store.KindMain
 	st.Calling = r.member.peer.ringing
 	a := r.admission(where)
@@ -168,7 +168,7 @@ func (r *router) moveRemote(ctx context.Context, where sites.Assignment, a confe
 	if err != nil {
 		return err
 	}
-	s, err := dialFocus(ctx, m, where.Focus, a, got.Mixed)
+	s, err := m.dialFocus(ctx, where.Focus, a, got.Mixed)
 	if err != nil {
 		r.cancelSeat(where.Focus, a.Participant)
 		r.noteTimeout(where.Focus, err)

@@ -93,7 +93,7 @@ func TestOurFaultIsNoOlderThanTheConnection(t *testing.T) {
 		clock.Advance(5 * time.Second)
 		m.Identity.peer.Leg.OurFault = share
 		m.outage.observe()
-		if got := clock.Since(OurFault(m)); got != want {
+		if got := clock.Since(m.OurFault()); got != want {
 			t.Errorf("%v of %v count, want %v", got, share, want)
 		}
 	}

@@ -49,7 +49,7 @@ type SavedRoom struct {
 }
 
 func (m part) Save() any {
-	s := Saved{Where: m.route.where, ParticipantState: returning(m.Member), Stranger: m.route.localOnly, Calling: m.peer.ringing}
+	s := Saved{Where: m.route.where, ParticipantState: m.Member.returning(), Stranger: m.route.localOnly, Calling: m.peer.ringing}
 	s.Shown, s.Redial, s.Withheld, s.Use = m.call.Party.Shown, m.transfer, m.Identity.withholds(), m.Identity.use
 	if m.outage.saved = m.outage.lasts() && m.call.Answered(); m.outage.saved {
 		s.OutageAfter = max(m.outage.since.Sub(m.call.AnsweredAt()), 1)
@@ -131,7 +131,7 @@ func (s *Service) Restore(c *call.Call, cp *call.Checkpoint) error {
 }
 
 func (m part) Describe(v *callinfo.Call) {
-	v.Intercom, v.Received = InIntercom(m.Member), m.Received()
+	v.Intercom, v.Received = m.Member.InIntercom(), m.Received()
 	if id := m.Participant(); id != "" {
 		v.Membership = callinfo.Membership{
 			Room: m.room.ID, RoomName: m.room.Name, Pair: m.Policy().TwoParty, Conference: m.conference, Participant: id,
@@ -196,8 +196,8 @@ func (m part) Handle(e call.Event) (consumed bool) {
 	case call.Completed:
 		m.outage.left(m.call.Row.Cause)
 	case call.EndedAtLostSite:
-		if m.route.hasPeer() && homeIsLost(m.Member) {
-			rehome(m.Member, m.call.Node.Place.Site)
+		if m.route.hasPeer() && m.Member.homeIsLost() {
+			m.Member.rehome(m.call.Node.Place.Site)
 		}
 		m.outage.left(store.CauseHangup)
 	case call.Settling:

@@ -30,7 +30,7 @@ func successorOf(room store.RoomID) store.RoomID {
 }
 
 // rehome makes the member's room the successor at a site.
-func rehome(m *Member, site string) {
+func (m *Member) rehome(site string) {
 	room := *m.room
 	room.ID, room.HomeSite = successorOf(room.ID), site
 	m.SetRoom(&room, m.role)
@@ -38,7 +38,7 @@ func rehome(m *Member, site string) {
 }
 
 // homeIsLost reports whether this site has taken over the bridge's home site, and the other party is not left behind there.
-func homeIsLost(m *Member) bool {
+func (m *Member) homeIsLost() bool {
 	home, adopter := m.room.HomeSite, m.call.Node.Replication.Adopter
 	return adopter != nil && adopter.StandIn(home) == m.call.Node.Place.Site &&
 		(m.call.Failover.MigratedFrom() == home || m.Identity.peer.Node.Site != home)
@@ -63,7 +63,7 @@ func (r *rehoming) tick(m *Member, now time.Time) {
 			if site == "" || m.room.ID != room || !waits() {
 				return
 			}
-			rehome(m, site)
+			m.rehome(site)
 			if m.Joined() {
 				m.route.move(store.CauseMoved)
 			} else {

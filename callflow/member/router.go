@@ -223,8 +223,8 @@ func (r *router) joinLocal(ctx context.Context, where sites.Assignment, a confer
 	if err := r.authorize(ctx, a.Participant, s.Conference().Row(), where, new(s.Expected())); err != nil {
 		return "authorize", err
 	}
-	if isCallee(m) && conference.SpansNodes(s) {
-		call.AwaitCommit(c)
+	if m.isCallee() && conference.SpansNodes(s) {
+		c.AwaitCommit()
 	}
 	if c.Leg.HungUp() {
 		r.void(store.CauseHangup)
@@ -254,10 +254,10 @@ func (r *router) joinRemote(ctx context.Context, where sites.Assignment, a confe
 		r.cancelSeat(where.Focus, a.Participant)
 		return "authorize", err
 	}
-	if isCallee(m) { // see answerAfterCallee
-		call.AwaitCommit(c)
+	if m.isCallee() { // see answerAfterCallee
+		c.AwaitCommit()
 	}
-	s, err := dialFocus(ctx, m, where.Focus, a, got.Mixed)
+	s, err := m.dialFocus(ctx, where.Focus, a, got.Mixed)
 	if err == nil && c.Leg.HungUp() {
 		s.PassOn(conference.Parting{Q850: c.HangupCause()}) // the focus has connected the other party of a bridge already
 		s.hangUp(store.CauseHangup)
@@ -383,7 +383,7 @@ func (r *router) endVoided(retries bool) {
 // seated makes s the member's seat.
 func (r *router) seated(s seat, where sites.Assignment, step string, conf store.ConferenceID) {
 	m, c, was := r.member, r.member.call, r.where.Kind
-	if isCallee(m) {
+	if m.isCallee() {
 		m.peer.callee.seated = true
 	}
 	if where.Kind == store.KindMain {

@@ -66,7 +66,7 @@ func shedOne(queue <-chan *Member, mobility call.Mobility) bool {
 		}
 		var offered atomic.Bool
 		_ = c.InTurn(func() error { // fails if the call has ended
-			if m.shedding.Due(c.Now()) && call.MobilityOf(c) == mobility {
+			if m.shedding.Due(c.Now()) && c.Mobility() == mobility {
 				offered.Store(true)
 				m.shedding.Start(c.Now(), m.shedding.Attempts()+1)
 				c.Failover.Shed()

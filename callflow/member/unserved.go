@@ -22,7 +22,7 @@ func (u *unserved) observe(c *call.Call, since, end time.Time) {
 }
 
 // OurFault returns since when a member's Outage is that of a node or a link, or zero.
-func OurFault(m *Member) time.Time { return m.outage.ours.since }
+func (m *Member) OurFault() time.Time { return m.outage.ours.since }
 
 // UnservedSince implements call.Interruptible.
 func (m part) UnservedSince() time.Time {

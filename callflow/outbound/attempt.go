@@ -61,7 +61,7 @@ func (d *Dialer) newAttempt(permit *gate.Permit, in Invitation) (*attempt, error
 		ctx, cancel := d.node.StoreContext(directory.Local(context.Background()))
 		defer cancel()
 		if user, customer := d.config.Directory.User(ctx, in.Contact); customer != "" {
-			call.SetLogin(c, user)
+			c.SetLogin(user)
 		}
 	}
 	c.Failover.NoGrace = in.Waiting.answered || in.Waiting.transferee // the next focus calls a transfer's target again

@@ -42,13 +42,13 @@ func (d *Dialer) branchInvitation(from store.Place, r Ringing, amend func(*Rung)
 		if from == d.node.Place {
 			return d.Rung(progress)
 		}
-		wanted, err := sendReport(d, from, r, progress, waits)
+		wanted, err := d.sendReport(from, r, progress, waits)
 		if errors.Is(err, errOrphaned) {
 			orphaned.Store(true)
 			return true
 		}
 		if err != nil && !progress.Answered { // without it, the fork keeps its stay open until its ring time is over
-			repeat(d, maxRepeats, func(ctx context.Context) error {
+			d.repeat(maxRepeats, func(ctx context.Context) error {
 				_, err := d.config.Ringers.Rung(ctx, from, progress)
 				return err
 			})
@@ -67,7 +67,7 @@ func (d *Dialer) branchInvitation(from store.Place, r Ringing, amend func(*Rung)
 	}
 	in := Invitation{
 		Room: r.Room, Role: r.Role, By: r.By, App: r.App, id: r.Call, shown: identity.Presentation{Number: r.Caller},
-		Parallel: r.Parallel, Waiting: waitingAt(d, from, r.Call, r.RingTime),
+		Parallel: r.Parallel, Waiting: d.waitingAt(from, r.Call, r.RingTime),
 		forked:    forkedCall{phone: r.Phone, refusal: refusal},
 		Joined:    func() { d.node.Tasks.Notify(func(context.Context) { report(Rung{}, nil) }) },
 		OnOutcome: func(e store.Ending) { report(Rung{Cause: e.Cause, Status: e.Status, Q850: e.Q850}, nil) },

@@ -29,9 +29,9 @@ type Claim struct {
 }
 
 // claimElsewhere reports whether the waiting call has left the fork's node, and has been granted to the call that r has rung.
-func claimElsewhere(d *Dialer, fork store.Place, r Ringing) bool {
+func (d *Dialer) claimElsewhere(fork store.Place, r Ringing) bool {
 	node, found := d.node.Activity.NodeOf(r.Waiting)
-	return found && node != fork && claimAt(d, node, r)
+	return found && node != fork && d.claimAt(node, r)
 }
 
 // cancellation returns how the ringing stops. If only the fork is lost, an answer that crosses the CANCEL can still claim the caller.
@@ -43,11 +43,11 @@ func (a *attempt) cancellation() signaling.Cancellation {
 // Reclaim is member.Claimant's.
 func (a *attempt) Reclaim() bool {
 	b := a.in.forked.branch
-	return b != nil && (claimElsewhere(a.dialer, b.Fork, b.Ringing) || claimAt(a.dialer, b.Fork, b.Ringing))
+	return b != nil && (a.dialer.claimElsewhere(b.Fork, b.Ringing) || a.dialer.claimAt(b.Fork, b.Ringing))
 }
 
 // claimAt reports whether a node has granted the waiting call, if there is one.
-func claimAt(d *Dialer, node store.Place, r Ringing) bool {
+func (d *Dialer) claimAt(node store.Place, r Ringing) bool {
 	if r.Waiting == "" {
 		return false
 	}
@@ -55,7 +55,7 @@ func claimAt(d *Dialer, node store.Place, r Ringing) bool {
 	if node == d.node.Place {
 		return claim.grant(d.node)
 	}
-	granted, err := sendOnce(d, node, Rung{Call: r.Call, Answered: true, Claim: &claim}, rpcTimeout)
+	granted, err := d.sendOnce(node, Rung{Call: r.Call, Answered: true, Claim: &claim}, rpcTimeout)
 	return granted && err == nil
 }
 

@@ -41,7 +41,7 @@ func (a *attempt) setMobile(state SavedMobile) {
 // showRinging makes the user's lamp blink, so that colleagues can pick the call up.
 func (k *confirmation) showRinging() {
 	shown := k.attempt.in.forked.branch.Ringing.Shown
-	call.ShowMobile(k.attempt.call, call.Connected{Name: shown.Name, Number: shown.Number})
+	k.attempt.call.ShowMobile(call.Connected{Name: shown.Name, Number: shown.Number})
 }
 
 func (k *confirmation) Start() {
@@ -106,7 +106,7 @@ func (k *confirmation) accept() {
 	c.Step("mobile", call.OK, "accepted for "+k.state.User)
 	// The user's history lists the call like that of a phone. The usage record keeps the caller ID that the carrier has got.
 	c.Row.User, c.Row.From = c.Charge.User().Key, k.attempt.in.forked.branch.Ringing.Caller
-	call.ShowLifted(c)
+	c.ShowLifted()
 	c.Switch(k.next)
 	c.Failover.Save()
 	k.next.Start()

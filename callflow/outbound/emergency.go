@@ -52,7 +52,7 @@ func (phoneIn) MayBeRouted(string) bool    { return true }
 
 // CallbackNumber returns the best one for an emergency call, or "". It is never another customer's. A query that fails only leaves a
 // candidate out.
-func CallbackNumber(ctx context.Context, d *Dialer, customer store.CustomerID, user store.SIPUser, at store.Location) string {
+func (d *Dialer) CallbackNumber(ctx context.Context, customer store.CustomerID, user store.SIPUser, at store.Location) string {
 	for _, set := range []string{at.Number, user.Number} {
 		if own := d.OwnNumber(ctx, set, customer); own != "" {
 			return own
@@ -70,7 +70,7 @@ func CallbackNumber(ctx context.Context, d *Dialer, customer store.CustomerID, u
 }
 
 // explainEmergency says what the service would learn of a desk phone whose network has no location.
-func explainEmergency(ctx context.Context, d *Dialer, customer store.CustomerID, user store.SIPUser) []string {
+func (d *Dialer) explainEmergency(ctx context.Context, customer store.CustomerID, user store.SIPUser) []string {
 	office := d.config.Directory.Settings(ctx, customer).Emergency
 	location, callback := "no location", "NO callback number: give the customer an access number"
 	at, located := office.Locations[office.Locate(user.Username, netip.Addr{}, false)]
@@ -80,7 +80,7 @@ func explainEmergency(ctx context.Context, d *Dialer, customer store.CustomerID,
 			location += " with the id " + id
 		}
 	}
-	if number := CallbackNumber(ctx, d, customer, user, at); number != "" {
+	if number := d.CallbackNumber(ctx, customer, user, at); number != "" {
 		callback = "the callback number +" + number
 	}
 	return []string{"unless the phone or its network says otherwise, the call has " + location + ", and " + callback}

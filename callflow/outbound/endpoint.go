@@ -117,7 +117,7 @@ func (a *attempt) ringPhone(ctx context.Context) bool {
 		return false
 	}
 	c.Step("telephone", string(trunk.Answered), phone.Flow.Remote.String())
-	call.ShowLifted(c)
+	c.ShowLifted()
 	if !a.winsFork() {
 		return false
 	}

@@ -60,7 +60,7 @@ func (d *Dialer) Explain(ctx context.Context, q Query) (dialplan.Target, error) 
 		target.Notes = groupCall{dialer: d, group: target.Group}.explain(ctx)
 	}
 	if target.IsEmergency() && r.Actor.User != nil {
-		target.Notes = explainEmergency(ctx, d, r.Customer, *r.Actor.User)
+		target.Notes = d.explainEmergency(ctx, r.Customer, *r.Actor.User)
 	}
 	target.Dialled = r.Origin == dialplan.FromPhone
 	if err == nil {

@@ -278,7 +278,7 @@ func (d *Dialer) ringBranches(
 	}
 	f.release = d.node.KeepForked(permit.Stay())
 	defer f.release()
-	f.sleepers = sleepersOf(d, f, requests)
+	f.sleepers = d.sleepersOf(f, requests)
 	d.forks.add(f)
 	defer d.forks.remove(f)
 	f.sleepers.start()
@@ -309,7 +309,7 @@ func (f *fork) ring(ctx context.Context, d *Dialer, r Ringing) {
 	if f.claim != nil {
 		waits = forStall // other agents get their turn, and such a phone claims the caller if that still waits
 	}
-	whenCutOff(d, node, f.in.Waiting, f.over.IsSet)
+	d.whenCutOff(node, f.in.Waiting, f.over.IsSet)
 	d.whenLost(node, waits, f.over.IsSet, func() { d.Rung(Rung{Call: r.Call, Cause: store.CauseNodeFailure}) })
 	if err := d.ringAt(ctx, node, r); err != nil {
 		d.node.Logger.Info("calling a phone failed", "call", r.Call, "node", node.Node, "error", err)
@@ -410,7 +410,7 @@ func (d *Dialer) unringAt(node store.Place, id store.CallID, why signaling.Reaso
 	unring := func(ctx context.Context) error { return d.config.Ringers.Unring(ctx, node, id, why) }
 	d.node.Tasks.Notify(func(ctx context.Context) {
 		if unring(ctx) != nil {
-			repeat(d, maxRepeats, unring)
+			d.repeat(maxRepeats, unring)
 		}
 	})
 }

@@ -17,7 +17,7 @@ type Progress struct {
 }
 
 // waitingAt returns the Waiting of a call whose caller waits at a node, unless ringTime is 0.
-func waitingAt(d *Dialer, node store.Place, id store.CallID, ringTime time.Duration) Waiting {
+func (d *Dialer) waitingAt(node store.Place, id store.CallID, ringTime time.Duration) Waiting {
 	if ringTime == 0 {
 		return Waiting{}
 	}

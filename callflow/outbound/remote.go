@@ -31,7 +31,7 @@ type alerting struct {
 func (a *alerting) set(c *call.Call, talk signaling.Talk) {
 	if talk != nil {
 		a.talk.Store(&talk)
-		call.ShowAnswerable(c)
+		c.ShowAnswerable()
 	}
 	a.begun.Set()
 }

@@ -20,35 +20,35 @@ var errOrphaned = errors.New("the node of the fork is lost")
 //
 // A picker does need the consent of a fork at another site. That fork outlives a partition and waits only for its own calls, so after
 // the repair it would send the caller to the mailbox while the picker waits.
-func sendReport(d *Dialer, to store.Place, r Ringing, report Rung, waits func() bool) (wanted bool, err error) {
+func (d *Dialer) sendReport(to store.Place, r Ringing, report Rung, waits func() bool) (wanted bool, err error) {
 	switch {
 	case !report.Answered:
-		return sendOnce(d, to, report, rpcTimeout)
+		return d.sendOnce(to, report, rpcTimeout)
 	case r.Transfer && (report.Picks == "" || to.Site == d.node.Place.Site):
-		if wanted, err = sendOnce(d, to, report, rpcTimeout/2); err != nil {
+		if wanted, err = d.sendOnce(to, report, rpcTimeout/2); err != nil {
 			err = errOrphaned // the bridge decides instead: it takes one target
 		}
 		return wanted, err
 	}
-	return sendAnswer(d, to, r, report, waits)
+	return d.sendAnswer(to, r, report, waits)
 }
 
-func sendOnce(d *Dialer, to store.Place, report Rung, timeout time.Duration) (wanted bool, err error) {
+func (d *Dialer) sendOnce(to store.Place, report Rung, timeout time.Duration) (wanted bool, err error) {
 	ctx, cancel := context.WithTimeout(context.Background(), timeout)
 	defer cancel()
 	return d.config.Ringers.Rung(ctx, to, report)
 }
 
 // sendAnswer repeats the report of an answer for as long as the fork waits for a silent node or site.
-func sendAnswer(d *Dialer, to store.Place, r Ringing, report Rung, waits func() bool) (wanted bool, err error) {
+func (d *Dialer) sendAnswer(to store.Place, r Ringing, report Rung, waits func() bool) (wanted bool, err error) {
 	began, timeout, parted := time.Now(), call.StallGrace, false // in real time, like the timeouts of RPCs
 	if r.Waiting != "" {
 		timeout = claimTimeout
 	}
 	for first, end := true, began.Add(call.StallGrace); time.Now().Before(end); first = false {
-		wanted, err = sendOnce(d, to, report, min(timeout, time.Until(end)))
+		wanted, err = d.sendOnce(to, report, min(timeout, time.Until(end)))
 		// The fork may have given up, or have granted a claim that has expired since. The activity board may be behind.
-		claimed := parted && err == nil && claimAt(d, to, r)
+		claimed := parted && err == nil && d.claimAt(to, r)
 		if claimed && !wanted {
 			return false, errOrphaned
 		}
@@ -57,7 +57,7 @@ func sendAnswer(d *Dialer, to store.Place, r Ringing, report Rung, waits func() 
 		if err == nil && (wanted || !queued || first && node == to) {
 			return wanted, nil
 		}
-		if r.Waiting != "" && claimElsewhere(d, to, r) {
+		if r.Waiting != "" && d.claimElsewhere(to, r) {
 			return false, errOrphaned
 		}
 		silent := d.config.Silent.Excuses(to.Site, time.Since(began))

@@ -32,7 +32,7 @@ func TestAnAgentWaitsWhileItsCallerFailsOver(t *testing.T) {
 			d := New(node, Config{Ringers: failedOverQueue{callerBack: began.Add(c.callerBack)}})
 
 			waits := func() bool { return time.Since(began) < c.hangup }
-			_, err := sendAnswer(d, store.Place{Site: "a", Node: "a-1"}, Ringing{Waiting: "queued"}, Rung{Answered: true}, waits)
+			_, err := d.sendAnswer(store.Place{Site: "a", Node: "a-1"}, Ringing{Waiting: "queued"}, Rung{Answered: true}, waits)
 			if took := time.Since(began); errors.Is(err, errOrphaned) != c.joins || (took-c.takes).Abs() > reportPause {
 				t.Errorf("%s: %v after %v", name, err, took)
 			}

@@ -191,7 +191,7 @@ func (a *attempt) rerouteTo(node store.Place, why string) bool {
 // watchRerouted reports a call as failed if its new node is lost, and passes a cancellation on to that node.
 func (d *Dialer) watchRerouted(node store.Place, id store.CallID, in *Invitation) {
 	over := func() bool { return !d.rerouted.has(id) }
-	whenCutOff(d, node, in.Waiting, over)
+	d.whenCutOff(node, in.Waiting, over)
 	d.whenLost(node, forPartition, over, func() { d.Outcome(id, store.Ending{Cause: store.CauseNodeFailure}) })
 	if in.Over != nil {
 		d.addWatch(over, func() bool { return pacing.IsClosed(in.Over) }, func() { d.unringAt(node, id, in.cancelReason()) })
@@ -205,7 +205,7 @@ func (d *Dialer) Reroute(ctx context.Context, from store.Place, r Reroute) error
 	}
 	in := &Invitation{
 		Room: r.Room, Role: r.Role, By: r.By, Inviter: spokenname.Decode(r.Inviter), InviterNumber: r.InviterNumber, Parallel: r.Parallel,
-		Back: r.Back, App: r.App, passed: history{sites: r.Tried}, Waiting: waitingAt(d, from, r.Call.ID, r.RingTime),
+		Back: r.Back, App: r.App, passed: history{sites: r.Tried}, Waiting: d.waitingAt(from, r.Call.ID, r.RingTime),
 		shown: identity.Presentation{Number: r.Call.From, Asserted: r.Call.From}, forked: forkedCall{mobile: r.Mobile},
 	}
 	if r.Shown != nil {
@@ -247,7 +247,7 @@ func (d *Dialer) sendOutcome(node store.Place, id store.CallID, e store.Ending) 
 	defer cancel()
 	if err := d.config.Sites.Outcome(ctx, node, id, e); err != nil {
 		d.node.Logger.Info("sending the outcome of a rerouted call failed", "call", id, "error", err)
-		repeat(d, maxRepeats, func(ctx context.Context) error { return d.config.Sites.Outcome(ctx, node, id, e) })
+		d.repeat(maxRepeats, func(ctx context.Context) error { return d.config.Sites.Outcome(ctx, node, id, e) })
 	}
 }
 

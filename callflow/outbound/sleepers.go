@@ -56,7 +56,7 @@ type sleepers struct {
 }
 
 // sleepersOf prepares the requests to mobile apps. Call it before the fork is shared, and stop in the end.
-func sleepersOf(d *Dialer, f *fork, requests []Ringing) (all sleepers) {
+func (d *Dialer) sleepersOf(f *fork, requests []Ringing) (all sleepers) {
 	for i := range requests {
 		r := &requests[i]
 		if d.Waker == nil || r.Phone == nil || r.Phone.Push == nil {

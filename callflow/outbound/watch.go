@@ -78,7 +78,7 @@ func (d *Dialer) whenLost(node store.Place, p tolerance, over func() bool, actio
 }
 
 // whenCutOff tells a caller who waits for a node once that node's site is silent.
-func whenCutOff(d *Dialer, node store.Place, w Waiting, over func() bool) {
+func (d *Dialer) whenCutOff(node store.Place, w Waiting, over func() bool) {
 	if w.cutOff != nil && node.Site != d.node.Place.Site {
 		d.addWatch(over, func() bool { return d.config.Silent.Has(node.Site) }, w.cutOff)
 	}
@@ -105,12 +105,12 @@ func (d *Dialer) Poll() {
 const maxRepeats = 20
 
 // repeat sends an RPC that has failed again at the next poll, up to a number of times.
-func repeat(d *Dialer, times int, send func(context.Context) error) {
+func (d *Dialer) repeat(times int, send func(context.Context) error) {
 	d.addWatch(func() bool { return times == 0 }, func() bool { return true }, func() {
 		ctx, cancel := context.WithTimeout(context.Background(), rpcTimeout)
 		defer cancel()
 		if send(ctx) != nil {
-			repeat(d, times-1, send)
+			d.repeat(times-1, send)
 		}
 	})
 }

@@ -4,7 +4,6 @@ import (
 	"context"
 
 	"github.com/conclave-voice/conclave/callflow/call"
-	"github.com/conclave-voice/conclave/callflow/leg"
 	"github.com/conclave-voice/conclave/callflow/peermedia/negotiation"
 	"github.com/conclave-voice/conclave/media/offeranswer"
 	"github.com/conclave-voice/conclave/sip/signaling"
@@ -24,14 +23,14 @@ func (p *part) handle(event negotiation.Event, requester chan<- negotiation.Repl
 	case negotiation.Ask:
 		p.ask(e)
 	case negotiation.BeginFax:
-		p.reinvite("T.38", requester, func(ctx context.Context) (offeranswer.T38, error) { return leg.FaxOf(c.Leg).Begin(ctx, e.T38) })
+		p.reinvite("T.38", requester, func(ctx context.Context) (offeranswer.T38, error) { return c.Leg.Fax().Begin(ctx, e.T38) })
 	case negotiation.EndFax:
 		p.reinvite("audio", nil, func(ctx context.Context) (none offeranswer.T38, _ error) {
-			return none, leg.FaxOf(c.Leg).End(ctx, e.First)
+			return none, c.Leg.Fax().End(ctx, e.First)
 		})
 	case negotiation.Switch:
 		p.reinvite(string(e.To), nil, func(ctx context.Context) (none offeranswer.T38, _ error) {
-			return none, leg.CodecsOf(c.Leg).Switch(ctx, e.To)
+			return none, c.Leg.Codecs().Switch(ctx, e.To)
 		})
 	}
 }

@@ -7,7 +7,6 @@ import (
 
 	"github.com/conclave-voice/conclave/callflow/call"
 	"github.com/conclave-voice/conclave/callflow/hairpin"
-	"github.com/conclave-voice/conclave/callflow/leg"
 	"github.com/conclave-voice/conclave/callflow/peermedia/negotiation"
 	"github.com/conclave-voice/conclave/media/offeranswer"
 	"github.com/conclave-voice/conclave/sip/signaling"
@@ -83,7 +82,7 @@ func (p *part) sendFax(datagram []byte, hops uint8) {
 	switch v := p.view.Load(); {
 	case v.held:
 	case !v.hairpin:
-		leg.FaxOf(p.call.Leg).Send(datagram)
+		p.call.Leg.Fax().Send(datagram)
 	case hops < maxHops:
 		if other := partOf(hairpin.Other(p.call)); other != nil {
 			other.relayFax(datagram, hops+1)

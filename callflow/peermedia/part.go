@@ -105,7 +105,7 @@ func (p *part) review() {
 		other := partOf(hairpin.Other(c))
 		seen.Beyond, seen.Recoded = new(media), v.recoded && other != nil && other.view.Load().recoded
 	} else {
-		leg.CodecsOf(c.Leg).Pin(negotiation.Agree(media, v.peer))
+		c.Leg.Codecs().Pin(negotiation.Agree(media, v.peer))
 	}
 	if !v.hairpin || c.Outgoing() {
 		p.handle(seen, nil)
@@ -150,9 +150,9 @@ func (p *part) leg() negotiation.Leg {
 	if l.Live() == nil || d == nil {
 		return negotiation.Leg{}
 	}
-	codecs, agreed := leg.CodecsOf(l).State(), l.Media().Agreed()
+	codecs, agreed := l.Codecs().State(), l.Media().Agreed()
 	return negotiation.Leg{
-		Codecs: codecs.Codecs, Partial: codecs.Partial, Chosen: codecs.Chosen, Fax: leg.FaxOf(l).Active(), T38: leg.FaxOf(l).Theirs(),
+		Codecs: codecs.Codecs, Partial: codecs.Partial, Chosen: codecs.Chosen, Fax: l.Fax().Active(), T38: l.Fax().Theirs(),
 		Established: p.call.Answered() && d.Confirmed(), Held: l.OnHold(), InBand: agreed.DTMF == 0, Browser: agreed.Profile.ICE,
 	}
 }

@@ -6,7 +6,6 @@ import (
 	"fmt"
 
 	"github.com/conclave-voice/conclave/callflow/call"
-	"github.com/conclave-voice/conclave/callflow/leg"
 	"github.com/conclave-voice/conclave/callflow/member"
 	"github.com/conclave-voice/conclave/callflow/peermedia/negotiation"
 	"github.com/conclave-voice/conclave/media/link"
@@ -65,7 +64,7 @@ func (s *Service) Attach(c *call.Call) {
 	}
 	p := &part{service: s, call: c}
 	p.view.Store(&view{})
-	leg.FaxOf(c.Leg).Connect(p)
+	c.Leg.Fax().Connect(p)
 	c.Attach(p)
 }
 

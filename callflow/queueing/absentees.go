@@ -8,7 +8,6 @@ import (
 
 	"github.com/jonboulle/clockwork"
 
-	"github.com/conclave-voice/conclave/billing"
 	"github.com/conclave-voice/conclave/callflow/call"
 	"github.com/conclave-voice/conclave/callflow/dialplan"
 	"github.com/conclave-voice/conclave/callflow/outbound"
@@ -54,7 +53,7 @@ func CheckCallback(c *call.Call, dialer *outbound.Dialer, room conference.Spec) 
 func CallbackTarget(ctx context.Context, n *call.Node, d *outbound.Dialer, room conference.Spec, number string) (dialplan.Target, error) {
 	target, err := d.Check(ctx, outbound.Invitation{Room: room, Origin: dialplan.FromApplication, To: dialplan.Number(number)})
 	if err == nil && target.IsNumber() {
-		err = billing.CheckFunds(ctx, n.Billing, room.AccountID, target.Name)
+		err = n.Billing.CheckFunds(ctx, room.AccountID, target.Name)
 	}
 	return target, err
 }

@@ -4,7 +4,6 @@ import (
 	"sync"
 
 	"github.com/conclave-voice/conclave/callflow/call"
-	"github.com/conclave-voice/conclave/callflow/leg"
 	"github.com/conclave-voice/conclave/internal/pacing"
 	"github.com/conclave-voice/conclave/sip/signaling"
 )
@@ -25,7 +24,7 @@ func offer(c *call.Call, sub *subscription) bool {
 	o := &Offered{ReferDetails: *sub.to.Refer, User: sub.to.User, sub: sub, finished: make(chan struct{})}
 	taken := c.Emit(o)
 	if taken {
-		leg.DelayAccept(c.Leg, o.finished)
+		c.Leg.DelayAccept(o.finished)
 	}
 	return taken
 }

@@ -6,7 +6,6 @@ import (
 
 	"github.com/conclave-voice/conclave/callflow/call"
 	"github.com/conclave-voice/conclave/callflow/directory"
-	"github.com/conclave-voice/conclave/callflow/leg"
 	"github.com/conclave-voice/conclave/callflow/member"
 	"github.com/conclave-voice/conclave/callflow/outbound"
 	"github.com/conclave-voice/conclave/callflow/rights"
@@ -71,7 +70,7 @@ func (s *Service) Refer(c *call.Call, to signaling.Contact) {
 	}
 	if member.Of(c).Policy().Refer == conference.ReferTransfers {
 		s.transferorOf(c).refer(sub)
-		leg.DelayAccept(c.Leg, c.Failover.Committed())
+		c.Leg.DelayAccept(c.Failover.Committed())
 	} else {
 		s.moderate(c, sub)
 	}

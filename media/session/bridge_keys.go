@@ -192,7 +192,7 @@ func (p *keyPlayer) send(s *Session, by *Traffic) bool {
 	}
 	for range copies {
 		copy(by.room(), []byte{k.code, k.volume, byte(duration >> 8), byte(duration)})
-		putEvent(s, p.timestamp, begins, by)
+		s.putEvent(p.timestamp, begins, by)
 	}
 	s.encode.pause(uint32(s.agreed.Format.ClockRate / 50))
 	return true

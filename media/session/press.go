@@ -60,13 +60,13 @@ func (s *Session) sendDigit(by *Traffic) bool {
 		p.now, p.pause = nil, digitPause
 		return false
 	}
-	putEvent(s, timestamp, marker, by)
+	s.putEvent(timestamp, marker, by)
 	e.pause(uint32(s.agreed.Format.ClockRate / 50))
 	return true
 }
 
 // putEvent sends the telephone event in the output buffer as a session's next packet. The lock is held.
-func putEvent(s *Session, timestamp uint32, marker bool, by *Traffic) {
+func (s *Session) putEvent(timestamp uint32, marker bool, by *Traffic) {
 	e := &s.encode
 	audio := e.header
 	e.header.PayloadType, e.header.Timestamp, e.header.Marker = s.agreed.DTMF, timestamp, marker

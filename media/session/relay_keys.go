@@ -51,7 +51,7 @@ func (s *Session) relayEvent(h relayed, payload []byte, now time.Duration, by *T
 
 	e.header.SequenceNumber = number
 	copy(by.room(), payload)
-	putEvent(s, k.segment, begins, by)
+	s.putEvent(k.segment, begins, by)
 	e.header = next
 	e.followRelayed(number, later(next.Timestamp, k.end), now)
 }

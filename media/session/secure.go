@@ -19,7 +19,7 @@ type encryption struct {
 func (e *encryption) keyed() bool { return e != nil && e.Ready() }
 
 // HadPath reports whether audio could ever pass in a session. With DTLS that takes a handshake, and so packets in both directions.
-func HadPath(s *Session) bool {
+func (s *Session) HadPath() bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return s.source.hadPath || s.encryption.keyed()

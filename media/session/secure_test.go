@@ -116,12 +116,12 @@ func TestPathIsRemembered(t *testing.T) {
 	unkeyed.Profile, unkeyed.Keys.Fingerprint = offeranswer.Profile{Keying: offeranswer.DTLS, ICE: true}, c.Fingerprint()
 	s.Secrets().Fingerprint()
 	apply(t, s, unkeyed, 0)
-	if HadPath(s) {
+	if s.HadPath() {
 		t.Error("there is a path before the handshake")
 	}
 	c.negotiate("one")
 	apply(t, s, unkeyed, 0)
-	if !HadPath(s) {
+	if !s.HadPath() {
 		t.Error("a new handshake has erased the path")
 	}
 }

@@ -83,7 +83,7 @@ func New(c Config) (*System, error) {
 	keeping := serviceaddress.Config{
 		Own: c.Addresses, Accepts: c.Accepts, Moved: handovers.AddressMoved, Ringing: handovers.Ringing, Serve: s.serve,
 		AtStandby: s.atStandby, Returns: s.addressReturns,
-		Listen: func(a netip.Addr) error { return signaling.ListenService(c.Endpoint(), a) }, Clock: c.Clock, Logger: logger,
+		Listen: func(a netip.Addr) error { return c.Endpoint().ListenService(a) }, Clock: c.Clock, Logger: logger,
 	}
 	if len(c.Addresses) > 0 {
 		network, err := serviceaddress.OpenInterface(c.Interface, c.SIP)

@@ -7,7 +7,6 @@ import (
 	"github.com/conclave-voice/conclave/callflow/events"
 	"github.com/conclave-voice/conclave/office/personaldata"
 	"github.com/conclave-voice/conclave/replication/officestate"
-	"github.com/conclave-voice/conclave/store/journal"
 	"github.com/conclave-voice/conclave/store/personal"
 	"github.com/conclave-voice/conclave/store/sqlstore"
 )
@@ -20,7 +19,7 @@ func (s *System) OpenPersonalData(office *officestate.State, hub *events.Hub) {
 	rows := sqlstore.NewPersonalData(s.Store, s.config.Place.Node)
 	s.PersonalData = backend.PersonalData{Store: rows, Eraser: personal.NewEraser(personal.Config{
 		Dir: filepath.Join(s.config.DataDir, ErasuresDir), Store: rows,
-		Holders:  []personal.Holder{personaldata.Holder(office), hub.Erase, journal.DeadLetterHolder(s.Journal)},
+		Holders:  []personal.Holder{personaldata.Holder(office), hub.Erase, s.Journal.DeadLetterHolder()},
 		Restored: office.Reconcile, Available: func() bool { return !s.Breaker.Open() }, Confirm: s.Failover.Confirm,
 		Clock: s.config.Clock, Logger: s.config.Logger.Named("erasure"),
 	})}

@@ -26,13 +26,13 @@ func (l *leg) acknowledge(res *message, cseq uint32, sdp []byte) error {
 	}
 	ack, err := uac.prepareACK(cseq, nil)
 	if err == nil {
-		delayACK(l.dialog, ack, l.request.BeforeACK)
+		l.dialog.delayACK(ack, l.request.BeforeACK)
 	}
 	return err
 }
 
 // delayACK sends an ACK when wait has returned, or else before the dialog's next request.
-func delayACK(d *Dialog, ack sentACK, wait func()) {
+func (d *Dialog) delayACK(ack sentACK, wait func()) {
 	d.uac.owedACK.Store(ack.cseq)
 	release := sync.OnceFunc(func() {
 		_ = ack.flow.send(ack.bytes) // the callee repeats its 2xx
@@ -46,7 +46,7 @@ func delayACK(d *Dialog, ack sentACK, wait func()) {
 }
 
 // OwedACK returns the CSeq of a dialog's INVITE while its ACK waits for DialRequest.BeforeACK, or else 0.
-func OwedACK(d *Dialog) uint32 { return d.uac.owedACK.Load() }
+func (d *Dialog) OwedACK() uint32 { return d.uac.owedACK.Load() }
 
 // SendOwedACK sends that ACK in a restored dialog. A callee who still waits for it would refuse a re-INVITE.
-func SendOwedACK(d *Dialog, cseq uint32) error { return d.uac.acknowledge(cseq, nil) }
+func (d *Dialog) SendOwedACK(cseq uint32) error { return d.uac.acknowledge(cseq, nil) }

@@ -40,7 +40,7 @@ func TestTheACKOfASuddenAnswerWaits(t *testing.T) {
 			case "a takeover":
 				restored, err := serve(t, Config{}, newAnswering()).Restore(t.Context(), d.State(), newRecorder())
 				if err == nil {
-					err = SendOwedACK(restored, OwedACK(d))
+					err = restored.SendOwedACK(d.OwedACK())
 				}
 				if err != nil {
 					t.Fatal(err)

@@ -17,7 +17,7 @@ type serviceSockets struct {
 
 // ListenService serves SIP over UDP at a service address, on the port of the endpoint's own address of that family. Call it whenever
 // the address arrives at this machine, before Config.Service has it.
-func ListenService(e *Endpoint, a netip.Addr) error {
+func (e *Endpoint) ListenService(a netip.Addr) error {
 	tr, all := e.transport, &e.transport.service
 	own, err := tr.datagramsTo(netip.AddrPortFrom(a, 0))
 	if err != nil {

@@ -23,15 +23,15 @@ func (e *Endpoint) Probe(ctx context.Context, target string) error {
 
 // ProbeVia is Probe for a target with an outbound proxy or a TLS name.
 func (e *Endpoint) ProbeVia(ctx context.Context, request DialRequest) error {
-	return probe(ctx, e, request, func(status int) bool { return status >= 500 })
+	return e.probe(ctx, request, func(status int) bool { return status >= 500 })
 }
 
 // Probe sends OPTIONS to the hop. Every response but 2xx is a *StatusError.
 func (h NextHop) Probe(ctx context.Context, from *Endpoint) error {
-	return probe(ctx, from, DialRequest{Target: h.Target, TLSName: h.TLSName}, func(status int) bool { return status >= 300 })
+	return from.probe(ctx, DialRequest{Target: h.Target, TLSName: h.TLSName}, func(status int) bool { return status >= 300 })
 }
 
-func probe(ctx context.Context, e *Endpoint, request DialRequest, fails func(status int) bool) error {
+func (e *Endpoint) probe(ctx context.Context, request DialRequest, fails func(status int) bool) error {
 	uri, candidates, err := request.lookUp(ctx)
 	if err == nil {
 		err = e.failover.try(ctx, candidates, func(ctx context.Context, to candidate, responded func()) error {

@@ -12,7 +12,7 @@ import (
 
 // DeadLetterHolder erases personal data from a journal's dead and discarded letters. They can still be requeued, so no charge is
 // lost. It counts nothing, because the count could reveal a withheld number. Protected letters are left to a later sweep.
-func DeadLetterHolder(j *Journal) personal.Holder {
+func (j *Journal) DeadLetterHolder() personal.Holder {
 	return func(set personal.Set, dryRun bool) (personal.Counts, error) {
 		if dryRun {
 			return nil, nil

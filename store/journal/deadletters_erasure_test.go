@@ -28,12 +28,12 @@ func TestErasureLeavesDeadLettersTheirCharges(t *testing.T) {
 	}
 	for name, set := range map[string]personal.Set{"without the database": personal.NewSet(alice), "in the protection period": under(now),
 		"on hold": under(later, store.Hold{ID: "h", CustomerID: "c"})} {
-		_, failed := DeadLetterHolder(j)(set, false)
+		_, failed := j.DeadLetterHolder()(set, false)
 		if letters, err := j.DeadLetters(1); errors.Join(err, failed) != nil || !strings.Contains(string(letters[0].Record), "alice") {
 			t.Errorf("erased %s: %v, %v", name, err, failed)
 		}
 	}
-	_, failed := DeadLetterHolder(j)(under(later), false)
+	_, failed := j.DeadLetterHolder()(under(later), false)
 	letters, unread := j.DeadLetters(1)
 	if err := errors.Join(err, failed, unread); err != nil {
 		t.Fatal(err)

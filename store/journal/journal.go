@@ -259,7 +259,7 @@ func (j *Journal) Close() (err error) {
 }
 
 // Scrub removes delivered records from a journal's queue on the disk. Their retained copies stay.
-func Scrub(j *Journal) error { return j.log.Scrub() }
+func (j *Journal) Scrub() error { return j.log.Scrub() }
 
 // Verify returns an error unless the store answers, and has all that was delivered to it.
 func (j *Journal) Verify(ctx context.Context) error { return j.retention.verify(ctx) }
