@@ -176,7 +176,8 @@ func (c *Credit) set(id store.ParticipantID, p promise) {
 // add adjusts the total promised to an account's stays. The lock is held.
 func (c *Credit) add(account store.AccountID, amount money.Amount) {
 	o := c.owed[account]
-	if o.sum += amount; o.sum == 0 {
+	o.sum += amount
+	if o.sum == 0 {
 		delete(c.owed, account)
 		return
 	}

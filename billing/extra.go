@@ -35,7 +35,8 @@ func (s *Service) AuthorizeExtra(
 ) (*Stay, error) {
 	account, err := s.confirmed(ctx, p.AccountID, func(ctx context.Context, account store.Account) (err error) {
 		var off bool
-		if p.Places, off = account.ExtraLimit(service); off {
+		p.Places, off = account.ExtraLimit(service)
+		if off {
 			return ErrExtraOff
 		}
 		p.Rate, err = s.extraRate(ctx, account, service, accessNumber)

@@ -36,7 +36,8 @@ func (s *Stay) Unserved(since time.Time) { s.meter.unserved = since }
 // StoreGaps tells the store of new gaps, in case another node must make the record. It reports whether there were any.
 func (s *Stay) StoreGaps() bool {
 	p, changed := &s.Participant, s.newGaps
-	if s.newGaps = false; !changed || s.unpaid {
+	s.newGaps = false
+	if !changed || s.unpaid {
 		return changed
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), extendTime)

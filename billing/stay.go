@@ -181,7 +181,8 @@ func (s *Stay) failed(ctx context.Context, a Action, now time.Time) {
 		s.meter.Failed(now)
 		return
 	}
-	if s.lack = s.extendOffline(ctx, s.Participant, a.Total); s.lack != nil {
+	s.lack = s.extendOffline(ctx, s.Participant, a.Total)
+	if s.lack != nil {
 		s.meter.Refused(now)
 	}
 }

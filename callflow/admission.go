@@ -92,7 +92,8 @@ func (e *Engine) admit(ctx context.Context, c *call.Call, in *signaling.Invite) 
 			return rejection
 		}
 	}
-	if c.Party.Trusted = action == store.RuleTrust || fromTrusted; c.Party.Trusted {
+	c.Party.Trusted = action == store.RuleTrust || fromTrusted
+	if c.Party.Trusted {
 		e.identifyAsserted(c, in)
 	}
 	c.Party.Guesser = e.guesserOf(c, in, fromTrusted)

@@ -10,7 +10,7 @@
 //	dialplan, directory  the meaning of a dialled number or name
 //	outbound, trunk      calls to numbers, SIP URIs and SIP users; carriers
 //	hairpin              calls to our own numbers
-//	bridge               the media negotiation between two parties
+//	peermedia            the media negotiation between two parties
 //	emergency, queueing  emergency calls; the queues of the office and of applications
 //	intake, concurrency  overload control, and limits of concurrent calls
 //	transfer, notifier, registrar

@@ -61,7 +61,8 @@ func (e *Engine) identifyRelayed(c *call.Call, in *signaling.Invite) {
 	if !p.Asserted {
 		return
 	}
-	if p.Verstat = identity.Verstat(append(in.Header("P-Asserted-Identity"), in.Header("From")...)); p.Verstat != "" {
+	p.Verstat = identity.Verstat(append(in.Header("P-Asserted-Identity"), in.Header("From")...))
+	if p.Verstat != "" {
 		c.Step("caller", call.OK, "verstat: "+p.Verstat)
 	}
 	var diverted store.CallerIdentity

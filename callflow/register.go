@@ -91,7 +91,8 @@ func (a *registerAttempt) decide() (all []signaling.Registered, rejection *signa
 func (a *registerAttempt) SIPUser(_ context.Context, realm, name string) (user store.SIPUser, err error) {
 	e, guard, flow := a.engine, a.engine.admission.Guard, a.request.Flow()
 	a.guesser = screening.Login(realm, name, flow.Remote.Addr(), a.fromTrusted)
-	if a.locked = guard.Locked(a.guesser); a.locked && e.Registrar.IsPhoneOf(name, flow) {
+	a.locked = guard.Locked(a.guesser)
+	if a.locked && e.Registrar.IsPhoneOf(name, flow) {
 		// A phone does not lose its registration because others behind its NAT have wrong passwords.
 		a.guesser = screening.Login(realm, name, flow.Remote.Addr(), true)
 		a.locked = guard.Locked(a.guesser)
@@ -99,7 +100,8 @@ func (a *registerAttempt) SIPUser(_ context.Context, realm, name string) (user s
 	if !a.final && guard.Undecided(a.guesser) {
 		return user, errUndecided
 	}
-	if user, a.customer = e.Directory.Logins.User(realm, name); a.customer == "" {
+	user, a.customer = e.Directory.Logins.User(realm, name)
+	if a.customer == "" {
 		return user, store.ErrNotFound
 	}
 	return user, nil

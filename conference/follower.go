@@ -113,7 +113,8 @@ func (c *Conference) unfollowed(node store.Place) {
 // publish queues events for all followers. The lock is held.
 func (c *Conference) publish(events []store.ConferenceEvent) {
 	for _, f := range c.followers {
-		if f.waiting = append(f.waiting, events...); len(f.waiting) > maxPendingEvents {
+		f.waiting = append(f.waiting, events...)
+		if len(f.waiting) > maxPendingEvents {
 			f.whole, f.waiting = true, nil
 		}
 		c.notifyFollower(f)

@@ -125,7 +125,8 @@ func (a *Application) execute(ctx context.Context, c *call.Call, k control.Comma
 		o, err = ctl.session.Do(ctx, k)
 	}
 	failedOver := pacing.IsClosed(c.Done()) && c.Live().Status != callinfo.Ended
-	switch o.Call = live.Known; {
+	o.Call = live.Known
+	switch {
 	case errors.Is(err, interp.ErrEnded) && (k.Verb != control.End || failedOver):
 		return o, callinfo.ErrNoCall
 	case errors.Is(err, interp.ErrEnded):

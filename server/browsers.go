@@ -66,7 +66,8 @@ func (c Config) turn() (*turn.Servers, error) {
 		}
 	}
 	secret, err := os.ReadFile(c.Calls.TURNSecretFile)
-	if servers.Secret = bytes.TrimSpace(secret); len(servers.Secret) == 0 {
+	servers.Secret = bytes.TrimSpace(secret)
+	if len(servers.Secret) == 0 {
 		return nil, errors.Join(fmt.Errorf("--turn-secret-file %q: name a file with the secret of the TURN servers",
 			c.Calls.TURNSecretFile), err)
 	}

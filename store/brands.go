@@ -71,7 +71,8 @@ func (e BrandEdit) Apply(b Brand) (_ Brand, err error) {
 		}
 	}
 	if e.Colour != nil {
-		if b.Colour = *e.Colour; b.Colour != "" && !hexColour.MatchString(b.Colour) {
+		b.Colour = *e.Colour
+		if b.Colour != "" && !hexColour.MatchString(b.Colour) {
 			return b, invalid("colour", b.Colour, "write it like #0f6b57")
 		}
 	}

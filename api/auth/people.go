@@ -144,7 +144,8 @@ func editProfile(p *store.Person, in v1.EditPerson) (err error) {
 		}
 	}
 	if in.Role != nil {
-		if p.Role = store.TokenRole(*in.Role); p.Role == store.TokenOperator {
+		p.Role = store.TokenRole(*in.Role)
+		if p.Role == store.TokenOperator {
 			p.CustomerID = ""
 		}
 	}

@@ -99,7 +99,8 @@ func (s *Service) checkSecondFactor(ctx context.Context, p store.Person, code st
 // consumeCode reports whether a TOTP or recovery code is valid, and prevents its reuse.
 func (s *Service) consumeCode(ctx context.Context, p store.Person, code string) (right bool, err error) {
 	_, err = s.cfg.Store.EditPerson(ctx, store.Scope{}, p.ID, func(p *store.Person) error {
-		if p.LastCode, right = checkTOTP(p.Authenticator, code, p.LastCode, s.now()); !right {
+		p.LastCode, right = checkTOTP(p.Authenticator, code, p.LastCode, s.now())
+		if !right {
 			p.RecoveryCodes, right = useRecoveryCode(code, p.RecoveryCodes)
 		}
 		return nil

@@ -105,7 +105,8 @@ func (h *liveCalls) joinConference(ctx context.Context, o *control.CallRequest, 
 		k.AdHoc.Owner = account
 	}
 	opened, err := board.Do(ctx, k)
-	if o.Room, o.Inviter = opened.Room, c.User; err != nil || o.Room == nil || o.Room.AccountID == account {
+	o.Room, o.Inviter = opened.Room, c.User
+	if err != nil || o.Room == nil || o.Room.AccountID == account {
 		return err
 	}
 	if _, err = h.replica.Account(ctx, k.Scope, o.Room.AccountID); errors.Is(err, store.ErrNotFound) {

@@ -233,7 +233,8 @@ func (h carrierResource) addRoute(ctx context.Context, in *struct{ Body v1.NewRo
 	}
 	r := store.Route{ID: store.NewRouteID(), CarrierID: c.ID, Priority: b.Priority, Weight: cmp.Or(b.Weight, 1), Zone: b.Zone}
 	r.Kind, r.Region, r.PIDFLO = store.RouteKind(b.Kind), telephone.Region(strings.ToUpper(b.Country)), b.PIDFLO
-	if r.LocationIDs = b.LocationIDs; r.LocationIDs {
+	r.LocationIDs = b.LocationIDs
+	if r.LocationIDs {
 		if err := h.cluster.Supports(membership.LocationIDs); err != nil {
 			return nil, problem.New(http.StatusConflict, "%s", err)
 		}

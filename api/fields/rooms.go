@@ -213,7 +213,8 @@ func ApplyRoom(r *store.Room, given v1.RoomSettings) {
 		r.Captions = store.CaptionsOff
 	}
 	if given.Keys != nil {
-		if r.Keys = convertKeys[store.Action](*given.Keys); len(r.Keys) == 0 {
+		r.Keys = convertKeys[store.Action](*given.Keys)
+		if len(r.Keys) == 0 {
 			r.Keys = nil // the default keys
 		}
 	}

@@ -125,7 +125,8 @@ func setForwarding(ctx context.Context, d *drafts.Draft, n *store.AccessNumber, 
 		return err
 	}
 	for i, trusted := range f.Trusted {
-		if f.Trusted[i] = strings.TrimSpace(trusted); !routing.IsHost(f.Trusted[i]) {
+		f.Trusted[i] = strings.TrimSpace(trusted)
+		if !routing.IsHost(f.Trusted[i]) {
 			return problem.New(http.StatusUnprocessableEntity,
 				"forwarding: trusted: %q is not a network, address or host name; write 192.0.2.0/24, pbx.example.com or *.example.com", trusted)
 		}

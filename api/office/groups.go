@@ -216,7 +216,8 @@ func setGroupSettings(g *store.Group, b v1.GroupSettings) {
 		g.Extension = strings.TrimSpace(*b.Extension)
 	}
 	if b.Kind != nil {
-		if g.Kind = store.GroupKind(*b.Kind); g.Kind == store.GroupRing {
+		g.Kind = store.GroupKind(*b.Kind)
+		if g.Kind == store.GroupRing {
 			g.MaxWait, g.MaxWaiting, g.WrapUp, g.AnnouncePosition, g.Callback = 0, 0, 0, false, false
 		}
 	}

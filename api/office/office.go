@@ -120,7 +120,8 @@ func setSpeedDials(o *store.Office, changes map[string]string) {
 		o.SpeedDials = map[string]string{}
 	}
 	for digits, to := range changes {
-		if o.SpeedDials[digits] = strings.TrimSpace(to); o.SpeedDials[digits] == "" {
+		o.SpeedDials[digits] = strings.TrimSpace(to)
+		if o.SpeedDials[digits] == "" {
 			delete(o.SpeedDials, digits)
 		}
 	}

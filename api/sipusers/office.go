@@ -21,19 +21,22 @@ func setOffice(ctx context.Context, d *drafts.Draft, u *store.SIPUser, b v1.SIPU
 		u.Extension = strings.TrimSpace(*b.Extension)
 	}
 	if b.PickupGroup != nil {
-		if u.PickupGroup = strings.TrimSpace(*b.PickupGroup); u.PickupGroup != "" {
+		u.PickupGroup = strings.TrimSpace(*b.PickupGroup)
+		if u.PickupGroup != "" {
 			if u.PickupGroup, err = store.CleanName(u.PickupGroup); err != nil {
 				return err
 			}
 		}
 	}
 	if b.VoiceMail != nil {
-		if u.VoiceMail = store.Switch(*b.VoiceMail); u.VoiceMail == "default" {
+		u.VoiceMail = store.Switch(*b.VoiceMail)
+		if u.VoiceMail == "default" {
 			u.VoiceMail = store.SwitchDefault
 		}
 	}
 	if b.Email != nil {
-		if u.Email = strings.TrimSpace(*b.Email); u.Email != "" {
+		u.Email = strings.TrimSpace(*b.Email)
+		if u.Email != "" {
 			if u.Email, _, err = store.CleanEmail(u.Email); err != nil {
 				return err
 			}

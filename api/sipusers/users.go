@@ -133,7 +133,8 @@ func visibleUser(ctx context.Context, db lookup.Store, defaultRealm string, real
 func setCalling(ctx context.Context, d *drafts.Draft, u *store.SIPUser, b v1.SIPUserEdit) (err error) {
 	fields.Apply(&u.CallsOut, b.CallsOut)
 	if b.Name != nil {
-		if u.Name = strings.TrimSpace(*b.Name); u.Name != "" {
+		u.Name = strings.TrimSpace(*b.Name)
+		if u.Name != "" {
 			if u.Name, err = store.CleanName(u.Name); err != nil {
 				return err
 			}

@@ -151,7 +151,8 @@ func (h *holding) answered(r store.LeaseRequest, l *store.Lease) {
 	if r.Revision != h.revision {
 		return
 	}
-	if h.short = l == nil || l.Revision != r.Revision; h.short {
+	h.short = l == nil || l.Revision != r.Revision
+	if h.short {
 		return
 	}
 	more := l.Held.Beyond(r.Keep)

@@ -252,7 +252,8 @@ func (r *reader) period(row spreadsheet.Row, e *entry) (string, error) {
 		case date.Wall.Hour() == 23 && date.Wall.Minute() == 59:
 			date.Wall = date.Wall.Truncate(time.Minute).Add(time.Minute)
 		}
-		if e.until = date.In(zone); !e.until.After(e.From) {
+		e.until = date.In(zone)
+		if !e.until.After(e.From) {
 			return text, fmt.Errorf("it ends before it begins on %s; correct one of the dates", e.From.Format(time.DateOnly))
 		}
 	}

@@ -41,7 +41,8 @@ func unitOf(heading string) unit {
 	u := unit{cents: centWords.MatchString(text)}
 	if parts := perTime.FindStringSubmatch(text); parts != nil {
 		n, _ := strconv.ParseInt(parts[1], 10, 64)
-		switch u.seconds = max(n, 1); {
+		u.seconds = max(n, 1)
+		switch {
 		case parts[3] != "":
 			u.seconds *= 3600
 		case parts[2] == "":

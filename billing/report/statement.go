@@ -81,7 +81,8 @@ func NewStatement(ctx context.Context, db store.Reports, scope store.Scope, m Mo
 	if s.Entries, err = db.ManualEntries(ctx, scope, from, to, MaxEntries+1); err != nil {
 		return s, fmt.Errorf("itemize the statement: %w", err)
 	}
-	if s.MoreEntries = len(s.Entries) > MaxEntries; s.MoreEntries {
+	s.MoreEntries = len(s.Entries) > MaxEntries
+	if s.MoreEntries {
 		s.Entries = s.Entries[:MaxEntries]
 	}
 	byCurrency := map[string][]Line{}

@@ -94,7 +94,8 @@ func (f *captionFeed) send() {
 		body, _ := json.Marshal(batch) // cannot fail for this type
 		err := inform(ctx, captionsType, body)
 		c.Do(func() {
-			if f.busy, f.failed = false, err != nil; f.failed {
+			f.busy, f.failed = false, err != nil
+			if f.failed {
 				f.putBack(batch)
 			}
 		})

@@ -262,7 +262,8 @@ func (p *page) update(now time.Time) {
 		if !u.Self.ClosesAt.IsZero() {
 			u.Now = now.UTC()
 		}
-		if u.Chat, u.Results = chat.Messages, p.results.peek(); changed || len(u.Chat)+len(u.Results) > 0 {
+		u.Chat, u.Results = chat.Messages, p.results.peek()
+		if changed || len(u.Chat)+len(u.Results) > 0 {
 			body, _ := json.Marshal(u) // cannot fail for these types
 			if inform(ctx, updateType, body) == nil {
 				p.results.drop(len(u.Results))

@@ -60,7 +60,8 @@ func (c *Call) Accept(ctx context.Context, in *signaling.Invite, a Acceptance) b
 			c.cancelled(err)
 			return false
 		}
-		if c.Audio.awaitsAnswer = in.Offer() == nil; c.Audio.awaitsAnswer {
+		c.Audio.awaitsAnswer = in.Offer() == nil
+		if c.Audio.awaitsAnswer {
 			c.Step("early-media", OK, "none, because the INVITE has no offer")
 		} else {
 			c.Step("early-media", OK, c.Leg.Agreement())

@@ -27,7 +27,8 @@ func (ch *Charge) Settle(at time.Time, cause store.ReleaseCause) {
 	ch.settleConferencing(e)
 	if stay := ch.Stay; stay != nil {
 		x, rule := stay.End(e, quality)
-		if ch.Stay = nil; c.Answered() {
+		ch.Stay = nil
+		if c.Answered() {
 			ch.settled(x, rule)
 		}
 	}

@@ -70,7 +70,8 @@ const maxRenewing = 32
 func (g *siteGuard) enlist(d signaling.DialogState) bool {
 	_, isTrunk := d.NextHop()
 	if renewing := &g.call.Node.renewing; !g.renews && (isTrunk || d.Network == "UDP" && !d.BehindNAT) {
-		if g.renews = renewing.Add(1) <= maxRenewing; !g.renews {
+		g.renews = renewing.Add(1) <= maxRenewing
+		if !g.renews {
 			renewing.Add(-1)
 		}
 	}

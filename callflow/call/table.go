@@ -55,7 +55,8 @@ func (t *Table) closing(c *Call) chan struct{} {
 }
 
 func (t *Table) insert(c *Call) bool {
-	if c.listed = t.tasks.TryAdd(); c.listed {
+	c.listed = t.tasks.TryAdd()
+	if c.listed {
 		t.calls[c.Row.ID] = c
 	}
 	return c.listed

@@ -20,7 +20,8 @@ func (c *Custody) failed(call store.CallID, e *entry, state []byte, err error) {
 		c.rest(call, e, false)
 		return
 	}
-	if e.refused = errors.Is(err, registry.NotOwner); !e.refused { // otherwise Run notifies or reclaims the call
+	e.refused = errors.Is(err, registry.NotOwner)
+	if !e.refused { // otherwise Run notifies or reclaims the call
 		c.config.Logger.Debug("call state replication failed; retrying", "call", call, "error", err)
 	}
 	if e.state == nil && !e.ended {

@@ -196,7 +196,8 @@ func (p *participant) sendState(st roster.ParticipantState) {
 	defer cancel()
 	p.state = st
 	err := p.service.config.Peers.UpdateState(ctx, p.ingress, p.id, st)
-	if p.stateUnsent = err != nil; p.stateUnsent {
+	p.stateUnsent = err != nil
+	if p.stateUnsent {
 		p.Log().Debug("sending the participant state to the ingress failed", "error", err)
 	}
 }

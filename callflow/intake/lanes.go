@@ -96,7 +96,8 @@ func (l *lanes[T]) remove(party string, call T) {
 func (l *lanes[T]) take(from *lane[T], i int) T {
 	call := from.calls[i].call
 	l.waiting--
-	if from.calls = slices.Delete(from.calls, i, i+1); len(from.calls) == 0 {
+	from.calls = slices.Delete(from.calls, i, i+1)
+	if len(from.calls) == 0 {
 		delete(l.byParty, from.party)
 		l.turns = slices.DeleteFunc(l.turns, func(other *lane[T]) bool { return other == from })
 	}

@@ -36,7 +36,8 @@ func (v *cover) tick(m *Member, now time.Time) {
 		v.since = time.Time{}
 		return
 	}
-	if v.since = call.Earliest(v.since, now); now.Sub(v.since) < uncoveredTime && !m.Joined() {
+	v.since = call.Earliest(v.since, now)
+	if now.Sub(v.since) < uncoveredTime && !m.Joined() {
 		return
 	}
 	c, peer := m.call, m.Identity.peer

@@ -111,7 +111,8 @@ func (m *monitor) poll() {
 	now := m.service.node.Clock.Now()
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	if m.failing = err != nil; m.failing {
+	m.failing = err != nil
+	if m.failing {
 		m.service.node.Logger.Debug("polling the focus failed", "node", m.node.Node, "at", m.node.Site, "error", err)
 		return
 	}

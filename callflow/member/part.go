@@ -51,7 +51,8 @@ type SavedRoom struct {
 func (m part) Save() any {
 	s := Saved{Where: m.route.where, ParticipantState: m.Member.returning(), Stranger: m.route.localOnly, Calling: m.peer.ringing}
 	s.Shown, s.Redial, s.Withheld, s.Use = m.call.Party.Shown, m.transfer, m.Identity.withholds(), m.Identity.use
-	if m.outage.saved = m.outage.lasts() && m.call.Answered(); m.outage.saved {
+	m.outage.saved = m.outage.lasts() && m.call.Answered()
+	if m.outage.saved {
 		s.OutageAfter = max(m.outage.since.Sub(m.call.AnsweredAt()), 1)
 	}
 	if since := m.outage.peerSilent; !since.IsZero() {

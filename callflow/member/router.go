@@ -371,7 +371,8 @@ func (r *router) void(cause store.ReleaseCause) {
 // endVoided ends the stay of a failed attempt. Only the last attempt gets a usage record.
 func (r *router) endVoided(retries bool) {
 	stay, now := r.voided, r.member.call.Now()
-	switch r.voided = nil; {
+	r.voided = nil
+	switch {
 	case stay == nil:
 	case retries:
 		stay.Withdraw(now, r.voidCause)

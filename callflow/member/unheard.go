@@ -41,7 +41,8 @@ func (u *unheardDTMF) take() []timedDTMF {
 
 // lost notes how long the focus had been silent, and the digits that were relayed to it as RTP events.
 func (u *unheardDTMF) lost(now time.Time, silence time.Duration, relayed []timedDTMF) {
-	if u.deafSince = now.Add(-silence); u.deafSince.Before(u.heardAt) {
+	u.deafSince = now.Add(-silence)
+	if u.deafSince.Before(u.heardAt) {
 		u.deafSince = u.heardAt // repeating a *6 that was heard would unmute the caller
 	}
 	if u.unconfirmed {

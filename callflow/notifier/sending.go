@@ -128,7 +128,8 @@ func (s *Service) nextTurn(p *phone) (_ turn, found bool) {
 	defer s.mu.Unlock()
 	for len(p.queue) > 0 && p.senders <= p.window() && s.sending.Err() == nil {
 		sub := p.queue[0]
-		if p.queue = p.queue[1:]; len(p.queue) == 0 {
+		p.queue = p.queue[1:]
+		if len(p.queue) == 0 {
 			p.queue = nil
 		}
 		if sub.queuedAt != p {

@@ -39,7 +39,8 @@ func (r *ringingAgents) reserve(c *call.Call, bridge store.RoomID) (release func
 	return func() {
 		r.mu.Lock()
 		defer r.mu.Unlock()
-		if r.offers[agent] = (agentOffer{bridge, r.offers[agent].phones - 1}); r.offers[agent].phones == 0 {
+		r.offers[agent] = (agentOffer{bridge, r.offers[agent].phones - 1})
+		if r.offers[agent].phones == 0 {
 			delete(r.offers, agent)
 		}
 	}, true

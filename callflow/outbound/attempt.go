@@ -66,7 +66,8 @@ func (d *Dialer) newAttempt(permit *gate.Permit, in Invitation) (*attempt, error
 	}
 	c.Failover.NoGrace = in.Waiting.answered || in.Waiting.transferee // the next focus calls a transfer's target again
 	c.Step("invitation", call.OK, in.By)
-	if c.Charge.Stay = permit.Stay(); c.Charge.Stay == nil {
+	c.Charge.Stay = permit.Stay()
+	if c.Charge.Stay == nil {
 		c.Charge.Stay = d.node.Billing.Unpaid(d.Participant(in.Room, in.id, in.Role, c.Row.From, c.Row.To))
 	}
 	a.free = func() {}
@@ -99,7 +100,8 @@ func (d *Dialer) prepare(c *call.Call, permit *gate.Permit, in *Invitation) (*at
 
 func (d *Dialer) attach(c *call.Call, in *Invitation) *attempt {
 	a := &attempt{dialer: d, call: c, in: in}
-	if c.Party.ByAddress = in.Contact != ""; c.Party.ByAddress && !strings.Contains(in.Contact, ":") {
+	c.Party.ByAddress = in.Contact != ""
+	if c.Party.ByAddress && !strings.Contains(in.Contact, ":") {
 		c.Party.User, c.Party.Customer = in.Contact, c.Row.CustomerID
 	}
 	c.Attach(a)

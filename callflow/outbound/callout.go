@@ -58,7 +58,8 @@ func (d *Dialer) callOut(want conference.CallOut) {
 // forward makes an invitation the second call of a two-party room, whose first party has a name.
 func forward(in *Invitation, name string) {
 	f := in.Room.Forward
-	switch in.Waiting.covered = true; {
+	in.Waiting.covered = true
+	switch {
 	case f.Caller != nil:
 		in.Caller = *f.Caller
 	case name == call.Anonymous:

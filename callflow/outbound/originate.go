@@ -127,7 +127,8 @@ func (d *Dialer) present(ctx context.Context, in *Invitation, account store.Acco
 		audience = identity.Host
 	}
 	if audience == identity.Carrier || in.Caller.Number+in.Caller.User == "" {
-		if payer.Default = d.OwnNumber(ctx, in.Caller.Outside, account.CustomerID); payer.Default == "" {
+		payer.Default = d.OwnNumber(ctx, in.Caller.Outside, account.CustomerID)
+		if payer.Default == "" {
 			payer.Default, err = d.config.Trunks.Shown(ctx, in.Room.Room, account)
 		}
 	}

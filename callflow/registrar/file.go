@@ -83,7 +83,8 @@ func (f *File) Run(ctx context.Context) error {
 		if err != nil && !f.failing {
 			f.Logger.Warn("saving the registrations failed; a restart would forget them", "file", f.Path, "error", err)
 		}
-		if f.failing = err != nil; f.failing {
+		f.failing = err != nil
+		if f.failing {
 			f.close()
 		}
 	}

@@ -151,7 +151,8 @@ func (t *Table) put(b Binding, source uint64) {
 		e.formerURI = e.URI
 	}
 	e.Binding, e.change, e.source = b, t.last, source
-	if t.log = append(t.log, logged{t.last, e}); len(t.log) > 2*t.size {
+	t.log = append(t.log, logged{t.last, e})
+	if len(t.log) > 2*t.size {
 		t.log = slices.DeleteFunc(t.log, logged.obsolete)
 	}
 }
@@ -170,7 +171,8 @@ func (t *Table) add(user string) *entry {
 }
 
 func (t *Table) remove(e *entry) {
-	if t.users[e.User] = slices.DeleteFunc(t.users[e.User], func(o *entry) bool { return o == e }); len(t.users[e.User]) == 0 {
+	t.users[e.User] = slices.DeleteFunc(t.users[e.User], func(o *entry) bool { return o == e })
+	if len(t.users[e.User]) == 0 {
 		delete(t.users, e.User)
 	}
 	e.change = 0

@@ -42,7 +42,8 @@ func (s *Service) Request(c *call.Call, to string, report func(*Refusal)) *Refus
 // reportStatus sends the outcome of the pending transfer to whoever has asked for it.
 func (t *transferor) reportStatus(status int, reason string) {
 	report := t.report
-	switch t.report = nil; {
+	t.report = nil
+	switch {
 	case report == nil:
 		if t.sub == nil {
 			t.sub = &subscription{call: t.call, to: t.call.Leg.Dialog().RestoreRefer(t.pending.EventID)}

@@ -73,7 +73,8 @@ func (t *transferor) refer(sub *subscription) {
 		return
 	}
 	// A PBX may send its REFER right behind its answer.
-	if t.sub, t.deferred = sub, t.member.Joining(); !t.deferred {
+	t.sub, t.deferred = sub, t.member.Joining()
+	if !t.deferred {
 		t.begin()
 	}
 }
@@ -167,7 +168,8 @@ func (t *transferor) checkFocus() {
 	if t.pending == nil || t.member.Conference() == t.pending.Conference {
 		return
 	}
-	if t.resumed = t.member.TransferResumes(t.pending.ID); !t.resumed {
+	t.resumed = t.member.TransferResumes(t.pending.ID)
+	if !t.resumed {
 		t.finish(503, "the call has moved to another node")
 	}
 }

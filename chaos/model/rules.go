@@ -88,7 +88,8 @@ func (s *State) ring(call int, x, y Endpoint) {
 
 // ringing makes the actor's ringing leg that of the step, and returns its call.
 func (s *State) ringing(e Endpoint) (call int, is bool) {
-	if s.Act.Leg, is = s.only(e.Name, Ringing); !is {
+	s.Act.Leg, is = s.only(e.Name, Ringing)
+	if !is {
 		return None, false
 	}
 	return s.Legs[s.Act.Leg].Call, true

@@ -92,7 +92,8 @@ func (f *faults) carryOut(i int, step scenario.Step) error {
 	}
 	ends := step.At + step.For
 	if step.Aim.Verb != "" {
-		if seen.Missed = !f.aims.await(f.ctx, scenario.Step{Aim: step.Aim, Fault: fault}); seen.Missed {
+		seen.Missed = !f.aims.await(f.ctx, scenario.Step{Aim: step.Aim, Fault: fault})
+		if seen.Missed {
 			f.Say("%v: nobody there %s within %v, so the fault comes without that step", f.since(), step.Aim.Verb, scenario.AimTime)
 		}
 		ends = time.Since(f.began) + step.For

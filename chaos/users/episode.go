@@ -150,7 +150,8 @@ func (e *episode) nodes() (all []string) {
 // await polls until nothing is missing any more. It gives up at once if the state cannot come about.
 func (e *episode) await(ctx context.Context, next model.State, missing func() error) error {
 	for {
-		if e.seen.Loss = e.lost(next); e.seen.Loss != nil {
+		e.seen.Loss = e.lost(next)
+		if e.seen.Loss != nil {
 			return fmt.Errorf("the call of %s has ended: %s", e.legs[e.seen.Loss.Leg].phone.Name, e.seen.Loss.Reason)
 		}
 		err := missing()

@@ -91,7 +91,8 @@ func (w *walker) breakNodes(s *scenario.Step, site scenario.Site, node string) {
 			s.Full, s.ReadOnly, s.Failing, s.Slow = false, false, false, 200*time.Millisecond
 		}
 	}
-	switch w.free[site.Name] = s.At + s.For + calm; {
+	w.free[site.Name] = s.At + s.For + calm
+	switch {
 	case s.Kind == scenario.Upgrade:
 		w.free[site.Name] = s.At + upgrading
 	case s.Aim.Verb != "":

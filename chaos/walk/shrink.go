@@ -73,7 +73,8 @@ func shifted(s scenario.Scenario, earlier time.Duration) scenario.Scenario {
 // moved are the pauses that still fit into a run when they come earlier, as its faults do.
 func moved(pauses []scenario.Pause, earlier, lasts time.Duration) (kept []scenario.Pause) {
 	for _, p := range pauses {
-		if p.At -= earlier; p.At >= 0 && p.At+p.For < lasts {
+		p.At -= earlier
+		if p.At >= 0 && p.At+p.For < lasts {
 			kept = append(kept, p)
 		}
 	}

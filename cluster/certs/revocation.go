@@ -296,7 +296,8 @@ func (b *Bundle) Learn(lists Lists) (changed bool, err error) {
 	b.changing.Lock()
 	defer b.changing.Unlock()
 	c := *b.now.Load()
-	if c.revoked, changed = c.revoked.Join(lists); !changed {
+	c.revoked, changed = c.revoked.Join(lists)
+	if !changed {
 		return false, nil
 	}
 	b.now.Store(&c)

@@ -6,7 +6,7 @@ import (
 	"slices"
 )
 
-// AdminCommand is an admin command about a node or a site: a drain, a removal, or a reachability override. It holds until the next order
+// AdminCommand is a command about a node or a site: a drain, a removal, or a reachability override. It holds until the next command
 // of its kind and name, across restarts, and also for nodes that were down when it was given. It is both an op and the state that
 // the registry keeps.
 type AdminCommand struct {
@@ -27,7 +27,7 @@ type AdminCommand struct {
 	// assigns the number. An op relayed from another site has that site's number, and changes nothing if it is older.
 	Serial uint64 `json:"Serial"`
 	// Floor is a lower bound for the epochs that this registry assigns from now on, so that a room's epochs keep growing when it
-	// moves between sites. A new order about the registry's own site raises it to the highest epoch assigned here.
+	// moves between sites. A new command about the registry's own site raises it to the highest epoch assigned here.
 	Floor uint64 `json:"Floor"`
 }
 
@@ -41,7 +41,7 @@ const (
 	Verdict   AdminKind = 3 // overrides this site's reachability verdict on another site
 )
 
-// Mode is the override that a Verdict order sets.
+// Mode is the override that a Verdict command sets.
 type Mode uint8
 
 // The modes. ModeAuto cancels an override.
@@ -51,7 +51,7 @@ const (
 	ModeDown Mode = 2
 )
 
-// RemoveNode returns the order that removes a node from its site for good. It is a drain with ModeDown, which an ordinary drain
+// RemoveNode returns the command that removes a node from its site for good. It is a drain with ModeDown, which an ordinary drain
 // never has, so earlier versions can read it, and drain the node if it comes back.
 func RemoveNode(node string) AdminCommand {
 	return AdminCommand{Kind: DrainNode, Name: node, On: true, Mode: ModeDown}
@@ -143,7 +143,7 @@ func (s *State) Removed(node string) bool {
 	return s.adminCommands[adminKey{DrainNode, node}] == RemoveNode(node)
 }
 
-// AdminCommands returns the orders in force, and the last order of each site whose drain has ended, sorted by kind and name.
+// AdminCommands returns the commands in force, and the last command of each site whose drain has ended, sorted by kind and name.
 func (s *State) AdminCommands() []AdminCommand {
 	list := make([]AdminCommand, 0, len(s.adminCommands))
 	for _, o := range s.adminCommands {

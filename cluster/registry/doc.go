@@ -16,7 +16,7 @@
 //     that the command gives. The floor is the highest epoch in the database, in case all disks of the site were lost.
 //   - A node is known by its [Instance]: name and incarnation. A higher incarnation ends the earlier one. A lower one
 //     is refused as stale.
-//   - An admin command ([Order]) holds until the next one of its kind and name. A draining node gets no rooms, however
+//   - An admin command ([AdminCommand]) holds until the next one of its kind and name. A draining node gets no rooms, however
 //     often it restarts; nor does any node of a draining site. Commands about a site's drain have serial numbers, and
 //     an older one changes nothing. A removed node ([RemoveNode]) also drains, and never votes.
 //   - The version of a dialog only grows. Only its owner changes or drops it. Another node takes it over by naming the

@@ -104,7 +104,7 @@ func (n NodeGone) apply(s *State) Result {
 
 func (n NodeGone) again(_ *State, r Result) Result { return r }
 
-// Drain sets whether a run of a node takes new rooms; its current rooms stay. Earlier versions wrote it. An [Order] does the same,
+// Drain sets whether a run of a node takes new rooms; its current rooms stay. Earlier versions wrote it. An [AdminCommand] does the same,
 // and outlives the run.
 type Drain struct {
 	Instance

@@ -17,7 +17,7 @@ type (
 	asUserKey struct{}
 )
 
-// WithToken attaches a user's API token to the admin commands ([Order]) that are sent with the context.
+// WithToken attaches a user's API token to the admin commands ([CallAsUser]) that are sent with the context.
 func WithToken(ctx context.Context, token string) context.Context {
 	return context.WithValue(ctx, tokenKey{}, token)
 }

@@ -135,7 +135,8 @@ func (p *Port) Next() (Event, bool) {
 		return Event{}, false
 	}
 	e := p.events[0]
-	if p.events = p.events[1:]; len(p.events) == 0 {
+	p.events = p.events[1:]
+	if len(p.events) == 0 {
 		p.events = nil
 	}
 	return e, true

@@ -186,7 +186,8 @@ func accumulate(sum, pcm []int32) {
 
 // addBackground adds announcements and comfort noise to a mix. comfort may be nil.
 func (m *Mixer) addBackground(to *mix, sum []int32, comfort []int16) {
-	if to.announcing = to.room.playing(); to.announcing {
+	to.announcing = to.room.playing()
+	if to.announcing {
 		to.room.next(sum, m.rate.now)
 	}
 	if comfort != nil {

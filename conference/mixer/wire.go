@@ -68,10 +68,12 @@ func (p *Port) SetName(name string) { p.name = name }
 func (p *Port) takeWire(m *Mixer) {
 	p.rate = wireRate
 	status := playout.Voice
-	if p.in = p.wire.pull(m, wireRate); p.in == nil {
+	p.in = p.wire.pull(m, wireRate)
+	if p.in == nil {
 		p.in, status = m.silence(wireRate), playout.Silence
 	}
-	if p.input.may = p.mode.Speaks; p.input.may {
+	p.input.may = p.mode.Speaks
+	if p.input.may {
 		p.input.listen(p.in, p.rate, status, m.config.AutoGain)
 	}
 }

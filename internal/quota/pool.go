@@ -47,7 +47,8 @@ func (p *Pool[Owner]) Take(owner Owner, n int) (release func(), err error) {
 
 func (p *Pool[Owner]) add(owner Owner, n int) {
 	p.used += n
-	if p.held[owner] += n; p.held[owner] == 0 {
+	p.held[owner] += n
+	if p.held[owner] == 0 {
 		delete(p.held, owner)
 	}
 }

@@ -94,7 +94,8 @@ func transitions(from, horizon time.Time) (list []transition) {
 func foldIntoRules(all []transition) (single []transition, ruled []Change) {
 	for begin := 0; begin+2*ruleYears <= len(all); begin++ {
 		one, other := all[begin].Change, all[begin+1].Change
-		if one.Rule, other.Rule = yearlyRule(all[begin:]), yearlyRule(all[begin+1:]); one.Rule != "" && other.Rule != "" {
+		one.Rule, other.Rule = yearlyRule(all[begin:]), yearlyRule(all[begin+1:])
+		if one.Rule != "" && other.Rule != "" {
 			return all[:begin], []Change{one, other}
 		}
 	}

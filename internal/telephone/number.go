@@ -68,7 +68,8 @@ func (c Country) Read(user string) Number {
 		if context := parameter(parameters, "phone-context"); context != "" {
 			c = c.of(context)
 		}
-		if n.global = c.international(digits); n.global != "" {
+		n.global = c.international(digits)
+		if n.global != "" {
 			n.national = c.within(n.global)
 		}
 	}

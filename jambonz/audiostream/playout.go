@@ -130,12 +130,14 @@ func (p *playout) pull(frame []int16) bool {
 	if p.ahead >= len(frame) || p.waited > partialFrameTicks {
 		for n < len(frame) && len(p.pieces) > 0 {
 			copied := copy(frame[n:], p.pieces[0])
-			if n, p.pieces[0] = n+copied, p.pieces[0][copied:]; len(p.pieces[0]) == 0 {
+			n, p.pieces[0] = n+copied, p.pieces[0][copied:]
+			if len(p.pieces[0]) == 0 {
 				p.pieces[0], p.pieces = nil, p.pieces[1:]
 			}
 		}
 		clear(frame[n:])
-		if p.ahead, p.played = p.ahead-n, p.played+n; p.ahead == 0 {
+		p.ahead, p.played = p.ahead-n, p.played+n
+		if p.ahead == 0 {
 			p.free()
 		}
 	}

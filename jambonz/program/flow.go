@@ -59,7 +59,8 @@ func (f *flow) next() (ctx context.Context, do step) {
 	case <-f.more:
 	default:
 	}
-	if do, f.urgent = f.urgent, nil; do == nil {
+	do, f.urgent = f.urgent, nil
+	if do == nil {
 		if len(f.state.Verbs) == 0 {
 			return nil, nil
 		}

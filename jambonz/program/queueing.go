@@ -127,7 +127,8 @@ func (qs *queues) queue(
 	}
 	qs.mu.Lock()
 	defer qs.mu.Unlock()
-	switch qs.waiter = nil; {
+	qs.waiter = nil
+	switch {
 	case errors.Is(context.Cause(ctx), errReplaced):
 		return nil, "leave"
 	case ctx.Err() != nil:

@@ -90,7 +90,8 @@ func (c *cache) remove(element *list.Element) {
 	s.recent.Remove(element)
 	delete(c.byKey, e.key)
 	c.length -= e.weight()
-	if s.length -= e.weight(); s.length == 0 {
+	s.length -= e.weight()
+	if s.length == 0 {
 		delete(c.shelves, e.customer)
 	}
 }

@@ -37,7 +37,8 @@ func (l *Library) Playlist(customer store.CustomerID) *Playlist {
 
 // Add accounts for a sound of the library, or returns the limit that it exceeds as an error.
 func (p *Playlist) Add(sound prompt.Recording) error {
-	switch p.length += lengthOf(sound); {
+	p.length += lengthOf(sound)
+	switch {
 	case p.length > maxPlaylist:
 		return fmt.Errorf("the sounds are longer than the limit of %v for one verb; play them by several", maxPlaylist)
 	case p.length <= freeLength || lengthOf(sound) == 0:

@@ -59,7 +59,8 @@ func mayRequest(name, value string) bool {
 }
 
 func (r *Request) check() error {
-	if r.Method = strings.ToUpper(r.Method); !slices.Contains(requestMethods, r.Method) {
+	r.Method = strings.ToUpper(r.Method)
+	if !slices.Contains(requestMethods, r.Method) {
 		return fmt.Errorf("the method %.20q is not allowed; use %s", r.Method, strings.Join(requestMethods, ", "))
 	}
 	size := len(r.Body)

@@ -60,7 +60,8 @@ func inboundOf(offer []byte, answer stream, formats []codec.Format, agreed Media
 		if !known {
 			continue
 		}
-		if c.offered, known = offeredType(ours, formats[slices.IndexFunc(formats, p.matches)], p.number); known {
+		c.offered, known = offeredType(ours, formats[slices.IndexFunc(formats, p.matches)], p.number)
+		if known {
 			in.choices = append(in.choices, c)
 			differs = differs || int(c.offered) != agreed.Format.PayloadType || c.format != agreed.Format
 		}

@@ -99,7 +99,8 @@ func (n Numbers) number(formats []codec.Format) (numbered []codec.Format, events
 	events = uint8(pick(telephoneEvent, 8000, offeredEvent))
 	for _, f := range formats {
 		if f.PayloadType < 0 {
-			if f.PayloadType = pick(f.Name, f.ClockRate, 0); f.PayloadType == 0 {
+			f.PayloadType = pick(f.Name, f.ClockRate, 0)
+			if f.PayloadType == 0 {
 				continue // all are taken
 			}
 		}

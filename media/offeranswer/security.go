@@ -113,7 +113,8 @@ func (d *description) security(m *section, l Local) (p Profile, k Keys, err erro
 	case l.Secrets == nil, !m.secure() && !l.Opportunistic && l.Profile.Keying == Plain:
 		return p, k, nil
 	}
-	if k.Fingerprint = d.fingerprint(m); k.Fingerprint != "" && m.secure() {
+	k.Fingerprint = d.fingerprint(m)
+	if k.Fingerprint != "" && m.secure() {
 		p.Keying, p.Client = DTLS, d.isDTLSClient(m, l.Profile.Client)
 	} else if c, found := m.crypto(); found {
 		p.Keying, p.Suite, p.Tag, k = SDES, c.suite, c.tag, Keys{Master: c.master, MKI: c.mki}

@@ -120,7 +120,8 @@ func New(config Config) *Buffer {
 	}
 	b.native, _ = c.Decoder.(codec.Concealer)
 	b.recoverer, _ = c.Decoder.(codec.Recoverer)
-	if b.sizer, _ = c.Decoder.(codec.Sizer); b.sizer == nil || b.native != nil {
+	b.sizer, _ = c.Decoder.(codec.Sizer)
+	if b.sizer == nil || b.native != nil {
 		b.ahead = make([]int16, samples(Frame+longestShift+maxPtime, c.SampleRate))
 	}
 	return b

@@ -225,7 +225,8 @@ func (b *Buffer) try(into []int16) int {
 
 // took dequeues the first packet, which gave got samples.
 func (b *Buffer) took(got int) {
-	if b.damaged = got == 0; b.damaged {
+	b.damaged = got == 0
+	if b.damaged {
 		b.stats.Malformed++
 	} else {
 		b.packet = int64(got)

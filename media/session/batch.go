@@ -50,7 +50,8 @@ func (p *packer) batchable() *g722.Encoder {
 
 // add reports whether the batch has accepted the frame. The lock of p's owner is held.
 func (b *encodeBatch) add(lane encodeLane, p *packer, pcm []int16) bool {
-	if lane.encoder = p.batchable(); lane.encoder == nil || b == nil || len(pcm) != g722.FrameSamples {
+	lane.encoder = p.batchable()
+	if lane.encoder == nil || b == nil || len(pcm) != g722.FrameSamples {
 		return false
 	}
 	b.work.Load(len(b.lanes), lane.encoder, pcm)

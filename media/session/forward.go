@@ -120,7 +120,8 @@ func (t *Traffic) Forward(now time.Duration) {
 		return
 	}
 	defer func(ofTick bool) { t.in.Stalled = ofTick }(t.in.Stalled)
-	if t.in.Stalled = gap > forwardStall; t.in.Stalled {
+	t.in.Stalled = gap > forwardStall
+	if t.in.Stalled {
 		t.stalled = now
 	}
 	ready := t.watcher.Poll(t.in)

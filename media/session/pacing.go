@@ -44,7 +44,8 @@ func (e *encoding) pace(now, length time.Duration) time.Duration {
 	if e.rest == 0 {
 		return 0
 	}
-	if e.due += length; e.due < now || e.due >= now+FrameTime {
+	e.due += length
+	if e.due < now || e.due >= now+FrameTime {
 		e.due = now
 	}
 	return e.due - now

@@ -236,7 +236,8 @@ func (s *Session) changeFormat(m offeranswer.Media) error {
 	s.decode.known, s.decode.comfort = false, comfort{}
 	s.metering.codec, s.metering.begin = quality.CodecNamed(m.Format.Name, m.Format.SampleRate), quality.Counts{}
 	s.encode.memory, s.encode.shared = !c.Stateless, nil
-	if s.encode.pauses = m.Format.UsesDTX(); s.encode.pauses {
+	s.encode.pauses = m.Format.UsesDTX()
+	if s.encode.pauses {
 		s.decode.buffer.ExpectDTX()
 	}
 	s.encode.pack = packer{encoder: encoder}

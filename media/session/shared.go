@@ -98,7 +98,8 @@ func (sh *Shared) encode(pcm []int16, batch *encodeBatch) error {
 	if loss, due := sh.loss.frame(); due {
 		sh.pack.protect(loss)
 	}
-	if sh.batched = batch.add(encodeLane{shared: sh}, &sh.pack, pcm); sh.batched {
+	sh.batched = batch.add(encodeLane{shared: sh}, &sh.pack, pcm)
+	if sh.batched {
 		return nil
 	}
 	sh.pack.add(pcm)

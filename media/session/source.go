@@ -168,7 +168,8 @@ func (s *source) certain() bool {
 // updateConsent counts the time during which the SDP's address is unconfirmed. It is called periodically, and before any change.
 func (s *source) updateConsent(now time.Duration) {
 	if blind := !s.sure && s.left > 0 && s.signalled.IsValid(); blind && (s.to == s.signalled || s.also.IsValid()) {
-		if s.left -= now - s.looked; s.left <= 0 {
+		s.left -= now - s.looked
+		if s.left <= 0 {
 			s.updateTargets()
 		}
 	}

@@ -55,7 +55,8 @@ func (s *agentSession) selectQueues(ctx context.Context) (err error) {
 	ctx, cancel := c.Node.StoreContext(ctx)
 	defer cancel()
 	var customer store.CustomerID
-	if s.agent, customer = names.User(ctx, c.Party.User); customer != c.Target.CustomerID {
+	s.agent, customer = names.User(ctx, c.Party.User)
+	if customer != c.Target.CustomerID {
 		return fmt.Errorf("read SIP user %q: %w", c.Party.User, store.ErrNotFound)
 	}
 	if key := strings.TrimSuffix(c.Target.Feature.Argument, "#"); key != "" {

@@ -92,7 +92,8 @@ func (s *forwardingSession) Start() {
 	ctx, cancel := c.Node.StoreContext(context.Background())
 	defer cancel()
 	var customer store.CustomerID
-	if s.user, customer = s.app.directory.User(ctx, c.Party.User); customer != c.Target.CustomerID {
+	s.user, customer = s.app.directory.User(ctx, c.Party.User)
+	if customer != c.Target.CustomerID {
 		c.Step("forwarding", call.Failed, "the SIP user cannot be read, or has been removed")
 		c.Release(store.CauseError, prompt.ServiceError)
 		return

@@ -148,7 +148,8 @@ func (r *retriever) authorize() error {
 	if err != nil {
 		return err
 	}
-	if c.Charge.Stay = permit.Stay(); c.Charge.Stay == nil {
+	c.Charge.Stay = permit.Stay()
+	if c.Charge.Stay == nil {
 		c.Charge.Stay = c.Node.Billing.Unpaid(c.Charge.Participant(store.NewParticipantID()))
 	}
 	c.Charge.Stay.Answered(ctx, c.AnsweredAt(), store.Carriage{})

@@ -94,7 +94,8 @@ func (r *registrations) index(k officestate.Key) {
 	if old, had := r.names[k]; had {
 		affected = append(affected, old)
 		delete(r.names, k)
-		if r.byName[old] = slices.DeleteFunc(r.byName[old], func(e registered) bool { return e.Key == k }); len(r.byName[old]) == 0 {
+		r.byName[old] = slices.DeleteFunc(r.byName[old], func(e registered) bool { return e.Key == k })
+		if len(r.byName[old]) == 0 {
 			delete(r.byName, old)
 		}
 	}

@@ -338,7 +338,8 @@ func (b *Board) hide(id store.CallID, c *changes) {
 	}
 	delete(b.calls, id)
 	names := b.parties[d.Customer]
-	if names[d.Name] = slices.DeleteFunc(names[d.Name], func(other store.CallID) bool { return other == id }); len(names[d.Name]) == 0 {
+	names[d.Name] = slices.DeleteFunc(names[d.Name], func(other store.CallID) bool { return other == id })
+	if len(names[d.Name]) == 0 {
 		delete(names, d.Name)
 	}
 	if len(names) == 0 {

@@ -149,7 +149,8 @@ func (l *Log[K]) page(after Cursor, limit int) (_ Page[K], changed <-chan struct
 	}
 	first, _ := slices.BinarySearchFunc(l.entries, p.Next.Position+1, func(e entry[K], at uint64) int { return cmp.Compare(e.position, at) })
 	for _, e := range l.entries[first:] {
-		if p.More = len(p.Items) == limit; p.More {
+		p.More = len(p.Items) == limit
+		if p.More {
 			return p, nil
 		}
 		p.Next.Position = e.position

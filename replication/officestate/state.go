@@ -346,7 +346,8 @@ func (s *State) put(r Record) {
 
 func (s *State) account(b budget, growth int) {
 	s.allBytes += growth
-	if s.bytes[b] += growth; s.bytes[b] == 0 {
+	s.bytes[b] += growth
+	if s.bytes[b] == 0 {
 		delete(s.bytes, b)
 	}
 }

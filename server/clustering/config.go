@@ -109,7 +109,8 @@ func (c Config) check(node string) (checkedConfig, error) {
 		return r, err
 	}
 	var known bool
-	if r.role, known = roles[c.Role]; !known {
+	r.role, known = roles[c.Role]
+	if !known {
 		return r, fmt.Errorf("--role %q: write all, edge (takes calls, hosts no conference) or processing", c.Role)
 	}
 	return r, nil

@@ -11,7 +11,8 @@ func (g *Guard) addDeferred(who Guesser, n int) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	for _, k := range who.keys() {
-		if g.deferred[k] += n; g.deferred[k] == 0 {
+		g.deferred[k] += n
+		if g.deferred[k] == 0 {
 			delete(g.deferred, k)
 		}
 	}

@@ -160,7 +160,8 @@ func (w *dialogWorker) next() (event, duty) {
 	}
 	if len(w.queue) > 0 {
 		ev := w.queue[0]
-		if w.queue = w.queue[1:]; len(w.queue) == 0 {
+		w.queue = w.queue[1:]
+		if len(w.queue) == 0 {
 			w.queue = nil
 		}
 		return ev, take

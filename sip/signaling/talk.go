@@ -21,7 +21,8 @@ func (all *earlyDialogs) reportAlerting(b *earlyDialog, res *message) {
 	if alerting == nil || b.talks {
 		return
 	}
-	if b.talks = res.hasToken("allow-events", "talk"); !b.talks {
+	b.talks = res.hasToken("allow-events", "talk")
+	if !b.talks {
 		alerting(nil)
 		return
 	}

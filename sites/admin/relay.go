@@ -248,7 +248,8 @@ func (r *relay) commit(ctx context.Context, orders []registry.AdminCommand) erro
 		if o.Serial <= known {
 			continue
 		}
-		if o.Own = o.Name == r.self.Site; o.Own {
+		o.Own = o.Name == r.self.Site
+		if o.Own {
 			r.executor.applyRelayed(o)
 		}
 		if err := r.group.Administer(ctx, o); err != nil {

@@ -83,7 +83,8 @@ func (o *replayCommands) leavesOut() bool {
 func (o *replayCommands) holds(lost []revision.Header) (held bool, leftOut []revision.Header) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
-	if o.waiting, o.lost = len(o.sum.Holds) > 0, nil; o.waiting {
+	o.waiting, o.lost = len(o.sum.Holds) > 0, nil
+	if o.waiting {
 		o.lost = lost
 	}
 	return o.waiting, o.sum.LeftOut

@@ -274,7 +274,8 @@ func scanToken(r scanner) (t store.APIToken, err error) {
 	var employee store.TokenRole
 	err = r.Scan(&t.ID, &t.Name, &t.Hash, &t.Role, &customer, instant{&t.CreatedAt}, instant{&t.ExpiresAt}, &t.PersonID, &t.Device,
 		&t.AccountID, &t.Customers, asJSON{&t.Ceiling}, &employee, &t.UserKey)
-	switch t.CustomerID = store.CustomerID(customer.String); {
+	t.CustomerID = store.CustomerID(customer.String)
+	switch {
 	case employee != "":
 		t.Role = employee
 	case t.AccountID != "":

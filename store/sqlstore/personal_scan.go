@@ -92,7 +92,8 @@ func (c personalScan) page(ctx context.Context, after []any) (found []personalRo
 	}
 	rooms := map[[2]string]bool{}
 	for _, row := range read {
-		if row.records = 1; c.table.packed {
+		row.records = 1
+		if c.table.packed {
 			c.judgePacked(&row, columns)
 		} else {
 			c.judge(&row, columns)

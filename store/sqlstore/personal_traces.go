@@ -50,7 +50,8 @@ func (c personalScan) judgePacked(row *personalRow, columns []personalColumn) {
 		one.values, one.prose = []string{step.Detail}, int64(flag(isTechnical(step)))
 		c.judge(&one, columns)
 		detail, changes := one.changes[column]
-		if row.own = one.own; one.own || changes {
+		row.own = one.own
+		if one.own || changes {
 			row.steps = append(row.steps, step)
 		}
 		if changes {

@@ -184,7 +184,8 @@ func (t *table[T]) fetched() {
 
 // remember keeps a row as it was first read, so that passes agree.
 func (t *table[T]) remember(r scanner) error {
-	if *t.size += rowSize; *t.size > maxDraft {
+	*t.size += rowSize
+	if *t.size > maxDraft {
 		return errDraftSize
 	}
 	row, err := t.scan(r)

@@ -35,7 +35,8 @@ func insertSpoken(p *pipeline, spoken []store.SpokenLine) {
 	var transcripts, lines [][]any
 	for _, s := range spoken {
 		t, l := s.Transcript, s.Line
-		if t.EndedAt = l.EndedAt; t.EndedAt.After(latest[t.ID].EndedAt) {
+		t.EndedAt = l.EndedAt
+		if t.EndedAt.After(latest[t.ID].EndedAt) {
 			latest[t.ID] = t
 		}
 		lines = append(lines, []any{t.ID, l.ID, l.ConferenceID, l.ParticipantID, l.Speaker, micros(l.StartedAt), micros(l.EndedAt), l.Text})

@@ -33,13 +33,15 @@ func Test(t *testing.T, test func(*testing.T)) {
 func useOneProcessor() (restore func()) {
 	processors.Lock()
 	defer processors.Unlock()
-	if processors.tests++; processors.tests == 1 {
+	processors.tests++
+	if processors.tests == 1 {
 		processors.before = runtime.GOMAXPROCS(1)
 	}
 	return func() {
 		processors.Lock()
 		defer processors.Unlock()
-		if processors.tests--; processors.tests == 0 {
+		processors.tests--
+		if processors.tests == 0 {
 			runtime.GOMAXPROCS(processors.before)
 		}
 	}

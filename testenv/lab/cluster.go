@@ -80,7 +80,8 @@ func (o *Operator) prepare(ctx context.Context, l *Lab) error {
 	if err != nil {
 		return err
 	}
-	if o.token = secret.FindString(out); o.token == "" {
+	o.token = secret.FindString(out)
+	if o.token == "" {
 		return fmt.Errorf("conclave init printed no token: %s", out)
 	}
 	authority := filepath.Join(o.dir, "authority")

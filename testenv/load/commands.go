@@ -102,7 +102,8 @@ func (t *Target) running(ctx context.Context) (calls, conferences []string, err 
 	for _, c := range live.Items {
 		if _, known := whole[c.ConferenceID]; !known {
 			nth := len(whole)
-			if whole[c.ConferenceID] = nth%4 != 1; whole[c.ConferenceID] {
+			whole[c.ConferenceID] = nth%4 != 1
+			if whole[c.ConferenceID] {
 				conferences = append(conferences, "/conferences/"+c.ConferenceID)
 			}
 		}

@@ -173,7 +173,8 @@ func (c *conn) take(b []byte) (n int, next time.Time, err error) {
 		return 0, next, io.EOF
 	}
 	n = copy(b, c.inbox[0].data)
-	if c.inbox[0].data = c.inbox[0].data[n:]; len(c.inbox[0].data) == 0 {
+	c.inbox[0].data = c.inbox[0].data[n:]
+	if len(c.inbox[0].data) == 0 {
 		c.inbox = c.inbox[1:]
 	}
 	return n, next, nil

@@ -87,7 +87,8 @@ func (h Prejoin) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 func (h Prejoin) describe(ctx context.Context, g grant) (details, error) {
 	room, now := g.room, h.Clock.Now()
 	d := details{Name: room.Name, Video: room.Video, Numbers: []number{}}
-	if _, d.Open = room.Schedule.Open(now); !d.Open {
+	_, d.Open = room.Schedule.Open(now)
+	if !d.Open {
 		if next, found := room.Schedule.Next(now); found {
 			d.Start, d.OpensIn = next.Start.UTC(), (next.Start.Sub(now) - room.Schedule.Early).Seconds()
 		}

@@ -82,7 +82,8 @@ func (m *Machine) reassert(f Facts) []Effect {
 	if m.inFlight != noFence || f.Endpoint.ChoosesNode || c.leap == NoLeap && f.Now.Sub(c.sentAt) < ProbeInterval {
 		return nil
 	}
-	if m.guard.savedLease = 0; m.guard.at(f) == Doubtful && c.leap != NoLeap { // the standby site will take it for a fence
+	m.guard.savedLease = 0
+	if m.guard.at(f) == Doubtful && c.leap != NoLeap { // the standby site will take it for a fence
 		m.guard.enter(Fencing, f)
 	}
 	effect := Reassert{c.leap}

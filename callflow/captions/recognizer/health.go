@@ -104,7 +104,8 @@ func (s *Service) probe(ctx context.Context, e *engine) bool {
 		s.config.Logger.Info("the " + e.name + " works again")
 		e.streak = 0
 	}
-	if e.down = err != nil; e.down {
+	e.down = err != nil
+	if e.down {
 		e.lastErr = err
 	}
 	return err == nil

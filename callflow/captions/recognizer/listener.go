@@ -150,7 +150,8 @@ func (l *Listener) nextFrame(ctx context.Context, idle <-chan time.Time) (f fram
 // enqueue begins an utterance. It holds a session even while it waits, which bounds the memory for audio.
 func (l *Listener) enqueue() (j job, queued bool) {
 	s := l.service
-	if j.sink = l.begin(); j.sink == nil {
+	j.sink = l.begin()
+	if j.sink == nil {
 		return j, false
 	}
 	var err error

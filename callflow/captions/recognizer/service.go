@@ -236,7 +236,8 @@ type progress struct {
 }
 
 func (p *progress) add(h hypothesis) {
-	if h.text = cleanText(h.text); h.text == "" || p.finals == maxFinals {
+	h.text = cleanText(h.text)
+	if h.text == "" || p.finals == maxFinals {
 		return
 	}
 	p.report(Result{h.text, h.final, h.confidence, p.audio.timeAt(p.recognized), p.audio.timeAt(p.audio.position)})

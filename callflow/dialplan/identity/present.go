@@ -100,7 +100,8 @@ func toCarrier(caller store.CallerIdentity, payer Payer) Presentation {
 	if caller.Withheld {
 		return p
 	}
-	if p.Number = p.Asserted; p.Number != "" && (forwarded || caller.User != "" && caller.Customer == payer.Customer) {
+	p.Number = p.Asserted
+	if p.Number != "" && (forwarded || caller.User != "" && caller.Customer == payer.Customer) {
 		p.Name = caller.Name
 	}
 	if forwarded { // other headers could switch on a carrier's features at our cost

@@ -53,7 +53,8 @@ func (t Table) choose(applies func(store.Route) bool, chance Chance) []Route {
 			continue
 		}
 		w := Route{Carrier: c, Route: r}
-		if w.Rate, w.Currency = t.Price(c); w.Rate.State != store.RateBlocked || r.Kind == store.RouteEmergency {
+		w.Rate, w.Currency = t.Price(c)
+		if w.Rate.State != store.RateBlocked || r.Kind == store.RouteEmergency {
 			fit = append(fit, w)
 		}
 	}

@@ -57,7 +57,8 @@ func New(c Config) (*Bucket, error) {
 		return nil, errors.New("the URL is not valid: " + form + ", and put the key into the key file") // it may contain a secret
 	}
 	b := &Bucket{}
-	if b.name, b.prefix, _ = strings.Cut(strings.Trim(u.Path, "/"), "/"); b.prefix != "" {
+	b.name, b.prefix, _ = strings.Cut(strings.Trim(u.Path, "/"), "/")
+	if b.prefix != "" {
 		b.prefix += "/"
 	}
 	if err := s3utils.CheckValidBucketName(b.name); err != nil {

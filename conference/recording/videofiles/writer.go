@@ -106,7 +106,8 @@ func (w *writer) handle(e event) error {
 
 func (w *writer) writeFrames(s *stream, now time.Duration) error {
 	for _, f := range s.assembler.Pop(now) {
-		if s.skipping = s.skipping && !f.Key; s.skipping {
+		s.skipping = s.skipping && !f.Key
+		if s.skipping {
 			continue
 		}
 		if err := w.writeFrame(s, f); err == errTooMany || err == errTooFast {
@@ -122,7 +123,8 @@ func (w *writer) writeFrame(s *stream, f frame.Frame) (err error) {
 	if s.file == nil || s.file.codec != f.Codec {
 		w.turnOff(s, f.At)
 		name := fileName(s.source, f.Codec)
-		if s.file = w.files[name]; s.file == nil {
+		s.file = w.files[name]
+		if s.file == nil {
 			s.file, err = w.create(name, s.source, f)
 			return err
 		}

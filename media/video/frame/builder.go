@@ -33,7 +33,8 @@ func newBuilder(c video.Codec) *builder {
 }
 
 func (b *builder) add(payload []byte) error {
-	if b.received += len(payload); b.received > maxSize {
+	b.received += len(payload)
+	if b.received > maxSize {
 		return errMalformed
 	}
 	data, err := b.depacketizer.Unmarshal(payload)

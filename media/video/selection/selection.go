@@ -81,7 +81,8 @@ func Select(candidates []Candidate, r Receiver) Plan {
 	}
 	for i := range shown {
 		c := &candidates[shown[i].Candidate]
-		if shown[i].ladder = ladder(c, r, i == 0); len(shown[i].ladder) == 0 {
+		shown[i].ladder = ladder(c, r, i == 0)
+		if len(shown[i].ladder) == 0 {
 			p.Shed = true
 		}
 		p.Desired += shown[i].cost(c, len(shown[i].ladder))

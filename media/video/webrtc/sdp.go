@@ -68,7 +68,8 @@ func negotiate(offer string) (*negotiation, error) {
 
 func (n *negotiation) add(m *sdp.MediaDescription, slot sfu.Slot) error {
 	s := mediaStream{formats: formatsOf(m)}
-	if s.mid, _ = m.Attribute("mid"); m.MediaName.Media != "video" || s.mid == "" || len(s.formats) == 0 {
+	s.mid, _ = m.Attribute("mid")
+	if m.MediaName.Media != "video" || s.mid == "" || len(s.formats) == 0 {
 		return errors.New("it must be video with a=mid, and have VP8 or H.264 Constrained Baseline")
 	}
 	for _, a := range m.Attributes {

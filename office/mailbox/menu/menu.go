@@ -118,7 +118,8 @@ func (m *Menu) Digit(now time.Time, digit byte) []Effect {
 
 // Played reports that the sounds of the last effect have ended.
 func (m *Menu) Played(now time.Time) []Effect {
-	switch m.now = now; {
+	m.now = now
+	switch {
 	case m.state.played != nil:
 		return m.state.played()
 	case m.state.timeout != nil:

@@ -59,7 +59,8 @@ func videoCommand(shared *options) *cobra.Command {
 }
 
 func (o *videoOptions) check() error {
-	switch o.size, _ = strconv.Atoi(o.roomSize); {
+	o.size, _ = strconv.Atoi(o.roomSize)
+	switch {
 	case o.size < 2 || o.size > video.MaxTiles+1:
 		return fmt.Errorf("--room-size %s: write 2 to %d, so that everybody sees all others", o.roomSize, video.MaxTiles+1)
 	case cameraBitrates[o.height] == 0:

@@ -76,7 +76,8 @@ func (v *viewer) RTP(p *rtp.Packet, arrived time.Time) {
 func (v *viewer) show(t *tile, arrived time.Time) {
 	size := max(len(t.frame)-stampSize, 0)
 	at, found := v.known.find(t.frame[:size])
-	if t.frozen = !found || at.index > 0 && at != t.next; t.frozen {
+	t.frozen = !found || at.index > 0 && at != t.next
+	if t.frozen {
 		v.counts.add(func(all *Tally) { all.Broken++ })
 		return
 	}
