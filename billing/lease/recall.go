@@ -4,10 +4,11 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
+	"slices"
 
 	"github.com/conclave-voice/conclave/internal/fanout"
 	"github.com/conclave-voice/conclave/store"
-	"golang.org/x/sync/errgroup"
 )
 
 // maxRecalls bounds how often leases are recalled for one stay. A second recall gets those that were granted during the first.
@@ -52,12 +53,9 @@ func (k *Keeper) Recall(ctx context.Context, accounts ...store.AccountID) {
 		k.config.Logger.Warn("lease recall failed", "accounts", len(accounts), "error", err)
 		return
 	}
-	var recalling errgroup.Group
-	recalling.SetLimit(recallsAtOnce)
-	for account, list := range holders {
-		recalling.Go(func() error { k.recall(ctx, account, list); return nil })
-	}
-	_ = recalling.Wait()
+	fanout.EachLimited(recallsAtOnce, slices.Collect(maps.Keys(holders)), func(account store.AccountID) {
+		k.recall(ctx, account, holders[account])
+	})
 }
 
 // recall asks the holders to yield, and updates the store on their behalf, because a holder may be unable to reach it. It returns how many
