@@ -29,7 +29,7 @@ func (r *receiver) watchFences(ctx context.Context, held *replica) {
 		if watch.Hear(r.Liveness.lastHeard(held.site)) { // a witness may now keep it from fencing
 			e := r.inquire(ctx, held.site, held.state())
 			watch.Hear(e.Alive)
-			if e.Isolated || watch.Paused(r.Clock.Now()) {
+			if e.Isolated || watch.Paused(r.Clock.Now(), siteloss.Timing(held.state().Timeout)) {
 				continue
 			}
 		}

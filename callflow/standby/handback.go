@@ -2,6 +2,7 @@ package standby
 
 import (
 	"context"
+	"errors"
 	"math/rand/v2"
 	"time"
 
@@ -40,6 +41,9 @@ func (c *Config) handBackSubscriptions(ctx context.Context) {
 			if probe, err := c.handBackTo(ctx, c.View.Identity(site, nodes[rand.N(len(nodes))].Node)); err == nil {
 				probes = append(probes, probe)
 			} else {
+				if errors.Is(err, rpc.ErrNoMethod) { // it has restarted with the previous release
+					aliveFor[site] = -time.Minute
+				}
 				c.Logger.Debug("handing subscriptions back failed; retrying", "to", site, "error", err)
 			}
 		}

@@ -169,7 +169,8 @@ func (s *sender) changes(b *batch) (changed []registry.Dialog, err error) {
 		for id, sent := range s.versions {
 			if _, exists := state.Dialog(id); !exists && len(b.Ended) < batchEnded {
 				delete(s.versions, id)
-				if sent.copied {
+				if _, isOutdated := s.outdated[store.CallID(id)]; sent.copied || isOutdated {
+					delete(s.outdated, store.CallID(id))
 					b.Ended = append(b.Ended, store.CallID(id))
 				}
 			}

@@ -68,7 +68,9 @@ func (w *FenceWatch[Call]) Hear(at time.Time) (returned bool) {
 }
 
 // Paused reports whether probes must wait. A site that has returned renews nothing until it has fenced its calls again.
-func (w *FenceWatch[Call]) Paused(now time.Time) bool { return now.Sub(w.heard) < ownership.LeaseLead }
+func (w *FenceWatch[Call]) Paused(now time.Time, t Timing) bool {
+	return now.Sub(w.heard) < max(ownership.LeaseLead, t.Takeover())
+}
 
 // Watching reports whether an endpoint can still testify, and is needed to.
 func (w *FenceWatch[Call]) Watching(now time.Time) bool {

@@ -2,6 +2,7 @@ package siteloss
 
 import (
 	"testing"
+	"time"
 
 	"github.com/conclave-voice/conclave/callflow/call/ownership"
 )
@@ -35,5 +36,24 @@ func TestFenceWatch(t *testing.T) {
 		if lost != c.lost || w.Watching(at(10)) != c.watching || w.Watching(t0.Add(ownership.LeaseTime)) {
 			t.Errorf("%s: lost %v, watching %v", name, lost, w.Watching(at(10)))
 		}
+	}
+}
+
+func TestFenceWatchAfterABriefReturn(t *testing.T) {
+	w := FenceWatch[int]{Silent: t0}
+	w.Add(0, at(6))
+	w.Hear(at(100))
+	for _, c := range []struct {
+		siteTimeout time.Duration
+		now         float64
+		paused      bool
+	}{{3 * time.Second, 111, true}, {3 * time.Second, 112, false}, {time.Minute, 161, true}, {time.Minute, 170, false}} {
+		if got := w.Paused(at(c.now), Timing(c.siteTimeout)); got != c.paused || !w.Watching(at(c.now)) {
+			t.Errorf("paused: %v, want it to watch with %+v", got, c)
+		}
+	}
+	w.Hear(at(105))
+	if w.Watching(at(105)) {
+		t.Error("the watch goes on although the site has had time to copy its calls")
 	}
 }

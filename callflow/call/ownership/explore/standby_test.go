@@ -104,7 +104,7 @@ func (s *standby) watchFence() {
 	if s.watched != nil && (s.results.Moved || !s.watch.Watching(s.clock)) {
 		s.watched = nil
 	}
-	if s.watched == nil || s.now < s.nextProbe || s.b.group.owner != nil || s.watch.Paused(s.clock) {
+	if s.watched == nil || s.now < s.nextProbe || s.b.group.owner != nil || s.watch.Paused(s.clock, timing) {
 		return
 	}
 	s.nextProbe = s.now + siteloss.WatchInterval
